@@ -6,7 +6,7 @@
   every wrong solution (tests/wrong/LAB) fails the test that its first line names: `# test: NAME`, and the first thing that
   its verdict suspects is what is wrong: its second line, `# next: WORDS`, quotes it. `# next: -` says that the verdict suspects
   something else; that may be so for one in ten;
-  what is right in another way than the solutions (tests/right/LAB) passes: all, or the part of `# part: NAME`;
+  what is right in another way than the solutions (tests/right/LAB) passes: all, or the part or test of `# part: NAME`;
   the guide names the same messages, tests and points as the judge, and the hints have three levels for each;
   links, commands and names in all texts lead to what there is, and 80 columns cut nothing (texts.py).
 
@@ -142,8 +142,8 @@ def first_line(path, key):
 
 def check_right(tally, lab, path, options):
     part = first_line(path, "part")
-    if part and part not in [lab.part_of(t["id"]) for t in lab.tests]:
-        tally.say(False, f"{lab.id}: {path.name}: its first line names no part of the lab")
+    if not lab.tests_of(part):
+        tally.say(False, f"{lab.id}: {path.name}: its first line names no part or test of the lab")
     else:
         command, error = lab.build(LANGUAGE[path.suffix], path)
         tally.say(not error, f"{lab.id}: {path.name} builds cleanly", error)

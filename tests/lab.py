@@ -42,6 +42,10 @@ class Lab:
         """Without parts, what stands before the dash will do."""
         return next((t["part"] for t in self.tests if t["id"] == test and t["part"]), test.split("-")[0])
 
+    def tests_of(self, part):
+        """The names of a part's tests; of all for None. A test's own name stands for that one alone."""
+        return [t["id"] for t in self.tests if part in (None, t["id"], self.part_of(t["id"]))]
+
     def run(self, what, words, **more):
         with self.lock:
             self.began = self.began or time.monotonic()
@@ -82,7 +86,7 @@ class Lab:
 
     def play(self, what, command, share, part=None):
         """Seed 1 test by test, then further seeds of all tests, as far as the share goes."""
-        tests = spread([t["id"] for t in self.tests if part in (None, self.part_of(t["id"]))], self.part_of)
+        tests = spread(self.tests_of(part), self.part_of)
         played, cpu, run_s = [], 0, 0
         for test in tests:
             played.append(job := self.grade(what, command, "-t", test, "--seeds", "1"))

@@ -37,7 +37,7 @@ def nodes_of(lab):
 class Search:
     def __init__(self, lab, name, command, part):
         self.lab, self.name, self.command = lab, name, command
-        tests = [t["id"] for t in lab.tests if part in (None, lab.part_of(t["id"]))]
+        tests = lab.tests_of(part)
         self.tests = {"storms": [t for t in tests if t == "storm"], "seeds": [t for t in tests if t != "storm"]}
 
     def play(self, what, first):
