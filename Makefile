@@ -32,7 +32,7 @@ endif
 LIBS = $(shell pkg-config --libs $(PKGS)) -lpthread -lm
 
 # The rooms of core/, in the order of who may include whom (`make layers`).
-ROOMS = base vtime trace fabric docker judge export grade cli
+ROOMS = base net vtime trace fabric docker judge export grade cli
 MAIN = core/cli/main
 CORE = $(filter-out $(MAIN).c,$(wildcard $(ROOMS:%=core/%/*.c)))
 in_core = $(wildcard $(foreach name,$(1),core/*/$(name).$(2)))

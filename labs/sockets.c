@@ -26,6 +26,7 @@ enum {
 	BULK = 8 << 20,         /* more than the kernel's buffers of both ends hold */
 	BULK_LINE = 1024,
 	LEAK_CONNECTIONS = 5000,
+	SILENCE_MS = 1000,      /* of a client in the middle of its line, however fast those go by */
 	LEAK_SLACK = 20,        /* files a node may open for itself meanwhile */
 	RESET_ROUNDS = 20,
 	LETTER = 32 << 10,      /* fits into the kernel's buffer of a node that does not read */
@@ -456,6 +457,7 @@ static void play_no_leaks(struct play *p)
 	for (int batch = 0; batch < LEAK_CONNECTIONS / CROWD; batch++)
 		leak_batch(p, batch, &d);
 	expect_alive(p, 0, &d);
+	play_for(p, SILENCE_MS);
 	play_sock_send(p, silent, SLICE("think\n"));
 	need_bytes(p, silent, SLICE("let me think\n"), ANSWER_MS, &(struct demand){
 		"who is silent is still there",
@@ -566,7 +568,7 @@ static const struct part stream = { .id = "stream", .title = "a stream has no li
 
 #define TEST(PART, ID, TITLE, POINTS, KIND, LIMIT_S, PLAY) \
 	{ .id = ID, .title = TITLE, .points = POINTS, .kind = KIND, .nodes = 1, .limit_ms = (LIMIT_S) * 1000, .play = PLAY, \
-	  .part = &(PART), .needs = NEEDS_SOCKETS | NEEDS_WALL_CLOCK }
+	  .part = &(PART) }
 
 static const struct test tests[] = {
 	TEST(stream, "one-line", "sends a line back", 6, TEST_SAFETY, 30, play_one_line),

@@ -39,7 +39,7 @@ from lab import DLAB, ROOT, Lab, Share, spread
 LANGUAGES = ("c", "python", "go")
 STARTERS = [*LANGUAGES, "python-threads", "goroutines"]
 LANGUAGE = {".c": "c", ".py": "python"}  # of right and wrong solutions
-WRONG_SEEDS = 20  # at most; it stops at the first that fails
+WRONG_SEEDS = {"sim": 20, "proc": 1}  # at most; it stops at the first that fails
 
 # Seconds of the processor. The long runs are for the solutions in C.
 QUICK = {"c": 2, "python": 0.8, "go": 0.6, "wrong": 1.5}
@@ -58,7 +58,7 @@ class Tally:
 
     def __init__(self, nice):
         self.passed, self.failed = 0, 0
-        self.suspects = {True: 0, False: 0}  # wrong solutions whose verdict leads to what is wrong, and others
+        self.leads = {}  # of each wrong solution: whether its verdict leads to what is wrong
         self.lock = threading.Lock()
         self.cores, self.nice = sorted(os.sched_getaffinity(0)), nice
         self.computing = concurrent.futures.ThreadPoolExecutor(len(self.cores), initializer=self.take_core)
@@ -118,13 +118,11 @@ def check_solution(tally, lab, language, options):
     command, error = lab.build(language, source)
     if error:
         tally.say(False, f"{lab.id}: the {language} solution does not build cleanly", error)
-    elif lab.waits:
-        check_by_wall_clock(tally, lab, language, command, 0)
     else:
         played = lab.play(language, command, share_of(language, options))
         tally.played(f"{lab.id}: the {language} solution", played)
-        if played.load and not options.quick:
-            tally.later(True, check_by_wall_clock, lab, language, command, played.load)
+        if lab.waits or (played.load and not options.quick):
+            tally.later(True, check_by_wall_clock, lab, language, command, 0 if lab.waits else played.load)
 
 
 def check_by_wall_clock(tally, lab, language, command, load):
@@ -179,22 +177,22 @@ def check_suspect(tally, lab, path, run, options):
         tally.say(False, f"{lab.id}: {path.name}: its second line names what the verdict leads to: `next: ...`")
         return
     leads = words[1] != "-"
-    tally.suspects[leads] += 1
+    tally.leads[path] = leads
     tally.say(not leads or words[1] in first_suspect(run),
               f"{lab.id}: {path.name}: the verdict leads to what its second line names", tell_verdict(path, run))
 
 
-def check_wrong(tally, lab, path, options):
+def check_wrong(tally, lab, path, fabric, options):
     if options.some and lab.cost["wrong"] >= QUICK["wrong"]:
         lab.left += 1
         return
     test = first_line(path, "test")
-    what = f"{lab.id}: {path.name} fails {test}"
+    what = f"{lab.id}: {path.name} fails {test} on {fabric}"
     if test not in [t["id"] for t in lab.tests]:
         tally.say(False, f"{what}: its first line names no test of the lab")
         return
     command, error = lab.build(LANGUAGE[path.suffix], path)
-    job = lab.grade("wrong", command, "-t", test, "--seeds", "1" if lab.waits else str(WRONG_SEEDS), "-x")
+    job = lab.grade("wrong", command, "-t", test, "--fabric", fabric, "--seeds", str(WRONG_SEEDS[fabric]), "-x")
     failed = not error and job.status == 1 and helpful(first_failure(job))
     tally.say(failed, what, error or job.text[-3000:])
     if failed:
@@ -268,17 +266,19 @@ def main():
         for number, lab in enumerate(labs):
             tally.later(False, check_texts, lab)
             for language in LANGUAGES:
-                tally.later(lab.waits, check_solution, lab, language, options)
+                tally.later(False, check_solution, lab, language, options)
             for language in STARTERS if not options.some else [STARTERS[number % len(STARTERS)]]:
                 tally.later(lab.waits, check_starter, lab, language, folder / language)
             for path in wrong_solutions(tally, lab):
-                tally.later(lab.waits, check_wrong, lab, path, options)
+                tally.later(False, check_wrong, lab, path, "sim", options)
+                if lab.waits and not options.some:
+                    tally.later(True, check_wrong, lab, path, "proc", options)
             for path in [] if options.quick else programs(ROOT / "tests/right" / lab.id):
-                tally.later(lab.waits, check_right, lab, path, options)
+                tally.later(False, check_right, lab, path, options)
         tally.wait()
     finally:
         shutil.rmtree(folder)
-    right, others = tally.suspects[True], tally.suspects[False]
+    right, others = (list(tally.leads.values()).count(leads) for leads in (True, False))
     if right + others:
         tally.say(right >= 9 * others, f"nine in ten verdicts lead to what is wrong: {right} of {right + others}")
     for lab in labs:

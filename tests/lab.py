@@ -33,7 +33,7 @@ def spread(things, group):
 class Lab:
     def __init__(self, row):
         self.id, self.tests, self.parts, self.calls = row["id"], row["tests"], row.get("parts", []), row["calls"]
-        self.waits = row["kind"] == "sockets"  # it has no virtual time: its tests wait, and take little of the processor
+        self.waits = row["kind"] == "sockets"  # learners run it on proc: there its tests wait, and take little of the processor
         self.lock, self.cost = threading.Lock(), collections.Counter()
         self.began = self.ended = None
         self.left = 0  # wrong solutions that were not played
@@ -76,10 +76,11 @@ class Lab:
         return [binary], job.text or ("no binary" if job.status else "")
 
     def grade(self, what, command, *options, cwd=ROOT):
-        """`dlab test`; the job has all runs of the report as `runs`. Without a command `cwd` is a workspace, which knows it."""
+        """`dlab test`; the job has all runs of the report as `runs`. Without a command `cwd` is a workspace, which knows it, and
+        the fabric is the lab's own; else it is sim, unless the options name another one."""
+        words = ["--fabric", "sim", *options, "--", *command] if command else options
         with tempfile.NamedTemporaryFile(suffix=".json") as out:
-            job = self.run(what, [DLAB, "test", self.id, "--json", out.name, *options, *(["--", *command] if command else [])],
-                           cwd=cwd)
+            job = self.run(what, [DLAB, "test", self.id, "--json", out.name, *words], cwd=cwd)
             graded = json.loads(out.read() or "null") or {"tests": []}
         job.runs = [run for test in graded["tests"] for run in test["runs"]]
         return job

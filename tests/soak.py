@@ -54,12 +54,12 @@ def has_threads(script):
 def searches(options, nursery):
     for row in json.loads(Job([DLAB, "list", "--json"]).text)["labs"]:
         lab = Lab(row)
-        if lab.waits or (options.labs and lab.id not in options.labs):
+        if options.labs and lab.id not in options.labs:
             continue
         for name, language, source, part in nodes_of(lab):
             if options.nodes in name:
                 command = lab.build(language, source)[0]
-                warm = language == "python" and not has_threads(pathlib.Path(command[1]))
+                warm = language == "python" and not lab.waits and not has_threads(pathlib.Path(command[1]))
                 yield Search(lab, name, nursery.command(command[1]) if warm else command, part)
 
 

@@ -52,12 +52,18 @@ struct socks **play_socks(struct play *p)
 	return &p->socks;
 }
 
-int play_dial(struct play *p, int node, struct sockaddr_in *to)
+int play_dial(struct play *p, int node, struct dialled *d)
 {
 	assert_int_equal(node, 0);
-	*to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK),
+	d->to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK),
 		.sin_port = htons((uint16_t)fake_of(p)->port) };
 	return socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+}
+
+bool play_time_is_exact(const struct play *p)
+{
+	(void)p;
+	return false;
 }
 
 int64_t play_now(const struct play *p)

@@ -349,6 +349,28 @@ static void *kill_soon(void *thread)
 	return NULL;
 }
 
+/* A signal is blocked but for the time in which a call waits: one that comes then, and one that was there before. */
+static void masks(void)
+{
+	pthread_t self = pthread_self(), t;
+	sigset_t one, none;
+	struct epoll_event event;
+	sigemptyset(&none);
+	sigemptyset(&one);
+	sigaddset(&one, SIGUSR1);
+	catch(SIGUSR1, SA_RESTART);
+	pthread_sigmask(SIG_BLOCK, &one, NULL);
+	for (int i = 0; i < 6; i++) {
+		pthread_create(&t, NULL, kill_soon, &self);
+		if (i % 2)
+			usleep(500000);
+		int r = i < 2 ? ppoll(NULL, 0, NULL, &none) : i < 4 ? pselect(0, NULL, NULL, NULL, NULL, &none) :
+			epoll_pwait(epoll_create1(0), &event, 1, -1, &none);
+		printf("%d ", r == -1 && errno == EINTR ? rings : -1);
+		pthread_join(t, NULL);
+	}
+}
+
 static void signals(void)
 {
 	pthread_t self = pthread_self(), t;
@@ -675,6 +697,7 @@ static const struct program {
 	{ "timers", timers, "1\ntimerfd 1000\n1 4 0\n0\noff 7000\nsetitimer 7500\nleft 8\nalarm 9500\n"
 		"timer_create 12500\n", 0 },
 	{ "signals", signals, "sleep -1 1, left 90\nread -1 1\nagain 1\nsignals 500\nblocked 3 4\n-1 1\nall 2100\n", 0 },
+	{ "masks", masks, "1 2 3 4 5 6 ", 0 },
 	{ "children", children, "none yet 0\n1 4\n0 1 3\nchildren 2000\n-1 1\n1 15\n1 9\nleft 9, rang 1\n2\n0\n"
 		"all 7501\n", 0 },
 	{ "numbers", numbers, "1 1 1\n1 1 0\n", 0 },

@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "catalogue.h"
 #include "cmd.h"
 #include "cmd_run_session.h"
 #include "jobs.h"
@@ -27,7 +28,7 @@ struct options {
 	int64_t nodes, first, latency_ms, seed;
 	const char *fabric, *image, *store, *from;
 	double at_s;
-	bool timers;
+	bool timers, sockets;
 };
 
 static int take_seconds(struct options *x, const char *value)
@@ -53,6 +54,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	if (strcmp(o->name, "at") == 0)
 		return take_seconds(x, value);
 	x->timers |= strcmp(o->name, "timers") == 0;
+	x->sockets |= strcmp(o->name, "sockets") == 0;
 	const struct { const char *name, **to; } words[] = {
 		{ "image", &x->image }, { "store", &x->store }, { "from", &x->from }, { "fabric", &x->fabric },
 	};
@@ -67,12 +69,11 @@ static void play_free(struct play *p)
 	session_play(p->spec->watch_ctx, p);
 }
 
-static const struct test free_tests[] = {
-	{ .id = "play", .title = "free play", .kind = TEST_SAFETY, .limit_ms = FOREVER_MS, .play = play_free },
-	{ 0 },
-};
-static const struct lab lab_free = { .id = "free", .title = "free play", .stage = 1, .kind = LAB_LINES,
-	.tests = free_tests, .pages = true };
+/* A stored run says by the name of its test which of the two it was. */
+#define FREE_LAB(KIND, TEST) { .id = "free", .title = "free play", .stage = 1, .kind = KIND, .pages = true, \
+	.tests = (const struct test[]){ \
+		{ .id = TEST, .title = "free play", .limit_ms = FOREVER_MS, .play = play_free }, { 0 } } }
+static const struct lab lab_lines = FREE_LAB(LAB_LINES, "play"), lab_raw = FREE_LAB(LAB_SOCKETS, "sockets");
 
 /* --- putting it together --- */
 
@@ -181,10 +182,12 @@ static int play_new(const struct options *o, const struct workspace *w, const st
 	char **command = cwd ? find_argv(w, words, cwd, &e) : NULL;
 	int rc;
 	if (command) {
-		struct test test = free_tests[0];
+		const struct lab *named = words->n ? catalogue_lab(words->word[0]) : NULL;
+		const struct lab *lab = o->sockets || (named && named->kind == LAB_SOCKETS) ? &lab_raw : &lab_lines;
+		struct test test = lab->tests[0];
 		test.nodes = (int)o->nodes;
 		test.network = network_of(o->latency_ms);
-		rc = play(&(struct run_spec){ .lab = &lab_free, .test = &test, .fabric = fabric, .argv = command, .cwd = cwd,
+		rc = play(&(struct run_spec){ .lab = lab, .test = &test, .fabric = fabric, .argv = command, .cwd = cwd,
 			.image = o->image, .seed = (uint64_t)o->seed, .first = (int)o->first }, o, runs, NULL);
 	} else {
 		rc = cmd_usage(&cmd_run, "%s", e.text);
@@ -209,7 +212,8 @@ static int play_fork(struct rerun *a, struct store_run *r, const struct options 
 {
 	struct err e = { "" };
 	struct session_script script;
-	struct test test = free_tests[0];
+	const struct lab *lab = slice_is(store_meta_get(r, STORE_TEST), lab_raw.tests[0].id) ? &lab_raw : &lab_lines;
+	struct test test = lab->tests[0];
 	int64_t at_ns = o->at_s < 0 ? INT64_MAX : (int64_t)(o->at_s * 1e9), forked_ns = meta_int(r, STORE_FORKED, INT64_MAX);
 	bool free_play = runfile_is_free(r), typed = free_play || store_meta_get(r, STORE_FORKED).s;
 	if (session_script_read(&script, r, typed ? at_ns : -1, &e) != 0) {
@@ -222,7 +226,7 @@ static int play_fork(struct rerun *a, struct store_run *r, const struct options 
 		test.nodes = a->spec.nodes;
 		int64_t latency_ns = meta_int(r, STORE_LATENCY, 0); /* the file may be a stranger's */
 		test.network.mean_ns = latency_ns <= LATENCY_MAX_MS * NS_PER_MS ? latency_ns : 0;
-		a->spec.lab = &lab_free;
+		a->spec.lab = lab;
 		a->spec.test = &test;
 	} else {
 		a->spec.take_over = play_free;
@@ -301,6 +305,8 @@ static const struct cmd_option options[] = {
 	{ .name = "from", .value = "RUN", .choices = "@runs",
 	  .help = "repeat this run, which was on sim, and go on from there" },
 	{ .name = "at", .value = "S", .help = "of --from: up to second S (default: to its end)" },
+	{ .name = "sockets",
+	  .help = "the nodes are servers: each listens at $DLAB_LISTEN, and finds the others in $DLAB_PEERS" },
 	{ .name = "timers", .help = "show also each timer that goes off" },
 	{ .name = "watch", .letter = 'w', .help = "in the dashboard: see nodes, links and messages, and use keys for faults" },
 	{ .name = "store", .value = "FILE", .choices = "@files",
@@ -323,6 +329,8 @@ const struct command cmd_run = {
 		"  go MS, step [N] (sim), state, help, quit\n\n"
 		"On proc time goes on while you think. On sim it moves only by a request (until its answer), go and step.\n"
 		"From a script a request is over when it is answered, or after 5 s.\n"
+		"With --sockets, `n1 TEXT` connects, sends a line and shows the answer. On sim, TCP and UDP between the\n"
+		"nodes are shown packet by packet, and meet all faults; on proc only kill and pause touch them.\n"
 		"Nothing is judged; the run is stored in .dlab/runs.\n"
 		"--from repeats a run up to --at: of a test its clients and the faults to come go on, and the rest is yours.\n"
 		"Exit status: 0, 1 when a node did not start, 2 when a line of a script was not understood.",

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "sock.h"
 #include "text.h"
 
 enum { SLICE_MS = 20, STEP_LIMIT_MS = 10000, STEPS_MAX = 1000000, ASK_MS = 5000, LINE_LIMIT = 2 * LINE_MAX_BYTES,
@@ -205,6 +206,25 @@ static void request(struct session *s, int node, struct slice line, bool wait)
 	json_decref(body);
 }
 
+/* To a server of raw sockets: a line, on a connection of its own. */
+static void request_raw(struct session *s, int node, struct slice line, bool wait)
+{
+	struct play *p = s->play;
+	if (node == ALL_NODES) {
+		complain(s, "servers are asked one at a time, as in `n1 hello`");
+		return;
+	}
+	struct sock *client = play_sock_connect(p, node);
+	if (sock_state(client) == SOCK_OPEN)
+		play_sock_send(p, client, slice_of(play_text(p, "%.*s\n", SLICE_ARG(line))));
+	if (sock_state(client) == SOCK_OPEN && wait)
+		play_sock_recv_line(p, client, ASK_MS);
+	struct slice got = sock_got(client);
+	if (got.n > SOCK_QUOTE_MAX) /* its row has cut it */
+		say(s, "%.*s", got.n < WHOLE ? (int)got.n : WHOLE, got.s);
+	play_sock_close(p, client);
+}
+
 /* --- commands --- */
 
 static const char help[] =
@@ -212,6 +232,7 @@ static const char help[] =
 	"  n1 echo echo=hi                  the same, shorter: a type, then name=value\n"
 	"  send n1 echo echo=hi             the same, and do not wait for the answer\n"
 	"  all echo echo=hi                 ask all nodes, until more than a third gave the same answer\n"
+	"  n1 hello                         with --sockets: send this line, and show the answer\n"
 	"  cut n1 > n2    cut n1 | n2,n3    messages one way, or both ways, are lost\n"
 	"  loss * > * 30%   latency n1 > * 80ms   duplicate * > * 10%   reorder * > * 10%   heal\n"
 	"  late * > n1 300ms                what comes in this time waits for its end, and arrives at once; also\n"
@@ -377,7 +398,7 @@ static void obey(struct session *s, struct slice line)
 	int lane = all ? ALL_NODES : lane_find(&s->play->lanes, word);
 	if (all || lane_is_node(&s->play->lanes, lane)) {
 		remark(s, whole);
-		request(s, lane, rest, wait);
+		(s->play->lab->kind == LAB_SOCKETS ? request_raw : request)(s, lane, rest, wait);
 	} else if (is_fault_word(word)) {
 		remark(s, whole);
 		do_fault(s, whole);

@@ -439,9 +439,6 @@ static int prepare(struct plan *p, const struct workspace *w, char **after, stru
 	p->fabric = fabric_find(fabric);
 	if (!p->fabric)
 		return cmd_usage(&cmd_test, "there is no fabric \"%s\": sim, proc or docker", fabric);
-	if (p->lab->kind == LAB_SOCKETS && p->fabric->deterministic)
-		return cmd_usage(&cmd_test, "%s speaks over raw sockets, which have no virtual time: use --fabric proc or docker",
-			p->lab->id);
 	if (o->image && p->fabric != &fabric_docker)
 		return cmd_usage(&cmd_test, "--image is for --fabric docker");
 	if (o->check_determinism && !p->fabric->deterministic)

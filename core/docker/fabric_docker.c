@@ -994,10 +994,10 @@ static void docker_fabric_signal(struct fabric *f, int node, int signal_number)
 	say_to(&f->node[node], "signal %d\n", signal_number);
 }
 
-static int docker_fabric_dial(struct fabric *f, int node, struct sockaddr_in *to)
+static int docker_fabric_dial(struct fabric *f, int node, struct dialled *d)
 {
-	*to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons((uint16_t)f->pods.port) };
-	if (inet_pton(AF_INET, f->pods.address[node], &to->sin_addr) != 1)
+	d->to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_port = htons((uint16_t)f->pods.port) };
+	if (inet_pton(AF_INET, f->pods.address[node], &d->to.sin_addr) != 1)
 		return -1;
 	return dial_socket(&f->pods.dial);
 }

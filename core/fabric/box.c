@@ -254,7 +254,7 @@ int box_start(const void *ctx, const struct child_spec *spec, const int fds[3], 
 	char *all = split_data(p->box.data, &below), *real = realpath(all, NULL);
 	struct box b = p->box;
 	b.data = real ? real : all;
-	char *made_for = xasprintf("%s\n%s\n%d", b.home, b.data, b.network);
+	char *made_for = xasprintf("%s\n%s\n%d%d", b.home, b.data, b.network, b.once);
 	struct kept *k = &p->boxes->kept[p->node];
 	if (k->keeper.pid && strcmp(k->made_for, made_for) != 0)
 		keeper_end(k, p->boxes->guard);

@@ -38,7 +38,7 @@ struct keeper {
 	int numbers; /* of processes, of whoever writes there: the last one that was given */
 	int watch;   /* box_trace.h */
 	int64_t tmp_changed;
-	bool used;
+	bool once, used;
 	struct buf texts;
 	struct stack *sweeper, *life; /* of the processes that share our memory */
 };
@@ -245,7 +245,7 @@ static int keep(void *arg)
 	    clone(sweeper_main, k->sweeper + 1, CLONE_VM | CLONE_PARENT | SIGCHLD, k) < 0)
 		_exit(EXIT_FAILURE);
 	close(FD_SWEEP);
-	k->watch = trace_watch();
+	k->watch = k->once ? -1 : trace_watch();
 	k->tmp_changed = trace_changed("/tmp");
 	for (;;) {
 		struct pollfd fds[] = { { .fd = FD_DOOR, .events = POLLIN }, { .fd = k->watch, .events = POLLIN } };
@@ -266,7 +266,7 @@ static int keep(void *arg)
 _Noreturn void keeper_main(const struct box *b, int door, int sweep, int harness)
 {
 	struct stack stacks[4] __attribute__((aligned(16)));
-	struct keeper k = { .sweeper = &stacks[2], .life = &stacks[3] };
+	struct keeper k = { .once = b->once, .sweeper = &stacks[2], .life = &stacks[3] };
 	const char *failed = "";
 	struct answer a = { 0 };
 	leave_harness(door, sweep, harness);

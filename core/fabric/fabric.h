@@ -69,6 +69,13 @@ struct parcel {
 	int64_t in_reply_to; /* the body's; -1: none */
 };
 
+/* Where a client's socket leads. */
+struct dialled {
+	struct sockaddr_in to;     /* a real one is still to be connected with this */
+	struct net *net;           /* borrowed, as the next; NULL: it is a real one */
+	struct net_socket *socket; /* a simulated one connects already; this knows what its descriptor does not (net.h) */
+};
+
 struct fabric_ops {
 	const char *name;
 	/* NULL and an error when the world fails. */
@@ -89,9 +96,9 @@ struct fabric_ops {
 	pid_t (*pid)(const struct fabric *, int node);
 	/* Sends a signal to the node's process; nothing when it is down. NULL where there is none. */
 	void (*signal)(struct fabric *, int node, int signal_number);
-	/* CLUSTER_SOCKETS: a TCP socket that does not block and is not connected, standing where the clients stand, and the
-	 * address at which the node listens. Owned by the caller; -1: errno says why. NULL where there is none. */
-	int (*dial)(struct fabric *, int node, struct sockaddr_in *to);
+	/* CLUSTER_SOCKETS: a TCP socket that does not block, standing where the clients stand, and its way to the node. Owned
+	 * by the caller; -1: errno says why. */
+	int (*dial)(struct fabric *, int node, struct dialled *);
 	/* For the end of a run: what next() has not told yet of messages, then a DROP for one that is still under way. False:
 	 * there is no more. NULL where the trace says by itself what was under way:
 	 * there is no kernel that may have dropped it. */

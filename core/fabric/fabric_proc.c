@@ -63,23 +63,19 @@ static int free_port(void)
 
 static int choose_ports(struct fabric *f, struct err *e)
 {
-	struct buf peers = BUF_EMPTY;
+	int port[NODES_MAX];
 	for (int i = 0; i < f->cluster.lanes->nodes; i++) {
-		f->node[i].port = free_port();
-		if (f->node[i].port < 0) {
-			buf_done(&peers);
+		port[i] = f->node[i].port = free_port();
+		if (port[i] < 0)
 			return err_errno(e, "no free port on 127.0.0.1");
-		}
-		buf_printf(&peers, "%s%s=127.0.0.1:%d", i ? "," : "", lane_name(f->cluster.lanes, i), f->node[i].port);
 	}
-	f->peers = xstrdup(buf_cstr(&peers));
-	buf_done(&peers);
+	f->peers = node_peers(f->cluster.lanes, port);
 	return 0;
 }
 
-static int proc_dial(struct fabric *f, int node, struct sockaddr_in *to)
+static int proc_dial(struct fabric *f, int node, struct dialled *d)
 {
-	*to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK),
+	d->to = (struct sockaddr_in){ .sin_family = AF_INET, .sin_addr.s_addr = htonl(INADDR_LOOPBACK),
 		.sin_port = htons((uint16_t)f->node[node].port) };
 	return socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
 }
@@ -106,8 +102,7 @@ static void try_port(struct fabric *f, int node)
 	struct proc_node *n = &f->node[node];
 	if (port_accepts(n->port)) {
 		n->connect_at = 0;
-		f->router.node[node].phase = NODE_READY;
-		router_say(&f->router, f->now, EVENT_READY, node, 0, SLICE_NONE);
+		router_ready(&f->router, f->now, node);
 	} else {
 		n->connect_at = f->now + CONNECT_EVERY_MS * NS_PER_MS;
 	}
@@ -434,7 +429,8 @@ static int proc_next(struct fabric *f, int64_t until_ns, struct event *event, st
 static int proc_start(struct fabric *f, int node, struct err *e)
 {
 	struct proc_node *n = &f->node[node];
-	if (node_start(&f->router, real_now(f), node, &(struct node_door){ n->port, f->peers }, &n->child, e) != 0)
+	struct node_door door = { .port = n->port, .peers = f->peers };
+	if (node_start(&f->router, real_now(f), node, &door, &n->child, e) != 0)
 		return -1;
 	fcntl(n->child.out, F_SETFL, O_NONBLOCK);
 	struct slice line = router_start(&f->router, f->now, node);

@@ -82,14 +82,14 @@ static void pin(struct fabric *f)
 
 static struct fabric *sim_open(const struct cluster *c, struct err *e)
 {
-	if (c->kind == CLUSTER_SOCKETS) {
-		err_set(e, "this lab speaks over raw sockets, which have no virtual time: use --fabric proc");
-		return NULL;
-	}
 	struct fabric *f = xcalloc(1, sizeof *f);
 	f->cluster = *c;
 	f->ran_last = -1;
 	f->manner = c->manner ? *c->manner : MANNER_UNKNOWN;
+	if (c->kind == CLUSTER_SOCKETS && sim_net_open(f, e) != 0) {
+		free(f);
+		return NULL;
+	}
 	router_init(&f->router, &f->cluster, true, false);
 	pin(f);
 	ticks_start(&f->ticks);
@@ -461,6 +461,8 @@ static int sim_next(struct fabric *f, int64_t until_ns, struct event *event, str
 	assert(until_ns >= f->now);
 	for (;;) {
 		collect_inits(f);
+		if (f->net)
+			sim_net_move(f);
 		if (router_next(&f->router, event))
 			return 1;
 		int64_t due = link_due(f->router.link);
@@ -477,7 +479,11 @@ static int sim_next(struct fabric *f, int64_t until_ns, struct event *event, str
 		struct link_item item;
 		int node;
 		struct slice line;
-		if (link_pop(f->router.link, f->now, &item) && router_deliver(&f->router, f->now, &item, &node, &line))
+		if (!link_pop(f->router.link, f->now, &item))
+			continue;
+		if (f->net)
+			sim_net_arrive(f, &item);
+		else if (router_deliver(&f->router, f->now, &item, &node, &line))
 			step(f, node, line);
 	}
 }
@@ -492,7 +498,7 @@ static void sim_settle(struct fabric *f)
 			fds[n++] = (struct pollfd){ .fd = f->child[i].out, .events = POLLIN };
 	int64_t limit = clock_ns() + SETTLE_MS * NS_PER_MS;
 	f->ran_last = -1;
-	for (int64_t left; (left = limit - clock_ns()) > 0;) /* our own ticks interrupt it */
+	for (int64_t left; n > 0 && (left = limit - clock_ns()) > 0;) /* our own ticks interrupt it */
 		if (poll(fds, n, (int)(left / NS_PER_MS) + 1) > 0)
 			break;
 	anyone_speaks_unasked(f, true);
@@ -523,6 +529,20 @@ static bool sim_tear(struct fabric *f, int node, struct buf *what)
 	return true;
 }
 
+static pid_t sim_pid(const struct fabric *f, int node)
+{
+	return f->child[node].pid;
+}
+
+/* A node in lockstep does nothing but for a line. */
+static void sim_signal(struct fabric *f, int node, int signal_number)
+{
+	if (!f->own[node].vtime)
+		return;
+	vtime_signal(f->own[node].vtime, signal_number);
+	own_stir(f, node);
+}
+
 static int64_t sim_now(const struct fabric *f)
 {
 	return f->now;
@@ -541,6 +561,7 @@ static void sim_close(struct fabric *f)
 		}
 	for (int i = 0; i < f->cluster.lanes->nodes; i++)
 		writes_free(f->writes[i]);
+	sim_net_close(f);
 	guard_sweep_descendants(f->cluster.marker, f->cluster.guard);
 	log_signals_stop(f);
 	if (f->pinned)
@@ -560,6 +581,9 @@ const struct fabric_ops fabric_sim = {
 	.watch_writes = sim_watch_writes,
 	.wrote_several = sim_wrote_several,
 	.tear = sim_tear,
+	.pid = sim_pid,
+	.signal = sim_signal,
+	.dial = sim_net_dial,
 	.now = sim_now,
 	.close = sim_close,
 	.can = (1u << FAULT_KIND_COUNT) - 1,

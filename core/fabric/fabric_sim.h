@@ -1,11 +1,12 @@
-/* fabric_sim.h - what the two halves of the simulation share: nodes in lockstep (fabric_sim.c), and programs that keep
- * time of their own (sim_own.c). For nobody else. */
+/* fabric_sim.h - what the parts of the simulation share: nodes in lockstep (fabric_sim.c), programs that keep time of
+ * their own (sim_own.c), and their sockets (sim_net.c). For nobody else. */
 #ifndef DLAB_FABRIC_SIM_H
 #define DLAB_FABRIC_SIM_H
 
 #include <sched.h>
 #include <signal.h>
 
+#include "net.h"
 #include "node_start.h"
 #include "ticks.h"
 #include "writes.h"
@@ -35,6 +36,8 @@ struct fabric {
 	bool init_pending[NODES_MAX]; /* was given init and has not been read since */
 	int inits;                    /* how many of them */
 	struct writes *writes[NODES_MAX]; /* owned; NULL: nobody asked for it */
+	struct net *net;              /* owned, as the next; NULL: the nodes speak by lines */
+	struct carrier *carrier;
 	int64_t now;
 	unsigned quiet; /* how often there was nothing to do */
 	unsigned steps;
@@ -64,11 +67,25 @@ bool sim_hoards(struct fabric *, int node);
 /* Once in a run, before anything of the nodes' is in the trace: do they know lockstep? If not, they start anew. */
 void own_find_manner(struct fabric *);
 int own_start(struct fabric *, int node, struct err *);
+/* Something has happened that it may wait for. */
+void own_stir(struct fabric *, int node);
 /* Gives it a line. */
 void own_wake(struct fabric *, int node, struct slice line);
 /* Lets the node run that is due first, before `due`. False: there is none. */
 bool own_run_first(struct fabric *, int64_t due, int64_t until_ns);
 /* Ends and reaps its processes, if it is such a node. */
 void own_end(struct fabric *, int node);
+
+/* --- of raw sockets: sim_net.c --- */
+
+int sim_net_open(struct fabric *, struct err *);
+/* When the nodes have ended. This and the next are harmless where they speak by lines. */
+void sim_net_close(struct fabric *);
+struct node_door sim_net_door(const struct fabric *, int node);
+int sim_net_dial(struct fabric *, int node, struct dialled *);
+/* Sends what was written, and wakes those for whom something has come. */
+void sim_net_move(struct fabric *);
+/* An item of the links is due. */
+void sim_net_arrive(struct fabric *, const struct link_item *);
 
 #endif

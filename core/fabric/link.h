@@ -26,8 +26,11 @@ struct link_item {
 	bool doubled : 1;  /* the second copy of a message */
 	bool announced : 1; /* passed through: a client's message that had to wait, with a SEND in the trace */
 	uint16_t type;     /* passed through */
-	uint32_t slot;     /* timers: place in the timer table */
-	uint32_t generation; /* timers: how often this timer was set, from 1 */
+	uint32_t slot;     /* timers: place in the timer table; messages: passed through */
+	union {
+		uint32_t generation; /* timers: how often this timer was set, from 1 */
+		uint32_t unseen;     /* messages: bytes that it has beside its body */
+	};
 };
 
 struct link;

@@ -24,6 +24,15 @@ static int64_t began_ms(int64_t now)
 	return ((int64_t)t.tv_sec * NS_PER_S + t.tv_nsec - now) / NS_PER_MS;
 }
 
+char *node_peers(const struct lanes *l, const int *port)
+{
+	struct buf peers = BUF_EMPTY;
+	for (int i = 0; i < l->nodes; i++)
+		buf_printf(&peers, "%s%s=127.0.0.1:%d", i ? "," : "", lane_name(l, i), port[i]);
+	buf_cstr(&peers);
+	return peers.s;
+}
+
 char *node_data_dir(const struct cluster *c, int node)
 {
 	char *dir = xasprintf("%s/%s", c->data_root, lane_name(c->lanes, node));
@@ -131,10 +140,7 @@ static void env_free(char **env)
 /* For child_spec.start: a node that has a clock of its own. */
 struct vtime_place {
 	struct vtime **vtime;
-	uint64_t seed;
-	int64_t now;
-	struct turns *turns;
-	const char *name;
+	struct vtime_spec spec;      /* but for what a child_spec says */
 	const struct box_place *box; /* NULL: in none */
 };
 
@@ -159,11 +165,15 @@ static int start_vtime(const void *ctx, const struct child_spec *spec, const int
 {
 	const struct vtime_place *p = ctx;
 	struct boxed boxed = { p->box, child };
+	struct vtime_spec whole = p->spec;
 	(void)e;
-	*p->vtime = vtime_start(&(struct vtime_spec){ .argv = spec->argv, .env = spec->env, .cwd = spec->cwd,
-		.fd = { fds[0], fds[1], fds[2] }, .is_heard = true, .seed = p->seed, .now_ns = p->now,
-		.turns = p->turns, .name = p->name,
-		.make = p->box ? make_in_box : NULL, .ctx = &boxed });
+	whole.argv = spec->argv;
+	whole.env = spec->env;
+	whole.cwd = spec->cwd;
+	memcpy(whole.fd, fds, sizeof whole.fd);
+	whole.make = p->box ? make_in_box : NULL;
+	whole.ctx = &boxed;
+	*p->vtime = vtime_start(&whole);
 	if (*p->vtime) {
 		child->pid = vtime_pid(*p->vtime);
 		return 0;
@@ -182,11 +192,12 @@ static int start(const struct router *r, int node, char **env, struct vtime_plac
 	uid_t user = stranger_node(node);
 	char **argv = c->strangers && chown(data, user, user) == 0 ? stranger_command(user, c->cwd, c->argv) : NULL;
 	struct box_place place = { .boxes = c->boxes, .node = node,
-		.box = { .home = c->cwd, .data = data, .network = c->kind == CLUSTER_SOCKETS } };
+		.box = { .home = c->cwd, .data = data, .network = c->kind == CLUSTER_SOCKETS && !vtime } };
 	struct child_spec spec = { .argv = argv ? argv : c->argv, .env = env, .cwd = c->cwd,
 		.start = c->boxes ? box_start : NULL, .start_ctx = &place };
 	if (vtime) {
 		place.box.keeps_time = true;
+		place.box.once = vtime->spec.net;
 		vtime->box = c->boxes ? &place : NULL;
 		spec.start = start_vtime;
 		spec.start_ctx = vtime;
@@ -207,12 +218,13 @@ int node_start(const struct router *r, int64_t now, int node, const struct node_
 	return start(r, node, node_env(r, now, node, door, false), NULL, child, e);
 }
 
-int node_start_in_vtime(const struct router *r, int64_t now, int node, struct child *child, struct vtime **v,
-	struct err *e)
+int node_start_in_vtime(const struct router *r, int64_t now, int node, const struct node_door *door,
+	struct child *child, struct vtime **v, struct err *e)
 {
-	struct vtime_place place = { .vtime = v, .seed = router_next_seed(r, node), .now = now, .turns = r->cluster->turns,
-		.name = lane_name(r->cluster->lanes, node) };
-	return start(r, node, node_env(r, now, node, NULL, true), &place, child, e);
+	const struct cluster *c = r->cluster;
+	struct vtime_place place = { .vtime = v, .spec = { .is_heard = true, .seed = router_next_seed(r, node), .now_ns = now,
+		.turns = c->turns, .name = lane_name(c->lanes, node), .net = door->net, .host = node } };
+	return start(r, node, node_env(r, now, node, door, true), &place, child, e);
 }
 
 bool node_hoards(const struct cluster *c, const struct child *child, int node, char why[HOARD_TEXT_MAX])

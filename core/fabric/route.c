@@ -203,6 +203,13 @@ static void release_held(struct router *r, int64_t now, int node)
 	h->n = 0;
 }
 
+void router_ready(struct router *r, int64_t now, int node)
+{
+	r->node[node].phase = NODE_READY;
+	router_say(r, now, EVENT_READY, node, 0, SLICE_NONE);
+	release_held(r, now, node);
+}
+
 void router_exit(struct router *r, int64_t now, int node, int64_t status, struct slice text)
 {
 	struct route_node *n = &r->node[node];
@@ -301,11 +308,8 @@ static void reply_line(struct router *r, int64_t now, int node, int client, cons
 		.msg = ++r->messages, .arg = e->in_reply_to, .text = arena_copy(r->cluster->arena, e->body),
 		.type = type_of(r, e->type), .why = altered };
 	if (n->phase == NODE_INIT && client == lane_client(r->cluster->lanes, 0) && e->in_reply_to == INIT_MSG_ID &&
-	    slice_is(e->type, "init_ok")) {
-		n->phase = NODE_READY;
-		router_say(r, now, EVENT_READY, node, 0, SLICE_NONE);
-		release_held(r, now, node);
-	}
+	    slice_is(e->type, "init_ok"))
+		router_ready(r, now, node);
 }
 
 /* What a traitor says, or keeps back; NULL: the node has said it. */
@@ -390,15 +394,30 @@ bool router_line(struct router *r, int64_t now, int node, struct slice line)
 
 /* --- messages to a node --- */
 
+static int send_item(struct router *r, int64_t now, const struct link_item *item, int64_t in_reply_to)
+{
+	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_SEND, .src = item->src, .dst = item->dst,
+		.msg = item->msg, .arg = in_reply_to, .text = item->body, .type = item->type };
+	int copies = link_send(r->link, now, item);
+	if (copies == 0)
+		drop(r, now, item, DROP_LOSS);
+	return copies;
+}
+
+int router_send(struct router *r, int64_t now, struct link_item item, struct slice type)
+{
+	item.msg = ++r->messages;
+	item.type = type_of(r, type);
+	item.body = arena_copy(r->cluster->arena, item.body);
+	return send_item(r, now, &item, -1);
+}
+
 uint64_t router_post(struct router *r, int64_t now, const struct parcel *p)
 {
 	struct link_item item = { .kind = ITEM_MESSAGE, .msg = ++r->messages, .src = (int16_t)p->src, .dst = (int16_t)p->node,
 		.body = p->body, .type = p->type };
 	if (lane_is_service(r->cluster->lanes, p->src)) {
-		*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_SEND, .src = item.src, .dst = item.dst, .msg = item.msg,
-			.arg = p->in_reply_to, .text = p->body, .type = item.type };
-		if (link_send(r->link, now, &item) == 0)
-			drop(r, now, &item, DROP_LOSS);
+		send_item(r, now, &item, p->in_reply_to);
 	} else {
 		item.due_ns = now;
 		link_put(r->link, &item);
@@ -481,6 +500,17 @@ static bool deliver_to_node(struct router *r, int64_t now, struct link_item *ite
 	return true;
 }
 
+bool router_arrive(struct router *r, int64_t now, const struct link_item *item)
+{
+	if (link_is_cut(r->link, item->src, item->dst)) {
+		drop(r, now, item, DROP_CUT);
+		return false;
+	}
+	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_RECV, .why = item->doubled,
+		.src = item->src, .dst = item->dst, .msg = item->msg, .type = item->type, .arg = -1 };
+	return true;
+}
+
 bool router_deliver(struct router *r, int64_t now, const struct link_item *due, int *node, struct slice *line)
 {
 	struct link_item item = *due;
@@ -488,12 +518,6 @@ bool router_deliver(struct router *r, int64_t now, const struct link_item *due, 
 		return deliver_timer(r, now, &item, node, line);
 	if (lane_is_node(r->cluster->lanes, item.dst))
 		return deliver_to_node(r, now, &item, node, line);
-	/* to a service: the run answers */
-	if (link_is_cut(r->link, item.src, item.dst)) {
-		drop(r, now, &item, DROP_CUT);
-		return false;
-	}
-	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_RECV, .why = item.doubled,
-		.src = item.src, .dst = item.dst, .msg = item.msg, .type = item.type, .arg = -1 };
+	router_arrive(r, now, &item); /* at a service: the run answers */
 	return false;
 }

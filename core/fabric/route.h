@@ -77,6 +77,8 @@ void router_bad(struct router *, int64_t now, int node, enum bad why, struct sli
 uint64_t router_next_seed(const struct router *, int node);
 /* The init line for a node that was just started; borrowed until the next call. Events: START, then CALL. */
 struct slice router_start(struct router *, int64_t now, int node);
+/* It has answered init, or listens. */
+void router_ready(struct router *, int64_t now, int node);
 /* A line that a node wrote. True when it says done (lockstep only). */
 bool router_line(struct router *, int64_t now, int node, struct slice line);
 void router_log(struct router *, int64_t now, int node, struct slice line);
@@ -85,6 +87,11 @@ void router_exit(struct router *, int64_t now, int node, int64_t status, struct 
 void router_pause(struct router *, int64_t now, int node, bool pause);
 /* A message from a client or a service. Returns its number. */
 uint64_t router_post(struct router *, int64_t now, const struct parcel *);
+/* What goes from node to node and is no line: it gets a number and a SEND, and its body is copied. Returns how many
+ * copies are under way. */
+int router_send(struct router *, int64_t now, struct link_item, struct slice type);
+/* An item is due that no node is to read: its RECV; false: its DROP, by a cut. */
+bool router_arrive(struct router *, int64_t now, const struct link_item *);
 /* Handles an item that is due. When a line must be written to a node, returns true with the node and the line
  * (borrowed until the next call). */
 bool router_deliver(struct router *, int64_t now, const struct link_item *, int *node, struct slice *line);

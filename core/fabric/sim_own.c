@@ -14,7 +14,8 @@
 #include "guard.h"
 #include "proc_tree.h"
 
-enum { LEAST_TURN_NS = 1000 };
+/* What it writes to a socket leaves when its turn is over: so that is short. */
+enum { LEAST_TURN_NS = 1000, SOCKETS_TURN_NS = 100000 };
 /* So many ticks in which it only sleeps say the same. */
 enum { ASLEEP_TICKS = 2, ANSWER_BYTES = 1 << 20 /* of an answer to init, and all that is written with it */ };
 
@@ -49,12 +50,19 @@ static enum manner manner_of(struct fabric *f, int node)
 int own_start(struct fabric *f, int node, struct err *e)
 {
 	struct child *c = &f->child[node];
+	struct node_door door = sim_net_door(f, node);
 	f->own[node] = (struct own){ .wake = f->now };
-	if (node_start_in_vtime(&f->router, f->now, node, c, &f->own[node].vtime, e) != 0)
+	if (node_start_in_vtime(&f->router, f->now, node, &door, c, &f->own[node].vtime, e) != 0)
 		return -1;
 	fcntl(c->out, F_SETFL, fcntl(c->out, F_GETFL) | O_NONBLOCK);
 	f->router.node[node].keeps_time = true;
 	return 0;
+}
+
+void own_stir(struct fabric *f, int node)
+{
+	vtime_wrote(f->own[node].vtime, f->child[node].in);
+	f->own[node].wake = f->now;
 }
 
 void own_wake(struct fabric *f, int node, struct slice line)
@@ -64,8 +72,7 @@ void own_wake(struct fabric *f, int node, struct slice line)
 		sim_end_node(f, node, "does not read its stdin, and was ended");
 		return;
 	}
-	vtime_wrote(f->own[node].vtime, c->in);
-	f->own[node].wake = f->now;
+	own_stir(f, node);
 }
 
 /* As if it had been started so. What its first life has done to its folder is undone, and its init said again. */
@@ -119,6 +126,10 @@ static void take_lines(struct fabric *f, int node)
 	if (own->second != f->now / NS_PER_S)
 		*own = (struct own){ .vtime = own->vtime, .wake = own->wake, .second = f->now / NS_PER_S, .doubted = own->doubted };
 	while ((kind = line_next(&c->out_buf, LINE_MAX_BYTES, false, &line)) != LINE_NONE) {
+		if (f->net) {
+			router_log(&f->router, f->now, node, line);
+			continue;
+		}
 		if (kind == LINE_TOO_LONG)
 			router_bad(&f->router, f->now, node, BAD_TOO_LONG, line);
 		else
@@ -161,22 +172,33 @@ static void has_ended(struct fabric *f, int node)
 	hear(f, node);
 	if (!c->pid)
 		return;
-	if (line_next(&c->out_buf, LINE_MAX_BYTES, true, &line) == LINE_LAST)
+	bool unfinished = line_next(&c->out_buf, LINE_MAX_BYTES, true, &line) == LINE_LAST;
+	if (unfinished && f->net)
+		router_log(&f->router, f->now, node, line);
+	else if (unfinished)
 		router_bad(&f->router, f->now, node, BAD_NO_NEWLINE, line);
 	c->status = vtime_status(f->own[node].vtime);
 	c->reaped = true;
 	sim_ended(f, node, "stdout");
 }
 
+/* Until when it must have answered init. How long a server may take to listen is the judge's matter. */
+static int64_t init_limit(const struct fabric *f, int node)
+{
+	const struct route_node *n = &f->router.node[node];
+	return n->phase == NODE_INIT && !f->net ? n->init_sent_ns + f->cluster.init_limit_ns : INT64_MAX;
+}
+
 /* Until somebody else is due. What it writes has the time of its clock, which may be a little ahead. */
 static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns)
 {
 	struct own *own = &f->own[node];
-	const struct route_node *n = &f->router.node[node];
+	if (f->net && horizon > f->now + SOCKETS_TURN_NS)
+		horizon = f->now + SOCKETS_TURN_NS;
 	if (horizon < f->now + LEAST_TURN_NS)
 		horizon = f->now + LEAST_TURN_NS;
 	enum vtime_state state = vtime_run(own->vtime, f->now, horizon);
-	int64_t at = state == VTIME_SPOKE ? vtime_said(own->vtime) : f->now;
+	int64_t at = state == VTIME_SPOKE ? vtime_said(own->vtime) : f->net ? vtime_now(own->vtime) : f->now;
 	f->now = at < f->now ? f->now : at > until_ns ? until_ns : at;
 	own->wake = state == VTIME_SPOKE ? f->now : state == VTIME_BUSY ? vtime_now(own->vtime) : vtime_next(own->vtime);
 	f->ran_last = -1;
@@ -185,7 +207,7 @@ static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns)
 		has_ended(f, node);
 	else if (state == VTIME_SPOKE)
 		hear(f, node);
-	else if (n->phase == NODE_INIT && f->now >= n->init_sent_ns + f->cluster.init_limit_ns)
+	else if (f->now >= init_limit(f, node))
 		sim_end_node(f, node, "did not answer init, and was ended");
 	if (own->vtime && ++f->steps % HOARD_CHECK == 0)
 		sim_hoards(f, node);
@@ -193,10 +215,9 @@ static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns)
 
 static int64_t due_at(const struct fabric *f, int node)
 {
-	const struct route_node *n = &f->router.node[node];
-	if (!f->own[node].vtime || n->paused)
+	if (!f->own[node].vtime || f->router.node[node].paused)
 		return INT64_MAX;
-	int64_t limit = n->phase == NODE_INIT ? n->init_sent_ns + f->cluster.init_limit_ns : INT64_MAX;
+	int64_t limit = init_limit(f, node);
 	return f->own[node].wake < limit ? f->own[node].wake : limit;
 }
 

@@ -27,8 +27,6 @@ enum test_kind { TEST_SAFETY, TEST_LIVENESS, TEST_EFFICIENCY, TEST_TIMING };
 
 /* What a test needs of a fabric. */
 enum {
-	NEEDS_WALL_CLOCK = 1,
-	NEEDS_SOCKETS = 2,
 	NEEDS_BITE = 4, /* its cuts and losses must have touched a message, else there is no verdict */
 	MAY_MISS = 8,   /* nothing is said when they touched none: a right node may send nothing */
 	ASKS_NOTHING = 16 /* it makes no requests, and judges by reports alone */

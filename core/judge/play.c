@@ -948,10 +948,9 @@ bool play_skips(struct play *p, int stream, uint32_t *ordinal)
 
 /* --- for sockets --- */
 
-int play_dial(struct play *p, int node, struct sockaddr_in *to)
+int play_dial(struct play *p, int node, struct dialled *d)
 {
-	errno = EOPNOTSUPP;
-	return p->ops->dial ? p->ops->dial(p->fabric, node, to) : -1;
+	return p->ops->dial(p->fabric, node, d);
 }
 
 int64_t play_storage_bytes(const struct play *p, int node)

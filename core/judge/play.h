@@ -144,7 +144,7 @@ void play_forget_json(struct play *);
 
 /* --- for sockets --- */
 /* The fabric's dial. */
-int play_dial(struct play *, int node, struct sockaddr_in *to);
+int play_dial(struct play *, int node, struct dialled *);
 /* The run's place for its connections, NULL at first; run.c calls socks_free on it at the end. */
 struct socks **play_socks(struct play *);
 

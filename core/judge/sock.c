@@ -10,13 +10,17 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "net.h"
 #include "play.h"
 
 enum { READ_CHUNK = 64 << 10, READS_PER_STEP = 8, RECV_MS_MAX = 24 * 3600 * 1000 };
+/* Virtual time between two looks: little while something moves, and an eighth more each time that nothing has. */
+enum { LOOK_LEAST_NS = 100000 };
 
 struct sock {
 	struct socks *set; /* borrowed: the run's */
 	int fd;            /* -1: closed */
+	struct dialled way;
 	int id, node;
 	int error;
 	uint8_t state;     /* enum sock_state */
@@ -33,6 +37,7 @@ struct sock {
 };
 
 struct socks {
+	struct play *play;  /* borrowed */
 	struct sock **live; /* owned array of borrowed: those with a descriptor */
 	size_t n, cap;
 	struct pollfd *fds; /* owned; cap of them */
@@ -47,6 +52,7 @@ static struct socks *set_of(struct play *p)
 	struct socks **place = play_socks(p);
 	if (!*place) {
 		struct socks *set = xcalloc(1, sizeof *set);
+		set->play = p;
 		set->next_id = 1;
 		set->run_ns = play_now(p);
 		set->clock_ns = clock_ns();
@@ -109,11 +115,15 @@ void socks_free(struct socks *set)
 
 /* --- the trace --- */
 
+/* On the run's clock. A real one has gone on since the engine looked at it. */
+static int64_t set_now(const struct socks *set)
+{
+	return play_time_is_exact(set->play) ? play_now(set->play) : set->run_ns + (clock_ns() - set->clock_ns);
+}
+
 static void pump(struct play *p)
 {
-	struct socks *set = set_of(p);
-	int64_t now = set->run_ns + (clock_ns() - set->clock_ns);
-	int64_t shown = play_now(p);
+	int64_t now = set_now(set_of(p)), shown = play_now(p);
 	play_pump(p, now > shown ? now : shown);
 }
 
@@ -182,7 +192,7 @@ static const char *keep(struct play *p, struct buf *b)
 static void sock_break(struct sock *s, int error)
 {
 	s->state = SOCK_BROKEN;
-	s->error = error;
+	s->error = s->way.socket && s->way.socket->error ? s->way.socket->error : error;
 	drop_queue(s);
 }
 
@@ -195,7 +205,11 @@ static void connect_done(struct sock *s)
 {
 	int error = 0;
 	socklen_t n = sizeof error;
-	if (getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &error, &n) < 0)
+	if (s->way.socket && s->way.socket->state == NET_CONNECTS && !net_has_failed(s->way.socket))
+		return;
+	if (s->way.socket)
+		error = net_has_failed(s->way.socket) ? ECONNREFUSED : 0;
+	else if (getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &error, &n) < 0)
 		error = errno;
 	if (error)
 		sock_break(s, error);
@@ -239,6 +253,16 @@ static void sock_push(struct sock *s)
 	}
 }
 
+/* The descriptor of a simulated socket says the same for a FIN and for a reset. */
+static void sock_end(struct sock *s)
+{
+	int error = s->way.socket ? net_end_of_input(s->way.socket) : 0;
+	if (error)
+		sock_break(s, error);
+	else
+		s->state = SOCK_EOF;
+}
+
 static void sock_pull(struct sock *s)
 {
 	for (int i = 0; i < READS_PER_STEP && wants_to_read(s); i++) {
@@ -250,7 +274,7 @@ static void sock_pull(struct sock *s)
 			s->in.n += (size_t)n;
 			s->set->kept += (size_t)n;
 		} else if (n == 0) {
-			s->state = SOCK_EOF;
+			sock_end(s);
 		} else {
 			if (!is_moment(errno))
 				sock_break(s, errno);
@@ -270,8 +294,8 @@ static short wanted_events(const struct sock *s)
 }
 
 /* Waits until something can move, and moves it. Connections that want nothing are left out: poll would report
- * their hang-up again and again. */
-static void socks_step(struct socks *set, int timeout_ms)
+ * their hang-up again and again. False: nothing could. */
+static bool socks_step(struct socks *set, int timeout_ms)
 {
 	nfds_t n = 0;
 	for (size_t i = 0; i < set->n; i++) {
@@ -282,7 +306,7 @@ static void socks_step(struct socks *set, int timeout_ms)
 		set->polled[n++] = set->live[i];
 	}
 	if (poll(set->fds, n, timeout_ms) <= 0)
-		return;
+		return false;
 	for (nfds_t i = 0; i < n; i++) {
 		struct sock *s = set->polled[i];
 		if (!set->fds[i].revents)
@@ -293,10 +317,28 @@ static void socks_step(struct socks *set, int timeout_ms)
 			sock_push(s);
 		sock_pull(s);
 	}
+	return true;
+}
+
+/* The nodes run only while the engine does. */
+static bool wait_in_virtual_time(struct play *p, bool (*cond)(void *arg), void *arg, int64_t limit_ms)
+{
+	int64_t end = play_now(p) + limit_ms * NS_PER_MS, pause = LOOK_LEAST_NS;
+	for (pump(p);; pause += pause / 8) {
+		if (socks_step(set_of(p), 0))
+			pause = LOOK_LEAST_NS;
+		if (cond(arg))
+			return true;
+		if (play_now(p) >= end)
+			return false;
+		play_pump(p, play_now(p) + pause < end ? play_now(p) + pause : end);
+	}
 }
 
 bool play_sock_wait(struct play *p, bool (*cond)(void *arg), void *arg, int64_t limit_ms)
 {
+	if (play_time_is_exact(p))
+		return wait_in_virtual_time(p, cond, arg, limit_ms);
 	struct socks *set = set_of(p);
 	int64_t end = clock_ns() + limit_ms * NS_PER_MS;
 	int64_t pumped = 0;
@@ -329,18 +371,19 @@ static struct sock *connect_begin(struct play *p, int node, int receive_buffer)
 	struct sock *s = arena_zero(play_arena(p), sizeof *s);
 	*s = (struct sock){ .set = set, .fd = -1, .id = set->next_id++, .node = node };
 	snprintf(s->name, sizeof s->name, "c%d", s->id);
-	struct sockaddr_in to;
-	s->fd = play_dial(p, node, &to);
+	s->fd = play_dial(p, node, &s->way);
 	if (s->fd < 0) {
 		sock_break(s, errno);
 		return s;
 	}
 	set_add(set, s);
+	if (s->way.socket)
+		return s;
 	no_delay(s->fd);
 	/* Before connecting: the size decides the window that is offered. */
 	if (receive_buffer > 0)
 		setsockopt(s->fd, SOL_SOCKET, SO_RCVBUF, &receive_buffer, sizeof receive_buffer);
-	if (connect(s->fd, (const struct sockaddr *)&to, sizeof to) == 0)
+	if (connect(s->fd, (const struct sockaddr *)&s->way.to, sizeof s->way.to) == 0)
 		s->state = SOCK_OPEN;
 	else if (errno != EINPROGRESS && errno != EINTR)
 		sock_break(s, errno);
@@ -493,7 +536,7 @@ uint64_t play_sock_moved(const struct sock *s)
 static bool is_stalled(void *arg)
 {
 	struct stall *st = arg;
-	int64_t now = clock_ns();
+	int64_t now = set_now(st->s->set);
 	uint64_t moved = play_sock_moved(st->s);
 	if (moved != st->moved) {
 		st->moved = moved;
@@ -504,7 +547,7 @@ static bool is_stalled(void *arg)
 
 void play_sock_stall(struct play *p, struct sock *s, int64_t stall_ms, int64_t limit_ms)
 {
-	struct stall st = { s, play_sock_moved(s), clock_ns(), stall_ms * NS_PER_MS };
+	struct stall st = { s, play_sock_moved(s), set_now(s->set), stall_ms * NS_PER_MS };
 	play_sock_wait(p, is_stalled, &st, limit_ms);
 	if (sock_queued(s) > 0)
 		tell(p, s, "can send no more for now: %zu bytes wait", sock_queued(s));
@@ -531,10 +574,10 @@ static bool is_received(void *arg)
 	if (w->n > 0 && got.n >= w->n)
 		return true;
 	if (got.n == w->scanned)
-		return clock_ns() - w->since_ns >= w->idle_ns;
+		return set_now(w->s->set) - w->since_ns >= w->idle_ns;
 	bool found = w->newline && memchr(got.s + w->scanned, '\n', got.n - w->scanned) != NULL;
 	w->scanned = got.n;
-	w->since_ns = clock_ns();
+	w->since_ns = set_now(w->s->set);
 	return found;
 }
 
@@ -561,7 +604,7 @@ static void tell_received(struct play *p, struct sock *s, int64_t idle_ms)
 
 static void recv_wait(struct play *p, struct want *w, int64_t idle_ms)
 {
-	w->since_ns = clock_ns();
+	w->since_ns = set_now(w->s->set);
 	w->idle_ns = idle_ms * NS_PER_MS;
 	play_sock_wait(p, is_received, w, RECV_MS_MAX);
 	tell_received(p, w->s, idle_ms);
@@ -613,6 +656,8 @@ static bool end_has_arrived(void *arg)
 	const struct sock *s = arg;
 	struct tcp_info info = { 0 };
 	socklen_t n = sizeof info;
+	if (s->way.socket)
+		return s->state != SOCK_OPEN || net_end_has_arrived(s->way.socket);
 	return s->state != SOCK_OPEN || getsockopt(s->fd, IPPROTO_TCP, TCP_INFO, &info, &n) != 0 ||
 		(info.tcpi_state != TCP_ESTABLISHED && info.tcpi_state != TCP_FIN_WAIT1);
 }
@@ -628,7 +673,10 @@ void play_sock_reset(struct play *p, struct sock *s)
 	if (s->fd < 0)
 		return;
 	struct linger at_once = { .l_onoff = 1, .l_linger = 0 };
-	setsockopt(s->fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
+	if (s->way.socket)
+		net_reset(s->way.net, s->way.socket);
+	else
+		setsockopt(s->fd, SOL_SOCKET, SO_LINGER, &at_once, sizeof at_once);
 	sock_shut(s);
 	tell(p, s, "reset the connection");
 }

@@ -57,6 +57,13 @@ int memory_put(const struct thread *t, uint64_t at, const void *from, size_t n)
 	return done == (ssize_t)n ? 0 : -1;
 }
 
+uint64_t scratch_put(const struct thread *t, const void *from, size_t n)
+{
+	if (t->of->image) /* else it has ended in the call before */
+		memcpy(t->of->image->page->scratch, from, n);
+	return SCRATCH_AT;
+}
+
 void vtime_doubts(struct vtime *v, const char *fmt, ...)
 {
 	va_list ap;
@@ -382,10 +389,10 @@ int thread_await(struct vtime *v, struct thread *t)
 static void name_call(pid_t tid, char *name, size_t size)
 {
 	static const struct { int nr; const char *name; } others[] = {
-		{ SYS_flock, "flock" }, { SYS_fcntl, "fcntl" }, { SYS_connect, "connect" }, { SYS_semop, "semop" },
+		{ SYS_flock, "flock" }, { SYS_fcntl, "fcntl" }, { SYS_semop, "semop" },
 		{ SYS_semtimedop, "semtimedop" }, { SYS_msgrcv, "msgrcv" }, { SYS_msgsnd, "msgsnd" }, { SYS_open, "open" },
 		{ SYS_mq_timedreceive, "mq_timedreceive" }, { SYS_mq_timedsend, "mq_timedsend" }, { SYS_openat, "openat" },
-		{ SYS_recvmmsg, "recvmmsg" }, { SYS_sendmmsg, "sendmmsg" }, { SYS_splice, "splice" }, { SYS_sendfile, "sendfile" },
+		{ SYS_splice, "splice" }, { SYS_sendfile, "sendfile" },
 		{ SYS_fsync, "fsync" }, { SYS_execve, "execve" }, { SYS_ioctl, "ioctl" }, { SYS_close, "close" },
 		{ SYS_pwrite64, "pwrite" }, { SYS_tee, "tee" }, { SYS_vmsplice, "vmsplice" }, { SYS_io_getevents, "io_getevents" },
 	};
@@ -482,17 +489,17 @@ static struct pending pending_read(pid_t tid)
 
 static void look_again(struct vtime *v, struct thread *t)
 {
-	if (call_find(t->nr)->begin(v, t) == GOES)
+	if (call_try(v, t) == GOES)
 		thread_ready(v, t);
 }
 
-/* A signal that it catches, or dies of, ends what it waits in. */
-static bool is_roused(const struct thread *t)
+/* A signal that it catches, or dies of, ends what it waits in. `masked`: by the mask of its call, not by its own. */
+static bool is_roused(const struct thread *t, bool masked)
 {
 	const uint64_t harmless = signal_bit(SIGCHLD) | signal_bit(SIGURG) | signal_bit(SIGWINCH) | signal_bit(SIGCONT) |
 		signal_bit(SIGSTOP) | signal_bit(SIGTSTP) | signal_bit(SIGTTIN) | signal_bit(SIGTTOU);
 	struct pending p = pending_read(t->tid);
-	uint64_t blocked = t->state == SIGNAL && t->has_mask ? t->mask : p.blocked;
+	uint64_t blocked = masked ? t->mask : p.blocked;
 	return (p.waiting & ~blocked & (p.caught | ~(p.ignored | harmless))) != 0;
 }
 
@@ -502,24 +509,32 @@ static void break_off(struct vtime *v, struct thread *t)
 		thread_ready(v, t); /* the kernel does not let it wait now */
 		return;
 	}
+	if (t->has_mask && !is_roused(t, false)) { /* only inside of its call does the kernel let the signal in */
+		regs_rewind(t);
+		t->repeats = true;
+		thread_ready(v, t);
+		return;
+	}
 	if (t->state == SLEEP)
 		call_tell_rest(v, t);
-	t->broken_off = true;
-	thread_finish(v, t, -EINTR);
+	t->broken_off = t->done == 0; /* else it says how far it came */
+	thread_finish(v, t, t->done ? (long)t->done : -EINTR);
 }
 
 /* After somebody may have got a signal: who is to have it first, or NULL. */
 static struct thread *signals_look(struct vtime *v)
 {
 	for (size_t i = 0; i < v->threads; i++) {
-		const struct thread *t = v->thread[i];
-		if (t->state != GONE && t->state != LEFT && pending_read(t->tid).dies)
+		struct thread *t = v->thread[i];
+		struct pending p = t->state == GONE || t->state == LEFT ? (struct pending){ 0 } : pending_read(t->tid);
+		t->has_signal = p.waiting != 0;
+		if (p.dies)
 			process_reap(v, t->of);
 	}
 	for (size_t i = 0; i < v->threads; i++) {
 		struct thread *t = v->thread[i];
 		bool waits = t->state == FUTEX || t->state == SLEEP || t->state == SIGNAL || t->state == LOOK;
-		if (!waits || !is_roused(t))
+		if (!waits || !t->has_signal || !is_roused(t, t->has_mask))
 			continue;
 		if (t->state == LOOK) /* what it waits for may have come before the signal */
 			look_again(v, t);
@@ -619,7 +634,7 @@ static void turn(struct vtime *v, struct thread *t)
 
 static bool may_look(const struct vtime *v, const struct thread *t)
 {
-	return t->state == LOOK && (t->looked != v->events || t->deadline <= v->now);
+	return t->state == LOOK && (t->looked != *t->watched || t->deadline <= v->now);
 }
 
 static struct thread *choose(struct vtime *v)
@@ -752,6 +767,8 @@ struct vtime *vtime_start(const struct vtime_spec *spec)
 	v->seed = spec->seed;
 	v->turns = spec->turns;
 	v->name = spec->name;
+	v->net = spec->net;
+	v->host = spec->host;
 	v->next_id = (int)(rng_derive(spec->seed, 5) >> 40); /* no two lives of a node have the same number */
 	chance_begin(v, 1);
 	v->now = v->idled = MONOTONIC_BASE + spec->now_ns;
@@ -780,6 +797,13 @@ int64_t vtime_next(const struct vtime *v)
 void vtime_wrote(struct vtime *v, int in)
 {
 	v->in = in;
+	v->events++;
+}
+
+void vtime_signal(struct vtime *v, int signal)
+{
+	kill(v->first->pid, signal);
+	v->signalled = true;
 	v->events++;
 }
 

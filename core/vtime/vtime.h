@@ -28,6 +28,7 @@
 #define VTIME_EPOCH_S INT64_C(1767225600) /* time 0 by the clock that tells the date: 2026 begins */
 
 struct vtime;
+struct net;
 
 enum vtime_state { VTIME_QUIET, VTIME_BUSY, VTIME_SPOKE, VTIME_ENDED };
 
@@ -41,6 +42,8 @@ struct vtime_spec {
 	int64_t now_ns;
 	struct turns *turns; /* NULL: nobody counts them */
 	const char *name;  /* for that; or NULL */
+	struct net *net;   /* where its TCP and UDP go (net.h); NULL: to the machine's network, in real time */
+	int host;          /* its number there */
 	/* Makes the process in another way than by fork: a child of ours, which calls vtime_enter. -1: errno says why. */
 	pid_t (*make)(void *ctx, const struct vtime_spec *);
 	void *ctx;
@@ -51,8 +54,11 @@ struct vtime *vtime_start(const struct vtime_spec *);
 pid_t vtime_pid(const struct vtime *);
 /* Lets it run from `now` until one of the above, or its clock reaches the horizon. */
 enum vtime_state vtime_run(struct vtime *, int64_t now_ns, int64_t horizon_ns);
-/* Something was written to its stdin, or read from its stdout. `in`: our end of its stdin, or -1. */
+/* Something was written to its stdin, read from its stdout, or done to its sockets.
+ * `in`: our end of its stdin, or -1. */
 void vtime_wrote(struct vtime *, int in);
+/* To its first process, which gets it in the next vtime_run. */
+void vtime_signal(struct vtime *, int signal);
 /* Its own clock: never behind what it was given. */
 int64_t vtime_now(const struct vtime *);
 int64_t vtime_said(const struct vtime *);

@@ -23,7 +23,7 @@ enum fate call_goes(struct vtime *v, struct thread *t)
 	return OVER;
 }
 
-static enum fate over(struct vtime *v, struct thread *t, long result)
+enum fate call_over(struct vtime *v, struct thread *t, long result)
 {
 	thread_finish(v, t, result);
 	return OVER;
@@ -31,9 +31,10 @@ static enum fate over(struct vtime *v, struct thread *t, long result)
 
 enum fate call_looked(struct vtime *v, struct thread *t, bool found, long result, long late)
 {
-	if (found || t->deadline <= v->now)
-		return over(v, t, found ? result : late);
+	if (found || t->deadline <= v->now || t->state == GONE)
+		return call_over(v, t, found ? result : late);
 	t->state = LOOK;
+	t->watched = &v->events;
 	t->looked = v->events;
 	t->again = true;
 	return WAITS;
@@ -138,7 +139,7 @@ static enum fate begin_clock(struct vtime *v, struct thread *t)
 		span_put(t, t->arg[0], now, NS_PER_US);
 	else if (t->arg[0])
 		memory_put(t, t->arg[0], &(int64_t){ now / NS_PER_S }, 8);
-	return over(v, t, t->nr == SYS_time ? now / NS_PER_S : 0);
+	return call_over(v, t, t->nr == SYS_time ? now / NS_PER_S : 0);
 }
 
 static enum fate begin_times(struct vtime *v, struct thread *t)
@@ -147,13 +148,13 @@ static enum fate begin_times(struct vtime *v, struct thread *t)
 	struct tms spent = { .tms_utime = worked(v) / (NS_PER_S / TICKS_PER_S) };
 	if (t->arg[0])
 		memory_put(t, t->arg[0], &spent, sizeof spent);
-	return over(v, t, v->now / (NS_PER_S / TICKS_PER_S));
+	return call_over(v, t, v->now / (NS_PER_S / TICKS_PER_S));
 }
 
 static enum fate begin_rusage(struct vtime *v, struct thread *t)
 {
 	struct rusage spent = { .ru_utime = { worked(v) / NS_PER_S, worked(v) % NS_PER_S / NS_PER_US } };
-	return over(v, t, memory_put(t, t->arg[1], &spent, sizeof spent) == 0 ? 0 : -EFAULT);
+	return call_over(v, t, memory_put(t, t->arg[1], &spent, sizeof spent) == 0 ? 0 : -EFAULT);
 }
 
 /* The machine's memory is told, and nothing that changes. */
@@ -165,7 +166,7 @@ static enum fate begin_sysinfo(struct vtime *v, struct thread *t)
 		calm.freeram = real.totalram / 2;
 		calm.mem_unit = real.mem_unit;
 	}
-	return over(v, t, memory_put(t, t->arg[0], &calm, sizeof calm) == 0 ? 0 : -EFAULT);
+	return call_over(v, t, memory_put(t, t->arg[0], &calm, sizeof calm) == 0 ? 0 : -EFAULT);
 }
 
 static enum fate begin_getcpu(struct vtime *v, struct thread *t)
@@ -173,7 +174,7 @@ static enum fate begin_getcpu(struct vtime *v, struct thread *t)
 	for (int i = 0; i < 2; i++)
 		if (t->arg[i])
 			memory_put(t, t->arg[i], &(int){ 0 }, sizeof(int));
-	return over(v, t, 0);
+	return call_over(v, t, 0);
 }
 
 /* One on every machine, and two with each fourth seed. Where Go is told of one, it runs its goroutines one after the
@@ -182,15 +183,15 @@ static enum fate begin_affinity(struct vtime *v, struct thread *t)
 {
 	uint64_t mask = v->seed % 4 == 0 ? 3 : 1;
 	if (t->arg[1] < sizeof mask)
-		return over(v, t, -EINVAL);
-	return over(v, t, memory_put(t, t->arg[2], &mask, sizeof mask) == 0 ? (long)sizeof mask : -EFAULT);
+		return call_over(v, t, -EINVAL);
+	return call_over(v, t, memory_put(t, t->arg[2], &mask, sizeof mask) == 0 ? (long)sizeof mask : -EFAULT);
 }
 
 static enum fate begin_yield(struct vtime *v, struct thread *t)
 {
 	idle_pass(v, t);
 	v->gives_way = true;
-	return over(v, t, 0);
+	return call_over(v, t, 0);
 }
 
 /* --- chance --- */
@@ -210,7 +211,7 @@ void chance_put(struct vtime *v, struct thread *t, uint64_t at, uint64_t n)
 static enum fate begin_random(struct vtime *v, struct thread *t)
 {
 	chance_put(v, t, t->arg[0], t->arg[1]);
-	return over(v, t, (long)t->arg[1]);
+	return call_over(v, t, (long)t->arg[1]);
 }
 
 /* --- numbers of processes --- */
@@ -238,7 +239,7 @@ static uint64_t real_of(const struct vtime *v, uint64_t arg)
 
 static enum fate begin_own_id(struct vtime *v, struct thread *t)
 {
-	return over(v, t, t->nr == SYS_gettid ? t->id : t->nr == SYS_getppid ? t->of->parent : t->of->id);
+	return call_over(v, t, t->nr == SYS_gettid ? t->id : t->nr == SYS_getppid ? t->of->parent : t->of->id);
 }
 
 /* `detail`: how many of the first arguments are such numbers. Its result is one, too, when it is greater than 0. */
@@ -249,7 +250,7 @@ static enum fate begin_ids(struct vtime *v, struct thread *t)
 	for (int i = 0; i < call_find(t->nr)->detail; i++)
 		arg[i] = real_of(v, arg[i]);
 	long result = gate_call(v, t, t->nr, arg);
-	return over(v, t, result > 0 && t->nr != SYS_pidfd_open ? id_of(v, result) : result);
+	return call_over(v, t, result > 0 && t->nr != SYS_pidfd_open ? id_of(v, result) : result);
 }
 
 /* --- signals --- */
@@ -264,11 +265,15 @@ static enum fate begin_kill(struct vtime *v, struct thread *t)
 	return call_goes(v, t);
 }
 
+void call_mask(struct thread *t, uint64_t at)
+{
+	t->has_mask = at && memory_get(t, at, &t->mask, sizeof t->mask) == 0;
+}
+
 /* The kernel does it when a signal is there: then it does not wait. */
 static enum fate begin_await_signal(struct vtime *v, struct thread *t)
 {
-	t->mask = 0;
-	t->has_mask = t->nr == SYS_rt_sigsuspend && memory_get(t, t->arg[0], &t->mask, sizeof t->mask) == 0;
+	call_mask(t, t->nr == SYS_rt_sigsuspend ? t->arg[0] : 0);
 	t->state = SIGNAL;
 	v->signalled = true; /* it may be there already */
 	return WAITS;
@@ -356,19 +361,19 @@ static enum fate begin_alarm(struct vtime *v, struct thread *t)
 	int64_t left = m->due == VTIME_NEVER ? 0 : m->due - v->now, span = (int64_t)(uint32_t)t->arg[0] * NS_PER_S;
 	m->due = span ? v->now + span : VTIME_NEVER;
 	m->every = 0;
-	return over(v, t, (left + NS_PER_S - 1) / NS_PER_S);
+	return call_over(v, t, (left + NS_PER_S - 1) / NS_PER_S);
 }
 
 /* Timers that count processor time never ring: there is none here. */
 static enum fate begin_itimer(struct vtime *v, struct thread *t)
 {
 	if (t->arg[0] != ITIMER_REAL)
-		return over(v, t, 0);
+		return call_over(v, t, 0);
 	struct timer *m = timer_need(v, TIMER_ALARM, t->of, 0);
 	timer_tell(v, t, m, t->arg[t->nr == SYS_setitimer ? 2 : 1], NS_PER_US);
 	if (t->nr == SYS_setitimer && t->arg[1])
 		timer_set(v, t, m, t->arg[1], NS_PER_US, false);
-	return over(v, t, 0);
+	return call_over(v, t, 0);
 }
 
 struct timer *timer_of_fd(struct vtime *v, const struct thread *t, int fd)
@@ -381,13 +386,11 @@ static long timer_flag(struct vtime *v, struct thread *t, int fd, bool up)
 {
 	enum { MOMENT_MS = 100 };
 	const int64_t at_once[4] = { 0, 0, 0, up };
-	memcpy(t->of->image->page->scratch, at_once, sizeof at_once);
-	long r = GATE(v, t, SYS_timerfd_settime, (uint64_t)fd, 0, SCRATCH_AT, 0);
+	long r = GATE(v, t, SYS_timerfd_settime, (uint64_t)fd, 0, scratch_put(t, at_once, sizeof at_once), 0);
 	if (r != 0 || !up)
 		return r;
 	const struct pollfd readable = { .fd = fd, .events = POLLIN };
-	memcpy(t->of->image->page->scratch, &readable, sizeof readable);
-	GATE(v, t, SYS_poll, SCRATCH_AT, 1, MOMENT_MS);
+	GATE(v, t, SYS_poll, scratch_put(t, &readable, sizeof readable), 1, MOMENT_MS);
 	return 0;
 }
 
@@ -402,45 +405,45 @@ static enum fate begin_timerfd(struct vtime *v, struct thread *t)
 	int fd = (int)t->arg[0];
 	if (t->nr == SYS_timerfd_gettime) {
 		timer_tell(v, t, timer_find(v, TIMER_FD, t->of, fd), t->arg[1], 1);
-		return over(v, t, 0);
+		return call_over(v, t, 0);
 	}
 	long r = timer_flag(v, t, fd, false);
 	if (r != 0)
-		return over(v, t, r); /* it is no timer */
+		return call_over(v, t, r); /* it is no timer */
 	struct timer *m = timer_need(v, TIMER_FD, t->of, fd);
 	timer_tell(v, t, m, t->arg[3], 1);
 	timer_set(v, t, m, t->arg[2], 1, t->arg[1] & TIMER_ABSTIME);
-	return over(v, t, 0);
+	return call_over(v, t, 0);
 }
 
 static enum fate begin_timer_create(struct vtime *v, struct thread *t)
 {
 	struct sigevent how = { .sigev_notify = SIGEV_SIGNAL, .sigev_signo = SIGALRM };
 	if (t->arg[1] && memory_get(t, t->arg[1], &how, sizeof how) != 0)
-		return over(v, t, -EFAULT);
+		return call_over(v, t, -EFAULT);
 	int number = (int)v->timers + 1;
 	struct timer *m = timer_need(v, TIMER_POSIX, t->of, number);
 	m->signal = how.sigev_notify == SIGEV_NONE ? 0 : how.sigev_signo;
 	m->value = t->arg[1] ? (uint64_t)(uintptr_t)how.sigev_value.sival_ptr : (uint64_t)number;
 	m->tid = how.sigev_notify == SIGEV_THREAD_ID ? (pid_t)real_of(v, (uint64_t)how._sigev_un._tid) : t->of->pid;
 	memory_put(t, t->arg[2], &number, sizeof number);
-	return over(v, t, 0);
+	return call_over(v, t, 0);
 }
 
 static enum fate begin_timer(struct vtime *v, struct thread *t)
 {
 	struct timer *m = timer_find(v, TIMER_POSIX, t->of, (int)t->arg[0]);
 	if (!m)
-		return over(v, t, -EINVAL);
+		return call_over(v, t, -EINVAL);
 	if (t->nr == SYS_timer_getoverrun)
-		return over(v, t, 0);
+		return call_over(v, t, 0);
 	if (t->nr == SYS_timer_delete)
 		m->due = VTIME_NEVER;
 	else
 		timer_tell(v, t, m, t->arg[t->nr == SYS_timer_settime ? 3 : 1], 1);
 	if (t->nr == SYS_timer_settime)
 		timer_set(v, t, m, t->arg[2], 1, t->arg[1] & TIMER_ABSTIME);
-	return over(v, t, 0);
+	return call_over(v, t, 0);
 }
 
 static void ring(struct vtime *v, struct timer *m)
@@ -510,6 +513,17 @@ const struct system_call system_calls[] = {
 	{ SYS_epoll_wait, "epoll_wait", begin_epoll, 0, WORK },
 	{ SYS_epoll_pwait, "epoll_pwait", begin_epoll, 0, WORK },
 	{ SYS_epoll_pwait2, "epoll_pwait2", begin_epoll, 0, WORK },
+
+	{ SYS_socket, "socket", begin_new_socket, 0, WORK },
+	{ SYS_bind, "bind", call_goes, 0, WORK },
+	{ SYS_listen, "listen", call_goes, 0, WORK },
+	{ SYS_connect, "connect", call_goes, 0, WORK },
+	{ SYS_getsockname, "getsockname", call_goes, 0, 0 },
+	{ SYS_getpeername, "getpeername", call_goes, 0, 0 },
+	{ SYS_setsockopt, "setsockopt", call_goes, 0, 0 },
+	{ SYS_getsockopt, "getsockopt", call_goes, 0, 0 },
+	{ SYS_recvmmsg, "recvmmsg", call_goes, 0, WORK },
+	{ SYS_sendmmsg, "sendmmsg", call_goes, 0, WORK },
 
 	{ SYS_close, "close", begin_change, 0, 0 },
 	{ SYS_close_range, "close_range", begin_change, 0, 0 },
@@ -584,14 +598,21 @@ bool call_restarts(int nr)
 	for (size_t i = 0; c && i < ARRAY_LEN(those); i++)
 		if (c->begin == those[i])
 			return true;
-	return false;
+	return nr == SYS_connect;
+}
+
+enum fate call_try(struct vtime *v, struct thread *t)
+{
+	enum fate fate;
+	return v->net && socket_call(v, t, &fate) ? fate : call_find(t->nr)->begin(v, t);
 }
 
 enum fate call_begin(struct vtime *v, struct thread *t)
 {
 	const struct system_call *c = call_find(t->nr);
-	t->at_call = false;
-	if (!c)
+	bool repeats = t->repeats;
+	t->at_call = t->has_mask = t->repeats = false;
+	if (!c || repeats)
 		return GOES;
 	unsigned idle = t->idle;
 	turns_note(v, t);
@@ -599,10 +620,11 @@ enum fate call_begin(struct vtime *v, struct thread *t)
 		v->now += v->begun || !v->is_heard ? c->cost_ns : 0;
 		t->deadline = VTIME_NEVER;
 		t->done = 0;
-		if (t->traps_tsc && v->settled && c->begin != begin_await_signal)
+		if (t->traps_tsc && v->settled && c->begin != begin_await_signal && c->begin != call_goes)
 			tsc_release(t);
 	}
-	enum fate fate = c->begin(v, t);
+	enum fate fate = call_try(v, t);
+	v->signalled |= fate == WAITS && t->has_signal; /* it came while the thread stood before its call */
 	if (c->cost_ns && t->idle == idle)
 		t->idle = 0;
 	return fate;

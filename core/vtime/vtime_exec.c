@@ -90,16 +90,17 @@ static void filter_make(struct filter *f, bool no_brk)
 	filter_return(f, SECCOMP_RET_ERRNO | ENOSYS);
 	filter_if(f, no_brk ? SYS_brk : ~0u, 0, 1); /* its place is random: 0 says no, and malloc takes mmap */
 	filter_return(f, SECCOMP_RET_ERRNO | 0);
-	filter_limits(f);
 	for (size_t i = 0; i < n; i++)
 		filter_if(f, (unsigned)system_calls[i].nr, n - i, 0);
 	filter_return(f, SECCOMP_RET_ALLOW);
 	filter_load(f, offsetof(struct seccomp_data, instruction_pointer) + 4);
-	filter_if(f, CODE_AT >> 32, 0, 2);
+	filter_if(f, CODE_AT >> 32, 0, 3);
 	filter_load(f, offsetof(struct seccomp_data, instruction_pointer));
-	filter_if(f, (unsigned)CODE_AT + 2, 1, 0);
-	filter_return(f, SECCOMP_RET_TRACE);
+	filter_if(f, (unsigned)CODE_AT + 2, 0, 1);
 	filter_return(f, SECCOMP_RET_ALLOW);
+	filter_load(f, offsetof(struct seccomp_data, nr));
+	filter_limits(f);
+	filter_return(f, SECCOMP_RET_TRACE);
 }
 
 /* --- in the new process, before its program --- */

@@ -18,7 +18,15 @@ enum { MEM_MAJOR = 1, DEV_RANDOM = 8, DEV_URANDOM = 9, PIPE_SURE = 4096, SPEECH_
 
 /* --- several descriptors --- */
 
-/* `late`: 0, as all of these calls say then. */
+/* Who always finds something, and does nothing about it, would keep time from passing: a loop that asks whether it
+ * could write, and has nothing to write. When their time is over, all of these calls say 0. */
+static enum fate looked_at_many(struct vtime *v, struct thread *t, long found)
+{
+	if (found > 0 && !t->again)
+		idle_pass(v, t);
+	return call_looked(v, t, found != 0, found, 0);
+}
+
 static enum fate look_at_many(struct vtime *v, struct thread *t, int nr, const uint64_t arg[6], int64_t span)
 {
 	if (span == 0) {
@@ -26,8 +34,7 @@ static enum fate look_at_many(struct vtime *v, struct thread *t, int nr, const u
 		return call_goes(v, t);
 	}
 	call_deadline(v, t, span);
-	long r = gate_call(v, t, nr, arg);
-	return call_looked(v, t, r != 0, r, 0);
+	return looked_at_many(v, t, gate_call(v, t, nr, arg));
 }
 
 static int64_t span_of_ms(uint64_t ms)
@@ -38,12 +45,14 @@ static int64_t span_of_ms(uint64_t ms)
 enum fate begin_poll(struct vtime *v, struct thread *t)
 {
 	int64_t span = t->nr == SYS_poll ? span_of_ms(t->arg[2]) : span_at(t, t->arg[2], 1);
+	call_mask(t, t->nr == SYS_ppoll ? t->arg[3] : 0);
 	return look_at_many(v, t, SYS_poll, (uint64_t[6]){ t->arg[0], t->arg[1], 0 }, span);
 }
 
 enum fate begin_epoll(struct vtime *v, struct thread *t)
 {
 	int64_t span = t->nr == SYS_epoll_pwait2 ? span_at(t, t->arg[3], 1) : span_of_ms(t->arg[3]);
+	call_mask(t, t->nr == SYS_epoll_wait ? 0 : t->arg[4]);
 	return look_at_many(v, t, SYS_epoll_wait, (uint64_t[6]){ t->arg[0], t->arg[1], t->arg[2], 0 }, span);
 }
 
@@ -60,6 +69,9 @@ enum fate begin_select(struct vtime *v, struct thread *t)
 		return call_goes(v, t);
 	}
 	call_deadline(v, t, span);
+	uint64_t mask_at;
+	if (t->nr == SYS_pselect6 && t->arg[5] && memory_get(t, t->arg[5], &mask_at, sizeof mask_at) == 0)
+		call_mask(t, mask_at);
 	page->zero[0] = page->zero[1] = 0;
 	for (size_t i = 0; i < 3; i++)
 		if (t->arg[i + 1]) {
@@ -76,17 +88,22 @@ enum fate begin_select(struct vtime *v, struct thread *t)
 		int64_t left = t->deadline > v->now ? t->deadline - v->now : 0, s[2] = { left / NS_PER_S, left % NS_PER_S / unit };
 		memory_put(t, t->arg[4], s, sizeof s);
 	}
-	return call_looked(v, t, r != 0, r, 0);
+	return looked_at_many(v, t, r);
 }
 
 /* --- one descriptor --- */
 
-static enum fd_kind find_kind(const struct vtime *v, const struct thread *t, int fd)
+int fd_stat(const struct thread *t, int fd, struct stat *st)
 {
 	char path[64];
-	struct stat st;
 	snprintf(path, sizeof path, "/proc/%d/fd/%d", (int)t->tid, fd);
-	if (fd < 0 || stat(path, &st) != 0 || S_ISREG(st.st_mode) || S_ISDIR(st.st_mode) || S_ISBLK(st.st_mode))
+	return stat(path, st);
+}
+
+static enum fd_kind find_kind(const struct vtime *v, const struct thread *t, int fd)
+{
+	struct stat st;
+	if (fd_stat(t, fd, &st) != 0 || S_ISREG(st.st_mode) || S_ISDIR(st.st_mode) || S_ISBLK(st.st_mode))
 		return FD_PROMPT;
 	if (S_ISCHR(st.st_mode) && major(st.st_rdev) == MEM_MAJOR)
 		return minor(st.st_rdev) == DEV_RANDOM || minor(st.st_rdev) == DEV_URANDOM ? FD_CHANCE : FD_PROMPT;
@@ -127,7 +144,7 @@ static enum fd_kind fd_kind(const struct vtime *v, const struct thread *t, int f
 	return d ? d->kind : find_kind(v, t, fd);
 }
 
-static bool fd_never_waits(const struct vtime *v, const struct thread *t, int fd)
+bool fd_never_waits(const struct vtime *v, const struct thread *t, int fd)
 {
 	const struct door *d = door_of(v, t, fd);
 	return d ? d->never_waits : find_never_waits(t, fd);
@@ -235,16 +252,15 @@ static bool asks_not_to_wait(const struct thread *t)
 	return !accepts && (t->arg[message ? 2 : 3] & MSG_DONTWAIT);
 }
 
-/* setsockopt(SO_RCVTIMEO) and its like. */
-static int64_t patience_of(struct vtime *v, struct thread *t, bool reads)
+int64_t patience_of(struct vtime *v, struct thread *t, bool reads)
 {
 	int64_t *s = (void *)t->of->image->page->scratch;
 	s[0] = s[1] = 0;
 	s[2] = 16;
 	long r = GATE(v, t, SYS_getsockopt, t->arg[0], SOL_SOCKET, reads ? SO_RCVTIMEO : SO_SNDTIMEO, SCRATCH_AT,
 		SCRATCH_AT + 16);
-	int64_t span = s[0] * NS_PER_S + s[1] * NS_PER_US;
-	return r != 0 || span == 0 ? VTIME_NEVER : span;
+	int64_t span = r == 0 ? span_at(t, SCRATCH_AT, NS_PER_US) : 0;
+	return span == 0 ? VTIME_NEVER : span;
 }
 
 enum fate begin_socket(struct vtime *v, struct thread *t)

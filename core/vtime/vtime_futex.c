@@ -60,12 +60,6 @@ int futex_wake(struct vtime *v, const struct thread *t, uint64_t at, uint32_t mo
 	return wake(v, key, most, bits);
 }
 
-static enum fate over(struct vtime *v, struct thread *t, long result)
-{
-	thread_finish(v, t, result);
-	return OVER;
-}
-
 /* FUTEX_WAIT has a span, FUTEX_WAIT_BITSET an instant. */
 static void set_deadline(struct vtime *v, struct thread *t, int op)
 {
@@ -80,9 +74,9 @@ static enum fate wait(struct vtime *v, struct thread *t, int op, const uint64_t 
 {
 	uint32_t word = 0;
 	if (memory_get(t, t->arg[0], &word, sizeof word) != 0)
-		return over(v, t, -EFAULT);
+		return call_over(v, t, -EFAULT);
 	if (word != (uint32_t)t->arg[2])
-		return over(v, t, -EAGAIN);
+		return call_over(v, t, -EAGAIN);
 	set_deadline(v, t, op);
 	memcpy(t->futex, key, sizeof t->futex);
 	t->bits = op == FUTEX_WAIT ? ANY_BIT : (uint32_t)t->arg[5];
@@ -97,7 +91,7 @@ static enum fate requeue(struct vtime *v, struct thread *t, int op, const uint64
 	uint32_t word = 0, most = (uint32_t)t->arg[3];
 	uint64_t to[2];
 	if (op == FUTEX_CMP_REQUEUE && (memory_get(t, t->arg[0], &word, sizeof word) != 0 || word != (uint32_t)t->arg[5]))
-		return over(v, t, -EAGAIN);
+		return call_over(v, t, -EAGAIN);
 	int n = wake(v, key, (uint32_t)t->arg[2], ANY_BIT);
 	futex_key(t, t->arg[4], is_private, to);
 	for (size_t i = 0; i < v->threads && most > 0; i++)
@@ -106,7 +100,7 @@ static enum fate requeue(struct vtime *v, struct thread *t, int op, const uint64
 			n++;
 			most--;
 		}
-	return over(v, t, n);
+	return call_over(v, t, n);
 }
 
 /* FUTEX_WAKE_OP: a word is changed, and who waits for it is woken when its old value was of a kind. */
@@ -116,7 +110,7 @@ static enum fate wake_op(struct vtime *v, struct thread *t, const uint64_t key[2
 	int32_t with = (int32_t)(code << 8) >> 20, to = (int32_t)(code << 20) >> 20;
 	uint32_t operand = code >> 31 ? UINT32_C(1) << (with & 31) : (uint32_t)with;
 	if (op > FUTEX_OP_XOR || compare > FUTEX_OP_CMP_GE || memory_get(t, t->arg[4], &word, sizeof word) != 0)
-		return over(v, t, -ENOSYS);
+		return call_over(v, t, -ENOSYS);
 	int32_t old = (int32_t)word;
 	const uint32_t changed[] = { operand, word + operand, word | operand, word & ~operand, word ^ operand };
 	const bool is_so[] = { old == to, old != to, old < to, old <= to, old > to, old >= to };
@@ -127,7 +121,7 @@ static enum fate wake_op(struct vtime *v, struct thread *t, const uint64_t key[2
 		futex_key(t, t->arg[4], is_private, other);
 		n += wake(v, other, (uint32_t)t->arg[3], ANY_BIT);
 	}
-	return over(v, t, n);
+	return call_over(v, t, n);
 }
 
 /* --- locks that lend their holder the urgency of who waits: here they are plain ones ---
@@ -138,15 +132,15 @@ static enum fate lock_pi(struct vtime *v, struct thread *t, int op, const uint64
 {
 	uint32_t word = 0, mine = (uint32_t)t->tid;
 	if (memory_get(t, t->arg[0], &word, sizeof word) != 0)
-		return over(v, t, -EFAULT);
+		return call_over(v, t, -EFAULT);
 	if ((word & FUTEX_TID_MASK) == mine)
-		return over(v, t, -EDEADLK);
+		return call_over(v, t, -EDEADLK);
 	if (!(word & FUTEX_TID_MASK)) {
 		word = mine | (word & FUTEX_WAITERS);
-		return over(v, t, memory_put(t, t->arg[0], &word, sizeof word) == 0 ? 0 : -EFAULT);
+		return call_over(v, t, memory_put(t, t->arg[0], &word, sizeof word) == 0 ? 0 : -EFAULT);
 	}
 	if (op == FUTEX_TRYLOCK_PI)
-		return over(v, t, -EAGAIN);
+		return call_over(v, t, -EAGAIN);
 	word |= FUTEX_WAITERS;
 	memory_put(t, t->arg[0], &word, sizeof word);
 	int64_t at = span_at(t, t->arg[3], 1);
@@ -173,10 +167,10 @@ static enum fate unlock_pi(struct vtime *v, struct thread *t, const uint64_t key
 	}
 	uint32_t word = next ? (uint32_t)next->tid | (waiting > 1 ? FUTEX_WAITERS : 0) : 0;
 	if (memory_put(t, t->arg[0], &word, sizeof word) != 0)
-		return over(v, t, -EFAULT);
+		return call_over(v, t, -EFAULT);
 	if (next)
 		thread_finish(v, next, 0);
-	return over(v, t, 0);
+	return call_over(v, t, 0);
 }
 
 enum fate begin_futex(struct vtime *v, struct thread *t)
@@ -190,9 +184,9 @@ enum fate begin_futex(struct vtime *v, struct thread *t)
 	case FUTEX_WAIT_BITSET:
 		return wait(v, t, op, key);
 	case FUTEX_WAKE:
-		return over(v, t, wake(v, key, (uint32_t)t->arg[2], ANY_BIT));
+		return call_over(v, t, wake(v, key, (uint32_t)t->arg[2], ANY_BIT));
 	case FUTEX_WAKE_BITSET:
-		return over(v, t, wake(v, key, (uint32_t)t->arg[2], (uint32_t)t->arg[5]));
+		return call_over(v, t, wake(v, key, (uint32_t)t->arg[2], (uint32_t)t->arg[5]));
 	case FUTEX_REQUEUE:
 	case FUTEX_CMP_REQUEUE:
 		return requeue(v, t, op, key, is_private);
@@ -206,7 +200,7 @@ enum fate begin_futex(struct vtime *v, struct thread *t)
 		return unlock_pi(v, t, key);
 	default:
 		vtime_doubts(v, "makes a futex do what is not known here (operation %d)", op);
-		return over(v, t, -ENOSYS);
+		return call_over(v, t, -ENOSYS);
 	}
 }
 

@@ -3,6 +3,7 @@
  *   vtime.c         who runs: the choice of the seed, stops, births and ends
  *   vtime_calls.c   the table: what each call means
  *   vtime_fds.c     calls that wait for descriptors
+ *   vtime_sockets.c those of the simulated network; vtime_transfer.c: their bytes
  *   vtime_futex.c   locks
  *   vtime_turns.c   what the choice of the seed leads to
  *   vtime_exec.c    how a program starts: the filter, the page that it shares with us, the clock
@@ -29,8 +30,11 @@
 #include <errno.h>
 #include <poll.h>
 #include <sys/ptrace.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/user.h>
+
+#include "net.h"
 
 #define MONOTONIC_BASE (1000 * NS_PER_S)               /* CLOCK_MONOTONIC at time 0: some take 0 for "never" */
 #define WALL_BASE (VTIME_EPOCH_S * NS_PER_S)           /* CLOCK_REALTIME then */
@@ -121,12 +125,15 @@ struct thread {
 
 	uint64_t futex[2];    /* what it waits for: futex_key */
 	uint32_t bits;
-	uint64_t looked;      /* v->events at its last look */
+	const uint64_t *watched; /* LOOK: a count that goes on when it may find something */
+	uint64_t looked;      /* that count at its last look */
 	uint64_t clear;       /* a word that is cleared and woken when it ends (CLONE_CHILD_CLEARTID) */
 	struct thread *parent;/* that waits for this one in vfork */
 
-	bool has_mask;        /* SIGNAL: what is blocked while it waits is in mask */
+	bool has_mask;        /* its call says what is blocked while it waits */
 	uint64_t mask;
+	bool has_signal;      /* one was pending for it when that was looked at last */
+	bool repeats;         /* it makes its call once more, and that is left to the kernel */
 	int signal;           /* to be passed on when it is let go */
 	bool broken_off;      /* its call ends because of a signal */
 	int stops;            /* SIGSTOPs of ours that it has not reported yet */
@@ -175,6 +182,8 @@ struct vtime {
 	uint64_t changes;     /* how often one of the first three descriptors of a process may have become another thing */
 	bool is_heard, spoke;
 	int64_t said;
+	struct net *net;      /* borrowed; NULL: it has none */
+	int host;
 
 	bool gives_way;       /* the thread that runs wants another one to have its turn */
 	struct turns *turns;  /* borrowed, as the name; NULL: nobody counts */
@@ -221,6 +230,8 @@ void idle_pass(struct vtime *, struct thread *);
 
 int memory_get(const struct thread *, uint64_t at, void *to, size_t n);
 int memory_put(const struct thread *, uint64_t at, const void *from, size_t n);
+/* For a call of ours to point to: returns where it stands in the program. */
+uint64_t scratch_put(const struct thread *, const void *from, size_t n);
 
 /* --- vtime_calls.c --- */
 
@@ -241,12 +252,17 @@ struct system_call {
 
 extern const struct system_call system_calls[]; /* those that the filter reports; ended by a name of NULL */
 const struct system_call *call_find(int nr);
-/* Begins the call that the thread stands before, or looks again. */
+/* Begins the call that the thread stands before. */
 enum fate call_begin(struct vtime *, struct thread *);
+/* Does what it means, for the first time or as another look. */
+enum fate call_try(struct vtime *, struct thread *);
+enum fate call_over(struct vtime *, struct thread *, long result);
 /* The call itself, unchanged, when it is known not to wait. */
 enum fate call_goes(struct vtime *, struct thread *);
 /* A signal that is caught may end it, and it begins anew where the program has asked for that (SA_RESTART). */
 bool call_restarts(int nr);
+/* The signals that are blocked while its call waits stand there; 0: those that always are. */
+void call_mask(struct thread *, uint64_t at);
 /* A sleep that is broken off tells how long it should have gone on. */
 void call_tell_rest(const struct vtime *, const struct thread *);
 /* For calls that look: an answer, or the thread waits until its deadline, which ends the call with `late`. */
@@ -273,6 +289,33 @@ enum fate begin_write(struct vtime *, struct thread *);
 enum fate begin_socket(struct vtime *, struct thread *);
 /* One of the first three descriptors may become another thing. */
 enum fate begin_change(struct vtime *, struct thread *);
+/* As fstat in the program would. */
+int fd_stat(const struct thread *, int fd, struct stat *);
+bool fd_never_waits(const struct vtime *, const struct thread *, int fd);
+/* How long the socket of its call may wait: setsockopt(SO_RCVTIMEO) and its like. */
+int64_t patience_of(struct vtime *, struct thread *, bool reads);
+
+/* --- vtime_sockets.c, vtime_transfer.c --- */
+
+/* An iovec and a msghdr whose addresses are the program's. */
+struct piece { uint64_t at, n; };
+struct message {
+	uint64_t name_at;
+	uint32_t name_n;
+	uint64_t pieces_at, pieces, control_at, control_n, flags;
+};
+
+enum fate begin_new_socket(struct vtime *, struct thread *);
+/* False: its call is about no socket of the simulated network. */
+bool socket_call(struct vtime *, struct thread *, enum fate *);
+enum fate socket_read(struct vtime *, struct thread *, struct net_socket *);
+enum fate socket_write(struct vtime *, struct thread *, struct net_socket *);
+/* Until the socket changes. Where it must not wait, or no longer, its call ends with `result`. */
+enum fate socket_waits(struct vtime *, struct thread *, const struct net_socket *, bool reads, long result);
+/* A sockaddr of n bytes in the program. 0, or an errno. */
+int address_get(const struct thread *, uint64_t at, uint32_t n, struct net_address *);
+/* As getsockname does it; nothing for `at` 0. */
+void address_put(const struct thread *, const struct net_socket *, struct net_address, uint64_t at, uint64_t size_at);
 
 /* --- vtime_futex.c --- */
 
@@ -308,6 +351,8 @@ void regs_write_call(const struct thread *);
 void regs_finish(const struct thread *, long result);
 /* As if the kernel had ended it for a signal: it decides by itself whether it begins anew. */
 void regs_break_off(const struct thread *, bool may_restart);
+/* It stands before the instruction of its call again. */
+void regs_rewind(const struct thread *);
 /* What a call returns to its caller is another number: at the end of that call. */
 void regs_set_result(const struct thread *, long result);
 /* Has the thread make a call of ours, which does not wait, and returns its result. Its own call then is not begun yet.

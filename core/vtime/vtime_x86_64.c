@@ -82,9 +82,17 @@ static struct user_regs_struct regs_for(const struct user_regs_struct *from, uin
 	return r;
 }
 
+void regs_rewind(const struct thread *t)
+{
+	struct user_regs_struct r = regs_for(&t->regs, t->regs.rip - SYSCALL_BYTES, t->nr, t->arg);
+	regs_set(t, &r);
+}
+
 long gate_call(struct vtime *v, struct thread *t, int nr, const uint64_t arg[6])
 {
 	struct user_regs_struct r = regs_for(&t->regs, CODE_AT, nr, arg);
+	if (t->state == GONE)
+		return -ESRCH;
 	regs_set(t, &r);
 	t->moved = true;
 	int later = 0;

@@ -9,7 +9,6 @@ for node in "$root"/solutions/*/python/*.py; do
 	test=$("$build/dlab" list "$lab" | grep -oPm1 '^  -  \K[a-z0-9-]+')
 	"$build/dlab" test "$lab" -t "$test" --fabric sim -- "$python" "$node" > out 2>&1
 	run=.dlab/runs/$lab.$test.sim.1.db
-	[ -e "$run" ] || continue # raw sockets need the wall clock, and say what they hold in no words that we know
 	"$build/dlab" open "$run" --view cluster --keys G --size 100x30 --still "$lab.txt"
 	[ "${GOLDEN:-}" != write ] || cp "$lab.txt" "$golden/"
 	ok "$lab" diff "$golden/$lab.txt" "$lab.txt"

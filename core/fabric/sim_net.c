@@ -1,0 +1,205 @@
+/* sim_net.c - raw sockets on sim: the packets of net.h cross the same links as messages do, and meet the same faults.
+ *
+ * Between two nodes each is in the trace as a message, whose type is its kind. What is lost of a connection is sent
+ * again, later each time, and what is doubled counts once. Clients are one more host, which no fault touches; what they
+ * do is told by sock.h. */
+#include "fabric_sim.h"
+
+#include <fcntl.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+enum {
+	FIRST_PORT = 7001,
+	BYTES_SHOWN = 200,
+	/* Linux's times and tries (tcp(7)); they double as in RFC 6298, section 5.5. */
+	SYN_AGAIN_MS = 1000, SYN_RETRIES = 6, AGAIN_MS = 200, RETRIES = 15, AGAIN_MOST_MS = 120000
+};
+
+/* A packet on its way. */
+struct flight {
+	struct packet *packet; /* owned; NULL: the place is free */
+	int copies, retries;
+	bool arrived;
+	uint32_t next_free;
+};
+
+struct carrier {
+	struct flight *flight; /* owned; an item of the links has its place here as its slot */
+	uint32_t n, free;      /* free == n: none is */
+	char *peers;           /* owned */
+};
+
+static int clients(const struct fabric *f)
+{
+	return f->cluster.lanes->nodes;
+}
+
+int sim_net_open(struct fabric *f, struct err *e)
+{
+	int port[NODES_MAX];
+	if (vtime_check(e) != 0)
+		return err_wrap(e, "raw sockets cannot be simulated here: use --fabric proc");
+	if (!(f->net = net_new(clients(f) + 1)))
+		return err_errno(e, "cannot make a network");
+	for (int i = 0; i < NODES_MAX; i++)
+		port[i] = FIRST_PORT + i;
+	f->carrier = xcalloc(1, sizeof *f->carrier);
+	f->carrier->peers = node_peers(f->cluster.lanes, port);
+	f->manner = MANNER_OWN_TIME;
+	if (f->cluster.manner)
+		*f->cluster.manner = f->manner;
+	return 0;
+}
+
+void sim_net_close(struct fabric *f)
+{
+	if (!f->net)
+		return;
+	for (uint32_t i = 0; i < f->carrier->n; i++)
+		free(f->carrier->flight[i].packet);
+	free(f->carrier->flight);
+	free(f->carrier->peers);
+	free(f->carrier);
+	net_free(f->net);
+}
+
+struct node_door sim_net_door(const struct fabric *f, int node)
+{
+	return f->net ? (struct node_door){ FIRST_PORT + node, f->carrier->peers, f->net } : (struct node_door){ 0 };
+}
+
+int sim_net_dial(struct fabric *f, int node, struct dialled *d)
+{
+	int fd = -1;
+	*d = (struct dialled){ .net = f->net, .socket = net_pair(f->net, clients(f), &fd) };
+	if (!d->socket)
+		return -1;
+	fcntl(fd, F_SETFL, O_NONBLOCK);
+	net_connect(f->net, d->socket, net_loopback((uint16_t)(FIRST_PORT + node)));
+	return fd;
+}
+
+/* --- flights --- */
+
+static uint32_t flight_new(struct carrier *c, struct packet *p)
+{
+	uint32_t slot = c->free;
+	if (slot == c->n) {
+		c->flight = xrealloc(c->flight, ++c->n * sizeof *c->flight);
+		c->flight[slot].next_free = c->n;
+	}
+	c->free = c->flight[slot].next_free;
+	c->flight[slot] = (struct flight){ .packet = p };
+	return slot;
+}
+
+static void flight_end(struct carrier *c, uint32_t slot)
+{
+	free(c->flight[slot].packet);
+	c->flight[slot] = (struct flight){ .next_free = c->free };
+	c->free = slot;
+}
+
+/* Its last copy has arrived, or is lost. A wait for the next try is an item that crosses no link. */
+static void land(struct fabric *f, uint32_t slot)
+{
+	struct flight *fl = &f->carrier->flight[slot];
+	bool syn = fl->packet->kind == PACKET_SYN, missed = !fl->arrived && fl->packet->kind != PACKET_UDP;
+	if (missed && fl->retries < (syn ? SYN_RETRIES : RETRIES)) {
+		int64_t ms = (int64_t)(syn ? SYN_AGAIN_MS : AGAIN_MS) << fl->retries++;
+		link_put(f->router.link, &(struct link_item){ .kind = ITEM_MESSAGE, .slot = slot,
+			.due_ns = f->now + (ms < AGAIN_MOST_MS ? ms : AGAIN_MOST_MS) * NS_PER_MS });
+		return;
+	}
+	if (missed)
+		net_give_up(f->net, fl->packet);
+	flight_end(f->carrier, slot);
+}
+
+/* What is no text is shown as dots. */
+static void print_beginning(struct buf *b, const struct packet *p)
+{
+	char text[BYTES_SHOWN];
+	size_t n = p->n < sizeof text ? p->n : sizeof text;
+	for (size_t i = 0; i < n; i++)
+		text[i] = (p->data[i] >= ' ' && p->data[i] <= '~') || p->data[i] == '\n' ? p->data[i] : '.';
+	buf_printf(b, ",\"bytes\":%zu,\"text\":", p->n);
+	buf_json_string(b, (struct slice){ text, n });
+}
+
+static void take_off(struct fabric *f, uint32_t slot)
+{
+	static const char *const names[] = {
+#define X(name, text) text,
+		PACKET_KINDS(X)
+#undef X
+	};
+	struct flight *fl = &f->carrier->flight[slot];
+	const struct packet *p = fl->packet;
+	struct buf body = BUF_EMPTY;
+	buf_printf(&body, "{\"type\":\"%s\",\"from\":%d,\"to\":%d", names[p->kind], p->source.port, p->target.port);
+	if (fl->retries)
+		buf_printf(&body, ",\"again\":%d", fl->retries);
+	if (p->n)
+		print_beginning(&body, p);
+	buf_char(&body, '}');
+	struct link_item item = { .src = (int16_t)p->src, .dst = (int16_t)p->dst, .body = buf_as_slice(&body), .slot = slot,
+		.unseen = p->n > BYTES_SHOWN ? (uint32_t)(p->n - BYTES_SHOWN) : 0 };
+	fl->copies = router_send(&f->router, f->now, item, slice_of(names[p->kind]));
+	buf_done(&body);
+	if (fl->copies == 0)
+		land(f, slot);
+}
+
+void sim_net_arrive(struct fabric *f, const struct link_item *item)
+{
+	struct flight *fl = &f->carrier->flight[item->slot];
+	if (fl->copies == 0) {
+		take_off(f, item->slot);
+		return;
+	}
+	if (router_arrive(&f->router, f->now, item) && (!fl->arrived || fl->packet->kind == PACKET_UDP)) {
+		fl->arrived = true;
+		net_arrive(f->net, fl->packet);
+	}
+	if (--fl->copies == 0)
+		land(f, item->slot);
+}
+
+/* --- between two steps --- */
+
+static void carry(struct fabric *f)
+{
+	net_move(f->net, f->now);
+	for (struct packet *p; (p = net_next(f->net));) {
+		if (p->src != p->dst && p->src != clients(f) && p->dst != clients(f)) {
+			take_off(f, flight_new(f->carrier, p));
+		} else {
+			net_arrive(f->net, p);
+			free(p);
+		}
+	}
+}
+
+/* As on the other fabrics, where that is how one finds out: somebody connects, and says nothing. */
+static void knock(struct fabric *f, int node)
+{
+	int fd = sim_net_dial(f, node, &(struct dialled){ 0 });
+	carry(f);
+	if (fd >= 0)
+		close(fd);
+	carry(f);
+	router_ready(&f->router, f->now, node);
+}
+
+void sim_net_move(struct fabric *f)
+{
+	carry(f);
+	for (int i = 0; i < f->cluster.lanes->nodes; i++) {
+		if (f->router.node[i].phase == NODE_INIT && net_listens(f->net, net_loopback((uint16_t)(FIRST_PORT + i))))
+			knock(f, i);
+		if (net_take_stirred(f->net, i) && f->own[i].vtime)
+			own_stir(f, i);
+	}
+}

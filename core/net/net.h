@@ -1,0 +1,141 @@
+/* net.h - TCP and UDP without the kernel's timers, for programs in virtual time.
+ *
+ * What a program takes for a socket of the internet is one end of a pair of unix sockets, and we hold the other. So the
+ * kernel does poll, epoll, dup, fork and close as ever, and does them at once. What is written there comes out here as
+ * packets; whoever carries them decides when they arrive.
+ *
+ *   program --write--> our end --net_move, net_next--> packet --net_arrive--> our end --read--> program
+ *
+ * All hosts share the addresses of one machine's loopback, as processes on one machine do; no other one can be reached.
+ * Of TCP (RFC 9293) there is what a program can see: refusal, order, a window, half-close, reset, TIME_WAIT. There are
+ * no acknowledgements: the carrier brings each packet of a connection once, in any order, or calls net_give_up. And the
+ * backlog that listen() names is not heeded: more than 128 connections may wait.
+ *
+ * Functions that return an int give 0, or the errno that the program is to see. */
+#ifndef DLAB_NET_H
+#define DLAB_NET_H
+
+#include <netinet/in.h>
+
+#include "base.h"
+
+enum {
+	NET_BUFFER = 64 << 10,    /* SO_SNDBUF of both ends of a pair, which the kernel doubles */
+	NET_DATAGRAM_MAX = 65507,
+	NET_SOCKETS_MAX = 4096,   /* open ones of a host */
+	NET_OPTIONS = 12
+};
+
+struct net_address {
+	struct in6_addr ip; /* of IPv4: ::ffff:a.b.c.d */
+	uint16_t port;      /* 0: none yet */
+};
+
+#define PACKET_KINDS(X) X(SYN, "syn") X(SYN_ACK, "syn_ack") X(DATA, "data") X(FIN, "fin") X(RST, "rst") X(UDP, "udp")
+
+enum packet_kind {
+#define X(name, text) PACKET_##name,
+	PACKET_KINDS(X)
+#undef X
+};
+
+struct packet {
+	struct packet *next;
+	enum packet_kind kind;
+	int src, dst;              /* hosts */
+	struct net_socket *from;   /* borrowed until net_free; NULL: nobody listens there */
+	struct net_socket *to;     /* likewise; NULL of SYN and UDP, which go by the address */
+	struct net_address source, target;
+	uint64_t seq;              /* its place in this direction of its connection */
+	size_t n;
+	char data[];
+};
+
+/* What setsockopt has said: it is told again by getsockopt. */
+struct net_option {
+	int level, name;
+	int value[2];
+};
+
+enum net_state { NET_FRESH, NET_LISTENS, NET_CONNECTS, NET_CONNECTED };
+
+/* It lives until net_free: its program may ask about it when our end is long closed. */
+struct net_socket {
+	int host;
+	bool is_stream, is_v6;
+	enum net_state state;
+	struct net_address local, remote;
+	int error;                 /* that it has not been told yet */
+	uint64_t changes;          /* who waits for it looks again when this is another number */
+	struct net_option option[NET_OPTIONS];
+
+	/* --- for core/net alone --- */
+	int fd;                    /* our end; -1: closed */
+	uint64_t inode;            /* of the program's end */
+	struct net_socket *older;  /* in the same bucket */
+	struct net_socket *peer, *listener;
+	uint64_t sent, expected;   /* seq of the next packet to go, and to be taken */
+	size_t under_way;          /* bytes of it that its peer's program cannot read yet */
+	struct packet *inbox;      /* owned: what has come and found no room, or came too early; by seq */
+	size_t taken;              /* bytes of the first of them */
+	struct buf senders;        /* owned: a net_address for each datagram that is not read yet */
+	bool fin_sent, fin_came, fin_told, hung_up;
+	int64_t lingers_ns;        /* of a listener: until when its old connections hold the port */
+};
+
+struct net;
+
+/* Hosts are numbered from 0. NULL: errno says why. Owned: net_free, for which NULL is harmless. */
+struct net *net_new(int hosts);
+void net_free(struct net *);
+
+/* --- what programs call --- */
+
+/* Takes our end of a new pair, which is SOCK_STREAM for TCP and SOCK_SEQPACKET for UDP, and does not block where it
+ * is to listen. `inode`: of the other end. NULL, and the end is closed: the host has too many. */
+struct net_socket *net_adopt(struct net *, int host, int fd, uint64_t inode, bool is_stream, bool is_v6);
+/* A TCP socket, and in *fd its program's end, which the caller owns. NULL: errno says why. */
+struct net_socket *net_pair(struct net *, int host, int *fd);
+/* NULL: it is none of ours. */
+struct net_socket *net_find(const struct net *, uint64_t inode);
+int net_bind(struct net *, struct net_socket *, struct net_address);
+/* From now on each connection comes to its program as a descriptor (pass.h). */
+int net_listen(struct net *, struct net_socket *);
+/* TCP: EINPROGRESS. What is written until it is made is thrown away: so one can fill the socket, that poll may wait. */
+int net_connect(struct net *, struct net_socket *, struct net_address);
+/* It was refused, or nobody answered. */
+bool net_has_failed(const struct net_socket *);
+/* `to`: NULL for whom it is connected with. */
+int net_send_datagram(struct net *, struct net_socket *, const struct net_address *to, struct slice);
+/* Of the datagram that was read just now. */
+struct net_address net_sender(struct net_socket *, bool only_peeked);
+/* NULL: it was never set; with `make`: there is no room for it. */
+struct net_option *net_option(struct net_socket *, int level, int name, bool make);
+int net_take_error(struct net_socket *);
+/* What a read that has met the end of its pair is to say; 0: end of file. */
+int net_end_of_input(struct net_socket *);
+/* Ends its connection with a reset, behind what the window lets out of that which was written. */
+void net_reset(struct net *, struct net_socket *);
+/* Its FIN has come to the other host. */
+bool net_end_has_arrived(const struct net_socket *);
+
+struct net_address net_loopback(uint16_t port);
+/* From a sockaddr_in or sockaddr_in6 of n bytes. */
+int net_address_read(const struct sockaddr_in6 *, size_t n, struct net_address *);
+/* As one of the two; returns its size. */
+socklen_t net_address_write(struct net_address, bool is_v6, struct sockaddr_in6 *);
+
+/* --- what the carrier calls --- */
+
+/* Makes packets of what programs have done since the last time, and gives them what they have made room for. */
+void net_move(struct net *, int64_t now_ns);
+/* The next one to be carried, or NULL. Owned by the caller: free. */
+struct packet *net_next(struct net *);
+void net_arrive(struct net *, const struct packet *);
+/* It will never arrive: its connection times out. */
+void net_give_up(struct net *, const struct packet *);
+/* Whether one of its sockets has changed since this was asked last. */
+bool net_take_stirred(struct net *, int host);
+bool net_listens(const struct net *, struct net_address);
+
+#endif

@@ -1,0 +1,45 @@
+/* net_in.h - what the files of net share. Nobody else includes it.
+ *
+ *   net.c        sockets: made, found, closed
+ *   net_ports.c  addresses, and who has them
+ *   net_flow.c   packets: what leads to one, and what it leads to */
+#ifndef DLAB_NET_IN_H
+#define DLAB_NET_IN_H
+
+#include <sys/epoll.h>
+
+#include "net.h"
+
+enum { NET_BUCKETS = 4096 };
+
+struct net_host {
+	int open;     /* sockets */
+	bool stirred;
+};
+
+struct net {
+	int watch;                              /* epoll, of our ends */
+	int64_t now_ns;
+	struct net_host *host;                  /* owned, as all in here */
+	struct epoll_event *event;              /* room for one of each socket */
+	int events;
+	struct net_socket *bucket[NET_BUCKETS]; /* all that there ever were, by inode */
+	struct net_socket **bound;              /* those that have an address, or had one that nobody has taken since */
+	size_t bounds;
+	unsigned ports_drawn;
+	struct packet *outbox, **outbox_end;
+};
+
+void socket_stir(struct net *, struct net_socket *);
+/* Our end; what has come and was not given to its program is lost. */
+void socket_close(struct net *, struct net_socket *);
+bool option_is_on(struct net_socket *, int level, int name);
+
+/* Gives it an address if it has none. `to`, where it is to send, becomes what the other side will see. */
+int port_route(struct net *, struct net_socket *, struct net_address *to);
+/* Its address as `to` sees it. */
+struct net_address port_source(const struct net_socket *, struct net_address to);
+/* Who takes connections, or datagrams, at an address; or else who did so last. NULL: nobody ever has. */
+struct net_socket *port_owner(const struct net *, bool is_stream, struct net_address);
+
+#endif
