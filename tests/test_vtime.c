@@ -22,6 +22,7 @@
 #include <sys/random.h>
 #include <sys/select.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
@@ -98,6 +99,39 @@ static void clocks(void)
 	while (time(NULL) < end)
 		;
 	took("busy until", t0);
+}
+
+/* By which second of the run it was written, as each of the calls that tell it says. */
+static void age(const char *name, bool done)
+{
+	struct stat a, b;
+	struct statx c;
+	if (!done || stat(name, &a) != 0 || syscall(SYS_lstat, name, &b) != 0 ||
+		statx(AT_FDCWD, name, 0, STATX_MTIME, &c) != 0)
+		abort();
+	printf("%lld ", a.st_mtime == b.st_mtime && a.st_mtime == c.stx_mtime.tv_sec ? 0LL + a.st_mtime - VTIME_EPOCH_S : -1);
+	sleep(1);
+}
+
+static void file_times(void)
+{
+	char folder[64];
+	snprintf(folder, sizeof folder, "/tmp/dlab-ages-%ld", syscall(SYS_set_tid_address, NULL)); /* its real number */
+	age(".", mkdir(folder, 0700) == 0 && chdir(folder) == 0);
+	int fd = open("a", O_CREAT | O_WRONLY, 0600);
+	age("a", fd >= 0);
+	age("a", open("a", O_CREAT | O_WRONLY, 0600) >= 0);
+	age("a", write(fd, "x", 1) == 1);
+	age(".", true);
+	age("a", pwrite(fd, "x", 1, 5) == 1);
+	age("a", ftruncate(fd, 1) == 0);
+	age("b", rename("a", "b") == 0);
+	age(".", true);
+	age("b", futimens(fd, (struct timespec[]){ { 0, UTIME_OMIT }, { VTIME_EPOCH_S + 99, 0 } }) == 0);
+	age("b", utimensat(AT_FDCWD, "b", NULL, 0) == 0);
+	age("b", open("b", O_TRUNC | O_WRONLY) >= 0);
+	age(".", unlink("b") == 0);
+	rmdir(folder);
 }
 
 /* --- locks --- */
@@ -689,6 +723,7 @@ static const struct program {
 } programs[] = {
 	{ "sleeps", sleeps, "sleep 3600000\nusleep 3600002\nuntil 7200000\n1\n", 0 },
 	{ "clocks", clocks, "1767225600 1767225600 1767225600\nforward 1, worked little 1\nbusy until 15000\n", 0 },
+	{ "file times", file_times, "0 1 1 3 1 5 6 6 7 99 10 11 12 ", 0 },
 	{ "locks", locks, "400, late 1\nall 2000\n", 0 },
 	{ "urgent locks", urgent_locks, "one after the other 3000\n", 0 },
 	{ "polls", polls, "0 0\npoll 200\n1 1\npoll 500\n0 0\nselect 700\n1 1 left 70\nselect 1000\n0\n1 7\nepoll 1500\n", 0 },

@@ -562,6 +562,7 @@ static void sim_close(struct fabric *f)
 	for (int i = 0; i < f->cluster.lanes->nodes; i++)
 		writes_free(f->writes[i]);
 	sim_net_close(f);
+	file_times_done(&f->files);
 	guard_sweep_descendants(f->cluster.marker, f->cluster.guard);
 	log_signals_stop(f);
 	if (f->pinned)

@@ -33,6 +33,7 @@ struct fabric {
 	struct child child[NODES_MAX];
 	enum manner manner;
 	struct own own[NODES_MAX];
+	struct file_times files;      /* that those have changed */
 	bool init_pending[NODES_MAX]; /* was given init and has not been read since */
 	int inits;                    /* how many of them */
 	struct writes *writes[NODES_MAX]; /* owned; NULL: nobody asked for it */

@@ -28,8 +28,8 @@ char *node_data_dir(const struct cluster *, int node);
 int node_start(const struct router *, int64_t now, int node, const struct node_door *, struct child *, struct err *);
 /* The same for a node with threads and clocks of its own, on sim: it is told what it would be told elsewhere. Its
  * process is that of the vtime, which is to be ended first. */
-int node_start_in_vtime(const struct router *, int64_t now, int node, const struct node_door *, struct child *,
-	struct vtime **, struct err *);
+int node_start_in_vtime(const struct router *, int64_t now, int node, const struct node_door *, struct file_times *,
+	struct child *, struct vtime **, struct err *);
 /* Whether it holds more than it may (hoard.h). Then `why` says so, and it is to be ended. */
 bool node_hoards(const struct cluster *, const struct child *, int node, char why[HOARD_TEXT_MAX]);
 

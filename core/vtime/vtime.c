@@ -102,6 +102,20 @@ void idle_pass(struct vtime *v, struct thread *t)
 
 /* --- the list of processes and threads --- */
 
+/* Its number in its own PID namespace: the last one of NSpid (proc(5)). */
+static pid_t inner_number(pid_t tid)
+{
+	char path[64], line[256];
+	snprintf(path, sizeof path, "/proc/%d/status", (int)tid);
+	FILE *f = fopen(path, "re");
+	while (f && fgets(line, sizeof line, f))
+		if (strncmp(line, "NSpid:\t", 7) == 0)
+			tid = atoi(strrchr(line, '\t'));
+	if (f)
+		fclose(f);
+	return tid;
+}
+
 static struct process *process_add(struct vtime *v, pid_t pid, const struct process *parent)
 {
 	struct process *p = xcalloc(1, sizeof *p);
@@ -120,7 +134,9 @@ static struct thread *thread_add(struct vtime *v, pid_t tid, struct process *of)
 	*t = (struct thread){ .tid = tid, .id = FIRST_ID + v->next_id++, .of = of, .state = READY, .deadline = VTIME_NEVER };
 	v->thread = xrealloc(v->thread, (v->threads + 1) * sizeof *v->thread);
 	v->thread[v->threads++] = t;
-	of->threads++;
+	t->inner = v->maybe_boxed ? inner_number(tid) : tid;
+	if (of->threads++ == 0)
+		of->inner = t->inner;
 	return t;
 }
 
@@ -368,6 +384,7 @@ static int await_heir(struct thread *t, int *status)
 	if (t->tid == t->of->pid || await_stop(t->of->pid, status) != 0)
 		return -1;
 	t->tid = t->of->pid;
+	t->inner = t->of->inner;
 	return 0;
 }
 
@@ -390,11 +407,11 @@ static void name_call(pid_t tid, char *name, size_t size)
 {
 	static const struct { int nr; const char *name; } others[] = {
 		{ SYS_flock, "flock" }, { SYS_fcntl, "fcntl" }, { SYS_semop, "semop" },
-		{ SYS_semtimedop, "semtimedop" }, { SYS_msgrcv, "msgrcv" }, { SYS_msgsnd, "msgsnd" }, { SYS_open, "open" },
-		{ SYS_mq_timedreceive, "mq_timedreceive" }, { SYS_mq_timedsend, "mq_timedsend" }, { SYS_openat, "openat" },
+		{ SYS_semtimedop, "semtimedop" }, { SYS_msgrcv, "msgrcv" }, { SYS_msgsnd, "msgsnd" },
+		{ SYS_mq_timedreceive, "mq_timedreceive" }, { SYS_mq_timedsend, "mq_timedsend" },
 		{ SYS_splice, "splice" }, { SYS_sendfile, "sendfile" },
 		{ SYS_fsync, "fsync" }, { SYS_execve, "execve" }, { SYS_ioctl, "ioctl" }, { SYS_close, "close" },
-		{ SYS_pwrite64, "pwrite" }, { SYS_tee, "tee" }, { SYS_vmsplice, "vmsplice" }, { SYS_io_getevents, "io_getevents" },
+		{ SYS_tee, "tee" }, { SYS_vmsplice, "vmsplice" }, { SYS_io_getevents, "io_getevents" },
 	};
 	char path[64];
 	int nr = -1;
@@ -616,6 +633,13 @@ static bool run_on(struct vtime *v, struct thread *t)
 
 /* --- turns --- */
 
+/* Not for a stat: how many of those a program makes depends on what others have done to its folders. */
+static bool may_yield(const struct thread *t)
+{
+	const struct system_call *c = t->at_call && !t->signal ? call_find(t->nr) : NULL;
+	return c && c->begin != begin_stat;
+}
+
 static void turn(struct vtime *v, struct thread *t)
 {
 	v->handed_over += v->last != t->id;
@@ -629,7 +653,7 @@ static void turn(struct vtime *v, struct thread *t)
 		}
 		if (!run_on(v, t))
 			return;
-	} while (!v->spoke && !v->signalled && (t->signal || !t->at_call || rng_below(&v->choice, v->calm) != 0));
+	} while (!v->spoke && !v->signalled && !(may_yield(t) && rng_below(&v->choice, v->calm) == 0));
 }
 
 static bool may_look(const struct vtime *v, const struct thread *t)
@@ -769,6 +793,8 @@ struct vtime *vtime_start(const struct vtime_spec *spec)
 	v->name = spec->name;
 	v->net = spec->net;
 	v->host = spec->host;
+	v->files = spec->files ? spec->files : &v->own_files;
+	v->maybe_boxed = spec->make;
 	v->next_id = (int)(rng_derive(spec->seed, 5) >> 40); /* no two lives of a node have the same number */
 	chance_begin(v, 1);
 	v->now = v->idled = MONOTONIC_BASE + spec->now_ns;
@@ -835,6 +861,7 @@ void vtime_end(struct vtime *v)
 	free(v->process);
 	free(v->thread);
 	free(v->timer);
+	file_times_done(&v->own_files);
 	free(v);
 }
 

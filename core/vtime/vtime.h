@@ -19,6 +19,7 @@
 #include <sys/types.h>
 
 #include "base.h"
+#include "file_times.h"
 #include "turns.h"
 
 #define VTIME_NEVER INT64_MAX
@@ -42,6 +43,7 @@ struct vtime_spec {
 	int64_t now_ns;
 	struct turns *turns; /* NULL: nobody counts them */
 	const char *name;  /* for that; or NULL */
+	struct file_times *files; /* that it shares with earlier lives; NULL: its own */
 	struct net *net;   /* where its TCP and UDP go (net.h); NULL: to the machine's network, in real time */
 	int host;          /* its number there */
 	/* Makes the process in another way than by fork: a child of ours, which calls vtime_enter. -1: errno says why. */

@@ -218,8 +218,8 @@ static enum fate begin_random(struct vtime *v, struct thread *t)
 
 static int id_of(const struct vtime *v, long pid)
 {
-	for (size_t i = 0; i < v->processes; i++)
-		if (v->process[i]->pid == pid)
+	for (size_t i = v->processes; i-- > 0;) /* the kernel gives a number again */
+		if (v->process[i]->inner == pid)
 			return v->process[i]->id;
 	return (int)pid;
 }
@@ -230,11 +230,20 @@ static uint64_t real_of(const struct vtime *v, uint64_t arg)
 	int id = (int)arg, name = id < 0 ? -id : id;
 	for (size_t i = 0; i < v->processes; i++)
 		if (v->process[i]->id == name)
-			return (uint64_t)(int64_t)(id < 0 ? -v->process[i]->pid : v->process[i]->pid);
+			return (uint64_t)(int64_t)(id < 0 ? -v->process[i]->inner : v->process[i]->inner);
 	for (size_t i = 0; i < v->threads; i++)
 		if (v->thread[i]->id == name)
-			return (uint64_t)(int64_t)v->thread[i]->tid;
+			return (uint64_t)(int64_t)v->thread[i]->inner;
 	return arg;
+}
+
+/* For a call of our own. 0: it has no such thread. */
+static pid_t tid_of(const struct vtime *v, int name)
+{
+	for (size_t i = 0; i < v->threads; i++)
+		if (v->thread[i]->state != GONE && (v->thread[i]->id == name || v->thread[i]->inner == name))
+			return v->thread[i]->tid;
+	return 0;
 }
 
 static enum fate begin_own_id(struct vtime *v, struct thread *t)
@@ -425,7 +434,7 @@ static enum fate begin_timer_create(struct vtime *v, struct thread *t)
 	struct timer *m = timer_need(v, TIMER_POSIX, t->of, number);
 	m->signal = how.sigev_notify == SIGEV_NONE ? 0 : how.sigev_signo;
 	m->value = t->arg[1] ? (uint64_t)(uintptr_t)how.sigev_value.sival_ptr : (uint64_t)number;
-	m->tid = how.sigev_notify == SIGEV_THREAD_ID ? (pid_t)real_of(v, (uint64_t)how._sigev_un._tid) : t->of->pid;
+	m->tid = how.sigev_notify == SIGEV_THREAD_ID ? tid_of(v, how._sigev_un._tid) : t->of->pid;
 	memory_put(t, t->arg[2], &number, sizeof number);
 	return call_over(v, t, 0);
 }
@@ -532,6 +541,28 @@ const struct system_call system_calls[] = {
 	{ SYS_fcntl, "fcntl", begin_change, 0, 0 },
 	{ SYS_ioctl, "ioctl", begin_change, 0, 0 },
 
+	{ SYS_open, "open", begin_file_change, 0, 0 },
+	{ SYS_openat, "openat", begin_file_change, 0, 0 },
+	{ SYS_creat, "creat", begin_file_change, 0, 0 },
+	{ SYS_pwrite64, "pwrite64", begin_file_change, 0, 0 },
+	{ SYS_pwritev, "pwritev", begin_file_change, 0, 0 },
+	{ SYS_truncate, "truncate", begin_file_change, 0, 0 },
+	{ SYS_ftruncate, "ftruncate", begin_file_change, 0, 0 },
+	{ SYS_utimensat, "utimensat", begin_file_change, 0, 0 },
+	{ SYS_mkdir, "mkdir", begin_file_change, 0, 0 },
+	{ SYS_mkdirat, "mkdirat", begin_file_change, 0, 0 },
+	{ SYS_rmdir, "rmdir", begin_file_change, 0, 0 },
+	{ SYS_unlink, "unlink", begin_file_change, 0, 0 },
+	{ SYS_unlinkat, "unlinkat", begin_file_change, 0, 0 },
+	{ SYS_rename, "rename", begin_file_change, 0, 0 },
+	{ SYS_renameat, "renameat", begin_file_change, 0, 0 },
+	{ SYS_renameat2, "renameat2", begin_file_change, 0, 0 },
+	{ SYS_stat, "stat", begin_stat, 1, 0 },
+	{ SYS_lstat, "lstat", begin_stat, 1, 0 },
+	{ SYS_fstat, "fstat", begin_stat, 1, 0 },
+	{ SYS_newfstatat, "newfstatat", begin_stat, 2, 0 },
+	{ SYS_statx, "statx", begin_stat, 4, 0 },
+
 	{ SYS_futex, "futex", begin_futex, 0, WORK },
 	{ SYS_sched_yield, "sched_yield", begin_yield, 0, WORK },
 	{ SYS_nanosleep, "nanosleep", begin_sleep, 0, WORK },
@@ -601,6 +632,12 @@ bool call_restarts(int nr)
 	return nr == SYS_connect;
 }
 
+/* Not one that is left to the kernel although it may wait there: at the gate nothing must. */
+static bool may_be_moved(const struct system_call *c)
+{
+	return c->begin != begin_await_signal && c->begin != call_goes && c->begin != begin_file_change;
+}
+
 enum fate call_try(struct vtime *v, struct thread *t)
 {
 	enum fate fate;
@@ -620,7 +657,7 @@ enum fate call_begin(struct vtime *v, struct thread *t)
 		v->now += v->begun || !v->is_heard ? c->cost_ns : 0;
 		t->deadline = VTIME_NEVER;
 		t->done = 0;
-		if (t->traps_tsc && v->settled && c->begin != begin_await_signal && c->begin != call_goes)
+		if (t->traps_tsc && v->settled && may_be_moved(c))
 			tsc_release(t);
 	}
 	enum fate fate = call_try(v, t);

@@ -60,16 +60,17 @@ static const struct {
 	{ SYS_close, 0, BPF_JGT, STDERR_FILENO }, { SYS_close_range, 0, BPF_JGT, STDERR_FILENO },
 	{ SYS_dup2, 1, BPF_JGT, STDERR_FILENO }, { SYS_dup3, 1, BPF_JGT, STDERR_FILENO },
 	{ SYS_fcntl, 1, BPF_JEQ, F_SETFL }, { SYS_ioctl, 1, BPF_JEQ, FIONBIO },
+	{ SYS_open, 1, BPF_JSET, O_CREAT | O_TRUNC }, { SYS_openat, 2, BPF_JSET, O_CREAT | O_TRUNC },
 };
 
 static void filter_limits(struct filter *f)
 {
 	for (size_t i = 0; i < ARRAY_LEN(limits); i++) {
-		bool equal = limits[i].how == BPF_JEQ;
+		bool told_if_so = limits[i].how != BPF_JGT;
 		filter_if(f, (unsigned)limits[i].nr, 0, 4);
 		filter_load(f, offsetof(struct seccomp_data, args) + 8 * (size_t)limits[i].arg);
 		filter_add(f, (struct sock_filter)BPF_JUMP((unsigned short)(BPF_JMP | limits[i].how | BPF_K), limits[i].value,
-			equal, !equal));
+			told_if_so, !told_if_so));
 		filter_return(f, SECCOMP_RET_ALLOW);
 		filter_return(f, SECCOMP_RET_TRACE);
 	}

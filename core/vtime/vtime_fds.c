@@ -103,8 +103,10 @@ int fd_stat(const struct thread *t, int fd, struct stat *st)
 static enum fd_kind find_kind(const struct vtime *v, const struct thread *t, int fd)
 {
 	struct stat st;
-	if (fd_stat(t, fd, &st) != 0 || S_ISREG(st.st_mode) || S_ISDIR(st.st_mode) || S_ISBLK(st.st_mode))
+	if (fd_stat(t, fd, &st) != 0 || S_ISDIR(st.st_mode) || S_ISBLK(st.st_mode))
 		return FD_PROMPT;
+	if (S_ISREG(st.st_mode))
+		return FD_FILE;
 	if (S_ISCHR(st.st_mode) && major(st.st_rdev) == MEM_MAJOR)
 		return minor(st.st_rdev) == DEV_RANDOM || minor(st.st_rdev) == DEV_URANDOM ? FD_CHANCE : FD_PROMPT;
 	for (int i = 0; i < 3; i++)
@@ -187,7 +189,7 @@ enum fate begin_read(struct vtime *v, struct thread *t)
 {
 	int fd = (int)t->arg[0], waiting = 0;
 	enum fd_kind kind = fd_kind(v, t, fd);
-	if (kind == FD_PROMPT)
+	if (kind == FD_PROMPT || kind == FD_FILE)
 		return call_goes(v, t);
 	if (kind == FD_CHANCE)
 		return read_chance(v, t);
@@ -235,7 +237,10 @@ enum fate begin_write(struct vtime *v, struct thread *t)
 	enum fd_kind kind = fd_kind(v, t, fd);
 	if (kind == FD_SPEECH)
 		return speak(v, t);
-	if (kind == FD_PROMPT || kind == FD_CHANCE || fd_never_waits(v, t, fd))
+	struct stat st;
+	if (kind == FD_FILE && fd_stat(t, fd, &st) == 0)
+		file_changed(v, &st);
+	if (kind == FD_PROMPT || kind == FD_FILE || kind == FD_CHANCE || fd_never_waits(v, t, fd))
 		return call_goes(v, t);
 	if (!fd_ready(v, t, fd, POLLOUT))
 		return call_looked(v, t, false, 0, 0);

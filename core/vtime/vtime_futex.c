@@ -130,7 +130,7 @@ static enum fate wake_op(struct vtime *v, struct thread *t, const uint64_t key[2
 
 static enum fate lock_pi(struct vtime *v, struct thread *t, int op, const uint64_t key[2])
 {
-	uint32_t word = 0, mine = (uint32_t)t->tid;
+	uint32_t word = 0, mine = (uint32_t)t->inner;
 	if (memory_get(t, t->arg[0], &word, sizeof word) != 0)
 		return call_over(v, t, -EFAULT);
 	if ((word & FUTEX_TID_MASK) == mine)
@@ -165,7 +165,7 @@ static enum fate unlock_pi(struct vtime *v, struct thread *t, const uint64_t key
 		if (!next || o->order < next->order)
 			next = o;
 	}
-	uint32_t word = next ? (uint32_t)next->tid | (waiting > 1 ? FUTEX_WAITERS : 0) : 0;
+	uint32_t word = next ? (uint32_t)next->inner | (waiting > 1 ? FUTEX_WAITERS : 0) : 0;
 	if (memory_put(t, t->arg[0], &word, sizeof word) != 0)
 		return call_over(v, t, -EFAULT);
 	if (next)

@@ -4,6 +4,7 @@
  *   vtime_calls.c   the table: what each call means
  *   vtime_fds.c     calls that wait for descriptors
  *   vtime_sockets.c those of the simulated network; vtime_transfer.c: their bytes
+ *   vtime_files.c   the times of files
  *   vtime_futex.c   locks
  *   vtime_turns.c   what the choice of the seed leads to
  *   vtime_exec.c    how a program starts: the filter, the page that it shares with us, the clock
@@ -83,7 +84,8 @@ struct image { /* shared by a process and its forks, until one of them starts an
 
 /* What a descriptor is. */
 enum fd_kind {
-	FD_PROMPT, /* a file, or nothing: it never waits */
+	FD_PROMPT, /* a folder, /dev/null, or nothing: it never waits */
+	FD_FILE,   /* nor does that */
 	FD_CHANCE, /* /dev/urandom */
 	FD_PIPE,
 	FD_OTHER,
@@ -99,7 +101,7 @@ struct door {
 
 struct process {
 	struct door door[3];
-	pid_t pid;
+	pid_t pid, inner;     /* the kernel's number for it: to us, and to itself, which is another one in a box */
 	int id;               /* the number that it is told */
 	int parent;           /* the id */
 	int threads;
@@ -107,7 +109,7 @@ struct process {
 };
 
 struct thread {
-	pid_t tid;
+	pid_t tid, inner;
 	int id;
 	struct process *of;
 	enum state state;
@@ -184,6 +186,7 @@ struct vtime {
 	int64_t said;
 	struct net *net;      /* borrowed; NULL: it has none */
 	int host;
+	struct file_times *files, own_files; /* borrowed: somebody's, or the latter */
 
 	bool gives_way;       /* the thread that runs wants another one to have its turn */
 	struct turns *turns;  /* borrowed, as the name; NULL: nobody counts */
@@ -196,6 +199,7 @@ struct vtime {
 	uint64_t seed;
 	bool settled;         /* it has waited since it was loaded: no more readers of the processor's clock are searched */
 	bool signalled;       /* somebody may have got a signal */
+	bool maybe_boxed;     /* somebody else has made its process */
 	bool no_personality;  /* addresses are made constant by filling the space */
 	int64_t hogged;       /* by a thread that computed for too long, the last time; 0: none has */
 	bool ended;
@@ -316,6 +320,14 @@ enum fate socket_waits(struct vtime *, struct thread *, const struct net_socket 
 int address_get(const struct thread *, uint64_t at, uint32_t n, struct net_address *);
 /* As getsockname does it; nothing for `at` 0. */
 void address_put(const struct thread *, const struct net_socket *, struct net_address, uint64_t at, uint64_t size_at);
+
+/* --- vtime_files.c --- */
+
+enum fate begin_file_change(struct vtime *, struct thread *);
+/* `detail`: the argument that says where the answer goes. */
+enum fate begin_stat(struct vtime *, struct thread *);
+/* Now. */
+struct file_time *file_changed(struct vtime *, const struct stat *);
 
 /* --- vtime_futex.c --- */
 

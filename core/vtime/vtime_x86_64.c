@@ -127,10 +127,10 @@ long early_call(const struct thread *t, const struct user_regs_struct *from, int
 	struct user_regs_struct r = regs_for(from, from->rip, nr, arg);
 	int status;
 	regs_set(t, &r);
-	if (thread_let_go(t, PTRACE_CONT, 0) != 0)
-		return -ESRCH;
-	if (await_stop(t->tid, &status) != 0)
-		return -ESRCH;
+	do
+		if (thread_let_go(t, PTRACE_CONT, 0) != 0 || await_stop(t->tid, &status) != 0)
+			return -ESRCH;
+	while (status >> 16 == PTRACE_EVENT_SECCOMP); /* the filter does not know it for ours */
 	if (!WIFSTOPPED(status) || WSTOPSIG(status) != SIGTRAP)
 		return -ESRCH;
 	regs_get(t, &r);

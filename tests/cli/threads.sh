@@ -17,6 +17,8 @@ ok "with another seed" repeats faults 2
 cp "$free" boxed.py
 ./dlab test tally -t faults --box --check-determinism -- "$python" boxed.py >out 2>&1
 ok "in a box, too" has '1 of 1 tests passed'
+./dlab test tally -t calm --box -- "$python" boxed.py children >out 2>&1
+ok "there its children have other numbers, and are still its own" has '1 of 1 tests passed'
 
 ./dlab test tally -t cut --seed 3 -- "$python" "$free" >/dev/null
 run=.dlab/runs/tally.cut.sim.3.db

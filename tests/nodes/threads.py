@@ -4,6 +4,7 @@ thread, and nobody says done.
 
 threads.py; threads.py once: it tells each number once; threads.py crunch: it computes for long, and for no reason.
 threads.py race: numbers are counted without a lock, and two that come at once may be counted as one.
+threads.py children: it starts other programs, and ends unless it learns how they have ended.
 """
 import json
 import random
@@ -64,6 +65,11 @@ for line in sys.stdin:
         peers = [n for n in message["body"]["node_ids"] if n != me]
         if mode != "once":
             threading.Thread(target=tell_again, daemon=True).start()
+        if mode == "children":
+            import subprocess
+            sleeper = subprocess.Popen(["sleep", "100"])
+            sleeper.terminate()
+            assert (sleeper.wait(), subprocess.call("sleep 1; exit 3", shell=True)) == (-15, 3)
         if mode == "crunch":
             enough = threading.Event()
             threading.Timer(0.2, enough.set).start()
