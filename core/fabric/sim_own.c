@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <fcntl.h>
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -142,16 +143,16 @@ static void take_lines(struct fabric *f, int node)
 	}
 }
 
+/* It stands still, so a short read has emptied the pipe. */
 static void hear(struct fabric *f, int node)
 {
 	struct child *c = &f->child[node];
-	enum child_read how = CHILD_MORE;
-	while (c->pid && how == CHILD_MORE) {
-		how = child_fill_out(c);
+	uint64_t before;
+	do {
+		before = c->out_bytes;
+		child_fill_out(c);
 		take_lines(f, node);
-	}
-	if (c->pid)
-		sim_take_log(f, node, false);
+	} while (c->pid && c->out_bytes - before >= PIPE_BUF);
 }
 
 static void tell_doubt(struct fabric *f, int node)
@@ -205,6 +206,8 @@ static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns)
 	tell_doubt(f, node);
 	if (state == VTIME_ENDED)
 		has_ended(f, node);
+	else if (state == VTIME_SPOKE && vtime_logged(own->vtime))
+		sim_take_log(f, node, false);
 	else if (state == VTIME_SPOKE)
 		hear(f, node);
 	else if (f->now >= init_limit(f, node))

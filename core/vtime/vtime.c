@@ -77,6 +77,7 @@ void vtime_doubts(struct vtime *v, const char *fmt, ...)
 void thread_ready(struct vtime *v, struct thread *t)
 {
 	(void)v;
+	fd_give_back(t);
 	t->state = READY;
 	t->again = false;
 	t->deadline = VTIME_NEVER;
@@ -131,7 +132,8 @@ static struct process *process_add(struct vtime *v, pid_t pid, const struct proc
 static struct thread *thread_add(struct vtime *v, pid_t tid, struct process *of)
 {
 	struct thread *t = xcalloc(1, sizeof *t);
-	*t = (struct thread){ .tid = tid, .id = FIRST_ID + v->next_id++, .of = of, .state = READY, .deadline = VTIME_NEVER };
+	*t = (struct thread){ .tid = tid, .id = FIRST_ID + v->next_id++, .of = of, .state = READY, .deadline = VTIME_NEVER,
+		.borrowed = -1 };
 	v->thread = xrealloc(v->thread, (v->threads + 1) * sizeof *v->thread);
 	v->thread[v->threads++] = t;
 	t->inner = v->maybe_boxed ? inner_number(tid) : tid;
@@ -205,6 +207,7 @@ void thread_ended(struct vtime *v, struct thread *t, int status)
 	struct process *p = t->of;
 	if (t->state == GONE)
 		return;
+	fd_give_back(t);
 	t->state = GONE;
 	v->living--;
 	v->events++;
@@ -811,6 +814,7 @@ struct vtime *vtime_start(const struct vtime_spec *spec)
 pid_t vtime_pid(const struct vtime *v) { return v->first->pid; }
 int64_t vtime_now(const struct vtime *v) { return v->now - MONOTONIC_BASE; }
 int64_t vtime_said(const struct vtime *v) { return v->said - MONOTONIC_BASE; }
+bool vtime_logged(const struct vtime *v) { return v->logged; }
 int vtime_status(const struct vtime *v) { return v->status; }
 const char *vtime_doubt(const struct vtime *v) { return v->doubt[0] ? v->doubt : NULL; }
 
@@ -823,6 +827,7 @@ int64_t vtime_next(const struct vtime *v)
 void vtime_wrote(struct vtime *v, int in)
 {
 	v->in = in;
+	v->inputs++;
 	v->events++;
 }
 

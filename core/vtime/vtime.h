@@ -64,6 +64,8 @@ void vtime_signal(struct vtime *, int signal);
 /* Its own clock: never behind what it was given. */
 int64_t vtime_now(const struct vtime *);
 int64_t vtime_said(const struct vtime *);
+/* What it has written last went to its stderr. */
+bool vtime_logged(const struct vtime *);
 /* The earliest time that one of its threads waits for, or VTIME_NEVER. */
 int64_t vtime_next(const struct vtime *);
 /* As waitpid gives it, once it has ended. */

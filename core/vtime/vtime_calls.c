@@ -29,15 +29,20 @@ enum fate call_over(struct vtime *v, struct thread *t, long result)
 	return OVER;
 }
 
-enum fate call_looked(struct vtime *v, struct thread *t, bool found, long result, long late)
+enum fate call_watches(struct vtime *v, struct thread *t, const uint64_t *count, long late)
 {
-	if (found || t->deadline <= v->now || t->state == GONE)
-		return call_over(v, t, found ? result : late);
+	if (t->deadline <= v->now || t->state == GONE)
+		return call_over(v, t, late);
 	t->state = LOOK;
-	t->watched = &v->events;
-	t->looked = v->events;
+	t->watched = count;
+	t->looked = *count;
 	t->again = true;
 	return WAITS;
+}
+
+enum fate call_looked(struct vtime *v, struct thread *t, bool found, long result, long late)
+{
+	return found ? call_over(v, t, result) : call_watches(v, t, &v->events, late);
 }
 
 void call_deadline(struct vtime *v, struct thread *t, int64_t span_ns)

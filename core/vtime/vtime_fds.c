@@ -49,8 +49,36 @@ enum fate begin_poll(struct vtime *v, struct thread *t)
 	return look_at_many(v, t, SYS_poll, (uint64_t[6]){ t->arg[0], t->arg[1], 0 }, span);
 }
 
+/* A copy of one of its descriptors; -1 where that is not allowed, as in Docker's default profile. */
+static int borrow(const struct thread *t, int fd)
+{
+	int process = (int)syscall(SYS_pidfd_open, t->of->pid, 0);
+	int copy = process < 0 ? -1 : (int)syscall(SYS_pidfd_getfd, process, fd, 0);
+	if (process >= 0)
+		close(process);
+	return copy;
+}
+
+void fd_give_back(struct thread *t)
+{
+	if (t->borrowed >= 0)
+		close(t->borrowed);
+	t->borrowed = -1;
+}
+
+/* Most looks find nothing, and one of our own costs a tenth of one at the gate. But a signalfd would tell us of our
+ * signals, and not of the thread's. */
+static bool is_surely_empty(const struct thread *t)
+{
+	return t->borrowed >= 0 && !t->has_signal && poll(&(struct pollfd){ .fd = t->borrowed, .events = POLLIN }, 1, 0) == 0;
+}
+
 enum fate begin_epoll(struct vtime *v, struct thread *t)
 {
+	if (is_surely_empty(t))
+		return looked_at_many(v, t, 0);
+	if (t->again && t->borrowed < 0 && v->living > 1)
+		t->borrowed = borrow(t, (int)t->arg[0]);
 	int64_t span = t->nr == SYS_epoll_pwait2 ? span_at(t, t->arg[3], 1) : span_of_ms(t->arg[3]);
 	call_mask(t, t->nr == SYS_epoll_wait ? 0 : t->arg[4]);
 	return look_at_many(v, t, SYS_epoll_wait, (uint64_t[6]){ t->arg[0], t->arg[1], t->arg[2], 0 }, span);
@@ -111,7 +139,7 @@ static enum fd_kind find_kind(const struct vtime *v, const struct thread *t, int
 		return minor(st.st_rdev) == DEV_RANDOM || minor(st.st_rdev) == DEV_URANDOM ? FD_CHANCE : FD_PROMPT;
 	for (int i = 0; i < 3; i++)
 		if (st.st_ino == v->outside[i])
-			return i == 0 ? FD_STDIN : FD_SPEECH;
+			return (enum fd_kind)(FD_STDIN + i);
 	return S_ISFIFO(st.st_mode) ? FD_PIPE : FD_OTHER;
 }
 
@@ -204,7 +232,7 @@ enum fate begin_read(struct vtime *v, struct thread *t)
 		return OVER;
 	if (fd_never_waits(v, t, fd) || (!known && fd_ready(v, t, fd, POLLIN)))
 		return call_goes(v, t);
-	return call_looked(v, t, false, 0, 0);
+	return call_watches(v, t, known ? &v->inputs : &v->events, 0);
 }
 
 /* In pieces that are taken at once; its caller sees one write. */
@@ -219,13 +247,14 @@ static enum fate write_pieces(struct vtime *v, struct thread *t, uint64_t sure)
 	return fate;
 }
 
-static enum fate speak(struct vtime *v, struct thread *t)
+static enum fate speak(struct vtime *v, struct thread *t, enum fd_kind kind)
 {
 	if (!v->is_heard) {
 		t->blocks_outside = true;
 		return call_goes(v, t);
 	}
 	v->spoke = true;
+	v->logged = kind == FD_STDERR;
 	v->said = v->now;
 	return t->nr == SYS_write && t->arg[2] > SPEECH_SURE && !fd_never_waits(v, t, (int)t->arg[0]) ?
 		write_pieces(v, t, SPEECH_SURE) : call_goes(v, t);
@@ -235,8 +264,8 @@ enum fate begin_write(struct vtime *v, struct thread *t)
 {
 	int fd = (int)t->arg[0];
 	enum fd_kind kind = fd_kind(v, t, fd);
-	if (kind == FD_SPEECH)
-		return speak(v, t);
+	if (kind == FD_STDOUT || kind == FD_STDERR)
+		return speak(v, t, kind);
 	struct stat st;
 	if (kind == FD_FILE && fd_stat(t, fd, &st) == 0)
 		file_changed(v, &st);

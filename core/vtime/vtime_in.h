@@ -89,7 +89,7 @@ enum fd_kind {
 	FD_CHANCE, /* /dev/urandom */
 	FD_PIPE,
 	FD_OTHER,
-	FD_STDIN, FD_SPEECH, /* what we, or whoever started us, hold the other end of */
+	FD_STDIN, FD_STDOUT, FD_STDERR, /* what we, or whoever started us, hold the other end of */
 };
 
 /* One of the first three, which are asked for at every line: it is looked at once, until somebody changes one. */
@@ -129,6 +129,7 @@ struct thread {
 	uint32_t bits;
 	const uint64_t *watched; /* LOOK: a count that goes on when it may find something */
 	uint64_t looked;      /* that count at its last look */
+	int borrowed;         /* owned: our copy of the epoll that it waits in; -1: none */
 	uint64_t clear;       /* a word that is cleared and woken when it ends (CLONE_CHILD_CLEARTID) */
 	struct thread *parent;/* that waits for this one in vfork */
 
@@ -174,6 +175,7 @@ struct vtime {
 	int64_t horizon;
 	int64_t stop_at;      /* of the thread that runs */
 	uint64_t events;      /* how often a thread was let go, or something came from outside */
+	uint64_t inputs;      /* the latter alone */
 	uint64_t orders;
 	struct rng chance;    /* what programs draw */
 	struct rng choice;    /* who is next */
@@ -182,7 +184,7 @@ struct vtime {
 	int in;               /* borrowed: our end of its stdin; -1 */
 	uint64_t outside[3];  /* the inodes of its stdin, stdout and stderr */
 	uint64_t changes;     /* how often one of the first three descriptors of a process may have become another thing */
-	bool is_heard, spoke;
+	bool is_heard, spoke, logged;
 	int64_t said;
 	struct net *net;      /* borrowed; NULL: it has none */
 	int host;
@@ -271,6 +273,8 @@ void call_mask(struct thread *, uint64_t at);
 void call_tell_rest(const struct vtime *, const struct thread *);
 /* For calls that look: an answer, or the thread waits until its deadline, which ends the call with `late`. */
 enum fate call_looked(struct vtime *, struct thread *, bool found, long result, long late);
+/* The same for one that has found nothing, and need not look again while that count stands still. */
+enum fate call_watches(struct vtime *, struct thread *, const uint64_t *count, long late);
 /* From now on for so long, unless the call was begun before; 0: it must not wait at all. */
 void call_deadline(struct vtime *, struct thread *, int64_t span_ns);
 /* A struct timespec or timeval (unit: 1000) in the program; VTIME_NEVER for NULL. */
@@ -293,6 +297,8 @@ enum fate begin_write(struct vtime *, struct thread *);
 enum fate begin_socket(struct vtime *, struct thread *);
 /* One of the first three descriptors may become another thing. */
 enum fate begin_change(struct vtime *, struct thread *);
+/* Its wait is over. */
+void fd_give_back(struct thread *);
 /* As fstat in the program would. */
 int fd_stat(const struct thread *, int fd, struct stat *);
 bool fd_never_waits(const struct vtime *, const struct thread *, int fd);

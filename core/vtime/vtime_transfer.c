@@ -88,10 +88,7 @@ enum fate socket_waits(struct vtime *v, struct thread *t, const struct net_socke
 		return in_vain(v, t, result);
 	if (!t->again)
 		call_deadline(v, t, patience_of(v, t, reads));
-	enum fate fate = call_looked(v, t, false, 0, result);
-	t->watched = &s->changes; /* hundreds may wait, each for its own */
-	t->looked = s->changes;
-	return fate;
+	return call_watches(v, t, &s->changes, result);
 }
 
 /* `r`: what the last try has said. What was moved before counts more. */
