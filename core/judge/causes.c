@@ -82,6 +82,13 @@ static void raise_most(const struct stamps *s, int64_t *most, const int64_t *ent
 		most[i] = most[i] > entry[i] ? most[i] : entry[i];
 }
 
+static void begin_stamps(struct play *p, struct stamps *s, const struct causes *rule)
+{
+	*s = (struct stamps){ .rule = rule, .width = rule->vector ? play_nodes(p) : 1 };
+	for (int i = 0; i < play_nodes(p); i++)
+		s->most[i] = arena_zero(play_arena(p), (size_t)s->width * sizeof *s->most[i]);
+}
+
 static void add_stamp(struct play *p, struct stamps *s, int node, struct stamp stamp)
 {
 	size_t size = (size_t)s->width * sizeof *stamp.most;
@@ -273,7 +280,8 @@ static const uint64_t *requests(struct play *p)
 /* --- a receipt has a number of its own ---
  *
  * After a message stamped 5 the receipt has at least 6, and the next event of that node 7. Only receipts count that
- * must move the clock on: a second copy may be taken for what it is. */
+ * must move the clock on: a second copy may be taken for what it is. Of a vector, the clock is the node's own entry,
+ * and a message must move it on when it tells of an event that was not known there. */
 
 struct receipt {
 	uint64_t seq;   /* of the last one that moved the clock; 0: an event since then has told a stamp */
@@ -281,21 +289,35 @@ struct receipt {
 	uint64_t heard; /* the last event at this node that may have moved it */
 };
 
-static void note_receipt(struct play *p, const struct causes *rule, const struct event *e, struct receipt *r)
+static bool has_news(const struct stamps *s, const int64_t *told, int node)
 {
+	for (int i = 0; i < s->width; i++)
+		if (told[i] > s->most[node][i])
+			return true;
+	return false;
+}
+
+static void note_receipt(struct play *p, struct stamps *s, const struct event *e, struct receipt *r)
+{
+	const struct causes *rule = s->rule;
 	const struct event *sent = trace_message(play_trace(p), e->msg);
 	const int64_t *told = sent && lane_is_node(play_lanes(p), sent->src) ? read_stamp(p, rule, e->seq) : NULL;
 	r->heard = e->seq;
-	if (told && sent->arg < 0 && *told >= r->clock) /* nobody may have waited for an answer */
-		*r = (struct receipt){ e->seq, *told + 1, e->seq };
+	if (!told)
+		return;
+	bool moves = rule->vector ? has_news(s, told, e->dst) : *told >= r->clock;
+	if (moves && sent->arg < 0) /* nobody may have waited for an answer */
+		*r = (struct receipt){ e->seq, (rule->vector ? r->clock : *told) + 1, e->seq };
+	raise_most(s, s->most[e->dst], told);
 }
 
 static _Noreturn void fail_uncounted(struct play *p, const struct causes *rule, const struct receipt *r, uint64_t seq)
 {
 	const struct event *e = trace_at(play_trace(p), seq);
+	const char *entry = rule->vector ? play_text(p, " whose entry %s is", play_node_name(p, e->src)) : "";
 	struct finding f = { .rule = "every event has a number of its own", .source = source_of(rule),
-		.expected = play_text(p, "a \"%s\" above %lld, which is the least that the receipt can have", rule->key,
-			(long long)r->clock),
+		.expected = play_text(p, "a \"%s\"%s above %lld, which is the least that the receipt can have", rule->key,
+			entry, (long long)r->clock),
 		.hint = "a receipt is an event, too, and so is each message that your node sends. Which number did each of these "
 			"two get?", .nodes = lane_bit(e->src), .t_ns = e->t_ns + 1 };
 	tell_way(p, rule, (uint64_t[]){ r->seq, seq }, 2, &f);
@@ -309,23 +331,26 @@ static void need_counted(struct play *p, const struct causes *rule, uint64_t sin
 	const int64_t *stamp = read_stamp(p, rule, seq);
 	if (!stamp)
 		return;
+	int64_t own = stamp[rule->vector ? e->src : 0];
 	bool now = since == seq || since >= r->heard; /* else the answer may be late, and its event older */
-	if (r->seq && now && e->kind != EVENT_STATE && *stamp <= r->clock)
+	if (r->seq && now && e->kind != EVENT_STATE && own <= r->clock)
 		fail_uncounted(p, rule, r, seq);
-	if (*stamp >= r->clock)
-		*r = (struct receipt){ 0, *stamp, r->heard };
+	if (own >= r->clock)
+		*r = (struct receipt){ 0, own, r->heard };
 }
 
 static void need_receipts(struct play *p, const struct causes *rule, const uint64_t *request)
 {
 	struct receipt of[NODES_MAX] = { 0 };
+	struct stamps heard;
 	const struct trace *t = play_trace(p);
+	begin_stamps(p, &heard, rule);
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
 		if (e->kind == EVENT_START && lane_is_node(play_lanes(p), e->src))
 			of[e->src] = (struct receipt){ 0 };
 		else if (e->kind == EVENT_RECV && lane_is_node(play_lanes(p), e->dst))
-			note_receipt(p, rule, e, &of[e->dst]);
+			note_receipt(p, &heard, e, &of[e->dst]);
 		else if (is_stamped(p, e) && (e->kind != EVENT_REPLY || request[seq]))
 			need_counted(p, rule, request[seq] ? request[seq] : seq, seq, &of[e->src]);
 	}
@@ -349,13 +374,6 @@ static void need_sending(struct play *p, const char *f)
 				.seen = play_text(p, "none since %s", say_event(p, op->call_seq)),
 				.hint = play_text(p, "what does your node do before it answers %s?", f));
 	}
-}
-
-static void begin_stamps(struct play *p, struct stamps *s, const struct causes *rule)
-{
-	*s = (struct stamps){ .rule = rule, .width = rule->vector ? play_nodes(p) : 1 };
-	for (int i = 0; i < play_nodes(p); i++)
-		s->most[i] = arena_zero(play_arena(p), (size_t)s->width * sizeof *s->most[i]);
 }
 
 /* What a client told counts as heard, whether it was answered or not. */
@@ -402,7 +420,7 @@ void need_causes(struct play *p, const struct causes *rule)
 	play_measure(p, "stamped events", (double)s.all, "", NULL);
 	if (s.all == 0)
 		need_stamps(p, rule);
-	if (!rule->vector && play_steps_are_exact(p))
+	if (play_steps_are_exact(p))
 		need_receipts(p, rule, request);
 }
 

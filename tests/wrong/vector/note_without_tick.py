@@ -1,0 +1,13 @@
+# test: count-two  a `note` is taken in, and its receipt is not counted
+# next: a receipt is an event, too
+import pathlib, sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
+import vector
+
+
+class Wrong(vector.Vector):
+    def on_note(self, msg):
+        self.set_clock(self.merge(self.time, msg["body"]["time"]))
+
+
+vector.main(Wrong)
