@@ -257,6 +257,8 @@ void day_play(struct play *p)
 	struct day_run *d = p->day = arena_zero(&p->arena, sizeof *d);
 	begin(p, d);
 	ask(p, day);
+	if (day->linger_ms && !d->lost)
+		play_for(p, day->linger_ms);
 	costs_end(p);
 	weather_end(p);
 	if (!d->lost) {

@@ -58,6 +58,7 @@ struct day {
 	const char *const *asks; /* these bodies, one after another and again, ended by NULL; or NULL: as the part says */
 	int64_t answer_ms;   /* an answer that comes later is none; 0: 5,000, and in a storm as the seed says */
 	const char *weather; /* weather.h: "loss nodes > nodes 10%; 2s kill n? for 1s; kill n1 at every step of transfer" */
+	int64_t linger_ms;   /* so long the weather stays after the last request: what follows that one is lost, too */
 	bool garbage;        /* odd requests beside the others */
 	unsigned answered;   /* percent of the requests that must be answered */
 	double per_request;  /* messages between nodes for each request at most; 0: no bound */
