@@ -132,16 +132,17 @@ static const char *ask_get(struct play *p, const char *key)
 	return play_text(p, "{\"type\":\"get\",\"key\":\"%s\"}", key);
 }
 
-static void write_put(struct table *t, struct buf *body, const char *key)
+static const char *ask_put(struct play *p, const char *key)
 {
-	buf_printf(body, "{\"type\":\"put\",\"key\":\"%s\",\"value\":%lld}", key, (long long)(1000 + t->values++));
+	long long value = 1000 + table_of(p)->values++;
+	return play_text(p, "{\"type\":\"put\",\"key\":\"%s\",\"value\":%lld}", key, value);
 }
 
 static void next_new(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *in_order)
 {
 	struct table *t = table_of(p);
 	op->node = (int)rng_below(rng, (uint64_t)play_nodes(p));
-	write_put(t, body, new_key(p, t, in_order != NULL));
+	buf_str(body, ask_put(p, new_key(p, t, in_order != NULL)));
 }
 
 static void next_get(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -388,12 +389,80 @@ static void play_script(struct play *p)
 	need_one_table(p);
 }
 
+/* --- keys that are handed over twice --- */
+
+enum { ARRIVAL_MS = 200, REWRITTEN = 8 };
+
+/* Answered soon, or not: while keys move, a node may let its clients wait. */
+static const struct op *try_asking(struct play *p, int node, const char *body)
+{
+	const struct op *op = play_send_body(p, -1, node, slice_of(body), ARRIVAL_MS);
+	play_wait(p, op);
+	need_keys(p, op);
+	return op;
+}
+
+/* New values for some of the keys that a node says it keeps. How many it has confirmed. */
+static size_t rewrite(struct play *p, int node, const struct op *put[REWRITTEN])
+{
+	struct table *t = table_of(p);
+	const json_t *keys = json_get(play_answer(p, try_asking(p, node, "{\"type\":\"keys\"}")), "keys");
+	size_t n = 0;
+	for (size_t i = 0; i < json_array_size(keys) && i < REWRITTEN; i++) {
+		int64_t key = key_number(json_string_value(json_array_get(keys, i)));
+		if (key < 0 || (size_t)key >= t->n)
+			continue;
+		put[n] = try_asking(p, node, ask_put(p, t->key[key]));
+		n += put[n]->status == OP_OK;
+	}
+	return n;
+}
+
+/* Nobody has written since. Where no message explains another value, the rules at the day's end speak. */
+static void need_newer(struct play *p, const struct op *put)
+{
+	const json_t *asked = play_json(p, put->request);
+	const char *key = json_get_string(asked, "key", "?");
+	const struct op *get = try_asking(p, put->node, ask_get(p, key));
+	int64_t value = json_get_int(asked, "value", 0), shown = json_get_int(play_answer(p, get), "value", value);
+	const struct event *e = shown >= value ? NULL : /* later values are greater */
+		next_carrying(p, EVENT_RECV, shown, put->return_seq, get->call_seq, scene_all(p), lane_bit(put->node));
+	if (e)
+		FAIL_OPS(p, OPS(put, get), .rule = "keys that move put no old value over a new one",
+			.expected = play_text(p, "%lld for %s, which %s confirmed at %s", (long long)value, key,
+				play_node_name(p, put->node), say_time(p, put->return_ns)),
+			.seen = play_text(p, "%s, with the old value; then %s", say_event(p, e->seq), say_answer(p, get)),
+			.hint = "the sender had no confirmation, and sent its keys again. How does a node know that it has taken "
+				"these already?", .evidence = { e->seq });
+}
+
+/* The last node joins, and its keys get new values. Those who gave them die before they hear that the keys have
+ * arrived: so they send the old values again, however patient they are. */
+static void hand_over_twice(struct play *p)
+{
+	int last = play_nodes(p) - 1;
+	lane_set givers = table_of(p)->members & ~lane_bit(0);
+	const struct op *put[REWRITTEN];
+	play_cut_one_way(p, lane_bit(last), givers);
+	const struct op *joined = play_send(p, 0, "{\"type\":\"join\",\"node\":\"%s\"}", play_node_name(p, last));
+	table_of(p)->members |= lane_bit(last);
+	play_for(p, ARRIVAL_MS);
+	size_t n = rewrite(p, last, put);
+	scene_kill(p, givers);
+	play_calm(p);
+	play_wait(p, joined);
+	for (size_t i = 0; i < n; i++)
+		need_newer(p, put[i]);
+}
+
 /* --- days: clients go on while nodes join and leave --- */
 
 static void begin_day(struct play *p)
 {
 	begin(p);
 	ask_many(p, next_new, FEW, NULL);
+	if (strcmp(play_test(p)->id, "moving-crash") == 0)
+		hand_over_twice(p);
 }
 
 static void next_known(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -402,10 +471,7 @@ static void next_known(struct play *p, struct op *op, struct rng *rng, struct bu
 	bool write = rng_below(rng, 2) != 0;
 	const char *key = t->key[rng_below(rng, rng_below(rng, 2) ? HOT : t->n)];
 	(void)op, (void)arg;
-	if (write)
-		write_put(t, body, key);
-	else
-		buf_str(body, ask_get(p, key));
+	buf_str(body, write ? ask_put(p, key) : ask_get(p, key));
 }
 
 /* Client 1 is the operator: the last node joins, and leaves, and joins. */
@@ -531,7 +597,7 @@ static const struct test tests[] = {
 		.day = { .clients = 12, .node = ANY_NODE, .rate = 500, .ms = 2000, .answer_ms = 1000, .answered = 100,
 			/* At first n5 confirms so late that its keys are sent again: by then it has newer values. */
 			.weather = "latency n2,n3,n4 > n5 40ms; 1ms latency n5 > n2,n3,n4 120ms for 250ms" } },
-	{ .id = "moving-crash", .title = "and nodes are killed meanwhile", .points = 5, MOVING,
+	{ .id = "moving-crash", .title = "and nodes are killed meanwhile", .points = 5, MOVING, .needs = MAY_MISS,
 		.day = { .clients = 6, .node = ANY_NODE, .rate = 120, .ms = 3300, .answer_ms = 1000, .answered = 50,
 			.weather = "200ms kill n2 for 300ms; 1100ms kill n5 for 300ms; 2s kill n3 for 300ms; 2900ms kill n5 for 300ms" } },
 	/* Nothing comes twice: who passes on a put would have to know that it is the same one, as in the lab exactly-once. */
