@@ -191,6 +191,28 @@ static void get(struct play *p, lane_set set, int64_t n)
 	need_found(p);
 }
 
+static void need_value(struct play *p, const char *key)
+{
+	const struct op *put = play_ask(p, 0, "%s", ask_put(p, key));
+	need_answer(p, put);
+	const struct op *read = play_ask(p, 0, "%s", ask_get(p, key));
+	need_answer(p, read);
+	need_keys(p, read);
+	int64_t value = json_get_int(play_json(p, put->request), "value", 0);
+	if (json_get_int(play_answer(p, read), "value", 0) != value)
+		FAIL_OPS(p, OPS(put, read), .rule = "a get shows the last value that was put",
+			.expected = play_text(p, "%lld for %s", (long long)value, key), .seen = say_answer(p, read),
+			.hint = "where does `put` keep the value, also when the key has one already? And where does `get` look?");
+}
+
+/* Each key gets a new value, and is read at once. */
+static void read_back(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	for (size_t i = 0; i < table_of(p)->n; i++)
+		need_value(p, table_of(p)->key[i]);
+}
+
 /* Its keeper is asked, and all who have to ask that one. */
 static void ask_unknown(struct play *p, lane_set set, int64_t n)
 {
@@ -366,6 +388,7 @@ static const struct scene_word words[] = {
 	{ .name = "spare", .set = spare },
 	{ .name = "fill", .act = fill }, { .name = "fill-in-order", .act = fill_in_order }, { .name = "get", .act = get },
 	{ .name = "unknown", .act = ask_unknown }, { .name = "slow", .act = slow },
+	{ .name = "read-back", .act = read_back },
 	{ .name = "look", .act = look }, { .name = "join", .act = join }, { .name = "leave", .act = leave },
 	{ .name = "even", .act = even }, { .name = "few-moves", .act = few_moves }, { .name = "prove", .act = prove },
 	{ .name = "place", .act = place }, { .name = "placed", .act = need_placed }, { .name = "scan", .act = scan }, { 0 },
@@ -573,7 +596,9 @@ static const struct part hash = DAY("hash", "the name says where it is", next_kn
 #define SCRIPT(in, n, how) .part = &in, .nodes = n, .play = play_script, .config = "{\"strategy\":\"" how "}"
 #define MOVING .part = &moving, .nodes = 5, .config = "{\"strategy\":\"ring\",\"spare\":1}"
 static const struct test tests[] = {
-	{ .id = "hash-four", .title = "four nodes share one table", .points = 15, SCRIPT(hash, 4, "hash\""),
+	{ .id = "hash-one", .title = "one node keeps the whole table", .points = 2, SCRIPT(hash, 1, "hash\""),
+		.script = "fill 8; read-back; unknown; look" },
+	{ .id = "hash-four", .title = "four nodes share one table", .points = 13, SCRIPT(hash, 4, "hash\""),
 		.script = "fill 100; get 100; unknown; look; even 125; prove" },
 	{ .id = "hash-join", .title = "a fifth node joins, and all keys are found", .points = 10,
 		SCRIPT(hash, 5, "hash\",\"spare\":1"),
