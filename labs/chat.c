@@ -121,6 +121,9 @@ static const char *why_silent(struct play *p, const struct op *op)
 	if (shown_on >= 0)
 		return play_text(p, "%s shows this text. How does %s find out that it has missed something, and whom does it ask?",
 			play_node_name(p, shown_on), play_node_name(p, op->node));
+	if (!arrival && !play_test(p)->day.weather && strcmp(op->f, "say") == 0)
+		return "nothing was lost, and no other node has got this text. Does this node take it for one that it knows: "
+			"which other text has the same id? Or where does it wait?";
 	if (arrival && !last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p))))
 		return play_text(p, "%s received this text, the last time at %s, and has not shown it. Does it wait for something, "
 			"or take it for a text that it knows?", play_node_name(p, arrival->dst), say_time(p, arrival->t_ns));
