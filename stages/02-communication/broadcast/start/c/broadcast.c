@@ -23,8 +23,8 @@ static void on_broadcast(struct dlab *d, const struct dlab_msg *m, void *arg)
 	if (!node->values)
 		abort();
 	node->values[node->n++] = dlab_int(dlab_get(m->body, "message"), 0); /* also 0 when it is missing */
-	/* Your code comes here. The other nodes (dlab_node) must learn the value too. The network may lose what you send,
-	 * so ask for an answer: dlab_rpc. */
+	/* Your code comes here. The other nodes (dlab_node) must learn the value too. Tell them with dlab_send, in a
+	 * message of your own. That needs a handler, too. */
 	dlab_reply(d, m, dlab_body(d, "broadcast_ok"));
 }
 

@@ -23,8 +23,8 @@ func main() {
 			return
 		}
 		values = append(values, body.Message)
-		// Your code comes here. The other nodes (n.IDs) must learn the value too. The network may lose what you
-		// send, so ask for an answer: n.RPC(dest, body, onAnswer, timeoutMs).
+		// Your code comes here. The other nodes (n.IDs) must learn the value too. Tell them with
+		// n.Send(name, body), in a message of your own. That needs a handler, too.
 		n.Reply(m, dlab.Body{"type": "broadcast_ok"})
 	})
 

@@ -18,8 +18,8 @@ def topology(msg):
 @node.on("broadcast")
 def broadcast(msg):
     values.append(msg["body"]["message"])
-    # Your code comes here. The other nodes (node.node_ids) must learn the value too. The network may lose what you
-    # send, so ask for an answer: node.rpc(dest, body, on_answer, timeout_ms).
+    # Your code comes here. The other nodes (node.node_ids) must learn the value too. Tell them with
+    # node.send(name, body), in a message of your own. That needs a handler, too.
     node.reply(msg, {"type": "broadcast_ok"})
 
 
