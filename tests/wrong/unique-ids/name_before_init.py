@@ -1,0 +1,15 @@
+# test: three-nodes  reads its name when the program begins: then it is still empty
+# next: that no other node knows
+import pathlib
+
+solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/unique-ids/python/unique-ids.py"
+text = solution.read_text()
+for right, wrong in [
+    ('life = None',
+     'life = None\nme = node.node_id'),
+    ('(node.node_id, life',
+     '(me, life'),
+]:
+    assert right in text
+    text = text.replace(right, wrong)
+exec(compile(text, solution, "exec"))
