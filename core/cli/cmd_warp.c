@@ -97,6 +97,7 @@ static int run_seed(const struct options *o, char **argv, uint64_t seed, const i
 	static char no_leaks[] = VTIME_NO_LEAKS;
 	struct ticks ticks;
 	putenv(no_leaks);
+	setenv(VTIME_JAVA, VTIME_JAVA_OPTIONS, 0);
 	struct vtime *v = vtime_start(&(struct vtime_spec){ .argv = argv, .env = environ, .seed = seed,
 		.fd = { fd[0], fd[1], fd[2] }, .turns = turns });
 	if (!v)

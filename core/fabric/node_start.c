@@ -89,7 +89,7 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 	size_t n = 0;
 	while (environ[n])
 		n++;
-	char **env = xcalloc(n + 14 + ROUGH_CLOCK_ENTRIES, sizeof *env), **at = env;
+	char **env = xcalloc(n + 15 + ROUGH_CLOCK_ENTRIES, sizeof *env), **at = env;
 	int ours = clock_env(c, keeps_time ? VTIME_EPOCH_S * NS_PER_S : c->clock_ns, at);
 	at += ours;
 	for (size_t i = 0; i < n; i++)
@@ -117,6 +117,8 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 	if (r->lockstep) {
 		if (keeps_time) {
 			*at++ = xstrdup(VTIME_NO_LEAKS);
+			if (!is_said(env, (int)(at - env), VTIME_JAVA "="))
+				*at++ = xstrdup(VTIME_JAVA "=" VTIME_JAVA_OPTIONS);
 			*at++ = xasprintf("DLAB_BEGAN_MS=%lld", (long long)VTIME_EPOCH_S * 1000);
 		} else {
 			*at++ = xstrdup("DLAB_LOCKSTEP=1");

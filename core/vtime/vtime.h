@@ -26,6 +26,9 @@
 /* For its environment: a detector of leaks (-fsanitize=address) would hold the program itself, and waits for that
  * for ever. */
 #define VTIME_NO_LEAKS "LSAN_OPTIONS=detect_leaks=0"
+/* Likewise, unless it is set: Java looks how much memory the machine has in use, and what others have left in /tmp. */
+#define VTIME_JAVA "JAVA_TOOL_OPTIONS"
+#define VTIME_JAVA_OPTIONS "-XX:-UseContainerSupport -XX:-UsePerfData"
 #define VTIME_EPOCH_S INT64_C(1767225600) /* time 0 by the clock that tells the date: 2026 begins */
 
 struct vtime;
