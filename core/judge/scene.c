@@ -5,7 +5,7 @@
 
 #include "play.h"
 
-enum { TOKENS = 6 };
+enum { TOKENS = 6, HOLD_MS = 600000 };
 
 struct scene {
 	const struct scene_word *words;
@@ -122,8 +122,21 @@ static void do_deaf(struct play *p, lane_set set, int64_t n)
 	scene_cut(p, &part, p->apart | set);
 }
 
+/* A time of 0 ends it. What has waited arrives before the next step, which may be to hold what follows. */
+static void do_hold(struct play *p, lane_set set, int64_t ms)
+{
+	struct fault late = { .kind = FAULT_LATE, .from = set, .to = scene_all(p), .mean_ns = ms * NS_PER_MS };
+	if (ms) {
+		play_fault(p, late);
+		return;
+	}
+	play_fault_quietly(p, &late);
+	play_for(p, 0);
+}
+
 static const struct scene_word common[] = {
 	{ .name = "alone", .act = do_alone }, { .name = "split", .act = do_split }, { .name = "deaf", .act = do_deaf },
+	{ .name = "hold", .act = do_hold, .n = HOLD_MS }, { .name = "release", .act = do_hold },
 	{ .name = "heal", .act = do_heal },
 	{ .name = "kill", .act = do_kill }, { .name = "start", .act = do_start }, { .name = "pause", .act = do_pause },
 	{ .name = "resume", .act = do_resume }, { .name = "for", .act = do_for }, { 0 },

@@ -10,6 +10,7 @@
  *     star SET SET       only the links of the one with the others; likewise
  *     split SET          two sides, of which the one that is named is `here`; likewise
  *     deaf SET           they hear nobody, and are heard; beside the cuts that are there
+ *     hold SET           what they say waits, until `release` of the same set, or `heal`; the cuts of then count
  *     heal               kill SET      start SET      pause SET      resume SET      for MS
  *     N x (STEPS)
  *

@@ -224,16 +224,30 @@ static void undo(struct play *p, void *arg)
 	c->pursuit.relapse = c->pursuit.spared == NONE_OF_IT && !c->pursuit.relapse;
 }
 
-static void tear(struct play *p, struct pursuit *u, int node)
+bool play_watch_writes(struct play *p, lane_set nodes)
+{
+	if (p->ops->watch_writes)
+		p->ops->watch_writes(p->fabric, nodes);
+	return p->ops->watch_writes != NULL;
+}
+
+bool play_tear(struct play *p, int node)
 {
 	struct buf what = BUF_EMPTY;
-	if (p->ops->tear(p->fabric, node, &what)) {
+	bool torn = p->ops->tear(p->fabric, node, &what);
+	if (torn)
 		play_note(p, "%s was killed when it had written %.*s", play_node_name(p, node), (int)what.n, what.s);
+	buf_done(&what);
+	return torn;
+}
+
+static void tear(struct play *p, struct pursuit *u, int node)
+{
+	if (play_tear(p, node)) {
 		struct torn *t = arena_zero(&p->arena, sizeof *t);
 		*t = (struct torn){ .next = p->weather->torn, .node = node, .seq = trace_count(p->trace) };
 		p->weather->torn = t;
 	}
-	buf_done(&what);
 	u->torn = false;
 }
 
@@ -412,8 +426,8 @@ static void clause_begin(struct play *p, struct slice text)
 	while (*last)
 		last = &(*last)->next;
 	*last = c;
-	if (c->when == BY_STEP && c->fault[0].kind == FAULT_KILL && p->ops->watch_writes)
-		p->ops->watch_writes(p->fabric, c->fault[0].from);
+	if (c->when == BY_STEP && c->fault[0].kind == FAULT_KILL)
+		play_watch_writes(p, c->fault[0].from);
 	if (c->when != BY_CLOCK)
 		return;
 	if (at_ms)

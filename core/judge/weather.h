@@ -38,4 +38,11 @@ const char *weather_missed(const struct play *);
  * says so; 0: it was not. */
 uint64_t weather_torn(const struct play *, int node, uint64_t from, uint64_t until);
 
+/* --- a death between two files, for plays in C --- */
+/* From now on these nodes can be torn. False: not on this fabric. */
+bool play_watch_writes(struct play *, lane_set);
+/* Of the files that a killed node wrote in its last step, only the first stays. False: there were not several. Nothing
+ * that it said in that step may arrive, or be held against it. */
+bool play_tear(struct play *, int node);
+
 #endif
