@@ -7,7 +7,7 @@
 static void watch(struct play *p, const struct event *e)
 {
 	struct raft_world *w = play_data(p);
-	if (w)
+	if (w && !raft_is_unsaid(p, e))
 		raft_watch(&w->raft, p, e);
 }
 
@@ -36,6 +36,7 @@ static const struct part
 	.reorder_million = 200000 }
 #define THREE "{\"members\":[\"n1\",\"n2\",\"n3\"]}"
 #define THREE_FOLD "{\"members\":[\"n1\",\"n2\",\"n3\"],\"snapshot_entries\":5}"
+#define THREE_FOLD_LATE "{\"members\":[\"n1\",\"n2\",\"n3\"],\"snapshot_entries\":20}"
 #define FOLD(n) "{\"snapshot_entries\":" #n "}"
 
 /* a leads, b follows. */
@@ -58,6 +59,29 @@ static const struct part
 /* A yes comes when the candidate's next election has begun. */
 #define LATE_YES "a = leader; b = 1 of all-a; slow all-b 400; star b all-a; for 3000; heal; "
 #define COPIES "copies; start b; 6 x (commit); "
+/* A log that is wrong, and shorter than the leader's: its refusal names an index that the leader wants to commit. */
+#define SHORT_AND_WRONG "caught-up; a = leader; alone a; 6 x (propose a); commit; b = leader; alone all; " \
+	"8 x (propose b); for 110; split ab; commit; "
+/* A snapshot comes to an old leader. It covers a command whose client waits, and ends amid entries that are wrong. The
+ * election that follows makes a tell where its log ends. */
+#define COVERED "a = leader; deaf a; propose a; for 60; alone a; 25 x (propose a); commit 15; applied; b = leader; " \
+	"heal; installs a; alone b; commit; "
+/* The answer to a snapshot comes when the leader has a newer one. */
+#define OLD_ANSWER ROLES "kill b; commit 15; alone b; start b; for 10; heal; installs b; hold b; deaf b; " \
+	"commit 15; release b; heal; caught-up; "
+/* a gets the answers that have waited, and sends what is next. */
+#define ROUND(of) "release " of "; hold " of "; for 15; "
+/* Only a and b have the last command, which came to b with the news that makes it fold. */
+#define BEHIND_OWN ROLES "alone all-ab; commit 5; commit; alone a; commit; heal; caught-up; "
+/* Likewise, but b has it before a folds, and its answer waits: so a sends it a snapshot that ends before it. */
+#define BEHIND_SENT ROLES "c = all-ab; hold b; hold c; 6 x (propose a); for 15; " ROUND("c") "deaf c; propose a; " \
+	"for 5; " ROUND("b") "release c; for 70; deaf b; release b; for 10; alone a; commit; "
+/* Of b, one misses a command. Then a must lead with the vote of that one alone. */
+#define TWO_OF_THREE "c = 1 of b; alone c; commit; split ac; commit; "
+/* a folds while a change is in its log alone. That is replaced before the others fold: a keeps its own snapshot. */
+#define FOLDS_CHANGE "heal; caught-up; a = leader; b = m-a; hold b; 22 x (propose a); for 15; " ROUND("b") \
+	"deaf b; lost-change a; release b; for 10; split b; d = leader; alone all; propose d; for 50; split ad; for 200; " \
+	"heal; commit; caught-up; "
 
 static const struct test tests[] = {
 	{ .id = "elect-one", .title = "one leader, and it stays", .points = 3, .kind = TEST_LIVENESS, .nodes = 3, ELECT,
@@ -107,12 +131,12 @@ static const struct test tests[] = {
 	{ .id = "log-rejoin", .title = "an old leader's entries are replaced", .points = 2, .nodes = 3, PART(logs),
 		.needs = NEEDS_BITE,
 		.script = "commit; applied; a = leader; alone a; 3 x (propose a); commit; b = leader; alone b; commit; heal; "
-			"commit" },
+			"commit; " SHORT_AND_WRONG },
 	{ .id = "log-again", .title = "who leads again asks anew what the others have", .points = 2, .nodes = 5, PART(logs),
 		.needs = NEEDS_BITE,
-		.script = "commit; applied; a = leader; b = 1 of all-a; c = all-ab; split c; 8 x (propose a); commit 2; heal; "
-			"commit; caught-up; star a all-a; wins a; d = 1 of c; alone all-ad; propose a; stuck 1000; heal; commit; "
-			"caught-up" },
+		.script = "commit; applied; a = leader; b = 1 of all-a; c = all-ab; split c; 8 x (propose a); for 50; "
+			"hold b; for 110; pause b; commit 2; alone b; commit; caught-up; star a c; wins a; d = 1 of c; star a bd; "
+			"8 x (propose a); for 20; release b; stuck 1000; heal; resume b; commit; caught-up" },
 	{ .id = "log-backup", .title = "a log with 50 wrong entries is mended fast", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 5, PART(logs), .needs = NEEDS_BITE,
 		.script = "commit; applied; a = leader; alone all-a; 50 x (propose a 800); for 1000; alone a; commit 50; "
@@ -135,7 +159,8 @@ static const struct test tests[] = {
 		.script = MISSED("a") MISSED("c") },
 	{ .id = "persist-vote", .title = "a vote survives a crash", .points = 3, .nodes = 5, PART(persist),
 		.needs = NEEDS_BITE,
-		.script = "3 x (commit; applied; forgotten-vote; heal); 2 x (commit; applied; forgotten-vote 1; heal)" },
+		.script = "3 x (commit; applied; forgotten-vote; heal); 2 x (commit; applied; forgotten-vote 1; heal); "
+			"commit; applied; torn-vote" },
 	{ .id = "persist-replaced", .title = "what was replaced does not come back", .points = 2, .nodes = 5, PART(persist),
 		.needs = NEEDS_BITE,
 		.script = "commit; caught-up; a = leader; b = 1 of all-a; c = all-ab; alone c; 8 x (propose a); for 300; d = 1 of c; "
@@ -163,13 +188,13 @@ static const struct test tests[] = {
 		.script = "storage; kill all; start all; commit; caught-up" },
 	{ .id = "snap-install", .title = "who is far behind gets a snapshot", .points = 3, .kind = TEST_LIVENESS, .nodes = 3,
 		PART(snap), .needs = NEEDS_BITE, .config = FOLD(10),
-		.script = LEADER_TOO("alone", "") },
+		.script = LEADER_TOO("alone", "") COVERED },
 	{ .id = "snap-install-lossy", .title = "the same under loss, copies and delay", .points = 2, .nodes = 3, PART(snap),
 		.needs = NEEDS_BITE, .network = LOSSY, .config = FOLD(10),
 		.script = LEADER_TOO("alone", COPIES) ROLES BEHIND("alone", COPIES) },
 	{ .id = "snap-install-crash", .title = "the same with kills", .points = 2, .nodes = 3, PART(snap),
 		.config = FOLD(10),
-		.script = LEADER_TOO("kill", "start b; ") },
+		.script = LEADER_TOO("kill", "start b; ") OLD_ANSWER },
 	{ .id = "snap-install-lossy-crash", .title = "kills, loss, copies and delay", .points = 2, .nodes = 3, PART(snap),
 		.network = LOSSY, .config = FOLD(10),
 		.script = LEADER_TOO("kill", COPIES) },
@@ -179,7 +204,7 @@ static const struct test tests[] = {
 	{ .id = "snap-restart-follower", .title = "one starts again from a snapshot and goes on", .points = 3, .nodes = 3,
 		PART(snap), .needs = NEEDS_BITE, .config = FOLD(3),
 		.script = "4 x (commit 3; applied; " ROLES "kill b; commit; start b; commit; caught-up; c = 1 of all-b; alone c; "
-			"commit; heal); from-snapshot b" },
+			"commit; heal); from-snapshot b; commit; caught-up; " BEHIND_OWN BEHIND_SENT },
 
 	{ .id = "member-add", .title = "three members become five", .points = 2, .kind = TEST_LIVENESS, .nodes = 5,
 		PART(member), .needs = NEEDS_BITE, .config = THREE_FOLD,
@@ -198,9 +223,9 @@ static const struct test tests[] = {
 		.nodes = 4, PART(member),
 		.script = "commit 3; applied; a = leader; remove a; steps-down a 5000; kill a; commit 3" },
 	{ .id = "member-one-at-a-time", .title = "a second change waits for the first", .points = 3, .nodes = 5,
-		PART(member), .needs = NEEDS_BITE, .config = THREE,
+		PART(member), .needs = NEEDS_BITE, .config = THREE_FOLD_LATE,
 		.script = "m = members; commit 3; applied; a = leader; b = members-a; alone b; two-changes a; split b; commit 2; "
-			"for 500; kill all-m; heal; commit; caught-up; c = 1 of b; alone c; commit; split ac; commit" },
+			"for 500; kill all-m; heal; commit; caught-up; " TWO_OF_THREE FOLDS_CHANGE TWO_OF_THREE },
 
 	{ STORMS, .points = 3, .nodes = 3, .play = raft_play, .limit_ms = LIMIT, .config = FOLD(5), .script = "storm 1500" },
 	{ .id = "garbage", .title = "odd messages do not stop it", .points = 1, .nodes = 3, .play = raft_play,

@@ -11,6 +11,7 @@ struct applied_command {
 	struct applied_command *next;
 	struct slice text;
 	uint64_t call_seq, refused_seq, ok_seq, applied_seq; /* 0: not so */
+	int64_t hidden;          /* who refused it had just taken over a snapshot up to there; 0: not so */
 	int64_t index;           /* where it was applied; 0: nowhere */
 };
 
@@ -157,7 +158,9 @@ static void need_refused(struct play *p, const struct applied_command *c)
 		return;
 	struct slice answer = trace_at(play_trace(p), c->refused_seq)->text;
 	FAIL_AS(p, &refused, .at = { c->refused_seq, c->applied_seq, c->call_seq }, .n = { c->index },
-		.text = { command_text(p, c->text), play_text(p, "%.*s", SLICE_ARG(answer)) });
+		.text = { command_text(p, c->text), play_text(p, "%.*s", SLICE_ARG(answer)) },
+		.hint = c->hidden >= c->index ? "{a} had just taken over a snapshot that covers entry {0}: does a snapshot tell "
+			"which commands are in it?" : NULL);
 }
 
 static void take_promise(struct applied_node *n, struct play *p, struct applied_command *c, const struct event *e)
@@ -181,6 +184,8 @@ static void take_reply(struct applied *a, struct play *p, const struct event *e)
 	if (is_type(p, e, "propose_ok")) {
 		take_promise(&a->node[e->src], p, c, e);
 	} else if (is_type(p, e, "error") && code >= 0 && proto_error_definite(code)) {
+		const struct applied_node *n = &a->node[e->src];
+		c->hidden = n->snapshot == n->index ? n->snapshot : 0;
 		c->refused_seq = e->seq;
 		need_refused(p, c);
 	}

@@ -32,6 +32,7 @@ struct raft_leader { struct raft_leader *next; int64_t term; int node; uint64_t 
 /* What the reports of a node say. Places in the trace are 0 while there is none. */
 struct raft_node {
 	uint64_t start_seq;      /* its last START */
+	uint64_t torn_seq;       /* the note that it was killed between two files */
 	uint64_t state_seq;      /* its last report of this life */
 	enum raft_role role;
 	int64_t term, commit;    /* term: also of earlier lives */
@@ -41,6 +42,7 @@ struct raft_node {
 	int64_t applied_alone;   /* the last index that it applied and that was no snapshot, in this life; 0: none */
 	int64_t longest;         /* how far its log surely reached once, in any life */
 	uint64_t longest_seq;
+	int64_t last_index;      /* by its last report; -1: not told */
 	int64_t woke;            /* where its log ended in the first report of this life; -1: not told yet */
 	int64_t kept, kept_alone; /* what it had applied before the handler that runs, and what of it was no snapshot */
 	uint64_t kept_seq;
@@ -121,6 +123,8 @@ void raft_proof_reconfigured(struct raft_proof *, struct play *, const struct ev
 void raft_proof_log(struct raft_proof *, int node, int64_t term, int64_t last_index, int64_t last_term);
 /* The report of a node's vote for that candidate; 0: there is none. */
 uint64_t raft_proof_voted(const struct raft_proof *, int64_t term, int voter, int candidate);
+/* Up to where that follower may have said yes to the leader of that term. */
+int64_t raft_proof_accepted(const struct raft_proof *, const struct play *, int follower, int64_t term);
 /* Notes what was reported. */
 void raft_proof_vote(struct raft_proof *, struct play *, const struct event *, int64_t term, int candidate);
 /* Notes what was said from node to node; a vote that is given is put before `given`. */

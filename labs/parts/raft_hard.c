@@ -1,6 +1,7 @@
 /* raft_hard.c - steps that a single test of raft needs: what a Raft costs, and days on which it is hard to be right. */
 #include "kit.h"
 #include "raft_steps.h"
+#include "weather.h"
 #include "wording.h"
 
 static double seconds_since(const struct play *p, int64_t from_ns)
@@ -237,6 +238,52 @@ void raft_forgotten_vote(struct play *p, lane_set set, int64_t own)
 	play_for(p, left_ms > 0 ? left_ms : 0);
 	scene_start(p, lane_bit(v.voter));
 	play_for(p, 300);
+}
+
+/* --- a death between term and vote --- */
+
+bool raft_is_unsaid(struct play *p, const struct event *e)
+{
+	struct raft_world *w = raft_world(p);
+	if (e->kind == EVENT_STATE && (w->doomed & lane_bit(e->src)) &&
+		slice_is(report_text(p, e->text, "role"), "candidate") &&
+		report_number(e->text, "term") > raft_node(p, e->src)->term) {
+		w->dying = lane_bit(e->src);
+		w->doomed = 0;
+	}
+	return w->dying && (e->kind == EVENT_STATE || e->kind == EVENT_SEND) && e->src == lane_first(w->dying);
+}
+
+static bool somebody_dies(struct play *p, void *arg)
+{
+	(void)arg;
+	return raft_world(p)->dying != 0;
+}
+
+/* The leader is cut off. The first one that stands dies when it has written one file, and nobody has heard of its new
+ * term. It may come back in either term, but not with a new vote in the old one. */
+void raft_torn_vote(struct play *p, lane_set set, int64_t lost_ms)
+{
+	struct raft_world *w = raft_world(p);
+	set = scene_all(p) & ~lane_bit(raft_need_leader(p));
+	if (!play_steps_are_exact(p) || !play_watch_writes(p, set))
+		return;
+	scene_alone(p, scene_all(p) & ~set);
+	w->doomed = play_is_partial(p) ? 0 : set;
+	if (!play_until(p, somebody_dies, NULL, VOTE_MS)) {
+		w->doomed = 0;
+		return;
+	}
+	int node = lane_first(w->dying);
+	scene_alone(p, scene_all(p));
+	play_kill(p, node);
+	if (play_is_partial(p))
+		play_unknown(p, "a fault was left out, and a node is heard whose reports were passed over");
+	if (play_tear(p, node))
+		w->raft.node[node].torn_seq = trace_count(play_trace(p));
+	play_for(p, lost_ms);
+	w->dying = 0;
+	play_start(p, node);
 }
 
 /* --- Figure 8 --- */

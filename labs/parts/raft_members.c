@@ -134,3 +134,13 @@ void raft_two_changes(struct play *p, lane_set set, int64_t n)
 		FAIL_AS(p, done == second ? &second_change : &few_members, .at = { done->call_seq, done->return_seq },
 			.text = { play_quote(p, done->request), play_quote(p, done->answer) });
 }
+
+/* A leader that nobody hears wants to add n4. */
+void raft_lost_change(struct play *p, lane_set leader, int64_t ms)
+{
+	if (play_is_partial(p))
+		return;
+	send_change(p, lane_first(leader), "add", 3, 30000);
+	raft_world(p)->folded = leader;
+	play_for(p, ms);
+}

@@ -6,6 +6,7 @@
 #include "raft.h"
 
 #include "canon.h"
+#include "kit.h"
 #include "past.h"
 #include "wording.h"
 
@@ -303,6 +304,14 @@ static struct raft_copy *copy_of(const struct raft_proof *proof, const struct pl
 	return &proof->copy[leader * play_nodes(p) + follower];
 }
 
+int64_t raft_proof_accepted(const struct raft_proof *proof, const struct play *p, int follower, int64_t term)
+{
+	for (int i = 0; i < play_nodes(p); i++)
+		if (copy_of(proof, p, i, follower)->term == term)
+			return copy_of(proof, p, i, follower)->accepted;
+	return 0;
+}
+
 /* What an append_entries brings. Who counts from 0, or gives something else than the paper, does not use its words. */
 static void take_append(struct raft_proof *proof, struct play *p, const struct event *e)
 {
@@ -403,6 +412,25 @@ static bool has_heard_nobody(const struct play *p, int node, uint64_t seq)
 	return false;
 }
 
+/* Just before it applied an entry of that term, it had an answer that proves nothing. NULL: it had none. */
+static const char *void_answer_hint(struct play *p, const struct event *applied, int64_t term)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = applied->seq; seq > 0 && trace_at(t, seq)->t_ns > applied->t_ns - 200 * NS_PER_MS; seq--) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind != EVENT_RECV || e->dst != applied->src || !slice_is(trace_type_name(t, e->type), "append_entries_ok"))
+			continue;
+		int64_t of = report_number(trace_body(t, e), "term");
+		if (of >= 0 && of < term)
+			return play_text(p, "look at the append_entries_ok that the leader had by {@a}. One of term %lld came at %s: in "
+				"which term had it asked, and is its log still that of then?", (long long)of, say_time(p, e->t_ns));
+		if (seq == applied->cause && slice_is(json_member(trace_body(t, e), "success"), "false"))
+			return "{a} did so when an append_entries_ok without success came: what does a refusal prove of the follower's "
+				"log, and which of next_index and match_index may it move?";
+	}
+	return NULL;
+}
+
 void raft_proof_applied(const struct raft_proof *proof, struct play *p, const struct event *e, int64_t index,
 	int64_t term)
 {
@@ -419,7 +447,8 @@ void raft_proof_applied(const struct raft_proof *proof, struct play *p, const st
 		FAIL_AS(p, &old_by_count, .at = { e->seq }, .n = { index, term, proof->counted.term },
 			.text = { play_node_name(p, proof->counted.leader) }, .hint = by_itself);
 	else
-		FAIL_AS(p, &no_copies, .at = { e->seq }, .n = { index, proof->confirmed }, .hint = by_itself);
+		FAIL_AS(p, &no_copies, .at = { e->seq }, .n = { index, proof->confirmed },
+			.hint = by_itself ? by_itself : void_answer_hint(p, e, term));
 }
 
 /* --- messages between nodes --- */

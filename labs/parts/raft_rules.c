@@ -56,6 +56,11 @@ static const struct wording
 		"last_index {0} with last_term {1}, the term of the entry that {a} applied there",
 		"{a} applied entry {0}, of term {1}, at {@a}, and reported last_index {2}, last_term {3}, commit {4} at {@b}",
 		"is the log of {a} empty at {@b}? Then a snapshot ends there: what does {a} still know of its last entry?" },
+	log_stale = { "terms never decrease along the log", PAPER "7, Figure 13",
+		"behind entry {0}, the log of {a} has entries of term {1} or later only",
+		"{a} applied entry {0}, of term {1}, at {@a}, and reported last_index {2}, last_term {3}, commit {4} at {@b}",
+		"when entry {0} came to {a}, by itself or in a snapshot, its log had another one there: which of the entries "
+			"behind that may it keep?" },
 	uncommitted = { "what is applied is committed", FIGURE_2 " (commitIndex, lastApplied)",
 		"commit of {a} is at least {5}, which it has applied",
 		"{a} applied entry {0}, of term {1}, at {@a}, and reported last_index {2}, last_term {3}, commit {4} at {@b}",
@@ -134,9 +139,11 @@ static void take_vote(struct play *p, struct raft *r, struct raft_node *n, const
 {
 	uint64_t restart = restart_after(n, n->vote_seq);
 	if (vote >= 0 && n->vote >= 0 && n->vote != vote)
-		FAIL_AS(p, &other_vote, .at = { n->vote_seq, e->seq, restart }, .n = { n->term },
+		FAIL_AS(p, &other_vote, .at = { n->vote_seq, e->seq, restart, n->torn_seq }, .n = { n->term },
 			.text = { play_node_name(p, n->vote), play_node_name(p, vote), restart ? after_kill : "" },
-			.hint = restart ? "what of {a}'s vote was on its disk when it was killed, and what does init load?" : NULL);
+			.hint = restart && n->torn_seq > n->vote_seq ? "{a} was killed between two files, on its way to the next term: "
+				"to which term does the vote belong that init loads?" :
+				restart ? "what of {a}'s vote was on its disk when it was killed, and what does init load?" : NULL);
 	if (vote == LANE_NONE && n->vote >= 0 && !restart && r->reports != RAFT_ANY)
 		FAIL_AS(p, &lost_vote, .at = { n->vote_seq, e->seq }, .n = { n->term }, .text = { play_node_name(p, n->vote) });
 	if (vote < 0 || n->vote >= 0)
@@ -178,6 +185,19 @@ static int forgetful_node(const struct play *p, const struct raft *r, int64_t in
 	return -1;
 }
 
+/* A node that had said yes to an entry, and whose log now ends before it, where a snapshot would; -1: none is known. */
+static int overfolded_node(const struct play *p, const struct raft *r, int64_t index)
+{
+	const char *config = play_test(p)->config;
+	for (int i = 0; i < play_nodes(p) && config && json_member(slice_of(config), "snapshot_entries").s; i++) {
+		int64_t last = r->node[i].last_index;
+		if (last < index && last == r->log.node[i].index && r->node[i].start_seq < r->log.entry[index].seq &&
+			raft_proof_accepted(&r->proof, p, i, r->log.entry[index].term) >= index)
+			return i;
+	}
+	return -1;
+}
+
 /* Where to look, by what the leader has instead. */
 static const char *completeness_hint(struct play *p, const struct raft *r, int leader, const struct report *s,
 	const struct raft_reach *most)
@@ -185,6 +205,11 @@ static const char *completeness_hint(struct play *p, const struct raft *r, int l
 	const struct raft_node *n = &r->node[leader];
 	int64_t term = r->log.entry[most->index].term;
 	int forgot = forgetful_node(p, r, most->index), voter = careless_voter(p, r, leader, s, most->index);
+	int folded = overfolded_node(p, r, most->index);
+	if (folded >= 0)
+		return play_text(p, "%s had answered success for entry {1}, and now its log ends with what it has applied: what "
+			"becomes of the entries behind a snapshot when it %s?", play_node_name(p, folded),
+			r->log.node[folded].snapshot == r->log.node[folded].index ? "takes over the leader's" : "folds its log");
 	if (forgot >= 0 && forgot != leader)
 		return play_text(p, "%s had entry {1} before it was killed, and its log ended at %lld when it came back: what must "
 			"be on the disk before a node answers success, and before a leader counts itself?", play_node_name(p, forgot),
@@ -264,7 +289,8 @@ static void need_kept(struct play *p, const struct raft *r, const struct raft_no
 	int64_t term = n->kept ? r->log.entry[n->kept].term : 0;
 	const struct wording *w = !n->kept ? NULL : last >= 0 && last < n->kept ? &log_shorter :
 		commit >= 0 && commit < n->kept_alone ? &uncommitted :
-		last == n->kept && last_term >= 0 && last_term != term ? &log_other : NULL;
+		last == n->kept && last_term >= 0 && last_term != term ? &log_other :
+		last > n->kept && last_term >= 0 && last_term < term ? &log_stale : NULL;
 	if (w)
 		FAIL_AS(p, w, .at = { n->kept_seq, e->seq }, .n = { n->kept, term, last, last_term, commit, n->kept_alone });
 }
@@ -277,6 +303,7 @@ static void take_state(struct play *p, struct raft *r, const struct event *e)
 	if (r->reports != RAFT_ANY)
 		need_whole(p, e, &s, r->reports);
 	need_kept(p, r, n, e, &s);
+	n->last_index = s.last_index;
 	if (term >= 0) {
 		bool new_term = term != n->term;
 		take_term(p, r, n, e, term);

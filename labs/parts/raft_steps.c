@@ -174,6 +174,7 @@ static const char *asleep_hint(struct play *p, lane_set set)
 static const char *leaderless_hint(struct play *p, lane_set set)
 {
 	const char *unclaimed = unclaimed_hint(p, set), *pretender = pretender_hint(p, set), *asleep = asleep_hint(p, set);
+	lane_set folded = raft_world(p)->folded & set;
 	unsigned reports = 0, candidacies = 0, victories = 0;
 	int64_t term = 0;
 	for (; set; set &= set - 1) {
@@ -185,6 +186,8 @@ static const char *leaderless_hint(struct play *p, lane_set set)
 	}
 	return !reports ? "the judge knows roles and terms only from reports: where do the nodes send state to \"dlab\"?" :
 		pretender ? pretender :
+		folded ? play_text(p, "%s was asked to add n4, and folded its log; then another entry took the place of that change: "
+			"which members did it put into its snapshot?", say_nodes(p, folded)) :
 		unclaimed ? unclaimed :
 		members_may_differ(p) ? "whom does each of them take for members, and how many are more than half? A change counts "
 			"as soon as it is in the log, and no more when another entry has taken its place there" :
@@ -403,6 +406,20 @@ static const char *unsent_hint(struct play *p, lane_set late)
 		"whom does it take for members, also after a restart, or by a snapshot?" : "what does it wait for?");
 }
 
+/* One of them has applied nothing since the leader's snapshot; else as above. */
+static const char *unapplied_hint(struct play *p, lane_set late)
+{
+	const char *unsent = unsent_hint(p, late);
+	const struct applied_node *n = raft_applied(p, lane_first(late));
+	const struct trace *t = play_trace(p);
+	uint64_t cause = n->seq ? trace_at(t, n->seq)->cause : 0;
+	if (unsent || !cause || !slice_is(trace_type_name(t, trace_at(t, cause)->type), "install_snapshot"))
+		return unsent;
+	return play_text(p, "%s took over a snapshot up to %lld, and came no further: for which snapshot does the leader count "
+		"its answer, what does it send next, and what is the answer to that?", play_node_name(p, lane_first(late)),
+		(long long)n->snapshot);
+}
+
 /* A new leader may know what is committed only by an entry of its own term (5.4.2): so one more is sent. */
 void raft_need_applied(struct play *p, int64_t limit_ms)
 {
@@ -416,7 +433,7 @@ void raft_need_applied(struct play *p, int64_t limit_ms)
 	}
 	if (!all_have(p, &g))
 		FAIL_ALL(p, g.set, &unapplied, .n = { limit_ms / 1000, g.index }, .text = { [2] = say_nodes(p, behind(p, &g)) },
-			.hint = unsent_hint(p, behind(p, &g)));
+			.hint = unapplied_hint(p, behind(p, &g)));
 }
 
 static void applied(struct play *p, lane_set set, int64_t limit_ms)
@@ -472,6 +489,13 @@ static void need_snapshot(struct play *p, lane_set set, int64_t unused)
 		FAIL_AS(p, &no_snapshot, .at = { n->seq }, .n = { before, n->index });
 }
 
+/* It misses more than a log holds, so whatever it applies next is the snapshot. */
+static void await_snapshot(struct play *p, lane_set set, int64_t limit_ms)
+{
+	struct goal g = { set, raft_applied(p, lane_first(set))->index + 1 };
+	play_until(p, all_have, &g, limit_ms);
+}
+
 static const struct wording from_one = { "a restart goes on from a snapshot", PAPER "7",
 	"{x} report apply with \"snapshot\":true after a start: more entries were applied than snapshot_entries, {0}, allows "
 		"in a log", "{y} reported none since the start, and has applied {1} entries one by one",
@@ -522,17 +546,19 @@ static const struct scene_word words[] = {
 	{ .name = "stuck", .act = need_stuck }, { .name = "refuses", .act = need_refusal, .n = 5000 },
 	{ .name = "before", .act = remember_applied }, { .name = "snapshot", .act = need_snapshot },
 	{ .name = "from-snapshot", .act = need_from_snapshot, .n = 1000 },
+	{ .name = "installs", .act = await_snapshot, .n = 1000 },
 	{ .name = "copies", .act = copy_and_reorder, .n = 50 },
 	{ .name = "cost", .act = raft_cost }, { .name = "bytes", .act = raft_bytes },
 	{ .name = "storage", .act = raft_storage },
 	{ .name = "burst", .act = raft_burst }, { .name = "backup", .act = raft_backup },
 	{ .name = "wins", .act = raft_wins }, { .name = "forgotten-vote", .act = raft_forgotten_vote },
-	{ .name = "figure-8", .act = raft_figure_8 },
+	{ .name = "torn-vote", .act = raft_torn_vote, .n = 100 }, { .name = "figure-8", .act = raft_figure_8 },
 	{ .name = "figure-8-random", .act = raft_figure_8_random }, { .name = "churn", .act = raft_churn },
 	{ .name = "storm", .act = raft_storm }, { .name = "garbage", .act = raft_garbage },
 	{ .name = "add", .act = raft_add }, { .name = "remove", .act = raft_remove },
 	{ .name = "outsiders", .act = raft_outsiders }, { .name = "steps-down", .act = raft_steps_down },
 	{ .name = "early-change", .act = raft_early_change, .n = 300 },
+	{ .name = "lost-change", .act = raft_lost_change, .n = 5 },
 	{ .name = "two-changes", .act = raft_two_changes }, { 0 },
 };
 

@@ -11,6 +11,7 @@
  *   stuck MS          nothing is applied, as there is no majority
  *   refuses SET       a follower says that it does not lead
  *   before SET        remembers how far it is; snapshot SET: since then it has got one
+ *   installs SET      waits a while for the moment at which it takes over another snapshot
  *   from-snapshot SET in this life they have taken one over
  *   wins SET          it is elected by whom it reaches, and then everybody is cut off: nobody hears its first words
  *   copies            half of the messages are doubled, and half of them come late
@@ -34,6 +35,9 @@ struct raft_world {
 	int64_t index;     /* of the last command that was committed */
 	int64_t before;    /* what a node had applied before it was away */
 	bool lossy;        /* the test's own network loses messages: the quiet phase turns that off */
+	lane_set folded;   /* who was made to fold while a change of the members was not committed */
+	lane_set doomed;   /* the first of them that stands in a new term dies in that step */
+	lane_set dying;    /* that one, until it is killed */
 };
 
 /* Plays the test's script, and then the quiet phase. */
@@ -66,6 +70,9 @@ void raft_bytes(struct play *, lane_set, int64_t);
 void raft_storage(struct play *, lane_set, int64_t);
 void raft_wins(struct play *, lane_set, int64_t);
 void raft_forgotten_vote(struct play *, lane_set, int64_t);
+void raft_torn_vote(struct play *, lane_set, int64_t);
+/* From `watch`: its node died before it could say that, so no rule is to see it. */
+bool raft_is_unsaid(struct play *, const struct event *);
 void raft_figure_8(struct play *, lane_set, int64_t);
 void raft_figure_8_random(struct play *, lane_set, int64_t);
 void raft_churn(struct play *, lane_set, int64_t);
@@ -76,6 +83,7 @@ void raft_remove(struct play *, lane_set, int64_t);
 void raft_outsiders(struct play *, lane_set, int64_t);
 void raft_steps_down(struct play *, lane_set, int64_t);
 void raft_early_change(struct play *, lane_set, int64_t);
+void raft_lost_change(struct play *, lane_set, int64_t);
 void raft_two_changes(struct play *, lane_set, int64_t);
 
 #endif
