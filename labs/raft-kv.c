@@ -118,6 +118,24 @@ static bool answered_alone(struct play *p, const struct op *answer)
 	return trace_at(play_trace(p), answer->return_seq)->cause == answer->call_seq;
 }
 
+/* An old leader answered by itself. What may have made it believe in a lease just before; "": nothing. */
+static const char *lease_hint(struct play *p, const struct op *answer)
+{
+	const struct trace *t = play_trace(p);
+	const int64_t lease_ns = ELECTION_MS * NS_PER_MS;
+	for (uint64_t seq = answer->call_seq; seq > 0 && trace_at(t, seq)->t_ns > answer->call_ns - lease_ns; seq--) {
+		const struct event *e = trace_at(t, seq);
+		const struct event *sent = e->kind == EVENT_RECV && e->dst == answer->node ? trace_message(t, e->msg) : NULL;
+		if (sent && e->t_ns - sent->t_ns > lease_ns)
+			return play_text(p, " If by a lease: what it heard at %s was sent at %s, so from which moment may a lease count?",
+				say_time(p, e->t_ns), say_time(p, sent->t_ns));
+		if (e->kind == EVENT_START && e->src != answer->node)
+			return play_text(p, " If by a lease: %s was started again at %s. Did it still know of its promise to vote for "
+				"nobody?", play_node_name(p, e->src), say_time(p, e->t_ns));
+	}
+	return "";
+}
+
 /* lost: nobody has seen that write since. Then it may be in no log at all. */
 static const char *why_old(struct play *p, const struct op *answer, const struct op *write, bool lost)
 {
@@ -126,7 +144,8 @@ static const char *why_old(struct play *p, const struct op *answer, const struct
 	const char *name = play_node_name(p, answer->node);
 	if (own && last->term > own->term)
 		return play_text(p, "%s led term %lld, and %s led term %lld by then: how could %s know, when it answered, whether it "
-			"still leads?", name, (long long)own->term, play_node_name(p, last->node), (long long)last->term, name);
+			"still leads?%s", name, (long long)own->term, play_node_name(p, last->node), (long long)last->term, name,
+			answered_alone(p, answer) ? lease_hint(p, answer) : "");
 	if (own && own->seq > write->return_seq && (!lost || answered_alone(p, answer)))
 		return play_text(p, "%s leads since %s, and that write was acknowledged before: how does a new leader find out what "
 			"is committed, before it answers a read?", name, say_time(p, trace_at(play_trace(p), own->seq)->t_ns));
@@ -296,8 +315,10 @@ static void hear_late(struct play *p, lane_set a, int64_t ms)
 	kv_need(p, writer, kv_read(p, writer, 0));
 	play_for(p, (heard_ns - play_now(p)) / NS_PER_MS - EVERY_MS);
 	play_heal(p);
+	play_latency(p, others, a, ms, 0, DIST_CONSTANT); /* or it hears of the new term before the old answers */
 	for (int i = 0; i < READS; i++, play_for(p, EVERY_MS))
 		kv_try(p, o[i] = kv_read(p, reader[i], 0), lane_first(a));
+	play_heal(p);
 	for (int i = 0; i <= READS; i++) {
 		play_wait(p, o[i]->tries[0]);
 		kv_take(p, o[i]);
@@ -392,6 +413,9 @@ static const struct part
 #define FOLD "{\"snapshot_entries\":20}"
 /* An operation happens, its answer gets lost, others write, and its client asks again. */
 #define ONCE(whom, how, then) "write; a = leader; " whom how " a; read; write; " then "again; read; heal; read; "
+/* b confirms the leader, starts again, and is asked for its vote at once: a lease of a has not ended yet. */
+#define SHORT_MEMORY "write; for 120; a = leader; b = 1 of all-a; c = all-ab; alone c; hold c; for 650; read; " \
+	"alone a; kill b; start b; release c; for 20; write; loyal a 1"
 
 static const struct test tests[] = {
 	{ .id = "map-basic", .title = "three nodes hold one map", .points = 8, .nodes = 3, PART(map),
@@ -409,13 +433,13 @@ static const struct test tests[] = {
 		.script = "clients 3; load 20; 2 x (a = leader; alone a; ask a; rate 15; run here 3000; loyal a 3000; wait; heal; "
 			"again; rate 0; load 10); write; a = leader; b = 1 of all-a; alone b; write; kill a; heal; a = leader; "
 			"loyal a 200; heal; start all; a = leader; replace-waiting a; "
-			"a = leader; hear-late a 900" },
+			"a = leader; hear-late a 900; read" },
 	{ .id = "read-partition", .title = "the network is cut in many ways", .points = 10, .nodes = 5, PART(reads),
 		.needs = NEEDS_BITE,
 		.script = "clients 6; rate 20; cut-often 9000; run 9000; wait" },
 	{ .id = "read-crash", .title = "nodes are killed and started again", .points = 10, .nodes = 3, PART(reads),
 		.script = "clients 6; rate 20; 2 x (run 2500; for 400; a = leader; kill a; for 600; start a; for 300; a = leader; "
-			"b = 1 of all-a; kill b; for 400; start b; for 400; kill all; heal; start all; wait)" },
+			"b = 1 of all-a; kill b; for 400; start b; for 400; kill all; heal; start all; wait); " SHORT_MEMORY },
 	{ .id = "read-progress", .title = "the majority goes on, the minority waits", .points = 8, .kind = TEST_LIVENESS,
 		.nodes = 5, PART(reads), .needs = NEEDS_BITE,
 		.script = "clients 3; load 10; a = leader; b = 1 of all-a; split all-ab; rate 15; run here 3000; for 10; "
