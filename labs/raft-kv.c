@@ -364,6 +364,52 @@ static void need_bounded(struct play *p, lane_set set, int64_t n)
 			.text = { play_node_name(p, b->node) }, .nodes = lane_bit(b->node));
 }
 
+/* --- the first test: what may go into a log. It needs no log yet --- */
+
+static bool is_malformed(const struct op *o)
+{
+	return o->status == OP_FAILED && o->code == ERROR_MALFORMED;
+}
+
+/* One node after another, as a follower need not look at a request. Returns the last try. */
+static const struct op *ask_around(struct play *p, int node, const char *keys, size_t session)
+{
+	struct slice body = slice_of(play_text(p, "{%s,\"session\":\"s%zu\",\"seq\":1}", keys, session));
+	for (int64_t until = play_now(p) + KV_GIVE_UP_MS * NS_PER_MS;; node = (node + 1) % play_nodes(p)) {
+		const struct op *o = play_send_body(p, -1, node, body, KV_TRY_MS);
+		play_wait(p, o);
+		if (is_result(o) || is_malformed(o) || play_now(p) >= until)
+			return o;
+		play_for(p, KV_PAUSE_MS);
+	}
+}
+
+static void play_check(struct play *p)
+{
+	static const struct wording
+		taken = { "a request that lacks something is refused", "the lab's guide, part 1",
+			"error 12 for {x}, which has no \"{z}\"", "{y}",
+			"where does {a} look whether \"{z}\" is there, before it does anything with the request?" },
+		refused = { "a whole request is carried out", "the lab's guide, part 1", "a result for {x}", "{y}",
+			"what does {a} miss in this request? Each type needs other names, and 0 is a value like any other" };
+	static const struct { const char *keys, *lacks; } asks[] = {
+		{ "\"type\":\"cas\",\"key\":1,\"from\":1", "to" }, { "\"type\":\"cas\",\"key\":1,\"to\":2", "from" },
+		{ "\"type\":\"cas\",\"from\":1,\"to\":2", "key" }, { "\"type\":\"read\"", "key" },
+		{ "\"type\":\"write\",\"key\":1", "value" }, { "\"type\":\"write\",\"value\":1", "key" },
+		{ "\"type\":\"write\",\"key\":0,\"value\":1", NULL }, { "\"type\":\"read\",\"key\":0", NULL },
+		{ "\"type\":\"cas\",\"key\":0,\"from\":1,\"to\":2", NULL },
+	};
+	const struct op *o = NULL;
+	for (size_t i = 0; i < ARRAY_LEN(asks); i++) {
+		o = ask_around(p, o ? o->node : 0, asks[i].keys, i + 1);
+		if (asks[i].lacks ? !is_malformed(o) : !is_result(o))
+			FAIL_AS(p, asks[i].lacks ? &taken : &refused, .at = { o->call_seq, o->return_seq },
+				.text = { play_quote(p, o->request), say_answer(p, o), asks[i].lacks },
+				.hint = asks[i].lacks || is_malformed(o) ? NULL : "all nodes were asked in turn, for 10 s. Does one of "
+					"them lead, is the request committed and applied, and does the answer go to the client that asked?");
+	}
+}
+
 /* --- the tests --- */
 
 static const struct scene_word words[] = {
@@ -418,6 +464,8 @@ static const struct part
 	"alone a; kill b; start b; release c; for 20; write; loyal a 1"
 
 static const struct test tests[] = {
+	{ .id = "map-check", .title = "a request that lacks something is refused", .points = 1, .nodes = 3,
+		.play = play_check, .part = &map },
 	{ .id = "map-basic", .title = "three nodes hold one map", .points = 8, .nodes = 3, PART(map),
 		.script = "one-by-one; clients 5; load 60" },
 	{ .id = "map-five", .title = "ten clients at once, five nodes", .points = 4, .nodes = 5, PART(map),
@@ -425,7 +473,7 @@ static const struct test tests[] = {
 	{ .id = "map-lossy", .title = "messages are lost, doubled, overtaken", .points = 8, .nodes = 5, PART(map),
 		.needs = NEEDS_BITE,
 		.script = "lossy 10; clients 6; rate 25; run 6000; wait" },
-	{ .id = "map-garbage", .title = "odd messages do not stop it", .points = 4, .nodes = 3, PART(map),
+	{ .id = "map-garbage", .title = "odd messages do not stop it", .points = 3, .nodes = 3, PART(map),
 		.script = "3 x (load 20; garbage); load 20" },
 
 	{ .id = "read-leader-cut", .title = "a leader that is cut off tells nothing old", .points = 12, .nodes = 3,

@@ -84,13 +84,15 @@ static const struct part
 	"heal; commit; caught-up; "
 
 static const struct test tests[] = {
+	{ .id = "elect-stand", .title = "somebody stands, and asks for votes", .points = 1, .kind = TEST_LIVENESS,
+		.nodes = 3, .play = raft_play_stand, .part = &elect, .needs = ASKS_NOTHING },
 	{ .id = "elect-one", .title = "one leader, and it stays", .points = 3, .kind = TEST_LIVENESS, .nodes = 3, ELECT,
 		.script = "leader; undisturbed 2000" },
 	{ .id = "elect-again", .title = "leaders are cut off and come back", .points = 3, .kind = TEST_LIVENESS, .nodes = 3,
 		ELECT_BITE,
 		.script = "a = leader; alone a; leader; heal; one-leader; alone all; no-leader 2000; b = 1 of all; alone b; "
 			"leader; heal; " OLD_AND_NEW LATE_YES "leader" },
-	{ .id = "elect-many", .title = "seven nodes, three of them cut off, ten times", .points = 3, .kind = TEST_LIVENESS,
+	{ .id = "elect-many", .title = "seven nodes, three of them cut off, ten times", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 7, ELECT_BITE,
 		.script = "3 x (2 x (" THREE_AWAY ") leader; b = 3 of all; alone b; leader; heal); " THREE_AWAY },
 	{ .id = "elect-no-quorum", .title = "no majority, no leader", .points = 2, .nodes = 5, ELECT_BITE,

@@ -597,7 +597,7 @@ static void finish(struct play *p, struct raft_world *w)
 	raft_end(&w->raft, p);
 }
 
-void raft_play(struct play *p)
+static struct raft_world *world_begin(struct play *p)
 {
 	const struct test *t = play_test(p);
 	const json_t *config = t->config ? play_json(p, slice_of(t->config)) : NULL;
@@ -607,6 +607,55 @@ void raft_play(struct play *p)
 	w->lossy = t->network.loss_million > 0;
 	raft_begin(&w->raft, p, t->needs & ASKS_NOTHING ? RAFT_ELECTION : RAFT_WHOLE, w->members);
 	play_set_data(p, w);
-	scene_play(p, t->script, words);
+	return w;
+}
+
+void raft_play(struct play *p)
+{
+	struct raft_world *w = world_begin(p);
+	scene_play(p, play_test(p)->script, words);
 	finish(p, w);
+}
+
+/* --- the first test: somebody stands --- */
+
+/* How far a node has come, and where to look when none has come further. */
+enum standing { SILENT, WAITS, OLD_TERM, NO_VOTE, ASKS_NOBODY, STANDS };
+static const char *const standing_hints[] = {
+	[SILENT] = "the judge knows roles and terms only from reports: where do the nodes send state to \"dlab\"?",
+	[WAITS] = "nobody has reported that it is candidate: what does a node do when its election timer ends, and does it "
+		"report after that?",
+	[OLD_TERM] = "a candidate is still in term 0: which number does a new election have?",
+	[NO_VOTE] = "a candidate has reported no vote for itself: what is its vote at the moment when it reports?",
+	[ASKS_NOBODY] = "a candidate has sent nothing to another node: how do the others learn that it wants their votes?",
+};
+
+static enum standing best_standing(struct play *p)
+{
+	enum standing best = SILENT;
+	for (int i = 0; i < play_nodes(p); i++) {
+		const struct raft_node *n = raft_node(p, i);
+		enum standing s = !n->state_seq ? SILENT : n->role == RAFT_FOLLOWER ? WAITS : n->term < 1 ? OLD_TERM :
+			n->vote != i ? NO_VOTE : !measure_bytes(p, lane_bit(i), scene_all(p) & ~lane_bit(i)) ? ASKS_NOBODY : STANDS;
+		best = s > best ? s : best;
+	}
+	return best;
+}
+
+static bool somebody_stands(struct play *p, void *arg)
+{
+	(void)arg;
+	return best_standing(p) == STANDS;
+}
+
+void raft_play_stand(struct play *p)
+{
+	static const struct wording nobody = { "who hears of no leader stands for election", PAPER "5.2",
+		"within {0} s, one of {x} reports that it is candidate of a new term, with its own vote, and asks the others",
+		"none did all of that. {y}", NULL };
+	struct raft_world *w = world_begin(p);
+	if (!play_until(p, somebody_stands, NULL, LEADER_MS))
+		FAIL_ALL(p, w->members, &nobody, .n = { LEADER_MS / 1000 }, .hint = standing_hints[best_standing(p)]);
+	play_for(p, 200); /* it must live through the answers, too */
+	raft_end(&w->raft, p);
 }

@@ -42,6 +42,8 @@ struct raft_world {
 
 /* Plays the test's script, and then the quiet phase. */
 void raft_play(struct play *);
+/* The first test, which needs no leader yet. */
+void raft_play_stand(struct play *);
 struct raft_world *raft_world(struct play *);
 const struct raft_node *raft_node(struct play *, int node);
 const struct applied_node *raft_applied(struct play *, int node);

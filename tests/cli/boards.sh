@@ -7,6 +7,7 @@ golden="$root/tests/golden/boards"
 for node in "$root"/solutions/*/python/*.py; do
 	lab=$(basename "$(dirname "$(dirname "$node")")")
 	test=$("$build/dlab" list "$lab" | grep -oPm1 '^  -  \K[a-z0-9-]+')
+	case $lab in raft) test=elect-one ;; raft-kv) test=map-basic ;; esac # their first steps leave little to see
 	"$build/dlab" test "$lab" -t "$test" --fabric sim -- "$python" "$node" > out 2>&1
 	run=.dlab/runs/$lab.$test.sim.1.db
 	[ -e "$run" ] || continue # raw sockets need the wall clock, and say what they hold in no words that we know
