@@ -30,7 +30,7 @@ class Lease(read_index.ReadIndex):
         return patient
 
     def ask_all(self, round):
-        self.sent[round] = self.node.now()
+        self.sent.setdefault(round, self.node.now())  # a round is sent again, and an answer may be to the first time
         super().ask_all(round)
 
     def on_confirmed(self, src, body):
