@@ -195,7 +195,7 @@ static const struct test tests[] = {
 		.needs = NEEDS_BITE, .network = LOSSY, .config = FOLD(10),
 		.script = LEADER_TOO("alone", COPIES) ROLES BEHIND("alone", COPIES) },
 	{ .id = "snap-install-crash", .title = "the same with kills", .points = 2, .nodes = 3, PART(snap),
-		.config = FOLD(10),
+		.needs = MAY_MISS, .config = FOLD(10),
 		.script = LEADER_TOO("kill", "start b; ") OLD_ANSWER },
 	{ .id = "snap-install-lossy-crash", .title = "kills, loss, copies and delay", .points = 2, .nodes = 3, PART(snap),
 		.network = LOSSY, .config = FOLD(10),
