@@ -11,6 +11,8 @@
  * with error 11), how a read is made linearizable (the log, ReadIndex, a lease that is short enough), and what the
  * nodes say to one another. */
 #include "calls.h"
+#include "canon.h"
+#include "carried.h"
 #include "kit.h"
 #include "kv.h"
 #include "parts/raft.h"
@@ -136,6 +138,15 @@ static const char *lease_hint(struct play *p, const struct op *answer)
 	return "";
 }
 
+/* The value came to the node of that answer before it was acknowledged, and that node has lived since. */
+static bool had_got(struct play *p, const struct op *answer, const struct op *write)
+{
+	const struct world *w = play_data(p);
+	int64_t value = report_number(write->request, json_member(write->request, "to").s ? "to" : "value");
+	return value >= 0 && w->raft.node[answer->node].start_seq < write->call_seq &&
+		next_carrying(p, EVENT_RECV, value, write->call_seq, write->return_seq, scene_all(p), lane_bit(answer->node));
+}
+
 /* lost: nobody has seen that write since. Then it may be in no log at all. */
 static const char *why_old(struct play *p, const struct op *answer, const struct op *write, bool lost)
 {
@@ -149,6 +160,9 @@ static const char *why_old(struct play *p, const struct op *answer, const struct
 	if (own && own->seq > write->return_seq && (!lost || answered_alone(p, answer)))
 		return play_text(p, "%s leads since %s, and that write was acknowledged before: how does a new leader find out what "
 			"is committed, before it answers a read?", name, say_time(p, trace_at(play_trace(p), own->seq)->t_ns));
+	if (own && own->seq > write->return_seq && had_got(p, answer, write))
+		return play_text(p, "that write had come to %s while it was a follower: what does a follower do to its map when an "
+			"entry is committed; or was the entry lost from its log, and had a majority got it?", name);
 	return NULL;
 }
 
@@ -405,8 +419,8 @@ static void play_check(struct play *p)
 		if (asks[i].lacks ? !is_malformed(o) : !is_result(o))
 			FAIL_AS(p, asks[i].lacks ? &taken : &refused, .at = { o->call_seq, o->return_seq },
 				.text = { play_quote(p, o->request), say_answer(p, o), asks[i].lacks },
-				.hint = asks[i].lacks || is_malformed(o) ? NULL : "all nodes were asked in turn, for 10 s. Does one of "
-					"them lead, is the request committed and applied, and does the answer go to the client that asked?");
+				.hint = asks[i].lacks || is_malformed(o) ? NULL : "all nodes were asked in turn, for 10 s. If one of "
+					"them leads, and commits: under which index does it remember the client, and which one does it apply?");
 	}
 }
 

@@ -378,7 +378,9 @@ static void need_promise(struct play *p, const struct applied *a, const struct a
 		play_text(p, "there %s applied %s", by, entry_text(p, entry->term, entry->command));
 	FAIL_AS(p, &bad_promise, .at = { entry ? entry->seq : k->command->call_seq, k->seq }, .n = { k->index, k->digest },
 		.text = { command_text(p, k->command->text), stands },
-		.hint = there ? "which entries change the digest of {b}, and what was it after the entry before {0}?" :
+		.hint = there && a->node[trace_at(play_trace(p), k->seq)->src].snapshot ?
+			"{b} went on from a snapshot: what was its digest right after that, and which entries have changed it since?" :
+			there ? "which entries change the digest of {b}, and what was it after the entry before {0}?" :
 			entry ? "how does {b} know that the entry which it applies at {0} is the one for which that client waits?" :
 			"at which moment does {b} answer: when the entry is appended, committed or applied?");
 }

@@ -50,7 +50,7 @@ struct kv {
 	struct kv_client *client[CLIENTS_MAX]; /* of a workload, by client number */
 	struct kv_steps *steps; /* kv_steps.c */
 	const char *(*tell)(struct play *, int node); /* what the lab knows of a node, for verdicts; or NULL */
-	/* Where to look when an answer was older than an acknowledged write; lost: no answer ever showed that one, so say
+	/* Where to look when an answer was older than an acknowledged write; lost: no later answer showed that one, so say
 	 * something only when the answer is to blame. NULL, or may say NULL */
 	const char *(*why_old)(struct play *, const struct op *answer, const struct op *write, bool lost);
 	/* Where to look when an acknowledged write is gone; likewise */

@@ -341,8 +341,8 @@ static void blame(const struct account *a, const struct old_again *o, struct sha
 {
 	bool killed = was_killed_between(a, kv_call(o->x), returned(o->r)), kept = shown_after(a, o->put, o->r);
 	bool lost = o->x->f != LIN_READ && !o->x->no_key && !ever_shown(a, o->x, o->put);
-	const char *why_old = (kept || lost) && a->kv->why_old && o->x->answered ?
-		a->kv->why_old(a->p, o->r->answered, o->x->answered, lost) : NULL;
+	const char *why_old = a->kv->why_old && o->x->answered ?
+		a->kv->why_old(a->p, o->r->answered, o->x->answered, lost || !kept) : NULL;
 	if (o->w && may_be_repeated(o->w, kv_call(o->x))) {
 		s->rule = "an operation takes effect once";
 		s->source = THESIS_ONCE;

@@ -94,6 +94,7 @@ struct raft_proof {
 /* All lists are in the run's arena. */
 struct raft {
 	enum raft_reports reports;
+	bool folds;                  /* the lab may say that its test wants snapshots: then hints suspect them */
 	struct raft_proof proof;
 	struct raft_node node[NODES_MAX];
 	struct applied log;          /* what was proposed, and what nodes have applied */

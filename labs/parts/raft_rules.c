@@ -188,8 +188,7 @@ static int forgetful_node(const struct play *p, const struct raft *r, int64_t in
 /* A node that had said yes to an entry, and whose log now ends before it, where a snapshot would; -1: none is known. */
 static int overfolded_node(const struct play *p, const struct raft *r, int64_t index)
 {
-	const char *config = play_test(p)->config;
-	for (int i = 0; i < play_nodes(p) && config && json_member(slice_of(config), "snapshot_entries").s; i++) {
+	for (int i = 0; i < play_nodes(p) && r->folds; i++) {
 		int64_t last = r->node[i].last_index;
 		if (last < index && last == r->log.node[i].index && r->node[i].start_seq < r->log.entry[index].seq &&
 			raft_proof_accepted(&r->proof, p, i, r->log.entry[index].term) >= index)

@@ -171,9 +171,21 @@ static const char *asleep_hint(struct play *p, lane_set set)
 	return NULL;
 }
 
+/* A follower reported a vote for itself in a term in which it had not stood. NULL: none did. */
+static const char *old_vote_hint(struct play *p, lane_set set)
+{
+	for (const struct raft_vote *v = raft_world(p)->raft.proof.votes; v; v = v->next)
+		if (v->seq && v->voter == v->candidate && (set & lane_bit(v->voter)) &&
+			slice_is(report_text(p, trace_at(play_trace(p), v->seq)->text, "role"), "follower"))
+			return play_text(p, "%s came into term %lld as a follower, with a vote for itself: what becomes of its vote "
+				"when it sees a higher term?", play_node_name(p, v->voter), (long long)v->term);
+	return NULL;
+}
+
 static const char *leaderless_hint(struct play *p, lane_set set)
 {
 	const char *unclaimed = unclaimed_hint(p, set), *pretender = pretender_hint(p, set), *asleep = asleep_hint(p, set);
+	const char *old_vote = old_vote_hint(p, set);
 	lane_set folded = raft_world(p)->folded & set;
 	unsigned reports = 0, candidacies = 0, victories = 0;
 	int64_t term = 0;
@@ -186,6 +198,7 @@ static const char *leaderless_hint(struct play *p, lane_set set)
 	}
 	return !reports ? "the judge knows roles and terms only from reports: where do the nodes send state to \"dlab\"?" :
 		pretender ? pretender :
+		old_vote ? old_vote :
 		folded ? play_text(p, "%s was asked to add n4, and folded its log; then another entry took the place of that change: "
 			"which members did it put into its snapshot?", say_nodes(p, folded)) :
 		unclaimed ? unclaimed :
@@ -415,8 +428,8 @@ static const char *unapplied_hint(struct play *p, lane_set late)
 	uint64_t cause = n->seq ? trace_at(t, n->seq)->cause : 0;
 	if (unsent || !cause || !slice_is(trace_type_name(t, trace_at(t, cause)->type), "install_snapshot"))
 		return unsent;
-	return play_text(p, "%s took over a snapshot up to %lld, and came no further: for which snapshot does the leader count "
-		"its answer, what does it send next, and what is the answer to that?", play_node_name(p, lane_first(late)),
+	return play_text(p, "%s took over a snapshot up to %lld, and came no further: for which snapshot does the leader "
+		"count its answer, what does it send next, and what is the answer to that?", play_node_name(p, lane_first(late)),
 		(long long)n->snapshot);
 }
 
@@ -606,6 +619,7 @@ static struct raft_world *world_begin(struct play *p)
 	w->members = members ? members : scene_all(p);
 	w->lossy = t->network.loss_million > 0;
 	raft_begin(&w->raft, p, t->needs & ASKS_NOTHING ? RAFT_ELECTION : RAFT_WHOLE, w->members);
+	w->raft.folds = json_get_int(config, "snapshot_entries", 0) > 0;
 	play_set_data(p, w);
 	return w;
 }
@@ -620,11 +634,13 @@ void raft_play(struct play *p)
 /* --- the first test: somebody stands --- */
 
 /* How far a node has come, and where to look when none has come further. */
-enum standing { SILENT, WAITS, OLD_TERM, NO_VOTE, ASKS_NOBODY, STANDS };
+enum standing { SILENT, WAITS, ONLY_ASKS, OLD_TERM, NO_VOTE, ASKS_NOBODY, STANDS };
 static const char *const standing_hints[] = {
 	[SILENT] = "the judge knows roles and terms only from reports: where do the nodes send state to \"dlab\"?",
 	[WAITS] = "nobody has reported that it is candidate: what does a node do when its election timer ends, and does it "
 		"report after that?",
+	[ONLY_ASKS] = "the nodes send messages, and none has reported that it is candidate: does it report when its role "
+		"has changed? If it asks for a pre-vote first: by which comparison do the others refuse? All logs are equal",
 	[OLD_TERM] = "a candidate is still in term 0: which number does a new election have?",
 	[NO_VOTE] = "a candidate has reported no vote for itself: what is its vote at the moment when it reports?",
 	[ASKS_NOBODY] = "a candidate has sent nothing to another node: how do the others learn that it wants their votes?",
@@ -635,17 +651,12 @@ static enum standing best_standing(struct play *p)
 	enum standing best = SILENT;
 	for (int i = 0; i < play_nodes(p); i++) {
 		const struct raft_node *n = raft_node(p, i);
-		enum standing s = !n->state_seq ? SILENT : n->role == RAFT_FOLLOWER ? WAITS : n->term < 1 ? OLD_TERM :
-			n->vote != i ? NO_VOTE : !measure_bytes(p, lane_bit(i), scene_all(p) & ~lane_bit(i)) ? ASKS_NOBODY : STANDS;
+		bool asks = measure_bytes(p, lane_bit(i), scene_all(p) & ~lane_bit(i)) > 0;
+		enum standing s = !n->state_seq ? SILENT : n->role == RAFT_FOLLOWER ? (asks ? ONLY_ASKS : WAITS) :
+			n->term < 1 ? OLD_TERM : n->vote != i ? NO_VOTE : asks ? STANDS : ASKS_NOBODY;
 		best = s > best ? s : best;
 	}
 	return best;
-}
-
-static bool somebody_stands(struct play *p, void *arg)
-{
-	(void)arg;
-	return best_standing(p) == STANDS;
 }
 
 void raft_play_stand(struct play *p)
@@ -654,8 +665,11 @@ void raft_play_stand(struct play *p)
 		"within {0} s, one of {x} reports that it is candidate of a new term, with its own vote, and asks the others",
 		"none did all of that. {y}", NULL };
 	struct raft_world *w = world_begin(p);
-	if (!play_until(p, somebody_stands, NULL, LEADER_MS))
-		FAIL_ALL(p, w->members, &nobody, .n = { LEADER_MS / 1000 }, .hint = standing_hints[best_standing(p)]);
+	while (best_standing(p) != STANDS) {
+		if (play_elapsed_ms(p) >= LEADER_MS)
+			FAIL_ALL(p, w->members, &nobody, .n = { LEADER_MS / 1000 }, .hint = standing_hints[best_standing(p)]);
+		play_for(p, PAUSE_MS);
+	}
 	play_for(p, 200); /* it must live through the answers, too */
 	raft_end(&w->raft, p);
 }

@@ -11,7 +11,10 @@ class Wrong(raft_kv.RaftKv):
             super().append(op)
 
     def read(self, msg):
-        self.node.reply(msg, self.store.execute(msg["body"]))
+        if self.term_at(self.commit) == self.term:
+            super().read(msg)
+        else:
+            self.node.reply(msg, self.store.execute(msg["body"]))
 
 
 raft_kv.main(Wrong)
