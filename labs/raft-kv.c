@@ -11,6 +11,8 @@
  * with error 11), how a read is made linearizable (the log, ReadIndex, a lease that is short enough), and what the
  * nodes say to one another. */
 #include "calls.h"
+#include "canon.h"
+#include "carried.h"
 #include "kit.h"
 #include "kv.h"
 #include "parts/raft.h"
@@ -118,6 +120,33 @@ static bool answered_alone(struct play *p, const struct op *answer)
 	return trace_at(play_trace(p), answer->return_seq)->cause == answer->call_seq;
 }
 
+/* An old leader answered by itself. What may have made it believe in a lease just before; "": nothing. */
+static const char *lease_hint(struct play *p, const struct op *answer)
+{
+	const struct trace *t = play_trace(p);
+	const int64_t lease_ns = ELECTION_MS * NS_PER_MS;
+	for (uint64_t seq = answer->call_seq; seq > 0 && trace_at(t, seq)->t_ns > answer->call_ns - lease_ns; seq--) {
+		const struct event *e = trace_at(t, seq);
+		const struct event *sent = e->kind == EVENT_RECV && e->dst == answer->node ? trace_message(t, e->msg) : NULL;
+		if (sent && e->t_ns - sent->t_ns > lease_ns)
+			return play_text(p, " If by a lease: what it heard at %s was sent at %s, so from which moment may a lease count?",
+				say_time(p, e->t_ns), say_time(p, sent->t_ns));
+		if (e->kind == EVENT_START && e->src != answer->node)
+			return play_text(p, " If by a lease: %s was started again at %s. Did it still know of its promise to vote for "
+				"nobody?", play_node_name(p, e->src), say_time(p, e->t_ns));
+	}
+	return "";
+}
+
+/* The value came to the node of that answer before it was acknowledged, and that node has lived since. */
+static bool had_got(struct play *p, const struct op *answer, const struct op *write)
+{
+	const struct world *w = play_data(p);
+	int64_t value = report_number(write->request, json_member(write->request, "to").s ? "to" : "value");
+	return value >= 0 && w->raft.node[answer->node].start_seq < write->call_seq &&
+		next_carrying(p, EVENT_RECV, value, write->call_seq, write->return_seq, scene_all(p), lane_bit(answer->node));
+}
+
 /* lost: nobody has seen that write since. Then it may be in no log at all. */
 static const char *why_old(struct play *p, const struct op *answer, const struct op *write, bool lost)
 {
@@ -126,10 +155,14 @@ static const char *why_old(struct play *p, const struct op *answer, const struct
 	const char *name = play_node_name(p, answer->node);
 	if (own && last->term > own->term)
 		return play_text(p, "%s led term %lld, and %s led term %lld by then: how could %s know, when it answered, whether it "
-			"still leads?", name, (long long)own->term, play_node_name(p, last->node), (long long)last->term, name);
+			"still leads?%s", name, (long long)own->term, play_node_name(p, last->node), (long long)last->term, name,
+			answered_alone(p, answer) ? lease_hint(p, answer) : "");
 	if (own && own->seq > write->return_seq && (!lost || answered_alone(p, answer)))
 		return play_text(p, "%s leads since %s, and that write was acknowledged before: how does a new leader find out what "
 			"is committed, before it answers a read?", name, say_time(p, trace_at(play_trace(p), own->seq)->t_ns));
+	if (own && own->seq > write->return_seq && had_got(p, answer, write))
+		return play_text(p, "that write had come to %s while it was a follower: what does a follower do to its map when an "
+			"entry is committed; or was the entry lost from its log, and had a majority got it?", name);
 	return NULL;
 }
 
@@ -296,8 +329,10 @@ static void hear_late(struct play *p, lane_set a, int64_t ms)
 	kv_need(p, writer, kv_read(p, writer, 0));
 	play_for(p, (heard_ns - play_now(p)) / NS_PER_MS - EVERY_MS);
 	play_heal(p);
+	play_latency(p, others, a, ms, 0, DIST_CONSTANT); /* or it hears of the new term before the old answers */
 	for (int i = 0; i < READS; i++, play_for(p, EVERY_MS))
 		kv_try(p, o[i] = kv_read(p, reader[i], 0), lane_first(a));
+	play_heal(p);
 	for (int i = 0; i <= READS; i++) {
 		play_wait(p, o[i]->tries[0]);
 		kv_take(p, o[i]);
@@ -341,6 +376,52 @@ static void need_bounded(struct play *p, lane_set set, int64_t n)
 	if (b->bytes > bound)
 		FAIL_AS(p, &grows, .n = { SNAPSHOT_ENTRIES, (int64_t)b->ops, (int64_t)a->ops, bound, b->bytes, a->bytes },
 			.text = { play_node_name(p, b->node) }, .nodes = lane_bit(b->node));
+}
+
+/* --- the first test: what may go into a log. It needs no log yet --- */
+
+static bool is_malformed(const struct op *o)
+{
+	return o->status == OP_FAILED && o->code == ERROR_MALFORMED;
+}
+
+/* One node after another, as a follower need not look at a request. Returns the last try. */
+static const struct op *ask_around(struct play *p, int node, const char *keys, size_t session)
+{
+	struct slice body = slice_of(play_text(p, "{%s,\"session\":\"s%zu\",\"seq\":1}", keys, session));
+	for (int64_t until = play_now(p) + KV_GIVE_UP_MS * NS_PER_MS;; node = (node + 1) % play_nodes(p)) {
+		const struct op *o = play_send_body(p, -1, node, body, KV_TRY_MS);
+		play_wait(p, o);
+		if (is_result(o) || is_malformed(o) || play_now(p) >= until)
+			return o;
+		play_for(p, KV_PAUSE_MS);
+	}
+}
+
+static void play_check(struct play *p)
+{
+	static const struct wording
+		taken = { "a request that lacks something is refused", "the lab's guide, part 1",
+			"error 12 for {x}, which has no \"{z}\"", "{y}",
+			"where does {a} look whether \"{z}\" is there, before it does anything with the request?" },
+		refused = { "a whole request is carried out", "the lab's guide, part 1", "a result for {x}", "{y}",
+			"what does {a} miss in this request? Each type needs other names, and 0 is a value like any other" };
+	static const struct { const char *keys, *lacks; } asks[] = {
+		{ "\"type\":\"cas\",\"key\":1,\"from\":1", "to" }, { "\"type\":\"cas\",\"key\":1,\"to\":2", "from" },
+		{ "\"type\":\"cas\",\"from\":1,\"to\":2", "key" }, { "\"type\":\"read\"", "key" },
+		{ "\"type\":\"write\",\"key\":1", "value" }, { "\"type\":\"write\",\"value\":1", "key" },
+		{ "\"type\":\"write\",\"key\":0,\"value\":1", NULL }, { "\"type\":\"read\",\"key\":0", NULL },
+		{ "\"type\":\"cas\",\"key\":0,\"from\":1,\"to\":2", NULL },
+	};
+	const struct op *o = NULL;
+	for (size_t i = 0; i < ARRAY_LEN(asks); i++) {
+		o = ask_around(p, o ? o->node : 0, asks[i].keys, i + 1);
+		if (asks[i].lacks ? !is_malformed(o) : !is_result(o))
+			FAIL_AS(p, asks[i].lacks ? &taken : &refused, .at = { o->call_seq, o->return_seq },
+				.text = { play_quote(p, o->request), say_answer(p, o), asks[i].lacks },
+				.hint = asks[i].lacks || is_malformed(o) ? NULL : "all nodes were asked in turn, for 10 s. If one of "
+					"them leads, and commits: under which index does it remember the client, and which one does it apply?");
+	}
 }
 
 /* --- the tests --- */
@@ -392,8 +473,13 @@ static const struct part
 #define FOLD "{\"snapshot_entries\":20}"
 /* An operation happens, its answer gets lost, others write, and its client asks again. */
 #define ONCE(whom, how, then) "write; a = leader; " whom how " a; read; write; " then "again; read; heal; read; "
+/* b confirms the leader, starts again, and is asked for its vote at once: a lease of a has not ended yet. */
+#define SHORT_MEMORY "write; for 120; a = leader; b = 1 of all-a; c = all-ab; alone c; hold c; for 650; read; " \
+	"alone a; kill b; start b; release c; for 20; write; loyal a 1"
 
 static const struct test tests[] = {
+	{ .id = "map-check", .title = "a request that lacks something is refused", .points = 1, .nodes = 3,
+		.play = play_check, .part = &map },
 	{ .id = "map-basic", .title = "three nodes hold one map", .points = 8, .nodes = 3, PART(map),
 		.script = "one-by-one; clients 5; load 60" },
 	{ .id = "map-five", .title = "ten clients at once, five nodes", .points = 4, .nodes = 5, PART(map),
@@ -401,7 +487,7 @@ static const struct test tests[] = {
 	{ .id = "map-lossy", .title = "messages are lost, doubled, overtaken", .points = 8, .nodes = 5, PART(map),
 		.needs = NEEDS_BITE,
 		.script = "lossy 10; clients 6; rate 25; run 6000; wait" },
-	{ .id = "map-garbage", .title = "odd messages do not stop it", .points = 4, .nodes = 3, PART(map),
+	{ .id = "map-garbage", .title = "odd messages do not stop it", .points = 3, .nodes = 3, PART(map),
 		.script = "3 x (load 20; garbage); load 20" },
 
 	{ .id = "read-leader-cut", .title = "a leader that is cut off tells nothing old", .points = 12, .nodes = 3,
@@ -409,13 +495,13 @@ static const struct test tests[] = {
 		.script = "clients 3; load 20; 2 x (a = leader; alone a; ask a; rate 15; run here 3000; loyal a 3000; wait; heal; "
 			"again; rate 0; load 10); write; a = leader; b = 1 of all-a; alone b; write; kill a; heal; a = leader; "
 			"loyal a 200; heal; start all; a = leader; replace-waiting a; "
-			"a = leader; hear-late a 900" },
+			"a = leader; hear-late a 900; read" },
 	{ .id = "read-partition", .title = "the network is cut in many ways", .points = 10, .nodes = 5, PART(reads),
 		.needs = NEEDS_BITE,
 		.script = "clients 6; rate 20; cut-often 9000; run 9000; wait" },
 	{ .id = "read-crash", .title = "nodes are killed and started again", .points = 10, .nodes = 3, PART(reads),
 		.script = "clients 6; rate 20; 2 x (run 2500; for 400; a = leader; kill a; for 600; start a; for 300; a = leader; "
-			"b = 1 of all-a; kill b; for 400; start b; for 400; kill all; heal; start all; wait)" },
+			"b = 1 of all-a; kill b; for 400; start b; for 400; kill all; heal; start all; wait); " SHORT_MEMORY },
 	{ .id = "read-progress", .title = "the majority goes on, the minority waits", .points = 8, .kind = TEST_LIVENESS,
 		.nodes = 5, PART(reads), .needs = NEEDS_BITE,
 		.script = "clients 3; load 10; a = leader; b = 1 of all-a; split all-ab; rate 15; run here 3000; for 10; "

@@ -11,6 +11,7 @@ struct applied_command {
 	struct applied_command *next;
 	struct slice text;
 	uint64_t call_seq, refused_seq, ok_seq, applied_seq; /* 0: not so */
+	int64_t hidden;          /* who refused it had just taken over a snapshot up to there; 0: not so */
 	int64_t index;           /* where it was applied; 0: nowhere */
 };
 
@@ -157,7 +158,9 @@ static void need_refused(struct play *p, const struct applied_command *c)
 		return;
 	struct slice answer = trace_at(play_trace(p), c->refused_seq)->text;
 	FAIL_AS(p, &refused, .at = { c->refused_seq, c->applied_seq, c->call_seq }, .n = { c->index },
-		.text = { command_text(p, c->text), play_text(p, "%.*s", SLICE_ARG(answer)) });
+		.text = { command_text(p, c->text), play_text(p, "%.*s", SLICE_ARG(answer)) },
+		.hint = c->hidden >= c->index ? "{a} had just taken over a snapshot that covers entry {0}: does a snapshot tell "
+			"which commands are in it?" : NULL);
 }
 
 static void take_promise(struct applied_node *n, struct play *p, struct applied_command *c, const struct event *e)
@@ -181,6 +184,8 @@ static void take_reply(struct applied *a, struct play *p, const struct event *e)
 	if (is_type(p, e, "propose_ok")) {
 		take_promise(&a->node[e->src], p, c, e);
 	} else if (is_type(p, e, "error") && code >= 0 && proto_error_definite(code)) {
+		const struct applied_node *n = &a->node[e->src];
+		c->hidden = n->snapshot == n->index ? n->snapshot : 0;
 		c->refused_seq = e->seq;
 		need_refused(p, c);
 	}
@@ -373,7 +378,9 @@ static void need_promise(struct play *p, const struct applied *a, const struct a
 		play_text(p, "there %s applied %s", by, entry_text(p, entry->term, entry->command));
 	FAIL_AS(p, &bad_promise, .at = { entry ? entry->seq : k->command->call_seq, k->seq }, .n = { k->index, k->digest },
 		.text = { command_text(p, k->command->text), stands },
-		.hint = there ? "which entries change the digest of {b}, and what was it after the entry before {0}?" :
+		.hint = there && a->node[trace_at(play_trace(p), k->seq)->src].snapshot ?
+			"{b} went on from a snapshot: what was its digest right after that, and which entries have changed it since?" :
+			there ? "which entries change the digest of {b}, and what was it after the entry before {0}?" :
 			entry ? "how does {b} know that the entry which it applies at {0} is the one for which that client waits?" :
 			"at which moment does {b} answer: when the entry is appended, committed or applied?");
 }
