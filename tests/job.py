@@ -42,6 +42,8 @@ class Job:
 
 def prefer_plain_python():
     """Nodes are started as "python3", some thousands of them. The distribution's own starts in a third of the time that a
-    version manager's wrapper takes, or an environment with many packages."""
+    version manager's wrapper takes, or an environment with many packages. And one that may not keep what it has compiled does
+    that again at each start."""
+    os.environ.pop("PYTHONDONTWRITEBYTECODE", None)
     plain = "/usr/bin" if os.path.exists("/usr/bin/python3") else pathlib.Path(sys.executable).resolve().parent
     os.environ["PATH"] = f"{plain}:{os.environ['PATH']}"
