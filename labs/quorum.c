@@ -242,11 +242,84 @@ static void weigh(struct play *p, lane_set set, int64_t most)
 			(double)most, "", "how much do two nodes tell one another about keys in which they do not differ?");
 }
 
+/* --- a hint comes while an older one is being given back --- */
+
+enum { OFFER_MS = 2000, BACK_MS = 5000, LOOK_MS = 100 };
+
+struct offers {
+	lane_set to;
+	int64_t value;
+	uint64_t from; /* up to here the trace has been read */
+};
+
+static bool is_offered(struct play *p, void *arg)
+{
+	struct offers *o = arg;
+	uint64_t at = next_carrier(p, EVENT_SEND, o->from, o->value, o->to);
+	o->from = (at ? at : trace_count(play_trace(p))) + 1;
+	return at && trace_at(play_trace(p), at)->src >= store_of(p)->replicas;
+}
+
+/* Waits until a stand-in has offered the value twice; returns the time between. Less than 0: none does so. */
+static int64_t offer_period_ms(struct play *p, lane_set away, int64_t value)
+{
+	struct offers o = { away, value, trace_count(play_trace(p)) + 1 };
+	if (!play_until(p, is_offered, &o, OFFER_MS))
+		return -1;
+	int64_t first = play_elapsed_ms(p);
+	return play_until(p, is_offered, &o, OFFER_MS) ? play_elapsed_ms(p) - first : -1;
+}
+
+static const struct op *put_late(struct play *p, int64_t value)
+{
+	const struct op *op = play_ask(p, 0, "{\"type\":\"put\",\"key\":\"late\",\"value\":%lld}", (long long)value);
+	need_answer(p, op);
+	return op;
+}
+
+static void need_both(struct play *p, int node, const struct op *first, const struct op *second)
+{
+	const struct op *own = NULL;
+	for (int ms = 0; ms < BACK_MS; ms += LOOK_MS) {
+		play_for(p, LOOK_MS);
+		own = play_ask(p, node, "{\"type\":\"replica\",\"key\":\"late\"}");
+		if (json_array_size(json_get(play_need_answer(p, own), "values")) >= 2)
+			return;
+	}
+	FAIL_OPS(p, OPS(first, second, own), .rule = "a stand-in gives back all that it has confirmed",
+		.expected = play_text(p, "the values of both puts on %s, which hears the stand-ins only",
+			play_node_name(p, node)),
+		.seen = say_answer(p, own),
+		.hint = "the second hint came while the first one was being given back. What does a stand-in forget when the "
+			"replica confirms, and what had it sent?");
+}
+
+/* The first put shows how long a hint takes, and how often it is offered. So the second one reaches the stand-in 20 ms
+ * after an offer, whose answer takes 60. These requests are not for need_versions: it is a script's last word. */
+static void overtake(struct play *p, lane_set away, int64_t value)
+{
+	lane_set others = replicas(p) & ~away;
+	if (!play_time_is_exact(p)) /* by a real clock it would be luck */
+		return;
+	scene_alone(p, away);
+	const struct op *first = put_late(p, value);
+	int64_t wait_ms = offer_period_ms(p, away, value) - (first->return_ns - first->call_ns) / NS_PER_MS;
+	play_for(p, 20);
+	play_heal(p);
+	play_cut_one_way(p, others, away);
+	play_latency(p, away, scene_all(p), 60, 0, DIST_CONSTANT);
+	play_for(p, wait_ms > 0 ? wait_ms : 0);
+	const struct op *second = put_late(p, value + 1);
+	play_for(p, LOOK_MS);
+	play_latency(p, away, scene_all(p), 1, 0, DIST_CONSTANT);
+	need_both(p, lane_first(away), first, second);
+}
+
 static const struct scene_word words[] = {
 	{ .name = "replicas", .set = replicas }, { .name = "new", .act = put_new }, { .name = "replace", .act = replace },
 	{ .name = "get", .act = get }, { .name = "delete", .act = delete }, { .name = "beside", .act = put_beside },
 	{ .name = "known", .act = need_known }, { .name = "equal", .act = need_equal_replicas },
-	{ .name = "weigh", .act = weigh }, { 0 },
+	{ .name = "weigh", .act = weigh }, { .name = "overtake", .act = overtake, .n = 70001 }, { 0 },
 };
 
 /* A day may have one, too: it comes before the first request. */
@@ -299,7 +372,8 @@ static const struct test tests[] = {
 			.weather = "300ms kill n1 for 200ms; 1s kill n2 for 200ms; 1700ms kill n3 for 200ms; 2400ms kill n1 for 200ms" } },
 	{ .id = "handoff-down", .title = "writes go on while a replica is down, and reach it later", .points = 10,
 		SCRIPT(handoff, 5), NRW(3, 2, 3),
-		.script = "new 20; kill n3; replace 10; new 10; beside 5; kill n1 n2; start n3; for 3000; equal" },
+		.script = "new 20; kill n3; replace 10; new 10; beside 5; kill n1 n2; start n3; for 3000; equal; "
+			"start n1 n2; overtake n3" },
 	{ .id = "handoff-alone", .title = "only those that stood in can tell", .points = 5, SCRIPT(handoff, 5), NRW(3, 2, 3),
 		.script = "kill n2 n3; new 20; kill n1 n4 n5; start n4 n5 n2 n3; for 3000; equal; "
 			"start n1; kill n2 n3; new 10; kill n1 n4; start n2 n3; for 3000; known 30" },
