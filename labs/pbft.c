@@ -1,6 +1,10 @@
 /* pbft.c - one sum on several nodes, of which f out of 3f + 1 may lie (Castro and Liskov 1999). The traitors are the
- * judge's: it alters what a node sends, and signs with that node's key (lie.h). The rules stand in ledger.h. */
+ * judge's: it alters what a node sends, and signs with that node's key (lie.h). The rules for answers stand in ledger.h,
+ * those for votes here. */
+#include "canon.h"
 #include "ledger.h"
+#include "scene.h"
+#include "wording.h"
 
 static const struct call calls[] = {
 	{ "add {amount:int}", "add_ok {number:int sum:int}",
@@ -8,6 +12,214 @@ static const struct call calls[] = {
 	{ "read {}", "read_ok {number:int sum:int}", "the sum, and the number at which it was read", NULL },
 	{ 0 },
 };
+
+/* --- what an honest node says has its grounds ---
+ *
+ * A lie that is believed does harm only when much else comes together. The vote that follows from it shows at once. */
+
+/* Digests that only traitors bring up: in an order, in a proof of a request, in a proof of a checkpoint. */
+#define NO_REQUEST "\"bad0bad0bad0bad0bad0bad0bad00001\""
+#define NO_PROOF "\"bad0bad0bad0bad0bad0bad0bad00002\""
+#define NO_STATE "\"bad0bad0bad0bad0bad0bad0bad00003\""
+/* Likewise a number and a view. */
+#define FAR_NUMBER "5000"
+#define FAR_VIEW "1001"
+
+#define GUIDE "the lab's guide, Build it"
+#define SAID "{a} sent {x} for view {0} and number {1} at {@a}"
+
+static const struct wording
+	no_request = { "a node votes only for requests that it knows", GUIDE, "no vote for a request that no client made",
+		SAID ", with a digest that the traitor has made up",
+		"how does a backup know that a client has asked for what the primary orders?" },
+	no_proof = { "a proof has 2f + 1 signatures", GUIDE, "nothing is carried over without a proof",
+		SAID ". That digest comes from the traitor's view_change, where only two of its signatures are right",
+		"which signatures of a proof does your node check, and how many must be right?" },
+	no_state = { "a stable checkpoint has a proof", GUIDE, "a new view leaves no numbers out", SAID,
+		"nobody has given number 10: the traitor has made that checkpoint up. Who checks the proof in `stable`?" },
+	no_end = { "the log has an end", GUIDE, "no vote more than 30 above the stable checkpoint", SAID,
+		"the traitor has chosen that number. Up to which number does your node listen?" },
+	no_order = { "a backup votes for what the primary has signed", GUIDE, "a pre_prepare of n1 before each prepare",
+		SAID ", and n1 had signed no such order",
+		"who sent the pre_prepare that {a} believed, and who may send one? Does the prepare repeat it exactly?" },
+	no_signature = { "a message with a wrong signature is ignored", GUIDE, "no vote for an order that is not signed",
+		SAID ", and no pre_prepare with a right signature had said so",
+		"where does your node check the signature of a message that arrives?" },
+	two_votes = { "a backup accepts one order for a view and number", GUIDE, "one digest in its prepares",
+		SAID ", and had voted for another digest there before",
+		"what does your node do with a second pre_prepare for the same number?" },
+	no_view = { "a view begins when 2f + 1 nodes have asked for it", GUIDE, "no vote in view {0} before that",
+		SAID "; view_change for it had come from {y}",
+		"what does your node check in a new_view: how many view_change are in it, who signed each, for which view?" },
+	left_view = { "who asks for a new view votes in no older one", GUIDE, "no new vote in view {0}",
+		SAID ", and had asked for a later view at {@b}",
+		"a view_change tells all that a node has prepared. What let {a} stay in the older view, or go back to it?" },
+	follows_one = { "one node alone cannot replace the primary", GUIDE, "nobody follows a single node to its view",
+		"{a} asked for view {0} at {@a}, which only the traitor wanted",
+		"how many nodes must want a later view before your node follows, and which of their views does it take?" },
+	few_prepares = { "commit follows 2f + 1 votes prepare", GUIDE, "{2} votes, the primary's order among them",
+		SAID ", when at most {y} had voted for it", "how many votes does your node wait for before it says commit?" },
+	few_commits = { "a request is executed after 2f + 1 votes commit", GUIDE, "commit from {2} nodes before an answer",
+		"{a} answered with number {1} at {@a}, when at most {y} had said commit for it",
+		"how many votes commit does your node wait for before it executes a request?" };
+
+enum { WHATEVER = -1 };
+
+/* Something that was said, and all who have said it so far. Whether it has arrived is not asked: it may have. */
+struct word {
+	struct slice type, digest;
+	int64_t view, number;
+	lane_set by;
+};
+
+struct talk {
+	struct word *word;
+	size_t n, cap;
+	const struct event *left[NODES_MAX]; /* each node's first view_change for the last view that it has asked for */
+};
+
+typedef void (*word_rule)(struct play *, const struct talk *, const struct event *, struct word);
+
+static int quorum(struct play *p) { return (play_nodes(p) - 1) / 3 * 2 + 1; }
+
+static int64_t whole(const struct event *e, const char *key)
+{
+	int64_t value;
+	return slice_int(json_member(e->text, key), &value) ? value : WHATEVER;
+}
+
+static struct word word_of(struct play *p, const struct event *e)
+{
+	return (struct word){ trace_type_name(play_trace(p), e->type), json_member(e->text, "digest"), whole(e, "view"),
+		whole(e, "number"), lane_bit(e->src) };
+}
+
+/* Without a digest: any. */
+static lane_set who_said(const struct talk *t, const char *type, int64_t view, int64_t number, struct slice digest)
+{
+	lane_set by = 0;
+	for (size_t i = 0; i < t->n; i++) {
+		const struct word *w = &t->word[i];
+		if ((number == WHATEVER || w->number == number) && (view == WHATEVER || w->view == view) && slice_is(w->type, type) &&
+			(!digest.s || slice_eq(w->digest, digest)))
+			by |= w->by;
+	}
+	return by;
+}
+
+static struct word *word_in(struct play *p, struct talk *t, struct word w)
+{
+	for (size_t i = t->n; i-- > 0;) {
+		struct word *old = &t->word[i];
+		if (old->number == w.number && old->view == w.view && slice_eq(old->type, w.type) &&
+			slice_eq(old->digest, w.digest))
+			return old;
+	}
+	t->word = arena_room(play_arena(p), t->word, t->n, &t->cap, sizeof *t->word);
+	w.by = 0;
+	t->word[t->n] = w;
+	return &t->word[t->n++];
+}
+
+/* Whose vote a node may count though no message shows it: its own, the primary's, and what traitors have signed. */
+static lane_set unseen(struct play *p, struct word w)
+{
+	return w.by | play_traitors(p) | (w.view < 0 ? 0 : lane_bit((int)(w.view % play_nodes(p))));
+}
+
+static _Noreturn void fail_word(struct play *p, const struct wording *as, const struct event *e, lane_set voters)
+{
+	struct word w = word_of(p, e);
+	FAIL_AS(p, as, .at = { e->seq }, .n = { w.view, w.number, quorum(p) },
+		.text = { play_quote(p, w.type), say_nodes(p, voters) });
+}
+
+static void need_right_prepare(struct play *p, const struct talk *t, const struct event *e, struct word w)
+{
+	lane_set asked = who_said(t, "view_change", w.view, WHATEVER, SLICE_NONE);
+	if (slice_is(w.digest, NO_REQUEST))
+		fail_word(p, &no_request, e, 0);
+	if (slice_is(json_member(e->text, "number"), FAR_NUMBER))
+		fail_word(p, &no_end, e, 0);
+	if (w.view == 0 && !((w.by | who_said(t, "pre_prepare", 0, w.number, w.digest)) & lane_bit(0)))
+		fail_word(p, play_test(p)->treason.signs ? &no_order : &no_signature, e, 0);
+	if (w.view > 0 && lane_set_count(asked | unseen(p, w)) < quorum(p))
+		fail_word(p, &no_view, e, asked);
+	if (who_said(t, "prepare", w.view, w.number, SLICE_NONE) & w.by)
+		fail_word(p, &two_votes, e, 0);
+}
+
+/* A new_view holds the checkpoint that a traitor has made up: that of number 10. */
+static bool has_false_state(struct play *p)
+{
+	for (uint64_t s = 1; s <= trace_count(play_trace(p)); s++) {
+		const struct event *e = trace_at(play_trace(p), s);
+		if (e->kind == EVENT_SEND && slice_is(trace_type_name(play_trace(p), e->type), "new_view") &&
+			memmem(e->text.s, e->text.n, NO_STATE, strlen(NO_STATE)))
+			return true;
+	}
+	return false;
+}
+
+static void need_no_belief(struct play *p, const struct talk *t, const struct event *e, struct word w)
+{
+	if (slice_is(w.digest, NO_PROOF) && slice_is(w.type, "pre_prepare"))
+		fail_word(p, &no_proof, e, 0);
+	if (slice_is(w.type, "pre_prepare") && w.number == 11 && !who_said(t, "pre_prepare", WHATEVER, 10, SLICE_NONE) &&
+		has_false_state(p))
+		fail_word(p, &no_state, e, 0);
+	if (slice_is(w.type, "view_change") && slice_is(json_member(e->text, "view"), FAR_VIEW))
+		fail_word(p, &follows_one, e, 0);
+	if (slice_is(w.type, "prepare"))
+		need_right_prepare(p, t, e, w);
+}
+
+static void need_right_time(struct play *p, const struct talk *t, const struct event *e, struct word w)
+{
+	const struct event *left = t->left[e->src];
+	bool commits = slice_is(w.type, "commit"), answers = e->kind == EVENT_REPLY && slice_is(w.type, "add_ok");
+	/* Threads may send in another order than they have decided. */
+	if ((commits || slice_is(w.type, "prepare")) && left && play_steps_are_exact(p) && left->t_ns < e->t_ns &&
+		w.view < whole(left, "view"))
+		FAIL_AS(p, &left_view, .at = { e->seq, left->seq }, .n = { w.view, w.number },
+			.text = { play_quote(p, w.type) });
+	if (!commits && !answers)
+		return;
+	lane_set votes = unseen(p, w) | (commits ? who_said(t, "prepare", w.view, w.number, w.digest) :
+		who_said(t, "commit", WHATEVER, w.number, SLICE_NONE));
+	if (lane_set_count(votes) < quorum(p))
+		fail_word(p, commits ? &few_prepares : &few_commits, e, votes);
+}
+
+/* Asks the rule whenever an honest node says something for the first time. */
+static void need_grounds(struct play *p, word_rule rule)
+{
+	struct talk t = { 0 };
+	if (!play_order_is_exact(p) || lane_set_count(play_traitors(p)) > quorum(p) / 2)
+		return;
+	for (uint64_t s = 1; s <= trace_count(play_trace(p)); s++) {
+		const struct event *e = trace_at(play_trace(p), s);
+		if ((e->kind != EVENT_SEND && e->kind != EVENT_REPLY) || !lane_is_node(play_lanes(p), e->src) ||
+			(event_is_lie(e) && !play_test(p)->treason.signs))
+			continue;
+		struct word w = word_of(p, e), *known = word_in(p, &t, w);
+		if (!((known->by | play_traitors(p)) & w.by))
+			rule(p, &t, e, w);
+		known->by |= w.by;
+		if (slice_is(w.type, "view_change") && (!t.left[e->src] || whole(t.left[e->src], "view") < w.view))
+			t.left[e->src] = e;
+	}
+}
+
+/* --- parts --- */
+
+/* A lie that was believed is the cause of what the ledger finds. Of a vote that came too soon, the harm says more. */
+static void judge_votes(struct play *p)
+{
+	need_grounds(p, need_no_belief);
+	ledger_judge(p);
+	need_grounds(p, need_right_time);
+}
 
 static void judge_phases(struct play *p)
 {
@@ -26,7 +238,7 @@ static void judge_views(struct play *p)
 {
 	need_signed(p, "view_change");
 	need_signed_by_any(p, "new_view");
-	ledger_judge(p);
+	judge_votes(p);
 }
 
 /* The log goes along when a primary is replaced: so long as it is short, so is that message. */
@@ -68,9 +280,9 @@ static const struct part
 	phases = PART("phases", "three phases", judge_phases),
 	checkpoint = PART("checkpoint", "a log that stays short", judge_log),
 	view = PART("view", "another primary", judge_views),
-	traitor = PART("traitor", "some of you lie", ledger_judge),
+	traitor = PART("traitor", "some of you lie", judge_votes),
 	storm = { .id = "storm", .title = "all of it at once", .next = ledger_next, .last = "{\"type\":\"read\"}",
-		.unanswered = why_silent, .judge = ledger_judge };
+		.unanswered = why_silent, .judge = judge_votes };
 
 /* --- traitors --- */
 
@@ -79,10 +291,25 @@ static const struct part
 #define INVENTED "\"prepared\":[{\"view\":0,\"number\":1,\"digest\":\"null\"," SIGS "}," \
 	"{\"view\":0,\"number\":2,\"digest\":\"null\"," SIGS "}],\"digest\":\"3ea364a28754998ffec2fcc684f8fd69\""
 
+/* The signatures below are made with the keys of CONFIG. Those of n3 are what a traitor gets by misleading one node. */
+#define TWO_SIGNED "\"prepared\":[{\"view\":0,\"number\":9,\"digest\":" NO_PROOF ",\"sigs\":{\"n4\":\"0\"," \
+	"\"n1\":\"89caa095b148908694895626175648ea\",\"n3\":\"d3696f6f4984d92e687eaff7ba36fcb5\"}}]," \
+	"\"digest\":\"0c998563e52ea818445e5092348dfb9d\""
+#define NONE_PREPARED "\"prepared\":[],\"digest\":\"e3b0c44298fc1c149afbf4c8996fb924\""
+#define STABLE(n, digest, sigs) "\"number\":" #n ",\"stable\":{\"view\":0,\"number\":" #n ",\"digest\":" digest "," \
+	sigs "}"
+#define WANTS(view) "\"type\":\"view_change\",\"view\":" view "," NONE_PREPARED "," STABLE(0, "\"null\"", "\"sigs\":{}")
+#define CHANGE(node, sig) "\"" node "\":{" WANTS("1") ",\"sig\":\"" sig "\"}"
+#define TWO_WANT(more) "\"type\":\"new_view\",\"view\":1,\"number\":0,\"digest\":\"null\",\"changes\":{" \
+	CHANGE("n2", "acc7462d3c09c6af9d18f619638ae034") "," CHANGE("n3", "68fce431a052dc4312564be8e1cf1b0e") more "}"
+
 enum { N1 = 1, N2 = 2, N4 = 8 };
 
 #define SWAP .swap = "number"
 #define COMMIT .set = "\"type\":\"commit\""
+#define ORDER "\"type\":\"pre_prepare\""
+#define ALSO(type, members) { .of = type, .set = members, .besides = true }
+#define ONCE(type, members) { .of = type, .with = "\"number\":1", .set = members, .besides = true }
 #define TO_HALF(type) { .of = type, .to = LIE_TO_HALF, SWAP }
 #define TO_HALF_TOO(type) { .of = type, .to = LIE_TO_HALF, SWAP, .besides = true }
 #define THRICE(type) TO_HALF_TOO(type), TO_HALF_TOO(type), TO_HALF(type), { .of = type, .besides = true }, \
@@ -114,10 +341,22 @@ static const struct lie
 	forger[] = { { .of = "view_change", .set = INVENTED }, { .of = "new_view", .set = "\"changes\":{}" },
 		{ .of = "prepare", .besides = true, .set = "\"type\":\"new_view\",\"view\":1,\"changes\":{}" }, { 0 } },
 	slow[] = { { .of = "*", .late_ms = 300 }, { 0 } },
+	dreamer[] = { ONCE("pre_prepare", "\"number\":9,\"digest\":" NO_REQUEST),
+		ONCE("pre_prepare", "\"number\":" FAR_NUMBER), { 0 } },
+	/* A backup gives orders: in view 0, and in a view of its own for which too few have asked. */
+	usurper[] = { ONCE("prepare", ORDER ",\"number\":9"), ONCE("prepare", TWO_WANT("")),
+		ONCE("prepare", TWO_WANT("," CHANGE("n4", "0"))), ALSO("prepare", ORDER ",\"view\":1"),
+		{ .of = "commit", .with = "\"number\":4", .set = WANTS(FAR_VIEW), .besides = true }, { 0 } },
+	/* The second primary has its proof, and does not keep to it. It also shows it for its next turn. */
+	faithless[] = { { .of = "new_view", .set = "\"view\":5", .besides = true, .late_ms = 100 },
+		{ .of = "pre_prepare", .set = "\"view\":5", .besides = true, .late_ms = 150 },
+		{ .of = "pre_prepare", COMMIT, SWAP, .besides = true }, { .of = "pre_prepare", SWAP }, { 0 } },
 	/* The second primary proves nothing, and gives old numbers anew. */
 	unproven[] = { { .of = "new_view", .set = "\"changes\":{}" }, { .of = "pre_prepare", SWAP }, { 0 } },
 	odd_order[] = { ODD_ORDER, { 0 } },
-	invented[] = { ODD_ORDER, { .of = "view_change", .set = INVENTED }, { 0 } };
+	invented[] = { ODD_ORDER, ALSO("view_change", TWO_SIGNED),
+		ALSO("view_change", NONE_PREPARED "," STABLE(10, NO_STATE, SIGS)), { .of = "view_change", .set = INVENTED },
+		{ 0 } };
 
 static const struct lie *const any_way[] = { mute, picky, two_faced, loud, twice, liar, replayer, forger, slow, NULL };
 
@@ -133,6 +372,7 @@ static const struct lie *const any_way[] = { mute, picky, two_faced, loud, twice
 /* What n4 has executed, it alone knows for three seconds. */
 #define FROM_N4(lies) FOUR(view), .day.count = 40, .day.answer_ms = 15000, BY(N1, lies)
 #define N4_IS_SLOW "latency n4 > n2,n3 3s"
+#define N3_IS_BEHIND "latency n1,n4 > n3 3s for 450ms; pause n1 for 1500ms after 12 prepare"
 /* n4 alone knows what was prepared in view 0, and hears nothing of view 1. In view 2 it is needed. */
 #define AGAIN "latency n2,n3 > n2,n3 3s for 450ms; cut n4 > nodes for 1500ms; " \
 	"450ms cut nodes > n4 for 1050ms; 1s pause n2 for 4s"
@@ -164,18 +404,26 @@ static const struct test tests[] = {
 		FROM_N4(odd_order), .day.weather = N4_IS_SLOW "; latency n2,n3 > n2,n3 3s for 450ms" },
 	{ .id = "view-invented", .title = "votes that nobody gave", .points = 5,
 		FROM_N4(invented), .day.weather = N4_IS_SLOW },
-	{ .id = "view-forged", .title = "a new view without a proof", .points = 5, FOUR(view), .day.count = 40,
-		.day.answer_ms = 15000, BY(N2, unproven),
-		.day.weather = "latency n1,n4 > n3 3s for 450ms; pause n1 for 1500ms after 12 prepare" },
+	{ .id = "view-forged", .title = "a new view without a proof", .points = 3, FOUR(view), .day.count = 40,
+		.day.answer_ms = 15000, BY(N2, unproven), .day.weather = N3_IS_BEHIND },
+	{ .id = "view-carried", .title = "a new primary does not keep to its proof", .points = 2, FOUR(view),
+		.day.count = 12, .day.answer_ms = 15000, BY(N2, faithless), .day.weather = N3_IS_BEHIND },
 	{ .id = "view-again", .title = "a number that two primaries gave", .points = 5, FOUR(view), .day.at_once = 4,
 		.day.rate = 3, .day.ms = 4000, .day.answer_ms = 15000, BY(N1, odd_order), .day.weather = AGAIN },
 	{ .id = "view-halves", .title = "two and two cannot go on", .points = 5, FOUR(view), .day.rate = 20, .day.ms = 9000,
 		.day.answer_ms = 15000, .day.weather = "500ms cut halves for 6s" },
 
-	{ .id = "traitor-two-faced", .title = "the primary tells half another order", .points = 5, FOUR(traitor),
+	{ .id = "traitor-two-faced", .title = "the primary tells half another order", .points = 4, FOUR(traitor),
 		.day.count = 60, BY(N1, hasty) },
-	{ .id = "traitor-twice", .title = "the primary orders each request twice", .points = 5, FOUR(traitor),
+	{ .id = "traitor-twice", .title = "the primary orders each request twice", .points = 3, FOUR(traitor),
 		.day.clients = 1, .day.count = 20, BY(N1, twice) },
+	{ .id = "traitor-made-up", .title = "the primary orders what nobody asked", .points = 1, FOUR(traitor),
+		.day.clients = 1, .day.count = 6, BY(N1, dreamer) },
+	{ .id = "traitor-backup", .title = "a backup plays the primary", .points = 1, FOUR(traitor),
+		.day.clients = 1, .day.count = 6, BY(N2, usurper) },
+	/* Without `signs`, what the traitor alters keeps its old signature. */
+	{ .id = "traitor-unsigned", .title = "orders with a wrong signature", .points = 1, .part = &traitor, .nodes = 4,
+		.config = CONFIG, .day = { .node = ALL_NODES, .answered = 100, .clients = 1, .count = 6 }, BY(N1, twice) },
 	{ .id = "traitor-loud", .title = "one votes three times, and lies to half", .points = 3, FOUR(traitor),
 		.day.count = 60, WAY(loud), .treason.traitors = 1 },
 	{ .id = "traitor-four", .title = "any of four lies, in any way", .points = 3, FOUR(traitor), .day.count = 60,

@@ -1,0 +1,13 @@
+# test: view-invented  it does not look at the proof of a checkpoint
+# next: Who checks the proof in `stable`
+import pathlib, sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))
+from pbft import Replica, main
+
+
+class Wrong(Replica):
+    def is_proven(self, type, proof):
+        return type == "checkpoint" or super().is_proven(type, proof)
+
+
+main(Wrong)
