@@ -243,7 +243,8 @@ static const char *hint_for_link(struct views_run *r, int by, int whom, uint64_t
 	if (by == whom)
 		return "a node stands on its own list, too. Whom does it know when it begins?";
 	if (sights_are_cut(r->sights, by, whom))
-		return play_text(r->p, "%s and %s do not hear one another. Who hears both?", first, name);
+		return play_text(r->p, "%s and %s do not hear one another. Who hears both? "
+			"Is the yes of one such node enough?", first, name);
 	if (loss) {
 		const struct event *e = trace_at(play_trace(r->p), loss);
 		return play_text(r->p, "a message was lost, and %s lives. What can %s do before it gives %s up, and what can %s do "

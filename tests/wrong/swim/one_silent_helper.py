@@ -1,0 +1,14 @@
+# test: indirect-cut  it suspects a node as soon as one helper is silent
+# next: Is the yes of one such node enough
+import pathlib, sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
+from swim import Swim, main
+
+
+class Wrong(Swim):
+    def ask_others(self, name):
+        for other in [other for other in self.others() if other != name][:3]:
+            self.ask(other, {"type": "ping_req", "who": name}, lambda ok: ok or self.suspect(name), self.period // 2)
+
+
+main(Wrong)
