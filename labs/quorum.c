@@ -340,8 +340,16 @@ static const struct call calls[] = {
 	{ 0 },
 };
 
+static const char *why_refused(struct play *p, const struct op *op)
+{
+	(void)p;
+	return op->code == ERROR_UNAVAILABLE || op->code == ERROR_CRASH ?
+		"how many nodes had answered, and how many does the config want? Does the node that was asked count itself?" :
+		NULL;
+}
+
 #define PART(word, says, ask) { .id = word, .title = says, .begin = play_script, .next = ask, .again = then_write, \
-	.judge = judge }
+	.judge = judge, .unanswered = why_refused }
 static const struct part enough = PART("enough", "some answers are enough", next_own),
 	siblings = PART("siblings", "neither is newer", next_shared),
 	cut = PART("cut", "what n, r and w cost", next_own),
@@ -356,10 +364,10 @@ static const struct part enough = PART("enough", "some answers are enough", next
 #define HALVES .clients = 20, .node = ANY_NODE, .rate = 100, .ms = 3000, .answer_ms = 2000, .weather = "cut halves"
 
 static const struct test tests[] = {
-	{ .id = "enough-two", .title = "two of three confirm, two of three answer", .points = 10, DAY(enough), NRW(3, 2, 2),
-		.day = { .clients = CLIENTS, .node = ANY_NODE, .count = 300, .answered = 100 } },
 	{ .id = "enough-own", .title = "with one of three: a client sees its own writes", .points = 5, DAY(enough),
 		NRW(3, 1, 1), .day = { .clients = 3, .node = OWN_NODE, .count = 200, .answered = 100 } },
+	{ .id = "enough-two", .title = "two of three confirm, two of three answer", .points = 10, DAY(enough), NRW(3, 2, 2),
+		.day = { .clients = CLIENTS, .node = ANY_NODE, .count = 300, .answered = 100 } },
 	{ .id = "enough-garbage", .title = "odd messages do not stop it", .points = 5, DAY(enough), NRW(3, 2, 2),
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "siblings-two", .title = "two clients write one key at once", .points = 10, DAY(siblings), NRW(3, 2, 2),

@@ -150,7 +150,8 @@ static _Noreturn void fail_missing(struct story *s, const struct op *read, const
 				"that neither is?");
 	FAIL_OPS(p, OPS(write, read), .rule = promise(s, read), .evidence = { kill }, .expected = say_write(s, write),
 		.seen = play_text(p, "%s%s", say_answer(p, read), crash),
-		.hint = read->final ? HINT_MISSED :
+		.hint = read->final ? HINT_MISSED : s->promised == SEES_OWN && read->node == write->node ?
+			"the same node took the write and the read. Where has it kept the value, and what does it answer from?" :
 			"which nodes had the value when it was confirmed, and which ones were asked for this read? Is there one that is "
 			"among both, and what has it made of the value?");
 }

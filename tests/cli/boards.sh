@@ -4,9 +4,12 @@
 source "$(dirname "$0")/tally.bash"
 golden="$root/tests/golden/boards"
 [ "${GOLDEN:-}" != write ] || mkdir -p "$golden"
+# Where the first test is too small to fill a board.
+declare -A fuller=([mapreduce]=one-count [pbft]=phases-one [quorum]=enough-two [two-phase-commit]=calm-one)
 for node in "$root"/solutions/*/python/*.py; do
 	lab=$(basename "$(dirname "$(dirname "$node")")")
 	test=$("$build/dlab" list "$lab" | grep -oPm1 '^  -  \K[a-z0-9-]+')
+	test=${fuller[$lab]:-$test}
 	"$build/dlab" test "$lab" -t "$test" --fabric sim -- "$python" "$node" > out 2>&1
 	run=.dlab/runs/$lab.$test.sim.1.db
 	[ -e "$run" ] || continue # raw sockets need the wall clock, and say what they hold in no words that we know

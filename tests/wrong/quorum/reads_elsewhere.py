@@ -1,5 +1,5 @@
 # test: enough-own  a get is passed on to the next replica
-# next: Is there one that is among both
+# next: what does it answer from
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum
