@@ -6,6 +6,8 @@
 enum { ACCOUNTS = 6, START = 10000, FEW = 500 };
 
 #define ODD "did an odd transfer move money: from an account to itself, or an amount below 1?"
+#define ALONE "one client asks, so add up its transfers by hand. A refusal: was the money there, if only just? " \
+	"A read: is each balance at the place of its account, and had both nodes done the last transfer?"
 
 /* READ: of one account, `key`, or of all: then key is 0. `value` says how many balances there must be. */
 enum { READ, TRANSFER };
@@ -111,6 +113,14 @@ static long long missing(const struct lin_op *read)
 	return sum;
 }
 
+static bool is_untouched(const struct lin_op *read)
+{
+	for (size_t i = 0; i < read->list_n; i++)
+		if (read->list[i] != START)
+			return false;
+	return true;
+}
+
 static void need_balances(struct play *p, const struct lin_op *ops, size_t n)
 {
 	uint64_t moved = UINT64_MAX; /* from here on a read may show another balance, also one that was asked before */
@@ -121,9 +131,11 @@ static void need_balances(struct play *p, const struct lin_op *ops, size_t n)
 		if (ops[i].f == READ && ops[i].list_n != (size_t)ops[i].value)
 			FAIL_OPS(p, OPS(op), .rule = "a read shows all accounts", .expected = play_text(p, "%d balances", ACCOUNTS),
 				.seen = say_answer(p, op), .hint = "on which node does each account lie, and how does n1 get its balance?");
-		if (ops[i].f == READ && ops[i].ret < moved && ops[i].list[0] != START)
+		if (ops[i].f == READ && ops[i].ret < moved && !is_untouched(&ops[i]))
 			FAIL_OPS(p, OPS(op), .rule = "each account begins with 10,000", .expected = "10000, as nobody has moved money yet",
-				.seen = say_answer(p, op), .hint = "where does this node keep its accounts, and what is in them at first?");
+				.seen = say_answer(p, op), .hint = is_whole(&ops[i]) ?
+				"what has each node told n1, and has n1 waited for all of them?" :
+				"where does this node keep its accounts, and what is in them at first?");
 	}
 }
 
@@ -178,8 +190,9 @@ void bank_each(struct play *p, const struct op *op)
 void bank_judge(struct play *p)
 {
 	need_order(p, &(struct object){ .take = take, .model = &bank, .rules = rules, .refusal = ERROR_PRECONDITION,
-		.hint = "does one node show a transfer that another one does not show yet? Who may look at an account, and when? And "
-			"what is a client told whose account is only promised to somebody else?" });
+		.hint = play_test(p)->day.clients == 1 && !play_test(p)->day.garbage ? ALONE :
+			"does one node show a transfer that another one does not show yet? Who may look at an account, and when? "
+			"And what is a client told whose account is only promised to somebody else?" });
 	if (day_is_whole(p))
 		need_all_nodes(p, "n1 coordinates, and the accounts lie on the other nodes");
 }
