@@ -1,6 +1,6 @@
 /* pbft.c - one sum on several nodes, of which f out of 3f + 1 may lie (Castro and Liskov 1999). The traitors are the
- * judge's: it alters what a node sends, and signs with that node's key (lie.h). The rules for answers stand in ledger.h,
- * those for votes here. */
+ * judge's: it alters what a node sends, and signs with that node's key (lie.h). The rules for answers stand in
+ * ledger.h, those for votes here. */
 #include "canon.h"
 #include "ledger.h"
 #include "scene.h"
@@ -100,8 +100,8 @@ static lane_set who_said(const struct talk *t, const char *type, int64_t view, i
 	lane_set by = 0;
 	for (size_t i = 0; i < t->n; i++) {
 		const struct word *w = &t->word[i];
-		if ((number == WHATEVER || w->number == number) && (view == WHATEVER || w->view == view) && slice_is(w->type, type) &&
-			(!digest.s || slice_eq(w->digest, digest)))
+		if ((number == WHATEVER || w->number == number) && (view == WHATEVER || w->view == view) &&
+			slice_is(w->type, type) && (!digest.s || slice_eq(w->digest, digest)))
 			by |= w->by;
 	}
 	return by;
@@ -208,6 +208,64 @@ static void need_grounds(struct play *p, word_rule rule)
 		known->by |= w.by;
 		if (slice_is(w.type, "view_change") && (!t.left[e->src] || whole(t.left[e->src], "view") < w.view))
 			t.left[e->src] = e;
+	}
+}
+
+/* --- the first step: orders, and nothing after them --- */
+
+enum { ORDER_MS = 2000 };
+
+static const struct wording
+	no_number = { "the primary gives each request a number", GUIDE, "pre_prepare with number {0} to n2, n3 and n4",
+		"it was sent to {x}", "what does n1 send when a client asks, to whom, and which number comes next?" },
+	odd_number = { "numbers go up by one, from 1 on", GUIDE, "pre_prepare with view 0 and number {0}, from n1",
+		"{a} sent {x}", "who gives the numbers, and with which one does it begin?" },
+	same_digest = { "each request has a digest of its own", GUIDE, "two digests for two requests",
+		"numbers {0} and {1} have the same one",
+		"both add 5. What tells them apart? Is the client's name in your digest, and the msg_id?" };
+
+struct order {
+	int64_t number;
+	uint64_t read; /* up to here the trace has been read */
+	const struct event *sent;
+	lane_set to;
+};
+
+static bool is_ordered(struct play *p, void *arg)
+{
+	struct order *o = arg;
+	while (o->read < trace_count(play_trace(p))) {
+		const struct event *e = trace_at(play_trace(p), ++o->read);
+		if (e->kind != EVENT_SEND || !slice_is(trace_type_name(play_trace(p), e->type), "pre_prepare"))
+			continue;
+		struct word w = word_of(p, e);
+		if (w.number < 1 || w.number > o->number || w.view % play_nodes(p) != e->src)
+			FAIL_AS(p, &odd_number, .at = { e->seq }, .n = { o->number }, .text = { play_quote(p, e->text) });
+		if (w.number == o->number && e->dst != e->src && lane_is_node(play_lanes(p), e->dst)) {
+			o->sent = e;
+			o->to |= lane_bit(e->dst);
+		}
+	}
+	return lane_set_count(o->to) >= play_nodes(p) - 1;
+}
+
+/* The same add three times: two have one msg_id, and two have one client. */
+static void play_orders(struct play *p)
+{
+	const struct event *sent[3];
+	for (int i = 0; i < (int)ARRAY_LEN(sent); i++) {
+		struct order o = { .number = i + 1, .read = trace_count(play_trace(p)) };
+		struct op *op = play_send_body(p, i % 2, ALL_NODES, slice_of("{\"type\":\"add\",\"amount\":5}"), ORDER_MS);
+		play_wait(p, op);
+		if (!play_until(p, is_ordered, &o, ORDER_MS))
+			FAIL_AS(p, &no_number, .at = { op->call_seq }, .n = { o.number }, .text = { say_nodes(p, o.to) },
+				.hint = i > 0 && !o.to ? "does the number go up? Or did n1 take this request for an earlier one: "
+				"is the client's name in your digest, and the msg_id?" : NULL);
+		need_signed(p, "pre_prepare");
+		sent[i] = o.sent;
+		for (int k = 0; k < i; k++)
+			if (slice_eq(word_of(p, sent[k]).digest, word_of(p, sent[i]).digest))
+				FAIL_AS(p, &same_digest, .at = { sent[k]->seq, sent[i]->seq }, .n = { k + 1, i + 1 });
 	}
 }
 
@@ -381,7 +439,9 @@ static const struct lie *const any_way[] = { mute, picky, two_faced, loud, twice
 	"\"n5\":\"yew-15\",\"n6\":\"bay-66\",\"n7\":\"fig-32\"}}"
 
 static const struct test tests[] = {
-	{ .id = "phases-one", .title = "one client, four nodes", .points = 5, FOUR(phases), .day.clients = 1,
+	{ .id = "phases-order", .title = "n1 gives numbers, and signs them", .points = 2, CLUSTER(phases, 4),
+		.play = play_orders, .needs = NO_ANSWERS },
+	{ .id = "phases-one", .title = "one client, four nodes", .points = 3, FOUR(phases), .day.clients = 1,
 		.day.count = 30 },
 	{ .id = "phases-many", .title = "ten clients at once, and a slow link", .points = 5, FOUR(phases),
 		.day.clients = 10, .day.count = 100, .day.weather = "latency n1 > n3 20ms" },

@@ -31,7 +31,8 @@ enum {
 	NEEDS_SOCKETS = 2,
 	NEEDS_BITE = 4, /* its cuts and losses must have touched a message, else there is no verdict */
 	MAY_MISS = 8,   /* nothing is said when they touched none: a right node may send nothing */
-	ASKS_NOTHING = 16 /* it makes no requests, and judges by reports alone */
+	ASKS_NOTHING = 16, /* it makes no requests, and judges by reports alone */
+	NO_ANSWERS = 32 /* its requests need no answer: its play demands messages between nodes */
 };
 
 /* --- calls: what clients ask of a node, as text ---

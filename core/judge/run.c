@@ -302,6 +302,8 @@ static void faults_had_effect(struct play *p)
 static void no_empty_pass(struct play *p)
 {
 	bool reports = p->test->needs & ASKS_NOTHING;
+	if ((p->test->needs & NO_ANSWERS) && has_any(p->trace, EVENT_SEND))
+		return;
 	if (reports ? has_any(p->trace, EVENT_STATE) : p->lab->kind == LAB_SOCKETS ? has_any(p->trace, EVENT_SOCK) :
 		answered(p->history) > 0)
 		return;
