@@ -4,10 +4,13 @@
 source "$(dirname "$0")/tally.bash"
 golden="$root/tests/golden/boards"
 [ "${GOLDEN:-}" != write ] || mkdir -p "$golden"
+# Where the first test is too small to fill a board.
+declare -A fuller=([mapreduce]=one-count [pbft]=phases-one [quorum]=enough-two [two-phase-commit]=calm-one
+	[raft]=elect-one [raft-kv]=map-basic [shard]=hash-four)
 for node in "$root"/solutions/*/python/*.py; do
 	lab=$(basename "$(dirname "$(dirname "$node")")")
 	test=$("$build/dlab" list "$lab" | grep -oPm1 '^  -  \K[a-z0-9-]+')
-	case $lab in raft) test=elect-one ;; raft-kv) test=map-basic ;; esac # their first steps leave little to see
+	test=${fuller[$lab]:-$test}
 	"$build/dlab" test "$lab" -t "$test" --fabric sim -- "$python" "$node" > out 2>&1
 	run=.dlab/runs/$lab.$test.sim.1.db
 	"$build/dlab" open "$run" --view cluster --keys G --size 100x30 --still "$lab.txt"
