@@ -89,7 +89,7 @@ static void print_next(const struct road *r, const struct style *s)
 	char *word = r->part ? catalogue_part_word(r->lab, r->part) : xstrdup(r->test->id);
 	if (r->before && !r->begun)
 		print_folded(s, s->green, xasprintf("%s is done.", r->before->id));
-	print_folded(s, s->bold, xasprintf("Now: %s of %s: %s.", r->test->id, lab, r->test->title));
+	print_folded(s, s->bold, xasprintf("Now: test \"%s\" of %s: %s.", r->test->id, lab, r->test->title));
 	if (r->part)
 		print_folded(s, "", xasprintf("Part %s: %s.", r->part->id, r->part->title));
 	if (r->tried)

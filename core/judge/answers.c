@@ -331,7 +331,8 @@ void need_all_nodes(struct play *p, const char *expected)
 		if (!last_event(p, EVENT_SEND, i, LANE_NONE, trace_count(play_trace(p)) + 1))
 			FAIL(p, .rule = "every node has a part in it", .expected = expected,
 				.seen = play_text(p, "%s never sent a message to another node", play_node_name(p, i)),
-				.hint = "what is this node there for, and who should ask it?", .nodes = lane_bit(i));
+				.hint = "what is this node there for, and what should make it speak: a message, or a timer?",
+				.nodes = lane_bit(i));
 }
 
 /* --- costs --- */

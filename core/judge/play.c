@@ -520,7 +520,7 @@ static const char *end_hint(const struct play *p, int node, struct slice why, bo
 		return "the last lines of its stderr are shown here. If it was written for Maelstrom, "
 			"where names may begin with n0, it may have no place for the last node's name: add --first 0";
 	if (p->result->stderr_tail)
-		return "the last lines of its stderr are shown here";
+		return "the last lines of its stderr are shown here: do they name a line of your program?";
 	return by_itself ? "catch the error, or print to stderr where you are: the last lines are shown here" : ended_by_dlab;
 }
 

@@ -201,14 +201,15 @@ void pbft_judge_votes(struct play *p)
 
 /* --- the first step: orders, and nothing after them --- */
 
+#define STEP "the lab's guide, A first step"
 enum { ORDER_MS = 2000 };
 
 static const struct wording
-	no_number = { "the primary gives each request a number", GUIDE, "pre_prepare with number {0} to n2, n3 and n4",
+	no_number = { "the primary gives each request a number", STEP, "pre_prepare with number {0} to n2, n3 and n4",
 		"it was sent to {x}", "what does n1 send when a client asks, to whom, and which number comes next?" },
-	odd_number = { "numbers go up by one, from 1 on", GUIDE, "pre_prepare with view 0 and number {0}, from n1",
+	odd_number = { "numbers go up by one, from 1 on", STEP, "pre_prepare with view 0 and number {0}, from n1",
 		"{a} sent {x}", "who gives the numbers, and with which one does it begin?" },
-	same_digest = { "each request has a digest of its own", GUIDE, "two digests for two requests",
+	same_digest = { "each request has a digest of its own", STEP, "two digests for two requests",
 		"numbers {0} and {1} have the same one",
 		"both add 5. What tells them apart? Is the client's name in your digest, and the msg_id?" };
 

@@ -24,7 +24,7 @@ ok 'as a command to type' all_of 'dlab new my-labs' 'dlab next'
 ok 'looking makes no folder' test ! -e .dlab
 "$dlab" new ws --lang python > /dev/null && cd ws || exit 2
 ok 'next, at the beginning' run 0 "$dlab" next
-ok 'the first lab, its part, and what to type' all_of 'Now: one of echo' 'Part answer' 'dlab guide echo answer' \
+ok 'the first lab, its part, and what to type' all_of 'Now: test "one" of echo' 'Part answer' 'dlab guide echo answer' \
 	'dlab test echo -t answer' 'dlab hint echo one' 'dlab guide 1'
 ok 'next fits 60 columns' narrow 60
 ok 'a test that fails' run 1 "$dlab" test echo -t one
@@ -34,7 +34,7 @@ ok 'the stage is known by now' hasnt 'dlab guide 1'
 cp "$root/solutions/echo/python/echo.py" echo/
 ok 'a part that is done' run 0 "$dlab" test echo -t answer
 ok 'leads to the next one' run 0 "$dlab" next
-ok 'the part line' all_of 'Now: long-line of echo' 'dlab test echo -t line'
+ok 'the part line' all_of 'Now: test "long-line" of echo' 'dlab test echo -t line'
 ok 'list says what is next, too' run 0 "$dlab" list
 ok 'by the same road' has 'Next: echo.'
 python3 - <<'END'

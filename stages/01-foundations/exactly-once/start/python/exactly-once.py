@@ -11,7 +11,7 @@ value = 0  # as it stands, every node counts for itself
 def add(msg):
     global value
     value += msg["body"]["delta"]
-    # Your code comes here. Only n1 may count: a node that is not n1 hands the add to n1 and answers the client when n1
+    # Your code comes here. This handler becomes "apply"; a new "add" hands the add to n1, and answers the client when n1
     # has answered. node.rpc("n1", {"type": ...}, on_answer, timeout_ms) sends a request; on_answer(msg) gets the
     # answer, or {"type": "error", "code": 0} when none came in time.
     node.reply(msg, {"type": "add_ok"})

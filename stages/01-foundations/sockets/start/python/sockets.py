@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Lab sockets: send every line back to the client that sent it. guide.md has the rules.
+"""Lab sockets: send every line back to the client that sent it. `dlab guide sockets` has the rules.
 
 This is a beginning: it serves one client at a time, and reads but does not answer.
 """

@@ -62,7 +62,7 @@ static void on_request(struct dlab *d, const struct dlab_msg *m, void *arg)
 	struct node *n = arg;
 	/* Your code comes here. First: dlab_reply_error with 12 if the request lacks something that execute() needs;
 	 * dlab_get(m->body, "key").s is NULL then.
-	 * A node that does not lead answers error 11. The leader puts the request into its log, and answers
+	 * Later: a node that does not lead answers error 11. The leader puts the request into its log, and answers
 	 * when the entry is committed and applied: with execute(), once for each pair of session and seq. A message lives until
 	 * its handler returns: copy the client's src and msg_id to answer later. */
 	dlab_reply(d, m, execute(d, n, m->type, m->body));

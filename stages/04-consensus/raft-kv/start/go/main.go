@@ -47,7 +47,7 @@ func main() {
 		}
 		// Your code comes here. First: error 12 if the request lacks something that Execute needs. In op that looks
 		// like 0, so decode m into a map[string]interface{}, too.
-		// A node that does not lead answers error 11. The leader puts op into its log, and answers when
+		// Later: a node that does not lead answers error 11. The leader puts op into its log, and answers when
 		// the entry is committed and applied: with Execute, once for each pair of session and seq.
 		n.Reply(m, store.Execute(op))
 	}

@@ -25,7 +25,7 @@ def execute(body):
 
 def request(msg):
     # Your code comes here. First: node.reply_error(msg, 12, "...") if msg["body"] lacks something that execute() needs.
-    # A node that does not lead answers error 11. The leader puts msg["body"] into its log, and answers
+    # Later: a node that does not lead answers error 11. The leader puts msg["body"] into its log, and answers
     # when the entry is committed and applied: with execute(), once for each pair of session and seq.
     node.reply(msg, execute(msg["body"]))
 

@@ -29,6 +29,20 @@ static void report(struct dlab *d, const struct raft *r)
 	dlab_state(d, body);
 }
 
+/* Step 3 counts the votes here. */
+static void on_vote(struct dlab *d, const struct dlab_msg *answer, void *arg)
+{
+	(void)d, (void)answer, (void)arg;
+}
+
+void ask_for_vote(struct dlab *d, struct raft *r, const char *peer)
+{
+	struct dlab_text *body = dlab_body(d, "request_vote");
+	dlab_put_int(body, "term", r->term);
+	dlab_put_string(body, "candidate_id", dlab_node_id(d));
+	dlab_rpc(d, peer, body, on_vote, r, 100); /* it waits 100 ms for the answer */
+}
+
 static void on_election_timeout(struct dlab *d, const struct dlab_msg *m, void *arg);
 
 static void start_election_timer(struct dlab *d, struct raft *r)
@@ -40,8 +54,8 @@ static void on_election_timeout(struct dlab *d, const struct dlab_msg *m, void *
 {
 	(void)m;
 	struct raft *r = arg;
-	/* Your code comes here: a new term, your own vote, role CANDIDATE, report, and to each other node (dlab_node)
-	 * dlab_rpc(d, peer, body of type "request_vote", on_vote, r, 100). */
+	/* Your code comes here: a new term, role CANDIDATE, a vote for dlab_node_id(d), report. Then ask_for_vote of each
+	 * other node. All names are dlab_node(d, i), for i below dlab_node_count(d). */
 	start_election_timer(d, r);
 }
 

@@ -34,9 +34,13 @@ func (r *raft) startElectionTimer() {
 	r.n.Timer("election", int64(150+r.n.Random(150)), r.onElectionTimeout)
 }
 
+// Step 3 counts the votes here.
+func (r *raft) onVote(answer dlab.Message) {}
+
 func (r *raft) onElectionTimeout() {
-	// Your code comes here: a new term, your own vote, role candidate, report, and to each other node (n.IDs)
-	// n.RPC(peer, dlab.Body{"type": "request_vote", "term": r.term, ...}, onVote, 100).
+	// Your code comes here: a new term, role candidate, a vote for r.n.ID, report. Then, for each other name in r.n.IDs:
+	//     r.n.RPC(name, dlab.Body{"type": "request_vote", "term": r.term, "candidate_id": r.n.ID}, r.onVote, 100)
+	// It waits 100 ms for the answer.
 	r.startElectionTimer()
 }
 

@@ -30,9 +30,15 @@ def start_election_timer():
     node.timer("election", 150 + node.random(150), on_election_timeout)
 
 
+def on_vote(answer):
+    pass  # Step 3 counts the votes here.
+
+
 def on_election_timeout():
-    # Your code comes here: a new term, your own vote, role candidate, report(), and to each other node
-    # node.rpc(peer, {"type": "request_vote", "term": ..., ...}, on_vote, 100).
+    # Your code comes here: a new term, role candidate, a vote for node.node_id, report(). Then, for each other name
+    # in node.node_ids:
+    #     node.rpc(name, {"type": "request_vote", "term": raft.term, "candidate_id": node.node_id}, on_vote, 100)
+    # It waits 100 ms for the answer.
     start_election_timer()
 
 
