@@ -137,8 +137,8 @@ static const struct test tests[] = {
 	{ .id = "log-again", .title = "who leads again asks anew what the others have", .points = 2, .nodes = 5, PART(logs),
 		.needs = NEEDS_BITE,
 		.script = "commit; applied; a = leader; b = 1 of all-a; c = all-ab; split c; 8 x (propose a); for 50; "
-			"hold b; for 110; pause b; commit 2; alone b; commit; caught-up; star a c; wins a; d = 1 of c; star a bd; "
-			"8 x (propose a); for 20; release b; stuck 1000; heal; resume b; commit; caught-up" },
+			"hold b; for 110; pause b; commit 2; alone b; commit; caught-up; e = leader; star a c-e; wins a; "
+			"d = 1 of c-e; star a bd; 8 x (propose a); for 20; release b; stuck 1000; heal; resume b; commit; caught-up" },
 	{ .id = "log-backup", .title = "a log with 50 wrong entries is mended fast", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 5, PART(logs), .needs = NEEDS_BITE,
 		.script = "commit; applied; a = leader; alone all-a; 50 x (propose a 800); for 1000; alone a; commit 50; "
