@@ -115,6 +115,7 @@ def everything():
     for suite in [*units("build-asan"), *corpora("build-asan")]:
         suite.name, suite.env = f"{suite.name}, sanitizers", sanitized
         yield suite
+    yield Suite("cli/sockets.sh, sanitizers", ["bash", ROOT / "tests/cli/sockets.sh", ROOT / "build-asan"], env=sanitized)
     memory_checker = ("valgrind", "-q", "--error-exitcode=9", "--leak-check=full", "--child-silent-after-fork=yes")
     for name in ("lanes", "fault", "link", "proto", "services", "store", "progress", "text", "check_set"):
         yield Suite(f"test_{name}, valgrind", [*memory_checker, ROOT / BUILD / "tests" / f"test_{name}"])
