@@ -312,7 +312,8 @@ static bool keep_waiting(struct link *k, const struct link_item *item)
 {
 	if (item->kind != ITEM_MESSAGE || !has_link(k, item->src, item->dst))
 		return false;
-	for (struct late *l = k->late; l < k->late + k->lates; l++) {
+	for (int i = 0; i < k->lates; i++) {
+		struct late *l = &k->late[i];
 		if (!must_wait(k, l, item))
 			continue;
 		if (l->n == l->cap) {
