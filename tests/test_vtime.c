@@ -818,13 +818,13 @@ static const char *said(struct ran *r)
 
 /* --- the tests --- */
 
-enum { SEEDS = 3, MISTAKE_SEEDS = 100 };
+enum { SEEDS = 3, MEANING_SEEDS = 20, MISTAKE_SEEDS = 100 };
 
 static void test_meaning(void **state)
 {
 	(void)state;
 	for (const struct program *p = programs; p->run; p++)
-		for (uint64_t seed = 1; p->prints && seed <= SEEDS; seed++) {
+		for (uint64_t seed = 1; p->prints && seed <= MEANING_SEEDS; seed++) {
 			struct ran r = run_program(p->name, seed);
 			if (strcmp(said(&r), p->prints) != 0 || r.state != VTIME_ENDED || r.status != p->status)
 				fail_msg("%s, seed %d: state %d, status %d, doubt \"%s\", waits \"%s\", said:\n%s\nexpected:\n%s", p->name,

@@ -243,7 +243,7 @@ static enum fate write_pieces(struct vtime *v, struct thread *t, uint64_t sure)
 	t->done += r > 0 ? (uint64_t)r : 0;
 	bool is_over = r <= 0 || t->done == t->arg[2];
 	enum fate fate = call_looked(v, t, is_over, t->done ? (long)t->done : r, 0);
-	t->looked--; /* it goes on as soon as it can */
+	v->events++; /* it goes on as soon as it can, and so does who reads */
 	return fate;
 }
 
