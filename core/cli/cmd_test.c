@@ -14,6 +14,7 @@
 #include "report.h"
 #include "road.h"
 #include "stranger.h"
+#include "vtime.h"
 
 extern const struct command cmd_test;
 
@@ -431,11 +432,22 @@ static int prepare_box(struct plan *p, const struct workspace *w, struct err *e)
 	return p->strangers ? 0 : cmd_world(e);
 }
 
+/* Raw sockets are learnt with the system's own. But for those a box would need the machine's network. */
+static const char *usual_fabric(const struct plan *p)
+{
+	struct err ignored;
+	bool shut_in = p->options->box && !p->strangers && vtime_check(&ignored) == 0;
+	return p->lab->kind == LAB_SOCKETS && !shut_in ? "proc" : "sim";
+}
+
 /* The command, where it starts, and whether the fabric fits the lab. */
 static int prepare(struct plan *p, const struct workspace *w, char **after, struct err *e)
 {
 	const struct options *o = p->options;
-	const char *fabric = o->fabric ? o->fabric : p->lab->kind == LAB_SOCKETS ? "proc" : "sim";
+	int rc = o->box ? prepare_box(p, w, e) : 0;
+	if (rc != 0)
+		return rc;
+	const char *fabric = o->fabric ? o->fabric : usual_fabric(p);
 	p->fabric = fabric_find(fabric);
 	if (!p->fabric)
 		return cmd_usage(&cmd_test, "there is no fabric \"%s\": sim, proc or docker", fabric);
@@ -445,9 +457,6 @@ static int prepare(struct plan *p, const struct workspace *w, char **after, stru
 		return cmd_usage(&cmd_test, "--check-determinism is for --fabric sim: real time never repeats");
 	if (!skip_is_empty(&o->skip) && (o->words_n != 1 || !p->fabric->deterministic))
 		return cmd_usage(&cmd_test, "--skip leaves out parts of one test on sim: it needs one --test and --fabric sim");
-	int rc = o->box ? prepare_box(p, w, e) : 0;
-	if (rc != 0)
-		return rc;
 	if (!after && workspace_build(w, p->lab->id, o->box && !p->strangers ? box_build : command_run, NULL, e) != 0) {
 		cmd_world(e);
 		return EXIT_FAILED;
@@ -514,8 +523,8 @@ static const struct cmd_option options[] = {
 	  .help = "only this test, or all whose names begin so: a part, as `dlab list LAB` shows them; "
 		"can be given several times" },
 	{ .name = "fabric", .letter = 'f', .value = "NAME", .choices = "sim proc docker",
-	  .help = "sim (virtual time, repeatable; default), proc (real processes, wall clock) "
-		"or docker (containers, a real network)" },
+	  .help = "sim (virtual time, repeatable; default), proc (real processes, wall clock; default of the lab "
+		"sockets without --box) or docker (containers, a real network)" },
 	{ .name = "image", .value = "IMAGE",
 	  .help = "docker: run the nodes in this image (default: dlab's own, a Debian with Python)" },
 	{ .name = "seed", .letter = 's', .value = "N",

@@ -41,7 +41,7 @@ packets() { ./dlab replay --raw "$1" | grep '"from":'; }
 ok "a fork has the same packets" cmp <(packets run.db) <(packets fork.db)
 
 cp "$root/tests/right/sockets/thread_each.py" server.py
-./dlab test sockets -f sim --box -t many-clients -t restart -t sigterm --check-determinism -- "$python" server.py >out 2>&1
+./dlab test sockets --box -t many-clients -t restart -t sigterm --check-determinism -- "$python" server.py >out 2>&1
 ok "the lab, in a box without any network" has '3 of 3 tests passed'
 
 echo "$passed passed, $failed failed"
