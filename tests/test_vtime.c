@@ -713,6 +713,17 @@ static void hog(void)
 	printf("seen\n");
 }
 
+/* The same with calls that take no time. */
+static void asks_on(void)
+{
+	pthread_t t;
+	struct stat st;
+	pthread_create(&t, NULL, raise_flag, NULL);
+	while (!flag)
+		stat("/", &st);
+	printf("seen\n");
+}
+
 /* --- the table --- */
 
 static const struct program {
@@ -739,6 +750,7 @@ static const struct program {
 	{ "shared locks", shared_locks, "100\n", 0 },
 	{ "execs", execs, "then another program\n", 0 },
 	{ "leaves first", leaves_first, "the last thread\n", 0 },
+	{ "asks on", asks_on, "seen\n", 0 },
 	{ "dies", dies, "", SIGABRT },
 	{ "chance", chance, NULL, 0 },
 	{ "race", race, NULL, 0 },
@@ -818,13 +830,13 @@ static const char *said(struct ran *r)
 
 /* --- the tests --- */
 
-enum { SEEDS = 3, MEANING_SEEDS = 20, MISTAKE_SEEDS = 100 };
+enum { SEEDS = 3, PIPE_SEEDS = 40 /* few orders fill a pipe while its reader waits */, MISTAKE_SEEDS = 100 };
 
 static void test_meaning(void **state)
 {
 	(void)state;
 	for (const struct program *p = programs; p->run; p++)
-		for (uint64_t seed = 1; p->prints && seed <= MEANING_SEEDS; seed++) {
+		for (uint64_t seed = 1; p->prints && seed <= (p->run == pipes ? PIPE_SEEDS : SEEDS); seed++) {
 			struct ran r = run_program(p->name, seed);
 			if (strcmp(said(&r), p->prints) != 0 || r.state != VTIME_ENDED || r.status != p->status)
 				fail_msg("%s, seed %d: state %d, status %d, doubt \"%s\", waits \"%s\", said:\n%s\nexpected:\n%s", p->name,

@@ -643,6 +643,16 @@ static bool may_be_moved(const struct system_call *c)
 	return c->begin != begin_await_signal && c->begin != call_goes && c->begin != begin_file_change;
 }
 
+/* Some calls are free, and all of a start are. Who makes no others would keep time from passing, and its turn. */
+static void charge(struct vtime *v, struct thread *t, const struct system_call *c)
+{
+	enum { FREE_MOST = 10000, THEN_NS = 100000 };
+	int cost_ns = v->begun || !v->is_heard ? c->cost_ns : 0;
+	t->free_calls = cost_ns || c->begin == begin_clock ? 0 : t->free_calls + 1;
+	v->now += t->free_calls > FREE_MOST ? THEN_NS : cost_ns;
+	v->gives_way |= t->free_calls > FREE_MOST;
+}
+
 enum fate call_try(struct vtime *v, struct thread *t)
 {
 	enum fate fate;
@@ -659,7 +669,7 @@ enum fate call_begin(struct vtime *v, struct thread *t)
 	unsigned idle = t->idle;
 	turns_note(v, t);
 	if (!t->again) {
-		v->now += v->begun || !v->is_heard ? c->cost_ns : 0;
+		charge(v, t, c);
 		t->deadline = VTIME_NEVER;
 		t->done = 0;
 		if (t->traps_tsc && v->settled && may_be_moved(c))

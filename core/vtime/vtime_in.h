@@ -143,6 +143,7 @@ struct thread {
 	int patience;         /* KERNEL: how many ms more it is waited for */
 	bool traps_tsc;
 	unsigned idle;        /* looks in vain without waiting, one after the other */
+	unsigned free_calls;  /* that took no time, likewise */
 	unsigned naps;        /* short sleeps, one after the other, while no other thread ran */
 	uint64_t napped;      /* v->handed_over at the last one */
 	bool blocks_outside;  /* this call may wait for somebody outside */

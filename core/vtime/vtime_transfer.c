@@ -141,6 +141,7 @@ static long send_datagram(struct vtime *v, const struct thread *t, struct net_so
 	for (size_t i = 0, n = 0; !error && i < x->pieces; n += x->piece[i++].n)
 		error = memory_get(t, x->piece[i].at, data + n, x->piece[i].n) == 0 ? 0 : EFAULT;
 	error = error ? error : net_send_datagram(v->net, s, x->name_at ? &to : NULL, (struct slice){ data, x->bytes });
+	v->now += error ? 0 : (int64_t)x->bytes; /* a ns each: we keep them until its turn is over */
 	return error ? -error : (long)x->bytes;
 }
 
