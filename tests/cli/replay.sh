@@ -231,6 +231,7 @@ d 2 run -- nosuchprogram
 # Ctrl-C: it ends in order, and leaves nobody.
 mkfifo in
 for fabric in sim proc; do
+	: > out # else the last run's answer is taken for this one's, and the signal comes while the shell still ignores it
 	./dlab run -f $fabric -- "$python" "$node" retry < in > out 2> errors &
 	pid=$! began=$SECONDS
 	exec 9> in
