@@ -704,7 +704,7 @@ static void *raise_flag(void *arg)
 }
 
 /* Virtual time stands still while a program computes, and this one waits for a time without any call. */
-static void hog(void)
+static void spins(void)
 {
 	pthread_t t;
 	pthread_create(&t, NULL, raise_flag, NULL);
@@ -713,7 +713,18 @@ static void hog(void)
 	printf("seen\n");
 }
 
-/* The same with calls that take no time. */
+/* This one counts meanwhile, in no register: how far it comes depends on the machine. */
+static void hog(void)
+{
+	static unsigned laps;
+	pthread_t t;
+	pthread_create(&t, NULL, raise_flag, NULL);
+	while (!flag)
+		__atomic_fetch_add(&laps, 1, __ATOMIC_RELAXED);
+	printf("seen\n");
+}
+
+/* It spins with calls that take no time. */
 static void asks_on(void)
 {
 	pthread_t t;
@@ -750,6 +761,7 @@ static const struct program {
 	{ "shared locks", shared_locks, "100\n", 0 },
 	{ "execs", execs, "then another program\n", 0 },
 	{ "leaves first", leaves_first, "the last thread\n", 0 },
+	{ "spins", spins, "seen\n", 0 },
 	{ "asks on", asks_on, "seen\n", 0 },
 	{ "dies", dies, "", SIGABRT },
 	{ "chance", chance, NULL, 0 },

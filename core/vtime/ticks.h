@@ -12,6 +12,8 @@ struct ticks {
 
 /* One at a time in a process. */
 void ticks_start(struct ticks *);
+/* From now on they come much more often. */
+void ticks_hurry(void);
 void ticks_stop(struct ticks *);
 
 #endif

@@ -16,14 +16,11 @@
 #include <unistd.h>
 
 enum {
-	ASLEEP_TICKS = 3,     /* a call waits when it has slept for so many ticks */
-	PATIENCE_MS = 50,     /* for one that we cannot answer */
+	PATIENCE_MS = 50,     /* for a call that we cannot answer */
 	IDLE_MOST_NS = 1000000,
 	LOOKS_ONE_IN = 8,     /* how often one that looks has its turn before those that are ready */
 	SWEEP_LEAST = 64,
 };
-
-static const int64_t HOG_NS = NS_PER_S, HOG_AGAIN_NS = 100 * NS_PER_MS;
 
 /* --- small things --- */
 
@@ -163,7 +160,7 @@ struct thread *thread_of(const struct vtime *v, const struct process *p)
 		struct thread *t = v->thread[i];
 		if (t->of != p)
 			continue;
-		if (t->state == READY || t->state == FUTEX || t->state == SLEEP || t->state == LOOK)
+		if (t->state == READY || t->state == FUTEX || t->state == SLEEP || t->state == LOOK || t->state == SPIN)
 			return t;
 		if (t->state == SIGNAL)
 			last = t;
@@ -309,101 +306,6 @@ static bool program_begins(struct vtime *v, struct thread *t)
 	return true;
 }
 
-/* --- waiting for the thread that runs --- */
-
-/* From /proc/<tid>/stat: 'R' runs, 'S' sleeps, 'D' waits for a disk. */
-static char state_of(pid_t tid)
-{
-	char path[64], text[256];
-	snprintf(path, sizeof path, "/proc/%d/stat", (int)tid);
-	int fd = open(path, O_RDONLY | O_CLOEXEC);
-	ssize_t n = fd < 0 ? 0 : read(fd, text, sizeof text - 1);
-	if (fd >= 0)
-		close(fd);
-	text[n > 0 ? n : 0] = '\0';
-	const char *at = strrchr(text, ')');
-	return at && at[1] ? at[2] : 'X';
-}
-
-/* Processor time that a thread has had, ns; 0: the kernel does not count it. */
-static int64_t used_ns(pid_t tid)
-{
-	char path[64];
-	long long ns = 0;
-	snprintf(path, sizeof path, "/proc/%d/schedstat", (int)tid);
-	FILE *f = fopen(path, "re");
-	if (f && fscanf(f, "%lld", &ns) != 1)
-		ns = 0;
-	if (f)
-		fclose(f);
-	return ns ? ns : clock_ns();
-}
-
-struct wait {
-	int asleep;       /* ticks */
-	int64_t used;     /* at the first tick */
-	int64_t hogged;
-};
-
-/* Threads that an exec has ended stay until somebody has seen them, and the exec waits for that. */
-static void see_others(struct vtime *v, const struct thread *t)
-{
-	for (size_t i = 0; i < v->threads; i++) {
-		struct thread *o = v->thread[i];
-		int status;
-		if (o == t || o->of != t->of || o->state == GONE || waitpid(o->tid, &status, __WALL | WNOHANG) != o->tid)
-			continue;
-		if (WIFSTOPPED(status))
-			thread_let_go(o, PTRACE_CONT, 0);
-		else if (o->tid != t->of->pid)
-			thread_ended(v, o, status);
-	}
-}
-
-/* True: it is stuck in the kernel. */
-static bool look_up(struct vtime *v, struct thread *t, struct wait *w)
-{
-	char state = state_of(t->tid);
-	see_others(v, t);
-	if (state != 'R') {
-		w->asleep += state == 'S' && !t->blocks_outside;
-		return w->asleep >= ASLEEP_TICKS;
-	}
-	w->asleep = 0;
-	int64_t used = used_ns(t->tid);
-	if (!w->used)
-		w->used = used;
-	else if (used - w->used > (v->hogged ? HOG_AGAIN_NS : HOG_NS) && t->stops == 0) {
-		v->hogged = v->hogged ? HOG_AGAIN_NS : HOG_NS;
-		t->stops++;
-		syscall(SYS_tgkill, t->of->pid, t->tid, SIGSTOP);
-	}
-	return false;
-}
-
-/* After an exec by another thread than the first, that thread has the number of the first. */
-static int await_heir(struct thread *t, int *status)
-{
-	if (t->tid == t->of->pid || await_stop(t->of->pid, status) != 0)
-		return -1;
-	t->tid = t->of->pid;
-	t->inner = t->of->inner;
-	return 0;
-}
-
-int thread_await(struct vtime *v, struct thread *t)
-{
-	struct wait w = { 0 };
-	int status = 0;
-	while (waitpid(t->tid, &status, __WALL) < 0) {
-		if (errno != EINTR)
-			return await_heir(t, &status) == 0 ? status : 0;
-		if (look_up(v, t, &w))
-			return -1;
-	}
-	return status;
-}
-
 /* --- a call that is not in the table, and waits --- */
 
 static void name_call(pid_t tid, char *name, size_t size)
@@ -525,7 +427,7 @@ static bool is_roused(const struct thread *t, bool masked)
 
 static void break_off(struct vtime *v, struct thread *t)
 {
-	if (t->state == SIGNAL && !t->moved) {
+	if (t->state == SPIN || (t->state == SIGNAL && !t->moved)) {
 		thread_ready(v, t); /* the kernel does not let it wait now */
 		return;
 	}
@@ -554,7 +456,7 @@ static struct thread *signals_look(struct vtime *v)
 	for (size_t i = 0; i < v->threads; i++) {
 		struct thread *t = v->thread[i];
 		bool waits = t->state == FUTEX || t->state == SLEEP || t->state == SIGNAL || t->state == LOOK;
-		if (!waits || !t->has_signal || !is_roused(t, t->has_mask))
+		if ((!waits && t->state != SPIN) || !t->has_signal || !is_roused(t, waits && t->has_mask))
 			continue;
 		if (t->state == LOOK) /* what it waits for may have come before the signal */
 			look_again(v, t);
@@ -568,14 +470,22 @@ static struct thread *signals_look(struct vtime *v)
 
 /* --- stops --- */
 
-/* A thread that computed for long has lost its turn. How far it came depends on the machine. But many only wait: for
- * what another thread is about to do, as a lock that spins, or for a time. Then that is no matter, as long as we do the
- * same each time. */
-static void take_hog(struct vtime *v, struct thread *t)
+/* It has lost its turn. How far it came depends on the machine. */
+static void take_hog(struct vtime *v)
 {
-	t->stops--;
 	v->now += v->hogged;
-	vtime_doubts(v, "computes for more than %lld s without any call", (long long)(HOG_NS / NS_PER_S));
+	vtime_doubts(v, "computes for more than %d s without any call", HOG_S);
+}
+
+/* It rests while the others work. For a moment, if one of them may be about to free it. */
+static void take_spin(struct vtime *v, struct thread *t)
+{
+	enum { MOMENT_NS = 100000, MOMENTS = 4, REST_NS = 20000000 };
+	bool another_is_ready = false;
+	t->state = SPIN;
+	for (size_t i = 0; i < v->threads; i++)
+		another_is_ready |= v->thread[i]->state == READY;
+	t->deadline = v->now + (t->spins++ < MOMENTS && another_is_ready ? MOMENT_NS : REST_NS);
 }
 
 /* True: its turn goes on. */
@@ -590,6 +500,7 @@ static bool take_stop(struct vtime *v, struct thread *t, int status)
 	case PTRACE_EVENT_SECCOMP:
 		regs_read_call(t);
 		t->at_call = true;
+		t->spins = 0;
 		t->moved = t->broken_off = t->blocks_outside = false;
 		return true;
 	case PTRACE_EVENT_CLONE:
@@ -602,9 +513,9 @@ static bool take_stop(struct vtime *v, struct thread *t, int status)
 		thread_leaves(v, t);
 		return false;
 	}
-	if (signal == SIGSTOP && t->stops > 0) {
-		take_hog(v, t);
-		return false;
+	if (signal == SIGSTOP && t->is_stopping) { /* of one that was left in the kernel */
+		t->is_stopping = false;
+		return true;
 	}
 	if (event || signal == (SIGTRAP | 0x80) || ((signal == SIGSEGV || signal == SIGTRAP) && tsc_read(v, t, signal)))
 		return true;
@@ -628,9 +539,14 @@ static bool run_on(struct vtime *v, struct thread *t)
 	int status = thread_await(v, t);
 	if (page->now > v->now)
 		v->now = page->now < v->stop_at ? page->now : v->stop_at;
-	if (status != -1)
+	if (status == AWAIT_STUCK)
+		leave_in_kernel(v, t);
+	else if (status == AWAIT_SPINS)
+		take_spin(v, t);
+	else if (status == AWAIT_COMPUTES)
+		take_hog(v);
+	else
 		return take_stop(v, t, status);
-	leave_in_kernel(v, t);
 	return false;
 }
 
@@ -686,6 +602,8 @@ static void wake_due(struct vtime *v)
 		struct thread *t = v->thread[i];
 		if ((t->state == SLEEP || t->state == FUTEX) && t->deadline <= v->now)
 			thread_finish(v, t, t->state == FUTEX ? -ETIMEDOUT : 0);
+		else if (t->state == SPIN && t->deadline <= v->now)
+			thread_ready(v, t);
 	}
 }
 

@@ -1,6 +1,7 @@
 /* vtime_in.h - what the files of vtime share. Nobody else includes it.
  *
  *   vtime.c         who runs: the choice of the seed, stops, births and ends
+ *   vtime_await.c   a thread that does not stop by itself; vtime_spin.c: whether it only spins
  *   vtime_calls.c   the table: what each call means
  *   vtime_fds.c     calls that wait for descriptors
  *   vtime_sockets.c those of the simulated network; vtime_transfer.c: their bytes
@@ -75,7 +76,12 @@ long stub_getrandom(void);
 
 /* --- what is known of a program --- */
 
-enum state { GONE, READY, FUTEX, SLEEP, SIGNAL, LOOK, VFORK, LEFT /* the first thread, before the others */, KERNEL };
+enum state {
+	GONE, READY, FUTEX, SLEEP, SIGNAL, LOOK, VFORK,
+	SPIN,   /* in a loop that only another thread can end */
+	LEFT,   /* the first thread, before the others */
+	KERNEL, /* in a call that we do not know */
+};
 
 struct image { /* shared by a process and its forks, until one of them starts another program */
 	struct vtime_page *page;
@@ -139,7 +145,8 @@ struct thread {
 	bool repeats;         /* it makes its call once more, and that is left to the kernel */
 	int signal;           /* to be passed on when it is let go */
 	bool broken_off;      /* its call ends because of a signal */
-	int stops;            /* SIGSTOPs of ours that it has not reported yet */
+	bool is_stopping;     /* it has not reported a SIGSTOP of ours yet */
+	unsigned spins;       /* how often it was found to, since its last call */
 	int patience;         /* KERNEL: how many ms more it is waited for */
 	bool traps_tsc;
 	unsigned idle;        /* looks in vain without waiting, one after the other */
@@ -222,8 +229,6 @@ static inline int thread_let_go(const struct thread *t, int how, int signal)
 void thread_finish(struct vtime *, struct thread *, long result);
 /* waitpid for what cannot take long, whatever interrupts it: 0, or -1: there is nobody. */
 int await_stop(pid_t tid, int *status);
-/* Waits until it stops or ends, as waitpid; -1: it has done neither in time, and runs on (state KERNEL). */
-int thread_await(struct vtime *, struct thread *);
 void thread_ended(struct vtime *, struct thread *, int status);
 /* It is about to end, and maybe its process with it. */
 void thread_leaves(struct vtime *, struct thread *);
@@ -232,6 +237,23 @@ void vtime_doubts(struct vtime *, const char *fmt, ...) PRINTF_LIKE(2, 3);
 struct thread *thread_of(const struct vtime *, const struct process *);
 /* Time passes in a look without effect: the next one takes longer, up to 1 ms, and none goes beyond the next event. */
 void idle_pass(struct vtime *, struct thread *);
+
+/* --- vtime_await.c, vtime_spin.c --- */
+
+enum { HOG_S = 1 }; /* of the real processor */
+enum {
+	AWAIT_STUCK = -1,    /* it sleeps in the kernel, and is not stopped */
+	AWAIT_SPINS = -2,
+	AWAIT_COMPUTES = -3, /* for v->hogged */
+};
+
+/* Waits until it stops or ends: as waitpid says it, or one of the above. */
+int thread_await(struct vtime *, struct thread *);
+/* The same for a call of ours, which can only be stuck. */
+int thread_await_call(struct vtime *, struct thread *);
+/* Leads a thread on that stands still. True: it spins, and stands where `chance` says. `other_stop`: what has stopped
+ * it on the way, as waitpid gives it; or 0. */
+bool spin_find(struct thread *, uint64_t chance, int *other_stop);
 
 /* --- memory of a program: 0, or -1 --- */
 
@@ -389,6 +411,12 @@ void tsc_search(const struct thread *);
 bool tsc_read(struct vtime *, struct thread *, int signal);
 /* At a call: from now on that instruction is not searched any more. */
 void tsc_release(struct thread *);
+/* A thread between two instructions. */
+struct pose {
+	uint64_t at, hash; /* of its registers */
+	bool is_plain;     /* the next instruction is no call or trap, and cannot see that it is led */
+};
+struct pose pose_read(const struct thread *);
 /* How the thread was made that an event tells of. */
 struct birth { bool is_thread; uint64_t clear; };
 struct birth birth_read(const struct thread *parent);

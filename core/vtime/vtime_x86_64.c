@@ -98,11 +98,11 @@ long gate_call(struct vtime *v, struct thread *t, int nr, const uint64_t arg[6])
 	int later = 0;
 	for (;;) {
 		thread_let_go(t, PTRACE_CONT, 0);
-		int status = thread_await(v, t);
-		if (status == -1) {
+		int status = thread_await_call(v, t);
+		if (status == AWAIT_STUCK) {
 			kill(t->of->pid, SIGKILL); /* nobody knows what its thread would do next */
 			vtime_doubts(v, "waited in a call that should not wait (number %d), and was ended", nr);
-			status = thread_await(v, t);
+			status = thread_await_call(v, t);
 		}
 		if (!WIFSTOPPED(status) || status >> 16 == PTRACE_EVENT_EXIT) {
 			if (WIFSTOPPED(status))
@@ -143,6 +143,22 @@ void jump_write(unsigned char code[JUMP_BYTES], uint64_t to)
 	memcpy(code, "\x48\xb8", 2);
 	memcpy(code + 2, &to, 8);
 	memcpy(code + 10, "\xff\xe0", 2);
+}
+
+struct pose pose_read(const struct thread *t)
+{
+	enum { SYSCALL = 0x050f, INT3 = 0xcc, INT = 0xcd, PUSHF = 0x9c, POPF = 0x9d, ARITHMETIC_FLAGS = 0x8d5 };
+	struct user_regs_struct r = { 0 };
+	struct user_fpregs_struct fp = { 0 };
+	regs_get(t, &r);
+	ptrace(PTRACE_GETFPREGS, t->tid, NULL, &fp);
+	bool is_in_call = r.orig_rax != (unsigned long long)NO_CALL;
+	long code = ptrace(PTRACE_PEEKTEXT, t->tid, r.rip, NULL), first = code & 0xff;
+	r.eflags &= ARITHMETIC_FLAGS;
+	return (struct pose){ .at = r.rip,
+		.hash = hash_bytes(hash_bytes(0, &r, sizeof r), &fp, offsetof(struct user_fpregs_struct, padding)),
+		.is_plain = !is_in_call && (code & 0xffff) != SYSCALL && first != INT3 && first != INT && first != PUSHF &&
+			first != POPF };
 }
 
 /* --- the processor's clock ---

@@ -184,6 +184,7 @@ int main(void)
 C
 cc -pthread -o lock lock.c
 ok "who spins until another thread has done its part repeats, too" same --seed 3 -- ./lock
+ok "and there is no doubt of that" eval '! grep "may not repeat" first'
 ok "what does not repeat is said" says 0 'may not repeat itself: the program computes' warp -- ./spin
 
 if [ "$(id -u)" = 0 ] && command -v setpriv >/dev/null; then

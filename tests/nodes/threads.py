@@ -73,8 +73,9 @@ for line in sys.stdin:
         if mode == "crunch":
             enough = threading.Event()
             threading.Timer(0.2, enough.set).start()
+            laps = 0
             while not enough.is_set():  # on a fast computer as on a slow one, its turn must end before this does
-                pass
+                laps += 1
         send(message["src"], type="init_ok", in_reply_to=message["body"]["msg_id"])
     else:
         threading.Thread(target=handle, args=(message["src"], message["body"])).start()
