@@ -25,10 +25,10 @@ extern const struct command cmd_warp;
 extern char **environ;
 
 enum { WORKERS_MAX = 64, SEEDS_MAX = 1000000, LIMIT_S = 4 * 3600, LIMIT_MOST_S = 1000000000, INPUT_WAIT_MS = 1000,
-	SIGNAL_STATUS = 128 };
+	SLOWNESS_MOST = 1000, SIGNAL_STATUS = 128 };
 
 struct options {
-	int64_t seed, seeds, workers, limit_s;
+	int64_t seed, seeds, workers, limit_s, slowness;
 	bool why;
 };
 
@@ -41,6 +41,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return cmd_number(&cmd_warp, o->name, value, 1, SEEDS_MAX, &x->seeds);
 	if (strcmp(o->name, "why") == 0)
 		return x->why = true, 0;
+	if (strcmp(o->name, "slow") == 0)
+		return cmd_number(&cmd_warp, o->name, value, 1, SLOWNESS_MOST, &x->slowness);
 	if (strcmp(o->name, "jobs") == 0)
 		return cmd_number(&cmd_warp, o->name, value, 1, WORKERS_MAX, &x->workers);
 	return cmd_number(&cmd_warp, o->name, value, 1, LIMIT_MOST_S, &x->limit_s);
@@ -99,7 +101,7 @@ static int run_seed(const struct options *o, char **argv, uint64_t seed, const i
 	putenv(no_leaks);
 	setenv(VTIME_JAVA, VTIME_JAVA_OPTIONS, 0);
 	struct vtime *v = vtime_start(&(struct vtime_spec){ .argv = argv, .env = environ, .seed = seed,
-		.fd = { fd[0], fd[1], fd[2] }, .turns = turns });
+		.fd = { fd[0], fd[1], fd[2] }, .turns = turns, .slowness = (int)o->slowness });
 	if (!v)
 		return err_errno(e, "cannot start %s", argv[0]);
 	ticks_start(&ticks);
@@ -267,6 +269,8 @@ static void print_repeat(const struct options *o, char **argv, uint64_t seed)
 	buf_printf(&b, "dlab warp --seed %llu", (unsigned long long)seed);
 	if (o->limit_s != LIMIT_S)
 		buf_printf(&b, " --limit %lld", (long long)o->limit_s);
+	if (o->slowness != 1)
+		buf_printf(&b, " --slow %lld", (long long)o->slowness);
 	command_print(&b, argv);
 	fprintf(stderr, "Repeat it: %s\n", buf_cstr(&b));
 	buf_done(&b);
@@ -295,7 +299,7 @@ static int show_first_failure(const struct options *o, char **argv)
 
 static int run(int argc, char **argv)
 {
-	struct options o = { .seed = 1, .seeds = 1, .workers = 1, .limit_s = LIMIT_S };
+	struct options o = { .seed = 1, .seeds = 1, .workers = 1, .limit_s = LIMIT_S, .slowness = 1 };
 	struct cmd_words words;
 	struct err e = { "" };
 	int rc = cmd_parse(&cmd_warp, argc, argv, &words, take_option, &o);
@@ -314,6 +318,7 @@ static const struct cmd_option options[] = {
 	{ .name = "jobs", .letter = 'j', .value = "N",
 	  .help = "runs at a time (default 1); the outcome is the same for any N" },
 	{ .name = "why", .help = "of a failure, find the two threads whose order decides: it takes some runs more" },
+	{ .name = "slow", .value = "N", .help = "a program in Go computes as on a processor N times slower (default 1)" },
 	{ .name = "limit", .value = "S", .help = "end it after S seconds of its own time (default 14400)" },
 	{ 0 },
 };
@@ -328,8 +333,11 @@ const struct command cmd_warp = {
 		"A program whose threads wait for each other for ever is told, with what each of them waits in.\n\n"
 		"  dlab warp -- python3 program.py\n"
 		"  dlab warp --seeds 200 -j 2 -- ./raft.test -test.run TestElection\n\n"
+		"What a program in Go computes takes about the time that it really does. Clients that ask without a pause\n"
+		"for five seconds do less with --slow 20, and are done sooner; a test that measures speed may fail then.\n"
+		"In other languages only calls and looks at the clock take time.\n\n"
 		"With --seeds it gets no input but from a file: < FILE. Files, and servers elsewhere, are as they are: a\n"
-		"program that finds other files than before may run differently.\n"
+		"program that finds other files or another environment than before may run differently.\n"
 		"Exit status: that of the program, or 128 and the signal that ended it; 1 when it waits for ever.\n"
 		"With --seeds: 0 it failed with none, 1 it did.",
 	.options = options,

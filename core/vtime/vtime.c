@@ -392,6 +392,8 @@ static struct pending pending_read(pid_t tid)
 	FILE *f = fopen(path, "re");
 	p.dies = !f;
 	while (f && fgets(line, sizeof line, f)) {
+		if (line[0] != 'S') /* most lines, and sscanf is slow */
+			continue;
 		if (sscanf(line, "State: %c", &state) == 1)
 			p.dies |= state == 'Z' || state == 'X';
 		else if (sscanf(line, "SigPnd: %llx", &set) == 1 || sscanf(line, "ShdPnd: %llx", &set) == 1)
@@ -517,6 +519,8 @@ static bool take_stop(struct vtime *v, struct thread *t, int status)
 		t->is_stopping = false;
 		return true;
 	}
+	if (!event && signal == SIGTRAP && meter_charges(v, t))
+		return false;
 	if (event || signal == (SIGTRAP | 0x80) || ((signal == SIGSEGV || signal == SIGTRAP) && tsc_read(v, t, signal)))
 		return true;
 	if (t->broken_off)
@@ -533,10 +537,12 @@ static bool run_on(struct vtime *v, struct thread *t)
 	int signal = t->signal;
 	page->now = v->now;
 	page->stop_at = v->stop_at;
+	page->functions = v->functions;
 	t->signal = 0;
 	v->events++;
 	thread_let_go(t, PTRACE_CONT, signal);
 	int status = thread_await(v, t);
+	v->functions = page->functions;
 	if (page->now > v->now)
 		v->now = page->now < v->stop_at ? page->now : v->stop_at;
 	if (status == AWAIT_STUCK)
@@ -646,6 +652,7 @@ static bool all_wait(struct vtime *v)
 {
 	int64_t next = next_time(v);
 	begin(v);
+	meter_fill(v);
 	if (kernel_look(v, true))
 		return true;
 	if (next == VTIME_NEVER || next >= v->horizon)
@@ -710,6 +717,8 @@ struct vtime *vtime_start(const struct vtime_spec *spec)
 	}
 	v->changes = 1;
 	v->seed = spec->seed;
+	v->slowness = spec->slowness;
+	meter_fill(v);
 	v->turns = spec->turns;
 	v->name = spec->name;
 	v->net = spec->net;

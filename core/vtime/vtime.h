@@ -44,6 +44,9 @@ struct vtime_spec {
 	bool is_heard;     /* run() returns SPOKE; else whoever reads what it writes does that in real time */
 	uint64_t seed;
 	int64_t now_ns;
+	/* 0: only calls and reads of the clock take time. 1: so does what a program in Go computes, about as on a real
+	 * processor; then its times depend on all that it sees, its environment too. More: so many times as long. */
+	int slowness;
 	struct turns *turns; /* NULL: nobody counts them */
 	const char *name;  /* for that; or NULL */
 	struct file_times *files; /* that it shares with earlier lives; NULL: its own */

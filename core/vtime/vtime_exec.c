@@ -244,14 +244,47 @@ static struct image *page_share(const struct thread *t, const struct user_regs_s
 	return image;
 }
 
-static int code_map(const struct thread *t, const struct user_regs_struct *r, int memory)
+static int code_map(const struct thread *t, const struct user_regs_struct *r, int memory, uint64_t at, const void *code,
+	size_t n)
 {
 	uint64_t how = MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE;
-	size_t n = (size_t)(__stop_vtime_stub - __start_vtime_stub);
-	assert(n <= 4096);
-	if (EARLY(t, r, SYS_mmap, CODE_AT, 4096, PROT_READ | PROT_EXEC, how, NO_FD, 0) != (long)CODE_AT)
+	if (EARLY(t, r, SYS_mmap, at, n, PROT_READ | PROT_EXEC, how, NO_FD, 0) != (long)at)
 		return -1;
-	return program_write(memory, CODE_AT, __start_vtime_stub, n);
+	return program_write(memory, at, code, n);
+}
+
+/* Just below the program, within reach of its jumps. Where there is no room it computes for free, as others do. */
+static void meter_install(const struct thread *t, const struct user_regs_struct *r, int memory, uint64_t at, size_t n)
+{
+	struct code text = { at, n, xmalloc(n) }, added = { 0 };
+	if (memory_get(t, at, text.bytes, n) == 0)
+		added = meter_build(&text, told(t->tid, AT_PHDR));
+	if (added.n && code_map(t, r, memory, added.at, added.bytes, added.n) == 0) {
+		program_write(memory, at, text.bytes, n);
+		t->of->image->trampolines_at = added.at;
+		t->of->image->trampolines_n = added.n;
+	}
+	free(text.bytes);
+	free(added.bytes);
+}
+
+/* The instructions of the program and of its loader. */
+static void texts_prepare(const struct vtime *v, const struct thread *t, const struct user_regs_struct *r, int memory)
+{
+	enum { TEXT_MOST = 32 << 20 };
+	char path[64], line[512];
+	unsigned long begin, end, inode;
+	snprintf(path, sizeof path, "/proc/%d/maps", (int)t->tid);
+	FILE *f = fopen(path, "re");
+	while (f && fgets(line, sizeof line, f)) {
+		if (sscanf(line, "%lx-%lx r-xp %*x %*s %lu", &begin, &end, &inode) != 3 || !inode || end - begin > TEXT_MOST)
+			continue;
+		tsc_search(t, begin, end);
+		if (v->slowness)
+			meter_install(t, r, memory, begin, end - begin);
+	}
+	if (f)
+		fclose(f);
 }
 
 /* Where personality() may not make addresses constant (Docker's default profile): the kernel gives new memory the
@@ -290,15 +323,16 @@ static int image_fill(struct vtime *v, struct thread *t, int memory)
 		program_write(memory, r.rip, gate_code, sizeof code) != 0)
 		return -1;
 	t->of->image = page_share(t, &r);
-	if (!t->of->image || code_map(t, &r, memory) != 0)
+	size_t stub_n = (size_t)(__stop_vtime_stub - __start_vtime_stub);
+	if (!t->of->image || code_map(t, &r, memory, CODE_AT, __start_vtime_stub, stub_n) != 0)
 		return -1;
+	texts_prepare(v, t, &r, memory);
 	if (v->no_personality)
 		space_fill(t, &r);
 	if (program_write(memory, r.rip, code, sizeof code) != 0)
 		return -1;
 	r.orig_rax = ~0ULL;
 	ptrace(PTRACE_SETREGS, t->tid, NULL, &r);
-	tsc_search(t);
 	chance_put(v, t, told(t->tid, AT_RANDOM), 16);
 	return clock_replace(memory, told(t->tid, AT_SYSINFO_EHDR));
 }

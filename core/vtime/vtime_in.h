@@ -9,6 +9,7 @@
  *   vtime_futex.c   locks
  *   vtime_turns.c   what the choice of the seed leads to
  *   vtime_exec.c    how a program starts: the filter, the page that it shares with us, the clock
+ *   vtime_meter.c   what computing costs
  *   vtime_x86_64.c  registers, and what else belongs to this processor
  *   vtime_stub.c    the code that runs inside the program
  *
@@ -51,6 +52,7 @@ struct vtime_page {
 	int64_t now;         /* CLOCK_MONOTONIC */
 	int64_t stop_at;     /* a read of the clock that would reach it asks us */
 	int64_t reads;       /* of the clock, since the thread was let go */
+	int64_t functions;   /* so many more of Go's may begin before the meter traps */
 	int64_t wall;        /* what CLOCK_REALTIME is ahead */
 	int64_t zero[2];     /* a time-out of 0 */
 	unsigned char scratch[2048]; /* what our own calls point to */
@@ -86,6 +88,7 @@ enum state {
 struct image { /* shared by a process and its forks, until one of them starts another program */
 	struct vtime_page *page;
 	int users;
+	uint64_t trampolines_at, trampolines_n; /* bytes of its meter */
 };
 
 /* What a descriptor is. */
@@ -181,6 +184,8 @@ struct vtime {
 	int64_t now;          /* CLOCK_MONOTONIC */
 	int64_t idled;        /* how much of it went by while all waited */
 	int64_t horizon;
+	int64_t functions;    /* as in the page */
+	int slowness;         /* as in vtime_spec */
 	int64_t stop_at;      /* of the thread that runs */
 	uint64_t events;      /* how often a thread was let go, or something came from outside */
 	uint64_t inputs;      /* the latter alone */
@@ -381,12 +386,30 @@ int image_make(struct vtime *, struct thread *);
 bool personality_is_ours(void);
 void image_leave(struct image *);
 
+/* --- vtime_meter.c --- */
+
+/* Our copy of instructions, and where they stand in a program. */
+struct code {
+	uint64_t at;
+	size_t n;
+	unsigned char *bytes; /* owned */
+};
+
+/* Changes the text so that it counts. Returns what it jumps to then, for the pages under `below`; n 0: it is no Go. */
+struct code meter_build(struct code *text, uint64_t below);
+/* A slice of work begins. */
+void meter_fill(struct vtime *);
+/* True: its SIGTRAP says that the slice is used up, whose time has passed now. */
+bool meter_charges(struct vtime *, const struct thread *);
+
 /* --- vtime_x86_64.c --- */
 
 #define GATE_BYTES 3 /* syscall; int3 */
 extern const unsigned char gate_code[GATE_BYTES];
 /* The call that it stands before: regs, nr, arg. */
 void regs_read_call(struct thread *);
+/* Of its next instruction. */
+uint64_t regs_place(const struct thread *);
 /* The call has another number or other arguments: those in t. */
 void regs_write_call(const struct thread *);
 void regs_finish(const struct thread *, long result);
@@ -405,8 +428,8 @@ long early_call(const struct thread *, const struct user_regs_struct *, int nr, 
 /* Code that jumps to an address. */
 enum { JUMP_BYTES = 12 };
 void jump_write(unsigned char code[JUMP_BYTES], uint64_t to);
-/* Before a program begins: finds the instructions that read the processor's clock. */
-void tsc_search(const struct thread *);
+/* Before a program begins: finds the instructions that read the processor's clock, between two addresses. */
+void tsc_search(const struct thread *, uint64_t begin, uint64_t end);
 /* The signal comes from an instruction that reads the processor's clock: it was told ours. */
 bool tsc_read(struct vtime *, struct thread *, int signal);
 /* At a call: from now on that instruction is not searched any more. */

@@ -5,7 +5,6 @@
 
 #include <linux/sched.h>
 #include <signal.h>
-#include <stdio.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
@@ -37,6 +36,13 @@ void regs_read_call(struct thread *t)
 	t->nr = (int)t->regs.orig_rax;
 	for (int i = 0; i < 6; i++)
 		t->arg[i] = *argument(&t->regs, i);
+}
+
+uint64_t regs_place(const struct thread *t)
+{
+	struct user_regs_struct r = { 0 };
+	regs_get(t, &r);
+	return r.rip;
 }
 
 void regs_write_call(const struct thread *t)
@@ -175,7 +181,7 @@ static bool is_tsc(const unsigned char *code, bool *tells_core)
 	return *tells_core || code[1] == 0x31;
 }
 
-enum { TEXT_MOST = 32 << 20, PIECE = 1 << 20, CONTEXT = 16 };
+enum { PIECE = 1 << 20, CONTEXT = 16 };
 
 static void trap_put(const struct thread *t, uint64_t at)
 {
@@ -191,13 +197,14 @@ static bool is_surely_tsc(const char *at)
 	return memmem(at + n, CONTEXT - n, shift, 4) || (n == 2 && memcmp(at - 3, fence, 3) == 0);
 }
 
-static void search_text(const struct thread *t, uint64_t begin, uint64_t end, char *piece)
+void tsc_search(const struct thread *t, uint64_t begin, uint64_t end)
 {
 	static const struct slice codes[] = { { "\x0f\x31", 2 }, { "\x0f\x01\xf9", 3 } }; /* rdtsc, rdtscp */
+	char *piece = xmalloc(PIECE);
 	for (uint64_t at = begin; at + 2 * CONTEXT < end; at += PIECE - 2 * CONTEXT) {
 		size_t n = end - at < PIECE ? end - at : PIECE;
 		if (memory_get(t, at, piece, n) != 0)
-			return;
+			break;
 		for (size_t i = 0; i < ARRAY_LEN(codes); i++) {
 			const char *from = piece + CONTEXT, *to = piece + n - CONTEXT;
 			for (; from < to && (from = memmem(from, (size_t)(to - from), codes[i].s, codes[i].n)); from++)
@@ -205,19 +212,6 @@ static void search_text(const struct thread *t, uint64_t begin, uint64_t end, ch
 					trap_put(t, at + (uint64_t)(from - piece));
 		}
 	}
-}
-
-void tsc_search(const struct thread *t)
-{
-	char path[64], line[512], *piece = xmalloc(PIECE);
-	unsigned long begin, end, inode;
-	snprintf(path, sizeof path, "/proc/%d/maps", (int)t->tid);
-	FILE *f = fopen(path, "re");
-	while (f && fgets(line, sizeof line, f))
-		if (sscanf(line, "%lx-%lx r-xp %*x %*s %lu", &begin, &end, &inode) == 3 && inode && end - begin <= TEXT_MOST)
-			search_text(t, begin, end, piece);
-	if (f)
-		fclose(f);
 	free(piece);
 }
 

@@ -141,6 +141,33 @@ func main() {
 G
 	go build -o race race.go
 	ok "goroutines without a lock" says 1 'called write\("looks' warp --seeds 1000 --why -- ./race
+
+	cat >busy.go <<'G'
+package main
+
+import (
+	"fmt"
+	"sync/atomic"
+	"time"
+)
+
+func main() {
+	var enough int32
+	time.AfterFunc(200*time.Millisecond, func() { atomic.StoreInt32(&enough, 1) })
+	laps := 0
+	for atomic.LoadInt32(&enough) == 0 {
+		laps += len(fmt.Sprint(true))
+	}
+	fmt.Println(laps)
+}
+G
+	go build -o busy busy.go
+	for seed in 1 4; do # with one processor, and with two
+		ok "what Go computes takes time, the same in each run: seed $seed" same --seed $seed -- ./busy
+	done
+	tenths=$((10 * $(warp -- ./busy) / $(warp --slow 10 -- ./busy)))
+	ok "a processor that is ten times slower does about a tenth" test "$tenths" -gt 70 -a "$tenths" -lt 140
+	ok "a failure is repeated on it" says 1 'Repeat it: dlab warp --seed 1 --slow 10 ' warp --slow 10 --seeds 2 -- false
 fi
 ok "a sound program" says 0 '^5 seeds, and it failed with none' warp --seeds 5 -- "$python" -c 'import time; time.sleep(600)'
 
