@@ -735,6 +735,27 @@ static void asks_on(void)
 	printf("seen\n");
 }
 
+/* Alone, most of its writes need no stop. They are the same to it, also those that fail or go elsewhere. */
+static void writes_alone(void)
+{
+	static char much[20000];
+	int out = dup(STDOUT_FILENO), other[2];
+	for (int i = 0; i < 6; i++) {
+		usleep(i % 3 ? 0 : 1000);
+		dprintf(STDOUT_FILENO, "%d", i);
+		dprintf(STDOUT_FILENO, " ");
+	}
+	usleep(1000);
+	const char *nothing = mmap(NULL, 1, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	bool is_refused = write(STDOUT_FILENO, nothing, 1) == -1 && errno == EFAULT;
+	if (pipe(other) != 0 || fcntl(other[1], F_SETPIPE_SZ, 4096) < 0)
+		return;
+	catch(SIGALRM, 0);
+	alarm(1);
+	dup2(other[1], STDOUT_FILENO);
+	dprintf(out, "%d %zd\n", is_refused, write(STDOUT_FILENO, much, sizeof much));
+}
+
 /* --- the table --- */
 
 static const struct program {
@@ -762,6 +783,7 @@ static const struct program {
 	{ "execs", execs, "then another program\n", 0 },
 	{ "leaves first", leaves_first, "the last thread\n", 0 },
 	{ "spins", spins, "seen\n", 0 },
+	{ "writes alone", writes_alone, "0 1 2 3 4 5 1 4096\n", 0 },
 	{ "asks on", asks_on, "seen\n", 0 },
 	{ "dies", dies, "", SIGABRT },
 	{ "chance", chance, NULL, 0 },

@@ -54,6 +54,11 @@ int memory_put(const struct thread *t, uint64_t at, const void *from, size_t n)
 	return done == (ssize_t)n ? 0 : -1;
 }
 
+int text_put(const struct thread *t, uint64_t at, const void *from, size_t n)
+{
+	return memory_file(t, at, NULL, from, n) == (ssize_t)n ? 0 : -1;
+}
+
 uint64_t scratch_put(const struct thread *t, const void *from, size_t n)
 {
 	if (t->of->image) /* else it has ended in the call before */
@@ -527,6 +532,7 @@ static bool take_stop(struct vtime *v, struct thread *t, int status)
 		regs_break_off(t, call_restarts(t->nr));
 	t->broken_off = false;
 	t->signal = signal;
+	t->of->image->stays = true; /* its handler may come back into the middle of that */
 	return true;
 }
 
@@ -535,6 +541,7 @@ static bool run_on(struct vtime *v, struct thread *t)
 {
 	struct vtime_page *page = t->of->image->page;
 	int signal = t->signal;
+	bool has_pass = pass_give(v, t);
 	page->now = v->now;
 	page->stop_at = v->stop_at;
 	page->functions = v->functions;
@@ -545,6 +552,8 @@ static bool run_on(struct vtime *v, struct thread *t)
 	v->functions = page->functions;
 	if (page->now > v->now)
 		v->now = page->now < v->stop_at ? page->now : v->stop_at;
+	if (has_pass)
+		pass_collect(v, t);
 	if (status == AWAIT_STUCK)
 		leave_in_kernel(v, t);
 	else if (status == AWAIT_SPINS)

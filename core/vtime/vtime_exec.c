@@ -76,7 +76,7 @@ static void filter_limits(struct filter *f)
 	}
 }
 
-/* Calls of the table are reported, but not those that come from the gate: they are ours. */
+/* Calls of the table are reported, but not those that come from the gate, which are ours, or with a pass. */
 static void filter_make(struct filter *f, bool no_brk)
 {
 	size_t n = 0;
@@ -95,9 +95,10 @@ static void filter_make(struct filter *f, bool no_brk)
 		filter_if(f, (unsigned)system_calls[i].nr, n - i, 0);
 	filter_return(f, SECCOMP_RET_ALLOW);
 	filter_load(f, offsetof(struct seccomp_data, instruction_pointer) + 4);
-	filter_if(f, CODE_AT >> 32, 0, 3);
+	filter_if(f, CODE_AT >> 32, 0, 4);
 	filter_load(f, offsetof(struct seccomp_data, instruction_pointer));
-	filter_if(f, (unsigned)CODE_AT + 2, 0, 1);
+	filter_if(f, (unsigned)CODE_AT + 2, 1, 0);
+	filter_if(f, (unsigned)CODE_AT + GATE_BYTES + 2, 0, 1);
 	filter_return(f, SECCOMP_RET_ALLOW);
 	filter_load(f, offsetof(struct seccomp_data, nr));
 	filter_limits(f);
@@ -193,7 +194,7 @@ static int clock_replace(int memory, uint64_t vdso)
 	for (size_t i = 0; i < ARRAY_LEN(ours); i++) {
 		unsigned char code[JUMP_BYTES];
 		uint64_t symbol = vdso_symbol(ours[i].name);
-		jump_write(code, CODE_AT + (ours[i].at - (uintptr_t)__start_vtime_stub));
+		jump_write(code, stub_place(ours[i].at));
 		if (symbol && program_write(memory, vdso + symbol, code, sizeof code) != 0)
 			return -1;
 	}

@@ -14,7 +14,7 @@
 #include <sys/uio.h>
 #include <unistd.h>
 
-enum { MEM_MAJOR = 1, DEV_RANDOM = 8, DEV_URANDOM = 9, PIPE_SURE = 4096, SPEECH_SURE = 32768 };
+enum { MEM_MAJOR = 1, DEV_RANDOM = 8, DEV_URANDOM = 9, PIPE_SURE = 4096 };
 
 /* --- several descriptors --- */
 
@@ -253,6 +253,8 @@ static enum fate speak(struct vtime *v, struct thread *t, enum fd_kind kind)
 		t->blocks_outside = true;
 		return call_goes(v, t);
 	}
+	if (kind == FD_STDOUT && pass_install(v, t))
+		return call_over(v, t, 0);
 	v->spoke = true;
 	v->logged = kind == FD_STDERR;
 	v->said = v->now;

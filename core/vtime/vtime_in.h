@@ -5,6 +5,7 @@
  *   vtime_calls.c   the table: what each call means
  *   vtime_fds.c     calls that wait for descriptors
  *   vtime_sockets.c those of the simulated network; vtime_transfer.c: their bytes
+ *   vtime_pass.c    a write that need not stop
  *   vtime_files.c   the times of files
  *   vtime_futex.c   locks
  *   vtime_turns.c   what the choice of the seed leads to
@@ -53,10 +54,13 @@ struct vtime_page {
 	int64_t stop_at;     /* a read of the clock that would reach it asks us */
 	int64_t reads;       /* of the clock, since the thread was let go */
 	int64_t functions;   /* so many more of Go's may begin before the meter traps */
+	int64_t pass, said;  /* 1: it may write once to its stdout without a stop; when it did */
 	int64_t wall;        /* what CLOCK_REALTIME is ahead */
 	int64_t zero[2];     /* a time-out of 0 */
 	unsigned char scratch[2048]; /* what our own calls point to */
 };
+
+enum { SPEECH_SURE = 32768 }; /* bytes that its stdout takes at once */
 
 #define SCRATCH_AT (PAGE_AT + offsetof(struct vtime_page, scratch))
 
@@ -68,13 +72,22 @@ static inline __attribute__((always_inline)) int64_t read_cost(int64_t reads)
 	return reads < 4096 ? 1000 : 20000;
 }
 
-/* The code of vtime_stub.c, which is copied to CODE_AT; it begins with the gate: `syscall`, and a trap. */
+/* The code of vtime_stub.c, which is copied to CODE_AT; it begins with the gate: `syscall`, and a trap. Then comes
+ * the `syscall` of a pass. The filter reports neither. */
 extern const char __start_vtime_stub[], __stop_vtime_stub[];
 long stub_clock_gettime(int clock, void *to);
 long stub_gettimeofday(void *to, void *zone);
 long stub_time(int64_t *to);
 long stub_getcpu(unsigned *cpu, unsigned *node);
 long stub_getrandom(void);
+long stub_write(int fd, const void *from, size_t n);
+void stub_write_entry(void); /* the same, and the flags tell an error as the C library expects it */
+
+/* Where one of them stands in a program. */
+static inline uint64_t stub_place(uintptr_t function)
+{
+	return CODE_AT + (function - (uintptr_t)__start_vtime_stub);
+}
 
 /* --- what is known of a program --- */
 
@@ -88,6 +101,7 @@ enum state {
 struct image { /* shared by a process and its forks, until one of them starts another program */
 	struct vtime_page *page;
 	int users;
+	bool stays; /* its write is not changed (any more) */
 	uint64_t trampolines_at, trampolines_n; /* bytes of its meter */
 };
 
@@ -264,6 +278,8 @@ bool spin_find(struct thread *, uint64_t chance, int *other_stop);
 
 int memory_get(const struct thread *, uint64_t at, void *to, size_t n);
 int memory_put(const struct thread *, uint64_t at, const void *from, size_t n);
+/* Also where the program itself may not write. */
+int text_put(const struct thread *, uint64_t at, const void *from, size_t n);
 /* For a call of ours to point to: returns where it stands in the program. */
 uint64_t scratch_put(const struct thread *, const void *from, size_t n);
 
@@ -332,6 +348,14 @@ int fd_stat(const struct thread *, int fd, struct stat *);
 bool fd_never_waits(const struct vtime *, const struct thread *, int fd);
 /* How long the socket of its call may wait: setsockopt(SO_RCVTIMEO) and its like. */
 int64_t patience_of(struct vtime *, struct thread *, bool reads);
+
+/* --- vtime_pass.c --- */
+
+/* At a write to its stdout. True: it can use passes now, and begins that write anew when its call is finished. */
+bool pass_install(const struct vtime *, struct thread *);
+/* Before it is let go. True: it has one, which is to be collected at its next stop. */
+bool pass_give(const struct vtime *, const struct thread *);
+void pass_collect(struct vtime *, struct thread *);
 
 /* --- vtime_sockets.c, vtime_transfer.c --- */
 

@@ -1,6 +1,6 @@
-/* vtime_stub.c - the code that runs inside a program: its clock.
+/* vtime_stub.c - the code that runs inside a program: its clock, and a write with a pass.
  *
- * What the vDSO has for it is replaced by jumps to these functions, which lie in a page of the program (CODE_AT). They
+ * What the vDSO has for time is replaced by jumps to these functions, in a page of the program (CODE_AT). They
  * count time by the reads themselves, and ask us only when something else is due. The Makefile builds this file without
  * what a compiler adds for safety: nothing that it would call is there. */
 #include "vtime_in.h"
@@ -13,12 +13,23 @@
 #define PAGE ((volatile struct vtime_page *)PAGE_AT)
 
 /* The gate comes first in the section. */
-__asm__(".pushsection vtime_stub, \"ax\", @progbits\n\tsyscall\n\tint3\n\t.balign 16\n\t.popsection");
+__asm__(".pushsection vtime_stub, \"ax\", @progbits\n"
+	"	syscall; int3\n"
+	"stub_pass:\n"
+	"	syscall; ret\n"
+	"stub_write_unseen:\n"
+	"	mov $1, %eax; jmp stub_pass\n"
+	".globl stub_write_entry\n"
+	"stub_write_entry:\n"
+	"	call stub_write; cmp $-4096, %rax; ret\n"
+	".balign 16; .popsection");
 
-static inline __attribute__((always_inline)) long ask(long nr, long a, long b)
+__attribute__((visibility("hidden"))) long stub_write_unseen(int fd, const void *from, size_t n);
+
+static inline __attribute__((always_inline)) long ask(long nr, long a, long b, long c)
 {
 	long result;
-	__asm__ volatile("syscall" : "=a"(result) : "a"(nr), "D"(a), "S"(b) : "rcx", "r11", "memory");
+	__asm__ volatile("syscall" : "=a"(result) : "a"(nr), "D"(a), "S"(b), "d"(c) : "rcx", "r11", "memory");
 	return result;
 }
 
@@ -43,7 +54,7 @@ INSIDE long stub_clock_gettime(int clock, void *to)
 	int64_t now, *t = to;
 	bool of_work = clock < 0 || clock == CLOCK_PROCESS_CPUTIME_ID || clock == CLOCK_THREAD_CPUTIME_ID;
 	if (of_work || !tick(&now))
-		return ask(SYS_clock_gettime, clock, (long)to);
+		return ask(SYS_clock_gettime, clock, (long)to, 0);
 	now += is_wall(clock) ? PAGE->wall : 0;
 	t[0] = now / NS_PER_S;
 	t[1] = now % NS_PER_S;
@@ -54,7 +65,7 @@ INSIDE long stub_gettimeofday(void *to, void *zone)
 {
 	int64_t now, *t = to;
 	if (!tick(&now))
-		return ask(SYS_gettimeofday, (long)to, (long)zone);
+		return ask(SYS_gettimeofday, (long)to, (long)zone, 0);
 	now += PAGE->wall;
 	if (t) {
 		t[0] = now / NS_PER_S;
@@ -67,11 +78,21 @@ INSIDE long stub_time(int64_t *to)
 {
 	int64_t now;
 	if (!tick(&now))
-		return ask(SYS_time, (long)to, 0);
+		return ask(SYS_time, (long)to, 0, 0);
 	now = (now + PAGE->wall) / NS_PER_S;
 	if (to)
 		*to = now;
 	return now;
+}
+
+INSIDE long stub_write(int fd, const void *from, size_t n)
+{
+	int64_t now;
+	if (fd != 1 || n > SPEECH_SURE || !PAGE->pass || !tick(&now))
+		return ask(SYS_write, fd, (long)from, (long)n);
+	PAGE->pass = 0;
+	PAGE->said = now;
+	return stub_write_unseen(fd, from, n);
 }
 
 INSIDE long stub_getcpu(unsigned *cpu, unsigned *node)

@@ -43,8 +43,9 @@ static void tell(const struct vtime *v, const struct thread *t, char text[TURNS_
 	const struct system_call *c = call_find(t->nr);
 	char data[2 * DATA_SHOWN + 1];
 	bool writes = print_data(t, data);
-	snprintf(text, TURNS_TEXT_MAX, "%s%sthread %d called %s(%s%s%s)", v->name ? v->name : "", v->name ? "'s " : "",
-		t->id - t->of->id + 1, c ? c->name : "", writes ? "\"" : "", writes ? data : "", writes ? "\"" : "");
+	snprintf(text, TURNS_TEXT_MAX, "%s%sthread %d called %s(%s%s%s)%s", v->name ? v->name : "", v->name ? "'s " : "",
+		t->id - t->of->id + 1, c ? c->name : "", writes ? "\"" : "", writes ? data : "", writes ? "\"" : "",
+		t->nr == SYS_futex ? ", for a lock or a condition" : "");
 }
 
 /* What it writes says best where it is. */
