@@ -3,6 +3,7 @@
  * does hits both; the medians of the slices are printed, as one JSON object.
  *
  *	bench_sim steps SLICES STEPS STORE BARE NODE    STORE: a path for the run's file, or - for none
+ *	bench_sim proc SLICES STEPS STORE BARE NODE     the same in real time
  *	bench_sim start ROUNDS MEGABYTES BARE NODE      five nodes; the harness holds so much memory meanwhile
  *	bench_sim box ROUNDS FOLDER BARE                one life, from its start to its end, without a box and in one
  *	bench_sim idle SECONDS NODE                     five nodes of broadcast, one value every two virtual seconds
@@ -41,6 +42,7 @@ struct slices {
 };
 
 struct bench {
+	const struct fabric_ops *fabric;
 	int slices, steps;
 	struct command bare, node;
 	struct child copier;
@@ -309,7 +311,7 @@ static const struct lab lab = { .id = "bench", .title = "bench", .stage = 1, .te
 static void run(struct bench *b, int which, const char *store_path)
 {
 	struct err e = { "" };
-	struct run_spec spec = { .lab = &lab, .test = &tests[which], .fabric = &fabric_sim, .argv = b->node.argv, .cwd = ".",
+	struct run_spec spec = { .lab = &lab, .test = &tests[which], .fabric = b->fabric, .argv = b->node.argv, .cwd = ".",
 		.seed = 1, .first = 1, .core = sched_getcpu(), .marker = b->marker, .guard = b->guard, .store_path = store_path,
 		.real_limit_ns = 3600 * NS_PER_S, .watch_ctx = b };
 	if (which != TEST_IDLE)
@@ -332,6 +334,12 @@ static int bench_steps(struct bench *b, char **argv)
 		b->steps / median(&b->bare_s), b->steps / median(&b->sim_s), median(&b->ratio), median(&b->cpu_ratio),
 		(unsigned long long)b->result.events_n, (double)b->result.memory / (double)b->result.events_n);
 	return 0;
+}
+
+static int bench_proc(struct bench *b, char **argv)
+{
+	b->fabric = &fabric_proc;
+	return bench_steps(b, argv);
 }
 
 /* Memory that is in use: touched, so that it is really there. */
@@ -392,6 +400,7 @@ static const struct {
 	int (*run)(struct bench *, char **);
 } benches[] = {
 	{ "steps", 5, bench_steps },
+	{ "proc", 5, bench_proc },
 	{ "start", 4, bench_start },
 	{ "box", 3, bench_box },
 	{ "idle", 2, bench_idle },
@@ -399,7 +408,7 @@ static const struct {
 
 int main(int argc, char **argv)
 {
-	struct bench b = { 0 };
+	struct bench b = { .fabric = &fabric_sim };
 	signal(SIGPIPE, SIG_IGN);
 	/* As in the program itself: while the process is small. It makes this process the one that orphans come to. */
 	struct err e;
@@ -414,6 +423,6 @@ int main(int argc, char **argv)
 			guard_stop(b.guard);
 			return rc;
 		}
-	die("steps SLICES STEPS STORE BARE NODE | start ROUNDS MEGABYTES BARE NODE | box ROUNDS FOLDER BARE | "
+	die("steps|proc SLICES STEPS STORE BARE NODE | start ROUNDS MEGABYTES BARE NODE | box ROUNDS FOLDER BARE | "
 		"idle SECONDS NODE");
 }

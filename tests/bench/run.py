@@ -82,7 +82,7 @@ def steps(report, folder):
 
 
 def own_time(report, folder):
-    """Programs that know nothing of lockstep, beside themselves with nobody between, and beside those that say done."""
+    """Programs that know nothing of lockstep, beside themselves on proc, and beside those that say done."""
     own, slices = ROOT / "tests/bench/own", (10, 1500, "-")  # so many that no limit of lines in a virtual second is met
     call("cc", "-O2", "-o", folder / "lines", own / "lines.c", cwd=folder)
     for what, program, polite in (("C", folder / "lines", ECHO), ("Python", f"{sys.executable} {own}/threads.py alone", PYTHON_ECHO)):
@@ -97,8 +97,10 @@ def own_time(report, folder):
     if shutil.which("node"):
         rows.append(("Node.js", f"{shutil.which('node')} {own}/events.js"))
     for what, program in rows:
-        r = bench_sim(folder, "steps", *slices, program, program)
-        report.line(f"sim, {what}", f"{r['ratio']:.2f} of its speed without dlab ({r['sim']:,} a second)")
+        mine, real, polite = (bench_sim(folder, how, *slices, COPY, node)
+                              for how, node in (("steps", program), ("proc", program), ("steps", PYTHON_ECHO)))
+        report.line(f"sim, {what}", f"{mine['sim']:,} a second: {mine['ratio'] / real['ratio']:.2f} of proc, "
+                                    f"{mine['ratio'] / polite['ratio']:.2f} of Python that says done")
     if shutil.which("go"):
         call("go", "build", "-o", folder / "raft", ROOT / "tests/nodes/raft.go", cwd=folder)
         began = time.monotonic()
