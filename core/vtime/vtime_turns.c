@@ -74,7 +74,7 @@ struct thread *turns_take(struct vtime *v, struct thread *chosen)
 	tell(v, chosen, v->turns->first);
 	tell(v, other, v->turns->later);
 	v->told[0] = chosen->id;
-	v->told[1] = other->id;
+	v->told[1] = !other->at_call || other->nr == SYS_futex ? other->id : 0; /* else that call is the very place */
 	return chosen;
 }
 

@@ -36,12 +36,20 @@ ok "its threads are not to blame" hasnt 'another order'
 ./dlab shrink tally/cut >out 2>&1
 ok "its run is made smaller" has 'What remains'
 
-./dlab test tally -t calm --seeds 10 -- "$python" "$free" race >out 2>&1
-ok "a missing lock is found" has 'rule      every node has every number'
-ok "what to do next is said" has 'the node passes: `dlab shrink tally/calm` names the two'
-./dlab shrink tally/calm >out 2>&1
-ok "the verdict names the two threads" grep -Eq "^  first n[123]'s thread [0-9]+ called write" out
-ok "and both of their calls" grep -Eq "^  then  n[123]'s thread [0-9]+ called" out
+finds() { # MISTAKE SEEDS COMMAND...
+	./dlab test tally -t calm --seeds "$2" -- "${@:3}" >out 2>&1
+	ok "$1 is found" has 'rule      every node has every number'
+	ok "what to do next is said" has 'the node passes: `dlab shrink tally/calm` names the two'
+	./dlab shrink tally/calm >out 2>&1
+	ok "the verdict names the two threads" [ "$(grep -Ec "^  (first|then ) n[123]'s thread [0-9]+ called [a-z]" out)" = 2 ]
+}
+finds "a missing lock" 10 "$python" "$free" race
+ok "and what they wrote" grep -Eq "^  first .* called write" out
+cc -O2 -pthread -o rare "$root/tests/nodes/rare_races.c"
+finds "one that real time hides" 100 ./rare missing
+finds "a deadlock that real time hides" 300 ./rare crossed
+./dlab test tally -t calm --seeds 100 -- ./rare none >out 2>&1
+ok "with its locks in order, that node passes" has '1 of 1 tests passed'
 
 ./dlab test tally -t calm -- "$python" "$free" crunch >out 2>&1
 ok "what may not repeat is said" grep -q 'noticed' out
