@@ -171,7 +171,7 @@ static const struct lie *const any_way[] = { mute, picky, two_faced, loud, twice
 	"\"n5\":\"yew-15\",\"n6\":\"bay-66\",\"n7\":\"fig-32\"}}"
 
 static const struct test tests[] = {
-	{ .id = "phases-order", .title = "n1 gives numbers, and signs them", .points = 2, CLUSTER(phases, 4),
+	{ .id = "phases-order", .title = "n1 gives each request a number", .points = 2, CLUSTER(phases, 4),
 		.play = pbft_play_orders, .needs = NO_ANSWERS },
 	{ .id = "phases-one", .title = "one client, four nodes", .points = 3, FOUR(phases), .day.clients = 1,
 		.day.count = 30 },

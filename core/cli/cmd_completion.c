@@ -51,7 +51,7 @@ static void add_pages(struct buf *b)
 	for (const struct lab *const *l = all_labs; *l; l++)
 		if ((*l)->stage > last)
 			buf_printf(b, "%s ", stage_slug(last = (*l)->stage));
-	buf_str(b, "protocol");
+	buf_str(b, "protocol debugging");
 }
 
 /* --- bash --- */

@@ -15,6 +15,7 @@ static const struct page {
 	const char *name, *says;
 } pages[] = {
 	{ "protocol", "all messages between a node and dlab, for those who use no SDK" },
+	{ "debugging", "from a red test to the line that is wrong, command by command" },
 };
 
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)

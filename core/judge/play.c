@@ -379,7 +379,8 @@ static void client_reply(struct play *p, const struct event *e)
 	else if (e->arg >= 1 && e->arg <= c->msg_id && p->storm)
 		return; /* its client has asked again, or elsewhere */
 	else if (e->arg >= 1 && e->arg <= c->msg_id)
-		lint_once(p, e->src, LINT_LATE, "a second reply, or one that came too late: no fault, and not counted");
+		lint_once(p, e->src, LINT_LATE, "a reply that its client no longer waited for (a second reply, or a late one): "
+			"that fails no test");
 	else if (p->thrown & lane_bit(e->src))
 		return; /* odd replies to odd messages */
 	else

@@ -250,7 +250,6 @@ void pbft_play_orders(struct play *p)
 			FAIL_AS(p, &no_number, .at = { op->call_seq }, .n = { o.number }, .text = { say_nodes(p, o.to) },
 				.hint = i > 0 && !o.to ? "does the number go up? Or did n1 take this request for an earlier one: "
 				"is the client's name in your digest, and the msg_id?" : NULL);
-		need_signed(p, "pre_prepare");
 		sent[i] = o.sent;
 		for (int k = 0; k < i; k++)
 			if (slice_eq(word_of(p, sent[k]).digest, word_of(p, sent[i]).digest))

@@ -69,6 +69,7 @@ ok 'a mistyped stage' run 2 "$dlab" guide concensus
 ok 'gets the nearest name' has 'did you mean consensus?'
 ok 'a stage that there is not' run 2 "$dlab" guide 12
 ok 'one word too many' run 2 "$dlab" guide 4 raft
+ok 'how to find a mistake' run 0 "$dlab" guide debugging
 ok 'all messages' run 0 "$dlab" guide protocol --raw
 python3 -c 'import re, sys; print(re.search(r"```python\n(.*?)```", sys.stdin.read(), re.S).group(1))' < out > by_hand.py
 ok 'its node passes' run 0 "$dlab" test echo -t three-nodes -t unknown-type -t garbage -- "$python" by_hand.py

@@ -1,19 +1,11 @@
 # part: phases-order
 """The starter after the first step of the guide."""
-import hashlib, hmac, pathlib, sys
+import hashlib, pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "core/sdk/python"))
 import dlab
 
 node = dlab.Node()
 requests, number = {}, 0
-
-
-def say(type, view, number, digest):
-    key = node.config.get("keys", {}).get(node.node_id, node.node_id)
-    sig = hmac.new(key.encode(), f"{type} {view} {number} {digest}".encode(), "sha256").hexdigest()[:32]
-    for name in node.node_ids:
-        if name != node.node_id:
-            node.send(name, {"type": type, "view": view, "number": number, "digest": digest, "sig": sig})
 
 
 @node.on("add")
@@ -24,7 +16,8 @@ def on_add(msg):
     requests[digest] = msg
     if node.node_id == "n1":
         number += 1
-        say("pre_prepare", 0, number, digest)
+        for name in node.node_ids[1:]:
+            node.send(name, {"type": "pre_prepare", "view": 0, "number": number, "digest": digest})
 
 
 @node.on("read")

@@ -55,7 +55,7 @@ static void on_election_timeout(struct dlab *d, const struct dlab_msg *m, void *
 	(void)m;
 	struct raft *r = arg;
 	/* Your code comes here: a new term, role CANDIDATE, a vote for dlab_node_id(d), report. Then ask_for_vote of each
-	 * other node. All names are dlab_node(d, i), for i below dlab_node_count(d). */
+	 * other node. All names are dlab_node(d, i), for each size_t i below dlab_node_count(d). */
 	start_election_timer(d, r);
 }
 
