@@ -12,9 +12,10 @@
 #include <sys/wait.h>
 
 enum {
-	LAP_MOST = 1024, /* instructions */
+	LAP_MOST = 1024,  /* instructions */
 	LAPS = 3,
-	VISITS_MOST = 8, /* of one instruction in a lap: the parity is that of a byte, which comes round after 256 */
+	STEPS_MORE = 512, /* a short loop is followed for longer: it may count by more than one */
+	VISITS_MOST = 8,  /* of one instruction in a lap: the parity is that of a byte, which comes round after 256 */
 };
 
 struct walk {
@@ -76,8 +77,9 @@ static size_t lap_begin(const struct walk *w)
 bool spin_find(struct thread *t, uint64_t chance, int *other_stop)
 {
 	struct walk w = { .thread = t, .now = pose_read(t) };
+	bool spins = first_lap(&w) && follows_lap(&w, (LAPS - 1 + STEPS_MORE / w.n) * w.n);
 	/* Not always to the same place: there it may hold the lock that the other one needs. */
-	bool spins = first_lap(&w) && follows_lap(&w, (LAPS - 1) * w.n + (lap_begin(&w) + chance % w.n) % w.n);
+	spins = spins && follows_lap(&w, (lap_begin(&w) + chance % w.n) % w.n);
 	*other_stop = w.other_stop;
 	return spins;
 }
