@@ -46,8 +46,8 @@ finds() { # MISTAKE SEEDS COMMAND...
 finds "a missing lock" 10 "$python" "$free" race
 ok "and what they wrote" grep -Eq "^  first .* called write" out
 cc -O2 -pthread -o rare "$root/tests/nodes/rare_races.c"
-finds "one that real time hides" 100 ./rare missing
-finds "a deadlock that real time hides" 300 ./rare crossed
+finds "one that is missed for a microsecond" 100 ./rare missing
+finds "a deadlock of two locks" 300 ./rare crossed
 ./dlab test tally -t calm --seeds 100 -- ./rare none >out 2>&1
 ok "with its locks in order, that node passes" has '1 of 1 tests passed'
 

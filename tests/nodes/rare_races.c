@@ -1,4 +1,4 @@
-/* rare_races.c - a node of the test lab "tally" with a thread for each line, and a mistake that real time hardly ever
+/* rare_races.c - a node of the test lab "tally" with a thread for each line, and a mistake that real time seldom
  * shows: another thread must come in the microsecond that a call for chance takes.
  *
  *	rare_races none|missing|crossed    no mistake; a lock is missing; two locks are taken in different orders */
@@ -72,6 +72,8 @@ int main(int argc, char **argv)
 {
 	char line[4096];
 	mistake = argv[argc - 1];
+	keep(0, false); /* the first time takes much longer: pages and symbols are fetched */
+	count = 0;
 	for (pthread_t t; fgets(line, sizeof line, stdin); pthread_detach(t))
 		pthread_create(&t, NULL, handle, strdup(line));
 	return 0;
