@@ -14,8 +14,8 @@ static const struct call calls[] = {
 static void judge_phases(struct play *p)
 {
 	need_sent(p, "pre_prepare");
+	need_signed(p, "pre_prepare"); /* first: nobody votes for an order that is not */
 	need_sent(p, "prepare");
-	need_signed(p, "pre_prepare");
 	need_signed(p, "prepare");
 	need_signed(p, "commit");
 	ledger_judge(p);

@@ -238,17 +238,21 @@ static bool is_ordered(struct play *p, void *arg)
 	return lane_set_count(o->to) >= play_nodes(p) - 1;
 }
 
-/* The same add three times: two have one msg_id, and two have one client. */
+/* The same add three times: two have one msg_id, and two have one client. Not c0, whose init has used up a msg_id.
+ * Then a read. */
 void pbft_play_orders(struct play *p)
 {
-	const struct event *sent[3];
+	enum { ADDS = 3 };
+	const struct event *sent[ADDS + 1];
 	for (int i = 0; i < (int)ARRAY_LEN(sent); i++) {
 		struct order o = { .number = i + 1, .read = trace_count(play_trace(p)) };
-		struct op *op = play_send_body(p, i % 2, ALL_NODES, slice_of("{\"type\":\"add\",\"amount\":5}"), ORDER_MS);
+		const char *body = i < ADDS ? "{\"type\":\"add\",\"amount\":5}" : "{\"type\":\"read\"}";
+		struct op *op = play_send_body(p, 1 + i % 2, ALL_NODES, slice_of(body), ORDER_MS);
 		play_wait(p, op);
 		if (!play_until(p, is_ordered, &o, ORDER_MS))
 			FAIL_AS(p, &no_number, .at = { op->call_seq }, .n = { o.number }, .text = { say_nodes(p, o.to) },
-				.hint = i > 0 && !o.to ? "does the number go up? Or did n1 take this request for an earlier one: "
+				.hint = i == ADDS ? "this request is a read. Does it get a number, as an add does?" :
+				i > 0 && !o.to ? "does the number go up? Or did n1 take this request for an earlier one: "
 				"is the client's name in your digest, and the msg_id?" : NULL);
 		sent[i] = o.sent;
 		for (int k = 0; k < i; k++)

@@ -5,6 +5,8 @@
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
 
+#include <string.h>
+
 enum role { FOLLOWER, CANDIDATE, LEADER };
 
 struct raft {
@@ -35,12 +37,19 @@ static void on_vote(struct dlab *d, const struct dlab_msg *answer, void *arg)
 	(void)d, (void)answer, (void)arg;
 }
 
-void ask_for_vote(struct dlab *d, struct raft *r, const char *peer)
+static void ask_for_vote(struct dlab *d, struct raft *r, const char *peer)
 {
 	struct dlab_text *body = dlab_body(d, "request_vote");
 	dlab_put_int(body, "term", r->term);
 	dlab_put_string(body, "candidate_id", dlab_node_id(d));
 	dlab_rpc(d, peer, body, on_vote, r, 100); /* it waits 100 ms for the answer */
+}
+
+void ask_all_others(struct dlab *d, struct raft *r)
+{
+	for (size_t i = 0; i < dlab_node_count(d); i++)
+		if (strcmp(dlab_node(d, i), dlab_node_id(d)) != 0)
+			ask_for_vote(d, r, dlab_node(d, i));
 }
 
 static void on_election_timeout(struct dlab *d, const struct dlab_msg *m, void *arg);
@@ -54,8 +63,7 @@ static void on_election_timeout(struct dlab *d, const struct dlab_msg *m, void *
 {
 	(void)m;
 	struct raft *r = arg;
-	/* Your code comes here: a new term, role CANDIDATE, a vote for dlab_node_id(d), report. Then ask_for_vote of each
-	 * other node. All names are dlab_node(d, i), for each size_t i below dlab_node_count(d). */
+	/* Your code comes here: a new term, role CANDIDATE, a vote for dlab_node_id(d), report, ask_all_others. */
 	start_election_timer(d, r);
 }
 
