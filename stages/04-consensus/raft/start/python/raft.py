@@ -1,7 +1,7 @@
 """raft: a log of commands that a majority agrees on.
 
 Clients send {"type": "propose", "command": "..."} to any node. This node starts, reports that it is follower, and leaves
-the rest to you. Keep Figure 2 of the paper at hand."""
+the rest to you. Begin at on_election_timeout."""
 import os, sys
 sys.path.append(os.path.dirname(os.path.dirname(os.path.abspath(__file__))))
 import dlab
