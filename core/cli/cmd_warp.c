@@ -101,7 +101,7 @@ static int run_seed(const struct options *o, char **argv, uint64_t seed, const i
 	putenv(no_leaks);
 	setenv(VTIME_JAVA, VTIME_JAVA_OPTIONS, 0);
 	struct vtime *v = vtime_start(&(struct vtime_spec){ .argv = argv, .env = environ, .seed = seed,
-		.fd = { fd[0], fd[1], fd[2] }, .turns = turns, .slowness = (int)o->slowness });
+		.fd = { fd[0], fd[1], fd[2] }, .turns = turns, .slowness = (int)o->slowness, .now_ns = vtime_start_delay(seed) });
 	if (!v)
 		return err_errno(e, "cannot start %s", argv[0]);
 	ticks_start(&ticks);

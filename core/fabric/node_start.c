@@ -224,7 +224,9 @@ int node_start_in_vtime(const struct router *r, int64_t now, int node, const str
 	struct file_times *files, struct child *child, struct vtime **v, struct err *e)
 {
 	const struct cluster *c = r->cluster;
-	struct vtime_place place = { .vtime = v, .spec = { .is_heard = true, .seed = router_next_seed(r, node), .now_ns = now,
+	uint64_t seed = router_next_seed(r, node);
+	struct vtime_place place = { .vtime = v, .spec = { .is_heard = true, .seed = seed,
+		.now_ns = now + vtime_start_delay(seed),
 		.turns = c->turns, .name = lane_name(c->lanes, node), .files = files, .net = door->net, .host = node } };
 	return start(r, node, node_env(r, now, node, door, true), &place, child, e);
 }

@@ -62,8 +62,9 @@ int own_start(struct fabric *f, int node, struct err *e)
 
 void own_stir(struct fabric *f, int node)
 {
+	int64_t its_now = vtime_now(f->own[node].vtime);
 	vtime_wrote(f->own[node].vtime, f->child[node].in);
-	f->own[node].wake = f->now;
+	f->own[node].wake = its_now > f->now ? its_now : f->now;
 }
 
 void own_wake(struct fabric *f, int node, struct slice line)

@@ -57,6 +57,14 @@ struct vtime_spec {
 	void *ctx;
 };
 
+/* To be added to now_ns; below 1 ms. Many programs seed their chance with the clock, and count on no two of them
+ * starting at one instant: three such Rafts would split their votes for ever. */
+static inline int64_t vtime_start_delay(uint64_t seed)
+{
+	enum { PURPOSE = 6 };
+	return (int64_t)(rng_derive(seed, PURPOSE) % NS_PER_MS);
+}
+
 /* Starts a program, which waits for vtime_run. NULL: errno says why. Owned: vtime_end. */
 struct vtime *vtime_start(const struct vtime_spec *);
 pid_t vtime_pid(const struct vtime *);

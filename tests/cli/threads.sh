@@ -51,6 +51,12 @@ finds "a deadlock of two locks" 300 ./rare crossed
 ./dlab test tally -t calm --seeds 100 -- ./rare none >out 2>&1
 ok "with its locks in order, that node passes" has '1 of 1 tests passed'
 
+if command -v go >/dev/null; then
+	go build -o raft "$root/tests/nodes/raft.go"
+	./dlab test raft -t elect-one --seeds 40 -- ./raft >out 2>&1
+	ok "Rafts that seed their chance with the clock draw different time-outs" has '1 of 1 tests passed'
+fi
+
 ./dlab test tally -t calm -- "$python" "$free" crunch >out 2>&1
 ok "what may not repeat is said" grep -q 'noticed' out
 ./dlab replay --raw .dlab/runs/tally.calm.sim.1.db >out

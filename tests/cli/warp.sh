@@ -25,6 +25,7 @@ ok "an hour of sleep" quickly
 ok "the program's output and status" says 7 '^out$' warp -- sh -c 'echo out; exit 7'
 ok "a signal" says 143 'signal 15' warp -- sh -c 'kill $$'
 ok "stdin" eval 'test "$(echo hello | ./dlab warp -- cat)" = hello'
+ok "each seed begins at another instant" [ "$(warp -s 1 -- date +%N)" != "$(warp -s 2 -- date +%N)" ]
 ok "no such program" says 3 'cannot start ./none: No such file' warp -- ./none
 ok "no program" says 2 'goes after --' warp sleep 1
 ok "a program that does not end" says 1 'after 100 s of its time it has not ended' warp --limit 100 -- sleep 101

@@ -1,4 +1,4 @@
-/* rare_races.c - a node of the test lab "tally" with a thread for each line, and a mistake that real time seldom
+/* rare_races.c - a node of the test lab "tally" with a thread for each line, and a mistake that seldom
  * shows: another thread must come in the microsecond that a call for chance takes.
  *
  *	rare_races none|missing|crossed    no mistake; a lock is missing; two locks are taken in different orders */
