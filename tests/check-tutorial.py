@@ -18,7 +18,7 @@ ROOT = pathlib.Path(__file__).resolve().parent.parent
 def blocks(text):
     """(command, the pieces of output that are shown) of each fenced block."""
     for block in re.findall(r"^```\n\$ (.*?)^```$", text, re.M | re.S):
-        command, _, shown = block.partition("\n")
+        command, _, shown = block.replace("\\\n", "").partition("\n")
         yield command, [" ".join(piece.split()) for piece in re.split(r"\.\.\.|\n", shown) if piece.strip()]
 
 
