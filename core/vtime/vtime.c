@@ -135,7 +135,7 @@ static struct thread *thread_add(struct vtime *v, pid_t tid, struct process *of)
 {
 	struct thread *t = xcalloc(1, sizeof *t);
 	*t = (struct thread){ .tid = tid, .id = FIRST_ID + v->next_id++, .of = of, .state = READY, .deadline = VTIME_NEVER,
-		.borrowed = -1 };
+		.nr = -1, .borrowed = -1 };
 	v->thread = xrealloc(v->thread, (v->threads + 1) * sizeof *v->thread);
 	v->thread[v->threads++] = t;
 	t->inner = v->maybe_boxed ? inner_number(tid) : tid;
@@ -636,6 +636,7 @@ static void pass_to(struct vtime *v, int64_t now)
 	if (now <= v->now)
 		return;
 	v->idled += now - v->now;
+	v->since += now - v->now; /* who waits does not keep the others from their turn */
 	v->now = now;
 }
 

@@ -144,7 +144,7 @@ struct thread {
 	bool moved;           /* something else was called since it stopped: it cannot simply go on with this one */
 	bool again;           /* it was begun before: its deadline stands */
 	struct user_regs_struct regs;
-	int nr;
+	int nr;               /* -1: it has made none yet */
 	uint64_t arg[6];
 	uint64_t done;        /* bytes written so far */
 

@@ -42,21 +42,32 @@ static void tell(const struct vtime *v, const struct thread *t, char text[TURNS_
 {
 	const struct system_call *c = call_find(t->nr);
 	char data[2 * DATA_SHOWN + 1];
-	bool writes = print_data(t, data);
-	snprintf(text, TURNS_TEXT_MAX, "%s%sthread %d called %s(%s%s%s)%s", v->name ? v->name : "", v->name ? "'s " : "",
-		t->id - t->of->id + 1, c ? c->name : "", writes ? "\"" : "", writes ? data : "", writes ? "\"" : "",
-		t->nr == SYS_futex ? ", for a lock or a condition" : "");
+	struct buf b = BUF_EMPTY;
+	buf_printf(&b, "%s%sthread %d ", v->name ? v->name : "", v->name ? "'s " : "", t->id - t->of->id + 1);
+	if (!c)
+		buf_str(&b, "began");
+	else if (print_data(t, data))
+		buf_printf(&b, "called %s(\"%s\")", c->name, data);
+	else
+		buf_printf(&b, "called %s()%s", c->name, t->nr == SYS_futex ? ", for a lock or a condition" : "");
+	snprintf(text, TURNS_TEXT_MAX, "%s", buf_cstr(&b));
+	buf_done(&b);
 }
 
-/* What it writes says best where it is. */
+/* What it writes says best where it is. Of one that has only begun, any call says more. */
 void turns_note(struct vtime *v, const struct thread *t)
 {
 	char data[2 * DATA_SHOWN + 1];
-	for (int i = 0; i < 2; i++)
-		if (v->told[i] == t->id && print_data(t, data)) {
-			tell(v, t, i ? v->turns->later : v->turns->first);
+	for (int i = 0; i < 2; i++) {
+		if (v->told[i] != t->id)
+			continue;
+		char *text = i ? v->turns->later : v->turns->first;
+		bool writes = print_data(t, data);
+		if (writes || !strchr(text, '('))
+			tell(v, t, text);
+		if (writes)
 			v->told[i] = 0;
-		}
+	}
 }
 
 struct thread *turns_take(struct vtime *v, struct thread *chosen)

@@ -38,7 +38,7 @@ ok "its run is made smaller" has 'What remains'
 
 finds() { # MISTAKE SEEDS COMMAND...
 	./dlab test tally -t calm --seeds "$2" -- "${@:3}" >out 2>&1
-	ok "$1 is found" has 'rule      every node has every number'
+	ok "$1 is found" grep -Eq 'rule +(every node has every number|a node answers read)' out
 	ok "what to do next is said" has 'the node passes: `dlab shrink tally/calm` names the two'
 	./dlab shrink tally/calm >out 2>&1
 	ok "the verdict names the two threads" [ "$(grep -Ec "^  (first|then ) n[123]'s thread [0-9]+ called [a-z]" out)" = 2 ]
@@ -46,9 +46,10 @@ finds() { # MISTAKE SEEDS COMMAND...
 finds "a missing lock" 10 "$python" "$free" race
 ok "and what they wrote" grep -Eq "^  first .* called write" out
 cc -O2 -pthread -o rare "$root/tests/nodes/rare_races.c"
-finds "one that is missed for a microsecond" 100 ./rare missing
-finds "a deadlock of two locks" 300 ./rare crossed
-./dlab test tally -t calm --seeds 100 -- ./rare none >out 2>&1
+finds "one that real time hides" 3 ./rare missing
+ok "both were drawing a tag" [ "$(grep -c "called getrandom()" out)" = 2 ]
+finds "a deadlock of two locks" 3 ./rare crossed
+./dlab test tally -t calm --seeds 10 -- ./rare none >out 2>&1
 ok "with its locks in order, that node passes" has '1 of 1 tests passed'
 
 if command -v go >/dev/null; then

@@ -1,5 +1,5 @@
-/* rare_races.c - a node of the test lab "tally" with a thread for each line, and a mistake that seldom
- * shows: another thread must come in the microsecond that a call for chance takes.
+/* rare_races.c - a node of the test lab "tally" with a mistake that real time hides. For each number a thread does
+ * some work and keeps it, while the first one keeps a mark. That one is always done long before, or so it seems.
  *
  *	rare_races none|missing|crossed    no mistake; a lock is missing; two locks are taken in different orders */
 #include <pthread.h>
@@ -9,16 +9,16 @@
 #include <string.h>
 #include <sys/random.h>
 
-enum { NODES = 3, NUMBERS_MAX = 1000 };
+enum { NODES = 3, NUMBERS_MAX = 1000, MARK = -1, WORK = 3000000 };
 
 static pthread_mutex_t of_tags = PTHREAD_MUTEX_INITIALIZER, of_numbers = PTHREAD_MUTEX_INITIALIZER;
 static long numbers[NUMBERS_MAX], tags[NUMBERS_MAX];
 static int count;
 static const char *mistake;
 
-static void keep(long value, bool from_peer)
+static void keep(long value, bool is_worker)
 {
-	bool locks = strcmp(mistake, "missing") != 0, crossed = from_peer && strcmp(mistake, "crossed") == 0;
+	bool locks = strcmp(mistake, "missing") != 0, crossed = is_worker && strcmp(mistake, "crossed") == 0;
 	if (locks)
 		pthread_mutex_lock(crossed ? &of_numbers : &of_tags);
 	int at = count;
@@ -34,6 +34,22 @@ static void keep(long value, bool from_peer)
 	}
 }
 
+static void *work(void *value)
+{
+	for (volatile int i = 0; i < WORK; i++)
+		;
+	keep(*(long *)value, true);
+	return NULL;
+}
+
+static void take(long value)
+{
+	pthread_t worker;
+	pthread_create(&worker, NULL, work, &value);
+	keep(MARK, false);
+	pthread_join(worker, NULL);
+}
+
 static long number_after(const char *line, const char *key)
 {
 	const char *at = strstr(line, key);
@@ -44,37 +60,32 @@ static void answer(const char *line, const char *type)
 {
 	printf("{\"dest\":\"c%ld\",\"body\":{\"type\":\"%s_ok\",\"in_reply_to\":%ld,\"values\":[",
 		number_after(line, "\"src\":\"c"), type, number_after(line, "\"msg_id\":"));
-	for (int i = 0; strcmp(type, "read") == 0 && i < count; i++)
-		printf("%s%ld", i ? "," : "", numbers[i]);
+	for (int i = 0, said = 0; strcmp(type, "read") == 0 && i < count; i++)
+		if (numbers[i] != MARK)
+			printf("%s%ld", said++ ? "," : "", numbers[i]);
 	puts("]}}");
 }
 
-static void *handle(void *line)
+static void handle(const char *line)
 {
 	bool adds = strstr(line, "\"add\""), tells = strstr(line, "\"tell\"");
 	long value = number_after(line, "\"value\":");
 	if (adds || tells)
-		keep(value, tells);
+		take(value);
 
-	flockfile(stdout);
 	for (int peer = 1; adds && peer <= NODES; peer++)
 		if (peer != number_after(line, "\"dest\":\"n"))
 			printf("{\"dest\":\"n%d\",\"body\":{\"type\":\"tell\",\"value\":%ld}}\n", peer, value);
 	if (!tells)
 		answer(line, adds ? "add" : strstr(line, "\"init\"") ? "init" : "read");
 	fflush(stdout);
-	funlockfile(stdout);
-	free(line);
-	return NULL;
 }
 
 int main(int argc, char **argv)
 {
 	char line[4096];
 	mistake = argv[argc - 1];
-	keep(0, false); /* the first time takes much longer: pages and symbols are fetched */
-	count = 0;
-	for (pthread_t t; fgets(line, sizeof line, stdin); pthread_detach(t))
-		pthread_create(&t, NULL, handle, strdup(line));
+	while (fgets(line, sizeof line, stdin))
+		handle(line);
 	return 0;
 }
