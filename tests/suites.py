@@ -68,6 +68,7 @@ def tell(suite, result, job):
     print(f"  {mark} {suite.name:<34} {result[0]:>5} passed{skipped}  {job.wall:6.1f} s, processor {job.cpu:.1f} s", flush=True)
     if result[1]:
         print(textwrap.indent(job.text[-20000:], "    "), flush=True)  # who adds up our last lines must not meet its own
+        print(f"    its status: {job.status}", flush=True)  # below 0: a signal, which leaves no other trace
     else:
         for line in dict.fromkeys(NOTES.findall(job.text)):
             if not PLAIN.match(line):
