@@ -41,7 +41,7 @@
  *   lost T SRC K WHY    message K of node SRC was dropped by an agent: enum drop
  *   timer T NAME        the node was told of its timer
  *   end T STATUS HOARD  the node's process ended, as waitpid says it; -1: its container did. HOARD: it was ended, since
- *                       it held too much (core/fabric/hoard.h)
+ *                       it held too much (core/process/hoard.h)
  *   shut T              the node closed its stdout
  *   unfit T TEXT        the node must be ended, and why
  *   ran T ID STATUS TEXT  a tool ended with STATUS and wrote TEXT */

@@ -2,7 +2,7 @@
  * test_codec_formats.py. `*_read` is what the grader's decoder makes of the varied encoding. */
 #include <stdio.h>
 
-#include "../../labs/parts/codec_wire.h"
+#include "../../labs/codec/codec_wire.h"
 
 enum { RECORDS = 1000 };
 

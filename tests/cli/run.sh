@@ -425,16 +425,16 @@ holds 'the stage has its folder' test -d tree/stages/03-partition-replication/on
 holds 'with a demo and scenario limits' ls tree/stages/03-*/one-thing/{one-thing.scenario,scenario-limits.json}
 holds 'the lab comes last in its stage' bash -c 'grep -H . tree/stages/03-*/*/position | sort -t: -k2n | tail -n 1 | grep -q one-thing'
 expect 2 'name of a stage or a manual page' env DLAB_HOME="$PWD/tree" "$dlab" new-lab protocol --stage 3
-holds 'no mark of the template is left' bash -c '! grep -rE "@[A-Z_]+@" tree/labs/one-thing.c tree/stages/03-*/one-thing tree/solutions tree/tests'
+holds 'no mark of the template is left' bash -c '! grep -rE "@[A-Z_]+@" tree/labs/one-thing/one-thing.c tree/stages/03-*/one-thing tree/solutions tree/tests'
 expect 2 'one-thing.c already exists' env DLAB_HOME="$PWD/tree" "$dlab" new-lab one-thing --stage 3
 holds 'the judge compiles without a warning' cc -std=c11 -D_GNU_SOURCE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror \
-	$(printf -- '-I%s ' tree/core/*/ tree/core/judge/*/) -c tree/labs/one-thing.c -o judge.o
-holds 'the judge has less than 45 lines' bash -c '[ "$(wc -l < tree/labs/one-thing.c)" -lt 45 ]'
+	$(printf -- '-I%s ' tree/core/*/ tree/core/judge/*/) -c tree/labs/one-thing/one-thing.c -o judge.o
+holds 'the judge has less than 45 lines' bash -c '[ "$(wc -l < tree/labs/one-thing/one-thing.c)" -lt 45 ]'
 if [ "$dlab" = "$here/build/dlab" ]; then
 	# with what is built already, make has one file to compile
 	cp -a "$here"/build/{core,labs,tui,step,dlab,libdlab.a,step.o,labs.*} tree/build/
 	cp -a "$here"/tests/{*.py,labs} tree/tests/
-	holds 'it builds without a warning' bash -c 'make -s -C tree WERROR=1 build/dlab && [ tree/build/labs/one-thing.o -nt tree/labs/one-thing.c ]'
+	holds 'it builds without a warning' bash -c 'make -s -C tree WERROR=1 build/dlab && [ tree/build/labs/one-thing/one-thing.o -nt tree/labs/one-thing/one-thing.c ]'
 	expect 0 '^[1-9][0-9] passed, 0 failed$' python3 tree/tests/labs/check-labs.py --quick one-thing
 	expect 0 'The end' env DLAB_HOME="$PWD/tree" tree/build/dlab demo one-thing --plain < /dev/null
 fi

@@ -24,7 +24,7 @@ def setUpModule():
     global WORK, ROWS, scratch
     scratch = tempfile.TemporaryDirectory()
     WORK = Path(scratch.name)
-    sources = ["tests/cli/codec_records.c", "labs/parts/codec_wire.c", "labs/parts/codec_samples.c",
+    sources = ["tests/cli/codec_records.c", "labs/codec/codec_wire.c", "labs/codec/codec_samples.c",
                "core/base/base.c", "core/base/arena.c"]
     subprocess.run([*shlex.split(os.environ.get("CC", "cc")), "-D_GNU_SOURCE", "-Icore/base", *sources,
                     "-o", WORK / "records"], cwd=ROOT, check=True)

@@ -186,7 +186,7 @@ class Services(GradingTest):
                   "autograder/submission_metadata.json": '{"users": [{"email": "a@example.org", "sid": null}]}'})
         self.grade("--package", "gradescope", "--rubric", "late.json", "--out", ".")
         with zipfile.ZipFile(self.folder / "autograder.zip") as files:
-            self.assertLessEqual({"setup.sh", "dlab/Makefile", "dlab/labs/echo.c"}, set(files.namelist()))
+            self.assertLessEqual({"setup.sh", "dlab/Makefile", "dlab/labs/echo/echo.c"}, set(files.namelist()))
             files.extract("run_autograder", self.folder / "autograder")
             files.extract("grade.json", self.folder / "autograder/source")
         self.put_program("dlab", "exit 3")

@@ -11,6 +11,7 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 INSIDE_THE_JUDGE = {"play", "run"}  # what drives a test: for core/judge, the command line and the screen, never for a lab
 ONLY_CURSES = "tui/screen/term.c"
 LINE_MAX = 120  # bytes; a tab is one
+FOLDER_MAX = 60  # files
 SHORT_LINES = ["core", "labs", "tui", "docker", "tests"]
 
 
@@ -48,7 +49,7 @@ def labs_may(name, room):
 
 
 def tui_may(name, room):
-    return room not in ("fabric", "docker")
+    return room not in ("process", "sandbox", "services", "fabric", "docker")
 
 
 def long_lines():
@@ -70,6 +71,29 @@ def broken_in_tui():
                 yield path, number, f"tui/{path.parent.name} may not include {name}.h of tui/{layers[rank[name]]}"
 
 
+def crowded_folders():
+    for top in ("core", "labs", "tui"):
+        for folder in [ROOT / top, *(path for path in (ROOT / top).rglob("*") if path.is_dir())]:
+            files = sum(path.is_file() for path in folder.iterdir())
+            if files > FOLDER_MAX and folder.name != "__pycache__":
+                yield folder, 1, f"{files} files in a folder; at most {FOLDER_MAX}"
+
+
+def is_shared_by_labs(name):
+    return name.startswith("parts/") and name.count("/") == 1 and (ROOT / "labs" / f"{name}.h").exists()
+
+
+def broken_in_labs():
+    """A lab's folder is private to it."""
+    for folder in (path for path in (ROOT / "labs").iterdir() if path.is_dir() and path.name != "parts"):
+        if not (folder / f"{folder.name}.c").exists():
+            yield folder, 1, f"a lab's folder needs {folder.name}.c"
+    for path in sources("labs"):
+        for number, name in includes(path):
+            if "/" in name and not is_shared_by_labs(name):
+                yield path, number, f"a lab may not include {name}.h; code that labs share belongs in labs/parts"
+
+
 def broken():
     room, twice = rooms_of_headers()
     for path in twice:
@@ -84,7 +108,9 @@ def broken():
                 if name in room and ROOMS.index(room[name]) > ROOMS.index(mine):
                     yield path, number, f"{mine} may not include {name}.h of {room[name]}"
     yield from broken_in_tui()
-    rules = {"labs": (labs_may, "a judge"), "tui": (tui_may, "the screen"), "docker": (lambda n, r: n in AGENT_MAY, "the agent"),
+    yield from broken_in_labs()
+    yield from crowded_folders()
+    rules = {"labs": (lambda n, r: is_shared_by_labs(n) or labs_may(n, r), "a judge"), "tui": (tui_may, "the screen"), "docker": (lambda n, r: n in AGENT_MAY, "the agent"),
              "solutions": (lambda n, r: n in ("dlab", "dlab_hmac", "dlab_validate"), "a solution")}
     for folder, (may, who) in rules.items():
         for path in sources(folder):

@@ -228,6 +228,7 @@ static int grade_here(struct session *s, struct err *e)
 	struct grade_progress p = grade_progress_start(s->book, s->identities, s->o.dry_run);
 	arena_init(&references.arena);
 	g.references = &references;
+	g.files = (struct student_files){ .write = forms_student, .replace_replays = forms_replace_replays };
 	g.starters = path_join(&s->class.arena, s->desk, ".starters");
 	int rc = starter_kit_make(g.starters, e) == 0 ? look_learn(s->book, g.starters, &references, e) : -1;
 	if (rc == 0 && !references.n && s->class.n > 1)

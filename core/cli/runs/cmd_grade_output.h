@@ -2,7 +2,7 @@
 #ifndef DLAB_CMD_GRADE_OUTPUT_H
 #define DLAB_CMD_GRADE_OUTPUT_H
 
-#include "class.h"
+#include "class_grading.h"
 #include "class_results.h"
 #include "style.h"
 

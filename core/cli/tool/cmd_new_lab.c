@@ -17,7 +17,7 @@ enum { ID_MAX = 30, TITLE_MAX = 60, TEMPLATE_MAX = 1 << 20, POSITION_STEP = 10, 
 
 /* @STAGES@ is the stage's folder, @LAB@ the id. */
 static const struct { const char *from, *to; } files[] = {
-	{ "judge.c.in", "labs/@LAB@.c" },
+	{ "judge.c.in", "labs/@LAB@/@LAB@.c" },
 	{ "guide.md.in", "@STAGES@/@LAB@/guide.md" },
 	{ "hints.md.in", "@STAGES@/@LAB@/hints.md" },
 	{ "start.txt.in", "@STAGES@/@LAB@/start.txt" },
@@ -198,6 +198,8 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_new_lab, "expected a stage from 1 to %d, as in --stage 2", STAGE_COUNT);
 	if (catalogue_lab(words.word[0]))
 		return cmd_usage(&cmd_new_lab, "the lab %s already exists", words.word[0]);
+	if (strcmp(words.word[0], "parts") == 0)
+		return cmd_usage(&cmd_new_lab, "labs/parts holds the code that labs share; choose another id");
 	if (names_a_page(words.word[0]))
 		return cmd_usage(&cmd_new_lab, "%s is the name of a stage or a manual page; choose another id", words.word[0]);
 	char *home = dlab_home(&e);

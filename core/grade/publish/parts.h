@@ -1,0 +1,14 @@
+/* parts.h - a class that is graded in several places, and put together again. */
+#ifndef DLAB_PARTS_H
+#define DLAB_PARTS_H
+
+#include "class_grading.h"
+
+/* Takes the grades and pages of these folders over into the book that lies in `folder`; the newest result wins. */
+int parts_merge(struct gradebook *, const char *folder, char *const *parts, int n, struct err *);
+/* Lets Slurm run the command (as for exec, without its program: this one) for each of n parts, waits for all, and
+ * merges them. To each are added: --shard I/N --out FOLDER/part.I */
+int parts_by_slurm(struct gradebook *, struct class *, const struct grading *, const char *const *command, int n,
+	int cpus, struct err *);
+
+#endif

@@ -1,0 +1,92 @@
+#include "class_grading.h"
+
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "text.h"
+
+int class_register(const struct class *c, int part, int parts, const struct lab *const *labs, struct gradebook *book,
+	struct err *e)
+{
+	int rc = gradebook_begin(book, e);
+	for (size_t i = 0; i < c->old_names.n && rc == 0; i++)
+		if (!json_get(c->identities, c->old_names.path[i]))
+			for (const struct lab *const *l = labs; *l && rc == 0; l++)
+				rc = gradebook_drop_migrated(book, c->old_names.path[i], (*l)->id, e);
+	for (size_t i = (size_t)part - 1; i < c->n && rc == 0; i += (size_t)parts) {
+		const char *who = c->one[i].work.who;
+		rc = gradebook_put_identity(book, who, json_get(c->identities, who), e);
+		for (const struct lab *const *l = labs; *l && rc == 0; l++)
+			rc = gradebook_put_problem(book, who, (*l)->id, GRADING_UNFINISHED, e);
+	}
+	return gradebook_end(book, rc, e);
+}
+
+/* --- workers --- */
+
+/* Names and paths are the submission's, and a terminal obeys some texts. */
+static void tell(const char *who, const char *why)
+{
+	struct buf line = BUF_EMPTY;
+	text_add(&line, slice_of(who), SIZE_MAX, false);
+	buf_str(&line, ": ");
+	text_add(&line, slice_of(why), SIZE_MAX, false);
+	fprintf(stderr, "\ndlab grade: %s\n", buf_cstr(&line));
+	buf_done(&line);
+}
+
+static void start(const struct grading *g, struct handed_in *x)
+{
+	pid_t parent = getpid();
+	x->worker = fork();
+	if (x->worker != 0)
+		return;
+	struct err e = { "" };
+	prctl(PR_SET_PDEATHSIG, SIGTERM);
+	setenv("LC_ALL", "C.UTF-8", 1); /* a grade must not depend on the instructor's locale */
+	struct gradebook *book = getppid() == parent ? gradebook_open(g->folder, &e) : NULL;
+	if (book)
+		gradebook_count_by(book, g->rubric);
+	int rc = book ? grade_submission(g, book, &x->work, &e) : -1;
+	if (rc != 0)
+		tell(x->work.who, e.text);
+	gradebook_close(book);
+	_exit(rc == 0 ? 0 : 1);
+}
+
+static struct handed_in *whose(struct class *c, pid_t worker)
+{
+	for (size_t i = 0; i < c->n; i++)
+		if (worker > 0 && c->one[i].worker == worker)
+			return &c->one[i];
+	return NULL;
+}
+
+int class_grade(struct class *c, const struct grading *g, int64_t jobs,
+	void (*ended)(void *ctx, const struct class *, const struct handed_in *), void *ctx, struct err *e)
+{
+	int64_t busy = 0;
+	for (size_t next = 0; c->ended < c->n;) {
+		for (; next < c->n && busy < jobs; next++, busy++) {
+			start(g, &c->one[next]);
+			if (c->one[next].worker < 0)
+				return err_errno(e, "cannot start a worker");
+		}
+		pid_t pid = wait(NULL);
+		if (pid < 0 && errno != EINTR)
+			return err_errno(e, "cannot wait for a worker");
+		struct handed_in *x = whose(c, pid);
+		if (!x)
+			continue;
+		x->worker = 0;
+		busy--;
+		c->ended++;
+		ended(ctx, c, x);
+	}
+	return 0;
+}

@@ -1,0 +1,42 @@
+/* grader.h - one submission from its archive to its rows in the gradebook: unpack, build in a box, test by test. */
+#ifndef DLAB_GRADER_H
+#define DLAB_GRADER_H
+
+#include "gradebook.h"
+#include "lab.h"
+#include "look.h"
+#include "submission.h"
+
+/* What stands between a submission and this machine. */
+enum grade_box {
+	BOX_NONE,
+	BOX_OWN,   /* box.h */
+	BOX_USER,  /* where none can be made: stranger.h */
+	BOX_DOCKER /* containers: each test on the docker fabric, in real time */
+};
+
+/* How a submission's files are kept up to date during grading, so that a timeout keeps what was earned (forms.h). */
+struct student_files {
+	int (*write)(struct gradebook *, const char *folder, const char *who, struct err *);
+	int (*replace_replays)(const char *folder, const char *from, const char *who, const char *lab, struct err *);
+};
+
+struct grading {
+	const char *folder;             /* borrowed; where the gradebook lies, and all that is made */
+	const struct lab *const *labs;  /* borrowed; ended by NULL */
+	uint64_t seed;                  /* from which the tests' seeds are drawn; secret until the grades are known */
+	int64_t seeds;                  /* of each test */
+	const json_t *rubric;           /* borrowed; NULL: points as the labs have them */
+	enum grade_box box;
+	const char *image;              /* for BOX_DOCKER; NULL: dlab's own, a Debian with Python */
+	const char *starters;           /* starter_kit.h */
+	const struct references *references;
+	struct student_files files;
+	bool dry_run;                   /* find and repair the work, but run nothing */
+};
+
+/* Tests that have a result for the same files are skipped. A submission that cannot be graded gets a problem in the
+ * gradebook, and the next call tries it again. -1 only if that cannot be recorded. */
+int grade_submission(const struct grading *, struct gradebook *, const struct submission *, struct err *);
+
+#endif

@@ -1,0 +1,340 @@
+#include "lab_tests.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdlib.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "files.h"
+#include "lab_build.h"
+#include "missing_dependency.h"
+#include "scenario_grading.h"
+#include "scenario_test.h"
+
+enum {
+	STORMS_PER_SEED = 7,    /* they are short */
+	START_FAILURES_MAX = 2, /* in a row; one may be the machine's fault */
+	FAULT_SEARCHES_MAX = 2, /* per lab; each repeats a failed run up to 40 times */
+	TIMEOUT_S = 10,         /* what the fabric allows for one step */
+	HUNG_MAX_S = 40,        /* keeps an endless loop under a minute */
+	SPIN_MIN_MS = 500, SPIN_MS_PER_EVENT = 5,
+	REPORT_MAX = 64 << 20, STATUS_FAILED = 1, STATUS_WORLD = 3
+};
+
+struct test_runner {
+	const struct lab_job *job;
+	struct intake *in;
+	char **command;
+	int start_failures, fault_searches;
+	int64_t hung_ns;
+	bool any_passed, retried;
+};
+
+/* --- results --- */
+
+static bool has_result(const struct lab_job *job, const struct test *t)
+{
+	return gradebook_has(job->book, job->who, job->lab->id, t->id);
+}
+
+static struct grade new_grade(const struct lab_job *job, const struct test *t, const char *verdict)
+{
+	return (struct grade){ .who = job->who, .lab = job->lab->id, .test = t->id, .of = t->points, .verdict = verdict,
+		.rule = "", .seen = "", .next = "", .details = "" };
+}
+
+static int flag(const struct lab_job *job, const char *summary, struct err *e)
+{
+	char *text = xasprintf("%s: %s", job->lab->id, summary);
+	int rc = gradebook_put_note(job->book, job->who, job->lab->id, NOTE_ATTENTION, text, e);
+	free(text);
+	return rc;
+}
+
+int lab_tests_skip(const struct lab_job *job, const char *verdict, const char *why, const char *summary, struct err *e)
+{
+	int rc = flag(job, summary, e);
+	for (const struct test *t = job->lab->tests; t->id && rc == 0; t++) {
+		struct grade x = new_grade(job, t, verdict);
+		x.rule = verdict;
+		x.seen = why;
+		rc = has_result(job, t) ? 0 : gradebook_put(job->book, &x, e);
+	}
+	return rc;
+}
+
+bool lab_tests_complete(const struct lab_job *job)
+{
+	for (const struct test *t = job->lab->tests; t->id; t++)
+		if (!has_result(job, t))
+			return false;
+	return true;
+}
+
+/* --- one test --- */
+
+static uint64_t seed_of(const struct grading *g, const struct lab *lab, const struct test *t)
+{
+	uint64_t purpose = 0;
+	const char *const names[] = { lab->id, t->id };
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		for (const char *c = names[i]; *c; c++)
+			purpose = rng_derive(purpose + i, (unsigned char)*c);
+	return rng_derive(g->seed, purpose) >> 12; /* a number that JSON holds exactly */
+}
+
+int lab_job_spawn(const struct lab_job *job, const char *folder, const char *program, char *const *argv, struct err *e)
+{
+	pid_t parent = getpid(), pid = fork();
+	if (pid < 0)
+		return err_errno(e, "cannot start a test");
+	if (pid == 0) {
+		int in = open("/dev/null", O_RDONLY), log = open(job->log, O_WRONLY | O_CREAT | O_APPEND, 0644);
+		prctl(PR_SET_PDEATHSIG, SIGTERM);
+		if (getppid() != parent || chdir(folder) != 0 || log < 0 || in < 0)
+			_exit(STATUS_WORLD);
+		dup2(in, STDIN_FILENO);
+		dup2(log, STDOUT_FILENO);
+		dup2(log, STDERR_FILENO);
+		execvp(program, argv);
+		_exit(STATUS_WORLD);
+	}
+	int status;
+	while (waitpid(pid, &status, 0) < 0)
+		if (errno != EINTR)
+			return err_errno(e, "cannot wait for a test");
+	return WIFEXITED(status) ? WEXITSTATUS(status) : err_set(e, "a test was killed by a signal");
+}
+
+static int run_dlab(const struct test_runner *r, const char *const *argv, struct err *e)
+{
+	return lab_job_spawn(r->job, r->in->root, "/proc/self/exe", (char *const *)(uintptr_t)argv, e);
+}
+
+static void add_words(struct arena *a, struct file_list *list, const char *const *words)
+{
+	for (; *words; words++)
+		file_list_add(a, list, *words);
+}
+
+/* The command as the student would type it. */
+static struct file_list test_command(const struct test_runner *r, const struct test *t, int64_t seed,
+	const char *scenario)
+{
+	const struct grading *g = r->job->grading;
+	struct arena *a = &r->in->arena;
+	const char *const places[][5] = { [BOX_OWN] = { "--box" }, [BOX_USER] = { "--box" },
+		[BOX_DOCKER] = { "--fabric", "docker", g->image ? "--image" : NULL, g->image } };
+	struct file_list words = { 0 };
+	add_words(a, &words, (const char *[]){ "dlab", "test", r->job->lab->id, "--test", t->id, "--seed",
+		arena_printf(a, "%lld", (long long)seed), NULL });
+	add_words(a, &words, places[g->box]);
+	if (scenario_of_test(t))
+		add_words(a, &words, (const char *[]){ "--scenario", scenario, NULL });
+	return words;
+}
+
+/* Runs seeds up to the first failure. Returns the report, which the caller owns; NULL and an error. */
+static json_t *run_seeds(const struct test_runner *r, const struct test *t, int64_t first, int64_t count,
+	bool find_faults, struct err *e)
+{
+	struct arena *a = &r->in->arena;
+	struct file_list words = test_command(r, t, first,
+		scenario_grading_path(a, r->job->grading->folder, r->job->lab->id, t->id));
+	if (!find_faults)
+		file_list_add(a, &words, "--no-shrink");
+	add_words(a, &words, (const char *[]){ "--seeds", arena_printf(a, "%lld", (long long)count), "--first-failure",
+		"--jobs", "1", "--json", r->job->report, "--", NULL });
+	add_words(a, &words, (const char *const *)r->command);
+	const char **argv = arena_room(a, words.path, words.n, &words.cap, sizeof *argv);
+	argv[words.n] = NULL;
+	unlink(r->job->report);
+	int status = run_dlab(r, argv, e);
+	if (status > STATUS_FAILED)
+		err_set(e, "the test %s/%s could not be run; see %s", r->job->lab->id, t->id, r->job->log);
+	return status == 0 || status == STATUS_FAILED ? json_read_file(r->job->report, REPORT_MAX, e) : NULL;
+}
+
+static void export_replay(const struct test_runner *r, const struct test *t, const char *run_file)
+{
+	const char *page = arena_printf(&r->in->arena, "%s/students/%s/%s-%s.html", r->job->grading->folder, r->job->who,
+		r->job->lab->id, t->id);
+	struct err ignored;
+	unlink(page);
+	if (*run_file && folder_make(path_parent(&r->in->arena, page), &ignored) == 0)
+		run_dlab(r, (const char *[]){ "dlab", "export", run_file, "--as", "html", "-o", page, NULL }, &ignored);
+}
+
+static const char *details_of(const struct test_runner *r, const struct test *t, const json_t *run)
+{
+	static const char *const keys[] = { "source", "expected", "events_that_matter", "stderr", "kind", "faults" };
+	struct file_list words = test_command(r, t, json_get_int(run, "seed", 0),
+		arena_printf(&r->in->arena, "%s" SCENARIO_EXTENSION, t->id));
+	struct buf text = BUF_EMPTY;
+	json_t *details = json_object(), *notices = json_get(run, "notices");
+	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
+		json_object_set(details, keys[i], json_get(run, keys[i]));
+	for (size_t i = 0; i < words.n; i++)
+		buf_printf(&text, "%s%s", i ? " " : "", words.path[i]);
+	json_object_set_new(details, "command", json_string(buf_cstr(&text)));
+	text.n = 0;
+	for (size_t i = 0; i < json_array_size(notices); i++)
+		buf_printf(&text, "%s%s", i ? "\n" : "", json_string_value(json_array_get(notices, i)));
+	json_object_set_new(details, "warnings", json_string(buf_cstr(&text)));
+	text.n = 0;
+	json_print(&text, details);
+	const char *result = arena_copy(&r->in->arena, buf_as_slice(&text)).s;
+	json_decref(details);
+	buf_done(&text);
+	return result;
+}
+
+/* A node that fails to start may lack something that it had on the student's machine. That is not a score of 0. */
+static int check_start_failure(struct intake *in, const json_t *run, struct err *e)
+{
+	const char *missing = missing_dependency(&in->arena, json_get_string(run, "stderr", ""));
+	if (missing)
+		return err_set(e, "the program needs a module or a tool that is not available here (%.400s)", missing);
+	return in->guessed ? err_set(e, "dlab had to guess how to run %s, and the node did not start; add a valid dlab.json",
+		in->lab) : 0;
+}
+
+static int describe_failure(const struct test_runner *r, const struct test *t, const json_t *run, struct grade *x,
+	struct err *e)
+{
+	if (json_is_true(json_get(run, "start_failed")) && check_start_failure(r->in, run, e) != 0)
+		return -1;
+	x->verdict = json_get_string(run, "verdict", "failed");
+	x->rule = json_get_string(run, "rule", "");
+	x->seen = json_get_string(run, "seen", "");
+	x->next = json_get_string(run, "hint", "");
+	x->details = details_of(r, t, run);
+	export_replay(r, t, json_get_string(run, "file", ""));
+	if (json_is_true(json_get(run, "timed_out")))
+		return flag(r->job, "a test timed out; if the machine was overloaded, grade again with --regrade", e);
+	return strcmp(x->verdict, "unknown") != 0 ? 0 :
+		flag(r->job, arena_printf(&r->in->arena, "the test %s was inconclusive and earned no points", t->id), e);
+}
+
+/* Virtual time advances past a spinning thread, so such a node never times out. It shows as a failed run that used much
+ * CPU time for very few events. Neither measure grows with the machine's load. */
+static int64_t time_hung(const json_t *run, const char *verdict)
+{
+	if (json_is_true(json_get(run, "timed_out")) && strcmp(verdict, "failed") == 0)
+		return TIMEOUT_S * NS_PER_S;
+	int64_t cpu_ns = json_get_int(run, "cpu_ns", 0);
+	bool spun = cpu_ns > (SPIN_MIN_MS + SPIN_MS_PER_EVENT * json_get_int(run, "events", 0)) * NS_PER_MS &&
+		json_get_int(run, "virtual_ns", 0) >= NS_PER_S;
+	return spun && strcmp(verdict, "passed") != 0 ? cpu_ns : 0;
+}
+
+static bool is_unsafe(const json_t *run)
+{
+	return strcmp(json_get_string(run, "kind", ""), "safety") == 0;
+}
+
+/* Keeps the first safety violation, or else the first failure, with the faults that it depends on. */
+static void keep_failure(struct test_runner *r, const json_t *test, json_t *run, json_t **failure)
+{
+	json_t *faults = *failure ? NULL : json_get(json_get(test, "depends_on"), "text"); /* of its first failure */
+	if (*failure && (is_unsafe(*failure) || !is_unsafe(run)))
+		return;
+	json_decref(*failure);
+	*failure = json_incref(run);
+	json_object_set(run, "faults", faults);
+	r->fault_searches += faults != NULL;
+}
+
+/* Counts a report's runs, and keeps one failure. Returns 1 if further seeds would only waste time. */
+static int count_runs(struct test_runner *r, const json_t *report, struct grade *x, json_t **failure, struct err *e)
+{
+	json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs"), *run = NULL;
+	const char *verdict = "", *notice = json_get_string(report, "notice", "");
+	for (size_t i = 0; i < json_array_size(runs); i++) {
+		run = json_array_get(runs, i);
+		verdict = json_get_string(run, "verdict", "");
+		x->seeds++;
+		x->seconds += (double)json_get_int(run, "real_ns", 0) / 1e9;
+		if (strcmp(verdict, "passed") == 0)
+			x->passed++;
+		else
+			keep_failure(r, json_array_get(json_get(report, "tests"), 0), run, failure);
+	}
+	if (!run)
+		return err_set(e, "a test produced no report; see %s", r->job->log);
+	int64_t hung_ns = time_hung(run, verdict);
+	bool timed_out = hung_ns || json_is_true(json_get(run, "timed_out"));
+	r->hung_ns += hung_ns;
+	return *notice && flag(r->job, notice, e) != 0 ? -1 : timed_out || json_is_true(json_get(run, "start_failed"));
+}
+
+/* A node that has started before and now times out at startup was probably starved by another submission. */
+static bool deserves_retry(const struct test_runner *r, const json_t *report)
+{
+	const json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs");
+	const json_t *last = json_array_get(runs, json_array_size(runs) - 1);
+	return r->any_passed && !r->retried && json_is_true(json_get(last, "start_failed")) &&
+		json_is_true(json_get(last, "timed_out"));
+}
+
+static int run_test(struct test_runner *r, const struct test *t, struct err *e)
+{
+	const struct grading *g = r->job->grading;
+	int64_t first = (int64_t)seed_of(g, r->job->lab, t);
+	int64_t count = t->storms && g->box != BOX_DOCKER ? STORMS_PER_SEED * g->seeds : g->seeds;
+	if (scenario_of_test(t))
+		count = t->storms > g->seeds && g->box != BOX_DOCKER ? t->storms : g->seeds;
+	struct grade x = new_grade(r->job, t, "passed");
+	json_t *failure = NULL;
+	int rc = 0;
+	while (x.seeds < count && rc == 0) {
+		json_t *report = run_seeds(r, t, first + x.seeds, count - x.seeds,
+			!failure && r->fault_searches < FAULT_SEARCHES_MAX, e);
+		if (deserves_retry(r, report))
+			r->retried = true;
+		else
+			rc = report ? count_runs(r, report, &x, &failure, e) : -1;
+		r->any_passed |= x.passed > 0;
+		json_decref(report);
+	}
+	r->start_failures = !x.passed && json_is_true(json_get(failure, "start_failed")) ? r->start_failures + 1 : 0;
+	x.points = failure ? 0 : t->points;
+	if (rc >= 0)
+		rc = failure ? describe_failure(r, t, failure, &x, e) : 0;
+	if (rc == 0)
+		rc = gradebook_put(r->job->book, &x, e);
+	json_decref(failure);
+	return rc == 0 ? g->files.write(r->job->book, g->folder, r->job->who, e) : -1;
+}
+
+/* --- one lab --- */
+
+static int run_tests(struct test_runner *r, struct err *e)
+{
+	for (const struct test *t = r->job->lab->tests; t->id; t++) {
+		if (r->start_failures >= START_FAILURES_MAX)
+			return lab_tests_skip(r->job, "failed", "Not run, because the node did not start in the two previous tests.",
+				"the node does not start", e);
+		if (r->hung_ns >= HUNG_MAX_S * NS_PER_S)
+			return lab_tests_skip(r->job, "failed", "Not run, because the node hung in several earlier tests. Look for an "
+				"endless loop or a blocking call.", "the node hung repeatedly, so the remaining tests were not run", e);
+		if (!has_result(r->job, t) && run_test(r, t, e) != 0)
+			return -1;
+	}
+	return 0;
+}
+
+int lab_tests_run(const struct lab_job *job, struct intake *in, const struct workspace *w, struct err *e)
+{
+	char output[BUILD_OUTPUT_MAX];
+	int rc = lab_build(job->grading, in, w, job->log, output, e);
+	if (rc != 0)
+		return rc == BUILD_FAILED ? lab_tests_skip(job, "no build", output, "the build failed", e) : -1;
+	struct test_runner r = { .job = job, .in = in, .command = workspace_command(w, in->lab, e) };
+	rc = r.command ? run_tests(&r, e) : -1;
+	command_free(r.command);
+	return rc;
+}

@@ -1,0 +1,484 @@
+/* cache.c - a look-aside cache in front of a slow store, after Scaling Memcache at Facebook (Nishtala et al., 2013).
+ *
+ * n1 and n2 are web servers, the last node is the gutter, and the others are cache servers. The store is lin-kv behind
+ * slow links. The messages between nodes are the learner's own, so the checks use what clients and the store see. */
+#include "kit.h"
+#include "cache_rules.h"
+#include "scene.h"
+#include "swarm.h"
+
+enum {
+	KEYS = 4,
+	FIRST_VALUE = 100, /* so that a value does not look like a key in a verdict */
+	STORE_MS = 50,     /* one way */
+	STALE_MS = 2000,   /* the bound on staleness while cache servers may be unreachable */
+	HOLD_MS = 3000,    /* a limit on held messages; the tests release them sooner */
+	GAP_MS = 10,       /* lets a fill that nobody waits for arrive */
+	HERD = 20,
+};
+enum { N1, N2 };
+enum request { GET, PUT, REQUESTS };
+
+struct state {
+	int64_t puts, keys; /* how many were used so far */
+	int64_t stale_ms;
+	const struct op *gave_up; /* it failed while the store's reply was held */
+};
+
+static struct state *state_of(struct play *p)
+{
+	if (!play_data(p))
+		play_set_data(p, arena_zero(play_arena(p), sizeof(struct state)));
+	return play_data(p);
+}
+
+static void check_safety(struct play *p)
+{
+	need_fresh_gets(p, state_of(p)->stale_ms);
+}
+
+/* --- the cluster --- */
+
+static lane_set store(struct play *p)
+{
+	return lane_bit(store_lane(p));
+}
+
+/* Without the gutter. */
+static lane_set cache_servers(struct play *p)
+{
+	return scene_all(p) & ~lane_bit(N1) & ~lane_bit(N2) & ~lane_bit(play_nodes(p) - 1);
+}
+
+static void set_store_latency(struct play *p, int64_t ms, enum fault_dist dist)
+{
+	play_latency(p, scene_all(p), store(p), ms, 0, dist);
+	play_latency(p, store(p), scene_all(p), ms, 0, dist);
+}
+
+static void begin(struct play *p)
+{
+	set_store_latency(p, STORE_MS, DIST_CONSTANT);
+}
+
+static void begin_with_jitter(struct play *p)
+{
+	set_store_latency(p, STORE_MS / 2, DIST_EXPONENTIAL);
+}
+
+static void begin_with_outages(struct play *p)
+{
+	state_of(p)->stale_ms = STALE_MS;
+	begin(p);
+}
+
+/* Holds the messages on these links for so long; 0 releases them. */
+static void hold(struct play *p, lane_set from, lane_set to, int64_t ms)
+{
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = from, .to = to, .mean_ns = ms * NS_PER_MS });
+}
+
+/* --- requests --- */
+
+/* Sets op->key and op->value. Values are distinct. The first is 0, which is easily taken for none. */
+static const char *request_body(struct play *p, struct op *op, enum request type, int64_t key)
+{
+	struct state *s = state_of(p);
+	s->keys = key < s->keys ? s->keys : key + 1;
+	op->key = key;
+	if (type == GET)
+		return play_text(p, "{\"type\":\"get\",\"key\":%lld}", (long long)key);
+	op->value = s->puts++ ? FIRST_VALUE + s->puts : 0;
+	return play_text(p, "{\"type\":\"put\",\"key\":%lld,\"value\":%lld}", (long long)key, (long long)op->value);
+}
+
+static struct op *send_request(struct play *p, int node, enum request type, int64_t key)
+{
+	struct op fields = { 0 };
+	struct op *op = play_send(p, node, "%s", request_body(p, &fields, type, key));
+	op->key = fields.key;
+	op->value = fields.value;
+	return op;
+}
+
+/* Waits for a request that must succeed. Safety is checked first, because a violation is often the cause. */
+static void demand(struct play *p, const struct op *op)
+{
+	play_wait(p, op);
+	need_keys(p, op);
+	if (op->status == OP_OK)
+		return;
+	check_safety(p);
+	if (play_test(p)->part->unanswered)
+		FAIL_OPS(p, OPS(op), .kind = FINDING_LIVENESS, .rule = play_text(p, "a node answers %s", op->f),
+			.expected = play_text(p, "%s_ok within 5 s, because this web server can reach the store", op->f),
+			.seen = say_answer(p, op), .hint = play_test(p)->part->unanswered(p, op));
+	need_answer(p, op);
+}
+
+static void ask(struct play *p, int node, enum request type, int64_t key)
+{
+	demand(p, send_request(p, node, type, key));
+}
+
+static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	static const unsigned weights[REQUESTS] = { [GET] = 4, [PUT] = 1 };
+	enum request type = (enum request)swarm_operation(p, rng, weights, REQUESTS);
+	(void)arg;
+	op->node = (int)rng_below(rng, WEB_SERVERS);
+	buf_str(body, request_body(p, op, type, (int64_t)rng_below(rng, (uint64_t)swarm_range(p, "keys", 1, 2, KEYS))));
+}
+
+static void next_get(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)arg;
+	op->node = (int)rng_below(rng, WEB_SERVERS);
+	buf_str(body, request_body(p, op, GET, (int64_t)rng_below(rng, KEYS)));
+}
+
+/* So many gets of one key at once, at the web servers from `first` on. */
+static void get_concurrently(struct play *p, int first, int64_t key, int n)
+{
+	const struct op *gets[HERD];
+	for (int i = 0; i < n; i++)
+		gets[i] = send_request(p, first + i % (WEB_SERVERS - first), GET, key);
+	for (int i = 0; i < n; i++)
+		demand(p, gets[i]);
+}
+
+/* One key after another would take too long while each get waits for a timeout. */
+static void get_all_keys(struct play *p)
+{
+	const struct op *gets[WEB_SERVERS * KEYS];
+	int n = WEB_SERVERS * (int)state_of(p)->keys;
+	assert(state_of(p)->keys <= KEYS);
+	for (int i = 0; i < n; i++)
+		gets[i] = send_request(p, i % WEB_SERVERS, GET, i / WEB_SERVERS);
+	for (int i = 0; i < n; i++)
+		demand(p, gets[i]);
+}
+
+static void need_store_reads(struct play *p, size_t reads, int most, const char *during, const char *hint)
+{
+	check_safety(p);
+	play_measure(p, "store reads", (double)reads, "", play_text(p, "<= %d", most));
+	if (reads > (size_t)most)
+		FAIL(p, .kind = FINDING_COST, .rule = "load: the cache shields the store",
+			.expected = play_text(p, "at most %d reads of lin-kv for %s", most, during),
+			.seen = play_text(p, "%zu reads", reads), .hint = hint, .nodes = lane_bit(N1) | lane_bit(N2));
+}
+
+/* --- cache-aside, with one request at a time --- */
+
+static void play_store(struct play *p)
+{
+	begin(p);
+	for (int key = 0; key < KEYS - 1; key++)
+		ask(p, key % WEB_SERVERS, PUT, key);
+	for (int key = 0; key < KEYS; key++)
+		ask(p, (key + 1) % WEB_SERVERS, GET, key);
+	check_safety(p);
+}
+
+static void get_repeatedly(struct play *p, const char *hint)
+{
+	enum { GETS = 10 };
+	size_t before = store_reads(p);
+	for (int64_t key = 0; key < KEYS; key++)
+		for (int i = 0; i < GETS; i++) {
+			ask(p, i % WEB_SERVERS, GET, key);
+			play_for(p, GAP_MS);
+		}
+	need_store_reads(p, store_reads(p) - before, 2 * KEYS, play_text(p, "%d gets of %d keys", GETS * KEYS, KEYS), hint);
+}
+
+static void play_hit(struct play *p)
+{
+	begin(p);
+	for (int64_t key = 0; key < KEYS; key++)
+		ask(p, N1, PUT, key);
+	get_repeatedly(p, "does a web server fill the cache after a miss? Does the next get ask the same cache server?");
+}
+
+static void play_missing(struct play *p)
+{
+	begin(p);
+	get_repeatedly(p, "these keys have no value. Can your cache tell a cached null from a miss?");
+}
+
+static void play_invalidate(struct play *p)
+{
+	begin(p);
+	for (int i = 0; i < 2 * KEYS; i++) {
+		int writer = i / KEYS;
+		ask(p, N1, GET, i % KEYS);
+		ask(p, writer, PUT, i % KEYS);
+		ask(p, WEB_SERVERS - 1 - writer, GET, i % KEYS);
+	}
+	check_safety(p);
+}
+
+/* --- races --- */
+
+/* The store executes a request of n1, and its reply is held. */
+static const struct op *begin_slow_request(struct play *p, enum request type, int64_t key)
+{
+	hold(p, store(p), lane_bit(N1), HOLD_MS);
+	const struct op *op = send_request(p, N1, type, key);
+	play_for(p, STORE_MS + GAP_MS);
+	return op;
+}
+
+static void finish_slow_request(struct play *p, const struct op *op)
+{
+	if (op->status != OP_OK && op->answer.s)
+		state_of(p)->gave_up = op;
+	hold(p, store(p), lane_bit(N1), 0);
+	demand(p, op);
+	play_for(p, GAP_MS);
+}
+
+/* After a put, n2 misses too. n1's stale fill arrives while n2 still waits for the store. */
+static void overtake_with_second_miss(struct play *p, const struct op *slow)
+{
+	ask(p, N2, PUT, slow->key);
+	hold(p, store(p), lane_bit(N2), HOLD_MS);
+	const struct op *second = send_request(p, N2, GET, slow->key);
+	play_for(p, GAP_MS);
+	finish_slow_request(p, slow);
+	const struct op *third = send_request(p, N1, GET, slow->key);
+	play_for(p, GAP_MS);
+	hold(p, store(p), lane_bit(N2), 0);
+	demand(p, second);
+	demand(p, third);
+}
+
+static void play_stale_fill(struct play *p)
+{
+	begin(p);
+	ask(p, N2, PUT, 0);
+	const struct op *slow = begin_slow_request(p, GET, 0);
+	ask(p, N2, PUT, 0);
+	finish_slow_request(p, slow);
+	ask(p, N2, GET, 0);
+
+	overtake_with_second_miss(p, begin_slow_request(p, GET, 1));
+
+	/* A get that comes after the put must not share the store read that began before it. */
+	slow = begin_slow_request(p, GET, 2);
+	ask(p, N2, PUT, 2);
+	const struct op *later = send_request(p, N1, GET, 2);
+	play_for(p, GAP_MS);
+	finish_slow_request(p, slow);
+	demand(p, later);
+	check_safety(p);
+}
+
+static void play_order(struct play *p)
+{
+	begin(p);
+	/* A get runs from start to end before the put reaches the store. */
+	hold(p, lane_bit(N1), store(p), HOLD_MS);
+	const struct op *put = send_request(p, N1, PUT, 0);
+	play_for(p, GAP_MS);
+	const struct op *get = send_request(p, N2, GET, 0);
+	play_for(p, 3 * STORE_MS);
+	hold(p, lane_bit(N1), store(p), 0);
+	demand(p, get);
+	demand(p, put);
+	ask(p, N2, GET, 0);
+
+	/* The put that the store executes first finishes last. */
+	put = begin_slow_request(p, PUT, 1);
+	const struct op *second = send_request(p, N2, PUT, 1);
+	play_for(p, 3 * STORE_MS);
+	finish_slow_request(p, put);
+	demand(p, second);
+	ask(p, N2, GET, 1);
+
+	/* The invalidation is slower than the client's next get. */
+	ask(p, N2, GET, 2);
+	play_latency(p, lane_bit(N1), scene_all(p) & ~lane_bit(N1), 30, 0, DIST_CONSTANT);
+	ask(p, N1, PUT, 2);
+	ask(p, N2, GET, 2);
+	check_safety(p);
+}
+
+/* --- stampedes --- */
+
+static void play_stampede(struct play *p)
+{
+	size_t most = 0;
+	begin(p);
+	for (int round = 0; round < 3; round++) {
+		size_t before = store_reads(p);
+		get_concurrently(p, N1, 0, HERD);
+		play_for(p, 2 * STORE_MS);
+		most = store_reads(p) - before > most ? store_reads(p) - before : most;
+		ask(p, round % WEB_SERVERS, PUT, 0);
+	}
+	need_store_reads(p, most, WEB_SERVERS, play_text(p, "%d concurrent gets of one key", HERD),
+		"does every miss reach the store? While one web server holds the key's lease, the others should wait and ask again");
+}
+
+static void play_holder_crash(struct play *p)
+{
+	begin(p);
+	ask(p, N2, PUT, 0);
+	begin_slow_request(p, GET, 0);
+	scene_kill(p, lane_bit(N1));
+	size_t before = store_reads(p);
+	get_concurrently(p, N2, 0, HERD);
+	need_store_reads(p, store_reads(p) - before, WEB_SERVERS,
+		play_text(p, "%d concurrent gets of a key whose lease holder has crashed", HERD),
+		"when the lease expires, does exactly one of the waiting gets receive a new one? The others should keep waiting");
+}
+
+/* --- outages --- */
+
+/* Each cache server is down in turn. At the end all are, and the gutter too. */
+static void play_gutter(struct play *p)
+{
+	enum { OUTAGE_MS = 1000, MOST = 3 * WEB_SERVERS * KEYS };
+	size_t most = 0;
+	begin_with_outages(p);
+	for (int64_t key = 0; key < KEYS; key++)
+		ask(p, N1, PUT, key);
+	for (lane_set rest = cache_servers(p); rest; rest &= rest - 1) {
+		size_t before = store_reads(p);
+		scene_kill(p, lane_bit(lane_first(rest)));
+		play_workload(p, &(struct workload){ .clients = 2 * HERD, .duration_ms = OUTAGE_MS, .rate = 400, .next = next_get });
+		most = store_reads(p) - before > most ? store_reads(p) - before : most;
+		scene_start(p, lane_bit(lane_first(rest)));
+	}
+	for (size_t i = 0; i < history_count(play_history(p)); i++)
+		if (op_is_request(history_at(play_history(p), i)))
+			demand(p, history_at(play_history(p), i));
+	scene_kill(p, scene_all(p) & ~lane_bit(N1) & ~lane_bit(N2));
+	get_all_keys(p);
+	need_store_reads(p, most, MOST, play_text(p, "a second of gets of %d keys while a cache server is down", KEYS),
+		"where does a get go when its cache server does not answer? The gutter should cache those keys, with leases");
+}
+
+/* n2's invalidations miss the entries that n1 reads, and n1's miss those that n2 has put into the gutter. */
+static void play_partition_from_cache(struct play *p)
+{
+	const struct op *puts[KEYS];
+	begin_with_outages(p);
+	state_of(p)->keys = KEYS;
+	play_cut_one_way(p, lane_bit(N2), cache_servers(p));
+	get_all_keys(p);
+	for (int key = 0; key < KEYS; key++)
+		puts[key] = send_request(p, key / 2, PUT, key);
+	for (int key = 0; key < KEYS; key++)
+		demand(p, puts[key]);
+	for (int64_t until_ms = play_elapsed_ms(p) + STALE_MS; play_elapsed_ms(p) <= until_ms; play_for(p, GAP_MS))
+		get_all_keys(p);
+	get_all_keys(p);
+	check_safety(p);
+}
+
+/* The stale value reaches the cache so late that a TTL counted from the fill would exceed the bound. */
+static void play_late_fill(struct play *p)
+{
+	enum { DELAY_MS = 1200 };
+	begin_with_outages(p);
+	play_cut_one_way(p, lane_bit(N2), cache_servers(p));
+	const struct op *slow = begin_slow_request(p, GET, 0);
+	ask(p, N2, PUT, 0);
+	play_for(p, DELAY_MS);
+	finish_slow_request(p, slow);
+	play_for(p, STALE_MS - DELAY_MS);
+	ask(p, N1, GET, 0);
+	check_safety(p);
+}
+
+/* The cache servers are up whenever a web server needs them, so no get may be stale. */
+static void play_restart(struct play *p)
+{
+	begin(p);
+	const struct op *slow = begin_slow_request(p, GET, 0);
+	scene_kill(p, cache_servers(p));
+	scene_start(p, cache_servers(p));
+	overtake_with_second_miss(p, slow);
+	check_safety(p);
+}
+
+/* The quiet phase has outlasted every stale entry. */
+static void judge(struct play *p)
+{
+	if (day_is_whole(p)) {
+		get_all_keys(p);
+		ask(p, N1, PUT, 0);
+	}
+	check_safety(p);
+	need_odd_refused(p);
+}
+
+/* --- tables --- */
+
+static const struct call calls[] = {
+	{ "put {key:int value:int}", "put_ok {}", "sets a key in the store", NULL },
+	{ "get {key:int}", "get_ok {value?:any}", "returns the key's value, or null if it has none", NULL },
+	{ 0 },
+};
+
+static const char *why_no_herd_reply(struct play *p, const struct op *op)
+{
+	(void)p, (void)op;
+	return "does every waiting get ask again? A timer replaces an earlier one of the same name. Does a lease expire if "
+		"its holder never fills the entry?";
+}
+
+static const char *why_no_outage_reply(struct play *p, const struct op *op)
+{
+	if (op == state_of(p)->gave_up)
+		return "this test delays the store's reply. Does the web server wait 4 s for it? The SDK's default timeout is "
+			"shorter";
+	return "what does the web server do when a cache server does not answer? A get can use the gutter or the store, and a "
+		"put needs only the store. Is a get waiting for a lease that never expires?";
+}
+
+static const struct part
+	aside = { .id = "aside", .title = "cache-aside" },
+	race = { .id = "race", .title = "races and leases", .begin = begin_with_jitter, .next = next_request, .settle_ms = 1,
+		.judge = judge },
+	herd = { .id = "herd", .title = "stampedes", .unanswered = why_no_herd_reply },
+	outage = { .id = "outage", .title = "losing a cache server", .begin = begin_with_outages, .next = next_request,
+		.settle_ms = STALE_MS + GAP_MS, .unanswered = why_no_outage_reply, .judge = judge };
+
+#define IN(group) .part = &(group), .nodes = 5
+
+static const struct test tests[] = {
+	{ .id = "aside-store", .title = "values go to the store", .points = 6, IN(aside), .play = play_store },
+	{ .id = "aside-hit", .title = "repeated gets hit the cache", .points = 8, IN(aside), .play = play_hit },
+	{ .id = "aside-missing", .title = "a missing key is cached too", .points = 4, IN(aside), .play = play_missing },
+	{ .id = "aside-invalidate", .title = "a put invalidates the cached value", .points = 8, IN(aside),
+		.play = play_invalidate },
+	{ .id = "race-order", .title = "the steps of a put overlap other requests", .points = 8, IN(race),
+		.play = play_order },
+	{ .id = "race-fill", .title = "a slow get is overtaken by a put", .points = 12, IN(race), .play = play_stale_fill },
+	{ .id = "race-random", .title = "eight clients share two keys", .points = 6, IN(race),
+		.day = { .clients = 8, .rate = 200, .count = 200, .answered = 100 } },
+	{ .id = "herd-miss", .title = "twenty clients miss at once", .points = 10, IN(herd), .play = play_stampede },
+	{ .id = "herd-holder", .title = "the lease holder crashes", .points = 7, IN(herd), .play = play_holder_crash },
+	{ .id = "outage-gutter", .title = "a cache server crashes under load", .points = 8, IN(outage), .play = play_gutter },
+	{ .id = "outage-partition", .title = "invalidations cannot reach the cache", .points = 6, IN(outage),
+		.needs = MAY_MISS, .play = play_partition_from_cache },
+	{ .id = "outage-late", .title = "a late fill follows a lost invalidation", .points = 2, IN(outage),
+		.needs = MAY_MISS, .play = play_late_fill },
+	{ .id = "outage-restart", .title = "a lease outlives its cache server", .points = 3, IN(outage),
+		.play = play_restart },
+	{ .id = "outage-garbage", .title = "malformed requests are harmless", .points = 4, IN(outage),
+		.day = { .garbage = true, .answered = 100 } },
+	{ STORMS_OF(60), .points = 8, IN(outage),
+		.day = { .clients = 6, .rate = 50, .ms = 1500, .count = 200, .weather = "storm for 1500ms" },
+		.swarm = { .min_nodes = 4, .max_nodes = 5, .no_backoff = true } },
+	{ 0 },
+};
+
+const struct lab lab_cache = {
+	.id = "cache", .title = "cache-aside, leases and stampedes", .stage = 3, .kind = LAB_LINES,
+	.tests = tests, .calls = calls, .docker = true,
+};

@@ -1,0 +1,434 @@
+/* causal.c - a multi-leader key-value store with causal+ consistency, after COPS (Lloyd et al., 2011).
+ *
+ * Each node stands for one data centre. The messages between nodes and the clients' contexts are the learner's own, so
+ * the checks use only what clients see (parts/causal_rules.h). */
+#include "canon.h"
+#include "kit.h"
+#include "causal_rules.h"
+#include "scene.h"
+#include "swarm.h"
+
+enum {
+	KEYS = 4,
+	FIRST_VALUE = 100, /* so that a value does not look like a key in a verdict */
+	VISIBLE_MS = 3000, /* until a write that nothing holds back is visible on another node */
+	WATCH_MS = 1000,   /* two resend periods */
+	POLL_MS = 100,
+	CONTEXT_BYTES = 400,
+};
+enum request { WRITE, READ, REQUESTS };
+
+struct clients {
+	int64_t writes, keys; /* how many were used so far */
+	struct slice context[CLIENTS_MAX];
+	int node[CLIENTS_MAX];            /* 1 + the node that a roaming client uses; 0: none yet */
+	int reads_in_a_row[CLIENTS_MAX];
+};
+
+static const struct part leaders, conflict;
+
+static struct clients *clients_of(struct play *p)
+{
+	if (!play_data(p))
+		play_set_data(p, arena_zero(play_arena(p), sizeof(struct clients)));
+	return play_data(p);
+}
+
+static void check_safety(struct play *p)
+{
+	const struct part *part = play_test(p)->part;
+	need_causal_reads(p, part == &leaders || part == &conflict ? WITHIN_KEY : ACROSS_KEYS);
+}
+
+/* --- requests --- */
+
+/* Sets op->key and op->value. Values are distinct. On one node, the first is 0, which is easily taken for none. */
+static const char *request_body(struct play *p, struct op *op, enum request type, int64_t key)
+{
+	struct clients *c = clients_of(p);
+	struct slice context = c->context[op->client];
+	const char *rest = context.s ? play_text(p, ",\"context\":%.*s", SLICE_ARG(context)) : "";
+	c->keys = key < c->keys ? c->keys : key + 1;
+	op->key = key;
+	if (type == READ)
+		return play_text(p, "{\"type\":\"read\",\"key\":%lld%s}", (long long)key, rest);
+	op->value = c->writes++ || play_nodes(p) > 1 ? FIRST_VALUE + c->writes : 0;
+	return play_text(p, "{\"type\":\"write\",\"key\":%lld,\"value\":%lld%s}", (long long)key, (long long)op->value, rest);
+}
+
+static void keep_context(struct play *p, const struct op *op)
+{
+	struct slice context = op->status == OP_OK ? json_member(op->answer, "context") : SLICE_NONE;
+	if (context.s && op->client != 0)
+		clients_of(p)->context[op->client] = context;
+}
+
+/* Each key has one writer, so there are no conflicts. */
+static void next_own_key(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	enum request type = (enum request)rng_below(rng, REQUESTS);
+	int64_t any = (int64_t)rng_below(rng, (uint64_t)play_test(p)->day.clients);
+	(void)arg;
+	buf_str(body, request_body(p, op, type, type == WRITE ? op->client - 1 : any));
+}
+
+/* A client writes at least once in four requests, which lets its context shrink. */
+static void next_any_key(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	int *reads = &clients_of(p)->reads_in_a_row[op->client];
+	enum request type = rng_below(rng, 4) == 0 || *reads == 3 ? WRITE : READ;
+	(void)arg;
+	*reads = type == READ ? *reads + 1 : 0;
+	buf_str(body, request_body(p, op, type, (int64_t)rng_below(rng, KEYS)));
+}
+
+/* Odd clients move to a random node before every second request, on average. Even clients stay, and watch them. */
+static void next_roaming(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	static const unsigned weights[REQUESTS] = { [WRITE] = 2, [READ] = 3 };
+	int *node = &clients_of(p)->node[op->client];
+	enum request type = (enum request)swarm_operation(p, rng, weights, REQUESTS);
+	int64_t key = (int64_t)rng_below(rng, (uint64_t)swarm_range(p, "keys", 1, KEYS, 6));
+	int any = swarm_target(p, (int)rng_below(rng, (uint64_t)play_nodes(p)));
+	(void)arg;
+	if (rng_below(rng, 2) && op->client % 2 && !swarm_option(p, "sticky clients"))
+		*node = 1 + any;
+	op->node = *node ? *node - 1 : (op->client - 1) % play_nodes(p);
+	buf_str(body, request_body(p, op, type, key));
+}
+
+/* --- liveness --- */
+
+static struct op *send_request(struct play *p, int client, int node, enum request type, int64_t key)
+{
+	struct op fields = { .client = client };
+	struct op *op = play_send_body(p, client, node, slice_of(request_body(p, &fields, type, key)), 5000);
+	op->key = fields.key;
+	op->value = fields.value;
+	return op;
+}
+
+/* Waits for a request that must succeed. Safety is checked first, because a violation is often the cause. */
+static struct op *demand(struct play *p, struct op *op, const char *hint)
+{
+	play_wait(p, op);
+	need_keys(p, op);
+	keep_context(p, op);
+	if (op->status == OP_OK)
+		return op;
+	check_safety(p);
+	FAIL_OPS(p, OPS(op), .kind = FINDING_LIVENESS, .rule = play_text(p, "a node answers %s", op->f),
+		.expected = play_text(p, "%s_ok within 5 s, because the node has or can get all that this client has seen", op->f),
+		.seen = say_answer(p, op), .hint = hint);
+}
+
+/* A request of a client that has used no other node. */
+static struct op *ask(struct play *p, int client, int node, enum request type, int64_t key)
+{
+	return demand(p, send_request(p, client, node, type, key), "can the node answer from its own state alone, even during "
+		"a partition? After a restart, does it still have every write that it had served?");
+}
+
+static bool same_value(struct slice a, struct slice b)
+{
+	struct slice x = json_member(a, "value"), y = json_member(b, "value");
+	return json_same(x.s ? x : SLICE("null"), y.s ? y : SLICE("null"));
+}
+
+/* The first read of the key that differs from n1's, or NULL. */
+static const struct op *find_divergence(struct play *p, int64_t key, struct op **at_first)
+{
+	*at_first = ask(p, 0, 0, READ, key);
+	for (int node = 1; node < play_nodes(p); node++) {
+		const struct op *read = ask(p, 0, node, READ, key);
+		if (!same_value(read->answer, (*at_first)->answer))
+			return read;
+	}
+	return NULL;
+}
+
+static const char *why_diverged(struct play *p)
+{
+	if (play_test(p)->part == &leaders)
+		return "does a node resend each of its writes until every other node has saved it, even after a restart? Can an old "
+			"write that arrives late replace a newer one?";
+	if (play_test(p)->part == &conflict)
+		return "do all nodes pick the same winner, in whatever order the writes arrive? Compare versions, and break a tie by "
+			"the node's name";
+	return "is a write still held back, or was a held write lost in a restart? Check the held writes again whenever one "
+		"becomes visible. If none is held, compare the versions of these two values";
+}
+
+static void need_convergence(struct play *p)
+{
+	int64_t deadline_ms = play_elapsed_ms(p) + VISIBLE_MS + swarm_recovery_ms(p);
+	for (int64_t key = 0; key < clients_of(p)->keys; key++) {
+		struct op *at_first;
+		const struct op *read;
+		bool late = play_elapsed_ms(p) >= deadline_ms;
+		for (; (read = find_divergence(p, key, &at_first)) && !late; late = play_elapsed_ms(p) >= deadline_ms)
+			play_for(p, 2 * POLL_MS);
+		at_first->final = !read;
+		if (!read)
+			continue;
+		check_safety(p);
+		FAIL_OPS(p, OPS(at_first, read), .kind = FINDING_LIVENESS, .rule = "convergence: all nodes reach the same values",
+			.expected = play_text(p, "the same value for key %lld on every node, 3 s after the last write and fault",
+				(long long)key),
+			.seen = play_text(p, "%s, but %s", say_answer(p, at_first), say_answer(p, read)), .hint = why_diverged(p));
+	}
+}
+
+static void judge(struct play *p)
+{
+	if (day_is_whole(p))
+		need_convergence(p);
+	check_safety(p);
+	need_odd_refused(p);
+}
+
+static void judge_context_size(struct play *p)
+{
+	size_t most = 0;
+	judge(p);
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		size_t bytes = json_member(history_at(play_history(p), i)->request, "context").n;
+		most = bytes > most ? bytes : most;
+	}
+	need_at_most(p, "largest context", (double)most, CONTEXT_BYTES, "bytes",
+		"a write depends on everything in its context. Which of those entries does the client still need afterwards?");
+}
+
+/* --- scripts, in which client 1 uses n1, and so on --- */
+
+static void write_own_keys(struct play *p, lane_set at, int64_t n)
+{
+	for (; at; at &= at - 1)
+		for (int64_t i = 0; i < n; i++)
+			ask(p, lane_first(at) + 1, lane_first(at), WRITE, lane_first(at));
+}
+
+static void write_same_key(struct play *p, lane_set at, int64_t n)
+{
+	for (; at; at &= at - 1)
+		for (int64_t i = 0; i < n; i++)
+			ask(p, lane_first(at) + 1, lane_first(at), WRITE, 0);
+}
+
+static void read_all_keys(struct play *p, lane_set at, int64_t unused)
+{
+	(void)unused;
+	for (; at; at &= at - 1)
+		for (int64_t key = 0; key < clients_of(p)->keys; key++)
+			ask(p, lane_first(at) + 1, lane_first(at), READ, key);
+}
+
+static void converge(struct play *p, lane_set unused, int64_t none)
+{
+	(void)unused, (void)none;
+	need_convergence(p);
+}
+
+static void play_script(struct play *p)
+{
+	static const struct scene_word words[] = {
+		{ .name = "write", .act = write_own_keys }, { .name = "clash", .act = write_same_key },
+		{ .name = "read", .act = read_all_keys }, { .name = "converge", .act = converge }, { 0 },
+	};
+	scene_play(p, play_test(p)->script, words);
+	check_safety(p);
+}
+
+/* --- dependencies: n3 hears of an effect from n2, but is partitioned from n1, which has the cause --- */
+
+enum { N1, N2, N3 };
+enum { PHOTO, ALBUM, COMMENT };
+enum { ALICE = 1, BOB, CAROL, DAVE, ERIN };
+
+/* The client reads until it sees the write. */
+static void await_write(struct play *p, int client, int node, const struct op *write, const char *hint)
+{
+	int64_t deadline_ms = play_elapsed_ms(p) + VISIBLE_MS;
+	const struct op *read;
+	for (bool late = false;; late = play_elapsed_ms(p) >= deadline_ms) {
+		read = ask(p, client, node, READ, write->key);
+		if (same_value(read->answer, write->request))
+			return;
+		if (late)
+			break;
+		play_for(p, POLL_MS);
+	}
+	check_safety(p);
+	FAIL_OPS(p, OPS(write, read), .kind = FINDING_LIVENESS, .rule = "visibility: a write waits only for its dependencies",
+		.expected = play_text(p, "%s shows key %lld = %lld within 3 s: it can reach %s, and lacks none of that write's "
+			"dependencies", play_node_name(p, node), (long long)write->key, (long long)write->value,
+			play_node_name(p, write->node)),
+		.seen = say_answer(p, read), .hint = hint);
+}
+
+#define UNDELIVERED "was the write sent to this node? If so, which dependency is it held back for?"
+
+/* Alice uploads a photo at n1. Bob sees it at n2, and adds it to an album. */
+static const struct op *add_photo_to_album(struct play *p)
+{
+	await_write(p, BOB, N2, ask(p, ALICE, N1, WRITE, PHOTO), UNDELIVERED);
+	return ask(p, BOB, N2, WRITE, ALBUM);
+}
+
+/* Carol reads the effects before their causes, at n3. */
+static void watch(struct play *p)
+{
+	for (int64_t ms = 0; ms <= WATCH_MS; ms += 2 * POLL_MS) {
+		play_for(p, ms ? 2 * POLL_MS : 0);
+		for (int64_t key = COMMENT; key >= PHOTO; key--)
+			ask(p, CAROL, N3, READ, key);
+	}
+}
+
+static void separate_n1_from_n3(struct play *p)
+{
+	scene_star(p, N2, lane_bit(N1) | lane_bit(N3));
+}
+
+static void heal_and_judge(struct play *p)
+{
+	play_heal(p);
+	judge(p);
+}
+
+/* In the second round, n3 has an older photo, and Bob's comment depends on the new one only through his own write. */
+static void play_album(struct play *p)
+{
+	for (int round = 0; round < 2; round++) {
+		separate_n1_from_n3(p);
+		add_photo_to_album(p);
+		if (round == 1)
+			ask(p, BOB, N2, WRITE, COMMENT);
+		watch(p);
+		play_heal(p);
+		need_convergence(p);
+	}
+	check_safety(p);
+}
+
+/* n3 has a higher version of the album, which says nothing about the photo that Bob's version depends on. */
+static void play_overwritten(struct play *p)
+{
+	scene_alone(p, lane_bit(N3));
+	await_write(p, DAVE, N2, add_photo_to_album(p), UNDELIVERED);
+	ask(p, DAVE, N2, WRITE, COMMENT);
+	for (int i = 0; i < 8; i++)
+		ask(p, ERIN, N3, WRITE, ALBUM);
+	separate_n1_from_n3(p);
+	watch(p);
+	heal_and_judge(p);
+}
+
+static void play_independent(struct play *p)
+{
+	separate_n1_from_n3(p);
+	add_photo_to_album(p);
+	await_write(p, CAROL, N3, ask(p, DAVE, N2, WRITE, COMMENT),
+		"this client had read nothing. Does its write depend on everything that its node had seen, or queue behind another "
+		"write that is held back?");
+	heal_and_judge(p);
+}
+
+static void play_restart(struct play *p)
+{
+	separate_n1_from_n3(p);
+	add_photo_to_album(p);
+	watch(p);
+	scene_kill(p, lane_bit(N3));
+	scene_start(p, lane_bit(N3));
+	watch(p);
+	heal_and_judge(p);
+}
+
+#define NOT_WOKEN "a request must be answered once its context is visible on this node. What wakes it up?"
+
+/* Alice and Bob move to n3. No other request arrives while theirs wait, so only replication can release them. */
+static void play_move(struct play *p)
+{
+	separate_n1_from_n3(p);
+	add_photo_to_album(p);
+	struct op *read = send_request(p, ALICE, N3, READ, PHOTO), *write = send_request(p, BOB, N3, WRITE, COMMENT);
+	watch(p);
+	play_heal(p);
+	demand(p, read, NOT_WOKEN);
+	demand(p, write, NOT_WOKEN);
+	judge(p);
+}
+
+/* --- tables --- */
+
+static const struct call calls[] = {
+	{ "write {key:int value:int context?:any}", "write_ok {context?:any}", "sets a key. Every node accepts it", NULL },
+	{ "read {key:int context?:any}", "read_ok {value?:any context?:any}",
+		"returns the key's value, or null if it has none", NULL },
+	{ 0 },
+};
+
+static const char *why_no_roaming_reply(struct play *p, const struct op *op)
+{
+	(void)p;
+	return json_member(op->request, "context").s ? NOT_WOKEN : NULL;
+}
+
+#define CLIENTS(generator) .next = (generator), .each = keep_context, .settle_ms = 1
+static const struct part
+	leaders = { .id = "leaders", .title = "multi-leader replication", CLIENTS(next_own_key), .judge = judge },
+	conflict = { .id = "conflict", .title = "last writer wins", CLIENTS(next_any_key), .judge = judge },
+	deps = { .id = "deps", .title = "explicit dependencies", CLIENTS(next_any_key), .judge = judge_context_size },
+	roam = { .id = "roam", .title = "clients that move", CLIENTS(next_roaming), .judge = judge,
+		.unanswered = why_no_roaming_reply };
+
+#define SCRIPT .play = play_script, .script
+#define BAD_NETWORK "loss nodes > nodes 30%; duplicate nodes > nodes 30%; reorder nodes > nodes 50%"
+
+static const struct test tests[] = {
+	{ .id = "leaders-one", .title = "one node stores values", .points = 4, .nodes = 1, .part = &leaders,
+		.day = { .clients = 4, .count = 40, .answered = 100 } },
+	{ .id = "leaders-copy", .title = "every node takes writes, on a bad network", .points = 8, .nodes = 3,
+		.part = &leaders, .needs = NEEDS_BITE, .day = { .clients = 6, .node = OWN_NODE, .rate = 300, .count = 200,
+		.answered = 100, .linger_ms = 100, .weather = BAD_NETWORK } },
+	{ .id = "leaders-partition", .title = "no request waits for another node", .points = 6, .nodes = 3, .part = &leaders,
+		SCRIPT = "write all 2; converge; alone all; write all 30; read all; for 2000; heal; converge" },
+	{ .id = "leaders-restart", .title = "nodes restart before they have replicated", .points = 7, .nodes = 3,
+		.part = &leaders, .needs = MAY_MISS, SCRIPT = "write all 3; converge; read all; alone all; kill all; start all; "
+			"read all; write all 2; kill all; start all; read all; heal; converge; "
+			"kill n2; write n1 2; start n2; write n2 1; converge" },
+	{ .id = "conflict-concurrent", .title = "partitioned nodes write the same key", .points = 10, .nodes = 3,
+		.part = &conflict, .needs = MAY_MISS, SCRIPT = "2 x (alone all; clash all 1; heal; converge); "
+			"a = 1 of all; clash a 6; converge; read all; b = 1 of all-a; clash b 1; converge" },
+	{ .id = "conflict-clocks", .title = "wall clocks disagree and jump", .points = 10, .nodes = 3, .part = &conflict,
+		.clocks = { .skew_ms = 5000 }, .day = { .clients = 6, .node = OWN_NODE, .rate = 150, .count = 250, .answered = 100,
+		.weather = "latency nodes > nodes 20ms" } },
+	{ .id = "deps-album", .title = "an effect arrives before its cause", .points = 10, .nodes = 3, .part = &deps,
+		.needs = MAY_MISS, .play = play_album },
+	{ .id = "deps-overwritten", .title = "a dependency loses a conflict", .points = 6, .nodes = 3, .part = &deps,
+		.needs = MAY_MISS, .play = play_overwritten },
+	{ .id = "deps-independent", .title = "an unrelated write is not held back", .points = 6, .nodes = 3, .part = &deps,
+		.needs = MAY_MISS, .play = play_independent },
+	{ .id = "deps-restart", .title = "a node restarts while it holds a write", .points = 5, .nodes = 3, .part = &deps,
+		.needs = MAY_MISS, .play = play_restart },
+	{ .id = "deps-nearest", .title = "contexts stay small in long sessions", .points = 6, .nodes = 3, .part = &deps,
+		.day = { .clients = 3, .node = OWN_NODE, .rate = 400, .count = 450, .answered = 100,
+		.weather = "latency nodes > nodes 10ms; latency n1 > n3 80ms; reorder nodes > nodes 30%" } },
+	{ .id = "roam-partition", .title = "clients move to a node that lacks their writes", .points = 4, .nodes = 3,
+		.part = &roam, .needs = MAY_MISS, .play = play_move },
+	{ .id = "roam-lag", .title = "clients move between lagging nodes", .points = 6, .nodes = 3, .part = &roam,
+		.day = { .clients = 8, .rate = 300, .count = 400, .answered = 100,
+		.weather = "latency nodes > nodes 10ms; latency n1 > n3 150ms; 300ms cut n2 > n1 for 400ms" } },
+	{ .id = "roam-garbage", .title = "malformed requests are harmless", .points = 4, .nodes = 3, .part = &roam,
+		.day = { .garbage = true, .answered = 100 } },
+	{ STORMS_OF(50), .points = 8, .nodes = 3, .part = &roam, .clocks = { .skew_ms = 5000 },
+		.day = { .clients = 6, .rate = 60, .ms = 1500, .count = 250, .weather = "storm for 1500ms" },
+		.swarm = { .min_nodes = 2, .max_nodes = 4, .no_backoff = true } },
+	{ 0 },
+};
+
+const struct lab lab_causal = {
+	.id = "causal", .title = "multi-leader replication and causal consistency", .stage = 3, .kind = LAB_LINES,
+	.tests = tests, .calls = calls, .docker = true,
+};

@@ -1,0 +1,384 @@
+/* codec.c - binary encodings: varints, Protobuf, Avro, and schema evolution during a rolling upgrade.
+ *
+ * Nodes send no messages to each other. The clients play the database: they hand a node the bytes that other versions
+ * wrote. A node's only state is its schema version, which must survive a crash. */
+#include "kit.h"
+#include "codec_checks.h"
+#include "swarm.h"
+
+enum { SMALL_REQUESTS = 8, SIZE_RECORDS = 40, ROLLING_RECORDS = 2 };
+
+#define ACCOUNT "id:int name:text balance:int changes:[int]"
+#define MALFORMED "12: malformed input"
+static const struct call calls[] = {
+	{ "varint_encode {value:int zigzag:bool}", "varint_encode_ok {hex:text}", "writes a varint", MALFORMED },
+	{ "varint_decode {hex:text zigzag:bool}", "varint_decode_ok {value:int}", "reads one varint", MALFORMED },
+	{ "proto_encode {" ACCOUNT "}", "proto_encode_ok {hex:text}", "writes an account in Protobuf", NULL },
+	{ "proto_decode {hex:text}", "proto_decode_ok {" ACCOUNT "}", "reads an account", MALFORMED },
+	{ "deposit {hex:text amount:int}", "deposit_ok {hex:text}",
+		"adds the amount to a Protobuf account's balance, and appends it to the changes", MALFORMED },
+	{ "upgrade {}", "upgrade_ok {}", "switches this node to version 2, permanently", NULL },
+	{ "get_email {hex:text}", "get_email_ok {email:text}", "returns a Protobuf account's email address",
+		"22: the node runs version 1" },
+	{ "set_email {hex:text email:text}", "set_email_ok {hex:text}", "sets a Protobuf account's email address",
+		"22: the node runs version 1" },
+	{ "avro_encode {" ACCOUNT "}", "avro_encode_ok {hex:text}", "writes an account in Avro", NULL },
+	{ "avro_decode {hex:text writer?:[{text}]}", "avro_decode_ok {" ACCOUNT "}", "reads an account", MALFORMED },
+	{ 0 },
+};
+
+/* --- requests --- */
+
+/* A request under construction. Each generator below writes the body without its closing brace. */
+struct request {
+	struct play *p;
+	struct rng *rng;
+	struct buf *body;
+	struct expectation *e;
+	struct buf bytes; /* becomes e->bytes */
+	bool small;
+};
+
+static struct request request_begin(struct play *p, struct rng *rng, struct buf *body)
+{
+	struct request r = { p, rng, body, arena_zero(play_arena(p), sizeof *r.e), BUF_EMPTY,
+		history_count(play_history(p)) < SMALL_REQUESTS && !play_test(p)->storms };
+	r.e->account = sample_account(rng, r.small);
+	buf_cstr(&r.bytes);
+	return r;
+}
+
+static struct expectation *request_end(struct request *r)
+{
+	buf_char(r->body, '}');
+	r->e->bytes = arena_copy(play_arena(r->p), buf_as_slice(&r->bytes));
+	buf_done(&r->bytes);
+	return r->e;
+}
+
+/* Sends the request from a play, and checks the reply. */
+static const struct op *request_ask(struct request *r, int node)
+{
+	struct expectation *e = request_end(r);
+	struct op *op = play_send(r->p, node, "%s", buf_cstr(r->body));
+	buf_done(r->body);
+	op->data = e;
+	play_wait(r->p, op);
+	need_keys(r->p, op);
+	codec_check_reply(r->p, op);
+	if (op_is_owed(r->p, op))
+		need_answer(r->p, op);
+	return op;
+}
+
+static void with_bytes(struct request *r, const char *type)
+{
+	const char *hex = hex_encode(play_arena(r->p), buf_as_slice(&r->bytes));
+	buf_printf(r->body, "{\"type\":\"%s\",\"hex\":\"%s\"", type, hex);
+}
+
+static void with_account(struct request *r, const char *type)
+{
+	buf_printf(r->body, "{\"type\":\"%s\",", type);
+	account_print(r->body, &r->e->account);
+}
+
+static void varint(struct request *r, bool encodes, bool zigzag)
+{
+	int64_t n = r->e->number = sample_number(r->rng, zigzag, r->small);
+	r->e->zigzag = zigzag;
+	varint_encode(&r->bytes, zigzag ? zigzag_encode(n) : (uint64_t)n);
+	if (encodes) {
+		buf_printf(r->body, "{\"type\":\"varint_encode\",\"value\":%lld", (long long)n);
+	} else {
+		with_bytes(r, "varint_decode");
+		r->e->hint = zigzag ? "do you undo ZigZag after you read the varint? Odd values are negative numbers" :
+			"does byte i contribute its lowest 7 bits, shifted left by 7 * i? The result can exceed 32 bits";
+	}
+	buf_printf(r->body, ",\"zigzag\":%s", zigzag ? "true" : "false");
+}
+
+static void unsigned_varint(struct request *r) { varint(r, rng_below(r->rng, 2), false); }
+static void signed_varint(struct request *r) { varint(r, rng_below(r->rng, 2), true); }
+
+static void to_proto(struct request *r)
+{
+	proto_encode(&r->bytes, &r->e->account, NULL);
+	with_account(r, "proto_encode");
+}
+
+static void from_proto(struct request *r)
+{
+	proto_encode(&r->bytes, &r->e->account, NULL);
+	with_bytes(r, "proto_decode");
+	r->e->hint = "do you undo ZigZag for sint64 fields only, decode strings as UTF-8, and give a missing field "
+		"its default?";
+}
+
+static void from_any_proto(struct request *r)
+{
+	proto_encode(&r->bytes, &r->e->account, r->rng);
+	with_bytes(r, "proto_decode");
+	r->e->hint = "fields can come in any order. Does the last value of a field win? Do you collect the changes from "
+		"every occurrence, packed or not?";
+}
+
+/* Bytes from a writer with version 2 of the schema, or a later one. */
+static void write_newer_proto(struct request *r)
+{
+	if (rng_below(r->rng, 2))
+		r->e->account.email = sample_email(r->rng);
+	if (rng_below(r->rng, 4))
+		sample_unknown_fields(r->rng, play_arena(r->p), &r->e->account);
+	proto_encode(&r->bytes, &r->e->account, r->small ? NULL : r->rng);
+}
+
+static const char SKIP_HINT[] = "do you skip an unknown field by its wire type (0, 1, 2 or 5)? A tag can be "
+	"longer than one byte";
+
+static void ask_decode(struct request *r)
+{
+	with_bytes(r, "proto_decode");
+	r->e->hint = SKIP_HINT;
+}
+
+static void ask_deposit(struct request *r)
+{
+	struct account *a = &r->e->account;
+	int64_t amount = sample_number(r->rng, true, true);
+	r->e->hint = SKIP_HINT;
+	with_bytes(r, "deposit");
+	buf_printf(r->body, ",\"amount\":%lld", (long long)amount);
+	a->balance += amount;
+	a->changes[a->changes_n++] = amount;
+}
+
+static void ask_get_email(struct request *r)
+{
+	with_bytes(r, "get_email");
+}
+
+static void ask_set_email(struct request *r)
+{
+	r->e->account.email = sample_email(r->rng);
+	with_bytes(r, "set_email");
+	buf_printf(r->body, ",\"email\":\"%.*s\"", SLICE_ARG(r->e->account.email));
+}
+
+static void from_newer_proto(struct request *r)
+{
+	write_newer_proto(r);
+	(rng_below(r->rng, 3) ? ask_deposit : ask_decode)(r);
+}
+
+static void upgrade_or_email(struct request *r)
+{
+	if (rng_below(r->rng, 6) == 0) {
+		buf_str(r->body, "{\"type\":\"upgrade\"");
+		return;
+	}
+	write_newer_proto(r);
+	(rng_below(r->rng, 2) ? ask_set_email : ask_get_email)(r);
+}
+
+static void to_avro(struct request *r)
+{
+	avro_encode(&r->bytes, &r->e->account, &AVRO_READER, NULL);
+	with_account(r, "avro_encode");
+}
+
+static void from_avro(struct request *r)
+{
+	avro_encode(&r->bytes, &r->e->account, &AVRO_READER, r->small ? NULL : r->rng);
+	with_bytes(r, "avro_decode");
+	r->e->hint = "do you read blocks until the count 0, and the size that follows a negative count? Every long "
+		"uses ZigZag";
+}
+
+static void from_other_avro(struct request *r)
+{
+	struct avro_schema writer = sample_writer(r->rng, &r->e->account);
+	avro_encode(&r->bytes, &r->e->account, &writer, r->rng);
+	with_bytes(r, "avro_decode");
+	buf_str(r->body, ",\"writer\":");
+	avro_schema_print(r->body, &writer);
+	r->e->hint = "do you read every field of the writer's schema, in its order? Do the fields that it lacks get the "
+		"reader's defaults?";
+}
+
+#define HEX(type, hex) "{\"type\":\"" type "\",\"hex\":\"" hex "\""
+#define PLAIN_VARINT(hex) HEX("varint_decode", hex) ",\"zigzag\":false"
+#define WRITER(hex, name, type) HEX("avro_decode", hex) ",\"writer\":[{\"name\":\"" name "\",\"type\":\"" type "\"}]"
+static void malformed(struct request *r)
+{
+	static const struct { const char *body, *why; } cases[] = {
+		{ "{\"type\":\"varint_encode\",\"value\":-1,\"zigzag\":false", "a negative value needs ZigZag" },
+		{ PLAIN_VARINT("zz"), "the string is not hex" },
+		{ PLAIN_VARINT("015"), "the number of hex digits is odd" },
+		{ PLAIN_VARINT("96"), "the bytes end in the middle of the varint" },
+		{ PLAIN_VARINT("0101"), "a byte is left over after the varint" },
+		{ PLAIN_VARINT("8080808080808080808000"), "the varint is longer than 10 bytes" },
+		{ HEX("proto_decode", "0001"), "a tag has the field number 0" },
+		{ HEX("proto_decode", "08012e00"), "a tag has the wire type 6" },
+		{ HEX("proto_decode", "2201800801"), "the packed field ends in the middle of a varint" },
+		{ HEX("proto_decode", "12ffffffff0761"), "the string's length exceeds the bytes that are left" },
+		{ HEX("deposit", "08012d010203") ",\"amount\":1", "a field of wire type 5 has only 3 bytes" },
+		{ HEX("avro_decode", "02010000"), "the string's length is negative" },
+		{ HEX("avro_decode", "0200000000"), "a byte is left over after the record" },
+		{ WRITER("02", "balance", "long"), "the writer has no id, and the reader has no default for it" },
+		{ WRITER("0261", "id", "string"), "the writer's id is a string, and the reader's is a long" },
+	};
+	size_t pick = rng_below(r->rng, ARRAY_LEN(cases));
+	buf_str(r->body, cases[pick].body);
+	r->e->malformed = cases[pick].why;
+}
+
+/* Protobuf that is cut between two fields is still valid, so this cuts inside the last one. */
+static void truncated(struct request *r)
+{
+	bool is_avro = rng_below(r->rng, 2);
+	r->e->account.name = SLICE("rent");
+	if (is_avro)
+		avro_encode(&r->bytes, &r->e->account, &AVRO_READER, NULL);
+	else
+		proto_encode(&r->bytes, &r->e->account, NULL);
+	r->bytes.n = is_avro ? rng_below(r->rng, r->bytes.n) : r->bytes.n - 1;
+	with_bytes(r, is_avro ? "avro_decode" : "proto_decode");
+	r->e->malformed = "the bytes end in the middle of the record";
+}
+
+/* --- workloads --- */
+
+typedef void generator(struct request *);
+enum { GENERATORS_MAX = 12 };
+
+/* The last row is for storms and scenarios. */
+static const struct workload_mix {
+	const char *test;
+	generator *generators[GENERATORS_MAX + 1];
+} mixes[] = {
+	{ "varint-plain", { unsigned_varint } },
+	{ "varint-zigzag", { signed_varint } },
+	{ "proto-encode", { to_proto } },
+	{ "proto-decode", { from_proto } },
+	{ "proto-variants", { from_any_proto } },
+	{ "evolve-unknown", { from_newer_proto } },
+	{ "avro-record", { to_avro, from_avro } },
+	{ "avro-resolve", { from_other_avro } },
+	{ "garbage", { malformed, malformed, malformed, truncated, from_proto } },
+	{ NULL, { unsigned_varint, signed_varint, to_proto, from_any_proto, from_newer_proto, upgrade_or_email,
+		upgrade_or_email, to_avro, from_avro, from_other_avro, malformed, truncated } },
+};
+
+static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	const struct workload_mix *mix = mixes;
+	unsigned weights[GENERATORS_MAX];
+	int n = 0;
+	(void)arg;
+	while (mix->test && strcmp(mix->test, play_test(p)->id) != 0)
+		mix++;
+	while (mix->generators[n])
+		weights[n++] = 1;
+	struct request r = request_begin(p, rng, body);
+	mix->generators[swarm_operation(p, rng, weights, n)](&r);
+	op->data = request_end(&r);
+}
+
+/* The same records in both formats. */
+static void play_sizes(struct play *p)
+{
+	for (int i = 0; i < SIZE_RECORDS; i++) {
+		struct account account = sample_account(play_rng(p), i % 4 != 3);
+		for (int is_avro = 0; is_avro < 2; is_avro++) {
+			struct buf body = BUF_EMPTY;
+			struct request r = request_begin(p, play_rng(p), &body);
+			r.e->account = account;
+			(is_avro ? to_avro : to_proto)(&r);
+			request_ask(&r, 0);
+		}
+	}
+	codec_need_compact(p);
+}
+
+/* A row of the database: the bytes that a node wrote last, and what they mean. */
+struct row {
+	struct slice bytes;
+	struct account account;
+};
+
+static void visit(struct play *p, struct row *row, int node, generator *ask)
+{
+	struct buf body = BUF_EMPTY;
+	struct request r = request_begin(p, play_rng(p), &body);
+	r.e->account = row->account;
+	buf_slice(&r.bytes, row->bytes);
+	ask(&r);
+	const struct op *op = request_ask(&r, node);
+	if (op->status == OP_OK && ask != ask_get_email)
+		*row = (struct row){ codec_reply_bytes(p, op), r.e->account };
+}
+
+/* Upgrades and restarts one node at a time. After each, every node updates the same rows. */
+static void play_rolling_upgrade(struct play *p)
+{
+	struct row rows[ROLLING_RECORDS];
+	for (size_t i = 0; i < ROLLING_RECORDS; i++) {
+		struct buf bytes = BUF_EMPTY;
+		rows[i].account = sample_account(play_rng(p), true);
+		if (i > 0)
+			sample_unknown_fields(play_rng(p), play_arena(p), &rows[i].account);
+		proto_encode(&bytes, &rows[i].account, NULL);
+		rows[i].bytes = arena_copy(play_arena(p), buf_as_slice(&bytes));
+		buf_done(&bytes);
+	}
+	for (int upgraded = 0; upgraded < play_nodes(p); upgraded++) {
+		play_need_answer(p, play_ask(p, upgraded, "{\"type\":\"upgrade\"}"));
+		play_kill(p, upgraded);
+		play_start(p, upgraded);
+		for (size_t i = 0; i < ROLLING_RECORDS; i++)
+			for (int node = 0; node < play_nodes(p); node++) {
+				visit(p, &rows[i], node, ask_get_email);
+				visit(p, &rows[i], node, ask_set_email);
+				visit(p, &rows[i], node, ask_deposit);
+			}
+	}
+}
+
+/* --- tests --- */
+
+#define PART(name, says) .id = (name), .title = (says), .next = next_request, .each = codec_check_reply, .settle_ms = 1
+static const struct part varints = { PART("varint", "variable-length integers") },
+	proto = { PART("proto", "Protocol Buffers") },
+	evolve = { PART("evolve", "schema evolution") },
+	avro = { PART("avro", "Avro") },
+	robust = { PART("robust", "malformed input and crashes"), .judge = need_odd_refused };
+
+#define ONE_NODE(in, requests) .part = &(in), .nodes = 1, .day = { .clients = 1, .count = (requests), .answered = 100 }
+
+static const struct test tests[] = {
+	{ .id = "varint-plain", .title = "unsigned integers", .points = 5, ONE_NODE(varints, 120) },
+	{ .id = "varint-zigzag", .title = "signed integers", .points = 10, ONE_NODE(varints, 120) },
+	{ .id = "proto-encode", .title = "writes an account", .points = 10, ONE_NODE(proto, 100) },
+	{ .id = "proto-decode", .title = "reads an account", .points = 10, ONE_NODE(proto, 100) },
+	{ .id = "proto-variants", .title = "reads every valid encoding", .points = 10, ONE_NODE(proto, 100) },
+	{ .id = "evolve-unknown", .title = "unknown fields survive an update", .points = 10, ONE_NODE(evolve, 120) },
+	{ .id = "evolve-rolling", .title = "a rolling upgrade loses no data", .points = 10, .part = &evolve, .nodes = 3,
+		.play = play_rolling_upgrade },
+	{ .id = "avro-record", .title = "writes and reads an account", .points = 10, ONE_NODE(avro, 160) },
+	{ .id = "avro-resolve", .title = "reads data of other schemas", .points = 10, ONE_NODE(avro, 100) },
+	{ .id = "avro-size", .title = "sizes in JSON, Protobuf and Avro", .points = 5, .kind = TEST_EFFICIENCY,
+		.part = &avro, .nodes = 1, .play = play_sizes },
+	{ .id = "garbage", .title = "malformed input gets error 12", .points = 5, .part = &robust, .nodes = 1,
+		.day = { .garbage = true, .answered = 100 } },
+	{ STORMS_OF(20), .points = 5, .part = &robust, .nodes = 3,
+		.day = { .node = ANY_NODE, .rate = 80, .ms = 1500, .answer_ms = 1000, .answered = 100,
+			.weather = "storm for 1500ms" },
+		.swarm = { .min_nodes = 1, .without = SWARM_ALL & ~(SWARM_CRASH | SWARM_PAUSE), .longest_ms = 2000 } },
+	{ 0 },
+};
+
+const struct lab lab_codec = {
+	.id = "codec", .title = "binary formats and schema evolution", .stage = 2, .kind = LAB_LINES, .tests = tests,
+	.calls = calls, .docker = true,
+};

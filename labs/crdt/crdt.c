@@ -1,0 +1,144 @@
+/* crdt.c - six conflict-free replicated data types (Shapiro et al. 2011; Roh et al. 2011).
+ *
+ * Each test's configuration names one type. The grader sees only requests and replies, so state-based, delta-based and
+ * operation-based designs all pass. Every node must answer on its own, and no node crashes. */
+#include "calls.h"
+#include "counter_workload.h"
+#include "crdt.h"
+#include "set_workload.h"
+#include "swarm.h"
+#include "validation.h"
+
+static const struct call calls[] = {
+	{ "add {element?:int delta?:int}", "add_ok {}", "adds an element to a set, or a delta to a counter", NULL },
+	{ "read {}", "read_ok {value:any}", "returns this replica's value", NULL },
+	{ "write {value:int}", "write_ok {}", "sets the register", NULL },
+	{ "remove {element:int}", "remove_ok {}", "removes an element from the set, if it is there", NULL },
+	{ "insert {index:int word:text}", "insert_ok {value:[text]}", "inserts a word, and returns the new text", NULL },
+	{ "delete {index:int}", "delete_ok {word?:any value:[text]}", "deletes a word, and returns it and the new text",
+		NULL },
+	{ 0 },
+};
+
+/* --- G-Set --- */
+
+/* One malformed message has a valid element 1 beside a bad delta, so a node may accept it. */
+static void begin_gset(struct play *p)
+{
+	g_set_begin(p);
+	if (play_test(p)->day.garbage)
+		need_answer(p, play_ask(p, 0, "{\"type\":\"add\",\"element\":1}"));
+}
+
+/* Maelstrom never adds an element twice, but some of these tests do. */
+static void next_gset(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	if (!play_test(p)->day.garbage && !swarm_option(p, "repeated elements"))
+		g_set_next(p, op, rng, body, arg);
+	else if (rng_below(rng, 2))
+		buf_str(body, CRDT_READ);
+	else
+		buf_printf(body, "{\"type\":\"add\",\"element\":%d}", (int)rng_between(rng, 1, 20));
+}
+
+static void judge_gset(struct play *p)
+{
+	static const char *const malformed[] = { "{\"type\":\"add\"}", "{\"type\":\"add\",\"element\":\"one\"}", NULL };
+	need_alike(p, &g_set_fields);
+	need_rejected(p, 0, malformed);
+}
+
+static void each_set(struct play *p, const struct op *op)
+{
+	if (op->status == OP_OK && strcmp(op->f, "read") == 0 && !call_fits(SLICE("[int]"), crdt_value(p, op)))
+		crdt_fail_format(p, op, "a list of integers");
+}
+
+/* --- counters --- */
+
+static void next_counter(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(strstr(play_test(p)->config, "pn-counter") ? pn_counter_next : g_counter_next)(p, op, rng, body, arg);
+}
+
+static void judge_counter(struct play *p)
+{
+	need_local_sums(p);
+	need_final_sum(p);
+}
+
+/* --- tests --- */
+
+static const char *unanswered(struct play *p, const struct op *op)
+{
+	if (play_nodes(p) == 1 || op->answer.n)
+		return NULL;
+	return "a replica answers from its own state. Does this one wait for another node or a service before it replies?";
+}
+
+#define PART(name, says) \
+	.id = (name), .title = (says), .last = CRDT_READ, .settle_ms = CRDT_SYNC_MS, .unanswered = unanswered
+static const struct part gset = { PART("gset", "a grow-only set"), .begin = begin_gset, .next = next_gset,
+		.each = each_set, .judge = judge_gset },
+	counter = { PART("counter", "G-Counter and PN-Counter"), .next = next_counter, .judge = judge_counter },
+	lww = { PART("register", "a last-writer-wins register"), .begin = crdt_begin, .next = register_next,
+		.judge = register_judge },
+	orset = { PART("orset", "an observed-remove set"), .next = orset_next, .each = each_set, .judge = orset_judge },
+	text = { PART("text", "collaborative text"), .begin = crdt_begin, .next = text_next_edit, .each = text_each,
+		.judge = text_judge },
+	/* Its variants need every type, so it belongs to none of their parts. */
+	storm = { PART("storm", "randomized faults"), .next = orset_next, .each = each_set, .judge = orset_judge };
+
+#define TYPE(in, name) .part = &(in), .config = "{\"crdt\":\"" name "\"}"
+#define G_SET TYPE(gset, "g-set")
+#define G_COUNTER TYPE(counter, "g-counter")
+#define PN_COUNTER TYPE(counter, "pn-counter")
+#define REGISTER TYPE(lww, "lww-register")
+#define OR_SET TYPE(orset, "or-set")
+#define RGA TYPE(text, "rga")
+
+#define CLIENTS .clients = 6, .node = ANY_NODE, .rate = 40
+#define LOAD CLIENTS, .ms = 5000, .answered = 100
+#define BAD_NETWORK "loss nodes > nodes 20%; duplicate nodes > nodes 30%; reorder nodes > nodes 30%"
+/* Updates that were sent earlier arrive after later ones. */
+#define OVERTAKING "; 1s late nodes > nodes 1s shuffled; 3s late nodes > nodes 1s shuffled"
+/* The last partition outlasts the requests, so no later update carries the lost ones along. */
+#define PARTITIONS LOAD, .linger_ms = 1000, .weather = "1s cut halves for 1500ms; 4s cut everything"
+
+#define GALE .nodes = 3, .day = { CLIENTS, .ms = 1500, .weather = "gale for 1500ms" }, .swarm.min_nodes = 2, \
+	.swarm.max_nodes = 5
+static const struct test variants[] = {
+	{ G_SET, GALE }, { G_COUNTER, GALE }, { PN_COUNTER, GALE }, { REGISTER, GALE }, { RGA, GALE }, { RGA, GALE }, { 0 },
+};
+
+static const struct test tests[] = {
+	{ .id = "gset-local", .title = "one node keeps a set", .points = 5, G_SET, .nodes = 1, .day = { .answered = 100 } },
+	{ .id = "gset-partition", .title = "sets converge after partitions", .points = 10, G_SET, .nodes = 5,
+		.kind = TEST_LIVENESS, .needs = MAY_MISS, .day = { PARTITIONS } },
+	{ .id = "gset-garbage", .title = "malformed requests change nothing", .points = 5, G_SET, .nodes = 3,
+		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
+	{ .id = "counter-grow", .title = "a G-Counter on a bad network", .points = 10, G_COUNTER, .nodes = 3,
+		.needs = MAY_MISS, .day = { LOAD, .weather = BAD_NETWORK OVERTAKING } },
+	{ .id = "counter-pn", .title = "a PN-Counter under partitions", .points = 10, PN_COUNTER, .nodes = 3,
+		.needs = MAY_MISS, .day = { PARTITIONS } },
+	{ .id = "register-ties", .title = "simultaneous writes have one winner", .points = 8, REGISTER, .nodes = 3,
+		.needs = MAY_MISS, .play = register_play_ties },
+	{ .id = "register-skew", .title = "later writes win despite clock skew", .points = 7, REGISTER, .nodes = 3,
+		.needs = MAY_MISS, .clocks = { .skew_ms = 2000 }, .day = { PARTITIONS } },
+	{ .id = "orset-rounds", .title = "an add wins over a concurrent remove", .points = 12, OR_SET, .nodes = 3,
+		.needs = MAY_MISS, .play = orset_play_rounds },
+	{ .id = "orset-network", .title = "removed elements stay removed", .points = 8, OR_SET, .nodes = 3, .needs = MAY_MISS,
+		.day = { LOAD, .weather = BAD_NETWORK OVERTAKING } },
+	{ .id = "text-local", .title = "one node edits a text", .points = 5, RGA, .nodes = 1, .day = { .answered = 100 } },
+	{ .id = "text-partition", .title = "concurrent edits converge", .points = 10, RGA, .nodes = 3, .needs = MAY_MISS,
+		.day = { PARTITIONS } },
+	{ .id = "text-typing", .title = "concurrent phrases do not interleave", .points = 5, RGA, .nodes = 2,
+		.needs = MAY_MISS, .play = text_play_typing },
+	{ STORMS_OF(100), .points = 5, TYPE(storm, "or-set"), GALE, .swarm.variants = variants },
+	{ 0 },
+};
+
+const struct lab lab_crdt = {
+	.id = "crdt", .title = "conflict-free replicated data types", .stage = 7, .kind = LAB_LINES, .tests = tests,
+	.calls = calls, .docker = true,
+};

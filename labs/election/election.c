@@ -1,0 +1,193 @@
+/* election.c - leader election with the bully algorithm (Garcia-Molina, 1982) and on a ring (Chang and Roberts, 1979).
+ * parts/election_rules.h has the fault model and the properties. */
+#include "election_rules.h"
+#include "scene.h"
+#include "swarm.h"
+
+enum { AMBUSH_WAIT_MS = 2000, IDLE_MS = 3000 };
+
+static const struct call calls[] = {
+	{ "leader {}", "leader_ok {leader?:any}", "returns the name of this node's leader, or null if it knows none", NULL },
+	{ "elect {}", "elect_ok {}", "starts an election, unless this node is in one. Reply immediately", NULL },
+	{ 0 },
+};
+
+/* --- script words --- */
+
+static void agree(struct play *p, lane_set nodes, int64_t n)
+{
+	(void)nodes, (void)n;
+	election_need_agreement(p);
+}
+
+static void elect(struct play *p, lane_set nodes, int64_t n)
+{
+	(void)n;
+	for (; nodes; nodes &= nodes - 1)
+		play_need_answer(p, play_ask(p, lane_first(nodes), "{\"type\":\"elect\"}"));
+}
+
+static bool has_sent_election(struct play *p, void *victim)
+{
+	const struct event *e = trace_at(play_trace(p), trace_count(play_trace(p)));
+	return e->kind == EVENT_SEND && e->src == *(int *)victim &&
+		slice_is(trace_type_name(play_trace(p), e->type), "election");
+}
+
+/* Crashes a node as soon as it takes part in the election. If it was quick enough to win first, a node without failure
+ * detection needs another `elect`. */
+static void ambush(struct play *p, lane_set node, int64_t n)
+{
+	uint64_t since = trace_count(play_trace(p)), last;
+	int victim = lane_first(node);
+	(void)n;
+	play_until(p, has_sent_election, &victim, AMBUSH_WAIT_MS);
+	play_for(p, 0);
+	play_kill(p, victim);
+	play_for(p, 50);
+	if (election_count_sent(p, "coordinator", node, since, &last))
+		elect(p, lane_bit(lane_first(scene_here(p))), 0);
+}
+
+static void need_sent_by(struct play *p, const char *type, int node, uint64_t since)
+{
+	uint64_t last;
+	if (!election_count_sent(p, type, lane_bit(node), since, &last))
+		FAIL(p, .rule = "an election uses the algorithm's messages", .nodes = lane_bit(node),
+			.expected = play_text(p, "%s sends a message of type %s during this election", play_node_name(p, node), type),
+			.seen = play_text(p, "it sent none after %s", say_event(p, since)),
+			.hint = "does `elect` start a full election, even if the node knows a leader? The grader recognizes the types "
+				"\"election\" and \"coordinator\"");
+}
+
+/* One election from the lowest node, which is the worst case for both algorithms. */
+static void count_messages(struct play *p, lane_set nodes, int64_t n)
+{
+	int top = lane_set_count(scene_here(p)) - 1;
+	double size = play_nodes(p), bounded = play_time_is_exact(p);
+	uint64_t last;
+	(void)nodes, (void)n;
+	const struct op *request = play_ask(p, 0, "{\"type\":\"elect\"}");
+	play_need_answer(p, request);
+	election_need_agreement(p);
+	play_for(p, IDLE_MS); /* a timer that was never cancelled starts further elections */
+	for (int node = 0; node < (election_uses_ring(p) ? top : 1); node++)
+		need_sent_by(p, "election", node, request->call_seq);
+	need_sent_by(p, "coordinator", top, request->call_seq);
+	size_t elections = election_count_sent(p, "election", scene_all(p), request->call_seq, &last);
+	size_t announcements = election_count_sent(p, "coordinator", scene_all(p), request->call_seq, &last);
+	if (election_uses_ring(p))
+		need_at_most(p, "election and coordinator messages", (double)(elections + announcements), bounded * 3 * size, "",
+			"each token needs at most one lap. Which node takes the coordinator message off the ring? Does a "
+			"leftover timer start another election?");
+	else
+		need_at_most(p, "election messages", (double)elections, bounded * size * size, "",
+			"does a node start another election for every challenge, although it is already in one?");
+}
+
+static void play_script(struct play *p)
+{
+	static const struct scene_word words[] = {
+		{ .name = "agree", .act = agree }, { .name = "elect", .act = elect }, { .name = "ambush", .act = ambush },
+		{ .name = "count", .act = count_messages }, { 0 },
+	};
+	scene_play(p, play_test(p)->script, words);
+}
+
+/* --- random workloads --- */
+
+static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)op, (void)arg;
+	buf_printf(body, "{\"type\":\"%s\"}", swarm_operation(p, rng, (const unsigned[]){ 9, 1 }, 2) ? "elect" : "leader");
+}
+
+/* The other seeds inject faults into the first election. */
+static void begin_storm(struct play *p)
+{
+	if (!swarm_option(p, "cold start"))
+		election_need_agreement(p);
+}
+
+/* A storm ends with all nodes up. Then nodes crash and restart during elections, and some stay down. */
+static void crash_in_turn(struct play *p)
+{
+	struct rng *rng = play_rng(p);
+	for (int64_t steps = rng_between(rng, 1, play_nodes(p)); steps > 0; steps--) {
+		lane_set up = scene_here(p), down = scene_all(p) & ~up;
+		int victim = play_one(p, up);
+		for (int node = victim, highest_first = (int)rng_below(rng, 2); highest_first && node < play_nodes(p); node++)
+			victim = up & lane_bit(node) ? node : victim;
+		if (down && (lane_set_count(up) == 1 || rng_below(rng, 3) == 0))
+			play_start(p, play_one(p, down));
+		else if (lane_set_count(up) > 1)
+			play_kill(p, victim);
+		if (rng_below(rng, 2))
+			elect(p, lane_bit(play_one(p, scene_here(p))), 0);
+		play_for(p, rng_between(rng, 0, rng_below(rng, 2) ? 150 : 900));
+	}
+}
+
+/* After a partition, both algorithms can be left with two leaders until the next election. */
+static void judge_storm(struct play *p)
+{
+	if (election_left_model(p)) {
+		play_for(p, ELECTION_DEADLINE_MS);
+		elect(p, lane_bit(0), 0);
+	}
+	election_need_agreement(p);
+	if (!test_is_swarm(play_test(p)))
+		return;
+	crash_in_turn(p);
+	election_need_agreement(p);
+}
+
+/* --- tests --- */
+
+#define REQUESTS .next = next_request, .each = election_check_reply, .settle_ms = 1
+static const struct part bully = { .id = "bully", .title = "the bully algorithm", REQUESTS,
+		.judge = election_need_agreement },
+	detect = { .id = "detect", .title = "failure detection" },
+	ring = { .id = "ring", .title = "the ring algorithm", REQUESTS, .begin = begin_storm, .judge = judge_storm },
+	storm = { .id = "storm", .title = "randomized faults", REQUESTS, .begin = begin_storm, .judge = judge_storm };
+
+/* Messages take 1 to 9 ms, and stay in order on each link. */
+#define CLUSTER(in, n, algorithm) .part = &(in), .nodes = (n), .config = "{\"algorithm\":\"" algorithm "\"}", \
+	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = 4 * NS_PER_MS, .dist = DIST_UNIFORM, .in_order = true }
+#define SCRIPT .play = play_script, .script
+#define CRASHES .swarm = { .min_nodes = 3, .max_nodes = 6, .without = SWARM_ALL & ~SWARM_CRASH, .longest_ms = 5000, \
+	.no_backoff = true }, .day = { .node = ANY_NODE, .clients = 4, .rate = 30, .ms = 1500, .answer_ms = 1000, \
+	.answered = 100, .weather = "storm for 1500ms" }
+
+static const struct test tests[] = {
+	{ .id = "bully-start", .title = "five nodes elect the highest", .points = 5, CLUSTER(bully, 5, "bully"),
+		SCRIPT = "agree" },
+	{ .id = "bully-elect", .title = "the highest live node wins", .points = 10, CLUSTER(bully, 5, "bully"),
+		SCRIPT = "agree; elect n2; agree; kill n5; elect n1; agree; kill n4; kill n2; elect n1 n3; agree" },
+	{ .id = "bully-crash", .title = "a node crashes during the election", .points = 10, CLUSTER(bully, 5, "bully"),
+		SCRIPT = "agree; kill n5; elect n3; ambush n4; agree" },
+	{ .id = "bully-cost", .title = "at most n * n election messages", .points = 5, CLUSTER(bully, 10, "bully"),
+		.kind = TEST_EFFICIENCY, SCRIPT = "agree; kill n10; count" },
+	{ .id = "bully-garbage", .title = "malformed messages are harmless", .points = 5, CLUSTER(bully, 3, "bully"),
+		.day = { .clients = 1, .node = ANY_NODE, .garbage = true, .answered = 100 } },
+	{ .id = "detect-crash", .title = "one leader after another crashes", .points = 10, CLUSTER(detect, 4, "bully"),
+		SCRIPT = "agree; kill n4; agree; kill n3; agree; kill n2; agree" },
+	{ .id = "detect-return", .title = "the old leader returns", .points = 10, CLUSTER(detect, 5, "bully"),
+		SCRIPT = "agree; kill n5; agree; start n5; agree; kill n2; start n2; agree; kill n5; start n5; agree; "
+			"a = n4; kill all-a; agree; start n5; for 150; kill n5; agree" },
+	{ .id = "ring-cost", .title = "at most 3n messages around the ring", .points = 10, CLUSTER(ring, 6, "ring"),
+		SCRIPT = "agree; count" },
+	{ .id = "ring-skip", .title = "the token skips crashed nodes", .points = 10, CLUSTER(ring, 6, "ring"),
+		SCRIPT = "agree; kill n2; kill n3; kill n6; agree; start n6; agree; start n2; agree; a = n2; kill all-a; agree" },
+	{ .id = "ring-crash", .title = "a token's holder or candidate crashes", .points = 10, CLUSTER(ring, 6, "ring"),
+		SCRIPT = "agree; kill n4; kill n6; elect n5; ambush n3; agree; start all; agree; elect n6; for 1; kill n6; agree" },
+	{ .id = "ring-storm", .title = "random crashes on the ring", .storms = 25, .points = 5, CLUSTER(ring, 5, "ring"),
+		CRASHES },
+	{ STORMS_OF(30), .points = 10, CLUSTER(storm, 5, "bully"), CRASHES },
+	{ 0 },
+};
+
+const struct lab lab_election = {
+	.id = "election", .title = "leader election", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.watch = election_watch, .watches_startup = true, .docker = true,
+};

@@ -1,0 +1,606 @@
+/* etcd.c - service discovery, a configuration cache and leader election on etcd. On sim a model answers, and in real
+ * time three real members do (etcd_service.h). The grader reads and writes etcd too (parts/etcd_observer.h). */
+#include "etcd_observer.h"
+#include "storm_clock.h"
+#include "swarm.h"
+#include "validation.h"
+
+static const struct call calls[] = {
+	{ "discover {service:text}", "discover_ok {instances:[text]}", "lists the names under /services/SERVICE/ in etcd",
+		"11: etcd is unavailable" },
+	{ "config {}", "config_ok {values:{text}}", "returns this node's cached copy of /config/, without that prefix",
+		NULL },
+	{ "leader {}", "leader_ok {token:int}", "returns the create_revision of this node's election key if it leads, or 0",
+		NULL },
+	{ "publish {value:text}", "publish_ok {}", "writes the value to /result, as the leader", "22: not the leader" },
+	{ 0 },
+};
+
+enum {
+	N1, N2, N3,
+	TTL_MS = 2000, PROGRESS_MS = 5000, REAL_TIME_SLACK_MS = 10000, RETRY_MS = 100, OBSERVE_MS = 40, STORM_MS = 3000,
+};
+
+/* --- liveness --- */
+
+/* Real members hold elections of their own, and the machine may be busy. */
+static int64_t bound_ms(const struct play *p)
+{
+	return PROGRESS_MS + swarm_recovery_ms(p) + (play_time_is_exact(p) ? 0 : REAL_TIME_SLACK_MS);
+}
+
+/* For a loop that began at since_ms: waits a little, unless its time is up. */
+static bool may_retry(struct play *p, int64_t since_ms)
+{
+	if (play_elapsed_ms(p) - since_ms >= bound_ms(p))
+		return false;
+	play_for(p, RETRY_MS);
+	return true;
+}
+
+static _Noreturn void fail_liveness(struct play *p, struct finding f)
+{
+	need_etcd_safety(p);
+	if (play_is_partial(p) && !play_test(p)->day.weather)
+		play_unknown(p, "a fault that this check depends on was left out");
+	f.kind = FINDING_LIVENESS;
+	play_fail(p, &f);
+}
+
+/* For a lease that was lost without a fault. */
+static _Noreturn void fail_stability(struct play *p, struct finding f)
+{
+	need_etcd_safety(p);
+	if (!play_time_is_exact(p))
+		play_unknown(p, play_text(p, "%s. In real time a busy machine can cause that: run the test on sim", f.seen));
+	fail_liveness(p, f);
+}
+
+static const struct op *ask_local(struct play *p, int node, const char *type)
+{
+	const struct op *op = play_ask(p, node, "{\"type\":\"%s\"}", type);
+	play_need_answer(p, op);
+	need_keys(p, op);
+	return op;
+}
+
+/* --- discovery --- */
+
+static const char *const databases[] = { "db-east", "db-west", NULL };
+
+static void put_key(struct play *p, const char *key)
+{
+	play_note(p, "the operator creates %s", key);
+	etcd_ask(p, "kv/put", play_text(p, "{\"key\":%s,\"value\":%s}", etcd_quote(p, key), etcd_quote(p, "up")));
+}
+
+static void register_databases(struct play *p)
+{
+	for (size_t i = 0; databases[i]; i++)
+		put_key(p, play_text(p, "/services/db/%s", databases[i]));
+	put_key(p, "/services/db2/other");
+}
+
+static bool lists(struct play *p, const struct op *op, const char *const *names)
+{
+	const json_t *instances = json_get(play_answer(p, op), "instances");
+	size_t n = 0;
+	for (; names[n]; n++) {
+		size_t i = 0;
+		while (i < json_array_size(instances) && !slice_is(slice_of(json_string_value(json_array_get(instances, i))),
+			names[n]))
+			i++;
+		if (i == json_array_size(instances))
+			return false;
+	}
+	return op->status == OP_OK && n == json_array_size(instances);
+}
+
+static void need_instances(struct play *p, int node, const char *service, const char *const *names)
+{
+	const char *expected = "";
+	for (size_t i = 0; names[i]; i++)
+		expected = play_text(p, "%s%s\"%s\"", expected, i ? "," : "", names[i]);
+	for (int64_t since_ms = play_elapsed_ms(p);;) {
+		const struct op *op = play_ask(p, node, "{\"type\":\"discover\",\"service\":\"%s\"}", service);
+		need_keys(p, op);
+		if (lists(p, op, names))
+			return;
+		if (op->code == ERROR_NOT_SUPPORTED)
+			play_need_answer(p, op);
+		if (!may_retry(p, since_ms))
+			fail_liveness(p, (struct finding){ .rule = "discover lists a service's instances",
+				.expected = play_text(p, "[%s] in any order, as under /services/%s/", expected, service),
+				.seen = say_answer(p, op), .nodes = lane_bit(node), .evidence = { op->call_seq, op->return_seq },
+				.hint = "does the range cover exactly this prefix, including its last slash? Keys are in base64, and an empty "
+					"result has no \"kvs\"" });
+	}
+}
+
+static void discover(struct play *p)
+{
+	register_databases(p);
+	for (int node = 0; node < play_nodes(p); node++)
+		need_instances(p, node, "db", databases);
+	need_instances(p, N1, "mail", (const char *const[]){ NULL });
+	etcd_ask(p, "kv/deleterange", play_text(p, "{\"key\":%s}", etcd_quote(p, "/services/db/db-east")));
+	play_note(p, "the operator deletes /services/db/db-east");
+	need_instances(p, N1, "db", databases + 1);
+}
+
+/* --- registration --- */
+
+static const char *worker_key(struct play *p, int node)
+{
+	return play_text(p, "/services/worker/%s", play_node_name(p, node));
+}
+
+/* The create_revision of the node's key; 0: there is none. */
+static int64_t registration(struct play *p, int node)
+{
+	const json_t *range = etcd_ask(p, "kv/range", play_text(p, "{\"key\":%s}", etcd_quote(p, worker_key(p, node))));
+	return etcd_number(p, json_array_get(json_get(range, "kvs"), 0), "create_revision");
+}
+
+static void need_registration(struct play *p, int node, bool exists, const char *hint)
+{
+	for (int64_t since_ms = play_elapsed_ms(p); (registration(p, node) != 0) != exists;)
+		if (!may_retry(p, since_ms))
+			fail_liveness(p, (struct finding){ .rule = exists ? "a live node is registered" : "a silent node is removed",
+				.expected = play_text(p, "%s %s within %lld ms", worker_key(p, node), exists ? "exists" : "is deleted",
+					(long long)bound_ms(p)),
+				.seen = exists ? "etcd has no such key" : "the key is still there", .hint = hint, .nodes = lane_bit(node),
+				.evidence = { last_event(p, EVENT_RECV, etcd_lane(p), node, trace_count(play_trace(p)) + 1) } });
+}
+
+static void need_all_registered(struct play *p, const char *hint)
+{
+	const char *names[NODES_MAX + 1] = { NULL };
+	for (int node = 0; node < play_nodes(p); node++) {
+		names[node] = play_node_name(p, node);
+		need_registration(p, node, true, hint);
+	}
+	need_instances(p, N1, "worker", names);
+}
+
+static const char NEVER_REGISTERED[] = "does the node get a lease at startup, and put its key with that lease?",
+	NOT_REGISTERED_AGAIN[] =
+		"a keep-alive reply without \"TTL\" means that the lease has expired. Does the node then get a "
+		"new lease, and put its key again?",
+	NEVER_REMOVED[] = "is the key attached to a lease, with a TTL of 2 s?";
+
+static void stay_registered(struct play *p)
+{
+	int64_t created[NODES_MAX] = { 0 };
+	need_all_registered(p, NEVER_REGISTERED);
+	for (int node = 0; node < play_nodes(p); node++)
+		created[node] = registration(p, node);
+	play_for(p, 2 * TTL_MS);
+	for (int node = 0; node < play_nodes(p); node++)
+		if (registration(p, node) != created[node])
+			fail_stability(p, (struct finding){ .rule = "a live node stays registered",
+				.expected = "its key is never deleted while it can reach etcd",
+				.seen = play_text(p, "%s was deleted", worker_key(p, node)), .nodes = lane_bit(node),
+				.hint = "its lease expired. Does the node send lease/keepalive several times in each TTL?" });
+}
+
+static void crash_worker(struct play *p)
+{
+	need_all_registered(p, NEVER_REGISTERED);
+	play_kill(p, N2);
+	need_registration(p, N2, false, NEVER_REMOVED);
+	play_start(p, N2);
+	need_all_registered(p, NEVER_REGISTERED);
+	play_kill(p, N3);
+	play_start(p, N3);
+	play_for(p, TTL_MS + 1000);
+	need_all_registered(p, "the node restarted while its old key existed. Does it attach the key to its new lease?");
+}
+
+static void isolate_worker(struct play *p)
+{
+	need_all_registered(p, NEVER_REGISTERED);
+	etcd_isolate(p, N2);
+	need_registration(p, N2, false, NEVER_REMOVED);
+	etcd_rejoin(p);
+	need_all_registered(p, NOT_REGISTERED_AGAIN);
+}
+
+/* --- configuration --- */
+
+static _Noreturn void fail_stale(struct play *p, const struct op *op, int64_t ms, const char *hint)
+{
+	fail_liveness(p, (struct finding){ .rule = "every cache gets every change",
+		.expected = play_text(p, "%s within %lld ms", config_latest(p), (long long)ms), .seen = say_answer(p, op),
+		.hint = hint, .nodes = lane_bit(op->node), .evidence = { op->return_seq } });
+}
+
+static void need_latest_config(struct play *p, const char *hint)
+{
+	config_await(p);
+	int64_t since_ms = play_elapsed_ms(p);
+	for (int node = 0; node < play_nodes(p); node++)
+		for (const struct op *op; !config_is_latest(p, op = ask_local(p, node, "config"));)
+			if (!may_retry(p, since_ms))
+				fail_stale(p, op, bound_ms(p), hint);
+	need_etcd_safety(p);
+}
+
+static const char NOT_LOADED[] = "does the node read /config/ at startup, and then keep a watch open on it?",
+	NOT_RESUMED[] = "changes can happen between two watches. Does each watch start at the revision after the last one "
+		"applied, and is it retried after a timeout?";
+
+static void put_all(struct play *p)
+{
+	for (int setting = 0; setting < SETTINGS; setting++)
+		config_put(p, setting);
+}
+
+static void need_prompt_change(struct play *p, int setting)
+{
+	enum { PROMPT_MS = 50 };
+	config_put(p, setting);
+	play_for(p, PROMPT_MS);
+	for (int node = 0; node < play_nodes(p) && play_time_is_exact(p); node++) {
+		const struct op *op = ask_local(p, node, "config");
+		if (!config_is_latest(p, op))
+			fail_stale(p, op, PROMPT_MS, "is a watch always open? Send the next one as soon as the last has returned");
+	}
+}
+
+static void watch_config(struct play *p)
+{
+	enum { REQUESTS_PER_S = 20 };
+	observe(p, OBSERVE_CONFIG, OBSERVE_MS);
+	config_put(p, 0);
+	need_latest_config(p, NOT_LOADED);
+	put_all(p);
+	config_delete(p, 1);
+	need_latest_config(p, NOT_RESUMED);
+	play_kill(p, N3);
+	play_start(p, N3);
+	need_latest_config(p, NOT_LOADED);
+	int64_t idle_ns = play_now(p);
+	play_for(p, 1500);
+	need_at_most(p, "requests to etcd per node and second",
+		(double)measure_traffic(p, idle_ns, play_now(p)).server_messages / 2 / 1.5 / play_nodes(p), REQUESTS_PER_S, "",
+		"nothing has changed. Does the node poll, or watch from a revision that it has already applied?");
+	for (int setting = 0; setting < SETTINGS; setting++) {
+		need_prompt_change(p, setting);
+		play_for(p, 23);
+	}
+	need_latest_config(p, NOT_RESUMED);
+}
+
+static void miss_changes(struct play *p)
+{
+	observe(p, OBSERVE_CONFIG, OBSERVE_MS);
+	put_all(p);
+	need_latest_config(p, NOT_RESUMED);
+	etcd_isolate(p, N2);
+	config_put(p, 0);
+	config_delete(p, 1);
+	config_put(p, 2);
+	play_for(p, 1500);
+	etcd_rejoin(p);
+	for (int i = 0; i < 6; i++) { /* a watch from the present gets one of these, and skips the changes above */
+		config_put(p, 3);
+		play_for(p, 400);
+	}
+	need_latest_config(p, NOT_RESUMED);
+}
+
+/* A paused node gets the first change from its open watch, and must ask for the others. */
+static void compact_history(struct play *p)
+{
+	observe(p, OBSERVE_CONFIG, OBSERVE_MS);
+	put_all(p);
+	need_latest_config(p, NOT_RESUMED);
+	play_pause(p, N2);
+	config_put(p, 0);
+	play_for(p, 200);
+	config_delete(p, 1);
+	config_put(p, 2);
+	config_put_and_compact(p, 3);
+	play_for(p, 200);
+	play_resume(p, N2);
+	need_latest_config(p,
+		"the history was compacted. Does the node read the whole prefix again when its watch is canceled?");
+	config_delete(p, 4);
+	need_latest_config(p, "after the reload, does the node watch again?");
+}
+
+/* --- election --- */
+
+struct leader {
+	int node;
+	int64_t token;
+};
+
+/* Any leader but the node `former`. */
+static struct leader need_leader(struct play *p, int former, const char *hint)
+{
+	int64_t since_ms = play_elapsed_ms(p);
+	do {
+		for (int node = 0; node < play_nodes(p); node++) {
+			int64_t token = node != former && play_is_up(p, node) ? leader_token(p, ask_local(p, node, "leader")) : 0;
+			if (token)
+				return (struct leader){ node, token };
+		}
+	} while (may_retry(p, since_ms));
+	fail_liveness(p, (struct finding){ .rule = "a leader is elected",
+		.expected = play_text(p, "a node that can reach etcd leads within %lld ms", (long long)bound_ms(p)),
+		.seen = "each of them answers leader with token 0", .hint = hint, .nodes = lanes_all_nodes(play_lanes(p)) });
+}
+
+static const char NO_LEADER[] = "does each node try to create the election key, and recognize the key as its own?",
+	NO_SUCCESSOR[] = "is the leader's key attached to its lease, and do the other nodes keep campaigning?";
+
+static void elect(struct play *p)
+{
+	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
+	struct leader first = need_leader(p, LANE_NONE, NO_LEADER);
+	for (int i = 0; i < 12; i++) {
+		play_for(p, 250);
+		if (leader_token(p, ask_local(p, first.node, "leader")) != first.token)
+			fail_stability(p, (struct finding){ .rule = "a healthy leader keeps leading",
+				.expected = "the same leader and token while nothing fails", .nodes = lane_bit(first.node),
+				.seen = play_text(p, "%s no longer leads with token %lld", play_node_name(p, first.node),
+					(long long)first.token),
+				.hint = "does each acknowledged keep-alive extend the node's own deadline?" });
+	}
+	play_kill(p, first.node);
+	struct leader second = need_leader(p, first.node, NO_SUCCESSOR);
+	play_start(p, first.node);
+	play_for(p, 700);
+	play_kill(p, second.node); /* it returns while its old key still exists */
+	play_for(p, 200);
+	play_start(p, second.node);
+	play_for(p, TTL_MS + 500);
+	need_leader(p, LANE_NONE, NO_SUCCESSOR);
+	play_for(p, 2 * OBSERVE_MS);
+	need_etcd_safety(p);
+}
+
+/* The leader's last keep-alives are acknowledged late; then it loses its quorum. */
+static void isolate_leader(struct play *p)
+{
+	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
+	struct leader old = need_leader(p, LANE_NONE, NO_LEADER);
+	play_latency(p, lane_bit(etcd_lane(p)), lane_bit(old.node), 450, 0, DIST_CONSTANT);
+	play_for(p, 1000);
+	if (play_time_is_exact(p)) { /* the replies in flight still arrive, as they do from a real member */
+		play_fault(p, (struct fault){ .kind = FAULT_CUT, .from = lane_bit(old.node), .to = lane_bit(etcd_lane(p)) });
+		play_for(p, 500);
+	}
+	etcd_isolate(p, old.node);
+	struct leader next = need_leader(p, old.node, NO_SUCCESSOR);
+	play_for(p, 300);
+	etcd_rejoin(p);
+	play_heal(p);
+	play_for(p, 1000);
+	for (int node = 0; node < play_nodes(p); node++)
+		if (node != old.node)
+			play_kill(p, node);
+	need_leader(p, next.node, "the old leader is the only node left. Does it campaign again with a new lease?");
+	play_for(p, 2 * OBSERVE_MS);
+	need_etcd_safety(p);
+}
+
+/* Leadership may move between the two requests, so a refusal is retried. */
+static struct leader need_published(struct play *p, int former)
+{
+	for (int64_t since_ms = play_elapsed_ms(p);;) {
+		struct leader leader = need_leader(p, former, NO_SUCCESSOR);
+		const struct op *op = play_ask(p, leader.node, "%s", publish_body(p, leader.node));
+		const json_t *range = etcd_ask(p, "kv/range", play_text(p, "{\"key\":%s}", etcd_quote(p, "/result")));
+		const char *stored = etcd_text(p, json_array_get(json_get(range, "kvs"), 0), "value");
+		if (op->status == OP_OK && strcmp(stored, json_get_string(play_json(p, op->request), "value", "")) == 0)
+			return leader;
+		if (op->code == ERROR_NOT_SUPPORTED)
+			play_need_answer(p, op);
+		if (!may_retry(p, since_ms))
+			fail_liveness(p, (struct finding){ .rule = "the leader publishes", .nodes = lane_bit(leader.node),
+				.expected = "publish_ok from the leader, with the value in /result",
+				.seen = play_text(p, "%s, and /result is \"%s\"", say_answer(p, op), play_quote(p, slice_of(stored))),
+				.hint = "does the transaction's comparison succeed? Reply only after etcd has",
+				.evidence = { op->call_seq, op->return_seq } });
+	}
+}
+
+static void need_written_if_acknowledged(struct play *p, const struct op *op)
+{
+	const json_t *range = etcd_ask(p, "kv/range", play_text(p, "{\"key\":%s}", etcd_quote(p, "/result")));
+	const char *stored = etcd_text(p, json_array_get(json_get(range, "kvs"), 0), "value");
+	if (op->status == OP_OK && play_time_is_exact(p) && !play_is_partial(p) &&
+		strcmp(stored, json_get_string(play_json(p, op->request), "value", "")) != 0)
+		FAIL_OPS(p, OPS(op), .rule = "an acknowledged publish was written", .kind = FINDING_SAFETY,
+			.expected = "an error, because etcd did not execute the write", .seen = say_answer(p, op),
+			.hint = "a transaction whose comparison fails is no error. Does the node check \"succeeded\"?");
+}
+
+static void need_refused(struct play *p, const struct op *op)
+{
+	play_wait(p, op);
+	need_etcd_safety(p);
+	need_written_if_acknowledged(p, op);
+}
+
+/* A late write outlasts most timeouts, so here the comparison fails promptly. The leader cannot know that its key is
+ * gone, so its replies to `leader` must not be checked afterwards. */
+static void depose(struct play *p, int leader)
+{
+	need_etcd_safety(p);
+	play_note(p, "the operator deletes /election/");
+	etcd_ask(p, "kv/deleterange", play_text(p, "{%s}", etcd_prefix(p, "/election/")));
+	const struct op *op = play_ask(p, leader, "%s", publish_body(p, leader));
+	need_written_if_acknowledged(p, op);
+	if (op->status != OP_OK && op->code != ERROR_PRECONDITION && play_time_is_exact(p) && !play_is_partial(p))
+		FAIL_OPS(p, OPS(op), .rule = "a deposed leader refuses to publish", .kind = FINDING_LIVENESS,
+			.expected = "error 22, because its election key was deleted", .seen = say_answer(p, op),
+			.hint = "what does the node reply when the transaction's comparison fails?");
+}
+
+static void delay_write(struct play *p)
+{
+	enum { DELAY_MS = 2 * TTL_MS };
+	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
+	struct leader old = need_published(p, LANE_NONE);
+	int follower = (old.node + 1) % play_nodes(p);
+	play_for(p, 2 * OBSERVE_MS);
+	const struct op *refused = play_ask(p, follower, "%s", publish_body(p, follower));
+	play_for(p, 2 * OBSERVE_MS);
+	need_refused(p, refused);
+	play_latency(p, lane_bit(old.node), lane_bit(etcd_lane(p)), DELAY_MS, 0, DIST_CONSTANT);
+	int64_t arrival_ms = play_elapsed_ms(p) + DELAY_MS;
+	const struct op *late = play_send(p, old.node, "%s", publish_body(p, old.node));
+	need_published(p, old.node);
+	play_for(p, 300 + (arrival_ms > play_elapsed_ms(p) ? arrival_ms - play_elapsed_ms(p) : 0));
+	need_refused(p, late);
+	depose(p, need_leader(p, old.node, NO_SUCCESSOR).node);
+}
+
+/* --- the randomized fault test --- */
+
+/* An operator, and faults between the nodes and etcd. The kit's storm adds crashes, pauses and loss. */
+struct disturbance {
+	struct rng rng;
+	int64_t end_ns;
+};
+
+static void change_config(struct play *p, void *arg)
+{
+	struct disturbance *d = arg;
+	int setting = (int)rng_below(&d->rng, (uint64_t)swarm_range(p, "settings", 2, SETTINGS, SETTINGS));
+	uint64_t kind = rng_below(&d->rng, 8);
+	if (storm_now(p) >= d->end_ns)
+		return;
+	if (!config_is_changing(p))
+		(kind == 0 && swarm_option(p, "compaction") ? config_put_and_compact : kind < 3 ? config_delete : config_put)(p,
+			setting);
+	storm_at(p, (int64_t)log_uniform(&d->rng, 1, 400), change_config, d);
+}
+
+static void uncut(struct play *p, void *fault)
+{
+	play_fault(p, *(struct fault *)fault);
+}
+
+static void disturb_link(struct play *p, void *arg)
+{
+	struct disturbance *d = arg;
+	const lane_set ends[] = { lane_bit((int)rng_below(&d->rng, (uint64_t)play_nodes(p))), lane_bit(etcd_lane(p)) };
+	uint64_t way = rng_below(&d->rng, 2);
+	int64_t ms = (int64_t)log_uniform(&d->rng, 300, 2 * TTL_MS);
+	struct fault *f = arena_zero(play_arena(p), sizeof *f);
+	if (storm_now(p) >= d->end_ns)
+		return;
+	*f = (struct fault){ .kind = FAULT_CUT, .from = ends[way], .to = ends[!way] };
+	if (rng_below(&d->rng, 2)) {
+		play_fault(p, *f);
+		f->kind = FAULT_UNCUT;
+		storm_at(p, ms, uncut, f);
+	} else {
+		play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = f->from, .to = f->to, .mean_ns = ms * NS_PER_MS,
+			.shuffled = true });
+	}
+	storm_at(p, rng_between(&d->rng, 100, 1000), disturb_link, d);
+}
+
+static void begin_storm(struct play *p)
+{
+	struct disturbance *d = arena_zero(play_arena(p), sizeof *d);
+	register_databases(p);
+	observe(p, OBSERVE_CONFIG | OBSERVE_ELECTION, 3 * OBSERVE_MS);
+	rng_seed(&d->rng, rng_next(play_rng(p)));
+	d->end_ns = storm_now(p) + play_test(p)->day.ms * NS_PER_MS;
+	storm_at(p, 1, change_config, d);
+	if (test_is_swarm(play_test(p)))
+		storm_at(p, 1, disturb_link, d);
+}
+
+static void next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	static const char *const bodies[] = { "{\"type\":\"discover\",\"service\":\"db\"}", "{\"type\":\"config\"}",
+		"{\"type\":\"leader\"}", NULL };
+	static const unsigned weights[] = { 1, 1, 1, 4 };
+	const char *fixed = bodies[swarm_operation(p, rng, weights, (int)ARRAY_LEN(weights))];
+	(void)arg;
+	buf_str(body, fixed ? fixed : publish_body(p, op->node));
+}
+
+/* A node may answer from a cache that is not loaded yet, so only an instance that never existed is wrong here. */
+static void check_discover(struct play *p, const struct op *op)
+{
+	const json_t *instances = strcmp(op->f, "discover") == 0 ? json_get(play_answer(p, op), "instances") : NULL;
+	for (size_t i = 0; i < json_array_size(instances); i++) {
+		struct slice name = slice_of(json_string_value(json_array_get(instances, i)));
+		if (!slice_is(name, databases[0]) && !slice_is(name, databases[1]))
+			FAIL_OPS(p, OPS(op), .rule = "discover lists a service's instances", .seen = say_answer(p, op),
+				.expected = "only names under /services/db/", .hint = "does the range cover exactly this prefix?");
+	}
+}
+
+static void judge_storm(struct play *p)
+{
+	need_etcd_safety(p);
+	need_latest_config(p, NOT_RESUMED);
+	need_all_registered(p, "did its lease expire, or did a late put attach the key to an old lease? Does the node notice "
+		"both, and put its key again?");
+	need_instances(p, N2, "db", databases);
+	need_published(p, LANE_NONE);
+	need_etcd_safety(p);
+}
+
+/* --- the tables --- */
+
+static void judge_garbage(struct play *p)
+{
+	static const char *const malformed[] = { "{\"type\":\"discover\"}", "{\"type\":\"discover\",\"service\":7}", NULL };
+	need_instances(p, N1, "db", databases);
+	need_rejected(p, N1, malformed);
+}
+
+static const struct part discovery = { .id = "discover", .title = "keys and ranges", .begin = register_databases,
+		.each = check_discover, .settle_ms = 1, .judge = judge_garbage },
+	lease = { .id = "lease", .title = "registration with a lease" },
+	config = { .id = "config", .title = "watches and revisions" },
+	election = { .id = "election", .title = "leader election and fencing", .begin = begin_storm, .next = next,
+		.each = check_discover, .settle_ms = 1, .judge = judge_storm };
+
+static const char *const lookups[] = { "{\"type\":\"discover\",\"service\":\"db\"}", NULL };
+
+#define IN(name) .part = &(name), .nodes = 3, .etcd = true
+
+static const struct test tests[] = {
+	{ .id = "discover-list", .title = "a range lists a service's instances", .points = 8, IN(discovery),
+		.play = discover },
+	{ .id = "discover-garbage", .title = "malformed requests are harmless", .points = 4, IN(discovery),
+		.day = { .clients = 1, .asks = lookups, .garbage = true, .answered = 100 } },
+	{ .id = "lease-alive", .title = "live nodes stay registered", .points = 8, IN(lease), .kind = TEST_LIVENESS,
+		.play = stay_registered },
+	{ .id = "lease-crash", .title = "a crashed node is removed", .points = 8, IN(lease), .kind = TEST_LIVENESS,
+		.play = crash_worker },
+	{ .id = "lease-partition", .title = "a node returns after its lease expired", .points = 10, IN(lease),
+		.kind = TEST_LIVENESS, .needs = MAY_MISS, .play = isolate_worker },
+	{ .id = "config-watch", .title = "changes reach every cache", .points = 12, IN(config), .play = watch_config },
+	{ .id = "config-partition", .title = "a watch resumes after a partition", .points = 10, IN(config), .needs = MAY_MISS,
+		.play = miss_changes },
+	{ .id = "config-compact", .title = "missed changes are compacted", .points = 10, IN(config),
+		.play = compact_history },
+	{ .id = "election-crash", .title = "one leader, and then its successor", .points = 8, IN(election), .play = elect },
+	{ .id = "election-partition", .title = "the leader loses its quorum", .points = 10, IN(election), .needs = MAY_MISS,
+		.play = isolate_leader },
+	{ .id = "election-fence", .title = "an old leader's write arrives late", .points = 7, IN(election),
+		.play = delay_write },
+	{ STORMS_OF(40), .points = 5, IN(election), .swarm = { .max_nodes = 5, .longest_ms = 5000 },
+		.day = { .clients = 3, .node = ANY_NODE, .rate = 20, .ms = STORM_MS, .answer_ms = 1000,
+			.weather = "storm for 3000ms" } },
+	{ 0 },
+};
+
+const struct lab lab_etcd = {
+	.id = "etcd", .title = "coordination with etcd", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.docker = true,
+	.sim_note = "A model of etcd answered. To test against three real members, add --fabric proc.",
+};

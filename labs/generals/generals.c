@@ -1,0 +1,201 @@
+/* generals.c - Byzantine agreement in synchronous rounds: OM(m) and SM(m) of Lamport, Shostak and Pease (1982).
+ *
+ * Links are reliable, with a bounded delay, and nodes do not crash. Up to m nodes are Byzantine: dlab alters, delays or
+ * withholds their messages. */
+#include "generals_campaign.h"
+#include "scene.h"
+#include "swarm.h"
+
+/* --- Byzantine behaviours --- */
+
+#define N(number) ((lane_set)1 << ((number) - 1))
+#define TO(nodes) .of = "*", .to = (nodes)
+#define EVERY_NODE (N(GENERALS_MAX + 1) - 1)
+#define ATTACK "\"order\":\"attack\""
+#define RETREAT "\"order\":\"retreat\""
+#define FROM_COMMANDER .with = "\"chain\":[]"
+#define SILENCE { TO(EVERY_NODE), .withhold = true }
+
+static const struct lie
+	two_faced[] = { { TO(LIE_TO_HALF), .set = ATTACK }, { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
+	mirrored[] = { { TO(LIE_TO_HALF), .set = RETREAT }, { TO(EVERY_NODE), .set = ATTACK }, { 0 } },
+	coward[] = { { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
+	silent[] = { SILENCE, { 0 } },
+	tells_one[] = { { TO(N(2)) }, SILENCE, { 0 } },
+	tells_two[] = { { TO(N(2) | N(3)) }, SILENCE, { 0 } },
+	babbles[] = { { TO(N(2)) }, { TO(N(3)), .set = "\"path\":7" }, { TO(EVERY_NODE), .set = "\"order\":\"dance\"" },
+		{ 0 } },
+	late[] = { { TO(N(2) | N(3)), .late_ms = 680 }, SILENCE, { 0 } },
+	/* n1 also signs twice, to pass its late order off as one of round 2. The chain has its signature of "1 attack". */
+	late_to_one[] = {
+		{ TO(N(2)), .late_ms = 680, .besides = true,
+			.set = "\"path\":[\"n1\",\"n1\"],\"chain\":[\"850a25ffc2e12776f1be7f128bc3bdc1\"]" },
+		{ TO(N(2)), .late_ms = 680 }, SILENCE, { 0 } },
+	/* With n1 as the commander, n4 speaks in the names of the other lieutenants, before and after they do. */
+	impostor[] = {
+		{ TO(EVERY_NODE), .set = RETREAT ",\"path\":[\"n1\",\"n2\"]", .besides = true },
+		{ TO(EVERY_NODE), .set = RETREAT ",\"path\":[\"n1\",\"n3\"]", .besides = true },
+		{ TO(EVERY_NODE), .set = RETREAT ",\"path\":[\"n1\",\"n2\"]", .besides = true, .late_ms = 250 },
+		{ TO(EVERY_NODE), .set = RETREAT }, { 0 } },
+	/* n3 alters the order and signs it, with and without the commander's signature and name. */
+	forger[] = {
+		{ TO(EVERY_NODE), .set = RETREAT ",\"chain\":[]", .besides = true },
+		{ TO(EVERY_NODE), .set = RETREAT ",\"chain\":[],\"path\":[\"n3\"]", .besides = true },
+		{ TO(N(1)), .set = ATTACK }, { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
+	/* The commander tells only its accomplice n2, which tells only n3. n4 gets only invalid paths. */
+	whispers[] = {
+		{ TO(N(4)), .set = "\"path\":[]", .besides = true },
+		{ TO(N(4)), .set = "\"path\":[\"n1\",\"spy\",\"n2\"]" },
+		{ TO(N(2)), FROM_COMMANDER }, { TO(EVERY_NODE), FROM_COMMANDER, .withhold = true }, { TO(N(3)) },
+		SILENCE, { 0 } };
+
+static const struct lie *const any_way[] = { two_faced, tells_one, late, mirrored, silent, impostor, coward, tells_two,
+	forger, babbles, late_to_one, whispers, two_faced, NULL };
+
+/* --- plays --- */
+
+enum algorithm { ORAL = 1, SIGNED = 2 };
+
+/* Each Byzantine node commands one campaign. A loyal node orders an attack, and another a retreat. */
+static void play_campaigns(struct play *p, int faults, unsigned algorithms)
+{
+	struct campaign all[2 * (FAULTS_MAX + 2)];
+	lane_set loyal = scene_all(p) & ~play_traitors(p);
+	size_t n = 0;
+	for (unsigned algorithm = ORAL; algorithm <= SIGNED; algorithm++) {
+		struct campaign c = { .faults = faults, .sign = algorithm == SIGNED, .attack = true };
+		if (!(algorithms & algorithm))
+			continue;
+		for (lane_set rest = play_traitors(p) | lane_bit(lane_first(loyal)); rest; rest &= rest - 1) {
+			c.commander = lane_first(rest);
+			all[n++] = c;
+		}
+		c.commander = play_one(p, loyal);
+		c.attack = false;
+		all[n++] = c;
+	}
+	campaigns_run(p, all, n);
+	campaigns_check(p, all, n);
+}
+
+static int traitor_count(const struct play *p)
+{
+	return lane_set_count(play_traitors(p));
+}
+
+static void play_oral(struct play *p)
+{
+	play_campaigns(p, traitor_count(p), ORAL);
+}
+
+static void play_signed(struct play *p)
+{
+	play_campaigns(p, traitor_count(p), SIGNED);
+}
+
+static void slow_down_loyal_nodes(struct play *p)
+{
+	play_latency(p, scene_all(p) & ~play_traitors(p), scene_all(p), 130, 5, DIST_UNIFORM);
+}
+
+static void play_oral_slowly(struct play *p)
+{
+	slow_down_loyal_nodes(p);
+	play_oral(p);
+}
+
+/* An order that is accepted late in the last round cannot be relayed in time. */
+static void play_signed_slowly(struct play *p)
+{
+	slow_down_loyal_nodes(p);
+	play_signed(p);
+}
+
+/* No algorithm can pass this, so it only reports. */
+static void play_three(struct play *p)
+{
+	struct campaign c = { .commander = 0, .faults = 1, .attack = true };
+	campaigns_run(p, &c, 1);
+	bool obeyed = decided_attack(p, &c, 1);
+	play_note(p, "the loyal n1 ordered attack, and the loyal n2 decided %s", obeyed ? "attack" : "retreat");
+	play_measure(p, "violations of validity", !obeyed, "", NULL);
+}
+
+static void play_storm(struct play *p)
+{
+	int faults = traitor_count(p);
+	int64_t ms = (int64_t)log_uniform(play_rng(p), 2, 130);
+	play_latency(p, play_some(p, scene_all(p), 2), scene_all(p), ms, ms / 2, DIST_UNIFORM);
+	play_campaigns(p, faults, play_nodes(p) > 3 * faults ? ORAL | SIGNED : SIGNED);
+}
+
+static void next_campaign(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)op, (void)rng, (void)arg;
+	buf_printf(body, "{\"type\":\"agree\",\"id\":%zu,\"commander\":\"n1\",\"faults\":0,\"sign\":false," ATTACK "}",
+		100 + history_count(play_history(p)));
+}
+
+static const struct call calls[] = {
+	{ "agree {id:int commander:text faults:int sign:bool order?:text}", "agree_ok {order:text}",
+		"runs the campaign `id`, and returns this node's decision", NULL },
+	{ 0 },
+};
+
+static const struct part
+	majority = { .id = "majority", .title = "one Byzantine general", .next = next_campaign, .judge = need_odd_refused },
+	absent = { .id = "default", .title = "missing and invalid orders" },
+	recursion = { .id = "recursion", .title = "OM(m)" },
+	bound = { .id = "bound", .title = "why 3m + 1" },
+	signatures = { .id = "signed", .title = "signed messages" };
+
+#define ARMY(n) .nodes = (n), .treason.signs = "id order", \
+	.config = "{\"keys\":{\"n1\":\"ibex-52\",\"n2\":\"lynx-17\",\"n3\":\"orca-86\",\"n4\":\"wren-40\"," \
+		"\"n5\":\"hare-63\",\"n6\":\"newt-29\",\"n7\":\"kite-74\"}}", \
+	.network = { .mean_ns = 10 * NS_PER_MS, .jitter_ns = 8 * NS_PER_MS, .dist = DIST_UNIFORM }
+#define PLAY(in, n, fn) .part = &(in), ARMY(n), .needs = MAY_MISS, .play = (fn)
+#define BY(nodes, lies) .treason.who = (nodes), .treason.ways = (const struct lie *const[]){ lies, NULL }
+#define ANY(many) .play = play_storm, .treason.ways = any_way, .treason.traitors = (many)
+#define SIZES(least, most) .min_nodes = (least), .max_nodes = (most), .without = SWARM_ALL & ~SWARM_DELAY
+
+static const struct test two_traitors[] = {
+	{ ARMY(4), ANY(2), .needs = MAY_MISS, .swarm = { SIZES(4, 5) } },
+	{ ARMY(7), ANY(2), .needs = MAY_MISS, .swarm = { SIZES(7, 7) } },
+	{ 0 },
+};
+
+static const struct test tests[] = {
+	{ .id = "majority-loyal", .title = "OM(0) among loyal generals", .points = 6, PLAY(majority, 4, play_oral) },
+	{ .id = "majority-liar", .title = "OM(1) with a general that lies", .points = 14, PLAY(majority, 4, play_oral),
+		BY(N(3), two_faced) },
+	{ .id = "majority-garbage", .title = "malformed requests are harmless", .points = 2, .part = &majority, ARMY(4),
+		.day = { .clients = 1, .garbage = true, .answered = 100 } },
+
+	{ .id = "default-missing", .title = "a general tells only one of the others", .points = 10,
+		PLAY(absent, 4, play_oral), BY(N(1), tells_one) },
+	{ .id = "default-tie", .title = "the commander splits four lieutenants evenly", .points = 6,
+		PLAY(absent, 5, play_oral), BY(N(1), two_faced) },
+	{ .id = "default-impostor", .title = "a lieutenant speaks for others", .points = 6,
+		PLAY(absent, 4, play_oral_slowly), BY(N(4), impostor) },
+
+	{ .id = "recursion-seven", .title = "OM(2) with two Byzantine generals of seven", .points = 18,
+		PLAY(recursion, 7, play_oral), BY(N(1) | N(3), two_faced) },
+
+	{ .id = "bound-three", .title = "three generals are too few (not graded)", .points = 0,
+		PLAY(bound, 3, play_three), BY(N(3), coward) },
+
+	{ .id = "signed-three", .title = "SM(1) with three generals", .points = 12, PLAY(signatures, 3, play_signed),
+		BY(N(3), forger) },
+	{ .id = "signed-collusion", .title = "SM(2) with two accomplices of four", .points = 10,
+		PLAY(signatures, 4, play_signed), BY(N(1) | N(2), whispers) },
+	{ .id = "signed-late", .title = "an order arrives after its round", .points = 6,
+		PLAY(signatures, 3, play_signed_slowly), BY(N(1), late_to_one) },
+
+	{ STORMS_OF(20), .points = 10, ARMY(4), ANY(1), .swarm = { SIZES(3, 5), .variants = two_traitors } },
+	{ 0 },
+};
+
+const struct lab lab_generals = {
+	.id = "generals", .title = "the Byzantine generals problem", .stage = 7, .kind = LAB_LINES,
+	.tests = tests, .calls = calls, .docker = true,
+};

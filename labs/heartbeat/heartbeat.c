@@ -1,0 +1,159 @@
+/* heartbeat.c - failure detection by heartbeats: a fixed timeout, an adaptive one, and the phi accrual detector.
+ *
+ * The test's config selects the detector. Clients keep asking every node whom it suspects, and parts/heartbeat_rules.h
+ * compares each reply with the heartbeats that had reached that node. */
+#include "kit.h"
+#include "heartbeat_rules.h"
+#include "scene.h"
+#include "swarm.h"
+#include "validation.h"
+
+#define SUSPECTS "{\"type\":\"suspects\"}"
+#define PHI "{\"type\":\"phi\"}"
+
+static void next_suspects(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)p, (void)op, (void)rng, (void)arg;
+	buf_str(body, SUSPECTS);
+}
+
+static void next_phi(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)p, (void)op, (void)rng, (void)arg;
+	buf_str(body, PHI);
+}
+
+static void next_threshold(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	static const int64_t reported[] = { 1, 3, 0 };
+	(void)arg;
+	op->key = play_test(p)->storms ? rng_between(rng, 0, THRESHOLD_MAX) : reported[rng_below(rng, ARRAY_LEN(reported))];
+	if (op->key)
+		buf_printf(body, "{\"type\":\"suspects\",\"threshold\":%lld}", (long long)op->key);
+	else
+		buf_str(body, SUSPECTS);
+}
+
+static void next_either(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	static const unsigned weights[] = { 1, 2 };
+	(swarm_operation(p, rng, weights, ARRAY_LEN(weights)) ? next_threshold : next_phi)(p, op, rng, body, arg);
+}
+
+static void judge_validation(struct play *p)
+{
+	need_detector(p);
+	need_odd_refused(p);
+	need_rejected(p, 0, (const char *const[]){ "{\"type\":\"suspects\",\"threshold\":0}",
+		"{\"type\":\"suspects\",\"threshold\":9}", NULL });
+}
+
+/* The part's first test asks only for phi. Thresholds come in the lesson's next step. */
+static bool asks_only_phi(const struct play *p)
+{
+	return strcmp(play_test(p)->id, "phi-level") == 0;
+}
+
+static void next_accrual(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(asks_only_phi(p) ? next_phi : next_threshold)(p, op, rng, body, arg);
+}
+
+static void judge_accrual(struct play *p)
+{
+	(asks_only_phi(p) ? need_detector : judge_validation)(p);
+}
+
+/* --- one node's heartbeats come in bursts. Then it crashes, and so does a node whose heartbeats were steady --- */
+
+enum { STALL_MS = 400, CYCLE_MS = 600, STALLS = 5, LINKS_MS = STALLS * CYCLE_MS + 1700 };
+
+struct links {
+	lane_set bursty, steady;
+	int stalls;
+};
+
+static void stall_or_crash(struct play *p, void *arg)
+{
+	struct links *l = arg;
+	if (l->stalls++ == STALLS) {
+		play_fault(p, (struct fault){ .kind = FAULT_KILL, .from = l->bursty | l->steady });
+		return;
+	}
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = l->bursty, .to = scene_all(p),
+		.mean_ns = STALL_MS * NS_PER_MS });
+	play_at(p, CYCLE_MS, stall_or_crash, l);
+}
+
+static void begin_links(struct play *p)
+{
+	struct links *l = arena_zero(play_arena(p), sizeof *l);
+	l->bursty = play_some(p, scene_all(p), 1);
+	l->steady = play_some(p, scene_all(p) & ~l->bursty, 1);
+	play_at(p, 50, stall_or_crash, l);
+}
+
+static const struct call calls[] = {
+	{ "suspects {threshold?:int}", "suspects_ok {suspected:[text]}", "lists the peers that this node suspects now",
+		NULL },
+	{ "phi {}", "phi_ok {phi:{any}}", "returns the current suspicion level of every peer, as a number", NULL },
+	{ 0 },
+};
+
+#define PART(name, says, asks) .id = (name), .title = (says), .next = (asks), .settle_ms = 1
+static const struct part
+	fixed = { PART("fixed", "a fixed timeout", next_suspects), .last = SUSPECTS, .judge = need_detector },
+	adaptive = { PART("adaptive", "learning the timeout", next_suspects), .last = SUSPECTS, .judge = need_detector },
+	accrual = { PART("phi", "the phi accrual detector", next_accrual), .last = PHI, .judge = judge_accrual },
+	tradeoff = { PART("tradeoff", "detection time against false positives", next_suspects), .last = SUSPECTS,
+		.begin = begin_links, .judge = need_detector },
+	storm = { PART("storm", "randomized faults", next_either), .last = SUSPECTS, .judge = need_detector };
+
+#define FIXED(ms) .config = "{\"detector\":\"fixed\",\"timeout_ms\":" #ms "}"
+#define ADAPTIVE .config = "{\"detector\":\"adaptive\"}"
+#define ACCRUAL .config = "{\"detector\":\"phi\"}"
+
+#define STEADY .network = { .mean_ns = 2 * NS_PER_MS, .jitter_ns = NS_PER_MS, .dist = DIST_UNIFORM }
+#define RUN(in, n, per_s, duration, faults) .part = &(in), .nodes = (n), STEADY, \
+	.day = { .node = ANY_NODE, .rate = (per_s), .ms = (duration), .answered = 100, .weather = (faults) }
+#define JITTER "latency n2 > nodes mean 150ms jitter 150ms uniform"
+
+#define STORM(in) .part = &(in), .nodes = 3, \
+	.day = { .node = ANY_NODE, .rate = 60, .ms = 3000, .weather = "storm for 2500ms" }, \
+	.swarm.min_nodes = 2, .swarm.max_nodes = 4, .swarm.longest_ms = 5000, .swarm.no_backoff = true
+static const struct test variants[] = { { STORM(fixed), FIXED(250) }, { STORM(adaptive), ADAPTIVE }, { 0 } };
+
+static const struct test tests[] = {
+	{ .id = "fixed-calm", .title = "three nodes, no failures", .points = 6, FIXED(300), RUN(fixed, 3, 60, 1000, NULL) },
+	{ .id = "fixed-crash", .title = "two nodes crash", .points = 10, FIXED(300),
+		RUN(fixed, 4, 120, 2500, "500ms kill n2; 700ms kill n3 for 300ms") },
+	{ .id = "fixed-return", .title = "a partition heals, and a node restarts", .points = 10, FIXED(600),
+		RUN(fixed, 3, 100, 3300, "300ms cut n1,n2 | n3 for 1s; 1800ms kill n2 for 1s") },
+	{ .id = "fixed-clock", .title = "wall clocks jump", .points = 4, FIXED(300),
+		RUN(fixed, 3, 100, 2000, "350ms jump n1 +5s; 550ms jump n2 +5s; 750ms kill n3; 850ms jump n1 -60s") },
+
+	{ .id = "adaptive-jitter", .title = "one node's heartbeats are irregular", .points = 12, ADAPTIVE,
+		RUN(adaptive, 4, 150, 3800, JITTER "; 2500ms kill n2; 2500ms kill n3") },
+	{ .id = "adaptive-window", .title = "an old delay is forgotten", .points = 8, ADAPTIVE,
+		RUN(adaptive, 3, 100, 3900, "150ms late nodes > nodes 600ms; 3100ms kill n?") },
+	{ .id = "adaptive-outage", .title = "a node crashes twice", .points = 8, ADAPTIVE,
+		RUN(adaptive, 3, 100, 3500, "900ms kill n2 for 1300ms; 2700ms kill n2") },
+
+	{ .id = "phi-level", .title = "suspicion grows with the silence", .points = 10, ACCRUAL,
+		RUN(accrual, 4, 150, 3500, JITTER "; 2200ms kill n2; 2200ms kill n3") },
+	{ .id = "phi-threshold", .title = "three thresholds on one detector", .points = 10, ACCRUAL,
+		RUN(accrual, 3, 300, 4000, JITTER "; 2800ms kill n2") },
+	{ .id = "phi-garbage", .title = "malformed requests are harmless", .points = 3, ACCRUAL, .part = &accrual,
+		.nodes = 3, STEADY, .day = { .clients = 1, .garbage = true, .answered = 100 } },
+
+	{ .id = "tradeoff-links", .title = "a steady link and a bursty one", .points = 9,
+		.config = "{\"detector\":\"own\"}", RUN(tradeoff, 4, 200, LINKS_MS, NULL) },
+
+	{ STORMS_OF(30), .points = 10, ACCRUAL, STORM(storm), .swarm.variants = variants },
+	{ 0 },
+};
+
+const struct lab lab_heartbeat = {
+	.id = "heartbeat", .title = "timeouts and accrual failure detection", .stage = 5, .kind = LAB_LINES,
+	.tests = tests, .calls = calls, .docker = true,
+};

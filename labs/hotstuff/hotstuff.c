@@ -1,0 +1,105 @@
+/* hotstuff.c - the ledger of pbft (ledger.h), ordered by chained HotStuff (Yin and others 2019). Up to f of 3f + 1
+ * replicas are Byzantine (lie.h). Replicas may pause and messages may be lost, but no replica restarts. */
+#include "hotstuff.h"
+
+#define SIGNED_FIELDS "type view value parent"
+
+static void judge(struct play *p)
+{
+	need_signed_by_any(p, "proposal");
+	need_signed_by_any(p, "vote");
+	need_signed_by_any(p, "new_view");
+	hotstuff_need_rules(p);
+	ledger_judge(p);
+	if (play_test(p)->day.garbage && day_is_whole(p))
+		ledger_need_validation(p);
+	if (play_test(p)->kind == TEST_EFFICIENCY)
+		bft_need_cost(p, 70, "does each vote, and the first new_view, go to one leader only? Does the leader stop "
+			"proposing once all requests are committed?");
+}
+
+static const char *why_unanswered(struct play *p, const struct op *op)
+{
+	(void)op;
+	if (strcmp(play_test(p)->part->id, "chain") == 0)
+		return "does the leader propose empty blocks until the request commits, and one more to tell the others?";
+	if (strcmp(play_test(p)->part->id, "pacemaker") == 0)
+		return "when the leader is silent, does the next one receive 2f + 1 new_view messages, and propose with `tc`?";
+	return "compare the replicas' views and highest QCs. Does a stalled replica repeat its new_view to all, does an "
+		"idle one answer it, and are missing blocks fetched?";
+}
+
+#define PART(word, says) .id = (word), .title = (says), .next = ledger_next, .judge = judge, \
+	.unanswered = why_unanswered
+static const struct part
+	vote = { PART("vote", "blocks, votes and quorum certificates") },
+	chain = { PART("chain", "locking and the three-chain commit") },
+	pacemaker = { PART("pacemaker", "replacing a leader") },
+	recover = { PART("recover", "catching up, and Byzantine replicas") },
+	storm = { PART("storm", "randomized faults"), .last = "{\"type\":\"read\"}" };
+
+/* --- Byzantine replicas --- */
+
+#define VALUE(value) .set = "\"value\":\"" value "\""
+#define SILENT(type) { .of = (type), .withhold = true }
+
+static const struct lie
+	mute[] = { SILENT("*"), { 0 } },
+	selective[] = { { .of = "*", .to = LIE_TO_HALF, .withhold = true }, { 0 } },
+	/* n4 gets nothing from n1, and n3 misses the proposal that commits the first request. Only n2 can execute it. */
+	excluding[] = { { .of = "*", .to = 1 << N4, .withhold = true }, SILENT("add_ok"), SILENT("read_ok"),
+		{ .of = "proposal", .with = "\"view\":4", .to = 1 << N3, .withhold = true }, SILENT("new_view"),
+		SILENT("sync"), SILENT("blocks"), { 0 } },
+	equivocating[] = { { .of = "proposal", VALUE(BFT_NIL), .besides = true },
+		{ .of = "vote", VALUE(BFT_NIL), .besides = true }, { 0 } },
+	repeating[] = { { .of = "*", .besides = true }, { .of = "*", .besides = true, .late_ms = 400 }, { 0 } },
+	inventing[] = { { .of = "proposal", VALUE("c99-1") }, { .of = "add_ok", .swap = "sum" },
+		{ .of = "new_view", .set = "\"qc.view\":1000" }, { 0 } };
+static const struct lie *const attacks[] = { mute, selective, equivocating, repeating, inventing, NULL };
+
+/* --- tests --- */
+
+/* Proposals arrive in order, so no replica has to fetch a block. */
+#define STEADY .network = { .mean_ns = 2 * NS_PER_MS, .dist = DIST_CONSTANT }
+
+static const struct test variants[] = {
+	{ BFT_STORM(storm), .treason.ways = attacks, .treason.traitors = 1 },
+	{ 0 },
+};
+
+static const struct test tests[] = {
+	{ .id = "vote-first", .title = "a replica votes for the first block", .points = 4,
+		BFT_SCRIPT(vote, hotstuff_play_vote) },
+	{ .id = "vote-once", .title = "the leader proposes twice in a view", .points = 8,
+		BFT_SCRIPT(vote, hotstuff_play_vote_once) },
+	{ .id = "vote-forged", .title = "forged and malformed messages", .points = 8,
+		BFT_SCRIPT(vote, hotstuff_play_forgery) },
+
+	{ .id = "chain-lock", .title = "a fork below the lock", .points = 8, BFT_SCRIPT(chain, hotstuff_play_lock) },
+	{ .id = "chain-broken", .title = "a chain with a gap in its views", .points = 10,
+		BFT_SCRIPT(chain, hotstuff_play_broken_chain) },
+	{ .id = "chain-lead", .title = "the leader counts votes", .points = 6, BFT_SCRIPT(chain, hotstuff_play_lead) },
+	{ .id = "chain-cost", .title = "linear messages, and none when idle", .points = 8, .kind = TEST_EFFICIENCY,
+		BFT_WORKLOAD(chain, 7), STEADY, .day.clients = 1, .day.count = 8 },
+	{ .id = "chain-garbage", .title = "malformed requests are harmless", .points = 4, BFT_WORKLOAD(chain, 4),
+		.day.count = 20, .day.garbage = true },
+
+	{ .id = "pacemaker-silent", .title = "a leader is silent", .points = 8, BFT_WORKLOAD(pacemaker, 4),
+		.day.clients = 2, .day.count = 10, .day.weather = "pause n2" },
+	{ .id = "pacemaker-cost", .title = "a leader change is linear too", .points = 8, .kind = TEST_EFFICIENCY,
+		BFT_WORKLOAD(pacemaker, 7), STEADY, .day.clients = 1, .day.count = 1, .day.weather = "pause n1" },
+
+	{ .id = "recover-excluded", .title = "the leader leaves replicas behind", .points = 8, BFT_WORKLOAD(recover, 4),
+		.day.clients = 1, .day.count = 5, .treason.ways = (const struct lie *const[]){ excluding, NULL },
+		.treason.who = 1 << N1 },
+	{ .id = "recover-seven", .title = "two of seven replicas are Byzantine", .points = 10, BFT_WORKLOAD(recover, 7),
+		.day.clients = 2, .day.count = 8, .treason.ways = attacks, .treason.traitors = 2 },
+
+	{ STORMS_OF(15), .points = 10, BFT_STORM(storm), .swarm.variants = variants },
+	{ 0 },
+};
+
+const struct lab lab_hotstuff = {
+	.id = "hotstuff", .title = "HotStuff: linear BFT", .stage = 7, .kind = LAB_LINES, .tests = tests,
+	.calls = ledger_calls,
+};

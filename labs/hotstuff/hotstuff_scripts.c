@@ -1,0 +1,231 @@
+/* hotstuff_scripts.c - the grader plays n1 to n3, which lead views 1 to 29, against n4, which leads view 30. */
+#include "parts/bft_malformed.h"
+#include "hotstuff.h"
+
+#define NOTHING_SENT "n4 sent none within 3 s of the last proposal, which was sent at {@a}"
+#define SENT "n4 sent {x} at {@a}"
+
+static const struct wording
+	no_vote = { "Voting: a replica votes for a safe proposal", HOTSTUFF_PAPER "section 5",
+		"a vote for {x} in view {0}, with \"by\":\"n4\"", NOTHING_SENT,
+		"does your replica take the author from `by`, and not from `src`? Does it accept a proposal whose QC or "
+		"timeout certificate is valid and whose parent is at least as recent as its lock?" },
+	wrong_vote = { "Voting: a vote names the block and goes to the next leader", HOTSTUFF_PAPER "section 5",
+		"a vote to n1 with the proposal's view, value and parent", SENT,
+		"does your replica copy all three fields, and send the vote only to the leader of view + 1?" },
+	no_reply = { "Three-chain: three certified blocks in consecutive views commit", HOTSTUFF_PAPER "section 5",
+		"a reply to request {x}: views 10, 11 and 12 are certified, and its block is their ancestor", NOTHING_SENT,
+		"does a commit also execute the block's uncommitted ancestors, oldest first?" },
+	voted_twice = { "No equivocation: one vote per view", HOTSTUFF_PAPER "section 6",
+		"no vote for the leader's second proposal in view {0}", SENT,
+		"does your replica remember the last view in which it voted, and vote only in later ones?" },
+	no_request = { "Validity: replicas vote only for client requests", "the lab's guide, part 1",
+		"no vote in view {0}, whose block names a request that no client sent", SENT,
+		"before it votes, does your replica check that the value is nil or a request that it has received?" },
+	few_votes = { "Quorum: a QC has votes from 2f + 1 distinct replicas", HOTSTUFF_PAPER "section 4.2",
+		"no proposal in view 30: n1 has repeated its vote, and the other votes have invalid signatures", SENT,
+		"as leader, does your replica verify each vote, and count its author once?" },
+	no_proposal = { "Leading: a QC starts the next view", HOTSTUFF_PAPER "section 5",
+		"a proposal in view 30, which n4 leads, after all replicas have voted in view 29",
+		"n4 sent none within 3 s of the last vote, which was sent at {@a}",
+		"does your replica collect votes by their `by` field, and propose once it has a QC and a request waits?" },
+	wrong_leader = { "Validity: replicas vote only for the leader's proposal", HOTSTUFF_PAPER "section 5",
+		"no vote in view 1: one proposal is by n2, and the other has an invalid signature", SENT,
+		"does your replica check the signature, and that the author is node_ids[view // 10 % n]?" },
+	short_qc = { "Quorum: a QC has 2f + 1 valid signatures", HOTSTUFF_PAPER "section 4.2",
+		"no vote in view 2, because only two signatures in the QC are valid", SENT,
+		"does your replica verify every signature in a QC, and require 2f + 1 valid ones?" },
+	other_qc = { "Quorum: a block's QC certifies its parent", HOTSTUFF_PAPER "section 5",
+		"no vote in view 2, because the QC is for another block than the parent", SENT,
+		"does your replica check that `parent` is the ID of the block in `qc`?" },
+	skipped_views = { "Pacemaker: a view starts only with a certificate", "the lab's guide, part 1",
+		"no vote in view {0}, which has neither a QC from the view before nor a valid timeout certificate", SENT,
+		"if a proposal's view is not its QC's view + 1, does your replica require a `tc` for exactly that view, with "
+		"2f + 1 valid signatures?" },
+	stalled = { "Robustness: a replica survives malformed messages", "the lab's guide, Messages",
+		"a vote in view {0}, whose valid proposal followed the malformed messages", NOTHING_SENT,
+		"does your replica ignore a message with a missing or mistyped field, and go on to the next one?" },
+	broke_lock = { "Locking: a replica votes only for blocks that respect its lock", HOTSTUFF_PAPER "section 4.3",
+		"no vote in view 10: its parent is the genesis block, and n4 has locked the block of view 1", SENT,
+		"when a QC certifies a block, does your replica lock that block's parent, and check the lock before it votes?" },
+	short_chain = { "Three-chain: a commit requires three certified blocks in consecutive views",
+		HOTSTUFF_PAPER "section 5", "no reply while only the blocks of views 1 and 2 are certified", SENT,
+		"does your replica wait for the QC of the third block? A proposal for it is not enough" },
+	broken_chain = { "Three-chain: a commit requires three certified blocks in consecutive views",
+		HOTSTUFF_PAPER "section 5", "no reply while the certified blocks have the views 1, 2, 10 and 11", SENT,
+		"does your replica check that the three views are consecutive? A gap can hide a conflicting QC" };
+
+static const char *members(struct play *p, const char *type, struct hotstuff_block b)
+{
+	return play_text(p, "\"type\":\"%s\",\"view\":%lld,\"value\":\"%s\",\"parent\":\"%s\"", type, (long long)b.view,
+		b.value, b.parent);
+}
+
+/* Signed by n1, n2 and, under `name`, by `third`. */
+static const char *certificate_as(struct play *p, const char *type, struct hotstuff_block b, const char *name,
+	int third)
+{
+	const char *text = members(p, type, b);
+	const char *sigs = b.view == 0 ? "" : play_text(p, "\"n1\":\"%s\",\"n2\":\"%s\",\"%s\":\"%s\"",
+		play_signature(p, N1, text), play_signature(p, N2, text), name, play_signature(p, third, text));
+	return play_text(p, "{\"view\":%lld,\"value\":\"%s\",\"parent\":\"%s\",\"sigs\":{%s}}", (long long)b.view, b.value,
+		b.parent, sigs);
+}
+
+static const char *certificate(struct play *p, const char *type, struct hotstuff_block b, int third)
+{
+	return certificate_as(p, type, b, "n3", third);
+}
+
+static const char *qc_for(struct play *p, struct hotstuff_block b) { return certificate(p, "vote", b, N3); }
+
+static const char *tc_for(struct play *p, int64_t view, int third)
+{
+	return certificate(p, "new_view", (struct hotstuff_block){ view, BFT_NIL, BFT_NIL }, third);
+}
+
+static struct hotstuff_block child_of(struct play *p, struct hotstuff_block parent, int64_t view, const char *value)
+{
+	return (struct hotstuff_block){ view, value, hotstuff_id(p, parent) };
+}
+
+static const char *proposal(struct play *p, struct hotstuff_block b, const char *qc, const char *tc)
+{
+	return play_text(p, "%s,\"qc\":%s%s%s", members(p, "proposal", b), qc, tc ? ",\"tc\":" : "", tc ? tc : "");
+}
+
+static void deliver(struct bft_script *s, struct hotstuff_block b, const char *qc, const char *tc)
+{
+	int leader = hotstuff_leader(s->play, b.view);
+	bft_deliver(s, leader, leader, proposal(s->play, b, qc, tc));
+}
+
+/* A well-formed proposal. */
+static struct hotstuff_block propose(struct bft_script *s, struct hotstuff_block parent, int64_t view,
+	const char *value)
+{
+	struct hotstuff_block b = child_of(s->play, parent, view, value);
+	deliver(s, b, qc_for(s->play, parent), view == parent.view + 1 ? NULL : tc_for(s->play, view, N3));
+	return b;
+}
+
+#define VOTE_IN(view, value) BFT_MATCH("vote", "view", view, value)
+#define REPLY BFT_MATCH(.type = "add_ok")
+
+/* A proposal that n4 must vote for. */
+static struct hotstuff_block extend(struct bft_script *s, struct hotstuff_block parent, int64_t view, const char *value)
+{
+	struct hotstuff_block b = propose(s, parent, view, value);
+	bft_expect(s, VOTE_IN(view, value), &no_vote);
+	return b;
+}
+
+void hotstuff_play_vote(struct play *p)
+{
+	struct bft_script s = bft_script_begin(p);
+	struct hotstuff_block b = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
+	const struct event *vote = bft_expect(&s, VOTE_IN(1, s.newer), &no_vote);
+	if (vote->dst != N1 || strcmp(bft_string(p, vote, "parent"), b.parent) != 0)
+		FAIL_AS(p, &wrong_vote, .at = { vote->seq },
+			.text = { play_text(p, "%s to %s", play_quote(p, vote->text), lane_name(play_lanes(p), vote->dst)) });
+	need_signed_by_any(p, "vote");
+}
+
+void hotstuff_play_vote_once(struct play *p)
+{
+	struct bft_script s = bft_script_begin(p);
+	struct hotstuff_block first = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
+	propose(&s, HOTSTUFF_GENESIS, 1, s.older);
+	bft_forbid(&s, VOTE_IN(1, s.older), &voted_twice);
+	struct hotstuff_block second = extend(&s, first, 2, BFT_NIL);
+	propose(&s, HOTSTUFF_GENESIS, 1, s.older);
+	bft_forbid(&s, VOTE_IN(1, s.older), &voted_twice);
+	propose(&s, second, 3, "c99-1");
+	bft_forbid(&s, VOTE_IN(3, NULL), &no_request);
+}
+
+/* n3 is Byzantine. It has no valid TC for view 20, so whatever n4 makes of its messages, n4 stays in view 10. */
+static void send_malformed(struct bft_script *s, struct hotstuff_block certified)
+{
+	struct play *p = s->play;
+	struct hotstuff_block late = child_of(p, certified, 20, BFT_NIL), turn = { 20, BFT_NIL, BFT_NIL };
+	const char *qc = qc_for(p, certified), *tc = tc_for(p, 10, N3), *new_view = members(p, "new_view", turn);
+	const char *unknown_qc = certificate_as(p, "vote", certified, "n99", N3);
+	const char *unknown_tc = certificate_as(p, "new_view", turn, "n99", N3);
+	play_note(p, "certificates with an unknown signer and malformed messages follow");
+	deliver(s, late, unknown_qc, unknown_tc);
+	deliver(s, late, qc, unknown_tc);
+	bft_deliver(s, N3, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, unknown_qc, unknown_tc));
+	bft_return_malformed(s);
+	bft_send_malformed_signed(s, N3, proposal(p, late, qc, tc));
+	bft_send_malformed_signed(s, N3, members(p, "vote", certified));
+	bft_send_malformed_signed(s, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, qc, tc));
+	bft_send_malformed(s, play_text(p, "\"type\":\"sync\",\"qc\":%s", qc));
+	bft_send_malformed(s, play_text(p, "\"type\":\"fetch\",\"id\":\"%s\"", late.parent));
+	bft_send_malformed(s, play_text(p,
+		"\"type\":\"blocks\",\"blocks\":[{\"view\":20,\"value\":\"nil\",\"parent\":\"%s\"}]", late.parent));
+}
+
+void hotstuff_play_forgery(struct play *p)
+{
+	struct bft_script s = bft_script_begin(p);
+	const char *genesis_qc = qc_for(p, HOTSTUFF_GENESIS);
+	struct hotstuff_block rival = child_of(p, HOTSTUFF_GENESIS, 1, s.older);
+	bft_deliver(&s, N2, N2, proposal(p, rival, genesis_qc, NULL));
+	bft_deliver(&s, N1, N2, proposal(p, rival, genesis_qc, NULL));
+	bft_forbid(&s, VOTE_IN(1, NULL), &wrong_leader);
+	struct hotstuff_block first = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
+	deliver(&s, child_of(p, first, 2, BFT_NIL), certificate(p, "vote", first, N1), NULL);
+	bft_forbid(&s, VOTE_IN(2, NULL), &short_qc);
+	deliver(&s, child_of(p, first, 2, s.older), qc_for(p, rival), NULL);
+	bft_forbid(&s, VOTE_IN(2, NULL), &other_qc);
+	struct hotstuff_block late = child_of(p, first, 20, BFT_NIL);
+	deliver(&s, late, qc_for(p, first), NULL);
+	deliver(&s, late, qc_for(p, first), tc_for(p, 20, N1));
+	deliver(&s, late, qc_for(p, first), tc_for(p, 10, N3));
+	bft_forbid(&s, VOTE_IN(20, NULL), &skipped_views);
+	struct hotstuff_block tenth = extend(&s, first, 10, BFT_NIL);
+	send_malformed(&s, first);
+	propose(&s, tenth, 11, BFT_NIL);
+	bft_expect(&s, VOTE_IN(11, BFT_NIL), &stalled);
+}
+
+void hotstuff_play_lock(struct play *p)
+{
+	struct bft_script s = bft_script_begin(p);
+	struct hotstuff_block first = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
+	extend(&s, extend(&s, first, 2, BFT_NIL), 3, BFT_NIL);
+	struct hotstuff_block fork = propose(&s, HOTSTUFF_GENESIS, 10, s.older);
+	bft_forbid(&s, VOTE_IN(10, NULL), &broke_lock);
+	extend(&s, fork, 11, BFT_NIL); /* the others were not locked, and have certified the fork */
+}
+
+void hotstuff_play_broken_chain(struct play *p)
+{
+	struct bft_script s = bft_script_begin(p);
+	struct hotstuff_block b = extend(&s, extend(&s, HOTSTUFF_GENESIS, 1, s.newer), 2, BFT_NIL);
+	extend(&s, b, 3, BFT_NIL);
+	bft_forbid(&s, REPLY, &short_chain);
+	for (int view = 10; view <= 12; view++)
+		b = extend(&s, b, view, BFT_NIL);
+	bft_forbid(&s, REPLY, &broken_chain);
+	propose(&s, b, 13, BFT_NIL);
+	bft_expect(&s, BFT_MATCH(.type = "add_ok", .value = s.newer), &no_reply);
+}
+
+void hotstuff_play_lead(struct play *p)
+{
+	struct bft_script s = bft_script_begin(p);
+	struct hotstuff_block b = HOTSTUFF_GENESIS;
+	for (int view = 20; view <= 29; view++)
+		b = propose(&s, b, view, BFT_NIL);
+	const char *vote = members(p, "vote", b);
+	for (int author = N1; author <= N3; author++) {
+		bft_deliver(&s, N1, N1, vote);
+		bft_deliver(&s, author, author == N1 ? N2 : N1, vote);
+	}
+	bft_forbid(&s, BFT_MATCH("proposal", "view", 30, NULL), &few_votes);
+	bft_deliver(&s, N2, N2, vote);
+	bft_deliver(&s, N3, N3, vote);
+	bft_expect(&s, BFT_MATCH("proposal", "view", 30, NULL), &no_proposal);
+}

@@ -1,0 +1,357 @@
+/* kademlia.c - a distributed hash table (Maymounkov and Mazieres, 2002). Nodes crash and join; links are reliable.
+ * The grader assigns the IDs, so a node can learn another's only from messages. */
+#include "kademlia_overlay.h"
+#include "scene.h"
+#include "swarm.h"
+
+enum { REPAIR_MS = 8000, POLL_MS = 500, PROBE_MS = 1000, CHURN_MS = 700, FEWEST_MEMBERS = 6 };
+
+static const struct call calls[] = {
+	{ "join {id:int via?:text}", "join_ok {}",
+		"takes this ID and joins through the node `via`. The first node gets no `via`", NULL },
+	{ "inspect {}", "inspect_ok {contacts:{int} keys?:[int]}",
+		"returns the name and ID of each contact, and the keys that this node stores", NULL },
+	{ "lookup {target:int}", "lookup_ok {nodes:[text]}",
+		"returns the k live nodes closest to `target`, closest first", NULL },
+	{ "put {key:int value:int}", "put_ok {}", "stores the value at the k nodes closest to `key`", NULL },
+	{ "get {key:int}", "get_ok {value:int}", "finds the value", "20: key does not exist" },
+	{ 0 },
+};
+
+/* --- membership --- */
+
+static void join_via(struct play *p, int node, lane_set via)
+{
+	struct overlay *o = kad_overlay(p);
+	const char *field = via ? play_text(p, ",\"via\":\"%s\"", play_node_name(p, play_one(p, via))) : "";
+	play_start(p, node);
+	o->ever_joined |= lane_bit(node);
+	kad_ask(p, node, play_text(p, "{\"type\":\"join\",\"id\":%d%s}", o->id[node], field));
+	o->members |= lane_bit(node);
+}
+
+/* The first `count` nodes of the set join, each through a random member. */
+static void join(struct play *p, lane_set nodes, int64_t count)
+{
+	for (; nodes && count > 0; nodes &= nodes - 1, count--)
+		join_via(p, lane_first(nodes), kad_overlay(p)->members);
+}
+
+static void crash_node(struct play *p, int node)
+{
+	play_kill(p, node);
+	if (!play_is_up(p, node) || !play_is_partial(p))
+		kad_overlay(p)->members &= ~lane_bit(node);
+}
+
+static void crash_some(struct play *p, lane_set nodes, int64_t count)
+{
+	(void)nodes;
+	while (count-- > 0)
+		crash_node(p, play_one(p, kad_overlay(p)->members));
+}
+
+/* --- routing tables --- */
+
+static lane_set contacts_of(struct play *p, int node, const struct op **op)
+{
+	*op = kad_ask(p, node, "{\"type\":\"inspect\"}");
+	return kad_check_table(p, *op);
+}
+
+static void need_contacts(struct play *p, int node, lane_set required, const char *why, const char *hint)
+{
+	const struct op *op;
+	lane_set missing = required & ~contacts_of(p, node, &op);
+	if (missing)
+		FAIL_OPS(p, OPS(op), .rule = "k-buckets: a node keeps its live contacts", .source = "Kademlia, section 2.2",
+			.expected = play_text(p, "%s knows %s, %s", play_node_name(p, node), say_nodes(p, required), why),
+			.seen = play_text(p, "%s, without %s", say_answer(p, op), say_nodes(p, missing)), .hint = hint);
+}
+
+static void check_tables(struct play *p, lane_set nodes, int64_t n)
+{
+	const struct op *op;
+	int total = 0;
+	(void)n;
+	for (nodes = kad_overlay(p)->members; nodes; nodes &= nodes - 1)
+		total += lane_set_count(contacts_of(p, lane_first(nodes), &op));
+	play_measure(p, "average contacts per node", (double)total / lane_set_count(kad_overlay(p)->members), "", NULL);
+}
+
+/* n1 and k more nodes, which all fit into its table. */
+static void play_first_contacts(struct play *p)
+{
+	static const char hint[] = "does every message between nodes carry `id`, and does its receiver add the sender?";
+	join_via(p, 0, 0);
+	for (int node = 1; node <= KAD_K; node++) {
+		join_via(p, node, lane_bit(0));
+		need_contacts(p, node, lane_bit(0), "through which it joined", hint);
+	}
+	need_contacts(p, 0, kad_overlay(p)->members & ~lane_bit(0), "which joined through it", hint);
+}
+
+/* A lookup may evict a crashed contact with no newcomer at hand. Otherwise the one full bucket must stay full. */
+static void need_full_bucket(struct play *p, int newcomer)
+{
+	const struct trace *t = play_trace(p);
+	const struct op *op;
+	if (lane_set_count(contacts_of(p, 0, &op)) >= KAD_K || !play_time_is_exact(p))
+		return;
+	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind == EVENT_SEND && e->src == 0 && slice_is(trace_type_name(t, e->type), "find_node"))
+			return;
+	}
+	FAIL_OPS(p, OPS(op), .rule = "k-buckets: a new contact replaces a crashed one", .source = "Kademlia, section 2.2",
+		.kind = FINDING_LIVENESS, .seen = say_answer(p, op),
+		.expected = play_text(p, "%d contacts, with %s in place of the evicted one", KAD_K, play_node_name(p, newcomer)),
+		.hint = "when the ping times out, is the node that caused it added to the bucket?");
+}
+
+/* All nodes but n1 fall into its farthest bucket. k of them fill it, and two more find it full. Then the newest contact
+ * crashes. Each of the last k nodes causes a probe, so one of the probes must reach it. */
+static void play_full_bucket(struct play *p)
+{
+	struct overlay *o = kad_overlay(p);
+	const struct op *op;
+	for (int node = 1; node < play_nodes(p); node++)
+		o->id[node] = KAD_IDS / 2 + (o->id[node] & (KAD_IDS / 2 - 16)) + node;
+	play_first_contacts(p);
+	lane_set veterans = o->members & ~lane_bit(0);
+	for (int node = KAD_K + 1; node < play_nodes(p); node++) {
+		if (node == play_nodes(p) - KAD_K) {
+			crash_node(p, KAD_K);
+			veterans &= o->members;
+		}
+		join_via(p, node, lane_bit(0));
+		play_for(p, PROBE_MS);
+		need_contacts(p, 0, veterans, "which came first and are still alive",
+			"what happens when a bucket is full? Ping its least recently seen contact, and keep that one if it replies");
+		need_full_bucket(p, node);
+	}
+	lane_set contacts = contacts_of(p, 0, &op);
+	if (!play_is_partial(p) && lane_set_count(contacts & o->members) < KAD_K)
+		FAIL_OPS(p, OPS(op), .rule = "k-buckets: a new contact replaces a crashed one", .source = "Kademlia, section 2.2",
+			.kind = FINDING_LIVENESS,
+			.expected = play_text(p, "one of the %d nodes that joined after %s crashed takes its place", KAD_K,
+				play_node_name(p, KAD_K)),
+			.seen = say_answer(p, op),
+			.hint = "which contact does a full bucket ping? One that replies must move to the tail, so that the next is "
+				"pinged next time. One that times out must make room");
+}
+
+/* --- lookups and values --- */
+
+static void lookups(struct play *p, lane_set nodes, int64_t count)
+{
+	(void)nodes;
+	kad_need_lookups(p, (int)count);
+}
+
+static void put_keys(struct play *p, lane_set nodes, int64_t count)
+{
+	(void)nodes;
+	kad_need_puts(p, (int)count);
+}
+
+static void get_keys(struct play *p, lane_set nodes, int64_t n)
+{
+	(void)nodes, (void)n;
+	kad_need_gets(p);
+}
+
+/* Crashes the closest holders of the first key. */
+static void crash_holders(struct play *p, lane_set nodes, int64_t count)
+{
+	const struct overlay *o = kad_overlay(p);
+	lane_set holders[KAD_MAX_KEYS];
+	(void)nodes;
+	kad_find_holders(p, holders);
+	while (count-- > 0 && (holders[0] & o->members))
+		crash_node(p, kad_closest(p, holders[0] & o->members, o->key[0]));
+}
+
+/* Waits until every key has k copies again. A node that takes too long risks the key in the next round of crashes. */
+static void await_repair(struct play *p, lane_set nodes, int64_t n)
+{
+	lane_set holders[KAD_MAX_KEYS];
+	bool repaired = false;
+	(void)nodes, (void)n;
+	for (int waited_ms = 0; !repaired && waited_ms < REPAIR_MS; waited_ms += POLL_MS) {
+		play_for(p, POLL_MS);
+		kad_find_holders(p, holders);
+		repaired = true;
+		for (int i = 0; i < kad_overlay(p)->keys_n; i++)
+			repaired &= lane_set_count(holders[i]) >= KAD_K;
+	}
+}
+
+/* The remaining nodes join with the free IDs closest to the first key, and the first of them must get the key. */
+static void join_near_key(struct play *p, lane_set nodes, int64_t n)
+{
+	struct overlay *o = kad_overlay(p);
+	lane_set holders[KAD_MAX_KEYS] = { 0 };
+	int first = lane_first(scene_all(p) & ~o->members), distance = 0;
+	(void)nodes, (void)n;
+	for (int node = first; node < play_nodes(p); node++) {
+		do
+			o->id[node] = o->key[0] ^ distance++;
+		while (o->id[kad_closest(p, o->members, o->id[node])] == o->id[node]);
+		join_via(p, node, o->members);
+	}
+	for (int waited_ms = 0; !(holders[0] & lane_bit(first)); waited_ms += POLL_MS) {
+		if (waited_ms >= REPAIR_MS)
+			FAIL(p, .rule = "placement: a value moves to closer nodes that join", .source = "Kademlia, section 2.5",
+				.kind = FINDING_LIVENESS, .nodes = lane_bit(first),
+				.expected = play_text(p, "key %d reaches %s within 8 s", o->key[0], kad_say_node(p, first)),
+				.seen = play_text(p, "it is stored only at %s", say_nodes(p, holders[0])),
+				.hint = "does each holder republish its keys, with a new lookup every time?");
+		play_for(p, POLL_MS);
+		kad_find_holders(p, holders);
+	}
+}
+
+static void play_script(struct play *p)
+{
+	static const struct scene_word words[] = {
+		{ .name = "join", .act = join, .n = NODES_MAX }, { .name = "crash", .act = crash_some },
+		{ .name = "tables", .act = check_tables }, { .name = "lookups", .act = lookups },
+		{ .name = "put", .act = put_keys }, { .name = "get", .act = get_keys },
+		{ .name = "crash_holders", .act = crash_holders }, { .name = "repair", .act = await_repair },
+		{ .name = "join_near_key", .act = join_near_key }, { 0 },
+	};
+	scene_play(p, play_test(p)->script, words);
+}
+
+/* --- random workloads --- */
+
+/* A narrow range of keys puts all values on the same few nodes. */
+static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	enum { GET, PUT, LOOKUP, INSPECT, OPERATIONS };
+	const struct overlay *o = kad_overlay(p);
+	int operation = swarm_operation(p, rng, (const unsigned[]){ 4, 1, 3, 1 }, OPERATIONS);
+	int key = (int)rng_below(rng, (uint64_t)swarm_range(p, "keys", 8, KAD_IDS, KAD_IDS));
+	uint64_t choice = rng_next(rng);
+	(void)arg;
+	op->node = kad_closest(p, o->members, (int)rng_below(rng, KAD_IDS));
+	if (operation == GET && o->keys_n && choice % 4)
+		key = o->key[choice / 4 % (unsigned)o->keys_n];
+	if (operation == GET)
+		buf_printf(body, "{\"type\":\"get\",\"key\":%d}", key);
+	else if (operation == PUT)
+		buf_printf(body, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", key, (long long)kad_value_of(p, key));
+	else if (operation == LOOKUP)
+		buf_printf(body, "{\"type\":\"lookup\",\"target\":%d}", key);
+	else
+		buf_str(body, "{\"type\":\"inspect\"}");
+}
+
+static void check_reply(struct play *p, const struct op *op)
+{
+	if (op->status != OP_OK)
+		return;
+	need_keys(p, op);
+	if (strcmp(op->f, "lookup") == 0)
+		kad_check_lookup(p, op, false);
+	else if (strcmp(op->f, "inspect") == 0)
+		kad_check_table(p, op);
+	else
+		kad_check_access(p, op);
+}
+
+static void on_request_done(struct play *p, struct op *op, void *arg)
+{
+	(void)arg;
+	check_reply(p, op);
+}
+
+static void begin_garbage(struct play *p)
+{
+	join(p, scene_all(p), NODES_MAX);
+}
+
+static void judge_garbage(struct play *p)
+{
+	need_odd_refused(p);
+	kad_need_gets(p);
+	check_tables(p, 0, 0);
+}
+
+/* While clients send requests, up to k/2 nodes crash and others join, with empty memory. */
+static void churn(struct play *p)
+{
+	const struct overlay *o = kad_overlay(p);
+	struct rng *rng = play_rng(p);
+	play_workload_start(p, &(struct workload){ .clients = play_test(p)->day.clients, .rate = play_test(p)->day.rate,
+		.duration_ms = CHURN_MS, .next = next_request, .done = on_request_done });
+	for (int i = 0; i < KAD_K / 2; i++) {
+		play_for(p, rng_between(rng, 0, CHURN_MS / 3));
+		if (lane_set_count(o->members) > FEWEST_MEMBERS)
+			crash_node(p, rng_below(rng, 2) ? kad_closest(p, o->members, o->key[0]) : play_one(p, o->members));
+		play_for(p, rng_between(rng, 0, CHURN_MS / 7));
+		if (o->members != scene_all(p) && rng_below(rng, 2))
+			join_via(p, play_one(p, scene_all(p) & ~o->members), o->members);
+	}
+	play_workload_wait(p);
+	need_answers(p, 100);
+}
+
+/* The general storm would leave Kademlia's fault model: it crashes any number of nodes at once, and its partitions
+ * split the overlay for good. */
+static void play_storm(struct play *p)
+{
+	if (swarm_option(p, "duplicates"))
+		play_duplicate(p, 10);
+	join(p, scene_all(p), play_nodes(p) - 1);
+	kad_need_puts(p, 1);
+	for (int64_t rounds = rng_between(play_rng(p), 2, 3); rounds > 0; rounds--) {
+		churn(p);
+		await_repair(p, 0, 0);
+	}
+	kad_need_gets(p);
+}
+
+/* --- tests --- */
+
+static const struct part table = { .id = "table", .title = "k-buckets" },
+	lookup = { .id = "lookup", .title = "iterative lookup" },
+	store = { .id = "store", .title = "storing values", .begin = begin_garbage, .next = next_request, .each = check_reply,
+		.judge = judge_garbage },
+	republish = { .id = "churn", .title = "republishing under churn" };
+
+#define CLUSTER(in, n, period_ms) .part = &(in), .nodes = (n), .config = "{\"period_ms\":" #period_ms "}", \
+	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = 4 * NS_PER_MS, .dist = DIST_UNIFORM }, .limit_ms = 600000
+#define STATIC(in, n) CLUSTER(in, n, 3600000)
+#define CHURN(n) CLUSTER(republish, n, 2000)
+#define SCRIPT .play = play_script, .script
+
+static const struct test tests[] = {
+	{ .id = "table-join", .title = "nodes learn their first contacts", .points = 5, STATIC(table, 1 + KAD_K),
+		.play = play_first_contacts },
+	{ .id = "table-full", .title = "a full bucket prefers old contacts", .points = 10, STATIC(table, 3 + 2 * KAD_K),
+		.play = play_full_bucket },
+	{ .id = "lookup-16", .title = "lookups among 16 nodes", .points = 15, STATIC(lookup, 16),
+		SCRIPT = "join all; lookups 60; tables" },
+	{ .id = "lookup-crash", .title = "lookups pass crashed contacts", .points = 10, STATIC(lookup, 16),
+		SCRIPT = "join all; crash 3; lookups 60" },
+	{ .id = "lookup-64", .title = "O(log n) hops and contacts", .points = 15, STATIC(lookup, 64),
+		SCRIPT = "join all; lookups 100; tables" },
+	{ .id = "store-get", .title = "values are stored at k nodes", .points = 10, STATIC(store, 16),
+		SCRIPT = "join all; put 12; get; crash_holders 2; get" },
+	{ .id = "store-garbage", .title = "malformed requests are harmless", .points = 5, STATIC(store, 5),
+		.day = { .clients = 2, .node = ANY_NODE, .garbage = true, .answered = 100 } },
+	{ .id = "churn-crash", .title = "a value outlives its first holders", .points = 15, CHURN(12),
+		SCRIPT = "join all; put 3; 3 x (crash_holders 2; repair); get" },
+	{ .id = "churn-join", .title = "a value moves to closer nodes", .points = 5, CHURN(12),
+		SCRIPT = "join all 8; put 1; join_near_key; get" },
+	{ STORMS_OF(15), .points = 10, CHURN(10), .play = play_storm, .day = { .clients = 6, .rate = 30 },
+		.swarm = { .min_nodes = 8, .max_nodes = 14, .without = SWARM_ALL & ~SWARM_CRASH } },
+	{ 0 },
+};
+
+const struct lab lab_kademlia = {
+	.id = "kademlia", .title = "a distributed hash table", .stage = 9, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.docker = true,
+};

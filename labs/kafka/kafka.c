@@ -1,0 +1,507 @@
+/* kafka.c - a replicated log. The first part is Maelstrom's `kafka` workload and accepts any design. The others check
+ * Kafka's own: in-sync replicas (parts/kafka_isr.c), idempotent producers, consumer groups (parts/kafka_groups.c). */
+#include "kafka.h"
+#include "swarm.h"
+#include "validation.h"
+
+static const struct call calls[] = {
+	{ "send {key:text msg:any producer?:text seq?:int}", "send_ok {offset:int}", "appends a message to a key's log",
+		NULL },
+	{ "poll {offsets:{int}}", "poll_ok {msgs:{[[any]]}}",
+		"returns [offset, message] pairs for each key, starting at the given offset", NULL },
+	{ "commit_offsets {offsets:{int}}", "commit_offsets_ok {}", "records the last processed offset of each key", NULL },
+	{ "list_committed_offsets {keys:[text]}", "list_committed_offsets_ok {offsets:{int}}",
+		"returns the committed offsets of those keys that have one", NULL },
+	{ "consume {group:text member:text keys:[text]}", "consume_ok {generation:int msgs:{[[any]]}}",
+		"joins a group, and returns the uncommitted messages of the member's keys", NULL },
+	{ "commit_group {group:text generation:int offsets:{int}}", "commit_group_ok {}",
+		"records the last offsets that the group has processed", "22: the generation is not the current one" },
+	{ 0 },
+};
+
+static bool in_part(const struct play *p, const char *id)
+{
+	return strcmp(play_test(p)->part->id, id) == 0;
+}
+
+/* --- part 1: Maelstrom's workload --- */
+
+/* Like Maelstrom, it demands only that each type of request succeeds at least once. */
+static void judge_log(struct play *p)
+{
+	const struct history *h = play_history(p);
+	for (const struct call *c = calls; c->ask; c++) {
+		const struct op *failed = NULL;
+		bool succeeded = false;
+		for (size_t i = 0; i < history_count(h); i++) {
+			const struct op *op = history_at(h, i);
+			if (!op_counts(op) || strncmp(c->ask, op->f, strlen(op->f)) != 0)
+				continue;
+			succeeded |= op->status == OP_OK;
+			failed = failed ? failed : op;
+		}
+		if (failed && !succeeded)
+			play_need_answer(p, failed);
+	}
+	kafka_judge(p);
+}
+
+/* --- the clients of the other parts --- */
+
+enum { RETRIES = 3 };
+
+struct clients {
+	int64_t seq[CLIENTS_MAX];
+	bool stop;
+};
+
+static struct clients *clients_of(struct play *p)
+{
+	return kafka_options(p)->data;
+}
+
+static void begin(struct play *p)
+{
+	static const char divergent[] = "did a broker keep entries from an old epoch that the new leader does not have, or "
+		"did the new leader lose entries in a restart or a truncation? Is a truncation saved to disk?";
+	const bool has_producers = in_part(p, "producer") || in_part(p, "group");
+	struct kafka_options options = { .keys = (int)swarm_range(p, "keys", 1, 4, 7), .writes_per_key = -1,
+		.first_value = KAFKA_FIRST_VALUE, .strict = true, .data = arena_zero(play_arena(p), sizeof(struct clients)) };
+	if (!in_part(p, "isr"))
+		options.hint[KAFKA_INCONSISTENT_OFFSETS] = options.hint[KAFKA_LOST_WRITE] = options.hint[KAFKA_UNSEEN] = divergent;
+	options.hint[KAFKA_DUPLICATE] = has_producers ? "was it sent again with the same producer and seq? Does a new "
+		"leader know each producer's last seq?" : "can a forwarded request or a fetch reply be applied twice?";
+	kafka_begin(p, &options);
+	isr_await_leader(p);
+	if (!test_is_swarm(play_test(p)))
+		isr_await_all(p);
+}
+
+static void print_send(struct buf *body, const struct op *op, int producer_id)
+{
+	buf_printf(body, "{\"type\":\"send\",\"key\":\"%lld\",\"msg\":%lld", (long long)op->key, (long long)op->value);
+	if (op->result)
+		buf_printf(body, ",\"producer\":\"p%d\",\"seq\":%lld", producer_id, (long long)op->result);
+	buf_char(body, '}');
+}
+
+/* op->result is the seq, and 0 in a plain send. A retry goes to the next broker. */
+static void next_send(struct play *p, struct op *op, struct rng *rng, struct buf *body)
+{
+	if (op->before) {
+		op->key = op->before->key;
+		op->value = op->before->value;
+		op->result = op->before->result;
+		op->node = (op->before->node + 1) % play_nodes(p);
+	} else {
+		kafka_new_message(p, op, rng);
+		op->result = ++clients_of(p)->seq[op->client];
+	}
+	print_send(body, op, op->client);
+}
+
+/* A slow consumer commits the offset of some earlier message. */
+static void next_late_commit(struct play *p, struct rng *rng, struct buf *body)
+{
+	const struct op *old = history_at(play_history(p), rng_next(rng) % history_count(play_history(p)));
+	buf_str(body, "{\"type\":\"commit_offsets\",\"offsets\":{");
+	if (old->status == OP_OK && strcmp(old->f, "send") == 0 && old->shrinkable)
+		buf_printf(body, "\"%lld\":%lld", (long long)old->key, (long long)json_get_int(play_answer(p, old), "offset", 0));
+	buf_str(body, "}}");
+}
+
+static void next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	enum { PLAIN, LATE_COMMIT, IDEMPOTENT, CONSUME, KINDS };
+	const bool groups = in_part(p, "group");
+	const unsigned weights[KINDS] = { 10, 1, groups || in_part(p, "producer") ? 4 : 0, groups ? 4 : 0 };
+	int kind = !op->before ? swarm_operation(p, rng, weights, KINDS) : strcmp(op->before->f, "send") == 0 ? IDEMPOTENT :
+		strcmp(op->before->f, "consume") == 0 ? CONSUME : PLAIN;
+	if (kind == PLAIN)
+		kafka_next(p, op, rng, body, arg);
+	else if (kind == LATE_COMMIT)
+		next_late_commit(p, rng, body);
+	else if (kind == IDEMPOTENT)
+		next_send(p, op, rng, body);
+	else
+		group_next(p, op, rng, body);
+}
+
+/* A producer retries after a failure. It also repeats every fourth message, as if the acknowledgement had been lost. */
+static int64_t again(struct play *p, struct op *op, void *arg)
+{
+	int retries = 0;
+	for (const struct op *earlier = op->before; earlier; earlier = earlier->before)
+		retries++;
+	if (strcmp(op->f, "send") == 0 && op->result)
+		return (op->status == OP_OK ? retries == 0 && op->result % 4 == 0 : retries < RETRIES) ? 10 : -1;
+	return strcmp(op->f, "consume") == 0 ? group_again(p, op) : kafka_again(p, op, arg);
+}
+
+/* --- checks --- */
+
+static void need_safety(struct play *p)
+{
+	need_isr_rules(p);
+	need_consistent_logs(p);
+	need_group_rules(p);
+}
+
+/* Sends op's key, value and seq as the producer p0, and waits. */
+static const struct op *send_as(struct play *p, int node, struct op message, int64_t timeout_ms)
+{
+	struct buf body = BUF_EMPTY;
+	print_send(&body, &message, 0);
+	struct slice text = arena_copy(play_arena(p), buf_as_slice(&body));
+	buf_done(&body);
+	struct op *op = play_send_body(p, -1, node, text, timeout_ms);
+	op->key = message.key;
+	op->value = message.value;
+	op->result = message.result;
+	play_wait(p, op);
+	need_keys(p, op);
+	return op;
+}
+
+static struct op new_message(struct play *p)
+{
+	struct op message = { .result = 0 };
+	kafka_new_message(p, &message, play_rng(p));
+	return message;
+}
+
+/* Repeats a producer's message, or else sends new ones, until one is acknowledged. */
+static const struct op *need_send(struct play *p, int node, const struct op *retry, const char *hint)
+{
+	int64_t deadline_ns = play_now(p) + (KAFKA_RECOVERY_MS + swarm_recovery_ms(p)) * NS_PER_MS;
+	for (;;) {
+		const struct op *op = send_as(p, node, retry ? *retry : new_message(p), KAFKA_ATTEMPT_MS);
+		if (op->status == OP_OK || (play_now(p) > deadline_ns && play_is_partial(p)))
+			return op;
+		if (play_now(p) > deadline_ns) {
+			need_safety(p);
+			FAIL_OPS(p, OPS(op), .rule = "the partition recovers", .expected = "an acknowledged send within 5 s",
+				.seen = play_text(p, "%s; %s", say_answer(p, op), isr_describe(p)), .hint = hint,
+				.kind = FINDING_LIVENESS);
+		}
+		play_for(p, 100);
+	}
+}
+
+static const char if_healthy[] = "does this broker reach the leader, and does the high watermark advance?",
+	if_follower_gone[] = "does the leader remove a silent follower from the ISR, and then advance the high watermark?",
+	if_restarted[] = "does a restarted leader claim a new epoch? Does a restarted broker find the current leader?",
+	if_leader_gone[] = "does a follower in the ISR notice the leader's silence and take over? Does the other follow it?";
+
+/* The generated malformed requests spoil only whole fields, and have both optional fields or neither. */
+static const char *const malformed[] = {
+	"{\"type\":\"poll\",\"offsets\":{\"0\":null}}",
+	"{\"type\":\"commit_offsets\",\"offsets\":{\"0\":\"one\"}}",
+	"{\"type\":\"list_committed_offsets\",\"keys\":[[]]}",
+	"{\"type\":\"consume\",\"group\":\"other\",\"member\":\"m1\",\"keys\":[\"0\",7]}",
+	"{\"type\":\"commit_group\",\"group\":\"other\",\"generation\":1,\"offsets\":{\"0\":0,\"1\":\"one\"}}",
+	"{\"type\":\"send\",\"key\":\"other\",\"msg\":1,\"producer\":7}",
+	"{\"type\":\"send\",\"key\":\"other\",\"msg\":1,\"seq\":\"one\"}",
+	NULL,
+};
+
+static void judge(struct play *p)
+{
+	need_safety(p);
+	if (!day_is_whole(p))
+		return;
+	isr_await_all(p);
+	for (int node = 0; node < play_nodes(p); node++)
+		need_send(p, node, NULL, if_healthy);
+	if (in_part(p, "group"))
+		need_group_drained(p, 0, 101, 2);
+	kafka_judge(p);
+	need_safety(p);
+	need_odd_refused(p);
+	need_rejected(p, 0, malformed);
+}
+
+/* --- scripted tests: clients run in the background while the faults follow the leader --- */
+
+static void next_in_background(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	op->node = op->before ? op->before->node : (int)rng_below(rng, (uint64_t)play_nodes(p));
+	for (int i = 0; i < play_nodes(p) && !play_is_up(p, op->node); i++)
+		op->node = (op->node + 1) % play_nodes(p);
+	next(p, op, rng, body, arg);
+}
+
+static int64_t ended_in_background(struct play *p, struct op *op, void *arg)
+{
+	need_keys(p, op);
+	kafka_each(p, op);
+	return again(p, op, arg);
+}
+
+static int start(struct play *p)
+{
+	begin(p);
+	play_workload_start(p, &(struct workload){ .clients = 4, .rate = 40, .duration_ms = LAB_LIMIT_MS, .timeout_ms = 500,
+		.next = next_in_background, .again = ended_in_background, .stop = &clients_of(p)->stop });
+	play_for(p, 500);
+	return isr_await_all(p).leader;
+}
+
+static void finish(struct play *p)
+{
+	play_calm(p);
+	play_for(p, 500);
+	clients_of(p)->stop = true;
+	play_workload_wait(p);
+	judge(p);
+}
+
+/* The i-th of the two other brokers. */
+static int other(struct play *p, int node, int i)
+{
+	return (node + 1 + (i + (int)(play_seed(p) % 2)) % 2) % 3;
+}
+
+/* Sends a message that cannot be committed now, and polls for it. */
+static void probe(struct play *p, int node, const struct op *acknowledged)
+{
+	struct op message = new_message(p);
+	message.key = acknowledged->key;
+	send_as(p, node, message, 100);
+	play_wait(p, play_send_body(p, -1, node, slice_of(play_text(p, "{\"type\":\"poll\",\"offsets\":{\"%lld\":%lld}}",
+		(long long)message.key, (long long)json_get_int(play_answer(p, acknowledged), "offset", 0))), 100));
+}
+
+static void shrink_and_grow(struct play *p)
+{
+	int leader = start(p), follower = other(p, leader, 0);
+	play_kill(p, follower);
+	need_send(p, leader, NULL, if_follower_gone);
+	play_for(p, 1000);
+	play_latency(p, lane_bit(leader), lane_bit(follower), 50, 0, DIST_CONSTANT);
+	play_start(p, follower);
+	leader = isr_await_all(p).leader;
+	play_heal(p);
+	play_pause(p, other(p, leader, 1));
+	need_send(p, leader, NULL, if_follower_gone);
+	finish(p);
+}
+
+static void lose_followers(struct play *p)
+{
+	int leader = start(p);
+	const struct op *last = need_send(p, leader, NULL, if_healthy);
+	play_kill(p, other(p, leader, 0));
+	play_kill(p, other(p, leader, 1));
+	for (int i = 0; i < 4; i++) {
+		probe(p, leader, last);
+		play_for(p, 1000);
+	}
+	finish(p);
+}
+
+static void fail_over(struct play *p)
+{
+	int leader = start(p);
+	play_kill(p, leader);
+	need_send(p, other(p, leader, 0), NULL, if_leader_gone);
+	play_start(p, leader);
+	leader = isr_await_all(p).leader;
+	play_pause(p, leader);
+	need_send(p, other(p, leader, 1), NULL, if_leader_gone);
+	finish(p);
+}
+
+/* The followers restart before they have learned that the last message is committed (the first case in KIP-101). */
+static void restart_without_leader(struct play *p, int leader)
+{
+	for (int node = 0; node < play_nodes(p); node++)
+		play_kill(p, node);
+	play_for(p, 100);
+	play_start(p, other(p, leader, 0));
+	play_start(p, other(p, leader, 1));
+}
+
+static void restart_all(struct play *p)
+{
+	int leader = start(p);
+	need_send(p, leader, NULL, if_healthy);
+	restart_without_leader(p, leader);
+	need_send(p, other(p, leader, 0), NULL, if_leader_gone);
+	finish(p);
+}
+
+static void cut_from_services(struct play *p, int node)
+{
+	play_cut_one_way(p, lane_bit(node), lane_bit(lane_service(play_lanes(p), 0)));
+}
+
+/* Once the broker is back in the ISR, it becomes the only one that can replace the leader. */
+static void restore_leader(struct play *p, int old)
+{
+	play_heal(p);
+	int leader = isr_await_all(p).leader;
+	if (leader != old) {
+		cut_from_services(p, 3 - old - leader);
+		play_kill(p, leader);
+		play_for(p, 2000);
+	}
+}
+
+enum { LONG_SUFFIX = 64, REGROWTH = 33 };
+
+/* A log that is stored in pieces can keep truncated ones, which may return only when it has regrown to their boundary.
+ * So the broker restarts at each length. It may still forward the last sends of its isolation after the heal, and then
+ * a truncated copy that returns is a duplicate. */
+static void regrow_truncated_log(struct play *p)
+{
+	int old = isr_await_all(p).leader;
+	play_note(p, "%s gets a long divergent suffix", play_node_name(p, old));
+	play_cut_off(p, lane_bit(old));
+	cut_from_services(p, old);
+	for (int i = 0; i < LONG_SUFFIX; i++)
+		send_as(p, old, new_message(p), 1);
+	need_send(p, other(p, old, 0), NULL, if_leader_gone);
+	play_for(p, KAFKA_RECOVERY_MS);
+	send_as(p, old, new_message(p), 1);
+	restore_leader(p, old);
+	play_calm(p);
+	isr_await_all(p);
+	for (int i = 0; i < REGROWTH; i++) {
+		play_kill(p, old);
+		play_start(p, old);
+		need_send(p, old, NULL, if_restarted);
+	}
+	kafka_options(p)->hint[KAFKA_DUPLICATE] = "did truncated entries return after a restart? A truncation must remove "
+		"them from every file of the log. If it does: can a forwarded request be appended twice?";
+	judge(p);
+}
+
+/* An isolated leader appends entries that nobody else gets. Later it is the only broker that can become leader.
+ * Then it restarts, so its disk must not have those entries either. */
+static void diverge(struct play *p)
+{
+	int old = start(p);
+	const struct op *last = need_send(p, old, NULL, if_healthy);
+	play_cut_off(p, lane_bit(old));
+	cut_from_services(p, old);
+	for (int i = 0; i < 3; i++)
+		probe(p, old, last);
+	for (int i = 0; i < 6; i++)
+		need_send(p, other(p, old, i), NULL, if_leader_gone);
+	play_wait(p, play_send_body(p, -1, old, SLICE("{\"type\":\"list_committed_offsets\",\"keys\":[\"0\",\"1\"]}"), 100));
+	restore_leader(p, old);
+	play_kill(p, old);
+	play_start(p, old);
+	play_for(p, 1000);
+	finish(p);
+	if (play_time_is_exact(p)) /* in real time this would take too long */
+		regrow_truncated_log(p);
+}
+
+static void tempt_unclean_election(struct play *p)
+{
+	int leader = start(p), stale = other(p, leader, 0);
+	play_kill(p, stale);
+	need_send(p, leader, NULL, if_follower_gone);
+	play_kill(p, leader);
+	play_kill(p, other(p, leader, 1));
+	play_start(p, stale);
+	play_for(p, KAFKA_RECOVERY_MS + 1000);
+	finish(p);
+}
+
+/* The key is not a number, so the log's checker ignores these two messages with one value. */
+static void send_equal_messages(struct play *p)
+{
+	const struct op *op[2];
+	for (int i = 0; i < 2; i++) {
+		op[i] = play_ask(p, i, "{\"type\":\"send\",\"key\":\"votes\",\"msg\":\"yes\",\"producer\":\"voter\",\"seq\":%d}",
+			i + 1);
+		play_need_answer(p, op[i]);
+		need_keys(p, op[i]);
+	}
+	if (json_get_int(play_answer(p, op[0]), "offset", 0) == json_get_int(play_answer(p, op[1]), "offset", 0))
+		FAIL_OPS(p, OPS(op[0], op[1]), .rule = "no lost writes", .kind = FINDING_SAFETY,
+			.expected = "a new offset for an equal message with a new seq", .seen = say_answer(p, op[1]),
+			.hint = "do you recognize a retry by its producer and seq, or by its contents?");
+}
+
+static void retry(struct play *p)
+{
+	int leader = start(p);
+	struct op first = new_message(p), second = new_message(p);
+	first.result = 1;
+	second.result = 2;
+	send_equal_messages(p);
+	need_send(p, leader, &first, if_healthy);
+	need_send(p, other(p, leader, 0), &first, if_healthy);
+	need_send(p, leader, &second, if_healthy);
+	send_as(p, leader, first, KAFKA_ATTEMPT_MS); /* a delayed copy: any reply will do */
+	restart_without_leader(p, leader);
+	need_send(p, other(p, leader, 1), &second, if_leader_gone);
+	finish(p);
+}
+
+static void send_some(struct play *p, int node, const char *hint)
+{
+	for (int i = 0; i < 8; i++)
+		need_send(p, node, NULL, hint);
+}
+
+static void rebalance(struct play *p)
+{
+	begin(p);
+	int leader = isr_await_all(p).leader;
+	send_some(p, leader, if_healthy);
+	const struct op *slow = group_consume(p, 0, 1);
+	group_consume(p, 0, 2);
+	group_commit(p, slow);
+	need_group_drained(p, 0, 1, 2);
+	send_some(p, leader, if_healthy);
+	group_consume(p, 0, 1); /* and m1 crashes before it commits */
+	play_kill(p, leader);
+	send_some(p, other(p, leader, 0), if_leader_gone);
+	need_group_drained(p, 0, 2, 1);
+	need_group_drained(p, 1, 1, 3);
+	play_calm(p);
+	judge(p);
+}
+
+static const struct part logs = { .id = "log", .title = "append-only logs, as in Maelstrom", .next = kafka_next,
+	.again = kafka_again, .each = kafka_each, .judge = judge_log };
+#define PART(word, says) { .id = (word), .title = (says), .begin = begin, .next = next, .again = again, \
+	.each = kafka_each, .settle_ms = 200, .judge = judge }
+static const struct part isr = PART("isr", "in-sync replicas and the high watermark"),
+	epoch = PART("epoch", "leader epochs"), producer = PART("producer", "the idempotent producer"),
+	group = PART("group", "consumer groups");
+
+#define SCRIPTED(in, by) .part = &(in), .nodes = 3, .play = (by), .needs = MAY_MISS
+
+static const struct test tests[] = {
+	{ .id = "log-single", .title = "one node stores the logs", .points = 8, .part = &logs, .nodes = 1,
+		.day = { .clients = 2, .node = OWN_NODE, .rate = 1000, .count = 400 } },
+	{ .id = "log-two", .title = "two nodes share the logs", .points = 7, .part = &logs, .nodes = 2,
+		.day = { .clients = 4, .node = OWN_NODE, .rate = 1000, .count = 400 } },
+	{ .id = "isr-replicate", .title = "three brokers store every message", .points = 10, .part = &isr, .nodes = 3,
+		.day = { .clients = 6, .node = ANY_NODE, .rate = 200, .count = 250, .answered = 100 } },
+	{ .id = "isr-shrink", .title = "followers leave and rejoin the ISR", .points = 10, SCRIPTED(isr, shrink_and_grow) },
+	{ .id = "isr-watermark", .title = "both followers crash", .points = 10, SCRIPTED(isr, lose_followers) },
+	{ .id = "epoch-failover", .title = "the leader crashes or freezes", .points = 8, SCRIPTED(epoch, fail_over) },
+	{ .id = "epoch-restart", .title = "all brokers crash", .points = 6, SCRIPTED(epoch, restart_all) },
+	{ .id = "epoch-diverge", .title = "an isolated leader returns", .points = 8, SCRIPTED(epoch, diverge),
+		.limit_ms = 300000 },
+	{ .id = "epoch-unclean", .title = "only a stale broker is up", .points = 8, SCRIPTED(epoch, tempt_unclean_election) },
+	{ .id = "producer-retry", .title = "retries add no duplicates", .points = 8, SCRIPTED(producer, retry) },
+	{ .id = "group-rebalance", .title = "consumers join and crash", .points = 9, SCRIPTED(group, rebalance) },
+	{ .id = "group-garbage", .title = "malformed requests are harmless", .points = 3, .part = &group, .nodes = 3,
+		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
+	{ STORMS_OF(50), .points = 5, .part = &group, .nodes = 3, .swarm = { .max_nodes = 4, .longest_ms = 5000 },
+		.day = { .clients = 6, .node = ANY_NODE, .rate = 30, .ms = 2500, .weather = "storm for 2500ms" } },
+	{ 0 },
+};
+
+const struct lab lab_kafka = {
+	.id = "kafka", .title = "a replicated log with in-sync replicas", .stage = 8, .kind = LAB_LINES, .tests = tests,
+	.calls = calls, .docker = true,
+};

@@ -1,0 +1,368 @@
+/* lock.c - a lock service in the style of Chubby and ZooKeeper. n1 is a durable server, and the other nodes take locks
+ * through sessions. Learners design the messages between nodes; the grader compares the server's znodes with the locks
+ * that the nodes report (parts/lock_safety.h). */
+#include "lock_clients.h"
+
+static const struct call calls[] = {
+	{ "enqueue {lock:text}", "enqueue_ok {token:int}",
+		"creates this node's znode in the lock's queue, unless it has one. Not sent to n1", NULL },
+	{ "release {lock:text}", "release_ok {}", "deletes this node's znode for the lock, if any. Not sent to n1", NULL },
+	{ "znodes {}", "znodes_ok {znodes:[any]}", "lists every znode with its lock, token and owner. Sent to n1", NULL },
+	{ "held {}", "held_ok {tokens:{int}}", "returns the token of each lock that this node holds now. Not sent to n1",
+		NULL },
+	{ "write {lock:text token:int}", "write_ok {}", "writes to the resource that the lock protects. Sent to n1",
+		"22: stale token" },
+	{ 0 },
+};
+
+enum { N1 = LOCK_SERVER, N2, N3, N4, N5, A = 0, B = 1, LEASE_MS = 1000, MONITOR_MS = 20 };
+
+static const char NOT_CREATED[] = "does the node reply only after the server has created the znode?",
+	NOT_FIRST[] = "how does a node learn that its znode is first, and how that its predecessor is gone?",
+	NOT_EXPIRED[] = "does the server expire a silent session, and delete all of its znodes?",
+	NOT_RENEWED[] = "its owner is alive and connected. Does it send keep-alives, and does each one restart the server's "
+		"timer?";
+
+static void isolate(struct play *p, int node)
+{
+	play_cut_off(p, lane_bit(node));
+}
+
+static struct znode take(struct play *p, int node, int lock)
+{
+	struct znode z = lock_enqueue(p, node, lock);
+	need_lock_held(p, &z, NOT_FIRST);
+	return z;
+}
+
+/* --- znodes and sessions --- */
+
+static struct znode create(struct play *p, int node, int lock)
+{
+	struct znode z = lock_enqueue(p, node, lock);
+	need_znode(p, &z, NOT_CREATED);
+	return z;
+}
+
+static void release(struct play *p, const struct znode *z)
+{
+	lock_release(p, z);
+	need_znode_deleted(p, z, 0, "does the node reply only after the server has deleted the znode?");
+}
+
+static void need_znode_count(struct play *p, size_t count, const char *hint)
+{
+	const struct op *list = lock_list(p);
+	if (lock_znodes(p, list).n != count)
+		lock_fail_liveness(p, (struct finding){ .rule = "a node has one znode for each lock that it wants",
+			.expected = play_text(p, "%zu znodes", count), .seen = say_answer(p, list), .hint = hint,
+			.nodes = lane_bit(N1), .evidence = { list->return_seq } });
+}
+
+static void create_and_delete(struct play *p)
+{
+	struct znode first = create(p, N2, A), other = create(p, N2, B), second = create(p, N3, A);
+	create(p, N2, A);
+	need_znode_count(p, 3, "n2 enqueued twice for lock a. Does the server return the znode that already exists?");
+	release(p, &second);
+	lock_release(p, &second);
+	need_znode(p, &first, "n3 released lock a twice. Does a release delete only the caller's znode?");
+	second = create(p, N3, A);
+	release(p, &first);
+	need_znode(p, &other, "n2 released lock a. Does a release delete only the znode of that lock?");
+	release(p, &second);
+	create(p, N2, A);
+	need_lock_safety(p);
+}
+
+static void stay_idle(struct play *p)
+{
+	struct znode first = create(p, N2, A), second = create(p, N3, A);
+	play_for(p, 4 * LEASE_MS);
+	need_znode(p, &first, NOT_RENEWED);
+	need_znode(p, &second, NOT_RENEWED);
+	need_lock_safety(p);
+}
+
+static void lose_sessions(struct play *p)
+{
+	struct znode a = create(p, N2, A), b = create(p, N2, B), cut = create(p, N3, A), alive = create(p, N4, A);
+	play_kill(p, N2);
+	isolate(p, N3);
+	need_znode_deleted(p, &a, LOCK_PROGRESS_MS, NOT_EXPIRED);
+	need_znode_deleted(p, &b, LEASE_MS, NOT_EXPIRED);
+	need_znode_deleted(p, &cut, LOCK_PROGRESS_MS, NOT_EXPIRED);
+	need_znode(p, &alive, NOT_RENEWED);
+	play_calm(p);
+	play_for(p, LOCK_PROGRESS_MS);
+	for (int node = N2; node <= N3; node++) {
+		struct znode again = lock_enqueue(p, node, A);
+		need_znode(p, &again, "its old session expired. Does the node find that out, forget its znodes and open a new one?");
+	}
+	need_lock_safety(p);
+}
+
+/* --- watches --- */
+
+static void take_turns(struct play *p)
+{
+	lock_monitor(p, 5 * MONITOR_MS);
+	struct znode first = take(p, N4, A), leaves = create(p, N2, A), third = create(p, N5, A), last = create(p, N3, A);
+	struct znode other = take(p, N2, B);
+	play_for(p, 200);
+	release(p, &leaves);
+	play_for(p, 300);
+	release(p, &first);
+	need_lock_held(p, &third, "its predecessor left the queue while it waited. Does it then watch the next one ahead?");
+	play_kill(p, N5);
+	need_znode_deleted(p, &third, LOCK_PROGRESS_MS, NOT_EXPIRED);
+	need_lock_held(p, &last, "the holder's session expired. Does that deletion trigger watches too?");
+	need_lock_held(p, &other, "does an event for one lock change the state of another?");
+	need_lock_safety(p);
+}
+
+/* Whether the request led to the event through messages alone. */
+static bool is_caused_by(const struct trace *t, uint64_t seq, uint64_t request)
+{
+	while (seq > request && trace_at(t, seq)->kind != EVENT_TIMER)
+		seq = trace_at(t, seq)->cause;
+	return seq == request;
+}
+
+static void need_no_herd(struct play *p, uint64_t request, lane_set concerned)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t s = request; play_steps_are_exact(p) && s <= trace_count(t); s++) {
+		const struct event *e = trace_at(t, s);
+		if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->dst) && !(concerned & lane_bit(e->dst)) &&
+			is_caused_by(t, s, request))
+			FAIL(p, .rule = "a release wakes only the next waiter", .source = "Hunt et al., ZooKeeper, section 2.4",
+				.expected = "messages only between the server, the old holder and the new one",
+				.seen = play_text(p, "%s, although %s must keep waiting", say_event(p, s), play_node_name(p, e->dst)),
+				.hint = "this is the herd effect. Which znode does each waiter watch?", .nodes = lane_bit(e->dst),
+				.evidence = { request, s });
+	}
+}
+
+static void hand_over(struct play *p)
+{
+	enum { WAITERS = 4, HANDOVER_MS = 50, MESSAGES_PER_S = 20 };
+	struct znode queue[WAITERS];
+	for (int i = 0; i < WAITERS; i++)
+		queue[i] = create(p, N2 + i, A);
+	need_lock_held(p, &queue[0], NOT_FIRST);
+	play_for(p, 200);
+	int64_t idle_ns = play_now(p);
+	play_for(p, 1000);
+	need_at_most(p, "messages per second for an idle node",
+		(double)measure_traffic(p, idle_ns, idle_ns + NS_PER_S).server_messages / WAITERS, MESSAGES_PER_S, "",
+		"a waiter needs only keep-alives. Does it poll the server instead of setting a watch?");
+	for (int i = 1; i < WAITERS; i++) {
+		lock_release(p, &queue[i - 1]);
+		const struct history *h = play_history(p);
+		uint64_t request = history_at(h, history_count(h) - 1)->call_seq;
+		play_for(p, HANDOVER_MS);
+		if (!lock_is_held(p, &queue[i]) && play_time_is_exact(p))
+			lock_fail_liveness(p, (struct finding){ .rule = "a watch hands the lock over promptly",
+				.expected = play_text(p, "the next waiter holds the lock %d ms after a release", HANDOVER_MS),
+				.seen = play_text(p, "%s does not hold it yet", play_node_name(p, queue[i].owner)),
+				.hint = "does the server send an event when the watched znode is deleted, or does the waiter find out later?",
+				.nodes = lane_bit(queue[i].owner), .evidence = { request } });
+		need_lock_held(p, &queue[i], NOT_FIRST);
+		need_no_herd(p, request, lane_bit(N1) | lane_bit(queue[i - 1].owner) | lane_bit(queue[i].owner));
+	}
+	need_lock_safety(p);
+}
+
+static void monitor(struct play *p)
+{
+	lock_monitor(p, 4 * MONITOR_MS);
+}
+
+/* The partition is too short to end the waiter's session. */
+static void lose_event(struct play *p)
+{
+	struct znode holder = take(p, N2, A), waiter = create(p, N3, A);
+	play_for(p, 100);
+	play_cut_one_way(p, lane_bit(N1), lane_bit(N3));
+	lock_release(p, &holder);
+	play_for(p, 150);
+	play_heal(p);
+	need_lock_held(p, &waiter, "the watch event was lost. What makes the server resend it, or the waiter check again?");
+	monitor(p);
+}
+
+/* --- leases --- */
+
+/* The holder's last keep-alives are acknowledged late, and then the server hears no more from it. */
+static void delay_replies(struct play *p)
+{
+	static const int64_t delays_ms[] = { 300, 600 };
+	lock_monitor(p, MONITOR_MS);
+	for (size_t i = 0; i < ARRAY_LEN(delays_ms); i++) {
+		int node = N2 + (int)i;
+		struct znode holder = take(p, node, A), waiter = create(p, N4, A);
+		play_latency(p, lane_bit(N1), lane_bit(node), delays_ms[i], 0, DIST_CONSTANT);
+		play_for(p, 500);
+		play_cut_one_way(p, lane_bit(node), lane_bit(N1));
+		need_znode_deleted(p, &holder, LOCK_PROGRESS_MS, NOT_EXPIRED);
+		need_lock_held(p, &waiter, NOT_FIRST);
+		play_heal(p);
+		play_for(p, 700); /* the old holder learns of the expiry, and opens a new session */
+		lock_release(p, &waiter);
+	}
+	need_lock_safety(p);
+}
+
+static void set_clock(struct play *p, int node, int drift_percent, int64_t jump_ms)
+{
+	play_fault(p, (struct fault){ .kind = FAULT_DRIFT, .from = lane_bit(node), .drift_ppm = drift_percent * 10000 });
+	play_fault(p, (struct fault){ .kind = FAULT_JUMP, .from = lane_bit(node), .offset_ns = jump_ms * NS_PER_MS });
+}
+
+/* The clocks also change at random, so the worst case is set again and again. */
+static void isolate_slow_holder(struct play *p)
+{
+	lock_monitor(p, MONITOR_MS);
+	struct znode holder = take(p, N2, A), waiter = create(p, N3, A);
+	for (int step = 0; step < 18; step++) {
+		if (step == 5)
+			isolate(p, N2);
+		set_clock(p, N1, +10, step == 8 ? +500 : 0);
+		set_clock(p, N2, -10, step == 8 ? -500 : 0);
+		play_for(p, 100);
+	}
+	need_znode_deleted(p, &holder, LOCK_PROGRESS_MS, NOT_EXPIRED);
+	need_lock_held(p, &waiter, NOT_FIRST);
+	need_lock_safety(p);
+}
+
+/* --- fencing --- */
+
+/* The grader plays the application: it checks the lock, and writes after the pause. */
+static void pause_holder(struct play *p)
+{
+	struct znode other = take(p, N4, B), old = take(p, N2, A), next = create(p, N3, A);
+	lock_write(p, &old);
+	lock_write(p, &old);
+	lock_write(p, &other);
+	need_znode(p, &old, NOT_RENEWED);
+	play_pause(p, N2);
+	need_znode_deleted(p, &old, LOCK_PROGRESS_MS, NOT_EXPIRED);
+	need_lock_held(p, &next, NOT_FIRST);
+	lock_write(p, &next);
+	play_resume(p, N2);
+	lock_is_held(p, &old);
+	lock_write(p, &old);
+	lock_write(p, &old);
+	lock_write(p, &next);
+	lock_list(p);
+	need_lock_safety(p);
+}
+
+static void restart_server(struct play *p)
+{
+	play_kill(p, N1);
+	play_for(p, 200);
+	play_start(p, N1);
+}
+
+/* The server crashes after each kind of change. */
+static void crash_server(struct play *p)
+{
+	static const char LOST[] =
+		"the server restarted. Does it save its sessions and znodes, and restore them with a full lease?";
+	struct znode old = take(p, N2, A), holder = create(p, N3, A), waiter = create(p, N4, A);
+	lock_monitor(p, 2 * MONITOR_MS);
+	restart_server(p);
+	need_znode(p, &waiter, LOST);
+	release(p, &old);
+	need_lock_held(p, &holder, "the server restarted. Are its watches restored, or set again by the waiters?");
+	lock_write(p, &holder);
+	restart_server(p);
+	lock_write(p, &old);
+	release(p, &waiter);
+	restart_server(p);
+	waiter = create(p, N2, A);
+	play_kill(p, N3);
+	restart_server(p);
+	need_znode_deleted(p, &holder, LOCK_PROGRESS_MS,
+		"the server restarted. Does it start a timer for each restored session?");
+	restart_server(p);
+	need_lock_held(p, &waiter, NOT_FIRST);
+	need_lock_safety(p);
+}
+
+/* --- the tables --- */
+
+/* need_odd_refused would send all of these to n1. */
+static void need_malformed_rejected(struct play *p)
+{
+	static const struct { int node; const char *body; } requests[] = {
+		{ N2, "{\"type\":\"enqueue\"}" }, { N2, "{\"type\":\"enqueue\",\"lock\":7}" },
+		{ N2, "{\"type\":\"release\"}" }, { N2, "{\"type\":\"release\",\"lock\":7}" },
+		{ N1, "{\"type\":\"write\",\"token\":1}" }, { N1, "{\"type\":\"write\",\"lock\":7,\"token\":1}" },
+		{ N1, "{\"type\":\"write\",\"lock\":\"a\"}" }, { N1, "{\"type\":\"write\",\"lock\":\"a\",\"token\":\"one\"}" },
+	};
+	for (size_t i = 0; i < ARRAY_LEN(requests); i++) {
+		const struct op *op = play_ask(p, requests[i].node, "%s", requests[i].body);
+		if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
+			FAIL_OPS(p, OPS(op), .rule = "a malformed request is rejected", .seen = say_answer(p, op),
+				.expected = play_text(p, "error %d in answer to %s", ERROR_MALFORMED, requests[i].body),
+				.hint = play_text(p, "does your %s handler validate the request's fields before it uses them?", op->f));
+	}
+}
+
+static void list_and_check(struct play *p)
+{
+	lock_list(p);
+	need_lock_safety(p);
+	if (play_test(p)->day.garbage && day_is_whole(p))
+		need_malformed_rejected(p);
+}
+
+static const struct part znode = { .id = "znode", .title = "sequential znodes", .next = lock_next, .settle_ms = 1,
+		.judge = list_and_check },
+	session = { .id = "session", .title = "sessions and ephemeral znodes" },
+	watch = { .id = "watch", .title = "a fair lock with watches", .begin = lose_event, .next = lock_next, .settle_ms = 1,
+		.judge = lock_judge },
+	lease = { .id = "lease", .title = "leases and clocks" },
+	fence = { .id = "fence", .title = "fencing tokens and restarts", .begin = monitor, .next = lock_next_with_writes,
+		.settle_ms = 1, .judge = lock_judge };
+
+#define FAULTY_CLOCKS .clocks = { .skew_ms = 2000, .drift_percent = 10 }
+
+static const struct test tests[] = {
+	{ .id = "znode-queue", .title = "znodes are created and deleted", .points = 8, .part = &znode, .nodes = 3,
+		.play = create_and_delete },
+	{ .id = "znode-garbage", .title = "malformed requests are harmless", .points = 4, .part = &znode, .nodes = 3,
+		.day = { .clients = 1, .garbage = true, .answered = 100 } },
+	{ .id = "session-expiry", .title = "a silent session expires", .points = 10, .part = &session, .nodes = 4,
+		.kind = TEST_LIVENESS, .play = lose_sessions },
+	{ .id = "session-idle", .title = "keep-alives preserve a session", .points = 5, .part = &session, .nodes = 3,
+		.kind = TEST_LIVENESS, .play = stay_idle },
+	{ .id = "watch-order", .title = "waiters get the lock in order", .points = 10, .part = &watch, .nodes = 5,
+		.play = take_turns },
+	{ .id = "watch-herd", .title = "a release wakes one waiter", .points = 8, .part = &watch, .nodes = 5,
+		.kind = TEST_EFFICIENCY, .play = hand_over },
+	{ .id = "watch-loss", .title = "loss, duplication and reordering", .points = 10, .part = &watch, .nodes = 4,
+		.needs = NEEDS_BITE, .day = { .clients = 3, .rate = 60, .ms = 3000, .answered = 80,
+			.weather = "loss nodes > nodes 10%; duplicate nodes > nodes 50%; reorder nodes > nodes 50%" } },
+	{ .id = "lease-delay", .title = "keep-alive replies arrive late", .points = 10, .part = &lease, .nodes = 4,
+		.play = delay_replies },
+	{ .id = "lease-clocks", .title = "clocks drift and jump", .points = 10, .part = &lease, .nodes = 3, FAULTY_CLOCKS,
+		.play = isolate_slow_holder },
+	{ .id = "fence-pause", .title = "a paused holder writes too late", .points = 10, .part = &fence, .nodes = 4,
+		.play = pause_holder },
+	{ .id = "fence-restart", .title = "the server crashes and restarts", .points = 10, .part = &fence, .nodes = 4,
+		.play = crash_server },
+	{ STORMS_OF(80), .points = 5, .part = &fence, .nodes = 3, FAULTY_CLOCKS,
+		.swarm = { .max_nodes = 5, .longest_ms = 4000 },
+		.day = { .clients = 3, .rate = 40, .ms = 1500, .answer_ms = 1000, .weather = "storm for 1500ms" } },
+	{ 0 },
+};
+
+const struct lab lab_lock = {
+	.id = "lock", .title = "a lock service with leases", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.docker = true,
+};

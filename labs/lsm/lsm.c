@@ -1,0 +1,432 @@
+/* lsm.c - a tablet server that stores its data in a log-structured merge tree (Chang et al., Bigtable, 2006).
+ *
+ * The server may crash or lose power at any moment. Flushes, compactions and splits happen on request, so the grader
+ * can repeat one with a crash inside each of its syncs (crash_point.h). parts/lsm_client.c checks the reads. */
+#include "crash_point.h"
+#include "lsm_client.h"
+#include "stored_data.h"
+#include "swarm.h"
+#include "validation.h"
+
+static const struct call calls[] = {
+	{ "put {key:int value:text}", "put_ok {}", "stores the value durably", NULL },
+	{ "delete {key:int}", "delete_ok {}", "removes the key durably, if it exists", NULL },
+	{ "get {key:int}", "get_ok {value?:text probes:int}", "returns the value, if any, and counts the SSTables searched",
+		NULL },
+	{ "scan {start:int end:int}", "scan_ok {keys:[int] values:[text]}",
+		"returns the rows with start <= key < end, in order", NULL },
+	{ "flush {}", "flush_ok {}", "writes the memtable to an SSTable, and empties the log", NULL },
+	{ "stats {key:int}", "stats_ok {start:int end:int memtable:int tables:int entries:int}",
+		"returns the range and the sizes of the key's tablet", NULL },
+	{ "compact {key:int count:int}", "compact_ok {}", "merges the newest SSTables of the key's tablet", NULL },
+	{ "split {key:int}", "split_ok {}", "splits a tablet, so that a new one starts at the key", NULL },
+	{ 0 },
+};
+
+static const struct op *put(struct play *p, int64_t key) { return lsm_finish(p, lsm_send_put(p, key, LSM_SHORT)); }
+static const struct op *get(struct play *p, int64_t key) { return lsm_finish(p, lsm_send_get(p, key)); }
+static const struct op *stats(struct play *p, int64_t key) { return lsm_finish(p, lsm_send_stats(p, key)); }
+static void erase(struct play *p, int64_t key) { lsm_finish(p, lsm_send_delete(p, key)); }
+static void flush(struct play *p) { lsm_finish(p, lsm_send_flush(p)); }
+static void compact(struct play *p, int64_t key, int64_t count) { lsm_finish(p, lsm_send_compact(p, key, count)); }
+static void split(struct play *p, int64_t key) { lsm_finish(p, lsm_send_split(p, key)); }
+static void scan_all(struct play *p) { lsm_finish(p, lsm_send_scan(p, 0, LSM_KEYS)); }
+
+static void read_all(struct play *p, int64_t keys)
+{
+	scan_all(p);
+	for (int64_t key = 0; key < keys; key++)
+		get(p, key);
+}
+
+static void restart(struct play *p)
+{
+	play_kill(p, LSM_SERVER);
+	play_start(p, LSM_SERVER);
+}
+
+/* --- random requests --- */
+
+/* Each part adds some kinds of request to those before it. */
+enum request { PUT, DELETE, GET, SCAN, FLUSH, STATS, COMPACT, SPLIT, REQUESTS };
+
+static const struct op *send_random(struct play *p, enum request last)
+{
+	static const unsigned weights[REQUESTS] = { 8, 4, 4, 2, 4, 1, 3, 1 };
+	struct rng *rng = play_rng(p);
+	int64_t keys = swarm_range(p, "keys", 2, 12, 24), key = rng_between(rng, 0, keys - 1);
+	switch (swarm_operation(p, rng, weights, (int)last + 1)) {
+	case PUT: return lsm_send_put(p, key, swarm_option(p, "long values") && rng_below(rng, 2) ? LSM_LONG : LSM_SHORT);
+	case DELETE: return lsm_send_delete(p, key);
+	case GET: return lsm_send_get(p, key);
+	case SCAN: return lsm_send_scan(p, key, rng_between(rng, key, keys));
+	case FLUSH: return lsm_send_flush(p);
+	case STATS: return lsm_send_stats(p, key);
+	case COMPACT: return lsm_send_compact(p, key, rng_between(rng, 1, 4));
+	default: return lsm_send_split(p, key);
+	}
+}
+
+static void exercise(struct play *p, enum request last, int count)
+{
+	for (int i = 0; i < count; i++)
+		lsm_finish(p, send_random(p, last));
+	scan_all(p);
+}
+
+static void exercise_with_restarts(struct play *p, enum request last)
+{
+	for (int i = 0; i < 3; i++) {
+		exercise(p, last, 40);
+		restart(p);
+		read_all(p, 12);
+	}
+}
+
+/* --- crash points --- */
+
+/* What becomes of the writes that are not synced. */
+enum damage { DROP, TEAR, KEEP, DAMAGES };
+
+static void crash(struct play *p, enum damage damage)
+{
+	if (damage == KEEP)
+		play_kill(p, LSM_SERVER);
+	else
+		play_fault(p, (struct fault){ .kind = FAULT_POWERLOSS, .from = lane_bit(LSM_SERVER),
+			.loss = damage == DROP ? DISK_LOSS_DROP : DISK_LOSS_TEAR });
+	play_for(p, 0);
+}
+
+/* Point 0 is the instant of the request. Returns false if the reply came before the crash. */
+static bool crash_during(struct play *p, const struct op *op, int point, enum damage damage)
+{
+	bool is_open = play_to_crash_point(p, op, point);
+	if (!is_open)
+		lsm_finish(p, op);
+	play_note(p, "crash %s %s", is_open ? play_text(p, "at point %d of", point) : "after the reply to", op->f);
+	crash(p, damage);
+	play_wait(p, op);
+	return is_open;
+}
+
+struct sweep {
+	const char *name;
+	const struct op *(*begin)(struct play *, int64_t round); /* builds the same situation, and sends the request */
+	void (*verify)(struct play *, int64_t round);            /* further checks after the restart; or NULL */
+};
+
+/* Cuts the power inside each sync of a request, and after its reply. Keeping the writes of one crash point is the same
+ * as dropping those of the next. */
+static void sweep(struct play *p, struct sweep s)
+{
+	int points = 0, crashes = 0;
+	for (bool is_open = true; is_open;) {
+		is_open = false;
+		points++;
+		for (enum damage damage = DROP; damage <= TEAR; damage++, crashes++) {
+			is_open |= crash_during(p, s.begin(p, crashes), points, damage);
+			play_start(p, LSM_SERVER);
+			scan_all(p);
+			if (s.verify)
+				s.verify(p, crashes);
+		}
+	}
+	play_measure(p, play_text(p, "crash points of %s", s.name), points, "", NULL);
+	play_measure(p, play_text(p, "crashes during %s", s.name), crashes, "", NULL);
+}
+
+/* --- the shape of the tree --- */
+
+static void need_size(struct play *p, int64_t key, const char *field, int64_t expected, const char *hint)
+{
+	const struct op *op = stats(p, key);
+	if (lsm_field(p, op, field) != expected)
+		FAIL_OPS(p, OPS(op), .rule = "The tablet has the expected structure", .seen = say_answer(p, op), .hint = hint,
+			.expected = play_text(p, "%s = %lld in the tablet of key %lld", field, (long long)expected, (long long)key));
+}
+
+/* Where the grader can read the data folder, it must hold the value of this put, or must not. */
+static void need_on_disk(struct play *p, const struct op *write, bool expected, const char *hint)
+{
+	if (!play_steps_are_exact(p))
+		return;
+	struct slice value = slice_of(lsm_value(write));
+	int copies = play_overwrite_stored(p, LSM_SERVER, value, value);
+	if (copies >= 0 && (copies > 0) != expected)
+		FAIL_OPS(p, OPS(write), .rule = "The files hold the live values, and compaction frees the others", .hint = hint,
+			.expected = play_text(p, "%s file with the value \"%s\"", expected ? "a" : "no", lsm_value(write)),
+			.seen = play_text(p, "copies of it in the data folder at %s: %d", say_time(p, play_now(p)), copies));
+}
+
+/* --- part 1: the write-ahead log --- */
+
+static void play_memtable(struct play *p) { exercise(p, SCAN, 100); }
+static void play_replay(struct play *p) { exercise_with_restarts(p, SCAN); }
+
+static const struct op *begin_put(struct play *p, int64_t round)
+{
+	put(p, round);
+	return lsm_send_put(p, round, LSM_SHORT);
+}
+
+static const struct op *begin_delete(struct play *p, int64_t round)
+{
+	put(p, round);
+	return lsm_send_delete(p, round);
+}
+
+static void play_power(struct play *p)
+{
+	sweep(p, (struct sweep){ "a put", begin_put, NULL });
+	sweep(p, (struct sweep){ "a delete", begin_delete, NULL });
+}
+
+/* A long record spans sectors, so it can also have a hole. Each round appends behind the previous round's damage. */
+static void play_torn(struct play *p)
+{
+	for (int64_t key = 0; key < 10; key++) {
+		put(p, key);
+		crash_during(p, lsm_send_put(p, key, LSM_LONG), 1, TEAR);
+		play_start(p, LSM_SERVER);
+		scan_all(p);
+	}
+}
+
+/* --- part 2: SSTables --- */
+
+static void play_tables(struct play *p)
+{
+	const struct op *first = put(p, 1);
+	put(p, 2);
+	erase(p, 3);
+	need_size(p, 0, "memtable", 3, "does a delete leave a tombstone in the memtable, also for an unknown key?");
+	flush(p);
+	flush(p);
+	need_size(p, 0, "tables", 1, "does a flush write one SSTable, and none if the memtable is empty?");
+	need_size(p, 0, "entries", 3, "does the SSTable hold each entry of the memtable, tombstones included?");
+	need_on_disk(p, first, true, "is the SSTable a file in the data folder, with the values as plain text?");
+	restart(p);
+	read_all(p, 4);
+	need_size(p, 0, "memtable", 0, "does a flush empty the memtable and the log?");
+	exercise_with_restarts(p, STATS);
+}
+
+/* The tables' key ranges overlap, so only a filter can tell them apart. Written keys are even, and absent ones odd. */
+static void play_bloom(struct play *p)
+{
+	enum { TABLES = 4, ROWS = 20, MISSES = 100 };
+	int64_t keys[TABLES * ROWS], probes = 0;
+	for (int i = 0; i < TABLES * ROWS; i++) {
+		put(p, keys[i] = 2 * rng_between(play_rng(p), 0, LSM_KEYS / 2 - 1));
+		if (i % ROWS == ROWS - 1)
+			flush(p);
+	}
+	restart(p);
+	for (int i = 0; i < TABLES * ROWS; i++) {
+		const struct op *op = get(p, keys[i]);
+		if (lsm_field(p, op, "probes") < 1)
+			FAIL_OPS(p, OPS(op), .rule = "A get counts the SSTables that it searches", .seen = say_answer(p, op),
+				.expected = "at least one probe, because the key is only in an SSTable",
+				.hint = "does `probes` count each SSTable whose filter let the key pass?");
+	}
+	for (int i = 0; i < MISSES; i++) {
+		int64_t n = lsm_field(p, get(p, 2 * rng_between(play_rng(p), 0, LSM_KEYS / 2 - 1) + 1), "probes");
+		probes += n >= 0 && n <= TABLES ? n : TABLES;
+	}
+	need_at_most(p, "false positive rate", 100.0 * (double)probes / (TABLES * MISSES), 15, "%",
+		"does a get ask each SSTable's Bloom filter first, also after a restart? Use 10 bits for each key");
+}
+
+/* Leaves a new value, an overwritten one and a tombstone in the memtable. The keys rotate, so older layers matter. */
+static void write_layer(struct play *p, int64_t n)
+{
+	put(p, (n + 2) % 7);
+	put(p, (n + 1) % 7);
+	erase(p, n % 7);
+}
+
+static const struct op *begin_flush(struct play *p, int64_t round)
+{
+	write_layer(p, 2 * round);
+	flush(p);
+	write_layer(p, 2 * round + 1);
+	return lsm_send_flush(p);
+}
+
+static void play_flush_crashes(struct play *p) { sweep(p, (struct sweep){ "a flush", begin_flush, NULL }); }
+
+/* --- part 3: compaction --- */
+
+static void play_merge(struct play *p)
+{
+	const struct op *deleted = put(p, 0), *overwritten = put(p, 1), *live = put(p, 2);
+	flush(p);
+	erase(p, 0);
+	put(p, 3);
+	flush(p);
+	put(p, 1);
+	put(p, 3);
+	flush(p);
+	compact(p, 0, 2);
+	read_all(p, 4);
+	need_size(p, 0, "tables", 2, "does `compact` replace exactly the newest `count` SSTables with one?");
+	need_size(p, 0, "entries", 6, "does the merged SSTable have one entry for each key, tombstones included?");
+	compact(p, 0, 2);
+	read_all(p, 4);
+	need_size(p, 0, "entries", 3, "does a compaction that includes the oldest SSTable drop the tombstones?");
+	need_on_disk(p, live, true, "is the output a file in the data folder, with the values as plain text?");
+	need_on_disk(p, deleted, false, "are the input files deleted before the reply? Did the flush empty the log?");
+	need_on_disk(p, overwritten, false, "does the output keep only the newest entry of each key?");
+	exercise_with_restarts(p, COMPACT);
+}
+
+/* Three SSTables, and a write that is only in the log. */
+static void build_tree(struct play *p, int64_t round)
+{
+	for (int i = 0; i < 3; i++) {
+		write_layer(p, 3 * round + i);
+		flush(p);
+		if (i == 0)
+			compact(p, 0, LSM_ALL_TABLES);
+	}
+	put(p, 7);
+}
+
+static const struct op *begin_merging(struct play *p, int64_t round)
+{
+	build_tree(p, round);
+	return lsm_send_compact(p, 0, 2);
+}
+
+static const struct op *begin_major(struct play *p, int64_t round)
+{
+	build_tree(p, round);
+	return lsm_send_compact(p, 0, LSM_ALL_TABLES);
+}
+
+static void play_compaction_crashes(struct play *p)
+{
+	sweep(p, (struct sweep){ "a merging compaction", begin_merging, NULL });
+	sweep(p, (struct sweep){ "a major compaction", begin_major, NULL });
+}
+
+/* --- part 4: splits --- */
+
+static void play_split(struct play *p)
+{
+	for (int64_t key = 0; key < 8; key++) {
+		put(p, key);
+		if (key % 4 == 3)
+			flush(p);
+	}
+	put(p, 5);
+	split(p, 3);
+	split(p, 3);
+	stats(p, 2);
+	stats(p, 3);
+	compact(p, 2, LSM_ALL_TABLES);
+	need_size(p, 2, "entries", 3, "does a compaction keep only the keys in its tablet's range?");
+	restart(p);
+	read_all(p, 8);
+	flush(p);
+	compact(p, 3, LSM_ALL_TABLES);
+	need_size(p, 3, "entries", 5, "does a compaction keep only the keys in its tablet's range?");
+	exercise_with_restarts(p, SPLIT);
+}
+
+static const struct op *begin_split(struct play *p, int64_t round)
+{
+	put(p, 4 * round);
+	put(p, 4 * round + 2);
+	flush(p);
+	put(p, 4 * round + 1);
+	put(p, 4 * round + 3);
+	return lsm_send_split(p, 4 * round + 2);
+}
+
+static void verify_split(struct play *p, int64_t round)
+{
+	int64_t key = 4 * round + 2;
+	const struct op *lower = stats(p, key - 1), *upper = stats(p, key);
+	if ((lsm_field(p, lower, "end") == key) != (lsm_field(p, upper, "start") == key))
+		FAIL_OPS(p, OPS(lower, upper), .rule = "Atomicity: a split creates both halves or neither", .kind = FINDING_SAFETY,
+			.expected = play_text(p, "one tablet, or two that meet at key %lld", (long long)key),
+			.seen = play_text(p, "%s, but %s", say_answer(p, lower), say_answer(p, upper)),
+			.hint = "are both halves saved in one write of the manifest?");
+	compact(p, key - round % 2, LSM_ALL_TABLES);
+	scan_all(p);
+}
+
+static void play_split_crashes(struct play *p) { sweep(p, (struct sweep){ "a split", begin_split, verify_split }); }
+
+/* --- part 5: everything together --- */
+
+static void play_garbage(struct play *p)
+{
+	exercise(p, SPLIT, 30);
+	need_rejected(p, LSM_SERVER, (const char *const[]){
+		"{\"type\":\"put\",\"key\":1}", "{\"type\":\"put\",\"key\":1,\"value\":7}", "{\"type\":\"put\",\"value\":\"a\"}",
+		"{\"type\":\"put\",\"key\":-1,\"value\":\"a\"}", "{\"type\":\"put\",\"key\":1000000,\"value\":\"a\"}",
+		"{\"type\":\"delete\",\"key\":\"1\"}", "{\"type\":\"get\"}", "{\"type\":\"scan\",\"start\":0}",
+		"{\"type\":\"stats\",\"key\":null}", "{\"type\":\"compact\",\"key\":1,\"count\":0}",
+		"{\"type\":\"compact\",\"key\":1}", "{\"type\":\"split\",\"key\":1000000}", NULL });
+	restart(p);
+	read_all(p, 12);
+}
+
+static void play_storm(struct play *p)
+{
+	struct rng *rng = play_rng(p);
+	for (int round = 0; round < 3; round++) {
+		exercise(p, SPLIT, (int)rng_between(rng, 0, 25));
+		int point = (int)rng_between(rng, 0, rng_below(rng, 2) ? 1 : 5);
+		enum damage damage = (enum damage)rng_below(rng, DAMAGES);
+		crash_during(p, send_random(p, SPLIT), point, damage);
+		if (rng_below(rng, 4) == 0) {
+			play_start(p, LSM_SERVER);
+			crash(p, (enum damage)rng_below(rng, DAMAGES));
+		}
+		play_start(p, LSM_SERVER);
+		scan_all(p);
+	}
+}
+
+static const struct part wal = { .id = "wal", .title = "the memtable and the write-ahead log" },
+	sstable = { .id = "sstable", .title = "SSTables and Bloom filters" },
+	compaction = { .id = "compaction", .title = "merging SSTables" },
+	tablet = { .id = "tablet", .title = "splitting a tablet" };
+
+#define IN(which) .part = &(which), .nodes = 1
+/* The client waits out each request that a crash has interrupted. */
+#define POWER(which) IN(which), .disk = DISK_FAULTS, .limit_ms = 3600000
+
+static const struct test tests[] = {
+	{ .id = "wal-memtable", .title = "puts, deletes, gets and scans", .points = 5, IN(wal), .play = play_memtable },
+	{ .id = "wal-replay", .title = "the log survives a crash", .points = 7, IN(wal), .play = play_replay },
+	{ .id = "wal-power", .title = "the log survives a power loss", .points = 8, POWER(wal), .play = play_power },
+	{ .id = "wal-torn", .title = "a power loss tears the last record", .points = 10, POWER(wal), .play = play_torn },
+
+	{ .id = "sstable-flush", .title = "the newest entry wins", .points = 8, IN(sstable), .play = play_tables },
+	{ .id = "sstable-bloom", .title = "a get skips most SSTables", .points = 7, IN(sstable), .kind = TEST_EFFICIENCY,
+		.play = play_bloom },
+	{ .id = "sstable-power", .title = "power fails at each step of a flush", .points = 10, POWER(sstable),
+		.play = play_flush_crashes },
+
+	{ .id = "compaction-merge", .title = "deleted keys stay deleted", .points = 10, IN(compaction), .play = play_merge },
+	{ .id = "compaction-power", .title = "power fails at each step of a compaction", .points = 10, POWER(compaction),
+		.play = play_compaction_crashes },
+
+	{ .id = "tablet-split", .title = "both halves keep their data", .points = 8, IN(tablet), .play = play_split },
+	{ .id = "tablet-power", .title = "power fails at each step of a split", .points = 5, POWER(tablet),
+		.play = play_split_crashes },
+	{ .id = "tablet-garbage", .title = "malformed requests change nothing", .points = 3, IN(tablet), .day.garbage = true,
+		.play = play_garbage },
+	{ STORMS_OF(6), .points = 9, POWER(tablet), .swarm.without = SWARM_ALL & ~SWARM_CRASH, .play = play_storm },
+	{ 0 },
+};
+
+const struct lab lab_lsm = {
+	.id = "lsm", .title = "a storage engine that survives power loss", .stage = 8, .kind = LAB_LINES, .tests = tests,
+	.calls = calls, .docker = true,
+};

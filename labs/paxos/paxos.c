@@ -1,0 +1,514 @@
+/* paxos.c - single-decree Paxos, and a key-value store on Multi-Paxos.
+ *
+ * parts/paxos_rules.h checks the protocol's rules on every message, so the tests only have to create the situations
+ * in which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h). */
+#include "calls.h"
+#include "kit.h"
+#include "kv_benchmark.h"
+#include "paxos_rules.h"
+#include "paxos_takeover.h"
+#include "storm.h"
+#include "swarm.h"
+#include "wording.h"
+
+enum {
+	DECIDE_MS = 10000, /* a proposer that can reach a majority replies within this time */
+	REJECT_MS = 300,   /* an acceptor may reject a request by ignoring it */
+	FAILOVER_MS = 2000,
+	STORM_MS = 1500
+};
+
+static const struct call calls[] = {
+	{ "propose {value:text}", "propose_ok {value:text}", "returns the value chosen in slot 0, which may be another "
+		"client's", NULL },
+	{ "read {key:any session:text seq:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key" },
+	{ "write {key:any value:any session:text seq:int}", "write_ok {}", "sets the value of a key", NULL },
+	{ "cas {key:any from:any to:any session:text seq:int}", "cas_ok {}", "sets the value to `to` if it equals `from`",
+		"20: no such key; 22: the value differs from `from`" },
+	{ 0 },
+};
+
+static struct paxos *paxos_of(struct play *p)
+{
+	if (!play_data(p))
+		play_set_data(p, arena_zero(play_arena(p), sizeof(struct paxos)));
+	return play_data(p);
+}
+
+static void watch(struct play *p, const struct event *e)
+{
+	paxos_watch(paxos_of(p), p, e);
+}
+
+/* Messages of this type from one set of nodes to another wait until the next heal. */
+static void hold_messages(struct play *p, const char *type, lane_set from, lane_set to)
+{
+	struct fault late = { .kind = FAULT_LATE, .from = from, .to = to, .mean_ns = DECIDE_MS * NS_PER_MS };
+	snprintf(late.type, sizeof late.type, "%s", type);
+	play_fault(p, late);
+}
+
+static bool has_sent_accept(struct play *p, void *before)
+{
+	return paxos_of(p)->accepts > *(const uint64_t *)before;
+}
+
+static void wait_for_accept(struct play *p, int64_t limit_ms)
+{
+	uint64_t before = paxos_of(p)->accepts;
+	play_until(p, has_sent_accept, &before, limit_ms);
+}
+
+/* --- the grader as a proposer --- */
+
+/* Sends an accept for the decree, or a prepare if there is no value. */
+static const struct op *ask_acceptor(struct play *p, int node, int64_t ballot, const char *value, int64_t timeout_ms)
+{
+	const char *body = value ?
+		play_text(p, "{\"type\":\"accept\",\"ballot\":%lld,\"slot\":0,\"value\":\"%s\"}", (long long)ballot, value) :
+		play_text(p, "{\"type\":\"prepare\",\"ballot\":%lld,\"slot\":0}", (long long)ballot);
+	const struct op *op = play_send_body(p, -1, node, slice_of(body), timeout_ms);
+	play_wait(p, op);
+	return op;
+}
+
+/* A node that elects a leader on its own may have promised a higher ballot than the grader's. */
+static void need_granted(struct play *p, int64_t ballot, const char *value)
+{
+	static const struct wording refused = { "Progress: an acceptor grants a ballot that is not below its promise",
+		PAXOS_PAPER "2.2", "{x}_ok for ballot {0}, since {a} has seen no higher ballot",
+		"{y}", "check the comparison with the promised ballot. An accept may have that same ballot, or a higher one" };
+	const struct op *op = ask_acceptor(p, 0, ballot, value, DECIDE_MS);
+	if (op->status == OP_OK || paxos_of(p)->top_ballot > ballot)
+		return;
+	if (op->code != ERROR_PRECONDITION)
+		play_need_answer(p, op);
+	FAIL_AS(p, &refused, .at = { op->call_seq, op->return_seq }, .n = { ballot }, .text = { op->f, say_answer(p, op) });
+}
+
+static void need_no_promise(struct play *p, int64_t ballot, int64_t promised)
+{
+	static const struct wording granted = { "Promise: an acceptor promises only increasing ballots",
+		PAXOS_PAPER "2.2", "{a} rejects ballot {0}, because it has promised ballot {1}",
+		"{x}", "does {a} remember the highest ballot that it has promised, and compare each prepare with it?" };
+	const struct op *op = ask_acceptor(p, 0, ballot, NULL, REJECT_MS);
+	if (op->status == OP_OK)
+		FAIL_AS(p, &granted, .at = { op->call_seq, op->return_seq }, .n = { ballot, promised },
+			.text = { say_answer(p, op) });
+}
+
+/* The rules in paxos_rules.c decide whether the acceptor may accept this. */
+static void offer(struct play *p, int64_t ballot, const char *value)
+{
+	ask_acceptor(p, 0, ballot, value, REJECT_MS);
+}
+
+static void restart(struct play *p, lane_set nodes)
+{
+	scene_kill(p, nodes);
+	scene_start(p, nodes);
+}
+
+static void play_promise(struct play *p)
+{
+	need_granted(p, 2000, NULL);
+	need_no_promise(p, 1000, 2000);
+	need_granted(p, 10000, NULL);
+	need_no_promise(p, 3000, 10000);
+}
+
+static void play_accept(struct play *p)
+{
+	need_granted(p, 2000, NULL);
+	offer(p, 1000, "fig");
+	need_granted(p, 2000, "apple");
+	need_granted(p, 4000, NULL);
+	offer(p, 3000, "pear");
+	need_granted(p, 6000, "plum"); /* this acceptor missed the prepare */
+	offer(p, 5000, "lime");
+	need_granted(p, 7000, NULL);
+}
+
+static void play_acceptor_restart(struct play *p)
+{
+	need_granted(p, 2000, NULL);
+	restart(p, lane_bit(0));
+	offer(p, 1000, "fig");
+	need_granted(p, 4000, "apple");
+	restart(p, lane_bit(0));
+	offer(p, 3000, "pear");
+	need_granted(p, 5000, NULL);
+}
+
+/* --- one decree --- */
+
+static const char *propose_body(struct play *p, size_t n)
+{
+	static const char *const fruit[] = { "apple", "cherry", "grape", "lemon", "mango", "peach", "quince" };
+	return play_text(p, "{\"type\":\"propose\",\"value\":\"%s-%zu\"}", fruit[n % ARRAY_LEN(fruit)], n + 1);
+}
+
+static const struct op *propose(struct play *p, int node, int64_t timeout_ms)
+{
+	return play_send_body(p, -1, node, slice_of(propose_body(p, history_count(play_history(p)))), timeout_ms);
+}
+
+static void need_decision(struct play *p, const struct op *op)
+{
+	enum { MANY_PREPARES = 40 }; /* per node */
+	static const struct wording undecided = { "Liveness: a proposer that reaches a majority learns a value",
+		PAXOS_PAPER "2.4", "propose_ok from {a} within {0} s",
+		"no reply. The nodes sent {1} prepare and {2} accept messages, and the highest ballot was {3}",
+		"follow the last ballot of {a}. Does it resend lost messages, retry with a higher ballot after a rejection, "
+		"and reply to every waiting client?" };
+	play_wait(p, op);
+	const struct paxos *x = paxos_of(p);
+	if (op->answer.n) {
+		play_need_answer(p, op);
+		need_keys(p, op);
+		return;
+	}
+	bool livelock = x->prepares > MANY_PREPARES * (uint64_t)play_nodes(p) && x->accepts > (uint64_t)play_nodes(p) * 10;
+	FAIL_AS(p, &undecided, .at = { op->call_seq },
+		.n = { (play_now(p) - op->call_ns) / NS_PER_S, (int64_t)x->prepares, (int64_t)x->accepts, x->top_ballot },
+		.hint = livelock ? "this looks like a livelock, in which proposers keep preempting each other. Does a rejected "
+			"proposer back off for a random time that grows with each attempt?" : NULL);
+}
+
+static void propose_concurrently(struct play *p, lane_set nodes)
+{
+	const struct op *ops[NODES_MAX];
+	size_t n = 0;
+	for (; nodes; nodes &= nodes - 1)
+		ops[n++] = propose(p, lane_first(nodes), DECIDE_MS + swarm_recovery_ms(p));
+	for (size_t i = 0; i < n; i++)
+		need_decision(p, ops[i]);
+}
+
+static void propose_in_turn(struct play *p)
+{
+	int first = play_one(p, scene_all(p));
+	for (int i = 0; i < play_nodes(p); i++)
+		need_decision(p, propose(p, (first + i) % play_nodes(p), DECIDE_MS));
+}
+
+static void play_one_proposer(struct play *p)
+{
+	int node = play_one(p, scene_all(p));
+	const struct op *first = propose(p, node, DECIDE_MS), *second = propose(p, node, DECIDE_MS);
+	need_decision(p, first);
+	need_decision(p, second);
+	propose_in_turn(p);
+}
+
+/* Acts as a proposer that completes phase 1, and crashes after its accept has reached one acceptor. */
+static void leave_proposal(struct play *p, int acceptor, lane_set others, int64_t ballot, const char *value)
+{
+	for (lane_set quorum = others | lane_bit(acceptor); quorum; quorum &= quorum - 1)
+		if (ask_acceptor(p, lane_first(quorum), ballot, NULL, REJECT_MS)->status != OP_OK)
+			return;
+	ask_acceptor(p, acceptor, ballot, value, REJECT_MS);
+}
+
+/* Three acceptors hold three values. The right one is neither the first nor the last to reach the proposer, and it
+ * does not sort first or last. */
+static void play_adopt(struct play *p)
+{
+	lane_set down = play_some(p, scene_all(p), 2), up = scene_all(p) & ~down;
+	int proposer = play_one(p, up), near = play_one(p, up & ~lane_bit(proposer));
+	int far = lane_first(up & ~lane_bit(proposer) & ~lane_bit(near));
+	leave_proposal(p, proposer, down, 100, "fig");
+	leave_proposal(p, far, down, 200, "plum");
+	leave_proposal(p, near, down, 300, "lime");
+	scene_kill(p, down);
+	play_latency(p, lane_bit(near), lane_bit(proposer), 10, 0, DIST_CONSTANT);
+	play_latency(p, lane_bit(far), lane_bit(proposer), 20, 0, DIST_CONSTANT);
+	need_decision(p, propose(p, proposer, DECIDE_MS));
+	play_calm(p);
+	propose_in_turn(p);
+}
+
+/* Exactly half of the acceptors reply, each of them twice: first in phase 1, and then in phase 2. */
+static void play_quorum(struct play *p)
+{
+	enum { STALL_MS = 500 };
+	lane_set half = play_some(p, scene_all(p), play_nodes(p) / 2), others = scene_all(p) & ~half;
+	play_duplicate(p, 100);
+	play_cut_off(p, half);
+	const struct op *op = propose(p, play_one(p, half), 2 * STALL_MS + DECIDE_MS);
+	play_for(p, STALL_MS);
+	play_heal(p);
+	play_duplicate(p, 100);
+	play_latency(p, half, others, 10, 0, DIST_CONSTANT);
+	wait_for_accept(p, DECIDE_MS / 2);
+	play_cut_off(p, half);
+	play_for(p, STALL_MS);
+	play_heal(p);
+	need_decision(p, op);
+	propose_in_turn(p);
+}
+
+/* With equal delays, proposers that retry immediately stay in step. */
+static void play_duel(struct play *p)
+{
+	play_latency(p, scene_all(p), scene_all(p), 20, 0, DIST_CONSTANT);
+	propose_concurrently(p, scene_all(p));
+}
+
+/* The proposer crashes in phase 1. The promises for that ballot reach it when it has just started another one. */
+static void deliver_old_promises(struct play *p, lane_set proposer)
+{
+	hold_messages(p, "prepare_ok", scene_all(p) & ~proposer, proposer);
+	propose(p, lane_first(proposer), REJECT_MS);
+	play_for(p, 30);
+	restart(p, proposer);
+	play_cut_one_way(p, proposer, scene_all(p) & ~proposer);
+	propose(p, lane_first(proposer), DECIDE_MS);
+	play_for(p, 30);
+	play_heal(p);
+}
+
+/* The proposer's next accept reaches only one other acceptor. */
+static void narrow_accept(struct play *p, lane_set proposer, lane_set reached)
+{
+	wait_for_accept(p, DECIDE_MS / 4);
+	play_cut_one_way(p, proposer, scene_all(p) & ~proposer & ~reached);
+	play_for(p, 25);
+}
+
+/* The same in phase 2. An old vote and two new ones look like a majority of five. */
+static void deliver_old_vote(struct play *p, lane_set proposer)
+{
+	lane_set first = play_some(p, scene_all(p) & ~proposer, 1);
+	play_latency(p, scene_all(p), scene_all(p), 10, 0, DIST_CONSTANT);
+	hold_messages(p, "accept_ok", first, proposer);
+	narrow_accept(p, proposer, first);
+	restart(p, proposer);
+	play_fault(p, (struct fault){ .kind = FAULT_UNCUT, .from = proposer, .to = scene_all(p) });
+	propose(p, lane_first(proposer), DECIDE_MS);
+	narrow_accept(p, proposer, play_some(p, scene_all(p) & ~proposer & ~first, 1));
+	play_heal(p);
+	play_for(p, 5);
+}
+
+/* A proposer crashes in each phase, and then competes with the others on a lossy network. */
+static void play_proposer_crash(struct play *p)
+{
+	lane_set proposer = play_some(p, scene_all(p), 1);
+	deliver_old_promises(p, proposer);
+	deliver_old_vote(p, proposer);
+	play_loss(p, 20);
+	propose_concurrently(p, scene_all(p));
+	play_heal(p);
+	restart(p, scene_all(p));
+	propose_in_turn(p);
+}
+
+static void next_proposal(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *count)
+{
+	op->node = swarm_target(p, (int)rng_below(rng, (uint64_t)play_nodes(p)));
+	buf_str(body, propose_body(p, (*(size_t *)count)++));
+}
+
+/* Long delays keep the decree open while the faults strike. */
+static void play_decree_storm(struct play *p)
+{
+	play_latency(p, scene_all(p), scene_all(p), rng_between(play_rng(p), 5, 60), 0, DIST_EXPONENTIAL);
+	storm_begin(p, STORM, STORM_MS, NULL);
+	play_workload(p, &(struct workload){ .clients = 6, .rate = 40, .duration_ms = STORM_MS, .timeout_ms = 250,
+		.next = next_proposal, .arg = arena_zero(play_arena(p), sizeof(size_t)) });
+	play_calm(p);
+	play_note(p, "quiet phase: no more faults");
+	propose_concurrently(p, scene_all(p));
+}
+
+/* --- the log --- */
+
+/* The leader needs no report: it is the proposer of the highest ballot that has reached phase 2. */
+static int current_leader(struct play *p)
+{
+	const struct paxos *x = paxos_of(p);
+	return x->leading_ballot && play_is_up(p, x->leader) ? x->leader : -1;
+}
+
+static lane_set leader(struct play *p)
+{
+	int node = current_leader(p);
+	return node >= 0 ? lane_bit(node) : play_some(p, scene_all(p), 1);
+}
+
+/* Describes a node in a liveness verdict. */
+static const char *describe(struct play *p, int node)
+{
+	const struct paxos *x = paxos_of(p);
+	const char *name = play_node_name(p, node);
+	int64_t gap = paxos_first_gap(x);
+	if (node != current_leader(p))
+		return play_text(p, "%s is %s", name, play_is_up(p, node) ? "up" : "down");
+	return play_text(p, "%s leads in ballot %lld%s", name, (long long)x->leading_ballot,
+		gap ? play_text(p, " and has not filled the gap at slot %lld", (long long)gap) : "");
+}
+
+static const char *why_stale(struct play *p, const struct op *answer, const struct op *write, bool lost)
+{
+	(void)write, (void)lost;
+	return play_text(p, "does %s send reads through the log, and apply the slots strictly in order, without skipping "
+		"a gap?", play_node_name(p, answer->node));
+}
+
+static const char *why_stalled(struct play *p, const struct kv_op *o)
+{
+	for (size_t i = 0; i < o->tries_n; i++)
+		if (o->tries[i]->status == OP_OK)
+			return play_text(p, "%s, but a retry got no result. Does a node answer a command that it has already "
+				"applied from the stored result?", say_answer(p, o->tries[i]));
+	uint64_t crash = paxos_leader_crash(p);
+	if (!crash || (o->kv->answered && o->kv->answered->return_seq > crash))
+		return NULL;
+	return paxos_takeover_hint(p, crash, trace_count(play_trace(p)));
+}
+
+static void benchmark_commits(struct play *p, lane_set node, int64_t n)
+{
+	uint64_t before = paxos_of(p)->prepares;
+	(void)n;
+	kv_benchmark_commits(p, lane_first(node));
+	need_at_most(p, "prepare messages per commit", (double)(paxos_of(p)->prepares - before) / KV_BENCHMARK_WRITES, 1, "",
+		"does the leader run phase 1 once for all slots, and keep its ballot for later commands?");
+}
+
+static void benchmark_failover(struct play *p, lane_set node, int64_t n)
+{
+	(void)n;
+	kv_benchmark_failover(p, lane_first(node), FAILOVER_MS, paxos_takeover_hint);
+}
+
+/* The accepts for one write are lost, and those for the next one arrive. Neither client retries. */
+static void make_gap(struct play *p, lane_set node, int64_t n)
+{
+	enum { DELAY_MS = 2, BATCH_MS = 50 };
+	(void)n;
+	for (int i = 0; i < 2; i++) {
+		struct kv_client *c = kv_client_new(p, kv_of(p), node);
+		struct kv_op *o = kv_write(p, c, 0);
+		play_heal(p);
+		play_latency(p, scene_all(p), scene_all(p), DELAY_MS, 0, DIST_CONSTANT);
+		if (i == 0)
+			play_cut_one_way(p, node, scene_all(p) & ~node);
+		kv_try(p, o, lane_first(node));
+		wait_for_accept(p, BATCH_MS);
+		play_for(p, 4 * DELAY_MS);
+		if (o->tries[0]->status != OP_PENDING)
+			kv_take(p, o);
+		kv_let_go(c, o);
+	}
+}
+
+static void lossy(struct play *p, lane_set set, int64_t percent)
+{
+	(void)set;
+	play_loss(p, (uint32_t)percent);
+	play_duplicate(p, (uint32_t)percent);
+	play_reorder(p, (uint32_t)percent);
+}
+
+static void garbage(struct play *p, lane_set set, int64_t n)
+{
+	struct slice body;
+	(void)set, (void)n;
+	for (size_t i = 0; (body = call_garbage(p, i)).s; i++)
+		for (int node = 0; node < play_nodes(p); node++)
+			play_throw(p, node, body);
+	need_odd_refused(p);
+}
+
+static void storm(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	kv_storm(p, STORM_MS, current_leader);
+}
+
+static const struct scene_word words[] = {
+	{ .name = "leader", .set = leader }, { .name = "commits", .act = benchmark_commits },
+	{ .name = "failover", .act = benchmark_failover }, { .name = "gap", .act = make_gap },
+	{ .name = "lossy", .act = lossy }, { .name = "garbage", .act = garbage }, { .name = "storm", .act = storm },
+	{ .more = kv_words },
+};
+
+static void play_store(struct play *p)
+{
+	struct kv *kv = kv_new(p);
+	kv->tell = describe;
+	kv->why_old = why_stale;
+	kv->why_stalled = why_stalled;
+	kv->sources = (struct kv_sources){ .progress = PAXOS_PAPER "3", .durability = PAXOS_PAPER "3",
+		.exactly_once = "the lab's guide, part 5", .fresh_reads = "the lab's guide, part 4" };
+	scene_play(p, play_test(p)->script, words);
+	kv_end(p);
+}
+
+static void check(struct play *p)
+{
+	paxos_finish(paxos_of(p), p);
+	if (kv_of(p))
+		kv_judge(p);
+}
+
+static const struct part
+	acceptor = { .id = "acceptor", .title = "promises and votes" },
+	decree = { .id = "decree", .title = "choosing one value" },
+	duel = { .id = "duel", .title = "competing proposers" },
+	multi = { .id = "log", .title = "Multi-Paxos" },
+	failover = { .id = "failover", .title = "a new leader" };
+
+#define PLAY(in, function) .part = &(in), .play = (function), .check = check
+#define STORE(in) PLAY(in, play_store), .script
+
+static const struct test decree_storm[] = {
+	{ .nodes = 3, .play = play_decree_storm, .check = check, .swarm.max_nodes = 5 }, { 0 },
+};
+
+static const struct test tests[] = {
+	{ .id = "acceptor-promise", .title = "promises only increase", .points = 3, .nodes = 3,
+		PLAY(acceptor, play_promise) },
+	{ .id = "acceptor-accept", .title = "votes respect promises, and are reported", .points = 7, .nodes = 3,
+		PLAY(acceptor, play_accept) },
+	{ .id = "acceptor-restart", .title = "promises and votes survive a crash", .points = 7, .nodes = 3,
+		PLAY(acceptor, play_acceptor_restart) },
+
+	{ .id = "decree-one", .title = "all clients learn the same value", .points = 7, .nodes = 3,
+		PLAY(decree, play_one_proposer) },
+	{ .id = "decree-adopt", .title = "earlier proposers left three values", .points = 10, .nodes = 5,
+		PLAY(decree, play_adopt) },
+	{ .id = "decree-quorum", .title = "two of four nodes are no majority", .points = 7, .nodes = 4,
+		PLAY(decree, play_quorum) },
+
+	{ .id = "duel-five", .title = "five concurrent proposers", .points = 7, .nodes = 5, PLAY(duel, play_duel) },
+	{ .id = "duel-crash", .title = "a proposer crashes in each phase", .points = 7, .nodes = 5,
+		PLAY(duel, play_proposer_crash) },
+
+	{ .id = "log-basic", .title = "three nodes replicate a key-value store", .points = 8, .nodes = 3,
+		STORE(multi) = "one-by-one; clients 5; load 40" },
+	{ .id = "log-cost", .title = "a stable leader skips phase 1", .points = 6, .nodes = 3, .kind = TEST_EFFICIENCY,
+		STORE(multi) = "write; commits leader" },
+	{ .id = "log-garbage", .title = "malformed requests are harmless", .points = 3, .nodes = 3, .day.garbage = true,
+		STORE(multi) = "load 10; garbage; load 10" },
+
+	{ .id = "failover-time", .title = "the leader crashes", .points = 6, .nodes = 3, .kind = TEST_LIVENESS,
+		STORE(failover) = "write; failover leader; read" },
+	{ .id = "failover-gaps", .title = "the log has gaps", .points = 8, .nodes = 3,
+		STORE(failover) = "write; a = leader; gap a; kill a; read; start a; write; "
+			"a = leader; gap a; for 500; read; kill all; start all; read" },
+	{ .id = "failover-partition", .title = "partitions, retries and lost messages", .points = 8, .nodes = 5,
+		STORE(failover) = "write; a = leader; lose a; read; write; loyal a 1; again; read; heal; late all; "
+			"remember; write; repeat; read; lossy 10; clients 4; load 30" },
+
+	{ STORMS_OF(44), .points = 6, .nodes = 3, .play = play_store, .check = check, .script = "storm",
+		.swarm = { .max_nodes = 5, .variants = decree_storm } },
+	{ 0 },
+};
+
+const struct lab lab_paxos = {
+	.id = "paxos", .title = "consensus with Paxos and Multi-Paxos", .stage = 4, .kind = LAB_LINES, .tests = tests,
+	.calls = calls, .watch = watch, .watches_startup = true, .docker = true,
+};

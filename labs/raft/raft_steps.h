@@ -1,0 +1,92 @@
+/* raft_steps.h - what the scripts of raft say (scene.h), and the same as functions.
+ *
+ *   leader            the leader of the company: the members that are up and in reach of one another
+ *   members           who is one now
+ *   one-leader        nobody else says that it leads
+ *   no-leader MS      nobody begins to lead, as nobody can win
+ *   undisturbed MS    the leader stays the leader
+ *   commit N          N commands at once, each with an answer
+ *   propose SET       a command, without an answer
+ *   applied           the company applies what was committed; caught-up: after somebody was away
+ *   stuck MS          nothing is applied, as there is no majority
+ *   refuses SET       a follower says that it does not lead
+ *   before SET        remembers how far it is; snapshot SET: since then it has got one
+ *   installs SET      waits a while for the moment at which it takes over another snapshot
+ *   from-snapshot SET in this life they have taken one over
+ *   wins SET          it is elected by whom it reaches, and then everybody is cut off: nobody hears its first words
+ *   copies            half of the messages are doubled, and half of them come late
+ *   add, remove SET   a change of the members
+ *
+ * All other words belong to a single test. What needs something fails the test when it does not come, and tells the
+ * closest the run came. */
+#ifndef DLAB_RAFT_STEPS_H
+#define DLAB_RAFT_STEPS_H
+
+#include "parts/raft.h"
+#include "scene.h"
+
+enum { LEADER_MS = 5000, COMMIT_MS = 5000, CAUGHT_UP_MS = 10000 };
+
+/* play_data of the lab. */
+struct raft_world {
+	struct raft raft;
+	lane_set members;  /* those who must agree in the end */
+	unsigned commands; /* proposed so far */
+	int64_t index;     /* of the last command that was committed */
+	int64_t before;    /* what a node had applied before it was away */
+	bool lossy;        /* the test's own network loses messages: the quiet phase turns that off */
+	lane_set folded;   /* who was made to fold while a change of the members was not committed */
+	lane_set doomed;   /* the first of them that stands in a new term dies in that step */
+	lane_set dying;    /* that one, until it is killed */
+};
+
+/* Plays the test's script, and then the quiet phase. */
+void raft_play(struct play *);
+/* The first test, which needs no leader yet. */
+void raft_play_stand(struct play *);
+struct raft_world *raft_world(struct play *);
+const struct raft_node *raft_node(struct play *, int node);
+const struct applied_node *raft_applied(struct play *, int node);
+lane_set raft_company(struct play *);
+/* The nodes of a list of names. */
+lane_set raft_names(struct play *, const json_t *);
+/* "n1 is leader of term 3, ..., and has applied 7 of 9 entries; n2 ..." */
+const char *raft_stories(struct play *, lane_set);
+
+/* The leader of a set of nodes: none of them has a later term. -1: there is none now. */
+int raft_leader_of(struct play *, lane_set);
+int raft_need_leader(struct play *);
+/* The body of a propose whose command nobody has used; `pad` bytes longer than it must be. */
+struct slice raft_propose_body(struct play *, int pad);
+struct op *raft_send(struct play *, int node, int64_t timeout_ms);
+/* n at once; each is committed, or another one in its place. */
+void raft_need_commits(struct play *, int n, int pad);
+/* The whole company applies what was committed. */
+void raft_need_applied(struct play *, int64_t limit_ms);
+
+/* --- what only one test needs (raft_hard.c, raft_members.c, raft_storm.c) --- */
+void raft_burst(struct play *, lane_set, int64_t);
+void raft_backup(struct play *, lane_set, int64_t);
+void raft_cost(struct play *, lane_set, int64_t);
+void raft_bytes(struct play *, lane_set, int64_t);
+void raft_storage(struct play *, lane_set, int64_t);
+void raft_wins(struct play *, lane_set, int64_t);
+void raft_forgotten_vote(struct play *, lane_set, int64_t);
+void raft_torn_vote(struct play *, lane_set, int64_t);
+/* From `watch`: its node died before it could say that, so no rule is to see it. */
+bool raft_is_unsaid(struct play *, const struct event *);
+void raft_figure_8(struct play *, lane_set, int64_t);
+void raft_figure_8_random(struct play *, lane_set, int64_t);
+void raft_churn(struct play *, lane_set, int64_t);
+void raft_storm(struct play *, lane_set, int64_t ms);
+void raft_garbage(struct play *, lane_set, int64_t);
+void raft_add_all(struct play *, lane_set);
+void raft_add(struct play *, lane_set, int64_t);
+void raft_remove(struct play *, lane_set, int64_t);
+void raft_outsiders(struct play *, lane_set, int64_t);
+void raft_steps_down(struct play *, lane_set, int64_t);
+void raft_early_change(struct play *, lane_set, int64_t);
+void raft_lost_change(struct play *, lane_set, int64_t);
+void raft_two_changes(struct play *, lane_set, int64_t);
+
+#endif

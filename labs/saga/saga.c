@@ -1,0 +1,333 @@
+/* saga.c - books a trip at three services without locks: as a saga, and with try-confirm-cancel.
+ *
+ * Messages may be lost, duplicated and reordered, and any node may crash. The services' interface is prescribed, so the
+ * grader can test a service alone (parts/saga_service.c) and follow each trip in the trace (parts/saga_trips.c). */
+#include "saga.h"
+#include "scene.h"
+#include "swarm.h"
+#include "validation.h"
+#include "weather.h"
+
+enum { FLIGHT, HOTEL, CAR, NO_SERVICE = -1, IN_FLIGHT_MS = 20, BUSY_MS = 50, OUTAGE_MS = 60000, RELEASE_MS = 3000 };
+
+static const struct call calls[] = {
+	{ "buy {trip:int units:int}", "buy_ok {trip:int granted:bool}", "sells the units if they are free. Sent to a service",
+		NULL },
+	{ "refund {trip:int}", "refund_ok {trip:int}", "compensates the trip's buy. Sent to a service", NULL },
+	{ "stock {}", "stock_ok {free:int held:int sold:int}", "returns the three counters. Sent to a service", NULL },
+	{ "book {trip:int flight:int hotel:int car:int}", "book_ok {}", "accepts a trip, and starts its saga. Sent to n1",
+		NULL },
+	{ "status {trip:int}", "status_ok {state:text}", "returns unknown, pending, booked or failed. Sent to n1", NULL },
+	{ "try_reserve {trip:int units:int}", "try_reserve_ok {trip:int granted:bool}",
+		"holds the units if they are free. Sent to a service", NULL },
+	{ "confirm {trip:int}", "confirm_ok {trip:int}", "sells the held units. Sent to a service", NULL },
+	{ "cancel {trip:int}", "cancel_ok {trip:int}", "frees the held units. Sent to a service", NULL },
+	{ "book_tcc {trip:int flight:int hotel:int car:int}", "book_tcc_ok {}",
+		"accepts a trip, and starts try-confirm-cancel. Sent to n1", NULL },
+	{ 0 },
+};
+
+/* --- one service --- */
+
+static void play_buy(struct play *p) { service_exercise(p, 0, 60); }
+static void play_refund(struct play *p) { service_exercise(p, WITH_REFUNDS, 200); }
+static void play_restart(struct play *p) { service_exercise(p, WITH_REFUNDS | WITH_CRASHES, 100); }
+static void play_reserve(struct play *p) { service_exercise(p, WITH_REFUNDS | WITH_RESERVATIONS, 250); }
+static void play_service_storm(struct play *p)
+{
+	service_exercise(p, WITH_REFUNDS | WITH_RESERVATIONS | WITH_CRASHES, 40);
+}
+
+/* --- workloads --- */
+
+/* Every request makes the same draws, so that shrink can leave one out. */
+static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, const unsigned *weights)
+{
+	enum { NEW_SAGA, NEW_TCC, REPEAT, STATUS, STOCK, KINDS };
+	int kind = swarm_operation(p, rng, weights, KINDS);
+	uint64_t draw = rng_next(rng), refuser = rng_below(rng, 3 * LEGS);
+	int64_t units[LEGS];
+	for (int i = 0; i < LEGS; i++)
+		units[i] = rng_between(rng, 1, swarm_range(p, "units", 1, 80, CAPACITY / 2));
+	if (refuser < LEGS)
+		units[refuser] += CAPACITY;
+	struct trip *t = trip_recent(p, draw);
+	if (kind == NEW_SAGA || kind == NEW_TCC || !t)
+		t = trip_new(p, kind == NEW_TCC ? TCC : SAGA, units);
+	op->node = kind == STOCK ? 1 + (int)(draw % LEGS) : ORCHESTRATOR;
+	if (kind == STOCK)
+		buf_str(body, "{\"type\":\"stock\"}");
+	else if (kind == STATUS)
+		buf_printf(body, "{\"type\":\"status\",\"trip\":%lld}", (long long)t->id);
+	else
+		buf_str(body, trip_request(p, t));
+}
+
+static void next_saga(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)arg;
+	next_request(p, op, rng, body, (const unsigned[]){ 3, 0, 1, 5, 1 });
+}
+
+static void next_mixed(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)arg;
+	next_request(p, op, rng, body, (const unsigned[]){ 2, 2, 1, 5, 1 });
+}
+
+static void check_counters(struct play *p, const struct op *op)
+{
+	if (op->status != OP_OK || strcmp(op->f, "stock") != 0)
+		return;
+	struct stock s = stock_of(p, op);
+	if ((uint64_t)s.free > CAPACITY || (uint64_t)s.held > CAPACITY || (uint64_t)s.sold > CAPACITY ||
+		s.free + s.held + s.sold != CAPACITY)
+		FAIL_OPS(p, OPS(op), .rule = "Conservation: every unit is free, held or sold", .seen = say_answer(p, op),
+			.expected = play_text(p, "three counters that are not negative, and add up to %d", CAPACITY),
+			.hint = "was a step compensated twice? Does each request move units from one counter to another?");
+}
+
+static void judge_workload(struct play *p)
+{
+	need_rejected(p, ORCHESTRATOR, (const char *const[]){
+		"{\"type\":\"book\",\"flight\":1,\"hotel\":1,\"car\":1}",
+		"{\"type\":\"book\",\"trip\":1,\"flight\":0,\"hotel\":1,\"car\":1}",
+		"{\"type\":\"book\",\"trip\":2,\"flight\":1,\"hotel\":\"one\",\"car\":1}",
+		"{\"type\":\"book_tcc\",\"trip\":3,\"flight\":1,\"hotel\":1,\"car\":-5}",
+		"{\"type\":\"book_tcc\",\"trip\":4,\"flight\":1,\"car\":1}", "{\"type\":\"status\",\"trip\":\"one\"}", NULL });
+	need_rejected(p, 1 + HOTEL, (const char *const[]){
+		"{\"type\":\"buy\",\"units\":1}", "{\"type\":\"buy\",\"trip\":5,\"units\":0}",
+		"{\"type\":\"try_reserve\",\"trip\":6,\"units\":-5}", "{\"type\":\"try_reserve\",\"trip\":7}",
+		"{\"type\":\"refund\"}", "{\"type\":\"confirm\",\"trip\":\"one\"}", "{\"type\":\"cancel\"}", NULL });
+	if (day_is_whole(p))
+		need_balanced_books(p, FINISH_MS + swarm_recovery_ms(p));
+	else
+		need_trip_rules(p);
+}
+
+/* --- single trips --- */
+
+/* Returns once n1 has accepted the trip. It wants more than the capacity of `refuser`. */
+static struct trip *book(struct play *p, enum method method, int refuser)
+{
+	int64_t units[LEGS];
+	for (int i = 0; i < LEGS; i++)
+		units[i] = rng_between(play_rng(p), 1, 30) + (i == refuser ? CAPACITY : 0);
+	struct trip *t = trip_new(p, method, units);
+	need_answer(p, play_ask(p, ORCHESTRATOR, "%s", trip_request(p, t)));
+	return t;
+}
+
+struct replies {
+	int missing;
+	uint64_t seen;
+};
+
+static bool replies_have_arrived(struct play *p, void *arg)
+{
+	struct replies *r = arg;
+	while (r->missing > 0 && r->seen < trace_count(play_trace(p))) {
+		const struct event *e = trace_at(play_trace(p), ++r->seen);
+		r->missing -= e->kind == EVENT_RECV && e->dst == ORCHESTRATOR && lane_is_node(play_lanes(p), e->src);
+	}
+	return r->missing == 0;
+}
+
+/* Waits until n1 has handled this many more messages from the services. False: there were fewer. */
+static bool await_replies(struct play *p, int count)
+{
+	struct replies r = { count, trace_count(play_trace(p)) };
+	play_until(p, replies_have_arrived, &r, GIVE_UP_MS);
+	play_for(p, 0);
+	return r.missing == 0;
+}
+
+static void play_forward(struct play *p)
+{
+	for (int i = 0; i < 3; i++)
+		need_finished(p, book(p, SAGA, NO_SERVICE), FINISH_MS);
+	trip_new(p, SAGA, (const int64_t[]){ 1, 1, 1 }); /* never requested, so it must be unknown */
+	need_balanced_books(p, FINISH_MS);
+}
+
+/* One saga is stuck at the last service. Another needs only the first two, and must finish. */
+static void play_interleave(struct play *p)
+{
+	play_cut_off(p, lane_bit(1 + CAR));
+	book(p, SAGA, NO_SERVICE);
+	await_replies(p, 2);
+	check_counters(p, play_ask(p, 1 + FLIGHT, "{\"type\":\"stock\"}"));
+	need_finished(p, book(p, SAGA, HOTEL), FINISH_MS);
+	need_balanced_books(p, 3 * FINISH_MS);
+}
+
+static void keep_booking(struct play *p, void *stop)
+{
+	if (*(bool *)stop)
+		return;
+	play_send(p, ORCHESTRATOR, "%s", trip_request(p, trip_new(p, SAGA, (const int64_t[]){ CAPACITY + 1, 1, 1 })));
+	play_at(p, BUSY_MS, keep_booking, stop);
+}
+
+/* A lost request must be resent even if n1 never runs out of new ones. */
+static void lose_request_under_load(struct play *p)
+{
+	bool *stop = arena_zero(play_arena(p), sizeof *stop);
+	play_cut_off(p, lane_bit(1 + FLIGHT));
+	struct trip *t = book(p, SAGA, NO_SERVICE);
+	play_for(p, IN_FLIGHT_MS);
+	play_heal(p);
+	keep_booking(p, stop);
+	need_finished(p, t, FINISH_MS);
+	*stop = true;
+	need_balanced_books(p, FINISH_MS);
+}
+
+/* One saga needs the crashed service for a refund, and another for a sale. A backoff may double the wait. */
+static void play_outage(struct play *p)
+{
+	int64_t outage_ms = play_time_is_exact(p) ? OUTAGE_MS : GIVE_UP_MS;
+	lose_request_under_load(p);
+	book(p, SAGA, CAR);
+	await_replies(p, 2);
+	play_kill(p, 1 + FLIGHT);
+	book(p, SAGA, NO_SERVICE);
+	play_for(p, outage_ms);
+	need_balanced_books(p, FINISH_MS + 2 * outage_ms);
+}
+
+/* n1 crashes after some replies. Of its messages in flight, only those to `reached` arrive. If none does, and the step
+ * told no client anything, the crash may also come between two files. */
+static void crash_after(struct play *p, int replies, lane_set reached)
+{
+	bool may_tear = await_replies(p, replies) && replies > 0 && !reached;
+	play_kill(p, ORCHESTRATOR);
+	if (play_is_up(p, ORCHESTRATOR)) /* shrink has left out the crash */
+		return;
+	play_cut_one_way(p, lane_bit(ORCHESTRATOR), scene_all(p) & ~lane_bit(ORCHESTRATOR) & ~reached);
+	if (may_tear && play_steps_are_exact(p) && !play_is_partial(p) && play_watch_writes(p, lane_bit(ORCHESTRATOR)))
+		play_tear(p, ORCHESTRATOR);
+	play_for(p, IN_FLIGHT_MS);
+	play_heal(p);
+}
+
+static void play_saga_crashes(struct play *p)
+{
+	play_watch_writes(p, lane_bit(ORCHESTRATOR));
+	for (int round = 0; round < (play_time_is_exact(p) ? 3 : 1); round++)
+		for (int replies = 0; replies <= (round == 1 ? 3 : 5); replies++) {
+			struct trip *t = book(p, SAGA, round == 1 ? NO_SERVICE : CAR);
+			crash_after(p, replies, round == 2 ? lane_bit(1 + FLIGHT) | lane_bit(1 + HOTEL) : 0);
+			play_start(p, ORCHESTRATOR);
+			need_finished(p, t, FINISH_MS);
+		}
+	need_balanced_books(p, FINISH_MS);
+}
+
+/* After each restart one service is unreachable for longer than the timeout, which tempts n1 to change its decision. */
+static void play_tcc_crashes(struct play *p)
+{
+	play_watch_writes(p, lane_bit(ORCHESTRATOR));
+	for (int round = 0; round < (play_time_is_exact(p) ? 3 : 1); round++)
+		for (int replies = 0; replies <= 6; replies++) {
+			struct trip *t = book(p, TCC, round == 2 ? HOTEL : NO_SERVICE);
+			crash_after(p, replies, round == 0 ? lane_bit(1 + FLIGHT) : 0);
+			if (play_time_is_exact(p))
+				play_cut_off(p, lane_bit(1 + CAR));
+			play_start(p, ORCHESTRATOR);
+			play_for(p, play_time_is_exact(p) ? RELEASE_MS : 0);
+			play_heal(p);
+			need_finished(p, t, FINISH_MS + 2 * RELEASE_MS);
+		}
+	need_balanced_books(p, FINISH_MS);
+}
+
+static void need_released(struct play *p, int service, int64_t since_ms)
+{
+	for (;; play_for(p, 100)) {
+		bool is_due = play_elapsed_ms(p) - since_ms > RELEASE_MS;
+		const struct op *op = play_ask(p, 1 + service, "{\"type\":\"stock\"}");
+		if (stock_of(p, op).held == 0 || play_is_partial(p))
+			return;
+		if (is_due)
+			FAIL_OPS(p, OPS(op), .rule = "Liveness: a silent service does not block the others' units",
+				.kind = FINDING_LIVENESS, .expected = "no held units 3 s after the request, although n4 is down",
+				.seen = say_answer(p, op),
+				.hint = "does n1 cancel after 1 s without a reply to try_reserve, at all services concurrently?");
+	}
+}
+
+static void play_timeout(struct play *p)
+{
+	need_finished(p, book(p, TCC, NO_SERVICE), FINISH_MS);
+	need_finished(p, book(p, TCC, HOTEL), FINISH_MS);
+	need_trip_rules(p);
+
+	play_note(p, "try_reserve is delayed until the trip has failed");
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = lane_bit(ORCHESTRATOR), .to = lane_bit(1 + HOTEL),
+		.mean_ns = OUTAGE_MS * NS_PER_MS, .type = "try_reserve" });
+	need_finished(p, book(p, TCC, NO_SERVICE), FINISH_MS);
+	need_balanced_books(p, FINISH_MS);
+
+	play_kill(p, 1 + CAR);
+	int64_t since_ms = play_elapsed_ms(p);
+	book(p, TCC, NO_SERVICE);
+	play_for(p, GIVE_UP_MS);
+	need_released(p, FLIGHT, since_ms);
+	need_released(p, HOTEL, since_ms);
+	need_balanced_books(p, FINISH_MS + 2 * RELEASE_MS);
+}
+
+#define PART(word, says, generator) { .id = (word), .title = (says), .next = (generator), .each = check_counters, \
+	.settle_ms = 100, .judge = judge_workload }
+static const struct part
+	service = { .id = "service", .title = "steps that can be undone" },
+	saga = PART("saga", "the orchestrator", next_saga),
+	outbox = PART("outbox", "the transactional outbox", next_saga),
+	tcc = PART("tcc", "try, confirm, cancel", next_mixed);
+
+static const struct test storm_variants[] = {
+	{ .nodes = 4, .play = play_service_storm, .swarm.without = SWARM_ALL & ~SWARM_CRASH },
+	{ .nodes = 4, .part = &tcc, .swarm.longest_ms = 3000,
+		.network = { .mean_ns = 15 * NS_PER_MS, .dist = DIST_EXPONENTIAL },
+		.day = { .clients = 4, .rate = 25, .ms = 2000, .weather = "storm for 2000ms" } },
+	{ 0 },
+};
+
+#define IN(which) .part = &(which), .nodes = 4
+#define SCRIPT(which) IN(which), .needs = MAY_MISS, .limit_ms = 600000, \
+	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = 2 * NS_PER_MS, .dist = DIST_UNIFORM }, .play
+
+static const struct test tests[] = {
+	{ .id = "service-buy", .title = "a service sells each trip's units once", .points = 5, IN(service), .play = play_buy },
+	{ .id = "service-refund", .title = "refunds are repeated, and arrive early", .points = 9, IN(service),
+		.play = play_refund },
+	{ .id = "service-restart", .title = "a service crashes", .points = 5, IN(service), .play = play_restart },
+
+	{ .id = "saga-forward", .title = "every step succeeds", .points = 6, SCRIPT(saga) = play_forward },
+	{ .id = "saga-compensate", .title = "concurrent sagas meet refusals", .points = 11, IN(saga),
+		.day = { .clients = 6, .rate = 300, .count = 200, .answered = 100 } },
+	{ .id = "saga-interleave", .title = "a stuck saga blocks no other", .points = 5, SCRIPT(saga) = play_interleave },
+
+	{ .id = "outbox-loss", .title = "loss, duplication and reordering", .points = 9, IN(outbox), .needs = NEEDS_BITE,
+		.day = { .clients = 4, .rate = 80, .count = 120, .answered = 100,
+			.weather = "loss nodes > nodes 20%; duplicate nodes > nodes 50%; reorder nodes > nodes 50%" } },
+	{ .id = "outbox-outage", .title = "a service is down for a minute", .points = 4, SCRIPT(outbox) = play_outage },
+	{ .id = "outbox-crash", .title = "n1 crashes at each step of a saga", .points = 12,
+		SCRIPT(outbox) = play_saga_crashes },
+
+	{ .id = "tcc-service", .title = "a service holds, confirms and cancels", .points = 8, IN(tcc), .play = play_reserve },
+	{ .id = "tcc-timeout", .title = "a cancel overtakes its try", .points = 7, SCRIPT(tcc) = play_timeout },
+	{ .id = "tcc-crash", .title = "n1 crashes at each step of TCC", .points = 6, SCRIPT(tcc) = play_tcc_crashes },
+	{ .id = "tcc-garbage", .title = "malformed requests are harmless", .points = 3, IN(tcc),
+		.day = { .garbage = true, .answered = 100 } },
+
+	{ STORMS_OF(50), .points = 10, IN(tcc), .swarm = { .longest_ms = 5000, .variants = storm_variants },
+		.day = { .clients = 4, .rate = 30, .ms = 1500, .weather = "storm for 1500ms" } },
+	{ 0 },
+};
+
+const struct lab lab_saga = {
+	.id = "saga", .title = "transactions with compensation instead of locks", .stage = 5, .kind = LAB_LINES,
+	.tests = tests, .calls = calls, .docker = true,
+};

@@ -1,0 +1,144 @@
+/* shard-kv.c - a key-value store whose shards move between Raft groups, as a replicated controller assigns them.
+ *
+ * The grader checks the controller's history, that each shard has one owner at a time, and linearizability (kv.h). If
+ * nodes send `state` reports, each group is also checked against the rules of Raft.
+ *
+ * Not prescribed: the messages between groups, whether shards are pushed or pulled, where session tables are kept, and
+ * how reads are made linearizable. */
+#include "shard_kv.h"
+
+static void watch(struct play *p, const struct event *e)
+{
+	struct shard_world *w = shard_world(p);
+	if (!w)
+		return;
+	for (int group = 0; group < w->groups; group++)
+		raft_watch(w->raft[group], p, e);
+	if (e->kind != EVENT_RECV || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst))
+		return;
+	int from = group_of(e->src), to = group_of(e->dst);
+	if (from && to && from != to && from != w->last_sender) {
+		w->last_sender = from;
+		w->turns++;
+	}
+}
+
+static struct shard_world *begin(struct play *p)
+{
+	struct shard_world *w = arena_zero(play_arena(p), sizeof *w);
+	w->groups = play_nodes(p) / GROUP_SIZE;
+	if (play_nodes(p) % GROUP_SIZE || w->groups < 3 || w->groups > GROUPS_MAX)
+		play_unknown(p, "this lab needs 9, 12 or 15 nodes: a controller and at least two data groups, of three each");
+	for (int group = 0; group < w->groups; group++) {
+		w->raft[group] = arena_alloc(play_arena(p), sizeof *w->raft[group]);
+		raft_begin_group(w->raft[group], p, group_nodes(group));
+	}
+	configs_begin(w);
+	owners_begin(kv_new(p));
+	play_set_data(p, w);
+	return w;
+}
+
+/* A test that sends the data groups nothing needs only the controller. */
+static void play_script(struct play *p)
+{
+	struct shard_world *w = begin(p);
+	scene_play(p, play_test(p)->script, shard_kv_words);
+	play_calm(p);
+	play_note(p, "quiet phase: no more faults");
+	admin_audit(p, false);
+	play_measure(p, "configurations", (double)w->latest + 1, "", NULL);
+	if (kv_of(p)->n) {
+		need_single_owner(p);
+		need_handoffs(p, KV_KEYS_MAX);
+		need_single_owner(p);
+		kv_judge(p);
+	}
+	play_for(p, 0); /* the last reply may have come in the middle of a handler's reports */
+	for (int group = 0; group < w->groups; group++)
+		raft_end(w->raft[group], p);
+}
+
+static void play_with_cleanup(struct play *p)
+{
+	play_script(p);
+	need_cleanup(p);
+}
+
+#define SESSION " session?:text seq?:int}"
+
+static const struct call calls[] = {
+	{ "query {number?:int}", "query_ok {number:int groups:[int] shards:[int]}",
+		"returns a configuration, by default the latest", "20: no such configuration" },
+	{ "join {group:int" SESSION, "join_ok {number:int}", "adds a group, and rebalances",
+		"22: it has joined already, or is not a data group" },
+	{ "leave {group:int" SESSION, "leave_ok {number:int}", "removes a group, and rebalances",
+		"22: it has not joined, or is the last one" },
+	{ "move {shard:int group:int" SESSION, "move_ok {number:int}", "assigns one shard to a group",
+		"22: no such shard, or the group has not joined" },
+	{ "read {key:int" SESSION, "read_ok {value:any}", "returns the value of a key", "20: no such key" },
+	{ "write {key:int value:any" SESSION, "write_ok {}", "sets the value of a key", NULL },
+	{ "cas {key:int from:any to:any" SESSION, "cas_ok {}", "sets the value to `to` if it equals `from`",
+		"20: no such key; 22: the value differs from `from`" },
+	{ "keys {}", "keys_ok {keys:[int]}", "lists the keys that this node stores", NULL },
+	{ 0 },
+};
+
+static const struct part
+	config = { .id = "config", .title = "a replicated controller" },
+	serve = { .id = "serve", .title = "data groups" },
+	move = { .id = "move", .title = "moving a shard" },
+	handoff = { .id = "handoff", .title = "handoffs under faults" };
+
+#define PART(name) .play = play_script, .part = &name
+#define SNAPSHOTS "{\"snapshot_entries\":10}"
+/* Both groups have shards, and shard 0 is in group 1 and has a value. */
+#define TWO_GROUPS "join 2; move 1; settle; write; "
+#define STORM_OF(n, joins) .nodes = (n), .play = play_with_cleanup, .config = SNAPSHOTS, .script = joins "storm 1200", \
+	.swarm.longest_ms = 2000, .swarm.no_backoff = true
+
+static const struct test storm_variants[] = { { STORM_OF(12, "join 2; join 3; ") }, { 0 } };
+
+static const struct test tests[] = {
+	{ .id = "config-first", .title = "the controller returns configuration 0", .points = 2, .nodes = 9, PART(config),
+		.script = "first-queries" },
+	{ .id = "config-balance", .title = "changes rebalance with few moves", .points = 10, .nodes = 15, PART(config),
+		.script = "invalid-changes; join 2; join 3; join 4; leave 1; random-changes 12; audit" },
+	{ .id = "config-failover", .title = "the controller survives crashes", .points = 10, .nodes = 12, PART(config),
+		.config = SNAPSHOTS, .script = "join 2; join 3; retry-change; race 50; for 20; a = lead0; kill a; wait; "
+			"start a; stale-query; kill g0; start g0; audit" },
+
+	{ .id = "serve-owner", .title = "only the owner serves a shard", .points = 8, .nodes = 9, PART(serve),
+		.script = "fill; census; drain; load 30; a = lead1; kill a; load 20; census" },
+	{ .id = "serve-garbage", .title = "malformed messages are harmless", .points = 3, .nodes = 9, PART(serve),
+		.day.garbage = true, .script = "load 10; garbage; load 10" },
+
+	{ .id = "move-basic", .title = "data follows the configuration", .points = 10, .nodes = 12, PART(move),
+		.script = "fill; join 2; settle; census; fill; join 3; leave 1; settle; census; fill; join 1; settle" },
+	{ .id = "move-load", .title = "shards move while clients write", .points = 9, .nodes = 9, PART(move),
+		.script = TWO_GROUPS "for 300; overtaken-requests; drain; "
+			"slow-groups 10; clients 6; rate 120; shuffle 1200; run 1200; wait" },
+	{ .id = "move-one-owner", .title = "a shard never has two owners", .points = 11, .nodes = 9, PART(move),
+		.needs = NEEDS_BITE,
+		.script = TWO_GROUPS "for 300; split g1; move 2; for 500; probe g2; probe g1; heal; settle; "
+			"lose-acks; probe g1; probe g2; heal; settle; "
+			"a = lead1; alone a; move 2; read; write; probe a" },
+	{ .id = "move-sessions", .title = "sessions move with their shard", .points = 11, .nodes = 9, PART(move),
+		.script = TWO_GROUPS "retry-after-moves 2" },
+
+	{ .id = "handoff-available", .title = "unaffected shards stay available", .points = 5, .nodes = 9,
+		.kind = TEST_LIVENESS, .play = play_with_cleanup, .part = &handoff,
+		.script = TWO_GROUPS "fill; kill g2; move 2; for 500; unaffected; kill g0; for 300; unaffected" },
+	{ .id = "handoff-late", .title = "messages of an earlier move arrive late", .points = 7, .nodes = 9, PART(handoff),
+		.script = TWO_GROUPS "late-transfer; move 1; settle; write; late-ack" },
+	{ .id = "handoff-crash", .title = "groups crash during a handoff", .points = 7, .nodes = 9, PART(handoff),
+		.config = SNAPSHOTS, .script = TWO_GROUPS "uncommitted-transfer; crash-at-turn 1; crash-at-turn 2" },
+
+	{ STORMS_OF(20), .points = 7, STORM_OF(9, "join 2; "), .swarm.variants = storm_variants },
+	{ 0 },
+};
+
+const struct lab lab_shard_kv = {
+	.id = "shard-kv", .title = "a sharded key-value store on Raft groups", .stage = 4, .kind = LAB_LINES, .tests = tests,
+	.calls = calls, .watch = watch, .docker = true,
+};

@@ -1,0 +1,328 @@
+/* snapshot.c - Chandy-Lamport snapshots of a bank whose money is partly in flight.
+ *
+ * The fault model is the algorithm's own: channels are reliable and FIFO, with any delay. Nodes may pause. A crash is
+ * always followed by a restore on all nodes, so this lab has its own storm. parts/snapshot_bank.h checks the clients'
+ * view, and parts/snapshot_cut.h checks each snapshot against the trace. */
+#include <stdlib.h>
+
+#include "kit.h"
+#include "snapshot_bank.h"
+#include "scene.h"
+#include "swarm.h"
+#include "validation.h"
+
+enum { HOLD_MS = 60000, STEP_MS = 40, ROUND_MS = 400 };
+
+/* transfer, balance, a new snapshot, another initiator, collect */
+static unsigned only_money[] = { 9, 1, 0, 0, 0 }, with_snapshots[] = { 36, 1, 3, 2, 3 };
+
+/* Three different nodes, chosen by the seed. */
+struct cast {
+	int a, b, c;
+};
+
+static struct cast draw_cast(struct play *p)
+{
+	int a = play_one(p, scene_all(p)), b = play_one(p, scene_all(p) & ~lane_bit(a));
+	return (struct cast){ a, b, play_one(p, scene_all(p) & ~lane_bit(a) & ~lane_bit(b)) };
+}
+
+static void delay(struct play *p, lane_set from, lane_set to, int64_t ms)
+{
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = from, .to = to, .mean_ns = ms * NS_PER_MS });
+}
+
+/* The messages wait until the next audit or restore ends all faults. */
+static void hold(struct play *p, int from, int to)
+{
+	delay(p, lane_bit(from), lane_bit(to), HOLD_MS);
+}
+
+static void start_load(struct play *p, unsigned *weights, int64_t rate, int64_t ms)
+{
+	play_workload_start(p, &(struct workload){ .clients = 6, .rate = (double)rate, .duration_ms = ms,
+		.timeout_ms = ms + 5000, .next = branches_next, .arg = weights });
+}
+
+static void load(struct play *p, unsigned *weights, int64_t ms)
+{
+	start_load(p, weights, 300, ms);
+	play_workload_wait(p);
+}
+
+/* --- part 1: transfers --- */
+
+static void play_transfers(struct play *p)
+{
+	struct cast n = draw_cast(p);
+	branches_transfer(p, n.a, n.b, OPENING_BALANCE + 1);
+	branches_transfer(p, n.a, n.b, OPENING_BALANCE);
+	branches_transfer(p, n.a, n.c, 1);
+	load(p, only_money, 300);
+	branches_audit(p);
+}
+
+static void judge_garbage(struct play *p)
+{
+	branches_audit(p);
+	need_odd_refused(p);
+	need_rejected(p, 0, (const char *const[]){
+		"{\"type\":\"transfer\",\"to\":\"n2\",\"amount\":0}", "{\"type\":\"transfer\",\"to\":\"n2\",\"amount\":-5}",
+		"{\"type\":\"transfer\",\"to\":\"n2\",\"amount\":\"5\"}", "{\"type\":\"transfer\",\"to\":\"n1\",\"amount\":5}",
+		"{\"type\":\"transfer\",\"to\":\"bank\",\"amount\":5}", NULL });
+}
+
+/* --- part 2: markers. No deposit crosses the cut, so all channel states are empty --- */
+
+static void play_idle(struct play *p)
+{
+	load(p, only_money, 100);
+	branches_audit(p);
+	branches_snapshot(p, draw_cast(p).a, 1);
+	branches_audit(p);
+}
+
+/* c hears of the snapshot from b. Only a sends money, and only after it has recorded. */
+static void play_order(struct play *p)
+{
+	struct cast n = draw_cast(p);
+	hold(p, n.a, n.c);
+	branches_snapshot(p, n.a, 1);
+	branches_transfer(p, n.a, n.b, 100);
+	branches_transfer(p, n.a, n.c, 20);
+	play_for(p, STEP_MS);
+	branches_collect(p, n.c, 1);
+	branches_audit(p);
+}
+
+/* --- part 3: channel states --- */
+
+static void play_held(struct play *p)
+{
+	struct cast n = draw_cast(p);
+	branches_transfer(p, n.b, n.a, 1);
+	branches_transfer(p, n.b, n.c, 2);
+	branches_drain(p);
+	delay(p, lane_bit(n.b), scene_all(p), HOLD_MS);
+	branches_transfer(p, n.b, n.a, 100);
+	branches_transfer(p, n.b, n.c, 30);
+	branches_transfer(p, n.b, n.c, 30);
+	branches_transfer(p, n.b, n.c, 40);
+	branches_snapshot(p, n.a, 1);
+	play_for(p, STEP_MS);
+	branches_transfer(p, n.c, n.a, 5); /* behind a marker, to a node that still records another channel */
+	branches_transfer(p, n.a, n.c, 6);
+	branches_transfer(p, n.b, n.a, 7);
+	play_for(p, STEP_MS);
+	branches_collect(p, n.a, 1);
+	branches_audit(p);
+}
+
+/* Each initiator starts the snapshot in the middle of a stream of transfers. */
+static void snapshot_under_load(struct play *p, lane_set initiators, int64_t id)
+{
+	start_load(p, only_money, 500, 3 * STEP_MS);
+	play_for(p, STEP_MS);
+	for (; initiators; initiators &= initiators - 1)
+		branches_snapshot(p, lane_first(initiators), id);
+	branches_audit(p);
+}
+
+static void play_busy(struct play *p)
+{
+	for (int id = 1; id <= 3; id++)
+		snapshot_under_load(p, play_some(p, scene_all(p), 1), id);
+}
+
+/* --- part 4: concurrent snapshots --- */
+
+static void play_initiators(struct play *p)
+{
+	snapshot_under_load(p, play_some(p, scene_all(p), 2), 1);
+	snapshot_under_load(p, scene_all(p), 2);
+	snapshot_under_load(p, play_some(p, scene_all(p), 1), 1); /* a late initiator, after the snapshot is complete */
+}
+
+/* The first deposit is in flight in three snapshots, the second in two, and the third in one. */
+static void play_overlap(struct play *p)
+{
+	struct cast n = draw_cast(p);
+	const int initiators[] = { n.a, n.c, n.b }, ids[] = { 7, 3, 5 };
+	hold(p, n.b, n.a);
+	for (size_t i = 0; i < ARRAY_LEN(ids); i++) {
+		branches_transfer(p, n.b, n.a, 100 + (int64_t)i);
+		branches_snapshot(p, initiators[i], ids[i]);
+		play_for(p, STEP_MS);
+	}
+	branches_audit(p);
+	load(p, with_snapshots, ROUND_MS);
+	branches_audit(p);
+}
+
+/* --- part 5: restoring --- */
+
+static void snapshot_with_money_in_flight(struct play *p, int64_t id)
+{
+	struct cast n = draw_cast(p);
+	hold(p, n.b, n.a);
+	branches_transfer(p, n.b, n.a, 100 * id);
+	branches_transfer(p, n.b, n.a, 10 * id);
+	snapshot_under_load(p, lane_bit(n.a), id);
+}
+
+static void play_crash(struct play *p)
+{
+	snapshot_with_money_in_flight(p, 1);
+	snapshot_with_money_in_flight(p, 2);
+	branches_restore(p, scene_all(p), branches_audited(p, 2));
+	const struct op *op = play_ask(p, 0, "{\"type\":\"restore\",\"id\":9,\"epoch\":2}");
+	if (op->status != OP_FAILED || op->code != NO_SUCH_SNAPSHOT)
+		FAIL_OPS(p, OPS(op), .rule = "Reply format: an unknown snapshot cannot be restored",
+			.expected = "error 20, since snapshot 9 was never taken", .seen = say_answer(p, op),
+			.hint = "does restore look for the snapshot before it changes anything?");
+	snapshot_with_money_in_flight(p, 3);
+	branches_restore(p, scene_all(p), branches_audited(p, 1));
+	branches_restore(p, scene_all(p), branches_audited(p, 3));
+}
+
+/* Deposits that will be rolled back are still in flight when the nodes restore. */
+static void roll_back(struct play *p, unsigned *weights, lane_set crashed, const struct snapshot *s)
+{
+	branches_abandon(p);
+	delay(p, scene_all(p), scene_all(p), HOLD_MS);
+	load(p, weights, 2 * STEP_MS);
+	branches_restore(p, crashed, s);
+}
+
+static void play_rollback(struct play *p)
+{
+	for (int id = 1; id <= 2; id++) {
+		snapshot_with_money_in_flight(p, id);
+		roll_back(p, only_money, play_some(p, scene_all(p), 1), branches_audited(p, id));
+	}
+	snapshot_with_money_in_flight(p, 3);
+}
+
+/* --- the randomized test, and scenario files --- */
+
+static void disturb(struct play *p)
+{
+	struct rng *rng = play_rng(p);
+	lane_set one = play_some(p, scene_all(p), 1), some = one | ((lane_set)rng_next(rng) & scene_all(p));
+	int64_t ms = (int64_t)log_uniform(rng, 5, 2 * ROUND_MS);
+	switch (rng_below(rng, 4)) {
+	case 0: delay(p, one, scene_all(p), ms); break;
+	case 1: delay(p, some, play_some(p, scene_all(p), 1), ms); break;
+	case 2: play_latency(p, some, scene_all(p), 1 + ms / 8, ms / 8, DIST_UNIFORM); break;
+	default:
+		if (!swarm_option(p, "pauses"))
+			break;
+		play_pause(p, lane_first(one));
+		play_for(p, ms / 8);
+		play_resume(p, lane_first(one));
+	}
+}
+
+/* A snapshot must not depend on a timeout, however long a marker takes. */
+static void outlast_timeouts(struct play *p)
+{
+	struct cast n = draw_cast(p);
+	hold(p, n.b, n.a);
+	branches_transfer(p, n.b, n.a, 1);
+	branches_snapshot(p, n.a, 5000);
+	play_for(p, (int64_t)log_uniform(play_rng(p), 100, play_time_is_exact(p) ? HOLD_MS / 2 : 500));
+	branches_collect(p, n.a, 5000);
+	branches_audit(p);
+}
+
+static void storm_round(struct play *p)
+{
+	start_load(p, with_snapshots, swarm_range(p, "rate", 50, 150, 300), ROUND_MS);
+	for (int64_t end_ms = play_elapsed_ms(p) + ROUND_MS; play_elapsed_ms(p) < end_ms;) {
+		disturb(p);
+		play_for(p, rng_between(play_rng(p), 10, ROUND_MS / 2));
+	}
+	branches_audit(p);
+}
+
+/* The script of a scenario test is its rate and duration (scenario-limits.json). */
+static void play_scenario(struct play *p, const char *script)
+{
+	char *rest;
+	int64_t rate = strtoll(script, &rest, 10), ms = strtoll(rest, NULL, 10);
+	start_load(p, with_snapshots, rate, ms);
+	play_for(p, ms);
+	branches_audit(p);
+}
+
+static void play_storm(struct play *p)
+{
+	if (play_test(p)->script) {
+		play_scenario(p, play_test(p)->script);
+		return;
+	}
+	play_note(p, "this lab's storm may also pause nodes, and crash them before a restore");
+	storm_round(p);
+	for (uint64_t more = rng_below(play_rng(p), 3); more > 0; more--) {
+		const struct snapshot *s = branches_any_snapshot(p);
+		if (s)
+			roll_back(p, with_snapshots, play_some(p, scene_all(p), (int)rng_below(play_rng(p), 3)), s);
+		storm_round(p);
+	}
+	if (swarm_option(p, "a long delay"))
+		outlast_timeouts(p);
+}
+
+static const struct call calls[] = {
+	{ "transfer {to:text amount:int}", "transfer_ok {}", "sends money from this node's account to the node `to`",
+		"22: insufficient funds" },
+	{ "balance {}", "balance_ok {balance:int}", "returns this node's current balance", NULL },
+	{ "snapshot {id:int}", "snapshot_ok {}", "starts the snapshot `id`, and replies without waiting for it", NULL },
+	{ "collect {id:int}", "collect_ok {balance:int channels:{[int]}}", "returns this node's part of a snapshot",
+		"11: not complete yet" },
+	{ "restore {id:int epoch:int}", "restore_ok {}", "rolls this node back to a snapshot, and begins a new epoch",
+		"20: no such snapshot" },
+	{ 0 },
+};
+
+static const struct part
+	transfer = { .id = "transfer", .title = "money in flight", .next = branches_next, .judge = judge_garbage },
+	marker = { .id = "marker", .title = "a consistent cut" },
+	channel = { .id = "channel", .title = "recording the channels" },
+	concurrent = { .id = "concurrent", .title = "several initiators and snapshots" },
+	restore = { .id = "restore", .title = "rolling back" };
+
+#define FIFO(n) .nodes = (n), \
+	.network = { .mean_ns = 8 * NS_PER_MS, .jitter_ns = 7 * NS_PER_MS, .dist = DIST_UNIFORM, .in_order = true }
+#define PLAY(in, n, fn) .part = &(in), FIFO(n), .needs = MAY_MISS, .play = (fn)
+
+static const struct test tests[] = {
+	{ .id = "transfer-flow", .title = "three nodes send each other money", .points = 7,
+		PLAY(transfer, 3, play_transfers) },
+	{ .id = "transfer-garbage", .title = "malformed requests are harmless", .points = 3, .part = &transfer, FIFO(3),
+		.day = { .clients = 1, .garbage = true, .answered = 100 } },
+
+	{ .id = "marker-idle", .title = "a snapshot of an idle bank", .points = 8, PLAY(marker, 3, play_idle) },
+	{ .id = "marker-order", .title = "transfers follow the markers", .points = 12, PLAY(marker, 3, play_order) },
+
+	{ .id = "channel-held", .title = "delayed deposits cross the cut", .points = 12, PLAY(channel, 3, play_held) },
+	{ .id = "channel-busy", .title = "snapshots of five busy nodes", .points = 12, PLAY(channel, 5, play_busy) },
+
+	{ .id = "concurrent-initiators", .title = "several nodes start the same snapshot", .points = 8,
+		PLAY(concurrent, 4, play_initiators) },
+	{ .id = "concurrent-overlap", .title = "different snapshots overlap", .points = 10,
+		PLAY(concurrent, 4, play_overlap) },
+
+	{ .id = "restore-crash", .title = "all nodes crash and restore", .points = 10, PLAY(restore, 3, play_crash) },
+	{ .id = "restore-stale", .title = "old deposits arrive after a restore", .points = 8,
+		PLAY(restore, 3, play_rollback) },
+
+	{ STORMS_OF(40), .points = 10, FIFO(3), .play = play_storm,
+		.swarm = { .min_nodes = 3, .max_nodes = 5, .without = SWARM_ALL & ~SWARM_DELAY } },
+	{ 0 },
+};
+
+const struct lab lab_snapshot = {
+	.id = "snapshot", .title = "consistent snapshots of a running system", .stage = 5, .kind = LAB_LINES,
+	.tests = tests, .calls = calls, .watch = branches_watch, .docker = true,
+};

@@ -1,0 +1,371 @@
+/* spanner.c - transactions across shards: Percolator's protocol (Peng and Dabek 2010), first with a timestamp oracle,
+ * and then with Spanner's TrueTime (Corbett et al. 2012).
+ *
+ * Messages may be lost, duplicated and reordered, any node may crash, and wall clocks are wrong by less than epsilon.
+ * The shards' interface is prescribed, so the grader can test a shard alone, and leave locks behind as a dead
+ * coordinator would (parts/spanner_shard.c). Histories must satisfy snapshot isolation in real-time order. */
+#include "spanner_shard.h"
+#include "parts/txn_rules.h"
+#include "swarm.h"
+#include "txn_workload.h"
+#include "validation.h"
+
+enum { N1, N2, N3, LINK_MS = 10, SKEW_MS = 45, PLANTED = 7 };
+
+static const struct call calls[] = {
+	{ "read {key:int ts:int}", "read_ok {value?:[int] lock?:int primary?:int}",
+		"returns the value at ts, or the lock that hides it", NULL },
+	{ "prewrite {key:int value:[int] start_ts:int primary:int}", "prewrite_ok {granted:bool}",
+		"locks the key, and stores the new value with the lock", NULL },
+	{ "commit {key:int start_ts:int commit_ts:int}", "commit_ok {committed:bool}", "turns the lock into a version", NULL },
+	{ "rollback {key:int start_ts:int}", "rollback_ok {commit_ts:int}",
+		"aborts the write and returns 0, unless it has committed", NULL },
+	{ "timestamp {}", "timestamp_ok {ts:int}", "returns a timestamp above all earlier ones. Sent to n1", NULL },
+	{ "txn {txn:[[any]]}", "txn_ok {txn:[[any]]}", "runs a transaction, and returns it with the reads filled in",
+		"30: aborted" },
+	{ 0 },
+};
+
+/* --- one shard --- */
+
+static void play_versions(struct play *p) { shard_exercise(p, 0, 40); }
+static void play_locks(struct play *p) { shard_exercise(p, SHARD_CONFLICTS, 300); }
+static void play_restart(struct play *p) { shard_exercise(p, SHARD_CONFLICTS | SHARD_CRASHES, 120); }
+static void play_oracle(struct play *p) { shard_exercise(p, SHARD_TIMESTAMPS | SHARD_CRASHES, 45); }
+
+static void play_shard_storm(struct play *p)
+{
+	shard_exercise(p, SHARD_CONFLICTS | SHARD_CRASHES | SHARD_TIMESTAMPS, 60);
+}
+
+/* --- histories --- */
+
+static const char *hint_for(struct play *p, const struct txn_anomaly *x)
+{
+	bool has_truetime = strstr(play_test(p)->config, "epsilon_ms");
+	if (has_truetime && x->ordered)
+		return "is there a commit wait: does the reply wait until earliest > commit_ts? Is each timestamp at least latest?";
+	if (x->kind == TXN_G1A)
+		return "does the coordinator abort only if its primary cannot commit? Is a lock resolved by asking its primary?";
+	if (x->kind == TXN_INTERNAL)
+		return "does a transaction read each key once, at start_ts, and then apply its own appends to that list?";
+	if (has_truetime)
+		return "do the reads wait until earliest > start_ts, and wait for locks? Is commit_ts taken after all prewrites?";
+	return "does a refused prewrite or primary commit abort the transaction? Do reads wait for locks? Is commit_ts taken "
+		"after all prewrites?";
+}
+
+static void begin(struct play *p)
+{
+	txn_begin(p, &(struct txn_workload){ .models = "strong-snapshot-isolation", .uniform_keys = true, .hint = hint_for,
+		.key_count = (int)swarm_range(p, "keys", 2, 6, 10), .max_writes_per_key = 12,
+		.max_txn_length = (int)swarm_range(p, "transaction length", 2, 4, 6) });
+}
+
+static void each(struct play *p, const struct op *op)
+{
+	txn_each(p, op);
+	need_own_writes(p, op);
+}
+
+static void judge(struct play *p)
+{
+	need_isolation(p);
+	if (!day_is_whole(p))
+		return;
+	need_final_state(p);
+	need_writes_in_messages(p);
+	if (play_test(p)->day.answered == 100 && play_time_is_exact(p))
+		need_commits(p, 15);
+}
+
+/* --- single transactions --- */
+
+static int64_t fresh_key(struct play *p, int shard)
+{
+	for (;;) {
+		int64_t key = txn_reserve_key(p);
+		if (shard_of(p, key) == shard)
+			return key;
+	}
+}
+
+static const struct op *send_appends(struct play *p, int node, int64_t x, int64_t y, int64_t value)
+{
+	return txn_send(p, node, (const struct txn_micro[]){ { .f = TXN_APPEND, .key = x, .value = value },
+		{ .f = TXN_APPEND, .key = y, .value = value } }, 2);
+}
+
+static const struct op *send_reads(struct play *p, int node, int64_t x, int64_t y)
+{
+	return txn_send(p, node, (const struct txn_micro[]){ { .f = TXN_READ, .key = x }, { .f = TXN_READ, .key = y } }, 2);
+}
+
+static const struct op *need_commit(struct play *p, const struct op *op, const char *hint)
+{
+	play_wait(p, op);
+	if (op->status != OP_OK)
+		FAIL_OPS(p, OPS(op), .rule = "Progress: a transaction without a write conflict commits", .kind = FINDING_LIVENESS,
+			.expected = play_text(p, "txn_ok in reply to %s", play_quote(p, op->request)), .seen = say_answer(p, op),
+			.hint = hint);
+	need_keys(p, op);
+	each(p, op);
+	return op;
+}
+
+static const struct op *read_both(struct play *p, int node, int64_t x, int64_t y)
+{
+	return need_commit(p, send_reads(p, node, x, y),
+		"does a reader retry a locked key, and after 500 ms resolve the lock through its primary?");
+}
+
+/* Both reads return the list [value], or both the empty list if the value is 0. */
+static void need_both(struct play *p, const struct op *reader, int64_t value, const char *why, const char *hint)
+{
+	const struct txn *t = txn_of(p, reader);
+	for (const struct txn_micro *m = t->micro; m < t->micro + t->micro_n; m++)
+		if (m->list_n != (value != 0) || (value && m->list[0] != value))
+			FAIL_OPS(p, OPS(reader), .rule = "Atomicity: a snapshot has all writes of a committed transaction, and no others",
+				.expected = play_text(p, "%s in both keys, because %s", value ? play_text(p, "[%lld]", (long long)value) : "[]",
+					why), .seen = say_answer(p, reader), .hint = hint, .kind = FINDING_SAFETY);
+}
+
+/* The shard that owns the key has the write, as a version or still as a lock. */
+static void need_stored(struct play *p, const struct op *writer, int64_t key)
+{
+	const json_t *reply = shard_read(p, key, shard_timestamp(p));
+	if (!json_object_get(reply, "lock") && json_array_size(json_object_get(reply, "value")) != 1)
+		FAIL_OPS(p, OPS(writer), .rule = "A transaction writes to the shards of its keys",
+			.expected = play_text(p, "a read of key %lld at a new timestamp finds the append", (long long)key),
+			.seen = play_text(p, "%s has neither a lock nor that value", play_node_name(p, shard_of(p, key))),
+			.hint = "does key k go to node_ids[k mod the cluster size]? Do both timestamps come from n1's oracle?");
+}
+
+static void play_commit(struct play *p)
+{
+	begin(p);
+	for (int node = N1; node <= N3; node++) {
+		int64_t x = fresh_key(p, node), y = fresh_key(p, (node + 1) % 3);
+		const struct op *writer = need_commit(p, send_appends(p, node, x, y, 1),
+			"follow the messages: a timestamp, reads, prewrites, a second timestamp, and the commit of the primary");
+		play_for(p, 50); /* for the secondary's commit */
+		need_stored(p, writer, x);
+		need_stored(p, writer, y);
+		need_both(p, read_both(p, (node + 2) % 3, x, y), 1, "the appends were acknowledged before it began",
+			"does the coordinator commit the secondary keys too? Does each transaction get a new start_ts?");
+	}
+}
+
+/* --- locks of other transactions --- */
+
+struct planted {
+	int64_t primary, secondary, start_ts, commit_ts;
+};
+
+/* The grader runs a transaction up to the moment before its commit. */
+static struct planted plant_locks(struct play *p, int shard)
+{
+	struct planted t = { .primary = fresh_key(p, shard) };
+	t.secondary = fresh_key(p, (shard + 1) % 3);
+	t.start_ts = shard_timestamp(p);
+	if (!shard_prewrite(p, t.primary, PLANTED, t.start_ts, t.primary) ||
+		!shard_prewrite(p, t.secondary, PLANTED, t.start_ts, t.primary))
+		FAIL(p, .rule = "A prewrite is granted exactly if it has no conflict", .expected = "a grant for an unused key",
+			.seen = "a refusal", .hint = "pass mvcc-locks first");
+	t.commit_ts = shard_timestamp(p);
+	return t;
+}
+
+static void play_lock_wait(struct play *p)
+{
+	begin(p);
+	for (int node = N1; node <= N3; node++) {
+		struct planted t = plant_locks(p, N2);
+		const struct op *reader = send_reads(p, node, t.primary, t.secondary);
+		play_for(p, 200);
+		bool committed = shard_commit(p, t.primary, t.start_ts, t.commit_ts);
+		if (!committed && play_time_is_exact(p))
+			FAIL_OPS(p, OPS(reader), .rule = "Progress: a reader gives a lock's owner time to commit",
+				.expected = "the lock is still there 200 ms after the reader began", .seen = "the owner's commit was refused",
+				.hint = "does a reader wait 500 ms before it rolls a transaction back?", .kind = FINDING_LIVENESS);
+		if (committed)
+			shard_commit(p, t.secondary, t.start_ts, t.commit_ts);
+		need_commit(p, reader, "does a reader ask again for a key that was locked?");
+		need_both(p, reader, committed ? PLANTED : 0, "the locks' owner had its commit_ts before the reader began",
+			"did the transaction read past a lock? It must wait until the lock is gone, and read again");
+	}
+}
+
+static void play_abandoned(struct play *p)
+{
+	begin(p);
+	struct planted t = plant_locks(p, N2);
+	shard_commit(p, t.primary, t.start_ts, t.commit_ts);
+	need_both(p, read_both(p, N1, t.secondary, t.primary), PLANTED, "the primary had committed",
+		"does the reader ask the primary, and roll the secondary forward if that has committed?");
+	const json_t *version = shard_read(p, t.secondary, t.commit_ts), *before = shard_read(p, t.secondary, t.commit_ts - 1);
+	if (json_array_size(json_object_get(before, "value")) ||
+		(!json_object_get(version, "lock") && !json_array_size(json_object_get(version, "value"))))
+		FAIL(p, .rule = "Atomicity: all writes of a transaction have one commit timestamp", .kind = FINDING_SAFETY,
+			.expected = play_text(p, "key %lld gets its version at %lld", (long long)t.secondary, (long long)t.commit_ts),
+			.seen = "it has another timestamp", .hint = "does a roll forward use the commit_ts that the primary returned?");
+
+	t = plant_locks(p, N3);
+	const struct op *reader = read_both(p, N2, t.secondary, t.secondary);
+	need_both(p, reader, 0, "the primary had not committed", "does the reader roll back, if the primary has no version?");
+	if (shard_commit(p, t.primary, t.start_ts, t.commit_ts))
+		FAIL_OPS(p, OPS(reader), .rule = "Atomicity: a transaction that a reader has skipped cannot commit",
+			.expected = "the primary refuses the late commit", .seen = "it committed, below the reader's snapshot",
+			.hint = "does the reader roll back the primary first, and only then the secondary?", .kind = FINDING_SAFETY);
+	need_commit(p, send_appends(p, N3, t.primary, t.secondary, 1), "does a rollback remove the lock?");
+}
+
+static void lose_first_request(struct play *p)
+{
+	int64_t x = fresh_key(p, N3), y = fresh_key(p, N1);
+	play_cut_off(p, lane_bit(N2));
+	const struct op *writer = send_appends(p, N2, x, y, 1);
+	play_for(p, 100);
+	play_heal(p);
+	need_commit(p, writer, "its first request was lost. Does the coordinator repeat a request after 250 ms?");
+}
+
+/* The coordinator stops after each round trip. Another node reads both keys, and then the coordinator is back. */
+static void play_coordinator(struct play *p)
+{
+	bool is_exact = play_time_is_exact(p), finished = false;
+	begin(p);
+	lose_first_request(p);
+	for (int step = is_exact ? 0 : 3; step < (is_exact ? 16 : 5) && !finished; step++)
+		for (int crashes = 0; crashes <= 1; crashes++) {
+			int64_t x = fresh_key(p, N3), y = fresh_key(p, N1);
+			const struct op *writer = send_appends(p, N2, x, y, 1);
+			play_for(p, 2 * LINK_MS * step + LINK_MS / 2);
+			finished = writer->status != OP_PENDING;
+			(crashes ? play_kill : play_pause)(p, N2);
+			read_both(p, N3, x, y);
+			(crashes ? play_start : play_resume)(p, N2);
+			if (!crashes)
+				play_wait(p, writer);
+			const struct op *reader = read_both(p, N1, x, y);
+			if (writer->status == OP_OK)
+				need_both(p, reader, 1, "the appends were acknowledged before it began",
+					"a reader may have rolled the transaction back. Does the coordinator abort if its primary refuses the commit?");
+			need_isolation(p);
+		}
+}
+
+/* --- TrueTime --- */
+
+static void set_skew(struct play *p, int node, int64_t ms)
+{
+	play_fault(p, (struct fault){ .kind = FAULT_SKEW, .from = lane_bit(node), .offset_ns = ms * NS_PER_MS });
+}
+
+/* A reader with a slow clock follows a writer with a fast one. The third node is down, so it cannot be an oracle. */
+static void play_commit_wait(struct play *p)
+{
+	static const char hint[] = "the third node is down. With epsilon_ms, do timestamps come from the node's own clock?";
+	begin(p);
+	for (int down = N1; down <= N3; down++) {
+		int fast = (down + 1) % 3, slow = (down + 2) % 3;
+		int64_t x = fresh_key(p, fast), y = fresh_key(p, slow);
+		play_kill(p, down);
+		set_skew(p, fast, SKEW_MS);
+		set_skew(p, slow, -SKEW_MS);
+		const struct op *writer = need_commit(p, send_appends(p, fast, x, y, 1), hint);
+		const struct op *reader = need_commit(p, send_reads(p, slow, x, y), hint);
+		if (!txn_of(p, reader)->micro[0].list_n && !txn_of(p, reader)->micro[1].list_n)
+			FAIL_OPS(p, OPS(writer, reader), .kind = FINDING_SAFETY,
+				.rule = "External consistency: a transaction sees all that committed before it began",
+				.expected = play_text(p, "[1] in both keys, because %s had acknowledged the appends", play_node_name(p, fast)),
+				.seen = play_text(p, "%s. Its clock is %d ms behind the writer's", say_answer(p, reader), 2 * SKEW_MS),
+				.hint = hint_for(p, &(struct txn_anomaly){ .ordered = true }));
+		need_isolation(p);
+		play_start(p, down);
+	}
+}
+
+/* A fast clock puts a snapshot in the future. A slow one then commits below it, between the two reads. */
+static void play_future_snapshot(struct play *p)
+{
+	begin(p);
+	set_skew(p, N1, SKEW_MS);
+	set_skew(p, N2, -SKEW_MS);
+	play_latency(p, lane_bit(N1), lane_bit(N3), 180, 0, DIST_CONSTANT);
+	for (int delay_ms = 5; delay_ms < 100; delay_ms += 30) {
+		int64_t x = fresh_key(p, N2), y = fresh_key(p, N3);
+		const struct op *reader = send_reads(p, N1, x, y);
+		play_for(p, delay_ms);
+		need_commit(p, send_appends(p, N2, x, y, 1), "does a reader leave the keys unlocked?");
+		play_wait(p, reader);
+		read_both(p, N2, x, y);
+		need_isolation(p);
+	}
+}
+
+static void play_garbage(struct play *p)
+{
+	begin(p);
+	need_rejected(p, N1, (const char *const[]){
+		"{\"type\":\"read\",\"key\":0}", "{\"type\":\"read\",\"key\":\"0\",\"ts\":1}",
+		"{\"type\":\"prewrite\",\"key\":0,\"value\":[\"a\"],\"start_ts\":1,\"primary\":0}",
+		"{\"type\":\"prewrite\",\"key\":0,\"value\":[1],\"start_ts\":1}", "{\"type\":\"commit\",\"key\":0,\"start_ts\":1}",
+		"{\"type\":\"rollback\",\"start_ts\":1}", "{\"type\":\"txn\"}", "{\"type\":\"txn\",\"txn\":[7]}",
+		"{\"type\":\"txn\",\"txn\":[[\"append\",0,1],[\"r\"]]}", "{\"type\":\"txn\",\"txn\":[[\"append\",0,1],[\"x\",0,1]]}",
+		"{\"type\":\"txn\",\"txn\":[[\"append\",0,\"a\"]]}", "{\"type\":\"txn\",\"txn\":[[\"r\",\"0\",null]]}",
+		"{\"type\":\"txn\",\"txn\":[[\"r\",-1,null]]}", NULL });
+	need_both(p, read_both(p, N1, 0, 1), 0, "every request was rejected", "validate a request before you act on it");
+}
+
+#define PART(word, says) { .id = (word), .title = (says), .begin = begin, .next = txn_next, .each = each, \
+	.settle_ms = 300, .judge = judge }
+static const struct part mvcc = { .id = "mvcc", .title = "versions and locks on one shard" },
+	snapshot = PART("snapshot", "Percolator's transactions"),
+	recovery = PART("recovery", "locks that a coordinator left behind"),
+	truetime = PART("truetime", "timestamps without an oracle");
+
+#define ORACLE(which) .part = &(which), .nodes = 3, .config = "{}"
+#define TRUETIME .part = &truetime, .nodes = 3, .config = "{\"epsilon_ms\":50}"
+#define SKEWED .clocks = { .skew_ms = SKEW_MS }
+#define CLIENTS .clients = 6, .node = ANY_NODE
+#define STORM_DAY .swarm.min_nodes = 2, .swarm.max_nodes = 5, .swarm.longest_ms = 10000, \
+	.day = { CLIENTS, .rate = 40, .ms = 1500, .weather = "storm for 1500ms" }
+
+static const struct test storm_variants[] = {
+	{ ORACLE(recovery), STORM_DAY },
+	{ ORACLE(mvcc), .play = play_shard_storm, .swarm.without = SWARM_ALL & ~SWARM_CRASH },
+	{ 0 },
+};
+
+static const struct test tests[] = {
+	{ .id = "mvcc-versions", .title = "reads at old timestamps", .points = 6, ORACLE(mvcc), .play = play_versions },
+	{ .id = "mvcc-locks", .title = "conflicts, duplicates and rollbacks", .points = 10, ORACLE(mvcc), .play = play_locks },
+	{ .id = "mvcc-restart", .title = "a shard crashes", .points = 5, ORACLE(mvcc), .play = play_restart },
+
+	{ .id = "snapshot-oracle", .title = "timestamps increase", .points = 4, ORACLE(snapshot), .play = play_oracle },
+	{ .id = "snapshot-commit", .title = "a transaction spans two shards", .points = 8, ORACLE(snapshot),
+		.play = play_commit },
+	{ .id = "snapshot-wait", .title = "a reader meets a lock", .points = 8, ORACLE(snapshot), .play = play_lock_wait },
+	{ .id = "snapshot-concurrent", .title = "concurrent transactions", .points = 10, ORACLE(snapshot),
+		.day = { CLIENTS, .rate = 80, .count = 200, .answered = 100, .weather = "latency nodes > nodes 3ms" } },
+
+	{ .id = "recovery-locks", .title = "roll forward, and roll back", .points = 10, ORACLE(recovery),
+		.play = play_abandoned },
+	{ .id = "recovery-coordinator", .title = "the coordinator stops at each step", .points = 8, ORACLE(recovery),
+		.network = { .mean_ns = LINK_MS * NS_PER_MS, .dist = DIST_CONSTANT }, .limit_ms = 600000, .play = play_coordinator },
+
+	{ .id = "truetime-commit-wait", .title = "a slow clock reads after a fast one", .points = 12, TRUETIME,
+		.play = play_commit_wait },
+	{ .id = "truetime-snapshot", .title = "a snapshot lies in the future", .points = 6, TRUETIME,
+		.play = play_future_snapshot },
+	{ .id = "truetime-garbage", .title = "malformed requests change nothing", .points = 3, TRUETIME, .day.garbage = true,
+		.play = play_garbage },
+	{ STORMS_OF(40), .points = 10, TRUETIME, SKEWED, STORM_DAY, .swarm.variants = storm_variants },
+	{ 0 },
+};
+
+const struct lab lab_spanner = {
+	.id = "spanner", .title = "transactions across shards, with TrueTime", .stage = 8, .kind = LAB_LINES,
+	.tests = tests, .calls = calls, .docker = true,
+};

@@ -1,0 +1,333 @@
+/* stream.c - a stream processor in the style of Apache Flink: event-time windows, watermarks, aligned checkpoints, a
+ * transactional sink and credit-based flow control.
+ *
+ * Channels are reliable and FIFO, but may be slow. Any node may crash, and then all nodes roll back. The grader reads
+ * no message between nodes: it drives the job (parts/stream_job.c) and checks the rows (parts/stream_results.c). */
+#include "stream.h"
+#include "scene.h"
+#include "swarm.h"
+#include "validation.h"
+
+enum { HOLD_MS = 400, IN_FLIGHT_MS = 20, HALF = CREDITS / 2 };
+enum { EVERYTHING = WITH_WATERMARKS | WITH_LATE_EVENTS | WITH_SINK };
+
+static const struct call calls[] = {
+	{ "event {key:int time:int value:int}", "event_ok {late:bool}", "gives a source its next event", "11: no credit" },
+	{ "results {}", "results_ok {open:[[int]] pending:[[int]] output:[[int]]}",
+		"returns all rows, each as [start, key, sum]. Sent to n1", NULL },
+	{ "checkpoint {id:int}", "checkpoint_ok {}", "makes a source save its state and send a barrier", NULL },
+	{ "has_checkpoint {id:int}", "has_checkpoint_ok {saved:bool}", "says whether n1 has saved this checkpoint", NULL },
+	{ "restore {id:int epoch:int}", "restore_ok {offset?:int}",
+		"rolls a node back to a checkpoint. A source returns its offset", NULL },
+	{ "commit {id:int}", "commit_ok {}", "publishes the rows up to this complete checkpoint. Sent to n1", NULL },
+	{ 0 },
+};
+
+static int any_source(struct stream_job *j)
+{
+	return play_one(j->p, stream_sources(j));
+}
+
+static void feed_all(struct stream_job *j, int rounds)
+{
+	for (int i = 0; i < rounds; i++)
+		for (int source = 1; source < play_nodes(j->p); source++)
+			stream_feed(j, source, (int)rng_between(play_rng(j->p), 1, 3));
+}
+
+static void flow(struct stream_job *j, int rounds)
+{
+	feed_all(j, rounds);
+	stream_need_results(j);
+}
+
+static void delay(struct stream_job *j, lane_set from, lane_set to, int64_t ms)
+{
+	play_fault(j->p, (struct fault){ .kind = FAULT_LATE, .from = from, .to = to, .mean_ns = ms * NS_PER_MS });
+	j->delayed = true;
+}
+
+static void recover(struct stream_job *j, lane_set crashed)
+{
+	stream_recover(j, crashed);
+	stream_need_results(j);
+}
+
+/* --- part 1: windows --- */
+
+static void play_sums(struct play *p)
+{
+	struct stream_job *j = stream_new(p, 0);
+	flow(j, 1);
+	flow(j, 10);
+}
+
+static void judge_garbage(struct play *p)
+{
+	need_odd_refused(p);
+	need_rejected(p, 1, (const char *const[]){ "{\"type\":\"event\",\"key\":1,\"time\":-1,\"value\":1}",
+		"{\"type\":\"event\",\"key\":1,\"time\":3}", "{\"type\":\"event\",\"key\":\"a\",\"time\":3,\"value\":1}", NULL });
+	if (day_is_whole(p))
+		flow(stream_new(p, 0), 2);
+}
+
+/* --- part 2: watermarks --- */
+
+static void play_fire(struct play *p)
+{
+	struct stream_job *j = stream_new(p, WITH_WATERMARKS | WITH_LATE_EVENTS);
+	for (int i = 0; i < 80; i++) {
+		stream_feed(j, 1, 1);
+		stream_need_results(j);
+	}
+}
+
+/* Each source in turn runs far ahead, while others are still silent. */
+static void play_skew(struct play *p)
+{
+	struct stream_job *j = stream_new(p, WITH_WATERMARKS | WITH_LATE_EVENTS);
+	for (int turn = 0; turn < 2 * (play_nodes(p) - 1); turn++) {
+		stream_feed(j, stream_slowest(j, &j->now), 15);
+		stream_need_results(j);
+	}
+}
+
+/* --- part 3: barriers --- */
+
+static void play_restore(struct play *p)
+{
+	struct stream_job *j = stream_new(p, WITH_WATERMARKS | WITH_LATE_EVENTS);
+	flow(j, 2);
+	recover(j, 0);
+	flow(j, 5);
+	stream_checkpoint(j);
+	flow(j, 3);
+	stream_await_checkpoint(j); /* saved by every node, but the coordinator never learns it */
+	recover(j, scene_all(p));
+	flow(j, 5);
+}
+
+/* The slowest source sends its barrier first, so the watermarks behind the barrier could fire windows. */
+static void begin_alignment(struct stream_job *j)
+{
+	int first = stream_slowest(j, &j->now);
+	stream_trigger(j, first);
+	stream_feed(j, first, HALF);
+	stream_feed(j, play_one(j->p, stream_sources(j) & ~lane_bit(first)), 3);
+	play_for(j->p, IN_FLIGHT_MS);
+}
+
+static void play_align(struct play *p)
+{
+	struct stream_job *j = stream_new(p, WITH_WATERMARKS);
+	for (int round = 0; round < 4; round++) {
+		flow(j, 2);
+		begin_alignment(j);
+		stream_checkpoint(j);
+		stream_need_results(j);
+		recover(j, 0);
+	}
+	begin_alignment(j);
+	recover(j, 0);
+	flow(j, 2);
+	stream_checkpoint(j);
+}
+
+static void play_stale(struct play *p)
+{
+	struct stream_job *j = stream_new(p, WITH_WATERMARKS);
+	for (int round = 0; round < 2; round++) {
+		flow(j, 3);
+		stream_checkpoint(j);
+		delay(j, stream_sources(j), lane_bit(OPERATOR), HOLD_MS);
+		for (int source = 1; source < play_nodes(p); source++)
+			stream_feed(j, source, HALF);
+		stream_trigger(j, any_source(j));
+		stream_recover(j, round ? lane_bit(OPERATOR) : 0);
+		play_heal(p);
+	}
+	flow(j, 3);
+	stream_checkpoint(j);
+}
+
+/* --- part 4: the sink --- */
+
+static struct position flow_and_checkpoint(struct stream_job *j)
+{
+	flow(j, 4);
+	stream_checkpoint(j);
+	flow(j, 3);
+	return j->completed;
+}
+
+static void commit(struct stream_job *j, struct position complete)
+{
+	stream_commit(j, complete);
+	stream_need_safe_results(j);
+}
+
+/* Notifications are repeated, delayed and lost. */
+static void play_commit(struct play *p)
+{
+	struct stream_job *j = stream_new(p, EVERYTHING);
+	struct position first = flow_and_checkpoint(j);
+	commit(j, first);
+	commit(j, first);
+	struct position second = flow_and_checkpoint(j), third = flow_and_checkpoint(j);
+	commit(j, second);
+	commit(j, flow_and_checkpoint(j));
+	commit(j, third);
+}
+
+/* n1 crashes before a commit, after one, and before the coordinator has heard of its checkpoint. */
+static void play_sink_crash(struct play *p)
+{
+	struct stream_job *j = stream_new(p, EVERYTHING);
+	flow_and_checkpoint(j);
+	flow_and_checkpoint(j);
+	recover(j, lane_bit(OPERATOR));
+	commit(j, flow_and_checkpoint(j));
+	recover(j, lane_bit(OPERATOR));
+	flow(j, 5);
+	stream_await_checkpoint(j);
+	recover(j, lane_bit(OPERATOR));
+	commit(j, flow_and_checkpoint(j));
+}
+
+/* --- part 5: backpressure --- */
+
+static void overload_paused_operator(struct stream_job *j, int source, int accepted)
+{
+	play_pause(j->p, OPERATOR);
+	stream_feed(j, source, accepted);
+	stream_need_backpressure(j, source, accepted, "while n1 was paused", j->restored ?
+		"does a source drop the credits of an earlier epoch, and have exactly 8 after a restore?" :
+		"does each record cost a credit, and does only n1 return it, once?");
+	play_resume(j->p, OPERATOR);
+}
+
+static void play_pause_operator(struct play *p)
+{
+	struct stream_job *j = stream_new(p, WITH_WATERMARKS);
+	int source = any_source(j);
+	for (int round = 0; round < 2; round++) {
+		overload_paused_operator(j, source, HALF);
+		flow(j, 6);
+	}
+	delay(j, lane_bit(OPERATOR), lane_bit(source), HOLD_MS);
+	stream_feed(j, source, HALF);
+	stream_need_results(j);
+	stream_recover(j, 0);
+	play_heal(p);
+	overload_paused_operator(j, source, HALF);
+	flow(j, 2);
+}
+
+static void overload_blocked_channel(struct stream_job *j, int source)
+{
+	stream_trigger(j, source);
+	stream_need_backpressure(j, source, 0, "behind its barrier, while n1 waited for another barrier",
+		"does n1 return a credit when it processes a record, or already when it holds the record back?");
+}
+
+static void play_blocked_channel(struct play *p)
+{
+	struct stream_job *j = stream_new(p, WITH_WATERMARKS);
+	int blocked = any_source(j);
+	flow(j, 2);
+	overload_blocked_channel(j, blocked);
+	stream_feed(j, play_one(p, stream_sources(j) & ~lane_bit(blocked)), 2 * CREDITS);
+	stream_checkpoint(j);
+	stream_feed(j, blocked, 2 * CREDITS);
+	stream_need_results(j);
+}
+
+/* --- the randomized test --- */
+
+static void offer_burst(struct stream_job *j)
+{
+	for (int64_t n = rng_between(play_rng(j->p), 2, 10); n > 0; n--)
+		stream_offer(j, rng_below(play_rng(j->p), 2) ? stream_slowest(j, &j->now) : any_source(j));
+}
+
+static void advance_checkpoint(struct stream_job *j, struct position *previous)
+{
+	if (j->triggered != stream_sources(j)) {
+		stream_trigger(j, play_one(j->p, stream_sources(j) & ~j->triggered));
+		return;
+	}
+	*previous = j->completed;
+	stream_checkpoint(j);
+}
+
+static void play_storm(struct play *p)
+{
+	enum { EVENTS, CHECKPOINT, COMMIT, READ, DELAY, PAUSE, CRASH };
+	static const int steps[] = { EVENTS, EVENTS, EVENTS, EVENTS, EVENTS, CHECKPOINT, CHECKPOINT, CHECKPOINT, CHECKPOINT,
+		CHECKPOINT, CHECKPOINT, COMMIT, COMMIT, READ, DELAY, DELAY, PAUSE, CRASH };
+	struct stream_job *j = stream_new(p, EVERYTHING);
+	struct position previous = { 0 };
+	struct rng *rng = play_rng(p);
+	play_note(p, "this lab's storm delays channels, pauses n1, and crashes nodes before a restore");
+	for (int i = 0; i < 30; i++) {
+		int step = steps[rng_below(rng, ARRAY_LEN(steps))];
+		if (step == EVENTS)
+			offer_burst(j);
+		else if (step == CHECKPOINT)
+			advance_checkpoint(j, &previous);
+		else if (step == COMMIT && j->completed.checkpoint)
+			commit(j, previous.checkpoint && rng_below(rng, 3) == 0 ? previous : j->completed);
+		else if (step == DELAY)
+			delay(j, play_some(p, scene_all(p), 2), scene_all(p), (int64_t)log_uniform(rng, 10, HOLD_MS));
+		else if (step == PAUSE && swarm_option(p, "pauses"))
+			overload_paused_operator(j, any_source(j), 0);
+		else if (step == CRASH)
+			stream_recover(j, play_some(p, scene_all(p), (int)rng_between(rng, 0, 2)));
+		else
+			stream_need_safe_results(j);
+	}
+	play_heal(p);
+	stream_checkpoint(j);
+	commit(j, j->completed);
+	flow(j, 2);
+}
+
+static const struct part
+	window = { .id = "window", .title = "windows in event time", .settle_ms = 50, .judge = judge_garbage },
+	watermark = { .id = "watermark", .title = "when a window is complete" },
+	barrier = { .id = "barrier", .title = "checkpoints of a running job" },
+	sink = { .id = "sink", .title = "exactly-once output" },
+	credit = { .id = "credit", .title = "backpressure" };
+
+#define FIFO(n) .nodes = (n), \
+	.network = { .mean_ns = 4 * NS_PER_MS, .jitter_ns = 3 * NS_PER_MS, .dist = DIST_UNIFORM, .in_order = true }
+#define PLAY(in, n, fn) .part = &(in), FIFO(n), .needs = MAY_MISS, .play = (fn)
+
+static const struct test tests[] = {
+	{ .id = "window-sums", .title = "events arrive out of order", .points = 7, PLAY(window, 3, play_sums) },
+	{ .id = "window-garbage", .title = "malformed requests are harmless", .points = 3, .part = &window, FIFO(2),
+		.day = { .clients = 1, .garbage = true, .answered = 100,
+			.asks = (const char *const[]){ "{\"type\":\"results\"}", NULL } } },
+
+	{ .id = "watermark-fire", .title = "one source, with late events", .points = 9, PLAY(watermark, 2, play_fire) },
+	{ .id = "watermark-skew", .title = "one source is far ahead", .points = 11, PLAY(watermark, 4, play_skew) },
+
+	{ .id = "barrier-restore", .title = "all nodes crash and restore", .points = 9, PLAY(barrier, 3, play_restore) },
+	{ .id = "barrier-align", .title = "barriers arrive at different times", .points = 11, PLAY(barrier, 4, play_align) },
+	{ .id = "barrier-stale", .title = "old records arrive after a restore", .points = 6, PLAY(barrier, 3, play_stale) },
+
+	{ .id = "sink-commit", .title = "commits are repeated, late and lost", .points = 10, PLAY(sink, 3, play_commit) },
+	{ .id = "sink-crash", .title = "n1 crashes around a commit", .points = 10, PLAY(sink, 3, play_sink_crash) },
+
+	{ .id = "credit-pause", .title = "n1 stops processing", .points = 8, PLAY(credit, 3, play_pause_operator) },
+	{ .id = "credit-align", .title = "alignment blocks one channel", .points = 6, PLAY(credit, 3, play_blocked_channel) },
+
+	{ STORMS_OF(20), .points = 10, FIFO(3), .play = play_storm,
+		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_ALL & ~SWARM_DELAY } },
+	{ 0 },
+};
+
+const struct lab lab_stream = {
+	.id = "stream", .title = "stream processing with exactly-once output", .stage = 6, .kind = LAB_LINES,
+	.tests = tests, .calls = calls, .docker = true,
+};

@@ -1,0 +1,370 @@
+/* three-phase-commit.c - the bank of two-phase-commit, with participants that do not block when n1 crashes.
+ *
+ * The fault model is the protocol's own. Nodes crash and restart, and a crash may lose the node's messages in flight.
+ * Every other message arrives within MAX_DELAY_MS. The generic storm would break that bound, so this lab has its own.
+ * bank.h checks the clients' view, and parts/three_phase_rules.h the messages. */
+#include "bank.h"
+#include "three_phase_rules.h"
+#include "scene.h"
+#include "swarm.h"
+#include "validation.h"
+#include "wording.h"
+
+enum { COORDINATOR = 0, ACCOUNTS = 6, START_BALANCE = 10000, MAX_DELAY_MS = 20, RESOLVE_MS = 5000, STORM_MS = 3000 };
+
+struct world {
+	struct three_phase rules;
+	bool ungraded;
+	const struct op *transfer; /* the script's latest */
+	lane_set reached;          /* who receives the last messages of the next node to crash */
+	lane_set restarted;        /* since the last audit */
+};
+
+static struct world *world_of(struct play *p)
+{
+	if (!play_data(p))
+		play_set_data(p, arena_zero(play_arena(p), sizeof(struct world)));
+	return play_data(p);
+}
+
+static void watch(struct play *p, const struct event *e)
+{
+	struct world *w = world_of(p);
+	if (e->kind == EVENT_KILL)
+		w->restarted |= lane_bit(e->src);
+	if (!w->ungraded)
+		three_phase_watch(&w->rules, p, e);
+}
+
+/* --- crashes at a step of the protocol --- */
+
+struct step {
+	lane_set nodes;
+	const char *type; /* of a message that one of them sends or receives; NULL: any that it sends to a node */
+	uint64_t seen;    /* the trace is searched up to here */
+	int node;         /* the one that took the step; -1: none yet */
+};
+
+static bool step_is_taken(struct play *p, void *arg)
+{
+	struct step *s = arg;
+	while (s->node < 0 && s->seen < trace_count(play_trace(p))) {
+		const struct event *e = trace_at(play_trace(p), ++s->seen);
+		int node = e->kind == EVENT_SEND ? e->src : e->kind == EVENT_RECV && s->type ? e->dst : -1;
+		if (node >= 0 && lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst) &&
+			(s->nodes & lane_bit(node)) && (!s->type || slice_is(trace_type_name(play_trace(p), e->type), s->type)))
+			s->node = node;
+	}
+	return s->node >= 0;
+}
+
+/* Returns the node, once it has finished the step, or -1. */
+static int wait_for_step(struct play *p, lane_set nodes, const char *type, int64_t limit_ms)
+{
+	struct step s = { nodes, type, trace_count(play_trace(p)), -1 };
+	play_until(p, step_is_taken, &s, limit_ms);
+	play_for(p, 0);
+	return s.node;
+}
+
+/* Of the node's messages in flight, only those to `reached` arrive. */
+static void crash_node(struct play *p, int node, lane_set reached)
+{
+	lane_set missed = scene_all(p) & ~reached & ~lane_bit(node);
+	play_kill(p, node);
+	if (!missed || play_is_up(p, node)) /* if shrink leaves out the crash, the cut would be a partition */
+		return;
+	play_cut_one_way(p, lane_bit(node), missed);
+	play_for(p, MAX_DELAY_MS);
+	play_heal(p);
+}
+
+/* --- clients --- */
+
+/* The first of the two accounts that a participant stores. */
+static int account_of(int participant)
+{
+	return participant - 1;
+}
+
+static const struct op *ask_balance(struct play *p, int account)
+{
+	const char *body = play_text(p, "{\"type\":\"balance\",\"account\":%d}", account);
+	return play_send_body(p, -1, 1 + account % (play_nodes(p) - 1), slice_of(body), RESOLVE_MS);
+}
+
+static _Noreturn void fail_blocked(struct play *p, const struct op *op)
+{
+	static const struct wording
+		survivor = { "Liveness: operational participants decide without the crashed nodes",
+			"Skeen: Nonblocking Commit Protocols (1981)", "{a} finishes its transactions and answers within {0} s",
+			"{x}. Down: {y}", "is an account still locked? When the coordinator falls silent, does {a} run the "
+			"termination protocol, and go on without the nodes that do not reply?" },
+		recovering = { "Liveness: a restarted participant learns the outcome", "the lab's guide, part 3",
+			"{a} finishes its transactions and answers within {0} s", "{x}. Down: {y}",
+			"is an account still locked? After a restart, does {a} keep asking all other nodes for the outcome? Does it "
+			"abort if all of them have restarted without one?" };
+	lane_set down = scene_all(p) & ~scene_here(p);
+	bank_judge(p);
+	FAIL_AS(p, world_of(p)->restarted & lane_bit(op->node) ? &recovering : &survivor, .at = { op->call_seq },
+		.n = { RESOLVE_MS / 1000 }, .text = { say_answer(p, op), down ? say_nodes(p, down) : "no node" });
+}
+
+static void need_unblocked(struct play *p, lane_set nodes, int64_t n)
+{
+	const struct op *ops[ACCOUNTS] = { NULL };
+	(void)n;
+	for (int account = 0; account < ACCOUNTS; account++)
+		if (nodes & lane_bit(1 + account % (play_nodes(p) - 1)))
+			ops[account] = ask_balance(p, account);
+	for (int account = 0; account < ACCOUNTS; account++) {
+		if (!ops[account])
+			continue;
+		play_wait(p, ops[account]);
+		if (ops[account]->answer.n)
+			play_need_answer(p, ops[account]);
+		else if (!play_is_partial(p))
+			fail_blocked(p, ops[account]);
+		need_keys(p, ops[account]);
+	}
+}
+
+/* The node need not answer. If it does, the balance must be right. */
+static void probe(struct play *p, lane_set node, int64_t ms)
+{
+	ask_balance(p, account_of(lane_first(node)));
+	play_for(p, ms);
+}
+
+/* Restarts every node. All must then answer, and the balances must add up. */
+static void audit(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	play_calm(p);
+	need_unblocked(p, scene_all(p), 0);
+	const struct op *read = play_ask(p, COORDINATOR, "{\"type\":\"read\"}");
+	if (read->status != OP_OK)
+		bank_judge(p);
+	need_answer(p, read);
+	need_keys(p, read);
+	world_of(p)->restarted = 0;
+}
+
+/* Each amount is different, so a verdict can name the transfer. */
+static void begin_transfer(struct play *p, lane_set two, int64_t n)
+{
+	(void)n;
+	world_of(p)->transfer = play_send(p, COORDINATOR, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":%zu}",
+		account_of(lane_first(two)), account_of(lane_first(two & (two - 1))), 100 + history_count(play_history(p)));
+}
+
+static void need_outcome(struct play *p, lane_set set, int64_t n)
+{
+	const struct op *op = world_of(p)->transfer;
+	(void)set, (void)n;
+	play_wait(p, op);
+	if (!op->answer.n)
+		FAIL_OPS(p, OPS(op), .rule = "Liveness: the coordinator decides without a crashed participant",
+			.expected = "transfer_ok, or error 11 after an abort", .seen = say_answer(p, op), .kind = FINDING_LIVENESS,
+			.hint = "does each phase have a timeout? A missing vote means abort, but a missing reply to precommit does not");
+}
+
+static void judge_workload(struct play *p)
+{
+	bank_judge(p);
+	bank_need_validation(p);
+	need_rejected(p, COORDINATOR, (const char *const[]){
+		"{\"type\":\"transfer\",\"from\":\"one\",\"to\":2,\"amount\":5}",
+		"{\"type\":\"transfer\",\"from\":2,\"to\":\"one\",\"amount\":5}", NULL });
+	need_rejected(p, 1, (const char *const[]){ "{\"type\":\"balance\"}", NULL });
+}
+
+/* --- scripts --- */
+
+static void need_step(struct play *p, lane_set node, const char *type)
+{
+	const struct op *op = world_of(p)->transfer;
+	if (wait_for_step(p, node, type, RESOLVE_MS) < 0 && play_time_is_exact(p) && !play_is_partial(p))
+		FAIL_OPS(p, OPS(op), .rule = "Three phases: prepare, precommit and decide", .source = "the lab's guide, part 1",
+			.expected = play_text(p, "n1 sends %s to both participants of this transfer", type),
+			.seen = play_text(p, "no such message within %d s, and %s", RESOLVE_MS / 1000, say_answer(p, op)),
+			.hint = "the grader crashes nodes when it sees these messages. Do they have the names from the guide?");
+}
+
+static void at_prepare(struct play *p, lane_set node, int64_t n) { (void)n, need_step(p, node, "prepare"); }
+static void at_precommit(struct play *p, lane_set node, int64_t n) { (void)n, need_step(p, node, "precommit"); }
+static void at_decide(struct play *p, lane_set node, int64_t n) { (void)n, need_step(p, node, "decide"); }
+static void reach(struct play *p, lane_set nodes, int64_t n) { (void)n, world_of(p)->reached = nodes; }
+
+static void crash(struct play *p, lane_set node, int64_t n)
+{
+	(void)n;
+	crash_node(p, lane_first(node), world_of(p)->reached);
+	world_of(p)->reached = 0;
+}
+
+/* The first participant to act without n1 crashes after its n-th round of messages, which is lost. */
+static void crash_backup(struct play *p, lane_set participants, int64_t n)
+{
+	play_for(p, 2 * MAX_DELAY_MS);
+	int backup = wait_for_step(p, participants, NULL, RESOLVE_MS);
+	while (backup >= 0 && --n > 0)
+		wait_for_step(p, lane_bit(backup), NULL, RESOLVE_MS / 5);
+	if (backup >= 0)
+		crash_node(p, backup, 0);
+}
+
+static const struct scene_word words[] = {
+	{ .name = "transfer", .act = begin_transfer }, { .name = "outcome", .act = need_outcome },
+	{ .name = "at-prepare", .act = at_prepare }, { .name = "at-precommit", .act = at_precommit },
+	{ .name = "at-decide", .act = at_decide }, { .name = "reach", .act = reach }, { .name = "crash", .act = crash },
+	{ .name = "crash-backup", .act = crash_backup }, { .name = "unblocked", .act = need_unblocked },
+	{ .name = "probe", .act = probe }, { .name = "audit", .act = audit }, { 0 },
+};
+
+/* In a script, c is the coordinator, and a and b are the participants. */
+static void play_script(struct play *p)
+{
+	scene_play(p, play_text(p, "c = n1; a = 1 of all-c; b = 1 of all-ca; audit; %s", play_test(p)->script), words);
+	bank_judge(p);
+}
+
+/* --- what a partition does: it is shown, and never graded --- */
+
+static void play_partition_demo(struct play *p)
+{
+	enum { NEAR = 1, FAR = 2 };
+	world_of(p)->ungraded = true;
+	begin_transfer(p, lane_bit(NEAR) | lane_bit(FAR), 0);
+	wait_for_step(p, lane_bit(COORDINATOR), "precommit", RESOLVE_MS / 5);
+	scene_alone(p, lane_bit(FAR));
+	play_for(p, RESOLVE_MS);
+	play_heal(p);
+	const struct op *ops[] = { ask_balance(p, account_of(NEAR)), ask_balance(p, account_of(FAR)) };
+	double lost = 0;
+	for (size_t i = 0; i < ARRAY_LEN(ops); i++) {
+		play_wait(p, ops[i]);
+		lost += START_BALANCE - (double)json_get_int(play_answer(p, ops[i]), "balance", START_BALANCE);
+	}
+	if (ops[0]->status == OP_OK && ops[1]->status == OP_OK)
+		play_measure(p, "money lost in the partition", lost, "", NULL);
+}
+
+/* --- the randomized test --- */
+
+static void crash_at_random_step(struct play *p, lane_set nodes, int64_t limit_ms)
+{
+	static const char *const types[] = { "prepare", "precommit", "precommit", "decide", NULL, NULL };
+	struct rng *rng = play_rng(p);
+	int node = wait_for_step(p, nodes, types[rng_below(rng, ARRAY_LEN(types))], limit_ms);
+	if (node < 0)
+		return;
+	play_for(p, rng_below(rng, 2) ? 0 : rng_between(rng, 1, MAX_DELAY_MS));
+	crash_node(p, node, rng_below(rng, 3) ? (lane_set)rng_next(rng) : scene_all(p));
+}
+
+/* Up to three crashes hit one transaction or its termination. The nodes then restart in a random order. */
+static void crash_round(struct play *p, lane_set mortal)
+{
+	struct rng *rng = play_rng(p);
+	crash_at_random_step(p, play_some(p, mortal, 1), STORM_MS / 10);
+	for (uint64_t more = rng_below(rng, 3); more > 0 && (mortal & scene_here(p)); more--)
+		if (rng_below(rng, 2))
+			crash_at_random_step(p, mortal & scene_here(p), STORM_MS / 3);
+		else
+			crash_node(p, play_one(p, mortal & scene_here(p)), (lane_set)rng_next(rng));
+	if (rng_below(rng, 4) == 0)
+		need_unblocked(p, scene_all(p) & ~world_of(p)->restarted, 0);
+	for (lane_set down; (down = scene_all(p) & ~scene_here(p));) {
+		play_for(p, rng_below(rng, 2) ? 0 : (int64_t)log_uniform(rng, 1, swarm_option(p, "long") ? 20000 : 500));
+		play_start(p, play_one(p, down));
+	}
+}
+
+static void play_storm(struct play *p)
+{
+	lane_set spared = swarm_option(p, "a participant stays up") ? play_some(p, scene_all(p) & ~lane_bit(0), 1) : 0;
+	int64_t end_ms = play_elapsed_ms(p) + STORM_MS;
+	play_workload_start(p, &(struct workload){ .clients = 5, .rate = (double)swarm_range(p, "rate", 15, 30, 60),
+		.duration_ms = STORM_MS, .timeout_ms = 1000, .next = bank_next });
+	for (int round = 0; round < 5 && play_elapsed_ms(p) < end_ms; round++)
+		crash_round(p, scene_all(p) & ~spared);
+	play_workload_wait(p);
+	play_note(p, "quiet phase: no more faults");
+	play_for(p, play_time_is_exact(p) ? 2 * (play_elapsed_ms(p) - end_ms + STORM_MS) : 0); /* nodes may have backed off */
+	audit(p, 0, 0);
+	bank_judge(p);
+}
+
+static const struct part
+	precommit = { .id = "precommit", .title = "a third phase", .next = bank_next, .last = "{\"type\":\"read\"}",
+		.judge = judge_workload },
+	terminate = { .id = "terminate", .title = "deciding without the coordinator" },
+	recover = { .id = "recover", .title = "restarts and total failure" },
+	partition = { .id = "partition", .title = "where the protocol breaks" };
+
+static const char *const transfers[] = {
+	"{\"type\":\"transfer\",\"from\":0,\"to\":1,\"amount\":10}",
+	"{\"type\":\"transfer\",\"from\":5,\"to\":3,\"amount\":20}", NULL,
+};
+
+#define UNIFORM(mean_ms, jitter_ms) .nodes = 4, \
+	.network = { .mean_ns = (mean_ms) * NS_PER_MS, .jitter_ns = (jitter_ms) * NS_PER_MS, .dist = DIST_UNIFORM }
+#define WORKLOAD .part = &precommit, UNIFORM(2, 1), .day
+#define SCRIPT(in) .part = &(in), UNIFORM(10, 2), .needs = MAY_MISS, .limit_ms = 300000, .play = play_script, .script
+
+/* n1 crashes while it sends a message, which reaches only some participants. */
+#define N1_CRASHES(step, reached) "transfer ab; at-" step " c; reach " reached "; crash c; "
+#define N1_IS_GONE(step, reached) N1_CRASHES(step, reached) "unblocked ab; audit; "
+/* A participant crashes after it has received a message. Its reply may be lost. */
+#define A_CRASHES(step, reached) "transfer ab; at-" step " a; reach " reached "; crash a; "
+#define A_RECOVERS(step, reached) A_CRASHES(step, reached) \
+	"outcome; unblocked b; crash c; start a; unblocked a; audit; "
+
+static const struct test tests[] = {
+	{ .id = "precommit-one", .title = "one client makes transfers", .points = 10,
+		WORKLOAD = { .clients = 1, .count = 40, .answered = 100 } },
+	{ .id = "precommit-cost", .title = "twelve messages per transfer", .points = 5, .kind = TEST_EFFICIENCY,
+		WORKLOAD = { .clients = 1, .count = 20, .asks = transfers, .answered = 100, .per_request = 12 } },
+	{ .id = "precommit-many", .title = "eight concurrent clients", .points = 7,
+		WORKLOAD = { .clients = 8, .rate = 200, .count = 200, .answered = 100 } },
+	{ .id = "precommit-garbage", .title = "malformed requests are harmless", .points = 3,
+		WORKLOAD = { .clients = 1, .garbage = true, .answered = 100 } },
+
+	{ .id = "terminate-abort", .title = "n1 crashes before any precommit arrives", .points = 12,
+		SCRIPT(terminate) = N1_IS_GONE("prepare", "ab") N1_IS_GONE("prepare", "a") N1_IS_GONE("prepare", "b")
+			N1_IS_GONE("precommit", "c") },
+	{ .id = "terminate-commit", .title = "n1 crashes after a precommit arrives", .points = 15,
+		SCRIPT(terminate) = N1_IS_GONE("precommit", "a") N1_IS_GONE("precommit", "b") N1_IS_GONE("precommit", "ab")
+			N1_IS_GONE("decide", "c") N1_IS_GONE("decide", "a") N1_IS_GONE("decide", "b") },
+	{ .id = "terminate-backup", .title = "the backup coordinator crashes too", .points = 10,
+		SCRIPT(terminate) = N1_CRASHES("precommit", "a") "crash-backup ab 2; unblocked here" },
+
+	{ .id = "recover-participant", .title = "a participant crashes at each step", .points = 13,
+		SCRIPT(recover) = A_RECOVERS("prepare", "a") A_RECOVERS("prepare", "c") A_RECOVERS("precommit", "a")
+			A_RECOVERS("precommit", "c") A_RECOVERS("decide", "a") },
+	{ .id = "recover-all", .title = "all nodes of a transfer crash", .points = 15,
+		SCRIPT(recover) =
+			/* a was precommitted, but b aborted. */
+			N1_CRASHES("precommit", "a") "crash a; unblocked b; crash b; start a; probe a 2500; audit; "
+			/* a was uncertain, but b committed. */
+			A_CRASHES("prepare", "c") "outcome; unblocked b; crash b; crash c; start a; probe a 2500; audit; "
+			/* Only n1 knows that it committed. */
+			"transfer ab; at-precommit c; kill ab; outcome; crash c; start ab; probe a 2500; audit; "
+			/* n1 has no record, but b committed without it. */
+			N1_CRASHES("precommit", "b") "crash a; unblocked b; crash b; start ca; probe a 2500; audit; "
+			/* No node has decided. */
+			N1_CRASHES("precommit", "a") "kill ab; audit" },
+
+	{ .id = "partition", .title = "a partition splits the decision (not graded)", .points = 0, .part = &partition,
+		UNIFORM(10, 2), .needs = MAY_MISS | NO_ANSWERS, .play = play_partition_demo },
+
+	{ STORMS_OF(60), .points = 10, UNIFORM(10, 9), .limit_ms = 600000, .play = play_storm,
+		.swarm.without = SWARM_ALL & ~SWARM_CRASH },
+	{ 0 },
+};
+
+const struct lab lab_three_phase_commit = {
+	.id = "three-phase-commit", .title = "atomic commit that survives its coordinator", .stage = 5, .kind = LAB_LINES,
+	.tests = tests, .calls = bank_calls, .watch = watch, .docker = true,
+};

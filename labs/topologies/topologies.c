@@ -1,0 +1,173 @@
+/* topologies.c - routing and broadcast on four overlays: a full mesh, a ring, a binary tree and a gossip graph.
+ * parts/topologies_rules.h has the fault model and the properties. */
+#include "topologies_rules.h"
+#include "scene.h"
+#include "swarm.h"
+#include "validation.h"
+
+enum { GOSSIP_MEAN_HOPS = 3, STORM_ROUNDS = 6, STORM_REQUESTS = 6 };
+
+static const struct call calls[] = {
+	{ "broadcast {overlay:text value:int}", "broadcast_ok {}", "sends the value to every node. Reply immediately", NULL },
+	{ "route {overlay:text to:text value:int}", "route_ok {}", "sends the value to one node. Reply immediately", NULL },
+	{ 0 },
+};
+
+/* --- script words. A part is named after its overlay --- */
+
+static void broadcast_from_all(struct play *p, enum overlay overlay)
+{
+	for (lane_set origins = topologies_live(p); origins; origins &= origins - 1)
+		topologies_send(p, overlay, lane_first(origins), TO_EVERY_NODE);
+	topologies_need_delivery(p);
+}
+
+static void route_all_pairs(struct play *p, enum overlay overlay)
+{
+	for (lane_set origins = topologies_live(p); origins; origins &= origins - 1)
+		for (int to = 0; to < play_nodes(p); to++)
+			topologies_send(p, overlay, lane_first(origins), to);
+	topologies_need_delivery(p);
+}
+
+static enum overlay overlay_of_part(const struct play *p)
+{
+	for (int overlay = 0; overlay < OVERLAY_COUNT; overlay++)
+		if (strcmp(play_test(p)->part->id, overlay_name((enum overlay)overlay)) == 0)
+			return (enum overlay)overlay;
+	return OVERLAY_MESH;
+}
+
+static void broadcast(struct play *p, lane_set nodes, int64_t n)
+{
+	(void)nodes, (void)n;
+	broadcast_from_all(p, overlay_of_part(p));
+}
+
+static void route(struct play *p, lane_set nodes, int64_t n)
+{
+	(void)nodes, (void)n;
+	route_all_pairs(p, overlay_of_part(p));
+}
+
+/* Flooding a ring in both directions takes about n / 4 hops on average, and in one direction n / 2. */
+static void measure(struct play *p, lane_set nodes, int64_t n)
+{
+	const double most_hops[OVERLAY_COUNT] = { [OVERLAY_MESH] = 1, [OVERLAY_RING] = play_nodes(p) / 4.0 + 1,
+		[OVERLAY_GOSSIP] = play_nodes(p) == play_test(p)->nodes ? GOSSIP_MEAN_HOPS : 0 };
+	(void)nodes, (void)n;
+	topologies_measure(p, most_hops[overlay_of_part(p)]);
+}
+
+static void play_script(struct play *p)
+{
+	static const struct scene_word words[] = {
+		{ .name = "broadcast", .act = broadcast }, { .name = "route", .act = route }, { .name = "measure", .act = measure },
+		{ 0 },
+	};
+	scene_play(p, play_test(p)->script, words);
+}
+
+/* --- malformed messages. They are derived from requests, so the checker tracks only values sent afterwards --- */
+
+static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)op, (void)arg;
+	buf_printf(body, "{\"overlay\":\"mesh\",\"value\":%d,", (int)rng_below(rng, FIRST_TRACKED_VALUE));
+	if (rng_below(rng, 2))
+		buf_str(body, "\"type\":\"broadcast\"}");
+	else
+		buf_printf(body, "\"type\":\"route\",\"to\":\"%s\"}", play_node_name(p, play_nodes(p) - 1));
+}
+
+static void judge_validation(struct play *p)
+{
+	need_odd_refused(p);
+	need_rejected(p, 0, (const char *const[]){ "{\"type\":\"broadcast\",\"overlay\":\"torus\",\"value\":1}",
+		"{\"type\":\"broadcast\",\"overlay\":\"mesh\",\"value\":\"one\"}",
+		"{\"type\":\"route\",\"overlay\":\"mesh\",\"to\":\"n1\"}",
+		"{\"type\":\"route\",\"overlay\":\"mesh\",\"to\":\"n99\",\"value\":2}",
+		"{\"type\":\"route\",\"overlay\":\"gossip\",\"to\":\"n1\",\"value\":3}", NULL });
+	broadcast_from_all(p, OVERLAY_MESH);
+}
+
+/* --- random crashes --- */
+
+static void send_at_random(struct play *p)
+{
+	struct rng *rng = play_rng(p);
+	for (int i = 0; i < STORM_REQUESTS; i++) {
+		enum overlay overlay = (enum overlay)rng_below(rng, OVERLAY_COUNT);
+		int origin = play_one(p, topologies_live(p));
+		topologies_send(p, overlay, origin,
+			overlay == OVERLAY_GOSSIP || rng_below(rng, 2) ? TO_EVERY_NODE : play_one(p, scene_all(p)));
+	}
+}
+
+static void crash_or_restart(struct play *p)
+{
+	lane_set live = topologies_live(p), down = scene_all(p) & ~live;
+	if (down && (lane_set_count(live) <= 2 || rng_below(play_rng(p), 4) == 0))
+		play_start(p, play_one(p, down));
+	else if (lane_set_count(live) > 1)
+		play_kill(p, play_one(p, live));
+}
+
+/* Some crashes hit packets in flight. Those may be lost, but must not loop. */
+static void play_storm(struct play *p)
+{
+	for (int round = 0; round < STORM_ROUNDS; round++) {
+		if (round && rng_below(play_rng(p), 3) == 0) {
+			send_at_random(p);
+			play_for(p, rng_between(play_rng(p), 0, 120));
+		}
+		if (round)
+			crash_or_restart(p);
+		send_at_random(p);
+		topologies_need_delivery(p);
+	}
+}
+
+/* --- tests --- */
+
+static const struct part
+	mesh = { .id = "mesh", .title = "a full mesh", .next = next_request, .settle_ms = 1, .judge = judge_validation },
+	ring = { .id = "ring", .title = "a ring" },
+	tree = { .id = "tree", .title = "a binary tree" },
+	gossip = { .id = "gossip", .title = "a gossip overlay" },
+	storm = { .id = "storm", .title = "randomized faults" };
+
+/* With equal delays, the first copy of a value takes a shortest path. */
+#define CLUSTER(in, n, jitter_ms) .part = &(in), .nodes = (n), \
+	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = (jitter_ms) * NS_PER_MS, .dist = DIST_UNIFORM }
+#define SCRIPT .play = play_script, .script
+
+static const struct test tests[] = {
+	{ .id = "mesh-broadcast", .title = "one hop to every node", .points = 5, CLUSTER(mesh, 5, 0),
+		SCRIPT = "broadcast; measure" },
+	{ .id = "mesh-route", .title = "a value goes only to its destination", .points = 5, CLUSTER(mesh, 4, 0),
+		SCRIPT = "route; kill n2; route; broadcast" },
+	{ .id = "mesh-garbage", .title = "malformed messages are harmless", .points = 5, CLUSTER(mesh, 3, 0),
+		.day = { .clients = 1, .node = ANY_NODE, .garbage = true, .answered = 100 } },
+	{ .id = "ring-paths", .title = "the shorter way around the ring", .points = 15, CLUSTER(ring, 8, 0),
+		SCRIPT = "broadcast; measure; route" },
+	{ .id = "ring-repair", .title = "packets bypass crashed nodes", .points = 15, CLUSTER(ring, 7, 4),
+		SCRIPT = "kill n2; route; kill n3; kill n6; broadcast; route; start all; broadcast" },
+	{ .id = "tree-paths", .title = "up and down a binary tree", .points = 10, CLUSTER(tree, 10, 0),
+		SCRIPT = "broadcast; measure; route" },
+	{ .id = "tree-repair", .title = "no subtree is orphaned", .points = 15, CLUSTER(tree, 9, 4),
+		SCRIPT = "kill n2; broadcast; route; kill n1; kill n4; broadcast; route; start all; broadcast" },
+	{ .id = "gossip-paths", .title = "few hops with three peers each", .points = 10, CLUSTER(gossip, 12, 0),
+		SCRIPT = "broadcast; measure" },
+	{ .id = "gossip-repair", .title = "most of the nodes crash", .points = 10, CLUSTER(gossip, 10, 4),
+		SCRIPT = "kill n2; kill n3; kill n6; kill n7; kill n9; kill n10; broadcast; kill n4; kill n8; broadcast; "
+			"start n3; broadcast" },
+	{ STORMS_OF(10), .points = 10, CLUSTER(storm, 7, 4), .play = play_storm,
+		.swarm = { .min_nodes = 2, .max_nodes = 9, .without = SWARM_ALL & ~SWARM_CRASH, .no_backoff = true } },
+	{ 0 },
+};
+
+const struct lab lab_topologies = {
+	.id = "topologies", .title = "mesh, ring, tree and gossip overlays", .stage = 9, .kind = LAB_LINES, .tests = tests,
+	.calls = calls, .watch = topologies_watch, .docker = true,
+};

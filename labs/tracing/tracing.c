@@ -1,0 +1,286 @@
+/* tracing.c - distributed tracing with W3C Trace Context: propagation, spans, retries, sampling, the critical path.
+ *
+ * Messages may be lost, duplicated and delayed. Nodes do not crash. A call gives up after three attempts, so the work
+ * ends even while the faults last, and the spans are collected under them. */
+#include "tracing.h"
+#include "scene.h"
+#include "swarm.h"
+
+enum { GAP_MS = 7, SETTLE_MS = 10000, SKEW_MS = 5000, RATIO_REQUESTS = 80, RATIO_MIN = 3, RATIO_MAX = 45 };
+
+enum depth_of_check { CHECK_CONTEXT, CHECK_SPANS };
+
+/* --- requests --- */
+
+static const char *hex(struct play *p, int words)
+{
+	const char *text = "";
+	while (words-- > 0)
+		text = play_text(p, "%s%08x", text, (unsigned)(rng_next(play_rng(p)) >> 32) | 0xa0u);
+	return text;
+}
+
+static const char *traceparent(struct play *p, const char *version, const char *flags)
+{
+	const char *trace_id = hex(p, 4);
+	return play_text(p, "%s-%s-%s-%s", version, trace_id, hex(p, 2), flags);
+}
+
+/* Requests overlap. `flags` NULL: they carry no context. */
+static void send_some(struct play *p, int count, int depth, const char *flags)
+{
+	for (int i = 0; i < count; i++) {
+		const char *header = flags ? traceparent(p, "00", flags) : NULL;
+		tracing_send(p, depth, header, flags && i % 2 == 0 ? play_text(p, "shop=%s,lb=7", hex(p, 1)) : NULL);
+		play_for(p, GAP_MS);
+	}
+}
+
+/* --- checks --- */
+
+static bool is_complete(struct play *p, enum depth_of_check check, bool final)
+{
+	const struct tracing *t = play_data(p);
+	bool complete = need_propagation(p, final);
+	for (struct request *r = t->requests; r && complete && check == CHECK_SPANS; r = r->next)
+		complete = need_span_tree(p, r, final);
+	return complete;
+}
+
+/* Jobs whose caller has given up may still run after the client has its reply. */
+static void audit(struct play *p, enum depth_of_check check)
+{
+	const struct tracing *t = play_data(p);
+	tracing_wait(p);
+	int64_t deadline_ms = play_elapsed_ms(p) + SETTLE_MS;
+	for (int64_t pause_ms = 100; !is_complete(p, check, play_elapsed_ms(p) >= deadline_ms); pause_ms *= 2)
+		play_for(p, pause_ms);
+	need_propagation(p, false); /* a duplicate may have arrived while the spans were collected */
+	for (const struct request *r = t->requests; r; r = r->next) {
+		need_step_order(p, r);
+		if (!r->continues && !r->context.sampled && strstr(play_test(p)->config, ":100"))
+			FAIL_OPS(p, OPS(r->op), .rule = "Sampling rate: new traces are sampled as configured",
+				.expected = "the flags 01 in a new trace, since sample_percent is 100",
+				.seen = play_text(p, "%s with the sampled flag 0", say_event(p, r->first->sent->seq)),
+				.hint = "which flags does the node choose when it starts a trace?");
+		if (check == CHECK_SPANS)
+			need_span_times(p, r);
+	}
+}
+
+static int check_paths(struct play *p, int64_t skew_ms)
+{
+	const struct tracing *t = play_data(p);
+	int checked = 0;
+	for (const struct request *r = t->requests; r; r = r->next)
+		checked += need_critical_path(p, r, skew_ms);
+	return checked;
+}
+
+/* --- part 1: context --- */
+
+static void send_trees(struct play *p)
+{
+	tracing_begin(p);
+	send_some(p, 3, 2, "01");
+	send_some(p, 3, 2, NULL);
+}
+
+static void play_propagate(struct play *p)
+{
+	send_trees(p);
+	audit(p, CHECK_CONTEXT);
+}
+
+static void play_headers(struct play *p)
+{
+	static const char *const odd[] = {
+		"00-00000000000000000000000000000000-51c3e07b9a2d4f68-01",
+		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5f1-0000000000000000-01",
+		"00-7D1E5A90C4B3428F9E60A1B2C3D4E5F2-51c3e07b9a2d4f68-01",
+		"ff-7d1e5a90c4b3428f9e60a1b2c3d4e5f3-51c3e07b9a2d4f68-01",
+		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5f4-51c3e07b9a2d4f68-01-more",
+		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5f5-51c3e07b9a2d4f6-01",
+		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5f6-51c3e07b9a2d4f68-0x",
+		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5f7_51c3e07b9a2d4f68-01",
+		"02-7d1e5a90c4b3428f9e60a1b2c3d4e5f8-51c3e07b9a2d4f68-01more",
+		"",
+	};
+	tracing_begin(p);
+	for (size_t i = 0; i < ARRAY_LEN(odd); i++)
+		tracing_send(p, 1, odd[i], "shop=stale");
+	tracing_send(p, 1, NULL, "shop=stale");
+	tracing_send(p, 1, traceparent(p, "01", "01"), "shop=1");
+	tracing_send(p, 1, traceparent(p, "cc", "01-more"), "shop=2");
+	audit(p, CHECK_CONTEXT);
+}
+
+/* --- parts 2 and 3: spans and retries --- */
+
+static void play_spans(struct play *p)
+{
+	send_trees(p);
+	audit(p, CHECK_SPANS);
+}
+
+static void play_lost(struct play *p)
+{
+	tracing_begin(p);
+	play_loss(p, 100);
+	send_some(p, 2, 2, "01");
+	send_some(p, 2, 2, NULL);
+	play_for(p, 200);
+	play_heal(p);
+	audit(p, CHECK_SPANS);
+}
+
+/* The messages of one node take longer than the timeout, so jobs run more than once. */
+static void play_slow(struct play *p)
+{
+	lane_set slow = play_some(p, scene_all(p), 1);
+	tracing_begin(p);
+	play_latency(p, slow, scene_all(p), 600, 10, DIST_UNIFORM);
+	send_some(p, 6, 1, "01");
+	play_for(p, 1200);
+	play_heal(p);
+	audit(p, CHECK_SPANS);
+}
+
+/* --- part 4: sampling --- */
+
+static void play_inherit(struct play *p)
+{
+	static const char *const flags[] = { "01", "00", "03", "02" };
+	tracing_begin(p);
+	for (size_t i = 0; i < ARRAY_LEN(flags); i++)
+		send_some(p, 2, 2, flags[i]);
+	audit(p, CHECK_SPANS);
+}
+
+/* A fair draw of 25 % leaves the bounds in less than one run in ten million. */
+static void play_ratio(struct play *p)
+{
+	const struct tracing *t = tracing_begin(p);
+	int sampled = 0;
+	for (int sent = 0; sent < RATIO_REQUESTS; sent += 20) {
+		send_some(p, 20, 1, NULL);
+		tracing_wait(p);
+	}
+	audit(p, CHECK_SPANS);
+	for (const struct request *r = t->requests; r; r = r->next)
+		sampled += r->context.sampled;
+	play_measure(p, "sampled traces", 100.0 * sampled / RATIO_REQUESTS, "%", NULL);
+	if (sampled < RATIO_MIN || sampled > RATIO_MAX)
+		FAIL(p, .rule = "Sampling rate: new traces are sampled as configured", .source = "the lab's guide, part 4",
+			.expected = play_text(p, "about 25%% of %d new traces are sampled", RATIO_REQUESTS),
+			.seen = play_text(p, "%d were sampled", sampled),
+			.hint = "does the root of a new trace use sample_percent from the config?");
+}
+
+/* --- part 5: the critical path --- */
+
+static void play_paths(struct play *p, int depth, int64_t skew_ms)
+{
+	tracing_begin(p);
+	send_some(p, 6, depth, "01");
+	send_some(p, 6, depth, NULL);
+	audit(p, CHECK_SPANS);
+	int checked = check_paths(p, skew_ms);
+	play_measure(p, "critical paths checked", checked, "", NULL);
+	if (!checked)
+		play_unknown(p, "no trace had a unique critical path: calls were retried, or their spans ended together");
+}
+
+static void play_steps(struct play *p)
+{
+	play_paths(p, 1, 0);
+}
+
+static void play_skew(struct play *p)
+{
+	play_paths(p, 2, SKEW_MS);
+}
+
+/* --- the randomized test --- */
+
+static void disturb(struct play *p)
+{
+	struct rng *rng = play_rng(p);
+	lane_set one = play_some(p, scene_all(p), 1);
+	int64_t ms = (int64_t)log_uniform(rng, 5, 400);
+	switch (rng_below(rng, 5)) {
+	case 0: play_loss(p, (uint32_t)rng_between(rng, 2, 30)); break;
+	case 1: play_duplicate(p, (uint32_t)rng_between(rng, 2, 20)); break;
+	case 2: play_cut_off(p, one); break;
+	case 3: play_cut_one_way(p, one, scene_all(p) & ~one); break;
+	default: play_latency(p, one, scene_all(p), ms, ms / 2, DIST_UNIFORM);
+	}
+}
+
+static void play_storm(struct play *p)
+{
+	static const char *const flags[] = { "01", "01", "00", NULL };
+	tracing_begin(p);
+	for (int round = 0; round < 3; round++) {
+		send_some(p, 2, (int)rng_between(play_rng(p), 1, 2), flags[rng_below(play_rng(p), ARRAY_LEN(flags))]);
+		play_for(p, rng_between(play_rng(p), 0, 400));
+		if (rng_below(play_rng(p), 2))
+			play_heal(p);
+		disturb(p);
+	}
+	audit(p, CHECK_SPANS);
+	check_paths(p, SKEW_MS);
+}
+
+static const struct call calls[] = {
+	{ "work {job:text delay_ms:int steps:[any] traceparent?:text}", "work_ok {trace_id:text}",
+		"waits for `delay_ms`, makes the calls in `steps`, and returns the ID of the trace", NULL },
+	{ "spans {trace_id:text}", "spans_ok {spans:[any]}", "returns this node's finished spans of a trace", NULL },
+	{ "critical_path {spans:[any]}", "critical_path_ok {jobs:[text]}",
+		"returns the jobs on the critical path of the given trace", NULL },
+	{ 0 },
+};
+
+static const struct part
+	context = { .id = "context", .title = "propagating the trace context", .judge = need_odd_refused },
+	span = { .id = "span", .title = "recording spans" },
+	retry = { .id = "retry", .title = "timeouts and retries" },
+	sample = { .id = "sample", .title = "one sampling decision per trace" },
+	path = { .id = "path", .title = "the critical path" };
+
+static const char *const leaf_job[] = { "{\"type\":\"work\",\"job\":\"ping\",\"delay_ms\":1,\"steps\":[]}", NULL };
+
+#define CLUSTER(percent) .nodes = 3, .config = "{\"sample_percent\":" #percent "}", \
+	.network = { .mean_ns = 8 * NS_PER_MS, .jitter_ns = 4 * NS_PER_MS, .dist = DIST_UNIFORM }
+#define PLAY(in, percent, fn) .part = &(in), CLUSTER(percent), .needs = MAY_MISS, .play = (fn)
+
+static const struct test tests[] = {
+	{ .id = "context-propagate", .title = "concurrent requests keep their traces", .points = 12,
+		PLAY(context, 100, play_propagate) },
+	{ .id = "context-headers", .title = "an invalid traceparent starts a new trace", .points = 8,
+		PLAY(context, 100, play_headers) },
+	{ .id = "context-garbage", .title = "malformed requests are harmless", .points = 2, .part = &context, CLUSTER(100),
+		.day = { .clients = 1, .asks = leaf_job, .garbage = true, .answered = 100 } },
+
+	{ .id = "span-tree", .title = "the spans match the calls", .points = 16, PLAY(span, 100, play_spans) },
+
+	{ .id = "retry-lost", .title = "the first attempts are lost", .points = 10, PLAY(retry, 100, play_lost) },
+	{ .id = "retry-slow", .title = "replies arrive after the timeout", .points = 8, PLAY(retry, 100, play_slow) },
+
+	{ .id = "sample-inherit", .title = "nodes follow the caller's decision", .points = 10,
+		PLAY(sample, 25, play_inherit) },
+	{ .id = "sample-ratio", .title = "a quarter of the new traces are sampled", .points = 8,
+		PLAY(sample, 25, play_ratio) },
+
+	{ .id = "path-steps", .title = "sequential and concurrent calls", .points = 8, PLAY(path, 100, play_steps) },
+	{ .id = "path-skew", .title = "nested calls, and clocks that differ", .points = 8, PLAY(path, 100, play_skew) },
+
+	{ STORMS_OF(15), .points = 10, CLUSTER(50), .play = play_storm,
+		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_PAUSE | SWARM_CRASH } },
+	{ 0 },
+};
+
+const struct lab lab_tracing = {
+	.id = "tracing", .title = "distributed tracing", .stage = 7, .kind = LAB_LINES,
+	.tests = tests, .calls = calls, .docker = true,
+};

@@ -1,0 +1,377 @@
+/* vr.c - a key-value store on Viewstamped Replication: normal operation, view change and recovery without a stored log.
+ *
+ * parts/vr_rules.h checks the protocol's rules on every message, so the tests only have to create the situations in
+ * which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h).
+ *
+ * A crash erases a replica's state, so no test has more than a minority down or recovering. */
+#include "calls.h"
+#include "kit.h"
+#include "kv_benchmark.h"
+#include "vr_rules.h"
+#include "storm_clock.h"
+#include "swarm.h"
+#include "wording.h"
+
+enum { FAILOVER_MS = 2000, RECOVER_MS = 5000, DISK_BYTES = 256, STORM_MS = 2000, OUTAGE_MS = 10000 };
+
+static const struct call calls[] = {
+	{ "read {key:any session:text seq:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key" },
+	{ "write {key:any value:any session:text seq:int}", "write_ok {}", "sets the value of a key", NULL },
+	{ "cas {key:any from:any to:any session:text seq:int}", "cas_ok {}", "sets the value to `to` if it equals `from`",
+		"20: no such key; 22: the value differs from `from`" },
+	{ 0 },
+};
+
+static struct vr *vr_of(struct play *p)
+{
+	if (!play_data(p))
+		play_set_data(p, arena_zero(play_arena(p), sizeof(struct vr)));
+	return play_data(p);
+}
+
+static void watch(struct play *p, const struct event *e)
+{
+	vr_watch(vr_of(p), p, e);
+}
+
+static int current_primary(struct play *p)
+{
+	int node = vr_primary(p, vr_of(p)->view);
+	return vr_of(p)->failed & lane_bit(node) ? -1 : node;
+}
+
+static lane_set primary(struct play *p)
+{
+	return lane_bit(vr_primary(p, vr_of(p)->view));
+}
+
+static lane_set next_primary(struct play *p)
+{
+	return lane_bit(vr_primary(p, vr_of(p)->view + 1));
+}
+
+static int64_t highest_view(struct play *p)
+{
+	int64_t view = 0;
+	for (int i = 0; i < play_nodes(p); i++)
+		view = vr_of(p)->reached[i] > view ? vr_of(p)->reached[i] : view;
+	return view;
+}
+
+/* --- words for verdicts --- */
+
+static const char *describe(struct play *p, int node)
+{
+	const char *name = play_node_name(p, node);
+	if (vr_of(p)->failed & lane_bit(node))
+		return play_text(p, "%s is %s", name, play_is_up(p, node) ? "recovering" : "down");
+	return play_text(p, "%s has reached view %lld", name, (long long)vr_of(p)->reached[node]);
+}
+
+static const char *why_stale(struct play *p, const struct op *answer, const struct op *write, bool lost)
+{
+	(void)write, (void)lost;
+	return play_text(p, "does %s send reads through the log, and execute only committed operations, in order?",
+		play_node_name(p, answer->node));
+}
+
+static const char *why_no_primary(struct play *p)
+{
+	int64_t view = highest_view(p);
+	int node = vr_primary(p, view);
+	const char *name = play_node_name(p, node);
+	bool is_absent = (vr_of(p)->failed & lane_bit(node)) || !(scene_here(p) & lane_bit(node));
+	if (view == vr_of(p)->view)
+		return !is_absent ? NULL : play_text(p, "%s, the primary of view %lld, has failed. Does a backup start a view "
+			"change when it hears nothing from the primary, even if it has heard nothing since `init`?", name,
+			(long long)view);
+	if (is_absent)
+		return play_text(p, "view %lld cannot start, because its primary, %s, has failed too. Does a view change that "
+			"does not finish time out, and move on to the next view?", (long long)view, name);
+	return play_text(p, "view %lld has not started. Do the replicas resend their messages, and does %s receive "
+		"do_view_change from a majority, including itself?", (long long)view, name);
+}
+
+static const char *why_stalled(struct play *p, const struct kv_op *o)
+{
+	for (size_t i = 0; i < o->tries_n; i++)
+		if (o->tries[i]->status == OP_OK)
+			return "a retry got no result. Does the primary answer an executed request from its client table?";
+	const char *why = why_no_primary(p);
+	return why ? why : "follow one request. Does it reach the primary, and is a lost prepare resent? Does a backup with "
+		"a gap catch up and acknowledge? Is a majority enough to commit?";
+}
+
+static const char *why_slow(struct play *p, uint64_t crash, uint64_t end)
+{
+	(void)p, (void)crash, (void)end;
+	return "how long does a backup wait for the primary, and how many views does the change take? A timeout of 300 ms "
+		"is enough";
+}
+
+/* --- steps of the scripts --- */
+
+static void lossy(struct play *p, lane_set set, int64_t percent)
+{
+	(void)set;
+	play_loss(p, (uint32_t)percent);
+	play_reorder(p, (uint32_t)percent);
+}
+
+static void duplicate(struct play *p, lane_set set, int64_t percent)
+{
+	(void)set;
+	play_duplicate(p, (uint32_t)percent);
+}
+
+static void garbage(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	for (int node = 0; node < play_nodes(p); node++)
+		for (size_t i = 0; call_garbage(p, i).s; i++)
+			play_throw(p, node, call_garbage(p, i));
+	need_odd_refused(p);
+}
+
+/* Several clients write at this node, and do not wait for the result. */
+static void burst(struct play *p, lane_set node, int64_t writes)
+{
+	for (int64_t i = 0; i < writes; i++) {
+		struct kv_client *c = kv_client_new(p, kv_of(p), node);
+		struct kv_op *o = kv_write(p, c, 1);
+		kv_try(p, o, lane_first(node));
+		kv_let_go(c, o);
+	}
+}
+
+static void idle(struct play *p, lane_set set, int64_t ms)
+{
+	int64_t before = highest_view(p);
+	(void)set;
+	play_for(p, ms);
+	if (play_time_is_exact(p) && highest_view(p) > before)
+		FAIL(p, .rule = "Stability: a healthy primary is not replaced", .source = VR_PAPER "4.1", .kind = FINDING_COST,
+			.expected = "no view change while the cluster is idle and nothing fails",
+			.seen = play_text(p, "the view rose from %lld to %lld", (long long)before, (long long)highest_view(p)),
+			.hint = "does an idle primary send commit as a heartbeat, and does each one reset the backup's timeout?");
+}
+
+static void benchmark_commits(struct play *p, lane_set node, int64_t n)
+{
+	(void)n;
+	kv_benchmark_commits(p, lane_first(node));
+}
+
+static void benchmark_failover(struct play *p, lane_set node, int64_t n)
+{
+	(void)n;
+	kv_benchmark_failover(p, lane_first(node), FAILOVER_MS, why_slow);
+}
+
+/* The old primary hears one heartbeat of the new view, but its state transfer never arrives. Then the new primary
+ * fails, so that the old one must report its log. */
+static void interrupt_transfer(struct play *p, lane_set old, int64_t n)
+{
+	lane_set current = primary(p) & ~old;
+	(void)n;
+	play_heal(p);
+	play_cut_one_way(p, old, scene_all(p) & ~old);
+	play_for(p, 150);
+	scene_alone(p, current);
+}
+
+/* Writes until the restarted replica takes part again. */
+static void await_recovery(struct play *p, lane_set node, int64_t n)
+{
+	static const struct wording stuck = { "Liveness: a restarted replica recovers", VR_PAPER "4.3",
+		"{x} acknowledges operations again within {0} s", "{x} has sent no prepare_ok since its restart. {y}",
+		"does {x} resend recovery until it has enough responses? Replicas ignore it during a view change" };
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
+	int64_t deadline_ns = play_now(p) + RECOVER_MS * NS_PER_MS;
+	(void)n;
+	while (vr_of(p)->failed & node) {
+		if (play_now(p) > deadline_ns)
+			FAIL_AS(p, &stuck, .n = { RECOVER_MS / 1000 }, .text = { say_nodes(p, node), kv_tell_nodes(p) }, .nodes = node);
+		kv_need(p, c, kv_write(p, c, 2));
+		play_for(p, 100);
+	}
+}
+
+static void need_small_disk(struct play *p, lane_set set, int64_t n)
+{
+	int64_t most = -1;
+	(void)set, (void)n;
+	for (int node = 0; node < play_nodes(p); node++)
+		most = play_storage_bytes(p, node) > most ? play_storage_bytes(p, node) : most;
+	if (most >= 0)
+		need_at_most(p, "data on a replica's disk", (double)most, DISK_BYTES, "bytes",
+			"VR keeps its log in memory, and recovers it from the other replicas. Save only that the node has run");
+}
+
+static void hold_responses(struct play *p, lane_set node, int64_t ms)
+{
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = scene_all(p) & ~node, .to = node, .mean_ns = ms * NS_PER_MS,
+		.type = "recovery_response" });
+}
+
+/* The replica crashes again while it recovers. Only the responses to its first attempt reach the second one. */
+static void replay_responses(struct play *p, lane_set node, int64_t n)
+{
+	(void)n;
+	scene_kill(p, node);
+	hold_responses(p, node, RECOVER_MS);
+	scene_start(p, node);
+	play_for(p, 50);
+	scene_kill(p, node);
+	play_cut_one_way(p, node, scene_all(p) & ~node);
+	scene_start(p, node);
+	hold_responses(p, node, 0);
+	play_for(p, 50);
+}
+
+/* The primary is deposed without knowing it. A backup restarts, and reaches first only that primary, and then all
+ * replicas but the new one. */
+static void meet_deposed_primary(struct play *p, lane_set old, int64_t n)
+{
+	lane_set rest = scene_all(p) & ~old, backup = play_some(p, rest & ~primary(p), 1);
+	(void)n;
+	scene_kill(p, backup);
+	play_cut_off(p, old | backup);
+	scene_start(p, backup);
+	burst(p, old, 1);
+	play_for(p, 250);
+	play_cut_off(p, old);
+	play_fault(p, (struct fault){ .kind = FAULT_UNCUT, .from = old, .to = backup });
+	play_fault(p, (struct fault){ .kind = FAULT_UNCUT, .from = backup, .to = old });
+	play_cut_one_way(p, primary(p), backup);
+	play_for(p, 400);
+	play_heal(p);
+	await_recovery(p, backup, 0);
+}
+
+/* --- the storm: its own crashes would ignore the fault model, so the lab injects them --- */
+
+static void restart_node(struct play *p, void *node)
+{
+	if (!play_is_up(p, *(const int *)node))
+		play_fault(p, (struct fault){ .kind = FAULT_START, .from = lane_bit(*(const int *)node) });
+}
+
+static void crash_node(struct play *p, void *end_ns)
+{
+	struct rng *rng = play_rng(p);
+	if (storm_now(p) >= *(const int64_t *)end_ns)
+		return;
+	int *node = arena_alloc(play_arena(p), sizeof *node);
+	*node = rng_below(rng, 3) ? play_one(p, scene_all(p)) : vr_primary(p, highest_view(p));
+	int64_t down_ms = (int64_t)log_uniform(rng, 1, 500);
+	if (play_is_up(p, *node) && vr_may_crash(vr_of(p), p, *node)) {
+		play_fault(p, (struct fault){ .kind = FAULT_KILL, .from = lane_bit(*node) });
+		vr_of(p)->failed |= lane_bit(*node);
+		storm_at(p, down_ms, restart_node, node);
+	}
+	storm_at(p, rng_between(rng, 20, 700), crash_node, end_ns);
+}
+
+static void storm(struct play *p, lane_set set, int64_t n)
+{
+	int64_t *end_ns = arena_alloc(play_arena(p), sizeof *end_ns);
+	(void)set, (void)n;
+	*end_ns = storm_now(p) + STORM_MS * NS_PER_MS;
+	if (swarm_option(p, "crashes")) {
+		play_note(p, "replicas crash in this seed, but at most a minority is down or recovering");
+		play_at(p, rng_between(play_rng(p), 50, 500), crash_node, end_ns);
+	}
+	kv_storm(p, STORM_MS, current_primary);
+}
+
+static const struct scene_word words[] = {
+	{ .name = "primary", .set = primary }, { .name = "next", .set = next_primary },
+	{ .name = "lossy", .act = lossy }, { .name = "duplicate", .act = duplicate }, { .name = "garbage", .act = garbage },
+	{ .name = "burst", .act = burst }, { .name = "idle", .act = idle }, { .name = "commits", .act = benchmark_commits },
+	{ .name = "failover", .act = benchmark_failover }, { .name = "recovered", .act = await_recovery },
+	{ .name = "disk", .act = need_small_disk }, { .name = "replay", .act = replay_responses },
+	{ .name = "deposed", .act = meet_deposed_primary }, { .name = "interrupt", .act = interrupt_transfer },
+	{ .name = "storm", .act = storm }, { .more = kv_words },
+};
+
+/* The quiet phase restarts every node, so a script that needs no recovery and leaves a node down has none. */
+static void play_store(struct play *p)
+{
+	struct kv *kv = kv_new(p);
+	kv->tell = describe;
+	kv->why_old = why_stale;
+	kv->why_stalled = why_stalled;
+	kv->sources = (struct kv_sources){ .progress = VR_PAPER "4", .durability = VR_PAPER "4.2",
+		.exactly_once = VR_PAPER "4.1", .fresh_reads = VR_PAPER "4.1" };
+	scene_play(p, play_test(p)->script, words);
+	for (int node = 0; node < play_nodes(p); node++)
+		if (!play_is_up(p, node))
+			return;
+	kv_end(p);
+}
+
+static void check(struct play *p)
+{
+	vr_finish(vr_of(p), p);
+	kv_judge(p);
+}
+
+static const struct part
+	normal = { .id = "normal", .title = "normal operation" },
+	view = { .id = "view", .title = "view changes" },
+	recovery = { .id = "recovery", .title = "recovery without a disk" };
+
+#define SCRIPT .play = play_store, .check = check, .script
+/* For the tests that come before the lesson handles gaps. */
+#define IN_ORDER .network = { .mean_ns = NS_PER_MS, .dist = DIST_EXPONENTIAL, .in_order = true }
+#define STORM_SCRIPT .swarm.without = SWARM_CRASH, .swarm.longest_ms = OUTAGE_MS, SCRIPT = "storm"
+
+static const struct test five_replicas[] = { { .nodes = 5, STORM_SCRIPT }, { 0 } };
+
+static const struct test tests[] = {
+	{ .id = "normal-single", .title = "one replica executes each request once", .points = 4, .nodes = 1, .part = &normal,
+		SCRIPT = "one-by-one; remember; write; repeat; read; late all; read" },
+	{ .id = "normal-basic", .title = "a primary and two backups", .points = 10, .nodes = 3, .part = &normal,
+		IN_ORDER, SCRIPT = "one-by-one; clients 5; load 40" },
+	{ .id = "normal-quorum", .title = "a commit needs three of five replicas", .points = 8, .nodes = 5,
+		.part = &normal, IN_ORDER, SCRIPT = "write; a = primary; b = 2 of all-a; kill b; duplicate 100; write; "
+			"c = 1 of all-ab; pause c; ask a; for 1200; resume c; again; read" },
+	{ .id = "normal-catch-up", .title = "a backup has missed operations", .points = 8, .nodes = 3, .part = &normal,
+		SCRIPT = "write; a = primary; b = 1 of all-a; alone b; 3 x (write); kill all-ab; heal; write; read; "
+			"lossy 10; load ab 20" },
+	{ .id = "normal-garbage", .title = "malformed requests are harmless", .points = 3, .nodes = 3, .part = &normal,
+		.day.garbage = true, SCRIPT = "load 10; garbage; load 10" },
+
+	{ .id = "view-crash", .title = "the primary crashes", .points = 9, .nodes = 3, .kind = TEST_LIVENESS, .part = &view,
+		SCRIPT = "remember; write; failover primary; repeat; read" },
+	{ .id = "view-stable", .title = "a healthy primary stays", .points = 4, .nodes = 3, .kind = TEST_EFFICIENCY,
+		.part = &view, SCRIPT = "write; commits primary; idle 2000" },
+	{ .id = "view-next", .title = "the next primary is down too", .points = 7, .nodes = 5, .part = &view,
+		SCRIPT = "a = primary; b = next; duplicate 100; kill ab; write; read" },
+	{ .id = "view-logs", .title = "the replicas have different logs", .points = 10, .nodes = 3, .part = &view,
+		SCRIPT = "write; a = primary; alone next; write; write; alone a; read; heal; for 300; write; "
+			"a = primary; alone a; burst a 6; write; alone primary; read" },
+	{ .id = "view-transfer", .title = "a state transfer is interrupted", .points = 4, .nodes = 3, .part = &view,
+		SCRIPT = "write; a = primary; write; lose a; read; interrupt a; read" },
+	{ .id = "view-partition", .title = "an isolated primary, and lost messages", .points = 6, .nodes = 5,
+		.part = &view, SCRIPT = "write; a = primary; lose a; read; write; loyal a 1; again; read; heal; late all; "
+			"lossy 10; duplicate 10; clients 4; load 30" },
+
+	{ .id = "recovery-rolling", .title = "every replica restarts in turn", .points = 8, .nodes = 3, .part = &recovery,
+		SCRIPT = "remember; load 10; 3 x (write; a = primary; kill a; start a; recovered a; read); repeat; disk" },
+	{ .id = "recovery-silent", .title = "a recovering replica does not vote", .points = 7, .nodes = 3, .part = &recovery,
+		SCRIPT = "write; a = primary; b = next; c = all-ab; alone b; write; kill c; alone a; start c; for 1500; heal; "
+			"recovered c; read" },
+	{ .id = "recovery-stale", .title = "old responses and a deposed primary", .points = 6, .nodes = 5, .part = &recovery,
+		SCRIPT = "write; a = primary; b = 1 of all-a; replay b; write; heal; recovered b; "
+			"a = primary; alone a; write; deposed a; read" },
+
+	{ STORMS_OF(30), .points = 6, .nodes = 3, STORM_SCRIPT, .swarm.variants = five_replicas },
+	{ 0 },
+};
+
+const struct lab lab_vr = {
+	.id = "vr", .title = "Viewstamped Replication", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.watch = watch, .watches_startup = true, .docker = true,
+};
