@@ -30,6 +30,7 @@ enum { STORE_APPLICATION_ID = 0x646c6162, STORE_VERSION = 1 };
 #define STORE_WRITER "writer"         /* * who writes it, until it is finished (owner.h) */
 #define STORE_REACHED "reached_ns"    /* * free play on sim: where its time stands while it waits for what is typed */
 #define STORE_DLAB "dlab"             /* * version of dlab */
+#define STORE_BUILD "build"           /* * its build id (build_id.h); absent before 0.3.0 */
 #define STORE_NODES "nodes"           /* * how many */
 #define STORE_FIRST "first"           /* * number in the first node's name: 0 or 1 */
 #define STORE_EVENTS "events"         /* * how many, once finished */

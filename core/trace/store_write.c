@@ -14,6 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "build_id.h"
 #include "owner.h"
 #include "store_tables.h"
 
@@ -204,6 +205,7 @@ static void write_tables(struct store *s)
 	owner_print(writer);
 	write_pair(s, STORE_WRITER, slice_of(writer));
 	write_pair(s, STORE_DLAB, SLICE(DLAB_VERSION));
+	write_pair(s, STORE_BUILD, slice_of(build_id()));
 	write_number(s, STORE_NODES, (uint64_t)trace_lanes(s->trace)->nodes);
 	write_number(s, STORE_FIRST, (uint64_t)trace_lanes(s->trace)->first);
 	run_sql(s, "COMMIT");
