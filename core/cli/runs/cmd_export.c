@@ -121,12 +121,14 @@ static int target_close(struct target *t, bool whole, struct err *e)
 /* --- putting it together --- */
 
 /* To stderr, so that it never stands in what is written. */
-static void say_what_was_left(uint64_t shown, uint64_t left)
+static void say_what_was_left(const struct options *o, uint64_t shown, uint64_t left)
 {
 	if (left > 0)
 		fprintf(stderr, "dlab export: %llu event%s written, %llu omitted. Raise the limit with --most N, or select "
 			"events with --from, --to, --node and --type\n",
 			(unsigned long long)shown, shown == 1 ? "" : "s", (unsigned long long)left);
+	else if (shown == 0 && strcmp(o->format->name, "edn") == 0)
+		fprintf(stderr, "dlab export: this run has no client operations\n");
 	else if (shown == 0)
 		fprintf(stderr, "dlab export: no event matches the selected time range, nodes and types\n");
 }
@@ -142,7 +144,7 @@ static int export_file(const struct options *o, struct store_run *run, struct er
 		return rc ? rc : -1;
 	if (rc != 0)
 		return rc;
-	say_what_was_left(shown, left);
+	say_what_was_left(o, shown, left);
 	return 0;
 }
 
@@ -181,8 +183,8 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "as", .value = "FORMAT", .choices = "json shiviz mermaid svg html otlp",
-	  .help = "json, shiviz, mermaid, svg, html or otlp" },
+	{ .name = "as", .value = "FORMAT", .choices = "json shiviz mermaid svg html otlp edn",
+	  .help = "json, shiviz, mermaid, svg, html, otlp or edn" },
 	{ .name = "output", .letter = 'o', .value = "FILE", .choices = "@files",
 	  .help = "write to FILE instead of stdout" },
 	{ .name = "from", .value = "S", .help = "start S seconds into the run" },
@@ -217,6 +219,7 @@ const struct command cmd_export = {
 		"200 log lines (of all nodes, or those given with --node) and the commands that reproduce the run.\n"
 		"`otlp` writes OpenTelemetry traces as OTLP/JSON, with a span for each end of a message and for each timer.\n"
 		"See `dlab guide dashboard` for the mapping.\n"
+		"`edn` writes the clients' history as Jepsen does, for `dlab check` or Elle. See `dlab guide histories`.\n"
 		"A diagram shows the verdict's evidence and the events around it; with --from or --to, the first events in\n"
 		"that range. It includes timer settings, states, shows and logs only if --type names them.\n"
 		"The number of omitted events is reported on stderr.",
