@@ -3,7 +3,10 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/resource.h>
 #include <time.h>
+
+#include "out_of_memory.h"
 
 bool slice_int(struct slice a, int64_t *out)
 {
@@ -124,17 +127,22 @@ bool rng_chance(struct rng *r, uint32_t p_million)
 	return p_million > 0 && rng_below(r, 1000000) < p_million;
 }
 
-static _Noreturn void no_memory(void)
+_Noreturn void out_of_memory(void)
 {
-	fputs("dlab: out of memory\n", stderr);
-	abort();
+	struct rlimit limit;
+	if (getrlimit(RLIMIT_AS, &limit) == 0 && limit.rlim_cur != RLIM_INFINITY)
+		fprintf(stderr, "dlab: out of memory: the address space is limited to %llu MiB (see ulimit -v)\n",
+			(unsigned long long)limit.rlim_cur >> 20);
+	else
+		fputs("dlab: out of memory\n", stderr);
+	_Exit(OUT_OF_MEMORY_STATUS);
 }
 
 void *xmalloc(size_t n)
 {
 	void *p = malloc(n ? n : 1);
 	if (!p)
-		no_memory();
+		out_of_memory();
 	return p;
 }
 
@@ -142,7 +150,7 @@ void *xcalloc(size_t count, size_t size)
 {
 	void *p = calloc(count ? count : 1, size ? size : 1);
 	if (!p)
-		no_memory();
+		out_of_memory();
 	return p;
 }
 
@@ -150,7 +158,7 @@ void *xrealloc(void *old, size_t n)
 {
 	void *p = realloc(old, n ? n : 1);
 	if (!p)
-		no_memory();
+		out_of_memory();
 	return p;
 }
 
@@ -168,14 +176,14 @@ char *xasprintf(const char *fmt, ...)
 	int n = vasprintf(&s, fmt, ap);
 	va_end(ap);
 	if (n < 0)
-		no_memory();
+		out_of_memory();
 	return s;
 }
 
 void buf_room(struct buf *b, size_t more)
 {
 	if (more > PTRDIFF_MAX / 2)
-		no_memory();
+		out_of_memory();
 	size_t need = b->n + more + 1;
 	if (need <= b->cap)
 		return;

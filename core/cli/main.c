@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "cmd.h"
+#include "out_of_memory.h"
 #include "seal.h"
 #include "style.h"
 
@@ -107,6 +108,7 @@ static int alone(void)
 int main(int argc, char **argv)
 {
 	process_seal();
+	out_of_memory_cover_libraries();
 	setlocale(LC_CTYPE, "");
 	signal(SIGPIPE, SIG_IGN); /* a node that is gone is an error of write, not our end */
 	signal(SIGXFSZ, SIG_IGN); /* so is a file that may not grow */

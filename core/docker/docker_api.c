@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "docker_where.h"
+#include "out_of_memory.h"
 
 enum {
 	VERSION_LEAST = 40, VERSION_MOST = 44, /* of the Engine API: 1.40, 1.44 */
@@ -74,7 +75,7 @@ static CURL *new_handle(const struct docker *d, struct docker_call *call, const 
 {
 	CURL *h = curl_easy_init();
 	if (!h)
-		abort(); /* out of memory */
+		out_of_memory();
 	curl_easy_setopt(h, CURLOPT_UNIX_SOCKET_PATH, d->socket);
 	curl_easy_setopt(h, CURLOPT_URL, call->url);
 	curl_easy_setopt(h, CURLOPT_CUSTOMREQUEST, method);

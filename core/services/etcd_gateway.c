@@ -3,6 +3,8 @@
 #include <curl/curl.h>
 #include <stdlib.h>
 
+#include "out_of_memory.h"
+
 enum { RESPONSE_LIMIT = 4 << 20 };
 
 struct exchange {
@@ -70,7 +72,7 @@ void etcd_gateway_send(struct etcd_gateway *g, int port, const char *path, const
 	struct buf body = BUF_EMPTY;
 	*x = (struct exchange){ .next = g->open, .http = curl_easy_init(), .tag = tag, .is_watch = !strcmp(path, "watch") };
 	if (!x->http)
-		abort(); /* out of memory */
+		out_of_memory();
 	g->open = x;
 	json_print(&body, request);
 	curl_easy_setopt(x->http, CURLOPT_URL, url);

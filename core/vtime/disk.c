@@ -8,6 +8,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "out_of_memory.h"
+
 /* --- the folder --- */
 
 static int by_name(const struct dirent **a, const struct dirent **b)
@@ -151,7 +153,7 @@ void disk_file_attach(struct disk *d, struct disk_file *f, const struct stat *st
 	f->inode = st->st_ino;
 	f->references++;
 	if (!tsearch(f, &d->files, by_inode))
-		abort(); /* out of memory */
+		out_of_memory();
 }
 
 void disk_file_unlinked(struct disk *d, struct disk_file *f, const struct stat *before)

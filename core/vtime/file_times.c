@@ -3,6 +3,8 @@
 #include <search.h>
 #include <stdlib.h>
 
+#include "out_of_memory.h"
+
 static int by_name(const void *a, const void *b)
 {
 	return memcmp(a, b, offsetof(struct file_time, changed_ns));
@@ -16,7 +18,7 @@ struct file_time *file_time_of(struct file_times *all, uint64_t device, uint64_t
 	struct file_time *one = xmalloc(sizeof *one);
 	*one = wanted;
 	if (!tsearch(one, &all->tree, by_name))
-		abort(); /* out of memory */
+		out_of_memory();
 	return one;
 }
 

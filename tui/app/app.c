@@ -22,6 +22,7 @@
 #include "demo_review.h"
 #include "demo_view.h"
 #include "live.h"
+#include "out_of_memory.h"
 #include "rows.h"
 #include "runfile.h"
 #include "scenario_files.h"
@@ -627,6 +628,7 @@ bool app_can_draw(void)
 /* The drawing is done by a child, so that somebody is left to put the terminal in order when it is killed. */
 int app_run(const struct app_spec *spec, struct err *e)
 {
+	enum { ERROR_REPORTED = 103 }; /* EXIT_WORLD after an orderly end; the child itself has it when out of memory */
 	struct termios before;
 	bool known = tcgetattr(STDIN_FILENO, &before) == 0;
 	pid_t parent = getpid(), child = fork();
@@ -640,18 +642,20 @@ int app_run(const struct app_spec *spec, struct err *e)
 		int rc = show(spec, &why);
 		if (rc < 0)
 			cmd_world(&why);
-		exit(rc >= 0 ? rc : EXIT_WORLD);
+		exit(rc >= 0 && rc != EXIT_WORLD ? rc : ERROR_REPORTED);
 	}
 	signal(SIGINT, SIG_IGN);
 	signal(SIGQUIT, SIG_IGN);
 	int status = 0;
 	while (waitpid(child, &status, 0) < 0 && errno == EINTR)
 		;
-	if (WIFEXITED(status))
-		return WEXITSTATUS(status);
+	if (WIFEXITED(status) && WEXITSTATUS(status) != OUT_OF_MEMORY_STATUS)
+		return WEXITSTATUS(status) == ERROR_REPORTED ? EXIT_WORLD : WEXITSTATUS(status);
 	term_mend();
 	if (known)
 		tcsetattr(STDIN_FILENO, TCSAFLUSH, &before);
+	if (WIFEXITED(status))
+		return err_set(e, "the dashboard ran out of memory; the run file is unchanged");
 	return err_set(e, "the dashboard was killed by signal %d (%s); the run file is unchanged", WTERMSIG(status),
 		strsignal(WTERMSIG(status)));
 }

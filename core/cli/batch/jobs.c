@@ -438,7 +438,7 @@ static bool worker_read(struct worker_process *w, const struct job_list *l, stru
 		return false;
 	*ended = make(l, w->job);
 	ended->result = (struct result){ .verdict = VERDICT_WORLD };
-	err_set(&ended->err, "a dlab worker process died during a run (this is a bug in dlab)");
+	err_set(&ended->err, "a dlab worker process died during a run (it ran out of memory, or this is a bug in dlab)");
 	ended->done = true;
 	return true;
 }
