@@ -1,6 +1,8 @@
 /* check_model.c - the sequential models: register, compare-and-set register, map, list, lock, queue, counter. */
 #include "check_model.h"
 
+#include "list_prefixes.h"
+
 /* --- texts --- */
 
 static void show_value(struct buf *b, int64_t v)
@@ -182,6 +184,8 @@ static void row_add(struct lin_state now, int64_t value, int64_t *next, size_t *
 
 static bool list_step(struct lin_state now, const struct lin_op *op, int64_t *next, size_t *next_n)
 {
+	if (op->context)
+		return list_prefixes_step(now, op, next, next_n);
 	if (op->f == LIN_READ)
 		return lin_is_maybe(op) || (op->list_n == now.n &&
 			(now.n == 0 || memcmp(op->list, now.w, now.n * sizeof *now.w) == 0));

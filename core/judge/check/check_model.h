@@ -71,7 +71,7 @@ extern const struct lin_model lin_register;
 extern const struct lin_model lin_cas_register;
 /* read, write, cas on keys; each key starts as LIN_NIL; judged key by key where that is right */
 extern const struct lin_model lin_map;
-/* append, read of the whole list */
+/* append, read of the whole list; an operation's context is NULL, or comes from list_prefixes.h */
 extern const struct lin_model lin_list;
 /* acquire and release by clients */
 extern const struct lin_model lin_lock;

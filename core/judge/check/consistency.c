@@ -7,8 +7,6 @@
 #include "convergence.h"
 #include "register_scan.h"
 
-/* Minimizing a counterexample repeats the search many times, so only short histories get it. */
-enum { MINIMIZED_MAX = 64 };
 enum { RELAXED_BUDGETS = 64 }; /* the work of the relaxed search, in short searches */
 /* The search for a sequential order is exponential. The overview of all levels gives it a budget linear in the size. */
 enum { OVERVIEW_STATES = 5000, OVERVIEW_STATES_PER_OP = 4, OVERVIEW_BYTES = 48 << 20 };

@@ -17,6 +17,9 @@
 enum { CONSISTENCY_ALL = -1, CONSISTENCY_LINEARIZABLE, CONSISTENCY_SEQUENTIAL, CONSISTENCY_CAUSAL, CONSISTENCY_SESSION,
 	CONSISTENCY_EVENTUAL, CONSISTENCY_LEVELS };
 
+/* Minimizing a counterexample repeats the search many times, so only short histories get it. */
+enum { MINIMIZED_MAX = 64 };
+
 /* Borrowed. Operations are ordered by call, event numbers are distinct, and there is no refused cas or LIN_ANY. */
 struct consistency_case {
 	const struct lin_model *model;
@@ -32,6 +35,7 @@ struct consistency_report {
 	size_t *op;         /* the evidence: each operation's `index` */
 	size_t n, cap;
 	const char *detail; /* NULL, or lines that refer to the evidence as T1, T2, ... */
+	const char *anomaly; /* NULL, or the standard name of a transaction anomaly, such as "G-single-realtime" */
 };
 
 struct consistency {

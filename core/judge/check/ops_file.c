@@ -2,6 +2,7 @@
 #include "ops_file.h"
 
 #include "history_models.h"
+#include "list_prefixes.h"
 
 _Static_assert(EDN_NIL == LIN_NIL, "interned values are passed to the checkers unchanged");
 
@@ -90,13 +91,20 @@ static int prepare_mutex(struct arena *a, struct ops_file *f, struct err *e)
 	return 0;
 }
 
+static int prepare_list(struct arena *a, struct ops_file *f, struct err *e)
+{
+	(void)e;
+	list_prefixes_attach(a, f->op, f->n, MINIMIZED_MAX);
+	return 0;
+}
+
 enum { REGISTER, KV, LIST, QUEUE, LOCK, COUNTER, MUTEX, APPEND, SET, BANK, KAFKA, TXN };
 
 const struct ops_object ops_objects[] = {
 	[REGISTER] = { "register", "cas-register", &lin_cas_register, on_register, consistencies, prepare_register,
 		judge_levels },
 	[KV] = { "kv", "lin-kv", &lin_map, on_register, consistencies, prepare_register, judge_levels },
-	[LIST] = { "list", "", &lin_list, on_list, consistencies, NULL, judge_levels },
+	[LIST] = { "list", "", &lin_list, on_list, consistencies, prepare_list, judge_levels },
 	[QUEUE] = { "queue", "fifo-queue", &lin_queue, on_queue, consistencies, NULL, judge_levels },
 	[LOCK] = { "lock", "", &lin_lock, on_lock, consistencies, NULL, judge_levels },
 	[COUNTER] = { "counter", "g-counter pn-counter", &lin_counter, on_counter, consistencies, prepare_counter,

@@ -27,3 +27,9 @@ uint32_t pair_number(struct pair_index *x, int64_t first, int64_t second)
 	}
 	return *slot - 1;
 }
+
+uint32_t pair_find(const struct pair_index *x, int64_t first, int64_t second)
+{
+	const int64_t pair[2] = { first, second };
+	return x->slots ? *find_slot(x, pair) - 1 : PAIR_ABSENT;
+}

@@ -12,6 +12,10 @@ struct pair_index {
 	size_t n, cap, slots;
 };
 
+#define PAIR_ABSENT UINT32_MAX
+
 uint32_t pair_number(struct pair_index *, int64_t first, int64_t second);
+/* The number that the pair already has, or PAIR_ABSENT. */
+uint32_t pair_find(const struct pair_index *, int64_t first, int64_t second);
 
 #endif
