@@ -190,7 +190,7 @@ class Histories(unittest.TestCase):
         self.refused(op(0, "add", '"x"'), "expected integers", "-m", "counter")
         self.refused((op(0, "write", 1) + read(1, 2)).replace(":value", ":val"), 'no event has a "value" field')
         self.refused(read(0, 3), "expected a list", "-m", "list")
-        self.refused(txns("[:w 0 1]"), "strict-serializable, serializable", "-c", "causal")
+        self.refused(txns("[:w 0 1]"), "strict-serializable", "-c", "causal")
         self.refused("{\0:\0", "UTF-16")
         self.assertNotIn("\x1b", run(txns('[:r "\x1b[2J" "\x1bc"]'))[1])
 

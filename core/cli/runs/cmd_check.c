@@ -183,6 +183,8 @@ static int run(int argc, char **argv)
 		rc = cmd_world(&e);
 	else if (ops_read(&a, buf_as_slice(&text), &o.read, &f, &e) != 0)
 		rc = cmd_usage(&cmd_check, "%s: %s", words.word[0], e.text);
+	else if (o.level && f.transactions && txn_history_select(&a, &f, o.level, &e) != 0)
+		rc = cmd_usage(&cmd_check, "--consistency: %s", e.text);
 	buf_done(&text);
 	if (rc == 0)
 		rc = check(&a, &o, words.word[0], &f);
@@ -198,7 +200,8 @@ static const struct cmd_option options[] = {
 	{ .name = "consistency", .letter = 'c', .value = "LEVEL",
 	  .help = "check only this level, such as linearizable, causal or serializable",
 	  .choices = "linearizable sequential causal session eventual strict-serializable serializable snapshot-isolation "
-		"read-committed read-uncommitted constant-total non-negative complete consistent" },
+		"read-committed read-uncommitted strong-session-serializable strong-snapshot-isolation "
+		"strong-session-snapshot-isolation repeatable-read constant-total non-negative complete consistent" },
 	{ .name = "initial", .value = "VALUE", .help = "the initial value of a register or counter, or a bank's total" },
 	{ .name = "ignore-nil-reads", .help = "let a register read of nil match any value, as Knossos does" },
 	{ 0 },

@@ -3,6 +3,7 @@
 #include "history_models.h"
 #include "pair_index.h"
 #include "txn_explain.h"
+#include "txn_model.h"
 
 enum { MICROS_MAX = 1000 };
 enum { STRICT, SERIALIZABLE, SNAPSHOT, COMMITTED, UNCOMMITTED, LEVELS };
@@ -21,6 +22,7 @@ struct txn_history {
 	bool registers;            /* the keys hold registers, not lists */
 	uint32_t repeated_line;    /* the first line that writes a value to a register again, or 0 */
 	struct pair_index written; /* keys and values */
+	const struct txn_model *selected; /* not one of txn_levels, or NULL */
 };
 
 /* --- reading --- */
@@ -186,9 +188,35 @@ static void find_anomalies(struct arena *a, const struct ops_file *f, struct con
 	}
 }
 
+int txn_history_select(struct arena *a, struct ops_file *f, const char *name, struct err *e)
+{
+	for (const struct consistency *level = txn_levels; level->name; level++)
+		if (strcmp(level->name, name) == 0)
+			return 0;
+	if (txn_models_validate(name, e) != 0)
+		return -1;
+	struct ops_object *object = memcpy(arena_alloc(a, sizeof *object), f->object, sizeof *object);
+	struct consistency *levels = arena_zero(a, 2 * sizeof *levels);
+	f->transactions->selected = txn_model_next(&name);
+	levels[0] = (struct consistency){ f->transactions->selected->name, "as Elle defines it" };
+	object->levels = levels;
+	f->object = object;
+	return 0;
+}
+
 void txn_history_judge(struct arena *a, const struct ops_file *f, int level, struct consistency_report *r)
 {
 	const struct txn_history *t = f->transactions;
+	if (t->selected && t->repeated_line) {
+		*r = consistency_verdict(a, LIN_UNKNOWN, "undecided: a written value repeats", NULL, NULL);
+		return;
+	}
+	if (t->selected) {
+		struct txn_case c = { .txns = t->txn, .n = f->history.n, .registers = t->registers };
+		const struct txn_anomaly *x = txn_model_violation(a, t->selected, &c);
+		*r = x ? txn_explain(a, &f->history, x) : (struct consistency_report){ .verdict = LIN_PASS };
+		return;
+	}
 	if (!t->repeated_line) {
 		find_anomalies(a, f, r);
 		if (t->registers && level <= STRICT && r[STRICT].verdict == LIN_PASS)

@@ -45,6 +45,9 @@ struct ops_file {
 
 /* Allocates in the arena; *f must not move afterwards. Returns -1 and an error that names the line on bad input. */
 int ops_read(struct arena *, struct slice text, const struct ops_options *, struct ops_file *f, struct err *);
+/* Transactions have more consistency models (txn_model.h) than levels. This makes the named model the only level of
+ * f->object, which must hold transactions. Returns -1 and an error if that model is unknown or cannot be checked. */
+int txn_history_select(struct arena *, struct ops_file *f, const char *model, struct err *);
 /* "client 1 writes 3 to x" */
 void ops_say(struct buf *, const struct ops_file *, const struct recorded_op *);
 

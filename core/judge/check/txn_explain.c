@@ -52,7 +52,8 @@ struct consistency_report txn_explain(struct arena *a, const struct history_file
 {
 	struct consistency_report r = { .verdict = LIN_FAIL };
 	struct buf detail = BUF_EMPTY;
-	r.says = arena_printf(a, "%s%s (%s):", txn_kind_name(x->kind), x->ordered ? "-realtime" : "", meanings[x->kind]);
+	r.anomaly = arena_printf(a, "%s%s", txn_kind_name(x->kind), x->ordered ? "-realtime" : "");
+	r.says = arena_printf(a, "%s (%s):", r.anomaly, meanings[x->kind]);
 	for (size_t i = 0; i < x->edges_n; i++) {
 		consistency_cite(a, &r, x->edges[i].from);
 		explain_edge(&detail, h, &x->edges[i], i + 1, (i + 1) % x->edges_n + 1);
