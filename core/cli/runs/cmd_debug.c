@@ -11,6 +11,7 @@
 #include "node_steps.h"
 #include "runfile.h"
 #include "scratch.h"
+#include "store_origin.h"
 
 extern const struct command cmd_debug;
 
@@ -163,12 +164,14 @@ static int replay(struct session *s, const struct debug_spec *spec)
 	command_print_word(&command, path_from_here(s->path));
 	if (s->options->wait)
 		buf_str(&command, " --wait");
+	char *origin = store_foreign_origin(s->file);
 	const struct replay_spec what = { .trace = s->run.trace, .seed = s->rerun.spec.seed, .target = s->step,
-		.argv = s->rerun.argv, .command = buf_cstr(&command), .style = &style };
+		.argv = s->rerun.argv, .command = buf_cstr(&command), .origin = origin, .style = &style };
 	print_plan(s);
 	int rc = debug_node_open(&node, spec, &e) == 0 ? debug_replay(&what, &node, &e) : -1;
 	debug_node_close(&node);
 	buf_done(&command);
+	free(origin);
 	return rc < 0 ? cmd_world(&e) : rc ? EXIT_FAILED : EXIT_PASSED;
 }
 

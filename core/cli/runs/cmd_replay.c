@@ -9,6 +9,7 @@
 #include "report.h"
 #include "rows.h"
 #include "runfile.h"
+#include "store_origin.h"
 #include "text.h"
 #include "workspace.h"
 
@@ -487,9 +488,15 @@ static void keep_lines_without_prose(void *ctx, const struct trace *t, const str
 	trace_lines_without_prose(ctx, t);
 }
 
-static bool is_same_version(struct replay *r)
+static void explain_difference(struct replay *r)
 {
-	return slice_is(store_meta_get(r->file, STORE_DLAB), DLAB_VERSION);
+	char *origin = store_foreign_origin(r->file);
+	char *why = origin ? xasprintf("%s. A seed can give a different run in each build: run the test again for a new "
+		"recording", origin) : xstrdup("the node has changed, or it uses its own clock, threads or randomness "
+		"(check with dlab test --check-determinism)");
+	report_field(stdout, &r->style, "why", why);
+	free(why);
+	free(origin);
 }
 
 static void print_line(struct replay *r, const char *what, struct slice line)
@@ -508,9 +515,8 @@ static int say_whether_same(struct replay *r, const struct buf *before, const st
 	bool differ = trace_lines_differ(before, now, &d);
 	if (!whole && differ && d.one.n == 0)
 		differ = false;
-	if (!differ && whole && is_same_version(r) && hash != trace_hash(r->run.trace)) {
-		printf("%s the events match but their causes differ: the file was modified, or an older dlab wrote it\n",
-			r->style.unknown);
+	if (!differ && whole && store_is_from_this_build(r->file) && hash != trace_hash(r->run.trace)) {
+		printf("%s the events match but their causes differ: the file was modified\n", r->style.unknown);
 		return EXIT_FAILED;
 	}
 	if (!differ) {
@@ -522,8 +528,7 @@ static int say_whether_same(struct replay *r, const struct buf *before, const st
 		r->style.red, r->style.fail, r->style.off, (unsigned long long)d.seq, SLICE_ARG(d.node));
 	print_line(r, "then", d.one);
 	print_line(r, "now", d.two);
-	report_field(stdout, &r->style, "why", "the node has changed, or it uses its own clock, threads or randomness "
-		"(check with dlab test --check-determinism)");
+	explain_difference(r);
 	return EXIT_FAILED;
 }
 
@@ -541,7 +546,7 @@ static int again(struct replay *r, const struct workspace *w, char **after)
 			store_meta_get(r->file, STORE_FABRIC).s);
 	}
 	void (*keep)(void *, const struct trace *, const struct history *) =
-		is_same_version(r) ? keep_lines : keep_lines_without_prose;
+		store_is_from_this_build(r->file) ? keep_lines : keep_lines_without_prose;
 	int rc = jobs_run_one(&a.spec, &result, &e, keep, &now);
 	if (rc == 0) {
 		keep(&before, r->run.trace, NULL);

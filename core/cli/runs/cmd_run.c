@@ -18,6 +18,7 @@
 #include "jobs.h"
 #include "report.h"
 #include "runfile.h"
+#include "store_origin.h"
 #include "workspace.h"
 #include "workspace_labs.h"
 
@@ -220,6 +221,14 @@ static int64_t meta_int(struct store_run *r, const char *key, int64_t otherwise)
 	return s.s && slice_int(s, &v) && v >= 0 ? v : otherwise;
 }
 
+static void warn_if_foreign(struct store_run *r)
+{
+	char *origin = store_foreign_origin(r);
+	if (origin)
+		fprintf(stderr, "Warning: %s. The fork may differ from the recording.\n", origin);
+	free(origin);
+}
+
 /* A test is left at that time; but a run that is a fork itself was left before,
  * and what was typed since is repeated. */
 static int play_fork(struct rerun *a, struct store_run *r, const struct options *o, const char *runs)
@@ -248,6 +257,7 @@ static int play_fork(struct rerun *a, struct store_run *r, const struct options 
 		a->spec.take_over = play_free;
 		a->spec.take_over_ns = at_ns < forked_ns ? at_ns : forked_ns;
 	}
+	warn_if_foreign(r);
 	int rc = play(&a->spec, o, runs, script.n || typed ? &script : NULL);
 	session_script_done(&script);
 	return rc;

@@ -10,6 +10,7 @@
 #include "rows.h"
 #include "runfile.h"
 #include "shrink.h"
+#include "store_origin.h"
 #include "text.h"
 #include "turns.h"
 #include "workspace.h"
@@ -74,18 +75,33 @@ static int check_stored(struct shrinking *s, struct store_run *r)
 	return 0;
 }
 
+/* The seed may give another run now, and a rule may have another name. Any failure is worth shrinking. */
+static int check_foreign(struct shrinking *s, struct store_run *r)
+{
+	char *origin = store_foreign_origin(r);
+	int rc = 0;
+	if (s->first.verdict == VERDICT_FAIL)
+		printf("Note: %s.\nIts seed still fails, but the run and the rule may differ from the recording.\n", origin);
+	else
+		rc = refuse(s, "%s. A seed can give a different run in each build, and this one now %s. Run the test again, "
+			"and shrink a new failure", origin, s->first.verdict == VERDICT_PASS ? "passes" : "has no verdict");
+	free(origin);
+	return rc;
+}
+
 static int run_first(struct shrinking *s, struct store_run *r)
 {
 	struct err e = { "" };
 	struct slice rule = store_meta_get(r, STORE_RULE);
 	if (jobs_run_one(&s->rerun.spec, &s->first, &e, NULL, NULL) != 0)
 		return cmd_world(&e);
+	if (!store_is_from_this_build(r))
+		return check_foreign(s, r);
 	if (s->first.verdict != VERDICT_FAIL)
 		return refuse(s, "the run no longer fails: with the same command and seed, it now %s. The node has changed, or it "
 			"is not deterministic (check with dlab test --check-determinism)", s->first.verdict == VERDICT_PASS ?
 			"passes" : "has no verdict");
-	/* Another version of dlab may have had another name for the same rule. */
-	if (!slice_is(rule, s->first.rule) && slice_is(store_meta_get(r, STORE_DLAB), DLAB_VERSION))
+	if (!slice_is(rule, s->first.rule))
 		return refuse(s, "the run now breaks a different rule: \"%s\" instead of \"%.*s\". Run `%s` and shrink that run",
 			s->first.rule,
 			SLICE_ARG(rule), s->rerun.repeat);

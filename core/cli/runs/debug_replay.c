@@ -118,14 +118,25 @@ static void warn(const struct replay *r, const char *format, ...)
 	buf_done(&text);
 }
 
+static void report_origin(const struct replay *r)
+{
+	char *why = xasprintf("%s, and may have started the node differently. Run the test again for a new recording.",
+		r->spec->origin);
+	report_field(stdout, r->spec->style, "why", why);
+	free(why);
+}
+
 static void report_divergence(struct replay *r, uint64_t step, struct step_difference *d)
 {
 	r->diverged = true;
 	warn(r, "%s diverges from the recording at event %llu:", r->name, (unsigned long long)step);
 	report_field(stdout, r->spec->style, "recorded", buf_cstr(&d->recorded));
 	report_field(stdout, r->spec->style, "now", buf_cstr(&d->now));
-	report_field(stdout, r->spec->style, "why", "The code has changed, or it uses its own clock or randomness.\n"
-		"It still gets the recorded inputs. Run the test again for a new recording.");
+	if (r->spec->origin)
+		report_origin(r);
+	else
+		report_field(stdout, r->spec->style, "why", "The code has changed, or it uses its own clock or randomness.\n"
+			"It still gets the recorded inputs. Run the test again for a new recording.");
 	fflush(stdout);
 }
 
@@ -146,6 +157,8 @@ static void report_early_exit(struct replay *r, uint64_t step)
 		warn(r, "%s diverges from the recording at event %llu: it %s. To stop there:\n    %s --at %llu", r->name,
 			(unsigned long long)step, buf_cstr(&status), r->spec->command, (unsigned long long)step);
 	report_field(stdout, r->spec->style, "stderr", buf_cstr(&p->log_tail));
+	if (r->spec->origin && !r->diverged)
+		report_origin(r);
 	buf_done(&status);
 	r->exited_early = true;
 }

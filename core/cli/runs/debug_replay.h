@@ -16,6 +16,7 @@ struct replay_spec {
 	uint64_t target;         /* the step to stop in (node_steps.h) */
 	char *const *argv;       /* the node's usual command, which decides the protocol version */
 	const char *command;     /* "dlab debug RUN", for advice */
+	const char *origin;      /* of a run that another build made (store_origin.h); otherwise NULL */
 	const struct style *style;
 };
 
