@@ -81,7 +81,7 @@ void thread_ready(struct vtime *v, struct thread *t)
 	(void)v;
 	fd_give_back(t);
 	t->state = READY;
-	t->again = false;
+	t->again = t->preemption.is_preempted = false;
 	t->deadline = VTIME_NEVER;
 }
 
@@ -555,6 +555,7 @@ static bool run_on(struct vtime *v, struct thread *t)
 	bool has_pass = pass_give(v, t);
 	int64_t stop_at = polling_clock_limit(v);
 	uint64_t reads = (uint64_t)page->reads;
+	stop_at = v->slice_end < stop_at ? v->slice_end : stop_at;
 	page->now = v->now;
 	page->stop_at = stop_at;
 	page->functions = v->functions;
@@ -592,7 +593,7 @@ static void turn(struct vtime *v, struct thread *t)
 {
 	v->handed_over += v->last != t->id;
 	v->last = t->id;
-	t->of->image->page->reads = 0;
+	preempt_begin_turn(v, t);
 	v->gives_way = false;
 	do {
 		if (t->at_call) {
@@ -603,7 +604,7 @@ static void turn(struct vtime *v, struct thread *t)
 			if (v->now >= v->stop_at || call_begin(v, t) == WAITS || t->state != READY || v->gives_way)
 				return;
 		}
-		if (!run_on(v, t))
+		if (preempt_if_due(v, t) || !run_on(v, t))
 			return;
 	} while (!v->spoke && !v->signalled && !(may_yield(t) && rng_below(&v->choice, v->calm) == 0));
 }
@@ -713,7 +714,7 @@ enum vtime_state vtime_run(struct vtime *v, int64_t now_ns, int64_t horizon_ns)
 		if (!t)
 			t = choose(v);
 		if (!t) {
-			if (v->ended || all_wait(v))
+			if (v->ended || preempt_resume(v) || all_wait(v))
 				continue;
 			return VTIME_QUIET;
 		}
@@ -765,6 +766,7 @@ struct vtime *vtime_start(const struct vtime_spec *spec)
 	v->now = v->idled = v->last_io = MONOTONIC_BASE + spec->now_ns;
 	v->is_heard = spec->is_heard;
 	v->removes_sockets = spec->removes_sockets;
+	v->temp = spec->temp;
 	v->in = -1;
 	for (int i = 0; i < 3; i++)
 		v->outside[i] = inode_of(spec->fd[i]);

@@ -33,6 +33,7 @@
 #define VTIME_EPOCH_S INT64_C(1767225600) /* time 0 by the clock that tells the date: 2026 begins */
 
 struct disk;
+struct temp_folder;
 struct vtime;
 struct net;
 
@@ -45,6 +46,7 @@ struct vtime_spec {
 	int fd[3];         /* its stdin, stdout and stderr */
 	bool is_heard;     /* run() returns SPOKE; else whoever reads what it writes does that in real time */
 	bool removes_sockets; /* vtime_end removes the Unix socket files that the program created */
+	struct temp_folder *temp; /* told of temporary files outside TMPDIR (temp_folder.h); or NULL */
 	uint64_t seed;
 	int64_t now_ns;
 	/* 0: only calls and reads of the clock take time. 1: so does what a program in Go computes, about as on a real

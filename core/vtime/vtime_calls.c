@@ -690,6 +690,8 @@ enum fate call_begin(struct vtime *v, struct thread *t)
 			tsc_release(t);
 	}
 	enum fate fate = call_try(v, t);
+	if (c->begin != begin_clock)
+		preempt_note_call(v, t);
 	v->signalled |= fate == WAITS && t->has_signal; /* it came while the thread stood before its call */
 	polling_note_call(v, t, c, fate, t->idle != idle);
 	if (c->cost_ns && t->idle == idle)

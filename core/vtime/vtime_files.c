@@ -9,6 +9,8 @@
 #include <stdio.h>
 #include <sys/sysmacros.h>
 
+#include "temp_folder.h"
+
 enum { NONE = -1 };
 
 /* Which arguments name the file. With a descriptor and a path, the first is where the second begins. */
@@ -60,14 +62,27 @@ static bool names_a_time(const struct thread *t)
 	return t->nr == SYS_utimensat && memory_get(t, t->arg[2], given, sizeof given) == 0 && given[1].tv_nsec != UTIME_NOW;
 }
 
+/* True if the call creates a file as mkstemp does, or a folder as mkdtemp does. */
+static bool creates_temporary(const struct thread *t, const struct change *c)
+{
+	if (t->nr == SYS_open || t->nr == SYS_openat)
+		return (t->arg[c->path + 1] & (O_CREAT | O_EXCL)) == (O_CREAT | O_EXCL);
+	return (t->nr == SYS_mkdir || t->nr == SYS_mkdirat) && (t->arg[c->path + 1] & ACCESSPERMS) == S_IRWXU;
+}
+
 enum fate begin_file_change(struct vtime *v, struct thread *t)
 {
-	char path[CALL_PATH_MAX];
+	char path[CALL_PATH_MAX], name[PATH_MAX];
 	struct stat st;
 	const struct change *c = changes;
 	while (c->nr != t->nr)
 		c++;
 	call_path(t, c->fd, c->path, path);
+	bool is_temporary = v->temp && creates_temporary(t, c);
+	if (is_temporary) {
+		text_get(t, t->arg[c->path], name);
+		temp_folder_before_create(v->temp, name);
+	}
 	bool opens = t->nr == SYS_open || t->nr == SYS_openat || t->nr == SYS_creat;
 	if (opens && stat(path, &st) == 0) { /* it is there, and may be a pipe that waits */
 		bool truncates = S_ISREG(st.st_mode) && (t->nr == SYS_creat || (t->arg[c->path + 1] & O_TRUNC));
@@ -76,6 +91,8 @@ enum fate begin_file_change(struct vtime *v, struct thread *t)
 		return truncates && v->disk ? call_over(v, t, disk_gate_call(v, t)) : call_goes(v, t);
 	}
 	long result = disk_gate_call(v, t);
+	if (result >= 0 && is_temporary && temp_folder_after_create(v->temp, name) != 0 && errno != EEXIST)
+		vtime_doubts(v, "created %.120s, which a rerun may find", name);
 	if (result >= 0 && c->of_file && stat(path, &st) == 0)
 		file_changed(v, &st)->is_given = names_a_time(t);
 	*strrchr(path, '/') = '\0';

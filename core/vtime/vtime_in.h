@@ -3,6 +3,7 @@
  *   vtime.c         who runs: the choice of the seed, stops, births and ends
  *   vtime_await.c   a thread that does not stop by itself; vtime_spin.c: whether it only spins
  *   vtime_polling.c threads that poll instead of blocking; vtime_spin_watch.c: in a loop without system calls
+ *   vtime_preempt.c time slices for threads that only read the clock
  *   vtime_calls.c   the table: what each call means
  *   vtime_fds.c     calls that wait for descriptors
  *   vtime_sockets.c those of the simulated network; vtime_transfer.c: their bytes
@@ -101,7 +102,7 @@ static inline uint64_t stub_place(uintptr_t function)
 
 enum state {
 	GONE, READY, FUTEX, SLEEP, SIGNAL, LOOK, VFORK,
-	SPIN,   /* in a loop that only another thread can end, or paused for polling */
+	SPIN,   /* in a loop that only another thread can end, paused for polling, or preempted */
 	LEFT,   /* the first thread, before the others */
 	KERNEL, /* in a call that we do not know */
 };
@@ -137,6 +138,15 @@ struct process {
 	int parent;           /* the id */
 	int threads;
 	struct image *image;
+};
+
+/* Cleared by every system call except a clock read. */
+struct preemption {
+	bool is_busy_waiting; /* it has used up a time slice */
+	bool is_preempted;    /* that is the reason for its state SPIN */
+	unsigned doublings;   /* of its next slice */
+	int64_t reads;        /* page->reads when it was last preempted */
+	uint64_t handed_over; /* v->handed_over then */
 };
 
 struct thread {
@@ -181,6 +191,7 @@ struct thread {
 	int64_t polls;        /* weighted count since it last blocked or was paused, or the program did I/O */
 	unsigned naps;        /* short sleeps, one after the other, while no other thread ran */
 	uint64_t napped;      /* v->handed_over at the last one */
+	struct preemption preemption;
 	bool blocks_outside;  /* this call may wait for somebody outside */
 };
 
@@ -214,6 +225,7 @@ struct vtime {
 	int64_t functions;    /* as in the page */
 	int slowness;         /* as in vtime_spec */
 	int64_t stop_at;      /* of the thread that runs */
+	int64_t slice_end;    /* when that thread is preempted, unless it makes a system call */
 	uint64_t events;      /* how often a thread was let go, or something came from outside */
 	uint64_t inputs;      /* the latter alone */
 	uint64_t orders;
@@ -234,6 +246,7 @@ struct vtime {
 	struct file_times *files, own_files; /* borrowed: somebody's, or the latter */
 	struct disk *disk;    /* borrowed; NULL: it has none */
 	bool traces_disk;     /* the filter for disk_calls is installed */
+	struct temp_folder *temp; /* borrowed; or NULL */
 	bool removes_sockets; /* as in vtime_spec */
 	struct socket_file *socket_files;
 
@@ -391,6 +404,17 @@ bool polling_should_pause(const struct vtime *, const struct thread *);
 void polling_pause(struct vtime *, struct thread *);
 /* call_goes for a nonblocking call, which counts as a poll if it fails with EAGAIN. */
 enum fate call_polls(struct vtime *, struct thread *);
+
+/* --- vtime_preempt.c --- */
+
+/* Starts the thread's time slice. */
+void preempt_begin_turn(struct vtime *, struct thread *);
+/* The running thread makes a system call other than a clock read. */
+void preempt_note_call(struct vtime *, struct thread *);
+/* True if the running thread's slice is over, and it has lost its turn. */
+bool preempt_if_due(struct vtime *, struct thread *);
+/* Call when no thread can run. True if a preempted thread is ready again. */
+bool preempt_resume(struct vtime *);
 
 /* --- vtime_fds.c --- */
 

@@ -75,6 +75,7 @@ case $1 in all)
 	want gdb command -v gdb
 	want delve command -v dlv
 	want ruby command -v ruby
+	want erlang-base command -v erl
 	want nodejs command -v node
 	want zsh command -v zsh
 	want man-db command -v man

@@ -15,8 +15,10 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "arena.h"
 #include "cmd.h"
 #include "jobs.h"
+#include "temp_folder.h"
 #include "ticks.h"
 #include "vtime.h"
 #include "workspace.h"
@@ -58,7 +60,14 @@ struct outcome {
 	double at_s;           /* on its own clock */
 	struct buf waits;
 	char doubt[256];       /* empty: it repeats itself */
+	char *leftovers;       /* owned: the folder with the temporary files that it left; or NULL */
 };
+
+static void outcome_done(struct outcome *o)
+{
+	buf_done(&o->waits);
+	free(o->leftovers);
+}
 
 static bool outcome_is_good(const struct outcome *o)
 {
@@ -92,24 +101,51 @@ static void run_to_end(struct vtime *v, const struct options *o, bool has_input,
 	snprintf(out->doubt, sizeof out->doubt, "%s", vtime_doubt(v) ? vtime_doubt(v) : "");
 }
 
-/* fd: its stdin, stdout and stderr. */
-static int run_seed(const struct options *o, char **argv, uint64_t seed, const int fd[3], struct turns *turns,
-	struct outcome *out, struct err *e)
+/* Our environment, with the run's own TMPDIR if it has one. */
+static char **program_environment(struct arena *a, const struct temp_folder *temp)
 {
 	static char no_leaks[] = VTIME_NO_LEAKS;
-	struct ticks ticks;
+	size_t n = 0;
 	putenv(no_leaks);
 	setenv(VTIME_JAVA, VTIME_JAVA_OPTIONS, 0);
-	struct vtime *v = vtime_start(&(struct vtime_spec){ .argv = argv, .env = environ, .seed = seed,
-		.removes_sockets = true,
-		.fd = { fd[0], fd[1], fd[2] }, .turns = turns, .slowness = (int)o->slowness, .now_ns = vtime_start_delay(seed) });
+	if (!temp)
+		return environ;
+	while (environ[n])
+		n++;
+	char **env = arena_zero(a, (n + 2) * sizeof *env), **next = env;
+	for (size_t i = 0; i < n; i++)
+		if (strncmp(environ[i], "TMPDIR=", strlen("TMPDIR=")) != 0)
+			*next++ = environ[i];
+	*next = arena_printf(a, "TMPDIR=%s", temp_folder_path(temp));
+	return env;
+}
+
+static int run_program(const struct options *o, const struct vtime_spec *spec, struct outcome *out, struct err *e)
+{
+	struct ticks ticks;
+	struct vtime *v = vtime_start(spec);
 	if (!v)
-		return err_errno(e, "cannot start %s", argv[0]);
+		return err_errno(e, "cannot start %s", spec->argv[0]);
 	ticks_start(&ticks);
-	run_to_end(v, o, fd[0] == STDIN_FILENO, out);
+	run_to_end(v, o, spec->fd[0] == STDIN_FILENO, out);
 	vtime_end(v);
 	ticks_stop(&ticks);
 	return 0;
+}
+
+/* fd: its stdin, stdout and stderr. A run whose output is shown keeps its temporary files, which it may have named. */
+static int run_seed(const struct options *o, char **argv, uint64_t seed, const int fd[3], struct turns *turns,
+	struct outcome *out, struct err *e)
+{
+	struct arena a;
+	arena_init(&a);
+	struct temp_folder *temp = temp_folder_open(seed, argv);
+	int rc = run_program(o, &(struct vtime_spec){ .argv = argv, .env = program_environment(&a, temp), .seed = seed,
+		.removes_sockets = true, .temp = temp, .fd = { fd[0], fd[1], fd[2] }, .turns = turns,
+		.slowness = (int)o->slowness, .now_ns = vtime_start_delay(seed) }, out, e);
+	out->leftovers = temp_folder_close(temp, fd[1] != STDOUT_FILENO);
+	arena_done(&a);
+	return rc;
 }
 
 /* --- many runs --- */
@@ -153,7 +189,7 @@ static void work(const struct options *o, char **argv, struct search *s)
 			while (i < least && !atomic_compare_exchange_weak(&s->failed, &least, i))
 				;
 		}
-		buf_done(&out.waits);
+		outcome_done(&out);
 		close(in);
 	}
 	close(null);
@@ -204,7 +240,7 @@ static bool fails_with(void *ctx, uint64_t most)
 		!outcome_is_good(&out);
 	if (fails)
 		q->turns = turns;
-	buf_done(&out.waits);
+	outcome_done(&out);
 	close(in);
 	return fails;
 }
@@ -239,6 +275,8 @@ static void tell(const struct options *o, const struct outcome *out, uint64_t se
 			strsignal(WTERMSIG(out->status)));
 	if (out->doubt[0])
 		fprintf(stderr, "dlab warp: this run may not be reproducible: the program %s\n", out->doubt);
+	if (out->leftovers && !outcome_is_good(out))
+		fprintf(stderr, "dlab warp: the program's temporary files are kept in %s\n", out->leftovers);
 }
 
 static int exit_status(const struct outcome *out)
@@ -263,7 +301,7 @@ static int show(const struct options *o, char **argv, uint64_t seed, bool again)
 			"The program may depend on files or other external state.\n");
 	if (o->why && !outcome_is_good(&out))
 		tell_why(o, argv, seed);
-	buf_done(&out.waits);
+	outcome_done(&out);
 	return exit_status(&out);
 }
 
@@ -340,8 +378,9 @@ const struct command cmd_warp = {
 		"In Go programs, computation takes about as much virtual time as real time. With --slow 20, a client that\n"
 		"sends requests nonstop for five seconds sends fewer, so the run ends sooner, but speed tests may fail.\n"
 		"In other languages, only system calls and clock reads take virtual time.\n\n"
-		"With --seeds, stdin is empty unless it is redirected from a file. Files, environment variables and external\n"
-		"servers are not simulated; if they change, the run may change. See `dlab guide virtual-time`.\n\n"
+		"With --seeds, stdin is empty unless it is redirected from a file. Each run gets an empty TMPDIR of its own.\n"
+		"Other files, environment variables and external servers are not simulated; if they change, the run may\n"
+		"change. See `dlab guide virtual-time`.\n\n"
 		"Exit status: the program's own, 128 + N if signal N killed it, or 1 on deadlock or at the time limit.\n"
 		"With --seeds: 0 if every seed passed, 1 otherwise.",
 	.options = options,
