@@ -442,6 +442,7 @@ static int run(int argc, char **argv)
 		printf("\nAll required checks passed. Items marked -- are optional.\n");
 	else
 		printf("\nAll checks passed.\n");
+	printf("`dlab guide troubleshooting` explains common problems.\n");
 	return c.bad ? EXIT_WORLD : EXIT_PASSED;
 }
 

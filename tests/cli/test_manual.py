@@ -1,0 +1,128 @@
+#!/usr/bin/env python3
+"""The manual agrees with the program and the lessons: quoted messages, sample verdicts and the glossary's labs."""
+import functools
+import os
+import re
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from class_fixtures import DLAB, ROOT, main
+
+MANUAL = ROOT / "stages/manual"
+FENCED = re.compile(r"^```\n(.*?)^```$", re.M | re.S)
+ECHO = ["test", "echo", "-t", "one", "-j", "1"]
+GRADE = ["grade", "--labs", "echo"]
+MISTAKES = ["--", sys.executable, ROOT / "tests/nodes/protocol_mistakes.py"]
+EXIT = ["--", "sh", "-c", "read line; exit 2"]
+DICT = ["--", sys.executable, "-c", "input(); print({'src': 'n1', 'dest': 'c0', 'body': {}}, flush=True); input()"]
+
+# A heading of the troubleshooting page, and a way to cause that symptom: arguments, files and environment variables.
+SYMPTOMS = [
+    ("The program is not found", [*ECHO, "--", "no-such-program"], {}, {}),
+    ("The program is not found", [*ECHO, "--", "./missing"], {}, {}),
+    ("The script is not recognized", [*ECHO, "--", "./node"], {"node": "#!/bin/sh\r\n"}, {}),
+    ("The script is not recognized", [*ECHO, "--", "./node"], {"node": "print(1)\n"}, {}),
+    ("The node exits immediately", [*ECHO, *EXIT], {}, {}),
+    ("The build fails", ECHO, {"dlab.json": '{"labs": {"echo": {"run": ["cat"], "build": ["false"]}}}'}, {}),
+    ("No reply to init", [*ECHO, *DICT], {}, {}),
+    ("Other text on stdout", [*ECHO, *DICT], {}, {}),
+    ("The fabric cannot run the test", ["test", "lsm", "-t", "wal-power", "--fabric", "proc", *MISTAKES], {}, {}),
+    ("dlab cannot write its files", [*ECHO, *MISTAKES], {}, {"TMPDIR": "/dev/null/tmp"}),
+    ("dlab is in the wrong folder", ECHO, {}, {}),
+    ("dlab is in the wrong folder", ["replay"], {}, {}),
+    ("dlab.json is invalid or incomplete", ECHO, {"dlab.json": '{"labs": {},}'}, {}),
+    ("dlab.json is invalid or incomplete", ECHO, {"dlab.json": '{"format": 99, "labs": {}}'}, {}),
+    ("Lines and arrows look wrong", ["doctor"], {}, {"LC_ALL": "C"}),
+    ("The engine cannot be reached", [*ECHO, "--fabric", "docker", "--", "cat"], {}, {}),
+    ("A submission is not graded", [*GRADE, "a.zip", "--dry-run"], {"a.zip": "damaged"}, {}),
+    ("Students do not match the roster", [*GRADE, "a.py", "--dry-run", "--roster", "roster.csv"],
+     {"a.py": "pass", "roster.csv": "Student,ID,SIS Login ID\nStudent B,2,student-b\n"}, {}),
+]
+
+
+def one_line(text):
+    return " ".join(text.split())
+
+
+def run_dlab(arguments, files, variables):
+    with tempfile.TemporaryDirectory() as folder:
+        for name, text in files.items():
+            Path(folder, name).write_bytes(text.encode())
+            Path(folder, name).chmod(0o755)
+        for name in ("tests", "solutions"):
+            Path(folder, name).symlink_to(ROOT / name)
+        env = {**os.environ, "LC_ALL": "C.UTF-8", "DOCKER_HOST": f"unix://{folder}/no-engine.sock", **variables}
+        done = subprocess.run([DLAB, *arguments], cwd=folder, env=env, stdin=subprocess.DEVNULL, timeout=120,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8")
+        return one_line(done.stdout)
+
+
+def pattern_of(quote):
+    """In a quote, "..." stands for anything within one line."""
+    return ".*?".join(re.escape(piece.strip()) for piece in one_line(quote).split("...") if piece.strip())
+
+
+def occurs(quote, text):
+    return re.search(pattern_of(quote), text) is not None
+
+
+@functools.lru_cache(maxsize=None)
+def source_messages():
+    """One C string a line, with adjacent literals joined, and the scripts that users run."""
+    literal = r'"(?:[^"\\\n]|\\.)*"'
+    code = "\n".join(path.read_text() for top in ("core", "labs", "tui") for path in (ROOT / top).rglob("*.[ch]"))
+    joined = (re.sub(r'"\s+"', "", run).replace('\\"', '"')
+              for run in re.findall(rf"{literal}(?:\s+{literal})*", re.sub(r"'\\?\"'", "", code)))
+    scripts = (ROOT / "tests/tools/install.sh", ROOT / "docker/lab/enter")
+    return "\n".join([*joined, *(path.read_text() for path in scripts)])
+
+
+def is_in_source(quote):
+    """Node names, numbers and a reason after a colon are filled in when the message is printed."""
+    return occurs(re.sub(r"\bn1\b|\b(?<!\.)\d+(?:x\d+)?\b(?!\.)|: \.\.\.$", "...", quote), source_messages())
+
+
+class Troubleshooting(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        sections = re.split(r"^#+ (.*)\n", (MANUAL / "troubleshooting.md").read_text(), flags=re.M)
+        cls.quotes = {heading: "".join(FENCED.findall(text)).splitlines()
+                      for heading, text in zip(sections[1::2], sections[2::2])}
+        cls.outputs = [(heading, run_dlab(*cause)) for heading, *cause in SYMPTOMS]
+
+    def test_a_symptom_prints_a_message_of_its_section(self):
+        for heading, output in self.outputs:
+            with self.subTest(heading):
+                self.assertTrue(any(occurs(quote, output) for quote in self.quotes[heading]), output)
+
+    def test_every_quoted_message_is_in_the_output_or_the_source(self):
+        quotes = [quote for section in self.quotes.values() for quote in section]
+        self.assertGreater(len(quotes), len(SYMPTOMS))
+        unseen = [quote for quote in quotes if not any(occurs(quote, output) for _, output in self.outputs)]
+        self.assertEqual([quote for quote in unseen if not is_in_source(quote)], [])
+
+    def test_a_reworded_message_is_noticed(self):
+        self.assertTrue(is_in_source("the Docker engine at ... is not running"))
+        self.assertFalse(is_in_source("the Docker engine at ... is not started"))
+
+    def test_doctor_points_to_the_page(self):
+        self.assertIn("`dlab guide troubleshooting`", run_dlab(["doctor"], {}, {}))
+
+
+class Glossary(unittest.TestCase):
+    def test_a_term_occurs_in_its_lesson_or_on_the_page_of_its_stage(self):
+        entries = re.findall(r"^- \*\*(.*?)\*\* \(`(.*?)`\)", (MANUAL / "glossary.md").read_text(), re.M)
+        self.assertTrue(entries)
+        for term, lab in entries:
+            lesson, = ROOT.glob(f"stages/*/{lab}/guide.md")
+            text = one_line(re.sub(r"[*-]", " ", lesson.read_text() + (lesson.parents[1] / "README.md").read_text()))
+            names = re.findall(r"[^ ()][^()]*[^ ()]", term.replace("-", " "))  # a name, and its alias in parentheses
+            with self.subTest(term):
+                self.assertTrue(any(name.lower() in text.lower() for name in names), lab)
+
+
+if __name__ == "__main__":
+    main()
