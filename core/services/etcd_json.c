@@ -45,10 +45,13 @@ struct slice etcd_bytes(struct etcd_reader *r, const json_t *object, const char 
 	return bytes;
 }
 
-/* A lease ID has 19 digits, more than slice_int reads. */
+/* A lease ID has 19 digits, more than slice_int reads. As in JSON, there is no plus sign and no leading zero. */
 static bool parse_int64(const char *text, int64_t *value)
 {
 	char *end;
+	const char *digits = text + strspn(text, " -");
+	if (!isdigit((unsigned char)digits[0]) || (digits[0] == '0' && digits[1]))
+		return false;
 	errno = 0;
 	*value = strtoll(text, &end, 10);
 	return errno == 0 && end != text && *end == '\0';
@@ -80,6 +83,26 @@ int etcd_enum(struct etcd_reader *r, const json_t *object, const char *name, con
 	if (field)
 		etcd_refuse(r, GRPC_INVALID_ARGUMENT, "\"%s\" has an unknown value", name);
 	return 0;
+}
+
+json_t *etcd_message(struct etcd_reader *r, const json_t *object, const char *name)
+{
+	json_t *field = etcd_field(object, name);
+	if (field && !json_is_object(field))
+		etcd_refuse(r, GRPC_INVALID_ARGUMENT, "\"%s\" is not an object", name);
+	return field;
+}
+
+void etcd_oneof(struct etcd_reader *r, const json_t *object, const char *const *names)
+{
+	const char *first = NULL;
+	for (; *names; names++) {
+		if (!etcd_field(object, *names))
+			continue;
+		if (first)
+			etcd_refuse(r, GRPC_INVALID_ARGUMENT, "\"%s\" and \"%s\" cannot both be set", first, *names);
+		first = *names;
+	}
 }
 
 void etcd_set_int(json_t *object, const char *name, int64_t value)

@@ -26,6 +26,10 @@ int64_t etcd_int(struct etcd_reader *, const json_t *, const char *name);
 bool etcd_bool(struct etcd_reader *, const json_t *, const char *name);
 /* An index into `values`, which ends with NULL. */
 int etcd_enum(struct etcd_reader *, const json_t *, const char *name, const char *const *values);
+/* A nested object. Borrowed; NULL if it is missing or null. */
+json_t *etcd_message(struct etcd_reader *, const json_t *, const char *name);
+/* Refuses an object that has more than one of these fields. `names` ends with NULL. */
+void etcd_oneof(struct etcd_reader *, const json_t *, const char *const *names);
 
 void etcd_set_int(json_t *, const char *name, int64_t);
 void etcd_set_bool(json_t *, const char *name, bool);

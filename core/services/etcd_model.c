@@ -19,6 +19,14 @@ struct lease {
 	int64_t id, ttl_s, expiry_ns;
 };
 
+/* As in etcd, a transaction is validated completely before it changes anything. */
+enum phase {
+	APPLY,
+	CHECK_FORM,      /* of both branches, regardless of the store */
+	CHECK_LEASES,    /* of the chosen branch */
+	CHECK_REVISIONS, /* likewise */
+};
+
 struct etcd_model {
 	struct arena *arena;
 	const struct version **log;    /* in revision order */
@@ -28,7 +36,7 @@ struct etcd_model {
 	int64_t revision, compacted, leases_granted, now_ns;
 	struct etcd_reader in;         /* of the current request */
 	bool changed;                  /* it has taken a new revision */
-	bool dry_run;                  /* it is only being validated */
+	enum phase phase;
 };
 
 struct etcd_model *etcd_model_new(struct arena *a)
@@ -160,28 +168,32 @@ static void need_key(struct etcd_model *m, struct slice key)
 
 static void need_lease(struct etcd_model *m, int64_t id)
 {
-	if (!find_lease(m, id))
+	if (m->phase != CHECK_FORM && !find_lease(m, id))
 		etcd_refuse(&m->in, GRPC_NOT_FOUND, "etcdserver: requested lease not found");
 }
 
 static void need_revision(struct etcd_model *m, int64_t revision, int64_t oldest)
 {
+	if (m->phase == CHECK_FORM || m->phase == CHECK_LEASES)
+		return;
 	if (revision > m->revision)
 		etcd_refuse(&m->in, GRPC_OUT_OF_RANGE, "etcdserver: mvcc: required revision is a future revision");
 	if (revision < oldest)
 		etcd_refuse(&m->in, GRPC_OUT_OF_RANGE, "etcdserver: mvcc: required revision has been compacted");
 }
 
+/* An empty value is the same as none. What the model lacks is harmless in a branch that does not run. */
 static void refuse_field(struct etcd_model *m, const json_t *request, const char *name)
 {
 	const json_t *field = etcd_field(request, name);
-	if (field && !json_is_false(field))
+	bool is_set = json_is_true(field) || json_is_object(field) || json_string_length(field) || json_array_size(field);
+	if (is_set && m->phase != CHECK_FORM)
 		etcd_refuse(&m->in, GRPC_UNIMPLEMENTED, "dlab's model of etcd does not support \"%s\" here", name);
 }
 
 static bool may_change(const struct etcd_model *m)
 {
-	return !m->in.code && !m->dry_run;
+	return !m->in.code && m->phase == APPLY;
 }
 
 static json_t *kv_json(const struct version *v, bool with_value)
@@ -216,9 +228,15 @@ static void put(struct etcd_model *m, const json_t *request, json_t *response)
 	v.value = etcd_bytes(&m->in, request, "value");
 	v.lease = etcd_int(&m->in, request, "lease");
 	bool with_previous = etcd_bool(&m->in, request, "prev_kv");
+	bool keeps_value = etcd_bool(&m->in, request, "ignore_value");
+	bool keeps_lease = etcd_bool(&m->in, request, "ignore_lease");
+	need_key(m, v.key);
+	if (keeps_value && v.value.n)
+		etcd_refuse(&m->in, GRPC_INVALID_ARGUMENT, "etcdserver: value is provided");
+	if (keeps_lease && v.lease)
+		etcd_refuse(&m->in, GRPC_INVALID_ARGUMENT, "etcdserver: lease is provided");
 	refuse_field(m, request, "ignore_value");
 	refuse_field(m, request, "ignore_lease");
-	need_key(m, v.key);
 	if (v.lease)
 		need_lease(m, v.lease);
 	if (!may_change(m))
@@ -289,9 +307,12 @@ static void range(struct etcd_model *m, const json_t *request, json_t *response)
 	int direction = etcd_enum(&m->in, request, "sort_order", orders) == 2 ? -1 : 1;
 	enum target target = (enum target)etcd_enum(&m->in, request, "sort_target", targets);
 	bool keys_only = etcd_bool(&m->in, request, "keys_only"), count_only = etcd_bool(&m->in, request, "count_only");
+	etcd_bool(&m->in, request, "serializable");
 	revision = revision > 0 ? revision : m->revision;
 	need_key(m, keys.key);
 	need_revision(m, revision, m->compacted);
+	if (m->phase != APPLY)
+		return;
 	const struct version **found = xcalloc(m->keys_n + 1, sizeof(struct version *));
 	size_t n = 0;
 	for (size_t i = 0; i < m->keys_n; i++) {
@@ -315,6 +336,7 @@ static void compact(struct etcd_model *m, const json_t *request, json_t *respons
 {
 	int64_t revision = etcd_int(&m->in, request, "revision");
 	(void)response;
+	etcd_bool(&m->in, request, "physical");
 	need_revision(m, revision, m->compacted ? m->compacted + 1 : 0);
 	if (may_change(m))
 		m->compacted = revision;
@@ -327,8 +349,10 @@ static bool holds(struct etcd_model *m, const json_t *comparison)
 {
 	static const char *const results[] = { "EQUAL", "GREATER", "LESS", "NOT_EQUAL", NULL };
 	static const char *const targets[] = { "VERSION", "CREATE", "MOD", "VALUE", "LEASE", NULL };
+	static const char *const operands[] = { "version", "create_revision", "mod_revision", "value", "lease", NULL };
 	static const struct version missing;
-	struct version given = { .key = etcd_bytes(&m->in, comparison, "key") };
+	etcd_oneof(&m->in, comparison, operands);
+	struct version given = { .key = read_range(m, comparison).key };
 	given.value = etcd_bytes(&m->in, comparison, "value");
 	given.number = etcd_int(&m->in, comparison, "version");
 	given.create_revision = etcd_int(&m->in, comparison, "create_revision");
@@ -354,7 +378,7 @@ static json_t *read_list(struct etcd_model *m, const json_t *request, const char
 	return m->in.code ? NULL : list;
 }
 
-/* A branch may not put a key that it also puts or deletes elsewhere. */
+/* A branch may not put a key that it also puts or deletes elsewhere. etcd's check overlooks a range without an end. */
 static void need_distinct_writes(struct etcd_model *m, const json_t *branch)
 {
 	for (size_t i = 0; i < json_array_size(branch); i++) {
@@ -363,7 +387,8 @@ static void need_distinct_writes(struct etcd_model *m, const json_t *branch)
 		for (size_t k = 0; write && k < json_array_size(branch); k++) {
 			const json_t *op = json_array_get(branch, k), *other = etcd_field(op, "request_put");
 			other = other ? other : etcd_field(op, "request_delete_range");
-			if (k != i && other && in_range(read_range(m, other), key))
+			struct key_range keys = read_range(m, other);
+			if (k != i && other && !slice_eq(keys.end, SLICE("\0")) && in_range(keys, key))
 				etcd_refuse(&m->in, GRPC_INVALID_ARGUMENT, "etcdserver: duplicate key given in txn request");
 		}
 	}
@@ -380,26 +405,57 @@ static json_t *run_operation(struct etcd_model *m, const json_t *op)
 	};
 	refuse_field(m, op, "request_txn");
 	for (size_t i = 0; i < ARRAY_LEN(kinds); i++)
-		if (etcd_field(op, kinds[i].request))
+		if (etcd_message(&m->in, op, kinds[i].request))
 			return json_pack("{s:o}", kinds[i].response, respond(m, kinds[i].handle, etcd_field(op, kinds[i].request)));
 	etcd_refuse(&m->in, GRPC_INVALID_ARGUMENT, "etcdserver: key not found");
 	return json_object();
 }
 
-static void txn(struct etcd_model *m, const json_t *request, json_t *response)
+static bool all_hold(struct etcd_model *m, const json_t *comparisons)
+{
+	bool all = true;
+	for (size_t i = 0; i < json_array_size(comparisons); i++)
+		all &= holds(m, json_array_get(comparisons, i));
+	return all;
+}
+
+static void check_txn_form(struct etcd_model *m, const json_t *request);
+
+static void check_branch(struct etcd_model *m, const json_t *branch, enum phase phase)
+{
+	static const char *const requests[] = { "request_range", "request_put", "request_delete_range", "request_txn",
+		NULL };
+	for (size_t i = 0; i < json_array_size(branch); i++) {
+		const json_t *op = json_array_get(branch, i), *nested = etcd_message(&m->in, op, "request_txn");
+		etcd_oneof(&m->in, op, requests);
+		m->phase = phase;
+		if (nested && phase == CHECK_FORM)
+			check_txn_form(m, nested);
+		else
+			json_decref(run_operation(m, op));
+	}
+	m->phase = APPLY;
+}
+
+static void check_txn_form(struct etcd_model *m, const json_t *request)
 {
 	const json_t *comparisons = read_list(m, request, "compare"), *success = read_list(m, request, "success");
 	const json_t *failure = read_list(m, request, "failure");
-	bool succeeded = true;
-	for (size_t i = 0; i < json_array_size(comparisons); i++)
-		succeeded &= holds(m, json_array_get(comparisons, i));
+	m->phase = CHECK_FORM;
+	all_hold(m, comparisons);
+	check_branch(m, success, CHECK_FORM);
+	check_branch(m, failure, CHECK_FORM);
 	need_distinct_writes(m, success);
 	need_distinct_writes(m, failure);
-	const json_t *branch = succeeded ? success : failure;
-	m->dry_run = true;
-	for (size_t i = 0; i < json_array_size(branch); i++)
-		json_decref(run_operation(m, json_array_get(branch, i)));
-	m->dry_run = false;
+}
+
+static void txn(struct etcd_model *m, const json_t *request, json_t *response)
+{
+	check_txn_form(m, request);
+	bool succeeded = all_hold(m, read_list(m, request, "compare"));
+	const json_t *branch = read_list(m, request, succeeded ? "success" : "failure");
+	check_branch(m, branch, CHECK_LEASES);
+	check_branch(m, branch, CHECK_REVISIONS);
 	etcd_set_bool(response, "succeeded", succeeded);
 	for (size_t i = 0; may_change(m) && i < json_array_size(branch); i++)
 		etcd_append(response, "responses", run_operation(m, json_array_get(branch, i)));
@@ -417,10 +473,10 @@ static void renew(const struct etcd_model *m, struct lease *lease, json_t *respo
 static void lease_grant(struct etcd_model *m, const json_t *request, json_t *response)
 {
 	int64_t id = etcd_int(&m->in, request, "ID"), ttl_s = etcd_int(&m->in, request, "TTL");
-	if (find_lease(m, id))
-		etcd_refuse(&m->in, GRPC_FAILED_PRECONDITION, "etcdserver: lease already exists");
 	if (ttl_s > MAX_TTL_S)
 		etcd_refuse(&m->in, GRPC_OUT_OF_RANGE, "etcdserver: too large lease TTL");
+	if (find_lease(m, id))
+		etcd_refuse(&m->in, GRPC_FAILED_PRECONDITION, "etcdserver: lease already exists");
 	if (!may_change(m))
 		return;
 	while (id == 0 || find_lease(m, id))
@@ -474,20 +530,30 @@ static json_t *event_json(const struct etcd_model *m, const struct version *v, b
 	return event;
 }
 
+static void reject_watch(json_t *response, const char *reason)
+{
+	etcd_set_int(response, "watch_id", -1);
+	etcd_set_bool(response, "created", true);
+	etcd_set_bool(response, "canceled", true);
+	json_object_set_new(response, "cancel_reason", json_string(reason));
+}
+
 static void watch(struct etcd_model *m, const json_t *stream_request, json_t *response)
 {
-	const json_t *request = etcd_field(stream_request, "create_request");
+	const json_t *request = etcd_message(&m->in, stream_request, "create_request");
 	struct key_range keys = read_range(m, request);
 	int64_t start = etcd_int(&m->in, request, "start_revision");
 	bool with_previous = etcd_bool(&m->in, request, "prev_kv");
+	etcd_bool(&m->in, request, "progress_notify");
+	etcd_bool(&m->in, request, "fragment");
+	read_list(m, request, "filters");
 	refuse_field(m, request, "filters");
 	etcd_set_int(response, "watch_id", etcd_int(&m->in, request, "watch_id"));
 	start = start ? start : m->revision + 1;
-	if (keys.end.n > 0 && !in_range(keys, keys.key)) {
-		etcd_set_int(response, "watch_id", -1);
-		etcd_set_bool(response, "created", true);
-		etcd_set_bool(response, "canceled", true);
-		json_object_set_new(response, "cancel_reason", json_string("mvcc: watcher range is empty"));
+	if (start < 0) {
+		reject_watch(response, "etcdserver: mvcc: required revision has been compacted");
+	} else if (keys.end.n > 0 && !in_range(keys, keys.key)) {
+		reject_watch(response, "mvcc: watcher range is empty");
 	} else if (start < m->compacted) {
 		etcd_set_bool(response, "canceled", true);
 		etcd_set_int(response, "compact_revision", m->compacted);

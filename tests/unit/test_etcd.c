@@ -162,6 +162,35 @@ static void the_model_refuses_what_it_lacks(void **state)
 	assert_false(etcd_model_serves("auth/enable"));
 }
 
+/* Also without etcd. etcd 3.4 accepts the last two, and ignores all but one field of the oneof. */
+static void an_invalid_transaction_changes_nothing(void **state)
+{
+#define PUT "'success':[{'request_put':{'key':<a>}}]"
+	static const char *const requests[] = {
+		"{" PUT ",'failure':[{'request_put':{}}]}",
+		"{" PUT ",'failure':[{}]}",
+		"{" PUT ",'failure':[{'request_range':{'key':'a!'}}]}",
+		"{" PUT ",'failure':[{'request_txn':{'success':[{'request_delete_range':{}}]}}]}",
+		"{" PUT ",'compare':[{'key':<a>,'target':'VERSION','version':0,'value':<1>}]}",
+		"{'success':[{'request_put':{'key':<a>},'request_range':{'key':<a>}}]}",
+	};
+	struct arena *a = &((struct fixture *)*state)->arena;
+	struct etcd_model *m = etcd_model_new(a);
+	for (size_t i = 0; i < ARRAY_LEN(requests); i++)
+		assert_string_equal(canonical(a, ask_model(a, m, 0, "kv/txn", requests[i]), false), "{\"code\":3}");
+	assert_int_equal(etcd_model_revision(m), 1);
+	json_decref(ask_model(a, m, 0, "kv/txn", "{" PUT ",'compare':[{'key':<a>,'version':0,'value':null}]}"));
+	assert_int_equal(etcd_model_revision(m), 2);
+#undef PUT
+}
+
+static void a_watch_cannot_start_at_a_negative_revision(void **state)
+{
+	struct arena *a = &((struct fixture *)*state)->arena;
+	json_t *response = ask_model(a, etcd_model_new(a), 0, "watch", "{'create_request':{'key':<a>,'start_revision':-1}}");
+	assert_non_null(strstr(canonical(a, response, true), "has been compacted\",\"canceled\":true"));
+}
+
 #define ALL "'key':<a>,'range_end':<z>"
 #define IF(comparison) "{'compare':[" comparison "],'failure':[{'request_range':{'key':<a>}}]}"
 
@@ -207,6 +236,29 @@ static const struct {
 		false },
 	{ "kv/txn", "{'success':[{'request_put':{'key':<f>}},{'request_put':{'key':<f>}}]}", false },
 	{ "kv/txn", "{'success':[{'request_put':{'key':<f>}},{'request_put':{'key':<g>,'lease':9}}]}", false },
+	{ "kv/txn", "{'failure':[{'request_put':{}}]}", false },
+	{ "kv/txn", "{'failure':[{'request_put':null}]}", false },
+	{ "kv/txn", "{'failure':[{'request_put':'x'}]}", true },
+	{ "kv/txn", "{'failure':[{'request_txn':{'compare':[{}]}}]}", false },
+	{ "kv/txn", "{'failure':[{'request_txn':{}},{'request_put':{'key':<a>,'ignore_value':true}}]}", false },
+	{ "kv/txn", "{'failure':[{'request_put':{'key':<a>,'lease':9}},{'request_range':{'key':<a>,'revision':99}}]}",
+		false },
+	{ "kv/txn", "{'success':[{'request_range':{'key':<a>,'revision':99}},{'request_put':{'key':<a>,'lease':9}}]}",
+		false },
+	{ "kv/txn", "{'success':[{'request_put':{'key':<f>}},{'request_put':{'key':<f>}}],'failure':[{}]}", false },
+	{ "kv/txn", "{'failure':[{'request_delete_range':{" ALL "}},{'request_put':{'key':<b>}}]}", false },
+	{ "kv/txn", "{'failure':[{'request_delete_range':{'key':<a>,'range_end':'AA=='}},{'request_put':{'key':<b>}}]}",
+		false },
+	{ "kv/txn", IF("{'key':<b>,'range_end':''}"), false },
+	{ "kv/txn", IF("{'key':<b>,'range_end':7}"), true },
+	{ "kv/put", "{'key':<a>,'ignore_value':true,'value':<1>}", false },
+	{ "kv/put", "{'key':<a>,'ignore_lease':true,'lease':7}", false },
+	{ "kv/put", "{'key':<a>,'ignore_lease':1}", true },
+	{ "kv/put", "{'key':<a>,'lease':'+7'}", true },
+	{ "kv/put", "{'key':<a>,'lease':'07'}", true },
+	{ "kv/range", "{'key':<a>,'serializable':'true'}", true },
+	{ "kv/compaction", "{'revision':2,'physical':1}", true },
+	{ "lease/grant", "{'ID':7,'TTL':9000000001}", false },
 	{ "kv/deleterange", "{'key':<x>}", false },
 	{ "lease/revoke", "{'ID':7}", false },
 	{ "lease/revoke", "{'ID':7}", false },
@@ -219,7 +271,7 @@ static const struct {
 	{ "kv/compaction", "{'revision':99}", false },
 	{ "kv/range", "{" ALL ",'revision':4}", false },
 	{ "watch", "{'create_request':{" ALL ",'start_revision':4}}", false },
-	{ "watch", "{'create_request':{'key':<b>,'start_revision':5}}", false },
+	{ "watch", "{'create_request':{'key':<b>,'start_revision':5,'filters':[]}}", false },
 	{ "watch", "{'create_request':{" ALL "}}", false },
 };
 
@@ -264,6 +316,8 @@ int main(void)
 		cmocka_unit_test(base64_follows_the_rfc),
 		cmocka_unit_test(a_lease_expires_one_ttl_after_its_renewal),
 		cmocka_unit_test(the_model_refuses_what_it_lacks),
+		cmocka_unit_test(an_invalid_transaction_changes_nothing),
+		cmocka_unit_test(a_watch_cannot_start_at_a_negative_revision),
 		cmocka_unit_test(the_model_answers_as_real_members_do),
 		cmocka_unit_test(an_isolated_member_has_no_quorum_and_catches_up),
 	};
