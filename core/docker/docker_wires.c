@@ -42,12 +42,31 @@ const struct wire *wires_overdue(struct wires *s, int64_t now_ns)
 
 void wires_wait(struct wires *s, int64_t more_ns)
 {
-	for (size_t i = s->open; i < s->n; i++)
+	for (size_t i = s->open; i < s->n; i++) {
+		s->wire[i].due_ns += more_ns;
 		s->wire[i].give_up_ns += more_ns;
+	}
 }
 
 void wires_done(struct wires *s)
 {
 	free(s->wire);
 	*s = (struct wires){ 0 };
+}
+
+void fault_window_set(struct fault_window *w, bool in_force, int64_t began_ns, int64_t ended_ns)
+{
+	bool was_in_force = w->until_ns == INT64_MAX;
+	if (in_force && !was_in_force)
+		*w = (struct fault_window){ began_ns, INT64_MAX };
+	else if (!in_force && was_in_force)
+		w->until_ns = ended_ns;
+}
+
+enum drop wire_drop_reason(const struct wire *w, const struct link_history *link)
+{
+	bool cut = link->cut.until_ns > w->sent_ns, lossy = link->loss.until_ns > w->sent_ns;
+	if (cut && (!lossy || link->cut.from_ns <= w->due_ns))
+		return DROP_CUT;
+	return lossy ? DROP_LOSS : DROP_FULL;
 }

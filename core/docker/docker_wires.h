@@ -7,10 +7,11 @@
 #define DLAB_DOCKER_WIRES_H
 
 #include "base.h"
+#include "event.h"
 
 struct wire {
 	uint64_t msg; /* 0: it was no message, but took a number */
-	int64_t sent_ns, give_up_ns;
+	int64_t sent_ns, due_ns, give_up_ns; /* due_ns: the latest arrival that its link's delay explains */
 	uint16_t type;
 	int8_t dst;
 	bool got;
@@ -32,5 +33,19 @@ const struct wire *wires_overdue(struct wires *, int64_t now_ns);
 /* What is under way may come so much later. */
 void wires_wait(struct wires *, int64_t more_ns);
 void wires_done(struct wires *);
+
+/* When a fault was last in force on a link. All zero: never. */
+struct fault_window {
+	int64_t from_ns, until_ns; /* until_ns INT64_MAX: it still is */
+};
+
+struct link_history {
+	struct fault_window cut, loss;
+};
+
+/* The fault is in force, or not, after a change of the kernel's rules that took from `began_ns` to `ended_ns`. */
+void fault_window_set(struct fault_window *, bool in_force, int64_t began_ns, int64_t ended_ns);
+/* Why an overdue message was dropped. The fault may have ended long before the message became overdue. */
+enum drop wire_drop_reason(const struct wire *, const struct link_history *);
 
 #endif

@@ -70,7 +70,7 @@ struct fabric {
 	int64_t offset;  /* the agents' clock minus ours */
 	int64_t now;
 	int64_t look_at;
-	int64_t uncut_ns[NODES_MAX][NODES_MAX]; /* when the last cut src -> dst ended; 0: never cut */
+	struct link_history history[NODES_MAX][NODES_MAX]; /* of src -> dst */
 	uint64_t asked, answered; /* tools and syncs */
 	int tool_status;          /* of the last tool that failed; 0: none */
 	char tool_said[TEXT_MAX];
@@ -188,8 +188,17 @@ static int64_t latest_arrival(const struct fabric *f, int src, int dst, size_t b
 	if (r.rate_bps)
 		delay += 20 * (int64_t)bytes * NS_PER_S / r.rate_bps + NS_PER_S;
 	int64_t late_ns = link_late_until(f->router.link, src, dst);
-	bool drops = r.loss_million || link_is_cut(f->router.link, src, dst);
-	return (late_ns > f->now ? late_ns : f->now) + delay + (drops ? GRACE_MS : LONG_GRACE_MS) * NS_PER_MS;
+	return (late_ns > f->now ? late_ns : f->now) + delay;
+}
+
+/* `extra_ns`: how long a Byzantine sender may hold it back. */
+static struct wire wire_of(const struct fabric *f, const struct event *send, int64_t extra_ns)
+{
+	const struct link *link = f->router.link;
+	bool drops = link_rule(link, send->src, send->dst).loss_million || link_is_cut(link, send->src, send->dst);
+	int64_t due_ns = latest_arrival(f, send->src, send->dst, send->text.n) + extra_ns;
+	return (struct wire){ .msg = send->msg, .sent_ns = f->now, .type = send->type, .dst = (int8_t)send->dst,
+		.due_ns = due_ns, .give_up_ns = due_ns + (drops ? GRACE_MS : LONG_GRACE_MS) * NS_PER_MS };
 }
 
 /* NULL when its sender has not spoken of it yet. */
@@ -198,17 +207,21 @@ static struct wire *find_wire(struct fabric *f, int64_t src, int64_t k)
 	return src >= 0 && src < nodes_of(f) ? wires_find(&f->node[src].wires, k) : NULL;
 }
 
-static enum drop presumed_reason(const struct fabric *f, int src, const struct wire *w)
+/* The links' rules were changed between these two times. */
+static void record_link_history(struct fabric *f, int64_t began_ns, int64_t ended_ns)
 {
-	if (link_is_cut(f->router.link, src, w->dst) || f->uncut_ns[src][w->dst] > w->sent_ns)
-		return DROP_CUT;
-	return link_rule(f->router.link, src, w->dst).loss_million ? DROP_LOSS : DROP_FULL;
+	for (int a = 0; a < nodes_of(f); a++)
+		for (int b = 0; b < nodes_of(f); b++) {
+			struct link_history *h = &f->history[a][b];
+			fault_window_set(&h->cut, link_is_cut(f->router.link, a, b), began_ns, ended_ns);
+			fault_window_set(&h->loss, link_rule(f->router.link, a, b).loss_million > 0, began_ns, ended_ns);
+		}
 }
 
 static void presume_lost(struct fabric *f, int src)
 {
 	for (const struct wire *w; (w = wires_overdue(&f->node[src].wires, f->now));)
-		push_wire(f, src, w, EVENT_DROP, (int)presumed_reason(f, src, w));
+		push_wire(f, src, w, EVENT_DROP, (int)wire_drop_reason(w, &f->history[src][w->dst]));
 }
 
 /* --- what agents say --- */
@@ -236,8 +249,7 @@ static void track_sends(struct fabric *f, int node, uint64_t k, size_t first)
 	for (size_t i = first; i < q->n; i++) {
 		const struct event *e = &q->ring[(q->head + i) & (q->cap - 1)];
 		if (e->kind == EVENT_SEND)
-			wires_add(wires, next++, (struct wire){ .msg = e->msg, .sent_ns = f->now, .type = e->type,
-				.dst = (int8_t)e->dst, .give_up_ns = latest_arrival(f, node, e->dst, e->text.n) + extra_ns });
+			wires_add(wires, next++, wire_of(f, e, extra_ns));
 		else if (e->kind == EVENT_DROP && next > k)
 			wires_find(wires, (int64_t)next - 1)->settled = true;
 	}
@@ -692,6 +704,7 @@ static struct fabric *docker_fabric_open(const struct cluster *c, struct err *e)
 	struct fabric *f = xcalloc(1, sizeof *f);
 	f->cluster = *c;
 	router_init(&f->router, &f->cluster, false, true);
+	record_link_history(f, 0, 0);
 	f->router.remote = true;
 	f->began = clock_ns();
 	if (pods_open(&f->pods, &f->cluster, e) != 0) {
@@ -966,16 +979,6 @@ static int start_nodes(struct fabric *f, lane_set nodes, struct err *e)
 	return 0;
 }
 
-static void remember_cuts(struct fabric *f)
-{
-	for (int a = 0; a < nodes_of(f); a++)
-		for (int b = 0; b < nodes_of(f); b++)
-			if (link_is_cut(f->router.link, a, b))
-				f->uncut_ns[a][b] = INT64_MAX;
-			else if (f->uncut_ns[a][b] == INT64_MAX)
-				f->uncut_ns[a][b] = f->now;
-}
-
 static int link_fault_everywhere(struct fabric *f, const struct fault *fault, struct err *e)
 {
 	unsigned own = shaping_agent_kinds(&f->shaping);
@@ -983,7 +986,6 @@ static int link_fault_everywhere(struct fabric *f, const struct fault *fault, st
 		return err_set(e, "the \"%s\" fault is unavailable for raw sockets on this kernel (see `dlab doctor`)",
 			fault_kind_name(fault->kind));
 	link_fault(f->router.link, f->now, fault);
-	remember_cuts(f);
 	for (int i = 0; i < nodes_of(f); i++) {
 		if (fault->kind == FAULT_LATE)
 			wires_wait(&f->node[i].wires, fault->mean_ns);
@@ -992,7 +994,9 @@ static int link_fault_everywhere(struct fabric *f, const struct fault *fault, st
 		if (fault->kind == FAULT_HEAL && !of_sockets(f))
 			base_to_agent(f, i);
 	}
-	return shape_all(f, e);
+	int rc = shape_all(f, e);
+	record_link_history(f, f->now, real_now(f)); /* the old rules drop messages until the tools have run */
+	return rc;
 }
 
 static void clock_fault(struct fabric *f, const struct fault *fault)

@@ -164,11 +164,40 @@ static void test_what_is_overdue_is_told_once(void **state)
 	wires_done(&s);
 }
 
+static enum drop reason(const struct link_history *link, int64_t sent_ns)
+{
+	return wire_drop_reason(&(struct wire){ .sent_ns = sent_ns, .due_ns = sent_ns + 5 }, link);
+}
+
+static void test_a_drop_is_explained_by_the_fault_of_its_time(void **state)
+{
+	struct link_history link = { 0 };
+	(void)state;
+	assert_int_equal(reason(&link, 50), DROP_FULL);
+	fault_window_set(&link.loss, true, 100, 120);
+	assert_int_equal(reason(&link, 150), DROP_LOSS);
+	fault_window_set(&link.loss, false, 200, 220);
+	fault_window_set(&link.loss, false, 400, 420); /* a change of another fault */
+	assert_int_equal(reason(&link, 199), DROP_LOSS);
+	assert_int_equal(reason(&link, 210), DROP_LOSS); /* the kernel still had the rule */
+	assert_int_equal(reason(&link, 230), DROP_FULL);
+	fault_window_set(&link.cut, true, 225, 240);
+	assert_int_equal(reason(&link, 199), DROP_LOSS); /* it was due before the partition */
+	assert_int_equal(reason(&link, 230), DROP_CUT);
+	fault_window_set(&link.loss, true, 500, 520);
+	fault_window_set(&link.cut, true, 500, 520);
+	assert_int_equal(reason(&link, 450), DROP_CUT);
+	fault_window_set(&link.cut, false, 600, 620);
+	assert_int_equal(reason(&link, 610), DROP_CUT);
+	assert_int_equal(reason(&link, 630), DROP_LOSS);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_lines_come_out_of_frames), cmocka_unit_test(test_what_is_not_taken_waits),
 		cmocka_unit_test(test_what_was_said_comes_in_its_order), cmocka_unit_test(test_what_is_overdue_is_told_once),
+		cmocka_unit_test(test_a_drop_is_explained_by_the_fault_of_its_time),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
