@@ -284,30 +284,57 @@ void router_log(struct router *r, int64_t now, int node, struct slice line)
 	router_say(r, now, EVENT_LOG, node, 0, line);
 }
 
-static bool dlab_timer(struct router *r, int64_t now, int node, const struct envelope *e)
+/* The event's text is the reason, and then what the node wrote. */
+static void PRINTF_LIKE(5, 6) refuse_dlab_message(struct router *r, int64_t now, int node, struct slice written,
+	const char *reason, ...)
 {
-	if (!e->name.s || e->after_ms == AFTER_NONE || e->after_ms > TIMER_MS_MAX)
-		return false;
+	struct buf text = BUF_EMPTY;
+	va_list ap;
+	va_start(ap, reason);
+	buf_vprintf(&text, reason, ap);
+	va_end(ap);
+	buf_str(&text, ": ");
+	buf_slice(&text, written);
+	router_bad(r, now, node, BAD_BAD_DLAB, buf_as_slice(&text));
+	buf_done(&text);
+}
+
+/* False if the node has too many timers. */
+static bool set_timer(struct router *r, int64_t now, int node, const struct envelope *e)
+{
+	struct route_node *n = &r->node[node];
 	int64_t after = e->after_ms == AFTER_NULL ? -1 : e->after_ms;
-	int64_t delay_ns = after < 0 ? -1 : node_clock_delay(&r->node[node].clock, after * NS_PER_MS);
+	int64_t delay_ns = after < 0 ? -1 : node_clock_delay(&n->clock, after * NS_PER_MS);
 	if (r->remote ? r->timer_refused : !link_timer(r->link, now, node, e->name, delay_ns))
 		return false;
 	router_say(r, now, EVENT_ARM, node, after, e->name);
+	if (e->name.n > NAME_MAX_BYTES && !n->long_timer_seen) {
+		n->long_timer_seen = true;
+		lint(r, now, node, arena_printf(r->cluster->arena, "set a timer whose name exceeds the limit of %d bytes; "
+			"such names are truncated", NAME_MAX_BYTES));
+	}
 	return true;
+}
+
+static void dlab_timer(struct router *r, int64_t now, int node, const struct envelope *e, struct slice line)
+{
+	if (!e->name.s)
+		refuse_dlab_message(r, now, node, line, "a timer's \"name\" must be a string");
+	else if (e->after_ms == AFTER_NONE)
+		refuse_dlab_message(r, now, node, line, "\"after_ms\" must be a number from 0, or null");
+	else if (e->after_ms > TIMER_MS_MAX)
+		refuse_dlab_message(r, now, node, line, "\"after_ms\" exceeds the limit of %d (one day)", TIMER_MS_MAX);
+	else if (!set_timer(r, now, node, e))
+		refuse_dlab_message(r, now, node, line, "the limit is %d pending timers per node", TIMERS_MAX);
 }
 
 static void dlab_show(struct router *r, int64_t now, int node, struct slice body)
 {
 	const char *wrong = show_wrong(body);
-	if (!wrong) {
+	if (wrong)
+		refuse_dlab_message(r, now, node, body, "%s", wrong);
+	else
 		router_say(r, now, EVENT_SHOW, node, 0, body);
-		return;
-	}
-	struct buf text = BUF_EMPTY;
-	buf_printf(&text, "%s: ", wrong);
-	buf_slice(&text, body);
-	router_bad(r, now, node, BAD_BAD_DLAB, buf_as_slice(&text));
-	buf_done(&text);
 }
 
 /* A message to "dlab". Returns true for done. */
@@ -328,8 +355,10 @@ static bool dlab_line(struct router *r, int64_t now, int node, const struct enve
 		router_say(r, now, EVENT_APPLY, node, 0, e->body);
 	else if (slice_is(e->type, "show"))
 		dlab_show(r, now, node, e->body);
-	else if (!slice_is(e->type, "timer") || !dlab_timer(r, now, node, e))
-		router_bad(r, now, node, BAD_BAD_DLAB, line);
+	else if (slice_is(e->type, "timer"))
+		dlab_timer(r, now, node, e, line);
+	else
+		refuse_dlab_message(r, now, node, line, "\"type\" must be done, timer, state, apply or show");
 	return false;
 }
 

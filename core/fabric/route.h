@@ -30,6 +30,7 @@ struct route_node {
 	int logs;                /* LOG events of this incarnation */
 	uint64_t log_bytes;      /* of their texts */
 	bool no_src_seen;        /* that lint was given */
+	bool long_timer_seen;    /* likewise */
 	bool asked_service;      /* of this incarnation: an answer may come before it has answered init */
 	int64_t init_sent_ns;
 	struct node_clock clock; /* survives restarts */

@@ -586,6 +586,41 @@ static void test_reports(void **state)
 	close_world(w);
 }
 
+static void expect_refusal(struct world *w, const char *steps, const char *reason)
+{
+	post_do(w, 0, steps);
+	const struct event *bad = expect(w, (struct want){ EVENT_BAD, 0, 0, NULL }, LONG);
+	assert_int_equal(bad->why, BAD_BAD_DLAB);
+	assert_true(bad->text.n > strlen(reason));
+	assert_memory_equal(bad->text.s, reason, strlen(reason));
+}
+
+static void test_a_refused_timer_names_the_limit(void **state)
+{
+	enum { BATCH = 256 };
+	struct world *w = open_world(fabric(state), 1, NULL, NULL);
+	start_all(w);
+	for (int i = 0; i < TIMERS_MAX; i += BATCH) {
+		struct buf steps = BUF_EMPTY;
+		for (int k = 0; k < BATCH; k++)
+			buf_printf(&steps, "%s" TIMER("t%d", "3600000"), k ? "," : "", i + k);
+		tell(w, 0, buf_cstr(&steps));
+		buf_done(&steps);
+	}
+	assert_int_equal(count(w, (struct want){ EVENT_BAD, 0, 0, NULL }), 0);
+	expect_refusal(w, TIMER("one more", "1"), "the limit is 1024 pending timers");
+	expect_refusal(w, TIMER("t0", "86400001"), "\"after_ms\" exceeds the limit of 86400000");
+	expect_refusal(w, TIMER("t0", "-1"), "\"after_ms\" must be a number");
+	expect_refusal(w, "[\"send\",\"dlab\",{\"type\":\"timer\",\"name\":7,\"after_ms\":1}]",
+		"a timer's \"name\" must be");
+	expect_refusal(w, "[\"send\",\"dlab\",{\"type\":\"alarm\"}]", "\"type\" must be");
+	post_do(w, 0, TIMER("t0", "null") ","
+		TIMER("a name of more than sixty-four bytes, which is the limit for timer names", "1"));
+	expect(w, (struct want){ EVENT_LINT, 0, 0, "limit of 64 bytes" }, LONG);
+	expect(w, (struct want){ EVENT_TIMER, 0, 0, "a name of more" }, LONG);
+	close_world(w);
+}
+
 /* --- what links do, measured --- */
 
 /* How long each message of a kind took, ns; -1 for one that did not arrive. Returns how many were sent. */
@@ -671,6 +706,23 @@ static void test_loss_is_as_asked(void **state)
 	assert_in_range(lost, 120 - 46, 120 + 46); /* 5 deviations of sqrt(400 * 0.3 * 0.7): true in all runs but one in a
 	                                            * million; with 3, one in 370 fails where no seed decides (docker) */
 	assert_int_equal(count(w, (struct want){ EVENT_DROP, 0, 1, "burst" }), lost);
+	close_world(w);
+}
+
+/* On docker, a drop is noticed only after the fault has ended. */
+static void test_drops_before_a_heal_are_lost(void **state)
+{
+	enum { SENT = 20 };
+	struct world *w = open_world(fabric(state), 2, NULL, NULL);
+	start_all(w);
+	fault(w, (struct fault){ .kind = FAULT_LOSS, .from = 1, .to = 2, .p_million = 1000000 });
+	tell(w, 0, "[\"burst\",\"n2\",20,0.0005]");
+	fault(w, (struct fault){ .kind = FAULT_HEAL });
+	settle(w, 0, 1, "burst", SENT);
+	assert_true(count(w, (struct want){ EVENT_DROP, 0, 1, "burst" }) > 0);
+	for (uint64_t s = 1; s <= trace_count(w->trace); s++)
+		if (trace_at(w->trace, s)->kind == EVENT_DROP)
+			assert_int_equal(trace_at(w->trace, s)->why, DROP_LOSS);
 	close_world(w);
 }
 
@@ -844,7 +896,7 @@ static void test_disk_faults_need_disks(void **state)
 	X(test_reports) X(test_latency_is_one_way) X(test_loss_is_as_asked) X(test_some_are_doubled) \
 	X(test_some_are_overtaken) X(test_a_rate_makes_a_queue) X(test_heal_takes_effect_at_once) \
 	X(test_what_is_under_way_at_the_end_is_told) X(test_late_comes_at_once) X(test_clock_faults) \
-	X(test_disk_faults_need_disks)
+	X(test_disk_faults_need_disks) X(test_a_refused_timer_names_the_limit) X(test_drops_before_a_heal_are_lost)
 
 int main(int argc, char **argv)
 {
