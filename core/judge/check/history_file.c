@@ -1,25 +1,21 @@
-/* history_file.c - events from JSON, EDN and text logs. */
+/* history_file.c - pairs each invocation with its completion. */
 #include "history_file.h"
 
-#include <ctype.h>
+#include <math.h>
+#include <stdlib.h>
 
+#include "history_events.h"
 #include "pair_index.h"
 #include "text.h"
 
-enum field { PROCESS, TYPE, F, VALUE, KEY, FIELDS };
-enum { TYPE_INVOKE = OUTCOME_INFO + 1, TYPE_UNKNOWN };
-
-static const char *const field_names[FIELDS] = { "process", "type", "f", "value", "key" };
-
 struct reader {
 	struct history_file *h;
-	struct edn_reader in;
-	int64_t field[FIELDS]; /* the interned field names */
-	const char *counted;   /* `line` is the line of this position */
-	uint32_t line, events;
+	uint32_t events;       /* of clients */
+	int64_t position;      /* of the current event among all, from 0 */
+	double latest_time;
 	struct pair_index clients;
 	size_t *pending;       /* by client: 1 + the index of its open operation, or 0 */
-	size_t pending_cap, op_cap;
+	size_t pending_cap, op_cap, fault_cap;
 };
 
 const char *history_file_show(const struct history_file *h, int64_t value)
@@ -47,15 +43,6 @@ bool history_file_is_txn(const struct history_file *h, int64_t value)
 
 /* --- pairing events --- */
 
-static int type_of(struct slice name)
-{
-	static const char *const names[] = { "ok", "fail", "info", "invoke" };
-	int type = 0;
-	while (type < TYPE_UNKNOWN && !slice_is(name, names[type]))
-		type++;
-	return type;
-}
-
 static uint32_t client_of(struct reader *x, int64_t process)
 {
 	struct history_file *h = x->h;
@@ -67,188 +54,116 @@ static uint32_t client_of(struct reader *x, int64_t process)
 	return client;
 }
 
-static int invoke(struct reader *x, const int64_t *event, uint32_t client, uint32_t call)
+static int64_t index_of(const struct reader *x, const struct history_event *event)
+{
+	return edn_kind(&x->h->values, event->field[FIELD_INDEX]) == EDN_INT ? event->field[FIELD_INDEX] : x->position;
+}
+
+static int invoke(struct reader *x, const struct history_event *event, uint32_t client, uint32_t call, struct err *e)
 {
 	struct history_file *h = x->h;
+	const int64_t *field = event->field;
 	if (x->pending[client])
-		return err_set(x->in.err, "line %u: process %s invokes an operation before completing the one on line %u",
-			x->line, history_file_show(h, event[PROCESS]), h->op[x->pending[client] - 1].call_line);
+		return err_set(e, "line %u: process %s invokes an operation before completing the one on line %u", event->line,
+			history_file_show(h, field[FIELD_PROCESS]), h->op[x->pending[client] - 1].call_line);
 	if (h->n == HISTORY_OPS_MAX)
-		return err_set(x->in.err, "line %u: exceeded the limit of %d operations", x->line, HISTORY_OPS_MAX);
+		return err_set(e, "line %u: exceeded the limit of %d operations", event->line, HISTORY_OPS_MAX);
 	h->op = arena_room(h->values.arena, h->op, h->n, &x->op_cap, sizeof *h->op);
-	h->op[h->n++] = (struct recorded_op){ .process = event[PROCESS], .f = event[F], .key = event[KEY],
-		.input = event[VALUE], .output = EDN_NIL, .call = call, .call_line = x->line, .client = (int)client,
-		.outcome = OUTCOME_INFO };
+	h->op[h->n++] = (struct recorded_op){ .process = field[FIELD_PROCESS],
+		.f = history_plain_name(&h->values, field[FIELD_F]), .key = field[FIELD_KEY], .input = field[FIELD_VALUE],
+		.output = EDN_NIL, .call = call, .call_line = event->line, .client = (int)client, .outcome = OUTCOME_INFO,
+		.call_index = index_of(x, event), .call_time = field[FIELD_TIME], .ret_time = EDN_NIL, .error = EDN_NIL,
+		.node = field[FIELD_NODE], .final = slice_is(edn_text(&h->values, field[FIELD_FINAL]), "true") };
 	x->pending[client] = h->n;
 	return 0;
 }
 
-static int complete(struct reader *x, const int64_t *event, uint32_t client, enum outcome outcome)
+static int complete(struct reader *x, const struct history_event *event, uint32_t client, enum outcome outcome,
+	struct err *e)
 {
+	const int64_t *field = event->field;
 	if (!x->pending[client] && outcome == OUTCOME_INFO)
 		return 0; /* Jepsen also uses info for remarks */
 	if (!x->pending[client])
-		return err_set(x->in.err, "line %u: process %s completes an operation that it did not invoke", x->line,
-			history_file_show(x->h, event[PROCESS]));
+		return err_set(e, "line %u: process %s completes an operation that it did not invoke", event->line,
+			history_file_show(x->h, field[FIELD_PROCESS]));
 	struct recorded_op *op = &x->h->op[x->pending[client] - 1];
 	op->outcome = outcome;
-	op->output = outcome == OUTCOME_OK ? event[VALUE] : EDN_NIL;
-	op->key = op->key == EDN_NIL ? event[KEY] : op->key;
+	op->output = outcome == OUTCOME_OK ? field[FIELD_VALUE] : EDN_NIL;
+	op->has_output = event->has_value;
+	op->key = op->key == EDN_NIL ? field[FIELD_KEY] : op->key;
+	op->node = field[FIELD_NODE] == EDN_NIL ? op->node : field[FIELD_NODE];
+	op->error = field[FIELD_ERROR];
 	op->ret = x->events;
-	op->ret_line = x->line;
+	op->ret_line = event->line;
+	op->ret_index = index_of(x, event);
+	op->ret_time = field[FIELD_TIME];
 	x->h->failed += outcome == OUTCOME_FAIL;
 	x->pending[client] = 0;
 	return 0;
 }
 
-static int add_event(struct reader *x, const int64_t *event)
+static void add_fault(struct reader *x, const struct history_event *event)
 {
 	struct history_file *h = x->h;
-	int type = type_of(edn_text(&h->values, event[TYPE]));
-	bool txn = history_file_is_txn(h, event[VALUE]);
-	if (slice_is(edn_text(&h->values, event[PROCESS]), "nemesis"))
+	h->fault = arena_room(h->values.arena, h->fault, h->faults, &x->fault_cap, sizeof *h->fault);
+	h->fault[h->faults++] = (struct recorded_fault){ .f = event->field[FIELD_F], .value = event->field[FIELD_VALUE],
+		.after = x->events, .line = event->line };
+}
+
+/* Logs of several clients that were concatenated, not merged, look like a history without concurrency. */
+static void watch_time(struct reader *x, const struct history_event *event)
+{
+	struct history_file *h = x->h;
+	int64_t time = event->field[FIELD_TIME];
+	enum edn_kind kind = edn_kind(&h->values, time);
+	if (kind != EDN_INT && kind != EDN_LITERAL)
+		return;
+	double now = kind == EDN_INT ? (double)time : strtod(edn_text(&h->values, time).s, NULL);
+	if (now < x->latest_time && !h->unsorted_line)
+		h->unsorted_line = event->line;
+	x->latest_time = now;
+}
+
+static struct slice name_in(struct history_file *h, const struct history_event *event, enum history_field field)
+{
+	return edn_text(&h->values, history_plain_name(&h->values, event->field[field]));
+}
+
+static int add_event(void *reader, const struct history_event *event, struct err *e)
+{
+	struct reader *x = reader;
+	struct history_file *h = x->h;
+	int type = history_event_type(name_in(h, event, FIELD_TYPE));
+	bool txn = history_file_is_txn(h, event->field[FIELD_VALUE]);
+	x->position++;
+	if (slice_is(name_in(h, event, FIELD_PROCESS), "nemesis")) {
+		add_fault(x, event);
 		return 0;
-	if (event[PROCESS] == EDN_NIL && !txn)
-		return err_set(x->in.err, "line %u: an event needs the fields \"process\", \"type\", \"f\" and \"value\"",
-			x->line);
-	if (type == TYPE_UNKNOWN)
-		return history_file_error(h, x->line, "the type invoke, ok, fail or info", event[TYPE], x->in.err);
-	uint32_t client = client_of(x, event[PROCESS]);
+	}
+	if (event->field[FIELD_PROCESS] == EDN_NIL && !txn)
+		return err_set(e, "line %u: an event needs the fields \"process\", \"type\", \"f\" and \"value\"", event->line);
+	if (type == HISTORY_UNKNOWN_TYPE)
+		return history_file_error(h, event->line, "the type invoke, ok, fail or info", event->field[FIELD_TYPE], e);
+	uint32_t client = client_of(x, event->field[FIELD_PROCESS]);
+	h->has_values |= event->has_value;
+	watch_time(x, event);
 	x->events++;
-	if (type == TYPE_INVOKE)
-		return invoke(x, event, client, x->events);
+	if (type == HISTORY_INVOKE)
+		return invoke(x, event, client, x->events, e);
 	/* Elle accepts a transaction without an invocation. It may have started at any earlier time. */
-	if (txn && !x->pending[client] && invoke(x, event, client, 0) != 0)
+	if (txn && !x->pending[client] && invoke(x, event, client, 0, e) != 0)
 		return -1;
-	return complete(x, event, client, (enum outcome)type);
-}
-
-static void count_lines(struct reader *x)
-{
-	for (const char *c = x->counted; c < x->in.at; c++)
-		x->line += *c == '\n' || (*c == '\r' && c + 1 < x->in.end && c[1] != '\n');
-	x->counted = x->in.at;
-}
-
-/* --- JSON and EDN --- */
-
-/* Events may be wrapped in a list, which a killed test leaves unclosed. */
-static int skip_to_event(struct edn_reader *in)
-{
-	for (; edn_skip(in) == 0; in->at++)
-		if (in->at == in->end || !*in->at || !strchr("[]()", *in->at))
-			return 0;
-	return -1;
-}
-
-static int read_map(struct reader *x, int64_t *event)
-{
-	struct edn_items fields;
-	if (*x->in.at != '{')
-		return err_set(x->in.err, "expected an event, which starts with \"{\"");
-	if (edn_read_fields(&x->in, &fields) != 0)
-		return -1;
-	for (size_t i = 0; i < fields.n; i += 2) {
-		x->h->has_values |= fields.at[i] == x->field[VALUE];
-		for (int k = 0; k < FIELDS; k++)
-			if (fields.at[i] == x->field[k])
-				event[k] = fields.at[i + 1];
-	}
-	return 0;
-}
-
-static int read_maps(struct reader *x)
-{
-	for (;;) {
-		int64_t event[FIELDS] = { EDN_NIL, EDN_NIL, EDN_NIL, EDN_NIL, EDN_NIL };
-		int rc = skip_to_event(&x->in);
-		count_lines(x);
-		if (rc == 0 && x->in.at == x->in.end)
-			return 0;
-		if (rc != 0 || read_map(x, event) != 0)
-			return err_wrap(x->in.err, "line %u", x->line);
-		if (add_event(x, event) != 0)
-			return -1;
-	}
-}
-
-/* --- text logs: [logger's prefix] PROCESS :TYPE :F VALUE [error] --- */
-
-static struct slice next_column(struct edn_reader *in)
-{
-	while (in->at < in->end && isspace((unsigned char)*in->at))
-		in->at++;
-	const char *from = in->at;
-	while (in->at < in->end && !isspace((unsigned char)*in->at))
-		in->at++;
-	return (struct slice){ from, (size_t)(in->at - from) };
-}
-
-/* Where the line's process column starts, or NULL. A number before the first keyword marks an event even if its type
- * is misspelled, provided that it starts the line: such a line must be reported, not skipped. */
-static const char *find_event(struct edn_reader line)
-{
-	const char *start = line.at;
-	struct slice process = next_column(&line), type = next_column(&line);
-	int64_t number;
-	while (type.n && *type.s != ':') {
-		process = type;
-		type = next_column(&line);
-	}
-	if (!type.n || (!isalnum((unsigned char)*process.s) && *process.s != '"'))
-		return NULL;
-	bool known = type_of((struct slice){ type.s + 1, type.n - 1 }) != TYPE_UNKNOWN;
-	return known || (process.s == start && slice_int(process, &number)) ? process.s : NULL;
-}
-
-static int read_columns(struct reader *x, struct edn_reader line)
-{
-	int64_t event[FIELDS] = { EDN_NIL, EDN_NIL, EDN_NIL, EDN_NIL, EDN_NIL };
-	const char *start = find_event(line);
-	if (!start) {
-		x->h->skipped_lines += !memmem(line.at, (size_t)(line.end - line.at), ":nemesis", strlen(":nemesis"));
-		return 0;
-	}
-	line.at = start;
-	x->h->has_values = true;
-	for (int k = PROCESS; k <= VALUE; k++)
-		if (edn_read(&line, &event[k]) != 0)
-			return err_wrap(line.err, "line %u, column \"%s\"", x->line, field_names[k]);
-	return add_event(x, event);
-}
-
-static int read_log(struct reader *x)
-{
-	while (edn_skip(&x->in) == 0) {
-		if (x->in.at == x->in.end)
-			return x->h->n ? 0 : err_set(x->in.err, "no events found: expected JSON objects, EDN maps, or lines "
-				"such as \"0 :invoke :read nil\"");
-		struct edn_reader line = x->in;
-		count_lines(x);
-		while (x->in.at < x->in.end && *x->in.at != '\n' && *x->in.at != '\r')
-			x->in.at++;
-		line.end = x->in.at;
-		if (read_columns(x, line) != 0)
-			return -1;
-	}
-	return err_wrap(x->in.err, "after line %u", x->line);
+	return complete(x, event, client, (enum outcome)type, e);
 }
 
 int history_file_read(struct arena *a, struct slice text, struct history_file *h, struct err *e)
 {
+	struct reader x = { .h = h, .position = -1, .latest_time = -INFINITY, .clients = { .arena = a } };
 	*h = (struct history_file){ .values = { .arena = a } };
 	if (text.n == 0)
 		return 0;
 	if (memchr(text.s, 0, text.n < 16 ? text.n : 16))
 		return err_set(e, "the file is UTF-16, compressed or binary: convert it to UTF-8 text");
-	struct edn_reader peek = { .table = &h->values, .at = text.s, .end = text.s + text.n, .err = e };
-	struct reader x = { .h = h, .in = peek, .counted = text.s, .line = 1, .clients = { .arena = a } };
-	for (int k = 0; k < FIELDS; k++)
-		x.field[k] = edn_intern(&h->values, EDN_STRING, slice_of(field_names[k]));
-	if (skip_to_event(&peek) == 0 && peek.at < peek.end) {
-		if (*peek.at++ != '{')
-			return read_log(&x);
-		x.in.json = edn_skip(&peek) == 0 && peek.at < peek.end && *peek.at == '"';
-	}
-	return read_maps(&x);
+	return history_events_read(h, text, add_event, &x, e);
 }

@@ -16,13 +16,29 @@ struct recorded_op {
 	uint32_t call_line, ret_line;
 	int client;                             /* the process, numbered from 0 */
 	enum outcome outcome;
+	bool final;                             /* marked as invoked after the system had time to converge */
+	bool has_output;                        /* its completion has a "value" field, even if it is nil */
+	/* For reports only. An index is the event's "index" field, or else its position among all events, from 0. */
+	int64_t call_index, ret_index;
+	int64_t call_time, ret_time, node, error; /* interned values; EDN_NIL if absent */
+};
+
+/* An event of the process `nemesis`. */
+struct recorded_fault {
+	int64_t f, value;
+	uint32_t after; /* the number of the last client event before it */
+	uint32_t line;
 };
 
 struct history_file {
 	struct edn_table values;
 	struct recorded_op *op; /* in invocation order */
 	size_t n, clients, failed;
-	size_t skipped_lines;   /* lines of a text log that are not events */
+	struct recorded_fault *fault;
+	size_t faults;
+	size_t skipped_lines;   /* lines that are not events */
+	uint32_t first_skipped_line;
+	uint32_t unsorted_line; /* the first event whose "time" is less than the one before it, or 0 */
 	bool has_values;        /* some event has a "value" field, even if it is nil */
 };
 
