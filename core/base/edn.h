@@ -40,6 +40,8 @@ struct slice edn_text(const struct edn_table *, int64_t value);
 int64_t edn_intern(struct edn_table *, enum edn_kind, struct slice bytes);
 /* Appends the value for display; long collections are abbreviated. The text is not yet safe for a terminal. */
 void edn_print(struct buf *, const struct edn_table *, int64_t value);
+/* Appends the whole value as JSON. A set becomes an array, and a map's key or a number such as ##Inf a string. */
+void edn_print_json(struct buf *, const struct edn_table *, int64_t value);
 /* A qsort comparator for values, or for records that start with one. */
 int edn_compare(const void *, const void *);
 

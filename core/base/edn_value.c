@@ -107,3 +107,41 @@ void edn_print(struct buf *b, const struct edn_table *t, int64_t value)
 	else
 		buf_slice(b, edn_text(t, value));
 }
+
+static void print_json_key(struct buf *b, const struct edn_table *t, int64_t key)
+{
+	struct buf text = BUF_EMPTY;
+	if (edn_kind(t, key) == EDN_STRING)
+		buf_slice(&text, edn_text(t, key));
+	else
+		edn_print(&text, t, key);
+	buf_json_string(b, buf_as_slice(&text));
+	buf_char(b, ':');
+	buf_done(&text);
+}
+
+static void print_json_items(struct buf *b, const struct edn_table *t, bool map, struct edn_items items)
+{
+	buf_char(b, map ? '{' : '[');
+	for (size_t i = 0; i < items.n; i++) {
+		buf_str(b, i ? "," : "");
+		if (map)
+			print_json_key(b, t, items.at[i++]);
+		edn_print_json(b, t, items.at[i]);
+	}
+	buf_char(b, map ? '}' : ']');
+}
+
+void edn_print_json(struct buf *b, const struct edn_table *t, int64_t value)
+{
+	enum edn_kind kind = edn_kind(t, value);
+	struct slice text = edn_text(t, value);
+	if (kind == EDN_NULL)
+		buf_str(b, "null");
+	else if (kind >= EDN_LIST)
+		print_json_items(b, t, kind == EDN_MAP, edn_items(t, value));
+	else if (kind == EDN_STRING || strpbrk(text.s, "#NI"))
+		buf_json_string(b, text);
+	else
+		edn_print(b, t, value);
+}

@@ -221,6 +221,18 @@ void export_add_xml(struct buf *b, struct slice s)
 	}
 }
 
+void export_add_script_json(struct buf *b, struct slice json)
+{
+	struct buf safe = BUF_EMPTY;
+	text_add_json(&safe, json);
+	for (size_t i = 0; i < safe.n; i++)
+		if (safe.s[i] == '<')
+			buf_str(b, "\\u003c");
+		else
+			buf_char(b, safe.s[i]);
+	buf_done(&safe);
+}
+
 /* --- writing --- */
 
 void export_flush(struct export *x, size_t above)

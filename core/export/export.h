@@ -93,6 +93,8 @@ void export_say(struct export *, struct buf *, const struct event *, bool receiv
 void export_add_xml(struct buf *, struct slice);
 /* The same for a text of several lines, which keeps them; NULL is empty. */
 void export_add_text(struct buf *, const char *);
+/* JSON for the inside of a script element, which no string in it can end. */
+void export_add_script_json(struct buf *, struct slice json);
 /* What every page here begins with, up to the title's text. A script runs only if it bears the key; NULL: none does. */
 void export_html_head(struct buf *, const char *script_key);
 extern const char export_html_css[];  /* how it looks */

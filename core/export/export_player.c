@@ -52,14 +52,7 @@ struct player {
 
 static void put(struct player *w)
 {
-	struct buf safe = BUF_EMPTY;
-	text_add_json(&safe, buf_as_slice(&w->line));
-	for (size_t i = 0; i < safe.n; i++)
-		if (safe.s[i] == '<')
-			buf_str(&w->x->out, "\\u003c");
-		else
-			buf_char(&w->x->out, safe.s[i]);
-	buf_done(&safe);
+	export_add_script_json(&w->x->out, buf_as_slice(&w->line));
 	w->line.n = 0;
 	export_flush(w->x, 1 << 16);
 }

@@ -96,7 +96,7 @@ class Histories(unittest.TestCase):
                 self.check(prefix + history.replace("\n", "\r\n\r\n") + "; end", PASS, says="2 operations")
         self.check(edn + event(":nemesis", "info", "slow", "{:delay ##Inf}"), PASS)
         logged = "".join(f"INFO  jepsen.util - {line}\n" for line in ["starting", *log.splitlines()])
-        self.check(logged + ":nemesis\t:info\t:start\tnil\n", PASS, says="Skipped 1 log line")
+        self.check(logged + ":nemesis\t:info\t:start\tnil\n", PASS, says="Skipped line 1,")
         self.check(logged.replace(":read\t6", ":read\t7"), "✗✗✗✗✗", says="lines 4, 5")
 
     def test_all_failed(self):

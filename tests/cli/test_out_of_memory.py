@@ -17,7 +17,8 @@ STEP_MIB = 1 if os.environ.get("DLAB_SOAK") else 4
 def dlab(*words, mib=None):
     def limit():
         resource.setrlimit(resource.RLIMIT_AS, (mib << 20, mib << 20))
-    return subprocess.run([DLAB, *words], capture_output=True, text=True, preexec_fn=limit if mib else None, timeout=120)
+    return subprocess.run([DLAB, *words], capture_output=True, text=True, timeout=120,
+                          preexec_fn=limit if mib else None)
 
 
 # Below this, the libraries cannot be loaded. A sanitizer needs terabytes.

@@ -2,8 +2,10 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "check_result.h"
 #include "cmd.h"
 #include "consistency.h"
+#include "encoding.h"
 #include "files.h"
 #include "ops_file.h"
 #include "style.h"
@@ -17,6 +19,7 @@ enum { FILE_MAX = 256 << 20, SHOWN_MAX = 12 };
 struct options {
 	struct ops_options read;
 	const char *level; /* NULL: all */
+	bool json;
 };
 
 static int take_model(struct options *x, const char *name)
@@ -41,6 +44,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		x->level = value;
 	else if (strcmp(o->name, "initial") == 0)
 		x->read.initial = value;
+	else if (strcmp(o->name, "json") == 0)
+		x->json = true;
 	else
 		x->read.ignore_nil_reads = true;
 	return 0;
@@ -93,52 +98,57 @@ static bool same_evidence(const struct consistency_report *a, const struct consi
 		memcmp(a->op, b->op, a->n * sizeof *a->op) == 0;
 }
 
-static void print_levels(const struct ops_file *f, int only, const struct consistency_report *r)
+static void print_levels(const struct check_result *result)
 {
 	struct style s = style_of(stdout);
-	const struct consistency *c = f->object->levels;
-	for (int i = 0; c[i].name; i++) {
-		if (only != CONSISTENCY_ALL && i != only)
-			continue;
-		bool pass = r[i].verdict == LIN_PASS, fail = r[i].verdict == LIN_FAIL;
-		printf("  %s%s%s %s%-*s%s  %s\n", pass ? s.green : fail ? s.red : s.yellow,
-			pass ? s.pass : fail ? s.fail : s.unknown, s.off, s.bold, (int)strlen(c->name), c[i].name, s.off, c[i].means);
-		if (!pass && only == CONSISTENCY_ALL && i > 0 && same_evidence(&r[i], &r[i - 1]))
+	for (const struct check_level *l = result->level; l < result->level + result->levels; l++) {
+		bool pass = l->report->verdict == LIN_PASS, fail = l->report->verdict == LIN_FAIL;
+		printf("  %s%s%s %s%s%s  %s\n", pass ? s.green : fail ? s.red : s.yellow,
+			pass ? s.pass : fail ? s.fail : s.unknown, s.off, s.bold, l->name, s.off, l->means);
+		if (!pass && l > result->level && same_evidence(l->report, l[-1].report))
 			printf("      for the same reason\n");
 		else if (!pass)
-			print_evidence(f, &r[i]);
+			print_evidence(result->file, l->report);
 	}
 }
 
 static void print_summary(const char *path, const struct ops_file *f)
 {
 	const struct history_file *h = &f->history;
-	size_t n = h->n - h->failed;
+	const char *notes[CHECK_NOTES_MAX];
+	size_t n = h->n - h->failed, notes_n = check_notes(f, notes);
 	printf("%s: %zu operation%s by %zu client%s (%s)\n", path, n, n == 1 ? "" : "s", h->clients,
 		h->clients == 1 ? "" : "s", f->object->name);
-	if (n == 0)
-		printf("All operations failed, so there is nothing to check.\n");
-	else if (h->failed)
+	if (n && h->failed)
 		printf("Not counted: %zu that failed.\n", h->failed);
-	if (h->skipped_lines)
-		printf("Skipped %zu log line%s without an event.\n", h->skipped_lines, h->skipped_lines == 1 ? "" : "s");
-	if (f->note)
-		printf("%s\n", f->note);
+	for (size_t i = 0; i < notes_n; i++)
+		printf("%s\n", notes[i]);
 }
 
 /* Without a level the question is what holds, and every answer is a good one. */
 static int check(struct arena *a, const struct options *o, const char *path, const struct ops_file *f)
 {
+	const struct consistency *known = f->object->levels;
 	struct consistency_report reports[OPS_LEVELS_MAX];
+	struct check_level levels[OPS_LEVELS_MAX];
+	struct check_result result = { .path = path, .file = f, .level = levels };
+	bool as_text = !o->json;
 	int level = CONSISTENCY_ALL;
-	for (int i = 0; o->level && f->object->levels[i].name; i++)
-		if (strcmp(f->object->levels[i].name, o->level) == 0)
-			level = i;
-	if (o->level && level == CONSISTENCY_ALL)
+	for (int i = 0; known[i].name; i++) {
+		if (o->level && strcmp(known[i].name, o->level) != 0)
+			continue;
+		levels[result.levels++] = (struct check_level){ known[i].name, known[i].means, &reports[i] };
+		level = o->level ? i : CONSISTENCY_ALL;
+	}
+	if (result.levels == 0)
 		return unknown_level(f->object, o->level);
-	print_summary(path, f);
+	if (as_text)
+		print_summary(path, f);
 	f->object->judge(a, f, level, reports);
-	print_levels(f, level, reports);
+	if (as_text)
+		print_levels(&result);
+	if (o->json)
+		check_write_json(&result, stdout);
 	return level == CONSISTENCY_ALL || reports[level].verdict == LIN_PASS ? EXIT_PASSED : EXIT_FAILED;
 }
 
@@ -147,7 +157,11 @@ static int read_history(const char *path, struct buf *text, struct err *e)
 	struct stat st;
 	if (stat(path, &st) == 0 && st.st_size > FILE_MAX)
 		return err_set(e, "%s exceeds the size limit of %d MiB", path, FILE_MAX >> 20);
-	return file_read(path, FILE_MAX, text, e);
+	if (file_read(path, FILE_MAX, text, e) != 0)
+		return -1;
+	if (text->n >= 2 && (memcmp(text->s, "\xff\xfe", 2) == 0 || memcmp(text->s, "\xfe\xff", 2) == 0))
+		encoding_to_utf8(text); /* UTF-16, as Windows PowerShell redirects output */
+	return 0;
 }
 
 /* The guide of stage 3 has histories, which a learner names as they stand there, from wherever he is. Owned. */
@@ -176,7 +190,8 @@ static int run(int argc, char **argv)
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n != 1 || words.after)
-		return cmd_usage(&cmd_check, "expected one history file, or - for standard input");
+		return cmd_usage(&cmd_check, "expected one history file, or - for standard input%s",
+			o.json && words.n == 2 ? " (--json takes no file: it writes to stdout)" : "");
 	char *path = find_history(words.word[0]);
 	arena_init(&a);
 	if (read_history(path, &text, &e) != 0)
@@ -195,15 +210,17 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "model", .letter = 'm', .value = "MODEL",
-	  .help = "register, kv, append, list, set, counter, queue, lock, mutex, bank, kafka or txn (default: inferred)",
-	  .choices = "register kv append list set counter queue lock mutex bank kafka txn" },
+	  .help = "register, kv, append, list, set, counter, queue, lock, mutex, bank, kafka, txn, echo or unique-ids "
+		"(default: inferred)",
+	  .choices = "register kv append list set counter queue lock mutex bank kafka txn echo unique-ids" },
 	{ .name = "consistency", .letter = 'c', .value = "LEVEL",
 	  .help = "check only this level, such as linearizable, causal or serializable",
 	  .choices = "linearizable sequential causal session eventual strict-serializable serializable snapshot-isolation "
 		"read-committed read-uncommitted strong-session-serializable strong-snapshot-isolation "
-		"strong-session-snapshot-isolation repeatable-read constant-total non-negative complete consistent" },
+		"strong-session-snapshot-isolation repeatable-read constant-total non-negative complete consistent echoed unique" },
 	{ .name = "initial", .value = "VALUE", .help = "the initial value of a register or counter, or a bank's total" },
 	{ .name = "ignore-nil-reads", .help = "let a register read of nil match any value, as Knossos does" },
+	{ .name = "json", .help = "print the verdicts and their witnesses as JSON" },
 	{ 0 },
 };
 

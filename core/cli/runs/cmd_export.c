@@ -3,11 +3,10 @@
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
 #include "cmd.h"
 #include "export.h"
+#include "output_file.h"
 #include "runfile.h"
 
 extern const struct command cmd_export;
@@ -77,47 +76,6 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	return 0;
 }
 
-/* --- where it goes --- */
-
-/* A file is written beside its place and moved there when it is whole; a pipe or a device is written as it is. */
-struct target {
-	const char *path; /* borrowed; NULL: stdout */
-	char *part;       /* owned; NULL: written in place */
-	FILE *file;       /* owned unless stdout */
-};
-
-static int target_open(struct target *t, const char *path, struct err *e)
-{
-	struct stat st;
-	*t = (struct target){ path, NULL, stdout };
-	if (!path || strcmp(path, "-") == 0) {
-		t->path = NULL;
-		return 0;
-	}
-	bool in_place = stat(path, &st) == 0 && !S_ISREG(st.st_mode);
-	t->part = in_place ? NULL : xasprintf("%s.part", path);
-	t->file = fopen(t->part ? t->part : path, "w");
-	if (t->file)
-		return 0;
-	err_errno(e, "cannot write %s", path);
-	free(t->part);
-	return -1;
-}
-
-static int target_close(struct target *t, bool whole, struct err *e)
-{
-	if (!t->path)
-		return 0; /* main looks after stdout */
-	bool bad = ferror(t->file);
-	bad |= fclose(t->file) != 0;
-	if (whole && (bad || (t->part && rename(t->part, t->path) != 0)))
-		whole = err_errno(e, "cannot write %s", t->path) == 0;
-	if (!whole && t->part)
-		unlink(t->part);
-	free(t->part);
-	return whole ? 0 : -1;
-}
-
 /* --- putting it together --- */
 
 /* To stderr, so that it never stands in what is written. */
@@ -135,12 +93,12 @@ static void say_what_was_left(const struct options *o, uint64_t shown, uint64_t 
 
 static int export_file(const struct options *o, struct store_run *run, struct err *e)
 {
-	struct target t;
+	struct output_file t;
 	uint64_t shown = 0, left = 0;
-	if (target_open(&t, o->out, e) != 0)
+	if (output_file_open(&t, o->out, e) != 0)
 		return -1;
 	int rc = export_run(o->format, &o->ask, run, t.file, &shown, &left, e);
-	if (target_close(&t, rc == 0, e) != 0)
+	if (output_file_close(&t, rc == 0, e) != 0)
 		return rc ? rc : -1;
 	if (rc != 0)
 		return rc;

@@ -40,10 +40,19 @@ struct consistency_report consistency_verdict(struct arena *a, int verdict, cons
 	return r;
 }
 
+struct consistency_report consistency_violation(struct arena *a, const char *anomaly, const char *says,
+	const struct lin_op *first, const struct lin_op *second)
+{
+	struct consistency_report r = consistency_verdict(a, LIN_FAIL, says, first, second);
+	r.anomaly = anomaly;
+	return r;
+}
+
+/* A failure is one of the searches, unless the caller renames it. */
 static struct consistency_report report(struct arena *a, const struct consistency_case *c, int verdict,
 	const char *says, const size_t *op, size_t n)
 {
-	struct consistency_report r = { .verdict = verdict, .says = says };
+	struct consistency_report r = { .verdict = verdict, .says = says, .anomaly = "no-valid-order" };
 	for (size_t i = 0; i < n; i++)
 		consistency_cite(a, &r, c->op[op[i]].index);
 	return r;
@@ -126,7 +135,7 @@ static struct lin_report search_real_time(struct arena *a, const struct consiste
 static struct consistency_report first_violation(struct arena *a, const struct consistency_case *c,
 	const struct lin_op *stuck)
 {
-	struct consistency_report r = { .verdict = LIN_FAIL,
+	struct consistency_report r = { .verdict = LIN_FAIL, .anomaly = "no-valid-order",
 		.says = "no order explains the last operation below, shown after its neighbours:" };
 	uint64_t since = 0;
 	for (const struct lin_op *op = c->op; op < stuck; op++)
@@ -216,6 +225,7 @@ static struct consistency_report order_for_each(struct arena *a, const struct co
 	struct causal_report r = causal_check_briefly(&scratch, level, c->op, c->n,
 		overview ? CLOCK_ENTRIES_PER_WORK * overview_work(c) : UINT64_MAX, suspect);
 	struct consistency_report result = report(a, c, r.verdict, says[r.why], r.chain, r.n);
+	result.anomaly = r.why == CAUSAL_INVENTED ? "unwritten-value" : r.why == CAUSAL_EARLY ? "causal-cycle" : "stale-read";
 	arena_done(&scratch);
 	return result;
 }

@@ -28,6 +28,10 @@ struct consistency_case {
 	bool keyed; /* each key is an object of its own */
 };
 
+struct consistency_edge {
+	const char *kind, *says; /* "ww", "wr", "rw", "process" or "realtime"; the part of `detail` that explains it */
+};
+
 /* In the arena, or static. A zeroed report is a pass. */
 struct consistency_report {
 	int verdict;        /* enum lin_verdict */
@@ -35,7 +39,9 @@ struct consistency_report {
 	size_t *op;         /* the evidence: each operation's `index` */
 	size_t n, cap;
 	const char *detail; /* NULL, or lines that refer to the evidence as T1, T2, ... */
-	const char *anomaly; /* NULL, or the standard name of a transaction anomaly, such as "G-single-realtime" */
+	const char *anomaly; /* FAIL: its name for programs, such as "stale-read" or "G-single-realtime" */
+	struct consistency_edge *edge; /* if the first `edges` operations form a cycle: from each to the next */
+	size_t edges;
 };
 
 struct consistency {
@@ -53,6 +59,9 @@ struct consistency_report consistency_linearizable(struct arena *, const struct 
 /* A report with up to two operations as evidence; either may be NULL. */
 struct consistency_report consistency_verdict(struct arena *, int verdict, const char *says, const struct lin_op *,
 	const struct lin_op *);
+/* The same for a failure. */
+struct consistency_report consistency_violation(struct arena *, const char *anomaly, const char *says,
+	const struct lin_op *, const struct lin_op *);
 void consistency_cite(struct arena *, struct consistency_report *, size_t index);
 /* Calls `check` on the operations of each key. Returns the first failure, or else the first undecided report. */
 struct consistency_report consistency_by_key(struct arena *, const struct consistency_case *,

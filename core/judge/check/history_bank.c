@@ -53,10 +53,10 @@ static struct consistency_report check_total(struct arena *a, const struct ops_f
 	bool given = f->initial != EDN_NIL;
 	int64_t expected = given ? f->initial : add_up(&f->history.values, first->result).total;
 	if (b.missing)
-		return consistency_verdict(a, LIN_FAIL, "this read has a nil balance:", read, NULL);
+		return consistency_violation(a, "nil-balance", "this read has a nil balance:", read, NULL);
 	if (b.total == expected)
 		return (struct consistency_report){ .verdict = LIN_PASS };
-	return consistency_verdict(a, LIN_FAIL, arena_printf(a, "the last read below adds up to %lld, not %lld:",
+	return consistency_violation(a, "wrong-total", arena_printf(a, "the last read below adds up to %lld, not %lld:",
 		(long long)b.total, (long long)expected), given ? NULL : first, read);
 }
 
@@ -75,7 +75,7 @@ void bank_history_judge(struct arena *a, const struct ops_file *f, int level, st
 		if (r[CONSTANT_TOTAL].verdict == LIN_PASS)
 			r[CONSTANT_TOTAL] = check_total(a, f, &f->op[first[key] - 1], op);
 		if (r[NON_NEGATIVE].verdict == LIN_PASS && add_up(&f->history.values, op->result).negative)
-			r[NON_NEGATIVE] = consistency_verdict(a, LIN_FAIL, "this read has a negative balance:", op, NULL);
+			r[NON_NEGATIVE] = consistency_violation(a, "negative-balance", "this read has a negative balance:", op, NULL);
 	}
 	if (keys.n == 0)
 		r[CONSTANT_TOTAL] = r[NON_NEGATIVE] =

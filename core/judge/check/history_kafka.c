@@ -153,6 +153,7 @@ void kafka_history_judge(struct arena *a, const struct ops_file *f, int level, s
 	if (r.anomaly == KAFKA_VALID)
 		return;
 	out->verdict = unseen ? LIN_UNKNOWN : LIN_FAIL;
+	out->anomaly = kafka_anomaly_name(r.anomaly);
 	out->says = arena_printf(a, "%s: %s:", unseen ? "undecided, the history may end too early" :
 		kafka_anomaly_name(r.anomaly), kafka_explain(a, &r, show, &f->history));
 	if (r.other && r.other != r.op)

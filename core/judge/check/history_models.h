@@ -10,6 +10,12 @@ int append_prepare(struct arena *, struct ops_file *, struct err *);
 extern const struct consistency set_levels[];
 void set_history_judge(struct arena *, const struct ops_file *, int level, struct consistency_report *);
 
+void counter_history_judge(struct arena *, const struct ops_file *, int level, struct consistency_report *);
+
+extern const struct consistency echo_levels[], unique_id_levels[];
+void echo_history_judge(struct arena *, const struct ops_file *, int level, struct consistency_report *);
+void unique_id_history_judge(struct arena *, const struct ops_file *, int level, struct consistency_report *);
+
 extern const struct consistency bank_levels[];
 int bank_history_prepare(struct arena *, struct ops_file *, struct err *);
 void bank_history_judge(struct arena *, const struct ops_file *, int level, struct consistency_report *);

@@ -59,10 +59,10 @@ static size_t mark(struct set *s, const struct lin_op *read)
 	return distinct;
 }
 
-static struct consistency_report violation(struct arena *a, const struct set *s, const char *what, int64_t value,
-	const struct lin_op *first, const struct lin_op *second)
+static struct consistency_report violation(struct arena *a, const struct set *s, const char *anomaly, const char *what,
+	int64_t value, const struct lin_op *first, const struct lin_op *second)
 {
-	return consistency_verdict(a, LIN_FAIL, arena_printf(a, "%s %s:", what, history_file_show(s->history, value)),
+	return consistency_violation(a, anomaly, arena_printf(a, "%s %s:", what, history_file_show(s->history, value)),
 		first, second);
 }
 
@@ -88,7 +88,8 @@ static struct consistency_report collect_reads(struct arena *a, struct set *s, c
 		for (size_t i = 0; i < op->list_n; i++) {
 			const struct element *e = find(s, op->list[i]);
 			if (!e || e->add->call > op->ret)
-				return violation(a, s, "unexpected element: no client had added", op->list[i], op, NULL);
+				return violation(a, s, "unexpected-element", "unexpected element: no client had added", op->list[i], op,
+					NULL);
 		}
 		s->read[s->reads++] = (struct read){ (int64_t)mark(s, op), op };
 	}
@@ -108,8 +109,8 @@ static struct consistency_report check_lost(struct arena *a, const struct set *s
 			first = e;
 	if (!first)
 		return pass;
-	return violation(a, s, arena_printf(a, "%zu element%s lost; the final read lacks", lost, lost == 1 ? "" : "s"),
-		first->add->value, first->proof, last);
+	return violation(a, s, "lost-element", arena_printf(a, "%zu element%s lost; the final read lacks", lost,
+		lost == 1 ? "" : "s"), first->add->value, first->proof, last);
 }
 
 static struct consistency_report rank_elements(struct arena *a, struct set *s)
@@ -125,7 +126,7 @@ static struct consistency_report rank_elements(struct arena *a, struct set *s)
 			}
 		}
 		if (r > s->read && ranked != (size_t)r->size)
-			return consistency_verdict(a, LIN_FAIL, "each of these reads has an element that the other lacks:",
+			return consistency_violation(a, "incomparable-reads", "each of these reads has an element that the other lacks:",
 				r[-1].op, r->op);
 	}
 	return pass;
@@ -150,12 +151,13 @@ static struct consistency_report check_real_time(struct arena *a, struct set *s)
 			if (!absent || s->element[present - 1].proof->ret < absent->proof->ret)
 				absent = &s->element[present - 1];
 		if (absent && absent->proof->ret < r->op->call)
-			return violation(a, s, "stale read: the last read below lacks", absent->add->value, absent->proof, r->op);
+			return violation(a, s, "stale-read", "stale read: the last read below lacks", absent->add->value,
+				absent->proof, r->op);
 		for (size_t k = 0; absent && k < present; k++) {
 			if (absent->proof->ret > s->element[k].add->call)
 				continue;
-			struct consistency_report found = violation(a, s, "the last read below sees the later add, but lacks",
-				absent->add->value, absent->proof, s->element[k].add);
+			struct consistency_report found = violation(a, s, "reordered-adds",
+				"the last read below sees the later add, but lacks", absent->add->value, absent->proof, s->element[k].add);
 			consistency_cite(a, &found, r->op->index);
 			return found;
 		}

@@ -35,7 +35,9 @@ static const struct ops_verb
 	on_set[] = { { "read", LIN_READ, TAKES_NOTHING, TAKES_LIST, "reads" },
 		{ "add broadcast", LIN_APPEND, TAKES_VALUE, TAKES_NOTHING, "adds" }, { 0 } },
 	on_bank[] = { { "read", LIN_READ, TAKES_NOTHING, TAKES_VALUE, "reads" },
-		{ "transfer", LIN_WRITE, TAKES_VALUE, TAKES_NOTHING, "transfers" }, { 0 } };
+		{ "transfer", LIN_WRITE, TAKES_VALUE, TAKES_NOTHING, "transfers" }, { 0 } },
+	on_echo[] = { { "echo", LIN_READ, TAKES_VALUE, TAKES_VALUE, "gets the echo" }, { 0 } },
+	on_generator[] = { { "generate", LIN_READ, TAKES_NOTHING, TAKES_VALUE, "generates" }, { 0 } };
 
 static void judge_levels(struct arena *a, const struct ops_file *f, int level, struct consistency_report *reports)
 {
@@ -98,7 +100,7 @@ static int prepare_list(struct arena *a, struct ops_file *f, struct err *e)
 	return 0;
 }
 
-enum { REGISTER, KV, LIST, QUEUE, LOCK, COUNTER, MUTEX, APPEND, SET, BANK, KAFKA, TXN };
+enum { REGISTER, KV, LIST, QUEUE, LOCK, COUNTER, MUTEX, APPEND, SET, BANK, KAFKA, TXN, ECHO, UNIQUE_IDS };
 
 const struct ops_object ops_objects[] = {
 	[REGISTER] = { "register", "cas-register", &lin_cas_register, on_register, consistencies, prepare_register,
@@ -108,7 +110,7 @@ const struct ops_object ops_objects[] = {
 	[QUEUE] = { "queue", "fifo-queue", &lin_queue, on_queue, consistencies, NULL, judge_levels },
 	[LOCK] = { "lock", "", &lin_lock, on_lock, consistencies, NULL, judge_levels },
 	[COUNTER] = { "counter", "g-counter pn-counter", &lin_counter, on_counter, consistencies, prepare_counter,
-		judge_levels },
+		counter_history_judge },
 	[MUTEX] = { "mutex", "", &lin_register, on_lock, consistencies, prepare_mutex, judge_levels },
 	[APPEND] = { "append", "", &append_model, on_string, consistencies, append_prepare, judge_levels },
 	[SET] = { "set", "set-full g-set broadcast", NULL, on_set, set_levels, NULL, set_history_judge },
@@ -116,6 +118,8 @@ const struct ops_object ops_objects[] = {
 	[KAFKA] = { "kafka", "", NULL, NULL, kafka_levels, kafka_history_prepare, kafka_history_judge },
 	[TXN] = { "txn", "transaction list-append rw-register multi-register txn-list-append txn-rw-register", NULL, NULL,
 		txn_levels, txn_history_prepare, txn_history_judge },
+	[ECHO] = { "echo", "", NULL, on_echo, echo_levels, NULL, echo_history_judge },
+	[UNIQUE_IDS] = { "unique-ids", "", NULL, on_generator, unique_id_levels, NULL, unique_id_history_judge },
 	{ 0 }
 };
 
@@ -225,7 +229,8 @@ static int infer_model(const struct history_file *h)
 {
 	static const struct { const char *names; int scalar, collection; } telling[] = {
 		{ "append", APPEND, LIST }, { "add", COUNTER, SET }, { "broadcast", SET, SET }, { "transfer", BANK, BANK },
-		{ "enqueue dequeue", QUEUE, QUEUE }, { "acquire release", MUTEX, MUTEX },
+		{ "enqueue dequeue", QUEUE, QUEUE }, { "acquire release", MUTEX, MUTEX }, { "echo", ECHO, ECHO },
+		{ "generate", UNIQUE_IDS, UNIQUE_IDS },
 	};
 	bool collection = false;
 	for (const struct recorded_op *op = h->op; op < h->op + h->n; op++)

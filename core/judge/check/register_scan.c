@@ -89,11 +89,11 @@ static struct consistency_report check_read(struct arena *a, struct scan *s, con
 {
 	const struct lin_op *writer = s->writer[pair_number(&s->values, read->key, value_seen(read))];
 	if (!writer && value_seen(read) != LIN_NIL)
-		return consistency_verdict(a, LIN_FAIL, "this sees a value that had not been written (if it is the initial "
-			"value, use --initial):", read, NULL);
+		return consistency_violation(a, "unwritten-value", "this sees a value that had not been written (if it is the "
+			"initial value, use --initial):", read, NULL);
 	if (!newer || (writer && writer->ret > newer->call))
 		return (struct consistency_report){ .verdict = LIN_PASS };
-	struct consistency_report r = consistency_verdict(a, LIN_FAIL,
+	struct consistency_report r = consistency_violation(a, "stale-read",
 		"stale read: the last operation sees a value overwritten before it began:", writer, newer);
 	consistency_cite(a, &r, read->index);
 	return r;

@@ -1,0 +1,137 @@
+#!/usr/bin/env python3
+"""`dlab export --as edn` writes Jepsen's operations, and `dlab check` gives them the run's verdict."""
+import os
+import pathlib
+import platform
+import re
+import subprocess
+import sys
+import tempfile
+import traceback
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+NODE = ROOT / "tests/nodes/maelstrom/workloads.py"
+EVENT = re.compile(r"\{:index (\d+), :time (\d+), :type :(invoke|ok|fail|info), :process (\d+|:nemesis), :f .*\}")
+# A flaw of the node, the level that the workload demands, and one completion in Jepsen's form.
+WORKLOADS = {
+    "echo": ("twice", "echoed", r':f :echo, :value \{.*:echo "Please echo \d+"'),
+    "unique-ids": ("twice", "unique", r":f :generate, :value [^n]"),
+    "broadcast": ("local", "eventual", r":f :read, :value \[\d+ \d+.*:final\? true"),
+    "g-set": ("local", "eventual", r":f :add, :value \d+,"),
+    "g-counter": ("local", "eventual", r":f :read, :value \d+, .*:final\? true"),
+    "pn-counter": ("local", "eventual", r":f :add, :value -\d,"),
+    "lin-kv": ("local", "linearizable", r":f :cas, :value \[\d+ \[\d \d\]\],"),
+    "kafka": ("twice", "complete", r':f :poll, :value \[\[:poll \{"\d+" \[\[\d+ \d+\]'),
+    "txn-list-append": ("local", "strict-serializable", r":f :txn, :value .*\[:r \d+ \[\d+"),
+    "txn-rw-register": ("local", "strict-serializable", r":f :txn, :value .*\[:w \d+ \d+\]"),
+}
+# A lab's test, a wrong node that fails it, and the level that it demands.
+LABS = {
+    "raft-kv": ("once", "no_sessions.py", "linearizable"),
+    "txn": ("snapshot-registers", "no_validation.py", "snapshot-isolation"),
+    "kafka": ("log-two", "counts_alone.py", "complete"),
+    "broadcast": ("five-nodes", "never_passes_on.py", "eventual"),
+}
+# It replies to every request with what JSON and EDN write differently.
+ODD_REPLY = r'''
+import json, sys
+for line in sys.stdin:
+    request = json.loads(line)
+    body = request["body"]
+    head = json.dumps({"type": body["type"] + "_ok", "in_reply_to": body["msg_id"]})[:-1]
+    print('{"src":"%s","dest":"%s","body":%s, "a b": [null, true, {"7": 1e3, "k": []}], "text": "\\/\\"\\n\u009b"}}'
+          % (request["dest"], request["src"], head), flush=True)
+'''
+
+
+def dlab(status, *words):
+    done = subprocess.run([DLAB, *words], capture_output=True, text=True)
+    assert done.returncode == status, (words, done.returncode, done.stdout[-2000:], done.stderr)
+    return done.stdout + done.stderr
+
+
+def maelstrom(status, workload, options, *flaw):
+    dlab(status, "maelstrom", "test", "-w", workload, "--bin", sys.executable, "--seed", "1", *options.split(), "--",
+         NODE, workload, *flaw)
+
+
+def export():
+    """Writes h.edn, and checks what Jepsen demands of every history."""
+    dlab(0, "export", "--as", "edn", "-o", "h.edn")
+    text = pathlib.Path("h.edn").read_text()
+    running, crashed, now = set(), set(), 0
+    for index, line in enumerate(text.splitlines()):
+        number, time, kind, process = EVENT.fullmatch(line).groups()
+        assert int(number) == index and int(time) >= now, line
+        now = int(time)
+        if process != ":nemesis":
+            assert process not in crashed and (process in running) != (kind == "invoke"), line
+            running ^= {process}
+            crashed |= {process} if kind == "info" else set()
+    return text
+
+
+def check_workload(workload):
+    flaw, level, form = WORKLOADS[workload]
+    options = "--node-count 2 --concurrency 2n --time-limit 2 --rate 60"
+    maelstrom(0, workload, options)
+    assert re.search(":type :ok, .*" + form, export())
+    assert f"✓ {level}" in dlab(0, "check", "h.edn", "-c", level)
+    maelstrom(1, workload, options, flaw)
+    export()
+    assert f"✗ {level}" in dlab(1, "check", "h.edn", "-c", level)
+
+
+def run_lab(status, lab, test, node):
+    dlab(status, "test", lab, "-t", test, "--seed", "1", "--seeds", "1", "--no-shrink", "-j", "1", "--", sys.executable,
+         node)
+
+
+def check_lab(lab):
+    test, wrong, level = LABS[lab]
+    for status, mark, node in ((0, "✓", ROOT / f"solutions/{lab}/python/{lab}.py"),
+                               (1, "✗", ROOT / "tests/wrong" / lab / wrong)):
+        run_lab(status, lab, test, node)
+        export()
+        assert f"{mark} {level}" in dlab(status, "check", "h.edn", "-c", level)
+
+
+def check_general_form():
+    pathlib.Path("odd.py").write_text(ODD_REPLY)
+    run_lab(1, "crdt", "text-partition", "odd.py")
+    text = export()
+    assert re.search(r':type :invoke, .*:f :insert, :value \{:index 0, :word "\w+"\}, :node "n\d"\}', text), text
+    assert r''':value {"a b" [nil true {"7" 1e3, :k []}], :text "/\"\n\u009b"}''' in text, text
+
+
+def check_faults_and_timeouts():
+    maelstrom(0, "lin-kv", "--node-count 3 --concurrency 2n --time-limit 4 --rate 30 --nemesis partition")
+    text = export()
+    assert ":process :nemesis, :f :fault, :value \"cut " in text and ":error [:precondition-failed " in text
+    dlab(0, "check", "h.edn", "-c", "linearizable")
+    assert "cannot be checked" in dlab(2, "export", "--as", "edn", "--node", "n1")
+
+
+def main():
+    os.environ["LC_ALL"] = "C.UTF-8"
+    os.environ["PYTHONPATH"] = str(ROOT / "core/sdk/python")
+    checks = [(check_lab, lab) for lab in (LABS if os.environ.get("DLAB_SOAK") else ["raft-kv"])]
+    if platform.machine() == "x86_64":
+        checks += [(check_general_form,), (check_faults_and_timeouts,)]
+        checks += [(check_workload, workload) for workload in WORKLOADS]
+    failed = 0
+    for check, *arguments in checks:
+        with tempfile.TemporaryDirectory() as folder:
+            os.chdir(folder)
+            try:
+                check(*arguments)
+                print("  ok    ", check.__name__, *arguments)
+            except Exception:
+                failed += 1
+                print("  FAILED", check.__name__, *arguments, "\n" + traceback.format_exc())
+    print(f"{len(checks) - failed} passed, {failed} failed")
+    return 1 if failed else 0
+
+
+sys.exit(main())
