@@ -43,11 +43,11 @@ static void play_shard_storm(struct play *p)
 static const char *hint_for(struct play *p, const struct txn_anomaly *x)
 {
 	bool has_truetime = strstr(play_test(p)->config, "epsilon_ms");
-	if (has_truetime && x->ordered)
+	if (has_truetime && x->order != TXN_ANY_ORDER)
 		return "is there a commit wait: does the reply wait until earliest > commit_ts? Is each timestamp at least latest?";
 	if (x->kind == TXN_G1A)
 		return "does the coordinator abort only if its primary cannot commit? Is a lock resolved by asking its primary?";
-	if (x->kind == TXN_INTERNAL)
+	if (x->kind == TXN_INTERNAL || x->kind == TXN_FUTURE_READ)
 		return "does a transaction read each key once, at start_ts, and then apply its own appends to that list?";
 	if (has_truetime)
 		return "do the reads wait until earliest > start_ts, and wait for locks? Is commit_ts taken after all prewrites?";
@@ -280,7 +280,7 @@ static void play_commit_wait(struct play *p)
 				.rule = "External consistency: a transaction sees all that committed before it began",
 				.expected = play_text(p, "[1] in both keys, because %s had acknowledged the appends", play_node_name(p, fast)),
 				.seen = play_text(p, "%s. Its clock is %d ms behind the writer's", say_answer(p, reader), 2 * SKEW_MS),
-				.hint = hint_for(p, &(struct txn_anomaly){ .ordered = true }));
+				.hint = hint_for(p, &(struct txn_anomaly){ .order = TXN_REAL_TIME }));
 		need_isolation(p);
 		play_start(p, down);
 	}

@@ -8,62 +8,10 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
-#include "check_txn.h"
+#include "txn_cycle.h"
 #include "txn_explain.h"
-
-enum { TXNS = 8, MICROS = 6, LISTED = 16 };
-
-struct script {
-	struct txn txn[TXNS];
-	struct txn_micro micro[TXNS][MICROS];
-	int64_t list[TXNS][MICROS][LISTED];
-	size_t n;
-};
-
-/* --- histories as text ---
- *
- *   "0:1-4 a1=7 r2=5,6 | 1:2-? a2=5"   client 0, from 1 to 4, appends 7 to key 1 and reads key 2 as [5 6];
- *                                      client 1 gets no answer ("-x": it failed) */
-
-static void take_micro(struct script *s, struct txn *t, const char *word)
-{
-	size_t i = (size_t)(t - s->txn);
-	char *at;
-	assert_true(t->micro_n < MICROS);
-	struct txn_micro *m = &s->micro[i][t->micro_n];
-	*m = (struct txn_micro){ .f = *word == 'a' ? TXN_APPEND : TXN_READ, .list = s->list[i][t->micro_n] };
-	m->key = strtoll(word + 1, &at, 10);
-	assert_true(*at == '=');
-	at++;
-	if (m->f == TXN_APPEND)
-		m->value = strtoll(at, &at, 10);
-	for (; *at; at += *at == ',')
-		s->list[i][t->micro_n][m->list_n++] = strtoll(at, &at, 10);
-	t->micro_n++;
-}
-
-static void script_read(struct script *s, const char *text)
-{
-	char *copy = xstrdup(text), *rest = NULL;
-	struct txn *t = NULL;
-	s->n = 0;
-	for (char *word = strtok_r(copy, " |", &rest); word; word = strtok_r(NULL, " |", &rest)) {
-		char *at;
-		if (*word == 'a' || *word == 'r') {
-			assert_non_null(t);
-			take_micro(s, t, word);
-			continue;
-		}
-		assert_true(s->n < TXNS);
-		t = &s->txn[s->n];
-		*t = (struct txn){ .client = (int)strtol(word, &at, 10), .micro = s->micro[s->n], .index = s->n };
-		t->call = strtoull(at + 1, &at, 10);
-		t->status = at[1] == '?' ? TXN_MAYBE : at[1] == 'x' ? TXN_FAILED : TXN_OK;
-		t->ret = strtoull(at + 1, NULL, 10);
-		s->n++;
-	}
-	free(copy);
-}
+#include "txn_model.h"
+#include "txn_script.h"
 
 /* --- a witness must prove what it says --- */
 
@@ -83,20 +31,17 @@ static size_t place_of(const struct txn_micro *read, int64_t value)
 	return SIZE_MAX;
 }
 
-/* True when a read of the key shows `value` and, if it shows `next`, then later. */
+/* True when the longest read of the key shows `value` and, if it shows `next`, then later. */
 static bool shown_in_order(const struct txn *txns, size_t n, int64_t key, int64_t value, int64_t next)
 {
-	bool shown = false;
+	const struct txn_micro *longest = NULL;
 	for (size_t i = 0; i < n; i++)
 		for (size_t k = 0; k < txns[i].micro_n; k++) {
 			const struct txn_micro *m = &txns[i].micro[k];
-			if (m->f != TXN_READ || m->key != key || txns[i].status != TXN_OK)
-				continue;
-			if (place_of(m, next) < place_of(m, value))
-				return false;
-			shown = shown || place_of(m, value) != SIZE_MAX;
+			if (m->f == TXN_READ && m->key == key && txns[i].status == TXN_OK && (!longest || m->list_n > longest->list_n))
+				longest = m;
 		}
-	return shown;
+	return longest && place_of(longest, value) < place_of(longest, next);
 }
 
 static bool read_lacks(const struct txn *t, const struct txn_edge *e)
@@ -157,7 +102,7 @@ static void cycle_holds(const struct txn *txns, size_t n, const struct txn_anoma
 		for (size_t k = 0; k < i; k++)
 			assert_true(a->edges[k].from != a->edges[i].from);
 	}
-	assert_true(a->ordered == (count[TXN_BY_CLIENT] + count[TXN_BY_TIME] > 0));
+	assert_true((a->order != TXN_ANY_ORDER) == (count[TXN_BY_CLIENT] + count[TXN_BY_TIME] > 0));
 	if (a->kind == TXN_G0)
 		assert_true(count[TXN_WR] == 0 && count[TXN_RW] == 0);
 	else if (a->kind == TXN_G1C)
@@ -168,35 +113,52 @@ static void cycle_holds(const struct txn *txns, size_t n, const struct txn_anoma
 		assert_true(count[TXN_RW] >= 2);
 }
 
-static void report_holds(const struct txn *txns, size_t n, const struct txn_report *r)
+/* Every anomaly that is not a cycle, and the most basic cycle. Each must hold. Returns TXN_KIND of each. */
+static unsigned kinds_in(const struct txn *txns, size_t n, int order)
 {
-	size_t shown[TXN_KINDS] = { 0 };
-	for (size_t i = 0; i < r->n; i++) {
-		const struct txn_anomaly *a = &r->anomalies[i];
-		shown[a->kind]++;
-		assert_true(i == 0 || r->anomalies[i - 1].kind <= a->kind);
-		if (a->kind >= TXN_G0) {
-			cycle_holds(txns, n, a);
+	struct arena a;
+	struct txn_graph g;
+	const struct txn_anomaly *cycle = NULL;
+	arena_init(&a);
+	const struct history_file h = { .values.arena = &a };
+	txn_graph_init(&g, txns, n, &(struct txn_options){ .registers = false });
+	for (const struct txn_anomaly *x = g.found; x < g.found + TXN_FIRST_CYCLE; x++) {
+		if (!(g.kinds & TXN_KIND(x - g.found)))
 			continue;
-		}
-		assert_true(a->txn < n && a->other < n && a->micro < txns[a->txn].micro_n && a->other_micro < txns[a->other].micro_n);
-		assert_int_equal(txns[a->txn].micro[a->micro].f, TXN_READ);
-		assert_true(txns[a->txn].micro[a->micro].key == a->key);
+		assert_true(x->txn < n && x->other < n && x->micro < txns[x->txn].micro_n && x->other_micro < txns[x->other].micro_n);
+		assert_int_equal(txns[x->txn].micro[x->micro].f, TXN_READ);
+		assert_true(txns[x->txn].micro[x->micro].key == x->key);
+		assert_true(*txn_explain(&a, &h, x).detail);
 	}
-	for (int kind = 0; kind < TXN_KINDS; kind++)
-		assert_true(shown[kind] == (r->found[kind] < TXN_SHOWN ? r->found[kind] : TXN_SHOWN));
-	struct arena text;
-	arena_init(&text);
-	for (size_t i = 0; i < r->n; i++)
-		assert_true(*txn_explain(&text, &(struct history_file){ .values.arena = &text }, &r->anomalies[i]).detail);
-	arena_done(&text);
+	for (int kind = TXN_G0; kind <= TXN_G2 && !cycle; kind++)
+		cycle = txn_shortest_cycle(&a, &g, (struct txn_cycle_query){ kind, order, 0 });
+	if (cycle) {
+		cycle_holds(txns, n, cycle);
+		assert_true(*txn_explain(&a, &h, cycle).detail);
+	}
+	unsigned kinds = g.kinds | (cycle ? TXN_KIND(cycle->kind) : 0);
+	txn_graph_done(&g);
+	arena_done(&a);
+	return kinds;
 }
+
+static bool satisfies(const struct txn *txns, size_t n, const char *model)
+{
+	struct arena a;
+	arena_init(&a);
+	bool ok = !txn_model_violation(&a, txn_model_next(&model), &(struct txn_case){ .txns = txns, .n = n });
+	arena_done(&a);
+	return ok;
+}
+
+static const char *const serializable[] = { "serializable", [TXN_CLIENTS] = "strong-session-serializable",
+	[TXN_REAL_TIME] = "strict-serializable" };
 
 /* --- small histories --- */
 
 struct expected {
 	const char *history;
-	const char *any, *clients, *time; /* the kinds that are found; NULL: as before it */
+	const char *any, *clients, *time; /* the kinds that are found, of cycles the most basic; NULL: as before it */
 };
 
 static const struct expected table[] = {
@@ -209,18 +171,22 @@ static const struct expected table[] = {
 	{ "0:1-? a1=1 a2=1 | 1:3-4 r1=1 r2=", "G-single", NULL, NULL },
 
 	{ "0:1-2 a1=1 r1=", "internal", NULL, NULL },
-	{ "0:1-2 a1=1 | 1:3-4 a1=2 r1=2,1", "internal", NULL, "internal G0" },
-	{ "0:1-2 r1=1 a1=1", "internal", NULL, NULL },
+	{ "0:1-2 a1=1 | 1:3-4 a1=2 r1=2,1", "internal G1c", NULL, "internal G0" },
+	{ "0:1-2 r1=1 a1=1", "future-read", NULL, NULL },
 	{ "0:1-2 a1=1 | 1:3-4 r1= r1=1", "internal G-single", NULL, NULL },
 	{ "0:1-2 a1=1 a1=2 | 1:3-4 r1=2,1", "internal G1b", NULL, NULL },
-	{ "0:1-2 a1=1 a1=2 | 1:3-4 r1=2", "internal", NULL, NULL },
-	{ "0:1-2 a1=1 | 1:3-4 r1=1,1", "duplicate", NULL, NULL },
-	{ "0:1-2 a1=1 | 1:1-2 a1=2 | 2:3-4 r1=1,2 | 3:3-4 r1=2", "incompatible order", NULL, NULL },
-	{ "0:1-2 a1=1 | 1:1-2 a1=2 | 2:3-4 r1=1,2 | 3:3-4 r1=2,1", "incompatible order", NULL, NULL },
-	{ "0:1-2 a1=1 | 1:3-4 r1=1,9", "garbage read", NULL, NULL },
-	{ "0:1-2 a1=1 | 1:3-4 r2=1", "garbage read", NULL, NULL },
+	{ "0:1-2 a1=1 a1=2 | 1:3-4 r1=2", "internal G-single", NULL, NULL },
+	{ "0:1-2 a1=1 | 1:3-4 r1=1,1", "duplicate-elements", NULL, NULL },
+	{ "0:1-2 a1=1 | 1:1-2 a1=2 | 2:3-4 r1=1,2 | 3:3-4 r1=2", "incompatible-order", NULL, NULL },
+	{ "0:1-2 a1=1 | 1:1-2 a1=2 | 2:3-4 r1=1,2 | 3:3-4 r1=2,1", "incompatible-order", NULL, NULL },
+	{ "0:1-2 a1=1 | 1:3-4 r1=1,9", "garbage-read", NULL, NULL },
+	{ "0:1-2 a1=1 | 1:3-4 r2=1", "garbage-read", NULL, NULL },
 	{ "0:1-x a1=1 | 1:3-4 r1=1", "G1a", NULL, NULL },
-	{ "0:1-x a1=1 | 1:3-4 a1=2 | 2:5-6 r1=1,2", "G1a", NULL, NULL },
+	{ "0:1-x a1=1 | 1:3-4 a1=2 | 2:5-6 r1=1,2", "G1a dirty-update", NULL, NULL },
+	/* An anomaly in one read does not hide a cycle through its key. */
+	{ "0:1-4 a1=1 a2=1 | 1:1-4 a1=2 a2=2 | 2:1-4 r1=1,2 r2=2,1 | 3:1-4 r1=2", "incompatible-order G0", NULL, NULL },
+	{ "0:1-4 a1=1 a1=2 | 1:1-4 a1=3 | 2:1-4 r1=2,3", "internal G0", NULL, NULL },
+	{ "0:1-4 a1=1 a2=1 r1=2 | 1:1-4 a1=2 r2=1", "internal G1c", NULL, NULL },
 	/* Who sees the half of it misses the rest. */
 	{ "0:1-4 a1=1 a1=2 | 1:2-3 r1=1", "G1b G-single", NULL, NULL },
 	{ "0:1-4 a1=1 r1=1 a1=2 | 1:5-6 r1=1,2", "", NULL, NULL },
@@ -232,13 +198,13 @@ static const struct expected table[] = {
 	{ "0:1-4 a1=1 r2=2 | 1:1-4 a1=2 a2=2 | 2:5-6 r1=1,2", "G1c", NULL, NULL },
 	/* Read skew; a lost update. */
 	{ "0:1-4 r1= r2=2 | 1:1-4 a1=1 a2=2", "G-single", NULL, NULL },
-	{ "0:1-4 r1= a1=1 | 1:1-4 r1= a1=2 | 2:5-6 r1=1,2", "G-single", NULL, NULL },
+	{ "0:1-4 r1= a1=1 | 1:1-4 r1= a1=2 | 2:5-6 r1=1,2", "lost-update G-single", NULL, NULL },
 	/* Write skew: each misses what the other appended. */
 	{ "0:1-4 r1= a2=1 | 1:1-4 r2= a1=2 | 2:5-6 r1=2 r2=1", "G2", NULL, NULL },
 	/* The same, where nobody reads afterwards: what is in no list is later than all lists. */
 	{ "0:1-4 r1= a2=1 | 1:1-4 r2= a1=2", "G2", NULL, NULL },
 	/* Two readers see two appends in different orders ("long fork"). */
-	{ "0:1-9 a1=1 | 1:1-9 a2=1 | 2:1-9 r1=1 r2= | 3:1-9 r1= r2=1", "G2", NULL, NULL },
+	{ "0:1-9 a1=1 | 1:1-9 a2=1 | 2:1-9 r1=1 r2= | 3:1-9 r1= r2=1", "G-nonadjacent", NULL, NULL },
 	{ "0:1-9 r1= a2=1 | 1:1-9 r2= a3=1 | 2:1-9 r3= a1=1", "G2", NULL, NULL },
 
 	/* Old reads: wrong for the client itself, or for the clock alone. */
@@ -251,13 +217,13 @@ static const struct expected table[] = {
 	{ "0:1-? a1=1 | 0:3-4 r1= | 0:5-6 r1=1", "", NULL, NULL },
 	{ "0:1-2 a1=1 | 1:3-? a2=1 | 2:5-6 r2=1 r1=", "", "", "G-single" },
 	/* G2 in real time: two clients, each of which misses what the other did before. */
-	{ "0:1-2 a1=1 | 0:3-4 r2= | 1:1-2 a2=1 | 1:3-4 r1=", "", "G2", "G-single" },
+	{ "0:1-2 a1=1 | 0:3-4 r2= | 1:1-2 a2=1 | 1:3-4 r1=", "", "G-nonadjacent", "G-single" },
 };
 
-static void kinds_found(struct buf *b, const struct txn_report *r)
+static void kinds_found(struct buf *b, unsigned kinds)
 {
 	for (int kind = 0; kind < TXN_KINDS; kind++)
-		if (r->found[kind])
+		if (kinds & TXN_KIND(kind))
 			buf_printf(b, "%s%s", b->n ? " " : "", txn_kind_name(kind));
 }
 
@@ -270,18 +236,13 @@ static void small_histories(void **state)
 			const char *const given[] = { table[i].any, table[i].clients, table[i].time };
 			struct buf b = BUF_EMPTY;
 			struct script s;
-			struct arena a;
-			arena_init(&a);
 			script_read(&s, table[i].history);
-			struct txn_report r = txn_check(&a, s.txn, s.n, &(struct txn_options){ .order = order });
-			report_holds(s.txn, s.n, &r);
 			expect = given[order] ? given[order] : expect;
-			kinds_found(&b, &r);
+			kinds_found(&b, kinds_in(s.txn, s.n, order));
 			if (strcmp(buf_cstr(&b), expect) != 0)
 				fail_msg("\"%s\", order %d: got \"%s\", expected \"%s\"", table[i].history, order, buf_cstr(&b), expect);
-			assert_true(r.ok == (*expect == '\0'));
+			assert_true(satisfies(s.txn, s.n, serializable[order]) == (*expect == '\0'));
 			buf_done(&b);
-			arena_done(&a);
 		}
 	}
 }
@@ -291,6 +252,7 @@ static void small_histories(void **state)
 static void levels(void **state)
 {
 	(void)state;
+	static const char *const names[] = { "serializable", "snapshot-isolation", "read-committed", "read-uncommitted" };
 	static const struct {
 		const char *history;
 		const char *ok; /* '+' for each level that is kept, the strongest first */
@@ -305,15 +267,11 @@ static void levels(void **state)
 		{ "0:1-2 a1=1 | 1:3-4 r1=1,9", "----" },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
-		for (int level = TXN_SERIALIZABLE; level <= TXN_READ_UNCOMMITTED; level++) {
+		for (size_t level = 0; level < ARRAY_LEN(names); level++) {
 			struct script s;
-			struct arena a;
-			arena_init(&a);
 			script_read(&s, cases[i].history);
-			struct txn_report r = txn_check(&a, s.txn, s.n, &(struct txn_options){ .level = level });
-			if (r.ok != (cases[i].ok[level] == '+'))
-				fail_msg("\"%s\", level %d: got %d", cases[i].history, level, r.ok);
-			arena_done(&a);
+			if (satisfies(s.txn, s.n, names[level]) != (cases[i].ok[level] == '+'))
+				fail_msg("\"%s\": wrong at %s", cases[i].history, names[level]);
 		}
 }
 
@@ -532,20 +490,18 @@ static void compare(struct rng *g, size_t count, bool complete, size_t *good, si
 		struct script s;
 		random_history(g, &s, complete);
 		for (int order = TXN_ANY_ORDER; order <= TXN_REAL_TIME; order++) {
-			struct arena a;
-			arena_init(&a);
-			struct txn_report r = txn_check(&a, s.txn, s.n, &(struct txn_options){ .order = order });
+			unsigned kinds = kinds_in(s.txn, s.n, order);
+			bool passes = satisfies(s.txn, s.n, serializable[order]);
 			bool ok = brute_from(&s, 0, &(struct store){ .n = { 0 } }, order);
-			if (complete ? r.ok != ok : ok && !r.ok) {
+			if (complete ? passes != ok : ok && !passes) {
 				struct buf b = BUF_EMPTY;
 				describe(&b, &s);
 				fail_msg("brute force says %s, order %d: %s", ok ? "serializable" : "not serializable", order, buf_cstr(&b));
 			}
-			report_holds(s.txn, s.n, &r);
+			assert_true(passes == !kinds);
 			*good += ok;
 			for (int kind = 0; kind < TXN_KINDS; kind++)
-				found[kind] += r.found[kind] > 0;
-			arena_done(&a);
+				found[kind] += kinds >> kind & 1;
 		}
 	}
 }
@@ -559,8 +515,9 @@ static void random_histories(void **state)
 	compare(&g, 40000, true, &good, found);
 	print_message("every append is read: %zu of %d are serializable; the same as brute force\n", good, 3 * 40000);
 	assert_true(good > 20000 && good < 100000);
-	for (int kind = 0; kind < TXN_KINDS; kind++)
-		assert_true(found[kind] > 100 || kind == TXN_DUPLICATE || kind == TXN_INCOMPATIBLE || kind == TXN_GARBAGE);
+	static const int common[] = { TXN_INTERNAL, TXN_G1A, TXN_G1B, TXN_LOST_UPDATE, TXN_G0, TXN_G1C, TXN_G_SINGLE, TXN_G2 };
+	for (size_t i = 0; i < ARRAY_LEN(common); i++)
+		assert_true(found[common[i]] > 100);
 	good = 0;
 	compare(&g, 40000, false, &good, found);
 	print_message("not every append is read: no anomaly in %zu histories that have an order\n", good);
@@ -640,6 +597,14 @@ static void cycles_expected(const struct reach *x, bool expect[TXN_KINDS])
 		}
 }
 
+static bool all_committed(const struct script *s)
+{
+	for (size_t i = 0; i < s->n; i++)
+		if (s->txn[i].status != TXN_OK)
+			return false;
+	return true;
+}
+
 static void kinds_of_cycles(void **state)
 {
 	(void)state;
@@ -648,31 +613,31 @@ static void kinds_of_cycles(void **state)
 	rng_seed(&g, 12);
 	for (int i = 0; i < 60000; i++) {
 		struct script s;
-		struct arena a;
 		struct reach x;
 		bool expect[TXN_KINDS] = { false };
-		arena_init(&a);
 		random_history(&g, &s, true);
-		struct txn_report r = txn_check(&a, s.txn, s.n, NULL);
-		if (r.done == s.n && r.found[TXN_INTERNAL] == 0 && r.found[TXN_INCOMPATIBLE] == 0) {
+		unsigned kinds = kinds_in(s.txn, s.n, TXN_ANY_ORDER);
+		if (all_committed(&s) && !(kinds & (TXN_KIND(TXN_INTERNAL) | TXN_KIND(TXN_INCOMPATIBLE)))) {
+			kinds |= kinds & TXN_KIND(TXN_NONADJACENT) ? TXN_KIND(TXN_G2) : 0;
 			reach_make(&x, &s);
 			cycles_expected(&x, expect);
 			for (int kind = TXN_G0; kind < TXN_KINDS; kind++) {
-				if (expect[kind] != (r.found[kind] > 0)) {
+				if (kind != TXN_NONADJACENT && expect[kind] != (kinds >> kind & 1)) {
 					struct buf b = BUF_EMPTY;
 					describe(&b, &s);
 					fail_msg("%s expected: %d; %s", txn_kind_name(kind), expect[kind], buf_cstr(&b));
 				}
 				found[kind] += expect[kind];
+				if (expect[kind])
+					break;
 			}
 			compared++;
 		}
-		arena_done(&a);
 	}
 	print_message("%zu compared: G0 %zu, G1c %zu, G-single %zu, G2 %zu\n",
 		compared, found[TXN_G0], found[TXN_G1C], found[TXN_G_SINGLE], found[TXN_G2]);
 	for (int kind = TXN_G0; kind < TXN_KINDS; kind++)
-		assert_true(found[kind] > 100);
+		assert_true(found[kind] > 100 || kind == TXN_NONADJACENT);
 }
 
 /* --- levels, and size --- */
@@ -681,14 +646,10 @@ static void a_weak_level_allows_an_anomaly(void **state)
 {
 	(void)state;
 	struct script s;
-	struct arena a;
-	arena_init(&a);
 	script_read(&s, "0:1-2 a1=1 | 1:3-4 r1=");
-	struct txn_report r = txn_check(&a, s.txn, s.n,
-		&(struct txn_options){ .order = TXN_REAL_TIME, .level = TXN_READ_COMMITTED });
-	assert_true(r.ok && r.found[TXN_G_SINGLE] == 1 && r.anomalies[0].ordered);
-	assert_int_equal(txn_check(&a, s.txn, s.n, NULL).n, 0);
-	arena_done(&a);
+	assert_true(satisfies(s.txn, s.n, "strong-read-committed"));
+	assert_int_equal(kinds_in(s.txn, s.n, TXN_REAL_TIME), TXN_KIND(TXN_G_SINGLE));
+	assert_int_equal(kinds_in(s.txn, s.n, TXN_ANY_ORDER), 0);
 }
 
 /* A store of many keys, one transaction after the other by many clients: in order, until one read is taken back. */
@@ -711,20 +672,16 @@ static void large_history(void **state)
 			.list_n = i % PER_KEY + 1 };
 		txns[i] = (struct txn){ .client = (int)(i % 20), .call = 10 * i + 1, .ret = 10 * i + 150, .micro = m, .micro_n = 2 };
 	}
-	for (int order = TXN_ANY_ORDER; order <= TXN_REAL_TIME; order++) {
-		struct txn_report r = txn_check(&a, txns, MANY, &(struct txn_options){ .order = order });
-		assert_true(r.ok && r.done == MANY && r.unseen == 0);
-	}
+	for (int order = TXN_ANY_ORDER; order <= TXN_REAL_TIME; order++)
+		assert_true(satisfies(txns, MANY, serializable[order]));
 	/* Reads the next key as it was before all, and this one as it is. */
 	size_t bad = MANY - 3 * PER_KEY - 1;
 	struct txn_micro *m = arena_zero(&a, 2 * sizeof *m);
 	m[0] = (struct txn_micro){ .f = TXN_READ, .key = (int64_t)(bad / PER_KEY) + 1 };
 	m[1] = (struct txn_micro){ .f = TXN_APPEND, .key = (int64_t)(bad / PER_KEY) + 2, .value = MANY };
 	txns[bad + 2 * PER_KEY].micro = m;
-	struct txn_report r = txn_check(&a, txns, MANY, &(struct txn_options){ .order = TXN_REAL_TIME });
-	assert_false(r.ok);
-	assert_true(r.found[TXN_G_SINGLE] == 1 && r.anomalies[r.n - 1].edges_n >= 2);
-	report_holds(txns, MANY, &r);
+	assert_false(satisfies(txns, MANY, "strict-serializable"));
+	assert_int_equal(kinds_in(txns, MANY, TXN_REAL_TIME), TXN_KIND(TXN_G_SINGLE));
 	arena_done(&a);
 }
 

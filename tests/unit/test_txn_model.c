@@ -46,6 +46,9 @@ static void elle_assumes_that_writes_follow_reads(void **state)
 	const struct txn txns[] = { TXN(W(1, 1), R(2, 1), W(2, 2)), TXN(W(2, 1), R(1, 1), W(1, 2)) };
 	EXPECT(NONE, "read-uncommitted", txns, REGISTERS);
 	EXPECT(TXN_G0, "read-uncommitted", txns, REGISTERS | AS_ELLE);
+	const struct txn one_key[] = { TXN(R(1, 2), W(1, 1)), TXN(R(1, 1), W(1, 2)) };
+	EXPECT(TXN_G1C, "read-committed", one_key, REGISTERS);
+	EXPECT(TXN_CYCLIC_VERSIONS, "read-uncommitted", one_key, REGISTERS | AS_ELLE);
 }
 
 static void elle_tolerates_more(void **state)
@@ -54,9 +57,14 @@ static void elle_tolerates_more(void **state)
 	const struct txn garbage[] = { TXN(R(1, 0)) }, forked[] = { TXN(W(1, 1)), TXN(W(1, 2)), TXN(R(1, 1)), TXN(R(1, 2)) };
 	EXPECT(TXN_GARBAGE, "read-uncommitted", garbage, REGISTERS);
 	EXPECT(NONE, "serializable", garbage, REGISTERS | AS_ELLE);
-	EXPECT(TXN_INCOMPATIBLE, "read-uncommitted", forked, LISTS);
+	EXPECT(NONE, "read-uncommitted", forked, LISTS);
 	EXPECT(NONE, "read-uncommitted", forked, AS_ELLE);
 	EXPECT(TXN_INCOMPATIBLE, "read-committed", forked, AS_ELLE);
+	const struct txn future[] = { TXN(R(1, 1), W(1, 1)) };
+	EXPECT(TXN_FUTURE_READ, "read-committed", future, REGISTERS);
+	EXPECT(NONE, "read-committed", future, REGISTERS | AS_ELLE);
+	EXPECT(TXN_FUTURE_READ, "read-atomic", future, REGISTERS | AS_ELLE);
+	EXPECT(TXN_FUTURE_READ, "read-committed", future, AS_ELLE);
 }
 
 static void each_level_forbids_one_more_anomaly(void **state)
@@ -67,8 +75,8 @@ static void each_level_forbids_one_more_anomaly(void **state)
 	const struct txn stale[] = { TXN(W(1, 1)), { .call = 3, .ret = 4, .client = 1, STEPS(EMPTY(1)) } };
 	for (unsigned how = LISTS; how <= REGISTERS; how++) {
 		EXPECT(NONE, "read-committed", lost, how);
-		EXPECT(TXN_G_SINGLE, "cursor-stability", lost, how);
-		EXPECT(TXN_G_SINGLE, "snapshot-isolation", lost, how);
+		EXPECT(TXN_LOST_UPDATE, "cursor-stability", lost, how);
+		EXPECT(TXN_LOST_UPDATE, "snapshot-isolation", lost, how);
 		EXPECT(NONE, "snapshot-isolation", skew, how);
 		EXPECT(TXN_G2, "serializable", skew, how);
 		EXPECT(NONE, "strong-session-serializable", stale, how);
@@ -85,6 +93,9 @@ static void lists_of_models(void **state)
 	assert_int_equal(txn_models_validate("serializable,read-comitted", &e), -1);
 	assert_non_null(strstr(e.text, "'read-comitted'"));
 	assert_non_null(strstr(e.text, "strict-serializable"));
+	assert_int_equal(txn_models_validate("PL-2+,update-atomic", &e), 0);
+	assert_int_equal(txn_models_validate("serializable,PRAM", &e), -1);
+	assert_non_null(strstr(e.text, "'PRAM' cannot be checked"));
 }
 
 static void counter_sums_are_the_subset_sums(void **state)

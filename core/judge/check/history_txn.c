@@ -4,16 +4,17 @@
 #include "pair_index.h"
 #include "txn_explain.h"
 #include "txn_model.h"
+#include "txn_serial_order.h"
 
 enum { MICROS_MAX = 1000 };
-enum { STRICT, SERIALIZABLE, SNAPSHOT, COMMITTED, UNCOMMITTED, LEVELS };
 
+/* The models that the overview reports. Each implies the next. */
 const struct consistency txn_levels[] = {
-	[STRICT] = { "strict-serializable", "a serial order, consistent with real time" },
-	[SERIALIZABLE] = { "serializable", "transactions appear to run one at a time" },
-	[SNAPSHOT] = { "snapshot-isolation", "reads come from one snapshot, and no update is lost" },
-	[COMMITTED] = { "read-committed", "reads see only committed data" },
-	[UNCOMMITTED] = { "read-uncommitted", "writes of different transactions do not interleave" },
+	{ "strict-serializable", "a serial order, consistent with real time" },
+	{ "serializable", "transactions appear to run one at a time" },
+	{ "snapshot-isolation", "reads come from one snapshot, and no update is lost" },
+	{ "read-committed", "reads see only committed data" },
+	{ "read-uncommitted", "writes of different transactions do not interleave" },
 	{ 0 }
 };
 
@@ -22,7 +23,6 @@ struct txn_history {
 	bool registers;            /* the keys hold registers, not lists */
 	uint32_t repeated_line;    /* the first line that writes a value to a register again, or 0 */
 	struct pair_index written; /* keys and values */
-	const struct txn_model *selected; /* not one of txn_levels, or NULL */
 };
 
 /* --- reading --- */
@@ -99,6 +99,21 @@ static int read_txn(struct arena *a, struct ops_file *f, size_t index, struct er
 	return 0;
 }
 
+/* A transaction without an invocation began after its client's previous one. One without a process has no session. */
+static void order_sessions(struct arena *a, const struct history_file *h, struct txn *txns)
+{
+	uint64_t *idle_from = arena_zero(a, h->clients * sizeof *idle_from);
+	for (size_t i = 0; i < h->n; i++) {
+		const struct recorded_op *op = &h->op[i];
+		if (op->process == EDN_NIL) {
+			txns[i].client = (int)(h->clients + i);
+			continue;
+		}
+		txns[i].call = op->call ? op->call : idle_from[op->client];
+		idle_from[op->client] = op->ret + 1;
+	}
+}
+
 int txn_history_prepare(struct arena *a, struct ops_file *f, struct err *e)
 {
 	struct txn_history *t = arena_alloc(a, sizeof *t);
@@ -110,122 +125,93 @@ int txn_history_prepare(struct arena *a, struct ops_file *f, struct err *e)
 	for (size_t i = 0; i < f->history.n; i++)
 		if (read_txn(a, f, i, e) != 0)
 			return -1;
+	order_sessions(a, &f->history, t->txn);
 	if (t->registers)
-		f->note = "Registers hide the order of writes. Below the first level, a pass means that no anomaly was found.";
+		f->note = "Registers hide the order of writes, so a pass means that no anomaly was found.";
 	return 0;
-}
-
-/* --- strict serializability of registers is linearizability of the whole store ---
- *
- * The state has one word per key. An operation's context is its transaction, and its list maps steps to words. */
-
-static bool store_step(struct lin_state now, const struct lin_op *op, int64_t *next, size_t *next_n)
-{
-	const struct txn *t = op->context;
-	memcpy(next, now.w, now.n * sizeof *next);
-	*next_n = now.n;
-	for (size_t i = 0; i < t->micro_n; i++)
-		if (t->micro[i].f != TXN_READ)
-			next[op->list[i]] = t->micro[i].value;
-		else if (!lin_is_maybe(op) && next[op->list[i]] != t->micro[i].value)
-			return false;
-	return true;
-}
-
-static bool is_read_only(const struct lin_op *op)
-{
-	return op->f == LIN_READ;
-}
-
-static struct consistency_report search_serial_order(struct arena *a, const struct ops_file *f)
-{
-	struct pair_index keys = { .arena = a };
-	struct lin_op *op = arena_alloc(a, f->history.n * sizeof *op);
-	size_t n = 0;
-	for (size_t i = 0; i < f->history.n; i++) {
-		const struct txn *t = &f->transactions->txn[i];
-		int64_t *word = arena_alloc(a, (t->micro_n + 1) * sizeof *word);
-		op[n] = (struct lin_op){ .call = t->call, .ret = t->status == TXN_OK ? t->ret : LIN_MAYBE, .f = LIN_READ,
-			.value = body_of(&f->history.op[i]), .list = word, .list_n = t->micro_n, .index = i, .context = t };
-		for (size_t k = 0; k < t->micro_n; k++) {
-			word[k] = pair_number(&keys, t->micro[k].key, 0);
-			op[n].f = t->micro[k].f == TXN_READ ? op[n].f : LIN_WRITE;
-		}
-		n += t->status != TXN_FAILED;
-	}
-	int64_t *start = arena_alloc(a, (keys.n + 1) * sizeof *start);
-	for (size_t i = 0; i < keys.n; i++)
-		start[i] = f->initial;
-	struct lin_model store = { .name = "store", .start = { start, keys.n }, .step = store_step, .pure = is_read_only };
-	return consistency_linearizable(a, &(struct consistency_case){ &store, op, n, false });
 }
 
 /* --- levels --- */
 
-static bool violates(const struct txn_anomaly *x, int level)
-{
-	static const int forbidding[LEVELS] = { TXN_SERIALIZABLE, TXN_SERIALIZABLE, TXN_CONSISTENT_VIEW, TXN_READ_COMMITTED,
-		TXN_READ_UNCOMMITTED };
-	return (level == STRICT || !x->ordered) && txn_forbids(forbidding[level], x->kind);
-}
-
-/* From the weakest level up: an anomaly that violates one level also violates all stronger ones. */
-static void find_anomalies(struct arena *a, const struct ops_file *f, struct consistency_report *r)
-{
-	struct txn_options o = { .order = TXN_REAL_TIME, .registers = f->transactions->registers };
-	struct txn_report found = txn_check(a, f->transactions->txn, f->history.n, &o);
-	struct consistency_report worst = { .verdict = LIN_PASS };
-	for (int level = LEVELS; level-- > 0;) {
-		for (size_t i = 0; i < found.n && worst.verdict == LIN_PASS; i++)
-			if (violates(&found.anomalies[i], level))
-				worst = txn_explain(a, &f->history, &found.anomalies[i]);
-		if (worst.verdict == LIN_PASS && level == SNAPSHOT && found.snapshot_violated) {
-			worst = txn_explain(a, &f->history, &found.snapshot);
-			if (found.snapshot.edges_n)
-				worst.says = "G-nonadjacent (a cycle with no two anti-dependencies in a row):";
-		}
-		r[level] = worst;
-	}
-}
-
 int txn_history_select(struct arena *a, struct ops_file *f, const char *name, struct err *e)
 {
+	const struct txn_model *model = txn_model_find(slice_of(name), e);
+	if (!model)
+		return -1;
 	for (const struct consistency *level = txn_levels; level->name; level++)
 		if (strcmp(level->name, name) == 0)
 			return 0;
-	if (txn_models_validate(name, e) != 0)
-		return -1;
 	struct ops_object *object = memcpy(arena_alloc(a, sizeof *object), f->object, sizeof *object);
 	struct consistency *levels = arena_zero(a, 2 * sizeof *levels);
-	f->transactions->selected = txn_model_next(&name);
-	levels[0] = (struct consistency){ f->transactions->selected->name, "as Elle defines it" };
+	levels[0] = (struct consistency){ name, txn_model_summary(a, model) };
 	object->levels = levels;
 	f->object = object;
 	return 0;
 }
 
+static bool is_strict(const struct txn_model *m)
+{
+	return m->order == TXN_REAL_TIME && txn_model_widest_cycle(m) == TXN_G2;
+}
+
+static const struct txn_model *model_of(const struct ops_file *f, int level)
+{
+	const char *name = f->object->levels[level].name;
+	return txn_model_next(&name);
+}
+
+static bool is_asked(int asked, int level)
+{
+	return asked == CONSISTENCY_ALL || asked == level;
+}
+
+/* Without unique values there is no dependency graph. A strict serial order satisfies every model. */
+static void judge_by_search(struct arena *a, const struct ops_file *f, struct consistency_report *r)
+{
+	const struct txn_history *t = f->transactions;
+	struct consistency_report strict = txn_serial_order(a, t->txn, f->history.n, f->initial, false);
+	const char *why = arena_printf(a, "undecided: line %u repeats a value, so reads cannot be traced to writes",
+		t->repeated_line);
+	for (int i = 0; f->object->levels[i].name; i++)
+		r[i] = is_strict(model_of(f, i)) || strict.verdict == LIN_PASS ? strict :
+			consistency_verdict(a, LIN_UNKNOWN, why, NULL, NULL);
+}
+
+static bool same_report(const struct consistency_report *a, const struct consistency_report *b)
+{
+	return a->detail && b->detail && a->n == b->n && strcmp(a->detail, b->detail) == 0 &&
+		memcmp(a->op, b->op, a->n * sizeof *a->op) == 0;
+}
+
+/* The levels are ordered, so the first pass settles the rest. */
+static void judge_by_graph(struct arena *a, const struct ops_file *f, int asked, struct consistency_report *r)
+{
+	const struct txn_history *t = f->transactions;
+	struct txn_checker checker = { .history = { .txns = t->txn, .n = f->history.n, .registers = t->registers } };
+	bool passed = false;
+	for (int i = 0; f->object->levels[i].name; i++) {
+		bool check = !passed && is_asked(asked, i);
+		const struct txn_anomaly *x = check ? txn_smallest_violation(a, &checker, model_of(f, i)) : NULL;
+		r[i] = x ? txn_explain(a, &f->history, x) : (struct consistency_report){ .verdict = LIN_PASS };
+		passed |= check && !x;
+		if (i > 0 && same_report(&r[i], &r[i - 1]))
+			r[i] = r[i - 1];
+	}
+	txn_checker_done(&checker);
+}
+
 void txn_history_judge(struct arena *a, const struct ops_file *f, int level, struct consistency_report *r)
 {
 	const struct txn_history *t = f->transactions;
-	if (t->selected && t->repeated_line) {
-		*r = consistency_verdict(a, LIN_UNKNOWN, "undecided: a written value repeats", NULL, NULL);
+	if (t->repeated_line) {
+		judge_by_search(a, f, r);
 		return;
 	}
-	if (t->selected) {
-		struct txn_case c = { .txns = t->txn, .n = f->history.n, .registers = t->registers };
-		const struct txn_anomaly *x = txn_model_violation(a, t->selected, &c);
-		*r = x ? txn_explain(a, &f->history, x) : (struct consistency_report){ .verdict = LIN_PASS };
+	judge_by_graph(a, f, level, r);
+	if (!t->registers || !is_asked(level, 0) || !is_strict(model_of(f, 0)) || r[0].verdict != LIN_PASS)
 		return;
-	}
-	if (!t->repeated_line) {
-		find_anomalies(a, f, r);
-		if (t->registers && level <= STRICT && r[STRICT].verdict == LIN_PASS)
-			r[STRICT] = search_serial_order(a, f);
-		return;
-	}
-	const char *why = arena_printf(a, "undecided: line %u repeats a value, so reads cannot be traced to writes",
-		t->repeated_line);
-	r[STRICT] = search_serial_order(a, f);
-	for (int i = SERIALIZABLE; i < LEVELS; i++)
-		r[i] = consistency_verdict(a, r[STRICT].verdict == LIN_PASS ? LIN_PASS : LIN_UNKNOWN, why, NULL, NULL);
+	/* The search finds violations that the graph hides. If it gives up, there is still no anomaly, as for Elle. */
+	struct consistency_report exact = txn_serial_order(a, t->txn, f->history.n, f->initial, true);
+	if (exact.verdict == LIN_FAIL)
+		r[0] = exact;
 }

@@ -1,16 +1,23 @@
 /* txn_explain.c - the text for each anomaly and each kind of dependency. */
 #include "txn_explain.h"
 
+#include "txn_model.h"
+
 static const char *const meanings[TXN_KINDS] = {
 	[TXN_INTERNAL] = "a read contradicts the order within a transaction",
 	[TXN_DUPLICATE] = "an append was applied twice",
 	[TXN_INCOMPATIBLE] = "two reads disagree on the order of appends",
 	[TXN_GARBAGE] = "a value that was never written",
 	[TXN_G1A] = "aborted read",
+	[TXN_DIRTY_UPDATE] = "a committed write builds on an aborted one, a form of G1a",
 	[TXN_G1B] = "intermediate read",
+	[TXN_FUTURE_READ] = "a transaction reads its own later write, a form of G1c",
+	[TXN_LOST_UPDATE] = "two transactions update the same version",
+	[TXN_CYCLIC_VERSIONS] = "the versions of a key have no order",
 	[TXN_G0] = "write cycle",
 	[TXN_G1C] = "circular information flow",
 	[TXN_G_SINGLE] = "a cycle with one anti-dependency",
+	[TXN_NONADJACENT] = "a cycle with no two anti-dependencies in a row",
 	[TXN_G2] = "a cycle with several anti-dependencies, as in write skew",
 };
 
@@ -25,12 +32,51 @@ static void explain_edge(struct buf *b, const struct history_file *h, const stru
 		buf_printf(b, "T%zu read T%zu's %s from key %s (wr)\n", to, from, value, key);
 	else if (e->why == TXN_RW)
 		buf_printf(b, "T%zu read key %s and missed T%zu's %s (rw)\n", from, key, to, next);
+	else if (e->why == TXN_BY_CLIENT)
+		buf_printf(b, "the same client ran T%zu and then T%zu\n", from, to);
 	else
 		buf_printf(b, "T%zu completed before T%zu began\n", from, to);
 }
 
-static void explain_read(struct buf *b, const struct history_file *h, const struct txn_anomaly *x)
+/* Its number in the evidence, to which it is added if necessary. */
+static size_t number_of(struct arena *a, struct consistency_report *r, size_t txn)
 {
+	for (size_t i = 0; i < r->n; i++)
+		if (r->op[i] == txn)
+			return i + 1;
+	consistency_cite(a, r, txn);
+	return r->n;
+}
+
+static void explain_key_order(struct buf *b, const struct history_file *h, const struct txn_edge *e, size_t before,
+	size_t after)
+{
+	const char *value = history_file_show(h, e->value), *next = history_file_show(h, e->next);
+	bool by_client = e->key_order == TXN_CLIENTS;
+	buf_printf(b, "  %s is older than %s: T%zu (with %s) %s T%zu (with %s)%s\n", value, next, before, value,
+		by_client ? "precedes" : "completed before", after, next, by_client ? " on the same client" : " began");
+}
+
+static void explain_cycle(struct arena *a, struct buf *b, const struct history_file *h, const struct txn_anomaly *x,
+	struct consistency_report *r)
+{
+	for (size_t i = 0; i < x->edges_n; i++)
+		consistency_cite(a, r, x->edges[i].from);
+	for (size_t i = 0; i < x->edges_n; i++) {
+		const struct txn_edge *e = &x->edges[i];
+		explain_edge(b, h, e, i + 1, (i + 1) % x->edges_n + 1);
+		if (e->key_order != TXN_ANY_ORDER) {
+			size_t before = number_of(a, r, e->before);
+			explain_key_order(b, h, e, before, number_of(a, r, e->after));
+		}
+	}
+}
+
+static void explain_read(struct arena *a, struct buf *b, const struct history_file *h, const struct txn_anomaly *x,
+	struct consistency_report *r)
+{
+	number_of(a, r, x->txn);
+	number_of(a, r, x->other);
 	const char *key = history_file_show(h, x->key), *value = history_file_show(h, x->value);
 	switch (x->kind) {
 	case TXN_INTERNAL:
@@ -43,6 +89,13 @@ static void explain_read(struct buf *b, const struct history_file *h, const stru
 	case TXN_INCOMPATIBLE: buf_printf(b, "neither read of key %s is a prefix of the other\n", key); break;
 	case TXN_GARBAGE: buf_printf(b, "no transaction wrote %s to key %s\n", value, key); break;
 	case TXN_G1A: buf_printf(b, "T1 read T2's %s from key %s, but T2 failed\n", value, key); break;
+	case TXN_DIRTY_UPDATE:
+		buf_printf(b, "T1 read key %s, in which T%zu's %s follows T2's %s, but T2 failed\n", key,
+			number_of(a, r, x->updater), history_file_show(h, x->next), value);
+		break;
+	case TXN_FUTURE_READ:
+		buf_printf(b, "step %zu of T1 read %s from key %s, before T1 wrote it\n", x->micro + 1, value, key);
+		break;
 	case TXN_G1B: buf_printf(b, "T1 read %s, which is not T2's final write to key %s\n", value, key); break;
 	default: buf_printf(b, "lost update: both read the same version of key %s and overwrote it\n", key);
 	}
@@ -52,18 +105,12 @@ struct consistency_report txn_explain(struct arena *a, const struct history_file
 {
 	struct consistency_report r = { .verdict = LIN_FAIL };
 	struct buf detail = BUF_EMPTY;
-	r.anomaly = arena_printf(a, "%s%s", txn_kind_name(x->kind), x->ordered ? "-realtime" : "");
+	r.anomaly = txn_anomaly_name(a, x);
 	r.says = arena_printf(a, "%s (%s):", r.anomaly, meanings[x->kind]);
-	for (size_t i = 0; i < x->edges_n; i++) {
-		consistency_cite(a, &r, x->edges[i].from);
-		explain_edge(&detail, h, &x->edges[i], i + 1, (i + 1) % x->edges_n + 1);
-	}
-	if (x->edges_n == 0) {
-		consistency_cite(a, &r, x->txn);
-		if (x->other != x->txn)
-			consistency_cite(a, &r, x->other);
-		explain_read(&detail, h, x);
-	}
+	if (x->edges_n)
+		explain_cycle(a, &detail, h, x, &r);
+	else
+		explain_read(a, &detail, h, x, &r);
 	r.detail = arena_copy(a, buf_as_slice(&detail)).s;
 	buf_done(&detail);
 	return r;

@@ -1,109 +1,154 @@
 /* txn_model.c - which anomalies each consistency model forbids (Adya 1999; Kingsbury and Alvaro 2020). */
 #include "txn_model.h"
 
-#define KIND(kind) (1u << (kind))
-
 enum {
-	LOST_UPDATE = KIND(TXN_KINDS), NONADJACENT = KIND(TXN_KINDS + 1), INTERNAL = KIND(TXN_INTERNAL),
-	UNCOMMITTED = KIND(TXN_G0) | KIND(TXN_DUPLICATE) | KIND(TXN_GARBAGE) | KIND(TXN_INCOMPATIBLE),
-	COMMITTED = UNCOMMITTED | KIND(TXN_G1A) | KIND(TXN_G1B) | KIND(TXN_G1C),
-	CONSISTENT_VIEW = COMMITTED | LOST_UPDATE | KIND(TXN_G_SINGLE),
-	SNAPSHOT = CONSISTENT_VIEW | INTERNAL | NONADJACENT,
-	SERIALIZABLE = SNAPSHOT | KIND(TXN_G2)
+	LOST_UPDATE = TXN_KIND(TXN_LOST_UPDATE), INTERNAL = TXN_KIND(TXN_INTERNAL),
+	UNCOMMITTED = TXN_KIND(TXN_G0) | TXN_KIND(TXN_CYCLIC_VERSIONS) | TXN_KIND(TXN_DUPLICATE) | TXN_KIND(TXN_GARBAGE),
+	COMMITTED = UNCOMMITTED | TXN_KIND(TXN_G1A) | TXN_KIND(TXN_DIRTY_UPDATE) | TXN_KIND(TXN_INCOMPATIBLE) |
+		TXN_KIND(TXN_G1B) | TXN_KIND(TXN_G1C) | TXN_KIND(TXN_FUTURE_READ),
+	CONSISTENT_VIEW = COMMITTED | LOST_UPDATE | TXN_KIND(TXN_G_SINGLE),
+	SNAPSHOT = CONSISTENT_VIEW | INTERNAL | TXN_KIND(TXN_NONADJACENT),
+	SERIALIZABLE = SNAPSHOT | TXN_KIND(TXN_G2)
 };
 
 const struct txn_model txn_models[] = {
-	{ "read-uncommitted", UNCOMMITTED, TXN_ANY_ORDER },
-	{ "read-committed", COMMITTED, TXN_ANY_ORDER },
-	{ "monotonic-atomic-view", COMMITTED, TXN_ANY_ORDER },
-	{ "monotonic-view", COMMITTED, TXN_ANY_ORDER },
-	{ "monotonic-snapshot-read", COMMITTED, TXN_ANY_ORDER },
-	{ "cursor-stability", COMMITTED | LOST_UPDATE, TXN_ANY_ORDER },
-	{ "read-atomic", COMMITTED | INTERNAL, TXN_ANY_ORDER },
-	{ "causal-cerone", COMMITTED | INTERNAL, TXN_ANY_ORDER },
-	{ "prefix", COMMITTED | INTERNAL, TXN_ANY_ORDER },
-	{ "ROLA", COMMITTED | INTERNAL | LOST_UPDATE, TXN_ANY_ORDER },
-	{ "parallel-snapshot-isolation", COMMITTED | INTERNAL | LOST_UPDATE, TXN_ANY_ORDER },
-	{ "consistent-view", CONSISTENT_VIEW, TXN_ANY_ORDER },
-	{ "forward-consistent-view", CONSISTENT_VIEW, TXN_ANY_ORDER },
-	{ "update-serializable", CONSISTENT_VIEW, TXN_ANY_ORDER },
-	{ "repeatable-read", CONSISTENT_VIEW | KIND(TXN_G2), TXN_ANY_ORDER },
-	{ "snapshot-isolation", SNAPSHOT, TXN_ANY_ORDER },
-	{ "serializable", SERIALIZABLE, TXN_ANY_ORDER },
-	{ "strong-session-read-uncommitted", UNCOMMITTED, TXN_CLIENTS },
-	{ "strong-session-read-committed", COMMITTED, TXN_CLIENTS },
-	{ "strong-session-snapshot-isolation", SNAPSHOT, TXN_CLIENTS },
-	{ "strong-session-serializable", SERIALIZABLE, TXN_CLIENTS },
-	{ "strong-read-uncommitted", UNCOMMITTED, TXN_REAL_TIME },
-	{ "strong-read-committed", COMMITTED, TXN_REAL_TIME },
-	{ "strong-snapshot-isolation", SNAPSHOT, TXN_REAL_TIME },
-	{ "strong-serializable", SERIALIZABLE, TXN_REAL_TIME },
-	{ "strict-serializable", SERIALIZABLE, TXN_REAL_TIME },
+	{ "read-uncommitted", "PL-1", UNCOMMITTED, TXN_ANY_ORDER },
+	{ "read-committed", "PL-2", COMMITTED, TXN_ANY_ORDER },
+	{ "monotonic-atomic-view", "", COMMITTED, TXN_ANY_ORDER },
+	{ "monotonic-view", "PL-2L", COMMITTED, TXN_ANY_ORDER },
+	{ "monotonic-snapshot-read", "PL-MSR", COMMITTED, TXN_ANY_ORDER },
+	{ "cursor-stability", "PL-CS", COMMITTED | LOST_UPDATE, TXN_ANY_ORDER },
+	{ "read-atomic", "", COMMITTED | INTERNAL, TXN_ANY_ORDER },
+	{ "causal-cerone", "", COMMITTED | INTERNAL, TXN_ANY_ORDER },
+	{ "prefix", "", COMMITTED | INTERNAL, TXN_ANY_ORDER },
+	{ "ROLA", "update-atomic", COMMITTED | INTERNAL | LOST_UPDATE, TXN_ANY_ORDER },
+	{ "parallel-snapshot-isolation", "", COMMITTED | INTERNAL | LOST_UPDATE, TXN_ANY_ORDER },
+	{ "consistent-view", "PL-2+", CONSISTENT_VIEW, TXN_ANY_ORDER },
+	{ "forward-consistent-view", "PL-FCV", CONSISTENT_VIEW, TXN_ANY_ORDER },
+	{ "update-serializable", "PL-3U", CONSISTENT_VIEW, TXN_ANY_ORDER },
+	{ "repeatable-read", "PL-2.99", SERIALIZABLE & ~INTERNAL, TXN_ANY_ORDER },
+	{ "snapshot-isolation", "PL-SI", SNAPSHOT, TXN_ANY_ORDER },
+	{ "serializable", "PL-3 conflict-serializable", SERIALIZABLE, TXN_ANY_ORDER },
+	{ "strong-session-read-uncommitted", "strong-session-PL-1", UNCOMMITTED, TXN_CLIENTS },
+	{ "strong-session-read-committed", "strong-session-PL-2", COMMITTED, TXN_CLIENTS },
+	{ "strong-session-snapshot-isolation", "", SNAPSHOT, TXN_CLIENTS },
+	{ "strong-session-serializable", "", SERIALIZABLE, TXN_CLIENTS },
+	{ "strong-read-uncommitted", "strong-PL-1", UNCOMMITTED, TXN_REAL_TIME },
+	{ "strong-read-committed", "strong-PL-2", COMMITTED, TXN_REAL_TIME },
+	{ "strong-snapshot-isolation", "", SNAPSHOT, TXN_REAL_TIME },
+	{ "strong-serializable", "", SERIALIZABLE, TXN_REAL_TIME },
+	{ "strict-serializable", "PL-SS", SERIALIZABLE, TXN_REAL_TIME },
 	{ 0 }
 };
 
+const struct txn_refusal txn_refusals[] = {
+	{ "view-serializable 1SR", "dependency cycles do not decide it; use serializable" },
+	{ "session-serializable", "dependency cycles do not decide it; use strong-session-serializable" },
+	{ "linearizable", "it describes single operations; for transactions, use strict-serializable" },
+	{ "sequential", "it describes single operations; for transactions, use strong-session-serializable" },
+	{ "causal PRAM writes-follow-reads monotonic-reads monotonic-writes read-your-writes",
+		"it describes single operations; for transactions, use a strong-session model or strict-serializable" },
+	{ 0 }
+};
+
+/* --- names --- */
+
 static const char separators[] = ", ";
 
-const struct txn_model *txn_model_next(const char **list)
+static struct slice next_name(const char **list)
 {
 	*list += strspn(*list, separators);
 	struct slice name = { *list, strcspn(*list, separators) };
 	*list += name.n + strspn(*list + name.n, separators);
+	return name;
+}
+
+static bool is_listed(const char *list, struct slice name)
+{
+	while (*list)
+		if (slice_eq(next_name(&list), name))
+			return true;
+	return false;
+}
+
+static void refuse(struct slice name, struct err *e)
+{
+	for (const struct txn_refusal *r = txn_refusals; r->names; r++)
+		if (is_listed(r->names, name)) {
+			err_set(e, "the consistency model '%.*s' cannot be checked: %s", SLICE_ARG(name), r->reason);
+			return;
+		}
+	struct buf known = BUF_EMPTY;
 	for (const struct txn_model *m = txn_models; m->name; m++)
-		if (slice_is(name, m->name))
+		buf_printf(&known, "%s%s", known.n ? ", " : "", m->name);
+	err_set(e, "unknown consistency model '%.*s'; the models are %s", SLICE_ARG(name), known.s);
+	buf_done(&known);
+}
+
+const struct txn_model *txn_model_find(struct slice name, struct err *e)
+{
+	for (const struct txn_model *m = txn_models; m->name; m++)
+		if (slice_is(name, m->name) || is_listed(m->aliases, name))
 			return m;
+	refuse(name, e);
 	return NULL;
+}
+
+const struct txn_model *txn_model_next(const char **list)
+{
+	struct err ignored;
+	return txn_model_find(next_name(list), &ignored);
 }
 
 int txn_models_validate(const char *list, struct err *e)
 {
-	const char *name;
 	do {
-		name = list + strspn(list, separators);
-		if (!txn_model_next(&list))
-			break;
-		name = NULL;
+		if (!txn_model_find(next_name(&list), e))
+			return -1;
 	} while (*list);
-	if (!name)
-		return 0;
-	struct buf known = BUF_EMPTY;
-	for (const struct txn_model *m = txn_models; m->name; m++)
-		buf_printf(&known, "%s%s", known.n ? ", " : "", m->name);
-	err_set(e, "unknown consistency model '%.*s'; the models are %s", (int)strcspn(name, separators), name, known.s);
-	buf_done(&known);
-	return -1;
+	return 0;
 }
 
-bool txn_is_lost_update(const struct txn_anomaly *x)
+const char *txn_kind_name(int kind)
 {
-	for (size_t i = 0; i < x->edges_n; i++)
-		if (x->edges[i].key != x->edges[0].key || (x->edges[i].why != TXN_WW && x->edges[i].why != TXN_RW))
-			return false;
-	return x->kind == TXN_G_SINGLE;
+	static const char *const names[TXN_KINDS] = {
+		[TXN_INTERNAL] = "internal", [TXN_DUPLICATE] = "duplicate-elements", [TXN_INCOMPATIBLE] = "incompatible-order",
+		[TXN_GARBAGE] = "garbage-read", [TXN_G1A] = "G1a", [TXN_DIRTY_UPDATE] = "dirty-update", [TXN_G1B] = "G1b",
+		[TXN_FUTURE_READ] = "future-read", [TXN_LOST_UPDATE] = "lost-update", [TXN_CYCLIC_VERSIONS] = "cyclic-versions",
+		[TXN_G0] = "G0", [TXN_G1C] = "G1c", [TXN_G_SINGLE] = "G-single", [TXN_NONADJACENT] = "G-nonadjacent",
+		[TXN_G2] = "G2",
+	};
+	assert(kind >= 0 && kind < TXN_KINDS);
+	return names[kind];
 }
 
-static unsigned forbidden(const struct txn_model *m, const struct txn_case *c)
+const char *txn_anomaly_name(struct arena *a, const struct txn_anomaly *x)
 {
-	unsigned tolerated = c->registers ? KIND(TXN_GARBAGE) : m->forbids == UNCOMMITTED ? KIND(TXN_INCOMPATIBLE) : 0;
-	return c->as_elle ? m->forbids & ~tolerated : m->forbids;
+	static const char *const suffixes[] = { "", [TXN_CLIENTS] = "-process", [TXN_REAL_TIME] = "-realtime" };
+	return arena_printf(a, "%s%s", txn_kind_name(x->kind), x->kind == TXN_CYCLIC_VERSIONS ? "" : suffixes[x->order]);
 }
 
-static const struct txn_anomaly *first_forbidden(const struct txn_report *r, unsigned forbids, bool ordered)
+const char *txn_model_summary(struct arena *a, const struct txn_model *m)
 {
-	for (const struct txn_anomaly *x = r->anomalies; x < r->anomalies + r->n; x++)
-		if (x->ordered == ordered && (forbids & (KIND(x->kind) | (txn_is_lost_update(x) ? LOST_UPDATE : 0))))
-			return x;
-	return NULL;
+	static const char *const orders[] = { "", [TXN_CLIENTS] = ", given each client's order",
+		[TXN_REAL_TIME] = ", given real-time order" };
+	const char *names[4] = { m->forbids == UNCOMMITTED ? "G0" : "G1" }, *text = "no";
+	size_t n = 1;
+	if (m->forbids & INTERNAL)
+		names[n++] = txn_kind_name(TXN_INTERNAL);
+	if (m->forbids & LOST_UPDATE)
+		names[n++] = txn_kind_name(TXN_LOST_UPDATE);
+	if (txn_model_widest_cycle(m) > TXN_G1C)
+		names[n++] = txn_kind_name(txn_model_widest_cycle(m));
+	for (size_t i = 0; i < n; i++)
+		text = arena_printf(a, "%s%s%s", text, i == 0 ? " " : i + 1 < n ? ", " : " or ", names[i]);
+	return arena_printf(a, "%s%s", text, orders[m->order]);
 }
 
-const struct txn_anomaly *txn_model_violation(struct arena *a, const struct txn_model *m, const struct txn_case *c)
+int txn_model_widest_cycle(const struct txn_model *m)
 {
-	struct txn_options options = { .order = m->order, .registers = c->registers, .writes_follow_reads = c->as_elle };
-	struct txn_report *r = arena_alloc(a, sizeof *r);
-	*r = txn_check(a, c->txns, c->n, &options);
-	unsigned forbids = forbidden(m, c);
-	const struct txn_anomaly *x = first_forbidden(r, forbids, false);
-	if (!x && r->snapshot_violated && (forbids & (r->snapshot.edges_n ? NONADJACENT : LOST_UPDATE)))
-		x = &r->snapshot;
-	return x ? x : first_forbidden(r, forbids, true);
+	int kind = TXN_G2;
+	while (!(m->forbids & TXN_KIND(kind)))
+		kind--;
+	return kind;
 }

@@ -16,6 +16,7 @@ struct wording {
 	const char *name, *expected, *hint;
 };
 
+/* A dirty update has none: the aborted read that comes with it is reported first. */
 static const struct wording wordings[TXN_KINDS] = {
 	[TXN_INTERNAL] = { "internal inconsistency", "a transaction reads one snapshot plus its own earlier writes, in order",
 		"do all its reads come from one snapshot? Is a value in the reply a list that later operations still change?" },
@@ -29,19 +30,25 @@ static const struct wording wordings[TXN_KINDS] = {
 		"were T2's writes stored or sent before it aborted? If its outcome was unknown, reply with error 0 instead" },
 	[TXN_G1B] = { "intermediate read (G1b)", "other transactions see only a transaction's last write to each key",
 		"T2 wrote this key several times. Which of these writes do other transactions and other nodes get to see?" },
+	[TXN_FUTURE_READ] = { "future read (G1c)", "a transaction does not see a write before it has made it",
+		"are the operations run in order? Is a value in the reply a list that later operations still change?" },
+	[TXN_LOST_UPDATE] = { "lost update",
+		"of two transactions that read the same version of a key, at most one overwrites it",
+		"both committed. What should the second commit have noticed about the keys that it writes?" },
+	[TXN_CYCLIC_VERSIONS] = { "cyclic versions (G0)", "the writes to a key have one order",
+		"each of these transactions overwrote a value that it had read. Can a write be read before it commits?" },
 	[TXN_G0] = { "write cycle (G0)", "the writes of two transactions are ordered the same way on every key",
 		"what decides which write to a key wins? It must rank two transactions the same way on all keys" },
 	[TXN_G1C] = { "circular information flow (G1c)", "a transaction is ordered after every transaction that it read from",
 		"can a transaction's writes be ordered before a write that it has read, or be read before it commits?" },
 	[TXN_G_SINGLE] = { "read skew (G-single)", "a transaction that depends on another sees all of its writes",
 		"look at the rw edge: why did that read miss the write? Do all reads come from one consistent snapshot?" },
+	[TXN_NONADJACENT] = { "inconsistent snapshots (G-nonadjacent)", "all snapshots are prefixes of one commit order",
+		"do all nodes apply the commits in the same order?" },
 	[TXN_G2] = { "write skew (G2)", "some serial order of the transactions explains every read",
 		"each rw edge is a read that was out of date at commit. Does the commit check the keys that were only read?" },
 };
 
-static const struct wording lost_update = { "lost update",
-	"of two transactions that read the same version of a key, at most one overwrites it",
-	"both committed. What should the second commit have noticed about the keys that it writes?" };
 static const struct wording write_conflict = { "write conflict (G-single)",
 	"a transaction overwrites only versions that are in its snapshot",
 	"both committed. What should the second commit have noticed about the keys that it writes?" };
@@ -50,8 +57,6 @@ static const struct wording stale_read = { "stale read", "a transaction sees tho
 static const struct wording late_write = { "write ordered in the past",
 	"a transaction is ordered after those that completed before it began",
 	"why does the earlier transaction's write win over, or depend on, the later one?" };
-static const struct wording long_fork = { "inconsistent snapshots (G-nonadjacent)",
-	"all snapshots are prefixes of one commit order", "do all nodes apply the commits in the same order?" };
 
 struct picture {
 	struct play *play;
@@ -62,12 +67,12 @@ struct picture {
 	size_t ops_n;
 };
 
-static bool has_adjacent_rw(const struct txn_anomaly *x)
+static bool is_on_one_key(const struct txn_anomaly *x)
 {
 	for (size_t i = 0; i < x->edges_n; i++)
-		if (x->edges[i].why == TXN_RW && x->edges[(i + 1) % x->edges_n].why == TXN_RW)
-			return true;
-	return false;
+		if (x->edges[i].key != x->edges[0].key)
+			return false;
+	return true;
 }
 
 static bool has_wr(const struct txn_anomaly *x)
@@ -80,12 +85,10 @@ static bool has_wr(const struct txn_anomaly *x)
 
 static const struct wording *wording_of(const struct txn_anomaly *x)
 {
-	if (x->ordered)
+	if (x->order != TXN_ANY_ORDER)
 		return x->kind >= TXN_G_SINGLE ? &stale_read : &late_write;
-	if (x->kind == TXN_G2 && !has_adjacent_rw(x))
-		return &long_fork;
 	if (x->kind == TXN_G_SINGLE && !has_wr(x))
-		return txn_is_lost_update(x) ? &lost_update : &write_conflict;
+		return is_on_one_key(x) ? &wordings[TXN_LOST_UPDATE] : &write_conflict;
 	return &wordings[x->kind];
 }
 
@@ -161,7 +164,6 @@ static void draw_edge(struct picture *d, const struct txn_edge *e, size_t from, 
 		buf_printf(b, "%s: T%zu completed before T%zu began", e->why == TXN_BY_TIME ? "real time" : "same client", from, to);
 }
 
-/* The orders of time and of a client are transitive, so a run of such edges is drawn as one. */
 static void draw_cycle(struct picture *d, const struct txn_edge *edges, size_t n)
 {
 	size_t number = 1;
@@ -171,8 +173,6 @@ static void draw_cycle(struct picture *d, const struct txn_edge *edges, size_t n
 			buf_printf(&d->text, "\n|    : %zu more dependencies lead back to T1", n - i);
 			break;
 		}
-		while (edges[i].why > TXN_RW && i + 1 < n && edges[i + 1].why == edges[i].why)
-			i++;
 		draw_edge(d, &edges[i], number, i + 1 < n ? number + 1 : 1);
 	}
 	buf_str(&d->text, "\n+----+");
@@ -181,7 +181,8 @@ static void draw_cycle(struct picture *d, const struct txn_edge *edges, size_t n
 static struct txn_edge missed_write(const struct picture *d, size_t reader, size_t writer)
 {
 	const struct txn *t = &d->history->txns[writer];
-	struct txn_edge e = { .from = reader, .to = writer, .why = TXN_RW, .key = d->anomaly->key };
+	struct txn_edge e = { .from = (uint32_t)reader, .to = (uint32_t)writer, .why = TXN_RW,
+		.key = d->anomaly->key };
 	for (const struct txn_micro *m = t->micro; m < t->micro + t->micro_n; m++)
 		if (m->f != TXN_READ && m->key == e.key)
 			e.next = m->value;
@@ -207,6 +208,8 @@ static void explain_read(struct picture *d)
 		buf_printf(b, "no transaction wrote %lld to key %lld", value, key);
 	else if (x->kind == TXN_G1A)
 		buf_printf(b, "T1 read T2's %lld from key %lld, but T2 had aborted", value, key);
+	else if (x->kind == TXN_FUTURE_READ)
+		buf_printf(b, "T1 read %lld from key %lld before writing it", value, key);
 	else
 		buf_printf(b, "T1 read %lld, which is not T2's last write to key %lld", value, key);
 	draw_txn(d, "  ", 1, x->txn);
@@ -220,11 +223,11 @@ _Noreturn void fail_txn_anomaly(struct play *p, const struct txn_model *model, c
 	const struct wording *w = wording_of(x);
 	struct picture d = { .play = p, .history = c, .anomaly = x };
 	buf_printf(&d.text, "%s: ", w->name);
-	if (x->edges_n || x->kind == TXN_G_SINGLE)
+	if (x->edges_n || x->kind == TXN_LOST_UPDATE)
 		buf_str(&d.text, "each of these transactions must precede the next");
 	if (x->edges_n)
 		draw_cycle(&d, x->edges, x->edges_n);
-	else if (x->kind == TXN_G_SINGLE)
+	else if (x->kind == TXN_LOST_UPDATE)
 		draw_cycle(&d, (struct txn_edge[]){ missed_write(&d, x->txn, x->other), missed_write(&d, x->other, x->txn) }, 2);
 	else
 		explain_read(&d);
