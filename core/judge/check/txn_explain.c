@@ -60,11 +60,17 @@ static void explain_key_order(struct buf *b, const struct history_file *h, const
 static void explain_cycle(struct arena *a, struct buf *b, const struct history_file *h, const struct txn_anomaly *x,
 	struct consistency_report *r)
 {
+	static const char *const kinds[] = { [TXN_WW] = "ww", [TXN_WR] = "wr", [TXN_RW] = "rw", [TXN_BY_CLIENT] = "process",
+		[TXN_BY_TIME] = "realtime" };
+	r->edge = arena_alloc(a, x->edges_n * sizeof *r->edge);
 	for (size_t i = 0; i < x->edges_n; i++)
 		consistency_cite(a, r, x->edges[i].from);
 	for (size_t i = 0; i < x->edges_n; i++) {
 		const struct txn_edge *e = &x->edges[i];
+		size_t start = b->n;
 		explain_edge(b, h, e, i + 1, (i + 1) % x->edges_n + 1);
+		r->edge[r->edges++] = (struct consistency_edge){ kinds[e->why],
+			arena_copy(a, (struct slice){ b->s + start, b->n - start - 1 }).s };
 		if (e->key_order != TXN_ANY_ORDER) {
 			size_t before = number_of(a, r, e->before);
 			explain_key_order(b, h, e, before, number_of(a, r, e->after));
