@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "files.h"
+#include "format_version.h"
 #include "sdk_version.h"
 
 enum { LAB_NAME_MAX = 60 };
@@ -45,24 +46,13 @@ static bool name_is_plain(const char *name)
 		strspn(name, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_-") == n;
 }
 
-/* A version number is optional. */
-static int check_version(const json_t *doc, const char *key, int newest, struct err *e)
-{
-	int64_t version = json_get(doc, key) ? json_get_int(doc, key, 0) : newest;
-	if (version < 1)
-		return err_set(e, "\"%s\" must be a positive integer", key);
-	if (version > newest)
-		return err_set(e, "written for a newer dlab (%s %lld; this dlab supports up to %d). Upgrade dlab", key,
-			(long long)version, newest);
-	return 0;
-}
-
 int workspace_check(const json_t *doc, struct err *e)
 {
 	const json_t *labs = json_get(doc, "labs");
 	const char *lab;
 	json_t *entry;
-	if (check_version(doc, "format", WORKSPACE_FORMAT, e) != 0 || check_version(doc, "protocol", PROTOCOL_CURRENT, e) != 0)
+	if (format_version_check(doc, "format", WORKSPACE_FORMAT, e) != 0 ||
+	    format_version_check(doc, "protocol", PROTOCOL_CURRENT, e) != 0)
 		return -1;
 	if (!json_is_object(labs))
 		return err_set(e, "expected a JSON object that contains a \"labs\" object");

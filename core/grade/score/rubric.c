@@ -3,6 +3,8 @@
 #include <stdlib.h>
 
 #include "encoding.h"
+#include "files.h"
+#include "format_version.h"
 #include "registry.h"
 #include "test_alias.h"
 
@@ -38,6 +40,11 @@ static bool knows_rule(const char *name)
 	return strcmp(name, "off_a_day") == 0 || strcmp(name, "free_days") == 0;
 }
 
+static const char *quotes_hint(const json_t *value)
+{
+	return json_is_string(value) ? ", without quotes or a unit" : "";
+}
+
 /* An object whose members are numbers, and have names that are known. */
 static int check_numbers(const json_t *object, const char *where, bool (*knows)(const char *), const char *what,
 	struct err *e)
@@ -52,7 +59,7 @@ static int check_numbers(const json_t *object, const char *where, bool (*knows)(
 		if (knows && !knows(name))
 			return err_set(e, "\"%s\" contains \"%s\", which is not a %s", where, name, what);
 		if (!json_is_number(value) || json_number_value(value) < 0)
-			return err_set(e, "\"%s\": \"%s\" must be a number, 0 or greater", where, name);
+			return err_set(e, "\"%s\": \"%s\" must be a number, 0 or greater%s", where, name, quotes_hint(value));
 	}
 	return 0;
 }
@@ -82,19 +89,19 @@ static int check_cap(json_t *cap, struct err *e)
 	if (!cap || is_percentage(cap))
 		return 0;
 	if (!json_is_object(cap))
-		return err_set(e, "\"safety_cap\" must be a percentage from 0 to 100, or an object such as {\"raft\": 50}");
+		return err_set(e, "\"safety_cap\" must be a percentage from 0 to 100%s, or an object such as {\"raft\": 50}",
+			quotes_hint(cap));
 	json_object_foreach(cap, lab, value)
 		if (!is_percentage(value))
-			return err_set(e, "\"safety_cap\": \"%s\" must be a percentage from 0 to 100", lab);
+			return err_set(e, "\"safety_cap\": \"%s\" must be a percentage from 0 to 100%s", lab, quotes_hint(value));
 	return check_numbers(cap, "safety_cap", knows_lab, "lab (see `dlab list`)", e);
 }
 
 static int check(const json_t *doc, struct err *e)
 {
 	static const char *const parts[] = { "format", "labs", "tests", "late", "safety_cap" };
-	if (json_get(doc, "format") && json_get_int(doc, "format", 0) != RUBRIC_FORMAT)
-		return err_set(e, "this dlab reads only rubrics with \"format\": %d; a higher number needs a newer dlab",
-			RUBRIC_FORMAT);
+	if (format_version_check(doc, "format", RUBRIC_FORMAT, e) != 0)
+		return -1;
 	json_t *rest = json_is_object(doc) ? json_copy((json_t *)(uintptr_t)doc) : NULL;
 	if (!rest)
 		return err_set(e, "the rubric must be an object with \"labs\", \"tests\" or \"late\"");
@@ -128,10 +135,24 @@ static int rename_former_tests(json_t *tests, struct err *e)
 	return rc;
 }
 
+static json_t *parse(struct buf *text, struct err *e)
+{
+	struct err why;
+	encoding_to_utf8(text);
+	json_t *doc = json_read(buf_as_slice(text), &why);
+	if (!buf_cstr(text)[strspn(buf_cstr(text), " \t\r\n")])
+		err_set(e, "the file is empty");
+	else if (!doc)
+		err_set(e, "%s (a rubric is JSON: use straight quotes and decimal points, and no comments or trailing commas)",
+			why.text);
+	return doc;
+}
+
 json_t *rubric_read(const char *path, struct err *e)
 {
-	bool converted;
-	json_t *doc = encoding_read_json(path, RUBRIC_BYTES, &converted, e);
+	struct buf text = BUF_EMPTY;
+	json_t *doc = file_read(path, RUBRIC_BYTES, &text, e) == 0 ? parse(&text, e) : NULL;
+	buf_done(&text);
 	if (!doc || check(doc, e) != 0 || rename_former_tests(json_get(doc, "tests"), e) != 0) {
 		err_wrap(e, "rubric %s", path);
 		json_decref(doc);
