@@ -14,7 +14,7 @@ jobs:
   grade:
     runs-on: ubuntu-latest
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
       - name: Install dlab
         run: |
           curl -fsSLo /tmp/dlab.deb "$PACKAGE"
@@ -26,6 +26,6 @@ jobs:
           printf '%s\n' "$RUBRIC" > /tmp/rubric.json
           sudo dlab grade "$PWD" --single --labs "$LABS" --seeds "$SEEDS" --rubric /tmp/rubric.json --out /tmp/grades
           sed 's/^/    /' /tmp/grades/grades.csv >> "$GITHUB_STEP_SUMMARY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with: { name: grades, path: /tmp/grades/students }

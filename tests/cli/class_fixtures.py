@@ -8,6 +8,7 @@ import http.server
 import io
 import json
 import os
+import sqlite3
 import subprocess
 import sys
 import tempfile
@@ -15,6 +16,7 @@ import threading
 import unittest
 import urllib.parse
 import zipfile
+import zlib
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -80,11 +82,26 @@ def write(path, what):
         path.write_bytes(what if isinstance(what, bytes) else what.encode())
 
 
+def canvas_submission(user, score, deducted=None):
+    """As Canvas's lib/api/v1/submission.rb writes it. `user` is the last part of the request's path."""
+    anonymous = user.removeprefix("anonymous_submissions/")
+    owner = ({"anonymous_id": anonymous} if anonymous != user else
+             {"user_id": int(user) if user.isdigit() else zlib.crc32(user.encode())})
+    return {"id": 7, "assignment_id": 2, **owner, "workflow_state": "graded", "score": score - (deducted or 0),
+            "points_deducted": deducted, "entered_score": score}
+
+
+def confirm(user, score):
+    submission = canvas_submission(user, score)
+    return 200, {**submission, "all_submissions": [submission]}
+
+
 @contextlib.contextmanager
-def mock_canvas(*users, refusing=None):
+def mock_canvas(*users, refusing=None, answer=confirm, requests=None):
     """Yields the assignment's URL and the accepted scores. The token is "secret"; the first request is throttled.
 
-    `refusing` maps the users that the token's owner may not grade to an HTTP status."""
+    `refusing` maps the users that the token's owner may not grade to an HTTP status. For the other users,
+    `answer(user, score)` gives the status and the body. The list `requests` gets each request's path and form."""
     refusing = refusing or {}
     assignment, scores, throttle = "/api/v1/courses/1/assignments/2", {}, [True]
 
@@ -92,15 +109,20 @@ def mock_canvas(*users, refusing=None):
         def do_PUT(self):
             user = urllib.parse.unquote(self.path).removeprefix(assignment + "/").removeprefix("submissions/")
             form = urllib.parse.parse_qs(self.rfile.read(int(self.headers["Content-Length"])).decode())
+            if requests is not None:
+                requests.append((self.path, form))
             status = (403 if not self.headers["User-Agent"] else
                       401 if self.headers["Authorization"] != "Bearer secret" else
                       429 if throttle and throttle.pop() else 200 if user in users else refusing.get(user, 404))
+            body = {"status": "unauthorized"} if user in refusing else ""
             if status == 200:
                 scores[user] = form["submission[posted_grade]"][0]
+                status, body = answer(user, float(scores[user]))
             self.send_response(status)
+            if 300 <= status < 400:
+                self.send_header("Location", "/login")
             self.end_headers()
-            if user in refusing:
-                self.wfile.write(b'{"status":"unauthorized"}')
+            self.wfile.write((body if isinstance(body, str) else json.dumps(body)).encode())
 
         def log_message(self, *words):
             pass
@@ -145,12 +167,19 @@ class GradingTest(unittest.TestCase):
         self.assertEqual({len(row) for row in rows}, {len(rows[0])})
         return rows
 
+    def query(self, folder, sql):
+        with contextlib.closing(sqlite3.connect(self.folder / folder / "grades.db")) as db, db:
+            return db.execute(sql).fetchall()
+
     def scores(self):
-        return {row[0]: float(row[-2]) for row in self.table("grades.csv")[1:]}
+        header, *rows = self.table("grades.csv")
+        return {row[0]: float(row[header.index("total")]) for row in rows}
 
 
 def main():
     result = unittest.main(exit=False).result
-    failed = len(result.failures) + len(result.errors)
-    print(f"{result.testsRun - failed} passed, {failed} failed")
+    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
+    for _, reason in result.skipped:
+        print(f"skipped: {reason}")
+    print(f"{result.testsRun - failed - skipped} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
     sys.exit(1 if failed else 0)

@@ -1,8 +1,6 @@
 """`dlab grade` from a platform's download to the file it imports; packages, shards, and gradebooks of 0.2.0."""
-import contextlib
 import gzip
 import json
-import sqlite3
 import subprocess
 import zipfile
 
@@ -71,7 +69,7 @@ class Downloads(GradingTest):
     def test_push_failures(self):
         self.put({"class/LATE_anon_x7Yz2_55_lab.zip": zipped(unbuildable())})
         with mock_canvas("anonymous_submissions/x7Yz2") as (url, pushed):
-            self.assertIn("1 of 1 scores did not reach Canvas", self.grade("class", "--push", url + "9", status=3))
+            self.assertIn("did not confirm 1 of 1 scores", self.grade("class", "--push", url + "9", status=3))
             self.grade("class", "--push", url + "/")
             self.env["CANVAS_TOKEN"] = "wrong"
             self.assertIn("check the token", self.grade("class", "--push", url, status=3))
@@ -80,7 +78,7 @@ class Downloads(GradingTest):
     def test_one_refused_score_does_not_stop_the_push(self):
         self.put({"class": {f"s_{i}_{i}_lab.zip": zipped(unbuildable()) for i in (1, 2, 3, 4)}})
         with mock_canvas("4", refusing={"1": 401, "2": 403, "3": 400}) as (url, pushed):
-            self.assertIn("3 of 4 scores did not reach Canvas", self.grade("class", "--push", url, status=3))
+            self.assertIn("did not confirm 3 of 4 scores", self.grade("class", "--push", url, status=3))
         self.assertEqual(pushed, {"4": "0"})
 
     def test_an_earlier_assignment_in_the_output_folder(self):
@@ -243,10 +241,6 @@ class Formats(GradingTest):
         old = ROOT / "tests/golden/gradebook-0.2.0"
         self.put({f"{folder}/grades.db": gzip.decompress((old / "grades.db.gz").read_bytes())})
         return (old / "grades.csv").read_text().splitlines()
-
-    def query(self, folder, sql):
-        with contextlib.closing(sqlite3.connect(self.folder / folder / "grades.db")) as db:
-            return db.execute(sql).fetchall()
 
     def test_migration_keeps_every_result(self):
         table, rows = self.old_gradebook("old"), "SELECT * FROM grades ORDER BY who, n"

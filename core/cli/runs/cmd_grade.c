@@ -49,7 +49,7 @@ struct options {
 	const char *regrade[REGRADE_MAX]; /* names of submissions */
 	size_t regrade_n;
 	int package;     /* of package.h; -1: none, people are graded */
-	char *token; /* owned; nobody who is graded finds it in the environment */
+	const char *token; /* nobody who is graded finds it in the environment */
 };
 
 /* --- what was asked --- */
@@ -170,6 +170,16 @@ static int take_option(void *ctx, const struct cmd_option *option, const char *v
 	else if (strcmp(option->name, "assignment") == 0)
 		o->assignment = value;
 	return 0;
+}
+
+/* A value that was pasted, or read from a file, often ends in a line break. */
+static const char *trimmed(struct arena *a, const char *text)
+{
+	static const char space[] = " \t\r\n";
+	struct slice rest = slice_of(text + strspn(text, space));
+	while (rest.n && strchr(space, rest.s[rest.n - 1]))
+		rest.n--;
+	return arena_copy(a, rest).s;
 }
 
 /* As --labs takes them; owned. */
@@ -361,14 +371,16 @@ static int grade_class(struct session *s, struct err *e)
 
 static int push(const struct options *o, const struct class_results *r, struct err *e)
 {
-	json_t *rejected = json_array();
-	int taken = push_scores(o->push, o->token, r, rejected, e);
-	size_t lost = json_array_size(rejected);
-	if (taken >= 0)
-		printf("%d score%s sent to %s\n", taken, taken == 1 ? "" : "s", o->push);
-	grade_show_warnings(rejected);
-	json_decref(rejected);
-	return taken < 0 ? -1 : lost ? err_set(e, "%zu of %zu scores did not reach Canvas", lost, lost + (size_t)taken) : 0;
+	struct push_report report = { .rejected = json_array() };
+	int rc = push_scores(o->push, o->token, r, &report, e);
+	size_t lost = json_array_size(report.rejected);
+	if (rc == 0 || report.sent)
+		printf("%zu score%s sent to %s\n", report.sent, report.sent == 1 ? "" : "s", o->push);
+	if (report.lowered)
+		printf("Canvas's late policy deducted points from %zu of them.\n", report.lowered);
+	grade_show_warnings(report.rejected);
+	json_decref(report.rejected);
+	return rc == 0 && lost ? err_set(e, "Canvas did not confirm %zu of %zu scores", lost, lost + report.sent) : rc;
 }
 
 static int write_results(struct session *s, const struct class_results *r, struct err *e)
@@ -513,8 +525,14 @@ static int package(struct session *s)
 			"or optionally its file for gradescope");
 	if (read_rubric(s, &e) != 0)
 		return cmd_usage(&cmd_grade, "%s", e.text);
+	const char *deb = s->words.n ? s->words.word[0] : NULL;
+	if (deb && s->o.package == package_find("actions")) {
+		deb = trimmed(&s->class.arena, deb);
+		if (!*deb || strpbrk(deb, "\t\r\n"))
+			return cmd_usage(&cmd_grade, "--package actions needs the URL of the .deb on one line");
+	}
 	char *labs = labs_text(&s->o);
-	const struct package_settings settings = { .labs = labs, .dlab = s->words.n ? s->words.word[0] : NULL,
+	const struct package_settings settings = { .labs = labs, .dlab = deb,
 		.rubric = s->rubric, .seeds = arena_printf(&s->class.arena, "%lld", (long long)s->o.seeds) };
 	char *path = package_write(s->o.package, &settings, s->o.out, &e);
 	int status = path ? EXIT_PASSED : cmd_world(&e);
@@ -525,12 +543,22 @@ static int package(struct session *s)
 	return status;
 }
 
+static int check_push(const struct options *o)
+{
+	struct err e = { "" };
+	if (push_check_url(o->push, &e) != 0)
+		return cmd_usage(&cmd_grade, "--push: %s", e.text);
+	if (!*o->token && !o->dry_run)
+		return cmd_usage(&cmd_grade, "--push needs a Canvas access token in the environment variable " TOKEN);
+	if (push_check_token(o->token, &e) != 0)
+		return cmd_usage(&cmd_grade, TOKEN ": %s", e.text);
+	return o->labs_n ? 0 : cmd_usage(&cmd_grade, "--push needs the labs whose total it sends, such as --labs raft");
+}
+
 static int check_options(const struct options *o)
 {
-	if (o->push && !o->token && !o->dry_run)
-		return cmd_usage(&cmd_grade, "--push needs a Canvas access token in the environment variable " TOKEN);
-	if (o->push && o->labs_n == 0)
-		return cmd_usage(&cmd_grade, "--push needs the labs whose total it sends, such as --labs raft");
+	if (o->push && check_push(o) != 0)
+		return EXIT_USAGE;
 	if (o->dry_run && (o->merge || o->package >= 0))
 		return cmd_usage(&cmd_grade, "--dry-run cannot be combined with --merge or --package");
 	if (o->regrade_n && (o->merge || o->package >= 0))
@@ -560,9 +588,10 @@ static int run(int argc, char **argv)
 		return rc < 0 ? EXIT_PASSED : rc;
 	}
 	add_scenarios_to_labs(&s.o);
-	s.o.token = getenv(TOKEN) ? xstrdup(getenv(TOKEN)) : NULL;
-	unsetenv(TOKEN);
 	class_init(&s.class);
+	s.o.token = trimmed(&s.class.arena, getenv(TOKEN) ? getenv(TOKEN) : "");
+	s.o.push = s.o.push ? trimmed(&s.class.arena, s.o.push) : NULL;
+	unsetenv(TOKEN);
 	rc = check_options(&s.o);
 	if (rc == 0)
 		rc = s.o.package >= 0 ? package(&s) : grade(&s);
@@ -571,7 +600,6 @@ static int run(int argc, char **argv)
 	json_decref(s.identities);
 	class_done(&s.class);
 	scenario_set_done(&s.o.scenarios);
-	free(s.o.token);
 	return rc;
 }
 
@@ -590,8 +618,7 @@ static const struct cmd_option options[] = {
 	{ .name = "assignment", .value = "NAME",
 	  .help = "in canvas.csv and moodle.csv, write the total in one column with this name" },
 	{ .name = "push", .value = "URL",
-	  .help = "send each total to the Canvas assignment https://SCHOOL/api/v1/courses/N/assignments/N, "
-		"using the token in $CANVAS_TOKEN" },
+	  .help = "send each total to the Canvas assignment " PUSH_URL_FORM ", using the token in $CANVAS_TOKEN" },
 	{ .name = "seeds", .letter = 'n', .value = "N",
 	  .help = "runs per test, all of which must pass (default 3; storm tests get seven times as many)" },
 	{ .name = "seed", .letter = 's', .value = "N",

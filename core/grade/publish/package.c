@@ -120,6 +120,22 @@ static int write_gradescope(const struct package_settings *s, const char *to, st
 
 /* --- GitHub Actions: a workflow --- */
 
+/* Quotes the value if YAML could read it as something else. It has no line break. */
+static void fill_in_yaml(struct buf *text, const char *key, const char *value)
+{
+	struct buf scalar = BUF_EMPTY;
+	const char *quote = strncmp(value, "http", 4) == 0 && !strchr(value, ' ') && strchr(value, '\0')[-1] != ':' ? "" : "'";
+	buf_str(&scalar, quote);
+	for (; *value; value++) {
+		if (*value == *quote)
+			buf_char(&scalar, *quote);
+		buf_char(&scalar, *value);
+	}
+	buf_str(&scalar, quote);
+	fill_in(text, key, buf_cstr(&scalar));
+	buf_done(&scalar);
+}
+
 static int write_actions(const struct package_settings *s, const char *to, struct err *e)
 {
 	struct buf text = BUF_EMPTY;
@@ -128,13 +144,11 @@ static int write_actions(const struct package_settings *s, const char *to, struc
 		struct buf rubric = BUF_EMPTY;
 		json_t *public = s->rubric ? json_deep_copy(s->rubric) : json_object();
 		json_object_del(public, "late"); /* it names students, and every student can read the workflow */
-		buf_char(&rubric, '\'');
 		json_print(&rubric, public);
-		buf_char(&rubric, '\'');
 		fill_in(&text, "\n  LABS: ", s->labs);
 		fill_in(&text, "\n  SEEDS: ", s->seeds);
-		fill_in(&text, "\n  RUBRIC: ", buf_cstr(&rubric));
-		fill_in(&text, "\n  PACKAGE: ", s->dlab);
+		fill_in_yaml(&text, "\n  RUBRIC: ", buf_cstr(&rubric));
+		fill_in_yaml(&text, "\n  PACKAGE: ", s->dlab);
 		json_decref(public);
 		buf_done(&rubric);
 		rc = file_replace(to, buf_as_slice(&text), e);

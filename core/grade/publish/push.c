@@ -1,12 +1,15 @@
 #include "push.h"
 
 #include <curl/curl.h>
+#include <math.h>
 #include <stdlib.h>
+#include <strings.h>
 #include <unistd.h>
 
+#include "canvas_reply.h"
 #include "identity.h"
 
-enum { TRIES = 6, TIMEOUT_S = 30 };
+enum { TRIES = 6, TIMEOUT_S = 30, REPLY_BYTES = 64 << 20 };
 enum { DONE = 200, CREATED = 201, BROKEN = 500 };
 enum { INVALID = 400, DENIED = 401, FORBIDDEN = 403, NO_SUCH = 404, TOO_MANY = 429 };
 
@@ -16,19 +19,50 @@ struct platform {
 	const char *url;            /* borrowed */
 	struct buf said;            /* what it answered */
 	char why[CURL_ERROR_SIZE];
+	json_t *holders;            /* owned; for each Canvas ID, the "who" and "points" last confirmed */
+	struct push_report *report; /* borrowed */
 };
+
+/* White space would end a header or a request line. */
+static bool is_one_word(const char *text, bool ascii)
+{
+	for (; *text; text++)
+		if ((unsigned char)*text <= ' ' || *text == 0x7f || (ascii && (unsigned char)*text > 0x7f))
+			return false;
+	return true;
+}
+
+int push_check_url(const char *url, struct err *e)
+{
+	if (strncasecmp(url, "https://", strlen("https://")) != 0 && strncasecmp(url, "http://", strlen("http://")) != 0)
+		return err_set(e, "the URL must start with https://, as in " PUSH_URL_FORM);
+	if (!is_one_word(url, false) || strpbrk(url, "?#"))
+		return err_set(e, "the URL must not contain white space, \"?\" or \"#\"; its form is " PUSH_URL_FORM);
+	return 0;
+}
+
+int push_check_token(const char *token, struct err *e)
+{
+	return is_one_word(token, true) ? 0 :
+		err_set(e, "the token contains a space, a line break or another invalid character; copy it again from Canvas");
+}
 
 static size_t take(char *data, size_t size, size_t n, void *ctx)
 {
-	buf_add(ctx, data, size * n);
+	struct buf *reply = ctx;
+	if (reply->n <= REPLY_BYTES)
+		buf_add(reply, data, size * n);
 	return size * n;
 }
 
-static int platform_open(struct platform *p, const char *url, const char *token, struct err *e)
+static int platform_open(struct platform *p, const char *url, const char *token, struct push_report *report,
+	struct err *e)
 {
 	char *says_who = xasprintf("Authorization: Bearer %s", token);
-	*p = (struct platform){ .curl = curl_easy_init(), .headers = curl_slist_append(NULL, says_who), .url = url };
+	*p = (struct platform){ .curl = curl_easy_init(), .headers = curl_slist_append(NULL, says_who), .url = url,
+		.holders = json_object(), .report = report };
 	free(says_who);
+	p->headers = curl_slist_append(p->headers, "Accept: application/json");
 	if (!p->curl)
 		return err_set(e, "cannot initialize libcurl");
 	curl_easy_setopt(p->curl, CURLOPT_HTTPHEADER, p->headers);
@@ -52,6 +86,7 @@ static void platform_close(struct platform *p)
 	curl_easy_cleanup(p->curl);
 	curl_slist_free_all(p->headers);
 	buf_done(&p->said);
+	json_decref(p->holders);
 }
 
 /* Canvas says 403 both to who may not, and to who asks too fast. */
@@ -63,15 +98,16 @@ static bool is_busy(const struct platform *p, long status)
 
 struct recipient {
 	const char *path, *kind, *id;
+	const char *field; /* where the reply repeats the ID; NULL if it does not */
 };
 
 static struct recipient recipient_of(const json_t *person)
 {
 	const struct recipient ways[] = {
-		{ "submissions/", "ID", person_get(person, "canvas_id") },
-		{ "anonymous_submissions/", "anonymous ID", person_get(person, "anonymous_id") },
-		{ "submissions/sis_user_id:", "SIS ID", person_get(person, "number") },
-		{ "submissions/sis_login_id:", "login", person_login(person) },
+		{ "submissions/", "ID", person_get(person, "canvas_id"), "user_id" },
+		{ "anonymous_submissions/", "anonymous ID", person_get(person, "anonymous_id"), "anonymous_id" },
+		{ "submissions/sis_user_id:", "SIS ID", person_get(person, "number"), NULL },
+		{ "submissions/sis_login_id:", "login", person_login(person), NULL },
 	};
 	size_t i = 0;
 	while (i + 1 < ARRAY_LEN(ways) && !*ways[i].id)
@@ -89,6 +125,7 @@ static long put(struct platform *p, struct recipient who, double points)
 	long status = 0;
 	buf_str(&form, "submission[posted_grade]=");
 	grade_print(&form, points);
+	buf_str(&form, "&prefer_points_over_scheme=true"); /* or "3" could mean the grade 3 of a grading scheme */
 	curl_easy_setopt(p->curl, CURLOPT_URL, to);
 	curl_easy_setopt(p->curl, CURLOPT_POSTFIELDS, buf_cstr(&form));
 	for (unsigned i = 0; i < TRIES; i++) {
@@ -106,8 +143,22 @@ static long put(struct platform *p, struct recipient who, double points)
 	return status;
 }
 
+/* A redirect is not followed, because it usually leads to a login page, and the token must not go elsewhere. */
+static int not_the_api(const struct platform *p, long status, struct err *e)
+{
+	const char *location = NULL;
+	curl_easy_getinfo(p->curl, CURLINFO_REDIRECT_URL, &location);
+	if (location)
+		return err_set(e, "%s redirects to %.200s (HTTP %ld), so Canvas did not confirm the score. Check that the URL has "
+			"the form " PUSH_URL_FORM, p->url, location, status);
+	return err_set(e, "%s answered with something other than a submission (HTTP %ld), such as a login page, so Canvas did "
+		"not confirm the score. Check that the URL has the form " PUSH_URL_FORM, p->url, status);
+}
+
 static int cannot(const struct platform *p, long status, struct err *e)
 {
+	if (status >= DONE && status < INVALID)
+		return not_the_api(p, status, e);
 	return status == 0 ? err_set(e, "cannot reach %s: %s", p->url, p->why) :
 		status == DENIED ? err_set(e, "%s denied access (HTTP %ld); check the token in $CANVAS_TOKEN", p->url, status) :
 			err_set(e, "%s returned HTTP %ld", p->url, status);
@@ -122,18 +173,70 @@ static bool concerns_one_student(struct platform *p, long status)
 	return status >= INVALID && !is_busy(p, status);
 }
 
-/* 1 if the score was accepted, 0 if not; -1 and an error if no other score would be either. */
-static int push_one(struct platform *p, const char *who, const json_t *person, double points, json_t *rejected,
-	struct err *e)
+/* Two submissions may reach one student, by different IDs or through a group in Canvas. The later score remains. */
+static void record(struct platform *p, const char *who, double points, const json_t *submissions)
 {
+	json_t *request = json_pack("{s:o, s:f}", "who", json_string_nocheck(who), "points", points);
+	p->report->sent++;
+	for (size_t i = 0; i < json_array_size(submissions); i++) {
+		int64_t id = canvas_submission_user(json_array_get(submissions, i));
+		char *user = xasprintf("%lld", (long long)id);
+		json_t *earlier = json_get(p->holders, user);
+		if (json_get(earlier, "points") && !json_equal(json_get(earlier, "points"), json_get(request, "points"))) {
+			warning_add(p->report->rejected, "the score of %s was overwritten by that of %s: in Canvas they are the same "
+				"student or group", json_get_string(earlier, "who", ""), who);
+			json_object_del(earlier, "points");
+			p->report->sent--;
+		}
+		if (id)
+			json_object_set(p->holders, user, request);
+		free(user);
+	}
+	json_decref(request);
+}
+
+static void check_reply(struct platform *p, const char *who, struct recipient to, double points,
+	const json_t *submissions)
+{
+	const json_t *own = canvas_reply_find(submissions, to.field, to.id);
+	if (!own) {
+		warning_add(p->report->rejected, "the score of %s was not confirmed: Canvas answered for another student than "
+			"the %s \"%s\"", who, to.kind, to.id);
+	} else if (isnan(canvas_submission_score(own))) {
+		warning_add(p->report->rejected, "the score of %s was not confirmed: Canvas shows no score", who);
+	} else if (!canvas_submission_confirms(own, points)) {
+		warning_add(p->report->rejected, "the score of %s was not confirmed: %.9g was sent, but Canvas shows %.9g. Check "
+			"that the assignment is graded in points", who, points, canvas_submission_score(own));
+	} else {
+		record(p, who, points, submissions);
+		p->report->lowered += canvas_submission_deduction(own) > 0;
+	}
+}
+
+/* Escaping leaves dots alone, and ".." would address the assignment itself. */
+static bool is_addressable(struct recipient to)
+{
+	return *to.id && (!to.field || to.id[strspn(to.id, ".")]);
+}
+
+/* -1 and an error if no other score would be accepted either. */
+static int push_one(struct platform *p, const char *who, const json_t *person, double points, struct err *e)
+{
+	json_t *rejected = p->report->rejected;
 	struct recipient to = recipient_of(person);
-	if (!*to.id) {
+	if (!is_addressable(to)) {
 		warning_add(rejected, "the score of %s was not sent: no Canvas ID or login is known (see --roster)", who);
 		return 0;
 	}
 	long status = put(p, to, points);
-	if (status == DONE || status == CREATED)
-		return 1;
+	if (status == DONE || status == CREATED) {
+		json_t *submissions = canvas_reply_read(buf_as_slice(&p->said));
+		int rc = json_array_size(submissions) ? 0 : not_the_api(p, status, e);
+		if (rc == 0)
+			check_reply(p, who, to, grade_round(points), submissions);
+		json_decref(submissions);
+		return rc;
+	}
 	if (!concerns_one_student(p, status))
 		return cannot(p, status, e);
 	if (status == NO_SUCH)
@@ -145,18 +248,17 @@ static int push_one(struct platform *p, const char *who, const json_t *person, d
 	return 0;
 }
 
-int push_scores(const char *url, const char *token, const struct class_results *r, json_t *rejected, struct err *e)
+int push_scores(const char *url, const char *token, const struct class_results *r, struct push_report *report,
+	struct err *e)
 {
 	struct platform p;
-	int taken = platform_open(&p, url, token, e);
+	int rc = platform_open(&p, url, token, report, e);
 	for (const struct student_result *s = r->student; s < r->student + r->n; s++) {
 		if (s->assigned_n && json_get(s->identity, "duplicate") && !json_get(s->identity, "earlier"))
-			warning_add(rejected, "the score of %s was not sent: the student has several submissions", s->who);
-		for (size_t i = 0; student_recipient(r, s, i) && taken >= 0; i++) {
-			int rc = push_one(&p, s->who, student_recipient(r, s, i), assignment_total(r, s->points), rejected, e);
-			taken = rc < 0 ? -1 : taken + rc;
-		}
+			warning_add(report->rejected, "the score of %s was not sent: the student has several submissions", s->who);
+		for (size_t i = 0; student_recipient(r, s, i) && rc == 0; i++)
+			rc = push_one(&p, s->who, student_recipient(r, s, i), assignment_total(r, s->points), e);
 	}
 	platform_close(&p);
-	return taken;
+	return rc;
 }

@@ -10,8 +10,19 @@
 
 #include "class_results.h"
 
-/* Sends each graded submission's total for the assignment. Each score that was not accepted adds a sentence to
- * `rejected`. Returns how many were accepted; -1 and an error if the platform refuses us altogether. */
-int push_scores(const char *url, const char *token, const struct class_results *, json_t *rejected, struct err *);
+#define PUSH_URL_FORM "https://SCHOOL/api/v1/courses/N/assignments/N"
+
+struct push_report {
+	size_t sent;      /* scores that Canvas confirmed (canvas_reply.h) */
+	size_t lowered;   /* scores from which its late policy deducted points */
+	json_t *rejected; /* borrowed; gets a sentence for each score that was not confirmed */
+};
+
+/* -1 and an error if the value cannot be put into a request. The error never contains the token. */
+int push_check_url(const char *url, struct err *);
+int push_check_token(const char *token, struct err *);
+/* Sends each graded submission's total for the assignment. Stops with -1 and an error if the platform refuses us
+ * altogether, or does not answer as Canvas does. The report is valid in either case. */
+int push_scores(const char *url, const char *token, const struct class_results *, struct push_report *, struct err *);
 
 #endif

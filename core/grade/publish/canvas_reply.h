@@ -1,0 +1,23 @@
+/* canvas_reply.h - checks that Canvas's reply to a posted grade confirms it.
+ *
+ * The reply is a submission (lib/api/v1/submission.rb in Canvas's source). `score` is what remains after the course's
+ * late policy, and `entered_score` adds `points_deducted` back. An anonymous submission has `anonymous_id` in place of
+ * `user_id`. In a group assignment, the reply describes any one member, and `all_submissions` lists them all. */
+#ifndef DLAB_CANVAS_REPLY_H
+#define DLAB_CANVAS_REPLY_H
+
+#include "json.h"
+
+/* The submissions in a reply, as an owned array. It is empty if the reply is something else, such as a login page. */
+json_t *canvas_reply_read(struct slice body);
+/* The submission whose `field` is `id`, or NULL. Replies have no SIS IDs or logins, so without a field any will do. */
+const json_t *canvas_reply_find(const json_t *submissions, const char *field, const char *id);
+/* The Canvas ID of the submission's student; 0 if it is anonymous. */
+int64_t canvas_submission_user(const json_t *submission);
+/* The score before the late policy; NAN if there is none. */
+double canvas_submission_score(const json_t *submission);
+double canvas_submission_deduction(const json_t *submission);
+/* `points` has at most two decimals. */
+bool canvas_submission_confirms(const json_t *submission, double points);
+
+#endif
