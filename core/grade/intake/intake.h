@@ -18,6 +18,9 @@ struct intake {
 	struct file_list files; /* relative to root */
 	struct file_list repairs, doubts; /* sentences */
 	bool guessed;          /* a failure to build or start may be dlab's fault */
+	bool inferred;         /* the command is not the student's, and folders may have been lost */
+	bool skipped_links;    /* links to source files were left out */
+	struct file_list added; /* the names of the starter's files that were added */
 };
 
 /* Fills in->tree, and extracts nested archives. */

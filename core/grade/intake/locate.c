@@ -280,6 +280,7 @@ int locate_work(struct intake *in, struct err *e)
 	if (!entry || repair_commands(in, entry, &reason) != 0) {
 		rc = infer_entry(in, reason.text, &inferred, e);
 		entry = inferred;
+		in->inferred = true;
 	}
 	if (rc == 0 && (repair_files(in, entry, e) != 0 || starter_kit_complete(in, entry, e) != 0 ||
 			write_config(in, doc, entry, e) != 0))

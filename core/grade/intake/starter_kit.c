@@ -135,6 +135,7 @@ int starter_kit_complete(struct intake *in, const json_t *entry, struct err *e)
 		if (file_copy_new(from, intake_path(in, to), e) != 0)
 			return -1;
 		file_list_add(&in->arena, &in->files, to);
+		file_list_add(&in->arena, &in->added, file);
 		intake_repaired(in, "added the starter's %s", file);
 	}
 	return 0;

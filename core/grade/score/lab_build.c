@@ -12,6 +12,7 @@
 #include "stranger.h"
 
 #define BUILD_LIMIT_S "300"
+enum { LOG_HEAD_BYTES = 256 << 10 };
 
 struct builder {
 	const struct grading *grading;
@@ -96,9 +97,16 @@ static void read_tail(int log, char output[BUILD_OUTPUT_MAX])
 		snprintf(output, BUILD_OUTPUT_MAX, "The build failed without output, or took longer than " BUILD_LIMIT_S " s.");
 }
 
-static int blame(struct intake *in, const char *output, struct err *e)
+/* A missing library is often the first of many errors, so the start of the log counts as well as its tail. */
+static const char *find_missing(struct intake *in, int log, const char *tail)
 {
-	const char *missing = missing_dependency(&in->arena, output);
+	char *head = arena_zero(&in->arena, LOG_HEAD_BYTES + 1);
+	const char *missing = pread(log, head, LOG_HEAD_BYTES, 0) > 0 ? missing_dependency(in, head) : NULL;
+	return missing || lseek(log, 0, SEEK_END) <= LOG_HEAD_BYTES ? missing : missing_dependency(in, tail);
+}
+
+static int blame(struct intake *in, const char *missing, const char *output, struct err *e)
+{
 	if (disk_is_full(in->root))
 		return err_set(e, "cannot build, because the disk is full");
 	if (missing)
@@ -146,9 +154,10 @@ int lab_build(const struct grading *g, struct intake *in, const struct workspace
 		return err_errno(e, "cannot write %s", log_path);
 	int rc = build_into_log(&b, w, in->lab, log, e);
 	read_tail(log, output);
+	const char *missing = rc != 0 ? find_missing(in, log, output) : NULL;
 	close(log);
 	if (rc != 0)
-		return could_not_start ? -1 : blame(in, output, e);
+		return could_not_start ? -1 : blame(in, missing, output, e);
 	const json_t *run = words_of(w, in->lab, "run");
 	const char *program = json_string_value(json_array_get(run, 0));
 	if (restore_own_files(in, w, e) != 0 || (g->box == BOX_DOCKER && check_mounts(in, run, e) != 0))

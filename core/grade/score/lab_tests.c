@@ -192,20 +192,23 @@ static const char *details_of(const struct test_runner *r, const struct test *t,
 	return result;
 }
 
-/* A node that fails to start may lack something that it had on the student's machine. That is not a score of 0. */
-static int check_start_failure(struct intake *in, const json_t *run, struct err *e)
+/* A node that fails may lack something that it had on the student's machine. That is not a score of 0. */
+static int check_blame(struct intake *in, const json_t *run, struct err *e)
 {
-	const char *missing = missing_dependency(&in->arena, json_get_string(run, "stderr", ""));
+	bool started = !json_is_true(json_get(run, "start_failed"));
+	const char *log = json_get_string(run, "stderr", "");
+	const char *missing = started ? missing_dependency_after_start(in, log) : missing_dependency(in, log);
 	if (missing)
 		return err_set(e, "the program needs a module or a tool that is not available here (%.400s)", missing);
-	return in->guessed ? err_set(e, "dlab had to guess how to run %s, and the node did not start; add a valid dlab.json",
-		in->lab) : 0;
+	if (in->guessed && !started)
+		return err_set(e, "dlab had to guess how to run %s, and the node did not start; add a valid dlab.json", in->lab);
+	return 0;
 }
 
 static int describe_failure(const struct test_runner *r, const struct test *t, const json_t *run, struct grade *x,
 	struct err *e)
 {
-	if (json_is_true(json_get(run, "start_failed")) && check_start_failure(r->in, run, e) != 0)
+	if (check_blame(r->in, run, e) != 0)
 		return -1;
 	x->verdict = json_get_string(run, "verdict", "failed");
 	x->rule = json_get_string(run, "rule", "");

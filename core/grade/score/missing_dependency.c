@@ -1,5 +1,11 @@
 #include "missing_dependency.h"
 
+#include <stdlib.h>
+
+#include "missing_import.h"
+
+enum { STARTER_GO_VERSION = 19 }; /* the starter's go.mod says "go 1.19" */
+
 /* A line matches if it contains both phrases. Grading runs in the C.UTF-8 locale, so the messages are in English. */
 static const char *const messages[][2] = {
 	/* shells, make and the dynamic linker */
@@ -17,41 +23,90 @@ static const char *const messages[][2] = {
 	{ "getaddrinfo E", "" },
 	{ "UnknownHostException", "" },
 	/* C and C++ */
-	{ "fatal error: ", "No such file or directory" },
-	{ "fatal error: ", "file not found" },
 	{ "cannot find -l", "" },
 	{ "unrecognized command-line option", "" },
 	/* Go */
 	{ "invalid go version", "" },
 	{ "unknown directive: toolchain", "" },
 	{ "requires go >= ", "" },
-	{ "module requires Go ", "" },
-	{ "is not in GOROOT", "" },
-	{ "is not in std", "" },
-	{ "no required module provides package", "" },
+	{ "flag provided but not defined: -buildvcs", "" },
 	{ "missing go.sum entry", "" },
 	/* Rust */
 	{ "feature `edition", "is required" },
 	{ "lock file version", "" },
 	{ "requires rustc ", "" },
+	{ "no matching package named", "" },
 	/* Python, JavaScript, Ruby and Java */
-	{ "No module named", "" },
 	{ "ImportError: cannot import name", "/lib/python" },
-	{ "Cannot find module", "" },
-	{ "Cannot find package", "" },
 	{ "cannot load such file", "" },
 	{ "UnsupportedClassVersionError", "" },
+	{ "NoClassDefFoundError: com/", "" },
+	{ "NoClassDefFoundError: org/", "" },
 };
 
-const char *missing_dependency(struct arena *a, const char *output)
+/* The main additions of Go 1.19 to the standard library (api/go1.19.txt), as Go 1.18 reports them. */
+static const char *const new_in_starter_go[] = {
+	"undefined: atomic.Bool", "undefined: atomic.Int", "undefined: atomic.Uint", "undefined: atomic.Pointer",
+	"undefined: binary.Append", "undefined: fmt.Append", "undefined: sort.Find", "undefined: maphash.",
+	"undefined: url.JoinPath", "undefined: flag.TextVar", "undefined: debug.SetMemoryLimit", "undefined: exec.ErrDot",
+	"undefined: http.MaxBytesError", "has no field or method AppendUint", "Duration has no field or method Abs",
+};
+
+/* Go adds "note: module requires Go 1.N" to any compile error if go.mod names a version newer than its own. The
+ * starter's version says nothing about what the student's code needs. */
+static bool needs_newer_go(const char *line, const char *output)
 {
-	while (*output) {
-		size_t n = strcspn(output, "\n");
-		const char *line = arena_printf(a, "%.*s", (int)n, output);
-		for (size_t i = 0; i < ARRAY_LEN(messages); i++)
-			if (strstr(line, messages[i][0]) && strstr(line, messages[i][1]))
-				return line + strspn(line, " \t");
-		output += n + (output[n] == '\n');
+	static const char note[] = "module requires Go 1.";
+	const char *at = strstr(line, note);
+	for (size_t i = 0; at && i < ARRAY_LEN(new_in_starter_go); i++)
+		if (strstr(output, new_in_starter_go[i]))
+			return true;
+	return at && strtol(at + sizeof note - 1, NULL, 10) > STARTER_GO_VERSION;
+}
+
+static bool is_known_message(const char *line)
+{
+	for (size_t i = 0; i < ARRAY_LEN(messages); i++)
+		if (strstr(line, messages[i][0]) && strstr(line, messages[i][1]))
+			return true;
+	return false;
+}
+
+static const char *next_line(struct arena *a, const char **text)
+{
+	const char *line = *text + strspn(*text, " \t");
+	size_t n = strcspn(line, "\n");
+	*text = line + n + (line[n] == '\n');
+	return arena_printf(a, "%.*s", (int)n, line);
+}
+
+/* Only the end of a node's log is kept, which may have the code of a Node.js error but not the module's name. */
+static bool lost_module_name(const char *line, const char *output)
+{
+	return strstr(line, "code: 'MODULE_NOT_FOUND'") && !strstr(output, "Cannot find module");
+}
+
+const char *missing_dependency(struct intake *in, const char *output)
+{
+	for (const char *rest = output; *rest;) {
+		const char *line = next_line(&in->arena, &rest);
+		if (is_known_message(line) || missing_import(in, line) == IMPORT_DEPENDENCY || needs_newer_go(line, output) ||
+		    lost_module_name(line, output))
+			return line;
+	}
+	return NULL;
+}
+
+/* A node may log a failed optional import and go on, so Python's exception must be the one that ended it. */
+const char *missing_dependency_after_start(struct intake *in, const char *log)
+{
+	for (const char *rest = log; *rest;) {
+		const char *line = next_line(&in->arena, &rest);
+		bool fatal = (!*rest && strstr(line, "ModuleNotFoundError: ") == line) ||
+			(strstr(line, "Cannot find ") && strstr(rest, "\nNode.js v"));
+		if ((fatal && missing_import(in, line) == IMPORT_DEPENDENCY) ||
+		    (lost_module_name(line, log) && strstr(rest, "\nNode.js v")))
+			return line;
 	}
 	return NULL;
 }
