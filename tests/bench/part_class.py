@@ -1,4 +1,6 @@
-"""How `dlab grade` scales: a Canvas download of 300 submissions against one of 30, in the sandbox."""
+"""How `dlab grade` scales: a Canvas download of 300 submissions against one of 30, in the sandbox, and a roster of
+30,000 rows against one of 3,000."""
+import json
 import os
 import random
 import subprocess
@@ -7,9 +9,10 @@ import time
 from pathlib import Path
 
 sys.path.append(str(Path(__file__).resolve().parents[1] / "cli"))
-from class_fixtures import DLAB, ROOT, run_by, zipped  # noqa: E402
+from class_fixtures import DLAB, ROOT, run_by, write, zipped  # noqa: E402
 
 SMALL, LARGE = (1, 3) if os.environ.get("BENCH_TINY") else (30, 300)
+FEW_ROWS, MANY_ROWS = (100, 1000) if os.environ.get("BENCH_TINY") else (3000, 30000)
 # A child inherits its parent's peak memory, so a fresh interpreter starts dlab and reports the usage.
 MEASURE = """import resource, subprocess, sys
 subprocess.run(sys.argv[1:], check=True, stdout=subprocess.DEVNULL)
@@ -38,6 +41,21 @@ def measure(folder, size, files):
     return (seconds, *map(float, usage.split()))
 
 
+def measure_roster(folder, rows):
+    """CPU seconds to match a roster and a rubric's late days to a class in which one student in 100 has submitted."""
+    top = folder / f"roster-{rows}"
+    write(top, {"class": {f"hw1-login{i}": {"echo.py": "pass\n"} for i in range(0, rows, 100)},
+                "roster.csv": "Name,Username,Email address,ID number\n" +
+                              "".join(f"Student {i},login{i},s{i}@example.org,{10 ** 7 + i}\n" for i in range(rows)),
+                "grade.json": json.dumps({"late": {"days": {f"s{i}@example.org": 1 for i in range(rows)}}})})
+    usage = subprocess.run([sys.executable, "-c", MEASURE, DLAB, "grade", "class", "--labs", "echo", "--dry-run",
+                            "--jobs", "1", "--roster", "roster.csv"],
+                           cwd=top, capture_output=True, text=True, check=True)
+    if usage.stderr.count("is in the roster but matches no submission") != rows - rows // 100:
+        sys.exit("bench: the roster was not matched")
+    return float(usage.stdout.split()[0])
+
+
 def run(report, folder):
     """The node is precompiled, so that the figures are dlab's own and not a compiler's or an interpreter's."""
     folder.chmod(0o755)
@@ -49,3 +67,6 @@ def run(report, folder):
     report.at_most(f"grading {LARGE} submissions, against {SMALL}", large / small, 11,
                    f"{large / small:.1f} times ({large:.0f} s, {small:.1f} s; CPU {large_cpu / small_cpu:.1f} times)")
     report.at_most(f"grading {LARGE} submissions, largest process", memory, 50, f"{memory:.0f} MB")
+    few, many = measure_roster(folder, FEW_ROWS), measure_roster(folder, MANY_ROWS)
+    report.at_most(f"a roster of {MANY_ROWS:,} rows, against {FEW_ROWS:,}", many / few, 12,
+                   f"{many / few:.1f} times (CPU {many:.2f} s, {few:.2f} s)")

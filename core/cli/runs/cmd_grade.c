@@ -8,6 +8,7 @@
 #include <sys/random.h>
 #include <unistd.h>
 
+#include "attempts.h"
 #include "box.h"
 #include "class_page.h"
 #include "cmd.h"
@@ -332,6 +333,7 @@ static int match_names(struct session *s, struct err *e)
 	json_decref(found);
 	if (s->roster)
 		identities_apply_roster(s->identities, s->roster, s->class.warnings);
+	attempts_warn(s->identities, s->class.warnings);
 	identities_resolve_late(s->identities, s->rubric, s->class.warnings);
 	gradebook_count_by(s->book, s->rubric);
 	return 0;
@@ -387,7 +389,7 @@ static int write_results(struct session *s, const struct class_results *r, struc
 {
 	const char *folder = s->grading.folder;
 	json_t *similar = look_similar(s->book, e);
-	int rc = similar ? score_tables_write(r, folder, s->o.assignment, s->class.warnings, e) : -1;
+	int rc = similar ? score_tables_write(r, folder, s->o.assignment, s->roster != NULL, s->class.warnings, e) : -1;
 	for (size_t i = 0; i < r->n && rc == 0; i++)
 		rc = forms_student(s->book, folder, r->student[i].who, e);
 	if (rc == 0)

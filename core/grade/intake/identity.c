@@ -4,10 +4,11 @@
 #include <stdlib.h>
 #include <strings.h>
 
+#include "key_index.h"
 #include "person_name.h"
 
-/* The best match wins. A suffix match ranks below these, by its length. */
-enum { NO_MATCH, BY_NAME = 1000, BY_ID, EXACT };
+/* The best match wins. A suffix match ranks between BY_PROFILE and BY_NAME, by its length. */
+enum { NO_MATCH, BY_PROFILE, BY_NAME = 1000, BY_ID, EXACT };
 
 static const char *const id_fields[] = { "canvas_id", "moodle_id", "email", "number", "login", "github" };
 
@@ -29,6 +30,11 @@ const char *person_get(const json_t *person, const char *field)
 const char *person_login(const json_t *person)
 {
 	return json_get_string(person, "login", json_get_string(person, "email", person_get(person, "folder")));
+}
+
+const char *person_display_name(const json_t *person)
+{
+	return json_get_string(person, "name", json_get_string(person, "identifier", person_get(person, "github")));
 }
 
 void person_set(json_t *person, const char *field, const char *value)
@@ -58,20 +64,86 @@ static int match_person(const json_t *person, const char *key)
 		if (strcasecmp(person_get(person, id_fields[i]), key) == 0)
 			return BY_ID;
 	bool mailbox = strncasecmp(email, key, n) == 0 && email[n] == '@';
-	return mailbox || same_name(person_get(person, "name"), key) ? BY_NAME : NO_MATCH;
+	if (mailbox || same_name(person_get(person, "name"), key))
+		return BY_NAME;
+	return same_name(person_get(person, "profile"), key) ? BY_PROFILE : NO_MATCH;
+}
+
+/* --- finding candidates: an index of every string by which a person can match --- */
+
+struct matching {
+	json_t *identities, *warnings;
+	struct key_index prefixes; /* each submission's name, up to each of its hyphens */
+	struct key_index names;    /* to roster rows, or to submissions */
+	const json_t *roster;
+	const char **owner;        /* for each roster row: the submission that matched it */
+};
+
+static struct matching matching_start(json_t *identities, json_t *warnings)
+{
+	struct matching m = { .identities = identities, .warnings = warnings };
+	size_t position = 0;
+	for (void *i = json_object_iter(identities); i; i = json_object_iter_next(identities, i), position++) {
+		const char *who = json_object_iter_key(i);
+		for (const char *dash = who; (dash = strchr(dash, '-')); dash++)
+			key_index_add(&m.prefixes, hash_bytes(0, who, (size_t)(dash - who)), position);
+	}
+	key_index_sort(&m.prefixes);
+	return m;
+}
+
+static void matching_done(struct matching *m)
+{
+	key_index_done(&m->prefixes);
+	key_index_done(&m->names);
+	free(m->owner);
+}
+
+static void index_name(struct key_index *x, const char *name, size_t position)
+{
+	if (*name)
+		key_index_add(x, name_hash(name), position);
+}
+
+static void index_person(struct key_index *x, const json_t *person, size_t position)
+{
+	static const char *const name_fields[] = { "name", "profile", "group", "folder" };
+	for (size_t i = 0; i < ARRAY_LEN(id_fields); i++)
+		index_name(x, person_get(person, id_fields[i]), position);
+	for (size_t i = 0; i < ARRAY_LEN(name_fields); i++)
+		index_name(x, person_get(person, name_fields[i]), position);
+	for (const char *dash = person_get(person, "folder"); (dash = strchr(dash, '-')); dash++)
+		index_name(x, dash + 1, position);
+	char *mailbox = xstrdup(person_get(person, "email"));
+	mailbox[strcspn(mailbox, "@")] = '\0';
+	index_name(x, mailbox, position);
+	free(mailbox);
+}
+
+/* The positions in `names` that have any of the keys, in order; owned. Frees the keys. */
+static struct key_index candidates(const struct matching *m, struct key_index *keys)
+{
+	struct key_index found = { 0 };
+	for (size_t i = 0; i < keys->n; i++) {
+		size_t first, n = key_index_find(&m->names, keys->entry[i].key, &first);
+		for (size_t k = first; k < first + n; k++)
+			key_index_add(&found, 0, m->names.entry[k].position);
+	}
+	key_index_sort(&found);
+	key_index_done(keys);
+	return found;
 }
 
 /* Repositories are named ASSIGNMENT-LOGIN. To tell that from a hyphenated login, the prefix must end in a digit or be
  * shared by most of the class. */
-static int match_suffix(json_t *identities, const char *folder, const char *login)
+static int match_suffix(const struct matching *m, const char *folder, const char *login)
 {
-	size_t length = strlen(folder), n = strlen(login), sharing = 0;
+	size_t length = strlen(folder), n = strlen(login), first;
 	if (!n || length < n + 2 || folder[length - n - 1] != '-' || strcasecmp(folder + length - n, login) != 0)
 		return NO_MATCH;
-	for (void *i = json_object_iter(identities); i; i = json_object_iter_next(identities, i))
-		sharing += strncmp(json_object_iter_key(i), folder, length - n) == 0;
-	bool common = sharing > 1 && 2 * sharing > json_object_size(identities);
-	return common || isdigit((unsigned char)folder[length - n - 2]) ? (int)n : NO_MATCH;
+	size_t sharing = key_index_find(&m->prefixes, hash_bytes(0, folder, length - n - 1), &first);
+	bool common = sharing > 1 && 2 * sharing > json_object_size(m->identities);
+	return common || isdigit((unsigned char)folder[length - n - 2]) ? BY_PROFILE + (int)n : NO_MATCH;
 }
 
 static int better(int a, int b)
@@ -81,7 +153,7 @@ static int better(int a, int b)
 
 /* --- rosters --- */
 
-static int match_row(json_t *identities, const json_t *person, const json_t *row)
+static int match_row(const struct matching *m, const json_t *person, const json_t *row)
 {
 	/* In a group assignment, Moodle's number is the group's, and may equal that of an unrelated participant. */
 	if (json_get(person, "moodle_id") && json_get(row, "group") &&
@@ -100,22 +172,16 @@ static int match_row(json_t *identities, const json_t *person, const json_t *row
 	int rank = better(match_person(row, folder), match_person(row, person_get(person, "name")));
 	rank = better(rank, match_person(row, person_get(person, "github")));
 	rank = better(rank, match_person(row, person_get(person, "email")));
-	rank = better(rank, match_suffix(identities, folder, person_get(row, "github")));
-	return better(rank, match_suffix(identities, folder, person_get(row, "login")));
+	rank = better(rank, match_suffix(m, folder, person_get(row, "github")));
+	return better(rank, match_suffix(m, folder, person_get(row, "login")));
 }
 
-static bool is_group_member(json_t *identities, const json_t *person, const json_t *row)
+static bool is_group_member(const struct matching *m, const json_t *person, const json_t *row)
 {
 	const char *group = person_get(row, "group"), *folder = person_get(person, "folder");
 	return *group && (same_name(group, person_get(person, "name")) || same_name(group, person_get(person, "github")) ||
-		same_name(group, folder) || match_suffix(identities, folder, group));
+		same_name(group, folder) || match_suffix(m, folder, group));
 }
-
-struct matching {
-	json_t *identities, *warnings;
-	const json_t *roster;
-	const char **owner; /* for each roster row: the submission that matched it */
-};
 
 static bool is_earlier(const struct matching *m, const char *who)
 {
@@ -151,10 +217,14 @@ static void complete_person(const struct matching *m, const char *who, json_t *p
 {
 	size_t best = 0, ties = 0, before = json_array_size(people);
 	int best_rank = NO_MATCH;
-	for (size_t i = 0; i < json_array_size(m->roster); i++) {
+	struct key_index keys = { 0 };
+	index_person(&keys, person, 0);
+	struct key_index rows = candidates(m, &keys);
+	for (size_t k = 0; k < rows.n; k++) {
+		size_t i = rows.entry[k].position;
 		json_t *row = json_array_get(m->roster, i);
-		int rank = match_row(m->identities, person, row);
-		if (is_group_member(m->identities, person, row)) {
+		int rank = match_row(m, person, row);
+		if (is_group_member(m, person, row)) {
 			json_array_append(people, row);
 			claim_row(m, i, who);
 		} else if (rank && rank >= best_rank) {
@@ -163,6 +233,7 @@ static void complete_person(const struct matching *m, const char *who, json_t *p
 			best = i;
 		}
 	}
+	key_index_done(&rows);
 	if (json_array_size(people) > before)
 		return;
 	json_array_append(people, person);
@@ -178,7 +249,7 @@ static void complete_person(const struct matching *m, const char *who, json_t *p
 
 static const char *label(const json_t *person)
 {
-	const char *text = person_get(person, "name");
+	const char *text = person_display_name(person);
 	for (size_t i = ARRAY_LEN(id_fields); !*text && i-- > 0;)
 		text = person_get(person, id_fields[i]);
 	return text;
@@ -186,7 +257,12 @@ static const char *label(const json_t *person)
 
 void identities_apply_roster(json_t *identities, const json_t *roster, json_t *warnings)
 {
-	struct matching m = { identities, warnings, roster, xcalloc(json_array_size(roster) + 1, sizeof *m.owner) };
+	struct matching m = matching_start(identities, warnings);
+	m.roster = roster;
+	m.owner = xcalloc(json_array_size(roster) + 1, sizeof *m.owner);
+	for (size_t i = 0; i < json_array_size(roster); i++)
+		index_person(&m.names, json_array_get(roster, i), i);
+	key_index_sort(&m.names);
 	const char *who;
 	json_t *identity;
 	json_object_foreach(identities, who, identity) {
@@ -198,14 +274,14 @@ void identities_apply_roster(json_t *identities, const json_t *roster, json_t *w
 	for (size_t i = 0; i < json_array_size(roster); i++)
 		if (!m.owner[i])
 			warning_add(warnings, "\"%s\" is in the roster but matches no submission", label(json_array_get(roster, i)));
-	free(m.owner);
+	matching_done(&m);
 }
 
 /* --- rubrics --- */
 
-static int match_submission(json_t *identities, const char *who, const char *key)
+static int match_submission(const struct matching *m, const char *who, const char *key)
 {
-	const json_t *identity = json_get(identities, who), *files = json_get(identity, "files");
+	const json_t *identity = json_get(m->identities, who), *files = json_get(identity, "files");
 	int rank = strcmp(who, key) == 0 ? EXACT : strcasecmp(who, key) == 0 ? BY_ID : NO_MATCH;
 	for (size_t i = 0; i < json_array_size(files); i++)
 		if (slice_is(slice_of(json_string_value(json_array_get(files, i))), key))
@@ -213,7 +289,7 @@ static int match_submission(json_t *identities, const char *who, const char *key
 	for (size_t i = 0; identity_person(identity, i); i++) {
 		const json_t *person = identity_person(identity, i);
 		rank = better(rank, match_person(person, key));
-		rank = better(rank, match_suffix(identities, person_get(person, "folder"), key));
+		rank = better(rank, match_suffix(m, person_get(person, "folder"), key));
 	}
 	return rank;
 }
@@ -223,20 +299,41 @@ static bool is_replaced(const json_t *identity)
 	return json_get(identity, "earlier") && json_get(identity, "duplicate");
 }
 
-static const char *find_submission(json_t *identities, const char *key, json_t *warnings)
+/* Fills m->names. Returns the submissions' names by position; the array is owned. */
+static const char **index_submissions(struct matching *m)
+{
+	const char **submissions = xcalloc(json_object_size(m->identities) + 1, sizeof *submissions), *who;
+	json_t *identity;
+	size_t n = 0;
+	json_object_foreach(m->identities, who, identity) {
+		const json_t *files = json_get(identity, "files");
+		index_name(&m->names, who, n);
+		for (size_t i = 0; json_is_string(json_array_get(files, i)); i++)
+			index_name(&m->names, json_string_value(json_array_get(files, i)), n);
+		for (size_t i = 0; identity_person(identity, i); i++)
+			index_person(&m->names, identity_person(identity, i), n);
+		submissions[n++] = who;
+	}
+	key_index_sort(&m->names);
+	return submissions;
+}
+
+static const char *find_submission(const struct matching *m, const char *const *submissions, const char *key)
 {
 	const char *best = NULL;
 	int best_rank = NO_MATCH, ties = 0;
-	for (void *i = json_object_iter(identities); i; i = json_object_iter_next(identities, i)) {
-		int rank = match_submission(identities, json_object_iter_key(i), key);
-		if (rank && rank >= best_rank && !is_replaced(json_object_iter_value(i))) {
+	size_t first, n = key_index_find(&m->names, name_hash(key), &first);
+	for (size_t i = first; i < first + n; i++) {
+		const char *who = submissions[m->names.entry[i].position];
+		int rank = match_submission(m, who, key);
+		if (rank && rank >= best_rank && !is_replaced(json_get(m->identities, who))) {
 			ties = rank == best_rank ? ties + 1 : 1;
 			best_rank = rank;
-			best = json_object_iter_key(i);
+			best = who;
 		}
 	}
 	if (ties != 1)
-		warning_add(warnings, "the rubric lists \"%s\" as late, but that name matches %s; nothing was deducted", key,
+		warning_add(m->warnings, "the rubric lists \"%s\" as late, but that name matches %s; nothing was deducted", key,
 			ties ? "several submissions" : "no submission");
 	return ties == 1 ? best : NULL;
 }
@@ -246,10 +343,12 @@ void identities_resolve_late(json_t *identities, json_t *rubric, json_t *warning
 	json_t *late = json_get(rubric, "late"), *value;
 	if (!late)
 		return;
+	struct matching m = matching_start(identities, warnings);
+	const char **submissions = index_submissions(&m);
 	json_t *resolved = json_object();
 	const char *key;
 	json_object_foreach(json_get(late, "days"), key, value) {
-		const char *who = find_submission(identities, key, warnings);
+		const char *who = find_submission(&m, submissions, key);
 		if (who && json_number_value(value) >= json_number_value(json_get(resolved, who)))
 			json_object_set(resolved, who, value);
 	}
@@ -257,4 +356,6 @@ void identities_resolve_late(json_t *identities, json_t *rubric, json_t *warning
 		if (json_get(value, "late") && !json_get(resolved, key))
 			warning_add(warnings, "Canvas marks \"%s\" as late, but the rubric gives no days; nothing was deducted", key);
 	json_object_set_new(late, "days", resolved);
+	free(submissions);
+	matching_done(&m);
 }

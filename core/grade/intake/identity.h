@@ -5,8 +5,10 @@
  *     {"people": [PERSON, ...], "files": [the names in the download], "late": true}
  *
  * A person has any of these strings: name, canvas_id, anonymous_id, moodle_id (the participant number), number (the
- * institution's student number), login, email, github, section, group, modified, maximum. `folder` is set instead when
- * the submission's name is all that is known. "Identities" is an object that maps submission names to identities.
+ * institution's student number), login, email, github, section, group, modified, maximum, identifier (the roster's
+ * column of that name) and profile (the name in a GitHub profile, which is matched but never exported). `folder` is set
+ * instead when the submission's name is all that is known.
+ * "Identities" is an object that maps submission names to identities.
  * In memory, "earlier" marks a submission that is in the gradebook but not among the current arguments. */
 #ifndef DLAB_IDENTITY_H
 #define DLAB_IDENTITY_H
@@ -21,6 +23,8 @@ json_t *identity_person(const json_t *identity, size_t index);
 const char *person_get(const json_t *person, const char *field);
 /* The best guess at the login on a learning platform, or "". */
 const char *person_login(const json_t *person);
+/* The name, or else the roster's identifier, or else the GitHub login; "" if there is none. */
+const char *person_display_name(const json_t *person);
 /* An empty value is ignored. */
 void person_set(json_t *person, const char *field, const char *value);
 

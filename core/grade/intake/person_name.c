@@ -36,7 +36,7 @@ static uint32_t base_letter(uint32_t c)
 }
 
 /* The sum of the words' hashes, so that their order does not matter. */
-static uint64_t name_hash(const char *name)
+uint64_t name_hash(const char *name)
 {
 	uint64_t sum = 0, word = 0;
 	while (*name) {

@@ -1,5 +1,6 @@
 #include "platform.h"
 
+#include <ctype.h>
 #include <stdio.h>
 #include <stdlib.h>
 
@@ -14,18 +15,48 @@ static size_t id_length(const char *text)
 	return *text != '0' && text[n] == '_' ? n : 0;
 }
 
-/* Canvas renames a second upload of util.py to util-1.py, which would break imports. */
-static const char *without_upload_counter(struct arena *a, const char *file)
+/* In `form`, 9 stands for a digit and x for a hexadecimal digit. */
+static bool starts_like(const char *text, const char *form)
 {
-	const char *dash = strrchr(file, '-'), *extension = path_extension(file);
-	size_t digits = dash ? strspn(dash + 1, DIGITS) : 0;
-	if (!digits || dash == file || dash + 1 + digits != extension)
-		return file;
-	return arena_printf(a, "%.*s%s", (int)(dash - file), file, extension);
+	for (; *form; form++, text++) {
+		int c = (unsigned char)*text;
+		if (!(*form == '9' ? isdigit(c) : *form == 'x' ? isxdigit(c) : *text == *form))
+			return false;
+	}
+	return true;
+}
+
+/* As Canvas finds it: lab.tar.gz has the extension .tar.gz, and lab-1.2.zip has .zip. */
+static bool is_extension(const char *text)
+{
+	while (*text == '.') {
+		const char *part = ++text;
+		while (isalnum((unsigned char)*text))
+			text++;
+		if (*text && !isalpha((unsigned char)*part))
+			return false;
+	}
+	return !*text;
+}
+
+/* Canvas renames a second upload of util.py to util-1.py, and from the ninth on to util-UUID.py
+ * (make_unique_filename in app/models/attachment.rb). Either would break imports. */
+static const char *without_upload_suffix(struct arena *a, const char *file)
+{
+	static const char uuid[] = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
+	for (const char *dash = *file ? strchr(file + 1, '-') : NULL; dash; dash = strchr(dash + 1, '-')) {
+		size_t n = starts_like(dash + 1, uuid) ? sizeof uuid - 1 : strspn(dash + 1, DIGITS);
+		if (n && is_extension(dash + 1 + n))
+			return arena_printf(a, "%.*s%s", (int)(dash - file), file, dash + 1 + n);
+	}
+	return file;
 }
 
 bool platform_parse_canvas(struct arena *a, const char *entry, struct platform_name *out)
 {
+	const char *attempt = strstr(entry, "_attempt_");
+	if (attempt && starts_like(attempt, "_attempt_9999-99-99-99-99-99")) /* Blackboard's Lab_1_12345_attempt_DATE */
+		return false;
 	for (const char *at = strchr(entry, '_'); at; at = strchr(at + 1, '_')) {
 		char *name = arena_printf(a, "%.*s", (int)(at - entry), entry);
 		bool anonymous = word_in(name, "anon LATE_anon");
@@ -41,7 +72,7 @@ bool platform_parse_canvas(struct arena *a, const char *entry, struct platform_n
 		*out = (struct platform_name){ .name = anonymous ? "anon" : name, .late = late || (anonymous && length > 4),
 			.id_field = anonymous ? "anonymous_id" : "canvas_id", .id = arena_printf(a, "%.*s", (int)n, at + 1),
 			.attachment = arena_printf(a, "%.*s", (int)attachment, rest),
-			.file = attachment ? without_upload_counter(a, rest + attachment + 1) : rest };
+			.file = attachment ? without_upload_suffix(a, rest + attachment + 1) : rest };
 		out->who = arena_printf(a, "%s_%s", out->name, out->id);
 		return true;
 	}

@@ -136,9 +136,12 @@ static void add_score_row(struct buf *b, const struct class_results *r, const st
 	double days, kept = rubric_late_factor(gradebook_rubric(book), s->who, &days);
 	grade_html(b, "<tr><td>" LINK, s->who, s->who);
 	for (size_t i = 0; identity_person(s->identity, i); i++) {
-		const char *name = person_get(identity_person(s->identity, i), "name");
+		const json_t *person = identity_person(s->identity, i);
+		const char *name = person_get(person, "name"), *identifier = person_get(person, "identifier");
 		if (!strstr(s->who, name))
 			grade_html(b, "<div class=\"when\">%s</div>", name);
+		if (!strstr(s->who, identifier) && strcmp(identifier, name) != 0 && !json_get(person, "moodle_id"))
+			grade_html(b, "<div class=\"when\">%s</div>", identifier);
 	}
 	for (size_t k = 0; k <= r->labs_n; k++)
 		grade_html(b, *s->problem || (k < r->labs_n && !s->has_lab[k]) ? "</td><td class=\"n\">&ndash;" :

@@ -76,7 +76,10 @@ void form_junit(struct buf *b, const struct grade *g, int n)
 	add_attribute(b, "name", n ? g->who : "");
 	buf_printf(b, " tests=\"%d\" failures=\"%d\" errors=\"0\" time=\"%.3f\">\n", n, failures, seconds);
 	for (int i = 0; i < n; i++) {
-		buf_printf(b, "<testcase classname=\"%s\" name=\"%s\" time=\"%.3f\"", g[i].lab, g[i].test, g[i].seconds);
+		buf_str(b, "<testcase");
+		add_attribute(b, "classname", g[i].lab);
+		add_attribute(b, "name", g[i].test);
+		buf_printf(b, " time=\"%.3f\"", g[i].seconds);
 		if (grade_passed(&g[i])) {
 			buf_str(b, "/>\n");
 			continue;

@@ -10,6 +10,7 @@ struct table {
 	struct buf text;
 	const struct class_results *class;
 	const char *assignment;
+	bool roster;
 	bool has_column[CLASS_LABS_MAX];
 	json_t *warnings;
 };
@@ -49,11 +50,41 @@ static void add_scores(struct table *t, const double *points, const char *after)
 	buf_str(&t->text, after);
 }
 
+/* The columns that a roster adds to grades.csv. They come last, so that the others keep their positions. */
+static const char *const roster_columns[][2] = { { "identifier", "identifier" }, { "name", "name" },
+	{ "student_number", "number" }, { "login", "login" }, { "email", "email" }, { "section", "section" } };
+
+static const char *roster_field(const json_t *person, const char *field)
+{
+	static const char *const identifiers[] = { "identifier", "canvas_id", "number", "login", "email", "github" };
+	const char *value = person_get(person, field);
+	for (size_t i = 0; !*value && strcmp(field, "identifier") == 0 && i < ARRAY_LEN(identifiers); i++)
+		value = person_get(person, identifiers[i]);
+	return json_get(person, "unmatched") ? "" : value;
+}
+
+/* The members of a group share a cell. */
+static void add_roster_cell(struct table *t, const json_t *identity, const char *field)
+{
+	struct buf cell = BUF_EMPTY;
+	bool any = false;
+	for (size_t i = 0; identity_person(identity, i); i++) {
+		const char *value = roster_field(identity_person(identity, i), field);
+		buf_printf(&cell, "%s%s", i ? "; " : "", value);
+		any |= *value != '\0';
+	}
+	add_fields(t, (const char *[]){ "", any ? buf_cstr(&cell) : "" }, 2);
+	buf_done(&cell);
+}
+
 static void make_plain(struct table *t)
 {
 	t->assignment = NULL;
 	memset(t->has_column, true, sizeof t->has_column);
-	add_header(t, "submission", ",total,of\n");
+	add_header(t, "submission", ",total,of");
+	for (size_t i = 0; t->roster && i < ARRAY_LEN(roster_columns); i++)
+		buf_printf(&t->text, ",%s", roster_columns[i][0]);
+	buf_char(&t->text, '\n');
 	for (const struct student_result *s = t->class->student; s < t->class->student + t->class->n; s++) {
 		if (*s->problem)
 			continue;
@@ -61,6 +92,8 @@ static void make_plain(struct table *t)
 		add_scores(t, s->points, "");
 		add_number(t, s->total);
 		add_number(t, s->possible);
+		for (size_t i = 0; t->roster && i < ARRAY_LEN(roster_columns); i++)
+			add_roster_cell(t, s->identity, roster_columns[i][1]);
 		buf_char(&t->text, '\n');
 	}
 }
@@ -99,7 +132,7 @@ static void make_canvas(struct table *t)
 	add_header(t, "Student,ID,SIS User ID,SIS Login ID,Section", "\n    Points Possible,,,,");
 	add_scores(t, t->class->possible, "\n");
 	for (struct cursor c = { 0 }; next_person(t, &c);) {
-		const char *name = json_get_string(c.person, "name", person_get(c.person, "github"));
+		const char *name = person_display_name(c.person);
 		const char *row[] = { strstr(name, "Points Possible") ? "" : name, person_get(c.person, "canvas_id"),
 			person_get(c.person, "number"), person_login(c.person), person_get(c.person, "section") };
 		if (json_get(c.person, "anonymous_id")) {
@@ -115,8 +148,10 @@ static void make_canvas(struct table *t)
 
 static const char *moodle_key(const json_t *person, bool email)
 {
+	const char *identifier = json_get(person, "moodle_id") || json_get(person, "email") ? "" :
+		person_get(person, "identifier");
 	return json_get(person, "unmatched") ? "" : email ? person_get(person, "email") :
-		json_get_string(person, "number", person_get(person, "folder"));
+		json_get_string(person, "number", json_get_string(person, "folder", identifier));
 }
 
 /* Moodle (grade/import/csv/classes/load_data.php) aborts at an unknown student, and may give the score of a row with
@@ -183,8 +218,8 @@ static void make_worksheet(struct table *t)
 			"fill moodle.csv, pass Moodle's grading worksheet with --roster");
 }
 
-int score_tables_write(const struct class_results *r, const char *folder, const char *assignment, json_t *warnings,
-	struct err *e)
+int score_tables_write(const struct class_results *r, const char *folder, const char *assignment, bool roster,
+	json_t *warnings, struct err *e)
 {
 	static const struct { const char *file; void (*make)(struct table *); } tables[] = {
 		{ "grades.csv", make_plain }, { "canvas.csv", make_canvas }, { "moodle.csv", make_moodle },
@@ -192,7 +227,7 @@ int score_tables_write(const struct class_results *r, const char *folder, const 
 	};
 	int rc = 0;
 	for (size_t i = 0; i < ARRAY_LEN(tables) && rc == 0; i++) {
-		struct table t = { .class = r, .assignment = assignment, .warnings = warnings };
+		struct table t = { .class = r, .assignment = assignment, .roster = roster, .warnings = warnings };
 		choose_columns(&t);
 		tables[i].make(&t);
 		rc = forms_write(folder, tables[i].file, &t.text, e);

@@ -166,6 +166,10 @@ void student_report_gradescope(struct buf *b, const struct student_report *r)
 		add_as_text(&output, "Note", *note, false);
 	json_t *all = json_pack("{s:f, s:o, s:o, s:i, s:s, s:s}", "score", grade_round(total), "output", take_string(&output),
 		"tests", tests, "execution_time", (int)seconds, "visibility", "visible", "stdout_visibility", "hidden");
+	/* These fields quote the student's file names and output. By default, Gradescope renders the first as HTML. */
+	static const char *const formats[] = { "output_format", "test_output_format", "test_name_format" };
+	for (size_t i = 0; i < ARRAY_LEN(formats); i++)
+		json_object_set_new(all, formats[i], json_string("text"));
 	json_print(b, all);
 	json_decref(all);
 }

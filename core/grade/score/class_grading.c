@@ -59,9 +59,10 @@ static void start(const struct grading *g, struct handed_in *x)
 	_exit(rc == 0 ? 0 : 1);
 }
 
-static struct handed_in *whose(struct class *c, pid_t worker)
+/* The running workers are among the last that were started. */
+static struct handed_in *whose(struct class *c, size_t started, pid_t worker)
 {
-	for (size_t i = 0; i < c->n; i++)
+	for (size_t i = started; i-- > 0;)
 		if (worker > 0 && c->one[i].worker == worker)
 			return &c->one[i];
 	return NULL;
@@ -80,7 +81,7 @@ int class_grade(struct class *c, const struct grading *g, int64_t jobs,
 		pid_t pid = wait(NULL);
 		if (pid < 0 && errno != EINTR)
 			return err_errno(e, "cannot wait for a worker");
-		struct handed_in *x = whose(c, pid);
+		struct handed_in *x = whose(c, next, pid);
 		if (!x)
 			continue;
 		x->worker = 0;

@@ -5,6 +5,7 @@
 
 #include "file_list.h"
 #include "files.h"
+#include "key_index.h"
 
 enum {
 	GRAM = 20, WINDOW = 16,    /* a copy of GRAM + WINDOW - 1 words is always found */
@@ -215,23 +216,52 @@ bool likeness_is_high(size_t common, size_t total)
 	return common >= MARKS_LEAST && 100 * common >= PERCENT_LEAST * total;
 }
 
+/* Counts the marks that submission i shares with each earlier one, and lists in `partners` those that share any. */
+static void count_shared(const struct key_index *holders, const struct marks *m, size_t i, size_t *shared,
+	struct key_index *partners)
+{
+	partners->n = 0;
+	for (size_t j = 0; j < m->n; j++) {
+		size_t first;
+		key_index_find(holders, m->mark[j], &first);
+		for (const struct key_entry *holder = &holders->entry[first]; holder->position < i; holder++)
+			if (shared[holder->position]++ == 0)
+				key_index_add(partners, 0, holder->position);
+	}
+	key_index_sort(partners);
+}
+
 void likeness_tell(const struct marks *all, size_t n, const struct marks *known,
 	void (*tell)(void *ctx, const char *a, const char *b, int percent), void *ctx)
 {
 	struct buf often = usual(all, n), *own = xcalloc(n + 1, sizeof *own);
 	struct marks frequent = marks_of(NULL, &often);
+	struct key_index holders = { 0 }, partners = { 0 };
+	size_t *shared = xcalloc(n + 1, sizeof *shared);
 	for (size_t i = 0; i < n; i++) {
 		own[i] = own_marks(&all[i], known, &frequent);
+		struct marks m = marks_of(NULL, &own[i]);
+		for (size_t j = 0; j < m.n; j++)
+			key_index_add(&holders, m.mark[j], i);
+	}
+	key_index_sort(&holders);
+	for (size_t i = 0; i < n; i++) {
 		struct marks a = marks_of(all[i].who, &own[i]);
-		for (size_t k = 0; k < i; k++) {
+		count_shared(&holders, &a, i, shared, &partners);
+		for (size_t j = 0; j < partners.n; j++) {
+			size_t k = partners.entry[j].position;
 			struct marks b = marks_of(all[k].who, &own[k]);
-			size_t common = in_common(&a, &b), least = a.n < b.n ? a.n : b.n;
+			size_t common = shared[k], least = a.n < b.n ? a.n : b.n;
 			if (likeness_is_high(common, least))
 				tell(ctx, b.who, a.who, (int)(100 * common / least));
+			shared[k] = 0;
 		}
 	}
 	for (size_t i = 0; i < n; i++)
 		buf_done(&own[i]);
 	free(own);
+	free(shared);
+	key_index_done(&holders);
+	key_index_done(&partners);
 	buf_done(&often);
 }
