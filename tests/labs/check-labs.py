@@ -11,13 +11,12 @@
   the guide names the same messages, tests and points as the judge, and the hints have three levels for each;
   links, commands and names in all texts lead to what there is, and 80 columns cut nothing (texts.py).
 
-A check plays as many seeds as fit into its share of the processor's time (below), from seed 1 on and at least one. So a lab
-costs the same whatever it teaches, and a slower machine plays fewer seeds, not others. --quick plays seed 1. Of labs that were
-not named it also starts only as many tests and wrong solutions as fit, and the starter in one language, by turns.
+By default it checks all of that, with every storm and as many further seeds as fit into a share of processor time. --quick,
+--ci and --sample check less (DEPTHS, below). --ci runs each wrong solution with its recorded seed only; --record searches
+for those seeds again (recorded_seeds.py). --verdicts prints what each wrong solution is told, to be read.
 
---verdicts prints what each wrong solution is told, to be read.
-
-usage: check-labs.py [--quick] [--verdicts] [--times N] [LAB...]      ends with a line `N passed, N failed`
+usage: check-labs.py [--sample | --ci | --quick | --record] [--verdicts] [--times N] [LAB...]
+It ends with a line `N passed, N failed`.
 """
 import argparse
 import concurrent.futures
@@ -31,9 +30,11 @@ import tempfile
 import textwrap
 import threading
 import traceback
+from typing import NamedTuple
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 import messages
+import recorded_seeds
 import storm_coverage
 import texts
 from job import Job, prefer_plain_python
@@ -45,16 +46,33 @@ LANGUAGE = {".c": "c", ".py": "python"}  # of right and wrong solutions
 WRONG_SEEDS = {"sim": 20, "proc": 1}  # at most; it stops at the first that fails
 
 # Seconds of the processor. The long runs are for the solutions in C.
-QUICK = {"c": 0.5, "python": 0.5, "go": 0.3, "wrong": 0.7}
 SOAK = bool(os.environ.get("DLAB_SOAK"))
 WHOLE = {"c": 25, "python": 6, "go": 6, "right": 3} if SOAK else {"c": 3, "python": 0, "go": 0, "right": 0}
-FIRST = 15  # for seed 1, in the whole run
+
+
+class Depth(NamedTuple):
+    """How much of each lab is checked. The defaults are the least."""
+    languages: tuple = ()     # references that play seed 1 of each test
+    all_storms: tuple = ()    # references that also get a plain `dlab test`, with all its storms
+    starters: int = 0         # in so many languages, which the labs take in turns
+    all_wrong: bool = False   # otherwise only the first wrong solution
+    recorded: bool = False    # wrong solutions play their recorded seed, and no other
+    real_time: bool = False   # a lab whose own fabric is proc runs there too
+    whole: bool = False       # right solutions, further seeds, and every lab in real time
+    optimization: str = "-O2"
+
+
+DEPTHS = {
+    "sample": Depth(languages=("c",), recorded=True, optimization="-O0"),
+    "ci": Depth(LANGUAGES, all_storms=("c",), starters=1, all_wrong=True, recorded=True, real_time=True, optimization="-O1"),
+    "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
+    "record": Depth(all_wrong=True),
+    "whole": Depth(LANGUAGES, all_storms=LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True, whole=True),
+}
 
 
 def share_of(what, options):
-    if options.quick:
-        return Share(first=QUICK[what] if options.some else float("inf"), all=0, seeds=1)
-    return Share(first=FIRST, all=WHOLE[what] * options.times, seeds=50 * options.times)
+    return Share(all=WHOLE[what] * options.times, seeds=50 * options.times) if options.depth.whole else Share(all=0, seeds=1)
 
 
 class Tally:
@@ -63,6 +81,7 @@ class Tally:
     def __init__(self, nice):
         self.passed, self.failed = 0, 0
         self.leads = {}  # of each wrong solution: whether its verdict leads to what is wrong
+        self.failing_seeds = {}  # of each wrong solution, on sim
         self.lock = threading.Lock()
         self.cores, self.nice = sorted(os.sched_getaffinity(0)), nice
         self.computing = concurrent.futures.ThreadPoolExecutor(len(self.cores), initializer=self.take_core)
@@ -125,11 +144,19 @@ def check_solution(tally, lab, language, options):
     else:
         played = lab.play(language, command, share_of(language, options))
         tally.played(f"{lab.id}: the {language} solution", played)
-        if language == "c" and not options.some and not lab.waits and lab.tests_of("storm"):
+        if language in options.depth.all_storms:
+            check_all_storms(tally, lab, f"the {language} solution", language, command)
+        if language == "c" and options.depth.all_wrong and not lab.waits and lab.tests_of("storm"):
             missing = storm_coverage.missing_requests(lab, command)
             tally.say(not missing, f"{lab.id}: every request overlaps a fault in storm", f"    these never do: {missing}")
-        if lab.waits or (played.load and not options.quick):
+        if (lab.waits and options.depth.real_time) or (played.load and options.depth.whole):
             tally.later(True, check_by_wall_clock, lab, language, command, 0 if lab.waits else played.load)
+
+
+def check_all_storms(tally, lab, who, what, command, part=None):
+    """As a learner runs it: without --seeds, each randomized test has its full number of runs."""
+    job = lab.grade(what, command, *(word for test in (lab.tests_of(part) if part else []) for word in ("-t", test)))
+    tally.say(job.status == 0, f"{lab.id}: {who} passes a plain `dlab test`, {len(job.runs)} runs", job.text[-6000:])
 
 
 def check_by_wall_clock(tally, lab, language, command, load):
@@ -161,6 +188,7 @@ def check_right(tally, lab, path, options):
         tally.say(not error, f"{lab.id}: {path.name} builds cleanly", error)
         tally.played(f"{lab.id}: {path.name}, which is right in another way,",
                      lab.play("right", command, share_of("right", options), part))
+        check_all_storms(tally, lab, path.name, "right", command, part)
 
 
 # --- what must fail ---
@@ -197,18 +225,21 @@ def check_suspect(tally, lab, path, run, options):
 
 
 def check_wrong(tally, lab, path, fabric, options):
-    if options.some and lab.cost["wrong"] >= QUICK["wrong"]:
-        lab.left += 1
-        return
     test = first_line(path, "test")
     what = f"{lab.id}: {path.name} fails {test} on {fabric}"
     if test not in [t["id"] for t in lab.tests]:
         tally.say(False, f"{what}: its first line names no test of the lab")
         return
     command, error = lab.build(LANGUAGE[path.suffix], path)
-    job = lab.grade("wrong", command, "-t", test, "--fabric", fabric, "--seeds", str(WRONG_SEEDS[fabric]), "-x")
+    first, seeds, advice = 1, WRONG_SEEDS[fabric], ""
+    if options.depth.recorded:
+        first, seeds = recorded_seeds.seed_of(path), 1
+        advice = f"\n    If a change has moved the seeds, run: tests/labs/check-labs.py --record {lab.id}"
+    job = lab.grade("wrong", command, "-t", test, "--fabric", fabric, "--seed", str(first), "--seeds", str(seeds), "-x")
     failed = not error and job.status == 1 and helpful(first_failure(job))
-    tally.say(failed, what, error or job.text[-3000:])
+    tally.say(failed, what, error or job.text[-3000:] + advice)
+    if failed and fabric == "sim":
+        tally.failing_seeds[path] = first_failure(job)["seed"]
     if failed:
         check_suspect(tally, lab, path, first_failure(job), options)
 
@@ -253,51 +284,66 @@ def tell_problems(tally, what, problems):
 def tell_time(lab):
     if lab.ended:
         parts = ", ".join(f"{what} {seconds:.1f}" for what, seconds in sorted(lab.cost.items()))
-        left = f"; {lab.left} wrong solutions left out" if lab.left else ""
-        print(f"  time   {lab.id:<20} {lab.ended - lab.began:5.1f} s, processor {sum(lab.cost.values()):.1f} s: {parts}{left}")
+        print(f"  time   {lab.id:<20} {lab.ended - lab.began:5.1f} s, processor {sum(lab.cost.values()):.1f} s: {parts}")
 
 
-def main():
+def check_lab(tally, lab, number, workspaces, options):
+    depth = options.depth
+    tally.later(False, check_texts, lab)
+    for language in depth.languages:
+        tally.later(False, check_solution, lab, language, options)
+    for turn in range(depth.starters):
+        language = STARTERS[(number + turn) % len(STARTERS)]
+        tally.later(lab.waits, check_starter, lab, language, workspaces / language)
+    for path in wrong_solutions(tally, lab)[:None if depth.all_wrong else 1]:
+        tally.later(False, check_wrong, lab, path, "sim", options)
+        if lab.waits and depth.real_time and not depth.recorded:
+            tally.later(True, check_wrong, lab, path, "proc", options)
+    for path in programs(ROOT / "tests/right" / lab.id) if depth.whole else []:
+        tally.later(False, check_right, lab, path, options)
+
+
+def read_options():
     parser = argparse.ArgumentParser()
-    parser.add_argument("--quick", action="store_true", help="seed 1, and nothing by the wall clock that need not be")
+    depths = parser.add_mutually_exclusive_group()
+    for name, text in (("sample", "the texts, the C reference with seed 1, and one wrong solution"),
+                       ("ci", "all storms of the C reference, and every wrong solution with its recorded seed"),
+                       ("quick", "seed 1, and nothing by the wall clock that need not be"),
+                       ("record", "find and record a seed with which each wrong solution fails")):
+        depths.add_argument(f"--{name}", dest="depth", action="store_const", const=DEPTHS[name], help=text)
     parser.add_argument("--verdicts", action="store_true", help="print what each wrong solution is told")
     parser.add_argument("--times", type=int, default=1, help="so many times the seeds")
     parser.add_argument("labs", nargs="*")
+    parser.set_defaults(depth=DEPTHS["whole"])
     options = parser.parse_args()
-    options.some = options.quick and not options.labs  # of what a lab has
+    rows = json.loads(Job([DLAB, "list", "--json"]).text)["labs"]
+    if set(options.labs) - {row["id"] for row in rows}:
+        parser.error(f"the labs are {', '.join(row['id'] for row in rows)}")
+    return options, [Lab(row, options.depth.optimization) for row in rows if not options.labs or row["id"] in options.labs]
+
+
+def main():
+    options, labs = read_options()
     prefer_plain_python()
     os.environ["DLAB_NO_SHRINK"] = "1"  # tests/cli/test_verdicts.py covers the search for a failure's faults
     os.environ["GOFLAGS"], os.environ["GOPROXY"] = "-mod=mod", "off"
-    tally = Tally(nice=0 if options.quick else 10)
-    optimization = "-O0" if options.some else "-O2"  # a sample of the tests takes less time than optimizing
-    labs = [Lab(row, optimization) for row in json.loads(Job([DLAB, "list", "--json"]).text)["labs"]]
-    if set(options.labs) - {lab.id for lab in labs}:
-        parser.error(f"the labs are {', '.join(lab.id for lab in labs)}")
-    labs = [lab for lab in labs if not options.labs or lab.id in options.labs]
+    tally = Tally(nice=10 if options.depth.whole else 0)
     folder = pathlib.Path(tempfile.mkdtemp(prefix="check-labs-"))
     try:
-        for language in STARTERS:
+        for language in STARTERS if options.depth.starters else []:
             job = Job([DLAB, "new", folder / language, "--lang", language], cwd=folder)
             tally.say(job.status == 0, f"dlab new --lang {language}", job.text)
         if not options.labs:
             tally.later(False, check_pages, None)
         for number, lab in enumerate(labs):
-            tally.later(False, check_texts, lab)
-            for language in LANGUAGES:
-                tally.later(False, check_solution, lab, language, options)
-            for language in STARTERS if not options.some else [STARTERS[number % len(STARTERS)]]:
-                tally.later(lab.waits, check_starter, lab, language, folder / language)
-            for path in wrong_solutions(tally, lab):
-                tally.later(False, check_wrong, lab, path, "sim", options)
-                if lab.waits and not options.some:
-                    tally.later(True, check_wrong, lab, path, "proc", options)
-            for path in [] if options.quick else programs(ROOT / "tests/right" / lab.id):
-                tally.later(False, check_right, lab, path, options)
+            check_lab(tally, lab, number, folder, options)
         tally.wait()
     finally:
         shutil.rmtree(folder)
+    if options.depth is DEPTHS["record"]:
+        recorded_seeds.record(tally.failing_seeds)
     right, others = (list(tally.leads.values()).count(leads) for leads in (True, False))
-    if right + others:
+    if right + others and options.depth.all_wrong:
         tally.say(right >= 9 * others, f"nine in ten verdicts lead to what is wrong: {right} of {right + others}")
     for lab in labs:
         tell_time(lab)

@@ -12,9 +12,8 @@ ROOT = pathlib.Path(__file__).resolve().parents[2]
 DLAB = ROOT / "build" / "dlab"
 NODES = ROOT / "build" / "nodes"
 
-# How much of the processor's time a node may take, in seconds. When seed 1 has taken `first`, its other tests are left out;
-# further seeds may bring it to `all`, and there are `seeds` at most.
-Share = collections.namedtuple("Share", "first all seeds")
+# Further seeds may bring a node's processor time to `all` seconds, and there are `seeds` at most.
+Share = collections.namedtuple("Share", "all seeds")
 # What was played, in words; the job that failed, or None; how much of a core the node takes while its run's clock goes, or None
 # when not all tests of seed 1 were played.
 Played = collections.namedtuple("Played", "what failed load")
@@ -37,7 +36,6 @@ class Lab:
         self.waits = row["kind"] == "sockets"  # learners run it on proc: there its tests wait, and take little of the processor
         self.lock, self.cost = threading.Lock(), collections.Counter()
         self.began = self.ended = None
-        self.left = 0  # wrong solutions that were not played
 
     def part_of(self, test):
         """Without parts, what stands before the dash will do."""
@@ -95,9 +93,9 @@ class Lab:
             played.append(job := self.grade(what, command, "-t", test, "--seeds", "1"))
             cpu += job.cpu
             run_s += sum(run["virtual_ns"] for run in job.runs) / 1e9
-            if job.status or cpu >= share.first:
+            if job.status:
                 break
-        if len(played) < len(tests) or played[-1].status:
+        if played[-1].status:
             return Played(f"{len(played)} of {len(tests)} tests", next((job for job in played if job.status), None), None)
         seeds = max(1, min(share.seeds, int(share.all / cpu)))
         for test in tests if seeds > 1 else []:
