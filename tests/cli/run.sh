@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Runs the commands of dlab in a folder of its own and checks what they print and how they end.
 # usage: run.sh [DLAB]      (build/dlab by default; ends with "N passed, N failed")
+# MAIN_PATHS=1 leaves out the checks that compile every starter or a new lab.
 set -u
 here=$(cd "$(dirname "$0")/../.." && pwd)
 dlab=$(realpath "${1:-$here/build/dlab}")
@@ -45,6 +46,7 @@ holds() {
 	output=$("$@" 2>&1) || why="does not hold: $*"
 	verdict "$what" "$why"
 }
+thorough() { [ -z "${MAIN_PATHS:-}" ]; }
 section() { rm -rf "$box/w"; mkdir "$box/w"; cd "$box/w" || exit 1; }
 python() { echo python3 "$here/solutions/$1/python/$1.py"; }
 
@@ -103,8 +105,8 @@ for start in "$here"/stages/*/*/start/python; do
 	holds "the starter of $lab is copied" diff -r -x __pycache__ "$start" "py/$lab"
 	holds "$lab is in dlab.json" grep -q "\"$lab\"" py/dlab.json
 done
-holds 'C builds' make -s -C in-c CFLAGS='-Wall -Wextra -Werror'
-holds 'Go builds without a network' env GOFLAGS=-mod=mod GOPROXY=off bash -c 'cd in-go && mkdir -p bin && go build -o bin/ ./...'
+thorough && holds 'C builds' make -s -C in-c CFLAGS='-Wall -Wextra -Werror'
+thorough && holds 'Go builds without a network' env GOFLAGS=-mod=mod GOPROXY=off bash -c 'cd in-go && mkdir -p bin && go build -o bin/ ./...'
 # without starters of their own: the tables of calls give them for every lab
 mkdir made made/core
 cp -R "$here/core/sdk" made/core
@@ -114,9 +116,9 @@ for language in python c go; do
 	expect 0 'Created a workspace' env DLAB_HOME="$PWD/made" "$dlab" new "made/$language" --lang "$language"
 done
 holds 'they are made for every lab but sockets' bash -c '[ "$(ls -d made/go/*/ | wc -l)" = $(($("$0" list --json | grep -c "\"stage_name\"") - 1)) ]' "$dlab"
-holds 'what is made for C builds' make -s -C made/c CFLAGS='-Wall -Wextra -Wpedantic -Werror'
-holds 'what is made for Go builds' env GOFLAGS=-mod=mod GOPROXY=off bash -c 'cd made/go && mkdir -p bin && go build -o bin/ ./...'
-holds 'what is made for Go is written as gofmt wants' bash -c '[ -z "$(gofmt -l made/go)" ]'
+thorough && holds 'what is made for C builds' make -s -C made/c CFLAGS='-Wall -Wextra -Wpedantic -Werror'
+thorough && holds 'what is made for Go builds' env GOFLAGS=-mod=mod GOPROXY=off bash -c 'cd made/go && mkdir -p bin && go build -o bin/ ./...'
+thorough && holds 'what is made for Go is written as gofmt wants' bash -c '[ -z "$(gofmt -l made/go)" ]'
 holds 'what is made for Python is written as PEP 8 wants' bash -c '! grep -nE "^.{80}|[ 	]$" made/python/*/*.py'
 expect 2 'py is not empty' "$dlab" new py
 expect 0 'Nothing to add' "$dlab" new py --add
@@ -430,12 +432,18 @@ expect 2 'one-thing.c already exists' env DLAB_HOME="$PWD/tree" "$dlab" new-lab 
 holds 'the judge compiles without a warning' cc -std=c11 -D_GNU_SOURCE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror \
 	$(printf -- '-I%s ' tree/core/*/ tree/core/judge/*/) -c tree/labs/one-thing/one-thing.c -o judge.o
 holds 'the judge has less than 45 lines' bash -c '[ "$(wc -l < tree/labs/one-thing/one-thing.c)" -lt 45 ]'
-if [ "$dlab" = "$here/build/dlab" ]; then
-	# with what is built already, make has one file to compile
+expect 2 'labs/parts holds the code that labs share' "$dlab" new-lab parts --stage 3
+if thorough && [ "$dlab" = "$here/build/dlab" ]; then
+	tar -C tree -xf "$here/tests/compat/releases/one-file-lab.tar.xz" # from `dlab new-lab one-file --stage 2` at e03e90db
+	# with what is built already, make has only the two labs to compile
 	cp -a "$here"/build/{core,labs,tui,step,dlab,libdlab.a,step.o,labs.*} tree/build/
 	cp -a "$here"/tests/{*.py,labs} tree/tests/
 	holds 'it builds without a warning' bash -c 'make -s -C tree WERROR=1 build/dlab && [ tree/build/labs/one-thing/one-thing.o -nt tree/labs/one-thing/one-thing.c ]'
 	expect 0 '^[1-9][0-9] passed, 0 failed$' python3 tree/tests/labs/check-labs.py --quick one-thing
+	holds 'a lab that is one file is built' test -s tree/build/labs/one-file.o
+	expect 0 '^[1-9][0-9] passed, 0 failed$' python3 tree/tests/labs/check-labs.py --quick one-file
+	mkdir tree/labs/one-file && cp tree/labs/one-file.c tree/labs/one-file/
+	expect 2 'the lab one-file exists twice' make -s -C tree build/dlab
 	expect 0 'The end' env DLAB_HOME="$PWD/tree" tree/build/dlab demo one-thing --plain < /dev/null
 fi
 
