@@ -7,6 +7,7 @@ import select
 import shutil
 import socket
 import subprocess
+import sys
 import tempfile
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
@@ -43,6 +44,13 @@ def docker(*words, **more):
 def soak(*cases):
     """Further cases of something that is already checked: they only run with DLAB_SOAK=1."""
     return cases if os.environ.get("DLAB_SOAK") == "1" else ()
+
+
+def choose(checks, one_of_each_kind):
+    """The checks whose names contain the command's argument. Without one: one of each kind, or all with DLAB_SOAK=1."""
+    if len(sys.argv) > 1:
+        return [check for check in checks if sys.argv[1] in check[0]]
+    return list(soak(*checks)) or [check for check in checks if check[1] in one_of_each_kind]
 
 
 def build_agent_image(*options):

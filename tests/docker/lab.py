@@ -3,6 +3,7 @@
 does what a learner does: a workspace, nodes in four languages, the dashboard. usage: lab.py [PART OF A NAME]
 
 Without an engine, or a mirror of Debian that a container reaches, all is skipped, with the reason.
+It runs one check as a learner and one as an instructor, or all with DLAB_SOAK=1.
 """
 import concurrent.futures
 import fcntl
@@ -21,7 +22,7 @@ import time
 import traceback
 import zipfile
 
-from engine import AGENT_IMAGE, BASE, BUILD, ROOT, VERSION, Engine, call, docker, without_agent_image
+from engine import AGENT_IMAGE, BASE, BUILD, ROOT, VERSION, Engine, call, choose, docker, without_agent_image
 
 IMAGE = "dlab:test"
 OWNER = 4321  # somebody who has no name in the image
@@ -263,10 +264,9 @@ def run_all(chosen, engine):
 
 
 def main():
-    wanted = sys.argv[1] if len(sys.argv) > 1 else ""
     engine = Engine()
     try:
-        return run_all([c for c in CHECKS if wanted in c[0]], engine)
+        return run_all(choose(CHECKS, (a_workspace_opens_in_the_folder, gradescope_has_an_autograder)), engine)
     finally:
         engine.stop()
 

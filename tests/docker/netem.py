@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The docker fabric's network faults on a kernel that has netem, in a virtual machine (netem_vm.py).
 
-Everything is skipped, with the reason, if the VM cannot be built. DLAB_SOAK=1 adds more lab tests.
+Everything is skipped, with the reason, if the VM cannot be built. DLAB_SOAK=1 adds the other faults, and lab tests.
 """
 import pathlib
 import re
@@ -12,8 +12,8 @@ from engine import AGENT_IMAGE, BUILD, ROOT, Engine, build_agent_image, soak
 from netem_vm import Machine, Unavailable
 
 LIMIT_S = 1800
-CASES = ["*latency_is_one_way", "*loss_is_as_asked", "*doubled", "*overtaken", "*rate*", "*cut*", "*heal*"]
-LABS = [("sockets", "two-in-one"), *soak(("broadcast", "loss"), ("raft", "log-follower"), ("sockets", "half-close"))]
+CASES = ["*latency_is_one_way", "*loss_is_as_asked", *soak("*doubled", "*overtaken", "*rate*", "*cut*", "*heal*")]
+LABS = soak(("sockets", "two-in-one"), ("broadcast", "loss"), ("raft", "log-follower"), ("sockets", "half-close"))
 COUNT = len(CASES) + len(LABS) + 1
 
 PRELUDE = r"""

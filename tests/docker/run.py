@@ -2,7 +2,7 @@
 """The docker fabric with real containers: its contract, the labs, its errors, what it leaves behind, hostile nodes.
 
 Without an engine all is skipped, with the reason. Checks that mostly wait, measure nothing and change nothing of the engine
-run side by side, the others alone. usage: run.py [PART OF A NAME]
+run side by side, the others alone. It runs one check of each kind, or all with DLAB_SOAK=1. usage: run.py [PART OF A NAME]
 """
 import concurrent.futures
 import contextlib
@@ -26,7 +26,8 @@ import traceback
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "hostile"))
 from grading import builds_by, hand_in
-from engine import AGENT_IMAGE, BASE, BUILD, ROOT, Engine, SmallEngine, build_agent_image, call, docker, left, soak, without_agent_image
+from engine import (AGENT_IMAGE, BASE, BUILD, ROOT, Engine, SmallEngine, build_agent_image, call, choose, docker, left, soak,
+                    without_agent_image)
 from lab import build_image as build_lab_image
 
 DLAB = BUILD / "dlab"
@@ -265,7 +266,7 @@ def a_scene_in_front_of_a_class():
 
 @check
 def the_benchmark_runs():
-    """The other benchmarks run in `make test-all`, which has no engine."""
+    """The other benchmarks run in a suite of their own, which has no engine."""
     done = call(sys.executable, ROOT / "tests/bench/run.py", "containers", limit=200,
                 env={**ENV, "BENCH_TINY": "1", "BUILD": str(BUILD)})
     need(done.returncode == 0 and "of bare UDP" in done.stdout, done.stdout[-3000:])
@@ -758,9 +759,12 @@ def run_one(name, function, _):
     return result
 
 
+ONE_OF_EACH_KIND = (the_contract, the_kernel_cuts_where_it_can, raft_passes, a_wrong_broadcast_fails, sockets_in_c_passes,
+                    strangers_are_graded, no_permission, a_killed_harness_leaves_nothing, hostile_network)
+
+
 def main():
-    wanted = sys.argv[1] if len(sys.argv) > 1 else ""
-    chosen = [c for c in CHECKS if wanted in c[0]]
+    chosen = choose(CHECKS, ONE_OF_EACH_KIND)
     engine = Engine()
     if engine.missing:
         engine.stop()
@@ -774,7 +778,7 @@ def main():
         results = [run_one(*c) for c in chosen if c[2] == "timed"]
         with concurrent.futures.ThreadPoolExecutor(SIDE_BY_SIDE) as pool:
             results += pool.map(lambda c: run_one(*c), [c for c in chosen if c[2] == "parallel"])
-            if not wanted:
+            if len(sys.argv) == 1:
                 pool.submit(build_lab_image)  # on the idle core; lab.py then finds it cached, and reports any failure
             results += [run_one(*c) for c in chosen if c[2] == "alone"]
         if left() != [0, 0, 0]:

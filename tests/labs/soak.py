@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """The long search for a right node that fails: thousands of storms, and many seeds of every other test, for each solution and
-for each node that is right in another way (tests/right). It takes hours, and goes on where it was stopped: what was played is
-counted in build/soak.json.
+for each node that is right in another way (tests/right). It takes hours, and goes on where it was stopped: what has passed on
+the same sources is counted in build/soak.json.
 
 usage: soak.py [--storms N] [--seeds N] [--minutes M] [--nodes PART] [LAB...]      ends with a line `N passed, N failed`
 """
@@ -16,6 +16,7 @@ import time
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 from job import Job, prefer_plain_python
 from lab import DLAB, ROOT, Lab
+from soak_progress import Progress
 
 COUNTED = ROOT / "build" / "soak.json"
 PIECES = {"storms": 200, "seeds": 10}  # of one node at a time, so that all get their turn
@@ -57,21 +58,20 @@ def searches(options):
                 yield Search(lab, name, lab.build(language, source)[0], part)
 
 
-def search(open_ones, what, most, end, counted):
+def search(open_ones, what, most, end, progress):
     """One piece of each in turn, until all have `most` seeds or the time is over. Yields the names of those that failed."""
     open_ones = [one for one in open_ones if one.tests[what]]
     while open_ones and time.monotonic() < end:
         one = open_ones.pop(0)
-        count = counted.setdefault(one.name, dict.fromkeys(PIECES, 0))
+        count = progress.done.get(one.name, dict.fromkeys(PIECES, 0))
         if count[what] >= most:
             continue
         job = one.play(what, 1 + count[what])
-        count[what] += PIECES[what]
-        COUNTED.write_text(json.dumps(counted))
         if job.status:
             print(f"  FAILED {one.name}\n{job.text[-3000:]}", flush=True)
             yield one.name
         else:
+            progress.save(one.name, {**count, what: count[what] + PIECES[what]})
             open_ones.append(one)
 
 
@@ -86,11 +86,11 @@ def main():
     prefer_plain_python()
     os.environ["GOFLAGS"], os.environ["GOPROXY"] = "-mod=mod", "off"
     end = time.monotonic() + 60 * options.minutes
-    counted = json.loads(COUNTED.read_text()) if COUNTED.exists() else {}
+    progress = Progress(COUNTED, ROOT)
     nodes = list(searches(options))
-    failed = {name for what in PIECES for name in search(nodes, what, getattr(options, what), end, counted)}
+    failed = {name for what in PIECES for name in search(nodes, what, getattr(options, what), end, progress)}
     for node in nodes:
-        count = counted.get(node.name, dict.fromkeys(PIECES, 0))
+        count = progress.done.get(node.name, dict.fromkeys(PIECES, 0))
         print(f"  {'FAILED' if node.name in failed else 'ok    '} {node.name:<40} {count['storms']:>6} storms "
               f"{count['seeds']:>6} seeds of each other test")
     print(f"{len(nodes) - len(failed)} passed, {len(failed)} failed")

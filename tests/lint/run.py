@@ -9,11 +9,14 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 NULL_DEREFERENCE = "int main(void)\n{\n\tint *p = 0;\n\treturn *p;\n}\n"
+SAME_OPERANDS = "int main(int n, char **words)\n{\n\treturn words && (n - 1 > n - 1);\n}\n"
 UNTYPED = "def twice(x):\n    return 2 * x\n"
-# The file, its text, and the finding; None if the file must pass.
+# The file, its text, and the finding; None if the file must pass. Then DLAB_SOAK, which turns on the path analysis.
 CASES = [
-    ("core/planted.c", NULL_DEREFERENCE, "core.NullDereference"),
-    ("core/base/arena.c", NULL_DEREFERENCE, None),
+    ("core/planted.c", SAME_OPERANDS, "misc-redundant-expression"),
+    ("core/planted.c", NULL_DEREFERENCE, None),
+    ("core/planted.c", NULL_DEREFERENCE, "core.NullDereference", "1"),
+    ("core/base/arena.c", NULL_DEREFERENCE, None, "1"),
     ("tests/planted.py", "print(undefined)\n", "F821"),
     ("solutions/planted.py", UNTYPED, "no-untyped-def"),
     ("tests/planted.py", UNTYPED, None),
@@ -25,7 +28,7 @@ CASES = [
 ]
 
 
-def holds(name, text, finding):
+def holds(name, text, finding, soak=""):
     with tempfile.TemporaryDirectory() as folder:
         tree = Path(folder)
         (tree / "tests/tools").mkdir(parents=True)
@@ -34,7 +37,7 @@ def holds(name, text, finding):
         (tree / name).parent.mkdir(parents=True, exist_ok=True)
         (tree / name).write_text(text)
         done = subprocess.run([sys.executable, tree / "tests/tools/lint.py"], capture_output=True, text=True,
-                              env={**os.environ, "LINT_CFLAGS": "-std=c11"})
+                              env={**os.environ, "LINT_CFLAGS": "-std=c11", "DLAB_SOAK": soak})
     good = done.returncode == 1 and finding in done.stdout if finding else done.returncode == 0
     if not good:
         print(f"FAILED {name}: expected {finding}\n{done.stdout}{done.stderr}")

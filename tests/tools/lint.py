@@ -2,6 +2,7 @@
 """Runs the linters, and mypy outside tests/. usage: lint.py [FILE...] (through `make lint`, which sets LINT_CFLAGS)
 
 Without arguments it checks every source file that lint-exempt.txt does not list. Links are skipped.
+clang-tidy's path analysis is slow, so it runs only on files that are named, or with DLAB_SOAK=1.
 """
 import concurrent.futures
 import os
@@ -24,6 +25,7 @@ NODE_TYPES = """declare module "fs"; declare module "net"; declare module "path"
 declare const Buffer: any, console: any, process: any, TextDecoder: any;
 declare const clearTimeout: any, setImmediate: any, setTimeout: any;
 """
+PATH_ANALYSIS = bool(sys.argv[1:] or os.environ.get("DLAB_SOAK"))
 
 
 class Check(NamedTuple):
@@ -55,7 +57,8 @@ def c_check(path: Path) -> Check:
     if path.parts[0] == "solutions":
         # The SDK is a header. Following every call into its JSON parser takes a minute for each solution.
         flags += ["-Xclang", "-analyzer-config", "-Xclang", "mode=shallow"]
-    command = ["clang-tidy", "--quiet", "--config-file=.clang-tidy", str(path), "--", "-xc", *flags]
+    fewer = [] if PATH_ANALYSIS else ["--checks=-clang-analyzer-*"]
+    command = ["clang-tidy", "--quiet", "--config-file=.clang-tidy", *fewer, str(path), "--", "-xc", *flags]
     return Check(f"clang-tidy {path}", command)
 
 

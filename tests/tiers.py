@@ -1,0 +1,127 @@
+"""Which suites there are, and which tier runs each. tests/README.md has the same as a table."""
+import os
+import pathlib
+from typing import NamedTuple
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+TESTS = ROOT / "tests"
+BUILD = ROOT / os.environ.get("BUILD", "build")
+SANITIZED_BUILD = ROOT / "build-asan"
+SANITIZED = {"ASAN_OPTIONS": "detect_leaks=1:abort_on_error=1", "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1"}
+FUZZ_SECONDS, SEARCH_MINUTES = 120, 120
+
+# The scripts of tests/cli that `make test` runs. Every other one, and so each new one, belongs to `make test-all`.
+MAIN_PATHS = ("learn.sh", "replay.sh", "screen.sh", "check.sh", "test_maelstrom.py", "test_scenarios.py",
+              "test_grade_scenarios.py", "test_tiers.py")
+
+
+class Suite(NamedTuple):
+    name: str
+    command: list
+    minutes: int = 10
+    env: dict = {}
+    alone: bool = False    # it measures the wall clock, or uses every core; the others run side by side
+    needs: tuple = ()      # make targets, besides `programs`
+    lab: str = ""          # the one lab that it checks
+    endless: bool = False  # it keeps its own progress, and has more to do after a pass
+
+
+def script(path, *arguments, name=None, **settings):
+    program = "bash" if path.endswith(".sh") else "python3"
+    return Suite(name or " ".join([path, *arguments]), [program, TESTS / path, *arguments], **settings)
+
+
+def make(name, target, **settings):
+    return Suite(name, ["make", "--no-print-directory", "-C", ROOT, target], alone=True, **settings)
+
+
+def scripts_in(folder):
+    """Paths relative to tests/."""
+    paths = sorted((TESTS / folder).iterdir())
+    return [f"{folder}/{path.name}" for path in paths if path.suffix == ".sh" or path.match("test_*.py") or path.name == "run.py"]
+
+
+def fuzz_targets():
+    for source in sorted((TESTS / "fuzz").glob("fuzz_*.c")):
+        yield source.stem, source.with_name("corpus") / source.stem.removeprefix("fuzz_")
+
+
+def unit_tests(build):
+    """By their sources, because a build folder may hold programs that have since been renamed."""
+    for source in sorted((TESTS / "unit").glob("test_*.c")):
+        yield Suite(source.stem, [build / "tests" / source.stem])
+    for target, corpus in fuzz_targets():
+        yield Suite(f"corpus of {target}", [build / "tests" / f"replay_{target}", corpus])
+
+
+def lab_ids():
+    folders = [path.name for path in (ROOT / "labs").iterdir() if (path / f"{path.name}.c").exists()]
+    return sorted(folders + [path.stem for path in (ROOT / "labs").glob("*.c")])
+
+
+# Within a tier the longest suites come first, so that no core is idle at the end.
+
+def quick():
+    """`make test`. It needs a C compiler and Python, and no other language."""
+    yield script("labs/check-labs.py", "--sample", name="labs, a sample")
+    yield script("cli/run.sh", name="cli/run.sh, main paths", env={"MAIN_PATHS": "1"})
+    yield from (script(f"cli/{name}") for name in MAIN_PATHS)
+    yield from unit_tests(BUILD)
+    yield script("tools/layers.py", name="layers")
+
+
+def slower():
+    """`make test-all`, which CI runs after `make test`."""
+    yield script("labs/check-labs.py", "--ci", name="labs, every wrong node", minutes=40, alone=True)
+    yield script("cli/run.sh")
+    yield from (script(path) for path in scripts_in("cli") if path.removeprefix("cli/") not in (*MAIN_PATHS, "run.sh"))
+    for suite in unit_tests(SANITIZED_BUILD):
+        yield suite._replace(name=f"{suite.name}, sanitizers", env=SANITIZED, needs=("sanitized",))
+    for folder in ("sdk", "determinism", "debug", "page", "otlp", "package", "lint"):
+        yield from map(script, scripts_in(folder))
+    yield script("sdk/run.py", "--more")
+    yield script("labs/check-tutorial.py", str(ROOT / "stages/manual/debugging.md"), name="tutorials")
+    yield from (script(path, alone=True) for path in ("compat/run.py", "hostile/boxes.py"))
+
+
+def memory_checks():
+    valgrind = ["valgrind", "-q", "--error-exitcode=9", "--leak-check=full", "--child-silent-after-fork=yes"]
+    for name in ("lanes", "progress", "text", "check_set", "fault", "link", "proto", "services", "store"):
+        yield Suite(f"test_{name}, valgrind", [*valgrind, BUILD / "tests" / f"test_{name}"], minutes=60)
+    yield script("cli/sockets.sh", str(SANITIZED_BUILD), name="cli/sockets.sh, sanitizers", env=SANITIZED, needs=("sanitized",))
+    fuzz = f'mkdir new-inputs && exec "$0" -max_total_time={FUZZ_SECONDS} -verbosity=0 new-inputs "$1"'
+    for target, corpus in fuzz_targets():
+        yield Suite(f"{target}, fuzzing", ["sh", "-c", fuzz, BUILD / "fuzz" / target, corpus], needs=("fuzzers",))
+
+
+def soak():
+    """`make soak`: the other tiers again, with DLAB_SOAK=1 in the environment, and everything else."""
+    yield from map(script, scripts_in("faults"))
+    yield from (suite._replace(minutes=60) for suite in (*quick(), *slower()) if not suite.name.startswith("labs, "))
+    yield from memory_checks()
+    yield script("sdk/languages.py", minutes=60)
+    yield script("cli/demo.sh", name="demos, 10 seeds", minutes=60, env={"DEMO_SEEDS": "10"})
+    yield script("bench/run.py", name="benchmarks, tiny", env={"BENCH_TINY": "1", "BUILD": str(BUILD)}, needs=("bench-programs",))
+    yield from (script(path, minutes=60, alone=True) for path in (*scripts_in("hostile"), "hostile/grading.py"))
+    yield make("lint, path analysis", "lint", minutes=90)
+    yield make("docker", "test-docker", minutes=90)
+    yield make("netem", "test-docker-netem", minutes=60)
+    for lab in lab_ids():
+        yield script("labs/check-labs.py", lab, name=f"lab {lab}", minutes=120, alone=True, lab=lab)
+    yield script("labs/scenario_soak.py", "--nodes", "/c/", name="false alarms in scenarios", minutes=240, alone=True)
+    yield script("labs/soak.py", "--minutes", str(SEARCH_MINUTES), name="false alarms in further seeds",
+                 minutes=2 * SEARCH_MINUTES, alone=True, endless=True)
+
+
+TIERS = {"quick": quick, "all": slower, "soak": soak}
+
+
+def choose(suites, names):
+    """A lab's id stands for that lab's suite, where there is one. Any other name stands for the suites whose names contain it."""
+    chosen = set()
+    for name in names:
+        found = [s.name for s in suites if s.lab == name] or [s.name for s in suites if name in s.name]
+        if not found:
+            raise LookupError(name)
+        chosen.update(found)
+    return [suite for suite in suites if suite.name in chosen or not names]
