@@ -1,4 +1,4 @@
-"""What `make soak` has finished, kept in a file so that it can resume. It holds only for the sources that it was made with."""
+"""What `make soak` has finished, kept in a file so that it can resume. A change to any source file resets it."""
 import hashlib
 import json
 import threading

@@ -37,8 +37,8 @@ def make(name, target, **settings):
 
 def scripts_in(folder):
     """Paths relative to tests/."""
-    paths = sorted((TESTS / folder).iterdir())
-    return [f"{folder}/{path.name}" for path in paths if path.suffix == ".sh" or path.match("test_*.py") or path.name == "run.py"]
+    paths = (path for pattern in ("*.sh", "test_*.py", "run.py") for path in (TESTS / folder).glob(pattern))
+    return sorted(f"{folder}/{path.name}" for path in paths)
 
 
 def fuzz_targets():
@@ -88,7 +88,8 @@ def memory_checks():
     valgrind = ["valgrind", "-q", "--error-exitcode=9", "--leak-check=full", "--child-silent-after-fork=yes"]
     for name in ("lanes", "progress", "text", "check_set", "fault", "link", "proto", "services", "store"):
         yield Suite(f"test_{name}, valgrind", [*valgrind, BUILD / "tests" / f"test_{name}"], minutes=60)
-    yield script("cli/sockets.sh", str(SANITIZED_BUILD), name="cli/sockets.sh, sanitizers", env=SANITIZED, needs=("sanitized",))
+    yield script("cli/sockets.sh", str(SANITIZED_BUILD), name="cli/sockets.sh, sanitizers", env=SANITIZED,
+                 needs=("sanitized",))
     fuzz = f'mkdir new-inputs && exec "$0" -max_total_time={FUZZ_SECONDS} -verbosity=0 new-inputs "$1"'
     for target, corpus in fuzz_targets():
         yield Suite(f"{target}, fuzzing", ["sh", "-c", fuzz, BUILD / "fuzz" / target, corpus], needs=("fuzzers",))
@@ -101,7 +102,8 @@ def soak():
     yield from memory_checks()
     yield script("sdk/languages.py", minutes=60)
     yield script("cli/demo.sh", name="demos, 10 seeds", minutes=60, env={"DEMO_SEEDS": "10"})
-    yield script("bench/run.py", name="benchmarks, tiny", env={"BENCH_TINY": "1", "BUILD": str(BUILD)}, needs=("bench-programs",))
+    yield script("bench/run.py", name="benchmarks, tiny", env={"BENCH_TINY": "1", "BUILD": str(BUILD)},
+                 needs=("bench-programs",))
     yield from (script(path, minutes=60, alone=True) for path in (*scripts_in("hostile"), "hostile/grading.py"))
     yield make("lint, path analysis", "lint", minutes=90)
     yield make("docker", "test-docker", minutes=90)
@@ -117,7 +119,7 @@ TIERS = {"quick": quick, "all": slower, "soak": soak}
 
 
 def choose(suites, names):
-    """A lab's id stands for that lab's suite, where there is one. Any other name stands for the suites whose names contain it."""
+    """A lab's id stands for that lab's suite, if there is one. Other names match parts of suites' names."""
     chosen = set()
     for name in names:
         found = [s.name for s in suites if s.lab == name] or [s.name for s in suites if name in s.name]

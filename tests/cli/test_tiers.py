@@ -17,7 +17,8 @@ from soak_progress import Progress
 class Tiers(unittest.TestCase):
     def test_soak_runs_every_script(self):
         run = {word for suite in tiers.soak() for word in suite.command}
-        folders = {path.name for path in tiers.TESTS.iterdir() if path.is_dir()} - {"docker", "tools"}  # run through make
+        folders = {path.name for path in tiers.TESTS.iterdir() if path.is_dir()}
+        folders -= {"docker", "tools"}  # make runs these
         scripts = {tiers.TESTS / path for folder in folders for path in tiers.scripts_in(folder)}
         self.assertGreater(len(scripts), 40)
         self.assertEqual(scripts - run, set())
@@ -37,7 +38,8 @@ class Tiers(unittest.TestCase):
         with tempfile.TemporaryDirectory() as folder:
             root = pathlib.Path(folder)
             (root / "core").mkdir()
-            ends = {"passes": "2 passed, 0 failed", "fails": "1 passed, 1 failed", "skips": "0 passed, 0 failed, 1 skipped"}
+            ends = {"passes": "2 passed, 0 failed", "fails": "1 passed, 1 failed",
+                    "skips": "0 passed, 0 failed, 1 skipped"}
             chosen = [tiers.Suite(name, ["sh", "-c", f"echo {name} >>{root}/ran; echo {end}"], alone=True)
                       for name, end in ends.items()]
 

@@ -15,7 +15,8 @@ def record(failing_seeds):
     """Takes the seed of each node's path. A node that is not among them keeps its line, if it still exists."""
     for folder in {node.parent for node in failing_seeds}:
         seeds = read(folder) | {node.name: seed for node, seed in failing_seeds.items() if node.parent == folder}
-        text = "".join(f"{name} {seed}\n" for name, seed in sorted(seeds.items()) if seed != 1 and (folder / name).exists())
+        text = "".join(f"{name} {seed}\n" for name, seed in sorted(seeds.items())
+                       if seed != 1 and (folder / name).exists())
         if text:
             (folder / "seeds").write_text(text)
         else:

@@ -34,13 +34,11 @@ want libarchive-dev header archive.h
 case $1 in try | test | all | docker | lint) want python3 command -v python3 ;; esac
 case $1 in test | all)
 	want libcmocka-dev library cmocka
-	want golang-go command -v go
 	want procps command -v ps
 	want tmux command -v tmux
-	want etcd-server command -v etcd
 	;;
 esac
-case $1 in test | all | deb | docker) want dpkg-dev command -v dpkg-shlibdeps ;; esac
+case $1 in all | deb | docker) want dpkg-dev command -v dpkg-shlibdeps ;; esac
 if [ "$1 $(id -u) $(uname -m)" = "netem 0 x86_64" ]; then
 	want qemu-system-x86 command -v qemu-system-x86_64
 	want busybox-static command -v busybox
@@ -68,6 +66,7 @@ case $1 in all | lint)
 	;;
 esac
 case $1 in all)
+	want etcd-server command -v etcd
 	want clang command -v clang
 	want libclang-rt-dev sh -c 'ls /usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer-x86_64.a /usr/lib/clang/*/lib/linux/libclang_rt.fuzzer-x86_64.a 2>/dev/null | grep -q .'
 	want "gcc-aarch64-linux-gnu libc6-dev-arm64-cross" command -v aarch64-linux-gnu-gcc
