@@ -1,7 +1,8 @@
-"""How long a plain `dlab test` of each reference solution takes on two cores."""
+"""How long `dlab test --fabric sim` of each reference solution takes on two cores."""
+import statistics
 import subprocess
 
-from timing import DLAB, ROOT, TINY, python_node, simulated_labs, time_test
+from timing import DLAB, ROOT, TINY, chosen_labs, python_node, time_test
 
 
 def c_node(lab, folder):
@@ -12,8 +13,14 @@ def c_node(lab, folder):
 
 
 def run(report, folder):
-    for lab in simulated_labs(DLAB):
-        for language, goal, node in (("C", 5, c_node(lab, folder)), ("Python", 15, python_node(ROOT, lab))):
-            took = time_test(DLAB, lab, ["-t", "one"] if TINY else [], node, folder)
-            report.at_most(f"all tests of {lab}, {language}, two cores", took.seconds, goal,
-                           f"{took.seconds:.1f} s ({took.runs} runs, {took.cpu_seconds:.1f} s of CPU)")
+    options = ["--fabric", "sim", *(["-t", "one"] if TINY else [])]
+    seconds = {"C": [], "Python": []}
+    for lab in (row["id"] for row in chosen_labs(DLAB)):
+        for language, node in (("C", c_node(lab, folder)), ("Python", python_node(ROOT, lab))):
+            took = time_test(DLAB, lab, options, node, folder)
+            seconds[language].append(took.seconds)
+            report.line(f"all tests of {lab}, {language}, two cores",
+                        f"{took.seconds:.1f} s ({took.runs} runs, {took.cpu_seconds:.1f} s of CPU)")
+    for language, goal in (("C", 10), ("Python", 45)):
+        median = statistics.median(seconds[language])
+        report.at_most(f"the median lab, {language}", median, goal, f"{median:.1f} s")

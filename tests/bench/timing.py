@@ -42,11 +42,16 @@ def time_test(dlab, lab, options, node, folder):
     return Timing(seconds, cpu, sum(len(test["runs"]) for test in tests))
 
 
-def simulated_labs(dlab):
-    """The labs that run on sim by default, or those among them that BENCH_LABS names."""
+def chosen_labs(dlab):
+    """The rows of `dlab list --json`: all, or those that BENCH_LABS names."""
     labs = json.loads(subprocess.check_output([dlab, "list", "--json"]))["labs"]
     wanted = os.environ.get("BENCH_LABS", "echo" if TINY else "").split()
-    return [lab["id"] for lab in labs if lab["kind"] != "sockets" and (not wanted or lab["id"] in wanted)]
+    return [lab for lab in labs if not wanted or lab["id"] in wanted]
+
+
+def simulated_labs(dlab):
+    """The ids of the chosen labs that run on sim by default."""
+    return [lab["id"] for lab in chosen_labs(dlab) if lab["kind"] != "sockets"]
 
 
 def python_node(root, lab):
