@@ -6,7 +6,10 @@
 #include "files.h"
 #include "roadmap.h"
 
-enum { CHOICE_BYTES_MAX = 4096 };
+enum {
+	CHOICE_BYTES_MAX = 4096,
+	PATH_EDITION = 2 /* the main path of 0.3.0; earlier releases ignore the key "path" and do not write it */
+};
 
 static char *choice_path(const struct workspace *w)
 {
@@ -18,19 +21,33 @@ struct choice choice_read(const struct workspace *w)
 	struct err ignored;
 	char *path = choice_path(w);
 	json_t *doc = file_exists(path) ? json_read_file(path, CHOICE_BYTES_MAX, &ignored) : NULL;
-	struct choice c = { catalogue_lab(json_get_string(doc, "start", "")),
-		catalogue_lab(json_get_string(doc, "elective", "")) };
+	struct choice c = {
+		.start = catalogue_lab(json_get_string(doc, "start", "")),
+		.elective = catalogue_lab(json_get_string(doc, "elective", "")),
+		.postponed = catalogue_lab(json_get_string(doc, "postponed", "")),
+		.former_path = json_get_int(doc, "path", 1) < PATH_EDITION,
+	};
 	json_decref(doc);
 	free(path);
 	return c;
 }
 
-int choice_make(const struct workspace *w, const struct lab *lab, struct err *e)
+void choice_pick(struct choice *c, const struct lab *lab)
 {
-	struct choice c = roadmap_is_elective(lab) ? (struct choice){ choice_read(w).start, lab } :
-		(struct choice){ lab, NULL };
-	json_t *doc = json_pack("{s:s*, s:s*}", "start", c.start ? c.start->id : NULL, "elective",
-		c.elective ? c.elective->id : NULL);
+	bool is_detour = roadmap_is_elective(lab) || lab == c->postponed;
+	c->elective = is_detour ? lab : NULL;
+	c->start = is_detour ? c->start : lab;
+}
+
+static const char *id_of(const struct lab *lab)
+{
+	return lab ? lab->id : NULL;
+}
+
+int choice_write(const struct workspace *w, const struct choice *c, struct err *e)
+{
+	json_t *doc = json_pack("{s:i, s:s*, s:s*, s:s*}", "path", PATH_EDITION, "start", id_of(c->start), "elective",
+		id_of(c->elective), "postponed", id_of(c->postponed));
 	struct buf text = BUF_EMPTY;
 	char *path = choice_path(w);
 	json_print(&text, doc);

@@ -88,13 +88,14 @@ struct scope {
 	const struct workspace *workspace;
 	struct choice choice;
 	bool everything;
+	bool postponed; /* only the postponed lab */
 };
 
 static const struct lab *next_lab(const struct scope *s, const struct lab *lab)
 {
 	while ((lab = roadmap_after(lab))) {
 		enum leg leg = road_leg(s->workspace, &s->choice, lab);
-		if (leg <= LEG_AHEAD || (s->everything && leg != LEG_NONE))
+		if (s->postponed ? leg == LEG_POSTPONED : leg <= LEG_AHEAD || (s->everything && leg != LEG_NONE))
 			break;
 	}
 	return lab;
@@ -109,33 +110,41 @@ static bool is_open(const struct scope *s, int stage, struct progress *p)
 	return false;
 }
 
+static void add_stages(struct plan *plan, const char *home, const struct scope *scope, struct progress *p)
+{
+	const struct lab *lab = next_lab(scope, NULL);
+	while (lab) {
+		int stage = lab->stage;
+		bool open = is_open(scope, stage, p);
+		const struct lab *last = lab;
+		if (open)
+			add(plan, (struct task){ .kind = TASK_READ, .stage = stage, .hours = HOURS_TO_READ });
+		for (; lab && lab->stage == stage; lab = next_lab(scope, lab)) {
+			add_lab(plan, home, lab, p);
+			last = lab;
+		}
+		bool is_capstone = scope->everything && stage == CAPSTONE_STAGE;
+		if (open)
+			add(plan, (struct task){ .kind = TASK_PROJECT, .stage = stage, .lab = last, .is_capstone = is_capstone,
+				.hours = is_capstone ? HOURS_FOR_CAPSTONE : HOURS_FOR_PROJECT });
+	}
+}
+
 int plan_make(struct plan *plan, const struct workspace *w, struct progress *p, bool everything, struct err *e)
 {
 	*plan = (struct plan){ .n = 0 };
 	char *home = dlab_home(e);
 	if (!home)
 		return -1;
-	struct scope scope = { w, choice_read(w), everything };
-	scope.everything |= !is_open(&scope, 0, p);
+	struct scope scope = { .workspace = w, .choice = road_choice(w, p), .everything = everything };
+	struct scope last = { .workspace = w, .choice = scope.choice, .postponed = true };
+	scope.everything |= !is_open(&scope, 0, p) && !is_open(&last, 0, p);
 	plan->everything = scope.everything;
 	for (const struct lab *l = NULL; (l = roadmap_after(l));)
 		plan->unlisted += road_leg(w, &scope.choice, l) == LEG_NONE && (everything || !roadmap_is_elective(l));
-	const struct lab *lab = next_lab(&scope, NULL);
-	while (lab) {
-		int stage = lab->stage;
-		bool open = is_open(&scope, stage, p);
-		const struct lab *last = lab;
-		if (open)
-			add(plan, (struct task){ .kind = TASK_READ, .stage = stage, .hours = HOURS_TO_READ });
-		for (; lab && lab->stage == stage; lab = next_lab(&scope, lab)) {
-			add_lab(plan, home, lab, p);
-			last = lab;
-		}
-		bool is_capstone = scope.everything && stage == CAPSTONE_STAGE;
-		if (open)
-			add(plan, (struct task){ .kind = TASK_PROJECT, .stage = stage, .lab = last, .is_capstone = is_capstone,
-				.hours = is_capstone ? HOURS_FOR_CAPSTONE : HOURS_FOR_PROJECT });
-	}
+	add_stages(plan, home, &scope, p);
+	if (!scope.everything)
+		add_stages(plan, home, &last, p);
 	free(home);
 	return 0;
 }

@@ -17,6 +17,7 @@ static const char CREATE[] =
 	"CREATE TABLE tests(lab TEXT NOT NULL, test TEXT NOT NULL, attempts INTEGER NOT NULL, passes INTEGER NOT NULL, "
 	"first_pass INTEGER NOT NULL, last_verdict TEXT NOT NULL, last_rule TEXT NOT NULL, last_seed INTEGER NOT NULL, "
 	"last_time INTEGER NOT NULL, PRIMARY KEY(lab, test)) WITHOUT ROWID;"
+	"CREATE TABLE created_by(version TEXT NOT NULL); INSERT INTO created_by VALUES('" DLAB_VERSION "');"
 	"PRAGMA application_id=1684828263; PRAGMA user_version=1;";
 static_assert(APPLICATION_ID == 1684828263 && VERSION == 1, "CREATE has the same numbers");
 
@@ -202,6 +203,13 @@ void progress_set_aside(const char *dir)
 	free(aside);
 }
 
+bool progress_predates_promotion(const struct progress *p)
+{
+	struct err ignored;
+	int64_t tables;
+	return pragma(p, "SELECT count(*) FROM sqlite_schema WHERE name = 'created_by'", &tables, &ignored) == 0 && !tables;
+}
+
 void progress_close(struct progress *p)
 {
 	if (!p)
@@ -259,7 +267,7 @@ int progress_record(struct progress *p, const struct progress_result *results, s
 	int result = run_sql(p, "BEGIN IMMEDIATE", err);
 	if (result == 0) {
 		for (size_t i = 0; i < n && result == 0; i++)
-			result = record(p, q, &results[i], err);
+			result = results[i].partial ? record_violation(p, &results[i], err) : record(p, q, &results[i], err);
 		sqlite3_reset(q);
 		result = transaction_end(p, result, err);
 	}

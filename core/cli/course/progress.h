@@ -20,6 +20,7 @@ struct progress_result {
 	const char *verdict;    /* "PASS", "FAIL", "UNKNOWN" */
 	const char *rule;       /* the broken rule, or NULL */
 	bool passed;
+	bool partial;           /* no run failed, but some were left out: it can only clear a violation */
 	uint64_t seed;
 	int64_t time_s;         /* of the wall clock, since 1970 */
 	const char *fabric;     /* NULL: sim */
@@ -45,6 +46,8 @@ struct progress *progress_open(const char *dir, struct err *);
 /* Only where there is one: looking makes no folder. NULL with an empty error: nothing was done here yet. */
 struct progress *progress_look(const char *dir, struct err *);
 void progress_close(struct progress *);
+/* A release before 0.3.0 created the file, so the learner followed a main path without the promoted labs. */
+bool progress_predates_promotion(const struct progress *);
 /* What is no record any more (a disk was full, a backup went wrong) gets another name, so that a new one can begin;
  * stderr is told. */
 void progress_set_aside(const char *dir);

@@ -19,8 +19,12 @@ enum leg road_leg(const struct workspace *w, const struct choice *c, const struc
 {
 	if (!is_on_road(w, lab))
 		return LEG_NONE;
-	if (roadmap_is_elective(lab))
-		return lab == c->elective ? LEG_CHOSEN_ELECTIVE : LEG_ELECTIVE;
+	if (lab == c->elective)
+		return LEG_CHOSEN_ELECTIVE;
+	if (roadmap_is_elective(lab) || (c->former_path && roadmap_is_promoted(lab)))
+		return LEG_ELECTIVE;
+	if (lab == c->postponed)
+		return LEG_POSTPONED;
 	return c->start && comes_before(lab, c->start) ? LEG_SKIPPED : LEG_AHEAD;
 }
 
@@ -66,9 +70,8 @@ bool road_print_unmet(struct buf *b, const struct lab *lab, struct progress *p)
 	return any;
 }
 
-void road_find(struct road *r, const struct workspace *w, struct progress *p)
+static void find_with(struct road *r, const struct workspace *w, struct progress *p, struct choice choice)
 {
-	const struct choice choice = choice_read(w);
 	const struct lab *before = NULL;
 	for (enum leg leg = 0; leg < LEG_NONE; leg++)
 		for (const struct lab *lab = NULL; (lab = roadmap_after(lab));) {
@@ -81,4 +84,35 @@ void road_find(struct road *r, const struct workspace *w, struct progress *p)
 			before = lab;
 		}
 	*r = (struct road){ .before = before };
+}
+
+/* Compares the learner's place on the former and the current main path. Only a promoted lab can make them differ. */
+static void keep_place(struct choice *c, const struct workspace *w, struct progress *p)
+{
+	struct road then, now;
+	find_with(&then, w, p, (struct choice){ .start = c->start, .former_path = true });
+	find_with(&now, w, p, (struct choice){ .start = c->start });
+	if (then.lab == now.lab)
+		return;
+	c->postponed = now.lab;
+	if (roadmap_is_elective(then.lab) && (!c->elective || road_is_done(c->elective, p)))
+		c->elective = then.lab;
+}
+
+struct choice road_choice(const struct workspace *w, struct progress *p)
+{
+	struct err ignored; /* a read-only workspace gives the same answer next time */
+	struct choice c = choice_read(w);
+	bool upgraded = c.former_path && p && progress_predates_promotion(p);
+	c.former_path = false;
+	if (upgraded) {
+		keep_place(&c, w, p);
+		choice_write(w, &c, &ignored);
+	}
+	return c;
+}
+
+void road_find(struct road *r, const struct workspace *w, struct progress *p)
+{
+	find_with(r, w, p, road_choice(w, p));
 }

@@ -25,8 +25,11 @@ struct road {
 };
 
 /* In the order in which the road takes them. */
-enum leg { LEG_CHOSEN_ELECTIVE, LEG_AHEAD, LEG_SKIPPED, LEG_ELECTIVE, LEG_NONE };
+enum leg { LEG_CHOSEN_ELECTIVE, LEG_AHEAD, LEG_SKIPPED, LEG_POSTPONED, LEG_ELECTIVE, LEG_NONE };
 
+/* The learner's choice. The first call after an upgrade to 0.3.0 adjusts and stores it, so that a promoted lab does not
+ * displace the current one. The progress may be NULL. */
+struct choice road_choice(const struct workspace *, struct progress *);
 /* The part of the road that a lab is on. */
 enum leg road_leg(const struct workspace *, const struct choice *, const struct lab *);
 bool road_is_done(const struct lab *, struct progress *);

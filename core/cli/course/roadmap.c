@@ -2,7 +2,7 @@
 
 #include "catalogue.h"
 
-enum track { MAIN_PATH, ELECTIVE };
+enum track { MAIN_PATH, ELECTIVE, PROMOTED /* on the main path since 0.3.0; an elective before */ };
 
 /* A prerequisite comes earlier in the course, and those of the main path are on the main path. */
 static const struct roadmap_row {
@@ -55,7 +55,7 @@ static const struct roadmap_row {
 
 	{ "crdt", MAIN_PATH, { "vector", "broadcast" } },
 	{ "generals", ELECTIVE, { "broadcast" } },
-	{ "pbft", ELECTIVE, { "raft" } },
+	{ "pbft", PROMOTED, { "raft" } },
 	{ "tendermint", ELECTIVE, { "pbft" } },
 	{ "hotstuff", ELECTIVE, { "pbft" } },
 	{ "tracing", ELECTIVE, { "lamport" } },
@@ -96,6 +96,11 @@ const struct lab *roadmap_after(const struct lab *last)
 bool roadmap_is_elective(const struct lab *lab)
 {
 	return row_of(lab)->track == ELECTIVE;
+}
+
+bool roadmap_is_promoted(const struct lab *lab)
+{
+	return row_of(lab)->track == PROMOTED;
 }
 
 const struct lab *roadmap_prerequisite(const struct lab *lab, size_t i)

@@ -69,10 +69,10 @@ static void add_compare(struct steps *steps, const struct lab *lab)
 		add_step(steps, "measure your solution", xasprintf("dlab compare %s", lab->id));
 }
 
-static const struct lab *first_missing(const struct workspace *w)
+static const struct lab *first_missing(const struct workspace *w, bool elective)
 {
 	const struct lab *lab = roadmap_after(NULL);
-	while (lab && workspace_has_lab(w, lab))
+	while (lab && (workspace_has_lab(w, lab) || roadmap_is_elective(lab) != elective))
 		lab = roadmap_after(lab);
 	return lab;
 }
@@ -84,8 +84,9 @@ static void all_done(const struct workspace *w, const struct road *r, const stru
 	if (!r->before)
 		return;
 	add_compare(&steps, r->before);
-	if (first_missing(w))
-		add_step(&steps, "start a lab that it lacks", xasprintf("dlab next %s", first_missing(w)->id));
+	const struct lab *missing = first_missing(w, false) ? first_missing(w, false) : first_missing(w, true);
+	if (missing)
+		add_step(&steps, "start a lab that it lacks", xasprintf("dlab next %s", missing->id));
 	add_step(&steps, "add any new labs", xstrdup("dlab new --add ."));
 	print_steps(&steps, s);
 }
@@ -142,6 +143,17 @@ static void print_next(const struct road *r, struct progress *p, const struct st
 	free(word);
 }
 
+/* For a learner who upgraded: a promoted lab that is postponed, or that an older workspace lacks. */
+static void mention_promoted(const struct workspace *w, const struct road *r, struct progress *p, const struct style *s)
+{
+	const struct lab *postponed = road_choice(w, p).postponed;
+	for (const struct lab *lab = NULL; (lab = roadmap_after(lab));) {
+		bool lacking = !workspace_has_lab(w, lab) && r->lab->stage >= lab->stage;
+		if (roadmap_is_promoted(lab) && lab != r->lab && (lab == postponed || lacking) && !road_is_done(lab, p))
+			print_folded(s, s->dim, xasprintf("The main path also includes %s. `dlab next %s` starts it.", lab->id, lab->id));
+	}
+}
+
 /* 0, or an exit status after printing. */
 static int choose(struct workspace *w, const struct lab *lab)
 {
@@ -151,7 +163,11 @@ static int choose(struct workspace *w, const struct lab *lab)
 	if (!workspace_has_lab(w, lab))
 		return cmd_usage(&cmd_next, "dlab.json has no entry for %s, and dlab cannot add one; add it to \"labs\" yourself",
 			lab->id);
-	return choice_make(w, lab, &e) == 0 ? 0 : cmd_world(&e);
+	struct progress *progress = progress_look(w->state, &e);
+	struct choice choice = road_choice(w, progress);
+	progress_close(progress);
+	choice_pick(&choice, lab);
+	return choice_write(w, &choice, &e) == 0 ? 0 : cmd_world(&e);
 }
 
 static int show(struct workspace *w, const struct lab *chosen)
@@ -172,6 +188,8 @@ static int show(struct workspace *w, const struct lab *chosen)
 		print_next(&road, progress, &style);
 	else
 		all_done(w, &road, &style);
+	if (w->doc && road.lab)
+		mention_promoted(w, &road, progress, &style);
 	progress_close(progress);
 	return EXIT_PASSED;
 }

@@ -30,7 +30,6 @@ struct weeks {
 	int n;
 	double hours;                   /* in each */
 	struct buf page[STAGE_COUNT + 1]; /* owned; what a stage's page says */
-	struct slice reading[STAGE_COUNT + 1]; /* of it what was not handed out yet */
 	unsigned points;                /* that there are by the end of the week */
 };
 
@@ -88,6 +87,35 @@ static struct tm day_of(const struct weeks *w, int week)
 
 /* --- a week --- */
 
+static bool names_lab(struct buf *item, const struct lab *lab)
+{
+	char *name = xasprintf("`%s`", lab->id);
+	bool named = strstr(buf_cstr(item), name);
+	free(name);
+	return named;
+}
+
+static bool names_any_lab(struct buf *item)
+{
+	const struct lab *lab = roadmap_after(NULL);
+	while (lab && !names_lab(item, lab))
+		lab = roadmap_after(lab);
+	return lab;
+}
+
+/* The first of the stage's readings that names the task's lab. A task without a lab gets one that names none. */
+static void add_paper(struct weeks *w, const struct task *t, struct buf *b)
+{
+	struct slice readings = guide_section(buf_as_slice(&w->page[t->stage]), "Further reading");
+	struct buf item = BUF_EMPTY;
+	for (; guide_next_item(&readings, &item); item.n = 0)
+		if (t->lab ? names_lab(&item, t->lab) : !names_any_lab(&item)) {
+			buf_printf(b, "- [ ] Further reading: %s\n", buf_cstr(&item));
+			break;
+		}
+	buf_done(&item);
+}
+
 static void add_read(struct weeks *w, const struct task *t, struct buf *b)
 {
 	struct slice questions = guide_section(buf_as_slice(&w->page[t->stage]), "Questions this stage answers");
@@ -99,15 +127,7 @@ static void add_read(struct weeks *w, const struct task *t, struct buf *b)
 		item.n = 0;
 	}
 	buf_done(&item);
-}
-
-/* Each lab of a stage has the next one of the texts that its page names. */
-static void add_paper(struct weeks *w, const struct task *t, struct buf *b)
-{
-	struct buf item = BUF_EMPTY;
-	if (guide_next_item(&w->reading[t->stage], &item))
-		buf_printf(b, "- [ ] Further reading: %s\n", buf_cstr(&item));
-	buf_done(&item);
+	add_paper(w, t, b);
 }
 
 static void add_part(struct weeks *w, const struct task *t, bool goes_on, struct buf *b)
@@ -274,9 +294,8 @@ static void read_pages(struct weeks *w)
 	struct err ignored;
 	for (size_t i = 0; i < w->plan->n; i++) {
 		int stage = w->plan->tasks[i].stage;
-		if (w->page[stage].n || guide_of_stage(stage, &w->page[stage], &ignored) != 0)
-			continue;
-		w->reading[stage] = guide_section(buf_as_slice(&w->page[stage]), "Further reading");
+		if (!w->page[stage].n)
+			guide_of_stage(stage, &w->page[stage], &ignored);
 	}
 }
 
