@@ -56,15 +56,38 @@ bool workspace_has_lab(const struct workspace *w, const struct lab *lab)
 	return json_get(json_get(w->doc, "labs"), lab->id);
 }
 
-/* The folder appears complete or not at all. Returns as starter_make does. */
+static bool is_entry_for(const json_t *entry, const struct language *language, const struct lab *lab, const char *file)
+{
+	json_t *usual = language_entry(language, lab->id, file);
+	bool same = json_equal(usual, entry);
+	json_decref(usual);
+	return same;
+}
+
+bool workspace_lacks_program(const char *folder, const struct language *language, const struct lab *lab,
+	const json_t *entry)
+{
+	char *found = starter_file(folder, language, lab->id), *starter = language_fill(language->starter, lab->id, "");
+	bool lacks = !found;
+	if (entry && language->build[0]) /* the learner's build rules may use files of any name */
+		lacks = is_entry_for(entry, language, lab, starter) && folder_is_empty(folder, &(struct err){ "" }) == 1;
+	else if (entry)
+		lacks = is_entry_for(entry, language, lab, starter) && !(found && strcmp(found, starter) == 0);
+	free(found);
+	free(starter);
+	return lacks;
+}
+
+/* A new folder appears complete or not at all. An existing one keeps its files. Returns as starter_make does. */
 static int create_starter(const struct workspace *w, const struct language *language, const struct lab *lab,
 	const char *folder, struct err *e)
 {
 	char *home = dlab_home(e), *draft = xasprintf("%s/starter-%ld", w->state, (long)getpid());
-	int rc = home && folder_make(w->state, e) == 0 ? starter_make(home, language, lab, draft, e) : -1;
+	bool in_place = file_exists(folder);
+	int rc = home && folder_make(w->state, e) == 0 ? starter_make(home, language, lab, in_place ? folder : draft, e) : -1;
 	if (rc == 1 && workspace_copy_sdk(home, language, w->root, e) != 0)
 		rc = -1;
-	if (rc == 1 && rename(draft, folder) != 0)
+	if (rc == 1 && !in_place && rename(draft, folder) != 0)
 		rc = err_errno(e, "cannot create %s", folder);
 	tree_remove(draft, &(struct err){ "" });
 	free(draft);
@@ -72,10 +95,12 @@ static int create_starter(const struct workspace *w, const struct language *lang
 	return rc;
 }
 
-static void announce(const struct workspace *w, const struct lab *lab, const char *file, bool created)
+static void announce(const struct workspace *w, const struct lab *lab, const char *file, bool created,
+	bool listed)
 {
 	int sdk = sdk_version_in(w->root);
-	fprintf(stderr, created ? "Added the lab %s to this workspace. Its starter is %s/%s.\n" :
+	fprintf(stderr, listed ? "The program of %s was missing. Its starter is now %s/%s.\n" :
+		created ? "Added the lab %s to this workspace. Its starter is %s/%s.\n" :
 		"Added the lab %s to dlab.json, with your existing %s/%s.\n", lab->id, lab->id, file);
 	if (created && sdk > 0 && sdk < SDK_CURRENT)
 		fprintf(stderr, "Your SDK copy is version %d. If the lesson uses a newer function, see `dlab guide upgrading`.\n",
@@ -94,14 +119,15 @@ static int add_entry(struct workspace *w, const struct language *language, const
 int workspace_need_lab(struct workspace *w, const struct lab *lab, struct err *e)
 {
 	const struct language *language = language_find(json_get_string(w->doc, "language", ""));
-	if (!language || workspace_has_lab(w, lab))
+	if (!language)
 		return 0;
+	const json_t *entry = json_get(json_get(w->doc, "labs"), lab->id);
 	char *folder = xasprintf("%s/%s", w->root, lab->id);
-	int created = file_exists(folder) ? 0 : create_starter(w, language, lab, folder, e);
-	char *file = created >= 0 ? starter_file(folder, language, lab->id) : NULL;
-	int rc = created < 0 ? -1 : file ? add_entry(w, language, lab, file, e) : 0;
+	int created = workspace_lacks_program(folder, language, lab, entry) ? create_starter(w, language, lab, folder, e) : 0;
+	char *file = created > 0 || (created == 0 && !entry) ? starter_file(folder, language, lab->id) : NULL;
+	int rc = created < 0 ? -1 : file && !entry ? add_entry(w, language, lab, file, e) : 0;
 	if (rc == 0 && file)
-		announce(w, lab, file, created);
+		announce(w, lab, file, created, entry);
 	free(file);
 	free(folder);
 	return rc == 0 ? 0 : err_wrap(e, "cannot add the lab %s", lab->id);

@@ -6,7 +6,10 @@
 #include "workspace.h"
 
 bool workspace_has_lab(const struct workspace *, const struct lab *);
-/* For a lab that dlab.json lacks: creates its starter, unless its folder exists, adds its entry, and says so on stderr.
+/* True if the lab's folder lacks its program, and the starter would supply it. `entry` is the lab's in dlab.json, or
+ * NULL. With a custom command, the program can be anywhere, so this is false. */
+bool workspace_lacks_program(const char *folder, const struct language *, const struct lab *, const json_t *entry);
+/* Creates the lab's starter if its program is missing, adds its entry if dlab.json lacks it, and says so on stderr.
  * Does nothing without a dlab.json, or if that names no language with starters. -1 and an error. */
 int workspace_need_lab(struct workspace *, const struct lab *, struct err *);
 /* Copies the SDK files that the folder lacks. `home` is dlab_home(). */

@@ -75,12 +75,14 @@ static void add_entry(struct making *m, const char *lab, const char *file)
 static int make_lab(struct making *m, const struct lab *lab, struct err *e)
 {
 	char *to = in_dir(m, lab->id);
-	if (file_exists(to)) {
+	const json_t *entry = json_get(json_get(m->doc, "labs"), lab->id);
+	bool needs_starter = !file_exists(to) || workspace_lacks_program(to, m->language, lab, entry);
+	if (entry && !needs_starter) {
 		m->labs_kept++;
 		free(to);
 		return 0;
 	}
-	int rc = starter_make(m->home, m->language, lab, to, e);
+	int rc = needs_starter ? starter_make(m->home, m->language, lab, to, e) : 1;
 	char *file = rc == 1 ? starter_file(to, m->language, lab->id) : NULL;
 	if (file) {
 		add_entry(m, lab->id, file);

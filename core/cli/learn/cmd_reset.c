@@ -2,6 +2,7 @@
 #include <errno.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "cmd.h"
 #include "files.h"
@@ -45,6 +46,7 @@ static int put_back(struct reset *r, struct err *e)
 	free(home);
 	if (rc <= 0)
 		return rc < 0 ? rc : err_set(e, "%s has no starter in %s", r->lab->id, r->language->title);
+	rmdir(r->folder); /* an empty folder is not worth keeping */
 	if (file_exists(r->folder)) {
 		r->kept = free_name(r->folder);
 		if (rename(r->folder, r->kept) != 0)
@@ -82,14 +84,19 @@ static int reset(struct reset *r, struct err *e)
 		return cmd_usage(&cmd_reset, "%s", e->text);
 	if (!r->w.doc)
 		return cmd_usage(&cmd_reset, "not in a workspace (no dlab.json in this folder or its parents)");
-	if (!json_get(json_get(r->w.doc, "labs"), r->lab->id))
-		return cmd_usage(&cmd_reset, "%s is not in this workspace; `dlab next %s` adds it", r->lab->id, r->lab->id);
 	const char *language = json_get_string(r->w.doc, "language", "python");
 	r->language = language_find(language);
 	if (!r->language)
 		return cmd_usage(&cmd_reset, "dlab.json says \"language\": \"%s\", for which there are no starters", language);
 	r->folder = xasprintf("%s/%s", r->w.root, r->lab->id);
 	r->fresh = xasprintf("%s/starter", r->w.state);
+	bool is_new = !workspace_has_lab(&r->w, r->lab) && workspace_lacks_program(r->folder, r->language, r->lab, NULL);
+	if (!workspace_has_lab(&r->w, r->lab) && workspace_need_lab(&r->w, r->lab, e) != 0)
+		return cmd_world(e);
+	if (!workspace_has_lab(&r->w, r->lab))
+		return cmd_usage(&cmd_reset, "dlab.json has no entry for %s; `dlab new --add .` adds labs", r->lab->id);
+	if (is_new)
+		return EXIT_PASSED;
 	if (put_back(r, e) != 0)
 		return cmd_world(e);
 	print_done(r);
