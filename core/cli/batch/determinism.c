@@ -2,6 +2,9 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
+
+#include "store_amend.h"
 
 enum { SHOWN = 300 };
 
@@ -90,12 +93,24 @@ static void say_difference(struct result *r, const struct difference *d)
 	r->evidence[0] = d->seq;
 }
 
+/* The file holds the second run. Its own verdict does not know about the first. */
+static int store_difference(const char *path, const struct result *r, struct err *e)
+{
+	const struct store_pair pairs[] = {
+		{ STORE_VERDICT, slice_of(verdict_name(r->verdict)) }, { STORE_RULE, slice_of(r->rule) },
+		{ STORE_SOURCE, SLICE("") }, { STORE_EXPECTED, slice_of(r->expected) }, { STORE_SEEN, slice_of(r->seen) },
+		{ STORE_HINT, slice_of(r->hint) },
+	};
+	return store_amend(path, pairs, ARRAY_LEN(pairs), r->evidence[0], e);
+}
+
 int determinism_run(const struct run_spec *spec, struct result *r, struct err *e)
 {
 	struct buf first = BUF_EMPTY, second = BUF_EMPTY;
 	struct result other = { 0 };
 	struct run_spec settled = *spec, again;
 	settled.settle = true; /* a thread whose lines all fell into steps, as many in both runs, is not seen by comparing */
+	settled.store_failed_only = false; /* a run that passes can still differ from the other one */
 	again = settled;
 	again.store_path = NULL;
 	int rc = run_test_with(&again, &other, e, keep_lines, &first);
@@ -104,8 +119,13 @@ int determinism_run(const struct run_spec *spec, struct result *r, struct err *e
 	else
 		*r = (struct result){ .verdict = VERDICT_WORLD };
 	struct difference d;
-	if (rc == 0 && trace_lines_differ(&first, &second, &d))
+	if (rc == 0 && trace_lines_differ(&first, &second, &d)) {
 		say_difference(r, &d);
+		rc = spec->store_path ? store_difference(spec->store_path, r, e) : 0;
+		r->verdict = rc == 0 ? r->verdict : VERDICT_WORLD;
+	}
+	if (spec->store_path && spec->store_failed_only && r->verdict == VERDICT_PASS)
+		unlink(spec->store_path);
 	result_done(&other);
 	buf_done(&first);
 	buf_done(&second);

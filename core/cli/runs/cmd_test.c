@@ -302,6 +302,26 @@ static void warn_not_recorded(const struct err *e)
 	fprintf(stderr, "dlab: the progress was not recorded: %s\n", e->text);
 }
 
+/* Raw sockets are learnt with the system's own. But for those a box would need the machine's network. */
+static const char *usual_fabric(const struct plan *p)
+{
+	struct err ignored;
+	bool shut_in = p->options->box && !p->strangers && vtime_check(&ignored) == 0;
+	return p->lab->kind == LAB_SOCKETS && !shut_in ? "proc" : "sim";
+}
+
+/* A test counts once it has passed as many runs as `dlab test LAB` gives it. That is one if it has to use real time. */
+static size_t runs_to_count(const struct plan *p, const struct test *t)
+{
+	bool needs_real_time = p->notice || strcmp(usual_fabric(p), "sim") != 0;
+	return t->storms && !(needs_real_time && !p->fabric->deterministic) ? t->storms : 1;
+}
+
+static bool is_partial(const struct plan *p, const struct test_report *t)
+{
+	return !t->worst && (t->done < t->n || t->done < runs_to_count(p, t->test));
+}
+
 static void open_progress(struct plan *p, const struct workspace *w)
 {
 	struct err e = { "" };
@@ -309,6 +329,8 @@ static void open_progress(struct plan *p, const struct workspace *w)
 	p->progress = progress_open(w->state, &e);
 	if (!p->progress)
 		warn_not_recorded(&e);
+	else
+		road_choice(w, p->progress); /* after an upgrade, fix the learner's place before this run changes it */
 }
 
 static void record_test(struct plan *p, const struct test_report *t)
@@ -320,7 +342,7 @@ static void record_test(struct plan *p, const struct test_report *t)
 	struct progress_result r = { .lab = p->lab->id, .test = t->test->id, .verdict = names[last->result.verdict],
 		.rule = last->result.rule, .passed = test_report_passed(t), .seed = last->spec.seed, .time_s = time(NULL),
 		.fabric = p->fabric->name, .first_seed = t->first_seed, .last_seed = t->last_seed, .violated = t->violated,
-		.violated_seed = t->violated_seed };
+		.violated_seed = t->violated_seed, .partial = is_partial(p, t) };
 	struct err e;
 	if (progress_record(p->progress, &r, 1, &e) != 0)
 		warn_not_recorded(&e);
@@ -359,6 +381,21 @@ static bool job_ended(void *ctx, size_t i, struct job *j)
 	return verdict != VERDICT_WORLD && !ferror(stdout); /* nobody reads: head -1 */
 }
 
+static void explain_uncounted(const struct plan *p)
+{
+	struct arena arena;
+	struct err ignored;
+	arena_init(&arena);
+	for (const struct test_report *t = p->tests; p->progress && t < p->tests + p->tests_n; t++) {
+		struct progress_row row = { .passes = 0 };
+		progress_find(p->progress, p->lab->id, t->test->id, &arena, &row, &ignored);
+		if (test_report_passed(t) && is_partial(p, t) && row.passes == 0)
+			printf("%s%s does not count yet: it had %zu of its %zu runs.%s To run them all:\n  dlab test %s -t %s\n",
+				p->style.yellow, t->test->id, t->done, runs_to_count(p, t->test), p->style.off, p->lab->id, t->test->id);
+	}
+	arena_done(&arena);
+}
+
 static void print_rest(struct plan *p)
 {
 	for (; p->line < p->tests_n; p->line++) {
@@ -373,6 +410,7 @@ static void print_rest(struct plan *p)
 	report_failures(stdout, &p->style, &p->report);
 	if (!p->options->brief)
 		report_lab_tail(stdout, &p->style, &p->report);
+	explain_uncounted(p);
 	if (!report_violation(&p->report) && !p->options->brief)
 		violation_remind(p->progress, p->lab);
 	if (p->start_failed && p->started)
@@ -527,14 +565,6 @@ static int prepare_box(struct plan *p, const struct workspace *w, struct err *e)
 	return p->strangers ? 0 : cmd_world(e);
 }
 
-/* Raw sockets are learnt with the system's own. But for those a box would need the machine's network. */
-static const char *usual_fabric(const struct plan *p)
-{
-	struct err ignored;
-	bool shut_in = p->options->box && !p->strangers && vtime_check(&ignored) == 0;
-	return p->lab->kind == LAB_SOCKETS && !shut_in ? "proc" : "sim";
-}
-
 /* On docker, a bare program name need not exist on the host: the image's PATH resolves it. */
 static char **resolve_on_fabric(const struct plan *p, char *const *words, struct err *e)
 {
@@ -548,6 +578,26 @@ static char **resolve_on_fabric(const struct plan *p, char *const *words, struct
 	for (size_t i = 0; i < n; i++)
 		argv[i] = xstrdup(words[i]);
 	return argv;
+}
+
+/* The rest of a command that repeats one run: every option that can change its verdict, and the node. */
+static char *repeat_words(const struct options *o, char *const *after)
+{
+	struct buf b = BUF_EMPTY;
+	buf_str(&b, o->first == 0 ? " --first 0" : "");
+	buf_str(&b, o->check_determinism ? " --check-determinism" : "");
+	buf_str(&b, o->box ? " --box" : "");
+	if (o->image) {
+		buf_str(&b, " --image ");
+		command_print_word(&b, o->image);
+	}
+	for (size_t i = 0; i < o->scenarios.n; i++)
+		scenario_print_option(&b, o->scenarios.entry[i].scenario->path);
+	if (after)
+		command_print(&b, after);
+	char *words = xstrdup(buf_cstr(&b));
+	buf_done(&b);
+	return words;
 }
 
 /* The command, where it starts, and whether the fabric fits the lab. */
@@ -580,14 +630,7 @@ static int prepare(struct plan *p, const struct workspace *w, char **after, stru
 		command_free(words);
 		return cmd_world(e);
 	}
-	struct buf typed = BUF_EMPTY;
-	buf_str(&typed, o->first == 0 ? " --first 0" : "");
-	for (size_t i = 0; i < o->scenarios.n; i++)
-		scenario_print_option(&typed, o->scenarios.entry[i].scenario->path);
-	if (after)
-		command_print(&typed, after);
-	p->words = xstrdup(buf_cstr(&typed));
-	buf_done(&typed);
+	p->words = repeat_words(o, after);
 	p->argv = resolve_on_fabric(p, after ? after : words, e);
 	command_free(words);
 	if (!p->argv)
@@ -654,7 +697,7 @@ static const struct cmd_option options[] = {
 	  .help = "the first seed; the same seed gives the same run on sim (default 1)" },
 	{ .name = "seeds", .letter = 'n', .value = "N",
 	  .help = "number of consecutive seeds to run (default 1). Randomized fault tests run a few hundred, "
-		"and fewer only together with --test" },
+		"and fewer only together with --test; then they earn no points" },
 	{ .name = "first", .value = "N", .choices = "0 1",
 	  .help = "number of the first node, 0 or 1 (default 1; nodes written for Maelstrom may expect n0)" },
 	{ .name = "jobs", .letter = 'j', .value = "N",

@@ -1,0 +1,56 @@
+#!/usr/bin/env python3
+"""A randomized fault test counts only after all its runs."""
+from class_fixtures import ROOT, main
+from learner_fixtures import WorkspaceTest
+
+
+class Counting(WorkspaceTest):
+    """The storm of election's ring has 25 runs."""
+    STORM = "test election -t ring-storm -j 1"
+
+    def setUp(self):
+        super().setUp()
+        self.set_entry("election", {"run": ["python3", str(ROOT / "solutions/election/python/election.py")]})
+
+    def points(self):
+        return self.labs()["election"]["earned"]
+
+    def test_a_shortened_storm_earns_nothing(self):
+        for options in "--seed 1", "--seeds 24", "--seed 5 --seeds 2", "--check-determinism":
+            output = self.dlab(f"{self.STORM} {options}")
+            self.assertRegex(output, r"ring-storm does not count yet: it had \d+ of its 25 runs")
+            self.assertIn("\n  dlab test election -t ring-storm\n", output)
+            self.assertEqual(self.points(), 0)
+        self.dlab(f"{self.STORM} --seeds 25 --skip 0")
+        self.assertEqual(self.points(), 0)
+
+    def test_one_storm_in_real_time_earns_nothing(self):
+        self.set_entry("echo", {"run": ["python3", str(ROOT / "solutions/echo/python/echo.py")]})
+        self.assertIn("does not count yet", self.dlab("test echo -t storm --fabric proc"))
+        self.assertEqual(self.labs()["echo"]["earned"], 0)
+
+    def test_all_runs_earn_the_points_and_they_stay(self):
+        self.assertNotIn("does not count", self.dlab(f"{self.STORM} --seed 100 --seeds 25"))
+        self.assertEqual(self.points(), 5)
+        self.assertNotIn("does not count", self.dlab(f"{self.STORM} --seed 1"))
+        self.assertEqual(self.points(), 5)
+
+    def test_one_seed_counts_for_every_other_test(self):
+        self.set_entry("stream", {"run": ["python3", str(ROOT / "solutions/stream/python/stream.py")]})
+        self.dlab("test stream --seed 1 -j 1")
+        lab = self.labs()["stream"]
+        self.assertEqual([test["id"] for test in lab["tests"] if not test["passed"]], ["storm"])
+        self.assertEqual(lab["earned"], 90)
+
+    def test_one_seed_clears_its_violation_and_earns_nothing(self):
+        self.dlab(f"{self.STORM} --seed 1")
+        progress = ".dlab/progress.db"
+        self.sql(progress, "INSERT INTO tests VALUES('election', 'ring-storm', 1, 0, 0, 'FAIL', 'one leader', 7, 1)")
+        self.sql(progress, "INSERT INTO violations VALUES('election', 'ring-storm', 'sim', 7, 'one leader')")
+        self.dlab(f"{self.STORM} --seed 7")
+        self.assertEqual(self.sql(progress, "SELECT * FROM violations"), [])
+        self.assertEqual(self.points(), 0)
+
+
+if __name__ == "__main__":
+    main()
