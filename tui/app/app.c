@@ -40,6 +40,7 @@ struct app {
 	bool dirty;
 	struct live *live; /* owned; NULL: none */
 	int stores;        /* live runs so far */
+	struct locked_folder fallback; /* for their files, in a read-only workspace */
 	struct demo_run demo; /* while demo.demo is not NULL */
 	struct demo_review review;
 	struct demo_list demos; /* read when the first one is asked for */
@@ -57,13 +58,9 @@ struct app {
 /* A file of its own for each: a fork may be forked. In the workspace's runs, from where a run can be repeated. */
 static char *new_store(struct app *a, struct err *e)
 {
-	struct workspace w;
-	if (workspace_open(&w, e) != 0)
-		return NULL;
-	char *runs = workspace_runs(&w, e);
+	char *runs = demo_runs(&a->fallback, e);
 	char *path = runs ? xasprintf("%s/free.live-%ld-%d.db", runs, (long)getpid(), ++a->stores) : NULL;
 	free(runs);
-	workspace_close(&w);
 	return path;
 }
 
@@ -615,6 +612,7 @@ static int show(const struct app_spec *spec, struct err *e)
 		demo_place_clear();
 	grid_done(&a.grid);
 	dash_done(&a.dash);
+	locked_folder_close(&a.fallback);
 	close(a.signals);
 	return rc;
 }

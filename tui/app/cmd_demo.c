@@ -179,7 +179,8 @@ static int end_of(struct plain *p, struct err *e)
 static int play_plain(const struct scenario *d, const struct demo_cluster *cluster, bool sim, struct err *e)
 {
 	static char dlab[] = "dlab", run[] = "run", store[] = "--store";
-	char *path = demo_store(e), *head[] = { dlab, run, store, path };
+	struct locked_folder fallback = { 0 };
+	char *path = demo_store(&fallback, e), *head[] = { dlab, run, store, path };
 	char **argv = xcalloc(ARRAY_LEN(head) + cluster->words_n + 1, sizeof *argv);
 	memcpy(argv, head, sizeof head);
 	memcpy(argv + ARRAY_LEN(head), cluster->words, cluster->words_n * sizeof *argv);
@@ -198,6 +199,7 @@ static int play_plain(const struct scenario *d, const struct demo_cluster *clust
 	live_stop(p.live);
 	demo_end(&p.run);
 	demo_place_clear();
+	locked_folder_close(&fallback);
 	buf_done(&p.line);
 	free(argv);
 	free(path);

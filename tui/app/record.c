@@ -105,7 +105,8 @@ static struct live *start_run(const struct demo_cluster *cluster, char *path, st
 int record_demo(const struct record_spec *spec, struct err *e)
 {
 	struct recorder *r = xcalloc(1, sizeof *r);
-	char *path = demo_store(e);
+	struct locked_folder fallback = { 0 };
+	char *path = demo_store(&fallback, e);
 	r->spec = spec;
 	r->animation = still_is_picture(spec->file) ? animation_new() : NULL;
 	dash_init(&r->dash, rows_ascii() && !r->animation);
@@ -125,6 +126,7 @@ int record_demo(const struct record_spec *spec, struct err *e)
 	dash_done(&r->dash);
 	live_stop(r->live);
 	demo_end(&r->run);
+	locked_folder_close(&fallback);
 	if (r->animation)
 		animation_free(r->animation);
 	grid_done(&r->grid);

@@ -6,6 +6,7 @@
 #include "catalogue.h"
 #include "files.h"
 #include "reference.h"
+#include "scenario_test.h"
 #include "workspace.h"
 
 /* Takes the word. */
@@ -68,7 +69,7 @@ static int use_reference(struct demo_cluster *c, const struct scenario *s, struc
 	if (!s->lab)
 		return scenario_error(s, 0, e, "the scenario names no node: set lab, node or command, or give a command after --");
 	if (!lab)
-		return scenario_error(s, s->line[SETTING_LAB], e, "there is no lab \"%s\"; `dlab list` shows all labs", s->lab);
+		return scenario_unknown_lab(s, e);
 	if (!reference_find(&reference, c->cwd, lab, language_find("python"))) {
 		char *folder = xasprintf("%s/solutions/%s/python", c->cwd, lab->id);
 		lacks_solutions(folder, e);

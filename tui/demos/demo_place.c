@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "files.h"
+#include "scratch.h"
 #include "workspace.h"
 
 enum { NOTES_MAX = 1 << 16 };
@@ -52,14 +53,23 @@ bool demo_place_read(struct buf *out)
 	return there;
 }
 
-char *demo_store(struct err *e)
+char *demo_runs(struct locked_folder *fallback, struct err *e)
 {
 	struct workspace w;
 	if (workspace_open(&w, e) != 0)
 		return NULL;
-	char *runs = workspace_runs(&w, e);
+	struct err ignored;
+	char *runs = workspace_runs(&w, &ignored);
+	workspace_close(&w);
+	if (runs)
+		return runs;
+	return fallback->path || locked_folder_open(fallback, scratch_folder(), e) == 0 ? xstrdup(fallback->path) : NULL;
+}
+
+char *demo_store(struct locked_folder *fallback, struct err *e)
+{
+	char *runs = demo_runs(fallback, e);
 	char *path = runs ? xasprintf("%s/free.demo-%ld.db", runs, (long)getpid()) : NULL;
 	free(runs);
-	workspace_close(&w);
 	return path;
 }

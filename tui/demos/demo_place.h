@@ -3,13 +3,17 @@
 #define DLAB_DEMO_PLACE_H
 
 #include "demo.h"
+#include "locked_folder.h"
 
 /* A failure is none of the audience's business: the demo goes on. */
 void demo_place_write(const struct scenario *, int step, const char *notes);
 void demo_place_clear(void);
 /* Appends what stands there; false when no demo runs. */
 bool demo_place_read(struct buf *);
-/* Where the run of a demo is stored; owned. */
-char *demo_store(struct err *);
+/* The folder for the files of live runs; owned. That is .dlab/runs, or `fallback` if it is not writable. The caller
+ * closes `fallback`, which is opened on first use. */
+char *demo_runs(struct locked_folder *fallback, struct err *);
+/* Where the run of a demo is stored, in that folder; owned. */
+char *demo_store(struct locked_folder *fallback, struct err *);
 
 #endif

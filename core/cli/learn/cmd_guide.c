@@ -9,6 +9,7 @@
 #include "manual.h"
 #include "markdown.h"
 #include "pager.h"
+#include "workload_labs.h"
 
 extern const struct command cmd_guide;
 
@@ -69,6 +70,9 @@ static int find_stage(const char *word)
 static int unknown(const struct manual *manual, const char *word)
 {
 	struct nearest near = { .word = word };
+	struct err e;
+	if (workload_instead_of_lab(word, &e))
+		return cmd_usage(&cmd_guide, "%s", e.text);
 	for (const struct lab *const *l = all_labs; *l; l++)
 		nearest_offer(&near, (*l)->id);
 	for (int stage = 1; stage <= STAGE_COUNT; stage++)

@@ -19,6 +19,7 @@
 #include "report.h"
 #include "runfile.h"
 #include "store_origin.h"
+#include "workload_labs.h"
 #include "workspace.h"
 #include "workspace_labs.h"
 
@@ -158,6 +159,8 @@ static char **find_argv(const struct workspace *w, const struct cmd_words *words
 	if (words->after)
 		return command_resolve(words->after, cwd, e);
 	char **stored = words->n ? workspace_command(w, words->word[0], e) : NULL;
+	if (words->n && !stored)
+		workload_instead_of_lab(words->word[0], e);
 	if (!words->n)
 		err_set(e, "give a command, as in `dlab run -- python3 node.py`, or a lab in this workspace, as in `dlab run echo`");
 	char **argv = stored ? command_resolve(stored, cwd, e) : NULL;

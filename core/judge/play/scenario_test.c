@@ -4,6 +4,7 @@
 #include "registry.h"
 #include "scenario_faults.h"
 #include "scenario_limits.h"
+#include "workload_labs.h"
 
 enum { RECOVERY_MIN_MS = 3000, SCRIPT_CLIENTS = 4, SCRIPT_RATE = 50 };
 
@@ -44,13 +45,21 @@ const struct scenario *scenario_of_test(const struct test *t)
 
 /* --- making the test --- */
 
+int scenario_unknown_lab(const struct scenario *s, struct err *e)
+{
+	struct err why;
+	if (!workload_instead_of_lab(s->lab, &why))
+		err_set(&why, "there is no lab \"%s\"; `dlab list` shows all labs", s->lab);
+	return scenario_error(s, s->line[SETTING_LAB], e, "%s", why.text);
+}
+
 static const struct lab *find_lab(const struct scenario *s, struct err *e)
 {
 	for (const struct lab *const *lab = all_labs; s->lab && *lab; lab++)
 		if (strcmp((*lab)->id, s->lab) == 0)
 			return *lab;
 	if (s->lab)
-		scenario_error(s, s->line[SETTING_LAB], e, "there is no lab \"%s\"; `dlab list` shows all labs", s->lab);
+		scenario_unknown_lab(s, e);
 	else
 		scenario_error(s, 0, e, "a test needs the lab whose checkers it uses, as in `lab: raft`");
 	return NULL;

@@ -15,5 +15,7 @@ enum { SCENARIO_TESTS_MAX = 64 };
 const struct lab *scenario_test_make(struct scenario *, struct test *, struct err *);
 /* The scenario that a test was made from; NULL for a lab's own test. */
 const struct scenario *scenario_of_test(const struct test *);
+/* The error for a scenario whose `lab:` names no lab. Returns -1. */
+int scenario_unknown_lab(const struct scenario *, struct err *);
 
 #endif
