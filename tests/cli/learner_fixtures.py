@@ -7,13 +7,16 @@ import shlex
 import shutil
 import sqlite3
 import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
 
 from class_fixtures import DLAB, ROOT
 
-ENV = {**os.environ, "DLAB_HOME": str(ROOT), "DLAB_NO_SHRINK": "1", "PAGER": "", "PYTHONDONTWRITEBYTECODE": "1"}
+# Nodes get this interpreter itself. A wrapper script in PATH would slow every start.
+ENV = {**os.environ, "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "DLAB_HOME": str(ROOT),
+       "DLAB_NO_SHRINK": "1", "PAGER": "", "PYTHONDONTWRITEBYTECODE": "1"}
 
 
 class LearnerTest(unittest.TestCase):
