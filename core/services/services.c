@@ -430,7 +430,7 @@ static void write_page(struct services *s, struct value *key)
 
 struct reply {
 	struct buf *to;      /* NULL: the request has no msg_id, so nobody hears of it */
-	int64_t in_reply_to;
+	struct slice in_reply_to;
 };
 
 static void reply_open(const struct reply *r, const char *type, const char *suffix)
@@ -439,7 +439,7 @@ static void reply_open(const struct reply *r, const char *type, const char *suff
 	buf_str(r->to, type);
 	buf_str(r->to, suffix);
 	buf_str(r->to, "\",\"in_reply_to\":");
-	buf_int(r->to, r->in_reply_to);
+	buf_slice(r->to, r->in_reply_to);
 }
 
 static void reply_error(const struct reply *r, int code, struct slice text)
@@ -598,13 +598,20 @@ static void kv_handle(struct services *s, int service, struct slice src, const s
 	op_done(&op);
 }
 
+struct slice services_msg_id(struct slice body)
+{
+	struct slice id = json_member(body, "msg_id");
+	return id.s && !slice_is(id, "null") ? id : SLICE("");
+}
+
 bool services_handle(struct services *s, int service, struct slice src, struct slice body, struct buf *reply)
 {
 	assert(service >= 0 && service < SERVICES);
 	struct envelope e;
 	if (envelope_read_body(&e, body, NULL) >= 0)
 		return false;
-	struct reply r = { e.msg_id == -1 ? NULL : reply, e.msg_id };
+	struct slice msg_id = services_msg_id(body);
+	struct reply r = { msg_id.n ? reply : NULL, msg_id };
 	if (service == SERVICE_LIN_TSO)
 		tso_handle(s, &e, &r);
 	else

@@ -33,6 +33,10 @@ void services_free(struct services *);
 /* From now on lin-kv holds the pages of the text of that seed. */
 void services_add_pages(struct services *, uint64_t seed);
 
+/* What a service copies to in_reply_to: the request's msg_id as it was written, of any JSON type. Empty if it is
+ * missing or null. Borrowed from the body. */
+struct slice services_msg_id(struct slice body);
+
 /* Carries out the request `body` of src on a service (enum service). When it has a msg_id, appends the reply's body,
  * with in_reply_to and without msg_id, and returns true. A request without one is carried out too, but has no reply. */
 bool services_handle(struct services *, int service, struct slice src, struct slice body, struct buf *reply);

@@ -151,7 +151,7 @@ static void test_wrong_requests(void **state)
 		{ "{\"type\":\"nothing\"}", NULL },
 		{ "{}", NULL },
 		{ "[]", NULL },
-		{ "{\"type\":\"read\",\"msg_id\":\"1\",\"key\":1}", NULL },
+		{ "{\"type\":\"read\",\"msg_id\":null,\"key\":1}", NULL },
 		/* Without a msg_id it happens all the same. */
 		{ "{\"type\":\"write\",\"key\":1,\"value\":3}", NULL },
 		{ READ("1"), VALUE_REPLY("3") },

@@ -326,11 +326,10 @@ void etcd_service_request(struct play *p, int node, struct slice body)
 {
 	struct request *r = arena_zero(&p->arena, sizeof *r);
 	struct err e;
-	int64_t id;
 	r->node = node;
 	r->body = play_keep_json(p, json_read(body, &e));
 	r->path = play_text(p, "%s", json_get_string(r->body, "type", ""));
-	r->msg_id = slice_int(json_member(body, "msg_id"), &id) ? json_member(body, "msg_id") : SLICE("");
+	r->msg_id = services_msg_id(body);
 	p->etcd->open[node]++;
 	json_object_del(r->body, "type");
 	json_object_del(r->body, "msg_id");
