@@ -2,8 +2,10 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "catalogue.h"
+#include "long_dash.h"
 
 static const struct cmd_option *find_option(const struct command *c, const char *name, size_t n, char letter)
 {
@@ -120,7 +122,9 @@ const struct command *cmd_need(const char *name)
 	for (const struct command *const *c = all_commands; *c; c++)
 		nearest_offer(&near, (*c)->name);
 	fprintf(stderr, "dlab: there is no command \"%s\"", name);
-	if (near.best)
+	if (long_dash_find(slice_of(name)))
+		fprintf(stderr, "; it has a long dash (U+%04X) instead of -", long_dash_find(slice_of(name)));
+	else if (near.best)
 		fprintf(stderr, "; did you mean `dlab %s`?", near.best);
 	fprintf(stderr, "\n`dlab help` lists the commands.\n");
 	return NULL;
@@ -175,6 +179,16 @@ static int parse_option(struct parser *p)
 	return take_with_value(p, find_option(p->c, NULL, 0, word[1]), word, word[2] ? word + 2 : NULL);
 }
 
+static int refuse_long_dash(const struct command *c, const char *word)
+{
+	char *fixed = xstrdup(word);
+	long_dash_fix_option(fixed);
+	cmd_usage(c, "\"%s\" has a long dash (U+%04X), as text pasted from a web page often does. Type it as %s", word,
+		long_dash_find(slice_of(word)), fixed);
+	free(fixed);
+	return EXIT_USAGE;
+}
+
 int cmd_parse(const struct command *c, int argc, char **argv, struct cmd_words *words,
 	int (*take)(void *, const struct cmd_option *, const char *), void *ctx)
 {
@@ -185,6 +199,8 @@ int cmd_parse(const struct command *c, int argc, char **argv, struct cmd_words *
 			words->after = argv + p.at + 1;
 			break;
 		}
+		if (long_dash_in_option(argv[p.at]) && access(argv[p.at], F_OK) != 0)
+			return refuse_long_dash(c, argv[p.at]);
 		if (argv[p.at][0] == '-' && argv[p.at][1]) {
 			int rc = parse_option(&p);
 			if (rc != 0)
