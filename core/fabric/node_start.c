@@ -148,7 +148,7 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 
 char **node_environment(const struct router *r, int64_t now, int node)
 {
-	return node_env(r, now, node, NULL, false);
+	return node_env(r, now, node, NULL, r->node[node].keeps_time);
 }
 
 static void env_free(char **env)

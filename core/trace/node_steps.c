@@ -24,23 +24,29 @@ int step_writer(const struct lanes *lanes, const struct event *e)
 
 /* --- whether a run has steps --- */
 
-/* A step takes no virtual time, so a lockstep node writes only at the time of its last input. */
-static int check_lockstep(const struct lanes *lanes, const struct event *events, int n, struct err *e)
+bool steps_are_lockstep(const struct trace *t)
 {
 	int64_t input_ns[NODES_MAX] = { 0 };
-	bool has_input = false;
-	for (const struct event *event = events; event < events + n; event++) {
-		int receiver = step_receiver(lanes, event), writer = step_writer(lanes, event);
+	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		int receiver = step_receiver(trace_lanes(t), e), writer = step_writer(trace_lanes(t), e);
 		if (receiver != LANE_NONE)
-			input_ns[receiver] = event->t_ns;
-		if (event->kind == EVENT_READY && !has_input)
-			return err_set(e, "its nodes use raw sockets, and a run does not record their system calls");
-		if (writer != LANE_NONE && event->t_ns != input_ns[writer])
-			return err_set(e, "its nodes use their own threads and clocks, and a run does not record the thread "
-				"schedule. Only nodes that send \"done\", as the SDKs do, can be replayed");
-		has_input |= receiver != LANE_NONE;
+			input_ns[receiver] = e->t_ns;
+		if (writer != LANE_NONE && e->t_ns != input_ns[writer])
+			return false;
 	}
-	return has_input ? 0 : err_set(e, "no node received a JSON message");
+	return true;
+}
+
+static int check_inputs(const struct lanes *lanes, const struct event *events, int n, struct err *e)
+{
+	for (const struct event *event = events; event < events + n; event++) {
+		if (step_receiver(lanes, event) != LANE_NONE)
+			return 0;
+		if (event->kind == EVENT_READY)
+			return err_set(e, "its nodes use raw sockets, and a run does not record their system calls");
+	}
+	return err_set(e, "no node received a JSON message");
 }
 
 int steps_check(struct store_run *run, struct err *e)
@@ -53,7 +59,7 @@ int steps_check(struct store_run *run, struct err *e)
 	struct event *events = xcalloc(EVENTS_CHECKED, sizeof *events);
 	arena_init(&arena);
 	int n = store_page(run, 1, events, EVENTS_CHECKED, &arena, e);
-	int rc = n < 0 ? -1 : check_lockstep(store_lanes(run), events, n, e);
+	int rc = n < 0 ? -1 : check_inputs(store_lanes(run), events, n, e);
 	arena_done(&arena);
 	free(events);
 	return rc;

@@ -1,7 +1,8 @@
 /* node_steps.h - one node's part of a recorded run, as a sequence of steps.
  *
  * On sim, a lockstep node takes one input (a message or a timer), writes its outputs and then waits. That is a step,
- * and the sequence number of its input names it. The inputs alone determine what a deterministic node does. */
+ * and the sequence number of its input names it. The inputs alone determine what a deterministic node does.
+ * For a node with its own threads and clock, a step is all that it does from one input to the next. */
 #ifndef DLAB_NODE_STEPS_H
 #define DLAB_NODE_STEPS_H
 
@@ -14,6 +15,8 @@ int step_writer(const struct lanes *, const struct event *);
 
 /* 0 if the run consists of steps; otherwise -1 and the reason. Reads only the start of the file. */
 int steps_check(struct store_run *, struct err *);
+/* Whether its nodes wrote only at the time of their last input, as those do that send "done". */
+bool steps_are_lockstep(const struct trace *);
 
 /* The step that handles or produces an event. With a `node` that the event does not involve, that node's last step
  * before it. `node` may be LANE_NONE. 0 if there is none. */

@@ -107,3 +107,35 @@ for line in sys.stdin:
     print(json.dumps({"src": msg["dest"], "dest": msg["src"], "body": body}))
     print(json.dumps({"dest": "dlab", "body": {"type": "done"}}), flush=True)
 '''
+
+# As nodes for Maelstrom are written: no SDK, a thread for each request, and a timer that changes the state.
+THREADS_AND_TIMER = r"""
+import json, sys, threading, time
+
+init = json.loads(sys.stdin.readline())
+me, rounds = init["dest"], 0
+
+
+def send(dest, **body):
+    sys.stdout.write(json.dumps({"src": me, "dest": dest, "body": body}) + "\n")
+    sys.stdout.flush()
+
+
+def count_rounds():
+    global rounds
+    while True:
+        time.sleep(0.7)
+        rounds += 1
+        send("lin-kv", type="write", key=me, value=rounds)
+
+
+def generate(line):
+    request = json.loads(line)
+    send(request["src"], type="generate_ok", in_reply_to=request["body"]["msg_id"], id=rounds)
+
+
+send(init["src"], type="init_ok", in_reply_to=1)
+threading.Thread(target=count_rounds, daemon=True).start()
+# A library's read loop, which the debugger skips.
+exec(compile("for line in sys.stdin: threading.Thread(target=generate, args=(line,)).start()", "<library>", "exec"))
+"""

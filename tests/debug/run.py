@@ -5,6 +5,7 @@ SHOW_TERMINAL=1 prints each session.
 """
 import json
 import os
+import platform
 import re
 import shlex
 import shutil
@@ -31,6 +32,9 @@ RESTART = "n1 generate\n" * 5 + "kill n1\ngo 100\nstart n1\nn1 generate\nn1 gene
 
 def needs(program):
     return unittest.skipUnless(shutil.which(program), f"{program} is not installed")
+
+
+needs_virtual_time = unittest.skipUnless(platform.machine() == "x86_64", "virtual time needs x86-64")
 
 
 def snapshot(folder):
@@ -250,11 +254,35 @@ class OtherRuns(Case):
         self.assertRegex(output, r"restarts?\.(.|\n)*\(Pdb\) ")
         self.assertNotIn("diverges", output)
 
-    def test_a_node_with_threads_is_refused(self):
-        self.dlab("new threads --lang python-threads")
-        self.work /= "threads"
-        self.assertNotIn("dlab debug", self.dlab("test unique-ids -t one-node -j 1", status=1))
-        self.assertRegex(self.dlab("debug", status=2), "their own threads|real time")
+    @needs_virtual_time
+    def test_a_node_with_threads_and_a_timer(self):
+        (self.work / "node.py").write_text(nodes.THREADS_AND_TIMER)
+        self.dlab("maelstrom test -w unique-ids --node-count 2 --time-limit 2 --rate 10 --bin python3 -- node.py", 1)
+        events = [json.loads(line) for line in self.dlab("replay --json").splitlines()]
+        request = [event for event in events if event["kind"] == "call" and event["dst"] == "n0"][-1]
+        reply = [event for event in events if event["kind"] == "reply" and event["src"] == "n0"][-1]
+        self.assertGreater(reply["body"]["id"], 0)
+        with self.terminal(f"debug --at {request['seq']}") as t:
+            t.expect(r"node.py\(\d+\)generate\(\)")
+            self.ask(t, PDB, "p rounds", rf"\n{reply['body']['id']}\n")
+            self.ask(t, PDB, "event", f"Event {request['seq']}, n0")
+            self.leave(t, PDB)
+            self.assertNotIn("diverges", t.text)
+        (self.work / "node.py").write_text(nodes.THREADS_AND_TIMER.replace("rounds += 1", "rounds += 2"))
+        self.assertIn("diverges", self.dlab(f"debug --at {request['seq']}", typed="quit\n"))
+
+    @needs_virtual_time
+    @needs("dlv")
+    def test_a_go_node_for_maelstrom(self):
+        subprocess.run(["go", "build", "-gcflags=-N -l", "-o", "node", ROOT / "tests/bench/own/broadcast.go"],
+                       cwd=self.work, env=self.env, check=True)
+        self.dlab("maelstrom test -w broadcast --node-count 1 --time-limit 1 --rate 20 --bin node")
+        with self.terminal("debug") as t:
+            t.expect(r"broadcast.go:\d+")
+            self.ask(t, DELVE, "event", r'n0 at .*"type":"read"')
+            self.ask(t, DELVE, "continue", "The replay ends here")
+            self.leave(t, DELVE)
+            self.assertNotIn("diverges", t.text)
 
     @needs("gdb")
     def test_a_segmentation_fault(self):

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <time.h>
 
-#include "node_steps.h"
+#include "debugger_choice.h"
 #include "text.h"
 
 enum {
@@ -263,12 +263,10 @@ void report_repeat(struct buf *b, const struct lab_report *l, const struct job *
 
 void report_debug(FILE *f, const struct style *s, const char *path, struct store_run *run)
 {
-	struct err ignored;
 	struct buf b = BUF_EMPTY;
 	buf_str(&b, "dlab debug ");
 	command_print_word(&b, path_from_here(path));
-	const char *command = run ? store_meta_get(run, STORE_COMMAND).s : NULL;
-	if (command && !strstr(command, ".js\"") && steps_check(run, &ignored) == 0) /* JavaScript has no debugger */
+	if (run && debugger_can_replay(path, run))
 		report_field(f, s, "debug", buf_cstr(&b));
 	buf_done(&b);
 }

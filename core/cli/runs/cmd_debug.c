@@ -111,6 +111,8 @@ static void print_plan(struct session *s)
 	if (starts > 1)
 		printf(", %llu restart%s", starts - 1, starts == 2 ? "" : "s");
 	puts(".");
+	if (!steps_are_lockstep(t))
+		puts("This node has its own clock, which runs in real time here. Its timers can make the replay take a while.");
 }
 
 /* --- temporary folders --- */
@@ -269,7 +271,7 @@ const struct command cmd_debug = {
 		"One node gets its recorded messages, timers, clock and restarts again, with no timeouts.\n"
 		"pdb (Python), gdb (C, Rust) or delve (Go) then stops in the handler that received or produced the event.\n"
 		"The node runs your current code, and dlab reports where its output first differs from the recording.\n"
-		"The run must be from sim, with nodes that send \"done\", as the SDKs do.\n"
+		"The run must be from sim. A node that does not send \"done\" keeps its own timers, in real time.\n"
 		"A command after -- replaces the stored one, and is not rebuilt. See `dlab guide debugger`.",
 	.completes = "@runs",
 	.options = options,

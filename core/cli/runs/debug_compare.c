@@ -27,6 +27,19 @@ static const struct event *find_in_step(const struct trace *t, const struct even
 	return e;
 }
 
+const struct event *timed_step_crash(const struct trace *t, uint64_t step)
+{
+	int node = trace_at(t, step)->dst;
+	for (uint64_t seq = step + 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (step_receiver(trace_lanes(t), e) == node || (e->src == node && e->kind == EVENT_KILL))
+			break;
+		if (e->src == node && e->kind == EVENT_EXIT)
+			return e;
+	}
+	return NULL;
+}
+
 const struct event *step_crash(const struct trace *t, uint64_t step)
 {
 	const struct event *input = trace_at(t, step);
@@ -78,6 +91,16 @@ static void print_output(struct buf *out, const struct lanes *lanes, const struc
 	buf_done(&b);
 }
 
+bool output_differs(const struct lanes *lanes, const struct event *recorded, const struct event *now,
+	struct step_difference *d)
+{
+	if (same_output(recorded, now))
+		return false;
+	print_output(&d->recorded, lanes, recorded);
+	print_output(&d->now, lanes, now);
+	return true;
+}
+
 bool step_differs(const struct trace *t, uint64_t step, struct router *router, bool is_byzantine,
 	struct step_difference *d)
 {
@@ -98,10 +121,7 @@ bool step_differs(const struct trace *t, uint64_t step, struct router *router, b
 		while (recorded && !is_compared(lanes, recorded, is_byzantine));
 		if (!recorded && (!now || is_cut_short(t, input)))
 			return false;
-		if (!same_output(recorded, now)) {
-			print_output(&d->recorded, lanes, recorded);
-			print_output(&d->now, lanes, now);
+		if (output_differs(lanes, recorded, now, d))
 			return true;
-		}
 	}
 }

@@ -13,7 +13,12 @@ struct step_difference {
 /* Takes the new outputs from the router's queue. Logs and `show` reports are not compared, so that adding a print
  * changes nothing. Nor are the messages of a Byzantine node, which dlab altered before it recorded them. */
 bool step_differs(const struct trace *, uint64_t step, struct router *, bool is_byzantine, struct step_difference *);
+/* Compares one pair. `now` is NULL if the node wrote nothing. */
+bool output_differs(const struct lanes *, const struct event *recorded, const struct event *now,
+	struct step_difference *);
 /* The recorded exit, if the node crashed or hung in that step; otherwise NULL. */
 const struct event *step_crash(const struct trace *, uint64_t step);
+/* The same for a node with its own clock, whose step lasts until its next input. */
+const struct event *timed_step_crash(const struct trace *, uint64_t step);
 
 #endif

@@ -29,7 +29,7 @@ static void on_signal(int number)
 		terminated = 1;
 }
 
-static bool uses_pdb(const struct debug_node *d)
+bool debug_node_uses_pdb(const struct debug_node *d)
 {
 	return d->spec.debugger == DEBUGGER_PDB && !d->spec.external;
 }
@@ -96,7 +96,7 @@ static int fork_node(const void *ctx, const struct child_spec *spec, const int f
 	/* With Yama, as on Ubuntu, only an ancestor may attach unless the process names another. This survives exec. */
 	if (d->spec.debugger != DEBUGGER_PDB)
 		prctl(PR_SET_PTRACER, d->spec.external ? PR_SET_PTRACER_ANY : (unsigned long)parent);
-	if (!uses_pdb(d))
+	if (!debug_node_uses_pdb(d))
 		setsid();
 	if (d->spec.debugger == DEBUGGER_PDB) {
 		dup2(STDIN_FILENO, TERMINAL_IN_FD);
@@ -165,6 +165,8 @@ static void take_notes(struct debug_node *d)
 		d->loaded |= note == NOTE_LOADED;
 		d->armed |= note == NOTE_ARMED;
 		d->stopped |= note == NOTE_STOPPED;
+		if (note == NOTE_STOPPED || note == NOTE_RESUMED)
+			d->at_prompt = note == NOTE_STOPPED && debug_node_uses_pdb(d);
 		d->quit |= note == NOTE_QUIT;
 	}
 }
@@ -192,7 +194,7 @@ static bool has_exited(pid_t pid)
 /* Ctrl-C belongs to the debugger while there is one. */
 static void check_quit(struct debug_node *d)
 {
-	d->quit |= terminated || (interrupted && !d->debugger && !(uses_pdb(d) && d->loaded));
+	d->quit |= terminated || (interrupted && !d->debugger && !(debug_node_uses_pdb(d) && d->loaded));
 	interrupted = 0;
 	if (d->debugger && waitpid(d->debugger, NULL, WNOHANG) == d->debugger) {
 		d->debugger = 0;
@@ -204,9 +206,14 @@ static void check_quit(struct debug_node *d)
 
 void debug_node_poll(struct debug_node *d)
 {
+	debug_node_poll_for(d, POLL_MS);
+}
+
+void debug_node_poll_for(struct debug_node *d, int ms)
+{
 	struct pollfd fds[] = { { .fd = d->closed ? -1 : d->child.out, .events = POLLIN },
 		{ .fd = d->log_closed ? -1 : d->child.err, .events = POLLIN }, { .fd = d->notes, .events = POLLIN } };
-	int ready = poll(fds, ARRAY_LEN(fds), POLL_MS);
+	int ready = poll(fds, ARRAY_LEN(fds), ms);
 	if (ready > 0 && fds[0].revents)
 		d->closed = child_fill_out(&d->child) == CHILD_EOF;
 	else if (ready == 0 && has_exited(d->child.pid)) /* a child of the node can keep the pipe open */

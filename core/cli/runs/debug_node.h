@@ -12,13 +12,13 @@
 #define DLAB_DEBUG_NODE_H
 
 #include "child.h"
-
-enum debugger { DEBUGGER_PDB, DEBUGGER_GDB, DEBUGGER_DELVE, DEBUGGER_NONE };
+#include "debugger_choice.h"
 
 enum debug_note {
 	NOTE_LOADED = 'l',  /* the Python launcher handles its signals */
 	NOTE_ARMED = 'a',   /* the debugger will stop in the next handler */
 	NOTE_STOPPED = 's', /* it has stopped in the learner's code */
+	NOTE_RESUMED = 'r', /* pdb has left its prompt */
 	NOTE_QUIT = 'q'     /* the user has left pdb */
 };
 
@@ -39,6 +39,7 @@ struct debug_node {
 	pid_t debugger;       /* gdb or delve, while it runs */
 	int notes, event;     /* the two files */
 	bool loaded, armed, stopped;
+	bool at_prompt;       /* of pdb */
 	bool attached;        /* the debugger has taken over; the node's log goes to the terminal */
 	bool closed;          /* the node's stdout has ended */
 	bool quit;            /* the user has ended the session */
@@ -57,6 +58,9 @@ void debug_node_kill(struct debug_node *);
 void debug_node_describe(struct debug_node *, struct slice text);
 /* Waits briefly for output, which is then in child.out_buf, and updates the flags. */
 void debug_node_poll(struct debug_node *);
+void debug_node_poll_for(struct debug_node *, int ms);
+/* Whether dlab's own pdb runs inside the node. */
+bool debug_node_uses_pdb(const struct debug_node *);
 /* Hands the waiting node to the debugger. Also returns 0 if `quit` or `closed` was set meanwhile. */
 int debug_node_attach(struct debug_node *, struct err *);
 /* Ends the node's input, and waits until the user has left the debugger. */

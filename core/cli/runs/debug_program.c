@@ -6,8 +6,6 @@
 #include "files.h"
 #include "python_command.h"
 
-enum { PROGRAM_BYTES_MAX = 512 << 20 };
-
 static size_t word_count(char *const *argv)
 {
 	size_t n = 0;
@@ -103,35 +101,6 @@ char **debug_program_build(const struct workspace *w, char *const *argv, const c
 
 /* --- the debugger --- */
 
-static bool contains(const struct buf *b, const char *text)
-{
-	return b->n && memmem(b->s, b->n, text, strlen(text));
-}
-
-static const char *base_name(const char *path)
-{
-	return strrchr(path, '/') ? strrchr(path, '/') + 1 : path;
-}
-
-/* By the names of the executable's sections. An interpreter can have debug information too. */
-static enum debugger native_debugger(const char *path, bool *is_rust)
-{
-	static const char *const interpreters[] = { "node", "nodejs", "java", "ruby", "perl" };
-	for (size_t i = 0; i < ARRAY_LEN(interpreters); i++)
-		if (strcmp(base_name(path), interpreters[i]) == 0)
-			return DEBUGGER_NONE;
-	struct buf file = BUF_EMPTY;
-	struct err ignored;
-	enum debugger debugger = DEBUGGER_NONE;
-	if (strncmp(base_name(path), "python", strlen("python")) != 0 &&
-		file_read(path, PROGRAM_BYTES_MAX, &file, &ignored) == 0 && file.n > 4 && memcmp(file.s, "\177ELF", 4) == 0 &&
-		(contains(&file, ".debug_info") || contains(&file, ".zdebug_info")))
-		debugger = contains(&file, ".gopclntab") ? DEBUGGER_DELVE : DEBUGGER_GDB;
-	*is_rust = debugger == DEBUGGER_GDB && contains(&file, "gdb_load_rust_pretty_printers");
-	buf_done(&file);
-	return debugger;
-}
-
 static int need_program(const char *name, const char *package, struct err *e)
 {
 	char *word = xstrdup(name), **found = command_resolve((char *[]){ word, NULL }, ".", e);
@@ -150,9 +119,9 @@ static int need_gdb(struct err *e)
 	return status <= 0 ? status : err_set(e, "this gdb has no Python support. Install the full one (not gdb-minimal)");
 }
 
-static int explain_no_debugger(const char *program, struct err *e)
+static int explain_no_debugger(char *const *argv, struct err *e)
 {
-	const char *name = base_name(program);
+	const char *name = interpreter_of(argv);
 	if (strcmp(name, "node") == 0 || strcmp(name, "nodejs") == 0)
 		return err_set(e, "there is no debugger for JavaScript nodes. Log with console.log, run the test again, and read "
 			"the log with `dlab replay`");
@@ -160,7 +129,7 @@ static int explain_no_debugger(const char *program, struct err *e)
 		return err_set(e, "dlab starts no debugger for Java, but you can attach jdb with --wait. See \"Attaching an "
 			"editor\" in `dlab guide debugger`");
 	return err_set(e, "there is no debugger for %s. The command must be `python3 SCRIPT`, or a program compiled with "
-		"debug information (-g). Give such a command after --, or attach your own debugger with --wait", program);
+		"debug information (-g). Give such a command after --, or attach your own debugger with --wait", argv[0]);
 }
 
 /* The launcher goes between the interpreter and the script. */
@@ -179,8 +148,8 @@ static char **python_command(const struct debug_spec *spec, char *const *argv)
 char **debug_program_choose(struct debug_spec *spec, char *const *argv, struct err *e)
 {
 	char **command = python_command(spec, argv);
-	spec->debugger = command ? DEBUGGER_PDB : native_debugger(argv[0], &spec->is_rust);
-	if (!spec->external && ((spec->debugger == DEBUGGER_NONE && explain_no_debugger(argv[0], e) != 0) ||
+	spec->debugger = command ? DEBUGGER_PDB : debugger_for_executable(argv, &spec->is_rust);
+	if (!spec->external && ((spec->debugger == DEBUGGER_NONE && explain_no_debugger(argv, e) != 0) ||
 		(spec->debugger == DEBUGGER_GDB && need_gdb(e) != 0) ||
 		(spec->debugger == DEBUGGER_DELVE && need_program("dlv", "delve", e) != 0))) {
 		command_free(command);

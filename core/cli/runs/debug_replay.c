@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "debug_compare.h"
+#include "debug_timed.h"
 #include "node_start.h"
 #include "node_steps.h"
 #include "report.h"
@@ -26,6 +26,8 @@ struct replay {
 	struct router router;
 	struct writes *writes; /* owned; NULL unless a crash interrupts the node's writes */
 	uint64_t timer_id;     /* the message number of the last timer of any node */
+	struct timed_replay timed;
+	bool keeps_time;       /* it has its own threads and clock, and `timed` paces it */
 	bool is_byzantine;
 	bool diverged;         /* it was reported; reset at the target */
 	bool has_stopped;      /* the debugger has stopped in a handler since the target */
@@ -134,6 +136,9 @@ static void report_divergence(struct replay *r, uint64_t step, struct step_diffe
 	report_field(stdout, r->spec->style, "now", buf_cstr(&d->now));
 	if (r->spec->origin)
 		report_origin(r);
+	else if (r->keeps_time)
+		report_field(stdout, r->spec->style, "why", "The code has changed, or its timers, threads or randomness behave "
+			"differently in real time.\nIt still gets the recorded inputs, but its state may differ from here on.");
 	else
 		report_field(stdout, r->spec->style, "why", "The code has changed, or it uses its own clock or randomness.\n"
 			"It still gets the recorded inputs. Run the test again for a new recording.");
@@ -215,23 +220,35 @@ static void check_outputs(struct replay *r, uint64_t step, const struct event *c
 	buf_done(&d.now);
 }
 
+static bool read_timed_outputs(struct replay *r, const struct event *input)
+{
+	struct step_difference d = { BUF_EMPTY, BUF_EMPTY };
+	bool done = timed_replay_step(&r->timed, input, &d);
+	if (d.recorded.n && !r->process->quit)
+		report_divergence(r, input->seq, &d);
+	buf_done(&d.recorded);
+	buf_done(&d.now);
+	return done;
+}
+
 static int run_step(struct replay *r, const struct event *input, struct slice line, struct err *e)
 {
 	struct debug_node *p = r->process;
-	const struct event *crash = step_crash(r->trace, input->seq);
+	const struct event *crash = (r->keeps_time ? timed_step_crash : step_crash)(r->trace, input->seq);
 	if (announce(r, input, e) != 0)
 		return -1;
 	if (r->writes)
 		writes_step(r->writes);
 	if (!p->quit && child_write(&p->child, line.s, line.n) != 0 && errno != EPIPE)
 		return err_errno(e, "cannot deliver event %llu", (unsigned long long)input->seq);
-	bool done = read_outputs(r, input);
+	bool done = r->keeps_time ? read_timed_outputs(r, input) : read_outputs(r, input);
 	if (!done && !p->quit && !p->attached && (!crash || input->seq == r->spec->target))
 		report_early_exit(r, input->seq);
 	r->is_over = p->quit || r->exited_early || (!done && p->attached);
 	if (r->is_over)
 		return 0;
-	check_outputs(r, input->seq, crash);
+	if (!r->keeps_time)
+		check_outputs(r, input->seq, crash);
 	r->has_stopped |= p->attached && (p->stopped || p->spec.external);
 	if (p->attached && !r->has_stopped)
 		warn(r, "%s ran none of your code for event %llu: it has no handler, or it came too late. Continuing.", r->name,
@@ -245,6 +262,8 @@ static int run_step(struct replay *r, const struct event *input, struct slice li
 static int start(struct replay *r, const struct event *init, struct err *e)
 {
 	char **env = node_environment(&r->router, init->t_ns, r->node);
+	if (r->keeps_time)
+		timed_replay_start(&r->timed, init, env);
 	int rc = debug_node_start(r->process, env, e);
 	command_free(env);
 	r->router.messages = init->msg - 1;
@@ -332,6 +351,8 @@ static uint16_t no_type(void *ctx, struct slice type)
 
 static void survey(struct replay *r)
 {
+	r->router.node[r->node].keeps_time = r->keeps_time = !steps_are_lockstep(r->trace);
+	r->timed = (struct timed_replay){ .trace = r->trace, .router = &r->router, .process = r->process, .node = r->node };
 	for (uint64_t seq = 1; seq <= trace_count(r->trace); seq++) {
 		const struct event *e = trace_at(r->trace, seq);
 		r->is_byzantine |= e->src == r->node && event_is_lie(e);

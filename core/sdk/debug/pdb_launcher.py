@@ -10,6 +10,7 @@ import os
 import pdb
 import signal
 import sys
+import threading
 import traceback
 import types
 from typing import Any, Iterator, Optional
@@ -81,8 +82,12 @@ class Debugger(pdb.Pdb):
         if not self.has_helped:
             self.message(HELP)
         self.has_helped = True
-        with on_terminal():
+        # Other threads keep running, and need descriptors 0 and 1 for messages.
+        self.use_rawinput = threading.active_count() == 1
+        self.stdin = keyboard
+        with on_terminal() if self.use_rawinput else contextlib.nullcontext():
             super().interaction(frame, traceback)
+        note("r")
 
     def get_stack(self, f: Any, t: Any) -> Any:
         stack, index = super().get_stack(f, t)
@@ -114,6 +119,7 @@ class Launcher:
         with on_terminal():  # importing readline may write to descriptor 1
             self.debugger = Debugger()
         self.has_reached_event = False
+        self.pending_stop = threading.Semaphore(0)  # only the first thread to run the learner's code stops
 
     def on_breakpoint(self, *_: object, **__: object) -> None:
         if self.debugger.skips_breakpoints:
@@ -128,6 +134,9 @@ class Launcher:
             return None
         if event != "line":
             return self.on_trace
+        if not self.pending_stop.acquire(blocking=False):
+            return None
+        threading.settrace(None)  # type: ignore[arg-type]
         self.debugger.set_trace(frame)
         return self.debugger.trace_dispatch(frame, event, argument)
 
@@ -142,6 +151,8 @@ class Launcher:
             print("\n" + current_event(), file=terminal)
         for caller in callers(frame):
             caller.f_trace = self.on_trace if is_learners(caller) else None
+        self.pending_stop = threading.Semaphore(1)
+        threading.settrace(self.on_trace)
         sys.settrace(self.on_trace)
 
     def run(self) -> None:

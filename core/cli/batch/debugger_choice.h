@@ -1,0 +1,16 @@
+/* debugger_choice.h - which debugger fits a node, and whether to offer `dlab debug` for a run. */
+#ifndef DLAB_DEBUGGER_CHOICE_H
+#define DLAB_DEBUGGER_CHOICE_H
+
+#include "store.h"
+
+enum debugger { DEBUGGER_PDB, DEBUGGER_GDB, DEBUGGER_DELVE, DEBUGGER_NONE };
+
+/* Static: "node", "java" and so on if the command runs such an interpreter; otherwise "". */
+const char *interpreter_of(char *const *argv);
+/* For a compiled program with debug information, gdb or delve; otherwise none. */
+enum debugger debugger_for_executable(char *const *argv, bool *is_rust);
+/* Whether `dlab debug PATH` accepts the run and has a debugger for its node. */
+bool debugger_can_replay(const char *path, struct store_run *);
+
+#endif
