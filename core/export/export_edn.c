@@ -35,6 +35,7 @@ struct writer {
 	struct client *client;
 	int clients;
 	FILE *file;
+	bool as_table;
 	struct buf line;
 	int64_t events;
 };
@@ -121,24 +122,42 @@ static void collect_operations(struct writer *w)
 
 /* --- events --- */
 
-static void begin_event(struct writer *w, int64_t t_ns, const char *type)
+/* Writes all up to the value. A negative process is the nemesis. */
+static void begin_event(struct writer *w, int64_t t_ns, const char *type, int64_t process, const char *f)
 {
-	buf_printf(&w->line, "{:index %lld, :time %lld, :type :%s, :process ", (long long)w->events++, (long long)t_ns, type);
+	struct buf *b = &w->line;
+	if (!w->as_table)
+		buf_printf(b, "{:index %lld, :time %lld, :type :%s, :process ", (long long)w->events, (long long)t_ns, type);
+	if (process < 0)
+		buf_str(b, ":nemesis");
+	else
+		buf_int(b, process);
+	if (w->as_table)
+		buf_printf(b, "\t:%s\t", type);
+	else
+		buf_str(b, ", :f ");
+	edn_add_keyword(b, slice_of(f));
+	buf_str(b, w->as_table ? "\t" : ", :value ");
+	w->events++;
 }
 
 static void end_event(struct writer *w)
 {
-	buf_str(&w->line, "}\n");
+	buf_str(&w->line, w->as_table ? "\n" : "}\n");
 	fwrite(w->line.s, 1, w->line.n, w->file);
 	w->line.n = 0;
 }
 
+static const char *function_of(const struct operation *o)
+{
+	return o->form->f ? o->form->f : o->first->f;
+}
+
 static void add_operation(struct writer *w, const struct operation *o, const struct op *attempt, struct slice reply)
 {
-	buf_printf(&w->line, "%lld, :f ", (long long)o->process);
-	edn_add_keyword(&w->line, slice_of(o->form->f ? o->form->f : o->first->f));
-	buf_str(&w->line, ", :value ");
 	o->form->add_value(&w->line, o->form, (struct edn_exchange){ o->first->request, reply });
+	if (w->as_table)
+		return;
 	if (attempt->node >= 0 && attempt->node < w->run.lanes.nodes) {
 		buf_str(&w->line, ", :node ");
 		edn_add_string(&w->line, slice_of(lane_name(&w->run.lanes, attempt->node)));
@@ -150,14 +169,14 @@ static void add_error(struct buf *b, const struct op *op)
 {
 	struct slice reply = edn_body(op->answer);
 	if (!reply.s) {
-		buf_str(b, ", :error :net-timeout");
+		buf_str(b, ":net-timeout");
 		return;
 	}
 	const char *name = proto_error_name(op->code);
 	if (strchr(name, ' '))
-		buf_printf(b, ", :error [%d ", op->code);
+		buf_printf(b, "[%d ", op->code);
 	else
-		buf_printf(b, ", :error [:%s ", name);
+		buf_printf(b, "[:%s ", name);
 	edn_add_json(b, json_member(reply, "text"));
 	buf_char(b, ']');
 }
@@ -167,10 +186,12 @@ static void complete(struct writer *w, struct operation *o, int64_t t_ns)
 	const struct op *op = o->decisive;
 	bool ok = op->status == OP_OK ||
 		(w->missing_key_is_nil && op->status == OP_FAILED && op->code == ERROR_NO_KEY && o->form->result);
-	begin_event(w, t_ns, ok ? "ok" : op->status == OP_FAILED ? "fail" : "info");
+	begin_event(w, t_ns, ok ? "ok" : op->status == OP_FAILED ? "fail" : "info", o->process, function_of(o));
 	add_operation(w, o, op, ok ? edn_body(op->answer) : SLICE_NONE);
-	if (!ok)
+	if (!ok) {
+		buf_str(&w->line, w->as_table ? "\t" : ", :error ");
 		add_error(&w->line, op);
+	}
 	end_event(w);
 	o->completed = true;
 }
@@ -196,7 +217,7 @@ static void invoke(struct writer *w, struct operation *o, int64_t t_ns)
 	c->incarnations += c->last && !continues_process(w, c->last, o);
 	c->last = o;
 	o->process = o->first->client + c->incarnations * w->clients;
-	begin_event(w, t_ns, "invoke");
+	begin_event(w, t_ns, "invoke", o->process, function_of(o));
 	add_operation(w, o, o->first, SLICE_NONE);
 	end_event(w);
 }
@@ -206,8 +227,7 @@ static void write_fault(struct writer *w, const struct event *e)
 	bool of_node = e->kind == EVENT_KILL || e->kind == EVENT_PAUSE || e->kind == EVENT_RESUME;
 	if (!of_node && e->kind != EVENT_FAULT)
 		return;
-	begin_event(w, e->t_ns, "info");
-	buf_printf(&w->line, ":nemesis, :f :%s, :value ", event_kind_name(e->kind));
+	begin_event(w, e->t_ns, "info", -1, event_kind_name(e->kind));
 	edn_add_string(&w->line, of_node && e->src >= 0 ? slice_of(lane_name(&w->run.lanes, e->src)) : e->text);
 	end_event(w);
 }
@@ -229,9 +249,9 @@ static void write_events(struct writer *w)
 		complete_timeout(w, w->client[i].last, now_ns);
 }
 
-int64_t export_edn_history(struct store_run *run, FILE *file, struct err *e)
+static int64_t write_history(struct store_run *run, FILE *file, bool as_table, struct err *e)
 {
-	struct writer w = { .file = file };
+	struct writer w = { .file = file, .as_table = as_table };
 	bool maelstrom = slice_is(store_meta_get(run, STORE_LAB), "maelstrom");
 	if (store_load(run, &w.run, e) != 0)
 		return -1;
@@ -242,6 +262,16 @@ int64_t export_edn_history(struct store_run *run, FILE *file, struct err *e)
 	buf_done(&w.line);
 	store_loaded_done(&w.run);
 	return w.events;
+}
+
+int64_t export_edn_history(struct store_run *run, FILE *file, struct err *e)
+{
+	return write_history(run, file, false, e);
+}
+
+int64_t export_history_table(struct store_run *run, FILE *file, struct err *e)
+{
+	return write_history(run, file, true, e);
 }
 
 /* --- the format of `dlab export` --- */

@@ -14,5 +14,7 @@
 /* Writes the history of a finished run. Returns the number of events, or -1 if the run file cannot be read.
  * The caller checks the stream for write errors. */
 int64_t export_edn_history(struct store_run *, FILE *, struct err *);
+/* The same as Jepsen's history.txt: process, type, f, value and error, separated by tabs. */
+int64_t export_history_table(struct store_run *, FILE *, struct err *);
 
 #endif

@@ -5,7 +5,7 @@
  * and one script, its policy forbids any other, no text of the run ever stands in a tag, and all of it is escaped. */
 #include "export_player.h"
 #include "export_scene.h"
-#include "runfile.h"
+#include "repeat_command.h"
 #include "text.h"
 #include "workspace.h"
 
@@ -248,23 +248,9 @@ static void add_repeat(struct export *x)
 	command_print_word(&b, x->ask->path);
 	buf_str(&b, store_evidence(x->run, (uint64_t[1]){ 0 }, 1) ? " --evidence" : "");
 	add_command(x, "Print the run as a log:", &b);
-	if (!slice_is(meta(x, STORE_LAB), "free")) {
-		b.n = 0;
-		buf_str(&b, "dlab test ");
-		buf_slice(&b, meta(x, STORE_LAB));
-		buf_str(&b, " -t ");
-		buf_slice(&b, meta(x, STORE_TEST));
-		buf_str(&b, " --fabric ");
-		buf_slice(&b, meta(x, STORE_FABRIC));
-		buf_str(&b, " --seed ");
-		buf_slice(&b, meta(x, STORE_SEED));
-		if (meta(x, STORE_SKIP).n) {
-			buf_str(&b, " --skip ");
-			buf_slice(&b, meta(x, STORE_SKIP));
-		}
-		runfile_print_command(&b, x->run);
+	b.n = 0;
+	if (repeat_command_print(&b, x->run, NULL))
 		add_command(x, "Run the same test again:", &b);
-	}
 	buf_done(&b);
 }
 

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "maelstrom.h"
 #include "registry.h"
 #include "scenario_test.h"
 #include "test_alias.h"
@@ -136,7 +137,7 @@ char *runfile_passed(const struct workspace *w, const char *run)
 
 /* --- what a file says --- */
 
-static char **stored_command(struct store_run *r)
+char **runfile_command(struct store_run *r)
 {
 	struct err ignored;
 	json_t *list = json_read(store_meta_get(r, STORE_COMMAND), &ignored);
@@ -157,7 +158,7 @@ static char **stored_command(struct store_run *r)
 
 void runfile_print_command(struct buf *b, struct store_run *r)
 {
-	char **argv = stored_command(r);
+	char **argv = runfile_command(r);
 	if (store_meta_get(r, STORE_SCENARIO_PATH).s)
 		scenario_print_option(b, store_meta_get(r, STORE_SCENARIO_PATH).s);
 	if (argv)
@@ -179,6 +180,11 @@ static const struct test *find_test(const struct lab *lab, struct slice id)
 bool runfile_is_free(struct store_run *r)
 {
 	return slice_is(store_meta_get(r, STORE_LAB), "free");
+}
+
+bool runfile_is_maelstrom(struct store_run *r)
+{
+	return slice_is(store_meta_get(r, STORE_LAB), "maelstrom");
 }
 
 static int find_where(struct run_spec *s, struct store_run *r, struct err *e)
@@ -207,8 +213,6 @@ static int find_what(struct run_spec *s, struct store_run *r, struct err *e)
 	int rc = 0;
 	if (runfile_is_free(r))
 		rc = err_set(e, "this is an interactive run, so there is no test to repeat");
-	else if (slice_is(lab, "maelstrom"))
-		rc = err_set(e, "this run was made by `dlab maelstrom`; repeat it with that command and --seed");
 	else if (!s->test)
 		rc = err_set(e, "the run is of test %s, which this version of dlab does not have", buf_cstr(&b));
 	else
@@ -234,8 +238,30 @@ static int find_scenario(struct rerun *a, struct store_run *r, struct err *e)
 	return a->spec.lab ? find_where(&a->spec, r, e) : -1;
 }
 
-/* Where the file really is, and whether that is this workspace's folder of runs. */
-static bool is_ours(const struct workspace *w, const char *path)
+static int find_maelstrom(struct rerun *a, struct store_run *r, struct err *e)
+{
+	if (!store_meta_get(r, STORE_OPTIONS).s)
+		return err_set(e, "an earlier release made this run, and did not record the options of `dlab maelstrom`. Run that "
+			"command again with the same --seed");
+	json_t *settings = json_read(store_meta_get(r, STORE_OPTIONS), e);
+	a->maelstrom = settings ? maelstrom_test_new(settings, e) : NULL;
+	json_decref(settings);
+	if (!a->maelstrom)
+		return err_wrap(e, "the run's options");
+	if (store_lanes(r)->nodes != a->maelstrom->options.nodes)
+		return err_set(e, "the run's cluster does not match its options");
+	maelstrom_test_fill_spec(a->maelstrom, &a->spec);
+	return find_where(&a->spec, r, e);
+}
+
+static int find_any_test(struct rerun *a, struct store_run *r, struct err *e)
+{
+	if (store_meta_get(r, STORE_SCENARIO).s)
+		return find_scenario(a, r, e);
+	return runfile_is_maelstrom(r) ? find_maelstrom(a, r, e) : find_what(&a->spec, r, e);
+}
+
+bool runfile_is_ours(const struct workspace *w, const char *path)
 {
 	char *runs = xasprintf("%s/runs", w->state), *folder = realpath(runs, NULL), *file = realpath(path, NULL);
 	size_t n = folder ? strlen(folder) : 0;
@@ -249,11 +275,11 @@ static bool is_ours(const struct workspace *w, const char *path)
 static int find_command(struct rerun *a, const struct workspace *w, const char *path, struct store_run *r, char **after,
 	struct err *e)
 {
-	char **stored = after ? NULL : stored_command(r);
+	char **stored = after ? NULL : runfile_command(r);
 	struct slice cwd = store_meta_get(r, STORE_CWD);
 	if (!after && !stored)
 		return err_set(e, "the run file does not record the node's command: give it after --");
-	if (!after && !is_ours(w, path)) {
+	if (!after && !runfile_is_ours(w, path)) {
 		struct buf words = BUF_EMPTY, shown = BUF_EMPTY;
 		command_print(&words, stored);
 		text_add(&shown, buf_as_slice(&words), 400, false);
@@ -293,7 +319,7 @@ void rerun_close(struct rerun *a)
 {
 	command_free(a->argv);
 	free(a->cwd);
-	free(a->repeat);
+	maelstrom_test_free(a->maelstrom);
 	scenario_free(a->scenario);
 	skip_done(&a->skip);
 	*a = (struct rerun){ 0 };
@@ -303,7 +329,7 @@ int rerun_open(struct rerun *a, const struct workspace *w, const char *path, str
 	struct err *e)
 {
 	*a = (struct rerun){ .spec = { .core = -1 } };
-	if ((store_meta_get(r, STORE_SCENARIO).s ? find_scenario(a, r, e) : find_what(&a->spec, r, e)) != 0) {
+	if (find_any_test(a, r, e) != 0) {
 		rerun_close(a);
 		return -1;
 	}
@@ -323,11 +349,5 @@ int rerun_open(struct rerun *a, const struct workspace *w, const char *path, str
 	a->spec.argv = a->argv;
 	a->spec.cwd = a->cwd;
 	a->spec.skip = a->skip;
-	struct buf repeat = BUF_EMPTY;
-	buf_printf(&repeat, "dlab test %s -t %s --fabric %s --seed %llu", a->spec.lab->id, a->spec.test->id,
-		a->spec.fabric->name, (unsigned long long)a->spec.seed);
-	if (a->scenario)
-		scenario_print_option(&repeat, a->scenario->path);
-	a->repeat = repeat.s;
 	return 0;
 }

@@ -28,7 +28,7 @@ struct rerun {
 	char *cwd;            /* owned */
 	struct skip_set skip; /* owned */
 	struct scenario *scenario; /* owned; of a scenario test, as stored in the run file; or NULL */
-	char *repeat;         /* owned; "dlab test echo -t one --fabric sim --seed 1", without --skip and command */
+	struct maelstrom_test *maelstrom; /* owned; of a run of `dlab maelstrom`; or NULL */
 };
 
 /* `after`: the command given instead of the stored one; or NULL. 0, or -1 and an error,
@@ -41,6 +41,11 @@ int rerun_open_free(struct rerun *, const struct workspace *, const char *path, 
 	struct err *);
 /* True when the file says so. */
 bool runfile_is_free(struct store_run *);
+bool runfile_is_maelstrom(struct store_run *);
+/* Whether the file is in this workspace's .dlab/runs, so that its command may be run. */
+bool runfile_is_ours(const struct workspace *, const char *path);
+/* The node's command. Owned by the caller (command_free); NULL if the file has none. */
+char **runfile_command(struct store_run *);
 void rerun_close(struct rerun *);
 /* The end of the `dlab test` command that repeats the run: --scenario, if it had one, and the stored command behind
  * " -- ", if it can be read. */

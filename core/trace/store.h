@@ -49,6 +49,7 @@ enum { STORE_APPLICATION_ID = 0x646c6162, STORE_VERSION = 1 };
 #define STORE_SKIP "skip"             /* what was left out, as skip.h writes it */
 #define STORE_SCENARIO "scenario"     /* the text of the scenario file; only of a scenario test */
 #define STORE_SCENARIO_PATH "scenario_path" /* where that file was */
+#define STORE_OPTIONS "options"       /* a JSON object; only of a test that a command line configures (maelstrom) */
 #define STORE_VERDICT "verdict"
 #define STORE_RULE "rule"
 #define STORE_SOURCE "source"

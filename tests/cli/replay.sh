@@ -182,8 +182,10 @@ names_odd() { # COMMAND FILE: as a shell splits the last word of the printed com
 }
 mkdir "$odd"
 cp .dlab/runs/tally.faults.sim.1.small.db "$odd/a.db"
-d 0 replay "$odd/a.db"
-ok "quoted: replay" names_odd 'dlab replay --again' a.db
+cp "$odd/a.db" ".dlab/runs/it's.db"
+d 0 replay ".dlab/runs/it's.db"
+ok "quoted: replay" grep -qF "dlab replay --again '.dlab/runs/it'\\''s.db'" out
+rm ".dlab/runs/it's.db"
 d 0 shrink "$odd/a.db" -- "$python" "$node" once
 ok "quoted: shrink" names_odd 'dlab replay' a.small.db
 d 0 run -n 1 --fabric sim --store "$odd/b.db" -- "$python" "$node" retry

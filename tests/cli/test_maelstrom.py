@@ -22,8 +22,10 @@ FLAWS = {
     "txn-rw-register": ("local", "serializab"),
 }
 REFUSED = {
-    "test -w echo --bin x --no-ssh": "option --no-ssh is not supported",
-    "test -w echo --bin x --nodes-file=a": "option --nodes-file is not supported",
+    "test -w echo --bin x --nodes-file=a": "--nodes-file: cannot",
+    "test -w echo --bin x --rate -1": "--rate takes a number",
+    "test -w echo --bin x --key-count 0": "--key-count takes a positive",
+    "test -w echo --bin x nemesis partition": 'unexpected argument "nemesis"',
     "test -w echo --bin x --nemesis kill": '--nemesis "kill" is not supported',
     "test -w lin-mutex --bin x": '--workload "lin-mutex" is not supported',
     "test -w echo --bin x --nodes a,b": '--nodes "a,b" is not supported',

@@ -4,31 +4,34 @@
 
 #include "fallback.h"
 #include "maelstrom_options.h"
+#include "maelstrom_settings.h"
+#include "maelstrom_store.h"
 #include "report.h"
 #include "text.h"
 #include "workspace.h"
 
 extern const struct command cmd_maelstrom;
 
-enum { REAL_LIMIT_S = 120, REAL_SECONDS_PER_VIRTUAL = 20, LOG_COLUMNS = 1000 };
+enum { LOG_COLUMNS = 1000 };
 
 struct session {
 	struct maelstrom_command command;
-	struct maelstrom_test test;
 	struct run_spec spec;
+	struct style style;
+	struct lab_report report;
+	struct test_report runs_report; /* its only test */
 	char **argv;                    /* owned, as are the next four */
 	char *cwd, *runs, *repeat, *notice;
 };
 
-/* As typed, before the parser reorders it. A later --seed overrides an earlier one, so the report appends its own. */
-static char *typed_command(int argc, char **argv)
+/* The report appends the seed, --skip and the node's arguments. */
+static char *repeat_command(const struct maelstrom_command *c)
 {
 	struct buf b = BUF_EMPTY;
-	buf_str(&b, "dlab");
-	for (int i = 0; i < argc && strcmp(argv[i], "--") != 0; i++) {
-		buf_char(&b, ' ');
-		command_print_word(&b, argv[i]);
-	}
+	maelstrom_settings_print(&b, c->test->settings, c->bin);
+	if (strcmp(c->fabric, "sim") != 0)
+		buf_printf(&b, " --fabric %s", c->fabric);
+	buf_str(&b, c->check_determinism ? " --check-determinism" : "");
 	return b.s;
 }
 
@@ -47,6 +50,20 @@ static char **resolve_node(const struct maelstrom_command *c, const char *cwd, s
 	return argv;
 }
 
+/* The test also runs in a read-only folder. Then this warns, and returns NULL. */
+static char *writable_runs(const struct workspace *w)
+{
+	struct err e = { "" };
+	char *runs = workspace_runs(w, &e);
+	if (runs && access(runs, W_OK | X_OK) == 0)
+		return runs;
+	if (runs)
+		err_errno(&e, "cannot write to %s", runs);
+	fprintf(stderr, "dlab: warning: the run is not stored: %s\n", e.text);
+	free(runs);
+	return NULL;
+}
+
 static int prepare(struct session *s, const struct workspace *w, struct err *e)
 {
 	const struct maelstrom_command *c = &s->command;
@@ -56,16 +73,17 @@ static int prepare(struct session *s, const struct workspace *w, struct err *e)
 	}
 	if (!(s->argv = resolve_node(c, s->cwd, e)))
 		return cmd_usage(&cmd_maelstrom, "%s", e->text);
-	if (!(s->runs = workspace_runs(w, e)))
-		return cmd_world(e);
-	maelstrom_test_make(&s->test, &c->test);
-	s->spec = (struct run_spec){ .lab = &s->test.lab, .test = &s->test.test, .fabric = fabric_find(c->fabric),
-		.argv = s->argv, .cwd = s->cwd, .seed = (uint64_t)c->seed, .first = c->first, .core = -1,
-		.real_limit_ns = (REAL_LIMIT_S + (int64_t)(REAL_SECONDS_PER_VIRTUAL * c->test.time_limit_s)) * NS_PER_S };
+	s->repeat = repeat_command(c);
+	s->spec = (struct run_spec){ .fabric = fabric_find(c->fabric), .argv = s->argv, .cwd = s->cwd,
+		.seed = (uint64_t)c->seed, .skip = c->skip, .core = -1 };
+	maelstrom_test_fill_spec(c->test, &s->spec);
 	if (lacks_virtual_time(&s->spec, e)) {
 		s->spec.fabric = &fabric_proc;
 		s->notice = announce_fallback(e);
 	}
+	if (!s->spec.fabric->deterministic && (c->check_determinism || !skip_is_empty(&c->skip)))
+		return cmd_usage(&cmd_maelstrom, "--check-determinism and --skip need the fabric sim");
+	s->runs = writable_runs(w);
 	return 0;
 }
 
@@ -96,18 +114,60 @@ static void print_logs(void *ctx, const struct trace *t, const struct history *h
 	buf_done(&line);
 }
 
-static void run_seed(struct session *s, uint64_t seed, struct test_report *t)
+/* A run that passes is stored only if it is the last. */
+static void make_job(const void *ctx, size_t i, struct job *j)
 {
-	struct job *j = xcalloc(1, sizeof *j);
+	const struct session *s = ctx;
 	j->spec = s->spec;
-	j->spec.seed = seed;
-	j->spec.store_failed_only = s->command.test_count > 1;
-	j->spec.store_path = j->store_path = xasprintf("%s/maelstrom.%s.%s.%llu.db", s->runs, s->test.test.id,
-		s->spec.fabric->name, (unsigned long long)seed);
-	jobs_run_one(&j->spec, &j->result, &j->err, print_logs, &s->command); /* an error becomes the verdict */
-	j->done = true;
-	test_report_add(t, j);
-	job_free(j);
+	j->spec.seed += i;
+	j->spec.store_failed_only = i + 1 < s->runs_report.n;
+	j->twice = s->command.check_determinism;
+	j->keep = print_logs;
+	j->keep_ctx = (void *)(uintptr_t)&s->command; /* only read */
+	if (s->runs)
+		j->store_path = xasprintf("%s/maelstrom.%s.%s.%llu%s.db", s->runs, s->spec.test->id, s->spec.fabric->name,
+			(unsigned long long)j->spec.seed, skip_is_empty(&s->spec.skip) ? "" : ".skip");
+}
+
+static bool job_ended(void *ctx, size_t i, struct job *j)
+{
+	struct session *s = ctx;
+	(void)i;
+	test_report_add(&s->runs_report, j);
+	report_progress(stdout, &s->style, &s->report, &s->runs_report);
+	return !s->runs_report.worst;
+}
+
+static void print_verdict(FILE *f, const struct style *style, const struct session *s)
+{
+	const struct test_report *t = &s->runs_report;
+	report_test_line(f, style, &s->report, t);
+	report_failures(f, style, &s->report);
+	for (int i = 0; !t->worst && i < t->last->result.notices_n; i++)
+		fprintf(f, "  %swarning%s: %s\n", style->dim, style->off, t->last->result.notices[i]);
+	if (!t->worst && s->spec.may_be_empty)
+		fputs("  With --rate 0 no request is sent, so this shows only that the nodes start and keep running.\n", f);
+	fprintf(f, "\n%s%s%s\n", style->bold, t->worst ? "The test did not pass." : "The test passed.", style->off);
+}
+
+/* The verdict does not depend on this, so an error is only a warning. */
+static void write_store(const struct session *s, const struct job *j)
+{
+	struct maelstrom_record record = { &s->command.test->options, &j->result, j->store_path, SLICE_NONE };
+	struct err e = { "" };
+	char *text = NULL;
+	FILE *log = open_memstream(&text, &record.report.n);
+	if (log) {
+		struct style plain = style_of(log);
+		report_lab_head(log, &plain, &s->report);
+		print_verdict(log, &plain, s);
+		fclose(log);
+	}
+	record.report.s = text ? text : "";
+	fflush(stdout);
+	if (maelstrom_store_write(&record, &e) != 0)
+		fprintf(stderr, "dlab: warning: %s\n", e.text);
+	free(text);
 }
 
 static int write_json(const char *path, const struct lab_report *report, struct err *e)
@@ -118,39 +178,44 @@ static int write_json(const char *path, const struct lab_report *report, struct 
 	return rc;
 }
 
+static int finish(struct session *s, struct err *e)
+{
+	struct test_report *t = &s->runs_report;
+	const struct job *last = t->worst ? t->worst : t->last;
+	enum verdict verdict = last->result.verdict;
+	t->n = t->done;
+	s->report.real_ns = t->real_ns;
+	print_verdict(stdout, &s->style, s);
+	if (last->store_path && verdict != VERDICT_WORLD)
+		write_store(s, last);
+	if (s->command.json && write_json(s->command.json, &s->report, e) != 0)
+		return cmd_world(e);
+	return verdict == VERDICT_PASS ? EXIT_PASSED : verdict == VERDICT_WORLD ? EXIT_WORLD : EXIT_FAILED;
+}
+
 static int run_seeds(struct session *s, struct err *e)
 {
 	const struct maelstrom_command *c = &s->command;
-	struct style style = style_of(stdout);
+	const struct job_list jobs = { .n = (size_t)c->test_count, .ctx = s, .make = make_job, .ended = job_ended };
 	struct buf arguments = BUF_EMPTY;
-	if (c->arguments)
+	if (c->arguments && c->arguments[0])
 		command_print(&arguments, c->arguments);
-	struct test_report t = { .test = s->spec.test, .n = (size_t)c->test_count, .runs = c->json ? json_array() : NULL };
-	struct lab_report report = { .lab = s->spec.lab, .fabric = s->spec.fabric->name, .notice = s->notice,
-		.seed = s->spec.seed, .tests = &t, .n = 1, .own_command = s->repeat, .command_words = buf_cstr(&arguments) };
-	report_lab_head(stdout, &style, &report);
-	while (t.done < t.n && !t.worst) {
-		report_progress(stdout, &style, &report, &t);
-		run_seed(s, s->spec.seed + t.done, &t);
-	}
-	t.n = t.done;
-	report.real_ns = t.real_ns;
-	report_test_line(stdout, &style, &report, &t);
-	report_failures(stdout, &style, &report);
-	for (int i = 0; !t.worst && i < t.last->result.notices_n; i++)
-		printf("  %swarning%s: %s\n", style.dim, style.off, t.last->result.notices[i]);
-	int status = !t.worst ? EXIT_PASSED : t.worst->result.verdict == VERDICT_WORLD ? EXIT_WORLD : EXIT_FAILED;
-	printf("\n%s%s%s\n", style.bold, t.worst ? "The test did not pass." : "The test passed.", style.off);
-	if (c->json && write_json(c->json, &report, e) != 0)
-		status = cmd_world(e);
-	test_report_done(&t);
+	s->style = style_of(stdout);
+	s->runs_report = (struct test_report){ .test = s->spec.test, .n = jobs.n, .runs = c->json ? json_array() : NULL };
+	s->report = (struct lab_report){ .lab = s->spec.lab, .fabric = s->spec.fabric->name, .notice = s->notice,
+		.seed = s->spec.seed, .tests = &s->runs_report, .n = 1, .own_command = s->repeat,
+		.command_words = buf_cstr(&arguments) };
+	report_lab_head(stdout, &s->style, &s->report);
+	report_progress(stdout, &s->style, &s->report, &s->runs_report);
+	int status = jobs_run(&jobs, 1, e) == 0 ? finish(s, e) : cmd_world(e);
+	test_report_done(&s->runs_report);
 	buf_done(&arguments);
 	return status;
 }
 
 static int run(int argc, char **argv)
 {
-	struct session s = { .repeat = typed_command(argc, argv) };
+	struct session s = { 0 };
 	struct workspace w;
 	struct err e = { "" };
 	int rc = maelstrom_command_read(&s.command, argc, argv);
@@ -162,6 +227,7 @@ static int run(int argc, char **argv)
 		rc = rc == 0 ? run_seeds(&s, &e) : rc;
 		workspace_close(&w);
 	}
+	maelstrom_command_done(&s.command);
 	command_free(s.argv);
 	free(s.cwd);
 	free(s.runs);
@@ -175,7 +241,8 @@ const struct command cmd_maelstrom = {
 	.arguments = "test -w WORKLOAD --bin NODE [OPTIONS] [-- ARGUMENTS...]",
 	.summary = "Run a Maelstrom or Gossip Glomers command line",
 	.help = "Runs one of Maelstrom's workloads in virtual time, and demands only what Maelstrom demands.\n"
-		"It takes the options of `maelstrom test`, and names any that it does not support.\n"
+		"It takes the options of `maelstrom test`; those for SSH are ignored, as in Maelstrom.\n"
+		"The nodes' logs, the history and the results are written to store/latest.\n"
 		"`dlab guide maelstrom` lists the differences.\n"
 		"Exit status: 0 passed, 1 failed or no verdict, 2 usage error, 3 system error.",
 	.completes = "test",

@@ -6,6 +6,7 @@
 #include "cmd.h"
 #include "determinism.h"
 #include "jobs.h"
+#include "repeat_command.h"
 #include "report.h"
 #include "rows.h"
 #include "runfile.h"
@@ -31,6 +32,7 @@ struct options {
 
 struct replay {
 	const struct options *o;
+	const struct workspace *workspace;
 	const char *path;
 	struct style style;
 	struct store_run *file;    /* owned */
@@ -343,25 +345,31 @@ static void print_head(struct replay *r)
 	putchar('\n');
 }
 
+/* A fork went on with what was typed, which --again does not repeat. */
+static bool can_run_again(struct replay *r)
+{
+	struct rerun a;
+	struct err ignored;
+	bool can = !store_meta_get(r->file, STORE_FORKED).s &&
+		rerun_open(&a, r->workspace, r->path, r->file, NULL, &ignored) == 0;
+	if (can)
+		rerun_close(&a);
+	return can;
+}
+
 static void print_repeat(struct replay *r)
 {
-	struct buf b = BUF_EMPTY, shown = BUF_EMPTY;
-	buf_printf(&b, "dlab test %s -t %s --fabric %s --seed %s", meta(r, STORE_LAB), meta(r, STORE_TEST),
-		meta(r, STORE_FABRIC), meta(r, STORE_SEED));
-	if (*meta(r, STORE_SKIP))
-		buf_printf(&b, " --skip %s", meta(r, STORE_SKIP));
-	runfile_print_command(&b, r->file);
-	text_add(&shown, buf_as_slice(&b), SIZE_MAX, rows_ascii());
+	struct buf b = BUF_EMPTY;
 	bool sim = strcmp(meta(r, STORE_FABRIC), "sim") == 0;
-	report_field(stdout, &r->style, sim ? "repeat" : "again", buf_cstr(&shown));
-	if (sim) {
+	if (repeat_command_print(&b, r->file, NULL))
+		report_field(stdout, &r->style, sim ? "repeat" : "again", buf_cstr(&b));
+	if (sim && can_run_again(r)) {
 		b.n = 0;
 		buf_str(&b, "dlab replay --again ");
 		command_print_word(&b, r->path);
 		report_field(stdout, &r->style, "", buf_cstr(&b));
 	}
 	buf_done(&b);
-	buf_done(&shown);
 }
 
 static void print_tail(struct replay *r)
@@ -492,8 +500,8 @@ static void explain_difference(struct replay *r)
 {
 	char *origin = store_foreign_origin(r->file);
 	char *why = origin ? xasprintf("%s. A seed can give a different run in each build: run the test again for a new "
-		"recording", origin) : xstrdup("the node has changed, or it uses its own clock, threads or randomness "
-		"(check with dlab test --check-determinism)");
+		"recording", origin) : xasprintf("the node has changed, or it uses its own clock, threads or randomness "
+		"(check with %s --check-determinism)", repeat_command_name(r->file));
 	report_field(stdout, &r->style, "why", why);
 	free(why);
 	free(origin);
@@ -576,7 +584,8 @@ static int replay(const struct options *o, const struct workspace *w, const char
 	char *path = runfile_find(w, run, &e);
 	if (!path)
 		return cmd_usage(&cmd_replay, "%s", e.text);
-	struct replay r = { .o = o, .path = path, .style = style_of(stdout), .file = store_open(path, &e) };
+	struct replay r = { .o = o, .workspace = w, .path = path, .style = style_of(stdout),
+		.file = store_open(path, &e) };
 	int rc;
 	if (!r.file || store_load(r.file, &r.run, &e) != 0) {
 		store_close(r.file);

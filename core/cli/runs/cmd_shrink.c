@@ -6,6 +6,7 @@
 
 #include "cmd.h"
 #include "jobs.h"
+#include "repeat_command.h"
 #include "report.h"
 #include "rows.h"
 #include "runfile.h"
@@ -17,7 +18,7 @@
 
 extern const struct command cmd_shrink;
 
-enum { WORKERS_MAX = 64, SLOWER = 10, LINE_COLUMNS = 100 };
+enum { WORKERS_MAX = 64, SLOWER = 10, LINE_COLUMNS = 100, SEEDS_SUGGESTED = 100 };
 
 struct options {
 	int64_t workers;
@@ -26,6 +27,7 @@ struct options {
 struct shrinking {
 	struct style style;
 	const char *path;
+	const char *tester;    /* static: the command that made the run */
 	struct rerun rerun;
 	struct result first;   /* the run as it is stored, once more */
 	struct result small;
@@ -62,13 +64,31 @@ static int refuse(struct shrinking *s, const char *fmt, ...)
 	return EXIT_FAILED;
 }
 
+static int refuse_fabric(struct shrinking *s, struct store_run *r, const char *fabric)
+{
+	struct buf search = BUF_EMPTY;
+	repeat_command_print(&search, r, &(struct repeat_changes){ .seeds_on_sim = SEEDS_SUGGESTED });
+	int rc = refuse(s, "this run used %s, which is not deterministic: only a run on sim can be shrunk%s%s",
+		fabric ? fabric : "an unknown fabric", search.n ? ". Look for a seed that fails on sim: " : "", buf_cstr(&search));
+	buf_done(&search);
+	return rc;
+}
+
+static int refuse_other_rule(struct shrinking *s, struct store_run *r)
+{
+	struct buf repeat = BUF_EMPTY;
+	repeat_command_print(&repeat, r, &(struct repeat_changes){ .argv = s->rerun.argv, .cwd = s->rerun.cwd });
+	int rc = refuse(s, "the run now breaks a different rule: \"%s\" instead of \"%.*s\". Run `%s` and shrink that run",
+		s->first.rule, SLICE_ARG(store_meta_get(r, STORE_RULE)), buf_cstr(&repeat));
+	buf_done(&repeat);
+	return rc;
+}
+
 static int check_stored(struct shrinking *s, struct store_run *r)
 {
 	const char *verdict = store_meta_get(r, STORE_VERDICT).s, *fabric = store_meta_get(r, STORE_FABRIC).s;
 	if (!fabric || strcmp(fabric, "sim") != 0)
-		return refuse(s, "this run used %s, which is not deterministic: only a run on sim can be shrunk. Look for a seed "
-			"that fails on sim: dlab test %s --seeds 100", fabric ? fabric : "an unknown fabric",
-			store_meta_get(r, STORE_LAB).n ? store_meta_get(r, STORE_LAB).s : "LAB");
+		return refuse_fabric(s, r, fabric);
 	if (!verdict || strcmp(verdict, "failed") != 0)
 		return refuse(s, "this run did not fail (%s), so there is nothing to shrink",
 			verdict && *verdict ? verdict : "it has no verdict");
@@ -92,20 +112,15 @@ static int check_foreign(struct shrinking *s, struct store_run *r)
 static int run_first(struct shrinking *s, struct store_run *r)
 {
 	struct err e = { "" };
-	struct slice rule = store_meta_get(r, STORE_RULE);
 	if (jobs_run_one(&s->rerun.spec, &s->first, &e, NULL, NULL) != 0)
 		return cmd_world(&e);
 	if (!store_is_from_this_build(r))
 		return check_foreign(s, r);
 	if (s->first.verdict != VERDICT_FAIL)
 		return refuse(s, "the run no longer fails: with the same command and seed, it now %s. The node has changed, or it "
-			"is not deterministic (check with dlab test --check-determinism)", s->first.verdict == VERDICT_PASS ?
-			"passes" : "has no verdict");
-	if (!slice_is(rule, s->first.rule))
-		return refuse(s, "the run now breaks a different rule: \"%s\" instead of \"%.*s\". Run `%s` and shrink that run",
-			s->first.rule,
-			SLICE_ARG(rule), s->rerun.repeat);
-	return 0;
+			"is not deterministic (check with %s --check-determinism)", s->first.verdict == VERDICT_PASS ?
+			"passes" : "has no verdict", s->tester);
+	return slice_is(store_meta_get(r, STORE_RULE), s->first.rule) ? 0 : refuse_other_rule(s, r);
 }
 
 /* --- while it goes on --- */
@@ -238,32 +253,26 @@ static int run_small(struct shrinking *s, struct skip_set *skip)
 		return cmd_world(&e);
 	if (s->small.verdict == VERDICT_FAIL && strcmp(s->small.rule, s->first.rule) == 0)
 		return 0;
-	return refuse(s, "the shrunk run failed only once: the node is not deterministic (check with dlab test "
-		"--check-determinism)");
+	return refuse(s, "the shrunk run failed only once: the node is not deterministic (check with %s "
+		"--check-determinism)", s->tester);
 }
 
-static void print_repeat(struct shrinking *s, const struct skip_set *skip)
+static void print_repeat(struct shrinking *s)
 {
+	struct err ignored;
 	struct buf b = BUF_EMPTY;
 	buf_str(&b, "dlab replay ");
 	command_print_word(&b, s->small_path);
 	report_field(stdout, &s->style, "look", buf_cstr(&b));
 	b.n = 0;
-	buf_printf(&b, "%s --skip ", s->rerun.repeat);
-	skip_print(&b, skip);
-	command_print(&b, s->rerun.argv);
-	report_field(stdout, &s->style, "repeat", buf_cstr(&b));
-	char *here = realpath(".", NULL);
-	if (here && strcmp(here, s->rerun.cwd) != 0) {
-		b.n = 0;
-		buf_printf(&b, "in %s", s->rerun.cwd);
-		report_field(stdout, &s->style, "", buf_cstr(&b));
-	}
-	free(here);
+	struct store_run *small = store_open(s->small_path, &ignored);
+	if (small && repeat_command_print(&b, small, NULL))
+		report_field(stdout, &s->style, "repeat", buf_cstr(&b));
+	store_close(small);
 	buf_done(&b);
 }
 
-static void print_small(struct shrinking *s, const struct skip_set *skip)
+static void print_small(struct shrinking *s)
 {
 	const struct style *y = &s->style;
 	printf("%s%zu of %zu operations and faults, %llu of %llu events  %s(%zu runs, %.1f s)%s\n\n",
@@ -278,7 +287,7 @@ static void print_small(struct shrinking *s, const struct skip_set *skip)
 	report_field(stdout, y, "rule", s->small.rule);
 	report_field(stdout, y, "expected", s->small.expected);
 	report_field(stdout, y, "seen", s->small.seen);
-	print_repeat(s, skip);
+	print_repeat(s);
 }
 
 /* --- the order of threads --- */
@@ -327,7 +336,7 @@ static int shrink_it(struct shrinking *s, int workers)
 	skip_all_but(&skip, s->shrink.kept, s->shrink.kept_n);
 	int rc = run_small(s, &skip);
 	if (rc == 0) {
-		print_small(s, &skip);
+		print_small(s);
 		print_turns(s, &skip);
 	}
 	skip_done(&skip);
@@ -340,6 +349,7 @@ static int shrink_file(struct shrinking *s, const struct workspace *w, char **af
 	struct store_run *r = store_open(s->path, &e);
 	if (!r)
 		return cmd_world(&e);
+	s->tester = repeat_command_name(r);
 	int rc = check_stored(s, r);
 	if (rc == 0 && rerun_open(&s->rerun, w, s->path, r, after, &e) != 0)
 		rc = cmd_usage(&cmd_shrink, "%s", e.text);

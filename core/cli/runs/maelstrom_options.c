@@ -2,11 +2,12 @@
 
 #include <stdlib.h>
 
-#include "txn_workload.h"
+#include "files.h"
+#include "long_dash.h"
 
 extern const struct command cmd_maelstrom;
 
-enum { DEFAULT_NODES = 5, SECONDS_MAX = 86400, RATE_MAX = 1000000, LATENCY_MAX_MS = 600000, COUNT_MAX = 1000000 };
+enum { NODES_FILE_MAX = 1 << 16 };
 
 const struct cmd_option maelstrom_option_table[] = {
 	{ .name = "workload", .letter = 'w', .value = "NAME",
@@ -16,8 +17,10 @@ const struct cmd_option maelstrom_option_table[] = {
 	{ .name = "bin", .value = "FILE", .choices = "@files", .help = "the node's executable; its arguments follow --" },
 	{ .name = "node-count", .value = "N", .help = "run the nodes n0, n1, ... (default: n1 to n5)" },
 	{ .name = "nodes", .value = "LIST", .help = "the node names, which must be consecutive from n0 or n1" },
+	{ .name = "node", .letter = 'n', .value = "NAME", .help = "one such name; can be repeated" },
+	{ .name = "nodes-file", .value = "FILE", .choices = "@files", .help = "such names, one on each line" },
 	{ .name = "time-limit", .value = "SECONDS", .help = "the duration of the load, in virtual time (default 60)" },
-	{ .name = "rate", .value = "HZ", .help = "requests per second over all clients (default 5)" },
+	{ .name = "rate", .value = "HZ", .help = "requests per second over all clients (default 5); 0 sends none" },
 	{ .name = "concurrency", .value = "N", .help = "the number of clients; 2n means two for each node (default 1n)" },
 	{ .name = "latency", .value = "MS", .help = "the mean network latency (default 0)" },
 	{ .name = "latency-dist", .value = "NAME", .choices = "constant uniform exponential",
@@ -40,222 +43,197 @@ const struct cmd_option maelstrom_option_table[] = {
 	{ .name = "seed", .value = "N", .help = "dlab only: the first seed (default 1)" },
 	{ .name = "fabric", .value = "NAME", .choices = "sim proc",
 	  .help = "dlab only: sim (default), or proc for real time" },
+	{ .name = "skip", .value = "LIST", .help = "dlab only: skip operations and faults, as printed by `dlab shrink`" },
+	{ .name = "check-determinism", .help = "dlab only: run each seed twice and report the first event that differs" },
 	{ .name = "json", .value = "FILE", .choices = "@files", .help = "dlab only: write the results as `dlab test` does" },
 	{ 0 },
 };
 
-static const char *const unsupported[] = {
-	"--node", "-n", "--nodes-file", "--logging-json", "--leave-db-running", "--username", "--password",
-	"--ssh-private-key", "--no-ssh", "--strict-host-key-checking", NULL,
+/* Maelstrom inherits these from Jepsen. They concern SSH and Jepsen's own log, so they are accepted and ignored. */
+static const struct cmd_option ignored_options[] = {
+	{ .name = "username", .value = "" }, { .name = "password", .value = "" }, { .name = "ssh-private-key", .value = "" },
+	{ .name = "no-ssh" }, { .name = "strict-host-key-checking" }, { .name = "leave-db-running" },
+	{ .name = "logging-json" }, { 0 },
 };
 
-/* What depends on other options is worked out after the last one. */
+static const struct { const char *name, *instead; } other_subcommands[] = {
+	{ "serve", "`dlab open` shows the last run, and `dlab export --as html -o run.html` makes a page of it. The usual "
+		"files are in store/latest" },
+	{ "analyze", "`dlab check store/latest/history.edn` checks a stored history" },
+	{ "demo", "`dlab demo` shows dlab's demonstrations" },
+	{ "doc", "`dlab guide maelstrom` lists the workloads, and `dlab guide protocol` describes the messages" },
+};
+
 struct reading {
 	struct maelstrom_command *command;
-	int64_t node_count, concurrency;
-	bool per_node;
+	json_t *settings; /* owned */
+	struct buf nodes; /* the names from --nodes, --node and --nodes-file */
 };
-
-static int take_real(const char *option, const char *value, double least, double most, double *out)
-{
-	char *end;
-	*out = strtod(value, &end);
-	if (end != value && !*end && *out >= least && *out <= most)
-		return 0;
-	return cmd_usage(&cmd_maelstrom, "--%s takes a number from %.10g to %.10g, not \"%s\"", option, least, most, value);
-}
-
-static int take_int(const char *option, const char *value, int most, int *out)
-{
-	int64_t number = 0;
-	int rc = cmd_number(&cmd_maelstrom, option, value, 1, most, &number);
-	*out = (int)number;
-	return rc;
-}
-
-static int refuse_value(const struct cmd_option *o, const char *value)
-{
-	return cmd_usage(&cmd_maelstrom, "--%s \"%s\" is not supported; the choices are: %s", o->name, value, o->choices);
-}
-
-static int take_workload(struct maelstrom_options *t, const struct cmd_option *o, const char *value)
-{
-	for (t->workload = maelstrom_workloads; t->workload->name; t->workload++)
-		if (strcmp(t->workload->name, value) == 0)
-			return 0;
-	return refuse_value(o, value);
-}
-
-static int take_topology(struct maelstrom_options *t, const struct cmd_option *o, const char *value)
-{
-	const char *const *name = maelstrom_topologies;
-	while (*name && strcmp(*name, value) != 0)
-		name++;
-	t->topology = *name;
-	return *name ? 0 : refuse_value(o, value);
-}
-
-static int take_distribution(struct maelstrom_options *t, const struct cmd_option *o, const char *value)
-{
-	static const char *const names[] = { [DIST_CONSTANT] = "constant", [DIST_UNIFORM] = "uniform",
-		[DIST_EXPONENTIAL] = "exponential" };
-	for (size_t i = 0; i < ARRAY_LEN(names); i++)
-		if (strcmp(names[i], value) == 0) {
-			t->latency_dist = (enum fault_dist)i;
-			return 0;
-		}
-	return refuse_value(o, value);
-}
-
-static int take_nodes(struct maelstrom_command *c, const char *value)
-{
-	struct buf names = BUF_EMPTY;
-	bool found = false;
-	c->first = strncmp(value, "n0", 2) != 0;
-	for (c->test.nodes = 0; !found && c->test.nodes < NODES_MAX; c->test.nodes++) {
-		buf_printf(&names, "%sn%d", c->test.nodes ? "," : "", c->first + c->test.nodes);
-		found = strcmp(buf_cstr(&names), value) == 0;
-	}
-	buf_done(&names);
-	return found ? 0 : cmd_usage(&cmd_maelstrom, "--nodes \"%s\" is not supported: the names must be consecutive from "
-		"n0 or n1, as in n1,n2,n3", value);
-}
-
-static int take_concurrency(struct reading *r, const char *value)
-{
-	size_t n = strlen(value);
-	r->per_node = n > 0 && value[n - 1] == 'n';
-	if (slice_int((struct slice){ value, n - r->per_node }, &r->concurrency) && r->concurrency >= 1 &&
-		r->concurrency <= MAELSTROM_CLIENTS_MAX)
-		return 0;
-	return cmd_usage(&cmd_maelstrom, "--concurrency takes a number from 1 to %d, or a multiple such as 2n, not \"%s\"",
-		MAELSTROM_CLIENTS_MAX, value);
-}
-
-static int take_models(struct maelstrom_options *t, const char *value)
-{
-	struct err e = { "" };
-	t->models = value;
-	return txn_models_validate(value, &e) == 0 ? 0 : cmd_usage(&cmd_maelstrom, "--consistency-models: %s", e.text);
-}
 
 static bool is(const struct cmd_option *o, const char *name)
 {
 	return strcmp(o->name, name) == 0;
 }
 
-static int take_test_option(struct maelstrom_options *t, const struct cmd_option *o, const char *value)
+/* --- before parsing --- */
+
+/* The option in "--name", "--name=VALUE" or "-n"; NULL if the table has none. */
+static const struct cmd_option *option_named(const struct cmd_option *table, const char *word)
 {
-	if (is(o, "workload"))
-		return take_workload(t, o, value);
-	if (is(o, "time-limit"))
-		return take_real(o->name, value, 0.001, SECONDS_MAX, &t->time_limit_s);
-	if (is(o, "rate"))
-		return take_real(o->name, value, 0.001, RATE_MAX, &t->rate);
-	if (is(o, "latency"))
-		return take_real(o->name, value, 0, LATENCY_MAX_MS, &t->latency_ms);
-	if (is(o, "latency-dist"))
-		return take_distribution(t, o, value);
-	if (is(o, "topology"))
-		return take_topology(t, o, value);
-	if (is(o, "nemesis-interval"))
-		return take_real(o->name, value, 0.001, SECONDS_MAX, &t->nemesis_interval_s);
-	if (is(o, "availability"))
-		return take_real(o->name, strcmp(value, "total") == 0 ? "1" : value, 0, 1, &t->availability);
-	if (is(o, "consistency-models"))
-		return take_models(t, value);
-	if (is(o, "key-count"))
-		return take_int(o->name, value, 1000, &t->key_count);
-	if (is(o, "max-txn-length"))
-		return take_int(o->name, value, TXN_LENGTH_MAX, &t->max_txn_length);
-	if (is(o, "max-writes-per-key"))
-		return take_int(o->name, value, COUNT_MAX, &t->max_writes_per_key);
-	assert(is(o, "nemesis"));
-	t->partitions = strcmp(value, "partition") == 0;
-	return t->partitions ? 0 : refuse_value(o, value);
+	struct slice name = { word, strcspn(word, "=") };
+	for (const struct cmd_option *o = table; o->name && word[0] == '-' && name.n > 1; o++)
+		if (word[1] == '-' ? slice_is((struct slice){ word + 2, name.n - 2 }, o->name) : word[1] == o->letter && !word[2])
+			return o;
+	return NULL;
+}
+
+/* Fixes long dashes in the options, and removes the ignored ones. Returns the new argc. */
+static int normalize(int argc, char **argv)
+{
+	int kept = 1, i = 1;
+	for (; i < argc; i++) {
+		if (long_dash_in_option(argv[i]))
+			long_dash_fix_option(argv[i]);
+		if (strcmp(argv[i], "--") == 0)
+			break;
+		const struct cmd_option *ignored = option_named(ignored_options, argv[i]);
+		const struct cmd_option *o = ignored ? ignored : option_named(maelstrom_option_table, argv[i]);
+		bool value_follows = o && o->value && !strchr(argv[i], '=') && i + 1 < argc && strcmp(argv[i + 1], "--") != 0;
+		if (!ignored)
+			argv[kept++] = argv[i];
+		if (value_follows && !ignored)
+			argv[kept++] = argv[i + 1];
+		i += value_follows;
+	}
+	while (i < argc)
+		argv[kept++] = argv[i++];
+	argv[kept] = NULL;
+	return kept;
+}
+
+static int refuse_other_subcommand(const char *word)
+{
+	for (size_t i = 0; word && i < ARRAY_LEN(other_subcommands); i++)
+		if (strcmp(word, other_subcommands[i].name) == 0)
+			return cmd_usage(&cmd_maelstrom, "the subcommand \"%s\" is not supported. %s", word,
+				other_subcommands[i].instead);
+	return 0;
+}
+
+/* --- options --- */
+
+static void take_setting(struct reading *r, const char *name, const char *value)
+{
+	char *plain = xstrdup(value);
+	long_dash_replace(plain);
+	json_object_set_new(r->settings, name, json_string_nocheck(plain));
+	free(plain);
+}
+
+static int take_nodes(struct reading *r, const struct cmd_option *o, const char *value)
+{
+	struct err e = { "" };
+	buf_str(&r->nodes, r->nodes.n ? "," : "");
+	if (!is(o, "nodes-file"))
+		buf_str(&r->nodes, value);
+	else if (file_read(value, NODES_FILE_MAX, &r->nodes, &e) != 0)
+		return cmd_usage(&cmd_maelstrom, "--nodes-file: %s", e.text);
+	for (size_t i = 0; i < r->nodes.n; i++)
+		if ((unsigned char)r->nodes.s[i] < ' ')
+			r->nodes.s[i] = ',';
+	take_setting(r, "nodes", buf_cstr(&r->nodes));
+	return 0;
+}
+
+static int take_skip(struct maelstrom_command *c, const char *value)
+{
+	struct err e = { "" };
+	skip_done(&c->skip);
+	return skip_parse(&c->skip, slice_of(value), &e) == 0 ? 0 : cmd_usage(&cmd_maelstrom, "--skip: %s", e.text);
+}
+
+static int take_fabric(struct maelstrom_command *c, const char *value)
+{
+	c->fabric = value;
+	if (strcmp(value, "sim") == 0 || strcmp(value, "proc") == 0)
+		return 0;
+	return cmd_usage(&cmd_maelstrom, "--fabric \"%s\" is not supported; the choices are: sim proc", value);
 }
 
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct reading *r = ctx;
 	struct maelstrom_command *c = r->command;
+	c->log_stderr |= is(o, "log-stderr");
+	c->log_sends |= is(o, "log-net-send");
+	c->log_receipts |= is(o, "log-net-recv");
+	c->check_determinism |= is(o, "check-determinism");
 	if (is(o, "bin"))
 		c->bin = value;
 	else if (is(o, "json"))
 		c->json = value;
-	else if (is(o, "log-stderr"))
-		c->log_stderr = true;
-	else if (is(o, "log-net-send"))
-		c->log_sends = true;
-	else if (is(o, "log-net-recv"))
-		c->log_receipts = true;
-	else if (is(o, "fabric")) {
-		c->fabric = value;
-		return strcmp(value, "sim") == 0 || strcmp(value, "proc") == 0 ? 0 : refuse_value(o, value);
-	} else if (is(o, "seed"))
+	else if (is(o, "fabric"))
+		return take_fabric(c, value);
+	else if (is(o, "skip"))
+		return take_skip(c, value);
+	else if (is(o, "seed"))
 		return cmd_number(&cmd_maelstrom, o->name, value, 0, INT64_MAX / 2, &c->seed);
 	else if (is(o, "test-count"))
-		return cmd_number(&cmd_maelstrom, o->name, value, 1, COUNT_MAX, &c->test_count);
-	else if (is(o, "node-count"))
-		return cmd_number(&cmd_maelstrom, o->name, value, 1, NODES_MAX, &r->node_count);
-	else if (is(o, "nodes"))
-		return take_nodes(c, value);
-	else if (is(o, "concurrency"))
-		return take_concurrency(r, value);
-	else
-		return take_test_option(&c->test, o, value);
+		return cmd_number(&cmd_maelstrom, o->name, value, 1, INT64_MAX / 2, &c->test_count);
+	else if (is(o, "nodes") || is(o, "node") || is(o, "nodes-file"))
+		return take_nodes(r, o, value);
+	else if (value)
+		take_setting(r, o->name, value);
 	return 0;
 }
 
-static int refuse_unsupported(int argc, char **argv)
-{
-	for (int i = 1; i < argc && strcmp(argv[i], "--") != 0; i++)
-		for (const char *const *name = unsupported; *name; name++)
-			if (strcspn(argv[i], "=") == strlen(*name) && strncmp(argv[i], *name, strlen(*name)) == 0)
-				return cmd_usage(&cmd_maelstrom, "Maelstrom's option %s is not supported", *name);
-	return 0;
-}
+/* --- the whole command --- */
 
 static int check_words(const struct cmd_words *words)
 {
 	if (words->n == 0)
 		return cmd_usage(&cmd_maelstrom, "give the subcommand, as in `dlab maelstrom test -w echo --bin ./node`");
 	if (strcmp(words->word[0], "test") != 0)
-		return cmd_usage(&cmd_maelstrom, "the subcommand \"%s\" is not supported, only \"test\". `dlab open` shows the "
-			"last run", words->word[0]);
+		return cmd_usage(&cmd_maelstrom, "there is no subcommand \"%s\", only \"test\"", words->word[0]);
 	if (words->n > 1)
-		return cmd_usage(&cmd_maelstrom, "unexpected argument \"%s\": the node's arguments follow --", words->word[1]);
+		return cmd_usage(&cmd_maelstrom, "unexpected argument \"%s\". An option starts with --, and the node's own "
+			"arguments follow a lone --", words->word[1]);
 	return 0;
 }
 
-static int size_cluster(const struct reading *r)
+static int read_command(struct reading *r, int argc, char **argv)
 {
 	struct maelstrom_command *c = r->command;
-	if (r->node_count) {
-		c->test.nodes = (int)r->node_count;
-		c->first = 0;
-	}
-	c->test.clients = (int)r->concurrency * (r->per_node ? c->test.nodes : 1);
-	if (c->test.clients <= MAELSTROM_CLIENTS_MAX)
-		return 0;
-	return cmd_usage(&cmd_maelstrom, "--concurrency asks for %d clients, but at most %d are supported", c->test.clients,
-		MAELSTROM_CLIENTS_MAX);
+	struct cmd_words words;
+	struct err e = { "" };
+	int rc = refuse_other_subcommand(argv[1]);
+	if (rc == 0)
+		rc = cmd_parse(&cmd_maelstrom, normalize(argc, argv), argv, &words, take_option, r);
+	if (rc == 0)
+		rc = check_words(&words);
+	if (rc != 0)
+		return rc;
+	if (c->check_determinism && (c->log_stderr || c->log_sends || c->log_receipts))
+		return cmd_usage(&cmd_maelstrom, "--check-determinism prints no logs: omit the --log options");
+	c->arguments = words.after;
+	c->test = maelstrom_test_new(r->settings, &e);
+	if (!c->test)
+		return cmd_usage(&cmd_maelstrom, "%s", e.text);
+	return c->bin && *c->bin ? 0 : cmd_usage(&cmd_maelstrom, "--bin is required: it names the node's executable");
 }
 
 int maelstrom_command_read(struct maelstrom_command *c, int argc, char **argv)
 {
-	struct reading r = { .command = c, .concurrency = 1, .per_node = true };
-	struct cmd_words words;
-	*c = (struct maelstrom_command){ .fabric = "sim", .first = 1, .seed = 1, .test_count = 1,
-		.test = { .nodes = DEFAULT_NODES, .time_limit_s = 60, .rate = 5, .topology = "grid", .nemesis_interval_s = 10 } };
-	int rc = take_workload(&c->test, maelstrom_option_table, "lin-kv");
-	if (rc != 0 || (rc = refuse_unsupported(argc, argv)) != 0)
-		return rc;
-	rc = cmd_parse(&cmd_maelstrom, argc, argv, &words, take_option, &r);
-	if (rc != 0 || (rc = check_words(&words)) != 0)
-		return rc;
-	c->arguments = words.after;
-	if (!c->bin || !*c->bin)
-		return cmd_usage(&cmd_maelstrom, "--bin is required: it names the node's executable");
-	return size_cluster(&r);
+	struct reading r = { .command = c, .settings = json_object() };
+	*c = (struct maelstrom_command){ .fabric = "sim", .seed = 1, .test_count = 1 };
+	int rc = read_command(&r, argc, argv);
+	json_decref(r.settings);
+	buf_done(&r.nodes);
+	return rc;
+}
+
+void maelstrom_command_done(struct maelstrom_command *c)
+{
+	maelstrom_test_free(c->test);
+	skip_done(&c->skip);
 }

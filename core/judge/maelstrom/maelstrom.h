@@ -3,14 +3,17 @@
 #define DLAB_MAELSTROM_H
 
 #include "lab.h"
+#include "run.h"
 
-enum { MAELSTROM_CLIENTS_MAX = 128 };
+enum { MAELSTROM_CLIENTS_MAX = 128, MAELSTROM_WORKLOADS = 10 };
 
 /* Maelstrom's options, in its units. */
 struct maelstrom_options {
 	const struct maelstrom_workload *workload;
 	int nodes, clients;
-	double time_limit_s, rate, latency_ms;
+	int first;                /* the number in the first node's name */
+	double time_limit_s, latency_ms;
+	double rate;              /* 0: no requests */
 	enum fault_dist latency_dist;
 	const char *topology;     /* static: one of maelstrom_topologies */
 	bool partitions;
@@ -26,18 +29,28 @@ struct maelstrom_workload {
 	const char *required[4];  /* request types of which at least one must succeed; ended by NULL */
 };
 
-/* Ended by one without a name, and by NULL. */
-extern const struct maelstrom_workload maelstrom_workloads[];
-extern const char *const maelstrom_topologies[];
+extern const struct maelstrom_workload maelstrom_workloads[MAELSTROM_WORKLOADS];
+extern const char *const maelstrom_topologies[]; /* ended by NULL */
+
+/* The rules of the checks that every workload shares. */
+#define MAELSTROM_RULE_STATS "liveness: each kind of request succeeds at least once"
+#define MAELSTROM_RULE_AVAILABILITY "availability: enough requests succeed"
 
 struct maelstrom_test {
 	struct test test;
 	struct lab lab;
 	struct maelstrom_options options;
+	json_t *settings;    /* owned (maelstrom_settings.h) */
+	char *settings_text; /* owned */
 };
 
-/* The result must not be moved afterwards. */
-void maelstrom_test_make(struct maelstrom_test *, const struct maelstrom_options *);
+/* Takes its own reference to the settings. NULL and an error if they are wrong. */
+struct maelstrom_test *maelstrom_test_new(json_t *settings, struct err *);
+void maelstrom_test_free(struct maelstrom_test *);
+/* Sets the fields of a run that follow from the test. They borrow from it. */
+void maelstrom_test_fill_spec(const struct maelstrom_test *, struct run_spec *);
+/* Whether Maelstrom counts this request as an operation: not one of the setup, nor a later step of another. */
+bool maelstrom_is_operation(const struct op *);
 const struct maelstrom_options *maelstrom_options_of(const struct play *);
 /* The body of a `topology` request for this cluster, in the run's arena. */
 struct slice topology_request(struct play *, const char *topology);

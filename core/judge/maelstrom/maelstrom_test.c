@@ -1,15 +1,17 @@
 /* maelstrom_test.c - the course of a Maelstrom test: load and partitions, recovery, final reads, and the checks that
  * every workload shares. */
 #include <math.h>
+#include <stdlib.h>
 
 #include "kit.h"
-#include "maelstrom.h"
+#include "maelstrom_settings.h"
 
 enum {
 	TIMEOUT_MS = 5000, LIN_KV_TIMEOUT_MS = 1000, RECOVERY_MS = 10000, FIRST_PARTITION_MS = 100,
 	AFTER_LOAD_MS = 600000, /* the time limit for recovery and final reads */
 	/* With no latency at all, a node that retries in a loop would keep virtual time from passing. */
 	LEAST_LATENCY_NS = 250000,
+	REAL_LIMIT_S = 120, REAL_SECONDS_PER_VIRTUAL = 20,
 };
 
 const struct maelstrom_options *maelstrom_options_of(const struct play *p)
@@ -99,6 +101,11 @@ static void read_finally(struct play *p, const struct maelstrom_options *o)
 
 /* --- the shared checks --- */
 
+bool maelstrom_is_operation(const struct op *op)
+{
+	return op->call_seq && !op->before && (op->shrinkable || op->final);
+}
+
 static void need_one_success(struct play *p, const char *type)
 {
 	const struct history *h = play_history(p);
@@ -113,7 +120,7 @@ static void need_one_success(struct play *p, const char *type)
 		first = sent++ ? first : op;
 	}
 	if (first)
-		FAIL_OPS(p, OPS(first), .rule = "liveness: each kind of request succeeds at least once", .kind = FINDING_LIVENESS,
+		FAIL_OPS(p, OPS(first), .rule = MAELSTROM_RULE_STATS, .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "at least one %s_ok", type),
 			.seen = play_text(p, "none of %zu requests succeeded. First, %s", sent, say_answer(p, first)),
 			.hint = play_text(p, "does the node handle `%s`, and does its reply have \"in_reply_to\"?", type));
@@ -126,7 +133,7 @@ static void need_availability(struct play *p, double least)
 	size_t operations = 0, succeeded = 0;
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
-		if (!op->call_seq || op->before || !(op->shrinkable || op->final))
+		if (!maelstrom_is_operation(op))
 			continue;
 		operations++;
 		succeeded += op->status == OP_OK;
@@ -140,10 +147,20 @@ static void need_availability(struct play *p, double least)
 	play_measure(p, "messages per operation",
 		(double)measure_traffic(p, 0, INT64_MAX).server_messages / (double)operations, "", NULL);
 	if (failed && fraction < least)
-		FAIL_OPS(p, OPS(failed), .rule = "availability: enough requests succeed", .kind = FINDING_LIVENESS,
+		FAIL_OPS(p, OPS(failed), .rule = MAELSTROM_RULE_AVAILABILITY, .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "%.4g %% of the requests succeed (--availability)", 100 * least),
 			.seen = play_text(p, "%zu of %zu did. First, %s", succeeded, operations, say_answer(p, failed)),
 			.hint = "what does the node wait for before it replies? Can it reply from its own state?");
+}
+
+static void apply_load(struct play *p, const struct maelstrom_options *o)
+{
+	int64_t duration_ms = ms_of(o->time_limit_s);
+	if (o->rate > 0)
+		play_workload_start(p, &(struct workload){ .clients = o->clients, .rate = o->rate, .keeps_rate = true,
+			.duration_ms = duration_ms, .timeout_ms = timeout_ms(o), .next = next_request, .again = request_ended });
+	play_for(p, duration_ms);
+	play_workload_wait(p);
 }
 
 static void play_maelstrom(struct play *p)
@@ -155,13 +172,12 @@ static void play_maelstrom(struct play *p)
 		part->begin(p);
 	if (o->partitions && o->nodes > 1)
 		play_at(p, FIRST_PARTITION_MS, toggle_partition, partitions);
-	int64_t end_ms = play_elapsed_ms(p) + ms_of(o->time_limit_s);
-	play_workload(p, &(struct workload){ .clients = o->clients, .rate = o->rate, .keeps_rate = true,
-		.duration_ms = ms_of(o->time_limit_s), .timeout_ms = timeout_ms(o), .next = next_request, .again = request_ended });
-	if (play_elapsed_ms(p) < end_ms)
-		play_for(p, end_ms - play_elapsed_ms(p));
+	apply_load(p, o);
 	partitions->over = true;
-	play_calm(p);
+	if (o->partitions)
+		play_calm(p);
+	if (o->rate <= 0)
+		return;
 	if (part->last)
 		read_finally(p, o);
 	for (const char *const *type = o->workload->required; *type; type++)
@@ -179,12 +195,39 @@ static struct network network_of(const struct maelstrom_options *o)
 		.jitter_ns = o->latency_dist == DIST_UNIFORM ? mean_ns : 0 };
 }
 
-void maelstrom_test_make(struct maelstrom_test *t, const struct maelstrom_options *o)
+struct maelstrom_test *maelstrom_test_new(json_t *settings, struct err *e)
 {
-	t->options = *o;
+	struct maelstrom_test *t = xcalloc(1, sizeof *t);
+	const struct maelstrom_options *o = &t->options;
+	if (maelstrom_settings_read(settings, &t->options, e) != 0) {
+		free(t);
+		return NULL;
+	}
+	t->settings = json_incref(settings);
+	t->settings_text = json_dumps(settings, JSON_COMPACT);
 	t->test = (struct test){ .id = o->workload->name, .title = "Maelstrom's workload and checks", .nodes = o->nodes,
 		.part = &o->workload->part, .play = play_maelstrom, .needs = MAY_MISS, .network = network_of(o),
 		.limit_ms = ms_of(o->time_limit_s) + AFTER_LOAD_MS, .large_messages = true,
 		.day = { .clients = o->clients, .node = OWN_NODE } };
 	t->lab = (struct lab){ .id = "maelstrom", .title = o->workload->name, .kind = LAB_LINES };
+	return t;
+}
+
+void maelstrom_test_free(struct maelstrom_test *t)
+{
+	if (!t)
+		return;
+	json_decref(t->settings);
+	free(t->settings_text);
+	free(t);
+}
+
+void maelstrom_test_fill_spec(const struct maelstrom_test *t, struct run_spec *spec)
+{
+	spec->lab = &t->lab;
+	spec->test = &t->test;
+	spec->options = t->settings_text;
+	spec->first = t->options.first;
+	spec->may_be_empty = t->options.rate <= 0;
+	spec->real_limit_ns = (REAL_LIMIT_S + (int64_t)(REAL_SECONDS_PER_VIRTUAL * t->options.time_limit_s)) * NS_PER_S;
 }

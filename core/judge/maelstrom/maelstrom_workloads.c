@@ -139,7 +139,7 @@ static void begin_transactions(struct play *p)
 
 #define TRANSACTIONS { .begin = begin_transactions, .next = txn_next, .each = txn_each, .judge = need_isolation }
 
-const struct maelstrom_workload maelstrom_workloads[] = {
+const struct maelstrom_workload maelstrom_workloads[MAELSTROM_WORKLOADS] = {
 	{ "echo", { .next = next_echo, .each = need_same_echo }, { "echo" } },
 	{ "unique-ids", { .next = next_generate, .judge = need_unique_ids }, { "generate" } },
 	{ "broadcast", { .begin = begin_broadcast, .next = next_broadcast, .last = READ, .judge = need_broadcast },
@@ -153,5 +153,4 @@ const struct maelstrom_workload maelstrom_workloads[] = {
 		.judge = kafka_judge }, { "send", "poll" } },
 	{ "txn-list-append", TRANSACTIONS, { "txn" } },
 	{ "txn-rw-register", TRANSACTIONS, { "txn" } },
-	{ 0 },
 };

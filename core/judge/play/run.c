@@ -130,6 +130,8 @@ static void describe(struct play *p)
 	if (scenario_of_test(p->test))
 		describe_scenario(p->store, scenario_of_test(p->test));
 	store_describe(p->store, pairs, ARRAY_LEN(pairs) - !p->spec->take_over);
+	if (p->spec->options)
+		store_describe(p->store, &(struct store_pair){ STORE_OPTIONS, slice_of(p->spec->options) }, 1);
 	if (p->test->etcd)
 		store_describe(p->store, &(struct store_pair){ STORE_ETCD, SLICE("1") }, 1);
 	if (p->cluster.has_disks)
@@ -378,7 +380,8 @@ static void play_all(struct play *p)
 		return;
 	if (p->test->check)
 		p->test->check(p);
-	no_empty_pass(p);
+	if (!p->spec->may_be_empty)
+		no_empty_pass(p);
 	faults_had_effect(p);
 	p->phase = PLAY_OVER;
 }

@@ -12,6 +12,8 @@ struct run_spec {
 	const struct lab *lab;
 	const struct test *test;
 	const struct fabric_ops *fabric;
+	const char *options;    /* borrowed; stored as STORE_OPTIONS, to make the test again; or NULL */
+	bool may_be_empty;      /* the user asked for a run without requests, so an empty history passes */
 	char *const *argv;      /* borrowed; the learner's command, ended by NULL; argv[0] found already */
 	const char *cwd;        /* borrowed; where nodes start */
 	uint64_t seed;

@@ -5,8 +5,10 @@ The first node keeps all state, and the others forward to it. FLAW is one of:
   local   every node keeps its own state
   padded  forwarded requests carry 200 kB, which is no error
   twice   an ID or a message's offset is given out twice
+With SENDS_DONE in its environment, it runs in lockstep.
 """
 import json
+import os
 import sys
 
 workload, flaw = sys.argv[1], sys.argv[2] if len(sys.argv) > 2 else None
@@ -63,10 +65,17 @@ def execute(kind, body):
     if kind == "read":
         return {"value": values if workload == "g-set" else sum(values)}
     values.append(body.get("message", body.get("element", body.get("delta"))))
-    return {"id": len(values) // (2 if flaw == "twice" else 1)} if kind == "generate" else {}
+    return {"id": len(values) // 2 if flaw == "twice" else f"{me}-{len(values)}"} if kind == "generate" else {}
 
 
-for number, line in enumerate(sys.stdin):
+def lines():
+    for line in sys.stdin:
+        yield line
+        if "SENDS_DONE" in os.environ and "DLAB_LOCKSTEP" in os.environ:
+            send("dlab", {"type": "done"})
+
+
+for number, line in enumerate(lines()):
     message = json.loads(line)
     body, kind = message["body"], message["body"]["type"]
     if "in_reply_to" in body:
