@@ -118,6 +118,8 @@ class Plan(LearnerTest):
         readings = dict(re.findall(r"\] \*\*([\w-]+)\*\*.*\n- \[ \] Further reading: (.*)", plan))
         for lab, author in ("pbft", "Castro"), ("sockets", "Stevens"), ("shard", "Karger"), ("vector", "Mattern"):
             self.assertIn(author, readings[lab])
+        self.assertEqual(plan.count("[The Google File System]"), 1)
+        self.assertNotIn("[The Byzantine Generals Problem]", plan)  # the paper of an elective
 
 
 if __name__ == "__main__":
