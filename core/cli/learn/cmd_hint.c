@@ -1,118 +1,98 @@
-/* cmd_hint.c - `dlab hint`: help with one test, a little more each time it is asked for.
+/* cmd_hint.c - `dlab hint`: help with one test and with the rule that its last run broke, a little more each time.
  *
- * stages/NN-x/LAB/hints.md has "## TEST", then "1. ", "2. ", "3. ", each of one or more lines. How far a learner has
- * come stands in .dlab/hints.json: {"echo": {"one": 2}}. */
-#include <ctype.h>
+ * The hints are in stages/NN-x/LAB/hints.md and stages/rule-hints.md (hints_file.h). .dlab/hints.json has the last level
+ * shown of each section: {"echo": {"one": 2, "rule: a node answers init": 1}}. */
 #include <stdlib.h>
 
 #include "catalogue.h"
 #include "cmd.h"
 #include "files.h"
+#include "hints_file.h"
 #include "markdown.h"
 #include "progress.h"
 #include "test_alias.h"
+#include "text.h"
 #include "workspace.h"
 
 extern const struct command cmd_hint;
 
-enum { HINTS_MAX = 1 << 20, LEVELS_MAX = 9, MEMORY_FORMAT = 1 };
+enum { HINTS_MAX = 1 << 20, MEMORY_FORMAT = 1 };
 static const char FORMAT_KEY[] = "_format"; /* cannot be the id of a lab */
-
-struct hints {
-	struct slice level[LEVELS_MAX]; /* borrowed from the file's text */
-	int n;
-};
 
 struct options {
 	int64_t level; /* 0: the next one */
+	bool only_rule;
+};
+
+/* The hints that apply to a test. */
+struct topic {
+	const struct lab *lab;
+	const struct test *test;
+	char *rule;                /* owned; broken by the last run; or NULL */
+	struct buf own, shared;    /* the two files */
+	struct hints of_test, of_rule;
+	bool rule_first;
 };
 
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
-	return cmd_number(&cmd_hint, o->name, value, 1, LEVELS_MAX, &x->level);
-}
-
-/* --- hints.md --- */
-
-static struct slice take_line(struct slice *text)
-{
-	const char *end = memchr(text->s, '\n', text->n);
-	struct slice line = { text->s, end ? (size_t)(end - text->s) : text->n };
-	size_t step = line.n + (end != NULL);
-	text->s += step;
-	text->n -= step;
-	if (line.n > 0 && line.s[line.n - 1] == '\r')
-		line.n--;
-	return line;
-}
-
-static struct slice trimmed(struct slice s)
-{
-	while (s.n > 0 && isspace((unsigned char)s.s[0])) {
-		s.s++;
-		s.n--;
+	if (strcmp(o->name, "rule") == 0) {
+		x->only_rule = true;
+		return 0;
 	}
-	while (s.n > 0 && isspace((unsigned char)s.s[s.n - 1]))
-		s.n--;
-	return s;
+	return cmd_number(&cmd_hint, o->name, value, 1, HINT_LEVELS_MAX, &x->level);
 }
 
-/* "## one" -> "one"; "## `one`" too. */
-static bool heading_is(struct slice line, const char *id)
-{
-	if (line.n < 3 || strncmp(line.s, "## ", 3) != 0)
-		return false;
-	struct slice name = trimmed((struct slice){ line.s + 3, line.n - 3 });
-	if (name.n > 1 && name.s[0] == '`' && name.s[name.n - 1] == '`')
-		name = (struct slice){ name.s + 1, name.n - 2 };
-	return slice_is(name, id);
-}
+/* --- finding the hints --- */
 
-/* "# Title" and the like; "#include" is none. */
-static bool is_heading(struct slice line)
-{
-	size_t n = 0;
-	while (n < line.n && line.s[n] == '#')
-		n++;
-	return n > 0 && n < line.n && line.s[n] == ' ';
-}
-
-static bool begins_level(struct slice line)
-{
-	return line.n > 2 && isdigit((unsigned char)line.s[0]) && line.s[1] == '.' && line.s[2] == ' ';
-}
-
-static struct hints find_hints(struct slice text, const char *test)
-{
-	struct hints h = { .n = 0 };
-	bool inside = false;
-	while (text.n > 0) {
-		struct slice line = take_line(&text);
-		if (is_heading(line)) {
-			inside = heading_is(line, test);
-		} else if (inside && begins_level(line) && h.n < LEVELS_MAX) {
-			h.level[h.n++] = (struct slice){ line.s + 3, line.n - 3 };
-		} else if (inside && h.n > 0 && trimmed(line).n > 0) { /* goes on: everything up to this line's end */
-			h.level[h.n - 1].n = (size_t)(line.s + line.n - h.level[h.n - 1].s);
-		}
-	}
-	return h;
-}
-
-static int read_hints(const struct lab *lab, struct buf *text, struct err *e)
+/* The shared file is optional, so that a home with only its own lessons works. */
+static int read_files(struct topic *t, struct err *e)
 {
 	char *home = dlab_home(e);
 	if (!home)
 		return -1;
-	char *folder = catalogue_folder(home, lab->id);
+	char *folder = catalogue_folder(home, t->lab->id), *shared = xasprintf("%s/stages/rule-hints.md", home);
 	char *path = folder ? xasprintf("%s/hints.md", folder) : NULL;
-	int rc = path ? file_read(path, HINTS_MAX, text, e) :
-		err_set(e, "there is no folder for %s in %s/stages", lab->id, home);
+	int rc = path ? file_read(path, HINTS_MAX, &t->own, e) :
+		err_set(e, "there is no folder for %s in %s/stages", t->lab->id, home);
+	if (rc == 0 && file_exists(shared))
+		rc = file_read(shared, HINTS_MAX, &t->shared, e);
 	free(path);
+	free(shared);
 	free(folder);
 	free(home);
 	return rc;
+}
+
+/* The rule that the test's last run broke, or else a safety violation that is not cleared. Owned; or NULL. */
+static char *broken_rule(const struct workspace *w, const struct topic *t)
+{
+	struct err e;
+	struct progress *progress = progress_look(w->state, &e);
+	struct progress_row row;
+	struct arena arena;
+	arena_init(&arena);
+	const char *rule = NULL;
+	if (progress && progress_find(progress, t->lab->id, t->test->id, &arena, &row, &e) == 1)
+		rule = strcmp(row.last_verdict, "FAIL") == 0 ? row.last_rule : row.violated;
+	char *copy = rule && *rule ? xstrdup(rule) : NULL;
+	arena_done(&arena);
+	progress_close(progress);
+	return copy;
+}
+
+/* A directed test's own hints say more than the general ones about a property, so they come first. A rule that
+ * names no property, as in "durability: ...", is about the process or the protocol, and has to be fixed first. */
+static void find_hints(struct topic *t)
+{
+	t->of_test = hints_of_test(buf_as_slice(&t->own), t->test->id);
+	if (!t->rule)
+		return;
+	t->of_rule = hints_of_rule(buf_as_slice(&t->own), t->rule);
+	t->rule_first = t->of_rule.n || t->test->storms || !strchr(t->rule, ':');
+	if (!t->of_rule.n)
+		t->of_rule = hints_of_rule(buf_as_slice(&t->shared), t->rule);
 }
 
 /* --- how far the learner has come --- */
@@ -170,45 +150,111 @@ static int memory_write(const struct workspace *w, const json_t *doc, struct err
 
 /* --- showing --- */
 
-static void print_hint(const struct lab *lab, const struct test *t, const struct hints *h, int level)
+/* The section's key in hints.json. Owned by the caller. */
+static char *memory_key(const struct hints *h)
+{
+	return xasprintf("%.*s", SLICE_ARG(h->heading));
+}
+
+static int64_t levels_seen(const json_t *memory, const struct topic *t, const struct hints *h)
+{
+	char *key = memory_key(h);
+	int64_t seen = memory_get(memory, t->lab->id, key);
+	free(key);
+	return seen < 0 ? 0 : seen;
+}
+
+static bool has_unseen(const json_t *memory, const struct topic *t, const struct hints *h)
+{
+	return levels_seen(memory, t, h) < h->n;
+}
+
+static const struct hints *other_section(const struct topic *t, const struct hints *h)
+{
+	return h == &t->of_rule ? &t->of_test : &t->of_rule;
+}
+
+static const struct hints *choose_section(const json_t *memory, const struct topic *t, const struct options *o)
+{
+	if (o->only_rule || o->level)
+		return o->only_rule ? &t->of_rule : &t->of_test;
+	const struct hints *first = t->rule_first ? &t->of_rule : &t->of_test, *second = other_section(t, first);
+	return !first->n || (!has_unseen(memory, t, first) && has_unseen(memory, t, second)) ? second : first;
+}
+
+static void print_hint(const struct topic *t, const struct hints *h, int level)
 {
 	struct style s = style_of(stdout);
 	struct buf text = BUF_EMPTY;
-	printf("%s%s / %s, hint %d of %d%s\n\n", s.bold, lab->id, t->id, level, h->n, s.off);
+	printf("%s%s / %s, hint %d of %d%s%s\n", s.bold, t->lab->id, t->test->id, level, h->n,
+		h == &t->of_rule ? " on the broken rule" : "", s.off);
+	if (h == &t->of_rule) {
+		text_add(&text, slice_of(t->rule), SIZE_MAX, false);
+		buf_char(&text, '\n');
+	}
+	buf_char(&text, '\n');
 	markdown_print(&text, h->level[level - 1], &s, s.width);
 	printf("%s\n", buf_cstr(&text));
 	buf_done(&text);
-	if (level < h->n)
-		printf("%d more: `dlab hint %s %s` shows the next.\n", h->n - level, lab->id, t->id);
-	else
-		printf("That was the last hint.%s\n", h->n > 1 ? " Use --level N to see an earlier one." : "");
 }
 
-/* The level to show: the one that was asked for, or the one after the last that was seen. */
-static int choose_level(const struct hints *h, int64_t asked, int64_t seen, int *level)
+static void print_what_is_left(const json_t *memory, const struct topic *t, const struct hints *h, int level)
 {
-	if (asked > h->n)
-		return cmd_usage(&cmd_hint, "this test has %d hint%s; there is no level %d", h->n, h->n == 1 ? "" : "s", (int)asked);
-	*level = asked ? (int)asked : seen < 0 ? 1 : seen < h->n ? (int)seen + 1 : h->n;
+	const char *lab = t->lab->id, *test = t->test->id;
+	bool is_rule = h == &t->of_rule;
+	if (level < h->n)
+		printf("%d more: `dlab hint %s %s%s` shows the next.\n", h->n - level, lab, test,
+			is_rule && !t->rule_first ? " --rule" : "");
+	else if (has_unseen(memory, t, other_section(t, h)))
+		printf("`dlab hint %s %s` continues with hints on the %s.\n", lab, test, is_rule ? "test" : "broken rule");
+	else if (h->n > 1)
+		printf("That was the last hint. Use %s--level N to see an earlier one.\n", is_rule ? "--rule " : "");
+	else
+		printf("That was the last hint.\n");
+}
+
+/* Shows the level that was asked for, or the one after the last that was seen. */
+static int show_level(const struct workspace *w, json_t *memory, const struct topic *t, const struct hints *h,
+	int64_t asked)
+{
+	struct err e = { "" };
+	int64_t seen = levels_seen(memory, t, h);
+	int level = asked ? (int)asked : seen < h->n ? (int)seen + 1 : h->n;
+	print_hint(t, h, level);
+	print_what_is_left(memory, t, h, level);
+	char *key = memory_key(h);
+	memory_set(memory, t->lab->id, key, level > seen ? level : seen);
+	free(key);
+	return memory_write(w, memory, &e) == 0 ? EXIT_PASSED : cmd_world(&e);
+}
+
+static int check_request(const struct topic *t, const struct hints *h, const struct options *o)
+{
+	if (o->only_rule && !t->rule)
+		return cmd_usage(&cmd_hint, "--rule needs a failed run of %s / %s", t->lab->id, t->test->id);
+	if (o->only_rule && !h->n)
+		return cmd_usage(&cmd_hint, "there is no hint on the rule that %s / %s broke. Leave out --rule", t->lab->id,
+			t->test->id);
+	if (!h->n)
+		return cmd_usage(&cmd_hint, "there is no hint for %s / %s", t->lab->id, t->test->id);
+	if (o->level > h->n)
+		return cmd_usage(&cmd_hint, "this %s has %d hint%s; there is no level %d", o->only_rule ? "rule" : "test", h->n,
+			h->n == 1 ? "" : "s", (int)o->level);
 	return 0;
 }
 
-static int show(const struct workspace *w, const struct lab *lab, const struct test *t, const struct hints *h,
-	int64_t asked)
+static int show(const struct workspace *w, const struct topic *t, const struct options *o)
 {
 	json_t *memory = memory_read(w);
-	int64_t seen = memory_get(memory, lab->id, t->id);
+	const struct hints *h = choose_section(memory, t, o);
 	struct err e = { "" };
-	int level = 1, rc = choose_level(h, asked, seen, &level);
+	int rc = check_request(t, h, o);
 	if (rc == 0 && json_get_int(memory, FORMAT_KEY, 1) > MEMORY_FORMAT) {
 		err_set(&e, "%s/hints.json was written by a newer dlab. Upgrade dlab", w->state);
 		rc = cmd_world(&e);
 	}
-	if (rc == 0) {
-		print_hint(lab, t, h, level);
-		memory_set(memory, lab->id, t->id, level > seen ? level : seen);
-		rc = memory_write(w, memory, &e) == 0 ? EXIT_PASSED : cmd_world(&e);
-	}
+	if (rc == 0)
+		rc = show_level(w, memory, t, h, o->level);
 	json_decref(memory);
 	return rc;
 }
@@ -234,18 +280,19 @@ static const struct test *next_test(const struct workspace *w, const struct lab 
 	return failing ? failing : untried;
 }
 
-static int hint(const struct workspace *w, const struct lab *lab, const struct test *t, int64_t asked)
+static int hint(const struct workspace *w, const struct lab *lab, const struct test *test, const struct options *o)
 {
-	struct buf text = BUF_EMPTY;
+	struct topic t = { .lab = lab, .test = test };
 	struct err e;
-	int rc;
-	if (read_hints(lab, &text, &e) != 0) {
-		rc = cmd_world(&e);
-	} else {
-		struct hints h = find_hints(buf_as_slice(&text), t->id);
-		rc = h.n ? show(w, lab, t, &h, asked) : cmd_usage(&cmd_hint, "there is no hint for %s / %s", lab->id, t->id);
+	int rc = read_files(&t, &e) == 0 ? 0 : cmd_world(&e);
+	if (rc == 0) {
+		t.rule = broken_rule(w, &t);
+		find_hints(&t);
+		rc = show(w, &t, o);
 	}
-	buf_done(&text);
+	free(t.rule);
+	buf_done(&t.own);
+	buf_done(&t.shared);
 	return rc;
 }
 
@@ -269,7 +316,7 @@ static int run(int argc, char **argv)
 	if (!t)
 		t = next_test(&w, lab);
 	if (t)
-		rc = hint(&w, lab, t, o.level);
+		rc = hint(&w, lab, t, &o);
 	else
 		printf("You have passed all tests of %s. `dlab list %s` shows them.\n", lab->id, lab->id);
 	workspace_close(&w);
@@ -278,15 +325,17 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "level", .letter = 'l', .value = "N",
-	  .help = "show hint N (1 gives away the least) instead of the next one" },
+	  .help = "show the test's hint N (1 gives away the least) instead of the next one" },
+	{ .name = "rule", .help = "show only hints on the rule that the test's last run broke" },
 	{ 0 },
 };
 
 const struct command cmd_hint = {
 	.name = "hint",
-	.arguments = "LAB [TEST] [--level N]",
+	.arguments = "LAB [TEST] [--level N] [--rule]",
 	.summary = "Show the next hint for a test",
 	.help = "Each test has a few hints, from a guiding question to an outline of the solution.\n"
+		"After a failure, there may also be hints on the rule that the run broke.\n"
 		"Every call shows the next one and says how many are left.\n"
 		"TEST defaults to the first test that you have not passed.",
 	.completes = "@labs @tests",
