@@ -62,6 +62,14 @@ static int by_number(const void *a, const void *b)
 	return x < y ? -1 : x > y;
 }
 
+/* A client's first request follows from some init_ok, which explains nothing. */
+static uint64_t useful_cause(const struct trace *t, uint64_t seq)
+{
+	uint64_t cause = trace_at(t, seq)->cause;
+	const struct event *e = cause ? trace_at(t, cause) : NULL;
+	return e && e->kind == EVENT_REPLY && slice_is(trace_type_name(t, e->type), "init_ok") ? 0 : cause;
+}
+
 /* Breadth first along the causes, nearest first, until there are enough. */
 void explain_events(struct buf *b, const struct trace *t, const uint64_t *evidence, size_t n, size_t max)
 {
@@ -73,7 +81,7 @@ void explain_events(struct buf *b, const struct trace *t, const uint64_t *eviden
 		if (evidence[i] <= trace_count(t))
 			add_seq(seqs, &found, max, evidence[i]);
 	for (size_t i = 0; i < found && found < max; i++)
-		add_seq(seqs, &found, max, trace_at(t, seqs[i])->cause);
+		add_seq(seqs, &found, max, useful_cause(t, seqs[i]));
 	qsort(seqs, found, sizeof *seqs, by_number);
 	for (size_t i = 0; i < found; i++) {
 		explain_event(b, t, trace_at(t, seqs[i]));

@@ -29,6 +29,7 @@ struct op {
 	struct slice request; /* the body that was sent, in the run's arena */
 	struct slice answer;  /* the body that came back; empty: none */
 	int64_t call_ns, return_ns; /* return_ns INT64_MAX while nothing came back */
+	int64_t timeout_ms;   /* how long the client waits for the reply */
 	uint64_t call_seq, return_seq; /* places in the trace; 0: none */
 };
 

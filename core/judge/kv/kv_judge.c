@@ -120,21 +120,7 @@ static const char *finding_text(const struct account *a, const struct kv_op *o, 
 		seconds(kv_call_ns(o)));
 }
 
-static void add_evidence(struct finding *f, size_t *n, uint64_t seq)
-{
-	if (!seq || seq == UINT64_MAX || *n == ARRAY_LEN(f->evidence))
-		return;
-	size_t at = *n;
-	while (at > 0 && f->evidence[at - 1] > seq)
-		at--;
-	if (at > 0 && f->evidence[at - 1] == seq)
-		return;
-	for (size_t i = (*n)++; i > at; i--)
-		f->evidence[i] = f->evidence[i - 1];
-	f->evidence[at] = seq;
-}
-
-static void add_op(struct finding *f, size_t *n, const struct kv_op *o)
+static void add_op(struct finding *f, const struct kv_op *o)
 {
 	if (!o)
 		return;
@@ -142,13 +128,13 @@ static void add_op(struct finding *f, size_t *n, const struct kv_op *o)
 	for (size_t i = 0; i < o->tries_n; i++) {
 		if (much && i > 0 && o->tries[i] != o->answered)
 			continue;
-		add_evidence(f, n, o->tries[i]->call_seq);
+		finding_add_evidence(f, o->tries[i]->call_seq);
 		f->nodes |= lane_bit(o->tries[i]->node);
 	}
 	if (o->answered)
-		add_evidence(f, n, o->answered->return_seq);
+		finding_add_evidence(f, o->answered->return_seq);
 	else if (o->status == OP_FAILED && o->tries_n) /* the last refusal, which was a promise */
-		add_evidence(f, n, o->tries[o->tries_n - 1]->return_seq);
+		finding_add_evidence(f, o->tries[o->tries_n - 1]->return_seq);
 }
 
 struct shape {
@@ -159,10 +145,9 @@ struct shape {
 static _Noreturn void fail_shape(const struct account *a, const struct shape *s)
 {
 	struct finding f = { .rule = s->rule, .source = s->source, .expected = s->expected, .seen = s->seen, .hint = s->hint };
-	size_t n = 0;
 	int64_t last_ns = 0;
 	for (size_t i = 0; i < ARRAY_LEN(s->op); i++) {
-		add_op(&f, &n, s->op[i]);
+		add_op(&f, s->op[i]);
 		if (s->op[i] && s->op[i]->answered && s->op[i]->answered->return_ns > last_ns)
 			last_ns = s->op[i]->answered->return_ns;
 	}
@@ -461,14 +446,29 @@ static void look_for_refused_by_itself(const struct account *a)
 	}
 }
 
+/* The operation whose reply completes the contradiction. */
+static size_t last_answered(const struct account *a)
+{
+	size_t last = 0;
+	for (size_t i = 0; i < a->core_n; i++)
+		if (a->core[i]->status == OP_OK &&
+			(a->core[last]->status != OP_OK || returned(a->core[i]) > returned(a->core[last])))
+			last = i;
+	return last;
+}
+
 static const char *list_text(const struct account *a)
 {
+	enum { LISTED = 8 };
 	const char *text = "";
-	for (size_t i = 0; i < a->core_n && i < 8; i++) {
+	for (size_t i = 0, last = last_answered(a); i < a->core_n; i++) {
 		const struct kv_op *o = a->core[i];
 		int64_t v;
-		const char *one = o->f == LIN_READ && found(o, &v) ? finding_text(a, o, v) : told(a, o);
-		text = play_text(a->p, "%s%s(%zu) %s", text, i ? "; " : "", i + 1, one);
+		if (i < LISTED || i == last)
+			text = play_text(a->p, "%s%s(%zu) %s", text, i ? "; " : "", i + 1,
+				o->f == LIN_READ && found(o, &v) ? finding_text(a, o, v) : told(a, o));
+		else if (i == LISTED || i == last + 1)
+			text = play_text(a->p, "%s; ...", text);
 	}
 	return text;
 }
@@ -486,11 +486,13 @@ static _Noreturn void fail_plainly(const struct account *a)
 	struct shape s = { .rule = "Linearizability: one order explains all replies", .source = LINEARIZABLE,
 		.expected = "the replies match some sequential order of the operations, in which each takes effect between its "
 			"request and its reply",
-		.seen = play_text(a->p, "key %lld: no such order exists for these %zu operations: %s%s", (long long)a->key,
-			a->core_n, list_text(a), a->core_n > 8 ? "; ..." : ""),
+		.seen = play_text(a->p, "key %lld: no such order exists for these %zu operations: %s", (long long)a->key,
+			a->core_n, list_text(a)),
 		.hint = has_cas(a) ? cas_hint(a) : HINT_READ };
-	for (size_t i = 0; i < a->core_n && i < ARRAY_LEN(s.op); i++)
-		s.op[i] = a->core[a->core_n - 1 - i];
+	s.op[0] = a->core_n ? a->core[last_answered(a)] : NULL;
+	for (size_t i = a->core_n, n = 1; i-- > 0 && n < ARRAY_LEN(s.op);)
+		if (a->core[i] != s.op[0])
+			s.op[n++] = a->core[i];
 	fail_shape(a, &s);
 }
 

@@ -3,21 +3,11 @@
 #include <signal.h>
 
 #include "calls.h"
+#include "kit.h"
 
 static bool contains(struct slice text, const char *part)
 {
 	return text.n > 0 && memmem(text.s, text.n, part, strlen(part)) != NULL;
-}
-
-static void add_evidence(struct finding *f, uint64_t seq)
-{
-	size_t at = 0, n = ARRAY_LEN(f->evidence);
-	while (at < n - 1 && f->evidence[at] && f->evidence[at] < seq)
-		at++;
-	if (f->evidence[at] == seq)
-		return;
-	memmove(f->evidence + at + 1, f->evidence + at, (n - at - 1) * sizeof f->evidence[0]);
-	f->evidence[at] = seq;
 }
 
 /* --- messages that were never delivered --- */
@@ -107,7 +97,7 @@ struct finding diagnose_output(struct play *p, const struct finding *f)
 	if (f->hint && p->phase != PLAY_STARTING)
 		out.hint = play_text(p, "%s. Dropped lines are never delivered, so fix this first. If the test still fails: %s",
 			remedy(e), f->hint);
-	add_evidence(&out, e->seq);
+	finding_add_evidence(&out, e->seq);
 	return out;
 }
 
@@ -160,7 +150,7 @@ void diagnose_exit(struct play *p, int node, struct finding *f)
 		"select other tests with -t (`dlab list %s` shows them)",
 		known ? "Validate the fields, reply with error 12 (malformed-request)" :
 			"Reply to an unknown request with error 10 (not-supported), ignore other unknown messages", p->lab->id);
-	add_evidence(f, e->seq);
+	finding_add_evidence(f, e->seq);
 }
 
 /* --- a node that expects the names n0, n1, ... --- */

@@ -12,6 +12,7 @@
 #define DLAB_KIT_H
 
 #include "check_linear.h"
+#include "hint_conditions.h"
 #include "lab.h"
 #include "past.h"
 
@@ -65,6 +66,8 @@ struct object {
 	enum lin_order order;
 	bool allows_timeouts; /* else at least half of the operations must have a known outcome */
 	const char *hint;
+	/* A better hint, if the operations that contradict each other show signs of a cause; may return NULL. Or NULL. */
+	const char *(*diagnose)(struct play *, const struct op *const *, size_t n);
 };
 void need_order(struct play *, const struct object *);
 
@@ -191,6 +194,8 @@ void need_spread(struct play *, unsigned most, const char *what);
 	sizeof((const struct op *const[]){ __VA_ARGS__ }) / sizeof(struct op *)
 #define FAIL_OPS(p, ops, ...) play_fail_ops((p), ops, (struct finding){ __VA_ARGS__ })
 _Noreturn void play_fail_ops(struct play *, const struct op *const *, size_t n, struct finding);
+/* Keeps the evidence in order. If it is full, the earliest event makes room: the latest completes the violation. */
+void finding_add_evidence(struct finding *, uint64_t seq);
 /* "1.640 s" */
 const char *say_time(struct play *, int64_t t_ns);
 /* "n2 sent ack to n1 at 0.120 s" */

@@ -13,6 +13,8 @@
 #include "finding_kind.h"
 #include "swarm.h"
 #include "diagnosis.h"
+#include "hint_conditions.h"
+#include "late_replies.h"
 #include "etcd_service.h"
 #include "pages.h"
 #include "proc_tree.h"
@@ -224,7 +226,9 @@ _Noreturn void play_fail(struct play *p, const struct finding *f)
 {
 	if (takes_over(p)) /* a fork is there to see what comes after */
 		play_hand_over(p);
-	struct finding all = diagnose_output(p, f);
+	struct finding supported = hint_resolve(p, f), all = diagnose_output(p, &supported);
+	if (!all.hint && (f->hint || f->evidence[0]))
+		all.hint = hint_without_cause(p, &all);
 	set_verdict(p, VERDICT_FAIL, &all);
 	over(p);
 }
@@ -366,7 +370,7 @@ static void client_reply(struct play *p, const struct event *e)
 	else if (e->arg >= 1 && e->arg <= c->msg_id && p->storm)
 		return; /* its client has asked again, or elsewhere */
 	else if (e->arg >= 1 && e->arg <= c->msg_id)
-		lint_once(p, e->src, LINT_LATE, "sent a late or duplicate reply; this does not affect your score");
+		lint_once(p, e->src, LINT_LATE, LATE_REPLY_LINT);
 	else if (p->thrown & lane_bit(e->src))
 		return; /* odd replies to odd messages */
 	else
@@ -827,6 +831,7 @@ void play_call(struct play *p, struct op *op, int client, struct slice body, int
 	op->return_ns = INT64_MAX;
 	op->request = with_msg_id(p, body, c->awaited);
 	op->call_ns = play_now(p);
+	op->timeout_ms = timeout_ms;
 	op->call_seq = trace_count(p->trace) + 1; /* until the CALL is there: note_call */
 	if (op->alike)
 		c->voices = voices_begin(p);

@@ -1,8 +1,11 @@
 #include "suspects.h"
 
 #include "calls.h"
+#include "kit.h"
 #include "past.h"
 #include "play.h"
+
+enum { SLOW_MS = 50 }; /* far beyond the latency of a network without faults */
 
 /* Events with a node among `nodes` as their receiver or subject. */
 static uint64_t find_last(const struct play *p, bool (*matches)(const struct play *, const struct event *),
@@ -55,6 +58,55 @@ uint64_t suspect_informed_crash(struct play *p, uint64_t from, uint64_t until)
 uint64_t suspect_loss(const struct play *p, lane_set nodes, uint64_t from, uint64_t until)
 {
 	return find_last(p, is_loss, nodes, from, until);
+}
+
+uint64_t suspect_any_loss(const struct play *p, uint64_t from, uint64_t until)
+{
+	for (uint64_t seq = until < trace_count(p->trace) ? until : trace_count(p->trace); seq > 0 && seq >= from; seq--)
+		if (trace_at(p->trace, seq)->kind == EVENT_DROP && trace_at(p->trace, seq)->why != DROP_END)
+			return seq;
+	return 0;
+}
+
+/* `newest` has the highest message number that has arrived on each link between nodes. */
+static bool arrives_late(const struct play *p, const struct event *e, uint64_t *newest)
+{
+	const struct event *sent = trace_message(p->trace, e->msg);
+	if (e->why == 1 || (sent && e->t_ns - sent->t_ns >= SLOW_MS * NS_PER_MS))
+		return true;
+	if (!lane_is_node(&p->lanes, e->src) || !lane_is_node(&p->lanes, e->dst))
+		return false;
+	uint64_t *link = &newest[e->src * p->lanes.nodes + e->dst], before = *link;
+	*link = e->msg;
+	return e->msg < before;
+}
+
+uint64_t suspect_delay(struct play *p, uint64_t until)
+{
+	uint64_t *newest = arena_zero(&p->arena, (size_t)p->lanes.nodes * (size_t)p->lanes.nodes * sizeof *newest);
+	for (uint64_t seq = 1; seq <= until && seq <= trace_count(p->trace); seq++) {
+		const struct event *e = trace_at(p->trace, seq);
+		if (e->kind == EVENT_PAUSE || (e->kind == EVENT_FAULT && e->arg == FAULT_LATE) ||
+			(e->kind == EVENT_RECV && arrives_late(p, e, newest)))
+			return seq;
+	}
+	return 0;
+}
+
+uint64_t suspect_timeout(struct play *p, lane_set nodes, int64_t ms, uint64_t until)
+{
+	until = until < trace_count(p->trace) ? until : trace_count(p->trace);
+	for (uint64_t seq = 1; seq <= until; seq++) {
+		const struct event *e = trace_at(p->trace, seq);
+		if (e->kind != EVENT_SEND || !lane_is_node(&p->lanes, e->src) || !lane_is_node(&p->lanes, e->dst) ||
+			!(nodes & lane_bit(e->src)) || !(nodes & lane_bit(e->dst)))
+			continue;
+		const struct event *end = message_end(p, seq);
+		bool arrived = end && end->kind == EVENT_RECV && end->seq < until;
+		if (trace_at(p->trace, arrived ? end->seq : until)->t_ns - e->t_ns >= ms * NS_PER_MS)
+			return seq;
+	}
+	return 0;
 }
 
 uint64_t suspect_duplicate(const struct play *p, lane_set nodes, uint64_t from, uint64_t until)

@@ -14,6 +14,12 @@ uint64_t suspect_crash(const struct play *, lane_set nodes, uint64_t from, uint6
 uint64_t suspect_informed_crash(struct play *, uint64_t from, uint64_t until);
 /* A message from another node to one of the nodes was lost. */
 uint64_t suspect_loss(const struct play *, lane_set nodes, uint64_t from, uint64_t until);
+/* Any message was lost, including those of clients and services. */
+uint64_t suspect_any_loss(const struct play *, uint64_t from, uint64_t until);
+/* The first sign of a delay: a message that was held, slow, reordered or duplicated, or a pause. */
+uint64_t suspect_delay(struct play *, uint64_t until);
+/* The first message among the nodes that had not arrived `ms` after it was sent. Returns the place of its SEND. */
+uint64_t suspect_timeout(struct play *, lane_set nodes, int64_t ms, uint64_t until);
 /* The network delivered a message twice to one of the nodes. */
 uint64_t suspect_duplicate(const struct play *, lane_set nodes, uint64_t from, uint64_t until);
 /* A client sent a malformed request, or one of an unknown type, to one of the nodes. */

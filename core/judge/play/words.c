@@ -1,6 +1,4 @@
 /* words.c - sentences about events and operations, and findings that are made of them. */
-#include <stdlib.h>
-
 #include "kit.h"
 
 static double seconds(int64_t ns)
@@ -10,35 +8,74 @@ static double seconds(int64_t ns)
 
 /* --- findings about operations --- */
 
-static int by_number(const void *a, const void *b)
+static size_t evidence_count(const struct finding *f)
 {
-	uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-	return x < y ? -1 : x > y;
+	size_t n = 0;
+	while (n < ARRAY_LEN(f->evidence) && f->evidence[n])
+		n++;
+	return n;
+}
+
+void finding_add_evidence(struct finding *f, uint64_t seq)
+{
+	size_t n = evidence_count(f);
+	for (size_t i = 0; i < n; i++)
+		if (f->evidence[i] == seq)
+			return;
+	if (!seq)
+		return;
+	if (n == ARRAY_LEN(f->evidence))
+		memmove(f->evidence, f->evidence + 1, --n * sizeof *f->evidence);
+	for (; n > 0 && f->evidence[n - 1] > seq; n--)
+		f->evidence[n] = f->evidence[n - 1];
+	f->evidence[n] = seq;
+}
+
+static void add_if_room(struct finding *f, uint64_t seq)
+{
+	if (evidence_count(f) < ARRAY_LEN(f->evidence))
+		finding_add_evidence(f, seq);
+}
+
+static uint64_t last_seq(const struct op *op)
+{
+	return op->return_seq ? op->return_seq : op->call_seq;
+}
+
+/* In order of importance: the operation that ended last, the finding's own events, the replies, the requests. */
+static void gather_evidence(struct finding *f, const struct op *const *ops, size_t n)
+{
+	const struct finding own = *f;
+	const struct op *last = NULL;
+	memset(f->evidence, 0, sizeof f->evidence);
+	for (size_t i = 0; i < n; i++)
+		last = !last || last_seq(ops[i]) > last_seq(last) ? ops[i] : last;
+	add_if_room(f, last ? last->call_seq : 0);
+	add_if_room(f, last ? last->return_seq : 0);
+	for (size_t i = 0; i < evidence_count(&own); i++)
+		add_if_room(f, own.evidence[i]);
+	for (size_t i = 0; i < n; i++)
+		add_if_room(f, last_seq(ops[i]));
+	for (size_t i = 0; i < n; i++)
+		add_if_room(f, ops[i]->call_seq);
 }
 
 _Noreturn void play_fail_ops(struct play *p, const struct op *const *ops, size_t n, struct finding f)
 {
-	size_t k = 0;
-	bool dated = f.t_ns != 0;
-	for (; k < ARRAY_LEN(f.evidence) && f.evidence[k]; k++) {
-		const struct event *e = trace_at(play_trace(p), f.evidence[k]);
+	const struct trace *t = play_trace(p);
+	bool has_reply = false;
+	for (size_t i = 0; i < evidence_count(&f); i++) {
+		const struct event *e = trace_at(t, f.evidence[i]);
 		f.nodes |= e->kind == EVENT_KILL ? lane_bit(e->src) : 0;
 	}
 	for (size_t i = 0; i < n; i++) {
-		uint64_t places[] = { ops[i]->call_seq, ops[i]->return_seq };
 		f.nodes |= lane_bit(ops[i]->node);
-		if (!dated && ops[i]->return_seq && ops[i]->return_ns > f.t_ns)
-			f.t_ns = ops[i]->return_ns;
-		for (size_t m = 0; m < ARRAY_LEN(places); m++)
-			if (places[m] && k < ARRAY_LEN(f.evidence))
-				f.evidence[k++] = places[m];
+		has_reply |= ops[i]->return_seq != 0;
 	}
-	qsort(f.evidence, k, sizeof *f.evidence, by_number);
-	size_t kept = 0;
-	for (size_t i = 0; i < k; i++)
-		if (i == 0 || f.evidence[i] != f.evidence[kept - 1])
-			f.evidence[kept++] = f.evidence[i];
-	memset(f.evidence + kept, 0, (k - kept) * sizeof *f.evidence);
+	gather_evidence(&f, ops, n);
+	uint64_t latest = has_reply ? f.evidence[evidence_count(&f) - 1] : 0;
+	if (!f.t_ns && latest && latest <= trace_count(t))
+		f.t_ns = trace_at(t, latest)->t_ns ? trace_at(t, latest)->t_ns : 1; /* 0 would mean now */
 	play_fail(p, &f);
 }
 

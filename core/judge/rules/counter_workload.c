@@ -155,7 +155,8 @@ static void need_growth(struct play *p)
 		if (before && before->return_seq < read->call_seq && value < most[read->node])
 			FAIL_OPS(p, OPS(before, read), .rule = "monotonic reads: a grow-only counter never decreases on a node",
 				.expected = play_text(p, "no less than before, when %s", say_read(p, before)), .seen = say_read(p, read),
-				.hint = "messages can be reordered. Can a merge replace a count with an older one?");
+				.hint = IF_DELAY("messages were delayed or reordered. ") "Can a merge replace a count with an older one?"
+				IF_RESTART(" Does the node reload its counts after a restart?"));
 		if (!before || value > most[read->node]) {
 			highest[read->node] = read;
 			most[read->node] = value;

@@ -1,6 +1,7 @@
 /* order.c - one order explains every answer: a lab's requests and answers, told to the checker, and its report. */
 #include <stdlib.h>
 
+#include "ddmin.h"
 #include "kit.h"
 #include "suspects.h"
 
@@ -8,6 +9,7 @@ enum {
 	CORE_SHOWN = 6,
 	STATES = 200000, /* of a search. Where there is an order, it is found long before */
 	REFUSED_TRIED = 20,
+	READ_SETS_TRIED = 200,
 	ANSWERED = 50    /* percent */
 };
 
@@ -144,23 +146,6 @@ static bool find_refused(struct play *p, const struct object *o, const struct st
 	return false;
 }
 
-/* The last operation that was answered, and without which an order fits all others; NULL: it is not as simple. */
-static const struct lin_op *find_broken(struct play *p, const struct object *o, struct story *story,
-	const struct lin_op *last)
-{
-	for (size_t i = story->n; i-- > 0;) {
-		struct lin_op *one = &story->op[i], was = *one;
-		if (one == last || o->model->pure(one) || lin_is_maybe(one))
-			continue;
-		one->ret = LIN_MAYBE;
-		int verdict = look(p, o, story);
-		*one = was;
-		if (verdict == LIN_PASS)
-			return one;
-	}
-	return NULL;
-}
-
 static struct story without(struct play *p, const struct story *story, const struct lin_op *a, const struct lin_op *b)
 {
 	struct story less = { arena_alloc(play_arena(p), (story->n + 1) * sizeof *less.op), 0 };
@@ -170,7 +155,34 @@ static struct story without(struct play *p, const struct story *story, const str
 	return less;
 }
 
-/* The first answer that shows an operation that has none itself: without it, no order fits. NULL: none does. */
+/* Whether two replies contradict the updates when all other reads are ignored. `left_out` and the replies may be NULL.
+ * A verdict that quotes only these replies is incomplete otherwise. */
+static bool contradict(struct play *p, const struct object *o, const struct story *story, const struct lin_op *left_out,
+	const struct lin_op *a, const struct lin_op *b)
+{
+	struct story less = { arena_alloc(play_arena(p), (story->n + 1) * sizeof *less.op), 0 };
+	for (const struct lin_op *op = story->op; op < story->op + story->n; op++)
+		if (op != left_out && (!o->model->pure(op) || (a && op->index == a->index) || (b && op->index == b->index)))
+			less.op[less.n++] = *op;
+	return look(p, o, &less) == LIN_FAIL;
+}
+
+/* The last acknowledged update without which an order fits all other operations; NULL if there is none. */
+static const struct lin_op *find_broken(struct play *p, const struct object *o, const struct story *story,
+	const struct lin_op *last)
+{
+	for (size_t i = story->n; i-- > 0;) {
+		const struct lin_op *one = &story->op[i];
+		if (one == last || o->model->pure(one) || lin_is_maybe(one))
+			continue;
+		struct story less = without(p, story, one, NULL);
+		if (look(p, o, &less) == LIN_PASS)
+			return one;
+	}
+	return NULL;
+}
+
+/* The first reply that reflects an operation of unknown outcome, if the last reply does not; otherwise NULL. */
 static const struct lin_op *first_to_show(struct play *p, const struct object *o, const struct story *story,
 	const struct lin_op *half, const struct lin_op *last)
 {
@@ -178,7 +190,64 @@ static const struct lin_op *first_to_show(struct play *p, const struct object *o
 	if (!lin_is_maybe(half) || look(p, o, &less) != LIN_FAIL)
 		return NULL;
 	struct story shortest = find_contradiction(p, o, &less);
-	return last_answered(&shortest);
+	const struct lin_op *first = last_answered(&shortest);
+	bool last_shows = contradict(p, o, story, half, last, NULL) && !contradict(p, o, story, half, NULL, NULL);
+	return !last_shows && contradict(p, o, story, NULL, first, last) ? first : NULL;
+}
+
+/* --- the fewest reads that contradict the updates --- */
+
+struct read_search {
+	struct play *p;
+	const struct object *o;
+	const struct story *story;
+	const struct lin_op *last;
+	struct story trial;
+	size_t tried;
+};
+
+static bool is_optional(const struct read_search *s, const struct lin_op *op)
+{
+	return op != s->last && s->o->model->pure(op);
+}
+
+/* A candidate's items are indices into the story, in order. */
+static int64_t try_reads(void *ctx, const struct candidate *c, size_t n)
+{
+	struct read_search *s = ctx;
+	for (size_t i = 0; i < n; i++) {
+		if (s->tried++ == READ_SETS_TRIED)
+			return -1;
+		s->trial.n = 0;
+		for (size_t k = 0, next = 0; k < s->story->n; k++) {
+			bool is_chosen = next < c[i].n && c[i].items[next] == k;
+			next += is_chosen;
+			if (is_chosen || !is_optional(s, &s->story->op[k]))
+				s->trial.op[s->trial.n++] = s->story->op[k];
+		}
+		if (look(s->p, s->o, &s->trial) == LIN_FAIL)
+			return (int64_t)i;
+	}
+	return (int64_t)n;
+}
+
+/* Replaces the core by the last reply and the reads that it needs to contradict the updates, if they are few enough. */
+static bool reduce_to_reads(struct play *p, const struct object *o, const struct story *story, struct lin_report *r)
+{
+	struct read_search s = { p, o, story, last_answered(story), without(p, story, NULL, NULL), 0 };
+	uint32_t *reads = arena_alloc(play_arena(p), (story->n + 1) * sizeof *reads);
+	size_t n = 0;
+	for (size_t i = 0; i < story->n; i++)
+		if (is_optional(&s, &story->op[i]))
+			reads[n++] = (uint32_t)i;
+	ddmin(reads, &n, try_reads, &s);
+	if (n == 0 || n >= CORE_SHOWN)
+		return false;
+	r->core = arena_alloc(play_arena(p), (n + 1) * sizeof *r->core);
+	for (r->core_n = 0; r->core_n < n; r->core_n++)
+		r->core[r->core_n] = reads[r->core_n];
+	r->core[r->core_n++] = (size_t)(s.last - story->op);
+	return true;
 }
 
 /* --- words --- */
@@ -197,6 +266,12 @@ static const char *say_op(struct play *p, const struct object *o, const struct l
 	const char *text = play_text(p, "%s, invoked at %s%s", buf_cstr(&b), say_time(p, op->call_ns), answered);
 	buf_done(&b);
 	return text;
+}
+
+static const char *hint_for(struct play *p, const struct object *o, const struct op *const *ops, size_t n)
+{
+	const char *hint = o->diagnose ? o->diagnose(p, ops, n) : NULL;
+	return hint ? hint : o->hint;
 }
 
 static _Noreturn void fail_broken(struct play *p, const struct object *o, const struct lin_op *one,
@@ -236,40 +311,60 @@ static _Noreturn void fail_half(struct play *p, const struct object *o, const st
 	const struct history *h = play_history(p);
 	uint64_t kill = 0;
 	const char *crash = say_crash(p, half->call, last->ret, &kill);
-	FAIL_OPS(p, OPS(history_at(h, half->index), history_at(h, first->index), history_at(h, last->index)),
+	const struct op *ops[] = { history_at(h, half->index), history_at(h, first->index), history_at(h, last->index) };
+	play_fail_ops(p, ops, ARRAY_LEN(ops), (struct finding){
 		.rule = "linearizability: once an operation is visible, it stays visible",
 		.expected = play_text(p, "once a reply reflects the operation (%s), all later replies do", say_op(p, o, half)),
 		.seen = play_text(p, "one reply reflects it (%s), but a later one does not (%s)%s", say_op(p, o, first),
 			say_op(p, o, last), crash),
-		.hint = o->hint, .evidence = { kill });
+		.hint = hint_for(p, o, ops, ARRAY_LEN(ops)), .evidence = { kill } });
+}
+
+/* If the core is too long to show, its first operations stay, and the one whose reply came last. */
+static size_t choose_shown(const struct story *story, const struct lin_report *r, size_t shown[CORE_SHOWN])
+{
+	size_t n = 0, last = 0;
+	for (size_t i = 0; i < r->core_n; i++) {
+		const struct lin_op *op = &story->op[r->core[i]], *latest = &story->op[r->core[last]];
+		if (!lin_is_maybe(op) && (lin_is_maybe(latest) || op->ret > latest->ret))
+			last = i;
+		if (n < CORE_SHOWN)
+			shown[n++] = i;
+	}
+	if (last >= CORE_SHOWN)
+		shown[CORE_SHOWN - 1] = last;
+	return n;
 }
 
 static _Noreturn void fail_core(struct play *p, const struct object *o, const struct story *story)
 {
 	struct lin_report r = lin_check(play_arena(p), o->model, story->op, story->n,
 		&(struct lin_options){ .order = (int)o->order, .states = STATES });
+	bool only_reads = r.core_n > CORE_SHOWN && reduce_to_reads(p, o, story, &r);
 	const struct op *ops[CORE_SHOWN];
-	size_t n = r.core_n < CORE_SHOWN ? r.core_n : CORE_SHOWN;
+	size_t shown[CORE_SHOWN], n = choose_shown(story, &r, shown);
 	struct buf b = BUF_EMPTY;
 	for (size_t i = 0; i < n; i++) {
-		ops[i] = history_at(play_history(p), story->op[r.core[i]].index);
-		buf_printf(&b, "%s(%zu) %s", i ? "; " : "", i + 1, say_op(p, o, &story->op[r.core[i]]));
+		const struct lin_op *one = &story->op[r.core[shown[i]]];
+		ops[i] = history_at(play_history(p), one->index);
+		buf_printf(&b, "%s(%zu) %s", !i ? "" : shown[i] > i ? "; ...; " : "; ", shown[i] + 1, say_op(p, o, one));
 	}
-	const char *these = r.core_n == 1 ? "this reply" : play_text(p, "these %zu operations", r.core_n);
-	const char *seen = play_text(p, "no sequential order explains %s: %s%s", these, buf_cstr(&b),
-		n < r.core_n ? "; ..." : "");
+	const char *these = r.core_n == 1 ? "this reply" :
+		play_text(p, "these %zu %s", r.core_n, only_reads ? "replies" : "operations");
+	const char *seen = play_text(p, "no sequential order%s explains %s: %s%s", only_reads ? " of the updates" : "", these,
+		buf_cstr(&b), n && shown[n - 1] + 1 < r.core_n ? "; ..." : "");
 	buf_done(&b);
 	play_fail_ops(p, ops, n, (struct finding){ .rule = "linearizability: the system behaves like a single copy",
 		.source = "Herlihy and Wing: Linearizability (1990)",
 		.expected = "each operation appears to take effect at one instant between its request and its reply",
-		.seen = seen, .hint = o->hint });
+		.seen = seen, .hint = hint_for(p, o, ops, n) });
 }
 
 /* Of what says most. */
-static _Noreturn void fail_order(struct play *p, const struct object *o, struct story *story)
+static _Noreturn void fail_order(struct play *p, const struct object *o, const struct story *story)
 {
 	const struct lin_op *last = last_answered(story), *broken = find_broken(p, o, story, last);
-	if (broken)
+	if (broken && contradict(p, o, story, NULL, last, NULL))
 		fail_broken(p, o, broken, last);
 	for (const struct lin_op *half = story->op; half < story->op + story->n; half++) {
 		const struct lin_op *first = first_to_show(p, o, story, half, last);

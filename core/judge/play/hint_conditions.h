@@ -1,0 +1,34 @@
+/* hint_conditions.h - hints that ask about a cause only if the trace shows signs of it.
+ *
+ * Any part of a hint can be wrapped in a condition:
+ *
+ *     .hint = "does {a} compare the ballots?" IF_RESTART(" Does it save its promise before it replies?")
+ *
+ * The macros give string literals, so they also work in tables and formats, and they can be nested. play_fail drops
+ * each part whose sign is not in the trace up to the time of the failure. If nothing remains, the hint points to the
+ * event that broke the rule. Faults that a script only acts out, such as a request that it sends twice, are no signs.
+ * For a sign that is specific to a lab, use suspects.h and hint_cite. */
+#ifndef DLAB_HINT_CONDITIONS_H
+#define DLAB_HINT_CONDITIONS_H
+
+#include "lab.h"
+
+/* play_quote never passes on a control character, so a node's output cannot open or close a condition. */
+#define HINT_IF(sign, text) "\001" sign text "\002"
+
+#define IF_CRASH(text) HINT_IF("c", text)     /* some node crashed */
+#define IF_RESTART(text) HINT_IF("r", text)   /* one of the finding's nodes crashed; any node, if it names none */
+#define IF_LOSS(text) HINT_IF("l", text)      /* a message was lost */
+#define IF_DELAY(text) HINT_IF("d", text)     /* a message was slow, reordered or duplicated, or a node was paused */
+#define IF_RETRY(text) HINT_IF("t", text)     /* a message may have been repeated: after a crash, a loss or a delay */
+#define IF_MALFORMED(text) HINT_IF("m", text) /* a client sent a malformed request */
+
+/* For use inside a hint: "n2 sent ack to n1 at 0.120 s". The event joins the verdict's evidence. */
+const char *hint_cite(struct play *, uint64_t seq);
+
+/* The finding with its conditions and citations resolved; its hint is NULL if nothing remains. */
+struct finding hint_resolve(struct play *, const struct finding *);
+/* The hint for a finding that has none. Like all these strings, it is static or in the run's arena. */
+const char *hint_without_cause(struct play *, const struct finding *);
+
+#endif

@@ -1,0 +1,196 @@
+/* A finding says only what the trace supports: conditional hints, and the evidence of a linearizability violation. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include "kit.h"
+#include "teller.h"
+
+#include <cmocka.h>
+
+static uint64_t record(struct teller *w, struct event e)
+{
+	e.t_ns = w->t_ns += NS_PER_MS;
+	e.text = SLICE("{}");
+	return trace_append(w->play.trace, &e);
+}
+
+static uint64_t record_message(struct teller *w, int kind, int src, int dst)
+{
+	return record(w, (struct event){ .kind = (uint8_t)kind, .src = (int16_t)src, .dst = (int16_t)dst,
+		.msg = ++w->messages, .arg = -1 });
+}
+
+static bool cites(const struct teller *w, uint64_t seq)
+{
+	for (size_t i = 0; i < EVIDENCE_MAX; i++)
+		if (w->result.evidence[i] == seq)
+			return true;
+	return false;
+}
+
+/* --- hints --- */
+
+static void report(struct teller *w, const struct finding *f)
+{
+	if (setjmp(w->play.stop) == 0)
+		play_fail(&w->play, f);
+}
+
+/* A story has a letter for each step: k and K kill n1 and n2, l loses a message, p pauses n2, s delivers a message
+ * slowly, f delivers one quickly, and ! is the violation, by n1. */
+static void tell_step(struct teller *w, char step, struct finding *f)
+{
+	if (step == 'k' || step == 'K' || step == 'p') {
+		int16_t node = step != 'k';
+		record(w, (struct event){ .kind = step == 'p' ? EVENT_PAUSE : EVENT_KILL, .src = node, .dst = node });
+		return;
+	}
+	uint64_t sent = record_message(w, EVENT_SEND, 0, 1);
+	if (step == '!') {
+		f->evidence[0] = sent;
+		f->t_ns = w->t_ns;
+		return;
+	}
+	w->t_ns += step == 's' ? 100 * NS_PER_MS : 0;
+	record(w, (struct event){ .kind = step == 'l' ? EVENT_DROP : EVENT_RECV, .dst = 1, .msg = w->messages });
+}
+
+static void a_hint_asks_only_about_causes_with_signs(void **state)
+{
+	static const struct { const char *story, *hint, *expected; } cases[] = {
+		{ "f!", "why?" IF_CRASH(" Saved?"), "why?" },
+		{ "K!", "why?" IF_CRASH(" Saved?"), "why? Saved?" },
+		{ "!k", "why?" IF_CRASH(" Saved?"), "why?" },
+		{ "K!", "why?" IF_RESTART(" Saved?"), "why?" },
+		{ "k!", "why?" IF_RESTART(" Saved?"), "why? Saved?" },
+		{ "f!", IF_LOSS("resent? ") "Merged?", "merged?" },
+		{ "f!", IF_LOSS("resent? ") "IDs?", "IDs?" },
+		{ "l!", IF_LOSS("resent? ") "Merged?", "resent? Merged?" },
+		{ "ff!", "a" IF_DELAY("b") IF_RETRY("c") IF_MALFORMED("d"), "a" },
+		{ "s!", "a" IF_DELAY("b") IF_LOSS("c"), "ab" },
+		{ "p!", "a" IF_DELAY("b") IF_RETRY("c"), "abc" },
+		{ "l!", "a" IF_CRASH("b" IF_LOSS("c") "d") "e", "ae" },
+		{ "k!", "a" IF_CRASH("b" IF_LOSS("c") "d") "e", "abde" },
+		{ "f!", IF_CRASH("saved?"), "the trace shows no sign of a specific cause. Start at event 3 (0.003 s), "
+			"the first that broke the rule. `dlab replay --around 3` shows its context" },
+	};
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct teller *w = teller_new(2);
+		struct finding f = { .rule = "rule", .hint = cases[i].hint, .nodes = lane_bit(0) };
+		for (const char *step = cases[i].story; *step; step++)
+			tell_step(w, *step, &f);
+		report(w, &f);
+		assert_string_equal(w->result.hint, cases[i].expected);
+		teller_free(w);
+	}
+}
+
+static void a_cited_event_joins_full_evidence(void **state)
+{
+	struct teller *w = teller_new(2);
+	struct finding f = { .rule = "rule" };
+	uint64_t cited = record_message(w, EVENT_SEND, 1, 0);
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(f.evidence); i++)
+		f.evidence[i] = record_message(w, EVENT_SEND, 0, 1);
+	f.hint = play_text(&w->play, "see: %s.", hint_cite(&w->play, cited));
+	report(w, &f);
+	assert_string_equal(w->result.hint, "see: n2 sent a message to n1 at 0.001 s.");
+	assert_true(cites(w, cited) && cites(w, trace_count(w->play.trace)));
+	teller_free(w);
+}
+
+/* --- evidence --- */
+
+/* `r` reads and `w` writes a digit, `m` is a write without a reply, and `c` is a write that overlaps the next step. */
+static void tell_history(struct teller *w, const char *steps)
+{
+	int client = lane_client(&w->play.lanes, 0);
+	struct op *open = NULL;
+	for (size_t at = 0; at < strlen(steps); at += 3) {
+		struct op *op = history_add(w->play.history);
+		*op = (struct op){ .f = steps[at] == 'r' ? "read" : "write", .value = steps[at + 1] - '0', .shrinkable = true,
+			.client = (int)at, .status = steps[at] == 'm' ? OP_MAYBE : OP_OK };
+		op->call_seq = record_message(w, EVENT_CALL, client, 0);
+		if (open)
+			open->return_seq = record_message(w, EVENT_REPLY, 0, client);
+		open = steps[at] == 'c' ? op : NULL;
+		if (!open && op->status == OP_OK)
+			op->return_seq = record_message(w, EVENT_REPLY, 0, client);
+	}
+}
+
+static bool take(struct play *p, const struct op *op, struct lin_op *out)
+{
+	(void)p;
+	out->f = strcmp(op->f, "read") == 0 ? LIN_READ : LIN_WRITE;
+	*(out->f == LIN_READ ? &out->result : &out->value) = op->value;
+	return true;
+}
+
+static void judge(struct teller *w)
+{
+	if (setjmp(w->play.stop) == 0)
+		need_order(&w->play, &(struct object){ .take = take, .model = &lin_register, .allows_timeouts = true });
+}
+
+static void the_evidence_is_a_whole_contradiction(void **state)
+{
+	static const struct { const char *steps, *rule, *cited; } cases[] = { /* cited: x under each step that must be */
+		{ "w1 w2 r1", "an acknowledged operation takes effect", ".  x  x" },
+		{ "w1 m2 r2 r1", "stays visible", ".  x  x  x" },
+		{ "m1 m2 r1 r2 r1", "like a single copy", ".  .  x  x  x" },
+		{ "c1 w2 r1 r2", "like a single copy", ".  .  x  x" },
+		{ "w1 w2 w3 r1", "like a single copy", "x  .  .  x" },
+	};
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct teller *w = teller_new(1);
+		tell_history(w, cases[i].steps);
+		judge(w);
+		if (!strstr(w->result.rule, cases[i].rule))
+			fail_msg("%s: %s: %s", cases[i].steps, w->result.rule, w->result.seen);
+		for (size_t at = 0; at < strlen(cases[i].cited); at += 3) {
+			const struct op *op = history_at(w->play.history, at / 3);
+			if (cases[i].cited[at] == 'x' && !cites(w, op->return_seq ? op->return_seq : op->call_seq))
+				fail_msg("%s: step %zu is not in the evidence: %s", cases[i].steps, at / 3 + 1, w->result.seen);
+		}
+		teller_free(w);
+	}
+}
+
+static void report_all(struct teller *w)
+{
+	const struct op *ops[8];
+	for (size_t i = 0; i < ARRAY_LEN(ops); i++)
+		ops[i] = history_at(w->play.history, i);
+	if (setjmp(w->play.stop) == 0)
+		play_fail_ops(&w->play, ops, ARRAY_LEN(ops), (struct finding){ .rule = "rule" });
+}
+
+static void many_operations_keep_their_replies(void **state)
+{
+	struct teller *w = teller_new(1);
+	(void)state;
+	tell_history(w, "w1 w2 w3 w4 w5 w6 w7 r1");
+	report_all(w);
+	for (size_t i = 0; i < history_count(w->play.history); i++)
+		assert_true(cites(w, history_at(w->play.history, i)->return_seq));
+	assert_true(cites(w, history_at(w->play.history, 7)->call_seq));
+	assert_int_equal(w->result.t_ns, w->t_ns);
+	teller_free(w);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_hint_asks_only_about_causes_with_signs),
+		cmocka_unit_test(a_cited_event_joins_full_evidence),
+		cmocka_unit_test(the_evidence_is_a_whole_contradiction),
+		cmocka_unit_test(many_operations_keep_their_replies),
+	};
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}
