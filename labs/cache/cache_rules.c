@@ -133,7 +133,8 @@ static void explain_race(struct play *p, const struct store_log *log, const stru
 			f->evidence[2] = reply->seq;
 			f->hint = r->is_write ? "two puts raced. Does a put store its value in the cache? It should only delete the entry" :
 				"this looks like a stale fill after an invalidation. Does the cache accept a fill only with the key's current "
-				"lease token, which an invalidation cancels? Can a token be issued twice, even across a restart?";
+				"lease token, which an invalidation cancels? Can a token be issued twice"
+				IF_CRASH(", even across a restart") "?";
 			return;
 		}
 		if (r->key == get->key && r->is_write)

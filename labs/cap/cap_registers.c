@@ -184,6 +184,38 @@ static void need_fresh_reads(struct play *p, const struct accesses *all)
 	}
 }
 
+/* The write that an operation performed, or the last one that can explain its result. NULL for the initial value. */
+static const struct access *write_behind(struct play *p, const struct op *op)
+{
+	const struct accesses *all = play_data(p);
+	bool is_read = strcmp(op->f, reads_of[CAP_CP]) == 0;
+	const struct access read = { op, value_in(p, op->answer) };
+	for (const struct access *w = all->writes + all->writes_n; --w > all->writes;)
+		if (is_read ? may_explain(w, &read) : w->op == op)
+			return w;
+	return NULL;
+}
+
+/* Unlike `precedes`, an error reply also ends a write: its node has stopped working on it. */
+static bool overlaps_at_node(const struct op *a, const struct op *b)
+{
+	return a->node == b->node && a->call_seq < b->call_seq && (!a->return_seq || b->call_seq < a->return_seq);
+}
+
+static const char *diagnose_cp(struct play *p, const struct op *const *ops, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		for (size_t k = 0; k < n; k++) {
+			const struct access *a = write_behind(p, ops[i]), *b = write_behind(p, ops[k]);
+			if (a && b && overlaps_at_node(a->op, b->op))
+				return play_text(p, "one node was writing both %lld and %lld at the same time: %s, and %s. Can two "
+					"concurrent writes at one node get the same timestamp? If not, can a read return a value before a "
+					"majority has it?", (long long)a->value, (long long)b->value, hint_cite(p, a->op->call_seq),
+					hint_cite(p, b->op->call_seq));
+		}
+	return NULL;
+}
+
 void cap_need_linearizable(struct play *p)
 {
 	static const int64_t zero = 0;
@@ -193,7 +225,7 @@ void cap_need_linearizable(struct play *p)
 	*all = collect(p, CAP_CP);
 	play_set_data(p, all);
 	need_fresh_reads(p, all);
-	need_order(p, &(struct object){ .take = take_cp, .model = &model,
+	need_order(p, &(struct object){ .take = take_cp, .model = &model, .diagnose = diagnose_cp,
 		.hint = "can a read return a value before a majority has it? Can two writes get the same timestamp?" });
 }
 
@@ -311,7 +343,8 @@ void cap_need_convergence(struct play *p, const struct op *const *reads)
 				.seen = play_text(p, "%s, but %s", say_read(p, &first), say_read(p, &other)),
 				.hint = written_together(&all, first.value, other.value) ?
 					"these values were written in the same millisecond. Which copy wins between equal timestamps?" :
-					"does a node send its copy again after a message was lost? Do all nodes pick the same winner?");
+					IF_LOSS("does a node send its copy again after a message was lost? ")
+					"Do all nodes pick the same winner?");
 	}
 	const struct access *old, *missed = missed_write(&all, &first, hides_finally, &old);
 	if (missed)

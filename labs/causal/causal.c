@@ -126,7 +126,7 @@ static struct op *demand(struct play *p, struct op *op, const char *hint)
 static struct op *ask(struct play *p, int client, int node, enum request type, int64_t key)
 {
 	return demand(p, send_request(p, client, node, type, key), "can the node answer from its own state alone, even during "
-		"a partition? After a restart, does it still have every write that it had served?");
+		"a partition?" IF_RESTART(" After a restart, does it still have every write that it had served?"));
 }
 
 static bool same_value(struct slice a, struct slice b)
@@ -150,13 +150,13 @@ static const struct op *find_divergence(struct play *p, int64_t key, struct op *
 static const char *why_diverged(struct play *p)
 {
 	if (play_test(p)->part == &leaders)
-		return "does a node resend each of its writes until every other node has saved it, even after a restart? Can an old "
-			"write that arrives late replace a newer one?";
+		return "does a node resend each of its writes until every other node has saved it"
+			IF_CRASH(", even after a restart") "?" IF_DELAY(" Can an old write that arrives late replace a newer one?");
 	if (play_test(p)->part == &conflict)
 		return "do all nodes pick the same winner, in whatever order the writes arrive? Compare versions, and break a tie by "
 			"the node's name";
-	return "is a write still held back, or was a held write lost in a restart? Check the held writes again whenever one "
-		"becomes visible. If none is held, compare the versions of these two values";
+	return "is a write still held back" IF_CRASH(", or was a held write lost in a restart") "? Check the held writes "
+		"again whenever one becomes visible. If none is held, compare the versions of these two values";
 }
 
 static void need_convergence(struct play *p)

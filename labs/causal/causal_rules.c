@@ -146,8 +146,8 @@ static const char *version_hint(struct play *p)
 	return play_test(p)->clocks.skew_ms ?
 		"compare the versions of the two writes. Do they come from wall clocks, which disagree in this test? A new version "
 		"must exceed every version that its node has seen" :
-		"compare the versions of the two writes. Does a new version exceed every version that its node has seen, even before "
-		"a restart? Does a node keep the higher one, whichever arrives last?";
+		"compare the versions of the two writes. Does a new version exceed every version that its node has seen"
+		IF_CRASH(", even before a restart") "? Does a node keep the higher one, whichever arrives last?";
 }
 
 static const char *hint_for(struct play *p, const struct access *write, const struct access *read)

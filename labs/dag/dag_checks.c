@@ -4,6 +4,10 @@
 
 #include <stdlib.h>
 
+#include "suspects.h"
+
+enum { FETCH_MS = 300 }; /* the lesson's timeout for a fetch */
+
 /* --- results --- */
 
 static const char *say_values(struct play *p, const struct pair *pairs, size_t count, int64_t key)
@@ -23,12 +27,45 @@ static bool needs_shuffle(const struct rdd *r)
 	return r && (r->op >= RDD_REDUCE || needs_shuffle(r->parents[0]));
 }
 
+static bool is_cached(struct play *p, const struct rdd *r)
+{
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (op->status == OP_OK && strcmp(op->f, "cache") == 0 &&
+			json_get_int(play_json(p, op->request), "rdd", 0) == r->id)
+			return true;
+	}
+	return false;
+}
+
+/* An RDD in the lineage that is cached and needs a shuffle; NULL if there is none. */
+static const struct rdd *cached_after_shuffle(struct play *p, const struct rdd *r)
+{
+	if (!needs_shuffle(r))
+		return NULL;
+	const struct rdd *found = is_cached(p, r) ? r : cached_after_shuffle(p, r->parents[0]);
+	return found ? found : cached_after_shuffle(p, r->parents[1]);
+}
+
+static const char *ask_about_cache(struct play *p, const struct rdd *r)
+{
+	const struct rdd *cached = cached_after_shuffle(p, r);
+	return !cached ? "" : play_text(p, " %s is cached: can a failed task store a partition that it computed from part of "
+		"its input?", say_rdd(p, cached));
+}
+
 static const char *why_wrong(struct play *p, const struct op *op, const struct rdd *r)
 {
 	if (!needs_shuffle(r))
 		return "does n1 wait for all 6 partitions, and take each once? Check each operation against the lesson's table";
-	if (last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, op->return_seq))
-		return "does a lost shuffle output fail the task, or does it look like an empty bucket? An executor has crashed";
+	uint64_t crash = suspect_crash(p, ANY_LANE, 1, op->return_seq);
+	uint64_t timeout = suspect_timeout(p, ~lane_bit(DRIVER), FETCH_MS, op->return_seq);
+	if (crash)
+		return play_text(p, "does a lost shuffle output fail the task, or does it look like an empty bucket? %s.%s",
+			hint_cite(p, crash), ask_about_cache(p, r));
+	if (timeout)
+		return play_text(p, "a fetch has timed out: %s, and it did not arrive within %d ms. Does a task stop when one "
+			"of its fetches fails?%s", hint_cite(p, timeout), FETCH_MS, ask_about_cache(p, r));
 	return "do all pairs of a key meet in one partition? A map changes the keys, so its result needs a new shuffle. Does "
 		"a task fetch its bucket from all 6 map tasks, and keep the two sides of a join apart?";
 }

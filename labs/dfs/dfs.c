@@ -175,10 +175,11 @@ static bool is_readable(struct play *p, struct dfs_version *v, lane_set listed, 
 	*f = (struct finding){ .rule = "availability: a committed block can be read",
 		.expected = "a live node that locate lists returns the block",
 		.seen = read ? play_text(p, "%s; %s", say_listed(p, v, listed), say_answer(p, read)) : say_listed(p, v, listed),
-		.hint = !read ? "does a data node keep the old version until a new one is committed, and find its blocks after a "
-			"restart? How does n1 learn where they are?" :
+		.hint = !read ? "does a data node keep the old version until a new one is committed"
+			IF_CRASH(", and find its blocks after a restart") "? How does n1 learn where they are?" :
 			v->parity ? "can a node decode the block from any two fragments, and does it skip a node that is down?" :
-			"does a data node keep the old version until a new one is committed, and find its blocks after a restart?",
+			"does a data node keep the old version until a new one is committed"
+			IF_CRASH(", and find its blocks after a restart") "?",
 		.evidence = { read ? read->call_seq : 0 } };
 	return false;
 }

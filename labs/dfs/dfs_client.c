@@ -177,7 +177,8 @@ struct dfs_version *dfs_check_allocate(struct play *p, const struct op *op, int 
 				.expected = "a new pair of block and version for every allocate",
 				.seen = play_text(p, "%s; later %s%s", say_answer(p, old->allocate), say_answer(p, op),
 					say_restart(p, old->allocate, op)),
-				.hint = "does every allocate advance the counter, and is the counter saved before the reply?");
+				.hint = "does every allocate advance the counter"
+					IF_RESTART(", and is the counter saved before the reply") "?");
 	return clients_of(p)->newest = v;
 }
 
@@ -211,7 +212,8 @@ static struct dfs_version *check_entry(struct play *p, const struct op *op, int 
 			FAIL_OPS(p, OPS(v->commit, op), .rule = "consistency: locate returns the last committed version of each block",
 				.expected = play_text(p, "%s, committed at %s", dfs_say(p, v), say_time(p, v->commit->return_ns)),
 				.seen = play_text(p, "%s%s", say_answer(p, op), say_restart(p, v->commit, op)),
-				.hint = "does only commit change a file, and is the file table saved before commit_ok?");
+				.hint = "does only commit change a file"
+					IF_RESTART(", and is the file table saved before commit_ok") "?");
 	}
 	if (entry)
 		FAIL_OPS(p, OPS(op), .rule = "atomicity: a block is visible only after its commit",

@@ -19,6 +19,9 @@ int hotstuff_leader(struct play *, int64_t view);
 /* Every vote and reply of a correct replica is justified by messages sent before it. */
 void hotstuff_need_rules(struct play *);
 
+/* A hint if a correct replica has passed on a QC that a Byzantine one forged; otherwise NULL. */
+const char *hotstuff_forgery_hint(struct play *);
+
 void hotstuff_play_vote(struct play *);
 void hotstuff_play_vote_once(struct play *);
 void hotstuff_play_forgery(struct play *);

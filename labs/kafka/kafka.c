@@ -63,7 +63,8 @@ static struct clients *clients_of(struct play *p)
 static void begin(struct play *p)
 {
 	static const char divergent[] = "did a broker keep entries from an old epoch that the new leader does not have, or "
-		"did the new leader lose entries in a restart or a truncation? Is a truncation saved to disk?";
+		"did the new leader lose entries in " IF_CRASH("a restart or ") "a truncation?"
+		IF_CRASH(" Is a truncation saved to disk?");
 	const bool has_producers = in_part(p, "producer") || in_part(p, "group");
 	struct kafka_options options = { .keys = (int)swarm_range(p, "keys", 1, 4, 7), .writes_per_key = -1,
 		.first_value = KAFKA_FIRST_VALUE, .strict = true, .data = arena_zero(play_arena(p), sizeof(struct clients)) };

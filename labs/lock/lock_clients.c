@@ -169,8 +169,9 @@ static bool drain(struct play *p)
 			lock_release(p, &first);
 			released = any = true;
 		} else if (!released && late) {
-			fail_not_held(p, &first, bound_ms, "does the owner know of this znode? A delayed or duplicated create can "
-				"leave an orphan. If it knows, was its watch lost? If it restarted, does its old session expire?");
+			fail_not_held(p, &first, bound_ms, "does the owner know of this znode?"
+				IF_RETRY(" A delayed or duplicated create can leave an orphan.") " If it knows, was its watch lost?"
+				IF_CRASH(" If it restarted, does its old session expire?"));
 		} else {
 			play_for(p, released ? RETRY_MS : 2 * RETRY_MS);
 		}

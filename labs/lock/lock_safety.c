@@ -69,7 +69,8 @@ struct znode_list lock_znodes(struct play *p, const struct op *op)
 			FAIL_OPS(p, OPS(op), .rule = "znodes_ok has the required fields",
 				.expected = "entries such as {\"lock\":\"a\",\"token\":7,\"owner\":\"n2\"}, for locks that clients named",
 				.seen = say_answer(p, op),
-				.hint = "does each entry have a lock, a token of 0 or more and an owner? Did a malformed request create one?");
+				.hint = "does each entry have a lock, a token of 0 or more and an owner?"
+					IF_MALFORMED(" Did a malformed request create one?"));
 	}
 	qsort(list.at, list.n, sizeof *list.at, by_token);
 	return list;

@@ -8,6 +8,7 @@
 #include "canon.h"
 #include "kit.h"
 #include "past.h"
+#include "hint_conditions.h"
 #include "wording.h"
 
 enum word { WORD_NEW, WORD_OTHER, WORD_NEUTRAL, WORD_VOTE, WORD_VOTE_OK, WORD_APPEND, WORD_APPEND_OK };
@@ -261,8 +262,8 @@ void raft_proof_elected(const struct raft_proof *proof, struct play *p, const st
 	if (!is_majority(c, voters))
 		FAIL_AS(p, &no_majority, .at = { l->seq }, .text = { votes_text(p, proof, l) },
 			.n = { l->term, lane_set_count(voters & c->set[0]), lane_set_count(c->set[0]) },
-			.hint = changed ? "the membership has changed. Does {a} use the latest configuration, even after a restart "
-				"and from a snapshot?" : NULL);
+			.hint = changed ? "the membership has changed. Does {a} use the latest configuration, even "
+				IF_RESTART("after a restart and ") "from a snapshot?" : NULL);
 }
 
 void raft_proof_given(const struct raft_proof *proof, struct play *p, const struct raft_vote *given,

@@ -3,6 +3,7 @@
 #include "raft.h"
 
 #include "canon.h"
+#include "hint_conditions.h"
 #include "wording.h"
 
 static const char after_kill[] = ", after a crash and restart";
@@ -230,8 +231,8 @@ static const char *completeness_hint(struct play *p, const struct raft *r, int l
 		return "compare the run with Figure 8. Did a leader commit entry {1} without replicating an entry from its own "
 			"term (section 5.4.2)?";
 	if (s->last_term > term)
-		return "which nodes acknowledged entry {1}, and had they saved it? Did the leader credit each reply to the "
-			"right index?";
+		return "which nodes acknowledged entry {1}" IF_CRASH(", and had they saved it") "? Did the leader credit each "
+			"reply to the right index?";
 	return "find the nodes that voted for {b}. Check how a voter compares the candidate's log with its own (section "
 		"5.4.1)";
 }

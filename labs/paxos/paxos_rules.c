@@ -60,6 +60,8 @@ static const struct wording
 
 #define NOT_SAVED "does {a} save its promised ballot and its accepted proposals before it replies, and load them " \
 	"at startup?"
+#define BALLOT_NOT_SAVED "the value survived the restart, but with an older ballot. Does {a} save its vote when it " \
+	"accepts the same value again in a higher ballot?"
 
 struct paxos_proposal {
 	struct paxos_proposal *next;
@@ -469,9 +471,11 @@ static void check_vote_is_reported(struct paxos *x, struct play *p, const struct
 		return;
 	const struct vote *v = reported(promise, q->slot);
 	const char *restart = say_restart(x, p, m, acked);
-	FAIL_AS(p, &hidden_vote, .at = { acked, m->e->seq }, .n = { m->ballot, q->slot, q->ballot },
+	const char *not_saved = v && same_value(v->value, q->value) ? BALLOT_NOT_SAVED : NOT_SAVED;
+	FAIL_AS(p, &hidden_vote, .at = { acked, m->e->seq, *restart ? x->started[m->e->src] : 0 },
+		.n = { m->ballot, q->slot, q->ballot },
 		.text = { play_quote(p, q->value), v ? play_quote(p, v->text) : "nothing", restart },
-		.hint = *restart ? NOT_SAVED : NULL);
+		.hint = *restart ? not_saved : NULL);
 }
 
 static void check_prepare_ok(struct paxos *x, struct play *p, const struct message *m)

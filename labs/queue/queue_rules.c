@@ -202,14 +202,29 @@ static const char *say_receive(struct play *p, const struct op *op)
 		q->value == QUEUE_NOTHING ? "nothing" : play_text(p, "%lld", (long long)q->value), say_time(p, op->return_ns));
 }
 
+/* Many requests and crashes can share one instant, so the sentence says which request the crashes follow. */
+static const char *say_crashes(const struct rules *r, const struct op *cause, const struct op *receive,
+	struct finding *f)
+{
+	uint64_t first = crash_between(r, cause->call_seq, receive->return_seq), last = first;
+	size_t count = 1;
+	for (uint64_t next; (next = crash_between(r, last, receive->return_seq)); count++)
+		last = next;
+	finding_add_evidence(f, first);
+	finding_add_evidence(f, last);
+	return play_text(r->p, "; between the %s request at %s and that reply, n1 crashed %s at %s", cause->f,
+		say_time(r->p, cause->call_ns), count > 1 ? play_text(r->p, "%zu times, most recently", count) : "once,",
+		say_time(r->p, trace_at(play_trace(r->p), last)->t_ns));
+}
+
 /* `if_crashed` is the hint if the broker crashed after `cause`. */
 static _Noreturn void report(const struct rules *r, const struct op *cause, const struct op *receive, struct finding f,
 	const char *if_crashed)
 {
-	f.evidence[0] = if_crashed ? crash_between(r, cause->call_seq, receive->return_seq) : 0;
-	f.seen = play_text(r->p, "%s%s%s", f.seen ? f.seen : say_receive(r->p, receive), f.evidence[0] ? "; " : "",
-		f.evidence[0] ? say_event(r->p, f.evidence[0]) : "");
-	f.hint = f.evidence[0] ? if_crashed : f.hint;
+	bool crashed = if_crashed && crash_between(r, cause->call_seq, receive->return_seq);
+	const char *crashes = crashed ? say_crashes(r, cause, receive, &f) : "";
+	f.seen = play_text(r->p, "%s%s", f.seen ? f.seen : say_receive(r->p, receive), crashes);
+	f.hint = crashed ? if_crashed : f.hint;
 	play_fail_ops(r->p, OPS(cause, receive), f);
 }
 

@@ -422,8 +422,8 @@ static const char *unsent_hint(struct play *p, lane_set late)
 		return NULL;
 	return play_text(p, "leader %s has sent nothing to %s for a second. %s", play_node_name(p, leader),
 		say_nodes(p, late), members_may_differ(p) ?
-		"Does it use the latest configuration, including after a restart or a snapshot?" :
-			"Is it waiting for a reply that was lost?");
+		"Does it use the latest configuration, including after " IF_CRASH("a restart or ") "a snapshot?" :
+			"Is it waiting for a reply" IF_LOSS(" that was lost") "?");
 }
 
 /* One of them has applied nothing since the leader's snapshot; else as above. */

@@ -207,7 +207,8 @@ static void check_async(struct play *p)
 			"cover the write, and did the node wait until it had caught up?",
 		.monotonic_reads_hint = has_tokens ?
 			"follow this client's token from reply to reply. Does it cover everything that the client has read?" :
-			"one node went back to an older value. Does it apply writes in the leader's order, and save them first?" });
+			"one node went back to an older value. Does it apply writes in the leader's order"
+			IF_RESTART(", and save them first") "?" });
 	need_order(p, &(struct object){ .take = take, .model = &lin_map,
 		.hint = "the leader has every write. Does its read return the latest one for the key?" });
 }
@@ -274,12 +275,12 @@ static void blame_failover(struct play *p, const struct op *write, const struct 
 		.seen = play_text(p, "%s became the leader at %s; %s", play_node_name(p, failover->node),
 			say_time(p, failover->return_ns), say_answer(p, read)),
 		.hint = old_writer ?
-			"the old leader committed this write after the failover. Does every follower reject its old epoch, even after "
-			"a restart?" :
+			"the old leader committed this write after the failover. Does every follower reject its old epoch"
+			IF_CRASH(", even after a restart") "?" :
 			old_reader ? "does a leader confirm that it still leads before it answers a read? Does every follower reject its "
 			"old epoch?" :
-			"which logs did the new leader compare, and which one did it adopt? Compare their epochs first, then lengths. "
-			"Did it count a delayed reply from an earlier epoch?");
+			"which logs did the new leader compare, and which one did it adopt? Compare their epochs first, then lengths."
+			IF_DELAY(" Did it count a delayed reply from an earlier epoch?"));
 }
 
 /* Finds a read whose value had been overwritten by an acknowledged write before the read was sent. */
@@ -388,8 +389,8 @@ static void need_convergence(struct play *p, lane_set unused, int64_t none)
 		.expected = play_text(p, "the same value for key %s on every node, 3 s after the last write and fault",
 			play_quote(p, json_member(read->request, "key"))),
 		.seen = play_text(p, "%s, but %s", say_answer(p, at_leader), say_answer(p, read)),
-		.hint = "does the leader resend each write until it is acknowledged, even after a restart? Does the follower "
-			"apply writes in the leader's order?");
+		.hint = "does the leader resend each write until it is acknowledged" IF_CRASH(", even after a restart")
+			"? Does the follower apply writes in the leader's order?");
 }
 
 static void judge_async(struct play *p)
@@ -510,8 +511,8 @@ static void promote_late(struct play *p, lane_set at, int64_t unused)
 			.expected = play_text(p, "error 22 or no reply, because a majority is in epoch %lld",
 				(long long)store_of(p)->epoch),
 			.seen = play_text(p, "%s, to %s", say_answer(p, op), body),
-			.hint = "does every node compare a request's epoch with the highest that it has seen, and keep that on disk? "
-				"Does this node count a rejection toward its majority?");
+			.hint = "does every node compare a request's epoch with the highest that it has seen"
+				IF_CRASH(", and keep that on disk") "? Does this node count a rejection toward its majority?");
 }
 
 /* Leaves each node only the links to its successor and to the nodes before it. */

@@ -141,7 +141,8 @@ static void check_confirm(struct play *p, const struct trip *t, uint64_t confirm
 			"does n1 wait for a grant from each of the three services? A duplicate reply must not count twice" },
 		both = { "Atomicity: a trip is confirmed or cancelled, never both", tcc_part, "one decision for trip {0}",
 			"n1 sent confirm at {@a}, and cancel at {@b}",
-			"is the decision saved before it is sent? Can the timeout, a late reply or a restart still change it?" };
+			IF_CRASH("is the decision saved before it is sent, so that a restart cannot change it? ")
+			"Can the timeout or a late reply still change the decision?" };
 	for (int i = 0; i < LEGS; i++) {
 		if (!precedes(p, t->legs[i].granted, confirm))
 			FAIL_AS(p, &early, .at = { confirm }, .n = { t->id }, .text = { node_of(p, i) });
@@ -246,13 +247,15 @@ static void read_status(struct play *p, struct trip *t, const struct op *op)
 		FAIL_OPS(p, OPS(t->accepted, op), .rule = "Durability: an accepted trip is never forgotten",
 			.expected = play_text(p, "n1 knows trip %lld, which it accepted at %s", (long long)t->id,
 				say_time(p, t->accepted->return_ns)),
-			.seen = say_answer(p, op), .hint = "is the trip saved before the reply, and loaded after a restart?");
+			.seen = say_answer(p, op),
+			.hint = IF_RESTART("is the trip saved before the reply, and loaded after a restart?"));
 	if (t->finished && state != t->outcome && (state >= TRIP_BOOKED || t->finished->return_seq < op->call_seq))
 		FAIL_OPS(p, OPS(t->finished, op), .rule = "Durability: the outcome of a trip is final",
 			.expected = play_text(p, "trip %lld stays %s, as reported at %s", (long long)t->id, state_names[t->outcome],
 				say_time(p, t->finished->return_ns)),
 			.seen = say_answer(p, op),
-			.hint = "does a repeated request or a duplicate reply start the trip again? Is the outcome saved?");
+			.hint = "does a repeated request or a duplicate reply start the trip again?"
+				IF_RESTART(" Is the outcome saved?"));
 	if (!t->finished && state >= TRIP_BOOKED) {
 		t->finished = op;
 		t->outcome = state;
@@ -361,7 +364,8 @@ static void check_stock(struct play *p, int service)
 		.expected = play_text(p, "%s at the %s service", say_stock(p, want), service_names[service]),
 		.seen = say_answer(p, op),
 		.hint = got.free > want.free ?
-			"too many units are free. Was a step compensated twice, or a booked trip compensated? Is each sale saved?" :
+			"too many units are free. Was a step compensated twice, or a booked trip compensated?"
+			IF_RESTART(" Is each sale saved?") :
 			"too few units are free. Was a duplicate request executed, or a trip forgotten after it had begun?");
 }
 

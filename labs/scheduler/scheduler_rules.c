@@ -102,7 +102,8 @@ static void check_resources(const struct decision *d, const struct yarn_job *j)
 			.expected = play_text(d->p, "%d tasks of %s in all", j->tasks, j->name),
 			.seen = play_text(d->p, "another is launched, although %d run and %d have finished", sum(j->running),
 				sum(j->finished)),
-			.hint = "does the scheduler remember the launches and reports of every machine, also after a restart?");
+			.hint = "does the scheduler remember the launches and reports of every machine"
+				IF_CRASH(", also after a restart") "?");
 	if (usage > j->queue->limit)
 		FAIL_DECISION(d, .kind = FINDING_SAFETY, .rule = "a queue stays within its limit",
 			.expected = play_text(d->p, "at most %d GB for %s", j->queue->limit, j->queue->name),

@@ -88,7 +88,7 @@ static void read_list(struct stream_job *j, const struct op *op, enum list list,
 		if (known->list != ABSENT)
 			fail_row(&c, "Exactly-once processing: a window has one row for each key",
 				play_text(p, "no second row beside %s", say_row(&c, *known)), list == OUTPUT && known->list == OUTPUT ?
-				"does the sink remember, on disk, which transactions it has committed?" :
+				"does the sink remember" IF_CRASH(", on disk,") " which transactions it has committed?" :
 				"did the window fire before n1 had the minimum watermark of all sources? Is a row removed from the list "
 				"that it leaves?");
 		*known = c.seen;
@@ -134,7 +134,8 @@ static void need_safe_row(const struct comparison *c)
 			"does the sink wait for commit, and publish only the transactions up to that ID? A restore could undo this row");
 	fail_row(c, "Durability: the rows of a committed checkpoint are in the output",
 		play_text(j->p, "%s, because checkpoint %lld is committed", say_row(c, c->right), (long long)j->committed.checkpoint),
-		j->restored ? "does restore commit the transactions in its checkpoint? Is the output saved on disk?" :
+		j->restored ? "does restore commit the transactions in its checkpoint?"
+			IF_CRASH(" Is the output saved on disk?") :
 		"does commit publish all transactions up to its ID, before the reply?");
 }
 

@@ -98,8 +98,8 @@ static const char *why_stalled(struct play *p, const struct kv_op *o)
 		if (o->tries[i]->status == OP_OK)
 			return "a retry got no result. Does the primary answer an executed request from its client table?";
 	const char *why = why_no_primary(p);
-	return why ? why : "follow one request. Does it reach the primary, and is a lost prepare resent? Does a backup with "
-		"a gap catch up and acknowledge? Is a majority enough to commit?";
+	return why ? why : "follow one request. Does it reach the primary" IF_LOSS(", and is a lost prepare resent")
+		"? Does a backup with a gap catch up and acknowledge? Is a majority enough to commit?";
 }
 
 static const char *why_slow(struct play *p, uint64_t crash, uint64_t end)

@@ -422,7 +422,8 @@ static const char *why_stalled(struct play *p, const struct kv_op *o)
 {
 	(void)o;
 	return play_text(p, "%s. %s", say_progress(p), observers(p) ? "Is a quorum a majority of the voters alone?" :
-		"Does a stalled attempt end in a new election? Does a follower recover a lost proposal, and the leader a lost ack?");
+		"Does a stalled attempt end in a new election?"
+		IF_LOSS(" Does a follower recover a lost proposal, and the leader a lost ack?"));
 }
 
 static void play_cluster(struct play *p)

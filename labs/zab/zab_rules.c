@@ -26,7 +26,8 @@ static const struct wording
 		"does {a} compare votes by current epoch first, then by last zxid, and only then by node?" },
 	hidden_history = { "Safety: a promise reports all that the follower has acknowledged", DISCOVERY,
 		"ack_epoch reports {x} or later, which {a} held at {@a}", "{a} reported {y} at {@b}{z}",
-		"does {a} set its current epoch on new_leader? Can a delayed new_leader remove proposals of its own epoch?" },
+		"does {a} set its current epoch on new_leader?"
+		IF_RETRY(" Can a delayed new_leader remove proposals of its own epoch?") },
 	false_epoch = { "Safety: the current epoch changes only in synchronization", SYNCHRONIZATION,
 		"{x} claims current epoch {0} only after it has received that epoch's new_leader", "{a} sent {y} at {@a}",
 		"does {x} keep two epochs? new_epoch raises the accepted epoch, and new_leader raises the current epoch" },
@@ -59,7 +60,7 @@ static const struct wording
 		"does the counter of {a} begin at 1 in each epoch, and grow by 1 with each proposal?" },
 	two_values = { "Uniqueness: a zxid identifies one transaction", BROADCAST,
 		"zxid {x} always carries {y}, as at {@a}", "{b} sent it with {z} at {@b}",
-		"does {b} begin a new epoch whenever it becomes the leader, even after a restart?" },
+		"does {b} begin a new epoch whenever it becomes the leader" IF_RESTART(", even after a restart") "?" },
 	not_synchronized = { "Log matching: a follower acknowledges only its leader's history", SYNCHRONIZATION,
 		"{a} acknowledges in epoch {0} only after new_leader, and only the history that this leader has sent",
 		"{a} sent {x} at {@a}, but {y}",
@@ -77,7 +78,8 @@ static const struct wording
 	diverged = { "Agreement: all nodes deliver the same history", SYNCHRONIZATION,
 		"every delivered transaction is in one history with {x}, which {a} delivered at {@a}",
 		"{b} delivered {y} at {@b}, and no history contains both",
-		"did a leader begin its epoch without a committed transaction? Check what each node saves, and when" },
+		"did a leader begin its epoch without a committed transaction?"
+		IF_CRASH(" Check what each node saves, and when") },
 	early_reply = { "Commit rule: clients see only committed transactions", BROADCAST,
 		"a proposal that contains {x} is committed before the reply", "{a} replied {y} at {@a}, but {z}",
 		"does {a} broadcast the change with propose, and reply only when it delivers that transaction?" };

@@ -1,0 +1,57 @@
+/* hotstuff_forgery.c - explains a stalled run by a forged QC that a correct replica has adopted. */
+#include "hotstuff.h"
+
+#include "canon.h"
+
+/* Of the QC in this message. */
+static int valid_signatures(struct play *p, const struct event *e)
+{
+	struct slice qc = json_member(e->text, "qc"), value = json_member(qc, "value"), parent = json_member(qc, "parent");
+	if (!value.n || !parent.n)
+		return 0;
+	const char *vote = play_text(p, "\"type\":\"vote\",\"view\":%.*s,\"value\":%.*s,\"parent\":%.*s",
+		SLICE_ARG(json_member(qc, "view")), SLICE_ARG(value), SLICE_ARG(parent));
+	const json_t *sigs = json_get(play_json(p, qc), "sigs");
+	int valid = 0;
+	for (int node = 0; node < play_nodes(p); node++)
+		valid += strcmp(json_get_string(sigs, play_node_name(p, node), ""), play_signature(p, node, vote)) == 0;
+	return valid;
+}
+
+/* 0 if the event is not a replica's message with a QC. */
+static int64_t qc_view(struct play *p, const struct event *e)
+{
+	struct slice qc = e->kind == EVENT_SEND ? json_member(e->text, "qc") : (struct slice){ 0 };
+	int64_t view;
+	return lane_is_node(play_lanes(p), e->src) && qc.n && slice_int(json_member(qc, "view"), &view) ? view : 0;
+}
+
+/* The first message in which the receiver passes on an invalid QC for the same view; NULL if there is none. */
+static const struct event *first_copy(struct play *p, const struct event *forged)
+{
+	int64_t view = qc_view(p, forged);
+	for (uint64_t seq = forged->seq + 1; seq <= trace_count(play_trace(p)); seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->src == forged->dst && qc_view(p, e) == view && valid_signatures(p, e) < bft_quorum(p))
+			return e;
+	}
+	return NULL;
+}
+
+const char *hotstuff_forgery_hint(struct play *p)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (!event_is_lie(e) || qc_view(p, e) <= 0 || !lane_is_node(play_lanes(p), e->dst) || !bft_is_correct(p, e->dst))
+			continue;
+		int valid = valid_signatures(p, e);
+		const struct event *copy = valid < bft_quorum(p) ? first_copy(p, e) : NULL;
+		if (copy)
+			return play_text(p, "%s adopted a forged QC. The Byzantine replica %s, with a QC for view %lld that has "
+				"%d valid signatures, and later %s with a QC for that view. Does your replica verify the QC inside a %s "
+				"before it uses it?", play_node_name(p, e->dst), hint_cite(p, seq), (long long)qc_view(p, e), valid,
+				hint_cite(p, copy->seq), trace_type_name(t, e->type).s);
+	}
+	return NULL;
+}
