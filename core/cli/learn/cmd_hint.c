@@ -1,6 +1,6 @@
 /* cmd_hint.c - `dlab hint`: help with one test and with the rule that its last run broke, a little more each time.
  *
- * The hints are in stages/NN-x/LAB/hints.md and stages/rule-hints.md (hints_file.h). .dlab/hints.json has the last level
+ * Hints are in stages/NN-x/LAB/hints.md and stages/rule-hints.md (hints_file.h). .dlab/hints.json has the last level
  * shown of each section: {"echo": {"one": 2, "rule: a node answers init": 1}}. */
 #include <stdlib.h>
 
