@@ -18,6 +18,8 @@ struct push_report {
 	json_t *rejected; /* borrowed; gets a sentence for each score that was not confirmed */
 };
 
+/* Without one, the request uses plain HTTP. */
+bool push_url_has_scheme(const char *url);
 /* -1 and an error if the value cannot be put into a request. The error never contains the token. */
 int push_check_url(const char *url, struct err *);
 int push_check_token(const char *token, struct err *);
