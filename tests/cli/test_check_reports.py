@@ -5,6 +5,7 @@ import os
 import pathlib
 import subprocess
 import sys
+import tempfile
 import unittest
 
 DLAB = pathlib.Path(__file__).resolve().parents[2] / os.environ.get("BUILD", "build") / "dlab"
@@ -108,12 +109,36 @@ class Reports(unittest.TestCase):
             reads = "".join(op(i, "read", "nil :final? true", value) for i, value in ((1, 12), (2, last)))
             self.assertEqual(self.report(adds + reads, "-c", "eventual")["verdict"], verdict)
 
+    def test_cycle(self):
+        report = self.report(op(0, "txn", "[[:append :x 1]]") + op(1, "txn", "[[:r :x nil]]"))
+        self.assertEqual(report["anomaly"], "G-single-realtime")
+        processes = [operation["process"] for operation in report["witness"]]
+        self.assertEqual({(processes[edge["from"]], processes[edge["to"]], edge["kind"]) for edge in report["cycle"]},
+                         {(0, 1, "realtime"), (1, 0, "rw")})
+        self.assertEqual([edge["explanation"] for edge in report["cycle"]], report["detail"])
+
     def test_values_are_whole_and_exact(self):
         value = f'{{1 #{{:a}}, "\\u001b\\"" [{2**70} 0.5 1e99 ##NaN true nil], :all {list(range(50))}}}'
         _, out, _ = run(read(0, value), "--json")
         self.assertNotIn("\x1b", out)
         self.assertEqual(json.loads(out)["witness"][0]["output"],
                          {"1": ["a"], '\x1b"': [2**70, 0.5, 1e99, "##NaN", True, None], "all": list(range(50))})
+
+    # --- the page's file; tests/page/test_timeline.py looks at it ---
+
+    def test_page_file(self):
+        with tempfile.TemporaryDirectory() as folder:
+            history, page = pathlib.Path(folder, "h.jsonl"), pathlib.Path(folder, "page.html")
+            history.write_text("".join(LINES))
+            status, out, _ = run("", "--html", page, "-c", "linearizable", path=history)
+            self.assertEqual((status, "stale read" in out), (1, True))
+            self.assertIn("stale-read", page.read_text())
+            self.assertTrue(run("", "--html", "-", path=history)[1].startswith("<!DOCTYPE html>"))
+            self.refused("", "would overwrite the history", "--html", history, path=history)
+            self.refused("", "cannot write", "--html", page / "below", status=3, path=history)
+            self.refused("", "cannot both", "--html", "-", path=history)
+            self.refused("", "--json takes no file", "out.json", path=history)
+            self.assertEqual(history.read_text(), "".join(LINES))
 
     # --- input ---
 

@@ -1,12 +1,26 @@
 /* Any bytes as a history of clients, JSON or EDN: an error with a sentence, or operations that can be judged and told.
  * For libFuzzer, or a main that hands over a file. */
-#include "consistency.h"
+#include <stdlib.h>
+
+#include "check_result.h"
 #include "need.h"
-#include "ops_file.h"
+#include "proto.h"
 
 enum { JUDGED_MAX = 10 }; /* more could take long */
 
 int LLVMFuzzerTestOneInput(const uint8_t *, size_t);
+
+static void need_valid_json(const struct ops_file *f, const struct consistency_report *r)
+{
+	struct check_level level = { "level", "means", r };
+	char *text = NULL;
+	size_t n = 0;
+	FILE *memory = open_memstream(&text, &n);
+	check_write_json(&(struct check_result){ "history", f, &level, 1 }, memory);
+	fclose(memory);
+	need(json_valid((struct slice){ text, n - 1 }, NULL));
+	free(text);
+}
 
 static void use(struct arena *a, const struct ops_file *f)
 {
@@ -26,6 +40,8 @@ static void use(struct arena *a, const struct ops_file *f)
 		need(r[level].verdict == LIN_PASS || r[level].says);
 		for (size_t i = 0; i < r[level].n; i++)
 			need(r[level].op[i] < f->history.n);
+		need(r[level].verdict != LIN_FAIL || r[level].anomaly);
+		need_valid_json(f, &r[level]);
 	}
 }
 

@@ -8,6 +8,7 @@
 #include "encoding.h"
 #include "files.h"
 #include "ops_file.h"
+#include "output_file.h"
 #include "style.h"
 #include "text.h"
 #include "workspace.h"
@@ -19,6 +20,7 @@ enum { FILE_MAX = 256 << 20, SHOWN_MAX = 12 };
 struct options {
 	struct ops_options read;
 	const char *level; /* NULL: all */
+	const char *html;  /* NULL: no page */
 	bool json;
 };
 
@@ -44,6 +46,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		x->level = value;
 	else if (strcmp(o->name, "initial") == 0)
 		x->read.initial = value;
+	else if (strcmp(o->name, "html") == 0)
+		x->html = value;
 	else if (strcmp(o->name, "json") == 0)
 		x->json = true;
 	else
@@ -125,6 +129,19 @@ static void print_summary(const char *path, const struct ops_file *f)
 		printf("%s\n", notes[i]);
 }
 
+static int write_page(const struct check_result *result, const char *path, struct err *e)
+{
+	struct output_file page;
+	if (output_file_open(&page, path, e) != 0)
+		return -1;
+	return output_file_close(&page, check_write_html(result, page.file, e) == 0, e);
+}
+
+static bool page_is_on_stdout(const struct options *o)
+{
+	return o->html && strcmp(o->html, "-") == 0;
+}
+
 /* Without a level the question is what holds, and every answer is a good one. */
 static int check(struct arena *a, const struct options *o, const char *path, const struct ops_file *f)
 {
@@ -132,8 +149,9 @@ static int check(struct arena *a, const struct options *o, const char *path, con
 	struct consistency_report reports[OPS_LEVELS_MAX];
 	struct check_level levels[OPS_LEVELS_MAX];
 	struct check_result result = { .path = path, .file = f, .level = levels };
-	bool as_text = !o->json;
+	bool as_text = !o->json && !page_is_on_stdout(o);
 	int level = CONSISTENCY_ALL;
+	struct err e;
 	for (int i = 0; known[i].name; i++) {
 		if (o->level && strcmp(known[i].name, o->level) != 0)
 			continue;
@@ -149,6 +167,8 @@ static int check(struct arena *a, const struct options *o, const char *path, con
 		print_levels(&result);
 	if (o->json)
 		check_write_json(&result, stdout);
+	if (o->html && write_page(&result, o->html, &e) != 0)
+		return cmd_world(&e);
 	return level == CONSISTENCY_ALL || reports[level].verdict == LIN_PASS ? EXIT_PASSED : EXIT_FAILED;
 }
 
@@ -162,6 +182,12 @@ static int read_history(const char *path, struct buf *text, struct err *e)
 	if (text->n >= 2 && (memcmp(text->s, "\xff\xfe", 2) == 0 || memcmp(text->s, "\xfe\xff", 2) == 0))
 		encoding_to_utf8(text); /* UTF-16, as Windows PowerShell redirects output */
 	return 0;
+}
+
+static bool is_same_file(const char *a, const char *b)
+{
+	struct stat x, y;
+	return stat(a, &x) == 0 && stat(b, &y) == 0 && S_ISREG(x.st_mode) && x.st_dev == y.st_dev && x.st_ino == y.st_ino;
 }
 
 /* The guide of stage 3 has histories, which a learner names as they stand there, from wherever he is. Owned. */
@@ -192,9 +218,13 @@ static int run(int argc, char **argv)
 	if (words.n != 1 || words.after)
 		return cmd_usage(&cmd_check, "expected one history file, or - for standard input%s",
 			o.json && words.n == 2 ? " (--json takes no file: it writes to stdout)" : "");
+	if (o.json && page_is_on_stdout(&o))
+		return cmd_usage(&cmd_check, "--json and --html - cannot both write to stdout");
 	char *path = find_history(words.word[0]);
 	arena_init(&a);
-	if (read_history(path, &text, &e) != 0)
+	if (o.html && is_same_file(o.html, path))
+		rc = cmd_usage(&cmd_check, "--html %s would overwrite the history", o.html);
+	else if (read_history(path, &text, &e) != 0)
 		rc = cmd_world(&e);
 	else if (ops_read(&a, buf_as_slice(&text), &o.read, &f, &e) != 0)
 		rc = cmd_usage(&cmd_check, "%s: %s", words.word[0], e.text);
@@ -221,6 +251,8 @@ static const struct cmd_option options[] = {
 	{ .name = "initial", .value = "VALUE", .help = "the initial value of a register or counter, or a bank's total" },
 	{ .name = "ignore-nil-reads", .help = "let a register read of nil match any value, as Knossos does" },
 	{ .name = "json", .help = "print the verdicts and their witnesses as JSON" },
+	{ .name = "html", .value = "FILE", .choices = "@files",
+	  .help = "also write a page with a timeline that marks the witness (- is stdout)" },
 	{ 0 },
 };
 
