@@ -399,10 +399,12 @@ const char *path_from_here(const char *path)
 char *workspace_runs(const struct workspace *w, struct err *e)
 {
 	char *runs = xasprintf("%s/runs", w->state);
-	mkdir(w->state, 0777);
-	if (mkdir(runs, 0777) == 0 || errno == EEXIST)
+	const char *unusable = mkdir(w->state, 0777) != 0 && errno != EEXIST ? w->state :
+		(mkdir(runs, 0777) != 0 && errno != EEXIST) || access(runs, W_OK) != 0 ? runs : NULL;
+	if (!unusable)
 		return runs;
-	err_errno(e, "cannot create %s", runs);
+	err_set(e, "cannot store runs in %s: %s%s", unusable, strerror(errno),
+		errno == EACCES || errno == EROFS ? ". Work in a writable folder" : "");
 	free(runs);
 	return NULL;
 }

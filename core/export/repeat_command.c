@@ -20,6 +20,7 @@ static void print_seed(struct buf *b, struct store_run *r)
 {
 	print_option(b, "--seed", r, STORE_SEED);
 	print_option(b, "--skip", r, STORE_SKIP);
+	buf_str(b, store_meta_get(r, STORE_CHECK_DETERMINISM).s ? " --check-determinism" : "");
 }
 
 static void print_lab_test(struct buf *b, struct store_run *r, const struct repeat_changes *c)
@@ -32,8 +33,10 @@ static void print_lab_test(struct buf *b, struct store_run *r, const struct repe
 	} else {
 		print_option(b, "--fabric", r, STORE_FABRIC);
 		print_seed(b, r);
+		print_option(b, "--image", r, STORE_IMAGE);
 	}
 	buf_str(b, store_lanes(r)->first == 0 ? " --first 0" : "");
+	buf_str(b, store_meta_get(r, STORE_BOX).s ? " --box" : "");
 	if (store_meta_get(r, STORE_SCENARIO_PATH).s)
 		scenario_print_option(b, store_meta_get(r, STORE_SCENARIO_PATH).s);
 	if (c->argv)

@@ -11,6 +11,7 @@
 #include "scenario_test.h"
 #include "test_alias.h"
 #include "text.h"
+#include "workload_labs.h"
 
 /* --- finding --- */
 
@@ -113,7 +114,9 @@ char *runfile_find(const struct workspace *w, const char *run, struct err *e)
 		return xstrdup(run);
 	char *folder = xasprintf("%s/runs", w->state);
 	char *path = newest(folder, run, 0, is_any);
-	if (!path && run)
+	if (!path && run && workload_instead_of_lab(run, e))
+		err_wrap(e, "there is no run \"%s\"", run);
+	else if (!path && run)
 		err_set(e, "there is no run \"%s\": it is not a file, and no run in %s matches it", run, folder);
 	else if (!path)
 		err_set(e, "there is no run in %s yet: `dlab test` records one", folder);

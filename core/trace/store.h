@@ -45,6 +45,9 @@ enum { STORE_APPLICATION_ID = 0x646c6162, STORE_VERSION = 1 };
 #define STORE_LATENCY "latency_ns"    /* of the links; 0: the usual network, or the test's */
 #define STORE_ETCD "etcd"             /* "1" if the run had the service etcd; otherwise absent */
 #define STORE_DISK "disk"             /* "1" if the nodes had simulated disks; otherwise absent */
+#define STORE_BOX "box"               /* "1" if the nodes ran with --box; otherwise absent */
+#define STORE_IMAGE "image"           /* the value of --image, if any */
+#define STORE_CHECK_DETERMINISM "check_determinism" /* "1" if the run was compared with another; otherwise absent */
 #define STORE_FORKED "forked_ns"      /* when the test was left; only of a fork */
 #define STORE_SKIP "skip"             /* what was left out, as skip.h writes it */
 #define STORE_SCENARIO "scenario"     /* the text of the scenario file; only of a scenario test */

@@ -1,5 +1,7 @@
 #!/usr/bin/env python3
 """A randomized fault test counts only after all its runs."""
+import subprocess
+
 from class_fixtures import ROOT, main
 from learner_fixtures import WorkspaceTest
 
@@ -10,7 +12,12 @@ class Counting(WorkspaceTest):
 
     def setUp(self):
         super().setUp()
-        self.set_entry("election", {"run": ["python3", str(ROOT / "solutions/election/python/election.py")]})
+        self.solve("election")
+
+    def solve(self, lab):
+        sources = (ROOT / "solutions" / lab / "c").glob("*.c")
+        subprocess.run(["cc", "-I", ROOT / "core/sdk/c", "-o", self.work / f"{lab}-node", *sources, "-lm"], check=True)
+        self.set_entry(lab, {"run": [f"./{lab}-node"]})
 
     def points(self):
         return self.labs()["election"]["earned"]
@@ -25,7 +32,7 @@ class Counting(WorkspaceTest):
         self.assertEqual(self.points(), 0)
 
     def test_one_storm_in_real_time_earns_nothing(self):
-        self.set_entry("echo", {"run": ["python3", str(ROOT / "solutions/echo/python/echo.py")]})
+        self.solve("echo")
         self.assertIn("does not count yet", self.dlab("test echo -t storm --fabric proc"))
         self.assertEqual(self.labs()["echo"]["earned"], 0)
 
@@ -36,7 +43,7 @@ class Counting(WorkspaceTest):
         self.assertEqual(self.points(), 5)
 
     def test_one_seed_counts_for_every_other_test(self):
-        self.set_entry("stream", {"run": ["python3", str(ROOT / "solutions/stream/python/stream.py")]})
+        self.solve("stream")
         self.dlab("test stream --seed 1 -j 1")
         lab = self.labs()["stream"]
         self.assertEqual([test["id"] for test in lab["tests"] if not test["passed"]], ["storm"])

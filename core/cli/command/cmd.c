@@ -6,6 +6,7 @@
 
 #include "catalogue.h"
 #include "long_dash.h"
+#include "workload_labs.h"
 
 static const struct cmd_option *find_option(const struct command *c, const char *name, size_t n, char letter)
 {
@@ -216,7 +217,10 @@ const struct lab *cmd_need_lab(const struct command *c, const char *id)
 {
 	const struct lab *lab = catalogue_lab(id);
 	const char *near = lab ? NULL : nearest_lab(id);
-	if (near)
+	struct err e;
+	if (workload_instead_of_lab(id, &e))
+		cmd_usage(c, "%s", e.text);
+	else if (near)
 		cmd_usage(c, "there is no lab \"%s\"; did you mean %s? `dlab list` shows all labs", id, near);
 	else if (!lab)
 		cmd_usage(c, "there is no lab \"%s\"; `dlab list` shows all labs", id);

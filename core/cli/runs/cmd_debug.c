@@ -1,13 +1,12 @@
 /* cmd_debug.c - `dlab debug`: replays one node of a stored run, and stops a debugger in the handler of an event. */
-#include <fcntl.h>
 #include <stdlib.h>
-#include <sys/file.h>
 #include <unistd.h>
 
 #include "cmd.h"
 #include "debug_program.h"
 #include "debug_replay.h"
 #include "files.h"
+#include "locked_folder.h"
 #include "node_steps.h"
 #include "runfile.h"
 #include "scratch.h"
@@ -117,36 +116,6 @@ static void print_plan(struct session *s)
 
 /* --- temporary folders --- */
 
-/* Named and locked like a run's data folder, so that `dlab clean` removes it if this process is killed. */
-struct folder {
-	char *path; /* owned; absolute */
-	int lock;
-};
-
-static int folder_open(struct folder *f, const char *parent, struct err *e)
-{
-	char *made = xasprintf("%s/dlab-XXXXXX", parent);
-	f->path = mkdtemp(made) ? realpath(made, NULL) : NULL;
-	free(made);
-	if (!f->path)
-		return err_errno(e, "cannot create a temporary folder in %s", parent);
-	f->lock = open(f->path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-	if (f->lock >= 0)
-		flock(f->lock, LOCK_SH | LOCK_NB);
-	return 0;
-}
-
-static void folder_close(struct folder *f)
-{
-	struct err ignored;
-	if (!f->path)
-		return;
-	tree_remove(f->path, &ignored);
-	if (f->lock >= 0)
-		close(f->lock);
-	free(f->path);
-}
-
 /* Not the scratch folder: /dev/shm often forbids running programs. */
 static const char *build_parent(void)
 {
@@ -194,15 +163,16 @@ static int build_and_replay(struct session *s, struct debug_spec *spec, const ch
 static int debug(struct session *s)
 {
 	struct err e = { "" };
-	struct folder data = { 0 }, build = { 0 };
+	struct locked_folder data = { 0 }, build = { 0 };
 	char *home = dlab_home(&e), *absolute = home ? realpath(home, NULL) : NULL;
 	char *scripts = absolute ? xasprintf("%s/core/sdk/debug", absolute) : NULL;
-	bool ready = scripts && folder_open(&data, scratch_folder(), &e) == 0 && folder_open(&build, build_parent(), &e) == 0;
+	bool ready = scripts && locked_folder_open(&data, scratch_folder(), &e) == 0 &&
+		locked_folder_open(&build, build_parent(), &e) == 0;
 	struct debug_spec spec = { .external = s->options->wait, .cwd = s->rerun.cwd, .folder = data.path,
 		.scripts = scripts };
 	int rc = ready ? build_and_replay(s, &spec, build.path) : cmd_world(&e);
-	folder_close(&build);
-	folder_close(&data);
+	locked_folder_close(&build);
+	locked_folder_close(&data);
 	free(scripts);
 	free(absolute);
 	free(home);

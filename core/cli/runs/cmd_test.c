@@ -134,8 +134,6 @@ static int choose_lab(const struct cmd_words *words, const struct workspace *w, 
 	if (words->n > 1)
 		return cmd_usage(&cmd_test, "unexpected argument \"%s\": name only one lab", words->word[1]);
 	if (words->n == 1) {
-		if (!catalogue_lab(words->word[0]) && explain_maelstrom_workload(&cmd_test, words->word[0]))
-			return EXIT_USAGE;
 		*lab = cmd_need_lab(&cmd_test, words->word[0]);
 		return *lab ? 0 : EXIT_USAGE;
 	}

@@ -1,28 +1,20 @@
 #include "maelstrom_usage.h"
 
-#include "catalogue.h"
+#include "workload_labs.h"
 #include "workspace.h"
 
-static const struct { const char *workload, *lab; } workloads[] = {
-	{ "echo", "echo" }, { "unique-ids", "unique-ids" }, { "broadcast", "broadcast" }, { "lin-kv", "raft-kv" },
-	{ "g-counter", "crdt" }, { "pn-counter", "crdt" }, { "g-set", "crdt" }, { "kafka", "kafka" },
-	{ "txn-list-append", "txn" }, { "txn-rw-register", "txn" },
-};
 static const char *const maelstrom_options[] = {
 	"--workload", "--bin", "--node-count", "--time-limit", "--rate", "--concurrency", "--nemesis", "--latency",
 	"--topology", "--availability", "--consistency-models", "--log-stderr",
 };
 
-bool explain_maelstrom_workload(const struct command *c, const char *name)
+static bool explain_workload(const struct command *c, const char *name)
 {
-	for (size_t i = 0; i < ARRAY_LEN(workloads); i++)
-		if (strcmp(name, workloads[i].workload) == 0) {
-			cmd_usage(c, "%s is a Maelstrom workload: run `dlab maelstrom test -w %s --bin NODE`. The lab that teaches it "
-				"is %s, and `dlab guide %s` explains what else its tests require", name, name, workloads[i].lab,
-				workloads[i].lab);
-			return true;
-		}
-	return false;
+	struct err e;
+	bool is_workload = workload_instead_of_lab(name, &e);
+	if (is_workload)
+		cmd_usage(c, "%s", e.text);
+	return is_workload;
 }
 
 /* The value in "NAME VALUE" or "NAME=VALUE" before "--". Empty if the value is missing, NULL if the option is. */
@@ -46,7 +38,7 @@ bool explain_maelstrom_command(const struct command *c, int argc, char **argv)
 	while (i < ARRAY_LEN(maelstrom_options) && !option_value(argc, argv, maelstrom_options[i]))
 		i++;
 	if (i == ARRAY_LEN(maelstrom_options)) /* `-w echo` alone means --watch */
-		return workload && !catalogue_lab(workload) && explain_maelstrom_workload(c, workload);
+		return workload && explain_workload(c, workload);
 	struct buf b = BUF_EMPTY;
 	buf_printf(&b, "%s is a Maelstrom option. In a lab, each test sets its own cluster size, load and faults. "
 		"Run `dlab maelstrom test", maelstrom_options[i]);

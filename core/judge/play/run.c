@@ -112,6 +112,17 @@ static void describe_scenario(struct store *store, const struct scenario *s)
 }
 
 /* What is known from the start. The texts must outlive the call of store_describe only. */
+/* The options that a command needs in order to repeat the verdict. */
+static void describe_options(struct store *store, const struct run_spec *spec)
+{
+	if (spec->box || spec->strangers)
+		store_describe(store, &(struct store_pair){ STORE_BOX, SLICE("1") }, 1);
+	if (spec->image)
+		store_describe(store, &(struct store_pair){ STORE_IMAGE, slice_of(spec->image) }, 1);
+	if (spec->settle)
+		store_describe(store, &(struct store_pair){ STORE_CHECK_DETERMINISM, SLICE("1") }, 1);
+}
+
 static void describe(struct play *p)
 {
 	struct buf command = BUF_EMPTY, skip = BUF_EMPTY, seed = BUF_EMPTY, latency = BUF_EMPTY, forked = BUF_EMPTY;
@@ -130,6 +141,7 @@ static void describe(struct play *p)
 	if (scenario_of_test(p->test))
 		describe_scenario(p->store, scenario_of_test(p->test));
 	store_describe(p->store, pairs, ARRAY_LEN(pairs) - !p->spec->take_over);
+	describe_options(p->store, p->spec);
 	if (p->spec->options)
 		store_describe(p->store, &(struct store_pair){ STORE_OPTIONS, slice_of(p->spec->options) }, 1);
 	if (p->test->etcd)
