@@ -1,4 +1,4 @@
-/* txn_script.h - small histories of transactions, written as text. Include it after cmocka.h. */
+/* txn_script.h - small histories of transactions, written as text. */
 #ifndef DLAB_TXN_SCRIPT_H
 #define DLAB_TXN_SCRIPT_H
 
@@ -24,11 +24,11 @@ static inline void take_micro(struct script *s, struct txn *t, const char *word)
 {
 	size_t i = (size_t)(t - s->txn);
 	char *at;
-	assert_true(t->micro_n < MICROS);
+	assert(t->micro_n < MICROS);
 	struct txn_micro *m = &s->micro[i][t->micro_n];
 	*m = (struct txn_micro){ .f = *word == 'a' ? TXN_APPEND : TXN_READ, .list = s->list[i][t->micro_n] };
 	m->key = strtoll(word + 1, &at, 10);
-	assert_true(*at == '=');
+	assert(*at == '=');
 	at++;
 	if (m->f == TXN_APPEND)
 		m->value = strtoll(at, &at, 10);
@@ -45,11 +45,11 @@ static inline void script_read(struct script *s, const char *text)
 	for (char *word = strtok_r(copy, " |", &rest); word; word = strtok_r(NULL, " |", &rest)) {
 		char *at;
 		if (*word == 'a' || *word == 'r') {
-			assert_non_null(t);
+			assert(t);
 			take_micro(s, t, word);
 			continue;
 		}
-		assert_true(s->n < TXNS);
+		assert(s->n < TXNS);
 		t = &s->txn[s->n];
 		*t = (struct txn){ .client = (int)strtol(word, &at, 10), .micro = s->micro[s->n], .index = s->n };
 		t->call = strtoull(at + 1, &at, 10);
