@@ -80,7 +80,7 @@ static uint32_t faults_in_force(const struct series *s, const struct moment *m, 
 {
 	uint32_t faults = 0;
 	for (int n = 0; n < nodes; n++) {
-		faults |= (s->crashed[n] ? SERIES_CRASH : 0) | (m->node[n].life == LIFE_PAUSED ? SERIES_PAUSE : 0);
+		faults |= (s->crashed[n] ? SERIES_CRASH : 0u) | (m->node[n].life == LIFE_PAUSED ? SERIES_PAUSE : 0u);
 		for (int kind = 0; kind < FAULT_HEAL; kind++)
 			if (m->links[kind][n])
 				faults |= kind == FAULT_CUT ? SERIES_PARTITION : SERIES_OTHER;

@@ -271,9 +271,9 @@ static void bad_network(struct play *p, struct storm *s)
 
 static void start_nemesis(struct play *p, struct storm *s, int64_t ms, lane_set spare)
 {
-	unsigned kinds = (s->faults & SWARM_PARTITION ? NEMESIS_ISOLATE_ROLE | NEMESIS_HALVES | NEMESIS_ONE_WAY : 0) |
-		(s->faults & SWARM_PAUSE ? NEMESIS_PAUSE : 0) | (s->faults & SWARM_DELAY ? NEMESIS_LATENCY : 0) |
-		(mortals(p) ? NEMESIS_KILL_ROLE | NEMESIS_KILL : 0);
+	unsigned kinds = (s->faults & SWARM_PARTITION ? NEMESIS_ISOLATE_ROLE | NEMESIS_HALVES | NEMESIS_ONE_WAY : 0u) |
+		(s->faults & SWARM_PAUSE ? NEMESIS_PAUSE : 0u) | (s->faults & SWARM_DELAY ? NEMESIS_LATENCY : 0u) |
+		(mortals(p) ? NEMESIS_KILL_ROLE | NEMESIS_KILL : 0u);
 	if (kinds)
 		play_nemesis(p, &(struct nemesis){ .every_ms = 150, .hold_ms = paced_ms(s, 250), .duration_ms = ms, .role = s->role,
 			.kinds = kinds, .spare = spare });
