@@ -63,6 +63,15 @@ static json_t *short_body(struct slice line, struct err *e)
 	return body;
 }
 
+static void check_size(const json_t *body, struct err *e)
+{
+	struct buf text = BUF_EMPTY;
+	json_print(&text, body);
+	if (text.n > RUN_REQUEST_BYTES)
+		err_set(e, "the request is too long: it has %zu bytes as JSON, and the limit is %d", text.n, RUN_REQUEST_BYTES);
+	buf_done(&text);
+}
+
 json_t *run_request_parse(struct slice line, const char *node, struct err *e)
 {
 	e->text[0] = '\0';
@@ -71,6 +80,8 @@ json_t *run_request_parse(struct slice line, const char *node, struct err *e)
 		err_set(e, "expected a request, as in `%s echo echo=hi`", node);
 	else if (!e->text[0] && !json_is_string(json_get(body, "type")))
 		err_set(e, "a request needs a \"type\" string");
+	else if (!e->text[0])
+		check_size(body, e);
 	if (!e->text[0])
 		return body;
 	json_decref(body);
@@ -93,12 +104,17 @@ static void add_commas(struct buf *b, const struct lanes *l, struct slice line)
 	}
 }
 
+bool run_is_send(struct slice word)
+{
+	return slice_is(word, "send") || slice_is(word, "request");
+}
+
 bool run_is_fault(struct slice word)
 {
 	for (int i = 0; i < FAULT_KIND_COUNT; i++)
 		if (slice_is(word, fault_kind_name(i)))
 			return true;
-	return false;
+	return named_partition_exists(word);
 }
 
 bool run_is_disk_fault(struct slice word)
@@ -109,8 +125,11 @@ bool run_is_disk_fault(struct slice word)
 	return false;
 }
 
-int run_fault_parse(const struct lanes *l, struct slice line, struct fault out[2], struct err *e)
+int run_fault_parse(const struct lanes *l, struct slice line, struct fault out[RUN_FAULTS_MAX], struct err *e)
 {
+	struct slice rest = line, word = line_take_word(&rest);
+	if (named_partition_exists(word))
+		return named_partition_cuts(l, word, rest, out, e);
 	struct buf text = BUF_EMPTY;
 	add_commas(&text, l, line);
 	int n = fault_parse(l, buf_as_slice(&text), out, e);
@@ -121,10 +140,10 @@ int run_fault_parse(const struct lanes *l, struct slice line, struct fault out[2
 int run_command_check(const struct lanes *l, struct slice line, bool sockets, struct err *e)
 {
 	struct slice rest = line, word = line_take_word(&rest);
-	struct fault faults[2];
+	struct fault faults[RUN_FAULTS_MAX];
 	if (run_is_fault(word))
 		return run_fault_parse(l, line, faults, e) < 0 ? -1 : 0;
-	if (slice_is(word, "send"))
+	if (run_is_send(word))
 		word = line_take_word(&rest);
 	if (sockets && slice_is(word, "all"))
 		return err_set(e, "with sockets, send to one node at a time");

@@ -4,11 +4,16 @@
 
 #include "fault.h"
 #include "json.h"
+#include "named_partition.h"
 
 /* A line that changes a run is recorded in its trace as a note with this prefix. */
 #define RUN_COMMAND_MARK "> "
 
-enum { RUN_REQUEST_MS = 5000 /* a request is given up after this time */ };
+enum {
+	RUN_REQUEST_MS = 5000,     /* a request is given up after this time */
+	RUN_REQUEST_BYTES = 30000, /* of its body; a node can still quote it in a message of its own */
+	RUN_FAULTS_MAX = NAMED_PARTITION_CUTS_MAX, /* that one command stands for */
+};
 
 struct event;
 
@@ -20,10 +25,12 @@ struct slice line_take_word(struct slice *line);
 /* A JSON object, or the short form "echo echo=hi". `node` is for the example in an error. The caller owns the result;
  * NULL and an error. */
 json_t *run_request_parse(struct slice, const char *node, struct err *);
+/* "send", or "request" as in the dashboard. */
+bool run_is_send(struct slice first_word);
 bool run_is_fault(struct slice first_word);
 bool run_is_disk_fault(struct slice first_word);
-/* As fault_parse, but commas between names are optional. */
-int run_fault_parse(const struct lanes *, struct slice, struct fault out[2], struct err *);
+/* As fault_parse, but commas between names are optional, and there are named partitions. */
+int run_fault_parse(const struct lanes *, struct slice, struct fault out[RUN_FAULTS_MAX], struct err *);
 /* Checks a whole line: a fault, or a request with or without "send". With `sockets`, a request is any text. */
 int run_command_check(const struct lanes *, struct slice, bool sockets, struct err *);
 /* The line that an event records; without `s` if it records none. */

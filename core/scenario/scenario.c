@@ -182,12 +182,6 @@ static int parse_condition(struct parser *p, struct slice text, struct condition
 	return 0;
 }
 
-/* As in `dlab run`, the unit is optional. */
-static int parse_go(struct slice text, int64_t *ms, struct err *e)
-{
-	return slice_int(text, ms) && *ms >= 0 && *ms <= SCENARIO_TIME_MAX_MS ? 0 : syntax_duration(text, ms, e);
-}
-
 static int parse_action(struct parser *p, struct slice line, struct scenario_action *a, struct err *e)
 {
 	static const char *const interactive[] = { "step", "state", "save", "help", "quit", "exit" };
@@ -201,18 +195,18 @@ static int parse_action(struct parser *p, struct slice line, struct scenario_act
 			return err_set(e, "`%s` works only in `dlab run`; a scenario uses go, wait and expect", interactive[i]);
 	if (slice_is(word, "go")) {
 		a->kind = ACTION_GO;
-		return parse_go(line, &a->ms, e);
+		return syntax_go(line, &a->ns, e);
 	}
 	if (slice_is(word, "wait") && line.n && isdigit((unsigned char)line.s[0])) {
 		a->kind = ACTION_HOLD;
-		return syntax_duration(line, &a->ms, e);
+		return syntax_duration_ns(line, &a->ns, e);
 	}
 	if (slice_is(word, "wait") || slice_is(word, "expect")) {
 		a->kind = slice_is(word, "wait") ? ACTION_WAIT : ACTION_EXPECT;
 		return parse_condition(p, line, &a->condition, e);
 	}
 	p->s->disk |= run_is_disk_fault(word);
-	a->kind = run_is_fault(word) ? ACTION_FAULT : slice_is(word, "send") ? ACTION_SEND : ACTION_REQUEST;
+	a->kind = run_is_fault(word) ? ACTION_FAULT : run_is_send(word) ? ACTION_SEND : ACTION_REQUEST;
 	if (a->kind != ACTION_FAULT && (setting_find(word) >= 0 || is_step_key(word)))
 		return err_set(e, "a colon is missing after \"%.*s\"", QUOTED(word));
 	return run_command_check(&p->s->lanes, buf_as_slice(&p->expanded), p->s->sockets, e);

@@ -42,7 +42,7 @@ struct scenario_action {
 	enum scenario_action_kind kind;
 	int line;
 	const char *text;           /* the line, with its variables */
-	int64_t ms;                 /* GO, HOLD */
+	int64_t ns;                 /* GO, HOLD */
 	struct condition condition; /* WAIT, EXPECT */
 };
 

@@ -62,7 +62,7 @@ void recording_add(struct recording *r, const struct event *event)
 		err_set(&r->problem, "a scenario file cannot hold the command \"%.*s\"; send its text as JSON", QUOTED(command));
 	if (advance_to(r, event->t_ns) || !r->steps.n)
 		add_caption(r, command);
-	if (!r->sockets && !run_is_fault(word) && !slice_is(word, "send"))
+	if (!r->sockets && !run_is_fault(word) && !run_is_send(word))
 		buf_str(&r->steps, "send "); /* the next `go` covers the time until the reply */
 	add_escaped(&r->steps, command);
 }

@@ -101,23 +101,68 @@ bool syntax_key_value(struct slice line, struct slice *key, struct slice *value)
 
 /* --- values --- */
 
+/* Nanoseconds; 0 if there is no such unit. */
+static int64_t unit_ns(struct slice name)
+{
+	static const struct { const char *name; int64_t ns; } units[] = {
+		{ "s", NS_PER_S }, { "ms", NS_PER_MS }, { "us", NS_PER_US }, { "ns", 1 },
+	};
+	for (size_t i = 0; i < ARRAY_LEN(units); i++)
+		if (slice_is(name, units[i].name))
+			return units[i].ns;
+	return 0;
+}
+
+static struct slice take_digits(struct slice *text)
+{
+	struct slice digits = { text->s, 0 };
+	for (; text->n && isdigit((unsigned char)text->s[0]); digits.n++)
+		*text = (struct slice){ text->s + 1, text->n - 1 };
+	return digits;
+}
+
+int syntax_duration_ns(struct slice text, int64_t *ns, struct err *e)
+{
+	const int64_t max_ns = SCENARIO_TIME_MAX_MS * NS_PER_MS;
+	struct slice rest = text, whole = take_digits(&rest), fraction = SLICE_NONE;
+	if (rest.n && rest.s[0] == '.') {
+		rest = (struct slice){ rest.s + 1, rest.n - 1 };
+		fraction = take_digits(&rest);
+	}
+	int64_t scale = unit_ns(line_trim(rest)), value = 0;
+	if (!whole.n || !scale)
+		return err_set(e, "expected a time, such as 200ms, 1.5s or 200us, but found \"%.*s\"", QUOTED(text));
+	for (size_t i = 0; i < whole.n && value <= max_ns; i++)
+		value = 10 * value + scale * (whole.s[i] - '0');
+	for (size_t i = 0; i < fraction.n; i++) {
+		scale /= 10;
+		if (!scale && fraction.s[i] != '0')
+			return err_set(e, "%.*s is more precise than a nanosecond", QUOTED(text));
+		value += scale * (fraction.s[i] - '0');
+	}
+	*ns = value;
+	return value <= max_ns ? 0 : err_set(e, "%.*s is too long a time", QUOTED(text));
+}
+
 int syntax_duration(struct slice text, int64_t *ms, struct err *e)
 {
-	int64_t value = 0, divisor = 1;
-	size_t n = 0;
-	for (; n < text.n && isdigit((unsigned char)text.s[n]) && value <= SCENARIO_TIME_MAX_MS; n++)
-		value = 10 * value + (text.s[n] - '0');
-	if (n && n < text.n && text.s[n] == '.')
-		for (n++; n < text.n && isdigit((unsigned char)text.s[n]) && divisor < 1000; n++, divisor *= 10)
-			value = 10 * value + (text.s[n] - '0');
-	struct slice unit = line_trim((struct slice){ text.s + n, text.n - n });
-	value *= slice_is(unit, "s") ? 1000 : 1;
-	if (value / divisor > SCENARIO_TIME_MAX_MS)
+	int64_t ns = 0;
+	if (syntax_duration_ns(text, &ns, e) != 0)
+		return -1;
+	if (ns % NS_PER_MS)
+		return err_set(e, "expected a time in whole milliseconds, but found \"%.*s\"", QUOTED(text));
+	*ms = ns / NS_PER_MS;
+	return 0;
+}
+
+int syntax_go(struct slice text, int64_t *ns, struct err *e)
+{
+	int64_t ms;
+	if (!slice_int(text, &ms) || ms < 0)
+		return syntax_duration_ns(text, ns, e);
+	if (ms > SCENARIO_TIME_MAX_MS)
 		return err_set(e, "%.*s is too long a time", QUOTED(text));
-	if (!n || !(slice_is(unit, "s") || slice_is(unit, "ms")) || value % divisor)
-		return err_set(e, "expected a time in whole milliseconds, such as 200ms or 1.5s, but found \"%.*s\"",
-			QUOTED(text));
-	*ms = value / divisor;
+	*ns = ms * NS_PER_MS;
 	return 0;
 }
 

@@ -73,6 +73,29 @@ class Scenarios(unittest.TestCase):
                                    ("kill n9", 2, "7: n9 is not a node")):
             self.assertIn(f"a.scenario:{error}", self.dlab(status, "demo", self.write("a.scenario", start + end)))
 
+    def test_a_request_that_cannot_be_sent_is_reported(self):
+        start = "scenario: 1\nlab: echo\n"
+        request = "n1 echo echo=" + "x" * 62000
+        refusal = "the request is too long: it has 62025 bytes as JSON, and the limit is 30000"
+        self.assertIn(f"a.scenario:3: {refusal}", self.dlab(2, "demo", self.write("a.scenario", start + request)))
+        self.assertIn(refusal, self.dlab(2, "run", "-f", "sim", *solution("echo"), typed=request))
+        self.dlab(0, "demo", self.write("a.scenario", f"{start}n1 echo echo={'x' * 29975}\nexpect reply xxx"))
+        flood = self.write("a.scenario", start + "pause n1\n" + "send n1 echo echo=hi\n" * 101 + "go 1")
+        self.assertIn("too many pending requests", self.dlab(0, "demo", flood))
+
+    def test_demos_tests_and_dlab_run_share_times_and_partitions(self):
+        commands = "isolate n2\ngo 200us\nheal\nhalves n3\ngo 1.5ms\nbridge\ngo 1\nring\ngo 0.01s\n"
+        scenario = self.write("a.scenario", "scenario: 1\nlab: echo\n" + commands)
+        expected = [(0, "cut n2 > n1,n3"), (0, "cut n1,n3 > n2"), (200, "heal"), (200, "cut n3 > n1,n2"),
+                    (200, "cut n1,n2 > n3"), (1700, "cut n2 > n3"), (1700, "cut n3 > n2"), (2700, "cut n3 > n1"),
+                    (2700, "cut n1 > n2"), (2700, "cut n2 > n3")]
+        for words in (["run", "-f", "sim", *solution("echo")], ["demo", scenario],
+                      ["test", "--scenario", scenario, *solution("echo")]):
+            self.dlab(0, *words, typed=commands + "request n1 echo echo=hi\n" if words[0] == "run" else "")
+            events = map(json.loads, self.dlab(0, "export", "--as", "json").splitlines())
+            faults = [(event["t_ns"] // 1000, event["text"]) for event in events if event.get("kind") == "fault"]
+            self.assertEqual([(us - faults[0][0], text) for us, text in faults[:len(expected)]], expected, words[0])
+
     def test_a_saved_run_plays_the_same_messages(self):
         typed = ('go 37\nsend n1 say text="$A # 1"\ngo 3\ncut n1 | n2 n3\nkil n1\nkill n9\n'
                  "send n2 say text=b\ngo 111\nheal\ngo 400\nsave my talks/a.scenario\nsave my talks/a.scenario\n")

@@ -7,6 +7,7 @@
 
 #include <cmocka.h>
 
+#include "run_command.h"
 #include "scenario_test.h"
 
 #define V "scenario: 1\n"
@@ -40,7 +41,7 @@ static void reads_text_as_editors_save_it(void **state)
 	assert_string_equal(s->actions[0].text, "kill n1 n5");
 	assert_int_equal(s->actions[0].line, 10);
 	assert_string_equal(s->actions[1].text, "n2 say text=\"a # b\"");
-	assert_int_equal(s->actions[2].ms, 1500);
+	assert_int_equal(s->actions[2].ns, 1500 * NS_PER_MS);
 	assert_string_equal(s->actions[3].condition.nodes, "n1,n2");
 	scenario_free(s);
 }
@@ -61,7 +62,11 @@ static void errors_name_the_line(void **state)
 		{ V "heal\nnodes: 4", "f:3: nodes is a setting" }, { V "name: ../x", "f:2: name: expected up to" },
 		{ V "command: 'x", "f:2: command: a quote" }, { V "node: a\ncommand: b", "f:3: give either" },
 		{ V "duration: 5", "f:2: duration: expected a time" }, { V "go 1,5s", "f:2: expected a time" },
-		{ V "go 99999999999999999999s", "f:2: 99999999999999999999s is too long" }, { V "go 0.5ms", "f:2: expected a time" },
+		{ V "go 99999999999999999999s", "f:2: 99999999999999999999s is too long" },
+		{ V "go 0.5ns", "f:2: 0.5ns is more precise" }, { V "go 1000000001", "f:2: 1000000001 is too long" },
+		{ V "duration: 1500us", "f:2: duration: expected a time in whole" },
+		{ V "isolate", "f:2: isolate needs a node" }, { V "halves n1,n2", "f:2: halves takes one node (n1 to n3)" },
+		{ V "nodes: 2\nbridge", "f:3: bridge needs at least 3" }, { V "ring n1", "f:2: ring: unexpected" },
 		{ V "caption: a \\\n b\nkill n4", "f:4: n4 is not a node" }, { V "kil n1", "f:2: \"kil\" is neither" },
 		{ V "send n1 {\"a\":1}", "f:2: a request needs" }, { V "step", "f:2: `step` works only" },
 		{ V "kill $A", "f:2: $A stands for no node" }, { V "wait leader\ncaption: $D", "f:3: $D stands for no node" },
@@ -78,6 +83,44 @@ static void errors_name_the_line(void **state)
 	}
 }
 
+static void times_are_exact(void **state)
+{
+	static const int64_t expected_ns[] = { 200000, 500000, 7000000, 1000000001, 1500, 3, 2000000000 };
+	struct scenario *s = parse(V "go 200us\ngo 0.5ms\ngo 7\ngo 1.000000001s\nwait 1.5 us\ngo 3ns\ngo 2.s");
+	(void)state;
+	assert_int_equal(s->actions_n, ARRAY_LEN(expected_ns));
+	for (size_t i = 0; i < ARRAY_LEN(expected_ns); i++)
+		assert_int_equal(s->actions[i].ns, expected_ns[i]);
+	scenario_free(s);
+}
+
+static void named_partitions_are_cuts(void **state)
+{
+	static const struct { const char *command, *cuts; } cases[] = {
+		{ "isolate n2", "cut n2 > n1,n3,n4,n5;cut n1,n3,n4,n5 > n2;" },
+		{ "halves", "cut n1,n2 > n3,n4,n5;cut n3,n4,n5 > n1,n2;" },
+		{ "halves n5", "cut n1,n5 > n2,n3,n4;cut n2,n3,n4 > n1,n5;" },
+		{ "bridge n3", "cut n4,n5 > n1,n2;cut n1,n2 > n4,n5;" },
+		{ "ring", "cut n4,n5 > n1;cut n1,n5 > n2;cut n1,n2 > n3;cut n2,n3 > n4;cut n3,n4 > n5;" },
+	};
+	struct fault cuts[RUN_FAULTS_MAX];
+	struct lanes lanes;
+	(void)state;
+	lanes_init(&lanes, 5, 1);
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct buf text = BUF_EMPTY;
+		int n = run_fault_parse(&lanes, slice_of(cases[i].command), cuts, NULL);
+		for (int k = 0; k < n; k++) {
+			fault_print(&text, &lanes, &cuts[k]);
+			buf_char(&text, ';');
+		}
+		assert_string_equal(buf_cstr(&text), cases[i].cuts);
+		buf_done(&text);
+	}
+	lanes_init(&lanes, NODES_MAX, 1);
+	assert_int_equal(run_fault_parse(&lanes, SLICE("ring"), cuts, NULL), NODES_MAX);
+}
+
 static void tests_demand_only_what_the_lesson_promises(void **state)
 {
 	static const struct refusal cases[] = {
@@ -87,6 +130,7 @@ static void tests_demand_only_what_the_lesson_promises(void **state)
 		{ V "lab: broadcast\nkill n2", ":3: the lesson of broadcast does not ask nodes to survive the fault `kill`" },
 		{ V "lab: shard\nnodes: 5\nduplicate * > * 1%", ":4: the lesson of shard does not ask" },
 		{ V "lab: election\ncut n1 | n2", ":3: the lesson of election does not ask nodes to survive the fault `cut`" },
+		{ V "lab: election\nhalves", ":3: the lesson of election does not ask nodes to survive the fault `cut`" },
 		{ V "lab: chat\npause *", ":3: the lesson of chat assumes that n1 stays up" },
 		{ V "lab: pbft\nnodes: 6", ":3: the lab pbft is specified for 4 or 7 nodes" },
 		{ V "lab: raft-kv\nclients: 99", ":3: a correct node" }, { V "lab: swim\nrate: 5", ":3: the workload" },
@@ -130,6 +174,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(reads_text_as_editors_save_it),
 		cmocka_unit_test(errors_name_the_line),
+		cmocka_unit_test(times_are_exact),
+		cmocka_unit_test(named_partitions_are_cuts),
 		cmocka_unit_test(tests_demand_only_what_the_lesson_promises),
 		cmocka_unit_test(a_test_has_the_scenario_s_size_load_and_points),
 	};

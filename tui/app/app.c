@@ -261,8 +261,10 @@ static void drive(struct app *a, int64_t dt_ns)
 	if (source_reached_ns(d->source) > live_granted_ns(a->live)) /* it has begun, or was stepped */
 		live_set_granted(a->live, source_reached_ns(d->source));
 	int64_t ahead_ns = d->t_ns + 2 * (int64_t)((double)dt_ns * d->speed);
-	if (d->playing)
-		live_time(a->live, a->demo.demo ? demo_time_limit_ns(&a->demo, ahead_ns) : ahead_ns);
+	if (d->playing && a->demo.demo)
+		demo_grant_time(&a->demo, a->live, ahead_ns);
+	else if (d->playing)
+		live_time(a->live, ahead_ns);
 }
 
 /* --- what the dashboard may ask of the world --- */

@@ -137,7 +137,7 @@ static void catch_up(struct plain *p)
 static void let_time_pass(struct plain *p, bool sim)
 {
 	if (sim) {
-		live_time(p->live, demo_time_limit_ns(&p->run, live_granted_ns(p->live) + CHUNK_MS * NS_PER_MS));
+		demo_grant_time(&p->run, p->live, live_granted_ns(p->live) + CHUNK_MS * NS_PER_MS);
 		catch_up(p);
 	} else {
 		poll(NULL, 0, LOOK_MS);

@@ -82,7 +82,7 @@ static int play(struct recorder *r, struct err *e)
 			return EXIT_PASSED;
 		if (r->run.phase == DEMO_SAYING)
 			demo_go(&r->run);
-		live_time(r->live, demo_time_limit_ns(&r->run, r->dash.t_ns + (frame_ms ? frame_ms : 1) * NS_PER_MS));
+		demo_grant_time(&r->run, r->live, r->dash.t_ns + (frame_ms ? frame_ms : 1) * NS_PER_MS);
 		catch_up(r);
 	}
 	const char *words = live_words(r->live);

@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "live.h"
 #include "run_command.h"
 
 enum { LATE_MS = 3000 };
@@ -195,12 +196,13 @@ bool demo_plays(const struct demo_run *r)
 	return r->phase == DEMO_PLAYING;
 }
 
-int64_t demo_time_limit_ns(const struct demo_run *r, int64_t wanted_ns)
+void demo_grant_time(const struct demo_run *r, struct live *live, int64_t wanted_ns)
 {
-	if (r->phase != DEMO_PLAYING || action_of(r)->kind != ACTION_GO)
-		return wanted_ns;
-	int64_t limit_ns = r->began_ns + (action_of(r)->ms + 1) * NS_PER_MS - 1; /* time is granted in whole milliseconds */
-	return wanted_ns < limit_ns ? wanted_ns : limit_ns;
+	bool in_go = r->phase == DEMO_PLAYING && action_of(r)->kind == ACTION_GO;
+	if (in_go && wanted_ns >= r->began_ns + action_of(r)->ns)
+		live_time_exactly(live, r->began_ns + action_of(r)->ns);
+	else
+		live_time(live, wanted_ns);
 }
 
 /* --- waiting --- */
@@ -238,7 +240,7 @@ static bool conditions_have_held(struct demo_run *r)
 		return true;
 	if (r->met_ns < 0 && is_met(r))
 		r->met_ns = r->facts.now_ns;
-	if (r->met_ns < 0 || r->facts.now_ns - r->met_ns < r->demo->actions[r->group_end - 1].ms * NS_PER_MS)
+	if (r->met_ns < 0 || r->facts.now_ns - r->met_ns < r->demo->actions[r->group_end - 1].ns)
 		return false;
 	if (is_met(r))
 		return true;
@@ -248,11 +250,11 @@ static bool conditions_have_held(struct demo_run *r)
 
 static bool has_waited(struct demo_run *r)
 {
-	int64_t waited_ms = (r->facts.now_ns - r->began_ns) / NS_PER_MS;
+	int64_t waited_ns = r->facts.now_ns - r->began_ns;
 	switch (action_of(r)->kind) {
 	case ACTION_EXPECT: return false;
-	case ACTION_GO: return waited_ms >= action_of(r)->ms;
-	case ACTION_REQUEST: return r->demo->sockets || r->facts.client_answered || waited_ms >= RUN_REQUEST_MS;
+	case ACTION_GO: return waited_ns >= action_of(r)->ns;
+	case ACTION_REQUEST: return r->demo->sockets || r->facts.client_answered || waited_ns >= RUN_REQUEST_MS * NS_PER_MS;
 	default: return conditions_have_held(r);
 	}
 }

@@ -11,6 +11,8 @@
 
 #include "demo_facts.h"
 
+struct live;
+
 /* Ends each question on the screen. */
 #define DEMO_GATE_KEYS "  Press PgDn or Right."
 
@@ -55,7 +57,7 @@ bool demo_has_failed(const struct demo_run *);
 int demo_explain_failure(const struct demo_run *, struct err *);
 /* True while time should pass. */
 bool demo_plays(const struct demo_run *);
-/* On sim: how far the run may advance towards `wanted_ns`, so that a `go` ends on time. */
-int64_t demo_time_limit_ns(const struct demo_run *, int64_t wanted_ns);
+/* On sim: lets the run advance towards `wanted_ns`, but so that a `go` ends on time. */
+void demo_grant_time(const struct demo_run *, struct live *, int64_t wanted_ns);
 
 #endif

@@ -6,6 +6,7 @@
 
 #include "guide_find.h"
 #include "overflow.h"
+#include "run_command.h"
 
 enum { SPEED_STEPS = 10, PAGE = 15, ZOOM_LEAST_NS = 1000000 };
 
@@ -624,42 +625,33 @@ static void do_cut(struct dash *d, const char *arg)
 	verb(d, line);
 }
 
-static void do_isolate(struct dash *d, const char *arg)
+/* Sends it as a cut, so that the status line shows both sides. */
+static void split_nodes(struct dash *d, const char *partition, const char *arg)
 {
+	struct fault cuts[NAMED_PARTITION_CUTS_MAX];
+	struct err e = { "" };
 	if (!d->source)
 		return;
-	int lane = *arg ? lane_find(source_lanes(d->source), slice_of(arg)) : d->node;
-	if (!lane_is_node(source_lanes(d->source), lane))
-		dash_say(d, true, "there is no node \"%s\"", arg);
+	struct slice node = line_trim(slice_of(*arg ? arg : name_of(d, d->node)));
+	if (named_partition_cuts(source_lanes(d->source), slice_of(partition), node, cuts, &e) < 0)
+		dash_say(d, true, "%s", e.text);
 	else
-		cut_parts(d, lane_bit(lane), lanes_all_nodes(source_lanes(d->source)) & ~lane_bit(lane));
+		cut_parts(d, cuts[0].from, cuts[0].to);
+}
+
+static void do_isolate(struct dash *d, const char *arg)
+{
+	split_nodes(d, "isolate", arg);
 }
 
 static void do_halves(struct dash *d, const char *arg)
 {
-	(void)arg;
-	if (!d->source)
-		return;
-	int nodes = source_lanes(d->source)->nodes, half = nodes / 2;
-	lane_set all = lanes_all_nodes(source_lanes(d->source)), one = 0;
-	for (int i = 0; i < half; i++)
-		one |= lane_bit((d->node + i) % nodes); /* the chosen node is in the smaller half */
-	if (nodes > 1)
-		cut_parts(d, one, all & ~one);
+	split_nodes(d, "halves", arg);
 }
 
-/* Two halves that hear only the chosen node, which hears all. */
 static void do_bridge(struct dash *d, const char *arg)
 {
-	(void)arg;
-	if (!d->source)
-		return;
-	int nodes = source_lanes(d->source)->nodes, half = (nodes - 1) / 2;
-	lane_set rest = lanes_all_nodes(source_lanes(d->source)) & ~lane_bit(d->node), one = 0;
-	for (int i = 1; i <= half; i++)
-		one |= lane_bit((d->node + i) % nodes);
-	if (nodes > 2)
-		cut_parts(d, one, rest & ~one);
+	split_nodes(d, "bridge", arg);
 }
 
 static void node_verb(struct dash *d, const char *what, const char *arg)
@@ -687,26 +679,8 @@ static void do_pause(struct dash *d, const char *arg)
 
 static void do_ring(struct dash *d, const char *arg)
 {
-	struct buf b = BUF_EMPTY;
 	(void)arg;
-	if (!d->source)
-		return;
-	int nodes = source_lanes(d->source)->nodes, hears = nodes / 2 + 1;
-	/* Every node hears a majority, no two the same one: each the next ones in the ring. One line a node. */
-	for (int to = 0; to < nodes; to++) {
-		lane_set deaf = 0;
-		for (int i = hears; i < nodes; i++)
-			deaf |= lane_bit((to + i) % nodes);
-		b.n = 0;
-		buf_str(&b, "cut ");
-		print_nodes(&b, d, deaf);
-		buf_printf(&b, " > %s", name_of(d, to));
-		if (deaf && d->live)
-			send(d, buf_cstr(&b));
-	}
-	if (!d->live)
-		dash_say(d, true, "a ring needs a live run: use :fork first, then press R");
-	buf_done(&b);
+	verb(d, "ring");
 }
 
 #define ASKING_VERB(fn, what, begin) \
@@ -860,6 +834,8 @@ void action_command(struct dash *d, const char *line)
 		}
 	if (d->source && lane_is_node(source_lanes(d->source), lane_find(source_lanes(d->source), (struct slice){ line, n })))
 		do_request(d, line);
+	else if (run_is_fault((struct slice){ line, n }) || run_is_send((struct slice){ line, n }))
+		verb(d, line);
 	else
 		dash_say(d, true, "there is no command \"%.*s\"; ? lists the keys and commands", n > 40 ? 40 : (int)n, line);
 }

@@ -163,16 +163,20 @@ void live_set_granted(struct live *l, int64_t t_ns)
 	l->granted_ns = t_ns;
 }
 
-void live_time(struct live *l, int64_t t_ns)
+void live_time_exactly(struct live *l, int64_t t_ns)
 {
 	struct err ignored;
 	char line[40];
-	int64_t ms = (t_ns - l->granted_ns) / NS_PER_MS;
-	if (!l->sim || ms <= 0)
+	if (!l->sim || t_ns <= l->granted_ns)
 		return;
-	snprintf(line, sizeof line, "go %lld", (long long)ms);
+	snprintf(line, sizeof line, "go %lldns", (long long)(t_ns - l->granted_ns));
 	if (live_send(l, line, &ignored) == 0)
-		l->granted_ns += ms * NS_PER_MS;
+		l->granted_ns = t_ns;
+}
+
+void live_time(struct live *l, int64_t t_ns)
+{
+	live_time_exactly(l, l->granted_ns + (t_ns - l->granted_ns) / NS_PER_MS * NS_PER_MS);
 }
 
 const char *live_words(struct live *l)

@@ -22,6 +22,8 @@ struct live *live_start(const struct live_spec *, struct err *);
 int live_send(struct live *, const char *line, struct err *);
 /* On sim: lets time pass up to that moment of the run. */
 void live_time(struct live *, int64_t t_ns);
+/* The same without rounding down to whole milliseconds. */
+void live_time_exactly(struct live *, int64_t t_ns);
 /* The moment up to which it was let go. */
 int64_t live_granted_ns(const struct live *);
 void live_set_granted(struct live *, int64_t t_ns);

@@ -8,12 +8,13 @@
 
 #include "run_command.h"
 #include "scenario_save.h"
+#include "scenario_syntax.h"
 #include "sock.h"
 #include "text.h"
 
 enum { SLICE_MS = 20, STEP_LIMIT_MS = 10000, STEPS_MAX = 1000000, ASK_MS = RUN_REQUEST_MS,
        LINE_LIMIT = 2 * LINE_MAX_BYTES,
-       GO_MAX_MS = 1000000000, WHOLE = 2 * LINE_MAX_BYTES /* columns: what was asked for is not cut */ };
+       WHOLE = 2 * LINE_MAX_BYTES /* columns: what was asked for is not cut */ };
 
 /* --- showing --- */
 
@@ -120,12 +121,13 @@ static void ask(struct session *s, int node, json_t *body, bool wait)
 	struct buf b = BUF_EMPTY;
 	json_object_del(body, "msg_id");
 	json_print(&b, body);
-	if (b.n > LINE_MAX_BYTES / 2) {
-		complain(s, "that request is too long");
-	} else if (node != ALL_NODES && !play_is_up(p, node)) {
+	if (node != ALL_NODES && !play_is_up(p, node)) {
 		say(s, "%s is down; `start %s` starts it", play_node_name(p, node), play_node_name(p, node));
 	} else if (s->pending_n == SESSION_PENDING) {
-		say(s, "too many pending requests (the limit is %d)", SESSION_PENDING);
+		const char *warning = play_text(p, "not sent: too many pending requests (limit %d)", SESSION_PENDING);
+		/* Into the trace, so that a demo shows it too. */
+		play_record(p, &(struct event){ .kind = EVENT_LINT, .src = LANE_NONE, .dst = LANE_NONE,
+			.text = slice_of(warning) });
 	} else {
 		const struct op *op = play_send_body(p, -1, node, arena_copy(play_arena(p), buf_as_slice(&b)), ASK_MS);
 		s->pending[s->pending_n++] = op;
@@ -174,6 +176,8 @@ static const char help[] =
 	"  all echo echo=hi                 ask all nodes; wait until more than a third agree\n"
 	"  n1 hello                         with --sockets: send this line and show the answer\n"
 	"  cut n1 > n2    cut n1 | n2,n3    partition the network one way, or both ways\n"
+	"  isolate n1   halves [n1]         disconnect n1; put n1 in a minority\n"
+	"  bridge [n1]   ring               two halves that n1 joins; each node hears a different majority\n"
 	"  loss * > * 30%   latency n1 > * 80ms   duplicate * > * 10%   reorder * > * 10%   heal\n"
 	"  late * > n1 300ms                hold messages for this long, then deliver them together; also\n"
 	"                                   late n2 > n1 vote 1s or 2 reports of n1 shuffled\n"
@@ -181,7 +185,7 @@ static const char help[] =
 	"  skew n2 +5s   jump n2 -1s        set the wall clock's offset; step the wall clock\n"
 	"  drift n2 +10%                    make both clocks run fast or slow\n"
 	"  powerloss n2   corrupt n2        with --disk: crash and lose unsynced data; flip a stored bit\n"
-	"  go MS                            run for MS milliseconds\n"
+	"  go MS                            run for MS milliseconds; also go 1.5s, go 200us\n"
 	"  step [N]                         run until the next event, or the next N (sim)\n"
 	"  state                            show which nodes are up, their last reports, and active faults\n"
 	"  save FILE                        save the commands so far as a scenario, which `dlab demo FILE` plays\n"
@@ -203,11 +207,14 @@ static void do_quit(struct session *s, struct slice rest)
 
 static void do_go(struct session *s, struct slice rest)
 {
-	int64_t ms;
-	if (!slice_int(rest, &ms) || ms < 0 || ms > GO_MAX_MS)
-		complain(s, "go takes milliseconds, as in `go 500`");
-	else
-		go_on(s, play_now(s->play) + ms * NS_PER_MS, NULL);
+	struct err e = { "" };
+	int64_t ns = 0;
+	if (syntax_go(rest, &ns, &e) == 0) {
+		go_on(s, play_now(s->play) + ns, NULL);
+		return;
+	}
+	err_wrap(&e, "go takes milliseconds or a time");
+	complain(s, e.text);
 }
 
 static void do_step(struct session *s, struct slice rest)
@@ -293,7 +300,7 @@ static void do_save(struct session *s, struct slice path)
 static void do_fault(struct session *s, struct slice line)
 {
 	struct play *p = s->play;
-	struct fault f[2];
+	struct fault f[RUN_FAULTS_MAX];
 	struct err e = { "" };
 	int n = run_fault_parse(&p->lanes, line, f, &e);
 	if (n > 0 && fabric_check_fault(p->ops, &p->cluster, f[0].kind, &e) != 0)
@@ -328,7 +335,7 @@ static void obey(struct session *s, struct slice line)
 			verbs[i].fn(s, rest);
 			return;
 		}
-	bool wait = !slice_is(word, "send");
+	bool wait = !run_is_send(word);
 	if (!wait)
 		word = line_take_word(&rest);
 	bool all = slice_is(word, "all");

@@ -58,12 +58,12 @@ static bool await_leader(struct play *p, struct schedule *s, bool new_one)
 	return true;
 }
 
-/* Returns how long to wait before the next action. Shrinking never omits a repair. */
+/* Returns how many milliseconds to wait before the next action. Shrinking never omits a repair. */
 static int64_t inject(struct play *p, const struct schedule *s, const struct scenario_action *a)
 {
 	const struct lanes *names = &s->scenario->lanes;
 	struct buf text = BUF_EMPTY;
-	struct fault f[2];
+	struct fault f[RUN_FAULTS_MAX];
 	struct err e = { "" };
 	variables_expand(&text, &s->variables, names, a->text);
 	int n = run_fault_parse(names, buf_as_slice(&text), f, &e);
@@ -81,18 +81,18 @@ static int64_t inject(struct play *p, const struct schedule *s, const struct sce
 static void advance(struct play *p, void *schedule)
 {
 	struct schedule *s = schedule;
-	int64_t wait_ms = 0;
-	while (!s->over && !wait_ms && s->next < s->scenario->actions_n) {
+	int64_t wait_ns = 0;
+	while (!s->over && !wait_ns && s->next < s->scenario->actions_n) {
 		const struct scenario_action *a = &s->scenario->actions[s->next];
 		if (a->kind == ACTION_WAIT && !await_leader(p, s, a->condition.kind == CONDITION_NEW_LEADER)) {
-			wait_ms = POLL_MS;
+			wait_ns = POLL_MS * NS_PER_MS;
 			break;
 		}
-		wait_ms = a->kind == ACTION_FAULT ? inject(p, s, a) : a->ms;
+		wait_ns = a->kind == ACTION_FAULT ? inject(p, s, a) * NS_PER_MS : a->ns;
 		s->next++;
 	}
-	if (wait_ms)
-		play_at(p, wait_ms, advance, s);
+	if (wait_ns)
+		play_agenda_add(p, play_now(p) + wait_ns, advance, s);
 }
 
 static void repair_all(struct play *p, void *schedule)

@@ -131,11 +131,11 @@ static int check_fault(const struct scenario_limits *l, const struct scenario *s
 
 /* Adds the time that the action can take. */
 static int check_fault_line(const struct scenario_limits *l, const struct scenario *s, const struct scenario_action *a,
-	int64_t *length_ms, struct err *e)
+	int64_t *length_ns, struct err *e)
 {
 	struct variables placeholders = { 0 };
 	struct buf text = BUF_EMPTY;
-	struct fault f[2];
+	struct fault f[RUN_FAULTS_MAX];
 	struct err why = { "" };
 	variables_bind_missing(&placeholders, &s->lanes);
 	variables_expand(&text, &placeholders, &s->lanes, a->text);
@@ -143,7 +143,7 @@ static int check_fault_line(const struct scenario_limits *l, const struct scenar
 	buf_done(&text);
 	if (n < 0)
 		return scenario_error(s, a->line, e, "%s", why.text);
-	*length_ms += fault_is_of_links(f[0].kind) ? 0 : SCENARIO_NODE_FAULT_MS;
+	*length_ns += fault_is_of_links(f[0].kind) ? 0 : SCENARIO_NODE_FAULT_MS * NS_PER_MS;
 	return check_fault(l, s, a, &f[0], e);
 }
 
@@ -158,11 +158,11 @@ static int check_wait(const struct scenario_limits *l, const struct scenario *s,
 }
 
 static int check_action(const struct scenario_limits *l, const struct scenario *s, const struct scenario_action *a,
-	int64_t *length_ms, struct err *e)
+	int64_t *length_ns, struct err *e)
 {
-	*length_ms += a->kind == ACTION_WAIT ? SCENARIO_LEADER_WAIT_MS : a->ms;
+	*length_ns += a->kind == ACTION_WAIT ? SCENARIO_LEADER_WAIT_MS * NS_PER_MS : a->ns;
 	switch (a->kind) {
-	case ACTION_FAULT: return check_fault_line(l, s, a, length_ms, e);
+	case ACTION_FAULT: return check_fault_line(l, s, a, length_ns, e);
 	case ACTION_WAIT: return check_wait(l, s, a, e);
 	case ACTION_SEND:
 	case ACTION_REQUEST:
@@ -184,14 +184,15 @@ static int refuse_duration(const struct scenario_limits *l, const struct scenari
 int scenario_limits_check(const struct scenario_limits *l, const struct scenario *s, int64_t *duration_ms,
 	struct err *e)
 {
-	int64_t length_ms = 0;
+	int64_t length_ns = 0, length_ms = 0;
 	if (check_settings(l, s, e) != 0)
 		return -1;
 	if (s->duration_ms > l->max_duration_ms)
 		return refuse_duration(l, s, s->line[SETTING_DURATION], e);
 	for (const struct scenario_action *a = s->actions; a < s->actions + s->actions_n; a++) {
-		if (check_action(l, s, a, &length_ms, e) != 0)
+		if (check_action(l, s, a, &length_ns, e) != 0)
 			return -1;
+		length_ms = (length_ns + NS_PER_MS - 1) / NS_PER_MS;
 		if (length_ms - length_ms % 100 > l->max_duration_ms) /* node faults add a few milliseconds */
 			return refuse_duration(l, s, a->line, e);
 		if (s->duration_ms && length_ms - length_ms % 100 > s->duration_ms)
