@@ -1,0 +1,64 @@
+#!/usr/bin/env python3
+"""The table of limits in the manual agrees with the constants in the source."""
+import pathlib
+import re
+import sys
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+UNITS = {"": 1, "MB": 1 << 20, "GB": 1 << 30}
+# Each row's constants, in the order of its numbers. One whose name ends in _MB counts megabytes.
+ROWS = {
+    "nodes in a cluster": ["NODES_MAX"],
+    "memory per node": ["NODE_MEMORY_MB"],
+    "processes per node": ["NODE_PROCESSES"],
+    "files per node": ["NODE_DISK_MB"],
+    "one message line": ["LINE_MAX_BYTES"],
+    "JSON nesting in a message": ["JSON_DEPTH_MAX"],
+    "a node name, message type or timer name": ["NAME_MAX_BYTES"],
+    "malformed lines per node": ["BAD_LINES_MAX"],
+    "one log line": ["LOG_LINE_MAX"],
+    "log per node": ["LOG_LINES_MAX", "LOG_BYTES_MAX"],
+    "pending timers per node": ["TIMERS_MAX"],
+    "a timer's delay": ["TIMER_MS_MAX"],
+    "messages from a node to nodes and services": ["SENDS_A_SECOND", "LINES_PER_STEP"],
+    "output in reply to one input, on `sim`": ["LINES_PER_STEP", "BYTES_PER_STEP"],
+    "events in a run": ["EVENTS_LIMIT"],
+    "memory for a run's trace": ["MEMORY_LIMIT_MB"],
+    "a request in `dlab run` or a scenario": ["RUN_REQUEST_BYTES"],
+    "pending requests in `dlab run` or a scenario": ["SESSION_PENDING"],
+    "a scenario file": ["SCENARIO_FILE_MAX"],
+    "a caption, note or question": ["SCENARIO_TEXT_MAX"],
+    "a roster file": ["ROSTER_BYTES"],
+}
+
+
+def documented_limits():
+    table = re.search(r"\| Resource \| Limit \|\n.*\n((?:\|.*\n)+)", (ROOT / "stages/manual/limits.md").read_text())[1]
+    return {resource: [int(number.replace(",", "")) * UNITS[unit]
+                       for number, unit in re.findall(r"(\d[\d,]*) ?(MB|GB|)", limit)]
+            for resource, limit in re.findall(r"\| (.*) \| (.*) \|", table)}
+
+
+def constant(source, name):
+    """The value of an enumerator such as `NAME = 16 << 20`, or None. Headers come first in `source`."""
+    found = re.search(rf"\b{name} = (\d+)(?: << (\d+))?", source)
+    return found and (int(found[1]) << int(found[2] or 0)) * UNITS["MB" if name.endswith("_MB") else ""]
+
+
+def main():
+    paths = [*sorted((ROOT / "core").rglob("*.h")), *sorted((ROOT / "core").rglob("*.c"))]
+    definitions = "\n".join(re.findall(r"[A-Z_]+ = \d[\d <]*", "".join(path.read_text() for path in paths)))
+    documented = documented_limits()
+    resources = sorted(ROWS.keys() | documented.keys())
+    failed = 0
+    for resource in resources:
+        enforced = [constant(definitions, name) for name in ROWS.get(resource, ())]
+        if documented.get(resource) != enforced:
+            print(f"FAILED {resource}: the manual has {documented.get(resource)}, and the source {enforced}")
+            failed += 1
+    print(f"{len(resources) - failed} passed, {failed} failed")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
