@@ -5,6 +5,8 @@
 #include "canon.h"
 #include "counter_sums.h"
 #include "edn_write.h"
+#include "set_workload.h"
+#include "txn_verdict.h"
 
 enum { DUPLICATES_SHOWN = 48, WORST_STALE_SHOWN = 8 }; /* as in Jepsen */
 
@@ -79,6 +81,73 @@ static void add_unique_ids(struct edn_map *m, const struct maelstrom_outcome *o)
 	add_duplicates(m, ids, n);
 }
 
+/* --- broadcast and g-set --- */
+
+static void add_elements(struct edn_map *m, const char *name, const struct set_report *r, int fate, bool only_stale)
+{
+	struct buf list = BUF_EMPTY;
+	size_t n = 0;
+	for (const struct set_value *v = r->values; v < r->values + r->n; v++)
+		if (v->fate == fate && (!only_stale || v->stable_ns >= NS_PER_MS))
+			buf_printf(&list, "%s%lld", n++ ? " " : "", (long long)v->value);
+	char *count = xasprintf("%s-count", name);
+	edn_map_count(m, count, n);
+	buf_printf(edn_map_key(m, name), "(%s)", buf_cstr(&list));
+	free(count);
+	buf_done(&list);
+}
+
+static int by_latency_falling(const void *a, const void *b)
+{
+	const struct set_value *x = a, *y = b;
+	if (x->stable_ns != y->stable_ns)
+		return x->stable_ns < y->stable_ns ? 1 : -1;
+	return (x->value > y->value) - (x->value < y->value);
+}
+
+/* Reorders the values. */
+static void add_worst_stale(struct edn_map *m, const struct set_report *r)
+{
+	struct buf *b = edn_map_key(m, "worst-stale");
+	size_t shown = 0;
+	qsort(r->values, r->n, sizeof *r->values, by_latency_falling);
+	buf_char(b, '(');
+	for (const struct set_value *v = r->values; v < r->values + r->n && shown < WORST_STALE_SHOWN; v++)
+		if (v->fate == SET_STABLE && v->stable_ns >= NS_PER_MS)
+			buf_printf(b, "%s{:element %lld, :outcome :stable, :stable-latency %lld}", shown++ ? " " : "",
+				(long long)v->value, (long long)(v->stable_ns / NS_PER_MS));
+	buf_char(b, ')');
+}
+
+static void add_stable_latencies(struct edn_map *m, const struct maelstrom_outcome *o, const struct set_report *r)
+{
+	static const double quantiles[] = { 0, 0.5, 0.95, 0.99, 1 };
+	int64_t *latency_ms = scratch(o, sizeof *latency_ms);
+	size_t n = 0;
+	for (const struct set_value *v = r->values; v < r->values + r->n; v++)
+		if (v->fate == SET_STABLE)
+			latency_ms[n++] = v->stable_ns / NS_PER_MS;
+	if (n == 0)
+		return;
+	struct buf *b = edn_map_key(m, "stable-latencies");
+	for (size_t i = 0; i < ARRAY_LEN(quantiles); i++)
+		buf_printf(b, "%s%g %lld", i ? ", " : "{", quantiles[i],
+			(long long)measure_quantile(latency_ms, n, quantiles[i]));
+	buf_char(b, '}');
+}
+
+static void add_set(struct edn_map *m, const struct maelstrom_outcome *o, const struct replicas *fields)
+{
+	struct set_report r = set_full_check(&o->run->arena, history_of(o), fields).report;
+	edn_map_count(m, "attempt-count", r.n);
+	edn_map_count(m, "stable-count", r.stable);
+	add_stable_latencies(m, o, &r);
+	add_elements(m, "lost", &r, SET_LOST, false);
+	add_elements(m, "never-read", &r, SET_NEVER_READ, false);
+	add_elements(m, "stale", &r, SET_STABLE, true);
+	add_worst_stale(m, &r);
+}
+
 /* --- counters --- */
 
 static struct counter_sums final_sums(const struct maelstrom_outcome *o)
@@ -139,13 +208,28 @@ static struct slice failed_key(const struct maelstrom_outcome *o)
 	return SLICE("");
 }
 
+/* --- transactions --- */
+
+static void add_anomaly_types(struct edn_map *m, const struct result *r)
+{
+	size_t prefix = strlen(TXN_SOURCE_ELLE);
+	bool found = strncmp(r->source, TXN_SOURCE_ELLE, prefix) == 0;
+	buf_printf(edn_map_key(m, "anomaly-types"), "(%s%s)", found ? ":" : "", found ? r->source + prefix : "");
+}
+
 void maelstrom_figures_add(struct edn_map *m, const struct maelstrom_outcome *o, bool violated)
 {
 	const char *name = o->options->workload->name;
 	if (strcmp(name, "unique-ids") == 0) {
 		add_unique_ids(m, o);
+	} else if (strcmp(name, "broadcast") == 0) {
+		add_set(m, o, &broadcast_set_fields);
+	} else if (strcmp(name, "g-set") == 0) {
+		add_set(m, o, &g_set_fields);
 	} else if (strstr(name, "-counter")) {
 		add_counter(m, o);
+	} else if (strstr(name, "txn-")) {
+		add_anomaly_types(m, o->result);
 	} else if (strcmp(name, "lin-kv") == 0) {
 		struct slice key = violated ? failed_key(o) : SLICE("");
 		buf_printf(edn_map_key(m, "failures"), "[%.*s]", SLICE_ARG(key));

@@ -104,6 +104,15 @@ class Results(Store):
         self.assertAlmostEqual(net["servers"]["msgs-per-op"], servers / len(invoked), 6)
         self.assertAlmostEqual(net["all"]["msgs-per-op"], (clients + servers) / len(invoked), 6)
 
+    def test_lost_elements(self):
+        self.maelstrom("broadcast", SMALL, "local", status=1)
+        workload, last_read = self.results()["workload"], self.values("ok", "read")[-1]
+        self.assertEqual(workload["lost"], sorted(set(self.values("ok", "broadcast")) - set(last_read)))
+        self.assertEqual((workload["valid?"], workload["stable-count"]), (False, len(last_read)))
+        self.assertEqual(list(workload["stable-latencies"]), [0, 0.5, 0.95, 0.99, 1])
+        self.assertEqual(workload["stable-latencies"][1], workload["worst-stale"][0]["stable-latency"])
+        self.assertIn("no element is lost", self.results()["dlab"]["rule"])
+
     def test_duplicate_ids(self):
         self.maelstrom("unique-ids", SMALL, "twice", status=1)
         repeated = {key: n for key, n in collections.Counter(self.values("ok", "generate")).items() if n > 1}
@@ -121,6 +130,10 @@ class Results(Store):
         self.maelstrom("lin-kv", "--node-count 2 --concurrency 2n --time-limit 3 --rate 30", "local", status=1)
         self.assertEqual(self.results()["workload"], {"valid?": False, "failures": [0]})
         self.shell("dlab check store/latest/history.edn -c linearizable", 1)
+
+    def test_the_anomaly_has_elles_name(self):
+        self.assertIn("(Elle: incompatible-order)", self.maelstrom("txn-list-append", SMALL, "local", status=1))
+        self.assertEqual(self.results()["workload"], {"valid?": False, "anomaly-types": ["incompatible-order"]})
 
     def test_too_little_availability(self):
         self.maelstrom("unique-ids", f"{SMALL} --nemesis partition --availability total", status=1)

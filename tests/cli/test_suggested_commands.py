@@ -90,8 +90,9 @@ class Suggestions(Case):
         return shrunk
 
     def test_a_lab(self):
-        verdict = self.dlab("test unique-ids -t one-node --first 0 -j 1 -- './my node.py' --lockstep", 1)
+        verdict = self.dlab("test unique-ids -t one-node --first 0 -j 1 --html page -- './my node.py' --lockstep", 1)
         self.explore(verdict, "test")
+        self.assertIn(re.search(r"repeat +(.*)", verdict)[1], page_text((self.work / "page").read_text()))
 
     def test_a_lab_from_a_subfolder_of_the_workspace(self):
         (self.work / "sub folder").mkdir()
@@ -120,7 +121,7 @@ class Suggestions(Case):
         self.assertEqual(seen(self.shell(re.search(r"repeat +(.*)", shrunk)[1], 1)), seen(shrunk))
 
     def test_a_run_file_from_elsewhere(self):
-        verdict = self.dlab("maelstrom test -w unique-ids --bin 'my node.py' --nodes n1 --time-limit 3 -- --lockstep", 1)
+        verdict = self.dlab("maelstrom test -w unique-ids --bin 'my node.py' -n n1 --time-limit 3 -- --lockstep", 1)
         shutil.move(next(self.work.glob(".dlab/runs/*.db")), self.work / "their run.db")
         shown = self.dlab("replay 'their run.db'")
         self.assertNotRegex(shown, "--again|dlab debug")

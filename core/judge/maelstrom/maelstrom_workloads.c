@@ -67,7 +67,7 @@ static void next_broadcast(struct play *p, struct op *op, struct rng *rng, struc
 
 static void need_broadcast(struct play *p)
 {
-	need_set_full(p, &(struct replicas){ .add = "broadcast", .value = "message", .read = "read", .list = "messages" });
+	need_set_full(p, &broadcast_set_fields);
 }
 
 /* --- lin-kv: groups of twice as many clients as nodes share a key, and half of each group only reads --- */

@@ -2,7 +2,6 @@
 #include "set_workload.h"
 
 #include "canon.h"
-#include "check.h"
 
 const struct call g_set_calls[] = {
 	{ "add {element:int}", "add_ok {}", "adds an element to the set", NULL },
@@ -11,6 +10,8 @@ const struct call g_set_calls[] = {
 };
 
 const struct replicas g_set_fields = { .add = "add", .value = "element", .read = "read", .list = "value" };
+const struct replicas broadcast_set_fields = { .add = "broadcast", .value = "message", .read = "read",
+	.list = "messages" };
 
 void g_set_begin(struct play *p)
 {
@@ -43,12 +44,12 @@ static struct set_add take_add(const struct op *op, const struct replicas *field
 }
 
 /* The document is freed at once, because a run has thousands of long reads. */
-static struct set_read take_read(struct play *p, const struct op *op, const struct replicas *fields)
+static struct set_read take_read(struct arena *a, const struct op *op, const struct replicas *fields)
 {
 	struct err e;
 	json_t *reply = json_read(op->answer, &e);
 	const json_t *list = json_get(reply, fields->list);
-	int64_t *values = arena_alloc(play_arena(p), (json_array_size(list) + 1) * sizeof *values);
+	int64_t *values = arena_alloc(a, (json_array_size(list) + 1) * sizeof *values);
 	size_t n = 0;
 	for (size_t i = 0; i < json_array_size(list); i++)
 		n += json_whole(json_array_get(list, i), &values[n]);
@@ -80,10 +81,8 @@ static void measure_latency(struct play *p, const struct set_report *r)
 	play_measure(p, "stable latency, slowest", (double)measure_quantile(latency, n, 1) / (double)NS_PER_S, "s", NULL);
 }
 
-void need_set_full(struct play *p, const struct replicas *fields)
+struct set_full set_full_check(struct arena *a, const struct history *h, const struct replicas *fields)
 {
-	const struct history *h = play_history(p);
-	struct arena *a = play_arena(p);
 	size_t room = history_count(h) + 1, adds_n = 0, reads_n = 0;
 	struct set_add *adds = arena_alloc(a, room * sizeof *adds);
 	struct set_read *reads = arena_alloc(a, room * sizeof *reads);
@@ -95,15 +94,22 @@ void need_set_full(struct play *p, const struct replicas *fields)
 			adds[adds_n++] = take_add(op, fields);
 		} else if (op->status == OP_OK && strcmp(op->f, fields->read) == 0) {
 			read_at[reads_n] = i;
-			reads[reads_n++] = take_read(p, op, fields);
+			reads[reads_n++] = take_read(a, op, fields);
 		}
 	}
+	return (struct set_full){ set_check(a, adds, adds_n, reads, reads_n), add_at, read_at };
+}
+
+void need_set_full(struct play *p, const struct replicas *fields)
+{
+	const struct history *h = play_history(p);
 	if (!day_is_whole(p))
 		return;
-	struct set_report r = set_check(a, adds, adds_n, reads, reads_n);
+	struct set_full checked = set_full_check(play_arena(p), h, fields);
+	struct set_report r = checked.report;
 	for (const struct set_value *v = r.values; v < r.values + r.n; v++)
 		if (v->fate == SET_LOST)
-			fail_lost(p, &r, v, history_at(h, add_at[v->add]), history_at(h, read_at[v->absent]));
+			fail_lost(p, &r, v, history_at(h, checked.add_at[v->add]), history_at(h, checked.read_at[v->absent]));
 	if (r.stable == 0)
 		play_unknown(p, "no element was both added and read, so there is nothing to check");
 	measure_latency(p, &r);

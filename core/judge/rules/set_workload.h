@@ -6,12 +6,13 @@
 #ifndef DLAB_SET_WORKLOAD_H
 #define DLAB_SET_WORKLOAD_H
 
+#include "check.h"
 #include "kit.h"
 
 #define G_SET_READ "{\"type\":\"read\"}"
 
 extern const struct call g_set_calls[];
-extern const struct replicas g_set_fields;
+extern const struct replicas g_set_fields, broadcast_set_fields;
 
 void g_set_begin(struct play *);
 /* Reads, and adds of 0, 1, 2, ..., in equal shares. */
@@ -23,5 +24,13 @@ void g_set_judge(struct play *);
  * ignores duplicates and unknown elements. An element is lost if the last read lacks it although it was known to exist.
  * There is no verdict if no element is stable. Clients must add each element only once. */
 void need_set_full(struct play *, const struct replicas *);
+
+/* That check without its verdict. All of it is in the arena. */
+struct set_full {
+	struct set_report report;
+	size_t *add_at, *read_at; /* where the report's adds and reads are in the history */
+};
+
+struct set_full set_full_check(struct arena *, const struct history *, const struct replicas *);
 
 #endif

@@ -234,5 +234,6 @@ _Noreturn void fail_txn_anomaly(struct play *p, const struct txn_model *model, c
 	const char *seen = play_text(p, "%s", buf_cstr(&d.text));
 	buf_done(&d.text);
 	play_fail_ops(p, d.ops, d.ops_n, (struct finding){ .rule = play_text(p, "%s: no %s", model->name, w->name),
+		.source = c->as_elle ? play_text(p, TXN_SOURCE_ELLE "%s", txn_anomaly_name(play_arena(p), x)) : NULL,
 		.expected = w->expected, .seen = seen, .kind = FINDING_SAFETY, .hint = hint ? hint : w->hint });
 }

@@ -5,6 +5,9 @@
 #include "lab.h"
 #include "txn_model.h"
 
+/* In a Maelstrom test, the verdict's source is this, followed by Elle's name of the anomaly. */
+#define TXN_SOURCE_ELLE "Elle: "
+
 /* Each transaction's `index` is its place in the play's history. hint NULL: general advice on that kind of anomaly. */
 _Noreturn void fail_txn_anomaly(struct play *, const struct txn_model *, const struct txn_case *,
 	const struct txn_anomaly *, const char *hint);
