@@ -58,7 +58,8 @@ class RepeatLine(WorkspaceTest):
 
     def test_a_stored_image_is_kept(self):
         self.dlab("test echo -t one", status=1)
-        self.sql(".dlab/runs/echo.one.sim.1.db", "REPLACE INTO meta VALUES(?, ?)", ("fabric", "docker"), ("image", "a:1"))
+        self.sql(".dlab/runs/echo.one.sim.1.db", "REPLACE INTO meta VALUES(?, ?)", ("fabric", "docker"),
+                 ("image", "a:1"))
         self.assertRegex(self.dlab("replay"), "dlab test echo -t one --fabric docker --seed 1 --image a:1")
 
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """A run of another release or build either repeats, or is named as such. The node is not blamed."""
+import os
 import re
 import shutil
 import subprocess
@@ -25,6 +26,8 @@ class SecondRelease(LearnerTest):
         self.assertNotRegex(output, BLAME)
 
     def test_a_seed_that_still_fails_is_shrunk(self):
+        if self.commit != SecondRelease.commit and not os.environ.get("DLAB_SOAK"):
+            self.skipTest("the same path as for the second release; runs with DLAB_SOAK=1")
         output = self.says(f"shrink {RUN} {SAME_NODE}")
         self.assert_names_origin(output)
         self.assertIn("The failure needs each of these", output)
