@@ -7,13 +7,16 @@ import sys
 from class_fixtures import DLAB, ROOT, GradingTest, main, starter
 
 # Issues IDs from a counter in memory, so a restart repeats them. While the file "always" exists, all IDs are equal.
+# With "wraps", the counter also wraps around. With "twice", each reply is sent twice.
 NODE = b"""import json, os, sys
 count = 0
 for line in sys.stdin:
     m = json.loads(line)
     count += not os.path.exists("always")
+    count %= 60 if os.path.exists("wraps") else 10**9
     body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"], "id": f"{m['dest']}-{count}"}
-    for dest, body in (m["src"], body), ("dlab", {"type": "done"}):
+    copies = 2 if os.path.exists("twice") and m["body"]["type"] != "init" else 1
+    for dest, body in *[(m["src"], body)] * copies, ("dlab", {"type": "done"}):
         print(json.dumps({"src": m["dest"], "dest": dest, "body": body}), flush=True)
 """
 HEAD = "scenario: 1\nlab: unique-ids\nrate: 100\n"
@@ -56,6 +59,26 @@ class Verdicts(GradingTest):
         text, report = self.fail_scenario()
         self.assertIn("the failure needs no fault", text)
         self.assertEqual(report["tests"][0]["depends_on"]["faults"], [])
+
+    def test_later_violations_of_the_rule_do_not_count(self):
+        self.put({"wraps": "", "crash.scenario": RESTART + "kill n1\ngo 100\nstart n1\ngo 2000\n"})
+        text, report = self.fail_scenario()
+        found = report["tests"][0]["depends_on"]
+        self.assertEqual((found["kept"], len(found["faults"])), (1, 1), text)
+        self.assertRegex(found["faults"][0], r"^n2 crashed at 0\.2")
+        self.assertRegex(found["text"], r"the same rule is broken in another failure, at 1\.\d+ s$")
+        shrunk = self.dlab("shrink", report["tests"][0]["runs"][0]["file"])
+        self.assertRegex(shrunk, r"0\.2\d+ s  n2 was killed")
+        self.assertNotIn("n1 was killed", shrunk)
+
+    def test_warnings_tell_duplicate_from_late_replies(self):
+        self.put({"twice": ""})
+        text = self.dlab("test", "--scenario", "calm.scenario", "--", sys.executable, "-S", "node.py")
+        self.assertRegex(text, r"n1 answered generate again at \S+ s: c\d already had a reply to msg_id 1 from \S+ s "
+                               r"\(the first of \d\d+ duplicate replies\)")
+        text = self.dlab("test", "vr", "-t", "view-partition", "--", sys.executable, ROOT / "solutions/vr/python/vr.py")
+        self.assertRegex(text, r"after the client's deadline: c\d+ sent it at \S+ s and waited for \d+ ms")
+        self.assertNotIn("duplicate", text)
 
     def test_the_search_can_be_turned_off(self):
         self.assertNotIn("depends_on", self.fail_scenario("--no-shrink")[1]["tests"][0])

@@ -191,11 +191,11 @@ static void add_other(struct fault_summary *s, const struct trace *t, const stru
 	add_line(s, &b, false);
 }
 
-void fault_summary_read(struct fault_summary *s, const struct trace *t, const struct network *base)
+void fault_summary_read(struct fault_summary *s, const struct trace *t, const struct network *base, int64_t until_ns)
 {
 	lane_set listed = 0; /* nodes whose present crash already has a line */
 	fault_summary_done(s);
-	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
+	for (uint64_t seq = 1; seq <= trace_count(t) && trace_at(t, seq)->t_ns <= until_ns; seq++) {
 		const struct event *e = trace_at(t, seq);
 		struct fault f;
 		s->has_lies |= event_is_lie(e);

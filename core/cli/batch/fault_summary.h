@@ -17,8 +17,9 @@ struct fault_summary {
 	bool has_loss;  /* a message was lost at random, or duplicated */
 };
 
-/* Replaces the summary's contents. `base` is the test's own network: a fault that only restores it is not listed. */
-void fault_summary_read(struct fault_summary *, const struct trace *, const struct network *base);
+/* Replaces the summary's contents. `base` is the test's own network: a fault that only restores it is not listed.
+ * Neither is one that begins after `until_ns`. */
+void fault_summary_read(struct fault_summary *, const struct trace *, const struct network *base, int64_t until_ns);
 void fault_summary_done(struct fault_summary *);
 
 #endif

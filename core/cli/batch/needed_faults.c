@@ -32,21 +32,29 @@ static bool has_hung(const struct result *r)
 		r->cpu_ns > (SPIN_MIN_MS + SPIN_MS_PER_EVENT * (int64_t)r->events_n) * NS_PER_MS;
 }
 
-/* Copies the ordinals of the run's faults, and returns how many there are. The latest comes first and is removed first:
- * a rerun that breaks the rule with the early faults is most likely the failure that the verdict describes. */
-static size_t faults_of(const struct result *r, uint32_t **out)
+/* Copies the ordinals of the run's faults up to a time, latest first, and returns how many there are. */
+static size_t faults_of(const struct result *r, int64_t until_ns, uint32_t **out)
 {
 	size_t n = 0;
 	*out = xmalloc((r->parts_n + 1) * sizeof **out);
 	for (size_t i = r->parts_n; i-- > 0;)
-		if (r->parts[i] % SKIP_STREAMS < STREAM_CLIENT)
+		if (r->parts[i] % SKIP_STREAMS < STREAM_CLIENT && r->parts_ns[i] <= until_ns)
 			(*out)[n++] = r->parts[i];
+	return n;
+}
+
+static size_t count_faults(const struct result *r)
+{
+	uint32_t *faults;
+	size_t n = faults_of(r, INT64_MAX, &faults);
+	free(faults);
 	return n;
 }
 
 struct rerun_job {
 	struct run_spec spec;
 	struct fault_summary *summary;
+	int64_t until_ns; /* later faults are not listed */
 	struct result result;
 };
 
@@ -57,7 +65,7 @@ static void summarize(void *ctx, const struct trace *t, const struct history *h)
 	bool is_set = n->mean_ns || n->jitter_ns || n->dist || n->loss_million || n->dup_million || n->reorder_million ||
 		n->rate_bps || n->in_order;
 	(void)h;
-	fault_summary_read(r->summary, t, is_set ? n : &LAB_NETWORK);
+	fault_summary_read(r->summary, t, is_set ? n : &LAB_NETWORK, r->until_ns);
 }
 
 static void make_rerun(const void *ctx, size_t i, struct job *j)
@@ -76,32 +84,46 @@ static bool rerun_ended(void *ctx, size_t i, struct job *j)
 	return true;
 }
 
-/* Runs it in this process, which gives its trace and its ordinals. True if it breaks the rule. */
-static bool breaks_rule(struct rerun_job *r, const char *rule)
+/* Runs it in this process, which gives its trace and its ordinals. False if it has no verdict. */
+static bool rerun(struct rerun_job *r)
 {
 	struct err ignored;
 	result_done(&r->result);
-	return jobs_run(&(struct job_list){ .n = 1, .ctx = r, .make = make_rerun, .ended = rerun_ended }, 1, &ignored) == 0 &&
-		r->result.verdict == VERDICT_FAIL && strcmp(r->result.rule, rule) == 0;
+	return jobs_run(&(struct job_list){ .n = 1, .ctx = r, .make = make_rerun, .ended = rerun_ended }, 1, &ignored) == 0;
+}
+
+static bool repeats(struct rerun_job *r, const struct result *failed)
+{
+	return rerun(r) && r->result.verdict == VERDICT_FAIL && strcmp(r->result.rule, failed->rule) == 0 &&
+		r->result.t_ns == failed->t_ns;
+}
+
+/* Runs the smallest schedule once more, for its summary. */
+static bool confirm(struct rerun_job *r, const struct shrink *s)
+{
+	r->until_ns = s->failure_ns && s->failure_ns < r->until_ns ? s->failure_ns : r->until_ns;
+	shrink_skip(s, s->kept, s->kept_n, &r->spec.skip);
+	bool reproduces = rerun(r) && shrink_reproduces(s, &r->result);
+	skip_done(&r->spec.skip);
+	return reproduces;
 }
 
 /* `r` holds the repeated failure. False if there is no reliable answer. */
 static bool search(struct needed_faults *f, struct rerun_job *r, const struct result *failed)
 {
-	struct shrink s = { .spec = r->spec, .rule = failed->rule, .workers = 1, .faults_only = true,
+	struct shrink s = { .spec = r->spec, .rule = failed->rule, .failure = failed, .workers = 1, .faults_only = true,
 		.budget = budget_for(failed) };
 	struct err ignored;
 	uint32_t *faults;
-	f->injected = faults_of(&r->result, &faults);
-	int rc = f->injected && f->summary.n ? shrink_run(&s, faults, f->injected, &ignored) : -1;
+	size_t earlier = faults_of(&r->result, failed->t_ns, &faults);
+	f->injected = count_faults(&r->result);
+	int rc = f->injected && (f->summary.n || !earlier) ? shrink_run(&s, faults, earlier, &ignored) : -1;
 	f->kept = s.kept_n;
 	f->reruns = s.runs;
 	f->minimal = rc == 0;
-	if (rc >= 0 && f->kept < f->injected) {
-		shrink_skip(&s, s.kept, s.kept_n, &r->spec.skip);
-		rc = breaks_rule(r, failed->rule) ? 0 : -1;
-		skip_done(&r->spec.skip);
-	}
+	f->bare_ns = s.bare_ns;
+	if (rc >= 0 && f->kept < f->injected && !confirm(r, &s))
+		rc = -1;
 	shrink_done(&s);
 	free(faults);
 	return rc >= 0 && (f->summary.n || !f->kept);
@@ -110,10 +132,7 @@ static bool search(struct needed_faults *f, struct rerun_job *r, const struct re
 /* A result from a worker process has no ordinals, so only a rerun can tell. */
 static bool may_have_faults(const struct result *r)
 {
-	uint32_t *faults;
-	size_t n = faults_of(r, &faults);
-	free(faults);
-	return r->ordinals && (n || !r->parts_n);
+	return r->ordinals && (count_faults(r) || !r->parts_n);
 }
 
 struct needed_faults *needed_faults_find(const struct job *failed)
@@ -123,14 +142,16 @@ struct needed_faults *needed_faults_find(const struct job *failed)
 		!budget_for(first) || !may_have_faults(first))
 		return NULL;
 	struct needed_faults *f = xcalloc(1, sizeof *f);
-	struct rerun_job r = { .spec = failed->spec, .summary = &f->summary };
+	struct rerun_job r = { .spec = failed->spec, .summary = &f->summary, .until_ns = first->t_ns };
 	r.spec.try_first_zero = false;
 	r.spec.real_limit_ns = SLOWER * first->real_ns + REAL_LIMIT_MIN_S * NS_PER_S;
-	bool found = breaks_rule(&r, first->rule) && r.result.t_ns == first->t_ns && search(f, &r, first);
+	bool found = repeats(&r, first) && search(f, &r, first);
 	result_done(&r.result);
 	/* A script may wait for the effect of its own fault, and then even a correct node fails without that fault. */
 	bool is_script = failed->spec.test->play && !failed->spec.test->storms;
-	if (found && (f->kept || !is_script || first->kind == FINDING_SAFETY))
+	bool is_conclusive = !is_script || first->kind == FINDING_SAFETY;
+	f->bare_ns = is_conclusive ? f->bare_ns : 0;
+	if (found && (f->kept || is_conclusive))
 		return f;
 	needed_faults_free(f);
 	return NULL;
@@ -199,6 +220,9 @@ char *needed_faults_text(const struct needed_faults *f)
 	struct buf b = BUF_EMPTY;
 	add_sentence(&b, f);
 	add_lines(&b, &f->summary);
+	if (f->kept && f->bare_ns)
+		buf_printf(&b, "\nwithout these faults, the same rule is broken in another failure, at %.3f s",
+			(double)f->bare_ns / (double)NS_PER_S);
 	char *text = xstrdup(buf_cstr(&b));
 	buf_done(&b);
 	return text;

@@ -1,7 +1,8 @@
 /* needed_faults.h - which injected faults a failure on sim depends on.
  *
- * The failed run is repeated with fewer and fewer faults and the same workload (shrink.h). The budget is a number of
- * reruns that follows from the run's length in events, so the answer is the same on every machine. */
+ * The failed run is repeated with the same workload, without the faults that came after the failure, and with fewer
+ * and fewer of the others, as long as it has the same failure (shrink.h). The budget is a number of reruns that
+ * follows from the run's length in events, so the answer is the same on every machine. */
 #ifndef DLAB_NEEDED_FAULTS_H
 #define DLAB_NEEDED_FAULTS_H
 
@@ -9,10 +10,11 @@
 #include "jobs.h"
 
 struct needed_faults {
-	size_t injected, kept;        /* faults in the failed run, and in the smallest run that breaks the same rule */
+	size_t injected, kept;        /* faults in the failed run, and in the smallest run that has the same failure */
 	size_t reruns;                /* spent on the search */
 	bool minimal;                 /* removing any one more fault avoids the failure */
-	struct fault_summary summary; /* of the smallest run */
+	int64_t bare_ns;              /* when a run without the faults breaks the rule in another failure; 0: it does not */
+	struct fault_summary summary; /* of the smallest run, up to its failure */
 };
 
 /* False if the environment variable DLAB_NO_SHRINK turns the search off. */

@@ -7,6 +7,8 @@
 
 /* Without some of its faults a run may last longer and inject new ones. So many more are left out of each stream. */
 enum { EXTRA_FAULTS = 4096 };
+/* Removing an item shifts what follows. A failure that moves by this much is still the same one. */
+enum { SHIFT_MS = 5, SHIFT_PERCENT = 2 };
 
 /* One round of ddmin: the candidates that were not refuted before, as jobs. */
 struct round {
@@ -38,9 +40,50 @@ static void refute(struct shrink *s, const struct candidate *c)
 	s->refuted[s->refuted_n++] = fingerprint(c);
 }
 
+static bool breaks_rule(const struct shrink *s, const struct result *r)
+{
+	return r->verdict == VERDICT_FAIL && strcmp(r->rule, s->rule) == 0;
+}
+
+/* The lists have the form "n1, n3". An empty one is about every node. */
+static bool share_a_node(const char *a, const char *b)
+{
+	for (const char *x = a; *x; x += strcspn(x, ","), x += strspn(x, ", "))
+		for (const char *y = b; *y; y += strcspn(y, ","), y += strspn(y, ", "))
+			if (slice_eq((struct slice){ x, strcspn(x, ",") }, (struct slice){ y, strcspn(y, ",") }))
+				return true;
+	return !*a || !*b;
+}
+
+static bool has_fault_between(const struct result *r, int64_t after_ns, int64_t until_ns)
+{
+	for (size_t i = 0; i < r->parts_n; i++)
+		if (r->parts[i] % SKIP_STREAMS < STREAM_CLIENT && r->parts_ns[i] > after_ns && r->parts_ns[i] <= until_ns)
+			return true;
+	return false;
+}
+
+static bool is_on_time(const struct shrink *s, const struct result *rerun)
+{
+	int64_t t_ns = s->failure->t_ns, shift_ns = t_ns / 100 * SHIFT_PERCENT + SHIFT_MS * NS_PER_MS;
+	return rerun->t_ns <= t_ns + shift_ns && (!s->faults_only || rerun->t_ns >= t_ns - shift_ns);
+}
+
+bool shrink_reproduces(const struct shrink *s, const struct result *rerun)
+{
+	const struct result *first = s->failure;
+	if (!breaks_rule(s, rerun) || !first)
+		return breaks_rule(s, rerun);
+	bool same_words = first->seen && rerun->seen && strcmp(first->seen, rerun->seen) == 0;
+	if (!same_words && !is_on_time(s, rerun))
+		return false;
+	return !s->faults_only ||
+		(share_a_node(first->nodes, rerun->nodes) && !has_fault_between(rerun, first->t_ns, rerun->t_ns));
+}
+
 static bool fails_so(const struct shrink *s, const struct job *j)
 {
-	return j->done && j->result.verdict == VERDICT_FAIL && strcmp(j->result.rule, s->rule) == 0;
+	return j->done && shrink_reproduces(s, &j->result);
 }
 
 /* What has not begun need not be tried once one fails: those before it have begun. */
@@ -78,6 +121,7 @@ static int64_t first_failure(struct round *r, size_t all)
 		const struct candidate *c = &r->candidates[r->number[i]];
 		if (fails_so(r->s, j)) {
 			r->s->events = j->result.events_n;
+			r->s->failure_ns = j->result.t_ns;
 			r->s->kept_n = c->n;
 			memcpy(r->s->kept, c->items, c->n * sizeof *c->items);
 			return (int64_t)r->number[i];
@@ -86,6 +130,8 @@ static int64_t first_failure(struct round *r, size_t all)
 			*r->s->err = j->err;
 			return -1;
 		}
+		if (j->done && c->n == 0 && breaks_rule(r->s, &j->result))
+			r->s->bare_ns = j->result.t_ns ? j->result.t_ns : 1;
 		if (j->done)
 			refute(r->s, c);
 	}

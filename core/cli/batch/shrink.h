@@ -7,6 +7,7 @@
 struct shrink {
 	struct run_spec spec;   /* borrows as run.h says; its skip is what the failing run left out */
 	const char *rule;       /* borrowed; of the failing run */
+	const struct result *failure; /* borrowed; a run counts only if it has this failure (shrink_reproduces); or NULL */
 	int workers;            /* candidates that are tried at once; the outcome is the same for any number */
 	bool faults_only;       /* the list names faults, and every operation stays in */
 	size_t budget;          /* with one worker: stop after so many runs, or at one that times out; 0: no limit */
@@ -17,7 +18,9 @@ struct shrink {
 	uint32_t *kept;         /* owned; the smallest list so far: ordinals of what stays in; sorted at the end */
 	size_t kept_n;
 	uint64_t events;        /* of the smallest run so far */
+	int64_t failure_ns;     /* when that run fails; 0: none was found yet */
 	size_t runs;            /* tried so far */
+	int64_t bare_ns;        /* when the run without any item breaks the rule in another failure; 0: it does not */
 	bool gave_up;           /* a candidate was left untried or undecided because of the budget */
 	uint64_t *refuted;      /* owned; fingerprints of lists that do not fail so */
 	size_t refuted_n;
@@ -27,6 +30,10 @@ struct shrink {
 /* `parts`: what the failing run held (result.parts), copied. 0; 1 when progress or the budget stopped it (what was
  * found holds); -1 and an error when the world failed. Freed with shrink_done in any case. */
 int shrink_run(struct shrink *, const uint32_t *parts, size_t n, struct err *);
+/* Whether the rerun has the same failure, and not another violation of the same rule: its `seen` is the same, or it
+ * comes at about the same time. Without faults_only, a shorter workload may also fail earlier. With faults_only, the
+ * two must have a node in common, and the rerun may have no fault between the original failure and its own. */
+bool shrink_reproduces(const struct shrink *, const struct result *rerun);
 /* What a run leaves out when only these ordinals stay in. The caller owns the set. */
 void shrink_skip(const struct shrink *, const uint32_t *kept, size_t n, struct skip_set *);
 void shrink_done(struct shrink *);

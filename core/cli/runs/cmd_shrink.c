@@ -220,7 +220,7 @@ static bool is_fault(const struct event *e)
 		e->kind == EVENT_EXIT || event_is_damage(e);
 }
 
-/* Faults and the workload's operations, merged by their places in the trace. */
+/* The faults up to the failure and the workload's operations, merged by their places in the trace. */
 static void list_remaining(void *ctx, const struct trace *t, const struct history *h)
 {
 	struct remaining r = { .s = ctx, .trace = t, .history = h };
@@ -229,7 +229,7 @@ static void list_remaining(void *ctx, const struct trace *t, const struct histor
 		for (; i < n && history_at(h, i)->call_seq <= seq; i++)
 			if (history_at(h, i)->shrinkable && history_at(h, i)->status != OP_SKIPPED)
 				list_op(&r, history_at(h, i));
-		if (seq <= trace_count(t) && is_fault(trace_at(t, seq)))
+		if (seq <= trace_count(t) && is_fault(trace_at(t, seq)) && trace_at(t, seq)->t_ns <= r.s->small.t_ns)
 			list_event(&r, trace_at(t, seq));
 	}
 }
@@ -325,8 +325,8 @@ static int shrink_it(struct shrinking *s, int workers)
 	struct err e = { "" };
 	int64_t limit = SLOWER * s->first.real_ns;
 	s->rerun.spec.real_limit_ns = limit > 10 * NS_PER_S ? limit : 10 * NS_PER_S;
-	s->shrink = (struct shrink){ .spec = s->rerun.spec, .rule = s->first.rule, .workers = workers, .progress = progress,
-		.ctx = s, .events = s->first.events_n };
+	s->shrink = (struct shrink){ .spec = s->rerun.spec, .rule = s->first.rule, .failure = &s->first, .workers = workers,
+		.progress = progress, .ctx = s, .events = s->first.events_n };
 	printf("%s%s/%s%s, seed %llu: %s\n", s->style.bold, s->rerun.spec.lab->id, s->rerun.spec.test->id, s->style.off,
 		(unsigned long long)s->rerun.spec.seed, s->first.rule);
 	progress(s, &(struct shrink){ .kept_n = s->first.parts_n, .events = s->first.events_n, .runs = 1 });
@@ -402,8 +402,9 @@ const struct command cmd_shrink = {
 	.arguments = "[RUN] [OPTIONS] [-- COMMAND...]",
 	.summary = "Reduce a failing run to the faults and operations it needs",
 	.help = "Repeats a failed sim run with fewer and fewer operations and faults, as long as it still breaks\n"
-		"the same rule. This is delta debugging (Zeller and Hildebrandt 2002): it removes halves first and\n"
-		"single items last. RUN is a run file, LAB or LAB/TEST; the default is the latest run.\n"
+		"the same rule, at about the same time or earlier. This is delta debugging (Zeller and Hildebrandt\n"
+		"2002): it removes halves first and single items last.\n"
+		"RUN is a run file, LAB or LAB/TEST; the default is the latest run.\n"
 		"Prints the remaining items in time order, and a command that repeats the shrunk run.\n"
 		"That run is stored next to the original as NAME.small.db.\n"
 		"Without a command after --, RUN must be a file in this workspace's .dlab/runs.\n"

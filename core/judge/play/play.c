@@ -944,8 +944,12 @@ bool play_skips(struct play *p, int stream, uint32_t *ordinal)
 	p->ordinals++;
 	if (skip_has(&p->spec->skip, *ordinal))
 		return true;
-	if ((r->parts_n & (r->parts_n - 1)) == 0) /* full: the size is a power of two */
-		r->parts = xrealloc(r->parts, (r->parts_n ? 2 * r->parts_n : 1) * sizeof *r->parts);
+	if ((r->parts_n & (r->parts_n - 1)) == 0) { /* full: the size is a power of two */
+		size_t room = r->parts_n ? 2 * r->parts_n : 1;
+		r->parts = xrealloc(r->parts, room * sizeof *r->parts);
+		r->parts_ns = xrealloc(r->parts_ns, room * sizeof *r->parts_ns);
+	}
+	r->parts_ns[r->parts_n] = play_now(p);
 	r->parts[r->parts_n++] = *ordinal;
 	return false;
 }

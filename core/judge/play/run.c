@@ -16,6 +16,7 @@
 #include "files.h"
 #include "guard.h"
 #include "kit.h"
+#include "late_replies.h"
 #include "machine_faults.h"
 #include "measure_names.h"
 #include "play.h"
@@ -41,6 +42,7 @@ void result_done(struct result *r)
 	free(r->events);
 	free(r->stderr_tail);
 	free(r->parts);
+	free(r->parts_ns);
 	for (int i = 0; i < r->notices_n; i++)
 		free(r->notices[i]);
 	*r = (struct result){ 0 };
@@ -428,6 +430,7 @@ static void fill_result(struct play *p)
 	struct traffic all = measure_traffic(p, 0, INT64_MAX);
 	r->messages_n = all.server_messages + all.client_messages;
 	r->notices_n = explain_notices(p->trace, r->notices, NOTICES_MAX);
+	late_replies_explain(p);
 	damage_notice(p);
 	struct buf b = BUF_EMPTY;
 	explain_events(&b, p->trace, r->evidence, EVIDENCE_MAX, EVENTS_SHOWN);

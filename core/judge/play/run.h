@@ -82,6 +82,7 @@ struct result {
 	uint64_t events_n, messages_n;
 	uint32_t ordinals;      /* how many operations and faults can be left out, with those that were */
 	uint32_t *parts;        /* owned; the ordinals of those that were not, in the order of their time */
+	int64_t *parts_ns;      /* owned; when each of them happened */
 	size_t parts_n;         /* 0 when the run was in a worker process */
 	uint64_t hash;          /* of the trace */
 	int64_t virtual_ns, real_ns;
