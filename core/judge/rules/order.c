@@ -361,6 +361,23 @@ static _Noreturn void fail_core(struct play *p, const struct object *o, const st
 }
 
 /* Of what says most. */
+/* Whether an acknowledged update explains the replies if it may take effect late, as it seems to in a stale read. */
+static bool fits_late_update(struct play *p, const struct object *o, const struct story *story,
+	const struct lin_op *last)
+{
+	struct story trial = without(p, story, NULL, NULL);
+	for (size_t i = 0; i < story->n; i++) {
+		const struct lin_op *one = &story->op[i];
+		if (one == last || o->model->pure(one) || lin_is_maybe(one))
+			continue;
+		trial.op[i].ret = LIN_MAYBE;
+		if (look(p, o, &trial) == LIN_PASS)
+			return true;
+		trial.op[i].ret = one->ret;
+	}
+	return false;
+}
+
 static _Noreturn void fail_order(struct play *p, const struct object *o, const struct story *story)
 {
 	const struct lin_op *last = last_answered(story), *broken = find_broken(p, o, story, last);
@@ -372,7 +389,7 @@ static _Noreturn void fail_order(struct play *p, const struct object *o, const s
 			fail_half(p, o, half, first, last);
 	}
 	struct lin_op refused;
-	if (find_refused(p, o, story, last, &refused))
+	if (find_refused(p, o, story, last, &refused) && !fits_late_update(p, o, story, last))
 		fail_refused(p, o, &refused, last);
 	fail_core(p, o, story);
 }
