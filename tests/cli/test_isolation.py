@@ -93,6 +93,14 @@ class Isolation(unittest.TestCase):
         self.passes(earlier + hidden + event(5, "ok", "txn", "[[:r :x 1] [:r :y 1]]"), "strict-serializable")
         self.fails(earlier + hidden + event(5, "ok", "txn", "[[:r :x 1] [:r :y 2]]"), "strict-serializable", "no order")
 
+    def test_a_brief_search_never_passes_what_the_full_one_refutes(self):
+        earlier = "".join(txn(99, f"[:r {key} nil] [:w {key} 1]") for key in range(2001))
+        writes = concurrent(["[:w :x 1] [:w :y 1]", "[:w :x 2] [:w :y 2]", *(f"[:w :k{i} 1]" for i in range(16))])
+        history = (earlier + event(98, "invoke", "txn", "[[:r :x nil] [:r :y nil]]") + writes
+                   + event(98, "ok", "txn", "[[:r :x 1] [:r :y 2]]"))
+        self.assertRegex(run(history)[1], r"(?s)\? strict-serializable.*name it with -c")
+        self.fails(history, "strict-serializable", "no order")
+
     def test_both_commands_take_the_same_names(self):
         page = (ROOT / "stages/manual/isolation.md").read_text()
         tables = page[page.index("## Models"):page.index("## Evidence")]
@@ -133,7 +141,8 @@ class Memory(unittest.TestCase):
         self.assertEqual(self.check(txn_histories.write_transactions, 50_000, 500).count("✓"), 5)
 
     def test_many_clients_on_registers(self):
-        self.assertEqual(self.check(txn_histories.write_transactions, 10_000, 500, True).count("✓"), 5)
+        out = self.check(txn_histories.write_transactions, 10_000, 500, True)
+        self.assertEqual((out.count("✓"), out.count("? strict-serializable")), (4, 1))
 
     def test_long_list(self):
         self.assertEqual(self.check(txn_histories.write_list, 5_000, 5).count("✓"), 5)

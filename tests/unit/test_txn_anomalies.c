@@ -201,8 +201,9 @@ static bool check_valid(struct arena *a, const struct database *d, uint64_t seed
 	}
 	bool violated = txn_smallest_violation(a, &checker, model_named("strict-serializable"));
 	txn_checker_done(&checker);
+	struct serial_search how = { .initial = TXN_NOTHING, .unique = true };
 	if (d->registers && (violated || d->isolation == STRICT))
-		assert_int_equal(txn_serial_order(a, d->txn, d->n, TXN_NOTHING, true).verdict, violated ? LIN_FAIL : LIN_PASS);
+		assert_int_equal(txn_serial_order(a, d->txn, d->n, how).verdict, violated ? LIN_FAIL : LIN_PASS);
 	return violated;
 }
 

@@ -169,7 +169,8 @@ static bool is_asked(int asked, int level)
 static void judge_by_search(struct arena *a, const struct ops_file *f, struct consistency_report *r)
 {
 	const struct txn_history *t = f->transactions;
-	struct consistency_report strict = txn_serial_order(a, t->txn, f->history.n, f->initial, false);
+	struct serial_search how = { .initial = f->initial };
+	struct consistency_report strict = txn_serial_order(a, t->txn, f->history.n, how);
 	const char *why = arena_printf(a, "undecided: line %u repeats a value, so reads cannot be traced to writes",
 		t->repeated_line);
 	for (int i = 0; f->object->levels[i].name; i++)
@@ -210,8 +211,9 @@ void txn_history_judge(struct arena *a, const struct ops_file *f, int level, str
 	judge_by_graph(a, f, level, r);
 	if (!t->registers || !is_asked(level, 0) || !is_strict(model_of(f, 0)) || r[0].verdict != LIN_PASS)
 		return;
-	/* The search finds violations that the graph hides. If it gives up, there is still no anomaly, as for Elle. */
-	struct consistency_report exact = txn_serial_order(a, t->txn, f->history.n, f->initial, true);
-	if (exact.verdict == LIN_FAIL)
+	/* The search finds what the graph hides. If the full one gives up, no anomaly was found, as in Elle. */
+	struct serial_search how = { .initial = f->initial, .unique = true, .brief = level == CONSISTENCY_ALL };
+	struct consistency_report exact = txn_serial_order(a, t->txn, f->history.n, how);
+	if (exact.verdict == LIN_FAIL || how.brief)
 		r[0] = exact;
 }

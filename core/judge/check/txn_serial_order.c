@@ -10,7 +10,7 @@
 #include "pair_index.h"
 
 enum { NEVER_WRITTEN = -1 };
-/* The search is exponential in the concurrency. Beyond these sizes, its budget is linear in the history. */
+/* The search is exponential in the concurrency. A brief one has a linear budget beyond these sizes. */
 enum { FULL_OPS_MAX = 2000, FULL_CONCURRENCY_MAX = 24 };
 enum { SHORT_BYTES = 48 << 20, SHORT_BYTES_PER_OP = 512, SHORT_WORK = 1 << 24, SHORT_WORK_PER_OP = 500 };
 #define UNREAD (INT64_MIN + 1) /* stands for every value that no transaction read */
@@ -166,17 +166,16 @@ static bool is_large(struct arena *a, const struct lin_op *ops, size_t n)
 
 /* --- the search --- */
 
-struct consistency_report txn_serial_order(struct arena *a, const struct txn *txns, size_t n, int64_t initial,
-	bool unique)
+struct consistency_report txn_serial_order(struct arena *a, const struct txn *txns, size_t n, struct serial_search how)
 {
-	struct store store = { .versions.arena = a, .bodies.arena = a, .initial = initial };
+	struct store store = { .versions.arena = a, .bodies.arena = a, .initial = how.initial };
 	struct lin_op *ops = arena_alloc(a, n * sizeof *ops);
 	size_t ops_n = 0;
 	index_reads(&store, txns, n);
 	for (const struct txn *t = txns; t < txns + n; t++) {
 		uint64_t seen = translate(a, &store, t, &ops[ops_n]);
 		/* An unknown outcome matters only if a read shows it. A unique value then bounds when it took effect. */
-		if (t->status == TXN_MAYBE && unique && n > MINIMIZED_MAX && seen > t->call)
+		if (t->status == TXN_MAYBE && how.unique && n > MINIMIZED_MAX && seen > t->call)
 			ops[ops_n].ret = seen;
 		ops_n += t->status == TXN_OK || (t->status == TXN_MAYBE && seen != LIN_MAYBE);
 	}
@@ -185,12 +184,12 @@ struct consistency_report txn_serial_order(struct arena *a, const struct txn *tx
 	for (size_t i = 0; i < words; i++)
 		start[i] = NEVER_WRITTEN;
 	struct lin_model model = { .name = "store", .start = { start, words }, .step = store_step, .pure = is_read_only };
-	if (unique && is_large(a, ops, ops_n)) {
+	if (how.brief && is_large(a, ops, ops_n)) {
 		struct lin_options brief = { .bytes = SHORT_BYTES + SHORT_BYTES_PER_OP * ops_n, .verdict_only = true,
 			.work = SHORT_WORK + SHORT_WORK_PER_OP * (uint64_t)ops_n };
 		int verdict = lin_check(a, &model, ops, ops_n, &brief).verdict;
 		if (verdict != LIN_FAIL)
-			return consistency_verdict(a, verdict, "undecided: the search for an order reached its limit", NULL, NULL);
+			return consistency_verdict(a, verdict, "undecided: name it with -c for a longer search", NULL, NULL);
 	}
 	return consistency_linearizable(a, &(struct consistency_case){ &model, ops, ops_n, false });
 }

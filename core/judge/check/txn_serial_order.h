@@ -5,8 +5,13 @@
 #include "check_txn.h"
 #include "consistency.h"
 
-/* A read's `value` is what it saw, which is `initial` if the key was never written. unique: no value is written to a
- * key twice. Then a long or very concurrent history gets only a short search. */
-struct consistency_report txn_serial_order(struct arena *, const struct txn *, size_t n, int64_t initial, bool unique);
+struct serial_search {
+	int64_t initial; /* what a read sees if the key was never written */
+	bool unique;     /* no value is written to a key twice */
+	bool brief;      /* a long or very concurrent history gets a budget that is linear in its length */
+};
+
+/* A read's `value` is what it saw. */
+struct consistency_report txn_serial_order(struct arena *, const struct txn *, size_t n, struct serial_search);
 
 #endif
