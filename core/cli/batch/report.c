@@ -6,6 +6,7 @@
 #include <time.h>
 
 #include "debugger_choice.h"
+#include "out_of_memory.h"
 #include "text.h"
 
 enum {
@@ -465,6 +466,8 @@ static void junit_problem(FILE *f, const struct lab_report *l, const struct test
 	char *text = NULL;
 	size_t n = 0;
 	FILE *memory = open_memstream(&text, &n);
+	if (!memory)
+		out_of_memory();
 	report_failure(memory, &plain, l, t);
 	fclose(memory);
 	xml_text(f, text);
