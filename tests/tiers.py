@@ -80,7 +80,8 @@ def slower():
     for folder in ("sdk", "determinism", "debug", "page", "otlp", "package", "lint"):
         yield from map(script, scripts_in(folder))
     yield script("sdk/run.py", "--more")
-    yield script("labs/check-tutorial.py", str(ROOT / "stages/manual/debugging.md"), name="tutorials")
+    yield script("labs/check-tutorial.py", str(ROOT / "README.md"), str(ROOT / "stages/manual/debugging.md"),
+                 name="tutorials")
     yield from (script(path, alone=True) for path in ("compat/run.py", "hostile/boxes.py"))
 
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""The manual agrees with the program and the lessons: quoted messages, sample verdicts and the glossary's labs."""
+"""The manual agrees with the program and the lessons: the messages that it quotes, and the glossary's labs."""
 import functools
 import os
 import re

@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """Proves that a tutorial shows what really happens: runs each `$ dlab ...` of its fenced blocks and looks for the lines below it.
 
-Lines must come in that order. "..." stands for anything left out. Spaces and line breaks do not count.
+Lines must come in that order. Whatever is left out between them must be marked with "...".
+Spaces and line breaks do not count.
 
 usage: check-tutorial.py FILE...      ends with a line `N passed, N failed`
 """
@@ -19,17 +20,18 @@ def blocks(text):
     """(command, the pieces of output that are shown) of each fenced block."""
     for block in re.findall(r"^```\n\$ (.*?)^```$", text, re.M | re.S):
         command, _, shown = block.replace("\\\n", "").partition("\n")
-        yield command, [" ".join(piece.split()) for piece in re.split(r"\.\.\.|\n", shown) if piece.strip()]
+        yield command, [piece.strip() for piece in shown.split("...") if piece.strip()]
 
 
 def missing(pieces, output):
     """The first piece that does not come in its turn; None when all do."""
-    output, at = " ".join(output.split()), 0
+    output, at = "".join(output.split()), 0
     for piece in pieces:
-        found = output.find(piece, at)
+        text = "".join(piece.split())
+        found = output.find(text, at)
         if found < 0:
             return piece
-        at = found + len(piece)
+        at = found + len(text)
     return None
 
 
