@@ -108,8 +108,9 @@ class Troubleshooting(unittest.TestCase):
         self.assertTrue(is_in_source("the Docker engine at ... is not running"))
         self.assertFalse(is_in_source("the Docker engine at ... is not started"))
 
-    def test_doctor_points_to_the_page(self):
-        self.assertIn("`dlab guide troubleshooting`", run_dlab(["doctor"], {}, {}))
+    def test_doctor_and_help_point_to_the_page(self):
+        for command in ("doctor", "help"):
+            self.assertIn("`dlab guide troubleshooting`", run_dlab([command], {}, {}))
 
 
 class Glossary(unittest.TestCase):

@@ -69,7 +69,8 @@ void cmd_print_all(FILE *f)
 	fprintf(f, "dlab %s, a learning lab for distributed systems\n\nUsage: dlab COMMAND [ARGUMENTS]\n\n", DLAB_VERSION);
 	for (const struct command *const *c = all_commands; *c; c++)
 		fprintf(f, "  %-10s  %s\n", (*c)->name, (*c)->summary);
-	fprintf(f, "\n`dlab help COMMAND` shows details. To get started: `dlab new DIR`.\n");
+	fprintf(f, "\n`dlab help COMMAND` shows details. To get started: `dlab new DIR`.\n"
+		"If something does not work: `dlab doctor`, `dlab guide troubleshooting`.\n");
 }
 
 const struct command *cmd_find(const char *name)
