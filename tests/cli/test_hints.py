@@ -23,10 +23,12 @@ ON_RULE = "on the broken rule"
 class Hints(GradingTest):
     def setUp(self):
         super().setUp()
-        self.put({"node.py": NODE, "dlab.json": json.dumps({"labs": {"unique-ids": {"run": [sys.executable, "node.py"]}}})})
+        labs = {"unique-ids": {"run": [sys.executable, "node.py"]}}
+        self.put({"node.py": NODE, "dlab.json": json.dumps({"labs": labs})})
 
     def dlab(self, words, status=0):
-        done = subprocess.run([DLAB, *words.split()], cwd=self.folder, env=self.env, capture_output=True, encoding="utf-8")
+        done = subprocess.run([DLAB, *words.split()], cwd=self.folder, env=self.env, capture_output=True,
+                              encoding="utf-8")
         self.assertEqual(done.returncode, status, done.stdout + done.stderr)
         return done.stdout + done.stderr
 
@@ -40,6 +42,11 @@ class Hints(GradingTest):
         self.assertEqual(self.titles("storm", 4), [f"2 of 3 {ON_RULE}", f"3 of 3 {ON_RULE}", "1 of 3", "2 of 3"])
         self.assertNotIn(ON_RULE, self.dlab("hint unique-ids storm --level 1"))
         self.assertIn(f"hint 2 of 3 {ON_RULE}", self.dlab("hint unique-ids storm --rule --level 2"))
+
+    def test_a_run_with_its_own_command_counts(self):
+        (self.folder / "dlab.json").unlink()
+        self.dlab(f"test unique-ids -t storm --seed 1 --no-shrink -- {sys.executable} node.py", status=1)
+        self.assertIn(f"storm, hint 1 of 3 {ON_RULE}", self.dlab("hint unique-ids"))
 
     def test_a_directed_test_continues_an_old_history(self):
         self.put({".dlab/hints.json": '{"unique-ids": {"one-node": 2}}'})
@@ -65,7 +72,8 @@ class Hints(GradingTest):
         self.assertRegex(self.dlab("hint unique-ids"), r"test\n+That was the last hint")
 
     def test_every_heading_names_a_rule(self):
-        sources = "".join(path.read_text() for folder in ("labs", "core/judge") for path in (ROOT / folder).rglob("*.[ch]"))
+        paths = [*(ROOT / "labs").rglob("*.[ch]"), *(ROOT / "core/judge").rglob("*.[ch]")]
+        sources = "".join(path.read_text() for path in paths)
         strings = re.sub(r'"\s+"', "", sources).lower()
         for path in ROOT / "stages/rule-hints.md", *ROOT.glob("stages/*/*/hints.md"):
             for heading, levels in re.findall(r"^## rule: (.*)\n((?:.+\n)*)", path.read_text(), re.M):

@@ -10,6 +10,7 @@
 #include "hints_file.h"
 #include "markdown.h"
 #include "progress.h"
+#include "runfile.h"
 #include "test_alias.h"
 #include "text.h"
 #include "workspace.h"
@@ -65,7 +66,21 @@ static int read_files(struct topic *t, struct err *e)
 	return rc;
 }
 
-/* The rule that the test's last run broke, or else a safety violation that is not cleared. Owned; or NULL. */
+/* A field of the latest run file of "LAB" or "LAB/TEST", if that run failed. Owned; or NULL. */
+static char *of_failed_run(const struct workspace *w, const char *name, const char *key)
+{
+	struct err e;
+	char *path = runfile_find(w, name, &e), *value = NULL;
+	struct store_run *run = path ? store_open(path, &e) : NULL;
+	if (run && slice_is(store_meta_get(run, STORE_VERDICT), "failed") && store_meta_get(run, key).n)
+		value = xasprintf("%.*s", SLICE_ARG(store_meta_get(run, key)));
+	store_close(run);
+	free(path);
+	return value;
+}
+
+/* The rule that the test's last run broke, or else a safety violation that is not cleared. Owned; or NULL.
+ * A test that was given its command after -- records no progress, but it leaves a run file. */
 static char *broken_rule(const struct workspace *w, const struct topic *t)
 {
 	struct err e;
@@ -74,9 +89,12 @@ static char *broken_rule(const struct workspace *w, const struct topic *t)
 	struct arena arena;
 	arena_init(&arena);
 	const char *rule = NULL;
-	if (progress && progress_find(progress, t->lab->id, t->test->id, &arena, &row, &e) == 1)
+	bool tried = progress && progress_find(progress, t->lab->id, t->test->id, &arena, &row, &e) == 1;
+	if (tried)
 		rule = strcmp(row.last_verdict, "FAIL") == 0 ? row.last_rule : row.violated;
-	char *copy = rule && *rule ? xstrdup(rule) : NULL;
+	char *name = xasprintf("%s/%s", t->lab->id, t->test->id);
+	char *copy = !tried ? of_failed_run(w, name, STORE_RULE) : rule && *rule ? xstrdup(rule) : NULL;
+	free(name);
 	arena_done(&arena);
 	progress_close(progress);
 	return copy;
@@ -259,12 +277,14 @@ static int show(const struct workspace *w, const struct topic *t, const struct o
 	return rc;
 }
 
-/* Without TEST: the first that was tried and is not passed, else the first that is not passed. */
+/* Without TEST: the first that was tried and is not passed, else an untried one: that of the latest run if it
+ * failed, or the first. */
 static const struct test *next_test(const struct workspace *w, const struct lab *lab)
 {
 	const struct test *untried = NULL, *failing = NULL;
 	struct err e;
 	struct progress *progress = progress_look(w->state, &e);
+	char *latest = of_failed_run(w, lab->id, STORE_TEST);
 	struct arena arena;
 	arena_init(&arena);
 	for (const struct test *t = lab->tests; t->id && !failing; t++) {
@@ -272,11 +292,12 @@ static const struct test *next_test(const struct workspace *w, const struct lab 
 		bool tried = progress && progress_find(progress, lab->id, t->id, &arena, &row, &e) == 1;
 		if (tried && row.passes == 0)
 			failing = t;
-		else if (!tried && !untried)
+		else if (!tried && (!untried || (latest && strcmp(latest, t->id) == 0)))
 			untried = t;
 	}
 	arena_done(&arena);
 	progress_close(progress);
+	free(latest);
 	return failing ? failing : untried;
 }
 
