@@ -58,6 +58,31 @@ class Blame(GradingTest):
                                     "no_such"),
                      "linked": ({**correct(), "echo/echo.py": "import dlab\n"}, "'dlab'")})
 
+    def test_a_misspelled_standard_name(self):
+        def python(line):
+            return {"echo.py": line + "\n"}
+        self.expect({"swapped": (python("import jsno"), "'jsno'"), "dropped": (python("import threding"), "threding"),
+                     "class": (python("from collections import defaultdic"), "defaultdic"),
+                     "c": (printing("c", "echo.c:1:10: fatal error: stdoi.h: No such file or directory"), "stdoi.h"),
+                     "go": (printing("go", "main.go:2:8: package encoding/jsno is not in GOROOT (/go)"), "jsno"),
+                     "js": (printing("javascript", "Error: Cannot find module 'readlin'"), "readlin")},
+                    {"library": (printing("python", "No module named 'ujson'"), "ujson"),
+                     "newer": (python("from typing import FromTheFuture"), "FromTheFuture"),
+                     "own-module": (python("import elect"), "elect"),
+                     "own-file": ({**printing("python", "No module named 'collection'"), "lib/collection.py": ""},
+                                  "collection")})
+
+    def test_the_students_own_text_is_not_a_message_of_a_tool(self):
+        def logging(text):
+            return {"echo.py": f"import sys\nsys.exit({text!r})\n"}, text
+        gcc = 'echo.c:1:9: error: expected ;\n    1 | puts("cannot resolve host")\n      |     ^'
+        javac = 'Main.java:1: error: \';\' expected\n  log("dial tcp")\n                 ^\n1 error'
+        shells = ["sh: 1: tool: not found", "/bin/sh: tool: not found", "./run: 3: tool: not found",
+                  "./run: line 3: tool: command not found", "zsh:1: command not found: tool"]
+        self.expect({"hash": logging("hash: key: not found"), "command": logging("error: command not found"),
+                     "gcc": (printing("c", gcc), "expected"), "javac": (printing("java", javac), "expected")},
+                    {f"shell{i}": (printing("c", line), "tool") for i, line in enumerate(shells)})
+
     def test_c(self):
         def including(header):
             return edited("c", "echo/echo.c", '"dlab.h"', header)

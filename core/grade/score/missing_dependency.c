@@ -8,9 +8,7 @@ enum { STARTER_GO_VERSION = 19 }; /* the starter's go.mod says "go 1.19" */
 
 /* A line matches if it contains both phrases. Grading runs in the C.UTF-8 locale, so the messages are in English. */
 static const char *const messages[][2] = {
-	/* shells, make and the dynamic linker */
-	{ "sh: ", ": not found" },
-	{ "command not found", "" },
+	/* make, env and the dynamic linker */
 	{ "] Error 127", "" },
 	{ "env: ", "No such file or directory" },
 	{ "bad interpreter", "" },
@@ -36,8 +34,7 @@ static const char *const messages[][2] = {
 	{ "lock file version", "" },
 	{ "requires rustc ", "" },
 	{ "no matching package named", "" },
-	/* Python, JavaScript, Ruby and Java */
-	{ "ImportError: cannot import name", "/lib/python" },
+	/* Ruby and Java */
 	{ "cannot load such file", "" },
 	{ "UnsupportedClassVersionError", "" },
 	{ "NoClassDefFoundError: com/", "" },
@@ -62,6 +59,29 @@ static bool needs_newer_go(const char *line, const char *output)
 		if (strstr(output, new_in_starter_go[i]))
 			return true;
 	return at && strtol(at + sizeof note - 1, NULL, 10) > STARTER_GO_VERSION;
+}
+
+/* A shell starts its message with its own name, or with the script's name and a line number. */
+static bool is_unknown_command(struct arena *a, const char *line)
+{
+	if (!strstr(line, ": not found") && !strstr(line, ": command not found"))
+		return false;
+	size_t n = strcspn(line, ":");
+	const char *speaker = path_name(arena_printf(a, "%.*s", (int)n, line)), *rest = line + n + strspn(line + n, ": ");
+	if (word_in(speaker, "sh ash bash dash ksh zsh") || word_in(path_extension(speaker), ".sh"))
+		return true;
+	rest += strncmp(rest, "line ", strlen("line ")) == 0 ? strlen("line ") : 0;
+	size_t digits = strspn(rest, "0123456789");
+	return digits && rest[digits] == ':' && strchr(rest + digits + 1, ':');
+}
+
+/* Compilers quote the student's code after a line number and a bar, or above a line of carets. */
+static bool quotes_source(const char *line, const char *following)
+{
+	size_t digits = strspn(line, "0123456789"), marks = strspn(following, " \t^~");
+	if (digits && strncmp(line + digits, " |", strlen(" |")) == 0)
+		return true;
+	return memchr(following, '^', marks) && (following[marks] == '\n' || !following[marks]);
 }
 
 static bool is_known_message(const char *line)
@@ -90,8 +110,10 @@ const char *missing_dependency(struct intake *in, const char *output)
 {
 	for (const char *rest = output; *rest;) {
 		const char *line = next_line(&in->arena, &rest);
-		if (is_known_message(line) || missing_import(in, line) == IMPORT_DEPENDENCY || needs_newer_go(line, output) ||
-		    lost_module_name(line, output))
+		if (quotes_source(line, rest))
+			continue;
+		if (is_known_message(line) || is_unknown_command(&in->arena, line) || needs_newer_go(line, output) ||
+		    missing_import(in, line) == IMPORT_DEPENDENCY || lost_module_name(line, output))
 			return line;
 	}
 	return NULL;

@@ -1,6 +1,6 @@
 /* missing_dependency.h - recognizes a build or a node that failed because this machine lacks something.
- * The same code may work on the student's machine, so such a failure is not a score of 0. A wrong import of the SDK
- * gives the same messages, but is the student's mistake. In doubt, a dependency is missing. */
+ * The same code may work on the student's machine, so such a failure is not a score of 0. A wrong import of the SDK or
+ * the standard library gives the same messages, but is the student's mistake. In doubt, a dependency is missing. */
 #ifndef DLAB_MISSING_DEPENDENCY_H
 #define DLAB_MISSING_DEPENDENCY_H
 

@@ -2,6 +2,8 @@
 
 #include <ctype.h>
 
+#include "standard_names.h"
+
 /* --- the SDK --- */
 
 /* Ignoring case: one letter added, dropped or changed, or two swapped. */
@@ -84,6 +86,7 @@ static bool is_rust_crate(struct intake *in, const char *name)
 /* The name follows `before`, and ends at a quote, a colon or a space. The line also contains `also`. */
 static const struct { const char *before, *also, *extension; } messages[] = {
 	{ "No module named ", "", ".py" },
+	{ "ImportError: cannot import name ", "/lib/python", ".py" },
 	{ "fatal error: ", "No such file or directory", ".h" },
 	{ "fatal error: ", "file not found", ".h" },
 	{ "package ", "is not in GOROOT", ".go" },
@@ -105,11 +108,20 @@ static const char *name_at(struct arena *a, const char *text)
 	return arena_printf(a, "%.*s", (int)strcspn(text + quoted, quoted ? "'`" : ":; "), text + quoted);
 }
 
+/* A file of that name may be the student's own, in a folder that was lost. */
+static bool is_wrong_standard_import(struct intake *in, const char *name, const char *extension)
+{
+	return !in->skipped_links && misspells_standard_name(name, extension) && !intake_find(in, path_name(name)) &&
+		!intake_find(in, arena_printf(&in->arena, "%s%s", name, extension));
+}
+
 static bool is_dependency(struct intake *in, const char *name, const char *extension)
 {
 	if (word_in(extension, ".java"))
 		return is_java_library(name);
-	return word_in(extension, ".rs") ? is_rust_crate(in, name) : !is_wrong_sdk_import(in, name, extension);
+	if (word_in(extension, ".rs"))
+		return is_rust_crate(in, name);
+	return !is_wrong_sdk_import(in, name, extension) && !is_wrong_standard_import(in, name, extension);
 }
 
 enum missing_import missing_import(struct intake *in, const char *line)
