@@ -172,6 +172,12 @@ class Reports(unittest.TestCase):
         self.refused("".join(f"{event}\n" for event in EVENTS), "json.dumps")
         self.refused("\nprocess,type,f,value\n0,invoke,read,\n", "no events found: line 2: expected a JSON object")
 
+    def test_an_event_in_another_form_is_not_skipped(self):
+        for stale_read in (json.dumps({"event": EVENTS[5]}), "2 :ok :read 1", "INFO jepsen.util - 2 :ok :read 1",
+                           json.dumps({"client": 2, "kind": "ok", "op": "read", "value": 1})):
+            self.refused("".join(LINES[:5]) + stale_read + "\n", "line 6: expected an event")
+        self.same_history('{"workload": {"type": "register"}}\n' + "".join(LINES), 7, 1)
+
     def test_wrapped_events(self):
         self.same_history('{"nodes": [{"id": 1}], "history": [\n' + ",".join(LINES) + '], "valid": false}', 7)
         self.same_history("{:name :a :history [" + op(0, "write", 1) + op(1, "write", 2) + read(2, 1) + "]}", 6)

@@ -150,19 +150,32 @@ static bool as_event(struct reader *x, struct edn_items map, struct history_even
 		event->field[FIELD_F] != EDN_NIL;
 }
 
-static bool is_event_list(struct reader *x, int64_t value)
+static bool is_event(struct reader *x, int64_t value)
 {
 	const struct edn_table *t = &x->h->values;
-	struct edn_items list = edn_items(t, value);
-	struct history_event first;
-	return edn_kind(t, value) == EDN_LIST && list.n && edn_kind(t, *list.at) == EDN_MAP &&
-		as_event(x, edn_items(t, *list.at), &first) && first.field[FIELD_TYPE] != EDN_NIL;
+	struct history_event event;
+	return edn_kind(t, value) == EDN_MAP && as_event(x, edn_items(t, value), &event) && event.field[FIELD_TYPE] != EDN_NIL;
+}
+
+static bool is_event_list(struct reader *x, int64_t value)
+{
+	struct edn_items list = edn_items(&x->h->values, value);
+	return edn_kind(&x->h->values, value) == EDN_LIST && list.n && is_event(x, *list.at);
+}
+
+/* A client's event inside another map, as in {"event": {"process": 0, "type": "ok", ...}}. */
+static bool is_nested_event(struct reader *x, int64_t value)
+{
+	struct history_event event;
+	return is_event(x, value) && as_event(x, edn_items(&x->h->values, value), &event) &&
+		event.field[FIELD_PROCESS] != EDN_NIL;
 }
 
 static int read_maps(struct reader *x);
 
-/* Reads the events of a well-formed map such as {"history": [...]}, which starts at `in`. */
-static int read_wrapper(struct reader *x, struct edn_reader in)
+/* Reads the events of a well-formed map such as {"history": [...]}, which starts at `in`. A map without such a list is
+ * skipped, unless it may be an event in another form: leaving that out could hide a violation. */
+static int read_wrapper(struct reader *x, struct edn_reader in, bool may_be_event)
 {
 	struct edn_reader after = x->in;
 	int64_t item;
@@ -171,6 +184,7 @@ static int read_wrapper(struct reader *x, struct edn_reader in)
 		struct edn_reader list = in;
 		if (edn_read(&in, &item) != 0)
 			return -1;
+		may_be_event |= is_nested_event(x, item);
 		if (!is_event_list(x, item))
 			continue;
 		x->in = list;
@@ -179,7 +193,10 @@ static int read_wrapper(struct reader *x, struct edn_reader in)
 		x->in = after;
 		return rc;
 	}
-	skip_line(x, (struct edn_reader){ .at = x->counted, .end = after.end });
+	struct edn_reader line = { .at = x->counted, .end = after.end };
+	if (may_be_event)
+		return bad_line(x, x->line, "an event with the fields process, type, f and value", unread(take_line(&line)));
+	skip_line(x, line);
 	return 0;
 }
 
@@ -203,7 +220,7 @@ static int read_map(struct reader *x)
 	struct edn_reader start = x->in;
 	if (edn_read_fields(&x->in, &map) != 0)
 		return malformed_map(x);
-	return as_event(x, map, &event) ? emit(x, &event) : read_wrapper(x, start);
+	return as_event(x, map, &event) ? emit(x, &event) : read_wrapper(x, start, event.has_value);
 }
 
 /* True if the text has a field name as JSON or EDN writes it. */
@@ -229,6 +246,8 @@ static struct slice take_piece(struct edn_reader *in)
 	return (struct slice){ from, (size_t)(in->at - from) };
 }
 
+static const char *find_columns(struct edn_reader line);
+
 /* Skips a logger's prefix, or the whole line if no event follows. */
 static int skip_text(struct reader *x)
 {
@@ -241,6 +260,10 @@ static int skip_text(struct reader *x)
 			return 0;
 		x->in = map;
 	}
+	struct edn_reader line = start;
+	line.end = x->in.at;
+	if (find_columns(line))
+		return bad_line(x, x->line, "an event in JSON or EDN, like the others", unread(line));
 	skip_line(x, start);
 	return 0;
 }
