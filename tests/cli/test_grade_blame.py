@@ -110,6 +110,8 @@ class Blame(GradingTest):
                     ("go", "echo/main.go:2:8: no required module provides package example.org/dlab; to add it:"),
                     ("java", "echo/Main.java:1: error: package dlab does not exist"),
                     ("java", "echo/Main.java:9: error: package system does not exist"),
+                    ("java", "Main.java:1: error: package java.utl does not exist\nimport java.utl.*;"),
+                    ("java", "Main.java:9: error: package nod does not exist\n    nod.peers.size();"),
                     ("rust", "error[E0432]: unresolved import `dlabb`"),
                     ("rust", "error[E0432]: unresolved import `dlab::Nod`"),
                     ("rust", "error[E0433]: failed to resolve: use of undeclared crate or module `io`")]
@@ -118,6 +120,7 @@ class Blame(GradingTest):
                    ("go", "echo/main.go:2:8: package slices is not in GOROOT (/usr/lib/go/src/slices)", "slices"),
                    ("java", "echo/Main.java:1: error: package com.google.gson does not exist\n" +
                     "echo/Main.java:9: error: cannot find symbol\n" * 99, "com.google.gson"),
+                   ("java", "Main.java:1: error: package mjson does not exist\nimport mjson.Json;", "mjson"),
                    ("rust", "error[E0432]: unresolved import `serde`", "serde"),
                    ("rust", "error[E0433]: failed to resolve: use of unresolved module or unlinked crate `rand`",
                     "rand")]

@@ -113,7 +113,7 @@ const char *missing_dependency(struct intake *in, const char *output)
 		if (quotes_source(line, rest))
 			continue;
 		if (is_known_message(line) || is_unknown_command(&in->arena, line) || needs_newer_go(line, output) ||
-		    missing_import(in, line) == IMPORT_DEPENDENCY || lost_module_name(line, output))
+		    missing_import(in, line, rest) == IMPORT_DEPENDENCY || lost_module_name(line, output))
 			return line;
 	}
 	return NULL;
@@ -126,7 +126,7 @@ const char *missing_dependency_after_start(struct intake *in, const char *log)
 		const char *line = next_line(&in->arena, &rest);
 		bool fatal = (!*rest && strstr(line, "ModuleNotFoundError: ") == line) ||
 			(strstr(line, "Cannot find ") && strstr(rest, "\nNode.js v"));
-		if ((fatal && missing_import(in, line) == IMPORT_DEPENDENCY) ||
+		if ((fatal && missing_import(in, line, rest) == IMPORT_DEPENDENCY) ||
 		    (lost_module_name(line, log) && strstr(rest, "\nNode.js v")))
 			return line;
 	}

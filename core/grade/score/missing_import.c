@@ -58,14 +58,17 @@ static bool is_wrong_sdk_import(struct intake *in, const char *path, const char 
 
 /* --- languages in which a typo gives the same message as a missing library --- */
 
-/* javac also says "package system does not exist" of system.out. Libraries have reversed domain names. */
-static bool is_java_library(const char *package)
+/* javac also says "package system does not exist" of system.out. A library has a reversed domain name, or is named by
+ * an import statement in `source`, the line that javac quotes. */
+static bool is_java_library(struct intake *in, const char *package, const char *source)
 {
 	static const char *const domains[] = { "com.", "org.", "net.", "io.", "edu.", "javax.", "jakarta.", "lombok" };
 	for (size_t i = 0; i < ARRAY_LEN(domains); i++)
 		if (strncmp(package, domains[i], strlen(domains[i])) == 0)
 			return true;
-	return false;
+	const char *top = arena_printf(&in->arena, "%.*s", (int)strcspn(package, "."), package);
+	return strncmp(source + strspn(source, " \t"), "import ", strlen("import ")) == 0 &&
+		!word_in(top, "java dlab") && !misspells_sdk(top);
 }
 
 /* rustc says the same of a crate as of a forgotten `use std::io` or `mod wire`. */
@@ -115,23 +118,23 @@ static bool is_wrong_standard_import(struct intake *in, const char *name, const 
 		!intake_find(in, arena_printf(&in->arena, "%s%s", name, extension));
 }
 
-static bool is_dependency(struct intake *in, const char *name, const char *extension)
+static bool is_dependency(struct intake *in, const char *name, const char *extension, const char *following)
 {
 	if (word_in(extension, ".java"))
-		return is_java_library(name);
+		return is_java_library(in, name, following);
 	if (word_in(extension, ".rs"))
 		return is_rust_crate(in, name);
 	return !is_wrong_sdk_import(in, name, extension) && !is_wrong_standard_import(in, name, extension);
 }
 
-enum missing_import missing_import(struct intake *in, const char *line)
+enum missing_import missing_import(struct intake *in, const char *line, const char *following)
 {
 	for (size_t i = 0; i < ARRAY_LEN(messages); i++) {
 		const char *at = strstr(line, messages[i].before);
 		if (!at || !strstr(line, messages[i].also))
 			continue;
 		const char *name = name_at(&in->arena, at + strlen(messages[i].before));
-		return is_dependency(in, name, messages[i].extension) ? IMPORT_DEPENDENCY : IMPORT_MISTAKE;
+		return is_dependency(in, name, messages[i].extension, following) ? IMPORT_DEPENDENCY : IMPORT_MISTAKE;
 	}
 	return IMPORT_NONE;
 }

@@ -10,6 +10,7 @@ enum missing_import {
 	IMPORT_DEPENDENCY /* it may name something that is installed there */
 };
 
-enum missing_import missing_import(struct intake *, const char *line);
+/* `following` is the output after the line. */
+enum missing_import missing_import(struct intake *, const char *line, const char *following);
 
 #endif
