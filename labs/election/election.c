@@ -2,6 +2,7 @@
  * parts/election_rules.h has the fault model and the properties. */
 #include "election_rules.h"
 #include "scene.h"
+#include "situation.h"
 #include "swarm.h"
 
 enum { AMBUSH_WAIT_MS = 2000, IDLE_MS = 3000 };
@@ -41,7 +42,8 @@ static void ambush(struct play *p, lane_set node, int64_t n)
 	uint64_t since = trace_count(play_trace(p)), last;
 	int victim = lane_first(node);
 	(void)n;
-	play_until(p, has_sent_election, &victim, AMBUSH_WAIT_MS);
+	play_sometimes(p, play_until(p, has_sent_election, &victim, AMBUSH_WAIT_MS),
+		"a node crashes right after it sends an election message");
 	play_for(p, 0);
 	play_kill(p, victim);
 	play_for(p, 50);

@@ -7,6 +7,7 @@
 #include "kv_benchmark.h"
 #include "paxos_rules.h"
 #include "paxos_takeover.h"
+#include "situation.h"
 #include "storm.h"
 #include "swarm.h"
 #include "wording.h"
@@ -53,10 +54,10 @@ static bool has_sent_accept(struct play *p, void *before)
 	return paxos_of(p)->accepts > *(const uint64_t *)before;
 }
 
-static void wait_for_accept(struct play *p, int64_t limit_ms)
+static bool wait_for_accept(struct play *p, int64_t limit_ms)
 {
 	uint64_t before = paxos_of(p)->accepts;
-	play_until(p, has_sent_accept, &before, limit_ms);
+	return play_until(p, has_sent_accept, &before, limit_ms);
 }
 
 /* --- the grader as a proposer --- */
@@ -202,12 +203,12 @@ static void play_one_proposer(struct play *p)
 }
 
 /* Acts as a proposer that completes phase 1, and crashes after its accept has reached one acceptor. */
-static void leave_proposal(struct play *p, int acceptor, lane_set others, int64_t ballot, const char *value)
+static bool leave_proposal(struct play *p, int acceptor, lane_set others, int64_t ballot, const char *value)
 {
 	for (lane_set quorum = others | lane_bit(acceptor); quorum; quorum &= quorum - 1)
 		if (ask_acceptor(p, lane_first(quorum), ballot, NULL, REJECT_MS)->status != OP_OK)
-			return;
-	ask_acceptor(p, acceptor, ballot, value, REJECT_MS);
+			return false;
+	return ask_acceptor(p, acceptor, ballot, value, REJECT_MS)->status == OP_OK;
 }
 
 /* Three acceptors hold three values. The right one is neither the first nor the last to reach the proposer, and it
@@ -217,9 +218,10 @@ static void play_adopt(struct play *p)
 	lane_set down = play_some(p, scene_all(p), 2), up = scene_all(p) & ~down;
 	int proposer = play_one(p, up), near = play_one(p, up & ~lane_bit(proposer));
 	int far = lane_first(up & ~lane_bit(proposer) & ~lane_bit(near));
-	leave_proposal(p, proposer, down, 100, "fig");
-	leave_proposal(p, far, down, 200, "plum");
-	leave_proposal(p, near, down, 300, "lime");
+	int accepted = leave_proposal(p, proposer, down, 100, "fig");
+	accepted += leave_proposal(p, far, down, 200, "plum");
+	accepted += leave_proposal(p, near, down, 300, "lime");
+	play_sometimes(p, accepted == 3, "three acceptors have accepted three different values");
 	scene_kill(p, down);
 	play_latency(p, lane_bit(near), lane_bit(proposer), 10, 0, DIST_CONSTANT);
 	play_latency(p, lane_bit(far), lane_bit(proposer), 20, 0, DIST_CONSTANT);
@@ -240,7 +242,7 @@ static void play_quorum(struct play *p)
 	play_heal(p);
 	play_duplicate(p, 100);
 	play_latency(p, half, others, 10, 0, DIST_CONSTANT);
-	wait_for_accept(p, DECIDE_MS / 2);
+	play_sometimes(p, wait_for_accept(p, DECIDE_MS / 2), "half of the acceptors are cut off in phase 2");
 	play_cut_off(p, half);
 	play_for(p, STALL_MS);
 	play_heal(p);
@@ -258,9 +260,12 @@ static void play_duel(struct play *p)
 /* The proposer crashes in phase 1. The promises for that ballot reach it when it has just started another one. */
 static void deliver_old_promises(struct play *p, lane_set proposer)
 {
+	uint64_t since = trace_count(play_trace(p));
 	hold_messages(p, "prepare_ok", scene_all(p) & ~proposer, proposer);
 	propose(p, lane_first(proposer), REJECT_MS);
 	play_for(p, 30);
+	play_sometimes(p, message_since(p, since, EVENT_SEND, "prepare_ok", ~proposer, proposer),
+		"a proposer restarts while promises for it are in flight");
 	restart(p, proposer);
 	play_cut_one_way(p, proposer, scene_all(p) & ~proposer);
 	propose(p, lane_first(proposer), DECIDE_MS);
@@ -268,12 +273,13 @@ static void deliver_old_promises(struct play *p, lane_set proposer)
 	play_heal(p);
 }
 
-/* The proposer's next accept reaches only one other acceptor. */
-static void narrow_accept(struct play *p, lane_set proposer, lane_set reached)
+/* The proposer's next accept reaches only one other acceptor. False if it sends none. */
+static bool narrow_accept(struct play *p, lane_set proposer, lane_set reached)
 {
-	wait_for_accept(p, DECIDE_MS / 4);
+	bool sent = wait_for_accept(p, DECIDE_MS / 4);
 	play_cut_one_way(p, proposer, scene_all(p) & ~proposer & ~reached);
 	play_for(p, 25);
+	return sent;
 }
 
 /* The same in phase 2. An old vote and two new ones look like a majority of five. */
@@ -282,11 +288,14 @@ static void deliver_old_vote(struct play *p, lane_set proposer)
 	lane_set first = play_some(p, scene_all(p) & ~proposer, 1);
 	play_latency(p, scene_all(p), scene_all(p), 10, 0, DIST_CONSTANT);
 	hold_messages(p, "accept_ok", first, proposer);
+	uint64_t since = trace_count(play_trace(p));
 	narrow_accept(p, proposer, first);
+	bool voted = message_since(p, since, EVENT_SEND, "accept_ok", first, proposer);
 	restart(p, proposer);
 	play_fault(p, (struct fault){ .kind = FAULT_UNCUT, .from = proposer, .to = scene_all(p) });
 	propose(p, lane_first(proposer), DECIDE_MS);
-	narrow_accept(p, proposer, play_some(p, scene_all(p) & ~proposer & ~first, 1));
+	bool asked_again = narrow_accept(p, proposer, play_some(p, scene_all(p) & ~proposer & ~first, 1));
+	play_sometimes(p, voted && asked_again, "a vote from before a proposer's restart reaches it in phase 2");
 	play_heal(p);
 	play_for(p, 5);
 }
@@ -402,6 +411,7 @@ static void make_gap(struct play *p, lane_set node, int64_t n)
 			kv_take(p, o);
 		kv_let_go(c, o);
 	}
+	play_sometimes(p, paxos_first_gap(paxos_of(p)) > 0, "the log has a gap before a chosen slot");
 }
 
 static void lossy(struct play *p, lane_set set, int64_t percent)

@@ -4,6 +4,7 @@
  * itself has written; or all in the end. */
 #include "proto.h"
 #include "scene.h"
+#include "situation.h"
 #include "swarm.h"
 #include "validation.h"
 #include "versions.h"
@@ -391,7 +392,9 @@ static void overtake(struct play *p, lane_set away, int64_t value)
 		return;
 	scene_alone(p, away);
 	const struct op *first = put_late(p, value);
-	int64_t wait_ms = offer_period_ms(p, away, value) - (first->return_ns - first->call_ns) / NS_PER_MS;
+	int64_t period_ms = offer_period_ms(p, away, value);
+	play_sometimes(p, period_ms >= 0, "a fallback node keeps offering a hint when a second write arrives");
+	int64_t wait_ms = period_ms - (first->return_ns - first->call_ns) / NS_PER_MS;
 	play_for(p, 20);
 	play_heal(p);
 	play_cut_one_way(p, others, away);

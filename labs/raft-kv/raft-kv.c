@@ -16,6 +16,7 @@
 #include "kit.h"
 #include "kv.h"
 #include "parts/raft.h"
+#include "situation.h"
 #include "swarm.h"
 #include "wording.h"
 
@@ -179,6 +180,7 @@ static void replace_leader(struct play *p, lane_set wanted, int64_t times)
 		leader(p);
 		scene_start(p, old);
 	}
+	play_sometimes(p, times > 0 || leader_now(p) == lane_first(wanted), "the node that fell behind becomes the leader");
 }
 
 /* --- bad days --- */
@@ -304,6 +306,7 @@ static void replace_waiting(struct play *p, lane_set a, int64_t n)
 	}
 	for (int i = 0; i < KV_KEYS; i++)
 		kv_need(p, other, kv_write(p, other, 0));
+	play_sometimes(p, o[1]->tries[0]->status == OP_PENDING, "a deposed leader rejoins while a client still waits for it");
 	play_calm(p);
 	for (int key = 1; key < KV_KEYS; key++) {
 		play_wait(p, o[key]->tries[0]);

@@ -1,6 +1,7 @@
 /* raft_hard.c - steps that a single test of raft needs: what a Raft costs, and days on which it is hard to be right. */
 #include "kit.h"
 #include "raft_steps.h"
+#include "situation.h"
 #include "weather.h"
 #include "wording.h"
 
@@ -232,17 +233,28 @@ void raft_forgotten_vote(struct play *p, lane_set set, int64_t own)
 	v.rival = play_one(p, scene_all(p) & ~lane_bit(v.leader));
 	leave_voting(p, &v);
 	play_latency(p, lane_bit(v.rival), scene_all(p), SLOW_MS, 0, DIST_CONSTANT);
-	if (!play_until(p, somebody_voted, &v, VOTE_MS))
+	int64_t rival_term = raft_node(p, v.rival)->term;
+	bool voted = play_until(p, somebody_voted, &v, VOTE_MS);
+	if (!own)
+		play_sometimes(p, voted, "a node crashes right after it votes for another one");
+	if (!voted)
 		return;
 	leave_voting(p, &v);
 	scene_kill(p, lane_bit(v.voter));
 	play_until(p, rival_asks, &v, 2000);
+	bool same_term = raft_node(p, v.rival)->term == raft_node(p, v.voter)->term;
 	uint64_t asked = raft_node(p, v.rival)->term_seq;
 	int64_t arrives_ns = asked ? trace_at(play_trace(p), asked)->t_ns + SLOW_MS * NS_PER_MS : 0;
 	int64_t left_ms = (arrives_ns - play_now(p)) / NS_PER_MS - 10;
 	play_for(p, left_ms > 0 ? left_ms : 0);
+	uint64_t restart = trace_count(play_trace(p));
 	scene_start(p, lane_bit(v.voter));
 	play_for(p, 300);
+	/* With pre-vote, a rival that hears no node never becomes a candidate, so no seed gets further than the crash. */
+	if (raft_node(p, v.rival)->term > rival_term)
+		play_sometimes(p, same_term && message_since(p, restart, EVENT_RECV, NULL, lane_bit(v.rival), lane_bit(v.voter)),
+			own ? "a restarted candidate is asked for its vote in the same term" :
+			"a restarted voter is asked for a second vote in the same term");
 }
 
 /* --- a death between term and vote --- */
@@ -275,7 +287,7 @@ void raft_torn_vote(struct play *p, lane_set set, int64_t lost_ms)
 		return;
 	scene_alone(p, scene_all(p) & ~set);
 	w->doomed = play_is_partial(p) ? 0 : set;
-	if (!play_until(p, somebody_dies, NULL, VOTE_MS)) {
+	if (!play_sometimes(p, play_until(p, somebody_dies, NULL, VOTE_MS), "a node crashes as it becomes a candidate")) {
 		w->doomed = 0;
 		return;
 	}
@@ -316,7 +328,7 @@ void raft_wins(struct play *p, lane_set set, int64_t n)
 {
 	struct awaited a = { lane_first(set), raft_node(p, lane_first(set))->term };
 	(void)n;
-	play_until(p, leads_anew, &a, STEER_MS);
+	play_sometimes(p, play_until(p, leads_anew, &a, STEER_MS), "the only node that can reach a majority is elected");
 	scene_alone(p, scene_all(p));
 }
 
@@ -333,7 +345,10 @@ void raft_figure_8(struct play *p, lane_set set, int64_t pad)
 	int s5 = play_one(p, scene_all(p) & ~lane_bit(s1) & ~lane_bit(s2));
 	lane_set rest = scene_all(p) & ~(lane_bit(s1) | lane_bit(s2) | lane_bit(s5));
 	int s3 = play_one(p, rest);
+	const char *situation = play_text(p, "a leader is re-elected with %s entries of its earlier term, as in Figure 8 (c)",
+		pad ? "large" : "small");
 	(void)set;
+	play_sometimes(p, false, situation);
 	play_note(p,
 		"Figure 8 (a): leader %s replicates an entry only to %s", play_node_name(p, s1), play_node_name(p, s2));
 	scene_star(p, s1, lane_bit(s2));
@@ -352,7 +367,7 @@ void raft_figure_8(struct play *p, lane_set set, int64_t pad)
 	scene_start(p, lane_bit(s1));
 	play_note(p, "Figure 8 (c): %s is re-elected and replicates its old entry to %s", play_node_name(p, s1),
 		play_node_name(p, s3));
-	if (!elect(p, s1, lane_bit(s2) | lane_bit(s3), STEER_MS))
+	if (!play_sometimes(p, elect(p, s1, lane_bit(s2) | lane_bit(s3), STEER_MS), situation))
 		return;
 	int64_t entries = raft_world(p)->raft.log.entries;
 	play_until(p, has_more_entries, &entries, 500);

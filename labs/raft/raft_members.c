@@ -1,6 +1,7 @@
 /* raft_members.c - changes of the members, one server at a time (Ongaro's thesis, chapter 4). */
 #include "kit.h"
 #include "raft_steps.h"
+#include "situation.h"
 #include "swarm.h"
 #include "wording.h"
 
@@ -137,6 +138,8 @@ void raft_steps_down(struct play *p, lane_set removed, int64_t limit_ms)
 void raft_early_change(struct play *p, lane_set set, int64_t timeout_ms)
 {
 	lane_set here = set & scene_here(p), away = set & ~here;
+	play_sometimes(p, here && away && raft_node(p, lane_first(here))->role == RAFT_LEADER,
+		"a new leader is asked for a change before it has committed an entry");
 	if (!here || !away || play_is_partial(p))
 		return;
 	struct op *op = send_change(p, lane_first(here), "remove", lane_first(away), timeout_ms);

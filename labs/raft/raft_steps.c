@@ -2,6 +2,7 @@
 #include "raft_steps.h"
 
 #include "kit.h"
+#include "situation.h"
 #include "wording.h"
 
 enum {
@@ -514,6 +515,8 @@ static void await_snapshot(struct play *p, lane_set set, int64_t limit_ms)
 {
 	struct goal g = { set, raft_applied(p, lane_first(set))->index + 1 };
 	play_until(p, all_have, &g, limit_ms);
+	play_sometimes(p, raft_applied(p, lane_first(set))->snapshot >= g.index,
+		"the next fault follows the installation of a snapshot");
 }
 
 static const struct wording from_one = { "Recovery: a node restarts from its snapshot", PAPER "7",

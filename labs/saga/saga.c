@@ -4,6 +4,7 @@
  * grader can test a service alone (parts/saga_service.c) and follow each trip in the trace (parts/saga_trips.c). */
 #include "saga.h"
 #include "scene.h"
+#include "situation.h"
 #include "swarm.h"
 #include "validation.h"
 #include "weather.h"
@@ -155,7 +156,7 @@ static void play_interleave(struct play *p)
 {
 	play_cut_off(p, lane_bit(1 + CAR));
 	book(p, SAGA, NO_SERVICE);
-	await_replies(p, 2);
+	play_sometimes(p, await_replies(p, 2), "a saga is stuck after two steps when another one begins");
 	check_counters(p, play_ask(p, 1 + FLIGHT, "{\"type\":\"stock\"}"));
 	need_finished(p, book(p, SAGA, HOTEL), FINISH_MS);
 	need_balanced_books(p, 3 * FINISH_MS);
@@ -189,7 +190,7 @@ static void play_outage(struct play *p)
 	int64_t outage_ms = play_time_is_exact(p) ? OUTAGE_MS : GIVE_UP_MS;
 	lose_request_under_load(p);
 	book(p, SAGA, CAR);
-	await_replies(p, 2);
+	play_sometimes(p, await_replies(p, 2), "a service crashes after its step, before the saga needs a refund from it");
 	play_kill(p, 1 + FLIGHT);
 	book(p, SAGA, NO_SERVICE);
 	play_for(p, outage_ms);

@@ -12,6 +12,7 @@
 #include "shard_kv.h"
 
 #include "calls.h"
+#include "situation.h"
 #include "storm_clock.h"
 #include "swarm.h"
 #include "wording.h"
@@ -362,7 +363,8 @@ static bool has_turned(struct play *p, void *turns)
 static void await_turns(struct play *p, int turns)
 {
 	shard_world(p)->turns = shard_world(p)->last_sender = 0;
-	play_until(p, has_turned, &turns, NOTICE_MS);
+	play_sometimes(p, play_until(p, has_turned, &turns, NOTICE_MS),
+		play_text(p, "a crash follows step %d of the exchange between two groups", turns));
 }
 
 /* Moves shard 0 to group 2 and back. What `from` tells the other group early in the first move is delayed. Returns the

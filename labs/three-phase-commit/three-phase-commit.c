@@ -4,6 +4,7 @@
  * Every other message arrives within MAX_DELAY_MS. The generic storm would break that bound, so this lab has its own.
  * bank.h checks the clients' view, and parts/three_phase_rules.h the messages. */
 #include "bank.h"
+#include "situation.h"
 #include "three_phase_rules.h"
 #include "scene.h"
 #include "swarm.h"
@@ -208,8 +209,10 @@ static void crash_backup(struct play *p, lane_set participants, int64_t n)
 {
 	play_for(p, 2 * MAX_DELAY_MS);
 	int backup = wait_for_step(p, participants, NULL, RESOLVE_MS);
+	bool active = backup >= 0;
 	while (backup >= 0 && --n > 0)
-		wait_for_step(p, lane_bit(backup), NULL, RESOLVE_MS / 5);
+		active &= wait_for_step(p, lane_bit(backup), NULL, RESOLVE_MS / 5) >= 0;
+	play_sometimes(p, active, "the backup coordinator crashes during the termination protocol");
 	if (backup >= 0)
 		crash_node(p, backup, 0);
 }

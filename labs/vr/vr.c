@@ -7,6 +7,7 @@
 #include "calls.h"
 #include "kit.h"
 #include "kv_benchmark.h"
+#include "situation.h"
 #include "vr_rules.h"
 #include "storm_clock.h"
 #include "swarm.h"
@@ -173,10 +174,13 @@ static void benchmark_failover(struct play *p, lane_set node, int64_t n)
 static void interrupt_transfer(struct play *p, lane_set old, int64_t n)
 {
 	lane_set current = primary(p) & ~old;
+	uint64_t since = trace_count(play_trace(p));
 	(void)n;
 	play_heal(p);
 	play_cut_one_way(p, old, scene_all(p) & ~old);
 	play_for(p, 150);
+	play_sometimes(p, message_since(p, since, EVENT_RECV, NULL, current, old),
+		"the old primary hears from the new one, but cannot fetch its log");
 	scene_alone(p, current);
 }
 
@@ -224,9 +228,12 @@ static void replay_responses(struct play *p, lane_set node, int64_t n)
 	play_for(p, 50);
 	scene_kill(p, node);
 	play_cut_one_way(p, node, scene_all(p) & ~node);
+	uint64_t restart = trace_count(play_trace(p));
 	scene_start(p, node);
 	hold_responses(p, node, 0);
 	play_for(p, 50);
+	play_sometimes(p, message_since(p, restart, EVENT_RECV, "recovery_response", ~node, node),
+		"a recovering replica receives responses to its previous attempt");
 }
 
 /* The primary is deposed without knowing it. A backup restarts, and reaches first only that primary, and then all
@@ -237,6 +244,7 @@ static void meet_deposed_primary(struct play *p, lane_set old, int64_t n)
 	(void)n;
 	scene_kill(p, backup);
 	play_cut_off(p, old | backup);
+	uint64_t restart = trace_count(play_trace(p));
 	scene_start(p, backup);
 	burst(p, old, 1);
 	play_for(p, 250);
@@ -245,6 +253,8 @@ static void meet_deposed_primary(struct play *p, lane_set old, int64_t n)
 	play_fault(p, (struct fault){ .kind = FAULT_UNCUT, .from = backup, .to = old });
 	play_cut_one_way(p, primary(p), backup);
 	play_for(p, 400);
+	play_sometimes(p, message_since(p, restart, EVENT_RECV, "recovery_response", old, backup),
+		"a deposed primary responds to a recovering replica");
 	play_heal(p);
 	await_recovery(p, backup, 0);
 }

@@ -6,6 +6,7 @@
 #include "kit.h"
 #include "kv_benchmark.h"
 #include "zab_rules.h"
+#include "situation.h"
 #include "storm.h"
 #include "swarm.h"
 #include "wording.h"
@@ -172,6 +173,17 @@ static bool has_sent_new_epoch(struct play *p, void *since)
 	return zab_of(p)->new_epoch && zab_of(p)->new_epoch->seq > (uint64_t)*(const int64_t *)since;
 }
 
+/* Another candidate has since proposed the same epoch to the same node. */
+static bool is_proposed_again(struct play *p, const struct event *first)
+{
+	int64_t epoch = json_get_int(play_json(p, first->text), "epoch", -1);
+	const struct event *e = first;
+	while ((e = message_since(p, e->seq, EVENT_SEND, "new_epoch", ~lane_bit(first->src), lane_bit(first->dst))))
+		if (json_get_int(play_json(p, e->text), "epoch", 0) == epoch)
+			return true;
+	return false;
+}
+
 /* A candidate crashes when only one node has promised its epoch. That node is slow, so the next candidate picks the
  * same epoch, and asks it while the other promises are still in flight. */
 static void repeat_epoch(struct play *p, lane_set set, int64_t n)
@@ -184,12 +196,14 @@ static void repeat_epoch(struct play *p, lane_set set, int64_t n)
 	delay_all(p, "ack_epoch");
 	scene_start(p, scene_all(p));
 	wait_for_epoch(p, has_sent_new_epoch, since);
-	lane_set candidate = lane_bit(zab_of(p)->new_epoch->src), promiser = lane_bit(zab_of(p)->new_epoch->dst);
+	const struct event *first = zab_of(p)->new_epoch;
+	lane_set candidate = lane_bit(first->src), promiser = lane_bit(first->dst);
 	play_cut_one_way(p, candidate, scene_all(p) & ~candidate & ~promiser);
 	play_for(p, 2 * DELAY_MS);
 	scene_kill(p, candidate);
 	play_latency(p, promiser, scene_all(p), 6 * DELAY_MS, 0, DIST_CONSTANT);
 	play_for(p, NEXT_CANDIDATE_MS);
+	play_sometimes(p, is_proposed_again(p, first), "two candidates propose the same epoch to one node");
 	play_heal(p);
 }
 

@@ -2,6 +2,7 @@
 """Proves that guides, starters, solutions, judges and wrong solutions of every lab belong together.
 
   every solution passes on sim, and once by the wall clock;
+  every solution reaches the situations that the tests state, with the seeds that `dlab test` tries;
   every request of the lab overlaps a fault in its test `storm`;
   every starter, in a workspace as a learner gets it, fails a test with a sentence and a next step;
   every wrong solution (tests/wrong/LAB) fails the test that its first line names: `# test: NAME`, and the first thing that
@@ -144,6 +145,8 @@ def check_solution(tally, lab, language, options):
     else:
         played = lab.play(language, command, share_of(language, options))
         tally.played(f"{lab.id}: the {language} solution", played)
+        for test in played.missed:
+            check_situations(tally, lab, language, command, test)
         if language in options.depth.all_storms:
             check_all_storms(tally, lab, f"the {language} solution", language, command)
         if language == "c" and options.depth.all_wrong and not lab.waits and lab.tests_of("storm"):
@@ -151,6 +154,13 @@ def check_solution(tally, lab, language, options):
             tally.say(not missing, f"{lab.id}: every request overlaps a fault in storm", f"    these never do: {missing}")
         if (lab.waits and options.depth.real_time) or (played.load and options.depth.whole):
             tally.later(True, check_by_wall_clock, lab, language, command, 0 if lab.waits else played.load)
+
+
+def check_situations(tally, lab, language, command, test):
+    """Seed 1 missed a situation of this test. Without --seeds, dlab tries further seeds."""
+    job = lab.grade(language, command, "-t", test)
+    tally.say(job.status == 0 and not job.unreached,
+              f"{lab.id}: the {language} solution reaches the situations of {test} in {len(job.runs)} runs", job.text[-6000:])
 
 
 def check_all_storms(tally, lab, who, what, command, part=None):

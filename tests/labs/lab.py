@@ -15,8 +15,8 @@ NODES = ROOT / "build" / "nodes"
 # Further seeds may bring a node's processor time to `all` seconds, and there are `seeds` at most.
 Share = collections.namedtuple("Share", "all seeds")
 # What was played, in words; the job that failed, or None; how much of a core the node takes while its run's clock goes, or None
-# when not all tests of seed 1 were played.
-Played = collections.namedtuple("Played", "what failed load")
+# when not all tests of seed 1 were played; the tests whose seed 1 did not reach a situation that they state.
+Played = collections.namedtuple("Played", "what failed load missed", defaults=[()])
 
 
 def spread(things, group):
@@ -82,6 +82,8 @@ class Lab:
         with tempfile.NamedTemporaryFile(suffix=".json") as out:
             job = self.run(what, [DLAB, "test", self.id, "--jobs", "1", "--json", out.name, *words], cwd=cwd)
             graded = json.loads(out.read() or "null") or {"tests": []}
+        job.unreached = [f"{test['id']}: {one['what']}" for test in graded["tests"] for one in test["situations"]
+                         if not one["reached"]]
         job.runs = [run for test in graded["tests"] for run in test["runs"]]
         return job
 
@@ -97,8 +99,9 @@ class Lab:
                 break
         if played[-1].status:
             return Played(f"{len(played)} of {len(tests)} tests", next((job for job in played if job.status), None), None)
+        missed = [test for test, job in zip(tests, played) if job.unreached]
         seeds = max(1, min(share.seeds, int(share.all / cpu)))
         for test in tests if seeds > 1 else []:
             played.append(self.grade(what, command, "-t", test, "--seed", "2", "--seeds", str(seeds - 1)))
         return Played(f"{seeds} seed{'s' if seeds > 1 else ''}", next((job for job in played if job.status), None),
-                      cpu / max(run_s, cpu))
+                      cpu / max(run_s, cpu), missed)

@@ -73,6 +73,8 @@ json_t *result_to_json(const struct result *r)
 	}
 	json_object_set_new(o, "notices", notices);
 	json_object_set_new(o, "measures", measures_to_json(r));
+	if (r->situations.n)
+		json_object_set_new(o, "situations", situations_to_json(&r->situations));
 	json_object_set_new(o, "start_failed", json_boolean(r->start_failed));
 	json_object_set_new(o, "timed_out", json_boolean(r->timed_out));
 	json_object_set_new(o, "t_ns", json_integer(r->t_ns));
@@ -137,6 +139,7 @@ void result_from_json(struct result *r, const json_t *o)
 	for (size_t i = 0; i < json_array_size(notices) && i < NOTICES_MAX; i++)
 		r->notices[r->notices_n++] = xstrdup(json_string_value(json_array_get(notices, i)));
 	measures_from_json(r, json_get(o, "measures"));
+	situations_merge_json(&r->situations, json_get(o, "situations"));
 	r->start_failed = json_is_true(json_get(o, "start_failed"));
 	r->timed_out = json_is_true(json_get(o, "timed_out"));
 	r->t_ns = json_get_int(o, "t_ns", 0);
@@ -446,12 +449,14 @@ static bool worker_read(struct worker_process *w, const struct job_list *l, stru
 /* Jobs end in any order and are reported in the order of their numbers. */
 struct schedule {
 	const struct job_list *list;
-	size_t reported, next; /* the jobs in between have begun, or were left out */
+	size_t reported, next; /* the jobs in between have begun, were left out, or are deferred */
+	size_t deferred;       /* how many are */
 	bool stopped;
 	size_t window;
 	struct slot {
 		struct job job;
 		bool ended;
+		bool deferred; /* until all jobs before it are reported */
 	} *slot; /* owned; job i waits in slot i % window */
 };
 
@@ -464,10 +469,15 @@ static void discard(struct job *j)
 	j->done = false;
 }
 
+static struct slot *slot_of(const struct schedule *s, size_t i)
+{
+	return &s->slot[i % s->window];
+}
+
 static void report_ended(struct schedule *s)
 {
-	for (struct slot *slot; (slot = &s->slot[s->reported % s->window])->ended; s->reported++) {
-		slot->ended = false;
+	for (struct slot *slot; (slot = slot_of(s, s->reported))->ended || (s->stopped && slot->deferred); s->reported++) {
+		slot->ended = slot->deferred = false;
 		if (s->stopped || !is_needed(s->list, s->reported))
 			discard(&slot->job);
 		if (s->stopped)
@@ -479,31 +489,62 @@ static void report_ended(struct schedule *s)
 
 static void job_has_ended(struct schedule *s, size_t i, const struct job *j)
 {
-	s->slot[i % s->window] = (struct slot){ *j, true };
+	*slot_of(s, i) = (struct slot){ .job = *j, .ended = true };
 	report_ended(s);
 }
 
 static bool has_more(const struct schedule *s)
 {
-	return !s->stopped && s->next < s->list->n;
+	return !s->stopped && (s->next < s->list->n || s->deferred > 0);
 }
 
-/* To an idle worker. It stays idle while the window is full, and is told to end when no job is left. */
+static void defer(struct schedule *s, size_t i)
+{
+	slot_of(s, i)->deferred = true;
+	s->deferred++;
+}
+
+/* Takes the next job whose turn has come; SIZE_MAX if there is none now. */
+static size_t take_turn(struct schedule *s)
+{
+	const struct job_list *l = s->list;
+	if (slot_of(s, s->reported)->deferred) {
+		slot_of(s, s->reported)->deferred = false;
+		s->deferred--;
+		return s->reported;
+	}
+	for (; s->next < l->n && s->next < s->reported + s->window; defer(s, s->next++))
+		if (s->next == s->reported || !l->conditional || !l->conditional(l->ctx, s->next))
+			return s->next++;
+	return SIZE_MAX;
+}
+
+static size_t take_needed_job(struct schedule *s)
+{
+	for (size_t i; !s->stopped && (i = take_turn(s)) != SIZE_MAX;) {
+		if (is_needed(s->list, i))
+			return i;
+		struct job left_out = make(s->list, i);
+		job_has_ended(s, i, &left_out);
+	}
+	return SIZE_MAX;
+}
+
+/* To an idle worker. It stays idle while all remaining jobs must wait, and is told to end when no job is left. */
 static void give_job(struct worker_process *w, struct schedule *s)
 {
-	while (has_more(s) && s->next < s->reported + s->window && !is_needed(s->list, s->next)) {
-		struct job left_out = make(s->list, s->next);
-		job_has_ended(s, s->next++, &left_out);
-	}
-	if (has_more(s) && s->next == s->reported + s->window)
+	size_t job = take_needed_job(s);
+	uint32_t i = (uint32_t)job;
+	if (job == SIZE_MAX && has_more(s))
 		return;
-	uint32_t i = (uint32_t)s->next;
-	if (has_more(s) && write(w->to, &i, sizeof i) == (ssize_t)sizeof i) {
-		w->job = s->next++;
-	} else {
-		close(w->to);
-		w->to = -1;
+	if (job != SIZE_MAX && write(w->to, &i, sizeof i) == (ssize_t)sizeof i) {
+		w->job = job;
+		return;
 	}
+	if (job != SIZE_MAX) /* this worker has died, so another one gets the job */
+		defer(s, job);
+	close(w->to);
+	w->to = -1;
 }
 
 static int run_schedule(struct worker_process *w, int workers, struct schedule *s, struct err *e)

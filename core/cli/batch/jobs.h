@@ -26,6 +26,8 @@ struct job_list {
 	void *ctx;
 	void (*make)(const void *ctx, size_t i, struct job *); /* into zeroes; the same in every process */
 	bool (*needed)(const void *ctx, size_t i); /* asked before it begins: else it ends without being done; or NULL */
+	/* Whether it is needed depends on the jobs before it: it waits for them, while later jobs go on. Or NULL. */
+	bool (*conditional)(const void *ctx, size_t i);
 	/* In this process, after each job, in the order of their numbers. The job is let go after it: who wants to keep it
 	 * takes it (job_take). False: no further job is reported. */
 	bool (*ended)(void *ctx, size_t i, struct job *);

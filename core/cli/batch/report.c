@@ -20,6 +20,11 @@ bool test_report_passed(const struct test_report *t)
 	return t->done == t->n && t->passed == t->n;
 }
 
+char *test_report_unreached(const struct test_report *t)
+{
+	return t->done && !t->worst ? situations_missed_text(&t->situations, t->done) : NULL;
+}
+
 static void keep(struct job **place, struct job *j)
 {
 	job_free(*place);
@@ -63,6 +68,7 @@ void test_report_add(struct test_report *t, struct job *j)
 	note_seed(t, j);
 	t->done++;
 	t->passed += passed;
+	situations_merge(&t->situations, &j->result.situations);
 	t->real_ns += j->result.real_ns;
 	t->cpu_ns += j->result.cpu_ns;
 	if (t->runs)
@@ -144,6 +150,19 @@ static void print_title(FILE *f, const struct style *s, const char *title, int u
 	buf_done(&b);
 }
 
+static void print_situations(FILE *f, const struct style *s, const struct test_report *t)
+{
+	char *missed = test_report_unreached(t);
+	char *lines = missed ? text_fold(missed, s->terminal ? (size_t)s->width - BLOCK_INDENT : SIZE_MAX) : NULL;
+	for (char *rest = lines; rest;)
+		fprintf(f, "      %s%s%s\n", s->yellow, strsep(&rest, "\n"), s->off);
+	if (!missed && !t->worst && t->further)
+		fprintf(f, "      %sreached its situation with seed %llu%s\n", s->dim, (unsigned long long)t->last_seed,
+			s->off);
+	free(lines);
+	free(missed);
+}
+
 void report_test_line(FILE *f, const struct style *s, const struct lab_report *l, const struct test_report *t)
 {
 	const char *colour, *m = mark(s, t, &colour);
@@ -152,7 +171,7 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 	print_title(f, s, t->test->title, 7 + id_width(l));
 	if (t->done == 0)
 		fprintf(f, "%snot run%s", s->dim, s->off);
-	else if (t->n > 1)
+	else if (t->n - t->further > 1)
 		fprintf(f, "%zu of %zu seeds", t->passed, t->n);
 	else if (!l->own_command)
 		fprintf(f, "%u point%s", test_report_passed(t) ? t->test->points : 0,
@@ -160,6 +179,7 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 	if (t->done)
 		fprintf(f, "  %s%.2f s%s", s->dim, seconds(t->real_ns), s->off);
 	fputc('\n', f);
+	print_situations(f, s, t);
 	if (t->done > 1 && shown_result(t)->measures_n)
 		fprintf(f, "      %swith seed %llu:%s\n", s->dim, (unsigned long long)(t->worst ? t->worst : t->last)->spec.seed,
 			s->off);
@@ -418,9 +438,10 @@ json_t *report_json(const struct lab_report *l)
 	json_t *tests = json_array();
 	for (size_t i = 0; i < l->n; i++) {
 		const struct test_report *t = &l->tests[i];
-		json_array_append_new(tests, json_pack("{s:s, s:s, s:i, s:b, s:i, s:i, s:O, s:b, s:o*}", "id", t->test->id, "title",
-			t->test->title, "points", (int)t->test->points, "passed", test_report_passed(t), "seeds", (int)t->n,
+		json_array_append_new(tests, json_pack("{s:s, s:s, s:i, s:b, s:i, s:i, s:O, s:b, s:o, s:o*}", "id", t->test->id,
+			"title", t->test->title, "points", (int)t->test->points, "passed", test_report_passed(t), "seeds", (int)t->n,
 			"seeds_passed", (int)t->passed, "runs", t->runs, "safety_violation", *t->violated != '\0',
+			"situations", situations_to_json(&t->situations),
 			"depends_on", t->faults ? needed_faults_json(t->faults) : NULL));
 	}
 	return json_pack("{s:s, s:s, s:s, s:s*, s:b, s:o}", "lab", l->lab->id, "title", l->lab->title, "fabric", l->fabric,

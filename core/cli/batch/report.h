@@ -11,7 +11,9 @@ struct test_report {
 	const struct test *test;
 	size_t first;     /* the number of its first run among all */
 	size_t n;         /* runs that were asked for */
+	size_t further;   /* those of n that were added because a situation was not reached (situation.h) */
 	size_t done, passed;
+	struct situations situations; /* of all runs */
 	bool enough;      /* no more of its runs are needed: n becomes what there were */
 	int64_t real_ns, cpu_ns; /* of all runs */
 	struct job *worst;/* owned; the first that did not pass, by seed; or NULL */
@@ -37,6 +39,8 @@ struct lab_report {
 };
 
 bool test_report_passed(const struct test_report *);
+/* It passed without reaching a situation that it states: a sentence, owned by the caller. Otherwise NULL. */
+char *test_report_unreached(const struct test_report *);
 /* Adds a run; takes what it keeps. */
 void test_report_add(struct test_report *, struct job *);
 void test_report_done(struct test_report *);

@@ -65,6 +65,17 @@ static void add_row(struct buf *b, const struct test_report *t)
 		good ? t->test->points : 0, t->test->points, t->passed, t->n, good ? "passed" : "failed", outcome(t));
 }
 
+static void add_unreached(struct buf *b, const struct test_report *t)
+{
+	char *text = test_report_unreached(t);
+	if (!text)
+		return;
+	buf_printf(b, "<p><code>%s</code>: ", t->test->id);
+	export_add_text(b, text);
+	buf_str(b, "</p>\n");
+	free(text);
+}
+
 static void add_term(struct buf *b, const char *name, const char *text)
 {
 	if (!text || !*text)
@@ -121,6 +132,8 @@ void report_html(FILE *f, const struct lab_report *l)
 	for (size_t i = 0; i < l->n; i++)
 		add_row(&b, &l->tests[i]);
 	buf_str(&b, "</table>\n");
+	for (size_t i = 0; i < l->n; i++)
+		add_unreached(&b, &l->tests[i]);
 	for (size_t i = 0; i < l->n; i++)
 		if (l->tests[i].done && l->tests[i].worst)
 			add_failure(&b, l, &l->tests[i]);

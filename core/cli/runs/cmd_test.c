@@ -185,20 +185,37 @@ struct plan {
 	size_t line;           /* the test whose line comes next */
 };
 
-/* A randomized fault test has its own number of runs, unless the user asks for particular ones: --seed alone, or --test
- * with --seeds. */
-static size_t seeds_of(const struct plan *p, const struct test *t)
+/* False if the user asks for particular runs: --seed alone, or --test with --seeds. */
+static bool may_search(const struct plan *p)
 {
 	const struct options *o = p->options;
 	bool exact = o->seeds_given ? o->words_n > 0 : o->seed_given;
-	bool search = !exact && skip_is_empty(&o->skip) && p->fabric->deterministic && !o->check_determinism;
-	return search && t->storms > o->seeds ? t->storms : (size_t)o->seeds;
+	return !exact && skip_is_empty(&o->skip) && p->fabric->deterministic && !o->check_determinism;
+}
+
+/* A randomized fault test has its own number of runs. */
+static size_t seeds_of(const struct plan *p, const struct test *t)
+{
+	return may_search(p) && t->storms > p->options->seeds ? t->storms : (size_t)p->options->seeds;
+}
+
+/* The seeds that may follow those, if a directed test has not reached its situation (situation.h). */
+static size_t further_seeds_of(const struct plan *p, const struct test *t)
+{
+	return may_search(p) && !p->options->seed_given && !t->storms ? FURTHER_SEEDS_MAX : 0;
+}
+
+static bool needs_further_seed(const struct plan *p, const struct test_report *t)
+{
+	return !t->worst && !situations_all_reached(&t->situations) && t->further < further_seeds_of(p, t->test);
 }
 
 /* Runs in real time would disturb each other's timing. With --box, `dlab grade` keeps the cores busy already, and where
  * nodes run as other users, two runs would share their user ids. */
 static int workers_of(const struct plan *p)
 {
+	if (p->tests_n == 1 && p->tests[0].n == 1) /* its further seeds run one after another */
+		return 1;
 	if (p->options->jobs)
 		return (int)p->options->jobs;
 	return p->fabric->deterministic && !p->options->box ? jobs_cores() : 1;
@@ -228,16 +245,23 @@ static void make_job(const void *ctx, size_t i, struct job *j)
 	const struct test *t = r->test;
 	uint64_t seed = (uint64_t)o->seed + i - r->first;
 	j->spec = spec_of(p, t, seed);
-	j->spec.store_failed_only = r->n > 1 && !o->keep_all;
+	j->spec.store_failed_only = seeds_of(p, t) > 1 && !o->keep_all;
 	j->spec.try_first_zero = i == r->first && !o->box;
 	j->twice = o->check_determinism;
 	j->store_path = xasprintf("%s/%s.%s.%s.%llu%s.db", p->runs, p->lab->id, t->id, p->fabric->name,
 		(unsigned long long)seed, skip_is_empty(&o->skip) ? "" : ".skip");
 }
 
+static bool is_further(const void *ctx, size_t i)
+{
+	const struct test_report *t = report_of(ctx, i);
+	return i - t->first >= seeds_of(ctx, t->test);
+}
+
 static bool is_needed(const void *ctx, size_t i)
 {
-	return !report_of(ctx, i)->enough;
+	const struct test_report *t = report_of(ctx, i);
+	return is_further(ctx, i) ? needs_further_seed(ctx, t) : !t->enough;
 }
 
 static bool is_wanted(const struct plan *p, const struct test *t)
@@ -269,7 +293,7 @@ static void count_runs(struct plan *p)
 	for (struct test_report *t = p->tests; t < p->tests + p->tests_n; t++) {
 		t->first = p->runs_n;
 		t->n = seeds_of(p, t->test);
-		p->runs_n += t->n;
+		p->runs_n += t->n + further_seeds_of(p, t->test);
 	}
 }
 
@@ -346,10 +370,15 @@ static void record_test(struct plan *p, const struct test_report *t)
 		warn_not_recorded(&e);
 }
 
+static bool is_finished(const struct plan *p, const struct test_report *t)
+{
+	return t->done == t->n && !needs_further_seed(p, t);
+}
+
 /* Lines come in the order of the table, also when the workers finish in another. */
 static void print_ready_lines(struct plan *p)
 {
-	while (p->line < p->tests_n && p->tests[p->line].done == p->tests[p->line].n) {
+	while (p->line < p->tests_n && is_finished(p, &p->tests[p->line])) {
 		record_test(p, &p->tests[p->line]);
 		report_test_line(stdout, &p->style, &p->report, &p->tests[p->line++]);
 	}
@@ -360,8 +389,13 @@ static bool job_ended(void *ctx, size_t i, struct job *j)
 	struct plan *p = ctx;
 	struct test_report *t = report_of(p, i);
 	enum verdict verdict = j->result.verdict;
-	if (!j->done) {
+	if (is_further(p, i)) {
+		t->further += j->done;
+		t->n += j->done;
+	} else if (!j->done) {
 		t->n--;
+	}
+	if (!j->done) {
 		print_ready_lines(p);
 		return true;
 	}
@@ -510,7 +544,8 @@ static int run_plan(struct plan *p, struct err *e)
 	if (!o->brief)
 		report_lab_head(stdout, &p->style, &p->report);
 	report_progress(stdout, &p->style, &p->report, &p->tests[0]);
-	const struct job_list all = { .n = p->runs_n, .ctx = p, .make = make_job, .needed = is_needed, .ended = job_ended };
+	const struct job_list all = { .n = p->runs_n, .ctx = p, .make = make_job, .needed = is_needed,
+		.conditional = is_further, .ended = job_ended };
 	if (jobs_run(&all, workers_of(p), e) != 0)
 		return cmd_world(e);
 	p->report.real_ns = clock_ns() - began;

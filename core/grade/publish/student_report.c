@@ -88,6 +88,25 @@ static void add_table(struct buf *b, const struct student_report *r)
 	buf_str(b, "</table>\n");
 }
 
+/* What a test that passed has not checked (situation.h). Owned by the caller; empty if it checked everything. */
+static char *unreached_text(const struct grade *g)
+{
+	json_t *details = json_loads(g->details, 0, NULL);
+	char *text = xstrdup(json_get_string(details, "unreached", ""));
+	json_decref(details);
+	return text;
+}
+
+static void add_unreached(struct buf *b, const struct student_report *r)
+{
+	for (const struct grade *g = r->grades; g < r->grades + r->n; g++) {
+		char *text = unreached_text(g);
+		if (*text)
+			grade_html(b, "<p><strong>%s/%s:</strong> %s</p>\n", g->lab, g->test, text);
+		free(text);
+	}
+}
+
 static void add_failures(struct buf *b, const struct student_report *r)
 {
 	const char *heading = "<h2>Failures</h2>\n";
@@ -125,6 +144,7 @@ void student_report_page(struct buf *b, const struct student_report *r)
 		grade_html(b, note[1] ? "<li>%s</li>\n" : "<li>%s</li>\n</ul>\n", *note);
 	if (r->n)
 		add_table(b, r);
+	add_unreached(b, r);
 	add_failures(b, r);
 	buf_str(b, "</body>\n</html>\n");
 }
@@ -142,6 +162,9 @@ static json_t *test_json(const struct grade *g)
 	struct buf output = BUF_EMPTY;
 	add_verdict(&output, g, add_as_text);
 	buf_str(&output, output.n ? "" : g->verdict);
+	char *unreached = unreached_text(g);
+	buf_printf(&output, "%s%s", *unreached ? "\n" : "", unreached);
+	free(unreached);
 	return json_pack("{s:f, s:f, s:s, s:o, s:o, s:s}", "score", grade_round(g->points), "max_score", grade_round(g->of),
 		"status", grade_passed(g) ? "passed" : "failed", "name", json_sprintf("%s %s", g->lab, g->test),
 		"output", take_string(&output), "visibility", "visible");

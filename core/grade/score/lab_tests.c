@@ -13,6 +13,7 @@
 #include "missing_dependency.h"
 #include "scenario_grading.h"
 #include "scenario_test.h"
+#include "situation.h"
 
 enum {
 	STORMS_PER_SEED = 7,    /* they are short */
@@ -168,6 +169,17 @@ static void export_replay(const struct test_runner *r, const struct test *t, con
 		run_dlab(r, (const char *[]){ "dlab", "export", run_file, "--as", "html", "-o", page, NULL }, &ignored);
 }
 
+/* Takes the document. */
+static const char *print_details(const struct test_runner *r, json_t *details)
+{
+	struct buf text = BUF_EMPTY;
+	json_print(&text, details);
+	const char *result = arena_copy(&r->in->arena, buf_as_slice(&text)).s;
+	json_decref(details);
+	buf_done(&text);
+	return result;
+}
+
 static const char *details_of(const struct test_runner *r, const struct test *t, const json_t *run)
 {
 	static const char *const keys[] = { "source", "expected", "events_that_matter", "stderr", "kind", "faults" };
@@ -184,12 +196,16 @@ static const char *details_of(const struct test_runner *r, const struct test *t,
 	for (size_t i = 0; i < json_array_size(notices); i++)
 		buf_printf(&text, "%s%s", i ? "\n" : "", json_string_value(json_array_get(notices, i)));
 	json_object_set_new(details, "warnings", json_string(buf_cstr(&text)));
-	text.n = 0;
-	json_print(&text, details);
-	const char *result = arena_copy(&r->in->arena, buf_as_slice(&text)).s;
-	json_decref(details);
 	buf_done(&text);
-	return result;
+	return print_details(r, details);
+}
+
+static const char *details_of_pass(const struct test_runner *r, const struct situations *situations, size_t runs)
+{
+	char *missed = situations_missed_text(situations, runs);
+	const char *details = missed ? print_details(r, json_pack("{s:s}", "unreached", missed)) : "";
+	free(missed);
+	return details;
 }
 
 /* A node that fails may lack something that it had on the student's machine. That is not a score of 0. */
@@ -283,6 +299,13 @@ static bool deserves_retry(const struct test_runner *r, const json_t *report)
 		json_is_true(json_get(last, "timed_out"));
 }
 
+/* Adds a report's situations. As in `dlab test`, only a test on sim gets further seeds to reach them. */
+static bool needs_further_seed(struct situations *situations, const json_t *report)
+{
+	situations_merge_json(situations, json_get(json_array_get(json_get(report, "tests"), 0), "situations"));
+	return !situations_all_reached(situations) && strcmp(json_get_string(report, "fabric", ""), "sim") == 0;
+}
+
 static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 {
 	const struct grading *g = r->job->grading;
@@ -291,6 +314,8 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 	if (scenario_of_test(t))
 		count = t->storms > g->seeds && g->box != BOX_DOCKER ? t->storms : g->seeds;
 	struct grade x = new_grade(r->job, t, "passed");
+	struct situations situations = { .n = 0 };
+	int64_t most = count + FURTHER_SEEDS_MAX;
 	json_t *failure = NULL;
 	int rc = 0;
 	while (x.seeds < count && rc == 0) {
@@ -300,11 +325,14 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 			r->retried = true;
 		else
 			rc = report ? count_runs(r, report, &x, &failure, e) : -1;
+		if (needs_further_seed(&situations, report) && !failure && x.seeds == count && count < most)
+			count++;
 		r->any_passed |= x.passed > 0;
 		json_decref(report);
 	}
 	r->start_failures = !x.passed && json_is_true(json_get(failure, "start_failed")) ? r->start_failures + 1 : 0;
 	x.points = failure ? 0 : t->points;
+	x.details = failure ? "" : details_of_pass(r, &situations, (size_t)x.seeds);
 	if (rc >= 0)
 		rc = failure ? describe_failure(r, t, failure, &x, e) : 0;
 	if (rc == 0)

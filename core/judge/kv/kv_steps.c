@@ -21,6 +21,7 @@
 #include "kit.h"
 #include "kv.h"
 #include "play.h"
+#include "situation.h"
 #include "storm.h"
 #include "storm_clock.h"
 #include "swarm.h"
@@ -34,6 +35,7 @@ struct kv_steps {
 	struct kv_client *witness, *unlucky;
 	struct kv_op *lost, *kept[2];
 	int64_t written, seen; /* by the witness */
+	const char *situation; /* that the next read shows if it returns the value of `lost`; or NULL */
 	unsigned repeated;     /* happened, and were asked for again */
 };
 
@@ -186,6 +188,9 @@ static void read_one(struct play *p, lane_set set, int64_t n)
 	(void)set, (void)n;
 	s->witness->nodes = scene_here(p);
 	s->seen = kv_need(p, s->witness, kv_read(p, s->witness, 0))->result;
+	if (s->situation)
+		play_sometimes(p, s->seen == s->lost->value && s->lost->tries[0]->status != OP_OK, s->situation);
+	s->situation = NULL;
 }
 
 static void expect(struct play *p, const struct kv_op *o, bool good, const char *expected, const char *hint)
@@ -237,6 +242,8 @@ static void lose(struct play *p, lane_set node, bool cas)
 	play_cut_one_way(p, scene_all(p) & ~node, node);
 	play_for(p, 150);
 	scene_alone(p, node);
+	steps_of(p)->situation = cas ? "a cas takes effect without being acknowledged" :
+		"a write takes effect without being acknowledged";
 }
 
 static void ask_write(struct play *p, lane_set node, int64_t n) { (void)n, ask(p, node, false); }
@@ -248,6 +255,7 @@ static void ask_again(struct play *p, lane_set set, int64_t timed)
 	struct kv_steps *s = steps_of(p);
 	int64_t from_ns = play_now(p);
 	(void)set;
+	s->situation = NULL;
 	play_note(p, "the client that got no reply retries with the same session and seq");
 	s->unlucky->nodes = scene_here(p);
 	if (s->lost->status != OP_PENDING)

@@ -4,6 +4,7 @@
 
 #include "fabric.h"
 #include "lab.h"
+#include "situation.h"
 #include "skip.h"
 
 enum verdict { VERDICT_PASS, VERDICT_FAIL, VERDICT_UNKNOWN, VERDICT_WORLD /* no verdict: the world failed */ };
@@ -79,6 +80,7 @@ struct result {
 	int notices_n;
 	struct measure measures[MEASURES_MAX];
 	int measures_n;
+	struct situations situations; /* that the test stated in this run */
 	uint64_t events_n, messages_n;
 	uint32_t ordinals;      /* how many operations and faults can be left out, with those that were */
 	uint32_t *parts;        /* owned; the ordinals of those that were not, in the order of their time */
