@@ -43,10 +43,19 @@ static int descend(struct edn_reader *x)
 	return ++x->depth > EDN_DEPTH_MAX ? err_set(x->err, "exceeded the nesting limit of %d levels", EDN_DEPTH_MAX) : 0;
 }
 
+/* As in #jepsen.history.Op{...}. Among JSON values that must not pass for a comment, which would hide an event. */
+static bool at_tagged_map(const struct edn_reader *x)
+{
+	const char *end = x->at + 1;
+	while (end < x->end && (isalnum((unsigned char)*end) || *end == '.' || *end == '/' || *end == '-'))
+		end++;
+	return end > x->at + 1 && end < x->end && *end == '{';
+}
+
 static bool at_comment(const struct edn_reader *x)
 {
 	if (*x->at == '#')
-		return x->json || x->at + 1 == x->end || isspace((unsigned char)x->at[1]);
+		return (x->json && !at_tagged_map(x)) || x->at + 1 == x->end || isspace((unsigned char)x->at[1]);
 	return *x->at == ';' || next_is(x, "//");
 }
 

@@ -178,6 +178,10 @@ class Reports(unittest.TestCase):
             self.refused("".join(LINES[:5]) + stale_read + "\n", "line 6: expected an event")
         self.same_history('{"workload": {"type": "register"}}\n' + "".join(LINES), 7, 1)
 
+    def test_a_tagged_event_among_json_events_is_no_comment(self):
+        stale_read = f"#jepsen.history.Op{{:process {EVENTS[5]['process']}, :type :ok, :f :read, :value 1}}\n"
+        self.same_history("".join(LINES[:5]) + "#a comment\n" + stale_read, 7)
+
     def test_wrapped_events(self):
         self.same_history('{"nodes": [{"id": 1}], "history": [\n' + ",".join(LINES) + '], "valid": false}', 7)
         self.same_history("{:name :a :history [" + op(0, "write", 1) + op(1, "write", 2) + read(2, 1) + "]}", 6)
