@@ -100,7 +100,7 @@ static void the_page_lists_every_anomaly_and_model(void **state)
 	struct buf text = BUF_EMPTY;
 	struct page p = { .heading = NULL };
 	struct err e;
-	assert_int_equal(file_read("stages/manual/isolation.md", 1 << 20, &text, &e), 0);
+	assert_int_equal(file_read(DLAB_TESTS "/../stages/manual/isolation.md", 1 << 20, &text, &e), 0);
 	for (char *rest = text.s, *line; (line = strtok_r(NULL, "\n", &rest));)
 		if (*line != '|')
 			p.heading = NULL;
