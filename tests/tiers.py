@@ -106,6 +106,7 @@ def soak():
     yield script("bench/run.py", name="benchmarks, tiny", env={"BENCH_TINY": "1", "BUILD": str(BUILD)},
                  needs=("bench-programs",))
     yield from (script(path, minutes=60, alone=True) for path in (*scripts_in("hostile"), "hostile/grading.py"))
+    yield script("compat/gcc10.sh", minutes=30, alone=True)
     yield make("lint, path analysis", "lint", minutes=90)
     yield make("docker", "test-docker", minutes=90)
     yield make("netem", "test-docker-netem", minutes=60)
