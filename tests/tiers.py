@@ -10,9 +10,11 @@ SANITIZED_BUILD = ROOT / "build-asan"
 SANITIZED = {"ASAN_OPTIONS": "detect_leaks=1:abort_on_error=1", "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1"}
 FUZZ_SECONDS, SEARCH_MINUTES = 120, 120
 
-# The scripts of tests/cli that `make test` runs. Every other one, and so each new one, belongs to `make test-all`.
+# The scripts of tests/cli that `make test` runs, and those that only `make soak` runs. The others, and so each new one,
+# belong to `make test-all`.
 MAIN_PATHS = ("learn.sh", "replay.sh", "screen.sh", "check.sh", "test_maelstrom.py", "test_scenarios.py",
               "test_grade_scenarios.py", "test_tiers.py")
+SOAK_ONLY = ("threads.sh",)
 
 
 class Suite(NamedTuple):
@@ -74,15 +76,16 @@ def slower():
     """`make test-all`, which CI runs after `make test`."""
     yield script("labs/check-labs.py", "--ci", name="labs, every wrong node", minutes=40, alone=True)
     yield script("cli/run.sh")
-    yield from (script(path) for path in scripts_in("cli") if path.removeprefix("cli/") not in (*MAIN_PATHS, "run.sh"))
+    elsewhere = [f"cli/{name}" for name in (*MAIN_PATHS, *SOAK_ONLY, "run.sh")]
+    yield from (script(path) for path in scripts_in("cli") if path not in elsewhere)
     for suite in unit_tests(SANITIZED_BUILD):
         yield suite._replace(name=f"{suite.name}, sanitizers", env=SANITIZED, needs=("sanitized",))
-    for folder in ("sdk", "determinism", "debug", "page", "otlp", "package", "lint"):
+    for folder in ("sdk", "determinism", "page", "otlp", "lint"):
         yield from map(script, scripts_in(folder))
     yield script("sdk/run.py", "--more")
     yield script("labs/check-tutorial.py", str(ROOT / "README.md"), str(ROOT / "stages/manual/debugging.md"),
                  name="tutorials")
-    yield from (script(path, alone=True) for path in ("compat/run.py", "hostile/boxes.py"))
+    yield script("hostile/boxes.py", alone=True)
 
 
 def memory_checks():
@@ -98,15 +101,17 @@ def memory_checks():
 
 def soak():
     """`make soak`: the other tiers again, with DLAB_SOAK=1 in the environment, and everything else."""
-    yield from map(script, scripts_in("faults"))
+    for folder in ("faults", "debug", "package"):
+        yield from map(script, scripts_in(folder))
+    yield from (script(f"cli/{name}", minutes=60) for name in SOAK_ONLY)
     yield from (suite._replace(minutes=60) for suite in (*quick(), *slower()) if not suite.name.startswith("labs, "))
     yield from memory_checks()
     yield script("sdk/languages.py", minutes=60)
     yield script("cli/demo.sh", name="demos, 10 seeds", minutes=60, env={"DEMO_SEEDS": "10"})
     yield script("bench/run.py", name="benchmarks, tiny", env={"BENCH_TINY": "1", "BUILD": str(BUILD)},
                  needs=("bench-programs",))
-    yield from (script(path, minutes=60, alone=True) for path in (*scripts_in("hostile"), "hostile/grading.py"))
-    yield script("compat/gcc10.sh", minutes=30, alone=True)
+    for path in (*scripts_in("compat"), *scripts_in("hostile"), "hostile/grading.py"):
+        yield script(path, minutes=60, alone=True)
     yield make("lint, path analysis", "lint", minutes=90)
     yield make("docker", "test-docker", minutes=90)
     yield make("netem", "test-docker-netem", minutes=60)

@@ -65,7 +65,7 @@ class Depth(NamedTuple):
 
 DEPTHS = {
     "sample": Depth(languages=("c",), recorded=True, optimization="-O0"),
-    "ci": Depth(LANGUAGES, all_storms=("c",), starters=1, all_wrong=True, recorded=True, real_time=True, optimization="-O1"),
+    "ci": Depth(("c", "go"), all_storms=("c",), starters=1, all_wrong=True, recorded=True, real_time=True, optimization="-O1"),
     "quick": Depth(LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True),
     "record": Depth(all_wrong=True),
     "whole": Depth(LANGUAGES, all_storms=LANGUAGES, starters=len(STARTERS), all_wrong=True, real_time=True, whole=True),
