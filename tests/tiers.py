@@ -94,7 +94,8 @@ def memory_checks():
         yield Suite(f"test_{name}, valgrind", [*valgrind, BUILD / "tests" / f"test_{name}"], minutes=60)
     yield script("cli/sockets.sh", str(SANITIZED_BUILD), name="cli/sockets.sh, sanitizers", env=SANITIZED,
                  needs=("sanitized",))
-    fuzz = f'mkdir new-inputs && exec "$0" -max_total_time={FUZZ_SECONDS} -verbosity=0 new-inputs "$1"'
+    options = f'-max_total_time={FUZZ_SECONDS} -verbosity=0 -artifact_prefix="$0-"'  # keeps a failing input in build/
+    fuzz = f'mkdir new-inputs && exec "$0" {options} new-inputs "$1"'
     for target, corpus in fuzz_targets():
         yield Suite(f"{target}, fuzzing", ["sh", "-c", fuzz, BUILD / "fuzz" / target, corpus], needs=("fuzzers",))
 

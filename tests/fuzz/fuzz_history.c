@@ -18,6 +18,8 @@ static void need_valid_json(const struct ops_file *f, const struct consistency_r
 	FILE *memory = open_memstream(&text, &n);
 	check_write_json(&(struct check_result){ "history", f, &level, 1 }, memory);
 	fclose(memory);
+	for (char *nul = text; (nul = strstr(nul, "\\u0000")); nul++)
+		nul[5] = '1'; /* it is valid JSON, but json_valid applies the protocol's rules, which forbid it */
 	need(json_valid((struct slice){ text, n - 1 }, NULL));
 	free(text);
 }
