@@ -11,6 +11,8 @@
 
 #include <cmocka.h>
 
+#include "files.h"
+
 static const struct test echo_tests[] = {
 	{ .id = "one-node", .points = 30 },
 	{ .id = "many", .points = 50 },
@@ -244,5 +246,11 @@ int main(void)
 		cmocka_unit_test(test_concurrent_writers),
 		cmocka_unit_test(test_refusals),
 	};
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	char folder[] = "/tmp/dlab-test-progress-XXXXXX";
+	struct err ignored;
+	if (!mkdtemp(folder) || chdir(folder) != 0)
+		return 1;
+	int failed = cmocka_run_group_tests(tests, NULL, NULL);
+	tree_remove(folder, &ignored);
+	return failed;
 }
