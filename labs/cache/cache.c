@@ -472,7 +472,7 @@ static const struct test tests[] = {
 		.play = play_restart },
 	{ .id = "outage-garbage", .title = "malformed requests are harmless", .points = 4, IN(outage),
 		.day = { .garbage = true, .answered = 100 } },
-	{ STORMS_OF(60), .points = 8, IN(outage),
+	{ STORMS, .points = 8, IN(outage),
 		.day = { .clients = 6, .rate = 50, .ms = 1500, .count = 200, .weather = "storm for 1500ms" },
 		.swarm = { .min_nodes = 4, .max_nodes = 5, .no_backoff = true } },
 	{ 0 },

@@ -422,7 +422,7 @@ static const struct test tests[] = {
 		.weather = "latency nodes > nodes 10ms; latency n1 > n3 150ms; 300ms cut n2 > n1 for 400ms" } },
 	{ .id = "roam-garbage", .title = "malformed requests are harmless", .points = 4, .nodes = 3, .part = &roam,
 		.day = { .garbage = true, .answered = 100 } },
-	{ STORMS_OF(50), .points = 8, .nodes = 3, .part = &roam, .clocks = { .skew_ms = 5000 },
+	{ STORMS, .points = 8, .nodes = 3, .part = &roam, .clocks = { .skew_ms = 5000 },
 		.day = { .clients = 6, .rate = 60, .ms = 1500, .count = 250, .weather = "storm for 1500ms" },
 		.swarm = { .min_nodes = 2, .max_nodes = 4, .no_backoff = true } },
 	{ 0 },

@@ -339,7 +339,7 @@ static const struct test tests[] = {
 			"kill n2; start n2; tick n2" },
 	{ .id = "hlc-garbage", .title = "malformed requests get error 12", .points = 5, CLUSTER(hlc, 2),
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
-	{ STORMS_OF(40), .points = 5, CLUSTER(storm, 3), STORM_DAY, .swarm = { SWARM, .variants = variants } },
+	{ STORMS, .points = 5, CLUSTER(storm, 3), STORM_DAY, .swarm = { SWARM, .variants = variants } },
 	{ 0 },
 };
 

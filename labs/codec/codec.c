@@ -371,7 +371,7 @@ static const struct test tests[] = {
 		.part = &avro, .nodes = 1, .play = play_sizes },
 	{ .id = "garbage", .title = "malformed input gets error 12", .points = 5, .part = &robust, .nodes = 1,
 		.day = { .garbage = true, .answered = 100 } },
-	{ STORMS_OF(20), .points = 5, .part = &robust, .nodes = 3,
+	{ STORMS, .points = 5, .part = &robust, .nodes = 3,
 		.day = { .node = ANY_NODE, .rate = 80, .ms = 1500, .answer_ms = 1000, .answered = 100,
 			.weather = "storm for 1500ms" },
 		.swarm = { .min_nodes = 1, .without = SWARM_ALL & ~(SWARM_CRASH | SWARM_PAUSE), .longest_ms = 2000 } },

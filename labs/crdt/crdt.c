@@ -134,7 +134,7 @@ static const struct test tests[] = {
 		.day = { PARTITIONS } },
 	{ .id = "text-typing", .title = "concurrent phrases do not interleave", .points = 5, RGA, .nodes = 2,
 		.needs = MAY_MISS, .play = text_play_typing },
-	{ STORMS_OF(100), .points = 5, TYPE(storm, "or-set"), GALE, .swarm.variants = variants },
+	{ STORMS, .points = 5, TYPE(storm, "or-set"), GALE, .swarm.variants = variants },
 	{ 0 },
 };
 

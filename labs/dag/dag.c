@@ -345,7 +345,7 @@ static const struct test tests[] = {
 	{ .id = "lineage-crash", .title = "an executor crashes during a job", .points = 6, LINKS(5),
 		PLAY(lineage, 4, play_crash_in_job) },
 
-	{ STORMS_OF(12), .points = 8, .part = &lineage, .nodes = 4,
+	{ STORMS, .points = 8, .part = &lineage, .nodes = 4,
 		.swarm = { .min_nodes = 2, .max_nodes = 4, .longest_ms = 3000 },
 		.day = { .clients = 3, .rate = 8, .ms = 1500, .answer_ms = 3000, .weather = "squall for 1500ms" } },
 	{ 0 },

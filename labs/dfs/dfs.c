@@ -648,7 +648,7 @@ static const struct test tests[] = {
 		PLAY(parity, play_parity) },
 	{ .id = "parity-repair", .title = "lost fragments are rebuilt", .points = 6, THREE_RACKS,
 		PLAY(parity, play_parity_repair) },
-	{ STORMS_OF(60), .points = 6, TWO_RACKS, STORM_DAY, .swarm = { STORM_BOUNDS, .variants = with_parity } },
+	{ STORMS, .points = 6, TWO_RACKS, STORM_DAY, .swarm = { STORM_BOUNDS, .variants = with_parity } },
 	{ 0 },
 };
 

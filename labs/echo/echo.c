@@ -184,7 +184,7 @@ static const struct test tests[] = {
 		ASKS(strange) },
 	{ .id = "garbage", .title = "survives malformed messages", .points = 10, .nodes = 1, .part = &odd,
 		.day = { .garbage = true, .answered = 100 } },
-	{ STORMS_OF(100), .points = 5, .nodes = 3, .part = &odd, STORM_DAY,
+	{ STORMS, .points = 5, .nodes = 3, .part = &odd, STORM_DAY,
 		.swarm = { .min_nodes = 1, .variants = variants } },
 	{ 0 },
 };

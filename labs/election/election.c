@@ -183,9 +183,9 @@ static const struct test tests[] = {
 		SCRIPT = "agree; kill n2; kill n3; kill n6; agree; start n6; agree; start n2; agree; a = n2; kill all-a; agree" },
 	{ .id = "ring-crash", .title = "a token's holder or candidate crashes", .points = 10, CLUSTER(ring, 6, "ring"),
 		SCRIPT = "agree; kill n4; kill n6; elect n5; ambush n3; agree; start all; agree; elect n6; for 1; kill n6; agree" },
-	{ .id = "ring-storm", .title = "random crashes on the ring", .storms = 25, .points = 5, CLUSTER(ring, 5, "ring"),
-		CRASHES },
-	{ STORMS_OF(30), .points = 10, CLUSTER(storm, 5, "bully"), CRASHES },
+	{ .id = "ring-storm", .title = "random crashes on the ring", .storms = DEFAULT_STORMS, .points = 5,
+		CLUSTER(ring, 5, "ring"), CRASHES },
+	{ STORMS, .points = 10, CLUSTER(storm, 5, "bully"), CRASHES },
 	{ 0 },
 };
 

@@ -593,7 +593,7 @@ static const struct test tests[] = {
 		.play = isolate_leader },
 	{ .id = "election-fence", .title = "an old leader's write arrives late", .points = 7, IN(election),
 		.play = delay_write },
-	{ STORMS_OF(40), .points = 5, IN(election), .swarm = { .max_nodes = 5, .longest_ms = 5000 },
+	{ STORMS, .points = 5, IN(election), .swarm = { .max_nodes = 5, .longest_ms = 5000 },
 		.day = { .clients = 3, .node = ANY_NODE, .rate = 20, .ms = STORM_MS, .answer_ms = 1000,
 			.weather = "storm for 3000ms" } },
 	{ 0 },

@@ -191,7 +191,7 @@ static const struct test tests[] = {
 	{ .id = "signed-late", .title = "an order arrives after its round", .points = 6,
 		PLAY(signatures, 3, play_signed_slowly), BY(N(1), late_to_one) },
 
-	{ STORMS_OF(20), .points = 10, ARMY(4), ANY(1), .swarm = { SIZES(3, 5), .variants = two_traitors } },
+	{ STORMS, .points = 10, ARMY(4), ANY(1), .swarm = { SIZES(3, 5), .variants = two_traitors } },
 	{ 0 },
 };
 

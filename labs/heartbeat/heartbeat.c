@@ -149,7 +149,7 @@ static const struct test tests[] = {
 	{ .id = "tradeoff-links", .title = "a steady link and a bursty one", .points = 9,
 		.config = "{\"detector\":\"own\"}", RUN(tradeoff, 4, 200, LINKS_MS, NULL) },
 
-	{ STORMS_OF(30), .points = 10, ACCRUAL, STORM(storm), .swarm.variants = variants },
+	{ STORMS, .points = 10, ACCRUAL, STORM(storm), .swarm.variants = variants },
 	{ 0 },
 };
 

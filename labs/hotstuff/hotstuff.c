@@ -98,7 +98,7 @@ static const struct test tests[] = {
 	{ .id = "recover-seven", .title = "two of seven replicas are Byzantine", .points = 10, BFT_WORKLOAD(recover, 7),
 		.day.clients = 2, .day.count = 8, .treason.ways = attacks, .treason.traitors = 2 },
 
-	{ STORMS_OF(15), .points = 10, BFT_STORM(storm), .swarm.variants = variants },
+	{ STORMS, .points = 10, BFT_STORM(storm), .swarm.variants = variants },
 	{ 0 },
 };
 

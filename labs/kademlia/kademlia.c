@@ -346,7 +346,7 @@ static const struct test tests[] = {
 		SCRIPT = "join all; put 3; 3 x (crash_holders 2; repair); get" },
 	{ .id = "churn-join", .title = "a value moves to closer nodes", .points = 5, CHURN(12),
 		SCRIPT = "join all 8; put 1; join_near_key; get" },
-	{ STORMS_OF(15), .points = 10, CHURN(10), .play = play_storm, .day = { .clients = 6, .rate = 30 },
+	{ STORMS, .points = 10, CHURN(10), .play = play_storm, .day = { .clients = 6, .rate = 30 },
 		.swarm = { .min_nodes = 8, .max_nodes = 14, .without = SWARM_ALL & ~SWARM_CRASH } },
 	{ 0 },
 };

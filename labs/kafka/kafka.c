@@ -497,7 +497,7 @@ static const struct test tests[] = {
 	{ .id = "group-rebalance", .title = "consumers join and crash", .points = 9, SCRIPTED(group, rebalance) },
 	{ .id = "group-garbage", .title = "malformed requests are harmless", .points = 3, .part = &group, .nodes = 3,
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
-	{ STORMS_OF(50), .points = 5, .part = &group, .nodes = 3, .swarm = { .max_nodes = 4, .longest_ms = 5000 },
+	{ STORMS, .points = 5, .part = &group, .nodes = 3, .swarm = { .max_nodes = 4, .longest_ms = 5000 },
 		.day = { .clients = 6, .node = ANY_NODE, .rate = 30, .ms = 2500, .weather = "storm for 2500ms" } },
 	{ 0 },
 };

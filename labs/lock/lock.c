@@ -356,7 +356,7 @@ static const struct test tests[] = {
 		.play = pause_holder },
 	{ .id = "fence-restart", .title = "the server crashes and restarts", .points = 10, .part = &fence, .nodes = 4,
 		.play = crash_server },
-	{ STORMS_OF(80), .points = 5, .part = &fence, .nodes = 3, FAULTY_CLOCKS,
+	{ STORMS, .points = 5, .part = &fence, .nodes = 3, FAULTY_CLOCKS,
 		.swarm = { .max_nodes = 5, .longest_ms = 4000 },
 		.day = { .clients = 3, .rate = 40, .ms = 1500, .answer_ms = 1000, .weather = "storm for 1500ms" } },
 	{ 0 },

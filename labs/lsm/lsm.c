@@ -422,7 +422,7 @@ static const struct test tests[] = {
 		.play = play_split_crashes },
 	{ .id = "tablet-garbage", .title = "malformed requests change nothing", .points = 3, IN(tablet), .day.garbage = true,
 		.play = play_garbage },
-	{ STORMS_OF(6), .points = 9, POWER(tablet), .swarm.without = SWARM_ALL & ~SWARM_CRASH, .play = play_storm },
+	{ STORMS, .points = 9, POWER(tablet), .swarm.without = SWARM_ALL & ~SWARM_CRASH, .play = play_storm },
 	{ 0 },
 };
 

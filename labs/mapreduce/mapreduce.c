@@ -399,7 +399,7 @@ static const struct test tests[] = {
 	{ .id = "combine", .title =
 		"traffic is smaller than the input", .points = 5, .kind = TEST_EFFICIENCY, EACH(5, combine),
 		.day = { ASK(COUNT(12)), .count = 1, .weather = DISK } },
-	{ STORMS_OF(60), .points = 5, EACH(4, storm), .swarm = { .min_nodes = 2, .max_nodes = 5 },
+	{ STORMS, .points = 5, EACH(4, storm), .swarm = { .min_nodes = 2, .max_nodes = 5 },
 		.day = { .clients = 3, .rate = 6, .ms = 1500, .answer_ms = 3000, .weather = DISK "; squall for 1500ms",
 			.asks = (const char *const[]){ COUNT(4), INDEX(3), COUNT(5), NULL } } },
 	{ 0 },

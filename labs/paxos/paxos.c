@@ -513,7 +513,7 @@ static const struct test tests[] = {
 		STORE(failover) = "write; a = leader; lose a; read; write; loyal a 1; again; read; heal; late all; "
 			"remember; write; repeat; read; lossy 10; clients 4; load 30" },
 
-	{ STORMS_OF(44), .points = 6, .nodes = 3, .play = play_store, .check = check, .script = "storm",
+	{ STORMS, .points = 6, .nodes = 3, .play = play_store, .check = check, .script = "storm",
 		.swarm = { .max_nodes = 5, .variants = decree_storm } },
 	{ 0 },
 };

@@ -263,7 +263,7 @@ static const struct test tests[] = {
 		ANY(2) },
 	{ .id = "traitor-too-many", .title = "two of four: beyond the fault limit", .points = 0, CLUSTER(traitor, 4),
 		.day.count = 30, BY(N1 | N2, allies) },
-	{ STORMS_OF(60), .points = 5, STORM_ROW, .swarm.variants = variants },
+	{ STORMS, .points = 5, STORM_ROW, .swarm.variants = variants },
 	{ 0 },
 };
 

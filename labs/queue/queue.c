@@ -434,7 +434,7 @@ static const struct test tests[] = {
 		BROKER(durable, "metrics billing all-orders"), .play = change_subscriptions },
 	{ .id = "durable-garbage", .title = "malformed requests are harmless", .points = 4, BROKER(durable, DURABLE),
 		.day = { .garbage = true, .answered = 100 } },
-	{ STORMS_OF(60), .points = 5, BROKER(durable, DURABLE), .swarm.without = SWARM_ALL & ~(SWARM_PAUSE | SWARM_CRASH),
+	{ STORMS, .points = 5, BROKER(durable, DURABLE), .swarm.without = SWARM_ALL & ~(SWARM_PAUSE | SWARM_CRASH),
 		.day = { .clients = 8, .rate = 80, .ms = 1500, .weather = "storm for 1500ms" } },
 	{ 0 },
 };

@@ -499,7 +499,7 @@ static const struct test tests[] = {
 	{ .id = "trees-cost", .title = "anti-entropy sends little data", .points = 5, SCRIPT(trees, 3),
 		.kind = TEST_EFFICIENCY, NRW(3, 2, 2),
 		.script = "new 200; for 3000; kill n3; replace 5; start n3; weigh 0; for 10000; weigh 40000; equal" },
-	{ STORMS_OF(150), .points = 5, DAY(siblings), NRW(3, 2, 2), STORM_DAY, .swarm.variants = variants },
+	{ STORMS, .points = 5, DAY(siblings), NRW(3, 2, 2), STORM_DAY, .swarm.variants = variants },
 	{ .id = "cut-322", .title = "partition with n = 3, r = 2, w = 2", CUT(3), NRW(3, 2, 2), .day = { HALVES,
 		.answered = 30 } },
 	{ .id = "cut-313", .title = "partition with n = 3, r = 1, w = 3", CUT(3), NRW(3, 1, 3), .day = { HALVES,

@@ -549,7 +549,7 @@ static const struct test tests[] = {
 	{ .id = "everything", .title =
 		"all faults combined, five nodes", .points = 6, .nodes = 5, .play = play_script, .config = FOLD,
 		.script = "clients 6; rate 20; hurt-all 12000; run 12000; wait" },
-	{ STORMS_OF(120), .points = 4, .nodes = 3, .play = play_script, .config = "{\"snapshot_entries\":10}",
+	{ STORMS, .points = 4, .nodes = 3, .play = play_script, .config = "{\"snapshot_entries\":10}",
 		.script = "storm 1500", .swarm.max_nodes = 5 },
 	{ 0 },
 };

@@ -241,7 +241,7 @@ static const struct test tests[] = {
 		.script = "m = members; commit 3; applied; a = leader; b = members-a; alone b; two-changes a; split b; commit 2; "
 			"for 500; kill all-m; heal; commit; caught-up; " TWO_OF_THREE FOLDS_CHANGE TWO_OF_THREE },
 
-	{ STORMS_OF(150), .points = 3, .nodes = 3, .play = raft_play, .limit_ms = LIMIT, .config = FOLD(5),
+	{ STORMS, .points = 3, .nodes = 3, .play = raft_play, .limit_ms = LIMIT, .config = FOLD(5),
 		.script = "storm 1500", .swarm = { .max_nodes = 5, .variants = variants } },
 	{ .id = "garbage", .title = "malformed messages are harmless", .points = 1, .nodes = 3, .play = raft_play,
 		.limit_ms = LIMIT,

@@ -360,7 +360,7 @@ static const struct test tests[] = {
 	{ .id = "rollout-bounds", .title = "a new image replaces the old one gradually", .points = 10, IN(rollout),
 		.play = play_rollout },
 	{ .id = "rollout-stuck", .title = "a broken image never becomes ready", .points = 7, IN(rollout), .play = play_stuck },
-	{ STORMS_OF(40), .points = 8, IN(rollout),
+	{ STORMS, .points = 8, IN(rollout),
 		.day = { .clients = 2, .rate = 30, .ms = 1500, .count = 100, .weather = "squall for 1500ms" },
 		.swarm = { .longest_ms = 3000, .no_backoff = true } },
 	{ 0 },

@@ -669,7 +669,7 @@ static const struct test tests[] = {
 		.network = { .mean_ns = 8 * NS_PER_MS, .dist = DIST_EXPONENTIAL }, .play = play_chain_crashes },
 	{ .id = "chain-garbage", .title = "malformed requests are harmless", .points = 3, IN(chain, "chain", 3),
 		.day = { .garbage = true, .answered = 100 } },
-	{ STORMS_OF(100), .points = 7, IN(storm, "sync", 3), STORM_DAY,
+	{ STORMS, .points = 7, IN(storm, "sync", 3), STORM_DAY,
 		.swarm = { STORM_BOUNDS, .variants = other_modes } },
 	{ 0 },
 };

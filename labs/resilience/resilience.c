@@ -395,7 +395,7 @@ static const struct test tests[] = {
 		PLAY(play_metastable) },
 	{ .id = "overload-garbage", .title = "malformed requests are harmless", .points = 3, IN(overload),
 		.day = { .garbage = true, .answered = 100 } },
-	{ STORMS_OF(40), .points = 5, IN(overload),
+	{ STORMS, .points = 5, IN(overload),
 		.day = { .clients = 12, .rate = 80, .ms = 1500, .count = 150, .answer_ms = 5000, .weather = "squall for 1500ms" },
 		.swarm = { .min_nodes = 2, .max_nodes = 3, .no_backoff = true } },
 	{ 0 },

@@ -323,7 +323,7 @@ static const struct test tests[] = {
 	{ .id = "tcc-garbage", .title = "malformed requests are harmless", .points = 3, IN(tcc),
 		.day = { .garbage = true, .answered = 100 } },
 
-	{ STORMS_OF(50), .points = 10, IN(tcc), .swarm = { .longest_ms = 5000, .variants = storm_variants },
+	{ STORMS, .points = 10, IN(tcc), .swarm = { .longest_ms = 5000, .variants = storm_variants },
 		.day = { .clients = 4, .rate = 30, .ms = 1500, .weather = "storm for 1500ms" } },
 	{ 0 },
 };

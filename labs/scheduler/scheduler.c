@@ -398,7 +398,7 @@ static const struct test tests[] = {
 	{ .id = "recover-restart", .title = "the scheduler crashes", .points = 6, IN(recover, play_restart) },
 	{ .id = "recover-garbage", .title = "malformed requests are harmless", .points = 3, IN(recover, NULL),
 		.day = { .clients = 1, .asks = valid_requests, .garbage = true, .answered = 100 } },
-	{ STORMS_OF(30), .points = 8, IN(recover, play_storm), .swarm = { .longest_ms = 1000, .no_backoff = true } },
+	{ STORMS, .points = 8, IN(recover, play_storm), .swarm = { .longest_ms = 1000, .no_backoff = true } },
 	{ 0 },
 };
 

@@ -134,7 +134,7 @@ static const struct test tests[] = {
 	{ .id = "handoff-crash", .title = "groups crash during a handoff", .points = 7, .nodes = 9, PART(handoff),
 		.config = SNAPSHOTS, .script = TWO_GROUPS "uncommitted-transfer; crash-at-turn 1; crash-at-turn 2" },
 
-	{ STORMS_OF(20), .points = 7, STORM_OF(9, "join 2; "), .swarm.variants = storm_variants },
+	{ STORMS, .points = 7, STORM_OF(9, "join 2; "), .swarm.variants = storm_variants },
 	{ 0 },
 };
 

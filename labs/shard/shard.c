@@ -899,7 +899,7 @@ static const struct test tests[] = {
 		.day = { .clients = 6, .node = ANY_NODE, .rate = 120, .ms = 3300, .answer_ms = 1000, .answered = 50,
 			.weather = "200ms kill n2 for 300ms; 1100ms kill n5 for 300ms; 2s kill n3 for 300ms; 2900ms kill n5 for 300ms" } },
 	/* Nothing comes twice: who passes on a put would have to know that it is the same one, as in the lab exactly-once. */
-	{ STORMS_OF(120), .points = 5, MOVING, STORM_DAY,
+	{ STORMS, .points = 5, MOVING, STORM_DAY,
 		.swarm = { .min_nodes = 4, .without = SWARM_DUPLICATE, .variants = variants } },
 	{ 0 },
 };

@@ -627,7 +627,7 @@ static const struct test tests[] = {
 	{ .id = "canary-split", .title = "a release goes from 0 to 100 %", .points = 8, IN(canary), PLAY(play_canary) },
 	{ .id = "canary-garbage", .title = "malformed requests are harmless", .points = 4, IN(canary),
 		.day = { .garbage = true } },
-	{ STORMS_OF(25), .points = 6, IN(canary),
+	{ STORMS, .points = 6, IN(canary),
 		.day = { .clients = 10, .rate = 80, .ms = 1500, .count = 150, .answer_ms = 5000, .weather = "squall for 1500ms" },
 		.swarm = { .min_nodes = 2, .max_nodes = HOSTS + 1, .without = SWARM_DUPLICATE, .no_backoff = true } },
 	{ 0 },

@@ -317,7 +317,7 @@ static const struct test tests[] = {
 	{ .id = "restore-stale", .title = "old deposits arrive after a restore", .points = 8,
 		PLAY(restore, 3, play_rollback) },
 
-	{ STORMS_OF(40), .points = 10, FIFO(3), .play = play_storm,
+	{ STORMS, .points = 10, FIFO(3), .play = play_storm,
 		.swarm = { .min_nodes = 3, .max_nodes = 5, .without = SWARM_ALL & ~SWARM_DELAY } },
 	{ 0 },
 };

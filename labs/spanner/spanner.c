@@ -361,7 +361,7 @@ static const struct test tests[] = {
 		.play = play_future_snapshot },
 	{ .id = "truetime-garbage", .title = "malformed requests change nothing", .points = 3, TRUETIME, .day.garbage = true,
 		.play = play_garbage },
-	{ STORMS_OF(40), .points = 10, TRUETIME, SKEWED, STORM_DAY, .swarm.variants = storm_variants },
+	{ STORMS, .points = 10, TRUETIME, SKEWED, STORM_DAY, .swarm.variants = storm_variants },
 	{ 0 },
 };
 

@@ -322,7 +322,7 @@ static const struct test tests[] = {
 	{ .id = "credit-pause", .title = "n1 stops processing", .points = 8, PLAY(credit, 3, play_pause_operator) },
 	{ .id = "credit-align", .title = "alignment blocks one channel", .points = 6, PLAY(credit, 3, play_blocked_channel) },
 
-	{ STORMS_OF(20), .points = 10, FIFO(3), .play = play_storm,
+	{ STORMS, .points = 10, FIFO(3), .play = play_storm,
 		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_ALL & ~SWARM_DELAY } },
 	{ 0 },
 };

@@ -206,7 +206,7 @@ static const struct test tests[] = {
 		.day = { .clients = 1, .count = 5, .rate = 2, .answered = 100 } },
 	{ .id = "join-again", .title = "two nodes leave and rejoin", .points = 5, SWIM(join, 5),
 		.day = { .clients = 1, .count = 2, .rate = 1, .node = ANY_NODE, .answered = 100 } },
-	{ STORMS_OF(100), .points = 5, SWIM(storm, 5), STORM_DAY,
+	{ STORMS, .points = 5, SWIM(storm, 5), STORM_DAY,
 		.swarm = { .min_nodes = 3, .max_nodes = 6, .no_backoff = true, .variants = variants } },
 	{ 0 },
 };

@@ -92,7 +92,7 @@ static const struct test tests[] = {
 	{ .id = "gossip-seven", .title = "two of seven validators are Byzantine", .points = 10, BFT_WORKLOAD(gossip, 7),
 		.day.count = 8, .treason.ways = attacks, .treason.traitors = 2 },
 
-	{ STORMS_OF(10), .points = 10, BFT_STORM(storm), .swarm.variants = variants },
+	{ STORMS, .points = 10, BFT_STORM(storm), .swarm.variants = variants },
 	{ 0 },
 };
 

@@ -362,7 +362,7 @@ static const struct test tests[] = {
 	{ .id = "partition", .title = "a partition splits the decision (not graded)", .points = 0, .part = &partition,
 		UNIFORM(10, 2), .needs = MAY_MISS | NO_ANSWERS, .play = play_partition_demo },
 
-	{ STORMS_OF(60), .points = 10, UNIFORM(10, 9), .limit_ms = 600000, .play = play_storm,
+	{ STORMS, .points = 10, UNIFORM(10, 9), .limit_ms = 600000, .play = play_storm,
 		.swarm.without = SWARM_ALL & ~SWARM_CRASH },
 	{ 0 },
 };

@@ -162,7 +162,7 @@ static const struct test tests[] = {
 	{ .id = "gossip-repair", .title = "most of the nodes crash", .points = 10, CLUSTER(gossip, 10, 4),
 		SCRIPT = "kill n2; kill n3; kill n6; kill n7; kill n9; kill n10; broadcast; kill n4; kill n8; broadcast; "
 			"start n3; broadcast" },
-	{ STORMS_OF(10), .points = 10, CLUSTER(storm, 7, 4), .play = play_storm,
+	{ STORMS, .points = 10, CLUSTER(storm, 7, 4), .play = play_storm,
 		.swarm = { .min_nodes = 2, .max_nodes = 9, .without = SWARM_ALL & ~SWARM_CRASH, .no_backoff = true } },
 	{ 0 },
 };

@@ -275,7 +275,7 @@ static const struct test tests[] = {
 	{ .id = "path-steps", .title = "sequential and concurrent calls", .points = 8, PLAY(path, 100, play_steps) },
 	{ .id = "path-skew", .title = "nested calls, and clocks that differ", .points = 8, PLAY(path, 100, play_skew) },
 
-	{ STORMS_OF(15), .points = 10, CLUSTER(50), .play = play_storm,
+	{ STORMS, .points = 10, CLUSTER(50), .play = play_storm,
 		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_PAUSE | SWARM_CRASH } },
 	{ 0 },
 };

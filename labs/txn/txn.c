@@ -175,7 +175,7 @@ static const struct test tests[] = {
 	{ .id = "serializable-crash", .title = "commits survive crashes", .points = 5, SERIALIZABLE,
 		.day = { CLIENTS, .rate = 50, .ms = 4000, .answered = 80,
 			.weather = "latency * > * 2ms; 1s kill n1 for 1s; 2500ms kill n? for 500ms; 3500ms kill nodes for 100ms" } },
-	{ STORMS_OF(70), .points = 5, SERIALIZABLE, .swarm = { .min_nodes = 2, .max_nodes = 5 },
+	{ STORMS, .points = 5, SERIALIZABLE, .swarm = { .min_nodes = 2, .max_nodes = 5 },
 		.day = { CLIENTS, .rate = 60, .ms = 1500, .weather = "storm for 1500ms" } },
 	{ 0 },
 };

@@ -377,7 +377,7 @@ static const struct test tests[] = {
 		SCRIPT = "write; a = primary; b = 1 of all-a; replay b; write; heal; recovered b; "
 			"a = primary; alone a; write; deposed a; read" },
 
-	{ STORMS_OF(30), .points = 6, .nodes = 3, STORM_SCRIPT, .swarm.variants = five_replicas },
+	{ STORMS, .points = 6, .nodes = 3, STORM_SCRIPT, .swarm.variants = five_replicas },
 	{ 0 },
 };
 

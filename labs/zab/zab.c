@@ -530,7 +530,7 @@ static const struct test tests[] = {
 		STORE(observing) = "o = observers; write; a = leader; split all-ao; ask a; write; read; heal; delivered; "
 			"kill o; kill leader; write" },
 
-	{ STORMS_OF(32), .points = 7, .nodes = 3, .play = play_store, .check = check, .script = "leader; storm",
+	{ STORMS, .points = 7, .nodes = 3, .play = play_store, .check = check, .script = "leader; storm",
 		.swarm = { .variants = other_storms } },
 	{ 0 },
 };

@@ -143,9 +143,10 @@ struct test {
 	bool etcd;                    /* nodes can use the service etcd (etcd_service.h) */
 };
 
+enum { DEFAULT_STORMS = 500 };
 /* The last test of most labs: a play, or a day, with a storm (storm.h). STORMS_OF(100) has another number of runs. */
 #define STORMS_OF(n) .id = "storm", .title = "many short runs with random faults", .storms = (n), .needs = MAY_MISS
-#define STORMS STORMS_OF(200)
+#define STORMS STORMS_OF(DEFAULT_STORMS)
 
 enum { LAB_LIMIT_MS = 120000 };
 
