@@ -34,7 +34,8 @@ def measure(folder, size, files):
                                  for i in range(size)}))
     began = time.monotonic()
     usage = subprocess.check_output([sys.executable, "-c", MEASURE, DLAB, "grade", download, "--labs", "echo",
-                                     "--seeds", "1", "--seed", "1", "--jobs", "2", "--out", out], cwd=folder)
+                                     "--seeds", "1", "--storms", "7", "--seed", "1", "--jobs", "2", "--out", out],
+                                    cwd=folder)
     seconds = time.monotonic() - began
     if (out / "grades.csv").read_text().count(",100,100,100\n") != size:
         sys.exit("bench: a correct submission lost points")

@@ -165,7 +165,8 @@ def grading(report, folder):
         shutil.copy(node, person / "raft")
         (person / "dlab.json").write_text(json.dumps({"labs": {lab: {"run": ["./raft"]}}}))
     began = time.monotonic()
-    call(BUILD / "dlab", "grade", "class", "--labs", lab, "--seeds", 5, "--seed", 1, "--jobs", 2, cwd=folder)
+    call(BUILD / "dlab", "grade", "class", "--labs", lab, "--seeds", 5, "--storms", 35, "--seed", 1, "--jobs", 2,
+         cwd=folder)
     took = (time.monotonic() - began) * CLASS / count
     note = "" if FULL else f", from {count} (BENCH_FULL=1: all)"
     report.line(f"{CLASS} submissions, raft, five seeds, two cores", f"{took / 60:.0f} min{note}")

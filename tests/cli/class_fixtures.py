@@ -153,8 +153,9 @@ class GradingTest(unittest.TestCase):
         self.put({f"bin/{name}": "#!/bin/sh\n" + script})
         (self.folder / "bin" / name).chmod(0o755)
 
-    def grade(self, *words, status=0, labs="echo", cwd="."):
-        done = subprocess.run([DLAB, "grade", "--labs", labs, "-n", "1", "--box", self.box, *words], env=self.env,
+    def grade(self, *words, status=0, labs="echo", cwd=".", storms=("--storms", "7")):
+        command = [DLAB, "grade", "--labs", labs, "-n", "1", *storms, "--box", self.box, *words]
+        done = subprocess.run(command, env=self.env,
                               cwd=self.folder / cwd, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8")
         self.assertEqual(done.returncode, status, done.stdout)
         return done.stdout

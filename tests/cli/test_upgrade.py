@@ -72,7 +72,7 @@ class SecondRelease(Fixture):
         self.dlab("test raft -t elect-one -- python3 python/raft/raft.py", ".")
 
     def test_grade(self):
-        self.dlab("grade --labs unique-ids --box none --seeds 1 -o grades python", ".")
+        self.dlab("grade --labs unique-ids --box none --seeds 1 --storms 7 -o grades python", ".")
         self.assertIn(",100", (self.work / "grades/grades.csv").read_text())
 
     def test_points_are_kept(self):

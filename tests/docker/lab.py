@@ -142,7 +142,7 @@ def gradescope_has_an_autograder(folder):
     (folder / "submission/dlab.json").write_text('{"language": "python", "labs": {"echo": {"run": ["python3", "echo/echo.py"]}}}')
     shutil.copy(ROOT / "core/sdk/python/dlab.py", folder / "submission")
     (folder / "submission/echo/echo.py").write_text(HOSTILE + (ROOT / "solutions/echo/python/echo.py").read_text())
-    passes(folder, "grade", "--package", "gradescope", "--labs", "echo", "submission/dlab.json", "--out", ".")  # what is installed is this dlab
+    passes(folder, "grade", "--package", "gradescope", "--labs", "echo", "--storms", "21", "submission/dlab.json", "--out", ".")  # what is installed is this dlab
     with zipfile.ZipFile(folder / "autograder.zip") as files:
         files.extract("run_autograder", folder)
     done = docker("run", "--rm", "--network", "none", "--user", "0", "--entrypoint", "sh", "--pids-limit", "3000", "-v", f"{folder}:/autograder",

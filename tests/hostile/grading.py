@@ -182,7 +182,7 @@ def make_class(folder):
 
 
 def grade(folder, out, *more, wait=True, path=""):
-    process = subprocess.Popen([DLAB, "grade", folder, "--labs", "echo", "--seeds", "1", "--seed", "7", "--out", out, *more],
+    process = subprocess.Popen([DLAB, "grade", folder, "--labs", "echo", "--seeds", "1", "--storms", "7", "--seed", "7", "--out", out, *more],
                                cwd=out.parent, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True,
                                env={**os.environ, "PATH": f"{path}{os.environ['PATH']}"})
     return process if not wait else (process.communicate()[0], process.returncode)

@@ -65,7 +65,7 @@ def main():
         (where / "late.json").write_text('{"labs": {"echo": 40}, "late": {"off_a_day": 10, "days": {"late": 3}}}')
         daemons = start(where)
         try:
-            done = subprocess.run([grading.DLAB, "grade", "class", "--labs", "echo", "-n", "1", "--rubric", "late.json", "--out", "apart",
+            done = subprocess.run([grading.DLAB, "grade", "class", "--labs", "echo", "-n", "1", "--storms", "7", "--rubric", "late.json", "--out", "apart",
                                    "--slurm", str(PARTS), "-j", str(min(2, os.cpu_count()))], cwd=where, capture_output=True, text=True,
                                   timeout=3600 if grading.SOAK else 300)
         finally:

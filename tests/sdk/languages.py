@@ -48,7 +48,8 @@ class Language:
     def test_grading_a_single_file(self):
         """The grader adds dlab.json, the SDK and the makefile."""
         shutil.copytree(starters.ROOT / "solutions/echo" / self.name, self.folder / "ada")
-        grade = ["grade", "--labs", "echo", "--seeds", "1", "-o", "grades", "--box", "none", "--single", "ada"]
+        grade = ["grade", "--labs", "echo", "--seeds", "1", "--storms", "7", "-o", "grades", "--box", "none",
+                 "--single", "ada"]
         repairs = self.dlab(self.folder, *grade, "--dry-run")
         self.assertIn(json.dumps(self.entries["echo"], separators=(",", ":")), repairs)
         self.assertIn(f"added the starter's {self.sdk}", repairs)

@@ -27,6 +27,7 @@
 #include "scenario_trial.h"
 #include "score_tables.h"
 #include "starter_kit.h"
+#include "storm_count.h"
 #include "stranger.h"
 
 extern const struct command cmd_grade;
@@ -42,6 +43,7 @@ struct options {
 	int named_n; /* of the labs, those that --labs names; the others have only scenarios */
 	struct scenario_set scenarios;
 	int64_t seed, seeds, jobs;
+	int64_t storms; /* 0: as the rubric or the lab says */
 	int part, parts; /* this part of all submissions; 0: all */
 	int64_t slurm;   /* so many parts are given to Slurm; 0: none */
 	bool merge, dry_run, single;
@@ -150,6 +152,8 @@ static int take_option(void *ctx, const struct cmd_option *option, const char *v
 		return take_scenario(o, value);
 	if (strcmp(option->name, "seeds") == 0)
 		return cmd_number(&cmd_grade, option->name, value, 1, SEEDS_MAX, &o->seeds);
+	if (strcmp(option->name, "storms") == 0)
+		return cmd_number(&cmd_grade, option->name, value, 1, RUBRIC_STORMS_MAX, &o->storms);
 	if (strcmp(option->name, "seed") == 0)
 		return take_seed(o, value);
 	if (strcmp(option->name, "slurm") == 0)
@@ -262,6 +266,7 @@ static int grade_by_slurm(struct session *s, struct err *e)
 	const char *const settings[][2] = { { "--labs", labs }, { "--box", box_names[o->box] }, { "--image", o->image },
 		{ "--seed", arena_printf(a, "%llu", (unsigned long long)s->grading.seed) },
 		{ "--seeds", arena_printf(a, "%lld", (long long)s->grading.seeds) }, { "--jobs", arena_printf(a, "%d", cpus) },
+		{ "--storms", o->storms ? arena_printf(a, "%lld", (long long)o->storms) : NULL },
 		{ "--rubric", o->rubric }, { "--roster", o->roster } };
 	size_t room = 2 * (ARRAY_LEN(settings) + o->regrade_n + o->scenarios.n) + (size_t)s->words.n + 3;
 	const char **argv = arena_zero(a, room * sizeof *argv), **at = argv;
@@ -354,13 +359,14 @@ static int grade_class(struct session *s, struct err *e)
 	struct grading *g = &s->grading;
 	int part = o->parts ? o->part : 1, parts = o->parts ? o->parts : 1;
 	bool here = !o->slurm || o->dry_run;
-	if ((here && choose_box(g, e) != 0) || draw_seed(s->book, g, o->seed, e) != 0 ||
-	    scenario_grading_begin(g, s->book, e) != 0 ||
+	if ((here && choose_box(g, e) != 0) || storm_count_begin(g, s->book, o->storms, e) != 0 ||
+	    draw_seed(s->book, g, o->seed, e) != 0 || scenario_grading_begin(g, s->book, e) != 0 ||
 	    class_register(&s->class, part, parts, o->labs, s->book, e) != 0 || forget_results(s, e) != 0 ||
 	    match_names(s, e) != 0)
 		return -1;
 	if (g->seeds != o->seeds)
 		printf("Continuing with --seeds %lld, as in the first run. To change it, use a new --out.\n", (long long)g->seeds);
+	storm_count_explain(g, o->storms);
 	if (o->seed >= 0 && g->seed != (uint64_t)o->seed)
 		warning_add(s->class.warnings, "--seed is ignored, because %s already has a seed; use a new --out", o->out);
 	printf("Found %zu submission%s%s%s.\n", s->class.n, s->class.n == 1 ? "" : "s", s->class.platform ? " from " : "",
@@ -461,6 +467,7 @@ static int grade_into(struct session *s, const char *folder)
 	if (rc == 0)
 		rc = publish(s, &e);
 	gradebook_close(s->book);
+	json_decref(s->grading.storms);
 	fflush(stdout);
 	return rc == 0 ? EXIT_PASSED : cmd_world(grade_printable(&e));
 }
@@ -527,6 +534,10 @@ static int package(struct session *s)
 			"or optionally its file for gradescope");
 	if (read_rubric(s, &e) != 0)
 		return cmd_usage(&cmd_grade, "%s", e.text);
+	if (s->o.storms) { /* a package has no option for it */
+		s->rubric = s->rubric ? s->rubric : json_object();
+		json_object_set_new(s->rubric, "storms", json_integer(s->o.storms));
+	}
 	const char *deb = s->words.n ? s->words.word[0] : NULL;
 	if (deb && s->o.package == package_find("actions")) {
 		deb = trimmed(&s->class.arena, deb);
@@ -624,7 +635,9 @@ static const struct cmd_option options[] = {
 	{ .name = "push", .value = "URL",
 	  .help = "send each total to the Canvas assignment " PUSH_URL_FORM ", using the token in $CANVAS_TOKEN" },
 	{ .name = "seeds", .letter = 'n', .value = "N",
-	  .help = "runs per test, all of which must pass (default 3; storm tests get seven times as many)" },
+	  .help = "runs per directed test, all of which must pass (default 3)" },
+	{ .name = "storms", .value = "N",
+	  .help = "runs per randomized fault test (default: the rubric's number, or else 500)" },
 	{ .name = "seed", .letter = 's', .value = "N",
 	  .help = "derive the tests' seeds from N (default: a random number, stored in grades.db)" },
 	{ .name = "jobs", .letter = 'j', .value = "N",

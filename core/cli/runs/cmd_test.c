@@ -729,7 +729,7 @@ static const struct cmd_option options[] = {
 	{ .name = "seed", .letter = 's', .value = "N",
 	  .help = "the first seed; the same seed gives the same run on sim (default 1)" },
 	{ .name = "seeds", .letter = 'n', .value = "N",
-	  .help = "number of consecutive seeds to run (default 1). Randomized fault tests run a few hundred, "
+	  .help = "number of consecutive seeds to run (default 1). Randomized fault tests run 500, "
 		"and fewer only together with --test; then they earn no points" },
 	{ .name = "first", .value = "N", .choices = "0 1",
 	  .help = "number of the first node, 0 or 1 (default 1; nodes written for Maelstrom may expect n0)" },

@@ -158,6 +158,14 @@ bool gradebook_has(struct gradebook *g, const char *who, const char *lab, const 
 	return has;
 }
 
+bool gradebook_has_graded(struct gradebook *g, const char *lab)
+{
+	sqlite3_stmt *q = ask(g, "SELECT 1 FROM begun, grades WHERE key = 'seed' AND lab = ?1", &lab, 1);
+	bool has = q && sqlite3_step(q) == SQLITE_ROW;
+	sqlite3_finalize(q);
+	return has;
+}
+
 static const char *column(sqlite3_stmt *q, int i, struct arena *a)
 {
 	const unsigned char *s = sqlite3_column_text(q, i);

@@ -39,6 +39,8 @@ int gradebook_end(struct gradebook *, int rc, struct err *);
 /* In the place of what is there for the same test. */
 int gradebook_put(struct gradebook *, const struct grade *, struct err *);
 bool gradebook_has(struct gradebook *, const char *who, const char *lab, const char *test);
+/* The gradebook has a seed, and results for this lab. */
+bool gradebook_has_graded(struct gradebook *, const char *lab);
 /* Of one submission, by lab and the order in which they were put. How many; -1 and an error. */
 int gradebook_list(struct gradebook *, const char *who, struct arena *, struct grade **, struct err *);
 

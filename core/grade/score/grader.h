@@ -26,6 +26,7 @@ struct grading {
 	const struct lab *const *labs;  /* borrowed; ended by NULL */
 	uint64_t seed;                  /* from which the tests' seeds are drawn; secret until the grades are known */
 	int64_t seeds;                  /* of each test */
+	json_t *storms;                 /* owned; storm_count.h */
 	const json_t *rubric;           /* borrowed; NULL: points as the labs have them */
 	enum grade_box box;
 	const char *image;              /* for BOX_DOCKER; NULL: dlab's own, a Debian with Python */

@@ -14,9 +14,9 @@
 #include "scenario_grading.h"
 #include "scenario_test.h"
 #include "situation.h"
+#include "storm_count.h"
 
 enum {
-	STORMS_PER_SEED = 7,    /* they are short */
 	START_FAILURES_MAX = 2, /* in a row; one may be the machine's fault */
 	FAULT_SEARCHES_MAX = 2, /* per lab; each repeats a failed run up to 40 times */
 	TIMEOUT_S = 10,         /* what the fabric allows for one step */
@@ -299,20 +299,24 @@ static bool deserves_retry(const struct test_runner *r, const json_t *report)
 		json_is_true(json_get(last, "timed_out"));
 }
 
+static bool ran_on_sim(const json_t *report)
+{
+	return strcmp(json_get_string(report, "fabric", ""), "sim") == 0;
+}
+
 /* Adds a report's situations. As in `dlab test`, only a test on sim gets further seeds to reach them. */
 static bool needs_further_seed(struct situations *situations, const json_t *report)
 {
 	situations_merge_json(situations, json_get(json_array_get(json_get(report, "tests"), 0), "situations"));
-	return !situations_all_reached(situations) && strcmp(json_get_string(report, "fabric", ""), "sim") == 0;
+	return !situations_all_reached(situations) && ran_on_sim(report);
 }
 
 static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 {
 	const struct grading *g = r->job->grading;
 	int64_t first = (int64_t)seed_of(g, r->job->lab, t);
-	int64_t count = t->storms && g->box != BOX_DOCKER ? STORMS_PER_SEED * g->seeds : g->seeds;
-	if (scenario_of_test(t))
-		count = t->storms > g->seeds && g->box != BOX_DOCKER ? t->storms : g->seeds;
+	struct run_count runs = run_count_of(g, r->job->lab, t);
+	int64_t count = runs.always;
 	struct grade x = new_grade(r->job, t, "passed");
 	struct situations situations = { .n = 0 };
 	int64_t most = count + FURTHER_SEEDS_MAX;
@@ -327,6 +331,8 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 			rc = report ? count_runs(r, report, &x, &failure, e) : -1;
 		if (needs_further_seed(&situations, report) && !failure && x.seeds == count && count < most)
 			count++;
+		if (runs.most > runs.always && x.seeds >= runs.always)
+			count = !failure && ran_on_sim(report) ? runs.most : x.seeds;
 		r->any_passed |= x.passed > 0;
 		json_decref(report);
 	}

@@ -97,9 +97,30 @@ static int check_cap(json_t *cap, struct err *e)
 	return check_numbers(cap, "safety_cap", knows_lab, "lab (see `dlab list`)", e);
 }
 
+static bool is_storm_count(const json_t *value)
+{
+	return json_is_integer(value) && json_integer_value(value) >= 1 && json_integer_value(value) <= RUBRIC_STORMS_MAX;
+}
+
+static int check_storms(json_t *storms, struct err *e)
+{
+	const char *lab;
+	json_t *value;
+	if (!storms || is_storm_count(storms))
+		return 0;
+	if (!json_is_object(storms))
+		return err_set(e, "\"storms\" must be a whole number from 1 to %d%s, or an object such as {\"raft\": 1000}",
+			RUBRIC_STORMS_MAX, quotes_hint(storms));
+	json_object_foreach(storms, lab, value)
+		if (!is_storm_count(value))
+			return err_set(e, "\"storms\": \"%s\" must be a whole number from 1 to %d%s", lab, RUBRIC_STORMS_MAX,
+				quotes_hint(value));
+	return check_numbers(storms, "storms", knows_lab, "lab (see `dlab list`)", e);
+}
+
 static int check(const json_t *doc, struct err *e)
 {
-	static const char *const parts[] = { "format", "labs", "tests", "late", "safety_cap" };
+	static const char *const parts[] = { "format", "labs", "tests", "late", "safety_cap", "storms" };
 	if (format_version_check(doc, "format", RUBRIC_FORMAT, e) != 0)
 		return -1;
 	json_t *rest = json_is_object(doc) ? json_copy((json_t *)(uintptr_t)doc) : NULL;
@@ -108,7 +129,7 @@ static int check(const json_t *doc, struct err *e)
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		json_object_del(rest, parts[i]);
 	void *odd = json_object_iter(rest);
-	int rc = odd ? err_set(e, "unknown key \"%s\"; use format, labs, tests, safety_cap or late",
+	int rc = odd ? err_set(e, "unknown key \"%s\"; use format, labs, tests, safety_cap, storms or late",
 		json_object_iter_key(odd)) : 0;
 	json_decref(rest);
 	if (rc == 0)
@@ -117,6 +138,8 @@ static int check(const json_t *doc, struct err *e)
 		rc = check_numbers(json_get(doc, "tests"), "tests", knows_test, "test (write LAB/TEST, as in raft/storm)", e);
 	if (rc == 0)
 		rc = check_cap(json_get(doc, "safety_cap"), e);
+	if (rc == 0)
+		rc = check_storms(json_get(doc, "storms"), e);
 	return rc == 0 ? check_late(json_get(doc, "late"), e) : rc;
 }
 
@@ -201,6 +224,12 @@ static double scale(const json_t *rubric, const struct grade *g, int n)
 	for (const struct test *t = lab && own_tests ? lab->tests : NULL; t && t->id; t++)
 		all += worth(rubric, id, t->id, t->points);
 	return !lab ? 1 : all > 0 ? json_number_value(asked) / all : 0;
+}
+
+int64_t rubric_storms(const json_t *rubric, const char *lab)
+{
+	const json_t *storms = json_get(rubric, "storms");
+	return json_is_integer(storms) ? json_integer_value(storms) : json_get_int(storms, lab, 0);
 }
 
 double rubric_late_factor(const json_t *rubric, const char *who, double *days_late)

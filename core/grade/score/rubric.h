@@ -4,6 +4,7 @@
  *      "labs":  {"raft": 60, "echo": 40},
  *      "tests": {"raft/log-bytes": 0, "raft/storm": 10},
  *      "safety_cap": 50,
+ *      "storms": 200,
  *      "late":  {"off_a_day": 10, "free_days": 1, "days": {"ada": 3}}}
  *
  * labs: what all tests of a lab are worth together; tests: what one of them is worth beside the others of its lab,
@@ -11,16 +12,22 @@
  * less for each. safety_cap: a lab with a safety violation earns at most this percentage of its points, before the late
  * deduction; an object gives it by lab. A violation in a test that "tests" sets to 0 does not count.
  *
- * A rubric changes how grades are shown, never what the gradebook keeps: with another one the same command counts
- * anew. */
+ * storms: the runs of each randomized fault test (storm_count.h); an object gives them by lab.
+ *
+ * Apart from that, a rubric changes how grades are shown, never what the gradebook keeps: with another one the same
+ * command counts anew. */
 #ifndef DLAB_RUBRIC_H
 #define DLAB_RUBRIC_H
 
 #include "gradebook.h"
 #include "json.h"
 
+enum { RUBRIC_STORMS_MAX = 10000 };
+
 /* Owned (json_decref). NULL and an error that names what is wrong in it. */
 json_t *rubric_read(const char *path, struct err *);
+/* 0 if it gives no number for this lab. The rubric may be NULL. */
+int64_t rubric_storms(const json_t *, const char *lab);
 /* The share of its points that a submission keeps. The rubric may be NULL. */
 double rubric_late_factor(const json_t *, const char *who, double *days_late);
 /* Changes the points of these grades, whosever they are. */
