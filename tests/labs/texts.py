@@ -12,6 +12,7 @@ import tempfile
 import unicodedata
 import urllib.parse
 
+import contracts
 from job import Job
 from lab import DLAB, ROOT
 
@@ -196,6 +197,8 @@ def problems_of_lab(lab, folder):
     for path in sorted(folder.glob("*.md")):
         text = path.read_text()
         found = [*problems_of_text(path, draw(lab) if path.name == "guide.md" else None), *wrong_names(lab, text)]
+        if path.name == "guide.md":
+            found += contracts.problems_of_lab(lab, text)
         if path.name == "hints.md":
             found += cut_pieces(*draw_hints(lab, text))
         yield from (f"{path.name}: {problem}" for problem in found)

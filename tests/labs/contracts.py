@@ -1,0 +1,118 @@
+#!/usr/bin/env python3
+"""Checks the form of a lesson's contracts, and that their rules and the lab's tests refer to each other.
+
+labs/README.md describes the format. A lesson without any `### Contract` section is not checked. Whether a test really
+catches the violation of a rule is for the wrong nodes to show.
+
+usage: contracts.py [LAB...]      (check-labs.py runs it too, through texts.py)
+"""
+import functools
+import json
+import re
+import subprocess
+import sys
+from typing import NamedTuple
+
+from messages import HEAD, ROOT
+
+SECTIONS = ["The idea", "Contract", "One way to build it"]
+FENCED = re.compile(r"^ *```.*?^ *```$", re.M | re.S)
+PART = re.compile(r"^## Part \d+, ([\w-]+):.*?\n(.*?)(?=^## |\Z)", re.M | re.S)
+SECTION = re.compile(r"^### (.*?)\n(.*?)(?=^### |\Z)", re.M | re.S)
+ITEM = re.compile(r"^(\d+)\. (.*\n(?:\n* +\S.*\n)*)", re.M)
+TITLE = re.compile(r"\*\*([^*]+)\.\*\* ")
+TESTS = re.compile(r" Tests?: (`[\w-]+`(?:, `[\w-]+`)*)\.$")
+ASSUMPTION = re.compile(r"(Fault model|Assumption)\b")
+REFERENCE = re.compile(r"\b[Rr]ules?\s+(\d+(?:(?:,|\s+and|\s+to)\s+\d+)*)\b")
+
+
+class Rule(NamedTuple):
+    number: int
+    text: str  # on one line
+
+    @property
+    def tests(self):
+        named = TESTS.search(self.text)
+        return re.findall(r"[\w-]+", named[1]) if named else []
+
+
+def rules_of(contract):
+    return [Rule(int(number), " ".join(text.split())) for number, text in ITEM.findall(contract)]
+
+
+def problems_of_rule(rule, tests):
+    title = TITLE.match(rule.text)
+    if not title:
+        yield "does not begin with a title, as in **Agreement.**"
+    elif ASSUMPTION.match(title[1]):
+        if rule.tests:
+            yield "is an assumption, so no test can check it"
+    elif not rule.tests and not rule.text.endswith(" Not tested."):
+        yield "does not end with \"Tests: `a`, `b`.\" or \"Not tested.\""
+    yield from (f"names `{name}`, which is no test of the lab" for name in rule.tests if name not in tests)
+
+
+def problems_of_part(sections):
+    if [title for title, _ in sections if title in (*SECTIONS, "Build it")] != SECTIONS:
+        yield f"needs these sections, in this order, and no \"Build it\": {', '.join(SECTIONS)}"
+    for title, text in sections:
+        if title == "Contract" and not rules_of(text):
+            yield "has a contract without rules"
+
+
+def problems_of_numbers(guide, rules):
+    for expected, rule in enumerate(rules, 1):
+        if rule.number != expected:
+            yield f"rule {rule.number} should be rule {expected}: the numbers run through the whole lesson"
+            return
+    for reference in REFERENCE.finditer(guide):
+        if not all(1 <= int(number) <= len(rules) for number in re.findall(r"\d+", reference[1])):
+            yield f"\"{' '.join(reference[0].split())}\" refers to a rule that does not exist"
+
+
+def problems(guide, tests):
+    """`tests` maps each test of the lab to its part. A part such as `storm` needs no section in the lesson."""
+    guide = FENCED.sub("", guide) + "\n"
+    if not re.search(r"^### Contract$", guide, re.M):
+        return
+    rules, tables, parts = [], 0, PART.findall(guide)
+    for part, text in parts:
+        sections = SECTION.findall(text)
+        yield from (f"part {part} {problem}" for problem in problems_of_part(sections))
+        contract = dict(sections).get("Contract", "")
+        rules += rules_of(contract)
+        tables += contract.count(HEAD)
+        named = {name for rule in rules for name in rule.tests}
+        yield from (f"no rule of part {part} or an earlier part names `{test}`"
+                    for test in tests if tests[test] == part and test not in named)
+    named = {name for rule in rules for name in rule.tests}
+    yield from (f"no rule names `{test}`" for test in tests if tests[test] not in dict(parts) and test not in named)
+    for rule in rules:
+        yield from (f"rule {rule.number} {problem}" for problem in problems_of_rule(rule, tests))
+    yield from problems_of_numbers(guide, rules)
+    if tables != guide.count(HEAD):
+        yield "a table of requests is outside the contracts"
+
+
+@functools.lru_cache(maxsize=None)
+def tests_by_lab():
+    listed = subprocess.run([ROOT / "build/dlab", "list", "--json"], capture_output=True, check=True).stdout
+    return {lab["id"]: {test["id"]: test["part"] for test in lab["tests"]} for lab in json.loads(listed)["labs"]}
+
+
+def problems_of_lab(lab, guide):
+    return problems(guide, tests_by_lab()[lab])
+
+
+def main():
+    unknown = set(sys.argv[1:]) - tests_by_lab().keys()
+    if unknown:
+        sys.exit(f"no such lab: {', '.join(sorted(unknown))}")
+    found = [f"{lab}: {problem}" for lab in sys.argv[1:] or tests_by_lab()
+             for path in ROOT.glob(f"stages/*/{lab}/guide.md") for problem in problems_of_lab(lab, path.read_text())]
+    print("\n".join(found) or "no problems")
+    return 1 if found else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
