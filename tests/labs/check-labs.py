@@ -45,6 +45,7 @@ LANGUAGES = ("c", "python", "go")
 STARTERS = [*LANGUAGES, "python-threads", "goroutines"]
 LANGUAGE = {".c": "c", ".py": "python"}  # of right and wrong solutions
 WRONG_SEEDS = {"sim": 20, "proc": 1}  # at most; it stops at the first that fails
+WRONG_STORMS = 100
 
 # Seconds of the processor. The long runs are for the solutions in C.
 SOAK = bool(os.environ.get("DLAB_SOAK"))
@@ -241,7 +242,8 @@ def check_wrong(tally, lab, path, fabric, options):
         tally.say(False, f"{what}: its first line names no test of the lab")
         return
     command, error = lab.build(LANGUAGE[path.suffix], path)
-    first, seeds, advice = 1, WRONG_SEEDS[fabric], ""
+    is_storm = fabric == "sim" and test.endswith("storm")
+    first, seeds, advice = 1, WRONG_STORMS if is_storm else WRONG_SEEDS[fabric], ""
     if options.depth.recorded:
         first, seeds = recorded_seeds.seed_of(path), 1
         advice = f"\n    If a change has moved the seeds, run: tests/labs/check-labs.py --record {lab.id}"
