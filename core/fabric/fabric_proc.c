@@ -498,7 +498,7 @@ static int proc_fault(struct fabric *f, const struct fault *fault, struct err *e
 		return 0;
 	}
 	if (fault_is_of_links(fault->kind)) {
-		link_fault(f->router.link, f->now, fault);
+		router_link_fault(&f->router, f->now, fault);
 		return 0;
 	}
 	for (int i = 0; i < f->cluster.lanes->nodes && rc == 0; i++) {

@@ -437,7 +437,9 @@ static int sim_fault(struct fabric *f, const struct fault *fault, struct err *e)
 	case FAULT_CORRUPT:
 		return sim_disk_fault(f, fault, e);
 	default:
-		link_fault(f->router.link, f->now, fault);
+		if (fabric_check_fault(&fabric_sim, &f->cluster, fault->kind, e) != 0)
+			return -1;
+		router_link_fault(&f->router, f->now, fault);
 		return 0;
 	}
 }

@@ -12,6 +12,11 @@ int fabric_check_disks(const struct fabric_ops *ops, struct err *e)
 
 int fabric_check_fault(const struct fabric_ops *ops, const struct cluster *c, int kind, struct err *e)
 {
+	if (fault_is_of_one_message(kind) && c->kind == CLUSTER_SOCKETS)
+		return err_set(e, "\"%s\" acts on a JSON message, and these nodes use sockets", fault_kind_name(kind));
+	if (fault_is_of_one_message(kind) && !(ops->can & FAULT_BIT(kind)))
+		return err_set(e, "\"%s\" needs --fabric sim or proc: on %s, messages do not pass through dlab",
+			fault_kind_name(kind), ops->name);
 	if (fault_is_of_clocks(kind) && c->kind == CLUSTER_SOCKETS && !ops->deterministic)
 		return err_set(e, "clock faults for socket servers need --fabric sim: on %s, they read the machine's clock",
 			ops->name);

@@ -281,16 +281,6 @@ static void network_check(const struct network *n)
 
 /* --- what waits at the door --- */
 
-static bool is_of_type(struct slice body, const char *type)
-{
-	struct slice key, value;
-	size_t n = strlen(type);
-	for (size_t pos = 0; n > 0 && json_member_next(body, &pos, &key, &value);)
-		if (slice_is(key, "type"))
-			return value.n == n + 2 && memcmp(value.s + 1, type, n) == 0; /* it has its quotes */
-	return n == 0;
-}
-
 /* Where the network keeps the order, nothing passes what was sent before it. */
 static bool is_behind(const struct late *l, const struct link_item *item)
 {
@@ -304,7 +294,7 @@ static bool must_wait(const struct link *k, const struct late *l, const struct l
 {
 	if (!(l->fault.from & lane_bit(item->src)) || !(l->fault.to & lane_bit(item->dst)))
 		return false;
-	return is_of_type(item->body, l->fault.type) ||
+	return fault_matches_message(&l->fault, item->src, item->dst, item->body) ||
 		(pair_at(k, item->src, item->dst)->rule.in_order && is_behind(l, item));
 }
 
@@ -734,7 +724,7 @@ static void late_begin(struct link *k, int64_t now_ns, const struct fault *f)
 
 void link_fault(struct link *k, int64_t now_ns, const struct fault *f)
 {
-	assert(fault_is_of_links(f->kind));
+	assert(fault_is_of_links(f->kind) && !fault_is_of_one_message(f->kind));
 	if (f->kind == FAULT_HEAL) {
 		heal(k);
 		return;

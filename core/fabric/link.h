@@ -15,7 +15,8 @@
 #include "fault.h"
 #include "lanes.h"
 
-enum link_item_kind { ITEM_MESSAGE, ITEM_TIMER };
+/* ITEM_RELEASE ends a timed hold (single_faults.h). */
+enum link_item_kind { ITEM_MESSAGE, ITEM_TIMER, ITEM_RELEASE };
 
 struct link_item {
 	int64_t due_ns;
@@ -24,6 +25,7 @@ struct link_item {
 	int16_t src, dst;  /* timers: the node in both */
 	uint8_t kind;
 	bool doubled : 1;  /* the second copy of a message */
+	bool redelivered : 1; /* passed through: a copy made by FAULT_REDELIVER */
 	bool announced : 1; /* passed through: a client's message that had to wait, with a SEND in the trace */
 	uint16_t type;     /* passed through */
 	uint32_t slot;     /* timers: place in the timer table; messages: passed through */
@@ -58,7 +60,7 @@ int64_t link_due(struct link *);
 bool link_pop(struct link *, int64_t now_ns, struct link_item *out);
 /* True when an arriving message must be dropped because of a cut. */
 bool link_is_cut(const struct link *, int src, int dst);
-/* Puts a fault of links into force (fault_is_of_links). */
+/* Puts a fault of links into force (fault_is_of_links), other than one on a single message. */
 void link_fault(struct link *, int64_t now_ns, const struct fault *);
 /* The node has reported its state. True when a fault LATE counts its reports. */
 bool link_report(struct link *, int node);

@@ -26,6 +26,7 @@ void router_init(struct router *r, const struct cluster *c, bool lockstep, bool 
 void router_done(struct router *r)
 {
 	link_free(r->link);
+	single_faults_done(&r->single);
 	free(r->queue.ring);
 	buf_done(&r->line);
 	for (int i = 0; i < NODES_MAX; i++) {
@@ -265,6 +266,14 @@ void router_clock_fault(struct router *r, int64_t now, const struct fault *f)
 	}
 }
 
+void router_link_fault(struct router *r, int64_t now, const struct fault *f)
+{
+	if (!fault_is_of_one_message(f->kind))
+		link_fault(r->link, now, f);
+	if (!single_faults_inject(&r->single, r->link, now, f))
+		router_say(r, now, EVENT_NOTE, LANE_NONE, 0, SLICE("nothing to redeliver: no such message has been sent"));
+}
+
 /* --- lines from a node --- */
 
 void router_log(struct router *r, int64_t now, int node, struct slice line)
@@ -381,6 +390,8 @@ static void peer_line(struct router *r, int64_t now, int node, int dst, const st
 		.body = arena_copy(r->cluster->arena, e->body), .type = type_of(r, e->type) };
 	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_SEND, .src = item.src, .dst = item.dst, .msg = item.msg,
 		.arg = e->in_reply_to, .text = item.body, .type = item.type, .why = lie && lie->altered };
+	if (!r->remote && !lane_is_client(r->cluster->lanes, dst))
+		single_faults_sent(&r->single, &item);
 	if (lie && lie->withheld) {
 		drop(r, now, &item, DROP_WITHHELD);
 		return;
@@ -475,6 +486,8 @@ uint64_t router_post(struct router *r, int64_t now, const struct parcel *p)
 	struct link_item item = { .kind = ITEM_MESSAGE, .msg = ++r->messages, .src = (int16_t)p->src, .dst = (int16_t)p->node,
 		.body = p->body, .type = p->type };
 	if (lane_is_service(r->cluster->lanes, p->src)) {
+		if (!r->remote)
+			single_faults_sent(&r->single, &item);
 		send_item(r, now, &item, p->in_reply_to);
 	} else {
 		item.due_ns = now;
@@ -574,6 +587,11 @@ bool router_deliver(struct router *r, int64_t now, const struct link_item *due, 
 	struct link_item item = *due;
 	if (item.kind == ITEM_TIMER)
 		return deliver_timer(r, now, &item, node, line);
+	enum single_outcome outcome = single_faults_arrive(&r->single, r->link, now, &item);
+	if (outcome == SINGLE_LOST)
+		drop(r, now, &item, DROP_LOSS);
+	if (outcome != SINGLE_PASSES)
+		return false;
 	if (lane_is_node(r->cluster->lanes, item.dst))
 		return deliver_to_node(r, now, &item, node, line);
 	router_arrive(r, now, &item); /* at a service: the run answers */

@@ -13,6 +13,7 @@
 #include "link.h"
 #include "node_clock.h"
 #include "proto.h"
+#include "single_faults.h"
 
 enum node_phase { NODE_DOWN, NODE_INIT, NODE_READY };
 
@@ -46,6 +47,7 @@ struct event_queue {
 struct router {
 	const struct cluster *cluster; /* borrowed */
 	struct link *link;             /* owned */
+	struct single_faults single;
 	struct event_queue queue;
 	struct route_node node[NODES_MAX];
 	uint64_t messages;             /* numbers given so far */
@@ -83,6 +85,8 @@ void router_exit(struct router *, int64_t now, int node, int64_t status, struct 
 void router_pause(struct router *, int64_t now, int node, bool pause);
 /* Changes the clocks of the fault's nodes, and with them their pending timers. */
 void router_clock_fault(struct router *, int64_t now, const struct fault *);
+/* Any link fault, including those on one message. */
+void router_link_fault(struct router *, int64_t now, const struct fault *);
 /* A message from a client or a service. Returns its number. */
 uint64_t router_post(struct router *, int64_t now, const struct parcel *);
 /* What goes from node to node and is no line: it gets a number and a SEND, and its body is copied. Returns how many

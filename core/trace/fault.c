@@ -1,18 +1,23 @@
 #include "fault.h"
 
+#include "proto.h"
+
 /* --- words of the language ---
  *
  *   fault    = "heal" | node-verb set [detail] | link-verb set (">" | "|") set [what]
  *   set      = name {"," name} | "*" | "nodes" | "rest" | "nobody"
  *   detail   = ["+" | "-"] (time | percent) | "drop" | "tear" | file, by the verb
- *   what     = percent | rate | latency | late, by the verb
+ *   what     = percent | rate | latency | late | message, by the verb
+ *   message  = [type] ["number" number] ["for" time | "until" "released"], the last only and always after "hold"
  *   late     = [type] time ["or" number "reports" "of" name] ["shuffled"]
  *
  * "*" is every node and service (every node for a node-verb), "nodes" every node, "rest" the nodes that the
  * other side does not have. "|" stands for both directions and gives two faults. */
 
 /* What follows the verb. */
-enum operands { TAKES_NOTHING, TAKES_NODES, TAKES_LINKS, TAKES_PERCENT, TAKES_LATENCY, TAKES_RATE, TAKES_LATE };
+enum operands {
+	TAKES_NOTHING, TAKES_NODES, TAKES_LINKS, TAKES_PERCENT, TAKES_LATENCY, TAKES_RATE, TAKES_LATE, TAKES_MESSAGE
+};
 
 static const enum operands operands_of[FAULT_KIND_COUNT] = {
 	[FAULT_CUT] = TAKES_LINKS,             [FAULT_UNCUT] = TAKES_LINKS,           [FAULT_LATENCY] = TAKES_LATENCY,
@@ -21,6 +26,8 @@ static const enum operands operands_of[FAULT_KIND_COUNT] = {
 	[FAULT_START] = TAKES_NODES,           [FAULT_PAUSE] = TAKES_NODES,           [FAULT_RESUME] = TAKES_NODES,
 	[FAULT_LATE] = TAKES_LATE,             [FAULT_SKEW] = TAKES_NODES,            [FAULT_JUMP] = TAKES_NODES,
 	[FAULT_DRIFT] = TAKES_NODES,           [FAULT_POWERLOSS] = TAKES_NODES,       [FAULT_CORRUPT] = TAKES_NODES,
+	[FAULT_LOSE] = TAKES_MESSAGE,          [FAULT_HOLD] = TAKES_MESSAGE,          [FAULT_RELEASE] = TAKES_MESSAGE,
+	[FAULT_REDELIVER] = TAKES_MESSAGE,
 };
 
 static const char *const loss_names[DISK_LOSS_COUNT] = { [DISK_LOSS_DROP] = "drop", [DISK_LOSS_TEAR] = "tear" };
@@ -60,6 +67,26 @@ bool fault_is_of_clocks(int kind)
 bool fault_is_of_disks(int kind)
 {
 	return kind == FAULT_POWERLOSS || kind == FAULT_CORRUPT;
+}
+
+bool fault_is_of_one_message(int kind)
+{
+	return kind >= 0 && kind < FAULT_KIND_COUNT && operands_of[kind] == TAKES_MESSAGE;
+}
+
+static bool is_of_type(struct slice body, const char *type)
+{
+	struct slice key, value;
+	size_t n = strlen(type);
+	for (size_t pos = 0; n > 0 && json_member_next(body, &pos, &key, &value);)
+		if (slice_is(key, "type"))
+			return value.n == n + 2 && memcmp(value.s + 1, type, n) == 0; /* it has its quotes */
+	return n == 0;
+}
+
+bool fault_matches_message(const struct fault *f, int src, int dst, struct slice body)
+{
+	return src != dst && (f->from & lane_bit(src)) && (f->to & lane_bit(dst)) && is_of_type(body, f->type);
 }
 
 struct fault fault_reversed(struct fault f)
@@ -192,6 +219,19 @@ static void late_print(struct buf *b, const struct lanes *l, const struct fault 
 		buf_str(b, " shuffled");
 }
 
+static void message_print(struct buf *b, const struct fault *f)
+{
+	if (*f->type)
+		buf_printf(b, " %s", f->type);
+	if (f->number)
+		buf_printf(b, " number %lu", (unsigned long)f->number);
+	if (f->kind != FAULT_HOLD)
+		return;
+	buf_str(b, f->mean_ns ? " for " : " until released");
+	if (f->mean_ns)
+		duration_print(b, f->mean_ns);
+}
+
 /* What follows the nodes of a clock or disk fault. */
 static void detail_print(struct buf *b, const struct fault *f)
 {
@@ -230,7 +270,9 @@ void fault_print(struct buf *b, const struct lanes *l, const struct fault *f)
 		latency_print(b, f);
 	if (takes == TAKES_LATE)
 		late_print(b, l, f);
-	if (takes == TAKES_LINKS || takes == TAKES_LATENCY || takes == TAKES_LATE)
+	if (takes == TAKES_MESSAGE)
+		message_print(b, f);
+	if (takes != TAKES_PERCENT && takes != TAKES_RATE)
 		return;
 	buf_char(b, ' ');
 	if (takes == TAKES_PERCENT)
@@ -482,18 +524,67 @@ static int reports_read(struct reader *r, struct fault *f)
 	return 0;
 }
 
+static int type_read(struct reader *r, struct fault *f)
+{
+	if (at_end(r) || is_digit(r->word.s[0]) || is_mark(r->word.s[0]))
+		return 0;
+	if (r->word.n >= sizeof f->type)
+		return err_set(r->err, "%s: a message type can have at most %d characters", r->verb, FAULT_TYPE_MAX - 1);
+	memcpy(f->type, r->word.s, r->word.n);
+	advance(r);
+	return 0;
+}
+
 static int late_read(struct reader *r, struct fault *f)
 {
-	if (!at_end(r) && !is_digit(r->word.s[0]) && !is_mark(r->word.s[0])) {
-		if (r->word.n >= sizeof f->type)
-			return err_set(r->err, "late: a message type can have at most %d characters", FAULT_TYPE_MAX - 1);
-		memcpy(f->type, r->word.s, r->word.n);
-		advance(r);
-	}
-	if (quantity_read(r, &duration, &f->mean_ns) < 0 || (take(r, "or") && reports_read(r, f) < 0))
+	if (type_read(r, f) < 0 || quantity_read(r, &duration, &f->mean_ns) < 0 || (take(r, "or") && reports_read(r, f) < 0))
 		return -1;
 	f->shuffled = take(r, "shuffled");
 	return 0;
+}
+
+static bool is_message_keyword(struct slice word)
+{
+	return slice_is(word, "number") || slice_is(word, "for") || slice_is(word, "until");
+}
+
+bool fault_set_type(struct fault *f, struct slice type)
+{
+	if (type.n == 0 || type.n >= sizeof f->type || is_digit(type.s[0]) || is_message_keyword(type))
+		return false;
+	for (size_t i = 0; i < type.n; i++)
+		if (type.s[i] <= ' ' || type.s[i] > '~' || is_mark(type.s[i]))
+			return false;
+	memcpy(f->type, type.s, type.n);
+	f->type[type.n] = '\0';
+	return true;
+}
+
+static int number_read(struct reader *r, struct fault *f)
+{
+	int64_t n;
+	if (!slice_int(r->word, &n) || n < 1 || n > UINT32_MAX)
+		return err_set(r->err, "%s: \"number\" counts messages from 1, for example \"number 3\"", r->verb);
+	f->number = (uint32_t)n;
+	advance(r);
+	return 0;
+}
+
+static int hold_time_read(struct reader *r, struct fault *f)
+{
+	bool timed = take(r, "for");
+	if (!timed && take(r, "until") && take(r, "released"))
+		return 0;
+	if (timed && quantity_read(r, &duration, &f->mean_ns) < 0)
+		return -1;
+	return f->mean_ns > 0 ? 0 : err_set(r->err, "hold: say how long, for example \"for 300ms\" or \"until released\"");
+}
+
+static int message_read(struct reader *r, struct fault *f)
+{
+	if ((!is_message_keyword(r->word) && type_read(r, f) < 0) || (take(r, "number") && number_read(r, f) < 0))
+		return -1;
+	return f->kind == FAULT_HOLD ? hold_time_read(r, f) : 0;
 }
 
 static int signed_read(struct reader *r, const struct quantity *q, int64_t *out)
@@ -590,6 +681,8 @@ static int what_read(struct reader *r, struct fault *f, bool *both)
 		return rate_read(r, f);
 	case TAKES_LATE:
 		return late_read(r, f);
+	case TAKES_MESSAGE:
+		return message_read(r, f);
 	default:
 		return 0;
 	}

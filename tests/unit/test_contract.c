@@ -886,6 +886,32 @@ static void test_disk_faults_need_disks(void **state)
 	close_world(w);
 }
 
+static void test_one_message_is_held_and_redelivered(void **state)
+{
+	struct world *w = open_world(fabric(state), 2, NULL, NULL);
+	struct fault f = { .kind = FAULT_HOLD, .from = 1, .to = 2, .type = "vote" };
+	struct err e = { "" };
+	start_all(w);
+	if (!(w->ops->can & FAULT_BITS_ONE_MESSAGE)) {
+		assert_int_equal(w->ops->fault(w->f, &f, &e), -1);
+		assert_non_null(strstr(e.text, "needs --fabric sim or proc"));
+		close_world(w);
+		return;
+	}
+	fault(w, f);
+	tell(w, 0, "[\"send\",\"n2\",{\"type\":\"vote\"}]");
+	tell(w, 0, "[\"send\",\"n2\",{\"type\":\"ping\"}]");
+	expect_ever(w, (struct want){ EVENT_RECV, 0, 1, "ping" }, LONG);
+	assert_int_equal(count(w, (struct want){ EVENT_RECV, 0, 1, "vote" }), 0);
+	f.kind = FAULT_RELEASE;
+	fault(w, f);
+	assert_int_equal(expect(w, (struct want){ EVENT_RECV, 0, 1, "vote" }, LONG)->why, 0);
+	f.kind = FAULT_REDELIVER;
+	fault(w, f);
+	assert_int_equal(expect(w, (struct want){ EVENT_RECV, 0, 1, "vote" }, LONG)->why, 1);
+	close_world(w);
+}
+
 #define CASES(X) \
 	X(test_init_comes_first) X(test_call_and_reply) X(test_messages_between_nodes) X(test_garbage_is_an_event) \
 	X(test_the_log_stands_behind_its_step) \
@@ -896,7 +922,8 @@ static void test_disk_faults_need_disks(void **state)
 	X(test_reports) X(test_latency_is_one_way) X(test_loss_is_as_asked) X(test_some_are_doubled) \
 	X(test_some_are_overtaken) X(test_a_rate_makes_a_queue) X(test_heal_takes_effect_at_once) \
 	X(test_what_is_under_way_at_the_end_is_told) X(test_late_comes_at_once) X(test_clock_faults) \
-	X(test_disk_faults_need_disks) X(test_a_refused_timer_names_the_limit) X(test_drops_before_a_heal_are_lost)
+	X(test_disk_faults_need_disks) X(test_a_refused_timer_names_the_limit) X(test_drops_before_a_heal_are_lost) \
+	X(test_one_message_is_held_and_redelivered)
 
 int main(int argc, char **argv)
 {

@@ -73,6 +73,11 @@ static struct fault random_fault(struct rng *rng, const struct lanes *l, int kin
 		static const char *const types[] = { "", "vote", "a_type_with_thirty-one_letters." };
 		snprintf(f.type, sizeof f.type, "%s", types[rng_below(rng, ARRAY_LEN(types))]);
 	}
+	if (fault_is_of_one_message(kind)) {
+		f.number = (uint32_t)random_size(rng, UINT32_MAX);
+		f.mean_ns = kind == FAULT_HOLD ? random_size(rng, 3600 * NS_PER_S) : 0;
+		fault_set_type(&f, slice_of((const char *[]){ "", "vote", "number", "released", "2pc" }[rng_below(rng, 5)]));
+	}
 	return f;
 }
 
@@ -82,7 +87,7 @@ static bool fault_same(const struct fault *a, const struct fault *b)
 	       a->to == b->to && a->mean_ns == b->mean_ns && a->jitter_ns == b->jitter_ns && a->rate_bps == b->rate_bps &&
 	       a->reports == b->reports && a->reporter == b->reporter && a->shuffled == b->shuffled &&
 	       a->offset_ns == b->offset_ns && a->drift_ppm == b->drift_ppm && a->loss == b->loss &&
-	       strcmp(a->type, b->type) == 0;
+	       a->number == b->number && strcmp(a->type, b->type) == 0;
 }
 
 static void every_fault_reads_back(void **state)
@@ -228,7 +233,14 @@ static void mistakes_get_a_sentence(void **state)
 		{ "", "expected a fault, for example \"cut n1 > n2\" or \"loss * > * 30%\"" },
 		{ "   ", "expected a fault, for example \"cut n1 > n2\" or \"loss * > * 30%\"" },
 		{ "Cut n1 > n2", "\"Cut\" is not a fault; use one of cut, uncut, latency, loss, duplicate, reorder, rate, heal, "
-		  "kill, start, pause, resume, late, skew, jump, drift, powerloss, corrupt, followed by its arguments" },
+		  "kill, start, pause, resume, late, skew, jump, drift, powerloss, corrupt, lose, hold, release, redeliver, "
+		  "followed by its arguments" },
+		{ "hold n1 > n2 vote", "hold: say how long, for example \"for 300ms\" or \"until released\"" },
+		{ "hold n1 > n2 for 0ms", "hold: say how long, for example \"for 300ms\" or \"until released\"" },
+		{ "hold n1 > n2 until", "hold: say how long, for example \"for 300ms\" or \"until released\"" },
+		{ "lose n1 > n2 number 0", "lose: \"number\" counts messages from 1, for example \"number 3\"" },
+		{ "lose n1 > n2 30%", "lose: unexpected \"30%\"" },
+		{ "redeliver n1 > n2 for 1s", "redeliver: unexpected \"for\"" },
 		{ "skew n1", "skew needs a duration at the end, for example 80ms" },
 		{ "jump n1 -5", "jump: 5 needs a unit, for example 80ms" },
 		{ "jump n1 --5s", "jump: \"-5s\" is not a duration, for example 80ms" },

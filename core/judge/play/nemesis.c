@@ -30,6 +30,7 @@ static void trace_fault(struct play *p, const struct fault *f)
 
 static void note_asked(struct play *p, const struct fault *f)
 {
+	p->holds_messages |= f->kind == FAULT_HOLD;
 	p->bites.asked_cut |= f->kind == FAULT_CUT;
 	p->bites.asked_loss |= f->kind == FAULT_LOSS && f->p_million >= 50000;
 	p->bites.asked_dup |= f->kind == FAULT_DUPLICATE && f->p_million >= 50000;
@@ -125,6 +126,13 @@ void play_heal(struct play *p)
 	p->cuts = (struct partition){ { 0 } };
 	p->apart = 0;
 	play_fault_quietly(p, &(struct fault){ .kind = FAULT_HEAL, .from = all_links(p), .to = all_links(p) });
+}
+
+void play_release_held(struct play *p)
+{
+	if (p->holds_messages)
+		play_fault_quietly(p, &(struct fault){ .kind = FAULT_RELEASE, .from = all_links(p), .to = all_links(p) });
+	p->holds_messages = false;
 }
 
 /* --- nodes --- */
@@ -465,6 +473,7 @@ void play_calm(struct play *p)
 	storm_end(p);
 	clock_faults_end(p);
 	play_heal(p);
+	play_release_held(p);
 	for (int i = 0; i < p->lanes.nodes; i++) {
 		if (p->node[i].up && p->node[i].paused)
 			node_fault(p, FAULT_RESUME, i);

@@ -96,6 +96,7 @@ struct play {
 	uint32_t streams[SKIP_STREAMS]; /* of what can be left out: how many there were of each stream */
 	uint32_t ordinals;       /* and of all */
 	bool nemesis_acts;       /* the faults of now are the nemesis's */
+	bool holds_messages;     /* FAULT_HOLD was injected since the last play_release_held */
 	bool clocks_are_calm;    /* the random clock faults have ended (machine_faults.c) */
 	bool unjudged;           /* no verdict: a play that a person drives */
 	struct bites bites;
@@ -108,6 +109,7 @@ struct play {
 	struct swarm *swarm;     /* likewise (swarm.h) */
 	struct storm_clock *storm_clock; /* likewise (storm_clock.c) */
 	struct follow_up *follow_up; /* likewise (follow_up.c) */
+	struct search_run *search; /* likewise (search_run.c) */
 	void (*happened)(struct play *, const struct event *); /* the weather's: told of every event; or NULL */
 	struct day_run *day;     /* in the run's arena; NULL: none (day.c) */
 	struct costs *costs;     /* likewise (costs.c) */
@@ -144,6 +146,8 @@ void play_call(struct play *, struct op *, int client, struct slice body, int64_
 void play_fault_quietly(struct play *, const struct fault *);
 /* Any fault, also of nodes, without waiting for what follows from it. shrinkable: shrink may leave it out. */
 void play_strike(struct play *, const struct fault *, bool shrinkable);
+/* Releases every held message. */
+void play_release_held(struct play *);
 /* Up to `most` clients that are waiting between two operations send their next request now. */
 void play_workload_wake(struct play *, int most);
 _Noreturn void play_stop_world(struct play *);
@@ -154,6 +158,13 @@ void play_service_reply(struct play *, int lane, int node, struct slice body);
 json_t *play_keep_json(struct play *, json_t *);
 /* Frees all that play_json has read. */
 void play_forget_json(struct play *);
+
+/* --- search_run.c --- */
+/* Starts the strategies, for a storm of `ms` whose seed has drawn a configuration (swarm.h). */
+void search_begin(struct play *, int64_t ms, lane_set may_crash, int (*role)(struct play *));
+/* These two do nothing unless a search is running. */
+void search_see(struct play *, const struct event *);
+void search_end(struct play *);
 
 /* --- for sockets --- */
 /* The fabric's dial. */

@@ -142,6 +142,7 @@ static void happened(struct play *p, const struct event *e)
 	if (s->over)
 		return;
 	follow_up_see(p, e);
+	search_see(p, e);
 	if (e->kind == EVENT_APPLY)
 		see_apply(p, e);
 	else if (e->kind == EVENT_SEND && lane_is_node(&p->lanes, e->src) && lane_is_node(&p->lanes, e->dst))
@@ -299,6 +300,7 @@ void storm_begin(struct play *p, enum storm_kind kind, int64_t ms, int (*role)(s
 		p->swarm->faults &= mortals(p) ? SWARM_ALL : ~(unsigned)SWARM_CRASH;
 		swarm_note(p);
 		follow_up_begin(p, ms, mortals(p), s->faults & SWARM_PAUSE ? lanes_all_nodes(&p->lanes) & ~spare : 0);
+		search_begin(p, ms, mortals(p), role);
 	}
 	bad_network(p, s);
 	uint64_t character = rng_below(&s->rng, CHARACTERS);
@@ -323,5 +325,6 @@ void storm_end(struct play *p)
 	if (p->storm)
 		p->storm->over = true;
 	follow_up_end(p);
+	search_end(p);
 	storm_clock_end(p);
 }

@@ -1,0 +1,173 @@
+#include "single_faults.h"
+
+#include <stdlib.h>
+
+struct single_rule {
+	struct fault fault;
+	uint32_t id;              /* in the slot of its ITEM_RELEASE */
+	uint32_t sends_left;      /* until its message is sent */
+	struct link_item message; /* msg is 0 until it is sent */
+	struct link_item *held;   /* owned; the message's copies, and the messages behind it */
+	size_t held_n, held_cap;
+};
+
+static void append_item(struct link_item **items, size_t *n, size_t *cap, const struct link_item *item)
+{
+	if (*n == *cap) {
+		*cap = *cap ? *cap * 2 : 16;
+		*items = xrealloc(*items, *cap * sizeof **items);
+	}
+	(*items)[(*n)++] = *item;
+}
+
+void single_faults_done(struct single_faults *s)
+{
+	for (size_t i = 0; i < s->rules; i++)
+		free(s->rule[i].held);
+	free(s->rule);
+	free(s->sent);
+}
+
+static bool matches(const struct fault *f, const struct link_item *item)
+{
+	return fault_matches_message(f, item->src, item->dst, item->body);
+}
+
+void single_faults_sent(struct single_faults *s, const struct link_item *item)
+{
+	append_item(&s->sent, &s->sent_n, &s->sent_cap, item);
+	for (size_t i = 0; i < s->rules; i++) {
+		struct single_rule *rule = &s->rule[i];
+		if (rule->sends_left > 0 && matches(&rule->fault, item) && --rule->sends_left == 0)
+			rule->message = *item;
+	}
+}
+
+/* The message with the fault's number, or the last one for number 0. NULL: only `count` have been sent so far. */
+static const struct link_item *find_sent(const struct single_faults *s, const struct fault *f, uint32_t *count)
+{
+	const struct link_item *last = NULL;
+	*count = 0;
+	for (size_t i = 0; i < s->sent_n && (!f->number || *count < f->number); i++)
+		if (matches(f, &s->sent[i])) {
+			last = &s->sent[i];
+			++*count;
+		}
+	return *count < f->number ? NULL : last;
+}
+
+static void add_rule(struct single_faults *s, const struct fault *f)
+{
+	struct single_rule rule = { .fault = *f, .id = ++s->last_id, .sends_left = 1 };
+	if (f->number) {
+		uint32_t count;
+		const struct link_item *sent = find_sent(s, f, &count);
+		rule.sends_left = f->number - count;
+		if (sent)
+			rule.message = *sent;
+	}
+	if (s->rules == s->rule_cap) {
+		s->rule_cap = s->rule_cap ? s->rule_cap * 2 : 4;
+		s->rule = xrealloc(s->rule, s->rule_cap * sizeof *s->rule);
+	}
+	s->rule[s->rules++] = rule;
+}
+
+/* The held messages keep their old due times, so they arrive before everything that is still in flight. */
+static void end_rule(struct single_faults *s, struct link *link, size_t place)
+{
+	struct single_rule *rule = &s->rule[place];
+	for (size_t i = 0; i < rule->held_n; i++)
+		link_put(link, &rule->held[i]);
+	free(rule->held);
+	memmove(rule, rule + 1, (--s->rules - place) * sizeof *rule);
+}
+
+/* A release also cancels a hold whose message has not been sent, if it covers that hold's links and type. */
+static bool is_released(const struct single_faults *s, const struct single_rule *rule, const struct fault *release)
+{
+	const struct fault *hold = &rule->fault;
+	if (hold->kind != FAULT_HOLD)
+		return false;
+	if (!rule->message.msg)
+		return !(hold->from & ~release->from) && !(hold->to & ~release->to) &&
+			(!*release->type || strcmp(release->type, hold->type) == 0) &&
+			(!release->number || release->number == hold->number);
+	if (!release->number)
+		return matches(release, &rule->message);
+	uint32_t count;
+	const struct link_item *sent = find_sent(s, release, &count);
+	return sent && sent->msg == rule->message.msg;
+}
+
+static bool is_healed(const struct single_rule *rule)
+{
+	return rule->fault.kind == FAULT_LOSE || rule->fault.mean_ns > 0;
+}
+
+static void end_rules(struct single_faults *s, struct link *link, const struct fault *f)
+{
+	for (size_t i = 0; i < s->rules;)
+		if (f->kind == FAULT_HEAL ? is_healed(&s->rule[i]) : is_released(s, &s->rule[i], f))
+			end_rule(s, link, i);
+		else
+			i++;
+}
+
+static bool redeliver(const struct single_faults *s, struct link *link, int64_t now_ns, const struct fault *f)
+{
+	uint32_t count;
+	const struct link_item *sent = find_sent(s, f, &count);
+	if (!sent)
+		return false;
+	struct link_item copy = *sent;
+	copy.due_ns = now_ns;
+	copy.doubled = copy.redelivered = true;
+	link_put(link, &copy);
+	return true;
+}
+
+bool single_faults_inject(struct single_faults *s, struct link *link, int64_t now_ns, const struct fault *f)
+{
+	if (f->kind == FAULT_LOSE || f->kind == FAULT_HOLD)
+		add_rule(s, f);
+	else if (f->kind == FAULT_RELEASE || f->kind == FAULT_HEAL)
+		end_rules(s, link, f);
+	return f->kind != FAULT_REDELIVER || redeliver(s, link, now_ns, f);
+}
+
+static bool is_behind(const struct single_rule *rule, const struct link *link, const struct link_item *item)
+{
+	const struct link_item *first = &rule->message;
+	return rule->held_n > 0 && item->src == first->src && item->dst == first->dst && item->msg > first->msg &&
+		link_rule(link, item->src, item->dst).in_order;
+}
+
+static void hold(struct single_rule *rule, struct link *link, int64_t now_ns, const struct link_item *item)
+{
+	if (rule->held_n == 0 && rule->fault.mean_ns > 0)
+		link_put(link, &(struct link_item){ .kind = ITEM_RELEASE, .due_ns = now_ns + rule->fault.mean_ns,
+			.src = item->src, .dst = item->dst, .slot = rule->id });
+	append_item(&rule->held, &rule->held_n, &rule->held_cap, item);
+}
+
+enum single_outcome single_faults_arrive(struct single_faults *s, struct link *link, int64_t now_ns,
+	const struct link_item *item)
+{
+	if (item->kind == ITEM_RELEASE) {
+		for (size_t i = 0; i < s->rules; i++)
+			if (s->rule[i].id == item->slot)
+				end_rule(s, link, i);
+		return SINGLE_TAKEN;
+	}
+	for (size_t i = 0; i < s->rules && !item->redelivered; i++) {
+		struct single_rule *rule = &s->rule[i];
+		if (rule->message.msg != item->msg && !is_behind(rule, link, item))
+			continue;
+		if (rule->fault.kind == FAULT_LOSE)
+			return SINGLE_LOST;
+		hold(rule, link, now_ns, item);
+		return SINGLE_TAKEN;
+	}
+	return SINGLE_PASSES;
+}

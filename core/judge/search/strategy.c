@@ -1,0 +1,5 @@
+#include "strategy.h"
+
+const struct strategy *const strategies[] = {
+	NULL,
+};

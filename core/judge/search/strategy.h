@@ -1,0 +1,39 @@
+/* strategy.h - fault search: strategies that watch a randomized fault test and inject faults in reaction to it.
+ *
+ * A strategy uses lab.h and the trace, as a lab does. What else it needs of the running test is in struct search.
+ * core/judge/play knows only the table `strategies`. */
+#ifndef DLAB_STRATEGY_H
+#define DLAB_STRATEGY_H
+
+#include "lab.h"
+
+typedef void (*search_action)(struct play *, void *arg);
+
+/* One run's limits and verbs. It lives as long as the run. */
+struct search {
+	int64_t ms;                 /* the duration of the faults, without the long outage */
+	unsigned faults;            /* enum swarm_fault: the kinds that this seed drew within the lab's fault model */
+	lane_set may_crash;
+	bool has_single_faults;     /* the fabric can lose, hold and redeliver one message */
+	int (*role)(struct play *); /* the leader, or -1; NULL: the lab has none */
+	/* Injects any fault and does not wait for its effects. A fault that undoes another must not be shrinkable. */
+	void (*inject)(struct play *, const struct fault *, bool shrinkable);
+	/* Like play_at, but an action that becomes due during the long outage waits for its end. */
+	void (*at)(struct play *, int64_t ms, search_action, void *arg);
+	/* True when no new fault may begin. */
+	bool (*is_over)(const struct play *);
+};
+
+struct strategy {
+	/* Returns its state, in the run's arena; NULL: it takes no part in this run. */
+	void *(*begin)(struct play *, const struct search *);
+	/* Gets every event until the faults end. It must not inject from here: use play_at(p, 0, ...). May be NULL. */
+	void (*see)(struct play *, void *state, const struct event *);
+	/* The faults end. Held messages are released afterwards. May be NULL. */
+	void (*end)(struct play *, void *state);
+};
+
+/* Ended by NULL. */
+extern const struct strategy *const strategies[];
+
+#endif
