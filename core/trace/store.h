@@ -50,6 +50,7 @@ enum { STORE_APPLICATION_ID = 0x646c6162, STORE_VERSION = 1 };
 #define STORE_CHECK_DETERMINISM "check_determinism" /* "1" if the run was compared with another; otherwise absent */
 #define STORE_FORKED "forked_ns"      /* when the test was left; only of a fork */
 #define STORE_SKIP "skip"             /* what was left out, as skip.h writes it */
+#define STORE_SCHEDULE "schedule"     /* the workload and its faults; only of a run of `dlab explore` */
 #define STORE_SCENARIO "scenario"     /* the text of the scenario file; only of a scenario test */
 #define STORE_SCENARIO_PATH "scenario_path" /* where that file was */
 #define STORE_OPTIONS "options"       /* a JSON object; only of a test that a command line configures (maelstrom) */

@@ -116,6 +116,13 @@ struct swarm_bounds {
 	/* Other rows, for parts with their own workload or fault model; ended by { 0 }. Half of the seeds run one of them.
 	 * A variant has its own bounds, and needs no id, title or points. */
 	const struct test *variants;
+	/* Further rows of that kind, which only `dlab explore` runs. It can use a row whose faults come from a storm
+	 * (storm.h), and injects single faults instead. A row that injects its own needs a counterpart here. */
+	const struct test *explored;
+	/* For `dlab explore`: whether the node may crash now. NULL: as `without` and the kind of storm say. */
+	bool (*may_crash)(struct play *, int node);
+	/* For `dlab explore`: crashes the node, which stays down until the lab starts it. NULL: dlab kills and restarts it. */
+	void (*crash)(struct play *, int node);
 };
 
 struct test {

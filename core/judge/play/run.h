@@ -35,6 +35,8 @@ struct run_spec {
 	bool store_failed_only; /* the file is written only when the test did not pass */
 	bool store_live;        /* somebody looks on: the file is at its place from the start, and events come soon */
 	struct skip_set skip;   /* borrowed: what this run leaves out */
+	const char *schedule;   /* borrowed; the workload and faults of `dlab explore` (fault_schedule.h); or NULL */
+	bool lists_faults;      /* with a schedule: the result lists the faults that can follow its last one */
 	int64_t real_limit_ns;  /* 0: 120 s */
 	bool settle;            /* at the end of the play, give a thread of a node the real time to show itself */
 	/* Called for every event as it is traced; or NULL. */
@@ -45,6 +47,8 @@ struct run_spec {
 	void (*take_over)(struct play *);
 	int64_t take_over_ns;
 };
+
+#define EXPLORED_TITLE "a short run with chosen faults"
 
 struct measure {
 	char what[48], unit[16], bound[24];
@@ -81,6 +85,7 @@ struct result {
 	struct measure measures[MEASURES_MAX];
 	int measures_n;
 	struct situations situations; /* that the test stated in this run */
+	json_t *exploration;    /* owned; of a run with a schedule (schedule_run.h); or NULL */
 	uint64_t events_n, messages_n;
 	uint32_t ordinals;      /* how many operations and faults can be left out, with those that were */
 	uint32_t *parts;        /* owned; the ordinals of those that were not, in the order of their time */
