@@ -101,6 +101,7 @@ enum {
 	DISK_FAULTS = 1, /* only the faults that the test injects itself */
 	POWER_LOSS = 2,  /* every kill is a power loss: in a schedule, a storm, a nemesis or a play */
 	BIT_FLIPS = 4,   /* one node, chosen by the seed, has a bit flipped at half of its crashes */
+	KILL_THEN_POWER_LOSS = 8, /* a storm may follow a plain kill and a restart with a power loss */
 };
 
 /* --- swarm testing (swarm.h): what each seed of `storm` may draw. All zero: every fault, the test's own size --- */
@@ -144,7 +145,7 @@ struct test {
 	struct treason treason;       /* whose messages are altered on their way out, and how (lie.h) */
 	bool rough_clock;             /* the nodes' clock ticks every 16 ms, and begins anew when they start (not on docker) */
 	struct clock_bounds clocks;
-	unsigned disk;                /* DISK_FAULTS, POWER_LOSS, BIT_FLIPS */
+	unsigned disk;                /* DISK_FAULTS, POWER_LOSS, BIT_FLIPS, KILL_THEN_POWER_LOSS */
 	struct swarm_bounds swarm;
 	bool large_messages;          /* sim, proc: a line may have LARGE_LINE_MAX_BYTES, and a node may send more often */
 	bool etcd;                    /* nodes can use the service etcd (etcd_service.h) */
