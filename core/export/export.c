@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "byzantine_mark.h"
 #include "rows.h"
 #include "text.h"
 
@@ -155,7 +156,8 @@ static void say_send(struct export *x, struct buf *b, const struct event *e, boo
 {
 	buf_printf(b, receiving ? "receives from %s: " : "sends to %s: ", lane_name(x->lanes, receiving ? e->src : e->dst));
 	rows_print_body(b, e->text);
-	buf_str(b, event_is_lie(e) ? " (Byzantine)" : "");
+	if (event_mark(e))
+		buf_printf(b, " (%s)", event_mark_text(e));
 }
 
 static void say_end(struct export *x, struct buf *b, const struct event *e)

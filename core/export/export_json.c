@@ -1,4 +1,5 @@
 /* JSON lines: one object for the run, then one for each event. cmd_export.c documents the keys. */
+#include "byzantine_mark.h"
 #include "export.h"
 #include "proto.h"
 #include "text.h"
@@ -65,6 +66,8 @@ static void add_what(struct export *x, struct buf *b, const struct event *e)
 		buf_str(b, ",\"copy\":true");
 	if (event_is_lie(e))
 		buf_str(b, ",\"traitor\":true");
+	if (event_mark(e))
+		add_text(b, "byzantine", slice_of(event_mark_text(e)));
 	if (e->kind == EVENT_EXIT || e->kind == EVENT_ARM || e->kind == EVENT_SOCK)
 		buf_printf(b, ",\"arg\":%lld", (long long)e->arg);
 	if (e->cause)

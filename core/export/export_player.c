@@ -3,6 +3,7 @@
  *
  * The board is the one of the dashboard (board.h): it is folded here, and the page only shows it. */
 #include "board.h"
+#include "byzantine_mark.h"
 #include "export.h"
 #include "export_player.h"
 #include "moment.h"
@@ -138,7 +139,8 @@ static void survey(struct player *w, struct err *err)
 static const char *reason(const struct event *e)
 {
 	return e->kind == EVENT_DROP ? drop_text(e->why) : e->kind == EVENT_BAD ? bad_text(e->why) :
-		event_is_lie(e) ? "altered by the Byzantine replica" : e->kind == EVENT_RECV && e->why ? "duplicate" : "";
+		event_mark(e) == ALTERED_BY_TABLE ? "altered by the Byzantine replica" :
+		e->kind == EVENT_RECV && e->why ? "duplicate" : event_mark_text(e);
 }
 
 static void add_event(struct player *w, const struct event *e, int64_t before_ns)

@@ -36,6 +36,8 @@ enum cluster_kind { CLUSTER_LINES, CLUSTER_SOCKETS };
 /* How nodes keep time on sim: they say done after each line, or have threads and clocks of their own. */
 enum manner { MANNER_UNKNOWN, MANNER_LOCKSTEP, MANNER_OWN_TIME };
 
+struct interceptor;
+
 /* What to start. Everything is borrowed until close(). */
 struct cluster {
 	const struct lanes *lanes;
@@ -47,6 +49,8 @@ struct cluster {
 	struct slice config;      /* JSON object that the nodes are told; empty: none */
 	struct network network;
 	struct traitors traitors; /* whose messages are altered on their way out */
+	const struct interceptor *interceptor; /* sim: sees each message between nodes (interceptor.h); or NULL */
+	bool has_twin;            /* the last node is a second copy of another one (fabric_twins.c) */
 	int64_t clock_ns;         /* the nodes' clock is a rough one and begins here (rough_clock.h); 0: the machine's */
 	bool large_lines;         /* sim, proc: a line may have LARGE_LINE_MAX_BYTES */
 	bool has_disks;           /* sim: disk faults are possible, and all nodes run in virtual time (disk.h) */
@@ -82,6 +86,7 @@ struct parcel {
 	struct slice body;   /* in the run's arena, or static */
 	uint16_t type;       /* the body's type, interned */
 	int64_t in_reply_to; /* the body's; -1: none */
+	int64_t delay_ns;    /* sim: a client's message arrives this much later */
 };
 
 /* Where a client's socket leads. */

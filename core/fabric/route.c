@@ -6,6 +6,8 @@
 #include <sys/stat.h>
 #include <time.h>
 
+#include "byzantine_mark.h"
+#include "interceptor.h"
 #include "legacy_init.h"
 #include "sdk_version.h"
 #include "show.h"
@@ -97,11 +99,11 @@ static uint16_t type_of(const struct router *r, struct slice type)
 
 /* --- start and end of a node --- */
 
-static void add_node_ids(struct buf *b, const struct lanes *l)
+static void add_node_ids(struct buf *b, const struct cluster *c)
 {
 	buf_str(b, "[");
-	for (int i = 0; i < l->nodes; i++)
-		buf_printf(b, "%s\"%s\"", i ? "," : "", lane_name(l, i));
+	for (int i = 0; i < c->lanes->nodes - c->has_twin; i++)
+		buf_printf(b, "%s\"%s\"", i ? "," : "", lane_name(c->lanes, i));
 	buf_str(b, "]");
 }
 
@@ -120,7 +122,7 @@ static struct slice init_body(struct router *r, int node)
 	struct buf b = BUF_EMPTY;
 	buf_printf(&b, "{\"type\":\"init\",\"msg_id\":%d,\"node_id\":\"%s\",\"node_ids\":", INIT_MSG_ID,
 		lane_name(c->lanes, node));
-	add_node_ids(&b, c->lanes);
+	add_node_ids(&b, c);
 	buf_str(&b, "}");
 	struct slice body = arena_copy(c->arena, buf_as_slice(&b));
 	buf_done(&b);
@@ -382,24 +384,24 @@ static void reply_line(struct router *r, int64_t now, int node, int client, cons
 		router_ready(r, now, node);
 }
 
-/* What a traitor says, or keeps back; NULL: the node has said it. */
+/* `how`: what a Byzantine node or an interceptor does to the message; or NULL. */
 static void peer_line(struct router *r, int64_t now, int node, int dst, const struct envelope *e,
-	const struct twist *lie)
+	const struct delivery *how)
 {
 	struct link_item item = { .kind = ITEM_MESSAGE, .msg = ++r->messages, .src = (int16_t)node, .dst = (int16_t)dst,
 		.body = arena_copy(r->cluster->arena, e->body), .type = type_of(r, e->type) };
 	*router_push(r) = (struct event){ .t_ns = now, .kind = EVENT_SEND, .src = item.src, .dst = item.dst, .msg = item.msg,
-		.arg = e->in_reply_to, .text = item.body, .type = item.type, .why = lie && lie->altered };
+		.arg = e->in_reply_to, .text = item.body, .type = item.type, .why = how ? how->alteration : 0 };
 	if (!r->remote && !lane_is_client(r->cluster->lanes, dst))
 		single_faults_sent(&r->single, &item);
-	if (lie && lie->withheld) {
-		drop(r, now, &item, DROP_WITHHELD);
+	if (how && how->fate != DELIVERY_SENT) {
+		drop(r, now, &item, how->fate == DELIVERY_CUT ? DROP_CUT : DROP_WITHHELD);
 		return;
 	}
 	if (r->remote && lane_is_node(r->cluster->lanes, dst))
 		return;
 	r->node[node].asked_service |= lane_is_service(r->cluster->lanes, dst);
-	if (link_send(r->link, now + (lie ? lie->late_ns : 0), &item) == 0)
+	if (link_send(r->link, now + (how ? how->delay_ns : 0), &item) == 0)
 		drop(r, now, &item, DROP_LOSS);
 }
 
@@ -416,7 +418,27 @@ static void traitor_line(struct router *r, int64_t now, int node, int dst, const
 		if (lane_is_client(c->lanes, dst) && !said[i].withheld)
 			reply_line(r, now, node, dst, &as, said[i].altered);
 		else
-			peer_line(r, now, node, dst, &as, &said[i]);
+			peer_line(r, now, node, dst, &as, &(struct delivery){ .delay_ns = said[i].late_ns,
+				.alteration = said[i].altered ? ALTERED_BY_TABLE : ALTERED_NOT,
+				.fate = said[i].withheld ? DELIVERY_WITHHELD : DELIVERY_SENT });
+	}
+}
+
+static void intercepted_line(struct router *r, int64_t now, int node, int dst, const struct envelope *e)
+{
+	const struct interceptor *by = r->cluster->interceptor;
+	struct delivery all[DELIVERIES_MAX];
+	int n = by->send(by->ctx, node, dst, e, all);
+	for (const struct delivery *d = all; d < all + n; d++) {
+		struct envelope altered;
+		if (d->note.s)
+			router_say(r, now, EVENT_NOTE, LANE_NONE, d->note_arg, d->note);
+		if (d->alteration) {
+			envelope_read_body(&altered, d->body, NULL);
+			altered.body = d->body;
+		}
+		if (d->body.s)
+			peer_line(r, now, node, d->dst, d->alteration ? &altered : e, d);
 	}
 }
 
@@ -440,7 +462,7 @@ bool router_line(struct router *r, int64_t now, int node, struct slice line)
 	int dst = lane_find(r->cluster->lanes, e.dest);
 	if (dst == LANE_DLAB)
 		return dlab_line(r, now, node, &e, line);
-	if (dst == LANE_UNKNOWN) {
+	if (dst == LANE_UNKNOWN || (r->cluster->has_twin && dst == r->cluster->lanes->nodes - 1)) {
 		router_bad(r, now, node, slice_is(e.dest, "n0") ? BAD_NODE_ZERO : BAD_UNKNOWN_DEST, line);
 		return false;
 	}
@@ -452,7 +474,9 @@ bool router_line(struct router *r, int64_t now, int node, struct slice line)
 		n->no_src_seen = true;
 		lint(r, now, node, "omitted \"src\"; dlab filled it in");
 	}
-	if (r->cluster->traitors.who & lane_bit(node) && n->phase == NODE_READY)
+	if (r->cluster->interceptor && lane_is_node(r->cluster->lanes, dst))
+		intercepted_line(r, now, node, dst, &e);
+	else if (r->cluster->traitors.who & lane_bit(node) && r->cluster->traitors.lies && n->phase == NODE_READY)
 		traitor_line(r, now, node, dst, &e);
 	else if (lane_is_client(r->cluster->lanes, dst))
 		reply_line(r, now, node, dst, &e, false);
@@ -490,7 +514,7 @@ uint64_t router_post(struct router *r, int64_t now, const struct parcel *p)
 			single_faults_sent(&r->single, &item);
 		send_item(r, now, &item, p->in_reply_to);
 	} else {
-		item.due_ns = now;
+		item.due_ns = now + p->delay_ns;
 		link_put(r->link, &item);
 	}
 	return item.msg;

@@ -1,5 +1,7 @@
 #include "event.h"
 
+#include "byzantine_mark.h"
+
 #include "fault.h"
 
 #include "lanes.h"
@@ -72,7 +74,7 @@ bool event_is_report(int kind)
 
 bool event_is_lie(const struct event *e)
 {
-	return (e->kind == EVENT_SEND || e->kind == EVENT_REPLY) && e->why;
+	return (e->kind == EVENT_SEND || e->kind == EVENT_REPLY) && (e->why & MARK_ALTERATION);
 }
 
 /* A lost message happens at nobody's place: its receiver never knew of it. */

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "byzantine_mark.h"
 #include "text.h"
 
 enum { BODY_SHOWN = 100, CANDIDATES = 64 };
@@ -13,16 +14,14 @@ static void explain_message(struct buf *b, const struct trace *t, const struct e
 	const struct event *sent = e->kind == EVENT_RECV ? trace_message(t, e->msg) : NULL;
 	buf_printf(b, "%s -> %s  ", lane_name(l, e->src), lane_name(l, e->dst));
 	text_add(b, trace_body(t, e), BODY_SHOWN, false);
-	if (event_is_lie(e))
-		buf_str(b, "  sent (Byzantine)");
-	else if (e->kind == EVENT_SEND)
+	if (event_is_lie(e) || e->kind == EVENT_SEND)
 		buf_str(b, "  sent");
 	else if (e->kind == EVENT_RECV)
 		buf_str(b, e->why ? "  arrived again" : "  arrived");
 	else if (e->kind == EVENT_DROP)
 		buf_printf(b, e->why == DROP_LOSS ? "  %s" : "  lost: %s", drop_text(e->why));
-	if (sent && event_is_lie(sent))
-		buf_str(b, " (Byzantine)");
+	if (event_mark(sent ? sent : e))
+		buf_printf(b, " (%s)", event_mark_text(sent ? sent : e));
 }
 
 void explain_event(struct buf *b, const struct trace *t, const struct event *e)
@@ -38,7 +37,7 @@ void explain_event(struct buf *b, const struct trace *t, const struct event *e)
 		buf_printf(b, "%s: ", bad_text(e->why));
 	else if (e->kind != EVENT_NOTE && e->kind != EVENT_EXIT && e->kind != EVENT_START && e->kind != EVENT_LINT)
 		buf_printf(b, "%s ", event_kind_name(e->kind));
-	text_add(b, e->text, BODY_SHOWN, false);
+	text_add(b, e->text, event_is_byzantine_note(e) ? 2 * BODY_SHOWN : BODY_SHOWN, false);
 	if (e->kind == EVENT_ARM && e->arg >= 0)
 		buf_printf(b, " in %lld ms", (long long)e->arg);
 	else if (e->kind == EVENT_ARM)
@@ -70,6 +69,14 @@ static uint64_t useful_cause(const struct trace *t, uint64_t seq)
 	return e && e->kind == EVENT_REPLY && slice_is(trace_type_name(t, e->type), "init_ok") ? 0 : cause;
 }
 
+/* The note that says how this message was altered, or 0. */
+static uint64_t alteration_note(const struct trace *t, uint64_t seq)
+{
+	const struct event *e = trace_at(t, seq), *sent = e->kind == EVENT_RECV ? trace_message(t, e->msg) : e;
+	bool has_note = sent && event_is_lie(sent) && sent->seq > 1 && event_is_byzantine_note(trace_at(t, sent->seq - 1));
+	return has_note ? sent->seq - 1 : 0;
+}
+
 /* Breadth first along the causes, nearest first, until there are enough. */
 void explain_events(struct buf *b, const struct trace *t, const uint64_t *evidence, size_t n, size_t max)
 {
@@ -80,8 +87,10 @@ void explain_events(struct buf *b, const struct trace *t, const uint64_t *eviden
 	for (size_t i = 0; i < n; i++)
 		if (evidence[i] <= trace_count(t))
 			add_seq(seqs, &found, max, evidence[i]);
-	for (size_t i = 0; i < found && found < max; i++)
+	for (size_t i = 0; i < found && found < max; i++) {
+		add_seq(seqs, &found, max, alteration_note(t, seqs[i]));
 		add_seq(seqs, &found, max, useful_cause(t, seqs[i]));
+	}
 	qsort(seqs, found, sizeof *seqs, by_number);
 	for (size_t i = 0; i < found; i++) {
 		explain_event(b, t, trace_at(t, seqs[i]));

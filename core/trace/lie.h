@@ -26,12 +26,16 @@ struct lie {
 /* Every second node: n2, n4, n6. Who tells these one thing and the others another divides them. */
 #define LIE_TO_HALF UINT64_C(0xaaaaaaaaaaaaaaa)
 
+struct byzantine_format;
+
 /* Who lies in a test, and how. */
 struct treason {
 	const struct lie *const *ways; /* tables, ended by NULL; NULL: nobody lies */
 	lane_set who;      /* these nodes; 0: the seed decides, */
 	int traitors;      /* and takes so many: from seed to seed all ways and all sets of nodes have their turn */
 	const char *signs; /* keys whose values are signed, "type view number": see core/fabric/traitor.h */
+	/* Instead of `ways`, in a variant of `storm`: behaviour drawn from the seed (core/judge/search/byzantine.h). */
+	const struct byzantine_format *twins, *mutations;
 };
 
 #endif

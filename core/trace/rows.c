@@ -3,6 +3,7 @@
 #include <langinfo.h>
 #include <stdio.h>
 
+#include "byzantine_mark.h"
 #include "proto.h"
 #include "shorten.h"
 
@@ -240,16 +241,17 @@ static void add_bar(struct buf *b, const struct rows *r, const struct event *e)
 /* What must not be cut: the fate of a message. */
 static void add_fate(struct buf *b, const struct rows *r, const struct event *e)
 {
-	const struct event *sent = e->kind == EVENT_RECV ? r->sent(r->sent_ctx, e) : NULL;
+	const struct event *sent = e->kind == EVENT_RECV || e->kind == EVENT_DROP ? r->sent(r->sent_ctx, e) : NULL;
+	const char *mark = event_mark_text(sent ? sent : e);
 	if (e->kind == EVENT_DROP)
 		buf_printf(b, "  lost: %s", drop_text(e->why));
 	else if (e->kind == EVENT_RECV && e->why)
 		buf_str(b, "  duplicate");
 	else if (e->kind == EVENT_SEND && r->ended && (e->msg >= r->ended_n || !(r->ended[e->msg / 64] >> (e->msg % 64) & 1)))
 		buf_str(b, "  still in flight at the end");
-	if (event_is_lie(sent ? sent : e))
-		buf_str(b, "  (Byzantine)");
-	if (sent && sent->t_ns < e->t_ns)
+	if (*mark)
+		buf_printf(b, "  (%s)", mark);
+	if (sent && e->kind == EVENT_RECV && sent->t_ns < e->t_ns)
 		buf_printf(b, "  %.1f ms", (double)(e->t_ns - sent->t_ns) / (double)NS_PER_MS);
 }
 

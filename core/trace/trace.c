@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "byzantine_mark.h"
+
 /* A directory of chunks that is as large as it will ever be: it never moves, so another thread can read it. */
 enum { CHUNKS_MAX = 1 << 16, TYPE_SLOTS = 2 * TYPES_MAX };
 
@@ -310,8 +312,10 @@ static void print_message(struct buf *b, const struct trace *t, const struct eve
 		buf_printf(b, "(%s) ", drop_name(e->why));
 	if (e->kind == EVENT_RECV && e->why)
 		buf_str(b, "(second copy) ");
-	if (event_is_lie(e))
+	if (event_mark(e) == ALTERED_BY_TABLE)
 		buf_str(b, "(the traitor's) ");
+	else if (event_mark(e))
+		buf_printf(b, "(%s) ", event_mark_text(e));
 	if (e->text.n)
 		buf_slice(b, e->text);
 	else

@@ -2,6 +2,7 @@
  *
  * Links are reliable, with a bounded delay, and nodes do not crash. Up to m nodes are Byzantine: dlab alters, delays or
  * withholds their messages. */
+#include "byzantine.h"
 #include "generals_campaign.h"
 #include "scene.h"
 #include "swarm.h"
@@ -51,6 +52,23 @@ static const struct lie
 
 static const struct lie *const any_way[] = { two_faced, tells_one, late, mirrored, silent, impostor, coward, tells_two,
 	forger, babbles, late_to_one, whispers, two_faced, NULL };
+
+/* As the commander, twin B is given the opposite order. */
+static struct slice opposite_order(struct play *p, struct slice body)
+{
+	const char *request = play_text(p, "%.*s", SLICE_ARG(body));
+	const char *attack = strstr(request, ATTACK), *order = attack ? attack : strstr(request, RETREAT);
+	if (!order)
+		return body;
+	return slice_of(play_text(p, "%.*s%s%s", (int)(order - request), request, attack ? RETREAT : ATTACK,
+		order + strlen(attack ? ATTACK : RETREAT)));
+}
+
+static const struct byzantine_format format = {
+	.round = { "id" }, .numbers = BYZANTINE_LIST("id"), .value = "order", .values = BYZANTINE_LIST("attack", "retreat"),
+	.certificates = BYZANTINE_LIST("chain order", "chain path", "chain"), .twin_request = opposite_order,
+	.links = LINKS_SYNCHRONOUS, .partition_ms = (FAULTS_MAX + 2) * ROUND_MS,
+};
 
 /* --- plays --- */
 
@@ -126,7 +144,11 @@ static void play_storm(struct play *p)
 	int faults = traitor_count(p);
 	int64_t ms = (int64_t)log_uniform(play_rng(p), 2, 130);
 	play_latency(p, play_some(p, scene_all(p), 2), scene_all(p), ms, ms / 2, DIST_UNIFORM);
-	play_campaigns(p, faults, play_nodes(p) > 3 * faults ? ORAL | SIGNED : SIGNED);
+	unsigned algorithms = play_nodes(p) > 3 * faults ? ORAL | SIGNED : SIGNED;
+	/* A changed ID could move an order to the other algorithm, and the lesson leaves open whether it counts there. */
+	if (play_test(p)->treason.mutations && algorithms != SIGNED)
+		algorithms = swarm_option(p, "oral") ? ORAL : SIGNED;
+	play_campaigns(p, faults, algorithms);
 }
 
 static void next_campaign(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -156,11 +178,15 @@ static const struct part
 #define PLAY(in, n, fn) .part = &(in), ARMY(n), .needs = MAY_MISS, .play = (fn)
 #define BY(nodes, lies) .treason.who = (nodes), .treason.ways = (const struct lie *const[]){ lies, NULL }
 #define ANY(many) .play = play_storm, .treason.ways = any_way, .treason.traitors = (many)
+#define GENERATED(how, many) .play = play_storm, .treason.how = &format, .treason.traitors = (many)
 #define SIZES(least, most) .min_nodes = (least), .max_nodes = (most), .without = SWARM_ALL & ~SWARM_DELAY
 
-static const struct test two_traitors[] = {
+static const struct test variants[] = {
 	{ ARMY(4), ANY(2), .needs = MAY_MISS, .swarm = { SIZES(4, 5) } },
 	{ ARMY(7), ANY(2), .needs = MAY_MISS, .swarm = { SIZES(7, 7) } },
+	{ ARMY(4), GENERATED(twins, 1), .swarm = { SIZES(3, 5) } },
+	{ ARMY(4), GENERATED(mutations, 1), .swarm = { SIZES(3, 5) } },
+	{ ARMY(4), GENERATED(mutations, 2), .swarm = { SIZES(4, 5) } },
 	{ 0 },
 };
 
@@ -191,7 +217,7 @@ static const struct test tests[] = {
 	{ .id = "signed-late", .title = "an order arrives after its round", .points = 6,
 		PLAY(signatures, 3, play_signed_slowly), BY(N(1), late_to_one) },
 
-	{ STORMS, .points = 10, ARMY(4), ANY(1), .swarm = { SIZES(3, 5), .variants = two_traitors } },
+	{ STORMS, .points = 10, ARMY(4), ANY(1), .swarm = { SIZES(3, 5), .variants = variants } },
 	{ 0 },
 };
 

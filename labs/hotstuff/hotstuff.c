@@ -60,6 +60,12 @@ static const struct lie
 		{ .of = "new_view", .set = "\"qc.view\":1000" }, { 0 } };
 static const struct lie *const attacks[] = { mute, selective, equivocating, repeating, inventing, NULL };
 
+static const struct byzantine_format format = {
+	.round = { "view" }, .numbers = BYZANTINE_LIST("view"), .value = "value", .values = BYZANTINE_LIST(BFT_NIL),
+	.author = "by", .certificates = BYZANTINE_LIST("qc parent", "qc", "tc"), .request_value = bft_request_value,
+	.partition_ms = 400,
+};
+
 /* --- tests --- */
 
 /* Proposals arrive in order, so no replica has to fetch a block. */
@@ -67,6 +73,8 @@ static const struct lie *const attacks[] = { mute, selective, equivocating, repe
 
 static const struct test variants[] = {
 	{ BFT_STORM(storm), .treason.ways = attacks, .treason.traitors = 1 },
+	{ BFT_GENERATED(storm), .treason.twins = &format },
+	{ BFT_GENERATED(storm), .treason.mutations = &format, .treason.traitors = 1 },
 	{ 0 },
 };
 

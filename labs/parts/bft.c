@@ -38,6 +38,13 @@ const char *bft_answered_value(struct play *p, const struct event *e)
 	return play_text(p, "%s-%lld", lane_name(play_lanes(p), e->dst), (long long)e->arg);
 }
 
+const char *bft_request_value(struct play *p, const struct event *e)
+{
+	if (!has_type(p, e, "add") && !has_type(p, e, "read"))
+		return NULL;
+	return play_text(p, "%s-%lld", lane_name(play_lanes(p), e->src), (long long)bft_int(e, "msg_id"));
+}
+
 bool bft_is_correct(struct play *p, int node) { return !(play_traitors(p) & lane_bit(node)); }
 
 /* --- rules --- */

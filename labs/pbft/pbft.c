@@ -1,6 +1,7 @@
 /* pbft.c - one sum on several nodes, of which f out of 3f + 1 may lie (Castro and Liskov 1999). The traitors are the
  * judge's: it alters what a node sends, and signs with that node's key (lie.h). The rules for answers stand in
  * ledger.h, those for votes in parts/pbft_votes.h. */
+#include "byzantine.h"
 #include "ledger.h"
 #include "pbft_checkpoints.h"
 #include "pbft_votes.h"
@@ -174,6 +175,13 @@ static const struct lie
 
 static const struct lie *const any_way[] = { mute, picky, two_faced, loud, twice, liar, replayer, forger, slow, NULL };
 
+static const struct byzantine_format format = {
+	.round = { "view", "number" }, .numbers = BYZANTINE_LIST("view", "number"), .value = "digest",
+	.values = BYZANTINE_LIST("null"),
+	.certificates = BYZANTINE_LIST("prepared digest", "prepared", "stable number", "changes"),
+	.links = LINKS_DELAYED, .partition_ms = 700,
+};
+
 /* --- tests --- */
 
 #define CLUSTER(in, n) .part = &in, .nodes = n, .config = CONFIG, .treason.signs = "type view number digest", \
@@ -198,10 +206,13 @@ static const struct lie *const any_way[] = { mute, picky, two_faced, loud, twice
 /* With a Byzantine replica, every correct one is needed, so no message between them is lost. */
 #define BYZANTINE_STORM STORM_ROW, .treason.ways = any_way, .treason.traitors = 1, \
 	.swarm.without = SWARM_LOSS | SWARM_PARTITION
+#define GENERATED_STORM STORM_ROW, .swarm.without = SWARM_LOSS | SWARM_PARTITION
 static const struct part joining = { .id = "storm", .next = ledger_next, .judge = pbft_judge_votes,
 	.unanswered = why_not_joined };
 static const struct test variants[] = {
 	{ BYZANTINE_STORM }, { BYZANTINE_STORM }, { BYZANTINE_STORM },
+	{ GENERATED_STORM, .treason.twins = &format },
+	{ GENERATED_STORM, .treason.mutations = &format, .treason.traitors = 1 },
 	{ FOUR(joining), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, favors_n4) },
 	{ 0 },
 };

@@ -58,10 +58,17 @@ static const struct lie
 		{ .of = "prevote", .set = "\"round\":1000", .besides = true }, SILENT("gossip"), { 0 } };
 static const struct lie *const attacks[] = { mute, selective, equivocating, repeating, inventing, NULL };
 
+static const struct byzantine_format format = {
+	.round = { "height", "round" }, .numbers = BYZANTINE_LIST("height", "round", "valid_round"), .value = "value",
+	.values = BYZANTINE_LIST(BFT_NIL), .author = "by", .request_value = bft_request_value, .partition_ms = 600,
+};
+
 /* --- tests --- */
 
 static const struct test variants[] = {
 	{ BFT_STORM(storm), .treason.ways = attacks, .treason.traitors = 1 },
+	{ BFT_GENERATED(storm), .treason.twins = &format },
+	{ BFT_GENERATED(storm), .treason.mutations = &format, .treason.traitors = 1 },
 	{ 0 },
 };
 

@@ -1,5 +1,6 @@
 #include "pbft_roles.h"
 
+#include "byzantine_mark.h"
 #include "message_fields.h"
 
 void pbft_roles_init(struct pbft_roles *p)
@@ -41,7 +42,7 @@ void pbft_roles_apply(struct pbft_roles *p, struct source *s, const struct event
 	const struct lanes *lanes = source_lanes(s);
 	if (!lane_is_node(lanes, e->src))
 		return;
-	if (event_is_lie(e) || (e->kind == EVENT_DROP && e->why == DROP_WITHHELD))
+	if (event_is_lie(e) || event_is_by_twin(e) || (e->kind == EVENT_DROP && e->why == DROP_WITHHELD))
 		p->byzantine |= lane_bit(e->src);
 	if (e->kind != EVENT_SEND || !e->type || !lane_is_node(lanes, e->dst))
 		return;

@@ -2,6 +2,7 @@
  * the node before and after. */
 #include <stdio.h>
 
+#include "byzantine_mark.h"
 #include "dash.h"
 #include "json.h"
 #include "overflow.h"
@@ -123,6 +124,15 @@ static void add_clock(struct dash *d, struct lines *l, const struct event *e)
 	buf_done(&b);
 }
 
+static void add_mark(struct dash *d, struct lines *l, const struct event *e)
+{
+	const struct event *note = event_is_lie(e) ? source_at(d->source, e->seq - 1) : NULL;
+	if (note && event_is_byzantine_note(note))
+		add_line(l, LOOK_RED, note->text);
+	else if (event_mark(e))
+		add_printf(l, LOOK_RED, "%s", event_mark_text(e));
+}
+
 static void add_fate(struct dash *d, struct lines *l, const struct event *e)
 {
 	const struct event *sent = source_sent(d->source, e);
@@ -130,6 +140,7 @@ static void add_fate(struct dash *d, struct lines *l, const struct event *e)
 		add_printf(l, e->kind == EVENT_DROP ? LOOK_RED : LOOK_GREEN, "%s%s after %.3f ms in flight",
 			e->kind == EVENT_DROP ? "lost: " : "arrived", e->kind == EVENT_DROP ? drop_text(e->why) : "",
 			(double)(e->t_ns - sent->t_ns) / 1e6);
+	add_mark(d, l, sent ? sent : e);
 	if (e->kind == EVENT_BAD)
 		add_printf(l, LOOK_RED, "node %s", bad_text(e->why));
 }

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "byzantine_mark.h"
 #include "scene.h"
 
 static const char *const fault_titles[FAULT_KIND_COUNT] = {
@@ -191,6 +192,13 @@ static void add_other(struct fault_summary *s, const struct trace *t, const stru
 	add_line(s, &b, false);
 }
 
+static void add_generated(struct fault_summary *s, const struct event *note)
+{
+	struct buf b = BUF_EMPTY;
+	buf_printf(&b, "at %.3f s, %.*s", seconds(note), SLICE_ARG(note->text));
+	add_line(s, &b, false);
+}
+
 void fault_summary_read(struct fault_summary *s, const struct trace *t, const struct network *base, int64_t until_ns)
 {
 	lane_set listed = 0; /* nodes whose present crash already has a line */
@@ -198,7 +206,7 @@ void fault_summary_read(struct fault_summary *s, const struct trace *t, const st
 	for (uint64_t seq = 1; seq <= trace_count(t) && trace_at(t, seq)->t_ns <= until_ns; seq++) {
 		const struct event *e = trace_at(t, seq);
 		struct fault f;
-		s->has_lies |= event_is_lie(e);
+		s->has_lies |= event_is_lie(e) || event_is_by_twin(e);
 		s->has_loss |= (e->kind == EVENT_DROP && e->why == DROP_LOSS) || (e->kind == EVENT_RECV && e->why == 1);
 		if (e->kind == EVENT_START) {
 			listed &= ~lane_bit(e->src);
@@ -208,6 +216,8 @@ void fault_summary_read(struct fault_summary *s, const struct trace *t, const st
 			listed |= nodes;
 		} else if (e->kind == EVENT_PAUSE) {
 			add_pause(s, t, e);
+		} else if (e->kind == EVENT_NOTE && e->arg == NOTE_BYZANTINE_FAULT) {
+			add_generated(s, e);
 		} else if (!read_fault(t, e, &f) || only_restores(&f, base)) {
 			continue;
 		} else if (f.kind == FAULT_POWERLOSS) {

@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "byzantine_mark.h"
 #include "cmd.h"
 #include "determinism.h"
 #include "jobs.h"
@@ -258,6 +259,8 @@ static void add_json(struct replay *r, const struct event *e)
 		json_key_text(&b, "why", slice_of(bad_name(e->why)));
 	if (e->kind == EVENT_RECV && e->why)
 		buf_str(&b, ",\"copy\":true");
+	if (event_mark(e))
+		json_key_text(&b, "byzantine", slice_of(event_mark_text(e)));
 	if (e->kind == EVENT_EXIT || e->kind == EVENT_ARM || e->kind == EVENT_SOCK)
 		buf_printf(&b, ",\"arg\":%lld", (long long)e->arg);
 	if (e->cause)

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "byzantine_mark.h"
 #include "debug_timed.h"
 #include "node_start.h"
 #include "node_steps.h"
@@ -364,11 +365,23 @@ static void survey(struct replay *r)
 	}
 }
 
+static bool ran_as_twins(const struct trace *t, int node)
+{
+	for (uint64_t seq = 1; seq <= trace_count(t); seq++)
+		if (trace_at(t, seq)->src == node && event_is_by_twin(trace_at(t, seq)))
+			return true;
+	return false;
+}
+
 int debug_replay(const struct replay_spec *spec, struct debug_node *process, struct err *e)
 {
+	int node = trace_at(spec->trace, spec->target)->dst;
+	if (ran_as_twins(spec->trace, node))
+		return err_set(e, "%s was Byzantine in this run, and ran as two processes. Debug one of the correct nodes",
+			lane_name(trace_lanes(spec->trace), node));
 	struct replay *r = xmalloc(sizeof *r);
 	*r = (struct replay){ .spec = spec, .trace = spec->trace, .lanes = trace_lanes(spec->trace), .process = process,
-		.node = trace_at(spec->trace, spec->target)->dst };
+		.node = node };
 	r->name = lane_name(r->lanes, r->node);
 	arena_init(&r->arena);
 	r->cluster = (struct cluster){ .lanes = r->lanes, .arena = &r->arena, .argv = spec->argv, .cwd = process->spec.cwd,

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "byzantine_mark.h"
 #include "calls.h"
 #include "canon.h"
 #include "finding_kind.h"
@@ -618,7 +619,7 @@ static void handle(struct play *p, const struct event *given)
 	case EVENT_KILL: p->node[e->src].killed = true; break;
 	case EVENT_SEND:
 		note_call(p, e);
-		if (lane_is_node(&p->lanes, e->src))
+		if (lane_is_node(&p->lanes, e->src) && !event_is_by_twin(e))
 			count_send(p, e);
 		break;
 	case EVENT_CALL: note_call(p, e); break;

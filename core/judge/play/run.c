@@ -10,9 +10,11 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "byzantine.h"
 #include "diagnosis.h"
 #include "explain.h"
 #include "etcd_service.h"
+#include "fabric_twins.h"
 #include "files.h"
 #include "guard.h"
 #include "kit.h"
@@ -247,6 +249,25 @@ static bool network_is_set(const struct network *n)
 	return memcmp(n, &none, sizeof none) != 0;
 }
 
+static bool is_left_out(struct play *p)
+{
+	uint32_t ordinal;
+	return play_skips(p, STREAM_PLAY, &ordinal);
+}
+
+/* These Byzantine nodes may see messages that they have signed but never sent, so they may even crash. */
+static void set_up_generated_faults(struct play *p)
+{
+	p->cluster.interceptor = byzantine_begin(p, &p->cluster.traitors, is_left_out);
+	if (!p->cluster.interceptor)
+		return;
+	assert(p->ops == &fabric_sim);
+	if (p->cluster.interceptor->twin != LANE_NONE)
+		p->ops = &fabric_twins;
+	for (int i = 0; i < p->lanes.nodes; i++)
+		p->node[i].may_end = play_traitors(p) & lane_bit(i);
+}
+
 static void set_up(struct play *p, const struct run_spec *spec, struct result *r)
 {
 	p->spec = spec;
@@ -289,6 +310,7 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 		p->manner = MANNER_OWN_TIME;
 	}
 	p->cluster.traitors = traitors_choose(&p->test->treason, p->lanes.nodes, p->cluster.config, spec->seed);
+	set_up_generated_faults(p);
 }
 
 static void tear_down(struct play *p)
@@ -366,7 +388,10 @@ static void start_all(struct play *p)
 			play_stop_world(p);
 	play_ready(p);
 	p->t0_ns = play_now(p);
-	if (play_traitors(p))
+	if (p->ops == &fabric_twins)
+		play_note(p, "Byzantine fault: %s runs as two processes with one key, twin A and twin B",
+			say_nodes(p, play_traitors(p)));
+	else if (play_traitors(p))
 		play_note(p, "Byzantine fault: dlab alters the messages of %s", say_nodes(p, play_traitors(p)));
 }
 

@@ -2,6 +2,7 @@
 
 #include <math.h>
 
+#include "byzantine.h"
 #include "play.h"
 #include "scenario_test.h"
 #include "storm_clock.h"
@@ -107,6 +108,8 @@ void swarm_draw(struct play *p)
 	struct rng rng;
 	rng_seed(&rng, rng_derive(p->spec->seed, STREAM_SWARM));
 	*t = draw_row(p->test, &rng, p->spec->nodes);
+	if (treason_is_generated(&t->treason) && p->ops != &fabric_sim)
+		*t = *p->test;
 	p->test = t;
 	s->faults = draw_faults(&rng, SWARM_ALL & ~t->swarm.without);
 	s->pace = rng_below(&rng, 2) ? 1 : log_uniform(&rng, 1.0 / 16, 2);

@@ -2,6 +2,7 @@
 #include "signed.h"
 
 #include "../../sdk/c/dlab_hmac.h"
+#include "byzantine_mark.h"
 #include "canon.h"
 #include "kit.h"
 #include "play.h"
@@ -54,7 +55,7 @@ static const struct event *next_sent(struct play *p, uint64_t from, const char *
 {
 	for (uint64_t s = from; s <= trace_count(p->trace); s++) {
 		const struct event *e = trace_at(p->trace, s);
-		if (e->kind == EVENT_SEND && !event_is_lie(e) && lane_is_node(&p->lanes, e->src) &&
+		if (e->kind == EVENT_SEND && !event_is_lie(e) && !event_is_by_twin(e) && lane_is_node(&p->lanes, e->src) &&
 			lane_is_node(&p->lanes, e->dst) && slice_is(trace_type_name(p->trace, e->type), type))
 			return e;
 	}
