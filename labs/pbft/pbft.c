@@ -4,6 +4,7 @@
 #include "byzantine.h"
 #include "ledger.h"
 #include "pbft_checkpoints.h"
+#include "pbft_generated.h"
 #include "pbft_votes.h"
 
 static void judge_phases(struct play *p)
@@ -202,11 +203,14 @@ static const struct byzantine_format format = {
 #define CONFIG "{\"checkpoint\":10,\"keys\":{\"n1\":\"oak-71\",\"n2\":\"elm-20\",\"n3\":\"fir-93\",\"n4\":\"ash-48\"," \
 	"\"n5\":\"yew-15\",\"n6\":\"bay-66\",\"n7\":\"fig-32\"}}"
 
-#define STORM_ROW CLUSTER(storm, 4), .day.clients = 4, .day.rate = 20, .day.ms = 1500, .day.weather = "gale for 1500ms"
+#define STORM_OF(in) CLUSTER(in, 4), .day.clients = 4, .day.rate = 20, .day.ms = 1500, .day.weather = "gale for 1500ms"
+#define STORM_ROW STORM_OF(storm)
 /* With a Byzantine replica, every correct one is needed, so no message between them is lost. */
 #define BYZANTINE_STORM STORM_ROW, .treason.ways = any_way, .treason.traitors = 1, \
 	.swarm.without = SWARM_LOSS | SWARM_PARTITION
-#define GENERATED_STORM STORM_ROW, .swarm.without = SWARM_LOSS | SWARM_PARTITION
+#define GENERATED_STORM STORM_OF(generated), .swarm.without = SWARM_LOSS | SWARM_PARTITION
+static const struct part generated = { .id = "storm", .next = ledger_next, .judge = pbft_judge_generated,
+	.unanswered = why_silent };
 static const struct part joining = { .id = "storm", .next = ledger_next, .judge = pbft_judge_votes,
 	.unanswered = why_not_joined };
 static const struct test variants[] = {

@@ -366,6 +366,8 @@ static void client_reply(struct play *p, const struct event *e)
 			answer_op(p, c->op, e);
 	} else if (c->voices && e->arg >= 1 && e->arg <= c->msg_id)
 		return; /* it had enough */
+	else if (event_is_by_twin(e))
+		return; /* the other twin has answered */
 	else if (number == 0 && !p->node[e->src].ready)
 		init_reply(p, e);
 	else if (e->arg >= 1 && e->arg <= c->msg_id && p->storm)
