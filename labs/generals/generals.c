@@ -178,15 +178,15 @@ static const struct part
 #define PLAY(in, n, fn) .part = &(in), ARMY(n), .needs = MAY_MISS, .play = (fn)
 #define BY(nodes, lies) .treason.who = (nodes), .treason.ways = (const struct lie *const[]){ lies, NULL }
 #define ANY(many) .play = play_storm, .treason.ways = any_way, .treason.traitors = (many)
-#define GENERATED(how, many) .play = play_storm, .treason.how = &format, .treason.traitors = (many)
+#define DRAWN(how, many) .play = play_storm, .treason.how = &format, .treason.traitors = (many)
 #define SIZES(least, most) .min_nodes = (least), .max_nodes = (most), .without = SWARM_ALL & ~SWARM_DELAY
 
 static const struct test variants[] = {
 	{ ARMY(4), ANY(2), .needs = MAY_MISS, .swarm = { SIZES(4, 5) } },
 	{ ARMY(7), ANY(2), .needs = MAY_MISS, .swarm = { SIZES(7, 7) } },
-	{ ARMY(4), GENERATED(twins, 1), .swarm = { SIZES(3, 5) } },
-	{ ARMY(4), GENERATED(mutations, 1), .swarm = { SIZES(3, 5) } },
-	{ ARMY(4), GENERATED(mutations, 2), .swarm = { SIZES(4, 5) } },
+	{ ARMY(4), DRAWN(twins, 1), .swarm = { SIZES(3, 5) } },
+	{ ARMY(4), DRAWN(mutations, 1), .swarm = { SIZES(3, 5) } },
+	{ ARMY(4), DRAWN(mutations, 2), .swarm = { SIZES(4, 5) } },
 	{ 0 },
 };
 

@@ -4,7 +4,7 @@
 #include "byzantine.h"
 #include "ledger.h"
 #include "pbft_checkpoints.h"
-#include "pbft_generated.h"
+#include "pbft_final_read.h"
 #include "pbft_votes.h"
 
 static void judge_phases(struct play *p)
@@ -208,15 +208,15 @@ static const struct byzantine_format format = {
 /* With a Byzantine replica, every correct one is needed, so no message between them is lost. */
 #define BYZANTINE_STORM STORM_ROW, .treason.ways = any_way, .treason.traitors = 1, \
 	.swarm.without = SWARM_LOSS | SWARM_PARTITION
-#define GENERATED_STORM STORM_OF(generated), .swarm.without = SWARM_LOSS | SWARM_PARTITION
-static const struct part generated = { .id = "storm", .next = ledger_next, .judge = pbft_judge_generated,
+#define DRAWN_STORM STORM_OF(drawn), .swarm.without = SWARM_LOSS | SWARM_PARTITION
+static const struct part drawn = { .id = "storm", .next = ledger_next, .judge = pbft_read_and_judge,
 	.unanswered = why_silent };
 static const struct part joining = { .id = "storm", .next = ledger_next, .judge = pbft_judge_votes,
 	.unanswered = why_not_joined };
 static const struct test variants[] = {
 	{ BYZANTINE_STORM }, { BYZANTINE_STORM }, { BYZANTINE_STORM },
-	{ GENERATED_STORM, .treason.twins = &format },
-	{ GENERATED_STORM, .treason.mutations = &format, .treason.traitors = 1 },
+	{ DRAWN_STORM, .treason.twins = &format },
+	{ DRAWN_STORM, .treason.mutations = &format, .treason.traitors = 1 },
 	{ FOUR(joining), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, favors_n4) },
 	{ 0 },
 };

@@ -67,8 +67,8 @@ static const struct byzantine_format format = {
 
 static const struct test variants[] = {
 	{ BFT_STORM(storm), .treason.ways = attacks, .treason.traitors = 1 },
-	{ BFT_GENERATED(storm), .treason.twins = &format },
-	{ BFT_GENERATED(storm), .treason.mutations = &format, .treason.traitors = 1 },
+	{ BFT_DRAWN_STORM(storm), .treason.twins = &format },
+	{ BFT_DRAWN_STORM(storm), .treason.mutations = &format, .treason.traitors = 1 },
 	{ 0 },
 };
 

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "byzantine.h"
 #include "byzantine_mark.h"
 #include "calls.h"
 #include "canon.h"
@@ -230,6 +231,7 @@ _Noreturn void play_fail(struct play *p, const struct finding *f)
 	struct finding supported = hint_resolve(p, f), all = diagnose_output(p, &supported);
 	if (!all.hint && (f->hint || f->evidence[0]))
 		all.hint = hint_without_cause(p, &all);
+	all.hint = byzantine_hint(p, &all);
 	set_verdict(p, VERDICT_FAIL, &all);
 	over(p);
 }

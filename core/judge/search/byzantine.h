@@ -50,5 +50,8 @@ typedef bool (*fault_filter)(struct play *);
 /* Chooses the Byzantine nodes, and sets `who` in the traitors, which must outlive the run. The result is in the run's
  * arena. NULL if the test generates nothing. */
 const struct interceptor *byzantine_begin(struct play *, struct traitors *, fault_filter is_left_out);
+/* The finding's hint. It begins with a question about signatures if the first event of the evidence is a node's direct
+ * reaction to a message with an invalid one. */
+const char *byzantine_hint(struct play *, const struct finding *);
 
 #endif

@@ -63,6 +63,10 @@ static void learn_message(struct message_mutator *m, struct slice body)
 		return;
 	k->messages = arena_room(play_arena(m->play), k->messages, k->messages_n, &k->messages_cap, sizeof *k->messages);
 	k->messages[k->messages_n++] = body;
+	if (!message_field(body, "sig").s && memmem(body.s, body.n, "\"sig", 4)) {
+		k->batches = arena_room(play_arena(m->play), k->batches, k->batches_n, &k->batches_cap, sizeof *k->batches);
+		k->batches[k->batches_n++] = body;
+	}
 	struct slice value = message_field(body, m->format->value);
 	if (value.n > 2 && value.s[0] == '"' && !memchr(value.s, '\\', value.n))
 		learn_value(m, (struct slice){ value.s + 1, value.n - 2 });

@@ -130,7 +130,7 @@ static bool forge_contents(struct edit *e)
 			forged += json_object_set(json_array_get(all, i), key, changed) == 0;
 	if (forged) {
 		describe_change(e->what, key, old, changed);
-		buf_printf(e->what, " in %zu signed part%s inside it, whose signatures are now invalid", forged,
+		buf_printf(e->what, " in %zu signed part%s inside it, with no new signature", forged,
 			forged == 1 ? "" : "s");
 	}
 	json_decref(changed);
@@ -195,6 +195,46 @@ static bool replay(struct edit *e)
 	return differs;
 }
 
+/* Sets those of the round's fields that the object has. */
+static void move_to_round(const struct byzantine_format *f, json_t *object, const json_t *current)
+{
+	for (int i = 0; i < ROUND_KEYS && f->round[i]; i++)
+		if (json_is_integer(json_get(object, f->round[i])) && json_is_integer(json_get(current, f->round[i])))
+			json_object_set(object, f->round[i], json_get(current, f->round[i]));
+}
+
+/* Batches are rare in some protocols, so an old one is used again: its parts now name this message's round and one
+ * value, and keep their signatures. */
+static bool forge_old_batch(struct edit *e)
+{
+	const struct byzantine_format *f = e->m->format;
+	const struct knowledge *k = e->m->known;
+	const char *value = k->batches_n ? other_value(e->m, "") : NULL;
+	struct err ignored;
+	json_t *batch = value ? json_read(k->batches[rng_below(&e->m->rng, k->batches_n)], &ignored) : NULL;
+	if (!batch)
+		return false;
+	json_t *parts = json_array();
+	collect(batch, "", is_signed_object, parts);
+	move_to_round(f, batch, e->doc);
+	for (size_t i = 0; i < json_array_size(parts); i++) {
+		move_to_round(f, json_array_get(parts, i), e->doc);
+		if (json_is_string(json_get(json_array_get(parts, i), f->value)))
+			json_object_set_new(json_array_get(parts, i), f->value, json_string(value));
+	}
+	buf_printf(e->what, "it becomes an earlier %.*s, with its signed parts changed to this round and the %s \"%s\" but "
+		"not signed again", NAME_MAX_BYTES, json_get_string(batch, "type", "message"), f->value, value);
+	json_decref(parts);
+	json_decref(e->doc);
+	e->doc = batch;
+	return true;
+}
+
+static bool forge(struct edit *e)
+{
+	return forge_contents(e) || forge_old_batch(e);
+}
+
 /* Returns the rest of the group. */
 static const char *first_key(const char *group, char key[NAME_MAX_BYTES])
 {
@@ -243,7 +283,7 @@ static const struct {
 } operators[ALTERED_COUNT] = {
 	[ALTERED_NUMBER] = { change_number, true },       [ALTERED_VALUE] = { change_value, true },
 	[ALTERED_AUTHOR] = { change_author, true },       [ALTERED_CERTIFICATE] = { substitute_certificate, true },
-	[ALTERED_SIGNATURE] = { break_signature, false }, [ALTERED_CONTENTS] = { forge_contents, false },
+	[ALTERED_SIGNATURE] = { break_signature, false }, [ALTERED_CONTENTS] = { forge, false },
 	[ALTERED_REPLAY] = { replay, false },
 };
 

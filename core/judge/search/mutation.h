@@ -12,6 +12,8 @@
 struct knowledge {
 	struct slice *messages; /* that it has sent or received */
 	size_t messages_n, messages_cap;
+	struct slice *batches;  /* those of them that have no signature of their own, but signed parts */
+	size_t batches_n, batches_cap;
 	const char **values;
 	size_t values_n, values_cap;
 };

@@ -1,4 +1,4 @@
-#include "pbft_generated.h"
+#include "pbft_final_read.h"
 
 #include "canon.h"
 #include "kit.h"
@@ -46,7 +46,7 @@ static bool is_ordered_across_checkpoint(struct play *p)
 	return false;
 }
 
-void pbft_judge_generated(struct play *p)
+void pbft_read_and_judge(struct play *p)
 {
 	struct op *read = play_send_body(p, -1, ALL_NODES, SLICE("{\"type\":\"read\"}"), READ_MS + swarm_recovery_ms(p));
 	read->final = true;
