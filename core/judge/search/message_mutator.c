@@ -4,13 +4,13 @@
 
 enum { FIRST_KIND = ALTERED_NUMBER, KINDS = ALTERED_COUNT - FIRST_KIND, ENVELOPE_BYTES = 200 };
 
-enum manner_of_sending { INSTEAD, BEFORE, AFTER, WITHHOLD };
+enum sending { INSTEAD, BEFORE, AFTER, WITHHOLD };
 
 /* What happens to the messages of one sender, round and type. */
 struct decision {
 	uint64_t key;
 	lane_set receivers; /* 0: nothing */
-	enum manner_of_sending manner;
+	enum sending sending;
 	bool has_begun;
 	/* The last message and its mutation, so that all receivers of a broadcast get the same. In the run's arena. */
 	struct slice original, mutated, what;
@@ -89,13 +89,13 @@ static void learn(struct message_mutator *m, const struct event *e)
 
 static struct decision draw_decision(const struct message_mutator *m, uint64_t key)
 {
-	static const enum manner_of_sending manners[] = { INSTEAD, INSTEAD, INSTEAD, INSTEAD, BEFORE, BEFORE, AFTER, WITHHOLD };
+	static const enum sending sendings[] = { INSTEAD, INSTEAD, INSTEAD, INSTEAD, BEFORE, BEFORE, AFTER, WITHHOLD };
 	struct decision d = { .key = key };
 	struct rng rng;
 	rng_seed(&rng, key);
 	if (rng_below(&rng, 100) < m->percent)
 		d.receivers = rng_below(&rng, 2) ? ~(lane_set)0 : rng_next(&rng);
-	d.manner = manners[rng_below(&rng, ARRAY_LEN(manners))];
+	d.sending = sendings[rng_below(&rng, ARRAY_LEN(sendings))];
 	return d;
 }
 
@@ -148,9 +148,9 @@ static struct slice describe(const struct message_mutator *m, const struct decis
 {
 	struct play *p = m->play;
 	const char *from = play_node_name(p, src), *to = play_node_name(p, dst), *name = play_quote(p, type);
-	if (d->manner == WITHHOLD)
+	if (d->sending == WITHHOLD)
 		return slice_of(play_text(p, "%s withholds its %s from %s", from, name, to));
-	return slice_of(play_text(p, "%s alters %s %s to %s: %s", from, d->manner == INSTEAD ? "its" : "a copy of its", name,
+	return slice_of(play_text(p, "%s alters %s %s to %s: %s", from, d->sending == INSTEAD ? "its" : "a copy of its", name,
 		to, d->what.s));
 }
 
@@ -161,9 +161,9 @@ int message_mutator_apply(struct message_mutator *m, int src, struct round round
 	struct delivery original = out[0], changed = out[0];
 	if (!(d->receivers & lane_bit(original.dst)))
 		return 1;
-	if (d->manner != WITHHOLD && !slice_eq(d->original, original.body))
+	if (d->sending != WITHHOLD && !slice_eq(d->original, original.body))
 		prepare_mutation(m, d, src, original.body);
-	if (d->manner != WITHHOLD && !d->mutated.s)
+	if (d->sending != WITHHOLD && !d->mutated.s)
 		return 1;
 	if (!d->has_begun && m->is_left_out(m->play)) {
 		d->receivers = 0;
@@ -172,13 +172,13 @@ int message_mutator_apply(struct message_mutator *m, int src, struct round round
 	changed.note = describe(m, d, src, original.dst, type);
 	changed.note_arg = d->has_begun ? NOTE_BYZANTINE_AGAIN : NOTE_BYZANTINE_FAULT;
 	d->has_begun = true;
-	if (d->manner == WITHHOLD) {
+	if (d->sending == WITHHOLD) {
 		changed.fate = DELIVERY_WITHHELD;
 	} else {
 		changed.body = d->mutated;
 		changed.alteration = (uint8_t)d->kind;
 	}
-	out[0] = d->manner == AFTER ? original : changed;
-	out[1] = d->manner == AFTER ? changed : original;
-	return d->manner == BEFORE || d->manner == AFTER ? 2 : 1;
+	out[0] = d->sending == AFTER ? original : changed;
+	out[1] = d->sending == AFTER ? changed : original;
+	return d->sending == BEFORE || d->sending == AFTER ? 2 : 1;
 }

@@ -27,7 +27,8 @@ struct round_partitions *round_partitions_new(struct play *p, const struct byzan
 	struct round_partitions *all = arena_alloc(play_arena(p), sizeof *all);
 	struct rng rng;
 	rng_seed(&rng, seed);
-	*all = (struct round_partitions){ .play = p, .format = format, .is_left_out = is_left_out, .seed = seed, .twin = twin };
+	*all = (struct round_partitions){ .play = p, .format = format, .is_left_out = is_left_out, .seed = seed,
+		.twin = twin };
 	all->percent = (twin >= 0 ? with_twins : without)[rng_below(&rng, ARRAY_LEN(without))];
 	all->by_type = rng_below(&rng, 2);
 	if (twin < 0 && format->links == LINKS_SYNCHRONOUS)
