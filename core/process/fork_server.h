@@ -13,6 +13,7 @@ enum { HASH_SEEDS = 8 };
 
 struct guard;
 struct fork_servers;
+struct snapshot_servers;
 
 /* PYTHONHASHSEED for a node in lockstep, with or without a server. It differs between any HASH_SEEDS consecutive nodes
  * and between a node's consecutive incarnations. */
@@ -24,8 +25,10 @@ struct fork_servers *fork_servers_new(char *const *argv, const char *cwd, struct
 /* Ends the servers. NULL is harmless. */
 void fork_servers_free(struct fork_servers *);
 
-/* As child_spawn, for that command. The environment may begin with the variables of rough_clock_env, and ends with
- * the node's own, from DLAB_NODE on; the rest must be the same in every call. */
+/* The same command's servers for the sandbox and for disk faults (snapshot_server.h). Borrowed; NULL for NULL. */
+struct snapshot_servers *fork_servers_snapshots(const struct fork_servers *);
+
+/* As child_spawn, for that command. The environment has the order that fork_request.h describes. */
 int fork_servers_spawn(struct fork_servers *, unsigned hash_seed, struct child *, const struct child_spec *,
 	struct err *);
 

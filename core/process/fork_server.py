@@ -6,6 +6,9 @@ dlab is the node's parent. A server that cannot match a cold start exits, and dl
 
 None of the program's code runs in the server. The first node reports what it imports; the server then loads the
 standard modules among them and compiles the others.
+
+If stdout is the socket, this is a server of snapshot_server.h. It gets a plan (fork_plan.py) instead of a report, and
+dlab freezes it inside its first fork. It never sees a request: each copy reads its own.
 """
 import sys
 
@@ -23,12 +26,17 @@ LIBRARY_PATH = [path for path in PROGRAM_PATH if path == LIBRARY or path.endswit
 sys.path[:] = LIBRARY_PATH  # a file of the program must not shadow what the server imports
 
 import _frozen_importlib_external as importers  # type: ignore  # noqa: E402
+import _imp  # noqa: E402
 import _socket  # noqa: E402
 import gc  # noqa: E402
 import io  # noqa: E402
+import marshal  # noqa: E402
+import stat  # noqa: E402
 import time  # noqa: E402
 
 CONTROL_FD = 3
+SNAPSHOT_CONTROL_FD = 1
+SIGSTOP = 19  # on x86-64, the only machine with snapshots
 REPORT_FD = 200  # far from the descriptors that the program gets
 RESTART_CLOCK = 0x646c6162  # as in preload/clock.c
 REQUEST_BYTES = REPORT_BYTES = 60000
@@ -39,6 +47,8 @@ PRELOADABLE = frozenset("""
     enum errno fcntl fractions functools hashlib heapq hmac itertools json logging math operator pathlib pickle pprint
     queue random re select selectors signal socket statistics string struct textwrap traceback types typing uuid
     warnings weakref zlib""".split())
+# Importing these reads the clock, a thread id or random bytes, which virtual time provides to each node.
+NOT_IN_VIRTUAL_TIME = frozenset("hashlib hmac logging queue random statistics uuid".split())
 # A program that looks at its whole stack would see the server's frame at the bottom.
 STACK_WORDS = (b"print_stack", b"format_stack", b"extract_stack", b"stack_info", b"inspect.stack", b"f_back",
                b"faulthandler")
@@ -52,9 +62,12 @@ def is_plain_interpreter() -> bool:
     hooks = [sys.modules[name] for name in ("sitecustomize", "usercustomize") if name in sys.modules]
     return (all(os.path.dirname(hook.__file__ or "") == LIBRARY for hook in hooks)
             and not (sys.flags.inspect or sys.flags.verbose or sys.flags.dev_mode or sys.warnoptions)
-            and not (sys.gettrace() or sys.getprofile() or "faulthandler" in sys.modules)
-            and len(os.listdir("/proc/self/task")) == 1
-            and len(os.listdir("/proc/self/fd")) == CONTROL_FD + 2)
+            and not (sys.gettrace() or sys.getprofile() or "faulthandler" in sys.modules))
+
+
+def has_nothing_to_share(descriptors: int) -> bool:
+    """False if starting Python has left a thread or an open file."""
+    return len(os.listdir("/proc/self/task")) == 1 and len(os.listdir("/proc/self/fd")) == descriptors + 1
 
 
 def version_of(path: str) -> "tuple[int, int, int]":
@@ -83,8 +96,9 @@ class CachedCode:
     def __get__(self, loader: object, owner: type) -> object:
         path = getattr(loader, "path", "")
         try:
-            version, code = compiled[path]
+            version, code = compiled.get(path) or compiled[os.path.normpath(path)]
             if version == version_of(path):
+                _imp._fix_co_filename(code, path)  # type: ignore  # a plan may spell the path in another way
                 return lambda name: code
         except (KeyError, OSError):
             pass
@@ -204,7 +218,6 @@ def become_node(variables: bytes, pipes: "list[int]") -> None:
         os.putenv(name, value)
     if b"DLAB_CLOCK" in known:
         time.clock_gettime(RESTART_CLOCK)
-    os.write(CONTROL_FD, b"%d" % os.getpid())
 
 
 # --- the server ---
@@ -221,25 +234,38 @@ def fork_orphan() -> bool:
     return False
 
 
-def serve() -> "tuple[object, dict[str, object]]":
-    """Returns only in a node, with the script's code and its globals."""
+def prepare() -> str:
+    """Returns the script's path."""
     if not is_plain_interpreter():
         sys.exit(1)
     if "DLAB_CLOCK" in os.environ:
         time.clock_gettime(RESTART_CLOCK)  # raises if the library is not loaded
     hide_server_arguments()
     hide_server_depth()
-    script = os.path.join(os.getcwd(), sys.argv[0])
+    return os.path.join(os.getcwd(), sys.argv[0])
+
+
+def receive(control: "_socket.socket") -> "tuple[bytes, list[int]]":
+    """A message and its descriptors. Exits when dlab has closed the socket."""
+    text, rights, _, _ = control.recvmsg(REQUEST_BYTES, _socket.CMSG_SPACE(3 * 4))
+    if not rights:
+        sys.exit(0)
+    return text, memoryview(rights[0][2]).cast("i").tolist()
+
+
+def serve(script: str) -> "tuple[object, dict[str, object]]":
+    """Returns only in a node, with the script's code and its globals."""
+    if not has_nothing_to_share(CONTROL_FD + 1):
+        sys.exit(1)
     compile_file(script)
     pose_as(script)
     control = _socket.socket(fileno=CONTROL_FD)
     first: "FirstNode | None" = FirstNode()
     os.write(CONTROL_FD, b"%d" % os.getpid())
     while True:
-        variables, rights, _, _ = control.recvmsg(REQUEST_BYTES, _socket.CMSG_SPACE(3 * 4))
-        if not rights or version_of(script) != compiled[script][0]:
+        variables, pipes = receive(control)
+        if version_of(script) != compiled[script][0]:
             sys.exit(0)
-        pipes = memoryview(rights[0][2]).cast("i").tolist()
         if first and first.has_ended():
             preload(first.report)
             pose_as(script)
@@ -247,6 +273,7 @@ def serve() -> "tuple[object, dict[str, object]]":
             gc.freeze()  # a collection in a node would write to every page, and so copy it
         if fork_orphan():
             become_node(variables, pipes)
+            os.write(CONTROL_FD, b"%d" % os.getpid())
             control.close()
             if first:
                 first.in_node()
@@ -258,9 +285,60 @@ def serve() -> "tuple[object, dict[str, object]]":
         os.write(CONTROL_FD, b"0")
 
 
+# --- the server as a snapshot ---
+
+def follow_plan(control: "_socket.socket") -> bytes:
+    """Loads the standard modules of the plan. Returns the program's compiled files, which only a node unpacks."""
+    mode, (fd,) = receive(control)
+    with open(fd, "rb", buffering=0):
+        plan = os.pread(fd, os.fstat(fd).st_size, 0)
+    tag, names, files = plan.split(b"\n", 2)
+    if tag != b"plan":
+        sys.exit(1)
+    allowed = PRELOADABLE - NOT_IN_VIRTUAL_TIME if mode == b"vtime" else PRELOADABLE
+    for name in names.decode("ascii").split():
+        if name in allowed:
+            __import__(name)
+    return files
+
+
+def unpack_files(files: bytes, script: str) -> object:
+    """Returns the script's code. Exits if the script has changed since the plan was made."""
+    compiled.update(marshal.loads(files))
+    version, code = compiled.pop("__main__")
+    if version != version_of(script):
+        os._exit(1)
+    if code is None:
+        compile_file(script)
+        return compiled.pop(script)[1]
+    return code
+
+
+def serve_snapshot(script: str) -> "tuple[object, dict[str, object]]":
+    """As serve. Until the fork, sys.path holds only the standard library, and no file of the program is opened."""
+    if os.path.exists("/proc/self") and not has_nothing_to_share(3):  # the sandbox's /proc hides its servers
+        sys.exit(1)
+    control = _socket.socket(fileno=SNAPSHOT_CONTROL_FD)
+    files = follow_plan(control)
+    importers.SourceFileLoader.get_code = CachedCode()
+    pose_as(script)
+    program_path, sys.path[:] = sys.path[:], LIBRARY_PATH
+    gc.freeze()
+    os.write(SNAPSHOT_CONTROL_FD, b"0")
+    if not os.read(SNAPSHOT_CONTROL_FD, 1) or os.fork() != 0:
+        os._exit(1)
+    request = receive(control)
+    control.detach()  # the node's stdout replaces it
+    code = unpack_files(files, script)
+    become_node(*request)
+    sys.path[:] = program_path
+    os.kill(os.getpid(), SIGSTOP)
+    return code, vars(sys.modules["__main__"])
+
+
 SERVER = sys.modules["__main__"]  # keeps these globals alive after the script's module has taken the name
 try:
-    exec(*serve())  # type: ignore[arg-type]
+    exec(*(serve_snapshot if stat.S_ISSOCK(os.fstat(1).st_mode) else serve)(prepare()))  # type: ignore[arg-type]
 except SystemExit:
     raise
 except BaseException:

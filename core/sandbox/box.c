@@ -17,6 +17,7 @@
 #include "files.h"
 #include "guard.h"
 #include "lanes.h"
+#include "snapshot_server.h"
 #include "workspace.h"
 
 extern char **environ;
@@ -32,6 +33,7 @@ struct kept {
 	pid_t sweeper;
 	int door, sweep; /* to both */
 	char *made_for; /* owned; what cannot be another in the next life */
+	struct snapshot_server server[HASH_SEEDS];
 };
 
 struct boxes {
@@ -89,6 +91,8 @@ static void spare(const struct kept *k, struct guard *g, bool yes)
 
 static void close_box(struct kept *k, struct guard *g)
 {
+	for (size_t i = 0; i < HASH_SEEDS; i++)
+		snapshot_server_stop(&k->server[i]);
 	spare(k, g, false);
 	close(k->door);
 	close(k->sweep);
@@ -198,20 +202,27 @@ static bool send_all(int door, struct slice s, const int fds[3])
 	return true;
 }
 
+struct request {
+	enum order_kind kind;
+	const char *data; /* below box.data; "": nothing is mounted */
+	char *const *argv, *const *env;
+	const int *fds;
+	bool keeps_time;
+};
+
 /* False when there is no such keeper any more. */
-static bool ask(const struct kept *k, const struct box *box, const char *data, const struct child_spec *spec,
-	const int fds[3], struct answer *a)
+static bool ask(const struct kept *k, const struct request *r, struct answer *a)
 {
 	struct buf b = BUF_EMPTY;
-	struct order o = { .keeps_time = box->keeps_time };
+	struct order o = { .kind = r->kind, .keeps_time = r->keeps_time };
 	buf_add(&b, &o, sizeof o);
-	add_text(&b, data);
-	o.argc = add_texts(&b, spec->argv);
-	o.envc = add_texts(&b, spec->env);
+	add_text(&b, r->data);
+	o.argc = add_texts(&b, r->argv);
+	o.envc = add_texts(&b, r->env);
 	o.bytes = (uint32_t)(b.n - sizeof o);
 	memcpy(b.s, &o, sizeof o);
 	pid_t pid = 0;
-	bool heard = send_all(k->door, buf_as_slice(&b), fds) && (pid = hear(k->door, a)) != 0;
+	bool heard = send_all(k->door, buf_as_slice(&b), r->fds) && (pid = hear(k->door, a)) != 0;
 	buf_done(&b);
 	a->pid = heard && a->pid > 0 ? pid : 0;
 	return heard;
@@ -219,17 +230,17 @@ static bool ask(const struct kept *k, const struct box *box, const char *data, c
 
 /* --- a life --- */
 
-static int begin(struct kept *k, const struct box *b, const char *data, const struct child_spec *spec, const int fds[3],
-	struct guard *g, struct child *c, struct err *e)
+static int begin(struct kept *k, const struct box *b, const struct request *r, struct guard *g, struct child *c,
+	struct err *e)
 {
 	struct answer a;
 	bool fresh = !k->keeper.pid;
 	if (fresh && keeper_start(k, b, g, e) != 0)
 		return -1;
-	if (!ask(k, b, data, spec, fds, &a)) {
+	if (!ask(k, r, &a)) {
 		keeper_end(k, g);
 		return fresh ? err_set(e, "the sandbox supervisor exited unexpectedly; the machine may be out of memory") :
-			begin(k, b, data, spec, fds, g, c, e);
+			begin(k, b, r, g, c, e);
 	}
 	*c = child_of(a.pid, k->sweeper, k->sweep);
 	if (!a.error)
@@ -248,18 +259,18 @@ static char *split_data(const char *data, const char **below)
 	return all;
 }
 
-int box_start(const void *ctx, const struct child_spec *spec, const int fds[3], struct child *c, struct err *e)
+static int begin_node(const struct box_place *p, enum order_kind kind, const struct child_spec *spec, const int fds[3],
+	struct child *c, struct err *e)
 {
-	const struct box_place *p = ctx;
-	const char *below;
-	char *all = split_data(p->box.data, &below), *real = realpath(all, NULL);
+	struct request r = { .kind = kind, .argv = spec->argv, .env = spec->env, .fds = fds, .keeps_time = p->box.keeps_time };
+	char *all = split_data(p->box.data, &r.data), *real = realpath(all, NULL);
 	struct box b = p->box;
 	b.data = real ? real : all;
 	char *made_for = xasprintf("%s\n%s\n%d%d", b.home, b.data, b.network, b.once);
 	struct kept *k = &p->boxes->kept[p->node];
 	if (k->keeper.pid && strcmp(k->made_for, made_for) != 0)
 		keeper_end(k, p->boxes->guard);
-	int rc = begin(k, &b, below, spec, fds, p->boxes->guard, c, e);
+	int rc = begin(k, &b, &r, p->boxes->guard, c, e);
 	free(k->made_for);
 	k->made_for = k->keeper.pid ? made_for : NULL;
 	if (!k->keeper.pid)
@@ -267,6 +278,30 @@ int box_start(const void *ctx, const struct child_spec *spec, const int fds[3], 
 	free(real);
 	free(all);
 	return rc;
+}
+
+int box_start(const void *place, const struct child_spec *spec, const int fds[3], struct child *c, struct err *e)
+{
+	return begin_node(place, ORDER_LIFE, spec, fds, c, e);
+}
+
+struct snapshot_server *box_prepare(const struct box_place *p, const struct child_spec *spec, const int fds[3],
+	struct child *c)
+{
+	struct err ignored;
+	return begin_node(p, ORDER_PREPARE, spec, fds, c, &ignored) == 0 ? p->boxes->kept[p->node].server : NULL;
+}
+
+pid_t box_start_server(const struct box_place *p, char *const *argv, char *const *env, const int fds[3])
+{
+	const struct request r = { ORDER_SERVER, "", argv, env, fds, p->box.keeps_time };
+	struct answer a;
+	if (!ask(&p->boxes->kept[p->node], &r, &a))
+		return -1;
+	struct child server = child_of(a.pid, 0, -1);
+	if (a.error)
+		child_kill(&server);
+	return a.error ? -1 : a.pid;
 }
 
 struct boxes *boxes_new(struct guard *g)
@@ -330,7 +365,8 @@ static int run(const struct box *b, char *const *argv, const int fds[3], struct 
 	struct kept k = { 0 };
 	struct child c = { 0 };
 	const char *why = NULL;
-	int rc = begin(&k, b, b->data ? "." : "", &(struct child_spec){ .argv = argv, .env = env }, fds, NULL, &c, e);
+	const struct request r = { ORDER_LIFE, b->data ? "." : "", argv, env, fds, b->keeps_time };
+	int rc = begin(&k, b, &r, NULL, &c, e);
 	if (rc > 0)
 		rc = err_set(e, "cannot start %s: %s", argv[0], strerror(rc));
 	if (rc == 0) {

@@ -16,6 +16,7 @@
 #include "child.h"
 
 struct guard;
+struct snapshot_server;
 
 /* The system's part of PATH in the sandbox. */
 #define BOX_PATH "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"
@@ -48,6 +49,12 @@ struct box_place {
 	struct box box;
 };
 int box_start(const void *place, const struct child_spec *, const int fds[3], struct child *, struct err *);
+/* As box_start, but starts no process: `child` gets all but its pid. Returns the HASH_SEEDS fork servers that belong to
+ * this box and end with it, borrowed until the next start; NULL on failure. */
+struct snapshot_server *box_prepare(const struct box_place *, const struct child_spec *, const int fds[3],
+	struct child *);
+/* After box_prepare: starts one of these servers, as a child of ours. -1 on failure. */
+pid_t box_start_server(const struct box_place *, char *const *argv, char *const *env, const int fds[3]);
 
 /* Runs a command to its end in a box of its own; its output goes to `log`. Returns its status, as waitpid gives it; -1
  * and an error. */

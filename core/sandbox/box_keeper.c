@@ -37,6 +37,7 @@ extern char **environ;
 struct keeper {
 	int data;    /* the folder with all data folders */
 	int numbers; /* of processes, of whoever writes there: the last one that was given */
+	int own_pids, node_pids; /* the two PID namespaces */
 	int watch;   /* box_trace.h */
 	int64_t tmp_changed;
 	bool once, used;
@@ -49,6 +50,7 @@ struct life {
 	const char *data;
 	char **argv, **env;
 	int fd[3];
+	int children_pids; /* for a fork server, the PID namespace of its children; otherwise -1 */
 	bool keeps_time;
 	int runs; /* 1 until its program has begun, or it has ended: the kernel clears it */
 	int error;
@@ -124,6 +126,8 @@ static void drop_rights(void)
 NO_STACK_NOTES static int life_main(void *arg)
 {
 	struct life *l = arg;
+	if (l->children_pids >= 0 && setns(l->children_pids, CLONE_NEWPID) != 0)
+		_exit(errno);
 	setsid();
 	for (int i = 0; i < 3; i++)
 		dup2(l->fd[i], i);
@@ -141,8 +145,6 @@ static struct answer begin_life(const struct keeper *k, struct life *l)
 {
 	/* Who keeps time stops before its program begins, until the harness lets it go on: that must know its number first. */
 	int how = CLONE_VM | CLONE_PARENT | CLONE_CHILD_CLEARTID | SIGCHLD | (l->keeps_time ? 0 : CLONE_VFORK);
-	if (*l->data && room_show_data(k->data, l->data) != 0)
-		return (struct answer){ .error = errno, .failed = "mounting the data folder" };
 	l->runs = 1;
 	struct answer a = { .pid = clone(life_main, k->life + 1, how, l, NULL, NULL, &l->runs) };
 	if (a.pid < 0)
@@ -151,7 +153,27 @@ static struct answer begin_life(const struct keeper *k, struct life *l)
 	return a;
 }
 
+static struct answer begin_server(const struct keeper *k, struct life *l)
+{
+	if (k->node_pids < 0 || setns(k->own_pids, CLONE_NEWPID) != 0)
+		return (struct answer){ .error = errno, .failed = "starting a fork server" };
+	l->children_pids = k->node_pids;
+	struct answer a = begin_life(k, l);
+	if (setns(k->node_pids, CLONE_NEWPID) != 0)
+		_exit(EXIT_FAILURE); /* the next node would start beside the keeper */
+	return a;
+}
+
 /* --- orders --- */
+
+static struct answer carry_out(const struct keeper *k, enum order_kind kind, struct life *l)
+{
+	if (*l->data && room_show_data(k->data, l->data) != 0)
+		return (struct answer){ .error = errno, .failed = "mounting the data folder" };
+	if (kind == ORDER_PREPARE)
+		return (struct answer){ 0 };
+	return kind == ORDER_SERVER ? begin_server(k, l) : begin_life(k, l);
+}
 
 static bool read_all(int fd, void *to, size_t n)
 {
@@ -193,7 +215,7 @@ static char **take_texts(char **at, size_t n)
 static void obey(struct keeper *k)
 {
 	struct order o;
-	struct life l = { 0 };
+	struct life l = { .children_pids = -1 };
 	/* Who asks sees the door close, and makes a new box. */
 	if (k->used || trace_changed("/tmp") != k->tmp_changed || !take_order(k, &o, l.fd))
 		_exit(EXIT_SUCCESS);
@@ -203,7 +225,7 @@ static void obey(struct keeper *k)
 	l.argv = take_texts(&at, o.argc);
 	l.env = take_texts(&at, o.envc);
 	l.keeps_time = o.keeps_time;
-	struct answer a = begin_life(k, &l);
+	struct answer a = carry_out(k, o.kind, &l);
 	for (int i = 0; i < 3; i++)
 		close(l.fd[i]);
 	answer(FD_DOOR, &a, a.pid > 0 ? a.pid : getpid());
@@ -241,11 +263,15 @@ static int keep(void *arg)
 	setsid();
 	k->data = room_open_data();
 	k->numbers = open("/proc/system/sys/kernel/ns_last_pid", O_WRONLY | O_CLOEXEC);
+	int namespaces = open("/proc/system/self/ns", O_PATH | O_DIRECTORY | O_CLOEXEC);
 	/* What is started here has our parent, and is in the sweeper's namespace from now on. */
 	if (unshare(CLONE_NEWPID) != 0 ||
 	    clone(sweeper_main, k->sweeper + 1, CLONE_VM | CLONE_PARENT | SIGCHLD, k) < 0)
 		_exit(EXIT_FAILURE);
 	close(FD_SWEEP);
+	k->own_pids = openat(namespaces, "pid", O_RDONLY | O_CLOEXEC);
+	k->node_pids = openat(namespaces, "pid_for_children", O_RDONLY | O_CLOEXEC);
+	close(namespaces);
 	k->watch = k->once ? -1 : trace_watch();
 	k->tmp_changed = trace_changed("/tmp");
 	for (;;) {

@@ -14,7 +14,17 @@
 
 #include "box.h"
 
+enum order_kind {
+	ORDER_LIFE,
+	/* Only checks that the box holds no traces, and mounts the data folder. A fork server then starts the node. */
+	ORDER_PREPARE,
+	/* Starts a fork server (snapshot_server.h). It has the rights and the files of a node, but is in the keeper's PID
+	 * namespace, where no node can see or signal it. Its children are in the namespace of the nodes. */
+	ORDER_SERVER,
+};
+
 struct order {
+	enum order_kind kind;
 	uint32_t bytes, argc, envc;
 	bool keeps_time;
 };

@@ -20,6 +20,7 @@ enum {
 	IDLE_MOST_NS = 1000000,
 	LOOKS_ONE_IN = 8,     /* how often one that looks has its turn before those that are ready */
 	SWEEP_LEAST = 64,
+	FREE_READS_MAX = 200000, /* during a start; a busy wait there must end too */
 };
 
 /* --- small things --- */
@@ -276,6 +277,7 @@ static bool thread_born(struct vtime *v, struct thread *parent, int event)
 {
 	unsigned long tid = 0;
 	int status;
+	start_is_over(v);
 	ptrace(PTRACE_GETEVENTMSG, parent->tid, NULL, &tid);
 	struct birth b = birth_read(parent);
 	if (await_stop((pid_t)tid, &status) != 0)
@@ -302,6 +304,7 @@ static bool program_begins(struct vtime *v, struct thread *t)
 			v->thread[i]->clear = 0;
 			thread_ended(v, v->thread[i], 0);
 		}
+	start_is_over(v);
 	t->clear = 0;
 	spin_watch_free(t);
 	t->id = t->of->id;
@@ -667,10 +670,23 @@ static void chance_begin(struct vtime *v, uint64_t purpose)
 	v->calm = calms[rng_below(&v->choice, ARRAY_LEN(calms))];
 }
 
+void start_is_over(struct vtime *v)
+{
+	enum { PURPOSE = 7 };
+	if (!v->is_starting)
+		return;
+	v->is_starting = false;
+	v->busy = 0;
+	rng_seed(&v->choice, rng_derive(v->seed, PURPOSE));
+	if (v->first->image)
+		v->first->image->page->free_reads = 0;
+}
+
 /* How many calls a start takes may differ from run to run: what it has compiled is kept, or not. So nothing that comes
  * later may depend on it. */
 static void begin(struct vtime *v)
 {
+	start_is_over(v);
 	if (!v->begun && v->is_heard)
 		chance_begin(v, 3);
 	v->begun = v->settled = true;
@@ -737,11 +753,19 @@ static uint64_t inode_of(int fd)
 	return fstat(fd, &st) == 0 && !S_ISREG(st.st_mode) ? st.st_ino : 0;
 }
 
+/* False if the copy cannot be traced. It skips the random numbers that the snapshot has used. */
+static bool copy_begins(struct vtime *v, struct thread *t, const struct snapshot *s)
+{
+	for (; v->draws < s->draws; v->draws++)
+		rng_next(&v->chance);
+	return image_adopt(v, t) == 0;
+}
+
 struct vtime *vtime_start(const struct vtime_spec *spec)
 {
 	struct vtime *v = xcalloc(1, sizeof *v);
 	v->no_personality = !personality_is_ours();
-	pid_t pid = program_start(spec);
+	pid_t pid = spec->snapshot ? snapshot_copy(spec->snapshot) : program_start(spec);
 	if (pid < 0) {
 		int saved = errno;
 		free(v);
@@ -760,7 +784,7 @@ struct vtime *vtime_start(const struct vtime_spec *spec)
 	v->clock = spec->clock;
 	v->clock.since_ns += MONOTONIC_BASE;
 	v->files = spec->files ? spec->files : &v->own_files;
-	v->maybe_boxed = spec->make;
+	v->maybe_boxed = spec->make || spec->snapshot;
 	v->next_id = (int)(rng_derive(spec->seed, 5) >> 40); /* no two lives of a node have the same number */
 	chance_begin(v, 1);
 	v->now = v->idled = v->last_io = MONOTONIC_BASE + spec->now_ns;
@@ -772,7 +796,15 @@ struct vtime *vtime_start(const struct vtime_spec *spec)
 		v->outside[i] = inode_of(spec->fd[i]);
 	v->first = process_add(v, pid, NULL);
 	v->living = 1;
-	program_begins(v, thread_add(v, pid, v->first));
+	struct thread *t = thread_add(v, pid, v->first);
+	if (spec->snapshot && !copy_begins(v, t, spec->snapshot)) {
+		vtime_end(v);
+		errno = ECHILD;
+		return NULL;
+	}
+	v->is_starting = (spec->snapshot || program_begins(v, t)) && spec->starts_instantly;
+	if (v->is_starting)
+		v->first->image->page->free_reads = FREE_READS_MAX;
 	return v;
 }
 

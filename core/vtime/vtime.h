@@ -33,6 +33,7 @@
 #define VTIME_EPOCH_S INT64_C(1767225600) /* time 0 by the clock that tells the date: 2026 begins */
 
 struct disk;
+struct snapshot;
 struct temp_folder;
 struct vtime;
 struct net;
@@ -59,6 +60,10 @@ struct vtime_spec {
 	int host;          /* its number there */
 	struct local_clock clock; /* its clocks, against the time of now_ns */
 	struct disk *disk; /* told of syncs and directory changes (disk.h); or NULL */
+	/* Reading the clock takes no time until the program reads its stdin, starts a thread or blocks. The run then does
+	 * not depend on how much work the start was, which a snapshot has done in advance. */
+	bool starts_instantly;
+	const struct snapshot *snapshot; /* the program is a copy of it (snapshot.h); or NULL */
 	/* Makes the process in another way than by fork: a child of ours, which calls vtime_enter. -1: errno says why. */
 	pid_t (*make)(void *ctx, const struct vtime_spec *);
 	void *ctx;

@@ -209,6 +209,7 @@ void chance_put(struct vtime *v, struct thread *t, uint64_t at, uint64_t n)
 		part = n < sizeof block ? n : sizeof block;
 		for (size_t i = 0; i < (part + 7) / 8; i++)
 			block[i] = rng_next(&v->chance);
+		v->draws += (part + 7) / 8;
 		if (memory_put(t, at, block, part) != 0)
 			return;
 	}

@@ -384,6 +384,23 @@ int image_make(struct vtime *v, struct thread *t)
 	return rc;
 }
 
+int image_adopt(struct vtime *v, struct thread *t)
+{
+	struct user_regs_struct stopped, gate;
+	if (ptrace(PTRACE_GETREGS, t->tid, NULL, &stopped) != 0)
+		return -1;
+	gate = stopped;
+	gate.rip = CODE_AT;
+	t->of->image = EARLY(t, &gate, SYS_munmap, PAGE_AT, 4096) == 0 ? page_share(t, &gate) : NULL;
+	if (!t->of->image)
+		return -1;
+	clock_publish(v, t->of->image->page);
+	v->traces_disk = v->disk;
+	t->traps_tsc = true;
+	stopped.orig_rax = ~0ULL;
+	return ptrace(PTRACE_SETREGS, t->tid, NULL, &stopped) == 0 ? 0 : -1;
+}
+
 void image_leave(struct image *image)
 {
 	if (!image || --image->users > 0)

@@ -238,6 +238,8 @@ enum fate begin_read(struct vtime *v, struct thread *t)
 		t->blocks_outside = true;
 		return call_goes(v, t);
 	}
+	if (kind == FD_STDIN)
+		start_is_over(v);
 	bool known = kind == FD_STDIN && v->in >= 0 && ioctl(v->in, FIONREAD, &waiting) == 0;
 	if (known && waiting > 0)
 		return call_goes(v, t);

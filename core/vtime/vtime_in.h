@@ -16,6 +16,7 @@
  *   vtime_futex.c   locks
  *   vtime_turns.c   what the choice of the seed leads to
  *   vtime_exec.c    how a program starts: the filter, the page that it shares with us, the clock
+ *   snapshot.c      a frozen process, whose copies are new programs
  *   vtime_meter.c   what computing costs
  *   vtime_x86_64.c  registers, and what else belongs to this processor
  *   vtime_stub.c    the code that runs inside the program
@@ -61,6 +62,7 @@ struct vtime_page {
 	int64_t now;         /* CLOCK_MONOTONIC */
 	int64_t stop_at;     /* a read of the clock that would reach it asks us */
 	int64_t reads;       /* of the clock, since the thread was let go */
+	int64_t free_reads;  /* so many more take no time (starts_instantly) */
 	int64_t functions;   /* so many more of Go's may begin before the meter traps */
 	int64_t pass, said;  /* 1: it may write once to its stdout without a stop; when it did */
 	int64_t wall;        /* what CLOCK_REALTIME is ahead */
@@ -233,6 +235,7 @@ struct vtime {
 	int64_t last_io;
 	bool has_new_input;   /* since the last vtime_run */
 	struct rng chance;    /* what programs draw */
+	uint64_t draws;       /* from it, in words */
 	struct rng choice;    /* who is next */
 	unsigned calm;        /* of so many calls, one lets another thread go */
 
@@ -258,6 +261,7 @@ struct vtime {
 	int64_t since;        /* when its turn began */
 	int told[2];          /* ids of two threads whose next words are to be told; 0: none */
 	bool begun;           /* it has waited once: before, it costs no time, as files may be cached or not */
+	bool is_starting;     /* its clock stands still (starts_instantly) */
 	uint64_t seed;
 	bool settled;         /* it has waited since it was loaded: no more readers of the processor's clock are searched */
 	bool signalled;       /* somebody may have got a signal */
@@ -289,6 +293,9 @@ void vtime_doubts(struct vtime *, const char *fmt, ...) PRINTF_LIKE(2, 3);
 struct thread *thread_of(const struct vtime *, const struct process *);
 /* Time passes in a look without effect: the next one takes longer, up to 1 ms, and none goes beyond the next event. */
 void idle_pass(struct vtime *, struct thread *);
+
+/* Ends the phase of vtime_spec.starts_instantly, if the program is in it. */
+void start_is_over(struct vtime *);
 
 /* --- vtime_await.c, vtime_spin.c --- */
 
@@ -524,9 +531,21 @@ void turns_note(struct vtime *, const struct thread *);
 pid_t program_start(const struct vtime_spec *);
 /* After an exec: the page, the clock and chance of the new program. 0, or -1. */
 int image_make(struct vtime *, struct thread *);
+/* The same for a copy of a snapshot, which only lacks its own page. */
+int image_adopt(struct vtime *, struct thread *);
 /* The kernel lets the program be started at constant addresses. */
 bool personality_is_ours(void);
 void image_leave(struct image *);
+
+/* --- snapshot.c --- */
+
+struct snapshot {
+	struct thread call; /* its fork */
+	uint64_t draws;     /* v->draws when it was frozen */
+};
+
+/* A copy that is traced, and stopped by its own SIGSTOP. -1: errno says why. */
+pid_t snapshot_copy(const struct snapshot *);
 
 /* --- vtime_meter.c --- */
 

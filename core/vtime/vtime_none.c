@@ -6,6 +6,8 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "snapshot.h"
+
 int vtime_check(struct err *e)
 {
 	return err_set(e, "virtual time needs Linux on x86-64");
@@ -29,6 +31,11 @@ int vtime_enter(void)
 	return -1;
 }
 
+bool snapshots_are_supported(void)
+{
+	return false;
+}
+
 #pragma GCC diagnostic ignored "-Wunused-parameter"
 #define NEVER_CALLED(type, name, ...) type name(__VA_ARGS__) { abort(); }
 
@@ -44,5 +51,9 @@ NEVER_CALLED(int64_t, vtime_next, const struct vtime *v)
 NEVER_CALLED(int, vtime_status, const struct vtime *v)
 NEVER_CALLED(const char *, vtime_doubt, const struct vtime *v)
 NEVER_CALLED(void, vtime_print_waits, const struct vtime *v, struct buf *b)
+NEVER_CALLED(struct snapshot *, snapshot_take, pid_t pid, int resume)
+NEVER_CALLED(struct snapshot *, snapshot_take_vtime, struct vtime *v, int resume)
+NEVER_CALLED(pid_t, snapshot_spawn, const struct snapshot *s)
+NEVER_CALLED(void, snapshot_free, struct snapshot *s)
 
 #endif

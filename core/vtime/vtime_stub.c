@@ -36,6 +36,11 @@ static inline __attribute__((always_inline)) long ask(long nr, long a, long b, l
 /* False: it is too late for it to go on by itself. */
 static inline __attribute__((always_inline)) bool tick(int64_t *now)
 {
+	if (PAGE->free_reads > 0) {
+		PAGE->free_reads = PAGE->free_reads - 1;
+		*now = PAGE->now;
+		return true;
+	}
 	*now = PAGE->now + read_cost(PAGE->reads);
 	PAGE->reads = PAGE->reads + 1;
 	if (*now >= PAGE->stop_at)

@@ -227,7 +227,7 @@ bool tsc_read(struct vtime *v, struct thread *t, int signal)
 		return false;
 	if (!is_met)
 		trap_put(t, at);
-	v->now += read_cost(0);
+	v->now += v->is_starting && v->first->image->page->free_reads-- > 0 ? 0 : read_cost(0);
 	r.rax = (uint32_t)v->now;
 	r.rdx = (uint64_t)v->now >> 32;
 	r.rcx = tells_core ? 0 : r.rcx;
