@@ -103,11 +103,10 @@ uint64_t rng_next(struct rng *r)
 uint64_t rng_below(struct rng *r, uint64_t n)
 {
 	assert(n > 0);
-	uint64_t limit = UINT64_MAX - UINT64_MAX % n;
 	uint64_t x;
 	do
 		x = rng_next(r);
-	while (x >= limit);
+	while (x > UINT64_MAX - n && x >= UINT64_MAX - UINT64_MAX % n); /* the first test saves a division */
 	return x % n;
 }
 
@@ -216,7 +215,10 @@ void buf_slice(struct buf *b, struct slice s)
 
 void buf_char(struct buf *b, char c)
 {
-	buf_add(b, &c, 1);
+	if (b->n + 1 >= b->cap)
+		buf_room(b, 1);
+	b->s[b->n++] = c;
+	b->s[b->n] = '\0';
 }
 
 void buf_int(struct buf *b, int64_t v)
@@ -236,10 +238,14 @@ void buf_vprintf(struct buf *b, const char *fmt, va_list ap)
 {
 	va_list again;
 	va_copy(again, ap);
-	int n = vsnprintf(NULL, 0, fmt, ap);
+	char usual[256];
+	int n = vsnprintf(usual, sizeof usual, fmt, ap);
 	assert(n >= 0);
 	buf_room(b, (size_t)n);
-	vsnprintf(b->s + b->n, (size_t)n + 1, fmt, again);
+	if ((size_t)n < sizeof usual)
+		memcpy(b->s + b->n, usual, (size_t)n + 1);
+	else
+		vsnprintf(b->s + b->n, (size_t)n + 1, fmt, again);
 	va_end(again);
 	b->n += (size_t)n;
 }
@@ -286,12 +292,23 @@ bool slice_utf8(struct slice s)
 	return len > 0;
 }
 
+/* The number of ASCII characters at s that need no escape in JSON. */
+static size_t plain_len(const char *s, size_t n)
+{
+	size_t i = 0;
+	while (i < n && s[i] >= ' ' && s[i] <= '~' && s[i] != '"' && s[i] != '\\')
+		i++;
+	return i;
+}
+
 void buf_json_string(struct buf *b, struct slice s)
 {
 	buf_char(b, '"');
 	for (size_t i = 0; i < s.n;) {
 		unsigned char c = (unsigned char)s.s[i];
-		size_t len = utf8_len((const unsigned char *)s.s + i, s.n - i);
+		size_t len = plain_len(s.s + i, s.n - i);
+		if (len == 0)
+			len = utf8_len((const unsigned char *)s.s + i, s.n - i);
 		if (len == 0) {
 			buf_str(b, "\xef\xbf\xbd");
 			i++;

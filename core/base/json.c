@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdio.h>
 
+#include "json_plain.h"
 #include "text.h"
 
 /* jansson quotes what it did not understand, whatever that is. */
@@ -18,12 +19,15 @@ static void say_wrong(struct err *err, const char *where, const json_error_t *e)
 json_t *json_read(struct slice s, struct err *err)
 {
 	json_error_t e;
-	json_t *j = json_loadb(s.n > 0 ? s.s : "", s.n, JSON_DECODE_ANY, &e);
+	json_t *j = json_read_plain(s);
+	if (!j)
+		j = json_loadb(s.n > 0 ? s.s : "", s.n, JSON_DECODE_ANY, &e);
+	if (j)
+		return j;
 	char where[64];
 	snprintf(where, sizeof where, "line %d, column %d: ", e.line, e.column);
-	if (!j)
-		say_wrong(err, where, &e);
-	return j;
+	say_wrong(err, where, &e);
+	return NULL;
 }
 
 /* One byte more than the limit is asked for, so that a file that is too long shows. */

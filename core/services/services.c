@@ -44,7 +44,8 @@ static bool value_eq(const struct value *a, const struct value *b)
 /* NULL when the text holds a number that is too large to be compared. */
 static struct value *value_new(struct slice text)
 {
-	json_t *j = json_loadb(text.s, text.n, JSON_DECODE_ANY, NULL);
+	struct err ignored;
+	json_t *j = json_read(text, &ignored);
 	char *canon = j ? json_dumps(j, JSON_SORT_KEYS | JSON_COMPACT | JSON_ENCODE_ANY) : NULL;
 	json_decref(j);
 	if (!canon)

@@ -62,9 +62,19 @@ static void canon_number(struct buf *out, struct canon *c)
 		if (minus)
 			buf_char(out, '-');
 		buf_slice(out, buf_as_slice(&digits));
-		buf_printf(out, "e%lld", (long long)exponent);
+		buf_char(out, 'e');
+		buf_int(out, exponent);
 	}
 	buf_done(&digits);
+}
+
+/* Printable ASCII without escapes. */
+static bool is_canonical_string(struct slice text)
+{
+	for (size_t i = 0; i < text.n; i++)
+		if (text.s[i] < ' ' || text.s[i] > '~' || text.s[i] == '\\')
+			return false;
+	return true;
 }
 
 static void canon_string(struct buf *out, struct canon *c)
@@ -74,7 +84,7 @@ static void canon_string(struct buf *out, struct canon *c)
 		c->at += *c->at == '\\' ? 2 : 1;
 	c->at++;
 	struct slice text = { begin, (size_t)(c->at - begin) };
-	json_t *j = json_loadb(text.s, text.n, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
+	json_t *j = is_canonical_string(text) ? NULL : json_loadb(text.s, text.n, JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL);
 	if (j)
 		buf_json_string(out, (struct slice){ json_string_value(j), json_string_length(j) });
 	else
