@@ -862,7 +862,7 @@ void dlab_on(struct dlab *d, const char *type, dlab_handler *handler, void *arg)
 static const struct dlab_on *dlab_find_on(const struct dlab *d, const char *type)
 {
 	for (size_t i = d->on.n; i-- > 0;)
-		if (strcmp(d->on.at[i].type, type) == 0)
+		if (*d->on.at[i].type == *type && strcmp(d->on.at[i].type, type) == 0)
 			return &d->on.at[i];
 	return NULL;
 }
@@ -1038,10 +1038,14 @@ const char *dlab_format(struct dlab *d, const char *fmt, ...)
 	va_list ap, again;
 	va_start(ap, fmt);
 	va_copy(again, ap);
-	int n = vsnprintf(NULL, 0, fmt, ap);
+	char usual[1024];
+	int n = vsnprintf(usual, sizeof usual, fmt, ap);
 	va_end(ap);
 	char *text = dlab_alloc(d, (size_t)n + 1);
-	vsnprintf(text, (size_t)n + 1, fmt, again);
+	if ((size_t)n < sizeof usual)
+		memcpy(text, usual, (size_t)n + 1);
+	else
+		vsnprintf(text, (size_t)n + 1, fmt, again);
 	va_end(again);
 	return text;
 }
@@ -1059,9 +1063,12 @@ void dlab_log(struct dlab *d, const char *fmt, ...)
 /* data_dir/name<suffix>, in the arena. */
 static char *dlab_path(struct dlab *d, const char *name, const char *suffix)
 {
-	size_t n = strlen(d->data_dir) + strlen(name) + strlen(suffix) + 2;
-	char *path = dlab_alloc(d, n);
-	snprintf(path, n, "%s/%s%s", d->data_dir, name, suffix);
+	size_t folder_n = strlen(d->data_dir), name_n = strlen(name), suffix_n = strlen(suffix);
+	char *path = dlab_alloc(d, folder_n + name_n + suffix_n + 2);
+	memcpy(path, d->data_dir, folder_n);
+	path[folder_n] = '/';
+	memcpy(path + folder_n + 1, name, name_n);
+	memcpy(path + folder_n + 1 + name_n, suffix, suffix_n + 1);
 	return path;
 }
 

@@ -37,7 +37,7 @@ static inline void dlab_hash_mix(struct dlab_hash *s)
 		0x19a4c116, 0x1e376c08, 0x2748774c, 0x34b0bcb5, 0x391c0cb3, 0x4ed8aa4a, 0x5b9cca4f, 0x682e6ff3,
 		0x748f82ee, 0x78a5636f, 0x84c87814, 0x8cc70208, 0x90befffa, 0xa4506ceb, 0xbef9a3f7, 0xc67178f2,
 	};
-	uint32_t w[64], v[8];
+	uint32_t w[64];
 	for (int i = 0; i < 16; i++)
 		w[i] = (uint32_t)s->block[4 * i] << 24 | (uint32_t)s->block[4 * i + 1] << 16 |
 			(uint32_t)s->block[4 * i + 2] << 8 | s->block[4 * i + 3];
@@ -45,26 +45,27 @@ static inline void dlab_hash_mix(struct dlab_hash *s)
 		w[i] = w[i - 16] + w[i - 7] +
 			(dlab_hash_turn(w[i - 15], 7) ^ dlab_hash_turn(w[i - 15], 18) ^ w[i - 15] >> 3) +
 			(dlab_hash_turn(w[i - 2], 17) ^ dlab_hash_turn(w[i - 2], 19) ^ w[i - 2] >> 10);
-	memcpy(v, s->h, sizeof v);
+	uint32_t a = s->h[0], b = s->h[1], c = s->h[2], d = s->h[3], e = s->h[4], f = s->h[5], g = s->h[6], h = s->h[7];
 	for (int i = 0; i < 64; i++) {
-		uint32_t a = v[0], e = v[4];
-		uint32_t x = v[7] + k[i] + w[i] + ((e & v[5]) ^ (~e & v[6])) +
+		uint32_t x = h + k[i] + w[i] + ((e & f) ^ (~e & g)) +
 			(dlab_hash_turn(e, 6) ^ dlab_hash_turn(e, 11) ^ dlab_hash_turn(e, 25));
-		uint32_t y = ((a & v[1]) ^ (a & v[2]) ^ (v[1] & v[2])) +
-			(dlab_hash_turn(a, 2) ^ dlab_hash_turn(a, 13) ^ dlab_hash_turn(a, 22));
-		memmove(v + 1, v, 7 * sizeof *v);
-		v[4] += x;
-		v[0] = x + y;
+		uint32_t y = ((a & b) ^ (a & c) ^ (b & c)) + (dlab_hash_turn(a, 2) ^ dlab_hash_turn(a, 13) ^ dlab_hash_turn(a, 22));
+		h = g, g = f, f = e, e = d + x, d = c, c = b, b = a, a = x + y;
 	}
+	const uint32_t v[8] = { a, b, c, d, e, f, g, h };
 	for (int i = 0; i < 8; i++)
 		s->h[i] += v[i];
 }
 
 static inline void dlab_hash_add(struct dlab_hash *s, const void *text, size_t n)
 {
-	for (const unsigned char *at = text; n > 0; n--) {
-		s->block[s->n++ % DLAB_HASH_BLOCK] = *at++;
-		if (s->n % DLAB_HASH_BLOCK == 0)
+	for (const unsigned char *at = text; n > 0;) {
+		size_t used = s->n % DLAB_HASH_BLOCK, part = n < DLAB_HASH_BLOCK - used ? n : DLAB_HASH_BLOCK - used;
+		memcpy(s->block + used, at, part);
+		s->n += part;
+		at += part;
+		n -= part;
+		if (used + part == DLAB_HASH_BLOCK)
 			dlab_hash_mix(s);
 	}
 }
