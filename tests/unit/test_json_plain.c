@@ -10,8 +10,8 @@
 #include "json_plain.h"
 
 static const char *const plain[] = {
-	"0", "-0", "-12", "999999999999999999", "true", " false ", "null", "\"\"", "\"a\\n\\\"\\\\\\/\\b\\f\\r\\tz\"", "[]", "{}",
-	"[1, [2,\t{}], \"x\"]\r\n", "{\"b\":1,\"a\":{\"\":null},\"b\":[true,false]}",
+	"0", "-0", "-12", "999999999999999999", "true", " false ", "null", "\"\"", "\"a\\n\\\"\\\\\\/\\b\\f\\r\\tz\"",
+	"[]", "{}", "[1, [2,\t{}], \"x\"]\r\n", "{\"b\":1,\"a\":{\"\":null},\"b\":[true,false]}",
 	"{\"type\":\"read_ok\",\"messages\":[10,200,-3],\"in_reply_to\":17}",
 };
 
@@ -44,7 +44,9 @@ static void reads_plain_texts(void **state)
 static void leaves_the_rest_to_jansson(void **state)
 {
 	(void)state;
-	static const char *const others[] = { "1.5", "[1e3]", "9223372036854775807", "\"\\u0041\"", "\"\xc3\xa9\"", "{\"\\n\":1}" };
+	static const char *const others[] = {
+		"1.5", "[1e3]", "9223372036854775807", "\"\\u0041\"", "\"\xc3\xa9\"", "{\"\\n\":1}",
+	};
 	for (size_t i = 0; i < ARRAY_LEN(others); i++) {
 		struct err e;
 		json_t *value = json_read(slice_of(others[i]), &e);
