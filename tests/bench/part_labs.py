@@ -1,22 +1,14 @@
 """How long `dlab test --fabric sim` of each reference solution takes on two cores."""
 import statistics
-import subprocess
 
-from timing import DLAB, ROOT, TINY, chosen_labs, python_node, time_test
-
-
-def c_node(lab, folder):
-    sources = sorted((ROOT / "solutions" / lab / "c").glob("*.c"))
-    subprocess.run(["cc", "-O2", "-I", ROOT / "core/sdk/c", "-o", folder / lab, *sources, "-lm", "-lpthread"],
-                   check=True)
-    return [folder / lab]
+from timing import DLAB, ROOT, TINY, c_node, chosen_labs, python_node, time_test
 
 
 def run(report, folder):
     options = ["--fabric", "sim", *(["-t", "one"] if TINY else [])]
     seconds = {"C": [], "Python": []}
     for lab in (row["id"] for row in chosen_labs(DLAB)):
-        for language, node in (("C", c_node(lab, folder)), ("Python", python_node(ROOT, lab))):
+        for language, node in (("C", c_node(ROOT, lab, folder)), ("Python", python_node(ROOT, lab))):
             took = time_test(DLAB, lab, options, node, folder)
             seconds[language].append(took.seconds)
             report.line(f"all tests of {lab}, {language}, two cores",

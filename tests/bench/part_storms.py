@@ -1,13 +1,16 @@
-"""Python storms per second on two cores, against release 0.2.0. Each release has its own storms, reference solutions
-and default number of workers."""
+"""Storms per second on two cores, against the previous release. Each release has its own storms, reference solutions
+and SDKs. BENCH_FULL=1 runs all 500 storms; with fewer, starting the workers and fork servers weighs more."""
 import os
 import statistics
 import subprocess
 
-from timing import BUILD, DLAB, ROOT, TINY, python_node, simulated_labs, time_test
+from timing import BUILD, DLAB, ROOT, TINY, c_node, python_node, time_test
 
-BASELINE = "9864480"
-BASELINE_RUNS, RUNS = (2, 2) if TINY else (20, 200)
+BASELINE = "e03e90db"
+GOAL = 1.5
+# One lab from each stage of the course, and two from the stage on consensus.
+LABS = "exactly-once broadcast quorum raft paxos two-phase-commit mapreduce pbft kafka kademlia"
+RUNS = 2 if TINY else 500 if os.environ.get("BENCH_FULL") else 150
 
 
 def build_baseline():
@@ -25,26 +28,31 @@ def build_baseline():
     return tree
 
 
-def storms(dlab, root, lab, runs, folder):
+def storms(dlab, root, lab, language, folder):
     """Storms per second, and per second of CPU."""
-    took = time_test(dlab, lab, ["-t", "storm", "--seeds", str(runs)], python_node(root, lab), folder)
+    node = c_node(root, lab, folder) if language == "C" else python_node(root, lab)
+    took = time_test(dlab, lab, ["-t", "storm", "--seeds", str(RUNS)], node, folder)
     return took.runs / took.seconds, took.runs / took.cpu_seconds
+
+
+def compare(report, tree, language, folder):
+    ratios, cpu_ratios = [], []
+    for lab in os.environ.get("BENCH_LABS", "echo" if TINY else LABS).split():
+        old, old_cpu = storms(DLAB if TINY else tree / "build/dlab", tree, lab, language, folder)
+        new, new_cpu = storms(DLAB, ROOT, lab, language, folder)
+        ratios.append(new / old)
+        cpu_ratios.append(new_cpu / old_cpu)
+        report.line(f"{language} storms per second, {lab}",
+                    f"{new:.1f}, was {old:.1f}: {ratios[-1]:.2f} times ({cpu_ratios[-1]:.2f} by CPU)")
+    ratio, cpu_ratio = map(statistics.geometric_mean, (ratios, cpu_ratios))
+    report.at_least(f"{language} storms against {BASELINE}, geometric mean", ratio, GOAL,
+                    f"{ratio:.2f} times ({cpu_ratio:.2f} by CPU)")
 
 
 def run(report, folder):
     tree = ROOT if TINY else build_baseline()
     if not tree:
-        report.line("Python storms against 0.2.0", f"not measured: commit {BASELINE} is not in the git history")
+        report.line(f"storms against {BASELINE}", "not measured: the commit is not in the git history")
         return
-    old_dlab = DLAB if TINY else tree / "build/dlab"
-    ratios, cpu_ratios = [], []
-    for lab in simulated_labs(old_dlab):
-        old, old_cpu = storms(old_dlab, tree, lab, BASELINE_RUNS, folder)
-        new, new_cpu = storms(DLAB, ROOT, lab, RUNS, folder)
-        ratios.append(new / old)
-        cpu_ratios.append(new_cpu / old_cpu)
-        report.line(f"Python storms per second, {lab}",
-                    f"{new:.1f}, was {old:.1f}: {ratios[-1]:.1f} times ({cpu_ratios[-1]:.1f} by CPU)")
-    ratio, cpu_ratio = map(statistics.geometric_mean, (ratios, cpu_ratios))
-    report.at_least("Python storms against 0.2.0, geometric mean", ratio, 6,
-                    f"{ratio:.1f} times ({cpu_ratio:.1f} by CPU)")
+    for language in ("C", "Python"):
+        compare(report, tree, language, folder)

@@ -49,9 +49,10 @@ def chosen_labs(dlab):
     return [lab for lab in labs if not wanted or lab["id"] in wanted]
 
 
-def simulated_labs(dlab):
-    """The ids of the chosen labs that run on sim by default."""
-    return [lab["id"] for lab in chosen_labs(dlab) if lab["kind"] != "sockets"]
+def c_node(root, lab, folder):
+    sources = sorted((root / "solutions" / lab / "c").glob("*.c"))
+    subprocess.run(["cc", "-O2", "-I", root / "core/sdk/c", "-o", folder / lab, *sources, "-lm", "-lpthread"], check=True)
+    return [folder / lab]
 
 
 def python_node(root, lab):
