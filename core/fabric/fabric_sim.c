@@ -24,6 +24,7 @@
 #include "child.h"
 #include "fabric_sim.h"
 #include "guard.h"
+#include "node_pool.h"
 
 enum { EXIT_WAIT_MS = 1000, QUIET_CHECK = 64, SETTLE_MS = 50, DRAIN_ROUNDS = 4 };
 
@@ -398,11 +399,18 @@ static uint64_t sim_post(struct fabric *f, const struct parcel *parcel, struct e
 	return router_post(&f->router, f->now, parcel);
 }
 
+static void offer_for_reuse(struct fabric *f, int node)
+{
+	if (!f->own[node].vtime && !f->init_pending[node] && !f->cluster.clock_ns)
+		node_pool_offer(f->cluster.pool, &f->child[node]);
+}
+
 static void kill_nodes(struct fabric *f, lane_set nodes)
 {
 	for (int i = 0; i < f->cluster.lanes->nodes; i++)
 		if ((nodes & lane_bit(i)) && f->child[i].pid) {
 			router_say(&f->router, f->now, EVENT_KILL, i, 0, SLICE_NONE);
+			offer_for_reuse(f, i);
 			sim_end_node(f, i, "was killed by the lab");
 		}
 }
@@ -580,6 +588,7 @@ static void sim_close(struct fabric *f)
 	ticks_stop(&f->ticks);
 	for (int i = 0; i < f->cluster.lanes->nodes; i++)
 		if (f->child[i].pid) {
+			offer_for_reuse(f, i);
 			own_end(f, i);
 			child_kill(&f->child[i]);
 			child_done(&f->child[i]);
@@ -588,6 +597,7 @@ static void sim_close(struct fabric *f)
 		writes_free(f->writes[i]);
 		disk_free(f->disk[i]);
 	}
+	node_pool_end_run(f->cluster.pool);
 	sim_net_close(f);
 	file_times_done(&f->files);
 	guard_sweep_descendants(f->cluster.marker, f->cluster.guard);

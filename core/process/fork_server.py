@@ -205,19 +205,43 @@ def hide_server_frame() -> None:
     sys.excepthook = print_exception
 
 
-def become_node(variables: bytes, pipes: "list[int]") -> None:
-    os.setsid()
-    for number, pipe in enumerate(pipes):
-        os.dup2(pipe, number)
-        os.close(pipe)
+def set_variables(variables: bytes) -> None:
     known = vars(os.environ)["_data"]  # os.environ's own methods take several times as long
     for entry in variables.split(b"\0")[:-1]:
         name, _, value = entry.partition(b"=")
         known.pop(name, None)
         known[name] = value
         os.putenv(name, value)
-    if b"DLAB_CLOCK" in known:
+
+
+def become_node(variables: bytes, pipes: "list[int]") -> None:
+    os.setsid()
+    for number, pipe in enumerate(pipes):
+        os.dup2(pipe, number)
+        os.close(pipe)
+    set_variables(variables)
+    if "DLAB_CLOCK" in os.environ:
         time.clock_gettime(RESTART_CLOCK)
+
+
+# --- reusing the process in later runs (node_pool.h, preload/checkpoint_protocol.h) ---
+
+def take_checkpoint(library: str) -> None:
+    """Returns again each time that dlab makes this process another node."""
+    try:
+        _imp.create_dynamic(type(sys.implementation)(name="checkpoint", origin=library))
+    except ImportError:  # the library is no module: its constructor does the work
+        pass
+    try:
+        length = int.from_bytes(os.read(CONTROL_FD, 4), sys.byteorder)
+    except OSError:  # the first time
+        return
+    if not length:
+        os._exit(0)
+    set_variables(os.read(CONTROL_FD, length))
+    os.close(CONTROL_FD)
+    if "random" in sys.modules:
+        sys.modules["random"].seed()
 
 
 # --- the server ---
@@ -277,6 +301,9 @@ def serve(script: str) -> "tuple[object, dict[str, object]]":
             control.close()
             if first:
                 first.in_node()
+            elif "DLAB_CHECKPOINT" in os.environ:
+                take_checkpoint(os.environ["DLAB_CHECKPOINT"])
+            os.environ.pop("DLAB_CHECKPOINT", None)
             return compiled[script][1], vars(sys.modules["__main__"])
         for pipe in pipes:
             os.close(pipe)

@@ -1,10 +1,9 @@
 #include "rough_clock.h"
 
 #include <stdlib.h>
-#include <sys/statvfs.h>
 
 #include "clock_library.h" /* made from core/preload/clock.c */
-#include "files.h"
+#include "preload_library.h"
 
 /* The variable with something before what it says already. */
 static char *prepended(const char *name, const char *text, char joint)
@@ -15,11 +14,7 @@ static char *prepended(const char *name, const char *text, char joint)
 
 bool rough_clock_put(const char *path)
 {
-	struct err e;
-	struct statvfs place;
-	if (!file_exists(path) && file_write_new(path, (struct slice){ clock_library, sizeof clock_library }, &e) != 0)
-		return false;
-	return statvfs(path, &place) == 0 && !(place.f_flag & ST_NOEXEC);
+	return preload_library_put(path, (struct slice){ clock_library, sizeof clock_library });
 }
 
 int rough_clock_env(const char *path, int64_t begin_ns, char **entries)

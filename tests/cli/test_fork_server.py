@@ -34,7 +34,8 @@ print(getattr(sys, "orig_argv", None), os.getcwd(), sys.flags, sys.getrecursionl
 print(*(item for item in os.environ.items() if item[0] not in varying), sep="\\n")
 print(subprocess.getoutput("echo $DLAB_NODE $DLAB_SEED"), os.path.isdir(os.environ["DLAB_DATA_DIR"]))
 print(os.getsid(0) == os.getpid(), os.open("/dev/null", os.O_RDONLY), open(f"/proc/{os.getppid()}/comm").read())
-print(helper.__file__, helper.__cached__, [line for line in open("/proc/self/status") if line.startswith("SigIgn")])
+print(helper.__file__, helper.__cached__, [int(line.split()[1], 16) % 2**31  # glibc keeps signal 32 for itself
+                                           for line in open("/proc/self/status") if line.startswith("SigIgn")])
 """
 ENDINGS = {
     "exception": "def fail():\n    raise ValueError('no')\nfail()",

@@ -24,6 +24,7 @@ struct run_spec {
 	bool box;               /* sim, proc: each node in a box */
 	struct boxes *boxes;    /* borrowed; those (box.h) */
 	struct fork_servers *fork_servers; /* borrowed; for this command (fork_server.h); or NULL */
+	struct node_pool *pool;            /* borrowed; for this command (node_pool.h); or NULL */
 	bool strangers;         /* sim, proc: each node as another user (stranger.h) */
 	const char *image;      /* borrowed; docker: what the nodes run in; NULL: dlab's own */
 	int core;               /* processor to stay on, -1 any */
