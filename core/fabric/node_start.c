@@ -11,8 +11,10 @@
 #include "files.h"
 #include "fork_server.h"
 #include "guard.h"
+#include "python_command.h"
 #include "rough_clock.h"
 #include "stranger.h"
+#include "warm_start.h"
 #include "workspace.h"
 
 extern char **environ;
@@ -89,11 +91,22 @@ static unsigned hash_seed(const struct router *r, int node)
 	return python_hash_seed(r->cluster->seed, node, (unsigned)r->node[node].incarnation);
 }
 
-/* Only once a cold start has shown that the program runs in lockstep. */
-static bool may_fork(const struct router *r)
+/* In virtual time only with disk faults. Otherwise once a cold start has shown that the program runs in lockstep. */
+static bool may_fork(const struct router *r, bool keeps_time)
 {
 	const struct cluster *c = r->cluster;
-	return c->fork_servers && r->lockstep && c->manner && *c->manner == MANNER_LOCKSTEP && !c->boxes && !c->strangers;
+	bool suits = keeps_time ? c->has_disks : c->manner && *c->manner == MANNER_LOCKSTEP;
+	return c->fork_servers && r->lockstep && suits && !c->strangers;
+}
+
+/* With or without a fork server, so that both give the same run. */
+static bool starts_instantly(const struct cluster *c)
+{
+	char **command = c->has_disks ? python_command_from_stdin(c->argv, c->cwd ? c->cwd : ".") : NULL;
+	bool is_python = command;
+	if (command)
+		command_free(command);
+	return is_python;
 }
 
 /* The environment of a node that is about to start. `keeps_time`: it has a clock of its own. */
@@ -140,7 +153,8 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 			*at++ = xasprintf("DLAB_NOW_MS=%lld", (long long)(local_clock_monotonic(clock, now) / NS_PER_MS));
 		}
 		/* Python's own hash of a text differs from process to process, as it does outside, and not from run to run. */
-		*at++ = xasprintf("PYTHONHASHSEED=%u", keeps_time ? 1 + (unsigned)(seed % UINT32_MAX) : hash_seed(r, node));
+		bool is_own = keeps_time && !c->has_disks;
+		*at++ = xasprintf("PYTHONHASHSEED=%u", is_own ? 1 + (unsigned)(seed % UINT32_MAX) : hash_seed(r, node));
 	} else {
 		*at++ = xasprintf("DLAB_BEGAN_MS=%lld", (long long)began_ms(now));
 	}
@@ -206,6 +220,19 @@ static int start_vtime(const void *ctx, const struct child_spec *spec, const int
 	return error;
 }
 
+static int spawn(const struct router *r, const struct box_place *place, const struct vtime_place *vtime,
+	const struct child_spec *spec, struct child *child, struct err *e)
+{
+	const struct cluster *c = r->cluster;
+	const struct warm_start warm = { .servers = c->fork_servers, .hash_seed = hash_seed(r, place->node),
+		.box = c->boxes ? place : NULL, .clock = vtime ? &vtime->spec : NULL, .vtime = vtime ? vtime->vtime : NULL };
+	if (!may_fork(r, vtime))
+		return child_spawn(child, spec, e);
+	if (!vtime && !c->boxes)
+		return fork_servers_spawn(c->fork_servers, warm.hash_seed, child, spec, e);
+	return warm_start(&warm, spec, child) ? 0 : child_spawn(child, spec, e);
+}
+
 static int start(const struct router *r, int node, char **env, struct vtime_place *vtime, struct child *child,
 	struct err *e)
 {
@@ -224,8 +251,7 @@ static int start(const struct router *r, int node, char **env, struct vtime_plac
 		spec.start = start_vtime;
 		spec.start_ctx = vtime;
 	}
-	int rc = !vtime && may_fork(r) ? fork_servers_spawn(c->fork_servers, hash_seed(r, node), child, &spec, e)
-				       : child_spawn(child, &spec, e);
+	int rc = spawn(r, &place, vtime, &spec, child, e);
 	if (argv)
 		command_free(argv);
 	free(data);
@@ -248,7 +274,8 @@ int node_start_in_vtime(const struct router *r, int64_t now, int node, const str
 	uint64_t seed = router_next_seed(r, node);
 	struct vtime_place place = { .vtime = v, .spec = { .is_heard = true, .seed = seed,
 		.now_ns = now + vtime_start_delay(seed), .clock = r->node[node].clock.local, .disk = storage->disk,
-		.turns = c->turns, .name = lane_name(c->lanes, node), .files = storage->times, .net = door->net, .host = node } };
+		.turns = c->turns, .name = lane_name(c->lanes, node), .files = storage->times, .net = door->net, .host = node,
+		.starts_instantly = starts_instantly(c) } };
 	return start(r, node, node_env(r, now, node, door, true), &place, child, e);
 }
 

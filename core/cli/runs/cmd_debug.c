@@ -137,7 +137,8 @@ static int replay(struct session *s, const struct debug_spec *spec)
 		buf_str(&command, " --wait");
 	char *origin = store_foreign_origin(s->file);
 	const struct replay_spec what = { .trace = s->run.trace, .seed = s->rerun.spec.seed, .target = s->step,
-		.argv = s->rerun.argv, .command = buf_cstr(&command), .origin = origin, .style = &style };
+		.argv = s->rerun.argv, .command = buf_cstr(&command), .origin = origin, .style = &style,
+		.has_disks = store_meta_get(s->file, STORE_DISK).n > 0 };
 	print_plan(s);
 	int rc = debug_node_open(&node, spec, &e) == 0 ? debug_replay(&what, &node, &e) : -1;
 	debug_node_close(&node);

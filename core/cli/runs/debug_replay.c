@@ -386,7 +386,7 @@ int debug_replay(const struct replay_spec *spec, struct debug_node *process, str
 	arena_init(&r->arena);
 	r->cluster = (struct cluster){ .lanes = r->lanes, .arena = &r->arena, .argv = spec->argv, .cwd = process->spec.cwd,
 		.data_root = process->spec.folder, .config = find_config(r->trace), .large_lines = true, .seed = spec->seed,
-		.marker = "debug", .type_of = no_type };
+		.has_disks = spec->has_disks, .marker = "debug", .type_of = no_type };
 	router_init(&r->router, &r->cluster, true, false);
 	survey(r);
 	int rc = 0;

@@ -13,6 +13,7 @@
 struct replay_spec {
 	const struct trace *trace;
 	uint64_t seed;
+	bool has_disks;          /* the run had disk faults, which decides a Python node's hash seed */
 	uint64_t target;         /* the step to stop in (node_steps.h) */
 	char *const *argv;       /* the node's usual command, which decides the protocol version */
 	const char *command;     /* "dlab debug RUN", for advice */
