@@ -43,6 +43,17 @@ static void print_lab_test(struct buf *b, struct store_run *r, const struct repe
 		command_print(b, c->argv);
 }
 
+static void print_explored_run(struct buf *b, struct store_run *r, const struct repeat_changes *c)
+{
+	buf_str(b, "dlab explore");
+	print_option(b, "", r, STORE_LAB);
+	print_option(b, "--schedule", r, STORE_SCHEDULE);
+	print_seed(b, r);
+	buf_str(b, store_lanes(r)->first == 0 ? " --first 0" : "");
+	if (c->argv)
+		command_print(b, c->argv);
+}
+
 static bool print_maelstrom_test(struct buf *b, struct store_run *r, const struct repeat_changes *c)
 {
 	struct err ignored;
@@ -82,7 +93,10 @@ static bool print_test(struct buf *b, struct store_run *r, const struct repeat_c
 		return print_maelstrom_test(b, r, c);
 	if (runfile_is_free(r) || !store_meta_get(r, STORE_LAB).n)
 		return false;
-	print_lab_test(b, r, c);
+	if (store_meta_get(r, STORE_SCHEDULE).n && !c->seeds_on_sim)
+		print_explored_run(b, r, c);
+	else
+		print_lab_test(b, r, c);
 	return true;
 }
 

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "fault_schedule.h"
 #include "maelstrom.h"
 #include "registry.h"
 #include "scenario_test.h"
@@ -257,10 +258,25 @@ static int find_maelstrom(struct rerun *a, struct store_run *r, struct err *e)
 	return find_where(&a->spec, r, e);
 }
 
+static int find_schedule(struct rerun *a, struct store_run *r, struct err *e)
+{
+	struct fault_schedule schedule;
+	if (find_what(&a->spec, r, e) != 0)
+		return -1;
+	a->spec.schedule = a->schedule = xstrdup(store_meta_get(r, STORE_SCHEDULE).s);
+	if (fault_schedule_parse(&schedule, a->spec.lab, a->schedule, e) != 0)
+		return err_wrap(e, "the run's schedule");
+	if (schedule.workload.test != a->spec.test || store_lanes(r)->nodes != schedule.workload.row->nodes)
+		return err_set(e, "the run's test and cluster do not match its schedule");
+	return 0;
+}
+
 static int find_any_test(struct rerun *a, struct store_run *r, struct err *e)
 {
 	if (store_meta_get(r, STORE_SCENARIO).s)
 		return find_scenario(a, r, e);
+	if (store_meta_get(r, STORE_SCHEDULE).s)
+		return find_schedule(a, r, e);
 	return runfile_is_maelstrom(r) ? find_maelstrom(a, r, e) : find_what(&a->spec, r, e);
 }
 
@@ -322,6 +338,7 @@ void rerun_close(struct rerun *a)
 {
 	command_free(a->argv);
 	free(a->cwd);
+	free(a->schedule);
 	maelstrom_test_free(a->maelstrom);
 	scenario_free(a->scenario);
 	skip_done(&a->skip);

@@ -27,6 +27,7 @@ struct rerun {
 	char **argv;          /* owned */
 	char *cwd;            /* owned */
 	struct skip_set skip; /* owned */
+	char *schedule;       /* owned; of a run of `dlab explore`; or NULL */
 	struct scenario *scenario; /* owned; of a scenario test, as stored in the run file; or NULL */
 	struct maelstrom_test *maelstrom; /* owned; of a run of `dlab maelstrom`; or NULL */
 };

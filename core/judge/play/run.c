@@ -15,6 +15,7 @@
 #include "explain.h"
 #include "etcd_service.h"
 #include "fabric_twins.h"
+#include "explored_run.h"
 #include "files.h"
 #include "guard.h"
 #include "kit.h"
@@ -45,6 +46,7 @@ void result_done(struct result *r)
 	free(r->stderr_tail);
 	free(r->parts);
 	free(r->parts_ns);
+	json_decref(r->exploration);
 	for (int i = 0; i < r->notices_n; i++)
 		free(r->notices[i]);
 	*r = (struct result){ 0 };
@@ -123,6 +125,8 @@ static void describe_options(struct store *store, const struct run_spec *spec)
 		store_describe(store, &(struct store_pair){ STORE_BOX, SLICE("1") }, 1);
 	if (spec->image)
 		store_describe(store, &(struct store_pair){ STORE_IMAGE, slice_of(spec->image) }, 1);
+	if (spec->schedule)
+		store_describe(store, &(struct store_pair){ STORE_SCHEDULE, slice_of(spec->schedule) }, 1);
 	if (spec->settle)
 		store_describe(store, &(struct store_pair){ STORE_CHECK_DETERMINISM, SLICE("1") }, 1);
 }
@@ -278,7 +282,10 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 	p->store_lock = -1;
 	p->real_began_ns = clock_ns();
 	arena_init(&p->arena);
-	swarm_draw(p);
+	if (spec->schedule)
+		explored_run_configure(p);
+	else
+		swarm_draw(p);
 	lanes_init(&p->lanes, spec->nodes ? spec->nodes : p->test->nodes, spec->first);
 	if (p->test->etcd)
 		lanes_use_etcd(&p->lanes);
@@ -457,6 +464,7 @@ static void fill_result(struct play *p)
 	r->notices_n = explain_notices(p->trace, r->notices, NOTICES_MAX);
 	late_replies_explain(p);
 	damage_notice(p);
+	explored_run_report(p);
 	struct buf b = BUF_EMPTY;
 	explain_events(&b, p->trace, r->evidence, EVIDENCE_MAX, EVENTS_SHOWN);
 	r->events = b.n ? b.s : NULL;

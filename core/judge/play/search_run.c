@@ -26,10 +26,12 @@ void search_begin(struct play *p, int64_t ms, lane_set may_crash, int (*role)(st
 	run->state = arena_zero(&p->arena, (n + 1) * sizeof *run->state);
 	run->end_ns = storm_now(p) + ms * NS_PER_MS;
 	run->search = (struct search){ .ms = ms, .faults = p->swarm->faults, .may_crash = may_crash, .role = role,
+		.schedule = p->swarm->schedule,
 		.has_single_faults = fabric_check_fault(p->ops, &p->cluster, FAULT_HOLD, &ignored) == 0,
 		.inject = play_strike, .at = storm_at, .is_over = is_over };
 	for (size_t i = 0; i < n; i++)
-		run->state[i] = strategies[i]->begin(p, &run->search);
+		if (strategies[i]->follows_schedule == (p->swarm->schedule != NULL))
+			run->state[i] = strategies[i]->begin(p, &run->search);
 }
 
 void search_see(struct play *p, const struct event *e)

@@ -296,6 +296,10 @@ void storm_begin(struct play *p, enum storm_kind kind, int64_t ms, int (*role)(s
 	s->listens = p->happened;
 	p->happened = happened;
 	p->settled = true; /* that a node speaks by itself is found by the other tests; it takes real time */
+	if (p->spec->schedule) { /* `dlab explore` has chosen the faults */
+		search_begin(p, ms, mortals(p), role);
+		return;
+	}
 	if (p->swarm) {
 		p->swarm->faults &= mortals(p) ? SWARM_ALL : ~(unsigned)SWARM_CRASH;
 		swarm_note(p);

@@ -39,6 +39,17 @@ static int most_nodes(const struct test *t)
 	return t->swarm.max_nodes ? t->swarm.max_nodes : t->nodes;
 }
 
+struct test swarm_row_of(const struct test *main, const struct test *row)
+{
+	struct test t = *row;
+	t.id = main->id;
+	t.title = main->title;
+	t.points = main->points;
+	t.storms = main->storms;
+	t.needs |= main->needs;
+	return t;
+}
+
 /* A variant is written for its own cluster size, so a size that the user chose leaves out those that cannot have it. */
 static struct test draw_row(const struct test *main, struct rng *rng, int forced_nodes)
 {
@@ -52,12 +63,7 @@ static struct test draw_row(const struct test *main, struct rng *rng, int forced
 	struct test row = variants[draw];
 	if (forced_nodes && (forced_nodes < least_nodes(&row) || forced_nodes > most_nodes(&row)))
 		return *main;
-	row.id = main->id;
-	row.title = main->title;
-	row.points = main->points;
-	row.storms = main->storms;
-	row.needs |= main->needs;
-	return row;
+	return swarm_row_of(main, &row);
 }
 
 static unsigned draw_faults(struct rng *rng, unsigned allowed)
@@ -138,6 +144,12 @@ void swarm_note(struct play *p)
 
 /* --- what a lab's generator asks --- */
 
+/* An explored workload makes the usual choices. */
+static bool draws_choices(const struct play *p)
+{
+	return p->swarm && !p->swarm->schedule;
+}
+
 /* Each name has its own stream, so an answer does not depend on the order of the questions. */
 static struct rng named_stream(const struct play *p, const char *name)
 {
@@ -152,7 +164,7 @@ static struct rng named_stream(const struct play *p, const char *name)
 /* A bit for each operation that is on. A third of the seeds keep all; the others drop each with a chance of 1 in 4. */
 static uint64_t enabled_operations(const struct play *p, const unsigned *weights, int n)
 {
-	if (!p->swarm)
+	if (!draws_choices(p))
 		return UINT64_MAX;
 	struct rng rng = named_stream(p, "operations");
 	uint64_t half = rng_next(&rng);
@@ -181,7 +193,7 @@ int swarm_operation(struct play *p, struct rng *rng, const unsigned *weights, in
 
 int64_t swarm_range(const struct play *p, const char *name, int64_t least, int64_t usual, int64_t most)
 {
-	if (!p->swarm)
+	if (!draws_choices(p))
 		return usual;
 	struct rng rng = named_stream(p, name);
 	switch (rng_below(&rng, 6)) {
@@ -198,7 +210,7 @@ int64_t swarm_range(const struct play *p, const char *name, int64_t least, int64
 bool swarm_option(const struct play *p, const char *name)
 {
 	struct rng rng = named_stream(p, name);
-	return p->swarm && rng_below(&rng, 2);
+	return draws_choices(p) && rng_below(&rng, 2);
 }
 
 int64_t swarm_recovery_ms(const struct play *p)

@@ -29,10 +29,13 @@ struct swarm {
 	unsigned faults;   /* enum swarm_fault */
 	double pace;       /* multiplies the usual duration of a short fault */
 	int64_t outage_ms; /* the duration of the one long fault (storm_clock.h) */
+	struct schedule_run *schedule; /* in the run's arena; nothing was drawn (explored_run.h); or NULL */
 };
 
 /* True if each seed of this test draws its own configuration. */
 bool test_is_swarm(const struct test *);
+/* One of the test's rows as a test of its own. */
+struct test swarm_row_of(const struct test *main, const struct test *row);
 /* Sets p->swarm and p->test. Needs only the run's spec and arena. */
 void swarm_draw(struct play *);
 /* What to add to the test's time limit for the outage and the recovery from it. */

@@ -10,7 +10,9 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "explored_run.h"
 #include "play.h"
+#include "short_workload.h"
 #include "storm_clock.h"
 #include "weather.h"
 
@@ -24,12 +26,14 @@ struct worker {
 	bool asleep;   /* between two operations */
 	int64_t wake_ns;
 	int64_t scheduled_ns; /* keeps_rate: when its last operation was due */
+	int64_t turns; /* operations so far, with those that were left out */
 };
 
 struct workload_run {
 	struct workload plan;
 	struct play *play;
-	int64_t end_ns;
+	int64_t begin_ns, end_ns;
+	bool is_short;   /* its times come from short_workload.h */
 	int64_t begun;   /* operations so far */
 	int active;      /* operations under way */
 	int sleeping;    /* workers that will ask again */
@@ -68,8 +72,21 @@ static void worker_wake_in(struct play *p, struct worker *k, int64_t ns)
 	play_agenda_add(p, k->wake_ns, worker_ask, k);
 }
 
+static void worker_await_turn(struct play *p, struct worker *k)
+{
+	const struct workload_run *w = k->run;
+	int64_t due_ns = short_workload_due_ns(&w->plan, k->client - w->plan.first_client, k->turns);
+	int64_t gap = w->begin_ns + due_ns - play_now(p);
+	if (due_ns >= 0 && !workload_is_over(w))
+		worker_wake_in(p, k, gap > 0 ? gap : 0);
+}
+
 static void worker_sleep(struct play *p, struct worker *k)
 {
+	if (k->run->is_short) {
+		worker_await_turn(p, k);
+		return;
+	}
 	int64_t gap = gap_ns(k);
 	if (k->run->plan.keeps_rate) {
 		int64_t behind = play_now(p) - k->scheduled_ns;
@@ -97,6 +114,7 @@ static struct op *worker_next(struct play *p, struct worker *k, struct buf *body
 	struct op *op = history_add(p->history);
 	op->client = k->client;
 	op->shrinkable = true;
+	k->turns++;
 	op->call_ns = play_now(p);
 	if (play_skips(p, STREAM_CLIENT + k->client, &op->ordinal))
 		op->status = OP_SKIPPED;
@@ -110,6 +128,10 @@ static void worker_skip(struct play *p, struct worker *k, const struct op *op)
 {
 	struct workload_run *w = k->run;
 	const struct skip_set *skip = &p->spec->skip;
+	if (w->is_short) {
+		worker_await_turn(p, k);
+		return;
+	}
 	if (!skip->rest)
 		w->begun++;
 	else if (w->plan.count > 0 && !skip_keeps_later(skip, op->ordinal))
@@ -192,6 +214,8 @@ void play_workload_start(struct play *p, const struct workload *plan)
 	struct workload_run *w = arena_zero(&p->arena, sizeof *w);
 	w->plan = *plan;
 	w->play = p;
+	w->begin_ns = play_now(p);
+	w->is_short = explored_run_shortens(p, plan);
 	if (w->plan.first_client == 0)
 		w->plan.first_client = 1;
 	assert(w->plan.first_client + plan->clients <= SKIP_CLIENTS);

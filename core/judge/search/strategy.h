@@ -16,6 +16,7 @@ struct search {
 	lane_set may_crash;
 	bool has_single_faults;     /* the fabric can lose, hold and redeliver one message */
 	int (*role)(struct play *); /* the leader, or -1; NULL: the lab has none */
+	struct schedule_run *schedule; /* of a run of `dlab explore` (schedule_run.h); or NULL */
 	/* Injects any fault and does not wait for its effects. A fault that undoes another must not be shrinkable. */
 	void (*inject)(struct play *, const struct fault *, bool shrinkable);
 	/* Like play_at, but an action that becomes due during the long outage waits for its end. */
@@ -25,6 +26,7 @@ struct search {
 };
 
 struct strategy {
+	bool follows_schedule; /* it runs only if there is a schedule, and the others only if there is none */
 	/* Returns its state, in the run's arena; NULL: it takes no part in this run. */
 	void *(*begin)(struct play *, const struct search *);
 	/* Gets every event until the faults end. It must not inject from here: use play_at(p, 0, ...). May be NULL. */
