@@ -106,6 +106,13 @@ static const struct part spread = PART("spread", "flooding and gossip"),
 #define DEAR(ms) .kind = TEST_EFFICIENCY, .nodes = 25, .config = "{\"within_ms\":" #ms "}", \
 	.network = { .mean_ns = 100 * NS_PER_MS, .dist = DIST_CONSTANT }
 
+/* A node may use another strategy for a tight target. The lesson promises only loss there. */
+static const struct test explored[] = {
+	{ .nodes = 5, .part = &soon, .config = "{\"within_ms\":150}", .swarm.without = SWARM_ALL & ~SWARM_LOSS,
+		.day = { .clients = 10, .node = ANY_NODE, .rate = 60, .ms = 1500, .weather = "gale for 1500ms" } },
+	{ 0 },
+};
+
 static const struct test tests[] = {
 	{ .id = "one-node", .title = "one node stores every value", .points = 10, .nodes = 1, .part = &spread,
 		.day = { ASKED, .rate = 50, .count = 100 } },
@@ -124,7 +131,8 @@ static const struct test tests[] = {
 			.weather = "1s loss nodes > nodes 30% for 500ms" } },
 	{ .id = "garbage", .title = "survives malformed messages", .points = 10, .nodes = 3, .part = &spread,
 		.day = { ASKED, .garbage = true } },
-	{ STORMS, .points = 5, .nodes = 5, .part = &through, .swarm = { .min_nodes = 2, .max_nodes = 7 },
+	{ STORMS, .points = 5, .nodes = 5, .part = &through,
+		.swarm = { .min_nodes = 2, .max_nodes = 7, .explored = explored },
 		.day = { .clients = 10, .node = ANY_NODE, .rate = 60, .ms = 1500, .weather = "gale for 1500ms" } },
 	{ 0 },
 };

@@ -2,6 +2,7 @@
  * The grader assigns the IDs, so a node can learn another's only from messages. */
 #include "kademlia_overlay.h"
 #include "scene.h"
+#include "storm.h"
 #include "swarm.h"
 
 enum { REPAIR_MS = 8000, POLL_MS = 500, PROBE_MS = 1000, CHURN_MS = 700, FEWEST_MEMBERS = 6 };
@@ -313,6 +314,28 @@ static void play_storm(struct play *p)
 	kad_need_gets(p);
 }
 
+static bool may_crash(struct play *p, int node)
+{
+	lane_set members = kad_overlay(p)->members;
+	return (members & lane_bit(node)) && lane_set_count(members) > FEWEST_MEMBERS;
+}
+
+/* The overlay has room for as many crashes as one round of churn. */
+static void play_explored(struct play *p)
+{
+	join(p, scene_all(p), FEWEST_MEMBERS + KAD_K / 2);
+	kad_need_puts(p, 1);
+	storm_begin(p, STORM, CHURN_MS, NULL);
+	play_workload_start(p, &(struct workload){ .clients = 2, .rate = 10, .duration_ms = CHURN_MS, .next = next_request,
+		.done = on_request_done });
+	play_for(p, CHURN_MS);
+	storm_end(p);
+	play_workload_wait(p);
+	need_answers(p, 100);
+	await_repair(p, 0, 0);
+	kad_need_gets(p);
+}
+
 /* --- tests --- */
 
 static const struct part table = { .id = "table", .title = "k-buckets" },
@@ -326,6 +349,12 @@ static const struct part table = { .id = "table", .title = "k-buckets" },
 #define STATIC(in, n) CLUSTER(in, n, 3600000)
 #define CHURN(n) CLUSTER(republish, n, 2000)
 #define SCRIPT .play = play_script, .script
+
+static const struct test explored[] = {
+	{ CHURN(9), .play = play_explored,
+		.swarm = { .without = SWARM_ALL & ~SWARM_CRASH, .may_crash = may_crash, .crash = crash_node } },
+	{ 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "table-join", .title = "nodes learn their first contacts", .points = 5, STATIC(table, 1 + KAD_K),
@@ -347,7 +376,7 @@ static const struct test tests[] = {
 	{ .id = "churn-join", .title = "a value moves to closer nodes", .points = 5, CHURN(12),
 		SCRIPT = "join all 8; put 1; join_near_key; get" },
 	{ STORMS, .points = 10, CHURN(10), .play = play_storm, .day = { .clients = 6, .rate = 30 },
-		.swarm = { .min_nodes = 8, .max_nodes = 14, .without = SWARM_ALL & ~SWARM_CRASH } },
+		.swarm = { .min_nodes = 8, .max_nodes = 14, .without = SWARM_ALL & ~SWARM_CRASH, .explored = explored } },
 	{ 0 },
 };
 

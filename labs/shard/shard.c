@@ -868,6 +868,10 @@ static const struct test variants[] = {
 	{ 0 },
 };
 
+static const struct test explored[] = {
+	{ .part = &hash, .nodes = 3, .config = "{\"strategy\":\"hash\"}", STORM_DAY, SLOW_ONLY }, { 0 },
+};
+
 static const struct test tests[] = {
 	{ .id = "hash-one", .title = "one node stores the whole table", .points = 2, SCRIPT(hash, 1, "hash\""),
 		.script = "fill 8; read-back; unknown; look" },
@@ -900,7 +904,7 @@ static const struct test tests[] = {
 			.weather = "200ms kill n2 for 300ms; 1100ms kill n5 for 300ms; 2s kill n3 for 300ms; 2900ms kill n5 for 300ms" } },
 	/* Nothing comes twice: who passes on a put would have to know that it is the same one, as in the lab exactly-once. */
 	{ STORMS, .points = 5, MOVING, STORM_DAY,
-		.swarm = { .min_nodes = 4, .without = SWARM_DUPLICATE, .variants = variants } },
+		.swarm = { .min_nodes = 4, .without = SWARM_DUPLICATE, .variants = variants, .explored = explored } },
 	{ 0 },
 };
 

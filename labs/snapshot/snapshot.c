@@ -8,6 +8,7 @@
 #include "kit.h"
 #include "snapshot_bank.h"
 #include "scene.h"
+#include "storm.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -273,6 +274,17 @@ static void play_storm(struct play *p)
 		outlast_timeouts(p);
 }
 
+/* A short workload needs a larger share of snapshots. */
+static void play_explored(struct play *p)
+{
+	enum { EXPLORED_MS = 1000 };
+	static unsigned weights[] = { 6, 0, 3, 1, 1 };
+	storm_begin(p, GALE, EXPLORED_MS, NULL);
+	start_load(p, weights, 150, EXPLORED_MS);
+	play_for(p, EXPLORED_MS);
+	branches_audit(p);
+}
+
 static const struct call calls[] = {
 	{ "transfer {to:text amount:int}", "transfer_ok {}", "sends money from this node's account to the node `to`",
 		"22: insufficient funds" },
@@ -296,6 +308,10 @@ static const struct part
 	.network = { .mean_ns = 8 * NS_PER_MS, .jitter_ns = 7 * NS_PER_MS, .dist = DIST_UNIFORM, .in_order = true }
 #define PLAY(in, n, fn) .part = &(in), FIFO(n), .needs = MAY_MISS, .play = (fn)
 
+static const struct test explored[] = {
+	{ FIFO(3), .play = play_explored, .swarm.without = SWARM_ALL & ~SWARM_DELAY }, { 0 },
+};
+
 static const struct test tests[] = {
 	{ .id = "transfer-flow", .title = "three nodes send each other money", .points = 7,
 		PLAY(transfer, 3, play_transfers) },
@@ -318,7 +334,7 @@ static const struct test tests[] = {
 		PLAY(restore, 3, play_rollback) },
 
 	{ STORMS, .points = 10, FIFO(3), .play = play_storm,
-		.swarm = { .min_nodes = 3, .max_nodes = 5, .without = SWARM_ALL & ~SWARM_DELAY } },
+		.swarm = { .min_nodes = 3, .max_nodes = 5, .without = SWARM_ALL & ~SWARM_DELAY, .explored = explored } },
 	{ 0 },
 };
 

@@ -5,6 +5,7 @@
  * no message between nodes: it drives the job (parts/stream_job.c) and checks the rows (parts/stream_results.c). */
 #include "stream.h"
 #include "scene.h"
+#include "storm.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -292,6 +293,28 @@ static void play_storm(struct play *p)
 	flow(j, 2);
 }
 
+/* Each round has events before, between and after its barriers. The second ends with a crash and a restore. */
+static void play_explored(struct play *p)
+{
+	struct stream_job *j = stream_new(p, EVERYTHING);
+	struct position previous = { 0 };
+	storm_begin(p, GALE, 1000, NULL);
+	j->delayed = true;
+	for (int round = 0; round < 3; round++) {
+		for (int node = 0; node < play_nodes(p); node++) {
+			offer_burst(j);
+			advance_checkpoint(j, &previous);
+		}
+		if (round == 1)
+			stream_recover(j, lane_bit(OPERATOR));
+		commit(j, j->completed);
+	}
+	play_calm(p);
+	stream_checkpoint(j);
+	commit(j, j->completed);
+	flow(j, 2);
+}
+
 static const struct part
 	window = { .id = "window", .title = "windows in event time", .settle_ms = 50, .judge = judge_garbage },
 	watermark = { .id = "watermark", .title = "when a window is complete" },
@@ -302,6 +325,10 @@ static const struct part
 #define FIFO(n) .nodes = (n), \
 	.network = { .mean_ns = 4 * NS_PER_MS, .jitter_ns = 3 * NS_PER_MS, .dist = DIST_UNIFORM, .in_order = true }
 #define PLAY(in, n, fn) .part = &(in), FIFO(n), .needs = MAY_MISS, .play = (fn)
+
+static const struct test explored[] = {
+	{ FIFO(3), .play = play_explored, .swarm = { .without = SWARM_ALL & ~SWARM_DELAY, .longest_ms = HOLD_MS } }, { 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "window-sums", .title = "events arrive out of order", .points = 7, PLAY(window, 3, play_sums) },
@@ -323,7 +350,7 @@ static const struct test tests[] = {
 	{ .id = "credit-align", .title = "alignment blocks one channel", .points = 6, PLAY(credit, 3, play_blocked_channel) },
 
 	{ STORMS, .points = 10, FIFO(3), .play = play_storm,
-		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_ALL & ~SWARM_DELAY } },
+		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_ALL & ~SWARM_DELAY, .explored = explored } },
 	{ 0 },
 };
 

@@ -7,6 +7,7 @@
 #include "situation.h"
 #include "three_phase_rules.h"
 #include "scene.h"
+#include "storm.h"
 #include "swarm.h"
 #include "validation.h"
 #include "wording.h"
@@ -299,6 +300,20 @@ static void play_storm(struct play *p)
 	bank_judge(p);
 }
 
+static void play_explored(struct play *p)
+{
+	storm_begin(p, STORM, STORM_MS, NULL);
+	play_workload_start(p, &(struct workload){ .clients = 5, .rate = 30, .duration_ms = STORM_MS, .timeout_ms = 1000,
+		.next = bank_next });
+	play_for(p, STORM_MS);
+	play_calm(p);
+	play_workload_wait(p);
+	play_note(p, "quiet phase: no more faults");
+	play_for(p, 2 * (int64_t)STORM_MS); /* nodes may have backed off */
+	audit(p, 0, 0);
+	bank_judge(p);
+}
+
 static const struct part
 	precommit = { .id = "precommit", .title = "a third phase", .next = bank_next, .last = "{\"type\":\"read\"}",
 		.judge = judge_workload },
@@ -323,6 +338,10 @@ static const char *const transfers[] = {
 #define A_CRASHES(step, reached) "transfer ab; at-" step " a; reach " reached "; crash a; "
 #define A_RECOVERS(step, reached) A_CRASHES(step, reached) \
 	"outcome; unblocked b; crash c; start a; unblocked a; audit; "
+
+static const struct test explored[] = {
+	{ UNIFORM(10, 9), .play = play_explored, .swarm.without = SWARM_ALL & ~SWARM_CRASH }, { 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "precommit-one", .title = "one client makes transfers", .points = 10,
@@ -363,7 +382,7 @@ static const struct test tests[] = {
 		UNIFORM(10, 2), .needs = MAY_MISS | NO_ANSWERS, .play = play_partition_demo },
 
 	{ STORMS, .points = 10, UNIFORM(10, 9), .limit_ms = 600000, .play = play_storm,
-		.swarm.without = SWARM_ALL & ~SWARM_CRASH },
+		.swarm = { .without = SWARM_ALL & ~SWARM_CRASH, .explored = explored } },
 	{ 0 },
 };
 

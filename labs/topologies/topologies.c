@@ -2,6 +2,7 @@
  * parts/topologies_rules.h has the fault model and the properties. */
 #include "topologies_rules.h"
 #include "scene.h"
+#include "storm.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -128,6 +129,35 @@ static void play_storm(struct play *p)
 	}
 }
 
+/* As in the storm, no node crashes while a client waits. */
+static bool may_crash(struct play *p, int node)
+{
+	const struct history *h = play_history(p);
+	bool is_waiting = history_count(h) > 0 && history_at(h, history_count(h) - 1)->status == OP_PENDING;
+	return play_is_up(p, node) && !is_waiting && lane_set_count(topologies_live(p)) > 2;
+}
+
+static void send_on_each_overlay(struct play *p)
+{
+	for (int overlay = 0; overlay < OVERLAY_COUNT; overlay++) {
+		topologies_send(p, (enum overlay)overlay, play_one(p, topologies_live(p)), TO_EVERY_NODE);
+		if (overlay != OVERLAY_GOSSIP)
+			topologies_send(p, (enum overlay)overlay, play_one(p, topologies_live(p)), play_one(p, scene_all(p)));
+	}
+}
+
+static void play_explored(struct play *p)
+{
+	enum { EXPLORED_MS = 1000 };
+	storm_begin(p, STORM, EXPLORED_MS, NULL);
+	send_on_each_overlay(p);
+	play_for(p, EXPLORED_MS);
+	storm_end(p);
+	topologies_need_delivery(p);
+	send_on_each_overlay(p);
+	topologies_need_delivery(p);
+}
+
 /* --- tests --- */
 
 static const struct part
@@ -141,6 +171,12 @@ static const struct part
 #define CLUSTER(in, n, jitter_ms) .part = &(in), .nodes = (n), \
 	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = (jitter_ms) * NS_PER_MS, .dist = DIST_UNIFORM }
 #define SCRIPT .play = play_script, .script
+
+static const struct test explored[] = {
+	{ CLUSTER(storm, 7, 4), .play = play_explored,
+		.swarm = { .without = SWARM_ALL & ~SWARM_CRASH, .no_backoff = true, .may_crash = may_crash, .crash = play_kill } },
+	{ 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "mesh-broadcast", .title = "one hop to every node", .points = 5, CLUSTER(mesh, 5, 0),
@@ -163,7 +199,8 @@ static const struct test tests[] = {
 		SCRIPT = "kill n2; kill n3; kill n6; kill n7; kill n9; kill n10; broadcast; kill n4; kill n8; broadcast; "
 			"start n3; broadcast" },
 	{ STORMS, .points = 10, CLUSTER(storm, 7, 4), .play = play_storm,
-		.swarm = { .min_nodes = 2, .max_nodes = 9, .without = SWARM_ALL & ~SWARM_CRASH, .no_backoff = true } },
+		.swarm = { .min_nodes = 2, .max_nodes = 9, .without = SWARM_ALL & ~SWARM_CRASH, .no_backoff = true,
+			.explored = explored } },
 	{ 0 },
 };
 

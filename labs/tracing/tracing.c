@@ -4,6 +4,7 @@
  * ends even while the faults last, and the spans are collected under them. */
 #include "tracing.h"
 #include "scene.h"
+#include "storm.h"
 #include "swarm.h"
 
 enum { GAP_MS = 7, SETTLE_MS = 10000, SKEW_MS = 5000, RATIO_REQUESTS = 80, RATIO_MIN = 3, RATIO_MAX = 45 };
@@ -232,6 +233,22 @@ static void play_storm(struct play *p)
 	check_paths(p, SKEW_MS);
 }
 
+static void play_explored(struct play *p)
+{
+	enum { ROUND_MS = 200 };
+	static const char *const flags[] = { "01", NULL, "00", "01" };
+	tracing_begin(p);
+	storm_begin(p, GALE, (1 + (int64_t)ARRAY_LEN(flags)) * ROUND_MS, NULL);
+	for (size_t round = 0; round < ARRAY_LEN(flags); round++) {
+		play_for(p, ROUND_MS);
+		send_some(p, 1, 2, flags[round]);
+	}
+	play_for(p, ROUND_MS);
+	play_calm(p);
+	audit(p, CHECK_SPANS);
+	check_paths(p, SKEW_MS);
+}
+
 static const struct call calls[] = {
 	{ "work {job:text delay_ms:int steps:[any] traceparent?:text}", "work_ok {trace_id:text}",
 		"waits for `delay_ms`, makes the calls in `steps`, and returns the ID of the trace", NULL },
@@ -253,6 +270,10 @@ static const char *const leaf_job[] = { "{\"type\":\"work\",\"job\":\"ping\",\"d
 #define CLUSTER(percent) .nodes = 3, .config = "{\"sample_percent\":" #percent "}", \
 	.network = { .mean_ns = 8 * NS_PER_MS, .jitter_ns = 4 * NS_PER_MS, .dist = DIST_UNIFORM }
 #define PLAY(in, percent, fn) .part = &(in), CLUSTER(percent), .needs = MAY_MISS, .play = (fn)
+
+static const struct test explored[] = {
+	{ CLUSTER(50), .play = play_explored, .swarm.without = SWARM_PAUSE | SWARM_CRASH }, { 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "context-propagate", .title = "concurrent requests keep their traces", .points = 12,
@@ -276,7 +297,7 @@ static const struct test tests[] = {
 	{ .id = "path-skew", .title = "nested calls, and clocks that differ", .points = 8, PLAY(path, 100, play_skew) },
 
 	{ STORMS, .points = 10, CLUSTER(50), .play = play_storm,
-		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_PAUSE | SWARM_CRASH } },
+		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_PAUSE | SWARM_CRASH, .explored = explored } },
 	{ 0 },
 };
 

@@ -151,6 +151,14 @@ static const struct part local = { PART("local", "transactions on one node", beg
 	.weather = "latency nodes > nodes 10ms; 500ms cut halves for 1s; 2500ms cut everything"
 #define BAD_NETWORK "loss * > * 5%; duplicate * > * 30%; reorder * > * 30%"
 
+/* These two levels have no storm. Their tests have latency, and for read uncommitted also partitions. */
+#define GALE_DAY .day = { CLIENTS, .rate = 60, .ms = 1500, .weather = "gale for 1500ms" }
+static const struct test explored[] = {
+	{ UNCOMMITTED, GALE_DAY, .swarm.without = SWARM_ALL & ~(SWARM_LOSS | SWARM_DELAY) },
+	{ SNAPSHOT, GALE_DAY, .swarm.without = SWARM_ALL & ~SWARM_DELAY },
+	{ 0 },
+};
+
 static const struct test tests[] = {
 	{ .id = "local-registers", .title = "reads and writes on one node", .points = 5, LOCAL, .day = { .answered = 100 } },
 	{ .id = "local-lists", .title = "reads and appends on one node", .points = 5, LOCAL, .day = { .answered = 100 } },
@@ -175,7 +183,7 @@ static const struct test tests[] = {
 	{ .id = "serializable-crash", .title = "commits survive crashes", .points = 5, SERIALIZABLE,
 		.day = { CLIENTS, .rate = 50, .ms = 4000, .answered = 80,
 			.weather = "latency * > * 2ms; 1s kill n1 for 1s; 2500ms kill n? for 500ms; 3500ms kill nodes for 100ms" } },
-	{ STORMS, .points = 5, SERIALIZABLE, .swarm = { .min_nodes = 2, .max_nodes = 5 },
+	{ STORMS, .points = 5, SERIALIZABLE, .swarm = { .min_nodes = 2, .max_nodes = 5, .explored = explored },
 		.day = { CLIENTS, .rate = 60, .ms = 1500, .weather = "storm for 1500ms" } },
 	{ 0 },
 };

@@ -267,6 +267,11 @@ static void restart_node(struct play *p, void *node)
 		play_fault(p, (struct fault){ .kind = FAULT_START, .from = lane_bit(*(const int *)node) });
 }
 
+static bool may_crash(struct play *p, int node)
+{
+	return play_is_up(p, node) && vr_may_crash(vr_of(p), p, node);
+}
+
 static void crash_node(struct play *p, void *end_ns)
 {
 	struct rng *rng = play_rng(p);
@@ -275,7 +280,7 @@ static void crash_node(struct play *p, void *end_ns)
 	int *node = arena_alloc(play_arena(p), sizeof *node);
 	*node = rng_below(rng, 3) ? play_one(p, scene_all(p)) : vr_primary(p, highest_view(p));
 	int64_t down_ms = (int64_t)log_uniform(rng, 1, 500);
-	if (play_is_up(p, *node) && vr_may_crash(vr_of(p), p, *node)) {
+	if (may_crash(p, *node)) {
 		play_fault(p, (struct fault){ .kind = FAULT_KILL, .from = lane_bit(*node) });
 		vr_of(p)->failed |= lane_bit(*node);
 		storm_at(p, down_ms, restart_node, node);
@@ -335,7 +340,8 @@ static const struct part
 #define SCRIPT .play = play_store, .check = check, .script
 /* For the tests that come before the lesson handles gaps. */
 #define IN_ORDER .network = { .mean_ns = NS_PER_MS, .dist = DIST_EXPONENTIAL, .in_order = true }
-#define STORM_SCRIPT .swarm.without = SWARM_CRASH, .swarm.longest_ms = OUTAGE_MS, SCRIPT = "storm"
+#define STORM_SCRIPT .swarm.without = SWARM_CRASH, .swarm.longest_ms = OUTAGE_MS, .swarm.may_crash = may_crash, \
+	SCRIPT = "storm"
 
 static const struct test five_replicas[] = { { .nodes = 5, STORM_SCRIPT }, { 0 } };
 
