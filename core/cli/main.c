@@ -26,6 +26,7 @@
 	X(plan) \
 	X(guide) \
 	X(test) \
+	X(explore) \
 	X(watch) \
 	SCREEN_COMMANDS(X) \
 	X(replay) \

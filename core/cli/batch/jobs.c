@@ -75,6 +75,8 @@ json_t *result_to_json(const struct result *r)
 	json_object_set_new(o, "measures", measures_to_json(r));
 	if (r->situations.n)
 		json_object_set_new(o, "situations", situations_to_json(&r->situations));
+	if (r->exploration)
+		json_object_set(o, "exploration", r->exploration);
 	json_object_set_new(o, "start_failed", json_boolean(r->start_failed));
 	json_object_set_new(o, "timed_out", json_boolean(r->timed_out));
 	json_object_set_new(o, "t_ns", json_integer(r->t_ns));
@@ -140,6 +142,7 @@ void result_from_json(struct result *r, const json_t *o)
 		r->notices[r->notices_n++] = xstrdup(json_string_value(json_array_get(notices, i)));
 	measures_from_json(r, json_get(o, "measures"));
 	situations_merge_json(&r->situations, json_get(o, "situations"));
+	r->exploration = json_incref(json_get(o, "exploration"));
 	r->start_failed = json_is_true(json_get(o, "start_failed"));
 	r->timed_out = json_is_true(json_get(o, "timed_out"));
 	r->t_ns = json_get_int(o, "t_ns", 0);

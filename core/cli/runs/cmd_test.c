@@ -13,6 +13,7 @@
 #include "files.h"
 #include "jobs.h"
 #include "maelstrom_usage.h"
+#include "node_choice.h"
 #include "report.h"
 #include "road.h"
 #include "scenario_set.h"
@@ -103,55 +104,13 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	return 0;
 }
 
-/* --- which lab, when none is named: the folder we stand in, else the first that is not passed yet --- */
-
-static const struct lab *lab_of_folder(const struct workspace *w)
-{
-	char *here = realpath(".", NULL);
-	const struct lab *lab = NULL;
-	size_t n = strlen(w->root);
-	if (here && strncmp(here, w->root, n) == 0 && here[n] == '/') {
-		char *name = here + n + 1;
-		name[strcspn(name, "/")] = '\0';
-		lab = catalogue_lab(name);
-	}
-	free(here);
-	return lab;
-}
-
-static const struct lab *next_lab(const struct workspace *w)
-{
-	struct err e;
-	struct road road;
-	struct progress *progress = progress_look(w->state, &e);
-	road_find(&road, w, progress);
-	progress_close(progress);
-	return road.lab;
-}
-
-static int choose_lab(const struct cmd_words *words, const struct workspace *w, const struct lab **lab)
-{
-	if (words->n > 1)
-		return cmd_usage(&cmd_test, "unexpected argument \"%s\": name only one lab", words->word[1]);
-	if (words->n == 1) {
-		*lab = cmd_need_lab(&cmd_test, words->word[0]);
-		return *lab ? 0 : EXIT_USAGE;
-	}
-	if (words->after)
-		return cmd_usage(&cmd_test, "name the lab to test, as in `dlab test echo -- COMMAND`");
-	*lab = lab_of_folder(w);
-	if (!*lab && w->doc)
-		*lab = next_lab(w);
-	return *lab ? 0 : cmd_usage(&cmd_test, "name the lab to test; `dlab list` shows them");
-}
-
 /* Scenarios name their lab, and take the place of its tests. */
 static int choose_scenarios(const struct cmd_words *words, const struct workspace *w, struct scenario_set *set,
 	const struct lab **lab)
 {
 	struct err e = { "" };
 	*lab = set->entry[0].lab;
-	if (words->n && choose_lab(words, w, lab) != 0)
+	if (words->n && choose_lab(&cmd_test, words, w, lab) != 0)
 		return EXIT_USAGE;
 	for (const struct scenario_entry *x = set->entry; x < set->entry + set->n; x++)
 		if (x->lab != *lab) {
@@ -598,21 +557,6 @@ static int prepare_box(struct plan *p, const struct workspace *w, struct err *e)
 	return p->strangers ? 0 : cmd_world(e);
 }
 
-/* On docker, a bare program name need not exist on the host: the image's PATH resolves it. */
-static char **resolve_on_fabric(const struct plan *p, char *const *words, struct err *e)
-{
-	char **argv = command_resolve(words, p->cwd, e);
-	if (argv || p->fabric != &fabric_docker || !words[0] || strchr(words[0], '/'))
-		return argv;
-	size_t n = 0;
-	while (words[n])
-		n++;
-	argv = xcalloc(n + 1, sizeof *argv);
-	for (size_t i = 0; i < n; i++)
-		argv[i] = xstrdup(words[i]);
-	return argv;
-}
-
 /* The rest of a command that repeats one run: every option that can change its verdict, and the node. */
 static char *repeat_words(const struct options *o, char *const *after)
 {
@@ -650,24 +594,12 @@ static int prepare(struct plan *p, const struct workspace *w, char **after, stru
 		return cmd_usage(&cmd_test, "--check-determinism requires --fabric sim: real-time runs are not deterministic");
 	if (!skip_is_empty(&o->skip) && (o->words_n != 1 || !p->fabric->deterministic))
 		return cmd_usage(&cmd_test, "--skip requires exactly one --test and --fabric sim");
-	if (!after && workspace_build(w, p->lab->id, o->box && !p->strangers ? box_build : command_run, NULL, e) != 0) {
-		cmd_world(e);
-		return EXIT_FAILED;
-	}
-	char **words = after ? NULL : workspace_command(w, p->lab->id, e);
-	if (!after && !words)
-		return cmd_usage(&cmd_test, "%s", e->text);
-	p->cwd = after ? realpath(".", NULL) : xstrdup(w->root);
-	if (!p->cwd) {
-		err_errno(e, "cannot find the current folder");
-		command_free(words);
-		return cmd_world(e);
-	}
+	const struct node_request node = { .lab = p->lab, .after = after, .in_container = p->fabric == &fabric_docker,
+		.build = o->box && !p->strangers ? box_build : command_run };
+	rc = prepare_node(&cmd_test, w, &node, &p->argv, &p->cwd);
+	if (rc != 0)
+		return rc;
 	p->words = repeat_words(o, after);
-	p->argv = resolve_on_fabric(p, after ? after : words, e);
-	command_free(words);
-	if (!p->argv)
-		return cmd_usage(&cmd_test, "%s", e->text);
 	p->runs = workspace_runs(w, e);
 	return p->runs ? 0 : cmd_world(e);
 }
@@ -691,7 +623,8 @@ static int run(int argc, char **argv)
 		return rc < 0 ? EXIT_PASSED : rc;
 	}
 	struct plan p = { .options = &o, .style = style_of(stdout) };
-	rc = o.scenarios.n ? choose_scenarios(&words, &w, &o.scenarios, &p.lab) : choose_lab(&words, &w, &p.lab);
+	rc = o.scenarios.n ? choose_scenarios(&words, &w, &o.scenarios, &p.lab) :
+		choose_lab(&cmd_test, &words, &w, &p.lab);
 	if (rc == 0 && !words.after && workspace_need_lab(&w, p.lab, &e) != 0)
 		rc = cmd_world(&e);
 	if (rc == 0)

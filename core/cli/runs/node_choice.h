@@ -1,0 +1,24 @@
+/* node_choice.h - which lab and which program a command tests. Each function returns 0, or prints why it cannot go on
+ * and returns the exit status. */
+#ifndef DLAB_NODE_CHOICE_H
+#define DLAB_NODE_CHOICE_H
+
+#include "cmd.h"
+#include "lab.h"
+#include "workspace.h"
+
+/* The lab that is named; else that of the current folder; else the first that is not passed yet. */
+int choose_lab(const struct command *, const struct cmd_words *, const struct workspace *, const struct lab **);
+
+struct node_request {
+	const struct lab *lab;
+	char **after;       /* borrowed; the words after "--"; NULL: the workspace's command, which is built first */
+	run_command *build;
+	bool in_container;
+};
+
+/* Sets the node's command (command_free) and the folder where it starts (free). The caller frees both in any case. */
+int prepare_node(const struct command *, const struct workspace *, const struct node_request *, char ***argv,
+	char **cwd);
+
+#endif
