@@ -4,6 +4,7 @@
  * withholds their messages. */
 #include "byzantine.h"
 #include "generals_campaign.h"
+#include "generals_history.h"
 #include "scene.h"
 #include "swarm.h"
 
@@ -151,6 +152,14 @@ static void play_storm(struct play *p)
 	play_campaigns(p, faults, algorithms);
 }
 
+static void play_history_or_storm(struct play *p)
+{
+	if (play_time_is_exact(p))
+		generals_play_history(p);
+	else
+		play_storm(p);
+}
+
 static void next_campaign(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)op, (void)rng, (void)arg;
@@ -187,6 +196,7 @@ static const struct test variants[] = {
 	{ ARMY(4), DRAWN(twins, 1), .swarm = { SIZES(3, 5) } },
 	{ ARMY(4), DRAWN(mutations, 1), .swarm = { SIZES(3, 5) } },
 	{ ARMY(4), DRAWN(mutations, 2), .swarm = { SIZES(4, 5) } },
+	{ ARMY(5), .play = play_history_or_storm, .treason.ways = any_way, .treason.traitors = 2, .swarm = { SIZES(4, 7) } },
 	{ 0 },
 };
 

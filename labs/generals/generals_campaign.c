@@ -67,7 +67,7 @@ static bool read_order(const json_t *body, bool *attack)
 
 /* --- running --- */
 
-static void ask(struct play *p, struct campaign *c, int node)
+void campaign_ask(struct play *p, struct campaign *c, int node)
 {
 	const char *body = play_text(p, "{\"type\":\"agree\",\"id\":%lld,\"commander\":\"%s\",\"faults\":%d,\"sign\":%s%s}",
 		(long long)c->id, play_node_name(p, c->commander), c->faults, c->sign ? "true" : "false",
@@ -82,12 +82,12 @@ void campaigns_run(struct play *p, struct campaign *all, size_t n)
 		all[i].id = (int64_t)i + 1;
 		for (int node = 0; node < play_nodes(p); node++)
 			if (node != all[i].commander)
-				ask(p, &all[i], node);
+				campaign_ask(p, &all[i], node);
 	}
 	play_for(p, HEAD_START_MS);
 	int64_t end_ms = play_elapsed_ms(p) + (all[0].faults + 1) * ROUND_MS;
 	for (size_t i = 0; i < n; i++)
-		ask(p, &all[i], all[i].commander);
+		campaign_ask(p, &all[i], all[i].commander);
 	for (size_t i = 0; i < n; i++)
 		for (int node = 0; node < play_nodes(p); node++)
 			play_wait(p, all[i].ops[node]);

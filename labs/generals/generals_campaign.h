@@ -16,6 +16,8 @@ struct campaign {
 	struct op *ops[GENERALS_MAX];
 };
 
+/* Sends the node its request, and sets its entry of `ops`. */
+void campaign_ask(struct play *, struct campaign *, int node);
 /* Runs campaigns with equal `faults` concurrently, until each node has replied or is overdue. Sets id and ops. */
 void campaigns_run(struct play *, struct campaign *, size_t n);
 /* Termination, validity (IC2), agreement (IC1), and the rules of the algorithm. */

@@ -75,6 +75,7 @@ static const struct test variants[] = {
 	{ BFT_STORM(storm), .treason.ways = attacks, .treason.traitors = 1 },
 	{ BFT_DRAWN_STORM(storm), .treason.twins = &format },
 	{ BFT_DRAWN_STORM(storm), .treason.mutations = &format, .treason.traitors = 1 },
+	{ BFT_STORM(storm), GENERATED_HISTORY(hotstuff_play_history) },
 	{ 0 },
 };
 

@@ -2,9 +2,11 @@
 #ifndef DLAB_HOTSTUFF_H
 #define DLAB_HOTSTUFF_H
 
-#include "parts/bft.h"
+#include "parts/bft_generated.h"
 
 #define HOTSTUFF_PAPER "Yin and others (2019), "
+
+enum { VIEWS_PER_TURN = 10 };
 
 struct hotstuff_block {
 	int64_t view;
@@ -18,6 +20,20 @@ int hotstuff_leader(struct play *, int64_t view);
 
 /* Every vote and reply of a correct replica is justified by messages sent before it. */
 void hotstuff_need_rules(struct play *);
+
+/* The content of a generated step. A block without a value is absent. */
+struct hotstuff_content {
+	struct hotstuff_block proposed, in_qc;
+	bool is_from_leader, has_valid_qc;
+	int64_t tc_view; /* of a valid TC; 0: none */
+};
+
+/* The same rules for n4 in a generated history, where it is known exactly what it has received. */
+void hotstuff_check_history(const struct generated *);
+void hotstuff_play_history(struct play *);
+
+/* The signed members of a message about this block. */
+const char *hotstuff_members(struct play *, const char *type, struct hotstuff_block);
 
 /* A hint if a correct replica has passed on a QC that a Byzantine one forged; otherwise NULL. */
 const char *hotstuff_forgery_hint(struct play *);

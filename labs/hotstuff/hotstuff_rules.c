@@ -3,8 +3,6 @@
  * that collects the votes need not send its own. */
 #include "hotstuff.h"
 
-enum { VIEWS_PER_TURN = 10 };
-
 #define VOTED "{a} voted for {x} in view {0} at {@a}"
 
 static const struct wording
@@ -19,7 +17,19 @@ static const struct wording
 		"does the leader wait for 2f + 1 distinct voters? Is `parent` the hash of a string like \"0 nil nil\"?" },
 	broke_lock = { "Locking: a replica votes only for blocks that respect its lock", HOTSTUFF_PAPER "section 4.3",
 		"a parent from view {1} or later", VOTED ". Its parent is older than the block that {a} had locked at {@b}",
-		"when a QC certifies a block, does your replica lock that block's parent?" },
+		"when a QC certifies a block, does your replica lock that block's parent, and keep a later lock?" },
+	no_tc = { "Pacemaker: a view starts only with a certificate", "the lab's guide, part 1",
+		"a parent from the view before, or a valid timeout certificate for view {0}",
+		VOTED ". Its parent is from view {1}, and {a} had received no such certificate",
+		"if a proposal's view is not its QC's view + 1, does your replica require a `tc` for exactly that view, with "
+		"2f + 1 valid signatures?" },
+	no_request = { "Validity: replicas vote only for client requests", "the lab's guide, part 1",
+		"no vote for a block whose request has not arrived", VOTED ", but had not received that request",
+		"before it votes, does your replica check that the value is nil or a request that it has received?" },
+	wrong_number = { "Total order: replicas execute the committed chain, oldest block first", HOTSTUFF_PAPER "section 5",
+		"the number {1}, which is the position of request {x} in the committed chain",
+		"{a} answered it with the number {0} at {@a}",
+		"does a commit execute the block's ancestors first, each request once, and wait for one that has not arrived?" },
 	no_chain = { "Three-chain: a commit requires three certified blocks in consecutive views",
 		HOTSTUFF_PAPER "section 5", "a three-chain that starts at the block of {x} or at a descendant",
 		"{a} answered request {x} at {@a}, but no such chain existed",
@@ -43,6 +53,7 @@ struct tree {
 	struct tree_block *blocks; /* the first is the genesis block */
 	size_t n, cap;
 	struct voter voters[NODES_MAX];
+	const struct generated *history; /* or NULL */
 };
 
 const char *hotstuff_id(struct play *p, struct hotstuff_block b)
@@ -87,19 +98,44 @@ static bool directly_follows(const struct tree_block *child, const struct tree_b
 	return parent && child->header.view > 0 && child->header.view - 1 == parent->header.view;
 }
 
-static void commit_if_three_chain(struct play *p, struct tree *t, const struct tree_block *third)
+/* The first block of the three-chain that ends in this one; or NULL. */
+static struct tree_block *committed_by(struct play *p, const struct tree *t, const struct tree_block *third)
 {
 	struct tree_block *second = parent_of(t, third), *first = parent_of(t, second);
-	if (is_certified(p, t, third) && directly_follows(third, second) && directly_follows(second, first))
-		for (struct tree_block *b = first; b && !b->committed; b = parent_of(t, b))
-			b->committed = true;
+	return is_certified(p, t, third) && directly_follows(third, second) && directly_follows(second, first) ? first : NULL;
 }
 
-static _Noreturn void fail_vote(struct play *p, const struct wording *as, const struct event *e,
+static void commit_if_three_chain(struct play *p, struct tree *t, const struct tree_block *third)
+{
+	for (struct tree_block *b = committed_by(p, t, third); b && !b->committed; b = parent_of(t, b))
+		b->committed = true;
+}
+
+static _Noreturn void fail_vote(struct play *p, const struct tree *t, const struct wording *as, const struct event *e,
 	const struct tree_block *b, int64_t other_view, uint64_t earlier)
 {
-	FAIL_AS(p, as, .at = { e->seq, earlier }, .n = { b->header.view, other_view, bft_quorum(p) },
+	FAIL_AFTER(p, t->history, as, .at = { e->seq, earlier }, .n = { b->header.view, other_view, bft_quorum(p) },
 		.text = { b->header.value });
+}
+
+static bool had_tc(const struct generated *g, int64_t view, const struct event *e)
+{
+	for (const struct step *s = g->steps; s < g->steps + g->done; s++) {
+		const struct hotstuff_content *c = s->content;
+		if (c && s->seq && s->seq < e->seq && c->tc_view == view)
+			return true;
+	}
+	return false;
+}
+
+/* The rules that need to know what the voter has received. */
+static void check_received(struct play *p, const struct tree *t, const struct event *e, const struct tree_block *b)
+{
+	const struct tree_block *parent = parent_of(t, b);
+	if (!directly_follows(b, parent) && !had_tc(t->history, b->header.view, e))
+		fail_vote(p, t, &no_tc, e, b, parent->header.view, 0);
+	if (strcmp(b->header.value, BFT_NIL) != 0 && !bft_had_request(t->history, b->header.value, e))
+		fail_vote(p, t, &no_request, e, b, 0, 0);
 }
 
 static void check_vote(struct play *p, struct tree *t, const struct event *e, const struct tree_block *b)
@@ -109,19 +145,50 @@ static void check_vote(struct play *p, struct tree *t, const struct event *e, co
 	/* A node with threads may send its votes in another order than it has decided them. */
 	bool in_order = play_steps_are_exact(p);
 	if (v->voted_at && (b->header.view == v->voted_view || (in_order && b->header.view < v->voted_view)))
-		fail_vote(p, &two_votes, e, b, v->voted_view, v->voted_at);
+		fail_vote(p, t, &two_votes, e, b, v->voted_view, v->voted_at);
 	if (!((b->proposers | play_traitors(p) | lane_bit(e->src)) & lane_bit(hotstuff_leader(p, b->header.view))))
-		fail_vote(p, &not_proposed, e, b, 0, 0);
+		fail_vote(p, t, &not_proposed, e, b, 0, 0);
 	if (!parent || !is_certified(p, t, parent))
-		fail_vote(p, &no_qc, e, b, 0, 0);
+		fail_vote(p, t, &no_qc, e, b, 0, 0);
 	if (in_order && parent->header.view < v->locked_view)
-		fail_vote(p, &broke_lock, e, b, v->locked_view, v->locked_at);
+		fail_vote(p, t, &broke_lock, e, b, v->locked_view, v->locked_at);
+	if (t->history)
+		check_received(p, t, e, b);
 	v->voted_view = b->header.view;
 	v->voted_at = e->seq;
 	if (grandparent && grandparent->header.view > v->locked_view) {
 		v->locked_view = grandparent->header.view;
 		v->locked_at = e->seq;
 	}
+}
+
+static bool has_value(const struct tree *t, const struct tree_block *b, const char *value)
+{
+	while (b && strcmp(b->header.value, value) != 0)
+		b = parent_of(t, b);
+	return b != NULL;
+}
+
+/* The number of distinct requests in the chain up to the first block with this value; 0 if the chain lacks the value,
+ * or does not reach the genesis block. */
+static int64_t position_in_chain(const struct tree *t, const struct tree_block *b, const char *value)
+{
+	int64_t position = 0;
+	for (; b && b != t->blocks; b = parent_of(t, b))
+		if (!has_value(t, parent_of(t, b), b->header.value) && (position || strcmp(b->header.value, value) == 0))
+			position++;
+	return b ? position : 0;
+}
+
+/* In a history, blocks arrive in any order, so a three-chain may be completed by an ancestor. */
+static void check_position(struct play *p, const struct tree *t, const struct event *e, const char *value)
+{
+	int64_t position = 0, number = bft_int(e, "number");
+	for (size_t i = 0; i < t->n && !position; i++)
+		position = position_in_chain(t, committed_by(p, t, &t->blocks[i]), value);
+	if (!position || position != number)
+		FAIL_AFTER(p, t->history, position ? &wrong_number : &no_chain, .at = { e->seq }, .n = { number, position },
+			.text = { value });
 }
 
 static void check_reply(struct play *p, const struct tree *t, const struct event *e, const char *value)
@@ -146,19 +213,39 @@ static void take_message(struct play *p, struct tree *t, const struct event *e, 
 	commit_if_three_chain(p, t, b);
 }
 
-void hotstuff_need_rules(struct play *p)
+/* An invalid message still reveals its blocks, since a block is identified by its hash. */
+static void take_step(struct play *p, struct tree *t, const struct hotstuff_content *c)
 {
-	struct tree t = { 0 };
-	if (!play_order_is_exact(p))
-		return;
+	if (c->in_qc.value)
+		add_block(p, t, c->in_qc)->voters |= c->has_valid_qc ? lanes_all_nodes(play_lanes(p)) & ~lane_bit(N4) : 0;
+	if (c->proposed.value)
+		add_block(p, t, c->proposed)->proposers |= c->is_from_leader ? lane_bit(hotstuff_leader(p, c->proposed.view)) : 0;
+}
+
+static void check_trace(struct play *p, const struct generated *history)
+{
+	struct tree t = { .history = history };
 	add_block(p, &t, HOTSTUFF_GENESIS);
 	for (uint64_t s = 1; s <= trace_count(play_trace(p)); s++) {
 		const struct event *e = trace_at(play_trace(p), s);
+		const struct step *step = generated_step_at(history, e);
 		const char *answered = bft_answered_value(p, e);
 		bool is_vote = bft_is_authored(p, e, "vote");
-		if (answered && bft_is_correct(p, e->src))
+		if (answered && history)
+			check_position(p, &t, e, answered);
+		else if (answered && bft_is_correct(p, e->src))
 			check_reply(p, &t, e, answered);
-		if (is_vote || bft_is_authored(p, e, "proposal"))
+		else if (step)
+			take_step(p, &t, step->content);
+		else if (is_vote || bft_is_authored(p, e, "proposal"))
 			take_message(p, &t, e, is_vote);
 	}
 }
+
+void hotstuff_need_rules(struct play *p)
+{
+	if (play_order_is_exact(p))
+		check_trace(p, NULL);
+}
+
+void hotstuff_check_history(const struct generated *g) { check_trace(g->play, g); }

@@ -55,7 +55,7 @@ static const struct wording
 		HOTSTUFF_PAPER "section 5", "no reply while the certified blocks have the views 1, 2, 10 and 11", SENT,
 		"does your replica check that the three views are consecutive? A gap can hide a conflicting QC" };
 
-static const char *members(struct play *p, const char *type, struct hotstuff_block b)
+const char *hotstuff_members(struct play *p, const char *type, struct hotstuff_block b)
 {
 	return play_text(p, "\"type\":\"%s\",\"view\":%lld,\"value\":\"%s\",\"parent\":\"%s\"", type, (long long)b.view,
 		b.value, b.parent);
@@ -65,7 +65,7 @@ static const char *members(struct play *p, const char *type, struct hotstuff_blo
 static const char *certificate_as(struct play *p, const char *type, struct hotstuff_block b, const char *name,
 	int third)
 {
-	const char *text = members(p, type, b);
+	const char *text = hotstuff_members(p, type, b);
 	const char *sigs = b.view == 0 ? "" : play_text(p, "\"n1\":\"%s\",\"n2\":\"%s\",\"%s\":\"%s\"",
 		play_signature(p, N1, text), play_signature(p, N2, text), name, play_signature(p, third, text));
 	return play_text(p, "{\"view\":%lld,\"value\":\"%s\",\"parent\":\"%s\",\"sigs\":{%s}}", (long long)b.view, b.value,
@@ -91,7 +91,7 @@ static struct hotstuff_block child_of(struct play *p, struct hotstuff_block pare
 
 static const char *proposal(struct play *p, struct hotstuff_block b, const char *qc, const char *tc)
 {
-	return play_text(p, "%s,\"qc\":%s%s%s", members(p, "proposal", b), qc, tc ? ",\"tc\":" : "", tc ? tc : "");
+	return play_text(p, "%s,\"qc\":%s%s%s", hotstuff_members(p, "proposal", b), qc, tc ? ",\"tc\":" : "", tc ? tc : "");
 }
 
 static void deliver(struct bft_script *s, struct hotstuff_block b, const char *qc, const char *tc)
@@ -149,7 +149,7 @@ static void send_malformed(struct bft_script *s, struct hotstuff_block certified
 {
 	struct play *p = s->play;
 	struct hotstuff_block late = child_of(p, certified, 20, BFT_NIL), turn = { 20, BFT_NIL, BFT_NIL };
-	const char *qc = qc_for(p, certified), *tc = tc_for(p, 10, N3), *new_view = members(p, "new_view", turn);
+	const char *qc = qc_for(p, certified), *tc = tc_for(p, 10, N3), *new_view = hotstuff_members(p, "new_view", turn);
 	const char *unknown_qc = certificate_as(p, "vote", certified, "n99", N3);
 	const char *unknown_tc = certificate_as(p, "new_view", turn, "n99", N3);
 	play_note(p, "certificates with an unknown signer and malformed messages follow");
@@ -158,7 +158,7 @@ static void send_malformed(struct bft_script *s, struct hotstuff_block certified
 	bft_deliver(s, N3, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, unknown_qc, unknown_tc));
 	bft_return_malformed(s);
 	bft_send_malformed_signed(s, N3, proposal(p, late, qc, tc));
-	bft_send_malformed_signed(s, N3, members(p, "vote", certified));
+	bft_send_malformed_signed(s, N3, hotstuff_members(p, "vote", certified));
 	bft_send_malformed_signed(s, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, qc, tc));
 	bft_send_malformed(s, play_text(p, "\"type\":\"sync\",\"qc\":%s", qc));
 	bft_send_malformed(s, play_text(p, "\"type\":\"fetch\",\"id\":\"%s\"", late.parent));
@@ -219,7 +219,7 @@ void hotstuff_play_lead(struct play *p)
 	struct hotstuff_block b = HOTSTUFF_GENESIS;
 	for (int view = 20; view <= 29; view++)
 		b = propose(&s, b, view, BFT_NIL);
-	const char *vote = members(p, "vote", b);
+	const char *vote = hotstuff_members(p, "vote", b);
 	for (int author = N1; author <= N3; author++) {
 		bft_deliver(&s, N1, N1, vote);
 		bft_deliver(&s, author, author == N1 ? N2 : N1, vote);

@@ -5,6 +5,7 @@
 #include "ledger.h"
 #include "pbft_checkpoints.h"
 #include "pbft_final_read.h"
+#include "pbft_history.h"
 #include "pbft_votes.h"
 
 static void judge_phases(struct play *p)
@@ -218,6 +219,7 @@ static const struct test variants[] = {
 	{ DRAWN_STORM, .treason.twins = &format },
 	{ DRAWN_STORM, .treason.mutations = &format, .treason.traitors = 1 },
 	{ FOUR(joining), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, favors_n4) },
+	{ STORM_ROW, GENERATED_HISTORY(pbft_play_history) }, { STORM_ROW, GENERATED_HISTORY(pbft_play_history) },
 	{ 0 },
 };
 

@@ -2,12 +2,28 @@
 #ifndef DLAB_TENDERMINT_H
 #define DLAB_TENDERMINT_H
 
-#include "parts/bft.h"
+#include "parts/bft_generated.h"
 
 #define TENDERMINT_PAPER "Buchman, Kwon and Milosevic (2018), Algorithm 1"
 
 /* Every vote and reply of a correct validator is justified by messages sent before it. */
 void tendermint_need_rules(struct play *);
+
+enum tendermint_kind { PROPOSAL, PREVOTE, PRECOMMIT, KINDS };
+extern const char *const tendermint_kind_names[KINDS];
+
+/* The content of a generated step is a list of its validly signed messages, ended by one without a value. */
+struct tendermint_message {
+	enum tendermint_kind kind;
+	int64_t height, round;
+	const char *value;
+	int author;
+};
+
+int tendermint_proposer(struct play *, int64_t height, int64_t round);
+/* The same rules for n4 in a generated history, where it is known exactly what it has received. */
+void tendermint_check_history(const struct generated *);
+void tendermint_play_history(struct play *);
 
 void tendermint_play_prevote(struct play *);
 void tendermint_play_quorum(struct play *);

@@ -16,18 +16,25 @@ static const struct wording
 		"does your validator count distinct authors, for one height, round and value?" },
 	broke_lock = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", lines 22 to 33",
 		"a prevote for nil or for the locked value", VOTED ". It had locked another value at {@b}, and no other "
-		"value has had 2f + 1 prevotes since", "does your validator keep its lock from round to round?" },
+		"value has had 2f + 1 prevotes since", "does your validator keep its lock from round to round, "
+		"also after a polka for nil or one from an earlier round?" },
+	left_round = { "Locking: a validator precommits only in its current round", TENDERMINT_PAPER ", line 36",
+		"no precommit for a value in a round that the validator has left", VOTED ", after voting in a later round at {@b}",
+		"when a polka for an earlier round arrives late, does your validator only record it?" },
+	not_waiting = { "Validity: validators prevote only for a waiting request", TENDERMINT_PAPER ", line 23",
+		"no prevote for a request that is already executed, or that has not arrived", VOTED ", but {z}",
+		"before it prevotes, does your validator check that it holds the request, and has not executed it?" },
 	no_commit = { "Quorum: a decision requires 2f + 1 precommits", TENDERMINT_PAPER ", line 49",
-		"precommits for {y} from {2} validators in one round before the reply",
-		"{a} answered request {y} at {@a}, but no round had that many",
-		"does your validator wait for precommits from 2f + 1 distinct authors, also for a read?" };
+		"precommits for {y} from {2} validators in one round of height {0} before the reply",
+		"{a} answered request {y} with the number {0} at {@a}, but no round of that height had that many",
+		"does your validator wait for precommits from 2f + 1 distinct authors, also for a read, and reply with their "
+		"height?" };
 
-enum kind { PROPOSAL, PREVOTE, PRECOMMIT, KINDS };
-static const char *const kind_names[KINDS] = { "proposal", "prevote", "precommit" };
+const char *const tendermint_kind_names[KINDS] = { "proposal", "prevote", "precommit" };
 
 /* All messages so far that say the same. */
 struct tally {
-	enum kind kind;
+	enum tendermint_kind kind;
 	int64_t height, round;
 	const char *value;
 	lane_set authors;
@@ -37,13 +44,20 @@ struct tally {
 struct tallies {
 	struct tally *all;
 	size_t n, cap;
+	const struct generated *history;                     /* or NULL */
+	const struct event *replies[GENERATED_REQUESTS + 1]; /* n4's, in a history */
 };
+
+int tendermint_proposer(struct play *p, int64_t height, int64_t round)
+{
+	return (int)(((uint64_t)height - 1 + (uint64_t)round) % (uint64_t)play_nodes(p));
+}
 
 static bool same_value(const struct tally *a, const struct tally *b) { return strcmp(a->value, b->value) == 0; }
 
 static bool is_nil(const struct tally *t) { return strcmp(t->value, BFT_NIL) == 0; }
 
-static struct tally *find(const struct tallies *ts, enum kind kind, const struct tally *like)
+static struct tally *find(const struct tallies *ts, enum tendermint_kind kind, const struct tally *like)
 {
 	for (size_t i = ts->n; i-- > 0;) {
 		struct tally *t = &ts->all[i];
@@ -58,11 +72,28 @@ static lane_set possible_authors(struct play *p, const struct tally *t)
 	return (t ? t->authors : 0) | play_traitors(p);
 }
 
-static _Noreturn void fail_vote(struct play *p, const struct wording *as, const struct event *e, const struct tally *v,
-	uint64_t earlier, lane_set voters)
+/* The node's vote of that kind in the height and round of `like`; or NULL. */
+static const struct tally *vote_of(const struct tallies *ts, int node, enum tendermint_kind kind,
+	const struct tally *like)
 {
-	FAIL_AS(p, as, .at = { e->seq, earlier }, .n = { v->height, v->round, bft_quorum(p) },
-		.text = { kind_names[v->kind], v->value, play_text(p, "%d", lane_set_count(voters)) });
+	for (const struct tally *t = ts->all; t < ts->all + ts->n; t++)
+		if (t->kind == kind && t->height == like->height && t->round == like->round && (t->authors & lane_bit(node)))
+			return t;
+	return NULL;
+}
+
+/* A node may count its own vote before it sends it, unless it has voted otherwise. */
+static lane_set votes_for(struct play *p, const struct tallies *ts, int node, enum tendermint_kind kind,
+	const struct tally *like)
+{
+	return possible_authors(p, find(ts, kind, like)) | (vote_of(ts, node, kind, like) ? 0 : lane_bit(node));
+}
+
+static _Noreturn void fail_vote(struct play *p, const struct tallies *ts, const struct wording *as,
+	const struct event *e, const struct tally *v, uint64_t earlier, const char *detail)
+{
+	FAIL_AFTER(p, ts->history, as, .at = { e->seq, earlier }, .n = { v->height, v->round, bft_quorum(p) },
+		.text = { tendermint_kind_names[v->kind], v->value, detail });
 }
 
 /* The validator's last precommit for a value before the round of this vote; or NULL. */
@@ -76,14 +107,26 @@ static const struct tally *lock_of(const struct tallies *ts, int node, const str
 	return lock;
 }
 
-/* Any later polka for something else counts, since earlier versions of Tendermint safely unlock on it. */
+/* A later polka for any other value shows that the locked one was not decided. A polka for nil does not, because locked
+ * validators prevote nil too. */
 static bool is_released(struct play *p, const struct tallies *ts, const struct tally *lock)
 {
 	for (const struct tally *t = ts->all; t < ts->all + ts->n; t++)
 		if (t->kind == PREVOTE && t->height == lock->height && t->round > lock->round && !same_value(t, lock) &&
-			lane_set_count(possible_authors(p, t)) >= bft_quorum(p))
+			!is_nil(t) && lane_set_count(possible_authors(p, t)) >= bft_quorum(p))
 			return true;
 	return false;
+}
+
+static void check_waiting(struct play *p, const struct tallies *ts, const struct event *e, const struct tally *vote)
+{
+	if (!bft_had_request(ts->history, vote->value, e))
+		fail_vote(p, ts, &not_waiting, e, vote, 0, "it had not received that request");
+	for (int k = 1; k <= GENERATED_REQUESTS; k++) {
+		const struct event *reply = ts->replies[k];
+		if (reply && bft_int(reply, "number") < vote->height && strcmp(bft_value(p, k), vote->value) == 0)
+			fail_vote(p, ts, &not_waiting, e, vote, reply->seq, "it had executed that request at an earlier height");
+	}
 }
 
 static void check_prevote(struct play *p, const struct tallies *ts, const struct event *e, const struct tally *vote)
@@ -92,66 +135,97 @@ static void check_prevote(struct play *p, const struct tallies *ts, const struct
 	if (lock && same_value(lock, vote))
 		return;
 	if (lock && !is_released(p, ts, lock))
-		fail_vote(p, &broke_lock, e, vote, lock->sent[e->src], 0);
-	int proposer = (int)(((uint64_t)vote->height - 1 + (uint64_t)vote->round) % (uint64_t)play_nodes(p));
+		fail_vote(p, ts, &broke_lock, e, vote, lock->sent[e->src], NULL);
+	int proposer = tendermint_proposer(p, vote->height, vote->round);
 	if (!((possible_authors(p, find(ts, PROPOSAL, vote)) | lane_bit(e->src)) & lane_bit(proposer)))
-		fail_vote(p, &not_proposed, e, vote, 0, 0);
+		fail_vote(p, ts, &not_proposed, e, vote, 0, NULL);
+	if (ts->history)
+		check_waiting(p, ts, e, vote);
+}
+
+static void check_precommit(struct play *p, const struct tallies *ts, const struct event *e, const struct tally *vote)
+{
+	int prevotes = lane_set_count(votes_for(p, ts, e->src, PREVOTE, vote));
+	if (prevotes < bft_quorum(p))
+		fail_vote(p, ts, &no_polka, e, vote, 0, play_text(p, "%d", prevotes));
+	if (lane_set_count(possible_authors(p, find(ts, PRECOMMIT, vote))) >= bft_quorum(p))
+		return; /* the value is decided anyway */
+	/* A node with threads may send its votes in another order than it has decided them. */
+	for (const struct tally *t = ts->all; play_steps_are_exact(p) && t < ts->all + ts->n; t++)
+		if (t->kind != PROPOSAL && t->height == vote->height && t->round > vote->round && (t->authors & lane_bit(e->src)))
+			fail_vote(p, ts, &left_round, e, vote, t->sent[e->src], NULL);
 }
 
 static void check_vote(struct play *p, const struct tallies *ts, const struct event *e, const struct tally *vote)
 {
-	for (const struct tally *t = ts->all; t < ts->all + ts->n; t++)
-		if (t->kind == vote->kind && t->height == vote->height && t->round == vote->round &&
-			(t->authors & lane_bit(e->src)))
-			fail_vote(p, &two_votes, e, vote, t->sent[e->src], 0);
+	const struct tally *other = vote_of(ts, e->src, vote->kind, vote);
+	if (other)
+		fail_vote(p, ts, &two_votes, e, vote, other->sent[e->src], NULL);
 	if (is_nil(vote) || !play_order_is_exact(p))
 		return;
-	lane_set prevoters = possible_authors(p, find(ts, PREVOTE, vote)) | lane_bit(e->src);
 	if (vote->kind == PREVOTE)
 		check_prevote(p, ts, e, vote);
-	else if (lane_set_count(prevoters) < bft_quorum(p))
-		fail_vote(p, &no_polka, e, vote, 0, prevoters);
+	else
+		check_precommit(p, ts, e, vote);
 }
 
 static void check_reply(struct play *p, const struct tallies *ts, const struct event *e, const char *value)
 {
+	int64_t height = bft_int(e, "number");
 	for (size_t i = ts->n; i-- > 0;) {
 		const struct tally *t = &ts->all[i];
-		if (t->kind == PRECOMMIT && strcmp(t->value, value) == 0 &&
-			lane_set_count(possible_authors(p, t) | lane_bit(e->src)) >= bft_quorum(p))
+		if (t->kind == PRECOMMIT && t->height == height && strcmp(t->value, value) == 0 &&
+			lane_set_count(votes_for(p, ts, e->src, PRECOMMIT, t)) >= bft_quorum(p))
 			return;
 	}
-	fail_vote(p, &no_commit, e, &(struct tally){ .value = value }, 0, 0);
+	fail_vote(p, ts, &no_commit, e, &(struct tally){ .height = height, .value = value }, 0, NULL);
 }
 
-static void take_message(struct play *p, struct tallies *ts, const struct event *e, enum kind kind)
+static void take_message(struct play *p, struct tallies *ts, const struct event *e, struct tendermint_message m)
 {
-	struct tally said = { kind, bft_int(e, "height"), bft_int(e, "round"), bft_string(p, e, "value"), 0, { 0 } };
-	struct tally *t = find(ts, kind, &said);
-	if (t && (t->authors & lane_bit(e->src)))
+	struct tally said = { m.kind, m.height, m.round, m.value, 0, { 0 } };
+	struct tally *t = find(ts, m.kind, &said);
+	bool is_played = ts->history && m.author != ts->history->subject;
+	if (t && (t->authors & lane_bit(m.author)))
 		return;
-	if (kind != PROPOSAL && bft_is_correct(p, e->src))
+	if (m.kind != PROPOSAL && !is_played && bft_is_correct(p, m.author))
 		check_vote(p, ts, e, &said);
 	if (!t) {
 		ts->all = arena_room(play_arena(p), ts->all, ts->n, &ts->cap, sizeof *ts->all);
 		t = &ts->all[ts->n++];
 		*t = said;
 	}
-	t->authors |= lane_bit(e->src);
-	t->sent[e->src] = e->seq;
+	t->authors |= lane_bit(m.author);
+	t->sent[m.author] = e->seq;
 }
 
-void tendermint_need_rules(struct play *p)
+static void take_event(struct play *p, struct tallies *ts, const struct event *e)
 {
-	struct tallies ts = { 0 };
+	const char *answered = bft_answered_value(p, e);
+	if (answered && bft_is_correct(p, e->src) && play_order_is_exact(p))
+		check_reply(p, ts, e, answered);
+	if (answered && ts->history)
+		ts->replies[bft_answered_request(p, e)] = e;
+	for (enum tendermint_kind kind = PROPOSAL; kind < KINDS; kind++)
+		if (bft_is_authored(p, e, tendermint_kind_names[kind]))
+			take_message(p, ts, e, (struct tendermint_message){ kind, bft_int(e, "height"), bft_int(e, "round"),
+				bft_string(p, e, "value"), e->src });
+}
+
+static void check_trace(struct play *p, const struct generated *history)
+{
+	struct tallies ts = { .history = history };
 	ts.all = arena_room(play_arena(p), ts.all, ts.n, &ts.cap, sizeof *ts.all);
 	for (uint64_t s = 1; s <= trace_count(play_trace(p)); s++) {
 		const struct event *e = trace_at(play_trace(p), s);
-		const char *answered = bft_answered_value(p, e);
-		if (answered && bft_is_correct(p, e->src) && play_order_is_exact(p))
-			check_reply(p, &ts, e, answered);
-		for (enum kind kind = PROPOSAL; kind < KINDS; kind++)
-			if (bft_is_authored(p, e, kind_names[kind]))
-				take_message(p, &ts, e, kind);
+		const struct step *step = generated_step_at(history, e);
+		if (!step)
+			take_event(p, &ts, e);
+		for (const struct tendermint_message *m = step ? step->content : NULL; m && m->value; m++)
+			take_message(p, &ts, e, *m);
 	}
 }
+
+void tendermint_need_rules(struct play *p) { check_trace(p, NULL); }
+
+void tendermint_check_history(const struct generated *g) { check_trace(g->play, g); }

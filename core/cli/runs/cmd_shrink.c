@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "cmd.h"
+#include "inject.h"
 #include "jobs.h"
 #include "repeat_command.h"
 #include "report.h"
@@ -214,6 +215,14 @@ static void list_op(struct remaining *r, const struct op *op)
 	buf_done(&line);
 }
 
+static void list_injection(struct remaining *r, const struct event *e)
+{
+	r->s->ops++;
+	buf_printf(&r->s->list, "  %9.3f s  ", (double)e->t_ns / (double)NS_PER_S);
+	text_add(&r->s->list, e->text, 2 * LINE_COLUMNS, rows_ascii());
+	buf_char(&r->s->list, '\n');
+}
+
 static bool is_fault(const struct event *e)
 {
 	return e->kind == EVENT_FAULT || e->kind == EVENT_PAUSE || e->kind == EVENT_RESUME || e->kind == EVENT_START ||
@@ -229,8 +238,12 @@ static void list_remaining(void *ctx, const struct trace *t, const struct histor
 		for (; i < n && history_at(h, i)->call_seq <= seq; i++)
 			if (history_at(h, i)->shrinkable && history_at(h, i)->status != OP_SKIPPED)
 				list_op(&r, history_at(h, i));
-		if (seq <= trace_count(t) && is_fault(trace_at(t, seq)) && trace_at(t, seq)->t_ns <= r.s->small.t_ns)
+		if (seq > trace_count(t) || trace_at(t, seq)->t_ns > r.s->small.t_ns)
+			continue;
+		if (is_fault(trace_at(t, seq)))
 			list_event(&r, trace_at(t, seq));
+		else if (event_is_injection(trace_at(t, seq)))
+			list_injection(&r, trace_at(t, seq));
 	}
 }
 

@@ -1,0 +1,42 @@
+#include "inject.h"
+
+#include "canon.h"
+#include "play.h"
+
+enum { INJECTION_NOTE = -2 }; /* a NOTE's `arg`; other notes have 0 or a fault kind */
+
+bool play_can_inject(const struct play *p) { return play_order_is_exact(p); }
+
+bool event_is_injection(const struct event *e) { return e->kind == EVENT_NOTE && e->arg == INJECTION_NOTE; }
+
+void play_mute(struct play *p, lane_set nodes)
+{
+	play_fault_quietly(p, &(struct fault){ .kind = FAULT_LOSS, .from = nodes,
+		.to = lanes_all_nodes(&p->lanes) & ~nodes, .p_million = 1000000 });
+}
+
+void play_replace(struct play *p, lane_set nodes)
+{
+	play_strike(p, &(struct fault){ .kind = FAULT_PAUSE, .from = nodes }, false);
+	play_pump(p, play_now(p));
+}
+
+/* The messages take their ordinals from c0, which runs no workload. */
+uint64_t play_inject(struct play *p, const struct injection *m)
+{
+	uint32_t ordinal;
+	if (!m->is_required && play_skips(p, STREAM_CLIENT, &ordinal))
+		return 0;
+	struct slice body = slice_of(m->body), type = json_member(body, "type");
+	assert(type.n >= 2);
+	struct parcel parcel = { .src = m->from, .node = m->to, .body = body, .in_reply_to = -1,
+		.type = trace_type(p->trace, (struct slice){ type.s + 1, type.n - 2 }) };
+	uint64_t msg = p->ops->post(p->fabric, &parcel, &p->err);
+	if (!msg)
+		play_stop_world(p);
+	const char *text = play_text(p, "%s -> %s  %s", play_node_name(p, m->from), play_node_name(p, m->to), m->description);
+	uint64_t note = play_record(p, &(struct event){ .kind = EVENT_NOTE, .src = LANE_NONE, .dst = LANE_NONE,
+		.arg = INJECTION_NOTE, .text = slice_of(text) });
+	return play_record(p, &(struct event){ .kind = EVENT_SEND, .src = (int16_t)m->from, .dst = (int16_t)m->to,
+		.msg = msg, .cause = note, .arg = -1, .text = body, .type = parcel.type });
+}
