@@ -2,6 +2,8 @@
 
 #include <stdlib.h>
 
+#include "message_fault.h"
+
 struct single_rule {
 	struct fault fault;
 	uint32_t id;              /* in the slot of its ITEM_RELEASE */
@@ -83,32 +85,21 @@ static void end_rule(struct single_faults *s, struct link *link, size_t place)
 	memmove(rule, rule + 1, (--s->rules - place) * sizeof *rule);
 }
 
-/* A release also cancels a hold whose message has not been sent, if it covers that hold's links and type. */
-static bool is_released(const struct single_faults *s, const struct single_rule *rule, const struct fault *release)
+static bool is_ended_by(const struct single_faults *s, const struct single_rule *rule, const struct fault *f)
 {
-	const struct fault *hold = &rule->fault;
-	if (hold->kind != FAULT_HOLD)
-		return false;
-	if (!rule->message.msg)
-		return !(hold->from & ~release->from) && !(hold->to & ~release->to) &&
-			(!*release->type || strcmp(release->type, hold->type) == 0) &&
-			(!release->number || release->number == hold->number);
-	if (!release->number)
-		return matches(release, &rule->message);
+	if (f->kind == FAULT_HEAL || rule->fault.kind != FAULT_HOLD || !rule->message.msg)
+		return fault_cancels(f, &rule->fault);
+	if (!f->number)
+		return matches(f, &rule->message);
 	uint32_t count;
-	const struct link_item *sent = find_sent(s, release, &count);
+	const struct link_item *sent = find_sent(s, f, &count);
 	return sent && sent->msg == rule->message.msg;
-}
-
-static bool is_healed(const struct single_rule *rule)
-{
-	return rule->fault.kind == FAULT_LOSE || rule->fault.mean_ns > 0;
 }
 
 static void end_rules(struct single_faults *s, struct link *link, const struct fault *f)
 {
 	for (size_t i = 0; i < s->rules;)
-		if (f->kind == FAULT_HEAL ? is_healed(&s->rule[i]) : is_released(s, &s->rule[i], f))
+		if (is_ended_by(s, &s->rule[i], f))
 			end_rule(s, link, i);
 		else
 			i++;

@@ -3,7 +3,8 @@
 bool message_fault_can_name(const struct trace *t, const struct event *e)
 {
 	const struct lanes *l = trace_lanes(t);
-	return e->kind == EVENT_SEND && e->src != e->dst && !lane_is_client(l, e->src) && !lane_is_client(l, e->dst);
+	return e->kind == EVENT_SEND && e->src != e->dst && e->src >= 0 && e->dst >= 0 && !lane_is_client(l, e->src) &&
+		!lane_is_client(l, e->dst);
 }
 
 struct fault message_fault(const struct trace *t, const struct event *send, int kind)
@@ -19,4 +20,93 @@ struct fault message_fault(const struct trace *t, const struct event *send, int 
 			fault_matches_message(&f, e->src, e->dst, e->text);
 	}
 	return f;
+}
+
+static bool read_fault(const struct trace *t, const struct event *e, struct fault *out)
+{
+	struct fault f[2];
+	struct err ignored;
+	if (e->kind != EVENT_FAULT || fault_parse(trace_lanes(t), e->text, f, &ignored) != 1)
+		return false;
+	*out = f[0];
+	return true;
+}
+
+const struct event *message_fault_target(const struct trace *t, const struct event *fault)
+{
+	struct fault f;
+	if (!read_fault(t, fault, &f) || !fault_is_of_one_message(f.kind) || f.kind == FAULT_RELEASE)
+		return NULL;
+	bool looks_back = f.kind == FAULT_REDELIVER;
+	uint64_t first = f.number || looks_back ? 1 : fault->seq, last = looks_back ? fault->seq : trace_count(t);
+	uint32_t wanted = f.number || looks_back ? f.number : 1, count = 0;
+	const struct event *latest = NULL;
+	for (uint64_t seq = first; seq <= last; seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (!message_fault_can_name(t, e) || !fault_matches_message(&f, e->src, e->dst, e->text))
+			continue;
+		latest = e;
+		if (++count == wanted)
+			return e;
+	}
+	return wanted ? NULL : latest;
+}
+
+static const struct event *arrival_after(const struct trace *t, const struct event *send, uint64_t after)
+{
+	for (uint64_t seq = after + 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->msg == send->msg && (e->kind == EVENT_RECV || e->kind == EVENT_DROP))
+			return e;
+	}
+	return NULL;
+}
+
+static double seconds(const struct event *e)
+{
+	return (double)e->t_ns / (double)NS_PER_S;
+}
+
+bool message_fault_describe(struct buf *b, const struct trace *t, const struct event *fault)
+{
+	const struct event *send = message_fault_target(t, fault);
+	if (!send)
+		return false;
+	const struct event *arrival = arrival_after(t, send, fault->seq);
+	const struct lanes *l = trace_lanes(t);
+	struct fault named = message_fault(t, send, (int)fault->arg);
+	buf_printf(b, "the %s that %s sent to %s at %.3f s was ", *named.type ? named.type : "message",
+		lane_name(l, send->src), lane_name(l, send->dst), seconds(send));
+	if (fault->arg == FAULT_LOSE)
+		buf_str(b, "lost");
+	else if (fault->arg == FAULT_REDELIVER)
+		buf_printf(b, "redelivered at %.3f s", seconds(fault));
+	else if (arrival)
+		buf_printf(b, "held until %.3f s", seconds(arrival));
+	else
+		buf_str(b, "held, and never arrived");
+	return true;
+}
+
+bool fault_cancels(const struct fault *repair, const struct fault *f)
+{
+	if (repair->kind == FAULT_HEAL)
+		return f->kind == FAULT_LOSE || f->mean_ns > 0;
+	return repair->kind == FAULT_RELEASE && f->kind == FAULT_HOLD && !(f->from & ~repair->from) &&
+		!(f->to & ~repair->to) && (!*repair->type || strcmp(repair->type, f->type) == 0) &&
+		(!repair->number || repair->number == f->number);
+}
+
+bool message_fault_is_pending(const struct trace *t, const struct event *e)
+{
+	struct fault f, later;
+	if (!read_fault(t, e, &f) || (f.kind != FAULT_LOSE && f.kind != FAULT_HOLD))
+		return false;
+	const struct event *send = message_fault_target(t, e);
+	if (send)
+		return !arrival_after(t, send, send->seq);
+	for (uint64_t seq = e->seq + 1; seq <= trace_count(t); seq++)
+		if (read_fault(t, trace_at(t, seq), &later) && fault_cancels(&later, &f))
+			return false;
+	return true;
 }

@@ -73,6 +73,8 @@ static void inject(struct world *w, const char *text)
 	struct err e = { "" };
 	if (fault_parse(&w->lanes, slice_of(text), f, &e) != 1)
 		fail_msg("%s: %s", text, e.text);
+	*router_push(&w->router) = (struct event){ .t_ns = w->now_ns, .kind = EVENT_FAULT, .src = LANE_NONE, .dst = LANE_NONE,
+		.arg = f->kind, .text = arena_copy(&w->arena, slice_of(text)) };
 	router_link_fault(&w->router, w->now_ns, f);
 }
 
@@ -223,6 +225,44 @@ static void test_the_fault_for_a_traced_message_names_that_message(void **state)
 	assert_int_equal(id, ARRAY_LEN(types));
 }
 
+/* One line for each fault that is pending, or else has a description. */
+static const char *summary(struct world *w)
+{
+	w->seen.n = 0;
+	for (uint64_t seq = 1; seq <= trace_count(w->trace); seq++) {
+		const struct event *e = trace_at(w->trace, seq);
+		if (message_fault_is_pending(w->trace, e))
+			buf_printf(&w->seen, "pending: %.*s\n", SLICE_ARG(e->text));
+		else if (message_fault_describe(&w->seen, w->trace, e))
+			buf_char(&w->seen, '\n');
+	}
+	return buf_cstr(&w->seen);
+}
+
+static void test_the_trace_tells_what_each_fault_did(void **state)
+{
+	struct world *w = *state;
+	send_one(w, "vote", 1);
+	run(w, 10);
+	inject(w, "hold n1 > n2 vote for 30ms");
+	inject(w, "lose n1 > n2 ping number 1");
+	inject(w, "hold n1 > n2 commit until released");
+	inject(w, "lose n1 > n3");
+	inject(w, "hold n2 > n3 until released");
+	send_one(w, "vote", 2);
+	send_one(w, "ping", 3);
+	send_one(w, "commit", 4);
+	run(w, 90);
+	inject(w, "redeliver n1 > n2 vote number 1");
+	inject(w, "heal");
+	run(w, 10);
+	assert_string_equal(summary(w), "the vote that n1 sent to n2 at 0.010 s was held until 0.041 s\n"
+		"the ping that n1 sent to n2 at 0.010 s was lost\n"
+		"pending: hold n1 > n2 commit until released\n"
+		"pending: hold n2 > n3 until released\n"
+		"the vote that n1 sent to n2 at 0.000 s was redelivered at 0.100 s\n");
+}
+
 #define CASE(f) cmocka_unit_test_setup_teardown(f, open_world, close_world)
 
 int main(void)
@@ -236,6 +276,7 @@ int main(void)
 		CASE(test_redeliver),
 		CASE(test_a_reply_from_a_service_can_be_held),
 		CASE(test_the_fault_for_a_traced_message_names_that_message),
+		CASE(test_the_trace_tells_what_each_fault_did),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -92,7 +92,8 @@ static uint32_t faults_in_force(const struct series *s, const struct moment *m, 
 static bool is_momentary(const struct event *e)
 {
 	int kind = (int)e->arg;
-	return e->kind == EVENT_FAULT && (kind == FAULT_LATE || fault_is_of_clocks(kind) || fault_is_of_disks(kind));
+	return e->kind == EVENT_FAULT && kind != FAULT_RELEASE &&
+		(kind == FAULT_LATE || fault_is_of_one_message(kind) || fault_is_of_clocks(kind) || fault_is_of_disks(kind));
 }
 
 void series_see(struct series *s, struct source *source, const struct moment *m, const struct event *e)

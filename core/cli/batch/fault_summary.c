@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "byzantine_mark.h"
+#include "message_fault.h"
 #include "scene.h"
 
 static const char *const fault_titles[FAULT_KIND_COUNT] = {
@@ -112,6 +113,7 @@ static bool only_restores(const struct fault *f, const struct network *base)
 {
 	switch (f->kind) {
 	case FAULT_HEAL:
+	case FAULT_RELEASE:
 	case FAULT_UNCUT: return true;
 	case FAULT_LOSS: return f->p_million == base->loss_million;
 	case FAULT_DUPLICATE: return f->p_million == base->dup_million;
@@ -192,6 +194,14 @@ static void add_other(struct fault_summary *s, const struct trace *t, const stru
 	add_line(s, &b, false);
 }
 
+/* A fault whose message was never sent has had no effect. */
+static void add_one_message(struct fault_summary *s, const struct trace *t, const struct event *e)
+{
+	struct buf b = BUF_EMPTY;
+	if (message_fault_describe(&b, t, e))
+		add_line(s, &b, false);
+}
+
 static void add_generated(struct fault_summary *s, const struct event *note)
 {
 	struct buf b = BUF_EMPTY;
@@ -223,6 +233,8 @@ void fault_summary_read(struct fault_summary *s, const struct trace *t, const st
 		} else if (f.kind == FAULT_POWERLOSS) {
 			add_crash(s, t, e, f.from);
 			listed |= f.from;
+		} else if (fault_is_of_one_message(f.kind)) {
+			add_one_message(s, t, e);
 		} else if (f.kind == FAULT_CUT) {
 			seq = add_partition(s, t, e, &f)->seq;
 		} else {

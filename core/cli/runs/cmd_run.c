@@ -358,6 +358,7 @@ const struct command cmd_run = {
 		"  send n1 echo echo=hi             send without waiting for the answer\n"
 		"  all echo echo=hi                 ask all nodes; wait until more than a third agree\n"
 		"  cut n1 > n2, cut n1 | n2,n3, loss * > * 30%, latency n1 > * 80ms, late * > n1 300ms, heal,\n"
+		"  lose n1 > n2 vote, hold n1 > n2 vote for 1s, release n1 > n2, redeliver n1 > n2 vote,\n"
 		"  isolate n1, halves, bridge, ring, kill n2, start n2, pause n2, resume n2,\n"
 		"  skew n2 +5s, jump n2 -1s, drift n2 +10%, powerloss n2, corrupt n2 (see `dlab guide faults`)\n"
 		"  go MS (or go 1.5s, go 200us), step [N] (sim), state, help, quit\n\n"

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "message_fault.h"
 #include "run_command.h"
 #include "scenario_save.h"
 #include "scenario_syntax.h"
@@ -181,6 +182,9 @@ static const char help[] =
 	"  loss * > * 30%   latency n1 > * 80ms   duplicate * > * 10%   reorder * > * 10%   heal\n"
 	"  late * > n1 300ms                hold messages for this long, then deliver them together; also\n"
 	"                                   late n2 > n1 vote 1s or 2 reports of n1 shuffled\n"
+	"  lose n1 > n2 vote                lose the next vote on this link; without a type, the next message\n"
+	"  hold n1 > n2 vote for 1s         delay only the next vote; or \"until released\", then release n1 > n2\n"
+	"  redeliver n1 > n2 vote           deliver the last vote again; add \"number 3\" for the third of the run\n"
 	"  kill n2   start n2   pause n2   resume n2\n"
 	"  skew n2 +5s   jump n2 -1s        set the wall clock's offset; step the wall clock\n"
 	"  drift n2 +10%                    make both clocks run fast or slow\n"
@@ -246,11 +250,22 @@ static bool is_over(const struct play *p, const struct moment *now, const struct
 	bool on = false;
 	if (!fault_is_of_links((int)e->arg)) /* clocks are shown with their nodes */
 		return true;
+	if (fault_is_of_one_message((int)e->arg)) /* say_pending shows these */
+		return true;
 	if (e->arg != FAULT_LATE || fault_parse(&p->lanes, e->text, f, &ignored) != 1)
 		return false;
 	for (int to = 0; to < p->lanes.nodes + SERVICES; to++)
 		on |= (f[0].to & lane_bit(to)) && (moment_late(now, to) & f[0].from);
 	return !on || e->t_ns + f[0].mean_ns <= now->t_ns;
+}
+
+/* The lose and hold faults whose message is not sent yet, in flight, or held. */
+static void say_pending(struct session *s)
+{
+	const struct trace *t = s->play->trace;
+	for (uint64_t seq = 1; seq <= trace_count(t); seq++)
+		if (message_fault_is_pending(t, trace_at(t, seq)))
+			say(s, "  %.*s", SLICE_ARG(trace_at(t, seq)->text));
 }
 
 static void do_state(struct session *s, struct slice rest)
@@ -279,6 +294,7 @@ static void do_state(struct session *s, struct slice rest)
 	for (uint64_t q = heal + 1; q <= count; q++)
 		if (trace_at(p->trace, q)->kind == EVENT_FAULT && !is_over(p, &now, trace_at(p->trace, q)))
 			say(s, "  %.*s", SLICE_ARG(trace_at(p->trace, q)->text));
+	say_pending(s);
 }
 
 static void do_save(struct session *s, struct slice path)

@@ -183,6 +183,8 @@ static void list_event(struct remaining *r, const struct event *e)
 		e->kind == EVENT_START;
 	if ((e->kind == EVENT_START && e->arg <= 1) || (e->kind == EVENT_FAULT && undoes && !r->link_fault))
 		return;
+	bool releases = e->kind == EVENT_FAULT && e->arg == FAULT_RELEASE;
+	undoes |= releases;
 	buf_printf(&line, "%9.3f s  ", (double)e->t_ns / (double)NS_PER_S);
 	if (e->src >= 0)
 		buf_printf(&line, "%s ", lane_name(trace_lanes(r->trace), e->src));
@@ -192,7 +194,7 @@ static void list_event(struct remaining *r, const struct event *e)
 		buf_str(&line, "resumes");
 	else
 		text_add(&line, e->text, LINE_COLUMNS, rows_ascii());
-	if (e->kind == EVENT_FAULT)
+	if (e->kind == EVENT_FAULT && !releases)
 		r->link_fault = !undoes || (e->arg == FAULT_UNCUT && r->link_fault);
 	r->s->faults += !undoes;
 	buf_printf(&r->s->list, "  %s%s%s\n", undoes ? r->s->style.dim : r->s->style.yellow, buf_cstr(&line), r->s->style.off);

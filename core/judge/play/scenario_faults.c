@@ -74,7 +74,7 @@ static int64_t inject(struct play *p, const struct schedule *s, const struct sce
 	if (kind == FAULT_HEAL)
 		play_heal(p);
 	for (int i = 0; i < n && kind != FAULT_HEAL; i++)
-		play_strike(p, &f[i], kind != FAULT_UNCUT && kind != FAULT_START && kind != FAULT_RESUME);
+		play_strike(p, &f[i], kind != FAULT_UNCUT && kind != FAULT_START && kind != FAULT_RESUME && kind != FAULT_RELEASE);
 	return fault_is_of_links(kind) ? 0 : SCENARIO_NODE_FAULT_MS;
 }
 
@@ -100,6 +100,7 @@ static void repair_all(struct play *p, void *schedule)
 	((struct schedule *)schedule)->over = true;
 	play_note(p, "end of the scenario: all faults are healed");
 	play_heal(p);
+	play_release_held(p);
 	for (int i = 0; i < p->lanes.nodes; i++)
 		if (!p->node[i].up || p->node[i].paused)
 			play_strike(p, &(struct fault){ .kind = p->node[i].up ? FAULT_RESUME : FAULT_START, .from = lane_bit(i) }, false);

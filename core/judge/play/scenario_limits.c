@@ -8,7 +8,8 @@
 
 enum { LIMITS_FILE_MAX = 1 << 16, DURATION_MS = 10000, TIMEOUT_MS = 1000, DELAY_MAX_MS = 500, TAIL_MS = 1000 };
 
-#define REPAIRS (FAULT_BIT(FAULT_HEAL) | FAULT_BIT(FAULT_UNCUT) | FAULT_BIT(FAULT_START) | FAULT_BIT(FAULT_RESUME))
+#define REPAIRS (FAULT_BIT(FAULT_HEAL) | FAULT_BIT(FAULT_UNCUT) | FAULT_BIT(FAULT_START) | FAULT_BIT(FAULT_RESUME) | \
+	FAULT_BIT(FAULT_RELEASE))
 #define NETWORK_FAULTS (FAULT_BIT(FAULT_CUT) | FAULT_BIT(FAULT_LATENCY) | FAULT_BIT(FAULT_LOSS) | \
 	FAULT_BIT(FAULT_REORDER) | FAULT_BIT(FAULT_LATE))
 
@@ -112,13 +113,27 @@ static int check_settings(const struct scenario_limits *l, const struct scenario
 	return check_load(s, SETTING_RATE, s->rate, l->max_rate, "requests per second", e);
 }
 
+/* The kinds that a lesson must allow for this one: a fault on one message is a special case of others. */
+static unsigned needed_kinds(int kind)
+{
+	switch (kind) {
+	case FAULT_LOSE: return FAULT_BIT(FAULT_LOSS);
+	case FAULT_HOLD: return FAULT_BIT(FAULT_LATE);
+	case FAULT_REDELIVER: return FAULT_BIT(FAULT_DUPLICATE) | FAULT_BIT(FAULT_REORDER) | FAULT_BIT(FAULT_LATE);
+	default: return FAULT_BIT(kind);
+	}
+}
+
 static int check_fault(const struct scenario_limits *l, const struct scenario *s, const struct scenario_action *a,
 	const struct fault *f, struct err *e)
 {
 	const char *name = fault_kind_name(f->kind);
-	if (!(l->faults & FAULT_BIT(f->kind)))
+	if (needed_kinds(f->kind) & ~l->faults)
 		return scenario_error(s, a->line, e, "the lesson of %s does not ask nodes to survive the fault `%s`, so a correct "
 			"node could fail this test", s->lab, name);
+	if (f->kind == FAULT_REDELIVER && (f->to & ~lanes_all_nodes(&s->lanes)))
+		return scenario_error(s, a->line, e, "a test can redeliver messages only to nodes, because a service would execute "
+			"an old request again; write `nodes` instead of `*` after the `>`");
 	bool harms_node = !fault_is_of_links(f->kind) && !(REPAIRS & FAULT_BIT(f->kind));
 	if (l->first_stays_up && harms_node && ((f->from & lane_bit(0)) || strchr(a->text, '$')))
 		return scenario_error(s, a->line, e, "the lesson of %s assumes that %s stays up, so a test cannot %s it", s->lab,

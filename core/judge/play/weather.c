@@ -148,6 +148,8 @@ static void fault_read(struct play *p, struct clause *c, struct slice what)
 	buf_done(&b);
 	if (c->faults < 0)
 		refuse(p, c->text, e.text);
+	if (c->for_ms && fault_is_of_one_message(c->fault[0].kind))
+		refuse(p, c->text, "this fault acts on one message, so it cannot last \"for\" a time");
 }
 
 static void moment_read(struct clause *c, struct slice *text)
@@ -416,7 +418,8 @@ static void clause_begin(struct play *p, struct slice text)
 	*c = (struct clause){ .text = text, .cut = -1, .pursuit.well_ns = play_now(p) };
 	int64_t at_ms = take_ms(&text);
 	moment_read(c, &text);
-	if (take_tail(&text, " for ", &tail))
+	bool is_hold = text.n > strlen("hold ") && memcmp(text.s, "hold ", strlen("hold ")) == 0; /* its "for" is its own */
+	if (!is_hold && take_tail(&text, " for ", &tail))
 		c->for_ms = take_ms(&tail);
 	for (int kind = 0; kind < STORM_KINDS; kind++)
 		if (slice_is(trim(text), storms[kind])) {
