@@ -28,7 +28,7 @@ void search_begin(struct play *p, int64_t ms, lane_set may_crash, int (*role)(st
 	run->search = (struct search){ .ms = ms, .faults = p->swarm->faults, .may_crash = may_crash, .role = role,
 		.schedule = p->swarm->schedule,
 		.has_single_faults = fabric_check_fault(p->ops, &p->cluster, FAULT_HOLD, &ignored) == 0,
-		.inject = play_strike, .at = storm_at, .is_over = is_over };
+		.inject = play_strike, .at = storm_at, .is_over = is_over, .outage_left_ms = storm_outage_left_ms };
 	for (size_t i = 0; i < n; i++)
 		if (strategies[i]->follows_schedule == (p->swarm->schedule != NULL))
 			run->state[i] = strategies[i]->begin(p, &run->search);

@@ -93,6 +93,12 @@ void storm_freeze(struct play *p, int64_t ms)
 	check_outage(p, c);
 }
 
+int64_t storm_outage_left_ms(const struct play *p)
+{
+	const struct storm_clock *c = p->storm_clock;
+	return c && c->frozen && c->thaw_at_ns > play_now(p) ? (c->thaw_at_ns - play_now(p)) / NS_PER_MS : 0;
+}
+
 bool storm_defers_client(struct play *p, storm_action action, void *arg)
 {
 	struct storm_clock *c = p->storm_clock;

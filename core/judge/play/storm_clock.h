@@ -26,6 +26,8 @@ void storm_for(struct play *, int64_t ms);
 
 /* Begins the outage. It ends after `ms`, or earlier if the nodes are so busy that it would be slow to simulate. */
 void storm_freeze(struct play *, int64_t ms);
+/* How long the outage may still last; 0 outside it. */
+int64_t storm_outage_left_ms(const struct play *);
 /* A client asks this before it sends. True: it must not send now, and the action is called again later. */
 bool storm_defers_client(struct play *, storm_action, void *arg);
 

@@ -23,6 +23,8 @@ struct search {
 	void (*at)(struct play *, int64_t ms, search_action, void *arg);
 	/* True when no new fault may begin. */
 	bool (*is_over)(const struct play *);
+	/* How long the long outage may still last; 0 outside it. */
+	int64_t (*outage_left_ms)(const struct play *);
 };
 
 struct strategy {
@@ -34,6 +36,12 @@ struct strategy {
 	/* The faults end. Held messages are released afterwards. May be NULL. */
 	void (*end)(struct play *, void *state);
 };
+
+/* Injects a shrinkable link fault. False: shrinking has left it out, so there is nothing to undo. */
+bool search_try(struct play *, const struct search *, const struct fault *);
+
+extern const struct strategy strategy_held_messages, strategy_old_messages, strategy_stalled_type,
+	strategy_quick_restarts;
 
 /* Ended by NULL. */
 extern const struct strategy *const strategies[];

@@ -1,0 +1,113 @@
+#!/usr/bin/env python3
+"""Faults on one message: in `dlab run`, in scenario tests, and in storms with their run files."""
+import json
+import os
+import pathlib
+import re
+import subprocess
+import sys
+import tempfile
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+ONE_MESSAGE = ("lose ", "hold ", "release ", "redeliver ")
+
+
+def dlab(status, *words, script=""):
+    done = subprocess.run([DLAB, *map(str, words)], input=script.replace("; ", "\n"), capture_output=True, text=True,
+                          timeout=600)
+    assert done.returncode == status, f"status {done.returncode}\n{done.stdout}{done.stderr}"
+    return done.stdout + done.stderr
+
+
+def python_reference(lab):
+    return ["--", sys.executable, ROOT / "solutions" / lab / "python" / f"{lab}.py"]
+
+
+def events(path):
+    return [json.loads(line) for line in dlab(0, "export", path, "--as", "json").splitlines()]
+
+
+def faults(run):
+    return [event["text"] for event in run if event["kind"] == "fault"]
+
+
+def test_run():
+    script = ("hold n2 > n1 apply until released; lose n1 > n2 apply_ok; send n2 add delta=1; go 20; state; "
+              "release n2 > n1; go 20; state; redeliver n2 > n1 apply; go 20; redeliver n2 > n1 vote; hold n1 > n2")
+    out = dlab(2, "run", "-f", "sim", "-n", 2, "--store", "run.db", *python_reference("exactly-once"), script=script)
+    pending = [line.strip() for line in out.splitlines() if line.startswith(("  hold", "  lose"))]
+    assert pending == ["hold n2 > n1 apply until released", "lose n1 > n2 apply_ok"], out  # only in the first state
+    assert re.search(r"0\.020 n2 +> n1 +apply .*apply_ok +lost.*0\.040 n2 +> n1 +apply [^\n]*duplicate", out, re.S), out
+    assert "nothing to redeliver" in out and "hold: say how long" in out, out
+
+
+def scenario(lab, nodes, lines):
+    head = f"scenario: 1\ntitle: one message\nlab: {lab}\nnodes: {nodes}\nduration: 1s\n\n"
+    pathlib.Path("one.scenario").write_text(head + lines.replace("; ", "\n") + "\n")
+    return ["test", lab, "--scenario", "one.scenario", "--keep", *python_reference(lab)]
+
+
+def test_scenario_ends_with_every_message_released():
+    dlab(0, *scenario("broadcast", 3, "hold n1 > n2 until released; lose n2 > n3; go 500ms; redeliver n2 > n1"))
+    run = events(next(pathlib.Path(".dlab/runs").glob("*.db")))
+    assert [text for text in faults(run) if text.startswith(ONE_MESSAGE)] == [
+        "hold n1 > n2 until released", "lose n2 > n3", "redeliver n2 > n1", "release * > *"], faults(run)
+
+
+def test_scenario_stays_in_the_fault_model():
+    for lab, nodes, line, reason in [("shard", 4, "redeliver n1 > n2", "does not ask nodes to survive"),
+                                     ("snapshot", 3, "lose n1 > n2", "does not ask nodes to survive"),
+                                     ("election", 3, "hold n1 > n2 for 1s", "does not ask nodes to survive"),
+                                     ("txn", 3, "redeliver n1 > *", "only to nodes")]:
+        assert reason in " ".join(dlab(2, *scenario(lab, nodes, line)).split()), lab
+
+
+def storm_faults(lab):
+    subprocess.run(["cc", "-I", ROOT / "core/sdk/c", "-o", "node", *(ROOT / "solutions" / lab / "c").glob("*.c")],
+                   check=True)
+    dlab(0, "test", lab, "-t", "storm", "--seeds", 12, "--keep", "--", "./node")
+    return {path: faults(events(path)) for path in pathlib.Path(".dlab/runs").glob(f"{lab}.*.db")}
+
+
+def kinds(texts):
+    return {text.split()[0] for text in texts}
+
+
+def test_storms_follow_the_fault_model():
+    for lab, expected in [("shard", {"hold"}), ("election", set())]:
+        found = kinds(text for texts in storm_faults(lab).values() for text in texts)
+        assert found & {"hold", "redeliver"} == expected, (lab, found)
+
+
+def test_a_storm_repeats_from_its_run_file():
+    runs = storm_faults("cache")
+    assert any(re.match(r"hold lin-kv > n", text) for texts in runs.values() for text in texts)
+    path = next(path for path, texts in sorted(runs.items()) if {"hold", "release", "redeliver"} <= kinds(texts))
+    shown = dlab(0, "replay", path)
+    assert all(text in shown for text in runs[path] if text.startswith(ONE_MESSAGE))
+    assert "the same run again" in dlab(0, "replay", path, "--again")
+
+
+def passes(check):
+    with tempfile.TemporaryDirectory() as folder:
+        os.chdir(folder)
+        try:
+            check()
+        except AssertionError as error:
+            print(f"  FAILED {check.__name__}: {error}", flush=True)
+            return False
+        finally:
+            os.chdir("/")
+    return True
+
+
+def main():
+    results = [passes(check) for name, check in globals().items()
+               if name.startswith("test_") and all(word in name for word in sys.argv[1:])]
+    print(f"{sum(results)} passed, {results.count(False)} failed")
+    return not all(results)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
