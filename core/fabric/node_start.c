@@ -11,6 +11,7 @@
 #include "files.h"
 #include "fork_server.h"
 #include "guard.h"
+#include "node_pool.h"
 #include "python_command.h"
 #include "rough_clock.h"
 #include "stranger.h"
@@ -107,6 +108,13 @@ static bool starts_instantly(const struct cluster *c)
 	if (command)
 		command_free(command);
 	return is_python;
+}
+
+static bool may_reuse(const struct router *r)
+{
+	const struct cluster *c = r->cluster;
+	return c->pool && r->lockstep && c->manner && *c->manner == MANNER_LOCKSTEP && !c->boxes && !c->strangers &&
+		!c->clock_ns;
 }
 
 /* The environment of a node that is about to start. `keeps_time`: it has a clock of its own. */
@@ -226,6 +234,8 @@ static int spawn(const struct router *r, const struct box_place *place, const st
 	const struct cluster *c = r->cluster;
 	const struct warm_start warm = { .servers = c->fork_servers, .hash_seed = hash_seed(r, place->node),
 		.box = c->boxes ? place : NULL, .clock = vtime ? &vtime->spec : NULL, .vtime = vtime ? vtime->vtime : NULL };
+	if (!vtime && may_reuse(r))
+		return node_pool_spawn(c->pool, warm.hash_seed, c->data_root, child, spec, e);
 	if (!may_fork(r, vtime))
 		return child_spawn(child, spec, e);
 	if (!vtime && !c->boxes)

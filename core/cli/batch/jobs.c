@@ -17,6 +17,7 @@
 #include "fork_server.h"
 #include "guard.h"
 #include "measure_names.h"
+#include "node_pool.h"
 
 enum { WORKERS_MAX = 64, AHEAD_PER_WORKER = 32 /* jobs that may begin while an earlier one has not ended */ };
 
@@ -167,6 +168,7 @@ struct worker {
 	char *const *argv;     /* borrowed; the command of which this is known: */
 	enum manner manner;
 	struct fork_servers *fork_servers; /* owned; or NULL */
+	struct node_pool *pool;            /* owned; or NULL */
 };
 
 static void do_job(struct job *j, struct worker *w)
@@ -174,11 +176,14 @@ static void do_job(struct job *j, struct worker *w)
 	if (w->argv != j->spec.argv) {
 		w->argv = j->spec.argv;
 		w->manner = 0;
+		node_pool_free(w->pool);
 		fork_servers_free(w->fork_servers);
 		w->fork_servers = fork_servers_new(j->spec.argv, j->spec.cwd, w->guard);
+		w->pool = node_pool_new(j->spec.argv, w->fork_servers, w->guard);
 	}
 	/* Forked nodes share their addresses, which would hide a dependence on them from the determinism check. */
 	j->spec.fork_servers = j->twice ? NULL : w->fork_servers;
+	j->spec.pool = j->twice ? NULL : w->pool;
 	j->spec.manner = &w->manner;
 	j->spec.marker = w->marker;
 	j->spec.guard = w->guard;
@@ -191,6 +196,7 @@ static void do_job(struct job *j, struct worker *w)
 		run_test_with(&j->spec, &j->result, &j->err, j->keep, j->keep_ctx);
 	j->spec.manner = NULL;
 	j->spec.fork_servers = NULL;
+	j->spec.pool = NULL;
 	j->done = true;
 }
 
@@ -296,6 +302,7 @@ static int run_here(const struct job_list *l, struct err *e)
 			do_job(&j, &w);
 		go_on = end(l, i, &j);
 	}
+	node_pool_free(w.pool);
 	fork_servers_free(w.fork_servers);
 	boxes_free(w.boxes);
 	guard_end(marker, guard);
@@ -364,6 +371,7 @@ static _Noreturn void worker_main(const struct job_list *l, int k, int from, int
 		told = send_result(to, &j);
 		job_done(&j);
 	}
+	node_pool_free(w.pool);
 	fork_servers_free(w.fork_servers);
 	boxes_free(w.boxes);
 	guard_end(marker, guard); /* also when nobody hears us: who waits for this process must not find its guard alive */

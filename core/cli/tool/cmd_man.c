@@ -111,6 +111,7 @@ static void print_page(void)
 	};
 	static const char *const environment[][2] = {
 		{ "DLAB_FORK_SERVER", "If 0, every Python node starts a new interpreter." },
+		{ "DLAB_REUSE", "If 0, no node runs in a process that an earlier run has used." },
 		{ "DLAB_NO_SHRINK", "If 1, dlab test does not repeat a failed run to find the faults that it depends on." },
 		{ "DLAB_HOME", "The folder that contains stages/ and core/sdk/. By default, it is found relative to the program." },
 		{ "NO_COLOR", "Any non-empty value turns colours off." },

@@ -22,6 +22,7 @@
 #include "late_replies.h"
 #include "machine_faults.h"
 #include "measure_names.h"
+#include "node_pool.h"
 #include "play.h"
 #include "scenario_test.h"
 #include "scene.h"
@@ -305,7 +306,7 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 		.config = slice_of(p->test->config), .core = spec->core, .prompt = !spec->watch,
 		.manner = spec->manner ? spec->manner : &p->manner, .turns = spec->turns ? spec->turns : &p->turns,
 		.boxes = spec->box ? spec->boxes : NULL, .strangers = spec->strangers, .image = spec->image,
-		.marker = spec->marker, .guard = spec->guard, .fork_servers = spec->fork_servers,
+		.marker = spec->marker, .guard = spec->guard, .fork_servers = spec->fork_servers, .pool = spec->pool,
 		.network = network_is_set(&p->test->network) ? p->test->network : LAB_NETWORK,
 		.init_limit_ns = INIT_LIMIT_S * NS_PER_S, .step_limit_ns = STEP_LIMIT_S * NS_PER_S,
 		.large_lines = p->test->large_messages, .type_of = intern_type, .type_ctx = p->trace,
@@ -553,7 +554,7 @@ static void try_first_zero(const struct run_spec *spec, struct result *r)
 
 int run_test_with(const struct run_spec *spec, struct result *r, struct err *e, keep_fn keep, void *ctx)
 {
-	int64_t began_ns = processor_ns();
+	int64_t began_ns = processor_ns() + node_pool_cpu_ns(spec->pool);
 	*r = (struct result){ 0 };
 	int lock;
 	char *root = make_data_root(&lock, e);
@@ -580,7 +581,7 @@ int run_test_with(const struct run_spec *spec, struct result *r, struct err *e, 
 	free(p);
 	remove_data_root(root, spec->guard);
 	close(lock);
-	r->cpu_ns = processor_ns() - began_ns;
+	r->cpu_ns = processor_ns() + node_pool_cpu_ns(spec->pool) - began_ns;
 	if (renumber)
 		try_first_zero(spec, r);
 	if (r->verdict == VERDICT_FAIL && had_turns)

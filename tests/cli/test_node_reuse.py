@@ -1,0 +1,144 @@
+#!/usr/bin/env python3
+"""A node in a reused process behaves like one in a new process. What the nodes print is part of the trace hash."""
+import json
+import os
+import pathlib
+import signal
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+
+from test_fork_server import DLAB, ROOT, SDK, processes_in, write
+
+SEEDS = 10
+PYTHON_NODE = """\
+import os, random, sys, json
+import dlab
+with open("starts", "a") as starts:
+    print(os.getpid(), random.random(), file=starts)
+print(hasattr(json, "left"), "csv" in sys.modules, os.open("/dev/null", os.O_RDONLY), hash("a"), sys.path)
+print([item for item in os.environ.items() if item[0] in ("LEFT", "DLAB_SEED", "DLAB_CHECKPOINT")])
+print(os.path.isdir(os.environ["DLAB_DATA_DIR"]))
+import csv
+json.left = [bytearray(1000) for _ in range(3000)]
+os.environ["LEFT"] = "1"
+node = dlab.Node()
+node.on("echo", lambda msg: node.reply(msg, {"type": "echo_ok", "echo": msg["body"]["echo"]}))
+node.run()
+"""
+
+
+def compile_node(output, sources, *options):
+    subprocess.run(["cc", "-D_GNU_SOURCE", "-I", ROOT / "core/sdk/c", *options, "-o", output, *sources, "-lm", "-lpthread"],
+                   check=True)
+
+
+def compile_probe(*options):
+    compile_node("node", [ROOT / "tests/nodes/leaves_traces.c"], *options)
+
+
+def command_for(node, seeds, test=("echo", "-t", "one")):
+    return [DLAB, "test", *test, "--seeds", str(seeds), "-j", "1", "--json", "-", "--", *node]
+
+
+def read_starts():
+    return [line.split() for line in pathlib.Path("starts").read_text().splitlines()]
+
+
+def play(command, **env):
+    """The hashes of the runs, which must pass."""
+    write("starts", "")
+    done = subprocess.run(command, env={**os.environ, "PYTHONPATH": str(SDK), **env}, capture_output=True, text=True,
+                          timeout=300)
+    assert done.returncode == 0 and not done.stderr, done.stdout + done.stderr
+    assert processes_in(os.getcwd()) == []
+    return [run["hash"] for run in json.loads(done.stdout)["tests"][0]["runs"]]
+
+
+def count_reuses(command):
+    """Also checks that reuse changes no run."""
+    expected = play(command, DLAB_REUSE="0")
+    assert len({start[0] for start in read_starts()}) == len(read_starts())
+    assert play(command) == expected, command
+    return len(read_starts()) - len({start[0] for start in read_starts()})
+
+
+def test_a_compiled_node_finds_nothing_of_the_last_one():
+    compile_probe()
+    assert count_reuses(command_for(["./node", "nothing"], SEEDS)) >= SEEDS // 2
+
+
+def test_a_process_that_cannot_be_restored_is_not_reused():
+    compile_probe()
+    for change in "signal limit umask folder alarm flags nice thread child orphan".split():
+        if change != "nice" or os.nice(0) < 19:
+            assert count_reuses(command_for(["./node", change], 7)) == 0, change
+
+
+def test_other_programs_start_as_usual():
+    write("empty.c", "int nothing;")
+    compile_node("libempty.so", ["empty.c"], "-shared")
+    compile_probe("-Wl,--no-as-needed", os.path.abspath("libempty.so"))
+    assert count_reuses(command_for(["./node", "nothing"], 7)) == 0
+    compile_probe()
+    write("wrapper", "#!/bin/sh\nexec ./node nothing\n")
+    os.chmod("wrapper", 0o755)
+    assert count_reuses(command_for(["./wrapper"], 7)) == 0
+
+
+def test_a_python_node_finds_nothing_of_the_last_one():
+    write("node.py", PYTHON_NODE)
+    assert count_reuses(command_for([sys.executable, "node.py"], 20)) >= 2
+    assert len({start[1] for start in read_starts()}) == len(read_starts()), "the random module repeats itself"
+
+
+def test_storms_are_the_same_and_no_run_sees_a_pid_twice():
+    write("note_start.c", """#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+static __attribute__((constructor)) void note_start(void) {
+    char *folder = getenv("DLAB_DATA_DIR");
+    FILE *starts = fopen("starts", "a");
+    fprintf(starts, "%d %.*s\\n", getpid(), (int)(strrchr(folder, '/') - folder), folder);
+    fclose(starts);
+}""")
+    compile_node("node", ["note_start.c", *(ROOT / "solutions/two-phase-commit/c").glob("*.c")])
+    assert count_reuses(command_for(["./node"], 12, ("two-phase-commit", "-t", "storm"))) > 10
+    assert len(set(map(tuple, read_starts()))) == len(read_starts())
+
+
+def test_nothing_outlives_a_killed_dlab():
+    compile_probe()
+    write("starts", "")
+    limit = time.monotonic() + 60
+    with subprocess.Popen(command_for(["./node", "nothing"], 10000)) as dlab:
+        while len(read_starts()) < SEEDS and time.monotonic() < limit:
+            time.sleep(0.01)
+        dlab.send_signal(signal.SIGKILL)
+    while processes_in(os.getcwd()):
+        assert time.monotonic() < limit
+        time.sleep(0.01)
+    assert len(read_starts()) >= SEEDS
+
+
+def main():
+    tests = [test for name, test in globals().items() if name.startswith("test_")]
+    failed = 0
+    for test in tests:
+        with tempfile.TemporaryDirectory() as folder:
+            os.chdir(folder)
+            try:
+                test()
+                print(f"  ok {test.__name__}")
+            except Exception:
+                failed += 1
+                print(f"  FAILED {test.__name__}\n{traceback.format_exc()}")
+    print(f"{len(tests) - failed} passed, {failed} failed")
+    return 1 if failed else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
