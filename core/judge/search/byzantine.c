@@ -71,7 +71,7 @@ static int on_send(void *ctx, int src, int dst, const struct envelope *e, struct
 		return 1 + address_twins(b, cut, src, out + 1);
 	bool mutates = b->mutator && is_active(b) && (play_traitors(b->play) & lane_bit(src));
 	int n = 1 + (mutates ? message_mutator_apply(b->mutator, src, round, e->type, out + 1) : 1);
-	for (int i = 1; i < n && round_partition_separates(cut, src, dst); i++)
+	for (int i = 1; i < n && cut && round_partition_separates(cut, src, dst); i++)
 		block(b, cut, src, &out[i]);
 	return n;
 }

@@ -83,7 +83,7 @@ static bool break_signature(struct edit *e)
 	collect(e->doc, "", is_signature, all);
 	size_t n = json_array_size(all), pick = n ? rng_below(&e->m->rng, n) : 0;
 	json_t *sig = json_array_get(all, pick);
-	if (sig && sig == own)
+	if (n > 1 && sig == own)
 		sig = json_array_get(all, (pick + 1) % n);
 	if (sig) {
 		char digits[SIGNATURE_DIGITS + 1];
