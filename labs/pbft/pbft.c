@@ -209,7 +209,7 @@ static const struct byzantine_format format = {
 /* With a Byzantine replica, every correct one is needed, so no message between them is lost. */
 #define BYZANTINE_STORM STORM_ROW, .treason.ways = any_way, .treason.traitors = 1, \
 	.swarm.without = SWARM_LOSS | SWARM_PARTITION
-#define DRAWN_STORM STORM_OF(drawn), .swarm.without = SWARM_LOSS | SWARM_PARTITION
+#define DRAWN_STORM STORM_OF(drawn), .needs = NO_ANSWERS, .swarm.without = SWARM_LOSS | SWARM_PARTITION
 static const struct part drawn = { .id = "storm", .next = ledger_next, .judge = pbft_read_and_judge,
 	.unanswered = why_silent };
 static const struct part joining = { .id = "storm", .next = ledger_next, .judge = pbft_judge_votes,
