@@ -6,6 +6,7 @@
 #include "generals_campaign.h"
 #include "generals_history.h"
 #include "scene.h"
+#include "storm.h"
 #include "swarm.h"
 
 /* --- Byzantine behaviours --- */
@@ -152,6 +153,12 @@ static void play_storm(struct play *p)
 	play_campaigns(p, faults, algorithms);
 }
 
+static void play_explored(struct play *p)
+{
+	storm_begin(p, GALE, 3 * (int64_t)ROUND_MS, NULL);
+	play_campaigns(p, traitor_count(p), ORAL | SIGNED);
+}
+
 static void play_history_or_storm(struct play *p)
 {
 	if (play_time_is_exact(p))
@@ -200,6 +207,13 @@ static const struct test variants[] = {
 	{ 0 },
 };
 
+/* A held message still arrives within its round. */
+static const struct test explored[] = {
+	{ ARMY(4), .play = play_explored, .treason.ways = any_way, .treason.traitors = 1,
+		.swarm = { .without = SWARM_ALL & ~(SWARM_DELAY | SWARM_REORDER), .longest_ms = 150 } },
+	{ 0 },
+};
+
 static const struct test tests[] = {
 	{ .id = "majority-loyal", .title = "OM(0) among loyal generals", .points = 6, PLAY(majority, 4, play_oral) },
 	{ .id = "majority-liar", .title = "OM(1) with a general that lies", .points = 14, PLAY(majority, 4, play_oral),
@@ -227,7 +241,7 @@ static const struct test tests[] = {
 	{ .id = "signed-late", .title = "an order arrives after its round", .points = 6,
 		PLAY(signatures, 3, play_signed_slowly), BY(N(1), late_to_one) },
 
-	{ STORMS, .points = 10, ARMY(4), ANY(1), .swarm = { SIZES(3, 5), .variants = variants } },
+	{ STORMS, .points = 10, ARMY(4), ANY(1), .swarm = { SIZES(3, 5), .variants = variants, .explored = explored } },
 	{ 0 },
 };
 
