@@ -5,6 +5,7 @@
 #include "crash_point.h"
 #include "lsm_client.h"
 #include "stored_data.h"
+#include "storm.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -392,6 +393,39 @@ static void play_storm(struct play *p)
 	}
 }
 
+/* Scans check the recovery, so they must be answered. */
+static bool may_crash(struct play *p, int node)
+{
+	const struct history *h = play_history(p);
+	return play_is_up(p, node) && history_count(h) > 0 && strcmp(history_at(h, history_count(h) - 1)->f, "scan") != 0;
+}
+
+static void lose_power(struct play *p, int node)
+{
+	(void)node;
+	crash(p, DROP);
+}
+
+static void play_explored(struct play *p)
+{
+	enum { EXPLORED_REQUESTS = 60, EXPLORED_MS = 600000 };
+	storm_begin(p, STORM, EXPLORED_MS, NULL);
+	for (int i = 0; i < EXPLORED_REQUESTS; i++) {
+		const struct op *op = send_random(p, SPLIT);
+		play_wait(p, op);
+		if (op->answer.n || play_is_up(p, LSM_SERVER))
+			lsm_finish(p, op);
+		play_for(p, 1);
+		if (play_is_up(p, LSM_SERVER))
+			continue;
+		for (; !play_is_up(p, LSM_SERVER); play_for(p, 1))
+			play_start(p, LSM_SERVER);
+		scan_all(p);
+	}
+	storm_end(p);
+	scan_all(p);
+}
+
 static const struct part wal = { .id = "wal", .title = "the memtable and the write-ahead log" },
 	sstable = { .id = "sstable", .title = "SSTables and Bloom filters" },
 	compaction = { .id = "compaction", .title = "merging SSTables" },
@@ -400,6 +434,12 @@ static const struct part wal = { .id = "wal", .title = "the memtable and the wri
 #define IN(which) .part = &(which), .nodes = 1
 /* The client waits out each request that a crash has interrupted. */
 #define POWER(which) IN(which), .disk = DISK_FAULTS, .limit_ms = 3600000
+
+static const struct test explored[] = {
+	{ POWER(tablet), .play = play_explored,
+		.swarm = { .without = SWARM_ALL & ~SWARM_CRASH, .may_crash = may_crash, .crash = lose_power } },
+	{ 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "wal-memtable", .title = "puts, deletes, gets and scans", .points = 5, IN(wal), .play = play_memtable },
@@ -422,7 +462,8 @@ static const struct test tests[] = {
 		.play = play_split_crashes },
 	{ .id = "tablet-garbage", .title = "malformed requests change nothing", .points = 3, IN(tablet), .day.garbage = true,
 		.play = play_garbage },
-	{ STORMS, .points = 9, POWER(tablet), .swarm.without = SWARM_ALL & ~SWARM_CRASH, .play = play_storm },
+	{ STORMS, .points = 9, POWER(tablet), .swarm.without = SWARM_ALL & ~SWARM_CRASH, .swarm.explored = explored,
+		.play = play_storm },
 	{ 0 },
 };
 

@@ -249,7 +249,7 @@ static void print_outcome(const struct exploration *x, const struct explore_sess
 	}
 	bool has_failure = x->result.worst != NULL;
 	fprintf(x->out, "\n%s%s%s ", y->bold, has_failure ? y->red : y->green,
-		has_failure ? "Stopped at this run after" : "No failure found in");
+		has_failure ? "The search stopped at this run after" : "No failure found in");
 	explore_print_duration(x->out, search->state.elapsed_ms);
 	fprintf(x->out, ".%s\n", y->off);
 	explore_report_coverage(x->out, y, search);
@@ -307,7 +307,7 @@ static int explore(const struct options *o, const struct cmd_words *words, struc
 	if (rc != 0)
 		return rc;
 	bool only_json = o->json && strcmp(o->json, "-") == 0;
-	struct exploration x = { .options = o, .out = only_json ? fopen("/dev/null", "we") : stdout };
+	struct exploration x = { .options = o, .report.lab = lab, .out = only_json ? fopen("/dev/null", "we") : stdout };
 	if (!x.out) {
 		err_errno(&e, "cannot open /dev/null");
 		return cmd_world(&e);
