@@ -248,7 +248,7 @@ static void add_fate(struct buf *b, const struct rows *r, const struct event *e)
 	else if (e->kind == EVENT_RECV && e->why)
 		buf_str(b, "  duplicate");
 	else if (e->kind == EVENT_SEND && r->ended && (e->msg >= r->ended_n || !(r->ended[e->msg / 64] >> (e->msg % 64) & 1)))
-		buf_str(b, "  still in flight at the end");
+		buf_str(b, "  in flight");
 	if (*mark)
 		buf_printf(b, "  (%s)", mark);
 	if (sent && e->kind == EVENT_RECV && sent->t_ns < e->t_ns)
