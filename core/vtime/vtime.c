@@ -296,6 +296,12 @@ static bool thread_born(struct vtime *v, struct thread *parent, int event)
 	return false;
 }
 
+static void grant_free_reads(struct vtime *v)
+{
+	if (v->is_starting)
+		v->first->image->page->free_reads = FREE_READS_MAX;
+}
+
 /* Another program has taken the process over; all other threads are gone. */
 static bool program_begins(struct vtime *v, struct thread *t)
 {
@@ -304,7 +310,6 @@ static bool program_begins(struct vtime *v, struct thread *t)
 			v->thread[i]->clear = 0;
 			thread_ended(v, v->thread[i], 0);
 		}
-	start_is_over(v);
 	t->clear = 0;
 	spin_watch_free(t);
 	t->id = t->of->id;
@@ -315,6 +320,7 @@ static bool program_begins(struct vtime *v, struct thread *t)
 		process_reap(v, t->of);
 		return false;
 	}
+	grant_free_reads(v);
 	end_vfork(v, t);
 	return true;
 }
@@ -803,8 +809,7 @@ struct vtime *vtime_start(const struct vtime_spec *spec)
 		return NULL;
 	}
 	v->is_starting = (spec->snapshot || program_begins(v, t)) && spec->starts_instantly;
-	if (v->is_starting)
-		v->first->image->page->free_reads = FREE_READS_MAX;
+	grant_free_reads(v);
 	return v;
 }
 

@@ -99,10 +99,10 @@ class SnapshotTest(unittest.TestCase):
     def put_node(self, prelude):
         self.put("lsm/node.py", HEAD + "sys.path.append(os.getcwd())\n" + prelude + LSM)
 
-    def play(self, test, *options, words=(), python=PYTHON, **env):
+    def play(self, test, *options, words=(), python=(PYTHON,), **env):
         """The verdict and the hash of each run."""
         command = [DLAB, "test", "lsm", "-t", test, "--seeds", "1", "-j", "1", "--json", "-", *options]
-        done = subprocess.run([*command, "--", python, "lsm/node.py", *words], cwd=self.work, env={**ENV, **env},
+        done = subprocess.run([*command, "--", *python, "lsm/node.py", *words], cwd=self.work, env={**ENV, **env},
                               capture_output=True, text=True, timeout=600)
         if "--box" in options and ("the sandbox" in done.stderr or "user namespaces" in done.stderr):
             self.skipTest("the sandbox is unavailable")
@@ -120,9 +120,9 @@ class SnapshotTest(unittest.TestCase):
                 lines += [text for text, in db.execute("SELECT text FROM readable WHERE text IS NOT NULL")]
         return lines
 
-    def assert_same_trace(self, test, *options):
-        warm = self.play(test, *options)
-        self.assertEqual(warm, self.play(test, *options, DLAB_FORK_SERVER="0"))
+    def assert_same_trace(self, test, *options, **more):
+        warm = self.play(test, *options, **more)
+        self.assertEqual(warm, self.play(test, *options, DLAB_FORK_SERVER="0", **more))
         self.assertEqual({verdict for verdict, _ in warm}, {"passed"}, self.report)
 
 
@@ -132,6 +132,11 @@ class DiskFaults(SnapshotTest):
         self.assert_same_trace("storm", "--seeds", str(STORMS))
         log = self.log_of("wal-power")
         self.assertTrue("forked" in log and "cold" not in log, log[:20])
+
+    def test_an_interpreter_that_env_starts(self):
+        self.put_node(CLOCKS_AND_RANDOMNESS)
+        self.assert_same_trace("wal-power", python=["/usr/bin/env", "python3"])
+        self.assertIn("forked", self.log_of("wal-power", python=["/usr/bin/env", "python3"]))
 
     def test_a_thread_that_starts_before_an_import(self):
         self.put_node(THREAD)
@@ -186,7 +191,7 @@ class Sandbox(SnapshotTest):
         (self.work / "venv/bin/python3").symlink_to(PYTHON)
         self.put_node("")
         for python in ("venv/bin/python3", f"/usr/bin/../..{self.work}/venv/bin/python3"):
-            self.assertNotIn("forked", self.log_of("wal-replay", "--box", python=python))
+            self.assertNotIn("forked", self.log_of("wal-replay", "--box", python=[python]))
             self.assertEqual(self.verdicts, ["passed"])
 
     def test_the_limits_count_the_orphans_of_a_forked_node(self):
