@@ -21,9 +21,10 @@ static void judge(struct play *p)
 static const char *why_unanswered(struct play *p, const struct op *op)
 {
 	const char *forgery = hotstuff_forgery_hint(p);
-	(void)op;
 	if (forgery)
 		return forgery;
+	if (op->final && play_test(p)->treason.mutations)
+		hotstuff_need_rules(p); /* a vote on forged evidence explains the stall that follows it */
 	if (strcmp(play_test(p)->part->id, "chain") == 0)
 		return "does the leader propose empty blocks until the request commits, and one more to tell the others?";
 	if (strcmp(play_test(p)->part->id, "pacemaker") == 0)

@@ -20,7 +20,8 @@ static void judge(struct play *p)
 
 static const char *why_unanswered(struct play *p, const struct op *op)
 {
-	(void)op;
+	if (op->final && play_test(p)->treason.mutations)
+		tendermint_need_rules(p); /* a vote on forged evidence explains the stall that follows it */
 	if (strcmp(play_test(p)->part->id, "vote") == 0)
 		return "trace this request through proposal, prevote and precommit. Does your validator keep messages that "
 			"arrive before their height or their request?";

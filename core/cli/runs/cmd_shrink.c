@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "byzantine_mark.h"
 #include "cmd.h"
 #include "inject.h"
 #include "jobs.h"
@@ -225,6 +226,11 @@ static void list_injection(struct remaining *r, const struct event *e)
 	buf_char(&r->s->list, '\n');
 }
 
+static bool is_generated(const struct event *e)
+{
+	return event_is_injection(e) || (e->kind == EVENT_NOTE && e->arg == NOTE_BYZANTINE_FAULT);
+}
+
 static bool is_fault(const struct event *e)
 {
 	return e->kind == EVENT_FAULT || e->kind == EVENT_PAUSE || e->kind == EVENT_RESUME || e->kind == EVENT_START ||
@@ -244,7 +250,7 @@ static void list_remaining(void *ctx, const struct trace *t, const struct histor
 			continue;
 		if (is_fault(trace_at(t, seq)))
 			list_event(&r, trace_at(t, seq));
-		else if (event_is_injection(trace_at(t, seq)))
+		else if (is_generated(trace_at(t, seq)))
 			list_injection(&r, trace_at(t, seq));
 	}
 }
