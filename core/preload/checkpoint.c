@@ -105,12 +105,12 @@ static char *clear_preload(char **env)
 
 static void receive_variables(char **env, const char *end)
 {
-	while (strncmp(*env, CHECKPOINT_FIRST_OWN_VARIABLE, strlen(CHECKPOINT_FIRST_OWN_VARIABLE)) != 0)
+	while (*env && strncmp(*env, CHECKPOINT_FIRST_OWN_VARIABLE, strlen(CHECKPOINT_FIRST_OWN_VARIABLE)) != 0)
 		env++;
 	char *text = *env;
 	uint32_t bytes;
 	read_exactly(&bytes, sizeof bytes);
-	if (bytes + sizeof CHECKPOINT_NO_PRELOAD > (size_t)(end - text))
+	if (!text || bytes + sizeof CHECKPOINT_NO_PRELOAD > (size_t)(end - text))
 		_exit(EXIT_FAILURE);
 	memset(text, 0, (size_t)(end - text));
 	read_exactly(text, bytes);

@@ -229,7 +229,7 @@ def become_node(variables: bytes, pipes: "list[int]") -> None:
 def take_checkpoint(library: str) -> None:
     """Returns again each time that dlab makes this process another node."""
     try:
-        _imp.create_dynamic(type(sys.implementation)(name="checkpoint", origin=library))
+        _imp.create_dynamic(sys.modules["_frozen_importlib"].ModuleSpec("checkpoint", None, origin=library))
     except ImportError:  # the library is no module: its constructor does the work
         pass
     try:

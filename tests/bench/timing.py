@@ -51,7 +51,8 @@ def chosen_labs(dlab):
 
 def c_node(root, lab, folder):
     sources = sorted((root / "solutions" / lab / "c").glob("*.c"))
-    subprocess.run(["cc", "-O2", "-I", root / "core/sdk/c", "-o", folder / lab, *sources, "-lm", "-lpthread"], check=True)
+    subprocess.run(["cc", "-O2", "-I", root / "core/sdk/c", "-o", folder / lab, *sources, "-lm", "-lpthread"],
+                   check=True)
     return [folder / lab]
 
 

@@ -31,8 +31,8 @@ node.run()
 
 
 def compile_node(output, sources, *options):
-    subprocess.run(["cc", "-D_GNU_SOURCE", "-I", ROOT / "core/sdk/c", *options, "-o", output, *sources, "-lm", "-lpthread"],
-                   check=True)
+    subprocess.run(["cc", "-D_GNU_SOURCE", "-I", ROOT / "core/sdk/c", *options, "-o", output, *sources,
+                    "-lm", "-lpthread"], check=True)
 
 
 def compile_probe(*options):

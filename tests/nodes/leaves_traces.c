@@ -132,5 +132,7 @@ int main(int argc, char **argv)
 		access(dlab_data_dir(d), W_OK), getenv("LEFT") ? "something" : "nothing");
 	setenv("LEFT", "1", 1);
 	dlab_on(d, "echo", on_echo, NULL);
-	return change(argv[1]) ? 1 : dlab_run(d);
+	if (change(argv[1]) != 0)
+		abort();
+	return dlab_run(d);
 }
