@@ -42,10 +42,10 @@ def test_run():
     assert "nothing to redeliver" in out and "hold: say how long" in out, out
 
 
-def scenario(lab, nodes, lines):
-    head = f"scenario: 1\ntitle: one message\nlab: {lab}\nnodes: {nodes}\nduration: 1s\n\n"
+def scenario(lab, nodes, lines, node=None):
+    head = f"scenario: 1\ntitle: one message\nlab: {lab}\nnodes: {nodes}\nrate: 10\nduration: 1s\n\n"
     pathlib.Path("one.scenario").write_text(head + lines.replace("; ", "\n") + "\n")
-    return ["test", lab, "--scenario", "one.scenario", "--keep", *python_reference(lab)]
+    return ["test", lab, "--scenario", "one.scenario", "--keep", *(node or python_reference(lab))]
 
 
 def test_scenario_ends_with_every_message_released():
@@ -63,6 +63,16 @@ def test_scenario_stays_in_the_fault_model():
         assert reason in " ".join(dlab(2, *scenario(lab, nodes, line)).split()), lab
 
 
+def test_a_failure_names_the_message_and_shrinks():
+    node = ["--", sys.executable, ROOT / "tests/wrong/exactly-once/retry_without_key.py"]
+    script = "hold n1 > n3 get_ok for 5ms; go 600ms; redeliver nodes > n1 apply number 1"
+    verdict = " ".join(dlab(1, *scenario("exactly-once", 3, script, node)).split())
+    assert re.search(r"depends on this \(in a rerun without 1 other fault\): - the apply that n\d sent to n1 "
+                     r"at 0\.\d+ s was redelivered at 0\.600 s", verdict), verdict
+    small = dlab(0, "shrink", "-j", 1, next(pathlib.Path(".dlab/runs").glob("*.db")))
+    assert "redeliver nodes > n1 apply number 1" in small and "hold n1" not in small, small
+
+
 def storm_faults(lab):
     subprocess.run(["cc", "-I", ROOT / "core/sdk/c", "-o", "node", *(ROOT / "solutions" / lab / "c").glob("*.c")],
                    check=True)
@@ -75,9 +85,8 @@ def kinds(texts):
 
 
 def test_storms_follow_the_fault_model():
-    for lab, expected in [("shard", {"hold"}), ("election", set())]:
-        found = kinds(text for texts in storm_faults(lab).values() for text in texts)
-        assert found & {"hold", "redeliver"} == expected, (lab, found)
+    found = kinds(text for texts in storm_faults("sidecar").values() for text in texts)
+    assert found & {"hold", "redeliver"} == {"hold"}, found  # its network never duplicates a message
 
 
 def test_a_storm_repeats_from_its_run_file():

@@ -51,10 +51,34 @@ static void what_comes_to_one_node_is_late(void **state)
 	assert_true(misses("late nodes > n3 300ms after 2 note", 2, true));
 }
 
+/* The fault that a schedule injects at its start, or why it is refused. */
+static void assert_begins_with(const char *weather, const char *expected)
+{
+	struct teller *w = teller_new(3);
+	struct play *p = &w->play;
+	w->ops.can = FAULT_BITS_ALL;
+	if (setjmp(p->stop)) {
+		assert_non_null(strstr(w->result.seen, expected));
+	} else {
+		weather_begin(p, weather);
+		assert_true(slice_is(trace_at(p->trace, 1)->text, expected));
+	}
+	teller_free(w);
+}
+
+static void only_a_hold_lasts_for_a_time(void **state)
+{
+	(void)state;
+	assert_begins_with("hold n1 > n2 vote for 300ms", "hold n1 > n2 vote for 300ms");
+	assert_begins_with("lose n1 > n2 vote", "lose n1 > n2 vote");
+	assert_begins_with("lose n1 > n2 vote for 300ms", "this fault acts on one message");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(what_never_came_leaves_no_verdict), cmocka_unit_test(what_comes_to_one_node_is_late),
+		cmocka_unit_test(only_a_hold_lasts_for_a_time),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
