@@ -2,7 +2,7 @@
  *
  * When it is loaded, before any of the program's code has run, it saves the process's memory and registers. On
  * CHECKPOINT_SIGNAL it closes the program's files and restores both, so that the constructor returns once more.
- * A process that has changed anything else exits instead. If there is no checkpoint, the signal gets no handler. */
+ * A process that has changed anything else kills itself. If there is no checkpoint, the signal gets no handler. */
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -34,16 +34,19 @@ static void discard_input(char buffer[PROC_TEXT_BYTES])
 			_exit(EXIT_FAILURE);
 }
 
+/* A child must not see its pipe close, or it could finish its work after the node's crash. So files are closed only if
+ * there is no child, and otherwise the whole process group dies together, as in child_kill. */
 static void restore(int signal_number)
 {
 	struct checkpoint *s = checkpoint;
 	(void)signal_number;
-	closefrom(STDERR_FILENO + 1);
 	if (kernel_state_hash(s->memory.text) == s->kernel_state && memory_restore(&s->memory)) {
+		closefrom(STDERR_FILENO + 1);
 		discard_input(s->memory.text);
 		s->restored = true;
 		setcontext(&s->registers); /* also the signal mask and the floating-point modes */
 	}
+	kill(-getpid(), SIGKILL);
 	_exit(EXIT_FAILURE);
 }
 

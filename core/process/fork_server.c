@@ -51,6 +51,19 @@ struct fork_servers *fork_servers_new(char *const *argv, const char *cwd, struct
 	return all;
 }
 
+char *fork_servers_script(const struct fork_servers *all)
+{
+	char *const *word = all->argv;
+	while (strcmp(*word++, "-") != 0)
+		;
+	return **word == '/' || !all->cwd ? xstrdup(*word) : xasprintf("%s/%s", all->cwd, *word);
+}
+
+bool fork_servers_have_failed(const struct fork_servers *all)
+{
+	return all->failed;
+}
+
 struct snapshot_servers *fork_servers_snapshots(const struct fork_servers *all)
 {
 	return all ? all->snapshots : NULL;

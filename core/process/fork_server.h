@@ -25,6 +25,11 @@ struct fork_servers *fork_servers_new(char *const *argv, const char *cwd, struct
 /* Ends the servers. NULL is harmless. */
 void fork_servers_free(struct fork_servers *);
 
+/* The path of the command's script. Owned by the caller. */
+char *fork_servers_script(const struct fork_servers *);
+/* True once all further starts are cold. */
+bool fork_servers_have_failed(const struct fork_servers *);
+
 /* The same command's servers for the sandbox and for disk faults (snapshot_server.h). Borrowed; NULL for NULL. */
 struct snapshot_servers *fork_servers_snapshots(const struct fork_servers *);
 

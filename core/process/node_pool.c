@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -48,14 +49,23 @@ struct pooled {
 enum suitability { NOT_EXAMINED, SUITABLE, UNSUITABLE };
 
 struct node_pool {
-	char *const *argv;            /* borrowed */
 	struct fork_servers *servers; /* borrowed */
 	struct guard *guard;          /* borrowed */
+	char *path;                   /* owned; the program or its script */
+	struct stat version;          /* of that file, when the pool was made */
 	enum suitability program;
 	uint64_t run, restores, failures, bytes_max;
 	size_t n;
 	struct pooled process[PROCESSES_MAX];
 };
+
+static const struct slice library = { checkpoint_library, sizeof checkpoint_library };
+
+static struct stat version_of(const char *path)
+{
+	struct stat file;
+	return stat(path, &file) == 0 ? file : (struct stat){ 0 };
+}
 
 static uint64_t memory_budget(void)
 {
@@ -70,9 +80,10 @@ struct node_pool *node_pool_new(char *const *argv, struct fork_servers *servers,
 	if ((setting && strcmp(setting, "0") == 0) || getenv("LD_PRELOAD") || getenv(CHECKPOINT_VARIABLE))
 		return NULL;
 	struct node_pool *pool = xcalloc(1, sizeof *pool);
-	pool->argv = argv;
 	pool->servers = servers;
 	pool->guard = guard;
+	pool->path = servers ? fork_servers_script(servers) : xstrdup(argv[0]);
+	pool->version = version_of(pool->path);
 	pool->program = servers ? SUITABLE : NOT_EXAMINED;
 	pool->bytes_max = memory_budget();
 	return pool;
@@ -123,8 +134,10 @@ void node_pool_end_run(struct node_pool *pool)
 
 void node_pool_free(struct node_pool *pool)
 {
-	if (pool)
-		evict(pool, UINT64_MAX);
+	if (!pool)
+		return;
+	evict(pool, UINT64_MAX);
+	free(pool->path);
 	free(pool);
 }
 
@@ -168,9 +181,18 @@ static struct pooled *find_waiting(struct node_pool *pool, struct shape shape)
 	return best;
 }
 
+/* What the last node logged after its last step. */
+static void discard_log(int fd)
+{
+	char text[4096];
+	while (read(fd, text, sizeof text) > 0)
+		;
+}
+
 static bool reuse(struct node_pool *pool, struct pooled *p, struct slice request, struct child *c)
 {
 	*c = release(pool, p);
+	discard_log(c->err);
 	bool ready = true;
 	for (int i = 0; i < PIPES; i++)
 		ready = ready && fcntl(p->pipe[i], F_SETPIPE_SZ, p->pipe_bytes[i]) >= 0;
@@ -196,7 +218,6 @@ static bool wants_more(const struct node_pool *pool)
 static char *library_entry(const struct node_pool *pool, const char *folder)
 {
 	char *path = xasprintf("%s/checkpoint.so", folder), *entry = NULL;
-	const struct slice library = { checkpoint_library, sizeof checkpoint_library };
 	if (!strpbrk(path, ": $") && preload_library_put(path, library)) /* these have a meaning in LD_PRELOAD */
 		entry = pool->servers ? xasprintf(CHECKPOINT_VARIABLE "=%s", path)
 				      : xasprintf(CHECKPOINT_NO_PRELOAD "%s%*s", path, ENVIRONMENT_PADDING, "");
@@ -221,9 +242,21 @@ static int spawn_with(struct node_pool *pool, unsigned hash_seed, char *extra, s
 	return rc;
 }
 
+/* After a rebuild or an edit, the pool's processes would keep running the old code beside new nodes. */
+static bool is_outdated(const struct node_pool *pool)
+{
+	const struct stat now = version_of(pool->path), *then = &pool->version;
+	return now.st_ino != then->st_ino || now.st_size != then->st_size || now.st_ctim.tv_sec != then->st_ctim.tv_sec ||
+		now.st_ctim.tv_nsec != then->st_ctim.tv_nsec;
+}
+
 int node_pool_spawn(struct node_pool *pool, unsigned hash_seed, const char *folder, struct child *c,
 	const struct child_spec *spec, struct err *e)
 {
+	if (is_outdated(pool) || (pool->servers && fork_servers_have_failed(pool->servers))) {
+		pool->program = UNSUITABLE;
+		evict(pool, UINT64_MAX);
+	}
 	struct buf request = BUF_EMPTY;
 	struct shape shape = make_request(&request, spec->env, pool->servers ? hash_seed : 0);
 	struct pooled *waiting = find_waiting(pool, shape);
@@ -319,12 +352,17 @@ static void try_to_keep(struct node_pool *pool, struct pooled *p, struct child *
 		pool->program = UNSUITABLE;
 }
 
+static bool can_load_library(const struct node_pool *pool, pid_t pid)
+{
+	return is_plain_program(pid, pool->path) && !program_may_interpose(pool->path, library);
+}
+
 void node_pool_offer(struct node_pool *pool, struct child *c)
 {
 	if (!pool || !c->pid || c->reaped || c->in < 0)
 		return;
 	if (pool->program == NOT_EXAMINED && pool->run + 1 >= RUNS_BEFORE_REUSE)
-		pool->program = is_plain_program(c->pid, pool->argv[0]) ? SUITABLE : UNSUITABLE;
+		pool->program = can_load_library(pool, c->pid) ? SUITABLE : UNSUITABLE;
 	for (struct pooled *p = pool->process; p < pool->process + pool->n; p++)
 		if (p->pid == c->pid && !p->waiting && (p->checkpoint_bytes || has_checkpoint(p->pid)))
 			try_to_keep(pool, p, c);

@@ -110,6 +110,77 @@ static __attribute__((constructor)) void note_start(void) {
     assert len(set(map(tuple, read_starts()))) == len(read_starts())
 
 
+def test_a_program_may_reuse_the_name_of_a_system_call():
+    """A node without the SDK can also have its own open, read or close."""
+    write("own.c", "int pread(int *value) { return *value; }")
+    compile_probe("own.c")
+    assert count_reuses(command_for(["./node", "nothing"], 7)) == 0
+
+
+def test_a_helper_process_dies_without_seeing_its_pipe_close():
+    write("helper.c", """#include <fcntl.h>
+#include <unistd.h>
+static __attribute__((constructor)) void start_helper(void) {
+    int ends[2];
+    char byte;
+    if (pipe(ends) == 0 && fork() == 0)
+        _exit(close(ends[1]) + read(ends[0], &byte, 1) + creat("finished", 0600));
+}""")
+    compile_probe("helper.c")
+    play(command_for(["./node", "nothing"], SEEDS))
+    assert not os.path.exists("finished")
+
+
+def assert_next_version_takes_over(node, seeds):
+    """The node notes its version, and replaces its own file with `next` in its seventh start from the end."""
+    write("versions", "")
+    play(command_for(node, seeds))
+    assert pathlib.Path("versions").read_text() == "1" * (seeds - 6) + "2" * 6, pathlib.Path("versions").read_text()
+
+
+def test_a_rebuilt_program_takes_over():
+    write("version.c", """#include <stdio.h>
+static __attribute__((constructor)) void note_version(void) {
+    FILE *versions = fopen("versions", "a");
+    fprintf(versions, "%d", VERSION);
+    if (ftell(versions) == 8)
+        rename("next", "node");
+    fclose(versions);
+}""")
+    compile_probe("version.c", "-DVERSION=2")
+    os.rename("node", "next")
+    compile_probe("version.c", "-DVERSION=1")
+    assert_next_version_takes_over(["./node", "nothing"], 14)
+
+
+def test_an_edited_script_takes_over():
+    for name, version in (("node.py", 1), ("next", 2)):
+        write(name, f"""import os
+with open("versions", "a") as versions:
+    versions.write("{version}")
+    if versions.tell() == 24:
+        os.rename("next", "node.py")
+{PYTHON_NODE}""")
+    assert_next_version_takes_over([sys.executable, "node.py"], 30)
+
+
+def test_a_log_line_after_the_last_step_stays_out_of_the_next_run():
+    write("node.py", """\
+import fcntl, json, os, sys, termios
+with open("starts", "a") as starts:
+    print(os.getpid(), any(fcntl.ioctl(2, termios.FIONREAD, bytes(4))), file=starts)
+for number, line in enumerate(sys.stdin):
+    msg = json.loads(line)
+    body = {"type": msg["body"]["type"] + "_ok", "in_reply_to": msg["body"]["msg_id"], "id": f"{os.getpid()} {number}"}
+    print(json.dumps({"src": msg["dest"], "dest": msg["src"], "body": body}))
+    print('{"dest":"dlab","body":{"type":"done"}}', flush=True)
+    print("handled", file=sys.stderr, flush=True)
+""")
+    play(command_for([sys.executable, "node.py"], 14, ("unique-ids", "-t", "partition")))
+    assert len({pid for pid, _ in read_starts()}) < len(read_starts())
+    assert {unread for _, unread in read_starts()} == {"False"}
+
+
 def test_nothing_outlives_a_killed_dlab():
     compile_probe()
     write("starts", "")
