@@ -6,7 +6,17 @@
 #include "kit.h"
 #include "swarm.h"
 
-enum { LONG_LINE = 50000 };
+/* A reply may write each wide character as a six-byte escape, and must still fit into a line. */
+enum { LONG_LINE = 50000, ESCAPE_BYTES = 6, LONG_PREFIX = 30000 };
+
+/* The number of letters in each string of `long-line`, and whether three-byte characters follow them. Prefixes differ
+ * by one byte, so that a read which ends among these characters splits one in at least one of the two strings. */
+static const struct {
+	int letters;
+	bool wide;
+} long_strings[] = {
+	{ LONG_LINE, false }, { 10, false }, { 0, true }, { 1, true }, { LONG_PREFIX, true }, { LONG_PREFIX + 1, true },
+};
 
 /* --- what comes back --- */
 
@@ -14,6 +24,9 @@ enum { LONG_LINE = 50000 };
 static const char *where_differs(struct play *p, const char *a, const char *b)
 {
 	size_t i = 0;
+	if (strstr(b, "\xef\xbf\xbd"))
+		return "your reply contains the replacement character U+FFFD. Do you decode whole lines as UTF-8? A single read can "
+			"end in the middle of a character";
 	while (a[i] && a[i] == b[i])
 		i++;
 	return play_text(p, "return the string unchanged. Your reply first differs at byte %zu (sent %zu bytes, received "
@@ -119,21 +132,25 @@ static void next_text(struct play *p, struct op *op, struct rng *rng, struct buf
 		buf_printf(body, ECHO("\"please echo %d\""), number);
 }
 
-/* The first one is long. */
 static void next_long(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)op, (void)arg;
+	size_t row = (history_count(play_history(p)) - 1) % ARRAY_LEN(long_strings);
 	buf_str(body, "{\"type\":\"echo\",\"echo\":\"");
-	for (int i = history_count(play_history(p)) == 1 ? LONG_LINE : 10; i > 0; i--)
+	for (int i = long_strings[row].letters; i > 0; i--)
 		buf_char(body, (char)('a' + (int)rng_below(rng, 26)));
+	for (int bytes = long_strings[row].letters; long_strings[row].wide && bytes < LONG_LINE; bytes += ESCAPE_BYTES)
+		buf_str(body, "\xe4\xbd\xa0");
 	buf_str(body, "\"}");
 }
 
+/* The numbers survive a JSON library that stores them as doubles and prints 14 digits. */
 static const char *const values[] = {
 	ECHO("\"gr\xc3\xbc\xc3\x9f dich\""), ECHO("\"\xe4\xbd\xa0\xe5\xa5\xbd\""), ECHO("\"\xf0\x9f\x90\x98 in the room\""),
 	ECHO("\"e\xcc\x81 is not \xc3\xa9\""), ECHO("\"quote \\\" backslash \\\\ slash / newline \\n tab \\t\""),
 	ECHO("\"\\u00e9\\ud83d\\udc18\\u0001\""), ECHO("\"\xd8\xb3\xd9\x84\xd8\xa7\xd9\x85\""),
-	ECHO("{\"a\":[1,2.5,null,true]}"), NULL,
+	ECHO("{\"a\":[1,2.5,null,true]}"), ECHO("null"), ECHO("false"), ECHO("true"), ECHO("0"), ECHO("[]"), ECHO("{}"),
+	ECHO("-0.5"), ECHO("99999999999999"), ECHO("-99999999999999"), NULL,
 };
 
 /* A swarm seed also sends the values above, and requests of an unknown type. */
@@ -177,7 +194,7 @@ static const struct test tests[] = {
 	{ .id = "ids-out-of-order", .title = "each reply matches its request", .points = 15, .nodes = 1, .part = &answers,
 		.day = { .at_once = 60, .clients = 60, .rate = 2000, .count = 60, .answered = 100 } },
 	{ .id = "long-line", .title = "echoes a 50 kB line", .points = 15, .nodes = 1, .part = &lines,
-		ONE_CLIENT, .day.count = 2 },
+		ONE_CLIENT, .day.count = ARRAY_LEN(long_strings) },
 	{ .id = "unicode", .title = "echoes Unicode and any JSON value", .points = 15, .nodes = 1, .part = &lines,
 		ASKS(values) },
 	{ .id = "unknown-type", .title = "an unknown type gets error 10", .points = 10, .nodes = 1, .part = &odd,
