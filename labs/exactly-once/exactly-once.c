@@ -7,6 +7,8 @@
 #include "counter.h"
 #include "kit.h"
 #include "proto.h"
+#include "round_trip.h"
+#include "validation.h"
 #include "weather.h"
 
 enum {
@@ -74,15 +76,6 @@ static bool had_a_life(struct play *p, int node, uint64_t before)
 	return last_event(p, EVENT_KILL, node, LANE_NONE, before) > 0;
 }
 
-/* Word of the read can have gone to n1 and back. That the front has sent something is not enough. */
-static bool asked_server(struct play *p, const struct op *read)
-{
-	if (read->node == SERVER)
-		return true;
-	uint64_t word = known_until(p, SERVER, read->return_seq, PAST_POSSIBLE);
-	return word && was_known(p, read->call_seq, word, PAST_POSSIBLE);
-}
-
 /* --- why a read is wrong --- */
 
 /* When there is no room, the last one makes it. */
@@ -113,7 +106,7 @@ static struct counter_story story(struct play *p, enum counter_wrong wrong, cons
 		s.score = w.restarted ? 4 : 0; /* a crash doubles many adds, and any one may fit by chance */
 	else if (wrong == COUNTER_TWICE)
 		s.score = w.arrived > 1 ? 3 : w.arrived == 0; /* what came once was hardly counted twice */
-	else if (!asked_server(p, read) || (add->node != SERVER && w.before_answer == 0))
+	else if (!may_have_consulted(p, read, SERVER) || (add->node != SERVER && w.before_answer == 0))
 		s.score = 5;
 	else if (restarted(p, SERVER, add->return_seq, read->return_seq))
 		s.score = 4;
@@ -217,7 +210,7 @@ static const char *hint(struct play *p, enum counter_wrong wrong, const struct o
 	if (wrong == COUNTER_REFUSED)
 		return "error 11, like most codes, guarantees that the request had no effect. After a timeout, can a front end be "
 			"sure of that?";
-	if (!asked_server(p, read) && (other || !never_handed_on(p, read)))
+	if (!may_have_consulted(p, read, SERVER) && (other || !never_handed_on(p, read)))
 		return hint_unasked(p, read);
 	if (wrong == COUNTER_TWICE && may_be_age(p, read))
 		return AGE;
@@ -405,7 +398,7 @@ static const struct call calls[] = {
 };
 
 #define PART(name, says, asks, rules) { .id = name, .title = says, .next = asks, .judge = rules, \
-	.last = "{\"type\":\"read\"}", .unanswered = unanswered }
+	.last = "{\"type\":\"read\"}", .each = need_accepted, .unanswered = unanswered }
 static const struct part count = PART("count", "retries and deduplication", next, judge),
 	lives = PART("lives", "crash recovery", next, judge),
 	retries = PART("retries", "backoff and jitter", next_add, judge_retries),
