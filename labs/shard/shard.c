@@ -317,6 +317,28 @@ static void few_moves(struct play *p, lane_set set, int64_t more)
 		more && !t->skipped ? 100.0 / (now > before ? now : before) + (double)more : 0);
 }
 
+/* The last node has joined. If it has no keys, `more` are first written for each member: before virtual nodes are
+ * added, its one segment of the ring may be empty by accident. With too few keys, any node's share may be. */
+static void need_share(struct play *p, lane_set set, int64_t more)
+{
+	enum { FEWEST_PER_MEMBER = 12 };
+	const struct table *t = table_of(p);
+	const struct op *joined = last_change(p, UINT64_MAX);
+	int last = play_nodes(p) - 1;
+	if (more && !t->now->kept[last]) {
+		fill(p, set, more);
+		look(p, set, 0);
+	}
+	if (t->now->kept[last] || t->now->n < FEWEST_PER_MEMBER * (size_t)play_nodes(p))
+		return;
+	const char *name = play_node_name(p, last);
+	FAIL_OPS(p, OPS(joined, t->now->list[last]), .rule = "rebalancing: a node that joins takes over keys",
+		.expected = play_text(p, "%s owns some of the %zu keys after it has joined", name, t->now->n),
+		.seen = play_text(p, "%s; then %s", say_answer(p, joined), say_answer(p, t->now->list[last])),
+		.hint = play_text(p, "does `join` add %s to the member list of every node, and does each node transfer the keys "
+			"that it no longer owns?", name));
+}
+
 static void prove(struct play *p, lane_set set, int64_t n)
 {
 	(void)set, (void)n;
@@ -517,7 +539,8 @@ static const struct scene_word words[] = {
 	{ .name = "look", .act = look }, { .name = "join", .act = join }, { .name = "leave", .act = leave },
 	{ .name = "even", .act = even }, { .name = "few-moves", .act = few_moves }, { .name = "prove", .act = prove },
 	{ .name = "place", .act = place }, { .name = "placed", .act = need_placed }, { .name = "scan", .act = scan },
-	{ .name = "fill-and-scan", .act = fill_and_scan }, { .name = "live-scans", .act = need_live_scans }, { 0 },
+	{ .name = "fill-and-scan", .act = fill_and_scan }, { .name = "live-scans", .act = need_live_scans },
+	{ .name = "share", .act = need_share }, { 0 },
 };
 
 /* The config says how many of the last nodes do not belong yet. */
@@ -755,6 +778,17 @@ static void ask_last(struct play *p)
 			.done = last_ended, .arg = &r, .stop = &t->silence });
 }
 
+/* A `leave` whose outcome is unknown may take effect even after the final `join`. */
+static bool may_still_leave(struct play *p)
+{
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (op->status == OP_MAYBE && strcmp(op->f, "leave") == 0)
+			return true;
+	}
+	return false;
+}
+
 static void judge_day(struct play *p)
 {
 	const struct history *h = play_history(p);
@@ -765,8 +799,11 @@ static void judge_day(struct play *p)
 	for (size_t i = 0; i < history_count(h); i++)
 		if (history_at(h, i)->final)
 			need_answer(p, history_at(h, i));
-	if (day_is_whole(p))
-		look(p, 0, 0);
+	if (!day_is_whole(p))
+		return;
+	look(p, 0, 0);
+	if (strstr(play_test(p)->config, "spare") && !may_still_leave(p))
+		need_share(p, 0, 0);
 }
 
 static void judge_hash(struct play *p)
@@ -879,11 +916,12 @@ static const struct test tests[] = {
 		.script = "fill 100; get 100; unknown; look; even 125; prove" },
 	{ .id = "hash-join", .title = "no key is lost when a fifth node joins", .points = 10,
 		SCRIPT(hash, 5, "hash\",\"spare\":1"),
-		.script = "fill 50; look; slow; join spare; look; few-moves 0; get 100; unknown; prove" },
+		.script = "fill 50; look; slow; join spare; look; few-moves 0; get 100; unknown; share 0; prove" },
 	{ .id = "hash-garbage", .title = "survives malformed messages", .points = 5, .part = &hash, .nodes = 3,
 		.config = "{\"strategy\":\"hash\"}", .day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "ring-join", .title = "few keys move when a fifth node joins", .points = 10,
-		SCRIPT(ring, 5, "ring\",\"spare\":1"), .script = "fill 50; look; join spare; look; few-moves 20; get 50; prove" },
+		SCRIPT(ring, 5, "ring\",\"spare\":1"),
+		.script = "fill 50; look; join spare; look; few-moves 20; get 50; share 300; prove" },
 	{ .id = "ring-even", .title = "keys are balanced across five nodes", .points = 10, SCRIPT(ring, 5, "ring\""),
 		.script = "fill 300; look; even 125" },
 	{ .id = "ring-leave", .title = "a leaving node hands over its keys", .points = 5, SCRIPT(ring, 5, "ring\""),
