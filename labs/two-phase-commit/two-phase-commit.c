@@ -1,6 +1,7 @@
 /* two-phase-commit.c - a transfer happens on all nodes or on none. How they agree is their own affair: the judge looks
- * at their answers alone (bank.h). */
+ * at their answers (bank.h), and at which nodes had exchanged messages by then. */
 #include "bank.h"
+#include "round_trip.h"
 #include "validation.h"
 
 /* Their keys are there, and whole numbers; but they must not move money. */
@@ -78,9 +79,37 @@ static void look_only(struct play *p)
 	bank_judge(p);
 }
 
+static void need_vote(struct play *p, const struct op *transfer, const char *field)
+{
+	int64_t account = json_get_int(play_json(p, transfer->request), field, -1);
+	int participant = 1 + (int)(account % (play_nodes(p) - 1));
+	if (account < 0 || may_have_consulted(p, transfer, participant))
+		return;
+	const char *name = play_node_name(p, participant);
+	FAIL_OPS(p, OPS(transfer), .rule = "Unanimity: a transfer commits only after every participant has voted",
+		.kind = FINDING_SAFETY, .nodes = lane_bit(participant),
+		.expected = play_text(p, "before transfer_ok, the request reaches %s, which stores account %lld, and its vote "
+			"returns", name, (long long)account),
+		.seen = play_text(p, "%s, but no chain of messages had led to %s and back", say_answer(p, transfer), name),
+		.hint = play_text(p, "does n1 wait for the vote of %s? The coordinator stores no accounts, so it cannot vote for a "
+			"participant", name));
+}
+
+static void need_votes(struct play *p)
+{
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (op->status != OP_OK || strcmp(op->f, "transfer") != 0)
+			continue;
+		need_vote(p, op, "from");
+		need_vote(p, op, "to");
+	}
+}
+
 static void judge(struct play *p)
 {
 	bank_judge(p);
+	need_votes(p);
 	bank_need_validation(p);
 	need_rejected(p, 0, (const char *const[]){ "{\"type\":\"transfer\",\"from\":3,\"to\":3,\"amount\":77}", NULL });
 }
