@@ -17,10 +17,44 @@ static struct views promised(struct play *p)
 		.leave = "leave", .dead_ms = periods * PERIOD_MS, .back_ms = periods * PERIOD_MS, .left_ms = TOLD * PERIOD_MS };
 }
 
+/* Throughout the poll, its node was a member that had not restarted recently. */
+static bool owes_list(struct play *p, const struct views *v, const struct op *poll)
+{
+	uint64_t start = last_event(p, EVENT_START, poll->node, poll->node, poll->call_seq);
+	if (last_event(p, EVENT_KILL, poll->node, LANE_NONE, poll->call_seq) &&
+		poll->call_ns - trace_at(play_trace(p), start)->t_ns < v->back_ms * NS_PER_MS)
+		return false;
+	bool member = !v->members || (v->members & lane_bit(poll->node));
+	uint64_t end = poll->return_seq ? poll->return_seq : poll->call_seq;
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (!op_counts(op) || op->node != poll->node || op->call_seq > end)
+			continue;
+		if (strcmp(op->f, v->leave) == 0)
+			member = false;
+		else if (strcmp(op->f, v->join) == 0)
+			member = op->status == OP_OK && op->return_seq < poll->call_seq;
+	}
+	return member;
+}
+
+/* need_views checks only the lists that it gets, so a node must not withhold one. */
+static void need_lists(struct play *p, const struct views *v)
+{
+	need_views(p, v);
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (op_is_poll(op) && op->call_seq && op_is_owed(p, op) && owes_list(p, v, op))
+			FAIL_OPS(p, OPS(op), .rule = "Membership list: a member always answers members", .kind = FINDING_LIVENESS,
+				.expected = "members_ok, with the node's current list", .seen = say_answer(p, op),
+				.hint = "does the `members` handler reply from the node's own table, even while it suspects a member?");
+	}
+}
+
 static void judge_ping(struct play *p)
 {
 	struct views v = promised(p);
-	need_views(p, &v);
+	need_lists(p, &v);
 	need_all_nodes(p, "every node probes other nodes to find out whether they are alive");
 }
 
@@ -39,21 +73,21 @@ static void judge_indirect(struct play *p)
 {
 	struct views v = promised(p);
 	v.no_doubts = true;
-	need_views(p, &v);
+	need_lists(p, &v);
 }
 
 static void judge_suspect(struct play *p)
 {
 	struct views v = promised(p);
 	v.silent_ms = SILENT * PERIOD_MS;
-	need_views(p, &v);
+	need_lists(p, &v);
 }
 
 static void judge_end(struct play *p)
 {
 	struct views v = promised(p);
 	v.in_the_end = true;
-	need_views(p, &v);
+	need_lists(p, &v);
 }
 
 /* --- a second crash, during the suspicion that follows the first --- */
@@ -117,7 +151,7 @@ static void judge_join(struct play *p)
 {
 	struct views v = promised(p);
 	v.members = founder(p);
-	need_views(p, &v);
+	need_lists(p, &v);
 }
 
 /* All but n1 join, one after another. Or a node leaves, and joins again later. */
