@@ -12,7 +12,7 @@
 
 #include <cmocka.h>
 
-enum { NODES = 3, STEPS = 12 };
+enum { NODES = 3, STEPS = 12, LATE_REPLY = -1 /* as `to`: to the request with msg_id 7, which has timed out */ };
 
 /* A client asks a node, or a node sends to another one and that arrives at once. */
 struct step {
@@ -52,6 +52,10 @@ static void tell(struct teller *w, const struct story *story)
 	for (const struct step *s = story->step; s->node; s++) {
 		if (!s->to) {
 			ask(w, s);
+			continue;
+		}
+		if (s->to == LATE_REPLY) {
+			happen(w, EVENT_REPLY, s->node - 1, lane_client(&w->play.lanes, 1), s->says, 7);
 			continue;
 		}
 		if (s->to == s->node) {
@@ -118,6 +122,8 @@ static void vectors_follow_causes(void **state)
 #define READ(n, values) { n, 0, "{\"type\":\"read\"}", "{\"type\":\"read_ok\",\"values\":" values "}", false }
 #define LAST(n, values) { n, 0, "{\"type\":\"read\"}", "{\"type\":\"read_ok\",\"values\":" values "}", true }
 #define NEWS(from, to) { from, to, "{\"type\":\"news\"}", NULL, false }
+#define TIMED_OUT(n, value) { n, 0, "{\"type\":\"write\",\"msg_id\":7,\"value\":" value "}", NULL, false }
+#define LATE_OK(n) { n, LATE_REPLY, "{\"type\":\"write_ok\"}", NULL, false }
 #define REPLACED "causality: a write supersedes every value that its replica has seen"
 #define KEPT "no lost updates: only a causally later write replaces a value"
 
@@ -142,6 +148,11 @@ static void writes_in_conflict_stay(void **state)
 		{ { WRITE(1, "5"), NEWS(1, 2), WRITE(2, "6"), NEWS(2, 1), LAST(1, "[5,6]"), LAST(2, "[6]") },
 			"convergence: all replicas eventually return the same values" },
 		{ { WRITE(1, "5"), READ(1, "[]") }, KEPT },
+		/* A write that timed out excuses a loss only if it may have seen the value, and the reader may know of it. */
+		{ { TIMED_OUT(2, "6"), WRITE(1, "5"), NEWS(1, 2), NEWS(2, 1), READ(1, "[6]") }, NULL },
+		{ { TIMED_OUT(2, "6"), WRITE(1, "5"), NEWS(1, 2), LATE_OK(2), NEWS(2, 1), READ(1, "[6]") }, NULL },
+		{ { TIMED_OUT(2, "6"), LATE_OK(2), WRITE(1, "5"), NEWS(1, 2), NEWS(2, 1), READ(1, "[6]") }, KEPT },
+		{ { TIMED_OUT(2, "6"), WRITE(1, "5"), READ(1, "[]") }, KEPT },
 		{ { WRITE(1, "5"), READ(2, "[5]") }, "no shared state: nodes communicate only through messages" },
 		{ { WRITE(1, "5"), READ(1, "[5,7]") }, "integrity: a replica returns only values that clients wrote" },
 		{ { WRITE(1, "5"), READ(1, "[5,5]") }, "no duplication: a replica returns each value once" },

@@ -12,6 +12,7 @@ struct siblings {
 	const struct replicas *words;
 	const struct op **write, **read; /* in the order of their calls; in the run's arena */
 	size_t writes, reads;
+	uint64_t *acknowledged;          /* of each write: the place of its acknowledgement; 0: there is none */
 	int64_t **shown;                 /* what each read shows, */
 	int *shown_n;                    /* and how many that are */
 };
@@ -33,6 +34,24 @@ static void take_read(struct play *p, struct siblings *v, const struct op *op, i
 	v->read[v->reads++] = op;
 }
 
+/* A node may acknowledge a write after its client has timed out. */
+static uint64_t acknowledgement(struct play *p, const struct op *write)
+{
+	if (write->status == OP_OK)
+		return write->return_seq;
+	const struct trace *t = play_trace(p);
+	const struct event *call = trace_at(t, write->call_seq);
+	int64_t id;
+	if (!slice_int(json_member(call->text, "msg_id"), &id))
+		return 0;
+	for (uint64_t seq = call->seq + 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind == EVENT_REPLY && e->src == call->dst && e->dst == call->src && e->arg == id)
+			return slice_is(trace_type_name(t, e->type), "error") ? 0 : seq;
+	}
+	return 0;
+}
+
 static struct siblings take_all(struct play *p, const struct replicas *words)
 {
 	const struct history *h = play_history(p);
@@ -49,6 +68,9 @@ static struct siblings take_all(struct play *p, const struct replicas *words)
 		else if (op->status == OP_OK && strcmp(op->f, words->read) == 0)
 			take_read(p, &v, op, room);
 	}
+	v.acknowledged = arena_alloc(a, n * sizeof *v.acknowledged);
+	for (size_t i = 0; i < v.writes; i++)
+		v.acknowledged[i] = acknowledgement(p, v.write[i]);
 	return v;
 }
 
@@ -144,14 +166,14 @@ static void need_replaced(struct play *p, const struct siblings *v, size_t read,
 
 /* --- and nothing else is --- */
 
-/* Somebody who may have known of it wrote later, and that may be known here. Who did not answer may have written at any
- * time. */
+/* Somebody who may have known of it wrote later, and that may be known here. A write that was never acknowledged may
+ * have taken effect at any time after its request. */
 static bool may_be_replaced(struct play *p, const struct siblings *v, const struct op *old, const struct op *read)
 {
 	for (size_t i = 0; i < v->writes; i++) {
 		const struct op *write = v->write[i];
-		if (write != old && (write->status != OP_OK || (was_known(p, old->call_seq, write->return_seq, PAST_POSSIBLE) &&
-			was_known(p, write->call_seq, read->return_seq, PAST_POSSIBLE))))
+		if (write != old && (!v->acknowledged[i] || was_known(p, old->call_seq, v->acknowledged[i], PAST_POSSIBLE)) &&
+			was_known(p, write->call_seq, read->return_seq, PAST_POSSIBLE))
 			return true;
 	}
 	return false;
