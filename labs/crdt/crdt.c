@@ -41,10 +41,43 @@ static void next_gset(struct play *p, struct op *op, struct rng *rng, struct buf
 		buf_printf(body, "{\"type\":\"add\",\"element\":%d}", (int)rng_between(rng, 1, 20));
 }
 
+static bool has_element(const json_t *list, int64_t element)
+{
+	int64_t item;
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (json_whole(json_array_get(list, i), &item) && item == element)
+			return true;
+	return false;
+}
+
+/* Only a node's first read after the add is checked: need_alike has shown that its later ones lose nothing. */
+static void need_own_add(struct play *p, struct crdt_history h, size_t index)
+{
+	const struct op *add = h.op[index];
+	int64_t element = json_get_int(play_json(p, add->request), "element", 0);
+	for (size_t i = index + 1; i < h.n; i++) {
+		const struct op *read = h.op[i];
+		if (read->status != OP_OK || read->node != add->node || strcmp(read->f, "read") != 0 ||
+			!crdt_certainly_saw(read, add))
+			continue;
+		if (!has_element(crdt_value(p, read), element))
+			FAIL_OPS(p, OPS(add, read), .rule = "read-your-writes: a replica returns every element that it acknowledged",
+				.expected = play_text(p, "%lld, whose add %s acknowledged at %s", (long long)element,
+					play_node_name(p, add->node), say_time(p, add->return_ns)),
+				.seen = crdt_say_value(p, read),
+				.hint = "does the node insert the element into its own set before it replies, and does a merge keep it?");
+		return;
+	}
+}
+
 static void judge_gset(struct play *p)
 {
 	static const char *const malformed[] = { "{\"type\":\"add\"}", "{\"type\":\"add\",\"element\":\"one\"}", NULL };
 	need_alike(p, &g_set_fields);
+	struct crdt_history h = crdt_history(p);
+	for (size_t i = 0; i < h.n; i++)
+		if (strcmp(h.op[i]->f, "add") == 0)
+			need_own_add(p, h, i);
 	need_rejected(p, 0, malformed);
 }
 
