@@ -15,9 +15,9 @@ size_t proxy_mark(const struct play *p)
 	return history_count(play_history(p));
 }
 
-static struct proxied_call *call_named_in(struct play *p, const struct event *e)
+struct proxied_call *proxy_call_in(struct play *p, struct slice body)
 {
-	int64_t id = json_get_int(play_json(p, e->text), "id", 0);
+	int64_t id = json_get_int(play_json(p, body), "id", 0);
 	if (id < FIRST_ID || (uint64_t)(id - FIRST_ID) >= proxy_mark(p))
 		return NULL;
 	return history_at(play_history(p), (size_t)(id - FIRST_ID))->data;
@@ -29,7 +29,7 @@ const struct proxied_call *proxy_watch(struct play *p, const struct event *e)
 		return NULL;
 	struct slice type = trace_type_name(play_trace(p), e->type);
 	bool is_attempt = e->src == PROXY && slice_is(type, "work");
-	struct proxied_call *call = is_attempt || slice_is(type, "work_ok") ? call_named_in(p, e) : NULL;
+	struct proxied_call *call = is_attempt || slice_is(type, "work_ok") ? proxy_call_in(p, e->text) : NULL;
 	if (!call)
 		return NULL;
 	if (!is_attempt) {

@@ -35,6 +35,8 @@ struct proxied_call {
 const struct proxied_call *proxy_watch(struct play *, const struct event *);
 /* NULL if the op is no call. */
 const struct proxied_call *proxied(const struct op *);
+/* The call whose id is in the body of a work or work_ok; or NULL. */
+struct proxied_call *proxy_call_in(struct play *, struct slice body);
 
 /* --- requests. `fields` are the JSON members of a call besides type and id --- */
 

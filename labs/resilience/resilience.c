@@ -3,20 +3,15 @@
  *
  * n1 is the gateway, and each other node is a different service. In a call's op, `key` is the backend and `value` the
  * timeout. A bound that a stalled machine could break is relaxed, or only reported, in real time. */
-#include "parts/proxy.h"
+#include "resilience.h"
+#include "situation.h"
 #include "swarm.h"
 
-/* The lesson's settings. */
-enum {
-	MAX_ATTEMPTS = 3, RETRY_TOKENS = 10, CALLS_PER_TOKEN = 10,
-	MOST_FAILURES = 10, LEAST_OPEN_MS = 500, MOST_OPEN_MS = 1000,
-	SLOTS = 8, TENANT_BURST = 10, TENANT_RATE = 20
-};
 enum { N2 = 1, N3 = 2, PATIENT_MS = 2000, MARGIN_MS = 100 };
 
 static int64_t slack_ms(const struct play *p)
 {
-	return play_time_is_exact(p) ? 20 : 1500;
+	return play_time_is_exact(p) ? TOLERANCE_MS : 1500;
 }
 
 static int64_t ms_since_call(const struct op *op, int64_t t_ns)
@@ -65,6 +60,23 @@ static void need_deadlines_met(struct play *p)
 				.seen = play_text(p, "%s, after %lld ms", say_answer(p, op), (long long)ms_since_call(op, op->return_ns)),
 				.hint = "does n1 wait for a reply, or for a retry, longer than the time that is left?");
 	}
+}
+
+static enum lesson_part lesson_part(const struct play *p)
+{
+	static const char *const ids[] = { "deadline", "retry", "breaker", "limit", "overload" };
+	const struct part *part = play_test(p)->part;
+	for (size_t i = 0; part && i < ARRAY_LEN(ids); i++)
+		if (strcmp(part->id, ids[i]) == 0)
+			return (enum lesson_part)i;
+	return PART_DEADLINE;
+}
+
+static void check(struct play *p)
+{
+	need_deadlines_met(p);
+	need_backend_rules(p, lesson_part(p));
+	need_gateway_rules(p, lesson_part(p));
 }
 
 /* --- calls --- */
@@ -207,6 +219,20 @@ static void play_open(struct play *p)
 	call_healthy(p, N3, 1, "only n2 fails. Does each backend have its own breaker?");
 }
 
+/* One job is still running while the calls after it open the breaker. need_gateway_rules checks what follows. */
+static void succeed_late(struct play *p)
+{
+	enum { SERVICE_MS = 250, CALLS = 35, GAP_MS = 10 };
+	tune_backend(p, N2, SERVICE_MS, 0);
+	const struct op *slow = call(p, N2, PATIENT_MS);
+	play_for(p, GAP_MS);
+	tune_backend(p, N2, SERVICE_MS, FAIL_ALL);
+	size_t mark = offer_load(p, CALLS, GAP_MS, PATIENT_MS);
+	need_reply(p, slow);
+	need_replies(p, mark);
+	play_sometimes(p, slow->status == OP_OK, "an attempt succeeds after later ones have opened the breaker");
+}
+
 static void play_recover(struct play *p)
 {
 	enum { CALLS = 6, HASTY_MS = 200 };
@@ -228,6 +254,7 @@ static void play_recover(struct play *p)
 	for (size_t i = mark; i < mark + CALLS; i++)
 		need_success(p, history_at(play_history(p), i), "the probe has succeeded",
 			"does a successful probe close the breaker?");
+	succeed_late(p);
 }
 
 /* --- limits --- */
@@ -341,7 +368,10 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 	}
 	op->key = random_backend(p, rng);
 	op->value = rng_between(rng, 1, swarm_range(p, "timeout", 100, 700, 1000));
-	write_call(p, op, body, call_fields(p, (int)op->key, op->value, tenants[rng_below(rng, ARRAY_LEN(tenants))]));
+	const char *tenant = tenants[rng_below(rng, ARRAY_LEN(tenants))];
+	if (tenant && swarm_option(p, "one tenant"))
+		tenant = "red";
+	write_call(p, op, body, call_fields(p, (int)op->key, op->value, tenant));
 }
 
 static const struct op *probe(struct play *p, int backend)
@@ -352,7 +382,7 @@ static const struct op *probe(struct play *p, int backend)
 static void judge(struct play *p)
 {
 	need_replies(p, 0);
-	need_deadlines_met(p);
+	check(p);
 	for (int backend = 1; backend < play_nodes(p); backend++)
 		need_service_restored(p, probe, backend, 3 * MOST_OPEN_MS,
 			"is a breaker stuck, open or waiting for a probe that has ended? Has a failed call kept its slot?");
@@ -376,7 +406,7 @@ static const struct part
 	overload = { .id = "overload", .title = "overload", .next = next_request, .settle_ms = 1, .judge = judge };
 
 #define IN(group) .part = &(group), .nodes = 3
-#define PLAY(function) .play = (function), .check = need_deadlines_met, .needs = MAY_MISS, STEADY_NETWORK
+#define PLAY(function) .play = (function), .check = check, .needs = MAY_MISS, STEADY_NETWORK
 
 static const struct test tests[] = {
 	{ .id = "deadline-backend", .title = "a backend runs jobs in order", .points = 6, IN(deadline), PLAY(play_backend) },

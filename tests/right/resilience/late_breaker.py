@@ -6,17 +6,20 @@ from resilience import Breaker, Gateway, main
 
 
 class LateBreaker(Breaker):
-    """Needs no notion of a probe: any success closes it, and any failure starts the open period again."""
+    """Lets one probe through in each open period. Any failure starts that period again."""
 
     def allows(self, now):
         if self.failures >= 10 and now - self.opened_at < 500:
             return False
         self.opened_at = now
+        self.state = "half-open" if self.failures >= 10 else "closed"
         return True
 
     def record(self, succeeded, is_probe, now):
-        self.failures = 0 if succeeded else self.failures + 1
-        self.opened_at = now
+        if not succeeded:
+            self.failures, self.opened_at = self.failures + 1, now
+        elif is_probe or self.failures < 10:
+            self.failures = 0
 
 
 class Immediate(Gateway):

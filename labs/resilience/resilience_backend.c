@@ -1,0 +1,154 @@
+/* resilience_backend.c - compares each reply of a backend with a model of its queue.
+ *
+ * The lesson does not say what a `tune` or a pause does to the jobs in the queue. After either, their times are not
+ * checked until the queue is empty. */
+#include "resilience.h"
+
+struct job {
+	const struct event *arrival;
+	int64_t msg_id, timeout_ms;
+	bool must_fail, found_idle;
+};
+
+struct backend {
+	struct play *p;
+	enum lesson_part part;
+	int node;
+	int64_t service_ms, fail_next;
+	int64_t free_ns;   /* when its last job ended */
+	bool is_paused, is_disturbed;
+	bool is_unknown;   /* it got a request that the model cannot follow; until it restarts */
+	struct job *queue; /* the jobs without a reply, oldest first; in the run's arena */
+	size_t n, cap;
+};
+
+static int64_t ms_between(int64_t from_ns, int64_t to_ns)
+{
+	return (to_ns - from_ns) / NS_PER_MS;
+}
+
+static _Noreturn void fail_job(const struct backend *b, const struct job *job, const struct event *reply,
+	struct finding f)
+{
+	struct play *p = b->p;
+	f.expected = play_text(p, "for %s, which arrived at %s: %s", play_quote(p, trace_body(play_trace(p), job->arrival)),
+		say_time(p, job->arrival->t_ns), f.expected);
+	f.seen = say_event(p, reply->seq);
+	f.nodes = lane_bit(b->node);
+	f.t_ns = reply->t_ns;
+	f.evidence[0] = job->arrival->seq;
+	f.evidence[1] = reply->seq;
+	play_fail(p, &f);
+}
+
+static void check_success(const struct backend *b, const struct job *job, const struct event *reply)
+{
+	struct play *p = b->p;
+	int64_t began_ns = job->arrival->t_ns > b->free_ns ? job->arrival->t_ns : b->free_ns;
+	int64_t late_ms = ms_between(began_ns, reply->t_ns) - b->service_ms;
+	if (job->must_fail)
+		fail_job(b, job, reply, (struct finding){ .rule = "a backend fails when it is told to",
+			.expected = "error 11, because fail_next was positive",
+			.hint = "does the work handler look at fail_next first, and count it down once for each job?" });
+	if (b->is_disturbed)
+		return;
+	if (late_ms < -TOLERANCE_MS || late_ms > TOLERANCE_MS || (job != b->queue && b->service_ms > TOLERANCE_MS))
+		fail_job(b, job, reply, (struct finding){ .rule = "a backend runs one job at a time, in order",
+			.expected = play_text(p, "work_ok %lld ms after its arrival or after the end of the job before it, whichever is "
+				"later", (long long)b->service_ms),
+			.hint = "does a job begin when the one before it ends, and take service_ms? Does a refused job add to the "
+				"backlog?" });
+	if (b->part >= PART_OVERLOAD && ms_between(job->arrival->t_ns, reply->t_ns) - TOLERANCE_MS > job->timeout_ms)
+		fail_job(b, job, reply, (struct finding){ .kind = FINDING_COST,
+			.rule = "load shedding: a job that would end late is refused", .expected = "error 11 immediately",
+			.hint = "does the backend compare its backlog plus service_ms with the job's timeout_ms?" });
+}
+
+static void check_refusal(const struct backend *b, const struct job *job, const struct event *reply)
+{
+	if (!job->must_fail && job->found_idle && !b->is_disturbed && b->service_ms + TOLERANCE_MS <= job->timeout_ms)
+		fail_job(b, job, reply, (struct finding){ .kind = FINDING_LIVENESS,
+			.rule = "availability: a request that can be served succeeds",
+			.expected = play_text(b->p, "work_ok, because the backend was idle and service_ms was %lld",
+				(long long)b->service_ms),
+			.hint = "does each failure count fail_next down? Does a refused job add to the backlog?" });
+}
+
+/* Of two copies of a request, the older one finishes first, and the newer one is the one that is refused. */
+static struct job *job_answered_by(const struct backend *b, const struct event *reply, bool succeeded)
+{
+	struct job *found = NULL;
+	for (size_t i = 0; i < b->n && !(found && succeeded); i++)
+		if (b->queue[i].arrival->src == reply->dst && b->queue[i].msg_id == reply->arg)
+			found = &b->queue[i];
+	return found;
+}
+
+static void on_reply(struct backend *b, const struct event *reply, bool succeeded)
+{
+	struct job *job = job_answered_by(b, reply, succeeded);
+	if (!job) {
+		b->is_unknown |= succeeded;
+		return;
+	}
+	(succeeded ? check_success : check_refusal)(b, job, reply);
+	b->free_ns = succeeded ? reply->t_ns : b->free_ns;
+	memmove(job, job + 1, (size_t)(b->queue + --b->n - job) * sizeof *job);
+	b->is_disturbed &= b->n > 0 || b->is_paused;
+}
+
+static void on_work(struct backend *b, const struct event *e, const json_t *body)
+{
+	struct job job = { .arrival = e, .msg_id = json_get_int(body, "msg_id", -1),
+		.timeout_ms = json_get_int(body, "timeout_ms", -1), .must_fail = b->fail_next > 0, .found_idle = !b->n };
+	b->is_unknown |= job.msg_id < 0 || job.timeout_ms < 0 || !json_is_integer(json_get(body, "id"));
+	b->fail_next -= job.must_fail;
+	b->queue = arena_room(play_arena(b->p), b->queue, b->n, &b->cap, sizeof job);
+	b->queue[b->n++] = job;
+}
+
+static void on_tune(struct backend *b, const json_t *body)
+{
+	b->service_ms = json_get_int(body, "service_ms", -1);
+	b->fail_next = json_get_int(body, "fail_next", -1);
+	b->is_unknown |= b->service_ms < 0 || b->service_ms > LAB_LIMIT_MS || b->fail_next < 0;
+	b->is_disturbed |= b->n > 0;
+}
+
+static void on_message(struct backend *b, const struct event *e)
+{
+	const struct trace *t = play_trace(b->p);
+	struct slice type = trace_type_name(t, e->type);
+	bool arrives = e->dst == b->node && (e->kind == EVENT_RECV || e->kind == EVENT_CALL);
+	bool leaves = e->src == b->node && (e->kind == EVENT_SEND || e->kind == EVENT_REPLY);
+	if (arrives && slice_is(type, "work"))
+		on_work(b, e, play_json(b->p, trace_body(t, e)));
+	else if (arrives && slice_is(type, "tune"))
+		on_tune(b, play_json(b->p, trace_body(t, e)));
+	else if (leaves && (slice_is(type, "work_ok") || slice_is(type, "error")))
+		on_reply(b, e, slice_is(type, "work_ok"));
+}
+
+static void check_backend(struct play *p, enum lesson_part part, int node)
+{
+	const struct backend fresh = { .p = p, .part = part, .node = node };
+	struct backend b = fresh;
+	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->kind == EVENT_START && e->src == node) {
+			b = fresh;
+		} else if ((e->kind == EVENT_PAUSE || e->kind == EVENT_RESUME) && e->src == node) {
+			b.is_paused = e->kind == EVENT_PAUSE;
+			b.is_disturbed = b.is_paused || b.n > 0;
+		} else if (!b.is_unknown) {
+			on_message(&b, e);
+		}
+	}
+}
+
+/* The model needs the order in which a backend handled its requests. */
+void need_backend_rules(struct play *p, enum lesson_part part)
+{
+	for (int node = 1; node < play_nodes(p) && play_steps_are_exact(p); node++)
+		check_backend(p, part, node);
+}

@@ -1,0 +1,127 @@
+/* resilience_gateway.c - the gateway's limits, from both sides: it exceeds none, and refuses nothing without one. */
+#include "resilience_calls.h"
+
+/* --- no limit is exceeded --- */
+
+static int calls_between(const struct gateway *g, int backend, int64_t since_ns, int64_t until_ns)
+{
+	int n = 0;
+	for (const struct gateway_call *call = g->calls; call < g->calls + g->calls_n; call++)
+		n += backend_of(call) == backend && call->op->call_ns <= until_ns && call->op->return_ns >= since_ns;
+	return n;
+}
+
+/* Over any period, a token bucket gives at most its cap and what was added. One more token allows for rounding. */
+static void check_budget(const struct gateway *g, const struct attempt *last)
+{
+	struct play *p = g->p;
+	int backend = backend_of(last->call), retries = 0;
+	for (const struct attempt *first = last + 1; first-- > g->attempts;) {
+		if (!is_retry(first) || backend_of(first->call) != backend || ++retries <= RETRY_TOKENS)
+			continue;
+		int calls = calls_between(g, backend, first->sent->t_ns - MS(BACKOFF_MS + TOLERANCE_MS), last->sent->t_ns);
+		int most = RETRY_TOKENS + calls / CALLS_PER_TOKEN + 1;
+		if (retries > most)
+			FAIL(p, .kind = FINDING_COST, .rule = "retry budget: retries add a bounded share to the load",
+				.expected = play_text(p, "at most %d retries at %s during %d calls", most, play_node_name(p, backend), calls),
+				.seen = play_text(p, "%d retries from %s to %s", retries, say_time(p, first->sent->t_ns),
+					say_time(p, last->sent->t_ns)),
+				.hint = "does each retry take a token from the budget, also after a timeout? Is it capped at 10 tokens?",
+				.nodes = lane_bit(PROXY), .t_ns = last->sent->t_ns, .evidence = { first->sent->seq, last->sent->seq });
+	}
+}
+
+static void check_bulkhead(const struct gateway *g, const struct gateway_call *call)
+{
+	struct play *p = g->p;
+	int others = 0;
+	for (const struct gateway_call *other = g->calls; other < g->calls + g->calls_n; other++)
+		others += other->attempts && backend_of(other) == backend_of(call) && other->first->seq < call->first->seq &&
+			other->op->return_ns > call->first->t_ns;
+	if (others >= SLOTS)
+		FAIL(p, .kind = FINDING_COST, .rule = "bulkhead: each backend has eight slots",
+			.expected = play_text(p, "error 11 for %s, because %d calls to %s were in progress",
+				play_quote(p, call->op->request), others, play_node_name(p, backend_of(call))),
+			.seen = say_event(p, call->first->seq), .nodes = lane_bit(PROXY), .t_ns = call->first->t_ns,
+			.hint = "does a call hold its slot until it is answered, also between two attempts? Is a slot released only once?",
+			.evidence = { call->op->call_seq, call->first->seq });
+}
+
+static void check_rate(const struct gateway *g, const struct gateway_call *last)
+{
+	struct play *p = g->p;
+	int admitted = 0;
+	for (const struct gateway_call *first = last + 1; last->tenant && first-- > g->calls;) {
+		if (!first->attempts || !first->tenant || strcmp(first->tenant, last->tenant) != 0)
+			continue;
+		int64_t period_ns = last->first->t_ns - first->op->call_ns;
+		int most = TENANT_BURST + (int)(period_ns * TENANT_RATE / NS_PER_S) + 1;
+		if (++admitted > most)
+			FAIL(p, .kind = FINDING_COST, .rule = "rate limit: a tenant gets 20 calls per second, and a burst of 10",
+				.expected = play_text(p, "at most %d calls of \"%s\" are admitted in %lld ms", most, last->tenant,
+					(long long)(period_ns / NS_PER_MS)),
+				.seen = play_text(p, "%d from %s to %s", admitted, say_time(p, first->op->call_ns),
+					say_time(p, last->first->t_ns)),
+				.hint = "does a tenant have one bucket for all backends? Does each call take a token, whatever its outcome?",
+				.nodes = lane_bit(PROXY), .t_ns = last->first->t_ns, .evidence = { first->op->call_seq, last->first->seq });
+	}
+}
+
+/* --- nothing is refused without a reason --- */
+
+static void check_refusal(const struct gateway *g, const struct gateway_call *call)
+{
+	struct play *p = g->p;
+	if (!may_be_limited(g, call) && !breaker_may_be_open(g, backend_of(call), call->op->return_ns))
+		FAIL_OPS(p, OPS(call->op), .kind = FINDING_LIVENESS, .rule = "availability: a call is refused only for a reason",
+			.expected = play_text(p, "an attempt for %s: it is within the rate limit, a slot is free, and no recent "
+				"failures of %s can keep its breaker open", play_quote(p, call->op->request),
+				play_node_name(p, backend_of(call))),
+			.seen = say_answer(p, call->op),
+			.hint = "which check refused it? Does every call release its slot? Does a success reset the breaker's count, "
+				"and does every probe end, also one that times out?");
+}
+
+/* No more tokens can have been taken than attempts have failed. */
+static void check_giving_up(const struct gateway *g, const struct gateway_call *call)
+{
+	struct play *p = g->p;
+	int64_t replied_ns = call->op->return_ns, timeout_ns = call->last->t_ns + MS(ATTEMPT_MS);
+	int64_t left_ms = (deadline_of(call) - (replied_ns < timeout_ns ? replied_ns : timeout_ns)) / NS_PER_MS;
+	if (call->attempts < MAX_ATTEMPTS && left_ms > BACKOFF_MS + SHORT_TIMEOUT_MS &&
+		possible_failures(g, backend_of(call), 0, replied_ns) < RETRY_TOKENS &&
+		!breaker_may_be_open(g, backend_of(call), replied_ns))
+		FAIL_OPS(p, OPS(call->op), .kind = FINDING_LIVENESS, .rule = "availability: a failed attempt is retried",
+			.expected = play_text(p, "attempt %d for %s: %lld ms were left, the budget had a token, and the breaker was "
+				"closed", call->attempts + 1, play_quote(p, call->op->request), (long long)left_ms),
+			.seen = say_answer(p, call->op), .evidence = { call->last->seq },
+			.hint = "does n1 retry after an error, and also after 300 ms without a reply? Does the budget start full?");
+}
+
+static void check_call(const struct gateway *g, const struct gateway_call *call, enum lesson_part part)
+{
+	bool has_failed = call->op->answer.n && call->op->status != OP_OK;
+	if (has_failed && !call->attempts)
+		check_refusal(g, call);
+	if (has_failed && call->attempts && part >= PART_RETRY)
+		check_giving_up(g, call);
+	if (call->attempts && part >= PART_LIMIT) {
+		check_bulkhead(g, call);
+		check_rate(g, call);
+	}
+}
+
+/* The breaker comes last, because its model takes an unexplained refusal for proof that it is open. */
+void need_gateway_rules(struct play *p, enum lesson_part part)
+{
+	struct gateway g;
+	if (!play_time_is_exact(p) || !gateway_read(&g, p))
+		return;
+	for (size_t i = 0; i < g.calls_n; i++)
+		check_call(&g, &g.calls[i], part);
+	for (size_t i = 0; i < g.attempts_n && part >= PART_RETRY; i++)
+		if (is_retry(&g.attempts[i]))
+			check_budget(&g, &g.attempts[i]);
+	for (int backend = 1; backend < play_nodes(p) && part >= PART_BREAKER; backend++)
+		need_breaker(&g, backend);
+}
