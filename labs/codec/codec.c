@@ -142,10 +142,9 @@ static void ask_decode(struct request *r)
 	r->e->hint = SKIP_HINT;
 }
 
-static void ask_deposit(struct request *r)
+static void deposit(struct request *r, int64_t amount)
 {
 	struct account *a = &r->e->account;
-	int64_t amount = sample_number(r->rng, true, true);
 	r->e->hint = SKIP_HINT;
 	with_bytes(r, "deposit");
 	buf_printf(r->body, ",\"amount\":%lld", (long long)amount);
@@ -153,17 +152,39 @@ static void ask_deposit(struct request *r)
 	a->changes[a->changes_n++] = amount;
 }
 
+static void ask_withdraw_all(struct request *r)
+{
+	deposit(r, -r->e->account.balance);
+}
+
+static void ask_deposit(struct request *r)
+{
+	int64_t balance = r->e->account.balance, amount = sample_number(r->rng, true, r->small);
+	if (!r->small && rng_below(r->rng, 6) == 0)
+		amount = -balance;
+	deposit(r, balance + amount > NUMBER_MAX || balance + amount < -NUMBER_MAX ? -amount : amount);
+}
+
 static void ask_get_email(struct request *r)
 {
 	with_bytes(r, "get_email");
 }
 
-static void ask_set_email(struct request *r)
+static void set_email(struct request *r, struct slice email)
 {
-	r->e->account.email = sample_email(r->rng);
+	r->e->account.email = email;
 	with_bytes(r, "set_email");
 	buf_printf(r->body, ",\"email\":\"%.*s\"", SLICE_ARG(r->e->account.email));
 }
+
+static void ask_set_email(struct request *r)
+{
+	struct slice old = r->e->account.email;
+	set_email(r, old.n && rng_below(r->rng, 6) == 0 ? old : sample_email(r->rng));
+}
+
+static void ask_usual_email(struct request *r) { set_email(r, SLICE("d@example.org")); }
+static void ask_clear_email(struct request *r) { set_email(r, SLICE("")); }
 
 static void from_newer_proto(struct request *r)
 {
@@ -319,6 +340,15 @@ static void visit(struct play *p, struct row *row, int node, generator *ask)
 		*row = (struct row){ codec_reply_bytes(p, op), r.e->account };
 }
 
+/* An update to the value that a field already has, and updates to default values, which an encoder may leave out. */
+static void reset_row(struct play *p, struct row *row)
+{
+	static generator *const steps[] = { ask_usual_email, ask_usual_email, ask_clear_email, ask_get_email,
+		ask_withdraw_all, ask_withdraw_all };
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++)
+		visit(p, row, (int)i % play_nodes(p), steps[i]);
+}
+
 /* Upgrades and restarts one node at a time. After each, every node updates the same rows. */
 static void play_rolling_upgrade(struct play *p)
 {
@@ -343,6 +373,8 @@ static void play_rolling_upgrade(struct play *p)
 				visit(p, &rows[i], node, ask_deposit);
 			}
 	}
+	for (size_t i = 0; i < ROLLING_RECORDS; i++)
+		reset_row(p, &rows[i]);
 }
 
 /* --- tests --- */

@@ -143,6 +143,11 @@ static void check_varint_bytes(struct play *p, const struct op *op, const struct
 
 static const char *hint_for_field(struct play *p, const struct op *op, const char *field)
 {
+	const struct expectation *e = op->data;
+	if (strcmp(field, "email") == 0 && is(op, "set_email") && !e->account.email.n)
+		return "the new address is empty, which is the default. If you leave it out, is the old address still in the bytes?";
+	if (strcmp(field, "balance") == 0 && is(op, "deposit") && !e->account.balance)
+		return "the new balance is 0, which is the default. If you leave it out, is the old balance still in the bytes?";
 	if (strcmp(field, "email") == 0)
 		return is(op, "set_email") ? "is the address written as field 16, after any older value?" :
 			version_during(p, op) == 2 ? "does version 2 write the email address back?" :

@@ -3,6 +3,16 @@
 
 enum { NUMBER_BITS = 50, LONG_LIST = 64 /* its count takes two bytes in Avro */ };
 
+/* Its length is next to one at which the length's varint grows, in Avro or in Protobuf, or outgrows a byte. */
+static struct slice boundary_text(struct rng *rng)
+{
+#define LETTERS "abcdefghijklmnopqrstuvwxyz012345"
+	static const char text[] = LETTERS LETTERS LETTERS LETTERS LETTERS LETTERS LETTERS LETTERS;
+#undef LETTERS
+	static const size_t lengths[] = { 1, 63, 64, 127, 128, 255, 256 };
+	return (struct slice){ text, lengths[rng_below(rng, ARRAY_LEN(lengths))] };
+}
+
 int64_t sample_number(struct rng *rng, bool is_signed, bool small)
 {
 	int64_t n = rng_between(rng, 1, 300);
@@ -13,13 +23,18 @@ int64_t sample_number(struct rng *rng, bool is_signed, bool small)
 		n = (INT64_C(1) << (7 * rng_between(rng, 1, NUMBER_BITS / 7) - is_signed)) + rng_between(rng, -1, 1);
 	else if (shape == 4 || shape == 5)
 		n = (int64_t)rng_below(rng, UINT64_C(1) << rng_between(rng, 1, NUMBER_BITS));
+	else if (shape == 6 && rng_below(rng, 2))
+		n = NUMBER_MAX;
 	return is_signed && rng_below(rng, 2) ? -n : n;
 }
 
 struct slice sample_email(struct rng *rng)
 {
 	static const char *const emails[] = { "a@example.org", "b@example.org", "zoë@example.org", "c@example.com" };
-	return slice_of(emails[rng_below(rng, ARRAY_LEN(emails))]);
+	uint64_t shape = rng_below(rng, 8);
+	if (shape < 2)
+		return SLICE("");
+	return shape == 2 ? boundary_text(rng) : slice_of(emails[rng_below(rng, ARRAY_LEN(emails))]);
 }
 
 struct account sample_account(struct rng *rng, bool small)
@@ -30,11 +45,13 @@ struct account sample_account(struct rng *rng, bool small)
 			"hundred and twenty-seven bytes") };
 	struct account a = { .id = sample_number(rng, false, small) };
 	a.name = slice_of(names[rng_below(rng, small ? 3 : ARRAY_LEN(names))]);
+	if (!small && rng_below(rng, 6) == 0)
+		a.name = boundary_text(rng);
 	a.balance = sample_number(rng, true, small);
 	a.changes_n = !small && rng_below(rng, 12) == 0 ? LONG_LIST : rng_below(rng, small ? 3 : 6);
 	for (size_t i = 0; i < a.changes_n; i++)
-		a.changes[i] = sample_number(rng, true, small);
-	return a;
+		a.changes[i] = i > 0 && rng_below(rng, 4) == 0 ? a.changes[i - 1] : sample_number(rng, true, small);
+	return !small && rng_below(rng, 16) == 0 ? (struct account){ .name = SLICE("") } : a;
 }
 
 void sample_unknown_fields(struct rng *rng, struct arena *arena, struct account *a)
@@ -49,6 +66,8 @@ void sample_unknown_fields(struct rng *rng, struct arena *arena, struct account 
 			type = types[rng_below(rng, ARRAY_LEN(types))];
 		}
 		size_t size = type == WIRE_I64 ? 8 : type == WIRE_I32 ? 4 : type == WIRE_LEN ? rng_below(rng, 6) : 0;
+		if (type == WIRE_LEN && rng_below(rng, 4) == 0)
+			size = boundary_text(rng).n;
 		char *payload = arena_alloc(arena, size + 1);
 		for (size_t i = 0; i < size; i++)
 			payload[i] = (char)rng_next(rng);

@@ -142,7 +142,7 @@ void proto_encode(struct buf *out, const struct account *a, struct rng *variatio
 	write_scalar(&groups[2], (struct wire_field){ .number = FIELD_BALANCE, .value = zigzag_encode(a->balance) },
 		variation);
 	write_changes(&groups[3], a, variation);
-	write_scalar(&groups[4], (struct wire_field){ FIELD_EMAIL, WIRE_LEN, 0, a->email }, a->email.n ? variation : NULL);
+	write_scalar(&groups[4], (struct wire_field){ FIELD_EMAIL, WIRE_LEN, 0, a->email }, a->email.s ? variation : NULL);
 	for (size_t i = 0; i < a->unknown_n; i++)
 		write_field(&groups[5], a->unknown[i]);
 	for (size_t i = 0; i < GROUPS; i++) {

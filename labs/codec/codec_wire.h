@@ -21,7 +21,8 @@ struct wire_field {
 /* Its slices borrow from the bytes that it was decoded from, or from an arena. */
 struct account {
 	int64_t id, balance;
-	struct slice name, email;
+	struct slice name;
+	struct slice email; /* `s` is NULL if the writer does not know the field */
 	int64_t changes[CHANGES_MAX];
 	size_t changes_n;
 	struct wire_field unknown[UNKNOWN_MAX]; /* by field number; occurrences of one number keep their order */
@@ -48,8 +49,10 @@ const char *hex_encode(struct arena *, struct slice bytes);
 const char *hex_decode(struct arena *, const char *hex, struct slice *bytes);
 
 /* --- codec_samples.c: seeded data. `small` values keep the first verdicts of a test short --- */
-/* Below 2^50 in magnitude, so that JavaScript's numbers are exact. */
+/* The lesson's bound on magnitudes, so that JavaScript's numbers are exact. */
+#define NUMBER_MAX ((INT64_C(1) << 51) - 1)
 int64_t sample_number(struct rng *, bool is_signed, bool small);
+/* It may be empty. */
 struct slice sample_email(struct rng *);
 /* Without an email address and unknown fields. */
 struct account sample_account(struct rng *, bool small);

@@ -19,7 +19,8 @@ class Appending(Codec):
     def on_set_email(self, body):
         if self.version == 1:
             return super().on_set_email(body)
-        return {"hex": body["hex"] + self.string_field(16, body["email"]).hex()}
+        email = body["email"].encode()
+        return {"hex": body["hex"] + (b"\x82\x01" + self.varint(len(email)) + email).hex()}
 
 
 Appending().node.run()
