@@ -51,16 +51,30 @@ static void restart(struct play *p)
 /* Each part adds some kinds of request to those before it. */
 enum request { PUT, DELETE, GET, SCAN, FLUSH, STATS, COMPACT, SPLIT, REQUESTS };
 
+static size_t random_length(struct play *p)
+{
+	if (swarm_option(p, "empty values") && rng_below(play_rng(p), 4) == 0)
+		return 0;
+	return swarm_option(p, "long values") && rng_below(play_rng(p), 2) ? LSM_LONG : LSM_SHORT;
+}
+
+/* Some storms move the last of their keys to the end of the key space. */
+static int64_t place_key(const struct play *p, int64_t index, int64_t keys)
+{
+	return index >= keys - 1 && swarm_option(p, "largest key") ? LSM_KEYS - keys + index : index;
+}
+
 static const struct op *send_random(struct play *p, enum request last)
 {
 	static const unsigned weights[REQUESTS] = { 8, 4, 4, 2, 4, 1, 3, 1 };
 	struct rng *rng = play_rng(p);
-	int64_t keys = swarm_range(p, "keys", 2, 12, 24), key = rng_between(rng, 0, keys - 1);
+	int64_t keys = swarm_range(p, "keys", 2, 12, 24), index = rng_between(rng, 0, keys - 1);
+	int64_t key = place_key(p, index, keys);
 	switch (swarm_operation(p, rng, weights, (int)last + 1)) {
-	case PUT: return lsm_send_put(p, key, swarm_option(p, "long values") && rng_below(rng, 2) ? LSM_LONG : LSM_SHORT);
+	case PUT: return lsm_send_put(p, key, random_length(p));
 	case DELETE: return lsm_send_delete(p, key);
 	case GET: return lsm_send_get(p, key);
-	case SCAN: return lsm_send_scan(p, key, rng_between(rng, key, keys));
+	case SCAN: return lsm_send_scan(p, key, place_key(p, rng_between(rng, index, keys), keys));
 	case FLUSH: return lsm_send_flush(p);
 	case STATS: return lsm_send_stats(p, key);
 	case COMPACT: return lsm_send_compact(p, key, rng_between(rng, 1, 4));
@@ -279,6 +293,12 @@ static void play_merge(struct play *p)
 	need_on_disk(p, live, true, "is the output a file in the data folder, with the values as plain text?");
 	need_on_disk(p, deleted, false, "are the input files deleted before the reply? Did the flush empty the log?");
 	need_on_disk(p, overwritten, false, "does the output keep only the newest entry of each key?");
+	for (int64_t key = 1; key < 4; key++)
+		erase(p, key);
+	flush(p);
+	compact(p, 0, LSM_ALL_TABLES); /* its result is empty */
+	restart(p);
+	read_all(p, 4);
 	exercise_with_restarts(p, COMPACT);
 }
 
@@ -376,6 +396,18 @@ static void play_garbage(struct play *p)
 	read_all(p, 12);
 }
 
+/* A plain crash keeps the unsynced writes, so recovery can read them. Then a client does, and then the power fails. */
+static void read_unsynced(struct play *p)
+{
+	bool is_write = rng_below(play_rng(p), 2);
+	crash_during(p, send_random(p, is_write ? DELETE : SPLIT), is_write ? 1 : (int)rng_between(play_rng(p), 1, 5), KEEP);
+	play_start(p, LSM_SERVER);
+	scan_all(p);
+	crash(p, DROP);
+	play_start(p, LSM_SERVER);
+	scan_all(p);
+}
+
 static void play_storm(struct play *p)
 {
 	struct rng *rng = play_rng(p);
@@ -391,6 +423,8 @@ static void play_storm(struct play *p)
 		play_start(p, LSM_SERVER);
 		scan_all(p);
 	}
+	if (swarm_option(p, "power loss after a read"))
+		read_unsynced(p);
 }
 
 /* Scans check the recovery, so they must be answered. */

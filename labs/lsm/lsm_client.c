@@ -5,6 +5,12 @@ static bool is(const struct op *op, const char *type)
 	return strcmp(op->f, type) == 0;
 }
 
+/* The `data` of a put or a delete. */
+struct write {
+	const char *value;      /* NULL for a delete */
+	const struct op *read;  /* the first read that only this write can explain; or NULL */
+};
+
 /* --- requests --- */
 
 static struct op *send_request(struct play *p, const char *body)
@@ -21,18 +27,27 @@ static struct op *send_keyed(struct play *p, const char *type, int64_t key, cons
 	return op;
 }
 
+static const struct op *as_write(struct play *p, struct op *op, const char *value)
+{
+	struct write *write = op->data = arena_zero(play_arena(p), sizeof *write);
+	write->value = value;
+	return op;
+}
+
 const struct op *lsm_send_put(struct play *p, int64_t key, size_t length)
 {
 	char *value = arena_zero(play_arena(p), length + 1);
 	snprintf(value, length + 1, "v%zu", history_count(play_history(p)));
 	for (size_t i = strlen(value); i < length; i++)
 		value[i] = (char)('a' + rng_below(play_rng(p), 26));
-	struct op *op = send_keyed(p, "put", key, play_text(p, ",\"value\":\"%s\"", value));
-	op->data = value;
-	return op;
+	return as_write(p, send_keyed(p, "put", key, play_text(p, ",\"value\":\"%s\"", value)), value);
 }
 
-const struct op *lsm_send_delete(struct play *p, int64_t key) { return send_keyed(p, "delete", key, ""); }
+const struct op *lsm_send_delete(struct play *p, int64_t key)
+{
+	return as_write(p, send_keyed(p, "delete", key, ""), NULL);
+}
+
 const struct op *lsm_send_split(struct play *p, int64_t key) { return send_keyed(p, "split", key, ""); }
 const struct op *lsm_send_get(struct play *p, int64_t key) { return send_keyed(p, "get", key, ""); }
 const struct op *lsm_send_stats(struct play *p, int64_t key) { return send_keyed(p, "stats", key, ""); }
@@ -57,9 +72,14 @@ int64_t lsm_field(struct play *p, const struct op *op, const char *name)
 	return json_integer_value(json_object_get(play_answer(p, op), name));
 }
 
-const char *lsm_value(const struct op *op)
+static struct write *write_of(const struct op *op)
 {
 	return op->data;
+}
+
+const char *lsm_value(const struct op *op)
+{
+	return write_of(op)->value;
 }
 
 /* --- what a key may hold --- */
@@ -132,27 +152,51 @@ static const char *hint_for(struct play *p, const struct op *write, struct inter
 static _Noreturn void fail_stale(struct play *p, const struct op *read, const struct op *write, const char *seen)
 {
 	struct interval since = interval_since(p, write);
-	const char *text = lsm_value(write);
-	FAIL_OPS(p, OPS(write, read), .kind = FINDING_SAFETY, .hint = hint_for(p, write, since), .seen = seen,
+	const char *text = lsm_value(write), *hint = hint_for(p, write, since);
+	if (text && !*text)
+		hint = play_text(p, "can your node tell an empty value from a tombstone? Also, %s", hint);
+	FAIL_OPS(p, OPS(write, read), .kind = FINDING_SAFETY, .hint = hint, .seen = seen,
 		.rule = since.crashed ? "Durability: an acknowledged write survives a crash" : "A read returns the latest write",
 		.expected = play_text(p, "%s, because the %s of key %lld was acknowledged at %s",
 			say_value(p, text, text ? strlen(text) : 0), write->f, (long long)write->key, say_time(p, write->return_ns)));
 }
 
-/* `value` is NULL if the read found none. */
+static _Noreturn void fail_undone(struct play *p, const struct op *read, const struct op *write, const char *seen)
+{
+	const struct op *earlier = write_of(write)->read;
+	const char *text = lsm_value(write);
+	FAIL_OPS(p, OPS(write, earlier, read), .kind = FINDING_SAFETY, .seen = seen,
+		.rule = "Durability: a write that a read has returned stays",
+		.expected = play_text(p, "%s. A crash interrupted the %s of key %lld, but the %s at %s showed that it took effect",
+			say_value(p, text, text ? strlen(text) : 0), write->f, (long long)write->key, earlier->f,
+			say_time(p, earlier->return_ns)),
+		.hint = "after a plain crash, recovery can read a record that is not durable yet. Does it always sync the log "
+			"before the node serves requests, also if no record is torn?");
+}
+
+/* `value` is NULL if the read found none. Of several writes with that value, the oldest demands the least. */
 static void check_key(struct play *p, const struct op *read, int64_t key, const json_t *value)
 {
-	const struct op *acknowledged = NULL;
+	const struct op *settled = NULL; /* the last write that must have taken effect */
+	const struct op *source = NULL;  /* that or a later one, with this value */
 	bool was_written = !value;
 	for (size_t i = history_count(play_history(p)); i-- > 0;) {
 		const struct op *op = history_at(play_history(p), i);
 		if (op->key != key || !is_write(op))
 			continue;
-		if (wrote(op, value) && !acknowledged)
-			return;
 		was_written |= wrote(op, value);
-		if (!acknowledged && op->status == OP_OK)
-			acknowledged = op;
+		if (!settled && wrote(op, value))
+			source = op;
+		if (!settled && (op->status == OP_OK || write_of(op)->read))
+			settled = op;
+		if (settled && source)
+			break;
+	}
+	if (!settled && !value)
+		return;
+	if (source) {
+		write_of(source)->read = write_of(source)->read ? write_of(source)->read : read;
+		return;
 	}
 	const char *seen = play_text(p, "%s returned %s for key %lld at %s", read->f,
 		say_value(p, json_string_value(value), json_string_length(value)), (long long)key, say_time(p, read->return_ns));
@@ -161,8 +205,8 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 			.expected = "no value, or the whole value of a put of that key", .seen = seen,
 			.hint = play_test(p)->disk ? "did recovery accept a torn record? Verify a checksum over the key and the value" :
 				"does the reply pair each key with its own value, unchanged?");
-	if (acknowledged)
-		fail_stale(p, read, acknowledged, seen);
+	if (settled)
+		(settled->status == OP_OK ? fail_stale : fail_undone)(p, read, settled, seen);
 }
 
 /* --- replies --- */

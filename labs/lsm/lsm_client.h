@@ -1,6 +1,7 @@
 /* lsm_client.h - the one client of the lsm lab. It sends one request at a time, and checks each read.
  *
- * A read must return the key's last acknowledged write, or a later write that a crash left without a reply. */
+ * A read must return the key's last acknowledged write, or a later write that a crash left without a reply. Once a
+ * read has returned such a write, it counts as acknowledged. */
 #ifndef DLAB_LSM_CLIENT_H
 #define DLAB_LSM_CLIENT_H
 
@@ -8,7 +9,8 @@
 
 enum { LSM_SERVER = 0, LSM_KEYS = 1000000, LSM_ALL_TABLES = 1000, LSM_SHORT = 12, LSM_LONG = 1500 };
 
-/* These send a request, and do not wait. Each put has a value of its own, with `length` letters and digits. */
+/* These send a request, and do not wait. Each put has a value of its own, with `length` letters and digits,
+ * unless that is 0. */
 const struct op *lsm_send_put(struct play *, int64_t key, size_t length);
 const struct op *lsm_send_delete(struct play *, int64_t key);
 const struct op *lsm_send_flush(struct play *);
