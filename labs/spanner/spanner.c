@@ -6,11 +6,13 @@
  * coordinator would (parts/spanner_shard.c). Histories must satisfy snapshot isolation in real-time order. */
 #include "spanner_shard.h"
 #include "parts/txn_rules.h"
+#include "scene.h"
+#include "situation.h"
 #include "swarm.h"
 #include "txn_workload.h"
 #include "validation.h"
 
-enum { N1, N2, N3, LINK_MS = 10, SKEW_MS = 45, PLANTED = 7 };
+enum { N1, N2, N3, LINK_MS = 10, SKEW_MS = 45, PLANTED = 7, ABORTED = 30 };
 
 static const struct call calls[] = {
 	{ "read {key:int ts:int}", "read_ok {value?:[int] lock?:int primary?:int}",
@@ -230,6 +232,39 @@ static void lose_first_request(struct play *p)
 	need_commit(p, writer, "its first request was lost. Does the coordinator repeat a request after 250 ms?");
 }
 
+static bool has_ended(struct play *p, void *op)
+{
+	(void)p;
+	return (*(const struct op **)op)->status != OP_PENDING;
+}
+
+/* The primary's commit, or each reply to it, is held for longer than a coordinator must wait. It may then reply with
+ * error 0, or keep trying. */
+static void delay_commit(struct play *p, const char *type, const char *situation)
+{
+	enum { HOLD_MS = 4000 };
+	struct fault hold = { .kind = FAULT_LATE, .from = scene_all(p), .to = scene_all(p), .mean_ns = HOLD_MS * NS_PER_MS };
+	snprintf(hold.type, sizeof hold.type, "%s", type);
+	play_for(p, 10 * LINK_MS); /* for the secondaries of earlier transactions */
+	play_fault(p, hold);
+	uint64_t since = trace_count(play_trace(p));
+	int64_t x = fresh_key(p, N3), y = fresh_key(p, N1);
+	const struct op *writer = send_appends(p, N2, x, y, 1);
+	play_until(p, has_ended, &writer, HOLD_MS);
+	play_sometimes(p, message_since(p, since, EVENT_SEND, type, scene_all(p), scene_all(p)), situation);
+	play_heal(p);
+	play_wait(p, writer);
+	const struct op *reader = read_both(p, N1, x, y);
+	if (writer->status == OP_FAILED && writer->code == ABORTED)
+		need_both(p, reader, 0, say_answer(p, writer),
+			"the primary's commit was sent and had no reply, so it may have succeeded. Does the coordinator then give up "
+			"with error 0, and without a rollback of the secondaries?");
+	if (writer->status == OP_OK)
+		need_both(p, reader, 1, "the appends were acknowledged before it began",
+			"does the coordinator reply with txn_ok only after the primary has committed?");
+	need_isolation(p);
+}
+
 /* The coordinator stops after each round trip. Another node reads both keys, and then the coordinator is back. */
 static void play_coordinator(struct play *p)
 {
@@ -253,6 +288,8 @@ static void play_coordinator(struct play *p)
 					"a reader may have rolled the transaction back. Does the coordinator abort if its primary refuses the commit?");
 			need_isolation(p);
 		}
+	delay_commit(p, "commit_ok", "the primary commits, and the coordinator gets no reply");
+	delay_commit(p, "commit", "the primary's commit is delayed for seconds");
 }
 
 /* --- TrueTime --- */
