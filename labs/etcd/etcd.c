@@ -1,6 +1,7 @@
 /* etcd.c - service discovery, a configuration cache and leader election on etcd. On sim a model answers, and in real
  * time three real members do (etcd_service.h). The grader reads and writes etcd too (parts/etcd_observer.h). */
 #include "etcd_observer.h"
+#include "situation.h"
 #include "storm_clock.h"
 #include "swarm.h"
 #include "validation.h"
@@ -441,6 +442,26 @@ static void depose(struct play *p, int leader)
 			.hint = "what does the node reply when the transaction's comparison fails?");
 }
 
+/* The leader's write is in flight while it loses its lease and, as the only node left, wins the next election. */
+static void delay_write_past_reelection(struct play *p, struct leader old)
+{
+	enum { DELAY_MS = 3 * TTL_MS };
+	for (int node = 0; node < play_nodes(p); node++)
+		if (node != old.node)
+			play_kill(p, node);
+	play_latency(p, lane_bit(old.node), lane_bit(etcd_lane(p)), DELAY_MS, 0, DIST_CONSTANT);
+	int64_t arrival_ms = play_elapsed_ms(p) + DELAY_MS;
+	const struct op *late = play_send(p, old.node, "%s", publish_body(p, old.node));
+	play_for(p, TTL_MS + 500);
+	play_heal(p);
+	struct leader again = need_leader(p, LANE_NONE, "the old leader is the only node left. Does it campaign again with a "
+		"new lease?");
+	int64_t left_ms = arrival_ms - play_elapsed_ms(p);
+	play_sometimes(p, again.token != old.token && left_ms > 0, "a node leads again while its old write is in flight");
+	play_for(p, 300 + (left_ms > 0 ? left_ms : 0));
+	need_refused(p, late);
+}
+
 static void delay_write(struct play *p)
 {
 	enum { DELAY_MS = 2 * TTL_MS };
@@ -457,7 +478,8 @@ static void delay_write(struct play *p)
 	need_published(p, old.node);
 	play_for(p, 300 + (arrival_ms > play_elapsed_ms(p) ? arrival_ms - play_elapsed_ms(p) : 0));
 	need_refused(p, late);
-	depose(p, need_leader(p, old.node, NO_SUCCESSOR).node);
+	delay_write_past_reelection(p, need_leader(p, old.node, NO_SUCCESSOR));
+	depose(p, need_leader(p, LANE_NONE, NO_LEADER).node);
 }
 
 /* --- the randomized fault test --- */

@@ -335,6 +335,41 @@ static void check_result(struct play *p, const struct sample *before, const stru
 			.evidence = { last_event(p, EVENT_RECV, node, etcd_lane(p), after->returned + 1) });
 }
 
+/* The node's last request to etcd with this value in it, before a place in the trace; 0: there is none. */
+static uint64_t request_with(struct play *p, int node, const char *value, uint64_t before)
+{
+	const char *encoded = etcd_quote(p, value);
+	while ((before = last_event(p, EVENT_SEND, node, etcd_lane(p), before))) {
+		struct slice body = trace_at(play_trace(p), before)->text;
+		if (memmem(body.s, body.n, encoded, strlen(encoded)))
+			break;
+	}
+	return before;
+}
+
+/* A node sends a write while its key is the oldest, and the write succeeds only if that key still exists. So every
+ * sample between the two shows the same token, and the writer's name. */
+static void check_fence(struct play *p, const struct sample *samples, const struct sample *after)
+{
+	struct slice writer = { after->result, strcspn(after->result, ":") };
+	int node = lane_find(play_lanes(p), writer);
+	uint64_t sent = lane_is_node(play_lanes(p), node) ? request_with(p, node, after->result, after->returned + 1) : 0;
+	const struct sample *first = NULL;
+	for (const struct sample *s = samples; sent && s < after && s->revision < after->result_revision; s++) {
+		if (s->sent < sent)
+			continue;
+		first = first ? first : s;
+		if (s->token != first->token || !slice_is(writer, s->leader))
+			FAIL(p, .rule = "a write is fenced by its token", .kind = FINDING_SAFETY,
+				.expected = "etcd refuses a write if the election key under which it was sent is gone",
+				.seen = play_text(p, "%s, and %s. The value was still written, at revision %lld", say_event(p, sent),
+					say_sample(p, s), (long long)after->result_revision),
+				.hint = "a node can lose its key and win a new one while its write is in flight. Does the transaction "
+					"compare the key's create_revision with the token? The node's name is the same in both keys",
+				.nodes = lane_bit(node), .t_ns = after->t_ns, .evidence = { sent });
+	}
+}
+
 void need_etcd_safety(struct play *p)
 {
 	const struct observer *o = observer_of(p);
@@ -351,6 +386,9 @@ void need_etcd_safety(struct play *p)
 		else if (strcmp(op->f, "leader") == 0)
 			check_leader(p, op, &sample);
 	}
-	for (size_t i = 1; i < o->samples_n; i++)
+	for (size_t i = 1; i < o->samples_n; i++) {
 		check_result(p, &o->samples[i - 1], &o->samples[i]);
+		if (o->samples[i].result_revision != o->samples[i - 1].result_revision)
+			check_fence(p, o->samples, &o->samples[i]);
+	}
 }
