@@ -510,7 +510,8 @@ static const struct test tests[] = {
 		STORE(failover) = "write; a = leader; gap a; kill a; read; start a; write; "
 			"a = leader; gap a; for 500; read; kill all; start all; read" },
 	{ .id = "failover-partition", .title = "partitions, retries and lost messages", .points = 8, .nodes = 5,
-		STORE(failover) = "write; a = leader; lose a; read; write; loyal a 1; again; read; heal; late all; "
+		STORE(failover) = "write; a = leader; alone a; write; loyal a 1; heal; "
+			"write; a = leader; lose a; read; write; loyal a 1; again; read; heal; late all; "
 			"remember; write; repeat; read; lossy 10; clients 4; load 30" },
 
 	{ STORMS, .points = 6, .nodes = 3, .play = play_store, .check = check, .script = "storm",

@@ -166,7 +166,8 @@ static _Noreturn void fail_owner(struct play *p, const struct op *r, const struc
 			other, say_owners(p, shard, r)),
 		.seen = play_text(p, "%s. Afterward, %s", say_execution(p, before->request), say_execution(p, r)),
 		.hint = play_text(p, "does group %d freeze the shard in its log before it sends it, and check that when it "
-			"applies a request? Does group %d wait for the data before it serves?", group, other));
+			"applies a request? Does group %d wait for the data before it serves?%s", group, other,
+			strcmp(r->f, "read") == 0 ? " Did a deposed leader answer the read alone?" : ""));
 }
 
 /* Gives each execution, in the order of the replies, the earliest configuration that is possible after the executions

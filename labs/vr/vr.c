@@ -184,6 +184,40 @@ static void interrupt_transfer(struct play *p, lane_set old, int64_t n)
 	scene_alone(p, current);
 }
 
+/* One backup acknowledges a burst of operations that the next view discards. These prepare_ok are held until the same
+ * primary leads again, and has a new operation that only one other backup has received. */
+static void deliver_old_acks(struct play *p, lane_set old, int64_t n)
+{
+	enum { WRITES = 12, HOLD_MS = 60000 };
+	lane_set slow = play_some(p, scene_all(p) & ~old & ~next_primary(p), 1);
+	lane_set prompt = play_some(p, scene_all(p) & ~old & ~slow, 1);
+	struct fault hold = { .kind = FAULT_LATE, .from = slow, .to = old, .mean_ns = HOLD_MS * NS_PER_MS,
+		.type = "prepare_ok" };
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
+	int64_t view = vr_of(p)->view;
+	(void)n;
+	play_fault(p, hold);
+	scene_star(p, lane_first(old), slow);
+	burst(p, old, WRITES);
+	play_for(p, 50);
+	lane_set absent = old | slow;
+	for (int i = 0; i < 2 * play_nodes(p) && (i == 0 || absent != old); i++, absent = primary(p)) {
+		scene_alone(p, absent);
+		c->nodes = scene_here(p);
+		kv_need(p, c, kv_write(p, c, 2));
+	}
+	uint64_t since = trace_count(play_trace(p));
+	scene_star(p, lane_first(old), prompt | slow);
+	play_cut_one_way(p, old, slow);
+	burst(p, old, 1);
+	hold.mean_ns = 0;
+	play_fault(p, hold);
+	play_for(p, 50);
+	play_sometimes(p, primary(p) == old && vr_of(p)->view > view &&
+		message_since(p, since, EVENT_RECV, "prepare_ok", slow, old), "a primary receives prepare_ok from an earlier view");
+	play_calm(p);
+}
+
 /* Writes until the restarted replica takes part again. */
 static void await_recovery(struct play *p, lane_set node, int64_t n)
 {
@@ -307,7 +341,7 @@ static const struct scene_word words[] = {
 	{ .name = "failover", .act = benchmark_failover }, { .name = "recovered", .act = await_recovery },
 	{ .name = "disk", .act = need_small_disk }, { .name = "replay", .act = replay_responses },
 	{ .name = "deposed", .act = meet_deposed_primary }, { .name = "interrupt", .act = interrupt_transfer },
-	{ .name = "storm", .act = storm }, { .more = kv_words },
+	{ .name = "old-acks", .act = deliver_old_acks }, { .name = "storm", .act = storm }, { .more = kv_words },
 };
 
 /* The quiet phase restarts every node, so a script that needs no recovery and leaves a node down has none. */
@@ -371,7 +405,8 @@ static const struct test tests[] = {
 	{ .id = "view-transfer", .title = "a state transfer is interrupted", .points = 4, .nodes = 3, .part = &view,
 		SCRIPT = "write; a = primary; write; lose a; read; interrupt a; read" },
 	{ .id = "view-partition", .title = "an isolated primary, and lost messages", .points = 6, .nodes = 5,
-		.part = &view, SCRIPT = "write; a = primary; lose a; read; write; loyal a 1; again; read; heal; late all; "
+		.part = &view, SCRIPT = "write; a = primary; alone a; write; loyal a 1; heal; for 300; "
+			"write; a = primary; lose a; read; write; loyal a 1; again; read; heal; late all; for 300; old-acks primary; "
 			"lossy 10; duplicate 10; clients 4; load 30" },
 
 	{ .id = "recovery-rolling", .title = "every replica restarts in turn", .points = 8, .nodes = 3, .part = &recovery,

@@ -346,11 +346,13 @@ static void slow(struct play *p, lane_set nodes, int64_t ms)
 /* Delayed acknowledgements keep a leader in office after the others have stopped hearing it. */
 static void mute(struct play *p, lane_set node, int64_t n)
 {
-	enum { DELAY_MS = 250 };
+	enum { DELAY_MS = 250, STEPS = 3 }; /* the delay grows in steps, so that no gap looks like a failure */
 	struct partition part = { { 0 } };
 	(void)n;
-	play_latency(p, scene_all(p) & ~node, node, DELAY_MS, 0, DIST_CONSTANT);
-	play_for(p, 2 * DELAY_MS);
+	for (int64_t step = 1; step <= STEPS; step++) {
+		play_latency(p, scene_all(p) & ~node, node, step * DELAY_MS, 0, DIST_CONSTANT);
+		play_for(p, 2 * DELAY_MS);
+	}
 	for (int i = 0; i < play_nodes(p); i++)
 		part.drop[i] = node & ~lane_bit(i);
 	play_note(p, "one-way partition: %s can receive but not send", say_nodes(p, node));
