@@ -172,7 +172,7 @@ static const struct test tests[] = {
 	{ .id = "persist-vote", .title = "a vote survives a crash", .points = 3, .nodes = 5, PART(persist),
 		.needs = NEEDS_BITE,
 		.script = "3 x (commit; applied; forgotten-vote; heal); 2 x (commit; applied; forgotten-vote 1; heal); "
-			"commit; applied; torn-vote" },
+			"commit; applied; held-vote; heal; commit; applied; held-vote 1; heal; commit; applied; torn-vote" },
 	{ .id = "persist-replaced", .title = "log truncation survives a crash", .points = 2, .nodes = 5, PART(persist),
 		.needs = NEEDS_BITE,
 		.script = "commit; caught-up; a = leader; b = 1 of all-a; c = all-ab; alone c; 8 x (propose a); for 300; d = 1 of c; "

@@ -224,6 +224,13 @@ static void leave_voting(struct play *p, const struct voting *v)
 	scene_cut(p, &part, 0);
 }
 
+static void note_second_request(struct play *p, const struct voting *v, bool same_term, uint64_t restart)
+{
+	play_sometimes(p, same_term && message_since(p, restart, EVENT_RECV, NULL, lane_bit(v->rival), lane_bit(v->voter)),
+		v->own ? "a restarted candidate is asked for its vote in the same term" :
+		"a restarted voter is asked for a second vote in the same term");
+}
+
 /* The rival stands in the same terms as the others, and what it says takes a second. A node votes for another one, or
  * for itself, and is killed at once; it is up again when the rival's request for the same term arrives. */
 void raft_forgotten_vote(struct play *p, lane_set set, int64_t own)
@@ -233,7 +240,6 @@ void raft_forgotten_vote(struct play *p, lane_set set, int64_t own)
 	v.rival = play_one(p, scene_all(p) & ~lane_bit(v.leader));
 	leave_voting(p, &v);
 	play_latency(p, lane_bit(v.rival), scene_all(p), SLOW_MS, 0, DIST_CONSTANT);
-	int64_t rival_term = raft_node(p, v.rival)->term;
 	bool voted = play_until(p, somebody_voted, &v, VOTE_MS);
 	if (!own)
 		play_sometimes(p, voted, "a node crashes right after it votes for another one");
@@ -250,11 +256,63 @@ void raft_forgotten_vote(struct play *p, lane_set set, int64_t own)
 	uint64_t restart = trace_count(play_trace(p));
 	scene_start(p, lane_bit(v.voter));
 	play_for(p, 300);
-	/* With pre-vote, a rival that hears no node never becomes a candidate, so no seed gets further than the crash. */
-	if (raft_node(p, v.rival)->term > rival_term)
-		play_sometimes(p, same_term && message_since(p, restart, EVENT_RECV, NULL, lane_bit(v.rival), lane_bit(v.voter)),
-			own ? "a restarted candidate is asked for its vote in the same term" :
-			"a restarted voter is asked for a second vote in the same term");
+	note_second_request(p, &v, same_term, restart);
+}
+
+/* With pre-vote, the rival above hears no node and never becomes a candidate. So here it is the first node that does
+ * become one, and its requests are held from that moment on. */
+struct held_election { struct voting v; int64_t term; };
+
+static bool rival_stands(struct play *p, void *arg)
+{
+	struct held_election *h = arg;
+	for (int i = 0; i < play_nodes(p); i++)
+		if (i != h->v.leader && raft_node(p, i)->role == RAFT_CANDIDATE && raft_node(p, i)->term > h->term) {
+			h->v.rival = i;
+			h->term = raft_node(p, i)->term;
+			return true;
+		}
+	return false;
+}
+
+static bool votes_against_rival(struct play *p, void *arg)
+{
+	struct held_election *h = arg;
+	for (int i = 0; i < play_nodes(p); i++) {
+		const struct raft_node *n = raft_node(p, i);
+		if (n->term == h->term && n->vote >= 0 && n->vote != h->v.rival && (n->vote == i) == h->v.own) {
+			h->v.voter = i;
+			return true;
+		}
+	}
+	return false;
+}
+
+static void hold_messages_of(struct play *p, int node, int64_t ms)
+{
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = lane_bit(node), .to = scene_all(p),
+		.mean_ns = ms * NS_PER_MS });
+}
+
+void raft_held_vote(struct play *p, lane_set set, int64_t own)
+{
+	struct held_election h = { .v = { .leader = raft_need_leader(p), .voter = -1, .own = own } };
+	(void)set;
+	h.term = raft_node(p, h.v.leader)->term;
+	scene_alone(p, lane_bit(h.v.leader));
+	if (!play_until(p, rival_stands, &h, VOTE_MS))
+		return;
+	hold_messages_of(p, h.v.rival, 2 * VOTE_MS);
+	scene_alone(p, lane_bit(h.v.leader) | lane_bit(h.v.rival));
+	if (!play_until(p, votes_against_rival, &h, VOTE_MS))
+		return;
+	leave_voting(p, &h.v);
+	scene_kill(p, lane_bit(h.v.voter));
+	uint64_t restart = trace_count(play_trace(p));
+	scene_start(p, lane_bit(h.v.voter));
+	hold_messages_of(p, h.v.rival, 0);
+	play_for(p, 50);
+	note_second_request(p, &h.v, true, restart);
 }
 
 /* --- a death between term and vote --- */

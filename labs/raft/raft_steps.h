@@ -72,6 +72,7 @@ void raft_bytes(struct play *, lane_set, int64_t);
 void raft_storage(struct play *, lane_set, int64_t);
 void raft_wins(struct play *, lane_set, int64_t);
 void raft_forgotten_vote(struct play *, lane_set, int64_t);
+void raft_held_vote(struct play *, lane_set, int64_t);
 void raft_torn_vote(struct play *, lane_set, int64_t);
 /* From `watch`: its node died before it could say that, so no rule is to see it. */
 bool raft_is_unsaid(struct play *, const struct event *);
