@@ -2,6 +2,7 @@
  * through sessions. Learners design the messages between nodes; the grader compares the server's znodes with the locks
  * that the nodes report (parts/lock_safety.h). */
 #include "lock_clients.h"
+#include "situation.h"
 
 static const struct call calls[] = {
 	{ "enqueue {lock:text}", "enqueue_ok {token:int}",
@@ -267,6 +268,38 @@ static void restart_server(struct play *p)
 	play_start(p, N1);
 }
 
+/* A client restarts. Before its first message reaches the server, it gets copies of the first messages that the server
+ * sent to its previous incarnation. Not every fabric can redeliver a message. */
+static void replay_to_client(struct play *p, int node)
+{
+	enum { COPIES = 4 };
+	static const char MISLED[] = "it restarted, and then got copies of replies to its previous incarnation. Can it tell "
+		"the reply that opens its own session from an older one?";
+	if (!play_time_is_exact(p))
+		return;
+	play_kill(p, node);
+	play_cut_one_way(p, lane_bit(node), lane_bit(N1));
+	uint64_t restart = trace_count(play_trace(p));
+	play_start(p, node);
+	for (uint32_t number = 1; number <= COPIES; number++)
+		play_fault(p, (struct fault){ .kind = FAULT_REDELIVER, .from = lane_bit(N1), .to = lane_bit(node),
+			.number = number });
+	play_for(p, MONITOR_MS);
+	play_sometimes(p, message_since(p, restart, EVENT_RECV, NULL, lane_bit(N1), lane_bit(node)),
+		"a restarted client receives replies to its previous incarnation");
+	play_heal(p);
+	struct op *op = play_send(p, node, "{\"type\":\"enqueue\",\"lock\":\"%s\"}", LOCK_NAMES[B]);
+	op->key = B;
+	play_wait(p, op);
+	int64_t token = json_get_int(play_answer(p, op), "token", NO_TOKEN);
+	const struct op *list = lock_list(p);
+	if (!lock_find(lock_znodes(p, list), B, token))
+		FAIL_OPS(p, OPS(op, list), .rule = "a restarted node can enqueue again", .kind = FINDING_LIVENESS,
+			.expected = "enqueue_ok, with the token of a znode on the server",
+			.seen = play_text(p, "%s, and %s", say_answer(p, op), say_answer(p, list)), .hint = MISLED);
+	need_lock_safety(p);
+}
+
 /* The server crashes after each kind of change. */
 static void crash_server(struct play *p)
 {
@@ -291,6 +324,7 @@ static void crash_server(struct play *p)
 	restart_server(p);
 	need_lock_held(p, &waiter, NOT_FIRST);
 	need_lock_safety(p);
+	replay_to_client(p, N4);
 }
 
 /* --- the tables --- */
