@@ -1,6 +1,7 @@
 /* kafka.c - a replicated log. The first part is Maelstrom's `kafka` workload and accepts any design. The others check
  * Kafka's own: in-sync replicas (parts/kafka_isr.c), idempotent producers, consumer groups (parts/kafka_groups.c). */
 #include "kafka.h"
+#include "situation.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -273,6 +274,31 @@ static void probe(struct play *p, int node, const struct op *acknowledged)
 		(long long)message.key, (long long)json_get_int(play_answer(p, acknowledged), "offset", 0))), 100));
 }
 
+static bool has_sent_cas(struct play *p, void *node)
+{
+	const struct trace *t = play_trace(p);
+	const struct event *e = trace_at(t, trace_count(t));
+	return e->kind == EVENT_SEND && e->src == *(const int *)node && slice_is(trace_type_name(t, e->type), "cas");
+}
+
+/* The leader's cas adds the follower to the ISR. For a while the leader does not learn of that, and the follower gets
+ * no new message. */
+static void delay_rejoin(struct play *p, int leader, int follower, const struct op *acknowledged)
+{
+	enum { PROPOSE_MS = 2000, HOLD_MS = 300 };
+	struct fault late = { .kind = FAULT_LATE, .from = lane_bit(leader), .to = lane_bit(follower),
+		.mean_ns = HOLD_MS * NS_PER_MS };
+	if (!play_sometimes(p, play_until(p, has_sent_cas, &leader, PROPOSE_MS), "the reply to an ISR change is delayed"))
+		return;
+	play_fault(p, late);
+	late.from = lane_bit(lane_find(play_lanes(p), SLICE("lin-kv")));
+	late.to = lane_bit(leader);
+	play_fault(p, late);
+	play_for(p, 20);
+	probe(p, leader, acknowledged);
+	play_for(p, HOLD_MS);
+}
+
 static void shrink_and_grow(struct play *p)
 {
 	int leader = start(p), follower = other(p, leader, 0);
@@ -284,7 +310,9 @@ static void shrink_and_grow(struct play *p)
 	leader = isr_await_all(p).leader;
 	play_heal(p);
 	play_pause(p, other(p, leader, 1));
-	need_send(p, leader, NULL, if_follower_gone);
+	const struct op *last = need_send(p, leader, NULL, if_follower_gone);
+	play_resume(p, other(p, leader, 1));
+	delay_rejoin(p, leader, other(p, leader, 1), last);
 	finish(p);
 }
 
