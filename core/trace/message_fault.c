@@ -75,7 +75,7 @@ bool message_fault_describe(struct buf *b, const struct trace *t, const struct e
 	const struct event *arrival = arrival_after(t, send, fault->seq);
 	const struct lanes *l = trace_lanes(t);
 	struct fault named = message_fault(t, send, (int)fault->arg);
-	buf_printf(b, "the %s that %s sent to %s at %.3f s was ", *named.type ? named.type : "message",
+	buf_printf(b, "the %s%smessage that %s sent to %s at %.3f s was ", named.type, *named.type ? " " : "",
 		lane_name(l, send->src), lane_name(l, send->dst), seconds(send));
 	if (fault->arg == FAULT_LOSE)
 		buf_str(b, "lost");

@@ -11,8 +11,8 @@ bool message_fault_can_name(const struct trace *, const struct event *);
 struct fault message_fault(const struct trace *, const struct event *send, int kind);
 /* The SEND of the message that a traced lose, hold or redeliver names; NULL if it was not sent, or for other events. */
 const struct event *message_fault_target(const struct trace *, const struct event *fault);
-/* Says what such a fault did: "the vote that n1 sent to n2 at 0.120 s was held until 0.900 s". False, with nothing
- * written, if it has no target. */
+/* Says what such a fault did: "the vote message that n1 sent to n2 at 0.120 s was held until 0.900 s". False, with
+ * nothing written, if it has no target. */
 bool message_fault_describe(struct buf *, const struct trace *, const struct event *fault);
 /* True if a heal or a release ends a lose or a hold whose message has not been sent. */
 bool fault_cancels(const struct fault *repair, const struct fault *);

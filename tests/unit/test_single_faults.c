@@ -256,11 +256,11 @@ static void test_the_trace_tells_what_each_fault_did(void **state)
 	inject(w, "redeliver n1 > n2 vote number 1");
 	inject(w, "heal");
 	run(w, 10);
-	assert_string_equal(summary(w), "the vote that n1 sent to n2 at 0.010 s was held until 0.041 s\n"
-		"the ping that n1 sent to n2 at 0.010 s was lost\n"
+	assert_string_equal(summary(w), "the vote message that n1 sent to n2 at 0.010 s was held until 0.041 s\n"
+		"the ping message that n1 sent to n2 at 0.010 s was lost\n"
 		"pending: hold n1 > n2 commit until released\n"
 		"pending: hold n2 > n3 until released\n"
-		"the vote that n1 sent to n2 at 0.000 s was redelivered at 0.100 s\n");
+		"the vote message that n1 sent to n2 at 0.000 s was redelivered at 0.100 s\n");
 }
 
 #define CASE(f) cmocka_unit_test_setup_teardown(f, open_world, close_world)

@@ -196,23 +196,24 @@ static void add_sentence(struct buf *b, const struct needed_faults *f)
 	buf_char(b, ':');
 }
 
-/* Crashes are shown in preference to other faults. */
+/* Crashes are shown in preference to other faults, and later faults, which are nearer the failure, to earlier ones. */
 static void add_lines(struct buf *b, const struct fault_summary *s)
 {
-	size_t crashes = 0, hidden = 0;
+	size_t crashes = 0;
 	for (size_t i = 0; i < s->n; i++)
-		crashes += s->line[i].is_crash && crashes < LINES_SHOWN;
-	size_t others = LINES_SHOWN - crashes;
+		crashes += s->line[i].is_crash;
+	size_t others = s->n - crashes, room = crashes < LINES_SHOWN ? LINES_SHOWN - crashes : 0;
+	size_t hidden_crashes = crashes > LINES_SHOWN ? crashes - LINES_SHOWN : 0;
+	size_t hidden_others = others > room ? others - room : 0;
 	for (size_t i = 0; i < s->n; i++) {
-		size_t *room = s->line[i].is_crash ? &crashes : &others;
-		hidden += !*room;
-		if (*room) {
+		size_t *hidden = s->line[i].is_crash ? &hidden_crashes : &hidden_others;
+		if (*hidden)
+			--*hidden;
+		else
 			buf_printf(b, "\n- %s", s->line[i].text);
-			--*room;
-		}
 	}
-	if (hidden)
-		buf_printf(b, "\n- and %zu more", hidden);
+	if (s->n > LINES_SHOWN)
+		buf_printf(b, "\n- and %zu more", s->n - LINES_SHOWN);
 }
 
 char *needed_faults_text(const struct needed_faults *f)
