@@ -33,7 +33,7 @@ SECONDS = 10
 STACK_WORDS = (b"print_stack", b"format_stack", b"extract_stack", b"stack_info", b"inspect.stack", b"f_back",
                b"faulthandler")
 # In virtual time, an import takes time once a thread or process has started, or the program has waited.
-WAITING = frozenset("sleep stdin input".split())
+WAITING = frozenset("fork input poll popen posix_spawn select sleep start_new_thread stdin system".split())
 CONCURRENT = frozenset("asyncio concurrent multiprocessing subprocess threading".split())
 
 
@@ -56,9 +56,31 @@ def depends_on_set_order(nodes: "list[ast.AST]") -> bool:
                and not any(isinstance(part, ast.Name) for part in ast.walk(node)) for node in nodes)
 
 
-def may_wait(statements: "list[ast.stmt]") -> bool:
-    return any(isinstance(node, ast.While) or getattr(node, "attr", getattr(node, "id", "")) in WAITING
-               for statement in statements for node in ast.walk(statement))
+def names_in(tree: ast.AST) -> "set[str]":
+    return {getattr(node, "attr", getattr(node, "id", "")) for node in ast.walk(tree)}
+
+
+def definitions(nodes: "list[ast.AST]") -> "Iterator[tuple[str, set[str]]]":
+    """Each function, class and renamed import, with the names that a call of it uses."""
+    for node in nodes:
+        if isinstance(node, ast.FunctionDef):
+            yield node.name, names_in(node)
+        elif isinstance(node, ast.ClassDef):
+            yield from ((node.name, names_in(part)) for part in node.body if getattr(part, "name", "") == "__init__")
+        elif isinstance(node, ast.alias) and node.asname:
+            yield node.asname, {node.name}
+
+
+def waiting_names(nodes: "list[ast.AST]") -> "set[str]":
+    """WAITING, and all that the program defines in terms of it."""
+    waiting, defined = set(WAITING), list(definitions(nodes))
+    while more := {name for name, used in defined if name not in waiting and used & waiting}:
+        waiting |= more
+    return waiting
+
+
+def may_wait(statement: ast.stmt, waiting: "set[str]") -> bool:
+    return any(isinstance(node, ast.While) for node in ast.walk(statement)) or bool(names_in(statement) & waiting)
 
 
 def ancestors(folder: str) -> "Iterator[str]":
@@ -109,7 +131,7 @@ class Program:
         self.sources: "dict[str, Source]" = {}
         self.at_start: "dict[str, None]" = {}  # files that every start imports
         self.standard: "dict[str, None]" = {}  # likewise
-        self.is_simple = True  # no threads, no installed packages, and no waiting before an import
+        self.is_simple = True  # no threads and no installed packages
         self.bytes_left = SOURCE_BYTES
         self.add_file(script, True)
 
@@ -132,7 +154,6 @@ class Program:
         self.add_folders(path, source)
         if at_start:
             self.at_start[path] = None
-            self.is_simple &= not may_wait(source.up_to_last_import() if path == self.script else source.top_level())
         top_level = set(map(id, source.tree.body))
         for statement in source.nodes:
             for name in imports_of(statement):
@@ -156,6 +177,12 @@ class Program:
         elif at_start and not level and not files and not any(map(os.path.isdir, stems)):
             sys.exit(1)  # the program has a folder that was not found
 
+    def may_wait_before_an_import(self) -> bool:
+        waiting = waiting_names([node for source in self.sources.values() for node in source.nodes])
+        early = [self.sources[path].up_to_last_import() if path == self.script else self.sources[path].top_level()
+                 for path in self.at_start]
+        return any(may_wait(statement, waiting) for statements in early for statement in statements)
+
     def shadows_the_library(self) -> bool:
         """Standard modules import each other, so any such file could matter."""
         for folder in filter(os.path.isdir, self.folders):
@@ -168,7 +195,7 @@ class Program:
 
 
 def make_plan(program: Program, mode: str) -> bytes:
-    in_advance = program.is_simple or mode == "lockstep"
+    in_advance = mode == "lockstep" or (program.is_simple and not program.may_wait_before_an_import())
     modules = program.standard if in_advance and not program.shadows_the_library() else {}
     paths = (set(program.sources) if mode == "lockstep" else set(program.at_start)) if in_advance else set()
     files = {path: (source.version, source.code) for path, source in program.sources.items()

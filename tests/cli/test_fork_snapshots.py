@@ -142,6 +142,12 @@ class DiskFaults(SnapshotTest):
         self.put_node(THREAD)
         self.assert_same_trace("wal-power")
 
+    def test_a_wait_before_an_import(self):
+        self.put("helper.py", "from time import sleep as nap\ndef pause():\n    nap(0.01)\n")
+        for wait in ("import helper\nhelper.pause()", "os.system('true')"):
+            self.put_node(wait + "\nimport decimal, time\nlog(time.monotonic_ns())\n")
+            self.assert_same_trace("wal-power")
+
     def test_a_busy_wait_during_the_start_ends(self):
         self.put_node("import time\nend = time.monotonic() + 0.001\nwhile time.monotonic() < end:\n    pass\n")
         self.assert_same_trace("wal-power")
