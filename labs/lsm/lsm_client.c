@@ -84,9 +84,10 @@ const char *lsm_value(const struct op *op)
 
 /* --- what a key may hold --- */
 
+/* A malformed request has no data. */
 static bool is_write(const struct op *op)
 {
-	return is(op, "put") || is(op, "delete");
+	return op->data && (is(op, "put") || is(op, "delete"));
 }
 
 static bool wrote(const struct op *write, const json_t *value)
