@@ -13,6 +13,7 @@
 enum {
 	REPAIR_MS = 10000, POLL_MS = 500,
 	ATTEMPT_MS = 3000,   /* the timeout of a request that need not succeed */
+	SAFE_MODE_MS = 3000, /* for which n1 may refuse after it starts */
 	LIMIT_MS = 900000,   /* enough for a node that lets every attempt time out */
 	PLACEMENTS = 60,
 	PATTERN_DIGITS = 24, /* enough to identify a block in a file */
@@ -37,9 +38,19 @@ static const struct op *demand(struct play *p, int node, const char *body)
 	return op;
 }
 
+/* n1 may have just started, so error 11 is retried until its safe mode must be over. */
 static struct dfs_version *locate(struct play *p, int file, int index, lane_set *nodes)
 {
-	return dfs_check_locate(p, demand(p, 0, dfs_locate_body(p, file)), file, index, nodes);
+	const char *body = dfs_locate_body(p, file);
+	int64_t end_ms = play_elapsed_ms(p) + (play_time_is_exact(p) ? SAFE_MODE_MS : REPAIR_MS);
+	const struct op *op = play_ask(p, 0, "%s", body);
+	while (op->status == OP_FAILED && op->code == ERROR_UNAVAILABLE && play_elapsed_ms(p) < end_ms + POLL_MS) {
+		play_for(p, POLL_MS);
+		op = play_ask(p, 0, "%s", body);
+	}
+	play_need_answer(p, op);
+	need_keys(p, op);
+	return dfs_check_locate(p, op, file, index, nodes);
 }
 
 static const struct op *try_read(struct play *p, int node, const struct dfs_version *v, lane_set nodes)
