@@ -70,8 +70,55 @@ static void next_in_room(struct play *p, struct op *op, struct rng *rng, struct 
 		next(p, op, rng, body, arg);
 }
 
+/* The final reads have the same length, and are long enough for every acknowledged post. */
+static bool has_converged(struct play *p)
+{
+	size_t acknowledged = 0, shortest = SIZE_MAX, longest = 0;
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		acknowledged += op->status == OP_OK && strcmp(op->f, "say") == 0;
+		if (!op->final)
+			continue;
+		size_t length = json_array_size(json_get(play_answer(p, op), "texts"));
+		shortest = length < shortest ? length : shortest;
+		longest = length > longest ? length : longest;
+	}
+	return shortest >= longest && shortest >= acknowledged;
+}
+
+/* Replaces each final read with a new one. The old one stays in the history as an ordinary read. */
+static void repeat_final_reads(struct play *p)
+{
+	size_t count = history_count(play_history(p));
+	for (size_t i = 0; i < count; i++) {
+		struct op *old = history_at(play_history(p), i);
+		if (old->final) {
+			old->final = false;
+			play_send(p, old->node, "{\"type\":\"read\"}")->final = true;
+		}
+	}
+	for (size_t i = count; i < history_count(play_history(p)); i++) {
+		struct op *read = history_at(play_history(p), i);
+		play_wait(p, read);
+		need_answer(p, read);
+		need_keys(p, read);
+	}
+}
+
+/* The lesson fixes no retransmission period, so nodes that still differ after the quiet phase get more time. */
+static void await_convergence(struct play *p)
+{
+	enum { FIRST_PAUSE_MS = 250, SIMULATED_MS = 30000, REAL_MS = 10000 };
+	int64_t left_ms = play_time_is_exact(p) ? SIMULATED_MS : REAL_MS;
+	for (int64_t pause_ms = FIRST_PAUSE_MS; left_ms > 0 && !has_converged(p); left_ms -= pause_ms, pause_ms *= 2) {
+		play_for(p, pause_ms < left_ms ? pause_ms : left_ms);
+		repeat_final_reads(p);
+	}
+}
+
 static void judge(struct play *p, enum telling telling)
 {
+	await_convergence(p);
 	need_deliveries(p, &(struct deliveries){ .give = "say", .value = "text", .read = "read", .list = "texts",
 		.telling = telling });
 }
