@@ -10,6 +10,7 @@
 #include "weather.h"
 
 enum { FLIGHT, HOTEL, CAR, NO_SERVICE = -1, IN_FLIGHT_MS = 20, BUSY_MS = 50, OUTAGE_MS = 60000, RELEASE_MS = 3000 };
+enum { LIMIT_MS = 600000 };
 
 static const struct call calls[] = {
 	{ "buy {trip:int units:int}", "buy_ok {trip:int granted:bool}", "sells the units if they are free. Sent to a service",
@@ -31,9 +32,13 @@ static const struct call calls[] = {
 /* --- one service --- */
 
 static void play_buy(struct play *p) { service_exercise(p, 0, 60); }
-static void play_refund(struct play *p) { service_exercise(p, WITH_REFUNDS, 200); }
+static void play_refund(struct play *p) { service_exercise(p, WITH_REFUNDS | WITH_IDLE_TIME, 200); }
 static void play_restart(struct play *p) { service_exercise(p, WITH_REFUNDS | WITH_CRASHES, 100); }
-static void play_reserve(struct play *p) { service_exercise(p, WITH_REFUNDS | WITH_RESERVATIONS, 250); }
+static void play_reserve(struct play *p)
+{
+	service_exercise(p, WITH_REFUNDS | WITH_RESERVATIONS | WITH_IDLE_TIME, 250);
+}
+
 static void play_service_storm(struct play *p)
 {
 	service_exercise(p, WITH_REFUNDS | WITH_RESERVATIONS | WITH_CRASHES, 40);
@@ -151,10 +156,12 @@ static void play_forward(struct play *p)
 	need_balanced_books(p, FINISH_MS);
 }
 
-/* One saga is stuck at the last service. Another needs only the first two, and must finish. */
+/* One saga is stuck at the last service. Another needs only the first two, and must finish. The requests are delayed
+ * and not lost, because resending belongs to the next part. */
 static void play_interleave(struct play *p)
 {
-	play_cut_off(p, lane_bit(1 + CAR));
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = lane_bit(ORCHESTRATOR), .to = lane_bit(1 + CAR),
+		.mean_ns = OUTAGE_MS * NS_PER_MS });
 	book(p, SAGA, NO_SERVICE);
 	play_sometimes(p, await_replies(p, 2), "a saga is stuck after two steps when another one begins");
 	check_counters(p, play_ask(p, 1 + FLIGHT, "{\"type\":\"stock\"}"));
@@ -296,13 +303,13 @@ static const struct test storm_variants[] = {
 };
 
 #define IN(which) .part = &(which), .nodes = 4
-#define SCRIPT(which) IN(which), .needs = MAY_MISS, .limit_ms = 600000, \
+#define SCRIPT(which) IN(which), .needs = MAY_MISS, .limit_ms = LIMIT_MS, \
 	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = 2 * NS_PER_MS, .dist = DIST_UNIFORM }, .play
 
 static const struct test tests[] = {
 	{ .id = "service-buy", .title = "a service sells each trip's units once", .points = 5, IN(service), .play = play_buy },
 	{ .id = "service-refund", .title = "refunds are repeated, and arrive early", .points = 9, IN(service),
-		.play = play_refund },
+		.play = play_refund, .limit_ms = LIMIT_MS },
 	{ .id = "service-restart", .title = "a service crashes", .points = 5, IN(service), .play = play_restart },
 
 	{ .id = "saga-forward", .title = "every step succeeds", .points = 6, SCRIPT(saga) = play_forward },
@@ -317,7 +324,8 @@ static const struct test tests[] = {
 	{ .id = "outbox-crash", .title = "n1 crashes at each step of a saga", .points = 12,
 		SCRIPT(outbox) = play_saga_crashes },
 
-	{ .id = "tcc-service", .title = "a service holds, confirms and cancels", .points = 8, IN(tcc), .play = play_reserve },
+	{ .id = "tcc-service", .title = "a service holds, confirms and cancels", .points = 8, IN(tcc), .play = play_reserve,
+		.limit_ms = LIMIT_MS },
 	{ .id = "tcc-timeout", .title = "a cancel overtakes its try", .points = 7, SCRIPT(tcc) = play_timeout },
 	{ .id = "tcc-crash", .title = "n1 crashes at each step of TCC", .points = 6, SCRIPT(tcc) = play_tcc_crashes },
 	{ .id = "tcc-garbage", .title = "malformed requests are harmless", .points = 3, IN(tcc),

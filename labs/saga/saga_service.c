@@ -2,7 +2,7 @@
  * duplicates, and a compensation before the request that it undoes. */
 #include "saga.h"
 
-enum { SMALL = 30, RECENT = 5, DOWN_MS = 5 };
+enum { SMALL = 30, RECENT = 5, DOWN_MS = 5, IDLE_MS = 60000 };
 
 enum request { BUY, REFUND, TRY, CONFIRM, CANCEL };
 static const char *const request_names[] = { "buy", "refund", "try_reserve", "confirm", "cancel" };
@@ -160,6 +160,8 @@ static _Noreturn void fail_request(struct play *p, const struct order *before, e
 	if (earlier != op)
 		f.seen = play_text(p, "%s. It had received %s for this trip at %s", f.seen, earlier->f,
 			say_time(p, earlier->call_ns));
+	if (op->call_ns - earlier->call_ns >= IDLE_MS * NS_PER_MS)
+		f.hint = play_text(p, "this trip's record is a minute old. Do records expire? If not: %s", f.hint);
 	if (kill) {
 		f.evidence[0] = kill;
 		f.hint = play_text(p, "%s has restarted. Is every record saved with the counters, before the reply? If so: %s",
@@ -187,6 +189,24 @@ static void exchange(struct play *p, struct exercise *x, struct order *o, enum r
 		fail_request(p, &before, request, op, read, say_stock(p, x->stock));
 }
 
+/* Nothing may expire. The orders are undone first, so that a forgotten refusal would now be granted. */
+static void repeat_after_idle_time(struct play *p, struct exercise *x)
+{
+	play_note(p, "no requests for a minute");
+	play_for(p, IDLE_MS);
+	const struct op *read = ask(p, x, "{\"type\":\"stock\"}");
+	if (!stock_equals(stock_of(p, read), x->stock))
+		FAIL_OPS(p, OPS(read), .rule = "Durability: holds and sales never expire", .kind = FINDING_SAFETY,
+			.expected = play_text(p, "still %s, after a minute without requests", say_stock(p, x->stock)),
+			.seen = say_answer(p, read),
+			.hint = "does the service release units by itself? Only n1 knows whether the trip was confirmed elsewhere");
+	for (struct order *o = x->orders; o < x->orders + x->count; o++)
+		if (o->record == (o->method == SAGA ? SOLD : HELD))
+			exchange(p, x, o, o->method == SAGA ? REFUND : CANCEL);
+	for (struct order *o = x->orders; o < x->orders + x->count; o++)
+		exchange(p, x, o, o->method == SAGA ? BUY : TRY);
+}
+
 void service_exercise(struct play *p, unsigned features, int requests)
 {
 	struct rng *rng = play_rng(p);
@@ -197,4 +217,6 @@ void service_exercise(struct play *p, unsigned features, int requests)
 		exchange(p, &x, o, choose_request(&x, o, rng));
 		play_for(p, 1);
 	}
+	if ((features & WITH_IDLE_TIME) && play_time_is_exact(p))
+		repeat_after_idle_time(p, &x);
 }

@@ -1,0 +1,20 @@
+# test: service-refund  the record of a refund is deleted after 10 s
+# next: Do records expire
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))
+import saga
+
+
+class Wrong(saga.Service):
+    def record(self, trip, state, units=0):
+        super().record(trip, state, units)
+        self.node.timer(f"expire {trip}", 10000, lambda: self.expire(trip))
+
+    def expire(self, trip):
+        if self.state_of(trip) == "undone":
+            del self.records[str(trip)]
+            self.node.save("records", self.records)
+
+
+saga.main(service=Wrong)
