@@ -57,17 +57,57 @@ static bool is_eligible(const struct decision *d, const struct yarn_job *j)
 	return pending(j) > 0 && (is_local(j, d->machine) || j->least_wait > LOCALITY_DELAY + 1);
 }
 
-/* An eligible job of the queue, or NULL if it has none, or if its limit may block the one that comes next. */
+static bool may_use_machine(const struct decision *d, const struct yarn_job *j)
+{
+	return is_local(j, d->machine) || j->most_wait >= LOCALITY_DELAY;
+}
+
+static bool exceeds_limit(const struct decision *d, const struct yarn_job *j)
+{
+	return yarn_queue_usage(d->y, j->queue) + j->memory > j->queue->limit;
+}
+
+/* A job of the same queue that must be served before this one, or NULL. */
+static const struct yarn_job *job_ahead(const struct decision *d, const struct yarn_job *j)
+{
+	for (const struct yarn_job *other = d->y->jobs; other < d->y->jobs + d->y->job_count; other++)
+		if (other->queue == j->queue && is_eligible(d, other) &&
+			(j->queue->is_fair ? job_usage(other) < job_usage(j) : other < j))
+			return other;
+	return NULL;
+}
+
+/* With some way to break ties and to count the waits, this job is the next of its queue. */
+static bool may_lead_queue(const struct decision *d, const struct yarn_job *j)
+{
+	return pending(j) > 0 && may_use_machine(d, j) && !job_ahead(d, j);
+}
+
+/* An eligible job that may lead the queue; NULL if it has none, or if its limit may block the one that comes next. */
 static const struct yarn_job *waiting_job(const struct decision *d, const struct yarn_queue *q)
 {
 	const struct yarn_job *found = NULL;
 	for (const struct yarn_job *j = d->y->jobs; j < d->y->jobs + d->y->job_count; j++) {
-		if (j->queue == q && pending(j) > 0 && yarn_queue_usage(d->y, q) + j->memory > q->limit)
+		if (j->queue != q || !may_lead_queue(d, j))
+			continue;
+		if (exceeds_limit(d, j))
 			return NULL;
-		if (j->queue == q && !found && is_eligible(d, j))
+		if (!found && is_eligible(d, j))
 			found = j;
 	}
 	return found;
+}
+
+/* The waiting job of a queue that must be served before this one, or NULL. */
+static const struct yarn_job *queue_ahead(const struct decision *d, const struct yarn_queue *own)
+{
+	int usage = yarn_queue_usage(d->y, own);
+	for (const struct yarn_queue *q = d->y->queues; q < d->y->queues + d->y->queue_count; q++) {
+		const struct yarn_job *waiting = waiting_job(d, q);
+		if (waiting && yarn_queue_usage(d->y, q) * own->guarantee < usage * q->guarantee)
+			return waiting;
+	}
+	return NULL;
 }
 
 static _Noreturn void fail_decision(const struct decision *d, struct finding f)
@@ -113,44 +153,41 @@ static void check_resources(const struct decision *d, const struct yarn_job *j)
 
 static void check_queue_order(const struct decision *d, const struct yarn_job *j)
 {
-	int usage = yarn_queue_usage(d->y, j->queue);
-	for (const struct yarn_queue *q = d->y->queues; q < d->y->queues + d->y->queue_count; q++) {
-		const struct yarn_job *waiting = waiting_job(d, q);
-		if (waiting && yarn_queue_usage(d->y, q) * j->queue->guarantee < usage * q->guarantee)
-			FAIL_DECISION(d, .rule = "no starvation: the queue with the lowest usage / guarantee goes first",
-				.expected = play_text(d->p, "%s, which uses %d GB of its guaranteed %d, is served first: %s is waiting",
-					q->name, yarn_queue_usage(d->y, q), q->guarantee, waiting->name),
-				.seen = play_text(d->p, "a task goes to %s in %s, which already uses %d of %d", j->name, j->queue->name, usage,
-					j->queue->guarantee),
-				.hint = waiting->memory > free_memory(d) ?
-					"the waiting task does not fit yet. If smaller tasks take every gap, when will it?" :
-					"does the scheduler compare the queues' usage / guarantee again before each task?");
-	}
+	const struct yarn_job *waiting = queue_ahead(d, j->queue);
+	if (!waiting)
+		return;
+	const struct yarn_queue *q = waiting->queue;
+	FAIL_DECISION(d, .rule = "no starvation: the queue with the lowest usage / guarantee goes first",
+		.expected = play_text(d->p, "%s, which uses %d GB of its guaranteed %d, is served first: %s is waiting",
+			q->name, yarn_queue_usage(d->y, q), q->guarantee, waiting->name),
+		.seen = play_text(d->p, "a task goes to %s in %s, which already uses %d of %d", j->name, j->queue->name,
+			yarn_queue_usage(d->y, j->queue), j->queue->guarantee),
+		.hint = waiting->memory > free_memory(d) ?
+			"the waiting task does not fit yet. If smaller tasks take every gap, when will it?" :
+			"does the scheduler compare the queues' usage / guarantee again before each task? Does it skip a queue only "
+			"if its next task would exceed the limit?");
 }
 
 static void check_job_order(const struct decision *d, const struct yarn_job *j)
 {
-	for (const struct yarn_job *other = d->y->jobs; other < d->y->jobs + d->y->job_count; other++) {
-		if (other->queue != j->queue || !is_eligible(d, other))
-			continue;
-		if (!j->queue->is_fair && other < j)
-			FAIL_DECISION(d, .rule = "FIFO: the oldest job of a queue goes first",
-				.expected = play_text(d->p, "%s is served first: it is older, and has a pending task", other->name),
-				.seen = play_text(d->p, "a task goes to %s", j->name),
-				.hint = "are the jobs in order of submission? Is a job skipped because its task does not fit yet, or "
-					"because the scheduler has miscounted its tasks or its wait?");
-		if (j->queue->is_fair && job_usage(other) < job_usage(j))
-			FAIL_DECISION(d, .rule = "fairness: the job with the least memory goes first",
-				.expected = play_text(d->p, "%s is served first: it uses %d GB", other->name, job_usage(other)),
-				.seen = play_text(d->p, "a task goes to %s, which already uses %d GB", j->name, job_usage(j)),
-				.hint = "does the scheduler compare memory, not the number of tasks, again before each task?");
-	}
+	const struct yarn_job *other = job_ahead(d, j);
+	if (other && !j->queue->is_fair)
+		FAIL_DECISION(d, .rule = "FIFO: the oldest job of a queue goes first",
+			.expected = play_text(d->p, "%s is served first: it is older, and has a pending task", other->name),
+			.seen = play_text(d->p, "a task goes to %s", j->name),
+			.hint = "are the jobs in order of submission? Is a job skipped because its task does not fit yet, or "
+				"because the scheduler has miscounted its tasks or its wait?");
+	if (other)
+		FAIL_DECISION(d, .rule = "fairness: the job with the least memory goes first",
+			.expected = play_text(d->p, "%s is served first: it uses %d GB", other->name, job_usage(other)),
+			.seen = play_text(d->p, "a task goes to %s, which already uses %d GB", j->name, job_usage(j)),
+			.hint = "does the scheduler compare memory, not the number of tasks, again before each task?");
 }
 
 static void launch(const struct decision *d, struct yarn_job *j)
 {
 	check_resources(d, j);
-	if (!is_local(j, d->machine) && j->most_wait < LOCALITY_DELAY)
+	if (!may_use_machine(d, j))
 		FAIL_DECISION(d, .rule = "locality: a job waits for a machine that has its input",
 			.expected = play_text(d->p, "%s passes up other machines for %d heartbeats", j->name, LOCALITY_DELAY),
 			.seen = play_text(d->p, "it gets a remote task after %d", j->most_wait),
@@ -162,21 +199,30 @@ static void launch(const struct decision *d, struct yarn_job *j)
 		j->least_wait = j->most_wait = 0;
 }
 
-/* Memory may stay free for any pending task that does not fit. */
+static const char *why_idle(const struct decision *d, const struct yarn_job *next)
+{
+	const char *hint = !is_local(next, d->machine) ? "this job's delay is over. Does it ever accept a remote machine?" :
+		"does the scheduler fill the machine, even beyond a queue's guarantee? Is a task pending again if it was killed, "
+		"or if its launch was lost?";
+	for (const struct yarn_job *j = d->y->jobs; j < d->y->jobs + d->y->job_count; j++)
+		if (pending(j) > 0 && (j->memory > free_memory(d) || exceeds_limit(d, j)))
+			return play_text(d->p, "a task of %s %s. Does the scheduler stop for a task that is not the next one? If not: %s",
+				j->name, exceeds_limit(d, j) ? "would exceed its queue's limit" : "does not fit", hint);
+	return hint;
+}
+
+/* Memory may stay free only for a task that does not fit, and that the scheduler may have chosen as the next. */
 static void check_work_conservation(const struct decision *d)
 {
 	for (const struct yarn_job *j = d->y->jobs; j < d->y->jobs + d->y->job_count; j++)
-		if (pending(j) > 0 && j->memory > free_memory(d))
+		if (j->memory > free_memory(d) && may_lead_queue(d, j) && !exceeds_limit(d, j) && !queue_ahead(d, j->queue))
 			return;
 	for (const struct yarn_queue *q = d->y->queues; q < d->y->queues + d->y->queue_count; q++) {
 		const struct yarn_job *j = waiting_job(d, q);
-		if (j)
+		if (j && !queue_ahead(d, q))
 			FAIL_DECISION(d, .kind = FINDING_LIVENESS, .rule = "work conservation: no memory is idle while a task can use it",
 				.expected = play_text(d->p, "another launch: %s has %d tasks of %d GB pending", j->name, pending(j), j->memory),
-				.seen = play_text(d->p, "%d GB stay free", free_memory(d)),
-				.hint = !is_local(j, d->machine) ? "this job's delay is over. Does it ever accept a remote machine?" :
-					"does the scheduler fill the machine, even beyond a queue's guarantee? Is a task pending again if it "
-					"was killed, or if its launch was lost?");
+				.seen = play_text(d->p, "%d GB stay free", free_memory(d)), .hint = why_idle(d, j));
 	}
 }
 
