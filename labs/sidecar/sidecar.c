@@ -5,6 +5,7 @@
 #include <math.h>
 
 #include "parts/proxy.h"
+#include "scene.h"
 #include "swarm.h"
 
 enum { MAX_ATTEMPTS = 2, EJECT_AFTER = 3, EJECT_MS = 1000 }; /* the lesson's settings */
@@ -98,6 +99,33 @@ static bool may_be_listed(struct play *p, const struct config *known, int host)
 	return false;
 }
 
+/* False if so few of the host's attempts can have failed that it was never ejected. */
+static bool may_be_ejected(struct play *p, int host)
+{
+	int failures = 0;
+	for (size_t i = 0; i < proxy_mark(p); i++) {
+		const struct proxied_call *call = proxied(history_at(play_history(p), i));
+		if (!call || !(call->tried & lane_bit(host)))
+			continue;
+		failures += call->tried == lane_bit(host) ? call->attempts : 1;
+		failures -= call->op->status == OP_OK && call->last_host == host && call->served_by == lane_bit(host);
+	}
+	return failures >= EJECT_AFTER;
+}
+
+/* A host that is certainly in use, in every configuration that n1 may have; 0: none besides `failed`. */
+static int other_host_in_use(struct play *p, const struct config *known, int failed)
+{
+	for (int host = 1; host < play_nodes(p); host++) {
+		bool is_in_use = known && host != failed && !may_be_ejected(p, host);
+		for (const struct config *c = state_of(p)->latest; c && is_in_use; c = c->earlier)
+			is_in_use = c->epoch < known->epoch || c->weights[host];
+		if (is_in_use)
+			return host;
+	}
+	return 0;
+}
+
 static void check_attempt(struct play *p, const struct proxied_call *call, const struct event *e)
 {
 	const struct config *known = config_before(p, call->op);
@@ -118,6 +146,12 @@ static void check_attempt(struct play *p, const struct proxied_call *call, const
 				"error 11, because n1 has no configuration yet",
 			.seen = say_event(p, e->seq),
 			.hint = "does a newer epoch replace the whole configuration? Is an older epoch ignored?" });
+	int other = call->attempts > 1 && e->dst == call->first_host ? other_host_in_use(p, known, e->dst) : 0;
+	if (other)
+		fail_attempt(p, call, (struct finding){ .kind = FINDING_LIVENESS, .rule = "failover: a retry goes to another host",
+			.expected = play_text(p, "a retry on a different host, such as %s", play_node_name(p, other)),
+			.seen = play_text(p, "%s, and %s", say_event(p, call->first_sent), say_event(p, e->seq)),
+			.hint = "does the retry avoid the host that has failed, under every policy?" });
 }
 
 static void watch(struct play *p, const struct event *e)
@@ -139,10 +173,11 @@ static void need_forwarded(struct play *p, const struct op *op)
 			.expected = "work with the call's id for one of the hosts",
 			.seen = play_text(p, "%s, without an attempt", say_answer(p, op)),
 			.hint = "which hosts does n1 choose from? Can it eject every host?");
-	if (!op->value && op->status == OP_FAILED && call->served_by)
+	if (op->status == OP_FAILED && call->served_by)
 		FAIL_OPS(p, OPS(op), .kind = FINDING_SAFETY, .rule = "validity: error 11 means that the call had no effect",
 			.expected = "error 13, which says that the outcome is unknown",
-			.seen = play_text(p, "%s, but %s has run the job", say_answer(p, op), play_node_name(p, call->first_host)),
+			.seen = play_text(p, "%s, but %s has run the job", say_answer(p, op),
+				play_node_name(p, lane_first(call->served_by))),
 			.hint = "after a timeout, can n1 know whether the request or the reply was lost?");
 }
 
@@ -400,6 +435,17 @@ static void play_ring_hash(struct play *p)
 
 /* --- retries --- */
 
+/* The faulty host is one that the policy has chosen, because a policy may always break ties in the same way. */
+static void retry_under(struct play *p, enum policy policy)
+{
+	configure(p, all_hosts(p, policy));
+	int host = route(p, random_key(p), forwarding_hint);
+	tune_backend(p, host, 0, FAIL_ALL);
+	for (int i = 0; i < HOSTS * EJECT_AFTER; i++)
+		route(p, random_key(p), "does the retry avoid the host that has failed, under every policy?");
+	tune_backend(p, host, 0, 0);
+}
+
 static void play_idempotent(struct play *p)
 {
 	int64_t key = random_key(p);
@@ -410,6 +456,9 @@ static void play_idempotent(struct play *p)
 	play_kill(p, host);
 	route(p, key, "is an idempotent call retried after a timeout, on another host?");
 	play_start(p, host);
+	retry_under(p, ROUND_ROBIN);
+	retry_under(p, WEIGHTED);
+	retry_under(p, LEAST_CONN);
 	tune_all(p, FAIL_ALL);
 	need_forwarded(p, start_call(p, key, true));
 }
@@ -424,6 +473,7 @@ static void play_at_most_once(struct play *p)
 	tune_all(p, 0);
 	play_cut_one_way(p, lanes_all_nodes(play_lanes(p)) & ~lane_bit(PROXY), lane_bit(PROXY));
 	call_once(p);
+	need_forwarded(p, start_call(p, random_key(p), true));
 	play_for(p, MARGIN_MS);
 }
 
