@@ -9,7 +9,7 @@
 
 enum { GAP_MS = 7, SETTLE_MS = 10000, SKEW_MS = 5000, RATIO_REQUESTS = 80, RATIO_MIN = 3, RATIO_MAX = 45 };
 
-enum depth_of_check { CHECK_CONTEXT, CHECK_SPANS };
+enum depth_of_check { CHECK_CONTEXT, CHECK_SPANS, CHECK_RETRIES }; /* each includes those before it */
 
 /* --- requests --- */
 
@@ -43,7 +43,7 @@ static bool is_complete(struct play *p, enum depth_of_check check, bool final)
 {
 	const struct tracing *t = play_data(p);
 	bool complete = need_propagation(p, final);
-	for (struct request *r = t->requests; r && complete && check == CHECK_SPANS; r = r->next)
+	for (struct request *r = t->requests; r && complete && check >= CHECK_SPANS; r = r->next)
 		complete = need_span_tree(p, r, final);
 	return complete;
 }
@@ -59,14 +59,17 @@ static void audit(struct play *p, enum depth_of_check check)
 	need_propagation(p, false); /* a duplicate may have arrived while the spans were collected */
 	for (const struct request *r = t->requests; r; r = r->next) {
 		need_step_order(p, r);
+		need_delays(p, r);
 		if (!r->continues && !r->context.sampled && strstr(play_test(p)->config, ":100"))
 			FAIL_OPS(p, OPS(r->op), .rule = "Sampling rate: new traces are sampled as configured",
 				.expected = "the flags 01 in a new trace, since sample_percent is 100",
 				.seen = play_text(p, "%s with the sampled flag 0", say_event(p, r->first->sent->seq)),
 				.hint = "which flags does the node choose when it starts a trace?");
-		if (check == CHECK_SPANS)
+		if (check >= CHECK_SPANS)
 			need_span_times(p, r);
 	}
+	if (check >= CHECK_RETRIES)
+		need_retry_policy(p);
 }
 
 static int check_paths(struct play *p, int64_t skew_ms)
@@ -132,7 +135,7 @@ static void play_lost(struct play *p)
 	send_some(p, 2, 2, NULL);
 	play_for(p, 200);
 	play_heal(p);
-	audit(p, CHECK_SPANS);
+	audit(p, CHECK_RETRIES);
 }
 
 /* The messages of one node take longer than the timeout, so jobs run more than once. */
@@ -144,7 +147,7 @@ static void play_slow(struct play *p)
 	send_some(p, 6, 1, "01");
 	play_for(p, 1200);
 	play_heal(p);
-	audit(p, CHECK_SPANS);
+	audit(p, CHECK_RETRIES);
 }
 
 /* --- part 4: sampling --- */
@@ -229,7 +232,7 @@ static void play_storm(struct play *p)
 			play_heal(p);
 		disturb(p);
 	}
-	audit(p, CHECK_SPANS);
+	audit(p, CHECK_RETRIES);
 	check_paths(p, SKEW_MS);
 }
 
@@ -245,7 +248,7 @@ static void play_explored(struct play *p)
 	}
 	play_for(p, ROUND_MS);
 	play_calm(p);
-	audit(p, CHECK_SPANS);
+	audit(p, CHECK_RETRIES);
 	check_paths(p, SKEW_MS);
 }
 

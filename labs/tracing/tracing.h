@@ -74,6 +74,10 @@ bool need_propagation(struct play *, bool final);
 bool ran_once(const struct request *);
 /* Steps run in order, and the calls of a step concurrently. */
 void need_step_order(struct play *, const struct request *);
+/* No job makes a call or replies before its delay is over. */
+void need_delays(struct play *, const struct request *);
+/* An execution makes at most three attempts for a call, one timeout apart. */
+void need_retry_policy(struct play *);
 bool is_hex_id(const char *, size_t digits);
 
 /* --- tracing_spans.c --- */

@@ -10,6 +10,7 @@
 #define W3C "W3C Trace Context, section 3"
 
 enum { TRACEPARENT_BYTES = 55, REQUEST_TIMEOUT_MS = 10000 };
+enum { DELAY_TOLERANCE_MS = 5, ATTEMPT_MS = 500, ATTEMPT_TOLERANCE_MS = 150 };
 
 static const struct wording
 	unknown_job = { "Message format: a call is a work request for a job of the tree", "the lab's guide, part 1",
@@ -41,6 +42,15 @@ static const struct wording
 	not_retried = { "Completion: a call without a reply is retried", "the lab's guide, part 3",
 		"a reply, or 3 attempts to call {x}", "{a} made {0}, and no reply arrived",
 		"does {a} retry after 500 ms, and does the callee reply to each request?" },
+	too_many = { "Bounded retries: a call gets at most three attempts", "the lab's guide, part 3",
+		"at most {0} attempts to call {x}, three for each request for {y}", "{a} made another at {@a}",
+		"does {a} count the first attempt, and treat the call as ended after the third?" },
+	wrong_timeout = { "Timeout: the next attempt follows after 500 ms without a reply", "the lab's guide, part 3",
+		"500 ms between two attempts to call {x}", "{a} made them at {@a} and {@b}, {0} ms apart",
+		"which timeout does {a} give an attempt, and does it make the next immediately?" },
+	no_delay = { "Delay: a job first waits for delay_ms", "the lab's guide, part 1",
+		"{y} waits {0} ms before {x} makes a call or replies", "it was requested at {@a}, and continued at {@b}",
+		"does {y} set a timer for the job's delay_ms, and begin the first step only when it fires?" },
 	too_early = { "Step order: a job continues when all calls of a step have ended", "the lab's guide, part 1",
 		"{a} waits for the reply to {x}", "{a} continued at {@a}, but that reply arrived at {@b}",
 		"does {a} count the open calls of the step?" },
@@ -205,7 +215,9 @@ static struct job *job_of(struct play *p, const struct event *sent)
 	const char *name = json_get_string(play_json(p, sent->text), "job", "");
 	size_t number = strncmp(name, "job", 3) == 0 ? strtoul(name + 3, NULL, 10) : 0;
 	struct job *j = number >= 1 && number <= t->job_count ? &t->jobs[number - 1] : NULL;
-	if (!j || !j->parent || strcmp(j->name, name) != 0 || j->node != sent->dst || j->parent->node != sent->src)
+	int64_t delay_ms;
+	if (!j || !j->parent || strcmp(j->name, name) != 0 || j->node != sent->dst || j->parent->node != sent->src ||
+		!json_whole(json_get(play_json(p, sent->text), "delay_ms"), &delay_ms) || delay_ms != j->delay_ms)
 		FAIL_AS(p, &unknown_job, .at = { sent->seq }, .text = { play_quote(p, sent->text) });
 	return j;
 }
@@ -316,6 +328,74 @@ void need_step_order(struct play *p, const struct request *r)
 			need_step(p, j->calls[step], continued);
 			if (j->calls[step][0])
 				continued = j->calls[step][0]->attempts->sent->seq;
+		}
+	}
+}
+
+/* --- delays and timeouts --- */
+
+static uint64_t earlier(uint64_t a, uint64_t b)
+{
+	return a && (!b || a < b) ? a : b;
+}
+
+static int64_t ms_between(struct play *p, uint64_t from, uint64_t to)
+{
+	return (trace_at(play_trace(p), to)->t_ns - trace_at(play_trace(p), from)->t_ns) / NS_PER_MS;
+}
+
+/* Compares the job's first call or reply with its first request, which is valid however often it ran. */
+static void need_delay(struct play *p, const struct job *j)
+{
+	uint64_t requested = j->parent ? 0 : j->request->op->call_seq, continued = j->parent ? 0 : j->request->op->return_seq;
+	for (const struct attempt *a = j->attempts; a; a = a->next) {
+		requested = earlier(requested, a->arrived);
+		continued = earlier(continued, a->replied);
+	}
+	for (struct job *const *call = j->calls[0]; *call; call++)
+		if ((*call)->attempts)
+			continued = earlier(continued, (*call)->attempts->sent->seq);
+	if (requested && continued && ms_between(p, requested, continued) < j->delay_ms - DELAY_TOLERANCE_MS)
+		FAIL_AS(p, &no_delay, .at = { requested, continued }, .n = { j->delay_ms },
+			.text = { j->name, play_node_name(p, j->node) });
+}
+
+void need_delays(struct play *p, const struct request *r)
+{
+	for (size_t i = 0; play_time_is_exact(p) && i < r->jobs; i++)
+		need_delay(p, &r->root[i]);
+}
+
+/* An attempt that got a reply, which may be an error, need not last until its timeout. */
+static void need_timeout(struct play *p, const struct job *j, const struct attempt *a)
+{
+	uint64_t first = a->sent->seq, second = a->next->sent->seq;
+	int64_t gap_ms = ms_between(p, first, second);
+	if ((!a->answered || a->answered > second) && llabs(gap_ms - ATTEMPT_MS) > ATTEMPT_TOLERANCE_MS)
+		FAIL_AS(p, &wrong_timeout, .at = { first, second }, .n = { gap_ms }, .text = { j->name });
+}
+
+/* Each request that arrives may start one. A client's request arrives exactly once. */
+static int executions(const struct job *j)
+{
+	int count = j->parent ? 0 : 1;
+	for (const struct attempt *a = j->attempts; a; a = a->next)
+		count += a->arrivals;
+	return count;
+}
+
+/* If the caller's job ran more than once, its attempts interleave, and only their number is checked. */
+void need_retry_policy(struct play *p)
+{
+	const struct tracing *t = play_data(p);
+	for (const struct job *j = t->jobs; play_order_is_exact(p) && j < t->jobs + t->job_count; j++) {
+		int count = 0;
+		for (const struct attempt *a = j->attempts; a; a = a->next) {
+			int most = ATTEMPTS * executions(j->parent);
+			if (++count > most)
+				FAIL_AS(p, &too_many, .at = { a->sent->seq }, .n = { most }, .text = { j->name, j->parent->name });
+			if (a->next && executions(j->parent) == 1 && play_steps_are_exact(p))
+				need_timeout(p, j, a);
 		}
 	}
 }

@@ -1,0 +1,9 @@
+# test: retry-lost  an attempt times out after 900 ms
+# next: which timeout
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))
+import tracing
+
+tracing.TIMEOUT_MS = 900
+tracing.Service().node.run()
