@@ -10,11 +10,11 @@ static const struct wording
 		"a {x} from n4, which holds the request and a valid proposal for it",
 		"n4 sent none within 3 s of the proposal, which was sent at {@a}",
 		"does your replica vote without having heard from the other replicas?" },
-	executed_twice = { "Exactly-once semantics: a request is executed once", "the lab's guide, Build it",
+	executed_twice = { "Exactly-once semantics: a request is executed once", "the lab's guide, Contract",
 		"request {x} is executed at only one sequence number",
 		"{a} executed it at sequence number {1} ({@b}), and again at {0} ({@a})",
 		"a Byzantine replica can propose a request twice. Does your replica skip one that it has executed?" },
-	wrong_sum = { "Correct replies: the sum reflects all earlier requests", "the lab's guide, Build it",
+	wrong_sum = { "Correct replies: the sum reflects all earlier requests", "the lab's guide, Contract",
 		"the sum is {1} at sequence number {0}, given the requests that {a} has answered",
 		"{a} replied with the sum {2} at {@a}",
 		"did {a} skip a request, execute one twice, or execute requests out of order?" };

@@ -6,7 +6,7 @@
 #include "scene.h"
 #include "wording.h"
 
-#define GUIDE "the lab's guide, Build it"
+#define GUIDE "the lab's guide, Contract"
 #define SAID "{a} sent {x} for view {0}, sequence number {1}, at {@a}"
 
 static const struct wording
