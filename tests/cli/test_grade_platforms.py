@@ -199,7 +199,7 @@ class Services(GradingTest):
 
     def test_github_ignores_the_students_rubric(self):
         self.put({"late.json": late("student-a"), "repo": {**unbuildable(), "grade.json": '{"labs": {"echo": 999}}'}})
-        self.grade("--package", "actions", "--rubric", "late.json", "https://example.org/dlab.deb")
+        self.grade("--package", "actions", "--rubric", "late.json", "https://example.org/dlab.deb", storms=())
         self.assertRegex(self.output("dlab.yml"),
                          """(?s)RUBRIC: '{"labs":{"echo":40}}'.*apt-get update.*--rubric /tmp/rubric.json""")
         self.assertIn("0 of 100 points", self.grade(".", cwd="repo"))
@@ -211,7 +211,8 @@ class Services(GradingTest):
         self.grade("class", "--slurm", "2", "-j", "3", "--rubric", "late.json")
         self.assertEqual(self.scores(), {"sb": 28, "sc": 0})
         self.assertIn("28 of 40 points", self.output("students/sb/index.html"))
-        self.assertRegex(self.output("../sbatch-arguments"), "--cpus-per-task=3 .* --jobs 3 --rubric late.json")
+        self.assertRegex(self.output("../sbatch-arguments"),
+                         "--cpus-per-task=3 .* --jobs 3 --storms 7 --rubric late.json")
         self.put({"class": {"sa": {}, "sb": unbuildable(), "sc": correct()}})  # moves both to the other shard
         self.assertIn("sa: the submission contains no files", self.grade("class", "--slurm", "2", status=3))
         self.assertEqual(self.scores(), {"sb": 0, "sc": 100})

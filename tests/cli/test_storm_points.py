@@ -7,7 +7,7 @@ from learner_fixtures import WorkspaceTest
 
 
 class Counting(WorkspaceTest):
-    """The storm of election's ring has 25 runs."""
+    """The storm of election's ring has 500 runs."""
     STORM = "test election -t ring-storm -j 1"
 
     def setUp(self):
@@ -25,10 +25,10 @@ class Counting(WorkspaceTest):
     def test_a_shortened_storm_earns_nothing(self):
         for options in "--seed 1", "--seeds 24", "--seed 5 --seeds 2", "--check-determinism":
             output = self.dlab(f"{self.STORM} {options}")
-            self.assertRegex(output, r"ring-storm does not count yet: it had \d+ of its 25 runs")
+            self.assertRegex(output, r"ring-storm does not count yet: it had \d+ of its 500 runs")
             self.assertIn("\n  dlab test election -t ring-storm\n", output)
             self.assertEqual(self.points(), 0)
-        self.dlab(f"{self.STORM} --seeds 25 --skip 0")
+        self.dlab(f"{self.STORM} --seeds 500 --skip 0")
         self.assertEqual(self.points(), 0)
 
     def test_one_storm_in_real_time_earns_nothing(self):
@@ -37,7 +37,7 @@ class Counting(WorkspaceTest):
         self.assertEqual(self.labs()["echo"]["earned"], 0)
 
     def test_all_runs_earn_the_points_and_they_stay(self):
-        self.assertNotIn("does not count", self.dlab(f"{self.STORM} --seed 100 --seeds 25"))
+        self.assertNotIn("does not count", self.dlab(f"{self.STORM} --seed 100 --seeds 500"))
         self.assertEqual(self.points(), 5)
         self.assertNotIn("does not count", self.dlab(f"{self.STORM} --seed 1"))
         self.assertEqual(self.points(), 5)
