@@ -71,8 +71,9 @@ static void begin(struct play *p)
 		.first_value = KAFKA_FIRST_VALUE, .strict = true, .data = arena_zero(play_arena(p), sizeof(struct clients)) };
 	if (!in_part(p, "isr"))
 		options.hint[KAFKA_INCONSISTENT_OFFSETS] = options.hint[KAFKA_LOST_WRITE] = options.hint[KAFKA_UNSEEN] = divergent;
-	options.hint[KAFKA_DUPLICATE] = has_producers ? "was it sent again with the same producer and seq? Does a new "
-		"leader know each producer's last seq?" : "can a forwarded request or a fetch reply be applied twice?";
+	options.hint[KAFKA_DUPLICATE] = has_producers ? "was it sent again with the same producer and seq, perhaps "
+		"after a later seq? Does a new leader know each producer's last seq?" :
+		"can a forwarded request or a fetch reply be applied twice?";
 	kafka_begin(p, &options);
 	isr_await_leader(p);
 	if (!test_is_swarm(play_test(p)))
@@ -150,7 +151,7 @@ static void need_safety(struct play *p)
 }
 
 /* Sends op's key, value and seq as the producer p0, and waits. */
-static const struct op *send_as(struct play *p, int node, struct op message, int64_t timeout_ms)
+static const struct op *send_unchecked(struct play *p, int node, struct op message, int64_t timeout_ms)
 {
 	struct buf body = BUF_EMPTY;
 	print_send(&body, &message, 0);
@@ -161,6 +162,13 @@ static const struct op *send_as(struct play *p, int node, struct op message, int
 	op->value = message.value;
 	op->result = message.result;
 	play_wait(p, op);
+	return op;
+}
+
+/* The same, and the reply must have its fields. */
+static const struct op *send_as(struct play *p, int node, struct op message, int64_t timeout_ms)
+{
+	const struct op *op = send_unchecked(p, node, message, timeout_ms);
 	need_keys(p, op);
 	return op;
 }
@@ -456,6 +464,15 @@ static void send_equal_messages(struct play *p)
 			.hint = "do you recognize a retry by its producer and seq, or by its contents?");
 }
 
+/* A later message in the same key makes the final polls pass the offset at which the delayed copy would be. */
+static void send_behind(struct play *p, int node, const struct op *delayed, int64_t seq)
+{
+	struct op message = new_message(p);
+	message.key = delayed->key;
+	message.result = seq;
+	need_send(p, node, &message, if_healthy);
+}
+
 static void retry(struct play *p)
 {
 	int leader = start(p);
@@ -466,9 +483,10 @@ static void retry(struct play *p)
 	need_send(p, leader, &first, if_healthy);
 	need_send(p, other(p, leader, 0), &first, if_healthy);
 	need_send(p, leader, &second, if_healthy);
-	send_as(p, leader, first, KAFKA_ATTEMPT_MS); /* a delayed copy: any reply will do */
+	kafka_options(p)->unchecked = send_unchecked(p, leader, first, KAFKA_ATTEMPT_MS); /* a delayed copy */
 	restart_without_leader(p, leader);
 	need_send(p, other(p, leader, 1), &second, if_leader_gone);
+	send_behind(p, other(p, leader, 1), &first, second.result + 1);
 	finish(p);
 }
 

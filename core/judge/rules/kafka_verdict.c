@@ -124,7 +124,7 @@ size_t kafka_history(struct play *p, struct kafka_op **ops)
 		(*ops)[n] = (struct kafka_op){ .process = op->extra ? op->extra : KAFKA_NONE, .call = op->call_seq,
 			.ret = op->return_seq, .index = i,
 			.outcome = op->status == OP_OK ? OUTCOME_OK : op->status == OP_FAILED ? OUTCOME_FAIL : OUTCOME_INFO };
-		n += op_counts(op) && read_op(p, op, &(*ops)[n]);
+		n += op_counts(op) && op != kafka_options(p)->unchecked && read_op(p, op, &(*ops)[n]);
 	}
 	return n;
 }
