@@ -245,8 +245,9 @@ static void wait_for_deadlines(struct play *p)
 	play_for(p, ACK_MS + queue_slack_ms(p) + 10);
 }
 
-/* A deadline must pass even if an earlier one is cancelled and no request follows. The subscription is empty. */
-static void outlast_earlier_deadline(struct play *p, const struct queue_subscription *s)
+/* A deadline must pass even if an earlier one is cancelled and no request follows. The subscription is empty.
+ * Returns the redelivery. */
+static const struct op *outlast_earlier_deadline(struct play *p, const struct queue_subscription *s)
 {
 	publish(p, s->subject);
 	publish(p, s->subject);
@@ -255,7 +256,15 @@ static void outlast_earlier_deadline(struct play *p, const struct queue_subscrip
 	receive(p, s, 2);
 	settle(p, first, QUEUE_ACK);
 	wait_for_deadlines(p);
-	receive(p, s, 3);
+	return receive(p, s, 3);
+}
+
+/* The ack finds its message ready again. In the workload, another consumer has usually taken it by then. */
+static void acknowledge_late(struct play *p, const struct op *delivery)
+{
+	wait_for_deadlines(p);
+	settle(p, delivery, QUEUE_ACK);
+	receive(p, ((const struct queue_request *)delivery->data)->subscription, 1);
 }
 
 static const struct op *demand(struct play *p, const char *body)
@@ -297,7 +306,7 @@ static void judge(struct play *p)
 			for (size_t n = 0; n <= c->values && settle(p, receive(p, c->subscription[i], 9), QUEUE_ACK);)
 				n++;
 		if (in_part(p, "ack"))
-			outlast_earlier_deadline(p, c->subscription[0]);
+			acknowledge_late(p, outlast_earlier_deadline(p, c->subscription[0]));
 	}
 	play_measure(p, "deliveries checked", (double)need_queue_rules(p, c->values), "", NULL);
 	need_odd_refused(p);

@@ -27,8 +27,8 @@ struct queue_request {
 
 /* How long after its deadline a message may still be in flight. */
 int64_t queue_slack_ms(const struct play *);
-/* Checks every reply to `receive` so far, and returns the number of deliveries. The published values are
- * QUEUE_FIRST_VALUE and the next `values` - 1. */
+/* Checks every reply to `receive`, `ack` and `nack` so far, and returns the number of deliveries. The published values
+ * are QUEUE_FIRST_VALUE and the next `values` - 1. */
 size_t need_queue_rules(struct play *, size_t values);
 
 #endif

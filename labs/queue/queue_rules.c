@@ -460,6 +460,27 @@ static const struct queue_subscription *find_source(const struct rules *r, const
 	return NULL;
 }
 
+/* Error 20 says that the subscription is unknown. It is no answer to an ack or nack that merely comes late. */
+static void check_refused_acks(const struct rules *r, struct copy *room)
+{
+	const struct history *h = play_history(r->p);
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		const struct queue_request *q = request_of(op);
+		if (!q || !q->delivery || op->status != OP_FAILED || op->code != ERROR_NO_KEY)
+			continue;
+		const struct view v = look(r, op, q->subscription, room);
+		if (certainly_exists(r, &v))
+			fail(r, q->delivery, op, (struct finding){ .rule = "error 20 is only for an unknown subscription",
+				.expected = play_text(r->p, "%s_ok, because \"%s\" exists", op->f, q->subscription->name),
+				.seen = play_text(r->p, "%s; then %s", say_receive(r->p, q->delivery), say_answer(r->p, op)),
+				.hint = q->kind == QUEUE_ACK ?
+					"does an ack succeed even if it comes late, or the message is gone? It removes a ready message too" :
+					"does a nack succeed, and change nothing, if the message is no longer in flight?" },
+				"is a durable subscription loaded in init? Does the request succeed even if its message is not in flight?");
+	}
+}
+
 size_t need_queue_rules(struct play *p, size_t values)
 {
 	const struct rules r = collect(p, values);
@@ -481,5 +502,6 @@ size_t need_queue_rules(struct play *p, size_t values)
 			check_omissions(&r, &v, from ? &source : NULL);
 		deliveries += q->value != QUEUE_NOTHING;
 	}
+	check_refused_acks(&r, room);
 	return deliveries;
 }
