@@ -130,7 +130,7 @@ static inline int64_t kv_call_ns(const struct kv_op *o) { return o->tries_n ? o-
 /* --- scripts (kv_steps.c) --- */
 /* For the words of a lab: { .more = kv_words }. */
 extern const struct scene_word kv_words[];
-/* Waits for a result; there must be one, as a majority is well. */
+/* Waits for a result; there must be one, as a majority is well. After a storm it waits swarm_recovery_ms longer. */
 const struct kv_op *kv_need(struct play *, struct kv_client *, struct kv_op *);
 /* A storm (storm.h) of so many ms, and clients as they are in one: they have little patience, ask elsewhere, repeat
  * what was answered, give up, and expect what is not there yet. Then all is mended, and they get their answers. */

@@ -74,22 +74,24 @@ static const struct wording *citing(struct play *p, const struct wording *w, con
 	return copy;
 }
 
-static void need_result(struct play *p, const struct kv_op *o)
+static void need_result(struct play *p, const struct kv_op *o, int64_t limit_ms)
 {
 	const struct op *first = o->tries[0], *last = o->tries[o->tries_n - 1];
 	if (o->status != OP_OK && play_is_partial(p)) /* the client may be tied to nodes that no longer lead */
 		play_unknown(p, "a request got no result, but a fault that the script relies on was left out");
 	if (o->status != OP_OK)
 		FAIL_AS(p, citing(p, &no_progress, p->kv->sources.progress),
-			.at = { first->call_seq, last->call_seq, last->return_seq }, .n = { KV_GIVE_UP_MS / 1000 },
+			.at = { first->call_seq, last->call_seq, last->return_seq }, .n = { limit_ms / 1000 },
 			.text = { kv_name(p, o), kv_story(p, o), kv_tell_nodes(p) }, .nodes = o->nodes,
 			.hint = p->kv->why_stalled ? p->kv->why_stalled(p, o) : NULL);
 }
 
 const struct kv_op *kv_need(struct play *p, struct kv_client *c, struct kv_op *o)
 {
+	const int64_t recovery_ms = swarm_recovery_ms(p);
+	o->give_up_ns += recovery_ms * NS_PER_MS;
 	kv_finish(p, c, o);
-	need_result(p, o);
+	need_result(p, o, KV_GIVE_UP_MS + recovery_ms);
 	return o;
 }
 
@@ -128,7 +130,7 @@ static void wait_all(struct play *p, lane_set set, int64_t n)
 	play_workload_wait(p);
 	for (size_t i = 0; i < p->kv->n; i++)
 		if (p->kv->ops[i]->sure)
-			need_result(p, p->kv->ops[i]);
+			need_result(p, p->kv->ops[i], KV_GIVE_UP_MS);
 }
 
 static void run(struct play *p, lane_set set, int64_t ms)
@@ -317,7 +319,7 @@ static void ask_once_more(struct play *p, struct kv_op *o)
 		play_wait(p, kv_try(p, o, node));
 		pause_ms = kv_take(p, o);
 	}
-	need_result(p, o);
+	need_result(p, o, KV_GIVE_UP_MS);
 	const struct op *first = had.answered, *again = o->answered;
 	int64_t result = o->result;
 	o->answered = first;
