@@ -1,25 +1,31 @@
 /* resilience_backend.c - compares each reply of a backend with a model of its queue.
  *
  * The lesson does not say what a `tune` or a pause does to the jobs in the queue. After either, their times are not
- * checked until the queue is empty. */
+ * checked until the queue is empty. The same holds after a `work` with a repeated id, which a backend may deduplicate.
+ * A restarted backend may remember its last `tune`, so its jobs are not checked until the next one. */
 #include "resilience.h"
 
 struct job {
 	const struct event *arrival;
 	int64_t msg_id, timeout_ms;
-	bool must_fail, found_idle;
+	bool must_fail, may_fail, found_idle;
 };
 
 struct backend {
 	struct play *p;
 	enum lesson_part part;
 	int node;
-	int64_t service_ms, fail_next;
+	int64_t service_ms;
+	int64_t least_failures, most_failures; /* bounds on fail_next: a repeated id may or may not count it down */
 	int64_t free_ns;   /* when its last job ended */
 	bool is_paused, is_disturbed;
+	bool was_tuned;    /* in any incarnation */
+	bool has_old_tune; /* it may have kept the values of an earlier incarnation */
 	bool is_unknown;   /* it got a request that the model cannot follow; until it restarts */
 	struct job *queue; /* the jobs without a reply, oldest first; in the run's arena */
 	size_t n, cap;
+	int64_t *ids;      /* of every `work` so far, in any incarnation; in the run's arena */
+	size_t ids_n, ids_cap;
 };
 
 static int64_t ms_between(int64_t from_ns, int64_t to_ns)
@@ -50,7 +56,7 @@ static void check_success(const struct backend *b, const struct job *job, const 
 		fail_job(b, job, reply, (struct finding){ .rule = "a backend fails when it is told to",
 			.expected = "error 11, because fail_next was positive",
 			.hint = "does the work handler look at fail_next first, and count it down once for each job?" });
-	if (b->is_disturbed)
+	if (b->is_disturbed || b->has_old_tune)
 		return;
 	if (late_ms < -TOLERANCE_MS || late_ms > TOLERANCE_MS || (job != b->queue && b->service_ms > TOLERANCE_MS))
 		fail_job(b, job, reply, (struct finding){ .rule = "a backend runs one job at a time, in order",
@@ -66,7 +72,8 @@ static void check_success(const struct backend *b, const struct job *job, const 
 
 static void check_refusal(const struct backend *b, const struct job *job, const struct event *reply)
 {
-	if (!job->must_fail && job->found_idle && !b->is_disturbed && b->service_ms + TOLERANCE_MS <= job->timeout_ms)
+	if (!job->may_fail && job->found_idle && !b->is_disturbed && !b->has_old_tune &&
+		b->service_ms + TOLERANCE_MS <= job->timeout_ms)
 		fail_job(b, job, reply, (struct finding){ .kind = FINDING_LIVENESS,
 			.rule = "availability: a request that can be served succeeds",
 			.expected = play_text(b->p, "work_ok, because the backend was idle and service_ms was %lld",
@@ -91,18 +98,34 @@ static void on_reply(struct backend *b, const struct event *reply, bool succeede
 		b->is_unknown |= succeeded;
 		return;
 	}
-	(succeeded ? check_success : check_refusal)(b, job, reply);
+	if (!b->is_unknown)
+		(succeeded ? check_success : check_refusal)(b, job, reply);
 	b->free_ns = succeeded ? reply->t_ns : b->free_ns;
 	memmove(job, job + 1, (size_t)(b->queue + --b->n - job) * sizeof *job);
 	b->is_disturbed &= b->n > 0 || b->is_paused;
 }
 
+/* Returns false if the id was already recorded. */
+static bool record_id(struct backend *b, int64_t id)
+{
+	for (size_t i = 0; i < b->ids_n; i++)
+		if (b->ids[i] == id)
+			return false;
+	b->ids = arena_room(play_arena(b->p), b->ids, b->ids_n, &b->ids_cap, sizeof id);
+	b->ids[b->ids_n++] = id;
+	return true;
+}
+
 static void on_work(struct backend *b, const struct event *e, const json_t *body)
 {
+	bool is_new = record_id(b, json_get_int(body, "id", -1));
 	struct job job = { .arrival = e, .msg_id = json_get_int(body, "msg_id", -1),
-		.timeout_ms = json_get_int(body, "timeout_ms", -1), .must_fail = b->fail_next > 0, .found_idle = !b->n };
+		.timeout_ms = json_get_int(body, "timeout_ms", -1), .must_fail = is_new && b->least_failures > 0,
+		.may_fail = b->most_failures > 0, .found_idle = !b->n };
 	b->is_unknown |= job.msg_id < 0 || job.timeout_ms < 0 || !json_is_integer(json_get(body, "id"));
-	b->fail_next -= job.must_fail;
+	b->least_failures -= b->least_failures > 0;
+	b->most_failures -= is_new && job.may_fail;
+	b->is_disturbed |= !is_new;
 	b->queue = arena_room(play_arena(b->p), b->queue, b->n, &b->cap, sizeof job);
 	b->queue[b->n++] = job;
 }
@@ -110,9 +133,11 @@ static void on_work(struct backend *b, const struct event *e, const json_t *body
 static void on_tune(struct backend *b, const json_t *body)
 {
 	b->service_ms = json_get_int(body, "service_ms", -1);
-	b->fail_next = json_get_int(body, "fail_next", -1);
-	b->is_unknown |= b->service_ms < 0 || b->service_ms > LAB_LIMIT_MS || b->fail_next < 0;
+	b->least_failures = b->most_failures = json_get_int(body, "fail_next", -1);
+	b->is_unknown |= b->service_ms < 0 || b->service_ms > LAB_LIMIT_MS || b->most_failures < 0;
 	b->is_disturbed |= b->n > 0;
+	b->was_tuned = true;
+	b->has_old_tune = false;
 }
 
 static void on_message(struct backend *b, const struct event *e)
@@ -131,16 +156,16 @@ static void on_message(struct backend *b, const struct event *e)
 
 static void check_backend(struct play *p, enum lesson_part part, int node)
 {
-	const struct backend fresh = { .p = p, .part = part, .node = node };
-	struct backend b = fresh;
+	struct backend b = { .p = p, .part = part, .node = node };
 	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		if (e->kind == EVENT_START && e->src == node) {
-			b = fresh;
+			b = (struct backend){ .p = p, .part = part, .node = node, .was_tuned = b.was_tuned,
+				.has_old_tune = b.was_tuned, .ids = b.ids, .ids_n = b.ids_n, .ids_cap = b.ids_cap };
 		} else if ((e->kind == EVENT_PAUSE || e->kind == EVENT_RESUME) && e->src == node) {
 			b.is_paused = e->kind == EVENT_PAUSE;
 			b.is_disturbed = b.is_paused || b.n > 0;
-		} else if (!b.is_unknown) {
+		} else {
 			on_message(&b, e);
 		}
 	}

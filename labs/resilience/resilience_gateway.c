@@ -69,6 +69,9 @@ static void check_rate(const struct gateway *g, const struct gateway_call *last)
 
 /* --- nothing is refused without a reason --- */
 
+/* The lesson allows "up to" three attempts. A retry is owed only with as much time left as in `retry-transient`. */
+enum { RETRY_OWED_MS = 1700 };
+
 static void check_refusal(const struct gateway *g, const struct gateway_call *call)
 {
 	struct play *p = g->p;
@@ -88,7 +91,7 @@ static void check_giving_up(const struct gateway *g, const struct gateway_call *
 	struct play *p = g->p;
 	int64_t replied_ns = call->op->return_ns, timeout_ns = call->last->t_ns + MS(ATTEMPT_MS);
 	int64_t left_ms = (deadline_of(call) - (replied_ns < timeout_ns ? replied_ns : timeout_ns)) / NS_PER_MS;
-	if (call->attempts < MAX_ATTEMPTS && left_ms > BACKOFF_MS + SHORT_TIMEOUT_MS &&
+	if (call->attempts < MAX_ATTEMPTS && left_ms >= RETRY_OWED_MS &&
 		possible_failures(g, backend_of(call), 0, replied_ns) < RETRY_TOKENS &&
 		!breaker_may_be_open(g, backend_of(call), replied_ns))
 		FAIL_OPS(p, OPS(call->op), .kind = FINDING_LIVENESS, .rule = "availability: a failed attempt is retried",
