@@ -23,7 +23,7 @@ static bool read_assignment(struct play *p, const struct event *e, int64_t check
 	return !slice_is(a->digest, "\"null\"");
 }
 
-/* The lesson has a replica delete a request at the next stable checkpoint. If a Byzantine primary has also given that
+/* The lesson lets a replica delete a request at the next stable checkpoint. If a Byzantine primary has also given that
  * request a later sequence number, the replica may wait for it forever. */
 static bool is_ordered_across_checkpoint(struct play *p)
 {
