@@ -4,9 +4,10 @@
  * wrote. A node's only state is its schema version, which must survive a crash. */
 #include "kit.h"
 #include "codec_checks.h"
+#include "day.h"
 #include "swarm.h"
 
-enum { SMALL_REQUESTS = 8, SIZE_RECORDS = 40, ROLLING_RECORDS = 2 };
+enum { SMALL_REQUESTS = 8, SIZE_RECORDS = 40, ROLLING_RECORDS = 2, REPLY_MS = 5000 };
 
 #define ACCOUNT "id:int name:text balance:int changes:[int]"
 #define MALFORMED "12: malformed input"
@@ -379,12 +380,18 @@ static void play_rolling_upgrade(struct play *p)
 
 /* --- tests --- */
 
+/* In `storm`, a client gives up early only on a node that was down or paused. */
+static void allow_slow_replies(struct play *p)
+{
+	day_set_reply_limit(p, REPLY_MS);
+}
+
 #define PART(name, says) .id = (name), .title = (says), .next = next_request, .each = codec_check_reply, .settle_ms = 1
 static const struct part varints = { PART("varint", "variable-length integers") },
 	proto = { PART("proto", "Protocol Buffers") },
 	evolve = { PART("evolve", "schema evolution") },
 	avro = { PART("avro", "Avro") },
-	robust = { PART("robust", "malformed input and crashes"), .judge = need_odd_refused };
+	robust = { PART("robust", "malformed input and crashes"), .begin = allow_slow_replies, .judge = need_odd_refused };
 
 #define ONE_NODE(in, requests) .part = &(in), .nodes = 1, .day = { .clients = 1, .count = (requests), .answered = 100 }
 

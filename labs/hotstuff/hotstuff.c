@@ -40,7 +40,7 @@ static const struct part
 	chain = { PART("chain", "locking and the three-chain commit") },
 	pacemaker = { PART("pacemaker", "replacing a leader") },
 	recover = { PART("recover", "catching up, and Byzantine replicas") },
-	storm = { PART("storm", "randomized faults"), .last = "{\"type\":\"read\"}" };
+	storm = { PART("storm", "randomized faults"), .begin = bft_begin_storm, .last = "{\"type\":\"read\"}" };
 
 /* --- Byzantine replicas --- */
 

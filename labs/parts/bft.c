@@ -1,6 +1,7 @@
 #include "bft.h"
 
 #include "canon.h"
+#include "day.h"
 
 enum { STEP_MS = 30, REACT_MS = 150, EXPECT_MS = 3000, REQUEST_MS = 30000, DRAIN_MS = 500, IDLE_MS = 1500 };
 
@@ -48,6 +49,8 @@ const char *bft_request_value(struct play *p, const struct event *e)
 bool bft_is_correct(struct play *p, int node) { return !(play_traitors(p) & lane_bit(node)); }
 
 /* --- rules --- */
+
+void bft_begin_storm(struct play *p) { day_set_reply_limit(p, BFT_REPLY_MS); }
 
 void bft_need_cost(struct play *p, int most, const char *hint)
 {

@@ -14,11 +14,12 @@
 #define BFT_KEYS "\"keys\":{\"n1\":\"oak-71\",\"n2\":\"elm-20\",\"n3\":\"fir-93\",\"n4\":\"ash-48\"," \
 	"\"n5\":\"yew-15\",\"n6\":\"bay-66\",\"n7\":\"fig-32\"}"
 #define BFT_NIL "nil"
+#define BFT_REPLY_MS 15000
 
 /* Rows of a table of tests. The lab defines SIGNED_FIELDS. In a script, no timeout of the replica expires. */
 #define BFT_CLUSTER(in, n) .part = &(in), .nodes = (n), .config = "{" BFT_KEYS "}", .treason.signs = SIGNED_FIELDS, \
 	.day.node = ALL_NODES
-#define BFT_WORKLOAD(in, n) BFT_CLUSTER(in, n), .day.answered = 100, .day.answer_ms = 15000
+#define BFT_WORKLOAD(in, n) BFT_CLUSTER(in, n), .day.answered = 100, .day.answer_ms = BFT_REPLY_MS
 #define BFT_SCRIPT(in, function) .part = &(in), .nodes = 4, .config = "{\"timeout_ms\":60000," BFT_KEYS "}", \
 	.treason.signs = SIGNED_FIELDS, .play = (function), .needs = NO_ANSWERS | MAY_MISS
 #define BFT_STORM(in) BFT_CLUSTER(in, 4), .day.clients = 3, .day.rate = 10, .day.ms = 1500, \
@@ -46,6 +47,8 @@ bool bft_is_correct(struct play *, int node);
 
 /* --- rules --- */
 
+/* The `begin` of a storm: its final read gets BFT_REPLY_MS at least. */
+void bft_begin_storm(struct play *);
 /* After a workload without faults: at most `most` messages per request, and none once all are answered. */
 void bft_need_cost(struct play *, int most, const char *hint);
 

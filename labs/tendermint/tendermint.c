@@ -38,7 +38,7 @@ static const struct part
 	rounds = { PART("round", "rounds and timeouts") },
 	lock = { PART("lock", "locking") },
 	gossip = { PART("gossip", "gossip and Byzantine validators") },
-	storm = { PART("storm", "randomized faults"), .last = "{\"type\":\"read\"}" };
+	storm = { PART("storm", "randomized faults"), .begin = bft_begin_storm, .last = "{\"type\":\"read\"}" };
 
 /* --- Byzantine validators --- */
 

@@ -30,6 +30,7 @@ struct day_run {
 	bool whole[NODES_MAX]; /* in the quiet phase: what it showed last is all that it must show */
 	bool lost;             /* a request has no answer, and had to have one */
 	bool quiet, over;
+	int64_t reply_limit_ms; /* day_set_reply_limit */
 	void (*weather)(struct play *, const struct event *);
 };
 
@@ -57,6 +58,28 @@ int64_t day_settle_ms(const struct play *p)
 {
 	const struct part *part = p->test->part;
 	return (part && part->settle_ms ? part->settle_ms : SETTLE_MS) + swarm_recovery_ms(p);
+}
+
+void day_set_reply_limit(struct play *p, int64_t ms)
+{
+	if (p->day)
+		p->day->reply_limit_ms = ms;
+}
+
+int64_t day_reply_limit_ms(const struct play *p, const struct op *op)
+{
+	return p->day && (op->final || p->test->day.answered == 100) ? p->day->reply_limit_ms : 0;
+}
+
+bool day_extend_timeout(const struct play *p, struct op *op)
+{
+	int64_t limit_ms = day_reply_limit_ms(p, op);
+	struct op expired = *op;
+	expired.status = OP_MAYBE;
+	if (op->timeout_ms >= limit_ms || !op_is_owed(p, &expired))
+		return false;
+	op->timeout_ms = limit_ms;
+	return true;
 }
 
 /* --- beside the requests --- */

@@ -8,4 +8,12 @@
  * after that. The clients then send some more requests, which must be answered if the part has no final request. */
 void day_play_with_faults(struct play *, void (*start_faults)(struct play *), int64_t busy_ms);
 
+/* For a part's `begin`. A client whose request must be answered (the final one, or any with `answered` = 100) does not
+ * give up before `ms`. Clients that are owed no reply keep their shorter timeout, to stay busy during faults. */
+void day_set_reply_limit(struct play *, int64_t ms);
+/* That limit if it applies to the request; otherwise 0. */
+int64_t day_reply_limit_ms(const struct play *, const struct op *);
+/* For a request that is about to time out: raises its timeout_ms to that limit if a reply is owed. */
+bool day_extend_timeout(const struct play *, struct op *);
+
 #endif

@@ -12,6 +12,7 @@
 #include "byzantine_mark.h"
 #include "calls.h"
 #include "canon.h"
+#include "day.h"
 #include "finding_kind.h"
 #include "swarm.h"
 #include "diagnosis.h"
@@ -786,6 +787,8 @@ static void look_at_deadline(struct play *p, void *arg)
 		play_agenda_add(p, play_now(p), look_at_deadline, c); /* after what was found */
 		return;
 	}
+	if (play_now(p) >= c->deadline_ns && day_extend_timeout(p, c->op))
+		c->deadline_ns = c->op->call_ns + c->op->timeout_ms * NS_PER_MS;
 	if (play_now(p) >= c->deadline_ns) {
 		end_op(p, c->op, OP_MAYBE, -1);
 		return;
