@@ -41,6 +41,7 @@ struct tree_block {
 	const char *id;
 	lane_set proposers, voters;
 	bool committed;
+	const struct step *forgery; /* in a history: the latest message with an invalid QC for this block; or NULL */
 };
 
 /* What a correct replica's votes so far oblige it to. */
@@ -98,11 +99,17 @@ static bool directly_follows(const struct tree_block *child, const struct tree_b
 	return parent && child->header.view > 0 && child->header.view - 1 == parent->header.view;
 }
 
+/* The first of three blocks in consecutive views that end in this one; or NULL. */
+static struct tree_block *chain_start(const struct tree *t, const struct tree_block *third)
+{
+	struct tree_block *second = parent_of(t, third), *first = parent_of(t, second);
+	return directly_follows(third, second) && directly_follows(second, first) ? first : NULL;
+}
+
 /* The first block of the three-chain that ends in this one; or NULL. */
 static struct tree_block *committed_by(struct play *p, const struct tree *t, const struct tree_block *third)
 {
-	struct tree_block *second = parent_of(t, third), *first = parent_of(t, second);
-	return is_certified(p, t, third) && directly_follows(third, second) && directly_follows(second, first) ? first : NULL;
+	return is_certified(p, t, third) ? chain_start(t, third) : NULL;
 }
 
 static void commit_if_three_chain(struct play *p, struct tree *t, const struct tree_block *third)
@@ -180,12 +187,27 @@ static int64_t position_in_chain(const struct tree *t, const struct tree_block *
 	return b ? position : 0;
 }
 
+/* Fails if an invalid QC that the node has received would have committed the value. */
+static void blame_forgery(struct play *p, const struct tree *t, const struct event *e, const char *value)
+{
+	for (const struct tree_block *b = t->blocks; b < t->blocks + t->n; b++) {
+		if (!b->forgery || !position_in_chain(t, chain_start(t, b), value))
+			continue;
+		const struct hotstuff_content *c = b->forgery->content;
+		FAIL_AFTER(p, t->history, &no_chain, .at = { e->seq, b->forgery->seq }, .text = { value },
+			.hint = play_text(p, "only an invalid QC for view %lld completes that chain. Does your replica verify the QC "
+				"inside a %s before it uses it?", (long long)b->header.view, c->proposed.value ? "proposal" : "new_view"));
+	}
+}
+
 /* In a history, blocks arrive in any order, so a three-chain may be completed by an ancestor. */
 static void check_position(struct play *p, const struct tree *t, const struct event *e, const char *value)
 {
 	int64_t position = 0, number = bft_int(e, "number");
 	for (size_t i = 0; i < t->n && !position; i++)
 		position = position_in_chain(t, committed_by(p, t, &t->blocks[i]), value);
+	if (!position)
+		blame_forgery(p, t, e, value);
 	if (!position || position != number)
 		FAIL_AFTER(p, t->history, position ? &wrong_number : &no_chain, .at = { e->seq }, .n = { number, position },
 			.text = { value });
@@ -214,10 +236,13 @@ static void take_message(struct play *p, struct tree *t, const struct event *e, 
 }
 
 /* An invalid message still reveals its blocks, since a block is identified by its hash. */
-static void take_step(struct play *p, struct tree *t, const struct hotstuff_content *c)
+static void take_step(struct play *p, struct tree *t, const struct step *step)
 {
-	if (c->in_qc.value)
-		add_block(p, t, c->in_qc)->voters |= c->has_valid_qc ? lanes_all_nodes(play_lanes(p)) & ~lane_bit(N4) : 0;
+	const struct hotstuff_content *c = step->content;
+	if (c->in_qc.value && c->has_valid_qc)
+		add_block(p, t, c->in_qc)->voters |= lanes_all_nodes(play_lanes(p)) & ~lane_bit(N4);
+	else if (c->in_qc.value)
+		add_block(p, t, c->in_qc)->forgery = step;
 	if (c->proposed.value)
 		add_block(p, t, c->proposed)->proposers |= c->is_from_leader ? lane_bit(hotstuff_leader(p, c->proposed.view)) : 0;
 }
@@ -236,7 +261,7 @@ static void check_trace(struct play *p, const struct generated *history)
 		else if (answered && bft_is_correct(p, e->src))
 			check_reply(p, &t, e, answered);
 		else if (step)
-			take_step(p, &t, step->content);
+			take_step(p, &t, step);
 		else if (is_vote || bft_is_authored(p, e, "proposal"))
 			take_message(p, &t, e, is_vote);
 	}
