@@ -261,7 +261,7 @@ struct vtime {
 	int64_t since;        /* when its turn began */
 	int told[2];          /* ids of two threads whose next words are to be told; 0: none */
 	bool begun;           /* it has waited once: before, it costs no time, as files may be cached or not */
-	bool is_starting;     /* its clock stands still (starts_instantly) */
+	bool is_starting;     /* its clock is frozen (starts_instantly) */
 	uint64_t seed;
 	bool settled;         /* it has waited since it was loaded: no more readers of the processor's clock are searched */
 	bool signalled;       /* somebody may have got a signal */

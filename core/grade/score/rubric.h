@@ -15,7 +15,7 @@
  * storms: the runs of each randomized fault test (storm_count.h); an object gives them by lab.
  *
  * Apart from that, a rubric changes how grades are shown, never what the gradebook keeps: with another one the same
- * command counts anew. */
+ * command recomputes the scores. */
 #ifndef DLAB_RUBRIC_H
 #define DLAB_RUBRIC_H
 
