@@ -4,24 +4,32 @@
  * learner's own, so the checks use only the replies and which nodes could have heard of a write (copies.h). */
 #include "canon.h"
 #include "copies.h"
+#include "day.h"
 #include "kit.h"
+#include "parts/edge_values.h"
+#include "replication_rules.h"
 #include "scene.h"
 #include "sessions.h"
+#include "storm.h"
 #include "swarm.h"
+#include "weather.h"
 
 enum {
 	KEYS = 3,
-	FIRST_VALUE = 100,   /* so that a value does not look like a key or a position in a verdict */
+	REPLY_MS = 5000,
 	ATTEMPT_MS = 400,    /* the timeout of a request that need not succeed */
 	CONVERGE_MS = 3000,
 	DETECT_MS = 150,     /* from a crash in the chain to the operator's failover */
 };
+/* As a workload's node: the clients choose their own, and the part's `judge` sends its `last` request. */
+enum { CHOSEN_BY_LAB = NODES_MAX };
 enum request { WRITE, READ, FAILOVER, REQUESTS };
 
 struct store {
 	int64_t writes, keys, epoch; /* how many were used so far */
 	int leader, old_leader;      /* as the operator knows them */
 	int64_t leader_epoch;
+	int64_t skipped_epoch;       /* an unused one below `epoch`; 0: none */
 	lane_set chain;              /* its order is that of the node names */
 	struct slice token[CLIENTS_MAX];
 };
@@ -57,15 +65,16 @@ static int pick(struct rng *rng, lane_set nodes)
 
 /* --- requests --- */
 
-/* Values are distinct, so that a read identifies its write. The first is 0, which a careless node takes for none. */
-static const char *request_body(struct play *p, enum request type, int64_t key, struct slice token)
+/* Values are distinct, so that a read identifies its write. */
+static const char *request_body(struct play *p, enum request type, int64_t key_index, struct slice token)
 {
 	struct store *s = store_of(p);
 	const char *session = token.s ? play_text(p, ",\"token\":%.*s", SLICE_ARG(token)) : "";
-	s->keys = key < s->keys ? s->keys : key + 1;
+	int64_t key = edge_key(p, key_index);
+	s->keys = key_index < s->keys ? s->keys : key_index + 1;
 	if (type == READ)
 		return play_text(p, "{\"type\":\"read\",\"key\":%lld%s}", (long long)key, session);
-	int64_t value = s->writes++ ? FIRST_VALUE + s->writes : 0;
+	int64_t value = edge_value(p, s->writes++);
 	return play_text(p, "{\"type\":\"write\",\"key\":%lld,\"value\":%lld%s}", (long long)key, (long long)value, session);
 }
 
@@ -104,6 +113,19 @@ static void keep_token(struct play *p, const struct op *op)
 		store_of(p)->token[op->client] = token;
 }
 
+/* Usually the highest epoch so far. Sometimes one that was skipped, as if its failover had been delayed. */
+static int64_t draw_epoch(struct store *s, struct rng *rng)
+{
+	int64_t skipped = s->skipped_epoch;
+	if (rng_below(rng, 4) == 0 && skipped) {
+		s->skipped_epoch = 0;
+		return skipped;
+	}
+	if (rng_below(rng, 2))
+		s->skipped_epoch = ++s->epoch;
+	return ++s->epoch;
+}
+
 /* Some clients still go to the old leader, and failovers race with each other. An instructor's scenario without faults
  * demands an answer to every request, so it gets neither. */
 static void next_with_failovers(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -117,7 +139,7 @@ static void next_with_failovers(struct play *p, struct op *op, struct rng *rng, 
 	(void)arg;
 	if (type == FAILOVER && !orderly) {
 		op->node = any;
-		op->extra = ++s->epoch;
+		op->extra = draw_epoch(s, rng);
 		buf_printf(body, "{\"type\":\"failover\",\"epoch\":%lld}", (long long)op->extra);
 		return;
 	}
@@ -209,6 +231,7 @@ static void check_async(struct play *p)
 			"follow this client's token from reply to reply. Does it cover everything that the client has read?" :
 			"one node went back to an older value. Does it apply writes in the leader's order"
 			IF_RESTART(", and save them first") "?" });
+	need_no_going_back(p);
 	need_order(p, &(struct object){ .take = take, .model = &lin_map,
 		.hint = "the leader has every write. Does its read return the latest one for the key?" });
 }
@@ -280,6 +303,7 @@ static void blame_failover(struct play *p, const struct op *write, const struct 
 			old_reader ? "does a leader confirm that it still leads before it answers a read? Does every follower reject its "
 			"old epoch?" :
 			"which logs did the new leader compare, and which one did it adopt? Compare their epochs first, then lengths."
+			IF_CRASH(" Does a node save its log and the log's epoch in one step?")
 			IF_DELAY(" Did it count a delayed reply from an earlier epoch?"));
 }
 
@@ -310,6 +334,8 @@ static void check_safety(struct play *p)
 	if (has_mode(p, "async")) {
 		check_async(p);
 	} else if (has_mode(p, "sync")) {
+		need_followers_refuse(p);
+		need_fenced_failovers(p);
 		check_failovers(p);
 		check_sync(p);
 	} else {
@@ -341,6 +367,9 @@ static const struct op *demand_access(struct play *p, int node, enum request typ
 		return demand(p, op, "this node is the leader and can reach a majority",
 			"which acknowledgements is the leader waiting for? Does it resend entries, and can a follower that fell behind "
 			"or has a different log catch up?");
+	if (type == READ && node == tail_of(store_of(p)->chain))
+		return demand(p, op, "this node is the tail", "can the tail serve reads from its own log, without any message?"
+			IF_RESTART(" Does it still know the chain after a restart?"));
 	return demand(p, op, "every node of the chain is up and can reach its neighbours",
 		"follow the request along the chain and back. Does each node talk to its current neighbours, and resend the entries "
 		"that the tail has not acknowledged?");
@@ -393,11 +422,34 @@ static void need_convergence(struct play *p, lane_set unused, int64_t none)
 			"? Does the follower apply writes in the leader's order?");
 }
 
+/* The nodes have converged, so each must accept every token, however old it is. */
+static void resume_sessions(struct play *p)
+{
+	for (int client = 0; client < CLIENTS_MAX; client++) {
+		struct slice token = store_of(p)->token[client];
+		for (int node = 0; token.s && node < play_nodes(p); node++)
+			demand(p, play_send(p, node, "%s", request_body(p, READ, 0, token)), "this node has caught up with the leader",
+				"compare the token in the read with this node's log. Is the read held although the log is long enough?"
+				IF_CRASH(" Does a token still mean the same position after a restart?"));
+	}
+}
+
 static void judge_async(struct play *p)
 {
-	if (day_is_whole(p))
+	if (day_is_whole(p)) {
 		need_convergence(p, 0, 0);
+		resume_sessions(p);
+	}
+	if (day_is_whole(p) && play_test(p)->storms) {
+		write_at(p, lane_bit(0), 1);
+		need_convergence(p, 0, 0);
+	}
 	check_safety(p);
+}
+
+static void owe_replies_during_faults(struct play *p)
+{
+	day_set_reply_limit(p, REPLY_MS);
 }
 
 /* need_odd_refused sends an object, which a node can reject just because its name is not in it. */
@@ -411,11 +463,10 @@ static void need_chain_validated(struct play *p)
 			.hint = "does your failover handler check that `chain` is a list before it uses it?");
 }
 
-/* n1 is the head of the chain, or the last failover has made it the leader. */
-static void judge_recovery(struct play *p)
+static void judge_chain(struct play *p)
 {
 	if (day_is_whole(p)) {
-		read_at(p, has_mode(p, "chain") ? scene_all(p) : lane_bit(0), 0);
+		read_at(p, scene_all(p), 0);
 		write_at(p, lane_bit(0), 1);
 	}
 	check_safety(p);
@@ -499,12 +550,44 @@ static void promote_twice(struct play *p, lane_set at, int64_t writes)
 	demand_failover(p, second);
 }
 
-/* An operator's request that was overtaken by the latest one. */
-static void promote_late(struct play *p, lane_set at, int64_t unused)
+static bool has_sent(struct play *p, void *node)
 {
-	const char *body = play_text(p, "{\"type\":\"failover\",\"epoch\":%lld}", (long long)store_of(p)->epoch - 1);
-	const struct op *op = play_send_body(p, -1, lane_first(at), slice_of(body), ATTEMPT_MS);
+	const struct event *e = trace_at(play_trace(p), trace_count(play_trace(p)));
+	return e->kind == EVENT_SEND && e->src == *(const int *)node;
+}
+
+/* The leader has just been promoted, and only `at` can hear it. That follower crashes while it saves the leader's log.
+ * If it writes several files, only the first survives, and its acknowledgement is lost. */
+static void crash_while_saving(struct play *p, lane_set at, int64_t unused)
+{
+	int follower = lane_first(at);
 	(void)unused;
+	if (!play_steps_are_exact(p) || !play_watch_writes(p, at) || !play_until(p, has_sent, &follower, ATTEMPT_MS))
+		return;
+	scene_alone(p, scene_all(p));
+	play_kill(p, follower);
+	if (!play_is_partial(p))
+		play_tear(p, follower);
+	play_for(p, ATTEMPT_MS);
+	scene_start(p, at);
+}
+
+static void need_refusals(struct play *p, lane_set at, int64_t unused)
+{
+	(void)unused;
+	for (; at; at &= at - 1)
+		for (enum request type = WRITE; type <= READ; type++) {
+			const struct op *op = send_request(p, lane_first(at), type, 0);
+			play_wait(p, op);
+			need_refused_by_follower(p, op);
+		}
+}
+
+/* An operator's request that was overtaken by the latest one. `more` has its other fields. */
+static void need_old_epoch_rejected(struct play *p, int node, const char *more)
+{
+	const char *body = play_text(p, "{\"type\":\"failover\",\"epoch\":%lld%s}", (long long)store_of(p)->epoch - 1, more);
+	const struct op *op = play_send_body(p, -1, node, slice_of(body), ATTEMPT_MS);
 	play_wait(p, op);
 	if (op->status == OP_OK)
 		FAIL_OPS(p, OPS(op), .rule = "fencing: an old epoch never replaces a newer one",
@@ -513,6 +596,12 @@ static void promote_late(struct play *p, lane_set at, int64_t unused)
 			.seen = play_text(p, "%s, to %s", say_answer(p, op), body),
 			.hint = "does every node compare a request's epoch with the highest that it has seen"
 				IF_CRASH(", and keep that on disk") "? Does this node count a rejection toward its majority?");
+}
+
+static void promote_late(struct play *p, lane_set at, int64_t unused)
+{
+	(void)unused;
+	need_old_epoch_rejected(p, lane_first(at), "");
 }
 
 /* Leaves each node only the links to its successor and to the nodes before it. */
@@ -527,7 +616,8 @@ static const struct scene_word words[] = {
 	{ .name = "write", .act = write_at }, { .name = "read", .act = read_at }, { .name = "attempt", .act = attempt },
 	{ .name = "converge", .act = need_convergence }, { .name = "promote", .act = promote },
 	{ .name = "overtaken", .act = promote_late }, { .name = "shortcuts", .act = cut_shortcuts },
-	{ .name = "unchanged", .act = need_unchanged }, { .name = "twice", .act = promote_twice }, { 0 },
+	{ .name = "unchanged", .act = need_unchanged }, { .name = "twice", .act = promote_twice },
+	{ .name = "refuse", .act = need_refusals }, { .name = "tear", .act = crash_while_saving }, { 0 },
 };
 
 static void play_script(struct play *p)
@@ -536,20 +626,50 @@ static void play_script(struct play *p)
 	check_safety(p);
 }
 
+/* --- after random faults in mode sync --- */
+
+/* The leader of the highest epoch must still serve, without a further failover. Then any node takes over, and crashes
+ * together with as many others as the next leader can do without. */
+static void judge_failovers(struct play *p)
+{
+	struct store *s = store_of(p);
+	if (day_is_whole(p)) {
+		if (s->epoch == 1 || s->epoch == s->leader_epoch)
+			read_at(p, lane_bit(s->leader), 0);
+		lane_set leader = play_some(p, scene_all(p), 1);
+		const struct op *last = play_send(p, lane_first(leader), "%s", play_test(p)->part->last);
+		s->epoch = json_get_int(play_json(p, last->request), "epoch", 0);
+		demand_failover(p, last);
+		read_at(p, leader, 0);
+		write_at(p, leader, 1);
+		scene_kill(p, leader | play_some(p, scene_all(p) & ~leader, (play_nodes(p) - 1) / 2 - 1));
+		leader = play_some(p, scene_here(p), 1);
+		promote(p, leader, 0);
+		read_at(p, leader, 0);
+	}
+	check_safety(p);
+}
+
 /* --- failures in a chain --- */
 
-/* Tells the survivors, from the tail to the head. */
+static const char *chain_field(struct play *p, lane_set chain)
+{
+	const char *names = "";
+	for (; chain; chain &= chain - 1)
+		names = play_text(p, "%s%s\"%s\"", names, *names ? "," : "", play_node_name(p, lane_first(chain)));
+	return play_text(p, ",\"chain\":[%s]", names);
+}
+
+/* Tells the survivors, from the tail to the head. Skips an epoch, as send_failover does. */
 static void remove_from_chain(struct play *p, int failed)
 {
 	struct store *s = store_of(p);
-	const char *names = "";
 	s->chain &= ~lane_bit(failed);
-	s->epoch++;
-	for (lane_set rest = s->chain; rest; rest &= rest - 1)
-		names = play_text(p, "%s%s\"%s\"", names, *names ? "," : "", play_node_name(p, lane_first(rest)));
+	s->epoch += 2;
 	for (lane_set rest = s->chain; rest; rest &= ~lane_bit(tail_of(rest))) {
-		demand(p, play_send(p, tail_of(rest), "{\"type\":\"failover\",\"epoch\":%lld,\"chain\":[%s]}", (long long)s->epoch,
-			names), "the epoch is new", "in a chain, a node can adopt the new chain without waiting for any other node");
+		demand(p, play_send(p, tail_of(rest), "{\"type\":\"failover\",\"epoch\":%lld%s}", (long long)s->epoch,
+			chain_field(p, s->chain)), "the epoch is new",
+			"in a chain, a node can adopt the new chain without waiting for any other node");
 		play_for(p, 5);
 	}
 	s->leader = lane_first(s->chain);
@@ -571,6 +691,8 @@ static void fail_in_chain(struct play *p, int failed)
 	int survivor = play_one(p, s->chain);
 	play_kill(p, survivor);
 	scene_start(p, lane_bit(survivor));
+	if (2 * lane_set_count(s->chain) > play_nodes(p) && !play_is_partial(p))
+		need_old_epoch_rejected(p, survivor, chain_field(p, s->chain | lane_bit(failed)));
 	read_at(p, s->chain, 0);
 	write_at(p, lane_bit(s->leader), 1);
 }
@@ -583,6 +705,36 @@ static void play_chain_crashes(struct play *p)
 	fail_in_chain(p, play_one(p, scene_all(p) & ~lane_bit(0) & ~lane_bit(last)));
 	fail_in_chain(p, head_first ? 0 : last);
 	fail_in_chain(p, head_first ? last : 0);
+	check_safety(p);
+}
+
+/* Nodes fail for good while the network misbehaves, in some runs until only one is left. Survivors restart. */
+static void play_chain_storm(struct play *p)
+{
+	enum { STORM_MS = 1200 };
+	struct store *s = store_of(p);
+	struct rng *rng = play_rng(p);
+	int64_t failures = rng_between(rng, 1, play_nodes(p) - 1), step_ms = STORM_MS / (2 * failures);
+	storm_begin(p, GALE, STORM_MS, NULL);
+	play_workload_start(p, &(struct workload){ .clients = 8, .duration_ms = STORM_MS, .rate = 120, .count = 300,
+		.timeout_ms = storm_patience_ms(rng), .next = next_roaming });
+	for (int64_t i = 0; i < failures; i++) {
+		int failed = play_one(p, s->chain);
+		play_for(p, rng_between(rng, step_ms / 2, step_ms));
+		play_kill(p, failed);
+		play_for(p, rng_below(rng, 2) ? 0 : rng_between(rng, 0, step_ms));
+		if (!play_is_up(p, failed))
+			remove_from_chain(p, failed);
+		lane_set restarted = play_some(p, s->chain, (int)rng_below(rng, 3));
+		scene_kill(p, restarted);
+		scene_start(p, restarted);
+	}
+	play_workload_wait(p);
+	storm_end(p);
+	play_heal(p);
+	read_at(p, s->chain, 0);
+	write_at(p, lane_bit(s->leader), KEYS);
+	read_at(p, s->chain, 0);
 	check_safety(p);
 }
 
@@ -604,17 +756,26 @@ static const char *why_no_session_reply(struct play *p, const struct op *op)
 	return is_write(op) ? NULL : "a read with a token must be answered once the node has caught up. What wakes it up?";
 }
 
+static const char *why_no_async_reply(struct play *p, const struct op *op)
+{
+	(void)p, (void)op;
+	return "can the leader acknowledge a write, and a follower serve a read, from its own log alone"
+		IF_RESTART(", even right after a restart") "?";
+}
+
 #define WITH_FAILOVERS .next = next_with_failovers, .each = follow_failover, \
-	.last = "{\"type\":\"failover\",\"epoch\":1000000}", .judge = judge_recovery
+	.last = "{\"type\":\"failover\",\"epoch\":1000000}", .judge = judge_failovers
 static const struct part
 	async = { .id = "async", .title = "asynchronous replication", .next = next_sticky, .settle_ms = 1,
 		.judge = judge_async },
 	session = { .id = "session", .title = "session guarantees", .next = next_roaming, .each = keep_token,
 		.settle_ms = 1, .unanswered = why_no_session_reply, .judge = judge_async },
+	available = { .id = "async", .title = "asynchronous replication", .begin = owe_replies_during_faults,
+		.next = next_sticky, .settle_ms = 1, .unanswered = why_no_async_reply, .judge = judge_async },
 	synchronous = { .id = "sync", .title = "synchronous replication" },
 	failover = { .id = "failover", .title = "failover with epochs", WITH_FAILOVERS },
 	chain = { .id = "chain", .title = "chain replication", .next = next_roaming, .settle_ms = 1,
-		.judge = judge_recovery },
+		.judge = judge_chain },
 	/* Its variants need every mode, so it belongs to none of their parts. */
 	storm = { .id = "storm", .title = "randomized faults", WITH_FAILOVERS };
 
@@ -623,12 +784,15 @@ static const struct part
 #define UNRELIABLE(ms) .network = { .mean_ns = (ms) * NS_PER_MS, .dist = DIST_EXPONENTIAL, .loss_million = 30000, \
 	.dup_million = 300000, .reorder_million = 200000 }
 
-#define STORM_DAY .day = { .clients = 6, .rate = 50, .ms = 1500, .count = 300, .weather = "storm for 1500ms" }
+#define STORM_DAY .clients = 6, .rate = 50, .ms = 1500, .count = 300, .weather = "storm for 1500ms"
 #define STORM_BOUNDS .max_nodes = 5, .no_backoff = true
 
 static const struct test other_modes[] = {
-	{ IN(session, "async", 3), STORM_DAY, .swarm = { STORM_BOUNDS } },
-	{ IN(chain, "chain", 3), STORM_DAY, .swarm = { STORM_BOUNDS } },
+	{ IN(session, "async", 3), .day = { STORM_DAY }, .swarm = { STORM_BOUNDS } },
+	{ IN(chain, "chain", 3), .day = { STORM_DAY }, .swarm = { STORM_BOUNDS } },
+	{ IN(available, "async", 3), .day = { STORM_DAY, .answered = 100 }, .swarm = { STORM_BOUNDS } },
+	{ IN(chain, "chain", 4), .play = play_chain_storm,
+		.swarm = { STORM_BOUNDS, .min_nodes = 3, .without = SWARM_PAUSE, .longest_ms = 1000 } },
 	{ 0 },
 };
 
@@ -650,8 +814,8 @@ static const struct test tests[] = {
 		.day = { .clients = 6, .rate = 80, .ms = 3000, .answered = 90, .weather = "latency nodes > nodes 20ms; "
 		"duplicate nodes > nodes 20%; 500ms cut n1 > n2 for 400ms; 1300ms kill n3 for 200ms; 2s kill n1 for 200ms" } },
 	{ .id = "sync-majority", .title = "a write needs a majority, and no more", .points = 10, IN(synchronous, "sync", 5),
-		UNRELIABLE(2), SCRIPT = "l = n1; write l 6; read l; a = 2 of all-l; kill a; write l 6; read l; b = 1 of here-l; "
-			"kill b; attempt l 3; start a; write l 3; read l; kill l; start l; read l; write l 1" },
+		UNRELIABLE(2), SCRIPT = "l = n1; write l 6; refuse all-l; read l; a = 2 of all-l; kill a; write l 6; read l; "
+			"b = 1 of here-l; kill b; attempt l 3; start a; refuse a; write l 3; read l; kill l; start l; read l; write l 1" },
 	{ .id = "failover-stale", .title = "a follower that lags is promoted", .points = 10, IN(failover, "sync", 3),
 		UNRELIABLE(2), SCRIPT = "write n1 3; a = n1; 3 x (b = 1 of all-a; c = all-ab; alone b; write a 4; kill a c; "
 			"start c; heal; promote b; read b; write b 2; start a; a = b)" },
@@ -659,9 +823,10 @@ static const struct test tests[] = {
 		SCRIPT = "l = n1; write l 3; a = 1 of all-l; b = all-la; alone l; promote a; write a 3; attempt l 12; "
 			"kill a b; start b; heal; attempt l 3; promote l; read l; start a; write l 3; "
 			"overtaken b; read l; write l 1; alone b; promote l; for 30; heal; overtaken b; write l 1; "
-			"twice a 3; read a" },
+			"twice a 3; read a; alone b; write a 4; alone a; promote l; tear b; alone l; promote b; read b" },
 	{ .id = "chain-path", .title = "writes travel along the chain", .points = 6, IN(chain, "chain", 4), UNRELIABLE(2),
-		.needs = MAY_MISS, SCRIPT = "shortcuts; 3 x (write n1 3; read n4); alone n4; attempt n1 3; heal; write n1 1" },
+		.needs = MAY_MISS, SCRIPT = "shortcuts; 3 x (write n1 3; read n4); alone n4; attempt n1 3; read n4; "
+			"kill n4; start n4; read n4; heal; write n1 1" },
 	{ .id = "chain-reads", .title = "reads at every node are linearizable", .points = 6, IN(chain, "chain", 4),
 		.day = { .clients = 8, .count = 250, .answered = 100,
 		.weather = "latency nodes > nodes 10ms; duplicate nodes > nodes 20%; reorder nodes > nodes 20%" } },
@@ -669,7 +834,7 @@ static const struct test tests[] = {
 		.network = { .mean_ns = 8 * NS_PER_MS, .dist = DIST_EXPONENTIAL }, .play = play_chain_crashes },
 	{ .id = "chain-garbage", .title = "malformed requests are harmless", .points = 3, IN(chain, "chain", 3),
 		.day = { .garbage = true, .answered = 100 } },
-	{ STORMS, .points = 7, IN(storm, "sync", 3), STORM_DAY,
+	{ STORMS, .points = 7, IN(storm, "sync", 3), .day = { STORM_DAY, .node = CHOSEN_BY_LAB },
 		.swarm = { STORM_BOUNDS, .variants = other_modes } },
 	{ 0 },
 };

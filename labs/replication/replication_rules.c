@@ -1,0 +1,146 @@
+#include "replication_rules.h"
+
+#include "canon.h"
+#include "copies.h"
+#include "kit.h"
+#include "scene.h"
+
+enum { NOT_THE_LEADER = 11 };
+
+static bool succeeded(const struct op *op, const char *type)
+{
+	return op->status == OP_OK && strcmp(op->f, type) == 0;
+}
+
+/* --- mode async --- */
+
+static bool is_local_read(const struct op *op)
+{
+	return succeeded(op, "read") && !json_member(op->request, "token").s;
+}
+
+static bool same_key(const struct op *a, const struct op *b)
+{
+	return slice_eq(json_member(a->request, "key"), json_member(b->request, "key"));
+}
+
+/* The write whose value a read returned; NULL if there is none. */
+static const struct op *source_of(const struct history *h, const struct op *read)
+{
+	struct slice value = json_member(read->answer, "value");
+	for (size_t i = 0; value.s && i < history_count(h); i++) {
+		const struct op *write = history_at(h, i);
+		if (strcmp(write->f, "write") == 0 && same_key(write, read) && json_same(json_member(write->request, "value"), value))
+			return write;
+	}
+	return NULL;
+}
+
+static bool is_older(const struct op *write, const struct op *other)
+{
+	return other && (!write || (write->status == OP_OK && write->return_seq < other->call_seq));
+}
+
+static _Noreturn void fail_going_back(struct play *p, const struct op *earlier, const struct op *read)
+{
+	uint64_t kill = last_event(p, EVENT_KILL, read->node, LANE_NONE, read->return_seq);
+	bool restarted = kill > earlier->return_seq;
+	FAIL_OPS(p, OPS(earlier, read), .rule = "monotonic reads: a node never goes back to an older value",
+		.expected = play_text(p, "%s or a newer value for key %s", play_quote(p, json_member(earlier->answer, "value")),
+			play_quote(p, json_member(read->request, "key"))),
+		.seen = play_text(p, "%s; %s, %s", say_answer(p, earlier), restarted ? "after a restart" : "later",
+			say_answer(p, read)),
+		.hint = restarted ? "does this node save each entry before it serves it, and load its log in init? Can the "
+			"entries that the leader sends again shorten that log?" :
+			"can an old or duplicated message shorten this node's log, or overwrite a newer value?",
+		.evidence = { restarted ? kill : 0 });
+}
+
+void need_no_going_back(struct play *p)
+{
+	const struct history *h = play_history(p);
+	const struct op **source = (const struct op **)arena_zero(play_arena(p), (history_count(h) + 1) * sizeof *source);
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *read = history_at(h, i);
+		if (!is_local_read(read))
+			continue;
+		source[i] = source_of(h, read);
+		for (size_t k = i; k-- > 0;) {
+			const struct op *earlier = history_at(h, k);
+			if (earlier->node == read->node && earlier->return_seq < read->call_seq && is_older(source[i], source[k]) &&
+				same_key(earlier, read))
+				fail_going_back(p, earlier, read);
+		}
+	}
+}
+
+/* --- mode sync --- */
+
+void need_refused_by_follower(struct play *p, const struct op *op)
+{
+	if (op->status != OP_FAILED || op->code != NOT_THE_LEADER)
+		FAIL_OPS(p, OPS(op), .rule = "only the leader serves requests in mode sync",
+			.expected = play_text(p, "error 11 in answer to %s, because %s has never been the leader", op->f,
+				play_node_name(p, op->node)),
+			.seen = say_answer(p, op),
+			.hint = "does a node check that it is the leader before it handles a read or a write?"
+				IF_RESTART(" Which role does it take after a restart?"));
+}
+
+static bool may_have_led(const struct history *h, const struct op *request)
+{
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		if (op->node == request->node && strcmp(op->f, "failover") == 0 && op->call_seq < request->return_seq)
+			return true;
+	}
+	return request->node == 0;
+}
+
+void need_followers_refuse(struct play *p)
+{
+	const struct history *h = play_history(p);
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		if ((succeeded(op, "read") || succeeded(op, "write")) && !may_have_led(h, op))
+			need_refused_by_follower(p, op);
+	}
+}
+
+static int64_t epoch_of(struct play *p, const struct op *failover)
+{
+	return json_get_int(play_json(p, failover->request), "epoch", 0);
+}
+
+static void need_newest_epoch(struct play *p, const struct op *failover)
+{
+	for (size_t i = 0; history_at(play_history(p), i) != failover; i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (succeeded(op, "failover") && op->return_seq < failover->call_seq && epoch_of(p, op) > epoch_of(p, failover))
+			FAIL_OPS(p, OPS(op, failover), .rule = "fencing: an old epoch never replaces a newer one",
+				.expected = play_text(p, "error 22 or no reply to the failover with epoch %lld, because %s already led epoch %lld",
+					(long long)epoch_of(p, failover), play_node_name(p, op->node), (long long)epoch_of(p, op)),
+				.seen = say_answer(p, failover),
+				.hint = "does every node compare a request's epoch with the highest that it has seen"
+					IF_CRASH(", and keep that on disk") "? Does this node count a rejection toward its majority?");
+	}
+}
+
+void need_fenced_failovers(struct play *p)
+{
+	int least = (play_nodes(p) + 1) / 2;
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (!succeeded(op, "failover"))
+			continue;
+		need_newest_epoch(p, op);
+		lane_set fenced = possible_copies(p, op);
+		if (lane_set_count(fenced) < least)
+			FAIL_OPS(p, OPS(op), .rule = "fencing: a new leader first fences a majority",
+				.expected = play_text(p, "failover_ok only after a majority of the %d nodes has accepted epoch %lld",
+					play_nodes(p), (long long)epoch_of(p, op)),
+				.seen = play_text(p, "%s, when it could know that only of %s", say_answer(p, op), say_nodes(p, fenced)),
+				.hint = "which replies does the new leader count? Each node counts once, and only in this failover."
+					IF_DELAY(" Did it count a duplicate, or a delayed reply from an earlier epoch?"));
+	}
+}
