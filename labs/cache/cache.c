@@ -4,12 +4,12 @@
  * slow links. The messages between nodes are the learner's own, so the checks use what clients and the store see. */
 #include "kit.h"
 #include "cache_rules.h"
+#include "parts/edge_values.h"
 #include "scene.h"
 #include "swarm.h"
 
 enum {
 	KEYS = 4,
-	FIRST_VALUE = 100, /* so that a value does not look like a key in a verdict */
 	STORE_MS = 50,     /* one way */
 	STALE_MS = 2000,   /* the bound on staleness while cache servers may be unreachable */
 	HOLD_MS = 3000,    /* a limit on held messages; the tests release them sooner */
@@ -66,6 +66,14 @@ static void begin_with_jitter(struct play *p)
 	set_store_latency(p, STORE_MS / 2, DIST_EXPONENTIAL);
 }
 
+/* The faults of part 2. No round trip takes as long as the shortest timeout that the lesson suggests. */
+static void begin_with_slow_links(struct play *p)
+{
+	play_latency(p, scene_all(p), scene_all(p), 15, 15, DIST_UNIFORM);
+	play_latency(p, scene_all(p), store(p), STORE_MS, STORE_MS, DIST_UNIFORM);
+	play_latency(p, store(p), scene_all(p), STORE_MS, STORE_MS, DIST_UNIFORM);
+}
+
 static void begin_with_outages(struct play *p)
 {
 	state_of(p)->stale_ms = STALE_MS;
@@ -80,15 +88,15 @@ static void hold(struct play *p, lane_set from, lane_set to, int64_t ms)
 
 /* --- requests --- */
 
-/* Sets op->key and op->value. Values are distinct. The first is 0, which is easily taken for none. */
-static const char *request_body(struct play *p, struct op *op, enum request type, int64_t key)
+/* Sets op->key and op->value. Values are distinct. */
+static const char *request_body(struct play *p, struct op *op, enum request type, int64_t key_index)
 {
 	struct state *s = state_of(p);
-	s->keys = key < s->keys ? s->keys : key + 1;
-	op->key = key;
+	int64_t key = op->key = edge_key(p, key_index);
+	s->keys = key_index < s->keys ? s->keys : key_index + 1;
 	if (type == GET)
 		return play_text(p, "{\"type\":\"get\",\"key\":%lld}", (long long)key);
-	op->value = s->puts++ ? FIRST_VALUE + s->puts : 0;
+	op->value = edge_value(p, s->puts++);
 	return play_text(p, "{\"type\":\"put\",\"key\":%lld,\"value\":%lld}", (long long)key, (long long)op->value);
 }
 
@@ -157,6 +165,15 @@ static void get_all_keys(struct play *p)
 		gets[i] = send_request(p, i % WEB_SERVERS, GET, i / WEB_SERVERS);
 	for (int i = 0; i < n; i++)
 		demand(p, gets[i]);
+}
+
+static void put_all_keys(struct play *p)
+{
+	const struct op *puts[KEYS];
+	for (int key = 0; key < KEYS; key++)
+		puts[key] = send_request(p, key / 2, PUT, key);
+	for (int key = 0; key < KEYS; key++)
+		demand(p, puts[key]);
 }
 
 static void need_store_reads(struct play *p, size_t reads, int most, const char *during, const char *hint)
@@ -307,19 +324,44 @@ static void play_order(struct play *p)
 
 /* --- stampedes --- */
 
+/* Pairs of gets keep missing on new keys. One of each pair waits, and the later ones must not postpone its retry. */
+static void miss_continuously(struct play *p)
+{
+	enum { EVERY_MS = 35, PAIRS = 5000 / EVERY_MS + 2, IN_FLIGHT = CLIENTS_MAX - 2 };
+	const struct op *gets[2 * PAIRS];
+	play_latency(p, scene_all(p), scene_all(p), 1, 0, DIST_CONSTANT);
+	for (int i = 0; i < 2 * PAIRS; i++) {
+		int pending = 0;
+		for (int k = i; k-- > 0;) /* each pending get takes a client */
+			if (gets[k]->status == OP_PENDING && ++pending == IN_FLIGHT)
+				demand(p, gets[k]);
+		gets[i] = send_request(p, N1, GET, KEYS + i / 2);
+		play_for(p, i % 2 ? EVERY_MS : 0);
+	}
+	for (int i = 0; i < 2 * PAIRS; i++)
+		demand(p, gets[i]);
+}
+
+/* The key is new, then invalidated twice, and finally old enough to have expired. */
 static void play_stampede(struct play *p)
 {
+	enum { PUTS = 2 };
 	size_t most = 0;
 	begin(p);
-	for (int round = 0; round < 3; round++) {
+	for (int round = 0; round <= PUTS + 1; round++) {
 		size_t before = store_reads(p);
 		get_concurrently(p, N1, 0, HERD);
 		play_for(p, 2 * STORE_MS);
 		most = store_reads(p) - before > most ? store_reads(p) - before : most;
-		ask(p, round % WEB_SERVERS, PUT, 0);
+		if (round < PUTS)
+			ask(p, round % WEB_SERVERS, PUT, 0);
+		else if (round == PUTS)
+			play_for(p, STALE_MS);
 	}
 	need_store_reads(p, most, WEB_SERVERS, play_text(p, "%d concurrent gets of one key", HERD),
-		"does every miss reach the store? While one web server holds the key's lease, the others should wait and ask again");
+		"does every miss reach the store? While one web server holds the key's lease, the others should wait and ask "
+		"again. That also applies to a key that was invalidated or has expired");
+	miss_continuously(p);
 }
 
 static void play_holder_crash(struct play *p)
@@ -337,7 +379,25 @@ static void play_holder_crash(struct play *p)
 
 /* --- outages --- */
 
-/* Each cache server is down in turn. At the end all are, and the gutter too. */
+/* After all cache servers and the gutter have restarted, only the store has the values. */
+static void need_cold_start(struct play *p)
+{
+	lane_set caches = scene_all(p) & ~lane_bit(N1) & ~lane_bit(N2);
+	ask(p, N1, GET, 0);
+	play_for(p, GAP_MS);
+	scene_kill(p, caches);
+	size_t before = store_reads(p);
+	scene_start(p, caches);
+	const struct op *get = send_request(p, N1, GET, 0);
+	demand(p, get);
+	if (store_reads(p) == before && !play_is_partial(p))
+		FAIL_OPS(p, OPS(get), .rule = "cache-aside: values are kept only in the memory of cache servers",
+			.expected = "a read of lin-kv, because every cache server and the gutter had just restarted",
+			.seen = play_text(p, "%s, without one", say_answer(p, get)),
+			.hint = "where did this value survive? Does a cache server save its entries, or does the web server keep a copy?");
+}
+
+/* Each cache server is down in turn. Then the gutter is, and at the end all are. */
 static void play_gutter(struct play *p)
 {
 	enum { OUTAGE_MS = 1000, MOST = 3 * WEB_SERVERS * KEYS };
@@ -355,43 +415,75 @@ static void play_gutter(struct play *p)
 	for (size_t i = 0; i < history_count(play_history(p)); i++)
 		if (op_is_request(history_at(play_history(p), i)))
 			demand(p, history_at(play_history(p), i));
-	scene_kill(p, scene_all(p) & ~lane_bit(N1) & ~lane_bit(N2));
+	need_cold_start(p);
+	scene_kill(p, lane_bit(play_nodes(p) - 1));
+	put_all_keys(p);
 	get_all_keys(p);
+	scene_kill(p, cache_servers(p));
+	get_all_keys(p);
+	put_all_keys(p);
 	need_store_reads(p, most, MOST, play_text(p, "a second of gets of %d keys while a cache server is down", KEYS),
 		"where does a get go when its cache server does not answer? The gutter should cache those keys, with leases");
 }
 
-/* n2's invalidations miss the entries that n1 reads, and n1's miss those that n2 has put into the gutter. */
+/* n2's invalidations miss the entries that n1 reads, and n1's miss those that n2 has put into the gutter. The stale
+ * entries are nulls in the first round, and values in the second. */
 static void play_partition_from_cache(struct play *p)
 {
-	const struct op *puts[KEYS];
 	begin_with_outages(p);
 	state_of(p)->keys = KEYS;
 	play_cut_one_way(p, lane_bit(N2), cache_servers(p));
 	get_all_keys(p);
-	for (int key = 0; key < KEYS; key++)
-		puts[key] = send_request(p, key / 2, PUT, key);
-	for (int key = 0; key < KEYS; key++)
-		demand(p, puts[key]);
-	for (int64_t until_ms = play_elapsed_ms(p) + STALE_MS; play_elapsed_ms(p) <= until_ms; play_for(p, GAP_MS))
+	for (int round = 0; round < 2; round++) {
+		put_all_keys(p);
+		for (int64_t until_ms = play_elapsed_ms(p) + STALE_MS; play_elapsed_ms(p) <= until_ms; play_for(p, GAP_MS))
+			get_all_keys(p);
 		get_all_keys(p);
-	get_all_keys(p);
+	}
 	check_safety(p);
 }
 
-/* The stale value reaches the cache so late that a TTL counted from the fill would exceed the bound. */
-static void play_late_fill(struct play *p)
+/* The stale value reaches the cache so late that a TTL counted from the fill would exceed the bound. With
+ * `renewed`, a second get has taken over the expired lease by then, and its read of the store is held. */
+static void fill_late(struct play *p, int64_t key, bool renewed)
 {
 	enum { DELAY_MS = 1200 };
-	begin_with_outages(p);
-	play_cut_one_way(p, lane_bit(N2), cache_servers(p));
-	const struct op *slow = begin_slow_request(p, GET, 0);
-	ask(p, N2, PUT, 0);
+	const struct op *slow = begin_slow_request(p, GET, key);
+	ask(p, N2, PUT, key);
 	play_for(p, DELAY_MS);
+	if (renewed)
+		hold(p, lane_bit(N1), store(p), STALE_MS - DELAY_MS + STORE_MS);
+	const struct op *second = renewed ? send_request(p, N1, GET, key) : slow;
+	play_for(p, GAP_MS);
 	finish_slow_request(p, slow);
 	play_for(p, STALE_MS - DELAY_MS);
-	ask(p, N1, GET, 0);
+	ask(p, N1, GET, key);
+	demand(p, second);
+}
+
+/* n1 cannot reach the store. Its requests may fail, but a timeout is neither a missing key nor a stored value. */
+static void lose_store(struct play *p, int64_t key)
+{
+	play_heal(p);
+	begin(p);
+	ask(p, N2, PUT, key);
+	play_for(p, STALE_MS);
+	play_cut_one_way(p, lane_bit(N1), store(p));
+	const struct op *get = send_request(p, N1, GET, key), *put = send_request(p, N1, PUT, key + 1);
+	play_wait(p, get);
+	play_wait(p, put);
+	play_for(p, GAP_MS);
+	ask(p, N2, GET, key);
 	check_safety(p);
+}
+
+static void play_late_fill(struct play *p)
+{
+	begin_with_outages(p);
+	play_cut_one_way(p, lane_bit(N2), cache_servers(p));
+	fill_late(p, 0, false);
+	fill_late(p, 1, true);
+	lose_store(p, 2);
 }
 
 /* The cache servers are up whenever a web server needs them, so no get may be stale. */
@@ -410,10 +502,13 @@ static void judge(struct play *p)
 {
 	if (day_is_whole(p)) {
 		get_all_keys(p);
-		ask(p, N1, PUT, 0);
+		for (int node = 0; node < WEB_SERVERS; node++)
+			ask(p, node, PUT, 0);
 	}
 	check_safety(p);
 	need_odd_refused(p);
+	if (play_test(p)->day.garbage)
+		need_only_valid_writes(p);
 }
 
 /* --- tables --- */
@@ -444,11 +539,25 @@ static const struct part
 	aside = { .id = "aside", .title = "cache-aside" },
 	race = { .id = "race", .title = "races and leases", .begin = begin_with_jitter, .next = next_request, .settle_ms = 1,
 		.judge = judge },
+	slow_links = { .id = "race", .title = "races and leases", .begin = begin_with_slow_links, .next = next_request,
+		.settle_ms = 1, .unanswered = why_no_herd_reply, .judge = judge },
 	herd = { .id = "herd", .title = "stampedes", .unanswered = why_no_herd_reply },
 	outage = { .id = "outage", .title = "losing a cache server", .begin = begin_with_outages, .next = next_request,
 		.settle_ms = STALE_MS + GAP_MS, .unanswered = why_no_outage_reply, .judge = judge };
 
 #define IN(group) .part = &(group), .nodes = 5
+
+#define STORM_BOUNDS .min_nodes = 4, .max_nodes = 5, .no_backoff = true
+
+static const struct test variants[] = {
+	/* Nothing is lost and no node fails, so every get must be fresh. */
+	{ IN(slow_links), .day = { .clients = 8, .rate = 100, .count = 100, .answered = 100 },
+		.swarm = { STORM_BOUNDS, .without = SWARM_ALL } },
+	/* Long enough for entries to become stale, with clients that wait for a web server's timeouts. */
+	{ IN(outage), .day = { .clients = 16, .rate = 25, .ms = 5000, .count = 150, .answer_ms = 5000,
+		.weather = "storm for 5s" }, .swarm = { STORM_BOUNDS, .longest_ms = 5000 } },
+	{ 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "aside-store", .title = "values go to the store", .points = 6, IN(aside), .play = play_store },
@@ -474,7 +583,7 @@ static const struct test tests[] = {
 		.day = { .garbage = true, .answered = 100 } },
 	{ STORMS, .points = 8, IN(outage),
 		.day = { .clients = 6, .rate = 50, .ms = 1500, .count = 200, .weather = "storm for 1500ms" },
-		.swarm = { .min_nodes = 4, .max_nodes = 5, .no_backoff = true } },
+		.swarm = { STORM_BOUNDS, .variants = variants } },
 	{ 0 },
 };
 

@@ -73,6 +73,39 @@ static struct store_request *need_stored(struct play *p, const struct store_log 
 		.hint = "does the web server send the key and value to lin-kv unchanged, and wait for write_ok?");
 }
 
+static bool is_put_of(struct play *p, const struct event *e, const struct store_request *write)
+{
+	int64_t key, value;
+	return (e->kind == EVENT_CALL || e->kind == EVENT_SEND) && e->src > store_lane(p) &&
+		slice_is(trace_type_name(play_trace(p), e->type), "put") && slice_int(json_member(e->text, "key"), &key) &&
+		slice_int(json_member(e->text, "value"), &value) && key == write->key && value == write->value;
+}
+
+static bool is_client_key(struct play *p, int64_t key)
+{
+	for (size_t i = 0; i < history_count(play_history(p)); i++)
+		if (op_is_request(history_at(play_history(p), i)) && history_at(play_history(p), i)->key == key)
+			return true;
+	return false;
+}
+
+void need_only_valid_writes(struct play *p)
+{
+	struct store_log log = read_store_log(p);
+	for (const struct store_request *r = log.at; r < log.at + log.n; r++) {
+		uint64_t seq = r->is_write && is_client_key(p, r->key) ? 1 : UINT64_MAX;
+		while (seq < r->arrival->seq && !is_put_of(p, trace_at(play_trace(p), seq), r))
+			seq++;
+		if (seq == r->arrival->seq)
+			FAIL(p, .rule = "validity: a malformed request changes nothing",
+				.expected = "only valid puts are written to the store",
+				.seen = play_text(p, "%s set key %lld to %lld at %s, which no client had asked for",
+					play_node_name(p, r->arrival->src), (long long)r->key, (long long)r->value, say_time(p, r->arrival->t_ns)),
+				.hint = "does the put handler return after it has replied with error 12?", .nodes = lane_bit(r->arrival->src),
+				.t_ns = r->arrival->t_ns, .evidence = { seq });
+	}
+}
+
 /* Among the puts of the key that were acknowledged before the deadline, the one that the store executed last. Each
  * put's `data` is its write. */
 static const struct op *latest_put(struct play *p, const struct op *get, int64_t stale_ms)
@@ -103,7 +136,8 @@ static const struct store_request *need_source(struct play *p, const struct stor
 	FAIL_OPS(p, OPS(get), .rule = "validity: a get returns a value from the store",
 		.expected = play_text(p, "a value that lin-kv has held for key %lld, or null", (long long)get->key),
 		.seen = say_answer(p, get),
-		.hint = "which key did this value come from, and had the store accepted it? A key without a value reads as null");
+		.hint = "which key did this value come from, and had the store accepted it? Do keys and values keep their sign and "
+			"all 64 bits? A key without a value reads as null");
 }
 
 /* The arrival of the store's reply at the node that asked, or NULL. */
@@ -142,6 +176,13 @@ static void explain_race(struct play *p, const struct store_log *log, const stru
 	}
 }
 
+/* The web server asked the store during the get, and has no reply. */
+static bool store_was_silent(struct play *p, const struct op *get)
+{
+	return last_event(p, EVENT_SEND, get->node, store_lane(p), get->return_seq) > get->call_seq &&
+		last_event(p, EVENT_RECV, store_lane(p), get->node, get->return_seq) < get->call_seq;
+}
+
 static _Noreturn void fail_stale(struct play *p, const struct store_log *log, const struct op *put,
 	const struct op *get, int64_t stale_ms)
 {
@@ -155,10 +196,13 @@ static _Noreturn void fail_stale(struct play *p, const struct store_log *log, co
 			say_time(p, put->return_ns), say_time(p, get->call_ns)),
 		.seen = say_answer(p, get),
 		.hint = stale_ms ? "does every entry expire after 1.5 s, counted from its lease and not from its fill or last use? "
-			"Does that hold in the gutter too?" :
+			"Does that hold for null, and in the gutter? Does a lease that replaces an expired one get a new token?" :
 			"does a put invalidate the key after the store has acknowledged the write, and wait for the cache server "
 			"before it replies?" };
-	if (!stale_ms)
+	if (store_was_silent(p, get))
+		f.hint = "the store had not answered this web server. Does it take a timeout for a missing key? Only error 20 means "
+			"that";
+	else if (!stale_ms)
 		explain_race(p, log, newer, get, &f);
 	play_fail_ops(p, OPS(put, get), f);
 }

@@ -15,5 +15,7 @@ size_t store_reads(struct play *);
 /* The store has each put before it is acknowledged. A get returns a value from the store, and none that a put had
  * replaced which was acknowledged more than stale_ms before the get was sent. Web servers keep no values. */
 void need_fresh_gets(struct play *, int64_t stale_ms);
+/* Each write of a key that clients use comes from a valid put. */
+void need_only_valid_writes(struct play *);
 
 #endif

@@ -3,14 +3,16 @@
  * Each node stands for one data centre. The messages between nodes and the clients' contexts are the learner's own, so
  * the checks use only what clients see (parts/causal_rules.h). */
 #include "canon.h"
+#include "day.h"
 #include "kit.h"
 #include "causal_rules.h"
+#include "parts/edge_values.h"
 #include "scene.h"
 #include "swarm.h"
 
 enum {
 	KEYS = 4,
-	FIRST_VALUE = 100, /* so that a value does not look like a key in a verdict */
+	REPLY_MS = 5000,
 	VISIBLE_MS = 3000, /* until a write that nothing holds back is visible on another node */
 	WATCH_MS = 1000,   /* two resend periods */
 	POLL_MS = 100,
@@ -42,17 +44,17 @@ static void check_safety(struct play *p)
 
 /* --- requests --- */
 
-/* Sets op->key and op->value. Values are distinct. On one node, the first is 0, which is easily taken for none. */
-static const char *request_body(struct play *p, struct op *op, enum request type, int64_t key)
+/* Sets op->key and op->value. Values are distinct. The first is 0 only in a storm or on one node. */
+static const char *request_body(struct play *p, struct op *op, enum request type, int64_t key_index)
 {
 	struct clients *c = clients_of(p);
 	struct slice context = c->context[op->client];
 	const char *rest = context.s ? play_text(p, ",\"context\":%.*s", SLICE_ARG(context)) : "";
-	c->keys = key < c->keys ? c->keys : key + 1;
-	op->key = key;
+	int64_t key = op->key = edge_key(p, key_index);
+	c->keys = key_index < c->keys ? c->keys : key_index + 1;
 	if (type == READ)
 		return play_text(p, "{\"type\":\"read\",\"key\":%lld%s}", (long long)key, rest);
-	op->value = c->writes++ || play_nodes(p) > 1 ? FIRST_VALUE + c->writes : 0;
+	op->value = c->writes++ || play_nodes(p) == 1 || play_test(p)->storms ? edge_value(p, c->writes - 1) : 101;
 	return play_text(p, "{\"type\":\"write\",\"key\":%lld,\"value\":%lld%s}", (long long)key, (long long)op->value, rest);
 }
 
@@ -82,7 +84,8 @@ static void next_any_key(struct play *p, struct op *op, struct rng *rng, struct 
 	buf_str(body, request_body(p, op, type, (int64_t)rng_below(rng, KEYS)));
 }
 
-/* Odd clients move to a random node before every second request, on average. Even clients stay, and watch them. */
+/* Odd clients move to a random node before every second request, on average. Even clients stay, and watch them.
+ * Client 1 writes at least once in four requests. */
 static void next_roaming(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	static const unsigned weights[REQUESTS] = { [WRITE] = 2, [READ] = 3 };
@@ -90,7 +93,10 @@ static void next_roaming(struct play *p, struct op *op, struct rng *rng, struct 
 	enum request type = (enum request)swarm_operation(p, rng, weights, REQUESTS);
 	int64_t key = (int64_t)rng_below(rng, (uint64_t)swarm_range(p, "keys", 1, KEYS, 6));
 	int any = swarm_target(p, (int)rng_below(rng, (uint64_t)play_nodes(p)));
+	int *reads = &clients_of(p)->reads_in_a_row[op->client];
 	(void)arg;
+	type = op->client == 1 && *reads == 3 ? WRITE : type;
+	*reads = type == READ ? *reads + 1 : 0;
 	if (rng_below(rng, 2) && op->client % 2 && !swarm_option(p, "sticky clients"))
 		*node = 1 + any;
 	op->node = *node ? *node - 1 : (op->client - 1) % play_nodes(p);
@@ -102,7 +108,7 @@ static void next_roaming(struct play *p, struct op *op, struct rng *rng, struct 
 static struct op *send_request(struct play *p, int client, int node, enum request type, int64_t key)
 {
 	struct op fields = { .client = client };
-	struct op *op = play_send_body(p, client, node, slice_of(request_body(p, &fields, type, key)), 5000);
+	struct op *op = play_send_body(p, client, node, slice_of(request_body(p, &fields, type, key)), REPLY_MS);
 	op->key = fields.key;
 	op->value = fields.value;
 	return op;
@@ -174,7 +180,7 @@ static void need_convergence(struct play *p)
 		check_safety(p);
 		FAIL_OPS(p, OPS(at_first, read), .kind = FINDING_LIVENESS, .rule = "convergence: all nodes reach the same values",
 			.expected = play_text(p, "the same value for key %lld on every node, 3 s after the last write and fault",
-				(long long)key),
+				(long long)read->key),
 			.seen = play_text(p, "%s, but %s", say_answer(p, at_first), say_answer(p, read)), .hint = why_diverged(p));
 	}
 }
@@ -187,16 +193,58 @@ static void judge(struct play *p)
 	need_odd_refused(p);
 }
 
-static void judge_context_size(struct play *p)
+/* Counts a client's contexts until four of its requests in a row have included no successful write. */
+static void need_small_contexts(struct play *p)
 {
+	int others_in_a_row[CLIENTS_MAX] = { 0 };
 	size_t most = 0;
-	judge(p);
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		size_t bytes = json_member(history_at(play_history(p), i)->request, "context").n;
+		const struct op *op = history_at(play_history(p), i);
+		if (!op_counts(op) || others_in_a_row[op->client] > 3)
+			continue;
+		size_t bytes = json_member(op->request, "context").n;
 		most = bytes > most ? bytes : most;
+		bool wrote = op->status == OP_OK && strcmp(op->f, "write") == 0;
+		others_in_a_row[op->client] = wrote ? 0 : others_in_a_row[op->client] + 1;
 	}
 	need_at_most(p, "largest context", (double)most, CONTEXT_BYTES, "bytes",
 		"a write depends on everything in its context. Which of those entries does the client still need afterwards?");
+}
+
+static void judge_context_size(struct play *p)
+{
+	judge(p);
+	need_small_contexts(p);
+}
+
+/* The nodes have converged, so each must accept every context, however old it is. The clients' last writes show that
+ * every node still replicates, and that its versions still increase. */
+static void resume_sessions(struct play *p)
+{
+	check_safety(p);
+	for (size_t i = 0; i < history_count(play_history(p)); i++)
+		history_at(play_history(p), i)->final = false; /* a write that timed out may still be waiting for its context */
+	for (int client = 1; client <= play_test(p)->day.clients; client++)
+		for (int node = 0; node < play_nodes(p); node++)
+			demand(p, send_request(p, client, node, READ, 0), "all writes have been delivered. Which version in the context "
+				"is this node waiting for?" IF_RESTART(" After a restart, does it still know every version that was visible, "
+				"even one that was overwritten?"));
+	for (int node = 0; node < play_nodes(p); node++)
+		ask(p, 1 + node % play_test(p)->day.clients, node, WRITE, node % clients_of(p)->keys);
+}
+
+static void judge_sessions(struct play *p)
+{
+	if (day_is_whole(p) && play_test(p)->storms && play_test(p)->day.clients > 0) {
+		need_convergence(p);
+		resume_sessions(p);
+	}
+	judge_context_size(p);
+}
+
+static void owe_replies_during_faults(struct play *p)
+{
+	day_set_reply_limit(p, REPLY_MS);
 }
 
 /* --- scripts, in which client 1 uses n1, and so on --- */
@@ -246,11 +294,11 @@ enum { PHOTO, ALBUM, COMMENT };
 enum { ALICE = 1, BOB, CAROL, DAVE, ERIN };
 
 /* The client reads until it sees the write. */
-static void await_write(struct play *p, int client, int node, const struct op *write, const char *hint)
+static void await_write_until(struct play *p, int client, int node, const struct op *write, int64_t deadline_ms,
+	const char *hint)
 {
-	int64_t deadline_ms = play_elapsed_ms(p) + VISIBLE_MS;
 	const struct op *read;
-	for (bool late = false;; late = play_elapsed_ms(p) >= deadline_ms) {
+	for (bool late = play_elapsed_ms(p) >= deadline_ms;; late = play_elapsed_ms(p) >= deadline_ms) {
 		read = ask(p, client, node, READ, write->key);
 		if (same_value(read->answer, write->request))
 			return;
@@ -264,6 +312,11 @@ static void await_write(struct play *p, int client, int node, const struct op *w
 			"dependencies", play_node_name(p, node), (long long)write->key, (long long)write->value,
 			play_node_name(p, write->node)),
 		.seen = say_answer(p, read), .hint = hint);
+}
+
+static void await_write(struct play *p, int client, int node, const struct op *write, const char *hint)
+{
+	await_write_until(p, client, node, write, play_elapsed_ms(p) + VISIBLE_MS, hint);
 }
 
 #define UNDELIVERED "was the write sent to this node? If so, which dependency is it held back for?"
@@ -296,6 +349,26 @@ static void heal_and_judge(struct play *p)
 	judge(p);
 }
 
+/* Bob reads many other keys before and after the photo, and one that has no value. None of them may displace the photo
+ * from his context. */
+static void browse_before_album(struct play *p)
+{
+	enum { FIRST = COMMENT + 1, OTHERS = 40 };
+	const struct op *last = NULL;
+	for (int64_t key = FIRST; key < FIRST + OTHERS; key++)
+		last = ask(p, DAVE, N2, WRITE, key);
+	await_write(p, ERIN, N3, last, UNDELIVERED);
+	separate_n1_from_n3(p);
+	const struct op *photo = ask(p, ALICE, N1, WRITE, PHOTO);
+	for (int64_t key = FIRST; key <= FIRST + OTHERS; key++) {
+		if (key == FIRST + OTHERS / 2)
+			await_write(p, BOB, N2, photo, UNDELIVERED);
+		ask(p, BOB, N2, READ, key);
+	}
+	ask(p, BOB, N2, WRITE, ALBUM);
+	watch(p);
+}
+
 /* In the second round, n3 has an older photo, and Bob's comment depends on the new one only through his own write. */
 static void play_album(struct play *p)
 {
@@ -309,6 +382,8 @@ static void play_album(struct play *p)
 		need_convergence(p);
 	}
 	check_safety(p);
+	browse_before_album(p);
+	heal_and_judge(p);
 }
 
 /* n3 has a higher version of the album, which says nothing about the photo that Bob's version depends on. */
@@ -324,13 +399,43 @@ static void play_overwritten(struct play *p)
 	heal_and_judge(p);
 }
 
+/* Dave's write is lost, and n2 must resend it although Erin keeps writing. */
+static void resend_while_busy(struct play *p)
+{
+	enum { OTHER = COMMENT + 1, EVERY_MS = 50 };
+	scene_alone(p, scene_all(p));
+	const struct op *comment = ask(p, DAVE, N2, WRITE, COMMENT);
+	play_for(p, POLL_MS);
+	scene_alone(p, lane_bit(N1));
+	int64_t deadline_ms = play_elapsed_ms(p) + VISIBLE_MS;
+	while (play_elapsed_ms(p) < deadline_ms && !same_value(ask(p, CAROL, N3, READ, COMMENT)->answer, comment->request)) {
+		ask(p, ERIN, N2, WRITE, OTHER);
+		play_for(p, EVERY_MS);
+	}
+	await_write_until(p, CAROL, N3, comment, deadline_ms, "this write was lost, and other writes kept arriving. Does "
+		"each of them restart the timer for resending? A timer replaces an earlier one of the same name");
+}
+
+/* In the second round, n2 must resend Dave's write after a restart, behind many that n3 holds back, and while n1 is
+ * unreachable. */
 static void play_independent(struct play *p)
 {
+	enum { BACKLOG = 30 };
 	separate_n1_from_n3(p);
 	add_photo_to_album(p);
 	await_write(p, CAROL, N3, ask(p, DAVE, N2, WRITE, COMMENT),
 		"this client had read nothing. Does its write depend on everything that its node had seen, or queue behind another "
 		"write that is held back?");
+	scene_alone(p, scene_all(p));
+	for (int i = 0; i < BACKLOG; i++)
+		ask(p, BOB, N2, WRITE, ALBUM);
+	const struct op *comment = ask(p, DAVE, N2, WRITE, COMMENT);
+	scene_kill(p, lane_bit(N2));
+	scene_start(p, lane_bit(N2));
+	scene_alone(p, lane_bit(N1));
+	await_write(p, CAROL, N3, comment, "this client had seen only its own writes. Does a write that is sent again keep "
+		"its own dependencies? Does resending wait for an unreachable node, or for writes that are held back?");
+	resend_while_busy(p);
 	heal_and_judge(p);
 }
 
@@ -375,16 +480,35 @@ static const char *why_no_roaming_reply(struct play *p, const struct op *op)
 	return json_member(op->request, "context").s ? NOT_WOKEN : NULL;
 }
 
+static const char *why_no_sticky_reply(struct play *p, const struct op *op)
+{
+	(void)p, (void)op;
+	return "this client has used no other node. Can the node answer from its own state alone?"
+		IF_RESTART(" After a restart, does it still know every version that was visible, even one that was overwritten?");
+}
+
 #define CLIENTS(generator) .next = (generator), .each = keep_context, .settle_ms = 1
 static const struct part
 	leaders = { .id = "leaders", .title = "multi-leader replication", CLIENTS(next_own_key), .judge = judge },
 	conflict = { .id = "conflict", .title = "last writer wins", CLIENTS(next_any_key), .judge = judge },
 	deps = { .id = "deps", .title = "explicit dependencies", CLIENTS(next_any_key), .judge = judge_context_size },
-	roam = { .id = "roam", .title = "clients that move", CLIENTS(next_roaming), .judge = judge,
-		.unanswered = why_no_roaming_reply };
+	roam = { .id = "roam", .title = "clients that move", CLIENTS(next_roaming), .judge = judge_sessions,
+		.unanswered = why_no_roaming_reply },
+	sticky = { .id = "deps", .title = "explicit dependencies", CLIENTS(next_any_key), .judge = judge_sessions,
+		.begin = owe_replies_during_faults, .unanswered = why_no_sticky_reply };
 
 #define SCRIPT .play = play_script, .script
 #define BAD_NETWORK "loss nodes > nodes 30%; duplicate nodes > nodes 30%; reorder nodes > nodes 50%"
+
+#define STORM_DAY .clients = 6, .rate = 60, .ms = 1500, .count = 250, .weather = "storm for 1500ms"
+#define STORM_CLUSTER .nodes = 3, .clocks = { .skew_ms = 5000 }, .swarm.min_nodes = 2, .swarm.max_nodes = 4, \
+	.swarm.no_backoff = true
+
+static const struct test variants[] = {
+	{ .part = &sticky, STORM_CLUSTER, .day = { STORM_DAY, .node = OWN_NODE, .answered = 100 } },
+	{ .part = &roam, STORM_CLUSTER, .day = { STORM_DAY } },
+	{ 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "leaders-one", .title = "one node stores values", .points = 4, .nodes = 1, .part = &leaders,
@@ -393,7 +517,8 @@ static const struct test tests[] = {
 		.part = &leaders, .needs = NEEDS_BITE, .day = { .clients = 6, .node = OWN_NODE, .rate = 300, .count = 200,
 		.answered = 100, .linger_ms = 100, .weather = BAD_NETWORK } },
 	{ .id = "leaders-partition", .title = "no request waits for another node", .points = 6, .nodes = 3, .part = &leaders,
-		SCRIPT = "write all 2; converge; alone all; write all 30; read all; for 2000; heal; converge" },
+		SCRIPT = "write all 2; converge; alone all; write all 30; read all; for 2000; heal; converge; "
+			"alone all; write n2 100; for 10000; heal; converge" },
 	{ .id = "leaders-restart", .title = "nodes restart before they have replicated", .points = 7, .nodes = 3,
 		.part = &leaders, .needs = MAY_MISS, SCRIPT = "write all 3; converge; read all; alone all; kill all; start all; "
 			"read all; write all 2; kill all; start all; read all; heal; converge; "
@@ -422,9 +547,7 @@ static const struct test tests[] = {
 		.weather = "latency nodes > nodes 10ms; latency n1 > n3 150ms; 300ms cut n2 > n1 for 400ms" } },
 	{ .id = "roam-garbage", .title = "malformed requests are harmless", .points = 4, .nodes = 3, .part = &roam,
 		.day = { .garbage = true, .answered = 100 } },
-	{ STORMS, .points = 8, .nodes = 3, .part = &roam, .clocks = { .skew_ms = 5000 },
-		.day = { .clients = 6, .rate = 60, .ms = 1500, .count = 250, .weather = "storm for 1500ms" },
-		.swarm = { .min_nodes = 2, .max_nodes = 4, .no_backoff = true } },
+	{ STORMS, .points = 8, .part = &roam, STORM_CLUSTER, .day = { STORM_DAY }, .swarm.variants = variants },
 	{ 0 },
 };
 

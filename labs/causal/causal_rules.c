@@ -167,7 +167,8 @@ static const char *hint_for(struct play *p, const struct access *write, const st
 	if (one_key)
 		return read->source ? version_hint(p) : "does the node store a write before it replies, and keep it?";
 	return "a write became visible before one that it depends on. Does its context name every write that the client "
-		"had read or written? Does the node wait for exactly those writes, not just for a higher version of their keys?";
+		"had read or written, however many? Does the node wait for exactly those writes, not just for a higher "
+		"version of their keys?";
 }
 
 /* Tells the chain of dependencies from the write to the read. The middle of a long one is left out. */
@@ -195,6 +196,30 @@ static _Noreturn void fail_lost_write(struct play *p, const struct access *write
 			"versions still increasing?" : read->source ? version_hint(p) : "does the node store a write before it replies?");
 }
 
+/* --- conflicts --- */
+
+/* The read shows that its value wins over this other write of its key. */
+static bool prefers(const struct access *read, const struct access *loser)
+{
+	return read->source && loser != read->source && loser->op->key == read->op->key &&
+		(depends_on(read, loser) || (read->op->final && loser < read));
+}
+
+static void need_one_winner(struct play *p, struct accesses all)
+{
+	for (const struct access *b = all.at; b < all.at + all.n; b++)
+		for (const struct access *a = all.at; b->source && a < b; a++)
+			if (a->source && prefers(a, b->source) && prefers(b, a->source))
+				FAIL_OPS(p, OPS(a->op, b->op), .rule = "causal order: of two concurrent writes, the same one always wins",
+					.source = PAPER,
+					.expected = play_text(p, "the same winner among %lld and %lld in every read that depends on both",
+						(long long)a->source->op->value, (long long)b->source->op->value),
+					.seen = play_text(p, "%s, although that read depended on the write of %lld; but %s%s", say_access(p, a),
+						(long long)b->source->op->value, say_access(p, b), b->op->final ? ", after the nodes had converged" : ""),
+					.hint = "does the context cover each value that the client has read or written, and does the node wait for "
+						"exactly those versions? Does every node keep the higher version, with the node's name to break a tie?");
+}
+
 /* --- the check --- */
 
 static bool precedes(struct play *p, const struct op *a, const struct op *b)
@@ -218,4 +243,5 @@ void need_causal_reads(struct play *p, enum causal_scope scope)
 		}
 	need_sessions(p, &(struct sessions){ .write = "write", .read = "read", .precedes = precedes,
 		.guarantees = READ_YOUR_WRITES | MONOTONIC_READS, .read_your_writes_hint = hint, .monotonic_reads_hint = hint });
+	need_one_winner(p, all);
 }

@@ -5,6 +5,7 @@
 #include "calls.h"
 #include "counter_workload.h"
 #include "crdt.h"
+#include "parts/edge_values.h"
 #include "set_workload.h"
 #include "swarm.h"
 #include "validation.h"
@@ -38,7 +39,7 @@ static void next_gset(struct play *p, struct op *op, struct rng *rng, struct buf
 	else if (rng_below(rng, 2))
 		buf_str(body, CRDT_READ);
 	else
-		buf_printf(body, "{\"type\":\"add\",\"element\":%d}", (int)rng_between(rng, 1, 20));
+		buf_printf(body, "{\"type\":\"add\",\"element\":%lld}", (long long)edge_key(p, rng_between(rng, 0, 19)));
 }
 
 static bool has_element(const json_t *list, int64_t element)
@@ -94,10 +95,33 @@ static void next_counter(struct play *p, struct op *op, struct rng *rng, struct 
 	(strstr(play_test(p)->config, "pn-counter") ? pn_counter_next : g_counter_next)(p, op, rng, body, arg);
 }
 
+/* Each node adds a delta that needs more than 32 bits. The sums are too far apart for the checks above. */
+static void need_large_sums(struct play *p)
+{
+	bool decrements = strstr(play_test(p)->config, "pn-counter") != NULL;
+	int64_t sum = json_get_int(play_answer(p, crdt_wait(p, play_send(p, 0, CRDT_READ))), "value", 0), value;
+	for (int node = 0; node < play_nodes(p); node++) {
+		int64_t delta = (decrements && node % 2 ? -1000 : 1) * ((INT64_C(1) << 40) + node);
+		crdt_wait(p, play_send(p, node, "{\"type\":\"add\",\"delta\":%lld}", (long long)delta));
+		sum += delta;
+	}
+	play_for(p, CRDT_SYNC_MS);
+	for (int node = 0; node < play_nodes(p); node++) {
+		const struct op *read = crdt_wait(p, play_send(p, node, CRDT_READ));
+		if (!json_whole(crdt_value(p, read), &value) || value != sum)
+			FAIL_OPS(p, OPS(read), .rule = "eventual consistency: every node converges to the sum of the adds",
+				.expected = play_text(p, "%lld, 3 s after each node added one large delta", (long long)sum),
+				.seen = crdt_say_value(p, read), .kind = FINDING_LIVENESS,
+				.hint = "do deltas, counts and their sum keep all 64 bits? Is an update sent after a long pause in updates?");
+	}
+}
+
 static void judge_counter(struct play *p)
 {
 	need_local_sums(p);
 	need_final_sum(p);
+	if (!play_test(p)->storms && day_is_whole(p))
+		need_large_sums(p);
 }
 
 /* --- tests --- */
@@ -141,7 +165,8 @@ static const struct part gset = { PART("gset", "a grow-only set"), .begin = begi
 #define GALE .nodes = 3, .day = { CLIENTS, .ms = 1500, .weather = "gale for 1500ms" }, .swarm.min_nodes = 2, \
 	.swarm.max_nodes = 5
 static const struct test variants[] = {
-	{ G_SET, GALE }, { G_COUNTER, GALE }, { PN_COUNTER, GALE }, { REGISTER, GALE }, { RGA, GALE }, { RGA, GALE }, { 0 },
+	{ G_SET, GALE }, { G_COUNTER, GALE }, { PN_COUNTER, GALE }, { REGISTER, GALE, .clocks = { .skew_ms = 2000 } },
+	{ RGA, GALE }, { RGA, GALE }, { 0 },
 };
 
 static const struct test tests[] = {

@@ -63,6 +63,8 @@ void orset_play_rounds(struct play *);
 void text_next_edit(struct play *, struct op *, struct rng *, struct buf *body, void *);
 void text_each(struct play *, const struct op *);
 void text_judge(struct play *);
+
+/* --- crdt_typing.c --- */
 void text_play_typing(struct play *);
 
 #endif

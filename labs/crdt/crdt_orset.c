@@ -2,6 +2,7 @@
  * was not observed by any remove of it. An update has its element in op->key. */
 #include "crdt.h"
 
+#include "parts/edge_values.h"
 #include "swarm.h"
 
 enum { ROUNDS = 4, REQUESTS_PER_ROUND = 45 };
@@ -17,7 +18,7 @@ void orset_next(struct play *p, struct op *op, struct rng *rng, struct buf *body
 	static const char *const types[] = { "add", "remove", "read" };
 	static const unsigned weights[] = { 3, 4, 3 };
 	int type = swarm_operation(p, rng, weights, ARRAY_LEN(weights));
-	op->key = rng_between(rng, 1, element_count(p));
+	op->key = edge_key(p, rng_between(rng, 0, element_count(p) - 1));
 	if (type == 2)
 		buf_str(body, CRDT_READ);
 	else
@@ -26,9 +27,33 @@ void orset_next(struct play *p, struct op *op, struct rng *rng, struct buf *body
 
 /* --- one element in one read --- */
 
-struct updates {
-	struct crdt_history adds, removes;
+/* What a node's reads have shown of one add: the first read that proves each fact, or NULL. */
+struct shown {
+	const struct op *present; /* it returned the element, which no other add could explain */
+	const struct op *removed; /* it lacked the element, although the node had seen the add */
 };
+
+struct updates {
+	int64_t element;
+	struct crdt_history adds, removes;
+	struct shown *shown; /* by add, and then by node */
+	int nodes;
+};
+
+static struct shown *shown_of(const struct updates *u, size_t add, int node)
+{
+	return &u->shown[add * (size_t)u->nodes + (size_t)node];
+}
+
+static bool ended_before(const struct op *earlier, const struct op *later)
+{
+	return earlier && earlier->return_seq < later->call_seq;
+}
+
+static bool saw_add(const struct updates *u, size_t add, const struct op *op)
+{
+	return crdt_certainly_saw(op, u->adds.op[add]) || ended_before(shown_of(u, add, op->node)->present, op);
+}
 
 static struct crdt_history updates_of(struct play *p, const struct crdt_history *all, const char *type, int64_t element)
 {
@@ -45,35 +70,45 @@ static const char *say_update(struct play *p, const struct op *op)
 		(long long)op->key, say_time(p, op->call_ns));
 }
 
-/* A remove that certainly cancels the add for this read; or NULL. */
-static const struct op *certain_remove(const struct updates *u, const struct op *add, const struct op *read)
+/* A remove that certainly cancels the add for this read, or an earlier read of its node that proves one; or NULL. */
+static const struct op *certain_remove(const struct updates *u, size_t add, const struct op *read)
 {
 	for (size_t i = 0; i < u->removes.n; i++)
-		if (crdt_certainly_saw(u->removes.op[i], add) && crdt_certainly_saw(read, u->removes.op[i]))
+		if (saw_add(u, add, u->removes.op[i]) && crdt_certainly_saw(read, u->removes.op[i]))
 			return u->removes.op[i];
-	return NULL;
+	const struct op *proof = shown_of(u, add, read->node)->removed;
+	return ended_before(proof, read) ? proof : NULL;
 }
 
 static void need_live_add(struct play *p, const struct updates *u, const struct op *read, int64_t element)
 {
 	const struct op *add = NULL, *remove = NULL;
+	struct shown *live = NULL;
 	for (size_t i = 0; i < u->adds.n; i++) {
 		if (!crdt_possibly_saw(p, read, u->adds.op[i]))
 			continue;
 		add = u->adds.op[i];
-		remove = certain_remove(u, add, read);
-		if (!remove)
+		remove = certain_remove(u, i, read);
+		if (!remove && live)
 			return;
+		live = remove ? live : shown_of(u, i, read->node);
+	}
+	if (live) {
+		live->present = live->present ? live->present : read;
+		return;
 	}
 	if (!add)
 		FAIL_OPS(p, OPS(read), .rule = "integrity: a read returns only elements that were added",
 			.expected = play_text(p, "no %lld, because no add of it can have reached this node", (long long)element),
-			.seen = crdt_say_value(p, read), .hint = "where does this element come from? Can a remove insert it?");
+			.seen = crdt_say_value(p, read),
+			.hint = "where does this element come from? Can a remove insert it? Do elements keep their sign and all 64 bits?");
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "observed remove: a remove cancels the adds that its node has seen",
 		.expected = play_text(p, "no %lld, because every add of it was removed", (long long)element),
-		.seen = play_text(p, "%s. Knowing that, %s, but then %s", say_update(p, add), say_update(p, remove),
-			crdt_say_value(p, read)), .kind = FINDING_SAFETY,
-		.hint = "does a remove cover all tags of the element, and what stops a merge from bringing them back?");
+		.seen = play_text(p, "%s. Knowing that, %s, but then %s", say_update(p, add),
+			strcmp(remove->f, "read") == 0 ? crdt_say_value(p, remove) : say_update(p, remove), crdt_say_value(p, read)),
+		.kind = FINDING_SAFETY,
+		.hint = "does a remove cover all tags of the element, from every node, and what stops a merge from bringing "
+			"them back?");
 }
 
 static _Noreturn void fail_missing(struct play *p, const struct op *add, const struct op *remove, const struct op *read)
@@ -82,7 +117,8 @@ static _Noreturn void fail_missing(struct play *p, const struct op *add, const s
 		FAIL_OPS(p, OPS(add, read), .rule = "no lost updates: an element stays until it is removed",
 			.expected = play_text(p, "%lld is present", (long long)add->key),
 			.seen = play_text(p, "%s, but %s", say_update(p, add), crdt_say_value(p, read)),
-			.hint = "does every add reach every node? Is its tag unique across elements and nodes?");
+			.hint = "does every add reach every node? Is its tag unique across elements and nodes? Can a merge with an "
+				"older state drop it?");
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "add wins: a remove cancels only the adds that its node has seen",
 		.expected = play_text(p, "%lld is present", (long long)add->key), .kind = FINDING_SAFETY,
 		.seen = play_text(p, "%s. Without knowing of that add, %s. Then %s", say_update(p, add), say_update(p, remove),
@@ -104,9 +140,20 @@ static void need_removed(struct play *p, const struct updates *u, const struct o
 	fail_missing(p, add, unaware, read);
 }
 
+static void need_all_removed(struct play *p, const struct updates *u, const struct op *read)
+{
+	for (size_t i = 0; i < u->adds.n; i++) {
+		struct shown *shown = shown_of(u, i, read->node);
+		if (!saw_add(u, i, read))
+			continue;
+		need_removed(p, u, u->adds.op[i], read);
+		shown->removed = shown->removed ? shown->removed : read;
+	}
+}
+
 /* --- all reads --- */
 
-/* `updates` and `present` are indexed by element; entry 0 has no updates, and stands for any unknown element. */
+/* `updates` and `present` have one entry for each element. Entry 0 has no updates, and stands for any unknown one. */
 static void check_read(struct play *p, const struct updates *updates, bool *present, const struct op *read)
 {
 	const json_t *list = crdt_value(p, read);
@@ -117,16 +164,17 @@ static void check_read(struct play *p, const struct updates *updates, bool *pres
 	for (size_t i = 0; i < json_array_size(list); i++) {
 		if (!json_whole(json_array_get(list, i), &element))
 			crdt_fail_format(p, read, "a list of distinct integers");
-		int64_t known = element >= 1 && element <= count ? element : 0;
+		int64_t known = count;
+		while (known > 0 && updates[known].element != element)
+			known--;
 		need_live_add(p, &updates[known], read, element);
 		if (present[known])
 			crdt_fail_format(p, read, "a list of distinct integers");
 		present[known] = true;
 	}
-	for (element = 1; element <= count; element++)
-		for (size_t i = 0; !present[element] && i < updates[element].adds.n; i++)
-			if (crdt_certainly_saw(read, updates[element].adds.op[i]))
-				need_removed(p, &updates[element], updates[element].adds.op[i], read);
+	for (int64_t known = 1; known <= count; known++)
+		if (!present[known])
+			need_all_removed(p, &updates[known], read);
 }
 
 void orset_judge(struct play *p)
@@ -135,8 +183,12 @@ void orset_judge(struct play *p)
 	size_t room = (size_t)element_count(p) + 1;
 	struct updates *updates = arena_zero(play_arena(p), room * sizeof *updates);
 	bool *present = arena_alloc(play_arena(p), room);
-	for (int64_t element = 1; element < (int64_t)room; element++)
-		updates[element] = (struct updates){ updates_of(p, &h, "add", element), updates_of(p, &h, "remove", element) };
+	for (size_t i = 1; i < room; i++) {
+		int64_t element = edge_key(p, (int64_t)i - 1);
+		struct crdt_history adds = updates_of(p, &h, "add", element);
+		updates[i] = (struct updates){ element, adds, updates_of(p, &h, "remove", element), .nodes = play_nodes(p),
+			.shown = arena_zero(play_arena(p), (adds.n * (size_t)play_nodes(p) + 1) * sizeof(struct shown)) };
+	}
 	for (size_t i = 0; i < h.n; i++)
 		if (h.op[i]->status == OP_OK && strcmp(h.op[i]->f, "read") == 0)
 			check_read(p, updates, present, h.op[i]);

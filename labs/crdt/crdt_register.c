@@ -2,16 +2,20 @@
  * replica has seen, and a replica never returns to a replaced value. */
 #include "crdt.h"
 
+#include "parts/edge_values.h"
 #include "swarm.h"
 
-enum { UNWRITTEN = 0, TIE_ROUNDS = 3 };
+#define UNWRITTEN INT64_MIN
+enum { TIE_ROUNDS = 3 };
 
-/* Values are positive, distinct, and in no order, so that "the greatest value wins" fails. */
+/* Values are distinct and in no order, so that "the greatest value wins" fails. */
 static void next_write(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)arg;
 	struct crdt_run *run = play_data(p);
 	op->value = ++run->updates + 10000 * rng_between(rng, 1, 9);
+	if (run->updates == 1 || (run->updates % 2 == 0 && swarm_option(p, "extreme values")))
+		op->value = edge_value(p, run->updates - 1);
 	buf_printf(body, "{\"type\":\"write\",\"value\":%lld}", (long long)op->value);
 }
 
@@ -31,7 +35,7 @@ static bool is_write(const struct op *op)
 /* What a write wrote, or what a read returned. The write must exist, and messages must have brought it. */
 static int64_t value_of(struct play *p, const struct crdt_history *h, const struct op *op)
 {
-	int64_t value = op->value;
+	int64_t value = is_write(op) ? op->value : UNWRITTEN;
 	const json_t *read = op->status == OP_OK && !is_write(op) ? crdt_value(p, op) : NULL;
 	if (!read || json_is_null(read))
 		return value;
@@ -44,7 +48,8 @@ static int64_t value_of(struct play *p, const struct crdt_history *h, const stru
 		}
 	FAIL_OPS(p, OPS(op), .rule = "integrity: a read returns only values that clients wrote",
 		.expected = "a written value, or null before the first write", .seen = crdt_say_value(p, op),
-		.hint = "does a new register read as null? Does the reply contain the value rather than its timestamp?");
+		.hint = "does a new register read as null? Does the reply contain the value rather than its timestamp, "
+			"with its sign and all 64 bits?");
 }
 
 static const char *say_step(struct play *p, const struct op *op)
@@ -61,7 +66,7 @@ static _Noreturn void fail_replaced(struct play *p, const struct op *old, const 
 	const char *hint = "can a merge replace a value with an older one? Does it rank two writes the same way every time?";
 	if (is_write(newer))
 		hint = old ? "is a new write's timestamp higher than every timestamp that its node has seen?" :
-			"is the write stored, and does it reach every node?";
+			"is the write stored, even if its value is 0, and does it reach every node?";
 	FAIL_OPS(p, OPS(old ? old : newer, newer, read), .kind = FINDING_SAFETY,
 		.rule = "last writer wins: a replaced value never returns",
 		.expected = "the newer value, or one that is concurrent with it or later", .hint = hint,

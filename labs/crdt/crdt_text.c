@@ -19,6 +19,8 @@ void text_next_edit(struct play *p, struct op *op, struct rng *rng, struct buf *
 	int type = swarm_operation(p, rng, weights, ARRAY_LEN(weights));
 	size_t span = swarm_option(p, "edits at the start") ? 2 : run->length + 2;
 	op->key = (int64_t)(rng_unit(rng) * (double)span);
+	if (op->key > (int64_t)run->length && rng_below(rng, 2))
+		op->key = INT64_C(1) << 32;
 	if (type == INSERT) {
 		op->value = ++run->updates;
 		buf_printf(body, "{\"type\":\"insert\",\"index\":%lld,\"word\":\"w%lld\"}", (long long)op->key,
@@ -220,45 +222,4 @@ void text_judge(struct play *p)
 		check_order(&t, &t.views[i]);
 	}
 	need_same_values(p, false, "do all inserts and deletes reach every node?");
-}
-
-/* --- two people type at the same place; some words repeat, so a word cannot serve as its own ID --- */
-
-static void type_words(struct play *p, int node, int index, const char *phrase)
-{
-	for (const char *at = phrase; *at; at += strspn(at, " ")) {
-		int n = (int)strcspn(at, " ");
-		crdt_wait(p, play_send(p, node, "{\"type\":\"insert\",\"index\":%d,\"word\":\"%.*s\"}", index++, n, at));
-		at += n;
-	}
-}
-
-static const char *joined_words(struct play *p, const struct op *read)
-{
-	const json_t *list = crdt_value(p, read);
-	const char *text = "";
-	if (!call_fits(SLICE("[text]"), list))
-		crdt_fail_format(p, read, "a list of strings");
-	for (size_t i = 0; i < json_array_size(list) && strlen(text) < 200; i++)
-		text = play_text(p, "%s%s%s", text, i ? " " : "", json_string_value(json_array_get(list, i)));
-	return text;
-}
-
-void text_play_typing(struct play *p)
-{
-	static const char first[] = "the red fox and", second[] = "the old dog and";
-	type_words(p, 0, 0, "see me");
-	crdt_sync(p);
-	play_cut(p, CUT_ALL_AND_SERVICES);
-	type_words(p, 0, 1, first);
-	type_words(p, 1, 1, second);
-	crdt_sync(p);
-	need_same_values(p, false, "what orders two words that were inserted at the same place: their IDs, or their arrival?");
-	const struct op *read = crdt_wait(p, play_send(p, 0, CRDT_READ));
-	const char *text = joined_words(p, read), *one = play_text(p, "see %s %s me", first, second),
-		*other = play_text(p, "see %s %s me", second, first);
-	if (!play_is_partial(p) && strcmp(text, one) != 0 && strcmp(text, other) != 0)
-		FAIL_OPS(p, OPS(read), .rule = "no interleaving: concurrently typed phrases stay in one piece",
-			.expected = play_text(p, "\"%s\" or \"%s\"", one, other), .seen = crdt_say_value(p, read),
-			.hint = "is each word attached to the ID of the word before it, rather than to a position or to its spelling?");
 }

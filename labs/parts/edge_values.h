@@ -13,7 +13,7 @@
 static inline int64_t edge_key(const struct play *p, int64_t index)
 {
 	static const int64_t keys[] = { 0, -1, INT64_C(1) << 32, -1024, LARGEST_EXACT_INT, INT64_C(10) << 32 };
-	return index < (int64_t)ARRAY_LEN(keys) && swarm_option(p, "extreme keys") ? keys[index] : index;
+	return index >= 0 && index < (int64_t)ARRAY_LEN(keys) && swarm_option(p, "extreme keys") ? keys[index] : index;
 }
 
 /* The value of a run's n-th write, from 0. Values are distinct. The first is 0, which is easily taken for none, and the

@@ -2,6 +2,8 @@
  *
  * What a get must show is stated for each test (versions.h): all that was confirmed, where r + w > n; what the client
  * itself has written; or all in the end. */
+#include "copies.h"
+#include "parts/edge_values.h"
 #include "proto.h"
 #include "scene.h"
 #include "situation.h"
@@ -41,10 +43,19 @@ static void begin(struct play *p)
 
 /* --- what clients ask --- */
 
-static void write_get(struct op *op, struct buf *body, int64_t key)
+/* The contents of a JSON string. Half of the storms have keys that are easily mangled, or taken for one another. */
+static const char *key_name(struct play *p, int64_t key)
+{
+	static const char *const awkward[] = { "k0", "K0", "k0:1 \\\"\\u00e9\\\"" };
+	if (key > 4 || !swarm_option(p, "awkward keys"))
+		return play_text(p, "k%lld", (long long)key);
+	return key < (int64_t)ARRAY_LEN(awkward) ? awkward[key] : play_text(p, "k%080lld", (long long)key);
+}
+
+static void write_get(struct play *p, struct op *op, struct buf *body, int64_t key)
 {
 	op->key = key;
-	buf_printf(body, "{\"type\":\"get\",\"key\":\"k%lld\"}", (long long)key);
+	buf_printf(body, "{\"type\":\"get\",\"key\":\"%s\"}", key_name(p, key));
 }
 
 /* Takes the place of what the client has just read; without that, of nothing. */
@@ -52,9 +63,10 @@ static void write_put(struct play *p, struct op *op, struct buf *body, int64_t k
 {
 	json_t *context = op->before ? json_get(play_answer(p, op->before), "context") : NULL;
 	op->key = key;
-	buf_printf(body, "{\"type\":\"%s\",\"key\":\"k%lld\"", remove ? "delete" : "put", (long long)key);
+	buf_printf(body, "{\"type\":\"%s\",\"key\":\"%s\"", remove ? "delete" : "put", key_name(p, key));
 	if (!remove) {
-		op->value = 1000 + store_of(p)->values++;
+		int64_t n = store_of(p)->values++;
+		op->value = swarm_option(p, "extreme values") ? edge_value(p, n) : 1000 + n;
 		buf_printf(body, ",\"value\":%lld", (long long)op->value);
 	}
 	if (context) {
@@ -72,7 +84,7 @@ static void ask(struct play *p, struct op *op, struct buf *body, int64_t key, en
 	else if (act == NEW)
 		write_put(p, op, body, key, false);
 	else
-		write_get(op, body, key);
+		write_get(p, op, body, key);
 }
 
 /* After some reads comes a write. */
@@ -111,20 +123,26 @@ static void next_shared(struct play *p, struct op *op, struct rng *rng, struct b
 	ask(p, op, body, key, dice < 5 ? REPLACE : dice < 6 ? NEW : GET);
 }
 
+static int64_t swarm_keys(struct play *p)
+{
+	return swarm_range(p, "keys", 1, 3, 30);
+}
+
 /* As next_shared, with deletes and a varying number of keys. A local read promises nothing before the end. */
 static void next_swarm(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	enum { LOCAL = DELETE + 1, ACTS };
 	static const unsigned weights[ACTS] = { [GET] = 8, [REPLACE] = 9, [NEW] = 2, [DELETE] = 2, [LOCAL] = 1 };
 	int act = op->before ? GET : swarm_operation(p, rng, weights, ACTS);
-	int64_t key = op->before ? 0 : (int64_t)rng_below(rng, (uint64_t)swarm_range(p, "keys", 1, 3, 30));
+	int64_t key = op->before ? 0 : (int64_t)rng_below(rng, (uint64_t)swarm_keys(p));
 	(void)arg;
+	op->node %= store_of(p)->replicas; /* fallback nodes get no requests */
 	if (act != LOCAL) {
 		ask(p, op, body, key, (enum act)act);
 		return;
 	}
 	op->key = key;
-	buf_printf(body, "{\"type\":\"replica\",\"key\":\"k%lld\"}", (long long)key);
+	buf_printf(body, "{\"type\":\"replica\",\"key\":\"%s\"}", key_name(p, key));
 }
 
 static void next_siblings(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -136,7 +154,7 @@ static void next_siblings(struct play *p, struct op *op, struct rng *rng, struct
 
 static enum sight promised(struct play *p)
 {
-	bool overlap = config_of(p, "r") + config_of(p, "w") > config_of(p, "n");
+	bool overlap = config_of(p, "r") + config_of(p, "w") > config_of(p, "n") && config_of(p, "n") >= play_nodes(p);
 	return overlap ? SEES_ALL : play_test(p)->day.node == OWN_NODE ? SEES_OWN : SEES_IN_THE_END;
 }
 
@@ -177,9 +195,35 @@ static void need_validation(struct play *p)
 	need_foreign_context_rejected(p);
 }
 
+#define HINT_FALLBACK_TWICE \
+	"does one fallback node count twice towards w? Each unavailable replica needs a different one"
+
+/* A get has heard from r nodes, and a put from w, even if no read was stale in this run. */
+static void need_quorums(struct play *p)
+{
+	int64_t r = config_of(p, "r"), w = config_of(p, "w");
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		bool is_put = strcmp(op->f, "put") == 0;
+		if (op->status != OP_OK || (!is_put && strcmp(op->f, "get") != 0))
+			continue;
+		lane_set quorum = possible_copies(p, op);
+		if (lane_set_count(quorum) < (is_put ? w : r))
+			FAIL_OPS(p, OPS(op), .kind = FINDING_SAFETY,
+				.rule = is_put ? "write quorum: an acknowledged write is stored on w distinct nodes" :
+					"read quorum: a get has responses from r distinct nodes",
+				.expected = play_text(p, "%lld nodes respond before %s_ok", (long long)(is_put ? w : r), op->f),
+				.seen = play_text(p, "%s, when only %s can have responded", say_answer(p, op), say_nodes(p, quorum)),
+				.hint = is_put && play_nodes(p) > config_of(p, "n") ? HINT_FALLBACK_TWICE :
+					"which responses does the coordinator count? Each node counts once, and neither a timeout nor a reply to "
+					"another request counts");
+	}
+}
+
 static void judge(struct play *p)
 {
 	need_versions(p, &versions, promised(p));
+	need_quorums(p);
 	if (play_test(p)->day.garbage && day_is_whole(p))
 		need_validation(p);
 	measure_answered(p, "gets answered", "get");
@@ -258,27 +302,32 @@ static void need_known(struct play *p, lane_set at, int64_t n)
 	need_versions(p, &versions, SEES_ALL);
 }
 
+static struct op *read_replica(struct play *p, int node, int64_t key)
+{
+	struct op *op = play_send(p, node, "{\"type\":\"replica\",\"key\":\"%s\"}", key_name(p, key));
+	op->key = key;
+	play_wait(p, op);
+	need_answer(p, op);
+	need_keys(p, op);
+	return op;
+}
+
 /* While everybody is alone each replica says what it has itself. */
 static void need_equal_replicas(struct play *p, lane_set set, int64_t n)
 {
 	lane_set up = replicas_up(p);
 	(void)set, (void)n;
+	for (size_t i = 0; i < history_count(play_history(p)); i++)
+		history_at(play_history(p), i)->final = false; /* later writes have outdated an earlier inspection */
 	play_note(p, "isolating every node to inspect its local replica");
 	play_cut(p, CUT_ALL_NODES);
 	for (int64_t key = FRESH; key < FRESH + store_of(p)->fresh; key++)
-		for (int i = 0; i < store_of(p)->replicas; i++) {
-			if (!(up & lane_bit(i)))
-				continue;
-			struct op *op = play_send(p, i, "{\"type\":\"replica\",\"key\":\"k%lld\"}", (long long)key);
-			op->key = key;
-			op->final = true;
-			play_wait(p, op);
-			need_answer(p, op);
-			need_keys(p, op);
-		}
+		for (lane_set rest = up; rest; rest &= rest - 1)
+			read_replica(p, lane_first(rest), key)->final = true;
 	play_heal(p);
 	need_versions(p, &versions, SEES_IN_THE_END);
 	need_equal(p, &versions);
+	need_quorums(p);
 }
 
 /* Since the last time: what all nodes together have sent. */
@@ -289,6 +338,75 @@ static void weigh(struct play *p, lane_set set, int64_t most)
 	if (most)
 		need_at_most(p, "bytes sent to repair five differences", (double)measure_traffic(p, from, now).server_bytes,
 			(double)most, "", "how much data do two replicas exchange about keys on which they already agree?");
+}
+
+/* --- after random faults --- */
+
+/* Well above the lesson's bound, because nodes that pick their peers at random can be unlucky in one of many runs. */
+enum { CONVERGE_MS = 40000, COMPARE_MS = 1000 };
+
+static bool lists_all_of(struct play *p, const struct op *a, const struct op *b)
+{
+	const json_t *mine = json_get(play_answer(p, a), "values"), *theirs = json_get(play_answer(p, b), "values");
+	size_t found = 0;
+	for (size_t i = 0; i < json_array_size(theirs); i++)
+		for (size_t k = 0; k < json_array_size(mine); k++)
+			found += json_equal(json_array_get(theirs, i), json_array_get(mine, k)) != 0;
+	return found == json_array_size(theirs);
+}
+
+/* Reads the key on every replica until they agree or time is up, and marks the last reads as final. */
+static void await_agreement(struct play *p, int64_t key, int64_t deadline_ms)
+{
+	struct op *read[NODES_MAX];
+	int replicas = store_of(p)->replicas;
+	for (;; play_for(p, COMPARE_MS)) {
+		bool agree = true, late = play_elapsed_ms(p) >= deadline_ms;
+		for (int i = 0; i < replicas; i++) {
+			read[i] = read_replica(p, i, key);
+			agree = agree && lists_all_of(p, read[0], read[i]) && lists_all_of(p, read[i], read[0]);
+		}
+		if (agree || late)
+			break;
+	}
+	for (int i = 0; i < replicas; i++)
+		read[i]->final = true;
+}
+
+static const struct op *ask_once(struct play *p, int node, enum act act, int64_t key)
+{
+	struct op fields = { 0 };
+	struct buf body = BUF_EMPTY;
+	ask(p, &fields, &body, key, act);
+	const char *text = play_text(p, "%s", buf_cstr(&body));
+	buf_done(&body);
+	struct op *op = play_send(p, node, "%s", text);
+	op->key = fields.key;
+	op->value = fields.value;
+	play_wait(p, op);
+	return op;
+}
+
+/* The replicas converge without reads. Then each of them coordinates a get and a put again. */
+static void need_recovery(struct play *p)
+{
+	int64_t deadline_ms = play_elapsed_ms(p) + CONVERGE_MS + swarm_recovery_ms(p);
+	for (int64_t key = 0; key < swarm_keys(p); key++)
+		await_agreement(p, key, deadline_ms);
+	for (int i = 0; i < store_of(p)->replicas; i++) {
+		need_answer(p, ask_once(p, i, GET, FRESH));
+		need_answer(p, ask_once(p, i, NEW, FRESH));
+	}
+}
+
+/* An instructor's scenario uses this part too, and may come before the later parts of the lesson. */
+static void judge_siblings(struct play *p)
+{
+	if (test_is_swarm(play_test(p)) && day_is_whole(p))
+		need_recovery(p);
+	judge(p);
+	if (test_is_swarm(play_test(p)))
+		need_equal(p, &versions);
 }
 
 /* --- a write quorum consists of distinct nodes --- */
@@ -313,7 +431,7 @@ static void need_w_nodes(struct play *p, struct op *put, void *arg)
 			.expected = play_text(p, "%lld nodes store the value before put_ok", (long long)config_of(p, "w")),
 			.seen = play_text(p, "%s, but only %s had received any message since the put began", say_answer(p, put),
 				say_nodes(p, reached)),
-			.hint = "does one fallback node count twice towards w? Each unavailable replica needs a different one");
+			.hint = HINT_FALLBACK_TWICE);
 }
 
 /* One put at a time, so that the messages of one cannot be mistaken for those of another. They must succeed only if
@@ -441,11 +559,11 @@ static const char *why_refused(struct play *p, const struct op *op)
 		NULL;
 }
 
-#define PART(word, says, ask) { .id = word, .title = says, .begin = play_script, .next = ask, .again = then_write, \
-	.judge = judge, .unanswered = why_refused }
-static const struct part enough = PART("enough", "read and write quorums", next_own),
-	siblings = PART("siblings", "concurrent writes", next_siblings),
-	cut = PART("cut", "availability during a partition", next_own),
+#define PART(word, says, ask, rules) { .id = word, .title = says, .begin = play_script, .next = ask, \
+	.again = then_write, .judge = rules, .unanswered = why_refused }
+static const struct part enough = PART("enough", "read and write quorums", next_own, judge),
+	siblings = PART("siblings", "concurrent writes", next_siblings, judge_siblings),
+	cut = PART("cut", "availability during a partition", next_own, judge),
 	handoff = { .id = "handoff", .title = "sloppy quorums and hinted handoff" }, repair = { .id = "repair",
 		.title = "read repair and tombstones" },
 	trees = { .id = "trees", .title = "anti-entropy with Merkle trees" };
@@ -457,10 +575,12 @@ static const struct part enough = PART("enough", "read and write quorums", next_
 #define CUT(n) .part = &cut, .nodes = n, SLOW, .points = 2
 #define HALVES .clients = 20, .node = ANY_NODE, .rate = 100, .ms = 3000, .answer_ms = 2000, .weather = "cut halves"
 
-#define STORM_DAY .day = { .clients = 8, .node = ANY_NODE, .rate = 100, .ms = 1500, .weather = "storm for 1500ms" }
+#define STORM_AT(where) .day = { .clients = 8, .node = where, .rate = 100, .ms = 1500, .weather = "storm for 1500ms" }
+#define STORM_DAY STORM_AT(ANY_NODE)
 static const struct test variants[] = {
 	{ DAY(siblings), NRW(3, 1, 3), STORM_DAY }, { DAY(siblings), NRW(3, 3, 1), STORM_DAY },
 	{ DAY(siblings), NRW(3, 1, 1), STORM_DAY }, { .part = &siblings, .nodes = 5, SLOW, NRW(5, 3, 3), STORM_DAY },
+	{ .part = &siblings, .nodes = 5, SLOW, NRW(3, 2, 3), STORM_AT(OWN_NODE) },
 	{ 0 },
 };
 
@@ -481,8 +601,10 @@ static const struct test tests[] = {
 			.weather = "300ms kill n1 for 200ms; 1s kill n2 for 200ms; 1700ms kill n3 for 200ms; 2400ms kill n1 for 200ms" } },
 	{ .id = "handoff-down", .title = "writes succeed while a replica is down", .points = 10,
 		SCRIPT(handoff, 5), NRW(3, 2, 3),
-		.script = "new 20; kill n3; replace 10; new 10; beside 5; for 700; kill n1 n2; start n3; for 3000; equal; "
-			"start n1 n2; overtake n3" },
+		.script = "new 20; kill n3; replace 10; new 10; beside 5; for 20000; kill n1 n2; start n3; for 3000; equal; "
+			/* the first attempts to hand off are lost, and then their acknowledgements */
+			"start n1 n2; kill n3; replace 10; new 5; kill n1 n2; alone n3; start n3; for 1000; heal; hold n3; for 1000; "
+			"heal; for 3000; equal; start n1 n2; overtake n3" },
 	{ .id = "handoff-alone", .title = "hints survive crashes of fallback nodes",
 		.points = 5, SCRIPT(handoff, 5), NRW(3, 2, 3),
 		.script = "kill n2 n3; new 20; kill n1 n4 n5; start n4 n5 n2 n3; for 3000; equal; "
@@ -490,7 +612,10 @@ static const struct test tests[] = {
 			"start n4; kill n3; counted 4; start n3; kill n2; counted 4; "
 			"b = replicas; a = 1 of all-b; kill a; counted 1" },
 	{ .id = "repair-read", .title = "a read repairs stale replicas", .points = 5, SCRIPT(repair, 3), NRW(3, 2, 2),
-		.script = "new 20; kill n3; new 10; start n3; get 30; for 500; equal" },
+		/* Anti-entropy hides a missing repair in most rounds, but rarely in all. */
+		.script = "new 2; 8 x (alone n3; replace n1 2; for 50; heal; get n1 2; for 500; equal; "
+			"alone n3; replace n2 2; for 50; heal; get n3 2; for 500; equal); "
+			"new 18; kill n3; new 10; start n3; get 30; for 500; equal" },
 	{ .id = "repair-delete", .title = "deleted values do not reappear", .points = 10, SCRIPT(repair, 3), NRW(3, 2, 2),
 		.script = "new 20; kill n3; delete 10; start n3; for 3000; get 20; for 500; equal" },
 	{ .id = "trees-heal", .title = "replicas converge after a partition", .points = 5, SCRIPT(trees, 3),

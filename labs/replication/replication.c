@@ -256,7 +256,8 @@ static void check_chain(struct play *p)
 		.hint = "where does an acknowledgement start? A node may pass one on only after its successor has sent it" });
 	need_sessions(p, &(struct sessions){ .write = "write", .read = "read" });
 	need_order(p, &(struct object){ .take = take, .model = &lin_map,
-		.hint = "which node's log did the read use? Only the tail knows that an entry is committed" });
+		.hint = "which node's log did the read use? Only the tail knows that an entry is committed."
+			IF_LOSS(" What does a node reply if the tail does not answer?") });
 }
 
 /* The last failover that had completed when the request was sent, or NULL. */
@@ -303,7 +304,7 @@ static void blame_failover(struct play *p, const struct op *write, const struct 
 			old_reader ? "does a leader confirm that it still leads before it answers a read? Does every follower reject its "
 			"old epoch?" :
 			"which logs did the new leader compare, and which one did it adopt? Compare their epochs first, then lengths."
-			IF_CRASH(" Does a node save its log and the log's epoch in one step?")
+			IF_CRASH(" Does a node save its log and the log's epoch in one step, even if the new log is shorter?")
 			IF_DELAY(" Did it count a delayed reply from an earlier epoch?"));
 }
 
@@ -494,6 +495,12 @@ static void attempt(struct play *p, lane_set at, int64_t n)
 	attempt_all(p, lane_first(at), READ, KEYS);
 }
 
+/* A read that may fail or get no reply, from a client that outwaits the node's own timeouts. */
+static void attempt_patiently(struct play *p, lane_set at, int64_t key)
+{
+	play_wait(p, send_request(p, lane_first(at), READ, key));
+}
+
 /* The followers had converged, and have been restarted while the leader is down. */
 static void need_unchanged(struct play *p, lane_set at, int64_t unused)
 {
@@ -617,7 +624,8 @@ static const struct scene_word words[] = {
 	{ .name = "converge", .act = need_convergence }, { .name = "promote", .act = promote },
 	{ .name = "overtaken", .act = promote_late }, { .name = "shortcuts", .act = cut_shortcuts },
 	{ .name = "unchanged", .act = need_unchanged }, { .name = "twice", .act = promote_twice },
-	{ .name = "refuse", .act = need_refusals }, { .name = "tear", .act = crash_while_saving }, { 0 },
+	{ .name = "refuse", .act = need_refusals }, { .name = "tear", .act = crash_while_saving },
+	{ .name = "await", .act = attempt_patiently }, { 0 },
 };
 
 static void play_script(struct play *p)
@@ -823,9 +831,16 @@ static const struct test tests[] = {
 		SCRIPT = "l = n1; write l 3; a = 1 of all-l; b = all-la; alone l; promote a; write a 3; attempt l 12; "
 			"kill a b; start b; heal; attempt l 3; promote l; read l; start a; write l 3; "
 			"overtaken b; read l; write l 1; alone b; promote l; for 30; heal; overtaken b; write l 1; "
-			"twice a 3; read a; alone b; write a 4; alone a; promote l; tear b; alone l; promote b; read b" },
+			"twice a 3; read a; "
+			/* a follower crashes while it saves a new leader's log */
+			"alone b; write a 4; alone a; promote l; tear b; alone l; promote b; read b; "
+			/* a follower restarts when it has been fenced, but has no entry of the new epoch */
+			"heal; write b 1; for 30; alone b; promote a; alone all; kill l; start l; alone a; attempt b 3; heal; read a; "
+			/* a follower restarts when a shorter log has replaced its own, and it alone has a committed write */
+			"for 30; alone a; attempt a 12; promote l; for 30; alone b; write l 1; kill l a; start a; heal; promote b; "
+			"read b" },
 	{ .id = "chain-path", .title = "writes travel along the chain", .points = 6, IN(chain, "chain", 4), UNRELIABLE(2),
-		.needs = MAY_MISS, SCRIPT = "shortcuts; 3 x (write n1 3; read n4); alone n4; attempt n1 3; read n4; "
+		.needs = MAY_MISS, SCRIPT = "shortcuts; 3 x (write n1 3; read n4); alone n4; attempt n1 3; await n2 1; read n4; "
 			"kill n4; start n4; read n4; heal; write n1 1" },
 	{ .id = "chain-reads", .title = "reads at every node are linearizable", .points = 6, IN(chain, "chain", 4),
 		.day = { .clients = 8, .count = 250, .answered = 100,

@@ -52,7 +52,7 @@ static _Noreturn void fail_going_back(struct play *p, const struct op *earlier, 
 			say_answer(p, read)),
 		.hint = restarted ? "does this node save each entry before it serves it, and load its log in init? Can the "
 			"entries that the leader sends again shorten that log?" :
-			"can an old or duplicated message shorten this node's log, or overwrite a newer value?",
+			"does this node apply writes in the leader's order? Can an old or duplicated message shorten its log?",
 		.evidence = { restarted ? kill : 0 });
 }
 

@@ -4,6 +4,7 @@
  * lists of what each node keeps (shares.h). */
 #include "canon.h"
 #include "carried.h"
+#include "parts/edge_values.h"
 #include "shard_faults.h"
 #include "scene.h"
 #include "shares.h"
@@ -11,6 +12,7 @@
 #include "validation.h"
 #include "weather.h"
 
+enum { SETTLE_MS = 2000 }; /* after the last request of a storm, until no key is moving */
 enum { CLIENTS = 8, FEW = 60 /* keys of a day */, HOT = 4 /* of them are asked for as often as all others */ };
 
 struct table {
@@ -115,22 +117,36 @@ static void need_found(struct play *p)
 	}
 }
 
+static const char *why_extreme(struct play *p, const struct op *const *ops, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		int64_t value = json_get_int(play_json(p, ops[i]->request), "value", 1);
+		if (value <= 0 || value > INT32_MAX)
+			return "one of these values is 0, negative or large. Does it keep its sign and all 64 bits when it is "
+				"forwarded, saved and transferred?";
+	}
+	return NULL;
+}
+
 static void need_one_table(struct play *p)
 {
 	need_found(p);
 	need_order(p, &(struct object){ .take = take, .model = &lin_map, .key = "key", .refusal = ERROR_NO_KEY,
 		.hint = "could two nodes have served this key at the same time? The old owner must stop before the new owner "
-			"starts" });
+			"starts", .diagnose = why_extreme });
 }
 
 /* --- clients --- */
 
-/* The same keys whatever the seed: a node whose shares are even enough has them so each time. */
+/* The same keys whatever the seed: a node whose shares are even enough has them so each time. Only storms, which do
+ * not check the balance, may have some long ones. */
 static const char *new_key(struct play *p, struct table *t, bool in_order)
 {
 	char letter = in_order ? 't' : (char)('a' + 7 * t->n % 26);
 	t->key = arena_room(play_arena(p), t->key, t->n, &t->cap, sizeof *t->key);
 	t->key[t->n] = play_text(p, "%c%04zu", letter, t->n);
+	if (t->n % 7 == 1 && swarm_option(p, "awkward keys"))
+		t->key[t->n] = play_text(p, "%s: A long key, with spaces and [brackets] %040d", t->key[t->n], 0);
 	return t->key[t->n++];
 }
 
@@ -219,6 +235,35 @@ static void read_back(struct play *p, lane_set set, int64_t n)
 	(void)set, (void)n;
 	for (size_t i = 0; i < table_of(p)->n; i++)
 		need_value(p, table_of(p)->key[i]);
+}
+
+static void put_value(struct play *p, const char *key, int64_t value)
+{
+	need_answer(p, play_ask(p, play_one(p, scene_all(p)), "{\"type\":\"put\",\"key\":\"%s\",\"value\":%lld}", key,
+		(long long)value));
+}
+
+/* Gives the first n keys values that a careless node takes for none, or cuts short. */
+static void put_extremes(struct play *p, lane_set set, int64_t n)
+{
+	static const int64_t values[] = { 0, -1, LARGEST_EXACT_INT, -LARGEST_EXACT_INT };
+	(void)set;
+	for (size_t i = 0; i < (size_t)n && !table_of(p)->skipped; i++)
+		put_value(p, table_of(p)->key[i], values[i % ARRAY_LEN(values)]);
+}
+
+static void next_in_turn(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *asked)
+{
+	op->node = (int)rng_below(rng, (uint64_t)play_nodes(p));
+	buf_str(body, ask_get(p, table_of(p)->key[(*(size_t *)asked)++]));
+}
+
+static void get_all(struct play *p, lane_set set, int64_t n)
+{
+	size_t asked = 0;
+	(void)set, (void)n;
+	ask_many(p, next_in_turn, (int64_t)table_of(p)->n, &asked);
+	need_found(p);
 }
 
 /* Its keeper is asked, and all who have to ask that one. */
@@ -345,6 +390,12 @@ static void prove(struct play *p, lane_set set, int64_t n)
 	need_proof(p, table_of(p)->now, ask_get);
 }
 
+static const struct op *ask_place(struct play *p, const char *key, int node)
+{
+	return play_ask(p, 0, "{\"type\":\"place\",\"key\":\"%s\",\"node\":\"%s\"}", key, play_node_name(p, node));
+}
+
+/* With the same keys in the table, it chooses the same ones again. */
 static void place(struct play *p, lane_set set, int64_t n)
 {
 	struct table *t = table_of(p);
@@ -354,11 +405,26 @@ static void place(struct play *p, lane_set set, int64_t n)
 	n = (size_t)n < written ? n : (int64_t)written;
 	t->placed = arena_alloc(play_arena(p), (size_t)n * sizeof *t->placed);
 	t->place = arena_alloc(play_arena(p), (size_t)n * sizeof *t->place);
-	for (; t->placed_n < (size_t)n; t->placed_n++) {
+	for (t->placed_n = 0; t->placed_n < (size_t)n; t->placed_n++) {
 		const char *key = t->placed[t->placed_n] = keys[t->placed_n * written / (size_t)n];
 		int node = t->place[t->placed_n] = (int)rng_below(play_rng(p), (uint64_t)play_nodes(p));
-		need_answer(p, play_ask(p, 0, "{\"type\":\"place\",\"key\":\"%s\",\"node\":\"%s\"}", key,
-			play_node_name(p, node)));
+		need_answer(p, ask_place(p, key, node));
+	}
+}
+
+/* Each node is assigned a key that is written only afterwards. n1 may refuse that. */
+static void place_unwritten(struct play *p, lane_set set, int64_t n)
+{
+	struct table *t = table_of(p);
+	(void)set, (void)n;
+	t->placed = arena_alloc(play_arena(p), (size_t)play_nodes(p) * sizeof *t->placed);
+	t->place = arena_alloc(play_arena(p), (size_t)play_nodes(p) * sizeof *t->place);
+	t->placed_n = 0;
+	for (int node = 0; node < play_nodes(p); node++) {
+		const char *key = t->placed[t->placed_n] = new_key(p, t, false);
+		t->place[t->placed_n] = node;
+		t->placed_n += ask_place(p, key, node)->status == OP_OK;
+		put_value(p, key, 1000 + t->values++);
 	}
 }
 
@@ -376,7 +442,8 @@ static void need_placed(struct play *p, lane_set set, int64_t n)
 					play_node_name(p, t->place[i])),
 				.seen = play_text(p, "it is stored on %s%s", play_node_name(p, keeper),
 					say_crash(p, 1, t->now->list[keeper]->call_seq, &kill)),
-				.hint = "check that lookups consult the directory, and that the directory survives a restart");
+				.hint = "check that lookups consult the directory, and that the directory survives a restart. Does a "
+					"placement count if the key had no value yet, or had been placed before?");
 	}
 }
 
@@ -418,6 +485,37 @@ static _Noreturn void fail_scan(struct play *p, const struct op *op, const char 
 			"do you query every node that overlaps the range, and sort the combined results?");
 }
 
+/* A range that is empty by its bounds may also be rejected as malformed. */
+static void need_scan(struct play *p, int node, const char *from, const char *to)
+{
+	const struct op *op = play_ask(p, node, "{\"type\":\"scan\",\"from\":\"%s\",\"to\":\"%s\"}", from, to);
+	if (strcmp(from, to) >= 0 && op->status == OP_FAILED && op->code == ERROR_MALFORMED)
+		return;
+	need_answer(p, op);
+	need_keys(p, op);
+	const char *wanted = wanted_keys(p, table_of(p), from, to);
+	struct slice keys = json_member(op->answer, "keys");
+	if (!json_same(slice_is(keys, "null") ? SLICE("[]") : keys, slice_of(wanted)))
+		fail_scan(p, op, wanted);
+}
+
+/* Any key may be a boundary, so each of n consecutive keys begins and ends a scan. Other bounds are no keys at all. */
+static void scan_edges(struct play *p, lane_set set, int64_t n)
+{
+	static const char *const ranges[][2] = { { "", "~" }, { "", "a" }, { "~", "~~" }, { "c", "q" }, { "m", "m" },
+		{ "q", "c" } };
+	const struct shares *now = table_of(p)->now;
+	size_t first = now->n > (size_t)n ? rng_below(play_rng(p), now->n - (size_t)n) : 0;
+	(void)set;
+	for (size_t i = first; i < first + (size_t)n && i < now->n; i++) {
+		const char *key = now->item[i].key;
+		need_scan(p, play_one(p, scene_all(p)), key, play_text(p, "%s0", key));
+		need_scan(p, play_one(p, scene_all(p)), now->item[i ? i - 1 : 0].key, key);
+	}
+	for (size_t i = 0; i < ARRAY_LEN(ranges); i++)
+		need_scan(p, play_one(p, scene_all(p)), ranges[i][0], ranges[i][1]);
+}
+
 static void scan(struct play *p, lane_set set, int64_t n)
 {
 	const struct table *t = table_of(p);
@@ -426,13 +524,7 @@ static void scan(struct play *p, lane_set set, int64_t n)
 	for (int64_t i = 0; i < n && t->now->n; i++) {
 		size_t first = rng_below(play_rng(p), t->now->n), end = first + 5 + rng_below(play_rng(p), 10);
 		const char *from = t->now->item[first].key, *to = end < t->now->n ? t->now->item[end].key : "~";
-		const struct op *op = play_ask(p, (int)(i % play_nodes(p)), "{\"type\":\"scan\",\"from\":\"%s\",\"to\":\"%s\"}",
-			from, to);
-		need_answer(p, op);
-		need_keys(p, op);
-		const char *wanted = wanted_keys(p, t, from, to);
-		if (!json_same(json_member(op->answer, "keys"), slice_of(wanted)))
-			fail_scan(p, op, wanted);
+		need_scan(p, (int)(i % play_nodes(p)), from, to);
 	}
 	need_at_most(p, "messages per scan", (double)measure_traffic(p, began, play_now(p)).server_messages / (double)n, 3,
 		"", "does your node query only the nodes whose ranges overlap the scan?");
@@ -442,11 +534,11 @@ static void scan(struct play *p, lane_set set, int64_t n)
 
 enum { SCAN_ROUNDS = 100, SCAN_EVERY_MS = 3, SCAN_TIMEOUT_MS = 1000 };
 
-/* The put of each key, by the key's number; NULL where none was sent. Each key has been written only once. */
+/* The first put of each key, by the key's number; NULL where none was sent. */
 static const struct op **puts_by_key(struct play *p)
 {
 	const struct op **put = arena_zero(play_arena(p), (table_of(p)->n + 1) * sizeof *put);
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+	for (size_t i = history_count(play_history(p)); i-- > 0;) {
 		const struct op *op = history_at(play_history(p), i);
 		if (op_counts(op) && strcmp(op->f, "put") == 0)
 			put[key_number(json_get_string(play_json(p, op->request), "key", NULL))] = op;
@@ -463,7 +555,13 @@ static _Noreturn void fail_live_scan(struct play *p, const struct op *scan, cons
 			"node has a different list of boundaries, or is still waiting for keys?");
 }
 
-/* A scan of all keys. One whose put overlaps the scan may be included or not. */
+static bool is_in_range(const struct op *scan, const char *key)
+{
+	struct slice from = json_member(scan->request, "from"), to = json_member(scan->request, "to");
+	return *key >= from.s[1] && *key < to.s[1];
+}
+
+/* The scan's bounds are single letters. A key whose put overlaps the scan may be included or not. */
 static void need_stored_keys(struct play *p, const struct op *scan, const struct op **put)
 {
 	const struct table *t = table_of(p);
@@ -475,13 +573,16 @@ static void need_stored_keys(struct play *p, const struct op *scan, const struct
 		int64_t k = key_number(key);
 		if (k < 0 || (size_t)k >= t->n || strcmp(key, t->key[k]) != 0 || !put[k] || put[k]->call_seq > scan->return_seq)
 			fail_live_scan(p, scan, NULL, play_text(p, "%s had not been written", play_quote(p, slice_of(key))));
+		if (!is_in_range(scan, key))
+			fail_live_scan(p, scan, NULL, play_text(p, "%s is outside the range", key));
 		if (listed[k] || strcmp(previous, key) > 0)
 			fail_live_scan(p, scan, NULL, play_text(p, "%s is %s", key, listed[k] ? "duplicated" : "out of order"));
 		listed[k] = true;
 		previous = key;
 	}
 	for (size_t k = 0; k < t->n; k++)
-		if (!listed[k] && put[k] && put[k]->status == OP_OK && put[k]->return_seq < scan->call_seq)
+		if (!listed[k] && put[k] && put[k]->status == OP_OK && put[k]->return_seq < scan->call_seq &&
+			is_in_range(scan, t->key[k]))
 			fail_live_scan(p, scan, put[k], play_text(p, "%s is missing, although its put was acknowledged at %s",
 				t->key[k], say_time(p, put[k]->return_ns)));
 }
@@ -540,7 +641,9 @@ static const struct scene_word words[] = {
 	{ .name = "even", .act = even }, { .name = "few-moves", .act = few_moves }, { .name = "prove", .act = prove },
 	{ .name = "place", .act = place }, { .name = "placed", .act = need_placed }, { .name = "scan", .act = scan },
 	{ .name = "fill-and-scan", .act = fill_and_scan }, { .name = "live-scans", .act = need_live_scans },
-	{ .name = "share", .act = need_share }, { 0 },
+	{ .name = "share", .act = need_share }, { .name = "extremes", .act = put_extremes },
+	{ .name = "get-all", .act = get_all }, { .name = "place-unwritten", .act = place_unwritten },
+	{ .name = "scan-edges", .act = scan_edges }, { 0 },
 };
 
 /* The config says how many of the last nodes do not belong yet. */
@@ -707,14 +810,20 @@ static void next_placing(struct play *p, struct op *op, struct rng *rng, struct 
 		play_node_name(p, (int)rng_below(rng, (uint64_t)play_nodes(p))));
 }
 
-/* New keys make ranges split, while other clients scan the whole table. */
+/* New keys make ranges split, while other clients scan the table or a part of it, and overwrite old keys. */
 static void next_growing(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
-	enum { PUT, GET, SCAN, KINDS };
+	enum { PUT, GET, SCAN, OVERWRITE, SCAN_PART, KINDS };
 	struct table *t = table_of(p);
-	(void)op, (void)arg;
-	switch (swarm_operation(p, rng, (const unsigned[KINDS]){ 6, 2, 2 }, KINDS)) {
-	case PUT: buf_str(body, ask_put(p, new_key(p, t, swarm_option(p, "keys in order")))); break;
+	char from = (char)('a' + rng_below(rng, 20));
+	(void)arg;
+	switch (swarm_operation(p, rng, (const unsigned[KINDS]){ 12, 3, 3, 3, 2 }, KINDS)) {
+	case PUT:
+		t->skipped += op->status == OP_SKIPPED;
+		buf_str(body, ask_put(p, new_key(p, t, swarm_option(p, "keys in order"))));
+		break;
+	case OVERWRITE: buf_str(body, ask_put(p, t->key[rng_below(rng, FEW)])); break;
+	case SCAN_PART: buf_printf(body, "{\"type\":\"scan\",\"from\":\"%c\",\"to\":\"%c\"}", from, from + 6); break;
 	case GET: buf_str(body, ask_get(p, t->key[rng_below(rng, t->n)])); break;
 	default: buf_str(body, "{\"type\":\"scan\",\"from\":\"a\",\"to\":\"~\"}"); break;
 	}
@@ -804,6 +913,9 @@ static void judge_day(struct play *p)
 	look(p, 0, 0);
 	if (strstr(play_test(p)->config, "spare") && !may_still_leave(p))
 		need_share(p, 0, 0);
+	if (strstr(play_test(p)->config, "spare") && !may_still_leave(p) &&
+		(!play_test(p)->storms || swarm_option(p, "isolation at the end")))
+		prove(p, 0, 0);
 }
 
 static void judge_hash(struct play *p)
@@ -834,9 +946,24 @@ static void crash_after_transfer(struct play *p)
 	look(p, 0, 0);
 }
 
+/* Each change is requested twice. The node is any but n1. */
+static void repeat_changes(struct play *p)
+{
+	lane_set node = play_some(p, scene_all(p) & ~lane_bit(0), 1);
+	play_for(p, SETTLE_MS);
+	for (int i = 0; i < 4; i++) {
+		(i < 2 ? leave : join)(p, node, 0);
+		look(p, 0, 0);
+	}
+	get_all(p, 0, 0);
+	need_one_table(p);
+}
+
 static void judge_disturbed(struct play *p)
 {
 	judge_day(p);
+	if (swarm_option(p, "repeated changes"))
+		repeat_changes(p);
 	if (swarm_option(p, "crash after a transfer"))
 		crash_after_transfer(p);
 }
@@ -856,6 +983,13 @@ static const char *why_circulating(struct play *p, const struct op *op)
 		"process", forwarded, key);
 }
 
+static const char *why_refused(struct play *p, const struct op *op)
+{
+	(void)p;
+	return op->answer.n && (strcmp(op->f, "join") == 0 || strcmp(op->f, "leave") == 0) ?
+		"does a join or leave succeed even if it has already taken effect?" : NULL;
+}
+
 static void judge_scans(struct play *p)
 {
 	const struct op **put = puts_by_key(p);
@@ -865,6 +999,42 @@ static void judge_scans(struct play *p)
 			need_stored_keys(p, op, put);
 	}
 	need_one_table(p);
+	for (size_t k = 0; k < table_of(p)->n; k++) /* so that every key exists */
+		if (put[k] && put[k]->status != OP_OK)
+			put_value(p, table_of(p)->key[k], 1000 + table_of(p)->values++);
+	play_for(p, SETTLE_MS);
+	judge_day(p);
+	scan_edges(p, 0, 4);
+}
+
+/* A `place` whose outcome is unknown may take effect even after a later one. */
+static bool may_still_move(struct play *p, const char *key)
+{
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (op->status == OP_MAYBE && strcmp(op->f, "place") == 0 &&
+			strcmp(json_get_string(play_json(p, op->request), "key", ""), key) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* The hot keys are placed once more, and must be found there. */
+static void judge_placements(struct play *p)
+{
+	struct table *t = table_of(p);
+	need_one_table(p);
+	t->placed = arena_alloc(play_arena(p), HOT * sizeof *t->placed);
+	t->place = arena_alloc(play_arena(p), HOT * sizeof *t->place);
+	for (size_t i = 0; i < HOT && !t->skipped; i++) {
+		t->placed[t->placed_n] = t->key[i];
+		t->place[t->placed_n] = play_one(p, scene_all(p));
+		need_answer(p, ask_place(p, t->key[i], t->place[t->placed_n]));
+		t->placed_n += !may_still_move(p, t->key[i]);
+	}
+	play_for(p, SETTLE_MS);
+	judge_day(p);
+	need_placed(p, 0, 0);
 }
 
 static const struct call calls[] = {
@@ -883,7 +1053,8 @@ static const struct call calls[] = {
 static const struct part
 	hash = { DAY("hash", "hash partitioning", next_known, judge_hash), .unanswered = why_circulating },
 	moving = { DAY("moving", "live migration", next_moving, judge_day), .again = repeat_change },
-	disturbed = { DAY("moving", "live migration", next_disturbed, judge_disturbed), .again = repeat_change },
+	disturbed = { DAY("moving", "live migration", next_disturbed, judge_disturbed), .again = repeat_change,
+		.unanswered = why_refused },
 	ring = { .id = "ring", .title = "consistent hashing" }, range = { .id = "range", .title = "range partitioning" },
 	directory = { .id = "directory", .title = "directory-based placement" };
 
@@ -894,7 +1065,7 @@ static const struct part
 /* The lesson promises loss and crashes only for the ring. Without them, an operation that times out may take effect. */
 #define SLOW_ONLY .swarm = { .max_nodes = 5, .without = SWARM_ALL & ~(SWARM_DELAY | SWARM_PAUSE | SWARM_REORDER) }
 static const struct part growing = { .id = "range", .begin = begin_day, .next = next_growing, .judge = judge_scans },
-	placing = { .id = "directory", .begin = begin_day, .next = next_placing, .judge = need_one_table };
+	placing = { .id = "directory", .begin = begin_day, .next = next_placing, .judge = judge_placements };
 /* No storm: the workload brings its own faults (shard_faults.h). */
 #define DISTURBED .part = &disturbed, .nodes = 5, RING_WITH_SPARE, .swarm = { .min_nodes = 4, .without = SWARM_ALL }, \
 	.day = { .clients = 8, .node = ANY_NODE, .rate = 160, .ms = 1500, .answer_ms = 60 }
@@ -911,12 +1082,12 @@ static const struct test explored[] = {
 
 static const struct test tests[] = {
 	{ .id = "hash-one", .title = "one node stores the whole table", .points = 2, SCRIPT(hash, 1, "hash\""),
-		.script = "fill 8; read-back; unknown; look" },
+		.script = "fill 8; read-back; unknown; look; extremes 8; get-all" },
 	{ .id = "hash-four", .title = "four nodes share one table", .points = 13, SCRIPT(hash, 4, "hash\""),
-		.script = "fill 100; get 100; unknown; look; even 125; prove" },
+		.script = "fill 100; extremes 16; get-all; unknown; look; even 125; prove" },
 	{ .id = "hash-join", .title = "no key is lost when a fifth node joins", .points = 10,
 		SCRIPT(hash, 5, "hash\",\"spare\":1"),
-		.script = "fill 50; look; slow; join spare; look; few-moves 0; get 100; unknown; share 0; prove" },
+		.script = "fill 50; extremes 16; look; slow; join spare; look; few-moves 0; get-all; unknown; share 0; prove" },
 	{ .id = "hash-garbage", .title = "survives malformed messages", .points = 5, .part = &hash, .nodes = 3,
 		.config = "{\"strategy\":\"hash\"}", .day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "ring-join", .title = "few keys move when a fifth node joins", .points = 10,
@@ -925,14 +1096,17 @@ static const struct test tests[] = {
 	{ .id = "ring-even", .title = "keys are balanced across five nodes", .points = 10, SCRIPT(ring, 5, "ring\""),
 		.script = "fill 300; look; even 125" },
 	{ .id = "ring-leave", .title = "a leaving node hands over its keys", .points = 5, SCRIPT(ring, 5, "ring\""),
-		.script = "fill 40; look; leave n2; look; few-moves 20; get 50; unknown; prove" },
+		.script = "fill 40; look; leave n2; look; few-moves 20; get 50; unknown; prove; "
+			"leave n5; look; join n2; look; get-all" },
 	{ .id = "range-scan", .title = "a scan queries only the nodes it needs", .points = 10, SCRIPT(range, 4, "range\""),
-		.script = "fill-and-scan 75; for 1000; look; get 50; scan 40; live-scans; prove" },
+		.script = "fill-and-scan 75; for 1000; look; get 50; scan 40; scan-edges 100; live-scans; prove" },
 	{ .id = "range-grow", .title = "ranges split under sequential inserts", .points = 5, SCRIPT(range, 4, "range\""),
 		.script = "fill-in-order 100; for 1000; look; even 200; get 50" },
 	{ .id = "directory", .title = "placements survive a restart", .points = 10,
 		SCRIPT(directory, 4, "directory\""),
-		.script = "fill 25; place 12; look; placed; get 50; kill all; start all; get 50; look; placed; prove" },
+		.script = "fill 25; place 12; look; placed; place 12; look; placed; get 50; extremes 16; kill all; start all; "
+			"get-all; look; placed; place 12; look; placed; place-unwritten; look; placed; kill all; start all; look; placed; "
+			"get-all; prove" },
 	{ .id = "moving-keys", .title = "a node joins and leaves under load", .points = 10, MOVING,
 		.day = { .clients = 12, .node = ANY_NODE, .rate = 500, .ms = 2000, .answer_ms = 1000, .answered = 100,
 			/* At first n5 confirms so late that its keys are sent again: by then it has newer values. */

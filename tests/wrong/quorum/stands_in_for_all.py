@@ -1,5 +1,5 @@
 # test: handoff-alone  one node stands in for all that are away, and counts for each of them
-# next: which nodes had stored the value
+# next: count twice towards w
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

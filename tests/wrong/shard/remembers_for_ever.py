@@ -1,5 +1,5 @@
 # test: hash-join  a node notes whom to ask for a key, and never looks again
-# next: later from n3
+# next: compute the same owner
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
 import shard
