@@ -105,6 +105,9 @@ void register_play_ties(struct play *p)
 	const struct op *writes[NODES_MAX];
 	int nodes = play_nodes(p);
 	crdt_begin(p);
+	crdt_wait(p, crdt_send(p, 0, next_write)); /* of 0, which must not be taken for none */
+	crdt_sync(p);
+	register_judge(p);
 	for (int round = 0; round < TIE_ROUNDS; round++) {
 		play_cut(p, CUT_ALL_AND_SERVICES);
 		for (int node = 0; node < nodes; node++)

@@ -1,4 +1,4 @@
-# test: register-skew  the value 0 reads as null
+# test: register-ties  the value 0 reads as null
 # next: even if its value is 0
 import pathlib
 import sys
