@@ -5,7 +5,13 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "eventual_reply.h"
 #include "kit.h"
+#include "swarm.h"
+#include "validation.h"
+
+#define COUNT(n) "{\"type\":\"count\",\"pages\":" #n "}"
+#define INDEX(n) "{\"type\":\"index\",\"pages\":" #n "}"
 
 /* --- what one machine finds --- */
 
@@ -163,9 +169,10 @@ static void need_pages(struct play *p, const struct op *op)
 static void judge(struct play *p)
 {
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
+		const struct op *op = op_with_late_reply(p, history_at(play_history(p), i));
 		if (!op_counts(op) || op->status != OP_OK)
 			continue;
+		need_keys(p, op);
 		need_pages(p, op);
 		need_output(p, op, &(struct output){ .key = "words", .what = "word", .right = one_machine(p, op),
 			.if_odd = "this word is not in the requested pages. Check which pages are read, and split the text at both "
@@ -180,6 +187,46 @@ static void judge(struct play *p)
 			.if_mixed = "the pages are correct but out of order. Sort them as numbers" });
 	}
 	need_odd_refused(p);
+	need_rejected(p, 0, (const char *const[]){ COUNT(0), INDEX(0), COUNT(-1), INDEX(-1), NULL });
+}
+
+static void next_job(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	(void)op, (void)arg;
+	buf_printf(body, "{\"type\":\"%s\",\"pages\":%lld}", rng_below(rng, 2) ? "count" : "index",
+		(long long)rng_between(rng, swarm_range(p, "fewest pages", 1, 2, 4), 5));
+}
+
+/* The worker that has last asked for a page; n2 if there is none. */
+static int latest_reader(struct play *p)
+{
+	for (uint64_t seq = trace_count(play_trace(p)); seq > 0; seq--) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->kind == EVENT_SEND && e->src != 0 && lane_is_service(play_lanes(p), e->dst))
+			return e->src;
+	}
+	return 1;
+}
+
+/* The faults must not have left anything behind that a later job, or a later crash, trips over. */
+static void run_job_after_storm(struct play *p)
+{
+	enum { MAP_PHASE_MS = 120, CRASH_JOB_MS = 10000 };
+	bool crashes = play_nodes(p) > 2 && play_time_is_exact(p);
+	const struct op *job = play_send_body(p, -1, 0, slice_of(INDEX(3)), CRASH_JOB_MS + swarm_recovery_ms(p));
+	if (crashes) {
+		play_for(p, rng_between(play_rng(p), 0, MAP_PHASE_MS));
+		play_kill(p, latest_reader(p));
+	}
+	play_wait(p, job);
+	need_answer(p, job);
+}
+
+static void judge_storm(struct play *p)
+{
+	if (day_is_whole(p))
+		run_job_after_storm(p);
+	judge(p);
 }
 
 /* What goes through the service has travelled, too. */
@@ -220,18 +267,31 @@ static bool is_reading(struct play *p, const struct event *e)
 	return e->kind == EVENT_SEND && lane_is_service(play_lanes(p), e->dst);
 }
 
-/* The first time that a node reads a page which another one had begun to read; `first` is where that one did. NULL:
- * nobody does. */
+static bool gets_a_page(struct play *p, const struct op *op, int node)
+{
+	for (uint64_t seq = op->call_seq; seq < op->return_seq; seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->kind == EVENT_RECV && e->dst == node && lane_is_service(play_lanes(p), e->src))
+			return true;
+	}
+	return false;
+}
+
+/* The straggler is the node that gets no page during the job. `first` is its first request for one. Returns the first
+ * request of another node for that page; NULL if there is none. */
 static const struct event *second_reading(struct play *p, const struct op *op, const struct event **first)
 {
 	const struct trace *t = play_trace(p);
-	for (uint64_t b = op->call_seq; b < op->return_seq; b++)
-		for (uint64_t a = op->call_seq; is_reading(p, trace_at(t, b)) && a < b; a++) {
-			*first = trace_at(t, a);
-			if (is_reading(p, *first) && (*first)->src != trace_at(t, b)->src &&
-				slice_eq(json_member((*first)->text, "key"), json_member(trace_at(t, b)->text, "key")))
-				return trace_at(t, b);
-		}
+	*first = NULL;
+	for (uint64_t seq = op->call_seq; !*first && seq < op->return_seq; seq++)
+		if (is_reading(p, trace_at(t, seq)) && !gets_a_page(p, op, trace_at(t, seq)->src))
+			*first = trace_at(t, seq);
+	for (uint64_t seq = op->call_seq; *first && seq < op->return_seq; seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (is_reading(p, e) && e->src != (*first)->src &&
+			slice_eq(json_member((*first)->text, "key"), json_member(e->text, "key")))
+			return e;
+	}
 	return NULL;
 }
 
@@ -243,7 +303,7 @@ static void need_help(struct play *p)
 	const struct event *a, *b = second_reading(p, op, &a);
 	if (!b || !play_time_is_exact(p))
 		return;
-	int64_t ms = (b->t_ns - a->t_ns) / NS_PER_MS;
+	int64_t ms = b->t_ns > a->t_ns ? (b->t_ns - a->t_ns) / NS_PER_MS : 0;
 	play_measure(p, "time until a backup task starts", (double)ms, "ms", play_text(p, "<= %d", MOST_MS));
 	if (ms > MOST_MS)
 		FAIL_OPS(p, OPS(op), .rule = "Speculative execution: a straggler gets a backup task",
@@ -320,10 +380,8 @@ static const struct part one = PART("one", "map and reduce", judge), crash = PAR
 	combine = PART("combine", "combiners", judge_combine),
 	storm = { .id = "storm", .title =
 	"randomized faults", .settle_ms = 10000, .last = "{\"type\":\"count\",\"pages\":4}",
-		.judge = judge };
+		.next = next_job, .judge = judge_storm };
 
-#define COUNT(n) "{\"type\":\"count\",\"pages\":" #n "}"
-#define INDEX(n) "{\"type\":\"index\",\"pages\":" #n "}"
 #define ASK(...) .clients = 1, .answered = 100, .asks = (const char *const[]){ __VA_ARGS__, NULL }
 /* A page takes 80 ms to read, as if from a disk. */
 #define DISK "rate lin-kv > nodes 100kB/s"
@@ -385,13 +443,13 @@ static const struct test tests[] = {
 	{ .id = "many-quiet", .title = "idle workers do not poll", .points = 5, .kind = TEST_EFFICIENCY, EACH(5, many),
 		.day = { ASK(COUNT(8)), .count = 4, .rate = 0.5, .weather = DISK, .per_request = 200 } },
 	{ .id = "crash-map", .title = "a worker crashes during map", .points = 10, EACH(4, crash),
-		.day = { ASK(COUNT(9)), .count = 1, .weather = DISK "; kill n? after 2 read" } },
+		.day = { ASK(COUNT(9), INDEX(2)), .count = 2, .weather = DISK "; kill n? after 2 read" } },
 	{ .id = "crash-back", .title = "a worker restarts without its data", .points = 10, EACH(4, crash),
 		.day = { ASK(COUNT(9)), .count = 2, .weather = DISK "; kill n? for 20ms after 2 read" } },
 	{ .id = "crash-any", .title = "a worker crashes at each step", .points = 10, EACH(4, crash), STEPS,
 		.day = { ASK(COUNT(3)), .ms = 800000, .rate = 1, .weather = DISK "; kill n? for 8s at every step of count" } },
 	{ .id = "slow-disk", .title = "one worker has a slow disk", .points = 10, EACH(4, slow), .check = need_help,
-		.day = { ASK(COUNT(9)), .count = 1, .weather = DISK "; rate lin-kv > n? 500B/s" } },
+		.day = { ASK(COUNT(5), INDEX(9)), .count = 2, .weather = DISK "; rate lin-kv > n? 500B/s" } },
 	{ .id = "slow-late", .title = "delayed and duplicated replies", .points = 5, EACH(4, slow),
 		.play = play_late, .limit_ms = 180000,
 		.day = { ASK(COUNT(9), COUNT(5)), .count = 8, .answer_ms = 10000,
@@ -400,8 +458,7 @@ static const struct test tests[] = {
 		"traffic is smaller than the input", .points = 5, .kind = TEST_EFFICIENCY, EACH(5, combine),
 		.day = { ASK(COUNT(12)), .count = 1, .weather = DISK } },
 	{ STORMS, .points = 5, EACH(4, storm), .swarm = { .min_nodes = 2, .max_nodes = 5 },
-		.day = { .clients = 3, .rate = 6, .ms = 1500, .answer_ms = 3000, .weather = DISK "; squall for 1500ms",
-			.asks = (const char *const[]){ COUNT(4), INDEX(3), COUNT(5), NULL } } },
+		.day = { .clients = 3, .rate = 6, .ms = 1500, .answer_ms = 3000, .weather = DISK "; squall for 1500ms" } },
 	{ 0 },
 };
 

@@ -18,7 +18,7 @@ class Pushes:
     # --- n1 ---
 
     def ask(self, msg):
-        if type(msg["body"].get("pages")) is not int:
+        if type(msg["body"].get("pages")) is not int or msg["body"]["pages"] < 1:
             self.node.reply_error(msg, 12, "how many pages?")
             return
         self.jobs.append(msg)
