@@ -1,8 +1,9 @@
 /* dag.c - a dataflow engine in the style of Apache Spark: lazy RDDs, stages, shuffles, caching and recovery by lineage.
  *
  * The driver, n1, stays up. Executors may crash, and messages may be lost, duplicated and reordered. The grader builds
- * lineage graphs (parts/dag_graph.c), and checks the results and the pages that were read (parts/dag_checks.c). */
+ * lineage graphs (dag_graph.c), and checks the results and the pages that were read (dag_checks.c). */
 #include "dag.h"
+#include "eventual_reply.h"
 #include "scene.h"
 #include "swarm.h"
 #include "validation.h"
@@ -27,17 +28,39 @@ static const struct op *start(struct play *p, const char *type, const struct rdd
 	return play_send_body(p, -1, DRIVER, slice_of(play_text(p, "{\"type\":\"%s\",\"rdd\":%d}", type, r->id)), JOB_MS);
 }
 
+static void need_idle_driver(struct play *p, uint64_t from)
+{
+	const struct event *e = first_read(p, from, lane_bit(DRIVER));
+	if (e)
+		FAIL(p, .rule = "Distribution: the executors read the input", .expected = "n1 reads no page",
+			.seen = say_event(p, e->seq), .hint = "does n1 send each partition's task to an executor?",
+			.evidence = { e->seq });
+}
+
+/* A map or filter with the param 1 leaves one key, or none. */
+static bool has_empty_data(const struct rdd *r)
+{
+	return r && ((r->param == 1 && (r->op == RDD_MAP || r->op == RDD_FILTER)) || has_empty_data(r->parents[0]));
+}
+
 static const struct op *finish(struct play *p, const struct op *op)
 {
 	play_wait(p, op);
 	bool is_silent = op->status != OP_OK && !op->answer.n;
+	const char *silence = is_silent ? play_text(p, "n1 did not answer %s", play_quote(p, op->request)) : NULL;
 	if (is_silent && last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p))))
 		FAIL_OPS(p, OPS(op), .rule = "Liveness: a job survives the crash of an executor", .kind = FINDING_LIVENESS,
-			.expected = "a reply within 20 s", .seen = say_answer(p, op),
+			.expected = "a reply within 20 s", .seen = silence,
 			.hint = "does n1 forget a shuffle output that could not be fetched, and run its map task again? Does a task "
 				"that times out move to another executor?");
+	if (is_silent && has_empty_data(rdd_by_id(p, json_get_int(play_json(p, op->request), "rdd", 0))) &&
+		strcmp(op->f, "collect") == 0)
+		FAIL_OPS(p, OPS(op), .rule = "Termination: every job finishes", .kind = FINDING_LIVENESS,
+			.expected = "a reply within 20 s", .seen = silence,
+			.hint = "this job has empty partitions or buckets. Can your nodes tell an empty one from a missing one?");
 	need_answer(p, op);
 	need_correct_reply(p, op);
+	need_idle_driver(p, op->call_seq);
 	return op;
 }
 
@@ -73,12 +96,26 @@ static void need_lazy(struct play *p)
 
 static void need_distributed(struct play *p)
 {
-	const struct event *e = first_read(p, 1, lane_bit(DRIVER));
-	if (e)
-		FAIL(p, .rule = "Distribution: the executors read the input", .expected = "n1 reads no page",
-			.seen = say_event(p, e->seq), .hint = "does n1 send each partition's task to an executor?",
-			.evidence = { e->seq });
 	need_spread(p, 50, "pages read");
+}
+
+/* The second job begins when the first has run for a while. */
+static void collect_both(struct play *p, const struct rdd *a, const struct rdd *b, int64_t gap_ms)
+{
+	const struct op *first = start(p, "collect", a);
+	play_for(p, gap_ms);
+	const struct op *second = start(p, "collect", b);
+	finish(p, first);
+	finish(p, second);
+}
+
+static void need_unknown_rejected(struct play *p, const char *type)
+{
+	const struct op *op = play_ask(p, DRIVER, "{\"type\":\"%s\",\"rdd\":900}", type);
+	if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
+		FAIL_OPS(p, OPS(op), .rule = "input validation: a malformed request is rejected", .seen = say_answer(p, op),
+			.expected = play_text(p, "error 12 in reply to `%s`, because there is no RDD 900", type),
+			.hint = play_text(p, "does your %s handler check that the RDD exists?", type));
 }
 
 /* --- part 1: narrow dependencies --- */
@@ -91,10 +128,10 @@ static void play_collect(struct play *p)
 	collect(p, mapped);
 	collect_child(p, pages);
 	collect(p, rdd_derive(p, RDD_FILTER, pages));
-	const struct rdd *other = mapped_pages(p);
-	const struct op *first = start(p, "collect", mapped), *second = start(p, "collect", other);
-	finish(p, first);
-	finish(p, second);
+	collect(p, rdd_derive_with(p, RDD_FILTER, mapped, 1)); /* it is empty */
+	collect(p, rdd_derive_with(p, RDD_MAP, pages, 1));     /* it has each pair six times */
+	collect_both(p, mapped, mapped_pages(p), 0);
+	collect_both(p, mapped, mapped, 7);
 	need_distributed(p);
 }
 
@@ -132,6 +169,11 @@ static void judge_garbage(struct play *p)
 	need_odd_refused(p);
 	need_rejected(p, DRIVER, (const char *const[]){ DEFINE("sort", "1", "1"), DEFINE("map", "899", "1"),
 		DEFINE("map", "", "1"), DEFINE("map", "1,2", "1"), DEFINE("filter", "1", "0"), DEFINE("map", "900", "1"),
+		DEFINE("join", "1", "1"), DEFINE("join", "1,899", "1"), DEFINE("read", "1", "1"), DEFINE("read", "", "0"),
+		DEFINE("reduce", "1", "-1"), DEFINE("map", "\"1\"", "1"), DEFINE("map", "[1]", "1"),
+		DEFINE("sort", "", "1"), DEFINE("join", "1,2,1", "1"), "{\"type\":\"define\",\"rdd\":900,\"parents\":[],\"param\":1}",
+		"{\"type\":\"define\",\"rdd\":900,\"op\":\"read\",\"parents\":0,\"param\":1}",
+		"{\"type\":\"define\",\"rdd\":2,\"op\":\"sort\",\"parents\":[1],\"param\":1}",
 		"{\"type\":\"define\",\"rdd\":\"one\",\"op\":\"read\",\"parents\":[],\"param\":1}",
 		"{\"type\":\"collect\",\"rdd\":900}", NULL });
 	if (day_is_whole(p))
@@ -150,6 +192,7 @@ static void play_plan(struct play *p)
 	for (int id = 1; rdd_by_id(p, id); id++)
 		finish(p, start(p, "stages", rdd_by_id(p, id)));
 	need_lazy(p);
+	need_unknown_rejected(p, "stages");
 }
 
 static void need_direct_shuffle(struct play *p)
@@ -166,10 +209,16 @@ static void need_direct_shuffle(struct play *p)
 
 static void play_reduce(struct play *p)
 {
-	need_no_rereads(p, collect(p, reduced_pages(p)), 0, "Shuffle: each map task runs once",
-		"does a reduce task fetch its buckets, or compute the parent's partitions itself?");
-	collect(p, rdd_derive(p, RDD_REDUCE, rdd_derive(p, RDD_MAP, reduced_pages(p))));
-	collect(p, rdd_derive(p, RDD_REDUCE, reduced_pages(p)));
+	static const char rule[] = "Shuffle: each map task runs once";
+	static const char hint[] = "does a reduce task fetch its buckets, or compute the parent's partitions itself? Does n1 "
+		"start a task that is already running?";
+	need_no_rereads(p, collect(p, reduced_pages(p)), 0, rule, hint);
+	need_no_rereads(p, collect(p, rdd_derive(p, RDD_REDUCE, rdd_derive(p, RDD_MAP, reduced_pages(p)))), 0, rule, hint);
+	need_no_rereads(p, collect(p, rdd_derive(p, RDD_REDUCE, reduced_pages(p))), 0, rule, hint);
+	for (enum rdd_op op = RDD_MAP; op <= RDD_FILTER; op++) /* a map leaves empty buckets, and a filter empty outputs */
+		need_no_rereads(p, collect(p, rdd_derive(p, RDD_REDUCE, rdd_derive_with(p, op, rdd_read(p), 1))), 0, rule, hint);
+	const struct rdd *mapped = mapped_pages(p);
+	collect_both(p, rdd_derive(p, RDD_REDUCE, mapped), mapped, 0);
 	need_distributed(p);
 	need_direct_shuffle(p);
 }
@@ -180,6 +229,9 @@ static void play_join(struct play *p)
 	collect(p, rdd_join(p, mapped, rdd_derive(p, RDD_FILTER, rdd_read(p))));
 	collect(p, rdd_join(p, sums, mapped));
 	collect(p, rdd_join(p, mapped, sums));
+	const struct rdd *few = rdd_derive_with(p, RDD_FILTER, rdd_derive_with(p, RDD_MAP, rdd_read(p), 1000), 2);
+	collect(p, rdd_join(p, few, few));
+	collect(p, rdd_join(p, sums, sums));
 	const struct rdd *last = rdd_join(p, sums, rdd_derive(p, RDD_MAP_VALUES, sums));
 	collect(p, last);
 	rdd_random_graph(p, STORM_RDDS);
@@ -199,21 +251,86 @@ static const struct rdd *cached_pages(struct play *p)
 	return r;
 }
 
+static void need_recomputed(struct play *p, const struct rdd *r)
+{
+	const struct op *again = collect_child(p, r);
+	int reads = 0;
+	for (const struct event *e = first_read(p, again->call_seq, ANY_READER); e; e = first_read(p, e->seq + 1, ANY_READER))
+		reads++;
+	if (reads < PARTITIONS)
+		FAIL_OPS(p, OPS(again), .rule = "Caching: only marked RDDs stay in memory",
+			.seen = play_text(p, "the job read %d of its %d pages", reads, PARTITIONS),
+			.expected = play_text(p, "the uncached %s is computed again", say_rdd(p, r)),
+			.hint = "does an executor keep every partition, or its pages?");
+}
+
+/* A mark also counts on a `read`, on the collected RDD, on the last RDD of a map stage, and after a first job. */
+static void need_marks_anywhere(struct play *p)
+{
+	struct reuse *known = reuse_new(p);
+	for (int i = 0; i < 4; i++) {
+		const struct rdd *r = i == 0 ? rdd_read(p) : mapped_pages(p);
+		if (i == 1)
+			need_reuse(p, known, collect(p, r), r, 0);
+		finish(p, start(p, "cache", r));
+		reuse_mark(known, r);
+		const struct rdd *first = i == 2 ? rdd_derive(p, RDD_REDUCE, r) : r, *second = rdd_derive(p, RDD_MAP, r);
+		need_reuse(p, known, collect(p, first), first, 0);
+		if (i == 3) {
+			finish(p, start(p, "cache", r));
+			need_answer(p, play_ask(p, DRIVER, "%s", rdd_definition(p, r)));
+		}
+		need_reuse(p, known, collect(p, second), second, 0);
+	}
+}
+
+/* It restarts immediately, or stays down. */
+static lane_set crash_an_executor(struct play *p)
+{
+	int victim = play_one(p, executors(p));
+	play_kill(p, victim);
+	if (rng_below(play_rng(p), 2))
+		play_start(p, victim);
+	return lane_bit(victim);
+}
+
+/* Jobs, marks and repeated definitions on a random graph. `crashes` puts a crash before the last jobs. */
+static void reuse_random_graph(struct play *p, bool crashes)
+{
+	enum { STEPS = 14, CRASH_STEP = 9 };
+	struct reuse *known = reuse_new(p);
+	int first = rdd_random_graph(p, STORM_RDDS);
+	lane_set crashed = 0;
+	for (int step = 0; step < STEPS; step++) {
+		const struct rdd *r = rdd_by_id(p, first + rng_between(play_rng(p), 0, STORM_RDDS - 1));
+		uint64_t kind = rng_below(play_rng(p), 6);
+		if (crashes && step == CRASH_STEP)
+			crashed = crash_an_executor(p);
+		if (kind == 0) {
+			finish(p, start(p, "cache", r));
+			reuse_mark(known, r);
+		} else if (kind == 1) {
+			need_answer(p, play_ask(p, DRIVER, "%s", rdd_definition(p, r)));
+		} else {
+			need_reuse(p, known, collect(p, r), r, crashed);
+		}
+	}
+}
+
 static void play_cache(struct play *p)
 {
 	const struct rdd *cached = cached_pages(p), *plain = mapped_pages(p);
 	need_lazy(p);
 	collect_child(p, cached);
 	collect_child(p, plain);
-	const struct op *again = collect_child(p, plain);
-	if (!first_read(p, again->call_seq, ANY_READER))
-		FAIL_OPS(p, OPS(again), .rule = "Caching: only marked RDDs stay in memory", .seen = "the job read no page",
-			.expected = play_text(p, "the uncached %s is computed again", say_rdd(p, plain)),
-			.hint = "does an executor keep every partition, or its pages?");
+	need_recomputed(p, plain);
+	need_recomputed(p, cached->parents[0]);
 	for (int i = 0; i < 3; i++)
 		need_no_rereads(p, collect(p, rdd_derive(p, i ? RDD_FILTER : RDD_REDUCE, cached)), 0,
 			"Caching: a cached partition is computed once",
 			"does the task go to the executor that has the cached partition, and does that look in its cache first?");
+	need_marks_anywhere(p);
+	need_unknown_rejected(p, "cache");
 }
 
 static void play_skipped_stages(struct play *p)
@@ -224,6 +341,15 @@ static void play_skipped_stages(struct play *p)
 	collect(p, sums);
 	need_no_rereads(p, collect_child(p, sums), 0, rule, hint);
 	need_no_rereads(p, collect(p, rdd_join(p, sums, mapped_pages(p))), 0, rule, hint);
+	need_answer(p, play_ask(p, DRIVER, "%s", rdd_definition(p, sums->parents[0])));
+	need_no_rereads(p, collect_child(p, sums), 0, rule, "do the shuffle outputs of an RDD survive a repeated define?");
+	for (int graph = 0; graph < 6; graph++)
+		reuse_random_graph(p, false);
+}
+
+static void play_jobs_in_turn(struct play *p)
+{
+	reuse_random_graph(p, true);
 }
 
 /* --- part 5: recovery --- */
@@ -256,6 +382,8 @@ static void play_lost_shuffle(struct play *p)
 	need_minimal_recovery(p, joined, lane_bit(first));
 	play_kill(p, second);
 	need_minimal_recovery(p, joined, lane_bit(first) | lane_bit(second));
+	need_no_rereads(p, collect_child(p, joined), 0, "Shuffle reuse: a recomputed output is kept",
+		"does n1 record where the repeated map task has left its output?");
 }
 
 /* The crashes are spread over the measured duration of a job with three stages. */
@@ -297,16 +425,39 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 		buf_printf(body, "{\"type\":\"%s\",\"rdd\":%d}", types[kind], r->id);
 }
 
-/* Whatever the faults have left behind, the latest RDDs can be computed. */
+/* n1 is never down, so it owes a reply to each request, even if the client has given up. */
+static void need_eventual_reply(struct play *p, const struct op *op, int64_t deadline_ns)
+{
+	const struct op *done = op_with_late_reply(p, op);
+	for (; done->status != OP_OK && !done->answer.n && play_now(p) < deadline_ns; done = op_with_late_reply(p, op))
+		play_for(p, 500);
+	if (done->status != OP_OK && !done->answer.n)
+		FAIL_OPS(p, OPS(op), .rule = "Liveness: a job that runs during the faults finishes after them",
+			.kind = FINDING_LIVENESS, .expected = "a reply within 20 s after the faults end",
+			.seen = play_text(p, "no reply to %s by %s", play_quote(p, op->request), say_time(p, play_now(p))),
+			.hint = "which task of this job was the last to be sent, and what became of it? Does every task have a "
+				"timeout, and does n1 schedule all jobs again after each reply, failure and timeout?");
+	need_correct_reply(p, done);
+}
+
+/* Whatever the faults have left behind, every RDD can be computed, also without one of the executors. */
 static void judge_storm(struct play *p)
 {
-	for (size_t i = 0; i < history_count(play_history(p)); i++)
-		need_correct_reply(p, history_at(play_history(p), i));
+	size_t requests = history_count(play_history(p));
+	for (size_t i = 0; i < requests; i++)
+		need_correct_reply(p, op_with_late_reply(p, history_at(play_history(p), i)));
+	need_idle_driver(p, 1);
 	if (!day_is_whole(p))
 		return;
 	play_for(p, play_time_is_exact(p) ? swarm_recovery_ms(p) : 0);
+	int64_t deadline_ns = play_now(p) + JOB_MS * NS_PER_MS;
+	for (size_t i = 0; i < requests; i++)
+		if (op_counts(history_at(play_history(p), i)) && history_at(play_history(p), i)->status != OP_OK)
+			need_eventual_reply(p, history_at(play_history(p), i), deadline_ns);
 	collect(p, rdd_by_id(p, STORM_RDDS));
-	collect(p, rdd_by_id(p, STORM_RDDS - 1));
+	if (play_nodes(p) > 2 && swarm_option(p, "an executor stays down"))
+		play_kill(p, play_one(p, executors(p)));
+	collect(p, rdd_by_id(p, STORM_RDDS - (swarm_option(p, "any RDD") ? rng_between(play_rng(p), 0, STORM_RDDS - 1) : 1)));
 }
 
 static const struct part
@@ -320,6 +471,18 @@ static const struct part
 
 #define LINKS(ms) .network = { .mean_ns = (ms) * NS_PER_MS, .dist = DIST_CONSTANT }
 #define PLAY(in, n, fn) .part = &(in), .nodes = (n), .limit_ms = 600000, .play = (fn)
+
+#define STORM_DAY .part = &lineage, \
+	.day = { .clients = 3, .rate = 8, .ms = 1500, .answer_ms = 3000, .weather = "squall for 1500ms" }
+
+static const struct test variants[] = {
+	/* No message is lost or delayed, so a repeated read is never the result of a false timeout. */
+	{ PLAY(lineage, 4, play_jobs_in_turn), LINKS(5),
+		.swarm = { .min_nodes = 3, .max_nodes = 5, .without = SWARM_ALL & ~SWARM_CRASH } },
+	/* With slow links, more faults fall inside a job. */
+	{ STORM_DAY, .nodes = 4, LINKS(25), .swarm = { .min_nodes = 2, .max_nodes = 5, .longest_ms = 3000 } },
+	{ 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "narrow-collect", .title = "read, map and filter on three executors", .points = 10, LINKS(5),
@@ -345,9 +508,8 @@ static const struct test tests[] = {
 	{ .id = "lineage-crash", .title = "an executor crashes during a job", .points = 6, LINKS(5),
 		PLAY(lineage, 4, play_crash_in_job) },
 
-	{ STORMS, .points = 8, .part = &lineage, .nodes = 4,
-		.swarm = { .min_nodes = 2, .max_nodes = 4, .longest_ms = 3000 },
-		.day = { .clients = 3, .rate = 8, .ms = 1500, .answer_ms = 3000, .weather = "squall for 1500ms" } },
+	{ STORMS, .points = 8, STORM_DAY, .nodes = 4,
+		.swarm = { .min_nodes = 2, .max_nodes = 4, .longest_ms = 3000, .variants = variants } },
 	{ 0 },
 };
 

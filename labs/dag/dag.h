@@ -31,8 +31,9 @@ struct rdd {
 const struct rdd *rdd_read(struct play *);
 const struct rdd *rdd_derive(struct play *, enum rdd_op, const struct rdd *parent);
 const struct rdd *rdd_join(struct play *, const struct rdd *left, const struct rdd *right);
-/* Defines so many RDDs with random operations and parents. */
-void rdd_random_graph(struct play *, int count);
+const struct rdd *rdd_derive_with(struct play *, enum rdd_op, const struct rdd *parent, int64_t param);
+/* Defines so many RDDs with random operations and parents. Returns the ID of the first. */
+int rdd_random_graph(struct play *, int count);
 /* NULL if there is no such RDD. */
 const struct rdd *rdd_by_id(struct play *, int64_t id);
 const char *rdd_definition(struct play *, const struct rdd *);
@@ -49,8 +50,22 @@ void need_correct_reply(struct play *, const struct op *);
 /* From the job's start on, a page is requested again only if one of the crashed nodes had read it. Judged only where
  * time is exact, because elsewhere a timeout can repeat any task. */
 void need_no_rereads(struct play *, const struct op *job, lane_set crashed, const char *rule, const char *hint);
+/* The same, for one request. */
+void need_no_reread(struct play *, const struct op *job, const struct event *read, lane_set crashed, const char *rule,
+	const char *hint);
+/* The page that the event asks for; -1 if it is no such request. */
+int64_t page_of(struct play *, const struct event *);
 #define ANY_READER (~(lane_set)0)
 /* The first request for a page from this place in the trace on, by one of these nodes; NULL if there is none. */
 const struct event *first_read(struct play *, uint64_t from, lane_set readers);
+
+/* --- reuse between jobs that run one at a time (dag_reuse.c) --- */
+
+struct reuse *reuse_new(struct play *);
+/* n1 has acknowledged `cache` for this RDD. */
+void reuse_mark(struct reuse *, const struct rdd *);
+/* The finished job for this RDD has read no page whose data earlier jobs have left in a cache or a shuffle output,
+ * unless a crashed node had read it. Call it for every job on the RDD's graph. */
+void need_reuse(struct play *, struct reuse *, const struct op *job, const struct rdd *, lane_set crashed);
 
 #endif

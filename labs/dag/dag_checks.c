@@ -4,6 +4,7 @@
 
 #include <stdlib.h>
 
+#include "canon.h"
 #include "suspects.h"
 
 enum { FETCH_MS = 300 }; /* the lesson's timeout for a fetch */
@@ -177,21 +178,23 @@ void need_correct_reply(struct play *p, const struct op *op)
 
 /* --- pages --- */
 
-/* The page that the event asks for; -1 if it is no such request. */
-static int64_t page_of(struct play *p, const struct event *e)
+int64_t page_of(struct play *p, const struct event *e)
 {
 	if (e->kind != EVENT_SEND || !lane_is_service(play_lanes(p), e->dst))
 		return -1;
-	const char *key = json_get_string(play_json(p, e->text), "key", "");
+	static const char prefix[] = "\"page-";
+	struct slice key = json_member(e->text, "key");
+	size_t n = strlen(prefix);
 	int64_t page;
-	return strncmp(key, "page-", strlen("page-")) == 0 && slice_int(slice_of(key + strlen("page-")), &page) ? page : -1;
+	return key.n > n + 1 && memcmp(key.s, prefix, n) == 0 && slice_int((struct slice){ key.s + n, key.n - n - 1 }, &page) ?
+		page : -1;
 }
 
 const struct event *first_read(struct play *p, uint64_t from, lane_set readers)
 {
 	for (uint64_t seq = from; seq <= trace_count(play_trace(p)); seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
-		if (page_of(p, e) >= 0 && (readers & lane_bit(e->src)))
+		if (e->kind == EVENT_SEND && (readers & lane_bit(e->src)) && page_of(p, e) >= 0)
 			return e;
 	}
 	return NULL;
@@ -211,17 +214,20 @@ static const struct event *redundant_with(struct play *p, const struct event *re
 	return was_lost ? NULL : earlier;
 }
 
+void need_no_reread(struct play *p, const struct op *job, const struct event *read, lane_set crashed, const char *rule,
+	const char *hint)
+{
+	const struct event *earlier = play_time_is_exact(p) && !play_is_partial(p) ? redundant_with(p, read, crashed) : NULL;
+	if (earlier)
+		FAIL_OPS(p, OPS(job), .rule = rule, .hint = hint, .kind = FINDING_COST,
+			.expected = play_text(p, "no new request for page %lld, because %s read it at %s and has not crashed",
+				(long long)page_of(p, read), play_node_name(p, earlier->src), say_time(p, earlier->t_ns)),
+			.seen = play_text(p, "%s read it again at %s", play_node_name(p, read->src), say_time(p, read->t_ns)),
+			.evidence = { earlier->seq, read->seq });
+}
+
 void need_no_rereads(struct play *p, const struct op *job, lane_set crashed, const char *rule, const char *hint)
 {
-	if (!play_time_is_exact(p) || play_is_partial(p))
-		return;
-	for (const struct event *e = first_read(p, job->call_seq, ANY_READER); e; e = first_read(p, e->seq + 1, ANY_READER)) {
-		const struct event *earlier = redundant_with(p, e, crashed);
-		if (earlier)
-			FAIL_OPS(p, OPS(job), .rule = rule, .hint = hint, .kind = FINDING_COST,
-				.expected = play_text(p, "no new request for page %lld, because %s read it at %s and has not crashed",
-					(long long)page_of(p, e), play_node_name(p, earlier->src), say_time(p, earlier->t_ns)),
-				.seen = play_text(p, "%s read it again at %s", play_node_name(p, e->src), say_time(p, e->t_ns)),
-				.evidence = { earlier->seq, e->seq });
-	}
+	for (const struct event *e = first_read(p, job->call_seq, ANY_READER); e; e = first_read(p, e->seq + 1, ANY_READER))
+		need_no_reread(p, job, e, crashed, rule, hint);
 }

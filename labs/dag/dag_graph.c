@@ -135,6 +135,11 @@ const struct rdd *rdd_derive(struct play *p, enum rdd_op op, const struct rdd *p
 	return define(p, op, parent, NULL, op == RDD_REDUCE ? 1 : rng_between(play_rng(p), least, least + 6));
 }
 
+const struct rdd *rdd_derive_with(struct play *p, enum rdd_op op, const struct rdd *parent, int64_t param)
+{
+	return define(p, op, parent, NULL, param);
+}
+
 const struct rdd *rdd_join(struct play *p, const struct rdd *left, const struct rdd *right)
 {
 	return define(p, RDD_JOIN, left, right, 1);
@@ -148,7 +153,14 @@ static bool has_small_values(const struct rdd *r)
 	return true;
 }
 
-void rdd_random_graph(struct play *p, int count)
+/* These leave some or all partitions empty, or give nearly every pair a key of its own. */
+static int64_t extreme_param(struct rng *rng, enum rdd_op op)
+{
+	static const int64_t params[] = { 1, 2, 2, 3, PARTITIONS, 1000 };
+	return op == RDD_MAP_VALUES ? rng_between(rng, 1000, VALUE_MAX / 10) : params[rng_below(rng, ARRAY_LEN(params))];
+}
+
+int rdd_random_graph(struct play *p, int count)
 {
 	static const enum rdd_op ops[] = { RDD_READ, RDD_MAP, RDD_MAP, RDD_MAP_VALUES, RDD_FILTER, RDD_REDUCE, RDD_REDUCE,
 		RDD_JOIN, RDD_JOIN, RDD_JOIN };
@@ -162,7 +174,10 @@ void rdd_random_graph(struct play *p, int count)
 			rdd_read(p);
 		else if (op == RDD_JOIN && join(a, b, NULL) <= PAIRS_MAX)
 			rdd_join(p, a, b);
+		else if (op < RDD_REDUCE && rng_below(rng, 4) == 0)
+			rdd_derive_with(p, op, a, extreme_param(rng, op));
 		else
 			rdd_derive(p, op == RDD_JOIN ? RDD_REDUCE : op, a);
 	}
+	return first;
 }
