@@ -2,7 +2,7 @@
  * transactional sink and credit-based flow control.
  *
  * Channels are reliable and FIFO, but may be slow. Any node may crash, and then all nodes roll back. The grader reads
- * no message between nodes: it drives the job (parts/stream_job.c) and checks the rows (parts/stream_results.c). */
+ * no message between nodes: it drives the job (stream_job.c) and checks the rows (stream_results.c). */
 #include "stream.h"
 #include "scene.h"
 #include "storm.h"
@@ -58,18 +58,24 @@ static void recover(struct stream_job *j, lane_set crashed)
 
 static void play_sums(struct play *p)
 {
-	struct stream_job *j = stream_new(p, 0);
+	struct stream_job *j = stream_new(p, WITH_GAPS);
 	flow(j, 1);
 	flow(j, 10);
+	j->features |= WITH_ANY_NUMBERS;
+	flow(j, 15);
 }
 
 static void judge_garbage(struct play *p)
 {
 	need_odd_refused(p);
 	need_rejected(p, 1, (const char *const[]){ "{\"type\":\"event\",\"key\":1,\"time\":-1,\"value\":1}",
-		"{\"type\":\"event\",\"key\":1,\"time\":3}", "{\"type\":\"event\",\"key\":\"a\",\"time\":3,\"value\":1}", NULL });
+		"{\"type\":\"event\",\"key\":1,\"time\":3}", "{\"type\":\"event\",\"key\":\"a\",\"time\":3,\"value\":1}",
+		"{\"type\":\"event\",\"key\":1,\"time\":500,\"value\":\"1\"}", "{\"type\":\"event\",\"time\":500,\"value\":1}",
+		"{\"type\":\"event\",\"key\":1,\"value\":1}", "{\"type\":\"event\",\"key\":1,\"time\":1.5,\"value\":1}",
+		"{\"type\":\"checkpoint\"}", "{\"type\":\"checkpoint\",\"id\":\"1\"}", "{\"type\":\"restore\",\"id\":0}",
+		"{\"type\":\"restore\",\"epoch\":1}", NULL });
 	if (day_is_whole(p))
-		flow(stream_new(p, 0), 2);
+		flow(stream_new(p, WITH_ANY_NUMBERS), 4);
 }
 
 /* --- part 2: watermarks --- */
@@ -77,7 +83,8 @@ static void judge_garbage(struct play *p)
 static void play_fire(struct play *p)
 {
 	struct stream_job *j = stream_new(p, WITH_WATERMARKS | WITH_LATE_EVENTS);
-	for (int i = 0; i < 80; i++) {
+	for (int i = 0; i < 120; i++) {
+		j->features |= i == 80 ? WITH_GAPS : 0;
 		stream_feed(j, 1, 1);
 		stream_need_results(j);
 	}
@@ -104,8 +111,12 @@ static void play_restore(struct play *p)
 	stream_checkpoint(j);
 	flow(j, 3);
 	stream_await_checkpoint(j); /* saved by every node, but the coordinator never learns it */
+	flow(j, 2);
+	stream_await_checkpoint(j);
 	recover(j, scene_all(p));
 	flow(j, 5);
+	stream_crash_after_barrier(j);
+	flow(j, 2);
 }
 
 /* The slowest source sends its barrier first, so the watermarks behind the barrier could fire windows. */
@@ -193,6 +204,11 @@ static void play_sink_crash(struct play *p)
 	stream_await_checkpoint(j);
 	recover(j, lane_bit(OPERATOR));
 	commit(j, flow_and_checkpoint(j));
+	flow_and_checkpoint(j);
+	stream_tear_commit(j);
+	flow_and_checkpoint(j);
+	stream_tear_restore(j);
+	commit(j, flow_and_checkpoint(j));
 }
 
 /* --- part 5: backpressure --- */
@@ -200,21 +216,34 @@ static void play_sink_crash(struct play *p)
 static void overload_paused_operator(struct stream_job *j, int source, int accepted)
 {
 	play_pause(j->p, OPERATOR);
-	stream_feed(j, source, accepted);
+	stream_feed_records(j, source, accepted);
 	stream_need_backpressure(j, source, accepted, "while n1 was paused", j->restored ?
 		"does a source drop the credits of an earlier epoch, and have exactly 8 after a restore?" :
 		"does each record cost a credit, and does only n1 return it, once?");
 	play_resume(j->p, OPERATOR);
 }
 
+/* n1 has caught up, so it can owe the source less than one batch of credits. */
+static void need_credits_back(struct stream_job *j, int source)
+{
+	play_for(j->p, HOLD_MS);
+	overload_paused_operator(j, source, HALF);
+}
+
+static void need_all_credits(struct stream_job *j, int source)
+{
+	play_for(j->p, HOLD_MS);
+	overload_paused_operator(j, source, CREDITS);
+}
+
 static void play_pause_operator(struct play *p)
 {
 	struct stream_job *j = stream_new(p, WITH_WATERMARKS);
 	int source = any_source(j);
-	for (int round = 0; round < 2; round++) {
-		overload_paused_operator(j, source, HALF);
-		flow(j, 6);
-	}
+	need_all_credits(j, source);
+	flow(j, 6);
+	overload_paused_operator(j, source, HALF);
+	flow(j, 6);
 	delay(j, lane_bit(OPERATOR), lane_bit(source), HOLD_MS);
 	stream_feed(j, source, HALF);
 	stream_need_results(j);
@@ -222,6 +251,11 @@ static void play_pause_operator(struct play *p)
 	play_heal(p);
 	overload_paused_operator(j, source, HALF);
 	flow(j, 2);
+	overload_paused_operator(j, source, HALF);
+	stream_trigger(j, source); /* before any credit has come back */
+	stream_checkpoint(j);
+	recover(j, 0);
+	need_all_credits(j, source);
 }
 
 static void overload_blocked_channel(struct stream_job *j, int source)
@@ -236,11 +270,14 @@ static void play_blocked_channel(struct play *p)
 	struct stream_job *j = stream_new(p, WITH_WATERMARKS);
 	int blocked = any_source(j);
 	flow(j, 2);
-	overload_blocked_channel(j, blocked);
-	stream_feed(j, play_one(p, stream_sources(j) & ~lane_bit(blocked)), 2 * CREDITS);
-	stream_checkpoint(j);
-	stream_feed(j, blocked, 2 * CREDITS);
-	stream_need_results(j);
+	for (int round = 0; round < CREDITS; round++) { /* a credit that is lost in each round adds up */
+		overload_blocked_channel(j, blocked);
+		stream_feed(j, play_one(p, stream_sources(j) & ~lane_bit(blocked)), round ? 2 : 2 * CREDITS);
+		stream_checkpoint(j);
+		stream_feed(j, blocked, round ? 2 : 2 * CREDITS);
+		stream_need_results(j);
+	}
+	need_credits_back(j, blocked);
 }
 
 /* --- the randomized test --- */
@@ -261,36 +298,71 @@ static void advance_checkpoint(struct stream_job *j, struct position *previous)
 	stream_checkpoint(j);
 }
 
+/* A blocked channel must take half of its credits, and any other as much as it is offered. */
+static void need_progress(struct stream_job *j, int source)
+{
+	if (stream_is_blocked(j, source))
+		stream_feed_records(j, source, HALF - stream_records_behind_barrier(j, source));
+	else
+		stream_feed(j, source, (int)rng_between(play_rng(j->p), 1, CREDITS + 2));
+	if (!j->triggered)
+		stream_need_results(j);
+}
+
+static void crash_somehow(struct stream_job *j)
+{
+	struct play *p = j->p;
+	uint64_t way = rng_below(play_rng(p), 8);
+	if (way == 0 && j->completed.checkpoint)
+		stream_tear_commit(j);
+	else if (way == 1)
+		stream_tear_restore(j);
+	else if (way == 2)
+		stream_crash_after_barrier(j);
+	else
+		stream_recover(j, play_some(p, scene_all(p), (int)rng_between(play_rng(p), 0, 2)));
+}
+
+enum step { EVENTS, PROGRESS, CHECKPOINT, SAVE, COMMIT, READ, DELAY, PAUSE, CRASH, STEPS };
+
+static void take_step(struct stream_job *j, enum step step, struct position *previous)
+{
+	struct play *p = j->p;
+	struct rng *rng = play_rng(p);
+	if (step == EVENTS)
+		offer_burst(j);
+	else if (step == PROGRESS)
+		need_progress(j, rng_below(rng, 2) ? stream_slowest(j, &j->now) : any_source(j));
+	else if (step == CHECKPOINT)
+		advance_checkpoint(j, previous);
+	else if (step == SAVE)
+		stream_await_checkpoint(j); /* the coordinator never learns of it */
+	else if (step == COMMIT && j->completed.checkpoint)
+		commit(j, previous->checkpoint && rng_below(rng, 3) == 0 ? *previous : j->completed);
+	else if (step == DELAY)
+		delay(j, play_some(p, scene_all(p), 2), scene_all(p), (int64_t)log_uniform(rng, 10, HOLD_MS));
+	else if (step == PAUSE)
+		overload_paused_operator(j, any_source(j), 0);
+	else if (step == CRASH)
+		crash_somehow(j);
+	else
+		stream_need_safe_results(j);
+}
+
 static void play_storm(struct play *p)
 {
-	enum { EVENTS, CHECKPOINT, COMMIT, READ, DELAY, PAUSE, CRASH };
-	static const int steps[] = { EVENTS, EVENTS, EVENTS, EVENTS, EVENTS, CHECKPOINT, CHECKPOINT, CHECKPOINT, CHECKPOINT,
-		CHECKPOINT, CHECKPOINT, COMMIT, COMMIT, READ, DELAY, DELAY, PAUSE, CRASH };
-	struct stream_job *j = stream_new(p, EVERYTHING);
+	static const unsigned weights[STEPS] = { 8, 3, 12, 1, 4, 2, 3, 1, 3 };
+	struct stream_job *j = stream_new(p, EVERYTHING | WITH_CREDITS | (swarm_option(p, "gaps") ? WITH_GAPS : 0) |
+		(swarm_option(p, "any numbers") && swarm_option(p, "extreme numbers") ? WITH_ANY_NUMBERS : 0));
 	struct position previous = { 0 };
-	struct rng *rng = play_rng(p);
 	play_note(p, "this lab's storm delays channels, pauses n1, and crashes nodes before a restore");
-	for (int i = 0; i < 30; i++) {
-		int step = steps[rng_below(rng, ARRAY_LEN(steps))];
-		if (step == EVENTS)
-			offer_burst(j);
-		else if (step == CHECKPOINT)
-			advance_checkpoint(j, &previous);
-		else if (step == COMMIT && j->completed.checkpoint)
-			commit(j, previous.checkpoint && rng_below(rng, 3) == 0 ? previous : j->completed);
-		else if (step == DELAY)
-			delay(j, play_some(p, scene_all(p), 2), scene_all(p), (int64_t)log_uniform(rng, 10, HOLD_MS));
-		else if (step == PAUSE && swarm_option(p, "pauses"))
-			overload_paused_operator(j, any_source(j), 0);
-		else if (step == CRASH)
-			stream_recover(j, play_some(p, scene_all(p), (int)rng_between(rng, 0, 2)));
-		else
-			stream_need_safe_results(j);
-	}
+	for (int i = 0; i < 30; i++)
+		take_step(j, (enum step)swarm_operation(p, play_rng(p), weights, STEPS), &previous);
 	play_heal(p);
 	stream_checkpoint(j);
 	commit(j, j->completed);
 	flow(j, 2);
+	need_credits_back(j, any_source(j));
 }
 
 /* Each round has events before, between and after its barriers. The second ends with a crash and a restore. */

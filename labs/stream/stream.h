@@ -9,14 +9,19 @@ enum {
 	OPERATOR = 0, STREAM_NODES = 5,
 	WINDOW = 10, DISORDER = 5, CREDITS = 8, /* the lesson's constants */
 	CATCH_UP_MS = 3000,                     /* the lesson's bound on every wait */
-	KEYS = 3, EVENTS_MAX = 400, STEP_MAX = 6, WINDOWS = EVENTS_MAX * STEP_MAX / WINDOW + 1
+	KEYS = 3, EVENTS_MAX = 400, STEP_MAX = 6, GAP_MAX = 45,
+	GAPS_UNTIL = 600, /* no gap begins after this time */
+	WINDOWS = (GAPS_UNTIL + GAP_MAX + EVENTS_MAX * STEP_MAX) / WINDOW + 1
 };
 
 /* The parts of the lesson that a test needs. */
-enum { WITH_WATERMARKS = 1, WITH_LATE_EVENTS = 2, WITH_SINK = 4 };
+enum { WITH_WATERMARKS = 1, WITH_LATE_EVENTS = 2, WITH_SINK = 4, WITH_CREDITS = 8 };
+/* Unusual input: keys and values that are zero, negative or large; gaps in event time and in the checkpoint IDs. */
+enum { WITH_ANY_NUMBERS = 16, WITH_GAPS = 32 };
 
 struct input_event {
-	int64_t key, time, value;
+	int key;           /* an index into the job's keys */
+	int64_t time, value;
 	int64_t watermark; /* of its source, after this event */
 	bool late;
 };
@@ -37,10 +42,13 @@ struct position {
 struct stream_job {
 	struct play *p;
 	unsigned features;
+	int64_t keys[KEYS];
 	struct input inputs[STREAM_NODES];
 	struct position now, started, completed, committed;
 	lane_set triggered; /* the sources that have sent the barrier of `started`; 0: no checkpoint is in progress */
 	int64_t epoch;
+	bool can_tear;      /* the fabric can undo all but the first save of n1's last step */
+	bool torn;          /* it has done so */
 	bool delayed;       /* messages were delayed since the last time that n1 had caught up */
 	bool stale;         /* that was so at a restore */
 	const struct op *restored; /* n1's latest restore, or NULL */
@@ -55,6 +63,12 @@ lane_set stream_sources(const struct stream_job *);
 bool stream_offer(struct stream_job *, int source);
 /* The source must accept so many events, each within CATCH_UP_MS. */
 void stream_feed(struct stream_job *, int source, int events);
+/* The same, but late events do not count. */
+void stream_feed_records(struct stream_job *, int source, int records);
+/* n1 holds back the source's records, because it waits for another barrier. */
+bool stream_is_blocked(const struct stream_job *, int source);
+/* The events that the source has accepted behind its latest barrier, except late ones. */
+int stream_records_behind_barrier(const struct stream_job *, int source);
 /* The source must accept no more than CREDITS events. `why` says why n1 cannot process them. */
 void stream_need_backpressure(struct stream_job *, int source, int accepted, const char *why, const char *hint);
 /* Makes the source send a barrier. Starts a checkpoint if none is in progress. */
@@ -67,6 +81,11 @@ void stream_checkpoint(struct stream_job *);
 void stream_commit(struct stream_job *, struct position);
 /* Crashes and restarts some nodes, and rolls all nodes back to the latest complete checkpoint. */
 void stream_recover(struct stream_job *, lane_set crashed);
+/* These end with stream_recover. n1 crashes in the middle of a commit, or of a restore, after its first save. */
+void stream_tear_commit(struct stream_job *);
+void stream_tear_restore(struct stream_job *);
+/* The last source crashes right after it has acknowledged the checkpoint, which still completes if n1 saves it. */
+void stream_crash_after_barrier(struct stream_job *);
 
 /* --- checking n1's results (stream_results.c) --- */
 

@@ -3,6 +3,7 @@
 #include "stream.h"
 
 #include "scene.h"
+#include "weather.h"
 
 enum { NO_CREDIT = 11, RETRY_MS = 10 };
 
@@ -11,6 +12,9 @@ struct stream_job *stream_new(struct play *p, unsigned features)
 	struct stream_job *j = arena_zero(play_arena(p), sizeof *j);
 	j->p = p;
 	j->features = features;
+	static const int64_t usual[KEYS] = { 1, 2, 3 }, unusual[KEYS] = { 0, -1, 65536 };
+	memcpy(j->keys, features & WITH_ANY_NUMBERS ? unusual : usual, sizeof j->keys);
+	j->can_tear = (features & WITH_SINK) && play_watch_writes(p, lane_bit(OPERATOR));
 	return j;
 }
 
@@ -28,6 +32,14 @@ static const json_t *need_reply(struct play *p, const struct op *op)
 
 /* --- events --- */
 
+/* Unusual values often cancel each other out. */
+static int64_t random_value(const struct stream_job *j)
+{
+	static const int64_t unusual[] = { 0, 0, 1, 1, -1, -1, -50, 2000000000 };
+	struct rng *rng = play_rng(j->p);
+	return j->features & WITH_ANY_NUMBERS ? unusual[rng_below(rng, ARRAY_LEN(unusual))] : rng_between(rng, 1, 99);
+}
+
 /* Half of the events are out of order. Many of those lie exactly on the watermark, or just behind it. */
 static void generate(struct stream_job *j, struct input *in)
 {
@@ -36,10 +48,14 @@ static void generate(struct stream_job *j, struct input *in)
 	int64_t earliest = watermark - (j->features & WITH_LATE_EVENTS ? 2 : 0);
 	struct input_event *e = &in->events[in->count++];
 	in->clock += rng_between(rng, 0, STEP_MAX);
+	if ((j->features & WITH_GAPS) && in->clock < GAPS_UNTIL && rng_below(rng, 10) == 0)
+		in->clock += rng_between(rng, WINDOW, GAP_MAX);
+	if ((j->features & WITH_GAPS) && (j->features & WITH_LATE_EVENTS) && rng_below(rng, 8) == 0)
+		earliest -= 2 * WINDOW;
 	e->time = rng_below(rng, 2) ? in->clock : earliest + rng_between(rng, 0, 3);
 	e->time = e->time < 0 ? 0 : e->time > in->clock ? in->clock : e->time;
-	e->key = rng_between(rng, 1, KEYS);
-	e->value = rng_between(rng, 1, 99);
+	e->key = (int)rng_below(rng, KEYS);
+	e->value = random_value(j);
 	e->late = e->time < watermark;
 	e->watermark = e->time - DISORDER > watermark ? e->time - DISORDER : watermark;
 }
@@ -56,6 +72,33 @@ static void need_lateness(struct stream_job *j, const struct op *op, const struc
 			"is the watermark the highest time so far minus 5? An event exactly on it is not late");
 }
 
+bool stream_is_blocked(const struct stream_job *j, int source)
+{
+	return (j->triggered & lane_bit(source)) && j->triggered != stream_sources(j);
+}
+
+static int records_since(const struct stream_job *j, int source, int offset)
+{
+	int records = 0;
+	for (; offset < j->now.offset[source]; offset++)
+		records += !j->inputs[source].events[offset].late;
+	return records;
+}
+
+int stream_records_behind_barrier(const struct stream_job *j, int source)
+{
+	return records_since(j, source, j->started.offset[source]);
+}
+
+static void need_within_credit(struct stream_job *j, int source, int accepted, const char *why, const char *hint)
+{
+	struct play *p = j->p;
+	if (accepted > CREDITS && !play_is_partial(p))
+		FAIL(p, .rule = "Backpressure: a channel holds at most 8 unprocessed records", .nodes = lane_bit(source),
+			.expected = "error 11 after at most 8 events", .hint = hint,
+			.seen = play_text(p, "%s accepted %d events %s", play_node_name(p, source), accepted, why));
+}
+
 /* Returns the refusal, or NULL if the source has accepted the event. */
 static const struct op *offer(struct stream_job *j, int source)
 {
@@ -67,11 +110,15 @@ static const struct op *offer(struct stream_job *j, int source)
 		generate(j, in);
 	const struct input_event *e = &in->events[*offset];
 	const struct op *op = play_ask(j->p, source, "{\"type\":\"event\",\"key\":%lld,\"time\":%lld,\"value\":%lld}",
-		(long long)e->key, (long long)e->time, (long long)e->value);
+		(long long)j->keys[e->key], (long long)e->time, (long long)e->value);
 	if (op->status == OP_FAILED && op->code == NO_CREDIT)
 		return op;
 	need_lateness(j, op, e);
 	++*offset;
+	if ((j->features & WITH_CREDITS) && stream_is_blocked(j, source))
+		need_within_credit(j, source, stream_records_behind_barrier(j, source),
+			"behind its barrier, while n1 waited for another barrier",
+			"does n1 return a credit when it processes a record, or already when it holds the record back?");
 	return NULL;
 }
 
@@ -91,7 +138,7 @@ void stream_feed(struct stream_job *j, int source, int events)
 			FAIL_OPS(p, OPS(refusal), .rule = "Liveness: a source regains its credit", .kind = FINDING_LIVENESS,
 				.expected = "the source accepts the event within 3 s", .seen = say_answer(p, refusal),
 				.hint = "does n1 return a credit for every record that it processes, also after alignment? Does a source "
-					"have 8 credits at the start and after a restore, and spend none on late events?");
+					"have 8 credits at the start and after a restore, and spend none on late events and barriers?");
 		if (refusal) {
 			play_for(p, pause_ms += pause_ms / 2);
 			continue;
@@ -100,6 +147,12 @@ void stream_feed(struct stream_job *j, int source, int events)
 		since_ms = play_elapsed_ms(p);
 		pause_ms = RETRY_MS;
 	}
+}
+
+void stream_feed_records(struct stream_job *j, int source, int records)
+{
+	for (int offset = j->now.offset[source]; records_since(j, source, offset) < records;)
+		stream_feed(j, source, 1);
 }
 
 void stream_need_backpressure(struct stream_job *j, int source, int accepted, const char *why, const char *hint)
@@ -113,18 +166,14 @@ void stream_need_backpressure(struct stream_job *j, int source, int accepted, co
 			play_for(p, 2 * RETRY_MS);
 		}
 	}
-	if (accepted > CREDITS && !play_is_partial(p))
-		FAIL(p, .rule = "Backpressure: a channel holds at most 8 unprocessed records", .nodes = lane_bit(source),
-			.expected = "error 11 after at most 8 events", .hint = hint,
-			.seen = play_text(p, "%s accepted %d events %s", play_node_name(p, source), accepted, why));
+	need_within_credit(j, source, accepted, why, hint);
 }
 
 /* --- checkpoints --- */
 
-static const struct op *ask_saved(struct stream_job *j, bool *saved)
+static const struct op *ask_saved(struct stream_job *j, int64_t checkpoint, bool *saved)
 {
-	const struct op *op = play_ask(j->p, OPERATOR, "{\"type\":\"has_checkpoint\",\"id\":%lld}",
-		(long long)j->started.checkpoint);
+	const struct op *op = play_ask(j->p, OPERATOR, "{\"type\":\"has_checkpoint\",\"id\":%lld}", (long long)checkpoint);
 	*saved = json_is_true(json_get(need_reply(j->p, op), "saved"));
 	return op;
 }
@@ -132,7 +181,7 @@ static const struct op *ask_saved(struct stream_job *j, bool *saved)
 static void need_unsaved(struct stream_job *j, int missing)
 {
 	bool saved;
-	const struct op *op = ask_saved(j, &saved);
+	const struct op *op = ask_saved(j, j->started.checkpoint, &saved);
 	if (saved)
 		FAIL_OPS(j->p, OPS(op), .rule = "Snapshot consistency: a checkpoint needs a barrier from every source",
 			.expected = play_text(j->p, "\"saved\":false, because %s has not sent barrier %lld",
@@ -145,7 +194,7 @@ void stream_trigger(struct stream_job *j, int source)
 	if (j->triggered)
 		need_unsaved(j, source);
 	else
-		j->started.checkpoint++;
+		j->started.checkpoint += j->features & WITH_GAPS ? rng_between(play_rng(j->p), 1, 4) : 1;
 	j->triggered |= lane_bit(source);
 	j->started.offset[source] = j->now.offset[source];
 	need_reply(j->p, play_ask(j->p, source, "{\"type\":\"checkpoint\",\"id\":%lld}", (long long)j->started.checkpoint));
@@ -160,7 +209,7 @@ void stream_await_checkpoint(struct stream_job *j)
 	for (int64_t pause_ms = RETRY_MS; j->triggered; pause_ms += pause_ms / 2) {
 		play_for(p, pause_ms);
 		bool is_due = play_elapsed_ms(p) - since_ms > CATCH_UP_MS, saved;
-		const struct op *op = ask_saved(j, &saved);
+		const struct op *op = ask_saved(j, j->started.checkpoint, &saved);
 		if (saved)
 			j->triggered = 0;
 		else if (is_due)
@@ -190,6 +239,12 @@ static const struct op *restore(struct stream_job *j, int node)
 	struct play *p = j->p;
 	const struct op *op = play_ask(p, node, "{\"type\":\"restore\",\"id\":%lld,\"epoch\":%lld}",
 		(long long)j->completed.checkpoint, (long long)j->epoch);
+	if (op->status == OP_FAILED && j->completed.checkpoint)
+		FAIL_OPS(p, OPS(op), .rule = "Durability: a complete checkpoint can be restored", .seen = say_answer(p, op),
+			.expected = play_text(p, "restore_ok, because every node has saved checkpoint %lld",
+				(long long)j->completed.checkpoint),
+			.hint = "is a checkpoint on disk before the node acknowledges it? Does the node keep all earlier ones, since "
+				"several later ones may never complete?");
 	if (json_get_int(need_reply(p, op), "offset", -1) != j->completed.offset[node] && node != OPERATOR)
 		FAIL_OPS(p, OPS(op), .rule = "Exactly-once processing: a source resumes at its checkpoint",
 			.expected = play_text(p, "\"offset\":%d, the number of events that it had accepted at checkpoint %lld",
@@ -198,10 +253,22 @@ static const struct op *restore(struct stream_job *j, int node)
 	return op;
 }
 
+static void need_still_saved(struct stream_job *j)
+{
+	bool saved;
+	const struct op *op = ask_saved(j, j->completed.checkpoint, &saved);
+	if (!saved)
+		FAIL_OPS(j->p, OPS(j->restored, op), .rule = "Durability: a complete checkpoint stays saved",
+			.expected = play_text(j->p, "\"saved\":true, because n1 has just restored checkpoint %lld",
+				(long long)j->completed.checkpoint), .seen = say_answer(j->p, op),
+			.hint = "does has_checkpoint look for this ID on disk, or only know the latest one in memory?");
+}
+
 void stream_recover(struct stream_job *j, lane_set crashed)
 {
 	for (lane_set rest = crashed; rest; rest &= rest - 1) {
-		play_kill(j->p, lane_first(rest));
+		if (play_is_up(j->p, lane_first(rest)))
+			play_kill(j->p, lane_first(rest));
 		play_start(j->p, lane_first(rest));
 	}
 	j->epoch++;
@@ -211,4 +278,41 @@ void stream_recover(struct stream_job *j, lane_set crashed)
 	j->restored = restore(j, OPERATOR);
 	for (int source = 1; source < play_nodes(j->p); source++)
 		restore(j, source);
+	if (j->completed.checkpoint)
+		need_still_saved(j);
+}
+
+static void tear_and_recover(struct stream_job *j)
+{
+	play_kill(j->p, OPERATOR);
+	if (j->can_tear && !play_is_up(j->p, OPERATOR))
+		j->torn |= play_tear(j->p, OPERATOR);
+	stream_recover(j, lane_bit(OPERATOR));
+}
+
+void stream_tear_commit(struct stream_job *j)
+{
+	stream_commit(j, j->completed);
+	tear_and_recover(j);
+}
+
+void stream_tear_restore(struct stream_job *j)
+{
+	j->epoch++;
+	restore(j, OPERATOR);
+	tear_and_recover(j);
+}
+
+void stream_crash_after_barrier(struct stream_job *j)
+{
+	int last = play_one(j->p, stream_sources(j));
+	while (j->triggered != stream_sources(j))
+		stream_trigger(j, last = play_one(j->p, stream_sources(j) & ~j->triggered));
+	play_kill(j->p, last);
+	play_for(j->p, 2 * RETRY_MS);
+	bool saved;
+	ask_saved(j, j->started.checkpoint, &saved);
+	if (saved)
+		j->completed = j->started;
+	stream_recover(j, lane_bit(last));
 }

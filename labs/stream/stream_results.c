@@ -8,6 +8,7 @@ static const char *const list_names[LISTS] = { "", "open", "pending", "output" }
 struct row {
 	int64_t sum;
 	enum list list;
+	int64_t least, most; /* of an expected row: bounds on its sum while some of its events are in flight */
 };
 
 struct table { struct row rows[WINDOWS][KEYS]; };
@@ -16,7 +17,8 @@ struct table { struct row rows[WINDOWS][KEYS]; };
 struct comparison {
 	struct stream_job *j;
 	const struct op *op;
-	int start, key;
+	int start;
+	long long key;
 	struct row seen, right;
 };
 
@@ -45,10 +47,11 @@ static void compute(const struct stream_job *j, struct table *t)
 		for (int i = 0; i < j->now.offset[source]; i++) {
 			const struct input_event *e = &j->inputs[source].events[i];
 			int64_t start = e->time / WINDOW * WINDOW;
-			struct row *row = &t->rows[e->time / WINDOW][e->key - 1];
+			struct row *row = &t->rows[e->time / WINDOW][e->key];
 			if (e->late)
 				continue;
 			row->sum += e->value;
+			*(e->value < 0 ? &row->least : &row->most) += e->value;
 			row->list = has_fired(j, &j->committed, start) ? OUTPUT : has_fired(j, &j->now, start) ? PENDING : OPEN;
 		}
 }
@@ -56,8 +59,8 @@ static void compute(const struct stream_job *j, struct table *t)
 static const char *say_row(const struct comparison *c, struct row row)
 {
 	if (row.list == ABSENT)
-		return play_text(c->j->p, "no row for window %d and key %d", c->start, c->key);
-	return play_text(c->j->p, "[%d, %d, %lld] in %s", c->start, c->key, (long long)row.sum, list_names[row.list]);
+		return play_text(c->j->p, "no row for window %d and key %lld", c->start, c->key);
+	return play_text(c->j->p, "[%d, %lld, %lld] in %s", c->start, c->key, (long long)row.sum, list_names[row.list]);
 }
 
 static _Noreturn void fail_row(const struct comparison *c, const char *rule, const char *expected, const char *hint)
@@ -70,6 +73,21 @@ static _Noreturn void fail_row(const struct comparison *c, const char *rule, con
 			restored ? play_text(p, ", after the restore at %s", say_time(p, restored->call_ns)) : ""));
 }
 
+/* -1 if no event has this key. */
+static int key_index(const struct stream_job *j, int64_t key)
+{
+	for (int i = 0; i < KEYS; i++)
+		if (j->keys[i] == key)
+			return i;
+	return -1;
+}
+
+static const char *ask_about_tear(const struct stream_job *j, const char *otherwise)
+{
+	return j->torn ? "n1 has crashed between two saves. Are the output and the ID of its last transaction saved in one "
+		"write?" : otherwise;
+}
+
 static void read_list(struct stream_job *j, const struct op *op, enum list list, struct table *t)
 {
 	struct play *p = j->p;
@@ -79,16 +97,16 @@ static void read_list(struct stream_job *j, const struct op *op, enum list list,
 		int64_t start, key, sum;
 		if (json_array_size(row) != 3 || !json_whole(json_array_get(row, 0), &start) ||
 			!json_whole(json_array_get(row, 1), &key) || !json_whole(json_array_get(row, 2), &sum) || start < 0 ||
-			start % WINDOW || start >= WINDOWS * WINDOW || key < 1 || key > KEYS)
+			start % WINDOW || start >= WINDOWS * WINDOW || key_index(j, key) < 0)
 			FAIL_OPS(p, OPS(op), .rule = "Reply format: a row is [start, key, sum]", .seen = say_answer(p, op),
 				.expected = play_text(p, "a window's start, an event's key and a sum in row %zu of %s", i + 1,
 					list_names[list]), .hint = "is the start the event's time, rounded down to a multiple of 10?");
-		struct row *known = &t->rows[start / WINDOW][key - 1];
-		struct comparison c = { j, op, (int)start, (int)key, .seen = { sum, list } };
+		struct row *known = &t->rows[start / WINDOW][key_index(j, key)];
+		struct comparison c = { j, op, (int)start, key, .seen = { .sum = sum, .list = list } };
 		if (known->list != ABSENT)
 			fail_row(&c, "Exactly-once processing: a window has one row for each key",
 				play_text(p, "no second row beside %s", say_row(&c, *known)), list == OUTPUT && known->list == OUTPUT ?
-				"does the sink remember" IF_CRASH(", on disk,") " which transactions it has committed?" :
+				ask_about_tear(j, "does the sink remember" IF_CRASH(", on disk,") " which transactions it has committed?") :
 				"did the window fire before n1 had the minimum watermark of all sources? Is a row removed from the list "
 				"that it leaves?");
 		*known = c.seen;
@@ -111,6 +129,22 @@ static const char *why_too_little(const struct stream_job *j)
 		"window of its own time?";
 }
 
+static const char *why_wrong(const struct comparison *c)
+{
+	const struct stream_job *j = c->j;
+	if (c->right.list == ABSENT && c->seen.sum == 0)
+		return "does n1 make a row for a window and key without a counted event?";
+	const char *hint = c->seen.list != ABSENT && c->seen.sum > c->right.sum ? why_too_much(j) : why_too_little(j);
+	bool is_usual = c->right.least == 0 && c->right.sum > 0 && c->right.sum <= INT32_MAX;
+	return is_usual || c->right.list == ABSENT ? hint :
+		play_text(j->p, "can a value or a sum be zero, negative or larger than 32 bits? Also, %s", hint);
+}
+
+static bool lacks_events(const struct comparison *c)
+{
+	return c->seen.sum != c->right.sum || (c->seen.list == ABSENT && c->right.list != ABSENT);
+}
+
 static void need_safe_row(const struct comparison *c)
 {
 	struct stream_job *j = c->j;
@@ -122,9 +156,10 @@ static void need_safe_row(const struct comparison *c)
 				c->start + WINDOW, play_node_name(j->p, slowest), (long long)stream_watermark(j, &j->now, slowest)),
 			j->restored ? play_text(j->p, "%s This goes for watermarks too", why_too_much(j)) :
 			"does n1 use the minimum of the watermarks of all sources? A silent source has watermark 0");
-	if (c->seen.sum > c->right.sum || (fired && c->seen.sum < c->right.sum))
+	if (c->seen.sum > c->right.most || c->seen.sum < c->right.least || (fired && c->seen.sum != c->right.sum) ||
+		(c->seen.list != ABSENT && c->right.list == ABSENT))
 		fail_row(c, "Exactly-once processing: each event is counted once, in its window", say_row(c, c->right),
-			c->seen.sum > c->right.sum ? why_too_much(j) : why_too_little(j));
+			why_wrong(c));
 	if (!(j->features & WITH_SINK) || (c->seen.list == OUTPUT) == (c->right.list == OUTPUT))
 		return;
 	if (c->seen.list == OUTPUT)
@@ -134,8 +169,8 @@ static void need_safe_row(const struct comparison *c)
 			"does the sink wait for commit, and publish only the transactions up to that ID? A restore could undo this row");
 	fail_row(c, "Durability: the rows of a committed checkpoint are in the output",
 		play_text(j->p, "%s, because checkpoint %lld is committed", say_row(c, c->right), (long long)j->committed.checkpoint),
-		j->restored ? "does restore commit the transactions in its checkpoint?"
-			IF_CRASH(" Is the output saved on disk?") :
+		j->restored ? ask_about_tear(j, "does restore commit the transactions in its checkpoint?"
+			IF_CRASH(" Is the output saved on disk?")) :
 		"does commit publish all transactions up to its ID, before the reply?");
 }
 
@@ -152,10 +187,11 @@ static bool check_results(struct stream_job *j, struct comparison *lag)
 	lag->op = NULL;
 	for (int window = 0; window < WINDOWS; window++)
 		for (int key = 0; key < KEYS; key++) {
-			struct comparison c = { j, op, window * WINDOW, key + 1, seen.rows[window][key], right.rows[window][key] };
+			struct comparison c = { j, op, window * WINDOW, j->keys[key], seen.rows[window][key],
+				right.rows[window][key] };
 			need_safe_row(&c);
 			bool should_fire = (j->features & WITH_WATERMARKS) && c.seen.list == OPEN && c.right.list > OPEN;
-			if (!lag->op && (c.seen.sum != c.right.sum || should_fire))
+			if (!lag->op && (lacks_events(&c) || should_fire))
 				*lag = c;
 		}
 	return !lag->op;
@@ -177,10 +213,10 @@ void stream_need_results(struct stream_job *j)
 		bool is_due = play_elapsed_ms(p) - since_ms > CATCH_UP_MS;
 		if (check_results(j, &lag))
 			break;
-		if (is_due && lag.seen.sum != lag.right.sum)
+		if (is_due && lacks_events(&lag))
 			fail_row(&lag, "Liveness: every accepted event is counted",
-				play_text(p, "the row [%d, %d, %lld] within 3 s", lag.start, lag.key, (long long)lag.right.sum),
-				why_too_little(j));
+				play_text(p, "the row [%d, %lld, %lld] within 3 s", lag.start, lag.key, (long long)lag.right.sum),
+				why_wrong(&lag));
 		if (is_due)
 			fail_row(&lag, "Liveness: a window fires when the watermark reaches its end",
 				play_text(p, "the window fires within 3 s, because every source's watermark is at least %lld",
