@@ -8,6 +8,7 @@
 #include "swarm.h"
 
 enum { GAP_MS = 7, SETTLE_MS = 10000, SKEW_MS = 5000, RATIO_REQUESTS = 80, RATIO_MIN = 3, RATIO_MAX = 45 };
+enum { MADE_UP_TRACES = 12 };
 
 enum depth_of_check { CHECK_CONTEXT, CHECK_SPANS, CHECK_RETRIES }; /* each includes those before it */
 
@@ -37,7 +38,33 @@ static void send_some(struct play *p, int count, int depth, const char *flags)
 	}
 }
 
+/* A valid header with one change, which mostly makes it invalid. */
+static const char *mutated_traceparent(struct play *p)
+{
+	static const char replacements[] = "gAF-_x+0";
+	struct rng *rng = play_rng(p);
+	const char *valid = traceparent(p, rng_below(rng, 2) ? "00" : "0f", "01");
+	int at = (int)rng_below(rng, strlen(valid));
+	char other = replacements[rng_below(rng, strlen(replacements))];
+	switch (rng_below(rng, 4)) {
+	case 0: return play_text(p, "%.*s%s", at, valid, valid + at + 1);
+	case 1: return play_text(p, "%.*s%c%s", at, valid, other, valid + at);
+	default: return play_text(p, "%.*s%c%s", at, valid, other, valid + at + 1);
+	}
+}
+
 /* --- checks --- */
+
+static void need_configured_sampling(struct play *p, const struct request *r)
+{
+	int64_t percent = json_get_int(play_json(p, slice_of(play_test(p)->config)), "sample_percent", 100);
+	if (!r->continues && percent == (r->context.sampled ? 0 : 100))
+		FAIL_OPS(p, OPS(r->op), .rule = "Sampling rate: new traces are sampled as configured",
+			.expected = play_text(p, "the flags 0%d in a new trace, since sample_percent is %lld", !r->context.sampled,
+				(long long)percent),
+			.seen = play_text(p, "%s with the sampled flag %d", say_event(p, r->first->sent->seq), r->context.sampled),
+			.hint = "which flags does the node choose when it starts a trace? Check its comparison with 0 and 100");
+}
 
 static bool is_complete(struct play *p, enum depth_of_check check, bool final)
 {
@@ -60,16 +87,14 @@ static void audit(struct play *p, enum depth_of_check check)
 	for (const struct request *r = t->requests; r; r = r->next) {
 		need_step_order(p, r);
 		need_delays(p, r);
-		if (!r->continues && !r->context.sampled && strstr(play_test(p)->config, ":100"))
-			FAIL_OPS(p, OPS(r->op), .rule = "Sampling rate: new traces are sampled as configured",
-				.expected = "the flags 01 in a new trace, since sample_percent is 100",
-				.seen = play_text(p, "%s with the sampled flag 0", say_event(p, r->first->sent->seq)),
-				.hint = "which flags does the node choose when it starts a trace?");
+		need_configured_sampling(p, r);
 		if (check >= CHECK_SPANS)
 			need_span_times(p, r);
 	}
 	if (check >= CHECK_RETRIES)
 		need_retry_policy(p);
+	for (const struct request *r = t->requests; r; r = r->next)
+		need_executions(p, r);
 }
 
 static int check_paths(struct play *p, int64_t skew_ms)
@@ -96,6 +121,15 @@ static void play_propagate(struct play *p)
 	audit(p, CHECK_CONTEXT);
 }
 
+/* Their IDs are valid, but nearly all zeros, and share one half with each other. */
+static void send_similar_traces(struct play *p)
+{
+	tracing_send(p, 1, "00-00000000000000000000000000000001-0000000000000001-01", "shop=a");
+	tracing_send(p, 1, "00-00000000000000000000000000000002-0000000000000001-01", NULL);
+	tracing_send(p, 1, "00-10000000000000000000000000000001-f000000000000000-01", "shop=b");
+	tracing_send(p, 1, "00-10000000000000000000000000000000-ffffffffffffffff-01", NULL);
+}
+
 static void play_headers(struct play *p)
 {
 	static const char *const odd[] = {
@@ -108,6 +142,15 @@ static void play_headers(struct play *p)
 		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5f6-51c3e07b9a2d4f68-0x",
 		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5f7_51c3e07b9a2d4f68-01",
 		"02-7d1e5a90c4b3428f9e60a1b2c3d4e5f8-51c3e07b9a2d4f68-01more",
+		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5f9-51C3E07B9A2D4F68-01",
+		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5fa-51c3e07b9a2d4f68-0B",
+		"0F-7d1e5a90c4b3428f9e60a1b2c3d4e5fb-51c3e07b9a2d4f68-01",
+		"0x-7d1e5a90c4b3428f9e60a1b2c3d4e5fc-51c3e07b9a2d4f68-01",
+		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5fd-51c3e07b9a2d4f68-1",
+		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5fe-51c3e07b9a2d4f68-011",
+		"00-7d1e5a90c4b3428f9e60a1b2c3d4e5ff-51c3e07b9a2d4f68-01-",
+		"00-7d1e5a90c4b3428f9e60a1b2c3d4e600-51c3e07b9a2d4f68",
+		"01-00000000000000000000000000000000-51c3e07b9a2d4f68-01-more",
 		"",
 	};
 	tracing_begin(p);
@@ -116,6 +159,10 @@ static void play_headers(struct play *p)
 	tracing_send(p, 1, NULL, "shop=stale");
 	tracing_send(p, 1, traceparent(p, "01", "01"), "shop=1");
 	tracing_send(p, 1, traceparent(p, "cc", "01-more"), "shop=2");
+	tracing_wait(p);
+	tracing_send(p, 1, traceparent(p, "fe", "01-more-and-More"),
+		play_text(p, "a=%s, b@c=X y;z,d=%s", hex(p, 30), hex(p, 30)));
+	send_similar_traces(p);
 	audit(p, CHECK_CONTEXT);
 }
 
@@ -124,7 +171,9 @@ static void play_headers(struct play *p)
 static void play_spans(struct play *p)
 {
 	send_trees(p);
+	send_similar_traces(p);
 	audit(p, CHECK_SPANS);
+	audit(p, CHECK_SPANS); /* reading the spans does not remove them */
 }
 
 static void play_lost(struct play *p)
@@ -154,7 +203,7 @@ static void play_slow(struct play *p)
 
 static void play_inherit(struct play *p)
 {
-	static const char *const flags[] = { "01", "00", "03", "02" };
+	static const char *const flags[] = { "01", "00", "03", "02", "0b", "fe" };
 	tracing_begin(p);
 	for (size_t i = 0; i < ARRAY_LEN(flags); i++)
 		send_some(p, 2, 2, flags[i]);
@@ -190,9 +239,9 @@ static void play_paths(struct play *p, int depth, int64_t skew_ms)
 	send_some(p, 6, depth, NULL);
 	audit(p, CHECK_SPANS);
 	int checked = check_paths(p, skew_ms);
-	play_measure(p, "critical paths checked", checked, "", NULL);
-	if (!checked)
-		play_unknown(p, "no trace had a unique critical path: calls were retried, or their spans ended together");
+	for (int i = 0; i < MADE_UP_TRACES; i++)
+		need_made_up_path(p, depth == 1 ? 1 : (int)rng_between(play_rng(p), 2, 5), skew_ms);
+	play_measure(p, "critical paths checked", checked + MADE_UP_TRACES, "", NULL);
 }
 
 static void play_steps(struct play *p)
@@ -211,7 +260,7 @@ static void disturb(struct play *p)
 {
 	struct rng *rng = play_rng(p);
 	lane_set one = play_some(p, scene_all(p), 1);
-	int64_t ms = (int64_t)log_uniform(rng, 5, 400);
+	int64_t ms = (int64_t)log_uniform(rng, 10, 800);
 	switch (rng_below(rng, 5)) {
 	case 0: play_loss(p, (uint32_t)rng_between(rng, 2, 30)); break;
 	case 1: play_duplicate(p, (uint32_t)rng_between(rng, 2, 20)); break;
@@ -223,8 +272,9 @@ static void disturb(struct play *p)
 
 static void play_storm(struct play *p)
 {
-	static const char *const flags[] = { "01", "01", "00", NULL };
+	static const char *const flags[] = { "01", "01", "01", "00", NULL, NULL, "10", "0d" };
 	tracing_begin(p);
+	tracing_send(p, 1, mutated_traceparent(p), "shop=1");
 	for (int round = 0; round < 3; round++) {
 		send_some(p, 2, (int)rng_between(play_rng(p), 1, 2), flags[rng_below(play_rng(p), ARRAY_LEN(flags))]);
 		play_for(p, rng_between(play_rng(p), 0, 400));
@@ -234,6 +284,7 @@ static void play_storm(struct play *p)
 	}
 	audit(p, CHECK_RETRIES);
 	check_paths(p, SKEW_MS);
+	need_made_up_path(p, 3, SKEW_MS);
 }
 
 static void play_explored(struct play *p)
@@ -278,6 +329,11 @@ static const struct test explored[] = {
 	{ CLUSTER(50), .play = play_explored, .swarm.without = SWARM_PAUSE | SWARM_CRASH }, { 0 },
 };
 
+#define STORM_AT(percent) CLUSTER(percent), .play = play_storm, \
+	.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_PAUSE | SWARM_CRASH }
+
+static const struct test variants[] = { { STORM_AT(0) }, { STORM_AT(100) }, { 0 } };
+
 static const struct test tests[] = {
 	{ .id = "context-propagate", .title = "concurrent requests keep their traces", .points = 12,
 		PLAY(context, 100, play_propagate) },
@@ -300,7 +356,8 @@ static const struct test tests[] = {
 	{ .id = "path-skew", .title = "nested calls, and clocks that differ", .points = 8, PLAY(path, 100, play_skew) },
 
 	{ STORMS, .points = 10, CLUSTER(50), .play = play_storm,
-		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_PAUSE | SWARM_CRASH, .explored = explored } },
+		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_PAUSE | SWARM_CRASH, .variants = variants,
+			.explored = explored } },
 	{ 0 },
 };
 

@@ -7,7 +7,8 @@
 
 #include "kit.h"
 
-enum { TRACE_ID_DIGITS = 32, SPAN_ID_DIGITS = 16, JOBS_MAX = 1024, STEPS_MAX = 2, CALLS_MAX = 3, ATTEMPTS = 3 };
+enum { TRACE_ID_DIGITS = 32, SPAN_ID_DIGITS = 16, JOBS_MAX = 1024, STEPS_MAX = 3, CALLS_MAX = 3, ATTEMPTS = 3 };
+enum { TIME_TOLERANCE_MS = 5, ATTEMPT_MS = 500, ATTEMPT_TOLERANCE_MS = 150 };
 
 struct context {
 	char trace_id[TRACE_ID_DIGITS + 1], span_id[SPAN_ID_DIGITS + 1];
@@ -22,6 +23,7 @@ struct attempt {
 	int64_t msg_id;
 	uint64_t arrived, replied, answered; /* the first arrival, the first reply, and its arrival; 0: none */
 	int arrivals;
+	bool refused;                        /* a reply was an error */
 };
 
 struct job {
@@ -76,7 +78,9 @@ bool ran_once(const struct request *);
 void need_step_order(struct play *, const struct request *);
 /* No job makes a call or replies before its delay is over. */
 void need_delays(struct play *, const struct request *);
-/* An execution makes at most three attempts for a call, one timeout apart. */
+/* How often the job may have run. */
+int executions(const struct job *);
+/* The executions of a job together make at most three attempts each for a call. */
 void need_retry_policy(struct play *);
 bool is_hex_id(const char *, size_t digits);
 
@@ -87,5 +91,21 @@ bool need_span_tree(struct play *, struct request *, bool final);
 void need_span_times(struct play *, const struct request *);
 /* Asks a node for the critical path. False if the spans do not determine it, so that nothing was asked. */
 bool need_critical_path(struct play *, const struct request *, int64_t skew_ms);
+/* Asks the node for the critical path of these spans. `expected` is a JSON array. */
+void need_path(struct play *, int node, const struct span *, const char *expected, int64_t skew_ms);
+/* These look among the collected spans, and return NULL if there is none. parent_span is the client span's parent. */
+const struct span *server_span(const struct job *, const char *parent_id);
+const struct span *client_span(const struct job *, const struct attempt *);
+const struct span *parent_span(const struct job *, const struct attempt *);
+
+/* --- tracing_executions.c --- */
+
+/* Each execution keeps to its delay, steps and timeouts, and its spans have the right durations. Only in lockstep. */
+void need_executions(struct play *, const struct request *);
+
+/* --- tracing_paths.c --- */
+
+/* Asks a node for the critical path of a random trace with up to `depth` levels below its root. */
+void need_made_up_path(struct play *, int depth, int64_t skew_ms);
 
 #endif

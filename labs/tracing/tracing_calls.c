@@ -10,7 +10,6 @@
 #define W3C "W3C Trace Context, section 3"
 
 enum { TRACEPARENT_BYTES = 55, REQUEST_TIMEOUT_MS = 10000 };
-enum { DELAY_TOLERANCE_MS = 5, ATTEMPT_MS = 500, ATTEMPT_TOLERANCE_MS = 150 };
 
 static const struct wording
 	unknown_job = { "Message format: a call is a work request for a job of the tree", "the lab's guide, part 1",
@@ -45,9 +44,6 @@ static const struct wording
 	too_many = { "Bounded retries: a call gets at most three attempts", "the lab's guide, part 3",
 		"at most {0} attempts to call {x}, three for each request for {y}", "{a} made another at {@a}",
 		"does {a} count the first attempt, and treat the call as ended after the third?" },
-	wrong_timeout = { "Timeout: the next attempt follows after 500 ms without a reply", "the lab's guide, part 3",
-		"500 ms between two attempts to call {x}", "{a} made them at {@a} and {@b}, {0} ms apart",
-		"which timeout does {a} give an attempt, and does it make the next immediately?" },
 	no_delay = { "Delay: a job first waits for delay_ms", "the lab's guide, part 1",
 		"{y} waits {0} ms before {x} makes a call or replies", "it was requested at {@a}, and continued at {@b}",
 		"does {y} set a timer for the job's delay_ms, and begin the first step only when it fires?" },
@@ -91,6 +87,13 @@ struct tracing *tracing_begin(struct play *p)
 	return t;
 }
 
+/* No timeout runs for a client's request, so its delay can be longer than one. */
+static int64_t draw_delay_ms(struct rng *rng, bool is_root)
+{
+	uint64_t kind = rng_below(rng, 8);
+	return kind == 0 ? 0 : kind == 1 && is_root ? rng_between(rng, 200, 700) : rng_between(rng, 10, 70);
+}
+
 /* Writes the job's fields into `body`. Without faults, a call takes less than the lesson's timeout. */
 static struct job *draw_job(struct play *p, struct request *r, struct job *parent, int depth, struct buf *body)
 {
@@ -100,12 +103,13 @@ static struct job *draw_job(struct play *p, struct request *r, struct job *paren
 	struct job *j = &t->jobs[t->job_count++];
 	*j = (struct job){ .name = play_text(p, "job%zu", t->job_count), .request = r, .parent = parent,
 		.node = play_one(p, scene_all(p) & ~(parent ? lane_bit(parent->node) : 0)),
-		.delay_ms = rng_between(rng, 10, 70) };
+		.delay_ms = draw_delay_ms(rng, !parent) };
 	r->jobs++;
 	if (parent)
 		buf_printf(body, "\"node\":\"%s\",", play_node_name(p, j->node));
 	buf_printf(body, "\"job\":\"%s\",\"delay_ms\":%lld,\"steps\":[", j->name, (long long)j->delay_ms);
-	int64_t steps = depth ? rng_between(rng, parent ? 0 : 1, STEPS_MAX) : 0;
+	int64_t steps = depth ? rng_between(rng, parent ? 0 : 1, STEPS_MAX - 1) : 0;
+	steps += !parent && steps == STEPS_MAX - 1 && rng_below(rng, 3) == 0;
 	for (int step = 0; step < steps; step++) {
 		int64_t calls = rng_between(rng, 1, parent ? CALLS_MAX - 1 : CALLS_MAX);
 		for (int i = 0; i < calls; i++) {
@@ -236,7 +240,7 @@ static void on_call(struct play *p, const struct event *e)
 }
 
 /* `sent` is a call or a reply, and `e` its SEND or a RECV. */
-static void note_progress(struct attempt *a, const struct event *sent, const struct event *e)
+static void note_progress(struct play *p, struct attempt *a, const struct event *sent, const struct event *e)
 {
 	if (a->sent == sent) {
 		a->arrived = a->arrived ? a->arrived : e->seq;
@@ -244,6 +248,7 @@ static void note_progress(struct attempt *a, const struct event *sent, const str
 	} else if (sent->arg >= 0 && sent->arg == a->msg_id && sent->src == a->sent->dst && sent->dst == a->sent->src) {
 		uint64_t *place = e->kind == EVENT_SEND ? &a->replied : &a->answered;
 		*place = *place ? *place : e->seq;
+		a->refused |= slice_is(trace_type_name(play_trace(p), sent->type), "error");
 	}
 }
 
@@ -258,7 +263,7 @@ static void follow(struct play *p, const struct event *e)
 	else if (e->kind == EVENT_SEND || e->kind == EVENT_RECV)
 		for (size_t i = 0; i < t->job_count; i++)
 			for (struct attempt *a = t->jobs[i].attempts; a; a = a->next)
-				note_progress(a, sent, e);
+				note_progress(p, a, sent, e);
 }
 
 static bool has_started(const struct job *j)
@@ -355,7 +360,7 @@ static void need_delay(struct play *p, const struct job *j)
 	for (struct job *const *call = j->calls[0]; *call; call++)
 		if ((*call)->attempts)
 			continued = earlier(continued, (*call)->attempts->sent->seq);
-	if (requested && continued && ms_between(p, requested, continued) < j->delay_ms - DELAY_TOLERANCE_MS)
+	if (requested && continued && ms_between(p, requested, continued) < j->delay_ms - TIME_TOLERANCE_MS)
 		FAIL_AS(p, &no_delay, .at = { requested, continued }, .n = { j->delay_ms },
 			.text = { j->name, play_node_name(p, j->node) });
 }
@@ -366,17 +371,8 @@ void need_delays(struct play *p, const struct request *r)
 		need_delay(p, &r->root[i]);
 }
 
-/* An attempt that got a reply, which may be an error, need not last until its timeout. */
-static void need_timeout(struct play *p, const struct job *j, const struct attempt *a)
-{
-	uint64_t first = a->sent->seq, second = a->next->sent->seq;
-	int64_t gap_ms = ms_between(p, first, second);
-	if ((!a->answered || a->answered > second) && llabs(gap_ms - ATTEMPT_MS) > ATTEMPT_TOLERANCE_MS)
-		FAIL_AS(p, &wrong_timeout, .at = { first, second }, .n = { gap_ms }, .text = { j->name });
-}
-
 /* Each request that arrives may start one. A client's request arrives exactly once. */
-static int executions(const struct job *j)
+int executions(const struct job *j)
 {
 	int count = j->parent ? 0 : 1;
 	for (const struct attempt *a = j->attempts; a; a = a->next)
@@ -384,7 +380,6 @@ static int executions(const struct job *j)
 	return count;
 }
 
-/* If the caller's job ran more than once, its attempts interleave, and only their number is checked. */
 void need_retry_policy(struct play *p)
 {
 	const struct tracing *t = play_data(p);
@@ -394,8 +389,6 @@ void need_retry_policy(struct play *p)
 			int most = ATTEMPTS * executions(j->parent);
 			if (++count > most)
 				FAIL_AS(p, &too_many, .at = { a->sent->seq }, .n = { most }, .text = { j->name, j->parent->name });
-			if (a->next && executions(j->parent) == 1 && play_steps_are_exact(p))
-				need_timeout(p, j, a);
 		}
 	}
 }

@@ -4,8 +4,6 @@
 
 #define GUIDE "the lab's guide, part 2"
 
-enum { TOLERANCE_MS = 5 };
-
 static const struct wording
 	malformed = { "Reply format: a span has the required fields", GUIDE,
 		"span_id, kind (server or client), job, start_ms and end_ms", "{a} reported {x}",
@@ -84,7 +82,7 @@ static bool is_server_span(const struct span *s, const struct job *j, const char
 		(!parent_id || strcmp(s->parent_id, parent_id) == 0);
 }
 
-static const struct span *server_span(const struct job *j, const char *parent_id)
+const struct span *server_span(const struct job *j, const char *parent_id)
 {
 	const struct span *s = j->request->spans;
 	while (s && !is_server_span(s, j, parent_id))
@@ -100,10 +98,16 @@ static const struct span *span_with_id(const struct request *r, const char *id)
 	return s;
 }
 
-static const struct span *client_span(const struct job *j, const struct attempt *a)
+const struct span *client_span(const struct job *j, const struct attempt *a)
 {
 	const struct span *s = span_with_id(j->request, a->context.span_id);
 	return s && !s->is_server && s->node == a->sent->src && strcmp(s->job, j->name) == 0 ? s : NULL;
+}
+
+const struct span *parent_span(const struct job *j, const struct attempt *a)
+{
+	const struct span *client = client_span(j, a);
+	return client ? span_with_id(j->request, client->parent_id) : NULL;
 }
 
 static bool need_server_span(struct play *p, const struct job *j, const char *parent_id, uint64_t arrived, bool final)
@@ -119,7 +123,7 @@ static bool need_server_span(struct play *p, const struct job *j, const char *pa
 static bool need_attempt_spans(struct play *p, const struct job *j, const struct attempt *a, bool final)
 {
 	const struct span *client = client_span(j, a);
-	const struct span *parent = client ? span_with_id(j->request, client->parent_id) : NULL;
+	const struct span *parent = parent_span(j, a);
 	bool has_parent = parent && is_server_span(parent, j->parent, NULL);
 	if (!client && final)
 		FAIL_AS(p, &no_client, .at = { a->sent->seq }, .text = { j->name, a->context.span_id });
@@ -129,11 +133,17 @@ static bool need_attempt_spans(struct play *p, const struct job *j, const struct
 	return has_parent && (!a->arrived || need_server_span(p, j, a->context.span_id, a->arrived, final));
 }
 
+/* A request that arrived once has one server span. */
+static bool is_execution_of(const struct span *s, const struct job *j, const struct attempt *a)
+{
+	return is_server_span(s, j, a->context.span_id) && (a->arrivals > 1 || s == server_span(j, a->context.span_id));
+}
+
 static bool matches_a_message(const struct request *r, const struct span *s)
 {
 	for (const struct job *j = r->root + 1; j < r->root + r->jobs; j++)
 		for (const struct attempt *a = j->attempts; a; a = a->next)
-			if (s->is_server ? is_server_span(s, j, a->context.span_id) : s == client_span(j, a))
+			if (s->is_server ? is_execution_of(s, j, a) : s == client_span(j, a))
 				return true;
 	return s == server_span(r->root, r->context.span_id);
 }
@@ -166,7 +176,7 @@ static void need_duration(struct play *p, const struct job *j, const struct span
 		return;
 	int64_t reported = s->end_ms - s->start_ms;
 	int64_t expected = exact ? (trace_at(trace, to)->t_ns - trace_at(trace, from)->t_ns) / NS_PER_MS : j->delay_ms;
-	if (reported < expected - TOLERANCE_MS || (exact && reported > expected + TOLERANCE_MS))
+	if (reported < expected - TIME_TOLERANCE_MS || (exact && reported > expected + TIME_TOLERANCE_MS))
 		FAIL_AS(p, &wrong_time, .at = { from, to, s->query->return_seq }, .n = { expected, reported },
 			.text = { s->is_server ? "server" : "client", j->name, exact ? "" : "at least " });
 }
@@ -222,14 +232,14 @@ static bool find_true_path(const struct job *j, json_t *path)
 }
 
 /* The spans in random order, with a random offset for each node's clock. */
-static const char *print_spans(struct play *p, const struct request *r, int64_t skew_ms)
+static const char *print_spans(struct play *p, const struct span *spans, int64_t skew_ms)
 {
 	int64_t offsets[NODES_MAX];
 	json_t *list = json_array();
 	struct buf b = BUF_EMPTY;
 	for (int node = 0; node < play_nodes(p); node++)
 		offsets[node] = rng_between(play_rng(p), 0, skew_ms);
-	for (const struct span *s = r->spans; s; s = s->next)
+	for (const struct span *s = spans; s; s = s->next)
 		json_array_insert_new(list, rng_below(play_rng(p), json_array_size(list) + 1),
 			json_pack("{ss ss ss ss sI sI}", "span_id", s->id, "parent_id", s->parent_id, "kind",
 				s->is_server ? "server" : "client", "job", s->job, "start_ms",
@@ -254,16 +264,19 @@ static const char *print_true_path(struct play *p, const struct request *r)
 	return text;
 }
 
-bool need_critical_path(struct play *p, const struct request *r, int64_t skew_ms)
+void need_path(struct play *p, int node, const struct span *spans, const char *expected, int64_t skew_ms)
 {
-	const char *expected = r->context.sampled && ran_once(r) ? print_true_path(p, r) : NULL;
-	if (!expected)
-		return false;
-	const struct op *op = play_ask(p, r->root->node, "{\"type\":\"critical_path\",\"spans\":%s}",
-		print_spans(p, r, skew_ms));
+	const struct op *op = play_ask(p, node, "{\"type\":\"critical_path\",\"spans\":%s}", print_spans(p, spans, skew_ms));
 	const json_t *path = json_get(play_need_answer(p, op), "jobs");
 	need_keys(p, op);
 	if (!json_equal(path, play_json(p, slice_of(expected))))
 		FAIL_AS(p, &wrong_path, .at = { op->call_seq, op->return_seq }, .text = { expected, say_answer(p, op) });
-	return true;
+}
+
+bool need_critical_path(struct play *p, const struct request *r, int64_t skew_ms)
+{
+	const char *expected = r->context.sampled && ran_once(r) ? print_true_path(p, r) : NULL;
+	if (expected)
+		need_path(p, r->root->node, r->spans, expected, skew_ms);
+	return expected != NULL;
 }
