@@ -67,6 +67,43 @@ static void set_config(struct play *p, const char *name)
 	need_api_reply(p, apply_body(p, name, "config", config_spec(p)));
 }
 
+/* Any JSON value is a spec. There are few, so an update often repeats the stored one. */
+static const char *any_spec(struct play *p)
+{
+	static const char *const specs[] = { "{}", "{\"value\":1}", "{\"other\":[1,{\"a\":null}]}", "[]",
+		"\"a \\\"b\\\"\"", "0", "false", "{\"name\":\"x\",\"kind\":\"pod\",\"version\":1}" };
+	return specs[rng_below(play_rng(p), ARRAY_LEN(specs))];
+}
+
+/* Each test adds a kind of request to those before it. */
+enum api_request { API_CREATE, API_DELETE, API_LIST, API_UPDATE, API_WATCH };
+
+static const char *random_api_request(struct play *p, enum api_request last)
+{
+	static const char *const names[] = { "a", "A", "ab", "a/b c" }, *const kinds[] = { "config", "secret" };
+	struct rng *rng = play_rng(p);
+	const struct cluster *c = cluster_now(p);
+	const char *name = names[rng_below(rng, ARRAY_LEN(names))];
+	const char *spec = any_spec(p);
+	const struct api_object *old = cluster_find(c, name);
+	int64_t since = c->version + 2 - (int64_t)rng_below(rng, HISTORY + 6);
+	switch (rng_below(rng, last + 1)) {
+	case API_CREATE: return create_body(p, name, kinds[rng_below(rng, 2)], spec);
+	case API_DELETE: return rng_below(rng, 2) ? delete_body(p, name) : LIST;
+	case API_LIST: return last < API_UPDATE ? LIST : apply_body(p, name, "config", spec);
+	case API_UPDATE: return update_body(p, name, rng_below(rng, 2) ? (old ? old->version : 0) + rng_between(rng, -1, 1) :
+		rng_below(rng, 2) ? c->version : 0, spec);
+	default: return watch_body(p, since < 0 ? 0 : since);
+	}
+}
+
+static void exercise_api(struct play *p, enum api_request last)
+{
+	for (int i = 0; i < 300; i++)
+		need_api_reply(p, random_api_request(p, last));
+	need_api_reply(p, LIST);
+}
+
 static void play_objects(struct play *p)
 {
 	static const char *const names[] = { "a", "b", "c" };
@@ -79,6 +116,9 @@ static void play_objects(struct play *p)
 			need_api_reply(p, i % 2 ? delete_body(p, name) : create_body(p, name, "config", config_spec(p)));
 		need_api_reply(p, LIST);
 	}
+	for (int i = 0; i < 2 * HISTORY + 1; i++)
+		set_config(p, play_text(p, "config-%d", i));
+	exercise_api(p, API_LIST);
 }
 
 static void play_conflict(struct play *p)
@@ -93,7 +133,7 @@ static void play_conflict(struct play *p)
 	need_api_reply(p, update_body(p, "b", 2, config_spec(p)));
 	set_config(p, "b");
 	need_api_reply(p, update_body(p, "b", 2, config_spec(p)));
-	need_api_reply(p, LIST);
+	exercise_api(p, API_UPDATE);
 }
 
 static void play_watch(struct play *p)
@@ -109,6 +149,7 @@ static void play_watch(struct play *p)
 		set_config(p, i % 2 ? "a" : "b");
 	for (int since = 5; since >= 0; since--)
 		need_api_reply(p, watch_body(p, since));
+	exercise_api(p, API_WATCH);
 }
 
 static void next_config(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -175,19 +216,6 @@ static void hold(struct play *p, int from, int to, const char *type)
 	play_fault(p, late);
 }
 
-static void need_few_lists(struct play *p)
-{
-	const struct trace *t = play_trace(p);
-	uint64_t seq = trace_count(t);
-	int lists = 0;
-	play_for(p, 1000);
-	while (seq++ < trace_count(t)) {
-		const struct event *e = trace_at(t, seq);
-		lists += e->kind == EVENT_SEND && e->src == CONTROLLER && slice_is(trace_type_name(t, e->type), "list");
-	}
-	need_at_most(p, "lists in an idle second", lists, 1, "", "does the controller keep its cache up to date with watch?");
-}
-
 static void play_scale(struct play *p)
 {
 	begin_with(p, 2);
@@ -199,7 +227,16 @@ static void play_scale(struct play *p)
 	need_reconciled(p, "a pod of db was deleted, and web was scaled down. Does the controller handle both?");
 	ask(p, delete_body(p, "db"));
 	need_reconciled(p, "does the controller look for pods whose deployment was deleted?");
-	need_few_lists(p);
+	scale(p, "web-2", 2);
+	scale(p, "db", 1);
+	ask(p, create_body(p, "like-a-pod", "config", "{\"owner\":\"web\",\"image\":\"v1\",\"ready\":true}"));
+	ask(p, create_body(p, "like-an-orphan", "config", "{\"owner\":\"none\",\"image\":\"v1\",\"ready\":true}"));
+	need_reconciled(p, "does the controller find a deployment's pods by their kind and owner, and not by their names?");
+	scale(p, "web", 0);
+	ask(p, delete_body(p, "db"));
+	ask(p, create_body(p, "db", "config", deployment_spec(p, 1, "v1", 1, 0)));
+	need_stable(p, "web was scaled to 0, and db is now the name of a config. Does the controller check "
+		"each object's kind?");
 }
 
 static void play_restart(struct play *p)
@@ -226,7 +263,7 @@ static void play_relist(struct play *p)
 	for (int i = 0; i <= HISTORY; i++)
 		ask(p, apply_body(p, "noise", "config", config_spec(p)));
 	play_heal(p);
-	need_reconciled(p, "a pod was deleted during the partition, and that event is gone. Does n2 repeat a watch that timed "
+	need_stable(p, "a pod was deleted during the partition, and that event is gone. Does n2 repeat a watch that timed "
 		"out, list again after error 22, and replace its whole cache?");
 }
 
@@ -273,6 +310,11 @@ static void play_rollout(struct play *p)
 	need_reconciled(p, "with max_unavailable 0, does the controller begin by creating a pod of the new image?");
 	deploy(p, "web", 3, "v3", 0, 2);
 	need_reconciled(p, "with max_surge 0, does the controller begin by deleting an old pod?");
+	hold(p, CONTROLLER, API_SERVER, "delete");
+	deploy(p, "web", 3, "v4", 0, 1);
+	need_reconciled(p, "does the controller continue when its delayed deletes have been executed?");
+	deploy(p, "web", 5, "v5", 2, 2);
+	need_reconciled(p, "the image and replicas have changed together. Does each pass start from the current spec?");
 }
 
 static void play_stuck(struct play *p)
@@ -284,6 +326,10 @@ static void play_stuck(struct play *p)
 	deploy(p, "web", 4, "v2", 1, 1);
 	need_reconciled(p, "the pods of the image broken never become ready. Does the controller delete old pods that are not "
 		"ready, even when it can spare no ready one?");
+	deploy(p, "web", 4, BROKEN_IMAGE, 2, 0);
+	cluster_now(p)->checks_bounds = await_stall(p);
+	deploy(p, "web", 4, "v2", 2, 0);
+	need_reconciled(p, "this is a rollback. Do the remaining pods of the earlier image count as current again?");
 }
 
 /* --- random changes --- */
@@ -293,8 +339,9 @@ static void next_change(struct play *p, struct op *op, struct rng *rng, struct b
 	enum { APPLY, DELETE_POD, DELETE_DEPLOYMENT, NOISE, READ, CHANGES };
 	static const unsigned weights[CHANGES] = { 4, 3, 1, 6, 2 };
 	int change = swarm_operation(p, rng, weights, CHANGES), replicas = (int)rng_below(rng, 4);
-	const char *name = rng_below(rng, 2) ? "web" : "db", *image = rng_below(rng, 2) ? "v1" : "v2";
+	const char *name = rng_below(rng, 2) ? "web" : "web-db", *image = rng_below(rng, 2) ? "v1" : "v2";
 	int surge = (int)rng_below(rng, 2);
+	int64_t since = cluster_now(p)->version - (int64_t)rng_below(rng, HISTORY + 2);
 	const struct cluster *c = cluster_now(p);
 	const struct api_object *pod = cluster_pod_of(c, name);
 	(void)op, (void)arg;
@@ -305,7 +352,7 @@ static void next_change(struct play *p, struct op *op, struct rng *rng, struct b
 	else if (change == NOISE)
 		buf_str(body, apply_body(p, "noise", "config", "{}"));
 	else if (change == READ)
-		buf_str(body, surge ? LIST : watch_body(p, c->version));
+		buf_str(body, surge ? LIST : watch_body(p, since < 0 ? 0 : since));
 	else
 		buf_str(body, apply_body(p, name, "deployment", deployment_spec(p, replicas, image, surge, 1 - surge)));
 }
@@ -313,11 +360,64 @@ static void next_change(struct play *p, struct op *op, struct rng *rng, struct b
 /* The workload may have left nothing to do, so one more deployment follows. */
 static void judge_storm(struct play *p)
 {
+	static const char hint[] = "compare n2's cache with n1's objects. Does the watch continue after a timeout? Does the "
+		"controller still wait for a write that failed?";
 	if (!day_is_whole(p))
 		return;
 	scale(p, "last", 1);
-	need_reconciled(p, "compare n2's cache with n1's objects. Does the watch continue after a timeout? Does the "
-		"controller still wait for a write that failed?");
+	need_reconciled(p, hint);
+	if (swarm_option(p, "a rollout after the faults")) {
+		deploy(p, "web", 2, "v3", 1, 1);
+		need_reconciled(p, hint);
+	} else if (swarm_option(p, "a long quiet phase")) {
+		need_stable(p, hint);
+	}
+}
+
+/* --- random rollouts, with delays that are shorter than any timeout --- */
+
+/* The faults have ended, and their messages have arrived, when it returns. */
+static void delay_messages(struct play *p)
+{
+	static const char *const types[] = { "create", "delete", "watch", "create_ok", "delete_ok", "watch_ok" };
+	struct rng *rng = play_rng(p);
+	lane_set both = lane_bit(CONTROLLER) | lane_bit(API_SERVER);
+	bool is_random = rng_below(rng, 2);
+	if (is_random)
+		play_latency(p, rng_below(rng, 2) ? both : lane_bit((int)rng_below(rng, 2)), both, HOLD_MS / 2, HOLD_MS / 2 - 1,
+			DIST_UNIFORM);
+	for (int i = 0; i < 4; i++) {
+		const char *type = types[rng_below(rng, ARRAY_LEN(types))];
+		bool is_reply = strstr(type, "_ok") != NULL;
+		if (!is_random)
+			hold(p, is_reply ? API_SERVER : CONTROLLER, is_reply ? CONTROLLER : API_SERVER, type);
+		play_for(p, HOLD_MS + rng_between(rng, 1, 100));
+	}
+	play_heal(p);
+	play_for(p, HOLD_MS);
+}
+
+/* A spec changes only while the controller is idle. Otherwise a write for the old spec could break the new bounds. */
+static void play_rollouts(struct play *p)
+{
+	static const char *const images[] = { "v1", "v1", "v2", "v3", BROKEN_IMAGE };
+	struct rng *rng = play_rng(p);
+	struct cluster *c = cluster_now(p);
+	c->checks_bounds = play_time_is_exact(p);
+	scale(p, "db", 1);
+	begin_with(p, (int)rng_between(rng, 1, 4));
+	for (int round = 0; round < 2; round++) {
+		const char *image = images[rng_below(rng, ARRAY_LEN(images) - (size_t)round)];
+		int surge = (int)rng_between(rng, 0, 2);
+		int unavailable = (int)rng_between(rng, !surge, 2);
+		deploy(p, "web", (int)rng_between(rng, 0, 5), image, surge, unavailable);
+		delay_messages(p);
+		if (strcmp(image, BROKEN_IMAGE) == 0)
+			c->checks_bounds &= await_stall(p);
+		else
+			need_reconciled(p, "no message was lost. With this spec and these pods, what do the two limits allow next? "
+				"Does the controller continue when its cache shows its writes?");
+	}
 }
 
 /* --- tables --- */
@@ -341,6 +441,12 @@ static const struct part
 
 #define IN(group) .part = &(group), .nodes = 2
 
+static const struct test variants[] = {
+	{ IN(rollout), .play = play_rollouts, .network = { .mean_ns = NS_PER_MS, .dist = DIST_CONSTANT },
+		.swarm = { .without = SWARM_ALL & ~SWARM_DELAY, .longest_ms = HOLD_MS, .no_backoff = true } },
+	{ 0 },
+};
+
 static const struct test tests[] = {
 	{ .id = "api-objects", .title = "objects are created, listed and deleted", .points = 8, IN(api),
 		.play = play_objects },
@@ -362,7 +468,7 @@ static const struct test tests[] = {
 	{ .id = "rollout-stuck", .title = "a broken image never becomes ready", .points = 7, IN(rollout), .play = play_stuck },
 	{ STORMS, .points = 8, IN(rollout),
 		.day = { .clients = 2, .rate = 30, .ms = 1500, .count = 100, .weather = "squall for 1500ms" },
-		.swarm = { .longest_ms = 3000, .no_backoff = true } },
+		.swarm = { .longest_ms = 3000, .no_backoff = true, .variants = variants } },
 	{ 0 },
 };
 

@@ -51,7 +51,8 @@ static void check_write(struct play *p, const struct cluster *c, const struct op
 		if (!is_object(json_get(need_success(p, op), "object"), &want))
 			fail_reply(p, op, "a write is answered with its object",
 				play_text(p, "the %s %s with its spec and the version %lld", want.kind, name, (long long)want.version),
-				"is there one counter for all objects? Only successful writes increment it, deletes included");
+				"is there one counter for all objects? Only successful writes increment it, deletes included, and "
+				"also an update to an equal spec. Is the spec stored whole, whatever it holds?");
 	}
 }
 
@@ -80,7 +81,8 @@ static void check_watch(struct play *p, const struct cluster *c, const struct op
 		return;
 	}
 	const json_t *events = json_get(need_success(p, op), "events");
-	bool is_right = (int64_t)json_array_size(events) == c->version - since;
+	int64_t count = since < c->version ? c->version - since : 0;
+	bool is_right = (int64_t)json_array_size(events) == count;
 	for (int64_t i = since; is_right && i < c->version; i++) {
 		const json_t *event = json_array_get(events, (size_t)(i - since));
 		is_right = is_object(json_get(event, "object"), &c->writes[i]) &&
@@ -88,19 +90,23 @@ static void check_watch(struct play *p, const struct cluster *c, const struct op
 	}
 	if (!is_right)
 		fail_reply(p, op, "a watch returns every later event, in order",
-			play_text(p, "%lld events, one for each version above %lld", (long long)(c->version - since), (long long)since),
+			play_text(p, "%lld events, one for each version above %lld", (long long)count, (long long)since),
 			"does each event have its change, and the object as that write left it? A later write must not alter it");
 }
 
-void need_api_reply(struct play *p, const char *request)
+void check_api_reply(struct play *p, const struct cluster *c, const struct op *op)
 {
-	const struct cluster *c = cluster_now(p);
-	const json_t *json = play_json(p, slice_of(request));
-	const struct op *op = play_ask(p, API_SERVER, "%s", request);
+	const json_t *json = play_json(p, op->request);
 	if (strcmp(op->f, "list") == 0)
 		check_list(p, c, op);
 	else if (strcmp(op->f, "watch") == 0)
 		check_watch(p, c, op, json_get_int(json, "since", 0));
 	else
 		check_write(p, c, op, json);
+}
+
+void need_api_reply(struct play *p, const char *request)
+{
+	const struct cluster *c = cluster_now(p);
+	check_api_reply(p, c, play_ask(p, API_SERVER, "%s", request));
 }

@@ -7,7 +7,7 @@ enum {
 	KUBELET_CLIENT = 20, /* above the clients of any workload */
 	TICK_MS = 20,
 	STARTUP_MS = 150,    /* longer than a controller's polling period, so that it sees pods that are not ready */
-	QUIET_MS = 300,
+	QUIET_MS = 300, STABLE_MS = 2200,
 	CONVERGE_MS = 10000,
 	VERSION_GAP_MAX = 1000,
 };
@@ -103,7 +103,8 @@ static void check_bounds(struct play *p, const struct cluster *c, const struct a
 		fail_write(p, w, (struct finding){ .kind = FINDING_SAFETY, .rule = "a rollout respects max_surge",
 			.expected = play_text(p, "at most %lld pods of %s (replicas + max_surge)", most, d->name),
 			.seen = play_text(p, ", which makes %lld", (long long)pods.all),
-			.hint = "do old pods count towards the limit? A pod counts until its delete has been executed" });
+			.hint = "do old pods count towards the limit? A pod counts until its delete has been executed, and a "
+				"create can overtake that delete" });
 	if (w->change == DELETED && is_ready(w) && pods.ready < least)
 		fail_write(p, w, (struct finding){ .kind = FINDING_SAFETY, .rule = "the controller respects max_unavailable",
 			.expected = play_text(p, "at least %lld ready pods of %s (replicas - max_unavailable)", least, d->name),
@@ -148,23 +149,43 @@ static void replay(struct play *p, struct cluster *c, const struct api_object *w
 		check_bounds(p, c, w);
 }
 
-struct cluster *cluster_now(struct play *p)
+/* In lockstep, a client's request is executed on the state that the earlier replies show. */
+static void check_client_reply(struct play *p, const struct cluster *c, const struct event *e)
+{
+	const struct history *h = play_history(p);
+	if (!play_steps_are_exact(p) || (size_t)c->version < c->writes_n)
+		return;
+	for (size_t i = history_count(h); i-- > 0;)
+		if (history_at(h, i)->return_seq == e->seq) {
+			if (history_at(h, i)->return_ns == history_at(h, i)->call_ns)
+				check_api_reply(p, c, history_at(h, i));
+			return;
+		}
+}
+
+static void follow_reply(struct play *p, struct cluster *c, const struct event *e)
 {
 	static const char *const replies[] = { [ADDED] = "create_ok", [MODIFIED] = "update_ok", [DELETED] = "delete_ok" };
+	if (e->kind == EVENT_REPLY)
+		check_client_reply(p, c, e);
+	for (int change = ADDED; change <= DELETED; change++)
+		if (slice_is(trace_type_name(play_trace(p), e->type), replies[change]))
+			record_write(p, c, e, (enum change)change);
+	while ((size_t)c->version < c->writes_n && c->writes[c->version].version)
+		replay(p, c, &c->writes[c->version]);
+}
+
+struct cluster *cluster_now(struct play *p)
+{
 	const struct trace *t = play_trace(p);
 	if (!play_data(p))
 		play_set_data(p, arena_zero(play_arena(p), sizeof(struct cluster)));
 	struct cluster *c = play_data(p);
 	while (c->scanned < trace_count(t)) {
 		const struct event *e = trace_at(t, ++c->scanned);
-		if (e->src != API_SERVER || (e->kind != EVENT_SEND && e->kind != EVENT_REPLY))
-			continue;
-		for (int change = ADDED; change <= DELETED; change++)
-			if (slice_is(trace_type_name(t, e->type), replies[change]))
-				record_write(p, c, e, (enum change)change);
+		if (e->src == API_SERVER && (e->kind == EVENT_SEND || e->kind == EVENT_REPLY))
+			follow_reply(p, c, e);
 	}
-	while ((size_t)c->version < c->writes_n && c->writes[c->version].version)
-		replay(p, c, &c->writes[c->version]);
 	return c;
 }
 
@@ -225,12 +246,12 @@ static int64_t last_write_ns(const struct cluster *c)
 	return c->version ? c->writes[c->version - 1].reply->t_ns : 0;
 }
 
-void need_reconciled(struct play *p, const char *hint)
+static void need_quiet(struct play *p, int64_t quiet_ms, const char *hint)
 {
 	int64_t limit_ms = CONVERGE_MS + swarm_recovery_ms(p), until_ms = play_elapsed_ms(p) + limit_ms;
 	struct cluster *c = cluster_now(p);
-	for (; play_elapsed_ms(p) < until_ms + QUIET_MS; play_for(p, TICK_MS), cluster_now(p))
-		if (play_now(p) - last_write_ns(c) >= QUIET_MS * NS_PER_MS && !find_difference(p, c))
+	for (; play_elapsed_ms(p) < until_ms + quiet_ms; play_for(p, TICK_MS), cluster_now(p))
+		if (play_now(p) - last_write_ns(c) >= quiet_ms * NS_PER_MS && !find_difference(p, c))
 			return;
 	if ((size_t)c->version < c->writes_n)
 		FAIL(p, .rule = "resource versions are consecutive", .expected = "each write increments the version by one",
@@ -242,5 +263,38 @@ void need_reconciled(struct play *p, const char *hint)
 			(double)limit_ms / 1000),
 		.seen = play_text(p, "%s. The last write was at %s", difference ? difference : "the pods keep changing",
 			say_time(p, last_write_ns(c))),
-		.hint = hint, .nodes = lane_bit(CONTROLLER), .evidence = { c->version ? c->writes[c->version - 1].reply->seq : 0 });
+		.hint = difference && play_now(p) - last_write_ns(c) >= STABLE_MS * NS_PER_MS ? hint : play_text(p,
+			"n2 is still writing. Does a pass leave a deployment alone that has the right pods? Also, %s", hint),
+		.nodes = lane_bit(CONTROLLER), .evidence = { c->version ? c->writes[c->version - 1].reply->seq : 0 });
+}
+
+static int lists_since(struct play *p, int64_t since_ns)
+{
+	const struct trace *t = play_trace(p);
+	int lists = 0;
+	for (uint64_t seq = trace_count(t); seq > 0 && trace_at(t, seq)->t_ns > since_ns; seq--) {
+		const struct event *e = trace_at(t, seq);
+		lists += e->kind == EVENT_SEND && e->src == CONTROLLER && slice_is(trace_type_name(t, e->type), "list");
+	}
+	return lists;
+}
+
+void need_reconciled(struct play *p, const char *hint)
+{
+	need_quiet(p, QUIET_MS, hint);
+}
+
+void need_stable(struct play *p, const char *hint)
+{
+	need_quiet(p, STABLE_MS, hint);
+	need_at_most(p, "lists in an idle second", lists_since(p, play_now(p) - NS_PER_S), 1, "",
+		"does the controller keep its cache up to date with watch?" IF_RETRY(" Does it return to watching after a list?"));
+}
+
+bool await_stall(struct play *p)
+{
+	for (int waited_ms = 0; waited_ms < CONVERGE_MS; waited_ms += QUIET_MS, play_for(p, QUIET_MS))
+		if (play_now(p) - last_write_ns(cluster_now(p)) >= NS_PER_S)
+			return true;
+	return false;
 }

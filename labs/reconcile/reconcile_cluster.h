@@ -45,6 +45,12 @@ struct pod_count cluster_count(const struct cluster *, const char *owner, const 
 void kubelet_start(struct play *);
 /* Waits until every deployment has exactly its pods, all ready, and the controller has stopped writing. */
 void need_reconciled(struct play *, const char *hint);
+/* The same, and nothing changes for some seconds, in which the controller lists at most once a second. */
+void need_stable(struct play *, const char *hint);
+/* Waits until nothing has been written for a second. False if that does not happen. */
+bool await_stall(struct play *);
+/* Checks the reply to a client's request, which n1 has executed on this state. */
+void check_api_reply(struct play *, const struct cluster *, const struct op *);
 /* Sends a request while no other write is in flight, and checks the reply against the API's specification. */
 void need_api_reply(struct play *, const char *request);
 
