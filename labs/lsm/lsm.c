@@ -1,10 +1,9 @@
 /* lsm.c - a tablet server that stores its data in a log-structured merge tree (Chang et al., Bigtable, 2006).
  *
  * The server may crash or lose power at any moment. Flushes, compactions and splits happen on request, so the grader
- * can repeat one with a crash inside each of its syncs (crash_point.h). parts/lsm_client.c checks the reads. */
+ * can repeat one with a crash inside each of its syncs (crash_point.h). lsm_client.c checks the reads. */
 #include "crash_point.h"
-#include "lsm_client.h"
-#include "stored_data.h"
+#include "lsm_structure.h"
 #include "storm.h"
 #include "swarm.h"
 #include "validation.h"
@@ -51,11 +50,22 @@ static void restart(struct play *p)
 /* Each part adds some kinds of request to those before it. */
 enum request { PUT, DELETE, GET, SCAN, FLUSH, STATS, COMPACT, SPLIT, REQUESTS };
 
-static size_t random_length(struct play *p)
+/* Values that resemble a delimiter, an escape or a tombstone. They are few, so a key also gets the same one twice. */
+static const char *const unusual_values[] = { "", "", "a b", " a ", "a\nb", "a\n", "a\tb\r", "\"a\"", "a\\n\\",
+	"1,a=b|c:d;", "null", "deleted", "-", "0", "%s%n", "\xc3\xa9\xe2\x82\xac" };
+
+static const struct op *send_random_put(struct play *p, int64_t key)
 {
-	if (swarm_option(p, "empty values") && rng_below(play_rng(p), 4) == 0)
-		return 0;
-	return swarm_option(p, "long values") && rng_below(play_rng(p), 2) ? LSM_LONG : LSM_SHORT;
+	struct rng *rng = play_rng(p);
+	if (swarm_option(p, "empty values") && rng_below(rng, 4) == 0)
+		return lsm_send_value(p, key, "");
+	if (swarm_option(p, "unusual values") && rng_below(rng, 3) == 0)
+		return lsm_send_value(p, key, unusual_values[rng_below(rng, ARRAY_LEN(unusual_values))]);
+	if (swarm_option(p, "two values") && swarm_option(p, "equal values"))
+		return lsm_send_value(p, key, rng_below(rng, 2) ? "on" : "off");
+	if (swarm_option(p, "long values") && rng_below(rng, 2))
+		return lsm_send_put(p, key, rng_below(rng, 2) ? LSM_LONG : (size_t)rng_between(rng, LSM_SHORT, LSM_LONG));
+	return lsm_send_put(p, key, LSM_SHORT);
 }
 
 /* Some storms move the last of their keys to the end of the key space. */
@@ -64,17 +74,20 @@ static int64_t place_key(const struct play *p, int64_t index, int64_t keys)
 	return index >= keys - 1 && swarm_option(p, "largest key") ? LSM_KEYS - keys + index : index;
 }
 
-static const struct op *send_random(struct play *p, enum request last)
+static int64_t key_count(const struct play *p) { return swarm_range(p, "keys", 2, 12, 24); }
+static int64_t random_index(struct play *p) { return rng_between(play_rng(p), 0, key_count(p) - 1); }
+static int64_t key_at(const struct play *p, int64_t index) { return place_key(p, index, key_count(p)); }
+
+static const struct op *send_for(struct play *p, enum request last, int64_t index)
 {
 	static const unsigned weights[REQUESTS] = { 8, 4, 4, 2, 4, 1, 3, 1 };
 	struct rng *rng = play_rng(p);
-	int64_t keys = swarm_range(p, "keys", 2, 12, 24), index = rng_between(rng, 0, keys - 1);
-	int64_t key = place_key(p, index, keys);
+	int64_t key = key_at(p, index);
 	switch (swarm_operation(p, rng, weights, (int)last + 1)) {
-	case PUT: return lsm_send_put(p, key, random_length(p));
+	case PUT: return send_random_put(p, key);
 	case DELETE: return lsm_send_delete(p, key);
 	case GET: return lsm_send_get(p, key);
-	case SCAN: return lsm_send_scan(p, key, place_key(p, rng_between(rng, index, keys), keys));
+	case SCAN: return lsm_send_scan(p, key, key_at(p, rng_between(rng, index, key_count(p))));
 	case FLUSH: return lsm_send_flush(p);
 	case STATS: return lsm_send_stats(p, key);
 	case COMPACT: return lsm_send_compact(p, key, rng_between(rng, 1, 4));
@@ -82,10 +95,20 @@ static const struct op *send_random(struct play *p, enum request last)
 	}
 }
 
+static const struct op *send_random(struct play *p, enum request last) { return send_for(p, last, random_index(p)); }
+
 static void exercise(struct play *p, enum request last, int count)
 {
-	for (int i = 0; i < count; i++)
-		lsm_finish(p, send_random(p, last));
+	bool checks_structure = last >= STATS && (!play_test(p)->disk || swarm_option(p, "statistics"));
+	if (checks_structure && history_count(play_history(p)) == 0)
+		lsm_stats(p, put(p, 0)->key);
+	for (int i = 0; i < count; i++) {
+		int64_t index = random_index(p);
+		struct lsm_stats before = checks_structure ? lsm_stats(p, key_at(p, index)) : (struct lsm_stats){ 0 };
+		const struct op *op = lsm_finish(p, send_for(p, last, index));
+		if (checks_structure)
+			lsm_need_effect(p, op, before);
+	}
 	scan_all(p);
 }
 
@@ -93,9 +116,19 @@ static void exercise_with_restarts(struct play *p, enum request last)
 {
 	for (int i = 0; i < 3; i++) {
 		exercise(p, last, 40);
+		struct lsm_stats before = last >= STATS ? lsm_stats(p, random_index(p)) : (struct lsm_stats){ 0 };
 		restart(p);
 		read_all(p, 12);
+		if (before.op)
+			lsm_need_recovered(p, before);
 	}
+}
+
+static void put_unusual_values(struct play *p)
+{
+	for (size_t i = 0; i < ARRAY_LEN(unusual_values); i++)
+		lsm_finish(p, lsm_send_value(p, (int64_t)i, unusual_values[i]));
+	lsm_finish(p, lsm_send_put(p, LSM_KEYS - 1, LSM_LONG));
 }
 
 /* --- crash points --- */
@@ -161,23 +194,17 @@ static void need_size(struct play *p, int64_t key, const char *field, int64_t ex
 			.expected = play_text(p, "%s = %lld in the tablet of key %lld", field, (long long)expected, (long long)key));
 }
 
-/* Where the grader can read the data folder, it must hold the value of this put, or must not. */
-static void need_on_disk(struct play *p, const struct op *write, bool expected, const char *hint)
-{
-	if (!play_steps_are_exact(p))
-		return;
-	struct slice value = slice_of(lsm_value(write));
-	int copies = play_overwrite_stored(p, LSM_SERVER, value, value);
-	if (copies >= 0 && (copies > 0) != expected)
-		FAIL_OPS(p, OPS(write), .rule = "The files hold the live values, and compaction frees the others", .hint = hint,
-			.expected = play_text(p, "%s file with the value \"%s\"", expected ? "a" : "no", lsm_value(write)),
-			.seen = play_text(p, "copies of it in the data folder at %s: %d", say_time(p, play_now(p)), copies));
-}
-
 /* --- part 1: the write-ahead log --- */
 
 static void play_memtable(struct play *p) { exercise(p, SCAN, 100); }
-static void play_replay(struct play *p) { exercise_with_restarts(p, SCAN); }
+
+static void play_replay(struct play *p)
+{
+	exercise_with_restarts(p, SCAN);
+	put_unusual_values(p);
+	restart(p);
+	scan_all(p);
+}
 
 static const struct op *begin_put(struct play *p, int64_t round)
 {
@@ -215,41 +242,58 @@ static void play_tables(struct play *p)
 	const struct op *first = put(p, 1);
 	put(p, 2);
 	erase(p, 3);
+	lsm_stats(p, 0);
 	need_size(p, 0, "memtable", 3, "does a delete leave a tombstone in the memtable, also for an unknown key?");
 	flush(p);
 	flush(p);
 	need_size(p, 0, "tables", 1, "does a flush write one SSTable, and none if the memtable is empty?");
 	need_size(p, 0, "entries", 3, "does the SSTable hold each entry of the memtable, tombstones included?");
-	need_on_disk(p, first, true, "is the SSTable a file in the data folder, with the values as plain text?");
+	lsm_need_on_disk(p, first, true, "is the SSTable a file in the data folder, with the values as plain text?");
 	restart(p);
 	read_all(p, 4);
 	need_size(p, 0, "memtable", 0, "does a flush empty the memtable and the log?");
 	exercise_with_restarts(p, STATS);
+	put_unusual_values(p);
+	flush(p);
+	restart(p);
+	read_all(p, ARRAY_LEN(unusual_values));
 }
 
+enum { FILTER_TABLES = 4, FILTER_ROWS = 20, FILTER_CHECKS = 400 };
+
+static int64_t random_even_key(struct play *p) { return 2 * rng_between(play_rng(p), 0, LSM_KEYS / 2 - 1); }
+
 /* The tables' key ranges overlap, so only a filter can tell them apart. Written keys are even, and absent ones odd. */
-static void play_bloom(struct play *p)
+static void write_filtered_tables(struct play *p, int64_t keys[FILTER_TABLES * FILTER_ROWS])
 {
-	enum { TABLES = 4, ROWS = 20, MISSES = 100 };
-	int64_t keys[TABLES * ROWS], probes = 0;
-	for (int i = 0; i < TABLES * ROWS; i++) {
-		put(p, keys[i] = 2 * rng_between(play_rng(p), 0, LSM_KEYS / 2 - 1));
-		if (i % ROWS == ROWS - 1)
+	for (int i = 0; i < FILTER_TABLES * FILTER_ROWS; i++) {
+		put(p, keys[i] = random_even_key(p));
+		if (i % FILTER_ROWS == FILTER_ROWS - 1)
 			flush(p);
 	}
+}
+
+static void need_filters(struct play *p, int64_t tables, const char *measure, const char *hint)
+{
+	int64_t probes = 0;
+	for (int i = 0; i < FILTER_CHECKS / tables; i++) {
+		int64_t n = lsm_field(p, get(p, random_even_key(p) + 1), "probes");
+		probes += n >= 0 && n <= tables ? n : tables;
+	}
+	need_at_most(p, measure, 100.0 * (double)probes / FILTER_CHECKS, 15, "%", hint);
+}
+
+static void play_bloom(struct play *p)
+{
+	int64_t keys[FILTER_TABLES * FILTER_ROWS];
+	write_filtered_tables(p, keys);
+	need_filters(p, FILTER_TABLES, "false positive rate before the restart",
+		"does a flush build a Bloom filter, and does a get ask it first? Use 10 bits for each key");
 	restart(p);
-	for (int i = 0; i < TABLES * ROWS; i++) {
-		const struct op *op = get(p, keys[i]);
-		if (lsm_field(p, op, "probes") < 1)
-			FAIL_OPS(p, OPS(op), .rule = "A get counts the SSTables that it searches", .seen = say_answer(p, op),
-				.expected = "at least one probe, because the key is only in an SSTable",
-				.hint = "does `probes` count each SSTable whose filter let the key pass?");
-	}
-	for (int i = 0; i < MISSES; i++) {
-		int64_t n = lsm_field(p, get(p, 2 * rng_between(play_rng(p), 0, LSM_KEYS / 2 - 1) + 1), "probes");
-		probes += n >= 0 && n <= TABLES ? n : TABLES;
-	}
-	need_at_most(p, "false positive rate", 100.0 * (double)probes / (TABLES * MISSES), 15, "%",
+	struct lsm_stats flushed = { .op = stats(p, 0), .memtable = 0 };
+	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
+		lsm_need_effect(p, get(p, keys[i]), flushed);
+	need_filters(p, FILTER_TABLES, "false positive rate",
 		"does a get ask each SSTable's Bloom filter first, also after a restart? Use 10 bits for each key");
 }
 
@@ -273,9 +317,20 @@ static void play_flush_crashes(struct play *p) { sweep(p, (struct sweep){ "a flu
 
 /* --- part 3: compaction --- */
 
+static void need_merged_filter(struct play *p)
+{
+	int64_t keys[FILTER_TABLES * FILTER_ROWS];
+	write_filtered_tables(p, keys);
+	compact(p, 0, LSM_ALL_TABLES);
+	need_filters(p, 1, "false positive rate after a compaction",
+		"does the output of a compaction get a new Bloom filter, with 10 bits for each of its keys?");
+	scan_all(p);
+}
+
 static void play_merge(struct play *p)
 {
 	const struct op *deleted = put(p, 0), *overwritten = put(p, 1), *live = put(p, 2);
+	lsm_stats(p, 0);
 	flush(p);
 	erase(p, 0);
 	put(p, 3);
@@ -290,9 +345,9 @@ static void play_merge(struct play *p)
 	compact(p, 0, 2);
 	read_all(p, 4);
 	need_size(p, 0, "entries", 3, "does a compaction that includes the oldest SSTable drop the tombstones?");
-	need_on_disk(p, live, true, "is the output a file in the data folder, with the values as plain text?");
-	need_on_disk(p, deleted, false, "are the input files deleted before the reply? Did the flush empty the log?");
-	need_on_disk(p, overwritten, false, "does the output keep only the newest entry of each key?");
+	lsm_need_on_disk(p, live, true, "is the output a file in the data folder, with the values as plain text?");
+	lsm_need_on_disk(p, deleted, false, "are the input files deleted before the reply? Did the flush empty the log?");
+	lsm_need_on_disk(p, overwritten, false, "does the output keep only the newest entry of each key?");
 	for (int64_t key = 1; key < 4; key++)
 		erase(p, key);
 	flush(p);
@@ -300,6 +355,8 @@ static void play_merge(struct play *p)
 	restart(p);
 	read_all(p, 4);
 	exercise_with_restarts(p, COMPACT);
+	lsm_need_space_freed(p);
+	need_merged_filter(p);
 }
 
 /* Three SSTables, and a write that is only in the log. */
@@ -336,16 +393,17 @@ static void play_compaction_crashes(struct play *p)
 
 static void play_split(struct play *p)
 {
+	lsm_stats(p, put(p, 0)->key);
 	for (int64_t key = 0; key < 8; key++) {
 		put(p, key);
 		if (key % 4 == 3)
 			flush(p);
 	}
 	put(p, 5);
-	split(p, 3);
-	split(p, 3);
-	stats(p, 2);
-	stats(p, 3);
+	for (int i = 0; i < 2; i++) {
+		struct lsm_stats before = lsm_stats(p, 3);
+		lsm_need_effect(p, lsm_finish(p, lsm_send_split(p, 3)), before);
+	}
 	compact(p, 2, LSM_ALL_TABLES);
 	need_size(p, 2, "entries", 3, "does a compaction keep only the keys in its tablet's range?");
 	restart(p);
@@ -354,6 +412,11 @@ static void play_split(struct play *p)
 	compact(p, 3, LSM_ALL_TABLES);
 	need_size(p, 3, "entries", 5, "does a compaction keep only the keys in its tablet's range?");
 	exercise_with_restarts(p, SPLIT);
+	split(p, 0);
+	split(p, LSM_KEYS - 1);
+	put(p, LSM_KEYS - 1);
+	lsm_need_space_freed(p);
+	read_all(p, 12);
 }
 
 static const struct op *begin_split(struct play *p, int64_t round)
@@ -391,7 +454,12 @@ static void play_garbage(struct play *p)
 		"{\"type\":\"put\",\"key\":-1,\"value\":\"a\"}", "{\"type\":\"put\",\"key\":1000000,\"value\":\"a\"}",
 		"{\"type\":\"delete\",\"key\":\"1\"}", "{\"type\":\"get\"}", "{\"type\":\"scan\",\"start\":0}",
 		"{\"type\":\"stats\",\"key\":null}", "{\"type\":\"compact\",\"key\":1,\"count\":0}",
-		"{\"type\":\"compact\",\"key\":1}", "{\"type\":\"split\",\"key\":1000000}", NULL });
+		"{\"type\":\"compact\",\"key\":1}", "{\"type\":\"split\",\"key\":1000000}",
+		"{\"type\":\"split\",\"key\":-1}", "{\"type\":\"delete\",\"key\":-1}", "{\"type\":\"delete\",\"key\":1000000}",
+		"{\"type\":\"get\",\"key\":-1}", "{\"type\":\"get\",\"key\":1000000}", "{\"type\":\"stats\",\"key\":-1}",
+		"{\"type\":\"stats\",\"key\":1000000}", "{\"type\":\"compact\",\"key\":-1,\"count\":1}",
+		"{\"type\":\"compact\",\"key\":1000000,\"count\":1}", "{\"type\":\"compact\",\"key\":1,\"count\":-1}",
+		"{\"type\":\"put\",\"key\":1,\"value\":null}", "{\"type\":\"scan\",\"start\":\"0\",\"end\":5}", NULL });
 	restart(p);
 	read_all(p, 12);
 }
@@ -408,12 +476,27 @@ static void read_unsynced(struct play *p)
 	scan_all(p);
 }
 
+/* The client repeats a request that a plain crash has interrupted. The node may find nothing left to do, but its reply
+ * still promises that the change is durable. */
+static void retry_unsynced(struct play *p)
+{
+	bool splits = rng_below(play_rng(p), 2);
+	const struct op *op = splits ? lsm_send_split(p, key_at(p, random_index(p))) : send_random(p, SPLIT);
+	crash_during(p, op, (int)rng_between(play_rng(p), 1, lsm_is_write(op) ? 1 : 4), KEEP);
+	play_start(p, LSM_SERVER);
+	lsm_finish(p, lsm_send_again(p, op));
+	crash(p, DROP);
+	play_start(p, LSM_SERVER);
+	scan_all(p);
+	stats(p, op->key);
+}
+
 static void play_storm(struct play *p)
 {
 	struct rng *rng = play_rng(p);
 	for (int round = 0; round < 3; round++) {
 		exercise(p, SPLIT, (int)rng_between(rng, 0, 25));
-		int point = (int)rng_between(rng, 0, rng_below(rng, 2) ? 1 : 5);
+		int point = (int)rng_between(rng, 0, rng_below(rng, 2) ? 1 : rng_below(rng, 4) ? 5 : 12);
 		enum damage damage = (enum damage)rng_below(rng, DAMAGES);
 		crash_during(p, send_random(p, SPLIT), point, damage);
 		if (rng_below(rng, 4) == 0) {
@@ -425,6 +508,10 @@ static void play_storm(struct play *p)
 	}
 	if (swarm_option(p, "power loss after a read"))
 		read_unsynced(p);
+	else
+		retry_unsynced(p);
+	for (int i = 0; i < 3; i++)
+		get(p, key_at(p, random_index(p)));
 }
 
 /* Scans check the recovery, so they must be answered. */

@@ -9,7 +9,13 @@ static bool is(const struct op *op, const char *type)
 struct write {
 	const char *value;      /* NULL for a delete */
 	const struct op *read;  /* the first read that only this write can explain; or NULL */
+	bool is_unique;         /* no other put has this value */
 };
+
+static struct write *write_of(const struct op *op)
+{
+	return op->data;
+}
 
 /* --- requests --- */
 
@@ -40,7 +46,24 @@ const struct op *lsm_send_put(struct play *p, int64_t key, size_t length)
 	snprintf(value, length + 1, "v%zu", history_count(play_history(p)));
 	for (size_t i = strlen(value); i < length; i++)
 		value[i] = (char)('a' + rng_below(play_rng(p), 26));
-	return as_write(p, send_keyed(p, "put", key, play_text(p, ",\"value\":\"%s\"", value)), value);
+	const struct op *op = lsm_send_value(p, key, value);
+	write_of(op)->is_unique = true;
+	return op;
+}
+
+/* As a JSON string, in the run's arena. */
+static const char *quote(struct play *p, const char *text)
+{
+	struct buf b = BUF_EMPTY;
+	buf_json_string(&b, slice_of(text));
+	const char *quoted = arena_copy(play_arena(p), buf_as_slice(&b)).s;
+	buf_done(&b);
+	return quoted;
+}
+
+const struct op *lsm_send_value(struct play *p, int64_t key, const char *value)
+{
+	return as_write(p, send_keyed(p, "put", key, play_text(p, ",\"value\":%s", quote(p, value))), value);
 }
 
 const struct op *lsm_send_delete(struct play *p, int64_t key)
@@ -55,7 +78,9 @@ const struct op *lsm_send_flush(struct play *p) { return send_request(p, "{\"typ
 
 const struct op *lsm_send_compact(struct play *p, int64_t key, int64_t count)
 {
-	return send_keyed(p, "compact", key, play_text(p, ",\"count\":%lld", (long long)count));
+	struct op *op = send_keyed(p, "compact", key, play_text(p, ",\"count\":%lld", (long long)count));
+	op->extra = count;
+	return op;
 }
 
 const struct op *lsm_send_scan(struct play *p, int64_t start, int64_t end)
@@ -67,14 +92,22 @@ const struct op *lsm_send_scan(struct play *p, int64_t start, int64_t end)
 	return op;
 }
 
+const struct op *lsm_send_again(struct play *p, const struct op *first)
+{
+	if (is(first, "put"))
+		return lsm_send_value(p, first->key, lsm_value(first));
+	if (is(first, "scan"))
+		return lsm_send_scan(p, first->key, first->extra);
+	if (is(first, "compact"))
+		return lsm_send_compact(p, first->key, first->extra);
+	if (is(first, "delete"))
+		return lsm_send_delete(p, first->key);
+	return is(first, "flush") ? lsm_send_flush(p) : send_keyed(p, first->f, first->key, "");
+}
+
 int64_t lsm_field(struct play *p, const struct op *op, const char *name)
 {
 	return json_integer_value(json_object_get(play_answer(p, op), name));
-}
-
-static struct write *write_of(const struct op *op)
-{
-	return op->data;
 }
 
 const char *lsm_value(const struct op *op)
@@ -82,10 +115,15 @@ const char *lsm_value(const struct op *op)
 	return write_of(op)->value;
 }
 
+bool lsm_has_unique_value(const struct op *op)
+{
+	return lsm_is_write(op) && write_of(op)->is_unique;
+}
+
 /* --- what a key may hold --- */
 
 /* A malformed request has no data. */
-static bool is_write(const struct op *op)
+bool lsm_is_write(const struct op *op)
 {
 	return op->data && (is(op, "put") || is(op, "delete"));
 }
@@ -101,7 +139,7 @@ static const char *say_value(struct play *p, const char *text, size_t length)
 {
 	if (!text)
 		return "no value";
-	return length > 20 ? play_text(p, "\"%.12s...\" (%zu bytes)", text, length) : play_text(p, "\"%s\"", text);
+	return length > 20 ? play_text(p, "%.13s...\" (%zu bytes)", quote(p, text), length) : quote(p, text);
 }
 
 /* What happened to the server between a write and a read that missed it. */
@@ -150,12 +188,29 @@ static const char *hint_for(struct play *p, const struct op *write, struct inter
 	return "does the memtable hold the latest put or delete of each key? A scan includes start, and excludes end";
 }
 
+/* The last put whose value has a line break, which ends a record in many formats; or NULL. */
+static const struct op *put_with_newline(struct play *p)
+{
+	for (size_t i = history_count(play_history(p)); i-- > 0;) {
+		const struct op *op = history_at(play_history(p), i);
+		if (lsm_is_write(op) && lsm_value(op) && strchr(lsm_value(op), '\n'))
+			return op;
+	}
+	return NULL;
+}
+
 static _Noreturn void fail_stale(struct play *p, const struct op *read, const struct op *write, const char *seen)
 {
 	struct interval since = interval_since(p, write);
 	const char *text = lsm_value(write), *hint = hint_for(p, write, since);
+	const struct op *odd = since.crashed ? put_with_newline(p) : NULL;
+	if (odd && odd != write)
+		hint = play_text(p, "%s Also, can your file format hold the value %s of key %lld?", hint, quote(p, lsm_value(odd)),
+			(long long)odd->key);
 	if (text && !*text)
 		hint = play_text(p, "can your node tell an empty value from a tombstone? Also, %s", hint);
+	else if (text && !lsm_has_unique_value(write))
+		hint = play_text(p, "can your file format hold this value, and one that the key has had before? Also, %s", hint);
 	FAIL_OPS(p, OPS(write, read), .kind = FINDING_SAFETY, .hint = hint, .seen = seen,
 		.rule = since.crashed ? "Durability: an acknowledged write survives a crash" : "A read returns the latest write",
 		.expected = play_text(p, "%s, because the %s of key %lld was acknowledged at %s",
@@ -175,6 +230,15 @@ static _Noreturn void fail_undone(struct play *p, const struct op *read, const s
 			"before the node serves requests, also if no record is torn?");
 }
 
+static const char *why_altered(struct play *p, const struct op *settled)
+{
+	if (settled && lsm_value(settled) && !lsm_has_unique_value(settled))
+		return play_text(p, "the last put had the value %s. Does your file format keep it unchanged?",
+			say_value(p, lsm_value(settled), strlen(lsm_value(settled))));
+	return play_test(p)->disk ? "did recovery accept a torn record? Verify a checksum over the key and the value" :
+		"does the reply pair each key with its own value, unchanged?";
+}
+
 /* `value` is NULL if the read found none. Of several writes with that value, the oldest demands the least. */
 static void check_key(struct play *p, const struct op *read, int64_t key, const json_t *value)
 {
@@ -183,7 +247,7 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 	bool was_written = !value;
 	for (size_t i = history_count(play_history(p)); i-- > 0;) {
 		const struct op *op = history_at(play_history(p), i);
-		if (op->key != key || !is_write(op))
+		if (op->key != key || !lsm_is_write(op))
 			continue;
 		was_written |= wrote(op, value);
 		if (!settled && wrote(op, value))
@@ -204,8 +268,7 @@ static void check_key(struct play *p, const struct op *read, int64_t key, const 
 	if (!was_written)
 		FAIL_OPS(p, OPS(read), .rule = "Integrity: a read returns only what a client wrote", .kind = FINDING_SAFETY,
 			.expected = "no value, or the whole value of a put of that key", .seen = seen,
-			.hint = play_test(p)->disk ? "did recovery accept a torn record? Verify a checksum over the key and the value" :
-				"does the reply pair each key with its own value, unchanged?");
+			.hint = why_altered(p, settled));
 	if (settled)
 		(settled->status == OP_OK ? fail_stale : fail_undone)(p, read, settled, seen);
 }
@@ -261,7 +324,8 @@ static void check_range(struct play *p, const struct op *stats)
 		FAIL_OPS(p, OPS(stats), .rule = "Tablets partition the keys at the splits", .seen = say_answer(p, stats),
 			.expected = play_text(p, "start %lld and end %lld for key %lld", (long long)narrowest_start,
 				(long long)narrowest_end, (long long)key),
-			.hint = "is a split saved in the manifest before the reply? The split key belongs to the upper half");
+			.hint = "is a split durable before the reply, also one that recovery found in the manifest? The split key "
+				"belongs to the upper half");
 }
 
 const struct op *lsm_finish(struct play *p, const struct op *op)

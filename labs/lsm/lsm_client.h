@@ -9,9 +9,10 @@
 
 enum { LSM_SERVER = 0, LSM_KEYS = 1000000, LSM_ALL_TABLES = 1000, LSM_SHORT = 12, LSM_LONG = 1500 };
 
-/* These send a request, and do not wait. Each put has a value of its own, with `length` letters and digits,
- * unless that is 0. */
+/* These send a request, and do not wait. lsm_send_put makes up a unique value of `length` letters and digits, at least
+ * LSM_SHORT. lsm_send_value takes any string that lasts for the run. */
 const struct op *lsm_send_put(struct play *, int64_t key, size_t length);
+const struct op *lsm_send_value(struct play *, int64_t key, const char *value);
 const struct op *lsm_send_delete(struct play *, int64_t key);
 const struct op *lsm_send_flush(struct play *);
 const struct op *lsm_send_compact(struct play *, int64_t key, int64_t count);
@@ -19,6 +20,7 @@ const struct op *lsm_send_split(struct play *, int64_t key);
 const struct op *lsm_send_get(struct play *, int64_t key);
 const struct op *lsm_send_scan(struct play *, int64_t start, int64_t end);
 const struct op *lsm_send_stats(struct play *, int64_t key);
+const struct op *lsm_send_again(struct play *, const struct op *);
 
 /* Waits for the reply, which must come, and checks it. */
 const struct op *lsm_finish(struct play *, const struct op *);
@@ -26,5 +28,9 @@ const struct op *lsm_finish(struct play *, const struct op *);
 int64_t lsm_field(struct play *, const struct op *, const char *name);
 /* The value of a put, in the run's arena; NULL for a delete. */
 const char *lsm_value(const struct op *);
+/* A valid put or delete. */
+bool lsm_is_write(const struct op *);
+/* It was sent by lsm_send_put. */
+bool lsm_has_unique_value(const struct op *);
 
 #endif
