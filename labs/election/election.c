@@ -28,11 +28,32 @@ static void elect(struct play *p, lane_set nodes, int64_t n)
 		play_need_answer(p, play_ask(p, lane_first(nodes), "{\"type\":\"elect\"}"));
 }
 
-static bool has_sent_election(struct play *p, void *victim)
+struct trigger {
+	int kind;         /* EVENT_SEND, EVENT_RECV or EVENT_DROP */
+	const char *type;
+	lane_set senders;
+	int64_t skip;     /* so many matching events pass first */
+	const struct event *match;
+};
+
+static bool has_fired(struct play *p, void *arg)
 {
+	struct trigger *t = arg;
 	const struct event *e = trace_at(play_trace(p), trace_count(play_trace(p)));
-	return e->kind == EVENT_SEND && e->src == *(int *)victim &&
-		slice_is(trace_type_name(play_trace(p), e->type), "election");
+	const struct event *sent = e->kind == t->kind && e != t->match ? trace_message(play_trace(p), e->msg) : NULL;
+	if (!sent || !lane_is_node(play_lanes(p), e->src) || !(t->senders & lane_bit(e->src)) ||
+		!slice_is(trace_type_name(play_trace(p), sent->type), t->type))
+		return false;
+	t->match = e;
+	return t->skip-- == 0;
+}
+
+/* Returns the event, or NULL if it did not happen in time. */
+static const struct event *await_message(struct play *p, struct trigger t, int64_t limit_ms)
+{
+	bool fired = play_until(p, has_fired, &t, limit_ms);
+	play_for(p, 0);
+	return fired ? t.match : NULL;
 }
 
 /* Crashes a node as soon as it takes part in the election. If it was quick enough to win first, a node without failure
@@ -42,13 +63,33 @@ static void ambush(struct play *p, lane_set node, int64_t n)
 	uint64_t since = trace_count(play_trace(p)), last;
 	int victim = lane_first(node);
 	(void)n;
-	play_sometimes(p, play_until(p, has_sent_election, &victim, AMBUSH_WAIT_MS),
+	const struct trigger challenge = { .kind = EVENT_SEND, .type = "election", .senders = node };
+	play_sometimes(p, await_message(p, challenge, AMBUSH_WAIT_MS) != NULL,
 		"a node crashes right after it sends an election message");
-	play_for(p, 0);
 	play_kill(p, victim);
 	play_for(p, 50);
 	if (election_count_sent(p, "coordinator", node, since, &last))
 		elect(p, lane_bit(lane_first(scene_here(p))), 0);
+}
+
+/* The leader crashes, and returns just too late to answer the next highest node. Both win, and the lower nodes get the
+ * wrong announcement last. One round suits a leader that waits before it wins, and the other one that does not. */
+static void cross_announcements(struct play *p, lane_set nodes, int64_t n)
+{
+	int top = play_nodes(p) - 1;
+	lane_set second = lane_bit(top - 1);
+	const struct trigger triggers[] = { { .kind = EVENT_DROP, .type = "election", .senders = second },
+		{ .kind = EVENT_SEND, .type = "coordinator", .senders = second } };
+	(void)nodes, (void)n;
+	election_set_latency(p, scene_all(p), scene_all(p), 1);
+	election_set_latency(p, second, second - 1, 9);
+	for (size_t i = 0; i < ARRAY_LEN(triggers); i++) {
+		play_kill(p, top);
+		await_message(p, triggers[i], ELECTION_DEADLINE_MS);
+		play_start(p, top);
+		election_need_agreement(p);
+	}
+	play_heal(p);
 }
 
 static void need_sent_by(struct play *p, const char *type, int node, uint64_t since)
@@ -58,8 +99,31 @@ static void need_sent_by(struct play *p, const char *type, int node, uint64_t si
 		FAIL(p, .rule = "an election uses the algorithm's messages", .nodes = lane_bit(node),
 			.expected = play_text(p, "%s sends a message of type %s during this election", play_node_name(p, node), type),
 			.seen = play_text(p, "it sent none after %s", say_event(p, since)),
-			.hint = "does `elect` start a full election, even if the node knows a leader? The grader recognizes the types "
-				"\"election\" and \"coordinator\"");
+			.hint = "does `elect` start a full election, even if the node knows a leader? Does a node still consider itself "
+				"in the previous election? The grader recognizes the types \"election\" and \"coordinator\"");
+}
+
+/* The nodes agree, so no election is in progress, and `elect` must start one at each node of the set. */
+static void need_full_elections(struct play *p, lane_set nodes, int64_t n)
+{
+	int top = play_nodes(p) - 1;
+	(void)n;
+	while (!(scene_here(p) & lane_bit(top)))
+		top--;
+	for (; nodes; nodes &= nodes - 1) {
+		const struct op *request = play_ask(p, lane_first(nodes), "{\"type\":\"elect\"}");
+		play_need_answer(p, request);
+		election_need_agreement(p);
+		if (!play_time_is_exact(p) || election_left_model(p))
+			return;
+		uint64_t last;
+		if (!election_count_sent(p, "coordinator", lane_bit(top), request->call_seq, &last))
+			play_for(p, ELECTION_DEADLINE_MS);
+		if (request->node < top)
+			need_sent_by(p, "election", request->node, request->call_seq);
+		if (scene_here(p) != lane_bit(top))
+			need_sent_by(p, "coordinator", top, request->call_seq);
+	}
 }
 
 /* One election from the lowest node, which is the worst case for both algorithms. */
@@ -91,9 +155,12 @@ static void play_script(struct play *p)
 {
 	static const struct scene_word words[] = {
 		{ .name = "agree", .act = agree }, { .name = "elect", .act = elect }, { .name = "ambush", .act = ambush },
-		{ .name = "count", .act = count_messages }, { 0 },
+		{ .name = "count", .act = count_messages }, { .name = "cross", .act = cross_announcements },
+		{ .name = "reelect", .act = need_full_elections }, { 0 },
 	};
+	election_begin_probes(p);
 	scene_play(p, play_test(p)->script, words);
+	election_need_lasting_agreement(p);
 }
 
 /* --- random workloads --- */
@@ -107,26 +174,46 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 /* The other seeds inject faults into the first election. */
 static void begin_storm(struct play *p)
 {
+	if (swarm_option(p, "probes"))
+		election_begin_probes(p);
 	if (!swarm_option(p, "cold start"))
 		election_need_agreement(p);
+}
+
+/* Waits for a random time, or for a random step of an election. Returns the node of that step, or -1. */
+static int await_next_fault(struct play *p, struct rng *rng)
+{
+	static const int kinds[] = { EVENT_SEND, EVENT_RECV, EVENT_DROP };
+	if (!swarm_option(p, "faults follow messages")) {
+		play_for(p, rng_between(rng, 0, rng_below(rng, 2) ? 150 : 900));
+		return -1;
+	}
+	struct trigger t = { .kind = kinds[rng_below(rng, ARRAY_LEN(kinds))], .senders = scene_all(p) };
+	t.type = rng_below(rng, 2) ? "election" : "coordinator";
+	t.skip = (int64_t)rng_below(rng, (uint64_t)play_nodes(p));
+	const struct event *e = await_message(p, t, 900);
+	return !e ? -1 : e->kind == EVENT_RECV ? e->dst : e->src;
 }
 
 /* A storm ends with all nodes up. Then nodes crash and restart during elections, and some stay down. */
 static void crash_in_turn(struct play *p)
 {
 	struct rng *rng = play_rng(p);
+	int active = -1;
 	for (int64_t steps = rng_between(rng, 1, play_nodes(p)); steps > 0; steps--) {
 		lane_set up = scene_here(p), down = scene_all(p) & ~up;
 		int victim = play_one(p, up);
 		for (int node = victim, highest_first = (int)rng_below(rng, 2); highest_first && node < play_nodes(p); node++)
 			victim = up & lane_bit(node) ? node : victim;
+		if (active >= 0 && (up & lane_bit(active)) && rng_below(rng, 2))
+			victim = active;
 		if (down && (lane_set_count(up) == 1 || rng_below(rng, 3) == 0))
 			play_start(p, play_one(p, down));
 		else if (lane_set_count(up) > 1)
 			play_kill(p, victim);
 		if (rng_below(rng, 2))
 			elect(p, lane_bit(play_one(p, scene_here(p))), 0);
-		play_for(p, rng_between(rng, 0, rng_below(rng, 2) ? 150 : 900));
+		active = await_next_fault(p, rng);
 	}
 }
 
@@ -141,7 +228,12 @@ static void judge_storm(struct play *p)
 	if (!test_is_swarm(play_test(p)))
 		return;
 	crash_in_turn(p);
-	election_need_agreement(p);
+	if (!swarm_option(p, "a last election")) {
+		election_need_agreement(p);
+		return;
+	}
+	election_need_lasting_agreement(p);
+	need_full_elections(p, lane_bit(play_one(p, scene_here(p))), 0);
 }
 
 /* --- tests --- */
@@ -165,24 +257,26 @@ static const struct test tests[] = {
 	{ .id = "bully-start", .title = "five nodes elect the highest", .points = 5, CLUSTER(bully, 5, "bully"),
 		SCRIPT = "agree" },
 	{ .id = "bully-elect", .title = "the highest live node wins", .points = 10, CLUSTER(bully, 5, "bully"),
-		SCRIPT = "agree; elect n2; agree; kill n5; elect n1; agree; kill n4; kill n2; elect n1 n3; agree" },
+		SCRIPT = "agree; reelect all; kill n5; elect n1; agree; kill n4; kill n2; elect n1 n3; agree; reelect here" },
 	{ .id = "bully-crash", .title = "a node crashes during the election", .points = 10, CLUSTER(bully, 5, "bully"),
 		SCRIPT = "agree; kill n5; elect n3; ambush n4; agree" },
 	{ .id = "bully-cost", .title = "at most n * n election messages", .points = 5, CLUSTER(bully, 10, "bully"),
-		.kind = TEST_EFFICIENCY, SCRIPT = "agree; kill n10; count" },
+		.kind = TEST_EFFICIENCY, SCRIPT = "agree; kill n10; count; kill n9; count" },
 	{ .id = "bully-garbage", .title = "malformed messages are harmless", .points = 5, CLUSTER(bully, 3, "bully"),
 		.day = { .clients = 1, .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "detect-crash", .title = "one leader after another crashes", .points = 10, CLUSTER(detect, 4, "bully"),
 		SCRIPT = "agree; kill n4; agree; kill n3; agree; kill n2; agree" },
 	{ .id = "detect-return", .title = "the old leader returns", .points = 10, CLUSTER(detect, 5, "bully"),
 		SCRIPT = "agree; kill n5; agree; start n5; agree; kill n2; start n2; agree; kill n5; start n5; agree; "
-			"a = n4; kill all-a; agree; start n5; for 150; kill n5; agree" },
-	{ .id = "ring-cost", .title = "at most 3n messages around the ring", .points = 10, CLUSTER(ring, 6, "ring"),
-		SCRIPT = "agree; count" },
+			"a = n4; kill all-a; agree; start n5; for 150; kill n5; agree; start all; agree; cross" },
+	{ .id = "ring-cost", .title = "at most 3n messages around the ring", .points = 10, CLUSTER(ring, 10, "ring"),
+		SCRIPT = "agree; count; reelect n5 n10; count" },
 	{ .id = "ring-skip", .title = "the token skips crashed nodes", .points = 10, CLUSTER(ring, 6, "ring"),
-		SCRIPT = "agree; kill n2; kill n3; kill n6; agree; start n6; agree; start n2; agree; a = n2; kill all-a; agree" },
+		SCRIPT = "agree; kill n2; kill n3; kill n6; agree; start n6; agree; start n2; agree; "
+			"start n3; agree; kill n4; kill n5; kill n6; agree; a = n2; kill all-a; agree" },
 	{ .id = "ring-crash", .title = "a token's holder or candidate crashes", .points = 10, CLUSTER(ring, 6, "ring"),
-		SCRIPT = "agree; kill n4; kill n6; elect n5; ambush n3; agree; start all; agree; elect n6; for 1; kill n6; agree" },
+		SCRIPT = "agree; kill n4; kill n6; elect n5; ambush n3; agree; start all; agree; elect n6; for 1; kill n6; agree; "
+			"start all; agree; kill n4; elect n1; ambush n3; agree; kill n1; start n1; agree" },
 	{ .id = "ring-storm", .title = "random crashes on the ring", .storms = DEFAULT_STORMS, .points = 5,
 		CLUSTER(ring, 5, "ring"), CRASHES },
 	{ STORMS, .points = 10, CLUSTER(storm, 5, "bully"), CRASHES },

@@ -1,13 +1,15 @@
 #include "election_rules.h"
 
+#include "canon.h"
 #include "scene.h"
 
-enum { POLL_MS = 200, STABLE_MS = 1000, NO_LEADER = -1 };
+enum { POLL_MS = 200, STABLE_MS = 1000, LASTING_MS = 3000, NO_LEADER = -1, FIRST_PROBER = CLIENTS_MAX - NODES_MAX };
 
 struct election {
-	lane_set survivors;     /* up ever since the last agreement */
+	lane_set survivors;     /* up ever since the last agreement, or the start */
 	lane_set crashed;       /* at any time */
-	bool left_model;
+	bool left_model, steering, probing;
+	const struct op *probe[NODES_MAX]; /* the last one; or NULL */
 	uint64_t disturbed;     /* the last crash, start or elect request */
 	uint64_t agreed;        /* the last agreement */
 	int64_t election_ns;    /* of the last election message */
@@ -15,8 +17,11 @@ struct election {
 
 static struct election *state(struct play *p)
 {
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct election)));
+	if (!play_data(p)) {
+		struct election *s = arena_zero(play_arena(p), sizeof *s);
+		s->survivors = scene_all(p);
+		play_set_data(p, s);
+	}
 	return play_data(p);
 }
 
@@ -28,6 +33,14 @@ bool election_uses_ring(const struct play *p)
 bool election_left_model(struct play *p)
 {
 	return state(p)->left_model;
+}
+
+void election_set_latency(struct play *p, lane_set from, lane_set to, int64_t ms)
+{
+	state(p)->steering = true;
+	play_latency(p, from, to, ms, 0, DIST_CONSTANT);
+	play_for(p, 0);
+	state(p)->steering = false;
 }
 
 static bool has_type(struct play *p, const struct event *e, const char *type)
@@ -66,7 +79,20 @@ static lane_set unsuspected(struct play *p)
 	return play_time_is_exact(p) && !state(p)->left_model ? state(p)->survivors : 0;
 }
 
-static void need_highest(struct play *p, int winner, const char *claim, uint64_t evidence)
+/* `node` has named the winner, or is the winner. */
+static const char *safety_hint(struct play *p, int node, const char *rival)
+{
+	uint64_t start = last_event(p, EVENT_START, node, node, trace_count(play_trace(p)) + 1), last;
+	if (!election_count_sent(p, "coordinator", scene_all(p), start, &last))
+		return play_text(p, "no coordinator message was sent since %s started. Is its leader null until an election ends?",
+			play_node_name(p, node));
+	return play_text(p, election_uses_ring(p) ?
+		"did this candidate's token pass %s, and what did it do with a lower ID? Which node does the coordinator message "
+		"name, and is that the one that its receiver follows?" :
+		"did the winner ask %s and wait for its answer? Does every node answer, even during its own election?", rival);
+}
+
+static void need_highest(struct play *p, int winner, const char *claim, int node, uint64_t evidence)
 {
 	int rival = highest(unsuspected(p));
 	if (winner >= rival)
@@ -75,16 +101,13 @@ static void need_highest(struct play *p, int winner, const char *claim, uint64_t
 	FAIL(p, .rule = "election safety: no node wins over a higher live node",
 		.expected = play_text(p, "%s cannot win while %s is up", play_node_name(p, winner), name),
 		.seen = play_text(p, "%s, although %s has been up since before this election", claim, name),
-		.hint = play_text(p, election_uses_ring(p) ?
-			"did this candidate's token pass %s, and what did it do with a lower ID?" :
-			"did the winner ask %s and wait for its answer? Does every node answer, even during its own election?", name),
-		.nodes = lane_bit(winner) | lane_bit(rival), .evidence = { evidence });
+		.hint = safety_hint(p, node, name), .nodes = lane_bit(winner) | lane_bit(rival), .evidence = { evidence });
 }
 
 static void check_bully_message(struct play *p, const struct event *e)
 {
 	if (has_type(p, e, "coordinator"))
-		need_highest(p, e->src, say_event(p, e->seq), e->seq);
+		need_highest(p, e->src, say_event(p, e->seq), e->src, e->seq);
 	else if (e->dst <= e->src)
 		FAIL(p, .rule = "bully algorithm: election messages go to higher nodes",
 			.expected = play_text(p, "%s challenges only the nodes after it in node_ids", play_node_name(p, e->src)),
@@ -105,9 +128,40 @@ static void check_ring_message(struct play *p, const struct event *e)
 					"that the node reads \"algorithm\" from its config");
 }
 
+/* --- probes: a wrong leader may last for only a few milliseconds --- */
+
+void election_begin_probes(struct play *p)
+{
+	state(p)->probing = play_steps_are_exact(p);
+}
+
+static void send_probe(struct play *p, void *slot)
+{
+	const struct op **probe = slot;
+	int node = (int)(probe - state(p)->probe);
+	if (play_is_up(p, node) && (!*probe || (*probe)->status != OP_PENDING))
+		*probe = play_send_body(p, FIRST_PROBER + node, node, SLICE("{\"type\":\"leader\"}"), STABLE_MS);
+}
+
+static void watch_probes(struct play *p, const struct event *e)
+{
+	if (e->kind == EVENT_READY || (e->kind == EVENT_RECV && lane_is_node(play_lanes(p), e->dst) &&
+		has_type(p, trace_message(play_trace(p), e->msg), "coordinator")))
+		play_at(p, 0, send_probe, &state(p)->probe[e->dst]);
+	if (e->kind != EVENT_REPLY || !has_type(p, e, "leader_ok"))
+		return;
+	struct slice name = json_member(e->text, "leader");
+	int leader = name.n > 2 ? lane_find(play_lanes(p), (struct slice){ name.s + 1, name.n - 2 }) : LANE_UNKNOWN;
+	if (lane_is_node(play_lanes(p), leader) && leader < highest(unsuspected(p)))
+		need_highest(p, leader, play_text(p, "%s named %s as its leader at %s", play_node_name(p, e->src),
+			play_node_name(p, leader), say_time(p, e->t_ns)), e->src, e->seq);
+}
+
 void election_watch(struct play *p, const struct event *e)
 {
 	struct election *s = state(p);
+	if (s->probing)
+		watch_probes(p, e);
 	if (e->kind == EVENT_KILL) {
 		s->survivors &= ~lane_bit(e->src);
 		s->crashed |= lane_bit(e->src);
@@ -115,7 +169,8 @@ void election_watch(struct play *p, const struct event *e)
 	if (e->kind == EVENT_KILL || (e->kind == EVENT_START && s->crashed) ||
 		(e->kind == EVENT_CALL && has_type(p, e, "elect")))
 		s->disturbed = e->seq;
-	s->left_model |= e->kind == EVENT_PAUSE || (e->kind == EVENT_FAULT && e->arg != FAULT_HEAL && e->arg != FAULT_UNCUT);
+	s->left_model |= e->kind == EVENT_PAUSE ||
+		(e->kind == EVENT_FAULT && e->arg != FAULT_HEAL && e->arg != FAULT_UNCUT && !s->steering);
 	if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst))
 		return;
 	if (has_type(p, e, "election"))
@@ -141,7 +196,7 @@ void election_check_reply(struct play *p, const struct op *op)
 {
 	int leader = op->status == OP_OK && strcmp(op->f, "leader") == 0 ? named_leader(p, op) : NO_LEADER;
 	if (leader != NO_LEADER && leader < highest(unsuspected(p)))
-		need_highest(p, leader, say_answer(p, op), op->return_seq);
+		need_highest(p, leader, say_answer(p, op), op->node, op->return_seq);
 }
 
 /* --- liveness --- */
@@ -190,7 +245,7 @@ static const char *agreement_hint(struct play *p, int top, const struct op *diss
 	if (dissent && !election_uses_ring(p) && election_count_sent(p, "election", lane_bit(top), state(p)->agreed, &last) &&
 		play_now(p) - trace_at(play_trace(p), last)->t_ns > ELECTION_DEADLINE_MS / 2 * NS_PER_MS)
 		return bully_hint(p, top, dissent);
-	if (!is_quiet(p))
+	if (!dissent || !is_quiet(p))
 		return election_uses_ring(p) ?
 			"election messages are still being sent. Which node removes a token whose candidate has crashed? Does a timer "
 			"keep starting elections?" :
@@ -231,15 +286,15 @@ static const struct op *poll_nodes(struct play *p, int top)
 	return dissent;
 }
 
-void election_need_agreement(struct play *p)
+static void need_agreement_for(struct play *p, int64_t stable_ms)
 {
 	int top = highest(scene_here(p));
 	int64_t unsettled_ns = play_now(p), patience = play_time_is_exact(p) ? 1 : 2;
 	int64_t deadline_ns = unsettled_ns + patience * ELECTION_DEADLINE_MS * NS_PER_MS;
 	const struct op *dissent = NULL;
 	assert(top != NO_LEADER);
-	while (play_now(p) - unsettled_ns < STABLE_MS * NS_PER_MS) {
-		play_for(p, POLL_MS);
+	while (play_now(p) - unsettled_ns < stable_ms * NS_PER_MS) {
+		play_for(p, play_now(p) - unsettled_ns < STABLE_MS * NS_PER_MS ? POLL_MS : STABLE_MS);
 		dissent = poll_nodes(p, top);
 		if (dissent)
 			unsettled_ns = play_now(p);
@@ -251,4 +306,14 @@ void election_need_agreement(struct play *p)
 	state(p)->survivors = scene_here(p);
 	state(p)->agreed = trace_count(play_trace(p));
 	play_note(p, "all live nodes agree on %s", play_node_name(p, top));
+}
+
+void election_need_agreement(struct play *p)
+{
+	need_agreement_for(p, STABLE_MS);
+}
+
+void election_need_lasting_agreement(struct play *p)
+{
+	need_agreement_for(p, play_time_is_exact(p) ? LASTING_MS : STABLE_MS);
 }

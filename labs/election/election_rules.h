@@ -15,12 +15,18 @@ enum { ELECTION_DEADLINE_MS = 6000 };
 bool election_uses_ring(const struct play *);
 /* True after a network fault or a pause. */
 bool election_left_model(struct play *);
+/* Sets the latency of some links. Up to 10 ms, that stays within the fault model. */
+void election_set_latency(struct play *, lane_set from, lane_set to, int64_t ms);
+/* From now on, asks a node for its leader whenever it has started or received a coordinator message. */
+void election_begin_probes(struct play *);
 /* The lab's `watch`: checks where election and coordinator messages go. */
 void election_watch(struct play *, const struct event *);
 /* Checks one reply, if it is to a `leader` request. */
 void election_check_reply(struct play *, const struct op *);
 /* Waits until all live nodes have named the highest one for a second, without a further election. */
 void election_need_agreement(struct play *);
+/* The same for three seconds, in which a timer that was never cancelled would start another election. */
+void election_need_lasting_agreement(struct play *);
 /* The messages of a type that these nodes have sent after event `since`, and the last of them (0: none). */
 size_t election_count_sent(struct play *, const char *type, lane_set senders, uint64_t since, uint64_t *last);
 
