@@ -1,7 +1,8 @@
 /* queue.c - a message broker on one node. The grader plays the publishers and the consumers, which may crash, refuse a
  * message or answer late. A test's script names its subscriptions. The rules are in parts/queue_rules.c. */
 #include "canon.h"
-#include "queue.h"
+#include "day.h"
+#include "queue_model.h"
 #include "swarm.h"
 
 static const struct call calls[] = {
@@ -17,7 +18,8 @@ static const struct call calls[] = {
 	{ 0 },
 };
 
-enum { ACK_MS = 300, BACKLOG = 150 };
+enum { ACK_MS = 300, BACKLOG = 150, LONG_BACKLOG = 1100, SESSION_REQUESTS = 200, STORM_SESSION_REQUESTS = 100,
+	REPLY_MS = 5000 };
 
 static const struct queue_subscription catalogue[] = {
 	{ .name = "jobs", .subject = "jobs" },
@@ -68,10 +70,10 @@ static bool in_part(const struct play *p, const char *id)
 	return strcmp(play_test(p)->part->id, id) == 0;
 }
 
-static void print_subscribe(struct buf *body, const struct queue_subscription *s)
+void queue_print_subscribe(struct buf *body, const struct queue_subscription *s)
 {
 	buf_printf(body, ",\"subject\":\"%s\"", s->subject);
-	if (!s->ack_ms && !s->durable)
+	if (!s->ack_ms && !s->durable && !s->prefetch && !s->max_deliveries && !s->dead_letter)
 		return;
 	buf_printf(body, ",\"options\":{\"durable\":%s", s->durable ? "true" : "false");
 	if (s->ack_ms)
@@ -79,7 +81,9 @@ static void print_subscribe(struct buf *body, const struct queue_subscription *s
 	if (s->prefetch)
 		buf_printf(body, ",\"prefetch\":%d", s->prefetch);
 	if (s->max_deliveries)
-		buf_printf(body, ",\"max_deliveries\":%d,\"dead_letter\":\"%s\"", s->max_deliveries, s->dead_letter);
+		buf_printf(body, ",\"max_deliveries\":%d", s->max_deliveries);
+	if (s->dead_letter)
+		buf_printf(body, ",\"dead_letter\":\"%s\"", s->dead_letter);
 	buf_char(body, '}');
 }
 
@@ -98,7 +102,7 @@ static struct queue_request *print_request(struct play *p, struct queue_request 
 	else if (q.kind == QUEUE_RECEIVE)
 		buf_printf(body, ",\"consumer\":\"w%d\"", q.consumer);
 	else if (q.kind == QUEUE_SUBSCRIBE && q.subscription)
-		print_subscribe(body, q.subscription);
+		queue_print_subscribe(body, q.subscription);
 	else if (q.delivery)
 		buf_printf(body, ",\"id\":%lld", (long long)q.id);
 	buf_char(body, '}');
@@ -168,6 +172,7 @@ static void begin(struct play *p)
 {
 	struct clients *c = arena_zero(play_arena(p), sizeof *c);
 	play_set_data(p, c);
+	day_set_reply_limit(p, REPLY_MS);
 	for (const char *at = play_test(p)->script; *at; at += strspn(at, " ")) {
 		struct slice name = { at, strcspn(at, " ") };
 		c->subscription[c->subscriptions++] = named(name);
@@ -312,6 +317,8 @@ static void judge(struct play *p)
 	need_odd_refused(p);
 	if (in_part(p, "dead") && day_is_whole(p))
 		drop_without_dead_letter(p);
+	if (day_is_whole(p) && !play_test(p)->storms && !play_test(p)->day.garbage)
+		queue_play_session(p, SESSION_REQUESTS);
 }
 
 /* --- scripted tests --- */
@@ -348,6 +355,21 @@ static void first_in_first_out(struct play *p)
 	deliver_any_values(p);
 }
 
+/* The rules would take too long on so many messages, so they do not see this subscription. */
+static void keep_long_backlog(struct play *p)
+{
+	demand(p, "{\"type\":\"subscribe\",\"name\":\"archive\",\"subject\":\"events\"}");
+	for (int i = 1; i <= LONG_BACKLOG; i++)
+		demand(p, play_text(p, "{\"type\":\"publish\",\"subject\":\"events\",\"msg\":%d}", i));
+	for (int i = 1; i <= LONG_BACKLOG; i++) {
+		const struct op *op = demand(p, "{\"type\":\"receive\",\"name\":\"archive\",\"consumer\":\"w1\"}");
+		if (json_get_int(play_answer(p, op), "msg", 0) != i)
+			FAIL_OPS(p, OPS(op), .rule = "no lost messages", .kind = FINDING_SAFETY, .seen = say_answer(p, op),
+				.expected = play_text(p, "message %d of the %d that were published for \"archive\"", i, LONG_BACKLOG),
+				.hint = "does a queue have a fixed capacity? A backlog must grow as far as it has to");
+	}
+}
+
 /* One consumer of "slow" takes a message and stalls, while the backlog behind it grows. */
 static void stall_one_subscriber(struct play *p)
 {
@@ -362,6 +384,8 @@ static void stall_one_subscriber(struct play *p)
 		settle(p, receive(p, named(SLICE("workers")), 1), QUEUE_ACK);
 	}
 	judge(p);
+	if (play_time_is_exact(p))
+		keep_long_backlog(p);
 }
 
 /* Checks first, so that a failed run ends early and has few crashes to explain. */
@@ -414,6 +438,11 @@ static void change_subscriptions(struct play *p)
 	judge(p);
 }
 
+static void play_session(struct play *p)
+{
+	queue_play_session(p, STORM_SESSION_REQUESTS);
+}
+
 #define PART(word, says) { .id = (word), .title = (says), .begin = begin, .next = next, .again = again, \
 	.settle_ms = 1, .judge = judge }
 static const struct part once = PART("once", "at-most-once delivery"), ack = PART("ack", "at-least-once delivery"),
@@ -423,6 +452,9 @@ static const struct part once = PART("once", "at-most-once delivery"), ack = PAR
 #define BROKER(in, subscriptions) .part = &(in), .nodes = 1, .script = (subscriptions)
 #define BUSY .day = { .clients = 8, .rate = 150, .count = 300, .answered = 100 }
 #define DURABLE "metrics billing shipping returns"
+#define BROKER_FAULTS .swarm.without = SWARM_ALL & ~(SWARM_PAUSE | SWARM_CRASH)
+
+static const struct test variants[] = { { BROKER(durable, ""), BROKER_FAULTS, .play = play_session }, { 0 } };
 
 static const struct test tests[] = {
 	{ .id = "once-fifo", .title = "one consumer gets each message, in order", .points = 10, BROKER(once, "jobs"),
@@ -443,8 +475,8 @@ static const struct test tests[] = {
 		BROKER(durable, "metrics billing all-orders"), .play = change_subscriptions },
 	{ .id = "durable-garbage", .title = "malformed requests are harmless", .points = 4, BROKER(durable, DURABLE),
 		.day = { .garbage = true, .answered = 100 } },
-	{ STORMS, .points = 5, BROKER(durable, DURABLE), .swarm.without = SWARM_ALL & ~(SWARM_PAUSE | SWARM_CRASH),
-		.day = { .clients = 8, .rate = 80, .ms = 1500, .weather = "storm for 1500ms" } },
+	{ STORMS, .points = 5, BROKER(durable, DURABLE), BROKER_FAULTS, .swarm.variants = variants,
+		.day = { .clients = 8, .rate = 80, .ms = 1500, .answered = 100, .weather = "storm for 1500ms" } },
 	{ 0 },
 };
 

@@ -25,6 +25,9 @@ struct queue_request {
 	const struct op *delivery; /* ack, nack: the receive that returned the message */
 };
 
+bool queue_matches(const char *pattern, const char *subject);
+/* Appends the fields `subject` and `options` of a subscribe request, each after a comma. */
+void queue_print_subscribe(struct buf *, const struct queue_subscription *);
 /* How long after its deadline a message may still be in flight. */
 int64_t queue_slack_ms(const struct play *);
 /* Checks every reply to `receive`, `ack` and `nack` so far, and returns the number of deliveries. The published values

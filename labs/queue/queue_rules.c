@@ -51,14 +51,14 @@ static bool precedes(const struct op *a, const struct op *b)
 	return a->status == OP_OK && a->return_seq < b->call_seq;
 }
 
-static bool matches(const char *pattern, const char *subject)
+bool queue_matches(const char *pattern, const char *subject)
 {
 	size_t want = strcspn(pattern, "."), have = strcspn(subject, ".");
 	if (*pattern == '>')
 		return true;
-	if (*pattern != '*' && (want != have || strncmp(pattern, subject, want) != 0))
+	if ((*pattern != '*' || want != 1) && (want != have || strncmp(pattern, subject, want) != 0))
 		return false;
-	return pattern[want] && subject[have] ? matches(pattern + want + 1, subject + have + 1) :
+	return pattern[want] && subject[have] ? queue_matches(pattern + want + 1, subject + have + 1) :
 		!pattern[want] && !subject[have];
 }
 
@@ -190,7 +190,7 @@ static bool certainly_exists(const struct rules *r, const struct view *v)
 static bool was_routed(const struct view *v, const struct copy *c)
 {
 	return c->publish && v->subscribed && precedes(c->publish, v->receive) && precedes(v->subscribed, c->publish) &&
-		matches(v->subscription->subject, request_of(c->publish)->subject);
+		queue_matches(v->subscription->subject, request_of(c->publish)->subject);
 }
 
 /* --- the rules --- */
@@ -258,7 +258,7 @@ static void check_existence(const struct rules *r, const struct view *v)
 static void check_routing(const struct rules *r, const struct view *v, const struct copy *c)
 {
 	const char *subject = request_of(c->publish)->subject;
-	if (!matches(v->subscription->subject, subject))
+	if (!queue_matches(v->subscription->subject, subject))
 		fail(r, c->publish, v->receive, (struct finding){ .rule = "a subscription gets only matching subjects",
 			.expected = play_text(r->p, "no message on \"%s\" for the pattern \"%s\"", subject, v->subscription->subject),
 			.hint = "do you compare whole tokens? * stands for exactly one, and > for one or more" }, NULL);

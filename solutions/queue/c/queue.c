@@ -139,9 +139,11 @@ static void expire(struct dlab *d, const struct dlab_msg *unused, void *arg)
 	for (struct subscription *s = subscriptions; s; s = s->next) {
 		for (struct message *m = s->queue, *next; m; m = next) {
 			next = m->next;
-			if (m->consumer && m->deadline <= dlab_now(d))
+			if (!m->consumer)
+				continue;
+			if (m->deadline <= dlab_now(d))
 				release(s, m);
-			else if (m->consumer && m->deadline < next_deadline)
+			else if (m->deadline < next_deadline)
 				next_deadline = m->deadline;
 		}
 	}

@@ -1,0 +1,57 @@
+/* queue_model.h - an exact model of the broker, for a client that sends one request at a time.
+ *
+ * queue_rules.c must allow for concurrent and unanswered requests, and so needs fixed subscriptions and distinct
+ * messages. This model needs neither. Its client instead stays clear of the times at which a deadline may pass. */
+#ifndef DLAB_QUEUE_MODEL_H
+#define DLAB_QUEUE_MODEL_H
+
+#include "queue.h"
+
+/* One message in one subscription. */
+struct model_message {
+	const char *value;            /* JSON */
+	const struct op *origin;      /* the publish; for a dead letter, its last delivery or its nack */
+	const struct op *last;        /* its latest delivery, nack or ack; NULL: none */
+	enum { MESSAGE_READY, MESSAGE_IN_FLIGHT, MESSAGE_GONE } state;
+	bool is_dead_letter;
+	int deliveries;
+	const char *consumer;         /* these three are of the latest delivery */
+	int64_t id, deadline_ns;
+};
+
+struct model_subscription {
+	struct queue_subscription is; /* `subject` is NULL while it does not exist */
+	const struct op *changed;     /* the request that created or removed it; NULL: none */
+	const struct op *repeated;    /* a later subscribe; NULL: none */
+	struct model_message *message;
+	size_t messages, cap;
+};
+
+enum { MODEL_SUBSCRIPTIONS = 4 };
+
+struct model {
+	struct play *p;
+	struct model_subscription subscription[MODEL_SUBSCRIPTIONS];
+	bool keeps_ids; /* the broker has redelivered a message with the same id */
+	bool undecided; /* a reply had two explanations, or came too near a deadline. The model has stopped */
+};
+
+/* Each sends the request, checks the reply and updates the model. Strings must be static or in the run's arena, and
+ * need no escapes. */
+void model_subscribe(struct model *, struct model_subscription *, struct queue_subscription);
+void model_unsubscribe(struct model *, struct model_subscription *);
+void model_publish(struct model *, const char *subject, const char *value);
+/* Returns the delivered message, or NULL. It is borrowed until the next request. */
+struct model_message *model_receive(struct model *, struct model_subscription *, const char *consumer);
+/* `kind` is QUEUE_ACK or QUEUE_NACK. The message is NULL if the subscription does not exist. */
+void model_answer(struct model *, struct model_subscription *, struct model_message *, enum queue_kind kind);
+
+/* Waits until no deadline is near. Returns whether any has passed. Call it before each request. */
+bool model_pass_deadlines(struct model *);
+/* Crashes and restarts the broker, and waits for all deadlines. `torn`: only the first file of its last step stays. */
+void model_crash(struct model *, bool torn);
+
+/* queue_session.c: random subscriptions, messages and requests, with the features of the test's part. */
+void queue_play_session(struct play *, int requests);
+
+#endif
