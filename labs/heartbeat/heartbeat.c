@@ -3,6 +3,7 @@
  * The test's config selects the detector. Clients keep asking every node whom it suspects, and parts/heartbeat_rules.h
  * compares each reply with the heartbeats that had reached that node. */
 #include "kit.h"
+#include "day.h"
 #include "heartbeat_rules.h"
 #include "scene.h"
 #include "swarm.h"
@@ -10,6 +11,9 @@
 
 #define SUSPECTS "{\"type\":\"suspects\"}"
 #define PHI "{\"type\":\"phi\"}"
+#define THRESHOLD(value) "{\"type\":\"suspects\",\"threshold\":" #value "}"
+
+enum { REPLY_MS = 5000 };
 
 static void next_suspects(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
@@ -23,29 +27,53 @@ static void next_phi(struct play *p, struct op *op, struct rng *rng, struct buf 
 	buf_str(body, PHI);
 }
 
-static void next_threshold(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+static void print_suspects(const struct op *op, struct buf *body)
 {
-	static const int64_t reported[] = { 1, 3, 0 };
-	(void)arg;
-	op->key = play_test(p)->storms ? rng_between(rng, 0, THRESHOLD_MAX) : reported[rng_below(rng, ARRAY_LEN(reported))];
 	if (op->key)
 		buf_printf(body, "{\"type\":\"suspects\",\"threshold\":%lld}", (long long)op->key);
 	else
 		buf_str(body, SUSPECTS);
 }
 
+static void next_threshold(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	static const int64_t reported[] = { 1, 3, 0 };
+	(void)arg;
+	op->key = play_test(p)->storms ? rng_between(rng, 0, THRESHOLD_MAX) : reported[rng_below(rng, ARRAY_LEN(reported))];
+	print_suspects(op, body);
+}
+
 static void next_either(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
-	static const unsigned weights[] = { 1, 2 };
+	static const unsigned weights[] = { 1, 1 };
+	if (op->before) {
+		op->key = op->before->extra;
+		print_suspects(op, body);
+		return;
+	}
+	op->extra = rng_below(rng, 3) ? rng_between(rng, 1, THRESHOLD_MAX) : 0;
 	(swarm_operation(p, rng, weights, ARRAY_LEN(weights)) ? next_threshold : next_phi)(p, op, rng, body, arg);
+}
+
+/* Each `phi` is followed immediately by `suspects`, with the threshold in its `extra`. The replies must agree. */
+static int64_t follow_phi(struct play *p, struct op *op, void *arg)
+{
+	(void)p, (void)arg;
+	return op->status == OP_OK && strcmp(op->f, "phi") == 0 ? 0 : -1;
+}
+
+/* A client gives up early only on a node that was down or paused. */
+static void allow_slow_replies(struct play *p)
+{
+	day_set_reply_limit(p, REPLY_MS);
 }
 
 static void judge_validation(struct play *p)
 {
 	need_detector(p);
 	need_odd_refused(p);
-	need_rejected(p, 0, (const char *const[]){ "{\"type\":\"suspects\",\"threshold\":0}",
-		"{\"type\":\"suspects\",\"threshold\":9}", NULL });
+	need_rejected(p, 0, (const char *const[]){ THRESHOLD(0), THRESHOLD(9), THRESHOLD(-1), THRESHOLD(2.5),
+		THRESHOLD(true), THRESHOLD("3"), THRESHOLD(4294967297), NULL });
 }
 
 /* The part's first test asks only for phi. Thresholds come in the lesson's next step. */
@@ -107,7 +135,10 @@ static const struct part
 	accrual = { PART("phi", "the phi accrual detector", next_accrual), .last = PHI, .judge = judge_accrual },
 	tradeoff = { PART("tradeoff", "detection time against false positives", next_suspects), .last = SUSPECTS,
 		.begin = begin_links, .judge = need_detector },
-	storm = { PART("storm", "randomized faults", next_either), .last = SUSPECTS, .judge = need_detector };
+	storm = { PART("storm", "randomized faults", next_either), .again = follow_phi, .begin = allow_slow_replies,
+		.last = SUSPECTS, .judge = need_detector },
+	timeouts = { PART("storm", "randomized faults", next_suspects), .begin = allow_slow_replies, .last = SUSPECTS,
+		.judge = need_detector };
 
 #define FIXED(ms) .config = "{\"detector\":\"fixed\",\"timeout_ms\":" #ms "}"
 #define ADAPTIVE .config = "{\"detector\":\"adaptive\"}"
@@ -118,10 +149,21 @@ static const struct part
 	.day = { .node = ANY_NODE, .rate = (per_s), .ms = (duration), .answered = 100, .weather = (faults) }
 #define JITTER "latency n2 > nodes mean 150ms jitter 150ms uniform"
 
-#define STORM(in) .part = &(in), .nodes = 3, \
-	.day = { .node = ANY_NODE, .rate = 60, .ms = 3000, .weather = "storm for 2500ms" }, \
+#define STORM(in) STORM_OF(in, 50, 3000, "storm for 2500ms")
+#define STORM_OF(in, per_s, duration, faults) .part = &(in), .nodes = 3, \
+	.day = { .node = ANY_NODE, .rate = (per_s), .ms = (duration), .answered = 100, .weather = (faults) }, \
 	.swarm.min_nodes = 2, .swarm.max_nodes = 4, .swarm.longest_ms = 5000, .swarm.no_backoff = true
-static const struct test variants[] = { { STORM(fixed), FIXED(250) }, { STORM(adaptive), ADAPTIVE }, { 0 } };
+#define JUMPS .clocks.skew_ms = 5000
+/* After a pause, the grader cannot know a node's intervals until its window has been replaced. */
+#define LONG_STORM(in) STORM_OF(in, 30, 6000, "storm for 4500ms"), .swarm.without = SWARM_PAUSE
+static const struct test variants[] = {
+	{ STORM(timeouts), FIXED(250) },
+	{ STORM(timeouts), FIXED(1200), JUMPS },
+	{ STORM(timeouts), ADAPTIVE },
+	{ LONG_STORM(timeouts), ADAPTIVE, JUMPS },
+	{ LONG_STORM(storm), ACCRUAL, JUMPS },
+	{ 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "fixed-calm", .title = "three nodes, no failures", .points = 6, FIXED(300), RUN(fixed, 3, 60, 1000, NULL) },
@@ -137,7 +179,8 @@ static const struct test tests[] = {
 	{ .id = "adaptive-window", .title = "an old delay is forgotten", .points = 8, ADAPTIVE,
 		RUN(adaptive, 3, 100, 3900, "150ms late nodes > nodes 600ms; 3100ms kill n?") },
 	{ .id = "adaptive-outage", .title = "a node crashes twice", .points = 8, ADAPTIVE,
-		RUN(adaptive, 3, 100, 3500, "900ms kill n2 for 1300ms; 2700ms kill n2") },
+		RUN(adaptive, 4, 200, 4200, "900ms kill n2 for 1300ms; 2700ms kill n2; 1s late n3 > nodes 880ms; 2700ms kill n3; "
+			"1s late n4 > nodes 1020ms; 2700ms kill n4") },
 
 	{ .id = "phi-level", .title = "suspicion grows with the silence", .points = 10, ACCRUAL,
 		RUN(accrual, 4, 150, 3500, JITTER "; 2200ms kill n2; 2200ms kill n3") },

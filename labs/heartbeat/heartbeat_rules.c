@@ -18,6 +18,8 @@ enum {
 	REAL_SLACK_MS = 500, REAL_SLOW_MS = 100, REAL_SILENT_MS = 2000
 };
 
+static const double PHI_ROUNDING = 0.06;
+
 enum detector { FIXED, ADAPTIVE, PHI, OWN };
 
 static const struct wording
@@ -36,9 +38,15 @@ static const struct wording
 	no_phi = { "Reply format: phi has a number for every peer", "the lab's guide, part 3",
 		"a number for {x} in \"phi\"", "{y}",
 		"does {a} list every other node, even one that it has not heard from? JSON has no infinity, so limit phi to 10" },
+	unlimited_phi = { "Accrual: phi is limited to 10", "the lab's guide, part 3", "phi of at most 10 for {x}", "{y}",
+		"does {a} limit phi to 10, also before the probability rounds to zero?" },
+	inconsistent = { "Thresholds: a peer is suspected if its phi is at least the threshold", "the lab's guide, part 3",
+		"{b} {z} {x} at the threshold {0}", "{y}; at the same instant, {w}",
+		"does {b} compare phi with this request's threshold, or 8 without one? Do both requests use the same function?" },
 	wrong_phi = { "Accrual: phi is -log10 of the probability that a heartbeat comes even later",
 		"Hayashibara et al.: The Phi Accrual Failure Detector (2004)", "{x}, {0} ms after {z} at {@a}", "{y}",
-		"does {b} use the normal distribution with this mean and standard deviation, and the logarithm to base 10?" };
+		"does {b} use the normal distribution with this mean and standard deviation, and the logarithm to base 10? "
+		"If its mean or deviation differs, compare its window with the rules of part 2" };
 
 static const char *const early_hints[] = {
 	[FIXED] = "does {b} take timeout_ms from its config, and measure the silence on its monotonic clock? Before the "
@@ -60,6 +68,8 @@ struct link_state {
 	const struct event *received, *sent; /* the latest heartbeats, or NULL */
 	bool read_late;                      /* the node may have read the latest one long after it arrived */
 	bool was_suspected;                  /* in the node's previous reply */
+	const struct op *phi_op;             /* the latest reply to `phi`, or NULL */
+	double phi;                          /* in that reply */
 	int64_t detected_ns[THRESHOLD_MAX + 1]; /* the start of the peer's last absence that was detected */
 };
 
@@ -67,6 +77,7 @@ struct node_state {
 	const struct event *started, *ready;
 	int64_t running_ns; /* since it was ready or resumed */
 	bool running;
+	bool jumped;        /* its wall clock, since it started */
 	int64_t slow_ns;    /* real time only: its last slow reply; 0: none */
 };
 
@@ -97,23 +108,24 @@ static struct link_state *link_of(const struct detector_run *r, int node, int pe
 
 /* --- heartbeats --- */
 
+static void need_heartbeats(struct detector_run *r, int node, int peer, int64_t now_ns, uint64_t evidence)
+{
+	const struct event *sent = link_of(r, node, peer)->sent;
+	int64_t running_ns = r->node[node].running_ns;
+	double ms = in_ms(now_ns - (sent && sent->t_ns > running_ns ? sent->t_ns : running_ns));
+	if (ms > (play_time_is_exact(r->p) ? PERIOD_MS + PERIOD_ERROR_MS : REAL_SILENT_MS))
+		FAIL_AS(r->p, &too_rare, .at = { evidence }, .n = { (int64_t)ceil(ms) }, .text = { play_node_name(r->p, peer) });
+}
+
 static void on_send(struct detector_run *r, const struct event *e)
 {
 	struct link_state *l = link_of(r, e->src, e->dst);
 	bool settled = l->sent && l->sent->t_ns > r->node[e->src].running_ns + PERIOD_MS * NS_PER_MS;
 	if (settled && play_time_is_exact(r->p) && in_ms(e->t_ns - l->sent->t_ns) < PERIOD_MS - PERIOD_ERROR_MS)
 		FAIL_AS(r->p, &too_often, .at = { l->sent->seq, e->seq }, .text = { play_node_name(r->p, e->dst) });
+	if (r->node[e->src].running && play_time_is_exact(r->p))
+		need_heartbeats(r, e->src, e->dst, e->t_ns, e->seq);
 	l->sent = e;
-}
-
-static void need_heartbeats(struct detector_run *r, const struct op *op, int peer)
-{
-	const struct event *sent = link_of(r, op->node, peer)->sent;
-	int64_t running_ns = r->node[op->node].running_ns;
-	double ms = in_ms(op->call_ns - (sent && sent->t_ns > running_ns ? sent->t_ns : running_ns));
-	if (ms > (play_time_is_exact(r->p) ? PERIOD_MS + PERIOD_ERROR_MS : REAL_SILENT_MS))
-		FAIL_AS(r->p, &too_rare, .at = { op->return_seq }, .n = { (int64_t)ceil(ms) },
-			.text = { play_node_name(r->p, peer) });
 }
 
 static void on_arrival(struct detector_run *r, const struct event *e)
@@ -200,6 +212,14 @@ static struct range allowed_timeout(const struct query *q)
 	return (struct range){ t.least, t.most + LAG_MS };
 }
 
+/* A hint that comes first if the node's wall clock has jumped; or "". */
+static const char *clock_hint(const struct query *q)
+{
+	bool may_matter = q->r->detector != FIXED && q->r->node[q->op->node].jumped;
+	return !may_matter ? "" :
+		"the wall clock of {b} has jumped. Are silences and intervals on the monotonic clock? If so: ";
+}
+
 static void check_suspicion(const struct query *q, bool suspected)
 {
 	const struct detector_run *r = q->r;
@@ -214,8 +234,21 @@ static void check_suspicion(const struct query *q, bool suspected)
 	struct facts f = { .at = { q->since->seq, q->op->return_seq }, .n = { llround(q->silence.most) },
 		.text = { play_node_name(r->p, q->peer), say_timeout(q, allowed), say_since(q) }, .nodes = lane_bit(q->peer) };
 	struct wording words = suspected ? too_early : too_late;
-	words.hint = hint;
+	words.hint = play_text(r->p, "%s%s", clock_hint(q), hint);
 	play_fail_as(r->p, &words, &f);
+}
+
+/* The two requests must agree, unless time has passed or a heartbeat has arrived in between. */
+static void check_threshold(const struct query *q, bool suspected)
+{
+	struct play *p = q->r->p;
+	const struct op *phi = q->link->phi_op;
+	if (!phi || !play_steps_are_exact(p) || phi->call_ns != q->op->return_ns || phi->call_seq < q->since->seq ||
+		(suspected ? q->link->phi > q->threshold - PHI_ROUNDING : q->link->phi < q->threshold + PHI_ROUNDING))
+		return;
+	FAIL_AS(p, &inconsistent, .at = { phi->return_seq, q->op->return_seq }, .n = { q->threshold },
+		.text = { play_node_name(p, q->peer), say_answer(p, phi), suspected ? "trusts" : "suspects",
+			say_answer(p, q->op) });
 }
 
 static void check_phi(const struct query *q, double phi)
@@ -228,7 +261,8 @@ static void check_phi(const struct query *q, double phi)
 	const char *expected = play_text(p, "phi of about %.2f for %s (%s)",
 		phi_of(arrivals_estimate(&q->link->arrivals), q->silence.most), play_node_name(p, q->peer), say_estimate(q));
 	FAIL_AS(p, &wrong_phi, .at = { q->since->seq, q->op->return_seq }, .n = { llround(q->silence.most) },
-		.text = { expected, say_answer(p, q->op), say_since(q) });
+		.text = { expected, say_answer(p, q->op), say_since(q) },
+		.hint = play_text(p, "%s%s", clock_hint(q), wrong_phi.hint));
 }
 
 static void measure_quality(const struct query *q, bool suspected)
@@ -287,6 +321,7 @@ static void take_suspicion(const struct query *q, bool suspected)
 	if (!is_decidable(q))
 		return;
 	q->link->was_suspected &= q->r->detector != PHI; /* the previous reply may have had another threshold */
+	check_threshold(q, suspected);
 	check_suspicion(q, suspected);
 	q->link->was_suspected = suspected && q->silence.most >= PERIOD_MS;
 }
@@ -299,6 +334,11 @@ static void take_phi(const struct query *q)
 		FAIL_AS(p, &no_phi, .at = { q->op->return_seq }, .text = { play_node_name(p, q->peer), say_answer(p, q->op) });
 	if (is_decidable(q))
 		check_phi(q, json_number_value(phi));
+	if (json_number_value(phi) > PHI_MAX + PHI_ROUNDING)
+		FAIL_AS(p, &unlimited_phi, .at = { q->op->return_seq },
+			.text = { play_node_name(p, q->peer), say_answer(p, q->op) });
+	q->link->phi_op = q->op;
+	q->link->phi = json_number_value(phi);
 }
 
 static void on_reply(struct detector_run *r, const struct op *op)
@@ -311,7 +351,7 @@ static void on_reply(struct detector_run *r, const struct op *op)
 		if (peer == op->node)
 			continue;
 		struct query q = query_of(r, op, peer);
-		need_heartbeats(r, op, peer);
+		need_heartbeats(r, op->node, peer, op->call_ns, op->return_seq);
 		if (is_phi)
 			take_phi(&q);
 		else
@@ -328,9 +368,21 @@ static bool is_heartbeat(struct play *p, const struct event *e)
 		slice_is(trace_type_name(play_trace(p), sent->type), "heartbeat");
 }
 
+static void note_jump(struct detector_run *r, const struct event *e)
+{
+	struct fault f[2];
+	struct err ignored;
+	if (fault_parse(play_lanes(r->p), e->text, f, &ignored) < 1)
+		return;
+	for (int node = 0; node < play_nodes(r->p); node++)
+		r->node[node].jumped |= (f[0].from & lane_bit(node)) != 0;
+}
+
 static void take_event(struct detector_run *r, const struct event *e)
 {
 	sights_take(r->sights, e);
+	if (e->kind == EVENT_FAULT && fault_is_of_clocks((int)e->arg))
+		note_jump(r, e);
 	if (!lane_is_node(play_lanes(r->p), e->src))
 		return;
 	struct node_state *n = &r->node[e->src];

@@ -1,0 +1,14 @@
+# test: storm  only the fixed detector uses the monotonic clock
+# next: monotonic clock
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))
+import heartbeat
+
+
+class Wrong(heartbeat.Detector):
+    def now(self):
+        return super().now() if self.kind == "fixed" else self.node.wall()
+
+
+Wrong().node.run()
