@@ -7,14 +7,14 @@
 #include "clock_sync_rules.h"
 #include "scene.h"
 #include "swarm.h"
+#include "validation.h"
 
 enum {
-	/* The lesson says 5%. At this rate, a node may compute 1 / 0.95 as 1.05. */
-	DRIFT_PPM = 47000,
+	DRIFT_PPM = 50000,
 	SKEW_MIN_MS = 10000, SKEW_MAX_MS = 60000,
 	ACCURACY_MS = 150, WIDENING_PERCENT = 12, /* of the time for which the network has been degraded */
 	RECOVERY_MS = 1500, WARM_UP_MS = 500, REAL_SYNC_MS = 5000,
-	PROBE_MS = 25, PROBES_MAX = 80,
+	PROBE_MS = 25, PROBES_MAX = 80, STORM_PROBES_MAX = 4, EPISODES = 4,
 };
 
 #define UNSYNCHRONIZED "11: the node has no sample yet"
@@ -128,17 +128,23 @@ static const struct op *probe(struct play *p, int node, const char *type)
 		(struct clock_op){ .accuracy_ms = ACCURACY_MS + widening_ms });
 }
 
+static void probe_if_up(struct play *p, int node, const char *type)
+{
+	if (play_is_up(p, node))
+		probe(p, node, type);
+}
+
 /* The server's replies enclose each round, because they are the only source of true time on proc and docker. */
 static void probe_for(struct play *p, int64_t ms, const char *type)
 {
-	int64_t end_ms = play_elapsed_ms(p) + ms;
+	int64_t end_ms = play_elapsed_ms(p) + ms, step_ms = ms / (play_test(p)->storms ? STORM_PROBES_MAX : PROBES_MAX);
 	do {
-		play_for(p, ms / PROBES_MAX > PROBE_MS ? ms / PROBES_MAX : PROBE_MS);
-		probe(p, TIME_SERVER, "bounds");
+		play_for(p, step_ms > PROBE_MS ? step_ms : PROBE_MS);
+		probe_if_up(p, TIME_SERVER, "bounds");
 		for (int node = 0; node < play_nodes(p); node++)
 			if (node != TIME_SERVER || strcmp(type, "bounds") != 0)
-				probe(p, node, type);
-		probe(p, TIME_SERVER, "bounds");
+				probe_if_up(p, node, type);
+		probe_if_up(p, TIME_SERVER, "bounds");
 	} while (play_elapsed_ms(p) < end_ms);
 }
 
@@ -218,7 +224,7 @@ static void exchange(struct play *p, lane_set nodes, int64_t count)
 	}
 }
 
-static void play_script(struct play *p)
+static void run_script(struct play *p, const char *script)
 {
 	static const struct scene_word words[] = {
 		{ .name = "followers", .set = followers }, { .name = "skew", .act = skew }, { .name = "jump", .act = jump },
@@ -229,7 +235,12 @@ static void play_script(struct play *p)
 		{ .name = "watch", .act = watch }, { .name = "read", .act = read_times }, { .name = "outage", .act = outage },
 		{ .name = "tick", .act = tick, .n = 1 }, { .name = "exchange", .act = exchange }, { 0 },
 	};
-	scene_play(p, play_test(p)->script, words);
+	scene_play(p, script, words);
+}
+
+static void play_script(struct play *p)
+{
+	run_script(p, play_test(p)->script);
 	play_test(p)->part->judge(p);
 }
 
@@ -274,18 +285,54 @@ static void begin_storm(struct play *p)
 	disturb_clock(p, NULL);
 }
 
+#define DEGRADED(begin, end) "degraded; " begin "; read %d; watch 100; " end "; read 1500; recovered; watch 50; read 50"
+
+/* One fault, and the recovery from it. */
+static const char *draw_episode(struct play *p, struct rng *rng)
+{
+	int ms = (int)log_uniform(rng, 50, play_time_is_exact(p) ? 20000 : 500), delay_ms = (int)rng_between(rng, 40, 1300);
+	switch (rng_below(rng, 6)) {
+	case 0: return play_text(p, "a = 1 of followers; kill a; for %d; start a; synced; read 200", ms / 10);
+	case 1: return play_text(p, DEGRADED("kill n1", "start n1"), ms);
+	case 2: return play_text(p, DEGRADED("alone n1", "heal"), ms);
+	case 3: return play_text(p, DEGRADED("requests followers %d", "heal"), delay_ms, ms / 4);
+	case 4: return play_text(p, DEGRADED("replies followers %d", "heal"), delay_ms, ms / 4);
+	default: return "jump followers; read 100; watch 100; read 500";
+	}
+}
+
+/* Faults come one at a time, so the limits on width and error are known throughout. */
+static void play_episodes(struct play *p)
+{
+	begin_storm(p);
+	synced(p, 0, 0);
+	for (int i = 0; i < EPISODES; i++)
+		run_script(p, draw_episode(p, play_rng(p)));
+	clock_sync_need_bounds(p);
+}
+
 static void judge_storm(struct play *p)
 {
 	run_of(p)->clocks_rest = true;
-	if (day_is_whole(p))
+	if (day_is_whole(p)) {
 		need_synchronized(p, 0);
+		read_times(p, 0, 0);
+	}
 	clock_sync_need_bounds(p);
 }
+
+#define OBSERVE(physical, logical) "{\"type\":\"observe\",\"physical\":" #physical ",\"logical\":" #logical "}"
 
 static void judge_hlc(struct play *p)
 {
 	clock_sync_need_hlc(p);
 	need_odd_refused(p);
+	if (!play_test(p)->day.garbage || !day_is_whole(p))
+		return;
+	need_rejected(p, 0, (const char *const[]){ OBSERVE(1.5, 0), OBSERVE(true, 0), OBSERVE(1, 0.5), OBSERVE(1, null),
+		OBSERVE(4000000000000, "0"), NULL });
+	tick(p, lane_bit(0), 1);
+	clock_sync_need_hlc(p);
 }
 
 /* --- tests --- */
@@ -309,6 +356,7 @@ static const struct part offset = { .id = "offset", .title = "Cristian's algorit
 
 static const struct test variants[] = {
 	{ CLUSTER(hlc, 3), STORM_DAY, .clocks = { .skew_ms = HLC_SKEW_MS, .drift_percent = 4.7 }, .swarm = { SWARM } },
+	{ CLUSTER(storm, 3), .play = play_episodes, .swarm = { SWARM } },
 	{ 0 },
 };
 
@@ -333,10 +381,10 @@ static const struct test tests[] = {
 		SCRIPT = "tick n1 3; ahead n1; tick n1 30; behind n1; 30 x (tick n1; for 25)" },
 	{ .id = "hlc-causal", .title = "a receive is later than its send", .points = 10, CLUSTER(hlc, 3),
 		SCRIPT = "5 x (a = 1 of all; ahead a; behind all-a; exchange all 50; for 150); behind all; exchange all 30; "
-			"for 500; exchange all 30" },
+			"for 500; exchange all 30; ahead n1; tick n1; behind all; tick n1 270; exchange all 20" },
 	{ .id = "hlc-restart", .title = "timestamps grow across restarts", .points = 5, CLUSTER(hlc, 2),
 		SCRIPT = "ahead n1; tick n1 3; behind all; kill n1; start n1; tick n1; ahead n1; tick n1; exchange n2 12; "
-			"kill n2; start n2; tick n2" },
+			"kill n2; start n2; tick n2; 6 x (for 30; ahead n1; tick n1; exchange n2 3; 2 x (kill n2; start n2); tick n2)" },
 	{ .id = "hlc-garbage", .title = "malformed requests get error 12", .points = 5, CLUSTER(hlc, 2),
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ STORMS, .points = 5, CLUSTER(storm, 3), STORM_DAY, .swarm = { SWARM, .variants = variants } },

@@ -122,7 +122,7 @@ static const char *hint_for_miss(struct play *p, const struct op *op, int64_t er
 			"time and the monotonic clock, and reply with error 11 until you have a sample";
 	if (has_drifted(p, op))
 		return "does the interval widen on both sides as its sample ages? This node's clock can drift by 5%, during "
-			"the round trip too";
+			"the round trip too. A slow clock needs 1 / 0.95, which is more than 1.05";
 	return "does the interval cover the whole round trip? The server read its clock at an unknown moment between the "
 		"request and the reply. Do you add the time that has passed since?";
 }
@@ -157,7 +157,22 @@ static void need_accuracy(struct play *p, const struct op *op)
 		FAIL_OPS(p, OPS(op), .rule = "read_time is close to true time",
 			.expected = play_text(p, "an error of at most %lld ms", (long long)limit),
 			.seen = play_text(p, "%s, which is %s", say_answer(p, op), say_error(p, error)),
-			.hint = "does read_time follow the middle of the interval, except while that is behind an earlier reading?");
+			.hint = "does read_time follow the middle of the interval, except while that is behind an earlier reading? "
+				"Does any part of it come from this node's wall clock?");
+}
+
+/* In lockstep, the trace shows which input a node was handling when it replied. */
+static void need_local_reply(struct play *p, const struct op *op)
+{
+	uint64_t cause = play_steps_are_exact(p) ? trace_at(play_trace(p), op->return_seq)->cause : 0;
+	const struct event *e = cause ? trace_at(play_trace(p), cause) : NULL;
+	if (e && e->kind == EVENT_RECV && lane_is_node(play_lanes(p), e->src))
+		FAIL_OPS(p, OPS(op), .rule = "a node answers from its own state", .kind = FINDING_LIVENESS,
+			.expected = "a reply that does not wait for another node",
+			.seen = play_text(p, "the request came at %s, and the node replied only when %s", say_time(p, op->call_ns),
+				say_event(p, cause)),
+			.hint = "does the handler wait for a new sample? Poll n1 on a timer, and answer from the stored sample, or "
+				"with error 11", .evidence = { cause });
 }
 
 /* Compares a reply with the later ones of the same incarnation. */
@@ -196,6 +211,7 @@ void clock_sync_need_bounds(struct play *p)
 	for (size_t i = 0; (op = next_ok(p, &i));)
 		need_progress(p, op);
 	for (size_t i = 0; (op = next_ok(p, &i));) {
+		need_local_reply(p, op);
 		if (data(op)->accuracy_ms)
 			need_accuracy(p, op);
 		if (data(op)->latest - data(op)->earliest > widest)

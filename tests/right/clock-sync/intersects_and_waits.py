@@ -35,7 +35,7 @@ def read(msg):
     if not known:
         return node.reply_error(msg, 11, "not synchronized")
     ends = [max(wall + int((now - received) * 0.95) for wall, _, received in known),
-            min(wall + int((now - sent) * 1.05) for wall, sent, _ in known)]
+            min(wall + int((now - sent) / 0.95) for wall, sent, _ in known)]
     highest = max(highest, min(ends))
     if msg["body"]["type"] == "bounds":
         node.reply(msg, {"type": "bounds_ok", "earliest": min(ends), "latest": max(ends)})
