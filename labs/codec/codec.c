@@ -6,8 +6,9 @@
 #include "codec_checks.h"
 #include "day.h"
 #include "swarm.h"
+#include "validation.h"
 
-enum { SMALL_REQUESTS = 8, SIZE_RECORDS = 40, ROLLING_RECORDS = 2, REPLY_MS = 5000 };
+enum { SMALL_REQUESTS = 8, SIZE_RECORDS = 160, DAMAGED_REQUESTS = 400, ROLLING_RECORDS = 2, REPLY_MS = 5000 };
 
 #define ACCOUNT "id:int name:text balance:int changes:[int]"
 #define MALFORMED "12: malformed input"
@@ -20,9 +21,9 @@ static const struct call calls[] = {
 		"adds the amount to a Protobuf account's balance, and appends it to the changes", MALFORMED },
 	{ "upgrade {}", "upgrade_ok {}", "switches this node to version 2, permanently", NULL },
 	{ "get_email {hex:text}", "get_email_ok {email:text}", "returns a Protobuf account's email address",
-		"22: the node runs version 1" },
+		MALFORMED "; 22: the node runs version 1" },
 	{ "set_email {hex:text email:text}", "set_email_ok {hex:text}", "sets a Protobuf account's email address",
-		"22: the node runs version 1" },
+		MALFORMED "; 22: the node runs version 1" },
 	{ "avro_encode {" ACCOUNT "}", "avro_encode_ok {hex:text}", "writes an account in Avro", NULL },
 	{ "avro_decode {hex:text writer?:[{text}]}", "avro_decode_ok {" ACCOUNT "}", "reads an account", MALFORMED },
 	{ 0 },
@@ -45,6 +46,8 @@ static struct request request_begin(struct play *p, struct rng *rng, struct buf 
 	struct request r = { p, rng, body, arena_zero(play_arena(p), sizeof *r.e), BUF_EMPTY,
 		history_count(play_history(p)) < SMALL_REQUESTS && !play_test(p)->storms };
 	r.e->account = sample_account(rng, r.small);
+	if (!r.small && r.e->account.changes_n < 8 && rng_below(rng, 100) == 0)
+		r.e->account.name = sample_long_name(rng, play_arena(p));
 	buf_cstr(&r.bytes);
 	return r;
 }
@@ -101,6 +104,16 @@ static void varint(struct request *r, bool encodes, bool zigzag)
 
 static void unsigned_varint(struct request *r) { varint(r, rng_below(r->rng, 2), false); }
 static void signed_varint(struct request *r) { varint(r, rng_below(r->rng, 2), true); }
+
+/* Up to 10 bytes, a varint is valid even if a shorter one exists. */
+static void padded_varint(struct request *r)
+{
+	r->e->number = sample_number(r->rng, false, false);
+	varint_pad(&r->bytes, (uint64_t)r->e->number, (size_t)rng_between(r->rng, 8, 10));
+	with_bytes(r, "varint_decode");
+	buf_str(r->body, ",\"zigzag\":false");
+	r->e->hint = "does the decoder accept a varint of up to 10 bytes, even if its last groups of bits are 0?";
+}
 
 static void to_proto(struct request *r)
 {
@@ -175,13 +188,15 @@ static void set_email(struct request *r, struct slice email)
 {
 	r->e->account.email = email;
 	with_bytes(r, "set_email");
-	buf_printf(r->body, ",\"email\":\"%.*s\"", SLICE_ARG(r->e->account.email));
+	buf_str(r->body, ",\"email\":");
+	buf_json_string(r->body, email);
 }
 
 static void ask_set_email(struct request *r)
 {
 	struct slice old = r->e->account.email;
-	set_email(r, old.n && rng_below(r->rng, 6) == 0 ? old : sample_email(r->rng));
+	set_email(r, old.n && rng_below(r->rng, 6) == 0 ? old :
+		rng_below(r->rng, 12) ? sample_email(r->rng) : SLICE("\"a\\b%s\"@example.org"));
 }
 
 static void ask_usual_email(struct request *r) { set_email(r, SLICE("d@example.org")); }
@@ -269,10 +284,63 @@ static void truncated(struct request *r)
 	r->e->malformed = "the bytes end in the middle of the record";
 }
 
+static void damaged_varint(struct request *r)
+{
+	r->e->malformed = damage_varint(r->rng, &r->bytes);
+	with_bytes(r, "varint_decode");
+	buf_printf(r->body, ",\"zigzag\":%s", rng_below(r->rng, 2) ? "true" : "false");
+}
+
+/* One of the requests that take a Protobuf account. The first two need its changes. */
+static const struct { const char *type, *more; } proto_requests[] = {
+	{ "proto_decode", "" }, { "deposit", ",\"amount\":1" }, { "get_email", "" }, { "set_email", ",\"email\":\"a\"" },
+};
+
+static void damaged_proto(struct request *r)
+{
+	size_t pick = rng_below(r->rng, ARRAY_LEN(proto_requests));
+	struct account a = sample_account(r->rng, true);
+	if (rng_below(r->rng, 2))
+		a.email = SLICE("a@example.org");
+	r->e->malformed = damage_proto(r->rng, &r->bytes, &a, pick < 2);
+	with_bytes(r, proto_requests[pick].type);
+	buf_str(r->body, proto_requests[pick].more);
+}
+
+static void damaged_avro(struct request *r)
+{
+	struct account a = sample_account(r->rng, true);
+	struct avro_schema writer = sample_writer(r->rng, &a);
+	r->e->malformed = damage_avro(r->rng, &r->bytes, &a, &writer);
+	with_bytes(r, "avro_decode");
+	buf_str(r->body, ",\"writer\":");
+	avro_schema_print(r->body, &writer);
+}
+
+/* The bad digits stand where any byte would be valid, or after a valid record. */
+static void damaged_hex(struct request *r)
+{
+	static const char *const endings[] = { "0g", "g0", "+1", "-0", "0x", "0:", "0@", "0", "010", "01z", "01zz" };
+	const char *ending = endings[rng_below(r->rng, ARRAY_LEN(endings))];
+	size_t pick = rng_below(r->rng, ARRAY_LEN(proto_requests) + 1);
+	if (pick < ARRAY_LEN(proto_requests))
+		buf_printf(r->body, HEX("%s", "08%s") "%s", proto_requests[pick].type, ending, proto_requests[pick].more);
+	else
+		buf_printf(r->body, PLAIN_VARINT("%s"), ending);
+	r->e->malformed = "the string is not two hex digits per byte";
+}
+
+static void damaged(struct request *r)
+{
+	static void (*const kinds[])(struct request *) = { damaged_varint, damaged_hex, damaged_proto, damaged_proto,
+		damaged_proto, damaged_avro, damaged_avro, padded_varint };
+	kinds[rng_below(r->rng, ARRAY_LEN(kinds))](r);
+}
+
 /* --- workloads --- */
 
 typedef void generator(struct request *);
-enum { GENERATORS_MAX = 12 };
+enum { GENERATORS_MAX = 14 };
 
 /* The last row is for storms and scenarios. */
 static const struct workload_mix {
@@ -289,7 +357,7 @@ static const struct workload_mix {
 	{ "avro-resolve", { from_other_avro } },
 	{ "garbage", { malformed, malformed, malformed, truncated, from_proto } },
 	{ NULL, { unsigned_varint, signed_varint, to_proto, from_any_proto, from_newer_proto, upgrade_or_email,
-		upgrade_or_email, to_avro, from_avro, from_other_avro, malformed, truncated } },
+		upgrade_or_email, to_avro, from_avro, from_other_avro, malformed, truncated, damaged, damaged } },
 };
 
 static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -378,6 +446,29 @@ static void play_rolling_upgrade(struct play *p)
 		reset_row(p, &rows[i]);
 }
 
+/* Version 2 must validate its requests too, and only it looks at the bytes of get_email and set_email. */
+static void judge_garbage(struct play *p)
+{
+#define ENCODE(type, changes) "{\"type\":\"" type "\",\"id\":1,\"name\":\"a\",\"balance\":1,\"changes\":" changes "}"
+	static const char *const mistyped[] = { ENCODE("proto_encode", "[1,\"2\"]"), ENCODE("avro_encode", "[1,2.5]"),
+		ENCODE("proto_encode", "{\"a\":1}"), HEX("deposit", "") ",\"amount\":1.5}", HEX("deposit", "") ",\"amount\":true}",
+		HEX("varint_decode", "01") ",\"zigzag\":1}", HEX("avro_decode", "02000000") ",\"writer\":[\"id\"]}",
+		HEX("avro_decode", "0202") ",\"writer\":[{\"name\":\"id\",\"type\":\"long\"},{\"name\":1,\"type\":\"long\"}]}",
+		NULL };
+	if (!play_test(p)->day.garbage || !day_is_whole(p))
+		return;
+	need_odd_refused(p);
+	play_need_answer(p, play_ask(p, 0, "{\"type\":\"upgrade\"}"));
+	need_odd_refused(p);
+	need_rejected(p, 0, mistyped);
+	for (int i = 0; i < DAMAGED_REQUESTS; i++) {
+		struct buf body = BUF_EMPTY;
+		struct request r = request_begin(p, play_rng(p), &body);
+		(i % 8 == 7 ? from_newer_proto : damaged)(&r);
+		request_ask(&r, 0);
+	}
+}
+
 /* --- tests --- */
 
 /* In `storm`, a client gives up early only on a node that was down or paused. */
@@ -391,7 +482,7 @@ static const struct part varints = { PART("varint", "variable-length integers") 
 	proto = { PART("proto", "Protocol Buffers") },
 	evolve = { PART("evolve", "schema evolution") },
 	avro = { PART("avro", "Avro") },
-	robust = { PART("robust", "malformed input and crashes"), .begin = allow_slow_replies, .judge = need_odd_refused };
+	robust = { PART("robust", "malformed input and crashes"), .begin = allow_slow_replies, .judge = judge_garbage };
 
 #define ONE_NODE(in, requests) .part = &(in), .nodes = 1, .day = { .clients = 1, .count = (requests), .answered = 100 }
 

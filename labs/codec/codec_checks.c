@@ -29,11 +29,12 @@ static int version_during(struct play *p, const struct op *op)
 	int version = 1;
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *other = history_at(play_history(p), i);
-		if (!is(other, "upgrade") || other->node != op->node)
+		if (other->node != op->node)
 			continue;
-		if (other->status == OP_OK && other->return_seq < op->call_seq)
+		bool shows_version_2 = is(other, "upgrade") || is(other, "get_email") || is(other, "set_email");
+		if (shows_version_2 && other->status == OP_OK && other->return_seq < op->call_seq)
 			return 2;
-		version = 0;
+		version = is(other, "upgrade") ? 0 : version;
 	}
 	return version;
 }
@@ -201,7 +202,7 @@ static void check_version(struct play *p, const struct op *op, bool refused)
 	int version = version_during(p, op);
 	if (version == (refused ? 2 : 1))
 		FAIL_OPS(p, OPS(op), .rule = "a node runs version 2 from its upgrade on",
-			.expected = refused ? "no error 22 from a node that has acknowledged an upgrade" :
+			.expected = refused ? "no error 22 from a node that has acknowledged an upgrade, or has served version 2" :
 				"error 22 from a node that was never upgraded",
 			.seen = say_answer(p, op),
 			.hint = refused ? "does the node save its version before it replies, and load it after a restart?" :
@@ -219,7 +220,8 @@ void codec_check_reply(struct play *p, const struct op *op)
 		FAIL_OPS(p, OPS(op), .rule = "malformed input is rejected",
 			.expected = play_text(p, "error 12 for %s, because %s", play_quote(p, op->request), e->malformed),
 			.seen = say_answer(p, op),
-			.hint = "which check is missing? Does every read test that enough bytes are left?");
+			.hint = "which check is missing, and does it apply to this request and to fields that are skipped? Does every "
+				"read test that enough bytes are left?");
 	if (!e->malformed && rejected)
 		FAIL_OPS(p, OPS(op), .rule = "valid input is accepted",
 			.expected = play_text(p, "%s_ok for %s", op->f, play_quote(p, op->request)), .seen = say_answer(p, op),

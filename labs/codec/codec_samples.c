@@ -1,7 +1,7 @@
 /* codec_samples.c - seeded records and schemas for the lab `codec`, weighted towards the formats' boundaries. */
 #include "codec_wire.h"
 
-enum { NUMBER_BITS = 50, LONG_LIST = 64 /* its count takes two bytes in Avro */ };
+enum { NUMBER_BITS = 50, LONG_LIST = 64 /* its count takes two bytes in Avro */, VERY_LONG_LIST = 300 };
 
 /* Its length is next to one at which the length's varint grows, in Avro or in Protobuf, or outgrows a byte. */
 static struct slice boundary_text(struct rng *rng)
@@ -40,7 +40,7 @@ struct slice sample_email(struct rng *rng)
 struct account sample_account(struct rng *rng, bool small)
 {
 	static const char *const names[] = { "cash", "rent", "tax", "", "café", "貯金", "gifts 🎁",
-		"a \"joint\" account",
+		"a \"joint\" account", "C:\\new\t100%s\n",
 		("savings for a journey around the world by train, by ship and on foot, which needs a name of more than one "
 			"hundred and twenty-seven bytes") };
 	struct account a = { .id = sample_number(rng, false, small) };
@@ -49,9 +49,28 @@ struct account sample_account(struct rng *rng, bool small)
 		a.name = boundary_text(rng);
 	a.balance = sample_number(rng, true, small);
 	a.changes_n = !small && rng_below(rng, 12) == 0 ? LONG_LIST : rng_below(rng, small ? 3 : 6);
+	if (a.changes_n == LONG_LIST && rng_below(rng, 6) == 0)
+		a.changes_n = VERY_LONG_LIST;
 	for (size_t i = 0; i < a.changes_n; i++)
 		a.changes[i] = i > 0 && rng_below(rng, 4) == 0 ? a.changes[i - 1] : sample_number(rng, true, small);
 	return !small && rng_below(rng, 16) == 0 ? (struct account){ .name = SLICE("") } : a;
+}
+
+struct slice sample_long_name(struct rng *rng, struct arena *arena)
+{
+	size_t n = rng_below(rng, 2) ? 1100 : 4200;
+	return (struct slice){ memset(arena_alloc(arena, n), 'x', n), n };
+}
+
+/* A number above `previous`. Some have the low bits of a known field's, and some make the tag five bytes long. */
+static uint64_t next_field_number(struct rng *rng, uint64_t previous)
+{
+	static const int shifts[] = { 4, 5, 8, 13, 16, 28 };
+	uint64_t number = UINT64_C(1) << shifts[rng_below(rng, ARRAY_LEN(shifts))];
+	number += rng_below(rng, 5) ? (uint64_t)rng_between(rng, FIELD_ID, FIELD_CHANGES) : FIELD_EMAIL;
+	if (number <= previous || rng_below(rng, 3))
+		number = previous + (uint64_t)rng_between(rng, 1, rng_below(rng, 3) ? 5 : 3000);
+	return number + (number == FIELD_EMAIL);
 }
 
 void sample_unknown_fields(struct rng *rng, struct arena *arena, struct account *a)
@@ -61,8 +80,7 @@ void sample_unknown_fields(struct rng *rng, struct arena *arena, struct account 
 	int type = WIRE_VARINT;
 	for (int64_t n = rng_between(rng, 1, 3); n > 0; n--) {
 		if (!a->unknown_n || rng_below(rng, 3)) { /* otherwise the field is repeated */
-			number += (uint64_t)rng_between(rng, 1, rng_below(rng, 3) ? 5 : 3000);
-			number += number == FIELD_EMAIL;
+			number = next_field_number(rng, number);
 			type = types[rng_below(rng, ARRAY_LEN(types))];
 		}
 		size_t size = type == WIRE_I64 ? 8 : type == WIRE_I32 ? 4 : type == WIRE_LEN ? rng_below(rng, 6) : 0;
@@ -85,7 +103,11 @@ static void insert_anywhere(struct rng *rng, struct avro_schema *s, struct avro_
 
 struct avro_schema sample_writer(struct rng *rng, struct account *a)
 {
-	static const struct avro_field added[] = { { "owner", "string" }, { "limit", "long" }, { "fees", "array" } };
+	static const struct avro_field added[][3] = { /* some have a name like one of the reader's */
+		{ { "owner", "string" }, { "name2", "string" }, { "i", "string" } },
+		{ { "limit", "long" }, { "id2", "long" }, { "Balance", "long" } },
+		{ { "fees", "array" }, { "change", "array" }, { "ids", "array" } },
+	};
 	struct avro_schema writer = { 0 };
 	for (size_t i = 0; i < AVRO_READER.n; i++) {
 		const char *name = AVRO_READER.fields[i].name;
@@ -100,7 +122,7 @@ struct avro_schema sample_writer(struct rng *rng, struct account *a)
 	}
 	for (size_t i = 0; i < ARRAY_LEN(added); i++)
 		if (rng_below(rng, 3) == 0)
-			insert_anywhere(rng, &writer, added[i]);
+			insert_anywhere(rng, &writer, added[i][rng_below(rng, ARRAY_LEN(added[i]))]);
 	return writer;
 }
 

@@ -1,6 +1,6 @@
 #include "codec_wire.h"
 
-enum { VARINT_BYTES_MAX = 10, FIELD_NUMBER_MAX = (1 << 29) - 1 };
+enum { VARINT_BYTES_MAX = 10, FIELD_NUMBER_MAX = (1 << 29) - 1, GROUPS = 6 };
 
 const struct avro_schema AVRO_READER = {
 	{ { "id", "long" }, { "name", "string" }, { "balance", "long" }, { "changes", "array" } }, 4,
@@ -116,9 +116,11 @@ static void write_scalar(struct buf *out, struct wire_field f, struct rng *varia
 		write_field(out, f);
 }
 
-/* The variations are unpacked elements and several packed runs. */
+/* The variations are unpacked elements and several packed runs, which may be empty. */
 static void write_changes(struct buf *out, const struct account *a, struct rng *variation)
 {
+	if (varies(variation, 8))
+		write_field(out, (struct wire_field){ .number = FIELD_CHANGES, .type = WIRE_LEN });
 	for (size_t i = 0; i < a->changes_n;) {
 		if (varies(variation, 3)) {
 			write_field(out, (struct wire_field){ .number = FIELD_CHANGES, .value = zigzag_encode(a->changes[i++]) });
@@ -133,9 +135,28 @@ static void write_changes(struct buf *out, const struct account *a, struct rng *
 	}
 }
 
+static struct wire_field read_field(struct reader *r);
+
+/* Moves the fields of all groups to `out`. The variation interleaves the groups, and keeps the order within each. */
+static void merge_groups(struct buf *out, struct buf *groups, struct rng *variation)
+{
+	struct reader unread[GROUPS];
+	size_t n = 0;
+	for (size_t i = 0; i < GROUPS; i++)
+		if (groups[i].n)
+			unread[n++] = (struct reader){ .rest = buf_as_slice(&groups[i]) };
+	for (size_t done = 0; done < n;) {
+		struct reader *r = &unread[done + (variation ? rng_below(variation, n - done) : 0)];
+		write_field(out, read_field(r));
+		if (!r->rest.n)
+			*r = unread[done++];
+	}
+	for (size_t i = 0; i < GROUPS; i++)
+		buf_done(&groups[i]);
+}
+
 void proto_encode(struct buf *out, const struct account *a, struct rng *variation)
 {
-	enum { GROUPS = 6 };
 	struct buf groups[GROUPS] = { { 0 } };
 	write_scalar(&groups[0], (struct wire_field){ .number = FIELD_ID, .value = (uint64_t)a->id }, variation);
 	write_scalar(&groups[1], (struct wire_field){ FIELD_NAME, WIRE_LEN, 0, a->name }, variation);
@@ -145,13 +166,7 @@ void proto_encode(struct buf *out, const struct account *a, struct rng *variatio
 	write_scalar(&groups[4], (struct wire_field){ FIELD_EMAIL, WIRE_LEN, 0, a->email }, a->email.s ? variation : NULL);
 	for (size_t i = 0; i < a->unknown_n; i++)
 		write_field(&groups[5], a->unknown[i]);
-	for (size_t i = 0; i < GROUPS; i++) {
-		size_t pick = variation ? i + rng_below(variation, GROUPS - i) : i;
-		if (groups[pick].n)
-			buf_slice(out, buf_as_slice(&groups[pick]));
-		buf_done(&groups[pick]);
-		groups[pick] = groups[i];
-	}
+	merge_groups(out, groups, variation);
 }
 
 static struct wire_field read_field(struct reader *r)
@@ -253,7 +268,7 @@ void avro_encode(struct buf *out, const struct account *account, const struct av
 		for (size_t i = 0; i < AVRO_READER.n; i++)
 			is_known |= strcmp(f->name, AVRO_READER.fields[i].name) == 0;
 		if (!is_known)
-			a = sample_account(variation, true);
+			a = sample_account(variation, rng_below(variation, 4) != 0);
 		if (strcmp(f->type, "long") == 0)
 			write_long(out, strcmp(f->name, "id") == 0 ? a.id : a.balance);
 		else if (strcmp(f->type, "string") == 0)
