@@ -1,6 +1,7 @@
 /* validation.c - see validation.h. */
 #include "validation.h"
 
+#include "calls.h"
 #include "proto.h"
 
 void need_rejected(struct play *p, int node, const char *const *requests)
@@ -14,6 +15,17 @@ void need_rejected(struct play *p, int node, const char *const *requests)
 				.expected = play_text(p, "error %d in reply to %s", ERROR_MALFORMED, *requests),
 				.seen = say_answer(p, op),
 				.hint = play_text(p, "does your %s handler check each field first, and reply with the error?", op->f));
+	}
+}
+
+void need_validation_everywhere(struct play *p)
+{
+	struct slice body;
+	need_odd_refused(p);
+	for (size_t i = 0; (body = call_garbage(p, i)).s; i++) {
+		const struct call *c = call_asked(play_lab(p), slice_of(json_get_string(play_json(p, body), "type", "")));
+		for (int node = 1; c && call_misfit(p, c->ask, body) && node < play_nodes(p); node++)
+			need_rejected(p, node, (const char *const[]){ play_text(p, "%.*s", SLICE_ARG(body)), NULL });
 	}
 }
 

@@ -10,6 +10,9 @@
  * Call it after the part's other checks, because the requests join the history. */
 void need_rejected(struct play *, int node, const char *const *requests);
 
+/* The same as need_odd_refused, but at every node instead of only n1. All nodes must be up. */
+void need_validation_everywhere(struct play *);
+
 /* For a part's `each`, if its clients send only valid requests: fails on error 12. A lab that lists error 12 in its
  * `calls` needs this, because need_answers counts every listed error as an answer. */
 void need_accepted(struct play *, const struct op *);
