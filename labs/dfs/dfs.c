@@ -1,9 +1,9 @@
 /* dfs.c - a distributed file system in the style of GFS and HDFS: n1 keeps the metadata, and the others store blocks.
  *
- * The grader plays the client library (parts/dfs_client.h), so it sees where each block is placed. It treats the
+ * The grader plays the client library (dfs_client.h), so it sees where each block is placed. It treats the
  * metadata server's list of replicas as a claim, and reads each replica while the nodes are isolated. */
 #include "kit.h"
-#include "dfs_client.h"
+#include "dfs_steps.h"
 #include "proto.h"
 #include "scene.h"
 #include "stored_data.h"
@@ -11,265 +11,11 @@
 #include "validation.h"
 
 enum {
-	REPAIR_MS = 10000, POLL_MS = 500,
-	ATTEMPT_MS = 3000,   /* the timeout of a request that need not succeed */
-	SAFE_MODE_MS = 3000, /* for which n1 may refuse after it starts */
 	LIMIT_MS = 900000,   /* enough for a node that lets every attempt time out */
 	PLACEMENTS = 60,
 	PATTERN_DIGITS = 24, /* enough to identify a block in a file */
 	LARGE_DIGITS = 6000, LARGE_BLOCKS = 6,
 };
-
-/* --- single requests --- */
-
-static struct op *attempt(struct play *p, int node, const char *body)
-{
-	struct op *op = play_send_body(p, 0, node, slice_of(body), ATTEMPT_MS);
-	play_wait(p, op);
-	need_keys(p, op);
-	return op;
-}
-
-static const struct op *demand(struct play *p, int node, const char *body)
-{
-	const struct op *op = play_ask(p, node, "%s", body);
-	play_need_answer(p, op);
-	need_keys(p, op);
-	return op;
-}
-
-/* n1 may have just started, so error 11 is retried until its safe mode must be over. */
-static struct dfs_version *locate(struct play *p, int file, int index, lane_set *nodes)
-{
-	const char *body = dfs_locate_body(p, file);
-	int64_t end_ms = play_elapsed_ms(p) + (play_time_is_exact(p) ? SAFE_MODE_MS : REPAIR_MS);
-	const struct op *op = play_ask(p, 0, "%s", body);
-	while (op->status == OP_FAILED && op->code == ERROR_UNAVAILABLE && play_elapsed_ms(p) < end_ms + POLL_MS) {
-		play_for(p, POLL_MS);
-		op = play_ask(p, 0, "%s", body);
-	}
-	play_need_answer(p, op);
-	need_keys(p, op);
-	return dfs_check_locate(p, op, file, index, nodes);
-}
-
-static const struct op *try_read(struct play *p, int node, const struct dfs_version *v, lane_set nodes)
-{
-	const struct op *op = attempt(p, node, dfs_read_body(p, v, nodes));
-	if (op->status == OP_OK)
-		dfs_check_read(p, op, v);
-	return op;
-}
-
-/* For an attempt that has failed. In real time, a busy machine can delay the reply. */
-static void need_error(struct play *p, const struct op *op, int code, const char *hint)
-{
-	if (op->status == OP_OK || op->status == OP_SKIPPED || (op->answer.n ? op->code == code : !play_time_is_exact(p)))
-		return;
-	FAIL_OPS(p, OPS(op), .rule = play_text(p, "a %s that fails gets an error reply", op->f), .kind = FINDING_LIVENESS,
-		.expected = play_text(p, "error %d within %d s", code, ATTEMPT_MS / 1000), .seen = say_answer(p, op), .hint = hint);
-}
-
-static lane_set live_nodes(struct play *p)
-{
-	lane_set live = 0;
-	for (int node = 1; node < play_nodes(p); node++)
-		live |= play_is_up(p, node) ? lane_bit(node) : 0;
-	return live;
-}
-
-/* --- writing --- */
-
-/* A metadata server that has just started may refuse until it has heard from the data nodes. */
-static struct dfs_version *allocate(struct play *p, int file, int index, bool parity, int digits)
-{
-	const char *body = dfs_allocate_body(p, file, index, parity);
-	for (int64_t end_ms = play_elapsed_ms(p) + REPAIR_MS; play_elapsed_ms(p) < end_ms; play_for(p, POLL_MS)) {
-		const struct op *op = attempt(p, 0, body);
-		if (op->status == OP_OK)
-			return dfs_check_allocate(p, op, digits);
-		if (op->code != ERROR_UNAVAILABLE)
-			break;
-	}
-	return dfs_check_allocate(p, demand(p, 0, body), digits);
-}
-
-static void commit(struct play *p, struct dfs_version *v)
-{
-	v->commit = demand(p, 0, dfs_commit_body(p, v));
-}
-
-static struct dfs_version *write_block(struct play *p, int file, int index, bool parity, int digits)
-{
-	struct dfs_version *v = allocate(p, file, index, parity, digits);
-	for (int64_t end_ms = play_elapsed_ms(p) + REPAIR_MS; dfs_pipeline(v) & ~live_nodes(p);) {
-		if (play_elapsed_ms(p) >= end_ms)
-			FAIL_OPS(p, OPS(v->allocate), .kind = FINDING_LIVENESS, .rule = "placement: new blocks go to live nodes",
-				.expected = play_text(p, "no %s in a pipeline, 10 s after the crash",
-					say_nodes(p, dfs_pipeline(v) & ~live_nodes(p))),
-				.seen = say_answer(p, v->allocate), .hint = "does allocate skip the nodes whose heartbeats have stopped?");
-		play_for(p, POLL_MS);
-		v = allocate(p, file, index, parity, digits);
-	}
-	v->write = demand(p, v->pipeline[0], dfs_write_body(p, v));
-	dfs_check_write(p, v->write, v);
-	commit(p, v);
-	return v;
-}
-
-/* Writes or overwrites the first n blocks, which alternate between two files. */
-static void write_blocks(struct play *p, int n, bool parity, int digits)
-{
-	for (int i = 0; i < n; i++)
-		write_block(p, i % 2, i / 2, parity, digits);
-}
-
-/* --- properties that must hold soon --- */
-
-/* Looks at one committed block. Returns false and fills in the finding if the property does not hold yet. */
-typedef bool block_check(struct play *, struct dfs_version *, lane_set listed, struct finding *);
-
-/* Goes on after the first finding, because a node may notice a corrupt replica only when it is read. */
-static bool holds_for_all(struct play *p, block_check *check, struct finding *f)
-{
-	bool holds = true;
-	for (int file = 0; file < DFS_FILES; file++) {
-		int length = dfs_length(p, file);
-		if (length == 0)
-			continue;
-		const struct op *op = attempt(p, 0, dfs_locate_body(p, file));
-		if (op->status != OP_OK) {
-			*f = (struct finding){ .rule = "a node answers locate", .expected = "locate_ok", .seen = say_answer(p, op),
-				.hint = "n1 may refuse only briefly after a restart. What is it waiting for?" };
-			return false;
-		}
-		for (int index = 0; index < length; index++) {
-			lane_set listed;
-			struct dfs_version *v = dfs_check_locate(p, op, file, index, &listed);
-			struct finding found;
-			if (check(p, v, listed, &found) || !holds)
-				continue;
-			holds = false;
-			*f = found;
-			f->evidence[0] = op->return_seq;
-			f->evidence[1] = found.evidence[0];
-		}
-	}
-	return holds;
-}
-
-/* The last attempt begins after the deadline, so that slow attempts do not shorten the time. */
-static void need_soon_for_all(struct play *p, block_check *check)
-{
-	int64_t end_ms = play_elapsed_ms(p) + REPAIR_MS;
-	for (struct finding f = { 0 };; play_for(p, POLL_MS)) {
-		bool is_last = play_elapsed_ms(p) >= end_ms;
-		if (holds_for_all(p, check, &f))
-			return;
-		f.kind = FINDING_LIVENESS;
-		if (is_last)
-			play_fail(p, &f);
-	}
-}
-
-static const char *say_listed(struct play *p, const struct dfs_version *v, lane_set listed)
-{
-	return play_text(p, "after 10 s, locate lists %s for %s", listed ? say_nodes(p, listed) : "no node", dfs_say(p, v));
-}
-
-static bool is_readable(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
-{
-	const struct op *read = NULL;
-	for (lane_set rest = listed & live_nodes(p); rest; rest &= rest - 1)
-		if ((read = try_read(p, lane_first(rest), v, listed))->status == OP_OK)
-			return true;
-	*f = (struct finding){ .rule = "availability: a committed block can be read",
-		.expected = "a live node that locate lists returns the block",
-		.seen = read ? play_text(p, "%s; %s", say_listed(p, v, listed), say_answer(p, read)) : say_listed(p, v, listed),
-		.hint = !read ? "does a data node keep the old version until a new one is committed"
-			IF_CRASH(", and find its blocks after a restart") "? How does n1 learn where they are?" :
-			v->parity ? "can a node decode the block from any two fragments, and does it skip a node that is down?" :
-			"does a data node keep the old version until a new one is committed"
-			IF_CRASH(", and find its blocks after a restart") "?",
-		.evidence = { read ? read->call_seq : 0 } };
-	return false;
-}
-
-static bool is_placed(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
-{
-	lane_set dead = listed & ~live_nodes(p);
-	int racks = dfs_count_racks(p, live_nodes(p)) < 2 || v->parity ? 1 : 2;
-	*f = (struct finding){ .rule = "re-replication: every block has three copies on live nodes",
-		.expected = "at least three nodes, all of them up",
-		.seen = play_text(p, "%s%s", say_listed(p, v, listed), dead ? play_text(p, "; down: %s", say_nodes(p, dead)) : ""),
-		.hint = dead ? "when does n1 declare a data node dead, and stop counting its replicas?" :
-			"does n1 keep looking for blocks with too few copies, and repeat an order that had no effect?" };
-	if (dead || lane_set_count(listed) < DFS_COPIES)
-		return false;
-	*f = (struct finding){ .rule = "rack awareness: every block has replicas in two racks",
-		.expected = "replicas in two racks, now that both have live nodes", .seen = say_listed(p, v, listed),
-		.hint = "does re-replication look at racks? Three replicas in one rack need a fourth in another" };
-	return dfs_count_racks(p, listed) >= racks;
-}
-
-/* A full replica is read while the network is cut, so that it must be the node's own. */
-static bool is_served(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
-{
-	const struct op *failed = NULL;
-	if (!is_placed(p, v, listed, f))
-		return false;
-	if (!v->parity)
-		play_cut(p, CUT_ALL_NODES);
-	for (lane_set rest = listed; rest; rest &= rest - 1) {
-		const struct op *read = try_read(p, lane_first(rest), v, listed);
-		failed = read->status == OP_OK ? failed : read;
-	}
-	if (!v->parity)
-		play_heal(p);
-	if (failed)
-		*f = (struct finding){ .rule = "re-replication: every node that locate lists has the block",
-			.expected = v->parity ? "each listed node returns the block" : "each listed node returns the block on its own",
-			.seen = play_text(p, "%s, but %s", say_listed(p, v, listed), say_answer(p, failed)),
-			.hint = (v->corrupted & lane_bit(failed->node)) ?
-				"this node's copy was corrupt. Does it delete the copy, so that n1 stops counting it?" :
-				"does n1 count only replicas of the committed version, as of each node's latest heartbeat? Does a data node "
-				"keep the old version until a new one is committed?",
-			.nodes = lane_bit(failed->node), .evidence = { failed->call_seq } };
-	return !failed;
-}
-
-static bool is_in_three_racks(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
-{
-	*f = (struct finding){ .rule = "rack awareness: the fragments of a block are in three racks",
-		.expected = "one fragment in each rack", .seen = say_listed(p, v, listed),
-		.hint = "when n1 chooses a node for a lost fragment, does it prefer a rack that has none?" };
-	return dfs_count_racks(p, listed) >= DFS_COPIES;
-}
-
-static bool has_no_stale_replicas(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
-{
-	(void)listed;
-	for (const struct dfs_version *old = v->older; old; old = old->older)
-		for (int i = 0; old->file == v->file && old->index == v->index && dfs_is_committed(old) && i < DFS_COPIES; i++) {
-			const struct op *read = try_read(p, old->pipeline[i], old, dfs_pipeline(old));
-			if (read->status != OP_OK)
-				continue;
-			*f = (struct finding){ .rule = "garbage collection: stale replicas are deleted",
-				.expected = play_text(p, "no replica of %s, 10 s after it was replaced", dfs_say(p, old)),
-				.seen = play_text(p, "%s still returned it at %s", play_node_name(p, read->node), say_time(p, read->return_ns)),
-				.hint = "what does n1 do when a heartbeat reports a version below the committed one?",
-				.nodes = lane_bit(read->node), .evidence = { read->call_seq } };
-			return false;
-		}
-	return true;
-}
-
-/* Waits until n1 claims that all is well, and then checks the claim. */
-static void need_repair(struct play *p)
-{
-	need_soon_for_all(p, is_placed);
-	need_soon_for_all(p, is_served);
-}
 
 /* --- faults --- */
 
@@ -279,13 +25,16 @@ static void restart(struct play *p, lane_set nodes)
 	scene_start(p, nodes);
 }
 
-/* Changes one digit in the node's copy, in the half that starts at `offset`. Returns as play_overwrite_stored. */
-static int damage(struct play *p, int node, struct dfs_version *v, size_t offset)
+/* Changes the first, the last or any digit of the node's copy of these digits. Returns as play_overwrite_stored. */
+static int damage(struct play *p, int node, struct dfs_version *v, struct slice digits)
 {
+	size_t places[] = { 0, digits.n - 1, (size_t)rng_below(play_rng(p), digits.n) };
+	size_t at = places[rng_below(play_rng(p), ARRAY_LEN(places))];
+	size_t start = at + PATTERN_DIGITS <= digits.n ? at : digits.n - PATTERN_DIGITS;
 	char wrong[PATTERN_DIGITS];
-	memcpy(wrong, v->data + offset, sizeof wrong);
-	wrong[sizeof wrong / 2] = wrong[sizeof wrong / 2] == '7' ? '3' : '7';
-	int found = play_overwrite_stored(p, node, (struct slice){ v->data + offset, sizeof wrong },
+	memcpy(wrong, digits.s + start, sizeof wrong);
+	wrong[at - start] = wrong[at - start] == '7' ? '3' : '7';
+	int found = play_overwrite_stored(p, node, (struct slice){ digits.s + start, sizeof wrong },
 		(struct slice){ wrong, sizeof wrong });
 	if (found > 0) {
 		v->corrupted |= lane_bit(node);
@@ -294,12 +43,30 @@ static int damage(struct play *p, int node, struct dfs_version *v, size_t offset
 	return found;
 }
 
+static unsigned digit_value(char digit)
+{
+	return (unsigned)(digit <= '9' ? digit - '0' : digit - 'a' + 10);
+}
+
+/* Damages whichever fragment the node has: a half, or their XOR. */
+static void damage_fragment(struct play *p, int node, struct dfs_version *v)
+{
+	size_t half = strlen(v->data) / 2;
+	char *parity = arena_alloc(play_arena(p), half);
+	for (size_t i = 0; i < half; i++)
+		parity[i] = "0123456789abcdef"[digit_value(v->data[i]) ^ digit_value(v->data[half + i])];
+	const char *fragments[] = { v->data, v->data + half, parity };
+	for (size_t i = 0; i < ARRAY_LEN(fragments); i++)
+		if (damage(p, node, v, (struct slice){ fragments[i], half }) != 0)
+			return;
+}
+
 /* Damages all of the node's replicas while it is down, so that it has no sound copy in memory. */
 static void corrupt(struct play *p, int node)
 {
 	play_kill(p, node);
 	for (struct dfs_version *v = dfs_versions(p); v; v = v->older) {
-		int found = v->commit ? damage(p, node, v, 0) : 0;
+		int found = v->commit ? damage(p, node, v, slice_of(v->data)) : 0;
 		if (found < 0)
 			play_unknown(p, "this test changes files in the data folders, which works on sim and proc only");
 		if (!found && v->commit && (dfs_pipeline(v) & ~v->corrupted & lane_bit(node)))
@@ -313,20 +80,12 @@ static void corrupt(struct play *p, int node)
 
 /* --- tests --- */
 
-static void need_racks(struct play *p, const struct dfs_version *v, int racks)
-{
-	if (dfs_count_racks(p, dfs_pipeline(v)) < racks)
-		FAIL_OPS(p, OPS(v->allocate), .rule = "rack awareness: a block survives the loss of any rack",
-			.expected = play_text(p, "nodes from %d different racks", racks), .seen = say_answer(p, v->allocate),
-			.hint = "does the choice of each node consider the racks of those already chosen?");
-}
-
 static void play_placement(struct play *p)
 {
 	lane_set used = 0, always = dfs_data_nodes(p);
 	for (int i = 0; i < PLACEMENTS; i++) {
-		const struct dfs_version *v = allocate(p, i % DFS_FILES, 0, false, DFS_DIGITS);
-		need_racks(p, v, 2);
+		const struct dfs_version *v = dfs_allocate(p, i % DFS_FILES, 0, false, DFS_DIGITS);
+		dfs_need_racks(p, v, 2);
 		used |= dfs_pipeline(v);
 		always &= dfs_pipeline(v);
 	}
@@ -342,7 +101,21 @@ static void locate_all(struct play *p)
 {
 	lane_set nodes;
 	for (int file = 0; file < 3; file++)
-		locate(p, file, 0, &nodes);
+		dfs_locate(p, file, 0, &nodes);
+}
+
+/* As strings, index 10 comes before 2, and /f10 begins with /f1. One commit is repeated, as after a lost reply. */
+static void write_long_file(struct play *p)
+{
+	enum { LONG_FILE = 10, BLOCKS = 12 };
+	lane_set nodes;
+	for (int index = 0; index < BLOCKS; index++)
+		dfs_commit(p, dfs_allocate(p, LONG_FILE, index, false, DFS_DIGITS));
+	dfs_attempt(p, 0, dfs_commit_body(p, dfs_versions(p)));
+	dfs_locate(p, LONG_FILE, 0, &nodes);
+	restart(p, lane_bit(0));
+	dfs_locate(p, LONG_FILE, 0, &nodes);
+	locate_all(p);
 }
 
 /* No data is written, so the lists of nodes are not checked. */
@@ -350,17 +123,18 @@ static void play_namespace(struct play *p)
 {
 	for (int round = 0; round < 3; round++) {
 		for (int i = 0; i < 2 * (round + 1); i++)
-			commit(p, allocate(p, i % 2, i / 2, false, DFS_DIGITS));
-		allocate(p, 0, 0, false, DFS_DIGITS);
-		allocate(p, 2, 0, false, DFS_DIGITS);
+			dfs_commit(p, dfs_allocate(p, i % 2, i / 2, false, DFS_DIGITS));
+		dfs_allocate(p, 0, 0, false, DFS_DIGITS);
+		dfs_allocate(p, 2, 0, false, DFS_DIGITS);
 		locate_all(p);
 		if (round == 1) /* the last change before this restart is a commit */
-			commit(p, allocate(p, 1, 0, false, DFS_DIGITS));
+			dfs_commit(p, dfs_allocate(p, 1, 0, false, DFS_DIGITS));
 		restart(p, lane_bit(0));
-		allocate(p, 0, 0, false, DFS_DIGITS);
-		allocate(p, 2, 0, false, DFS_DIGITS);
+		dfs_allocate(p, 0, 0, false, DFS_DIGITS);
+		dfs_allocate(p, 2, 0, false, DFS_DIGITS);
 		locate_all(p);
 	}
+	write_long_file(p);
 }
 
 static bool carries(const struct event *e, const struct dfs_version *v)
@@ -387,35 +161,54 @@ static void need_pipelining(struct play *p, const struct dfs_version *v)
 static void play_pipeline(struct play *p)
 {
 	for (int i = 0; i < 6; i++)
-		need_pipelining(p, write_block(p, i % 2, i / 2, false, DFS_DIGITS));
-	need_repair(p);
-	const struct dfs_version *unwritten = allocate(p, 0, 0, false, DFS_DIGITS);
-	need_error(p, try_read(p, unwritten->pipeline[0], unwritten, dfs_pipeline(unwritten)), ERROR_NO_KEY,
+		need_pipelining(p, dfs_write_block(p, i % 2, i / 2, false, DFS_DIGITS));
+	dfs_need_repair(p);
+	const struct dfs_version *unwritten = dfs_allocate(p, 0, 0, false, DFS_DIGITS);
+	dfs_need_error(p, dfs_try_read(p, unwritten->pipeline[0], unwritten, dfs_pipeline(unwritten)), ERROR_NO_KEY,
 		"this version was never written. What does read reply when the node has no copy?");
+}
+
+/* The whole pipeline crashes right after write_ok. A node may refuse the read, but only if it has the block on disk. */
+static void crash_after_write(struct play *p)
+{
+	const struct dfs_version *v = dfs_write_block(p, 2, 0, false, DFS_DIGITS);
+	scene_kill(p, dfs_pipeline(v));
+	scene_alone(p, dfs_pipeline(v));
+	scene_start(p, dfs_pipeline(v));
+	for (int i = 0; i < DFS_COPIES; i++) {
+		const struct op *read = dfs_try_read(p, v->pipeline[i], v, dfs_pipeline(v));
+		if (read->code == ERROR_NO_KEY && !play_overwrite_stored(p, read->node, slice_of(v->data), slice_of(v->data)))
+			FAIL_OPS(p, OPS(v->write, read), .rule = "durability: an acknowledged block survives a crash of its pipeline",
+				.expected = play_text(p, "%s has %s on disk", play_node_name(p, read->node), dfs_say(p, v)),
+				.seen = play_text(p, "it crashed right after write_ok, and then %s", say_answer(p, read)),
+				.hint = "does each node save the block before it acknowledges, and find it again after a restart?");
+	}
+	play_heal(p);
 }
 
 /* Writes that are never committed, and writes whose pipeline is broken, must leave the old versions intact. */
 static void play_pipeline_crash(struct play *p)
 {
-	write_blocks(p, 4, false, DFS_DIGITS);
+	dfs_write_blocks(p, 4, false, DFS_DIGITS);
 	for (int i = 0; i < 6; i++) {
-		struct dfs_version *v = allocate(p, 0, 0, false, DFS_DIGITS);
-		v->write = demand(p, v->pipeline[0], dfs_write_body(p, v));
+		struct dfs_version *v = dfs_allocate(p, 0, 0, false, DFS_DIGITS);
+		v->write = dfs_demand(p, v->pipeline[0], dfs_write_body(p, v));
 	}
 	for (int i = 0; i < 2; i++) {
-		struct dfs_version *v = allocate(p, 1, i, false, DFS_DIGITS);
+		struct dfs_version *v = dfs_allocate(p, 1, i, false, DFS_DIGITS);
 		int position = 1 + i;
 		play_kill(p, v->pipeline[position]);
-		v->write = attempt(p, v->pipeline[0], dfs_write_body(p, v));
+		v->write = dfs_attempt(p, v->pipeline[0], dfs_write_body(p, v));
 		if (v->write->status == OP_OK)
 			dfs_check_write(p, v->write, v);
-		need_error(p, v->write, ERROR_UNAVAILABLE,
+		dfs_need_error(p, v->write, ERROR_UNAVAILABLE,
 			"a node of the pipeline is down. What does each node before it reply after a timeout, or after an error?");
 		scene_start(p, lane_bit(v->pipeline[position]));
 	}
 	restart(p, dfs_data_nodes(p));
-	need_soon_for_all(p, is_readable);
-	need_repair(p);
+	dfs_need_soon_for_all(p, dfs_is_readable);
+	dfs_need_repair(p);
+	crash_after_write(p);
 }
 
 /* One node is enough, because an older block report can arrive after a newer one. */
@@ -424,90 +217,161 @@ static void need_listed_promptly(struct play *p, const struct dfs_version *v)
 	enum { PROMPT_MS = 100 };
 	lane_set listed;
 	play_for(p, PROMPT_MS);
-	if (play_time_is_exact(p) && locate(p, v->file, v->index, &listed) && !listed)
+	if (play_time_is_exact(p) && dfs_locate(p, v->file, v->index, &listed) && !listed)
 		FAIL_OPS(p, OPS(v->commit), .rule = "availability: a committed block can be read", .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "locate lists a node for a new block within %d ms", PROMPT_MS),
 			.seen = play_text(p, "it lists none for %s", dfs_say(p, v)),
 			.hint = "does a data node send a heartbeat right after it stores a block?");
 }
 
+/* Once n1 must know which nodes are alive, every allocation uses only those, in two racks. In real time, the wait would
+ * take too long. */
+static void need_settled_placement(struct play *p)
+{
+	if (!play_time_is_exact(p))
+		return;
+	play_for(p, DFS_REPAIR_MS);
+	for (int i = 0; i < PLACEMENTS / 2; i++)
+		dfs_need_live_pipeline(p, dfs_allocate(p, 3, 0, false, DFS_DIGITS));
+}
+
 /* n1 restarts too, so it must learn the locations again, including those of the new copies. */
 static void play_repair(struct play *p)
 {
-	write_blocks(p, 8, false, DFS_DIGITS);
+	dfs_write_blocks(p, 8, false, DFS_DIGITS);
 	need_listed_promptly(p, dfs_versions(p));
 	play_kill(p, dfs_versions(p)->pipeline[0]);
-	need_repair(p);
-	write_blocks(p, 2, false, DFS_DIGITS);
-	play_kill(p, play_one(p, live_nodes(p)));
+	dfs_need_repair(p);
+	dfs_write_blocks(p, 2, false, DFS_DIGITS);
+	need_listed_promptly(p, dfs_versions(p));
+	need_settled_placement(p);
+	play_kill(p, play_one(p, dfs_live_nodes(p)));
 	restart(p, lane_bit(0));
 	play_loss(p, 30);
 	play_for(p, 4000);
 	play_heal(p);
-	need_repair(p);
+	dfs_need_repair(p);
+}
+
+/* Two data nodes are up. */
+static void need_no_allocation(struct play *p)
+{
+	const char *body = dfs_allocate_body(p, 3, 0, false);
+	int64_t end_ms = play_elapsed_ms(p) + DFS_REPAIR_MS;
+	const struct op *op;
+	while ((op = dfs_attempt(p, 0, body))->status == OP_OK) {
+		const struct dfs_version *v = dfs_check_allocate(p, op, DFS_DIGITS);
+		if (play_elapsed_ms(p) >= end_ms) {
+			dfs_need_live_pipeline(p, v);
+			return; /* shrink has left out a crash */
+		}
+		play_for(p, DFS_POLL_MS);
+	}
+	dfs_need_error(p, op, ERROR_UNAVAILABLE,
+		"only two data nodes are alive. What does allocate do when it finds no third?");
 }
 
 /* Blocks that are written while a rack is down must spread when it returns. */
 static void play_rack_failure(struct play *p)
 {
 	lane_set rack = dfs_rack(p, play_one(p, dfs_data_nodes(p)));
-	write_blocks(p, 4, false, DFS_DIGITS);
+	dfs_write_blocks(p, 4, false, DFS_DIGITS);
 	scene_kill(p, rack);
-	need_soon_for_all(p, is_readable);
-	need_repair(p);
+	dfs_need_soon_for_all(p, dfs_is_readable);
+	dfs_need_repair(p);
 	for (int index = 0; index < 3; index++)
-		write_block(p, 2, index, false, DFS_DIGITS);
-	scene_start(p, rack);
-	need_repair(p);
+		dfs_write_block(p, 2, index, false, DFS_DIGITS);
+	play_kill(p, play_one(p, dfs_live_nodes(p)));
+	need_no_allocation(p);
+	scene_start(p, dfs_data_nodes(p) & ~dfs_live_nodes(p));
+	dfs_need_repair(p);
+	need_settled_placement(p);
+}
+
+/* A new block and a replacement wait for their commits. The replacement goes to the nodes of the old version if n1
+ * ever chooses them, so that a node which deletes both versions leaves no copy. */
+static void commit_slowly(struct play *p)
+{
+	enum { WAIT_MS = 3000 };
+	const struct dfs_version *old = dfs_write_block(p, 2, 0, false, DFS_DIGITS);
+	struct dfs_version *v[] = { dfs_allocate(p, 3, 0, false, DFS_DIGITS), NULL };
+	for (int i = 0; i < PLACEMENTS && (!v[1] || dfs_pipeline(v[1]) != dfs_pipeline(old)); i++)
+		v[1] = dfs_allocate(p, 2, 0, false, DFS_DIGITS);
+	for (size_t i = 0; i < ARRAY_LEN(v); i++)
+		dfs_store(p, v[i]);
+	play_for(p, WAIT_MS);
+	for (size_t i = 0; i < ARRAY_LEN(v); i++)
+		dfs_commit(p, v[i]);
+	play_for(p, WAIT_MS);
+	dfs_need_soon_for_all(p, dfs_is_readable);
+}
+
+/* A replica that was only dropped from memory returns with a restart, and n1 cannot order its deletion again. */
+static void need_lasting_deletion(struct play *p)
+{
+	struct finding f = { 0 };
+	play_for(p, DFS_REPAIR_MS);
+	scene_kill(p, dfs_data_nodes(p));
+	scene_alone(p, lane_bit(0));
+	scene_start(p, dfs_data_nodes(p));
+	for (struct dfs_version *v = dfs_versions(p); v; v = v->older)
+		if (dfs_is_committed(v) && !dfs_has_no_stale_replicas(p, v, 0, &f)) {
+			f.hint = "the replica came back after a restart. Does the data node delete its file, or only forget it?";
+			play_fail(p, &f);
+		}
+	play_heal(p);
 }
 
 /* The returning node cannot reach n1 at first, so it has to refuse the new versions by itself. */
 static void play_stale(struct play *p)
 {
-	write_blocks(p, 6, false, DFS_DIGITS);
+	commit_slowly(p);
+	dfs_write_blocks(p, 6, false, DFS_DIGITS);
 	int absent = dfs_versions(p)->pipeline[1];
 	play_kill(p, absent);
-	need_repair(p);
-	write_blocks(p, 6, false, DFS_DIGITS);
+	dfs_need_repair(p);
+	dfs_write_blocks(p, 6, false, DFS_DIGITS);
 	scene_alone(p, lane_bit(absent));
 	scene_start(p, lane_bit(absent));
 	for (const struct dfs_version *v = dfs_versions(p); v; v = v->older)
 		if (v->commit)
-			try_read(p, absent, v, lane_bit(absent));
+			dfs_try_read(p, absent, v, lane_bit(absent));
 	play_kill(p, dfs_versions(p)->pipeline[0]);
 	play_heal(p);
-	need_repair(p);
-	scene_start(p, dfs_data_nodes(p) & ~live_nodes(p));
-	need_soon_for_all(p, has_no_stale_replicas);
-	need_repair(p);
+	dfs_need_repair(p);
+	scene_start(p, dfs_data_nodes(p) & ~dfs_live_nodes(p));
+	dfs_need_soon_for_all(p, dfs_has_no_stale_replicas);
+	dfs_need_repair(p);
+	if (play_time_is_exact(p))
+		need_lasting_deletion(p);
 }
 
 /* Two of one block's replicas are corrupt. */
 static void play_corrupt_read(struct play *p)
 {
-	write_blocks(p, 6, false, DFS_DIGITS);
+	dfs_write_blocks(p, 6, false, DFS_DIGITS);
 	const struct dfs_version *last = dfs_versions(p);
 	corrupt(p, last->pipeline[0]);
 	corrupt(p, last->pipeline[2]);
 	for (const struct dfs_version *v = last; v; v = v->older)
 		for (lane_set rest = v->corrupted; rest; rest &= rest - 1)
-			need_error(p, try_read(p, lane_first(rest), v, dfs_pipeline(v)), ERROR_NO_KEY,
+			dfs_need_error(p, dfs_try_read(p, lane_first(rest), v, dfs_pipeline(v)), ERROR_NO_KEY,
 				"this node's copy is corrupt. What does read reply when the checksum does not match?");
-	need_repair(p);
+	dfs_need_repair(p);
 }
 
 /* No client notices the corruption. The sound replica is cut off, so only the corrupt one could be copied. */
 static void play_corrupt_copy(struct play *p)
 {
-	const struct dfs_version *v = write_block(p, 0, 0, false, DFS_DIGITS);
+	const struct dfs_version *v = dfs_write_block(p, 0, 0, false, DFS_DIGITS);
 	corrupt(p, v->pipeline[0]);
 	play_kill(p, v->pipeline[1]);
 	scene_alone(p, lane_bit(v->pipeline[2]));
-	play_for(p, play_time_is_exact(p) ? REPAIR_MS : REPAIR_MS / 2);
+	play_for(p, play_time_is_exact(p) ? DFS_REPAIR_MS : DFS_REPAIR_MS / 2);
 	play_heal(p);
-	for (lane_set rest = live_nodes(p) & ~dfs_pipeline(v); rest; rest &= rest - 1)
-		try_read(p, lane_first(rest), v, lane_bit(lane_first(rest)));
-	need_repair(p);
+	for (lane_set rest = dfs_live_nodes(p) & ~dfs_pipeline(v); rest; rest &= rest - 1)
+		dfs_try_read(p, lane_first(rest), v, lane_bit(lane_first(rest)));
+	dfs_need_repair(p);
 }
 
 /* -1 if the fabric cannot tell. */
@@ -523,23 +387,40 @@ static void play_parity(struct play *p)
 {
 	int64_t before = stored_bytes(p);
 	for (int i = 0; i < LARGE_BLOCKS; i++)
-		need_racks(p, write_block(p, i % 2, i / 2, true, LARGE_DIGITS), DFS_COPIES);
-	need_soon_for_all(p, is_served);
+		dfs_need_racks(p, dfs_write_block(p, i % 2, i / 2, true, LARGE_DIGITS), DFS_COPIES);
+	need_listed_promptly(p, dfs_versions(p));
+	dfs_need_soon_for_all(p, dfs_is_served);
 	if (before >= 0)
 		need_at_most(p, "bytes stored per digit written", (double)(stored_bytes(p) - before) / (LARGE_BLOCKS * LARGE_DIGITS),
 			2.2, "", "does each node store only its own fragment, which is half as long as the block?");
 	for (lane_set rest = dfs_data_nodes(p), rack; rest; rest &= ~rack) {
 		rack = dfs_rack(p, lane_first(rest));
 		scene_kill(p, rack);
-		need_soon_for_all(p, is_readable);
+		dfs_need_soon_for_all(p, dfs_is_readable);
 		scene_start(p, rack);
 	}
+}
+
+/* One fragment is corrupt and unnoticed when another is lost, so a repair could only use the corrupt one. */
+static void tempt_corrupt_rebuild(struct play *p, int position)
+{
+	struct dfs_version *v = dfs_write_block(p, 2, position, true, DFS_DIGITS);
+	int damaged = v->pipeline[position], lost = v->pipeline[(position + 1) % DFS_COPIES];
+	play_kill(p, damaged);
+	damage_fragment(p, damaged, v);
+	scene_start(p, lane_bit(damaged));
+	play_kill(p, lost);
+	play_for(p, DFS_REPAIR_MS / 2);
+	for (lane_set rest = dfs_live_nodes(p); rest; rest &= rest - 1)
+		dfs_try_read(p, lane_first(rest), v, dfs_pipeline(v));
+	scene_start(p, lane_bit(lost));
+	dfs_need_repair(p);
 }
 
 /* Every block loses a fragment, and then another, so it is readable only if the first was rebuilt correctly. */
 static void play_parity_repair(struct play *p)
 {
-	write_blocks(p, LARGE_BLOCKS, true, LARGE_DIGITS);
+	dfs_write_blocks(p, LARGE_BLOCKS, true, LARGE_DIGITS);
 	int first = dfs_versions(p)->pipeline[play_seed(p) % DFS_COPIES], lost = 0;
 	int neighbour = lane_first(dfs_rack(p, first) & ~lane_bit(first));
 	int64_t before = play_storage_bytes(p, neighbour);
@@ -547,14 +428,22 @@ static void play_parity_repair(struct play *p)
 		lost += (dfs_pipeline(v) & lane_bit(first)) != 0;
 	play_kill(p, first);
 	restart(p, lane_bit(0));
-	need_repair(p);
-	need_soon_for_all(p, is_in_three_racks);
+	dfs_need_repair(p);
+	dfs_need_soon_for_all(p, dfs_is_in_three_racks);
 	if (before >= 0)
 		need_at_most(p, "bytes stored per digit of a repaired block",
 			(double)(play_storage_bytes(p, neighbour) - before) / (lost * LARGE_DIGITS), 0.75, "",
 			"does the new node store only the missing fragment, or the whole block?");
 	scene_kill(p, dfs_rack(p, play_one(p, dfs_data_nodes(p) & ~dfs_rack(p, first))));
-	need_soon_for_all(p, is_readable);
+	dfs_need_soon_for_all(p, dfs_is_readable);
+	play_calm(p);
+	dfs_need_repair(p);
+	/* The first fragment now exists twice, so three nodes remain after the next loss. */
+	play_kill(p, dfs_versions(p)->pipeline[(play_seed(p) + 1) % DFS_COPIES]);
+	dfs_need_repair(p);
+	play_calm(p);
+	for (int position = 0; position < DFS_COPIES && play_time_is_exact(p); position++)
+		tempt_corrupt_rebuild(p, position);
 }
 
 /* --- random workloads --- */
@@ -565,9 +454,12 @@ static void corrupt_one_node(struct play *p, void *arg)
 	int node = play_one(p, dfs_data_nodes(p));
 	(void)arg;
 	for (struct dfs_version *v = dfs_versions(p); v; v = v->older) {
-		size_t half = strlen(v->data) / 2;
-		if (half >= PATTERN_DIGITS && v->commit && damage(p, node, v, half) == 0)
-			damage(p, node, v, 0);
+		if (!v->commit || strlen(v->data) / 2 < PATTERN_DIGITS)
+			continue;
+		if (v->parity)
+			damage_fragment(p, node, v);
+		else
+			damage(p, node, v, slice_of(v->data));
 	}
 }
 
@@ -579,23 +471,19 @@ static void begin_storm(struct play *p)
 
 static void judge_garbage(struct play *p)
 {
-	static const char *const to_data_node[] = {
-		"{\"type\":\"write\",\"block\":0,\"version\":0,\"data\":7,\"nodes\":[\"n2\",\"n3\",\"n5\"]}",
-		"{\"type\":\"read\",\"block\":0,\"version\":\"one\",\"nodes\":[\"n2\"]}", NULL };
 	if (!day_is_whole(p))
 		return;
-	need_repair(p);
-	need_odd_refused(p);
-	need_rejected(p, 1, to_data_node);
+	dfs_need_repair(p);
+	need_validation_everywhere(p);
 }
 
 static void judge_storm(struct play *p)
 {
 	if (!day_is_whole(p))
 		return;
-	need_repair(p);
-	need_soon_for_all(p, has_no_stale_replicas);
-	allocate(p, 0, 0, false, DFS_DIGITS);
+	dfs_need_repair(p);
+	dfs_need_soon_for_all(p, dfs_has_no_stale_replicas);
+	dfs_allocate(p, 0, 0, false, DFS_DIGITS);
 }
 
 /* --- tables --- */

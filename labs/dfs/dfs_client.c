@@ -5,7 +5,7 @@
 #include "scene.h"
 #include "swarm.h"
 
-enum { STORM_BLOCKS = 3 /* in a file */, STREAM_DATA = 7000 };
+enum { STORM_BLOCKS = 3 /* in a file */, STREAM_DATA = 7000, SLOW_COMMIT_MS = 300 };
 
 struct clients {
 	struct dfs_version *newest;
@@ -161,7 +161,9 @@ struct dfs_version *dfs_check_allocate(struct play *p, const struct op *op, int 
 {
 	const json_t *request = play_json(p, op->request), *reply = play_answer(p, op), *nodes = json_get(reply, "nodes");
 	struct dfs_version *v = arena_zero(play_arena(p), sizeof *v);
-	*v = (struct dfs_version){ .older = dfs_versions(p), .file = json_get_string(request, "path", "")[2] - '0',
+	int64_t file = 0;
+	slice_int(slice_of(json_get_string(request, "path", "/f0") + strlen("/f")), &file);
+	*v = (struct dfs_version){ .older = dfs_versions(p), .file = (int)file,
 		.index = (int)json_get_int(request, "index", 0), .parity = json_is_true(json_get(request, "parity")),
 		.block = json_get_int(reply, "block", 0), .number = json_get_int(reply, "version", 0),
 		.data = random_data(p, digits), .allocate = op };
@@ -212,7 +214,8 @@ static struct dfs_version *check_entry(struct play *p, const struct op *op, int 
 			FAIL_OPS(p, OPS(v->commit, op), .rule = "consistency: locate returns the last committed version of each block",
 				.expected = play_text(p, "%s, committed at %s", dfs_say(p, v), say_time(p, v->commit->return_ns)),
 				.seen = play_text(p, "%s%s", say_answer(p, op), say_restart(p, v->commit, op)),
-				.hint = "does only commit change a file"
+				.hint = index > 0 && named && json_array_size(json_get(play_answer(p, op), "blocks")) > 10 ?
+					"are the blocks listed in the numeric order of their indexes?" : "does only commit change a file"
 					IF_RESTART(", and is the file table saved before commit_ok") "?");
 	}
 	if (entry)
@@ -243,6 +246,8 @@ struct dfs_version *dfs_check_locate(struct play *p, const struct op *op, int fi
 		const json_t *entry = json_array_get(blocks, (size_t)i);
 		struct dfs_version *v = check_entry(p, op, file, i, entry);
 		lane_set listed = v ? check_nodes(p, op, json_get(entry, "nodes")) : 0;
+		if (v)
+			v->listed |= listed;
 		if (i == index) {
 			wanted = v;
 			*nodes = listed;
@@ -269,7 +274,8 @@ static _Noreturn void fail_read(struct play *p, const struct op *op, const struc
 		}
 	if (v->corrupted) {
 		f.seen = play_text(p, "%s; the lab had corrupted the copy on %s", f.seen, say_nodes(p, v->corrupted));
-		f.hint = (v->corrupted & lane_bit(op->node)) ?
+		f.hint = v->parity ? "is every fragment verified against its checksum before it is used, including the XOR? Check "
+			"reads, fetches and repairs" : (v->corrupted & lane_bit(op->node)) ?
 			"does this node verify the checksum that it saved when it received the block?" :
 			"this node's disk is sound, so it got the data from another. Is the checksum verified before a block is copied?";
 	}
@@ -359,8 +365,12 @@ void dfs_each(struct play *p, const struct op *op)
 	}
 }
 
+/* Some writers are slow to commit, so that a block report comes first. */
 int64_t dfs_again(struct play *p, struct op *op, void *arg)
 {
-	(void)p, (void)arg;
-	return ((const struct task *)op->data)->step == DONE ? -1 : 0;
+	const struct task *t = op->data;
+	(void)arg;
+	if (t->step == COMMIT && t->choice % 4 == 0 && swarm_option(p, "slow commits"))
+		return SLOW_COMMIT_MS;
+	return t->step == DONE ? -1 : 0;
 }

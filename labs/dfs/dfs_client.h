@@ -19,6 +19,7 @@ struct dfs_version {
 	const char *data;
 	const struct op *allocate, *write, *commit; /* NULL: not sent */
 	lane_set corrupted;        /* the nodes on which the lab has damaged it */
+	lane_set listed;           /* the nodes that any locate has listed for it */
 };
 
 /* The latest allocation, from which `older` leads to all others; or NULL. */
