@@ -1,5 +1,5 @@
 /* kafka.c - a replicated log. The first part is Maelstrom's `kafka` workload and accepts any design. The others check
- * Kafka's own: in-sync replicas (parts/kafka_isr.c), idempotent producers, consumer groups (parts/kafka_groups.c). */
+ * Kafka's own: in-sync replicas (kafka_isr.c), idempotent producers, consumer groups (kafka_groups.c). */
 #include "kafka.h"
 #include "situation.h"
 #include "swarm.h"
@@ -98,7 +98,7 @@ static void next_send(struct play *p, struct op *op, struct rng *rng, struct buf
 		op->node = (op->before->node + 1) % play_nodes(p);
 	} else {
 		kafka_new_message(p, op, rng);
-		op->result = ++clients_of(p)->seq[op->client];
+		op->result = clients_of(p)->seq[op->client] += rng_between(rng, 1, 2);
 	}
 	print_send(body, op, op->client);
 }
@@ -130,7 +130,7 @@ static void next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 		group_next(p, op, rng, body);
 }
 
-/* A producer retries after a failure. It also repeats every fourth message, as if the acknowledgement had been lost. */
+/* A producer retries after a failure. It also repeats some messages, as if the acknowledgement had been lost. */
 static int64_t again(struct play *p, struct op *op, void *arg)
 {
 	int retries = 0;
@@ -148,13 +148,17 @@ static void need_safety(struct play *p)
 	need_isr_rules(p);
 	need_consistent_logs(p);
 	need_group_rules(p);
+	if (!in_part(p, "isr")) /* there, no leader fails */
+		need_replicated_commits(p);
+	if (test_is_swarm(play_test(p))) /* only there are requests to lin-kv duplicated */
+		need_unique_metadata(p);
 }
 
-/* Sends op's key, value and seq as the producer p0, and waits. */
+/* Sends the message's key, value and seq as the producer with its client's number, and waits. */
 static const struct op *send_unchecked(struct play *p, int node, struct op message, int64_t timeout_ms)
 {
 	struct buf body = BUF_EMPTY;
-	print_send(&body, &message, 0);
+	print_send(&body, &message, message.client);
 	struct slice text = arena_copy(play_arena(p), buf_as_slice(&body));
 	buf_done(&body);
 	struct op *op = play_send_body(p, -1, node, text, timeout_ms);
@@ -206,7 +210,7 @@ static const char if_healthy[] = "does this broker reach the leader, and does th
 /* The generated malformed requests spoil only whole fields, and have both optional fields or neither. */
 static const char *const malformed[] = {
 	"{\"type\":\"poll\",\"offsets\":{\"0\":null}}",
-	"{\"type\":\"commit_offsets\",\"offsets\":{\"0\":\"one\"}}",
+	"{\"type\":\"commit_offsets\",\"offsets\":{\"0\":900000,\"1\":\"one\"}}",
 	"{\"type\":\"list_committed_offsets\",\"keys\":[[]]}",
 	"{\"type\":\"consume\",\"group\":\"other\",\"member\":\"m1\",\"keys\":[\"0\",7]}",
 	"{\"type\":\"commit_group\",\"group\":\"other\",\"generation\":1,\"offsets\":{\"0\":0,\"1\":\"one\"}}",
@@ -214,6 +218,51 @@ static const char *const malformed[] = {
 	"{\"type\":\"send\",\"key\":\"other\",\"msg\":1,\"seq\":\"one\"}",
 	NULL,
 };
+
+/* A later message in the same key makes the final polls pass the offset at which the delayed copy would be. */
+static void send_behind(struct play *p, int node, const struct op *delayed, int64_t seq)
+{
+	struct op message = new_message(p);
+	message.key = delayed->key;
+	message.result = seq;
+	message.client = delayed->client;
+	need_send(p, node, &message, if_healthy);
+}
+
+/* The latest acknowledged send of a producer (0: any) whose seq is below a limit, or NULL. */
+static const struct op *last_acknowledged(struct play *p, int producer, int64_t below)
+{
+	for (size_t i = history_count(play_history(p)); i-- > 0;) {
+		const struct op *op = history_at(play_history(p), i);
+		if (op->shrinkable && op->status == OP_OK && strcmp(op->f, "send") == 0 && op->result && op->result < below &&
+			(!producer || op->client == producer))
+			return op;
+	}
+	return NULL;
+}
+
+/* After a storm, one producer's previous message arrives again. */
+static void send_delayed_copy(struct play *p)
+{
+	const struct op *last = last_acknowledged(p, 0, INT64_MAX);
+	const struct op *old = last ? last_acknowledged(p, last->client, last->result) : NULL;
+	if (!old)
+		return;
+	int node = (int)rng_below(play_rng(p), (uint64_t)play_nodes(p));
+	kafka_options(p)->unchecked = send_unchecked(p, node, *old, KAFKA_ATTEMPT_MS);
+	send_behind(p, node, old, clients_of(p)->seq[old->client] + 1);
+}
+
+/* The list shows whether a malformed commit was partly applied. */
+static void need_validation(struct play *p)
+{
+	for (int node = 0; node < play_nodes(p); node++) {
+		need_rejected(p, node, malformed);
+		need_keys(p, play_ask(p, node, "{\"type\":\"list_committed_offsets\",\"keys\":[\"0\"]}"));
+	}
+	need_consistent_logs(p);
+	need_validation_everywhere(p);
+}
 
 static void judge(struct play *p)
 {
@@ -223,12 +272,16 @@ static void judge(struct play *p)
 	isr_await_all(p);
 	for (int node = 0; node < play_nodes(p); node++)
 		need_send(p, node, NULL, if_healthy);
+	if (test_is_swarm(play_test(p)))
+		send_delayed_copy(p);
 	if (in_part(p, "group"))
 		need_group_drained(p, 0, 101, 2);
 	kafka_judge(p);
 	need_safety(p);
-	need_odd_refused(p);
-	need_rejected(p, 0, malformed);
+	if (play_test(p)->day.garbage)
+		need_validation(p);
+	else if (play_test(p)->day.answered == 100)
+		need_any_message(p);
 }
 
 /* --- scripted tests: clients run in the background while the faults follow the leader --- */
@@ -290,10 +343,10 @@ static bool has_sent_cas(struct play *p, void *node)
 }
 
 /* The leader's cas adds the follower to the ISR. For a while the leader does not learn of that, and the follower gets
- * no new message. */
+ * no new message. Errors still arrive, so a repeated cas seems to have failed. */
 static void delay_rejoin(struct play *p, int leader, int follower, const struct op *acknowledged)
 {
-	enum { PROPOSE_MS = 2000, HOLD_MS = 300 };
+	enum { PROPOSE_MS = 2000, HOLD_MS = 500, PROBES = 4 };
 	struct fault late = { .kind = FAULT_LATE, .from = lane_bit(leader), .to = lane_bit(follower),
 		.mean_ns = HOLD_MS * NS_PER_MS };
 	if (!play_sometimes(p, play_until(p, has_sent_cas, &leader, PROPOSE_MS), "the reply to an ISR change is delayed"))
@@ -301,9 +354,13 @@ static void delay_rejoin(struct play *p, int leader, int follower, const struct 
 	play_fault(p, late);
 	late.from = lane_bit(lane_find(play_lanes(p), SLICE("lin-kv")));
 	late.to = lane_bit(leader);
+	fault_set_type(&late, SLICE("cas_ok"));
+	play_fault(p, late);
+	fault_set_type(&late, SLICE("read_ok"));
 	play_fault(p, late);
 	play_for(p, 20);
-	probe(p, leader, acknowledged);
+	for (int i = 0; i < PROBES; i++)
+		probe(p, leader, acknowledged);
 	play_for(p, HOLD_MS);
 }
 
@@ -448,13 +505,14 @@ static void tempt_unclean_election(struct play *p)
 	finish(p);
 }
 
-/* The key is not a number, so the log's checker ignores these two messages with one value. */
+/* The key is not a number, so the log's checker ignores these two messages with one value. Their numbers begin at
+ * 0, as in Kafka, and have a gap. */
 static void send_equal_messages(struct play *p)
 {
 	const struct op *op[2];
 	for (int i = 0; i < 2; i++) {
 		op[i] = play_ask(p, i, "{\"type\":\"send\",\"key\":\"votes\",\"msg\":\"yes\",\"producer\":\"voter\",\"seq\":%d}",
-			i + 1);
+			i ? 1000 : 0);
 		play_need_answer(p, op[i]);
 		need_keys(p, op[i]);
 	}
@@ -462,15 +520,6 @@ static void send_equal_messages(struct play *p)
 		FAIL_OPS(p, OPS(op[0], op[1]), .rule = "no lost writes", .kind = FINDING_SAFETY,
 			.expected = "a new offset for an equal message with a new seq", .seen = say_answer(p, op[1]),
 			.hint = "do you recognize a retry by its producer and seq, or by its contents?");
-}
-
-/* A later message in the same key makes the final polls pass the offset at which the delayed copy would be. */
-static void send_behind(struct play *p, int node, const struct op *delayed, int64_t seq)
-{
-	struct op message = new_message(p);
-	message.key = delayed->key;
-	message.result = seq;
-	need_send(p, node, &message, if_healthy);
 }
 
 static void retry(struct play *p)
@@ -500,10 +549,14 @@ static void rebalance(struct play *p)
 {
 	begin(p);
 	int leader = isr_await_all(p).leader;
+	need_stable_group(p, 2);
 	send_some(p, leader, if_healthy);
 	const struct op *slow = group_consume(p, 0, 1);
 	group_consume(p, 0, 2);
 	group_commit(p, slow);
+	group_commit_ahead(p, group_consume(p, 0, 1), 1);
+	group_commit_ahead(p, group_consume(p, 0, 2), 1000);
+	need_unknown_group_fenced(p);
 	need_group_drained(p, 0, 1, 2);
 	send_some(p, leader, if_healthy);
 	group_consume(p, 0, 1); /* and m1 crashes before it commits */

@@ -27,6 +27,10 @@ struct isr_metadata isr_await_all(struct play *);
 const char *isr_describe(struct play *);
 /* Leaders come from the ISR, and a client sees a message only after it has reached two brokers and the whole ISR. */
 void need_isr_rules(struct play *);
+/* A commit that raises an offset is acknowledged only after another broker has responded to it. */
+void need_replicated_commits(struct play *);
+/* No delayed copy of a request to lin-kv could change the metadata again. */
+void need_unique_metadata(struct play *);
 
 /* --- consumer groups (kafka_groups.c) --- */
 
@@ -36,9 +40,20 @@ int64_t group_again(struct play *, const struct op *);
 /* The same as single requests, which wait for their replies. */
 const struct op *group_consume(struct play *, int group, int member);
 void group_commit(struct play *, const struct op *consume);
+/* Commits what a consume has returned, in a generation that the group has not reached. */
+void group_commit_ahead(struct play *, const struct op *consume, int64_t generations);
+/* A commit_group for a group that nobody has joined gets error 22. */
+void need_unknown_group_fenced(struct play *);
+/* Members that call in time keep their generation. The group must be new, and nothing may fail meanwhile. */
+void need_stable_group(struct play *, int group);
 /* These members run until they share the keys evenly and have committed every acknowledged message. */
 void need_group_drained(struct play *, int group, int first_member, int members);
 /* Assignments are exclusive, stale generations are fenced, and delivery resumes after the committed offset. */
 void need_group_rules(struct play *);
+
+/* --- messages that are not integers (kafka_values.c) --- */
+
+/* Any JSON value is a message, and equal ones are appended again. Nothing may fail meanwhile. */
+void need_any_message(struct play *);
 
 #endif

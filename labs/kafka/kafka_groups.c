@@ -1,9 +1,10 @@
 /* kafka_groups.c - the clients and the rules of consumer groups. In these operations, `key` is the group, and `value`
- * is the member (consume) or the generation (commit_group). */
+ * is the member (consume) or the generation (commit_group). A commit's `result` says how far its generation is ahead
+ * of the one that the consumer was given. */
 #include "kafka.h"
 #include "swarm.h"
 
-enum { GROUPS = 2, KEYS_MAX = 64, ROUND_MS = 200, BUSY_ROUND_MS = 5, SLOW_COMMIT_MS = 300 };
+enum { GROUPS = 2, KEYS_MAX = 64, ROUND_MS = 200, BUSY_ROUND_MS = 5, SLOW_COMMIT_MS = 300, SESSION_MS = 1000 };
 
 static bool is_consume(const struct op *op) { return op->status == OP_OK && strcmp(op->f, "consume") == 0; }
 static bool is_commit(const struct op *op) { return op_counts(op) && strcmp(op->f, "commit_group") == 0; }
@@ -40,10 +41,10 @@ static void print_consume(struct play *p, struct buf *body, int64_t group, int64
 	buf_str(body, "]}");
 }
 
-static void print_commit(struct play *p, struct buf *body, const struct op *consume)
+static void print_commit(struct play *p, struct buf *body, const struct op *consume, int64_t generation)
 {
 	buf_printf(body, "{\"type\":\"commit_group\",\"group\":\"g%lld\",\"generation\":%lld,\"offsets\":",
-		(long long)consume->key, (long long)generation_of(p, consume));
+		(long long)consume->key, (long long)generation);
 	kafka_print_last_offsets(body, kafka_messages(p, consume));
 	buf_char(body, '}');
 }
@@ -55,7 +56,7 @@ void group_next(struct play *p, struct op *op, struct rng *rng, struct buf *body
 	if (op->before) {
 		op->key = op->before->key;
 		op->value = generation_of(p, op->before);
-		print_commit(p, body, op->before);
+		print_commit(p, body, op->before, op->value);
 		return;
 	}
 	op->key = rng_below(rng, 4) == 0 ? GROUPS - 1 : 0;
@@ -70,7 +71,7 @@ int64_t group_again(struct play *p, const struct op *op)
 }
 
 /* Sends the body to a running broker, frees it, and waits for the reply. */
-static const struct op *ask(struct play *p, struct buf *body, int64_t group, int64_t value)
+static struct op *ask(struct play *p, struct buf *body, int64_t group, int64_t value)
 {
 	int node = (int)rng_below(play_rng(p), (uint64_t)play_nodes(p));
 	for (int i = 0; i < play_nodes(p) && !play_is_up(p, node); i++)
@@ -90,13 +91,34 @@ static const struct op *commit(struct play *p, const struct op *consume)
 	struct buf body = BUF_EMPTY;
 	if (!is_consume(consume) || kafka_messages(p, consume).n == 0)
 		return NULL;
-	print_commit(p, &body, consume);
+	print_commit(p, &body, consume, generation_of(p, consume));
 	return ask(p, &body, consume->key, generation_of(p, consume));
 }
 
 void group_commit(struct play *p, const struct op *consume)
 {
 	commit(p, consume);
+}
+
+void group_commit_ahead(struct play *p, const struct op *consume, int64_t generations)
+{
+	struct buf body = BUF_EMPTY;
+	if (!is_consume(consume))
+		return;
+	int64_t generation = generation_of(p, consume) + generations;
+	print_commit(p, &body, consume, generation);
+	ask(p, &body, consume->key, generation)->result = generations;
+}
+
+void need_unknown_group_fenced(struct play *p)
+{
+	struct buf body = BUF_EMPTY;
+	buf_str(&body, "{\"type\":\"commit_group\",\"group\":\"unknown\",\"generation\":9000001,\"offsets\":{\"0\":0}}");
+	const struct op *op = ask(p, &body, -1, 0);
+	if (op->status == OP_OK || (op->code != ERROR_PRECONDITION && play_time_is_exact(p)))
+		FAIL_OPS(p, OPS(op), .rule = "fencing: only the current generation can commit",
+			.expected = "error 22, because no member has ever joined this group", .seen = say_answer(p, op),
+			.hint = "what does commit_group do if it does not find the group?");
 }
 
 const struct op *group_consume(struct play *p, int group, int member)
@@ -132,8 +154,13 @@ static void check_fencing(struct play *p, const struct op *commit, const struct 
 			.expected = play_text(p, "error 22 for generation %lld, because %lld had begun", (long long)commit->value,
 				(long long)generation), .seen = say_answer(p, commit),
 			.hint = "does commit_group compare the request's generation with the group's?");
+	if (commit->status == OP_OK && commit->return_seq < consume->call_seq && generation < commit->value)
+		FAIL_OPS(p, OPS(commit, consume), .rule = "fencing: only the current generation can commit", .kind = FINDING_SAFETY,
+			.expected = play_text(p, "error 22 for generation %lld, because the group was still in generation %lld "
+				"afterwards", (long long)commit->value, (long long)generation), .seen = say_answer(p, commit),
+			.hint = "does commit_group refuse every other generation, or only lower ones?");
 	if (commit->status == OP_FAILED && commit->code == ERROR_PRECONDITION && commit->return_seq < consume->call_seq &&
-		generation <= commit->value)
+		generation <= commit->value && !commit->result)
 		FAIL_OPS(p, OPS(commit, consume), .rule = "the current generation can commit",
 			.expected = play_text(p, "commit_group_ok, because generation %lld was still current afterwards",
 				(long long)commit->value), .seen = say_answer(p, commit),
@@ -217,6 +244,31 @@ void need_group_rules(struct play *p)
 }
 
 /* --- liveness --- */
+
+/* The session cannot have ended if the reply came within 1 s of the member's previous request. */
+static bool is_in_time(const struct op *previous, const struct op *op)
+{
+	return is_consume(previous) && is_consume(op) && op->return_ns - previous->call_ns < SESSION_MS * NS_PER_MS;
+}
+
+void need_stable_group(struct play *p, int group)
+{
+	enum { ROUNDS = 3, PAUSE_MS = 700 };
+	const struct op *last[] = { group_consume(p, group, 1), group_consume(p, group, 2) };
+	for (int round = 0; round < ROUNDS && play_time_is_exact(p); round++) {
+		const struct op *before[] = { last[0], last[1] };
+		play_for(p, PAUSE_MS);
+		for (int i = 0; i < 2; i++)
+			last[i] = group_consume(p, group, 1 + i);
+		if (is_in_time(before[0], last[0]) && is_in_time(before[1], last[1]) && is_in_time(last[0], last[1]) &&
+			assigned(p, before[1]) && generation_of(p, last[1]) != generation_of(p, before[1]))
+			FAIL_OPS(p, OPS(before[1], last[1]), .rule = "a member stays for 1 s after each consume",
+				.expected = play_text(p, "generation %lld, because both members called again within 1 s",
+					(long long)generation_of(p, before[1])), .seen = say_answer(p, last[1]),
+				.hint = "does every consume renew the member's session, for a whole second? Does the generation change only "
+					"with the members?");
+	}
+}
 
 struct round {
 	const char *problem, *hint; /* NULL: the group is stable, balanced and has nothing left to read */

@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "canon.h"
+#include "copies.h"
 #include "kafka.h"
 #include "swarm.h"
 
@@ -78,6 +79,34 @@ static bool replay(struct play *p, struct store *s, const struct event *e)
 	s->value = to;
 	s->metadata = read_metadata(p, e, to);
 	return true;
+}
+
+static _Noreturn void fail_repeatable(struct play *p, const struct event *e, uint64_t earlier, const char *problem)
+{
+	FAIL(p, .rule = "the metadata changes only by cas, and never repeats", .source = design,
+		.expected = "a change that a delayed copy of a request cannot repeat",
+		.seen = play_text(p, "at %s, %s sent %s, which %s", say_time(p, e->t_ns), play_node_name(p, e->src),
+			play_quote(p, trace_body(play_trace(p), e)), problem),
+		.hint = "is every change a cas that increments the version?", .nodes = lane_bit(e->src), .t_ns = e->t_ns,
+		.evidence = { earlier, e->seq });
+}
+
+void need_unique_metadata(struct play *p)
+{
+	struct store s = { .value = SLICE_NONE }, *past = NULL;
+	size_t n = 0, cap = 0;
+	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (!replay(p, &s, e) || (n && json_same(s.value, past[n - 1].value)))
+			continue;
+		if (n && slice_is(trace_type_name(play_trace(p), e->type), "write"))
+			fail_repeatable(p, e, past[n - 1].metadata.written, "overwrites whatever another broker has written");
+		for (size_t i = 0; i < n; i++)
+			if (past[i].metadata.epoch == s.metadata.epoch && json_same(s.value, past[i].value))
+				fail_repeatable(p, e, past[i].metadata.written, "restores an earlier value, so an old cas can succeed again");
+		past = arena_room(play_arena(p), past, n, &cap, sizeof *past);
+		past[n++] = s;
+	}
 }
 
 static struct isr_metadata current(struct play *p)
@@ -247,4 +276,42 @@ void need_isr_rules(struct play *p)
 			check_shown(p, &r, c);
 		}
 	}
+}
+
+/* --- committed offsets --- */
+
+struct commit {
+	const struct op *op;
+	struct kafka_entries offsets;
+};
+
+/* Whether another commit, of the same group if any, may already have stored this offset. */
+static bool may_be_stored(const struct commit *all, size_t n, const struct op *op, const struct kafka_entry *offset)
+{
+	for (const struct commit *c = all; c < all + n && c->op->call_seq < op->return_seq; c++) {
+		bool is_related = c->op != op && strcmp(c->op->f, op->f) == 0 && c->op->key == op->key;
+		for (size_t i = 0; is_related && i < c->offsets.n; i++)
+			if (c->offsets.at[i].key == offset->key && c->offsets.at[i].offset >= offset->offset)
+				return true;
+	}
+	return false;
+}
+
+void need_replicated_commits(struct play *p)
+{
+	const struct history *h = play_history(p);
+	struct commit *all = arena_alloc(play_arena(p), (history_count(h) + 1) * sizeof *all);
+	size_t n = 0;
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		if (op_counts(op) && (strcmp(op->f, "commit_offsets") == 0 || strcmp(op->f, "commit_group") == 0))
+			all[n++] = (struct commit){ op, kafka_offsets(p, json_get(play_json(p, op->request), "offsets")) };
+	}
+	for (const struct commit *c = all; c < all + n; c++)
+		for (size_t i = 0; c->op->status == OP_OK && i < c->offsets.n; i++)
+			if (!may_be_stored(all, n, c->op, &c->offsets.at[i]) && lane_set_count(possible_copies(p, c->op)) < MIN_ISR)
+				FAIL_OPS(p, OPS(c->op), .rule = "durability: a committed offset survives the crash of any broker",
+					.source = design, .expected = play_text(p, "a second broker has the %s before it is acknowledged", c->op->f),
+					.seen = play_text(p, "%s, before it could have heard from any broker that had it", say_answer(p, c->op)),
+					.hint = "does a commit go through the log, and get its reply only when the high watermark passes it?");
 }

@@ -1,0 +1,43 @@
+/* kafka_values.c - messages that are not integers. Their key is not a number, so the log's checker ignores them. */
+#include "kafka.h"
+
+#define KEY "orders/eu west"
+#define KEY_JSON "\"" KEY "\""
+
+static const char *const messages[] = { "0", "0", "-1", "\"\"", "false", "\"a \\\"b\\\"\"", "[1,[2]]", "{\"type\":7}" };
+
+/* The broker may need a while to learn that the message is committed. */
+static void need_polled(struct play *p, int node, const struct op *send, const char *message)
+{
+	int64_t offset = json_get_int(play_answer(p, send), "offset", 0);
+	int64_t deadline_ns = play_now(p) + 2 * KAFKA_RECOVERY_MS * NS_PER_MS;
+	const json_t *pair = NULL;
+	const struct op *op = NULL;
+	while (!op || (!pair && play_now(p) < deadline_ns)) {
+		play_for(p, op ? 100 : 0);
+		op = play_ask(p, node, "{\"type\":\"poll\",\"offsets\":{%s:%lld}}", KEY_JSON, (long long)offset);
+		pair = json_array_get(json_get(json_get(play_answer(p, op), "msgs"), KEY), 0);
+	}
+	if (!pair || !json_equal(pair, play_json(p, slice_of(play_text(p, "[%lld,%s]", (long long)offset, message)))))
+		FAIL_OPS(p, OPS(send, op), .rule = "a poll returns each message unchanged",
+			.expected = play_text(p, "[%lld,%s] as the first pair of the key %s", (long long)offset, message, KEY_JSON),
+			.seen = say_answer(p, op),
+			.hint = "a key is any string, and a message is any JSON value. Does your code treat an empty or false one as "
+				"missing, or convert it?");
+}
+
+void need_any_message(struct play *p)
+{
+	const struct op *send[ARRAY_LEN(messages)];
+	for (size_t i = 0; i < ARRAY_LEN(messages); i++) {
+		send[i] = play_ask(p, (int)i % play_nodes(p), "{\"type\":\"send\",\"key\":%s,\"msg\":%s}", KEY_JSON, messages[i]);
+		int64_t offset = json_get_int(play_need_answer(p, send[i]), "offset", 0);
+		need_keys(p, send[i]);
+		if (i > 0 && offset <= json_get_int(play_answer(p, send[i - 1]), "offset", 0))
+			FAIL_OPS(p, OPS(send[i - 1], send[i]), .rule = "monotonic offsets", .kind = FINDING_SAFETY,
+				.expected = "a higher offset for each send without a producer", .seen = say_answer(p, send[i]),
+				.hint = "is a message skipped because it equals an earlier one, or is empty or false?");
+	}
+	for (size_t i = ARRAY_LEN(messages); i-- > 0;)
+		need_polled(p, (int)(i + 1) % play_nodes(p), send[i], messages[i]);
+}

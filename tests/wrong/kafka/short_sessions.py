@@ -1,0 +1,9 @@
+# test: group-rebalance  a member is removed after 500 ms
+# next: for a whole second
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))
+import kafka
+
+kafka.SESSION_MS = 500
+kafka.main()
