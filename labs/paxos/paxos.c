@@ -1,15 +1,18 @@
 /* paxos.c - single-decree Paxos, and a key-value store on Multi-Paxos.
  *
- * parts/paxos_rules.h checks the protocol's rules on every message, so the tests only have to create the situations
+ * paxos_rules.h checks the protocol's rules on every message, so the tests only have to create the situations
  * in which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h). */
 #include "calls.h"
 #include "kit.h"
 #include "kv_benchmark.h"
+#include "parts/kv_checks.h"
 #include "paxos_rules.h"
 #include "paxos_takeover.h"
 #include "situation.h"
 #include "storm.h"
+#include "suspects.h"
 #include "swarm.h"
+#include "validation.h"
 #include "wording.h"
 
 enum {
@@ -128,6 +131,10 @@ static void play_accept(struct play *p)
 	need_granted(p, 6000, "plum"); /* this acceptor missed the prepare */
 	offer(p, 5000, "lime");
 	need_granted(p, 7000, NULL);
+	need_granted(p, 9000, "plum");
+	ask_acceptor(p, 0, 8000, NULL, REJECT_MS);
+	need_granted(p, 10000, "");
+	need_granted(p, 11000, NULL);
 }
 
 static void play_acceptor_restart(struct play *p)
@@ -139,13 +146,23 @@ static void play_acceptor_restart(struct play *p)
 	restart(p, lane_bit(0));
 	offer(p, 3000, "pear");
 	need_granted(p, 5000, NULL);
+	restart(p, lane_bit(0)); /* the promise is now above the vote */
+	offer(p, 4500, "lime");
+	ask_acceptor(p, 0, 4600, NULL, REJECT_MS);
+	need_granted(p, 5000, "apple"); /* only the vote's ballot changes */
+	restart(p, lane_bit(0));
+	need_granted(p, 6000, NULL);
 }
 
 /* --- one decree --- */
 
+/* In some storms, the first values are strings that look like no value. */
 static const char *propose_body(struct play *p, size_t n)
 {
 	static const char *const fruit[] = { "apple", "cherry", "grape", "lemon", "mango", "peach", "quince" };
+	static const char *const awkward[] = { "", "null", "0", "\\\"" };
+	if (n < ARRAY_LEN(awkward) && swarm_option(p, "awkward values"))
+		return play_text(p, "{\"type\":\"propose\",\"value\":\"%s\"}", awkward[(n + play_seed(p)) % ARRAY_LEN(awkward)]);
 	return play_text(p, "{\"type\":\"propose\",\"value\":\"%s-%zu\"}", fruit[n % ARRAY_LEN(fruit)], n + 1);
 }
 
@@ -319,16 +336,50 @@ static void next_proposal(struct play *p, struct op *op, struct rng *rng, struct
 	buf_str(body, propose_body(p, (*(size_t *)count)++));
 }
 
+/* A proposer never gives up, so the only reply is propose_ok. */
+static void check_proposal(struct play *p, struct op *op, void *unused)
+{
+	(void)unused;
+	if (op->answer.n)
+		need_decision(p, op);
+}
+
+/* In a storm, it is answered only once the faults have ended. */
+static void propose_patiently(struct play *p, void *op)
+{
+	int node = play_one(p, scene_all(p));
+	if (play_is_up(p, node))
+		*(const struct op **)op = propose(p, node, 3 * DECIDE_MS + swarm_recovery_ms(p));
+}
+
+static const struct op **propose_during_storm(struct play *p)
+{
+	const struct op **op = arena_zero(play_arena(p), sizeof(const struct op *));
+	play_at(p, rng_between(play_rng(p), 1, STORM_MS / 2), propose_patiently, op);
+	return op;
+}
+
+/* A new request could wake a proposer that has stalled, so the waiting one comes first. A node may forget a client
+ * that has waited for long. */
+static void finish_decree(struct play *p, const struct op *waiting)
+{
+	if (waiting && play_now(p) - waiting->call_ns < DECIDE_MS / 3 * NS_PER_MS &&
+		!suspect_crash(p, lane_bit(waiting->node), waiting->call_seq, UINT64_MAX))
+		need_decision(p, waiting);
+	propose_concurrently(p, scene_all(p));
+}
+
 /* Long delays keep the decree open while the faults strike. */
 static void play_decree_storm(struct play *p)
 {
 	play_latency(p, scene_all(p), scene_all(p), rng_between(play_rng(p), 5, 60), 0, DIST_EXPONENTIAL);
 	storm_begin(p, STORM, STORM_MS, NULL);
+	const struct op **waiting = propose_during_storm(p);
 	play_workload(p, &(struct workload){ .clients = 6, .rate = 40, .duration_ms = STORM_MS, .timeout_ms = 250,
-		.next = next_proposal, .arg = arena_zero(play_arena(p), sizeof(size_t)) });
+		.next = next_proposal, .done = check_proposal, .arg = arena_zero(play_arena(p), sizeof(size_t)) });
 	play_calm(p);
 	play_note(p, "quiet phase: no more faults");
-	propose_concurrently(p, scene_all(p));
+	finish_decree(p, *waiting);
 }
 
 /* --- the log --- */
@@ -429,20 +480,32 @@ static void garbage(struct play *p, lane_set set, int64_t n)
 	for (size_t i = 0; (body = call_garbage(p, i)).s; i++)
 		for (int node = 0; node < play_nodes(p); node++)
 			play_throw(p, node, body);
-	need_odd_refused(p);
+	need_validation_everywhere(p);
 }
 
 static void storm(struct play *p, lane_set set, int64_t n)
 {
 	(void)set, (void)n;
+	const struct op **waiting = swarm_option(p, "decree") ? propose_during_storm(p) : NULL;
 	kv_storm(p, STORM_MS, current_leader);
+	if (waiting)
+		finish_decree(p, *waiting);
+	if (swarm_option(p, "successor"))
+		kv_need_successor(p, scene_all(p), current_leader);
+}
+
+/* The decree shares the acceptors with the log. */
+static void choose_decree(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	propose_in_turn(p);
 }
 
 static const struct scene_word words[] = {
 	{ .name = "leader", .set = leader }, { .name = "commits", .act = benchmark_commits },
 	{ .name = "failover", .act = benchmark_failover }, { .name = "gap", .act = make_gap },
 	{ .name = "lossy", .act = lossy }, { .name = "garbage", .act = garbage }, { .name = "storm", .act = storm },
-	{ .more = kv_words },
+	{ .name = "decree", .act = choose_decree }, { .name = "edges", .act = kv_edge_cases }, { .more = kv_words },
 };
 
 static void play_store(struct play *p)
@@ -460,8 +523,10 @@ static void play_store(struct play *p)
 static void check(struct play *p)
 {
 	paxos_finish(paxos_of(p), p);
-	if (kv_of(p))
-		kv_judge(p);
+	if (!kv_of(p))
+		return;
+	kv_need_same_replies(p);
+	kv_judge(p);
 }
 
 static const struct part
@@ -498,7 +563,7 @@ static const struct test tests[] = {
 		PLAY(duel, play_proposer_crash) },
 
 	{ .id = "log-basic", .title = "three nodes replicate a key-value store", .points = 8, .nodes = 3,
-		STORE(multi) = "one-by-one; clients 5; load 40" },
+		STORE(multi) = "one-by-one; clients 5; load 40; decree" },
 	{ .id = "log-cost", .title = "a stable leader skips phase 1", .points = 6, .nodes = 3, .kind = TEST_EFFICIENCY,
 		STORE(multi) = "write; commits leader" },
 	{ .id = "log-garbage", .title = "malformed requests are harmless", .points = 3, .nodes = 3, .day.garbage = true,
@@ -508,11 +573,11 @@ static const struct test tests[] = {
 		STORE(failover) = "write; failover leader; read" },
 	{ .id = "failover-gaps", .title = "the log has gaps", .points = 8, .nodes = 3,
 		STORE(failover) = "write; a = leader; gap a; kill a; read; start a; write; "
-			"a = leader; gap a; for 500; read; kill all; start all; read" },
+			"a = leader; gap a; for 500; read; remember; kill all; start all; read; write; repeat" },
 	{ .id = "failover-partition", .title = "partitions, retries and lost messages", .points = 8, .nodes = 5,
 		STORE(failover) = "write; a = leader; alone a; write; loyal a 1; heal; "
 			"write; a = leader; lose a; read; write; loyal a 1; again; read; heal; late all; "
-			"remember; write; repeat; read; lossy 10; clients 4; load 30" },
+			"remember; write; repeat; read; edges; lossy 10; clients 4; load 30" },
 
 	{ STORMS, .points = 6, .nodes = 3, .play = play_store, .check = check, .script = "storm",
 		.swarm = { .max_nodes = 5, .variants = decree_storm } },

@@ -48,6 +48,9 @@ static const struct wording
 	broken_promise = { "Safety: an acceptor accepts nothing below its promised ballot (P1a)", PAXOS_PAPER "2.2",
 		"{a} rejects ballot {0} in slot {1}, because it promised ballot {2} at {@a}", "{a} sent accept_ok at {@b}{x}",
 		"does the accept handler compare the ballot with the promised one? Can the promised ballot ever decrease?" },
+	lower_promise = { "Promise: an acceptor promises only increasing ballots", PAXOS_PAPER "2.2",
+		"{a} rejects ballot {0}, because it promised ballot {1} with its {x} at {@a}", "{a} sent prepare_ok at {@b}{y}",
+		"does {a} compare each prepare with the highest ballot that it has promised? Accepting a ballot promises it too" },
 	hidden_vote = { "Safety: a promise reports the highest-ballot accepted proposal", PAXOS_PAPER "2.2",
 		"the promise for ballot {0} reports {x}, which {a} accepted for slot {1} in ballot {2} at {@a}",
 		"{a} sent prepare_ok at {@b} with {y} for that slot{z}",
@@ -444,6 +447,19 @@ static const char *say_restart(const struct paxos *x, struct play *p, const stru
 	return play_text(p, ", after restarting at %s", say_time(p, trace_at(play_trace(p), started)->t_ns));
 }
 
+static void check_no_higher_vote(struct paxos *x, struct play *p, const struct message *m)
+{
+	for (const struct paxos_proposal *q = x->proposals[m->slot % PAXOS_BUCKETS]; q; q = q->next) {
+		uint64_t acked = q->acked[m->e->src];
+		if (q->slot != m->slot || q->ballot <= m->ballot || !acked)
+			continue;
+		const char *restart = say_restart(x, p, m, acked);
+		FAIL_AS(p, &broken_promise, .at = { acked, m->e->seq }, .n = { m->ballot, m->slot, q->ballot }, .text = { restart },
+			.hint = *restart ? NOT_SAVED : "does the accept handler raise the promised ballot, even if it has seen no "
+				"prepare for it? Does it compare each ballot with the promised one?");
+	}
+}
+
 /* Acknowledging a proposal again is harmless, and so is acknowledging one that the promise has reported. */
 static void check_accept_ok(struct paxos *x, struct play *p, const struct message *m)
 {
@@ -461,6 +477,36 @@ static void check_accept_ok(struct paxos *x, struct play *p, const struct messag
 		FAIL_AS(p, &broken_promise, .at = { r->sent->seq, m->e->seq }, .n = { m->ballot, m->slot, r->ballot },
 			.text = { restart }, .hint = *restart ? NOT_SAVED : NULL);
 	}
+	check_no_higher_vote(x, p, m);
+}
+
+static _Noreturn void fail_lower_promise(struct paxos *x, struct play *p, const struct message *m, uint64_t since,
+	int64_t ballot)
+{
+	const char *restart = say_restart(x, p, m, since);
+	FAIL_AS(p, &lower_promise, .at = { since, m->e->seq }, .n = { m->ballot, ballot },
+		.text = { has_type(p, trace_at(play_trace(p), since), "prepare_ok") ? "prepare_ok" : "accept_ok", restart },
+		.hint = *restart ? NOT_SAVED : NULL);
+}
+
+/* Repeating a promise is harmless. The decree and the log may have separate promises. */
+static void check_promise_increases(struct paxos *x, struct play *p, const struct paxos_promise *promise,
+	const struct message *m)
+{
+	const struct paxos_promise *higher = NULL;
+	for (const struct paxos_promise *r = x->promises; r; r = r->next) {
+		if (!r->checked || r->sent->src != m->e->src || (r->slot == PAXOS_DECREE_SLOT) != (m->slot == PAXOS_DECREE_SLOT))
+			continue;
+		if (r->ballot == m->ballot)
+			return;
+		higher = r->ballot > m->ballot ? r : higher;
+	}
+	if (higher)
+		fail_lower_promise(x, p, m, higher->sent->seq, higher->ballot);
+	for (size_t i = 0; i < PAXOS_BUCKETS; i++)
+		for (const struct paxos_proposal *q = x->proposals[i]; q; q = q->next)
+			if (q->ballot > m->ballot && q->acked[m->e->src] && covers(promise, q->slot))
+				fail_lower_promise(x, p, m, q->acked[m->e->src], q->ballot);
 }
 
 static void check_vote_is_reported(struct paxos *x, struct play *p, const struct message *m,
@@ -481,6 +527,7 @@ static void check_vote_is_reported(struct paxos *x, struct play *p, const struct
 static void check_prepare_ok(struct paxos *x, struct play *p, const struct message *m)
 {
 	struct paxos_promise *promise = find_promise(x, m->e->msg);
+	check_promise_increases(x, p, promise, m);
 	promise->checked = true;
 	for (size_t i = 0; i < promise->votes_n; i++) {
 		const struct vote *v = &promise->votes[i];

@@ -1,16 +1,18 @@
 /* vr.c - a key-value store on Viewstamped Replication: normal operation, view change and recovery without a stored log.
  *
- * parts/vr_rules.h checks the protocol's rules on every message, so the tests only have to create the situations in
+ * vr_rules.h checks the protocol's rules on every message, so the tests only have to create the situations in
  * which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h).
  *
  * A crash erases a replica's state, so no test has more than a minority down or recovering. */
 #include "calls.h"
 #include "kit.h"
 #include "kv_benchmark.h"
+#include "parts/kv_checks.h"
 #include "situation.h"
 #include "vr_rules.h"
 #include "storm_clock.h"
 #include "swarm.h"
+#include "validation.h"
 #include "wording.h"
 
 enum { FAILOVER_MS = 2000, RECOVER_MS = 5000, DISK_BYTES = 256, STORM_MS = 2000, OUTAGE_MS = 10000 };
@@ -23,16 +25,22 @@ static const struct call calls[] = {
 	{ 0 },
 };
 
-static struct vr *vr_of(struct play *p)
+struct state {
+	struct vr vr;
+	const char *crash_after; /* the next replica that sends this type crashes; or NULL */
+	int64_t storm_end_ns;
+};
+
+static struct state *state_of(struct play *p)
 {
 	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct vr)));
+		play_set_data(p, arena_zero(play_arena(p), sizeof(struct state)));
 	return play_data(p);
 }
 
-static void watch(struct play *p, const struct event *e)
+static struct vr *vr_of(struct play *p)
 {
-	vr_watch(vr_of(p), p, e);
+	return &state_of(p)->vr;
 }
 
 static int current_primary(struct play *p)
@@ -131,7 +139,7 @@ static void garbage(struct play *p, lane_set set, int64_t n)
 	for (int node = 0; node < play_nodes(p); node++)
 		for (size_t i = 0; call_garbage(p, i).s; i++)
 			play_throw(p, node, call_garbage(p, i));
-	need_odd_refused(p);
+	need_validation_everywhere(p);
 }
 
 /* Several clients write at this node, and do not wait for the result. */
@@ -223,15 +231,15 @@ static void await_recovery(struct play *p, lane_set node, int64_t n)
 {
 	static const struct wording stuck = { "Liveness: a restarted replica recovers", VR_PAPER "4.3",
 		"{x} acknowledges operations again within {0} s", "{x} has sent no prepare_ok since its restart. {y}",
-		"does {x} resend recovery until it has enough responses? Replicas ignore it during a view change" };
+		"does {x} resend recovery until it has enough responses? Replicas ignore it during a view change. Does {x} "
+		"then become a normal backup, with its timers running?" };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
-	int64_t deadline_ns = play_now(p) + RECOVER_MS * NS_PER_MS;
+	int64_t limit_ms = RECOVER_MS + swarm_recovery_ms(p), deadline_ns = play_now(p) + limit_ms * NS_PER_MS;
 	(void)n;
-	while (vr_of(p)->failed & node) {
+	for (; (node &= vr_of(p)->idle) != 0; play_for(p, limit_ms / 50)) {
 		if (play_now(p) > deadline_ns)
-			FAIL_AS(p, &stuck, .n = { RECOVER_MS / 1000 }, .text = { say_nodes(p, node), kv_tell_nodes(p) }, .nodes = node);
-		kv_need(p, c, kv_write(p, c, 2));
-		play_for(p, 100);
+			FAIL_AS(p, &stuck, .n = { limit_ms / 1000 }, .text = { say_nodes(p, node), kv_tell_nodes(p) }, .nodes = node);
+		kv_need(p, c, kv_write(p, c, KV_KEYS));
 	}
 }
 
@@ -306,32 +314,62 @@ static bool may_crash(struct play *p, int node)
 	return play_is_up(p, node) && vr_may_crash(vr_of(p), p, node);
 }
 
-static void crash_node(struct play *p, void *end_ns)
+static void crash_node(struct play *p, void *arg)
 {
-	struct rng *rng = play_rng(p);
-	if (storm_now(p) >= *(const int64_t *)end_ns)
+	int node = *(const int *)arg;
+	int64_t down_ms = (int64_t)log_uniform(play_rng(p), 1, 500);
+	if (storm_now(p) >= state_of(p)->storm_end_ns || !may_crash(p, node))
 		return;
-	int *node = arena_alloc(play_arena(p), sizeof *node);
-	*node = rng_below(rng, 3) ? play_one(p, scene_all(p)) : vr_primary(p, highest_view(p));
-	int64_t down_ms = (int64_t)log_uniform(rng, 1, 500);
-	if (may_crash(p, *node)) {
-		play_fault(p, (struct fault){ .kind = FAULT_KILL, .from = lane_bit(*node) });
-		vr_of(p)->failed |= lane_bit(*node);
-		storm_at(p, down_ms, restart_node, node);
+	play_fault(p, (struct fault){ .kind = FAULT_KILL, .from = lane_bit(node) });
+	vr_of(p)->failed |= lane_bit(node);
+	storm_at(p, down_ms, restart_node, arg);
+}
+
+static void crash_next(struct play *p, int node)
+{
+	int *arg = arena_alloc(play_arena(p), sizeof *arg);
+	*arg = node;
+	play_at(p, 0, crash_node, arg);
+}
+
+/* Half of the crashes wait until a replica has sent a message that the others rely on. */
+static void plan_crash(struct play *p, void *unused)
+{
+	static const char *const types[] = { "prepare", "prepare_ok", "do_view_change", "start_view", "recovery" };
+	struct rng *rng = play_rng(p);
+	if (storm_now(p) >= state_of(p)->storm_end_ns)
+		return;
+	if (rng_below(rng, 2))
+		state_of(p)->crash_after = types[rng_below(rng, ARRAY_LEN(types))];
+	else
+		crash_next(p, rng_below(rng, 3) ? play_one(p, scene_all(p)) : vr_primary(p, highest_view(p)));
+	storm_at(p, rng_between(rng, 20, 500), plan_crash, unused);
+}
+
+static void watch(struct play *p, const struct event *e)
+{
+	struct state *s = state_of(p);
+	vr_watch(&s->vr, p, e);
+	if (s->crash_after && e->kind == EVENT_SEND && slice_is(trace_type_name(play_trace(p), e->type), s->crash_after)) {
+		s->crash_after = NULL;
+		crash_next(p, e->src);
 	}
-	storm_at(p, rng_between(rng, 20, 700), crash_node, end_ns);
 }
 
 static void storm(struct play *p, lane_set set, int64_t n)
 {
-	int64_t *end_ns = arena_alloc(play_arena(p), sizeof *end_ns);
 	(void)set, (void)n;
-	*end_ns = storm_now(p) + STORM_MS * NS_PER_MS;
+	state_of(p)->storm_end_ns = storm_now(p) + STORM_MS * NS_PER_MS;
 	if (swarm_option(p, "crashes")) {
 		play_note(p, "replicas crash in this seed, but at most a minority is down or recovering");
-		play_at(p, rng_between(play_rng(p), 50, 500), crash_node, end_ns);
+		play_at(p, rng_between(play_rng(p), 50, 500), plan_crash, NULL);
 	}
 	kv_storm(p, STORM_MS, current_primary);
+	state_of(p)->storm_end_ns = 0;
+	await_recovery(p, scene_all(p), 0);
+	if (swarm_option(p, "successor"))
+		kv_need_successor(p, scene_all(p), current_primary);
+	need_small_disk(p, 0, 0);
 }
 
 static const struct scene_word words[] = {
@@ -341,7 +379,8 @@ static const struct scene_word words[] = {
 	{ .name = "failover", .act = benchmark_failover }, { .name = "recovered", .act = await_recovery },
 	{ .name = "disk", .act = need_small_disk }, { .name = "replay", .act = replay_responses },
 	{ .name = "deposed", .act = meet_deposed_primary }, { .name = "interrupt", .act = interrupt_transfer },
-	{ .name = "old-acks", .act = deliver_old_acks }, { .name = "storm", .act = storm }, { .more = kv_words },
+	{ .name = "old-acks", .act = deliver_old_acks }, { .name = "storm", .act = storm },
+	{ .name = "edges", .act = kv_edge_cases }, { .more = kv_words },
 };
 
 /* The quiet phase restarts every node, so a script that needs no recovery and leaves a node down has none. */
@@ -363,6 +402,7 @@ static void play_store(struct play *p)
 static void check(struct play *p)
 {
 	vr_finish(vr_of(p), p);
+	kv_need_same_replies(p);
 	kv_judge(p);
 }
 
@@ -381,9 +421,9 @@ static const struct test five_replicas[] = { { .nodes = 5, STORM_SCRIPT }, { 0 }
 
 static const struct test tests[] = {
 	{ .id = "normal-single", .title = "one replica executes each request once", .points = 4, .nodes = 1, .part = &normal,
-		SCRIPT = "one-by-one; remember; write; repeat; read; late all; read" },
+		SCRIPT = "one-by-one; remember; write; repeat; read; late all; read; edges" },
 	{ .id = "normal-basic", .title = "a primary and two backups", .points = 10, .nodes = 3, .part = &normal,
-		IN_ORDER, SCRIPT = "one-by-one; clients 5; load 40" },
+		IN_ORDER, SCRIPT = "one-by-one; edges; clients 5; load 40" },
 	{ .id = "normal-quorum", .title = "a commit needs three of five replicas", .points = 8, .nodes = 5,
 		.part = &normal, IN_ORDER, SCRIPT = "write; a = primary; b = 2 of all-a; kill b; duplicate 100; write; "
 			"c = 1 of all-ab; pause c; ask a; for 1200; resume c; again; read" },
@@ -396,7 +436,7 @@ static const struct test tests[] = {
 	{ .id = "view-crash", .title = "the primary crashes", .points = 9, .nodes = 3, .kind = TEST_LIVENESS, .part = &view,
 		SCRIPT = "remember; write; failover primary; repeat; read" },
 	{ .id = "view-stable", .title = "a healthy primary stays", .points = 4, .nodes = 3, .kind = TEST_EFFICIENCY,
-		.part = &view, SCRIPT = "write; commits primary; idle 2000" },
+		.part = &view, SCRIPT = "write; commits primary; idle 2000; a = primary; alone a; write; heal; for 2000; idle 2000" },
 	{ .id = "view-next", .title = "the next primary is down too", .points = 7, .nodes = 5, .part = &view,
 		SCRIPT = "a = primary; b = next; duplicate 100; kill ab; write; read" },
 	{ .id = "view-logs", .title = "the replicas have different logs", .points = 10, .nodes = 3, .part = &view,

@@ -238,6 +238,8 @@ static void record_sent(struct vr *x, struct play *p, struct vr_message *m)
 		x->reached[node] = m->view;
 	if (m->kind != VR_RECOVERY && play_is_up(p, node))
 		x->failed &= ~lane_bit(node);
+	if ((m->kind == VR_PREPARE || m->kind == VR_PREPARE_OK) && play_is_up(p, node))
+		x->idle &= ~lane_bit(node);
 }
 
 /* --- normal operation --- */
@@ -398,6 +400,16 @@ static void note_restart(struct vr_replica *r, uint64_t seq)
 	r->highest = NULL;
 }
 
+static void forget_arrivals(struct vr *x, int node)
+{
+	x->replicas[node].responses = NULL;
+	for (struct vr_view *v = x->views; v; v = v->next) {
+		v->replica[node].held = 0;
+		for (size_t i = 0; i < v->log_n; i++)
+			v->log[i].received &= ~lane_bit(node);
+	}
+}
+
 static const struct vr_message *recovery_with(const struct vr_replica *r, struct slice nonce)
 {
 	const struct vr_message *m = r->recoveries;
@@ -498,7 +510,7 @@ static void check_event(struct vr *x, struct play *p, const struct event *e)
 	const struct lanes *lanes = play_lanes(p);
 	if (e->kind == EVENT_START && play_order_is_exact(p)) {
 		note_restart(&x->replicas[e->src], e->seq);
-		x->replicas[e->src].responses = NULL;
+		forget_arrivals(x, e->src);
 	}
 	if (e->kind != EVENT_SEND && e->kind != EVENT_CALL && e->kind != EVENT_REPLY)
 		return;
@@ -517,8 +529,10 @@ void vr_watch(struct vr *x, struct play *p, const struct event *e)
 		return;
 	if (!x->replicas)
 		x->replicas = arena_zero(play_arena(p), (size_t)play_nodes(p) * sizeof *x->replicas);
-	if (e->kind == EVENT_KILL)
+	if (e->kind == EVENT_KILL) {
 		x->failed |= lane_bit(e->src);
+		x->idle |= lane_bit(e->src);
+	}
 	bool is_sent = e->kind == EVENT_SEND && lane_is_node(lanes, e->src) && lane_is_node(lanes, e->dst);
 	struct vr_message *m = is_sent ? vr_message_read(p, e) : NULL;
 	if (m)

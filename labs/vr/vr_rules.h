@@ -23,6 +23,7 @@ struct vr {
 	int64_t view;                      /* the highest that has started */
 	int64_t reached[NODES_MAX];        /* the highest view that each replica has sent, in any incarnation */
 	lane_set failed;                   /* down, or restarted and not yet taking part again */
+	lane_set idle;                     /* it has crashed, and has neither prepared nor acknowledged since */
 };
 
 /* Call for every event. Fails the test at the first broken rule. */

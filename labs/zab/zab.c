@@ -1,14 +1,17 @@
 /* zab.c - a key-value store on ZooKeeper's atomic broadcast.
  *
- * parts/zab_rules.h checks the protocol's rules on every message, so the tests only have to create the situations in
+ * zab_rules.h checks the protocol's rules on every message, so the tests only have to create the situations in
  * which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h). */
 #include "calls.h"
 #include "kit.h"
 #include "kv_benchmark.h"
+#include "parts/kv_checks.h"
 #include "zab_rules.h"
 #include "situation.h"
 #include "storm.h"
 #include "swarm.h"
+#include "validation.h"
+#include "weather.h"
 #include "wording.h"
 
 enum {
@@ -53,12 +56,13 @@ static lane_set elected(struct play *p)
 		"within {0} s, {x} all name the same one of them, and a node without a quorum names no leader", "{y}",
 		"follow the vote messages. Does a node adopt a better vote, and resend its own? Does it look again when its "
 		"leader is silent, and join a leader that is already elected?" };
-	lane_set connected = scene_here(p);
-	for (int64_t deadline = play_now(p) + SETTLE_MS * NS_PER_MS;; play_for(p, POLL_MS)) {
+	lane_set connected = scene_here(p) & zab_of(p)->voters;
+	int64_t limit_ms = SETTLE_MS + swarm_recovery_ms(p);
+	for (int64_t deadline = play_now(p) + limit_ms * NS_PER_MS;; play_for(p, POLL_MS)) {
 		lane_set named = 0, looking = 0, without_quorum = 0;
 		const char *seen = "";
 		for (int i = 0; i < play_nodes(p); i++) {
-			if (!play_is_up(p, i))
+			if (!play_is_up(p, i) || !(zab_of(p)->voters & lane_bit(i)))
 				continue;
 			int leader = named_leader(p, i);
 			looking |= leader < 0 ? connected & lane_bit(i) : 0;
@@ -71,7 +75,7 @@ static lane_set elected(struct play *p)
 		if (agreed && !without_quorum)
 			return named;
 		if (play_now(p) >= deadline)
-			FAIL_AS(p, &undecided, .n = { SETTLE_MS / 1000 }, .text = { say_nodes(p, connected), seen }, .nodes = connected,
+			FAIL_AS(p, &undecided, .n = { limit_ms / 1000 }, .text = { say_nodes(p, connected), seen }, .nodes = connected,
 				.hint = agreed ? "does a node wait for votes from a quorum? Does a leader step down when it no longer "
 					"hears from one?" : NULL);
 	}
@@ -214,6 +218,9 @@ static void need_stable(struct play *p, lane_set set, int64_t n)
 	static const struct wording unstable = { "Liveness: a connected leader stays in office", "the lab's guide, part 1",
 		"no new epoch while no node fails and no message is lost", "{a} proposed another epoch at {@a}",
 		"do the followers answer each ping, and does the leader extend its deadline when a quorum has answered?" };
+	static const struct wording voting = { "Liveness: a node votes only while it is looking", "the lab's guide, part 1",
+		"no vote while the leader is connected and nothing fails", "{a} sent one at {@a}",
+		"does {a} stop resending its vote once it follows or leads? Does the leader ping every node?" };
 	(void)set, (void)n;
 	if (!play_time_is_exact(p))
 		return;
@@ -221,6 +228,101 @@ static void need_stable(struct play *p, lane_set set, int64_t n)
 	int64_t since = (int64_t)trace_count(play_trace(p));
 	if (play_until(p, has_sent_new_epoch, &since, IDLE_MS))
 		FAIL_AS(p, &unstable, .at = { zab_of(p)->new_epoch->seq });
+	const struct event *vote = message_since(p, (uint64_t)since, EVENT_SEND, "vote", scene_all(p), scene_all(p));
+	if (vote)
+		FAIL_AS(p, &voting, .at = { vote->seq });
+}
+
+static bool has_proposed_epoch(struct play *p, void *epoch)
+{
+	const struct event *e = zab_of(p)->new_epoch;
+	return e && json_get_int(play_json(p, e->text), "epoch", 0) >= *(const int64_t *)epoch;
+}
+
+/* A candidate accepts two epochs of which no other node hears. It returns when the others have established a lower
+ * one, which it can never join. */
+static void outbid_leader(struct play *p, lane_set old, int64_t n)
+{
+	int64_t epoch = zab_of(p)->established + 2;
+	(void)n;
+	delay_all(p, "new_epoch");
+	scene_kill(p, old);
+	bool proposed = play_until(p, has_proposed_epoch, &epoch, SETTLE_MS);
+	lane_set candidate = proposed ? lane_bit(zab_of(p)->new_epoch->src) : 0;
+	int64_t before = zab_of(p)->established;
+	scene_kill(p, scene_all(p) & ~old);
+	play_heal(p);
+	play_for(p, POLL_MS);
+	scene_start(p, scene_all(p) & ~candidate);
+	wait_for_epoch(p, is_established, before);
+	play_sometimes(p, proposed && zab_of(p)->established < epoch, "a node has accepted a higher epoch than the leader's");
+	scene_start(p, candidate);
+}
+
+/* The old leader has a proposal of its own, and wins an election that the node with the latest epoch misses. That node
+ * then follows it because of an old ping, and is the only one whose promise arrives. */
+static void elect_outdated_leader(struct play *p, lane_set old, int64_t n)
+{
+	enum { PING_MS = 200, TIMEOUT_MS = 1500 };
+	struct fault ping = { .kind = FAULT_HOLD, .from = old };
+	struct kv_client *c = kv_client_new(p, kv_of(p), old);
+	(void)n;
+	if (!play_steps_are_exact(p))
+		return;
+	play_for(p, PING_MS);
+	for (lane_set rest = scene_all(p) & ~old; rest; rest &= rest - 1) {
+		ping.to = lane_bit(lane_first(rest));
+		play_fault(p, ping);
+	}
+	play_for(p, PING_MS);
+	scene_alone(p, old);
+	struct kv_op *o = kv_write(p, c, 1);
+	kv_try(p, o, lane_first(old));
+	kv_let_go(c, o);
+	delay_all(p, "new_leader");
+	lane_set recent = discoverer(p) & ~old;
+	scene_alone(p, scene_all(p));
+	play_for(p, TIMEOUT_MS);
+	uint64_t since = trace_count(play_trace(p));
+	int64_t last = (int64_t)since;
+	scene_alone(p, recent);
+	play_until(p, has_sent_new_epoch, &last, SETTLE_MS);
+	scene_alone(p, scene_all(p) & ~old & ~recent);
+	if (recent) /* shrink may have left out the partition */
+		play_fault(p, (struct fault){ .kind = FAULT_RELEASE, .from = old, .to = recent });
+	play_for(p, PING_MS);
+	play_sometimes(p, message_since(p, since, EVENT_RECV, "ack_epoch", recent, old),
+		"a promise reports a more recent history than the candidate's");
+	play_calm(p);
+}
+
+static bool has_received_history(struct play *p, void *node)
+{
+	const struct event *e = trace_at(play_trace(p), trace_count(play_trace(p)));
+	return e->kind == EVENT_RECV && e->dst == *(const int *)node &&
+		slice_is(trace_type_name(play_trace(p), e->type), "new_leader");
+}
+
+/* A follower that has missed a write crashes between the files that it saves for new_leader. Its reply is lost with
+ * it, and so does not bind it. It has nothing to truncate, so saving the history first is safe. */
+static void tear_synchronization(struct play *p, lane_set follower, int64_t n)
+{
+	int node = lane_first(follower);
+	struct zab_node before = zab_of(p)->node[node];
+	bool can_tear = play_steps_are_exact(p) && play_watch_writes(p, follower);
+	(void)n;
+	scene_start(p, follower);
+	if (!can_tear || !play_until(p, has_received_history, &node, SETTLE_MS))
+		return;
+	play_for(p, 0);
+	scene_alone(p, follower);
+	scene_kill(p, follower);
+	if (!play_is_partial(p) && play_tear(p, node))
+		zab_of(p)->node[node] = before;
+	play_for(p, POLL_MS);
+	scene_start(p, follower);
+	play_for(p, POLL_MS);
+	play_heal(p);
 }
 
 static lane_set observers(struct play *p)
@@ -276,28 +378,67 @@ static void need_delivered(struct play *p, lane_set set, int64_t n)
 	if (play_until(p, has_caught_up, &last, SETTLE_MS + swarm_recovery_ms(p)) || !lagging(p, last))
 		return;
 	int node = lane_first(lagging(p, last));
-	FAIL_AS(p, &behind, .n = { (SETTLE_MS + swarm_recovery_ms(p)) / 1000 }, .nodes = lane_bit(node),
+	bool is_ahead = zab_of(p)->node[node].proposed_epoch > zab_of(p)->established;
+	FAIL_AS(p, &behind, .hint = is_ahead ? "{x} has accepted a higher epoch than the leader's, so it cannot join. Does a "
+		"leader that learns of this start looking?" : NULL,
+		.n = { (SETTLE_MS + swarm_recovery_ms(p)) / 1000 }, .nodes = lane_bit(node),
 		.text = { play_node_name(p, node), zab_say_zxid(p, last), zab_say_zxid(p, zab_of(p)->reported[node]) });
+}
+
+static const struct op *local_read(struct play *p, int node, int key)
+{
+	return play_ask(p, node, "{\"type\":\"local_read\",\"key\":%d}", key);
+}
+
+/* Every node has delivered the value, and no later one exists. */
+static void check_local_read(struct play *p, const struct op *op, int64_t value)
+{
+	static const struct wording stale = { "Correct replies: a local read returns the delivered value",
+		"the lab's guide, part 5", "{y}, since {a} has delivered the whole history", "{x}",
+		"does {a} apply each delivered transaction to its own map, once and in order, and answer local_read from that map?"
+		IF_RESTART(" Does it rebuild the map after a restart?") };
+	if ((op->code == ERROR_NO_KEY ? LIN_NIL : json_get_int(play_need_answer(p, op), "value", -1)) != value)
+		FAIL_AS(p, &stale, .at = { op->call_seq, op->return_seq },
+			.text = { say_answer(p, op), value == LIN_NIL ? "error 20" : play_text(p, "%lld", (long long)value) });
+}
+
+static void await_delivery(struct play *p)
+{
+	play_for(p, POLL_MS); /* the report may follow the reply */
+	need_delivered(p, 0, 0);
 }
 
 /* A node that has delivered a write returns it, even without a connection to the leader. */
 static void need_local_reads(struct play *p, lane_set nodes, int64_t n)
 {
-	static const struct wording stale = { "Correct replies: a local read returns the delivered value",
-		"the lab's guide, part 5", "{0}, since {a} has delivered that write and no later one exists", "{x}",
-		"does {a} apply each delivered transaction to its own map, and answer local_read from that map?" };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
 	int64_t value = kv_need(p, c, kv_write(p, c, KV_KEYS))->value;
-	(void)n;
-	play_for(p, POLL_MS); /* the report may follow the reply */
-	need_delivered(p, 0, 0);
+	await_delivery(p);
 	scene_alone(p, nodes);
-	for (; nodes; nodes &= nodes - 1) {
-		const struct op *op = play_ask(p, lane_first(nodes), "{\"type\":\"local_read\",\"key\":%d}", KV_KEYS);
-		if (op->code == ERROR_NO_KEY || json_get_int(play_need_answer(p, op), "value", -1) != value)
-			FAIL_AS(p, &stale, .at = { op->call_seq, op->return_seq }, .n = { value }, .text = { say_answer(p, op) });
-	}
+	play_for(p, n);
+	for (; nodes; nodes &= nodes - 1)
+		check_local_read(p, local_read(p, lane_first(nodes), KV_KEYS), value);
 	play_heal(p);
+}
+
+/* Each value is written once. So if two reads agree, no abandoned request has changed the key between them. */
+static void need_equal_replicas(struct play *p)
+{
+	int64_t values[KV_KEYS];
+	const struct op *reads[KV_KEYS][NODES_MAX];
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
+	for (int key = 0; key < KV_KEYS; key++)
+		values[key] = kv_need_read(p, key)->result;
+	kv_need(p, c, kv_write(p, c, KV_KEYS));
+	await_delivery(p);
+	for (int key = 0; key < KV_KEYS; key++)
+		for (int node = 0; node < play_nodes(p); node++)
+			reads[key][node] = local_read(p, node, key);
+	for (int key = 0; key < KV_KEYS; key++) {
+		bool is_unchanged = kv_need_read(p, key)->result == values[key];
+		for (int node = 0; is_unchanged && node < play_nodes(p); node++)
+			check_local_read(p, reads[key][node], values[key]);
+	}
 }
 
 static void benchmark_commits(struct play *p, lane_set node, int64_t n)
@@ -379,7 +520,7 @@ static void garbage(struct play *p, lane_set set, int64_t n)
 	for (size_t i = 0; (body = call_garbage(p, i)).s; i++)
 		for (int node = 0; node < play_nodes(p); node++)
 			play_throw(p, node, body);
-	need_odd_refused(p);
+	need_validation_everywhere(p);
 }
 
 /* zab_rules.c checks that a local read shows only committed values. */
@@ -387,10 +528,11 @@ static void probe(struct play *p, void *left)
 {
 	int node = play_one(p, scene_all(p)), remaining = --*(int *)left;
 	const char *body = remaining % 4 ? "{\"type\":\"local_read\",\"key\":0}" : "{\"type\":\"get_leader\"}";
+	if (remaining < 0)
+		return;
 	if (play_is_up(p, node))
 		play_send_body(p, 0, node, slice_of(body), POLL_MS / 2);
-	if (remaining)
-		play_at(p, POLL_MS, probe, left);
+	play_at(p, POLL_MS, probe, left);
 }
 
 static void storm(struct play *p, lane_set set, int64_t n)
@@ -400,6 +542,13 @@ static void storm(struct play *p, lane_set set, int64_t n)
 	*probes = STORM_MS / POLL_MS - 2;
 	play_at(p, POLL_MS, probe, probes);
 	kv_storm(p, STORM_MS, current_leader);
+	*probes = 0;
+	play_for(p, POLL_MS); /* the last probe ends */
+	elected(p);
+	if (swarm_option(p, "successor"))
+		kv_need_successor(p, zab_of(p)->voters, current_leader);
+	else
+		need_equal_replicas(p);
 }
 
 /* --- scripts --- */
@@ -415,7 +564,8 @@ static const struct scene_word words[] = {
 	{ .name = "pipeline", .act = benchmark_pipeline }, { .name = "failover", .act = benchmark_failover },
 	{ .name = "slow", .act = slow }, { .name = "shuffle", .act = shuffle }, { .name = "lossy", .act = lossy },
 	{ .name = "mute", .act = mute }, { .name = "garbage", .act = garbage }, { .name = "storm", .act = storm },
-	{ .more = kv_words },
+	{ .name = "outbid", .act = outbid_leader }, { .name = "outdated", .act = elect_outdated_leader },
+	{ .name = "tear", .act = tear_synchronization }, { .name = "edges", .act = kv_edge_cases }, { .more = kv_words },
 };
 
 /* Describes a node in a liveness verdict. */
@@ -466,8 +616,10 @@ static void play_store(struct play *p)
 static void check(struct play *p)
 {
 	zab_finish(p);
-	if (kv_of(p))
-		kv_judge(p);
+	if (!kv_of(p))
+		return;
+	kv_need_same_replies(p);
+	kv_judge(p);
 }
 
 static const struct part
@@ -503,7 +655,7 @@ static const struct test tests[] = {
 			"start a; reboot; elected" },
 
 	{ .id = "broadcast-basic", .title = "three nodes replicate a key-value store", .points = 8, .nodes = 3,
-		STORE(broadcast) = "one-by-one; proposed; clients 5; keys 1; load 40; remember; write; repeat; late all" },
+		STORE(broadcast) = "one-by-one; proposed; clients 5; keys 1; load 40; remember; write; repeat; late all; edges" },
 	{ .id = "broadcast-order", .title = "proposals are delayed, reordered and lost", .points = 8, .nodes = 5,
 		STORE(broadcast) = "write; a = leader; b = 3 of all-a; slow b 20; shuffle 20; clients 6; load 30; heal; "
 			"b = 1 of all-a; alone b; write; for 20; heal; delivered" },
@@ -517,17 +669,19 @@ static const struct test tests[] = {
 			"a = leader; mute a; write; loyal a 1" },
 	{ .id = "sync-wait", .title = "clients arrive during synchronization", .points = 8, .nodes = 3,
 		STORE(recovery) = "write; a = leader; stall; lose a; discoverer; rate 40; run 300; for 300; heal; wait; "
-			"again; read" },
+			"again; read; outbid leader; write; delivered" },
 	{ .id = "sync-truncate", .title = "an old leader has uncommitted proposals", .points = 9, .nodes = 5,
 		STORE(recovery) = "write; a = leader; b = 1 of all-a; split all-ab; ask a; write; heal; delivered; "
 			"remember; reboot; write; repeat; lossy 10; load 10" },
 	{ .id = "sync-recent", .title = "the most recent history must win", .points = 9, .nodes = 3,
 		STORE(recovery) = "write; a = leader; alone a; ask a; b = leader; kill b; heal; read; start b; delivered; "
-			"2 x (a = leader; b = 1 of all-a; kill b; write; kill a; start b; read; start a; delivered)" },
+			"2 x (a = leader; b = 1 of all-a; kill b; write; kill a; start b; read; start a; delivered); "
+			"a = leader; b = 1 of all-a; kill b; write; kill a; start a; read; tear b; delivered; outdated leader" },
 
 	{ .id = "observer-learn", .title = "observers deliver, and serve local reads", .points = 5, TWO_OBSERVERS,
 		.needs = MAY_MISS,
-		STORE(observing) = "o = observers; load 10; local o; a = 1 of o; kill a; kill leader; write; start a; local o" },
+		STORE(observing) = "o = observers; load 10; local o; a = 1 of o; kill a; kill leader; write; start a; local o; "
+			"local here 1000" },
 	{ .id = "observer-quorum", .title = "observers are in no quorum", .points = 8, TWO_OBSERVERS,
 		STORE(observing) = "o = observers; write; a = leader; split all-ao; ask a; write; read; heal; delivered; "
 			"kill o; kill leader; write" },

@@ -31,6 +31,13 @@ static const struct wording
 	false_epoch = { "Safety: the current epoch changes only in synchronization", SYNCHRONIZATION,
 		"{x} claims current epoch {0} only after it has received that epoch's new_leader", "{a} sent {y} at {@a}",
 		"does {x} keep two epochs? new_epoch raises the accepted epoch, and new_leader raises the current epoch" },
+	mixed_history = { "Safety: the current epoch names the history that a node has", SYNCHRONIZATION,
+		"with current epoch {0}, a last zxid of {x}, where that epoch began, or of that epoch", "{a} sent {y} at {@a}",
+		"does {z} set its current epoch only together with that epoch's history?"
+		IF_CRASH(" A crash can come between two saves, so use one, or save the history first") },
+	resumed_epoch = { "Safety: a restarted leader begins a new epoch", DISCOVERY,
+		"{a} no longer leads epoch {0} after its restart at {@a}", "it sent {x} at {@b}",
+		"is {a} looking after a restart? Does it pick an epoch above its own accepted one, and save that first?" },
 	broken_promise = { "Safety: a node takes no part in an epoch below its promise", DISCOVERY,
 		"{a} ignores epoch {0}, because it promised epoch {1} at {@a}", "{a} sent {x} at {@b}{y}",
 		"does every handler of {a} compare the message's epoch with the accepted epoch?" },
@@ -342,8 +349,10 @@ static void record_sent(struct zab *z, struct play *p, const struct message *m)
 	struct member *sender = &epoch->member[m->e->src];
 	record_txns(z, p, m);
 	sender->candidate |= m->kind == NEW_EPOCH;
-	if (m->kind == NEW_EPOCH)
+	if (m->kind == NEW_EPOCH) {
 		z->new_epoch = m->e;
+		z->node[m->e->src].proposed_epoch = m->epoch;
+	}
 	if (m->kind == APPLY)
 		z->reported[m->e->src] = m->zxid;
 	if (m->kind == ACK_EPOCH && !sender->promise) {
@@ -419,6 +428,15 @@ static void check_is_voter(struct zab *z, struct play *p, const struct message *
 		FAIL_AS(p, &observer_votes, .at = { m->e->seq }, .text = { say_nodes(p, z->voters), play_quote(p, m->e->text) });
 }
 
+/* In real time, a crash between two saves can leave a newer history with an older epoch. */
+static void check_history_fits(struct play *p, const struct message *m, int node, struct zab_position at)
+{
+	const struct zab_epoch *epoch = epoch_at(p, at.epoch);
+	if (play_steps_are_exact(p) && epoch->first && epoch_of(at.zxid) < at.epoch && at.zxid != epoch->base)
+		FAIL_AS(p, &mixed_history, .at = { m->e->seq, epoch->first->seq }, .n = { at.epoch },
+			.text = { zab_say_zxid(p, epoch->base), play_quote(p, m->e->text), play_node_name(p, node) });
+}
+
 /* The sender claims a position for a node: its candidate, or itself. */
 static void check_position(struct zab *z, struct play *p, const struct message *m, int node, struct zab_position at)
 {
@@ -427,8 +445,10 @@ static void check_position(struct zab *z, struct play *p, const struct message *
 	if (at.epoch && !member->got_history && !member->candidate)
 		FAIL_AS(p, &false_epoch, .at = { m->e->seq }, .n = { at.epoch },
 			.text = { play_node_name(p, node), play_quote(p, m->e->text) });
-	if (!is_before(at, sender->saved))
+	if (!is_before(at, sender->saved)) {
+		check_history_fits(p, m, node, at);
 		return;
+	}
 	const char *restart = say_restart(p, m, sender->saved_at);
 	FAIL_AS(p, m->kind == VOTE ? &stale_vote : &hidden_history, .at = { sender->saved_at, m->e->seq },
 		.text = { say_position(p, sender->saved), say_position(p, at), restart },
@@ -516,6 +536,9 @@ static void check_is_leader(struct play *p, const struct message *m, const struc
 	if (epoch->first && epoch->first->src != m->e->src)
 		FAIL_AS(p, &two_leaders, .at = { epoch->first->seq, m->e->seq }, .n = { m->epoch },
 			.text = { play_quote(p, m->e->text) });
+	uint64_t started = zab_of(p)->node[m->e->src].started_at;
+	if (epoch->first && epoch->first->seq < started)
+		FAIL_AS(p, &resumed_epoch, .at = { started, m->e->seq }, .n = { m->epoch }, .text = { play_quote(p, m->e->text) });
 }
 
 static void raise_saved(struct zab *z, const struct message *m, int64_t zxid)
@@ -564,6 +587,7 @@ static void check_new_leader(struct zab *z, struct play *p, const struct message
 	if (epoch->first == m->e)
 		check_discovery(z, p, m, epoch);
 	check_is_leader(p, m, epoch);
+	raise_saved(z, m, epoch->base);
 	for (size_t i = 0; i < m->entries_n; last = m->entries[i++].zxid)
 		if (predecessor(p, m->entries[i].zxid) != last)
 			FAIL_AS(p, &wrong_history, .at = { m->e->seq }, .text = { play_text(p, "in which %s follows %s, not %s",
