@@ -1,5 +1,5 @@
 # test: acceptor-accept  a vote does not raise the promise, so an older accept overwrites it
-# next: must also raise the promised ballot
+# next: raise the promised ballot
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,5 @@
 # test: observer-learn  a voter refuses local reads while it is looking
-# seen: local_read
+# next: answered local_read with error 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))
