@@ -1,7 +1,9 @@
 /* proxy.c - see proxy.h. A request's ID is its position in the history plus FIRST_ID, so no table is needed. */
 #include "proxy.h"
 
+#include "canon.h"
 #include "swarm.h"
+#include "validation.h"
 
 enum { FIRST_ID = 1001, PROBE_MS = 100 };
 
@@ -21,6 +23,12 @@ struct proxied_call *proxy_call_in(struct play *p, struct slice body)
 	if (id < FIRST_ID || (uint64_t)(id - FIRST_ID) >= proxy_mark(p))
 		return NULL;
 	return history_at(play_history(p), (size_t)(id - FIRST_ID))->data;
+}
+
+int64_t proxy_int(const struct play *p, const struct event *e, const char *key)
+{
+	int64_t value;
+	return slice_int(json_member(trace_body(play_trace(p), e), key), &value) ? value : -1;
 }
 
 const struct proxied_call *proxy_watch(struct play *p, const struct event *e)
@@ -184,6 +192,13 @@ void need_injected_failure(struct play *p, int backend, int64_t service_ms)
 	if (faulty->code != ERROR_REFUSED)
 		FAIL_OPS(p, OPS(faulty), .rule = "a backend fails when it is told to", .seen = say_answer(p, faulty),
 			.expected = "error 11, because fail_next is 1", .hint = "does the work handler look at fail_next?");
+}
+
+void need_backends_validate(struct play *p)
+{
+	static const char *const requests[] = { "{\"type\":\"work\",\"id\":1}",
+		"{\"type\":\"tune\",\"service_ms\":0,\"fail_next\":\"all\"}", NULL };
+	need_rejected(p, play_nodes(p) - 1, requests);
 }
 
 void need_replies(struct play *p, size_t mark)

@@ -38,6 +38,9 @@ const struct proxied_call *proxied(const struct op *);
 /* The call whose id is in the body of a work or work_ok; or NULL. */
 struct proxied_call *proxy_call_in(struct play *, struct slice body);
 
+/* An integer field of the message that the event is about; or -1. */
+int64_t proxy_int(const struct play *, const struct event *, const char *key);
+
 /* --- requests. `fields` are the JSON members of a call besides type and id --- */
 
 struct op *send_call(struct play *, const char *fields);
@@ -66,6 +69,8 @@ void need_reply(struct play *, const struct op *);
 void need_success(struct play *, const struct op *, const char *because, const char *hint);
 /* Tunes the backend to fail one job, and checks that it does. */
 void need_injected_failure(struct play *, int backend, int64_t service_ms);
+/* In a test with malformed messages: a backend rejects a malformed `work` or `tune`. */
+void need_backends_validate(struct play *);
 /* need_reply for each call since the mark. */
 void need_replies(struct play *, size_t mark);
 /* Makes the backends healthy, and repeats a call until it succeeds, which it must within the time. */

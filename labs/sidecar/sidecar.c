@@ -4,26 +4,15 @@
  * plane. In a call's op, `value` says whether it is idempotent. */
 #include <math.h>
 
-#include "parts/proxy.h"
 #include "scene.h"
+#include "sidecar.h"
 #include "swarm.h"
+#include "validation.h"
 
-enum { MAX_ATTEMPTS = 2, EJECT_AFTER = 3, EJECT_MS = 1000 }; /* the lesson's settings */
-enum { HOSTS = 4, MARGIN_MS = 100, SAMPLE = 400 };
-enum policy { ROUND_ROBIN, WEIGHTED, LEAST_CONN, RING_HASH, POLICIES };
+enum { SAMPLE = 400, AWKWARD_KEYS = 3 };
 static const char *const policy_names[] = { "round_robin", "weighted", "least_conn", "ring_hash" };
 
 /* --- the control plane --- */
-
-struct config {
-	int64_t epoch;         /* 0: a new one */
-	enum policy policy;
-	int weights[HOSTS + 1];  /* by node; 0: not listed */
-	int canary, percent;     /* canary 0: none */
-	bool is_reversed;        /* the order of the hosts in the message */
-	const struct op *op;
-	const struct config *earlier;
-};
 
 struct state {
 	const struct config *latest; /* in the order of sending */
@@ -45,14 +34,19 @@ static struct config all_hosts(const struct play *p, enum policy policy)
 	return c;
 }
 
-/* New epochs are multiples of ten, which leaves room for stale ones. */
+/* New epochs are ten apart, which leaves room for stale ones. In some storms they outgrow 32 bits. */
+static int64_t newest_epoch(struct play *p)
+{
+	return (swarm_option(p, "large epochs") ? (INT64_C(1) << 32) - 36 : 0) + 10 * state_of(p)->updates;
+}
+
 static struct config *remember(struct play *p, struct config given)
 {
 	struct state *s = state_of(p);
 	struct config *c = arena_zero(play_arena(p), sizeof *c);
 	*c = given;
 	s->updates++;
-	c->epoch = c->epoch ? c->epoch : 10 * s->updates;
+	c->epoch = c->epoch ? c->epoch : newest_epoch(p);
 	c->earlier = s->latest;
 	s->latest = c;
 	return c;
@@ -145,7 +139,8 @@ static void check_attempt(struct play *p, const struct proxied_call *call, const
 			.expected = known ? play_text(p, "a host from %s", play_quote(p, known->op->request)) :
 				"error 11, because n1 has no configuration yet",
 			.seen = say_event(p, e->seq),
-			.hint = "does a newer epoch replace the whole configuration? Is an older epoch ignored?" });
+			.hint = "does a newer epoch replace the whole configuration? Is an older epoch ignored, and a "
+				"malformed update as a whole? At 0 %, the canary gets no call" });
 	int other = call->attempts > 1 && e->dst == call->first_host ? other_host_in_use(p, known, e->dst) : 0;
 	if (other)
 		fail_attempt(p, call, (struct finding){ .kind = FINDING_LIVENESS, .rule = "failover: a retry goes to another host",
@@ -159,6 +154,11 @@ static void watch(struct play *p, const struct event *e)
 	const struct proxied_call *call = proxy_watch(p, e);
 	if (call)
 		check_attempt(p, call, e);
+}
+
+static void check(struct play *p)
+{
+	need_sidecar_rules(p, state_of(p)->latest);
 }
 
 /* For a call that was sent while n1 had hosts. */
@@ -185,7 +185,9 @@ static void need_forwarded(struct play *p, const struct op *op)
 
 static const char *call_fields(struct play *p, int64_t key, bool is_idempotent)
 {
-	return play_text(p, "\"key\":\"user-%lld\",\"idempotent\":%s", (long long)key, is_idempotent ? "true" : "false");
+	const char *name = key == 0 ? "" : key == 1 ? "Zo\\u00eb \\\"#1\\\"" :
+		play_text(p, "user-%0*lld", key < AWKWARD_KEYS ? 300 : 1, (long long)key);
+	return play_text(p, "\"key\":\"%s\",\"idempotent\":%s", name, is_idempotent ? "true" : "false");
 }
 
 static int64_t random_key(struct play *p)
@@ -196,6 +198,7 @@ static int64_t random_key(struct play *p)
 static const struct op *start_call(struct play *p, int64_t key, bool is_idempotent)
 {
 	struct op *op = send_call(p, call_fields(p, key, is_idempotent));
+	op->key = key;
 	op->value = is_idempotent;
 	return op;
 }
@@ -323,23 +326,39 @@ static void play_updates(struct play *p)
 	need_turns(p, &c);
 	configure(p, (struct config){ .policy = ROUND_ROBIN });
 	need_no_hosts(p);
+	configure(p, *state_of(p)->latest); /* the same update again */
+	configure(p, stale);
+	need_no_hosts(p);
+	configure(p, c);
+	need_turns(p, &c);
 }
 
 /* --- balancing --- */
 
+/* The weights of the hosts in use add up to ten. */
+static void need_weighted(struct play *p, const struct config *c, int calls, int ejected, const char *hint)
+{
+	size_t mark = route_many(p, calls);
+	for (int host = 1; host <= HOSTS; host++)
+		if (c->weights[host] && host != ejected)
+			need_share(p, mark, host, binomial_range(calls, c->weights[host] / 10.0),
+				"weighted balancing: a host's share is proportional to its weight", hint);
+}
+
 static void play_weighted(struct play *p)
 {
-	static const int tenths[] = { 1, 3, 6 };
+	int light = any_host(p), heavy = next_host(next_host(light));
 	struct config c = { .policy = WEIGHTED };
-	for (int i = 0, host = any_host(p); i < (int)ARRAY_LEN(tenths); i++, host = next_host(host))
-		c.weights[host] = tenths[i];
+	c.weights[light] = 1;
+	c.weights[next_host(light)] = 3;
+	c.weights[heavy] = 6;
 	configure(p, c);
-	size_t mark = route_many(p, SAMPLE);
-	for (int host = 1; host <= HOSTS; host++)
-		if (c.weights[host])
-			need_share(p, mark, host, binomial_range(SAMPLE, c.weights[host] / 10.0),
-				"weighted balancing: a host's share is proportional to its weight",
-				"is each host chosen in proportion to its weight? Check the comparison at the edge of each host's interval");
+	need_weighted(p, &c, SAMPLE, PROXY,
+		"is each host chosen in proportion to its weight? Check the comparison at the edge of each host's interval");
+	c.weights[light] = 6;
+	c.weights[heavy] = 1;
+	configure(p, c);
+	need_weighted(p, &c, SAMPLE / 4, PROXY, "this update changed only the weights. Does n1 use the new ones?");
 }
 
 struct slow_call { const struct op *op; int slow_host; };
@@ -427,9 +446,10 @@ static void play_ring_hash(struct play *p)
 	need_same_hosts(p, keys, removed, play_text(p, "%s was removed", play_node_name(p, removed)),
 		"does a key's host depend on the number of hosts, as with a hash modulo n, or on earlier calls?");
 	c.weights[removed] = 1;
+	c.weights[next_host(removed)] = 5;
 	c.is_reversed = true;
 	configure(p, c);
-	need_same_hosts(p, keys, PROXY, "all hosts were listed again, in another order",
+	need_same_hosts(p, keys, PROXY, "all hosts were listed again, in another order and with other weights",
 		"do a host's points depend only on its name?");
 }
 
@@ -444,6 +464,20 @@ static void retry_under(struct play *p, enum policy policy)
 	for (int i = 0; i < HOSTS * EJECT_AFTER; i++)
 		route(p, random_key(p), "does the retry avoid the host that has failed, under every policy?");
 	tune_backend(p, host, 0, 0);
+}
+
+/* The attempt fails when there is no host left to retry on. */
+static void retry_without_hosts(struct play *p, int64_t key, int host)
+{
+	struct config c = { .policy = ROUND_ROBIN };
+	c.weights[host] = 1;
+	configure(p, c);
+	need_forwarded(p, start_call(p, key, true));
+	play_kill(p, host);
+	const struct op *op = start_call(p, key, true);
+	play_for(p, MARGIN_MS);
+	configure(p, (struct config){ .policy = ROUND_ROBIN });
+	need_forwarded(p, op);
 }
 
 static void play_idempotent(struct play *p)
@@ -461,6 +495,7 @@ static void play_idempotent(struct play *p)
 	retry_under(p, LEAST_CONN);
 	tune_all(p, FAIL_ALL);
 	need_forwarded(p, start_call(p, key, true));
+	retry_without_hosts(p, key, host);
 }
 
 static void play_at_most_once(struct play *p)
@@ -515,6 +550,38 @@ static void need_return(struct play *p, int host, const struct op *third)
 		"does an ejection end after a second?");
 }
 
+/* The other hosts share the calls by the policy. This takes less time than an ejection lasts. */
+static void need_fair_shares(struct play *p, int ejected)
+{
+	enum { ROUNDS = 8 };
+	struct config c = all_hosts(p, ROUND_ROBIN);
+	configure(p, c);
+	size_t mark = route_many(p, ROUNDS * (HOSTS - 1));
+	check(p);
+	for (int host = next_host(ejected); host != ejected; host = next_host(host))
+		need_share(p, mark, host, (struct range){ ROUNDS - 2, ROUNDS + 2 }, "round-robin: the hosts take turns",
+			"one host is ejected. Do the others take turns, or does one of them get its calls?");
+	c.policy = WEIGHTED;
+	c.weights[ejected] = 10;
+	c.weights[next_host(ejected)] = 8;
+	configure(p, c);
+	need_weighted(p, &c, SAMPLE / 2, ejected, "one host is ejected. Is its weight left out of the total?");
+}
+
+/* The host never recovers, and is ejected again after its return. need_sidecar_rules checks each call. */
+static void eject_repeatedly(struct play *p, int host)
+{
+	tune_backend(p, host, 0, FAIL_ALL);
+	fail_until_ejected(p, host);
+	need_fair_shares(p, host);
+	for (enum policy policy = ROUND_ROBIN; policy < POLICIES; policy++) {
+		play_for(p, EJECT_MS + MARGIN_MS);
+		configure(p, all_hosts(p, policy));
+		for (int i = 0; i < 8 * HOSTS; i++)
+			call_once(p);
+	}
+}
+
 static void play_errors(struct play *p)
 {
 	int host = any_host(p);
@@ -532,6 +599,8 @@ static void play_errors(struct play *p)
 	if (third)
 		need_ejection(p, host, third);
 	need_return(p, host, third);
+	if (play_steps_are_exact(p))
+		eject_repeatedly(p, host);
 }
 
 static void play_timeouts(struct play *p)
@@ -546,8 +615,43 @@ static void play_timeouts(struct play *p)
 	need_return(p, host, third);
 }
 
+/* Two of three hosts fail, so one of the two stays in use. */
+static void fail_majority(struct play *p, int healthy)
+{
+	struct config c = all_hosts(p, ROUND_ROBIN);
+	c.weights[next_host(healthy)] = 0;
+	configure(p, c);
+	tune_all(p, FAIL_ALL);
+	tune_backend(p, healthy, 0, 0);
+	for (int i = 0; i < 2 * HOSTS * EJECT_AFTER; i++)
+		call_once(p);
+	size_t mark = proxy_mark(p);
+	for (int i = 0; i < 2 * HOSTS; i++)
+		call_once(p);
+	need_many(p, "calls to the two failing hosts of three", 2 * HOSTS - attempts_since(p, mark, healthy), 1,
+		"outlier ejection: half of the hosts stay in use", "one of three hosts is less than half. How does n1 round?");
+}
+
+/* Half of the hosts are ejected, also for retries. Then an update leaves only those. */
+static void fail_half(struct play *p, int first)
+{
+	struct config c = { .policy = ROUND_ROBIN };
+	configure(p, all_hosts(p, ROUND_ROBIN));
+	for (int i = 0, host = first; i < HOSTS / 2; i++, host = next_host(host)) {
+		tune_backend(p, host, 0, FAIL_ALL);
+		c.weights[host] = 1;
+	}
+	for (int i = 0; i < 2 * HOSTS * EJECT_AFTER; i++)
+		need_forwarded(p, start_call(p, random_key(p), true));
+	configure(p, c);
+	call_once(p);
+	tune_all(p, 0);
+	play_for(p, EJECT_MS + MARGIN_MS);
+}
+
 static void play_all_fail(struct play *p)
 {
+	fail_half(p, any_host(p));
 	configure(p, all_hosts(p, ROUND_ROBIN));
 	tune_all(p, FAIL_ALL);
 	for (int i = 0; i < 2 * HOSTS * EJECT_AFTER; i++)
@@ -559,6 +663,9 @@ static void play_all_fail(struct play *p)
 		used += attempts_since(p, mark, host) > 0;
 	need_many(p, "hosts in use after all have failed", used, HOSTS / 2, "outlier ejection: half of the hosts stay in use",
 		"can n1 eject more than half of the hosts? The few that remain would be overloaded");
+	play_for(p, EJECT_MS + MARGIN_MS);
+	route_many(p, 2 * HOSTS);
+	fail_majority(p, any_host(p));
 }
 
 /* --- canaries --- */
@@ -583,7 +690,14 @@ static void play_canary(struct play *p)
 	configure(p, c);
 	need_share(p, route_many(p, 20), c.canary, (struct range){ 20, 20 }, rule, hint);
 	tune_backend(p, c.canary, 0, FAIL_ALL);
-	route(p, random_key(p), "does the retry of a call that failed on the canary go to one of the other hosts?");
+	size_t mark = proxy_mark(p);
+	for (int i = 0; i < 2 * EJECT_AFTER; i++)
+		route(p, random_key(p), "does the retry of a call that failed on the canary go to one of the other hosts?");
+	need_share(p, mark, c.canary, (struct range){ 2 * EJECT_AFTER, 2 * EJECT_AFTER }, rule,
+		"does the canary keep its share, however often it has failed?");
+	c.canary = c.percent = 0;
+	configure(p, c);
+	need_turns(p, &c);
 }
 
 /* --- random workloads --- */
@@ -602,10 +716,10 @@ static void write_config(struct play *p, struct op *op, struct rng *rng, struct 
 	int canary = random_backend(p, rng), percent = (int)rng_below(rng, 101);
 	if (!c.weights[canary]) {
 		c.canary = canary;
-		c.percent = percent;
+		c.percent = percent < 15 ? 0 : percent > 85 ? 100 : percent;
 	}
 	if (rng_below(rng, 4) == 0)
-		c.epoch = 10 * state_of(p)->updates - 5;
+		c.epoch = newest_epoch(p) - 5;
 	op->node = PROXY;
 	buf_str(body, config_body(p, remember(p, c)));
 }
@@ -620,14 +734,27 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 		write_backend_request(p, op, rng, body);
 	} else {
 		op->value = (int64_t)rng_below(rng, 2);
-		write_call(p, op, body, call_fields(p, (int64_t)rng_below(rng, (uint64_t)swarm_range(p, "keys", 1, 20, 100)),
-			op->value));
+		op->key = (int64_t)rng_below(rng, (uint64_t)swarm_range(p, "keys", 1, 20, 100));
+		write_call(p, op, body, call_fields(p, op->key, op->value));
 	}
 }
 
 static const struct op *probe(struct play *p, int key)
 {
 	return start_call(p, key, true);
+}
+
+/* A rejected update changes nothing, not even the epoch. */
+static void reject_updates(struct play *p)
+{
+#define UPDATE "{\"type\":\"update\",\"epoch\":1000000,\"policy\":\"round_robin\""
+	static const char *const updates[] = { UPDATE "}", UPDATE ",\"hosts\":[\"n2\"]}",
+		UPDATE ",\"hosts\":{\"n2\":1},\"canary\":\"n3\"}", NULL };
+	struct config c = all_hosts(p, ROUND_ROBIN);
+	need_rejected(p, PROXY, updates);
+	c.weights[1] = 0;
+	configure(p, c);
+	route_many(p, 2 * HOSTS);
 }
 
 static void judge(struct play *p)
@@ -637,7 +764,11 @@ static void judge(struct play *p)
 		if (proxied(op) && op_counts(op))
 			need_forwarded(p, op);
 	}
+	check(p);
 	need_service_restored(p, probe, 0, 3 * EJECT_MS, forwarding_hint);
+	if (play_test(p)->day.garbage)
+		reject_updates(p);
+	need_backends_validate(p);
 	need_odd_refused(p);
 }
 
@@ -661,7 +792,7 @@ static const struct part
 		.judge = judge };
 
 #define IN(group) .part = &(group), .nodes = HOSTS + 1
-#define PLAY(function) .play = (function), .needs = MAY_MISS, STEADY_NETWORK
+#define PLAY(function) .play = (function), .check = check, .needs = MAY_MISS, STEADY_NETWORK
 
 static const struct test tests[] = {
 	{ .id = "discover-turns", .title = "four hosts take turns", .points = 8, IN(discover), PLAY(play_round_robin) },
