@@ -62,6 +62,16 @@ static void need_deadlines_met(struct play *p)
 	}
 }
 
+static void need_error_11(struct play *p)
+{
+	for (size_t i = 0; i < proxy_mark(p); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (proxied(op) && op->answer.n && op->status != OP_OK && op->code != ERROR_REFUSED)
+			FAIL_OPS(p, OPS(op), .rule = "error codes: a call that does not succeed gets error 11", .expected = "error 11",
+				.seen = say_answer(p, op), .hint = "does n1 pass on the error of a timeout instead of its own?");
+	}
+}
+
 static enum lesson_part lesson_part(const struct play *p)
 {
 	static const char *const ids[] = { "deadline", "retry", "breaker", "limit", "overload" };
@@ -75,6 +85,7 @@ static enum lesson_part lesson_part(const struct play *p)
 static void check(struct play *p)
 {
 	need_deadlines_met(p);
+	need_error_11(p);
 	need_backend_rules(p, lesson_part(p));
 	need_gateway_rules(p, lesson_part(p));
 }
@@ -157,6 +168,7 @@ static void play_expire(struct play *p)
 {
 	size_t mark = proxy_mark(p);
 	play_kill(p, N2);
+	call(p, N2, 0);
 	call(p, N2, 100);
 	call(p, N2, 450);
 	call(p, N2, 800);
@@ -181,23 +193,40 @@ static void play_transient(struct play *p)
 	play_for(p, MARGIN_MS);
 }
 
-/* A success follows each failing call, so that a circuit breaker stays closed. */
+static const char budget_hint[] = "does a success reset the count of consecutive failures? Does a first attempt need a "
+	"token?";
+
+/* A success follows each failing call, so that a circuit breaker stays closed. The pauses around it let the breaker's
+ * model see that too. Returns the number of retries. */
+static int fail_every_other(struct play *p, int rounds, int failures)
+{
+	int retries = 0;
+	for (int i = 0; i < rounds; i++) {
+		tune_backend(p, N2, 0, failures);
+		retries += burst(p, 1, PATIENT_MS) - 1;
+		tune_backend(p, N2, 0, 0);
+		if (play_time_is_exact(p))
+			play_for(p, ATTEMPT_MS + 2 * TOLERANCE_MS);
+		call_healthy(p, N2, 1, budget_hint);
+		play_for(p, 1);
+	}
+	return retries;
+}
+
+/* need_gateway_rules checks the budget from both sides, and needs many calls to see an error of a tenth. */
 static void play_budget(struct play *p)
 {
 	enum { ROUNDS = 20 };
-	const char *hint = "does a success reset the count of consecutive failures? Does a first attempt need a token?";
-	int retries = 0;
-	call_healthy(p, N2, 10 * CALLS_PER_TOKEN, hint);
-	for (int i = 0; i < ROUNDS; i++) {
-		tune_backend(p, N2, 0, MAX_ATTEMPTS - 1);
-		retries += burst(p, 1, PATIENT_MS) - 1;
-		tune_backend(p, N2, 0, 0);
-		call_healthy(p, N2, 1, hint);
-	}
+	call_healthy(p, N2, 10 * CALLS_PER_TOKEN, budget_hint);
+	int retries = fail_every_other(p, ROUNDS, MAX_ATTEMPTS - 1);
 	need_few(p, "retries in 40 calls", retries, RETRY_TOKENS + 2 * ROUNDS / CALLS_PER_TOKEN + 1,
 		"retry budget: retries add a bounded share to the load",
 		"does each retry take a token from the budget? Is the budget capped at 10 tokens?");
-	call_healthy(p, N2, 3 * CALLS_PER_TOKEN, hint);
+	tune_backend(p, N3, 0, MAX_ATTEMPTS - 1);
+	need_success(p, call(p, N3, PATIENT_MS), "only n2's budget is used up", "does each backend have its own budget?");
+	if (play_time_is_exact(p))
+		fail_every_other(p, 5 * ROUNDS, MAX_ATTEMPTS);
+	call_healthy(p, N2, 3 * CALLS_PER_TOKEN, budget_hint);
 	tune_backend(p, N2, 0, MAX_ATTEMPTS - 1);
 	need_success(p, call(p, N2, PATIENT_MS), "30 calls have earned three retries", "does each call refill the budget?");
 }
@@ -278,6 +307,11 @@ static void play_bulkhead(struct play *p)
 		need_many(p, what, admitted, play_time_is_exact(p) ? SLOTS : 1, rule,
 			"does every call release its slot, also when it fails?");
 	}
+	if (!play_time_is_exact(p))
+		return;
+	fail_every_other(p, RETRY_TOKENS / 2, MAX_ATTEMPTS - 1);
+	burst(p, 6 * SLOTS, PATIENT_MS); /* the refused calls earn no retries */
+	fail_every_other(p, RETRY_TOKENS / 2, MAX_ATTEMPTS - 1);
 }
 
 static void play_rate(struct play *p)
@@ -368,9 +402,13 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 	}
 	op->key = random_backend(p, rng);
 	op->value = rng_between(rng, 1, swarm_range(p, "timeout", 100, 700, 1000));
+	if (op->value % 2 && swarm_option(p, "patient calls"))
+		op->value += PATIENT_MS;
 	const char *tenant = tenants[rng_below(rng, ARRAY_LEN(tenants))];
 	if (tenant && swarm_option(p, "one tenant"))
 		tenant = "red";
+	if (tenant && swarm_option(p, "long names"))
+		tenant = play_text(p, "%070d-%s", 0, tenant);
 	write_call(p, op, body, call_fields(p, (int)op->key, op->value, tenant));
 }
 
@@ -386,6 +424,7 @@ static void judge(struct play *p)
 	for (int backend = 1; backend < play_nodes(p); backend++)
 		need_service_restored(p, probe, backend, 3 * MOST_OPEN_MS,
 			"is a breaker stuck, open or waiting for a probe that has ended? Has a failed call kept its slot?");
+	need_backends_validate(p);
 	need_odd_refused(p);
 }
 

@@ -8,7 +8,8 @@
 struct job {
 	const struct event *arrival;
 	int64_t msg_id, timeout_ms;
-	bool must_fail, may_fail, found_idle;
+	int64_t ahead; /* the jobs without a reply when it arrived */
+	bool must_fail, may_fail;
 };
 
 struct backend {
@@ -70,15 +71,28 @@ static void check_success(const struct backend *b, const struct job *job, const 
 			.hint = "does the backend compare its backlog plus service_ms with the job's timeout_ms?" });
 }
 
+/* How long the job would have taken at most, with its wait. */
+static int64_t longest_ms(const struct backend *b, const struct job *job)
+{
+	int64_t began_ns = b->queue->arrival->t_ns > b->free_ns ? b->queue->arrival->t_ns : b->free_ns;
+	return (job->ahead + 1) * b->service_ms - (job->ahead ? ms_between(began_ns, job->arrival->t_ns) : 0);
+}
+
 static void check_refusal(const struct backend *b, const struct job *job, const struct event *reply)
 {
-	if (!job->may_fail && job->found_idle && !b->is_disturbed && !b->has_old_tune &&
-		b->service_ms + TOLERANCE_MS <= job->timeout_ms)
+	if (b->is_disturbed)
+		return;
+	if (ms_between(job->arrival->t_ns, reply->t_ns) > TOLERANCE_MS && (job->must_fail || b->part >= PART_OVERLOAD))
+		fail_job(b, job, reply, (struct finding){ .kind = FINDING_COST, .rule = "a backend refuses a job immediately",
+			.expected = "error 11 on arrival, or else work_ok",
+			.hint = "does the backend decide when the job arrives, before it queues it?" });
+	if (!job->may_fail && !b->has_old_tune && longest_ms(b, job) + TOLERANCE_MS <= job->timeout_ms)
 		fail_job(b, job, reply, (struct finding){ .kind = FINDING_LIVENESS,
 			.rule = "availability: a request that can be served succeeds",
-			.expected = play_text(b->p, "work_ok, because the backend was idle and service_ms was %lld",
-				(long long)b->service_ms),
-			.hint = "does each failure count fail_next down? Does a refused job add to the backlog?" });
+			.expected = play_text(b->p, "work_ok, because it would have ended after %lld ms, with %lld jobs ahead of it",
+				(long long)longest_ms(b, job), (long long)job->ahead),
+			.hint = "does each failure count fail_next down? Does the backlog shrink while a job runs? Does a refused job "
+				"add to it?" });
 }
 
 /* Of two copies of a request, the older one finishes first, and the newer one is the one that is refused. */
@@ -121,7 +135,7 @@ static void on_work(struct backend *b, const struct event *e, const json_t *body
 	bool is_new = record_id(b, json_get_int(body, "id", -1));
 	struct job job = { .arrival = e, .msg_id = json_get_int(body, "msg_id", -1),
 		.timeout_ms = json_get_int(body, "timeout_ms", -1), .must_fail = is_new && b->least_failures > 0,
-		.may_fail = b->most_failures > 0, .found_idle = !b->n };
+		.may_fail = b->most_failures > 0, .ahead = (int64_t)b->n };
 	b->is_unknown |= job.msg_id < 0 || job.timeout_ms < 0 || !json_is_integer(json_get(body, "id"));
 	b->least_failures -= b->least_failures > 0;
 	b->most_failures -= is_new && job.may_fail;

@@ -18,6 +18,7 @@ struct gateway_call {
 	const struct event *first, *last;   /* its attempts; NULL: there was none */
 	int attempts;
 	bool got_work_ok;
+	bool may_be_admitted;               /* by the rate limit and the bulkhead; set by need_gateway_rules */
 };
 
 struct attempt {
@@ -56,6 +57,10 @@ bool may_be_limited(const struct gateway *, const struct gateway_call *);
 bool has_succeeded(const struct attempt *);
 /* The other attempts at a backend that may have ended between these times. */
 int possible_failures(const struct gateway *, int backend, int64_t since_ns, int64_t until_ns);
+
+/* --- resilience_timing.c --- */
+
+void need_timing(const struct gateway *, enum lesson_part);
 
 /* --- resilience_breaker.c --- */
 

@@ -7,7 +7,8 @@ static int calls_between(const struct gateway *g, int backend, int64_t since_ns,
 {
 	int n = 0;
 	for (const struct gateway_call *call = g->calls; call < g->calls + g->calls_n; call++)
-		n += backend_of(call) == backend && call->op->call_ns <= until_ns && call->op->return_ns >= since_ns;
+		n += backend_of(call) == backend && call->may_be_admitted && call->op->call_ns <= until_ns &&
+			call->op->return_ns >= since_ns;
 	return n;
 }
 
@@ -23,10 +24,12 @@ static void check_budget(const struct gateway *g, const struct attempt *last)
 		int most = RETRY_TOKENS + calls / CALLS_PER_TOKEN + 1;
 		if (retries > most)
 			FAIL(p, .kind = FINDING_COST, .rule = "retry budget: retries add a bounded share to the load",
-				.expected = play_text(p, "at most %d retries at %s during %d calls", most, play_node_name(p, backend), calls),
+				.expected = play_text(p, "at most %d retries at %s during %d admitted calls", most,
+					play_node_name(p, backend), calls),
 				.seen = play_text(p, "%d retries from %s to %s", retries, say_time(p, first->sent->t_ns),
 					say_time(p, last->sent->t_ns)),
-				.hint = "does each retry take a token from the budget, also after a timeout? Is it capped at 10 tokens?",
+				.hint = "does each retry take a token from the budget, also after a timeout? Is it capped at 10 tokens? Does "
+					"only an admitted call add to it, and only once?",
 				.nodes = lane_bit(PROXY), .t_ns = last->sent->t_ns, .evidence = { first->sent->seq, last->sent->seq });
 	}
 }
@@ -85,20 +88,52 @@ static void check_refusal(const struct gateway *g, const struct gateway_call *ca
 				"and does every probe end, also one that times out?");
 }
 
-/* No more tokens can have been taken than attempts have failed. */
+/* The time that was left when the call's last attempt failed, at least. */
+static int64_t ms_left_to_retry(const struct gateway_call *call)
+{
+	int64_t replied_ns = call->op->return_ns, timeout_ns = call->last->t_ns + MS(ATTEMPT_MS);
+	return (deadline_of(call) - (replied_ns < timeout_ns ? replied_ns : timeout_ns)) / NS_PER_MS;
+}
+
+/* A gateway may take a token, and then drop the retry because of its breaker, the deadline or a late work_ok. */
+static int possible_tokens(const struct gateway *g, const struct gateway_call *call)
+{
+	bool may_have_dropped = call->op->status == OP_OK ?
+		call->op->return_ns - call->last->t_ns >= MS(ATTEMPT_MS - TOLERANCE_MS) :
+		ms_left_to_retry(call) < RETRY_OWED_MS || breaker_may_be_open(g, backend_of(call), call->op->return_ns);
+	return call->attempts - 1 + (may_have_dropped && call->attempts < MAX_ATTEMPTS);
+}
+
+/* The budget was last full at some moment. Since then, calls have added to it, and retries have taken from it. With
+ * concurrent calls, a token may be taken later than this supposes, so only scripts count the additions. One token
+ * allows for rounding. */
+static bool has_retry_token(const struct gateway *g, const struct gateway_call *call)
+{
+	int tenths = (RETRY_TOKENS - 1) * CALLS_PER_TOKEN;
+	for (const struct gateway_call *other = g->calls + g->calls_n; other-- > g->calls;) {
+		if (!other->attempts || backend_of(other) != backend_of(call) || other->op->call_ns > call->op->return_ns)
+			continue;
+		tenths -= CALLS_PER_TOKEN * (other == call ? call->attempts - 1 : possible_tokens(g, other));
+		if (tenths < CALLS_PER_TOKEN)
+			return false;
+		tenths += play_test(g->p)->play && other->op->return_ns < call->last->t_ns;
+	}
+	return true;
+}
+
 static void check_giving_up(const struct gateway *g, const struct gateway_call *call)
 {
 	struct play *p = g->p;
-	int64_t replied_ns = call->op->return_ns, timeout_ns = call->last->t_ns + MS(ATTEMPT_MS);
-	int64_t left_ms = (deadline_of(call) - (replied_ns < timeout_ns ? replied_ns : timeout_ns)) / NS_PER_MS;
+	int64_t replied_ns = call->op->return_ns, left_ms = ms_left_to_retry(call);
 	if (call->attempts < MAX_ATTEMPTS && left_ms >= RETRY_OWED_MS &&
-		possible_failures(g, backend_of(call), 0, replied_ns) < RETRY_TOKENS &&
-		!breaker_may_be_open(g, backend_of(call), replied_ns))
+		!breaker_may_be_open(g, backend_of(call), replied_ns) &&
+		(possible_failures(g, backend_of(call), 0, replied_ns) < RETRY_TOKENS || has_retry_token(g, call)))
 		FAIL_OPS(p, OPS(call->op), .kind = FINDING_LIVENESS, .rule = "availability: a failed attempt is retried",
 			.expected = play_text(p, "attempt %d for %s: %lld ms were left, the budget had a token, and the breaker was "
 				"closed", call->attempts + 1, play_quote(p, call->op->request), (long long)left_ms),
 			.seen = say_answer(p, call->op), .evidence = { call->last->seq },
-			.hint = "does n1 retry after an error, and also after 300 ms without a reply? Does the budget start full?");
+			.hint = "does n1 retry after an error, and also after 300 ms without a reply? Does each backend have its own "
+				"budget, which starts full? Does every admitted call add to it, and only a retry take from it?");
 }
 
 static void check_call(const struct gateway *g, const struct gateway_call *call, enum lesson_part part)
@@ -120,8 +155,12 @@ void need_gateway_rules(struct play *p, enum lesson_part part)
 	struct gateway g;
 	if (!play_time_is_exact(p) || !gateway_read(&g, p))
 		return;
-	for (size_t i = 0; i < g.calls_n; i++)
-		check_call(&g, &g.calls[i], part);
+	need_timing(&g, part);
+	for (struct gateway_call *call = g.calls; call < g.calls + g.calls_n; call++) {
+		check_call(&g, call, part);
+		call->may_be_admitted = call->attempts || call->op->value < SHORT_TIMEOUT_MS ||
+			breaker_may_be_open(&g, backend_of(call), call->op->return_ns);
+	}
 	for (size_t i = 0; i < g.attempts_n && part >= PART_RETRY; i++)
 		if (is_retry(&g.attempts[i]))
 			check_budget(&g, &g.attempts[i]);
