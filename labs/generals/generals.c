@@ -5,9 +5,11 @@
 #include "byzantine.h"
 #include "generals_campaign.h"
 #include "generals_history.h"
+#include "generals_staggered.h"
 #include "scene.h"
 #include "storm.h"
 #include "swarm.h"
+#include "validation.h"
 
 /* --- Byzantine behaviours --- */
 
@@ -29,8 +31,10 @@ static const struct lie
 	babbles[] = { { TO(N(2)) }, { TO(N(3)), .set = "\"path\":7" }, { TO(EVERY_NODE), .set = "\"order\":\"dance\"" },
 		{ 0 } },
 	late[] = { { TO(N(2) | N(3)), .late_ms = 680 }, SILENCE, { 0 } },
-	/* n1 also signs twice, to pass its late order off as one of round 2. The chain has its signature of "1 attack". */
+	/* n1 also signs twice, to pass its late order off as one of round 2. The chain has its signature of "1 attack".
+	 * n3 gets that chain with a path that has no place for it. */
 	late_to_one[] = {
+		{ TO(N(3)), .besides = true, .set = "\"chain\":[\"850a25ffc2e12776f1be7f128bc3bdc1\"]" },
 		{ TO(N(2)), .late_ms = 680, .besides = true,
 			.set = "\"path\":[\"n1\",\"n1\"],\"chain\":[\"850a25ffc2e12776f1be7f128bc3bdc1\"]" },
 		{ TO(N(2)), .late_ms = 680 }, SILENCE, { 0 } },
@@ -167,11 +171,35 @@ static void play_history_or_storm(struct play *p)
 		play_storm(p);
 }
 
+static void play_staggered_or_storm(struct play *p)
+{
+	if (play_time_is_exact(p))
+		generals_play_staggered(p);
+	else
+		play_storm(p);
+}
+
 static void next_campaign(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)op, (void)rng, (void)arg;
 	buf_printf(body, "{\"type\":\"agree\",\"id\":%zu,\"commander\":\"n1\",\"faults\":0,\"sign\":false," ATTACK "}",
 		100 + history_count(play_history(p)));
+}
+
+/* Each request is valid but for one field. */
+static void need_validation(struct play *p)
+{
+#define AGREE(id, commander, faults, sign) "{\"type\":\"agree\"," id commander faults sign ATTACK "}"
+#define ID "\"id\":7,"
+#define COMMANDER "\"commander\":\"n1\","
+#define FAULTS "\"faults\":0,"
+#define SIGN "\"sign\":false,"
+	static const char *const requests[] = { AGREE("", COMMANDER, FAULTS, SIGN), AGREE(ID, "", FAULTS, SIGN),
+		AGREE(ID, COMMANDER, "", SIGN), AGREE(ID, COMMANDER, FAULTS, ""),
+		AGREE("\"id\":\"x\",", COMMANDER, FAULTS, SIGN), AGREE(ID, "\"commander\":1,", FAULTS, SIGN),
+		AGREE(ID, COMMANDER, "\"faults\":\"x\",", SIGN), AGREE(ID, COMMANDER, FAULTS, "\"sign\":\"x\","), NULL };
+	need_odd_refused(p);
+	need_rejected(p, 0, requests);
 }
 
 static const struct call calls[] = {
@@ -181,7 +209,7 @@ static const struct call calls[] = {
 };
 
 static const struct part
-	majority = { .id = "majority", .title = "one Byzantine general", .next = next_campaign, .judge = need_odd_refused },
+	majority = { .id = "majority", .title = "one Byzantine general", .next = next_campaign, .judge = need_validation },
 	absent = { .id = "default", .title = "missing and invalid orders" },
 	recursion = { .id = "recursion", .title = "OM(m)" },
 	bound = { .id = "bound", .title = "why 3m + 1" },
@@ -195,6 +223,7 @@ static const struct part
 #define BY(nodes, lies) .treason.who = (nodes), .treason.ways = (const struct lie *const[]){ lies, NULL }
 #define ANY(many) .play = play_storm, .treason.ways = any_way, .treason.traitors = (many)
 #define DRAWN(how, many) .play = play_storm, .treason.how = &format, .treason.traitors = (many)
+#define STAGGERED(many) .play = play_staggered_or_storm, .treason.ways = any_way, .treason.traitors = (many)
 #define SIZES(least, most) .min_nodes = (least), .max_nodes = (most), .without = SWARM_ALL & ~SWARM_DELAY
 
 static const struct test variants[] = {
@@ -204,6 +233,8 @@ static const struct test variants[] = {
 	{ ARMY(4), DRAWN(mutations, 1), .swarm = { SIZES(3, 5) } },
 	{ ARMY(4), DRAWN(mutations, 2), .swarm = { SIZES(4, 5) } },
 	{ ARMY(5), .play = play_history_or_storm, .treason.ways = any_way, .treason.traitors = 2, .swarm = { SIZES(4, 7) } },
+	{ ARMY(4), STAGGERED(1), .swarm = { SIZES(4, 7) } },
+	{ ARMY(7), STAGGERED(2), .swarm = { SIZES(7, 7) } },
 	{ 0 },
 };
 

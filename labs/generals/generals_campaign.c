@@ -1,12 +1,13 @@
 #include "generals_campaign.h"
 
+#include "signed.h"
 #include "wording.h"
 
 #define PAPER "Lamport, Shostak and Pease: The Byzantine Generals Problem (1982), section "
 
 /* A path is a number with one octal digit for each node, counted from 1. The commander is the first digit. */
 enum { PATH_BASE = 8, PATHS = PATH_BASE * PATH_BASE * PATH_BASE };
-enum { HEAD_START_MS = 30, GRACE_MS = 1000, BOUNDARY_MS = 20, REAL_TIME_MARGIN_MS = 120 };
+enum { GRACE_MS = 1000, BOUNDARY_MS = 20, REAL_TIME_MARGIN_MS = 120 };
 
 static const struct wording
 	undecided = { "Termination: every loyal general decides", PAPER "3",
@@ -15,6 +16,10 @@ static const struct wording
 	malformed = { "Message format: an order names its campaign and its path", "the lab's guide, part 1",
 		"attack or retreat, and a path of at most {0} different nodes from the commander to the sender, without the "
 		"receiver", "{a} sent {x} to {y}", "does {a} append its name to the path, and send only to nodes outside it?" },
+	wrong_chain = { "Message format: a signed order has one signature for each node on its path",
+		"the lab's guide, part 5", "`chain` has the signatures of the path's nodes before the sender, in that order",
+		"{a} sent {x} to {y}",
+		"is the commander's chain empty? Does {a} verify every signature, and append the sender's `sig` to the chain?" },
 	disobeyed = { "Validity: loyal lieutenants obey a loyal commander (IC2)", PAPER "1",
 		"{b} decides {x}, as the loyal commander {a} ordered in campaign {0}",
 		"{b} decided {y}; Byzantine: {z}", NULL },
@@ -28,11 +33,12 @@ static const struct wording
 static const char
 	TOO_FEW_ROUNDS[] = "no loyal node sent an order in the last round. Does the algorithm run all m + 1 rounds?",
 	CHECK_ORAL[] = "does a missing order or a tie count as retreat, at every level? Are late orders and those with "
-		"another sender's path ignored?",
+		"another sender's path ignored? Does the first valid order for a path stay? Does each campaign have its own "
+		"start, m and orders?",
 	CHECK_SIGNED[] = "does a node verify every signature and the round, relay each new order in all m + 1 rounds, "
 		"and retreat unless it has exactly one?",
-	CHECK_RELAY[] = "does the node send its value for each path to every node outside that path, and ignore "
-		"late orders?";
+	CHECK_RELAY[] = "does the node send its value for each path to every node outside that path? Does it keep the "
+		"first valid order for a path, and ignore late ones, by the clock of their own campaign?";
 
 /* What the nodes were told in one campaign. */
 struct evidence {
@@ -145,6 +151,17 @@ static int read_path(const struct evidence *v, const struct event *sent, const j
 	return node == sent->src ? path : 0;
 }
 
+static bool is_chain_of(const struct evidence *v, const json_t *chain, int path, bool attack)
+{
+	const char *members = play_text(v->p, "\"id\":%lld,\"order\":\"%s\"", (long long)v->c->id, order_name(attack));
+	for (; path; path /= PATH_BASE) {
+		const char *sig = json_string_value(json_array_get(chain, (size_t)length_of(path) - 1));
+		if (!sig || strcmp(sig, play_signature(v->p, path % PATH_BASE - 1, members)) != 0)
+			return false;
+	}
+	return true;
+}
+
 static int64_t ms_before_end(const struct evidence *v, int node, int round, int64_t t_ns)
 {
 	return round * ROUND_MS - (t_ns - v->c->ops[node]->call_ns) / NS_PER_MS;
@@ -160,6 +177,9 @@ static void note_order(struct evidence *v, const struct event *sent, const json_
 			.text = { play_quote(p, sent->text), play_node_name(p, sent->dst) });
 	if (!path)
 		return;
+	if (loyal && v->c->sign && (json_array_size(json_get(body, "chain")) != (size_t)round - 1 ||
+		!is_chain_of(v, json_get(body, "chain"), path / PATH_BASE, attack)))
+		FAIL_AS(p, &wrong_chain, .at = { sent->seq }, .text = { play_quote(p, sent->text), play_node_name(p, sent->dst) });
 	const struct event *end = message_end(p, sent->seq);
 	int64_t spare_ms = end && end->kind == EVENT_RECV ? ms_before_end(v, sent->dst, round, end->t_ns) : -ROUND_MS;
 	struct told *told = &v->told[sent->dst][path];
@@ -180,7 +200,7 @@ static void gather(struct evidence *v)
 			!slice_is(trace_type_name(t, e->type), v->c->sign ? "signed_order" : "order"))
 			continue;
 		const json_t *body = play_json(v->p, e->text);
-		if (json_get_int(body, "id", 0) == v->c->id)
+		if (json_get_int(body, "id", -1) == v->c->id)
 			note_order(v, e, body);
 	}
 	for (int node = 0; node < play_nodes(v->p); node++)
@@ -277,9 +297,9 @@ void campaigns_check(struct play *p, const struct campaign *all, size_t n)
 			if (is_loyal(p, node))
 				decided_attack(p, c, node);
 		*v = (struct evidence){ .p = p, .c = c };
-		gather(v);
 		if (c->sign)
 			need_signed(p, "signed_order");
+		gather(v);
 		count += play_time_is_exact(p) || !v->too_slow;
 	}
 	for (size_t i = 0; i < count; i++)

@@ -7,7 +7,7 @@
 
 #include "kit.h"
 
-enum { ROUND_MS = 400, GENERALS_MAX = 7, FAULTS_MAX = 2 };
+enum { ROUND_MS = 400, HEAD_START_MS = 30, GENERALS_MAX = 7, FAULTS_MAX = 2 };
 
 struct campaign {
 	int64_t id;
