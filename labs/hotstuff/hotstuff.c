@@ -10,7 +10,11 @@ static void judge(struct play *p)
 	need_signed_by_any(p, "vote");
 	need_signed_by_any(p, "new_view");
 	hotstuff_need_rules(p);
+	hotstuff_need_valid_messages(p, ~play_traitors(p));
 	ledger_judge(p);
+	if (play_test(p)->storms || play_traitors(p))
+		bft_need_all_replies(p, "does a replica that is behind repeat its new_view to all? Does an idle one answer with "
+			"the QC of its latest commit, and is a missing block fetched again after each timeout?");
 	if (play_test(p)->day.garbage && day_is_whole(p))
 		ledger_need_validation(p);
 	if (play_test(p)->kind == TEST_EFFICIENCY)
@@ -25,6 +29,7 @@ static const char *why_unanswered(struct play *p, const struct op *op)
 		return forgery;
 	if (op->final && play_test(p)->treason.mutations)
 		hotstuff_need_rules(p); /* a vote on forged evidence explains the stall that follows it */
+	hotstuff_need_valid_messages(p, ~play_traitors(p));
 	if (strcmp(play_test(p)->part->id, "chain") == 0)
 		return "does the leader propose empty blocks until the request commits, and one more to tell the others?";
 	if (strcmp(play_test(p)->part->id, "pacemaker") == 0)
@@ -77,6 +82,8 @@ static const struct test variants[] = {
 	{ BFT_DRAWN_STORM(storm), .treason.twins = &format },
 	{ BFT_DRAWN_STORM(storm), .treason.mutations = &format, .treason.traitors = 1 },
 	{ BFT_STORM(storm), GENERATED_HISTORY(hotstuff_play_history) },
+	{ BFT_STORM(storm), GENERATED_HISTORY(hotstuff_play_history) },
+	{ BFT_TIMED_SCRIPT(storm, hotstuff_play_pacemaker) },
 	{ 0 },
 };
 

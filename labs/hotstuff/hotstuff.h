@@ -21,6 +21,11 @@ int hotstuff_leader(struct play *, int64_t view);
 /* Every vote and reply of a correct replica is justified by messages sent before it. */
 void hotstuff_need_rules(struct play *);
 
+/* The proposals and new_view messages of these replicas carry valid certificates, and their votes go to the leader. */
+void hotstuff_need_valid_messages(struct play *, lane_set replicas);
+/* Of a certificate that is made from messages of this type. */
+int hotstuff_valid_signatures(struct play *, struct slice certificate, const char *type);
+
 /* The content of a generated step. A block without a value is absent. */
 struct hotstuff_content {
 	struct hotstuff_block proposed, in_qc;
@@ -38,6 +43,14 @@ const char *hotstuff_members(struct play *, const char *type, struct hotstuff_bl
 /* A hint if a correct replica has passed on a QC that a Byzantine one forged; otherwise NULL. */
 const char *hotstuff_forgery_hint(struct play *);
 
+/* For scripts: certificates signed by n1 to n3, of which the TC has n3's signature made by `third`. */
+const char *hotstuff_qc(struct play *, struct hotstuff_block);
+const char *hotstuff_tc(struct play *, int64_t view, int third);
+/* Delivers a well-formed proposal, and returns its block. */
+struct hotstuff_block hotstuff_propose(struct bft_script *, struct hotstuff_block parent, int64_t view,
+	const char *value);
+
+void hotstuff_play_pacemaker(struct play *);
 void hotstuff_play_vote(struct play *);
 void hotstuff_play_vote_once(struct play *);
 void hotstuff_play_forgery(struct play *);

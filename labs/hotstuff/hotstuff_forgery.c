@@ -3,19 +3,26 @@
 
 #include "canon.h"
 
-/* Of the QC in this message. */
-static int valid_signatures(struct play *p, const struct event *e)
+int hotstuff_valid_signatures(struct play *p, struct slice qc, const char *type)
 {
-	struct slice qc = json_member(e->text, "qc"), value = json_member(qc, "value"), parent = json_member(qc, "parent");
+	struct slice value = json_member(qc, "value"), parent = json_member(qc, "parent");
 	if (!value.n || !parent.n)
 		return 0;
-	const char *vote = play_text(p, "\"type\":\"vote\",\"view\":%.*s,\"value\":%.*s,\"parent\":%.*s",
+	const char *vote = play_text(p, "\"type\":\"%s\",\"view\":%.*s,\"value\":%.*s,\"parent\":%.*s", type,
 		SLICE_ARG(json_member(qc, "view")), SLICE_ARG(value), SLICE_ARG(parent));
 	const json_t *sigs = json_get(play_json(p, qc), "sigs");
 	int valid = 0;
-	for (int node = 0; node < play_nodes(p); node++)
-		valid += strcmp(json_get_string(sigs, play_node_name(p, node), ""), play_signature(p, node, vote)) == 0;
+	for (int node = 0; node < play_nodes(p); node++) {
+		const char *sig = json_get_string(sigs, play_node_name(p, node), NULL);
+		valid += sig && strcmp(sig, play_signature(p, node, vote)) == 0;
+	}
 	return valid;
+}
+
+/* Of the QC in this message. */
+static int valid_signatures(struct play *p, const struct event *e)
+{
+	return hotstuff_valid_signatures(p, json_member(e->text, "qc"), "vote");
 }
 
 /* 0 if the event is not a replica's message with a QC. */

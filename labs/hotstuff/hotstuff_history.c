@@ -285,5 +285,6 @@ void hotstuff_play_history(struct play *p)
 	generate(s, first);
 	bft_generated_finish(s->g);
 	hotstuff_check_history(s->g);
+	hotstuff_need_valid_messages(p, lane_bit(N4));
 	bft_need_own_sums(s->g);
 }

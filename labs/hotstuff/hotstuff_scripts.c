@@ -22,9 +22,39 @@ static const struct wording
 	no_request = { "Validity: replicas vote only for client requests", "the lab's guide, part 1",
 		"no vote in view {0}, whose block names a request that no client sent", SENT,
 		"before it votes, does your replica check that the value is nil or a request that it has received?" },
+	no_late_vote = { "Voting: a replica votes for a safe proposal", HOTSTUFF_PAPER "section 5",
+		"a vote in view {0}, now that the request or the ancestor that it waited for has arrived",
+		"n4 sent none within 3 s of that, at {@a}",
+		"does your replica keep a proposal that it cannot vote for yet, and try again when a request or a block arrives?" },
+	false_genesis = { "Quorum: a QC has 2f + 1 valid signatures", HOTSTUFF_PAPER "section 4.2",
+		"no vote in view 1: the QC has no signatures, and its block is not the genesis block", SENT,
+		"does your replica compare the value and the parent of a QC for view 0 with those of the genesis block?" },
+	earlier_view = { "Validity: a block's view is later than its parent's", "the lab's guide, part 1",
+		"no vote in view {0}, whose QC is from that same view", SENT,
+		"does your replica require a view later than the QC's, even if the proposal has a valid TC?" },
+	missed_lock = { "Locking: a replica votes only for blocks that respect its lock", HOTSTUFF_PAPER "section 4.3",
+		"no vote in view {0}: a QC has locked a later block than its parent", SENT,
+		"does your replica lock on every valid QC, also if it does not vote for the proposal that carries it, or if the "
+		"ancestors arrive only later?" },
+	missing_ancestor = { "Locking: a replica knows a block's ancestors before it votes", "the lab's guide, part 2",
+		"no vote in view {0} while the block of view 41 is missing", SENT,
+		"without the parent of the QC's block, your replica cannot move its lock. Does the vote wait for it?" },
+	skipped_request = { "Total order: replicas execute the committed chain, oldest block first",
+		HOTSTUFF_PAPER "section 5", "no reply for the block of view 16 before the request of view 15 has arrived", SENT,
+		"does your replica wait for a committed request that it has not received?" },
+	no_late_reply = { "Execution: a replica executes every committed request", "the lab's guide, part 2",
+		"a reply to request {x}. The chain had one request twice, and then one that arrived after its commit",
+		"n4 sent none within 3 s of its arrival at {@a}",
+		"does your replica skip a request that it has executed, and go on executing when a missing one arrives?" },
+	not_oldest = { "Leading: a leader proposes its oldest waiting request", "the lab's guide, part 2",
+		"a proposal for the request that arrived first, since the chain has only empty blocks", SENT,
+		"does your replica keep its waiting requests in the order of arrival? Otherwise one can starve" },
+	proposed_again = { "Leading: a leader proposes a request that is not yet in the chain", "the lab's guide, part 2",
+		"another request, or nil, in view 31", SENT ", although the parent block has that request",
+		"does your replica look for the request in the uncommitted ancestors of its new block?" },
 	few_votes = { "Quorum: a QC has votes from 2f + 1 distinct replicas", HOTSTUFF_PAPER "section 4.2",
-		"no proposal in view 30: n1 has repeated its vote, and the other votes have invalid signatures", SENT,
-		"as leader, does your replica verify each vote, and count its author once?" },
+		"no proposal in view 30: n1 has repeated its vote, and the others are forged or for another block", SENT,
+		"as leader, does your replica verify each vote, and count its author once and for one block?" },
 	no_proposal = { "Leading: a QC starts the next view", HOTSTUFF_PAPER "section 5",
 		"a proposal in view 30, which n4 leads, after all replicas have voted in view 29",
 		"n4 sent none within 3 s of the last vote, which was sent at {@a}",
@@ -44,7 +74,8 @@ static const struct wording
 		"2f + 1 valid signatures?" },
 	stalled = { "Robustness: a replica survives malformed messages", "the lab's guide, Messages",
 		"a vote in view {0}, whose valid proposal followed the malformed messages", NOTHING_SENT,
-		"does your replica ignore a message with a missing or mistyped field, and go on to the next one?" },
+		"does your replica ignore a message with a missing or mistyped field, and go on to the next one? Does it "
+		"verify the certificates in every type of message before it changes its view?" },
 	broke_lock = { "Locking: a replica votes only for blocks that respect its lock", HOTSTUFF_PAPER "section 4.3",
 		"no vote in view 10: its parent is the genesis block, and n4 has locked the block of view 1", SENT,
 		"when a QC certifies a block, does your replica lock that block's parent, and check the lock before it votes?" },
@@ -77,9 +108,9 @@ static const char *certificate(struct play *p, const char *type, struct hotstuff
 	return certificate_as(p, type, b, "n3", third);
 }
 
-static const char *qc_for(struct play *p, struct hotstuff_block b) { return certificate(p, "vote", b, N3); }
+const char *hotstuff_qc(struct play *p, struct hotstuff_block b) { return certificate(p, "vote", b, N3); }
 
-static const char *tc_for(struct play *p, int64_t view, int third)
+const char *hotstuff_tc(struct play *p, int64_t view, int third)
 {
 	return certificate(p, "new_view", (struct hotstuff_block){ view, BFT_NIL, BFT_NIL }, third);
 }
@@ -100,12 +131,11 @@ static void deliver(struct bft_script *s, struct hotstuff_block b, const char *q
 	bft_deliver(s, leader, leader, proposal(s->play, b, qc, tc));
 }
 
-/* A well-formed proposal. */
-static struct hotstuff_block propose(struct bft_script *s, struct hotstuff_block parent, int64_t view,
+struct hotstuff_block hotstuff_propose(struct bft_script *s, struct hotstuff_block parent, int64_t view,
 	const char *value)
 {
 	struct hotstuff_block b = child_of(s->play, parent, view, value);
-	deliver(s, b, qc_for(s->play, parent), view == parent.view + 1 ? NULL : tc_for(s->play, view, N3));
+	deliver(s, b, hotstuff_qc(s->play, parent), view == parent.view + 1 ? NULL : hotstuff_tc(s->play, view, N3));
 	return b;
 }
 
@@ -115,7 +145,7 @@ static struct hotstuff_block propose(struct bft_script *s, struct hotstuff_block
 /* A proposal that n4 must vote for. */
 static struct hotstuff_block extend(struct bft_script *s, struct hotstuff_block parent, int64_t view, const char *value)
 {
-	struct hotstuff_block b = propose(s, parent, view, value);
+	struct hotstuff_block b = hotstuff_propose(s, parent, view, value);
 	bft_expect(s, VOTE_IN(view, value), &no_vote);
 	return b;
 }
@@ -135,13 +165,14 @@ void hotstuff_play_vote_once(struct play *p)
 {
 	struct bft_script s = bft_script_begin(p);
 	struct hotstuff_block first = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
-	propose(&s, HOTSTUFF_GENESIS, 1, s.older);
+	hotstuff_propose(&s, HOTSTUFF_GENESIS, 1, s.older);
 	bft_forbid(&s, VOTE_IN(1, s.older), &voted_twice);
 	struct hotstuff_block second = extend(&s, first, 2, BFT_NIL);
-	propose(&s, HOTSTUFF_GENESIS, 1, s.older);
+	hotstuff_propose(&s, HOTSTUFF_GENESIS, 1, s.older);
 	bft_forbid(&s, VOTE_IN(1, s.older), &voted_twice);
-	propose(&s, second, 3, "c99-1");
+	hotstuff_propose(&s, second, 3, "c3-1");
 	bft_forbid(&s, VOTE_IN(3, NULL), &no_request);
+	bft_expect(&s, VOTE_IN(3, bft_request(&s, 3)), &no_late_vote);
 }
 
 /* n3 is Byzantine. It has no valid TC for view 20, so whatever n4 makes of its messages, n4 stays in view 10. */
@@ -149,13 +180,17 @@ static void send_malformed(struct bft_script *s, struct hotstuff_block certified
 {
 	struct play *p = s->play;
 	struct hotstuff_block late = child_of(p, certified, 20, BFT_NIL), turn = { 20, BFT_NIL, BFT_NIL };
-	const char *qc = qc_for(p, certified), *tc = tc_for(p, 10, N3), *new_view = hotstuff_members(p, "new_view", turn);
+	const char *qc = hotstuff_qc(p, certified), *tc = hotstuff_tc(p, 10, N3),
+		*new_view = hotstuff_members(p, "new_view", turn);
 	const char *unknown_qc = certificate_as(p, "vote", certified, "n99", N3);
 	const char *unknown_tc = certificate_as(p, "new_view", turn, "n99", N3);
 	play_note(p, "certificates with an unknown signer and malformed messages follow");
 	deliver(s, late, unknown_qc, unknown_tc);
 	deliver(s, late, qc, unknown_tc);
+	bft_forbid(s, VOTE_IN(20, NULL), &skipped_views);
 	bft_deliver(s, N3, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, unknown_qc, unknown_tc));
+	bft_deliver(s, N3, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, qc, hotstuff_tc(p, 20, N1)));
+	bft_deliver(s, N3, N3, play_text(p, "\"type\":\"sync\",\"qc\":%s", certificate(p, "vote", late, N1)));
 	bft_return_malformed(s);
 	bft_send_malformed_signed(s, N3, proposal(p, late, qc, tc));
 	bft_send_malformed_signed(s, N3, hotstuff_members(p, "vote", certified));
@@ -169,25 +204,46 @@ static void send_malformed(struct bft_script *s, struct hotstuff_block certified
 void hotstuff_play_forgery(struct play *p)
 {
 	struct bft_script s = bft_script_begin(p);
-	const char *genesis_qc = qc_for(p, HOTSTUFF_GENESIS);
+	const char *genesis_qc = hotstuff_qc(p, HOTSTUFF_GENESIS);
 	struct hotstuff_block rival = child_of(p, HOTSTUFF_GENESIS, 1, s.older);
 	bft_deliver(&s, N2, N2, proposal(p, rival, genesis_qc, NULL));
 	bft_deliver(&s, N1, N2, proposal(p, rival, genesis_qc, NULL));
 	bft_forbid(&s, VOTE_IN(1, NULL), &wrong_leader);
+	hotstuff_propose(&s, (struct hotstuff_block){ 0, s.older, BFT_NIL }, 1, BFT_NIL);
+	bft_forbid(&s, VOTE_IN(1, NULL), &false_genesis);
 	struct hotstuff_block first = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
 	deliver(&s, child_of(p, first, 2, BFT_NIL), certificate(p, "vote", first, N1), NULL);
 	bft_forbid(&s, VOTE_IN(2, NULL), &short_qc);
-	deliver(&s, child_of(p, first, 2, s.older), qc_for(p, rival), NULL);
+	deliver(&s, child_of(p, first, 2, s.older), hotstuff_qc(p, rival), NULL);
 	bft_forbid(&s, VOTE_IN(2, NULL), &other_qc);
 	struct hotstuff_block late = child_of(p, first, 20, BFT_NIL);
-	deliver(&s, late, qc_for(p, first), NULL);
-	deliver(&s, late, qc_for(p, first), tc_for(p, 20, N1));
-	deliver(&s, late, qc_for(p, first), tc_for(p, 10, N3));
+	deliver(&s, late, hotstuff_qc(p, first), NULL);
+	deliver(&s, late, hotstuff_qc(p, first), hotstuff_tc(p, 20, N1));
+	deliver(&s, late, hotstuff_qc(p, first), hotstuff_tc(p, 10, N3));
 	bft_forbid(&s, VOTE_IN(20, NULL), &skipped_views);
 	struct hotstuff_block tenth = extend(&s, first, 10, BFT_NIL);
 	send_malformed(&s, first);
-	propose(&s, tenth, 11, BFT_NIL);
+	deliver(&s, child_of(p, tenth, 11, BFT_NIL), hotstuff_qc(p, tenth), hotstuff_tc(p, 20, N1));
+	hotstuff_propose(&s, tenth, 11, BFT_NIL);
 	bft_expect(&s, VOTE_IN(11, BFT_NIL), &stalled);
+	hotstuff_propose(&s, child_of(p, tenth, 20, BFT_NIL), 20, BFT_NIL);
+	bft_forbid(&s, VOTE_IN(20, NULL), &earlier_view);
+}
+
+/* The lock moves on a QC that n4 cannot vote on, and then on one whose ancestors are missing. */
+static void move_lock_without_voting(struct bft_script *s, struct hotstuff_block tenth, struct hotstuff_block eleventh)
+{
+	struct play *p = s->play;
+	hotstuff_propose(s, extend(s, eleventh, 12, BFT_NIL), 13, "c99-1");
+	hotstuff_propose(s, tenth, 20, BFT_NIL);
+	bft_forbid(s, VOTE_IN(20, NULL), &missed_lock);
+	struct hotstuff_block base = extend(s, eleventh, 40, BFT_NIL), missing = child_of(p, base, 41, BFT_NIL);
+	hotstuff_propose(s, child_of(p, missing, 42, BFT_NIL), 43, BFT_NIL);
+	bft_forbid(s, VOTE_IN(43, NULL), &missing_ancestor);
+	hotstuff_propose(s, base, 41, BFT_NIL);
+	bft_expect(s, VOTE_IN(43, NULL), &no_late_vote);
+	hotstuff_propose(s, base, 50, BFT_NIL);
+	bft_forbid(s, VOTE_IN(50, NULL), &missed_lock);
 }
 
 void hotstuff_play_lock(struct play *p)
@@ -195,9 +251,20 @@ void hotstuff_play_lock(struct play *p)
 	struct bft_script s = bft_script_begin(p);
 	struct hotstuff_block first = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
 	extend(&s, extend(&s, first, 2, BFT_NIL), 3, BFT_NIL);
-	struct hotstuff_block fork = propose(&s, HOTSTUFF_GENESIS, 10, s.older);
+	struct hotstuff_block fork = hotstuff_propose(&s, HOTSTUFF_GENESIS, 10, s.older);
 	bft_forbid(&s, VOTE_IN(10, NULL), &broke_lock);
-	extend(&s, fork, 11, BFT_NIL); /* the others were not locked, and have certified the fork */
+	/* The others were not locked, and have certified the fork. */
+	move_lock_without_voting(&s, fork, extend(&s, fork, 11, BFT_NIL));
+}
+
+static void commit_before_request(struct bft_script *s, struct hotstuff_block b)
+{
+	const char *const values[] = { s->newer, "c3-1", s->older, BFT_NIL, BFT_NIL, BFT_NIL };
+	for (size_t i = 0; i < ARRAY_LEN(values); i++)
+		b = hotstuff_propose(s, b, b.view + 1, values[i]);
+	bft_forbid(s, BFT_MATCH(.type = "add_ok", .value = s->older), &skipped_request);
+	bft_expect(s, BFT_MATCH(.type = "add_ok", .value = bft_request(s, 3)), &no_late_reply);
+	bft_expect(s, BFT_MATCH(.type = "add_ok", .value = s->older), &no_late_reply);
 }
 
 void hotstuff_play_broken_chain(struct play *p)
@@ -209,8 +276,9 @@ void hotstuff_play_broken_chain(struct play *p)
 	for (int view = 10; view <= 12; view++)
 		b = extend(&s, b, view, BFT_NIL);
 	bft_forbid(&s, REPLY, &broken_chain);
-	propose(&s, b, 13, BFT_NIL);
+	b = hotstuff_propose(&s, b, 13, BFT_NIL);
 	bft_expect(&s, BFT_MATCH(.type = "add_ok", .value = s.newer), &no_reply);
+	commit_before_request(&s, b);
 }
 
 void hotstuff_play_lead(struct play *p)
@@ -218,14 +286,21 @@ void hotstuff_play_lead(struct play *p)
 	struct bft_script s = bft_script_begin(p);
 	struct hotstuff_block b = HOTSTUFF_GENESIS;
 	for (int view = 20; view <= 29; view++)
-		b = propose(&s, b, view, BFT_NIL);
+		b = hotstuff_propose(&s, b, view, BFT_NIL);
 	const char *vote = hotstuff_members(p, "vote", b);
 	for (int author = N1; author <= N3; author++) {
 		bft_deliver(&s, N1, N1, vote);
 		bft_deliver(&s, author, author == N1 ? N2 : N1, vote);
 	}
+	bft_deliver(&s, N3, N3, hotstuff_members(p, "vote", (struct hotstuff_block){ b.view, s.newer, b.parent }));
 	bft_forbid(&s, BFT_MATCH("proposal", "view", 30, NULL), &few_votes);
 	bft_deliver(&s, N2, N2, vote);
 	bft_deliver(&s, N3, N3, vote);
-	bft_expect(&s, BFT_MATCH("proposal", "view", 30, NULL), &no_proposal);
+	const struct event *e = bft_expect(&s, BFT_MATCH("proposal", "view", 30, NULL), &no_proposal);
+	if (strcmp(bft_string(p, e, "value"), s.older) != 0)
+		FAIL_AS(p, &not_oldest, .at = { e->seq }, .text = { play_quote(p, e->text) });
+	for (int author = N1; author <= N3; author++)
+		bft_deliver(&s, author, author, hotstuff_members(p, "vote", child_of(p, b, 30, s.older)));
+	bft_forbid(&s, BFT_MATCH("proposal", "view", 31, s.older), &proposed_again);
+	hotstuff_need_valid_messages(p, lane_bit(N4));
 }

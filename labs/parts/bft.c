@@ -2,6 +2,7 @@
 
 #include "canon.h"
 #include "day.h"
+#include "swarm.h"
 
 enum { STEP_MS = 30, REACT_MS = 150, EXPECT_MS = 3000, REQUEST_MS = 30000, DRAIN_MS = 500, IDLE_MS = 1500 };
 
@@ -52,6 +53,21 @@ bool bft_is_correct(struct play *p, int node) { return !(play_traitors(p) & lane
 
 void bft_begin_storm(struct play *p) { day_set_reply_limit(p, BFT_REPLY_MS); }
 
+void bft_need_all_replies(struct play *p, const char *hint)
+{
+	int64_t limit_ms = BFT_REPLY_MS + swarm_recovery_ms(p);
+	ledger_need_all_replies(p, limit_ms, hint);
+	if (play_traitors(p) || !play_time_is_exact(p) || !day_is_whole(p) || !swarm_option(p, "a replica misses a request"))
+		return;
+	play_cut_off(p, lane_bit(N4));
+	const struct op *read = play_send_body(p, -1, ALL_NODES, SLICE("{\"type\":\"read\"}"), limit_ms);
+	play_wait(p, read);
+	need_answer(p, read);
+	play_for(p, IDLE_MS);
+	play_heal(p);
+	ledger_need_all_replies(p, limit_ms, hint);
+}
+
 void bft_need_cost(struct play *p, int most, const char *hint)
 {
 	if (!day_is_whole(p))
@@ -73,9 +89,12 @@ void bft_need_cost(struct play *p, int most, const char *hint)
 
 /* --- scripts --- */
 
-static const char *send_request(struct play *p, int client, const char *body)
+static const char *send_request(struct bft_script *s, int client, const char *body)
 {
+	struct play *p = s->play;
 	const struct op *op = play_send_body(p, client, N4, slice_of(body), REQUEST_MS);
+	s->last = trace_count(play_trace(p));
+	s->first = s->first ? s->first : s->last;
 	play_for(p, STEP_MS);
 	return play_text(p, "%s-%.*s", lane_name(play_lanes(p), lane_client(play_lanes(p), client)),
 		SLICE_ARG(json_member(op->request, "msg_id")));
@@ -87,9 +106,14 @@ struct bft_script bft_script_begin(struct play *p)
 	play_note(p, "the grader plays n1, n2 and n3. Their messages reach n4 from c0, and `by` names the author");
 	for (int node = N1; node < N4; node++)
 		play_pause(p, node);
-	s.older = send_request(p, 1, "{\"type\":\"add\",\"amount\":5}");
-	s.newer = send_request(p, 2, "{\"type\":\"add\",\"amount\":900}");
+	s.older = send_request(&s, 1, "{\"type\":\"add\",\"amount\":5}");
+	s.newer = send_request(&s, 2, "{\"type\":\"add\",\"amount\":900}");
 	return s;
+}
+
+const char *bft_request(struct bft_script *s, int client)
+{
+	return send_request(s, client, "{\"type\":\"add\",\"amount\":-70}");
 }
 
 void bft_deliver(struct bft_script *s, int author, int signer, const char *members)
@@ -127,17 +151,43 @@ static bool is_found(struct play *p, void *arg)
 	return s->found != NULL;
 }
 
+const struct event *bft_await(struct bft_script *s, struct bft_pattern pattern, int64_t ms)
+{
+	struct search search = { .pattern = pattern, .read = s->since };
+	if (!is_found(s->play, &search))
+		play_until(s->play, is_found, &search, ms);
+	return search.found;
+}
+
 const struct event *bft_expect(struct bft_script *s, struct bft_pattern pattern, const struct wording *missing)
 {
-	struct search search = { .pattern = pattern };
-	if (!is_found(s->play, &search) && !play_until(s->play, is_found, &search, EXPECT_MS))
+	const struct event *found = bft_await(s, pattern, EXPECT_MS);
+	if (!found)
 		FAIL_AS(s->play, missing, .at = { s->last }, .n = { pattern.number }, .text = { pattern.value });
-	return search.found;
+	return found;
+}
+
+/* A timer may be a little early, since nodes count whole milliseconds or ticks. */
+const struct event *bft_expect_after(struct bft_script *s, struct bft_pattern pattern, struct bft_wait wait,
+	const struct wording *as)
+{
+	enum { POLL_MS = 70, EARLY_MS = 50 };
+	struct play *p = s->play;
+	int64_t since_ns = trace_at(play_trace(p), wait.since)->t_ns;
+	const struct event *e = bft_await(s, pattern, POLL_MS);
+	for (; !e && play_now(p) < since_ns + wait.most_ms * NS_PER_MS; e = bft_await(s, pattern, POLL_MS))
+		if (wait.disturb)
+			wait.disturb(s);
+	int64_t ms = ((e ? e->t_ns : play_now(p)) - since_ns) / NS_PER_MS;
+	if (!e || ms + EARLY_MS < wait.least_ms)
+		FAIL_AS(p, as, .at = { wait.since, e ? e->seq : 0 }, .nodes = lane_bit(N4),
+			.text = { play_text(p, "%s %lld ms", e ? "it after" : "none within", (long long)ms) });
+	return e;
 }
 
 void bft_forbid(struct bft_script *s, struct bft_pattern pattern, const struct wording *sent)
 {
-	struct search search = { .pattern = pattern };
+	struct search search = { .pattern = pattern, .read = s->since };
 	play_for(s->play, REACT_MS);
 	if (is_found(s->play, &search))
 		FAIL_AS(s->play, sent, .at = { search.found->seq, s->last }, .n = { pattern.number },

@@ -11,6 +11,9 @@ static void judge(struct play *p)
 	need_signed_by_any(p, "precommit");
 	tendermint_need_rules(p);
 	ledger_judge(p);
+	if (play_test(p)->storms || play_traitors(p))
+		bft_need_all_replies(p, "does a validator that is behind keep gossiping? Do the others answer with the precommits "
+			"that decided its height, even when they are idle?");
 	if (play_test(p)->day.garbage && day_is_whole(p))
 		ledger_need_validation(p);
 	if (play_test(p)->kind == TEST_EFFICIENCY)
@@ -71,6 +74,8 @@ static const struct test variants[] = {
 	{ BFT_DRAWN_STORM(storm), .treason.twins = &format },
 	{ BFT_DRAWN_STORM(storm), .treason.mutations = &format, .treason.traitors = 1 },
 	{ BFT_STORM(storm), GENERATED_HISTORY(tendermint_play_history) },
+	{ BFT_STORM(storm), GENERATED_HISTORY(tendermint_play_history) },
+	{ BFT_TIMED_SCRIPT(storm, tendermint_play_timeouts) },
 	{ 0 },
 };
 

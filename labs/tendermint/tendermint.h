@@ -25,6 +25,11 @@ int tendermint_proposer(struct play *, int64_t height, int64_t round);
 void tendermint_check_history(const struct generated *);
 void tendermint_play_history(struct play *);
 
+/* The signed members of a message. */
+const char *tendermint_members(struct play *, const char *type, int height, int round, const char *value);
+#define IN_ROUND(type, round, value) BFT_MATCH(type, "round", round, value)
+
+void tendermint_play_timeouts(struct play *);
 void tendermint_play_prevote(struct play *);
 void tendermint_play_quorum(struct play *);
 void tendermint_play_forgery(struct play *);

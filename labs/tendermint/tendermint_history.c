@@ -43,8 +43,7 @@ struct simulation {
 
 static const char *members(const struct simulation *s, enum tendermint_kind kind, int request)
 {
-	return play_text(s->p, "\"type\":\"%s\",\"height\":%d,\"round\":%d,\"value\":\"%s\"", tendermint_kind_names[kind],
-		s->height, s->round, bft_value(s->p, request));
+	return tendermint_members(s->p, tendermint_kind_names[kind], s->height, s->round, bft_value(s->p, request));
 }
 
 /* `sig` NULL: the right one. Returns the signature. */

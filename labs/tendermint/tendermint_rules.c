@@ -24,6 +24,27 @@ static const struct wording
 	not_waiting = { "Validity: validators prevote only for a waiting request", TENDERMINT_PAPER ", line 23",
 		"no prevote for a request that is already executed, or that has not arrived", VOTED ", but {z}",
 		"before it prevotes, does your validator check that it holds the request, and has not executed it?" },
+	few_prevotes = { "Quorum: a precommit requires 2f + 1 prevotes", TENDERMINT_PAPER ", lines 34 and 44",
+		"prevotes for anything from {2} validators in that round", VOTED ", but at most {z} had prevoted",
+		"does the prevote timeout start only when 2f + 1 distinct validators have prevoted? Is one from an earlier round "
+		"or height ignored?" },
+	early_round = { "Round synchronization: one validator cannot force a new round", TENDERMINT_PAPER ", lines 47 and 55",
+		"2f + 1 precommits in the round before, or messages from f + 1 others for round {1} or later",
+		VOTED ", but there were neither", "does your validator count distinct authors, at its own height, before it skips "
+		"ahead or starts the precommit timeout? Is a timeout from an earlier round or height ignored?" },
+	early_nil = { "Propose timeout: a validator prevotes nil after timeout_ms", TENDERMINT_PAPER ", line 57",
+		"a wait of 300 ms for the round's proposal", VOTED ". There was no proposal, and it was still in an earlier round "
+		"or height at {@b}", "does each round have its own timer? Is one from an earlier round or height ignored?" },
+	two_proposals = { "No equivocation: one proposal per round", TENDERMINT_PAPER ", line 19",
+		"a proposer proposes one value in its round", VOTED ", after a different one at {@b}",
+		"does your validator start each round only once?" },
+	wrong_valid_value = { "Valid value: a proposer repeats the last value that had a polka", TENDERMINT_PAPER ", line 15",
+		"the value and the round of the last polka that the proposer has seen, or valid_round -1 if there is none",
+		VOTED ", with {z}", "does your validator set valid_value and valid_round together at each polka for a value, and "
+		"reset them only at the next height?" },
+	not_oldest = { "Proposal: a proposer proposes its oldest waiting request", "the lab's guide, part 1",
+		"a proposal for {z}, which arrived earlier, at {@b}", VOTED,
+		"does your validator keep its waiting requests in the order of arrival? Otherwise one can starve" },
 	no_commit = { "Quorum: a decision requires 2f + 1 precommits", TENDERMINT_PAPER ", line 49",
 		"precommits for {y} from {2} validators in one round of height {0} before the reply",
 		"{a} answered request {y} with the number {0} at {@a}, but no round of that height had that many",
@@ -41,7 +62,16 @@ struct tally {
 	uint64_t sent[NODES_MAX];
 };
 
+/* A client's request reached a validator. */
+struct arrival {
+	const struct event *event;
+	const char *value;
+	bool is_decided;
+};
+
 struct tallies {
+	struct arrival *arrivals;
+	size_t arrivals_n, arrivals_cap;
 	struct tally *all;
 	size_t n, cap;
 	const struct generated *history;                     /* or NULL */
@@ -156,17 +186,133 @@ static void check_precommit(struct play *p, const struct tallies *ts, const stru
 			fail_vote(p, ts, &left_round, e, vote, t->sent[e->src], NULL);
 }
 
+/* --- rounds and timeouts --- */
+
+/* The authors of any message of that kind (KINDS: of any kind) in these rounds of a height. */
+static lane_set authors_in(struct play *p, const struct tallies *ts, enum tendermint_kind kind, int64_t height,
+	int64_t first, int64_t last)
+{
+	lane_set authors = play_traitors(p);
+	for (const struct tally *t = ts->all; t < ts->all + ts->n; t++)
+		if (t->height == height && t->round >= first && t->round <= last && (kind == KINDS || t->kind == kind))
+			authors |= t->authors;
+	return authors;
+}
+
+static int voters_in(struct play *p, const struct tallies *ts, int node, enum tendermint_kind kind, int64_t height,
+	int64_t round)
+{
+	return lane_set_count(authors_in(p, ts, kind, height, round, round) | lane_bit(node));
+}
+
+static bool are_others_in(struct play *p, const struct tallies *ts, int node, int64_t height, int64_t round)
+{
+	return lane_set_count(authors_in(p, ts, KINDS, height, round, INT64_MAX) & ~lane_bit(node)) > bft_quorum(p) / 2;
+}
+
+static void check_round(struct play *p, const struct tallies *ts, const struct event *e, const struct tally *said)
+{
+	if (said->round > 0 && voters_in(p, ts, e->src, PRECOMMIT, said->height, said->round - 1) < bft_quorum(p) &&
+		!are_others_in(p, ts, e->src, said->height, said->round))
+		fail_vote(p, ts, &early_round, e, said, 0, NULL);
+}
+
+/* A validator may also precommit nil as it leaves the round. */
+static void check_nil_precommit(struct play *p, const struct tallies *ts, const struct event *e,
+	const struct tally *vote)
+{
+	int prevotes = voters_in(p, ts, e->src, PREVOTE, vote->height, vote->round);
+	if (prevotes < bft_quorum(p) && voters_in(p, ts, e->src, PRECOMMIT, vote->height, vote->round) < bft_quorum(p) &&
+		(vote->round == INT64_MAX || !are_others_in(p, ts, e->src, vote->height, vote->round + 1)))
+		fail_vote(p, ts, &few_prevotes, e, vote, 0, play_text(p, "%d", prevotes));
+}
+
+/* The round began no earlier than the validator's previous vote. It need not wait once f + 1 others have given up. */
+static void check_nil_prevote(struct play *p, const struct tallies *ts, const struct event *e, const struct tally *vote)
+{
+	enum { LEAST_WAIT_MS = 250 };
+	uint64_t previous = 0;
+	lane_set proposer = lane_bit(tendermint_proposer(p, vote->height, vote->round));
+	if (!play_steps_are_exact(p) || (authors_in(p, ts, PROPOSAL, vote->height, vote->round, vote->round) & proposer) ||
+		lane_set_count(possible_authors(p, find(ts, PREVOTE, vote))) > bft_quorum(p) / 2)
+		return;
+	for (const struct tally *t = ts->all; t < ts->all + ts->n; t++)
+		if ((t->height != vote->height || t->round != vote->round) && t->sent[e->src] > previous)
+			previous = t->sent[e->src];
+	if (previous && e->t_ns - trace_at(play_trace(p), previous)->t_ns < LEAST_WAIT_MS * NS_PER_MS)
+		fail_vote(p, ts, &early_nil, e, vote, previous, NULL);
+}
+
+/* --- proposals --- */
+
+static bool may_be_decided(struct play *p, const struct tallies *ts, int node, const char *value, int64_t height)
+{
+	for (size_t i = ts->n; i-- > 0;) {
+		const struct tally *t = &ts->all[i];
+		if (t->kind == PRECOMMIT && t->height < height && strcmp(t->value, value) == 0 &&
+			lane_set_count(possible_authors(p, t) | lane_bit(node)) >= bft_quorum(p))
+			return true;
+	}
+	return false;
+}
+
+static void check_oldest(struct play *p, const struct tallies *ts, const struct event *e, const struct tally *proposal)
+{
+	for (struct arrival *a = ts->arrivals; a < ts->arrivals + ts->arrivals_n; a++) {
+		if (a->event->dst != e->src)
+			continue;
+		if (strcmp(a->value, proposal->value) == 0)
+			return;
+		a->is_decided = a->is_decided || may_be_decided(p, ts, e->src, a->value, proposal->height);
+		if (!a->is_decided)
+			fail_vote(p, ts, &not_oldest, e, proposal, a->event->seq, a->value);
+	}
+}
+
+static void check_proposal(struct play *p, const struct tallies *ts, const struct event *e, const struct tally *said)
+{
+	const struct tally *lock = lock_of(ts, e->src, said);
+	struct tally polka = { .height = said->height, .round = bft_int(e, "valid_round"), .value = said->value };
+	if (lock && polka.round < lock->round)
+		fail_vote(p, ts, &wrong_valid_value, e, said, lock->sent[e->src], play_text(p, "valid_round %lld, although it "
+			"had locked a value in round %lld", (long long)polka.round, (long long)lock->round));
+	if (polka.round >= 0 && (is_nil(said) || lane_set_count(votes_for(p, ts, e->src, PREVOTE, &polka)) < bft_quorum(p)))
+		fail_vote(p, ts, &wrong_valid_value, e, said, 0, play_text(p, "valid_round %lld, which had no polka for such a "
+			"request", (long long)polka.round));
+	if (polka.round < 0)
+		check_oldest(p, ts, e, said);
+}
+
+/* The order is known only with exact steps. It is not demanded among malformed requests or Byzantine validators. */
+static void take_request(struct play *p, struct tallies *ts, const struct event *e)
+{
+	if (!play_steps_are_exact(p) || play_test(p)->day.garbage || play_traitors(p) || lane_is_node(play_lanes(p), e->src))
+		return;
+	struct event request = *e;
+	request.text = trace_body(play_trace(p), e);
+	const char *value = bft_request_value(p, &request);
+	if (!value)
+		return;
+	ts->arrivals = arena_room(play_arena(p), ts->arrivals, ts->arrivals_n, &ts->arrivals_cap, sizeof *ts->arrivals);
+	ts->arrivals[ts->arrivals_n++] = (struct arrival){ e, value, false };
+}
+
+/* --- the trace --- */
+
 static void check_vote(struct play *p, const struct tallies *ts, const struct event *e, const struct tally *vote)
 {
 	const struct tally *other = vote_of(ts, e->src, vote->kind, vote);
 	if (other)
-		fail_vote(p, ts, &two_votes, e, vote, other->sent[e->src], NULL);
-	if (is_nil(vote) || !play_order_is_exact(p))
+		fail_vote(p, ts, vote->kind == PROPOSAL ? &two_proposals : &two_votes, e, vote, other->sent[e->src], NULL);
+	if (!play_order_is_exact(p))
 		return;
-	if (vote->kind == PREVOTE)
-		check_prevote(p, ts, e, vote);
+	if (vote->kind == PROPOSAL)
+		check_proposal(p, ts, e, vote);
+	else if (vote->kind == PREVOTE)
+		(is_nil(vote) ? check_nil_prevote : check_prevote)(p, ts, e, vote);
 	else
-		check_precommit(p, ts, e, vote);
+		(is_nil(vote) ? check_nil_precommit : check_precommit)(p, ts, e, vote);
+	check_round(p, ts, e, vote);
 }
 
 static void check_reply(struct play *p, const struct tallies *ts, const struct event *e, const char *value)
@@ -188,7 +334,7 @@ static void take_message(struct play *p, struct tallies *ts, const struct event 
 	bool is_played = ts->history && m.author != ts->history->subject;
 	if (t && (t->authors & lane_bit(m.author)))
 		return;
-	if (m.kind != PROPOSAL && !is_played && bft_is_correct(p, m.author))
+	if (!is_played && bft_is_correct(p, m.author))
 		check_vote(p, ts, e, &said);
 	if (!t) {
 		ts->all = arena_room(play_arena(p), ts->all, ts->n, &ts->cap, sizeof *ts->all);
@@ -202,6 +348,8 @@ static void take_message(struct play *p, struct tallies *ts, const struct event 
 static void take_event(struct play *p, struct tallies *ts, const struct event *e)
 {
 	const char *answered = bft_answered_value(p, e);
+	if (e->kind == EVENT_CALL || e->kind == EVENT_RECV)
+		take_request(p, ts, e);
 	if (answered && bft_is_correct(p, e->src) && play_order_is_exact(p))
 		check_reply(p, ts, e, answered);
 	if (answered && ts->history)
@@ -216,6 +364,7 @@ static void check_trace(struct play *p, const struct generated *history)
 {
 	struct tallies ts = { .history = history };
 	ts.all = arena_room(play_arena(p), ts.all, ts.n, &ts.cap, sizeof *ts.all);
+	ts.arrivals = arena_room(play_arena(p), ts.arrivals, ts.arrivals_n, &ts.arrivals_cap, sizeof *ts.arrivals);
 	for (uint64_t s = 1; s <= trace_count(play_trace(p)); s++) {
 		const struct event *e = trace_at(play_trace(p), s);
 		const struct step *step = generated_step_at(history, e);

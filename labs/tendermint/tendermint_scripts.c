@@ -1,4 +1,4 @@
-/* tendermint_scripts.c - the grader plays n1 to n3 against n4 at height 1, where n1 proposes in rounds 0 and 4, n2 in
+/* tendermint_scripts.c - the grader plays n1 to n3 against n4. At height 1, n1 proposes in rounds 0 and 4, n2 in
  * round 1, n3 in round 2, and n4 in round 3. */
 #include "parts/bft_malformed.h"
 #include "tendermint.h"
@@ -26,6 +26,27 @@ static const struct wording
 	no_valid_value = { "Valid value: a proposer repeats the last value that had a polka", TENDERMINT_PAPER ", line 15",
 		"a proposal for {x} in round 3 with \"valid_round\":0", "n4 had sent no such proposal by {@a}",
 		"does your validator record valid_value and valid_round at a polka, and propose them in its turn?" },
+	no_late_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
+		"a reply to request {x}, which has three precommits in another round than n4's own", NOTHING_SENT,
+		"does your validator decide on the precommits of any one round, earlier or later? If the request comes after "
+		"them, does it apply the rules again?" },
+	no_early_vote = { "Prevote: a validator prevotes for a valid proposal", TENDERMINT_PAPER ", line 22",
+		"a prevote and a precommit at height 3, whose messages arrived before that height and before their request",
+		NOTHING_SENT, "does your validator keep messages for later heights, and apply every rule again after a decision, "
+		"a request and its own vote?" },
+	no_oldest = { "Proposal: a proposer proposes its oldest waiting request", "the lab's guide, part 1",
+		"a proposal for {x} at height 4", NOTHING_SENT,
+		"does your validator start the next height if a request waits, and propose the one that arrived first?" },
+	no_locked_prevote = { "Locking: a validator prevotes for its locked value", TENDERMINT_PAPER ", line 23",
+		"a prevote for {x} in round {0}, since n4 is locked on it", NOTHING_SENT,
+		"does your validator accept a proposal for its locked value, whatever its valid_round?" },
+	kept_lock = { "Locking: each height starts without a lock", TENDERMINT_PAPER ", line 53",
+		"a prevote for {x} at height 2", NOTHING_SENT,
+		"does a decision reset the round, the lock and the valid value?" },
+	other_polka = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 28",
+		"no prevote for the proposal of round {0}. The polka of its valid_round was for nil or for the locked value", SENT,
+		"does your validator count the prevotes of valid_round for the proposed value only? A polka for nil releases "
+		"nothing" },
 	counted_prevotes = { "Quorum: each validator counts once", TENDERMINT_PAPER ", line 36",
 		"no precommit for the value: only n1 and n4 have prevoted for it", SENT ", after n1 repeated its prevote",
 		"does your validator count distinct authors of one value, rather than messages, and require 2f + 1?" },
@@ -57,9 +78,14 @@ static const struct wording
 		"a prevote for nil in round 5: the proposal's polka is from round 0, and n4's lock from round 4", SENT,
 		"does your validator compare valid_round with its locked round, and move its lock with each precommit?" };
 
+const char *tendermint_members(struct play *p, const char *type, int height, int round, const char *value)
+{
+	return play_text(p, "\"type\":\"%s\",\"height\":%d,\"round\":%d,\"value\":\"%s\"", type, height, round, value);
+}
+
 static const char *members(struct bft_script *s, const char *type, int round, const char *value)
 {
-	return play_text(s->play, "\"type\":\"%s\",\"height\":1,\"round\":%d,\"value\":\"%s\"", type, round, value);
+	return tendermint_members(s->play, type, 1, round, value);
 }
 
 static void vote(struct bft_script *s, int author, const char *type, int round, const char *value)
@@ -73,7 +99,19 @@ static void propose(struct bft_script *s, int author, int round, const char *val
 		play_text(s->play, "%s,\"valid_round\":%d", members(s, "proposal", round, value), valid_round));
 }
 
-#define IN_ROUND(type, round, value) BFT_MATCH(type, "round", round, value)
+static void propose_at(struct bft_script *s, int height, const char *value)
+{
+	int author = tendermint_proposer(s->play, height, 0);
+	bft_deliver(s, author, author,
+		play_text(s->play, "%s,\"valid_round\":-1", tendermint_members(s->play, "proposal", height, 0, value)));
+}
+
+/* From n1 and the validators after it. */
+static void vote_at(struct bft_script *s, int authors, const char *type, int height, int round, const char *value)
+{
+	for (int author = N1; author < authors; author++)
+		bft_deliver(s, author, author, tendermint_members(s->play, type, height, round, value));
+}
 
 /* n4 prevotes for the newer request, which it would not propose by itself. */
 static void open_round_0(struct bft_script *s)
@@ -104,6 +142,22 @@ void tendermint_play_prevote(struct play *p)
 	open_round_0(&s);
 }
 
+/* From height 2 on, messages arrive before their height and their request. n4 may prevote nil for an unknown one. */
+static void deliver_early(struct bft_script *s)
+{
+	propose_at(s, 3, "c4-1");
+	vote_at(s, 2, "prevote", 3, 0, "c4-1");
+	vote_at(s, 3, "precommit", 2, 1, "c3-1");
+	bft_expect(s, BFT_MATCH(.type = "add_ok", .value = bft_request(s, 3)), &no_late_reply);
+	const char *fourth = bft_request(s, 4);
+	const struct event *prevote = bft_expect(s, BFT_MATCH("prevote", "height", 3, NULL), &no_early_vote);
+	if (strcmp(bft_string(s->play, prevote, "value"), fourth) == 0)
+		bft_expect(s, BFT_MATCH("precommit", "height", 3, fourth), &no_early_vote);
+	bft_request(s, 5);
+	vote_at(s, 3, "precommit", 3, 0, fourth);
+	bft_expect(s, BFT_MATCH("proposal", "height", 4, s->older), &no_oldest);
+}
+
 void tendermint_play_quorum(struct play *p)
 {
 	struct bft_script s = bft_script_begin(p);
@@ -121,11 +175,10 @@ void tendermint_play_quorum(struct play *p)
 	bft_expect(&s, BFT_MATCH(.type = "add_ok", .value = s.newer), &no_reply);
 	const char *const invalid[] = { s.newer, "c99-1" };
 	for (size_t i = 0; i < ARRAY_LEN(invalid); i++) {
-		bft_deliver(&s, N2, N2,
-			play_text(p, "\"type\":\"proposal\",\"height\":2,\"round\":0,\"value\":\"%s\",\"valid_round\":-1",
-				invalid[i]));
+		propose_at(&s, 2, invalid[i]);
 		bft_forbid(&s, BFT_MATCH("prevote", "height", 2, invalid[i]), &not_waiting);
 	}
+	deliver_early(&s);
 }
 
 /* n3 is Byzantine. Whatever n4 makes of its messages, one validator can neither complete nor block a quorum. */
@@ -157,6 +210,24 @@ void tendermint_play_forgery(struct play *p)
 	bft_expect(&s, BFT_MATCH(.type = "add_ok", .value = s.newer), &stalled);
 }
 
+/* n4 is still locked from round 0, and that round is decided after all. */
+static void keep_lock_until_decision(struct bft_script *s)
+{
+	propose(s, N1, 4, s->newer, -1);
+	vote(s, N2, "prevote", 4, BFT_NIL);
+	bft_expect(s, IN_ROUND("prevote", 4, s->newer), &no_locked_prevote);
+	vote_at(s, 3, "prevote", 1, 4, BFT_NIL);
+	for (int round = 6; round <= 10; round += 4) {
+		propose(s, N3, round, s->older, round == 6 ? 4 : 0);
+		vote(s, N1, "prevote", round, BFT_NIL);
+		bft_forbid(s, IN_ROUND("prevote", round, s->older), &other_polka);
+	}
+	vote_at(s, 3, "precommit", 1, 0, s->newer);
+	bft_expect(s, BFT_MATCH(.type = "add_ok", .value = s->newer), &no_late_reply);
+	propose_at(s, 2, s->older);
+	bft_expect(s, BFT_MATCH("prevote", "height", 2, s->older), &kept_lock);
+}
+
 void tendermint_play_lock(struct play *p)
 {
 	struct bft_script s = locked_in_round_0(p);
@@ -170,6 +241,7 @@ void tendermint_play_lock(struct play *p)
 	vote(&s, N2, "prevote", 2, BFT_NIL);
 	vote(&s, N3, "prevote", 2, s.older);
 	bft_forbid(&s, IN_ROUND("prevote", 2, s.older), &believed_round);
+	keep_lock_until_decision(&s);
 }
 
 void tendermint_play_unlock(struct play *p)

@@ -4,6 +4,8 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "scene.h"
+#include "swarm.h"
 #include "validation.h"
 #include "voices.h"
 #include "wording.h"
@@ -52,21 +54,37 @@ const struct call ledger_calls[] = {
 	{ 0 },
 };
 
+static const struct op *read_sum(struct play *p)
+{
+	const struct op *read = play_send(p, ALL_NODES, "{\"type\":\"read\"}");
+	play_wait(p, read);
+	need_answer(p, read);
+	return read;
+}
+
 void ledger_need_validation(struct play *p)
 {
 	static const char *const bad_amount[] = { "{\"type\":\"add\",\"amount\":\"five\"}", NULL };
 	need_rejected(p, 0, bad_amount);
-	for (int i = 0; i < play_nodes(p); i++)
+	const struct op *before = read_sum(p);
+	for (int i = 0; i < play_nodes(p); i++) {
 		play_throw(p, i, SLICE("{\"type\":\"read\"}"));
-	const struct op *read = play_send(p, ALL_NODES, "{\"type\":\"read\"}");
-	play_wait(p, read);
-	need_answer(p, read);
+		play_throw(p, i, SLICE("{\"type\":\"add\",\"amount\":7}"));
+	}
+	const struct op *after = read_sum(p);
+	if (!slice_eq(json_member(before->answer, "sum"), json_member(after->answer, "sum")))
+		FAIL_OPS(p, OPS(before, after), .rule = "input validation: a request without a msg_id is ignored",
+			.expected = "the same sum before and after an add without a msg_id", .seen = say_answer(p, after),
+			.hint = "does your replica check for a msg_id before it keeps a request?");
 }
 
 void ledger_next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
-	(void)p, (void)op, (void)arg;
+	static const int64_t awkward[] = { 0, 5, 5, -5, -1, INT64_C(3000000000), -INT64_C(5000000000) };
+	(void)op, (void)arg;
 	int64_t amount = rng_between(rng, 1, AMOUNT_MAX);
+	if (swarm_option(p, "awkward amounts"))
+		amount = awkward[amount % (int64_t)ARRAY_LEN(awkward)];
 	if (rng_below(rng, 4) == 0)
 		buf_str(body, "{\"type\":\"read\"}");
 	else
@@ -187,16 +205,26 @@ static bool is_complete(struct play *p, const struct ledger *l)
 	return adds == numbered;
 }
 
+/* Unless the ledger is complete, an unknown add may have any number without an answer, and the sum starts afresh. */
+static bool follows_gap(const struct ledger *l, size_t i)
+{
+	int64_t previous = i ? l->entry[i - 1].number : 0;
+	return l->entry[i].number - previous > is_add(l->entry[i].op);
+}
+
 static void need_sums(struct play *p, const struct ledger *l)
 {
+	bool has_gaps = !is_complete(p, l);
 	int64_t sum = 0;
 	const struct entry *before = NULL; /* the last add */
 	for (size_t i = 0; i < l->n; i++) {
 		const struct entry *e = &l->entry[i];
 		if (is_add(e->op) && (!before || before->op != e->op)) {
-			sum += key_of(e->op->request, "amount");
+			sum = (int64_t)((uint64_t)sum + (uint64_t)key_of(e->op->request, "amount"));
 			before = e;
 		}
+		if (has_gaps && follows_gap(l, i))
+			sum = e->sum;
 		if (e->sum != sum)
 			FAIL_AS(p, &two_sums, .at = { e->seq, before && before->seq != e->seq ? before->seq : 0 },
 				.n = { e->number, sum, e->sum }, .text = { !before ? "nothing had been added yet" : play_text(p,
@@ -243,6 +271,40 @@ static void need_fresh(struct play *p)
 	}
 }
 
+struct repliers {
+	const struct op *op;
+	uint64_t read;
+	lane_set missing;
+};
+
+static bool have_all_replied(struct play *p, void *arg)
+{
+	struct repliers *r = arg;
+	int client = lane_client(play_lanes(p), r->op->client);
+	while (r->read < trace_count(play_trace(p))) {
+		const struct event *e = trace_at(play_trace(p), ++r->read);
+		if (e->kind == EVENT_REPLY && e->dst == client && e->arg == key_of(r->op->request, "msg_id"))
+			r->missing &= ~lane_bit(e->src);
+	}
+	return !r->missing;
+}
+
+void ledger_need_all_replies(struct play *p, int64_t limit_ms, const char *hint)
+{
+	size_t n = history_count(play_history(p));
+	const struct op *op = n ? history_at(play_history(p), n - 1) : NULL;
+	if (!op || op->status != OP_OK || !day_is_whole(p) || !play_time_is_exact(p))
+		return;
+	struct repliers r = { op, op->call_seq, scene_all(p) & ~play_traitors(p) };
+	if (!have_all_replied(p, &r) && !play_until(p, have_all_replied, &r, limit_ms))
+		FAIL(p, .kind = FINDING_LIVENESS, .rule = "Liveness: every correct replica executes each request",
+			.source = "the lab's guide, Contract", .nodes = r.missing, .hint = hint,
+			.expected = play_text(p, "a reply to the last request, %s, from every correct replica",
+				play_quote(p, op->request)),
+			.seen = play_text(p, "none from %s, %lld s after it had succeeded", say_nodes(p, r.missing),
+				(long long)(limit_ms / 1000)), .evidence = { op->call_seq, op->return_seq });
+}
+
 /* --- the judge --- */
 
 static void tell_divided(struct play *p, const struct ledger *l)
@@ -267,7 +329,6 @@ void ledger_judge(struct play *p)
 	}
 	need_one_request(p, l);
 	need_one_number(p, l);
-	if (is_complete(p, l))
-		need_sums(p, l);
+	need_sums(p, l);
 	need_fresh(p);
 }

@@ -19,6 +19,9 @@ extern const struct call ledger_calls[];
 void ledger_need_validation(struct play *);
 /* For struct part. One request in four only looks. */
 void ledger_next(struct play *, struct op *, struct rng *, struct buf *body, void *);
+/* Every correct replica replies to the last request, if that has succeeded. Waits for those that are behind, and does
+ * nothing without exact time. */
+void ledger_need_all_replies(struct play *, int64_t limit_ms, const char *hint);
 /* With more traitors than any protocol can bear, it blames nobody, and tells how many numbers have two requests. */
 void ledger_judge(struct play *);
 

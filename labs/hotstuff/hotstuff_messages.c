@@ -1,0 +1,146 @@
+/* hotstuff_messages.c - checks the messages of correct replicas by themselves: their certificates and receivers. */
+#include "hotstuff.h"
+
+#include "canon.h"
+
+#define GUIDE "the lab's guide, Contract"
+#define SENT "{a} sent a {x} for view {0} at {@a}"
+
+static const struct wording
+	invalid_qc = { "Quorum: a QC has 2f + 1 valid signatures", HOTSTUFF_PAPER "section 4.2",
+		"a correct replica sends only valid QCs", SENT ". Its QC for view {1} has {2} valid signatures",
+		"does your replica verify each vote, and count it once and for its own block? Does it verify the QC inside "
+		"every message before it uses it, also in a new_view?" },
+	invalid_tc = { "Pacemaker: a view starts only with a certificate", GUIDE,
+		"a TC with 2f + 1 valid signatures for view {1}", SENT ". Its `tc` has {2} valid signatures for that view",
+		"does your replica verify each new_view and each TC, and count an author once and for one view? Does it attach "
+		"the TC whenever the view does not follow the QC's?" },
+	wrong_parent = { "Quorum: a block's QC certifies its parent", HOTSTUFF_PAPER "section 5",
+		"`parent` is the ID of the block in `qc`, which is from an earlier view", SENT ", with a QC for another block",
+		"does the leader build on the block of its highest QC, rather than on the latest block that it has seen?" },
+	older_qc = { "Pacemaker: a replica uses its highest QC", HOTSTUFF_PAPER "section 6", "a QC for view {2} or later",
+		SENT ", with a QC for view {1}. It had sent a higher one at {@b}",
+		"when an old message arrives, does your replica keep the higher QC?" },
+	two_proposals = { "No equivocation: one proposal per view", HOTSTUFF_PAPER "section 6",
+		"a leader proposes one block in a view", SENT ", after another at {@b}",
+		"does the leader remember the last view in which it proposed, also when a request or a late vote arrives?" },
+	not_leader = { "Validity: only a view's leader proposes", GUIDE, "a proposal only from {y}", SENT,
+		"does your replica compare itself with the leader of the new block's view?" },
+	wrong_receiver = { "Voting: a vote names the block and goes to the next leader", HOTSTUFF_PAPER "section 5",
+		"a vote to {y}, the leader of view {1}", SENT ", but not to {y}",
+		"does your replica send its vote to the leader of view + 1, also at the end of a turn?" };
+
+/* What a replica has sent so far. */
+struct sender {
+	struct slice last_text;
+	const struct event *proposal, *highest_qc;
+	int64_t qc_view;
+};
+
+static int64_t view_in(struct slice certificate)
+{
+	int64_t view;
+	return certificate.n && slice_int(json_member(certificate, "view"), &view) ? view : 0;
+}
+
+static _Noreturn void fail_message(struct play *p, const struct wording *as, const struct event *e, struct facts f)
+{
+	f.at[0] = e->seq;
+	f.n[0] = bft_int(e, "view");
+	f.text[0] = bft_string(p, e, "type");
+	play_fail_as(p, as, &f);
+}
+
+#define FAIL_MESSAGE(p, as, e, ...) fail_message((p), (as), (e), (struct facts){ __VA_ARGS__ })
+
+static void check_qc(struct play *p, struct sender *s, const struct event *e)
+{
+	struct slice qc = json_member(e->text, "qc");
+	int64_t view = view_in(qc);
+	int valid = view > 0 ? hotstuff_valid_signatures(p, qc, "vote") : bft_quorum(p);
+	if (valid < bft_quorum(p))
+		FAIL_MESSAGE(p, &invalid_qc, e, .n = { 0, view, valid }, .hint = hotstuff_forgery_hint(p));
+	if (view < s->qc_view && play_steps_are_exact(p))
+		FAIL_MESSAGE(p, &older_qc, e, .at[1] = s->highest_qc->seq, .n = { 0, view, s->qc_view });
+	if (view > s->qc_view) {
+		s->qc_view = view;
+		s->highest_qc = e;
+	}
+}
+
+static void check_tc(struct play *p, const struct event *e, int64_t view)
+{
+	struct slice tc = json_member(e->text, "tc");
+	int valid = view_in(tc) == view ? hotstuff_valid_signatures(p, tc, "new_view") : 0;
+	if (valid < bft_quorum(p))
+		FAIL_MESSAGE(p, &invalid_tc, e, .n = { 0, view, valid });
+}
+
+static bool has_same(const struct event *a, const struct event *b, const char *key)
+{
+	return slice_eq(json_member(a->text, key), json_member(b->text, key));
+}
+
+/* A leader may repeat a proposal, however old. */
+static void check_proposal(struct play *p, struct sender *s, const struct event *e)
+{
+	int64_t view = bft_int(e, "view");
+	if (s->proposal && bft_int(s->proposal, "view") == view && !has_same(s->proposal, e, "sig"))
+		FAIL_MESSAGE(p, &two_proposals, e, .at[1] = s->proposal->seq);
+	if (s->proposal && bft_int(s->proposal, "view") >= view)
+		return;
+	s->proposal = e;
+	if (hotstuff_leader(p, view) != e->src)
+		FAIL_MESSAGE(p, &not_leader, e, .text[1] = play_node_name(p, hotstuff_leader(p, view)));
+	check_qc(p, s, e);
+	const json_t *qc = json_get(play_json(p, e->text), "qc");
+	struct hotstuff_block parent = { json_get_int(qc, "view", 0), json_get_string(qc, "value", BFT_NIL),
+		json_get_string(qc, "parent", BFT_NIL) };
+	if (parent.view >= view || strcmp(hotstuff_id(p, parent), bft_string(p, e, "parent")) != 0)
+		FAIL_MESSAGE(p, &wrong_parent, e, .n = { 0 });
+	if (parent.view + 1 != view)
+		check_tc(p, e, view);
+}
+
+static void check_new_view(struct play *p, struct sender *s, const struct event *e)
+{
+	int64_t tc_view = view_in(json_member(e->text, "tc"));
+	check_qc(p, s, e);
+	if (tc_view > 0)
+		check_tc(p, e, tc_view);
+}
+
+/* A replica may send its vote to others too. */
+static void check_receiver(struct play *p, const struct event *vote)
+{
+	int64_t next = (int64_t)((uint64_t)bft_int(vote, "view") + 1);
+	int leader = hotstuff_leader(p, next);
+	if (vote->dst == leader || vote->src == leader || !play_steps_are_exact(p))
+		return;
+	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->kind == EVENT_SEND && e->src == vote->src && e->dst == leader && has_same(e, vote, "sig"))
+			return;
+	}
+	FAIL_MESSAGE(p, &wrong_receiver, vote, .n[1] = next, .text[1] = play_node_name(p, leader));
+}
+
+void hotstuff_need_valid_messages(struct play *p, lane_set replicas)
+{
+	struct sender senders[NODES_MAX] = { 0 };
+	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || !(replicas & lane_bit(e->src)))
+			continue;
+		struct sender *s = &senders[e->src];
+		if (s->last_text.n && slice_eq(s->last_text, e->text))
+			continue;
+		s->last_text = e->text;
+		if (bft_is_authored(p, e, "proposal"))
+			check_proposal(p, s, e);
+		else if (bft_is_authored(p, e, "new_view"))
+			check_new_view(p, s, e);
+		else if (bft_is_authored(p, e, "vote"))
+			check_receiver(p, e);
+	}
+}

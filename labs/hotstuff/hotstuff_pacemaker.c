@@ -1,0 +1,150 @@
+/* hotstuff_pacemaker.c - a script (bft.h) in which n4's timer expires. Its older request waits throughout. */
+#include "hotstuff.h"
+
+#include "canon.h"
+#include "scene.h"
+
+#define GUIDE "the lab's guide, parts 3 and 4"
+#define SENT "n4 sent {x} at {@a}"
+
+enum { T = BFT_TIMEOUT_MS, LAST_VIEW = VIEWS_PER_TURN - 1, OWN_VIEW = 30, FAR_VIEW = 90 };
+
+static const struct wording
+	first_timeout = { "Pacemaker: a replica times out after timeout_ms in one view", GUIDE,
+		"a new_view 900 ms after the view has changed", "the view changed at {@a}, and n4 sent {x}",
+		"does the timer restart when the view changes, and only then? Does your replica learn the view from the QC or "
+		"TC of every message?" },
+	further_timeout = { "Pacemaker: a stalled replica repeats its new_view", GUIDE,
+		"another new_view after each further timeout", "n4 timed out at {@a}, and then sent {x}",
+		"does your replica restart the timer after each timeout?" },
+	wrong_request = { "Pacemaker: a new_view asks the right leader", GUIDE,
+		"a new_view for view {0} to {y}, with a QC for view {1}", "n4 sent {x} to {z} at {@a}",
+		"does the first timeout in each view ask only the next leader, counting from the view after a vote? Does each "
+		"further one ask all, counting from the current view? Does it carry the highest QC?" },
+	stopped_voting = { "Pacemaker: a replica keeps voting after a timeout", GUIDE, "a vote in view {0}",
+		"n4 sent none within 3 s of the proposal, which was sent at {@a}",
+		"a new_view promises nothing. Does it change your replica's view, or its last voted view?" },
+	no_tc = { "Pacemaker: a new_view carries the highest TC", GUIDE, "a `tc` for view 10, which n1 has shown n4", SENT,
+		"does your replica keep the highest TC of every message, and attach it?" },
+	few_requests = { "Pacemaker: a view starts only with a certificate", GUIDE,
+		"no proposal: only n1 has asked for view 30. The other requests are forged, or for view 20", SENT,
+		"does your replica verify each new_view, and count its author once and for one view?" },
+	no_proposal = { "Pacemaker: 2f + 1 new_view messages start a view", GUIDE,
+		"a proposal in view 30, which n4 leads and three replicas have asked for",
+		"n4 sent none within 3 s of the last new_view, which was sent at {@a}",
+		"does your replica form a TC from new_view messages, whatever QCs they carry, and then propose?" },
+	old_parent = { "Pacemaker: a new leader builds on the highest QC", HOTSTUFF_PAPER "section 4.3",
+		"a proposal on top of the block of view 9, whose QC came in n2's new_view", SENT,
+		"does the leader learn the QC of every new_view, and keep the highest?" },
+	constant_timeout = { "Pacemaker: the timeout grows with each failed turn", GUIDE,
+		"no new_view within 1.8 s, since eight turns have passed without a QC", SENT,
+		"does your replica add timeout_ms for every ten views since its highest QC?" };
+
+#define NEW_VIEW BFT_MATCH(.type = "new_view")
+
+static int64_t view_in(const struct event *e, const char *key)
+{
+	struct slice certificate = json_member(e->text, key);
+	int64_t view;
+	return certificate.n && slice_int(json_member(certificate, "view"), &view) ? view : -1;
+}
+
+/* The receivers of the copies that n4 sent together with this one. */
+static lane_set receivers_of(struct bft_script *s, const struct event *first)
+{
+	lane_set to = 0;
+	play_for(s->play, 1);
+	for (uint64_t seq = first->seq; seq <= trace_count(play_trace(s->play)); seq++) {
+		const struct event *e = trace_at(play_trace(s->play), seq);
+		if (e->t_ns == first->t_ns && bft_is_authored(s->play, e, "new_view") && e->dst != N4 &&
+			bft_int(e, "view") == bft_int(first, "view"))
+			to |= lane_bit(e->dst);
+	}
+	return to;
+}
+
+static const struct event *expect_request(struct bft_script *s, struct bft_wait wait, int64_t view, lane_set to,
+	int64_t qc_view)
+{
+	struct play *p = s->play;
+	s->since = trace_count(play_trace(p));
+	const struct event *e = bft_expect_after(s, NEW_VIEW, wait, wait.least_ms ? &first_timeout : &further_timeout);
+	lane_set receivers = receivers_of(s, e);
+	if (bft_int(e, "view") != view || receivers != to || view_in(e, "qc") != qc_view)
+		FAIL_AS(p, &wrong_request, .at = { e->seq }, .n = { view, qc_view },
+			.text = { play_quote(p, e->text), say_nodes(p, to), say_nodes(p, receivers) });
+	return e;
+}
+
+/* A message that does not change the view. */
+static void repeat_first_proposal(struct bft_script *s)
+{
+	hotstuff_propose(s, HOTSTUFF_GENESIS, 1, s->newer);
+}
+
+/* Fills in the blocks of the first turn. n4 times out in view 2, and three times in view 9. */
+static void time_out(struct bft_script *s, struct hotstuff_block *blocks)
+{
+	const lane_set others = lane_bit(N1) | lane_bit(N2) | lane_bit(N3);
+	for (int view = 1; view <= LAST_VIEW; view++) {
+		blocks[view] = hotstuff_propose(s, blocks[view - 1], view, view == 1 ? s->newer : BFT_NIL);
+		if (view == 2)
+			expect_request(s, (struct bft_wait){ s->last, T, 2 * T, repeat_first_proposal }, 10, lane_bit(N2), 1);
+		if (view == 3)
+			bft_expect(s, BFT_MATCH("vote", "view", view, NULL), &stopped_voting);
+	}
+	const struct event *e = expect_request(s, (struct bft_wait){ s->last, T, 2 * T, NULL }, 20, lane_bit(N3), 8);
+	for (int i = 0; i < 2; i++)
+		e = expect_request(s, (struct bft_wait){ e->seq, 0, 10 * T, NULL }, 10, others, 8);
+}
+
+static void ask(struct bft_script *s, int author, int signer, int64_t view, struct hotstuff_block certified)
+{
+	struct play *p = s->play;
+	bft_deliver(s, author, signer, play_text(p, "%s,\"qc\":%s,\"tc\":%s",
+		hotstuff_members(p, "new_view", (struct hotstuff_block){ view, BFT_NIL, BFT_NIL }), hotstuff_qc(p, certified),
+		hotstuff_tc(p, 10, N3)));
+}
+
+static void learn_tc(struct bft_script *s, const struct hotstuff_block *blocks)
+{
+	ask(s, N1, N1, 20, blocks[7]);
+	const struct event *e = expect_request(s, (struct bft_wait){ s->last, T, 3 * T, NULL }, 20, lane_bit(N3), 8);
+	if (view_in(e, "tc") != 10)
+		FAIL_AS(s->play, &no_tc, .at = { e->seq }, .text = { play_quote(s->play, e->text) });
+}
+
+static void take_over(struct bft_script *s, const struct hotstuff_block *blocks)
+{
+	for (int author = N1; author <= N3; author++) {
+		ask(s, N1, N1, OWN_VIEW, blocks[7]);
+		ask(s, author, N1, OWN_VIEW, blocks[7]);
+	}
+	/* A vote for the same three fields must not replace n1's signature in the TC. */
+	bft_deliver(s, N1, N1, hotstuff_members(s->play, "vote", (struct hotstuff_block){ OWN_VIEW, BFT_NIL, BFT_NIL }));
+	ask(s, N2, N2, 20, blocks[8]);
+	bft_forbid(s, BFT_MATCH(.type = "proposal"), &few_requests);
+	ask(s, N2, N2, OWN_VIEW, blocks[9]);
+	ask(s, N3, N3, OWN_VIEW, blocks[7]);
+	const struct event *e = bft_expect(s, BFT_MATCH("proposal", "view", OWN_VIEW, NULL), &no_proposal);
+	if (view_in(e, "qc") != LAST_VIEW)
+		FAIL_AS(s->play, &old_parent, .at = { e->seq }, .text = { play_quote(s->play, e->text) });
+}
+
+void hotstuff_play_pacemaker(struct play *p)
+{
+	if (!play_time_is_exact(p)) {
+		day_play(p);
+		return;
+	}
+	struct bft_script s = bft_script_begin(p);
+	struct hotstuff_block blocks[VIEWS_PER_TURN] = { HOTSTUFF_GENESIS };
+	time_out(&s, blocks);
+	learn_tc(&s, blocks);
+	take_over(&s, blocks);
+	hotstuff_propose(&s, blocks[LAST_VIEW], FAR_VIEW, BFT_NIL);
+	s.since = s.last;
+	play_for(p, 2 * T);
+	bft_forbid(&s, NEW_VIEW, &constant_timeout);
+	hotstuff_need_valid_messages(p, lane_bit(N4));
+}

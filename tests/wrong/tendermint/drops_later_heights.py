@@ -1,0 +1,15 @@
+# test: vote-quorum  a message for a later height is dropped
+# next: keep messages for later heights
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tendermint/python"))
+from tendermint import Validator, main
+
+
+class Wrong(Validator):
+    def record(self, body):
+        if self.is_well_formed(body) and body["height"] == self.height:
+            super().record(body)
+
+
+main(Wrong)
