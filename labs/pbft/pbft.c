@@ -6,6 +6,8 @@
 #include "pbft_checkpoints.h"
 #include "pbft_final_read.h"
 #include "pbft_history.h"
+#include "pbft_late_request.h"
+#include "pbft_view_changes.h"
 #include "pbft_votes.h"
 
 static void judge_phases(struct play *p)
@@ -16,6 +18,10 @@ static void judge_phases(struct play *p)
 	need_signed(p, "prepare");
 	need_signed(p, "commit");
 	ledger_judge(p);
+	if (strcmp(play_test(p)->id, "phases-one") == 0) {
+		ledger_need_all_replies(p, 5000, "does every replica execute the request and reply, not only the primary or a few?");
+		pbft_need_late_requests(p);
+	}
 	if (play_test(p)->day.garbage && day_is_whole(p))
 		ledger_need_validation(p);
 	if (play_test(p)->kind == TEST_EFFICIENCY) /* pre_prepare n - 1, prepare (n - 1) squared, commit n (n - 1) */
@@ -25,6 +31,7 @@ static void judge_phases(struct play *p)
 /* Whoever wants another primary, or is it, signs that too. A node may pass on the new_view of another. */
 static void judge_views(struct play *p)
 {
+	need_signed(p, "checkpoint");
 	need_signed(p, "view_change");
 	need_signed_by_any(p, "new_view");
 	pbft_judge_votes(p);
@@ -33,7 +40,6 @@ static void judge_views(struct play *p)
 /* The log goes along when a primary is replaced: so long as it is short, so is that message. */
 static void judge_log(struct play *p)
 {
-	judge_views(p);
 	const struct trace *t = play_trace(p);
 	uint64_t at = 0;
 	size_t longest = 0;
@@ -52,7 +58,7 @@ static void judge_log(struct play *p)
 			.hint = "does a replica discard old certificates once 2f + 1 matching checkpoints make a checkpoint "
 				"stable?", .evidence = { at },
 			.nodes = lane_bit(trace_at(t, at)->src));
-	pbft_need_primary_window(p);
+	judge_views(p);
 }
 
 static const char *why_silent(struct play *p, const struct op *op)
@@ -70,6 +76,14 @@ static const char *why_not_joined(struct play *p, const struct op *op)
 	(void)p, (void)op;
 	return "the Byzantine primary n1 lets only n4 execute the first request, so n4 never times out. Does it join a "
 		"view change when f + 1 replicas request one, and vote again in the new view?";
+}
+
+static const char *why_not_caught_up(struct play *p, const struct op *op)
+{
+	(void)op;
+	return !last_event(p, EVENT_PAUSE, 0, 0, trace_count(play_trace(p))) ? why_silent(p, op) :
+		"n4 has missed view 1 and three checkpoints, and is needed now that n1 is paused. Does it get the checkpointed "
+		"state, verify it against its certificate, and go on from there, with the clients' last msg_ids?";
 }
 
 #define PART(word, says, rules) { .id = word, .title = says, .next = ledger_next, .judge = rules, \
@@ -145,11 +159,12 @@ static const struct lie
 		{ .of = "prepare", .besides = true, .set = "\"type\":\"new_view\",\"view\":1,\"changes\":{}" }, { 0 } },
 	slow[] = { { .of = "*", .late_ms = 300 }, { 0 } },
 	dreamer[] = { ONCE("pre_prepare", "\"number\":19,\"digest\":" NO_REQUEST),
-		ONCE("pre_prepare", "\"number\":" FAR_NUMBER),
+		ONCE("pre_prepare", "\"number\":" FAR_NUMBER), ONCE("pre_prepare", "\"number\":32"),
 		{ .of = "pre_prepare", .with = "\"number\":14", .set = "\"number\":3", .besides = true }, { 0 } },
 	/* A backup gives orders: in view 0, and in a view of its own for which too few have asked. */
 	usurper[] = { ONCE("prepare", ORDER ",\"number\":9"), ONCE("prepare", TWO_WANT("")),
-		ONCE("prepare", TWO_WANT("," CHANGE("n4", "0"))), ALSO("prepare", ORDER ",\"view\":1"),
+		ONCE("prepare", TWO_WANT("," CHANGE("n4", "0"))), ONCE("prepare", TWO_WANT("," CHANGE("n5", "0"))),
+		ALSO("prepare", ORDER ",\"view\":1"),
 		{ .of = "commit", .with = "\"number\":4", .set = WANTS(FAR_VIEW), .besides = true }, { 0 } },
 	/* The second primary has its proof, and does not keep to it. It also shows it for its next turn, and reuses a
 	 * number below the checkpoint in it. n4 gets no vote for that checkpoint, and so does not know that it is stable. */
@@ -170,6 +185,11 @@ static const struct lie
 	favors_n4[] = { { .of = "pre_prepare", .to = N2, .withhold = true },
 		{ .of = "commit", .to = N2 | N3, .withhold = true }, { .of = "view_change", .withhold = true },
 		{ .of = "add_ok", .withhold = true }, { .of = "read_ok", .withhold = true }, { 0 } },
+	/* The lesson leaves the format of a state transfer open. These have the reference's: a state that does not match the
+	 * certificate, and a forged certificate for it. */
+	false_state[] = { { .of = "pre_prepare", .with = "\"view\":0", .withhold = true },
+		ALSO("state", "\"text\":\"7\""),
+		{ .of = "state", .set = "\"text\":\"7\",\"stable.digest\":\"7902699be42c8a8e46fbbb4501726517\"" }, { 0 } },
 	odd_order[] = { ODD_ORDER, { 0 } },
 	invented[] = { ODD_ORDER, ALSO("view_change", TWO_SIGNED),
 		ALSO("view_change", NONE_PREPARED "," STABLE(10, NO_STATE, SIGS)), { .of = "view_change", .set = INVENTED },
@@ -214,8 +234,10 @@ static const struct part drawn = { .id = "storm", .next = ledger_next, .judge = 
 	.unanswered = why_silent };
 static const struct part joining = { .id = "storm", .next = ledger_next, .judge = pbft_judge_votes,
 	.unanswered = why_not_joined };
+static const struct part behind = { .id = "storm", .unanswered = why_not_caught_up };
 static const struct test variants[] = {
-	{ BYZANTINE_STORM }, { BYZANTINE_STORM }, { BYZANTINE_STORM },
+	{ BYZANTINE_STORM }, { BYZANTINE_STORM },
+	{ CLUSTER(behind, 4), .play = pbft_play_catch_up, BY(N1, false_state) },
 	{ DRAWN_STORM, .treason.twins = &format },
 	{ DRAWN_STORM, .treason.mutations = &format, .treason.traitors = 1 },
 	{ FOUR(joining), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, favors_n4) },

@@ -6,6 +6,7 @@
 
 enum {
 	PRIMARY_WINDOW = 20,
+	BACKUP_WINDOW = 30,
 	BURST = 30,
 	BURST_CLIENT = 5, /* the first one; the workload uses those below */
 	BURST_MS = 5000
@@ -19,6 +20,10 @@ static const struct wording
 		"{a} announced {x} at {@a}, but {b} announced {y} at {@b}",
 		"does the checkpointed state depend on anything but the executed requests, such as clients whose requests "
 		"have only arrived, or the order of a hash table?" },
+	beyond_watermark = { "Watermarks: sequence numbers stay within a window", PAPER,
+		"no vote for a sequence number more than 30 above the stable checkpoint",
+		"{a} sent prepare for sequence number {0} at {@a}, when its stable checkpoint was at most {1}",
+		"does your replica ignore messages above its high watermark, counted from its stable checkpoint?" },
 	beyond_window = { "Watermarks: the primary stays within its window", PAPER,
 		"no pre_prepare more than {2} above the primary's stable checkpoint",
 		"{a} assigned sequence number {0} at {@a}, when its stable checkpoint was at most {1}",
@@ -101,22 +106,27 @@ void pbft_need_equal_checkpoints(struct play *p)
 	}
 }
 
-/* A new primary must repeat the numbers that it carries over, so only a number above all earlier ones counts. */
-void pbft_need_primary_window(struct play *p)
+/* A new primary must repeat the numbers that it carries over, so only a number above all earlier ones counts. Its
+ * window is checked only without Byzantine replicas. */
+void pbft_need_windows(struct play *p)
 {
 	struct checkpoints all = { 0 };
 	int64_t assigned = 0;
-	if (!play_order_is_exact(p))
+	if (!play_order_is_exact(p) || lane_set_count(play_traitors(p)) > faults_tolerated(p))
 		return;
 	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		int64_t number = number_sent(p, e, "pre_prepare");
+		int64_t prepared = number_sent(p, e, "prepare");
 		record(p, &all, e);
+		if (prepared > BACKUP_WINDOW && !(play_traitors(p) & lane_bit(e->src)) &&
+			prepared - highest_stable(p, &all, e->src) > BACKUP_WINDOW)
+			FAIL_AS(p, &beyond_watermark, .at = { seq }, .n = { prepared, highest_stable(p, &all, e->src) });
 		if (number <= assigned)
 			continue;
 		assigned = number;
 		int64_t stable = highest_stable(p, &all, e->src);
-		if (number - stable > PRIMARY_WINDOW)
+		if (number - stable > PRIMARY_WINDOW && !play_traitors(p))
 			FAIL_AS(p, &beyond_window, .at = { seq }, .n = { number, stable, PRIMARY_WINDOW });
 	}
 }

@@ -9,8 +9,9 @@
 int64_t pbft_highest_stable(struct play *, const struct event *sent);
 /* Correct replicas announce the same digest for the same sequence number. Call it after the ledger has been checked. */
 void pbft_need_equal_checkpoints(struct play *);
-/* A primary assigns no new sequence number more than 20 above its stable checkpoint. */
-void pbft_need_primary_window(struct play *);
+/* A primary assigns no new sequence number more than 20 above its stable checkpoint, and a backup prepares
+ * none more than 30 above its own. */
+void pbft_need_windows(struct play *);
 /* Sends more concurrent requests than the primary's window holds, and waits for the replies. The last one completes a
  * checkpoint interval, so the clients of the workload first appear while slower replicas have yet to take it. */
 void pbft_play_burst(struct play *);

@@ -6,6 +6,7 @@
 #include "pbft_history.h"
 
 #include "parts/bft_generated.h"
+#include "pbft_certificates.h"
 
 #define PAPER "Castro and Liskov (1999), "
 #define SAID "{a} sent {x} for {y} in view {0}, sequence number {1}, at {@a}"
@@ -78,24 +79,6 @@ struct log {
 
 /* --- certificates --- */
 
-static bool is_signed(struct play *p, int node, const char *type, const json_t *about, const char *sig)
-{
-	const char *digest = json_get_string(about, "digest", "");
-	return !strpbrk(digest, "\"\\") && strcmp(sig, play_signature(p, node,
-		pbft_members(p, type, json_get_int(about, "view", -1), json_get_int(about, "number", -1), digest))) == 0;
-}
-
-static bool is_certificate(struct play *p, const json_t *c)
-{
-	int valid = 0;
-	for (int node = 0; node < play_nodes(p); node++) {
-		const char *sig = json_get_string(json_get(c, "sigs"), play_node_name(p, node), "");
-		bool is_primary = node == pbft_primary(p, json_get_int(c, "view", 0));
-		valid += *sig && ((is_primary && is_signed(p, node, "pre_prepare", c, sig)) || is_signed(p, node, "prepare", c, sig));
-	}
-	return valid >= bft_quorum(p);
-}
-
 static void add_certificates(struct play *p, struct certificates *latest, const json_t *change)
 {
 	const json_t *list = json_get(change, "prepared");
@@ -103,26 +86,12 @@ static void add_certificates(struct play *p, struct certificates *latest, const 
 		const json_t *c = json_array_get(list, i);
 		int64_t view = json_get_int(c, "view", -1), number = json_get_int(c, "number", 0);
 		if (number < 1 || number > NUMBERS_MAX || (latest->at[number].digest && latest->at[number].view >= view) ||
-			!is_certificate(p, c))
+			!pbft_is_certificate(p, "prepare", c))
 			continue;
 		latest->at[number].view = view;
 		latest->at[number].digest = json_get_string(c, "digest", "");
 		latest->last = number > latest->last ? number : latest->last;
 	}
-}
-
-static bool is_valid_change(struct play *p, int node, const json_t *change, int64_t view)
-{
-	const json_t *list = json_get(change, "prepared");
-	const char *summary = "";
-	for (size_t i = 0; i < json_array_size(list); i++) {
-		const json_t *c = json_array_get(list, i);
-		summary = play_text(p, "%s%s%lld %lld %s", summary, i ? " " : "", (long long)json_get_int(c, "view", -1),
-			(long long)json_get_int(c, "number", -1), json_get_string(c, "digest", ""));
-	}
-	return json_get_int(change, "view", -1) == view &&
-		strcmp(json_get_string(change, "digest", ""), play_digest(p, summary)) == 0 &&
-		is_signed(p, node, "view_change", change, json_get_string(change, "sig", ""));
 }
 
 /* NULL if the new_view is invalid. n4 need not verify its own entry. */
@@ -133,7 +102,7 @@ static const struct certificates *read_new_view(struct play *p, const struct eve
 	int valid = 0;
 	for (int node = 0; node < play_nodes(p); node++) {
 		const json_t *change = json_get(changes, play_node_name(p, node));
-		if (change && (node == N4 || is_valid_change(p, node, change, bft_int(e, "view")))) {
+		if (change && (node == N4 || pbft_is_valid_change(p, node, change, bft_int(e, "view")))) {
 			add_certificates(p, latest, change);
 			valid++;
 		}
@@ -168,7 +137,7 @@ static void read_log(struct log *l, uint64_t since)
 			type++;
 		struct message m = { type, e->src, bft_int(e, "view"), bft_int(e, "number"), bft_string(p, e, "digest"), e, NULL };
 		if (type == TYPES || (e->src == N4 && (authors(l, type, &m, e) & lane_bit(N4))) ||
-			!is_signed(p, e->src, type_names[type], play_json(p, e->text), bft_string(p, e, "sig")))
+			!pbft_is_signed(p, e->src, type_names[type], play_json(p, e->text), bft_string(p, e, "sig")))
 			continue;
 		m.carried = type == NEW_VIEW ? read_new_view(p, e) : NULL;
 		l->all = arena_room(play_arena(p), l->all, l->n, &l->cap, sizeof *l->all);

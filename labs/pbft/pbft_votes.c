@@ -3,6 +3,7 @@
 #include "canon.h"
 #include "ledger.h"
 #include "pbft_checkpoints.h"
+#include "pbft_view_changes.h"
 #include "scene.h"
 #include "wording.h"
 
@@ -281,6 +282,8 @@ void pbft_judge_votes(struct play *p)
 	ledger_judge(p);
 	need_grounds(p, need_right_time);
 	pbft_need_equal_checkpoints(p);
+	pbft_need_windows(p);
+	pbft_need_view_changes(p);
 }
 
 /* --- the first step: orders, and nothing after them --- */

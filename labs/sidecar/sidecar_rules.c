@@ -177,7 +177,7 @@ static void check_least_conn(const struct attempts *as, const struct attempt *a)
 
 static bool is_choice_of(const struct attempt *a, enum policy policy)
 {
-	return !a->first && a->config->policy == policy && a->config->weights[a->host];
+	return !a->first && a->config && a->config->policy == policy && a->config->weights[a->host];
 }
 
 /* Each key ranks the hosts. If `whole` chose its host over that of `part`, then `part` must not do the opposite. While

@@ -1,0 +1,273 @@
+#include "pbft_view_changes.h"
+
+#include "parts/bft.h"
+#include "pbft_certificates.h"
+#include "pbft_history.h"
+#include "pbft_votes.h"
+#include "scene.h"
+
+#define PAPER "Castro and Liskov (1999), section "
+#define REQUESTED "{a} requested view {0} at {@a}"
+
+static const struct wording
+	too_early = { "View change: a replica leaves a view only after 2f + 1 have requested it", PAPER "4.5.2",
+		"no request for view {0} until 2f + 1 replicas have requested view {1} or later, or f + 1 others view {0}",
+		REQUESTED ", but as far as it knew, only {x} had got that far",
+		"does the timer of a view change start only once 2f + 1 replicas "
+		"have requested that view? When f + 1 request later views, does your replica join the lowest of them?" },
+	invalid_stable = { "Certificates: a stable checkpoint needs 2f + 1 valid signatures", PAPER "4.3",
+		"`stable` has 2f + 1 valid signatures for the checkpoint in `number`",
+		REQUESTED ", with no such certificate for its checkpoint {1}",
+		"does a checkpoint become stable only with 2f + 1 verified messages for one number and digest? Does your replica "
+		"verify the certificate that comes with a transferred state?" },
+	not_listed = { "View change: a view_change lists the latest prepared certificates", PAPER "4.4",
+		"a certificate with 2f + 1 valid signatures for sequence number {1}, from view {2} or later",
+		REQUESTED ", with no such certificate and the checkpoint {3}. It had sent commit for that number at {@b}",
+		"does your replica list every certificate above its stable checkpoint, also for requests that it has executed, "
+		"and from earlier views? Does a stable checkpoint discard only those up to it?" },
+	not_carried = { "View change: a new view keeps the latest prepared request", PAPER "4.4",
+		"the digest {x} at sequence number {1}, as follows from the new_view of {@b}",
+		"{a} sent prepare for {y} in view {0} at {@a}",
+		"does your replica start above the highest stable checkpoint, take the certificate with the highest view for "
+		"each number, fill gaps with \"null\", and reject a pre_prepare that differs?" };
+
+/* A commit that a correct replica has sent, for the first time. */
+struct commit {
+	const struct event *event;
+	int64_t view, number;
+	bool may_be_echo; /* a quorum of others may have sent theirs, so the sender needed no certificate */
+};
+
+struct new_view {
+	const struct event *event;
+	const json_t *changes; /* NULL if anything in it is invalid */
+	int64_t view, stable;
+};
+
+struct checker {
+	struct play *p;
+	int64_t requested[NODES_MAX];        /* the latest view */
+	int64_t heard[NODES_MAX][NODES_MAX]; /* the latest view that the first replica knows the second to have reached */
+	struct commit *commits;
+	struct new_view *new_views;
+	size_t commits_n, commits_cap, new_views_n, new_views_cap;
+};
+
+/* --- view_change --- */
+
+static void add_commit(struct checker *c, const struct event *e)
+{
+	struct commit commit = { e, bft_int(e, "view"), bft_int(e, "number"), false };
+	lane_set others = play_traitors(c->p);
+	for (size_t i = c->commits_n; i-- > 0;) {
+		if (c->commits[i].number != commit.number || c->commits[i].view != commit.view)
+			continue;
+		if (c->commits[i].event->src == e->src)
+			return;
+		others |= lane_bit(c->commits[i].event->src);
+	}
+	commit.may_be_echo = lane_set_count(others) >= bft_quorum(c->p);
+	c->commits = arena_room(play_arena(c->p), c->commits, c->commits_n, &c->commits_cap, sizeof commit);
+	c->commits[c->commits_n++] = commit;
+}
+
+/* A new_view speaks for a quorum. A message of the learner's own may pass on whatever its sender knows. */
+static void note_received(struct checker *c, const struct event *e)
+{
+	const struct trace *t = play_trace(c->p);
+	struct slice type = trace_type_name(t, e->type);
+	bool is_vote = slice_is(type, "prepare") || slice_is(type, "commit") || slice_is(type, "pre_prepare") ||
+		slice_is(type, "view_change") || slice_is(type, "checkpoint");
+	struct event sent = { .text = trace_body(t, e) };
+	for (int node = 0; node < play_nodes(c->p); node++) {
+		if (is_vote && node != e->src)
+			continue;
+		int64_t view = is_vote || slice_is(type, "new_view") ? bft_int(&sent, "view") :
+			bft_is_correct(c->p, node) ? c->requested[node] : INT64_MAX;
+		c->heard[e->dst][node] = view > c->heard[e->dst][node] ? view : c->heard[e->dst][node];
+	}
+}
+
+/* The others that may be in this view or a later one, as far as the replica knows. */
+static lane_set known_in(const struct checker *c, int replica, int64_t view)
+{
+	lane_set nodes = 0;
+	for (int node = 0; node < play_nodes(c->p); node++)
+		nodes |= node != replica && c->heard[replica][node] >= view ? lane_bit(node) : 0;
+	return nodes;
+}
+
+static void check_reason(const struct checker *c, const struct event *e, int64_t view)
+{
+	lane_set before = known_in(c, e->src, view - 1) | lane_bit(e->src);
+	if (lane_set_count(known_in(c, e->src, view)) <= bft_quorum(c->p) / 2 && lane_set_count(before) < bft_quorum(c->p))
+		FAIL_AS(c->p, &too_early, .at = { e->seq }, .n = { view, view - 1 }, .text = { say_nodes(c->p, before) });
+}
+
+static bool has_valid_checkpoint(struct play *p, const json_t *change)
+{
+	const json_t *stable = json_get(change, "stable");
+	int64_t number = json_get_int(change, "number", 0);
+	return json_get_int(stable, "number", 0) == number && (number == 0 || pbft_is_certificate(p, "checkpoint", stable));
+}
+
+static bool is_listed(struct play *p, const json_t *list, const struct commit *commit)
+{
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const json_t *item = json_array_get(list, i);
+		if (json_get_int(item, "number", 0) == commit->number && json_get_int(item, "view", -1) >= commit->view &&
+			pbft_is_certificate(p, "prepare", item))
+			return true;
+	}
+	return false;
+}
+
+static void check_view_change(struct checker *c, const struct event *e)
+{
+	struct play *p = c->p;
+	int64_t view = bft_int(e, "view"), stable = bft_int(e, "number");
+	if (view <= c->requested[e->src])
+		return;
+	check_reason(c, e, view);
+	c->requested[e->src] = view;
+	const json_t *change = play_json(p, e->text);
+	if (!has_valid_checkpoint(p, change))
+		FAIL_AS(p, &invalid_stable, .at = { e->seq }, .n = { view, stable });
+	for (size_t i = 0; i < c->commits_n; i++) {
+		const struct commit *m = &c->commits[i];
+		if (m->event->src == e->src && m->number > stable && m->view < view && !m->may_be_echo &&
+			!is_listed(p, json_get(change, "prepared"), m))
+			FAIL_AS(p, &not_listed, .at = { e->seq, m->event->seq }, .n = { view, m->number, m->view, stable });
+	}
+}
+
+/* --- new_view --- */
+
+static bool is_flawless(struct play *p, int node, const json_t *change, int64_t view)
+{
+	const json_t *list = json_get(change, "prepared");
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (!pbft_is_certificate(p, "prepare", json_array_get(list, i)))
+			return false;
+	return pbft_is_valid_change(p, node, change, view) && has_valid_checkpoint(p, change);
+}
+
+/* Only the primary's messages are read, since the others forward those. A correct primary's needs no verification. */
+static void add_new_view(struct checker *c, const struct event *e)
+{
+	struct play *p = c->p;
+	struct new_view v = { e, NULL, bft_int(e, "view"), 0 };
+	for (size_t i = 0; i < c->new_views_n; i++)
+		if (slice_eq(c->new_views[i].event->text, e->text))
+			return;
+	const json_t *changes = v.changes = json_get(play_json(p, e->text), "changes");
+	for (int node = 0; node < play_nodes(p); node++) {
+		const json_t *change = json_get(changes, play_node_name(p, node));
+		if (change && !(bft_is_correct(p, e->src) && bft_is_correct(p, node)) && !is_flawless(p, node, change, v.view))
+			v.changes = NULL;
+		v.stable = json_get_int(change, "number", 0) > v.stable ? json_get_int(change, "number", 0) : v.stable;
+	}
+	c->new_views = arena_room(play_arena(p), c->new_views, c->new_views_n, &c->new_views_cap, sizeof v);
+	c->new_views[c->new_views_n++] = v;
+}
+
+/* NULL if the new_view leaves the number free, or if replicas may differ on what it means. */
+static const char *assigned(struct play *p, const struct new_view *v, int64_t number)
+{
+	const char *digest = NULL;
+	int64_t latest = -1;
+	for (int node = 0; v->changes && number > v->stable && node < play_nodes(p); node++) {
+		const json_t *list = json_get(json_get(v->changes, play_node_name(p, node)), "prepared");
+		for (size_t i = 0; i < json_array_size(list); i++) {
+			const json_t *item = json_array_get(list, i);
+			int64_t at = json_get_int(item, "number", 0), view = json_get_int(item, "view", -1);
+			digest = at > number && !digest ? PBFT_NULL : digest;
+			if (at == number && view > latest) {
+				latest = view;
+				digest = json_get_string(item, "digest", "");
+			}
+		}
+	}
+	return digest;
+}
+
+static void check_prepare(const struct checker *c, const struct event *e)
+{
+	struct play *p = c->p;
+	const struct new_view *against = NULL;
+	int64_t view = bft_int(e, "view"), number = bft_int(e, "number");
+	for (size_t i = 0; i < c->new_views_n; i++) {
+		if (c->new_views[i].view != view)
+			continue;
+		const char *digest = assigned(p, &c->new_views[i], number);
+		if (!digest || strcmp(digest, bft_string(p, e, "digest")) == 0)
+			return;
+		against = &c->new_views[i];
+	}
+	if (against)
+		FAIL_AS(p, &not_carried, .at = { e->seq, against->event->seq }, .n = { view, number },
+			.text = { assigned(p, against, number), bft_string(p, e, "digest") });
+}
+
+void pbft_need_view_changes(struct play *p)
+{
+	struct checker c = { .p = p };
+	struct slice previous = SLICE("");
+	if (!play_steps_are_exact(p) || !play_test(p)->treason.signs || lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
+		return;
+	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->kind == EVENT_RECV && lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst))
+			note_received(&c, e);
+		if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || slice_eq(previous, e->text))
+			continue;
+		struct slice type = trace_type_name(play_trace(p), e->type);
+		previous = e->text;
+		if (slice_is(type, "new_view") && (e->src == pbft_primary(p, bft_int(e, "view")) || !bft_is_correct(p, e->src)))
+			add_new_view(&c, e);
+		if (!bft_is_correct(p, e->src))
+			continue;
+		if (slice_is(type, "commit"))
+			add_commit(&c, e);
+		else if (slice_is(type, "prepare") && c.new_views_n)
+			check_prepare(&c, e);
+		else if (slice_is(type, "view_change"))
+			check_view_change(&c, e);
+	}
+}
+
+/* --- catching up --- */
+
+static void add_concurrently(struct play *p, int rounds)
+{
+	enum { CLIENTS = 4 };
+	const struct op *adds[CLIENTS];
+	for (int round = 0; round < rounds; round++) {
+		for (int i = 0; i < CLIENTS; i++) {
+			const char *body = play_text(p, "{\"type\":\"add\",\"amount\":%d}", round + i);
+			adds[i] = play_send_body(p, 1 + i, ALL_NODES, slice_of(body), BFT_REPLY_MS);
+		}
+		for (int i = 0; i < CLIENTS; i++) {
+			play_wait(p, adds[i]);
+			if (adds[i]->status != OP_OK)
+				pbft_judge_votes(p);
+			need_answer(p, adds[i]);
+		}
+	}
+}
+
+/* n1 orders nothing in view 0, and lies about its state. n4 then requests view 1 after that has started, which is
+ * when the lesson promises it a state transfer. */
+void pbft_play_catch_up(struct play *p)
+{
+	enum { TRANSFER_MS = 1500 };
+	play_cut_off(p, lane_bit(N4));
+	add_concurrently(p, 8);
+	play_for(p, TRANSFER_MS);
+	play_heal(p);
+	play_latency(p, lane_bit(N2) | lane_bit(N3), lane_bit(N4), 5, 0, DIST_CONSTANT);
+	play_for(p, TRANSFER_MS);
+	play_pause(p, N1);
+	add_concurrently(p, 5);
+	pbft_judge_votes(p);
+}
