@@ -44,8 +44,7 @@ static int64_t again(struct play *p, struct op *op, void *stop)
 	return op->client == 1 ? 100 : -1;
 }
 
-/* Whoever wanted to ask again does not: by then, somebody else may ask for that client. */
-static void a_stop_is_for_all(void **state)
+static void with_silent_fabric(void (*body)(struct play *))
 {
 	static const struct fabric_ops silent = { .name = "silent", .now = now, .next = no_event, .post = any_post };
 	static const struct lab lab = { .id = "workload" };
@@ -54,8 +53,6 @@ static void a_stop_is_for_all(void **state)
 	struct result result = { 0 };
 	struct fabric fabric = { 0 };
 	struct play *p = xcalloc(1, sizeof *p);
-	bool stop = false;
-	(void)state;
 	p->spec = &spec, p->result = &result, p->ops = &silent, p->fabric = &fabric, p->lab = &lab, p->test = &test;
 	p->real_began_ns = clock_ns();
 	lanes_init(&p->lanes, 1, 1);
@@ -64,13 +61,7 @@ static void a_stop_is_for_all(void **state)
 	p->history = history_new(&p->arena);
 	if (setjmp(p->stop))
 		fail_msg("%s: %s", result.rule, result.seen);
-	play_workload(p, &(struct workload){ .clients = 2, .count = 2, .timeout_ms = 10, .next = next, .again = again,
-		.arg = &stop, .stop = &stop });
-	assert_int_equal(history_count(p->history), 2);
-	for (int i = 0; i < 3; i++)
-		play_send(p, 0, "{\"type\":\"y\"}");
-	play_for(p, 200);
-	assert_int_equal(history_count(p->history), 5);
+	body(p);
 	result_done(&result);
 	free(p->agenda);
 	buf_done(&p->body);
@@ -80,8 +71,43 @@ static void a_stop_is_for_all(void **state)
 	free(p);
 }
 
+static void stop_early(struct play *p)
+{
+	bool stop = false;
+	play_workload(p, &(struct workload){ .clients = 2, .count = 2, .timeout_ms = 10, .next = next, .again = again,
+		.arg = &stop, .stop = &stop });
+	assert_int_equal(history_count(p->history), 2);
+	for (int i = 0; i < 3; i++)
+		play_send(p, 0, "{\"type\":\"y\"}");
+	play_for(p, 200);
+	assert_int_equal(history_count(p->history), 5);
+}
+
+/* Whoever wanted to ask again does not: by then, somebody else may ask for that client. */
+static void a_stop_is_for_all(void **state)
+{
+	(void)state;
+	with_silent_fabric(stop_early);
+}
+
+static void start_with_busy_client(struct play *p)
+{
+	play_send_body(p, 1, 0, SLICE("{\"type\":\"y\"}"), 50);
+	play_workload(p, &(struct workload){ .clients = 1, .count = 1, .timeout_ms = 10, .next = next });
+	assert_int_equal(history_count(p->history), 2);
+	assert_true(history_at(p->history, 1)->call_ns >= 50 * NS_PER_MS);
+}
+
+static void a_client_finishes_its_earlier_request(void **state)
+{
+	(void)state;
+	with_silent_fabric(start_with_busy_client);
+}
+
 int main(void)
 {
-	const struct CMUnitTest tests[] = { cmocka_unit_test(a_stop_is_for_all) };
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_stop_is_for_all), cmocka_unit_test(a_client_finishes_its_earlier_request),
+	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -174,6 +174,10 @@ static void worker_ask(struct play *p, void *arg)
 	w->sleeping--;
 	if (workload_is_over(w))
 		return;
+	if (p->client[k->client].op) { /* the lab sent a request from this client before the workload began */
+		worker_wake_in(p, k, NS_PER_MS);
+		return;
+	}
 	p->body.n = 0;
 	struct op *op = worker_next(p, k, &p->body);
 	if (op->status == OP_SKIPPED) {
