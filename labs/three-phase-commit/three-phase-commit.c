@@ -10,14 +10,17 @@
 #include "storm.h"
 #include "swarm.h"
 #include "validation.h"
+#include "weather.h"
 #include "wording.h"
 
 enum { COORDINATOR = 0, ACCOUNTS = 6, START_BALANCE = 10000, MAX_DELAY_MS = 20, RESOLVE_MS = 5000, STORM_MS = 3000 };
+enum { UNAVAILABLE = 11, INSUFFICIENT_FUNDS = 22 };
 
 struct world {
 	struct three_phase rules;
 	bool ungraded;
 	const struct op *transfer; /* the script's latest */
+	int transfers;             /* how many the script has begun */
 	lane_set reached;          /* who receives the last messages of the next node to crash */
 	lane_set restarted;        /* since the last audit */
 };
@@ -152,12 +155,34 @@ static void audit(struct play *p, lane_set set, int64_t n)
 	world_of(p)->restarted = 0;
 }
 
-/* Each amount is different, so a verdict can name the transfer. */
-static void begin_transfer(struct play *p, lane_set two, int64_t n)
+static const struct op *send_transfer(struct play *p, int from, int to, int64_t amount)
 {
-	(void)n;
-	world_of(p)->transfer = play_send(p, COORDINATOR, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":%zu}",
-		account_of(lane_first(two)), account_of(lane_first(two & (two - 1))), 100 + history_count(play_history(p)));
+	return play_send(p, COORDINATOR, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":%lld}", from, to,
+		(long long)amount);
+}
+
+/* Unless the script gives an amount, each is different, so a verdict can name the transfer. The direction alternates,
+ * so that no account runs empty. With one participant, the transfer is between its two accounts. */
+static void begin_transfer(struct play *p, lane_set nodes, int64_t amount)
+{
+	struct world *w = world_of(p);
+	lane_set second = nodes & (nodes - 1);
+	int x = account_of(lane_first(nodes)), y = second ? account_of(lane_first(second)) : x + ACCOUNTS / 2;
+	bool back = !amount && w->transfers++ % 2;
+	w->transfer = send_transfer(p, back ? y : x, back ? x : y,
+		amount ? amount : 100 + (int64_t)history_count(play_history(p)));
+}
+
+/* Transfers between the other accounts of two participants. They need not succeed. */
+static void make_traffic(struct play *p, lane_set two, int64_t count)
+{
+	int x = account_of(lane_first(two)) + ACCOUNTS / 2, y = account_of(lane_first(two & (two - 1))) + ACCOUNTS / 2;
+	for (int i = 0; i < (play_time_is_exact(p) ? count : 1); i++) {
+		const struct op *op = send_transfer(p, x, y, 1);
+		play_wait(p, op);
+		if (op->status != OP_OK)
+			return;
+	}
 }
 
 static void need_outcome(struct play *p, lane_set set, int64_t n)
@@ -165,7 +190,7 @@ static void need_outcome(struct play *p, lane_set set, int64_t n)
 	const struct op *op = world_of(p)->transfer;
 	(void)set, (void)n;
 	play_wait(p, op);
-	if (!op->answer.n)
+	if (op->status != OP_OK && op->code != UNAVAILABLE && op->code != INSUFFICIENT_FUNDS)
 		FAIL_OPS(p, OPS(op), .rule = "Liveness: the coordinator decides without a crashed participant",
 			.expected = "transfer_ok, or error 11 after an abort", .seen = say_answer(p, op), .kind = FINDING_LIVENESS,
 			.hint = "does each phase have a timeout? A missing vote means abort, but a missing reply to precommit does not");
@@ -173,11 +198,10 @@ static void need_outcome(struct play *p, lane_set set, int64_t n)
 
 static void judge_workload(struct play *p)
 {
+	if (day_is_whole(p))
+		bank_audit(p);
 	bank_judge(p);
 	bank_need_validation(p);
-	need_rejected(p, COORDINATOR, (const char *const[]){
-		"{\"type\":\"transfer\",\"from\":\"one\",\"to\":2,\"amount\":5}",
-		"{\"type\":\"transfer\",\"from\":2,\"to\":\"one\",\"amount\":5}", NULL });
 	need_rejected(p, 1, (const char *const[]){ "{\"type\":\"balance\"}", NULL });
 }
 
@@ -205,7 +229,48 @@ static void crash(struct play *p, lane_set node, int64_t n)
 	world_of(p)->reached = 0;
 }
 
-/* The first participant to act without n1 crashes after its n-th round of messages, which is lost. */
+/* The node crashes in the step that it has just taken, between two files if it wrote several. */
+static void tear(struct play *p, lane_set node, int64_t n)
+{
+	(void)n;
+	crash_node(p, lane_first(node), 0);
+	if (play_steps_are_exact(p) && !play_is_partial(p) && play_watch_writes(p, node))
+		play_tear(p, lane_first(node));
+}
+
+/* The participants vote, crash and restart so quickly that their questions reach n1 before their votes do. */
+static void overtake_votes(struct play *p, lane_set participants, int64_t n)
+{
+	(void)n;
+	if (!play_steps_are_exact(p))
+		return;
+	int account = account_of(lane_first(participants));
+	int64_t before = bank_need_balance(p, account);
+	play_latency(p, scene_all(p), scene_all(p), 1, 0, DIST_CONSTANT);
+	play_latency(p, participants, lane_bit(COORDINATOR), MAX_DELAY_MS - 1, 0, DIST_CONSTANT);
+	begin_transfer(p, participants, 0);
+	play_for(p, 2);
+	scene_kill(p, participants);
+	play_latency(p, participants, lane_bit(COORDINATOR), 1, 0, DIST_CONSTANT);
+	scene_start(p, participants);
+	need_outcome(p, 0, 0);
+	const struct op *op = world_of(p)->transfer;
+	if (op->status == OP_OK && bank_need_balance(p, account) == before)
+		FAIL_OPS(p, OPS(op), .rule = "Agreement: all nodes reach the same decision", .nodes = participants,
+			.expected = play_text(p, "account %d changes, because n1 has committed the transfer", account),
+			.seen = play_text(p, "%s, but the balance is still %lld", say_answer(p, op), (long long)before),
+			.hint = "the participants restarted before their votes arrived. What does n1 tell them while it still collects "
+				"votes? Only a restarted n1 may say that it is recovering. Was each yes vote saved?");
+}
+
+/* Unlike at-decide, this demands nothing: the participants may finish before a slow coordinator. */
+static void await_decide(struct play *p, lane_set node, int64_t n)
+{
+	(void)n;
+	wait_for_step(p, node, "decide", RESOLVE_MS / 2);
+}
+
+/* The first participant to act without n1 crashes after its n-th round of messages. */
 static void crash_backup(struct play *p, lane_set participants, int64_t n)
 {
 	play_for(p, 2 * MAX_DELAY_MS);
@@ -215,7 +280,8 @@ static void crash_backup(struct play *p, lane_set participants, int64_t n)
 		active &= wait_for_step(p, lane_bit(backup), NULL, RESOLVE_MS / 5) >= 0;
 	play_sometimes(p, active, "the backup coordinator crashes during the termination protocol");
 	if (backup >= 0)
-		crash_node(p, backup, 0);
+		crash(p, lane_bit(backup), 0);
+	world_of(p)->reached = 0;
 }
 
 static const struct scene_word words[] = {
@@ -223,13 +289,19 @@ static const struct scene_word words[] = {
 	{ .name = "at-prepare", .act = at_prepare }, { .name = "at-precommit", .act = at_precommit },
 	{ .name = "at-decide", .act = at_decide }, { .name = "reach", .act = reach }, { .name = "crash", .act = crash },
 	{ .name = "crash-backup", .act = crash_backup }, { .name = "unblocked", .act = need_unblocked },
-	{ .name = "probe", .act = probe }, { .name = "audit", .act = audit }, { 0 },
+	{ .name = "probe", .act = probe }, { .name = "audit", .act = audit },
+	{ .name = "traffic", .act = make_traffic }, { .name = "tear", .act = tear },
+	{ .name = "await-decide", .act = await_decide }, { .name = "overtake-votes", .act = overtake_votes }, { 0 },
 };
 
-/* In a script, c is the coordinator, and a and b are the participants. */
+/* In a script, c is the coordinator, a and b are the participants, and d is the fourth node. */
 static void play_script(struct play *p)
 {
-	scene_play(p, play_text(p, "c = n1; a = 1 of all-c; b = 1 of all-ca; audit; %s", play_test(p)->script), words);
+	play_watch_writes(p, scene_all(p));
+	scene_play(p, play_text(p, "c = n1; a = 1 of all-c; b = 1 of all-ca; d = all-cab; audit; %s", play_test(p)->script),
+		words);
+	if (scene_here(p) == scene_all(p))
+		bank_audit(p);
 	bank_judge(p);
 }
 
@@ -297,6 +369,7 @@ static void play_storm(struct play *p)
 	play_note(p, "quiet phase: no more faults");
 	play_for(p, play_time_is_exact(p) ? 2 * (play_elapsed_ms(p) - end_ms + STORM_MS) : 0); /* nodes may have backed off */
 	audit(p, 0, 0);
+	bank_audit(p);
 	bank_judge(p);
 }
 
@@ -338,6 +411,9 @@ static const char *const transfers[] = {
 #define A_CRASHES(step, reached) "transfer ab; at-" step " a; reach " reached "; crash a; "
 #define A_RECOVERS(step, reached) A_CRASHES(step, reached) \
 	"outcome; unblocked b; crash c; start a; unblocked a; audit; "
+/* n1 crashes while it sends precommit, and the backup coordinator after some rounds of messages. */
+#define BACKUP_CRASHES(informed, rounds, reached) N1_CRASHES("precommit", informed) \
+	"reach " reached "; crash-backup ab " rounds "; unblocked here; audit; "
 
 static const struct test explored[] = {
 	{ UNIFORM(10, 9), .play = play_explored, .swarm.without = SWARM_ALL & ~SWARM_CRASH }, { 0 },
@@ -355,7 +431,12 @@ static const struct test tests[] = {
 
 	{ .id = "terminate-abort", .title = "n1 crashes before any precommit arrives", .points = 12,
 		SCRIPT(terminate) = N1_IS_GONE("prepare", "ab") N1_IS_GONE("prepare", "a") N1_IS_GONE("prepare", "b")
-			N1_IS_GONE("precommit", "c") },
+			N1_IS_GONE("precommit", "c")
+			/* One participant votes no. */
+			"transfer ab 70000; at-prepare c; reach ab; crash c; unblocked ab; audit; "
+			"transfer ab 70000; await-decide c; crash c; unblocked ab; audit; "
+			/* There is only one participant. */
+			"transfer a; for 15; crash c; unblocked a; audit; transfer b; for 35; crash c; unblocked b; audit" },
 	{ .id = "terminate-commit", .title = "n1 crashes after a precommit arrives", .points = 15,
 		SCRIPT(terminate) = N1_IS_GONE("precommit", "a") N1_IS_GONE("precommit", "b") N1_IS_GONE("precommit", "ab")
 			N1_IS_GONE("decide", "c") N1_IS_GONE("decide", "a") N1_IS_GONE("decide", "b") },
@@ -364,7 +445,16 @@ static const struct test tests[] = {
 
 	{ .id = "recover-participant", .title = "a participant crashes at each step", .points = 13,
 		SCRIPT(recover) = A_RECOVERS("prepare", "a") A_RECOVERS("prepare", "c") A_RECOVERS("precommit", "a")
-			A_RECOVERS("precommit", "c") A_RECOVERS("decide", "a") },
+			A_RECOVERS("precommit", "c") A_RECOVERS("decide", "a")
+			/* Only b can tell the outcome, after its own restart and many later transactions. */
+			A_CRASHES("precommit", "a") "outcome; unblocked b; traffic bd 40; crash b; start b; crash c; start a; "
+			"unblocked a; audit; "
+			/* Only n1 can, likewise. */
+			A_CRASHES("precommit", "a") "outcome; unblocked b; traffic bd 40; crash b; start a; unblocked a; audit; "
+			/* n1 decides without a, but the decision does not reach b. */
+			A_CRASHES("precommit", "a") "await-decide c; crash c; unblocked b; audit; "
+			A_CRASHES("prepare", "a") "await-decide c; crash c; unblocked b; audit; "
+			"transfer ab; at-prepare a; tear a; outcome; audit; transfer ab; at-decide a; tear a; outcome; audit" },
 	{ .id = "recover-all", .title = "all nodes of a transfer crash", .points = 15,
 		SCRIPT(recover) =
 			/* a was precommitted, but b aborted. */
@@ -375,8 +465,20 @@ static const struct test tests[] = {
 			"transfer ab; at-precommit c; kill ab; outcome; crash c; start ab; probe a 2500; audit; "
 			/* n1 has no record, but b committed without it. */
 			N1_CRASHES("precommit", "b") "crash a; unblocked b; crash b; start ca; probe a 2500; audit; "
+			/* While a is recovering, it saves another transaction, and crashes again. */
+			N1_CRASHES("precommit", "b") "crash a; unblocked b; crash b; start ca; traffic ad 1; crash a; start a; "
+			"probe a 500; audit; "
+			/* a restarts while b is still operational and undecided. */
+			N1_CRASHES("precommit", "b") "crash a; start ca; probe a 500; audit; "
+			N1_CRASHES("precommit", "a") "crash a; start ca; probe a 500; audit; "
+			BACKUP_CRASHES("a", "1", "ab") BACKUP_CRASHES("a", "2", "ab") BACKUP_CRASHES("b", "2", "ab")
+			BACKUP_CRASHES("a", "2", "c") BACKUP_CRASHES("b", "2", "c") BACKUP_CRASHES("c", "2", "c")
+			BACKUP_CRASHES("a", "3", "c") BACKUP_CRASHES("b", "3", "c")
+			"overtake-votes ab; audit; overtake-votes a; audit; "
 			/* No node has decided. */
-			N1_CRASHES("precommit", "a") "kill ab; audit" },
+			N1_CRASHES("precommit", "a") "kill ab; audit; "
+			/* A restarted n1 asks for locked accounts. The funds suffice for only one of the two transfers. */
+			"transfer ad 6500; at-precommit c; reach ad; crash c; start c; transfer ad 6501; outcome; audit" },
 
 	{ .id = "partition", .title = "a partition splits the decision (not graded)", .points = 0, .part = &partition,
 		UNIFORM(10, 2), .needs = MAY_MISS | NO_ANSWERS, .play = play_partition_demo },

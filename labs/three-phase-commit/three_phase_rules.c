@@ -19,6 +19,10 @@ static const struct wording
 	two_phases = { "Three phases: a transfer is precommitted before it commits", BOOK "7.5",
 		"a precommit message before transfer_ok", "{b} acknowledged {x} at {@b}, but has sent no precommit since {@a}",
 		"after the votes, does {b} send precommit to the participants and wait for their replies?" },
+	unvoted = { "Three phases: precommit follows the votes of all participants", BOOK "7.5",
+		"{b} has the vote of {y} on transaction {x} before it sends precommit",
+		"{b} sent precommit at {@b}, but no message from {y} had arrived since {y} received the prepare",
+		"does {b} wait for a yes vote from each participant? A missing vote means abort" },
 	uncertain = { "Safety: no node commits while an operational participant is uncertain", BOOK "7.5",
 		"{y} receives precommit for transaction {x} before any node decides to commit",
 		"{b} sent decide with commit at {@b}, but {y} was up and had received no precommit",
@@ -32,6 +36,7 @@ struct three_phase_txn {
 	struct slice id;
 	const struct event *prepare, *decision; /* the first of each */
 	lane_set participants;
+	uint64_t prepared[NODES_MAX]; /* where each participant first received the prepare; 0: not yet */
 	lane_set crashed;      /* down at some time since the first prepare */
 	lane_set precommitted; /* have received a precommit, or sent one */
 	lane_set decided;      /* have received the first decision, or sent it */
@@ -108,13 +113,25 @@ static lane_set informed_by(struct play *p, const struct event *sent)
 	return lane_bit(sent->src) | (play_order_is_exact(p) ? 0 : lane_bit(sent->dst));
 }
 
+/* Votes have no fixed format, so any chain of messages from the participant counts as one. */
+static void check_votes(struct play *p, const struct three_phase_txn *t, const struct event *e)
+{
+	for (int node = 0; node < play_nodes(p) && play_order_is_exact(p); node++)
+		if ((t->participants & lane_bit(node)) && node != e->src &&
+			(!t->prepared[node] || !was_known(p, t->prepared[node], e->seq, PAST_POSSIBLE)))
+			FAIL_AS(p, &unvoted, .at = { t->prepare->seq, e->seq }, .nodes = lane_bit(node),
+				.text = { play_quote(p, t->id), play_node_name(p, node) });
+}
+
 static void on_precommit(struct three_phase *x, struct play *p, const struct event *e)
 {
 	struct three_phase_txn *t = find_txn(x, p, e);
 	if (!t)
 		fail_format(p, e, "no prepare had this \"txn\"");
-	if (e->src == t->prepare->src && !t->precommitted)
+	if (e->src == t->prepare->src && !t->precommitted) {
 		note_delay(x, p, t->prepare->t_ns, e);
+		check_votes(p, t, e);
+	}
 	t->precommitted |= informed_by(p, e);
 	x->last_precommit = e->seq;
 }
@@ -145,7 +162,8 @@ static void check_agreement(struct three_phase *x, struct play *p, const struct 
 		.text = { play_quote(p, t->id), is_commit(e) ? "abort" : "commit", is_commit(e) ? "commit" : "abort",
 			restarted ? ", after a restart" : "" },
 		.hint = restarted ? "{b} may have missed a decision while it was down. Does it wait until some node tells it "
-			"the outcome, or until all nodes have restarted without one? A restarted n1 must not presume abort" : NULL);
+			"the outcome, or until all nodes have restarted without one? A restarted n1 must not presume abort, "
+			"and no node may forget an outcome that another one can still ask for" : NULL);
 }
 
 static void on_decide(struct three_phase *x, struct play *p, const struct event *e)
@@ -163,8 +181,11 @@ static void on_decide(struct three_phase *x, struct play *p, const struct event 
 	t->decided |= informed_by(p, e);
 }
 
-static void on_arrival(struct three_phase *x, struct play *p, const struct event *sent)
+static void on_arrival(struct three_phase *x, struct play *p, const struct event *sent, uint64_t arrival)
 {
+	struct three_phase_txn *prepared = has_type(p, sent, "prepare") ? find_txn(x, p, sent) : NULL;
+	if (prepared && !prepared->prepared[sent->dst])
+		prepared->prepared[sent->dst] = arrival;
 	bool precommit = has_type(p, sent, "precommit");
 	struct three_phase_txn *t = precommit || has_type(p, sent, "decide") ? find_txn(x, p, sent) : NULL;
 	if (t)
@@ -212,7 +233,7 @@ void three_phase_watch(struct three_phase *x, struct play *p, const struct event
 	if (e->kind == EVENT_READY)
 		x->down &= ~lane_bit(e->src);
 	if (e->kind == EVENT_RECV && is_between_nodes(p, trace_message(play_trace(p), e->msg)))
-		on_arrival(x, p, trace_message(play_trace(p), e->msg));
+		on_arrival(x, p, trace_message(play_trace(p), e->msg), e->seq);
 	if (message && (lane_is_client(play_lanes(p), e->src) || lane_is_client(play_lanes(p), e->dst)))
 		on_client_message(x, p, e);
 	if (!message || !is_between_nodes(p, e))

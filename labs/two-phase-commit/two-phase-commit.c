@@ -1,6 +1,7 @@
 /* two-phase-commit.c - a transfer happens on all nodes or on none. How they agree is their own affair: the judge looks
  * at their answers (bank.h), and at which nodes had exchanged messages by then. */
 #include "bank.h"
+#include "late_messages.h"
 #include "round_trip.h"
 #include "validation.h"
 
@@ -64,6 +65,36 @@ static void outlast_retries(struct play *p)
 	play_for(p, OUTAGE_MS + 3000);
 }
 
+static bool is_test(struct play *p, const char *id)
+{
+	return strcmp(play_test(p)->id, id) == 0;
+}
+
+static void begin_votes(struct play *p)
+{
+	if (is_test(p, "votes-loss"))
+		repeat_old_messages(p, 0);
+	if (is_test(p, "votes-many"))
+		overtake_prepare(p);
+}
+
+static void begin_participant(struct play *p)
+{
+	repeat_old_messages(p, lanes_all_nodes(play_lanes(p)) & ~lane_bit(0));
+	outlast_retries(p);
+}
+
+static void begin_coordinator(struct play *p)
+{
+	if (!play_test(p)->storms)
+		recover_while_idle(p);
+	ask_too_soon(p);
+	if (is_test(p, "coordinator-back"))
+		repeat_old_messages(p, lane_bit(0));
+	if (is_test(p, "coordinator-gone"))
+		stall_each_step(p);
+}
+
 static void look_at(struct play *p, const struct op *op)
 {
 	need_answer(p, op);
@@ -108,6 +139,8 @@ static void need_votes(struct play *p)
 
 static void judge(struct play *p)
 {
+	if (day_is_whole(p))
+		bank_audit(p);
 	bank_judge(p);
 	need_votes(p);
 	bank_need_validation(p);
@@ -117,9 +150,9 @@ static void judge(struct play *p)
 #define PART(word, says, first) { .id = word, .title = says, .begin = first, .next = bank_next, .each = bank_each, \
 	.last = "{\"type\":\"read\"}", .settle_ms = 3000, .judge = judge }
 static const struct part calm = PART("calm", "prepare, then commit", begin),
-	votes = PART("votes", "locks and retries", NULL),
-	participant = PART("participant", "participant recovery", outlast_retries),
-	coordinator = PART("coordinator", "coordinator recovery", ask_too_soon);
+	votes = PART("votes", "locks and retries", begin_votes),
+	participant = PART("participant", "participant recovery", begin_participant),
+	coordinator = PART("coordinator", "coordinator recovery", begin_coordinator);
 
 /* Each has a part on two nodes. */
 static const char *const transfers[] = {

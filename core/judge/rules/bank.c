@@ -212,14 +212,93 @@ void bank_each(struct play *p, const struct op *op)
 		*bad = op->return_seq;
 }
 
-void bank_judge(struct play *p)
+static void need_bank_order(struct play *p)
 {
 	need_order(p, &(struct object){ .take = take, .model = &bank, .rules = rules, .refusal = ERROR_PRECONDITION,
 		.hint = play_test(p)->day.clients == 1 && !play_test(p)->day.garbage ? ALONE :
 			"is a transfer visible on one participant before the other? A request for a locked account must wait for "
 			"the decision, instead of seeing the old balance or failing" });
+}
+
+void bank_judge(struct play *p)
+{
+	need_bank_order(p);
 	if (day_is_whole(p))
 		need_all_nodes(p, "n1 coordinates, and the other nodes store the accounts");
+}
+
+/* --- service after the faults --- */
+
+static _Noreturn void fail_unserved(struct play *p, const struct op *op)
+{
+	FAIL_OPS(p, OPS(op), .rule = "Liveness: every account is available once its transactions have ended",
+		.kind = FINDING_LIVENESS, .expected = play_text(p, "a result for %s", play_quote(p, op->request)),
+		.seen = say_answer(p, op),
+		.hint = play_text(p, "no other request is in progress. Is one of its accounts still locked, or marked as busy on "
+			"n1?%s%s", suspect_crash(p, lane_bit(0), 1, op->call_seq) ?
+			" Does a participant in doubt keep asking n1? Does a restarted n1 finish its old transactions, and give the new "
+			"ones higher IDs?" : "",
+			suspect_crash(p, ~lane_bit(0), 1, op->call_seq) ?
+			" Does a restarted participant ask for the decision, and does n1 work with it again?" : ""));
+}
+
+/* The request gets its result. Error 11 is tolerated twice, since a node may not have noticed yet that all are back. */
+static const struct op *need_result(struct play *p, int node, const char *body)
+{
+	enum { ATTEMPTS = 3, PAUSE_MS = 500, REPLY_MS = 5000, UNAVAILABLE = 11 };
+	for (int attempt = 1;; attempt++) {
+		struct op *op = play_send_body(p, -1, node, slice_of(body), REPLY_MS + swarm_recovery_ms(p));
+		op->final = true;
+		play_wait(p, op);
+		need_keys(p, op);
+		if (op->status == OP_OK || (op->code == ERROR_PRECONDITION && strcmp(op->f, "transfer") == 0))
+			return op;
+		if (op->code != UNAVAILABLE || attempt == ATTEMPTS) {
+			need_bank_order(p);
+			fail_unserved(p, op);
+		}
+		play_for(p, PAUSE_MS);
+	}
+}
+
+void bank_need_transfer(struct play *p, int from, int to, int64_t amount)
+{
+	need_result(p, 0, play_text(p, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":%lld}", from, to,
+		(long long)(amount < 1 ? 1 : amount)));
+}
+
+int64_t bank_need_balance(struct play *p, int account)
+{
+	const struct op *op = need_result(p, 1 + account % (play_nodes(p) - 1),
+		play_text(p, "{\"type\":\"balance\",\"account\":%d}", account));
+	return balance_of(json_get(play_answer(p, op), "balance"));
+}
+
+/* If the total is wrong, a later read shows whether money was lost or only seen in transit. */
+static void need_read(struct play *p)
+{
+	enum { LATER_MS = 3000 };
+	static const char request[] = "{\"type\":\"read\"}";
+	struct lin_op read = { 0 };
+	if (take(p, need_result(p, 0, request), &read) && missing(&read) != 0) {
+		play_for(p, LATER_MS);
+		need_result(p, 0, request);
+	}
+}
+
+void bank_audit(struct play *p)
+{
+	int64_t balances[ACCOUNTS];
+	for (int i = 0; i < ACCOUNTS; i++)
+		balances[i] = bank_need_balance(p, i);
+	if (!play_test(p)->storms) {
+		bank_need_transfer(p, 0, 3, balances[0] + 1);
+		bank_need_transfer(p, 4, 2, balances[4] + 1);
+		bank_need_transfer(p, 2, 1, (INT64_C(1) << 32) + 1);
+	}
+	for (int from = 0; from < ACCOUNTS; from += 2)
+		bank_need_transfer(p, from, from + 1, balances[from]);
+	need_read(p);
 }
 
 void bank_need_validation(struct play *p)
@@ -227,6 +306,8 @@ void bank_need_validation(struct play *p)
 	static const char *const transfers[] = {
 		"{\"type\":\"transfer\",\"to\":2,\"amount\":5}",
 		"{\"type\":\"transfer\",\"from\":2,\"amount\":5}",
+		"{\"type\":\"transfer\",\"from\":\"one\",\"to\":2,\"amount\":5}",
+		"{\"type\":\"transfer\",\"from\":2,\"to\":\"one\",\"amount\":5}",
 		"{\"type\":\"transfer\",\"from\":0,\"to\":1}",
 		"{\"type\":\"transfer\",\"from\":0,\"to\":1,\"amount\":\"ten\"}",
 		"{\"type\":\"transfer\",\"from\":0,\"to\":1,\"amount\":-77}",

@@ -15,6 +15,12 @@ extern const struct call bank_calls[];
 void bank_next(struct play *, struct op *, struct rng *, struct buf *body, void *);
 void bank_each(struct play *, const struct op *);
 void bank_judge(struct play *);
+/* Once the faults have ended and all transactions are resolved: each account must serve a balance request and a
+ * transfer, and then a read must succeed. Call bank_judge afterwards, to check the results. */
+void bank_audit(struct play *);
+/* Single requests of that kind. */
+int64_t bank_need_balance(struct play *, int account);
+void bank_need_transfer(struct play *, int from, int to, int64_t amount);
 /* Requires error 12 for transfers that have exactly one defect each (validation.h). The generated malformed transfers
  * cannot show that the amount is checked, because their two accounts are the same. */
 void bank_need_validation(struct play *);

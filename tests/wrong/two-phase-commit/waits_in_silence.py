@@ -1,5 +1,5 @@
 # test: coordinator-back  who has promised waits for n1 and never asks
-# next: n3 does not vote
+# next: in doubt keep asking n1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
 from two_phase_commit import Bank, main

@@ -1,0 +1,220 @@
+#include "late_messages.h"
+
+#include "bank.h"
+#include "message_fault.h"
+#include "scene.h"
+
+enum {
+	COORDINATOR = 0, PAYER = 1, PAYEE = 2, /* the nodes of accounts 0 and 1 */
+	LINK_MS = 10, IDLE_MS = 100, REPEATED_MOST = 24, OVERDRAFT = 70000, RESOLVE_MS = 3000
+};
+
+/* A part of the trace. */
+struct span {
+	uint64_t first, last;
+};
+
+static const struct op *send_transfer(struct play *p, int from, int to, int amount)
+{
+	return play_send(p, COORDINATOR, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":%d}", from, to, amount);
+}
+
+/* A different one each time, so that a verdict can name the transfer. */
+static int new_amount(struct play *p)
+{
+	return 1 + (int)history_count(play_history(p));
+}
+
+static void finish(struct play *p, const struct op *op)
+{
+	play_wait(p, op);
+	need_keys(p, op);
+	play_for(p, IDLE_MS);
+}
+
+static void read_all(struct play *p)
+{
+	finish(p, play_send(p, COORDINATOR, "{\"type\":\"read\"}"));
+}
+
+static void slow_links(struct play *p)
+{
+	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+}
+
+/* --- duplicates --- */
+
+static struct span finished_transfer(struct play *p, lane_set restarted)
+{
+	struct span s = { .first = trace_count(play_trace(p)) + 1 };
+	finish(p, send_transfer(p, 0, 1, new_amount(p)));
+	s.last = trace_count(play_trace(p));
+	scene_kill(p, restarted);
+	scene_start(p, restarted);
+	return s;
+}
+
+static void redeliver(struct play *p, struct span s)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = s.first, count = 0; seq <= s.last && count < REPEATED_MOST; seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (message_fault_can_name(t, e) && lane_is_node(play_lanes(p), e->src)) {
+			play_fault(p, message_fault(t, e, FAULT_REDELIVER));
+			play_for(p, 0);
+			count++;
+		}
+	}
+}
+
+/* The coordinator's next message to the payer is lost, so the old replies are all that it has from there. */
+static void repeat_during(struct play *p, lane_set restarted, int phase)
+{
+	struct span old = finished_transfer(p, restarted);
+	struct fault lose = { .kind = FAULT_LOSE, .from = lane_bit(COORDINATOR), .to = lane_bit(PAYER) };
+	if (phase == 1)
+		play_fault(p, lose);
+	const struct op *op = send_transfer(p, 0, 1, phase == 1 ? OVERDRAFT : new_amount(p));
+	play_for(p, LINK_MS + LINK_MS / 2);
+	if (phase == 2) {
+		play_fault(p, lose);
+		play_for(p, LINK_MS);
+	}
+	redeliver(p, old);
+	finish(p, op);
+	read_all(p);
+}
+
+/* n1 forgets a prepared transfer in a crash. Its abort may then follow the commit of a later one. */
+static void repeat_after_orphan(struct play *p)
+{
+	send_transfer(p, 0, 1, new_amount(p));
+	play_for(p, LINK_MS + LINK_MS / 2);
+	play_kill(p, COORDINATOR);
+	play_start(p, COORDINATOR);
+	struct span old = finished_transfer(p, 0);
+	play_for(p, RESOLVE_MS);
+	redeliver(p, old);
+	read_all(p);
+}
+
+void repeat_old_messages(struct play *p, lane_set restarted)
+{
+	if (!play_steps_are_exact(p))
+		return;
+	slow_links(p);
+	repeat_during(p, restarted, 1);
+	repeat_during(p, restarted, 2);
+	for (int later = 0; later <= 1; later++) {
+		struct span old = finished_transfer(p, restarted);
+		if (later)
+			finish(p, send_transfer(p, 1, 0, new_amount(p)));
+		redeliver(p, old);
+		read_all(p);
+	}
+	if (restarted & lane_bit(COORDINATOR))
+		repeat_after_orphan(p);
+	play_heal(p);
+}
+
+/* --- crashes --- */
+
+/* Nothing reaches the payer, or comes from it, until shortly after the restart. */
+static void crash_and_idle(struct play *p, lane_set crashed, int step)
+{
+	slow_links(p);
+	send_transfer(p, 0, 1, new_amount(p));
+	play_for(p, step * LINK_MS + LINK_MS / 2);
+	play_cut_off(p, lane_bit(PAYER));
+	scene_kill(p, crashed);
+	scene_start(p, crashed);
+	play_for(p, IDLE_MS);
+	play_heal(p);
+	play_for(p, RESOLVE_MS);
+	bank_need_balance(p, 0);
+	bank_need_balance(p, 1);
+	bank_need_transfer(p, 1, 0, new_amount(p));
+	play_for(p, IDLE_MS);
+}
+
+void recover_while_idle(struct play *p)
+{
+	enum { EARLIER_TRANSFERS = 12 }; /* so that a counter that starts again is far behind */
+	if (!play_steps_are_exact(p))
+		return;
+	for (int i = 0; i < EARLIER_TRANSFERS; i++)
+		bank_need_transfer(p, i % 2, 1 - i % 2, 1);
+	for (int step = 1; step <= 2; step++) {
+		crash_and_idle(p, lane_bit(COORDINATOR), step);
+		crash_and_idle(p, lane_bit(COORDINATOR) | lane_bit(PAYER), step);
+	}
+}
+
+/* --- delays --- */
+
+void overtake_prepare(struct play *p)
+{
+	enum { DELAY_MS = 40 }; /* less than the latency that the nodes must tolerate */
+	if (!play_steps_are_exact(p))
+		return;
+	play_fault(p, (struct fault){ .kind = FAULT_HOLD, .from = lane_bit(COORDINATOR), .to = lane_bit(PAYER),
+		.mean_ns = DELAY_MS * NS_PER_MS });
+	const struct op *first = send_transfer(p, 0, 1, new_amount(p));
+	play_for(p, 1);
+	finish(p, send_transfer(p, 3, 4, new_amount(p)));
+	play_wait(p, first);
+	if (first->status != OP_OK)
+		FAIL_OPS(p, OPS(first), .rule = "Liveness: a transfer succeeds although a later one overtakes it",
+			.kind = FINDING_LIVENESS, .expected = "transfer_ok, since one message was only 40 ms late",
+			.seen = say_answer(p, first),
+			.hint = "a transfer between other accounts reached n2 first. Does n2 remember the latest ID for each account, "
+				"and not one for the whole node?");
+}
+
+static void need_reply(struct play *p, const struct op *op)
+{
+	play_wait(p, op);
+	need_keys(p, op);
+	if (op->answer.n)
+		return;
+	bank_judge(p);
+	FAIL_OPS(p, OPS(op), .rule = "Liveness: a request that has to wait is answered after the decision",
+		.kind = FINDING_LIVENESS, .expected = "a reply within 5 s, since messages were only delayed",
+		.seen = say_answer(p, op),
+		.hint = op->node == COORDINATOR ? "does n1 reply with error 11 when it aborts after a timeout?" :
+			"does every decision, including an abort, unlock the account and answer all requests that wait for it?");
+}
+
+/* Steps 0 to 3 are the prepare, the vote, the decision and its acknowledgement. */
+static void stall(struct play *p, int step, int64_t ms, bool shuffled)
+{
+	enum { PROBES = 4 };
+	const struct op *probes[PROBES], *op = send_transfer(p, 0, 1, new_amount(p));
+	lane_set coordinator = lane_bit(COORDINATOR), participant = lane_bit(shuffled ? PAYEE : PAYER);
+	play_for(p, step * LINK_MS + LINK_MS / 2);
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = step % 2 ? participant : coordinator,
+		.to = step % 2 ? coordinator : participant, .mean_ns = ms * NS_PER_MS, .shuffled = shuffled });
+	for (int i = 0; i < PROBES; i++) {
+		play_for(p, LINK_MS);
+		probes[i] = play_send(p, PAYER + i % 2, "{\"type\":\"balance\",\"account\":%d}", i % 2);
+	}
+	play_for(p, ms);
+	for (int i = 0; i < PROBES; i++)
+		need_reply(p, probes[i]);
+	need_reply(p, op);
+	play_for(p, RESOLVE_MS);
+}
+
+void stall_each_step(struct play *p)
+{
+	if (!play_steps_are_exact(p))
+		return;
+	slow_links(p);
+	for (int step = 0; step < 4; step++) {
+		stall(p, step, 600, false);
+		stall(p, step, 1500, false);
+		stall(p, step, 1500, true);
+		read_all(p);
+	}
+	play_heal(p);
+}

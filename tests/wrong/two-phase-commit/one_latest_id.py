@@ -1,0 +1,14 @@
+# test: votes-many  a participant has one latest ID for both of its accounts
+# next: latest ID for each account
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
+from two_phase_commit import Bank, main
+
+
+class Wrong(Bank):
+    def is_free(self, number, changes):
+        return super().is_free(number, changes) and all(latest < number for _, latest in self.accounts.values())
+
+
+main(Wrong)
