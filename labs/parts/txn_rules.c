@@ -5,7 +5,7 @@
 #include "pair_index.h"
 #include "txn_workload.h"
 
-enum { KEYS_PER_READ = 50, READ_ATTEMPTS = 5, CONFLICT = 30 };
+enum { KEYS_PER_READ = 50, READ_ATTEMPTS = 5, REQUESTED_ABORT = 14, CONFLICT = 30 };
 
 static bool asks_to_abort(const struct op *op)
 {
@@ -42,6 +42,10 @@ void need_requested_abort(struct play *p, const struct op *op)
 		FAIL_OPS(p, OPS(op), .rule = "atomicity: a transaction that ends with abort does not commit",
 			.expected = "error 14", .seen = say_exchange(p, op),
 			.hint = "when you reach the operation \"abort\", discard the transaction's writes and reply with error 14");
+	if (op->status == OP_FAILED && op->code == REQUESTED_ABORT && !asks_to_abort(op))
+		FAIL_OPS(p, OPS(op), .rule = "error codes: only a transaction that asks to abort gets error 14",
+			.expected = "txn_ok, or error 30 where the level allows conflicts", .seen = say_exchange(p, op),
+			.hint = "this transaction has no operation \"abort\". Which code do you send after a conflict?");
 }
 
 void need_own_writes(struct play *p, const struct op *op)
@@ -64,13 +68,18 @@ void need_no_refusal(struct play *p, const struct op *op)
 		FAIL_OPS(p, OPS(op), .rule = "total availability: every transaction commits unless it asks to abort",
 			.expected = "txn_ok", .seen = say_exchange(p, op), .kind = FINDING_LIVENESS,
 			.hint = "at this level a node commits on its own, and tells the others afterwards. Why did it refuse?");
+	if (op->status == OP_FAILED && op->code != ERROR_NOT_SUPPORTED && op->code != REQUESTED_ABORT)
+		FAIL_OPS(p, OPS(op), .rule = "error codes: a transaction that asks to abort gets error 14",
+			.expected = "error 14", .seen = say_exchange(p, op),
+			.hint = "is \"abort\" a valid operation, with null as its key and value? Which code do you send for it?");
 }
 
 /* The final reads show whether the first operation took effect. */
 void need_malformed_txns_rejected(struct play *p)
 {
 	static const char *const malformed[] = { "[\"x\",0,1]", "[\"r\"]", "7", "[\"w\",\"zero\",1]", "[\"w\",0,{}]",
-		"[\"r\",\"zero\",null]", "[\"append\",\"zero\",1]", "[\"append\",1,{}]", "[\"r\",0,null,0]" };
+		"[\"r\",\"zero\",null]", "[\"append\",\"zero\",1]", "[\"append\",1,{}]", "[\"r\",0,null,0]",
+		"[\"w\",1,1.5]", "[\"w\",1,true]", "[\"w\",1,null]", "[\"r\",0.5,null]", "[\"r\",true,null]", "[\"r\",0]" };
 	need_odd_refused(p);
 	for (size_t i = 0; i < ARRAY_LEN(malformed); i++) {
 		const struct op *op = play_ask(p, 0, "{\"type\":\"txn\",\"txn\":[[\"w\",0,777],%s]}", malformed[i]);
@@ -217,6 +226,33 @@ void need_final_state(struct play *p)
 		txn_of(p, final[0][key].op)->final = true;
 	}
 	need_isolation(p);
+}
+
+/* At a weak snapshot level a node may need time to see the previous node's commit, so the attempts span 4 s. */
+static void need_commit_at(struct play *p, int node)
+{
+	enum { ATTEMPTS = 11, PAUSE_MS = 400, FIRST_VALUE = 1000000 };
+	int64_t key = (txn_key_limit(p) - 1) * node / (play_nodes(p) > 1 ? play_nodes(p) - 1 : 1);
+	for (int attempt = 1;; attempt++) {
+		const struct op *op = txn_send(p, node, (const struct txn_micro[]){ { .f = TXN_READ, .key = key },
+			{ .f = TXN_APPEND, .key = key, .value = FIRST_VALUE + node * ATTEMPTS + attempt } }, 2);
+		play_wait(p, op);
+		if (op->status == OP_OK)
+			return;
+		if (attempt == ATTEMPTS || !op->answer.n)
+			FAIL_OPS(p, OPS(op), .rule = "progress: transactions without conflicts commit", .kind = FINDING_LIVENESS,
+				.expected = "txn_ok, since all faults have ended and no other transaction is running",
+				.seen = play_text(p, "in attempt %d, %s", attempt, say_exchange(p, op)),
+				.hint = "this node still serves reads. What keeps it from committing: a lock, a flag or a timestamp that an "
+					"earlier transaction left behind?");
+		play_for(p, PAUSE_MS);
+	}
+}
+
+void need_commit_at_each_node(struct play *p)
+{
+	for (int node = 0; node < play_nodes(p); node++)
+		need_commit_at(p, node);
 }
 
 /* --- the whole history --- */

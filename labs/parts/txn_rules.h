@@ -6,6 +6,7 @@
 #include "lab.h"
 
 /* --- of one transaction that has ended --- */
+/* It gets error 14 if it asked to abort, and only then. */
 void need_requested_abort(struct play *, const struct op *);
 void need_own_writes(struct play *, const struct op *);
 /* It did not get a definite error, unless it asked to abort. */
@@ -16,6 +17,8 @@ void need_malformed_txns_rejected(struct play *);
 /* Reads every key on every node. The nodes agree, no committed write is missing, and the order of writes that the
  * final values reveal satisfies the isolation level. */
 void need_final_state(struct play *);
+/* Each node commits a write to keys that the workload has used, while no other transaction runs. */
+void need_commit_at_each_node(struct play *);
 /* Each value that a node returned could have reached it in messages. */
 void need_writes_in_messages(struct play *);
 /* At least this percentage of the transactions that write have committed. */

@@ -4,6 +4,7 @@
  * Messages may be lost, duplicated and reordered, any node may crash, and wall clocks are wrong by less than epsilon.
  * The shards' interface is prescribed, so the grader can test a shard alone, and leave locks behind as a dead
  * coordinator would (parts/spanner_shard.c). Histories must satisfy snapshot isolation in real-time order. */
+#include "spanner_protocol.h"
 #include "spanner_shard.h"
 #include "parts/txn_rules.h"
 #include "scene.h"
@@ -12,7 +13,7 @@
 #include "txn_workload.h"
 #include "validation.h"
 
-enum { N1, N2, N3, LINK_MS = 10, SKEW_MS = 45, PLANTED = 7, ABORTED = 30 };
+enum { N1, N2, N3, LINK_MS = 10, SKEW_MS = 45, WIDEST_SKEW_MS = 49, PLANTED = 7, ABORTED = 30 };
 
 static const struct call calls[] = {
 	{ "read {key:int ts:int}", "read_ok {value?:[int] lock?:int primary?:int}",
@@ -72,6 +73,7 @@ static void each(struct play *p, const struct op *op)
 
 static void judge(struct play *p)
 {
+	need_protocol(p);
 	need_isolation(p);
 	if (!day_is_whole(p))
 		return;
@@ -79,6 +81,7 @@ static void judge(struct play *p)
 	need_writes_in_messages(p);
 	if (play_test(p)->day.answered == 100 && play_time_is_exact(p))
 		need_commits(p, 15);
+	need_commit_at_each_node(p);
 }
 
 /* --- single transactions --- */
@@ -143,8 +146,22 @@ static void need_stored(struct play *p, const struct op *writer, int64_t key)
 			.hint = "does key k go to node_ids[k mod the cluster size]? Do both timestamps come from n1's oracle?");
 }
 
+static void need_unlocked(struct play *p, const struct op *writer, int64_t key, const char *hint)
+{
+	enum { PATIENCE_MS = 1000, POLL_MS = 100 };
+	for (int ms = 0; ms <= PATIENCE_MS; ms += POLL_MS) {
+		play_for(p, POLL_MS);
+		if (!json_object_get(shard_read(p, key, shard_timestamp(p)), "lock"))
+			return;
+	}
+	FAIL_OPS(p, OPS(writer), .rule = "Progress: a finished transaction releases its locks", .kind = FINDING_LIVENESS,
+		.expected = play_text(p, "no lock on key %lld, 1 s after the reply", (long long)key), .hint = hint,
+		.seen = play_text(p, "%s, but %s still has the lock", say_answer(p, writer), play_node_name(p, shard_of(p, key))));
+}
+
 static void play_commit(struct play *p)
 {
+	static const char secondaries[] = "does the coordinator commit the secondary keys too, after the primary?";
 	begin(p);
 	for (int node = N1; node <= N3; node++) {
 		int64_t x = fresh_key(p, node), y = fresh_key(p, (node + 1) % 3);
@@ -153,6 +170,8 @@ static void play_commit(struct play *p)
 		play_for(p, 50); /* for the secondary's commit */
 		need_stored(p, writer, x);
 		need_stored(p, writer, y);
+		need_unlocked(p, writer, x, secondaries);
+		need_unlocked(p, writer, y, secondaries);
 		need_both(p, read_both(p, (node + 2) % 3, x, y), 1, "the appends were acknowledged before it began",
 			"does the coordinator commit the secondary keys too? Does each transaction get a new start_ts?");
 	}
@@ -178,17 +197,50 @@ static struct planted plant_locks(struct play *p, int shard)
 	return t;
 }
 
+/* A lock from the far future hides nothing from the reads, but makes one prewrite fail. The other key is on a slow
+ * link, so its grant comes after the refusal. */
+static void abort_on_conflict(struct play *p, bool first_is_taken)
+{
+	const int64_t keys[] = { fresh_key(p, N2), fresh_key(p, N3) };
+	int64_t taken = keys[!first_is_taken], other = keys[first_is_taken], now = shard_timestamp(p);
+	if (now <= 0 || now > INT64_MAX / 4 || !shard_prewrite(p, taken, PLANTED, 2 * now + 1000000, taken))
+		return;
+	play_latency(p, lane_bit(shard_of(p, other)), lane_bit(N1), 3 * LINK_MS, 0, DIST_CONSTANT);
+	const struct op *writer = send_appends(p, N1, keys[0], keys[1], 1);
+	play_wait(p, writer);
+	play_heal(p);
+	if (writer->status != OP_FAILED || writer->code != ABORTED)
+		FAIL_OPS(p, OPS(writer), .rule = "Abort: a transaction with a refused prewrite gets error 30",
+			.expected = play_text(p, "error 30, since a later transaction has locked key %lld", (long long)taken),
+			.seen = say_answer(p, writer), .hint = "does the coordinator check the reply to each prewrite?");
+	need_unlocked(p, writer, other,
+		"does the coordinator roll back all written keys, including those whose prewrite has no reply yet?");
+	need_commit(p, txn_send(p, N1, (const struct txn_micro[]){ { .f = TXN_READ, .key = taken },
+		{ .f = TXN_APPEND, .key = other, .value = 2 } }, 2),
+		"a later transaction has locked a key that this one only reads. Does it prewrite only the keys that it writes?");
+	shard_rollback(p, taken, 2 * now + 1000000);
+}
+
+static void begin_concurrent(struct play *p)
+{
+	begin(p);
+	abort_on_conflict(p, true);
+	abort_on_conflict(p, false);
+}
+
 static void play_lock_wait(struct play *p)
 {
 	begin(p);
 	for (int node = N1; node <= N3; node++) {
 		struct planted t = plant_locks(p, N2);
 		const struct op *reader = send_reads(p, node, t.primary, t.secondary);
-		play_for(p, 200);
+		int wait_ms = node == N1 || !play_time_is_exact(p) ? 200 : 450;
+		play_for(p, wait_ms);
 		bool committed = shard_commit(p, t.primary, t.start_ts, t.commit_ts);
 		if (!committed && play_time_is_exact(p))
 			FAIL_OPS(p, OPS(reader), .rule = "Progress: a reader gives a lock's owner time to commit",
-				.expected = "the lock is still there 200 ms after the reader began", .seen = "the owner's commit was refused",
+				.expected = play_text(p, "the lock is still there %d ms after the reader began", wait_ms),
+				.seen = "the owner's commit was refused",
 				.hint = "does a reader wait 500 ms before it rolls a transaction back?", .kind = FINDING_LIVENESS);
 		if (committed)
 			shard_commit(p, t.secondary, t.start_ts, t.commit_ts);
@@ -232,6 +284,44 @@ static void lose_first_request(struct play *p)
 	need_commit(p, writer, "its first request was lost. Does the coordinator repeat a request after 250 ms?");
 }
 
+static void lose_next(struct play *p, lane_set from, lane_set to, const char *type)
+{
+	struct fault lose = { .kind = FAULT_LOSE, .from = from, .to = to };
+	snprintf(lose.type, sizeof lose.type, "%s", type);
+	play_fault(p, lose);
+}
+
+/* Each request and each reply of a commit is lost once. */
+static void lose_each_message(struct play *p)
+{
+	static const char *const of_commit[] = { "timestamp_ok", "read", "read_ok", "prewrite", "prewrite_ok", "commit",
+		"commit_ok" };
+	for (size_t i = 0; i < ARRAY_LEN(of_commit); i++) {
+		int64_t x = fresh_key(p, N3), y = fresh_key(p, N1);
+		lose_next(p, scene_all(p), scene_all(p), of_commit[i]);
+		need_commit(p, send_appends(p, N2, x, y, 1), play_text(p, "one %s message was lost. Does the coordinator repeat "
+			"every kind of request after 250 ms?", of_commit[i]));
+		play_for(p, 10 * LINK_MS);
+		play_heal(p);
+	}
+}
+
+/* The planted values are in no transaction of the history, so need_isolation must not follow. */
+static void lose_each_resolution(struct play *p)
+{
+	static const char *const of_resolution[] = { "rollback", "rollback_ok", "commit" };
+	for (size_t i = 0; i < ARRAY_LEN(of_resolution); i++) {
+		struct planted t = plant_locks(p, N3);
+		shard_commit(p, t.primary, t.start_ts, t.commit_ts);
+		lose_next(p, scene_all(p), scene_all(p), of_resolution[i]);
+		const struct op *reader = need_commit(p, send_reads(p, N2, t.secondary, t.primary), play_text(p, "one %s message "
+			"was lost. Does a reader repeat the requests that resolve a lock?", of_resolution[i]));
+		need_both(p, reader, PLANTED, "the primary had committed",
+			"a message was lost. Does the reader ask the primary again, instead of taking a timeout for a rollback?");
+		play_heal(p);
+	}
+}
+
 static bool has_ended(struct play *p, void *op)
 {
 	(void)p;
@@ -271,6 +361,8 @@ static void play_coordinator(struct play *p)
 	bool is_exact = play_time_is_exact(p), finished = false;
 	begin(p);
 	lose_first_request(p);
+	if (is_exact)
+		lose_each_message(p);
 	for (int step = is_exact ? 0 : 3; step < (is_exact ? 16 : 5) && !finished; step++)
 		for (int crashes = 0; crashes <= 1; crashes++) {
 			int64_t x = fresh_key(p, N3), y = fresh_key(p, N1);
@@ -290,6 +382,8 @@ static void play_coordinator(struct play *p)
 		}
 	delay_commit(p, "commit_ok", "the primary commits, and the coordinator gets no reply");
 	delay_commit(p, "commit", "the primary's commit is delayed for seconds");
+	if (is_exact)
+		lose_each_resolution(p);
 }
 
 /* --- TrueTime --- */
@@ -303,30 +397,57 @@ static void set_skew(struct play *p, int node, int64_t ms)
 static void play_commit_wait(struct play *p)
 {
 	static const char hint[] = "the third node is down. With epsilon_ms, do timestamps come from the node's own clock?";
+	int skew_ms = play_time_is_exact(p) ? WIDEST_SKEW_MS : SKEW_MS;
 	begin(p);
 	for (int down = N1; down <= N3; down++) {
 		int fast = (down + 1) % 3, slow = (down + 2) % 3;
 		int64_t x = fresh_key(p, fast), y = fresh_key(p, slow);
 		play_kill(p, down);
-		set_skew(p, fast, SKEW_MS);
-		set_skew(p, slow, -SKEW_MS);
+		set_skew(p, fast, skew_ms);
+		set_skew(p, slow, -skew_ms);
 		const struct op *writer = need_commit(p, send_appends(p, fast, x, y, 1), hint);
 		const struct op *reader = need_commit(p, send_reads(p, slow, x, y), hint);
 		if (!txn_of(p, reader)->micro[0].list_n && !txn_of(p, reader)->micro[1].list_n)
 			FAIL_OPS(p, OPS(writer, reader), .kind = FINDING_SAFETY,
 				.rule = "External consistency: a transaction sees all that committed before it began",
 				.expected = play_text(p, "[1] in both keys, because %s had acknowledged the appends", play_node_name(p, fast)),
-				.seen = play_text(p, "%s. Its clock is %d ms behind the writer's", say_answer(p, reader), 2 * SKEW_MS),
+				.seen = play_text(p, "%s. Its clock is %d ms behind the writer's", say_answer(p, reader), 2 * skew_ms),
 				.hint = hint_for(p, &(struct txn_anomaly){ .order = TXN_REAL_TIME }));
 		need_isolation(p);
 		play_start(p, down);
 	}
 }
 
+/* Transactions begin at the same reading of the clock: on all nodes, twice on one, and after a jump backwards. Their
+ * keys are on other nodes, so that their prewrites are in the trace. */
+static void begin_together(struct play *p)
+{
+	enum { ROUNDS = 3, JUMP_MS = 20 };
+	const struct op *writers[ROUNDS][N3 + 1];
+	for (int round = 0; round < ROUNDS; round++) {
+		if (round == ROUNDS - 1)
+			play_for(p, JUMP_MS);
+		for (int node = N1; node <= N3; node++) {
+			int64_t x = fresh_key(p, (node + 1) % 3), y = fresh_key(p, (node + 2) % 3);
+			if (round == ROUNDS - 1)
+				set_skew(p, node, -JUMP_MS);
+			writers[round][node] = send_appends(p, node, x, y, 1);
+		}
+	}
+	for (int round = 0; round < ROUNDS; round++)
+		for (int node = N1; node <= N3; node++)
+			play_wait(p, writers[round][node]);
+	need_protocol(p);
+	for (int round = 0; round < ROUNDS; round++)
+		for (int node = N1; node <= N3; node++)
+			need_commit(p, writers[round][node], "several transactions began at the same time. Has each its own start_ts?");
+}
+
 /* A fast clock puts a snapshot in the future. A slow one then commits below it, between the two reads. */
 static void play_future_snapshot(struct play *p)
 {
 	begin(p);
+	begin_together(p);
 	set_skew(p, N1, SKEW_MS);
 	set_skew(p, N2, -SKEW_MS);
 	play_latency(p, lane_bit(N1), lane_bit(N3), 180, 0, DIST_CONSTANT);
@@ -351,16 +472,17 @@ static void play_garbage(struct play *p)
 		"{\"type\":\"rollback\",\"start_ts\":1}", "{\"type\":\"txn\"}", "{\"type\":\"txn\",\"txn\":[7]}",
 		"{\"type\":\"txn\",\"txn\":[[\"append\",0,1],[\"r\"]]}", "{\"type\":\"txn\",\"txn\":[[\"append\",0,1],[\"x\",0,1]]}",
 		"{\"type\":\"txn\",\"txn\":[[\"append\",0,\"a\"]]}", "{\"type\":\"txn\",\"txn\":[[\"r\",\"0\",null]]}",
-		"{\"type\":\"txn\",\"txn\":[[\"r\",-1,null]]}", NULL });
+		"{\"type\":\"txn\",\"txn\":[[\"r\",-1,null]]}", "{\"type\":\"txn\",\"txn\":[[\"r\",0]]}",
+		"{\"type\":\"txn\",\"txn\":[[\"r\",0,null,0]]}", "{\"type\":\"txn\",\"txn\":[[\"r\",0.5,null]]}", NULL });
 	need_both(p, read_both(p, N1, 0, 1), 0, "every request was rejected", "validate a request before you act on it");
 }
 
-#define PART(word, says) { .id = (word), .title = (says), .begin = begin, .next = txn_next, .each = each, \
+#define PART(word, says, first) { .id = (word), .title = (says), .begin = (first), .next = txn_next, .each = each, \
 	.settle_ms = 300, .judge = judge }
 static const struct part mvcc = { .id = "mvcc", .title = "versions and locks on one shard" },
-	snapshot = PART("snapshot", "Percolator's transactions"),
-	recovery = PART("recovery", "locks that a coordinator left behind"),
-	truetime = PART("truetime", "timestamps without an oracle");
+	snapshot = PART("snapshot", "Percolator's transactions", begin_concurrent),
+	recovery = PART("recovery", "locks that a coordinator left behind", begin),
+	truetime = PART("truetime", "timestamps without an oracle", begin);
 
 #define ORACLE(which) .part = &(which), .nodes = 3, .config = "{}"
 #define TRUETIME .part = &truetime, .nodes = 3, .config = "{\"epsilon_ms\":50}"
@@ -382,7 +504,7 @@ static const struct test tests[] = {
 
 	{ .id = "snapshot-oracle", .title = "timestamps increase", .points = 4, ORACLE(snapshot), .play = play_oracle },
 	{ .id = "snapshot-commit", .title = "a transaction spans two shards", .points = 8, ORACLE(snapshot),
-		.play = play_commit },
+		.play = play_commit, .check = need_protocol },
 	{ .id = "snapshot-wait", .title = "a reader meets a lock", .points = 8, ORACLE(snapshot), .play = play_lock_wait },
 	{ .id = "snapshot-concurrent", .title = "concurrent transactions", .points = 10, ORACLE(snapshot),
 		.day = { CLIENTS, .rate = 80, .count = 200, .answered = 100, .weather = "latency nodes > nodes 3ms" } },
@@ -390,7 +512,8 @@ static const struct test tests[] = {
 	{ .id = "recovery-locks", .title = "roll forward, and roll back", .points = 10, ORACLE(recovery),
 		.play = play_abandoned },
 	{ .id = "recovery-coordinator", .title = "the coordinator stops at each step", .points = 8, ORACLE(recovery),
-		.network = { .mean_ns = LINK_MS * NS_PER_MS, .dist = DIST_CONSTANT }, .limit_ms = 600000, .play = play_coordinator },
+		.network = { .mean_ns = LINK_MS * NS_PER_MS, .dist = DIST_CONSTANT }, .limit_ms = 600000, .play = play_coordinator,
+		.check = need_protocol },
 
 	{ .id = "truetime-commit-wait", .title = "a slow clock reads after a fast one", .points = 12, TRUETIME,
 		.play = play_commit_wait },

@@ -1,5 +1,7 @@
 #include "spanner_shard.h"
 
+#include "weather.h"
+
 enum { ORACLE = 0, KEYS = 2, RECENT = 4, CRASH_EVERY = 15 };
 
 int shard_of(const struct play *p, int64_t key)
@@ -26,6 +28,11 @@ static const char *commit_request(struct play *p, int64_t key, int64_t start_ts,
 {
 	return play_text(p, "{\"type\":\"commit\",\"key\":%lld,\"start_ts\":%lld,\"commit_ts\":%lld}", (long long)key,
 		(long long)start_ts, (long long)commit_ts);
+}
+
+static const char *rollback_request(struct play *p, int64_t key, int64_t start_ts)
+{
+	return play_text(p, "{\"type\":\"rollback\",\"key\":%lld,\"start_ts\":%lld}", (long long)key, (long long)start_ts);
 }
 
 static const struct op *ask(struct play *p, int node, const char *request)
@@ -61,6 +68,11 @@ bool shard_commit(struct play *p, int64_t key, int64_t start_ts, int64_t commit_
 	return json_is_true(field(p, ask(p, shard_of(p, key), commit_request(p, key, start_ts, commit_ts)), "committed"));
 }
 
+void shard_rollback(struct play *p, int64_t key, int64_t start_ts)
+{
+	ask(p, shard_of(p, key), rollback_request(p, key, start_ts));
+}
+
 /* --- the model --- */
 
 /* One transaction's write to one key. Its value is [start_ts]. */
@@ -75,20 +87,27 @@ struct model {
 	size_t n;
 	int64_t clock, last_timestamp;
 	bool crashes_next, has_crashed;
+	bool tears_next; /* the crash comes between two files of the next request, if it writes several */
 };
 
 /* Every request is idempotent, so one that a crash may have interrupted is simply repeated. */
 static const struct op *exchange(struct model *m, const char *request)
 {
-	if (m->crashes_next) {
-		if (play_time_is_exact(m->play))
-			play_send(m->play, ORACLE, "%s", request);
-		play_kill(m->play, ORACLE);
-		play_start(m->play, ORACLE);
-		m->crashes_next = false;
+	struct play *p = m->play;
+	bool tears = m->tears_next && play_steps_are_exact(p) && play_watch_writes(p, lane_bit(ORACLE));
+	if (tears)
+		play_ask(p, ORACLE, "%s", request);
+	else if (m->crashes_next && play_time_is_exact(p))
+		play_send(p, ORACLE, "%s", request);
+	if (tears || m->crashes_next) {
+		play_kill(p, ORACLE);
+		if (tears && !play_is_up(p, ORACLE))
+			play_tear(p, ORACLE);
+		play_start(p, ORACLE);
 		m->has_crashed = true;
 	}
-	return ask(m->play, ORACLE, request);
+	m->crashes_next = m->tears_next = false;
+	return ask(p, ORACLE, request);
 }
 
 static _Noreturn void fail_reply(struct model *m, const struct op *op, const char *rule, const char *expected,
@@ -97,8 +116,8 @@ static _Noreturn void fail_reply(struct model *m, const struct op *op, const cha
 	struct play *p = m->play;
 	FAIL_OPS(p, OPS(op), .rule = rule, .expected = expected, .kind = FINDING_SAFETY,
 		.seen = play_text(p, "the request was %s, and %s", play_quote(p, op->request), say_answer(p, op)),
-		.hint = m->has_crashed ? play_text(p, "n1 has restarted: is every change saved before the reply? Also, %s", hint) :
-			hint);
+		.hint = m->has_crashed ? play_text(p, "n1 has restarted: is every change saved before the reply, in one write? "
+			"Also, %s", hint) : hint);
 }
 
 /* The key's lock or its newest version, up to a timestamp; or NULL. */
@@ -179,8 +198,7 @@ static void check_commit(struct model *m, struct write *w)
 static void check_rollback(struct model *m, struct write *w)
 {
 	struct play *p = m->play;
-	const struct op *op = exchange(m, play_text(p, "{\"type\":\"rollback\",\"key\":%lld,\"start_ts\":%lld}",
-		(long long)w->key, (long long)w->start_ts));
+	const struct op *op = exchange(m, rollback_request(p, w->key, w->start_ts));
 	int64_t expected = w->state == COMMITTED ? w->commit_ts : 0;
 	if (!equals(field(p, op, "commit_ts"), expected))
 		fail_reply(m, op, "A rollback reports whether the transaction has committed",
@@ -246,9 +264,63 @@ static void write_concurrently(struct model *m)
 		check_rollback(m, w);
 }
 
+/* A commit for a write that the shard has never seen. No other request follows for it. */
+static void commit_unknown(struct model *m)
+{
+	int64_t key = draw_key(m);
+	check_commit(m, &(struct write){ .key = key, .start_ts = m->clock += 2 });
+}
+
+/* A very late duplicate still finds the write's version or rollback record. */
+static void repeat_requests(struct model *m, struct write *w)
+{
+	if (w->state == NEW)
+		return;
+	check_prewrite(m, w);
+	check_read(m, w->key, m->clock + 1);
+	check_commit(m, w);
+	check_rollback(m, w);
+}
+
+typedef void request_check(struct model *, struct write *);
+
+/* Each change of a write's state is followed by a crash, and then interrupted by one. */
+static void crash_at_each_change(struct model *m)
+{
+	static request_check *const changes[][2] = { { NULL, check_prewrite }, { check_prewrite, check_commit },
+		{ NULL, check_rollback }, { check_prewrite, check_rollback } };
+	for (int torn = 0; torn <= play_steps_are_exact(m->play); torn++)
+		for (size_t i = 0; i < ARRAY_LEN(changes); i++) {
+			struct write *w = new_write(m);
+			if (changes[i][0])
+				changes[i][0](m, w);
+			m->tears_next = torn;
+			changes[i][1](m, w);
+			m->crashes_next = !torn;
+			check_read(m, w->key, m->clock + 1);
+			repeat_requests(m, w);
+		}
+}
+
+/* An oracle may save only an upper bound. The crashes follow one timestamp, and runs that pass the usual bounds. */
+static void outrun_saved_bound(struct model *m)
+{
+	static const int runs[] = { 1, 1, 130, 1100, 1 };
+	for (size_t i = 0; i < ARRAY_LEN(runs); i++) {
+		m->crashes_next = true;
+		for (int k = 0; k < runs[i]; k++)
+			check_timestamp(m);
+	}
+}
+
 void shard_exercise(struct play *p, unsigned features, int requests)
 {
-	struct model m = { .play = p, .writes = arena_zero(play_arena(p), (size_t)requests * sizeof *m.writes) };
+	enum { DIRECTED_WRITES = 8 };
+	struct model m = { .play = p,
+		.writes = arena_zero(play_arena(p), (size_t)(requests + DIRECTED_WRITES) * sizeof *m.writes) };
+	bool directed_crashes = (features & SHARD_CRASHES) && !play_test(p)->storms;
+	if (directed_crashes && (features & SHARD_CONFLICTS))
+		crash_at_each_change(&m);
 	for (int i = 0; i < requests; i++) {
 		m.crashes_next |= (features & SHARD_CRASHES) && i % CRASH_EVERY == CRASH_EVERY - 1;
 		if ((features & SHARD_TIMESTAMPS) && rng_below(play_rng(p), 4) == 0)
@@ -257,6 +329,12 @@ void shard_exercise(struct play *p, unsigned features, int requests)
 			write_concurrently(&m);
 		else
 			write_alone(&m);
+		if ((features & SHARD_CONFLICTS) && rng_below(play_rng(p), 20) == 0)
+			commit_unknown(&m);
 		read_somewhere(&m);
 	}
+	for (size_t i = 0; i < m.n && (features & SHARD_CONFLICTS); i += play_test(p)->storms ? 4 : 1)
+		repeat_requests(&m, &m.writes[i]);
+	if (directed_crashes && (features & SHARD_TIMESTAMPS) && play_time_is_exact(p))
+		outrun_saved_bound(&m);
 }

@@ -17,5 +17,6 @@ int64_t shard_timestamp(struct play *);
 const json_t *shard_read(struct play *, int64_t key, int64_t ts);
 bool shard_prewrite(struct play *, int64_t key, int64_t value, int64_t start_ts, int64_t primary);
 bool shard_commit(struct play *, int64_t key, int64_t start_ts, int64_t commit_ts);
+void shard_rollback(struct play *, int64_t key, int64_t start_ts);
 
 #endif

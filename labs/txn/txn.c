@@ -5,6 +5,7 @@
 #include "kit.h"
 #include "parts/txn_rules.h"
 #include "swarm.h"
+#include "txn_extremes.h"
 #include "txn_workload.h"
 
 static const struct call calls[] = {
@@ -42,7 +43,32 @@ static void race_updates(struct play *p)
 	wait_for(p, first, SEND(1, R(x), W(x, 2)));
 }
 
+/* A write at one node, and then a read-only transaction at another. That one may be refused, so it is repeated. */
+static void read_after_write(struct play *p)
+{
+	enum { ATTEMPTS = 3 };
+	for (int node = 0; node < play_nodes(p); node++) {
+		int64_t x = txn_reserve_key(p);
+		play_wait(p, SEND(node, R(x), W(x, 1)));
+		for (int attempt = 0; attempt < ATTEMPTS; attempt++)
+			if (txn_read_keys(p, (node + 1) % play_nodes(p), x, 1)->status != OP_FAILED)
+				break;
+	}
+}
+
 /* --- workloads: few keys, soon replaced, because each key's final value reveals the order of its writes --- */
+
+static bool is_test(struct play *p, const char *id)
+{
+	return strcmp(play_test(p)->id, id) == 0;
+}
+
+/* One test for each way of storing and replicating a value. */
+static bool has_extremes(struct play *p)
+{
+	return is_test(p, "local-registers") || is_test(p, "local-lists") || is_test(p, "uncommitted-replicas") ||
+		is_test(p, "snapshot-registers");
+}
 
 static void begin(struct play *p, const char *model, bool registers, unsigned abort_percent, int writes_per_key)
 {
@@ -54,11 +80,8 @@ static void begin(struct play *p, const char *model, bool registers, unsigned ab
 		race_updates(p);
 		race_writes(p);
 	}
-}
-
-static bool is_test(struct play *p, const char *id)
-{
-	return strcmp(play_test(p)->id, id) == 0;
+	if (has_extremes(p))
+		write_extremes(p);
 }
 
 static void begin_local(struct play *p)
@@ -78,12 +101,14 @@ static void begin_committed(struct play *p)
 
 static void begin_snapshot(struct play *p)
 {
-	begin(p, "snapshot-isolation", is_test(p, "snapshot-registers"), 5, 12);
+	begin(p, "snapshot-isolation", is_test(p, "snapshot-registers") || swarm_option(p, "registers"), 5, 12);
 }
 
 static void begin_serializable(struct play *p)
 {
 	begin(p, "strict-serializable", swarm_option(p, "registers"), 5, 12);
+	if (is_test(p, "serializable-lists"))
+		read_after_write(p);
 }
 
 /* --- checks --- */
@@ -117,13 +142,18 @@ static void judge(struct play *p)
 		need_malformed_txns_rejected(p);
 	need_final_state(p);
 	need_writes_in_messages(p);
+	if (has_extremes(p))
+		need_extremes(p);
 }
 
 static void judge_with_conflicts(struct play *p)
 {
 	judge(p);
-	if (day_is_whole(p) && !play_test(p)->storms)
+	if (!day_is_whole(p))
+		return;
+	if (!play_test(p)->storms)
 		need_commits(p, 25);
+	need_commit_at_each_node(p);
 }
 
 #define PART(name, says, first) \
@@ -151,11 +181,19 @@ static const struct part local = { PART("local", "transactions on one node", beg
 	.weather = "latency nodes > nodes 10ms; 500ms cut halves for 1s; 2500ms cut everything"
 #define BAD_NETWORK "loss * > * 5%; duplicate * > * 30%; reorder * > * 30%"
 
-/* These two levels have no storm. Their tests have latency, and for read uncommitted also partitions. */
-#define GALE_DAY .day = { CLIENTS, .rate = 60, .ms = 1500, .weather = "gale for 1500ms" }
-static const struct test explored[] = {
-	{ UNCOMMITTED, GALE_DAY, .swarm.without = SWARM_ALL & ~(SWARM_LOSS | SWARM_DELAY) },
-	{ SNAPSHOT, GALE_DAY, .swarm.without = SWARM_ALL & ~SWARM_DELAY },
+#define RANDOM(kind) .swarm.min_nodes = 2, .swarm.max_nodes = 5, \
+	.day = { CLIENTS, .rate = 60, .ms = 1500, .weather = kind " for 1500ms" }
+
+/* Parts 2 and 4 have no randomized test of their own. They get only the faults that their other tests have. */
+static const struct test available_variants[] = {
+	{ UNCOMMITTED, RANDOM("gale"), .swarm.without = SWARM_ALL & ~(SWARM_LOSS | SWARM_DELAY | SWARM_PARTITION) },
+	{ COMMITTED, RANDOM("gale") },
+	{ 0 },
+};
+
+static const struct test coordinated_variants[] = {
+	{ SNAPSHOT, RANDOM("gale"), .swarm.without = SWARM_ALL & ~SWARM_DELAY },
+	{ SERIALIZABLE, RANDOM("storm") },
 	{ 0 },
 };
 
@@ -171,9 +209,8 @@ static const struct test tests[] = {
 	{ .id = "committed-abort", .title = "no aborted or intermediate reads", .points = 7, COMMITTED, .day = { BUSY } },
 	{ .id = "committed-partition", .title = "no circular information flow", .points = 8, COMMITTED, .needs = MAY_MISS,
 		.day = { PARTITIONS } },
-	{ .id = "committed-storm", .title = "read committed under random faults", .points = 5, COMMITTED, .storms = 25,
-		.needs = MAY_MISS, .swarm = { .min_nodes = 2, .max_nodes = 5 },
-		.day = { CLIENTS, .rate = 60, .ms = 1500, .weather = "gale for 1500ms" } },
+	{ .id = "committed-storm", .title = "read committed under random faults", .points = 5, COMMITTED, .storms = 120,
+		.needs = MAY_MISS, RANDOM("gale"), .swarm.variants = available_variants },
 	{ .id = "snapshot-registers", .title = "no lost updates", .points = 8, SNAPSHOT, .day = { BUSY } },
 	{ .id = "snapshot-lists", .title = "appends have one order", .points = 7, SNAPSHOT, .day = { BUSY } },
 	{ .id = "serializable-lists", .title = "no write skew and no stale reads", .points = 10, SERIALIZABLE,
@@ -183,8 +220,7 @@ static const struct test tests[] = {
 	{ .id = "serializable-crash", .title = "commits survive crashes", .points = 5, SERIALIZABLE,
 		.day = { CLIENTS, .rate = 50, .ms = 4000, .answered = 80,
 			.weather = "latency * > * 2ms; 1s kill n1 for 1s; 2500ms kill n? for 500ms; 3500ms kill nodes for 100ms" } },
-	{ STORMS, .points = 5, SERIALIZABLE, .swarm = { .min_nodes = 2, .max_nodes = 5, .explored = explored },
-		.day = { CLIENTS, .rate = 60, .ms = 1500, .weather = "storm for 1500ms" } },
+	{ STORMS, .points = 5, SERIALIZABLE, RANDOM("storm"), .swarm.variants = coordinated_variants },
 	{ 0 },
 };
 

@@ -10,6 +10,7 @@
  * The level comes from the test's configuration, or else from the first argument. */
 #define DLAB_IMPLEMENTATION
 #include "dlab.h"
+#include "dlab_validate.h"
 
 enum { RETRY_MS = 100, BATCH = 100, BUCKETS = 256 };
 enum { MALFORMED = 12, ABORT = 14, KEY_DOES_NOT_EXIST = 20, PRECONDITION_FAILED = 22, CONFLICT = 30 };
@@ -418,11 +419,11 @@ static void on_winner(struct dlab *d, const struct dlab_msg *m, void *arg)
 static bool is_operation(struct dlab *d, struct dlab_json op)
 {
 	struct dlab_json function = item_at(op, 0);
-	bool has_key = dlab_kind(item_at(op, 1)) == '0';
+	bool has_key = dlab_is_int64(item_at(op, 1));
 	if (!item_at(op, 2).n || item_at(op, 3).n)
 		return false;
 	if (is_string(d, function, "w") || is_string(d, function, "append"))
-		return has_key && dlab_kind(item_at(op, 2)) == '0';
+		return has_key && dlab_is_int64(item_at(op, 2));
 	return is_string(d, function, "abort") || (is_string(d, function, "r") && has_key);
 }
 

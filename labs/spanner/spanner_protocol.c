@@ -1,0 +1,155 @@
+#include "spanner_protocol.h"
+
+#include "canon.h"
+#include "spanner_shard.h"
+#include "wording.h"
+
+#define PAPER "Peng and Dabek: Percolator (2010), section 2.2"
+
+static const struct wording
+	shared_start = { "Uniqueness: no two transactions have the same start_ts", "the lab's guide, parts 2 and 4",
+		"each transaction has its own start_ts, because shards identify it by that",
+		"{a} sent prewrite with start_ts {0} at {@a}. At {@b}, {b} sent one for another transaction",
+		"can two nodes, or two transactions on one node, get the same timestamp? Does every lock of a transaction name "
+		"the same primary?" },
+	two_commits = { "Atomicity: all writes of a transaction have one commit timestamp", PAPER,
+		"every commit of transaction {0} has the commit_ts {1}, like that of {a} at {@a}", "{b} sent {2} at {@b}",
+		"does a repeated commit keep its commit_ts? Does a roll forward use the one that the primary returned?" },
+	early_commit = { "Atomicity: a transaction commits only after all its keys are locked", PAPER,
+		"{b} has the reply to the prewrite of key {1} before it commits transaction {0}",
+		"it sent that prewrite at {@a}, and a commit at {@b} without a reply",
+		"does the coordinator wait until every prewrite is granted? A duplicate reply must not count twice" },
+	early_secondary = { "Atomicity: the primary decides a transaction's outcome", PAPER,
+		"{a} learns the outcome of transaction {0} from its primary, key {1}, before it sends {x} for key {2}",
+		"it sent {x} at {@a}, without a reply to a commit or rollback of the primary",
+		"does {a} wait for the primary's reply? Once the primary's commit is sent, a timeout says nothing about it" };
+
+/* Places in the trace are 0 until the event has happened. */
+struct prewrite {
+	struct prewrite *next;
+	int64_t key;
+	const struct event *sent;
+	uint64_t arrived;
+};
+
+struct transaction {
+	struct transaction *older;
+	int64_t start_ts, primary, commit_ts;
+	const struct event *first; /* its first prewrite, whose sender is the coordinator */
+	struct prewrite *prewrites;
+	uint64_t commit;           /* the first that was sent */
+	uint64_t decided;          /* the first arrival of a commit or rollback at the primary */
+};
+
+/* 0 if the field is missing. */
+static int64_t field(const struct event *sent, const char *name)
+{
+	int64_t value = 0;
+	return slice_int(json_member(sent->text, name), &value) ? value : 0;
+}
+
+static struct transaction *find_transaction(struct transaction *t, const struct event *sent)
+{
+	int64_t start_ts = field(sent, "start_ts");
+	while (t && t->start_ts != start_ts)
+		t = t->older;
+	return t;
+}
+
+static struct prewrite *find_prewrite(const struct transaction *t, const struct event *sent)
+{
+	int64_t key = field(sent, "key");
+	struct prewrite *w = t->prewrites;
+	while (w && w->key != key)
+		w = w->next;
+	return w;
+}
+
+static bool knows(struct play *p, uint64_t arrival, const struct event *e)
+{
+	return !play_order_is_exact(p) || (arrival && was_known(p, arrival, e->seq, PAST_POSSIBLE));
+}
+
+static void on_prewrite(struct play *p, struct transaction *t, const struct event *e)
+{
+	struct prewrite *w = find_prewrite(t, e);
+	if (e->src != t->first->src || field(e, "primary") != t->primary ||
+		(w && !json_same(json_member(e->text, "value"), json_member(w->sent->text, "value"))))
+		FAIL_AS(p, &shared_start, .at = { t->first->seq, e->seq }, .n = { t->start_ts });
+	if (w)
+		return;
+	w = arena_alloc(play_arena(p), sizeof *w);
+	*w = (struct prewrite){ .next = t->prewrites, .key = field(e, "key"), .sent = e };
+	t->prewrites = w;
+}
+
+static void on_commit(struct play *p, struct transaction *t, const struct event *e)
+{
+	if (t->commit && field(e, "commit_ts") != t->commit_ts)
+		FAIL_AS(p, &two_commits, .at = { t->commit, e->seq }, .n = { t->start_ts, t->commit_ts, field(e, "commit_ts") });
+	for (const struct prewrite *w = t->prewrites; w && !t->commit && e->src == t->first->src; w = w->next)
+		if (!knows(p, w->arrived, e))
+			FAIL_AS(p, &early_commit, .at = { w->sent->seq, e->seq }, .n = { t->start_ts, w->key });
+	t->commit = t->commit ? t->commit : e->seq;
+	t->commit_ts = field(e, "commit_ts");
+}
+
+/* Until it has sent a commit, the coordinator may roll back its keys in any order. */
+static void check_secondary(struct play *p, const struct transaction *t, const struct event *e, const char *type)
+{
+	int primary_shard = shard_of(p, t->primary);
+	if (field(e, "key") == t->primary || e->src == primary_shard || (e->src == t->first->src && !t->commit))
+		return;
+	if (!knows(p, t->decided, e))
+		FAIL_AS(p, &early_secondary, .at = { e->seq }, .n = { t->start_ts, t->primary, field(e, "key") }, .text = { type });
+}
+
+static void on_arrival(struct transaction *t, const struct event *sent, bool is_prewrite, uint64_t arrival)
+{
+	struct prewrite *w = is_prewrite ? find_prewrite(t, sent) : NULL;
+	if (w && !w->arrived)
+		w->arrived = arrival;
+	if (!is_prewrite && !t->decided && field(sent, "key") == t->primary)
+		t->decided = arrival;
+}
+
+static struct transaction *new_transaction(struct play *p, struct transaction *older, const struct event *e)
+{
+	struct transaction *t = arena_alloc(play_arena(p), sizeof *t);
+	*t = (struct transaction){ .older = older, .start_ts = field(e, "start_ts"), .primary = field(e, "primary"),
+		.first = e };
+	return t;
+}
+
+/* Returns the list of transactions, which a first prewrite extends. */
+static struct transaction *read_event(struct play *p, struct transaction *all, const struct event *e)
+{
+	const struct event *sent = e->kind == EVENT_RECV ? trace_message(play_trace(p), e->msg) : e;
+	if (!sent || sent->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst))
+		return all;
+	struct slice type = trace_type_name(play_trace(p), sent->type);
+	bool is_prewrite = slice_is(type, "prewrite"), is_commit = slice_is(type, "commit");
+	if ((!is_prewrite && !is_commit && !slice_is(type, "rollback")) || field(sent, "start_ts") <= 0)
+		return all;
+	struct transaction *t = find_transaction(all, sent);
+	if (!t && is_prewrite && e == sent)
+		t = all = new_transaction(p, all, e);
+	if (t && e != sent)
+		on_arrival(t, sent, is_prewrite, e->seq);
+	if (!t || e != sent)
+		return all;
+	if (is_prewrite)
+		on_prewrite(p, t, e);
+	if (is_commit)
+		on_commit(p, t, e);
+	if (!is_prewrite)
+		check_secondary(p, t, e, type.s);
+	return all;
+}
+
+void need_protocol(struct play *p)
+{
+	struct transaction *all = NULL;
+	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++)
+		all = read_event(p, all, trace_at(play_trace(p), seq));
+}
