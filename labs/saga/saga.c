@@ -2,6 +2,7 @@
  *
  * Messages may be lost, duplicated and reordered, and any node may crash. The services' interface is prescribed, so the
  * grader can test a service alone (parts/saga_service.c) and follow each trip in the trace (parts/saga_trips.c). */
+#include "day.h"
 #include "saga.h"
 #include "scene.h"
 #include "situation.h"
@@ -41,7 +42,7 @@ static void play_reserve(struct play *p)
 
 static void play_service_storm(struct play *p)
 {
-	service_exercise(p, WITH_REFUNDS | WITH_RESERVATIONS | WITH_CRASHES, 40);
+	service_exercise(p, WITH_REFUNDS | WITH_RESERVATIONS | WITH_CRASHES, 30);
 }
 
 /* --- workloads --- */
@@ -56,7 +57,7 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 	for (int i = 0; i < LEGS; i++)
 		units[i] = rng_between(rng, 1, swarm_range(p, "units", 1, 80, CAPACITY / 2));
 	if (refuser < LEGS)
-		units[refuser] += CAPACITY;
+		units[refuser] += draw % 4 ? CAPACITY : INT64_C(1) << 32;
 	struct trip *t = trip_recent(p, draw);
 	if (kind == NEW_SAGA || kind == NEW_TCC || !t)
 		t = trip_new(p, kind == NEW_TCC ? TCC : SAGA, units);
@@ -93,11 +94,39 @@ static void check_counters(struct play *p, const struct op *op)
 			.hint = "was a step compensated twice? Does each request move units from one counter to another?");
 }
 
+/* Trips 1 to 5 had only malformed requests. */
+static void need_no_trace_of_rejected(struct play *p)
+{
+	for (int trip = 1; trip <= 4; trip++) {
+		const struct op *op = play_ask(p, ORCHESTRATOR, "{\"type\":\"status\",\"trip\":%d}", trip);
+		need_answer(p, op);
+		if (strcmp(json_get_string(play_answer(p, op), "state", ""), "unknown") != 0)
+			FAIL_OPS(p, OPS(op), .rule = "input validation: a rejected request changes nothing", .seen = say_answer(p, op),
+				.expected = play_text(p, "the state unknown, since each request for trip %d got error 12", trip),
+				.hint = "does n1 check all fields before it creates the trip?");
+	}
+	const struct op *stock = play_ask(p, 1 + HOTEL, "{\"type\":\"stock\"}");
+	const struct op *op = play_ask(p, 1 + HOTEL, "{\"type\":\"buy\",\"trip\":5,\"units\":1}");
+	need_answer(p, op);
+	if (stock_of(p, stock).free > 0 && (!json_is_true(json_get(play_answer(p, op), "granted")) ||
+		stock_equals(stock_of(p, stock), stock_of(p, play_ask(p, 1 + HOTEL, "{\"type\":\"stock\"}")))))
+		FAIL_OPS(p, OPS(op), .rule = "input validation: a rejected request changes nothing", .seen = say_answer(p, op),
+			.expected = "a sale of 1 unit, since the only earlier request for trip 5 got error 12",
+			.hint = "does a service check all fields before it creates a record?");
+}
+
+/* n1 replies without waiting for a service, so no fault of another node excuses it. */
+static void allow_slow_replies(struct play *p)
+{
+	day_set_reply_limit(p, FINISH_MS);
+}
+
 static void judge_workload(struct play *p)
 {
 	need_rejected(p, ORCHESTRATOR, (const char *const[]){
 		"{\"type\":\"book\",\"flight\":1,\"hotel\":1,\"car\":1}",
 		"{\"type\":\"book\",\"trip\":1,\"flight\":0,\"hotel\":1,\"car\":1}",
+		"{\"type\":\"book\",\"trip\":1,\"flight\":1,\"hotel\":0,\"car\":1}",
 		"{\"type\":\"book\",\"trip\":2,\"flight\":1,\"hotel\":\"one\",\"car\":1}",
 		"{\"type\":\"book_tcc\",\"trip\":3,\"flight\":1,\"hotel\":1,\"car\":-5}",
 		"{\"type\":\"book_tcc\",\"trip\":4,\"flight\":1,\"car\":1}", "{\"type\":\"status\",\"trip\":\"one\"}", NULL });
@@ -109,6 +138,8 @@ static void judge_workload(struct play *p)
 		need_balanced_books(p, FINISH_MS + swarm_recovery_ms(p));
 	else
 		need_trip_rules(p);
+	if (play_test(p)->day.garbage && day_is_whole(p))
+		need_no_trace_of_rejected(p);
 }
 
 /* --- single trips --- */
@@ -150,8 +181,8 @@ static bool await_replies(struct play *p, int count)
 
 static void play_forward(struct play *p)
 {
-	for (int i = 0; i < 3; i++)
-		need_finished(p, book(p, SAGA, NO_SERVICE), FINISH_MS);
+	for (int i = 0; i < 5; i++)
+		need_booked(p, book(p, SAGA, NO_SERVICE));
 	trip_new(p, SAGA, (const int64_t[]){ 1, 1, 1 }); /* never requested, so it must be unknown */
 	need_balanced_books(p, FINISH_MS);
 }
@@ -219,6 +250,16 @@ static void crash_after(struct play *p, int replies, lane_set reached)
 	play_heal(p);
 }
 
+/* A restarted n1 knows the finished trips too, and starts none of them again. */
+static void repeat_after_restart(struct play *p)
+{
+	need_balanced_books(p, FINISH_MS);
+	play_kill(p, ORCHESTRATOR);
+	play_start(p, ORCHESTRATOR);
+	trips_repeat(p);
+	need_balanced_books(p, FINISH_MS);
+}
+
 static void play_saga_crashes(struct play *p)
 {
 	play_watch_writes(p, lane_bit(ORCHESTRATOR));
@@ -229,7 +270,36 @@ static void play_saga_crashes(struct play *p)
 			play_start(p, ORCHESTRATOR);
 			need_finished(p, t, FINISH_MS);
 		}
-	need_balanced_books(p, FINISH_MS);
+	repeat_after_restart(p);
+}
+
+/* Of a trip that began at `since_ms`, no units are held 3 s later. Younger trips may hold up to `most`. */
+static void need_released(struct play *p, int service, int64_t since_ms, int64_t most, const char *hint)
+{
+	for (;; play_for(p, 100)) {
+		bool is_due = play_elapsed_ms(p) - since_ms > RELEASE_MS;
+		const struct op *op = play_ask(p, 1 + service, "{\"type\":\"stock\"}");
+		if (stock_of(p, op).held <= most || play_is_partial(p))
+			return;
+		if (is_due)
+			FAIL_OPS(p, OPS(op), .rule = "Liveness: a silent service does not block the others' units",
+				.kind = FINDING_LIVENESS, .expected = "a trip's hold is released within 3 s, although n4 is down",
+				.seen = say_answer(p, op), .hint = hint);
+	}
+}
+
+static void release_after_restart(struct play *p)
+{
+	play_kill(p, 1 + CAR);
+	book(p, TCC, NO_SERVICE);
+	play_for(p, GIVE_UP_MS / 2);
+	play_kill(p, ORCHESTRATOR);
+	play_start(p, ORCHESTRATOR);
+	int64_t since_ms = play_elapsed_ms(p);
+	play_for(p, GIVE_UP_MS);
+	for (int i = FLIGHT; i <= HOTEL; i++)
+		need_released(p, i, since_ms, 0, "n1 has restarted with an undecided trip. Does it cancel it, or set a new timeout?");
+	need_balanced_books(p, FINISH_MS + 2 * RELEASE_MS);
 }
 
 /* After each restart one service is unreachable for longer than the timeout, which tempts n1 to change its decision. */
@@ -247,29 +317,53 @@ static void play_tcc_crashes(struct play *p)
 			play_heal(p);
 			need_finished(p, t, FINISH_MS + 2 * RELEASE_MS);
 		}
-	need_balanced_books(p, FINISH_MS);
+	release_after_restart(p);
+	repeat_after_restart(p);
 }
 
-static void need_released(struct play *p, int service, int64_t since_ms)
+static void keep_reserving(struct play *p, void *stop)
 {
-	for (;; play_for(p, 100)) {
-		bool is_due = play_elapsed_ms(p) - since_ms > RELEASE_MS;
-		const struct op *op = play_ask(p, 1 + service, "{\"type\":\"stock\"}");
-		if (stock_of(p, op).held == 0 || play_is_partial(p))
-			return;
-		if (is_due)
-			FAIL_OPS(p, OPS(op), .rule = "Liveness: a silent service does not block the others' units",
-				.kind = FINDING_LIVENESS, .expected = "no held units 3 s after the request, although n4 is down",
-				.seen = say_answer(p, op),
-				.hint = "does n1 cancel after 1 s without a reply to try_reserve, at all services concurrently?");
-	}
+	if (*(bool *)stop)
+		return;
+	play_send(p, ORCHESTRATOR, "%s", trip_request(p, trip_new(p, TCC, (const int64_t[]){ 1, 1, 1 })));
+	play_at(p, GIVE_UP_MS / 4, keep_reserving, stop);
+}
+
+/* Small trips keep coming, and must not postpone the timeout of a large one. */
+static void release_under_load(struct play *p)
+{
+	enum { LARGE = 100 };
+	bool *stop = arena_zero(play_arena(p), sizeof *stop);
+	play_kill(p, 1 + CAR);
+	int64_t since_ms = play_elapsed_ms(p);
+	need_answer(p, play_ask(p, ORCHESTRATOR, "%s",
+		trip_request(p, trip_new(p, TCC, (const int64_t[]){ LARGE, LARGE, LARGE }))));
+	keep_reserving(p, stop);
+	play_for(p, GIVE_UP_MS);
+	for (int i = FLIGHT; i <= HOTEL; i++)
+		need_released(p, i, since_ms, LARGE - 1, "does n1 cancel after 1 s without a reply to try_reserve, at all services "
+			"concurrently? Does each trip have its own timer?");
+	*stop = true;
+	need_balanced_books(p, FINISH_MS + 2 * RELEASE_MS);
+}
+
+/* One trip needs the crashed service for a confirm, and another for a cancel. */
+static void decide_during_outage(struct play *p)
+{
+	book(p, TCC, NO_SERVICE);
+	await_replies(p, LEGS);
+	play_kill(p, 1 + HOTEL);
+	play_for(p, IN_FLIGHT_MS);
+	book(p, TCC, NO_SERVICE);
+	play_for(p, OUTAGE_MS);
+	need_balanced_books(p, FINISH_MS + 2 * OUTAGE_MS);
 }
 
 static void play_timeout(struct play *p)
 {
-	need_finished(p, book(p, TCC, NO_SERVICE), FINISH_MS);
-	need_finished(p, book(p, TCC, HOTEL), FINISH_MS);
-	need_trip_rules(p);
+	need_booked(p, book(p, TCC, NO_SERVICE));
+	for (int refuser = FLIGHT; refuser <= CAR; refuser++)
+		need_prompt_cancel(p, book(p, TCC, refuser));
 
 	play_note(p, "try_reserve is delayed until the trip has failed");
 	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = lane_bit(ORCHESTRATOR), .to = lane_bit(1 + HOTEL),
@@ -277,17 +371,13 @@ static void play_timeout(struct play *p)
 	need_finished(p, book(p, TCC, NO_SERVICE), FINISH_MS);
 	need_balanced_books(p, FINISH_MS);
 
-	play_kill(p, 1 + CAR);
-	int64_t since_ms = play_elapsed_ms(p);
-	book(p, TCC, NO_SERVICE);
-	play_for(p, GIVE_UP_MS);
-	need_released(p, FLIGHT, since_ms);
-	need_released(p, HOTEL, since_ms);
-	need_balanced_books(p, FINISH_MS + 2 * RELEASE_MS);
+	release_under_load(p);
+	if (play_time_is_exact(p))
+		decide_during_outage(p);
 }
 
-#define PART(word, says, generator) { .id = (word), .title = (says), .next = (generator), .each = check_counters, \
-	.settle_ms = 100, .judge = judge_workload }
+#define PART(word, says, generator) { .id = (word), .title = (says), .begin = allow_slow_replies, \
+	.next = (generator), .each = check_counters, .settle_ms = 100, .judge = judge_workload }
 static const struct part
 	service = { .id = "service", .title = "steps that can be undone" },
 	saga = PART("saga", "the orchestrator", next_saga),
@@ -298,7 +388,7 @@ static const struct test storm_variants[] = {
 	{ .nodes = 4, .play = play_service_storm, .swarm.without = SWARM_ALL & ~SWARM_CRASH },
 	{ .nodes = 4, .part = &tcc, .swarm.longest_ms = 3000,
 		.network = { .mean_ns = 15 * NS_PER_MS, .dist = DIST_EXPONENTIAL },
-		.day = { .clients = 4, .rate = 25, .ms = 2000, .weather = "storm for 2000ms" } },
+		.day = { .clients = 4, .rate = 25, .ms = 2000, .answered = 100, .weather = "storm for 2000ms" } },
 	{ 0 },
 };
 
@@ -332,7 +422,7 @@ static const struct test tests[] = {
 		.day = { .garbage = true, .answered = 100 } },
 
 	{ STORMS, .points = 10, IN(tcc), .swarm = { .longest_ms = 5000, .variants = storm_variants },
-		.day = { .clients = 4, .rate = 30, .ms = 1500, .weather = "storm for 1500ms" } },
+		.day = { .clients = 4, .rate = 30, .ms = 1500, .answered = 100, .weather = "storm for 1500ms" } },
 	{ 0 },
 };
 

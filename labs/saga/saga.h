@@ -14,6 +14,9 @@ enum {
 
 enum method { SAGA, TCC, METHODS };
 
+/* The ID of the n-th trip, from 0. Most are consecutive, but one is 0, and one equals another in its low 32 bits. */
+int64_t trip_id(size_t n);
+
 /* --- one service, with the grader as its orchestrator (saga_service.c) --- */
 
 struct stock { int64_t free, held, sold; };
@@ -60,6 +63,12 @@ const char *trip_request(struct play *, const struct trip *);
 void need_trip_rules(struct play *);
 /* The trip is finished within the time, unless n1 never accepted it. */
 void need_finished(struct play *, struct trip *, int64_t limit_ms);
+/* In a run without faults, a trip that no service refuses is booked. */
+void need_booked(struct play *, struct trip *);
+/* In a run without faults, n1 cancels a refused trip without waiting for the timeout. */
+void need_prompt_cancel(struct play *, struct trip *);
+/* Sends the request of every trip again. */
+void trips_repeat(struct play *);
 /* Ends all faults. Every trip must finish, and each service must have sold exactly the units of the booked trips. */
 void need_balanced_books(struct play *, int64_t limit_ms);
 

@@ -1,13 +1,14 @@
 /* saga_service.c - tests one service alone. The grader sends what an orchestrator and a faulty network could deliver:
  * duplicates, and a compensation before the request that it undoes. */
 #include "saga.h"
+#include "weather.h"
 
 enum { SMALL = 30, RECENT = 5, DOWN_MS = 5, IDLE_MS = 60000 };
 
 enum request { BUY, REFUND, TRY, CONFIRM, CANCEL };
 static const char *const request_names[] = { "buy", "refund", "try_reserve", "confirm", "cancel" };
 
-enum record { NO_RECORD, REFUSED, HELD, SOLD, RELEASED, BARRED };
+enum record { NO_RECORD, REFUSED, HELD, SOLD, RELEASED, BARRED, RECORDS };
 
 struct order {
 	int64_t trip, units;
@@ -22,6 +23,7 @@ struct exercise {
 	struct stock stock;
 	struct order *orders, *large; /* large: the order that took all free units */
 	size_t count;
+	unsigned changes[RECORDS][RECORDS]; /* how often a record has gone from one state to another */
 };
 
 struct stock stock_of(struct play *p, const struct op *op)
@@ -106,11 +108,11 @@ static struct order *choose_order(struct exercise *x, struct rng *rng, bool may_
 	if (x->count && dice < 7)
 		return &x->orders[x->count - 1 - rng_below(rng, x->count < RECENT ? x->count : RECENT)];
 	struct order *o = &x->orders[x->count];
-	*o = (struct order){ .trip = FIRST_TRIP + (int64_t)x->count++, .units = rng_between(rng, 1, SMALL),
+	*o = (struct order){ .trip = trip_id(x->count++), .units = rng_between(rng, 1, SMALL),
 		.method = (x->features & WITH_RESERVATIONS) && rng_below(rng, 4) ? TCC : SAGA };
 	dice = rng_below(rng, 10);
 	if (dice == 0) {
-		o->units = x->stock.free + 1;
+		o->units = x->count % 3 ? x->stock.free + 1 : (INT64_C(1) << 32) + 1;
 	} else if (dice == 1) {
 		o->units = 1;
 	} else if (dice < 4 && may_take_all && x->stock.free > SMALL) {
@@ -164,20 +166,51 @@ static _Noreturn void fail_request(struct play *p, const struct order *before, e
 		f.hint = play_text(p, "this trip's record is a minute old. Do records expire? If not: %s", f.hint);
 	if (kill) {
 		f.evidence[0] = kill;
-		f.hint = play_text(p, "%s has restarted. Is every record saved with the counters, before the reply? If so: %s",
-			play_node_name(p, op->node), f.hint);
+		f.hint = play_text(p, "%s has restarted. Is every record saved with the counters, in one write and before the "
+			"reply? If so: %s", play_node_name(p, op->node), f.hint);
 	}
 	play_fail_ops(p, OPS(earlier, op, shown), f);
+}
+
+enum crash { NO_CRASH, AFTER_REPLY, BETWEEN_FILES };
+
+/* A directed test crashes the service at the first two changes of each kind, and a randomized one at a few. */
+static enum crash choose_crash(struct play *p, struct exercise *x, enum record from, enum record to)
+{
+	if (from == to || !(x->features & WITH_CRASHES) || !play_time_is_exact(p))
+		return NO_CRASH;
+	uint64_t turn = play_test(p)->storms ? rng_below(play_rng(p), 16) : x->changes[from][to]++;
+	return turn == 0 ? AFTER_REPLY : turn == 1 ? BETWEEN_FILES : NO_CRASH;
+}
+
+/* The reply to this attempt is ignored, because a node that crashes between two files has not sent it. */
+static void crash_between_files(struct play *p, int node, const char *body)
+{
+	if (!play_steps_are_exact(p) || !play_watch_writes(p, lane_bit(node)))
+		return;
+	play_ask(p, node, "%s", body);
+	play_kill(p, node);
+	if (!play_is_up(p, node))
+		play_tear(p, node);
+	play_start(p, node);
 }
 
 static void exchange(struct play *p, struct exercise *x, struct order *o, enum request request)
 {
 	const struct order before = *o;
-	const struct op *op = ask(p, x, play_text(p, "{\"type\":\"%s\",\"trip\":%lld%s}", request_names[request],
-		(long long)o->trip, is_forward(request) ? play_text(p, ",\"units\":%lld", (long long)o->units) : ""));
+	const char *body = play_text(p, "{\"type\":\"%s\",\"trip\":%lld%s}", request_names[request], (long long)o->trip,
+		is_forward(request) ? play_text(p, ",\"units\":%lld", (long long)o->units) : "");
 	apply(&x->stock, o, request);
+	enum crash crash = choose_crash(p, x, before.record, o->record);
+	if (crash == BETWEEN_FILES)
+		crash_between_files(p, x->node, body);
+	const struct op *op = ask(p, x, body);
+	if (crash == AFTER_REPLY) {
+		play_kill(p, x->node);
+		play_start(p, x->node);
+	}
 	o->changed = o->record != before.record ? op : o->changed;
-	if (json_get_int(play_answer(p, op), "trip", 0) != o->trip)
+	if (json_get_int(play_answer(p, op), "trip", -1) != o->trip)
 		FAIL_OPS(p, OPS(op), .rule = "Reply format: a reply names its trip", .seen = say_answer(p, op),
 			.expected = play_text(p, "\"trip\":%lld", (long long)o->trip), .hint = "copy the field from the request");
 	/* After a release, a service may repeat its first reply or refuse. */
@@ -189,8 +222,8 @@ static void exchange(struct play *p, struct exercise *x, struct order *o, enum r
 		fail_request(p, &before, request, op, read, say_stock(p, x->stock));
 }
 
-/* Nothing may expire. The orders are undone first, so that a forgotten refusal would now be granted. */
-static void repeat_after_idle_time(struct play *p, struct exercise *x)
+/* Nothing may expire. */
+static void stay_idle(struct play *p, struct exercise *x)
 {
 	play_note(p, "no requests for a minute");
 	play_for(p, IDLE_MS);
@@ -200,6 +233,12 @@ static void repeat_after_idle_time(struct play *p, struct exercise *x)
 			.expected = play_text(p, "still %s, after a minute without requests", say_stock(p, x->stock)),
 			.seen = say_answer(p, read),
 			.hint = "does the service release units by itself? Only n1 knows whether the trip was confirmed elsewhere");
+}
+
+/* The orders are undone first, so that a forgotten refusal would now be granted. */
+static void repeat_all(struct play *p, struct exercise *x)
+{
+	x->features &= ~(unsigned)WITH_CRASHES;
 	for (struct order *o = x->orders; o < x->orders + x->count; o++)
 		if (o->record == (o->method == SAGA ? SOLD : HELD))
 			exchange(p, x, o, o->method == SAGA ? REFUND : CANCEL);
@@ -218,5 +257,7 @@ void service_exercise(struct play *p, unsigned features, int requests)
 		play_for(p, 1);
 	}
 	if ((features & WITH_IDLE_TIME) && play_time_is_exact(p))
-		repeat_after_idle_time(p, &x);
+		stay_idle(p, &x);
+	if (features & (WITH_IDLE_TIME | WITH_CRASHES))
+		repeat_all(p, &x);
 }

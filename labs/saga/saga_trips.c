@@ -25,13 +25,20 @@ static struct trips *trips_of(struct play *p)
 	return play_data(p);
 }
 
+enum { ZERO_TRIP = 2, LARGE_TRIP = 4 };
+
+int64_t trip_id(size_t n)
+{
+	return n == ZERO_TRIP ? 0 : n == LARGE_TRIP ? (INT64_C(1) << 32) + FIRST_TRIP : FIRST_TRIP + (int64_t)n;
+}
+
 struct trip *trip_new(struct play *p, enum method method, const int64_t units[LEGS])
 {
 	struct trips *all = trips_of(p);
 	if (all->count == TRIPS_MAX)
 		return all->at[TRIPS_MAX - 1];
 	struct trip *t = arena_zero(play_arena(p), sizeof *t);
-	*t = (struct trip){ .id = FIRST_TRIP + (int64_t)all->count, .method = method };
+	*t = (struct trip){ .id = trip_id(all->count), .method = method };
 	for (int i = 0; i < LEGS; i++)
 		t->legs[i].units = units[i];
 	return all->at[all->count++] = t;
@@ -53,8 +60,16 @@ const char *trip_request(struct play *p, const struct trip *t)
 static struct trip *trip_in(struct play *p, struct slice body)
 {
 	struct trips *all = trips_of(p);
-	int64_t id = json_get_int(play_json(p, body), "trip", 0);
-	return id >= FIRST_TRIP && id < FIRST_TRIP + (int64_t)all->count ? all->at[id - FIRST_TRIP] : NULL;
+	int64_t id = json_get_int(play_json(p, body), "trip", -1);
+	size_t n = id == trip_id(ZERO_TRIP) ? ZERO_TRIP : id == trip_id(LARGE_TRIP) ? LARGE_TRIP : (size_t)id - FIRST_TRIP;
+	return n < all->count && all->at[n]->id == id ? all->at[n] : NULL;
+}
+
+void trips_repeat(struct play *p)
+{
+	const struct trips *all = trips_of(p);
+	for (size_t i = 0; i < all->count; i++)
+		need_answer(p, play_ask(p, ORCHESTRATOR, "%s", trip_request(p, all->at[i])));
 }
 
 /* --- reading the trace --- */
@@ -210,7 +225,8 @@ static void check_reason(struct play *p, const struct trip *t)
 		if (precedes(p, t->legs[i].refused, gave_up))
 			return;
 	int64_t waited_ms = (trace_at(play_trace(p), gave_up)->t_ns - t->requested->call_ns) / NS_PER_MS;
-	if (waited_ms < GIVE_UP_MS * 3 / 4 && last_event(p, EVENT_KILL, ORCHESTRATOR, LANE_NONE, gave_up) < began)
+	int64_t least_ms = play_time_is_exact(p) ? GIVE_UP_MS * 19 / 20 : GIVE_UP_MS * 3 / 4;
+	if (waited_ms < least_ms && last_event(p, EVENT_KILL, ORCHESTRATOR, LANE_NONE, gave_up) < began)
 		FAIL_AS(p, &hasty, .at = { began, gave_up }, .n = { t->id });
 }
 
@@ -347,6 +363,35 @@ static void await_trip(struct play *p, struct trip *t, int64_t since_ms, int64_t
 void need_finished(struct play *p, struct trip *t, int64_t limit_ms)
 {
 	await_trip(p, t, play_elapsed_ms(p), limit_ms);
+}
+
+void need_booked(struct play *p, struct trip *t)
+{
+	need_finished(p, t, FINISH_MS);
+	need_trip_rules(p);
+	if (t->outcome == TRIP_FAILED && play_time_is_exact(p))
+		FAIL_OPS(p, OPS(t->requested, t->finished), .rule = "Validity: without faults or refusals, a trip is booked",
+			.kind = FINDING_LIVENESS, .expected = play_text(p, "the state booked for trip %lld", (long long)t->id),
+			.seen = say_answer(p, t->finished),
+			.hint = "no message was lost or delayed. Does n1 recognize each grant, and go on after the last one?");
+}
+
+void need_prompt_cancel(struct play *p, struct trip *t)
+{
+	static const struct wording slow = { "Liveness: a refused trip is cancelled without a timeout", tcc_part,
+		"n1 cancels trip {0} when it has a refusal", "{a} refused it at {@a}, but n1 sent cancel only at {@b}",
+		"does a reply with granted: false cancel the trip, or does n1 wait for its timer?" };
+	need_finished(p, t, FINISH_MS);
+	need_trip_rules(p);
+	uint64_t refused = 0, cancelled = 0;
+	for (int i = 0; i < LEGS; i++) {
+		refused = t->legs[i].refused ? t->legs[i].refused : refused;
+		if (t->legs[i].undo)
+			note_first(&cancelled, t->legs[i].undo);
+	}
+	if (refused && cancelled && play_time_is_exact(p) &&
+		trace_at(play_trace(p), cancelled)->t_ns - trace_at(play_trace(p), refused)->t_ns > GIVE_UP_MS * NS_PER_MS * 9 / 10)
+		FAIL_AS(p, &slow, .at = { refused, cancelled }, .n = { t->id });
 }
 
 static void check_stock(struct play *p, int service)

@@ -57,9 +57,12 @@ static void play_transfers(struct play *p)
 {
 	struct cast n = draw_cast(p);
 	branches_transfer(p, n.a, n.b, OPENING_BALANCE + 1);
+	branches_transfer(p, n.a, n.b, (INT64_C(1) << 32) + 1);
 	branches_transfer(p, n.a, n.b, OPENING_BALANCE);
 	branches_transfer(p, n.a, n.c, 1);
 	load(p, only_money, 300);
+	branches_audit(p);
+	branches_spend_all(p, n.b, n.c);
 	branches_audit(p);
 }
 
@@ -79,7 +82,10 @@ static void play_idle(struct play *p)
 {
 	load(p, only_money, 100);
 	branches_audit(p);
-	branches_snapshot(p, draw_cast(p).a, 1);
+	struct cast n = draw_cast(p);
+	branches_collect(p, n.a, 1);
+	branches_collect(p, n.b, 1);
+	branches_snapshot(p, n.a, 1);
 	branches_audit(p);
 }
 
@@ -97,6 +103,18 @@ static void play_order(struct play *p)
 }
 
 /* --- part 3: channel states --- */
+
+/* c records, and then receives one deposit behind a marker and one ahead of a marker. */
+static void spend_while_recording(struct play *p, struct cast n, int64_t id)
+{
+	delay(p, lane_bit(n.a) | lane_bit(n.c), lane_bit(n.b), HOLD_MS);
+	branches_snapshot(p, n.c, id);
+	branches_snapshot(p, n.a, id);
+	branches_transfer(p, n.a, n.c, 200);
+	branches_transfer(p, n.b, n.c, 3000);
+	branches_spend_all(p, n.c, n.a);
+	branches_audit(p);
+}
 
 static void play_held(struct play *p)
 {
@@ -117,6 +135,7 @@ static void play_held(struct play *p)
 	play_for(p, STEP_MS);
 	branches_collect(p, n.a, 1);
 	branches_audit(p);
+	spend_while_recording(p, n, 2);
 }
 
 /* Each initiator starts the snapshot in the middle of a stream of transfers. */
@@ -148,7 +167,8 @@ static void play_initiators(struct play *p)
 static void play_overlap(struct play *p)
 {
 	struct cast n = draw_cast(p);
-	const int initiators[] = { n.a, n.c, n.b }, ids[] = { 7, 3, 5 };
+	const int initiators[] = { n.a, n.c, n.b };
+	const int64_t ids[] = { 7, 0, (INT64_C(1) << 32) + 7 };
 	hold(p, n.b, n.a);
 	for (size_t i = 0; i < ARRAY_LEN(ids); i++) {
 		branches_transfer(p, n.b, n.a, 100 + (int64_t)i);
@@ -171,37 +191,59 @@ static void snapshot_with_money_in_flight(struct play *p, int64_t id)
 	snapshot_under_load(p, lane_bit(n.a), id);
 }
 
-static void play_crash(struct play *p)
+/* The refused restores must change nothing: the deposit still counts, and the snapshot completes. */
+static void restore_too_early(struct play *p, int64_t id)
 {
-	snapshot_with_money_in_flight(p, 1);
-	snapshot_with_money_in_flight(p, 2);
-	branches_restore(p, scene_all(p), branches_audited(p, 2));
-	const struct op *op = play_ask(p, 0, "{\"type\":\"restore\",\"id\":9,\"epoch\":2}");
-	if (op->status != OP_FAILED || op->code != NO_SUCH_SNAPSHOT)
-		FAIL_OPS(p, OPS(op), .rule = "Reply format: an unknown snapshot cannot be restored",
-			.expected = "error 20, since snapshot 9 was never taken", .seen = say_answer(p, op),
-			.hint = "does restore look for the snapshot before it changes anything?");
-	snapshot_with_money_in_flight(p, 3);
-	branches_restore(p, scene_all(p), branches_audited(p, 1));
-	branches_restore(p, scene_all(p), branches_audited(p, 3));
+	struct cast n = draw_cast(p);
+	hold(p, n.b, n.a);
+	branches_transfer(p, n.b, n.a, 4);
+	branches_restore_incomplete(p, n.c, id);
+	branches_snapshot(p, n.a, id);
+	play_for(p, STEP_MS);
+	if (play_time_is_exact(p))
+		branches_restore_incomplete(p, n.a, id);
+	branches_audit(p);
 }
 
-/* Deposits that will be rolled back are still in flight when the nodes restore. */
-static void roll_back(struct play *p, unsigned *weights, lane_set crashed, const struct snapshot *s)
+static void play_crash(struct play *p)
+{
+	enum { LATEST = 21 };
+	snapshot_with_money_in_flight(p, 1);
+	snapshot_with_money_in_flight(p, 2);
+	branches_restore(p, scene_all(p), branches_audited(p, 2), false);
+	restore_too_early(p, 4);
+	snapshot_with_money_in_flight(p, 3);
+	branches_restore(p, scene_all(p), branches_audited(p, 1), false);
+	branches_restore(p, scene_all(p), branches_audited(p, 3), false);
+	for (int id = 10; id <= LATEST; id++) { /* the crash follows the last collect_ok immediately */
+		branches_snapshot(p, id % play_nodes(p), id);
+		branches_audit(p);
+	}
+	branches_restore(p, scene_all(p), branches_audited(p, LATEST), false);
+	for (int again = 0; again < 2; again++) {
+		branches_restore(p, 0, branches_audited(p, 1), false);
+		load(p, only_money, STEP_MS);
+		branches_audit(p);
+	}
+}
+
+/* Deposits and markers that will be rolled back are still in flight when the nodes restore. */
+static void roll_back(struct play *p, unsigned *weights, lane_set crashed, const struct snapshot *s, bool records)
 {
 	branches_abandon(p);
 	delay(p, scene_all(p), scene_all(p), HOLD_MS);
 	load(p, weights, 2 * STEP_MS);
-	branches_restore(p, crashed, s);
+	branches_restore(p, crashed, s, records);
 }
 
 static void play_rollback(struct play *p)
 {
-	for (int id = 1; id <= 2; id++) {
+	static unsigned many_snapshots[] = { 3, 0, 1, 0, 0 };
+	for (int id = 1; id <= 3; id++) {
 		snapshot_with_money_in_flight(p, id);
-		roll_back(p, only_money, play_some(p, scene_all(p), 1), branches_audited(p, id));
+		roll_back(p, id == 2 ? many_snapshots : only_money, play_some(p, scene_all(p), 1), branches_audited(p, id), id == 3);
 	}
-	snapshot_with_money_in_flight(p, 3);
+	snapshot_with_money_in_flight(p, 4);
 }
 
 /* --- the randomized test, and scenario files --- */
@@ -267,11 +309,14 @@ static void play_storm(struct play *p)
 	for (uint64_t more = rng_below(play_rng(p), 3); more > 0; more--) {
 		const struct snapshot *s = branches_any_snapshot(p);
 		if (s)
-			roll_back(p, with_snapshots, play_some(p, scene_all(p), (int)rng_below(play_rng(p), 3)), s);
+			roll_back(p, with_snapshots, play_some(p, scene_all(p), (int)rng_below(play_rng(p), 3)), s,
+				swarm_option(p, "a snapshot right after a restore"));
 		storm_round(p);
 	}
 	if (swarm_option(p, "a long delay"))
 		outlast_timeouts(p);
+	struct cast n = draw_cast(p);
+	branches_spend_all(p, n.a, n.b);
 }
 
 /* A short workload needs a larger share of snapshots. */

@@ -21,6 +21,23 @@ static const struct wording
 		"deposit messages for {0} in total from {x} to {y}, the sum of the acknowledged transfers",
 		"{x} sent deposits for {1}", "does {x} send exactly one message of type deposit for each transfer_ok, and "
 		"none for a refused transfer?" },
+	split_deposit = { "Conservation: each transfer sends one deposit", "the lab's guide, part 1",
+		"{0} deposit messages from {x} to {y}, one for each acknowledged transfer", "{x} sent {1}, with the right total",
+		"does {x} merge or split deposits? Channel states list them one by one" },
+	impossible_balance = { "Conservation: a balance reflects all transfers", "the lab's guide, part 1",
+		"{a} has between {0} and {1}, given the transfers so far", "{x}",
+		"does {a} return its current balance, and not one that it has recorded for a snapshot?" },
+	held_back = { "Conservation: a balance reflects all transfers", "the lab's guide, parts 1 and 3",
+		"{a} has {0}, counting all deposits to it", "{x}",
+		"does {a} apply each deposit when it arrives, even while it records a snapshot? A channel state is only a copy" },
+	no_snapshot = { "Reply format: only a complete snapshot can be restored", "the lab's guide, part 5",
+		"error 20, since {a} has no complete snapshot {0}", "{x}",
+		"does restore look for a complete snapshot before it changes anything?" },
+	never_started = { "Snapshot consistency: a node's part is complete only after all markers", "the lab's guide, part 2",
+		"error 11, since no node was asked to start snapshot {0}", "{x}", "what does collect return for an unknown ID?" },
+	stale_marker = { "Snapshot consistency: a restore discards the snapshots in progress", "the lab's guide, part 5",
+		"error 11 for snapshot {0}, which was incomplete at {a} when it restored", "{x}",
+		"does {a} ignore markers from an earlier epoch, as it does deposits?" },
 	wrong_balance = { "Conservation: a balance reflects all transfers", "the lab's guide, part 1",
 		"{a} has {0} once all deposits have arrived", "{x}",
 		"does {a} subtract each transfer and add each deposit exactly once, even while it records a snapshot? After "
@@ -38,6 +55,7 @@ static const struct wording
 struct branches {
 	struct epoch epoch;
 	bool abandoned;
+	size_t first_abandoned; /* the first request since branches_abandon, in the history */
 	size_t first_op;   /* of the epoch, in the history */
 	int64_t restores;
 	int64_t in_flight; /* deposits and markers, of any epoch */
@@ -127,7 +145,24 @@ void branches_snapshot(struct play *p, int node, int64_t id)
 void branches_collect(struct play *p, int node, int64_t id)
 {
 	const struct op *op = ask(p, node, body_with_id(p, "collect", id), id, 0);
-	need_not_premature(p, snapshot_find(&branches_of(p)->epoch, id), op);
+	const struct snapshot *s = snapshot_find(&branches_of(p)->epoch, id);
+	if (s)
+		need_not_premature(p, s, op);
+	else if (op->status == OP_OK)
+		FAIL_AS(p, &never_started, .at = { op->return_seq }, .n = { id }, .text = { say_answer(p, op) });
+}
+
+static const struct op *ask_restore(struct play *p, int node, int64_t id, int64_t epoch)
+{
+	return play_ask(p, node, "{\"type\":\"restore\",\"id\":%lld,\"epoch\":%lld}", (long long)id, (long long)epoch);
+}
+
+void branches_restore_incomplete(struct play *p, int node, int64_t id)
+{
+	const struct op *op = ask_restore(p, node, id, branches_of(p)->restores + 1);
+	need_reply(p, op);
+	if (op->status == OP_OK)
+		FAIL_AS(p, &no_snapshot, .at = { op->return_seq }, .n = { id }, .text = { say_answer(p, op) });
 }
 
 /* IDs are unique, but do not always increase. */
@@ -192,6 +227,30 @@ static void check_funds(struct play *p, const struct op *op)
 		FAIL_AS(p, &overdrawn, .at = { op->return_seq }, .n = { op->value, most }, .text = { say_answer(p, op) });
 }
 
+static void check_balance(struct play *p, const struct op *op)
+{
+	int64_t opening = branches_of(p)->epoch.opening[op->node], balance = json_get_int(play_answer(p, op), "balance", 0);
+	int64_t least = opening - transferred(p, op->node, ANY_NODE, op->return_seq);
+	int64_t most = opening + transferred(p, ANY_NODE, op->node, op->return_seq);
+	if (balance < least || balance < 0 || balance > most)
+		FAIL_AS(p, &impossible_balance, .at = { op->return_seq }, .n = { least < 0 ? 0 : least, most },
+			.text = { say_answer(p, op) });
+}
+
+static void need_one_deposit_each(struct play *p, int from, int to)
+{
+	int64_t transfers = 0, deposits = 0;
+	for (size_t i = branches_of(p)->first_op; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		transfers += op->status == OP_OK && op->node == from && op->key == to && is_a(op, "transfer");
+	}
+	for (const struct deposit *d = branches_of(p)->epoch.deposits; d; d = d->older)
+		deposits += d->sent->src == from && d->sent->dst == to;
+	if (deposits != transfers)
+		FAIL_AS(p, &split_deposit, .nodes = lane_bit(from), .n = { transfers, deposits },
+			.text = { play_node_name(p, from), play_node_name(p, to) });
+}
+
 static int64_t deposited(struct play *p, int from, int to)
 {
 	int64_t sum = 0;
@@ -208,6 +267,7 @@ static void need_deposits(struct play *p, int from, int to)
 	if (deposited(p, from, to) != acknowledged)
 		FAIL_AS(p, &no_deposit, .nodes = lane_bit(from), .n = { acknowledged, deposited(p, from, to) },
 			.text = { play_node_name(p, from), play_node_name(p, to) });
+	need_one_deposit_each(p, from, to);
 }
 
 static void need_balance(struct play *p, int node, int64_t expected, const struct wording *words, int64_t id)
@@ -220,6 +280,30 @@ static void need_balance(struct play *p, int node, int64_t expected, const struc
 			FAIL_AS(p, words, .at = { op->return_seq }, .n = { expected, id }, .text = { say_answer(p, op) });
 		play_for(p, RETRY_MS);
 	}
+}
+
+static int64_t arrived(struct play *p, int node)
+{
+	int64_t sum = 0;
+	for (const struct deposit *d = branches_of(p)->epoch.deposits; d; d = d->older)
+		sum += d->sent->dst == node && d->arrived ? d->amount : 0;
+	return sum;
+}
+
+void branches_spend_all(struct play *p, int from, int to)
+{
+	int64_t incoming = transferred(p, ANY_NODE, from, UINT64_MAX);
+	for (int ms = 0; arrived(p, from) < incoming && ms < PATIENCE_MS; ms += RETRY_MS)
+		play_for(p, RETRY_MS);
+	int64_t balance = branches_of(p)->epoch.opening[from] - transferred(p, from, ANY_NODE, UINT64_MAX) + incoming;
+	need_balance(p, from, balance, &held_back, 0);
+	const struct op *op = ask(p, from, transfer_body(p, to, balance + 1), to, balance + 1);
+	if (op->status == OP_OK)
+		FAIL_AS(p, &overdrawn, .at = { op->return_seq }, .n = { balance + 1, balance }, .text = { say_answer(p, op) });
+	op = balance > 0 ? ask(p, from, transfer_body(p, to, balance), to, balance) : NULL;
+	if (op && op->status != OP_OK)
+		FAIL_AS(p, &refused, .at = { op->return_seq }, .n = { balance, balance }, .text = { say_answer(p, op) },
+			.hint = "does {a} compare the amount with its current balance, including the deposits that it has received?");
 }
 
 static bool is_drained(struct play *p, void *arg)
@@ -252,6 +336,9 @@ static void audit_money(struct play *p)
 	for (int i = 0; i < play_nodes(p); i++)
 		need_balance(p, i, b->epoch.opening[i] - transferred(p, i, ANY_NODE, UINT64_MAX) +
 			transferred(p, ANY_NODE, i, UINT64_MAX), &wrong_balance, 0);
+	for (size_t i = b->first_op; i < history_count(play_history(p)); i++)
+		if (is_a(history_at(play_history(p), i), "balance"))
+			check_balance(p, history_at(play_history(p), i));
 }
 
 /* --- snapshots --- */
@@ -283,8 +370,9 @@ void branches_audit(struct play *p)
 	branches_drain(p);
 	for (size_t i = b->first_op; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		if (op->status == OP_OK && is_a(op, "collect"))
-			need_consistent_cut(&b->epoch, p, snapshot_find(&b->epoch, op->key), op);
+		struct snapshot *s = op->status == OP_OK && is_a(op, "collect") ? snapshot_find(&b->epoch, op->key) : NULL;
+		if (s)
+			need_consistent_cut(&b->epoch, p, s, op);
 	}
 }
 
@@ -308,35 +396,79 @@ const struct snapshot *branches_audited(struct play *p, int64_t id)
 
 void branches_abandon(struct play *p)
 {
-	branches_of(p)->abandoned = true;
+	struct branches *b = branches_of(p);
+	if (!b->abandoned)
+		b->first_abandoned = history_count(play_history(p));
+	b->abandoned = true;
+}
+
+/* How many markers of the snapshot that this request began had reached the node before a place in the trace. */
+static int markers_received(struct play *p, const struct op *snapshot, int node, uint64_t before)
+{
+	const struct trace *t = play_trace(p);
+	int count = 0;
+	for (uint64_t seq = snapshot->call_seq; seq < before; seq++) {
+		const struct event *e = trace_at(t, seq);
+		count += e->kind == EVENT_RECV && e->dst == node && slice_is(trace_type_name(t, e->type), "marker") &&
+			json_get_int(play_json(p, trace_body(t, e)), "id", -1) == snapshot->key;
+	}
+	return count;
+}
+
+/* The requests from first_abandoned to `end` were rolled back by restores that had ended at the place `restored`. */
+static void need_discarded(struct play *p, size_t end, uint64_t restored)
+{
+	for (size_t i = branches_of(p)->first_abandoned; i < end; i++) {
+		const struct op *snapshot = history_at(play_history(p), i);
+		for (int node = 0; node < play_nodes(p) && is_a(snapshot, "snapshot"); node++) {
+			const struct op *op = ask(p, node, body_with_id(p, "collect", snapshot->key), snapshot->key, 0);
+			if (op->status == OP_OK && markers_received(p, snapshot, node, restored) < play_nodes(p) - 1)
+				FAIL_AS(p, &stale_marker, .at = { op->return_seq }, .n = { snapshot->key }, .text = { say_answer(p, op) });
+		}
+	}
 }
 
 static void restore_node(struct play *p, int node, const struct snapshot *s)
 {
-	const struct op *op = play_ask(p, node, "{\"type\":\"restore\",\"id\":%lld,\"epoch\":%lld}", (long long)s->id,
-		(long long)branches_of(p)->restores);
+	const struct op *op = ask_restore(p, node, s->id, branches_of(p)->restores);
 	if (has_error(op, NO_SUCH_SNAPSHOT))
 		FAIL_AS(p, &lost_snapshot, .at = { op->return_seq }, .n = { s->id }, .text = { say_answer(p, op) });
 	play_need_answer(p, op);
 	need_balance(p, node, s->restored[node], &wrong_restore, s->id);
 }
 
-void branches_restore(struct play *p, lane_set crashed, const struct snapshot *s)
+static void begin_epoch(struct play *p, const struct snapshot *s)
 {
 	struct branches *b = branches_of(p);
-	b->abandoned = true;
+	b->epoch = (struct epoch){ 0 };
+	memcpy(b->epoch.opening, s->restored, sizeof s->restored);
+	b->first_op = history_count(play_history(p));
+	b->abandoned = false;
+}
+
+void branches_restore(struct play *p, lane_set crashed, const struct snapshot *s, bool records)
+{
+	struct branches *b = branches_of(p);
+	branches_abandon(p);
 	b->restores++;
 	scene_kill(p, crashed);
 	scene_start(p, crashed);
 	for (int i = 0; i < play_nodes(p); i++)
 		restore_node(p, i, s);
+	size_t end = history_count(play_history(p));
+	uint64_t restored = trace_count(play_trace(p));
+	if (records) {
+		begin_epoch(p, s);
+		b->epoch.has_stale_messages = true;
+		int64_t id = new_id(b);
+		for (int i = 0; i < play_nodes(p); i++)
+			branches_snapshot(p, i, id);
+	}
 	play_calm(p);
 	branches_drain(p);
-	b->epoch = (struct epoch){ 0 };
-	for (int i = 0; i < play_nodes(p); i++) {
+	for (int i = 0; i < play_nodes(p); i++)
 		need_balance(p, i, s->restored[i], &stale_deposit, s->id);
-		b->epoch.opening[i] = s->restored[i];
-	}
-	b->first_op = history_count(play_history(p));
-	b->abandoned = false;
+	need_discarded(p, end, restored);
+	if (!records)
+		begin_epoch(p, s);
 }

@@ -16,6 +16,12 @@ void branches_transfer(struct play *, int from, int to, int64_t amount);
 void branches_snapshot(struct play *, int node, int64_t id);
 void branches_collect(struct play *, int node, int64_t id);
 
+/* The snapshot is unknown or incomplete at the node, so `restore` must get error 20. */
+void branches_restore_incomplete(struct play *, int node, int64_t id);
+/* Once all deposits to the node have arrived, it must refuse one more than its balance, and then send all of it. No
+ * channel to it may be held. */
+void branches_spend_all(struct play *, int from, int to);
+
 /* A workload's `next`. `weights` points to five unsigned numbers: for transfer, balance, a new snapshot, another
  * initiator of the latest one, and collect. NULL: only transfers. */
 void branches_next(struct play *, struct op *, struct rng *, struct buf *body, void *weights);
@@ -31,7 +37,8 @@ const struct snapshot *branches_any_snapshot(struct play *);
 /* The audited snapshot with this ID. */
 const struct snapshot *branches_audited(struct play *, int64_t id);
 /* Crashes and restarts `crashed`, and restores the snapshot on all nodes. Then ends all faults, so that delayed
- * deposits from before the restore arrive. Checks the balances after both steps. */
-void branches_restore(struct play *, lane_set crashed, const struct snapshot *);
+ * deposits from before the restore arrive. Checks the balances after both steps, and that no abandoned snapshot
+ * completes. With `records`, all nodes start a new snapshot before the delayed messages arrive. */
+void branches_restore(struct play *, lane_set crashed, const struct snapshot *, bool records);
 
 #endif

@@ -207,7 +207,9 @@ static _Noreturn void fail_not_in_flight(const struct local_state *c, int from)
 		if (d->arrived > c->snapshot->trigger[c->node])
 			list = play_text(c->p, "%lld%s%s", (long long)d->amount, *list ? "," : "", list);
 	FAIL_AS(c->p, &not_in_flight, .at = { marker_of(c->p, c->snapshot, from, c->node)->sent, c->collect->return_seq },
-		.n = { c->snapshot->id }, .text = { play_text(c->p, "[%s]", list), say_answer(c->p, c->collect) });
+		.n = { c->snapshot->id }, .text = { play_text(c->p, "[%s]", list), say_answer(c->p, c->collect) },
+		.hint = c->epoch->has_stale_messages ? "deposits from before the restore arrived while {b} was recording. Does it "
+			"check a deposit's epoch before it adds it to a channel state?" : NULL);
 }
 
 /* The list must be the last deposits before the marker. The node recorded between its trigger and its first marker,

@@ -35,6 +35,7 @@ struct epoch {
 	int64_t opening[NODES_MAX]; /* the balances at its start */
 	struct deposit *deposits;   /* the newest first */
 	struct snapshot *snapshots; /* likewise */
+	bool has_stale_messages;    /* messages from before the restore were in flight when it began */
 };
 
 /* Call for every event. Fails the test at a malformed message or a second marker on a channel. */

@@ -1,5 +1,5 @@
 """A marker waits for the next message on its channel, or for 30 ms, as the marker-sending rule allows. Empty channel
-states are left out, and only deposits are checked for their epoch."""
+states are left out."""
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/snapshot/python"))
@@ -22,12 +22,9 @@ class Lazy(snapshot.Branch):
         self.flush(peer)
         super().send(peer, body)
 
-    def is_current(self, msg):
-        return msg["body"]["type"] == "marker" or super().is_current(msg)
-
-    def close_channel(self, id, sender):
-        if id in self.recordings:
-            super().close_channel(id, sender)
+    def restored_balance(self, part):
+        self.owed.clear()
+        return super().restored_balance(part)
 
     def save(self, id, part):
         super().save(id, dict(part, channels={peer: amounts for peer, amounts in part["channels"].items() if amounts}))

@@ -1,0 +1,14 @@
+# test: tcc-crash  a restarted n1 retries an undecided trip without a timeout
+# next: set a new timeout
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))
+import saga
+
+
+class Wrong(saga.Orchestrator):
+    def resume(self):
+        self.relay()
+
+
+saga.main(Wrong)
