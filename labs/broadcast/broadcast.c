@@ -2,11 +2,15 @@
  *
  * What is no rule: in which order a read shows the values, that a node shows a value at once which it has acknowledged
  * (with one node it is: nobody else could have it), and which way values go. `topology` is advice. */
+#include "broadcast_backlog.h"
 #include "kit.h"
+#include "parts/edge_integers.h"
+#include "parts/liveness.h"
 #include "validation.h"
 
-/* This one is 0: a value like any other. Not among odd messages: there, 0 tells of a number that was missing. */
-enum { A_ZERO = 5 };
+/* Every fifth broadcast has an edge value, until each has had its turn. Not among malformed messages: there, 0 tells
+ * of a number that was missing. */
+enum { EDGE_EVERY = 5 };
 
 static const struct replicas values = { .add = "broadcast", .value = "message", .read = "read", .list = "messages" };
 
@@ -43,6 +47,7 @@ static void begin(struct play *p)
 {
 	struct op *op[NODES_MAX];
 	struct slice body = topology(p);
+	wait_for_running_nodes(p);
 	play_set_data(p, arena_zero(play_arena(p), sizeof(int64_t)));
 	for (int i = 0; i < play_nodes(p); i++)
 		op[i] = play_send_body(p, -1, i, body, 5000);
@@ -62,8 +67,9 @@ static void next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 		buf_str(body, "{\"type\":\"read\"}");
 		return;
 	}
-	bool zero = *given == A_ZERO && !play_test(p)->day.garbage;
-	int64_t value = zero ? 0 : 100 + 10 * *given + digit;
+	int64_t edge = *given / EDGE_EVERY - 1;
+	bool is_edge = *given % EDGE_EVERY == 0 && edge >= 0 && edge < EDGE_INTEGERS && !play_test(p)->day.garbage;
+	int64_t value = is_edge ? edge_integer((size_t)edge) : 100 + 10 * *given + digit;
 	buf_printf(body, "{\"type\":\"broadcast\",\"message\":%lld}", (long long)value);
 	(*given)++;
 }
@@ -77,8 +83,24 @@ static void judge(struct play *p)
 {
 	need_alike(p, &values);
 	need_soon(p, &values);
-	need_rejected(p, 0, (const char *const[]){ "{\"type\":\"broadcast\"}",
-		"{\"type\":\"broadcast\",\"message\":\"one\"}", NULL });
+	for (int i = 0; i < play_nodes(p); i++)
+		need_rejected(p, i, (const char *const[]){ "{\"type\":\"broadcast\"}",
+			"{\"type\":\"broadcast\",\"message\":\"one\"}", "{\"type\":\"broadcast\",\"message\":1.5}",
+			"{\"type\":\"broadcast\",\"message\":null}", NULL });
+}
+
+/* The backlog is larger than a batch or a queue is likely to be. */
+static void play_large_backlog(struct play *p)
+{
+	day_play(p);
+	need_backlog_delivered(p, 600);
+}
+
+/* A node may have a strategy for each latency target, and each must survive a partition. */
+static void play_small_backlog(struct play *p)
+{
+	day_play(p);
+	need_backlog_delivered(p, 4);
 }
 
 static const struct call calls[] = {
@@ -104,6 +126,7 @@ static const struct part spread = PART("spread", "flooding and gossip"),
  * message lets them wait. Who is in a hurry must confirm, too: in `at-once` half a second has losses, which delays
  * too few values to show in the median. */
 #define DEAR(ms) .kind = TEST_EFFICIENCY, .nodes = 25, .config = "{\"within_ms\":" #ms "}", \
+	.play = play_small_backlog, \
 	.network = { .mean_ns = 100 * NS_PER_MS, .dist = DIST_CONSTANT }
 
 /* A node may use another strategy for a tight target. The lesson promises only loss there. */
@@ -119,7 +142,8 @@ static const struct test tests[] = {
 	{ .id = "five-nodes", .title = "every value reaches five nodes", .points = 15, .kind = TEST_LIVENESS, .nodes = 5,
 		.part = &spread, .day = { ASKED, .rate = 40, .count = 200 } },
 	{ .id = "partition", .title = "values spread after 5-second partitions", .points = 20, .kind = TEST_LIVENESS,
-		.nodes = 5, .needs = NEEDS_BITE, .part = &through, .day = { ASKED, .rate = 20, .ms = 17500, .weather = CUTS } },
+		.nodes = 5, .needs = NEEDS_BITE, .part = &through, .play = play_large_backlog,
+		.day = { ASKED, .rate = 20, .ms = 17500, .weather = CUTS } },
 	{ .id = "loss", .title = "values spread despite 30 % loss", .points = 15, .kind = TEST_LIVENESS,
 		.nodes = 5, .needs = NEEDS_BITE, .part = &through, .day = { ASKED, .rate = 20, .ms = 10000, .weather = LOSS } },
 	{ .id = "efficient", .title = "25 nodes, at most 30 messages per operation", .points = 10, DEAR(1000), .part = &few,
@@ -133,7 +157,7 @@ static const struct test tests[] = {
 		.day = { ASKED, .garbage = true } },
 	{ STORMS, .points = 5, .nodes = 5, .part = &through,
 		.swarm = { .min_nodes = 2, .max_nodes = 7, .explored = explored },
-		.day = { .clients = 10, .node = ANY_NODE, .rate = 60, .ms = 1500, .weather = "gale for 1500ms" } },
+		.day = { .clients = 10, .node = ANY_NODE, .rate = 60, .ms = 1500, .answered = 100, .weather = "gale for 1500ms" } },
 	{ 0 },
 };
 

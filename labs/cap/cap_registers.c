@@ -263,12 +263,8 @@ void cap_need_majority_service(struct play *p)
 
 /* --- AP --- */
 
-static bool hides_locally(const struct accesses *all, const struct op *old, const struct op *write,
-	const struct op *read)
-{
-	(void)all;
-	return write->node == read->node && (old == &initial_write || old->node == write->node);
-}
+#define COMPARE_TIMESTAMPS \
+	"compare the timestamps of these two writes. Do they come from the clock, and does the higher one win?"
 
 /* Each write may push the timestamps one millisecond ahead of the clock. */
 static bool hides_finally(const struct accesses *all, const struct op *old, const struct op *write,
@@ -277,6 +273,12 @@ static bool hides_finally(const struct accesses *all, const struct op *old, cons
 	(void)read;
 	return old == &initial_write || old->node == write->node ||
 		write->call_ns - old->return_ns > (CONCURRENT_MS + (int64_t)all->writes_n) * NS_PER_MS;
+}
+
+static bool hides_locally(const struct accesses *all, const struct op *old, const struct op *write,
+	const struct op *read)
+{
+	return write->node == read->node && hides_finally(all, old, write, read);
 }
 
 static void need_source(struct play *p, const struct accesses *all, const struct access *read)
@@ -314,7 +316,8 @@ void cap_need_local_service(struct play *p)
 			FAIL_OPS(p, OPS(missed->op, read->op), .rule = "read-your-writes: a node reflects the writes it acknowledged",
 				.expected = play_text(p, "%s, or a newer one", say_write(p, missed)),
 				.seen = play_text(p, "%s, which is %s", say_read(p, read), say_write(p, old)),
-				.hint = "does a write always get a higher timestamp than the copy it replaces, even in the same millisecond? "
+				.hint = old->op != &initial_write && old->op->node != read->op->node ? COMPARE_TIMESTAMPS :
+					"does a write always get a higher timestamp than the copy it replaces, even in the same millisecond? "
 					"Can an older copy from another node overwrite it?");
 	}
 }
@@ -351,5 +354,5 @@ void cap_need_convergence(struct play *p, const struct op *const *reads)
 		FAIL_OPS(p, OPS(missed->op, first.op), .rule = "last write wins", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "the nodes converge on %s, or on a newer one", say_write(p, missed)),
 			.seen = play_text(p, "they converged on %s, so the newer write is lost", say_write(p, old)),
-			.hint = "compare the timestamps of these two writes. Do they come from the clock, and does the higher one win?");
+			.hint = COMPARE_TIMESTAMPS);
 }

@@ -3,8 +3,12 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "inject.h"
 #include "kit.h"
+#include "message_fault.h"
+#include "parts/liveness.h"
 #include "swarm.h"
+#include "validation.h"
 
 /* The number at the beginning of the last text that the node has shown; 0: it has shown none. */
 static long last_seen(struct play *p, int node)
@@ -27,17 +31,49 @@ enum { SAYS_NOTHING = 6 }; /* the text of this request is empty: a text like any
 
 enum { DISTINCT_REQUESTS = 50, YES_EVERY = 8 };
 
-/* Repeated texts cannot be traced through the run, so they begin only after most other bugs have had time to show.
- * From then on, some requests repeat "yes". If n2 has several clients, they all do, so that their requests overlap. */
-static bool repeats_yes(struct play *p, int node)
+static size_t count_requests(struct play *p)
 {
 	const struct history *h = play_history(p);
 	size_t requests = 0;
 	for (size_t i = 0; i < history_count(h); i++)
 		requests += op_counts(history_at(h, i));
+	return requests;
+}
+
+/* Repeated texts cannot be traced through the run, so they begin only after most other bugs have had time to show.
+ * From then on, some requests repeat "yes". If n2 has several clients, they all do, so that their requests overlap. */
+static bool repeats_yes(struct play *p, int node)
+{
+	size_t requests = count_requests(p);
 	bool crowded = node == 1 && play_test(p)->day.clients > play_nodes(p);
 	return (int64_t)requests >= swarm_range(p, "distinct texts", 0, DISTINCT_REQUESTS, DISTINCT_REQUESTS) &&
 		(crowded || requests % YES_EVERY == 0);
+}
+
+/* As they are written in JSON. */
+static const char *const awkward_texts[] = {
+	"said \\\"hi\\\" in C:\\\\new\\\\", "line\\nbreak\\r\\n\\ttab", "gr\xc3\xbc\xc3\x9f \xe4\xbd\xa0 \xf0\x9f\x90\x98",
+	"100%s | n2-1-1, a:b; [c] {d}",
+};
+enum { AWKWARD_EVERY = 7, LONG_TEXT = 1500 };
+
+/* Which of those texts the client's request has; one more stands for the long text. SIZE_MAX: none. Polls are not
+ * counted, because they would take some of the turns. */
+static size_t awkward_turn(struct play *p)
+{
+	size_t requests = count_requests(p), turn = requests / AWKWARD_EVERY - 1;
+	return requests % AWKWARD_EVERY == 0 && turn <= ARRAY_LEN(awkward_texts) ? turn : SIZE_MAX;
+}
+
+static void write_awkward(struct buf *body, size_t number, size_t turn)
+{
+	buf_printf(body, "{\"type\":\"say\",\"text\":\"%zu ", number);
+	if (turn < ARRAY_LEN(awkward_texts))
+		buf_str(body, awkward_texts[turn]);
+	else
+		for (int i = 0; i < LONG_TEXT; i++)
+			buf_char(body, (char)('a' + i % 26));
+	buf_str(body, "\"}");
 }
 
 /* People read, and answer what they have read last. Some just say "yes", also on one node at the same time. */
@@ -46,8 +82,11 @@ static void next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 	(void)arg;
 	long seen = last_seen(p, op->node);
 	size_t number = history_count(play_history(p));
+	size_t awkward = !play_test(p)->storms || swarm_option(p, "awkward texts") ? awkward_turn(p) : SIZE_MAX;
 	if (number == SAYS_NOTHING)
 		buf_str(body, "{\"type\":\"say\",\"text\":\"\"}");
+	else if (awkward != SIZE_MAX)
+		write_awkward(body, number, awkward);
 	else if (repeats_yes(p, op->node))
 		buf_str(body, SAY_YES_BODY);
 	else if (rng_below(rng, 2))
@@ -116,9 +155,43 @@ static void await_convergence(struct play *p)
 	}
 }
 
+/* The first message of each type on each link arrives again, however many posts have followed it. */
+static void redeliver_oldest(struct play *p)
+{
+	enum { TYPES = 64, MOST = 40 };
+	const struct trace *t = play_trace(p);
+	uint64_t seen[NODES_MAX][NODES_MAX] = { { 0 } }, end = trace_count(t);
+	for (uint64_t seq = 1, left = MOST; seq <= end && left > 0; seq++) {
+		const struct event *e = trace_at(t, seq);
+		uint64_t type = UINT64_C(1) << e->type % TYPES;
+		if (!message_fault_can_name(t, e) || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst) ||
+			(seen[e->src][e->dst] & type))
+			continue;
+		seen[e->src][e->dst] |= type;
+		left--;
+		play_fault(p, message_fault(t, e, FAULT_REDELIVER));
+	}
+}
+
+/* Whatever the faults left behind, each node can post again. This follows the convergence of the earlier posts, because
+ * a new message would help a node that cannot detect the loss of the last one. */
+static void post_after_storm(struct play *p)
+{
+	enum { REPLY_MS = 30000, ARRIVAL_MS = 100 };
+	if (swarm_option(p, "oldest messages") && play_can_inject(p))
+		redeliver_oldest(p);
+	for (int i = 0; i < play_nodes(p); i++)
+		need_served(p, i, play_text(p, "{\"type\":\"say\",\"text\":\"%s is back\"}", play_node_name(p, i)), REPLY_MS);
+	play_for(p, ARRIVAL_MS);
+	repeat_final_reads(p);
+	await_convergence(p);
+}
+
 static void judge(struct play *p, enum telling telling)
 {
 	await_convergence(p);
+	if (play_test(p)->storms && day_is_whole(p) && has_converged(p))
+		post_after_storm(p);
 	need_deliveries(p, &(struct deliveries){ .give = "say", .value = "text", .read = "read", .list = "texts",
 		.telling = telling });
 }
@@ -217,6 +290,8 @@ static void judge_room(struct play *p)
 {
 	judge(p, TOLD_ALL);
 	need_odd_refused(p);
+	need_rejected(p, play_nodes(p) - 1, (const char *const[]){ "{\"type\":\"say\"}", "{\"type\":\"say\",\"text\":7}",
+		"{\"type\":\"say\",\"text\":null}", NULL });
 }
 
 static void judge_causal(struct play *p) { judge(p, TOLD_CAUSES_FIRST); }
@@ -241,6 +316,15 @@ static const struct part room = PART("room", "reliable broadcast", next_in_room,
 #define ROOM(in, n) PEOPLE(in, n, n)
 #define BAD "loss nodes > nodes 20%; duplicate nodes > nodes 20%; reorder nodes > nodes 30%"
 #define FAR "latency n2 > n4 120ms; latency n3 > n5 120ms; latency n1 > n3 60ms"
+#define STORM_ROW(people, per_s) .nodes = 4, .part = &crash, \
+	.day = { .clients = (people), .node = OWN_NODE, .rate = (per_s), .ms = 1500, .weather = "squall for 1500ms" }
+/* Several clients wait at each node when it crashes or loses messages. */
+static const struct test variants[] = {
+	{ STORM_ROW(10, 60), .swarm = { .min_nodes = 3, .max_nodes = 5 } },
+	{ STORM_ROW(4, 60), .swarm = { .min_nodes = 3, .max_nodes = 5 } },
+	{ 0 },
+};
+
 static const struct test tests[] = {
 	{ .id = "room-three", .title = "three nodes deliver every message", .points = 10, ROOM(room, 3), .day.rate = 50,
 		.day.count = 60 },
@@ -259,8 +343,7 @@ static const struct test tests[] = {
 		.day.ms = 12000, .day.rate = 20, .day.weather = "kill n? for 300ms at every step of say" },
 	{ .id = "crash-gone", .title = "the chat continues while a follower is down", .points = 10,
 		ROOM(crash, 4), .day.ms = 16000, .day.rate = 10, .day.weather = "3s kill n? for 7s" },
-	{ STORMS, .points = 5, .nodes = 4, .part = &crash, .swarm = { .min_nodes = 3, .max_nodes = 5 },
-		.day = { .clients = 4, .node = OWN_NODE, .rate = 60, .ms = 1500, .weather = "squall for 1500ms" } },
+	{ STORMS, .points = 5, STORM_ROW(4, 60), .swarm = { .min_nodes = 3, .max_nodes = 5, .variants = variants } },
 	{ 0 },
 };
 

@@ -4,6 +4,7 @@
  * matter. */
 #include "canon.h"
 #include "kit.h"
+#include "parts/liveness.h"
 #include "swarm.h"
 
 /* A reply may write each wide character as a six-byte escape, and must still fit into a line. */
@@ -69,8 +70,10 @@ static void need_refusal(struct play *p, const struct op *op)
 	if (op->status == OP_FAILED && op->code == ERROR_NOT_SUPPORTED)
 		return;
 	FAIL_OPS(p, OPS(op), .rule = "error handling: an unknown request type gets error 10",
-		.expected = "{\"type\":\"error\",\"code\":10,...} in reply to a request of type \"ehco\"", .seen = say_answer(p, op),
-		.hint = op->answer.n ? "use code 10 (not-supported), which tells the client that the request had no effect" :
+		.expected = play_text(p, "{\"type\":\"error\",\"code\":10,...} in reply to a request of type \"%s\"", op->f),
+		.seen = say_answer(p, op),
+		.hint = json_member(op->answer, "echo").s ? "this type is unknown. Does your node compare the whole type, exactly?" :
+			op->answer.n ? "use code 10 (not-supported), which tells the client that the request had no effect" :
 			play_text(p, "the reply to this request needs \"in_reply_to\":%lld. Check that your node sends one",
 				(long long)json_get_int(play_json(p, op->request), "msg_id", 0)));
 }
@@ -132,10 +135,23 @@ static void next_text(struct play *p, struct op *op, struct rng *rng, struct buf
 		buf_printf(body, ECHO("\"please echo %d\""), number);
 }
 
+static void write_long_list(struct rng *rng, struct buf *body)
+{
+	enum { ITEMS = 5000 }; /* they fit into a line even with a space after each comma */
+	buf_str(body, "{\"type\":\"echo\",\"echo\":[0");
+	for (int i = 1; i < ITEMS; i++)
+		buf_printf(body, ",%d", (int)rng_below(rng, 1000000));
+	buf_str(body, "]}");
+}
+
 static void next_long(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)op, (void)arg;
-	size_t row = (history_count(play_history(p)) - 1) % ARRAY_LEN(long_strings);
+	size_t row = history_count(play_history(p)) - 1;
+	if (row >= ARRAY_LEN(long_strings)) {
+		write_long_list(rng, body);
+		return;
+	}
 	buf_str(body, "{\"type\":\"echo\",\"echo\":\"");
 	for (int i = long_strings[row].letters; i > 0; i--)
 		buf_char(body, (char)('a' + (int)rng_below(rng, 26)));
@@ -150,13 +166,21 @@ static const char *const values[] = {
 	ECHO("\"e\xcc\x81 is not \xc3\xa9\""), ECHO("\"quote \\\" backslash \\\\ slash / newline \\n tab \\t\""),
 	ECHO("\"\\u00e9\\ud83d\\udc18\\u0001\""), ECHO("\"\xd8\xb3\xd9\x84\xd8\xa7\xd9\x85\""),
 	ECHO("{\"a\":[1,2.5,null,true]}"), ECHO("null"), ECHO("false"), ECHO("true"), ECHO("0"), ECHO("[]"), ECHO("{}"),
-	ECHO("-0.5"), ECHO("99999999999999"), ECHO("-99999999999999"), NULL,
+	ECHO("-0.5"), ECHO("99999999999999"), ECHO("-99999999999999"), ECHO("3.1415926535898"), ECHO("1e-9"),
+	/* Strings that are special to C, to a parser or to a function that splits lines. */
+	ECHO("\"100%s %d%%\""), ECHO("\"C:\\\\new\\\\\""), ECHO("\" \\r\\n\\b\\f\\/ \""),
+	ECHO("\"a\xe2\x80\xa8z\xc2\x85\x7f\""), ECHO("\"123\""), ECHO("\"null\""), ECHO("\"}}, {\\\"a\\\": [\""),
+	/* Values that look like a part of the protocol. */
+	ECHO("{\"type\":\"init\",\"src\":\"c9\",\"msg_id\":77,\"in_reply_to\":5,\"echo\":1}"),
+	ECHO("{\"\":{},\"q\\\"\\n\":[[[[[[[[[[\"]\"]]]]]]]]]]}"), NULL,
 };
 
-/* A swarm seed also sends the values above, and requests of an unknown type. */
+/* A swarm seed also sends the values above, requests of an unknown type, and replies. */
 static void next_mixed(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
-	enum { TEXT, VALUE, UNKNOWN, KINDS };
+	enum { TEXT, VALUE, UNKNOWN, KINDS, REPLY_ONE_IN = 20 };
+	if (rng_below(rng, REPLY_ONE_IN) == 0 && play_is_up(p, op->node))
+		play_throw(p, op->node, SLICE("{\"type\":\"echo_ok\",\"echo\":7," TO_NOTHING "}"));
 	switch (swarm_operation(p, rng, (const unsigned[KINDS]){ 6, 3, 1 }, KINDS)) {
 	case TEXT: next_text(p, op, rng, body, arg); break;
 	case VALUE: buf_str(body, values[rng_below(rng, ARRAY_LEN(values) - 1)]); break;
@@ -165,7 +189,9 @@ static void next_mixed(struct play *p, struct op *op, struct rng *rng, struct bu
 }
 
 static const char *const strange[] = {
-	ECHO("\"before\""), "{\"type\":\"ehco\",\"echo\":\"hello\"}", ECHO("\"after\""), NULL,
+	ECHO("\"before\""), "{\"type\":\"ehco\",\"echo\":\"hello\"}", ECHO("\"after\""),
+	"{\"type\":\"echo2\",\"echo\":1}", "{\"type\":\"ech\",\"echo\":2}", "{\"type\":\"ECHO\",\"echo\":3}",
+	"{\"type\":\"ehco\"}", "{\"echo\":{\"type\":\"ehco\"},\"type\":\"echo\"}", NULL,
 };
 
 static const struct call calls[] = {
@@ -173,7 +199,7 @@ static const struct call calls[] = {
 	{ 0 },
 };
 
-#define PART(name, says, asks) .id = name, .title = says, .next = asks, .each = look
+#define PART(name, says, asks) .id = name, .title = says, .begin = wait_for_running_nodes, .next = asks, .each = look
 static const struct part answers = { PART("answer", "requests and replies", next_text) },
 	lines = { PART("line", "framing and encoding", next_long) },
 	odd = { PART("odd", "errors and malformed messages", next_text), .judge = need_silence },
@@ -182,7 +208,8 @@ static const struct part answers = { PART("answer", "requests and replies", next
 #define ONE_CLIENT .day.answered = 100, .day.clients = 1
 #define ASKS(list) ONE_CLIENT, .day.count = ARRAY_LEN(list) - 1, .day.asks = (list)
 
-#define STORM_DAY .day = { .clients = 8, .node = ANY_NODE, .rate = 100, .ms = 1500, .weather = "storm for 1500ms" }
+#define STORM_DAY \
+	.day = { .clients = 8, .node = ANY_NODE, .rate = 100, .ms = 1500, .answered = 100, .weather = "storm for 1500ms" }
 static const struct test variants[] = { { .nodes = 3, .part = &mixed, STORM_DAY }, { 0 } };
 
 static const struct test tests[] = {
@@ -194,7 +221,7 @@ static const struct test tests[] = {
 	{ .id = "ids-out-of-order", .title = "each reply matches its request", .points = 15, .nodes = 1, .part = &answers,
 		.day = { .at_once = 60, .clients = 60, .rate = 2000, .count = 60, .answered = 100 } },
 	{ .id = "long-line", .title = "echoes a 50 kB line", .points = 15, .nodes = 1, .part = &lines,
-		ONE_CLIENT, .day.count = ARRAY_LEN(long_strings) },
+		ONE_CLIENT, .day.count = ARRAY_LEN(long_strings) + 1 },
 	{ .id = "unicode", .title = "echoes Unicode and any JSON value", .points = 15, .nodes = 1, .part = &lines,
 		ASKS(values) },
 	{ .id = "unknown-type", .title = "an unknown type gets error 10", .points = 10, .nodes = 1, .part = &odd,

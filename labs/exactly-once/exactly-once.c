@@ -6,6 +6,8 @@
 #include "carried.h"
 #include "counter.h"
 #include "kit.h"
+#include "parts/edge_integers.h"
+#include "parts/liveness.h"
 #include "proto.h"
 #include "round_trip.h"
 #include "validation.h"
@@ -205,8 +207,20 @@ static const char *hint_several(struct play *p, enum counter_wrong wrong, const 
 		"another request? Can two different adds have the same key?";
 }
 
+static bool follows_large_add(struct play *p, const struct op *read)
+{
+	const struct history *h = play_history(p);
+	for (size_t i = 0; i < history_count(h); i++)
+		if (history_at(h, i)->value >= TWO_TO_THE_32 && history_at(h, i)->call_seq < read->call_seq)
+			return true;
+	return false;
+}
+
 static const char *hint(struct play *p, enum counter_wrong wrong, const struct op *read, const struct op *other)
 {
+	if (follows_large_add(p, read))
+		return "the reads were right until an add of more than 32 bits. Are the delta and the counter 64-bit integers "
+			"everywhere, also in messages and on disk?";
 	if (wrong == COUNTER_REFUSED)
 		return "error 11, like most codes, guarantees that the request had no effect. After a timeout, can a front end be "
 			"sure of that?";
@@ -240,10 +254,75 @@ static void need_refusals(struct play *p)
 	}
 }
 
+/* --- after the workload --- */
+
+static void read_everywhere(struct play *p)
+{
+	for (int i = 0; i < play_nodes(p); i++)
+		need_served(p, i, "{\"type\":\"read\"}", ANSWER_MS);
+}
+
+static void add_at(struct play *p, int node, int64_t delta)
+{
+	const char *body = play_text(p, "{\"type\":\"add\",\"delta\":%lld}", (long long)delta);
+	struct op *op = need_served(p, node, body, ANSWER_MS);
+	op->value = delta;
+}
+
+/* Whatever the faults did to a node's keys, its next add must count. */
+static void add_everywhere(struct play *p)
+{
+	for (int i = 0; i < play_nodes(p); i++)
+		add_at(p, i, DELTA_LEAST + DELTAS + i);
+	read_everywhere(p);
+}
+
+/* Deltas are never negative, because reads must be monotonic. */
+static void add_extremes(struct play *p)
+{
+	for (int i = 0; i < play_nodes(p); i++) {
+		add_at(p, i, 0);
+		add_at(p, i, TWO_TO_THE_32 + i);
+	}
+	read_everywhere(p);
+	need_counter(p, &counter);
+}
+
+static void play_calm_day(struct play *p)
+{
+	day_play(p);
+	add_extremes(p);
+}
+
+static void restart_server(struct play *p)
+{
+	play_kill(p, SERVER);
+	play_start(p, SERVER);
+}
+
+/* The second restart finds only what the first has left on disk. */
+static void play_crashes(struct play *p)
+{
+	day_play(p);
+	restart_server(p);
+	restart_server(p);
+	read_everywhere(p);
+	need_counter(p, &counter);
+	add_extremes(p);
+	restart_server(p);
+	read_everywhere(p);
+	need_counter(p, &counter);
+}
+
 static void judge(struct play *p)
 {
-	if (play_test(p)->day.garbage)
+	const struct test *test = play_test(p);
+	if (test->day.garbage) {
 		need_refusals(p);
+		read_everywhere(p);
+	}
+	if (test->storms && day_is_whole(p))
+		add_everywhere(p);
 	play_measure(p, "reads checked", (double)need_counter(p, &counter), "", NULL);
 }
 
@@ -253,6 +332,8 @@ static const char *unanswered(struct play *p, const struct op *op)
 {
 	static const char again[] = "check what the front end does after a timeout. How often does it retry, and for how "
 		"long?";
+	if (op->status == OP_FAILED && op->code == ERROR_MALFORMED)
+		return "this request is valid, so check your input validation. A delta can be 0, or need more than 32 bits";
 	if (op->node == SERVER)
 		return "n1 holds the counter and can reply without contacting another node. What is it waiting for?";
 	if (op->value == 0)
@@ -374,7 +455,8 @@ static void need_giving_up(struct play *p)
 {
 	enum { FRONT = 1, CUT_MS = 32000, WAIT_MS = 5 * CUT_MS };
 	play_cut_one_way(p, lane_bit(FRONT), lane_bit(SERVER));
-	const struct op *add = play_send_body(p, -1, FRONT, slice_of("{\"type\":\"add\",\"delta\":1}"), WAIT_MS);
+	struct op *add = play_send_body(p, -1, FRONT, slice_of("{\"type\":\"add\",\"delta\":999}"), WAIT_MS);
+	add->value = 999;
 	play_for(p, CUT_MS);
 	play_heal(p);
 	play_wait(p, add);
@@ -382,6 +464,8 @@ static void need_giving_up(struct play *p)
 		FAIL_OPS(p, OPS(add), .rule = "liveness: a front end that gives up tells its client", .kind = FINDING_LIVENESS,
 			.expected = "error 0 (timeout) once the deadline of 18 s has passed", .seen = say_answer(p, add),
 			.hint = "what does the front end send to its client when it stops retrying?");
+	add_everywhere(p);
+	need_counter(p, &counter);
 }
 
 static void play_pruned(struct play *p)
@@ -422,7 +506,7 @@ static const struct test variants[] = {
 
 static const struct test tests[] = {
 	{ .id = "calm", .title = "three nodes share one counter", .points = 10, .nodes = 3, .part = &count,
-		DAY(.clients = 6, .rate = 30, .count = 100, .answered = 100) },
+		.play = play_calm_day, DAY(.clients = 6, .rate = 30, .count = 100, .answered = 100) },
 	{ .id = "duplicates", .title = "half of all messages are duplicated", .points = 10, .nodes = 4, .part = &count,
 		.needs = NEEDS_BITE, SLOW, DAY(.clients = 8, .rate = 30, .count = 150, .answered = 100,
 		.weather = "duplicate * > * 50%; reorder * > * 30%") },
@@ -436,7 +520,7 @@ static const struct test tests[] = {
 		.part = &count, .needs = NEEDS_BITE, DAY(.clients = 18, .rate = 4, .ms = 33000,
 		.weather = "cut n1 | n2 for 32s; cut n1 > n3 for 32s") },
 	{ .id = "crash", .title = "n1 crashes and restarts", .points = 10, .nodes = 3, .part = &lives,
-		.needs = NEEDS_BITE, SLOW, DAY(.clients = 20, .rate = 30, .ms = 6500, .answered = 100,
+		.needs = NEEDS_BITE, .play = play_crashes, SLOW, DAY(.clients = 20, .rate = 30, .ms = 6500, .answered = 100,
 		.weather = "duplicate * > * 20%; 700ms " LOSE_ANSWERS "; 1200ms kill n1 for 500ms; 2700ms " LOSE_ANSWERS "; "
 		"3200ms kill n1 for 500ms; 4300ms kill n1 for 300ms; 5200ms kill n1 for 300ms; 6100ms kill n1 for 300ms") },
 	{ .id = "crash-steps", .title = "n1 crashes at every step of an add", .points = 5, .nodes = 3, .part = &lives,

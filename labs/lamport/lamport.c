@@ -3,25 +3,43 @@
 #include "canon.h"
 #include "carried.h"
 #include "kit.h"
+#include "parts/edge_integers.h"
+#include "parts/liveness.h"
+#include "parts/logical_clock.h"
+#include "swarm.h"
 
 /* --- count: the stamps agree with what happened before --- */
 
-enum { LEAPS_EVERY = 20, LEAP = 100000 };
+/* The last timestamp that the node has returned. */
+static int64_t last_time(struct play *p, int node)
+{
+	const struct history *h = play_history(p);
+	int64_t time = 0;
+	for (size_t i = history_count(h); i-- > 0;)
+		if (history_at(h, i)->node == node && history_at(h, i)->status == OP_OK &&
+			slice_int(json_member(history_at(h, i)->answer, "time"), &time))
+			break;
+	return time < 0 || time > INT64_MAX / 2 ? 0 : time;
+}
 
-/* Nodes send to one another. One that is alone is told the stamp of a message, which is close to its clock. */
+/* The timestamp is close to the node's clock, or far ahead of it. */
+static void write_receive(struct play *p, int node, struct rng *rng, struct buf *body, int64_t leap)
+{
+	int64_t clock = last_time(p, node);
+	int64_t time = leap + rng_between(rng, clock > 1 ? clock - 1 : 1, clock + 2);
+	buf_printf(body, "{\"type\":\"receive\",\"time\":%lld}", (long long)time);
+}
+
+/* Nodes send to one another. A node that is alone gets its messages from the client, as do others in some storms. */
 static void next_event(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)arg;
-	const struct history *h = play_history(p);
 	int nodes = play_nodes(p);
-	if (rng_below(rng, 3) == 0) {
+	int64_t leap = nodes == 1 || swarm_option(p, "leaps") ? clock_leap(history_count(play_history(p))) : 0;
+	if (!leap && rng_below(rng, 3) == 0) {
 		buf_str(body, "{\"type\":\"event\"}");
-	} else if (nodes == 1) {
-		size_t n = history_count(h); /* this request is the last */
-		int64_t clock = n > 1 ? json_get_int(play_answer(p, history_at(h, n - 2)), "time", 0) : 0;
-		bool leaps = n % LEAPS_EVERY == 0; /* from somebody who has done a lot since */
-		int64_t time = leaps ? clock + LEAP : rng_between(rng, clock > 1 ? clock - 1 : 1, clock + 2);
-		buf_printf(body, "{\"type\":\"receive\",\"time\":%lld}", (long long)time);
+	} else if (nodes == 1 || leap) {
+		write_receive(p, op->node, rng, body, leap);
 	} else {
 		int to = (op->node + 1 + (int)rng_below(rng, (uint64_t)nodes - 1)) % nodes;
 		buf_printf(body, "{\"type\":\"send\",\"to\":\"%s\"}", play_node_name(p, to));
@@ -30,27 +48,88 @@ static void next_event(struct play *p, struct op *op, struct rng *rng, struct bu
 
 static void judge_count(struct play *p)
 {
+	if (play_test(p)->part->next == next_event)
+		need_clocks_running(p);
 	need_causes(p, &(struct causes){ .key = "time", .send = "send" });
+	if (day_is_whole(p)) /* otherwise the unanswered request says more */
+		need_timestamped_messages(p);
 	need_odd_refused(p);
+	need_clock_unchanged(p, (const char *const[]){ "{\"type\":\"receive\"}", "{\"type\":\"receive\",\"time\":\"7\"}",
+		"{\"type\":\"receive\",\"time\":1.5}", "{\"type\":\"send\"}", "{\"type\":\"send\",\"to\":7}", NULL });
 }
 
 /* --- order: stamps, and names where stamps are equal --- */
 
-/* Five events are made in their order, which the judge keeps, and asked in another. */
+enum { USUAL_EVENTS = 5, MOST_EVENTS = 300, PLAIN_REQUESTS = 10, REPLY_MS = 5000 };
+
+/* In their order as strings. The plain requests have no n10. */
+static const char *const event_nodes[] = { "n1", "n10", "n2", "n3", "n4", "n5" };
+
+static void make_sorted_events(struct play *p, struct rng *rng, const char **events, size_t n, bool plain)
+{
+	const size_t nodes = ARRAY_LEN(event_nodes);
+	int64_t time = 0;
+	for (size_t i = 0, node = nodes; i < n; i++) {
+		if (++node >= nodes || rng_below(rng, 2)) {
+			time += !plain && rng_below(rng, 8) == 0 ? TWO_TO_THE_32 - 1 : rng_between(rng, 1, 6);
+			node = rng_below(rng, nodes);
+		}
+		node += plain && node == 1;
+		events[i] = play_text(p, "{\"time\":%lld,\"node\":\"%s\"}", (long long)time, event_nodes[node]);
+	}
+}
+
+static void write_list(struct buf *b, const char *const *items, size_t n)
+{
+	buf_char(b, '[');
+	for (size_t i = 0; i < n; i++)
+		buf_printf(b, "%s%s", i ? "," : "", items[i]);
+	buf_char(b, ']');
+}
+
+/* The events are made in their order, which the operation keeps, and sent shuffled. The first requests are plain, so
+ * that a simple mistake gets a simple verdict. */
 static void next_order(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)arg;
-	const char *e[5];
-	for (int i = 0, time = 0, node = play_nodes(p); i < 5; i++) {
-		bool equal = ++node < play_nodes(p) && rng_below(rng, 2);
-		time += equal ? 0 : 1 + (int)rng_below(rng, 6);
-		node = equal ? node : (int)rng_below(rng, (uint64_t)play_nodes(p));
-		e[i] = play_text(p, "{\"time\":%d,\"node\":\"%s\"}", time, play_node_name(p, node));
+	static const size_t sizes[] = { USUAL_EVENTS, 0, 1, 2, USUAL_EVENTS, 20, USUAL_EVENTS, USUAL_EVENTS, 9, MOST_EVENTS };
+	const char *events[MOST_EVENTS] = { NULL };
+	size_t number = history_count(play_history(p));
+	bool plain = number <= PLAIN_REQUESTS;
+	size_t n = plain ? USUAL_EVENTS : sizes[number % ARRAY_LEN(sizes)];
+	struct buf sorted = BUF_EMPTY;
+	make_sorted_events(p, rng, events, n, plain);
+	write_list(&sorted, events, n);
+	op->data = (void *)(uintptr_t)play_text(p, "%s", buf_cstr(&sorted));
+	buf_done(&sorted);
+	for (size_t i = n; i > 1; i--) {
+		size_t k = rng_below(rng, i);
+		const char *moved = events[k];
+		events[k] = events[i - 1];
+		events[i - 1] = moved;
 	}
-	op->data = (void *)(uintptr_t)play_text(p, "[%s,%s,%s,%s,%s]", e[0], e[1], e[2], e[3], e[4]);
-	size_t k = rng_below(rng, 5);
-	buf_printf(body, "{\"type\":\"order\",\"events\":[%s,%s,%s,%s,%s]}", e[k], e[(k + 3) % 5], e[(k + 1) % 5],
-		e[(k + 4) % 5], e[(k + 2) % 5]);
+	buf_str(body, "{\"type\":\"order\",\"events\":");
+	write_list(body, events, n);
+	buf_char(body, '}');
+}
+
+static const char *say_entry(struct play *p, const json_t *event)
+{
+	if (!event)
+		return "nothing";
+	return play_text(p, "(%lld, %s)", (long long)json_get_int(event, "time", 0),
+		play_quote(p, slice_of(json_get_string(event, "node", "?"))));
+}
+
+/* A long list is quoted only in part, so this names the first difference. */
+static const char *say_misplaced(struct play *p, struct slice list, struct slice sorted)
+{
+	const json_t *got = play_json(p, list), *want = play_json(p, sorted);
+	size_t i = 0;
+	while (i < json_array_size(want) && json_equal(json_array_get(got, i), json_array_get(want, i)))
+		i++;
+	return play_text(p, "%s, which has %s in position %zu instead of %s", play_quote(p, list),
+		say_entry(p, json_array_get(got, i)), i + 1, say_entry(p, json_array_get(want, i)));
 }
 
 static void judge_order(struct play *p)
@@ -58,15 +137,33 @@ static void judge_order(struct play *p)
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
 		struct slice list = json_member(op->answer, "events");
-		if (op->status == OP_OK && !json_same(list, slice_of(op->data)))
-			FAIL_OPS(p, OPS(op), .rule = "total order: events are sorted by timestamp, then by node name", .expected = op->data,
-				.seen = play_quote(p, list),
+		if (op->status == OP_OK && !json_same(slice_is(list, "null") ? SLICE("[]") : list, slice_of(op->data)))
+			FAIL_OPS(p, OPS(op), .rule = "total order: events are sorted by timestamp, then by node name",
+				.expected = play_quote(p, slice_of(op->data)), .seen = say_misplaced(p, list, slice_of(op->data)),
 				.hint = "find the first position where the lists differ. Do you compare timestamps as numbers, and break ties by "
-					"node name?");
+					"node name? Timestamps can exceed 32 bits, and names are compared as strings");
 	}
+	for (int i = 0; play_test(p)->storms && i < play_nodes(p); i++)
+		need_served(p, i, "{\"type\":\"order\",\"events\":[{\"time\":1,\"node\":\"n1\"}]}", REPLY_MS);
 }
 
 /* --- use: a queue for one resource --- */
+
+/* Each node has one client for the lock. Further clients create other events, which move the clocks apart. */
+static void next_mixed(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	if (op->client <= play_nodes(p))
+		clients_take(p, op, rng, body, arg);
+	else if (rng_below(rng, 2))
+		buf_str(body, "{\"type\":\"event\"}");
+	else
+		write_receive(p, op->node, rng, body, clock_leap(history_count(play_history(p))));
+}
+
+static int64_t again_mixed(struct play *p, struct op *op, void *arg)
+{
+	return op->client <= play_nodes(p) ? clients_give_back(p, op, arg) : -1;
+}
 
 static int64_t asked(struct play *p, const struct op *op) { return json_get_int(play_answer(p, op), "asked", 0); }
 
@@ -167,21 +264,26 @@ static const struct part count = { .id = "count", .title = "logical clocks",
 static const struct part order = { .id = "order", .title = "total order", .next = next_order, .judge = judge_order };
 static const struct part use = { .id = "use", .title = "mutual exclusion",
 	.next = clients_take, .again = clients_give_back, .judge = judge_use, .unanswered = why_silent };
+static const struct part mixed = { .id = "use", .title = "mutual exclusion",
+	.next = next_mixed, .again = again_mixed, .judge = judge_use, .unanswered = why_silent };
 /* Its variants need all three parts, so it cannot belong to the first. */
 static const struct part storm = { .id = "storm", .title = "randomized faults", .next = next_event,
 	.judge = judge_count };
 
 #define TALK(n) .nodes = n, .part = &count, .day.node = OWN_NODE, .day.clients = n, .day.rate = 100, .day.answered = 100
-#define LOCK(n) .nodes = n, .part = &use, .day.node = OWN_NODE, .day.clients = n, .day.answered = 100, \
-	.network = { .mean_ns = 5 * NS_PER_MS, .dist = DIST_EXPONENTIAL, .in_order = true }
+#define FIFO .network = { .mean_ns = 5 * NS_PER_MS, .dist = DIST_EXPONENTIAL, .in_order = true }
+#define LOCK_WITH(in, n, people) .nodes = n, .part = &in, .day.node = OWN_NODE, .day.clients = people, \
+	.day.answered = 100, FIFO
+#define LOCK(n) LOCK_WITH(use, n, n)
 #define KILL(notes) "kill n2 for 2ms after " #notes " note;"
 #define STORM_DAY(n, per_s) .day.clients = n, .day.node = OWN_NODE, .day.rate = per_s, .day.ms = 1500, \
 	.day.weather = "storm for 1500ms"
 /* The lock assumes reliable FIFO links and no crashes. Its clients never give up, because they would not unlock. */
-#define LOCK_STORM LOCK(3), .day.rate = 40, .day.ms = 1500, .day.weather = "gale for 1500ms", .day.answer_ms = 90000, \
+#define LOCK_STORM .day.ms = 1500, .day.weather = "gale for 1500ms", .day.answer_ms = 90000, \
 	.swarm = { .min_nodes = 2, .max_nodes = 5, .without = SWARM_ALL & ~(SWARM_DELAY | SWARM_PAUSE) }
 static const struct test variants[] = {
-	{ LOCK_STORM }, { LOCK_STORM },
+	{ LOCK(3), .day.rate = 40, LOCK_STORM },
+	{ LOCK_WITH(mixed, 3, 10), .day.rate = 100, LOCK_STORM },
 	{ .nodes = 1, .part = &count, STORM_DAY(1, 100) },
 	{ .nodes = 3, .part = &order, STORM_DAY(3, 30) },
 	{ 0 },

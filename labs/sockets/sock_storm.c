@@ -4,6 +4,7 @@
 
 #include "demand.h"
 #include "kit.h"
+#include "sock_leaks.h"
 
 enum {
 	GUESTS = 400,
@@ -58,6 +59,13 @@ static bool chance(struct storm *w, unsigned one_in)
 	return rng_below(w->rng, one_in) == 0;
 }
 
+/* Mostly a letter, and sometimes a byte that is special in a string. */
+static char filler(int n)
+{
+	static const char bytes[] = "abcdefghijklmnopqrstuvwxyz\0\xff\r";
+	return bytes[(size_t)n % (sizeof bytes - 1)];
+}
+
 /* Lines that name their guest, most of them short; the last one may lack its newline. */
 static struct slice guest_text(struct storm *w, int number, bool whole)
 {
@@ -67,7 +75,7 @@ static struct slice guest_text(struct storm *w, int number, bool whole)
 		size_t n = rng_below(w->rng, chance(w, 10) ? LINE_LONG : LINE_SHORT);
 		buf_printf(&b, "guest %d line %d ", number, i);
 		for (size_t k = 0; k < n; k++)
-			buf_char(&b, (char)('a' + (number + i) % 26));
+			buf_char(&b, filler(number + i));
 		if (i < lines || whole)
 			buf_char(&b, '\n');
 	}
@@ -187,6 +195,7 @@ void play_sock_storm(struct play *p)
 {
 	struct storm w = { .p = p, .rng = play_rng(p) };
 	struct demand alive = all_lines;
+	int files = play_open_files(p, 0);
 	play_set_data(p, &alive);
 	while (w.came < GUESTS) {
 		for (int i = 0; i < ACTS_A_LOOK; i++)
@@ -197,5 +206,7 @@ void play_sock_storm(struct play *p)
 		if (w.guest[i].s)
 			see_off(&w, &w.guest[i]);
 	play_sock_note(p, 0, "%d clients connected, and %d stayed for all their replies", w.came, w.served);
+	need_files_closed(p, files, "400 clients", "close() the socket on every path: end of file, a failed read and a "
+		"failed send");
 	play_set_data(p, NULL);
 }

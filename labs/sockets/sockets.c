@@ -9,6 +9,7 @@
  * The node is a black box: what is judged came over a connection, or is its exit status or its number of open files. */
 #include "demand.h"
 #include "kit.h"
+#include "sock_leaks.h"
 #include "sock_storm.h"
 
 #include <errno.h>
@@ -27,7 +28,7 @@ enum {
 	BULK_LINE = 1024,
 	LEAK_CONNECTIONS = 5000,
 	SILENCE_MS = 1000,      /* of a client in the middle of its line, however fast those go by */
-	LEAK_SLACK = 20,        /* files a node may open for itself meanwhile */
+	SIMULATED_SILENCE_MS = 65000,
 	RESET_ROUNDS = 20,
 	LETTER = 32 << 10,      /* fits into the kernel's buffer of a node that does not read */
 	STALL_ROUNDS = 10,
@@ -272,6 +273,31 @@ static void play_slow_reader(struct play *p)
 	play_sock_close(p, other);
 }
 
+/* A server with backpressure sees the end of file only if the input fits into the buffers, and has output left only if
+ * the kernel's do not hold it all. Those sizes vary, so several are tried. Each input ends with an incomplete line. */
+static void half_close_without_reading(struct play *p, struct slice lines, const struct demand *d)
+{
+	enum { FIRST = 384 << 10, STEP = 768 << 10, LAST = 5 << 20, TAIL = 10 };
+	struct demand blocked = {
+		"isolation: a slow reader does not block other clients",
+		"other clients get replies while one that has half-closed is not reading yet",
+		"does the server wait until all remaining output is sent when it sees end of file? Send it like any other output" };
+	struct demand all = { d->rule,
+		"a client that half-closes before it reads gets all of its lines, and the incomplete last one", d->hint };
+	for (size_t n = FIRST; n <= LAST; n += STEP) {
+		struct slice input = { lines.s, n + TAIL };
+		struct sock *s = play_sock_connect_slow(p, 0);
+		need_open(p, s);
+		play_sock_send(p, s, input);
+		play_sock_half_close(p, s);
+		play_sock_stall(p, s, RESET_STALL_MS, ANSWER_MS);
+		expect_alive(p, 0, &blocked);
+		play_sock_release(p, s);
+		need_end(p, s, input, ANSWER_MS, &all);
+		play_sock_close(p, s);
+	}
+}
+
 static void play_half_close(struct play *p)
 {
 	struct demand d = {
@@ -295,6 +321,7 @@ static void play_half_close(struct play *p)
 	play_sock_release(p, s);
 	need_end(p, s, lines, ANSWER_MS, &d);
 	play_sock_close(p, s);
+	half_close_without_reading(p, lines, &d);
 }
 
 /* Any byte but the newline, from the seed. */
@@ -307,6 +334,19 @@ static struct slice random_line(struct play *p, size_t n)
 	}
 	s[n] = '\n';
 	return (struct slice){ s, n + 1 };
+}
+
+/* Lines that exactly fill a typical buffer, and their neighbours. */
+static void echo_boundary_lines(struct play *p, struct sock *s)
+{
+	for (size_t size = 256; size <= 64 << 10; size *= 2)
+		for (size_t n = size - 1; n <= size + 1; n++) {
+			struct slice line = random_line(p, n - 1);
+			play_sock_send(p, s, line);
+			need_bytes(p, s, line, ANSWER_MS, &(struct demand){ "framing: a line can have any length",
+				play_text(p, "a line of %zu bytes, including its newline, is echoed in full", n),
+				"what happens when a read fills the buffer exactly, or the newline is the first or last byte of a read?" });
+		}
 }
 
 static void play_long_line(struct play *p)
@@ -331,6 +371,7 @@ static void play_long_line(struct play *p)
 		"a line of 1,048,576 random bytes, including zero bytes, is echoed unchanged",
 		"treat the input as bytes with a length. Do not decode it, and avoid strlen() and strchr()" });
 	echo(p, s, "short again\n", &d);
+	echo_boundary_lines(p, s);
 	play_sock_close(p, s);
 }
 
@@ -435,16 +476,14 @@ static void leak_batch(struct play *p, int batch, const struct demand *leaks)
 	play_sock_close_many(p, c.socks, c.n);
 }
 
-struct files {
-	struct play *p;
-	int limit, now;
-};
-
-static bool files_are_closed(void *arg)
+/* More clients than the slack allows disappear while the server has output for them, so that its send fails. */
+static void leak_by_failed_sends(struct play *p, int before)
 {
-	struct files *f = arg;
-	f->now = play_open_files(f->p, 0);
-	return f->now <= f->limit;
+	struct slice lines = bulk_lines(p, BULK);
+	for (int i = 0; i < LEAK_SLACK + 4; i++)
+		vanish(p, VANISH_IN_ANSWER, lines);
+	need_files_closed(p, before, "24 clients that reset their connections without reading",
+		"these clients disappeared while output was waiting for them. Does the server close() the socket when a send fails?");
 }
 
 static void play_no_leaks(struct play *p)
@@ -460,19 +499,17 @@ static void play_no_leaks(struct play *p)
 	for (int batch = 0; batch < LEAK_CONNECTIONS / CROWD; batch++)
 		leak_batch(p, batch, &d);
 	expect_alive(p, 0, &d);
-	play_for(p, SILENCE_MS);
+	play_for(p, play_time_is_exact(p) ? SIMULATED_SILENCE_MS : SILENCE_MS);
 	play_sock_send(p, silent, SLICE("think\n"));
 	need_bytes(p, silent, SLICE("let me think\n"), ANSWER_MS, &(struct demand){
 		"persistent connections: an idle client stays connected",
 		"a client that pauses in mid-line while 5,000 others come and go still gets its echo",
 		"look for a timeout or cleanup that closed this connection. A client may stay idle indefinitely" });
-	struct files f = { p, before + LEAK_SLACK, 0 };
-	if (before >= 0 && !play_sock_wait(p, files_are_closed, &f, ANSWER_MS)) {
-		d.expected = play_text(p, "about as many open files after 5,000 connections as before them (%d)", before);
-		sock_fail_node(p, 0, &d, play_text(p, "the server has %d open files", f.now));
-	}
-	if (before >= 0)
-		play_measure(p, "open files after 5,000 connections", f.now, "files", play_text(p, "<= %d", f.limit));
+	int after = need_files_closed(p, before, "5,000 connections", d.hint);
+	if (before < 0)
+		return;
+	play_measure(p, "open files after 5,000 connections", after, "files", play_text(p, "<= %d", before + LEAK_SLACK));
+	leak_by_failed_sends(p, before);
 }
 
 static void play_last_line(struct play *p)
@@ -550,11 +587,15 @@ static void play_sigterm(struct play *p)
 		"by default SIGTERM kills the process. Install a handler that makes the server exit with status 0" };
 	struct demand runs = {
 		killed.rule, killed.expected,
-		"does your SIGTERM handler stop the server? Is a thread still waiting for one of the two idle clients? If a shell "
+		"does your SIGTERM handler stop the server? Is a thread still waiting for a client, in recv() or send()? If a shell "
 		"script starts your server, it must use exec so that the signal reaches the server" };
 	struct sock *idle = need_connection(p, 0), *busy = need_connection(p, 0);
 	echo(p, idle, "before the signal\n", &killed);
 	play_sock_send(p, busy, SLICE("half a li"));
+	struct sock *slow = play_sock_connect_slow(p, 0);
+	need_open(p, slow);
+	play_sock_send(p, slow, bulk_lines(p, BULK));
+	play_sock_stall(p, slow, STALL_MS, ANSWER_MS);
 	play_signal(p, 0, SIGTERM);
 	struct ending e = { p, 0 };
 	if (!play_sock_wait(p, node_has_ended, &e, ANSWER_MS))
@@ -563,6 +604,7 @@ static void play_sigterm(struct play *p)
 		sock_fail_node(p, 0, &killed, play_text(p, "%s got SIGTERM", play_node_name(p, 0)));
 	play_sock_close(p, idle);
 	play_sock_close(p, busy);
+	play_sock_close(p, slow);
 }
 
 static const struct part stream = { .id = "stream", .title = "framing a byte stream" },
@@ -580,9 +622,9 @@ static const struct test tests[] = {
 	TEST(stream, "last-line", "echoes a last line that has no newline", 6, TEST_SAFETY, 30, play_last_line),
 	TEST(many, "many-clients", "serves 100 concurrent clients", 10, TEST_LIVENESS, 30, play_many_clients),
 	TEST(many, "slow-reader", "is not blocked by a slow reader", 10, TEST_LIVENESS, 90, play_slow_reader),
-	TEST(end, "half-close", "finishes sending after a half-close", 8, TEST_SAFETY, 90, play_half_close),
+	TEST(end, "half-close", "finishes sending after a half-close", 8, TEST_SAFETY, 180, play_half_close),
 	TEST(end, "reset", "survives connection resets", 10, TEST_SAFETY, 90, play_reset),
-	TEST(end, "no-leaks", "leaks nothing over 5,000 connections", 10, TEST_SAFETY, 120, play_no_leaks),
+	TEST(end, "no-leaks", "leaks nothing over 5,000 connections", 10, TEST_SAFETY, 300, play_no_leaks),
 	TEST(end, "restart", "restarts on the same port immediately", 6, TEST_LIVENESS, 30, play_restart),
 	TEST(end, "sigterm", "exits with status 0 on SIGTERM", 6, TEST_LIVENESS, 30, play_sigterm),
 	TEST(end, "storm", "serves 400 clients that behave randomly", 4, TEST_SAFETY, 60, play_sock_storm),

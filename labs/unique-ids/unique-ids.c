@@ -1,6 +1,7 @@
 /* unique-ids.c - every node answers `generate {}` with `generate_ok {id}`, and no id is ever given twice: not by two
  * nodes, not at one instant, not while the network is cut, not after a crash. An id is any JSON value but null. */
 #include "kit.h"
+#include "parts/liveness.h"
 
 #define GENERATE "{\"type\":\"generate\"}"
 
@@ -28,10 +29,39 @@ static void begin(struct play *p)
 		play_at(p, 100, throw_one, NULL);
 }
 
+/* An ID that packs its parts into fixed fields repeats when one of them overflows. So n1 issues more IDs in one
+ * incarnation than 16 bits can count, and then has more incarnations than 8 bits can count. Only lockstep is fast
+ * enough for this. A node that is slow even there gets fewer, because the run would otherwise end without a verdict. */
+static void overflow_counters(struct play *p)
+{
+	enum { IDS = 66000, INCARNATIONS = 260, REPLY_MS = 5000, REAL_LIMIT_S = 60 };
+	int64_t stop_ns = clock_ns() + REAL_LIMIT_S * NS_PER_S;
+	int64_t end_ms = play_elapsed_ms(p) + LAB_LIMIT_MS / 2;
+	for (int i = 0; i < IDS + INCARNATIONS && clock_ns() < stop_ns && play_elapsed_ms(p) < end_ms; i++) {
+		need_served(p, 0, GENERATE, REPLY_MS);
+		if (i % 10 == 0)
+			play_for(p, 1);
+		if (i >= IDS) {
+			play_kill(p, 0);
+			play_start(p, 0);
+		}
+	}
+}
+
+static void play_restarts(struct play *p)
+{
+	day_play(p);
+	if (!play_steps_are_exact(p))
+		return;
+	overflow_counters(p);
+	judge(p);
+}
+
 /* Two lives within one instant: also the time that a node gets from the SDK, which never goes back, is the same. */
 static void live_twice_at_once(struct play *p)
 {
 	enum { TIMES = 3 };
+	wait_for_running_nodes(p);
 	for (int i = 0; i < TIMES && !play_test(p)->storms; i++) {
 		play_wait(p, play_send(p, 0, GENERATE));
 		play_kill(p, 0);
@@ -66,6 +96,14 @@ static const struct part lives = { .id = "lives", .title = "uniqueness across re
 #define LIVES(in, each_second, kills) .nodes = 3, .part = &in, \
 	.day = { .clients = 50, .node = ANY_NODE, .rate = each_second, .ms = 3000, .answered = 100, .weather = kills }
 
+#define STORM_ROW .nodes = 3, .part = &clock, .rough_clock = true, \
+	.day = { .clients = 12, .node = ANY_NODE, .rate = 300, .ms = 1500, .answered = 100, .weather = "storm for 1500ms" }
+/* The wall clock also jumps back within an incarnation. */
+static const struct test variants[] = {
+	{ STORM_ROW, .clocks = { .skew_ms = 100 }, .swarm = { .min_nodes = 1, .max_nodes = 5 } },
+	{ 0 },
+};
+
 static const struct test tests[] = {
 	/* A counter of 12 bits, as Snowflake has it, begins again within this one life. */
 	{ .id = "one-node", .title = "one node, 100 simultaneous requests", .points = 15, .nodes = 1, .part = &apart,
@@ -75,14 +113,14 @@ static const struct test tests[] = {
 	{ .id = "partition", .title = "nodes stay available during partitions", .points = 20, .nodes = 3, .part = &apart,
 		.needs = MAY_MISS,
 		.day = { .clients = 12, .node = ANY_NODE, .rate = 150, .ms = 11000, .answered = 100, .weather = CUTS } },
-	{ .id = "restart", .title = "nodes crash and restart", .points = 20, LIVES(lives, 2000, MANY_KILLS) },
+	{ .id = "restart", .title = "nodes crash and restart", .points = 20, LIVES(lives, 2000, MANY_KILLS),
+		.play = play_restarts },
 	/* Who takes a life's number from the clock passes above, and fails here. */
 	{ .id = "clock-back", .title = "the clock jumps back at each restart", .points = 10, LIVES(clock, 300, KILLS),
 		.rough_clock = true },
 	{ .id = "garbage", .title = "survives malformed messages", .points = 10, .nodes = 1, .part = &apart,
 		.day = { .garbage = true, .answered = 100 } },
-	{ STORMS, .points = 5, .nodes = 3, .part = &clock, .rough_clock = true, .swarm = { .min_nodes = 1, .max_nodes = 5 },
-		.day = { .clients = 12, .node = ANY_NODE, .rate = 300, .ms = 1500, .weather = "storm for 1500ms" } },
+	{ STORMS, .points = 5, STORM_ROW, .swarm = { .min_nodes = 1, .max_nodes = 5, .variants = variants } },
 	{ 0 },
 };
 

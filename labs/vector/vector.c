@@ -1,12 +1,13 @@
 /* vector.c - a number for each node, instead of one: then two stamps also tell when neither event happened before the
  * other (Fidge 1988, Mattern 1989). With that, replicas find out which of their writes are in conflict. */
 #include "canon.h"
+#include "carried.h"
 #include "kit.h"
-#include "validation.h"
+#include "parts/edge_integers.h"
+#include "parts/liveness.h"
+#include "parts/logical_clock.h"
 
 /* --- count: the vectors agree with what happened before --- */
-
-enum { LEAPS_EVERY = 20, LEAP = 100000 };
 
 /* A message of the others, as a client writes it: it knows of some events here, and of a few there. An entry may be
  * missing, and then it is 0. */
@@ -19,8 +20,8 @@ static void write_receipt(struct play *p, struct rng *rng, struct buf *body)
 	for (int i = 0; i < play_nodes(p); i++) {
 		int64_t known = json_get_int(last, play_node_name(p, i), 0);
 		int64_t time = i == 0 ? rng_between(rng, 0, known) : rng_between(rng, known > 1 ? known - 1 : 0, known + 2);
-		if (i == 1 && n % LEAPS_EVERY == 0) /* that node has done a lot since */
-			time = known + LEAP;
+		if (i == 1) /* that node may have done a lot since */
+			time += clock_leap(n);
 		if (time == 0 && rng_below(rng, 2))
 			continue;
 		buf_printf(body, "%s\"%s\":%lld", comma, play_node_name(p, i), (long long)time);
@@ -34,7 +35,7 @@ static void next_event(struct play *p, struct op *op, struct rng *rng, struct bu
 {
 	(void)arg;
 	int nodes = play_nodes(p);
-	if (rng_below(rng, 3) == 0)
+	if (rng_below(rng, 3) == 0 && !clock_leap(history_count(play_history(p))))
 		buf_str(body, "{\"type\":\"event\"}");
 	else if (play_test(p)->day.node == OWN_NODE)
 		buf_printf(body, "{\"type\":\"send\",\"to\":\"%s\"}",
@@ -43,50 +44,21 @@ static void next_event(struct play *p, struct op *op, struct rng *rng, struct bu
 		write_receipt(p, rng, body);
 }
 
-/* What n1 counts of itself after one more event. */
-static const struct op *count_one(struct play *p, int64_t *own)
-{
-	const struct op *op = play_ask(p, 0, "{\"type\":\"event\"}");
-	*own = json_get_int(json_get(play_need_answer(p, op), "time"), play_node_name(p, 0), 0);
-	return op;
-}
-
-/* After a day with odd messages: one more is refused, and changes nothing. (Some count an answer as an event, too.)
- * A node's steps need not be equal: so it is blamed only when the one with the refusal is the greater one each time. */
-static void need_uncounted(struct play *p)
-{
-	enum { TIMES = 24 };
-	int64_t first, before, after, due;
-	const struct op *odd, *next;
-	if (!play_test(p)->day.garbage || !day_is_whole(p))
-		return;
-	for (int i = 0; i < TIMES; i++) {
-		count_one(p, &first);
-		count_one(p, &before);
-		odd = play_ask(p, 0, "{\"type\":\"receive\",\"time\":7}");
-		next = count_one(p, &after);
-		due = before + (before - first);
-		if (after <= due)
-			return;
-		if (!odd->return_seq) /* to wait for each of them would take minutes */
-			break;
-	}
-	FAIL_OPS(p, OPS(odd, next), .rule = "input validation: a rejected request does not advance the clock",
-		.expected = play_text(p, "the next event has %lld in entry %s, because the previous event had %lld", (long long)due,
-			play_node_name(p, 0), (long long)before), .seen = play_text(p, "the entry is %lld", (long long)after),
-		.hint = "does the handler advance the clock before it validates the message?");
-}
-
 static void judge_count(struct play *p)
 {
+	if (day_is_whole(p))
+		need_clocks_running(p);
 	need_causes(p, &(struct causes){ .key = "time", .send = "send", .vector = true });
-	need_uncounted(p);
-	need_rejected(p, 0, (const char *const[]){ "{\"type\":\"receive\"}", "{\"type\":\"receive\",\"time\":7}",
-		"{\"type\":\"receive\",\"time\":\"seven\"}", "{\"type\":\"send\"}", NULL });
+	need_timestamped_messages(p);
+	const char *half_valid = play_text(p, "{\"type\":\"receive\",\"time\":{\"%s\":99999,\"%s\":\"7\"}}",
+		play_node_name(p, 0), play_node_name(p, play_nodes(p) - 1));
+	need_clock_unchanged(p, (const char *const[]){ "{\"type\":\"receive\",\"time\":7}", "{\"type\":\"receive\"}",
+		"{\"type\":\"receive\",\"time\":\"seven\"}", half_valid, "{\"type\":\"send\"}", NULL });
 }
 
 /* --- compare: before, after, equal, concurrent --- */
 
+enum { REPLY_MS = 5000 };
 enum { A_HAS_MORE = 1, B_HAS_MORE = 2 }; /* of some node; both: concurrent */
 static const char *const orders[] = { "equal", "after", "before", "concurrent" };
 
@@ -104,17 +76,21 @@ static void write_vector(struct play *p, struct rng *rng, struct buf *body, cons
 	}
 }
 
-/* Each of the four answers is wanted as often as the others. With more than two nodes some entries are missing. */
+/* Each of the four answers is wanted as often as the others. With more than two nodes some entries are missing, or
+ * all. Later requests also have entries that differ only beyond their low 32 bits, or only in their last digit. */
 static void next_pair(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)arg;
 	int64_t a[NODES_MAX], b[NODES_MAX], wanted = (int64_t)rng_below(rng, ARRAY_LEN(orders));
 	uint64_t n = (uint64_t)play_nodes(p), more_a = rng_below(rng, n), more_b = (more_a + 1 + rng_below(rng, n - 1)) % n;
+	enum { PLAIN, LARGE_ENTRIES, LARGE_DIFFERENCES, SPARSE, KINDS, PLAIN_REQUESTS = 30 };
+	uint64_t kind = history_count(play_history(p)) <= PLAIN_REQUESTS ? PLAIN : rng_below(rng, KINDS);
+	int64_t base = kind == LARGE_ENTRIES ? TWO_TO_THE_32 : 0, step = kind == LARGE_DIFFERENCES ? TWO_TO_THE_32 : 1;
 	for (uint64_t i = 0; i < n; i++) {
-		a[i] = b[i] = rng_between(rng, n > 2 ? 0 : 1, 3);
+		a[i] = b[i] = kind == SPARSE && n > 2 ? 0 : base + rng_between(rng, n > 2 ? 0 : 1, 3);
 		bool other = i != more_a && i != more_b && rng_below(rng, 3) == 0;
-		a[i] += (wanted & A_HAS_MORE) && (i == more_a || other) ? rng_between(rng, 1, 9) : 0;
-		b[i] += (wanted & B_HAS_MORE) && (i == more_b || other) ? rng_between(rng, 1, 9) : 0;
+		a[i] += (wanted & A_HAS_MORE) && (i == more_a || other) ? step * rng_between(rng, 1, 9) : 0;
+		b[i] += (wanted & B_HAS_MORE) && (i == more_b || other) ? step * rng_between(rng, 1, 9) : 0;
 	}
 	op->value = wanted;
 	buf_str(body, "{\"type\":\"compare\",\"a\":{");
@@ -154,8 +130,10 @@ static void judge_compare(struct play *p)
 				play_quote(p, a), play_quote(p, b)),
 			.t_ns = op->return_ns + 1, /* 0 would be now */
 			.hint = "compare the two vectors by hand. Does your code check every entry of both, and treat a missing entry as "
-				"0?");
+				"0? Entries can exceed 32 bits");
 	}
+	for (int i = 0; play_test(p)->storms && i < play_nodes(p); i++)
+		need_served(p, i, "{\"type\":\"compare\",\"a\":{},\"b\":{}}", REPLY_MS);
 }
 
 /* --- use: which writes are in conflict? --- */
@@ -165,15 +143,37 @@ static const struct replicas values = { .add = "write", .value = "value", .read 
 static void next_write(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)op, (void)arg;
-	if (rng_below(rng, 2))
+	enum { EDGE_EVERY = 4 };
+	size_t n = history_count(play_history(p)), edge = n / EDGE_EVERY - 1;
+	bool is_edge = n % EDGE_EVERY == 0 && edge < EDGE_INTEGERS;
+	int64_t value = is_edge ? edge_integer((edge + play_seed(p)) % EDGE_INTEGERS) : 100 + (int64_t)n;
+	if (rng_below(rng, 2) && !is_edge)
 		buf_str(body, "{\"type\":\"read\"}");
 	else
-		buf_printf(body, "{\"type\":\"write\",\"value\":%zu}", 100 + history_count(play_history(p)));
+		buf_printf(body, "{\"type\":\"write\",\"value\":%lld}", (long long)value);
 }
 
 static void judge_use(struct play *p)
 {
 	need_siblings(p, &values);
+}
+
+/* The only write of the run so far is made in a partition, so only its writer can repair the loss. */
+static void play_lost_first_write(struct play *p)
+{
+	enum { PARTITION_MS = 300, CONVERGE_MS = 1000 };
+	play_cut_off(p, lane_bit(1));
+	const struct op *write = need_served(p, 1, "{\"type\":\"write\",\"value\":99}", REPLY_MS);
+	play_for(p, PARTITION_MS);
+	play_heal(p);
+	play_for(p, CONVERGE_MS);
+	const struct op *read = need_served(p, 0, "{\"type\":\"read\"}", REPLY_MS);
+	if (!text_holds_number(json_member(read->answer, "values"), 99))
+		FAIL_OPS(p, OPS(write, read), .rule = "convergence: all replicas eventually return the same values",
+			.kind = FINDING_LIVENESS, .expected = "[99] on both replicas, 1 s after the partition has healed",
+			.seen = say_answer(p, read),
+			.hint = "trace this write from replica to replica. Where does it stop, and is it retransmitted after a loss?");
+	day_play(p);
 }
 
 static const struct call calls[] = {
@@ -192,11 +192,11 @@ static const struct part count = { .id = "count", .title = "vector clocks", .nex
 	.judge = judge_count };
 static const struct part compare = { .id = "compare", .title = "detecting concurrency", .next = next_pair,
 	.judge = judge_compare };
-static const struct part use = { .id = "use", .title = "version vectors and siblings", .next = next_write,
-	.last = "{\"type\":\"read\"}", .judge = judge_use };
+static const struct part use = { .id = "use", .title = "version vectors and siblings",
+	.begin = wait_for_running_nodes, .next = next_write, .last = "{\"type\":\"read\"}", .judge = judge_use };
 
 #define TALK(n) .nodes = n, .part = &count, .day.node = OWN_NODE, .day.clients = n, .day.rate = 100, .day.answered = 100
-#define PAIRS(n) .nodes = n, .part = &compare, .day = { .node = ANY_NODE, .count = 60, .answered = 100 }
+#define PAIRS(n) .nodes = n, .part = &compare, .day = { .node = ANY_NODE, .count = 120, .answered = 100 }
 #define WRITE(n) .nodes = n, .part = &use, .day.node = OWN_NODE, .day.clients = n, .day.answered = 100
 #define KILL(notes) "kill n2 for 20ms after " #notes " note;"
 #define STORM_DAY(n, whom) .day = { .clients = n, .node = whom, .rate = 80, .ms = 1500, .weather = "storm for 1500ms" }
@@ -220,13 +220,13 @@ static const struct test tests[] = {
 	{ .id = "compare-two", .title = "compares vectors with two entries", .points = 10, PAIRS(2) },
 	{ .id = "compare-five", .title = "compares vectors with missing entries", .points = 10, PAIRS(5) },
 	{ .id = "use-two", .title = "two partitioned replicas accept writes", .points = 15, WRITE(2),
-		.day.rate = 20, .day.ms = 2800, .day.weather = "500ms cut halves for 800ms; 2200ms cut halves",
-		.day.linger_ms = 400 },
+		.play = play_lost_first_write, .day.rate = 20, .day.ms = 2800,
+		.day.weather = "500ms cut halves for 800ms; 2200ms cut halves", .day.linger_ms = 400 },
 	{ .id = "use-five", .title = "five replicas on an unreliable network", .points = 15, WRITE(5),
 		.day.rate = 40, .day.ms = 2500, .day.weather = "loss nodes > nodes 20%; duplicate nodes > nodes 20%; "
 			"reorder nodes > nodes 30%; 1s cut oddly for 500ms" },
 	{ STORMS, .points = 5, .nodes = 4, .part = &use, .swarm = { .min_nodes = 2, .max_nodes = 5, .variants = variants },
-		.day = { .clients = 4, .node = OWN_NODE, .rate = 50, .ms = 1500, .weather = "gale for 1500ms" } },
+		.day = { .clients = 4, .node = OWN_NODE, .rate = 50, .ms = 1500, .answered = 100, .weather = "gale for 1500ms" } },
 	{ 0 },
 };
 

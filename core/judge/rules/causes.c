@@ -204,6 +204,8 @@ static _Noreturn void fail_stamp(struct play *p, const struct stamps *s, const s
 		.hint = s->rule->hint ? s->rule->hint : hint_for(p, s->rule, a->seq == b->since ? a->seq : heard, restart),
 		.nodes = lane_bit(event_lane(trace_at(play_trace(p), a->seq))) | lane_bit(node),
 		.t_ns = trace_at(play_trace(p), b->seq)->t_ns + 1 }; /* 0 would be now */
+	if (a->entry[entry] > INT32_MAX && b->entry[entry] <= INT32_MAX)
+		f.hint = play_text(p, "%s. The timestamp needs more than 32 bits: is it truncated anywhere?", f.hint);
 	tell_way(p, s->rule, way, ARRAY_LEN(way), &f);
 	play_fail(p, &f);
 }
@@ -358,22 +360,48 @@ static void need_receipts(struct play *p, const struct causes *rule, const uint6
 
 /* --- all of it --- */
 
+static size_t count_sends(struct play *p, int from, int to, uint64_t since, uint64_t until)
+{
+	size_t n = 0;
+	for (uint64_t seq = since; seq < until; seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		n += e->kind == EVENT_SEND && e->src == from && e->dst == to;
+	}
+	return n;
+}
+
+/* From the last request to the first, there are at least as many messages as requests. A node may send after it has
+ * replied, so a crash can cost it messages. */
+static void need_sending_on(struct play *p, const char *f, int from, int to)
+{
+	const struct history *h = play_history(p);
+	const char *name = play_node_name(p, to);
+	uint64_t until = trace_count(play_trace(p)) + 1, crash = last_event(p, EVENT_KILL, from, LANE_NONE, until);
+	size_t requests = 0, messages = 0;
+	for (size_t i = history_count(h); i-- > 0;) {
+		const struct op *op = history_at(h, i);
+		if (op->node != from || op->status != OP_OK || strcmp(op->f, f) != 0 ||
+			strcmp(json_get_string(play_json(p, op->request), "to", ""), name) != 0)
+			continue;
+		messages += count_sends(p, from, to, op->call_seq, until);
+		until = op->call_seq;
+		requests += op->call_seq > crash;
+		if (messages && messages >= requests)
+			continue;
+		FAIL_OPS(p, OPS(op), .rule = play_text(p, "protocol: a %s request makes the node send a message", f),
+			.expected = play_text(p, "a message from %s to %s for each request", play_node_name(p, from), name),
+			.seen = messages ? play_text(p, "%zu requests but only %zu messages since %s", requests, messages,
+				say_event(p, op->call_seq)) : play_text(p, "no such message after %s", say_event(p, op->call_seq)),
+			.hint = play_text(p, "check that your %s handler sends a message to the node named in \"to\", every time", f));
+	}
+}
+
 /* A node that answers and sends nothing would have no causes to get wrong. */
 static void need_sending(struct play *p, const char *f)
 {
-	const struct history *h = play_history(p);
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
-		if (strcmp(op->f, f) != 0 || op->status != OP_OK)
-			continue;
-		const char *name = json_get_string(play_json(p, op->request), "to", "");
-		int to = lane_find(play_lanes(p), slice_of(name));
-		if (last_event(p, EVENT_SEND, op->node, to, trace_count(play_trace(p)) + 1) < op->call_seq)
-			FAIL_OPS(p, OPS(op), .rule = play_text(p, "protocol: a %s request makes the node send a message", f),
-				.expected = play_text(p, "a message from %s to %s", play_node_name(p, op->node), name),
-				.seen = play_text(p, "no such message after %s", say_event(p, op->call_seq)),
-				.hint = play_text(p, "check that your %s handler sends a message to the node named in \"to\"", f));
-	}
+	for (int from = 0; from < play_nodes(p); from++)
+		for (int to = 0; to < play_nodes(p); to++)
+			need_sending_on(p, f, from, to);
 }
 
 /* What a client told counts as heard, whether it was answered or not. */

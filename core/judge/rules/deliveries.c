@@ -203,6 +203,26 @@ static const char *say_there(struct play *p, const struct room *r, const struct 
 		"nothing", say_time(p, t->read->return_ns));
 }
 
+/* Somebody has shown it; NULL: nobody has. */
+static const struct told *shown_by(const struct room *r, int value)
+{
+	for (const struct told *t = r->told; t < r->told + r->told_n; t++)
+		for (int i = 0; i < t->n; i++)
+			if (t->value[i] == value)
+				return t;
+	return NULL;
+}
+
+/* A restarted node has acknowledged a value that no node ever shows. NULL: it is not so. */
+static const char *hint_for_reused_id(struct play *p, const struct room *r, int value)
+{
+	const struct op *op = r->given[value].op;
+	if (shown_by(r, value) || !last_event(p, EVENT_KILL, op->node, LANE_NONE, op->call_seq))
+		return NULL;
+	return play_text(p, "no node ever delivered %s, and %s had restarted before it was posted. Does it reuse message IDs "
+		"from before the crash?", say_value(p, r, value), play_node_name(p, op->node));
+}
+
 /* --- a list only grows at its end --- */
 
 /* The first place where the two differ, as far as both go; -1: none. */
@@ -288,6 +308,7 @@ static _Noreturn void fail_cause(struct play *p, const struct room *r, const str
 	const struct given *x = &r->given[cause], *y = &r->given[effect];
 	const struct told *proof = x->op->node == y->op->node && !x->again ? NULL : &r->told[y->told];
 	const char *first = say_value(p, r, cause), *second = say_value(p, r, effect);
+	const char *reused = hint_for_reused_id(p, r, cause);
 	const char *when = say_time(p, proof ? proof->read->return_ns : x->op->return_ns);
 	FAIL_OPS(p, OPS(x->op, proof ? proof->read : x->op, y->op, t->read),
 		.rule = "causal order: a message is delivered after the messages it depends on",
@@ -298,8 +319,8 @@ static _Noreturn void fail_cause(struct play *p, const struct room *r, const str
 				say_time(p, y->op->call_ns),
 			say_time(p, t->read->return_ns), node_of(p, t),
 			r->place[cause] < 0 ? "without the first" : "before the first"),
-		.hint = play_text(p, "when %s arrives at %s, how does that node detect that a dependency is still missing?", second,
-			node_of(p, t)));
+		.hint = reused ? reused : play_text(p, "when %s arrives at %s, how does that node detect that a dependency is "
+			"still missing?", second, node_of(p, t)));
 }
 
 /* `place` is that of this list. What stood there before was looked at before. A value that was given several times has
@@ -326,12 +347,51 @@ static void need_causes_first(struct play *p, const struct room *r, const struct
 
 /* --- nothing is lost --- */
 
+static size_t count_copies(const struct room *r, const struct told *t, int value)
+{
+	size_t n = 0;
+	for (int i = 0; i < t->n; i++)
+		n += is_same(r, t->value[i], value);
+	return n;
+}
+
+static bool is_acknowledged_before(const struct op *op, const struct op *read)
+{
+	return op->node == read->node && op->status == OP_OK && op->return_seq < read->call_seq;
+}
+
+/* The list needs the copies of a repeated value that its node had shown before it was given this one, and another for
+ * each that the node has been given and has acknowledged since. */
+static bool lacks_copy(struct play *p, const struct room *r, const struct told *t, int value)
+{
+	const struct given *g = &r->given[value];
+	size_t due = g->told == SIZE_MAX ? 0 : count_copies(r, &r->told[g->told], value);
+	for (int i = value; i < (int)r->given_n; i++)
+		due += is_acknowledged_before(r->given[i].op, t->read) && is_same(r, i, value);
+	return count_copies(r, t, value) < due && !was_restarted(p, g->op->node, g->op->call_seq, t->read->return_seq);
+}
+
+static const char *hint_for_unread(struct play *p, const struct room *r, int value)
+{
+	const struct given *g = &r->given[value];
+	const char *reused = hint_for_reused_id(p, r, value);
+	bool overlaps = false;
+	for (const struct given *other = r->given; other < r->given + r->given_n; other++)
+		overlaps |= other != g && other->op->node == g->op->node && other->op->call_seq < g->op->return_seq &&
+			(!other->op->return_seq || other->op->return_seq > g->op->call_seq);
+	return reused ? reused : play_text(p, "does the node reply before it appends the message to its list?%s%s",
+		overlaps ? " Can it keep track of several waiting clients?" : "",
+		g->again ? " This text was posted several times, and the list has too few copies. Do you detect duplicates by "
+			"text instead of by ID, or match a waiting client by its text?" : "");
+}
+
 static void need_own(struct play *p, const struct room *r, const struct told *t)
 {
 	for (size_t i = 0; i < r->given_n; i++) {
 		const struct op *op = r->given[i].op;
-		if (r->place[i] >= 0 || r->given[i].again || op->node != t->read->node || op->status != OP_OK ||
-			op->return_seq > t->read->call_seq || was_restarted(p, op->node, op->return_seq, t->read->call_seq))
+		bool again = r->given[i].again;
+		if (!is_acknowledged_before(op, t->read) || (again ? !lacks_copy(p, r, t, (int)i) : r->place[i] >= 0) ||
+			was_restarted(p, op->node, op->return_seq, t->read->call_seq))
 			continue;
 		FAIL_OPS(p, OPS(op, t->read),
 			.rule = play_text(p, "read-your-writes: %s_ok means that the node has delivered the message", op->f),
@@ -339,27 +399,15 @@ static void need_own(struct play *p, const struct room *r, const struct told *t)
 				node_of(p, t), op->f),
 			.seen = play_text(p, "the node sent %s_ok at %s, but the message is missing from a %s that began at %s", op->f,
 				say_time(p, op->return_ns), t->read->f, say_time(p, t->read->call_ns)),
-			.hint = "does the node reply before it appends the message to its list?");
+			.hint = hint_for_unread(p, r, (int)i));
 	}
-}
-
-/* Somebody has shown it; NULL: nobody has. */
-static const struct told *shown_by(const struct room *r, int value)
-{
-	for (const struct told *t = r->told; t < r->told + r->told_n; t++)
-		for (int i = 0; i < t->n; i++)
-			if (t->value[i] == value)
-				return t;
-	return NULL;
 }
 
 /* Several people may say the same. */
 static void need_as_often(struct play *p, const struct room *r, const struct told *t, int value)
 {
-	size_t shown = 0, given = 0;
+	size_t shown = count_copies(r, t, value), given = 0;
 	const struct op *last = NULL;
-	for (int i = 0; i < t->n; i++)
-		shown += is_same(r, t->value[i], value);
 	for (size_t i = 0; i < r->given_n; i++) {
 		if (r->given[i].op->status != OP_OK || !is_same(r, (int)i, value))
 			continue;
@@ -402,6 +450,7 @@ static void need_all_in_the_end(struct play *p, const struct room *r, const stru
 		const struct told *shown = r->place[i] >= 0 ? NULL : shown_by(r, (int)i);
 		if (r->place[i] >= 0 || (op->status != OP_OK && !shown))
 			continue;
+		const char *reused = hint_for_reused_id(p, r, (int)i);
 		const char *known = shown ? play_text(p, "%s returned it at %s", node_of(p, shown),
 			say_time(p, shown->read->return_ns)) : play_text(p, "the client received %s_ok at %s", op->f,
 				say_time(p, op->return_ns));
@@ -410,7 +459,7 @@ static void need_all_in_the_end(struct play *p, const struct room *r, const stru
 			.expected = play_text(p, "%s is on every node after all faults have ended", say_value(p, r, (int)i)),
 			.seen = play_text(p, "it was posted on %s at %s, and %s. In the final read at %s, it is missing from %s",
 				play_node_name(p, op->node), say_time(p, op->call_ns), known, say_time(p, t->read->return_ns), node_of(p, t)),
-			.hint = hint_for_missing(p, op, t), .kind = FINDING_LIVENESS);
+			.hint = reused ? reused : hint_for_missing(p, op, t), .kind = FINDING_LIVENESS);
 	}
 }
 

@@ -1,5 +1,5 @@
 # test: ap-garbage  a write's value may have any type
-# next: validate the request's fields
+# next: check each field first
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

@@ -1,5 +1,5 @@
 # test: storm  once it has been paused, a replica takes its own values for stale and adopts those of any peer
-# next: detect concurrent writes and keep both
+# next: compare the version vectors of
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))

@@ -1,0 +1,113 @@
+#include "logical_clock.h"
+
+#include "canon.h"
+#include "edge_integers.h"
+#include "liveness.h"
+#include "validation.h"
+
+#define EVENT "{\"type\":\"event\"}"
+
+int64_t clock_leap(size_t n)
+{
+	enum { EVERY = 10, LEAP = 100000, SMALL_LEAPS = 2 };
+	if (n % EVERY != 0)
+		return 0;
+	return n / EVERY <= SMALL_LEAPS ? LEAP : TWO_TO_THE_32;
+}
+
+void need_clocks_running(struct play *p)
+{
+	enum { REPLY_MS = 5000, DELIVERY_MS = 1000 };
+	int nodes = play_nodes(p);
+	if (!play_test(p)->storms)
+		return;
+	for (int i = 0; i < nodes; i++) {
+		need_served(p, i, EVENT, REPLY_MS);
+		if (nodes > 1)
+			need_served(p, i, play_text(p, "{\"type\":\"send\",\"to\":\"%s\"}", play_node_name(p, (i + 1) % nodes)),
+				REPLY_MS);
+	}
+	play_for(p, DELIVERY_MS);
+}
+
+/* An SDK replies with an error on its own, and without a timestamp. */
+void need_timestamped_messages(struct play *p)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst) ||
+			json_member(e->text, "time").s || slice_is(trace_type_name(t, e->type), "error"))
+			continue;
+		FAIL(p, .rule = "protocol: every message between nodes carries its timestamp",
+			.expected = "a field \"time\" with the timestamp of the send event",
+			.seen = play_text(p, "%s: %s", say_event(p, seq), play_quote(p, e->text)),
+			.hint = "this message has no timestamp, so the receiver cannot update its clock. Check where it is sent",
+			.nodes = lane_bit(e->src), .t_ns = e->t_ns, .evidence = { seq });
+	}
+}
+
+/* --- rejected requests --- */
+
+struct reading {
+	const struct op *op;
+	const json_t *time;
+	int64_t own; /* the Lamport clock, or the node's own entry */
+};
+
+static struct reading read_clock(struct play *p, int node)
+{
+	struct reading r = { .op = play_ask(p, node, EVENT) };
+	r.time = json_get(play_need_answer(p, r.op), "time");
+	json_whole(json_is_object(r.time) ? json_get(r.time, play_node_name(p, node)) : r.time, &r.own);
+	return r;
+}
+
+static _Noreturn void fail_changed(struct play *p, const struct op *rejected, struct reading before,
+	struct reading after)
+{
+	FAIL_OPS(p, OPS(before.op, rejected, after.op),
+		.rule = "input validation: a rejected request does not advance the clock",
+		.expected = play_text(p, "%s leaves the clock unchanged", play_quote(p, rejected->request)),
+		.seen = play_text(p, "the event before it has timestamp %s, and the event after it has %s",
+			play_quote(p, json_member(before.op->answer, "time")), play_quote(p, json_member(after.op->answer, "time"))),
+		.hint = "does the handler advance the clock before it validates the whole message?");
+}
+
+static bool other_entry_grew(struct play *p, int node, struct reading before, struct reading after)
+{
+	for (int i = 0; i < play_nodes(p); i++)
+		if (i != node &&
+			json_get_int(after.time, play_node_name(p, i), 0) > json_get_int(before.time, play_node_name(p, i), 0))
+			return true;
+	return false;
+}
+
+/* A clock may advance in unequal steps, and other messages may still arrive. So a node is blamed only if the step over
+ * the rejected request is the larger one every time. */
+static void need_unchanged_by(struct play *p, int node, const char *request)
+{
+	enum { TIMES = 24 };
+	for (int i = 1;; i++) {
+		struct reading first = read_clock(p, node), before = read_clock(p, node);
+		const struct op *rejected = play_ask(p, node, "%s", request);
+		struct reading after = read_clock(p, node);
+		if (i == 1 && other_entry_grew(p, node, before, after) &&
+			last_event(p, EVENT_RECV, LANE_NONE, node, after.op->return_seq) < first.op->call_seq)
+			fail_changed(p, rejected, before, after);
+		if ((double)after.own - (double)before.own <= (double)before.own - (double)first.own)
+			return;
+		if (i == TIMES || !rejected->return_seq) /* waiting for each timeout would take minutes */
+			fail_changed(p, rejected, before, after);
+	}
+}
+
+void need_clock_unchanged(struct play *p, const char *const *requests)
+{
+	int node = play_nodes(p) - 1;
+	if (!play_test(p)->day.garbage || !day_is_whole(p))
+		return;
+	for (size_t i = 0; requests[i]; i++)
+		need_unchanged_by(p, node, requests[i]);
+	need_rejected(p, node, requests);
+}

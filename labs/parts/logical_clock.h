@@ -1,0 +1,17 @@
+/* logical_clock.h - what the labs on Lamport clocks and vector clocks both check, beyond need_causes (kit.h). */
+#ifndef DLAB_LOGICAL_CLOCK_H
+#define DLAB_LOGICAL_CLOCK_H
+
+#include "kit.h"
+
+/* How far a client's timestamp is ahead in the n-th request of a run: 0 for most, and sometimes more than 32 bits. */
+int64_t clock_leap(size_t n);
+/* After a storm, every node serves an `event` and a `send`. Call it before need_causes, which checks the timestamps. */
+void need_clocks_running(struct play *);
+/* Every message between nodes has a "time". */
+void need_timestamped_messages(struct play *);
+/* In a test with malformed messages: the last node rejects each of the requests, and its clock stays as it was. The
+ * list ends with NULL. */
+void need_clock_unchanged(struct play *, const char *const *requests);
+
+#endif

@@ -1,0 +1,13 @@
+/* sock_leaks.h - compares the server's number of open files with an earlier one. */
+#ifndef DLAB_SOCK_LEAKS_H
+#define DLAB_SOCK_LEAKS_H
+
+#include "demand.h"
+
+enum { LEAK_SLACK = 20 }; /* files that a server may open for itself meanwhile */
+
+/* Waits until the server has closed the connections that `what` names, and returns its number of open files. `before`
+ * is from play_open_files; if the fabric does not know the number, this checks nothing. */
+int need_files_closed(struct play *, int before, const char *what, const char *hint);
+
+#endif

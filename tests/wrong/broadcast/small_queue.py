@@ -1,0 +1,13 @@
+# test: partition  keeps at most 256 unacknowledged values for a peer
+# next: Does a queue drop some
+import pathlib
+
+solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/broadcast/python/broadcast.py"
+text = solution.read_text()
+for right, wrong in [
+    ('unconfirmed[peer] |= new',
+     'unconfirmed[peer] = set(sorted(unconfirmed[peer] | new)[-256:])'),
+]:
+    assert right in text
+    text = text.replace(right, wrong)
+exec(compile(text, solution, "exec"), {"__file__": str(solution), "__name__": "__main__"})

@@ -1,0 +1,14 @@
+# test: room-three  keeps only the first line of a text
+# next: Can it alter a value
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))
+import chat
+
+
+class Wrong(chat.Chat):
+    def show(self, id, text):
+        super().show(id, text.split("\n")[0])
+
+
+chat.main(Wrong)

@@ -1,0 +1,14 @@
+# test: order  breaks ties by the number in the name, so n2 precedes n10
+# next: names are compared as strings
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
+import lamport
+
+
+class Wrong(lamport.Lamport):
+    def place(self, time, name):
+        return time, int(name[1:])
+
+
+lamport.main(Wrong)
