@@ -257,6 +257,9 @@ static void play_tables(struct play *p)
 	flush(p);
 	restart(p);
 	read_all(p, ARRAY_LEN(unusual_values));
+	put(p, 2);
+	lsm_finish(p, lsm_send_value(p, 2, unusual_values[2])); /* the value that its SSTable has */
+	get(p, 2);
 }
 
 enum { FILTER_TABLES = 4, FILTER_ROWS = 20, FILTER_CHECKS = 400 };

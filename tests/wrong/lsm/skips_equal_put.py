@@ -1,4 +1,4 @@
-# test: storm  a put is not logged if an SSTable holds the same value
+# test: sstable-flush  a put is not logged if an SSTable holds the same value
 # next: has had before
 import pathlib
 import sys
