@@ -8,6 +8,8 @@ from kafka import StateMachine, main  # noqa: E402
 
 class Wrong(StateMachine):
     def commit_group(self, request):
+        if request["group"] not in self.groups:
+            return super().commit_group(request)
         self.advance(self.groups[request["group"]].committed, request["offsets"])
         return {"type": "commit_group_ok"}
 
