@@ -68,8 +68,8 @@ void ledger_need_validation(struct play *p)
 	need_rejected(p, 0, bad_amount);
 	const struct op *before = read_sum(p);
 	for (int i = 0; i < play_nodes(p); i++) {
-		play_throw(p, i, SLICE("{\"type\":\"read\"}"));
 		play_throw(p, i, SLICE("{\"type\":\"add\",\"amount\":7}"));
+		play_throw(p, i, SLICE("{\"type\":\"read\"}"));
 	}
 	const struct op *after = read_sum(p);
 	if (!slice_eq(json_member(before->answer, "sum"), json_member(after->answer, "sum")))
