@@ -608,7 +608,9 @@ static const struct test tests[] = {
 	{ .id = "handoff-alone", .title = "hints survive crashes of fallback nodes",
 		.points = 5, SCRIPT(handoff, 5), NRW(3, 2, 3),
 		.script = "kill n2 n3; new 20; kill n1 n4 n5; start n4 n5 n2 n3; for 3000; equal; "
-			"start n1; kill n2 n3; new 10; kill n1 n4; start n2 n3; for 3000; known 30; "
+			/* a fallback node has hints for two replicas, which return one after the other */
+			"start n1; kill n2 n3; new 5; kill n1; start n3; new 5; kill n3; start n1; for 3000; kill n1; start n2; "
+			"for 3000; equal; start n1; kill n2; new 10; kill n1 n4; start n2 n3; for 3000; known 40; "
 			"start n4; kill n3; counted 4; start n3; kill n2; counted 4; "
 			"b = replicas; a = 1 of all-b; kill a; counted 1" },
 	{ .id = "repair-read", .title = "a read repairs stale replicas", .points = 5, SCRIPT(repair, 3), NRW(3, 2, 2),
