@@ -152,7 +152,7 @@ static void watch_probes(struct play *p, const struct event *e)
 		return;
 	struct slice name = json_member(e->text, "leader");
 	int leader = name.n > 2 ? lane_find(play_lanes(p), (struct slice){ name.s + 1, name.n - 2 }) : LANE_UNKNOWN;
-	if (lane_is_node(play_lanes(p), leader) && leader < highest(unsuspected(p)))
+	if (leader >= 0 && leader < highest(unsuspected(p)))
 		need_highest(p, leader, play_text(p, "%s named %s as its leader at %s", play_node_name(p, e->src),
 			play_node_name(p, leader), say_time(p, e->t_ns)), e->src, e->seq);
 }
@@ -195,7 +195,7 @@ static int named_leader(struct play *p, const struct op *op)
 void election_check_reply(struct play *p, const struct op *op)
 {
 	int leader = op->status == OP_OK && strcmp(op->f, "leader") == 0 ? named_leader(p, op) : NO_LEADER;
-	if (leader != NO_LEADER && leader < highest(unsuspected(p)))
+	if (leader >= 0 && leader < highest(unsuspected(p)))
 		need_highest(p, leader, say_answer(p, op), op->node, op->return_seq);
 }
 
