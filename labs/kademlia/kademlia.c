@@ -25,17 +25,21 @@ static const struct call calls[] = {
 static void join_via(struct play *p, int node, lane_set via)
 {
 	struct overlay *o = kad_overlay(p);
-	const char *field = via ? play_text(p, ",\"via\":\"%s\"", play_node_name(p, play_one(p, via))) : "";
+	via = via ? play_some(p, via, 1) : 0;
+	const char *field = via ? play_text(p, ",\"via\":\"%s\"", play_node_name(p, lane_first(via))) : "";
 	play_start(p, node);
+	o->table[node].named |= via;
+	o->changed = UINT64_MAX;
 	o->ever_joined |= lane_bit(node);
 	kad_ask(p, node, play_text(p, "{\"type\":\"join\",\"id\":%d%s}", o->id[node], field));
 	o->members |= lane_bit(node);
+	o->changed = trace_count(play_trace(p));
 }
 
-/* The first `count` nodes of the set join, each through a random member. */
+/* The first `count` nodes of the set that are not members join, each through a random member. */
 static void join(struct play *p, lane_set nodes, int64_t count)
 {
-	for (; nodes && count > 0; nodes &= nodes - 1, count--)
+	for (nodes &= ~kad_overlay(p)->members; nodes && count > 0; nodes &= nodes - 1, count--)
 		join_via(p, lane_first(nodes), kad_overlay(p)->members);
 }
 
@@ -100,14 +104,21 @@ static void need_contacts(struct play *p, int node, lane_set required, const cha
 			.seen = play_text(p, "%s, without %s", say_answer(p, op), say_nodes(p, missing)), .hint = hint);
 }
 
-static void check_tables(struct play *p, lane_set nodes, int64_t n)
+/* Returns the number of all contacts. */
+static int inspect_members(struct play *p)
 {
 	const struct op *op;
 	int total = 0;
-	(void)n;
-	for (nodes = kad_overlay(p)->members; nodes; nodes &= nodes - 1)
+	for (lane_set nodes = kad_overlay(p)->members; nodes; nodes &= nodes - 1)
 		total += lane_set_count(contacts_of(p, lane_first(nodes), &op));
-	play_measure(p, "average contacts per node", (double)total / lane_set_count(kad_overlay(p)->members), "", NULL);
+	return total;
+}
+
+static void check_tables(struct play *p, lane_set nodes, int64_t n)
+{
+	(void)nodes, (void)n;
+	play_measure(p, "average contacts per node", (double)inspect_members(p) / lane_set_count(kad_overlay(p)->members), "",
+		NULL);
 }
 
 /* n1 and k more nodes, which all fit into its table. */
@@ -177,7 +188,20 @@ static void play_full_bucket(struct play *p)
 static void lookups(struct play *p, lane_set nodes, int64_t count)
 {
 	(void)nodes;
+	inspect_members(p);
 	kad_need_lookups(p, (int)count);
+	inspect_members(p);
+}
+
+/* Nodes join one by one, and each looks up a key while there are fewer than k. */
+static void start_small(struct play *p, lane_set nodes, int64_t n)
+{
+	(void)nodes, (void)n;
+	for (int node = 0; node < KAD_K - 1; node++) {
+		join(p, scene_all(p), 1);
+		kad_check_lookup(p, kad_ask(p, node,
+			play_text(p, "{\"type\":\"lookup\",\"target\":%d}", kad_draw_key(p, play_rng(p)))));
+	}
 }
 
 static void put_keys(struct play *p, lane_set nodes, int64_t count)
@@ -203,19 +227,29 @@ static void crash_holders(struct play *p, lane_set nodes, int64_t count)
 		crash_node(p, kad_closest(p, holders[0] & o->members, o->key[0]));
 }
 
-/* Waits until every key has k copies again. A node that takes too long risks the key in the next round of crashes. */
+/* Waits until every key has k copies again. */
 static void await_repair(struct play *p, lane_set nodes, int64_t n)
 {
 	lane_set holders[KAD_MAX_KEYS];
-	bool repaired = false;
+	const struct overlay *o = kad_overlay(p);
+	int weak = 0;
 	(void)nodes, (void)n;
-	for (int waited_ms = 0; !repaired && waited_ms < REPAIR_MS; waited_ms += POLL_MS) {
+	for (int waited_ms = 0; waited_ms < REPAIR_MS; waited_ms += POLL_MS) {
 		play_for(p, POLL_MS);
 		kad_find_holders(p, holders);
-		repaired = true;
-		for (int i = 0; i < kad_overlay(p)->keys_n; i++)
-			repaired &= lane_set_count(holders[i]) >= KAD_K;
+		for (weak = 0; weak < o->keys_n && lane_set_count(holders[weak]) >= KAD_K;)
+			weak++;
+		if (weak == o->keys_n)
+			return;
 	}
+	if (play_time_is_exact(p))
+		FAIL(p, .rule = "durability: republishing restores k copies", .source = "Kademlia, section 2.5",
+			.kind = FINDING_LIVENESS, .nodes = holders[weak],
+			.expected = play_text(p, "%d live nodes store key %d within 8 s of the last crash or join", KAD_K, o->key[weak]),
+			.seen = play_text(p, "it is stored only at %s", say_nodes(p, holders[weak])),
+			.hint = "does each holder republish each of its keys in every period, to the nodes that are closest now? If it "
+				"skips a key that another node has stored there, does it do so for one period only?",
+			.evidence = { last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p)) + 1) });
 }
 
 /* The remaining nodes join with the free IDs closest to the first key, and the first of them must get the key. */
@@ -250,25 +284,58 @@ static void play_script(struct play *p)
 		{ .name = "tables", .act = check_tables }, { .name = "lookups", .act = lookups },
 		{ .name = "put", .act = put_keys }, { .name = "get", .act = get_keys },
 		{ .name = "crash_holders", .act = crash_holders }, { .name = "repair", .act = await_repair },
-		{ .name = "join_near_key", .act = join_near_key }, { 0 },
+		{ .name = "join_near_key", .act = join_near_key }, { .name = "start_small", .act = start_small }, { 0 },
 	};
 	scene_play(p, play_test(p)->script, words);
 }
 
 /* --- random workloads --- */
 
+/* The next member after the one that a failed get has asked. */
+static void repeat_get(struct play *p, struct op *op, struct buf *body)
+{
+	op->node = op->before->node;
+	do
+		op->node = (op->node + 1) % play_nodes(p);
+	while (!(kad_overlay(p)->members & lane_bit(op->node)));
+	op->key = op->before->key;
+	op->extra = op->before->extra - 1;
+	buf_printf(body, "{\"type\":\"get\",\"key\":%d}", (int)op->key);
+}
+
+/* A get of a stored key has its remaining attempts in `extra`. */
+static int64_t retry_get(struct play *p, struct op *op, void *arg)
+{
+	(void)arg;
+	if (!op->extra || op->status != OP_FAILED || op->code != ERROR_NO_KEY || !play_time_is_exact(p))
+		return -1;
+	if (op->extra == 1)
+		FAIL_OPS(p, OPS(op->before->before, op->before, op), .rule = "get finds a stored value", .kind = FINDING_LIVENESS,
+			.expected = play_text(p, "the value of key %d, whose put was acknowledged earlier", (int)op->key),
+			.seen = play_text(p, "three nodes in turn replied with error 20; %s", say_answer(p, op)),
+			.hint = "does get continue past a node that times out or lacks the value, until the k closest live nodes have "
+				"all replied? 0 and -1 are values too");
+	return 0;
+}
+
 /* A narrow range of keys puts all values on the same few nodes. */
 static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	enum { GET, PUT, LOOKUP, INSPECT, OPERATIONS };
 	const struct overlay *o = kad_overlay(p);
+	if (op->before) {
+		repeat_get(p, op, body);
+		return;
+	}
 	int operation = swarm_operation(p, rng, (const unsigned[]){ 4, 1, 3, 1 }, OPERATIONS);
 	int key = (int)rng_below(rng, (uint64_t)swarm_range(p, "keys", 8, KAD_IDS, KAD_IDS));
 	uint64_t choice = rng_next(rng);
 	(void)arg;
 	op->node = kad_closest(p, o->members, (int)rng_below(rng, KAD_IDS));
-	if (operation == GET && o->keys_n && choice % 4)
-		key = o->key[choice / 4 % (unsigned)o->keys_n];
+	if (operation == GET && o->keys_n && choice % 4) {
+		op->key = key = o->key[choice / 4 % (unsigned)o->keys_n];
+		op->extra = KAD_GET_ATTEMPTS;
+	}
 	if (operation == GET)
 		buf_printf(body, "{\"type\":\"get\",\"key\":%d}", key);
 	else if (operation == PUT)
@@ -285,7 +352,7 @@ static void check_reply(struct play *p, const struct op *op)
 		return;
 	need_keys(p, op);
 	if (strcmp(op->f, "lookup") == 0)
-		kad_check_lookup(p, op, false);
+		kad_check_lookup(p, op);
 	else if (strcmp(op->f, "inspect") == 0)
 		kad_check_table(p, op);
 	else
@@ -316,7 +383,7 @@ static void churn(struct play *p)
 	const struct overlay *o = kad_overlay(p);
 	struct rng *rng = play_rng(p);
 	play_workload_start(p, &(struct workload){ .clients = play_test(p)->day.clients, .rate = play_test(p)->day.rate,
-		.duration_ms = CHURN_MS, .next = next_request, .done = on_request_done });
+		.duration_ms = CHURN_MS, .next = next_request, .again = retry_get, .done = on_request_done });
 	for (int i = 0; i < KAD_K / 2; i++) {
 		play_for(p, rng_between(rng, 0, CHURN_MS / 3));
 		if (lane_set_count(o->members) > FEWEST_MEMBERS)
@@ -392,19 +459,19 @@ static const struct test tests[] = {
 	{ .id = "table-full", .title = "a full bucket prefers old contacts", .points = 10, STATIC(table, 3 + 2 * KAD_K),
 		.play = play_full_bucket },
 	{ .id = "lookup-16", .title = "lookups among 16 nodes", .points = 15, STATIC(lookup, 16),
-		SCRIPT = "join all; lookups 60; tables" },
+		SCRIPT = "start_small; join all; lookups 60; tables" },
 	{ .id = "lookup-crash", .title = "lookups pass crashed contacts", .points = 10, STATIC(lookup, 16),
 		SCRIPT = "join all; crash 3; lookups 60" },
 	{ .id = "lookup-64", .title = "O(log n) hops and contacts", .points = 15, STATIC(lookup, 64),
 		SCRIPT = "join all; lookups 100; tables" },
 	{ .id = "store-get", .title = "values are stored at k nodes", .points = 10, STATIC(store, 16),
-		SCRIPT = "join all; put 12; get; crash_holders 2; get" },
+		SCRIPT = "join all; put 12; get; crash_holders 2; get; put 8; get" },
 	{ .id = "store-garbage", .title = "malformed requests are harmless", .points = 5, STATIC(store, 5),
 		.day = { .clients = 2, .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "churn-crash", .title = "a value outlives its first holders", .points = 15, CHURN(12),
 		SCRIPT = "join all; put 3; 3 x (crash_holders 2; repair); get" },
 	{ .id = "churn-join", .title = "a value moves to closer nodes", .points = 5, CHURN(12),
-		SCRIPT = "join all 8; put 1; join_near_key; get" },
+		SCRIPT = "join all 2; put 1; get; join all 6; repair; join_near_key; get" },
 	{ STORMS, .points = 10, CHURN(10), .play = play_storm, .day = { .clients = 6, .rate = 30 },
 		.swarm = { .min_nodes = 8, .max_nodes = 14, .without = SWARM_ALL & ~SWARM_CRASH, .explored = explored } },
 	{ 0 },
@@ -412,5 +479,5 @@ static const struct test tests[] = {
 
 const struct lab lab_kademlia = {
 	.id = "kademlia", .title = "a distributed hash table", .stage = 9, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.docker = true,
+	.watch = kad_watch, .docker = true,
 };

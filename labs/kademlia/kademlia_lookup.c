@@ -4,12 +4,13 @@
 #include "kademlia_overlay.h"
 #include "scene.h"
 
-enum { ACCURATE_PERCENT = 75, QUERIES_PER_BIT = 3 };
+enum { ACCURATE_PERCENT = 75, QUERIES_PER_BIT = 3, TIMEOUT_MS = 250 /* with a margin */ };
 
 /* What the initiator did and learned during one lookup. */
 struct transcript {
 	int target, queries, hops;
 	lane_set asked, replied;
+	uint64_t replied_at[NODES_MAX]; /* the arrival of the node's reply */
 	uint64_t told_at[NODES_MAX]; /* the arrival of the first reply that named the node; 0: none did */
 	int depth[NODES_MAX];        /* 1 for a contact of the initiator, 2 for a contact of those, and so on */
 };
@@ -47,6 +48,7 @@ static void read_reply(struct play *p, struct transcript *t, const struct event 
 			.hint = "sort your contacts by their distance from the target, and return the first k",
 			.nodes = lane_bit(reply->src), .evidence = { reply->seq });
 	t->replied |= lane_bit(reply->src);
+	t->replied_at[reply->src] = arrival;
 	for (void *at = json_object_iter(contacts); at; at = json_object_iter_next(contacts, at)) {
 		int node = lane_find(play_lanes(p), slice_of(json_object_iter_key(at)));
 		if (!lane_is_node(play_lanes(p), node) || t->told_at[node])
@@ -59,7 +61,8 @@ static void read_reply(struct play *p, struct transcript *t, const struct event 
 
 static struct transcript read_transcript(struct play *p, const struct op *op)
 {
-	struct transcript t = { .target = (int)json_get_int(play_json(p, op->request), "target", 0) };
+	const char *field = strcmp(op->f, "put") == 0 ? "key" : "target";
+	struct transcript t = { .target = (int)json_get_int(play_json(p, op->request), field, 0) };
 	for (uint64_t seq = op->call_seq; seq < op->return_seq; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		const struct event *reply = e->kind == EVENT_RECV && e->dst == op->node ? trace_message(play_trace(p), e->msg) : NULL;
@@ -119,8 +122,25 @@ static void need_replies(struct play *p, const struct op *op, const struct trans
 			"this node has crashed. Does a candidate that times out leave the result, even if later replies name it again?");
 }
 
-static void need_no_closer_candidate(struct play *p, const struct op *op, const struct transcript *t, lane_set result,
-	int farthest)
+/* False if a node crashed or joined meanwhile, or another lookup of this target may be mixed into the transcript. */
+static bool is_undisturbed(struct play *p, const struct op *op, const struct transcript *t)
+{
+	if (!play_time_is_exact(p) || kad_overlay(p)->changed > op->call_seq)
+		return false;
+	if (!play_test(p)->storms)
+		return true;
+	for (uint64_t seq = op->call_seq; seq > 0; seq--) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->t_ns < op->call_ns - TIMEOUT_MS * NS_PER_MS)
+			break;
+		if (is_query(p, op, e, t->target))
+			return false;
+	}
+	return t->queries == lane_set_count(t->asked);
+}
+
+/* A node may remember a timeout, and so pass over one that has crashed and returned. */
+static lane_set live_candidates(struct play *p, const struct op *op, const struct transcript *t)
 {
 	const struct overlay *o = kad_overlay(p);
 	lane_set known = lane_bit(op->node);
@@ -128,7 +148,25 @@ static void need_no_closer_candidate(struct play *p, const struct op *op, const 
 		if (t->told_at[node] && (play_steps_are_exact(p) ||
 			trace_at(play_trace(p), t->told_at[node])->t_ns + NS_PER_MS < op->return_ns))
 			known |= lane_bit(node);
-	lane_set omitted = known & o->members & ~result;
+	return known & o->members & (~o->crashed | t->replied | lane_bit(op->node));
+}
+
+lane_set kad_closest_found(struct play *p, const struct op *put)
+{
+	struct transcript t = read_transcript(p, put);
+	lane_set closest = 0, candidates = live_candidates(p, put, &t) | (t.replied & kad_overlay(p)->members);
+	if (!play_steps_are_exact(p) || !is_undisturbed(p, put, &t) || lane_set_count(candidates) < KAD_K)
+		return 0;
+	for (int i = 0; i < KAD_K; i++)
+		closest |= lane_bit(kad_closest(p, candidates & ~closest, t.target));
+	return closest;
+}
+
+static void need_no_closer_candidate(struct play *p, const struct op *op, const struct transcript *t, lane_set result,
+	int farthest)
+{
+	const struct overlay *o = kad_overlay(p);
+	lane_set omitted = live_candidates(p, op, t) & ~result;
 	int node = omitted ? kad_closest(p, omitted, t->target) : -1;
 	if (node < 0 || (lane_set_count(result) == KAD_K && (o->id[node] ^ t->target) > farthest))
 		return;
@@ -137,21 +175,24 @@ static void need_no_closer_candidate(struct play *p, const struct op *op, const 
 		.expected = play_text(p, "the result for target %d includes %s, which is alive", t->target, kad_say_node(p, node)),
 		.seen = play_text(p, "%s, although %s", say_answer(p, op), node == op->node ? "it is itself a candidate" :
 			play_text(p, "it had learned of that node when %s", say_event(p, t->told_at[node]))),
-		.hint = t->asked & ~o->members ?
+		.hint = t->asked & o->crashed ?
 			"one of the queried nodes has crashed. Does the lookup continue with the next candidate after a timeout?" :
-			"does every contact in a reply become a candidate, as well as this node itself?",
+			"does every contact in a reply become a candidate, as well as this node itself? Does each lookup have "
+			"its own state?",
 		.evidence = { node == op->node ? 0 : t->told_at[node] });
 }
 
-struct lookup_summary kad_check_lookup(struct play *p, const struct op *op, bool steady)
+struct lookup_summary kad_check_lookup(struct play *p, const struct op *op)
 {
 	struct transcript t = read_transcript(p, op);
 	int farthest;
 	lane_set result = read_result(p, op, t.target, &farthest);
-	if (steady && play_time_is_exact(p))
+	if (is_undisturbed(p, op, &t))
 		need_no_closer_candidate(p, op, &t, result, farthest);
 	if (play_order_is_exact(p))
 		need_replies(p, op, &t, result);
+	for (lane_set heard = result & t.replied & ~lane_bit(op->node); heard; heard &= heard - 1)
+		kad_note_heard(p, op->node, lane_first(heard), t.replied_at[lane_first(heard)]);
 	return (struct lookup_summary){ kad_closest(p, result, t.target), t.queries, t.hops };
 }
 
@@ -161,10 +202,10 @@ void kad_need_lookups(struct play *p, int count)
 	const struct op *miss = NULL;
 	int accurate = 0, queries = 0, hops = 0, missed_node = 0;
 	for (int i = 0; i < count; i++) {
-		int target = (int)rng_below(play_rng(p), KAD_IDS), closest = kad_closest(p, o->members, target);
+		int target = kad_draw_key(p, play_rng(p)), closest = kad_closest(p, o->members, target);
 		int node = play_one(p, o->members);
 		const struct op *op = kad_ask(p, node, play_text(p, "{\"type\":\"lookup\",\"target\":%d}", target));
-		struct lookup_summary s = kad_check_lookup(p, op, true);
+		struct lookup_summary s = kad_check_lookup(p, op);
 		accurate += s.first == closest;
 		queries += s.queries;
 		hops += s.hops;

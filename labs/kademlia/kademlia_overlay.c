@@ -3,6 +3,8 @@
 
 #include "scene.h"
 
+enum { LARGE_NETWORK = 14 };
+
 static bool is_taken(const struct overlay *o, int count, int id)
 {
 	for (int i = 0; i < count; i++)
@@ -11,16 +13,21 @@ static bool is_taken(const struct overlay *o, int count, int id)
 	return false;
 }
 
-/* n1 has the ID 0, which a careless node mistakes for "no ID". */
+/* n1 has the ID 0, which a careless node mistakes for "no ID". In a large network, n2 has the greatest ID, and n4
+ * differs from n3 in the last bit. */
 struct overlay *kad_overlay(struct play *p)
 {
 	struct overlay *o = play_data(p);
 	if (o)
 		return o;
 	o = arena_zero(play_arena(p), sizeof *o);
-	for (int i = 1; i < play_nodes(p); i++)
+	o->table = arena_zero(play_arena(p), (size_t)play_nodes(p) * sizeof *o->table);
+	for (int i = 1; i < play_nodes(p); i++) {
+		if (play_nodes(p) >= LARGE_NETWORK)
+			o->id[i] = i == 1 ? KAD_IDS - 1 : i == 3 ? o->id[2] ^ 1 : 0;
 		while (is_taken(o, i, o->id[i]))
 			o->id[i] = (int)rng_below(play_rng(p), KAD_IDS);
+	}
 	play_set_data(p, o);
 	return o;
 }
@@ -33,6 +40,17 @@ int kad_closest(struct play *p, lane_set nodes, int target)
 		if ((nodes & lane_bit(node)) && (id[node] ^ target) < (id[best] ^ target))
 			best = node;
 	return best;
+}
+
+int kad_draw_key(struct play *p, struct rng *rng)
+{
+	int key = (int)rng_below(rng, KAD_IDS);
+	switch (rng_below(rng, 16)) {
+	case 0: return 0;
+	case 1: return KAD_IDS - 1;
+	case 2: return kad_overlay(p)->id[key % play_nodes(p)];
+	default: return key;
+	}
 }
 
 const char *kad_say_node(struct play *p, int node)
@@ -56,7 +74,7 @@ const struct op *kad_ask(struct play *p, int node, const char *body)
 	return op;
 }
 
-static int bucket_of(int distance)
+int kad_bucket_of(int distance)
 {
 	int bucket = 0;
 	while (distance >>= 1)
@@ -78,7 +96,7 @@ lane_set kad_check_table(struct play *p, const struct op *inspect)
 				.expected = "each contact is another node that has joined, with the ID from its join request",
 				.seen = play_text(p, "%s; the entry %s is not", say_answer(p, inspect), play_quote(p, slice_of(name))),
 				.hint = "where did this entry come from? Add the sender of each message from another node, with its `id`");
-		bucket[bucket_of(o->id[node] ^ o->id[inspect->node])] |= lane_bit(node);
+		bucket[kad_bucket_of(o->id[node] ^ o->id[inspect->node])] |= lane_bit(node);
 		all |= lane_bit(node);
 	}
 	for (int i = 0; i < KAD_BITS; i++)
@@ -91,5 +109,6 @@ lane_set kad_check_table(struct play *p, const struct op *inspect)
 					say_nodes(p, bucket[i])),
 				.hint = "what happens to a new contact when its bucket is full? Is the bucket chosen by the highest bit of "
 					"the XOR distance?");
+	kad_track_table(p, inspect, all);
 	return all;
 }

@@ -7,12 +7,23 @@
 
 #include "kit.h"
 
-enum { KAD_BITS = 16, KAD_IDS = 1 << KAD_BITS, KAD_K = 4, KAD_MAX_KEYS = 256 };
+enum { KAD_BITS = 16, KAD_IDS = 1 << KAD_BITS, KAD_K = 4, KAD_MAX_KEYS = 256, KAD_GET_ATTEMPTS = 3 };
+
+/* What the grader knows of one node's routing table. */
+struct table {
+	const struct op *inspect;  /* the latest; or NULL */
+	lane_set kept;             /* the members that it listed */
+	lane_set named;            /* the nodes that this one can have learned of while it joined */
+	uint64_t heard[NODES_MAX]; /* the first find_node or find_node_ok from each node; 0: none */
+};
 
 struct overlay {
 	int id[NODES_MAX];
 	lane_set members;      /* up, and joined since they last started */
 	lane_set ever_joined;  /* including those that are joining now */
+	lane_set crashed;      /* at any time */
+	uint64_t changed;      /* the last crash or the end of the last join; UINT64_MAX during a join */
+	struct table *table;   /* by node; in the run's arena */
 	int key[KAD_MAX_KEYS]; /* of the acknowledged puts */
 	int keys_n;
 };
@@ -22,6 +33,9 @@ struct overlay {
 struct overlay *kad_overlay(struct play *);
 /* The node closest to the target, in a set that is not empty. */
 int kad_closest(struct play *, lane_set nodes, int target);
+int kad_bucket_of(int distance);
+/* A random key or target. Some are the least or the greatest, or a node's ID. */
+int kad_draw_key(struct play *, struct rng *);
 /* "n3 (ID 4660)" */
 const char *kad_say_node(struct play *, int node);
 /* Waits for a successful reply with the right fields. */
@@ -29,13 +43,23 @@ const struct op *kad_ask(struct play *, int node, const char *body);
 /* The contacts in a reply to `inspect`. They must have their true IDs and fit into k-buckets. */
 lane_set kad_check_table(struct play *, const struct op *inspect);
 
+/* --- messages (kademlia_messages.c) --- */
+/* The lab's `watch`. */
+void kad_watch(struct play *, const struct event *);
+/* A message of `from` that the node has certainly handled arrived at that place. */
+void kad_note_heard(struct play *, int node, int from, uint64_t seq);
+/* Compares the contacts in a reply to `inspect` with earlier ones, and with the senders that the node has heard. */
+void kad_track_table(struct play *, const struct op *inspect, lane_set contacts);
+
 /* --- lookups (kademlia_lookup.c) --- */
 struct lookup_summary {
 	int first; /* the closest node that it returned */
 	int queries, hops;
 };
-/* Checks a successful `lookup`. `steady`: no node crashed or joined during it. */
-struct lookup_summary kad_check_lookup(struct play *, const struct op *, bool steady);
+/* Checks a successful `lookup` that has just ended. */
+struct lookup_summary kad_check_lookup(struct play *, const struct op *);
+/* The k closest live nodes that the lookup of a `put` has learned of; none if the messages do not show that. */
+lane_set kad_closest_found(struct play *, const struct op *put);
 /* Runs lookups of random targets from random members, and checks their accuracy and cost. */
 void kad_need_lookups(struct play *, int count);
 

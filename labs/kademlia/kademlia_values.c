@@ -2,11 +2,13 @@
 #include "kademlia_overlay.h"
 #include "scene.h"
 
-enum { NO_SUCH_KEY = 20, GET_ATTEMPTS = 3, VALUES = 1000000 };
+enum { NO_SUCH_KEY = 20, VALUES = 1000000 };
 
 int64_t kad_value_of(const struct play *p, int key)
 {
-	return key % 4 == 0 ? 0 : (int64_t)(rng_derive(play_seed(p), (uint64_t)key) % VALUES);
+	int64_t value = (int64_t)(rng_derive(play_seed(p), (uint64_t)key) % VALUES);
+	const int64_t shapes[] = { 0, -1, value, -value, 0, value << 24, value, value };
+	return shapes[key % 8];
 }
 
 static int key_of(struct play *p, const struct op *op)
@@ -46,11 +48,12 @@ void kad_check_access(struct play *p, const struct op *op)
 		return;
 	}
 	bool was_put = first_put(p, key) != NULL;
-	if (!was_put || json_get_int(play_json(p, op->answer), "value", -1) != kad_value_of(p, key))
+	if (!was_put || json_get_int(play_json(p, op->answer), "value", INT64_MIN) != kad_value_of(p, key))
 		FAIL_OPS(p, OPS(op), .rule = "validity: get returns the value that was put",
 			.expected = was_put ? play_text(p, "the value %lld for key %d", (long long)kad_value_of(p, key), key) :
 				play_text(p, "error %d, because no client has put key %d", NO_SUCH_KEY, key),
-			.seen = say_answer(p, op), .hint = "which node supplied this value, and under which key had it stored it?");
+			.seen = say_answer(p, op), .hint = "which node supplied this value, and under which key had it stored it? "
+				"A value can be negative, or need more than 32 bits");
 }
 
 void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
@@ -59,6 +62,7 @@ void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
 	memset(holders, 0, KAD_MAX_KEYS * sizeof *holders);
 	for (lane_set nodes = o->members; nodes; nodes &= nodes - 1) {
 		const struct op *op = kad_ask(p, lane_first(nodes), "{\"type\":\"inspect\"}");
+		kad_check_table(p, op);
 		const json_t *keys = json_get(play_json(p, op->answer), "keys");
 		for (size_t i = 0; i < json_array_size(keys); i++) {
 			int64_t key = -1;
@@ -86,7 +90,7 @@ static int unused_key(struct play *p)
 {
 	int key;
 	do
-		key = (int)rng_below(play_rng(p), KAD_IDS);
+		key = kad_draw_key(p, play_rng(p));
 	while (first_put(p, key));
 	return key;
 }
@@ -94,12 +98,20 @@ static int unused_key(struct play *p)
 /* A node may keep a copy of what it has put, and a few more may cache it. */
 static void need_copies(struct play *p, const struct op *put, lane_set holders)
 {
-	int copies = lane_set_count(holders);
-	if (copies < KAD_K || copies > 2 * KAD_K)
+	int copies = lane_set_count(holders), members = lane_set_count(kad_overlay(p)->members);
+	int least = members < KAD_K ? members : KAD_K;
+	if (copies < least || copies > 2 * KAD_K)
 		FAIL_OPS(p, OPS(put), .rule = "replication: a value is stored at k nodes", .source = "Kademlia, section 2.3",
-			.expected = play_text(p, "%d to %d nodes store key %d when put_ok is sent", KAD_K, 2 * KAD_K, key_of(p, put)),
+			.expected = play_text(p, "%d to %d nodes store key %d when put_ok is sent", least, 2 * KAD_K, key_of(p, put)),
 			.seen = play_text(p, "it is stored at %s", say_nodes(p, holders)),
 			.hint = "does put send store to all k nodes that its lookup returns, and only to them, and wait for their replies?");
+	lane_set missing = kad_closest_found(p, put) & ~holders;
+	if (missing)
+		FAIL_OPS(p, OPS(put), .rule = "placement: a value is stored at the nodes closest to its key",
+			.expected = play_text(p, "key %d is stored at %s, one of the %d closest live nodes that the lookup found",
+				key_of(p, put), kad_say_node(p, lane_first(missing)), KAD_K),
+			.seen = play_text(p, "it is stored at %s", say_nodes(p, holders)),
+			.hint = "does put wait until the k closest candidates have replied, and store at all of them, itself included?");
 }
 
 void kad_need_puts(struct play *p, int count)
@@ -138,7 +150,7 @@ static void need_get(struct play *p, int key, lane_set holders)
 {
 	lane_set untried = kad_overlay(p)->members, tried = 0;
 	const struct op *op = NULL;
-	for (int i = 0; i < GET_ATTEMPTS; i++) {
+	for (int i = 0; i < KAD_GET_ATTEMPTS && untried; i++) {
 		op = get(p, play_one(p, untried & ~holders ? untried & ~holders : untried), key);
 		if (op->status == OP_OK)
 			return;
@@ -150,7 +162,7 @@ static void need_get(struct play *p, int key, lane_set holders)
 			say_nodes(p, holders)),
 		.seen = play_text(p, "%s all replied with error %d", say_nodes(p, tried), NO_SUCH_KEY),
 		.hint = "does get continue until it has the value, or the k closest live nodes have all replied without it? 0 is a "
-			"value too");
+			"value too, and so is -1");
 }
 
 void kad_need_gets(struct play *p)

@@ -1,5 +1,5 @@
 # test: churn-crash  copies are never restored
-# next: must republish
+# next: republish each of its keys
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,0 +1,190 @@
+/* kademlia_messages.c - checks every find_node exchange, and what routing tables must hold because of earlier ones.
+ *
+ * A live node always replies in time, so a table never loses a contact that has never crashed. Each `inspect` therefore
+ * gives a lower bound on that table for the rest of the node's incarnation. */
+#include "canon.h"
+#include "kademlia_overlay.h"
+#include "scene.h"
+
+enum { LEARN_MS = 500 };
+
+static bool has_type(struct play *p, const struct event *e, const char *type)
+{
+	return slice_is(trace_type_name(play_trace(p), e->type), type);
+}
+
+/* -1 unless the value is an ID in plain digits. */
+static int read_id(struct slice value)
+{
+	int id = value.n ? 0 : -1;
+	for (size_t i = 0; i < value.n && id >= 0; i++)
+		id = value.s[i] >= '0' && value.s[i] <= '9' && id < KAD_IDS ? 10 * id + value.s[i] - '0' : -1;
+	return id;
+}
+
+static bool is_id_of(struct play *p, struct slice value, int node)
+{
+	int id = kad_overlay(p)->id[node];
+	return read_id(value) == id || (value.n && json_same(value, slice_of(play_text(p, "%d", id))));
+}
+
+/* --- replies to find_node --- */
+
+static _Noreturn void fail_reply(struct play *p, const struct event *reply, const char *rule, const char *expected,
+	const char *hint)
+{
+	FAIL(p, .rule = rule, .source = "Kademlia, section 2.3", .expected = expected, .hint = hint,
+		.seen = play_text(p, "%s: %s", say_event(p, reply->seq), play_quote(p, reply->text)),
+		.nodes = lane_bit(reply->src), .t_ns = reply->t_ns, .evidence = { reply->cause, reply->seq });
+}
+
+static lane_set read_contacts(struct play *p, const struct event *reply)
+{
+	struct slice contacts = json_member(reply->text, "contacts"), key, value;
+	lane_set named = 0;
+	for (size_t at = 0; contacts.n && *contacts.s == '{' && json_member_next(contacts, &at, &key, &value);) {
+		int node = lane_find(play_lanes(p), key);
+		if (!lane_is_node(play_lanes(p), node) || !is_id_of(p, value, node))
+			fail_reply(p, reply, "find_node_ok lists nodes with their IDs", "each contact has the ID from its join request",
+				"where did this entry come from? Is each contact stored with the `id` that it sent itself?");
+		named |= lane_bit(node);
+	}
+	return named;
+}
+
+/* The target of the request that the node was handling; -1 if the reply is not to that one. */
+static int target_of(struct play *p, const struct event *reply)
+{
+	const struct event *cause = reply->cause ? trace_at(play_trace(p), reply->cause) : NULL;
+	const struct event *query = cause && cause->kind == EVENT_RECV ? trace_message(play_trace(p), cause->msg) : NULL;
+	struct slice msg_id = query && query->src == reply->dst ? json_member(query->text, "msg_id") : SLICE_NONE;
+	if (!msg_id.n || strtoll(msg_id.s, NULL, 10) != reply->arg)
+		return -1;
+	return read_id(json_member(query->text, "target"));
+}
+
+static void need_closest_contacts(struct play *p, const struct event *reply, lane_set named)
+{
+	const struct overlay *o = kad_overlay(p);
+	lane_set omitted = o->table[reply->src].kept & ~o->crashed & ~named & ~lane_bit(reply->dst);
+	int target = omitted && play_steps_are_exact(p) ? target_of(p, reply) : -1, closer = 0;
+	if (target < 0)
+		return;
+	int node = kad_closest(p, omitted, target);
+	for (; named; named &= named - 1)
+		closer += (o->id[lane_first(named)] ^ target) < (o->id[node] ^ target);
+	if (closer < KAD_K)
+		fail_reply(p, reply, "find_node_ok lists the k closest contacts",
+			play_text(p, "the reply for target %d includes %s, which is in the table of %s at distance %d", target,
+				kad_say_node(p, node), play_node_name(p, reply->src), o->id[node] ^ target),
+			"does the reply take k contacts from all buckets, by their XOR distance from the target? Leave out the node "
+			"that asks before you take the first k. Can a live contact drop out of the table?");
+}
+
+static void check_reply(struct play *p, const struct event *reply)
+{
+	lane_set named = read_contacts(p, reply);
+	if (!is_id_of(p, json_member(reply->text, "id"), reply->src))
+		fail_reply(p, reply, "find_node_ok carries its sender's ID",
+			play_text(p, "the `id` of %s", kad_say_node(p, reply->src)),
+			"the receiver records this `id`. Is it the node's own? What does the node reply before it has an ID?");
+	if (named & lane_bit(reply->dst))
+		fail_reply(p, reply, "find_node_ok leaves out the node that asks",
+			play_text(p, "contacts other than %s", play_node_name(p, reply->dst)),
+			"the node that asks would take the place of a useful contact. Do you remove it before you take the first k?");
+	if (strcmp(play_test(p)->part->id, "table") != 0) /* that part's own checks explain a lost contact better */
+		need_closest_contacts(p, reply, named);
+}
+
+/* --- what a node has learned --- */
+
+void kad_note_heard(struct play *p, int node, int from, uint64_t seq)
+{
+	uint64_t *heard = &kad_overlay(p)->table[node].heard[from];
+	*heard = *heard ? *heard : seq;
+}
+
+/* Other types of message have the learner's own format, and could name any node. */
+static void on_arrival(struct play *p, const struct event *e)
+{
+	struct overlay *o = kad_overlay(p);
+	const struct event *sent = trace_message(play_trace(p), e->msg);
+	bool is_query = has_type(p, sent, "find_node");
+	if (is_query && (o->ever_joined & lane_bit(e->dst)) && e->src != e->dst)
+		kad_note_heard(p, e->dst, e->src, e->seq);
+	if (!(o->members & lane_bit(e->dst)))
+		o->table[e->dst].named |= lane_bit(e->src) |
+			(is_query ? 0 : has_type(p, sent, "find_node_ok") ? read_contacts(p, sent) : scene_all(p));
+}
+
+static void need_introduction(struct play *p, const struct event *e)
+{
+	const struct overlay *o = kad_overlay(p);
+	if (!((o->members | o->crashed) & lane_bit(e->src)) && e->src != e->dst && play_order_is_exact(p) &&
+		!(o->table[e->src].named & lane_bit(e->dst)))
+		FAIL(p, .rule = "overlay routing: a node contacts only nodes that it has learned of",
+			.expected = play_text(p, "%s sends only to its `via` and to nodes that a message has named",
+				play_node_name(p, e->src)),
+			.seen = say_event(p, e->seq), .nodes = lane_bit(e->src), .evidence = { e->seq },
+			.hint = "does the node take names from node_ids? A real network has no such list");
+}
+
+void kad_watch(struct play *p, const struct event *e)
+{
+	struct overlay *o = play_data(p);
+	if (!o || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst))
+		return;
+	if (e->kind == EVENT_KILL) {
+		o->crashed |= lane_bit(e->src);
+		o->table[e->src].kept = 0;
+		o->changed = e->seq;
+	} else if (e->kind == EVENT_RECV) {
+		on_arrival(p, e);
+	} else if (e->kind == EVENT_SEND) {
+		need_introduction(p, e);
+		if (has_type(p, e, "find_node_ok"))
+			check_reply(p, e);
+	}
+}
+
+/* Until a node crashes, no bucket shrinks. One that has room now therefore had room when the sender was heard. */
+static void need_senders(struct play *p, const struct op *inspect, lane_set contacts)
+{
+	const struct overlay *o = kad_overlay(p);
+	int self = o->id[inspect->node], size[KAD_BITS] = { 0 };
+	for (lane_set left = contacts; left; left &= left - 1)
+		size[kad_bucket_of(o->id[lane_first(left)] ^ self)]++;
+	for (int node = 0; node < play_nodes(p) && !o->crashed; node++) {
+		uint64_t heard = o->table[inspect->node].heard[node];
+		if (heard && !(contacts & lane_bit(node)) && size[kad_bucket_of(o->id[node] ^ self)] < KAD_K &&
+			trace_at(play_trace(p), heard)->t_ns + LEARN_MS * NS_PER_MS < inspect->call_ns)
+			FAIL_OPS(p, OPS(inspect), .rule = "k-buckets: a sender is added if its bucket has room",
+				.source = "Kademlia, section 2.2",
+				.expected = play_text(p, "%s is in bucket %d of %s, since %s", kad_say_node(p, node),
+					kad_bucket_of(o->id[node] ^ self), kad_say_node(p, inspect->node), say_event(p, heard)),
+				.seen = say_answer(p, inspect), .evidence = { heard },
+				.hint = "does every request and every reply add its sender, even one with the ID 0? Is the bucket chosen by "
+					"the highest bit of the XOR distance, and does it hold k contacts?");
+	}
+}
+
+void kad_track_table(struct play *p, const struct op *inspect, lane_set contacts)
+{
+	struct overlay *o = kad_overlay(p);
+	struct table *t = &o->table[inspect->node];
+	if (!play_time_is_exact(p) || last_event(p, EVENT_KILL, inspect->node, LANE_NONE, trace_count(play_trace(p)) + 1) >
+		inspect->call_seq)
+		return;
+	lane_set lost = t->inspect && t->inspect->return_seq < inspect->call_seq ? t->kept & ~o->crashed & ~contacts : 0;
+	if (lost)
+		FAIL_OPS(p, OPS(t->inspect, inspect), .rule = "k-buckets: a node keeps its live contacts",
+			.source = "Kademlia, section 2.2",
+			.expected = play_text(p, "%s still knows %s, which has never crashed", play_node_name(p, inspect->node),
+				kad_say_node(p, lane_first(lost))),
+			.seen = play_text(p, "%s; later %s", say_answer(p, t->inspect), say_answer(p, inspect)),
+			.hint = "what removed this contact? After a timeout, remove only the node that did not reply, even if its bucket "
+				"has changed meanwhile");
+	need_senders(p, inspect, contacts);
+	t->kept = contacts & o->members;
+	t->inspect = inspect;
+}
