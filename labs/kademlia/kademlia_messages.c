@@ -182,8 +182,8 @@ void kad_track_table(struct play *p, const struct op *inspect, lane_set contacts
 			.expected = play_text(p, "%s still knows %s, which has never crashed", play_node_name(p, inspect->node),
 				kad_say_node(p, lane_first(lost))),
 			.seen = play_text(p, "%s; later %s", say_answer(p, t->inspect), say_answer(p, inspect)),
-			.hint = "what removed this contact? After a timeout, remove only the node that did not reply, even if its bucket "
-				"has changed meanwhile");
+			.hint = "what removed this contact? A full bucket must ping its oldest contact, and keep that one if it replies. "
+				"After a timeout, remove only the node that did not reply");
 	need_senders(p, inspect, contacts);
 	t->kept = contacts & o->members;
 	t->inspect = inspect;

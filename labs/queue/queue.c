@@ -452,7 +452,7 @@ static const struct part once = PART("once", "at-most-once delivery"), ack = PAR
 #define BROKER(in, subscriptions) .part = &(in), .nodes = 1, .script = (subscriptions)
 #define BUSY .day = { .clients = 8, .rate = 150, .count = 300, .answered = 100 }
 #define DURABLE "metrics billing shipping returns"
-#define BROKER_FAULTS .swarm.without = SWARM_ALL & ~(SWARM_PAUSE | SWARM_CRASH)
+#define BROKER_FAULTS .swarm.without = (SWARM_ALL & ~(SWARM_PAUSE | SWARM_CRASH))
 
 static const struct test variants[] = { { BROKER(durable, ""), BROKER_FAULTS, .play = play_session }, { 0 } };
 

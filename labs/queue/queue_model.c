@@ -6,8 +6,9 @@
 enum { CLOCK_ERROR_MS = 20, REQUEST_MS = 50 };
 
 #define EACH_SUBSCRIPTION(s, m) \
-	for (struct model_subscription *s = (m)->subscription; s < (m)->subscription + MODEL_SUBSCRIPTIONS; s++)
-#define EACH_MESSAGE(c, s) for (struct model_message *c = (s)->message; c && c < (s)->message + (s)->messages; c++)
+	for (struct model_subscription *(s) = (m)->subscription; (s) < (m)->subscription + MODEL_SUBSCRIPTIONS; (s)++)
+#define EACH_MESSAGE(c, s) \
+	for (struct model_message *(c) = (s)->message; (c) && (c) < (s)->message + (s)->messages; (c)++)
 
 /* --- the state --- */
 
