@@ -2,19 +2,17 @@
  * grows like log n, nobody who lives is given up, and what it costs a node does not grow with n (Das, Gupta, Motivala
  * 2002). How nodes find out is their own affair: the judge compares their lists with what was so (need_views). */
 #include "kit.h"
+#include "swim_histories.h"
 
-enum { PERIOD_MS = 200, AWAY_MS = 6000, AWAY_IN_STORM_MS = 700, MESSAGE_BYTES = 300 };
+enum { PERIOD_MS = SWIM_PERIOD_MS, AWAY_MS = 6000, AWAY_IN_STORM_MS = 700, MESSAGE_BYTES = 300 };
 
 /* What the guide promises, in periods. */
-enum { FOUND = 10, EACH_DOUBLING = 8, SILENT = 5, TOLD = 10 };
+enum { SILENT = 5, TOLD = 10 };
 
 static struct views promised(struct play *p)
 {
-	int periods = FOUND;
-	for (int n = 1; n < play_nodes(p); n *= 2)
-		periods += EACH_DOUBLING;
 	return (struct views){ .alive = "alive", .suspected = "suspected", .period_ms = PERIOD_MS, .join = "join",
-		.leave = "leave", .dead_ms = periods * PERIOD_MS, .back_ms = periods * PERIOD_MS, .left_ms = TOLD * PERIOD_MS };
+		.leave = "leave", .dead_ms = swim_detection_ms(p), .back_ms = swim_detection_ms(p), .left_ms = TOLD * PERIOD_MS };
 }
 
 /* Throughout the poll, its node was a member that had not restarted recently. */
@@ -141,6 +139,19 @@ static void begin_return(struct play *p)
 
 /* --- who comes and goes --- */
 
+static void need_invalid_joins_refused(struct play *p)
+{
+	const char *const targets[] = { "", play_text(p, ",\"to\":\"%s\"", play_node_name(p, 0)), ",\"to\":\"n99\"",
+		",\"to\":\"\"", ",\"to\":2" };
+	for (size_t i = 0; i < ARRAY_LEN(targets); i++) {
+		const struct op *op = play_ask(p, 0, "{\"type\":\"join\"%s}", targets[i]);
+		if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
+			FAIL_OPS(p, OPS(op), .rule = "Invalid joins: `to` must name another node",
+				.expected = play_text(p, "error 12 for %s", play_quote(p, op->request)), .seen = say_answer(p, op),
+				.hint = "does `join` check that `to` is in node_ids, and is not the node itself?");
+	}
+}
+
 /* n1, where the others are to join; 0: all are members from the beginning. */
 static lane_set founder(struct play *p)
 {
@@ -152,6 +163,8 @@ static void judge_join(struct play *p)
 	struct views v = promised(p);
 	v.members = founder(p);
 	need_lists(p, &v);
+	if (strcmp(play_test(p)->id, "join-again") == 0 && day_is_whole(p))
+		need_invalid_joins_refused(p);
 }
 
 /* All but n1 join, one after another. Or a node leaves, and joins again later. */
@@ -206,12 +219,21 @@ static const struct part crashes = { PART("storm", "randomized faults", judge_su
 /* The lesson's time bounds hold while the network is reliable, so with crashes alone every list is checked. */
 #define CRASH_STORM SWIM(crashes, 5), STORM_DAY, \
 	.swarm = { .min_nodes = 3, .max_nodes = 6, .no_backoff = true, .without = SWARM_ALL & ~SWARM_CRASH }
+/* Without SWARM_DELAY, the seed cannot draw a network so slow that probes time out. */
+#define HISTORY(story, rules) .play = (story), .check = (rules), .swarm.without = SWARM_ALL & ~SWARM_CRASH
+#define FOUNDED_BY_N1 .config = "{\"period_ms\":200,\"members\":[\"n1\"]}"
 static const struct test variants[] = {
 	{ CRASH_STORM }, { CRASH_STORM },
 	/* After the first crash has been detected, the last survivor has no helper for an indirect probe. */
 	{ SWIM(crashes, 3), .day = { .ms = 12000, .weather = "200ms kill n2; 6s kill n3" }, .swarm.no_backoff = true },
 	{ SWIM(rejoins, 5), STORM_DAY, .day.clients = 1, .day.rate = 4, .day.answer_ms = 5000,
 		.swarm = { .no_backoff = true, .longest_ms = 500, .without = SWARM_CRASH | SWARM_PARTITION | SWARM_LOSS } },
+	{ SWIM(storm, 5), HISTORY(swim_play_pauses, judge_suspect) },
+	{ SWIM(storm, 5), HISTORY(swim_play_comeback, judge_join) },
+	{ .part = &storm, .nodes = 5, FOUNDED_BY_N1, HISTORY(swim_play_growth, judge_join), .swarm.min_nodes = 3,
+		.swarm.max_nodes = 6 },
+	{ SWIM(storm, 5), HISTORY(swim_play_partition, judge_suspect) },
+	{ SWIM(storm, 4), HISTORY(swim_play_broken_link, judge_indirect), .swarm.min_nodes = 3, .swarm.max_nodes = 5 },
 	{ 0 },
 };
 
@@ -235,8 +257,7 @@ static const struct test tests[] = {
 		.day = { .ms = 18000, .weather = "1s kill n? for 8s" } },
 	{ .id = "return-half", .title = "a network partition heals", .points = 10, SWIM(back, 6), .needs = NEEDS_BITE,
 		.day = { .ms = 18000, .weather = "1s cut halves for 8s" } },
-	{ .id = "join-first", .title = "five nodes join in turn", .points = 5, .part = &join, .nodes = 6,
-		.config = "{\"period_ms\":200,\"members\":[\"n1\"]}",
+	{ .id = "join-first", .title = "five nodes join in turn", .points = 5, .part = &join, .nodes = 6, FOUNDED_BY_N1,
 		.day = { .clients = 1, .count = 5, .rate = 2, .answered = 100 } },
 	{ .id = "join-again", .title = "two nodes leave and rejoin", .points = 5, SWIM(join, 5),
 		.day = { .clients = 1, .count = 2, .rate = 1, .node = ANY_NODE, .answered = 100 } },

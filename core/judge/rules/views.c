@@ -3,6 +3,7 @@
 #include "canon.h"
 #include "fault.h"
 #include "kit.h"
+#include "scene.h"
 #include "sight.h"
 
 enum {
@@ -173,7 +174,8 @@ static const char *hint_for_late(struct views_run *r, int who, int whom)
 		return play_text(r->p, "another node has removed it, but %s has not. Are updates piggybacked and forwarded "
 			"often enough, and does the right one win when two conflict?", play_node_name(r->p, who));
 	if (turn && trace_at(play_trace(r->p), turn)->kind == EVENT_REPLY)
-		return play_text(r->p, "does %s announce that it is leaving before it goes silent?", name);
+		return play_text(r->p, "does %s announce that it is leaving before it goes silent? Does that update outrank "
+			"what the others know of it, even after a restart, and does it refrain from refuting it?", name);
 	if (suspects(r, who, whom))
 		return play_text(r->p, "%s suspects it but never declares it dead. Is the suspicion timer too long, canceled "
 			"or repeatedly restarted, or does it run only on the node that raised the suspicion?",
@@ -229,7 +231,7 @@ static const char *hint_for_returned(struct views_run *r, int by, int whom)
 		return play_text(r->p, "is the update that %s has joined gossiped to all members?", name);
 	case EVENT_FAULT:
 		return play_text(r->p,
-			"%s is reachable again. Does any node still probe members that it has declared dead?", name);
+			"%s is reachable again. Does any node still probe members that it has declared dead, each of them?", name);
 	case EVENT_READY:
 		return play_text(r->p, "the others still consider %s dead. Does it learn this, and refute it with a higher "
 			"incarnation number?", name);
@@ -313,9 +315,7 @@ static _Noreturn void fail_missing(struct views_run *r, const struct op *op, int
 	const char *name = play_node_name(r->p, whom), *owner = play_node_name(r->p, op->node);
 	const char *list = op->node == whom ? "its own list" : play_text(r->p, "the membership list of %s", owner);
 	fail_false(r, op, whom, (struct finding){ .rule = rule, .expected = play_text(r->p, "%s is on %s", name, list),
-		.seen = play_text(r->p, "%s is missing from %s", name, list),
-		.hint = suspects(r, op->node, whom) ? play_text(r->p, "%s suspects %s and omits it from \"%s\". A suspected "
-			"node must stay on that list", owner, name, r->v->alive) : NULL });
+		.seen = play_text(r->p, "%s is missing from %s", name, list) });
 }
 
 /* By the machine's clock any answer may come late, and where a node may give up who is silent for a moment, it may. */
@@ -396,6 +396,12 @@ static void judge_list(struct views_run *r, const struct op *op)
 	lane_set alive = names_read(r->p, op, r->v->alive), doubted = names_read(r->p, op, r->v->suspected);
 	bool excused = is_excused(r, op);
 	r->lists++;
+	if (doubted & ~alive)
+		FAIL_OPS(r->p, OPS(op), .rule = "Membership list: a suspected node is still listed as alive",
+			.expected = play_text(r->p, "%s is in both \"%s\" and \"%s\", or in neither",
+				play_node_name(r->p, lane_first(doubted & ~alive)), r->v->alive, r->v->suspected),
+			.seen = say_answer(r->p, op),
+			.hint = "which state is this member in? A suspected node must stay on that list, and a dead one is on neither");
 	for (int k = 0; k < r->nodes; k++) {
 		const struct sight *s = sights_of(r->sights, op->node, k);
 		bool listed = (alive & lane_bit(k)) != 0;

@@ -1,0 +1,143 @@
+#include "swim_histories.h"
+
+#include "kit.h"
+#include "scene.h"
+
+enum {
+	POLL_MS = 250,
+	FOUND = 10, EACH_DOUBLING = 8, /* periods */
+	SHORT_PAUSE_MS = 5 * SWIM_PERIOD_MS,
+	GOSSIP_MS = 3000, /* for an update to reach everyone */
+	JOIN_LOSS_MS = 700
+};
+
+int64_t swim_detection_ms(const struct play *p)
+{
+	int64_t periods = FOUND;
+	for (int n = 1; n < play_nodes(p); n *= 2)
+		periods += EACH_DOUBLING;
+	return periods * SWIM_PERIOD_MS;
+}
+
+/* Reads the lists of these nodes for so long. */
+static void observe(struct play *p, lane_set nodes, int64_t ms)
+{
+	for (; ms > 0; ms -= POLL_MS) {
+		play_for(p, ms < POLL_MS ? ms : POLL_MS);
+		for (lane_set left = ms < POLL_MS ? 0 : nodes; left; left &= left - 1) {
+			const struct op *op = play_ask(p, lane_first(left), "{\"type\":\"members\"}");
+			need_answer(p, op);
+			need_keys(p, op);
+		}
+	}
+}
+
+static void pause_for(struct play *p, int node, int64_t ms)
+{
+	play_pause(p, node);
+	observe(p, scene_all(p) & ~lane_bit(node), ms);
+	play_resume(p, node);
+}
+
+static void heal(struct play *p, void *arg)
+{
+	(void)arg;
+	play_heal(p);
+}
+
+/* In one join of three, the node's first requests or their replies are lost. */
+static void join(struct play *p, int node, int to)
+{
+	uint64_t loss = rng_below(play_rng(p), 6);
+	if (loss < 2) {
+		play_fault(p, (struct fault){ .kind = FAULT_LOSS, .from = lane_bit(loss ? node : to),
+			.to = lane_bit(loss ? to : node), .p_million = 1000000 });
+		play_at(p, rng_between(play_rng(p), 10, JOIN_LOSS_MS), heal, NULL);
+	}
+	const struct op *op = play_ask(p, node, "{\"type\":\"join\",\"to\":\"%s\"}", play_node_name(p, to));
+	if (op->status != OP_OK)
+		FAIL_OPS(p, OPS(op), .rule = "Join: a node joins through any member", .kind = FINDING_LIVENESS,
+			.expected = play_text(p, "join_ok within 5 s, since %s is a live member", play_node_name(p, to)),
+			.seen = say_answer(p, op),
+			.hint = loss < 2 ? "the first request or its reply was lost. Does the node retry after a timeout?" :
+				"does every member answer a node that wants to join, even one that it considers dead?");
+}
+
+static void leave(struct play *p, int node)
+{
+	need_answer(p, play_ask(p, node, "{\"type\":\"leave\"}"));
+	observe(p, scene_all(p) & ~lane_bit(node), rng_between(play_rng(p), GOSSIP_MS - POLL_MS, GOSSIP_MS + 1000));
+}
+
+void swim_play_pauses(struct play *p)
+{
+	struct rng *rng = play_rng(p);
+	int node = play_one(p, scene_all(p));
+	for (int i = 0; i < 3; i++) {
+		observe(p, scene_all(p), rng_between(rng, SHORT_PAUSE_MS, 2 * SHORT_PAUSE_MS));
+		pause_for(p, node, play_time_is_exact(p) ? rng_between(rng, 700, SHORT_PAUSE_MS) : 700);
+	}
+	observe(p, scene_all(p), GOSSIP_MS);
+}
+
+void swim_play_comeback(struct play *p)
+{
+	struct rng *rng = play_rng(p);
+	int node = play_one(p, scene_all(p));
+	lane_set others = scene_all(p) & ~lane_bit(node);
+	pause_for(p, node, rng_below(rng, 4) ? 700 : swim_detection_ms(p) + POLL_MS);
+	observe(p, scene_all(p), GOSSIP_MS);
+	if (rng_below(rng, 2)) {
+		play_kill(p, node);
+		play_start(p, node);
+		observe(p, others, GOSSIP_MS);
+	}
+	leave(p, node);
+	join(p, node, play_one(p, others));
+	if (rng_below(rng, 2)) {
+		observe(p, scene_all(p), swim_detection_ms(p) + POLL_MS);
+		return;
+	}
+	observe(p, scene_all(p), GOSSIP_MS);
+	leave(p, node);
+}
+
+/* A node joins through the previous one, or through the same member as that did. Both know the whole group. */
+void swim_play_growth(struct play *p)
+{
+	struct rng *rng = play_rng(p);
+	int to = 0, victim = play_one(p, scene_all(p));
+	for (int node = 1; node < play_nodes(p); node++) {
+		to = rng_below(rng, 2) ? node - 1 : to;
+		join(p, node, to);
+		observe(p, lane_bit(node + 1) - 1, rng_between(rng, 0, rng_below(rng, 2) ? 10 : 1000));
+	}
+	observe(p, scene_all(p), rng_between(rng, SHORT_PAUSE_MS, GOSSIP_MS));
+	play_kill(p, victim);
+	observe(p, scene_all(p) & ~lane_bit(victim), swim_detection_ms(p) + POLL_MS);
+}
+
+void swim_play_broken_link(struct play *p)
+{
+	lane_set ends = play_some(p, scene_all(p), 2), a = lane_bit(lane_first(ends));
+	lane_set victim = play_nodes(p) > 3 && rng_below(play_rng(p), 2) ? play_some(p, scene_all(p) & ~ends, 1) : 0;
+	play_cut_one_way(p, a, ends & ~a);
+	play_cut_one_way(p, ends & ~a, a);
+	observe(p, scene_all(p), SHORT_PAUSE_MS);
+	if (victim)
+		play_kill(p, lane_first(victim));
+	observe(p, scene_all(p) & ~victim, victim ? swim_detection_ms(p) + POLL_MS : GOSSIP_MS);
+}
+
+/* The victim is the first or the last node, which a node that always probes the same dead member would pick. */
+void swim_play_partition(struct play *p)
+{
+	int victim = rng_below(play_rng(p), 3) ? play_nodes(p) - 1 : 0;
+	lane_set live = scene_all(p) & ~lane_bit(victim);
+	play_kill(p, victim);
+	play_cut_off(p, play_some(p, live, (int)rng_between(play_rng(p), 1, 2)));
+	observe(p, live, swim_detection_ms(p) + POLL_MS);
+	play_heal(p);
+	play_for(p, swim_detection_ms(p)); /* one side's old updates may briefly remove any member of the other */
+	observe(p, live, POLL_MS);
+}

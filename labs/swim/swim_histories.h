@@ -1,0 +1,26 @@
+/* swim_histories.h - variants of `storm` in which faults come one at a time, so that every list can be checked.
+ *
+ * Each plays a random sequence of events, and reads the lists of all running members four times a second. The caller
+ * then checks those lists. */
+#ifndef DLAB_SWIM_HISTORIES_H
+#define DLAB_SWIM_HISTORIES_H
+
+#include "lab.h"
+
+enum { SWIM_PERIOD_MS = 200 };
+
+/* The lesson's bound on the time until a crashed node is on no list, or a new one on all. */
+int64_t swim_detection_ms(const struct play *);
+
+/* One node pauses briefly several times, so that a new suspicion follows a refuted one. */
+void swim_play_pauses(struct play *);
+/* One node pauses or restarts, which changes its incarnation. Then it leaves, and joins again. */
+void swim_play_comeback(struct play *);
+/* Nodes join a group that starts with n1. Then any of them crashes. */
+void swim_play_growth(struct play *);
+/* A link fails, and a node may crash. */
+void swim_play_broken_link(struct play *);
+/* A node crashes for good, and the others are partitioned until each side has removed the other. */
+void swim_play_partition(struct play *);
+
+#endif
