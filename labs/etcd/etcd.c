@@ -1,6 +1,9 @@
 /* etcd.c - service discovery, a configuration cache and leader election on etcd. On sim a model answers, and in real
  * time three real members do (etcd_service.h). The grader reads and writes etcd too (parts/etcd_observer.h). */
+#include "canon.h"
 #include "etcd_observer.h"
+#include "parts/link_faults.h"
+#include "scene.h"
 #include "situation.h"
 #include "storm_clock.h"
 #include "swarm.h"
@@ -57,6 +60,21 @@ static _Noreturn void fail_stability(struct play *p, struct finding f)
 	fail_liveness(p, f);
 }
 
+/* The lesson sets no timeout for a request to etcd, so the client is very patient. */
+static struct op *send_patiently(struct play *p, int node, const char *body)
+{
+	return play_send_body(p, -1, node, slice_of(body), play_time_is_exact(p) ? 6 * PROGRESS_MS : PROGRESS_MS);
+}
+
+static void need_error_reported(struct play *p, const struct op *op, const char *error)
+{
+	play_wait(p, op);
+	if (!op->answer.n && play_time_is_exact(p))
+		fail_liveness(p, (struct finding){ .rule = "a node reports that etcd does not answer", .expected = error,
+			.seen = say_answer(p, op), .nodes = lane_bit(op->node), .evidence = { op->call_seq },
+			.hint = "does the request to etcd have a timeout, and does the node then reply to its client?" });
+}
+
 static const struct op *ask_local(struct play *p, int node, const char *type)
 {
 	const struct op *op = play_ask(p, node, "{\"type\":\"%s\"}", type);
@@ -67,7 +85,7 @@ static const struct op *ask_local(struct play *p, int node, const char *type)
 
 /* --- discovery --- */
 
-static const char *const databases[] = { "db-east", "db-west", NULL };
+static const char *const databases[] = { "db-east", "db-west", "eu/db-north", NULL };
 
 static void put_key(struct play *p, const char *key)
 {
@@ -80,6 +98,7 @@ static void register_databases(struct play *p)
 	for (size_t i = 0; databases[i]; i++)
 		put_key(p, play_text(p, "/services/db/%s", databases[i]));
 	put_key(p, "/services/db2/other");
+	put_key(p, "/services/db-old/other");
 }
 
 static bool lists(struct play *p, const struct op *op, const char *const *names)
@@ -113,9 +132,46 @@ static void need_instances(struct play *p, int node, const char *service, const 
 			fail_liveness(p, (struct finding){ .rule = "discover lists a service's instances",
 				.expected = play_text(p, "[%s] in any order, as under /services/%s/", expected, service),
 				.seen = say_answer(p, op), .nodes = lane_bit(node), .evidence = { op->call_seq, op->return_seq },
-				.hint = "does the range cover exactly this prefix, including its last slash? Keys are in base64, and an empty "
-					"result has no \"kvs\"" });
+				.hint = "does the range cover exactly this prefix, including its last slash? A name is all that follows the "
+					"prefix. Keys are in base64, and an empty result has no \"kvs\"" });
 	}
+}
+
+/* The node's last earlier reply with all databases, since it started; or NULL. */
+static const struct op *earlier_listing(struct play *p, const struct op *op)
+{
+	const struct history *h = play_history(p);
+	uint64_t start = last_event(p, EVENT_START, op->node, LANE_NONE, op->return_seq);
+	for (size_t i = history_count(h); i-- > 0;) {
+		const struct op *old = history_at(h, i);
+		if (old->node == op->node && old->call_seq > start && old->return_seq < op->call_seq &&
+			strcmp(old->f, "discover") == 0 && old->status == OP_OK && lists(p, old, databases))
+			return old;
+	}
+	return NULL;
+}
+
+/* For runs in which the databases never change. A node may answer from a cache that is not loaded yet. */
+static void check_discover(struct play *p, const struct op *op)
+{
+	if (strcmp(op->f, "discover") != 0 || op->status != OP_OK || lists(p, op, databases))
+		return;
+	const json_t *instances = json_get(play_answer(p, op), "instances");
+	for (size_t i = 0; i < json_array_size(instances); i++) {
+		size_t known = 0;
+		while (databases[known] && !slice_is(slice_of(json_string_value(json_array_get(instances, i))), databases[known]))
+			known++;
+		if (!databases[known])
+			FAIL_OPS(p, OPS(op), .rule = "discover lists a service's instances", .seen = say_answer(p, op),
+				.expected = "only names under /services/db/",
+				.hint = "does the range cover exactly this prefix, and is the name all that follows it?");
+	}
+	const struct op *old = earlier_listing(p, op);
+	if (old)
+		FAIL_OPS(p, OPS(old, op), .rule = "discover lists a service's instances",
+			.expected = "the same instances as before, since none was deleted, or error 11",
+			.seen = play_text(p, "%s, but then %s", say_answer(p, old), say_answer(p, op)),
+			.hint = "does the node take an error or a timeout for an empty result?");
 }
 
 static void discover(struct play *p)
@@ -127,6 +183,9 @@ static void discover(struct play *p)
 	etcd_ask(p, "kv/deleterange", play_text(p, "{\"key\":%s}", etcd_quote(p, "/services/db/db-east")));
 	play_note(p, "the operator deletes /services/db/db-east");
 	need_instances(p, N1, "db", databases + 1);
+	put_key(p, "/services/mail/smtp");
+	need_instances(p, N1, "mail", (const char *const[]){ "smtp", NULL });
+	need_etcd_safety(p);
 }
 
 /* --- registration --- */
@@ -168,9 +227,11 @@ static const char NEVER_REGISTERED[] = "does the node get a lease at startup, an
 	NOT_REGISTERED_AGAIN[] =
 		"a keep-alive reply without \"TTL\" means that the lease has expired. Does the node then get a "
 		"new lease, and put its key again?",
+	STALE_REGISTRATION[] = "did its lease expire, or did a late put attach the key to an old lease? Does the node notice "
+		"both, and put its key again?",
 	NEVER_REMOVED[] = "is the key attached to a lease, with a TTL of 2 s?";
 
-static void stay_registered(struct play *p)
+static void need_stable_registrations(struct play *p, const char *hint)
 {
 	int64_t created[NODES_MAX] = { 0 };
 	need_all_registered(p, NEVER_REGISTERED);
@@ -182,7 +243,13 @@ static void stay_registered(struct play *p)
 			fail_stability(p, (struct finding){ .rule = "a live node stays registered",
 				.expected = "its key is never deleted while it can reach etcd",
 				.seen = play_text(p, "%s was deleted", worker_key(p, node)), .nodes = lane_bit(node),
-				.hint = "its lease expired. Does the node send lease/keepalive several times in each TTL?" });
+				.hint = hint });
+}
+
+static void stay_registered(struct play *p)
+{
+	need_stable_registrations(p, "its lease expired. Does the node send lease/keepalive several times in each TTL?");
+	need_etcd_safety(p);
 }
 
 static void crash_worker(struct play *p)
@@ -200,11 +267,20 @@ static void crash_worker(struct play *p)
 
 static void isolate_worker(struct play *p)
 {
+	register_databases(p);
 	need_all_registered(p, NEVER_REGISTERED);
+	need_instances(p, N2, "db", databases);
 	etcd_isolate(p, N2);
+	const struct op *lookup = send_patiently(p, N2, "{\"type\":\"discover\",\"service\":\"db\"}");
 	need_registration(p, N2, false, NEVER_REMOVED);
+	need_error_reported(p, lookup, "error 11, or a cached list");
+	check_discover(p, lookup);
 	etcd_rejoin(p);
 	need_all_registered(p, NOT_REGISTERED_AGAIN);
+	play_for(p, TTL_MS);
+	need_stable_registrations(p, "this is the node's second lease. Does it send keep-alives for that one too?");
+	play_kill(p, N2);
+	need_registration(p, N2, false, "the node registered again after a partition. Is the new key attached to its lease?");
 }
 
 /* --- configuration --- */
@@ -249,23 +325,32 @@ static void need_prompt_change(struct play *p, int setting)
 	}
 }
 
-static void watch_config(struct play *p)
+static void need_no_polling(struct play *p, const char *hint)
 {
 	enum { REQUESTS_PER_S = 20 };
+	int64_t idle_ns = play_now(p);
+	play_for(p, 1500);
+	need_at_most(p, "requests to etcd per node and second",
+		(double)measure_traffic(p, idle_ns, play_now(p)).server_messages / 2 / 1.5 / play_nodes(p), REQUESTS_PER_S, "",
+		hint);
+}
+
+static void watch_config(struct play *p)
+{
 	observe(p, OBSERVE_CONFIG, OBSERVE_MS);
 	config_put(p, 0);
 	need_latest_config(p, NOT_LOADED);
 	put_all(p);
 	config_delete(p, 1);
+	config_put_neighbour(p, false);
+	config_put_neighbour(p, false);
 	need_latest_config(p, NOT_RESUMED);
+	config_move(p, 4);
+	need_latest_config(p, "one revision changed two keys. Does the node apply all events of a reply?");
 	play_kill(p, N3);
 	play_start(p, N3);
 	need_latest_config(p, NOT_LOADED);
-	int64_t idle_ns = play_now(p);
-	play_for(p, 1500);
-	need_at_most(p, "requests to etcd per node and second",
-		(double)measure_traffic(p, idle_ns, play_now(p)).server_messages / 2 / 1.5 / play_nodes(p), REQUESTS_PER_S, "",
-		"nothing has changed. Does the node poll, or watch from a revision that it has already applied?");
+	need_no_polling(p, "nothing has changed. Does the node poll, or watch from a revision that it has already applied?");
 	for (int setting = 0; setting < SETTINGS; setting++) {
 		need_prompt_change(p, setting);
 		play_for(p, 23);
@@ -283,6 +368,7 @@ static void miss_changes(struct play *p)
 	config_delete(p, 1);
 	config_put(p, 2);
 	play_for(p, 1500);
+	need_local_answer(p, play_ask(p, N2, "{\"type\":\"config\"}"));
 	etcd_rejoin(p);
 	for (int i = 0; i < 6; i++) { /* a watch from the present gets one of these, and skips the changes above */
 		config_put(p, 3);
@@ -308,6 +394,19 @@ static void compact_history(struct play *p)
 	need_latest_config(p,
 		"the history was compacted. Does the node read the whole prefix again when its watch is canceled?");
 	config_delete(p, 4);
+	need_latest_config(p, "after the reload, does the node watch again?");
+	play_pause(p, N2);
+	config_put(p, 0);
+	play_for(p, 200);
+	config_clear(p);
+	config_put_neighbour(p, true);
+	play_for(p, 200);
+	play_resume(p, N2);
+	need_latest_config(p, "/config/ is empty now, so a range has no \"kvs\". Does the node still replace its cache?");
+	play_for(p, 1500); /* every open watch returns */
+	need_no_polling(p, "nothing has changed since a compaction. After a reload, does the watch start "
+		"after the revision in the reply's header?");
+	config_put(p, 1);
 	need_latest_config(p, "after the reload, does the node watch again?");
 }
 
@@ -337,6 +436,19 @@ static struct leader need_leader(struct play *p, int former, const char *hint)
 static const char NO_LEADER[] = "does each node try to create the election key, and recognize the key as its own?",
 	NO_SUCCESSOR[] = "is the leader's key attached to its lease, and do the other nodes keep campaigning?";
 
+/* A poll waits for the leader when it resumes, before any reply can tell it that its lease is over. Polling stops
+ * during most of the pause, so that none times out. */
+static void pause_leader(struct play *p, int leader)
+{
+	observe(p, 0, OBSERVE_MS);
+	play_for(p, OBSERVE_MS);
+	play_pause(p, leader);
+	need_leader(p, leader, NO_SUCCESSOR);
+	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
+	play_for(p, 3 * OBSERVE_MS);
+	play_resume(p, leader);
+}
+
 static void elect(struct play *p)
 {
 	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
@@ -358,9 +470,55 @@ static void elect(struct play *p)
 	play_for(p, 200);
 	play_start(p, second.node);
 	play_for(p, TTL_MS + 500);
-	need_leader(p, LANE_NONE, NO_SUCCESSOR);
+	pause_leader(p, need_leader(p, LANE_NONE, NO_SUCCESSOR).node);
 	play_for(p, 2 * OBSERVE_MS);
 	need_etcd_safety(p);
+}
+
+static void hold_reply(struct play *p, int node, const char *type, int64_t ms)
+{
+	struct fault f = { .kind = FAULT_HOLD, .from = lane_bit(etcd_lane(p)), .to = lane_bit(node),
+		.mean_ns = ms * NS_PER_MS };
+	if (fault_set_type(&f, slice_of(type)))
+		play_fault(p, f);
+}
+
+static bool answers_keepalive(struct play *p, void *since)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t *seq = since; *seq < trace_count(t);) {
+		const struct event *e = trace_at(t, ++*seq);
+		if (e->kind == EVENT_SEND && slice_is(json_member(e->text, "type"), "\"lease/keepalive_ok\""))
+			return true;
+	}
+	return false;
+}
+
+/* The only node left gets late replies about leases that it has replaced. The first is a grant, after the node has won
+ * the election with another lease. The second is a keep-alive, while the node is between two leases. */
+static void delay_lease_replies(struct play *p, int node)
+{
+	static const char MISLED[] = "a reply about another lease arrived late. Does the node ignore it? "
+		"Is every election key attached to the node's current lease?";
+	play_kill(p, node);
+	play_for(p, TTL_MS + 200);
+	hold_reply(p, node, "lease/grant_ok", TTL_MS / 2);
+	play_start(p, node);
+	play_for(p, TTL_MS / 2 + 100);
+	play_latency(p, lane_bit(node), lane_bit(etcd_lane(p)), 200, 0, DIST_CONSTANT); /* it notices an expiry later */
+	play_for(p, 3 * TTL_MS / 2);
+	play_heal(p);
+	need_leader(p, LANE_NONE, MISLED);
+	uint64_t since = trace_count(play_trace(p));
+	hold_reply(p, node, "lease/keepalive_ok", TTL_MS + 250);
+	play_until(p, answers_keepalive, &since, TTL_MS);
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = lane_bit(node), .to = lane_bit(etcd_lane(p)),
+		.mean_ns = (TTL_MS + 100) * NS_PER_MS });
+	hold_reply(p, node, "lease/grant_ok", 300);
+	play_for(p, TTL_MS + 1000);
+	play_kill(p, node);
+	play_start(p, (node + 1) % play_nodes(p));
+	need_leader(p, node, MISLED);
 }
 
 /* The leader's last keep-alives are acknowledged late; then it loses its quorum. */
@@ -376,6 +534,7 @@ static void isolate_leader(struct play *p)
 	}
 	etcd_isolate(p, old.node);
 	struct leader next = need_leader(p, old.node, NO_SUCCESSOR);
+	need_local_answer(p, play_ask(p, old.node, "{\"type\":\"leader\"}"));
 	play_for(p, 300);
 	etcd_rejoin(p);
 	play_heal(p);
@@ -384,6 +543,8 @@ static void isolate_leader(struct play *p)
 		if (node != old.node)
 			play_kill(p, node);
 	need_leader(p, next.node, "the old leader is the only node left. Does it campaign again with a new lease?");
+	if (play_time_is_exact(p))
+		delay_lease_replies(p, old.node);
 	play_for(p, 2 * OBSERVE_MS);
 	need_etcd_safety(p);
 }
@@ -409,22 +570,27 @@ static struct leader need_published(struct play *p, int former)
 	}
 }
 
-static void need_written_if_acknowledged(struct play *p, const struct op *op)
-{
-	const json_t *range = etcd_ask(p, "kv/range", play_text(p, "{\"key\":%s}", etcd_quote(p, "/result")));
-	const char *stored = etcd_text(p, json_array_get(json_get(range, "kvs"), 0), "value");
-	if (op->status == OP_OK && play_time_is_exact(p) && !play_is_partial(p) &&
-		strcmp(stored, json_get_string(play_json(p, op->request), "value", "")) != 0)
-		FAIL_OPS(p, OPS(op), .rule = "an acknowledged publish was written", .kind = FINDING_SAFETY,
-			.expected = "an error, because etcd did not execute the write", .seen = say_answer(p, op),
-			.hint = "a transaction whose comparison fails is no error. Does the node check \"succeeded\"?");
-}
-
 static void need_refused(struct play *p, const struct op *op)
 {
 	play_wait(p, op);
 	need_etcd_safety(p);
-	need_written_if_acknowledged(p, op);
+}
+
+static void need_not_leader(struct play *p, const struct op *op, const char *expected, const char *hint)
+{
+	if (op->code != ERROR_PRECONDITION && play_time_is_exact(p) && !play_is_partial(p))
+		FAIL_OPS(p, OPS(op), .rule = "a node that does not lead refuses to publish", .kind = FINDING_LIVENESS,
+			.expected = expected, .seen = say_answer(p, op), .hint = hint);
+}
+
+/* The write takes effect, but the leader never hears of it. It keeps its lease, since its keep-alives arrive. */
+static void lose_reply(struct play *p, int leader)
+{
+	play_cut_one_way(p, lane_bit(etcd_lane(p)), lane_bit(leader));
+	need_error_reported(p, send_patiently(p, leader, publish_body(p, leader)), "error 13, since the outcome is unknown");
+	play_heal(p);
+	need_etcd_safety(p);
+	play_for(p, 2 * TTL_MS);
 }
 
 /* A late write outlasts most timeouts, so here the comparison fails promptly. The leader cannot know that its key is
@@ -435,11 +601,9 @@ static void depose(struct play *p, int leader)
 	play_note(p, "the operator deletes /election/");
 	etcd_ask(p, "kv/deleterange", play_text(p, "{%s}", etcd_prefix(p, "/election/")));
 	const struct op *op = play_ask(p, leader, "%s", publish_body(p, leader));
-	need_written_if_acknowledged(p, op);
-	if (op->status != OP_OK && op->code != ERROR_PRECONDITION && play_time_is_exact(p) && !play_is_partial(p))
-		FAIL_OPS(p, OPS(op), .rule = "a deposed leader refuses to publish", .kind = FINDING_LIVENESS,
-			.expected = "error 22, because its election key was deleted", .seen = say_answer(p, op),
-			.hint = "what does the node reply when the transaction's comparison fails?");
+	need_publish_safety(p);
+	need_not_leader(p, op, "error 22, because its election key was deleted",
+		"what does the node reply when the transaction's comparison fails?");
 }
 
 /* The leader's write is in flight while it loses its lease and, as the only node left, wins the next election. */
@@ -466,12 +630,15 @@ static void delay_write(struct play *p)
 {
 	enum { DELAY_MS = 2 * TTL_MS };
 	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
+	if (play_time_is_exact(p))
+		lose_reply(p, need_published(p, LANE_NONE).node);
 	struct leader old = need_published(p, LANE_NONE);
 	int follower = (old.node + 1) % play_nodes(p);
 	play_for(p, 2 * OBSERVE_MS);
 	const struct op *refused = play_ask(p, follower, "%s", publish_body(p, follower));
 	play_for(p, 2 * OBSERVE_MS);
 	need_refused(p, refused);
+	need_not_leader(p, refused, "error 22, because another node leads", "what does a follower reply to publish?");
 	play_latency(p, lane_bit(old.node), lane_bit(etcd_lane(p)), DELAY_MS, 0, DIST_CONSTANT);
 	int64_t arrival_ms = play_elapsed_ms(p) + DELAY_MS;
 	const struct op *late = play_send(p, old.node, "%s", publish_body(p, old.node));
@@ -484,49 +651,35 @@ static void delay_write(struct play *p)
 
 /* --- the randomized fault test --- */
 
-/* An operator, and faults between the nodes and etcd. The kit's storm adds crashes, pauses and loss. */
+/* The operator. The faults come from the kit's storm and from link_faults.h. */
 struct disturbance {
 	struct rng rng;
 	int64_t end_ns;
 };
 
+static void change_once(struct play *p, int setting, uint64_t kind)
+{
+	bool compacts = swarm_option(p, "compaction");
+	if (kind < 2 && compacts)
+		config_put_and_compact(p, setting);
+	else if (kind == 2)
+		config_put_neighbour(p, compacts);
+	else if (kind == 3)
+		config_clear(p);
+	else
+		(kind < 6 ? config_move : kind < 9 ? config_delete : config_put)(p, setting);
+}
+
 static void change_config(struct play *p, void *arg)
 {
 	struct disturbance *d = arg;
 	int setting = (int)rng_below(&d->rng, (uint64_t)swarm_range(p, "settings", 2, SETTINGS, SETTINGS));
-	uint64_t kind = rng_below(&d->rng, 8);
+	uint64_t kind = rng_below(&d->rng, 16);
 	if (storm_now(p) >= d->end_ns)
 		return;
 	if (!config_is_changing(p))
-		(kind == 0 && swarm_option(p, "compaction") ? config_put_and_compact : kind < 3 ? config_delete : config_put)(p,
-			setting);
+		change_once(p, setting, kind);
 	storm_at(p, (int64_t)log_uniform(&d->rng, 1, 400), change_config, d);
-}
-
-static void uncut(struct play *p, void *fault)
-{
-	play_fault(p, *(struct fault *)fault);
-}
-
-static void disturb_link(struct play *p, void *arg)
-{
-	struct disturbance *d = arg;
-	const lane_set ends[] = { lane_bit((int)rng_below(&d->rng, (uint64_t)play_nodes(p))), lane_bit(etcd_lane(p)) };
-	uint64_t way = rng_below(&d->rng, 2);
-	int64_t ms = (int64_t)log_uniform(&d->rng, 300, 2 * TTL_MS);
-	struct fault *f = arena_zero(play_arena(p), sizeof *f);
-	if (storm_now(p) >= d->end_ns)
-		return;
-	*f = (struct fault){ .kind = FAULT_CUT, .from = ends[way], .to = ends[!way] };
-	if (rng_below(&d->rng, 2)) {
-		play_fault(p, *f);
-		f->kind = FAULT_UNCUT;
-		storm_at(p, ms, uncut, f);
-	} else {
-		play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = f->from, .to = f->to, .mean_ns = ms * NS_PER_MS,
-			.shuffled = true });
-	}
-	storm_at(p, rng_between(&d->rng, 100, 1000), disturb_link, d);
 }
 
 static void begin_storm(struct play *p)
@@ -538,7 +691,7 @@ static void begin_storm(struct play *p)
 	d->end_ns = storm_now(p) + play_test(p)->day.ms * NS_PER_MS;
 	storm_at(p, 1, change_config, d);
 	if (test_is_swarm(play_test(p)))
-		storm_at(p, 1, disturb_link, d);
+		link_faults_start(p, etcd_lane(p), TTL_MS);
 }
 
 static void next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -551,26 +704,34 @@ static void next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 	buf_str(body, fixed ? fixed : publish_body(p, op->node));
 }
 
-/* A node may answer from a cache that is not loaded yet, so only an instance that never existed is wrong here. */
-static void check_discover(struct play *p, const struct op *op)
+/* A node that has stopped campaigning, or whose key has no lease or an old one, goes unnoticed until it is needed. */
+static void leave_one_node(struct play *p, int leader)
 {
-	const json_t *instances = strcmp(op->f, "discover") == 0 ? json_get(play_answer(p, op), "instances") : NULL;
-	for (size_t i = 0; i < json_array_size(instances); i++) {
-		struct slice name = slice_of(json_string_value(json_array_get(instances, i)));
-		if (!slice_is(name, databases[0]) && !slice_is(name, databases[1]))
-			FAIL_OPS(p, OPS(op), .rule = "discover lists a service's instances", .seen = say_answer(p, op),
-				.expected = "only names under /services/db/", .hint = "does the range cover exactly this prefix?");
-	}
+	int survivor = play_one(p, scene_all(p) & ~lane_bit(leader));
+	observe(p, OBSERVE_ELECTION, 10 * OBSERVE_MS);
+	scene_kill(p, scene_all(p) & ~lane_bit(survivor));
+	need_leader(p, leader, "this is the only node left. Does it still campaign, with a valid lease? Is "
+		"the old leader's key attached to its lease?");
+	for (int node = 0; node < play_nodes(p); node++)
+		if (node != survivor)
+			need_registration(p, node, false, "is the key attached to a lease, also when the node registers again?");
+	need_registration(p, survivor, true, STALE_REGISTRATION);
+	need_published(p, LANE_NONE);
 }
 
 static void judge_storm(struct play *p)
 {
 	need_etcd_safety(p);
 	need_latest_config(p, NOT_RESUMED);
-	need_all_registered(p, "did its lease expire, or did a late put attach the key to an old lease? Does the node notice "
-		"both, and put its key again?");
-	need_instances(p, N2, "db", databases);
-	need_published(p, LANE_NONE);
+	need_all_registered(p, STALE_REGISTRATION);
+	for (int node = 0; node < play_nodes(p); node++)
+		need_instances(p, node, "db", databases);
+	config_put(p, 0);
+	need_latest_config(p, "the faults have ended. Does the node still have a watch open, whatever "
+		"became of the last one?");
+	int leader = need_published(p, LANE_NONE).node;
+	if (swarm_option(p, "one survivor"))
+		leave_one_node(p, leader);
 	need_etcd_safety(p);
 }
 
@@ -580,7 +741,9 @@ static void judge_garbage(struct play *p)
 {
 	static const char *const malformed[] = { "{\"type\":\"discover\"}", "{\"type\":\"discover\",\"service\":7}", NULL };
 	need_instances(p, N1, "db", databases);
-	need_rejected(p, N1, malformed);
+	need_etcd_safety(p);
+	for (int node = 0; node < play_nodes(p); node++)
+		need_rejected(p, node, malformed);
 }
 
 static const struct part discovery = { .id = "discover", .title = "keys and ranges", .begin = register_databases,

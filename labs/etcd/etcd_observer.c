@@ -1,10 +1,11 @@
 #include "etcd_observer.h"
 
 #include "base64.h"
+#include "etcd_history.h"
 
 enum { FIRST_POLLER = CLIENTS_MAX - NODES_MAX, POLL_TIMEOUT_MS = 1000, QUESTIONS = 2 };
 
-static const char *const setting_names[SETTINGS] = { "color", "limit", "mode", "port", "rate", "region", "size",
+static const char *const setting_names[SETTINGS] = { "color", "limit", "mode", "db/port", "rate", "region", "size",
 	"ttl" };
 
 /* The value of each setting; NULL: there is none. */
@@ -26,6 +27,8 @@ struct sample {
 struct observer {
 	struct config *configs;  /* every state so far, including that of a change in flight */
 	struct sample *samples;
+	struct etcd_history *history;
+	uint64_t checked;        /* the trace up to here has no message between nodes */
 	size_t configs_n, configs_cap, samples_n, samples_cap;
 	bool changing, compacts, sampling;
 	uint64_t sample_sent;
@@ -43,8 +46,10 @@ static void add_config(struct play *p, struct observer *o, struct config config)
 static struct observer *observer_of(struct play *p)
 {
 	if (!play_data(p)) {
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct observer)));
-		add_config(p, play_data(p), (struct config){ .requested = 0 });
+		struct observer *o = arena_zero(play_arena(p), sizeof *o);
+		o->history = etcd_history_new(p);
+		play_set_data(p, o);
+		add_config(p, o, (struct config){ .requested = 0 });
 	}
 	return play_data(p);
 }
@@ -86,43 +91,84 @@ static void config_changed(struct play *p, const json_t *response, void *arg)
 	if (!o->changing)
 		return;
 	play_note(p, "the operator compacts etcd's history before revision %lld", revision);
+	etcd_history_update(p, o->history);
 	etcd_send(p, "kv/compaction", play_text(p, "{\"revision\":%lld}", revision), config_changed, o);
 }
 
-static void change(struct play *p, int setting, bool deletes, bool compacts)
+/* Returns the state after the change, for the caller to edit. It is valid until the next change. */
+static struct config *begin_change(struct play *p, bool compacts)
 {
 	struct observer *o = observer_of(p);
 	config_await(p);
 	struct config next = o->configs[o->configs_n - 1];
-	const char *key = play_text(p, "/config/%s", setting_names[setting]);
-	const char *value = next.value[setting] = deletes ? NULL : play_text(p, "v%zu", o->configs_n);
 	next.requested = trace_count(play_trace(p));
 	add_config(p, o, next);
 	o->changing = true;
 	o->compacts = compacts;
-	if (deletes) {
-		play_note(p, "the operator deletes %s", key);
-		etcd_send(p, "kv/deleterange", play_text(p, "{\"key\":%s}", etcd_quote(p, key)), config_changed, o);
-	} else {
-		play_note(p, "the operator sets %s to %s", key, value);
-		etcd_send(p, "kv/put", play_text(p, "{\"key\":%s,\"value\":%s}", etcd_quote(p, key), etcd_quote(p, value)),
-			config_changed, o);
-	}
+	return &o->configs[o->configs_n - 1];
+}
+
+static void send_change(struct play *p, const char *path, const char *request)
+{
+	etcd_send(p, path, request, config_changed, observer_of(p));
+}
+
+/* The base64 of the longer value has both + and /. */
+static const char *put_request(struct play *p, struct config *next, int setting)
+{
+	size_t n = observer_of(p)->configs_n - 1;
+	const char *key = play_text(p, "/config/%s", setting_names[setting]);
+	const char *value = next->value[setting] = n % 7 == 4 ? "" : play_text(p, "v%zu%s", n, n % 7 == 6 ? " é???~~~" : "");
+	play_note(p, "the operator sets %s to %s", key, *value ? value : "an empty value");
+	return play_text(p, "{\"key\":%s,\"value\":%s}", etcd_quote(p, key), etcd_quote(p, value));
+}
+
+static const char *delete_request(struct play *p, struct config *next, int setting)
+{
+	const char *key = play_text(p, "/config/%s", setting_names[setting]);
+	next->value[setting] = NULL;
+	play_note(p, "the operator deletes %s", key);
+	return play_text(p, "{\"key\":%s}", etcd_quote(p, key));
 }
 
 void config_put(struct play *p, int setting)
 {
-	change(p, setting, false, false);
+	send_change(p, "kv/put", put_request(p, begin_change(p, false), setting));
 }
 
 void config_delete(struct play *p, int setting)
 {
-	change(p, setting, true, false);
+	send_change(p, "kv/deleterange", delete_request(p, begin_change(p, false), setting));
 }
 
 void config_put_and_compact(struct play *p, int setting)
 {
-	change(p, setting, false, true);
+	send_change(p, "kv/put", put_request(p, begin_change(p, true), setting));
+}
+
+void config_move(struct play *p, int setting)
+{
+	struct config *next = begin_change(p, false);
+	play_note(p, "the next two changes are one transaction");
+	const char *put = put_request(p, next, setting), *delete = delete_request(p, next, (setting + 1) % SETTINGS);
+	send_change(p, "kv/txn", play_text(p, "{\"success\":[{\"request_put\":%s},{\"request_delete_range\":%s}]}", put,
+		delete));
+}
+
+void config_clear(struct play *p)
+{
+	struct config *next = begin_change(p, false);
+	*next = (struct config){ .requested = next->requested };
+	play_note(p, "the operator deletes all of /config/");
+	send_change(p, "kv/deleterange", play_text(p, "{%s}", etcd_prefix(p, "/config/")));
+}
+
+void config_put_neighbour(struct play *p, bool compacts)
+{
+	begin_change(p, compacts);
+	const char *key = observer_of(p)->configs_n % 2 ? "/config0" : "/config-old/mode";
+	play_note(p, "the operator sets %s", key);
+	send_change(p, "kv/put", play_text(p, "{\"key\":%s,\"value\":%s}", etcd_quote(p, key), etcd_quote(p, "other")));
 }
 
 bool config_is_changing(struct play *p)
@@ -148,7 +194,7 @@ static bool shows(const json_t *values, const struct config *config)
 	size_t n = 0;
 	for (int i = 0; i < SETTINGS; i++)
 		if (config->value[i]) {
-			if (strcmp(json_get_string(values, setting_names[i], ""), config->value[i]) != 0)
+			if (strcmp(json_get_string(values, setting_names[i], "(none)"), config->value[i]) != 0)
 				return false;
 			n++;
 		}
@@ -201,7 +247,8 @@ static void check_config(struct play *p, const struct op *op, struct config_curs
 		FAIL_OPS(p, OPS(op), .rule = "a cache shows a state that etcd has had", .kind = FINDING_SAFETY,
 			.expected = "the keys of /config/, without that prefix, as they were at one revision", .seen = say_answer(p, op),
 			.hint = "the node missed or misread a change. Does each watch start at the revision after the last one applied? "
-				"Are deletions applied, also when it reloads after a compaction?");
+				"Are deletions applied, also when it reloads after a compaction? Is every event of a revision applied, and "
+				"a put without \"value\", which is empty?");
 	if (cursor->op && cursor->op->return_seq > op->call_seq)
 		return;
 	if (cursor->op && state < cursor->state)
@@ -263,9 +310,11 @@ static void poll_all(struct play *p, void *arg)
 void observe(struct play *p, unsigned what, int64_t period_ms)
 {
 	struct observer *o = observer_of(p);
+	bool started = o->period_ms != 0;
 	o->what = what;
 	o->period_ms = period_ms;
-	poll_all(p, o);
+	if (!started)
+		poll_all(p, o);
 }
 
 /* --- checking the election --- */
@@ -277,8 +326,9 @@ int64_t leader_token(struct play *p, const struct op *op)
 
 const char *publish_body(struct play *p, int node)
 {
-	return play_text(p, "{\"type\":\"publish\",\"value\":\"%s:%lld\"}", play_node_name(p, node),
-		(long long)++observer_of(p)->published);
+	int64_t number = ++observer_of(p)->published;
+	return play_text(p, "{\"type\":\"publish\",\"value\":\"%s:%lld%s\"}", play_node_name(p, node),
+		(long long)number, number % 2 ? "" : " \\\"é\\\" ???~~~ ");
 }
 
 static const char *say_sample(struct play *p, const struct sample *s)
@@ -370,9 +420,38 @@ static void check_fence(struct play *p, const struct sample *samples, const stru
 	}
 }
 
+void need_local_answer(struct play *p, const struct op *op)
+{
+	if (op->status == OP_OK || (strcmp(op->f, "config") != 0 && strcmp(op->f, "leader") != 0))
+		return;
+	if (op->code == ERROR_NOT_SUPPORTED)
+		play_need_answer(p, op);
+	FAIL_OPS(p, OPS(op), .rule = play_text(p, "%s is answered from local state", op->f), .kind = FINDING_LIVENESS,
+		.expected = play_text(p, "%s_ok from a running node, even if it cannot reach etcd", op->f),
+		.seen = say_answer(p, op), .hint = "does the node wait for etcd before it answers? It has its cache, which may be "
+			"empty, and its own deadline for the lease");
+}
+
+static void need_only_etcd(struct play *p, struct observer *o)
+{
+	while (o->checked < trace_count(play_trace(p))) {
+		const struct event *e = trace_at(play_trace(p), ++o->checked);
+		if (e->kind == EVENT_SEND && e->src != e->dst && lane_is_node(play_lanes(p), e->src) &&
+			lane_is_node(play_lanes(p), e->dst))
+			FAIL(p, .rule = "nodes talk only to etcd", .expected = "no messages between nodes", .seen = say_event(p, e->seq),
+				.hint = "which key in etcd could carry this information?", .nodes = lane_bit(e->src), .t_ns = e->t_ns,
+				.evidence = { e->seq });
+	}
+}
+
+void need_publish_safety(struct play *p)
+{
+	need_publish_history(p, observer_of(p)->history);
+}
+
 void need_etcd_safety(struct play *p)
 {
-	const struct observer *o = observer_of(p);
+	struct observer *o = observer_of(p);
 	const struct history *h = play_history(p);
 	struct config_cursor configs[NODES_MAX] = { { NULL, 0 } };
 	size_t sample = 0;
@@ -391,4 +470,9 @@ void need_etcd_safety(struct play *p)
 		if (o->samples[i].result_revision != o->samples[i - 1].result_revision)
 			check_fence(p, o->samples, &o->samples[i]);
 	}
+	need_publish_safety(p);
+	for (size_t i = 0; i < history_count(h); i++)
+		if (history_at(h, i)->answer.n)
+			need_local_answer(p, history_at(h, i));
+	need_only_etcd(p, o);
 }

@@ -15,9 +15,16 @@ const char *etcd_prefix(struct play *, const char *prefix);
 const char *etcd_text(struct play *, const json_t *kv, const char *name);
 int64_t etcd_number(struct play *, const json_t *object, const char *name);
 
-/* These begin a change of /config/, after the last one has ended. A setting gets a value that none has had. */
+/* These begin a change of /config/, after the last one has ended. A setting gets a value that none has had,
+ * or sometimes an empty one. */
 void config_put(struct play *, int setting);
 void config_delete(struct play *, int setting);
+/* One transaction puts the setting and deletes the next one. */
+void config_move(struct play *, int setting);
+/* Deletes all settings in one revision. */
+void config_clear(struct play *);
+/* Puts a key next to the prefix, and may then compact the history before it. */
+void config_put_neighbour(struct play *, bool compacts);
 /* Puts a setting, and then compacts the history before it. */
 void config_put_and_compact(struct play *, int setting);
 bool config_is_changing(struct play *);
@@ -34,7 +41,11 @@ int64_t leader_token(struct play *, const struct op *);
 /* The body of a publish, whose value names the node. */
 const char *publish_body(struct play *, int node);
 
+/* A request for `config` or `leader` has succeeded. Other requests are ignored. */
+void need_local_answer(struct play *, const struct op *);
 /* Checks the history so far. */
 void need_etcd_safety(struct play *);
+/* Only its replies to `publish`, and what was written to /result. */
+void need_publish_safety(struct play *);
 
 #endif

@@ -2,7 +2,9 @@
  * through sessions. Learners design the messages between nodes; the grader compares the server's znodes with the locks
  * that the nodes report (parts/lock_safety.h). */
 #include "lock_clients.h"
+#include "parts/link_faults.h"
 #include "situation.h"
+#include "swarm.h"
 
 static const struct call calls[] = {
 	{ "enqueue {lock:text}", "enqueue_ok {token:int}",
@@ -16,7 +18,7 @@ static const struct call calls[] = {
 	{ 0 },
 };
 
-enum { N1 = LOCK_SERVER, N2, N3, N4, N5, A = 0, B = 1, LEASE_MS = 1000, MONITOR_MS = 20 };
+enum { N1 = LOCK_SERVER, N2, N3, N4, N5, A = 0, B = 1, AB = 2, LEASE_MS = LOCK_LEASE_MS, MONITOR_MS = 20 };
 
 static const char NOT_CREATED[] = "does the node reply only after the server has created the znode?",
 	NOT_FIRST[] = "how does a node learn that its znode is first, and how that its predecessor is gone?",
@@ -60,6 +62,23 @@ static void need_znode_count(struct play *p, size_t count, const char *hint)
 			.nodes = lane_bit(N1), .evidence = { list->return_seq } });
 }
 
+/* Each node gets several requests before it can have answered the first. */
+static void create_concurrently(struct play *p)
+{
+	struct op *ops[] = { lock_send(p, "enqueue", N3, A), lock_send(p, "enqueue", N3, AB), lock_send(p, "enqueue", N3, A),
+		lock_send(p, "release", N2, B), lock_send(p, "enqueue", N2, AB) };
+	struct znode z[ARRAY_LEN(ops)];
+	for (size_t i = 0; i < ARRAY_LEN(ops); i++)
+		z[i] = lock_await(p, ops[i]);
+	for (size_t i = 0; i < ARRAY_LEN(ops); i++)
+		if (z[i].token != NO_TOKEN)
+			need_znode(p, &z[i], "the node had several requests open. Does it match each reply to its own request?");
+	need_znode_count(p, 4, "n3 got two enqueues for lock a at once, and n2 a release and an enqueue. "
+		"Is each executed, and does the server return a znode that already exists?");
+	release(p, &z[0]);
+	need_znode(p, &z[1], "n3 released lock a. Does a release delete only the znode of exactly that lock?");
+}
+
 static void create_and_delete(struct play *p)
 {
 	struct znode first = create(p, N2, A), other = create(p, N2, B), second = create(p, N3, A);
@@ -73,6 +92,7 @@ static void create_and_delete(struct play *p)
 	need_znode(p, &other, "n2 released lock a. Does a release delete only the znode of that lock?");
 	release(p, &second);
 	create(p, N2, A);
+	create_concurrently(p);
 	need_lock_safety(p);
 }
 
@@ -96,10 +116,15 @@ static void lose_sessions(struct play *p)
 	need_znode(p, &alive, NOT_RENEWED);
 	play_calm(p);
 	play_for(p, LOCK_PROGRESS_MS);
+	struct znode again[N3 + 1];
 	for (int node = N2; node <= N3; node++) {
-		struct znode again = lock_enqueue(p, node, A);
-		need_znode(p, &again, "its old session expired. Does the node find that out, forget its znodes and open a new one?");
+		again[node] = lock_enqueue(p, node, A);
+		need_znode(p, &again[node],
+			"its old session expired. Does the node find that out, forget its znodes and open a new one?");
 	}
+	play_for(p, 2 * LEASE_MS);
+	for (int node = N2; node <= N3; node++)
+		need_znode(p, &again[node], "this is the node's second session. Does it send keep-alives for that one too?");
 	need_lock_safety(p);
 }
 
@@ -108,8 +133,9 @@ static void lose_sessions(struct play *p)
 static void take_turns(struct play *p)
 {
 	lock_monitor(p, 5 * MONITOR_MS);
+	create(p, N3, AB);
 	struct znode first = take(p, N4, A), leaves = create(p, N2, A), third = create(p, N5, A), last = create(p, N3, A);
-	struct znode other = take(p, N2, B);
+	struct znode other = take(p, N2, B), second_lock = create(p, N5, B), behind = create(p, N4, B);
 	play_for(p, 200);
 	release(p, &leaves);
 	play_for(p, 300);
@@ -119,6 +145,9 @@ static void take_turns(struct play *p)
 	need_znode_deleted(p, &third, LOCK_PROGRESS_MS, NOT_EXPIRED);
 	need_lock_held(p, &last, "the holder's session expired. Does that deletion trigger watches too?");
 	need_lock_held(p, &other, "does an event for one lock change the state of another?");
+	need_znode_deleted(p, &second_lock, LEASE_MS, NOT_EXPIRED);
+	release(p, &other);
+	need_lock_held(p, &behind, "its predecessor expired while it waited. Does it then watch the next one ahead?");
 	need_lock_safety(p);
 }
 
@@ -145,9 +174,40 @@ static void need_no_herd(struct play *p, uint64_t request, lane_set concerned)
 	}
 }
 
+static void need_handover(struct play *p, const struct znode *holder, const struct znode *next, const char *hint)
+{
+	enum { HANDOVER_MS = 50 };
+	struct op *request = lock_send(p, "release", holder->owner, holder->lock);
+	lock_await(p, request);
+	play_for(p, HANDOVER_MS);
+	if (!lock_is_held(p, next) && play_time_is_exact(p))
+		lock_fail_liveness(p, (struct finding){ .rule = "a watch hands the lock over promptly",
+			.expected = play_text(p, "the next waiter holds the lock %d ms after a release", HANDOVER_MS),
+			.seen = play_text(p, "%s does not hold it yet", play_node_name(p, next->owner)), .hint = hint,
+			.nodes = lane_bit(next->owner), .evidence = { request->call_seq } });
+	need_lock_held(p, next, NOT_FIRST);
+	need_no_herd(p, request->call_seq, lane_bit(N1) | lane_bit(holder->owner) | lane_bit(next->owner));
+}
+
+/* The next waiter has only just arrived, or its predecessor has just left: no periodic check has set its watch yet. */
+static void hand_over_to_newcomers(struct play *p, struct znode holder)
+{
+	for (int round = 0; round < 4; round++) {
+		int other = N2 + round % 2;
+		struct znode leaves = round < 2 ? (struct znode){ .token = NO_TOKEN } : create(p, N4, A);
+		struct znode next = create(p, other, A);
+		if (leaves.token != NO_TOKEN)
+			release(p, &leaves);
+		play_for(p, MONITOR_MS);
+		need_handover(p, &holder, &next, "does a waiter set its watch immediately after it has created its znode, and "
+			"again after each event?");
+		holder = next;
+	}
+}
+
 static void hand_over(struct play *p)
 {
-	enum { WAITERS = 4, HANDOVER_MS = 50, MESSAGES_PER_S = 20 };
+	enum { WAITERS = 4, MESSAGES_PER_S = 20 };
 	struct znode queue[WAITERS];
 	for (int i = 0; i < WAITERS; i++)
 		queue[i] = create(p, N2 + i, A);
@@ -158,26 +218,23 @@ static void hand_over(struct play *p)
 	need_at_most(p, "messages per second for an idle node",
 		(double)measure_traffic(p, idle_ns, idle_ns + NS_PER_S).server_messages / WAITERS, MESSAGES_PER_S, "",
 		"a waiter needs only keep-alives. Does it poll the server instead of setting a watch?");
-	for (int i = 1; i < WAITERS; i++) {
-		lock_release(p, &queue[i - 1]);
-		const struct history *h = play_history(p);
-		uint64_t request = history_at(h, history_count(h) - 1)->call_seq;
-		play_for(p, HANDOVER_MS);
-		if (!lock_is_held(p, &queue[i]) && play_time_is_exact(p))
-			lock_fail_liveness(p, (struct finding){ .rule = "a watch hands the lock over promptly",
-				.expected = play_text(p, "the next waiter holds the lock %d ms after a release", HANDOVER_MS),
-				.seen = play_text(p, "%s does not hold it yet", play_node_name(p, queue[i].owner)),
-				.hint = "does the server send an event when the watched znode is deleted, or does the waiter find out later?",
-				.nodes = lane_bit(queue[i].owner), .evidence = { request } });
-		need_lock_held(p, &queue[i], NOT_FIRST);
-		need_no_herd(p, request, lane_bit(N1) | lane_bit(queue[i - 1].owner) | lane_bit(queue[i].owner));
-	}
+	for (int i = 1; i < WAITERS; i++)
+		need_handover(p, &queue[i - 1], &queue[i],
+			"does the server send an event when the watched znode is deleted, or does the waiter find out later?");
+	hand_over_to_newcomers(p, queue[WAITERS - 1]);
 	need_lock_safety(p);
 }
 
 static void monitor(struct play *p)
 {
 	lock_monitor(p, 4 * MONITOR_MS);
+}
+
+static void begin_storm(struct play *p)
+{
+	monitor(p);
+	if (swarm_option(p, "long link faults"))
+		link_faults_start(p, N1, LEASE_MS);
 }
 
 /* The partition is too short to end the waiter's session. */
@@ -190,6 +247,14 @@ static void lose_event(struct play *p)
 	play_for(p, 150);
 	play_heal(p);
 	need_lock_held(p, &waiter, "the watch event was lost. What makes the server resend it, or the waiter check again?");
+	play_for(p, LEASE_MS);
+	play_cut_one_way(p, lane_bit(N1), lane_bit(N3)); /* now the reply to a delete is lost */
+	struct op *request = lock_send(p, "release", N3, A);
+	play_for(p, 50);
+	lock_list(p);
+	lock_is_held(p, &waiter);
+	play_heal(p);
+	lock_await(p, request);
 	monitor(p);
 }
 
@@ -224,7 +289,7 @@ static void set_clock(struct play *p, int node, int drift_percent, int64_t jump_
 /* The clocks also change at random, so the worst case is set again and again. */
 static void isolate_slow_holder(struct play *p)
 {
-	lock_monitor(p, MONITOR_MS);
+	lock_monitor(p, play_time_is_exact(p) ? MONITOR_MS / 5 : MONITOR_MS); /* a margin may be only slightly too small */
 	struct znode holder = take(p, N2, A), waiter = create(p, N3, A);
 	for (int step = 0; step < 18; step++) {
 		if (step == 5)
@@ -235,6 +300,7 @@ static void isolate_slow_holder(struct play *p)
 	}
 	need_znode_deleted(p, &holder, LOCK_PROGRESS_MS, NOT_EXPIRED);
 	need_lock_held(p, &waiter, NOT_FIRST);
+	need_held_answered(p, N2);
 	need_lock_safety(p);
 }
 
@@ -258,6 +324,8 @@ static void pause_holder(struct play *p)
 	lock_write(p, &old);
 	lock_write(p, &next);
 	lock_list(p);
+	release(p, &next); /* the resource must remember the token of a lock that has no znodes */
+	lock_write(p, &old);
 	need_lock_safety(p);
 }
 
@@ -288,8 +356,7 @@ static void replay_to_client(struct play *p, int node)
 	play_sometimes(p, message_since(p, restart, EVENT_RECV, NULL, lane_bit(N1), lane_bit(node)),
 		"a restarted client receives replies to its previous incarnation");
 	play_heal(p);
-	struct op *op = play_send(p, node, "{\"type\":\"enqueue\",\"lock\":\"%s\"}", LOCK_NAMES[B]);
-	op->key = B;
+	struct op *op = lock_send(p, "enqueue", node, B);
 	play_wait(p, op);
 	int64_t token = json_get_int(play_answer(p, op), "token", NO_TOKEN);
 	const struct op *list = lock_list(p);
@@ -298,6 +365,92 @@ static void replay_to_client(struct play *p, int node)
 			.expected = "enqueue_ok, with the token of a znode on the server",
 			.seen = play_text(p, "%s, and %s", say_answer(p, op), say_answer(p, list)), .hint = MISLED);
 	need_lock_safety(p);
+}
+
+/* The holder relies on its last lease, which only a full lease at the restarted server outlasts. Afterwards the queue
+ * is empty, so that only a saved counter gives a greater token. */
+static void restart_behind_partition(struct play *p, const struct znode *holder)
+{
+	isolate(p, holder->owner);
+	play_kill(p, N1);
+	play_start(p, N1);
+	need_znode_deleted(p, holder, LOCK_PROGRESS_MS, NOT_EXPIRED);
+	lock_is_held(p, holder);
+	play_heal(p);
+	restart_server(p);
+	take(p, N4, A);
+}
+
+/* The server crashes right after it has opened a session, and the next one that it opens belongs to another node. */
+static void restart_between_sessions(struct play *p)
+{
+	play_kill(p, N2);
+	play_for(p, LEASE_MS + 500); /* no expiry makes the server save later */
+	play_start(p, N2);
+	play_for(p, MONITOR_MS);
+	isolate(p, N2);
+	play_kill(p, N1);
+	play_start(p, N1);
+	play_start(p, N3);
+	play_for(p, MONITOR_MS);
+	play_heal(p);
+	play_for(p, LEASE_MS + 500);
+	create(p, N2, A);
+	create(p, N3, A);
+}
+
+/* Delivers the first few messages of each type again. */
+static void redeliver_each_type(struct play *p, int from, int to)
+{
+	enum { COPIES = 10 };
+	const struct trace *t = play_trace(p);
+	uint32_t *sent = arena_zero(play_arena(p), TYPES_MAX * sizeof *sent);
+	for (uint64_t seq = 1, end = trace_count(t); seq <= end; seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind != EVENT_SEND || e->src != from || e->dst != to || ++sent[e->type] > COPIES)
+			continue;
+		struct fault f = { .kind = FAULT_REDELIVER, .from = lane_bit(from), .to = lane_bit(to), .number = sent[e->type] };
+		if (fault_set_type(&f, trace_type_name(t, e->type)))
+			play_fault(p, f);
+	}
+}
+
+/* The request is lost, and copies of old replies arrive in place of its own. */
+static struct znode ask_amid_old_replies(struct play *p, const char *type, int node, int lock)
+{
+	play_cut_one_way(p, lane_bit(node), lane_bit(N1));
+	struct op *request = lock_send(p, type, node, lock);
+	redeliver_each_type(p, N1, node);
+	play_for(p, MONITOR_MS);
+	lock_list(p);
+	play_heal(p);
+	return lock_await(p, request);
+}
+
+/* A holder in its second session and the restarted server get copies of each other's old messages. */
+static void replay_old_session(struct play *p, int node)
+{
+	static const char MISLED[] = "its owner and the restarted server got late copies of old messages. Does each side "
+		"ignore what belongs to an earlier session or request? Does the server save which requests it has executed?",
+		MISMATCHED[] = "the request was lost, and a late reply to an earlier one arrived. Does the node "
+		"check the session and the request number of each reply?";
+	if (!play_time_is_exact(p))
+		return;
+	play_for(p, LEASE_MS);
+	struct znode first = create(p, node, AB);
+	release(p, &first);
+	struct znode z = take(p, node, AB);
+	restart_server(p);
+	redeliver_each_type(p, N1, node);
+	redeliver_each_type(p, node, N1);
+	play_for(p, LEASE_MS + 500);
+	need_znode(p, &z, MISLED);
+	need_lock_held(p, &z, MISLED);
+	ask_amid_old_replies(p, "release", node, AB);
+	need_znode_deleted(p, &z, 0, MISMATCHED);
+	play_for(p, LEASE_MS / 2);
+	z = ask_amid_old_replies(p, "enqueue", node, AB);
+	need_znode(p, &z, MISMATCHED);
 }
 
 /* The server crashes after each kind of change. */
@@ -323,6 +476,10 @@ static void crash_server(struct play *p)
 		"the server restarted. Does it start a timer for each restored session?");
 	restart_server(p);
 	need_lock_held(p, &waiter, NOT_FIRST);
+	play_for(p, LEASE_MS / 2);
+	restart_behind_partition(p, &waiter);
+	replay_old_session(p, N2);
+	restart_between_sessions(p);
 	need_lock_safety(p);
 	replay_to_client(p, N4);
 }
@@ -361,8 +518,8 @@ static const struct part znode = { .id = "znode", .title = "sequential znodes", 
 	watch = { .id = "watch", .title = "a fair lock with watches", .begin = lose_event, .next = lock_next, .settle_ms = 1,
 		.judge = lock_judge },
 	lease = { .id = "lease", .title = "leases and clocks" },
-	fence = { .id = "fence", .title = "fencing tokens and restarts", .begin = monitor, .next = lock_next_with_writes,
-		.settle_ms = 1, .judge = lock_judge };
+	fence = { .id = "fence", .title = "fencing tokens and restarts", .begin = begin_storm,
+		.next = lock_next_with_writes, .settle_ms = 1, .judge = lock_judge };
 
 #define FAULTY_CLOCKS .clocks = { .skew_ms = 2000, .drift_percent = 10 }
 

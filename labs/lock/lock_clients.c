@@ -1,5 +1,6 @@
 #include "lock_clients.h"
 
+#include "scene.h"
 #include "swarm.h"
 
 enum { FIRST_MONITOR = CLIENTS_MAX - NODES_MAX, MONITOR_TIMEOUT_MS = 1000, RETRY_MS = 50 };
@@ -23,16 +24,28 @@ static const struct op *finish(struct play *p, struct op *op, int lock, int64_t 
 	return op;
 }
 
+struct op *lock_send(struct play *p, const char *type, int node, int lock)
+{
+	struct op *op = play_send(p, node, "{\"type\":\"%s\",\"lock\":\"%s\"}", type, LOCK_NAMES[lock]);
+	op->key = lock;
+	return op;
+}
+
+struct znode lock_await(struct play *p, struct op *op)
+{
+	int lock = (int)op->key;
+	finish(p, op, lock, NO_TOKEN);
+	return (struct znode){ .lock = lock, .owner = op->node, .token = json_get_int(play_answer(p, op), "token", NO_TOKEN) };
+}
+
 struct znode lock_enqueue(struct play *p, int node, int lock)
 {
-	struct op *op = play_send(p, node, "{\"type\":\"enqueue\",\"lock\":\"%s\"}", LOCK_NAMES[lock]);
-	finish(p, op, lock, NO_TOKEN);
-	return (struct znode){ .lock = lock, .owner = node, .token = json_get_int(play_answer(p, op), "token", NO_TOKEN) };
+	return lock_await(p, lock_send(p, "enqueue", node, lock));
 }
 
 void lock_release(struct play *p, const struct znode *z)
 {
-	finish(p, play_send(p, z->owner, "{\"type\":\"release\",\"lock\":\"%s\"}", LOCK_NAMES[z->lock]), z->lock, NO_TOKEN);
+	lock_await(p, lock_send(p, "release", z->owner, z->lock));
 }
 
 void lock_write(struct play *p, const struct znode *z)
@@ -59,6 +72,25 @@ struct monitor {
 	bool stopped;
 };
 
+static void need_local_answer(struct play *p, const struct op *op)
+{
+	if (op->status == OP_OK)
+		return;
+	need_lock_safety(p);
+	FAIL_OPS(p, OPS(op), .rule = "held is answered from local state", .kind = FINDING_LIVENESS,
+		.expected = "held_ok from a running node, even if it cannot reach the server", .seen = say_answer(p, op),
+		.hint = "does the node wait for the server, or for a session, before it answers held? Without a valid lease, it "
+			"reports no locks");
+}
+
+void need_held_answered(struct play *p, int node)
+{
+	const struct op *op = play_ask(p, node, HELD);
+	if (op->code == ERROR_NOT_SUPPORTED)
+		play_need_answer(p, op);
+	need_local_answer(p, op);
+}
+
 static void poll_all(struct play *p, void *arg)
 {
 	struct monitor *m = arg;
@@ -68,6 +100,8 @@ static void poll_all(struct play *p, void *arg)
 		const struct op *last = m->last[node];
 		if (last && last->status == OP_FAILED && last->code == ERROR_NOT_SUPPORTED)
 			play_need_answer(p, last);
+		if (last && last->answer.n && node != LOCK_SERVER)
+			need_local_answer(p, last);
 		if (play_is_up(p, node) && !(last && last->status == OP_PENDING))
 			m->last[node] = play_send_body(p, FIRST_MONITOR + node, node, slice_of(node == LOCK_SERVER ? LIST : HELD),
 				MONITOR_TIMEOUT_MS);
@@ -149,13 +183,14 @@ void need_lock_held(struct play *p, const struct znode *z, const char *hint)
 	}
 }
 
-/* Releases each znode once it holds its lock. Returns whether any did; the others must expire. */
-static bool drain(struct play *p)
+/* Releases each znode once it holds its lock. Returns the owners of those that did; the others must expire. */
+static lane_set drain(struct play *p)
 {
 	const int64_t bound_ms = LOCK_PROGRESS_MS + swarm_recovery_ms(p);
 	struct znode first = { .token = NO_TOKEN };
 	int64_t since_ms = 0;
-	bool released = false, any = false;
+	bool released = false;
+	lane_set holders = 0;
 	for (struct znode_list list; (list = lock_znodes(p, lock_list(p))).n > 0;) {
 		if (list.at[0].token != first.token || list.at[0].lock != first.lock) {
 			first = list.at[0];
@@ -167,7 +202,8 @@ static bool drain(struct play *p)
 			need_znode_deleted(p, &first, 0, "does the node resend its delete until the server has replied?");
 		if (!released && lock_is_held(p, &first)) {
 			lock_release(p, &first);
-			released = any = true;
+			released = true;
+			holders |= lane_bit(first.owner);
 		} else if (!released && late) {
 			fail_not_held(p, &first, bound_ms, "does the owner know of this znode?"
 				IF_RETRY(" A delayed or duplicated create can leave an orphan.") " If it knows, was its watch lost?"
@@ -176,12 +212,45 @@ static bool drain(struct play *p)
 			play_for(p, released ? RETRY_MS : 2 * RETRY_MS);
 		}
 	}
-	return any;
+	return holders;
+}
+
+/* A session that the faults have starved may expire just after its enqueue, so a node gets several attempts. */
+static void need_every_node_served(struct play *p, int lock)
+{
+	enum { ATTEMPTS = 3 };
+	const int64_t deadline_ms = play_elapsed_ms(p) + LOCK_PROGRESS_MS + swarm_recovery_ms(p);
+	lane_set waiting = scene_all(p) & ~lane_bit(LOCK_SERVER);
+	for (int attempt = 1;; attempt++) {
+		for (int node = 1; node < play_nodes(p); node++)
+			if (waiting & lane_bit(node))
+				lock_enqueue(p, node, lock);
+		if (!(waiting &= ~drain(p)))
+			return;
+		if (attempt >= ATTEMPTS && play_elapsed_ms(p) >= deadline_ms)
+			lock_fail_liveness(p, (struct finding){ .rule = "a free lock can be taken",
+				.expected = "each node gets the lock after all faults have healed",
+				.seen = play_text(p, "%s acknowledged %d enqueues for lock %s, but never got the lock", say_nodes(p, waiting),
+					attempt, LOCK_NAMES[lock]),
+				.hint = "does a node open a new session, and forget its znodes, when the old session has expired?",
+				.nodes = waiting });
+		play_for(p, 4 * RETRY_MS);
+	}
+}
+
+static void need_sessions_kept(struct play *p)
+{
+	struct znode queue[NODES_MAX];
+	for (int node = 1; node < play_nodes(p); node++)
+		queue[node] = lock_enqueue(p, node, 0);
+	play_for(p, 2 * LOCK_LEASE_MS);
+	for (int node = 1; node < play_nodes(p); node++)
+		need_znode(p, &queue[node], "the faults had ended before this enqueue. Does the node still send keep-alives, for "
+			"the session that owns this znode? Can the timer of an earlier session delete it?");
 }
 
 void lock_judge(struct play *p)
 {
-	enum { ATTEMPTS = 3 }; /* a session that the faults have starved may expire just after its enqueue */
 	struct monitor *m = play_data(p);
 	if (m)
 		m->stopped = true;
@@ -189,17 +258,9 @@ void lock_judge(struct play *p)
 	if (!day_is_whole(p))
 		return;
 	drain(p);
-	for (int attempt = 1;; attempt++) {
-		for (int node = 1; node < play_nodes(p); node++)
-			lock_enqueue(p, node, 0);
-		if (drain(p))
-			break;
-		if (attempt == ATTEMPTS)
-			lock_fail_liveness(p, (struct finding){ .rule = "a free lock can be taken",
-				.expected = "a node holds the lock after all faults have healed",
-				.seen = "every node acknowledged an enqueue, but none of them got the lock",
-				.hint = "does a node open a new session, and forget its znodes, when the old session has expired?" });
-	}
+	need_every_node_served(p, 0);
+	if (swarm_option(p, "idle at the end") && play_time_is_exact(p))
+		need_sessions_kept(p);
 	need_lock_safety(p);
 }
 
@@ -230,7 +291,7 @@ static void next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 {
 	static const unsigned weights[OPERATIONS] = { [ENQUEUE] = 4, [RELEASE] = 3, [WRITE] = 3 };
 	int kind = swarm_operation(p, rng, weights, operations);
-	int lock = (int)rng_below(rng, (uint64_t)swarm_range(p, "locks", 1, LOCKS, LOCKS));
+	int lock = (int)rng_below(rng, (uint64_t)swarm_range(p, "locks", 1, 2, LOCKS));
 	uint64_t holders_back = rng_below(rng, 2);
 	op->node = 1 + (int)rng_below(rng, (uint64_t)play_nodes(p) - 1);
 	op->key = lock;

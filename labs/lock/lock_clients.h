@@ -7,6 +7,12 @@
 #include "lock_safety.h"
 
 enum { LOCK_PROGRESS_MS = 3000 }; /* the lesson's bound on expiry and on handing over a lock */
+enum { LOCK_LEASE_MS = 1000 };
+
+/* Sends an enqueue or a release, and does not wait. */
+struct op *lock_send(struct play *, const char *type, int node, int lock);
+/* Waits for its reply, and fails the test without one. The token is that of an enqueue_ok. */
+struct znode lock_await(struct play *, struct op *);
 
 /* Each of these waits for its reply, and fails the test without one. */
 struct znode lock_enqueue(struct play *, int node, int lock);
@@ -17,6 +23,8 @@ bool lock_is_held(struct play *, const struct znode *);
 
 /* From now on, n1 is asked for its znodes and the other nodes for their locks, each once in period_ms. */
 void lock_monitor(struct play *, int64_t period_ms);
+/* The node answers `held`, although it is cut off. */
+void need_held_answered(struct play *, int node);
 
 /* Fails a test on a property that depends on time. */
 _Noreturn void lock_fail_liveness(struct play *, struct finding);

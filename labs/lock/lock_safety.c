@@ -2,7 +2,7 @@
 
 #include <stdlib.h>
 
-const char *const LOCK_NAMES[LOCKS] = { "a", "b" };
+const char *const LOCK_NAMES[LOCKS] = { "a", "b", "ab" }; /* one name is a prefix of another */
 
 /* What the replies have shown of one token. */
 struct record {
@@ -14,6 +14,7 @@ struct record {
 	const struct op *held;    /* the first `held` that had it; or NULL */
 	const struct op *written; /* the first accepted write with it; or NULL */
 	const struct op *refused; /* the first refused one; or NULL */
+	const struct op *released; /* the first acknowledged release that was requested after `seen`; or NULL */
 };
 
 struct checker {
@@ -109,8 +110,26 @@ static _Noreturn void fail_token(struct checker *c, const struct record *old, co
 			say_time(p, op->return_ns), say_znode(p, &old->znode), say_time(p, old->seen->return_ns)),
 		.hint = restarted ? "the server restarted in between. Does it save its counter, and every change, before it "
 			"replies?" :
+			kill && old->znode.token == z->token && old->znode.owner != z->owner ? "two nodes were given one znode, and the "
+			"server restarted earlier. Does it save a new session before it replies, so that its ID is never reused?" :
 			"where does the next token come from? A token must not be reused, even after its znode is deleted",
 		.evidence = { restarted ? kill : 0 });
+}
+
+/* The server may still list the znode, if it belongs to a session that its owner has abandoned. The owner may not. */
+static void need_not_released(struct checker *c, const struct record *r, const struct op *op)
+{
+	struct play *p = c->play;
+	if (precedes(r->released, op))
+		FAIL_OPS(p, OPS(r->released, op), .rule = "a released znode is gone", .kind = FINDING_SAFETY,
+			.expected = "after release_ok, the node never reports that token again",
+			.seen = play_text(p, "%s was released at %s, but then %s", say_znode(p, &r->znode),
+				say_time(p, r->released->return_ns), say_answer(p, op)),
+			.hint = is(op, "held") ? "does the node stop holding a lock before it sends the delete, and forget its znode?"
+					IF_RETRY(" Can a late event make it hold the lock again?") :
+				"where does the next token come from? A token must not be reused, even after its znode is deleted. Did the "
+				"server delete the znode, and did the node forget it?"
+					IF_RETRY(" Can a late reply to an earlier request or session be taken for a current one?"));
 }
 
 static struct record *record_sighting(struct checker *c, const struct znode *z, const struct op *op)
@@ -218,6 +237,7 @@ static void check_claim(struct checker *c, const struct znode *z, const struct o
 					say_time(p, next->held->return_ns), say_znode(p, z), say_time(p, op->return_ns)),
 				.hint = r->deleted ? stale_claim_hint(c, r, op) :
 					"what made the later node conclude that it is first? A deleted predecessor may have been only a waiter");
+	need_not_released(c, r, op);
 	if (precedes(r->deleted, op))
 		FAIL_OPS(p, OPS(r->deleted, op), .rule = "a lock is held only while its znode exists", .kind = FINDING_SAFETY,
 			.source = "Burrows, The Chubby lock service, section 2.8",
@@ -235,6 +255,22 @@ static void check_held(struct checker *c, const struct op *op)
 		if (z.token != NO_TOKEN)
 			check_claim(c, &z, op);
 	}
+}
+
+/* --- enqueue and release --- */
+
+static void check_enqueue(struct checker *c, const struct op *op)
+{
+	const struct znode z = { .lock = (int)op->key, .owner = op->node,
+		.token = json_get_int(play_answer(c->play, op), "token", NO_TOKEN) };
+	need_not_released(c, record_sighting(c, &z, op), op);
+}
+
+static void record_release(struct checker *c, const struct op *op)
+{
+	EACH_RECORD(c, r)
+		if (!r->released && r->znode.owner == op->node && r->znode.lock == op->key && precedes(r->seen, op))
+			r->released = op;
 }
 
 /* --- writes --- */
@@ -280,8 +316,9 @@ static void check_reply(struct checker *c, const struct op *op)
 	else if (is(op, "write"))
 		check_write(c, op);
 	else if (is(op, "enqueue"))
-		record_sighting(c, &(struct znode){ .lock = (int)op->key, .owner = op->node,
-			.token = json_get_int(play_answer(c->play, op), "token", NO_TOKEN) }, op);
+		check_enqueue(c, op);
+	else if (is(op, "release"))
+		record_release(c, op);
 }
 
 void need_lock_safety(struct play *p)

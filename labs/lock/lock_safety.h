@@ -7,7 +7,7 @@
 
 #include "kit.h"
 
-enum { LOCK_SERVER = 0, LOCKS = 2, NO_TOKEN = -1 };
+enum { LOCK_SERVER = 0, LOCKS = 3, NO_TOKEN = -1 };
 extern const char *const LOCK_NAMES[LOCKS];
 
 struct znode {
@@ -27,7 +27,7 @@ const struct znode *lock_find(struct znode_list, int lock, int64_t token);
 /* The token in a reply to `held`, or NO_TOKEN. */
 int64_t lock_held_token(struct play *, const struct op *, int lock);
 
-/* Checks the history so far. For enqueue and write, op->key is the lock; for write, op->value is the token. */
+/* Checks the history so far. op->key is the lock of a request; for write, op->value is the token. */
 void need_lock_safety(struct play *);
 
 #endif

@@ -81,7 +81,8 @@ def publish(msg):
         return node.reply_error(msg, 22, "refused")
     call("kv/txn", {"compare": [{"key": b64("/election/%x" % me["lease"]), "target": 1, "createRevision": token()}],
                     "success": [{"requestPut": {"key": b64("/result"), "value": b64(msg["body"]["value"])}}]},
-         lambda r: node.reply(msg, {"type": "publish_ok"}) if r.get("succeeded") else node.reply_error(msg, 22, "late"))
+         lambda r: node.reply(msg, {"type": "publish_ok"}) if r.get("succeeded") else node.reply_error(msg, 22, "late"),
+         lambda: node.reply_error(msg, 13, "no etcd"))
 
 
 node.on("config", lambda msg: node.reply(msg, {"type": "config_ok", "values": me["values"]}))
