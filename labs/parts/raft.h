@@ -29,6 +29,12 @@ enum raft_reports {
 
 struct raft_leader { struct raft_leader *next; int64_t term; int node; uint64_t seq; };
 
+/* The last entry that a follower has acknowledged, until a later leader may have replaced it. */
+struct raft_acknowledged {
+	uint64_t seq, handler;   /* of the reply, and of the message that it answers; seq 0: there is none */
+	int64_t leader_term, index, term;
+};
+
 /* What the reports of a node say. Places in the trace are 0 while there is none. */
 struct raft_node {
 	uint64_t start_seq;      /* its last START */
@@ -46,6 +52,7 @@ struct raft_node {
 	int64_t woke;            /* where its log ended in the first report of this life; -1: not told yet */
 	int64_t kept, kept_alone; /* what it had applied before the handler that runs, and what of it was no snapshot */
 	uint64_t kept_seq;
+	struct raft_acknowledged acknowledged; /* also in earlier lives */
 	unsigned candidacies, victories; /* terms in which it was candidate, leader */
 	int64_t first_candidate, last_candidate; /* terms */
 	/* Of the handler that runs, or ran last: to be judged when the next one begins. */
@@ -96,6 +103,7 @@ struct raft {
 	enum raft_reports reports;
 	lane_set outsiders;          /* nodes of other Raft groups, whose events are ignored */
 	bool folds;                  /* the lab may say that its test wants snapshots: then hints suspect them */
+	bool allows_any_vote;        /* a vote for an outdated log counts as a violation only if that candidate wins */
 	struct raft_proof proof;
 	struct raft_node node[NODES_MAX];
 	struct applied log;          /* what was proposed, and what nodes have applied */
@@ -119,9 +127,22 @@ int raft_leader(const struct raft *, const struct play *);
 /* "n1 is candidate in term 9, was candidate in 7 of the terms 1 to 9, and never leader" */
 const char *raft_story(struct play *, const struct raft *, int node);
 
+/* Whether this fabric can tear a step. If so, it is ready to from now on. */
+bool raft_can_tear(struct play *);
+/* Crashes the node after the first file write of its last step, loses what it sent, restarts it and heals the
+ * network. */
+void raft_tear(struct raft *, struct play *, int node);
+
+/* --- raft_logs.c --- */
+void raft_logs_message(struct raft *, struct play *, const struct event *);
+void raft_logs_report(const struct raft *, struct play *, const struct event *, int64_t last_index, int64_t last_term);
+void raft_logs_votes(const struct raft *, struct play *, const struct raft_vote *given);
+
+/* --- raft_proof.c --- */
+bool raft_is_answer_to(const struct play *, const struct event *answer, const struct event *asked);
 void raft_proof_begin(struct raft_proof *, struct play *, lane_set members);
 void raft_proof_reconfigure(struct raft_proof *, struct play *, const struct event *);
-/* An answer to a client; top_term: the greatest that any node has reported. */
+/* An answer to a client; top_term: the greatest that any node has reported, or -1 if this node is in an earlier one. */
 void raft_proof_reconfigured(struct raft_proof *, struct play *, const struct event *, int64_t top_term);
 /* A report: where the log of that node ends in that term. */
 void raft_proof_log(struct raft_proof *, int node, int64_t term, int64_t last_index, int64_t last_term);

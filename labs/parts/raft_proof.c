@@ -67,6 +67,8 @@ void raft_proof_begin(struct raft_proof *proof, struct play *p, lane_set members
 	add_config(&proof->present, members);
 }
 
+static void count_copies(struct raft_proof *, struct play *, int leader, const struct raft_copy *);
+
 /* A client asks for a change: from now on the members may be others. */
 void raft_proof_reconfigure(struct raft_proof *proof, struct play *p, const struct event *e)
 {
@@ -79,6 +81,8 @@ void raft_proof_reconfigure(struct raft_proof *proof, struct play *p, const stru
 		return;
 	change_configs(&proof->config, lane_bit(node), add.s != NULL);
 	change_configs(&proof->present, lane_bit(node), add.s != NULL);
+	for (int i = 0; i < play_nodes(p) * play_nodes(p); i++) /* the copies so far may be a majority of the new members */
+		count_copies(proof, p, i / play_nodes(p), &proof->copy[i]);
 	for (size_t i = 0; i < proof->changes; i++)
 		if (proof->change[i].client == e->src && proof->change[i].msg_id == msg_id)
 			return;
@@ -112,7 +116,7 @@ void raft_proof_reconfigured(struct raft_proof *proof, struct play *p, const str
 	if (i == proof->changes || proof->changes == ARRAY_LEN(proof->change) || !(done || proto_error_definite(code)))
 		return;
 	proof->change[i] = proof->change[--proof->changes];
-	if (!done || proof->changes)
+	if (!done || proof->changes || top_term < 0) /* a deposed leader may acknowledge a request that changes nothing */
 		return;
 	proof->present.n = 0;
 	proof->settled = top_term;
@@ -171,7 +175,7 @@ static int64_t term_asked_for(struct slice body)
 }
 
 /* The message that its node was given last. By the machine's clock that one may still wait to be read. */
-static bool is_answer_to(const struct play *p, const struct event *answer, const struct event *asked)
+bool raft_is_answer_to(const struct play *p, const struct event *answer, const struct event *asked)
 {
 	int64_t msg_id;
 	if (asked->src != answer->dst)
@@ -186,7 +190,7 @@ static void take_vote_ok(struct raft_proof *proof, struct play *p, const struct 
 	const struct trace *t = play_trace(p);
 	const struct event *told = e->cause ? trace_at(t, e->cause) : NULL, *asked = told ? trace_message(t, told->msg) : NULL;
 	int64_t term;
-	if (!asked || !is_answer_to(p, e, asked) || word_of(p, proof, asked) != WORD_VOTE ||
+	if (!asked || !raft_is_answer_to(p, e, asked) || word_of(p, proof, asked) != WORD_VOTE ||
 		!slice_is(json_member(e->text, "vote_granted"), "true") ||
 		!slice_int(json_member(e->text, "term"), &term) || term != term_asked_for(asked->text))
 		return;
@@ -352,7 +356,8 @@ static void send_append_ok(struct raft_proof *proof, struct play *p, const struc
 	struct raft_copy *c = copy_of(proof, p, e->dst, e->src);
 	if (!slice_is(json_member(trace_body(t, e), "success"), "true"))
 		return;
-	bool sure = told && e->arg >= 0 && told->msg && told->msg == c->msg && is_answer_to(p, e, trace_message(t, c->msg));
+	bool sure = told && e->arg >= 0 && told->msg && told->msg == c->msg &&
+		raft_is_answer_to(p, e, trace_message(t, c->msg));
 	int64_t index = sure ? c->reach : c->carried;
 	c->accepted = index > c->accepted ? index : c->accepted;
 }
@@ -377,6 +382,23 @@ static lane_set holders(const struct raft_proof *proof, const struct play *p, in
 	return have;
 }
 
+static void count_copies(struct raft_proof *proof, struct play *p, int leader, const struct raft_copy *c)
+{
+	int64_t own = proof->own[leader].term == c->term ? proof->own[leader].index : 0;
+	for (int i = 0; i < play_nodes(p) && c->confirmed > proof->confirmed; i++) {
+		int64_t index = copy_of(proof, p, leader, i)->confirmed;
+		if (index <= proof->confirmed || !is_majority(&proof->config, holders(proof, p, leader, c->term, index)))
+			continue;
+		if (index >= own) {
+			proof->confirmed = index;
+		} else if (index > proof->counted.index) {
+			proof->counted.index = index;
+			proof->counted.term = c->term;
+			proof->counted.leader = leader;
+		}
+	}
+}
+
 /* The leader has an answer. What counts is the most that it can mean. */
 static void hear_append_ok(struct raft_proof *proof, struct play *p, const struct event *e)
 {
@@ -387,19 +409,7 @@ static void hear_append_ok(struct raft_proof *proof, struct play *p, const struc
 	struct raft_copy *c = copy_of(proof, p, e->dst, e->src);
 	c->confirmed = c->accepted;
 	proof->spoken = true;
-	int64_t own = proof->own[e->dst].term == c->term ? proof->own[e->dst].index : 0;
-	for (int i = 0; i < play_nodes(p) && c->confirmed > proof->confirmed; i++) {
-		int64_t index = copy_of(proof, p, e->dst, i)->confirmed;
-		if (index <= proof->confirmed || !is_majority(&proof->config, holders(proof, p, e->dst, c->term, index)))
-			continue;
-		if (index >= own) {
-			proof->confirmed = index;
-		} else if (index > proof->counted.index) {
-			proof->counted.index = index;
-			proof->counted.term = c->term;
-			proof->counted.leader = e->dst;
-		}
-	}
+	count_copies(proof, p, e->dst, c);
 }
 
 /* No node has told it anything since it started. */

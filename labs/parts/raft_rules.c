@@ -217,6 +217,10 @@ static const char *completeness_hint(struct play *p, const struct raft *r, int l
 			"the entries after the snapshot when it %s?", play_node_name(p, folded),
 			r->log.node[folded].snapshot == r->log.node[folded].index ? "installs the leader's snapshot" :
 			"compacts its log");
+	if (forgot >= 0 && r->folds && r->node[forgot].torn_seq > r->log.entry[most->index].seq)
+		return play_text(p, "%s had entry {1}, crashed between two file writes, and restarted with a log ending at index "
+			"%lld. Is a snapshot saved no later than the shorter log?", play_node_name(p, forgot),
+			(long long)r->node[forgot].woke);
 	if (forgot >= 0 && forgot != leader)
 		return play_text(p, "%s had entry {1} before it crashed, but restarted with a log ending at index %lld. Are "
 			"entries saved before a follower acknowledges them, and before a leader counts its own copy?",
@@ -314,6 +318,7 @@ static void take_state(struct play *p, struct raft *r, const struct event *e)
 	if (r->reports != RAFT_ANY)
 		need_whole(p, e, &s, r->reports);
 	need_kept(p, r, n, e, &s);
+	raft_logs_report(r, p, e, s.last_index, s.last_term);
 	n->last_index = s.last_index;
 	if (term >= 0) {
 		bool new_term = term != n->term;
@@ -384,8 +389,10 @@ static void settle(struct play *p, struct raft *r, struct raft_node *n, bool ove
 	if (n->unsettled_ns < 0)
 		return;
 	n->unsettled_ns = -1;
-	if (over)
+	if (over) {
 		raft_proof_given(&r->proof, p, n->given, r->reports);
+		raft_logs_votes(r, p, n->given);
+	}
 	if (over && n->won)
 		raft_proof_elected(&r->proof, p, n->won, r->reports);
 	n->given = NULL;
@@ -452,6 +459,7 @@ static void take_message(struct play *p, struct raft *r, const struct event *e)
 		need_role(p, r, e);
 	}
 	raft_proof_message(&r->proof, p, e, &sender->given);
+	raft_logs_message(r, p, e);
 	if (sender->given)
 		unsettle(sender, e);
 }
@@ -489,7 +497,7 @@ void raft_watch(struct raft *r, struct play *p, const struct event *e)
 	case EVENT_START: life_begins(&r->node[e->src], e); break;
 	case EVENT_EXIT: settle(p, r, &r->node[e->src], play_steps_are_exact(p)); break;
 	case EVENT_REPLY:
-		raft_proof_reconfigured(&r->proof, p, e, r->top_term);
+		raft_proof_reconfigured(&r->proof, p, e, r->node[e->src].term < r->top_term ? -1 : r->top_term);
 		if (r->log.node[e->src].promises)
 			unsettle(&r->node[e->src], e);
 		break;

@@ -15,6 +15,7 @@
 #include "carried.h"
 #include "kit.h"
 #include "kv.h"
+#include "kv_retries.h"
 #include "parts/raft.h"
 #include "situation.h"
 #include "swarm.h"
@@ -24,7 +25,8 @@ enum {
 	SETTLE_MS = 3000,        /* so long a script waits for a leader */
 	ELECTION_MS = 400,       /* as a rule enough for a new leader */
 	SNAPSHOT_ENTRIES = 20,   /* also in the tests' config */
-	STORAGE_SLACK = 4096
+	STORAGE_SLACK = 4096,
+	PLAIN_KEY = 200          /* no client of kv.h uses it, or a tenth of it */
 };
 
 /* The most that a data folder held, and whose it was, when there had been so many operations. */
@@ -33,6 +35,7 @@ struct weight { int64_t bytes; int node; size_t ops; };
 struct world {
 	struct raft raft;
 	struct weight early, late;
+	bool has_zero; /* PLAIN_KEY has the value 0 */
 };
 
 static void watch(struct play *p, const struct event *e)
@@ -291,6 +294,69 @@ static void go_on(struct play *p, lane_set set, int64_t n)
 	kv_need(p, c, kv_write(p, c, 0));
 }
 
+/* --- requests without a session --- */
+
+static int serving_node(struct play *p)
+{
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
+	return kv_need(p, c, kv_write(p, c, 1))->answered->node;
+}
+
+static void plain_requests(struct play *p, lane_set set, int64_t n)
+{
+	struct world *w = play_data(p);
+	(void)set, (void)n;
+	w->has_zero = kv_try_plain_requests(p, serving_node(p), PLAIN_KEY);
+	kv_try_plain_requests(p, serving_node(p), PLAIN_KEY / 10); /* as a string, it is a prefix of the first key */
+}
+
+static void still_zero(struct play *p, lane_set set, int64_t n)
+{
+	const struct world *w = play_data(p);
+	(void)set, (void)n;
+	if (w->has_zero)
+		kv_need_still_zero(p, serving_node(p), PLAIN_KEY);
+}
+
+static void mistyped_seq(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	const struct op *op = play_ask(p, serving_node(p),
+		"{\"type\":\"write\",\"key\":%d,\"value\":1,\"session\":\"g1\",\"seq\":\"one\"}", PLAIN_KEY);
+	if (is_result(op))
+		FAIL_OPS(p, OPS(op), .rule = "Input validation: a seq is an integer", .seen = say_answer(p, op),
+			.expected = play_text(p, "error 12 for %s", play_quote(p, op->request)),
+			.hint = "does the node check the types of session and seq before it logs a request?");
+}
+
+/* --- crashes right after an acknowledgement --- */
+
+/* Only the leader and one follower have the write. One of the two restarts, and must form a majority without the
+ * other. */
+static void crash_holder(struct play *p, lane_set set, int64_t crashes_leader)
+{
+	struct world *w = play_data(p);
+	lane_set a = leader(p), behind = lane_bit(play_one(p, scene_all(p) & ~a));
+	lane_set victim = crashes_leader ? a : scene_all(p) & ~a & ~behind;
+	bool can_tear = raft_can_tear(p);
+	(void)set;
+	scene_alone(p, behind);
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
+	int node = kv_need(p, c, kv_write(p, c, 0))->answered->node;
+	if (can_tear && victim == lane_bit(node) && leader_now(p) == node) { /* it may be saving a snapshot */
+		raft_tear(&w->raft, p, node);
+	} else {
+		scene_alone(p, scene_all(p));
+		scene_kill(p, victim);
+		scene_start(p, victim);
+	}
+	scene_alone(p, scene_all(p) & ~victim & ~behind);
+	c->nodes = scene_here(p);
+	kv_need(p, c, kv_read(p, c, 0));
+	play_heal(p);
+	play_for(p, ELECTION_MS);
+}
+
 /* --- a leader that is one no more, and does not know it --- */
 
 /* Its clients wait for what is in its log alone. The others put something else there, and then it hears of them. */
@@ -353,6 +419,8 @@ static void storm(struct play *p, lane_set set, int64_t ms)
 	bool late = swarm_option(p, "late answers") && swarm_option(p, "short storm");
 	(void)set;
 	kv_storm(p, late ? ms / 2 : ms, leader_now);
+	if (!late && play_nodes(p) == 3 && swarm_option(p, "crash after a write"))
+		crash_holder(p, 0, swarm_option(p, "of the leader"));
 	if (!late)
 		return;
 	struct kv_client *writer = kv_client_new(p, kv_of(p), scene_all(p));
@@ -454,6 +522,9 @@ static const struct scene_word words[] = {
 	{ .name = "go-on", .act = go_on }, { .name = "replace-waiting", .act = replace_waiting },
 	{ .name = "hear-late", .act = hear_late }, { .name = "storm", .act = storm }, { .name = "garbage", .act = garbage },
 	{ .name = "weigh", .act = weigh }, { .name = "weigh-anew", .act = weigh_anew },
+	{ .name = "plain", .act = plain_requests }, { .name = "still-zero", .act = still_zero },
+	{ .name = "mistyped-seq", .act = mistyped_seq }, { .name = "crash-leader", .act = crash_holder, .n = 1 },
+	{ .name = "crash-follower", .act = crash_holder },
 	{ .name = "bounded", .act = need_bounded }, { .more = kv_words },
 };
 
@@ -476,6 +547,13 @@ static void play_script(struct play *p)
 	kv_judge(p);
 }
 
+/* For the tests from part 3 on. */
+static void play_with_sessions(struct play *p)
+{
+	play_script(p);
+	kv_need_same_replies(p);
+}
+
 static const struct call calls[] = {
 	{ "read {key:any session?:text seq?:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key" },
 	{ "write {key:any value:any session?:text seq?:int}", "write_ok {}", "sets the value of a key", NULL },
@@ -491,18 +569,21 @@ static const struct part
 	snap = { .id = "snap", .title = "snapshots with sessions" };
 
 #define PART(name) .play = play_script, .part = &name
+#define WITH_SESSIONS(name) .play = play_with_sessions, .part = &name
 #define FOLD "{\"snapshot_entries\":20}"
 /* An operation happens, its answer gets lost, others write, and its client asks again. */
 #define ONCE(whom, how, then) "write; a = leader; " whom how " a; read; write; " then "again; read; heal; read; "
 /* b confirms the leader, starts again, and is asked for its vote at once: a lease of a has not ended yet. */
 #define SHORT_MEMORY "write; for 120; a = leader; b = 1 of all-a; c = all-ab; alone c; hold c; for 650; read; " \
 	"alone a; kill b; start b; release c; for 20; write; loyal a 1"
+/* A leader loses its majority with the longest log. Then only it can win an election, so it must stand again. */
+#define LONGEST_LOG "a = leader; b = 1 of all-a; alone all; ask a; for 1000; hear; split ab; read"
 
 static const struct test tests[] = {
 	{ .id = "map-check", .title = "incomplete requests are rejected", .points = 1, .nodes = 3,
 		.play = play_check, .part = &map },
 	{ .id = "map-basic", .title = "three nodes replicate one map", .points = 8, .nodes = 3, PART(map),
-		.script = "one-by-one; clients 5; load 60" },
+		.script = "one-by-one; clients 5; load 60; plain" },
 	{ .id = "map-five", .title = "ten concurrent clients, five nodes", .points = 4, .nodes = 5, PART(map),
 		.script = "clients 10; load 200" },
 	{ .id = "map-lossy", .title = "loss, duplication and reordering", .points = 8, .nodes = 5, PART(map),
@@ -516,40 +597,42 @@ static const struct test tests[] = {
 		.script = "clients 3; load 20; 2 x (a = leader; alone a; ask a; rate 15; run here 3000; loyal a 3000; wait; heal; "
 			"again; rate 0; load 10); write; a = leader; b = 1 of all-a; alone b; write; kill a; heal; a = leader; "
 			"loyal a 200; heal; start all; a = leader; replace-waiting a; "
-			"a = leader; hear-late a 900; read" },
+			"a = leader; hear-late a 900; read; " LONGEST_LOG },
 	{ .id = "read-partition", .title = "many kinds of network partition", .points = 10, .nodes = 5, PART(reads),
 		.needs = NEEDS_BITE,
 		.script = "clients 6; rate 20; cut-often 9000; run 9000; wait" },
 	{ .id = "read-crash", .title = "nodes crash and restart", .points = 10, .nodes = 3, PART(reads),
 		.script = "clients 6; rate 20; 2 x (run 2500; for 400; a = leader; kill a; for 600; start a; for 300; a = leader; "
-			"b = 1 of all-a; kill b; for 400; start b; for 400; kill all; heal; start all; wait); " SHORT_MEMORY },
+			"b = 1 of all-a; kill b; for 400; start b; for 400; kill all; heal; start all; wait); " SHORT_MEMORY
+			"; heal; read; 2 x (crash-leader; crash-follower)" },
 	{ .id = "read-progress", .title = "only the majority makes progress", .points = 8, .kind = TEST_LIVENESS,
 		.nodes = 5, PART(reads), .needs = NEEDS_BITE,
 		.script = "clients 3; load 10; a = leader; b = 1 of all-a; split all-ab; rate 15; run here 3000; for 10; "
 			"minority ab 3000; wait; heal; again 1" },
 
-	{ .id = "once", .title = "a retried operation runs once", .points = 12, .nodes = 3, PART(once),
+	{ .id = "once", .title = "a retried operation runs once", .points = 12, .nodes = 3, WITH_SESSIONS(once),
 		.needs = NEEDS_BITE,
 		.script = ONCE("", "lose", "") ONCE("", "lose-cas", "") ONCE("a = 1 of all-a; ", "lose", "")
 			ONCE("", "lose-cas", "kill all; heal; start all; ") "ask-twice; refuse-again; "
 			"a = leader; lose a; read; heal; hear; read; late all; read; "
-			"a = leader; b = 1 of all-a; lose b; read; heal; hear; read; go-on" },
+			"a = leader; b = 1 of all-a; lose b; read; heal; hear; read; go-on; plain; mistyped-seq" },
 
 	{ .id = "snap-bounded", .title = "disk usage stays bounded", .points = 8, .kind = TEST_EFFICIENCY, .nodes = 3,
-		PART(snap), .needs = NEEDS_BITE, .config = FOLD,
+		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD,
 		.script = "2 x (load 25); 4 x (load 25; weigh); weigh-anew; a = leader; b = 1 of all-a; alone b; load here 100; "
-			"heal; rate 20; load 20; rate 0; a = leader; kill a-b; load 25; start all; kill all; start all; load 25; "
-			"3 x (load 25; weigh); bounded" },
+			"heal; rate 20; load 20; rate 0; a = leader; kill a-b; load 25; start all; 4 x (load 25; weigh); kill all; "
+			"start all; load 25; weigh; bounded" },
 	{ .id = "snap-sessions", .title = "sessions survive in snapshots", .points = 6, .nodes = 3,
-		PART(snap), .needs = NEEDS_BITE, .config = FOLD,
-		.script = "keys 3; remember; write; load 60; write; kill all; heal; start all; read; repeat; read; a = leader; "
+		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD,
+		.script = "plain; keys 3; remember; write; load 60; write; kill all; heal; start all; read; repeat; read; "
+			"still-zero; a = leader; "
 			"b = 1 of all-a; alone b; remember; write; load here 60; write; heal; rate 20; load 20; replace-leader b; read; "
-			"repeat; read" },
+			"repeat; read; still-zero; kill all; start all; read; repeat; read" },
 
 	{ .id = "everything", .title =
-		"all faults combined, five nodes", .points = 6, .nodes = 5, .play = play_script, .config = FOLD,
+		"all faults combined, five nodes", .points = 6, .nodes = 5, .play = play_with_sessions, .config = FOLD,
 		.script = "clients 6; rate 20; hurt-all 12000; run 12000; wait" },
-	{ STORMS, .points = 4, .nodes = 3, .play = play_script, .config = "{\"snapshot_entries\":10}",
+	{ STORMS, .points = 4, .nodes = 3, .play = play_with_sessions, .config = "{\"snapshot_entries\":10}",
 		.script = "storm 1500", .swarm.max_nodes = 5 },
 	{ 0 },
 };

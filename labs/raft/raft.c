@@ -70,6 +70,9 @@ static const struct part
 /* The answer to a snapshot comes when the leader has a newer one. */
 #define OLD_ANSWER ROLES "kill b; commit 15; alone b; start b; for 10; heal; installs b; hold b; deaf b; " \
 	"commit 15; release b; heal; caught-up; "
+/* A follower, and then an old leader with a conflicting log, crash while they save the leader's snapshot. */
+#define TORN_INSTALL ROLES "alone b; commit 15; heal; torn-install b; caught-up; a = leader; alone a; " \
+	"25 x (propose a); commit 15; heal; torn-install a; commit; caught-up; kill a; start a; "
 /* a gets the answers that have waited, and sends what is next. */
 #define ROUND(of) "release " of "; hold " of "; for 15; "
 /* Only a and b have the last command, which came to b with the news that makes it fold. */
@@ -77,6 +80,10 @@ static const struct part
 /* Likewise, but b has it before a folds, and its answer waits: so a sends it a snapshot that ends before it. */
 #define BEHIND_SENT ROLES "c = all-ab; hold b; hold c; 6 x (propose a); for 15; " ROUND("c") "deaf c; propose a; " \
 	"for 5; " ROUND("b") "release c; for 70; deaf b; release b; for 10; alone a; commit; "
+/* In one of four rounds, b learns of a commit late, and from then on compacts one entry after a. When its replies are
+ * lost, it compacts an entry that a sends again. Then it is needed for a majority. */
+#define AHEAD_OF_LEADER "commit; alone b; commit; heal; for 200; 3 x (commit); mute b; commit; for 200; alone c; " \
+	"commit; heal; for 200"
 /* Of b, one misses a command. Then a must lead with the vote of that one alone. */
 #define TWO_OF_THREE "c = 1 of b; alone c; commit; split ac; commit; "
 /* a folds while a change is in its log alone. That is replaced before the others fold: a keeps its own snapshot. */
@@ -87,6 +94,7 @@ static const struct part
 static const struct test variants[] = {
 	{ .nodes = 3, .play = raft_play, .limit_ms = LIMIT, .script = "storm 1500", .swarm.max_nodes = 5 },
 	{ .nodes = 5, .play = raft_play, .limit_ms = LIMIT, .config = THREE_FOLD, .script = "storm 1500" },
+	{ .nodes = 5, .play = raft_play, .limit_ms = LIMIT, .config = FOLD(5), .script = "member-storm 1500" },
 	{ 0 },
 };
 
@@ -207,7 +215,7 @@ static const struct test tests[] = {
 		.script = LEADER_TOO("alone", COPIES) ROLES BEHIND("alone", COPIES) },
 	{ .id = "snap-install-crash", .title = "snapshots with crashes", .points = 2, .nodes = 3, PART(snap),
 		.needs = MAY_MISS, .config = FOLD(10),
-		.script = LEADER_TOO("kill", "start b; ") OLD_ANSWER },
+		.script = LEADER_TOO("kill", "start b; ") OLD_ANSWER TORN_INSTALL },
 	{ .id = "snap-install-lossy-crash", .title = "snapshots with crashes and loss", .points = 2, .nodes = 3, PART(snap),
 		.network = LOSSY, .config = FOLD(10),
 		.script = LEADER_TOO("kill", COPIES) },
@@ -217,7 +225,8 @@ static const struct test tests[] = {
 	{ .id = "snap-restart-follower", .title = "a follower restarts from a snapshot", .points = 3, .nodes = 3,
 		PART(snap), .needs = NEEDS_BITE, .config = FOLD(3),
 		.script = "4 x (commit 3; applied; " ROLES "kill b; commit; start b; commit; caught-up; c = 1 of all-b; alone c; "
-			"commit; heal); from-snapshot b; commit; caught-up; " BEHIND_OWN BEHIND_SENT },
+			"commit; heal); from-snapshot b; commit; caught-up; " BEHIND_OWN BEHIND_SENT
+			"heal; " ROLES "c = all-ab; 8 x (" AHEAD_OF_LEADER "); torn-snapshots 8" },
 
 	{ .id = "member-add", .title =
 		"the cluster grows from three to five", .points = 2, .kind = TEST_LIVENESS, .nodes = 5,
@@ -230,16 +239,17 @@ static const struct test tests[] = {
 			"kill m-b; heal; commit 2; start all; commit; caught-up" },
 	{ .id = "member-remove", .title = "a follower is removed", .points = 2, .kind = TEST_LIVENESS, .nodes = 4,
 		PART(member), .needs = NEEDS_BITE,
-		.script = "commit 3; applied; " ROLES "c = 1 of all-ab; star c all-ac; wins c; star c all-abc; early-change bc; "
-			"heal; remove b; kill b; commit; a = leader; c = 1 of all-ab; alone c; for 200; "
-			"commit 3" },
+		.script = "commit 3; applied; malformed-change; " ROLES "c = 1 of all-ab; star c all-ac; wins c; "
+			"star c all-abc; early-change bc; heal; remove b; kill b; commit; remove b; a = leader; c = 1 of all-ab; "
+			"alone c; for 200; commit 3" },
 	{ .id = "member-remove-leader", .title = "the leader is removed and steps down", .points = 2, .kind = TEST_LIVENESS,
-		.nodes = 4, PART(member),
-		.script = "commit 3; applied; a = leader; remove a; steps-down a 5000; kill a; commit 3" },
+		.nodes = 4, PART(member), .needs = MAY_MISS,
+		.script = "commit 3; applied; a = leader; remove a; steps-down a 5000; alone a; for 700; kill a; heal; commit 3" },
 	{ .id = "member-one-at-a-time", .title = "a second change waits for the first", .points = 3, .nodes = 5,
 		PART(member), .needs = NEEDS_BITE, .config = THREE_FOLD_LATE,
 		.script = "m = members; commit 3; applied; a = leader; b = members-a; alone b; two-changes a; split b; commit 2; "
-			"for 500; kill all-m; heal; commit; caught-up; " TWO_OF_THREE FOLDS_CHANGE TWO_OF_THREE },
+			"for 500; kill all-m; heal; commit; caught-up; " TWO_OF_THREE FOLDS_CHANGE TWO_OF_THREE
+			"heal; commit; caught-up; delayed-change" },
 
 	{ STORMS, .points = 3, .nodes = 3, .play = raft_play, .limit_ms = LIMIT, .config = FOLD(5),
 		.script = "storm 1500", .swarm = { .max_nodes = 5, .variants = variants } },

@@ -51,6 +51,15 @@ static struct op *send_change(struct play *p, int leader, const char *what, int 
 		play_node_name(p, node))), timeout_ms);
 }
 
+static void need_reply(struct play *p, const struct op *op, const char *because)
+{
+	static const struct wording silent = { "Error codes: a change that is not allowed gets error 11",
+		"the lab's guide, part 5", "error 11, because {x}", "{a} received {y}, and did not reply",
+		"does {a} reply when it refuses a change? Has it accepted this one?" };
+	if (!op->answer.n && play_time_is_exact(p) && !play_is_partial(p))
+		FAIL_AS(p, &silent, .at = { op->call_seq }, .text = { because, play_quote(p, op->request) });
+}
+
 /* Asks the leader until it is done. It may refuse as long as it has committed nothing in its own term. */
 static void need_change(struct play *p, const char *what, int node, lane_set after)
 {
@@ -110,6 +119,28 @@ void raft_remove(struct play *p, lane_set set, int64_t n)
 	need_change(p, "remove", lane_first(set), raft_world(p)->members & ~set);
 }
 
+/* The leader is asked, because a follower may refuse a request without looking at it. So may a leader that has not
+ * committed an entry yet. */
+void raft_malformed_change(struct play *p, lane_set set, int64_t n)
+{
+	static const struct wording accepted = { "Input validation: a reconfigure that names no node is rejected",
+		"the lab's guide, part 5", "error 12 in reply to {x}", "{y}",
+		"does your reconfigure handler check that add or remove is the name of a node, and reply with the error?" };
+	static const char *const requests[] = { "{\"type\":\"reconfigure\"}", "{\"type\":\"reconfigure\",\"add\":7}" };
+	(void)set, (void)n;
+	for (size_t i = 0; i < ARRAY_LEN(requests); i++) {
+		const struct op *op = play_ask(p, raft_need_leader(p), "%s", requests[i]);
+		if (op->code == ERROR_NOT_SUPPORTED)
+			play_need_answer(p, op);
+		if (op->code != ERROR_MALFORMED && (op->code != ERROR_UNAVAILABLE || play_time_is_exact(p)))
+			FAIL_AS(p, &accepted, .at = { op->call_seq, op->return_seq }, .text = { requests[i], say_answer(p, op) });
+	}
+	int leader = raft_need_leader(p), follower = (leader + 1) % play_nodes(p);
+	const struct op *op = send_change(p, follower, "add", leader, CHANGE_MS);
+	play_wait(p, op);
+	need_reply(p, op, "the node is a follower; or reconfigure_ok, if it forwards the request");
+}
+
 /* Nodes that are no members yet wait: they do not stand for election. */
 void raft_outsiders(struct play *p, lane_set set, int64_t n)
 {
@@ -142,11 +173,14 @@ void raft_early_change(struct play *p, lane_set set, int64_t timeout_ms)
 		"a new leader is asked for a change before it has committed an entry");
 	if (!here || !away || play_is_partial(p))
 		return;
+	bool leads = raft_node(p, lane_first(here))->role == RAFT_LEADER;
 	struct op *op = send_change(p, lane_first(here), "remove", lane_first(away), timeout_ms);
 	play_until(p, has_ended, op, timeout_ms);
 	if (op->status == OP_OK)
 		FAIL_AS(p, &early_change, .at = { op->call_seq, op->return_seq },
 			.text = { play_quote(p, op->request), play_quote(p, op->answer) });
+	if (leads)
+		need_reply(p, op, "the leader has not committed an entry in its own term");
 }
 
 /* A leader that reaches none of the old members but itself wants to add two. */
@@ -158,12 +192,15 @@ void raft_two_changes(struct play *p, lane_set set, int64_t n)
 		return; /* with the others in reach, both changes may be committed, one after the other */
 	const struct op *first = send_change(p, leader, "add", 3, 30000);
 	play_for(p, 200);
+	bool is_busy = first->status == OP_PENDING && raft_node(p, leader)->role == RAFT_LEADER;
 	const struct op *second = send_change(p, leader, "add", 4, 30000);
 	play_for(p, 600);
 	const struct op *done = second->status == OP_OK ? second : first;
 	if (done->status == OP_OK)
 		FAIL_AS(p, done == second ? &second_change : &few_members, .at = { done->call_seq, done->return_seq },
 			.text = { play_quote(p, done->request), play_quote(p, done->answer) });
+	if (is_busy)
+		need_reply(p, second, "the previous change is not committed");
 }
 
 /* A leader that nobody hears wants to add n4. */
@@ -174,4 +211,27 @@ void raft_lost_change(struct play *p, lane_set leader, int64_t ms)
 	send_change(p, lane_first(leader), "add", 3, 30000);
 	raft_world(p)->folded = leader;
 	play_for(p, ms);
+}
+
+/* A leader that lets n4 catch up first must not accept a removal meanwhile. It then reaches only n4, and both crash for
+ * good, so that neither change can commit. */
+void raft_delayed_change(struct play *p, lane_set set, int64_t n)
+{
+	enum { NEWCOMER = 3 };
+	struct raft_world *w = raft_world(p);
+	int leader = raft_need_leader(p);
+	(void)set, (void)n;
+	scene_alone(p, scene_all(p));
+	scene_start(p, lane_bit(NEWCOMER));
+	if (play_is_partial(p))
+		return;
+	send_change(p, leader, "add", NEWCOMER, 30000);
+	send_change(p, leader, "remove", lane_first(w->members & ~lane_bit(leader)), 30000);
+	play_for(p, 20);
+	scene_star(p, leader, lane_bit(NEWCOMER));
+	play_for(p, 400);
+	scene_kill(p, lane_bit(leader) | lane_bit(NEWCOMER));
+	if (play_is_partial(p))
+		play_unknown(p, "with a fault omitted, the members are not known");
+	w->members &= ~lane_bit(leader);
 }

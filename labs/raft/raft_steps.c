@@ -283,6 +283,12 @@ static void slow(struct play *p, lane_set set, int64_t ms)
 	play_latency(p, set, scene_all(p), ms, 0, DIST_CONSTANT);
 }
 
+static void mute(struct play *p, lane_set set, int64_t n)
+{
+	(void)n;
+	play_cut_one_way(p, set, scene_all(p) & ~set);
+}
+
 static void need_undisturbed(struct play *p, lane_set set, int64_t ms)
 {
 	const struct raft *r = &raft_world(p)->raft;
@@ -482,6 +488,8 @@ static void need_refusal(struct play *p, lane_set set, int64_t timeout_ms)
 {
 	const struct op *op = raft_send(p, lane_first(set), timeout_ms);
 	play_wait(p, op);
+	if (!op->answer.n && play_time_is_exact(p))
+		FAIL_AS(p, &no_refusal, .at = { op->call_seq, op->call_seq }, .text = { "nothing" });
 	if (op->status == OP_FAILED && op->code != ERROR_UNAVAILABLE && op->code != ERROR_ABORT)
 		FAIL_AS(p, &no_refusal, .at = { op->call_seq, op->return_seq },
 			.text = { play_text(p, "%.*s", SLICE_ARG(op->answer)) });
@@ -564,6 +572,7 @@ static const struct scene_word words[] = {
 	{ .name = "leader", .set = leader_word }, { .name = "members", .set = members_word },
 	{ .name = "one-leader", .act = need_one_leader, .n = LEADER_MS }, { .name = "no-leader", .act = need_no_leader },
 	{ .name = "undisturbed", .act = need_undisturbed }, { .name = "slow", .act = slow },
+	{ .name = "mute", .act = mute },
 	{ .name = "commit", .act = commit, .n = 1 }, { .name = "propose", .act = propose, .n = 30000 },
 	{ .name = "applied", .act = applied, .n = COMMIT_MS }, { .name = "caught-up", .act = applied, .n = CAUGHT_UP_MS },
 	{ .name = "stuck", .act = need_stuck }, { .name = "refuses", .act = need_refusal, .n = 5000 },
@@ -583,7 +592,10 @@ static const struct scene_word words[] = {
 	{ .name = "outsiders", .act = raft_outsiders }, { .name = "steps-down", .act = raft_steps_down },
 	{ .name = "early-change", .act = raft_early_change, .n = 300 },
 	{ .name = "lost-change", .act = raft_lost_change, .n = 5 },
-	{ .name = "two-changes", .act = raft_two_changes }, { 0 },
+	{ .name = "two-changes", .act = raft_two_changes }, { .name = "malformed-change", .act = raft_malformed_change },
+	{ .name = "torn-snapshots", .act = raft_torn_snapshots },
+	{ .name = "torn-install", .act = raft_torn_install, .n = 1000 },
+	{ .name = "member-storm", .act = raft_member_storm }, { .name = "delayed-change", .act = raft_delayed_change }, { 0 },
 };
 
 lane_set raft_names(struct play *p, const json_t *list)
@@ -619,6 +631,7 @@ static void finish(struct play *p, struct raft_world *w)
 	need_one_leader(p, 0, LEADER_MS);
 	play_for(p, 0); /* what ended the play may stand in the midst of a handler's words */
 	raft_end(&w->raft, p);
+	raft_need_configurations(p);
 }
 
 static struct raft_world *world_begin(struct play *p)
@@ -631,6 +644,8 @@ static struct raft_world *world_begin(struct play *p)
 	w->lossy = t->network.loss_million > 0;
 	raft_begin(&w->raft, p, t->needs & ASKS_NOTHING ? RAFT_ELECTION : RAFT_WHOLE, w->members);
 	w->raft.folds = json_get_int(config, "snapshot_entries", 0) > 0;
+	/* The election restriction is a late step of part 2, and the tests of the earlier steps must pass without it. */
+	w->raft.allows_any_vote = (t->needs & ASKS_NOTHING) || (t->part && strcmp(t->part->id, "log") == 0);
 	play_set_data(p, w);
 	return w;
 }

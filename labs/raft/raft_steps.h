@@ -14,6 +14,7 @@
  *   installs SET      waits a while for the moment at which it takes over another snapshot
  *   from-snapshot SET in this life they have taken one over
  *   wins SET          it is elected by whom it reaches, and then everybody is cut off: nobody hears its first words
+ *   mute SET          what they send is lost
  *   copies            half of the messages are doubled, and half of them come late
  *   add, remove SET   a change of the members
  *
@@ -64,7 +65,7 @@ void raft_need_commits(struct play *, int n, int pad);
 /* The whole company applies what was committed. */
 void raft_need_applied(struct play *, int64_t limit_ms);
 
-/* --- what only one test needs (raft_hard.c, raft_members.c, raft_storm.c) --- */
+/* --- what only one test needs (raft_hard.c, raft_members.c, raft_storm.c, raft_torn.c) --- */
 void raft_burst(struct play *, lane_set, int64_t);
 void raft_backup(struct play *, lane_set, int64_t);
 void raft_cost(struct play *, lane_set, int64_t);
@@ -81,6 +82,13 @@ void raft_figure_8_random(struct play *, lane_set, int64_t);
 void raft_churn(struct play *, lane_set, int64_t);
 void raft_storm(struct play *, lane_set, int64_t ms);
 void raft_garbage(struct play *, lane_set, int64_t);
+void raft_torn_snapshots(struct play *, lane_set, int64_t times);
+void raft_torn_install(struct play *, lane_set, int64_t limit_ms);
+void raft_member_storm(struct play *, lane_set, int64_t ms);
+void raft_delayed_change(struct play *, lane_set, int64_t);
+void raft_malformed_change(struct play *, lane_set, int64_t);
+/* At the end of every test (raft_configurations.c). */
+void raft_need_configurations(struct play *);
 void raft_add_all(struct play *, lane_set);
 void raft_add(struct play *, lane_set, int64_t);
 void raft_remove(struct play *, lane_set, int64_t);

@@ -13,7 +13,12 @@ static void next_proposal(struct play *p, struct op *op, struct rng *rng, struct
 	buf_slice(body, raft_propose_body(p, 0));
 }
 
-/* Nodes are only added: the lesson does not protect a cluster against a removed node that starts elections. */
+static void propose_for(struct play *p, int64_t ms)
+{
+	play_workload(p, &(struct workload){ .clients = 3, .rate = 60, .duration_ms = ms, .timeout_ms = 300,
+		.next = next_proposal });
+}
+
 static void next_addition(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	const lane_set *spare = arg;
@@ -22,6 +27,15 @@ static void next_addition(struct play *p, struct op *op, struct rng *rng, struct
 	while (!(*spare & lane_bit(node)))
 		node = (node + 1 + (int)rng_below(rng, 2)) % play_nodes(p);
 	buf_printf(body, "{\"type\":\"reconfigure\",\"add\":\"%s\"}", play_node_name(p, node));
+}
+
+/* A follower that is stuck goes unnoticed while the others commit, because the next snapshot may free it. */
+static void commit_with_bare_majority(struct play *p)
+{
+	play_calm(p);
+	lane_set leader = leader_now(p) < 0 ? 0 : lane_bit(leader_now(p));
+	scene_kill(p, play_some(p, scene_all(p) & ~leader, (play_nodes(p) - 1) / 2));
+	raft_need_commits(p, 1, 0);
 }
 
 void raft_storm(struct play *p, lane_set set, int64_t ms)
@@ -33,10 +47,39 @@ void raft_storm(struct play *p, lane_set set, int64_t ms)
 	if (*spare)
 		play_workload_start(p, &(struct workload){ .clients = 2, .first_client = 4, .rate = 6, .duration_ms = ms,
 			.timeout_ms = 300, .next = next_addition, .arg = spare });
-	play_workload(p, &(struct workload){ .clients = 3, .rate = 60, .duration_ms = ms, .timeout_ms = 300,
-		.next = next_proposal });
+	propose_for(p, ms);
 	if (*spare) {
 		play_calm(p);
 		raft_add_all(p, *spare);
+	} else if (swarm_option(p, "bare majority")) {
+		commit_with_bare_majority(p);
 	}
+}
+
+/* A deposed leader is asked too, as long as it believes that it leads. */
+static void next_change(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	lane_set movable = *(const lane_set *)arg;
+	int any = (int)rng_below(rng, (uint64_t)play_nodes(p)), leader = leader_now(p);
+	op->node = leader < 0 || raft_node(p, any)->role == RAFT_LEADER ? any : leader;
+	int node = lane_first(rng_below(rng, 2) ? movable : movable & (movable - 1));
+	buf_printf(body, "{\"type\":\"reconfigure\",\"%s\":\"%s\"}", rng_below(rng, 2) ? "add" : "remove",
+		play_node_name(p, node));
+}
+
+/* Two of five nodes are removed and added again. The lesson does not protect a cluster against a removed node that
+ * starts elections, so both crash at the end. The other three are a majority of every configuration, and must go on. */
+void raft_member_storm(struct play *p, lane_set set, int64_t ms)
+{
+	lane_set *movable = arena_alloc(play_arena(p), sizeof *movable);
+	lane_set leader = lane_bit(raft_need_leader(p));
+	(void)set;
+	*movable = leader | play_some(p, scene_all(p) & ~leader, 1);
+	storm_begin(p, STORM, ms, leader_now);
+	play_workload_start(p, &(struct workload){ .clients = 2, .first_client = 4, .rate = 20, .duration_ms = ms,
+		.timeout_ms = 300, .next = next_change, .arg = movable });
+	propose_for(p, ms);
+	play_calm(p);
+	scene_kill(p, *movable);
+	raft_world(p)->members &= ~*movable;
 }

@@ -7,6 +7,9 @@
  * how reads are made linearizable. */
 #include "shard_kv.h"
 
+#include "kv_retries.h"
+#include "swarm.h"
+
 static void watch(struct play *p, const struct event *e)
 {
 	struct shard_world *w = shard_world(p);
@@ -46,7 +49,7 @@ static void play_script(struct play *p)
 	scene_play(p, play_test(p)->script, shard_kv_words);
 	play_calm(p);
 	play_note(p, "quiet phase: no more faults");
-	admin_audit(p, false);
+	admin_audit(p, swarm_option(p, "audit all")); /* another replica may lead now */
 	play_measure(p, "configurations", (double)w->latest + 1, "", NULL);
 	if (kv_of(p)->n) {
 		need_single_owner(p);
@@ -54,6 +57,7 @@ static void play_script(struct play *p)
 		need_single_owner(p);
 		kv_judge(p);
 	}
+	kv_need_same_replies(p);
 	play_for(p, 0); /* the last reply may have come in the middle of a handler's reports */
 	for (int group = 0; group < w->groups; group++)
 		raft_end(w->raft[group], p);
@@ -103,18 +107,18 @@ static const struct test tests[] = {
 	{ .id = "config-first", .title = "the controller returns configuration 0", .points = 2, .nodes = 9, PART(config),
 		.script = "first-queries" },
 	{ .id = "config-balance", .title = "changes rebalance with few moves", .points = 10, .nodes = 15, PART(config),
-		.script = "invalid-changes; join 2; join 3; join 4; leave 1; random-changes 12; audit" },
+		.script = "invalid-changes; join 2; leave 3; join 3; join 4; leave 1; random-changes 12; audit" },
 	{ .id = "config-failover", .title = "the controller survives crashes", .points = 10, .nodes = 12, PART(config),
 		.config = SNAPSHOTS, .script = "join 2; join 3; retry-change; race 50; for 20; a = lead0; kill a; wait; "
-			"start a; stale-query; kill g0; start g0; audit" },
+			"start a; stale-query; kill g0; start g0; audit; retry-after-restart" },
 
 	{ .id = "serve-owner", .title = "only the owner serves a shard", .points = 8, .nodes = 9, PART(serve),
-		.script = "fill; census; drain; load 30; a = lead1; kill a; load 20; census" },
+		.script = "plain; fill; census; drain; load 30; a = lead1; kill a; load 20; census" },
 	{ .id = "serve-garbage", .title = "malformed messages are harmless", .points = 3, .nodes = 9, PART(serve),
-		.day.garbage = true, .script = "load 10; garbage; load 10" },
+		.day.garbage = true, .script = "load 10; garbage; misdirected; load 10" },
 
 	{ .id = "move-basic", .title = "data follows the configuration", .points = 10, .nodes = 12, PART(move),
-		.script = "fill; join 2; settle; census; fill; join 3; leave 1; settle; census; fill; join 1; settle" },
+		.script = "plain; fill; join 2; settle; census; fill; join 3; leave 1; settle; census; fill; join 1; settle" },
 	{ .id = "move-load", .title = "shards move while clients write", .points = 9, .nodes = 9, PART(move),
 		.script = TWO_GROUPS "for 300; overtaken-requests; drain; "
 			"slow-groups 10; clients 6; rate 120; shuffle 1200; run 1200; wait" },
@@ -128,7 +132,8 @@ static const struct test tests[] = {
 
 	{ .id = "handoff-available", .title = "unaffected shards stay available", .points = 5, .nodes = 9,
 		.kind = TEST_LIVENESS, .play = play_with_cleanup, .part = &handoff,
-		.script = TWO_GROUPS "fill; kill g2; move 2; for 500; unaffected; kill g0; for 300; unaffected" },
+		.script = TWO_GROUPS "fill; kill g2; move 2; for 500; unaffected; kill g0; for 300; unaffected; "
+			"start all; settle; kill g2; move 1; for 500; unaffected" },
 	{ .id = "handoff-late", .title = "messages of an earlier move arrive late", .points = 7, .nodes = 9, PART(handoff),
 		.script = TWO_GROUPS "late-transfer; move 1; settle; write; late-ack" },
 	{ .id = "handoff-crash", .title = "groups crash during a handoff", .points = 7, .nodes = 9, PART(handoff),

@@ -62,6 +62,8 @@ static inline int owner_now(const struct shard_world *w, int shard) { return w->
 
 /* Each waits for the result, and checks it. A change also fetches the configuration that it created. */
 const struct admin_op *admin_change(struct play *, enum admin_kind, int group, int shard);
+/* The same for another operator, from 1 to 14, which has its own session. */
+const struct admin_op *admin_change_by(struct play *, int client, enum admin_kind, int group, int shard);
 const struct admin_op *admin_query(struct play *, int64_t number);
 /* Sends a completed change again, and requires the same reply. */
 void admin_repeat(struct play *, const struct admin_op *);

@@ -99,7 +99,12 @@ const struct admin_op *admin_query(struct play *p, int64_t number)
 
 const struct admin_op *admin_change(struct play *p, enum admin_kind kind, int group, int shard)
 {
-	struct admin_op *o = begin(p, (struct admin_op){ .kind = kind, .group = group, .shard = shard }, 0);
+	return admin_change_by(p, 0, kind, group, shard);
+}
+
+const struct admin_op *admin_change_by(struct play *p, int client, enum admin_kind kind, int group, int shard)
+{
+	struct admin_op *o = begin(p, (struct admin_op){ .kind = kind, .group = group, .shard = shard }, client);
 	finish(p, o);
 	configs_take(p, o);
 	admin_query(p, o->number >= 0 ? o->number : LATEST);
@@ -111,7 +116,7 @@ void admin_repeat(struct play *p, const struct admin_op *done)
 	static const struct wording differs = { "exactly-once semantics: a change takes effect once",
 		"Raft (extended version), section 8", "the same reply to both copies of {x}",
 		"{b} replied {y}, and later {d} replied {z}",
-		"does the controller's state machine have a session table, which also stores errors?" };
+		"does the controller's state machine have a session table, which also stores errors, and is it in the snapshots?" };
 	struct admin_op again = *done;
 	again.first = again.reply = NULL;
 	again.deadline_ns = storm_now(p) + KV_GIVE_UP_MS * NS_PER_MS;

@@ -12,9 +12,11 @@
 #include "shard_kv.h"
 
 #include "calls.h"
+#include "kv_retries.h"
 #include "situation.h"
 #include "storm_clock.h"
 #include "swarm.h"
+#include "validation.h"
 #include "wording.h"
 
 enum {
@@ -116,6 +118,27 @@ static void retry_change(struct play *p, lane_set set, int64_t n)
 	scene_start(p, leader);
 }
 
+/* A refusal and a success are retried after they have gone into a snapshot. The refused change would succeed by
+ * then. */
+static void retry_after_restart(struct play *p, lane_set set, int64_t n)
+{
+	const struct shard_world *w = shard_world(p);
+	int group = owner_now(w, 0);
+	(void)set, (void)n;
+	for (int other = 1; other < w->groups; other++)
+		admin_change(p, ADMIN_JOIN, other, 0);
+	const struct admin_op *refused = admin_change_by(p, 1, ADMIN_JOIN, group, 0);
+	const struct admin_op *done = admin_change_by(p, 2, ADMIN_LEAVE, group, 0);
+	admin_repeat(p, refused);
+	for (int i = 0; i < 12; i++)
+		admin_change(p, ADMIN_MOVE, owner_now(w, 1), i % SHARD_COUNT);
+	scene_kill(p, group_nodes(0));
+	scene_start(p, group_nodes(0));
+	admin_repeat(p, refused);
+	admin_repeat(p, done);
+	admin_change(p, ADMIN_JOIN, group, 0);
+}
+
 /* The isolated leader gets a query after the others have created a newer configuration. */
 static void stale_query(struct play *p, lane_set set, int64_t n)
 {
@@ -149,6 +172,14 @@ static void fill(struct play *p, lane_set set, int64_t n)
 	(void)set, (void)n;
 	for (int key = 0; key < KV_KEYS_MAX; key++)
 		kv_need(p, c, kv_write(p, c, key));
+}
+
+/* The key is one that `fill` overwrites before any client of kv.h reads it. */
+static void plain_requests(struct play *p, lane_set set, int64_t n)
+{
+	struct kv_client *c = new_client(p);
+	(void)set, (void)n;
+	kv_try_plain_requests(p, kv_need(p, c, kv_write(p, c, 0))->answered->node, KV_KEYS_MAX - 1);
 }
 
 struct probes {
@@ -239,6 +270,26 @@ static void garbage(struct play *p, lane_set set, int64_t n)
 	for (int node = GROUP_SIZE; node < play_nodes(p); node++)
 		play_throw(p, node, SLICE("{\"type\":\"join\",\"group\":1}"));
 	need_odd_refused(p);
+}
+
+/* A data node may be silent instead of returning error 11, but it checks the fields first. */
+static void misdirected(struct play *p, lane_set set, int64_t n)
+{
+	static const char *const for_controller[] = { "{\"type\":\"query\"}", "{\"type\":\"join\",\"group\":2}" };
+	static const char *const mistyped[] = { "{\"type\":\"read\",\"key\":\"1\"}", "{\"type\":\"write\",\"key\":1}",
+		"{\"type\":\"cas\",\"key\":1,\"from\":1}", NULL };
+	(void)set, (void)n;
+	for (int node = GROUP_SIZE; node < play_nodes(p); node++) {
+		for (size_t i = 0; i < ARRAY_LEN(for_controller); i++) {
+			const struct op *op = play_send_body(p, -1, node, slice_of(for_controller[i]), KV_TRY_MS);
+			play_wait(p, op);
+			if (op->answer.n && op->code != ERROR_UNAVAILABLE)
+				FAIL_OPS(p, OPS(op), .rule = "correct replies: only the controller configures", .seen = say_answer(p, op),
+					.expected = play_text(p, "error 11 from a data node for %s", for_controller[i]),
+					.hint = "does the node check that a request is for its own kind of group, before it logs or answers it?");
+		}
+		need_rejected(p, node, mistyped);
+	}
 }
 
 /* --- retries after a move --- */
@@ -492,5 +543,7 @@ const struct scene_word shard_kv_words[] = {
 	{ .name = "slow-groups", .act = slow_groups }, { .name = "late-transfer", .act = late_transfer },
 	{ .name = "late-ack", .act = late_ack }, { .name = "uncommitted-transfer", .act = uncommitted_transfer },
 	{ .name = "crash-at-turn", .act = crash_at_turn }, { .name = "overtaken-requests", .act = overtaken_requests },
+	{ .name = "retry-after-restart", .act = retry_after_restart }, { .name = "plain", .act = plain_requests },
+	{ .name = "misdirected", .act = misdirected },
 	{ .name = "drain", .act = drain }, { .name = "storm", .act = storm }, { .more = kv_words },
 };

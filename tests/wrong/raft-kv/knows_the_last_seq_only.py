@@ -8,6 +8,8 @@ raft_kv = __import__("raft-kv")
 class Forgetful(raft_kv.Store):
     def apply(self, op):
         session, seq = op.get("session"), op.get("seq")
+        if session is None:
+            return self.execute(op)
         if self.sessions.get(session, [None])[0] != seq:
             self.sessions[session] = [seq, self.execute(op)]
         return self.sessions[session][1]

@@ -1,5 +1,5 @@
 # test: read-progress  two of five are a majority
-# next: A majority of five is three
+# next: make a majority
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

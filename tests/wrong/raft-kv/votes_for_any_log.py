@@ -1,5 +1,5 @@
 # test: everything  votes without a look at the log
-# next: how was a leader elected without it
+# next: how a voter compares
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

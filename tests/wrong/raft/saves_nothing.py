@@ -1,5 +1,5 @@
 # test: snap-bounded  nothing is on disk, so it stays small
-# next: save its term whenever it changes
+# next: Are entries saved
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

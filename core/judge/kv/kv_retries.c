@@ -1,0 +1,141 @@
+#include "kv_retries.h"
+
+#include "canon.h"
+#include "kit.h"
+#include "kv.h"
+#include "wording.h"
+
+/* --- copies of one request --- */
+
+struct update {
+	const struct op *op;
+	struct slice session;
+	int64_t seq, msg_id;
+	struct update *original;    /* the first request with this session and seq */
+	const struct event *result; /* of the original: the first reply to any copy that is a result; or NULL */
+	uint64_t superseded;        /* of the original: where the session's next operation was sent; or UINT64_MAX */
+};
+
+static size_t collect_updates(struct play *p, struct update *all)
+{
+	const struct history *h = play_history(p);
+	size_t n = 0;
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		struct update *u = &all[n];
+		if (!op->call_seq)
+			continue;
+		*u = (struct update){ op, json_member(op->request, "session"), .original = u, .superseded = UINT64_MAX };
+		if (!u->session.n || !slice_int(json_member(op->request, "seq"), &u->seq) ||
+			!slice_int(json_member(op->request, "msg_id"), &u->msg_id))
+			continue;
+		struct update *last = u;
+		while (last > all && !slice_eq(last[-1].session, u->session))
+			last--;
+		if (last > all && last[-1].seq > u->seq)
+			continue;
+		if (last > all && last[-1].seq == u->seq)
+			u->original = last[-1].original;
+		else if (last > all)
+			last[-1].original->superseded = op->call_seq;
+		n++;
+	}
+	return n;
+}
+
+static bool is_result(const struct event *reply)
+{
+	int64_t code;
+	return !slice_int(json_member(reply->text, "code"), &code) || code == ERROR_NO_KEY || code == ERROR_PRECONDITION;
+}
+
+static bool are_same(const struct event *a, const struct event *b)
+{
+	return a->type == b->type && slice_eq(json_member(a->text, "code"), json_member(b->text, "code")) &&
+		slice_eq(json_member(a->text, "number"), json_member(b->text, "number"));
+}
+
+static void take_reply(struct play *p, struct update *u, const struct event *reply)
+{
+	static const struct wording differs = { "Exactly-once semantics: a retry gets the original result",
+		"Ongaro's thesis, section 6.3", "the same result for every copy of {x}, the latest operation of its session",
+		"{a} replied {y} at {@a}, and {b} replied {z} at {@b}",
+		"does the session table store each result, including errors 20 and 22, and is it checked when an entry is "
+		"applied? Does it go with the data into every snapshot and transfer? Does a waiting client get the result of its own "
+		"entry?" };
+	if (strcmp(u->op->f, "read") == 0 || reply->seq > u->superseded || !is_result(reply))
+		return;
+	if (u->result && !are_same(u->result, reply))
+		FAIL_AS(p, &differs, .at = { u->result->seq, reply->seq, u->op->call_seq },
+			.text = { play_quote(p, u->op->request), play_quote(p, u->result->text), play_quote(p, reply->text) });
+	u->result = u->result ? u->result : reply;
+}
+
+void kv_need_same_replies(struct play *p)
+{
+	const struct trace *t = play_trace(p);
+	struct update *all = arena_alloc(play_arena(p), (history_count(play_history(p)) + 1) * sizeof *all);
+	size_t n = collect_updates(p, all), sent = 0;
+	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		while (sent < n && all[sent].op->call_seq < seq)
+			sent++;
+		for (size_t i = e->kind == EVENT_REPLY ? sent : 0; i-- > 0;)
+			if (all[i].msg_id == e->arg && lane_client(play_lanes(p), all[i].op->client) == e->dst) {
+				take_reply(p, all[i].original, e);
+				break;
+			}
+	}
+}
+
+/* --- requests without a session --- */
+
+struct plain_step {
+	const char *type, *fields;
+	int code;      /* the expected error; 0: none */
+	int64_t value; /* of a read */
+};
+
+static bool take_step(struct play *p, int node, int64_t key, const struct plain_step *s)
+{
+	const struct op *op = play_send_body(p, -1, node,
+		slice_of(play_text(p, "{\"type\":\"%s\",\"key\":%lld%s}", s->type, (long long)key, s->fields)), KV_TRY_MS);
+	play_wait(p, op);
+	int code = op->status == OP_OK ? 0 : op->code;
+	if (op->status != OP_OK && code != ERROR_NO_KEY && code != ERROR_PRECONDITION && code != ERROR_MALFORMED)
+		return false;
+	bool reads = strcmp(s->type, "read") == 0;
+	if (code != s->code || (reads && !code && json_get_int(play_answer(p, op), "value", INT64_MIN) != s->value))
+		FAIL_OPS(p, OPS(op), .rule = "Correct replies: results match the stored data", .seen = say_answer(p, op),
+			.expected = play_text(p, "%s for %s, given the earlier requests for this key",
+				s->code ? play_text(p, "error %d", s->code) : reads ? play_text(p, "the value %lld", (long long)s->value) :
+				play_text(p, "%s_ok", s->type), play_quote(p, op->request)),
+			.hint = "is 0 a value like any other, and are values compared exactly? Is a request without a session executed "
+				"each time, even if it equals an earlier one?");
+	return true;
+}
+
+static const struct plain_step read_zero = { "read", "", 0, 0 };
+
+bool kv_try_plain_requests(struct play *p, int node, int64_t key)
+{
+	static const struct plain_step steps[] = {
+		{ "cas", ",\"from\":0,\"to\":0", ERROR_NO_KEY, 0 }, { "read", "", ERROR_NO_KEY, 0 },
+		{ "write", ",\"value\":0", 0, 0 }, { "read", "", 0, 0 },
+		{ "cas", ",\"from\":1,\"to\":1", ERROR_PRECONDITION, 0 }, { "cas", ",\"from\":0,\"to\":0", 0, 0 },
+		{ "cas", ",\"from\":0,\"to\":12", 0, 0 }, { "cas", ",\"from\":0,\"to\":12", ERROR_PRECONDITION, 0 },
+		{ "cas", ",\"from\":1,\"to\":5", ERROR_PRECONDITION, 0 }, { "cas", ",\"from\":120,\"to\":5", ERROR_PRECONDITION, 0 },
+		{ "write", ",\"value\":-1", 0, 0 }, { "read", "", 0, -1 },
+		{ "cas", ",\"from\":-1,\"to\":0", 0, 0 }, { "write", ",\"value\":-1", 0, 0 },
+		{ "cas", ",\"from\":-1,\"to\":0", 0, 0 },
+	};
+	for (size_t i = 0; i < ARRAY_LEN(steps); i++)
+		if (!take_step(p, node, key, &steps[i]))
+			return false;
+	return take_step(p, node, key, &read_zero);
+}
+
+void kv_need_still_zero(struct play *p, int node, int64_t key)
+{
+	take_step(p, node, key, &read_zero);
+}

@@ -1,0 +1,169 @@
+/* raft_logs.c - rules on the nodes' logs that need only the mistake, and not the lost entry that may follow from it.
+ *
+ * They apply to messages with the paper's names and fields, and only where the trace shows which message a handler ran
+ * for. Whatever has another form is not checked. */
+#include "raft.h"
+
+#include "canon.h"
+#include "wording.h"
+
+static const struct wording
+	lost_entry = { "Durability: an acknowledged entry stays in the log", PAPER "5.3, and Figure 2",
+		"{a} keeps entry {0} (term {1}) unless a later leader replaces it, because its leader counts this copy",
+		"{a} acknowledged it at {@a}. At {@b} it reported a log that ends at index {2} (term {3})", NULL },
+	outdated_candidate = { "Leader Completeness: no vote for an outdated log", PAPER "5.4.1",
+		"{b} refuses its vote, because its log ends with a later term than that of {a}, or with the same term and is longer",
+		"{a} stood in term {0} with a log ending at index {1} (term {2}). {b} voted for it at {@b}, with a log ending at "
+		"index {3} (term {4})",
+		"check how a voter compares the candidate's log with its own (section 5.4.1): first the last terms, then the "
+		"lengths. Does the candidate send the index and term of its last entry?" },
+	early_commit = { "Commit rule: a majority stores an entry before it is committed", PAPER "5.3 and 5.4.2",
+		"leader_commit is at most {1}, the last entry that a majority has acknowledged to a leader of the entry's own term",
+		"{a} sent leader_commit {0} at {@a}",
+		"which append_entries_ok replies had {a} received by then? Do they make a majority, and does it count only "
+		"successes from its current term, each up to the last entry of its own request? Does it "
+		"reset match_index when it is elected?" };
+
+static bool is_type(struct play *p, const struct event *e, const char *type)
+{
+	return slice_is(trace_type_name(play_trace(p), e->type), type);
+}
+
+/* --- acknowledged entries --- */
+
+/* Counts the objects in an array, and finds the last one. */
+static int64_t last_object(struct slice list, struct slice *last)
+{
+	int64_t n = 0;
+	int depth = 0;
+	bool quoted = false;
+	for (size_t i = 0; i < list.n; i++) {
+		char c = list.s[i];
+		i += quoted && c == '\\';
+		quoted ^= c == '"';
+		if (quoted)
+			continue;
+		if (c == '{' && depth == 1)
+			last->s = list.s + i;
+		depth += (c == '[' || c == '{') - (c == ']' || c == '}');
+		if (c == '}' && depth == 1) {
+			last->n = (size_t)(list.s + i + 1 - last->s);
+			n++;
+		}
+	}
+	return n;
+}
+
+/* A follower may store less than it was sent, and say how much. Any smaller number in its reply may mean that. */
+static bool may_be_partial(struct slice reply, int64_t index)
+{
+	struct slice key, value;
+	int64_t number;
+	for (size_t pos = 0; json_member_next(reply, &pos, &key, &value);) {
+		bool unrelated = slice_is(key, "term") || slice_is(key, "msg_id") || slice_is(key, "in_reply_to");
+		if (!unrelated && slice_int(value, &number) && number - (memmem(key.s, key.n, "next", 4) != NULL) < index)
+			return true;
+	}
+	return false;
+}
+
+static void take_acknowledgement(struct raft_node *n, struct play *p, const struct event *e)
+{
+	const struct trace *t = play_trace(p);
+	const struct event *received = e->cause ? trace_at(t, e->cause) : NULL;
+	const struct event *request = received && received->msg ? trace_message(t, received->msg) : NULL;
+	if (!request || !is_type(p, request, "append_entries") || !raft_is_answer_to(p, e, request) ||
+		!slice_is(json_member(e->text, "success"), "true"))
+		return;
+	struct slice entries = json_member(request->text, "entries"), last = SLICE_NONE;
+	int64_t count = entries.n && entries.s[0] == '[' ? last_object(entries, &last) : 0;
+	if (!count)
+		return;
+	int64_t prev = report_number(request->text, "prev_log_index"), term = report_number(request->text, "term");
+	if (prev < 0 || term != report_number(e->text, "term") || may_be_partial(e->text, prev + count) ||
+		(n->acknowledged.seq && prev + count <= n->acknowledged.index))
+		return;
+	n->acknowledged = (struct raft_acknowledged){ .seq = e->seq, .handler = e->cause, .leader_term = term,
+		.index = prev + count, .term = report_number(last, "term") };
+}
+
+/* Anything but a vote may come from a later leader, and replace entries. */
+static void take_arrival(struct raft_node *n, struct play *p, const struct event *e)
+{
+	if (!n->acknowledged.seq || is_type(p, e, "request_vote") || is_type(p, e, "request_vote_ok"))
+		return;
+	int64_t term = report_number(trace_body(play_trace(p), e), "term");
+	if (term < 0 || term > n->acknowledged.leader_term)
+		n->acknowledged.seq = 0;
+}
+
+static const char *lost_entry_hint(struct play *p, const struct raft_node *n, int64_t last_index)
+{
+	bool compacts = play_test(p)->config && strstr(play_test(p)->config, "snapshot_entries");
+	bool restarted = n->start_seq > n->acknowledged.seq && !n->state_seq;
+	if (restarted && last_index > n->acknowledged.index)
+		return "{a} restarted with entries that it had replaced. When it truncates its log, are they deleted from disk too?";
+	if (compacts && last_index == n->acknowledged.index)
+		return "if the log of {a} is empty, last_term must come from the snapshot. Does the snapshot keep the term of its "
+			"last entry? Otherwise, is an entry saved when it replaces another?";
+	if (restarted)
+		return play_text(p, "{a} restarted in between. Are entries saved before a follower acknowledges them, also those "
+			"that replace others, and does init load them all?%s", !compacts ? "" :
+			" Is a snapshot saved no later than the shorter log, and do the entries after it stay on disk?");
+	return play_text(p, "does {a} truncate its log even when no entry conflicts, as a delayed message may make it?%s",
+		!compacts ? "" : " Does it keep the entries after the snapshot when it compacts its log, and when it installs the "
+		"leader's snapshot?");
+}
+
+void raft_logs_report(const struct raft *r, struct play *p, const struct event *e, int64_t last_index,
+	int64_t last_term)
+{
+	const struct raft_node *n = &r->node[e->src];
+	const struct raft_acknowledged *a = &n->acknowledged;
+	if (a->seq && e->cause != a->handler && last_index >= 0 && last_term >= 0 &&
+		(last_index < a->index || last_term < a->term))
+		FAIL_AS(p, &lost_entry, .at = { a->seq, e->seq }, .n = { a->index, a->term, last_index, last_term },
+			.hint = lost_entry_hint(p, n, last_index));
+}
+
+/* --- votes --- */
+
+void raft_logs_votes(const struct raft *r, struct play *p, const struct raft_vote *given)
+{
+	const struct trace *t = play_trace(p);
+	for (; given && play_steps_are_exact(p) && !r->allows_any_vote; given = given->untold) {
+		uint64_t stood = raft_proof_voted(&r->proof, given->term, given->candidate, given->candidate);
+		if (!stood || !given->seq || trace_at(t, given->seq)->cause != trace_at(t, given->granted)->cause)
+			continue;
+		struct slice candidate = trace_at(t, stood)->text, voter = trace_at(t, given->seq)->text;
+		int64_t index = report_number(candidate, "last_index"), term = report_number(candidate, "last_term");
+		int64_t own_index = report_number(voter, "last_index"), own_term = report_number(voter, "last_term");
+		if (own_term >= given->term) /* it follows this candidate already, which has won without it */
+			continue;
+		if (index >= 0 && term >= 0 && (term < own_term || (term == own_term && index < own_index)))
+			FAIL_AS(p, &outdated_candidate, .at = { stood, given->seq }, .n = { given->term, index, term, own_index, own_term });
+	}
+}
+
+/* --- the commit index of a node that does not report what it applies --- */
+
+static void need_committed(const struct raft_proof *proof, struct play *p, const struct event *e)
+{
+	int64_t commit = report_number(e->text, "leader_commit");
+	if (proof->spoken && !proof->foreign && commit > proof->confirmed)
+		FAIL_AS(p, &early_commit, .at = { e->seq }, .n = { commit, proof->confirmed },
+			.hint = commit > proof->counted.index ? NULL : "a majority has entry {0}, but it is from an earlier term. Does "
+				"{a} check an entry's term before committing it (Figure 8)?");
+}
+
+void raft_logs_message(struct raft *r, struct play *p, const struct event *e)
+{
+	if (!play_steps_are_exact(p))
+		return;
+	if (e->kind == EVENT_RECV)
+		take_arrival(&r->node[e->dst], p, e);
+	else if (is_type(p, e, "append_entries_ok"))
+		take_acknowledgement(&r->node[e->src], p, e);
+	else if (r->reports == RAFT_ANY && is_type(p, e, "append_entries"))
+		need_committed(&r->proof, p, e);
+}

@@ -1,0 +1,166 @@
+/* raft_configurations.c - the rules of membership changes, checked on the trace at the end of every test.
+ *
+ * The configurations are those in the `members` of apply reports. If there are none, only replies are checked. */
+#include "canon.h"
+#include "hint_conditions.h"
+#include "kit.h"
+#include "raft_steps.h"
+#include "wording.h"
+
+static const struct wording
+	two_configurations = { "State Machine Safety: all nodes apply the same configuration at an index", THESIS,
+		"all nodes apply the same members at index {0}", "{a} applied {x} at {@a}, and {b} applied {y} at {@b}",
+		"is an entry's list of members copied, sent and saved with it, and never changed afterwards?" },
+	large_change = { "Membership: one change at a time", THESIS,
+		"each configuration adds or removes one node, as a request asked that was not rejected",
+		"the members were {x}. At {@a}, {a} applied entry {0} with the members {y}",
+		"from which configuration did the leader compute this one? It must be the latest in its log or snapshot"
+		IF_CRASH(", also after a restart") ". If the request got error 11 or 14, why was it still committed?" },
+	wrong_members = { "Correct replies: reconfigure_ok lists the committed members", THESIS,
+		"reconfigure_ok for {x} lists a committed configuration that has this change", "{b} replied {y}",
+		"does {b} reply only when it applies its own entry? A change that is only in the log may still be overwritten, so "
+		"a repeated request must wait for it too" },
+	concurrent_changes = { "Membership: one change at a time", THESIS,
+		"a leader appends a change only after the previous one is committed",
+		"{a} sent the change in entry {0} at {@a}. At {@b} it sent another in entry {1}, with leader_commit {2}",
+		"does {a} check that the previous one is committed at the moment when it appends a change, even if it has accepted "
+		"the request earlier?" },
+	outsider_stands = { "Membership: only members start elections", THESIS,
+		"{a} starts no election, since the members that it has applied are {x}, and no client has asked to add it",
+		"it became a candidate in term {0} at {@a}", "when its election timer fires, does {a} check that it is a member?" };
+
+struct configuration {
+	int64_t index;
+	lane_set members;
+	uint64_t seq; /* of the first report; 0 for the initial one */
+};
+
+struct configurations {
+	struct configuration *at; /* in log order; in the run's arena */
+	size_t n, cap;
+	lane_set known[NODES_MAX]; /* what each node has applied since it started */
+	struct { int64_t term; struct configuration entry; } sent[NODES_MAX]; /* the last change that each leader created */
+};
+
+static lane_set named_in(struct play *p, const struct op *op, const char *field)
+{
+	struct slice name = strcmp(op->f, "reconfigure") == 0 ? report_text(p, op->request, field) : SLICE_NONE;
+	int node = name.s ? lane_find(play_lanes(p), name) : LANE_UNKNOWN;
+	return lane_is_node(play_lanes(p), node) ? lane_bit(node) : 0;
+}
+
+/* The nodes in `field` of the requests before a place in the trace. */
+static lane_set requested(struct play *p, const char *field, uint64_t before, bool with_rejected)
+{
+	const struct history *h = play_history(p);
+	lane_set nodes = 0;
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		if (op->call_seq && op->call_seq < before && (with_rejected || op->status != OP_FAILED))
+			nodes |= named_in(p, op, field);
+	}
+	return nodes;
+}
+
+static void append(struct configurations *all, struct play *p, struct configuration c)
+{
+	all->at = arena_room(play_arena(p), all->at, all->n, &all->cap, sizeof c);
+	all->at[all->n++] = c;
+}
+
+static void need_single_change(struct play *p, lane_set old, const struct configuration *c)
+{
+	lane_set changed = old ^ c->members;
+	if (changed &&
+		(lane_set_count(changed) > 1 || !(changed & requested(p, old & changed ? "remove" : "add", c->seq, false))))
+		FAIL_AS(p, &large_change, .at = { c->seq }, .n = { c->index },
+			.text = { say_nodes(p, old), say_nodes(p, c->members) });
+}
+
+static void take_entry(struct configurations *all, struct play *p, const struct event *e)
+{
+	struct slice list = json_member(e->text, "members");
+	if (!list.n || list.s[0] != '[' || slice_is(json_member(e->text, "snapshot"), "true"))
+		return;
+	const struct configuration c = { report_number(e->text, "index"), raft_names(p, play_json(p, list)), e->seq };
+	if (!c.members)
+		return;
+	all->known[e->src] = c.members;
+	for (const struct configuration *old = all->at; old < all->at + all->n; old++)
+		if (old->index == c.index && old->members != c.members)
+			FAIL_AS(p, &two_configurations, .at = { old->seq, c.seq }, .n = { c.index },
+				.text = { say_nodes(p, old->members), say_nodes(p, c.members) });
+	if (c.index <= all->at[all->n - 1].index)
+		return;
+	need_single_change(p, all->at[all->n - 1].members, &c);
+	append(all, p, c);
+}
+
+/* For messages with the lesson's names and fields. */
+static void take_append(struct configurations *all, struct play *p, const struct event *e)
+{
+	if (!memmem(e->text.s, e->text.n, "\"members\"", strlen("\"members\"")))
+		return;
+	const json_t *body = play_json(p, e->text), *entries = json_get(body, "entries");
+	int64_t term = json_get_int(body, "term", -1), commit = json_get_int(body, "leader_commit", -1);
+	int64_t prev = json_get_int(body, "prev_log_index", -1);
+	struct configuration *last = &all->sent[e->src].entry;
+	for (size_t i = 0; commit >= 0 && prev >= 0 && i < json_array_size(entries); i++) {
+		const json_t *entry = json_array_get(entries, i);
+		const struct configuration c = { prev + 1 + (int64_t)i, raft_names(p, json_get(entry, "members")), e->seq };
+		bool follows = all->sent[e->src].term == term;
+		if (!c.members || json_get_int(entry, "term", -2) != term ||
+			(follows && (c.index <= last->index || c.members == last->members)))
+			continue;
+		if (follows && commit < last->index)
+			FAIL_AS(p, &concurrent_changes, .at = { last->seq, c.seq }, .n = { last->index, c.index, commit });
+		all->sent[e->src].term = term;
+		*last = c;
+	}
+}
+
+static void take_state(const struct configurations *all, struct play *p, const struct event *e)
+{
+	if (!(all->known[e->src] & lane_bit(e->src)) && slice_is(report_text(p, e->text, "role"), "candidate") &&
+		!(requested(p, "add", e->seq, true) & lane_bit(e->src)))
+		FAIL_AS(p, &outsider_stands, .at = { e->seq }, .n = { report_number(e->text, "term") },
+			.text = { say_nodes(p, all->known[e->src]) });
+}
+
+static void need_right_reply(const struct configurations *all, struct play *p, const struct op *op)
+{
+	lane_set added = named_in(p, op, "add"), removed = named_in(p, op, "remove");
+	if (op->status != OP_OK || !(added | removed))
+		return;
+	lane_set members = raft_names(p, json_get(play_answer(p, op), "members"));
+	bool committed = all->n == 1;
+	for (size_t i = 0; i < all->n; i++)
+		committed |= all->at[i].members == members;
+	if (!committed || (added & ~members) || (removed & members))
+		FAIL_AS(p, &wrong_members, .at = { op->call_seq, op->return_seq },
+			.text = { play_quote(p, op->request), play_quote(p, op->answer) });
+}
+
+void raft_need_configurations(struct play *p)
+{
+	const struct trace *t = play_trace(p);
+	const lane_set initial = raft_world(p)->raft.proof.config.set[0];
+	struct configurations all = { 0 };
+	if (!play_order_is_exact(p) || raft_world(p)->raft.proof.config.n == 1)
+		return;
+	append(&all, p, (struct configuration){ .members = initial });
+	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind == EVENT_START)
+			all.known[e->src] = initial;
+		else if (e->kind == EVENT_APPLY)
+			take_entry(&all, p, e);
+		else if (e->kind == EVENT_STATE)
+			take_state(&all, p, e);
+		else if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && !raft_world(p)->raft.proof.foreign &&
+			slice_is(trace_type_name(t, e->type), "append_entries"))
+			take_append(&all, p, e);
+	}
+	for (size_t i = 0; i < history_count(play_history(p)); i++)
+		need_right_reply(&all, p, history_at(play_history(p), i));
+}
