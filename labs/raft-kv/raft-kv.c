@@ -551,7 +551,7 @@ static void play_script(struct play *p)
 static void play_with_sessions(struct play *p)
 {
 	play_script(p);
-	kv_need_same_replies(p);
+	kv_need_same_results(p);
 }
 
 static const struct call calls[] = {

@@ -57,7 +57,7 @@ static void play_script(struct play *p)
 		need_single_owner(p);
 		kv_judge(p);
 	}
-	kv_need_same_replies(p);
+	kv_need_same_results(p);
 	play_for(p, 0); /* the last reply may have come in the middle of a handler's reports */
 	for (int group = 0; group < w->groups; group++)
 		raft_end(w->raft[group], p);

@@ -71,7 +71,7 @@ static void take_reply(struct play *p, struct update *u, const struct event *rep
 	u->result = u->result ? u->result : reply;
 }
 
-void kv_need_same_replies(struct play *p)
+void kv_need_same_results(struct play *p)
 {
 	const struct trace *t = play_trace(p);
 	struct update *all = arena_alloc(play_arena(p), (history_count(play_history(p)) + 1) * sizeof *all);

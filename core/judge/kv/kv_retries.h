@@ -7,7 +7,7 @@
 
 /* All copies of an update get the same result, as long as it is its session's latest operation. This includes the
  * replies that no client waited for: late ones, and those to kv_repeat. */
-void kv_need_same_replies(struct play *);
+void kv_need_same_results(struct play *);
 
 /* Sends a fixed sequence without sessions to a node that serves the key, which must not exist yet. Values are 0,
  * negative and repeated. True: the key is now 0. False: a request had an unknown outcome, and the sequence ended

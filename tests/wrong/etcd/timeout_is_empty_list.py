@@ -9,7 +9,8 @@ import etcd
 class Wrong(etcd.Worker):
     def call(self, path, request, then):
         lookup = request.get("key", "").startswith(etcd.encode("/services"))
-        super().call(path, request, lambda reply: then({"type": "kv/range_ok"} if lookup and etcd.failed(reply) else reply))
+        super().call(path, request,
+                     lambda reply: then({"type": "kv/range_ok"} if lookup and etcd.failed(reply) else reply))
 
 
 etcd.main(Wrong)
