@@ -93,7 +93,9 @@ static bool find_attempts(const struct execution *x, const struct job *call, str
 
 static void need_duration(const struct execution *x, const struct span *s, uint64_t began, int64_t least, int64_t most)
 {
-	int64_t ms = s ? s->end_ms - s->start_ms : least;
+	if (!s)
+		return;
+	int64_t ms = s->end_ms - s->start_ms;
 	if (ms < least - TIME_TOLERANCE_MS || ms > most + TIME_TOLERANCE_MS)
 		FAIL_AS(x->p, &wrong_duration, .at = { began, s->query->return_seq }, .n = { ms },
 			.text = { s->is_server ? "server" : "client", s->job, least == most ? play_text(x->p, "%lld", (long long)most) :
