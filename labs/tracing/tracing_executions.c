@@ -75,12 +75,13 @@ static int64_t lesser(int64_t a, int64_t b)
 /* False if the execution of some attempt is unknown. */
 static bool find_attempts(const struct execution *x, const struct job *call, struct attempts *found)
 {
+	bool is_one_of_several = executions(x->job) > 1;
 	found->n = 0;
 	for (const struct attempt *a = call->attempts; a; a = a->next) {
 		const struct span *parent = x->has_spans ? parent_span(call, a) : NULL;
-		if (executions(x->job) > 1 && !parent)
+		if (is_one_of_several && !parent)
 			return false;
-		if (executions(x->job) > 1 && strcmp(parent->parent_id, x->parent_id) != 0)
+		if (is_one_of_several && strcmp(parent->parent_id, x->parent_id) != 0)
 			continue;
 		if (found->n == ATTEMPTS)
 			FAIL_AS(x->p, &fourth_attempt, .at = { a->sent->seq }, .text = { call->name, x->job->name });
