@@ -178,6 +178,9 @@ static const struct test *find_test(const struct lab *lab, struct slice id)
 	for (const struct test *t = lab->tests; t->id; t++)
 		if (slice_is(id, t->id))
 			return t;
+	for (const struct test *t = lab->optional; t && t->id; t++)
+		if (slice_is(id, t->id))
+			return t;
 	return NULL;
 }
 

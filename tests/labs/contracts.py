@@ -97,7 +97,8 @@ def problems(guide, tests):
 @functools.lru_cache(maxsize=None)
 def tests_by_lab():
     listed = subprocess.run([ROOT / "build/dlab", "list", "--json"], capture_output=True, check=True).stdout
-    return {lab["id"]: {test["id"]: test["part"] for test in lab["tests"]} for lab in json.loads(listed)["labs"]}
+    return {lab["id"]: {test["id"]: test["part"] for test in lab["tests"] + lab["optional_tests"]}
+            for lab in json.loads(listed)["labs"]}
 
 
 def problems_of_lab(lab, guide):

@@ -36,7 +36,7 @@ class Trials:
         listing = subprocess.run([dlab, "list", lab, "--json"], capture_output=True, text=True, check=True).stdout
         row = json.loads(listing)["labs"][0]
         self.runs = []
-        for test in (test["id"] for test in row["tests"]):
+        for test in (test["id"] for test in row["tests"] + row["optional_tests"]):
             is_randomized = test.endswith("storm") and row["kind"] != "sockets"
             self.runs += [Run(test, seed) for seed in range(1, STORMS + 1)] if is_randomized else [Run(test)]
 

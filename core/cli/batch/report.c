@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <time.h>
 
+#include "catalogue.h"
 #include "debugger_choice.h"
 #include "out_of_memory.h"
 #include "text.h"
@@ -173,6 +174,8 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 		fprintf(f, "%snot run%s", s->dim, s->off);
 	else if (t->n - t->further > 1)
 		fprintf(f, "%zu of %zu seeds", t->passed, t->n);
+	else if (catalogue_is_optional(l->lab, t->test->part))
+		fputs("optional", f);
 	else if (!l->own_command)
 		fprintf(f, "%u point%s", test_report_passed(t) ? t->test->points : 0,
 			(test_report_passed(t) ? t->test->points : 0) == 1 ? "" : "s");
@@ -390,7 +393,7 @@ void report_find_faults(FILE *f, const struct style *s, const struct lab_report 
 const struct test_report *report_violation(const struct lab_report *l)
 {
 	for (const struct test_report *t = l->tests; t < l->tests + l->n; t++)
-		if (*t->violated)
+		if (*t->violated && !catalogue_is_optional(l->lab, t->test->part))
 			return t;
 	return NULL;
 }

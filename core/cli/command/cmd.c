@@ -231,7 +231,7 @@ const struct lab *cmd_need_lab(const struct command *c, const char *id)
 static void say_tests(const struct command *c, const struct lab *lab, const char *word, const char *near)
 {
 	struct buf b = BUF_EMPTY;
-	for (const struct test *t = lab->tests; t->id; t++)
+	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));)
 		buf_printf(&b, "%s%s", b.n ? ", " : "", t->id);
 	cmd_usage(c, "the lab %s has no test \"%s\"%s%s%c Its tests: %s", lab->id, word, near ? "; did you mean " : "",
 		near ? near : "", near ? '?' : '.', buf_cstr(&b));
@@ -249,7 +249,7 @@ const struct test *cmd_need_test(const struct command *c, const struct lab *lab,
 bool cmd_need_tests(const struct command *c, const struct lab *lab, const char *word)
 {
 	struct nearest near = { .word = word };
-	for (const struct test *t = lab->tests; t->id; t++) {
+	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));) {
 		if (catalogue_means(lab, word, t))
 			return true;
 		nearest_offer(&near, t->id);

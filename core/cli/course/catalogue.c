@@ -13,10 +13,21 @@ const struct lab *catalogue_lab(const char *id)
 	return NULL;
 }
 
+const struct test *catalogue_next_test(const struct lab *lab, const struct test *last)
+{
+	const struct test *next = last ? last + 1 : lab->tests;
+	return next->id ? next : last && catalogue_is_optional(lab, last->part) ? NULL : lab->optional;
+}
+
+bool catalogue_is_optional(const struct lab *lab, const struct part *part)
+{
+	return lab->optional && lab->optional->part == part;
+}
+
 const struct test *catalogue_test(const struct lab *lab, const char *id)
 {
 	id = test_current_id(lab->id, id);
-	for (const struct test *t = lab->tests; t->id; t++)
+	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));)
 		if (strcmp(t->id, id) == 0)
 			return t;
 	return NULL;
@@ -56,6 +67,8 @@ bool catalogue_means(const struct lab *lab, const char *word, const struct test 
 	const struct part *part = catalogue_part(t);
 	if (exact)
 		return exact == t;
+	if (catalogue_is_optional(lab, part) && strncmp(word, part->id, strlen(part->id)) != 0)
+		return false;
 	return (part && names_part(word, part)) || (*word && strncmp(t->id, word, strlen(word)) == 0);
 }
 
@@ -206,7 +219,7 @@ const char *nearest_lab(const char *word)
 const char *nearest_test(const struct lab *lab, const char *word)
 {
 	struct nearest n = { .word = word };
-	for (const struct test *t = lab->tests; t->id; t++)
+	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));)
 		nearest_offer(&n, t->id);
 	return n.best;
 }

@@ -10,12 +10,16 @@ enum { STAGE_COUNT = 9 };
 /* NULL when nobody has the name. Static. */
 const struct lab *catalogue_lab(const char *id);
 const struct test *catalogue_test(const struct lab *, const char *id);
+/* Every test that can be named: the graded ones, then those of the optional part. After NULL the first. */
+const struct test *catalogue_next_test(const struct lab *, const struct test *);
+bool catalogue_is_optional(const struct lab *, const struct part *);
 size_t catalogue_tests(const struct lab *);
 unsigned catalogue_points(const struct lab *);
 /* The part that a test belongs to; NULL: none. Parts without a name are the judge's own: no learner hears of them. */
 const struct part *catalogue_part(const struct test *);
 /* Is the test meant by a word, as after -t? A test's id means that test alone; any other word the part of that name,
- * and all tests that begin so. Where a test has the name of a part, "calm-" is the part. */
+ * and all tests that begin so. Where a test has the name of a part, "calm-" is the part. A word must have
+ * the whole name of an optional part to select any of its tests. */
 bool catalogue_means(const struct lab *, const char *word, const struct test *);
 /* The next part of a lab, in the order of their first tests; after NULL the first one. NULL: that was all. */
 const struct part *catalogue_next_part(const struct lab *, const struct part *);

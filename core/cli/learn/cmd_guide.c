@@ -89,13 +89,17 @@ static int unknown(const struct manual *manual, const char *word)
 static const struct part *need_part(const struct lab *lab, const char *word)
 {
 	struct nearest near = { .word = word };
-	for (const struct test *t = lab->tests; t->id; t++)
+	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));)
 		if (catalogue_part(t) && catalogue_means(lab, word, t))
 			return t->part;
 	struct buf all = BUF_EMPTY;
 	for (const struct part *p = NULL; (p = catalogue_next_part(lab, p));) {
 		nearest_offer(&near, p->id);
 		buf_printf(&all, "%s%s", all.n ? ", " : "", p->id);
+	}
+	if (lab->optional) {
+		nearest_offer(&near, lab->optional->part->id);
+		buf_printf(&all, ", %s (optional)", lab->optional->part->id);
 	}
 	if (all.n == 0)
 		cmd_usage(&cmd_guide, "the lab %s has no parts: `dlab guide %s` shows the whole lesson", lab->id, lab->id);

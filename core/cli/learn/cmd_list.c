@@ -136,6 +136,10 @@ static json_t *lab_json(struct view *v, const struct lab *lab, struct err *e)
 	for (const struct test *t = lab->tests; t->id; t++)
 		json_array_append_new(tests, test_json(v, lab, t));
 	json_object_set_new(j, "tests", tests);
+	json_t *optional = json_array();
+	for (const struct test *t = lab->optional; t && t->id; t++)
+		json_array_append_new(optional, test_json(v, lab, t));
+	json_object_set_new(j, "optional_tests", optional);
 	return j;
 }
 
@@ -236,7 +240,7 @@ static void print_test_line(struct view *v, const struct lab *lab, const struct 
 static void print_tests(struct view *v, const struct lab *lab, const struct part *part, int wide)
 {
 	bool first = !part;
-	for (const struct test *t = lab->tests; t->id; t++) {
+	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));) {
 		if (catalogue_part(t) != part)
 			continue;
 		if (first)
@@ -266,7 +270,7 @@ static void print_place(struct view *v, const struct lab *lab)
 static void print_lab(struct view *v, const struct lab *lab, struct err *e)
 {
 	int wide = 0;
-	for (const struct test *t = lab->tests; t->id; t++)
+	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));)
 		if ((int)strlen(t->id) > wide)
 			wide = (int)strlen(t->id);
 	const struct part *first = catalogue_next_part(lab, NULL);
@@ -276,6 +280,12 @@ static void print_lab(struct view *v, const struct lab *lab, struct err *e)
 	for (const struct part *p = first; p; p = catalogue_next_part(lab, p))
 		print_part(v, lab, p, wide);
 	print_tests(v, lab, NULL, wide);
+	if (lab->optional) {
+		const struct part *part = lab->optional->part;
+		printf("\n%s%s%s: %s (optional; runs only with -t %s)\n", v->style.bold, part->id, v->style.off, part->title,
+			part->id);
+		print_tests(v, lab, part, wide);
+	}
 	printf("\n%u of %u points. `dlab guide %s` explains the lab, `dlab hint %s TEST` helps with a test.\n",
 		earned(v, lab, e), catalogue_points(lab), lab->id, lab->id);
 	unsigned by_tests = part_points(v, lab, NULL, true);

@@ -228,20 +228,22 @@ static bool is_wanted(const struct plan *p, const struct test *t)
 	const char *const *word = p->options->test;
 	while (*word && !catalogue_means(p->lab, *word, t))
 		word++;
-	return *word || word == p->options->test;
+	return *word || (word == p->options->test && !catalogue_is_optional(p->lab, t->part));
 }
 
 static int choose_tests(struct plan *p)
 {
 	const struct options *o = p->options;
-	size_t all = catalogue_tests(p->lab);
+	size_t all = 0;
+	for (const struct test *t = NULL; (t = catalogue_next_test(p->lab, t));)
+		all++;
 	for (const char *const *word = o->test; *word; word++)
 		if (!cmd_need_tests(&cmd_test, p->lab, *word))
 			return EXIT_USAGE;
 	if (!skip_is_empty(&o->skip) && !catalogue_test(p->lab, o->test[0]))
 		return cmd_usage(&cmd_test, "--skip needs the full name of one test; \"%s\" is only a prefix", o->test[0]);
 	p->tests = xcalloc(all, sizeof *p->tests);
-	for (const struct test *t = p->lab->tests; t < p->lab->tests + all; t++)
+	for (const struct test *t = NULL; (t = catalogue_next_test(p->lab, t));)
 		if (is_wanted(p, t))
 			p->tests[p->tests_n++] = (struct test_report){ .test = t, .runs = o->file[FORM_JSON] ? json_array() : NULL };
 	return 0;

@@ -24,7 +24,7 @@ static void add_tests(struct buf *b)
 {
 	for (const struct lab *const *l = all_labs; *l; l++) {
 		buf_printf(b, "%s) tests='", (*l)->id);
-		for (const struct test *t = (*l)->tests; t->id; t++)
+		for (const struct test *t = NULL; (t = catalogue_next_test(*l, t));)
 			buf_printf(b, "%s%s", t == (*l)->tests ? "" : " ", t->id);
 		buf_str(b, "' ;;\n");
 	}
@@ -42,6 +42,8 @@ static void add_parts(struct buf *b)
 			if (tests > 1 || !catalogue_test(*l, p->id))
 				buf_printf(b, "%s%s ", p->id, catalogue_test(*l, p->id) ? "-" : "");
 		}
+		if ((*l)->optional)
+			buf_printf(b, "%s ", (*l)->optional->part->id);
 		buf_str(b, "' ;;\n");
 	}
 }

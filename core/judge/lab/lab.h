@@ -165,6 +165,8 @@ struct lab {
 	int stage; /* 1..9 */
 	enum lab_kind kind;
 	const struct test *tests;         /* ended by one without id */
+	/* The tests of one optional part, or NULL. They have no points, and run only when they are named. */
+	const struct test *optional;
 	const struct call *calls;         /* ended by one without `ask`; or NULL */
 	/* Called for every event as it is traced, or NULL: invariants that stop the run at the first broken one. */
 	void (*watch)(struct play *, const struct event *);
