@@ -113,6 +113,11 @@ static const struct yarn_job *queue_ahead(const struct decision *d, const struct
 static _Noreturn void fail_decision(const struct decision *d, struct finding f)
 {
 	f.seen = play_text(d->p, "on m%d, %s; %s", d->machine + 1, f.seen, say_answer(d->p, d->op));
+	if (d->y->suspect)
+		f.hint = play_text(d->p, "%s If so: %s", d->y->suspect, f.hint);
+	else if (d->y->repeated)
+		f.hint = play_text(d->p, "%s Also, a request repeated the name %s. Did that change anything?", f.hint,
+			d->y->repeated);
 	play_fail_ops(d->p, OPS(d->op), f);
 }
 
@@ -266,19 +271,76 @@ static int kill_tasks(const struct decision *d, const json_t *names)
 	return largest;
 }
 
+/* `needed` is the memory of the launches up to the last one that could be for a guarantee, and `room` what would have
+ * been free without the largest victim. */
+static void check_kills_needed(const struct decision *d, int largest_victim, int needed, int room)
+{
+	if (free_memory(d) >= largest_victim)
+		FAIL_DECISION(d, .rule = "preemption kills no more than it needs", .expected = "launches that need each kill",
+			.seen = play_text(d->p, "%d GB stay free, enough for any of the victims", free_memory(d)),
+			.hint = "does the scheduler stop killing when the task fits? Does it kill nothing if the task cannot fit?");
+	if (!may_preempt(d->y) && needed <= room)
+		FAIL_DECISION(d, .rule = "preemption kills no more than it needs", .expected = "kills only to restore a guarantee",
+			.seen = play_text(d->p, "that takes %d GB, and %d GB were free without one of the kills", needed, room),
+			.hint = "does the scheduler stop killing when the task fits? Does it kill although the task already fits?");
+}
+
+/* --- expired machines --- */
+
+void yarn_expire(struct yarn *y, int machine)
+{
+	y->expired |= 1u << machine;
+	for (struct yarn_job *j = y->jobs; j < y->jobs + y->job_count; j++) {
+		j->orphans[machine] += j->running[machine];
+		j->running[machine] = 0;
+	}
+}
+
+static int count_orphans(const struct decision *d)
+{
+	int orphans = 0;
+	for (int i = 0; i < d->y->job_count; i++)
+		orphans += d->y->jobs[i].orphans[d->machine];
+	return orphans;
+}
+
+static void kill_orphans(const struct decision *d, const json_t *reply)
+{
+	const json_t *names = json_get(reply, "kill");
+	int orphans = count_orphans(d);
+	for (size_t i = 0; i < json_array_size(names); i++) {
+		int *left = &named_job(d, json_array_get(names, i))->orphans[d->machine];
+		*left -= *left > 0;
+	}
+	if (count_orphans(d) || json_array_size(names) != (size_t)orphans || json_array_size(json_get(reply, "launch")))
+		FAIL_DECISION(d, .kind = FINDING_SAFETY, .rule = "an expired machine is emptied before it is used again",
+			.expected = play_text(d->p, "a kill for each of the %d tasks that it reports, and no launch", orphans),
+			.seen = "the machine had expired",
+			.hint = "does the machine stay expired until it reports no running task, even if a reply is lost"
+				IF_CRASH(" or the scheduler restarts") "?");
+}
+
+/* --- replies --- */
+
 void yarn_apply_reply(struct play *p, struct yarn *y, int machine, const struct op *op)
 {
 	const struct decision d = { p, y, machine, op };
 	const json_t *reply = play_need_answer(p, op), *launches = json_get(reply, "launch");
 	for (int i = 0; i < y->job_count; i++)
 		y->jobs[i].least_wait++, y->jobs[i].most_wait++;
-	int largest_victim = kill_tasks(&d, json_get(reply, "kill"));
-	for (size_t i = 0; i < json_array_size(launches); i++)
+	if (count_orphans(&d)) {
+		kill_orphans(&d, reply);
+		return;
+	}
+	y->expired &= ~(1u << machine);
+	int largest_victim = kill_tasks(&d, json_get(reply, "kill")), room = free_memory(&d), needed = 0;
+	for (size_t i = 0; i < json_array_size(launches); i++) {
+		bool may_be_for_guarantee = may_preempt(y);
 		launch(&d, named_job(&d, json_array_get(launches, i)));
-	if (largest_victim && free_memory(&d) >= largest_victim)
-		FAIL_DECISION(&d, .rule = "preemption kills no more than it needs", .expected = "launches that need each kill",
-			.seen = play_text(p, "%d GB stay free, enough for any of the victims", free_memory(&d)),
-			.hint = "does the scheduler stop killing when the task fits? Does it kill nothing if the task cannot fit?");
+		needed = may_be_for_guarantee ? room - free_memory(&d) : needed;
+	}
+	if (largest_victim)
+		check_kills_needed(&d, largest_victim, needed, room - largest_victim);
 	check_work_conservation(&d);
 }
 

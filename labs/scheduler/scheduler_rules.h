@@ -22,6 +22,8 @@ struct yarn_job {
 	int tasks, memory;
 	unsigned local; /* a bit for each machine that has its input; 0: it runs anywhere */
 	int running[MACHINES_MAX], finished[MACHINES_MAX];
+	/* Tasks that still run on an expired machine, and those that finished there. The scheduler counts neither. */
+	int orphans[MACHINES_MAX], uncounted[MACHINES_MAX];
 	/* Heartbeats since its submission or its last local launch. A heartbeat without a reply makes this a range. */
 	int least_wait, most_wait;
 };
@@ -31,11 +33,16 @@ struct yarn {
 	struct yarn_job jobs[JOBS_MAX]; /* in order of submission */
 	int memory[MACHINES_MAX];       /* of m1, m2, ... */
 	int queue_count, job_count, machine_count;
+	unsigned expired;     /* a bit for each machine that has expired and not yet reported that it is empty */
+	const char *repeated; /* the last known name that was sent again; or NULL */
+	const char *suspect;  /* a question that precedes the hint of any failure; or NULL */
 };
 
 int yarn_queue_usage(const struct yarn *, const struct yarn_queue *);
 /* Checks the reply to a machine's heartbeat, and carries out its kills and launches. */
 void yarn_apply_reply(struct play *, struct yarn *, int machine, const struct op *);
+/* The machine's running tasks become orphans. */
+void yarn_expire(struct yarn *, int machine);
 /* The scheduler may have processed a heartbeat, but the machine has received no reply. */
 void yarn_lose_reply(struct yarn *, int machine);
 

@@ -13,6 +13,7 @@ struct entry {
 	struct entry *next;
 	char *name;
 	struct dlab_json body; /* of add_queue or submit; of a machine, its running and finished tasks */
+	int64_t heard_ms;      /* of a machine: its last heartbeat, or this start */
 	/* The rest is for jobs. The counts are valid during a heartbeat. */
 	struct entry *queue;
 	int64_t wait, running, finished, here, killed;
@@ -82,6 +83,8 @@ static void load_list(struct dlab *d, struct dlab_json saved, struct entry **lis
 {
 	for (struct dlab_json item = { 0 }; dlab_next(saved, &item);)
 		put(d, list, dlab_get(item, "body"))->wait = dlab_int(dlab_get(item, "wait"), 0);
+	for (struct entry *e = *list; e; e = e->next)
+		e->heard_ms = dlab_now(d);
 }
 
 static void on_init(struct dlab *d, const struct dlab_msg *m, void *arg)
@@ -99,6 +102,7 @@ struct heartbeat {
 	struct dlab *d;
 	const char *machine;
 	int64_t free;
+	struct dlab_json uncounted; /* by job: tasks that finished on this machine while it was expired */
 };
 
 static int64_t count(struct dlab_json report, const char *state, const struct entry *job)
@@ -117,12 +121,12 @@ static void add_tasks(struct heartbeat *h, struct entry *job, int64_t n)
 static void count_tasks(struct heartbeat *h, struct entry *job, struct dlab_json report)
 {
 	job->running = job->here = job->killed = 0;
-	job->finished = count(report, "done", job);
+	job->finished = count(report, "done", job) - dlab_int(dlab_get(h->uncounted, job->name), 0);
 	add_tasks(h, job, count(report, "running", job));
 	for (const struct entry *other = machines; other; other = other->next)
 		if (strcmp(other->name, h->machine) != 0) {
 			job->running += count(other->body, "running", job);
-			job->finished += count(other->body, "done", job);
+			job->finished += count(other->body, "done", job) - count(other->body, "uncounted", job);
 		}
 }
 
@@ -240,6 +244,53 @@ static struct dlab_json preempt(struct heartbeat *h)
 	return dlab_as_json(dlab_array(h->d));
 }
 
+/* --- machines that fail (optional part) --- */
+
+static bool has_expired(const struct entry *machine)
+{
+	return dlab_bool(dlab_get(machine->body, "expired"));
+}
+
+/* The new record has no running tasks. */
+static void expire(struct dlab *d, const struct entry *machine)
+{
+	struct dlab_text *record = dlab_object(d);
+	dlab_put_string(record, "name", machine->name);
+	dlab_put_bool(record, "expired", true);
+	dlab_put(record, "done", dlab_get(machine->body, "done"));
+	dlab_put(record, "uncounted", dlab_get(machine->body, "uncounted"));
+	put(d, &machines, dlab_as_json(record));
+}
+
+static void expire_silent_machines(struct dlab *d)
+{
+	int64_t limit_ms = dlab_int(dlab_get(dlab_config(d), "expiry_ms"), INT64_MAX);
+	for (const struct entry *machine = machines; machine; machine = machine->next)
+		if (dlab_now(d) - machine->heard_ms > limit_ms)
+			expire(d, machine);
+}
+
+/* The tasks that an expired machine must kill before it is used again. */
+static bool list_orphans(struct dlab_json report, struct dlab_text *kill)
+{
+	bool any = false;
+	for (const struct entry *job = jobs; job; job = job->next)
+		for (int64_t n = count(report, "running", job); n > 0; n--, any = true)
+			dlab_put_string(kill, NULL, job->name);
+	return any;
+}
+
+/* What a machine finished while it was expired does not count, because those tasks may have run elsewhere too. */
+static struct dlab_json uncounted_tasks(struct dlab *d, const struct entry *machine, struct dlab_json report)
+{
+	struct dlab_text *tasks = dlab_object(d);
+	for (const struct entry *job = jobs; machine && job; job = job->next) {
+		int64_t since = has_expired(machine) ? count(report, "done", job) - count(machine->body, "done", job) : 0;
+		dlab_put_int(tasks, job->name, count(machine->body, "uncounted", job) + since);
+	}
+	return dlab_as_json(tasks);
+}
+
 /* --- requests. Each may be repeated --- */
 
 static void record_machine(const struct heartbeat *h, struct dlab_json finished)
@@ -254,7 +305,8 @@ static void record_machine(const struct heartbeat *h, struct dlab_json finished)
 	dlab_put_string(machine, "name", h->machine);
 	dlab_put(machine, "running", dlab_as_json(running));
 	dlab_put(machine, "done", finished);
-	put(d, &machines, dlab_as_json(machine));
+	dlab_put(machine, "uncounted", h->uncounted);
+	put(d, &machines, dlab_as_json(machine))->heard_ms = dlab_now(d);
 }
 
 static void on_heartbeat(struct dlab *d, const struct dlab_msg *m, void *arg)
@@ -262,15 +314,23 @@ static void on_heartbeat(struct dlab *d, const struct dlab_msg *m, void *arg)
 	(void)arg;
 	if (dlab_reject_malformed(d, m, "name:text memory:int running:{int} done:{int}"))
 		return;
-	struct heartbeat h = { d, dlab_string(d, dlab_get(m->body, "name")), dlab_int(dlab_get(m->body, "memory"), 0) };
-	struct dlab_text *reply = dlab_body(d, "heartbeat_ok");
+	expire_silent_machines(d);
+	const char *name = dlab_string(d, dlab_get(m->body, "name"));
+	const struct entry *machine = *find(&machines, name);
+	struct heartbeat h = { d, name, dlab_int(dlab_get(m->body, "memory"), 0), uncounted_tasks(d, machine, m->body) };
+	struct dlab_text *reply = dlab_body(d, "heartbeat_ok"), *orphans = dlab_array(d);
 	for (struct entry *job = jobs; job; job = job->next) {
 		count_tasks(&h, job, m->body);
 		job->wait++;
 	}
-	dlab_put(reply, "kill", preempt(&h));
-	dlab_put(reply, "launch", fill(&h));
-	record_machine(&h, dlab_get(m->body, "done"));
+	if (machine && has_expired(machine) && list_orphans(m->body, orphans)) {
+		dlab_put(reply, "kill", dlab_as_json(orphans));
+		dlab_put(reply, "launch", dlab_as_json(dlab_array(d)));
+	} else {
+		dlab_put(reply, "kill", preempt(&h));
+		dlab_put(reply, "launch", fill(&h));
+		record_machine(&h, dlab_get(m->body, "done"));
+	}
 	commit(d, m, reply);
 }
 

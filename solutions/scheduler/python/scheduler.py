@@ -25,6 +25,9 @@ class Scheduler:
         self.queues: dict[str, Queue] = {}
         self.jobs: dict[str, Job] = {}  # in order of submission
         self.machines: dict[str, Machine] = {}
+        self.expired: list[str] = []
+        self.uncounted: dict[str, dict[str, int]] = {}  # by machine and job: tasks that finished after an expiry
+        self.heard: dict[str, float] = {}  # each machine's last heartbeat, or this start
         for name in ("init", "add_queue", "submit", "heartbeat"):
             self.node.on(name, getattr(self, "on_" + name))
 
@@ -32,10 +35,11 @@ class Scheduler:
 
     def on_init(self, msg: Message) -> None:
         if state := self.node.load("state"):
-            self.queues, self.jobs, self.machines = state
+            self.queues, self.jobs, self.machines, self.expired, self.uncounted = state
+        self.heard = dict.fromkeys(self.machines, self.node.now())
 
     def commit(self, msg: Message, reply: Message) -> None:
-        self.node.save("state", [self.queues, self.jobs, self.machines])
+        self.node.save("state", [self.queues, self.jobs, self.machines, self.expired, self.uncounted])
         self.node.reply(msg, reply)
 
     def on_add_queue(self, msg: Message) -> None:
@@ -61,9 +65,13 @@ class Scheduler:
     def on_heartbeat(self, msg: Message) -> None:
         if reject_malformed(self.node, msg, "name:text memory:int running:{int} done:{int}"):
             return
-        machine = self.record_report(msg["body"])
         for job in self.jobs.values():
             job["wait"] += 1
+        self.expire_silent_machines()
+        if orphans := self.readmit(msg["body"]):
+            self.commit(msg, {"type": "heartbeat_ok", "kill": orphans, "launch": []})
+            return
+        machine = self.record_report(msg["body"])
         kill = self.preempt(machine)
         self.commit(msg, {"type": "heartbeat_ok", "kill": kill, "launch": self.fill(machine)})
         self.node.show_all(machine["name"], [(name, str(count) if count else None, self.jobs[name]["queue"])
@@ -71,8 +79,32 @@ class Scheduler:
 
     def record_report(self, report: Message) -> Machine:
         """The report replaces what the scheduler believed, so a task whose launch was lost is pending again."""
+        uncounted = self.uncounted.get(report["name"], {})
+        report["done"] = {job: count - uncounted.get(job, 0) for job, count in report["done"].items()}
         self.machines[report["name"]] = report
         return report
+
+    # --- machines that fail (optional part) ---
+
+    def expire_silent_machines(self) -> None:
+        limit = self.node.config.get("expiry_ms")
+        for name, machine in self.machines.items():
+            if limit and name not in self.expired and self.node.now() - self.heard[name] > limit:
+                self.expired.append(name)
+                machine["running"] = {}
+
+    def readmit(self, report: Message) -> list[str]:
+        """Returns the tasks that an expired machine must kill first. Its other tasks may have run elsewhere too."""
+        name = report["name"]
+        self.heard[name] = self.node.now()
+        if name not in self.expired:
+            return []
+        orphans = [job for job, count in report["running"].items() for _ in range(count)]
+        if not orphans:
+            counted = self.machines[name]["done"]
+            self.uncounted[name] = {job: count - counted.get(job, 0) for job, count in report["done"].items()}
+            self.expired.remove(name)
+        return orphans
 
     # --- accounting, in GB ---
 

@@ -1,0 +1,61 @@
+#!/usr/bin/env python3
+"""An optional part runs only when it is named, and affects neither the score nor whether the lab is passed."""
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+import unittest
+
+from class_fixtures import main
+
+ROOT = pathlib.Path(__file__).resolve().parents[2]
+DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+# It is correct except for the optional part, where it violates a safety property.
+NODE = ROOT / "tests/wrong/scheduler/expiry_drops_finished_tasks.py"
+
+
+class OptionalParts(unittest.TestCase):
+    def setUp(self):
+        scratch = tempfile.TemporaryDirectory()
+        self.addCleanup(scratch.cleanup)
+        self.folder = pathlib.Path(scratch.name)
+        (self.folder / "dlab.json").write_text(json.dumps({"labs": {"scheduler": {"run": ["python3", str(NODE)]}}}))
+
+    def dlab(self, *words):
+        return subprocess.run([DLAB, *words], cwd=self.folder, capture_output=True, text=True)
+
+    def selected(self, *words):
+        result = self.dlab("test", "scheduler", *words, "--seed", "1", "--json", "-")
+        return [test["id"] for test in json.loads(result.stdout)["tests"]]
+
+    def listing(self):
+        return json.loads(self.dlab("list", "scheduler", "--json").stdout)["labs"][0]
+
+    def test_only_its_name_selects_it(self):
+        self.assertEqual(self.selected(), [test["id"] for test in self.listing()["tests"]])
+        self.assertEqual(self.dlab("test", "scheduler", "-t", "m").returncode, 2)
+        self.assertEqual(self.selected("-t", "machines"), [test["id"] for test in self.listing()["optional_tests"]])
+        self.assertEqual(self.selected("-t", "machines-re", "-t", "fifo-fit"),
+                         ["fifo-fit", "machines-return", "machines-restart"])
+
+    def test_a_violation_does_not_count_against_the_lab(self):
+        self.dlab("test", "scheduler", "-t", "fifo")
+        result = self.dlab("test", "scheduler", "-t", "machines-expire")
+        self.assertEqual(result.returncode, 1)
+        self.assertIn("no task runs twice", result.stdout)
+        self.assertNotIn("not passed", result.stdout)
+        lab = self.listing()
+        self.assertEqual((lab["earned"], lab["points"], lab["safety_violation"]), (18, 100, False))
+        self.assertEqual(lab["optional_tests"][0]["last_verdict"], "FAIL")
+
+        run = next((self.folder / ".dlab/runs").glob("*machines-expire*"))
+        self.assertEqual(self.dlab("shrink", run).returncode, 0)
+        self.assertIn("m1 is silent", self.dlab("hint", "scheduler", "machines-expire").stdout)
+
+    def test_the_lesson_has_the_part(self):
+        self.assertIn("dlab test topologies -t dynamic", self.dlab("guide", "topologies", "dynamic").stdout)
+
+
+if __name__ == "__main__":
+    main()
