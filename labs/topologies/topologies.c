@@ -1,5 +1,6 @@
 /* topologies.c - routing and broadcast on four overlays: a full mesh, a ring, a binary tree and a gossip graph.
- * parts/topologies_rules.h has the fault model and the properties. */
+ * topologies_rules.h has the fault model and the properties. */
+#include "topologies_joins.h"
 #include "topologies_rules.h"
 #include "scene.h"
 #include "storm.h"
@@ -67,6 +68,7 @@ static void play_script(struct play *p)
 		{ 0 },
 	};
 	scene_play(p, play_test(p)->script, words);
+	topologies_need_end(p);
 }
 
 /* --- malformed messages. They are derived from requests, so the checker tracks only values sent afterwards --- */
@@ -84,11 +86,13 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 static void judge_validation(struct play *p)
 {
 	need_odd_refused(p);
-	need_rejected(p, 0, (const char *const[]){ "{\"type\":\"broadcast\",\"overlay\":\"torus\",\"value\":1}",
-		"{\"type\":\"broadcast\",\"overlay\":\"mesh\",\"value\":\"one\"}",
-		"{\"type\":\"route\",\"overlay\":\"mesh\",\"to\":\"n1\"}",
-		"{\"type\":\"route\",\"overlay\":\"mesh\",\"to\":\"n99\",\"value\":2}",
-		"{\"type\":\"route\",\"overlay\":\"gossip\",\"to\":\"n1\",\"value\":3}", NULL });
+	for (int node = 0; node < play_nodes(p); node++)
+		need_rejected(p, node, (const char *const[]){ "{\"type\":\"broadcast\",\"overlay\":\"torus\",\"value\":1}",
+			"{\"type\":\"broadcast\",\"overlay\":\"mesh\",\"value\":\"one\"}",
+			"{\"type\":\"route\",\"overlay\":\"mesh\",\"to\":\"n1\"}",
+			"{\"type\":\"route\",\"overlay\":\"mesh\",\"to\":\"n99\",\"value\":2}",
+			"{\"type\":\"route\",\"overlay\":\"ring\",\"value\":4}", "{\"type\":\"broadcast\",\"value\":5}",
+			"{\"type\":\"route\",\"overlay\":\"gossip\",\"to\":\"n1\",\"value\":3}", NULL });
 	broadcast_from_all(p, OVERLAY_MESH);
 }
 
@@ -127,6 +131,7 @@ static void play_storm(struct play *p)
 		send_at_random(p);
 		topologies_need_delivery(p);
 	}
+	topologies_need_end(p);
 }
 
 /* As in the storm, no node crashes while a client waits. */
@@ -188,11 +193,11 @@ static const struct test tests[] = {
 	{ .id = "ring-paths", .title = "the shorter way around the ring", .points = 15, CLUSTER(ring, 8, 0),
 		SCRIPT = "broadcast; measure; route" },
 	{ .id = "ring-repair", .title = "packets bypass crashed nodes", .points = 15, CLUSTER(ring, 7, 4),
-		SCRIPT = "kill n2; route; kill n3; kill n6; broadcast; route; start all; broadcast" },
+		SCRIPT = "kill n2; route; kill n3; kill n6; broadcast; route; start all; broadcast; route" },
 	{ .id = "tree-paths", .title = "up and down a binary tree", .points = 10, CLUSTER(tree, 10, 0),
 		SCRIPT = "broadcast; measure; route" },
 	{ .id = "tree-repair", .title = "no subtree is orphaned", .points = 15, CLUSTER(tree, 9, 4),
-		SCRIPT = "kill n2; broadcast; route; kill n1; kill n4; broadcast; route; start all; broadcast" },
+		SCRIPT = "kill n2; broadcast; route; kill n1; kill n4; broadcast; route; start all; broadcast; route" },
 	{ .id = "gossip-paths", .title = "few hops with three peers each", .points = 10, CLUSTER(gossip, 12, 0),
 		SCRIPT = "broadcast; measure" },
 	{ .id = "gossip-repair", .title = "most of the nodes crash", .points = 10, CLUSTER(gossip, 10, 4),
@@ -206,5 +211,5 @@ static const struct test tests[] = {
 
 const struct lab lab_topologies = {
 	.id = "topologies", .title = "mesh, ring, tree and gossip overlays", .stage = 9, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .watch = topologies_watch, .docker = true,
+	.optional = topologies_join_tests, .calls = calls, .watch = topologies_watch, .docker = true,
 };

@@ -3,7 +3,7 @@
 #include "scene.h"
 
 enum {
-	DEADLINE_MS = 5000, QUIET_MS = 250, POLL_MS = 50, GOSSIP_PEERS = 3, TRANSFERS_MAX = 4096,
+	DEADLINE_MS = 5000, ACK_TIMEOUT_MS = 100, QUIET_MS = 250, POLL_MS = 50, GOSSIP_PEERS = 3, TRANSFERS_MAX = 4096,
 	REPEATS_MAX = 4,            /* of one value on one link */
 	REPEATS_MAX_DISTURBED = 200 /* false timeouts and restarts multiply the copies */
 };
@@ -70,6 +70,10 @@ void topologies_send(struct play *p, enum overlay overlay, int origin, int to)
 	t->request = play_ask(p, origin, "{\"type\":%s,\"overlay\":\"%s\",\"value\":%lld}", type, overlay_name(overlay),
 		(long long)t->value);
 	play_need_answer(p, t->request);
+	if (play_time_is_exact(p) && t->request->return_ns - t->request->call_ns >= ACK_TIMEOUT_MS * NS_PER_MS)
+		FAIL_OPS(p, OPS(t->request), .rule = "the origin replies immediately", .seen = say_answer(p, t->request),
+			.expected = play_text(p, "a reply that does not wait for the delivery of %s", describe(p, t)),
+			.hint = "does the origin wait for an acknowledgement or a timeout before it replies?");
 }
 
 /* --- each packet --- */
@@ -209,11 +213,9 @@ static bool all_have_arrived(struct play *p)
 	return true;
 }
 
-static void need_silence(struct play *p)
+static _Noreturn void fail_termination(struct play *p)
 {
 	const struct checker *c = checker(p);
-	if (is_quiet(p))
-		return;
 	const struct transfer *t = c->transfers[0];
 	for (int i = 1; i < c->count; i++)
 		t = c->transfers[i]->last > t->last ? c->transfers[i] : t;
@@ -277,7 +279,18 @@ void topologies_need_delivery(struct play *p)
 		if (t->to == TO_EVERY_NODE)
 			count_broadcast(p, t);
 	}
-	need_silence(p);
+	if (!is_quiet(p))
+		fail_termination(p);
+}
+
+void topologies_need_end(struct play *p)
+{
+	if (!play_time_is_exact(p))
+		return;
+	int64_t deadline_ns = play_now(p) + DEADLINE_MS * NS_PER_MS;
+	play_for(p, 2 * (int64_t)DEADLINE_MS);
+	if (checker(p)->last_packet_ns > deadline_ns)
+		fail_termination(p);
 }
 
 void topologies_measure(struct play *p, double most_hops)

@@ -17,6 +17,8 @@ lane_set topologies_live(struct play *);
 void topologies_send(struct play *, enum overlay, int origin, int to);
 /* Waits until the values sent since the last call have arrived and no more packets follow, and checks their paths. */
 void topologies_need_delivery(struct play *);
+/* On sim, waits for packets that follow a long timeout, and fails if they never stop. */
+void topologies_need_end(struct play *);
 /* Reports the hops, links and packets of the broadcasts so far, all on one overlay. most_hops 0: no bound. */
 void topologies_measure(struct play *, double most_hops);
 /* The lab's `watch`: records each packet, and checks its link. */

@@ -7,9 +7,9 @@
 #include "dlab.h"
 
 enum { TIMEOUT_MS = 100, VIEW_MAX = 3, MALFORMED = 12, NONE = -1 };
-enum { MESH, RING, TREE, GOSSIP, OVERLAYS };
+enum { MESH, RING, TREE, GOSSIP, DYNAMIC, OVERLAYS };
 
-static const char *const overlay_names[OVERLAYS] = { "mesh", "ring", "tree", "gossip" };
+static const char *const overlay_names[OVERLAYS] = { "mesh", "ring", "tree", "gossip", "dynamic" };
 
 struct packet {
 	int overlay, to; /* to is NONE in a broadcast */
@@ -25,6 +25,9 @@ struct attempt {
 static int me, size, view[VIEW_MAX], view_size;
 static int64_t *seen;
 static size_t seen_count;
+/* The dynamic overlay is a one-way ring. A node joins between its contact and the contact's successor. */
+static int next_member = NONE; /* NONE until this node is a member */
+static int *handed;            /* the successor that each joining node was given, or NONE */
 
 static void *resize(void *memory, size_t bytes)
 {
@@ -75,6 +78,8 @@ static void choose_view(struct dlab *d)
 
 static bool is_neighbour(int overlay, int at, int peer)
 {
+	if (overlay == DYNAMIC)
+		return peer == next_member;
 	if (overlay == RING)
 		return peer == successor(at) || at == successor(peer);
 	if (overlay == TREE)
@@ -131,6 +136,8 @@ static void bypass(struct dlab *d, struct packet packet, int previous, int crash
 {
 	if (packet.to != NONE)
 		route(d, packet, crashed);
+	else if (packet.overlay == DYNAMIC) /* there, a timeout means a lost message */
+		transmit(d, packet, previous, crashed);
 	else if (packet.overlay == RING || packet.overlay == TREE)
 		flood(d, packet, crashed, previous);
 	else if (packet.overlay == GOSSIP && crashed == successor(previous))
@@ -174,6 +181,65 @@ static void accept_packet(struct dlab *d, struct packet packet, int sender)
 	}
 }
 
+/* --- joining the dynamic overlay (optional part) --- */
+
+struct join {
+	char *client;
+	int64_t msg_id;
+	int contact;
+};
+
+static dlab_handler on_inserted;
+
+static void ask_contact(struct dlab *d, struct join *join)
+{
+	dlab_rpc(d, dlab_node(d, (size_t)join->contact), dlab_body(d, "insert"), on_inserted, join, TIMEOUT_MS);
+}
+
+static void on_inserted(struct dlab *d, const struct dlab_msg *m, void *arg)
+{
+	struct join *join = arg;
+	if (strcmp(m->type, "error") == 0) {
+		ask_contact(d, join);
+		return;
+	}
+	next_member = index_of(d, dlab_string(d, dlab_get(m->body, "successor")));
+	struct dlab_text *reply = dlab_body(d, "join_ok");
+	dlab_put_int(reply, "in_reply_to", join->msg_id);
+	dlab_send(d, join->client, reply);
+	free(join->client);
+	free(join);
+}
+
+static void on_join(struct dlab *d, const struct dlab_msg *m, void *arg)
+{
+	int contact = index_of(d, dlab_string(d, dlab_get(m->body, "contact")));
+	(void)arg;
+	if (contact == NONE) {
+		dlab_reply_error(d, m, MALFORMED, "unknown contact");
+		return;
+	}
+	struct join *join = resize(NULL, sizeof *join);
+	size_t bytes = strlen(m->src) + 1;
+	*join = (struct join){ memcpy(resize(NULL, bytes), m->src, bytes), dlab_int(dlab_get(m->body, "msg_id"), 0), contact };
+	ask_contact(d, join);
+}
+
+static void on_insert(struct dlab *d, const struct dlab_msg *m, void *arg)
+{
+	int joining = index_of(d, m->src);
+	(void)arg;
+	if (joining == NONE || next_member == NONE)
+		return;
+	if (handed[joining] == NONE) {
+		handed[joining] = next_member;
+		next_member = joining;
+	}
+	struct dlab_text *reply = dlab_body(d, "insert_ok");
+	dlab_put_string(reply, "successor", dlab_node(d, (size_t)handed[joining]));
+	dlab_reply(d, m, reply);
+}
+
 /* --- messages --- */
 
 static bool parse(struct dlab *d, struct dlab_json body, bool routed, struct packet *packet)
@@ -185,7 +251,7 @@ static bool parse(struct dlab *d, struct dlab_json body, bool routed, struct pac
 	for (int i = 0; name && i < OVERLAYS; i++)
 		if (strcmp(name, overlay_names[i]) == 0)
 			packet->overlay = i;
-	if (routed && (packet->to == NONE || packet->overlay == GOSSIP))
+	if (routed && (packet->to == NONE || packet->overlay >= GOSSIP))
 		return false;
 	return packet->overlay != NONE && packet->value == dlab_int(value, 1);
 }
@@ -197,6 +263,8 @@ static void receive(struct dlab *d, const struct dlab_msg *m, bool routed, int s
 		dlab_reply_error(d, m, MALFORMED, "unknown overlay or destination, or value is not an integer");
 		return;
 	}
+	if (packet.overlay == DYNAMIC && next_member == NONE) /* still joining: the sender keeps the value */
+		return;
 	dlab_reply(d, m, dlab_body(d, dlab_format(d, "%s_ok", m->type)));
 	packet.hops = sender == NONE ? 0 : dlab_int(dlab_get(m->body, "hops"), 0);
 	accept_packet(d, packet, sender);
@@ -222,6 +290,10 @@ static void on_init(struct dlab *d, const struct dlab_msg *m, void *arg)
 	size = (int)dlab_node_count(d);
 	me = index_of(d, dlab_node_id(d));
 	choose_view(d);
+	next_member = me == 0 ? me : NONE;
+	handed = resize(NULL, (size_t)size * sizeof *handed);
+	for (int i = 0; i < size; i++)
+		handed[i] = NONE;
 }
 
 int main(void)
@@ -231,5 +303,7 @@ int main(void)
 	dlab_on(d, "broadcast", on_request, NULL);
 	dlab_on(d, "route", on_request, NULL);
 	dlab_on(d, "packet", on_packet, NULL);
+	dlab_on(d, "join", on_join, NULL);
+	dlab_on(d, "insert", on_insert, NULL);
 	return dlab_run(d);
 }

@@ -5,7 +5,7 @@ Nodes are known by their index in node_ids. Every packet is acknowledged. After 
 packet as the silent node would have done. It does not remember the crash, so a restarted node is used immediately."""
 import os
 import sys
-from typing import Any, Optional
+from typing import Any, Callable, Optional
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 sys.path[:0] = [os.path.join(HERE, up) for up in ("..", "../../../core/sdk/python")]
@@ -19,9 +19,59 @@ RANDOM_PEERS = 2
 MALFORMED = 12
 
 
+class DynamicRing:
+    """The optional part: a one-way ring. A node joins between its contact and the contact's successor."""
+
+    def __init__(self, node: dlab.Node) -> None:
+        self.node = node
+        self.successor: Optional[str] = None  # None until this node is a member
+        self.handed: dict[str, str] = {}  # the successor that each joining node was given
+        self.seen: set[int] = set()
+        node.on("join", self.on_join)
+        node.on("insert", self.on_insert)
+
+    def call(self, peer: str, body: Message, on_reply: Callable[[Message], None] = lambda reply: None) -> None:
+        """Repeats a request until it is answered."""
+        def on_answer(msg: Message) -> None:
+            if msg["body"]["type"] == "error":
+                self.call(peer, body, on_reply)
+            else:
+                on_reply(msg["body"])
+
+        self.node.rpc(peer, dict(body), on_answer, TIMEOUT_MS)
+
+    def on_join(self, msg: Message) -> None:
+        def on_inserted(reply: Message) -> None:
+            self.successor = reply["successor"]
+            self.node.reply(msg, {"type": "join_ok"})
+
+        if msg["body"].get("contact") in self.node.node_ids:
+            self.call(msg["body"]["contact"], {"type": "insert"}, on_inserted)
+        else:
+            self.node.reply_error(msg, MALFORMED, "unknown contact")
+
+    def on_insert(self, msg: Message) -> None:
+        if self.successor is None:
+            return
+        if msg["src"] not in self.handed:
+            self.handed[msg["src"]], self.successor = self.successor, msg["src"]
+        self.node.reply(msg, {"type": "insert_ok", "successor": self.handed[msg["src"]]})
+
+    def receive(self, msg: Message) -> None:
+        """A node that is still joining does not acknowledge, so the sender keeps the value."""
+        if self.successor is None:
+            return
+        value = msg["body"]["value"]
+        self.node.reply(msg, {"type": msg["body"]["type"] + "_ok"})
+        if value not in self.seen:
+            self.seen.add(value)
+            self.call(self.successor, {"type": "packet", "overlay": "dynamic", "value": value})
+
+
 class Router:
     def __init__(self) -> None:
         self.node = dlab.Node()
+        self.dynamic = DynamicRing(self.node)
         self.me = self.size = 0
         self.view: list[int] = []
         self.seen: set[int] = set()
@@ -31,6 +81,8 @@ class Router:
     def on_init(self, msg: Message) -> None:
         self.me, self.size = self.node.node_ids.index(self.node.node_id), len(self.node.node_ids)
         self.view = self.choose_view()
+        if self.me == 0:
+            self.dynamic.successor = self.node.node_id
 
     # --- the overlays ---
 
@@ -121,6 +173,9 @@ class Router:
 
     def receive(self, msg: Message, routed: bool, sender: Optional[int] = None) -> None:
         body = msg["body"]
+        if body.get("overlay") == "dynamic" and not routed and type(body.get("value")) is int:
+            self.dynamic.receive(msg)
+            return
         if not self.is_valid(body, routed):
             self.node.reply_error(msg, MALFORMED, "unknown overlay or destination, or value is not an integer")
             return
