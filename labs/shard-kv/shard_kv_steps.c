@@ -174,12 +174,12 @@ static void fill(struct play *p, lane_set set, int64_t n)
 		kv_need(p, c, kv_write(p, c, key));
 }
 
-/* The key is one that `fill` overwrites before any client of kv.h reads it. */
+/* The key is in a shard that has a session. `fill` overwrites it before any client of kv.h reads it. */
 static void plain_requests(struct play *p, lane_set set, int64_t n)
 {
 	struct kv_client *c = new_client(p);
 	(void)set, (void)n;
-	kv_try_plain_requests(p, kv_need(p, c, kv_write(p, c, 0))->answered->node, KV_KEYS_MAX - 1);
+	kv_try_plain_requests(p, kv_need(p, c, kv_write(p, c, 0))->answered->node, SHARD_COUNT);
 }
 
 struct probes {
