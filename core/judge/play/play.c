@@ -25,7 +25,7 @@
 #include "voices.h"
 
 enum { EVENTS_LIMIT = 5000000, SENDS_A_SECOND = 5000, MEMORY_LIMIT_MB = 2048, LOOKS_PER_CLOCK = 16,
-	QUOTE_COLUMNS = 200 };
+	QUOTE_COLUMNS = 200, EVENTS_PER_INSTANT = 500000 };
 
 const struct network LAB_NETWORK = { .mean_ns = NS_PER_MS, .dist = DIST_EXPONENTIAL };
 
@@ -613,6 +613,19 @@ static void count_send(struct play *p, const struct event *e)
 		.nodes = lane_bit(e->src), .evidence = { again ? again->cause : cause, again ? again->seq : e->seq });
 }
 
+/* Virtual time stands still while a timer is due, so a timer that keeps setting itself for 0 ms would never end a run. */
+static void check_timer_loop(struct play *p, const struct event *e)
+{
+	if (e->seq <= EVENTS_PER_INSTANT || trace_at(p->trace, e->seq - EVENTS_PER_INSTANT)->t_ns != e->t_ns)
+		return;
+	FAIL(p, .rule = "timers let time pass", .nodes = lane_bit(e->dst), .evidence = { e->seq },
+		.expected = play_text(p, "fewer than %d events at one instant", EVENTS_PER_INSTANT),
+		.seen = play_text(p, "%s keeps setting timers that are due immediately, such as \"%s\"",
+			lane_name(&p->lanes, e->dst), play_quote(p, e->text)),
+		.hint = "does the handler set a timer of 0 ms again, or one for a deadline that has passed? Virtual time advances "
+			"only when nothing is due");
+}
+
 static void handle(struct play *p, const struct event *given)
 {
 	const struct event *e = trace_at(p->trace, trace_append(p->trace, given));
@@ -627,6 +640,7 @@ static void handle(struct play *p, const struct event *given)
 		if (lane_is_node(&p->lanes, e->src) && !event_is_by_twin(e))
 			count_send(p, e);
 		break;
+	case EVENT_TIMER: check_timer_loop(p, e); break;
 	case EVENT_CALL: note_call(p, e); break;
 	case EVENT_REPLY: client_reply(p, e); break;
 	case EVENT_EXIT:
