@@ -84,12 +84,15 @@ static void print_depth(FILE *f, const struct style *s, const struct explorer *x
 {
 	const char *faults = depth == 1 ? "one fault" : "two faults";
 	fprintf(f, "  depth %d  ", depth);
-	if (explorer_complete_depth(x) >= depth)
+	if (explorer_complete_depth(x) >= depth && done == 1)
+		fprintf(f, "%scomplete%s: the only schedule with %s passed\n", s->green, s->off, faults);
+	else if (explorer_complete_depth(x) >= depth)
 		fprintf(f, "%scomplete%s: all %lld schedules with %s passed\n", s->green, s->off, (long long)done, faults);
 	else if (done == 0 && !(x->failed && explorer_has_exhausted(x, depth - 1)))
 		fprintf(f, "%snot started%s\n", s->dim, s->off);
 	else if (total < 0 || x->state.is_nondeterministic)
-		fprintf(f, "%sincomplete%s: %lld schedules with %s passed\n", s->yellow, s->off, (long long)done, faults);
+		fprintf(f, "%sincomplete%s: %lld schedule%s with %s passed\n", s->yellow, s->off, (long long)done,
+			done == 1 ? "" : "s", faults);
 	else
 		fprintf(f, "%sincomplete%s: %lld of %lld schedules with %s passed\n", s->yellow, s->off, (long long)done,
 			(long long)total, faults);

@@ -613,7 +613,7 @@ static void count_send(struct play *p, const struct event *e)
 		.nodes = lane_bit(e->src), .evidence = { again ? again->cause : cause, again ? again->seq : e->seq });
 }
 
-/* Virtual time stands still while a timer is due, so a timer that keeps setting itself for 0 ms would never end a run. */
+/* Virtual time does not advance while a timer is due, so an endless chain of 0 ms timers would never end a run. */
 static void check_timer_loop(struct play *p, const struct event *e)
 {
 	if (e->seq <= EVENTS_PER_INSTANT || trace_at(p->trace, e->seq - EVENTS_PER_INSTANT)->t_ns != e->t_ns)
