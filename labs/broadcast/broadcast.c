@@ -4,7 +4,7 @@
  * (with one node it is: nobody else could have it), and which way values go. `topology` is advice. */
 #include "broadcast_backlog.h"
 #include "kit.h"
-#include "parts/edge_integers.h"
+#include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "validation.h"
 

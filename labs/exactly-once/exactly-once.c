@@ -6,7 +6,7 @@
 #include "carried.h"
 #include "counter.h"
 #include "kit.h"
-#include "parts/edge_integers.h"
+#include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "proto.h"
 #include "round_trip.h"

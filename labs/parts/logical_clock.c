@@ -1,7 +1,7 @@
 #include "logical_clock.h"
 
 #include "canon.h"
-#include "edge_integers.h"
+#include "edge_values.h"
 #include "liveness.h"
 #include "validation.h"
 

@@ -76,7 +76,7 @@ static struct queue_subscription draw_subscription(struct session *s)
 
 static const char *draw_value(struct session *s)
 {
-	static const char *const values[] = { "0", "0", "-1", "false", "null", "\"\"", "[]", "{}", "1.5", "9007199254740991",
+	static const char *const values[] = { "0", "0", "-1", "false", "null", "\"\"", "[]", "{}", "1.5", "99999999999999",
 		"\"7\"", "\"caf\\u00e9 \\\"%s\\\" \\\\\\n\"", "{\"id\":1,\"msg\":[null,{\"type\":\"ack\"}]}",
 		("\"" LONG LONG LONG LONG "\"") };
 	return one_in(s, 3) ? PICK(s, values) : play_text(s->model.p, "%d", ++s->published);

@@ -1,13 +1,14 @@
 #include "txn_extremes.h"
 
 #include "kit.h"
+#include "parts/edge_values.h"
 #include "txn_workload.h"
 
 enum { ATTEMPTS = 5, PAUSE_MS = 100, CONFLICT = 30 };
 
-/* Two keys are equal in their low 32 bits. All numbers are exact as doubles. */
+/* Two keys are equal in their low 32 bits. */
 static const struct { long long key, value; } extremes[] = {
-	{ -1, 0 }, { 100000, -1 }, { 100000 + (1LL << 32), 1LL << 32 }, { -(1LL << 40), (1LL << 53) - 1 },
+	{ -1, 0 }, { 100000, -1 }, { 100000 + (1LL << 32), 1LL << 32 }, { -(1LL << 40), LARGEST_EXACT_INT },
 };
 
 static const char *request_with(struct play *p, const char *function)

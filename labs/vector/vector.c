@@ -3,7 +3,7 @@
 #include "canon.h"
 #include "carried.h"
 #include "kit.h"
-#include "parts/edge_integers.h"
+#include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "parts/logical_clock.h"
 
