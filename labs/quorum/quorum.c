@@ -5,6 +5,7 @@
 #include "copies.h"
 #include "parts/edge_values.h"
 #include "proto.h"
+#include "quorum.h"
 #include "scene.h"
 #include "situation.h"
 #include "swarm.h"
@@ -190,8 +191,9 @@ static void need_foreign_context_rejected(struct play *p)
 
 static void need_validation(struct play *p)
 {
-	static const char *const keyless[] = { "{\"type\":\"get\"}", "{\"type\":\"put\",\"value\":1}", NULL };
-	need_rejected(p, 0, keyless);
+	static const char *const incomplete[] = { "{\"type\":\"get\"}", "{\"type\":\"put\",\"value\":1}",
+		"{\"type\":\"put\",\"key\":\"k0\"}", NULL };
+	need_rejected(p, 0, incomplete);
 	need_foreign_context_rejected(p);
 }
 
@@ -302,7 +304,7 @@ static void need_known(struct play *p, lane_set at, int64_t n)
 	need_versions(p, &versions, SEES_ALL);
 }
 
-static struct op *read_replica(struct play *p, int node, int64_t key)
+struct op *quorum_read_replica(struct play *p, int node, int64_t key)
 {
 	struct op *op = play_send(p, node, "{\"type\":\"replica\",\"key\":\"%s\"}", key_name(p, key));
 	op->key = key;
@@ -323,7 +325,7 @@ static void need_equal_replicas(struct play *p, lane_set set, int64_t n)
 	play_cut(p, CUT_ALL_NODES);
 	for (int64_t key = FRESH; key < FRESH + store_of(p)->fresh; key++)
 		for (lane_set rest = up; rest; rest &= rest - 1)
-			read_replica(p, lane_first(rest), key)->final = true;
+			quorum_read_replica(p, lane_first(rest), key)->final = true;
 	play_heal(p);
 	need_versions(p, &versions, SEES_IN_THE_END);
 	need_equal(p, &versions);
@@ -342,38 +344,7 @@ static void weigh(struct play *p, lane_set set, int64_t most)
 
 /* --- after random faults --- */
 
-/* Well above the lesson's bound, because nodes that pick their peers at random can be unlucky in one of many runs. */
-enum { CONVERGE_MS = 40000, COMPARE_MS = 1000 };
-
-static bool lists_all_of(struct play *p, const struct op *a, const struct op *b)
-{
-	const json_t *mine = json_get(play_answer(p, a), "values"), *theirs = json_get(play_answer(p, b), "values");
-	size_t found = 0;
-	for (size_t i = 0; i < json_array_size(theirs); i++)
-		for (size_t k = 0; k < json_array_size(mine); k++)
-			found += json_equal(json_array_get(theirs, i), json_array_get(mine, k)) != 0;
-	return found == json_array_size(theirs);
-}
-
-/* Reads the key on every replica until they agree or time is up, and marks the last reads as final. */
-static void await_agreement(struct play *p, int64_t key, int64_t deadline_ms)
-{
-	struct op *read[NODES_MAX];
-	int replicas = store_of(p)->replicas;
-	for (;; play_for(p, COMPARE_MS)) {
-		bool agree = true, late = play_elapsed_ms(p) >= deadline_ms;
-		for (int i = 0; i < replicas; i++) {
-			read[i] = read_replica(p, i, key);
-			agree = agree && lists_all_of(p, read[0], read[i]) && lists_all_of(p, read[i], read[0]);
-		}
-		if (agree || late)
-			break;
-	}
-	for (int i = 0; i < replicas; i++)
-		read[i]->final = true;
-}
-
-static const struct op *ask_once(struct play *p, int node, enum act act, int64_t key)
+static struct op *ask_once(struct play *p, int node, enum act act, int64_t key)
 {
 	struct op fields = { 0 };
 	struct buf body = BUF_EMPTY;
@@ -387,23 +358,14 @@ static const struct op *ask_once(struct play *p, int node, enum act act, int64_t
 	return op;
 }
 
-/* The replicas converge without reads. Then each of them coordinates a get and a put again. */
-static void need_recovery(struct play *p)
-{
-	int64_t deadline_ms = play_elapsed_ms(p) + CONVERGE_MS + swarm_recovery_ms(p);
-	for (int64_t key = 0; key < swarm_keys(p); key++)
-		await_agreement(p, key, deadline_ms);
-	for (int i = 0; i < store_of(p)->replicas; i++) {
-		need_answer(p, ask_once(p, i, GET, FRESH));
-		need_answer(p, ask_once(p, i, NEW, FRESH));
-	}
-}
+struct op *quorum_get(struct play *p, int node, int64_t key) { return ask_once(p, node, GET, key); }
+struct op *quorum_put(struct play *p, int node, int64_t key) { return ask_once(p, node, NEW, key); }
 
 /* An instructor's scenario uses this part too, and may come before the later parts of the lesson. */
 static void judge_siblings(struct play *p)
 {
 	if (test_is_swarm(play_test(p)) && day_is_whole(p))
-		need_recovery(p);
+		quorum_recover(p, store_of(p)->replicas, swarm_keys(p));
 	judge(p);
 	if (test_is_swarm(play_test(p)))
 		need_equal(p, &versions);
@@ -601,7 +563,8 @@ static const struct test tests[] = {
 			.weather = "300ms kill n1 for 200ms; 1s kill n2 for 200ms; 1700ms kill n3 for 200ms; 2400ms kill n1 for 200ms" } },
 	{ .id = "handoff-down", .title = "writes succeed while a replica is down", .points = 10,
 		SCRIPT(handoff, 5), NRW(3, 2, 3),
-		.script = "new 20; kill n3; replace 10; new 10; beside 5; for 20000; kill n1 n2; start n3; for 3000; equal; "
+		.script = "new 18; kill n4 n5; new 2; start n4 n5; for 1000; "
+			"kill n3; replace 10; new 10; beside 5; for 20000; kill n1 n2; start n3; for 3000; equal; "
 			/* the first attempts to hand off are lost, and then their acknowledgements */
 			"start n1 n2; kill n3; replace 10; new 5; kill n1 n2; alone n3; start n3; for 1000; heal; hold n3; for 1000; "
 			"heal; for 3000; equal; start n1 n2; overtake n3" },

@@ -1,0 +1,19 @@
+/* quorum.h - what the files of the lab quorum share. */
+#ifndef DLAB_QUORUM_H
+#define DLAB_QUORUM_H
+
+#include "lab.h"
+
+/* --- quorum.c: each sends one request, and waits for it to end --- */
+struct op *quorum_get(struct play *, int node, int64_t key);
+/* Writes a new value, without a context. */
+struct op *quorum_put(struct play *, int node, int64_t key);
+/* The request must succeed. */
+struct op *quorum_read_replica(struct play *, int node, int64_t key);
+
+/* --- quorum_recovery.c --- */
+/* After a storm that used the keys below `keys`: the first `replicas` nodes serve requests again. Reads their local
+ * values, and marks as final those reads that must agree. The caller checks them (versions.h). */
+void quorum_recover(struct play *, int replicas, int64_t keys);
+
+#endif

@@ -1,0 +1,17 @@
+# test: handoff-down  if there are fallback nodes, a put counts only their acknowledgements
+# next: the hint message from
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
+from quorum import Quorum, main
+
+
+class Wrong(Quorum):
+    def store(self, name, key, state, confirm, turn):
+        if self.standins:
+            self.ask_standin(name, key, state, confirm, turn)
+        else:
+            super().store(name, key, state, confirm, turn)
+
+
+main(Wrong)
