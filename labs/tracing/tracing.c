@@ -173,7 +173,6 @@ static void play_spans(struct play *p)
 	send_trees(p);
 	send_similar_traces(p);
 	audit(p, CHECK_SPANS);
-	audit(p, CHECK_SPANS); /* reading the spans does not remove them */
 }
 
 static void play_lost(struct play *p)

@@ -1,8 +1,8 @@
 /* tracing_executions.c - follows each execution of a job from its request to its reply, whatever was lost or retried.
  *
  * A job that ran several times has interleaved calls. The parents of their client spans say which execution made which.
- * An execution is skipped if its request was duplicated, or if no spans tell it from the others. The bounds allow a
- * caller to accept a late reply to an earlier attempt. */
+ * An execution is skipped if its request was duplicated or shares its msg_id, or if no spans tell it from the others.
+ * The bounds allow a caller to accept a late reply to an earlier attempt. */
 #include "tracing.h"
 #include "wording.h"
 
@@ -179,6 +179,15 @@ static void follow_execution(const struct execution *x)
 	need_duration(x, own, x->arrived, ms, ms);
 }
 
+/* If several requests with one msg_id arrive, the trace does not show which of them a reply answers. */
+static bool has_own_reply(const struct job *j, const struct attempt *a)
+{
+	int arrivals = 0;
+	for (const struct attempt *other = j->attempts; other; other = other->next)
+		arrivals += other->msg_id == a->msg_id ? other->arrivals : 0;
+	return a->arrivals == 1 && arrivals == 1;
+}
+
 void need_executions(struct play *p, const struct request *r)
 {
 	bool has_spans = r->spans != NULL;
@@ -187,6 +196,6 @@ void need_executions(struct play *p, const struct request *r)
 	follow_execution(&(struct execution){ p, r->root, r->context.span_id, r->op->call_seq, r->op->return_seq, has_spans });
 	for (const struct job *j = r->root + 1; j < r->root + r->jobs; j++)
 		for (const struct attempt *a = j->attempts; a; a = a->next)
-			if (a->arrivals == 1)
+			if (has_own_reply(j, a))
 				follow_execution(&(struct execution){ p, j, a->context.span_id, a->arrived, a->replied, has_spans });
 }
