@@ -170,10 +170,9 @@ static void judge_garbage(struct play *p)
 	need_rejected(p, DRIVER, (const char *const[]){ DEFINE("sort", "1", "1"), DEFINE("map", "899", "1"),
 		DEFINE("map", "", "1"), DEFINE("map", "1,2", "1"), DEFINE("filter", "1", "0"), DEFINE("map", "900", "1"),
 		DEFINE("join", "1", "1"), DEFINE("join", "1,899", "1"), DEFINE("read", "1", "1"), DEFINE("read", "", "0"),
-		DEFINE("reduce", "1", "-1"), DEFINE("map", "\"1\"", "1"), DEFINE("map", "[1]", "1"),
+		DEFINE("map_values", "1", "-1"), DEFINE("map", "\"1\"", "1"), DEFINE("map", "[1]", "1"),
 		DEFINE("sort", "", "1"), DEFINE("join", "1,2,1", "1"), "{\"type\":\"define\",\"rdd\":900,\"parents\":[],\"param\":1}",
 		"{\"type\":\"define\",\"rdd\":900,\"op\":\"read\",\"parents\":0,\"param\":1}",
-		"{\"type\":\"define\",\"rdd\":2,\"op\":\"sort\",\"parents\":[1],\"param\":1}",
 		"{\"type\":\"define\",\"rdd\":\"one\",\"op\":\"read\",\"parents\":[],\"param\":1}",
 		"{\"type\":\"collect\",\"rdd\":900}", NULL });
 	if (day_is_whole(p))

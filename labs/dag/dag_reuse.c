@@ -3,8 +3,9 @@
 
 struct reuse {
 	bool marked[RDDS_MAX + 1], cached[RDDS_MAX + 1];
-	bool has_outputs[RDDS_MAX + 1]; /* by parent */
-	bool shuffled[RDDS_MAX + 1][2]; /* by child and side, because a node may keep a shuffle for each dependency */
+	bool may_be_cached[RDDS_MAX + 1]; /* some correct nodes have computed it since its mark */
+	bool has_outputs[RDDS_MAX + 1];   /* by parent */
+	bool shuffled[RDDS_MAX + 1][2];   /* by child and side, because a node may keep a shuffle for each dependency */
 };
 
 struct reuse *reuse_new(struct play *p)
@@ -31,9 +32,10 @@ static void find_sources(const struct reuse *known, const struct rdd *r, bool *n
 /* Notes what every correct node has computed for the job. */
 static void note_computed(struct reuse *known, const struct rdd *r)
 {
-	if (known->cached[r->id])
-		return;
 	known->cached[r->id] = known->marked[r->id];
+	if (known->may_be_cached[r->id]) /* then the job need not have reached its parents */
+		return;
+	known->may_be_cached[r->id] = known->marked[r->id];
 	for (size_t i = 0; i < ARRAY_LEN(r->parents) && r->parents[i]; i++) {
 		const struct rdd *parent = r->parents[i];
 		bool is_wide = rdd_is_wide(r, parent);
@@ -57,6 +59,8 @@ void need_reuse(struct play *p, struct reuse *known, const struct op *job, const
 	bool needed[RDDS_MAX + 1] = { false };
 	find_sources(known, r, needed);
 	note_computed(known, r);
+	for (int id = 1; id <= RDDS_MAX; id++)
+		known->may_be_cached[id] |= needed[id] && known->marked[id];
 	for (const struct event *e = first_read(p, job->call_seq, ANY_READER); e; e = first_read(p, e->seq + 1, ANY_READER))
 		if (!is_needed(p, needed, page_of(p, e)))
 			need_no_reread(p, job, e, crashed, crashed ? "Lineage recovery: only lost partitions are recomputed" :
