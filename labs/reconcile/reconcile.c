@@ -227,7 +227,7 @@ static void play_scale(struct play *p)
 	need_reconciled(p, "a pod of db was deleted, and web was scaled down. Does the controller handle both?");
 	ask(p, delete_body(p, "db"));
 	need_reconciled(p, "does the controller look for pods whose deployment was deleted?");
-	scale(p, "web-2", 2);
+	scale(p, "web-admin", 2); /* not web-2, which may be the name of a pod */
 	scale(p, "db", 1);
 	ask(p, create_body(p, "like-a-pod", "config", "{\"owner\":\"web\",\"image\":\"v1\",\"ready\":true}"));
 	ask(p, create_body(p, "like-an-orphan", "config", "{\"owner\":\"none\",\"image\":\"v1\",\"ready\":true}"));
@@ -339,7 +339,7 @@ static void next_change(struct play *p, struct op *op, struct rng *rng, struct b
 	enum { APPLY, DELETE_POD, DELETE_DEPLOYMENT, NOISE, READ, CHANGES };
 	static const unsigned weights[CHANGES] = { 4, 3, 1, 6, 2 };
 	int change = swarm_operation(p, rng, weights, CHANGES), replicas = (int)rng_below(rng, 4);
-	const char *name = rng_below(rng, 2) ? "web" : "web-db", *image = rng_below(rng, 2) ? "v1" : "v2";
+	const char *name = rng_below(rng, 2) ? "web" : "web-admin", *image = rng_below(rng, 2) ? "v1" : "v2";
 	int surge = (int)rng_below(rng, 2);
 	int64_t since = cluster_now(p)->version - (int64_t)rng_below(rng, HISTORY + 2);
 	const struct cluster *c = cluster_now(p);
