@@ -5,160 +5,17 @@
 #include <math.h>
 
 #include "scene.h"
-#include "sidecar.h"
+#include "sidecar_control.h"
 #include "swarm.h"
 #include "validation.h"
 
 enum { SAMPLE = 400, AWKWARD_KEYS = 3 };
-static const char *const policy_names[] = { "round_robin", "weighted", "least_conn", "ring_hash" };
 
-/* --- the control plane --- */
-
-struct state {
-	const struct config *latest; /* in the order of sending */
-	int64_t updates;
-};
-
-static struct state *state_of(struct play *p)
-{
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct state)));
-	return play_data(p);
-}
-
-static struct config all_hosts(const struct play *p, enum policy policy)
-{
-	struct config c = { .policy = policy };
-	for (int host = 1; host < play_nodes(p); host++)
-		c.weights[host] = 1;
-	return c;
-}
-
-/* New epochs are ten apart, which leaves room for stale ones. In some storms they outgrow 32 bits. */
-static int64_t newest_epoch(struct play *p)
-{
-	return (swarm_option(p, "large epochs") ? (INT64_C(1) << 32) - 36 : 0) + 10 * state_of(p)->updates;
-}
-
-static struct config *remember(struct play *p, struct config given)
-{
-	struct state *s = state_of(p);
-	struct config *c = arena_zero(play_arena(p), sizeof *c);
-	*c = given;
-	s->updates++;
-	c->epoch = c->epoch ? c->epoch : newest_epoch(p);
-	c->earlier = s->latest;
-	s->latest = c;
-	return c;
-}
-
-static const char *config_body(struct play *p, const struct config *c)
-{
-	const char *hosts = "";
-	for (int i = 1; i <= HOSTS; i++) {
-		int host = c->is_reversed ? HOSTS + 1 - i : i;
-		if (c->weights[host])
-			hosts = play_text(p, "%s%s\"%s\":%d", hosts, *hosts ? "," : "", play_node_name(p, host), c->weights[host]);
-	}
-	return play_text(p, "{\"type\":\"update\",\"epoch\":%lld,\"policy\":\"%s\",\"hosts\":{%s}%s}",
-		(long long)c->epoch, policy_names[c->policy], hosts, !c->canary ? "" :
-		play_text(p, ",\"canary\":{\"%s\":%d}", play_node_name(p, c->canary), c->percent));
-}
-
-static void configure(struct play *p, struct config given)
-{
-	struct config *c = remember(p, given);
-	c->op = play_ask(p, PROXY, "%s", config_body(p, c));
-	need_answer(p, c->op);
-}
-
-/* --- rules for every test --- */
-
-/* The newest configuration that n1 had acknowledged when the op was sent; or NULL. */
-static const struct config *config_before(struct play *p, const struct op *op)
-{
-	const struct config *newest = NULL;
-	for (const struct config *c = state_of(p)->latest; c; c = c->earlier)
-		if (c->op && c->op->status == OP_OK && c->op->return_seq < op->call_seq && (!newest || c->epoch > newest->epoch))
-			newest = c;
-	return newest;
-}
-
-/* n1 may be using the known configuration, or any newer one that was sent so far. */
-static bool may_be_listed(struct play *p, const struct config *known, int host)
-{
-	for (const struct config *c = state_of(p)->latest; c; c = c->earlier)
-		if ((!known || c->epoch >= known->epoch) && (c->weights[host] || (c->percent && c->canary == host)))
-			return true;
-	return false;
-}
-
-/* False if so few of the host's attempts can have failed that it was never ejected. */
-static bool may_be_ejected(struct play *p, int host)
-{
-	int failures = 0;
-	for (size_t i = 0; i < proxy_mark(p); i++) {
-		const struct proxied_call *call = proxied(history_at(play_history(p), i));
-		if (!call || !(call->tried & lane_bit(host)))
-			continue;
-		failures += call->tried == lane_bit(host) ? call->attempts : 1;
-		failures -= call->op->status == OP_OK && call->last_host == host && call->served_by == lane_bit(host);
-	}
-	return failures >= EJECT_AFTER;
-}
-
-/* A host that is certainly in use, in every configuration that n1 may have; 0: none besides `failed`. */
-static int other_host_in_use(struct play *p, const struct config *known, int failed)
-{
-	for (int host = 1; host < play_nodes(p); host++) {
-		bool is_in_use = known && host != failed && !may_be_ejected(p, host);
-		for (const struct config *c = state_of(p)->latest; c && is_in_use; c = c->earlier)
-			is_in_use = c->epoch < known->epoch || c->weights[host];
-		if (is_in_use)
-			return host;
-	}
-	return 0;
-}
-
-static void check_attempt(struct play *p, const struct proxied_call *call, const struct event *e)
-{
-	const struct config *known = config_before(p, call->op);
-	if (call->attempts > 1 && !call->op->value)
-		fail_attempt(p, call, (struct finding){ .kind = FINDING_SAFETY,
-			.rule = "at most once: a call that is not idempotent is never retried",
-			.expected = play_text(p, "one attempt for %s", play_quote(p, call->op->request)),
-			.seen = play_text(p, "%s, and %s", say_event(p, call->first_sent), say_event(p, e->seq)),
-			.hint = "the first attempt may have taken effect. Does n1 check `idempotent`, after errors and after timeouts?" });
-	if (call->attempts > MAX_ATTEMPTS)
-		fail_attempt(p, call, (struct finding){ .kind = FINDING_COST, .rule = "bounded retries: a call is retried once",
-			.expected = play_text(p, "at most %d attempts for %s", MAX_ATTEMPTS, play_quote(p, call->op->request)),
-			.seen = play_text(p, "%s, as attempt %d", say_event(p, e->seq), call->attempts),
-			.hint = "what ends the retries of a call when every host fails?" });
-	if (!may_be_listed(p, known, e->dst))
-		fail_attempt(p, call, (struct finding){ .rule = "discovery: calls go only to the hosts of the newest configuration",
-			.expected = known ? play_text(p, "a host from %s", play_quote(p, known->op->request)) :
-				"error 11, because n1 has no configuration yet",
-			.seen = say_event(p, e->seq),
-			.hint = "does a newer epoch replace the whole configuration? Is an older epoch ignored, and a "
-				"malformed update as a whole? At 0 %, the canary gets no call" });
-	int other = call->attempts > 1 && e->dst == call->first_host ? other_host_in_use(p, known, e->dst) : 0;
-	if (other)
-		fail_attempt(p, call, (struct finding){ .kind = FINDING_LIVENESS, .rule = "failover: a retry goes to another host",
-			.expected = play_text(p, "a retry on a different host, such as %s", play_node_name(p, other)),
-			.seen = play_text(p, "%s, and %s", say_event(p, call->first_sent), say_event(p, e->seq)),
-			.hint = "does the retry avoid the host that has failed, under every policy?" });
-}
-
-static void watch(struct play *p, const struct event *e)
-{
-	const struct proxied_call *call = proxy_watch(p, e);
-	if (call)
-		check_attempt(p, call, e);
-}
+/* --- checks --- */
 
 static void check(struct play *p)
 {
-	need_sidecar_rules(p, state_of(p)->latest);
+	need_sidecar_rules(p, latest_config(p));
 }
 
 /* For a call that was sent while n1 had hosts. */
@@ -272,7 +129,7 @@ static void need_share(struct play *p, size_t mark, int host, struct range r, co
 	if (got < r.least || got > r.most)
 		FAIL(p, .rule = rule, .nodes = lane_bit(PROXY) | lane_bit(host), .hint = hint,
 			.expected = play_text(p, "%s gets %d to %d of %d attempts, after %s", play_node_name(p, host), r.least, r.most,
-				attempts_since(p, mark, ANY_NODE), play_quote(p, state_of(p)->latest->op->request)),
+				attempts_since(p, mark, ANY_NODE), play_quote(p, latest_config(p)->op->request)),
 			.seen = play_text(p, "it got %d", got));
 }
 
@@ -295,7 +152,7 @@ static void play_round_robin(struct play *p)
 {
 	struct config c = all_hosts(p, ROUND_ROBIN);
 	c.weights[any_host(p)] = 3;
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_turns(p, &c);
 }
 
@@ -314,22 +171,22 @@ static void play_updates(struct play *p)
 	int added = any_host(p), removed = next_host(added);
 	need_no_hosts(p);
 	c.weights[added] = 0;
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_turns(p, &c);
 	c.weights[added] = 1;
 	c.weights[removed] = 0;
-	configure(p, c);
-	stale.epoch = state_of(p)->latest->epoch - 2;
-	configure(p, stale);
+	configure_sidecar(p, c);
+	stale.epoch = latest_config(p)->epoch - 2;
+	configure_sidecar(p, stale);
 	stale.epoch++;
-	configure(p, stale);
+	configure_sidecar(p, stale);
 	need_turns(p, &c);
-	configure(p, (struct config){ .policy = ROUND_ROBIN });
+	configure_sidecar(p, (struct config){ .policy = ROUND_ROBIN });
 	need_no_hosts(p);
-	configure(p, *state_of(p)->latest); /* the same update again */
-	configure(p, stale);
+	configure_sidecar(p, *latest_config(p)); /* the same update again */
+	configure_sidecar(p, stale);
 	need_no_hosts(p);
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_turns(p, &c);
 }
 
@@ -352,12 +209,12 @@ static void play_weighted(struct play *p)
 	c.weights[light] = 1;
 	c.weights[next_host(light)] = 3;
 	c.weights[heavy] = 6;
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_weighted(p, &c, SAMPLE, PROXY,
 		"is each host chosen in proportion to its weight? Check the comparison at the edge of each host's interval");
 	c.weights[light] = 6;
 	c.weights[heavy] = 1;
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_weighted(p, &c, SAMPLE / 4, PROXY, "this update changed only the weights. Does n1 use the new ones?");
 }
 
@@ -400,7 +257,7 @@ static void avoid_slow_host(struct play *p, int slow_host)
 
 static void play_least_conn(struct play *p)
 {
-	configure(p, all_hosts(p, LEAST_CONN));
+	configure_sidecar(p, all_hosts(p, LEAST_CONN));
 	for (int host = 1; host <= HOSTS; host++) {
 		delay_backend(p, host, 100);
 		avoid_slow_host(p, host);
@@ -431,7 +288,7 @@ static void play_ring_hash(struct play *p)
 {
 	struct placement keys[RING_KEYS];
 	struct config c = all_hosts(p, RING_HASH);
-	configure(p, c);
+	configure_sidecar(p, c);
 	size_t mark = proxy_mark(p);
 	for (int i = 0; i < RING_KEYS; i++) {
 		keys[i].key = random_key(p);
@@ -442,13 +299,13 @@ static void play_ring_hash(struct play *p)
 			"does each host have at least 50 points on the ring? Does the hash function mix similar strings well?");
 	int removed = any_host(p);
 	c.weights[removed] = 0;
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_same_hosts(p, keys, removed, play_text(p, "%s was removed", play_node_name(p, removed)),
 		"does a key's host depend on the number of hosts, as with a hash modulo n, or on earlier calls?");
 	c.weights[removed] = 1;
 	c.weights[next_host(removed)] = 5;
 	c.is_reversed = true;
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_same_hosts(p, keys, PROXY, "all hosts were listed again, in another order and with other weights",
 		"do a host's points depend only on its name?");
 }
@@ -458,7 +315,7 @@ static void play_ring_hash(struct play *p)
 /* The faulty host is one that the policy has chosen, because a policy may always break ties in the same way. */
 static void retry_under(struct play *p, enum policy policy)
 {
-	configure(p, all_hosts(p, policy));
+	configure_sidecar(p, all_hosts(p, policy));
 	int host = route(p, random_key(p), forwarding_hint);
 	tune_backend(p, host, 0, FAIL_ALL);
 	for (int i = 0; i < HOSTS * EJECT_AFTER; i++)
@@ -471,19 +328,19 @@ static void retry_without_hosts(struct play *p, int64_t key, int host)
 {
 	struct config c = { .policy = ROUND_ROBIN };
 	c.weights[host] = 1;
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_forwarded(p, start_call(p, key, true));
 	play_kill(p, host);
 	const struct op *op = start_call(p, key, true);
 	play_for(p, MARGIN_MS);
-	configure(p, (struct config){ .policy = ROUND_ROBIN });
+	configure_sidecar(p, (struct config){ .policy = ROUND_ROBIN });
 	need_forwarded(p, op);
 }
 
 static void play_idempotent(struct play *p)
 {
 	int64_t key = random_key(p);
-	configure(p, all_hosts(p, RING_HASH));
+	configure_sidecar(p, all_hosts(p, RING_HASH));
 	int host = route(p, key, forwarding_hint);
 	tune_backend(p, host, 0, FAIL_ALL);
 	route(p, key, "is an idempotent call retried after an error? Does the retry avoid the host that has failed?");
@@ -500,7 +357,7 @@ static void play_idempotent(struct play *p)
 
 static void play_at_most_once(struct play *p)
 {
-	configure(p, all_hosts(p, ROUND_ROBIN));
+	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
 	route_many(p, 1);
 	need_injected_failure(p, any_host(p), 0);
 	tune_all(p, 1);
@@ -550,21 +407,23 @@ static void need_return(struct play *p, int host, const struct op *third)
 		"does an ejection end after a second?");
 }
 
-/* The other hosts share the calls by the policy. This takes less time than an ejection lasts. */
+/* Ejects the failing host under two policies, by which the others must share the calls. Each sample takes less time
+ * than an ejection lasts. */
 static void need_fair_shares(struct play *p, int ejected)
 {
 	enum { ROUNDS = 8 };
-	struct config c = all_hosts(p, ROUND_ROBIN);
-	configure(p, c);
+	fail_until_ejected(p, ejected);
 	size_t mark = route_many(p, ROUNDS * (HOSTS - 1));
 	check(p);
 	for (int host = next_host(ejected); host != ejected; host = next_host(host))
 		need_share(p, mark, host, (struct range){ ROUNDS - 2, ROUNDS + 2 }, "round-robin: the hosts take turns",
 			"one host is ejected. Do the others take turns, or does one of them get its calls?");
-	c.policy = WEIGHTED;
+	struct config c = all_hosts(p, WEIGHTED);
 	c.weights[ejected] = 10;
 	c.weights[next_host(ejected)] = 8;
-	configure(p, c);
+	play_for(p, EJECT_MS + MARGIN_MS);
+	configure_sidecar(p, c);
+	fail_until_ejected(p, ejected);
 	need_weighted(p, &c, SAMPLE / 2, ejected, "one host is ejected. Is its weight left out of the total?");
 }
 
@@ -572,11 +431,10 @@ static void need_fair_shares(struct play *p, int ejected)
 static void eject_repeatedly(struct play *p, int host)
 {
 	tune_backend(p, host, 0, FAIL_ALL);
-	fail_until_ejected(p, host);
 	need_fair_shares(p, host);
 	for (enum policy policy = ROUND_ROBIN; policy < POLICIES; policy++) {
 		play_for(p, EJECT_MS + MARGIN_MS);
-		configure(p, all_hosts(p, policy));
+		configure_sidecar(p, all_hosts(p, policy));
 		for (int i = 0; i < 8 * HOSTS; i++)
 			call_once(p);
 	}
@@ -585,7 +443,7 @@ static void eject_repeatedly(struct play *p, int host)
 static void play_errors(struct play *p)
 {
 	int host = any_host(p);
-	configure(p, all_hosts(p, ROUND_ROBIN));
+	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
 	for (int round = 0; round < 2; round++) {
 		tune_backend(p, host, 0, EJECT_AFTER - 1);
 		size_t mark = proxy_mark(p);
@@ -606,7 +464,7 @@ static void play_errors(struct play *p)
 static void play_timeouts(struct play *p)
 {
 	int host = any_host(p);
-	configure(p, all_hosts(p, ROUND_ROBIN));
+	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
 	play_kill(p, host);
 	const struct op *third = fail_until_ejected(p, host);
 	play_start(p, host);
@@ -620,7 +478,7 @@ static void fail_majority(struct play *p, int healthy)
 {
 	struct config c = all_hosts(p, ROUND_ROBIN);
 	c.weights[next_host(healthy)] = 0;
-	configure(p, c);
+	configure_sidecar(p, c);
 	tune_all(p, FAIL_ALL);
 	tune_backend(p, healthy, 0, 0);
 	for (int i = 0; i < 2 * HOSTS * EJECT_AFTER; i++)
@@ -636,14 +494,14 @@ static void fail_majority(struct play *p, int healthy)
 static void fail_half(struct play *p, int first)
 {
 	struct config c = { .policy = ROUND_ROBIN };
-	configure(p, all_hosts(p, ROUND_ROBIN));
+	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
 	for (int i = 0, host = first; i < HOSTS / 2; i++, host = next_host(host)) {
 		tune_backend(p, host, 0, FAIL_ALL);
 		c.weights[host] = 1;
 	}
 	for (int i = 0; i < 2 * HOSTS * EJECT_AFTER; i++)
 		need_forwarded(p, start_call(p, random_key(p), true));
-	configure(p, c);
+	configure_sidecar(p, c);
 	call_once(p);
 	tune_all(p, 0);
 	play_for(p, EJECT_MS + MARGIN_MS);
@@ -652,7 +510,7 @@ static void fail_half(struct play *p, int first)
 static void play_all_fail(struct play *p)
 {
 	fail_half(p, any_host(p));
-	configure(p, all_hosts(p, ROUND_ROBIN));
+	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
 	tune_all(p, FAIL_ALL);
 	for (int i = 0; i < 2 * HOSTS * EJECT_AFTER; i++)
 		call_once(p);
@@ -678,16 +536,16 @@ static void play_canary(struct play *p)
 	struct config c = all_hosts(p, ROUND_ROBIN);
 	c.canary = any_host(p);
 	c.weights[c.canary] = 0;
-	configure(p, c);
+	configure_sidecar(p, c);
 	route_many(p, FEW); /* at 0 %, the canary counts as not listed */
 	c.percent = 5;
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_share(p, route_many(p, SAMPLE), c.canary, binomial_range(SAMPLE, 0.05), rule, hint);
 	c.percent = 50;
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_share(p, route_many(p, FEW), c.canary, binomial_range(FEW, 0.5), rule, hint);
 	c.percent = 100;
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_share(p, route_many(p, 20), c.canary, (struct range){ 20, 20 }, rule, hint);
 	tune_backend(p, c.canary, 0, FAIL_ALL);
 	size_t mark = proxy_mark(p);
@@ -696,7 +554,7 @@ static void play_canary(struct play *p)
 	need_share(p, mark, c.canary, (struct range){ 2 * EJECT_AFTER, 2 * EJECT_AFTER }, rule,
 		"does the canary keep its share, however often it has failed?");
 	c.canary = c.percent = 0;
-	configure(p, c);
+	configure_sidecar(p, c);
 	need_turns(p, &c);
 }
 
@@ -704,24 +562,7 @@ static void play_canary(struct play *p)
 
 static void begin(struct play *p)
 {
-	configure(p, all_hosts(p, ROUND_ROBIN));
-}
-
-static void write_config(struct play *p, struct op *op, struct rng *rng, struct buf *body)
-{
-	struct config c = { .policy = (enum policy)rng_below(rng, POLICIES), .op = op };
-	for (int host = 1; host < play_nodes(p); host++)
-		c.weights[host] = (int)rng_below(rng, 4);
-	c.weights[random_backend(p, rng)]++;
-	int canary = random_backend(p, rng), percent = (int)rng_below(rng, 101);
-	if (!c.weights[canary]) {
-		c.canary = canary;
-		c.percent = percent < 15 ? 0 : percent > 85 ? 100 : percent;
-	}
-	if (rng_below(rng, 4) == 0)
-		c.epoch = newest_epoch(p) - 5;
-	op->node = PROXY;
-	buf_str(body, config_body(p, remember(p, c)));
+	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
 }
 
 static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -729,7 +570,7 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 	uint64_t dice = rng_below(rng, 10);
 	(void)arg;
 	if (dice == 0) {
-		write_config(p, op, rng, body);
+		write_update(p, op, rng, body);
 	} else if (dice == 1 && swarm_option(p, "faulty hosts")) {
 		write_backend_request(p, op, rng, body);
 	} else {
@@ -753,7 +594,7 @@ static void reject_updates(struct play *p)
 	struct config c = all_hosts(p, ROUND_ROBIN);
 	need_rejected(p, PROXY, updates);
 	c.weights[1] = 0;
-	configure(p, c);
+	configure_sidecar(p, c);
 	route_many(p, 2 * HOSTS);
 }
 
@@ -816,5 +657,5 @@ static const struct test tests[] = {
 
 const struct lab lab_sidecar = {
 	.id = "sidecar", .title = "a load-balancing service mesh proxy", .stage = 9, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .watch = watch, .docker = true,
+	.tests = tests, .calls = calls, .watch = sidecar_watch, .docker = true,
 };

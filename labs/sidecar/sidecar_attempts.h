@@ -1,7 +1,7 @@
 /* sidecar_attempts.h - the attempts of a finished run, and what they imply about n1's hidden state.
  *
  * The lesson leaves open whether the count of failures restarts after an ejection, whether a late reply counts, and
- * what n1 remembers of a host that is no longer listed. So the functions say what must or may be true of every correct
+ * what n1 remembers of a host after an update. So the functions say what must or may be true of every correct
  * sidecar. Everything is in the run's arena. */
 #ifndef DLAB_SIDECAR_ATTEMPTS_H
 #define DLAB_SIDECAR_ATTEMPTS_H

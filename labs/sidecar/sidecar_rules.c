@@ -29,12 +29,12 @@ static const struct wording
 	not_ejected = { "outlier ejection: a host that keeps failing gets no calls for a second", GUIDE,
 		"no attempt at {y}: its attempts of {@b}, {@c} and {@d} failed in a row, and half of the hosts were still in use",
 		SENT ", {z}", "does every failed attempt count, also a retry or a timeout? Is an ejected host left out under every "
-		"policy, for retries too, and after an update that still lists it? Can a host be ejected a second time?" },
+		"policy, and for retries too? Can a host be ejected a second time?" },
 	busiest = { "least connections: a call goes to a host with the fewest attempts in flight", GUIDE,
 		"a less busy host, such as {w}, after {z}",
 		SENT ". {y} had {0} attempts in flight, and no other host had more than {1}",
 		"does a host's count rise with each attempt, also a retry, and fall once when it ends, also with an error or a "
-		"timeout? Do the counts survive an update?" },
+		"timeout?" },
 	moved_key = { "consistent hashing: a key moves only while its host is missing", GUIDE,
 		"an attempt at {w}, which got the same key at {@b} and is still in use", SENT ", after {z}",
 		"does the choice depend on anything but the key and the names of the hosts in use, such as the weights, their "
@@ -133,20 +133,20 @@ static bool may_be_reset(const struct attempts *as, int host, const struct event
 }
 
 /* Whatever its count was before, a host is ejected at one of three failures in a row. That is after the first of them
- * was sent, so it is still ejected 900 ms later. */
+ * was sent, so it is still ejected 900 ms later, unless an update has made n1 forget that. */
 static void check_ejection(const struct attempts *as, const struct attempt *a)
 {
 	const struct attempt *failed[EJECT_AFTER];
 	int n = 0;
 	for (const struct attempt *b = a; n < EJECT_AFTER && b-- > as->all;) {
-		if (b->sent->t_ns <= a->sent->t_ns - MS(EJECT_MS - MARGIN_MS))
+		if (b->config != a->config || b->sent->t_ns <= a->sent->t_ns - MS(EJECT_MS - MARGIN_MS))
 			return;
 		if (b->host == a->host && !b->got_work_ok && latest_end_ns(b) < a->sent->t_ns)
 			failed[n++] = b;
 	}
 	if (n < EJECT_AFTER || may_be_reset(as, a->host, failed[n - 1]->sent, a->sent))
 		return;
-	lane_set listed = always_listed(as, failed[n - 1]->sent->seq, a->sent->seq);
+	lane_set listed = listed_in(a->config);
 	lane_set ejected = possibly_ejected(as, failed[n - 1]->sent->t_ns, a->sent->t_ns) | lane_bit(a->host);
 	bool has_choice = !a->first || (others_in_use(as, a, a->sent) & ~lane_bit(a->first->host));
 	if ((listed & lane_bit(a->host)) && 2 * lane_set_count(ejected) <= lane_set_count(listed) && has_choice)
@@ -158,7 +158,8 @@ static void check_ejection(const struct attempts *as, const struct attempt *a)
 
 /* --- the policies, for first attempts --- */
 
-/* A sidecar may compare only two random hosts, so it must merely avoid the busiest one. */
+/* A sidecar may compare only two random hosts, so it must merely avoid the busiest one. An update may reset its
+ * counts. */
 static void check_least_conn(const struct attempts *as, const struct attempt *a)
 {
 	int load[HOSTS + 1] = { 0 }, most = 0;
@@ -166,7 +167,7 @@ static void check_least_conn(const struct attempts *as, const struct attempt *a)
 		if (b->host != a->host)
 			load[b->host] += latest_end_ns(b) >= a->sent->t_ns;
 		else if (earliest_end_ns(b) > a->sent->t_ns)
-			load[b->host] += (always_listed(as, b->sent->seq, a->sent->seq) & lane_bit(b->host)) != 0;
+			load[b->host] += b->config == a->config;
 	}
 	for (int host = 1; host <= HOSTS; host++)
 		most = host != a->host && a->config->weights[host] && load[host] > most ? load[host] : most;

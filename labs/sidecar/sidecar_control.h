@@ -1,0 +1,20 @@
+/* sidecar_control.h - the control plane: sends configurations, remembers them in the play's data, and checks each
+ * attempt against them as it is sent. */
+#ifndef DLAB_SIDECAR_CONTROL_H
+#define DLAB_SIDECAR_CONTROL_H
+
+#include "sidecar.h"
+
+/* Every host, with the weight 1. */
+struct config all_hosts(const struct play *, enum policy);
+/* Sends an update, and waits for its acknowledgement. */
+void configure_sidecar(struct play *, struct config);
+/* For a part's `next`: a random update, which may be stale. */
+void write_update(struct play *, struct op *, struct rng *, struct buf *body);
+/* The last one that was sent; or NULL. In the run's arena. */
+const struct config *latest_config(struct play *);
+
+/* The lab's `watch`. Its rules hold on every fabric. */
+void sidecar_watch(struct play *, const struct event *);
+
+#endif
