@@ -62,11 +62,18 @@ static void need_deadlines_met(struct play *p)
 	}
 }
 
+/* The lesson does not say whether a timeout of 0 is well-formed. */
+static bool is_rejected_as_expired(const struct op *op)
+{
+	return op->value == 0 && op->code == ERROR_MALFORMED;
+}
+
 static void need_error_11(struct play *p)
 {
 	for (size_t i = 0; i < proxy_mark(p); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		if (proxied(op) && op->answer.n && op->status != OP_OK && op->code != ERROR_REFUSED)
+		if (proxied(op) && op->answer.n && op->status != OP_OK && op->code != ERROR_REFUSED &&
+			!is_rejected_as_expired(op))
 			FAIL_OPS(p, OPS(op), .rule = "error codes: a call that does not succeed gets error 11", .expected = "error 11",
 				.seen = say_answer(p, op), .hint = "does n1 pass on the error of a timeout instead of its own?");
 	}
@@ -166,14 +173,16 @@ static void play_forward(struct play *p)
 
 static void play_expire(struct play *p)
 {
-	size_t mark = proxy_mark(p);
 	play_kill(p, N2);
-	call(p, N2, 0);
+	const struct op *expired = call(p, N2, 0);
+	size_t mark = proxy_mark(p);
 	call(p, N2, 100);
 	call(p, N2, 450);
 	call(p, N2, 800);
 	call_healthy(p, N3, 1, "does a call that waits for n2 hold up the others?");
 	need_replies(p, mark);
+	if (!is_rejected_as_expired(expired))
+		need_reply(p, expired);
 	play_for(p, 400); /* for attempts that outlive their call */
 }
 

@@ -1,4 +1,4 @@
-/* resilience_timing.c - when the gateway acts: it neither queues a call, nor ends an attempt too early or too late. */
+/* resilience_timing.c - when the gateway acts: it does not queue a call, end an attempt early, or retry late. */
 #include "resilience_calls.h"
 
 #include "wording.h"
@@ -14,8 +14,8 @@ static const struct wording
 		"{y}, {0} ms after the attempt, although the backend had sent no error",
 		"does each attempt have its own timer of 300 ms, or of the time that is left? Can another attempt's timer or "
 		"reply end it?" },
-	late = { "attempts: n1 acts within 50 ms of a failure", GUIDE,
-		"a retry or a reply to {x} within 50 ms after its attempt has failed", "{y}, {0} ms after {z}",
+	late = { "attempts: a retry begins within 50 ms of a failure", GUIDE,
+		"a retry of {x} within 50 ms after its attempt has failed", "{y}, {0} ms after {z}",
 		"does an attempt fail after 300 ms without a reply, and immediately on an error? Is the backoff at most 50 ms?" };
 
 enum { LATEST_MS = BACKOFF_MS + TOLERANCE_MS };
@@ -81,6 +81,8 @@ static void check_end(const struct gateway *g, const struct attempt *a)
 	if (ms_between(a->sent, end) + TOLERANCE_MS < least_wait_ms(g, a) && !error_during(g, a, end, false))
 		FAIL_AS(p, &early, .at = { a->sent->seq, end->seq }, .n = { ms_between(a->sent, end), least_wait_ms(g, a) },
 			.text = { play_quote(p, op->request), say_event(p, end->seq) });
+	if (end->seq == op->return_seq) /* after the last attempt, n1 may wait for a late work_ok until the deadline */
+		return;
 	const struct event *error = error_during(g, a, end, true), *since = error ? error : a->sent;
 	if (ms_between(since, end) > (error ? 0 : ATTEMPT_MS) + LATEST_MS)
 		FAIL_AS(p, &late, .at = { since->seq, end->seq }, .n = { ms_between(since, end) },
