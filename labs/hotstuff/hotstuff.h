@@ -23,6 +23,8 @@ void hotstuff_need_rules(struct play *);
 
 /* The proposals and new_view messages of these replicas carry valid certificates, and their votes go to the leader. */
 void hotstuff_need_valid_messages(struct play *, lane_set replicas);
+/* The view of the message's "qc" or "tc"; 0 if it has none. */
+int64_t hotstuff_view_in(const struct event *, const char *key);
 /* Of a certificate that is made from messages of this type. */
 int hotstuff_valid_signatures(struct play *, struct slice certificate, const char *type);
 

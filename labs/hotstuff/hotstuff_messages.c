@@ -37,8 +37,9 @@ struct sender {
 	int64_t qc_view;
 };
 
-static int64_t view_in(struct slice certificate)
+int64_t hotstuff_view_in(const struct event *e, const char *key)
 {
+	struct slice certificate = json_member(e->text, key);
 	int64_t view;
 	return certificate.n && slice_int(json_member(certificate, "view"), &view) ? view : 0;
 }
@@ -56,7 +57,7 @@ static _Noreturn void fail_message(struct play *p, const struct wording *as, con
 static void check_qc(struct play *p, struct sender *s, const struct event *e)
 {
 	struct slice qc = json_member(e->text, "qc");
-	int64_t view = view_in(qc);
+	int64_t view = hotstuff_view_in(e, "qc");
 	int valid = view > 0 ? hotstuff_valid_signatures(p, qc, "vote") : bft_quorum(p);
 	if (valid < bft_quorum(p))
 		FAIL_MESSAGE(p, &invalid_qc, e, .n = { 0, view, valid }, .hint = hotstuff_forgery_hint(p));
@@ -71,7 +72,7 @@ static void check_qc(struct play *p, struct sender *s, const struct event *e)
 static void check_tc(struct play *p, const struct event *e, int64_t view)
 {
 	struct slice tc = json_member(e->text, "tc");
-	int valid = view_in(tc) == view ? hotstuff_valid_signatures(p, tc, "new_view") : 0;
+	int valid = hotstuff_view_in(e, "tc") == view ? hotstuff_valid_signatures(p, tc, "new_view") : 0;
 	if (valid < bft_quorum(p))
 		FAIL_MESSAGE(p, &invalid_tc, e, .n = { 0, view, valid });
 }
@@ -104,7 +105,7 @@ static void check_proposal(struct play *p, struct sender *s, const struct event 
 
 static void check_new_view(struct play *p, struct sender *s, const struct event *e)
 {
-	int64_t tc_view = view_in(json_member(e->text, "tc"));
+	int64_t tc_view = hotstuff_view_in(e, "tc");
 	check_qc(p, s, e);
 	if (tc_view > 0)
 		check_tc(p, e, tc_view);

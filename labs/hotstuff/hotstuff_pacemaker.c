@@ -1,7 +1,6 @@
 /* hotstuff_pacemaker.c - a script (bft.h) in which n4's timer expires. Its older request waits throughout. */
 #include "hotstuff.h"
 
-#include "canon.h"
 #include "scene.h"
 
 #define GUIDE "the lab's guide, parts 3 and 4"
@@ -42,13 +41,6 @@ static const struct wording
 
 #define NEW_VIEW BFT_MATCH(.type = "new_view")
 
-static int64_t view_in(const struct event *e, const char *key)
-{
-	struct slice certificate = json_member(e->text, key);
-	int64_t view;
-	return certificate.n && slice_int(json_member(certificate, "view"), &view) ? view : -1;
-}
-
 /* The receivers of the copies that n4 sent together with this one. */
 static lane_set receivers_of(struct bft_script *s, const struct event *first)
 {
@@ -70,7 +62,7 @@ static const struct event *expect_request(struct bft_script *s, struct bft_wait 
 	s->since = trace_count(play_trace(p));
 	const struct event *e = bft_expect_after(s, NEW_VIEW, wait, wait.least_ms ? &first_timeout : &further_timeout);
 	lane_set receivers = receivers_of(s, e);
-	if (bft_int(e, "view") != view || receivers != to || view_in(e, "qc") != qc_view)
+	if (bft_int(e, "view") != view || receivers != to || hotstuff_view_in(e, "qc") != qc_view)
 		FAIL_AS(p, &wrong_request, .at = { e->seq }, .n = { view, qc_view },
 			.text = { play_quote(p, e->text), say_nodes(p, to), say_nodes(p, receivers) });
 	return e;
@@ -110,7 +102,7 @@ static void learn_tc(struct bft_script *s, const struct hotstuff_block *blocks)
 {
 	ask(s, N1, N1, 20, blocks[7]);
 	const struct event *e = expect_request(s, (struct bft_wait){ s->last, T, 3 * T, NULL }, 20, lane_bit(N3), 8);
-	if (view_in(e, "tc") != 10)
+	if (hotstuff_view_in(e, "tc") != 10)
 		FAIL_AS(s->play, &no_tc, .at = { e->seq }, .text = { play_quote(s->play, e->text) });
 }
 
@@ -127,7 +119,7 @@ static void take_over(struct bft_script *s, const struct hotstuff_block *blocks)
 	ask(s, N2, N2, OWN_VIEW, blocks[9]);
 	ask(s, N3, N3, OWN_VIEW, blocks[7]);
 	const struct event *e = bft_expect(s, BFT_MATCH("proposal", "view", OWN_VIEW, NULL), &no_proposal);
-	if (view_in(e, "qc") != LAST_VIEW)
+	if (hotstuff_view_in(e, "qc") != LAST_VIEW)
 		FAIL_AS(s->play, &old_parent, .at = { e->seq }, .text = { play_quote(s->play, e->text) });
 }
 

@@ -3,11 +3,11 @@
  * ledger.h, those for votes in parts/pbft_votes.h. */
 #include "byzantine.h"
 #include "ledger.h"
+#include "pbft_catch_up.h"
 #include "pbft_checkpoints.h"
 #include "pbft_final_read.h"
 #include "pbft_history.h"
 #include "pbft_late_request.h"
-#include "pbft_view_changes.h"
 #include "pbft_votes.h"
 
 static void judge_phases(struct play *p)

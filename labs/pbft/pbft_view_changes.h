@@ -6,7 +6,5 @@
 
 /* A correct replica's view_change is justified, valid and complete, and its prepares follow the new_view. */
 void pbft_need_view_changes(struct play *);
-/* A variant of `storm`: n4 misses a view change and three checkpoints, and is then needed for a quorum. */
-void pbft_play_catch_up(struct play *);
 
 #endif

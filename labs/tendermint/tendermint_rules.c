@@ -256,13 +256,15 @@ static bool may_be_decided(struct play *p, const struct tallies *ts, int node, c
 	return false;
 }
 
+/* Requests within one millisecond may have the same timestamp, so their order is free. */
 static void check_oldest(struct play *p, const struct tallies *ts, const struct event *e, const struct tally *proposal)
 {
-	for (struct arrival *a = ts->arrivals; a < ts->arrivals + ts->arrivals_n; a++) {
-		if (a->event->dst != e->src)
+	struct arrival *end = ts->arrivals + ts->arrivals_n, *proposed = ts->arrivals;
+	while (proposed < end && (proposed->event->dst != e->src || strcmp(proposed->value, proposal->value) != 0))
+		proposed++;
+	for (struct arrival *a = ts->arrivals; a < proposed; a++) {
+		if (a->event->dst != e->src || (proposed < end && proposed->event->t_ns - a->event->t_ns < NS_PER_MS))
 			continue;
-		if (strcmp(a->value, proposal->value) == 0)
-			return;
 		a->is_decided = a->is_decided || may_be_decided(p, ts, e->src, a->value, proposal->height);
 		if (!a->is_decided)
 			fail_vote(p, ts, &not_oldest, e, proposal, a->event->seq, a->value);

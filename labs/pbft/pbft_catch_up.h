@@ -1,0 +1,10 @@
+/* pbft_catch_up.h - a variant of `storm`: n4 misses a view change and three checkpoints, and is then needed for a
+ * quorum. */
+#ifndef DLAB_PBFT_CATCH_UP_H
+#define DLAB_PBFT_CATCH_UP_H
+
+#include "lab.h"
+
+void pbft_play_catch_up(struct play *);
+
+#endif
