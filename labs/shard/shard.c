@@ -898,23 +898,29 @@ static bool may_still_leave(struct play *p)
 	return false;
 }
 
-static void judge_day(struct play *p)
+/* Unlike get_all, it demands no reply to the requests that were sent during faults. */
+static void need_all_readable(struct play *p)
 {
 	const struct history *h = play_history(p);
 	if (day_is_whole(p))
 		ask_last(p);
 	need_one_table(p);
-	measure_waits(p);
 	for (size_t i = 0; i < history_count(h); i++)
 		if (history_at(h, i)->final)
 			need_answer(p, history_at(h, i));
+}
+
+static void judge_day(struct play *p)
+{
+	need_all_readable(p);
+	measure_waits(p);
 	if (!day_is_whole(p))
 		return;
 	look(p, 0, 0);
-	if (strstr(play_test(p)->config, "spare") && !may_still_leave(p))
-		need_share(p, 0, 0);
-	if (strstr(play_test(p)->config, "spare") && !may_still_leave(p) &&
-		(!play_test(p)->storms || swarm_option(p, "isolation at the end")))
+	if (!strstr(play_test(p)->config, "spare") || may_still_leave(p))
+		return;
+	need_share(p, 0, 0);
+	if (!play_test(p)->storms || swarm_option(p, "isolation at the end"))
 		prove(p, 0, 0);
 }
 
@@ -955,8 +961,7 @@ static void repeat_changes(struct play *p)
 		(i < 2 ? leave : join)(p, node, 0);
 		look(p, 0, 0);
 	}
-	get_all(p, 0, 0);
-	need_one_table(p);
+	need_all_readable(p);
 }
 
 static void judge_disturbed(struct play *p)
