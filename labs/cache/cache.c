@@ -2,6 +2,8 @@
  *
  * n1 and n2 are web servers, the last node is the gutter, and the others are cache servers. The store is lin-kv behind
  * slow links. The messages between nodes are the learner's own, so the checks use what clients and the store see. */
+#include <stdlib.h>
+
 #include "kit.h"
 #include "cache_rules.h"
 #include "parts/edge_values.h"
@@ -88,11 +90,12 @@ static void hold(struct play *p, lane_set from, lane_set to, int64_t ms)
 
 /* --- requests --- */
 
-/* Sets op->key and op->value. Values are distinct. */
+/* Sets op->key and op->value. Values are distinct. No key is negative, because the lesson suggests `key % count`, which
+ * would then be negative in most languages. */
 static const char *request_body(struct play *p, struct op *op, enum request type, int64_t key_index)
 {
 	struct state *s = state_of(p);
-	int64_t key = op->key = edge_key(p, key_index);
+	int64_t key = op->key = llabs(edge_key(p, key_index));
 	s->keys = key_index < s->keys ? s->keys : key_index + 1;
 	if (type == GET)
 		return play_text(p, "{\"type\":\"get\",\"key\":%lld}", (long long)key);
