@@ -53,6 +53,13 @@ class OptionalParts(unittest.TestCase):
         self.assertEqual(self.dlab("shrink", run).returncode, 0)
         self.assertIn("m1 is silent", self.dlab("hint", "scheduler", "machines-expire").stdout)
 
+    def test_compare_uses_it_only_by_name(self):
+        solution = ROOT / "solutions/scheduler/python/scheduler.py"
+        (self.folder / "dlab.json").write_text(json.dumps({"labs": {"scheduler": {"run": ["python3", str(solution)]}}}))
+        self.dlab("test", "scheduler", "-t", "machines-expire")
+        self.assertIn("no passing run", self.dlab("compare", "scheduler").stderr)
+        self.assertIn("scheduler/machines-expire:", self.dlab("compare", "scheduler", "-t", "machines").stdout)
+
     def test_the_lesson_has_the_part(self):
         self.assertIn("dlab test topologies -t dynamic", self.dlab("guide", "topologies", "dynamic").stdout)
 

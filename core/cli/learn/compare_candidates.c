@@ -39,8 +39,8 @@ static int compare_candidates(const void *left, const void *right)
 void candidates_find(struct candidates *c, const struct workspace *w, const struct lab *lab, const char *typed)
 {
 	*c = (struct candidates){ 0 };
-	for (const struct test *t = lab->tests; t->id; t++) {
-		if (typed && !catalogue_means(lab, typed, t))
+	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));) {
+		if (typed ? !catalogue_means(lab, typed, t) : catalogue_is_optional(lab, t->part))
 			continue;
 		char *run = xasprintf("%s/%s", lab->id, t->id), *path = runfile_passed(w, run);
 		free(run);
