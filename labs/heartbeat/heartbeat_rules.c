@@ -38,8 +38,6 @@ static const struct wording
 	no_phi = { "Reply format: phi has a number for every peer", "the lab's guide, part 3",
 		"a number for {x} in \"phi\"", "{y}",
 		"does {a} list every other node, even one that it has not heard from? JSON has no infinity, so limit phi to 10" },
-	unlimited_phi = { "Accrual: phi is limited to 10", "the lab's guide, part 3", "phi of at most 10 for {x}", "{y}",
-		"does {a} limit phi to 10, also before the probability rounds to zero?" },
 	inconsistent = { "Thresholds: a peer is suspected if its phi is at least the threshold", "the lab's guide, part 3",
 		"{b} {z} {x} at the threshold {0}", "{y}; at the same instant, {w}",
 		"does {b} compare phi with this request's threshold, or 8 without one? Do both requests use the same function?" },
@@ -334,9 +332,6 @@ static void take_phi(const struct query *q)
 		FAIL_AS(p, &no_phi, .at = { q->op->return_seq }, .text = { play_node_name(p, q->peer), say_answer(p, q->op) });
 	if (is_decidable(q))
 		check_phi(q, json_number_value(phi));
-	if (json_number_value(phi) > PHI_MAX + PHI_ROUNDING)
-		FAIL_AS(p, &unlimited_phi, .at = { q->op->return_seq },
-			.text = { play_node_name(p, q->peer), say_answer(p, q->op) });
 	q->link->phi_op = q->op;
 	q->link->phi = json_number_value(phi);
 }

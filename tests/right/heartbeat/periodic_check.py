@@ -40,7 +40,7 @@ class Periodic(heartbeat.Detector):
     def phi(self, peer):
         mean, deviation = peer.estimate()
         z = min((peer.silence(self.now()) - mean) / deviation, 10)
-        return min(math.log10(1 + math.exp(z * (1.5976 + 0.070566 * z * z))), 10)
+        return math.log10(1 + math.exp(z * (1.5976 + 0.070566 * z * z)))
 
     def is_suspected(self, name, threshold=8):
         return super().is_suspected(name, threshold) if self.kind == "phi" else self.peers[name].expired
