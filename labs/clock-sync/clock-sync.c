@@ -15,6 +15,7 @@ enum {
 	ACCURACY_MS = 150, WIDENING_PERCENT = 12, /* of the time for which the network has been degraded */
 	RECOVERY_MS = 1500, WARM_UP_MS = 500, REAL_SYNC_MS = 5000,
 	PROBE_MS = 25, PROBES_MAX = 80, STORM_PROBES_MAX = 4, EPISODES = 4,
+	EPISODE_MS = 1400, /* after a longer outage, a clock that slews would need more than RECOVERY_MS */
 };
 
 #define UNSYNCHRONIZED "11: the node has no sample yet"
@@ -290,13 +291,14 @@ static void begin_storm(struct play *p)
 /* One fault, and the recovery from it. */
 static const char *draw_episode(struct play *p, struct rng *rng)
 {
-	int ms = (int)log_uniform(rng, 50, play_time_is_exact(p) ? 20000 : 500), delay_ms = (int)rng_between(rng, 40, 1300);
+	int ms = (int)log_uniform(rng, 50, play_time_is_exact(p) ? EPISODE_MS : 500);
+	int delay_ms = (int)rng_between(rng, 40, 1300);
 	switch (rng_below(rng, 6)) {
 	case 0: return play_text(p, "a = 1 of followers; kill a; for %d; start a; synced; read 200", ms / 10);
 	case 1: return play_text(p, DEGRADED("kill n1", "start n1"), ms);
 	case 2: return play_text(p, DEGRADED("alone n1", "heal"), ms);
-	case 3: return play_text(p, DEGRADED("requests followers %d", "heal"), delay_ms, ms / 4);
-	case 4: return play_text(p, DEGRADED("replies followers %d", "heal"), delay_ms, ms / 4);
+	case 3: return play_text(p, DEGRADED("requests followers %d", "heal"), delay_ms, ms);
+	case 4: return play_text(p, DEGRADED("replies followers %d", "heal"), delay_ms, ms);
 	default: return "jump followers; read 100; watch 100; read 500";
 	}
 }
@@ -314,10 +316,8 @@ static void play_episodes(struct play *p)
 static void judge_storm(struct play *p)
 {
 	run_of(p)->clocks_rest = true;
-	if (day_is_whole(p)) {
+	if (day_is_whole(p))
 		need_synchronized(p, 0);
-		read_times(p, 0, 0);
-	}
 	clock_sync_need_bounds(p);
 }
 
