@@ -23,7 +23,7 @@ static const struct call calls[] = {
 	{ "get_email {hex:text}", "get_email_ok {email:text}", "returns a Protobuf account's email address",
 		MALFORMED "; 22: the node runs version 1" },
 	{ "set_email {hex:text email:text}", "set_email_ok {hex:text}", "sets a Protobuf account's email address",
-		MALFORMED "; 22: the node runs version 1" },
+		"22: the node runs version 1" },
 	{ "avro_encode {" ACCOUNT "}", "avro_encode_ok {hex:text}", "writes an account in Avro", NULL },
 	{ "avro_decode {hex:text writer?:[{text}]}", "avro_decode_ok {" ACCOUNT "}", "reads an account", MALFORMED },
 	{ 0 },
@@ -291,9 +291,9 @@ static void damaged_varint(struct request *r)
 	buf_printf(r->body, ",\"zigzag\":%s", rng_below(r->rng, 2) ? "true" : "false");
 }
 
-/* One of the requests that take a Protobuf account. The first two need its changes. */
+/* The requests that must parse a Protobuf account; set_email may append to it unread. Only the first needs its changes. */
 static const struct { const char *type, *more; } proto_requests[] = {
-	{ "proto_decode", "" }, { "deposit", ",\"amount\":1" }, { "get_email", "" }, { "set_email", ",\"email\":\"a\"" },
+	{ "proto_decode", "" }, { "deposit", ",\"amount\":1" }, { "get_email", "" },
 };
 
 static void damaged_proto(struct request *r)
@@ -302,7 +302,7 @@ static void damaged_proto(struct request *r)
 	struct account a = sample_account(r->rng, true);
 	if (rng_below(r->rng, 2))
 		a.email = SLICE("a@example.org");
-	r->e->malformed = damage_proto(r->rng, &r->bytes, &a, pick < 2);
+	r->e->malformed = damage_proto(r->rng, &r->bytes, &a, pick == 0);
 	with_bytes(r, proto_requests[pick].type);
 	buf_str(r->body, proto_requests[pick].more);
 }
@@ -446,7 +446,7 @@ static void play_rolling_upgrade(struct play *p)
 		reset_row(p, &rows[i]);
 }
 
-/* Version 2 must validate its requests too, and only it looks at the bytes of get_email and set_email. */
+/* Version 2 must validate its requests too, and only it looks at the bytes of get_email. */
 static void judge_garbage(struct play *p)
 {
 #define ENCODE(type, changes) "{\"type\":\"" type "\",\"id\":1,\"name\":\"a\",\"balance\":1,\"changes\":" changes "}"

@@ -170,8 +170,8 @@ static const char *write_invalid_value(struct rng *rng, struct buf *out, const c
 	bool is_array = strcmp(type, "array") == 0, negative = rng_below(rng, 3) == 0;
 	int64_t length = negative && !is_array ? -(int64_t)size - 1 : (int64_t)excessive_length(rng, size);
 	varint_encode(out, zigzag_encode(negative && is_array ? -length : length));
-	if (negative && is_array)
-		varint_encode(out, zigzag_encode((int64_t)size));
+	if (negative && is_array) /* the block's size is excessive too, because a reader may skip by it */
+		varint_encode(out, zigzag_encode(length));
 	write_letters(out, length < 0 ? size + 1 : size);
 	if (is_array)
 		buf_char(out, 0);

@@ -19,7 +19,6 @@ class Appending(Codec):
     def on_set_email(self, body):
         if self.version == 1:
             return super().on_set_email(body)
-        self.proto_decode(self.reader(body))
         email = body["email"].encode()
         return {"hex": body["hex"] + (b"\x82\x01" + self.varint(len(email)) + email).hex()}
 
