@@ -377,13 +377,14 @@ static void judge_garbage(struct play *p)
 	check_tables(p, 0, 0);
 }
 
-/* While clients send requests, up to k/2 nodes crash and others join, with empty memory. */
-static void churn(struct play *p)
+/* While clients send requests, up to k/2 nodes crash and others join, with empty memory. Gets must succeed only in the
+ * first round: over several, k nodes can join closer to a key before it is republished. */
+static void churn(struct play *p, bool is_first)
 {
 	const struct overlay *o = kad_overlay(p);
 	struct rng *rng = play_rng(p);
 	play_workload_start(p, &(struct workload){ .clients = play_test(p)->day.clients, .rate = play_test(p)->day.rate,
-		.duration_ms = CHURN_MS, .next = next_request, .again = retry_get, .done = on_request_done });
+		.duration_ms = CHURN_MS, .next = next_request, .again = is_first ? retry_get : NULL, .done = on_request_done });
 	for (int i = 0; i < KAD_K / 2; i++) {
 		play_for(p, rng_between(rng, 0, CHURN_MS / 3));
 		if (lane_set_count(o->members) > FEWEST_MEMBERS)
@@ -404,8 +405,8 @@ static void play_storm(struct play *p)
 		play_duplicate(p, 10);
 	join(p, scene_all(p), play_nodes(p) - 1);
 	kad_need_puts(p, 1);
-	for (int64_t rounds = rng_between(play_rng(p), 2, 3); rounds > 0; rounds--) {
-		churn(p);
+	for (int64_t round = 0, rounds = rng_between(play_rng(p), 2, 3); round < rounds; round++) {
+		churn(p, round == 0);
 		await_repair(p, 0, 0);
 	}
 	kad_need_gets(p);

@@ -15,16 +15,11 @@ struct transcript {
 	int depth[NODES_MAX];        /* 1 for a contact of the initiator, 2 for a contact of those, and so on */
 };
 
-static bool has_type(struct play *p, const struct event *e, const char *type)
-{
-	return slice_is(trace_type_name(play_trace(p), e->type), type);
-}
-
 /* Whether the event is one of this lookup's queries. The node may be running other lookups as well. */
 static bool is_query(struct play *p, const struct op *op, const struct event *e, int target)
 {
 	return e->kind == EVENT_SEND && e->src == op->node && lane_is_node(play_lanes(p), e->dst) &&
-		has_type(p, e, "find_node") && json_get_int(play_json(p, e->text), "target", -1) == target;
+		kad_has_type(p, e, "find_node") && json_get_int(play_json(p, e->text), "target", -1) == target;
 }
 
 static bool answers_query(struct play *p, const struct op *op, const struct event *reply, int target)
@@ -47,6 +42,8 @@ static void read_reply(struct play *p, struct transcript *t, const struct event 
 			.seen = play_text(p, "%s: %s", say_event(p, reply->seq), play_quote(p, reply->text)),
 			.hint = "sort your contacts by their distance from the target, and return the first k",
 			.nodes = lane_bit(reply->src), .evidence = { reply->seq });
+	if (t->replied & lane_bit(reply->src)) /* `rpc` drops the reply to a duplicated query, which may name other nodes */
+		return;
 	t->replied |= lane_bit(reply->src);
 	t->replied_at[reply->src] = arrival;
 	for (void *at = json_object_iter(contacts); at; at = json_object_iter_next(contacts, at)) {
@@ -59,11 +56,12 @@ static void read_reply(struct play *p, struct transcript *t, const struct event 
 	}
 }
 
-static struct transcript read_transcript(struct play *p, const struct op *op)
+/* Reads the events from the request up to `end`. */
+static struct transcript read_transcript(struct play *p, const struct op *op, uint64_t end)
 {
 	const char *field = strcmp(op->f, "put") == 0 ? "key" : "target";
 	struct transcript t = { .target = (int)json_get_int(play_json(p, op->request), field, 0) };
-	for (uint64_t seq = op->call_seq; seq < op->return_seq; seq++) {
+	for (uint64_t seq = op->call_seq; seq < end; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		const struct event *reply = e->kind == EVENT_RECV && e->dst == op->node ? trace_message(play_trace(p), e->msg) : NULL;
 		if (is_query(p, op, e, t.target)) {
@@ -71,7 +69,7 @@ static struct transcript read_transcript(struct play *p, const struct op *op)
 			t.asked |= lane_bit(e->dst);
 			t.depth[e->dst] += !t.depth[e->dst];
 			t.hops = t.depth[e->dst] > t.hops ? t.depth[e->dst] : t.hops;
-		} else if (reply && has_type(p, reply, "find_node_ok") && answers_query(p, op, reply, t.target)) {
+		} else if (kad_has_type(p, reply, "find_node_ok") && answers_query(p, op, reply, t.target)) {
 			read_reply(p, &t, reply, seq);
 		}
 	}
@@ -151,15 +149,26 @@ static lane_set live_candidates(struct play *p, const struct op *op, const struc
 	return known & o->members & (~o->crashed | t->replied | lane_bit(op->node));
 }
 
-lane_set kad_closest_found(struct play *p, const struct op *put)
+/* The first message that could be a store. The lookup may have ended there, and need not heed later replies. */
+static uint64_t first_store(struct play *p, const struct op *put)
 {
-	struct transcript t = read_transcript(p, put);
-	lane_set closest = 0, candidates = live_candidates(p, put, &t) | (t.replied & kad_overlay(p)->members);
-	if (!play_steps_are_exact(p) || !is_undisturbed(p, put, &t) || lane_set_count(candidates) < KAD_K)
-		return 0;
-	for (int i = 0; i < KAD_K; i++)
-		closest |= lane_bit(kad_closest(p, candidates & ~closest, t.target));
-	return closest;
+	for (uint64_t seq = put->call_seq; seq < put->return_seq; seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->kind == EVENT_SEND && e->src == put->node && !kad_has_type(p, e, "find_node") && !kad_has_type(p, e, "ping"))
+			return seq;
+	}
+	return put->return_seq;
+}
+
+int kad_skipped_candidate(struct play *p, const struct op *put, lane_set holders)
+{
+	const struct overlay *o = kad_overlay(p);
+	struct transcript t = read_transcript(p, put, first_store(p, put));
+	lane_set skipped = (live_candidates(p, put, &t) | (t.replied & o->members)) & ~holders;
+	if (!skipped || !play_steps_are_exact(p) || !is_undisturbed(p, put, &t))
+		return -1;
+	int node = kad_closest(p, skipped, t.target);
+	return kad_count_closer(p, holders, node, t.target) < KAD_K ? node : -1;
 }
 
 static void need_no_closer_candidate(struct play *p, const struct op *op, const struct transcript *t, lane_set result,
@@ -184,7 +193,7 @@ static void need_no_closer_candidate(struct play *p, const struct op *op, const 
 
 struct lookup_summary kad_check_lookup(struct play *p, const struct op *op)
 {
-	struct transcript t = read_transcript(p, op);
+	struct transcript t = read_transcript(p, op, op->return_seq);
 	int farthest;
 	lane_set result = read_result(p, op, t.target, &farthest);
 	if (is_undisturbed(p, op, &t))

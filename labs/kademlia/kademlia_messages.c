@@ -8,9 +8,9 @@
 
 enum { LEARN_MS = 500 };
 
-static bool has_type(struct play *p, const struct event *e, const char *type)
+bool kad_has_type(struct play *p, const struct event *e, const char *type)
 {
-	return slice_is(trace_type_name(play_trace(p), e->type), type);
+	return e && slice_is(trace_type_name(play_trace(p), e->type), type);
 }
 
 /* -1 unless the value is an ID in plain digits. */
@@ -67,18 +67,17 @@ static void need_closest_contacts(struct play *p, const struct event *reply, lan
 {
 	const struct overlay *o = kad_overlay(p);
 	lane_set omitted = o->table[reply->src].kept & ~o->crashed & ~named & ~lane_bit(reply->dst);
-	int target = omitted && play_steps_are_exact(p) ? target_of(p, reply) : -1, closer = 0;
+	int target = omitted && play_steps_are_exact(p) ? target_of(p, reply) : -1;
 	if (target < 0)
 		return;
 	int node = kad_closest(p, omitted, target);
-	for (; named; named &= named - 1)
-		closer += (o->id[lane_first(named)] ^ target) < (o->id[node] ^ target);
-	if (closer < KAD_K)
+	/* The node that asks may be left out after the k closest have been chosen. */
+	if (kad_count_closer(p, named | lane_bit(reply->dst), node, target) < KAD_K)
 		fail_reply(p, reply, "find_node_ok lists the k closest contacts",
 			play_text(p, "the reply for target %d includes %s, which is in the table of %s at distance %d", target,
 				kad_say_node(p, node), play_node_name(p, reply->src), o->id[node] ^ target),
-			"does the reply take k contacts from all buckets, by their XOR distance from the target? Leave out the node "
-			"that asks before you take the first k. Can a live contact drop out of the table?");
+			"does the reply take k contacts from all buckets, by their XOR distance from the target? Can a live "
+			"contact drop out of the table?");
 }
 
 static void check_reply(struct play *p, const struct event *reply)
@@ -88,7 +87,8 @@ static void check_reply(struct play *p, const struct event *reply)
 		fail_reply(p, reply, "find_node_ok carries its sender's ID",
 			play_text(p, "the `id` of %s", kad_say_node(p, reply->src)),
 			"the receiver records this `id`. Is it the node's own? What does the node reply before it has an ID?");
-	if (named & lane_bit(reply->dst))
+	/* This only wastes an entry, so it should not cost every test. */
+	if ((named & lane_bit(reply->dst)) && strcmp(play_test(p)->id, "lookup-16") == 0)
 		fail_reply(p, reply, "find_node_ok leaves out the node that asks",
 			play_text(p, "contacts other than %s", play_node_name(p, reply->dst)),
 			"the node that asks would take the place of a useful contact. Do you remove it before you take the first k?");
@@ -109,12 +109,12 @@ static void on_arrival(struct play *p, const struct event *e)
 {
 	struct overlay *o = kad_overlay(p);
 	const struct event *sent = trace_message(play_trace(p), e->msg);
-	bool is_query = has_type(p, sent, "find_node");
+	bool is_query = kad_has_type(p, sent, "find_node");
 	if (is_query && (o->ever_joined & lane_bit(e->dst)) && e->src != e->dst)
 		kad_note_heard(p, e->dst, e->src, e->seq);
 	if (!(o->members & lane_bit(e->dst)))
 		o->table[e->dst].named |= lane_bit(e->src) |
-			(is_query ? 0 : has_type(p, sent, "find_node_ok") ? read_contacts(p, sent) : scene_all(p));
+			(is_query ? 0 : kad_has_type(p, sent, "find_node_ok") ? read_contacts(p, sent) : scene_all(p));
 }
 
 static void need_introduction(struct play *p, const struct event *e)
@@ -142,7 +142,7 @@ void kad_watch(struct play *p, const struct event *e)
 		on_arrival(p, e);
 	} else if (e->kind == EVENT_SEND) {
 		need_introduction(p, e);
-		if (has_type(p, e, "find_node_ok"))
+		if (kad_has_type(p, e, "find_node_ok"))
 			check_reply(p, e);
 	}
 }

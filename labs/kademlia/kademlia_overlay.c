@@ -42,6 +42,15 @@ int kad_closest(struct play *p, lane_set nodes, int target)
 	return best;
 }
 
+int kad_count_closer(struct play *p, lane_set nodes, int than, int target)
+{
+	const int *id = kad_overlay(p)->id;
+	int closer = 0;
+	for (; nodes; nodes &= nodes - 1)
+		closer += (id[lane_first(nodes)] ^ target) < (id[than] ^ target);
+	return closer;
+}
+
 int kad_draw_key(struct play *p, struct rng *rng)
 {
 	int key = (int)rng_below(rng, KAD_IDS);

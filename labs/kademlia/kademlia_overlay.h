@@ -33,6 +33,8 @@ struct overlay {
 struct overlay *kad_overlay(struct play *);
 /* The node closest to the target, in a set that is not empty. */
 int kad_closest(struct play *, lane_set nodes, int target);
+/* How many nodes of the set are closer to the target than that one. */
+int kad_count_closer(struct play *, lane_set nodes, int than, int target);
 int kad_bucket_of(int distance);
 /* A random key or target. Some are the least or the greatest, or a node's ID. */
 int kad_draw_key(struct play *, struct rng *);
@@ -44,6 +46,8 @@ const struct op *kad_ask(struct play *, int node, const char *body);
 lane_set kad_check_table(struct play *, const struct op *inspect);
 
 /* --- messages (kademlia_messages.c) --- */
+/* False for NULL. */
+bool kad_has_type(struct play *, const struct event *, const char *type);
 /* The lab's `watch`. */
 void kad_watch(struct play *, const struct event *);
 /* A message of `from` that the node has certainly handled arrived at that place. */
@@ -58,8 +62,8 @@ struct lookup_summary {
 };
 /* Checks a successful `lookup` that has just ended. */
 struct lookup_summary kad_check_lookup(struct play *, const struct op *);
-/* The k closest live nodes that the lookup of a `put` has learned of; none if the messages do not show that. */
-lane_set kad_closest_found(struct play *, const struct op *put);
+/* One of the k closest live nodes that the lookup of a `put` has learned of, if it is no holder; otherwise -1. */
+int kad_skipped_candidate(struct play *, const struct op *put, lane_set holders);
 /* Runs lookups of random targets from random members, and checks their accuracy and cost. */
 void kad_need_lookups(struct play *, int count);
 

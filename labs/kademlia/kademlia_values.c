@@ -105,11 +105,11 @@ static void need_copies(struct play *p, const struct op *put, lane_set holders)
 			.expected = play_text(p, "%d to %d nodes store key %d when put_ok is sent", least, 2 * KAD_K, key_of(p, put)),
 			.seen = play_text(p, "it is stored at %s", say_nodes(p, holders)),
 			.hint = "does put send store to all k nodes that its lookup returns, and only to them, and wait for their replies?");
-	lane_set missing = kad_closest_found(p, put) & ~holders;
-	if (missing)
+	int skipped = kad_skipped_candidate(p, put, holders);
+	if (skipped >= 0)
 		FAIL_OPS(p, OPS(put), .rule = "placement: a value is stored at the nodes closest to its key",
 			.expected = play_text(p, "key %d is stored at %s, one of the %d closest live nodes that the lookup found",
-				key_of(p, put), kad_say_node(p, lane_first(missing)), KAD_K),
+				key_of(p, put), kad_say_node(p, skipped), KAD_K),
 			.seen = play_text(p, "it is stored at %s", say_nodes(p, holders)),
 			.hint = "does put wait until the k closest candidates have replied, and store at all of them, itself included?");
 }

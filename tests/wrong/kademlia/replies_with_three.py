@@ -1,5 +1,5 @@
-# test: lookup-16  the node that asks is removed after the k closest are chosen
-# next: before you take the first k
+# test: lookup-16  a reply has only the three closest contacts
+# next: does the reply take k contacts
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))
@@ -11,7 +11,7 @@ class Wrong(Kademlia):
         if msg["body"]["type"] != "find_node" or self.id < 0:
             return super().on_peer_request(msg)
         self.observe(msg["src"], msg["body"]["id"])
-        closest = self.closest(self.contacts(), msg["body"]["target"])
+        closest = dict(list(self.closest(self.contacts(), msg["body"]["target"]).items())[:3])
         closest.pop(msg["src"], None)
         self.node.reply(msg, {"type": "find_node_ok", "id": self.id, "contacts": closest})
 
