@@ -1,5 +1,5 @@
 /* queue.c - a message broker on one node. The grader plays the publishers and the consumers, which may crash, refuse a
- * message or answer late. A test's script names its subscriptions. The rules are in parts/queue_rules.c. */
+ * message or answer late. A test's script names its subscriptions. The rules are in queue_rules.c. */
 #include "canon.h"
 #include "day.h"
 #include "queue_model.h"

@@ -210,7 +210,7 @@ static const char *say_message(struct play *p, const struct model_message *c)
 static void check_nothing_ready(struct model *m, const struct model_subscription *s, const struct op *op)
 {
 	EACH_MESSAGE(c, s)
-		if (c->state == MESSAGE_READY)
+		if (c->state == MESSAGE_READY && !(m->dead_letters_may_lag && c->is_dead_letter && !c->deliveries))
 			fail(m, s, c->last ? c->last : c->origin, op, (struct finding){ .rule = "a ready message is delivered",
 				.kind = FINDING_LIVENESS, .expected = play_text(m->p, "a message, such as %s", say_message(m->p, c)),
 				.hint = c->last ? "does a message become ready after a nack or its deadline, until it has had all its "

@@ -33,6 +33,7 @@ struct model {
 	struct play *p;
 	struct model_subscription subscription[MODEL_SUBSCRIPTIONS];
 	bool keeps_ids; /* the broker has redelivered a message with the same id */
+	bool dead_letters_may_lag; /* a receive need not find one yet */
 	bool undecided; /* a reply had two explanations, or came too near a deadline. The model has stopped */
 };
 

@@ -102,23 +102,22 @@ static struct model_message *draw_delivered(struct session *s, const struct mode
 	return drawn;
 }
 
-/* A broker may look at its deadlines only when a consumer asks. */
-static void receive_anywhere(struct session *s)
+/* A broker may look at a subscription's deadlines only when a consumer asks it. Its dead letters are due after that. */
+static void flush_dead_letters(struct session *s)
 {
-	size_t first = rng_below(play_rng(s->model.p), MODEL_SUBSCRIPTIONS);
+	s->model.dead_letters_may_lag = true;
 	for (size_t i = 0; i < MODEL_SUBSCRIPTIONS; i++) {
-		struct model_subscription *from = &s->model.subscription[(first + i) % MODEL_SUBSCRIPTIONS];
-		if (from->is.subject) {
+		struct model_subscription *from = &s->model.subscription[i];
+		if (from->is.ack_ms && from->is.max_deliveries)
 			receive(s, from);
-			return;
-		}
 	}
+	s->model.dead_letters_may_lag = false;
 }
 
 static void pass_deadlines(struct session *s)
 {
 	while (!s->model.undecided && model_pass_deadlines(&s->model))
-		receive_anywhere(s);
+		flush_dead_letters(s);
 }
 
 static void crash(struct session *s, bool torn)
@@ -126,7 +125,7 @@ static void crash(struct session *s, bool torn)
 	model_crash(&s->model, torn);
 	if (one_in(s, 4))
 		model_crash(&s->model, false);
-	receive_anywhere(s);
+	flush_dead_letters(s);
 }
 
 /* A crash may undo a nack, so its reply promises nothing, and the crash can come between two of its saves. */
