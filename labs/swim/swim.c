@@ -152,16 +152,10 @@ static void need_invalid_joins_refused(struct play *p)
 	}
 }
 
-/* n1, where the others are to join; 0: all are members from the beginning. */
-static lane_set founder(struct play *p)
-{
-	return strstr(play_test(p)->config, "members") ? lane_bit(0) : 0;
-}
-
 static void judge_join(struct play *p)
 {
 	struct views v = promised(p);
-	v.members = founder(p);
+	v.members = swim_founders(p);
 	need_lists(p, &v);
 	if (strcmp(play_test(p)->id, "join-again") == 0 && day_is_whole(p))
 		need_invalid_joins_refused(p);
@@ -171,12 +165,12 @@ static void judge_join(struct play *p)
 static void next_change(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)rng, (void)arg;
-	int asked = 0, to = founder(p) ? 0 : (op->node + 1) % play_nodes(p);
+	int asked = 0, to = swim_founders(p) ? 0 : (op->node + 1) % play_nodes(p);
 	for (size_t i = 0; i < history_count(play_history(p)); i++)
 		asked += history_at(play_history(p), i)->shrinkable; /* also those that are left out: each node keeps its turn */
-	if (founder(p))
+	if (swim_founders(p))
 		op->node = 1 + (asked - 1) % (play_nodes(p) - 1);
-	if (founder(p) || op->before)
+	if (swim_founders(p) || op->before)
 		buf_printf(body, "{\"type\":\"join\",\"to\":\"%s\"}", play_node_name(p, to));
 	else
 		buf_str(body, "{\"type\":\"leave\"}");
@@ -185,7 +179,7 @@ static void next_change(struct play *p, struct op *op, struct rng *rng, struct b
 static int64_t come_back(struct play *p, struct op *op, void *arg)
 {
 	(void)arg;
-	return op->before || founder(p) ? -1 : play_test(p)->storms ? AWAY_IN_STORM_MS : AWAY_MS;
+	return op->before || swim_founders(p) ? -1 : play_test(p)->storms ? AWAY_IN_STORM_MS : AWAY_MS;
 }
 
 static const struct call calls[] = {
@@ -221,7 +215,7 @@ static const struct part crashes = { PART("storm", "randomized faults", judge_su
 	.swarm = { .min_nodes = 3, .max_nodes = 6, .no_backoff = true, .without = SWARM_ALL & ~SWARM_CRASH }
 /* Without SWARM_DELAY, the seed cannot draw a network so slow that probes time out. */
 #define HISTORY(story, rules) .play = (story), .check = (rules), .swarm.without = SWARM_ALL & ~SWARM_CRASH
-#define FOUNDED_BY_N1 .config = "{\"period_ms\":200,\"members\":[\"n1\"]}"
+#define FOUNDED_BY(names) .config = "{\"period_ms\":200,\"members\":[" names "]}"
 static const struct test variants[] = {
 	{ CRASH_STORM }, { CRASH_STORM },
 	/* After the first crash has been detected, the last survivor has no helper for an indirect probe. */
@@ -230,8 +224,8 @@ static const struct test variants[] = {
 		.swarm = { .no_backoff = true, .longest_ms = 500, .without = SWARM_CRASH | SWARM_PARTITION | SWARM_LOSS } },
 	{ SWIM(storm, 5), HISTORY(swim_play_pauses, judge_suspect) },
 	{ SWIM(storm, 5), HISTORY(swim_play_comeback, judge_join) },
-	{ .part = &storm, .nodes = 5, FOUNDED_BY_N1, HISTORY(swim_play_growth, judge_join), .swarm.min_nodes = 3,
-		.swarm.max_nodes = 6 },
+	{ .part = &storm, .nodes = 5, FOUNDED_BY("\"n1\",\"n2\""), HISTORY(swim_play_growth, judge_join),
+		.swarm.min_nodes = 3, .swarm.max_nodes = 6 },
 	{ SWIM(storm, 5), HISTORY(swim_play_partition, judge_suspect) },
 	{ SWIM(storm, 4), HISTORY(swim_play_broken_link, judge_indirect), .swarm.min_nodes = 3, .swarm.max_nodes = 5 },
 	{ 0 },
@@ -257,7 +251,7 @@ static const struct test tests[] = {
 		.day = { .ms = 18000, .weather = "1s kill n? for 8s" } },
 	{ .id = "return-half", .title = "a network partition heals", .points = 10, SWIM(back, 6), .needs = NEEDS_BITE,
 		.day = { .ms = 18000, .weather = "1s cut halves for 8s" } },
-	{ .id = "join-first", .title = "five nodes join in turn", .points = 5, .part = &join, .nodes = 6, FOUNDED_BY_N1,
+	{ .id = "join-first", .title = "five nodes join in turn", .points = 5, .part = &join, .nodes = 6, FOUNDED_BY("\"n1\""),
 		.day = { .clients = 1, .count = 5, .rate = 2, .answered = 100 } },
 	{ .id = "join-again", .title = "two nodes leave and rejoin", .points = 5, SWIM(join, 5),
 		.day = { .clients = 1, .count = 2, .rate = 1, .node = ANY_NODE, .answered = 100 } },

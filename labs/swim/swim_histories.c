@@ -8,7 +8,7 @@ enum {
 	FOUND = 10, EACH_DOUBLING = 8, /* periods */
 	SHORT_PAUSE_MS = 5 * SWIM_PERIOD_MS,
 	GOSSIP_MS = 3000, /* for an update to reach everyone */
-	JOIN_LOSS_MS = 700
+	JOIN_LOSS_MS = 400
 };
 
 int64_t swim_detection_ms(const struct play *p)
@@ -17,6 +17,18 @@ int64_t swim_detection_ms(const struct play *p)
 	for (int n = 1; n < play_nodes(p); n *= 2)
 		periods += EACH_DOUBLING;
 	return periods * SWIM_PERIOD_MS;
+}
+
+lane_set swim_founders(struct play *p)
+{
+	const json_t *names = json_get(play_json(p, slice_of(play_test(p)->config)), "members");
+	lane_set founders = 0;
+	for (int node = 0; node < play_nodes(p); node++)
+		for (size_t i = 0; i < json_array_size(names); i++) {
+			const char *name = json_string_value(json_array_get(names, i));
+			founders |= name && strcmp(name, play_node_name(p, node)) == 0 ? lane_bit(node) : 0;
+		}
+	return founders;
 }
 
 /* Reads the lists of these nodes for so long. */
@@ -107,7 +119,7 @@ void swim_play_growth(struct play *p)
 {
 	struct rng *rng = play_rng(p);
 	int to = 0, victim = play_one(p, scene_all(p));
-	for (int node = 1; node < play_nodes(p); node++) {
+	for (int node = lane_set_count(swim_founders(p)); node < play_nodes(p); node++) {
 		to = rng_below(rng, 2) ? node - 1 : to;
 		join(p, node, to);
 		observe(p, lane_bit(node + 1) - 1, rng_between(rng, 0, rng_below(rng, 2) ? 10 : 1000));

@@ -11,12 +11,14 @@ enum { SWIM_PERIOD_MS = 200 };
 
 /* The lesson's bound on the time until a crashed node is on no list, or a new one on all. */
 int64_t swim_detection_ms(const struct play *);
+/* The initial group in the test's config; 0: all nodes are members from the start. */
+lane_set swim_founders(struct play *);
 
 /* One node pauses briefly several times, so that a new suspicion follows a refuted one. */
 void swim_play_pauses(struct play *);
 /* One node pauses or restarts, which changes its incarnation. Then it leaves, and joins again. */
 void swim_play_comeback(struct play *);
-/* Nodes join a group that starts with n1. Then any of them crashes. */
+/* Nodes join a group whose founders are the first nodes. Then any of them crashes. */
 void swim_play_growth(struct play *);
 /* A link fails, and a node may crash. */
 void swim_play_broken_link(struct play *);
