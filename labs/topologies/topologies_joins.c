@@ -33,16 +33,6 @@ static struct broadcast *broadcast_of(struct play *p, struct group *g, const str
 	return value >= FIRST_VALUE && value < FIRST_VALUE + g->count ? &g->broadcasts[value - FIRST_VALUE] : NULL;
 }
 
-static const struct event *send_of(struct play *p, const struct event *arrival)
-{
-	for (uint64_t seq = arrival->seq; seq > 0; seq--) {
-		const struct event *e = trace_at(play_trace(p), seq);
-		if (e->kind == EVENT_SEND && e->msg == arrival->msg)
-			return e;
-	}
-	return NULL;
-}
-
 /* A name counts as learned when it is sent, because in real time the trace may show the arrival after its effects. */
 static void learn_names(struct play *p, struct group *g, const struct event *send)
 {
@@ -82,7 +72,7 @@ static void scan(struct play *p, struct group *g)
 			continue;
 		if (e->kind == EVENT_SEND)
 			check_send(p, g, e);
-		else if (e->kind == EVENT_RECV && (send = send_of(p, e)) && (b = broadcast_of(p, g, send)))
+		else if (e->kind == EVENT_RECV && (send = trace_message(play_trace(p), e->msg)) && (b = broadcast_of(p, g, send)))
 			b->reached |= lane_bit(e->dst);
 	}
 }
