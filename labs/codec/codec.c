@@ -291,7 +291,7 @@ static void damaged_varint(struct request *r)
 	buf_printf(r->body, ",\"zigzag\":%s", rng_below(r->rng, 2) ? "true" : "false");
 }
 
-/* The requests that must parse a Protobuf account; set_email may append to it unread. Only the first needs its changes. */
+/* The requests that must parse a Protobuf account; set_email may just append. Only the first needs its changes. */
 static const struct { const char *type, *more; } proto_requests[] = {
 	{ "proto_decode", "" }, { "deposit", ",\"amount\":1" }, { "get_email", "" },
 };
