@@ -1,6 +1,5 @@
 #include "kv_checks.h"
 
-#include "canon.h"
 #include "kit.h"
 #include "wording.h"
 
@@ -70,77 +69,4 @@ void kv_need_successor(struct play *p, lane_set voters, int (*leader)(struct pla
 	scene_alone(p, absent | play_some(p, voters & ~absent, more));
 	read_all_keys(p);
 	play_heal(p);
-}
-
-/* --- the same reply --- */
-
-struct attempt {
-	const struct kv_op *op;
-	int client_lane;
-	int64_t msg_id;
-};
-
-/* 0 for cas_ok, the code of an error that is a result, or -1. */
-static int64_t result_code(struct play *p, const struct event *reply)
-{
-	struct slice type = trace_type_name(play_trace(p), reply->type);
-	int64_t code;
-	if (slice_is(type, "cas_ok"))
-		return 0;
-	bool is_error = slice_is(type, "error") && slice_int(json_member(reply->text, "code"), &code);
-	return is_error && (code == ERROR_NO_KEY || code == ERROR_PRECONDITION) ? code : -1;
-}
-
-static bool is_latest(const struct kv_op *o, uint64_t seq)
-{
-	for (size_t i = 0; i < o->kv->n; i++) {
-		const struct kv_op *next = o->kv->ops[i];
-		if (next->session == o->session && next->seq > o->seq && kv_call(next) && kv_call(next) < seq)
-			return false;
-	}
-	return true;
-}
-
-static void check_reply(struct play *p, const struct kv_op *o, const struct event *reply)
-{
-	static const struct wording differs = { "Exactly-once semantics: a retry gets the original result", "the lab's guide",
-		"every reply to {x} (session s{0}, seq {1}) has the same result", "{a} replied {y} at {@a}, and {b} {z} at {@b}",
-		"does every node record each session's last result when it applies a command, even if that is error 20 or 22? "
-		"Does it answer a retry from that record?" };
-	const struct event *counted = trace_at(play_trace(p), o->answered->return_seq);
-	if (result_code(p, reply) == result_code(p, counted) || !is_latest(o, reply->seq))
-		return;
-	const struct event *first = counted->seq < reply->seq ? counted : reply, *second = first == reply ? counted : reply;
-	FAIL_AS(p, &differs, .at = { first->seq, second->seq }, .n = { o->session, o->seq },
-		.text = { kv_name(p, o), play_quote(p, first->text), play_quote(p, second->text) });
-}
-
-static size_t list_attempts(struct play *p, struct attempt **list)
-{
-	const struct kv *kv = kv_of(p);
-	size_t n = 0, cap = 0;
-	for (size_t i = 0; i < kv->n; i++)
-		for (size_t k = 0; kv->ops[i]->f == LIN_CAS && kv->ops[i]->answered && k < kv->ops[i]->tries_n; k++) {
-			const struct op *request = kv->ops[i]->tries[k];
-			struct attempt a = { kv->ops[i], lane_client(play_lanes(p), request->client), 0 };
-			if (!op_counts(request) || !slice_int(json_member(request->request, "msg_id"), &a.msg_id))
-				continue;
-			*list = arena_room(play_arena(p), *list, n, &cap, sizeof a);
-			(*list)[n++] = a;
-		}
-	return n;
-}
-
-void kv_need_same_replies(struct play *p)
-{
-	struct attempt *attempts = NULL;
-	size_t n = list_attempts(p, &attempts);
-	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
-		if (e->kind != EVENT_REPLY || result_code(p, e) < 0)
-			continue;
-		for (size_t i = 0; i < n; i++)
-			if (attempts[i].client_lane == e->dst && attempts[i].msg_id == e->arg)
-				check_reply(p, attempts[i].op, e);
-	}
 }

@@ -5,7 +5,7 @@
 #include "kv.h"
 
 /* A script's word. It writes 0, a negative value and one beyond 32 bits, and retries a refused cas when its `from`
- * would match. kv_judge and kv_need_same_replies check the results. */
+ * would match. kv_judge and kv_need_same_results check the results. */
 void kv_edge_cases(struct play *, lane_set unused, int64_t unused_n);
 
 /* Reads a key at the connected nodes, and must get a result. */
@@ -15,9 +15,5 @@ const struct kv_op *kv_need_read(struct play *, int64_t key);
  * this reads every key, cuts off the leader and others until a bare majority of the voters is left, and reads every key
  * again. `leader` returns a node, or -1. */
 void kv_need_successor(struct play *, lane_set voters, int (*leader)(struct play *));
-
-/* All results of a cas agree, as long as it is its session's latest operation. This includes replies that came too
- * late for the client, and those to repeated requests. */
-void kv_need_same_replies(struct play *);
 
 #endif

@@ -5,6 +5,7 @@
 #include "calls.h"
 #include "kit.h"
 #include "kv_benchmark.h"
+#include "kv_retries.h"
 #include "parts/kv_checks.h"
 #include "paxos_rules.h"
 #include "paxos_takeover.h"
@@ -525,7 +526,7 @@ static void check(struct play *p)
 	paxos_finish(paxos_of(p), p);
 	if (!kv_of(p))
 		return;
-	kv_need_same_replies(p);
+	kv_need_same_results(p);
 	kv_judge(p);
 }
 

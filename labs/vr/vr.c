@@ -7,6 +7,7 @@
 #include "calls.h"
 #include "kit.h"
 #include "kv_benchmark.h"
+#include "kv_retries.h"
 #include "parts/kv_checks.h"
 #include "situation.h"
 #include "vr_rules.h"
@@ -402,7 +403,7 @@ static void play_store(struct play *p)
 static void check(struct play *p)
 {
 	vr_finish(vr_of(p), p);
-	kv_need_same_replies(p);
+	kv_need_same_results(p);
 	kv_judge(p);
 }
 

@@ -5,6 +5,7 @@
 #include "calls.h"
 #include "kit.h"
 #include "kv_benchmark.h"
+#include "kv_retries.h"
 #include "parts/kv_checks.h"
 #include "zab_rules.h"
 #include "situation.h"
@@ -618,7 +619,7 @@ static void check(struct play *p)
 	zab_finish(p);
 	if (!kv_of(p))
 		return;
-	kv_need_same_replies(p);
+	kv_need_same_results(p);
 	kv_judge(p);
 }
 

@@ -57,12 +57,12 @@ static bool are_same(const struct event *a, const struct event *b)
 
 static void take_reply(struct play *p, struct update *u, const struct event *reply)
 {
-	static const struct wording differs = { "Exactly-once semantics: a retry gets the original result",
-		"Ongaro's thesis, section 6.3", "the same result for every copy of {x}, the latest operation of its session",
+	const struct wording differs = { "Exactly-once semantics: a retry gets the original result",
+		kv_of(p)->sources.exactly_once, "the same result for every copy of {x}, the latest operation of its session",
 		"{a} replied {y} at {@a}, and {b} replied {z} at {@b}",
-		"does the session table store each result, including errors 20 and 22, and is it checked when an entry is "
-		"applied? Does it go with the data into every snapshot and transfer? Does a waiting client get the result of its own "
-		"entry?" };
+		"does every node record each session's last result when it applies a command, even if that is error 20 or 22? "
+		"Does the record go unchanged wherever the data is saved or sent? Does a waiting client get the result of its "
+		"own command?" };
 	if (strcmp(u->op->f, "read") == 0 || reply->seq > u->superseded || !is_result(reply))
 		return;
 	if (u->result && !are_same(u->result, reply))
