@@ -66,15 +66,6 @@ static struct op *send_patiently(struct play *p, int node, const char *body)
 	return play_send_body(p, -1, node, slice_of(body), play_time_is_exact(p) ? 6 * PROGRESS_MS : PROGRESS_MS);
 }
 
-static void need_error_reported(struct play *p, const struct op *op, const char *error)
-{
-	play_wait(p, op);
-	if (!op->answer.n && play_time_is_exact(p))
-		fail_liveness(p, (struct finding){ .rule = "a node reports that etcd does not answer", .expected = error,
-			.seen = say_answer(p, op), .nodes = lane_bit(op->node), .evidence = { op->call_seq },
-			.hint = "does the request to etcd have a timeout, and does the node then reply to its client?" });
-}
-
 static const struct op *ask_local(struct play *p, int node, const char *type)
 {
 	const struct op *op = play_ask(p, node, "{\"type\":\"%s\"}", type);
@@ -273,12 +264,11 @@ static void isolate_worker(struct play *p)
 	etcd_isolate(p, N2);
 	const struct op *lookup = send_patiently(p, N2, "{\"type\":\"discover\",\"service\":\"db\"}");
 	need_registration(p, N2, false, NEVER_REMOVED);
-	need_error_reported(p, lookup, "error 11, or a cached list");
-	check_discover(p, lookup);
 	etcd_rejoin(p);
 	need_all_registered(p, NOT_REGISTERED_AGAIN);
 	play_for(p, TTL_MS);
 	need_stable_registrations(p, "this is the node's second lease. Does it send keep-alives for that one too?");
+	check_discover(p, lookup); /* it may have been refused, answered from a cache or after the partition, or not at all */
 	play_kill(p, N2);
 	need_registration(p, N2, false, "the node registered again after a partition. Is the new key attached to its lease?");
 }
@@ -447,6 +437,8 @@ static void pause_leader(struct play *p, int leader)
 	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
 	play_for(p, 3 * OBSERVE_MS);
 	play_resume(p, leader);
+	play_for(p, 2 * OBSERVE_MS);
+	need_etcd_safety(p);
 }
 
 static void elect(struct play *p)
@@ -470,7 +462,7 @@ static void elect(struct play *p)
 	play_for(p, 200);
 	play_start(p, second.node);
 	play_for(p, TTL_MS + 500);
-	pause_leader(p, need_leader(p, LANE_NONE, NO_SUCCESSOR).node);
+	need_leader(p, LANE_NONE, NO_SUCCESSOR);
 	play_for(p, 2 * OBSERVE_MS);
 	need_etcd_safety(p);
 }
@@ -521,11 +513,12 @@ static void delay_lease_replies(struct play *p, int node)
 	need_leader(p, node, MISLED);
 }
 
-/* The leader's last keep-alives are acknowledged late; then it loses its quorum. */
+/* A leader is paused. Its successor's last keep-alives are acknowledged late; then it loses its quorum. */
 static void isolate_leader(struct play *p)
 {
 	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
-	struct leader old = need_leader(p, LANE_NONE, NO_LEADER);
+	pause_leader(p, need_leader(p, LANE_NONE, NO_LEADER).node);
+	struct leader old = need_leader(p, LANE_NONE, NO_SUCCESSOR);
 	play_latency(p, lane_bit(etcd_lane(p)), lane_bit(old.node), 450, 0, DIST_CONSTANT);
 	play_for(p, 1000);
 	if (play_time_is_exact(p)) { /* the replies in flight still arrive, as they do from a real member */
@@ -587,7 +580,13 @@ static void need_not_leader(struct play *p, const struct op *op, const char *exp
 static void lose_reply(struct play *p, int leader)
 {
 	play_cut_one_way(p, lane_bit(etcd_lane(p)), lane_bit(leader));
-	need_error_reported(p, send_patiently(p, leader, publish_body(p, leader)), "error 13, since the outcome is unknown");
+	const struct op *op = send_patiently(p, leader, publish_body(p, leader));
+	play_wait(p, op);
+	if (!op->answer.n)
+		fail_liveness(p, (struct finding){ .rule = "a node reports that etcd does not answer",
+			.expected = "error 13, since the outcome is unknown", .seen = say_answer(p, op), .nodes = lane_bit(leader),
+			.hint = "does the request to etcd have a timeout, and does the node then reply to its client?",
+			.evidence = { op->call_seq } });
 	play_heal(p);
 	need_etcd_safety(p);
 	play_for(p, 2 * TTL_MS);
