@@ -486,9 +486,12 @@ static void need_stuck(struct play *p, lane_set set, int64_t ms)
 
 static void need_refusal(struct play *p, lane_set set, int64_t timeout_ms)
 {
+	const struct applied *log = &raft_world(p)->raft.log;
+	int64_t entries = log->entries;
 	const struct op *op = raft_send(p, lane_first(set), timeout_ms);
 	play_wait(p, op);
-	if (!op->answer.n && play_time_is_exact(p))
+	bool forwarded = log->entries > entries; /* then the follower may not know the outcome */
+	if (!op->answer.n && !forwarded && play_time_is_exact(p))
 		FAIL_AS(p, &no_refusal, .at = { op->call_seq, op->call_seq }, .text = { "nothing" });
 	if (op->status == OP_FAILED && op->code != ERROR_UNAVAILABLE && op->code != ERROR_ABORT)
 		FAIL_AS(p, &no_refusal, .at = { op->call_seq, op->return_seq },

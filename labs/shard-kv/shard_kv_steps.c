@@ -272,7 +272,8 @@ static void garbage(struct play *p, lane_set set, int64_t n)
 	need_odd_refused(p);
 }
 
-/* A data node may be silent instead of returning error 11, but it checks the fields first. */
+/* A data node may be silent or leave the outcome unknown instead of returning error 11, but it checks the fields
+ * first. */
 static void misdirected(struct play *p, lane_set set, int64_t n)
 {
 	static const char *const for_controller[] = { "{\"type\":\"query\"}", "{\"type\":\"join\",\"group\":2}" };
@@ -283,7 +284,7 @@ static void misdirected(struct play *p, lane_set set, int64_t n)
 		for (size_t i = 0; i < ARRAY_LEN(for_controller); i++) {
 			const struct op *op = play_send_body(p, -1, node, slice_of(for_controller[i]), KV_TRY_MS);
 			play_wait(p, op);
-			if (op->answer.n && op->code != ERROR_UNAVAILABLE)
+			if (op->status == OP_OK || (op->status == OP_FAILED && op->code != ERROR_UNAVAILABLE))
 				FAIL_OPS(p, OPS(op), .rule = "correct replies: only the controller configures", .seen = say_answer(p, op),
 					.expected = play_text(p, "error 11 from a data node for %s", for_controller[i]),
 					.hint = "does the node check that a request is for its own kind of group, before it logs or answers it?");
