@@ -36,6 +36,8 @@ struct world {
 	struct raft raft;
 	struct weight early, late;
 	bool has_zero; /* PLAIN_KEY has the value 0 */
+	struct kv_op *refused[2]; /* a cas that got error 20, and one that got error 22 */
+	int64_t refusal_keys;     /* how many keys these have used */
 };
 
 static void watch(struct play *p, const struct event *e)
@@ -59,18 +61,23 @@ static bool there_is_a_leader(struct play *p, void *arg)
 	return leader_now(p) >= 0;
 }
 
-/* When nobody says who it is, the node that answered last, which mostly is it; or else a node by chance. */
-static lane_set leader(struct play *p)
+static bool has_reports(struct play *p)
 {
 	const struct world *w = play_data(p);
-	const struct op *answered = kv_of(p)->answered;
-	int guess = (int)rng_below(play_rng(p), (uint64_t)play_nodes(p));
 	bool reports = false;
 	for (int i = 0; i < play_nodes(p); i++)
 		reports |= w->raft.node[i].state_seq != 0;
+	return reports;
+}
+
+/* When nobody says who it is, the node that answered last, which mostly is it; or else a node by chance. */
+static lane_set leader(struct play *p)
+{
+	const struct op *answered = kv_of(p)->answered;
+	int guess = (int)rng_below(play_rng(p), (uint64_t)play_nodes(p));
 	if (answered && play_is_up(p, answered->node))
 		guess = answered->node;
-	if (reports)
+	if (has_reports(p))
 		play_until(p, there_is_a_leader, NULL, SETTLE_MS);
 	return lane_bit(leader_now(p) >= 0 ? leader_now(p) : guess);
 }
@@ -294,13 +301,44 @@ static void go_on(struct play *p, lane_set set, int64_t n)
 	kv_need(p, c, kv_write(p, c, 0));
 }
 
-/* --- requests without a session --- */
-
 static int serving_node(struct play *p)
 {
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
 	return kv_need(p, c, kv_write(p, c, 1))->answered->node;
 }
+
+/* On a new key, one cas gets error 20 and another error 22. Afterwards the key has the value that both expected. */
+static void collect_refusals(struct play *p, lane_set set, int64_t n)
+{
+	struct world *w = play_data(p);
+	int64_t key = KV_KEYS + w->refusal_keys++;
+	struct kv_client *last_writer = kv_client_new(p, kv_of(p), scene_here(p));
+	struct kv_client *writer = kv_client_new(p, kv_of(p), scene_here(p));
+	struct kv_op *expected = kv_write(p, last_writer, key);
+	(void)set, (void)n;
+	for (size_t i = 0; i < ARRAY_LEN(w->refused); i++) {
+		struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
+		kv_need(p, c, w->refused[i] = kv_cas(p, c, key, expected->value));
+		kv_need(p, writer, kv_write(p, writer, key));
+	}
+	expected->give_up_ns = play_now(p) + KV_GIVE_UP_MS * NS_PER_MS;
+	kv_need(p, last_writer, expected);
+}
+
+static void retry_refusals(struct play *p, lane_set set, int64_t n)
+{
+	const struct world *w = play_data(p);
+	int node = serving_node(p);
+	(void)set, (void)n;
+	for (size_t i = 0; i < ARRAY_LEN(w->refused); i++) {
+		const struct op *again = kv_try(p, w->refused[i], node);
+		play_wait(p, again);
+		need_same(p, w->refused[i], w->refused[i]->answered, again,
+			"does a snapshot keep each session's whole reply, including the code of an error?");
+	}
+}
+
+/* --- requests without a session --- */
 
 static void plain_requests(struct play *p, lane_set set, int64_t n)
 {
@@ -412,6 +450,27 @@ static void hear_late(struct play *p, lane_set a, int64_t ms)
 	}
 }
 
+/* Writes that no client waits for. They make the node's log longer than the next leader's. */
+static void fill_log(struct play *p, lane_set node, int64_t n)
+{
+	for (int i = 0; i < n; i++)
+		play_send_body(p, -1, lane_first(node), slice_of(play_text(p,
+			"{\"type\":\"write\",\"key\":%d,\"value\":%d,\"session\":\"f%d\",\"seq\":1}", PLAIN_KEY, i, i)), KV_TRY_MS);
+}
+
+static bool is_leader(struct play *p, void *node)
+{
+	return leader_now(p) == *(const int *)node;
+}
+
+/* The node is the only one that can win an election, but it does not have to. */
+static void await_reelection(struct play *p, lane_set set, int64_t limit_ms)
+{
+	int node = lane_first(set);
+	bool leads = play_until(p, is_leader, &node, limit_ms);
+	play_sometimes(p, leads || !has_reports(p), "a deposed leader is elected again");
+}
+
 /* A stale read after late acknowledgements needs three faults in a row, which random schedules rarely produce. So a
  * quarter of the seeds spend half of their time on that sequence, with the logs and terms that the storm has left. */
 static void storm(struct play *p, lane_set set, int64_t ms)
@@ -519,12 +578,14 @@ static const struct scene_word words[] = {
 	{ .name = "leader", .set = leader }, { .name = "replace-leader", .act = replace_leader, .n = 4 },
 	{ .name = "cut-often", .act = cut_often }, { .name = "hurt-all", .act = hurt_all }, { .name = "lossy", .act = lossy },
 	{ .name = "ask-twice", .act = ask_twice }, { .name = "refuse-again", .act = refuse_again },
+	{ .name = "refusals", .act = collect_refusals }, { .name = "retry-refusals", .act = retry_refusals },
 	{ .name = "go-on", .act = go_on }, { .name = "replace-waiting", .act = replace_waiting },
 	{ .name = "hear-late", .act = hear_late }, { .name = "storm", .act = storm }, { .name = "garbage", .act = garbage },
 	{ .name = "weigh", .act = weigh }, { .name = "weigh-anew", .act = weigh_anew },
 	{ .name = "plain", .act = plain_requests }, { .name = "still-zero", .act = still_zero },
 	{ .name = "mistyped-seq", .act = mistyped_seq }, { .name = "crash-leader", .act = crash_holder, .n = 1 },
-	{ .name = "crash-follower", .act = crash_holder },
+	{ .name = "crash-follower", .act = crash_holder }, { .name = "fill-log", .act = fill_log },
+	{ .name = "reelected", .act = await_reelection, .n = SETTLE_MS },
 	{ .name = "bounded", .act = need_bounded }, { .more = kv_words },
 };
 
@@ -578,6 +639,11 @@ static const struct part
 	"alone a; kill b; start b; release c; for 20; write; loyal a 1"
 /* A leader loses its majority with the longest log. Then only it can win an election, so it must stand again. */
 #define LONGEST_LOG "a = leader; b = 1 of all-a; alone all; ask a; for 1000; hear; split ab; read"
+/* b acknowledges entries that a then loses. When a leads again and reaches only d, it must count neither what b told it
+ * then, nor the replies of that term that arrive now. */
+#define REELECTED "write; for 300; a = leader; b = 1 of all-a; c = all-ab; split c; fill-log a 12; for 50; hold b; " \
+	"for 110; pause b; write; alone b; write; for 300; e = leader; star a c-e; reelected a; d = 1 of c-e; " \
+	"star a bd; release b; for 10; star a d; minority a 1; heal; resume b; again"
 
 static const struct test tests[] = {
 	{ .id = "map-check", .title = "incomplete requests are rejected", .points = 1, .nodes = 3,
@@ -608,7 +674,7 @@ static const struct test tests[] = {
 	{ .id = "read-progress", .title = "only the majority makes progress", .points = 8, .kind = TEST_LIVENESS,
 		.nodes = 5, PART(reads), .needs = NEEDS_BITE,
 		.script = "clients 3; load 10; a = leader; b = 1 of all-a; split all-ab; rate 15; run here 3000; for 10; "
-			"minority ab 3000; wait; heal; again 1" },
+			"minority ab 3000; wait; heal; again 1; " REELECTED },
 
 	{ .id = "once", .title = "a retried operation runs once", .points = 12, .nodes = 3, WITH_SESSIONS(once),
 		.needs = NEEDS_BITE,
@@ -624,10 +690,10 @@ static const struct test tests[] = {
 			"start all; load 25; weigh; bounded" },
 	{ .id = "snap-sessions", .title = "sessions survive in snapshots", .points = 6, .nodes = 3,
 		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD,
-		.script = "plain; keys 3; remember; write; load 60; write; kill all; heal; start all; read; repeat; read; "
-			"still-zero; a = leader; "
-			"b = 1 of all-a; alone b; remember; write; load here 60; write; heal; rate 20; load 20; replace-leader b; read; "
-			"repeat; read; still-zero; kill all; start all; read; repeat; read" },
+		.script = "plain; keys 3; remember; refusals; write; load 60; write; kill all; heal; start all; read; repeat; "
+			"retry-refusals; read; still-zero; a = leader; b = 1 of all-a; alone b; remember; refusals; write; "
+			"load here 60; write; heal; rate 20; load 20; replace-leader b; read; repeat; retry-refusals; read; "
+			"still-zero; kill all; start all; read; repeat; retry-refusals; read" },
 
 	{ .id = "everything", .title =
 		"all faults combined, five nodes", .points = 6, .nodes = 5, .play = play_with_sessions, .config = FOLD,
