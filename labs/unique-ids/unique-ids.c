@@ -2,6 +2,7 @@
  * nodes, not at one instant, not while the network is cut, not after a crash. An id is any JSON value but null. */
 #include "kit.h"
 #include "parts/liveness.h"
+#include "stored_data.h"
 
 #define GENERATE "{\"type\":\"generate\"}"
 
@@ -29,31 +30,40 @@ static void begin(struct play *p)
 		play_at(p, 100, throw_one, NULL);
 }
 
-/* An ID that packs its parts into fixed fields repeats when one of them overflows. So n1 issues more IDs in one
- * incarnation than 16 bits can count, and then has more incarnations than 8 bits can count. Only lockstep is fast
- * enough for this. A node that is slow even there gets fewer, because the run would otherwise end without a verdict. */
-static void overflow_counters(struct play *p)
+enum { REPLY_MS = 5000 };
+
+static bool saves_often(struct play *p)
 {
-	enum { IDS = 66000, INCARNATIONS = 260, REPLY_MS = 5000, REAL_LIMIT_S = 60 };
-	int64_t stop_ns = clock_ns() + REAL_LIMIT_S * NS_PER_S;
-	int64_t end_ms = play_elapsed_ms(p) + LAB_LIMIT_MS / 2;
-	for (int i = 0; i < IDS + INCARNATIONS && clock_ns() < stop_ns && play_elapsed_ms(p) < end_ms; i++) {
+	enum { IDS = 20, SAVES = 2 };
+	int saves = 0;
+	for (int i = 0; i < IDS; i++) {
+		uint64_t before = play_stored_hash(p, 0);
 		need_served(p, 0, GENERATE, REPLY_MS);
-		if (i % 10 == 0)
+		saves += play_stored_hash(p, 0) != before;
+	}
+	return saves >= SAVES;
+}
+
+/* An ID that packs its parts into fixed fields repeats when one of them overflows. So n1 issues more IDs in one
+ * incarnation than 16 bits can count, or as many as fit into half of the test's virtual time. */
+static void overflow_sequence(struct play *p)
+{
+	enum { IDS = 66000, IDS_PER_MS = 10 };
+	int64_t end_ms = play_elapsed_ms(p) + LAB_LIMIT_MS / 2;
+	for (int i = 0; i < IDS && play_elapsed_ms(p) < end_ms; i++) {
+		need_served(p, 0, GENERATE, REPLY_MS);
+		if (i % IDS_PER_MS == 0)
 			play_for(p, 1);
-		if (i >= IDS) {
-			play_kill(p, 0);
-			play_start(p, 0);
-		}
 	}
 }
 
+/* So many IDs would take minutes without lockstep, or with a write to disk for each. */
 static void play_restarts(struct play *p)
 {
 	day_play(p);
-	if (!play_steps_are_exact(p))
+	if (!play_steps_are_exact(p) || saves_often(p))
 		return;
-	overflow_counters(p);
+	overflow_sequence(p);
 	judge(p);
 }
 

@@ -10,48 +10,86 @@
 
 enum { FILE_BYTES_MAX = 32 << 20, DEPTH_MAX = 8 };
 
-static int overwrite_in_file(int folder, const char *name, struct slice old, struct slice replacement)
+/* What to do with each regular file. `text` is its content. */
+struct visitor {
+	void (*visit)(int fd, struct slice text, void *arg);
+	void *arg;
+	int access; /* O_RDONLY or O_RDWR */
+};
+
+static void visit_file(int folder, const char *name, const struct visitor *v)
 {
-	int fd = openat(folder, name, O_RDWR | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC), found = 0;
+	int fd = openat(folder, name, v->access | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC);
 	struct stat st;
 	if (fd < 0)
-		return 0;
+		return;
 	/* A file with several names may belong to another user. */
 	if (fstat(fd, &st) == 0 && S_ISREG(st.st_mode) && st.st_nlink == 1 && st.st_size <= FILE_BYTES_MAX) {
 		char *text = xcalloc((size_t)st.st_size + 1, 1);
 		ssize_t n = pread(fd, text, (size_t)st.st_size, 0);
-		for (char *at = text; n > 0 && (at = memmem(at, (size_t)(text + n - at), old.s, old.n)); at += old.n)
-			found += pwrite(fd, replacement.s, replacement.n, at - text) == (ssize_t)replacement.n;
+		if (n > 0)
+			v->visit(fd, (struct slice){ text, (size_t)n }, v->arg);
 		free(text);
 	}
 	close(fd);
-	return found;
 }
 
-static int overwrite_below(int parent, const char *name, int depth, struct slice old, struct slice replacement)
+/* False if this is no readable folder. */
+static bool visit_folder(int parent, const char *name, int depth, const struct visitor *v)
 {
-	int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC), found = 0;
+	int fd = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC);
 	DIR *folder = fd < 0 ? NULL : fdopendir(fd);
 	if (!folder) {
 		if (fd >= 0)
 			close(fd);
-		return -1;
+		return false;
 	}
 	for (const struct dirent *entry; (entry = readdir(folder));) {
 		if (strcmp(entry->d_name, ".") == 0 || strcmp(entry->d_name, "..") == 0)
 			continue;
-		int below = depth < DEPTH_MAX ? overwrite_below(fd, entry->d_name, depth + 1, old, replacement) : -1;
-		found += below >= 0 ? below : overwrite_in_file(fd, entry->d_name, old, replacement);
+		if (depth == DEPTH_MAX || !visit_folder(fd, entry->d_name, depth + 1, v))
+			visit_file(fd, entry->d_name, v);
 	}
 	closedir(folder);
-	return found;
+	return true;
+}
+
+static bool visit_files(struct play *p, int node, const struct visitor *v)
+{
+	return p->cluster.data_root &&
+		visit_folder(AT_FDCWD, play_text(p, "%s/%s", p->cluster.data_root, play_node_name(p, node)), 0, v);
+}
+
+struct overwrite {
+	struct slice old, replacement;
+	int found;
+};
+
+static void overwrite_in_file(int fd, struct slice text, void *arg)
+{
+	struct overwrite *o = arg;
+	const char *end = text.s + text.n;
+	for (const char *at = text.s; (at = memmem(at, (size_t)(end - at), o->old.s, o->old.n)); at += o->old.n)
+		o->found += pwrite(fd, o->replacement.s, o->replacement.n, at - text.s) == (ssize_t)o->replacement.n;
 }
 
 int play_overwrite_stored(struct play *p, int node, struct slice old, struct slice replacement)
 {
+	struct overwrite o = { old, replacement, 0 };
 	assert(old.n > 0 && old.n == replacement.n);
-	if (!p->cluster.data_root)
-		return -1;
-	return overwrite_below(AT_FDCWD, play_text(p, "%s/%s", p->cluster.data_root, play_node_name(p, node)), 0, old,
-		replacement);
+	return visit_files(p, node, &(struct visitor){ overwrite_in_file, &o, O_RDWR }) ? o.found : -1;
+}
+
+/* A sum, because the order of a folder's entries is arbitrary. */
+static void add_hash(int fd, struct slice text, void *sum)
+{
+	(void)fd;
+	*(uint64_t *)sum += hash_bytes(0, text.s, text.n);
+}
+
+uint64_t play_stored_hash(struct play *p, int node)
+{
+	uint64_t sum = 0;
+	visit_files(p, node, &(struct visitor){ add_hash, &sum, O_RDONLY });
+	return sum;
 }

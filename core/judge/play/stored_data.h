@@ -1,7 +1,7 @@
-/* stored_data.h - silent corruption of known data in a node's data folder.
+/* stored_data.h - looks into a node's data folder, or silently corrupts known data there.
  *
- * Unlike the fault `corrupt`, this needs no simulated disk, and hits a chosen piece of data. The lesson must therefore
- * say how that data is stored. It works on sim and proc; on docker, the folders are inside the containers. */
+ * Unlike the fault `corrupt`, overwriting needs no simulated disk, and hits a chosen piece of data. The lesson must
+ * therefore say how that data is stored. Both work on sim and proc; on docker, the folders are in the containers. */
 #ifndef DLAB_STORED_DATA_H
 #define DLAB_STORED_DATA_H
 
@@ -11,5 +11,7 @@
  * followed. The node must be down or, on sim, between two steps. Returns the number of occurrences, or -1 if the folder
  * cannot be read. */
 int play_overwrite_stored(struct play *, int node, struct slice old, struct slice replacement);
+/* A hash of the contents of the node's files; 0 if there are none, or if the folder cannot be read. */
+uint64_t play_stored_hash(struct play *, int node);
 
 #endif
