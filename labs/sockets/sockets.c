@@ -25,6 +25,7 @@ enum {
 	CROWD = 100,
 	BIG_LINE = 1 << 20,     /* bytes of the long line, without its newline */
 	BULK = 8 << 20,         /* more than the kernel's buffers of both ends hold */
+	SIMULATED_BULK = 640 << 10,
 	BULK_LINE = 1024,
 	LEAK_CONNECTIONS = 5000,
 	SILENCE_MS = 1000,      /* of a client in the middle of its line, however fast those go by */
@@ -273,6 +274,12 @@ static void play_slow_reader(struct play *p)
 	play_sock_close(p, other);
 }
 
+/* Enough input to leave the server with unsent output. The simulator's buffers are small, and its system calls slow. */
+static size_t overflowing_size(struct play *p)
+{
+	return play_time_is_exact(p) ? SIMULATED_BULK : BULK;
+}
+
 /* A server with backpressure sees the end of file only if the input fits into the buffers, and has output left only if
  * the kernel's do not hold it all. Those sizes vary, so several are tried. Each input ends with an incomplete line. */
 static void half_close_without_reading(struct play *p, struct slice lines, const struct demand *d)
@@ -284,7 +291,7 @@ static void half_close_without_reading(struct play *p, struct slice lines, const
 		"does the server wait until all remaining output is sent when it sees end of file? Send it like any other output" };
 	struct demand all = { d->rule,
 		"a client that half-closes before it reads gets all of its lines, and the incomplete last one", d->hint };
-	for (size_t n = FIRST; n <= LAST; n += STEP) {
+	for (size_t n = FIRST; n <= LAST && n <= overflowing_size(p); n += STEP) {
 		struct slice input = { lines.s, n + TAIL };
 		struct sock *s = play_sock_connect_slow(p, 0);
 		need_open(p, s);
@@ -479,7 +486,7 @@ static void leak_batch(struct play *p, int batch, const struct demand *leaks)
 /* More clients than the slack allows disappear while the server has output for them, so that its send fails. */
 static void leak_by_failed_sends(struct play *p, int before)
 {
-	struct slice lines = bulk_lines(p, BULK);
+	struct slice lines = bulk_lines(p, overflowing_size(p));
 	for (int i = 0; i < LEAK_SLACK + 4; i++)
 		vanish(p, VANISH_IN_ANSWER, lines);
 	need_files_closed(p, before, "24 clients that reset their connections without reading",
@@ -594,7 +601,7 @@ static void play_sigterm(struct play *p)
 	play_sock_send(p, busy, SLICE("half a li"));
 	struct sock *slow = play_sock_connect_slow(p, 0);
 	need_open(p, slow);
-	play_sock_send(p, slow, bulk_lines(p, BULK));
+	play_sock_send(p, slow, bulk_lines(p, overflowing_size(p)));
 	play_sock_stall(p, slow, STALL_MS, ANSWER_MS);
 	play_signal(p, 0, SIGTERM);
 	struct ending e = { p, 0 };
