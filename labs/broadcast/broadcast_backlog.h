@@ -4,8 +4,8 @@
 
 #include "kit.h"
 
-/* Isolates the last node for 5 s, and broadcasts `count` values there and at n2 in turn. Then every node must get all
- * of them. Call it after day_play, so that neither latency nor cost is measured. */
-void need_backlog_delivered(struct play *, int count);
+/* Isolates the last node for 5 s, and broadcasts up to `most` values there and at n2 in turn. Then every node must get
+ * all of them. Call it after day_play, so that neither latency nor cost is measured. */
+void need_backlog_delivered(struct play *, int most);
 
 #endif
