@@ -51,8 +51,7 @@ static void judge_count(struct play *p)
 	if (play_test(p)->part->next == next_event)
 		need_clocks_running(p);
 	need_causes(p, &(struct causes){ .key = "time", .send = "send" });
-	if (day_is_whole(p)) /* otherwise the unanswered request says more */
-		need_timestamped_messages(p);
+	need_timestamped_messages(p);
 	need_odd_refused(p);
 	need_clock_unchanged(p, (const char *const[]){ "{\"type\":\"receive\"}", "{\"type\":\"receive\",\"time\":\"7\"}",
 		"{\"type\":\"receive\",\"time\":1.5}", "{\"type\":\"send\"}", "{\"type\":\"send\",\"to\":7}", NULL });
@@ -62,20 +61,16 @@ static void judge_count(struct play *p)
 
 enum { USUAL_EVENTS = 5, MOST_EVENTS = 300, PLAIN_REQUESTS = 10, REPLY_MS = 5000 };
 
-/* In their order as strings. The plain requests have no n10. */
-static const char *const event_nodes[] = { "n1", "n10", "n2", "n3", "n4", "n5" };
-
 static void make_sorted_events(struct play *p, struct rng *rng, const char **events, size_t n, bool plain)
 {
-	const size_t nodes = ARRAY_LEN(event_nodes);
+	const size_t nodes = (size_t)play_nodes(p);
 	int64_t time = 0;
 	for (size_t i = 0, node = nodes; i < n; i++) {
 		if (++node >= nodes || rng_below(rng, 2)) {
 			time += !plain && rng_below(rng, 8) == 0 ? TWO_TO_THE_32 - 1 : rng_between(rng, 1, 6);
 			node = rng_below(rng, nodes);
 		}
-		node += plain && node == 1;
-		events[i] = play_text(p, "{\"time\":%lld,\"node\":\"%s\"}", (long long)time, event_nodes[node]);
+		events[i] = play_text(p, "{\"time\":%lld,\"node\":\"%s\"}", (long long)time, play_node_name(p, (int)node));
 	}
 }
 
@@ -141,7 +136,7 @@ static void judge_order(struct play *p)
 			FAIL_OPS(p, OPS(op), .rule = "total order: events are sorted by timestamp, then by node name",
 				.expected = play_quote(p, slice_of(op->data)), .seen = say_misplaced(p, list, slice_of(op->data)),
 				.hint = "find the first position where the lists differ. Do you compare timestamps as numbers, and break ties by "
-					"node name? Timestamps can exceed 32 bits, and names are compared as strings");
+					"node name? Timestamps can exceed 32 bits");
 	}
 	for (int i = 0; play_test(p)->storms && i < play_nodes(p); i++)
 		need_served(p, i, "{\"type\":\"order\",\"events\":[{\"time\":1,\"node\":\"n1\"}]}", REPLY_MS);

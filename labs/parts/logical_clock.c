@@ -15,11 +15,12 @@ int64_t clock_leap(size_t n)
 	return n / EVERY <= SMALL_LEAPS ? LEAP : TWO_TO_THE_32;
 }
 
+/* Where the client plays the other nodes, n1 knows of events that the real ones never had. It must not tell them. */
 void need_clocks_running(struct play *p)
 {
 	enum { REPLY_MS = 5000, DELIVERY_MS = 1000 };
-	int nodes = play_nodes(p);
-	if (!play_test(p)->storms)
+	int nodes = play_test(p)->day.node == OWN_NODE ? play_nodes(p) : 1;
+	if (!play_test(p)->storms || !day_is_whole(p))
 		return;
 	for (int i = 0; i < nodes; i++) {
 		need_served(p, i, EVENT, REPLY_MS);
@@ -34,10 +35,12 @@ void need_clocks_running(struct play *p)
 void need_timestamped_messages(struct play *p)
 {
 	const struct trace *t = play_trace(p);
+	if (!day_is_whole(p))
+		return; /* the unanswered request says more */
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
 		if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst) ||
-			json_member(e->text, "time").s || slice_is(trace_type_name(t, e->type), "error"))
+			e->src == e->dst || json_member(e->text, "time").s || slice_is(trace_type_name(t, e->type), "error"))
 			continue;
 		FAIL(p, .rule = "protocol: every message between nodes carries its timestamp",
 			.expected = "a field \"time\" with the timestamp of the send event",
@@ -84,12 +87,15 @@ static bool other_entry_grew(struct play *p, int node, struct reading before, st
 }
 
 /* A clock may advance in unequal steps, and other messages may still arrive. So a node is blamed only if the step over
- * the rejected request is the larger one every time. */
+ * the rejected request is the larger one every time. The last comparison allows for a clock that follows real time. */
 static void need_unchanged_by(struct play *p, int node, const char *request)
 {
-	enum { TIMES = 24 };
+	enum { TIMES = 24, PAUSE_MS = 50 };
 	for (int i = 1;; i++) {
-		struct reading first = read_clock(p, node), before = read_clock(p, node);
+		struct reading first = read_clock(p, node);
+		if (i == TIMES)
+			play_for(p, PAUSE_MS);
+		struct reading before = read_clock(p, node);
 		const struct op *rejected = play_ask(p, node, "%s", request);
 		struct reading after = read_clock(p, node);
 		if (i == 1 && other_entry_grew(p, node, before, after) &&

@@ -46,8 +46,7 @@ static void next_event(struct play *p, struct op *op, struct rng *rng, struct bu
 
 static void judge_count(struct play *p)
 {
-	if (day_is_whole(p))
-		need_clocks_running(p);
+	need_clocks_running(p);
 	need_causes(p, &(struct causes){ .key = "time", .send = "send", .vector = true });
 	need_timestamped_messages(p);
 	const char *half_valid = play_text(p, "{\"type\":\"receive\",\"time\":{\"%s\":99999,\"%s\":\"7\"}}",
@@ -114,6 +113,8 @@ static const char *say_more(struct play *p, struct slice more, struct slice less
 
 static void judge_compare(struct play *p)
 {
+	for (int i = 0; play_test(p)->storms && i < play_nodes(p); i++)
+		need_served(p, i, "{\"type\":\"compare\",\"a\":{},\"b\":{}}", REPLY_MS)->value = 0; /* equal */
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
 		const char *wanted = orders[op->value];
@@ -132,8 +133,6 @@ static void judge_compare(struct play *p)
 			.hint = "compare the two vectors by hand. Does your code check every entry of both, and treat a missing entry as "
 				"0? Entries can exceed 32 bits");
 	}
-	for (int i = 0; play_test(p)->storms && i < play_nodes(p); i++)
-		need_served(p, i, "{\"type\":\"compare\",\"a\":{},\"b\":{}}", REPLY_MS);
 }
 
 /* --- use: which writes are in conflict? --- */
