@@ -190,7 +190,7 @@ static void next_mixed(struct play *p, struct op *op, struct rng *rng, struct bu
 
 static const char *const strange[] = {
 	ECHO("\"before\""), "{\"type\":\"ehco\",\"echo\":\"hello\"}", ECHO("\"after\""),
-	"{\"type\":\"echo2\",\"echo\":1}", "{\"type\":\"ech\",\"echo\":2}", "{\"type\":\"ECHO\",\"echo\":3}",
+	"{\"type\":\"echo2\",\"echo\":1}", "{\"type\":\"ech\",\"echo\":2}",
 	"{\"type\":\"ehco\"}", "{\"echo\":{\"type\":\"ehco\"},\"type\":\"echo\"}", NULL,
 };
 

@@ -453,7 +453,7 @@ static void judge_table(struct play *p)
  * without a clock may keep retrying, with backoff. */
 static void need_giving_up(struct play *p)
 {
-	enum { FRONT = 1, CUT_MS = 32000, WAIT_MS = 5 * CUT_MS };
+	enum { FRONT = 1, CUT_MS = 32000, WAIT_MS = 5 * CUT_MS, RECOVERY_MS = 5000 };
 	play_cut_one_way(p, lane_bit(FRONT), lane_bit(SERVER));
 	struct op *add = play_send_body(p, -1, FRONT, slice_of("{\"type\":\"add\",\"delta\":999}"), WAIT_MS);
 	add->value = 999;
@@ -464,6 +464,7 @@ static void need_giving_up(struct play *p)
 		FAIL_OPS(p, OPS(add), .rule = "liveness: a front end that gives up tells its client", .kind = FINDING_LIVENESS,
 			.expected = "error 0 (timeout) once the deadline of 18 s has passed", .seen = say_answer(p, add),
 			.hint = "what does the front end send to its client when it stops retrying?");
+	play_for(p, RECOVERY_MS); /* a front end may refuse requests until it notices that n1 is back */
 	add_everywhere(p);
 	need_counter(p, &counter);
 }
