@@ -3,11 +3,12 @@
 
 #include <stdlib.h>
 
+#include "bank_unanswered.h"
 #include "suspects.h"
 #include "swarm.h"
 #include "validation.h"
 
-enum { ACCOUNTS = 6, START = 10000, FEW = 500 };
+enum { ACCOUNTS = BANK_ACCOUNTS, START = 10000, FEW = 500 };
 
 #define ODD "did an invalid transfer move money? Reject transfers from an account to itself and amounts below 1"
 #define ALONE "there is only one client, so add up its transfers by hand. For a rejected transfer, check whether the " \
@@ -26,6 +27,8 @@ const struct call bank_calls[] = {
 
 /* READ: of one account, `key`, or of all: then key is 0. `value` says how many balances there must be. */
 enum { READ, TRANSFER };
+/* The `extra` of an unanswered transfer that the checker need not try. */
+enum { WITHOUT_EFFECT = 1 };
 
 /* --- the bank, on one machine: its state is the row of balances --- */
 
@@ -109,6 +112,8 @@ static bool take(struct play *p, const struct op *op, struct lin_op *out)
 	out->from = json_get_int(asked, "from", 0);
 	out->key = json_get_int(asked, out->f == TRANSFER ? "to" : "account", 0);
 	out->value = out->f == TRANSFER ? json_get_int(asked, "amount", 0) : strcmp(op->f, "read") == 0 ? ACCOUNTS : 1;
+	if (op->extra == WITHOUT_EFFECT)
+		out->value = 0;
 	if (out->f == READ && op->status == OP_OK)
 		take_answer(play_answer(p, op), out, arena_zero(play_arena(p), ACCOUNTS * sizeof(int64_t)));
 	return out->f == TRANSFER || op->status == OP_OK;
@@ -212,8 +217,75 @@ void bank_each(struct play *p, const struct op *op)
 		*bad = op->return_seq;
 }
 
+/* --- unanswered transfers --- */
+
+/* The last request, if it is a successful read of all accounts and began after all other replies. Otherwise false. */
+static bool take_final_read(struct play *p, struct lin_op *read)
+{
+	const struct history *h = play_history(p);
+	const struct op *last = history_count(h) ? history_at(h, history_count(h) - 1) : NULL;
+	if (!last || last->status != OP_OK || strcmp(last->f, "read") != 0)
+		return false;
+	for (size_t i = 0; i + 1 < history_count(h); i++)
+		if (history_at(h, i)->answer.n && history_at(h, i)->return_seq > last->call_seq)
+			return false;
+	return take(p, last, read);
+}
+
+static bool may_have_arrived(struct play *p, const struct op *op)
+{
+	const struct event *end = trace_at(play_trace(p), op->call_seq)->kind == EVENT_SEND ?
+		message_end(p, op->call_seq) : NULL;
+	return !end || end->kind != EVENT_DROP;
+}
+
+/* Subtracts the acknowledged transfers from `change`, and lists the unanswered ones. Returns their number. */
+static size_t list_unanswered(struct play *p, int64_t change[ACCOUNTS], struct unanswered_transfer *list)
+{
+	size_t n = 0;
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		struct op *op = history_at(play_history(p), i);
+		struct lin_op t = { 0 };
+		if (!op_counts(op) || op->status == OP_FAILED || strcmp(op->f, "transfer") != 0 || !take(p, op, &t) ||
+			t.from < 0 || t.from >= ACCOUNTS || t.key < 0 || t.key >= ACCOUNTS || t.value < 1)
+			continue;
+		if (op->status == OP_OK) {
+			change[t.from] += t.value;
+			change[t.key] -= t.value;
+		} else if (may_have_arrived(p, op)) {
+			list[n++] = (struct unanswered_transfer){ .from = (int)t.from, .to = (int)t.key, .amount = t.value, .data = op };
+		}
+	}
+	return n;
+}
+
+/* Keeps the search for a linearization small. The verdict stays the same, because every linearization ends with the
+ * final read, and so has only transfers that can explain it. With few transfers, all stay for a better explanation. */
+static void rule_out_transfers(struct play *p)
+{
+	enum { EASY = 8 };
+	const struct history *h = play_history(p);
+	struct lin_op read = { 0 };
+	int64_t change[ACCOUNTS];
+	for (size_t i = 0; i < history_count(h); i++)
+		history_at(h, i)->extra = 0;
+	if (!take_final_read(p, &read))
+		return;
+	for (int i = 0; i < ACCOUNTS; i++)
+		change[i] = read.list[i] - START;
+	struct unanswered_transfer *list = arena_alloc(play_arena(p), history_count(h) * sizeof *list);
+	size_t n = list_unanswered(p, change, list);
+	if (n <= EASY || !find_possible_transfers(list, n, change))
+		return;
+	for (size_t i = 0; i < n; i++)
+		((struct op *)list[i].data)->extra = list[i].possible ? 0 : WITHOUT_EFFECT;
+}
+
+/* --- the whole history --- */
+
 static void need_bank_order(struct play *p)
 {
+	rule_out_transfers(p);
 	need_order(p, &(struct object){ .take = take, .model = &bank, .rules = rules, .refusal = ERROR_PRECONDITION,
 		.hint = play_test(p)->day.clients == 1 && !play_test(p)->day.garbage ? ALONE :
 			"is a transfer visible on one participant before the other? A request for a locked account must wait for "
