@@ -6,7 +6,7 @@
 
 enum {
 	COORDINATOR = 0, PAYER = 1, PAYEE = 2, /* the nodes of accounts 0 and 1 */
-	LINK_MS = 10, IDLE_MS = 100, REPEATED_MOST = 24, OVERDRAFT = 70000, RESOLVE_MS = 3000
+	LINK_MS = 10, SHORT_DELAY_MS = 40, IDLE_MS = 100, REPEATED_MOST = 24, OVERDRAFT = 70000, RESOLVE_MS = 3000
 };
 
 /* A part of the trace. */
@@ -152,25 +152,6 @@ void recover_while_idle(struct play *p)
 
 /* --- delays --- */
 
-void overtake_prepare(struct play *p)
-{
-	enum { DELAY_MS = 40 }; /* less than the latency that the nodes must tolerate */
-	if (!play_steps_are_exact(p))
-		return;
-	play_fault(p, (struct fault){ .kind = FAULT_HOLD, .from = lane_bit(COORDINATOR), .to = lane_bit(PAYER),
-		.mean_ns = DELAY_MS * NS_PER_MS });
-	const struct op *first = send_transfer(p, 0, 1, new_amount(p));
-	play_for(p, 1);
-	finish(p, send_transfer(p, 3, 4, new_amount(p)));
-	play_wait(p, first);
-	if (first->status != OP_OK)
-		FAIL_OPS(p, OPS(first), .rule = "Liveness: a transfer succeeds although a later one overtakes it",
-			.kind = FINDING_LIVENESS, .expected = "transfer_ok, since one message was only 40 ms late",
-			.seen = say_answer(p, first),
-			.hint = "a transfer between other accounts reached n2 first. Does n2 remember the latest ID for each account, "
-				"and not one for the whole node?");
-}
-
 static void need_reply(struct play *p, const struct op *op)
 {
 	play_wait(p, op);
@@ -183,6 +164,45 @@ static void need_reply(struct play *p, const struct op *op)
 		.seen = say_answer(p, op),
 		.hint = op->node == COORDINATOR ? "does n1 reply with error 11 when it aborts after a timeout?" :
 			"does every decision, including an abort, unlock the account and answer all requests that wait for it?");
+}
+
+/* Error 11 is allowed: a participant may ignore the late prepare, if n1 then times out. */
+void overtake_prepare(struct play *p)
+{
+	if (!play_steps_are_exact(p))
+		return;
+	play_fault(p, (struct fault){ .kind = FAULT_HOLD, .from = lane_bit(COORDINATOR), .to = lane_bit(PAYER),
+		.mean_ns = SHORT_DELAY_MS * NS_PER_MS });
+	const struct op *first = send_transfer(p, 0, 1, new_amount(p));
+	play_for(p, 1);
+	finish(p, send_transfer(p, 3, 4, new_amount(p)));
+	play_wait(p, first);
+	if (!first->answer.n)
+		FAIL_OPS(p, OPS(first), .rule = "Liveness: a transfer is answered although a later one overtakes it",
+			.kind = FINDING_LIVENESS, .expected = play_text(p, "a reply, since one message was only %d ms late", SHORT_DELAY_MS),
+			.seen = say_answer(p, first),
+			.hint = "a transfer between other accounts reached n2 first. Does n2 remember the latest ID for each account, "
+				"and not one for the whole node?");
+	play_for(p, IDLE_MS);
+}
+
+void read_between_decisions(struct play *p)
+{
+	if (!play_steps_are_exact(p))
+		return;
+	int64_t payer = bank_need_balance(p, 0), payee = bank_need_balance(p, 1);
+	play_latency(p, lane_bit(COORDINATOR), lane_bit(PAYEE), SHORT_DELAY_MS, 0, DIST_CONSTANT);
+	const struct op *op = send_transfer(p, 0, 1, new_amount(p));
+	play_for(p, SHORT_DELAY_MS + SHORT_DELAY_MS / 2);
+	bool is_half = bank_need_balance(p, 0) != payer && bank_need_balance(p, 1) == payee;
+	const struct op *stale = history_at(play_history(p), history_count(play_history(p)) - 1);
+	finish(p, op);
+	play_heal(p);
+	if (is_half && bank_need_balance(p, 1) != payee)
+		FAIL_OPS(p, OPS(op, stale), .rule = "Isolation: a balance request never sees half a transfer",
+			.expected = "the new balance of account 1, since n2 had already returned the new one of account 0",
+			.seen = play_text(p, "%s, which is the old balance", say_answer(p, stale)),
+			.hint = "had n3 voted yes, and not yet received the decision? A request for a locked account must wait for it");
 }
 
 /* Steps 0 to 3 are the prepare, the vote, the decision and its acknowledgement. */

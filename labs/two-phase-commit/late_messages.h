@@ -15,6 +15,8 @@ void repeat_old_messages(struct play *, lane_set restarted);
 void recover_while_idle(struct play *);
 /* A transfer's first message is briefly delayed, and a later transfer on the same nodes finishes meanwhile. */
 void overtake_prepare(struct play *);
+/* Asks for both balances of a transfer while its decision has reached only the payer. */
+void read_between_decisions(struct play *);
 /* Delays each message of a transfer in turn, for less and for more than a coordinator usually waits for a vote. */
 void stall_each_step(struct play *);
 

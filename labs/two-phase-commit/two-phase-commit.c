@@ -74,8 +74,10 @@ static void begin_votes(struct play *p)
 {
 	if (is_test(p, "votes-loss"))
 		repeat_old_messages(p, 0);
-	if (is_test(p, "votes-many"))
+	if (is_test(p, "votes-many")) {
+		read_between_decisions(p);
 		overtake_prepare(p);
+	}
 }
 
 static void begin_participant(struct play *p)

@@ -1,14 +1,16 @@
-# test: votes-many  a participant has one latest ID for both of its accounts
+# test: votes-many  a participant has one latest ID for both of its accounts, and n1 has no timeout yet
 # next: latest ID for each account
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
-from two_phase_commit import Bank, main
+import two_phase_commit as bank
+
+bank.VOTES_MS = 10**9
 
 
-class Wrong(Bank):
+class Wrong(bank.Bank):
     def is_free(self, number, changes):
         return super().is_free(number, changes) and all(latest < number for _, latest in self.accounts.values())
 
 
-main(Wrong)
+bank.main(Wrong)
