@@ -263,6 +263,25 @@ static void overtake_votes(struct play *p, lane_set participants, int64_t n)
 				"votes? Only a restarted n1 may say that it is recovering. Was each yes vote saved?");
 }
 
+/* One participant votes, restarts and asks the other, whose prepare is still in flight. That one then restarts too. */
+static void overtake_prepare(struct play *p, lane_set two, int64_t n)
+{
+	lane_set late = two & (two - 1), early = two & ~late;
+	(void)n;
+	if (!play_steps_are_exact(p))
+		return;
+	play_latency(p, scene_all(p), scene_all(p), 1, 0, DIST_CONSTANT);
+	play_latency(p, lane_bit(COORDINATOR), late, MAX_DELAY_MS - 1, 0, DIST_CONSTANT);
+	begin_transfer(p, two, 0);
+	play_for(p, 3);
+	scene_kill(p, early);
+	scene_start(p, early);
+	play_for(p, MAX_DELAY_MS / 2);
+	scene_kill(p, late);
+	scene_start(p, late);
+	need_outcome(p, 0, 0);
+}
+
 /* Unlike at-decide, this demands nothing: the participants may finish before a slow coordinator. */
 static void await_decide(struct play *p, lane_set node, int64_t n)
 {
@@ -291,18 +310,23 @@ static const struct scene_word words[] = {
 	{ .name = "crash-backup", .act = crash_backup }, { .name = "unblocked", .act = need_unblocked },
 	{ .name = "probe", .act = probe }, { .name = "audit", .act = audit },
 	{ .name = "traffic", .act = make_traffic }, { .name = "tear", .act = tear },
-	{ .name = "await-decide", .act = await_decide }, { .name = "overtake-votes", .act = overtake_votes }, { 0 },
+	{ .name = "await-decide", .act = await_decide }, { .name = "overtake-votes", .act = overtake_votes },
+	{ .name = "overtake-prepare", .act = overtake_prepare }, { 0 },
 };
 
 /* In a script, c is the coordinator, a and b are the participants, and d is the fourth node. */
-static void play_script(struct play *p)
+static void run_script(struct play *p, const char *script)
 {
 	play_watch_writes(p, scene_all(p));
-	scene_play(p, play_text(p, "c = n1; a = 1 of all-c; b = 1 of all-ca; d = all-cab; audit; %s", play_test(p)->script),
-		words);
+	scene_play(p, play_text(p, "c = n1; a = 1 of all-c; b = 1 of all-ca; d = all-cab; audit; %s", script), words);
 	if (scene_here(p) == scene_all(p))
 		bank_audit(p);
 	bank_judge(p);
+}
+
+static void play_script(struct play *p)
+{
+	run_script(p, play_test(p)->script);
 }
 
 /* --- what a partition does: it is shown, and never graded --- */
@@ -402,7 +426,8 @@ static const char *const transfers[] = {
 #define UNIFORM(mean_ms, jitter_ms) .nodes = 4, \
 	.network = { .mean_ns = (mean_ms) * NS_PER_MS, .jitter_ns = (jitter_ms) * NS_PER_MS, .dist = DIST_UNIFORM }
 #define WORKLOAD .part = &precommit, UNIFORM(2, 1), .day
-#define SCRIPT(in) .part = &(in), UNIFORM(10, 2), .needs = MAY_MISS, .limit_ms = 300000, .play = play_script, .script
+#define PLAY(in) .part = &(in), UNIFORM(10, 2), .needs = MAY_MISS, .limit_ms = 600000, .play
+#define SCRIPT(in) PLAY(in) = play_script, .script
 
 /* n1 crashes while it sends a message, which reaches only some participants. */
 #define N1_CRASHES(step, reached) "transfer ab; at-" step " c; reach " reached "; crash c; "
@@ -414,6 +439,26 @@ static const char *const transfers[] = {
 /* n1 crashes while it sends precommit, and the backup coordinator after some rounds of messages. */
 #define BACKUP_CRASHES(informed, rounds, reached) N1_CRASHES("precommit", informed) \
 	"reach " reached "; crash-backup ab " rounds "; unblocked here; audit; "
+
+/* In real time, these schedules would take minutes, and most would miss their step. */
+static const char simulated_recoveries[] =
+	/* While a is recovering, it saves another transaction, and crashes again. */
+	N1_CRASHES("precommit", "b") "crash a; unblocked b; crash b; start ca; traffic ad 1; crash a; start a; "
+	"probe a 500; audit; "
+	/* a restarts while b is still operational and undecided. */
+	N1_CRASHES("precommit", "b") "crash a; start ca; probe a 500; audit; "
+	N1_CRASHES("precommit", "a") "crash a; start ca; probe a 500; audit; "
+	BACKUP_CRASHES("a", "1", "ab") BACKUP_CRASHES("a", "2", "ab") BACKUP_CRASHES("b", "2", "ab")
+	BACKUP_CRASHES("a", "2", "c") BACKUP_CRASHES("b", "2", "c") BACKUP_CRASHES("c", "2", "c")
+	BACKUP_CRASHES("a", "3", "c") BACKUP_CRASHES("b", "3", "c")
+	"overtake-votes ab; audit; overtake-votes a; audit; overtake-prepare ab; audit; "
+	/* A restarted n1 asks for locked accounts. The funds suffice for only one of the two transfers. */
+	"transfer ad 6500; at-precommit c; reach ad; crash c; start c; transfer ad 6501; outcome; audit";
+
+static void play_recover_all(struct play *p)
+{
+	run_script(p, play_text(p, "%s; %s", play_test(p)->script, play_time_is_exact(p) ? simulated_recoveries : "audit"));
+}
 
 static const struct test explored[] = {
 	{ UNIFORM(10, 9), .play = play_explored, .swarm.without = SWARM_ALL & ~SWARM_CRASH }, { 0 },
@@ -433,8 +478,8 @@ static const struct test tests[] = {
 		SCRIPT(terminate) = N1_IS_GONE("prepare", "ab") N1_IS_GONE("prepare", "a") N1_IS_GONE("prepare", "b")
 			N1_IS_GONE("precommit", "c")
 			/* One participant votes no. */
-			"transfer ab 70000; at-prepare c; reach ab; crash c; unblocked ab; audit; "
-			"transfer ab 70000; await-decide c; crash c; unblocked ab; audit; "
+			"transfer ab 20000; at-prepare c; reach ab; crash c; unblocked ab; audit; "
+			"transfer ab 20000; await-decide c; crash c; unblocked ab; audit; "
 			/* There is only one participant. */
 			"transfer a; for 15; crash c; unblocked a; audit; transfer b; for 35; crash c; unblocked b; audit" },
 	{ .id = "terminate-commit", .title = "n1 crashes after a precommit arrives", .points = 15,
@@ -456,7 +501,7 @@ static const struct test tests[] = {
 			A_CRASHES("prepare", "a") "await-decide c; crash c; unblocked b; audit; "
 			"transfer ab; at-prepare a; tear a; outcome; audit; transfer ab; at-decide a; tear a; outcome; audit" },
 	{ .id = "recover-all", .title = "all nodes of a transfer crash", .points = 15,
-		SCRIPT(recover) =
+		PLAY(recover) = play_recover_all, .script =
 			/* a was precommitted, but b aborted. */
 			N1_CRASHES("precommit", "a") "crash a; unblocked b; crash b; start a; probe a 2500; audit; "
 			/* a was uncertain, but b committed. */
@@ -465,20 +510,8 @@ static const struct test tests[] = {
 			"transfer ab; at-precommit c; kill ab; outcome; crash c; start ab; probe a 2500; audit; "
 			/* n1 has no record, but b committed without it. */
 			N1_CRASHES("precommit", "b") "crash a; unblocked b; crash b; start ca; probe a 2500; audit; "
-			/* While a is recovering, it saves another transaction, and crashes again. */
-			N1_CRASHES("precommit", "b") "crash a; unblocked b; crash b; start ca; traffic ad 1; crash a; start a; "
-			"probe a 500; audit; "
-			/* a restarts while b is still operational and undecided. */
-			N1_CRASHES("precommit", "b") "crash a; start ca; probe a 500; audit; "
-			N1_CRASHES("precommit", "a") "crash a; start ca; probe a 500; audit; "
-			BACKUP_CRASHES("a", "1", "ab") BACKUP_CRASHES("a", "2", "ab") BACKUP_CRASHES("b", "2", "ab")
-			BACKUP_CRASHES("a", "2", "c") BACKUP_CRASHES("b", "2", "c") BACKUP_CRASHES("c", "2", "c")
-			BACKUP_CRASHES("a", "3", "c") BACKUP_CRASHES("b", "3", "c")
-			"overtake-votes ab; audit; overtake-votes a; audit; "
 			/* No node has decided. */
-			N1_CRASHES("precommit", "a") "kill ab; audit; "
-			/* A restarted n1 asks for locked accounts. The funds suffice for only one of the two transfers. */
-			"transfer ad 6500; at-precommit c; reach ad; crash c; start c; transfer ad 6501; outcome; audit" },
+			N1_CRASHES("precommit", "a") "kill ab; audit" },
 
 	{ .id = "partition", .title = "a partition splits the decision (not graded)", .points = 0, .part = &partition,
 		UNIFORM(10, 2), .needs = MAY_MISS | NO_ANSWERS, .play = play_partition_demo },
