@@ -79,7 +79,8 @@ void need_malformed_txns_rejected(struct play *p)
 {
 	static const char *const malformed[] = { "[\"x\",0,1]", "[\"r\"]", "7", "[\"w\",\"zero\",1]", "[\"w\",0,{}]",
 		"[\"r\",\"zero\",null]", "[\"append\",\"zero\",1]", "[\"append\",1,{}]", "[\"r\",0,null,0]",
-		"[\"w\",1,1.5]", "[\"w\",1,true]", "[\"w\",1,null]", "[\"r\",0.5,null]", "[\"r\",true,null]", "[\"r\",0]" };
+		"[\"w\",1,1.5]", "[\"w\",1,true]", "[\"w\",1,null]", "[\"r\",0.5,null]", "[\"r\",true,null]", "[\"r\",0]",
+		"[7,0,1]" };
 	need_odd_refused(p);
 	for (size_t i = 0; i < ARRAY_LEN(malformed); i++) {
 		const struct op *op = play_ask(p, 0, "{\"type\":\"txn\",\"txn\":[[\"w\",0,777],%s]}", malformed[i]);

@@ -473,7 +473,8 @@ static void play_garbage(struct play *p)
 		"{\"type\":\"txn\",\"txn\":[[\"append\",0,1],[\"r\"]]}", "{\"type\":\"txn\",\"txn\":[[\"append\",0,1],[\"x\",0,1]]}",
 		"{\"type\":\"txn\",\"txn\":[[\"append\",0,\"a\"]]}", "{\"type\":\"txn\",\"txn\":[[\"r\",\"0\",null]]}",
 		"{\"type\":\"txn\",\"txn\":[[\"r\",-1,null]]}", "{\"type\":\"txn\",\"txn\":[[\"r\",0]]}",
-		"{\"type\":\"txn\",\"txn\":[[\"r\",0,null,0]]}", "{\"type\":\"txn\",\"txn\":[[\"r\",0.5,null]]}", NULL });
+		"{\"type\":\"txn\",\"txn\":[[\"r\",0,null,0]]}", "{\"type\":\"txn\",\"txn\":[[\"r\",0.5,null]]}",
+		"{\"type\":\"txn\",\"txn\":[[7,0,1]]}", NULL });
 	need_both(p, read_both(p, N1, 0, 1), 0, "every request was rejected", "validate a request before you act on it");
 }
 

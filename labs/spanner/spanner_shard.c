@@ -2,7 +2,7 @@
 
 #include "weather.h"
 
-enum { ORACLE = 0, KEYS = 2, RECENT = 4, CRASH_EVERY = 15 };
+enum { ORACLE = 0, KEYS = 2, RECENT = 4, ROLLBACKS = 40, CRASH_EVERY = 15 };
 
 int shard_of(const struct play *p, int64_t key)
 {
@@ -282,6 +282,22 @@ static void repeat_requests(struct model *m, struct write *w)
 	check_rollback(m, w);
 }
 
+/* A record must outlast many later ones. No lock or later version may remain, since it would refuse the prewrite too. */
+static void roll_back_many(struct model *m)
+{
+	for (struct write *w = m->writes; w < m->writes + m->n; w++)
+		if (w->state == LOCKED)
+			check_rollback(m, w);
+	struct write *first = new_write(m);
+	check_rollback(m, first);
+	for (int i = 1; i < ROLLBACKS; i++) {
+		struct write *w = new_write(m);
+		w->key = first->key;
+		check_rollback(m, w);
+	}
+	check_prewrite(m, first);
+}
+
 typedef void request_check(struct model *, struct write *);
 
 /* Each change of a write's state is followed by a crash, and then interrupted by one. */
@@ -315,7 +331,7 @@ static void outrun_saved_bound(struct model *m)
 
 void shard_exercise(struct play *p, unsigned features, int requests)
 {
-	enum { DIRECTED_WRITES = 8 };
+	enum { DIRECTED_WRITES = 8 + ROLLBACKS };
 	struct model m = { .play = p,
 		.writes = arena_zero(play_arena(p), (size_t)(requests + DIRECTED_WRITES) * sizeof *m.writes) };
 	bool directed_crashes = (features & SHARD_CRASHES) && !play_test(p)->storms;
@@ -335,6 +351,8 @@ void shard_exercise(struct play *p, unsigned features, int requests)
 	}
 	for (size_t i = 0; i < m.n && (features & SHARD_CONFLICTS); i += play_test(p)->storms ? 4 : 1)
 		repeat_requests(&m, &m.writes[i]);
+	if ((features & SHARD_CONFLICTS) && !play_test(p)->storms)
+		roll_back_many(&m);
 	if (directed_crashes && (features & SHARD_TIMESTAMPS) && play_time_is_exact(p))
 		outrun_saved_bound(&m);
 }
