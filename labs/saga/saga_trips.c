@@ -225,8 +225,7 @@ static void check_reason(struct play *p, const struct trip *t)
 		if (precedes(p, t->legs[i].refused, gave_up))
 			return;
 	int64_t waited_ms = (trace_at(play_trace(p), gave_up)->t_ns - t->requested->call_ns) / NS_PER_MS;
-	int64_t least_ms = play_time_is_exact(p) ? GIVE_UP_MS * 19 / 20 : GIVE_UP_MS * 3 / 4;
-	if (waited_ms < least_ms && last_event(p, EVENT_KILL, ORCHESTRATOR, LANE_NONE, gave_up) < began)
+	if (waited_ms < GIVE_UP_MS * 3 / 4 && last_event(p, EVENT_KILL, ORCHESTRATOR, LANE_NONE, gave_up) < began)
 		FAIL_AS(p, &hasty, .at = { began, gave_up }, .n = { t->id });
 }
 

@@ -200,7 +200,7 @@ static void restore_too_early(struct play *p, int64_t id)
 	branches_restore_incomplete(p, n.c, id);
 	branches_snapshot(p, n.a, id);
 	play_for(p, STEP_MS);
-	if (play_time_is_exact(p))
+	if (play_time_is_exact(p) && !play_is_partial(p)) /* without the delay, the snapshot is complete */
 		branches_restore_incomplete(p, n.a, id);
 	branches_audit(p);
 }
