@@ -282,7 +282,7 @@ static void repeat_requests(struct model *m, struct write *w)
 	check_rollback(m, w);
 }
 
-/* A record must outlast many later ones. No lock or later version may remain, since it would refuse the prewrite too. */
+/* A record must outlast many later ones. A lock or a later version would hide its loss, so none remains. */
 static void roll_back_many(struct model *m)
 {
 	for (struct write *w = m->writes; w < m->writes + m->n; w++)
