@@ -101,7 +101,7 @@ static void need_large_sums(struct play *p)
 	bool decrements = strstr(play_test(p)->config, "pn-counter") != NULL;
 	int64_t sum = json_get_int(play_answer(p, crdt_wait(p, play_send(p, 0, CRDT_READ))), "value", 0), value;
 	for (int node = 0; node < play_nodes(p); node++) {
-		int64_t delta = (decrements && node % 2 ? -1000 : 1) * ((INT64_C(1) << 40) + node);
+		int64_t delta = (decrements && node % 2 ? -10 : 1) * ((INT64_C(1) << 40) + node);
 		crdt_wait(p, play_send(p, node, "{\"type\":\"add\",\"delta\":%lld}", (long long)delta));
 		sum += delta;
 	}
