@@ -5,6 +5,7 @@
 #include "canon.h"
 #include "carried.h"
 #include "parts/edge_values.h"
+#include "shard.h"
 #include "shard_faults.h"
 #include "scene.h"
 #include "shares.h"
@@ -12,7 +13,6 @@
 #include "validation.h"
 #include "weather.h"
 
-enum { SETTLE_MS = 2000 }; /* after the last request of a storm, until no key is moving */
 enum { CLIENTS = 8, FEW = 60 /* keys of a day */, HOT = 4 /* of them are asked for as often as all others */ };
 
 struct table {
@@ -243,6 +243,13 @@ static void put_value(struct play *p, const char *key, int64_t value)
 		(long long)value));
 }
 
+void shard_overwrite_all(struct play *p)
+{
+	struct table *t = table_of(p);
+	for (size_t i = 0; i < t->n; i++)
+		put_value(p, t->key[i], 1000 + t->values++);
+}
+
 /* Gives the first n keys values that a careless node takes for none, or cuts short. */
 static void put_extremes(struct play *p, lane_set set, int64_t n)
 {
@@ -315,6 +322,8 @@ static void look(struct play *p, lane_set set, int64_t n)
 		NULL);
 }
 
+void shard_need_owners(struct play *p) { look(p, 0, 0); }
+
 /* What goes to the last node takes longer than a word to n1: who says "done" too early is found out. */
 static void slow(struct play *p, lane_set set, int64_t n)
 {
@@ -322,23 +331,31 @@ static void slow(struct play *p, lane_set set, int64_t n)
 	weather_begin(p, "latency n2,n3,n4 > n5 60ms");
 }
 
-static void change(struct play *p, const char *what, lane_set set)
+const struct op *shard_send_change(struct play *p, bool joins, lane_set node)
 {
-	need_answer(p, play_ask(p, 0, "{\"type\":\"%s\",\"node\":\"%s\"}", what, play_node_name(p, lane_first(set))));
+	struct table *t = table_of(p);
+	t->members = joins ? t->members | node : t->members & ~node;
+	return play_send(p, 0, "{\"type\":\"%s\",\"node\":\"%s\"}", joins ? "join" : "leave",
+		play_node_name(p, lane_first(node)));
+}
+
+void shard_change(struct play *p, bool joins, lane_set node)
+{
+	const struct op *op = shard_send_change(p, joins, node);
+	play_wait(p, op);
+	need_answer(p, op);
 }
 
 static void join(struct play *p, lane_set set, int64_t n)
 {
 	(void)n;
-	change(p, "join", set);
-	table_of(p)->members |= set;
+	shard_change(p, true, set);
 }
 
 static void leave(struct play *p, lane_set set, int64_t n)
 {
 	(void)n;
-	change(p, "leave", set);
-	table_of(p)->members &= ~set;
+	shard_change(p, false, set);
 }
 
 /* The bounds on balance and on moves hold only for many keys. */
@@ -899,7 +916,7 @@ static bool may_still_leave(struct play *p)
 }
 
 /* Unlike get_all, it demands no reply to the requests that were sent during faults. */
-static void need_all_readable(struct play *p)
+void shard_need_readable(struct play *p)
 {
 	const struct history *h = play_history(p);
 	if (day_is_whole(p))
@@ -912,7 +929,7 @@ static void need_all_readable(struct play *p)
 
 static void judge_day(struct play *p)
 {
-	need_all_readable(p);
+	shard_need_readable(p);
 	measure_waits(p);
 	if (!day_is_whole(p))
 		return;
@@ -931,46 +948,10 @@ static void judge_hash(struct play *p)
 	need_rejected(p, 0, keyless);
 }
 
-/* A node gives keys to the last one and crashes. A new epoch begins before it can repeat the transfer, so the keys
- * come back if their deletion was not saved. */
-static void crash_after_transfer(struct play *p)
-{
-	enum { CUT_MS = 200, RECOVERY_MS = 2000 };
-	lane_set last = lane_bit(play_nodes(p) - 1), giver = play_some(p, scene_all(p) & ~last & ~lane_bit(0), 1);
-	leave(p, last, 0);
-	join(p, last, 0);
-	play_cut_one_way(p, last, giver);
-	scene_kill(p, giver);
-	scene_start(p, giver);
-	const struct op *again = play_send(p, 0, "{\"type\":\"join\",\"node\":\"%s\"}",
-		play_node_name(p, lane_first(last)));
-	play_for(p, CUT_MS);
-	play_calm(p);
-	play_wait(p, again);
-	need_answer(p, again);
-	play_for(p, RECOVERY_MS);
-	look(p, 0, 0);
-}
-
-/* Each change is requested twice. The node is any but n1. */
-static void repeat_changes(struct play *p)
-{
-	lane_set node = play_some(p, scene_all(p) & ~lane_bit(0), 1);
-	play_for(p, SETTLE_MS);
-	for (int i = 0; i < 4; i++) {
-		(i < 2 ? leave : join)(p, node, 0);
-		look(p, 0, 0);
-	}
-	need_all_readable(p);
-}
-
 static void judge_disturbed(struct play *p)
 {
 	judge_day(p);
-	if (swarm_option(p, "repeated changes"))
-		repeat_changes(p);
-	if (swarm_option(p, "crash after a transfer"))
-		crash_after_transfer(p);
+	shard_play_changes(p);
 }
 
 /* A request that the nodes pass around without end: they disagree about the key's owner. */
@@ -1007,7 +988,7 @@ static void judge_scans(struct play *p)
 	for (size_t k = 0; k < table_of(p)->n; k++) /* so that every key exists */
 		if (put[k] && put[k]->status != OP_OK)
 			put_value(p, table_of(p)->key[k], 1000 + table_of(p)->values++);
-	play_for(p, SETTLE_MS);
+	play_for(p, SHARD_SETTLE_MS);
 	judge_day(p);
 	scan_edges(p, 0, 4);
 }
@@ -1037,7 +1018,7 @@ static void judge_placements(struct play *p)
 		need_answer(p, ask_place(p, t->key[i], t->place[t->placed_n]));
 		t->placed_n += !may_still_move(p, t->key[i]);
 	}
-	play_for(p, SETTLE_MS);
+	play_for(p, SHARD_SETTLE_MS);
 	judge_day(p);
 	need_placed(p, 0, 0);
 }

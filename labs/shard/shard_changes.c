@@ -1,0 +1,128 @@
+/* shard_changes.c - joins and leaves that follow one another, in schedules that random faults rarely produce.
+ *
+ * They run at the end of a storm. Each begins and ends with all nodes as members, and without faults. */
+#include "shard.h"
+
+#include "kit.h"
+#include "scene.h"
+#include "swarm.h"
+
+enum {
+	COORDINATOR = 0,
+	FAULT_MS = 200,
+	SLOW_MS = 40, /* long enough for a new request to overtake a message, but no timeout */
+};
+
+static const bool JOIN = true, LEAVE = false;
+
+static lane_set last_node(struct play *p) { return lane_bit(play_nodes(p) - 1); }
+static lane_set givers(struct play *p) { return scene_all(p) & ~last_node(p) & ~lane_bit(COORDINATOR); }
+
+/* Ends the faults soon after the request. n1 may refuse it while it is busy, and the operator then repeats it. */
+static void change_during_faults(struct play *p, bool joins, lane_set node)
+{
+	const struct op *op = shard_send_change(p, joins, node);
+	play_for(p, FAULT_MS);
+	play_calm(p);
+	play_wait(p, op);
+	play_for(p, SHARD_SETTLE_MS);
+	if (op->status != OP_OK)
+		shard_change(p, joins, node);
+	shard_need_owners(p);
+}
+
+static void restart(struct play *p, lane_set node)
+{
+	scene_kill(p, node);
+	scene_start(p, node);
+}
+
+/* Each change is requested twice. */
+static void repeat_changes(struct play *p)
+{
+	lane_set node = play_some(p, givers(p) | last_node(p), 1);
+	for (int i = 0; i < 4; i++) {
+		shard_change(p, i < 2 ? LEAVE : JOIN, node);
+		shard_need_owners(p);
+	}
+}
+
+/* A node gives keys to the last one and crashes. A new epoch begins before it can repeat the transfer, so the keys
+ * come back if their deletion was not saved. */
+static void crash_after_transfer(struct play *p)
+{
+	lane_set last = last_node(p), giver = play_some(p, givers(p), 1);
+	shard_change(p, LEAVE, last);
+	shard_change(p, JOIN, last);
+	play_cut_one_way(p, last, giver);
+	restart(p, giver);
+	change_during_faults(p, JOIN, last);
+}
+
+/* A restarted node repeats its last transfer, and then leaves. The acknowledgement of the old transfer arrives in the
+ * new epoch, whose own transfer is lost. */
+static void acknowledge_late(struct play *p)
+{
+	lane_set last = last_node(p), giver = play_some(p, givers(p), 1);
+	shard_change(p, LEAVE, last);
+	shard_change(p, JOIN, last);
+	play_latency(p, last, giver, SLOW_MS, 0, DIST_CONSTANT);
+	restart(p, giver);
+	play_for(p, SLOW_MS / 4);
+	play_cut_one_way(p, giver, last);
+	change_during_faults(p, LEAVE, giver);
+	shard_change(p, JOIN, giver);
+}
+
+/* The first transfers of a join are delayed until the node joins again, and waits for the same senders. By then, every
+ * key has a newer value. */
+static void transfer_late(struct play *p)
+{
+	enum { LATE_MS = 1500 };
+	lane_set last = last_node(p);
+	shard_change(p, LEAVE, last);
+	int64_t rejoin_ms = play_elapsed_ms(p) + LATE_MS - FAULT_MS / 2;
+	play_latency(p, givers(p), last, LATE_MS, 0, DIST_CONSTANT);
+	const struct op *join = shard_send_change(p, JOIN, last);
+	play_for(p, SLOW_MS);
+	play_heal(p);
+	play_wait(p, join);
+	if (join->status != OP_OK) {
+		play_for(p, SHARD_SETTLE_MS);
+		shard_change(p, JOIN, last);
+	}
+	shard_overwrite_all(p);
+	shard_change(p, LEAVE, last);
+	if (play_elapsed_ms(p) < rejoin_ms)
+		play_for(p, rejoin_ms - play_elapsed_ms(p));
+	play_latency(p, givers(p), last, FAULT_MS, 0, DIST_CONSTANT);
+	change_during_faults(p, JOIN, last);
+}
+
+/* A request reaches n1 while it announces its old configuration after a restart. */
+static void change_after_restart(struct play *p)
+{
+	play_latency(p, givers(p), lane_bit(COORDINATOR), SLOW_MS, 0, DIST_CONSTANT);
+	restart(p, lane_bit(COORDINATOR));
+	change_during_faults(p, LEAVE, last_node(p));
+	shard_change(p, JOIN, last_node(p));
+}
+
+void shard_play_changes(struct play *p)
+{
+	static const struct {
+		const char *name;
+		void (*play)(struct play *);
+	} schedules[] = {
+		{ "repeated changes", repeat_changes }, { "crash after a transfer", crash_after_transfer },
+		{ "late acknowledgement", acknowledge_late }, { "late transfer", transfer_late },
+		{ "change after a restart", change_after_restart },
+	};
+	play_for(p, SHARD_SETTLE_MS);
+	for (size_t i = 0; i < ARRAY_LEN(schedules); i++) {
+		if (!swarm_option(p, schedules[i].name))
+			continue;
+		schedules[i].play(p);
+		shard_need_readable(p);
+	}
+}
