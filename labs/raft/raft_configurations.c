@@ -96,7 +96,15 @@ static void take_entry(struct configurations *all, struct play *p, const struct 
 	append(all, p, c);
 }
 
-/* For messages with the lesson's names and fields. */
+static lane_set members_at(const struct configurations *all, int64_t index)
+{
+	size_t i = all->n - 1;
+	while (i > 0 && all->at[i].index > index)
+		i--;
+	return all->at[i].members;
+}
+
+/* For messages with the lesson's names and fields. An entry that repeats the members is no change. */
 static void take_append(struct configurations *all, struct play *p, const struct event *e)
 {
 	if (!memmem(e->text.s, e->text.n, "\"members\"", strlen("\"members\"")))
@@ -110,7 +118,7 @@ static void take_append(struct configurations *all, struct play *p, const struct
 		const struct configuration c = { prev + 1 + (int64_t)i, raft_names(p, json_get(entry, "members")), e->seq };
 		bool follows = all->sent[e->src].term == term;
 		if (!c.members || json_get_int(entry, "term", -2) != term ||
-			(follows && (c.index <= last->index || c.members == last->members)))
+			(follows && c.index <= last->index) || c.members == (follows ? last->members : members_at(all, commit)))
 			continue;
 		if (follows && commit < last->index)
 			FAIL_AS(p, &concurrent_changes, .at = { last->seq, c.seq }, .n = { last->index, c.index, commit });
