@@ -17,6 +17,10 @@ static const struct wording
 		"index {3} (term {4})",
 		"check how a voter compares the candidate's log with its own (section 5.4.1): first the last terms, then the "
 		"lengths. Does the candidate send the index and term of its last entry?" },
+	old_term = { "Terms: a node adopts its leader's term", PAPER "5.1, and Figure 2",
+		"{a} is in term {0} once it has answered an append_entries of that term",
+		"{a} answered one at {@a}. At {@b} it answered another, and was still in term {1}",
+		"does {a} adopt a higher term from every message, including append_entries?" },
 	early_commit = { "Commit rule: a majority stores an entry before it is committed", PAPER "5.3 and 5.4.2",
 		"leader_commit is at most {1}, the last entry that a majority has acknowledged to a leader of the entry's own term",
 		"{a} sent leader_commit {0} at {@a}",
@@ -67,19 +71,43 @@ static bool may_be_partial(struct slice reply, int64_t index)
 	return false;
 }
 
-static void take_acknowledgement(struct raft_node *n, struct play *p, const struct event *e)
+/* The append_entries that this reply answers; or NULL. */
+static const struct event *request_of(struct play *p, const struct event *e)
 {
 	const struct trace *t = play_trace(p);
 	const struct event *received = e->cause ? trace_at(t, e->cause) : NULL;
 	const struct event *request = received && received->msg ? trace_message(t, received->msg) : NULL;
-	if (!request || !is_type(p, request, "append_entries") || !raft_is_answer_to(p, e, request) ||
-		!slice_is(json_member(e->text, "success"), "true"))
+	return request && is_type(p, request, "append_entries") && raft_is_answer_to(p, e, request) ? request : NULL;
+}
+
+/* The first reply to a new leader may have been built before the node adopted its term. */
+static void need_term_adopted(const struct raft_node *n, struct play *p, const struct event *e, int64_t leader_term)
+{
+	if (!n->state_seq || n->term >= leader_term || report_number(e->text, "term") != n->term)
+		return;
+	for (uint64_t seq = e->cause; seq > n->state_seq; seq--) {
+		const struct event *old = trace_at(play_trace(p), seq);
+		bool is_reply = old->kind == EVENT_SEND && old->src == e->src && old->type == e->type;
+		const struct event *request = is_reply ? request_of(p, old) : NULL;
+		if (request && report_number(request->text, "term") == leader_term)
+			FAIL_AS(p, &old_term, .at = { seq, e->seq }, .n = { leader_term, n->term });
+	}
+}
+
+static void take_acknowledgement(struct raft_node *n, struct play *p, const struct event *e)
+{
+	const struct event *request = request_of(p, e);
+	if (!request)
+		return;
+	int64_t term = report_number(request->text, "term");
+	need_term_adopted(n, p, e, term);
+	if (!slice_is(json_member(e->text, "success"), "true"))
 		return;
 	struct slice entries = json_member(request->text, "entries"), last = SLICE_NONE;
 	int64_t count = entries.n && entries.s[0] == '[' ? last_object(entries, &last) : 0;
 	if (!count)
 		return;
-	int64_t prev = report_number(request->text, "prev_log_index"), term = report_number(request->text, "term");
+	int64_t prev = report_number(request->text, "prev_log_index");
 	if (prev < 0 || term != report_number(e->text, "term") || may_be_partial(e->text, prev + count) ||
 		(n->acknowledged.seq && prev + count <= n->acknowledged.index))
 		return;

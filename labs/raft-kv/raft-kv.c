@@ -458,16 +458,23 @@ static void fill_log(struct play *p, lane_set node, int64_t n)
 			"{\"type\":\"write\",\"key\":%d,\"value\":%d,\"session\":\"f%d\",\"seq\":1}", PLAIN_KEY, i, i)), KV_TRY_MS);
 }
 
-static bool is_leader(struct play *p, void *node)
+static bool has_leader(struct play *p, void *set)
 {
-	return leader_now(p) == *(const int *)node;
+	return leader_now(p) >= 0 && (*(const lane_set *)set & lane_bit(leader_now(p)));
+}
+
+/* All links go down as soon as one of these nodes wins, so that its voters learn its term but get none of its
+ * entries. */
+static void isolate_winner(struct play *p, lane_set set, int64_t limit_ms)
+{
+	play_until(p, has_leader, &set, limit_ms);
+	scene_alone(p, scene_all(p));
 }
 
 /* The node is the only one that can win an election, but it does not have to. */
 static void await_reelection(struct play *p, lane_set set, int64_t limit_ms)
 {
-	int node = lane_first(set);
-	bool leads = play_until(p, is_leader, &node, limit_ms);
+	bool leads = play_until(p, has_leader, &set, limit_ms);
 	play_sometimes(p, leads || !has_reports(p), "a deposed leader is elected again");
 }
 
@@ -586,6 +593,7 @@ static const struct scene_word words[] = {
 	{ .name = "mistyped-seq", .act = mistyped_seq }, { .name = "crash-leader", .act = crash_holder, .n = 1 },
 	{ .name = "crash-follower", .act = crash_holder }, { .name = "fill-log", .act = fill_log },
 	{ .name = "reelected", .act = await_reelection, .n = SETTLE_MS },
+	{ .name = "isolate-winner", .act = isolate_winner, .n = SETTLE_MS },
 	{ .name = "bounded", .act = need_bounded }, { .more = kv_words },
 };
 
@@ -639,6 +647,9 @@ static const struct part
 	"alone a; kill b; start b; release c; for 20; write; loyal a 1"
 /* A leader loses its majority with the longest log. Then only it can win an election, so it must stand again. */
 #define LONGEST_LOG "a = leader; b = 1 of all-a; alone all; ask a; for 1000; hear; split ab; read"
+/* Likewise, but the other node has reached a later term, which the old leader must learn from a refused vote. */
+#define LONGEST_LOG_OLD_TERM "heal; write; for 300; a = leader; alone a; ask a; isolate-winner all-a; c = leader; " \
+	"for 1000; hear; split all-c; read"
 /* b acknowledges entries that a then loses. When a leads again and reaches only d, it must count neither what b told it
  * then, nor the replies of that term that arrive now. */
 #define REELECTED "write; for 300; a = leader; b = 1 of all-a; c = all-ab; split c; fill-log a 12; for 50; hold b; " \
@@ -663,7 +674,7 @@ static const struct test tests[] = {
 		.script = "clients 3; load 20; 2 x (a = leader; alone a; ask a; rate 15; run here 3000; loyal a 3000; wait; heal; "
 			"again; rate 0; load 10); write; a = leader; b = 1 of all-a; alone b; write; kill a; heal; a = leader; "
 			"loyal a 200; heal; start all; a = leader; replace-waiting a; "
-			"a = leader; hear-late a 900; read; " LONGEST_LOG },
+			"a = leader; hear-late a 900; read; " LONGEST_LOG "; " LONGEST_LOG_OLD_TERM },
 	{ .id = "read-partition", .title = "many kinds of network partition", .points = 10, .nodes = 5, PART(reads),
 		.needs = NEEDS_BITE,
 		.script = "clients 6; rate 20; cut-often 9000; run 9000; wait" },
@@ -685,9 +696,9 @@ static const struct test tests[] = {
 
 	{ .id = "snap-bounded", .title = "disk usage stays bounded", .points = 8, .kind = TEST_EFFICIENCY, .nodes = 3,
 		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD,
-		.script = "2 x (load 25); 4 x (load 25; weigh); weigh-anew; a = leader; b = 1 of all-a; alone b; load here 100; "
-			"heal; rate 20; load 20; rate 0; a = leader; kill a-b; load 25; start all; 4 x (load 25; weigh); kill all; "
-			"start all; load 25; weigh; bounded" },
+		.script = "2 x (load 25); 4 x (load 25; weigh); weigh-anew; load 75; 4 x (load 25; weigh); bounded; weigh-anew; "
+			"a = leader; b = 1 of all-a; alone b; load here 100; heal; rate 20; load 20; rate 0; a = leader; kill a-b; "
+			"load 25; start all; 4 x (load 25; weigh); kill all; start all; load 25; weigh; bounded" },
 	{ .id = "snap-sessions", .title = "sessions survive in snapshots", .points = 6, .nodes = 3,
 		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD,
 		.script = "plain; keys 3; remember; refusals; write; load 60; write; kill all; heal; start all; read; repeat; "
