@@ -505,14 +505,14 @@ static void tempt_unclean_election(struct play *p)
 	finish(p);
 }
 
-/* The key is not a number, so the log's checker ignores these two messages with one value. Their numbers begin at
- * 0, as in Kafka, and have a gap. */
+/* The key is not a number, so the log's checker ignores these two messages with one value. Their numbers have a
+ * gap. */
 static void send_equal_messages(struct play *p)
 {
 	const struct op *op[2];
 	for (int i = 0; i < 2; i++) {
 		op[i] = play_ask(p, i, "{\"type\":\"send\",\"key\":\"votes\",\"msg\":\"yes\",\"producer\":\"voter\",\"seq\":%d}",
-			i ? 1000 : 0);
+			i ? 1000 : 1);
 		play_need_answer(p, op[i]);
 		need_keys(p, op[i]);
 	}

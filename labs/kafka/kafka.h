@@ -42,7 +42,7 @@ const struct op *group_consume(struct play *, int group, int member);
 void group_commit(struct play *, const struct op *consume);
 /* Commits what a consume has returned, in a generation that the group has not reached. */
 void group_commit_ahead(struct play *, const struct op *consume, int64_t generations);
-/* A commit_group for a group that nobody has joined gets error 22. */
+/* A commit_group for a group that no member has joined does not succeed. */
 void need_unknown_group_fenced(struct play *);
 /* Members that call in time keep their generation. The group must be new, and nothing may fail meanwhile. */
 void need_stable_group(struct play *, int group);

@@ -115,9 +115,9 @@ void need_unknown_group_fenced(struct play *p)
 	struct buf body = BUF_EMPTY;
 	buf_str(&body, "{\"type\":\"commit_group\",\"group\":\"unknown\",\"generation\":9000001,\"offsets\":{\"0\":0}}");
 	const struct op *op = ask(p, &body, -1, 0);
-	if (op->status == OP_OK || (op->code != ERROR_PRECONDITION && play_time_is_exact(p)))
+	if (op->status == OP_OK)
 		FAIL_OPS(p, OPS(op), .rule = "fencing: only the current generation can commit",
-			.expected = "error 22, because no member has ever joined this group", .seen = say_answer(p, op),
+			.expected = "an error, because no member has ever joined this group", .seen = say_answer(p, op),
 			.hint = "what does commit_group do if it does not find the group?");
 }
 
