@@ -447,11 +447,29 @@ static const char *say_restart(const struct paxos *x, struct play *p, const stru
 	return play_text(p, ", after restarting at %s", say_time(p, trace_at(play_trace(p), started)->t_ns));
 }
 
+/* Whether the request that a reply answers may have arrived before an earlier event. A node with threads may then have
+ * granted it in time, and only sent its replies in another order. */
+static bool may_be_earlier(struct play *p, const struct message *reply, uint64_t since)
+{
+	if (!play_order_is_exact(p) && is_node(p, reply->e->dst))
+		return true;
+	for (uint64_t seq = 1; seq < since; seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if ((e->kind != EVENT_RECV && e->kind != EVENT_CALL) || e->dst != reply->e->src ||
+			!has_type(p, e, reply->kind == PREPARE_OK ? "prepare" : "accept"))
+			continue;
+		struct slice request = trace_body(play_trace(p), e);
+		if (number(p, request, "ballot") == reply->ballot && number(p, request, "slot") == reply->slot)
+			return true;
+	}
+	return false;
+}
+
 static void check_no_higher_vote(struct paxos *x, struct play *p, const struct message *m)
 {
 	for (const struct paxos_proposal *q = x->proposals[m->slot % PAXOS_BUCKETS]; q; q = q->next) {
 		uint64_t acked = q->acked[m->e->src];
-		if (q->slot != m->slot || q->ballot <= m->ballot || !acked)
+		if (q->slot != m->slot || q->ballot <= m->ballot || !acked || may_be_earlier(p, m, acked))
 			continue;
 		const char *restart = say_restart(x, p, m, acked);
 		FAIL_AS(p, &broken_promise, .at = { acked, m->e->seq }, .n = { m->ballot, m->slot, q->ballot }, .text = { restart },
@@ -480,9 +498,11 @@ static void check_accept_ok(struct paxos *x, struct play *p, const struct messag
 	check_no_higher_vote(x, p, m);
 }
 
-static _Noreturn void fail_lower_promise(struct paxos *x, struct play *p, const struct message *m, uint64_t since,
-	int64_t ballot)
+/* The acceptor promised a higher ballot in an earlier reply. */
+static void check_lower_promise(struct paxos *x, struct play *p, const struct message *m, uint64_t since, int64_t ballot)
 {
+	if (may_be_earlier(p, m, since))
+		return;
 	const char *restart = say_restart(x, p, m, since);
 	FAIL_AS(p, &lower_promise, .at = { since, m->e->seq }, .n = { m->ballot, ballot },
 		.text = { has_type(p, trace_at(play_trace(p), since), "prepare_ok") ? "prepare_ok" : "accept_ok", restart },
@@ -502,11 +522,11 @@ static void check_promise_increases(struct paxos *x, struct play *p, const struc
 		higher = r->ballot > m->ballot ? r : higher;
 	}
 	if (higher)
-		fail_lower_promise(x, p, m, higher->sent->seq, higher->ballot);
+		check_lower_promise(x, p, m, higher->sent->seq, higher->ballot);
 	for (size_t i = 0; i < PAXOS_BUCKETS; i++)
 		for (const struct paxos_proposal *q = x->proposals[i]; q; q = q->next)
 			if (q->ballot > m->ballot && q->acked[m->e->src] && covers(promise, q->slot))
-				fail_lower_promise(x, p, m, q->acked[m->e->src], q->ballot);
+				check_lower_promise(x, p, m, q->acked[m->e->src], q->ballot);
 }
 
 static void check_vote_is_reported(struct paxos *x, struct play *p, const struct message *m,
