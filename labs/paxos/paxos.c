@@ -410,11 +410,26 @@ static const char *describe(struct play *p, int node)
 		gap ? play_text(p, " and has not filled the gap at slot %lld", (long long)gap) : "");
 }
 
+/* The read returned a retried write that is in two chosen slots. */
+static bool returns_second_copy(struct play *p, const struct op *read)
+{
+	const struct kv *kv = kv_of(p);
+	int64_t value = json_get_int(play_answer(p, read), "value", LIN_NIL);
+	for (size_t i = 0; i < kv->n; i++)
+		if (kv->ops[i]->f != LIN_READ && kv->ops[i]->value == value && kv->ops[i]->tries_n > 1)
+			return paxos_is_chosen_twice(paxos_of(p), slice_of(play_text(p, "%lld", (long long)value)));
+	return false;
+}
+
 static const char *why_stale(struct play *p, const struct op *answer, const struct op *write, bool lost)
 {
 	(void)write, (void)lost;
+	const char *name = play_node_name(p, answer->node);
+	if (returns_second_copy(p, answer))
+		return play_text(p, "the old write was retried, and its value is in two chosen slots. Does %s check the session "
+			"when it applies a slot? Does it send reads through the log?", name);
 	return play_text(p, "does %s send reads through the log, and apply the slots strictly in order, without skipping "
-		"a gap?", play_node_name(p, answer->node));
+		"a gap?", name);
 }
 
 static const char *why_stalled(struct play *p, const struct kv_op *o)
@@ -466,6 +481,32 @@ static void make_gap(struct play *p, lane_set node, int64_t n)
 	play_sometimes(p, paxos_first_gap(paxos_of(p)) > 0, "the log has a gap before a chosen slot");
 }
 
+/* An isolated leader puts a write into a late slot. The others choose its retry in an earlier slot, and overwrite the
+ * key. The next quorum includes the old leader, so it chooses the first copy too. */
+static void choose_twice(struct play *p, lane_set old, int64_t n)
+{
+	enum { EARLIER_WRITES = 3, BATCH_MS = 50 };
+	(void)n;
+	scene_alone(p, old);
+	for (int i = 0; i < EARLIER_WRITES; i++) {
+		struct kv_client *c = kv_client_new(p, kv_of(p), old);
+		struct kv_op *o = kv_write(p, c, 1);
+		kv_try(p, o, lane_first(old));
+		kv_let_go(c, o);
+		play_for(p, BATCH_MS);
+	}
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p) & ~old);
+	struct kv_op *o = kv_write(p, c, 0);
+	kv_try(p, o, lane_first(old));
+	kv_need(p, c, o);
+	kv_need(p, c, kv_write(p, c, 0));
+	lane_set successor = leader(p) & ~old;
+	scene_alone(p, successor | play_some(p, scene_all(p) & ~old & ~successor, 1));
+	kv_need_read(p, 0);
+	kv_need_read(p, 0); /* the first may have had a slot before that copy */
+	play_heal(p);
+}
+
 static void lossy(struct play *p, lane_set set, int64_t percent)
 {
 	(void)set;
@@ -495,7 +536,7 @@ static void storm(struct play *p, lane_set set, int64_t n)
 		kv_need_successor(p, scene_all(p), current_leader);
 }
 
-/* The decree shares the acceptors with the log. */
+/* The decree shares the acceptors with the log, so its ballots can depose the leader. */
 static void choose_decree(struct play *p, lane_set set, int64_t n)
 {
 	(void)set, (void)n;
@@ -506,7 +547,8 @@ static const struct scene_word words[] = {
 	{ .name = "leader", .set = leader }, { .name = "commits", .act = benchmark_commits },
 	{ .name = "failover", .act = benchmark_failover }, { .name = "gap", .act = make_gap },
 	{ .name = "lossy", .act = lossy }, { .name = "garbage", .act = garbage }, { .name = "storm", .act = storm },
-	{ .name = "decree", .act = choose_decree }, { .name = "edges", .act = kv_edge_cases }, { .more = kv_words },
+	{ .name = "decree", .act = choose_decree }, { .name = "twice", .act = choose_twice },
+	{ .name = "edges", .act = kv_edge_cases }, { .more = kv_words },
 };
 
 static void play_store(struct play *p)
@@ -564,7 +606,7 @@ static const struct test tests[] = {
 		PLAY(duel, play_proposer_crash) },
 
 	{ .id = "log-basic", .title = "three nodes replicate a key-value store", .points = 8, .nodes = 3,
-		STORE(multi) = "one-by-one; clients 5; load 40; decree" },
+		STORE(multi) = "one-by-one; clients 5; load 40" },
 	{ .id = "log-cost", .title = "a stable leader skips phase 1", .points = 6, .nodes = 3, .kind = TEST_EFFICIENCY,
 		STORE(multi) = "write; commits leader" },
 	{ .id = "log-garbage", .title = "malformed requests are harmless", .points = 3, .nodes = 3, .day.garbage = true,
@@ -574,11 +616,11 @@ static const struct test tests[] = {
 		STORE(failover) = "write; failover leader; read" },
 	{ .id = "failover-gaps", .title = "the log has gaps", .points = 8, .nodes = 3,
 		STORE(failover) = "write; a = leader; gap a; kill a; read; start a; write; "
-			"a = leader; gap a; for 500; read; remember; kill all; start all; read; write; repeat" },
+			"a = leader; gap a; for 500; read; remember; kill all; start all; read; write; repeat; decree" },
 	{ .id = "failover-partition", .title = "partitions, retries and lost messages", .points = 8, .nodes = 5,
 		STORE(failover) = "write; a = leader; alone a; write; loyal a 1; heal; "
 			"write; a = leader; lose a; read; write; loyal a 1; again; read; heal; late all; "
-			"remember; write; repeat; read; edges; lossy 10; clients 4; load 30" },
+			"remember; write; repeat; read; twice leader; edges; lossy 10; clients 4; load 30" },
 
 	{ STORMS, .points = 6, .nodes = 3, .play = play_store, .check = check, .script = "storm",
 		.swarm = { .max_nodes = 5, .variants = decree_storm } },

@@ -266,6 +266,20 @@ int64_t paxos_first_gap(const struct paxos *x)
 	return 0;
 }
 
+bool paxos_is_chosen_twice(const struct paxos *x, struct slice digits)
+{
+	const struct paxos_proposal *first = NULL;
+	for (size_t i = 0; i < PAXOS_BUCKETS; i++)
+		for (const struct paxos_proposal *q = x->proposals[i]; q; q = q->next) {
+			if (!q->chosen || !kv_mentions(q->value, digits))
+				continue;
+			if (first && first->slot != q->slot)
+				return true;
+			first = q;
+		}
+	return false;
+}
+
 /* --- recording evidence --- */
 
 static void record_input(struct paxos *x, struct play *p, struct slice value)
@@ -499,7 +513,8 @@ static void check_accept_ok(struct paxos *x, struct play *p, const struct messag
 }
 
 /* The acceptor promised a higher ballot in an earlier reply. */
-static void check_lower_promise(struct paxos *x, struct play *p, const struct message *m, uint64_t since, int64_t ballot)
+static void check_lower_promise(struct paxos *x, struct play *p, const struct message *m, uint64_t since,
+	int64_t ballot)
 {
 	if (may_be_earlier(p, m, since))
 		return;

@@ -39,5 +39,7 @@ void paxos_watch(struct paxos *, struct play *, const struct event *);
 void paxos_finish(struct paxos *, struct play *);
 /* The first log slot that has no chosen value although a later slot has one; 0: there is no gap. */
 int64_t paxos_first_gap(const struct paxos *);
+/* Whether the chosen values of two slots contain this number. */
+bool paxos_is_chosen_twice(const struct paxos *, struct slice digits);
 
 #endif
