@@ -371,7 +371,7 @@ static size_t count_sends(struct play *p, int from, int to, uint64_t since, uint
 }
 
 /* From the last request to the first, there are at least as many messages as requests. A node may send after it has
- * replied, so a crash can cost it messages. */
+ * replied, so nothing is demanded for requests before its last crash. */
 static void need_sending_on(struct play *p, const char *f, int from, int to)
 {
 	const struct history *h = play_history(p);
@@ -380,13 +380,12 @@ static void need_sending_on(struct play *p, const char *f, int from, int to)
 	size_t requests = 0, messages = 0;
 	for (size_t i = history_count(h); i-- > 0;) {
 		const struct op *op = history_at(h, i);
-		if (op->node != from || op->status != OP_OK || strcmp(op->f, f) != 0 ||
+		if (op->node != from || op->call_seq < crash || op->status != OP_OK || strcmp(op->f, f) != 0 ||
 			strcmp(json_get_string(play_json(p, op->request), "to", ""), name) != 0)
 			continue;
 		messages += count_sends(p, from, to, op->call_seq, until);
 		until = op->call_seq;
-		requests += op->call_seq > crash;
-		if (messages && messages >= requests)
+		if (messages >= ++requests)
 			continue;
 		FAIL_OPS(p, OPS(op), .rule = play_text(p, "protocol: a %s request makes the node send a message", f),
 			.expected = play_text(p, "a message from %s to %s for each request", play_node_name(p, from), name),
