@@ -9,6 +9,7 @@
 #include "pbft_history.h"
 #include "pbft_late_request.h"
 #include "pbft_votes.h"
+#include "situation.h"
 
 static void judge_phases(struct play *p)
 {
@@ -84,6 +85,13 @@ static const char *why_not_caught_up(struct play *p, const struct op *op)
 	return !last_event(p, EVENT_PAUSE, 0, 0, trace_count(play_trace(p))) ? why_silent(p, op) :
 		"n4 has missed view 1 and three checkpoints, and is needed now that n1 is paused. Does it get the checkpointed "
 		"state, verify it against its certificate, and go on from there, with the clients' last msg_ids?";
+}
+
+static const char *why_no_new_view(struct play *p, const struct op *op)
+{
+	return !message_since(p, 0, EVENT_SEND, "new_view", ~(lane_set)0, ~(lane_set)0) ? why_silent(p, op) :
+		"do the backups accept the last new_view? Does a new primary put only verified view_change messages for its own "
+		"view into `changes`?";
 }
 
 #define PART(word, says, rules) { .id = word, .title = says, .next = ledger_next, .judge = rules, \
@@ -164,7 +172,7 @@ static const struct lie
 	/* A backup gives orders: in view 0, and in a view of its own for which too few have asked. */
 	usurper[] = { ONCE("prepare", ORDER ",\"number\":9"), ONCE("prepare", TWO_WANT("")),
 		ONCE("prepare", TWO_WANT("," CHANGE("n4", "0"))), ONCE("prepare", TWO_WANT("," CHANGE("n5", "0"))),
-		ALSO("prepare", ORDER ",\"view\":1"),
+		ALSO("prepare", ORDER ",\"view\":1"), ONCE("commit", WANTS("0")),
 		{ .of = "commit", .with = "\"number\":4", .set = WANTS(FAR_VIEW), .besides = true }, { 0 } },
 	/* The second primary has its proof, and does not keep to it. It also shows it for its next turn, and reuses a
 	 * number below the checkpoint in it. n4 gets no vote for that checkpoint, and so does not know that it is stable. */
@@ -186,10 +194,14 @@ static const struct lie
 		{ .of = "commit", .to = N2 | N3, .withhold = true }, { .of = "view_change", .withhold = true },
 		{ .of = "add_ok", .withhold = true }, { .of = "read_ok", .withhold = true }, { 0 } },
 	/* The lesson leaves the format of a state transfer open. These have the reference's: a state that does not match the
-	 * certificate, and a forged certificate for it. */
+	 * certificate, and a forged certificate for it. A checkpoint signed for view 1 must not get into a certificate. */
 	false_state[] = { { .of = "pre_prepare", .with = "\"view\":0", .withhold = true },
+		ALSO("checkpoint", "\"view\":1"),
 		ALSO("state", "\"text\":\"7\""),
 		{ .of = "state", .set = "\"text\":\"7\",\"stable.digest\":\"7902699be42c8a8e46fbbb4501726517\"" }, { 0 } },
+	/* It starts no view itself, and tries to get a forged certificate into every other primary's new_view. */
+	saboteur[] = { { .of = "pre_prepare", .withhold = true }, { .of = "new_view", .withhold = true },
+		{ .of = "view_change", .set = INVENTED }, { 0 } },
 	odd_order[] = { ODD_ORDER, { 0 } },
 	invented[] = { ODD_ORDER, ALSO("view_change", TWO_SIGNED),
 		ALSO("view_change", NONE_PREPARED "," STABLE(10, NO_STATE, SIGS)), { .of = "view_change", .set = INVENTED },
@@ -234,6 +246,8 @@ static const struct part drawn = { .id = "storm", .next = ledger_next, .judge = 
 	.unanswered = why_silent };
 static const struct part joining = { .id = "storm", .next = ledger_next, .judge = pbft_judge_votes,
 	.unanswered = why_not_joined };
+static const struct part replacing = { .id = "storm", .next = ledger_next, .judge = pbft_judge_votes,
+	.unanswered = why_no_new_view };
 static const struct part behind = { .id = "storm", .unanswered = why_not_caught_up };
 static const struct test variants[] = {
 	{ BYZANTINE_STORM }, { BYZANTINE_STORM },
@@ -242,6 +256,11 @@ static const struct test variants[] = {
 	{ DRAWN_STORM, .treason.mutations = &format, .treason.traitors = 1 },
 	{ FOUR(joining), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, favors_n4) },
 	{ STORM_ROW, GENERATED_HISTORY(pbft_play_history) }, { STORM_ROW, GENERATED_HISTORY(pbft_play_history) },
+	{ FOUR(replacing), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, saboteur),
+		.day.weather = "latency n2,n3,n4 > nodes 20ms" },
+	/* Every replica still holds n2's request for view 1 when view 2 begins. */
+	{ FOUR(replacing), .day.rate = 5, .day.ms = 3000, .day.answer_ms = 15000,
+		.day.weather = "pause n1 for 1200ms; 2s pause n2" },
 	{ 0 },
 };
 
@@ -262,7 +281,7 @@ static const struct test tests[] = {
 		"malformed requests are harmless", .points = 5, FOUR(phases), .day.garbage = true },
 
 	{ .id = "checkpoint-log", .title = "a view change after 100 requests", .points = 10, FOUR(checkpoint),
-		.day.count = 90, .day.weather = "pause n1 after 210 prepare" },
+		.day.count = 110, .day.weather = "pause n1 after 210 prepare" },
 
 	{ .id = "view-mute", .title = "the primary is silent", .points = 5, FOUR(view), .day.count = 40,
 		BY(N1, mute) },

@@ -23,7 +23,7 @@ static const struct wording
 		"a certificate with 2f + 1 valid signatures for sequence number {1}, from view {2} or later",
 		REQUESTED ", with no such certificate and the checkpoint {3}. It had sent commit for that number at {@b}",
 		"does your replica list every certificate above its stable checkpoint, also for requests that it has executed, "
-		"and from earlier views? Does a stable checkpoint discard only those up to it?" },
+		"until one from a later view replaces it? Does a stable checkpoint discard only those up to it?" },
 	not_carried = { "View change: a new view keeps the latest prepared request", PAPER "4.4",
 		"the digest {x} at sequence number {1}, as follows from the new_view of {@b}",
 		"{a} sent prepare for {y} in view {0} at {@a}",
