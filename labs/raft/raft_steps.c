@@ -648,7 +648,8 @@ static struct raft_world *world_begin(struct play *p)
 	raft_begin(&w->raft, p, t->needs & ASKS_NOTHING ? RAFT_ELECTION : RAFT_WHOLE, w->members);
 	w->raft.folds = json_get_int(config, "snapshot_entries", 0) > 0;
 	/* The election restriction is a late step of part 2, and the tests of the earlier steps must pass without it. */
-	w->raft.allows_any_vote = (t->needs & ASKS_NOTHING) || (t->part && strcmp(t->part->id, "log") == 0);
+	w->raft.allows_any_vote = (t->needs & ASKS_NOTHING) ||
+		(t->part && t->part->id && strcmp(t->part->id, "log") == 0);
 	play_set_data(p, w);
 	return w;
 }

@@ -138,7 +138,8 @@ static uint64_t place_at(const struct play *p, uint64_t from, int64_t t_ns)
 int64_t answer_limit_ns(const struct play *p, const struct op *op)
 {
 	int64_t ms = op->final ? ANSWER_MS + swarm_recovery_ms(p) : play_test(p)->day.answer_ms;
-	if (op->timeout_ms > ms && op->timeout_ms == day_reply_limit_ms(p, op))
+	bool has_own_limit = !op_is_request(op) && !op_is_poll(op) && op->timeout_ms > (ms ? ms : ANSWER_MS);
+	if (has_own_limit || (op->timeout_ms > ms && op->timeout_ms == day_reply_limit_ms(p, op)))
 		ms = op->timeout_ms;
 	return (ms ? ms : ANSWER_MS) * NS_PER_MS;
 }

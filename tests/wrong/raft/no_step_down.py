@@ -1,5 +1,5 @@
 # test: elect-again  leaders and candidates ignore higher terms
-# next: step down when it sees a higher term
+# next: adopt a higher term
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft
