@@ -33,8 +33,8 @@ main(Vague)
 class UnansweredTransfers(GradingTest):
     def test_a_correct_node_passes(self):
         self.put({"node.py": NODE})
-        done = subprocess.run([DLAB, "test", "two-phase-commit", "-t", "votes-loss", "--seed", "1", "--seeds", "3", "--",
-                               sys.executable, "node.py"], cwd=self.folder, env=self.env, capture_output=True,
+        done = subprocess.run([DLAB, "test", "two-phase-commit", "-t", "votes-loss", "--seed", "1", "--seeds", "3",
+                               "--", sys.executable, "node.py"], cwd=self.folder, env=self.env, capture_output=True,
                               encoding="utf-8", check=False)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         self.assertIn("3 of 3 seeds", done.stdout)

@@ -1,6 +1,6 @@
 # part: dynamic
-"""The dynamic overlay as a tree. A full node redirects a join to a child, a joining node holds packets, and requests are
-repeated only every 400 ms."""
+"""The dynamic overlay as a tree. A full node redirects a join to a child, a joining node holds packets, and requests
+are repeated only every 400 ms."""
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))
