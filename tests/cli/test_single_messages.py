@@ -74,10 +74,10 @@ def test_a_failure_names_the_message_and_shrinks():
     assert "redeliver nodes > n1 apply number 1" in small and "hold n1" not in small, small
 
 
-def storm_faults(lab):
+def storm_faults(lab, seeds=12):
     subprocess.run(["cc", "-I", ROOT / "core/sdk/c", "-o", "node", *(ROOT / "solutions" / lab / "c").glob("*.c")],
                    check=True)
-    dlab(0, "test", lab, "-t", "storm", "--seeds", 12, "--keep", "--", "./node")
+    dlab(0, "test", lab, "-t", "storm", "--seeds", seeds, "--keep", "--", "./node")
     return {path: faults(events(path)) for path in pathlib.Path(".dlab/runs").glob(f"{lab}.*.db")}
 
 
@@ -91,7 +91,7 @@ def test_storms_follow_the_fault_model():
 
 
 def test_a_storm_repeats_from_its_run_file():
-    runs = storm_faults("cache")
+    runs = storm_faults("cache", seeds=40)  # few runs have all three kinds
     assert any(re.match(r"hold lin-kv > n", text) for texts in runs.values() for text in texts)
     path = next(path for path, texts in sorted(runs.items()) if {"hold", "release", "redeliver"} <= kinds(texts))
     shown = dlab(0, "replay", path)
