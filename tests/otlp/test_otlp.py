@@ -140,7 +140,7 @@ class Spans(unittest.TestCase):
     def test_traces_agree_with_the_context_that_the_nodes_propagate(self):
         calls = [span for span in spans_of(EXPORTS["failed"]) if span["name"] == "work" and span["kind"] == CLIENT]
         pairs = {(span["traceId"], re.search("00-([0-9a-f]{32})", span["dlab.body"])[1]) for span in calls}
-        self.assertEqual([len(pairs), len({ours for ours, _ in pairs}), len({theirs for _, theirs in pairs})], [8] * 3)
+        self.assertEqual([len(pairs), len({ours for ours, _ in pairs}), len({theirs for _, theirs in pairs})], [12] * 3)
 
     def test_a_periodic_timer_starts_a_linked_trace(self):
         timers = [span for span in spans_of(EXPORTS["heartbeats"]) if span["name"].startswith("timer ")]
