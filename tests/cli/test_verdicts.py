@@ -109,6 +109,21 @@ class Verdicts(GradingTest):
         self.assertNotIn("not passed", self.dlab(*command.split()[1:]))
         self.assertEqual(lab(), (False, True, True))
 
+    def test_silence_is_reported_with_the_time_limit_of_the_request(self):
+        self.put({"node.py": NODE.replace(b'"init" else 1', b'"init" else int(m["body"]["type"] == "init")')})
+        text = self.dlab("test", "tracing", "-t", "context-propagate", "--no-shrink", "--", sys.executable, "node.py",
+                         status=1)
+        self.assertIn("did not answer work within 10.0 s", text)
+
+    def test_a_repeated_measure_has_one_line(self):
+        text = self.dlab("test", "cap", "-t", "primary-partition", "--seed", "1", "--json", "out.json",
+                         "--", sys.executable, ROOT / "solutions/cap/python/cap.py")
+        measures = json.loads((self.folder / "out.json").read_text())["tests"][0]["runs"][0]["measures"]
+        values = [f"{m['value']:g}" for m in measures if m["what"] == "requests judged"]
+        self.assertGreater(len(values), 1)
+        self.assertEqual([line.strip() for line in text.splitlines() if "requests checked" in line],
+                         ["requests checked " + ", ".join(values)])
+
     def test_a_rubric_caps_the_score(self):
         def score(**rubric):
             self.put({"grade.json": json.dumps(rubric)})

@@ -115,12 +115,27 @@ static void clear_line(FILE *f, const struct style *s)
 		fputs("\r\033[K", f);
 }
 
+static bool is_same_measure(const struct measure *a, const struct measure *b)
+{
+	return strcmp(a->what, b->what) == 0 && strcmp(a->unit, b->unit) == 0 && strcmp(a->bound, b->bound) == 0;
+}
+
+/* A measure that a test takes in several phases gets one line, with its values in order. */
 static void print_measures(FILE *f, const struct style *s, const struct result *r)
 {
+	bool printed[MEASURES_MAX] = { false };
 	for (int i = 0; i < r->measures_n; i++) {
 		const struct measure *m = &r->measures[i];
-		fprintf(f, "      %s%s %.*g%s%s%s%s%s%s\n", s->dim, m->what, measure_digits(m->value), m->value,
-			m->unit[0] ? " " : "", m->unit,
+		if (printed[i])
+			continue;
+		fprintf(f, "      %s%s", s->dim, m->what);
+		for (int k = i; k < r->measures_n; k++)
+			if (is_same_measure(m, &r->measures[k])) {
+				double value = r->measures[k].value;
+				fprintf(f, "%s %.*g", k > i ? "," : "", measure_digits(value), value);
+				printed[k] = true;
+			}
+		fprintf(f, "%s%s%s%s%s%s\n", m->unit[0] ? " " : "", m->unit,
 			m->bound[0] ? " (" : "", m->bound, m->bound[0] ? ")" : "", s->off);
 	}
 }
