@@ -77,7 +77,7 @@ static long move_all(struct vtime *v, struct thread *t, int nr, const struct tra
 /* Who asks again and again, and gets nothing, waits in its own way: time must pass. */
 static enum fate in_vain(struct vtime *v, struct thread *t, long result)
 {
-	if (result < 0 && t->state != GONE)
+	if (result <= 0 && t->state != GONE)
 		idle_pass(v, t);
 	return call_over(v, t, result);
 }
@@ -91,13 +91,14 @@ enum fate socket_waits(struct vtime *v, struct thread *t, const struct net_socke
 	return call_watches(v, t, &s->changes, result);
 }
 
-/* `r`: what the last try has said. What was moved before counts more. */
+/* `r`: what the last try has said. What was moved before counts more. A closed stream never blocks, so a call on it that
+ * moves nothing counts as a poll: a loop that ignores end of file would otherwise keep time from passing. */
 static enum fate conclude(struct vtime *v, struct thread *t, const struct net_socket *s, const struct transfer *x,
 	bool reads, long r)
 {
 	long result = t->done ? (long)t->done : r;
 	if (r != -EAGAIN)
-		return call_over(v, t, result);
+		return s->is_stream ? in_vain(v, t, result) : call_over(v, t, result);
 	return x->flags & MSG_DONTWAIT ? in_vain(v, t, result) : socket_waits(v, t, s, reads, result);
 }
 

@@ -89,18 +89,31 @@ static void judge(struct play *p)
 			"{\"type\":\"broadcast\",\"message\":null}", NULL });
 }
 
-/* The backlog is larger than a batch or a queue is likely to be. */
+/* Both waits exceed the lesson's 10 s. Anti-entropy among 25 nodes can take long to find the one source of a value. */
+enum { WAIT_MS = 30000, FEW_VALUES_WAIT_MS = 15000, FEW_VALUES = 4, SILENCE_MS = 55000 };
+
+/* Two long partitions outlast any limit on retries, and end at different points of an exponential backoff. Then the
+ * backlog is larger than a batch or a queue is likely to be. */
 static void play_large_backlog(struct play *p)
 {
+	enum { REAL_TIME_VALUES = 600, VALUES = 2100, MS_PER_VALUE = 50, SHORTER_SILENCE_MS = 30000 };
+	int last = play_nodes(p) - 1;
 	day_play(p);
-	need_backlog_delivered(p, 600);
+	if (!play_time_is_exact(p)) {
+		need_backlog_delivered(p, (struct backlog){ last, REAL_TIME_VALUES, 0, WAIT_MS });
+		return;
+	}
+	need_backlog_delivered(p, (struct backlog){ last, FEW_VALUES, SILENCE_MS, FEW_VALUES_WAIT_MS });
+	need_backlog_delivered(p, (struct backlog){ 0, FEW_VALUES, SHORTER_SILENCE_MS, FEW_VALUES_WAIT_MS });
+	need_backlog_delivered(p, (struct backlog){ last, VALUES, 0, VALUES * MS_PER_VALUE });
 }
 
 /* A node may have a strategy for each latency target, and each must survive a partition. */
 static void play_small_backlog(struct play *p)
 {
+	int64_t silence_ms = play_time_is_exact(p) ? SILENCE_MS : 0;
 	day_play(p);
-	need_backlog_delivered(p, 4);
+	need_backlog_delivered(p, (struct backlog){ play_nodes(p) - 1, FEW_VALUES, silence_ms, WAIT_MS + silence_ms });
 }
 
 static const struct call calls[] = {
@@ -126,7 +139,7 @@ static const struct part spread = PART("spread", "flooding and gossip"),
  * message lets them wait. Who is in a hurry must confirm, too: in `at-once` half a second has losses, which delays
  * too few values to show in the median. */
 #define DEAR(ms) .kind = TEST_EFFICIENCY, .nodes = 25, .config = "{\"within_ms\":" #ms "}", \
-	.play = play_small_backlog, \
+	.play = play_small_backlog, .limit_ms = 600000, \
 	.network = { .mean_ns = 100 * NS_PER_MS, .dist = DIST_CONSTANT }
 
 /* A node may use another strategy for a tight target. The lesson promises only loss there. */
@@ -142,7 +155,7 @@ static const struct test tests[] = {
 	{ .id = "five-nodes", .title = "every value reaches five nodes", .points = 15, .kind = TEST_LIVENESS, .nodes = 5,
 		.part = &spread, .day = { ASKED, .rate = 40, .count = 200 } },
 	{ .id = "partition", .title = "values spread after 5-second partitions", .points = 20, .kind = TEST_LIVENESS,
-		.nodes = 5, .needs = NEEDS_BITE, .part = &through, .play = play_large_backlog,
+		.nodes = 5, .needs = NEEDS_BITE, .part = &through, .play = play_large_backlog, .limit_ms = 600000,
 		.day = { ASKED, .rate = 20, .ms = 17500, .weather = CUTS } },
 	{ .id = "loss", .title = "values spread despite 30 % loss", .points = 15, .kind = TEST_LIVENESS,
 		.nodes = 5, .needs = NEEDS_BITE, .part = &through, .day = { ASKED, .rate = 20, .ms = 10000, .weather = LOSS } },

@@ -4,8 +4,14 @@
 
 #include "kit.h"
 
-/* Isolates the last node for 5 s, and broadcasts up to `most` values there and at n2 in turn. Then every node must get
- * all of them. Call it after day_play, so that neither latency nor cost is measured. */
-void need_backlog_delivered(struct play *, int most);
+struct backlog {
+	int isolated;       /* not n2 */
+	int values;         /* at most; they are broadcast within 5 s, at the isolated node and at n2 in turn */
+	int64_t silence_ms; /* the partition then lasts this much longer */
+	int64_t wait_ms;    /* after the partition, until every node must have the values */
+};
+
+/* Call it after day_play, so that neither latency nor cost is measured. */
+void need_backlog_delivered(struct play *, struct backlog);
 
 #endif

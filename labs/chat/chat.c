@@ -7,6 +7,7 @@
 #include "kit.h"
 #include "message_fault.h"
 #include "parts/liveness.h"
+#include "parts/phases.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -55,7 +56,7 @@ static const char *const awkward_texts[] = {
 	"said \\\"hi\\\" in C:\\\\new\\\\", "line\\nbreak\\r\\n\\ttab", "gr\xc3\xbc\xc3\x9f \xe4\xbd\xa0 \xf0\x9f\x90\x98",
 	"100%s | n2-1-1, a:b; [c] {d}",
 };
-enum { AWKWARD_EVERY = 7, LONG_TEXT = 1500 };
+enum { AWKWARD_EVERY = 7, LONG_TEXT = 1500, LONGEST_TEXT = 9000 };
 
 /* Which of those texts the client's request has; one more stands for the long text. SIZE_MAX: none. Polls are not
  * counted, because they would take some of the turns. */
@@ -65,13 +66,13 @@ static size_t awkward_turn(struct play *p)
 	return requests % AWKWARD_EVERY == 0 && turn <= ARRAY_LEN(awkward_texts) ? turn : SIZE_MAX;
 }
 
-static void write_awkward(struct buf *body, size_t number, size_t turn)
+static void write_awkward(struct buf *body, size_t number, size_t turn, int long_text)
 {
 	buf_printf(body, "{\"type\":\"say\",\"text\":\"%zu ", number);
 	if (turn < ARRAY_LEN(awkward_texts))
 		buf_str(body, awkward_texts[turn]);
 	else
-		for (int i = 0; i < LONG_TEXT; i++)
+		for (int i = 0; i < long_text; i++)
 			buf_char(body, (char)('a' + i % 26));
 	buf_str(body, "\"}");
 }
@@ -86,7 +87,7 @@ static void next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 	if (number == SAYS_NOTHING)
 		buf_str(body, "{\"type\":\"say\",\"text\":\"\"}");
 	else if (awkward != SIZE_MAX)
-		write_awkward(body, number, awkward);
+		write_awkward(body, number, awkward, play_test(p)->day.weather ? LONG_TEXT : LONGEST_TEXT);
 	else if (repeats_yes(p, op->node))
 		buf_str(body, SAY_YES_BODY);
 	else if (rng_below(rng, 2))
@@ -145,10 +146,10 @@ static void repeat_final_reads(struct play *p)
 }
 
 /* The lesson fixes no retransmission period, so nodes that still differ after the quiet phase get more time. */
-static void await_convergence(struct play *p)
+static void await_convergence(struct play *p, int64_t extra_ms)
 {
 	enum { FIRST_PAUSE_MS = 250, SIMULATED_MS = 30000, REAL_MS = 10000 };
-	int64_t left_ms = play_time_is_exact(p) ? SIMULATED_MS : REAL_MS;
+	int64_t left_ms = extra_ms + (play_time_is_exact(p) ? SIMULATED_MS : REAL_MS);
 	for (int64_t pause_ms = FIRST_PAUSE_MS; left_ms > 0 && !has_converged(p); left_ms -= pause_ms, pause_ms *= 2) {
 		play_for(p, pause_ms < left_ms ? pause_ms : left_ms);
 		repeat_final_reads(p);
@@ -175,23 +176,48 @@ static void redeliver_oldest(struct play *p)
 
 /* Whatever the faults left behind, each node can post again. This follows the convergence of the earlier posts, because
  * a new message would help a node that cannot detect the loss of the last one. */
-static void post_after_storm(struct play *p)
+static void post_everywhere(struct play *p, bool after_oldest)
 {
 	enum { REPLY_MS = 30000, ARRIVAL_MS = 100 };
-	if (swarm_option(p, "oldest messages") && play_can_inject(p))
+	if (after_oldest && play_can_inject(p))
 		redeliver_oldest(p);
 	for (int i = 0; i < play_nodes(p); i++)
 		need_served(p, i, play_text(p, "{\"type\":\"say\",\"text\":\"%s is back\"}", play_node_name(p, i)), REPLY_MS);
 	play_for(p, ARRIVAL_MS);
 	repeat_final_reads(p);
-	await_convergence(p);
+	await_convergence(p, 0);
+}
+
+/* One node is isolated for a minute, with a post on each side. No client posts afterwards, so the nodes must still be
+ * trying when the partition heals. */
+static void isolate_for_long(struct play *p)
+{
+	enum { PARTITION_MS = 60000, MOST_EVENTS = 6000, TIMEOUT_MS = 5000 };
+	int isolated = (int)rng_below(play_rng(p), (uint64_t)play_nodes(p));
+	int64_t start_ms = play_elapsed_ms(p);
+	play_cut_off(p, lane_bit(isolated));
+	play_send(p, isolated, "{\"type\":\"say\",\"text\":\"is anyone there?\"}");
+	play_send(p, isolated == 0, "{\"type\":\"say\",\"text\":\"someone is missing\"}");
+	play_for(p, TIMEOUT_MS);
+	play_for_at_most(p, PARTITION_MS - TIMEOUT_MS, MOST_EVENTS);
+	play_heal(p);
+	repeat_final_reads(p);
+	await_convergence(p, 2 * (play_elapsed_ms(p) - start_ms));
+}
+
+static bool ends_with_long_partition(struct play *p)
+{
+	enum { EVERY = 6 };
+	return play_time_is_exact(p) && play_seed(p) % EVERY == 0 && swarm_option(p, "long partition");
 }
 
 static void judge(struct play *p, enum telling telling)
 {
-	await_convergence(p);
+	await_convergence(p, 0);
+	if (ends_with_long_partition(p) && day_is_whole(p) && has_converged(p))
+		isolate_for_long(p);
 	if (play_test(p)->storms && day_is_whole(p) && has_converged(p))
-		post_after_storm(p);
+		post_everywhere(p, swarm_option(p, "oldest messages"));
 	need_deliveries(p, &(struct deliveries){ .give = "say", .value = "text", .read = "read", .list = "texts",
 		.telling = telling });
 }
@@ -257,6 +283,17 @@ static const struct event *last_arrival(struct play *p, const struct op *say)
 	return NULL;
 }
 
+/* A later post on the same node was acknowledged, and this text was posted only once. */
+static bool is_overtaken(struct play *p, const struct op *say)
+{
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (op->node == say->node && op->call_seq > say->call_seq && op->status == OP_OK && strcmp(op->f, "say") == 0)
+			return times_said(p, say) == 1;
+	}
+	return false;
+}
+
 static const char *why_silent(struct play *p, const struct op *op)
 {
 	static const char what_for[] = "what is this message waiting for? Check that it is retransmitted after a loss, and "
@@ -265,8 +302,13 @@ static const char *why_silent(struct play *p, const struct op *op)
 	int shown_on = who_shows(p, op);
 	if (op->code == ERROR_MALFORMED && strcmp(op->f, "say") == 0)
 		return "this request is valid, so check your input validation. An empty string is a valid chat message";
+	if (shown_on < 0 && arrival && is_overtaken(p, op))
+		return play_text(p, "%s received this message, most recently at %s, and later posts of %s were acknowledged. "
+			"Is it mistaken for a duplicate of another post, or is its reply lost among those of the waiting clients?",
+			play_node_name(p, arrival->dst), say_time(p, arrival->t_ns), play_node_name(p, op->node));
 	if (last_event(p, EVENT_KILL, op->node, LANE_NONE, op->call_seq))
-		return "this node restarted earlier. Does it reuse message IDs that the other nodes remember from before the crash?";
+		return "this node restarted earlier. Does it reuse message IDs that the other nodes remember from before the crash? "
+			"If not, follow this message in `dlab replay`: is it lost, held back, or mistaken for a duplicate?";
 	if (shown_on == op->node)
 		return "this node delivered the message but did not reply. Can it keep track of several waiting clients?";
 	if (shown_on >= 0)
@@ -297,6 +339,91 @@ static void judge_room(struct play *p)
 static void judge_causal(struct play *p) { judge(p, TOLD_CAUSES_FIRST); }
 static void judge_total(struct play *p) { judge(p, TOLD_IN_ONE_ORDER); }
 
+/* --- bursts and backlogs after the workload; they would be slow in real time --- */
+
+enum { SAY_MS = 5000, DOWN_MS = 300, MS_PER_POST = 250 /* for a node that sends one post at a time */ };
+
+static struct op *post(struct play *p, int node, int queued)
+{
+	const char *body = play_text(p, "{\"type\":\"say\",\"text\":\"%zu\"}", history_count(play_history(p)));
+	return play_send_body(p, -1, node, slice_of(body), SAY_MS + queued * MS_PER_POST);
+}
+
+static void judge_again(struct play *p, int posts)
+{
+	repeat_final_reads(p);
+	await_convergence(p, posts * MS_PER_POST);
+	judge_total(p);
+}
+
+/* A second post with the same text is still in flight when the first is delivered. */
+static void play_equal_posts(struct play *p)
+{
+	enum { NODE = 1, LATENCY_MS = 20 };
+	day_play(p);
+	size_t first = history_count(play_history(p));
+	play_latency(p, lane_bit(NODE), lanes_all_nodes(play_lanes(p)), LATENCY_MS, 0, DIST_CONSTANT);
+	play_send(p, NODE, "{\"type\":\"say\",\"text\":\"me too\"}");
+	play_for(p, LATENCY_MS - 1);
+	play_send(p, NODE, "{\"type\":\"say\",\"text\":\"me too\"}");
+	need_replies_since(p, first);
+	need_served(p, NODE, "{\"type\":\"read\"}", SAY_MS);
+	play_heal(p);
+	judge_again(p, 0);
+}
+
+/* The first post of an incarnation is lost, and many later ones overtake its retransmission. */
+static void play_overtaken_post(struct play *p)
+{
+	enum { NODE = 1, POSTS = 70, LOSS_MS = 5 };
+	day_play(p);
+	if (!play_time_is_exact(p))
+		return;
+	size_t first = history_count(play_history(p));
+	play_kill(p, NODE);
+	play_for(p, DOWN_MS);
+	play_start(p, NODE);
+	play_cut_one_way(p, lane_bit(NODE), lane_bit(0));
+	post(p, NODE, POSTS);
+	play_for(p, LOSS_MS);
+	play_heal(p);
+	for (int i = 1; i < POSTS; i++)
+		post(p, NODE, POSTS);
+	need_replies_since(p, first);
+	judge_again(p, POSTS);
+}
+
+static int count_posts(struct play *p)
+{
+	int posts = 0;
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		posts += op_counts(op) && strcmp(op->f, "say") == 0;
+	}
+	return posts;
+}
+
+/* A follower misses a long history, which still fits into one message. Then the oldest messages arrive again. */
+static void play_long_history(struct play *p)
+{
+	enum { NODE = 1, POSTS = 280, WAVE = 20 };
+	day_play(p);
+	if (!play_time_is_exact(p))
+		return;
+	play_kill(p, play_nodes(p) - 1);
+	for (int posts = count_posts(p); posts < POSTS; posts += WAVE) {
+		size_t first = history_count(play_history(p));
+		for (int i = 0; i < WAVE; i++)
+			post(p, NODE, WAVE);
+		need_replies_since(p, first);
+	}
+	play_for(p, DOWN_MS);
+	play_start(p, play_nodes(p) - 1);
+	judge_again(p, POSTS);
+	post_everywhere(p, true);
+	judge_total(p);
+}
+
 static const struct call calls[] = {
 	{ "say {text:text}", "say_ok {}", "posts a chat message; reply once this node has delivered it", NULL },
 	{ "read {}", "read_ok {texts:[text]}", "returns the messages delivered on this node, oldest first", NULL },
@@ -316,7 +443,7 @@ static const struct part room = PART("room", "reliable broadcast", next_in_room,
 #define ROOM(in, n) PEOPLE(in, n, n)
 #define BAD "loss nodes > nodes 20%; duplicate nodes > nodes 20%; reorder nodes > nodes 30%"
 #define FAR "latency n2 > n4 120ms; latency n3 > n5 120ms; latency n1 > n3 60ms"
-#define STORM_ROW(people, per_s) .nodes = 4, .part = &crash, \
+#define STORM_ROW(people, per_s) .nodes = 4, .part = &crash, .limit_ms = 600000, \
 	.day = { .clients = (people), .node = OWN_NODE, .rate = (per_s), .ms = 1500, .weather = "squall for 1500ms" }
 /* Several clients wait at each node when it crashes or loses messages. */
 static const struct test variants[] = {
@@ -336,12 +463,14 @@ static const struct test tests[] = {
 	{ .id = "causal-loss", .title = "causal order despite message loss", .points = 10, ROOM(causal, 5), .day.rate = 60,
 		.day.count = 90, .day.weather = BAD },
 	{ .id = "total-busy", .title = "total order with concurrent senders", .points = 15, PEOPLE(total, 5, 10),
-		.day.rate = 200, .day.count = 150, .day.weather = "latency n2 > nodes 20ms" },
+		.play = play_equal_posts, .day.rate = 200, .day.count = 150, .day.weather = "latency n2 > nodes 20ms" },
 	{ .id = "total-loss", .title = "total order despite message loss", .points = 5, PEOPLE(total, 5, 10), .day.rate = 60,
 		.day.count = 90, .day.weather = BAD },
 	{ .id = "crash-back", .title = "a follower crashes repeatedly", .points = 10, ROOM(crash, 3),
+		.play = play_overtaken_post, .limit_ms = 600000,
 		.day.ms = 12000, .day.rate = 20, .day.weather = "kill n? for 300ms at every step of say" },
 	{ .id = "crash-gone", .title = "the chat continues while a follower is down", .points = 10,
+		.play = play_long_history, .limit_ms = 600000,
 		ROOM(crash, 4), .day.ms = 16000, .day.rate = 10, .day.weather = "3s kill n? for 7s" },
 	{ STORMS, .points = 5, STORM_ROW(4, 60), .swarm = { .min_nodes = 3, .max_nodes = 5, .variants = variants } },
 	{ 0 },

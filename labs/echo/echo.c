@@ -4,11 +4,14 @@
  * matter. */
 #include "canon.h"
 #include "kit.h"
+#include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "swarm.h"
 
+enum { REPLY_MS = 5000 };
+
 /* A reply may write each wide character as a six-byte escape, and must still fit into a line. */
-enum { LONG_LINE = 50000, ESCAPE_BYTES = 6, LONG_PREFIX = 30000 };
+enum { LONG_LINE = 50000, LONGEST_LINE = 59500, ESCAPE_BYTES = 6, LONG_PREFIX = 30000 };
 
 /* The number of letters in each string of `long-line`, and whether three-byte characters follow them. Prefixes differ
  * by one byte, so that a read which ends among these characters splits one in at least one of the two strings. */
@@ -17,6 +20,7 @@ static const struct {
 	bool wide;
 } long_strings[] = {
 	{ LONG_LINE, false }, { 10, false }, { 0, true }, { 1, true }, { LONG_PREFIX, true }, { LONG_PREFIX + 1, true },
+	{ LONGEST_LINE, false },
 };
 
 /* --- what comes back --- */
@@ -144,12 +148,37 @@ static void write_long_list(struct rng *rng, struct buf *body)
 	buf_str(body, "]}");
 }
 
+/* Some keys are prefixes of others. */
+static void write_large_object(struct buf *body)
+{
+	enum { KEYS = 1100 };
+	buf_str(body, "{\"type\":\"echo\",\"echo\":{");
+	for (int i = KEYS; i > 0; i--)
+		buf_printf(body, "\"k%d\":[%d]%s", i, i, i > 1 ? "," : "}}");
+}
+
+/* The reply is several times as long as the string that it contains. */
+static void write_many_escapes(struct buf *body)
+{
+	enum { TIMES = 1500 };
+	buf_str(body, "{\"type\":\"echo\",\"echo\":\"");
+	for (int i = 0; i < TIMES; i++)
+		buf_str(body, "\\u001f\\\"\\\\\\n\xf0\x9f\x90\x98");
+	buf_str(body, "\"}");
+}
+
+enum { LONG_LIST, LARGE_OBJECT, MANY_ESCAPES, LONG_VALUES };
+
 static void next_long(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)op, (void)arg;
 	size_t row = history_count(play_history(p)) - 1;
 	if (row >= ARRAY_LEN(long_strings)) {
-		write_long_list(rng, body);
+		switch (row - ARRAY_LEN(long_strings)) {
+		case LONG_LIST: write_long_list(rng, body); break;
+		case LARGE_OBJECT: write_large_object(body); break;
+		default: write_many_escapes(body); break;
+		}
 		return;
 	}
 	buf_str(body, "{\"type\":\"echo\",\"echo\":\"");
@@ -170,6 +199,9 @@ static const char *const values[] = {
 	/* Strings that are special to C, to a parser or to a function that splits lines. */
 	ECHO("\"100%s %d%%\""), ECHO("\"C:\\\\new\\\\\""), ECHO("\" \\r\\n\\b\\f\\/ \""),
 	ECHO("\"a\xe2\x80\xa8z\xc2\x85\x7f\""), ECHO("\"123\""), ECHO("\"null\""), ECHO("\"}}, {\\\"a\\\": [\""),
+	ECHO("\"\\\\u0041\\\\n\""), ECHO("\"\\u007f\\u0080\\u07FF\\u0800\\ud7ff\\ue000\\uD840\\uDC00\\udbff\\udffd\""),
+	ECHO("1.5e300"), ECHO("-2.5E-7"), ECHO("4294967296"), ECHO("[null,\"\",[],{},0,false,0]"),
+	ECHO("[[[[[[[[[[{\"a\":[[[[[[[[[[20]]]]]]]]]]}]]]]]]]]]]"), ECHO("{\"a\":null,\"A\":\"\",\"ab\":[],\"\\u00e9\":0}"),
 	/* Values that look like a part of the protocol. */
 	ECHO("{\"type\":\"init\",\"src\":\"c9\",\"msg_id\":77,\"in_reply_to\":5,\"echo\":1}"),
 	ECHO("{\"\":{},\"q\\\"\\n\":[[[[[[[[[[\"]\"]]]]]]]]]]}"), NULL,
@@ -191,8 +223,74 @@ static void next_mixed(struct play *p, struct op *op, struct rng *rng, struct bu
 static const char *const strange[] = {
 	ECHO("\"before\""), "{\"type\":\"ehco\",\"echo\":\"hello\"}", ECHO("\"after\""),
 	"{\"type\":\"echo2\",\"echo\":1}", "{\"type\":\"ech\",\"echo\":2}",
-	"{\"type\":\"ehco\"}", "{\"echo\":{\"type\":\"ehco\"},\"type\":\"echo\"}", NULL,
+	"{\"type\":\"ehco\"}", "{\"echo\":{\"type\":\"ehco\"},\"type\":\"echo\"}",
+	"{\"type\":\"Echo\",\"echo\":3}", "{\"type\":\"initial\"}", "{\"type\":\"say \\\"%s\\\"\\n\"}",
+	"{\"type\":\"ehco\",\"echo\":{\"type\":\"echo\",\"in_reply_to\":1}}", ECHO("\"last\""), NULL,
 };
+
+/* --- requests with a chosen msg_id --- */
+
+static bool has_called(struct play *p, void *since)
+{
+	return last_event(p, EVENT_CALL, LANE_NONE, 0, trace_count(play_trace(p)) + 1) > *(uint64_t *)since;
+}
+
+static bool has_reply(struct play *p, void *call)
+{
+	return find_reply(play_trace(p), trace_at(play_trace(p), *(uint64_t *)call)) != NULL;
+}
+
+static void need_reply_to(struct play *p, long long id, const char *type, const char *reply_type)
+{
+	const struct trace *t = play_trace(p);
+	const char *body = play_text(p, "{\"msg_id\": %lld, \"echo\": \"id\", \"type\": \"%s\"}", id, type);
+	uint64_t call = trace_count(t);
+	play_throw(p, 0, slice_of(body));
+	play_until(p, has_called, &call, REPLY_MS);
+	call = last_event(p, EVENT_CALL, LANE_NONE, 0, trace_count(t) + 1);
+	play_until(p, has_reply, &call, REPLY_MS);
+	const struct event *reply = find_reply(t, trace_at(t, call));
+	if (reply && slice_is(trace_type_name(t, reply->type), reply_type))
+		return;
+	uint64_t last = last_event(p, EVENT_REPLY, 0, LANE_NONE, trace_count(t) + 1);
+	FAIL(p, .rule = "correlation: a reply has the msg_id of its request as in_reply_to",
+		.expected = play_text(p, "%s with \"in_reply_to\":%lld in reply to %s", reply_type, id, body),
+		.seen = last > call ? play_text(p, "n1 sent %s", play_quote(p, trace_at(t, last)->text)) :
+			"n1 did not reply within 5 s",
+		.hint = "earlier requests got their replies. A msg_id can be 0, need more than 32 bits, or be no greater than the "
+			"previous one, and fields come in any order",
+		.nodes = lane_bit(0), .evidence = { call, last > call ? last : 0 });
+}
+
+static void need_any_id(struct play *p, const char *type, const char *reply_type)
+{
+	static const long long ids[] = { 70000, 2147483648, LARGEST_EXACT_INT, 1000, 1000, 0 };
+	for (size_t i = 0; i < ARRAY_LEN(ids); i++)
+		need_reply_to(p, ids[i], type, reply_type);
+}
+
+static void play_ids(struct play *p)
+{
+	day_play(p);
+	need_any_id(p, "echo", "echo_ok");
+}
+
+static void play_unknown_types(struct play *p)
+{
+	day_play(p);
+	need_any_id(p, "ehco", "error");
+}
+
+/* Replies to msg_id 0, and of types that the node does not know. The last request shows that it has read them. */
+static void play_odd_replies(struct play *p)
+{
+	day_play(p);
+	play_throw(p, 0, SLICE("{\"type\":\"echo_ok\",\"echo\":7,\"in_reply_to\":0,\"msg_id\":70001}"));
+	play_throw(p, 0, SLICE("{\"type\":\"error\",\"code\":10,\"in_reply_to\":70002,\"msg_id\":70003}"));
+	play_throw(p, 0, SLICE("{\"type\":\"pong\",\"in_reply_to\":70004,\"msg_id\":70005}"));
+	need_served(p, 0, ECHO("\"still here\""), REPLY_MS);
+	need_silence(p);
+}
 
 static const struct call calls[] = {
 	{ "echo {echo:any}", "echo_ok {echo:any}", "returns the value unchanged", NULL },
@@ -219,15 +317,15 @@ static const struct test tests[] = {
 		.day = { .clients = 3, .node = OWN_NODE, .count = 15, .answered = 100 } },
 	/* The numbers of their requests are small, stand in no order, and repeat. */
 	{ .id = "ids-out-of-order", .title = "each reply matches its request", .points = 15, .nodes = 1, .part = &answers,
-		.day = { .at_once = 60, .clients = 60, .rate = 2000, .count = 60, .answered = 100 } },
+		.play = play_ids, .day = { .at_once = 60, .clients = 60, .rate = 2000, .count = 60, .answered = 100 } },
 	{ .id = "long-line", .title = "echoes a 50 kB line", .points = 15, .nodes = 1, .part = &lines,
-		ONE_CLIENT, .day.count = ARRAY_LEN(long_strings) + 1 },
+		ONE_CLIENT, .day.count = ARRAY_LEN(long_strings) + LONG_VALUES },
 	{ .id = "unicode", .title = "echoes Unicode and any JSON value", .points = 15, .nodes = 1, .part = &lines,
 		ASKS(values) },
 	{ .id = "unknown-type", .title = "an unknown type gets error 10", .points = 10, .nodes = 1, .part = &odd,
-		ASKS(strange) },
+		.play = play_unknown_types, ASKS(strange) },
 	{ .id = "garbage", .title = "survives malformed messages", .points = 10, .nodes = 1, .part = &odd,
-		.day = { .garbage = true, .answered = 100 } },
+		.play = play_odd_replies, .day = { .garbage = true, .answered = 100 } },
 	{ STORMS, .points = 5, .nodes = 3, .part = &odd, STORM_DAY,
 		.swarm = { .min_nodes = 1, .variants = variants } },
 	{ 0 },

@@ -5,6 +5,7 @@
  * that has failed already. */
 #include "carried.h"
 #include "counter.h"
+#include "exactly_once_phases.h"
 #include "kit.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
@@ -31,6 +32,7 @@ struct way {
 	int before_answer;  /* of those, before the client had its answer */
 	bool restarted;     /* n1 was started anew between two arrivals */
 	int64_t first_ns, last_ns; /* of the arrivals */
+	uint64_t last;      /* the place of the last one */
 	uint64_t evidence[6];
 };
 
@@ -57,6 +59,7 @@ static struct way way_of(struct play *p, const struct op *add, uint64_t until)
 		w.restarted |= w.arrived > 0 && last_event(p, EVENT_START, SERVER, SERVER, e->seq) > w.evidence[0];
 		w.first_ns = w.arrived ? w.first_ns : e->t_ns;
 		w.last_ns = e->t_ns;
+		w.last = e->seq;
 		w.answered += was_answered(p, e);
 		w.before_answer += add->return_seq && e->seq < add->return_seq;
 		if (w.arrived < (int)ARRAY_LEN(w.evidence))
@@ -129,12 +132,23 @@ static struct counter_story story(struct play *p, enum counter_wrong wrong, cons
 
 static void judge_table(struct play *);
 
+/* The add belongs to the workload, whose final reads were right, and this read to a later phase. */
+static bool was_read_since(struct play *p, const struct op *add, const struct op *read)
+{
+	const struct history *h = play_history(p);
+	for (size_t i = 0; !read->final && i < history_count(h); i++)
+		if (history_at(h, i)->final && history_at(h, i)->call_seq > add->call_seq)
+			return true;
+	return false;
+}
+
 /* Where keys grow old, an add came to n1 in two of its lives. That keys are saved at all, earlier tests have shown. */
 static bool may_be_age(struct play *p, const struct op *read)
 {
 	const struct history *h = play_history(p);
 	for (size_t i = 0; play_test(p)->part->judge == judge_table && i < history_count(h); i++)
-		if (history_at(h, i)->value && way_of(p, history_at(h, i), read->return_seq).restarted)
+		if (history_at(h, i)->value && !was_read_since(p, history_at(h, i), read) &&
+			way_of(p, history_at(h, i), read->return_seq).restarted)
 			return true;
 	return false;
 }
@@ -153,6 +167,10 @@ static const char *hint_twice(struct play *p, const struct op *read, const struc
 		return "the client sent this add directly to n1, once. Look for two code paths that both update the counter";
 	if (weather_torn(p, SERVER, add->call_seq, read->return_seq))
 		return BETWEEN;
+	if (w.arrived > 1 && restarted(p, add->node, add->call_seq, w.last))
+		return play_text(p, "the last copy came from an earlier incarnation of %s, after that node had restarted (%s). Does "
+			"n1 still recognize the keys of that incarnation, or reject them?%s", play_node_name(p, add->node),
+			hint_cite(p, w.last), w.restarted ? " Also, " ON_DISK : "");
 	if (w.restarted)
 		return ON_DISK;
 	if (w.arrived > 1 && w.last_ns - w.first_ns > 3 * NS_PER_S)
@@ -172,7 +190,7 @@ static const char *hint_lost(struct play *p, const struct op *read, const struct
 	if (add->node != SERVER && w.before_answer == 0)
 		return "the client received add_ok before the add reached n1. Does the front end wait for n1's acknowledgement?";
 	if (w.restarted || restarted(p, SERVER, add->return_seq, read->return_seq))
-		return ON_DISK;
+		return add->node != SERVER && had_a_life(p, add->node, add->call_seq) ? ON_DISK " Also, " LIFE : ON_DISK;
 	return had_a_life(p, add->node, add->call_seq) ? LIFE :
 		"n1 seems to have mistaken this add for a duplicate. Can two different adds have the same key? Does n1 keep only "
 		"the newest key per front end, although messages can be reordered?";
@@ -198,11 +216,14 @@ static const char *hint_several(struct play *p, enum counter_wrong wrong, const 
 		return play_text(p, "%s acknowledged the add of %lld at %s, before any message containing that number had reached "
 			"n1. Does it wait for n1's acknowledgement?", play_node_name(p, lost->node),
 			(long long)lost->value, say_time(p, lost->return_ns));
+	bool front_crashed = false;
+	for (int i = 1; i < play_nodes(p); i++)
+		front_crashed |= had_a_life(p, i, read->call_seq);
 	if (had_a_life(p, SERVER, read->return_seq))
-		return ON_DISK;
-	for (int i = 1; wrong == COUNTER_LOST && i < play_nodes(p); i++)
-		if (had_a_life(p, i, read->call_seq))
-			return LIFE;
+		return front_crashed ? "no single add explains this value, and both n1 and a front end have restarted. Find the first "
+			"wrong step of the counter in `dlab replay`, and check the key of that request" : ON_DISK;
+	if (wrong == COUNTER_LOST && front_crashed)
+		return LIFE;
 	return wrong == COUNTER_TWICE ? KEY : "trace one missing add. Did its front end accept a reply that belongs to "
 		"another request? Can two different adds have the same key?";
 }
@@ -294,6 +315,33 @@ static void play_calm_day(struct play *p)
 	add_extremes(p);
 }
 
+static void need_right_counter(struct play *p)
+{
+	read_everywhere(p);
+	need_counter(p, &counter);
+}
+
+static void play_lost_answers(struct play *p)
+{
+	enum { FRONT = 1 };
+	day_play(p);
+	if (!play_time_is_exact(p))
+		return;
+	overtake_one_add(p, SERVER, FRONT);
+	need_right_counter(p);
+	overtake_one_add(p, FRONT, SERVER);
+	need_right_counter(p);
+}
+
+static void play_front_crashes(struct play *p)
+{
+	if (play_time_is_exact(p)) {
+		add_in_many_incarnations(p);
+		need_right_counter(p);
+	}
+	day_play(p);
+}
+
 static void restart_server(struct play *p)
 {
 	play_kill(p, SERVER);
@@ -306,12 +354,14 @@ static void play_crashes(struct play *p)
 	day_play(p);
 	restart_server(p);
 	restart_server(p);
-	read_everywhere(p);
-	need_counter(p, &counter);
+	need_right_counter(p);
+	if (play_time_is_exact(p)) {
+		restart_with_many_pending(p);
+		need_right_counter(p);
+	}
 	add_extremes(p);
 	restart_server(p);
-	read_everywhere(p);
-	need_counter(p, &counter);
+	need_right_counter(p);
 }
 
 static void judge(struct play *p)
@@ -472,8 +522,14 @@ static void need_giving_up(struct play *p)
 static void play_pruned(struct play *p)
 {
 	day_play(p);
-	if (play_time_is_exact(p)) /* in real time this could take minutes */
-		need_giving_up(p);
+	if (!play_time_is_exact(p)) /* in real time the rest could take minutes */
+		return;
+	need_giving_up(p);
+	delay_last_retries(p);
+	need_right_counter(p);
+	add_slowly(p); /* an abandoned add must not keep later keys from expiring */
+	read_everywhere(p);
+	judge_table(p);
 }
 
 static const struct call calls[] = {
@@ -515,7 +571,7 @@ static const struct test tests[] = {
 		.needs = NEEDS_BITE, SLOW, DAY(.clients = 10, .rate = 20, .count = 160, .answered = 90,
 		.weather = "loss * > * 30%; duplicate * > * 20%; reorder * > * 20%") },
 	{ .id = "lost-answers", .title = "replies from n1 are lost", .points = 10, .nodes = 3, .part = &count,
-		.needs = NEEDS_BITE, DAY(.clients = 12, .rate = 6, .ms = 9000, .answered = 100,
+		.needs = NEEDS_BITE, .play = play_lost_answers, DAY(.clients = 12, .rate = 6, .ms = 9000, .answered = 100,
 		.weather = "500ms cut n1 > nodes for 8s") },
 	{ .id = "away", .title = "a partition outlasts the retry deadline", .points = 5, .nodes = 3,
 		.part = &count, .needs = NEEDS_BITE, DAY(.clients = 18, .rate = 4, .ms = 33000,
@@ -527,7 +583,7 @@ static const struct test tests[] = {
 	{ .id = "crash-steps", .title = "n1 crashes at every step of an add", .points = 5, .nodes = 3, .part = &lives,
 		DAY(.clients = 2, .rate = 20, .ms = 500000, .weather = "kill n1 for 300ms at every step of add") },
 	{ .id = "fronts", .title = "a front end crashes and restarts", .points = 10, .nodes = 3, .part = &lives,
-		.needs = NEEDS_BITE, DAY(.clients = 20, .rate = 20, .ms = 5000, .answered = 100,
+		.needs = NEEDS_BITE, .play = play_front_crashes, DAY(.clients = 20, .rate = 20, .ms = 5000, .answered = 100,
 		.weather = "500ms " LOSE_SOME "; 800ms kill n? for 100ms; 2s " LOSE_SOME "; 2300ms kill n? for 100ms; "
 		"3500ms " LOSE_SOME "; 3800ms kill n? for 100ms") },
 	{ .id = "ends", .title = "half of all messages are lost", .points = 5, .kind = TEST_LIVENESS, .nodes = 4,

@@ -22,12 +22,22 @@ static int64_t last_time(struct play *p, int node)
 	return time < 0 || time > INT64_MAX / 2 ? 0 : time;
 }
 
-/* The timestamp is close to the node's clock, or far ahead of it. */
+/* The timestamp is close to the node's clock, or far ahead of it. Later in a run, some are 0 or far behind. */
 static void write_receive(struct play *p, int node, struct rng *rng, struct buf *body, int64_t leap)
 {
+	enum { PLAIN_EVENTS = 30, OLD_EVERY = 3 };
+	size_t number = history_count(play_history(p));
 	int64_t clock = last_time(p, node);
 	int64_t time = leap + rng_between(rng, clock > 1 ? clock - 1 : 1, clock + 2);
+	if (!leap && number > PLAIN_EVENTS && number % OLD_EVERY == 0)
+		time = number % 2 ? 0 : time / 2;
 	buf_printf(body, "{\"type\":\"receive\",\"time\":%lld}", (long long)time);
+}
+
+static void write_send(struct play *p, int node, struct rng *rng, struct buf *body)
+{
+	int nodes = play_nodes(p), to = (node + 1 + (int)rng_below(rng, (uint64_t)nodes - 1)) % nodes;
+	buf_printf(body, "{\"type\":\"send\",\"to\":\"%s\"}", play_node_name(p, to));
 }
 
 /* Nodes send to one another. A node that is alone gets its messages from the client, as do others in some storms. */
@@ -41,8 +51,7 @@ static void next_event(struct play *p, struct op *op, struct rng *rng, struct bu
 	} else if (nodes == 1 || leap) {
 		write_receive(p, op->node, rng, body, leap);
 	} else {
-		int to = (op->node + 1 + (int)rng_below(rng, (uint64_t)nodes - 1)) % nodes;
-		buf_printf(body, "{\"type\":\"send\",\"to\":\"%s\"}", play_node_name(p, to));
+		write_send(p, op->node, rng, body);
 	}
 }
 
@@ -54,12 +63,13 @@ static void judge_count(struct play *p)
 	need_timestamped_messages(p);
 	need_odd_refused(p);
 	need_clock_unchanged(p, (const char *const[]){ "{\"type\":\"receive\"}", "{\"type\":\"receive\",\"time\":\"7\"}",
-		"{\"type\":\"receive\",\"time\":1.5}", "{\"type\":\"send\"}", "{\"type\":\"send\",\"to\":7}", NULL });
+		"{\"type\":\"receive\",\"time\":1.5}", "{\"type\":\"send\"}", "{\"type\":\"send\",\"to\":7}",
+		"{\"type\":\"receive\",\"time\":null}", NULL });
 }
 
 /* --- order: stamps, and names where stamps are equal --- */
 
-enum { USUAL_EVENTS = 5, MOST_EVENTS = 300, PLAIN_REQUESTS = 10, REPLY_MS = 5000 };
+enum { USUAL_EVENTS = 5, MANY_EVENTS = 300, MOST_EVENTS = 1100, PLAIN_REQUESTS = 10, REPLY_MS = 5000 };
 
 static void make_sorted_events(struct play *p, struct rng *rng, const char **events, size_t n, bool plain)
 {
@@ -87,11 +97,13 @@ static void write_list(struct buf *b, const char *const *items, size_t n)
 static void next_order(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)arg;
-	static const size_t sizes[] = { USUAL_EVENTS, 0, 1, 2, USUAL_EVENTS, 20, USUAL_EVENTS, USUAL_EVENTS, 9, MOST_EVENTS };
+	static const size_t sizes[] = { USUAL_EVENTS, 0, 1, 2, USUAL_EVENTS, 20, USUAL_EVENTS, USUAL_EVENTS, 9, MANY_EVENTS };
 	const char *events[MOST_EVENTS] = { NULL };
 	size_t number = history_count(play_history(p));
 	bool plain = number <= PLAIN_REQUESTS;
 	size_t n = plain ? USUAL_EVENTS : sizes[number % ARRAY_LEN(sizes)];
+	if ((int64_t)number == play_test(p)->day.count)
+		n = MOST_EVENTS;
 	struct buf sorted = BUF_EMPTY;
 	make_sorted_events(p, rng, events, n, plain);
 	write_list(&sorted, events, n);
@@ -144,11 +156,14 @@ static void judge_order(struct play *p)
 
 /* --- use: a queue for one resource --- */
 
-/* Each node has one client for the lock. Further clients create other events, which move the clocks apart. */
+/* Each node has one client for the lock. Further clients create other events, which move the clocks apart, and
+ * notes, which travel between the lock's messages. */
 static void next_mixed(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	if (op->client <= play_nodes(p))
 		clients_take(p, op, rng, body, arg);
+	else if (rng_below(rng, 2))
+		write_send(p, op->node, rng, body);
 	else if (rng_below(rng, 2))
 		buf_str(body, "{\"type\":\"event\"}");
 	else
@@ -214,11 +229,44 @@ static const char *why_astray(struct play *p)
 	return NULL;
 }
 
+/* The first message between nodes whose timestamp needs more than 32 bits; 0: none. */
+static uint64_t first_wide_timestamp(struct play *p)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		int64_t time;
+		if (e->kind == EVENT_SEND && slice_int(json_member(e->text, "time"), &time) && time > INT32_MAX)
+			return seq;
+	}
+	return 0;
+}
+
+/* Locks were granted until the timestamps grew large, and none that was requested later. NULL: it is not so. */
+static const char *why_too_wide(struct play *p, const struct op *stuck)
+{
+	const struct history *h = play_history(p);
+	uint64_t wide = first_wide_timestamp(p);
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		if (op->status == OP_OK && asked(p, op) > INT32_MAX)
+			return NULL;
+	}
+	const struct event *request = next_telling(p, stuck, stuck->call_seq);
+	if (!wide || !request || request->seq < wide)
+		return NULL;
+	return play_text(p, "no request with a timestamp beyond 32 bits was ever granted (%s: %s). Is a stored timestamp "
+		"truncated? If not, check both entry conditions", hint_cite(p, request->seq), play_quote(p, request->text));
+}
+
 static const char *why_silent(struct play *p, const struct op *op)
 {
 	const char *astray = why_astray(p);
 	if (astray)
 		return astray;
+	const char *too_wide = why_too_wide(p, op);
+	if (too_wide)
+		return too_wide;
 	const struct event *a = next_telling(p, op, op->call_seq), *b = a ? next_telling(p, op, a->seq + 1) : NULL;
 	struct slice x = a ? json_member(a->text, "time") : SLICE_NONE, y = b ? json_member(b->text, "time") : SLICE_NONE;
 	if (b && a->dst != b->dst && !slice_eq(x, y))
@@ -237,7 +285,7 @@ static void judge_use(struct play *p)
 		need_request(p, hold[i].op);
 	need_one_holder(p, hold, n, "the lock",
 		"the node with the larger \"asked\" timestamp should have waited. Which requests were in its queue, and had it "
-		"received a later timestamp from every other node?");
+		"received a later timestamp from every other node? Only a release may remove a request");
 	for (size_t i = 1; i < n; i++)
 		need_queue(p, hold[i - 1].op, hold[i].op);
 	judge_count(p);
@@ -274,7 +322,7 @@ static const struct part storm = { .id = "storm", .title = "randomized faults", 
 #define STORM_DAY(n, per_s) .day.clients = n, .day.node = OWN_NODE, .day.rate = per_s, .day.ms = 1500, \
 	.day.weather = "storm for 1500ms"
 /* The lock assumes reliable FIFO links and no crashes. Its clients never give up, because they would not unlock. */
-#define LOCK_STORM .day.ms = 1500, .day.weather = "gale for 1500ms", .day.answer_ms = 90000, \
+#define LOCK_STORM .day.ms = 1500, .day.weather = "gale for 1500ms", .day.answer_ms = 90000, .limit_ms = 900000, \
 	.swarm = { .min_nodes = 2, .max_nodes = 5, .without = SWARM_ALL & ~(SWARM_DELAY | SWARM_PAUSE) }
 static const struct test variants[] = {
 	{ LOCK(3), .day.rate = 40, LOCK_STORM },

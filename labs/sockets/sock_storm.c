@@ -38,8 +38,8 @@ struct storm {
 static const struct demand own_lines = {
 	"isolation: each client receives only its own lines",
 	"none of the 400 clients receives bytes that it did not send",
-	"the kernel reuses descriptor numbers, so a new client can inherit an old buffer. Discard the buffers whenever a "
-	"connection ends, including after a reset"
+	"compare the bytes: are they another client's, or this client's in the wrong place? The kernel reuses descriptor "
+	"numbers, so a new client can inherit an old buffer. Discard the buffers whenever a connection ends"
 };
 static const struct demand all_lines = {
 	"fault isolation: each client receives all of its lines",
@@ -51,7 +51,7 @@ static const struct demand all_lines = {
 static const struct demand last_line = {
 	"framing: end of file completes the last line",
 	"a client that half-closes gets back everything it sent, including an incomplete last line",
-	"at end of file, any bytes left in the buffer are the last line. Send them unchanged"
+	"at end of file, any bytes left in the buffer are the last line. Send them unchanged, even zero bytes"
 };
 
 static bool chance(struct storm *w, unsigned one_in)
@@ -144,7 +144,7 @@ static const struct demand *lacked(const struct guest *g)
 	size_t whole = g->text.n;
 	while (whole > 0 && g->text.s[whole - 1] != '\n')
 		whole--;
-	return whole < g->text.n && sock_got(g->s).n == whole ? &last_line : &all_lines;
+	return whole < g->text.n && sock_got(g->s).n >= whole ? &last_line : &all_lines;
 }
 
 static void check(struct storm *w, struct guest *g)

@@ -78,6 +78,12 @@ static struct slice bulk_lines(struct play *p, size_t total)
 	return (struct slice){ s, n };
 }
 
+/* Enough input to leave the server with unsent output. The simulator's buffers are small, and its system calls slow. */
+static size_t overflowing_size(struct play *p)
+{
+	return play_time_is_exact(p) ? SIMULATED_BULK : BULK;
+}
+
 /* --- the tests --- */
 
 static void play_one_line(struct play *p)
@@ -248,6 +254,44 @@ static void wait_for_brim(struct play *p, struct sock *slow, struct sock *other,
 	}
 }
 
+/* `slow` stalls for the second time, and another client with other lines stalls beside it. */
+static void stall_two_readers(struct play *p, struct sock *slow, struct slice lines)
+{
+	struct demand d = { "flow control: a slow reader loses no data",
+		"two clients that stop reading at the same time, one of them for the second time, both get all of their lines",
+		"one slow reader was served correctly. Is the state of a partial write kept for each connection, and reset once "
+		"its output is sent? A client may stop reading for any length of time" };
+	struct slice first = { lines.s, overflowing_size(p) }, second = { lines.s + BULK_LINE, first.n - BULK_LINE };
+	struct sock *another = play_sock_connect_slow(p, 0);
+	need_open(p, another);
+	play_sock_hold(p, slow);
+	play_sock_send(p, slow, first);
+	play_sock_send(p, another, second);
+	play_sock_stall(p, another, STALL_MS, ANSWER_MS);
+	if (play_time_is_exact(p))
+		play_for(p, SIMULATED_SILENCE_MS);
+	play_sock_release(p, another);
+	need_bytes(p, another, second, ANSWER_MS, &d);
+	play_sock_release(p, slow);
+	need_bytes(p, slow, first, ANSWER_MS, &d);
+	play_sock_close(p, another);
+}
+
+/* Backpressure must not stop the server in the middle of a line. One that rescans its buffer needs a long time here. */
+static void echo_bulk_as_one_line(struct play *p, struct sock *s)
+{
+	enum { RESCAN_MS = 60000 };
+	char *text = arena_alloc(play_arena(p), BULK + 1);
+	for (size_t i = 0; i < BULK; i++)
+		text[i] = (char)('a' + i % 26);
+	text[BULK] = '\n';
+	struct slice line = { text, BULK + 1 };
+	play_sock_send(p, s, line);
+	need_bytes(p, s, line, RESCAN_MS, &(struct demand){ "framing: a line can have any length",
+		"a single line of 8 MiB is echoed in full",
+		"8 MiB of short lines were echoed. Does a limit on buffered bytes also apply to an incomplete line?" });
+}
+
 static void play_slow_reader(struct play *p)
 {
 	struct demand d = {
@@ -270,14 +314,10 @@ static void play_slow_reader(struct play *p)
 		"the client receives all 8 MiB, in order, once it starts reading",
 		HINT_WRITE };
 	need_bytes(p, slow, lines, ANSWER_MS, &d);
+	stall_two_readers(p, slow, lines);
+	echo_bulk_as_one_line(p, other);
 	play_sock_close(p, slow);
 	play_sock_close(p, other);
-}
-
-/* Enough input to leave the server with unsent output. The simulator's buffers are small, and its system calls slow. */
-static size_t overflowing_size(struct play *p)
-{
-	return play_time_is_exact(p) ? SIMULATED_BULK : BULK;
 }
 
 /* A server with backpressure sees the end of file only if the input fits into the buffers, and has output left only if
@@ -519,6 +559,24 @@ static void play_no_leaks(struct play *p)
 	leak_by_failed_sends(p, before);
 }
 
+static void echo_awkward_last_lines(struct play *p)
+{
+	enum { LONG_TAIL = 64 << 10 };
+	struct slice tails[] = { SLICE("x"), SLICE(" \r"), SLICE("ab\0cd\xff"), SLICE("whole\n\0"),
+		{ random_line(p, LONG_TAIL).s, LONG_TAIL }, { random_line(p, 2 * LONG_TAIL + 1).s, 2 * LONG_TAIL + 1 } };
+	for (size_t i = 0; i < ARRAY_LEN(tails); i++) {
+		struct sock *s = need_connection(p, 0);
+		play_sock_send(p, s, tails[i]);
+		play_sock_half_close(p, s);
+		need_end(p, s, tails[i], ANSWER_MS, &(struct demand){ "framing: end of file completes the last line",
+			play_text(p, "after %s (%zu bytes) and a half-close, the server echoes exactly those bytes and closes",
+				say_bytes(p, tails[i]), tails[i].n),
+			"a short last line of letters was echoed. Like any line, the last one can have any length, and contain spaces "
+			"and zero bytes" });
+		play_sock_close(p, s);
+	}
+}
+
 static void play_last_line(struct play *p)
 {
 	struct demand d = {
@@ -541,6 +599,7 @@ static void play_last_line(struct play *p)
 	play_sock_half_close(p, s);
 	need_end(p, s, SLICE_NONE, ANSWER_MS, &d);
 	play_sock_close(p, s);
+	echo_awkward_last_lines(p);
 }
 
 /* True when the node listens again, or has ended instead. */
@@ -628,7 +687,7 @@ static const struct test tests[] = {
 	TEST(stream, "long-line", "echoes a 1 MiB line", 6, TEST_SAFETY, 90, play_long_line),
 	TEST(stream, "last-line", "echoes a last line that has no newline", 6, TEST_SAFETY, 30, play_last_line),
 	TEST(many, "many-clients", "serves 100 concurrent clients", 10, TEST_LIVENESS, 30, play_many_clients),
-	TEST(many, "slow-reader", "is not blocked by a slow reader", 10, TEST_LIVENESS, 90, play_slow_reader),
+	TEST(many, "slow-reader", "is not blocked by a slow reader", 10, TEST_LIVENESS, 300, play_slow_reader),
 	TEST(end, "half-close", "finishes sending after a half-close", 8, TEST_SAFETY, 180, play_half_close),
 	TEST(end, "reset", "survives connection resets", 10, TEST_SAFETY, 90, play_reset),
 	TEST(end, "no-leaks", "leaks nothing over 5,000 connections", 10, TEST_SAFETY, 300, play_no_leaks),

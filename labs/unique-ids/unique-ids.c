@@ -30,7 +30,7 @@ static void begin(struct play *p)
 		play_at(p, 100, throw_one, NULL);
 }
 
-enum { REPLY_MS = 5000 };
+enum { REPLY_MS = 5000, IDS_PER_MS = 10 };
 
 static bool saves_often(struct play *p)
 {
@@ -48,7 +48,7 @@ static bool saves_often(struct play *p)
  * incarnation than 16 bits can count, or as many as fit into half of the test's virtual time. */
 static void overflow_sequence(struct play *p)
 {
-	enum { IDS = 66000, IDS_PER_MS = 10 };
+	enum { IDS = 66000 };
 	int64_t end_ms = play_elapsed_ms(p) + LAB_LIMIT_MS / 2;
 	for (int i = 0; i < IDS && play_elapsed_ms(p) < end_ms; i++) {
 		need_served(p, 0, GENERATE, REPLY_MS);
@@ -57,13 +57,59 @@ static void overflow_sequence(struct play *p)
 	}
 }
 
+static void restart_and_generate(struct play *p, int ids)
+{
+	play_kill(p, 0);
+	play_for(p, 1);
+	play_start(p, 0);
+	for (int i = 0; i < ids; i++) {
+		need_served(p, 0, GENERATE, REPLY_MS);
+		if (i % IDS_PER_MS == 0)
+			play_for(p, 1);
+	}
+}
+
+/* A node that reserves blocks of IDs crashes after the last ID of a block, and after the first of the next. */
+static void restart_at_block_ends(struct play *p)
+{
+	static const int blocks[] = { 10, 16, 32, 50, 64, 100, 128, 256, 500, 512, 1000, 1024 };
+	for (size_t i = 0; i < ARRAY_LEN(blocks); i++) {
+		restart_and_generate(p, blocks[i]);
+		restart_and_generate(p, blocks[i] + 1);
+	}
+}
+
+static int count_starts(struct play *p)
+{
+	int starts = 0;
+	for (uint64_t seq = trace_count(play_trace(p)) + 1; (seq = last_event(p, EVENT_START, 0, 0, seq));)
+		starts++;
+	return starts;
+}
+
+/* More incarnations than 8 bits can count. A program that starts slowly gets fewer, so that the run has a verdict. */
+static void overflow_incarnation(struct play *p)
+{
+	enum { INCARNATIONS = 260, REAL_S = 30 };
+	int64_t end_ns = clock_ns() + REAL_S * NS_PER_S;
+	for (int i = count_starts(p); i < INCARNATIONS && clock_ns() < end_ns; i++)
+		restart_and_generate(p, 1);
+}
+
 /* So many IDs would take minutes without lockstep, or with a write to disk for each. */
 static void play_restarts(struct play *p)
 {
 	day_play(p);
-	if (!play_steps_are_exact(p) || saves_often(p))
+	if (!play_steps_are_exact(p))
 		return;
-	overflow_sequence(p);
+	if (!saves_often(p)) {
+		restart_at_block_ends(p);
+		judge(p);
+		overflow_sequence(p);
+		restart_and_generate(p, 2); /* whatever the overflow has changed must be on disk */
+		judge(p);
+	}
+	overflow_incarnation(p);
 	judge(p);
 }
 
@@ -124,7 +170,7 @@ static const struct test tests[] = {
 		.needs = MAY_MISS,
 		.day = { .clients = 12, .node = ANY_NODE, .rate = 150, .ms = 11000, .answered = 100, .weather = CUTS } },
 	{ .id = "restart", .title = "nodes crash and restart", .points = 20, LIVES(lives, 2000, MANY_KILLS),
-		.play = play_restarts },
+		.limit_ms = 600000, .play = play_restarts },
 	/* Who takes a life's number from the clock passes above, and fails here. */
 	{ .id = "clock-back", .title = "the clock jumps back at each restart", .points = 10, LIVES(clock, 300, KILLS),
 		.rough_clock = true },

@@ -6,6 +6,7 @@
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "parts/logical_clock.h"
+#include "vector_partitions.h"
 
 /* --- count: the vectors agree with what happened before --- */
 
@@ -20,7 +21,7 @@ static void write_receipt(struct play *p, struct rng *rng, struct buf *body)
 	for (int i = 0; i < play_nodes(p); i++) {
 		int64_t known = json_get_int(last, play_node_name(p, i), 0);
 		int64_t time = i == 0 ? rng_between(rng, 0, known) : rng_between(rng, known > 1 ? known - 1 : 0, known + 2);
-		if (i == 1) /* that node may have done a lot since */
+		if (i == 1 || (i > 1 && play_test(p)->storms)) /* that node may have done a lot since */
 			time += clock_leap(n);
 		if (time == 0 && rng_below(rng, 2))
 			continue;
@@ -52,7 +53,8 @@ static void judge_count(struct play *p)
 	const char *half_valid = play_text(p, "{\"type\":\"receive\",\"time\":{\"%s\":99999,\"%s\":\"7\"}}",
 		play_node_name(p, 0), play_node_name(p, play_nodes(p) - 1));
 	need_clock_unchanged(p, (const char *const[]){ "{\"type\":\"receive\",\"time\":7}", "{\"type\":\"receive\"}",
-		"{\"type\":\"receive\",\"time\":\"seven\"}", half_valid, "{\"type\":\"send\"}", NULL });
+		"{\"type\":\"receive\",\"time\":\"seven\"}", half_valid, "{\"type\":\"send\"}", "{\"type\":\"send\",\"to\":7}",
+		"{\"type\":\"receive\",\"time\":[1,2]}", "{\"type\":\"receive\",\"time\":{\"n1\":1.5}}", NULL });
 }
 
 /* --- compare: before, after, equal, concurrent --- */
@@ -160,7 +162,7 @@ static void judge_use(struct play *p)
 /* The only write of the run so far is made in a partition, so only its writer can repair the loss. */
 static void play_lost_first_write(struct play *p)
 {
-	enum { PARTITION_MS = 300, CONVERGE_MS = 1000 };
+	enum { PARTITION_MS = 300, LONG_PARTITION_MS = 60000, CONVERGE_MS = 1000 };
 	play_cut_off(p, lane_bit(1));
 	const struct op *write = need_served(p, 1, "{\"type\":\"write\",\"value\":99}", REPLY_MS);
 	play_for(p, PARTITION_MS);
@@ -173,6 +175,14 @@ static void play_lost_first_write(struct play *p)
 			.seen = say_answer(p, read),
 			.hint = "trace this write from replica to replica. Where does it stop, and is it retransmitted after a loss?");
 	day_play(p);
+	need_siblings_after_partition(p, &values, 1, LONG_PARTITION_MS);
+}
+
+static void play_many_writes(struct play *p)
+{
+	enum { WRITES = 256, PARTITION_MS = 200 }; /* a counter of 8 bits returns to the value that the others know */
+	day_play(p);
+	need_siblings_after_partition(p, &values, WRITES, PARTITION_MS);
 }
 
 static const struct call calls[] = {
@@ -202,7 +212,7 @@ static const struct part use = { .id = "use", .title = "version vectors and sibl
 #define TALK_STORM .nodes = 3, .part = &count, STORM_DAY(3, OWN_NODE), .swarm = { .min_nodes = 2, .max_nodes = 5 }
 static const struct test variants[] = {
 	{ TALK_STORM }, { TALK_STORM },
-	{ .nodes = 3, .part = &count, STORM_DAY(1, 0) },
+	{ .nodes = 3, .part = &count, STORM_DAY(1, 0), .swarm = { .min_nodes = 2, .max_nodes = 5 } },
 	{ .nodes = 3, .part = &compare, STORM_DAY(3, ANY_NODE), .swarm = { .min_nodes = 2, .max_nodes = 5 } },
 	{ 0 },
 };
@@ -219,9 +229,10 @@ static const struct test tests[] = {
 	{ .id = "compare-two", .title = "compares vectors with two entries", .points = 10, PAIRS(2) },
 	{ .id = "compare-five", .title = "compares vectors with missing entries", .points = 10, PAIRS(5) },
 	{ .id = "use-two", .title = "two partitioned replicas accept writes", .points = 15, WRITE(2),
-		.play = play_lost_first_write, .day.rate = 20, .day.ms = 2800,
+		.play = play_lost_first_write, .limit_ms = 600000, .day.rate = 20, .day.ms = 2800,
 		.day.weather = "500ms cut halves for 800ms; 2200ms cut halves", .day.linger_ms = 400 },
 	{ .id = "use-five", .title = "five replicas on an unreliable network", .points = 15, WRITE(5),
+		.play = play_many_writes, .limit_ms = 600000,
 		.day.rate = 40, .day.ms = 2500, .day.weather = "loss nodes > nodes 20%; duplicate nodes > nodes 20%; "
 			"reorder nodes > nodes 30%; 1s cut oddly for 500ms" },
 	{ STORMS, .points = 5, .nodes = 4, .part = &use, .swarm = { .min_nodes = 2, .max_nodes = 5, .variants = variants },

@@ -186,9 +186,11 @@ void need_end(struct play *p, struct sock *s, struct slice want, int64_t idle_ms
 	if (!seen && sock_state(s) == SOCK_BROKEN)
 		seen = play_text(p, "%s received all expected data, then %s", sock_name(s), say_stopped(p, s, idle_ms));
 	if (!seen && sock_state(s) != SOCK_EOF)
-		seen = play_text(p,
-			"%s received all expected data, but the node did not close the connection within %d ms", sock_name(s),
-				 (int)idle_ms);
+		sock_fail(p, s, &(struct demand){ d->rule, d->expected,
+			"read() returns 0 at end of file, and again on every later call. Does the node notice that, and close the "
+			"connection once its output is sent?" },
+			play_text(p, "%s received all expected data, but the node did not close the connection within %d ms",
+				sock_name(s), (int)idle_ms));
 	if (seen)
 		sock_fail(p, s, d, seen);
 	sock_take(s, want.n);

@@ -38,12 +38,25 @@ static struct given take(struct play *p, const struct distinct *d, const struct 
 #define AFTER_KILL "a crash erases the node's memory. Which part of this value is meant to change at each restart, " \
 	"and can two incarnations still produce the same result?"
 
-static const char *hint_for(const struct play *p, const struct op *a, const struct op *b, uint64_t restart)
+static int restarts_between(struct play *p, const struct op *a, const struct op *b)
+{
+	int restarts = 0;
+	for (uint64_t seq = b->return_seq; (seq = last_event(p, EVENT_START, a->node, LANE_NONE, seq)) > a->return_seq;)
+		restarts++;
+	return restarts;
+}
+
+static const char *hint_for(struct play *p, const struct op *a, const struct op *b, uint64_t restart)
 {
 	if (a->node != b->node)
 		return "two nodes computed the same value. Does it include something that is unique to each node?";
+	int restarts = restarts_between(p, a, b);
+	if (restarts > 1 && !play_test(p)->rough_clock)
+		return play_text(p, "the node restarted %d times between these replies, and " AFTER_KILL " Can that part wrap "
+			"around, or run into another part?", restarts);
 	if (restart)
-		return play_test(p)->rough_clock ? AFTER_KILL " The clock may have stalled or jumped backwards" : AFTER_KILL;
+		return play_test(p)->rough_clock ? AFTER_KILL " The clock may have stalled or jumped backwards" :
+			AFTER_KILL " Is every change of that part saved before it is used?";
 	if (a->return_ns == b->return_ns)
 		return "both values were generated at the same instant, so a clock cannot distinguish them. What else changes "
 			"between two requests?";

@@ -10,7 +10,7 @@
 #include "play.h"
 #include "suspects.h"
 
-enum { NAMES_SHOWN = 6 };
+enum { NAMES_SHOWN = 6, SMALLEST_TRACEABLE = 100 /* smaller numbers occur in messages for other reasons */ };
 
 struct replica_run {
 	int64_t *list;                  /* of the read that is looked at */
@@ -278,23 +278,53 @@ static const struct op *last_read_of(const struct replica_run *run, int node)
 	return last;
 }
 
+/* A confirmation may name the value, too. */
+static bool is_in_reply(struct play *p, const struct event *e)
+{
+	const struct event *cause = e->cause ? trace_at(play_trace(p), e->cause) : NULL;
+	return cause && cause->kind == EVENT_RECV && cause->src == e->dst;
+}
+
+/* The first message by which a node passed on a value that another node had accepted; NULL: none. */
+static const struct event *first_forward(struct play *p, const struct op *add, int64_t value)
+{
+	lane_set others = ~lane_bit(add->node);
+	const struct event *e = NULL;
+	do
+		e = next_carrying(p, EVENT_SEND, value, e ? e->seq + 1 : add->call_seq, trace_count(play_trace(p)), others, others);
+	while (e && is_in_reply(p, e));
+	return e;
+}
+
+static bool nodes_forward(struct play *p, const struct replica_run *run)
+{
+	enum { SAMPLE = 20 };
+	for (size_t i = 0; i < run->report.n && i < SAMPLE; i++)
+		if (run->report.values[i].value >= SMALLEST_TRACEABLE && first_forward(p, run->add[i], run->report.values[i].value))
+			return true;
+	return false;
+}
+
 /* A message that carried it was lost, or it never left its first node, or it stopped on the way. */
-static const char *lost_hint(struct play *p, const struct op *add, const struct set_value *v)
+static const char *lost_hint(struct play *p, const struct replica_run *run, const struct op *add,
+	const struct set_value *v)
 {
 	lane_set all = lanes_all_nodes(play_lanes(p));
 	if (next_carrier(p, EVENT_DROP, add->call_seq, v->value, v->lost_on))
 		return "the network drops messages without telling the sender. How does the sender detect a loss, and does it "
 			"retransmit?";
 	if (v->lost_on == (all & ~lane_bit(add->node)))
-		return "only the node that accepted this value has it. Does that node send it to the others?";
+		return "only the node that accepted this value has it. Does that node send it to the others?"
+			IF_LOSS(" Does it retransmit soon enough after a loss?");
+	const struct event *forward = first_forward(p, add, v->value);
+	if (forward)
+		return play_text(p, "the value was forwarded (%s), but not to every node. How does %s track which peer still needs "
+			"which value, and what does an acknowledgement clear?", hint_cite(p, forward->seq),
+			play_node_name(p, forward->src));
+	if (nodes_forward(p, run))
+		return "nodes forwarded other values, but not this one. Was it cleared from the pending values, or is the next "
+			"round still waiting, for example because of a long backoff?";
 	return "the value reached only some nodes. Does a node forward values that it learns from other nodes?";
-}
-
-/* A confirmation may name the value, too. */
-static bool is_in_reply(struct play *p, const struct event *e)
-{
-	const struct event *cause = e->cause ? trace_at(play_trace(p), e->cause) : NULL;
-	return cause && cause->kind == EVENT_RECV && cause->src == e->dst;
 }
 
 /* The last time that whoever lost the message sent the value again; NULL: it never did. */
@@ -314,8 +344,8 @@ static const char *say_again(struct play *p, const struct event *drop, int64_t v
 	const struct event *last = sent_again(p, drop, value, lane_bit(drop->dst));
 	const struct event *other = last ? NULL : sent_again(p, drop, value, ~lane_bit(drop->dst));
 	if (last) {
-		*hint = play_text(p, "why did %s stop retransmitting? Had %s acknowledged this particular value?", from,
-			play_node_name(p, drop->dst));
+		*hint = play_text(p, "why did %s stop retransmitting? Had %s acknowledged this particular value, or is there a "
+			"retry limit or a long backoff?", from, play_node_name(p, drop->dst));
 		return play_text(p, ". %s last retransmitted it at %s", from, say_time(p, last->t_ns));
 	}
 	if (!other)
@@ -343,7 +373,7 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 	while (!(v->lost_on & lane_bit(node)))
 		node++;
 	const struct op *add = run->add[v->add], *last = last_read_of(run, node);
-	const char *to = play_node_name(p, node), *way = "", *hint = lost_hint(p, add, v);
+	const char *to = play_node_name(p, node), *way = "", *hint = lost_hint(p, run, add, v);
 	uint64_t drop = next_carrier(p, EVENT_DROP, add->call_seq, v->value, lane_bit(node));
 	if (drop)
 		way = play_text(p, "; a message carrying it from %s to %s was lost at %s%s",

@@ -1,0 +1,14 @@
+# test: storm  a note removes the request of its sender
+# next: Only a release may remove a request
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
+import lamport
+
+
+class Wrong(lamport.Lamport):
+    def on_note(self, msg):
+        self.on_release(msg)
+
+
+lamport.main(Wrong)
