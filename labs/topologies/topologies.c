@@ -52,6 +52,14 @@ static void route(struct play *p, lane_set nodes, int64_t n)
 	route_all_pairs(p, overlay_of_part(p));
 }
 
+/* In real time, a burst would cause false timeouts. */
+static void burst(struct play *p, lane_set nodes, int64_t count)
+{
+	(void)nodes;
+	if (play_time_is_exact(p))
+		topologies_burst(p, overlay_of_part(p), (int)count);
+}
+
 /* Flooding a ring in both directions takes about n / 4 hops on average, and in one direction n / 2. */
 static void measure(struct play *p, lane_set nodes, int64_t n)
 {
@@ -65,7 +73,7 @@ static void play_script(struct play *p)
 {
 	static const struct scene_word words[] = {
 		{ .name = "broadcast", .act = broadcast }, { .name = "route", .act = route }, { .name = "measure", .act = measure },
-		{ 0 },
+		{ .name = "burst", .act = burst }, { 0 },
 	};
 	scene_play(p, play_test(p)->script, words);
 	topologies_need_end(p);
@@ -92,6 +100,11 @@ static void judge_validation(struct play *p)
 			"{\"type\":\"route\",\"overlay\":\"mesh\",\"to\":\"n1\"}",
 			"{\"type\":\"route\",\"overlay\":\"mesh\",\"to\":\"n99\",\"value\":2}",
 			"{\"type\":\"route\",\"overlay\":\"ring\",\"value\":4}", "{\"type\":\"broadcast\",\"value\":5}",
+			"{\"type\":\"broadcast\",\"overlay\":\"\",\"value\":6}",
+			"{\"type\":\"broadcast\",\"overlay\":\"rings\",\"value\":7}",
+			"{\"type\":\"route\",\"overlay\":\"torus\",\"to\":\"n1\",\"value\":8}",
+			"{\"type\":\"route\",\"overlay\":\"tree\",\"to\":\"n100\",\"value\":9}",
+			"{\"type\":\"route\",\"overlay\":\"ring\",\"to\":\"\",\"value\":10}",
 			"{\"type\":\"route\",\"overlay\":\"gossip\",\"to\":\"n1\",\"value\":3}", NULL });
 	broadcast_from_all(p, OVERLAY_MESH);
 }
@@ -118,6 +131,13 @@ static void crash_or_restart(struct play *p)
 		play_kill(p, play_one(p, live));
 }
 
+/* A bypass then has to cross long gaps, and several levels of the tree. */
+static void crash_most(struct play *p)
+{
+	for (int64_t survivors = rng_between(play_rng(p), 1, 3); lane_set_count(topologies_live(p)) > survivors;)
+		play_kill(p, play_one(p, topologies_live(p)));
+}
+
 /* Some crashes hit packets in flight. Those may be lost, but must not loop. */
 static void play_storm(struct play *p)
 {
@@ -126,7 +146,9 @@ static void play_storm(struct play *p)
 			send_at_random(p);
 			play_for(p, rng_between(play_rng(p), 0, 120));
 		}
-		if (round)
+		if (round && rng_below(play_rng(p), 20) == 0)
+			crash_most(p);
+		else if (round)
 			crash_or_restart(p);
 		send_at_random(p);
 		topologies_need_delivery(p);
@@ -173,7 +195,7 @@ static const struct part
 	storm = { .id = "storm", .title = "randomized faults" };
 
 /* With equal delays, the first copy of a value takes a shortest path. */
-#define CLUSTER(in, n, jitter_ms) .part = &(in), .nodes = (n), \
+#define CLUSTER(in, n, jitter_ms) .part = &(in), .nodes = (n), .limit_ms = 600000, \
 	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = (jitter_ms) * NS_PER_MS, .dist = DIST_UNIFORM }
 #define SCRIPT .play = play_script, .script
 
@@ -191,15 +213,16 @@ static const struct test tests[] = {
 	{ .id = "mesh-garbage", .title = "malformed messages are harmless", .points = 5, CLUSTER(mesh, 3, 0),
 		.day = { .clients = 1, .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "ring-paths", .title = "the shorter way around the ring", .points = 15, CLUSTER(ring, 8, 0),
-		SCRIPT = "broadcast; measure; route" },
+		SCRIPT = "broadcast; measure; route; burst 1100" },
 	{ .id = "ring-repair", .title = "packets bypass crashed nodes", .points = 15, CLUSTER(ring, 7, 4),
-		SCRIPT = "kill n2; route; kill n3; kill n6; broadcast; route; start all; broadcast; route" },
+		SCRIPT = "kill n2; route; kill n3; kill n6; broadcast; route; burst 300; start all; "
+			"broadcast; route" },
 	{ .id = "tree-paths", .title = "up and down a binary tree", .points = 10, CLUSTER(tree, 10, 0),
 		SCRIPT = "broadcast; measure; route" },
 	{ .id = "tree-repair", .title = "no subtree is orphaned", .points = 15, CLUSTER(tree, 9, 4),
-		SCRIPT = "kill n2; broadcast; route; kill n1; kill n4; broadcast; route; start all; broadcast; route" },
+		SCRIPT = "kill n2; broadcast; route; kill n1; kill n4; broadcast; route; burst 150; start all; broadcast; route" },
 	{ .id = "gossip-paths", .title = "few hops with three peers each", .points = 10, CLUSTER(gossip, 12, 0),
-		SCRIPT = "broadcast; measure" },
+		SCRIPT = "broadcast; measure; burst 70" },
 	{ .id = "gossip-repair", .title = "most of the nodes crash", .points = 10, CLUSTER(gossip, 10, 4),
 		SCRIPT = "kill n2; kill n3; kill n6; kill n7; kill n9; kill n10; broadcast; kill n4; kill n8; broadcast; "
 			"start n3; broadcast" },

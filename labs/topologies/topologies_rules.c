@@ -1,9 +1,11 @@
 #include "topologies_rules.h"
 
+#include "parts/edge_values.h"
 #include "scene.h"
 
 enum {
 	DEADLINE_MS = 5000, ACK_TIMEOUT_MS = 100, QUIET_MS = 250, POLL_MS = 50, GOSSIP_PEERS = 3, TRANSFERS_MAX = 4096,
+	BURST_VALUE_MS = 250,       /* added to the deadline, since a node may forward one value at a time */
 	REPEATS_MAX = 4,            /* of one value on one link */
 	REPEATS_MAX_DISTURBED = 200 /* false timeouts and restarts multiply the copies */
 };
@@ -25,6 +27,7 @@ struct transfer {
 struct checker {
 	struct transfer *transfers[TRANSFERS_MAX];
 	int count, checked;
+	int burst;                 /* the size of the burst that is in flight; or 0 */
 	int64_t first_value, last_packet_ns;
 	lane_set crashed;          /* at any time */
 	lane_set gossip_peers[NODES_MAX];
@@ -56,13 +59,24 @@ static const char *describe(struct play *p, const struct transfer *t)
 		play_node_name(p, t->origin), t->to == TO_EVERY_NODE ? "all" : play_node_name(p, t->to));
 }
 
+/* Half of the storms use extreme values, and then pairs that differ only above their lowest 32 bits. */
+static int64_t next_value(struct play *p)
+{
+	const struct checker *c = checker(p);
+	if (!swarm_option(p, "extreme values"))
+		return c->first_value + c->count;
+	if (c->count < EDGE_INTEGERS)
+		return edge_integer((size_t)c->count);
+	return c->first_value - c->count / 2 + c->count % 2 * TWO_TO_THE_32;
+}
+
 void topologies_send(struct play *p, enum overlay overlay, int origin, int to)
 {
 	struct checker *c = checker(p);
 	struct transfer *t = arena_zero(play_arena(p), sizeof *t);
 	if (c->count == TRANSFERS_MAX)
 		play_unknown(p, "the cluster is too large to test every route");
-	*t = (struct transfer){ .overlay = overlay, .origin = origin, .to = to, .value = c->first_value + c->count,
+	*t = (struct transfer){ .overlay = overlay, .origin = origin, .to = to, .value = next_value(p),
 		.reached = lane_bit(origin), .repeats = arena_zero(play_arena(p), (size_t)play_nodes(p) * (size_t)play_nodes(p)) };
 	c->transfers[c->count++] = t;
 	const char *type = to == TO_EVERY_NODE ? "\"broadcast\"" :
@@ -74,6 +88,42 @@ void topologies_send(struct play *p, enum overlay overlay, int origin, int to)
 		FAIL_OPS(p, OPS(t->request), .rule = "the origin replies immediately", .seen = say_answer(p, t->request),
 			.expected = play_text(p, "a reply that does not wait for the delivery of %s", describe(p, t)),
 			.hint = "does the origin wait for an acknowledgement or a timeout before it replies?");
+}
+
+void topologies_burst(struct play *p, enum overlay overlay, int count)
+{
+	lane_set live = topologies_live(p);
+	int origin = play_one(p, live);
+	bool has_routes = overlay != OVERLAY_GOSSIP && live != scene_all(p);
+	checker(p)->burst = count;
+	for (int i = 0; i < count; i++)
+		topologies_send(p, overlay, origin, has_routes && i % 2 ? play_one(p, live) : TO_EVERY_NODE);
+	topologies_need_delivery(p);
+	checker(p)->burst = 0;
+}
+
+/* Adds what is special about the value. A burst comes first, because single values have already passed. */
+static const char *hint_for(struct play *p, const struct transfer *t, const char *usual)
+{
+	if (checker(p)->burst)
+		return play_text(p, "%d values were sent at once. Is there a limit on the values that a node remembers, or on the "
+			"packets that await an acknowledgement? Otherwise: %s", checker(p)->burst, usual);
+	if (t->value <= 0 || t->value > INT32_MAX)
+		return play_text(p, "%s%s A value can be 0, negative, or need more than 32 bits", usual,
+			usual[strlen(usual) - 1] == '?' ? "" : ".");
+	return usual;
+}
+
+/* A clause about another broadcast that a node could mistake this one for; or "". */
+static const char *say_lookalike(struct play *p, const struct transfer *t)
+{
+	const struct checker *c = checker(p);
+	for (int i = 0; i < c->count; i++) {
+		const struct transfer *other = c->transfers[i];
+		if (other != t && other->to == TO_EVERY_NODE && (uint32_t)other->value == (uint32_t)t->value)
+			return play_text(p, "; another value, %lld, has the same lowest 32 bits", (long long)other->value);
+	}
+	return "";
 }
 
 /* --- each packet --- */
@@ -119,7 +169,8 @@ static void check_loop(struct play *p, struct transfer *t, const struct event *e
 		FAIL(p, .rule = "termination: no routing loop", .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "%s crosses a link at most %d times", describe(p, t), REPEATS_MAX),
 			.seen = play_text(p, "%s has sent it to %s %d times", play_node_name(p, e->src), play_node_name(p, e->dst), repeats),
-			.nodes = lane_bit(e->src) | lane_bit(e->dst), .evidence = { t->last, e->seq }, .hint = loop_hint(p, t));
+			.nodes = lane_bit(e->src) | lane_bit(e->dst), .evidence = { t->last, e->seq },
+			.hint = hint_for(p, t, loop_hint(p, t)));
 }
 
 static struct transfer *transfer_of(struct play *p, const struct event *e)
@@ -128,9 +179,14 @@ static struct transfer *transfer_of(struct play *p, const struct event *e)
 	if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst) ||
 		!slice_is(trace_type_name(play_trace(p), e->type), "packet"))
 		return NULL;
-	double index = json_number_value(json_get(play_json(p, e->text), "value")) - (double)c->first_value;
-	return index >= 0 && index < c->count ? c->transfers[(int)index] : NULL;
+	int64_t value = json_get_int(play_json(p, e->text), "value", INT64_MIN);
+	for (int i = c->count - 1; i >= 0; i--)
+		if (c->transfers[i]->value == value)
+			return c->transfers[i];
+	return NULL;
 }
+
+static void need_budget(struct play *, const struct transfer *);
 
 void topologies_watch(struct play *p, const struct event *e)
 {
@@ -154,6 +210,8 @@ void topologies_watch(struct play *p, const struct event *e)
 	t->packets++;
 	t->last = e->seq;
 	c->last_packet_ns = e->t_ns;
+	if (c->burst && !c->crashed) /* before a loop trips the general limit on messages, which explains less */
+		need_budget(p, t);
 }
 
 /* --- delivery --- */
@@ -174,7 +232,8 @@ static const char *delivery_hint(struct play *p, const struct transfer *t, lane_
 {
 	lane_set down = scene_all(p) & ~topologies_live(p), restarted = missing & checker(p)->crashed;
 	if (restarted && !down)
-		return play_text(p, "%s has restarted. Do its neighbours still treat it as crashed?",
+		return play_text(p, "%s has restarted. Do its neighbours still treat it as crashed? Does any node take the value "
+			"for one that it has seen before?",
 			play_node_name(p, lane_first(restarted)));
 	if (!t->packets)
 		return "does the origin send a message of type \"packet\" with the request's \"value\"?";
@@ -193,10 +252,11 @@ static void need_arrival(struct play *p, const struct transfer *t)
 	if (missing)
 		FAIL(p, .rule = "delivery: a value reaches its live destinations", .kind = FINDING_LIVENESS, .nodes = missing,
 			.expected = play_text(p, "%s arrives within %d s", describe(p, t), DEADLINE_MS / 1000),
-			.seen = play_text(p, "it did not reach %s%s; %s", say_nodes(p, missing),
+			.seen = play_text(p, "it did not reach %s%s; %s%s", say_nodes(p, missing),
 				down ? play_text(p, " (down: %s)", say_nodes(p, down)) : "",
-				t->last ? play_text(p, "the last packet: %s", say_event(p, t->last)) : "no node sent a packet"),
-			.hint = delivery_hint(p, t, missing), .evidence = { t->request->call_seq, t->last });
+				t->last ? play_text(p, "the last packet: %s", say_event(p, t->last)) : "no node sent a packet",
+				say_lookalike(p, t)),
+			.hint = hint_for(p, t, delivery_hint(p, t, missing)), .evidence = { t->request->call_seq, t->last });
 }
 
 static bool is_quiet(struct play *p)
@@ -222,7 +282,7 @@ static _Noreturn void fail_termination(struct play *p)
 	FAIL(p, .rule = "termination: no routing loop", .kind = FINDING_LIVENESS, .evidence = { t->last },
 		.expected = play_text(p, "the packets of %s stop within %d s", describe(p, t), DEADLINE_MS / 1000),
 		.seen = play_text(p, "%s, as packet number %d", say_event(p, t->last), t->packets),
-		.hint = "which node drops a packet that cannot be delivered, or that it has already forwarded?");
+		.hint = hint_for(p, t, "which node drops a packet that cannot be delivered, or that it has already forwarded?"));
 }
 
 /* --- costs, while no node has crashed --- */
@@ -242,10 +302,11 @@ static void need_budget(struct play *p, const struct transfer *t)
 			.expected = play_text(p, "%s takes at most %d packet%s", describe(p, t), budget, budget == 1 ? "" : "s"),
 			.seen = play_text(p, "it took %d, and visited %s", t->packets, say_nodes(p, t->reached)),
 			.kind = FINDING_COST, .nodes = t->reached, .evidence = { t->request->call_seq, t->last },
-			.hint = t->to != TO_EVERY_NODE ? "which neighbour is closest to the destination? Does the packet stop there?" :
+			.hint = hint_for(p, t,
+				t->to != TO_EVERY_NODE ? "which neighbour is closest to the destination? Does the packet stop there?" :
 				t->overlay == OVERLAY_MESH ? "the origin reaches every node directly. Do the receivers forward it too?" :
 				"does a node send the value back to its sender, or forward it twice? Does the origin count its own "
-				"value as seen?");
+				"value as seen?"));
 }
 
 static void count_broadcast(struct play *p, const struct transfer *t)
@@ -267,7 +328,7 @@ static void count_broadcast(struct play *p, const struct transfer *t)
 void topologies_need_delivery(struct play *p)
 {
 	struct checker *c = checker(p);
-	int64_t deadline_ns = play_now(p) + (DEADLINE_MS + QUIET_MS) * NS_PER_MS;
+	int64_t deadline_ns = play_now(p) + (DEADLINE_MS + QUIET_MS + (int64_t)c->burst * BURST_VALUE_MS) * NS_PER_MS;
 	do
 		play_for(p, POLL_MS);
 	while (!(is_quiet(p) && all_have_arrived(p)) && play_now(p) < deadline_ns);

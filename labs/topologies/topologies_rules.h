@@ -15,6 +15,8 @@ enum { TO_EVERY_NODE = -1, FIRST_TRACKED_VALUE = 1000000 };
 lane_set topologies_live(struct play *);
 /* Asks `origin` to route a new value to a node, or to broadcast it. Waits only for the reply. */
 void topologies_send(struct play *, enum overlay, int origin, int to);
+/* One node sends so many values at once: broadcasts, and also routes if a node is down. Then checks their delivery. */
+void topologies_burst(struct play *, enum overlay, int count);
 /* Waits until the values sent since the last call have arrived and no more packets follow, and checks their paths. */
 void topologies_need_delivery(struct play *);
 /* On sim, waits for packets that follow a long timeout, and fails if they never stop. */
