@@ -224,9 +224,11 @@ static const struct test variants[] = {
 		.swarm = { .no_backoff = true, .longest_ms = 500, .without = SWARM_CRASH | SWARM_PARTITION | SWARM_LOSS } },
 	{ SWIM(storm, 5), HISTORY(swim_play_pauses, judge_suspect) },
 	{ SWIM(storm, 5), HISTORY(swim_play_comeback, judge_join) },
+	{ SWIM(storm, 3), HISTORY(swim_play_comeback, judge_join), .swarm.min_nodes = 3, .swarm.max_nodes = 4 },
 	{ .part = &storm, .nodes = 5, FOUNDED_BY("\"n1\",\"n2\""), HISTORY(swim_play_growth, judge_join),
 		.swarm.min_nodes = 3, .swarm.max_nodes = 6 },
-	{ SWIM(storm, 5), HISTORY(swim_play_partition, judge_suspect) },
+	{ SWIM(storm, 5), HISTORY(swim_play_partition, judge_suspect), .limit_ms = 200000 },
+	{ SWIM(storm, 3), HISTORY(swim_play_relapse, judge_suspect), .swarm.min_nodes = 3, .swarm.max_nodes = 4 },
 	{ SWIM(storm, 4), HISTORY(swim_play_broken_link, judge_indirect), .swarm.min_nodes = 3, .swarm.max_nodes = 5 },
 	{ 0 },
 };

@@ -8,7 +8,8 @@ enum {
 	FOUND = 10, EACH_DOUBLING = 8, /* periods */
 	SHORT_PAUSE_MS = 5 * SWIM_PERIOD_MS,
 	GOSSIP_MS = 3000, /* for an update to reach everyone */
-	JOIN_LOSS_MS = 400
+	JOIN_LOSS_MS = 400,
+	LONGEST_FAULT_MS = 60000
 };
 
 int64_t swim_detection_ms(const struct play *p)
@@ -75,17 +76,34 @@ static void join(struct play *p, int node, int to)
 				"does every member answer a node that wants to join, even one that it considers dead?");
 }
 
-static void leave(struct play *p, int node)
+static void leave(struct play *p, int node, lane_set others)
 {
 	need_answer(p, play_ask(p, node, "{\"type\":\"leave\"}"));
-	observe(p, scene_all(p) & ~lane_bit(node), rng_between(play_rng(p), GOSSIP_MS - POLL_MS, GOSSIP_MS + 1000));
+	observe(p, others, rng_between(play_rng(p), GOSSIP_MS - POLL_MS, GOSSIP_MS + 1000));
 }
 
+/* Crashes the victims, and reads the other lists until they must have removed them. */
+static void crash(struct play *p, lane_set victims, lane_set members)
+{
+	scene_kill(p, victims);
+	observe(p, members & ~victims, swim_detection_ms(p) + POLL_MS);
+}
+
+/* Sometimes the fault that has just been detected lasts a minute, in case the nodes give up on a dead member. */
+static void prolong(struct play *p, lane_set members)
+{
+	if (!play_time_is_exact(p) || rng_below(play_rng(p), 3))
+		return;
+	play_for(p, LONGEST_FAULT_MS - swim_detection_ms(p) - 2 * (int64_t)POLL_MS);
+	observe(p, members, POLL_MS);
+}
+
+/* Twelve refutations take the incarnation from one digit to two. */
 void swim_play_pauses(struct play *p)
 {
 	struct rng *rng = play_rng(p);
 	int node = play_one(p, scene_all(p));
-	for (int i = 0; i < 3; i++) {
+	for (int pauses = play_time_is_exact(p) && rng_below(rng, 6) == 0 ? 12 : 3; pauses > 0; pauses--) {
 		observe(p, scene_all(p), rng_between(rng, SHORT_PAUSE_MS, 2 * SHORT_PAUSE_MS));
 		pause_for(p, node, play_time_is_exact(p) ? rng_between(rng, 700, SHORT_PAUSE_MS) : 700);
 	}
@@ -104,29 +122,50 @@ void swim_play_comeback(struct play *p)
 		play_start(p, node);
 		observe(p, others, GOSSIP_MS);
 	}
-	leave(p, node);
-	join(p, node, play_one(p, others));
-	if (rng_below(rng, 2)) {
-		observe(p, scene_all(p), swim_detection_ms(p) + POLL_MS);
-		return;
+	if (rng_below(rng, 3) == 0) { /* a member that will not acknowledge the leave */
+		lane_set victim = play_some(p, others, 1);
+		scene_kill(p, victim);
+		others &= ~victim;
 	}
-	observe(p, scene_all(p), GOSSIP_MS);
-	leave(p, node);
+	leave(p, node, others);
+	join(p, node, play_one(p, others));
+	uint64_t ending = rng_below(rng, 6);
+	observe(p, others | lane_bit(node), ending == 0 ? swim_detection_ms(p) + POLL_MS : GOSSIP_MS);
+	if (ending == 1 || ending == 2)
+		leave(p, node, others);
+	else
+		crash(p, ending == 3 ? lane_bit(node) : others, others | lane_bit(node));
+}
+
+void swim_play_relapse(struct play *p)
+{
+	lane_set all = scene_all(p), node = play_some(p, all, 1);
+	crash(p, node, all);
+	prolong(p, all & ~node);
+	scene_start(p, node);
+	observe(p, all, swim_detection_ms(p) + POLL_MS);
+	crash(p, rng_below(play_rng(p), 2) ? node : all & ~node, all);
 }
 
 /* A node joins through the previous one, or through the same member as that did. Both know the whole group. */
 void swim_play_growth(struct play *p)
 {
 	struct rng *rng = play_rng(p);
-	int to = 0, victim = play_one(p, scene_all(p));
-	for (int node = lane_set_count(swim_founders(p)); node < play_nodes(p); node++) {
-		to = rng_below(rng, 2) ? node - 1 : to;
+	lane_set members = swim_founders(p);
+	for (int to = 0, node = lane_set_count(members); node < play_nodes(p); node++) {
+		to = rng_below(rng, 2) && (members & lane_bit(node - 1)) ? node - 1 : to;
 		join(p, node, to);
-		observe(p, lane_bit(node + 1) - 1, rng_between(rng, 0, rng_below(rng, 2) ? 10 : 1000));
+		members |= lane_bit(node);
+		observe(p, members, rng_between(rng, 0, rng_below(rng, 2) ? 10 : 1000));
+		if (node == play_nodes(p) - 2 && rng_below(rng, 3) == 0) { /* the last node must not list one that has left */
+			observe(p, members, GOSSIP_MS);
+			members &= ~lane_bit(node);
+			leave(p, node, members);
+		}
 	}
-	observe(p, scene_all(p), rng_between(rng, SHORT_PAUSE_MS, GOSSIP_MS));
-	play_kill(p, victim);
-	observe(p, scene_all(p) & ~lane_bit(victim), swim_detection_ms(p) + POLL_MS);
+	observe(p, members, rng_between(rng, SHORT_PAUSE_MS, GOSSIP_MS));
+	lane_set one = play_some(p, members, 1);
+	crash(p, rng_below(rng, 2) ? one : members & ~one, members);
 }
 
 void swim_play_broken_link(struct play *p)
@@ -147,9 +186,12 @@ void swim_play_partition(struct play *p)
 	int victim = rng_below(play_rng(p), 3) ? play_nodes(p) - 1 : 0;
 	lane_set live = scene_all(p) & ~lane_bit(victim);
 	play_kill(p, victim);
-	play_cut_off(p, play_some(p, live, (int)rng_between(play_rng(p), 1, 2)));
-	observe(p, live, swim_detection_ms(p) + POLL_MS);
-	play_heal(p);
-	play_for(p, swim_detection_ms(p)); /* one side's old updates may briefly remove any member of the other */
-	observe(p, live, POLL_MS);
+	for (int partitions = play_time_is_exact(p) && rng_below(play_rng(p), 4) == 0 ? 2 : 1; partitions > 0; partitions--) {
+		play_cut_off(p, play_some(p, live, (int)rng_between(play_rng(p), 1, 2)));
+		observe(p, live, swim_detection_ms(p) + POLL_MS);
+		prolong(p, live);
+		play_heal(p);
+		play_for(p, swim_detection_ms(p)); /* one side's old updates may briefly remove any member of the other */
+		observe(p, live, POLL_MS);
+	}
 }

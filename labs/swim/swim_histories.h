@@ -16,13 +16,16 @@ lane_set swim_founders(struct play *);
 
 /* One node pauses briefly several times, so that a new suspicion follows a refuted one. */
 void swim_play_pauses(struct play *);
-/* One node pauses or restarts, which changes its incarnation. Then it leaves, and joins again. */
+/* One node pauses or restarts, which changes its incarnation. Then it leaves, and joins again. Then it leaves
+ * again, crashes, or is the only survivor. */
 void swim_play_comeback(struct play *);
-/* Nodes join a group whose founders are the first nodes. Then any of them crashes. */
+/* One node is removed after a crash, and restarts. Then it crashes again, or all the others do. */
+void swim_play_relapse(struct play *);
+/* Nodes join a group whose founders are the first nodes, and one may leave. Then one crashes, or all but one. */
 void swim_play_growth(struct play *);
 /* A link fails, and a node may crash. */
 void swim_play_broken_link(struct play *);
-/* A node crashes for good, and the others are partitioned until each side has removed the other. */
+/* A node crashes for good, and the others are partitioned until each side has removed the other, once or twice. */
 void swim_play_partition(struct play *);
 
 #endif

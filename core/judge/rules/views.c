@@ -180,8 +180,10 @@ static const char *hint_for_late(struct views_run *r, int who, int whom)
 		return play_text(r->p, "%s suspects it but never declares it dead. Is the suspicion timer too long, canceled "
 			"or repeatedly restarted, or does it run only on the node that raised the suspicion?",
 			play_node_name(r->p, who));
-	return play_text(r->p,
-		"which nodes probed %s after it failed, and what did they do when the probe timed out?", name);
+	bool probed = last_event(r->p, EVENT_SEND, who, whom, trace_count(play_trace(r->p)) + 1) > turn;
+	return play_text(r->p, "which nodes probed %s after it failed, and what did they do when the probe timed out?%s", name,
+		probed ? "" : play_text(r->p, " %s has sent it nothing. Does a node keep probing every member, also after either "
+			"of them has joined or returned?", play_node_name(r->p, who)));
 }
 
 static _Noreturn void fail_late(struct views_run *r, const struct op *op, int whom, int64_t bound_ms)
@@ -217,7 +219,7 @@ static const char *hint_for_newcomer(struct views_run *r, int who)
 	return play_text(r->p, turn == EVENT_PAUSE || turn == EVENT_RESUME ?
 		"%s was paused and received no replies. When it resumes, does it treat its expired timers as failures of other "
 		"nodes?" :
-		"%s has just joined or returned. How does it obtain the full membership list?", play_node_name(r->p, who));
+		"%s has joined or returned. How does it obtain the full membership list?", play_node_name(r->p, who));
 }
 
 static const char *hint_for_returned(struct views_run *r, int by, int whom)
@@ -230,8 +232,8 @@ static const char *hint_for_returned(struct views_run *r, int by, int whom)
 	case EVENT_REPLY:
 		return play_text(r->p, "is the update that %s has joined gossiped to all members?", name);
 	case EVENT_FAULT:
-		return play_text(r->p,
-			"%s is reachable again. Does any node still probe members that it has declared dead, each of them?", name);
+		return play_text(r->p, "%s is reachable again. Does any node still probe members that it has declared dead, each "
+			"of them, however long ago that was? Does the reply lead to a refutation?", name);
 	case EVENT_READY:
 		return play_text(r->p, "the others still consider %s dead. Does it learn this, and refute it with a higher "
 			"incarnation number?", name);
@@ -293,6 +295,12 @@ static uint64_t loss_before_doubt(struct views_run *r, int by, int whom)
 	return other;
 }
 
+static bool has_restarted(struct views_run *r, int node)
+{
+	uint64_t turn = sights_turn(r->sights, node);
+	return turn && trace_at(play_trace(r->p), turn)->kind == EVENT_READY;
+}
+
 static _Noreturn void fail_false(struct views_run *r, const struct op *op, int whom, struct finding f)
 {
 	struct play *p = r->p;
@@ -305,6 +313,7 @@ static _Noreturn void fail_false(struct views_run *r, const struct op *op, int w
 		say_turns(r, op->node, whom), loss ? "; " : "", loss ? say_event(p, loss) : "");
 	if (!f.hint)
 		f.hint = !turn ? hint_for_link(r, by, whom, loss) : turned == whom ? hint_for_returned(r, by, whom) :
+			has_restarted(r, whom) ? play_text(p, "%s Also, %s", hint_for_returned(r, by, whom), hint_for_newcomer(r, turned)) :
 			hint_for_newcomer(r, turned);
 	f.nodes = lane_bit(whom);
 	fail_list(r, op, f, (uint64_t[]){ turn, loss, dropped }, 3);

@@ -1,0 +1,15 @@
+# test: storm  leave stops the timer, and join does not start it again
+# next: which nodes probed
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
+from swim import Swim, main
+
+
+class Wrong(Swim):
+    def tick(self):
+        if not self.has_left():
+            super().tick()
+
+
+main(Wrong)
