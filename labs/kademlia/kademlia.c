@@ -7,6 +7,7 @@
 #include "swarm.h"
 
 enum { REPAIR_MS = 8000, POLL_MS = 500, PROBE_MS = 1000, CHURN_MS = 700, FEWEST_MEMBERS = 6 };
+enum { BULK_REPAIR_MS = 300 }; /* more for each of many keys, since a node may republish one at a time */
 
 static const struct call calls[] = {
 	{ "join {id:int via?:text}", "join_ok {}",
@@ -151,36 +152,51 @@ static void need_full_bucket(struct play *p, int newcomer)
 		.hint = "when the ping times out, is the node that caused it added to the bucket?");
 }
 
-/* All nodes but n1 fall into its farthest bucket. k of them fill it, and two more find it full. Then the newest contact
- * crashes. Each of the last k nodes causes a probe, so one of the probes must reach it. */
-static void play_full_bucket(struct play *p)
+/* The next nodes join through n1, whose first k contacts must stay while they are alive. */
+static void crowd_bucket(struct play *p, int count)
 {
-	struct overlay *o = kad_overlay(p);
-	const struct op *op;
-	for (int node = 1; node < play_nodes(p); node++)
-		o->id[node] = KAD_IDS / 2 + (o->id[node] & (KAD_IDS / 2 - 16)) + node;
-	play_first_contacts(p);
-	lane_set veterans = o->members & ~lane_bit(0);
-	for (int node = KAD_K + 1; node < play_nodes(p); node++) {
-		if (node == play_nodes(p) - KAD_K) {
-			crash_node(p, KAD_K);
-			veterans &= o->members;
-		}
+	const struct overlay *o = kad_overlay(p);
+	for (; count > 0 && o->ever_joined != scene_all(p); count--) {
+		int node = lane_first(scene_all(p) & ~o->ever_joined);
 		join_via(p, node, lane_bit(0));
 		play_for(p, PROBE_MS);
-		need_contacts(p, 0, veterans, "which came first and are still alive",
+		need_contacts(p, 0, o->members & (lane_bit(KAD_K + 1) - 2), "which came first and are still alive",
 			"what happens when a bucket is full? Ping its least recently seen contact, and keep that one if it replies");
 		need_full_bucket(p, node);
 	}
+}
+
+/* Each of k newcomers causes a probe, so one of the probes must reach the crashed contact. */
+static void need_eviction(struct play *p, int victim, const char *hint)
+{
+	const struct overlay *o = kad_overlay(p);
+	const struct op *op;
+	if (lane_set_count(scene_all(p) & ~o->ever_joined) < KAD_K)
+		return;
+	crash_node(p, victim);
+	crowd_bucket(p, KAD_K);
 	lane_set contacts = contacts_of(p, 0, &op);
 	if (!play_is_partial(p) && lane_set_count(contacts & o->members) < KAD_K)
 		FAIL_OPS(p, OPS(op), .rule = "k-buckets: a new contact replaces a crashed one", .source = "Kademlia, section 2.2",
 			.kind = FINDING_LIVENESS,
 			.expected = play_text(p, "one of the %d nodes that joined after %s crashed takes its place", KAD_K,
-				play_node_name(p, KAD_K)),
-			.seen = say_answer(p, op),
-			.hint = "which contact does a full bucket ping? One that replies must move to the tail, so that the next is "
-				"pinged next time. One that times out must make room");
+				play_node_name(p, victim)),
+			.seen = say_answer(p, op), .hint = hint);
+}
+
+/* All nodes but n1 fall into its farthest bucket. k of them fill it, and two more find it full. Then the newest contact
+ * crashes, and later the oldest. */
+static void play_full_bucket(struct play *p)
+{
+	struct overlay *o = kad_overlay(p);
+	for (int node = 1; node < play_nodes(p); node++)
+		o->id[node] = KAD_IDS / 2 + (o->id[node] & (KAD_IDS / 2 - 16)) + node;
+	play_first_contacts(p);
+	crowd_bucket(p, 2);
+	need_eviction(p, KAD_K, "which contact does a full bucket ping? One that replies must move to the tail, so that the "
+		"next is pinged next time. One that times out must make room");
+	need_eviction(p, 1, "the bucket's first eviction worked. Does it still ping its oldest contact after a ping has timed "
+		"out? Which state does that timeout leave behind?");
 }
 
 /* --- lookups and values --- */
@@ -210,6 +226,32 @@ static void put_keys(struct play *p, lane_set nodes, int64_t count)
 	kad_need_puts(p, (int)count);
 }
 
+static void put_again(struct play *p, lane_set nodes, int64_t n)
+{
+	(void)nodes, (void)n;
+	kad_need_second_put(p);
+}
+
+static void put_bulk(struct play *p, lane_set nodes, int64_t count)
+{
+	(void)nodes;
+	kad_need_bulk_puts(p, (int)count);
+}
+
+static void concurrent_lookups(struct play *p, lane_set nodes, int64_t count)
+{
+	(void)nodes;
+	kad_need_concurrent_lookups(p, (int)count);
+}
+
+/* Neither values nor live contacts may expire. */
+static void idle(struct play *p, lane_set nodes, int64_t ms)
+{
+	(void)nodes;
+	if (play_time_is_exact(p))
+		play_for(p, ms);
+}
+
 static void get_keys(struct play *p, lane_set nodes, int64_t n)
 {
 	(void)nodes, (void)n;
@@ -232,9 +274,9 @@ static void await_repair(struct play *p, lane_set nodes, int64_t n)
 {
 	lane_set holders[KAD_MAX_KEYS];
 	const struct overlay *o = kad_overlay(p);
-	int weak = 0;
+	int weak = 0, limit_ms = REPAIR_MS + o->bulk_keys * BULK_REPAIR_MS;
 	(void)nodes, (void)n;
-	for (int waited_ms = 0; waited_ms < REPAIR_MS; waited_ms += POLL_MS) {
+	for (int waited_ms = 0; waited_ms < limit_ms; waited_ms += POLL_MS) {
 		play_for(p, POLL_MS);
 		kad_find_holders(p, holders);
 		for (weak = 0; weak < o->keys_n && lane_set_count(holders[weak]) >= KAD_K;)
@@ -245,10 +287,12 @@ static void await_repair(struct play *p, lane_set nodes, int64_t n)
 	if (play_time_is_exact(p))
 		FAIL(p, .rule = "durability: republishing restores k copies", .source = "Kademlia, section 2.5",
 			.kind = FINDING_LIVENESS, .nodes = holders[weak],
-			.expected = play_text(p, "%d live nodes store key %d within 8 s of the last crash or join", KAD_K, o->key[weak]),
+			.expected = play_text(p, "%d live nodes store key %d within %d s of the last crash or join", KAD_K, o->key[weak],
+				limit_ms / 1000),
 			.seen = play_text(p, "it is stored only at %s", say_nodes(p, holders[weak])),
-			.hint = "does each holder republish each of its keys in every period, to the nodes that are closest now? If it "
-				"skips a key that another node has stored there, does it do so for one period only?",
+			.hint = play_text(p, "does each holder republish each of its keys in every period, to the nodes that are closest "
+				"now? %s", o->bulk_keys ? play_text(p, "It has about %d keys. Is there a limit on one round?", o->bulk_keys) :
+				"If it skips a key that another node has stored there, does it do so for one period only?"),
 			.evidence = { last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p)) + 1) });
 }
 
@@ -284,7 +328,9 @@ static void play_script(struct play *p)
 		{ .name = "tables", .act = check_tables }, { .name = "lookups", .act = lookups },
 		{ .name = "put", .act = put_keys }, { .name = "get", .act = get_keys },
 		{ .name = "crash_holders", .act = crash_holders }, { .name = "repair", .act = await_repair },
-		{ .name = "join_near_key", .act = join_near_key }, { .name = "start_small", .act = start_small }, { 0 },
+		{ .name = "join_near_key", .act = join_near_key }, { .name = "start_small", .act = start_small },
+		{ .name = "put_again", .act = put_again }, { .name = "put_bulk", .act = put_bulk }, { .name = "idle", .act = idle },
+		{ .name = "concurrent_lookups", .act = concurrent_lookups }, { 0 },
 	};
 	scene_play(p, play_test(p)->script, words);
 }
@@ -457,22 +503,23 @@ static const struct test explored[] = {
 static const struct test tests[] = {
 	{ .id = "table-join", .title = "nodes learn their first contacts", .points = 5, STATIC(table, 1 + KAD_K),
 		.play = play_first_contacts },
-	{ .id = "table-full", .title = "a full bucket prefers old contacts", .points = 10, STATIC(table, 3 + 2 * KAD_K),
+	{ .id = "table-full", .title = "a full bucket prefers old contacts", .points = 10, STATIC(table, 3 + 3 * KAD_K),
 		.play = play_full_bucket },
 	{ .id = "lookup-16", .title = "lookups among 16 nodes", .points = 15, STATIC(lookup, 16),
 		SCRIPT = "start_small; join all; lookups 60; tables" },
 	{ .id = "lookup-crash", .title = "lookups pass crashed contacts", .points = 10, STATIC(lookup, 16),
-		SCRIPT = "join all; crash 3; lookups 60" },
+		SCRIPT = "join all; crash 3; lookups 60; concurrent_lookups 20" },
 	{ .id = "lookup-64", .title = "O(log n) hops and contacts", .points = 15, STATIC(lookup, 64),
 		SCRIPT = "join all; lookups 100; tables" },
 	{ .id = "store-get", .title = "values are stored at k nodes", .points = 10, STATIC(store, 16),
-		SCRIPT = "join all; put 12; get; crash_holders 2; get; put 8; get" },
+		SCRIPT = "join all; put 12; idle 130000; get; crash_holders 2; get; put_again; put 8; put_bulk 270; get" },
 	{ .id = "store-garbage", .title = "malformed requests are harmless", .points = 5, STATIC(store, 5),
 		.day = { .clients = 2, .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "churn-crash", .title = "a value outlives its first holders", .points = 15, CHURN(12),
-		SCRIPT = "join all; put 3; 3 x (crash_holders 2; repair); get" },
+		SCRIPT = "join all; put 3; 2 x (crash_holders 2; repair); idle 65000; crash_holders 2; repair; get" },
 	{ .id = "churn-join", .title = "a value moves to closer nodes", .points = 5, CHURN(12),
-		SCRIPT = "join all 2; put 1; get; join all 6; repair; join_near_key; get" },
+		SCRIPT = "join all 2; put 1; get; join all 6; repair; join_near_key; get; put_bulk 70; crash_holders 2; "
+			"repair" },
 	{ STORMS, .points = 10, CHURN(10), .play = play_storm, .day = { .clients = 6, .rate = 30 },
 		.swarm = { .min_nodes = 8, .max_nodes = 14, .without = SWARM_ALL & ~SWARM_CRASH, .explored = explored } },
 	{ 0 },

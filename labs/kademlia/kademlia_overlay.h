@@ -7,7 +7,7 @@
 
 #include "kit.h"
 
-enum { KAD_BITS = 16, KAD_IDS = 1 << KAD_BITS, KAD_K = 4, KAD_MAX_KEYS = 256, KAD_GET_ATTEMPTS = 3 };
+enum { KAD_BITS = 16, KAD_IDS = 1 << KAD_BITS, KAD_K = 4, KAD_MAX_KEYS = 512, KAD_GET_ATTEMPTS = 3 };
 
 /* What the grader knows of one node's routing table. */
 struct table {
@@ -26,6 +26,7 @@ struct overlay {
 	struct table *table;   /* by node; in the run's arena */
 	int key[KAD_MAX_KEYS]; /* of the acknowledged puts */
 	int keys_n;
+	int bulk_keys;         /* how many of them kad_need_bulk_puts has put */
 };
 
 /* --- the network (kademlia_overlay.c) --- */
@@ -70,13 +71,23 @@ void kad_need_lookups(struct play *, int count);
 /* --- values (kademlia_values.c) --- */
 /* A key always has the same value, so that a repeated put is no conflict. */
 int64_t kad_value_of(const struct play *, int key);
+/* The index of an acknowledged key in the overlay's `key`; or -1. */
+int kad_key_index(const struct overlay *, int64_t key);
 /* Records an acknowledged put, and checks that a get returns only what was put. */
 void kad_check_access(struct play *, const struct op *);
 /* Asks all members. holders[i] gets those that store key[i]. A key without holders fails the test. */
 void kad_find_holders(struct play *, lane_set holders[KAD_MAX_KEYS]);
 /* Puts random keys, and checks where they are stored. */
 void kad_need_puts(struct play *, int count);
+/* Puts the first key again, through one of its holders, and checks that it has k copies. */
+void kad_need_second_put(struct play *);
 /* Each key can be read through one of three random members, and an unused key cannot. */
 void kad_need_gets(struct play *);
+
+/* --- many requests at once (kademlia_bursts.c). On sim only, because in real time they would cause timeouts --- */
+/* One member runs lookups of `count` targets concurrently, and then of the same targets again. */
+void kad_need_concurrent_lookups(struct play *, int count);
+/* One member puts `count` keys next to the first key, many at a time, and reads earlier ones meanwhile. */
+void kad_need_bulk_puts(struct play *, int count);
 
 #endif

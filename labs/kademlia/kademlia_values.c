@@ -28,7 +28,7 @@ static const struct op *first_put(struct play *p, int key)
 	return NULL;
 }
 
-static int index_of(const struct overlay *o, int64_t key)
+int kad_key_index(const struct overlay *o, int64_t key)
 {
 	for (int i = 0; i < o->keys_n; i++)
 		if (o->key[i] == key)
@@ -43,11 +43,11 @@ void kad_check_access(struct play *p, const struct op *op)
 		return;
 	int key = key_of(p, op);
 	if (strcmp(op->f, "put") == 0) {
-		if (index_of(o, key) < 0 && o->keys_n < KAD_MAX_KEYS)
+		if (kad_key_index(o, key) < 0 && o->keys_n < KAD_MAX_KEYS)
 			o->key[o->keys_n++] = key;
 		return;
 	}
-	bool was_put = first_put(p, key) != NULL;
+	bool was_put = kad_key_index(o, key) >= 0 || first_put(p, key);
 	if (!was_put || json_get_int(play_json(p, op->answer), "value", INT64_MIN) != kad_value_of(p, key))
 		FAIL_OPS(p, OPS(op), .rule = "validity: get returns the value that was put",
 			.expected = was_put ? play_text(p, "the value %lld for key %d", (long long)kad_value_of(p, key), key) :
@@ -67,8 +67,8 @@ void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
 		for (size_t i = 0; i < json_array_size(keys); i++) {
 			int64_t key = -1;
 			json_whole(json_array_get(keys, i), &key);
-			if (index_of(o, key) >= 0)
-				holders[index_of(o, key)] |= lane_bit(op->node);
+			if (kad_key_index(o, key) >= 0)
+				holders[kad_key_index(o, key)] |= lane_bit(op->node);
 		}
 	}
 	for (int i = 0; i < o->keys_n; i++) {
@@ -80,8 +80,10 @@ void kad_find_holders(struct play *p, lane_set holders[KAD_MAX_KEYS])
 			.expected = play_text(p, "a live node stores key %d, which was put at %s", o->key[i], say_time(p, put->call_ns)),
 			.seen = play_text(p, "no live node lists it in inspect_ok%s%s", crash ? "; the last crash: " : "",
 				crash ? say_event(p, crash) : ""),
-			.hint = crash ? "after a holder crashes, which node restores the k copies? Every holder must republish its keys "
-				"to the nodes that are closest now" : "does put store the value before it replies, and does inspect list `keys`?",
+			.hint = crash > put->call_seq ? "after a holder crashes, which node restores the k copies? Every holder must "
+				"republish its keys to the nodes that are closest now" : o->bulk_keys ? play_text(p, "%d keys have the same few "
+				"holders. Is there a limit on the keys that a node stores or lists?", o->bulk_keys) :
+				"does put store the value before it replies, and does inspect list `keys`? Does anything remove a stored key?",
 			.evidence = { crash });
 	}
 }
@@ -125,7 +127,7 @@ void kad_need_puts(struct play *p, int count)
 			play_text(p, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", key, (long long)kad_value_of(p, key)));
 		kad_check_access(p, op);
 		kad_find_holders(p, holders);
-		lane_set copies = holders[index_of(o, key)];
+		lane_set copies = holders[kad_key_index(o, key)];
 		need_copies(p, op, copies);
 		if (!(copies & lane_bit(closest)) && ++misplaced > 1 + count / 4)
 			FAIL_OPS(p, OPS(op), .rule = "placement: a value is stored at the nodes closest to its key",
@@ -133,6 +135,22 @@ void kad_need_puts(struct play *p, int count)
 				.seen = play_text(p, "it is stored at %s; %d of %d keys were misplaced", say_nodes(p, copies), misplaced, i + 1),
 				.hint = "does put run a lookup for the key, or only use this node's own contacts?");
 	}
+}
+
+void kad_need_second_put(struct play *p)
+{
+	const struct overlay *o = kad_overlay(p);
+	lane_set before[KAD_MAX_KEYS], after[KAD_MAX_KEYS];
+	kad_find_holders(p, before);
+	const struct op *first = first_put(p, o->key[0]), *op = kad_ask(p, play_one(p, before[0]),
+		play_text(p, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", o->key[0], (long long)kad_value_of(p, o->key[0])));
+	kad_find_holders(p, after);
+	if (lane_set_count(after[0]) < KAD_K && lane_set_count(o->members) >= KAD_K)
+		FAIL_OPS(p, OPS(first, op), .rule = "replication: a value is stored at k nodes", .source = "Kademlia, section 2.3",
+			.expected = play_text(p, "%d live nodes store key %d when put_ok is sent", KAD_K, o->key[0]),
+			.seen = play_text(p, "%s, and the key is stored only at %s", say_answer(p, op), say_nodes(p, after[0])),
+			.hint = "this is the key's second put, and some of its holders have crashed. Does a put run a new lookup and "
+				"store at all k nodes, even if this node or another has the key already?");
 }
 
 static const struct op *get(struct play *p, int node, int key)
