@@ -14,7 +14,8 @@ enum {
 	SKEW_MIN_MS = 10000, SKEW_MAX_MS = 60000,
 	ACCURACY_MS = 150, WIDENING_PERCENT = 12, /* of the time for which the network has been degraded */
 	RECOVERY_MS = 1500, WARM_UP_MS = 500, REAL_SYNC_MS = 5000,
-	PROBE_MS = 25, PROBES_MAX = 80, STORM_PROBES_MAX = 4, EPISODES = 4,
+	REAL_PHASE_MS = 1500, REAL_LONG_PHASE_MS = 1200, /* in real time, a longer phase is cut to the second */
+	PROBE_MS = 25, PROBES_MAX = 80, STORM_PROBES_MAX = 4, EPISODES = 4, REAL_TICKS_MAX = 270,
 	EPISODE_MS = 1400, /* after a longer outage, a clock that slews would need more than RECOVERY_MS */
 };
 
@@ -138,6 +139,8 @@ static void probe_if_up(struct play *p, int node, const char *type)
 /* The server's replies enclose each round, because they are the only source of true time on proc and docker. */
 static void probe_for(struct play *p, int64_t ms, const char *type)
 {
+	if (!play_time_is_exact(p) && ms > REAL_PHASE_MS) /* only virtual time is cheap */
+		ms = REAL_LONG_PHASE_MS;
 	int64_t end_ms = play_elapsed_ms(p) + ms, step_ms = ms / (play_test(p)->storms ? STORM_PROBES_MAX : PROBES_MAX);
 	do {
 		play_for(p, step_ms > PROBE_MS ? step_ms : PROBE_MS);
@@ -151,13 +154,6 @@ static void probe_for(struct play *p, int64_t ms, const char *type)
 
 static void watch(struct play *p, lane_set nodes, int64_t ms) { (void)nodes; probe_for(p, ms, "bounds"); }
 static void read_times(struct play *p, lane_set nodes, int64_t ms) { (void)nodes; probe_for(p, ms, "read_time"); }
-
-/* Virtual time is cheap, and a long outage reveals a drift bound that is only slightly too small. */
-static void outage(struct play *p, lane_set nodes, int64_t n)
-{
-	(void)n;
-	watch(p, nodes, play_time_is_exact(p) ? 20000 : 1200);
-}
 
 static void need_synchronized(struct play *p, int64_t within_ms)
 {
@@ -207,6 +203,8 @@ static const char *event_body(struct play *p, struct hlc_timestamp given)
 
 static void tick(struct play *p, lane_set nodes, int64_t count)
 {
+	if (!play_time_is_exact(p) && count > REAL_TICKS_MAX)
+		count = REAL_TICKS_MAX;
 	while (count-- > 0)
 		ask(p, play_one(p, nodes), "{\"type\":\"tick\"}", (struct clock_op){ 0 });
 }
@@ -233,7 +231,7 @@ static void run_script(struct play *p, const char *script)
 		{ .name = "behind", .act = behind }, { .name = "requests", .act = delay_requests },
 		{ .name = "replies", .act = delay_replies }, { .name = "degraded", .act = degraded },
 		{ .name = "recovered", .act = recovered }, { .name = "synced", .act = synced },
-		{ .name = "watch", .act = watch }, { .name = "read", .act = read_times }, { .name = "outage", .act = outage },
+		{ .name = "watch", .act = watch }, { .name = "read", .act = read_times },
 		{ .name = "tick", .act = tick, .n = 1 }, { .name = "exchange", .act = exchange }, { 0 },
 	};
 	scene_play(p, script, words);
@@ -372,19 +370,23 @@ static const struct test tests[] = {
 		SCRIPT = "skew followers; synced; 4 x (jump followers; watch 130); kill n2; alone n2; degraded; start n2; "
 			"watch 300; heal; synced" },
 	{ .id = "drift-partition", .title = "clocks drift without the server", .points = 15, CLUSTER(drift, 3),
-		SCRIPT = DRIFTING "alone n1; degraded; outage; heal; watch 1500; recovered; watch 100" },
+		SCRIPT = DRIFTING "alone n1; degraded; watch 20000; heal; watch 1500; recovered; watch 100; "
+			"alone n1; degraded; kill n2; start n2; watch 20000; heal; synced" },
 	{ .id = "drift-filter", .title = "slow replies do not widen the interval", .points = 10, CLUSTER(drift, 3),
-		SCRIPT = DRIFTING "degraded; requests n2 780; replies n3 780; watch 2000" },
+		SCRIPT = DRIFTING "degraded; requests n2 780; replies n3 780; watch 2000; watch 6000; heal; "
+			"watch 1500; recovered; watch 100" },
 	{ .id = "monotonic-resync", .title = "a fast clock is corrected", .points = 10, CLUSTER(monotonic, 3),
-		SCRIPT = DRIFTING "alone n1; degraded; read 1400; heal; read 1500; recovered; read 100" },
+		SCRIPT = DRIFTING "alone n1; degraded; read 1400; heal; read 1500; recovered; read 100; "
+			"alone n1; degraded; read 20000; heal; read 1500" },
 	{ .id = "hlc-local", .title = "timestamps grow when the clock does not", .points = 10, CLUSTER(hlc, 1),
 		SCRIPT = "tick n1 3; ahead n1; tick n1 30; behind n1; 30 x (tick n1; for 25)" },
 	{ .id = "hlc-causal", .title = "a receive is later than its send", .points = 10, CLUSTER(hlc, 3),
 		SCRIPT = "5 x (a = 1 of all; ahead a; behind all-a; exchange all 50; for 150); behind all; exchange all 30; "
-			"for 500; exchange all 30; ahead n1; tick n1; behind all; tick n1 270; exchange all 20" },
+			"for 500; exchange all 30; ahead n1; tick n1; behind all; tick n1 1100; exchange all 20" },
 	{ .id = "hlc-restart", .title = "timestamps grow across restarts", .points = 5, CLUSTER(hlc, 2),
 		SCRIPT = "ahead n1; tick n1 3; behind all; kill n1; start n1; tick n1; ahead n1; tick n1; exchange n2 12; "
-			"kill n2; start n2; tick n2; 6 x (for 30; ahead n1; tick n1; exchange n2 3; 2 x (kill n2; start n2); tick n2)" },
+			"kill n2; start n2; tick n2; 6 x (for 30; ahead n1; tick n1; exchange n2 3; 2 x (kill n2; start n2); tick n2); "
+			"ahead n1; tick n1; behind all; tick n1 270; kill n1; start n1; exchange n1 3" },
 	{ .id = "hlc-garbage", .title = "malformed requests get error 12", .points = 5, CLUSTER(hlc, 2),
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ STORMS, .points = 5, CLUSTER(storm, 3), STORM_DAY, .swarm = { SWARM, .variants = variants } },

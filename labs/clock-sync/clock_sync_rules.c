@@ -151,7 +151,8 @@ static void need_accuracy(struct play *p, const struct op *op)
 		FAIL_OPS(p, OPS(op), .rule = "an interval is narrow", .kind = FINDING_COST,
 			.expected = play_text(p, "a width of at most %lld ms", (long long)limit),
 			.seen = play_text(p, "%s, which is %lld ms wide", say_answer(p, op), (long long)(c->latest - c->earliest)),
-			.hint = "does the node poll every 200 ms, and keep the sample that gives the narrowest interval now?");
+			.hint = "does the node poll every 200 ms, and keep the sample that gives the narrowest interval now, however "
+				"old it is?");
 	int64_t error = is(op, "read_time") ? error_ms(true_time(p, op), c->earliest, c->latest, limit) : 0;
 	if (error)
 		FAIL_OPS(p, OPS(op), .rule = "read_time is close to true time",
@@ -197,7 +198,8 @@ static void need_progress(struct play *p, const struct op *a)
 				.expected = "no reading below an earlier one of the same node",
 				.seen = play_text(p, "%s. Then %s, which is %lld ms less", say_answer(p, a), say_answer(p, b),
 					(long long)(data(a)->latest - data(b)->latest)),
-				.hint = "a new sample can move the estimate back. Does read_time remember its highest reading?");
+				.hint = "a new sample can move the estimate back. Does read_time remember its highest reading, however large "
+					"the correction is?");
 	}
 }
 
@@ -245,7 +247,7 @@ static const char *hint_for_order(struct play *p, const struct op *a, const stru
 		return "the node restarted in between. Does it save each timestamp before it replies, and load it in init?";
 	return data(b)->issued.physical < data(a)->issued.physical ?
 		"the wall clock can be behind the last timestamp. Is physical the maximum of both?" :
-		"when physical stays the same, does logical exceed the node's last one?";
+		"when physical stays the same, does logical exceed the node's last one, however large that is?";
 }
 
 static void need_causality(struct play *p, const struct op *b)
