@@ -92,6 +92,20 @@ static void cross_announcements(struct play *p, lane_set nodes, int64_t n)
 	play_heal(p);
 }
 
+/* The highest node is down for a minute, and then returns and crashes many times. Nothing may expire or wear out, and
+ * no timeout may keep growing. */
+static void flap(struct play *p, lane_set nodes, int64_t times)
+{
+	int top = play_nodes(p) - 1;
+	(void)nodes;
+	for (int64_t i = 0; i < times && play_time_is_exact(p); i++) {
+		play_kill(p, top);
+		(i ? election_need_agreement : election_need_long_agreement)(p);
+		play_start(p, top);
+		election_need_agreement(p);
+	}
+}
+
 static void need_sent_by(struct play *p, const char *type, int node, uint64_t since)
 {
 	uint64_t last;
@@ -156,7 +170,7 @@ static void play_script(struct play *p)
 	static const struct scene_word words[] = {
 		{ .name = "agree", .act = agree }, { .name = "elect", .act = elect }, { .name = "ambush", .act = ambush },
 		{ .name = "count", .act = count_messages }, { .name = "cross", .act = cross_announcements },
-		{ .name = "reelect", .act = need_full_elections }, { 0 },
+		{ .name = "reelect", .act = need_full_elections }, { .name = "flap", .act = flap }, { 0 },
 	};
 	election_begin_probes(p);
 	scene_play(p, play_test(p)->script, words);
@@ -247,6 +261,7 @@ static const struct part bully = { .id = "bully", .title = "the bully algorithm"
 
 /* Messages take 1 to 9 ms, and stay in order on each link. */
 #define CLUSTER(in, n, algorithm) .part = &(in), .nodes = (n), .config = "{\"algorithm\":\"" algorithm "\"}", \
+	.limit_ms = 600000, \
 	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = 4 * NS_PER_MS, .dist = DIST_UNIFORM, .in_order = true }
 #define SCRIPT .play = play_script, .script
 #define CRASHES .swarm = { .min_nodes = 3, .max_nodes = 6, .without = SWARM_ALL & ~SWARM_CRASH, .longest_ms = 5000, \
@@ -268,7 +283,7 @@ static const struct test tests[] = {
 		SCRIPT = "agree; kill n4; agree; kill n3; agree; kill n2; agree" },
 	{ .id = "detect-return", .title = "the old leader returns", .points = 10, CLUSTER(detect, 5, "bully"),
 		SCRIPT = "agree; kill n5; agree; start n5; agree; kill n2; start n2; agree; kill n5; start n5; agree; "
-			"a = n4; kill all-a; agree; start n5; for 150; kill n5; agree; start all; agree; cross" },
+			"a = n4; kill all-a; agree; start n5; for 150; kill n5; agree; start all; agree; cross; flap 18" },
 	{ .id = "ring-cost", .title = "at most 3n messages around the ring", .points = 10, CLUSTER(ring, 10, "ring"),
 		SCRIPT = "agree; count; reelect n5 n10; count" },
 	{ .id = "ring-skip", .title = "the token skips crashed nodes", .points = 10, CLUSTER(ring, 6, "ring"),
@@ -276,7 +291,8 @@ static const struct test tests[] = {
 			"start n3; agree; kill n4; kill n5; kill n6; agree; a = n2; kill all-a; agree" },
 	{ .id = "ring-crash", .title = "a token's holder or candidate crashes", .points = 10, CLUSTER(ring, 6, "ring"),
 		SCRIPT = "agree; kill n4; kill n6; elect n5; ambush n3; agree; start all; agree; elect n6; for 1; kill n6; agree; "
-			"start all; agree; kill n4; elect n1; ambush n3; agree; kill n1; start n1; agree" },
+			"start all; agree; kill n4; elect n1; ambush n3; agree; kill n1; start n1; agree; start all; agree; "
+			"flap 18" },
 	{ .id = "ring-storm", .title = "random crashes on the ring", .storms = DEFAULT_STORMS, .points = 5,
 		CLUSTER(ring, 5, "ring"), CRASHES },
 	{ STORMS, .points = 10, CLUSTER(storm, 5, "bully"), CRASHES },

@@ -3,7 +3,8 @@
 #include "canon.h"
 #include "scene.h"
 
-enum { POLL_MS = 200, STABLE_MS = 1000, LASTING_MS = 3000, NO_LEADER = -1, FIRST_PROBER = CLIENTS_MAX - NODES_MAX };
+enum { POLL_MS = 200, STABLE_MS = 1000, LASTING_MS = 3000, LONG_MS = 65000 };
+enum { NO_LEADER = -1, FIRST_PROBER = CLIENTS_MAX - NODES_MAX };
 
 struct election {
 	lane_set survivors;     /* up ever since the last agreement, or the start */
@@ -223,7 +224,12 @@ static const char *ring_hint(struct play *p)
 {
 	uint64_t election, coordinator;
 	election_count_sent(p, "election", scene_all(p), state(p)->agreed, &election);
-	election_count_sent(p, "coordinator", scene_all(p), state(p)->agreed, &coordinator);
+	size_t passes = election_count_sent(p, "coordinator", scene_all(p), election ? election : state(p)->agreed,
+		&coordinator);
+	if (passes > 3 * (size_t)play_nodes(p))
+		return play_text(p, "a coordinator token keeps circling: it was sent %zu times since the last election message, "
+			"most recently as %s. Which node takes it off the ring, and what if the winner that it names has crashed?",
+			passes, play_quote(p, trace_at(play_trace(p), coordinator)->text));
 	const struct event *last = trace_at(play_trace(p), election > coordinator ? election : coordinator);
 	const char *sent = play_text(p, "the last token: %s", say_event(p, last->seq));
 	if (play_is_up(p, last->dst))
@@ -239,17 +245,65 @@ static bool is_quiet(struct play *p)
 	return play_now(p) - state(p)->election_ns >= STABLE_MS * NS_PER_MS;
 }
 
+/* Whether the node has lately sent another node anything on a timer, other than an election's messages. */
+static bool sends_heartbeats(struct play *p, int node)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = trace_count(t); seq > 0 && play_now(p) - trace_at(t, seq)->t_ns < LASTING_MS * NS_PER_MS; seq--) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind == EVENT_SEND && e->src == node && lane_is_node(play_lanes(p), e->dst) &&
+			!has_type(p, e, "election") && !has_type(p, e, "coordinator") &&
+			(!e->cause || trace_at(t, e->cause)->kind != EVENT_RECV))
+			return true;
+	}
+	return false;
+}
+
+static const char *endless_hint(struct play *p, int top)
+{
+	uint64_t last, since = state(p)->disturbed > state(p)->agreed ? state(p)->disturbed : state(p)->agreed;
+	const char *name = play_node_name(p, top);
+	size_t announcements = election_count_sent(p, "coordinator", lane_bit(top), since, &last);
+	bool keeps_winning = announcements > 1 && play_now(p) - trace_at(play_trace(p), last)->t_ns < LASTING_MS * NS_PER_MS;
+	if (keeps_winning && play_steps_are_exact(p) && !sends_heartbeats(p, top))
+		return play_text(p, "%s wins again and again, and sends no heartbeats in between. Which timer keeps starting "
+			"elections? If the followers expect heartbeats, does a node start them every time that it wins, and keep them "
+			"going?", name);
+	if (keeps_winning)
+		return play_text(p, "%s wins again and again. Which timer or message keeps starting elections, and what should "
+			"reset or cancel it? Look at the first election message after one of its announcements", name);
+	return election_uses_ring(p) ?
+		"election messages are still being sent. Which node removes a token whose candidate has crashed? Does a timer "
+		"keep starting elections?" :
+		"election messages are still being sent. Which timer keeps starting elections, and what should reset or cancel it?";
+}
+
+/* The first election message after the last crash, if it took half of the time limit or more; otherwise 0. */
+static uint64_t late_detection(struct play *p)
+{
+	const struct trace *t = play_trace(p);
+	uint64_t crash = state(p)->disturbed;
+	if (!crash || trace_at(t, crash)->kind != EVENT_KILL)
+		return 0;
+	for (uint64_t seq = crash; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind == EVENT_SEND && has_type(p, e, "election"))
+			return e->t_ns - trace_at(t, crash)->t_ns >= ELECTION_DEADLINE_MS / 2 * NS_PER_MS ? seq : 0;
+	}
+	return 0;
+}
+
 static const char *agreement_hint(struct play *p, int top, const struct op *dissent)
 {
-	uint64_t last;
+	uint64_t last, late = dissent ? late_detection(p) : 0;
+	if (late)
+		return play_text(p, "the first election after the crash began only when %s. Why did it take so long to detect that "
+			"the leader has crashed?", say_event(p, late));
 	if (dissent && !election_uses_ring(p) && election_count_sent(p, "election", lane_bit(top), state(p)->agreed, &last) &&
 		play_now(p) - trace_at(play_trace(p), last)->t_ns > ELECTION_DEADLINE_MS / 2 * NS_PER_MS)
 		return bully_hint(p, top, dissent);
 	if (!dissent || !is_quiet(p))
-		return election_uses_ring(p) ?
-			"election messages are still being sent. Which node removes a token whose candidate has crashed? Does a timer "
-			"keep starting elections?" :
-			"election messages are still being sent. Which timer keeps starting elections, and what should reset or cancel it?";
+		return endless_hint(p, top);
 	if (election_count_sent(p, "election", scene_all(p), state(p)->agreed, &last))
 		return election_uses_ring(p) ? ring_hint(p) : bully_hint(p, top, dissent);
 	if (state(p)->disturbed && trace_at(play_trace(p), state(p)->disturbed)->kind == EVENT_KILL)
@@ -316,4 +370,9 @@ void election_need_agreement(struct play *p)
 void election_need_lasting_agreement(struct play *p)
 {
 	need_agreement_for(p, play_time_is_exact(p) ? LASTING_MS : STABLE_MS);
+}
+
+void election_need_long_agreement(struct play *p)
+{
+	need_agreement_for(p, play_time_is_exact(p) ? LONG_MS : STABLE_MS);
 }

@@ -27,6 +27,8 @@ void election_check_reply(struct play *, const struct op *);
 void election_need_agreement(struct play *);
 /* The same for three seconds, in which a timer that was never cancelled would start another election. */
 void election_need_lasting_agreement(struct play *);
+/* The same for over a minute. */
+void election_need_long_agreement(struct play *);
 /* The messages of a type that these nodes have sent after event `since`, and the last of them (0: none). */
 size_t election_count_sent(struct play *, const char *type, lane_set senders, uint64_t since, uint64_t *last);
 
