@@ -87,9 +87,50 @@ static void next_accrual(struct play *p, struct op *op, struct rng *rng, struct 
 	(asks_only_phi(p) ? next_phi : next_threshold)(p, op, rng, body, arg);
 }
 
+/* --- a partition of over a minute, after which no node may have given up on a peer --- */
+
+enum { LONG_PARTITION_MS = 67000, SPARSE_MS = 1030, DENSE_MS = 30, DENSE_PHASE_MS = 800 };
+
+static void poll_nodes(struct play *p, int64_t every_ms, int64_t for_ms)
+{
+	for (; for_ms > 0; for_ms -= every_ms) {
+		play_for(p, every_ms);
+		for (int node = 0; node < play_nodes(p); node++) {
+			if (!play_is_up(p, node))
+				continue;
+			const struct op *op = play_ask(p, node, "%s", play_test(p)->part->last);
+			need_answer(p, op);
+			need_keys(p, op);
+		}
+	}
+}
+
+/* The crash at the end shows what the nodes have learned. Only virtual time is cheap enough. */
+static void judge_with_long_partition(struct play *p)
+{
+	need_detector(p);
+	if (!play_time_is_exact(p) || !day_is_whole(p))
+		return;
+	int node = play_one(p, scene_all(p));
+	play_cut_off(p, lane_bit(node));
+	poll_nodes(p, SPARSE_MS, LONG_PARTITION_MS);
+	play_heal(p);
+	poll_nodes(p, DENSE_MS, DENSE_PHASE_MS);
+	play_kill(p, node);
+	poll_nodes(p, DENSE_MS, DENSE_PHASE_MS);
+	need_detector_again(p);
+}
+
 static void judge_accrual(struct play *p)
 {
-	(asks_only_phi(p) ? need_detector : judge_validation)(p);
+	(asks_only_phi(p) ? judge_with_long_partition : judge_validation)(p);
+}
+
+static void judge_timeouts(struct play *p)
+{
+	const char *id = play_test(p)->id;
+	bool is_about_outages = strcmp(id, "fixed-return") == 0 || strcmp(id, "adaptive-outage") == 0;
+	(is_about_outages ? judge_with_long_partition : need_detector)(p);
 }
 
 /* --- one node's heartbeats come in bursts. Then it crashes, and so does a node whose heartbeats were steady --- */
@@ -130,8 +171,8 @@ static const struct call calls[] = {
 
 #define PART(name, says, asks) .id = (name), .title = (says), .next = (asks), .settle_ms = 1
 static const struct part
-	fixed = { PART("fixed", "a fixed timeout", next_suspects), .last = SUSPECTS, .judge = need_detector },
-	adaptive = { PART("adaptive", "learning the timeout", next_suspects), .last = SUSPECTS, .judge = need_detector },
+	fixed = { PART("fixed", "a fixed timeout", next_suspects), .last = SUSPECTS, .judge = judge_timeouts },
+	adaptive = { PART("adaptive", "learning the timeout", next_suspects), .last = SUSPECTS, .judge = judge_timeouts },
 	accrual = { PART("phi", "the phi accrual detector", next_accrual), .last = PHI, .judge = judge_accrual },
 	tradeoff = { PART("tradeoff", "detection time against false positives", next_suspects), .last = SUSPECTS,
 		.begin = begin_links, .judge = need_detector },

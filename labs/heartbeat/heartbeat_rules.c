@@ -12,7 +12,7 @@
 enum {
 	PERIOD_ERROR_MS = 10,
 	LAG_MS = PERIOD_MS + PERIOD_ERROR_MS, /* a node may look for silent peers only when it sends heartbeats */
-	STEADY_TRUST_MS = 120,
+	STEADY_TRUST_MS = 120, LONG_SILENCE_MS = 10000,
 	READ_MS = 3, /* outside lockstep, a message that has just arrived may still be unread */
 	/* In real time, a node's clock and the trace disagree by as much as the node waited for a processor. */
 	REAL_SLACK_MS = 500, REAL_SLOW_MS = 100, REAL_SILENT_MS = 2000
@@ -44,7 +44,7 @@ static const struct wording
 	wrong_phi = { "Accrual: phi is -log10 of the probability that a heartbeat comes even later",
 		"Hayashibara et al.: The Phi Accrual Failure Detector (2004)", "{x}, {0} ms after {z} at {@a}", "{y}",
 		"does {b} use the normal distribution with this mean and standard deviation, and the logarithm to base 10? "
-		"If its mean or deviation differs, compare its window with the rules of part 2" };
+		"The deviation is at least 20 ms, and phi stays at 10 however long the silence is" };
 
 static const char *const early_hints[] = {
 	[FIXED] = "does {b} take timeout_ms from its config, and measure the silence on its monotonic clock? Before the "
@@ -65,6 +65,7 @@ struct link_state {
 	struct arrivals arrivals;
 	const struct event *received, *sent; /* the latest heartbeats, or NULL */
 	bool read_late;                      /* the node may have read the latest one long after it arrived */
+	int heartbeats, outages;             /* received; and the intervals among them that are left out */
 	bool was_suspected;                  /* in the node's previous reply */
 	const struct op *phi_op;             /* the latest reply to `phi`, or NULL */
 	double phi;                          /* in that reply */
@@ -129,8 +130,11 @@ static void on_send(struct detector_run *r, const struct event *e)
 static void on_arrival(struct detector_run *r, const struct event *e)
 {
 	struct link_state *l = link_of(r, e->dst, e->src);
-	if (l->received)
+	if (l->received) {
 		arrivals_add(&l->arrivals, in_ms(e->t_ns - l->received->t_ns));
+		l->outages += in_ms(e->t_ns - l->received->t_ns) > OUTAGE_MS;
+	}
+	l->heartbeats++;
 	l->received = e;
 	l->read_late = !r->node[e->dst].running;
 	if (l->read_late && play_time_is_exact(r->p))
@@ -218,6 +222,28 @@ static const char *clock_hint(const struct query *q)
 		"the wall clock of {b} has jumped. Are silences and intervals on the monotonic clock? If so: ";
 }
 
+/* The intervals that the node should have, and the rules that matter for these; or "". */
+static const char *window_hint(const struct query *q)
+{
+	struct play *p = q->r->p;
+	const struct link_state *l = q->link;
+	const char *list = "", *peer = play_node_name(p, q->peer);
+	int n = l->arrivals.count < WINDOW ? l->arrivals.count : WINDOW;
+	bool has_zero = false;
+	if (q->r->detector == FIXED || q->r->detector == OWN || q->silence.least > LONG_SILENCE_MS)
+		return "";
+	for (int i = n - 1; i >= 0; i--) {
+		list = play_text(p, "%s %.0f", list, l->arrivals.intervals[i]);
+		has_zero |= l->arrivals.intervals[i] < 1;
+	}
+	return play_text(p, "after %d heartbeats from %s, the window of {b} should %s%s%s%s%s. If it does: ", l->heartbeats, peer,
+		n ? play_text(p, "hold %d intervals, in ms:%s", n, list) : "be empty",
+		l->heartbeats <= WINDOW ? ". The time from init to the first heartbeat is not an interval" : "",
+		has_zero ? ". Heartbeats in the same millisecond add an interval of 0" : "",
+		l->outages ? ". An interval of more than 1,000 ms is left out, and the others are kept" : "",
+		n < MIN_SAMPLES ? ". With fewer than five, mean and deviation are both 100 ms" : "");
+}
+
 static void check_suspicion(const struct query *q, bool suspected)
 {
 	const struct detector_run *r = q->r;
@@ -227,12 +253,16 @@ static void check_suspicion(const struct query *q, bool suspected)
 	bool just_resumed = in_ms(q->op->call_ns - r->node[q->op->node].running_ns) <= LAG_MS;
 	if (suspected ? q->silence.most >= limit.least : q->silence.least <= limit.most || just_resumed)
 		return;
-	const char *hint = !suspected ? late_hints[r->detector] : !q->link->was_suspected ? early_hints[r->detector] :
-		"{b} suspected {x} before that heartbeat too. Does a heartbeat end a suspicion immediately?";
+	bool persists = suspected && q->link->was_suspected;
+	const char *hint = persists ?
+		"{b} suspected {x} before that heartbeat too. Does a heartbeat end a suspicion immediately?" :
+		suspected ? early_hints[r->detector] : late_hints[r->detector];
+	if (!suspected && q->silence.least > LONG_SILENCE_MS)
+		hint = "does {b} keep suspecting a peer, however long its silence is?";
 	struct facts f = { .at = { q->since->seq, q->op->return_seq }, .n = { llround(q->silence.most) },
 		.text = { play_node_name(r->p, q->peer), say_timeout(q, allowed), say_since(q) }, .nodes = lane_bit(q->peer) };
 	struct wording words = suspected ? too_early : too_late;
-	words.hint = play_text(r->p, "%s%s", clock_hint(q), hint);
+	words.hint = play_text(r->p, "%s%s%s", clock_hint(q), persists ? "" : window_hint(q), hint);
 	play_fail_as(r->p, &words, &f);
 }
 
@@ -260,7 +290,7 @@ static void check_phi(const struct query *q, double phi)
 		phi_of(arrivals_estimate(&q->link->arrivals), q->silence.most), play_node_name(p, q->peer), say_estimate(q));
 	FAIL_AS(p, &wrong_phi, .at = { q->since->seq, q->op->return_seq }, .n = { llround(q->silence.most) },
 		.text = { expected, say_answer(p, q->op), say_since(q) },
-		.hint = play_text(p, "%s%s", clock_hint(q), wrong_phi.hint));
+		.hint = play_text(p, "%s%s%s", clock_hint(q), window_hint(q), wrong_phi.hint));
 }
 
 static void measure_quality(const struct query *q, bool suspected)
@@ -424,7 +454,7 @@ static void read_config(struct detector_run *r)
 		r->deviations[threshold] = phi_deviations(threshold);
 }
 
-void need_detector(struct play *p)
+static struct detector_run *check_trace(struct play *p)
 {
 	const struct trace *t = play_trace(p);
 	struct detector_run *r = arena_zero(play_arena(p), sizeof *r);
@@ -443,5 +473,15 @@ void need_detector(struct play *p)
 		if (replies[seq] && r->node[replies[seq]->node].ready)
 			on_reply(r, replies[seq]);
 	}
-	report_quality(r);
+	return r;
+}
+
+void need_detector(struct play *p)
+{
+	report_quality(check_trace(p));
+}
+
+void need_detector_again(struct play *p)
+{
+	check_trace(p);
 }

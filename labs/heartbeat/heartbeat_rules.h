@@ -12,5 +12,7 @@ enum { THRESHOLD_MAX = 8, THRESHOLD_DEFAULT = 8 };
 
 /* The detector is the one that the test's config names. The op of a `suspects` holds its threshold in `key`, or 0. */
 void need_detector(struct play *);
+/* The same without the measurements, after a further phase. */
+void need_detector_again(struct play *);
 
 #endif
