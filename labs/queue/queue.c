@@ -299,6 +299,26 @@ static void drop_without_dead_letter(struct play *p)
 			.hint = "this subscription has no dead_letter. Does the limit still apply?");
 }
 
+static void play_at_scale(struct play *p)
+{
+	static const struct {
+		const char *test;
+		void (*play)(struct play *, enum queue_feature);
+		enum queue_feature features;
+	} phases[] = {
+		{ "once-group", queue_play_many_subscriptions, QUEUE_ONCE },
+		{ "ack-redeliver", queue_play_many_deliveries, QUEUE_ACKS },
+		{ "ack-prefetch", queue_play_many_messages, QUEUE_ACKS },
+		{ "dead-letter", queue_play_many_deliveries, QUEUE_DEAD_LETTERS },
+		{ "dead-letter", queue_play_many_messages, QUEUE_DEAD_LETTERS },
+		{ "durable-restart", queue_play_many_messages, QUEUE_DURABILITY },
+		{ "durable-changes", queue_play_many_subscriptions, QUEUE_DURABILITY },
+	};
+	for (size_t i = 0; i < ARRAY_LEN(phases) && play_time_is_exact(p); i++)
+		if (strcmp(play_test(p)->id, phases[i].test) == 0)
+			phases[i].play(p, phases[i].features);
+}
+
 /* When every deadline has passed, a new consumer empties each subscription. */
 static void judge(struct play *p)
 {
@@ -317,8 +337,10 @@ static void judge(struct play *p)
 	need_odd_refused(p);
 	if (in_part(p, "dead") && day_is_whole(p))
 		drop_without_dead_letter(p);
-	if (day_is_whole(p) && !play_test(p)->storms && !play_test(p)->day.garbage)
+	if (day_is_whole(p) && !play_test(p)->storms && !play_test(p)->day.garbage) {
 		queue_play_session(p, SESSION_REQUESTS);
+		play_at_scale(p);
+	}
 }
 
 /* --- scripted tests --- */
@@ -449,7 +471,7 @@ static const struct part once = PART("once", "at-most-once delivery"), ack = PAR
 	dead = PART("dead", "dead letters"), subject = PART("subject", "subjects and independent subscribers"),
 	durable = PART("durable", "durable subscriptions");
 
-#define BROKER(in, subscriptions) .part = &(in), .nodes = 1, .script = (subscriptions)
+#define BROKER(in, subscriptions) .part = &(in), .nodes = 1, .script = (subscriptions), .limit_ms = 600000
 #define BUSY .day = { .clients = 8, .rate = 150, .count = 300, .answered = 100 }
 #define DURABLE "metrics billing shipping returns"
 #define BROKER_FAULTS .swarm.without = (SWARM_ALL & ~(SWARM_PAUSE | SWARM_CRASH))

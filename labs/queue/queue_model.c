@@ -105,6 +105,8 @@ static _Noreturn void fail(struct model *m, const struct model_subscription *s, 
 	uint64_t crash = last_event(p, EVENT_KILL, 0, LANE_NONE, op->return_seq);
 	f.seen = play_text(p, "%s%s%s", say_answer(p, op), s->is.subject ? "; " : "",
 		s->is.subject ? say_subscription(p, s) : "");
+	if (m->remark)
+		f.hint = play_text(p, "%s %s", m->remark, f.hint);
 	if (s->repeated)
 		f.hint = play_text(p, "%s Does the later subscribe at %s leave the subject, the options and the queue unchanged?",
 			f.hint, say_time(p, s->repeated->call_ns));

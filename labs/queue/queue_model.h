@@ -32,6 +32,7 @@ enum { MODEL_SUBSCRIPTIONS = 4 };
 struct model {
 	struct play *p;
 	struct model_subscription subscription[MODEL_SUBSCRIPTIONS];
+	const char *remark; /* begins each hint; or NULL */
 	bool keeps_ids; /* the broker has redelivered a message with the same id */
 	bool dead_letters_may_lag; /* a receive need not find one yet */
 	bool undecided; /* a reply had two explanations, or came too near a deadline. The model has stopped */
@@ -51,6 +52,14 @@ void model_answer(struct model *, struct model_subscription *, struct model_mess
 bool model_pass_deadlines(struct model *);
 /* Crashes and restarts the broker, and waits for all deadlines. `torn`: only the first file of its last step stays. */
 void model_crash(struct model *, bool torn);
+
+/* What a part of the lesson adds. Each includes those before it. */
+enum queue_feature { QUEUE_ONCE, QUEUE_ACKS, QUEUE_DEAD_LETTERS, QUEUE_WILDCARDS, QUEUE_DURABILITY };
+
+/* queue_scale.c: large counts, sizes and times, with these features. They need virtual time. */
+void queue_play_many_messages(struct play *, enum queue_feature);
+void queue_play_many_deliveries(struct play *, enum queue_feature);
+void queue_play_many_subscriptions(struct play *, enum queue_feature);
 
 /* queue_session.c: random subscriptions, messages and requests, with the features of the test's part. */
 void queue_play_session(struct play *, int requests);

@@ -3,14 +3,13 @@
 #include "weather.h"
 
 enum { SUBJECTS = 4 };
-enum feature { ONCE, ACKS, DEAD_LETTERS, WILDCARDS, DURABILITY };
 
 #define PICK(s, list) (list)[rng_below(play_rng((s)->model.p), ARRAY_LEN(list))]
 #define LONG "0123456789012345678901234567890123456789012345678901234567890123456789"
 
 struct session {
 	struct model model;
-	enum feature features; /* this one and those before it */
+	enum queue_feature features; /* this one and those before it */
 	const char *subject[SUBJECTS];
 	int published;
 };
@@ -25,7 +24,7 @@ static bool one_in(struct session *s, uint64_t n)
 static const char *draw_token(struct session *s)
 {
 	static const char *const tokens[] = { "a", "a", "ab", "b", "A", "a-b", "a" LONG, "a" LONG "b", "*a" };
-	return tokens[rng_below(play_rng(s->model.p), ARRAY_LEN(tokens) - (s->features < WILDCARDS))];
+	return tokens[rng_below(play_rng(s->model.p), ARRAY_LEN(tokens) - (s->features < QUEUE_WILDCARDS))];
 }
 
 /* Most subjects extend an earlier one, so that patterns nearly match them. */
@@ -45,7 +44,7 @@ static const char *draw_pattern(struct session *s)
 {
 	struct play *p = s->model.p;
 	const char *subject = PICK(s, s->subject), *pattern = "";
-	if (s->features < WILDCARDS || one_in(s, 4))
+	if (s->features < QUEUE_WILDCARDS || one_in(s, 4))
 		return subject;
 	for (const char *dot = ""; *subject; dot = ".") {
 		int n = (int)strcspn(subject, ".");
@@ -62,14 +61,14 @@ static struct queue_subscription draw_subscription(struct session *s)
 {
 	static const int ack_ms[] = { 0, 300, 700, 1500 }, limits[] = { 0, 1, 2, 3 };
 	struct queue_subscription q = { .subject = draw_pattern(s) };
-	q.durable = s->features >= DURABILITY && !one_in(s, 4);
-	if (s->features >= ACKS) {
+	q.durable = s->features >= QUEUE_DURABILITY && !one_in(s, 4);
+	if (s->features >= QUEUE_ACKS) {
 		q.ack_ms = PICK(s, ack_ms);
 		q.prefetch = PICK(s, limits);
 	}
-	if (s->features >= DEAD_LETTERS)
+	if (s->features >= QUEUE_DEAD_LETTERS)
 		q.max_deliveries = PICK(s, limits);
-	if (s->features >= DEAD_LETTERS && (q.durable || s->features < DURABILITY) && !one_in(s, 4))
+	if (s->features >= QUEUE_DEAD_LETTERS && (q.durable || s->features < QUEUE_DURABILITY) && !one_in(s, 4))
 		q.dead_letter = PICK(s, s->subject);
 	return q;
 }
@@ -137,7 +136,7 @@ static void answer(struct session *s, struct model_subscription *in, enum queue_
 	bool moves = c && kind == QUEUE_NACK && c->state == MESSAGE_IN_FLIGHT && in->is.dead_letter &&
 		c->deliveries == in->is.max_deliveries;
 	model_answer(&s->model, in, c, kind);
-	if (moves && s->features >= DURABILITY && one_in(s, 2))
+	if (moves && s->features >= QUEUE_DURABILITY && one_in(s, 2))
 		crash(s, play_steps_are_exact(s->model.p));
 }
 
@@ -151,11 +150,11 @@ static void step(struct session *s)
 	} else if (draw < 12) {
 		const char *subject = PICK(s, s->subject);
 		model_publish(m, subject, draw_value(s));
-	} else if (draw < 26 || s->features < ACKS) {
+	} else if (draw < 26 || s->features < QUEUE_ACKS) {
 		receive(s, in);
 	} else if (draw < 35) {
 		answer(s, in, draw < 29 ? QUEUE_ACK : QUEUE_NACK);
-	} else if (draw < 38 || s->features < DURABILITY) {
+	} else if (draw < 38 || s->features < QUEUE_DURABILITY) {
 		play_for(m->p, rng_between(play_rng(m->p), 1, 400));
 	} else if (draw == 38) {
 		model_unsubscribe(m, in);
@@ -181,14 +180,14 @@ void queue_play_session(struct play *p, int requests)
 	static const char *const parts[] = { "once", "ack", "dead", "subject", "durable" };
 	static const char *const names[MODEL_SUBSCRIPTIONS] = { "q1", "q10", "Q1", "q" };
 	struct session s = { .model.p = p };
-	while (s.features < DURABILITY && strcmp(parts[s.features], play_test(p)->part->id) != 0)
+	while (s.features < QUEUE_DURABILITY && strcmp(parts[s.features], play_test(p)->part->id) != 0)
 		s.features++;
 	for (size_t i = 0; i < MODEL_SUBSCRIPTIONS; i++)
 		s.model.subscription[i].is.name = names[i];
-	if (s.features == DURABILITY && play_steps_are_exact(p))
+	if (s.features == QUEUE_DURABILITY && play_steps_are_exact(p))
 		play_watch_writes(p, lane_bit(0));
 	if (!play_time_is_exact(p))
-		s.features = ONCE; /* in real time, the waits for deadlines would take too long */
+		s.features = QUEUE_ONCE; /* in real time, the waits for deadlines would take too long */
 	draw_subjects(&s);
 	play_note(p, "one client sends random requests to new subscriptions");
 	for (; requests > 0 && !s.model.undecided; requests--) {
