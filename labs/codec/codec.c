@@ -47,7 +47,7 @@ static struct request request_begin(struct play *p, struct rng *rng, struct buf 
 		history_count(play_history(p)) < SMALL_REQUESTS && !play_test(p)->storms };
 	r.e->account = sample_account(rng, r.small);
 	if (!r.small && r.e->account.changes_n < 8 && rng_below(rng, 100) == 0)
-		r.e->account.name = sample_long_name(rng, play_arena(p));
+		r.e->account.name = sample_long_text(rng, play_arena(p));
 	buf_cstr(&r.bytes);
 	return r;
 }
@@ -134,7 +134,7 @@ static void from_any_proto(struct request *r)
 	proto_encode(&r->bytes, &r->e->account, r->rng);
 	with_bytes(r, "proto_decode");
 	r->e->hint = "fields can come in any order. Does the last value of a field win? Do you collect the changes from "
-		"every occurrence, packed or not?";
+		"every occurrence, packed or not? A varint may be longer than necessary";
 }
 
 /* Bytes from a writer with version 2 of the schema, or a later one. */
@@ -195,6 +195,10 @@ static void set_email(struct request *r, struct slice email)
 static void ask_set_email(struct request *r)
 {
 	struct slice old = r->e->account.email;
+	if (play_test(r->p)->storms && rng_below(r->rng, 40) == 0) {
+		set_email(r, sample_long_text(r->rng, play_arena(r->p)));
+		return;
+	}
 	set_email(r, old.n && rng_below(r->rng, 6) == 0 ? old :
 		rng_below(r->rng, 12) ? sample_email(r->rng) : SLICE("\"a\\b%s\"@example.org"));
 }
@@ -229,7 +233,25 @@ static void from_avro(struct request *r)
 	avro_encode(&r->bytes, &r->e->account, &AVRO_READER, r->small ? NULL : r->rng);
 	with_bytes(r, "avro_decode");
 	r->e->hint = "do you read blocks until the count 0, and the size that follows a negative count? Every long "
-		"uses ZigZag";
+		"uses ZigZag, and can take several bytes";
+}
+
+/* Names the fields that the reader drops, because a verdict has no room for the whole schema. */
+static const char *resolution_hint(struct play *p, const struct avro_schema *writer)
+{
+	const char *dropped = "";
+	bool drops_array = false;
+	for (const struct avro_field *f = writer->fields; f < writer->fields + writer->n; f++) {
+		if (avro_reader_has(f->name))
+			continue;
+		dropped = play_text(p, "%s%s%s (%s)", dropped, *dropped ? ", " : "", f->name, f->type);
+		drops_array |= strcmp(f->type, "array") == 0;
+	}
+	return play_text(p, "%s%sdo you read all %zu fields of the writer's schema, in its order, and match their whole names? Do "
+		"the fields that it lacks get the reader's defaults?",
+		*dropped ? play_text(p, "the reader must read and drop %s. ", play_quote(p, slice_of(dropped))) : "",
+		drops_array ? "A dropped array also ends only at the count 0, after any number of blocks with positive or negative "
+			"counts. Otherwise: " : "", writer->n);
 }
 
 static void from_other_avro(struct request *r)
@@ -239,8 +261,7 @@ static void from_other_avro(struct request *r)
 	with_bytes(r, "avro_decode");
 	buf_str(r->body, ",\"writer\":");
 	avro_schema_print(r->body, &writer);
-	r->e->hint = "do you read every field of the writer's schema, in its order? Do the fields that it lacks get the "
-		"reader's defaults?";
+	r->e->hint = resolution_hint(r->p, &writer);
 }
 
 #define HEX(type, hex) "{\"type\":\"" type "\",\"hex\":\"" hex "\""

@@ -39,6 +39,18 @@ static int version_during(struct play *p, const struct op *op)
 	return version;
 }
 
+/* Ends the hint with what is unusually large in the request, if anything is. */
+static const char *with_sizes(struct play *p, const struct op *op, const char *hint)
+{
+	enum { MANY_UNKNOWN = 8, LONG_REQUEST = 1000 };
+	const struct account *a = &((const struct expectation *)op->data)->account;
+	if (a->unknown_n <= MANY_UNKNOWN && op->request.n < LONG_REQUEST)
+		return hint;
+	return play_text(p, "%s%s This request is also large, with %zu bytes of JSON%s, so check for fixed limits", hint,
+		hint[strlen(hint) - 1] == '?' ? "" : ".", op->request.n,
+		a->unknown_n > MANY_UNKNOWN ? play_text(p, " and %zu unknown fields", a->unknown_n) : "");
+}
+
 /* --- comparing records --- */
 
 static struct slice as_json(struct play *p, const struct account *a)
@@ -114,8 +126,8 @@ static void check_record(struct play *p, const struct op *op, const struct expec
 			.expected = play_text(p, "%s from %s", say_member(p, want, field), say_bytes(p, e->bytes)),
 			.seen = play_text(p, "%s returned %s at %s", play_node_name(p, op->node), say_member(p, op->answer, field),
 				say_time(p, op->return_ns)),
-			.hint = strcmp(field, "email") ? e->hint :
-				"does version 2 read field 16, with \"\" as the default? If it occurs twice, the last value wins");
+			.hint = with_sizes(p, op, strcmp(field, "email") ? e->hint :
+				"does version 2 read field 16, with \"\" as the default? If it occurs twice, the last value wins"));
 }
 
 /* --- replies with bytes --- */
@@ -186,13 +198,14 @@ static void check_encoding(struct play *p, const struct op *op, const struct exp
 			.rule = is_update ? "an update changes only its own fields" : "the bytes encode the record",
 			.expected = play_text(p, "%s; %s", say_member(p, want, field), source),
 			.seen = play_text(p, "%s, which decodes to %s", reply, say_member(p, seen, field)),
-			.hint = hint_for_field(p, op, field));
+			.hint = with_sizes(p, op, hint_for_field(p, op, field)));
 	if (!same_unknown(&e->account, &got))
 		FAIL_OPS(p, OPS(op), .rule = is_update ? "unknown fields are preserved" : "the bytes encode the record",
 			.expected = play_text(p, "%s; %s", say_unknown(p, &e->account), source),
 			.seen = play_text(p, "%s, which has %s", reply, say_unknown(p, &got)),
-			.hint = is_update ? "does your node write unknown fields back, with every occurrence and in their order?" :
-				"which tag has a field number or wire type that the schema lacks?");
+			.hint = with_sizes(p, op,
+				is_update ? "does your node write unknown fields back, with every occurrence and in their order?" :
+				"which tag has a field number or wire type that the schema lacks?"));
 }
 
 /* --- refusals --- */
@@ -225,7 +238,7 @@ void codec_check_reply(struct play *p, const struct op *op)
 	if (!e->malformed && rejected)
 		FAIL_OPS(p, OPS(op), .rule = "valid input is accepted",
 			.expected = play_text(p, "%s_ok for %s", op->f, play_quote(p, op->request)), .seen = say_answer(p, op),
-			.hint = e->hint ? e->hint : "which of your checks rejects this request?");
+			.hint = with_sizes(p, op, e->hint ? e->hint : "which of your checks rejects this request?"));
 	if ((is(op, "set_email") || is(op, "get_email")) && (refused || op->status == OP_OK))
 		check_version(p, op, refused);
 	if (op->status != OP_OK)

@@ -3,13 +3,6 @@
 
 enum { TOO_LONG = 11, UNKNOWN_NUMBER = 21 };
 
-void varint_pad(struct buf *out, uint64_t value, size_t size)
-{
-	for (size_t i = 1; i < size || value > 0x7f; i++, value >>= 7)
-		buf_char(out, (char)(value | 0x80));
-	buf_char(out, (char)value);
-}
-
 static void write_unfinished_varint(struct rng *rng, struct buf *out)
 {
 	for (int64_t n = rng_between(rng, 1, 10); n > 0; n--)

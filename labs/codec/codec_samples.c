@@ -2,6 +2,7 @@
 #include "codec_wire.h"
 
 enum { NUMBER_BITS = 50, LONG_LIST = 64 /* its count takes two bytes in Avro */, VERY_LONG_LIST = 300 };
+enum { LONGEST_LIST = 1100, MANY_UNKNOWN = 70 };
 
 /* Its length is next to one at which the length's varint grows, in Avro or in Protobuf, or outgrows a byte. */
 static struct slice boundary_text(struct rng *rng)
@@ -30,7 +31,7 @@ int64_t sample_number(struct rng *rng, bool is_signed, bool small)
 
 struct slice sample_email(struct rng *rng)
 {
-	static const char *const emails[] = { "a@example.org", "b@example.org", "zoë@example.org", "c@example.com" };
+	static const char *const emails[] = { "a@example.org", "b@example.org", "zoë@example.org", " C@Example.com " };
 	uint64_t shape = rng_below(rng, 8);
 	if (shape < 2)
 		return SLICE("");
@@ -40,7 +41,7 @@ struct slice sample_email(struct rng *rng)
 struct account sample_account(struct rng *rng, bool small)
 {
 	static const char *const names[] = { "cash", "rent", "tax", "", "café", "貯金", "gifts 🎁",
-		"a \"joint\" account", "C:\\new\t100%s\n",
+		"a \"joint\" account", "C:\\new\t100%s\n", " Petty Cash ",
 		("savings for a journey around the world by train, by ship and on foot, which needs a name of more than one "
 			"hundred and twenty-seven bytes") };
 	struct account a = { .id = sample_number(rng, false, small) };
@@ -50,13 +51,14 @@ struct account sample_account(struct rng *rng, bool small)
 	a.balance = sample_number(rng, true, small);
 	a.changes_n = !small && rng_below(rng, 12) == 0 ? LONG_LIST : rng_below(rng, small ? 3 : 6);
 	if (a.changes_n == LONG_LIST && rng_below(rng, 6) == 0)
-		a.changes_n = VERY_LONG_LIST;
+		a.changes_n = rng_below(rng, 3) ? VERY_LONG_LIST : LONGEST_LIST;
 	for (size_t i = 0; i < a.changes_n; i++)
-		a.changes[i] = i > 0 && rng_below(rng, 4) == 0 ? a.changes[i - 1] : sample_number(rng, true, small);
+		a.changes[i] = i > 0 && rng_below(rng, 4) == 0 ? a.changes[i - 1] :
+			sample_number(rng, true, small || a.changes_n == LONGEST_LIST);
 	return !small && rng_below(rng, 16) == 0 ? (struct account){ .name = SLICE("") } : a;
 }
 
-struct slice sample_long_name(struct rng *rng, struct arena *arena)
+struct slice sample_long_text(struct rng *rng, struct arena *arena)
 {
 	size_t n = rng_below(rng, 2) ? 1100 : 4200;
 	return (struct slice){ memset(arena_alloc(arena, n), 'x', n), n };
@@ -78,14 +80,14 @@ void sample_unknown_fields(struct rng *rng, struct arena *arena, struct account 
 	static const int types[] = { WIRE_VARINT, WIRE_I64, WIRE_LEN, WIRE_I32 };
 	uint64_t number = FIELD_CHANGES;
 	int type = WIRE_VARINT;
-	for (int64_t n = rng_between(rng, 1, 3); n > 0; n--) {
+	for (int64_t n = rng_below(rng, 25) ? rng_between(rng, 1, 3) : MANY_UNKNOWN; n > 0; n--) {
 		if (!a->unknown_n || rng_below(rng, 3)) { /* otherwise the field is repeated */
 			number = next_field_number(rng, number);
 			type = types[rng_below(rng, ARRAY_LEN(types))];
 		}
 		size_t size = type == WIRE_I64 ? 8 : type == WIRE_I32 ? 4 : type == WIRE_LEN ? rng_below(rng, 6) : 0;
 		if (type == WIRE_LEN && rng_below(rng, 4) == 0)
-			size = boundary_text(rng).n;
+			size = a->unknown_n || rng_below(rng, 4) ? boundary_text(rng).n : sample_long_text(rng, arena).n;
 		char *payload = arena_alloc(arena, size + 1);
 		for (size_t i = 0; i < size; i++)
 			payload[i] = (char)rng_next(rng);
@@ -99,6 +101,17 @@ static void insert_anywhere(struct rng *rng, struct avro_schema *s, struct avro_
 	size_t at = rng_below(rng, s->n + 1);
 	s->fields[s->n++] = s->fields[at];
 	s->fields[at] = f;
+}
+
+/* Fills the schema with fields that the reader drops. */
+static void add_many_fields(struct rng *rng, struct avro_schema *writer)
+{
+#define TEN(tens) tens "0", tens "1", tens "2", tens "3", tens "4", tens "5", tens "6", tens "7", tens "8", tens "9"
+	static const char *const names[WRITER_FIELDS_MAX] = { TEN("f"), TEN("f1"), TEN("f2"), TEN("f3") };
+#undef TEN
+	static const char *const types[] = { "long", "long", "string", "array" };
+	while (writer->n < WRITER_FIELDS_MAX - 1)
+		insert_anywhere(rng, writer, (struct avro_field){ names[writer->n], types[rng_below(rng, ARRAY_LEN(types))] });
 }
 
 struct avro_schema sample_writer(struct rng *rng, struct account *a)
@@ -123,6 +136,8 @@ struct avro_schema sample_writer(struct rng *rng, struct account *a)
 	for (size_t i = 0; i < ARRAY_LEN(added); i++)
 		if (rng_below(rng, 3) == 0)
 			insert_anywhere(rng, &writer, added[i][rng_below(rng, ARRAY_LEN(added[i]))]);
+	if (rng_below(rng, 30) == 0)
+		add_many_fields(rng, &writer);
 	return writer;
 }
 

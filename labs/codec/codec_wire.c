@@ -23,6 +23,12 @@ static bool varies(struct rng *variation, uint64_t one_in)
 	return variation && rng_below(variation, one_in) == 0;
 }
 
+/* The mean number of items in a packed run or a block. In a long one, its count and size take several bytes. */
+static uint64_t run_length(struct rng *variation, size_t items)
+{
+	return items > 8 && varies(variation, 2) ? 200 : 3;
+}
+
 /* --- hex and varints --- */
 
 const char *hex_encode(struct arena *arena, struct slice bytes)
@@ -55,11 +61,16 @@ static int64_t zigzag_decode(uint64_t n)
 	return n & 1 ? -(int64_t)(n >> 1) - 1 : (int64_t)(n >> 1);
 }
 
+void varint_pad(struct buf *out, uint64_t value, size_t size)
+{
+	for (size_t i = 1; i < size || value > 0x7f; i++, value >>= 7)
+		buf_char(out, (char)(value | 0x80));
+	buf_char(out, (char)value);
+}
+
 void varint_encode(struct buf *out, uint64_t n)
 {
-	for (; n > 0x7f; n >>= 7)
-		buf_char(out, (char)(n | 0x80));
-	buf_char(out, (char)n);
+	varint_pad(out, n, 1);
 }
 
 static struct slice read_bytes(struct reader *r, uint64_t n)
@@ -97,13 +108,19 @@ static void read_change(struct reader *r, struct account *a, uint64_t zigzag)
 
 /* --- Protobuf --- */
 
-static void write_field(struct buf *out, struct wire_field f)
+/* Its value or length takes at least `size` bytes. */
+static void write_padded_field(struct buf *out, struct wire_field f, size_t size)
 {
 	varint_encode(out, f.number << 3 | (uint64_t)f.type);
 	if (f.type == WIRE_VARINT || f.type == WIRE_LEN)
-		varint_encode(out, f.type == WIRE_LEN ? f.payload.n : f.value);
+		varint_pad(out, f.type == WIRE_LEN ? f.payload.n : f.value, size);
 	if (f.payload.n)
 		buf_slice(out, f.payload);
+}
+
+static void write_field(struct buf *out, struct wire_field f)
+{
+	write_padded_field(out, f, 1);
 }
 
 /* The variations are an earlier value that the last one replaces, and an explicit default. */
@@ -119,6 +136,7 @@ static void write_scalar(struct buf *out, struct wire_field f, struct rng *varia
 /* The variations are unpacked elements and several packed runs, which may be empty. */
 static void write_changes(struct buf *out, const struct account *a, struct rng *variation)
 {
+	uint64_t run_items = run_length(variation, a->changes_n);
 	if (varies(variation, 8))
 		write_field(out, (struct wire_field){ .number = FIELD_CHANGES, .type = WIRE_LEN });
 	for (size_t i = 0; i < a->changes_n;) {
@@ -129,7 +147,7 @@ static void write_changes(struct buf *out, const struct account *a, struct rng *
 		struct buf run = BUF_EMPTY;
 		do
 			varint_encode(&run, zigzag_encode(a->changes[i++]));
-		while (i < a->changes_n && !varies(variation, 3));
+		while (i < a->changes_n && !varies(variation, run_items));
 		write_field(out, (struct wire_field){ FIELD_CHANGES, WIRE_LEN, 0, buf_as_slice(&run) });
 		buf_done(&run);
 	}
@@ -137,7 +155,8 @@ static void write_changes(struct buf *out, const struct account *a, struct rng *
 
 static struct wire_field read_field(struct reader *r);
 
-/* Moves the fields of all groups to `out`. The variation interleaves the groups, and keeps the order within each. */
+/* Moves the fields of all groups to `out`. The variation interleaves the groups, and keeps the order within each.
+ * It also pads a few values and lengths, as a writer does that reserves their space in advance. */
 static void merge_groups(struct buf *out, struct buf *groups, struct rng *variation)
 {
 	struct reader unread[GROUPS];
@@ -147,7 +166,7 @@ static void merge_groups(struct buf *out, struct buf *groups, struct rng *variat
 			unread[n++] = (struct reader){ .rest = buf_as_slice(&groups[i]) };
 	for (size_t done = 0; done < n;) {
 		struct reader *r = &unread[done + (variation ? rng_below(variation, n - done) : 0)];
-		write_field(out, read_field(r));
+		write_padded_field(out, read_field(r), varies(variation, 40) ? 4 : 1);
 		if (!r->rest.n)
 			*r = unread[done++];
 	}
@@ -228,6 +247,14 @@ const char *proto_decode(struct slice bytes, struct account *a)
 
 /* --- Avro --- */
 
+bool avro_reader_has(const char *field)
+{
+	for (size_t i = 0; i < AVRO_READER.n; i++)
+		if (strcmp(field, AVRO_READER.fields[i].name) == 0)
+			return true;
+	return false;
+}
+
 static void write_long(struct buf *out, int64_t n)
 {
 	varint_encode(out, zigzag_encode(n));
@@ -243,12 +270,13 @@ static void write_string(struct buf *out, struct slice s)
 /* The variations are several blocks, and blocks with a negative count and a size in bytes. */
 static void write_array(struct buf *out, const int64_t *items, size_t n, struct rng *variation)
 {
+	uint64_t block_items = run_length(variation, n);
 	for (size_t i = 0; i < n;) {
 		struct buf block = BUF_EMPTY;
 		size_t first = i;
 		do
 			write_long(&block, items[i++]);
-		while (i < n && !varies(variation, 3));
+		while (i < n && !varies(variation, block_items));
 		bool has_size = varies(variation, 2);
 		write_long(out, has_size ? -(int64_t)(i - first) : (int64_t)(i - first));
 		if (has_size)
@@ -264,10 +292,7 @@ void avro_encode(struct buf *out, const struct account *account, const struct av
 {
 	for (const struct avro_field *f = writer->fields; f < writer->fields + writer->n; f++) {
 		struct account a = *account;
-		bool is_known = false;
-		for (size_t i = 0; i < AVRO_READER.n; i++)
-			is_known |= strcmp(f->name, AVRO_READER.fields[i].name) == 0;
-		if (!is_known)
+		if (!avro_reader_has(f->name))
 			a = sample_account(variation, rng_below(variation, 4) != 0);
 		if (strcmp(f->type, "long") == 0)
 			write_long(out, strcmp(f->name, "id") == 0 ? a.id : a.balance);

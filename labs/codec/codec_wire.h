@@ -7,7 +7,7 @@
 
 #include "arena.h"
 
-enum { CHANGES_MAX = 320, UNKNOWN_MAX = 8, WRITER_FIELDS_MAX = 7 };
+enum { CHANGES_MAX = 1120, UNKNOWN_MAX = 80, WRITER_FIELDS_MAX = 40 };
 enum field_number { FIELD_ID = 1, FIELD_NAME = 2, FIELD_BALANCE = 3, FIELD_CHANGES = 4, FIELD_EMAIL = 16 };
 enum wire_type { WIRE_VARINT = 0, WIRE_I64 = 1, WIRE_LEN = 2, WIRE_I32 = 5 };
 
@@ -35,10 +35,13 @@ struct avro_schema {
 	size_t n;
 };
 extern const struct avro_schema AVRO_READER;
+bool avro_reader_has(const char *field);
 
 /* --- codec_wire.c. A decoder returns NULL, or a static text that says why the bytes are invalid --- */
 uint64_t zigzag_encode(int64_t);
 void varint_encode(struct buf *, uint64_t);
+/* A valid varint of the value, with so many bytes or more. Above 10 it is malformed. */
+void varint_pad(struct buf *, uint64_t value, size_t size);
 void proto_encode(struct buf *, const struct account *, struct rng *variation);
 const char *proto_decode(struct slice bytes, struct account *);
 /* A field that the account lacks gets an arbitrary value, which needs the rng. */
@@ -60,15 +63,13 @@ struct account sample_account(struct rng *, bool small);
 void sample_unknown_fields(struct rng *, struct arena *, struct account *);
 /* An older or newer schema that AVRO_READER can read. Fields that it lacks get their defaults in the account. */
 struct avro_schema sample_writer(struct rng *, struct account *);
-/* A name of several thousand bytes. */
-struct slice sample_long_name(struct rng *, struct arena *);
+/* A string of several thousand bytes. */
+struct slice sample_long_text(struct rng *, struct arena *);
 /* Append JSON: the members id, name, balance and changes; the array of a schema's fields. */
 void account_print(struct buf *, const struct account *);
 void avro_schema_print(struct buf *, const struct avro_schema *);
 
 /* --- codec_damage.c: malformed bytes. Each appends them, and returns a static text that says what is wrong --- */
-/* A valid varint of the value, with so many bytes or more. Above 10 it is malformed. */
-void varint_pad(struct buf *, uint64_t value, size_t size);
 const char *damage_varint(struct rng *, struct buf *);
 /* `reads_changes`: the request has to look inside the packed list. */
 const char *damage_proto(struct rng *, struct buf *, const struct account *, bool reads_changes);
