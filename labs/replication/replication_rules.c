@@ -118,7 +118,8 @@ static void need_newest_epoch(struct play *p, const struct op *failover)
 		const struct op *op = history_at(play_history(p), i);
 		if (succeeded(op, "failover") && op->return_seq < failover->call_seq && epoch_of(p, op) > epoch_of(p, failover))
 			FAIL_OPS(p, OPS(op, failover), .rule = "fencing: an old epoch never replaces a newer one",
-				.expected = play_text(p, "error 22 or no reply to the failover with epoch %lld, because %s already led epoch %lld",
+				.expected = play_text(p,
+					"error 22 or no reply to the failover with epoch %lld, because %s already led epoch %lld",
 					(long long)epoch_of(p, failover), play_node_name(p, op->node), (long long)epoch_of(p, op)),
 				.seen = say_answer(p, failover),
 				.hint = "does every node compare a request's epoch with the highest that it has seen"

@@ -3,10 +3,81 @@
 #define DLAB_SHARD_H
 
 #include "lab.h"
+#include "shard_faults.h"
+#include "shares.h"
 
 enum { SHARD_SETTLE_MS = 2000 }; /* after the last request of a storm, until no key is moving */
 
-/* --- shard.c --- */
+enum { CLIENTS = 8, FEW = 60 /* keys of a day */, HOT = 4 /* of them are asked for as often as all others */ };
+
+struct table {
+	const char **key;     /* all that were given a value */
+	size_t n, cap;
+	size_t skipped;       /* so many of their puts were left out by shrink */
+	int64_t values;       /* so many were given: each is another one */
+	lane_set members;     /* nodes that belong */
+	const struct shares *now, *before; /* the last two looks */
+	const char **placed;  /* keys that were put on a node, and that node */
+	int *place;
+	size_t placed_n;
+	bool silence;         /* a request had no answer: nothing more is asked */
+	struct shard_faults faults;
+};
+
+typedef void next_fn(struct play *, struct op *, struct rng *, struct buf *, void *);
+
+/* --- shard_history.c --- */
+int64_t shard_key_number(const char *key);
+const struct op *shard_last_change(struct play *p, uint64_t before);
+void shard_need_found(struct play *p);
+void shard_need_one_table(struct play *p);
+
+/* --- shard_clients.c --- */
+struct table *shard_table(struct play *p);
+const char *shard_new_key(struct play *p, struct table *t, bool in_order);
+const char *shard_ask_get(struct play *p, const char *key);
+const char *shard_ask_put(struct play *p, const char *key);
+void shard_next_new(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *in_order);
+void shard_next_get(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg);
+void shard_see_answer(struct play *p, struct op *op, void *arg);
+void shard_ask_many(struct play *p, next_fn *next, int64_t n, void *arg);
+void shard_put_value(struct play *p, const char *key, int64_t value);
+const char **shard_written_keys(struct play *p, size_t *n);
+void shard_begin(struct play *p);
+
+/* --- shard_scripts.c --- */
+void shard_look(struct play *p, lane_set set, int64_t n);
+void shard_need_share(struct play *p, lane_set set, int64_t more);
+void shard_prove(struct play *p, lane_set set, int64_t n);
+void shard_play_script(struct play *p);
+
+/* --- shard_directory.c --- */
+const struct op *shard_ask_place(struct play *p, const char *key, int node);
+void shard_place(struct play *p, lane_set set, int64_t n);
+void shard_place_unwritten(struct play *p, lane_set set, int64_t n);
+void shard_need_placed(struct play *p, lane_set set, int64_t n);
+void shard_next_placing(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg);
+void shard_judge_placements(struct play *p);
+
+/* --- shard_scans.c --- */
+void shard_scan_edges(struct play *p, lane_set set, int64_t n);
+void shard_scan(struct play *p, lane_set set, int64_t n);
+void shard_fill_and_scan(struct play *p, lane_set set, int64_t n);
+void shard_need_live_scans(struct play *p, lane_set set, int64_t n);
+void shard_next_growing(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg);
+void shard_judge_scans(struct play *p);
+
+/* --- shard_migration.c --- */
+void shard_begin_day(struct play *p);
+void shard_next_known(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg);
+void shard_next_moving(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg);
+int64_t shard_repeat_change(struct play *p, struct op *op, void *arg);
+void shard_next_disturbed(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg);
+void shard_judge_day(struct play *p);
+void shard_judge_hash(struct play *p);
+void shard_judge_disturbed(struct play *p);
+
+/* --- steps for shard_changes.c --- */
 /* Sends a join or leave for this node, and updates the expected members. The caller waits for the reply. */
 const struct op *shard_send_change(struct play *, bool joins, lane_set node);
 /* The same, but waits. The request must succeed. */

@@ -1,0 +1,63 @@
+/* replication.h - what the files of the lab replication share. */
+#ifndef DLAB_REPLICATION_H
+#define DLAB_REPLICATION_H
+
+#include "lab.h"
+
+enum {
+	KEYS = 3,
+	REPLY_MS = 5000,
+	ATTEMPT_MS = 400,    /* the timeout of a request that need not succeed */
+	CONVERGE_MS = 3000,
+	DETECT_MS = 150,     /* from a crash in the chain to the operator's failover */
+};
+/* As a workload's node: the clients choose their own, and the part's `judge` sends its `last` request. */
+enum { CHOSEN_BY_LAB = NODES_MAX };
+enum request { WRITE, READ, FAILOVER, REQUESTS };
+
+struct store {
+	int64_t writes, keys, epoch; /* how many were used so far */
+	int leader, old_leader;      /* as the operator knows them */
+	int64_t leader_epoch;
+	int64_t skipped_epoch;       /* an unused one below `epoch`; 0: none */
+	lane_set chain;              /* its order is that of the node names */
+	struct slice token[CLIENTS_MAX];
+};
+
+/* --- replication_clients.c --- */
+struct store *repl_store(struct play *p);
+bool repl_has_mode(struct play *p, const char *mode);
+int repl_tail_of(lane_set chain);
+const char *repl_request_body(struct play *p, enum request type, int64_t key_index, struct slice token);
+struct op *repl_send_request(struct play *p, int node, enum request type, int64_t key);
+void repl_next_sticky(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg);
+void repl_next_roaming(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg);
+void repl_keep_token(struct play *p, const struct op *op);
+void repl_next_with_failovers(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg);
+void repl_follow_failover(struct play *p, const struct op *op);
+
+/* --- replication_safety.c --- */
+bool repl_is_write(const struct op *op);
+int64_t repl_value_in(struct play *p, struct slice body);
+void repl_check_safety(struct play *p);
+
+/* --- replication_liveness.c --- */
+const struct op *repl_demand(struct play *p, const struct op *op, const char *because, const char *hint);
+const struct op *repl_demand_access(struct play *p, int node, enum request type, int64_t key);
+void repl_write_at(struct play *p, lane_set at, int64_t n);
+void repl_read_at(struct play *p, lane_set at, int64_t unused);
+void repl_need_convergence(struct play *p, lane_set unused, int64_t none);
+void repl_judge_async(struct play *p);
+void repl_owe_replies_during_faults(struct play *p);
+void repl_judge_chain(struct play *p);
+
+/* --- replication_scripts.c --- */
+void repl_need_old_epoch_rejected(struct play *p, int node, const char *more);
+void repl_play_script(struct play *p);
+void repl_judge_failovers(struct play *p);
+
+/* --- replication_chain.c --- */
+void repl_play_chain_crashes(struct play *p);
+void repl_play_chain_storm(struct play *p);
+
+#endif

@@ -1,0 +1,138 @@
+/* replication_liveness.c - requests that must succeed, and the final checks of a workload. */
+#include "replication.h"
+
+#include "canon.h"
+#include "day.h"
+#include "kit.h"
+#include "scene.h"
+
+/* Waits for a request that must succeed. A safety violation is reported first, because it is often the cause. */
+const struct op *repl_demand(struct play *p, const struct op *op, const char *because, const char *hint)
+{
+	play_wait(p, op);
+	need_keys(p, op);
+	if (op->status == OP_OK)
+		return op;
+	repl_check_safety(p);
+	FAIL_OPS(p, OPS(op), .kind = FINDING_LIVENESS, .rule = play_text(p, "a node answers %s", op->f),
+		.expected = play_text(p, "%s_ok within 5 s, because %s", op->f, because), .seen = say_answer(p, op), .hint = hint);
+}
+
+const struct op *repl_demand_access(struct play *p, int node, enum request type, int64_t key)
+{
+	const struct op *op = repl_send_request(p, node, type, key);
+	if (repl_has_mode(p, "async"))
+		return repl_demand(p, op, "asynchronous replication never waits for another node",
+			"can the leader acknowledge a write, and a follower serve a read, from its own log alone?");
+	if (repl_has_mode(p, "sync"))
+		return repl_demand(p, op, "this node is the leader and can reach a majority",
+			"which acknowledgements is the leader waiting for? Does it resend entries, and can a follower that fell behind "
+			"or has a different log catch up?");
+	if (type == READ && node == repl_tail_of(repl_store(p)->chain))
+		return repl_demand(p, op, "this node is the tail", "can the tail serve reads from its own log, without any message?"
+			IF_RESTART(" Does it still know the chain after a restart?"));
+	return repl_demand(p, op, "every node of the chain is up and can reach its neighbours",
+		"follow the request along the chain and back. Does each node talk to its current neighbours, and resend the entries "
+		"that the tail has not acknowledged?");
+}
+
+void repl_write_at(struct play *p, lane_set at, int64_t n)
+{
+	for (int64_t i = 0; i < n; i++)
+		repl_demand_access(p, lane_first(at), WRITE, repl_store(p)->writes % KEYS);
+}
+
+void repl_read_at(struct play *p, lane_set at, int64_t unused)
+{
+	(void)unused;
+	for (; at; at &= at - 1)
+		for (int64_t key = 0; key < repl_store(p)->keys; key++)
+			repl_demand_access(p, lane_first(at), READ, key);
+}
+
+/* The first follower's read that differs from the leader's, or NULL. */
+static const struct op *find_divergence(struct play *p, const struct op **at_leader)
+{
+	for (int64_t key = 0; key < repl_store(p)->keys; key++) {
+		*at_leader = repl_demand_access(p, 0, READ, key);
+		for (int node = 1; node < play_nodes(p); node++) {
+			const struct op *read = repl_demand_access(p, node, READ, key);
+			if (repl_value_in(p, read->answer) != repl_value_in(p, (*at_leader)->answer))
+				return read;
+		}
+	}
+	return NULL;
+}
+
+void repl_need_convergence(struct play *p, lane_set unused, int64_t none)
+{
+	const struct op *at_leader = NULL, *read;
+	int64_t deadline_ms = play_elapsed_ms(p) + CONVERGE_MS;
+	(void)unused, (void)none;
+	for (bool late = false; (read = find_divergence(p, &at_leader)) && !late; late = play_elapsed_ms(p) >= deadline_ms)
+		play_for(p, CONVERGE_MS / 6);
+	if (!read)
+		return;
+	repl_check_safety(p);
+	FAIL_OPS(p, OPS(at_leader, read), .kind = FINDING_LIVENESS,
+		.rule = "convergence: every follower catches up with the leader",
+		.expected = play_text(p, "the same value for key %s on every node, 3 s after the last write and fault",
+			play_quote(p, json_member(read->request, "key"))),
+		.seen = play_text(p, "%s, but %s", say_answer(p, at_leader), say_answer(p, read)),
+		.hint = "does the leader resend each write until it is acknowledged" IF_CRASH(", even after a restart")
+			"? Does the follower apply writes in the leader's order?");
+}
+
+/* The nodes have converged, so each must accept every token, however old it is. */
+static void resume_sessions(struct play *p)
+{
+	for (int client = 0; client < CLIENTS_MAX; client++) {
+		struct slice token = repl_store(p)->token[client];
+		for (int node = 0; token.s && node < play_nodes(p); node++)
+			repl_demand(p, play_send(p, node, "%s", repl_request_body(p, READ, 0, token)),
+				"this node has caught up with the leader",
+				"compare the token in the read with this node's log. Is the read held although the log is long enough?"
+				IF_CRASH(" Does a token still mean the same position after a restart?"));
+	}
+}
+
+void repl_judge_async(struct play *p)
+{
+	if (day_is_whole(p)) {
+		repl_need_convergence(p, 0, 0);
+		resume_sessions(p);
+	}
+	if (day_is_whole(p) && play_test(p)->storms) {
+		repl_write_at(p, lane_bit(0), 1);
+		repl_need_convergence(p, 0, 0);
+	}
+	repl_check_safety(p);
+}
+
+void repl_owe_replies_during_faults(struct play *p)
+{
+	day_set_reply_limit(p, REPLY_MS);
+}
+
+/* need_odd_refused sends an object, which a node can reject just because its name is not in it. */
+static void need_chain_validated(struct play *p)
+{
+	static const char body[] = "{\"type\":\"failover\",\"epoch\":2,\"chain\":7}";
+	const struct op *op = play_ask(p, 0, "%s", body);
+	if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
+		FAIL_OPS(p, OPS(op), .rule = "a malformed request is rejected", .seen = say_answer(p, op),
+			.expected = play_text(p, "error %d in answer to %s", ERROR_MALFORMED, body),
+			.hint = "does your failover handler check that `chain` is a list before it uses it?");
+}
+
+void repl_judge_chain(struct play *p)
+{
+	if (day_is_whole(p)) {
+		repl_read_at(p, scene_all(p), 0);
+		repl_write_at(p, lane_bit(0), 1);
+	}
+	repl_check_safety(p);
+	need_odd_refused(p);
+	if (play_test(p)->day.garbage && day_is_whole(p))
+		need_chain_validated(p);
+}

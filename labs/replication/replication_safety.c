@@ -1,0 +1,194 @@
+/* replication_safety.c - the safety properties of each mode. */
+#include "replication.h"
+
+#include "canon.h"
+#include "copies.h"
+#include "kit.h"
+#include "replication_rules.h"
+#include "scene.h"
+#include "sessions.h"
+
+bool repl_is_write(const struct op *op)
+{
+	return strcmp(op->f, "write") == 0;
+}
+
+int64_t repl_value_in(struct play *p, struct slice body)
+{
+	return json_get_int(play_json(p, body), "value", LIN_NIL);
+}
+
+/* In mode async, only the leader's operations are linearizable. */
+static bool is_linearized(struct play *p, const struct op *op)
+{
+	return op->node == 0 || !strstr(play_test(p)->config, "async");
+}
+
+static bool was_read(struct play *p, const struct op *write)
+{
+	const struct history *h = play_history(p);
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		struct slice value = op->status == OP_OK && !repl_is_write(op) ? json_member(op->answer, "value") : SLICE_NONE;
+		if (value.s && is_linearized(p, op) && json_same(value, json_member(write->request, "value")))
+			return true;
+	}
+	return false;
+}
+
+/* A write without a reply that no read returned might as well have failed. Leaving it out keeps the search small. */
+static bool take(struct play *p, const struct op *op, struct lin_op *out)
+{
+	if (!is_linearized(p, op))
+		return false;
+	out->f = repl_is_write(op) ? LIN_WRITE : LIN_READ;
+	out->key = json_get_int(play_json(p, op->request), "key", 0);
+	if (repl_is_write(op)) {
+		out->value = repl_value_in(p, op->request);
+		return op->status == OP_OK || was_read(p, op);
+	}
+	if (op->status != OP_OK || strcmp(op->f, "read") != 0)
+		return false;
+	out->result = repl_value_in(p, op->answer);
+	return true;
+}
+
+/* Each acknowledged write has reached `least` nodes, among them all of `required`. */
+static void need_copies(struct play *p, int least, lane_set required, struct finding finding)
+{
+	const struct history *h = play_history(p);
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		if (op->status != OP_OK || !repl_is_write(op))
+			continue;
+		lane_set copies = possible_copies(p, op);
+		if (lane_set_count(copies) >= least && !(required & ~copies))
+			continue;
+		finding.seen = play_text(p, "%s, when it could know of a copy only on %s", say_answer(p, op), say_nodes(p, copies));
+		play_fail_ops(p, OPS(op), finding);
+	}
+}
+
+static void check_async(struct play *p)
+{
+	bool has_tokens = play_test(p)->part->each == repl_keep_token;
+	need_sessions(p, &(struct sessions){ .write = "write", .read = "read",
+		.guarantees = has_tokens ? READ_YOUR_WRITES | MONOTONIC_READS : MONOTONIC_READS,
+		.read_your_writes_hint = "compare the token in the read with the log of the node that answered. Does the token "
+			"cover the write, and did the node wait until it had caught up?",
+		.monotonic_reads_hint = has_tokens ?
+			"follow this client's token from reply to reply. Does it cover everything that the client has read?" :
+			"one node went back to an older value. Does it apply writes in the leader's order"
+			IF_RESTART(", and save them first") "?" });
+	need_no_going_back(p);
+	need_order(p, &(struct object){ .take = take, .model = &lin_map,
+		.hint = "the leader has every write. Does its read return the latest one for the key?" });
+}
+
+static void check_sync(struct play *p)
+{
+	int majority = play_nodes(p) / 2 + 1;
+	need_copies(p, majority, 0, (struct finding){ .kind = FINDING_SAFETY,
+		.rule = "synchronous replication: an acknowledged write is stored on a majority",
+		.expected = play_text(p, "%d of the %d nodes store the write before write_ok", majority, play_nodes(p)),
+		.hint = "which acknowledgements does the leader count? Each follower counts once, for the current epoch only" });
+	need_sessions(p, &(struct sessions){ .write = "write", .read = "read" });
+	need_order(p, &(struct object){ .take = take, .model = &lin_map,
+		.hint = "did a leader answer a read from entries that were not committed, or after it had been replaced?" });
+}
+
+static void check_chain(struct play *p)
+{
+	need_copies(p, 1, repl_store(p)->chain, (struct finding){ .kind = FINDING_SAFETY,
+		.rule = "chain replication: an acknowledged write has reached the tail",
+		.expected = play_text(p, "%s store the write before write_ok", say_nodes(p, repl_store(p)->chain)),
+		.hint = "where does an acknowledgement start? A node may pass one on only after its successor has sent it" });
+	need_sessions(p, &(struct sessions){ .write = "write", .read = "read" });
+	need_order(p, &(struct object){ .take = take, .model = &lin_map,
+		.hint = "which node's log did the read use? Only the tail knows that an entry is committed."
+			IF_LOSS(" What does a node reply if the tail does not answer?") });
+}
+
+/* The last failover that had completed when the request was sent, or NULL. */
+static const struct op *failover_before(struct play *p, const struct op *request)
+{
+	const struct op *failover = NULL, *op;
+	for (size_t i = 0; (op = history_at(play_history(p), i)) != request; i++)
+		if (strcmp(op->f, "failover") == 0 && op->status == OP_OK && op->return_seq < request->call_seq)
+			failover = op;
+	return failover;
+}
+
+/* The request went to a node that another had replaced, and that the operator had not promoted again. */
+static bool went_to_old_leader(struct play *p, const struct op *request)
+{
+	const struct op *failover = failover_before(p, request);
+	for (size_t i = 0; failover && i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (strcmp(op->f, "failover") == 0 && op->node == request->node && op->call_seq >= failover->call_seq &&
+			op->call_seq < request->return_seq)
+			return false;
+	}
+	return failover != NULL;
+}
+
+/* Reports a read that missed a write, if a failover explains it. Other causes are left to need_order. */
+static void blame_failover(struct play *p, const struct op *write, const struct op *read)
+{
+	bool old_writer = went_to_old_leader(p, write), old_reader = went_to_old_leader(p, read);
+	const struct op *failover = failover_before(p, old_writer ? write : read);
+	if (!failover || (!old_writer && !old_reader && failover->return_seq < write->call_seq))
+		return;
+	FAIL_OPS(p, OPS(write, failover, read),
+		.rule = old_writer || old_reader ? "fencing: a replaced leader completes no requests" :
+			"durability: an acknowledged write survives a failover",
+		.expected = play_text(p, "a read of key %s returns %lld or a newer value, because %s acknowledged that write at %s",
+			play_quote(p, json_member(write->request, "key")), (long long)repl_value_in(p, write->request),
+			play_node_name(p, write->node), say_time(p, write->return_ns)),
+		.seen = play_text(p, "%s became the leader at %s; %s", play_node_name(p, failover->node),
+			say_time(p, failover->return_ns), say_answer(p, read)),
+		.hint = old_writer ?
+			"the old leader committed this write after the failover. Does every follower reject its old epoch"
+			IF_CRASH(", even after a restart") "?" :
+			old_reader ? "does a leader confirm that it still leads before it answers a read? Does every follower reject its "
+			"old epoch?" :
+			"which logs did the new leader compare, and which one did it adopt? Compare their epochs first, then lengths."
+			IF_CRASH(" Does a node save its log and the log's epoch in one step, even if the new log is shorter?")
+			IF_DELAY(" Did it count a delayed reply from an earlier epoch?"));
+}
+
+/* Finds a read whose value had been overwritten by an acknowledged write before the read was sent. */
+static void check_failovers(struct play *p)
+{
+	const struct history *h = play_history(p);
+	for (size_t r = 0; r < history_count(h); r++) {
+		const struct op *read = history_at(h, r), *source = NULL;
+		if (read->status != OP_OK || strcmp(read->f, "read") != 0)
+			continue;
+		struct slice key = json_member(read->request, "key"), value = json_member(read->answer, "value");
+		bool is_empty = !value.s || slice_is(value, "null");
+		for (size_t w = 0; w < r; w++) {
+			const struct op *write = history_at(h, w);
+			if (write->status != OP_OK || !repl_is_write(write) || !slice_eq(json_member(write->request, "key"), key))
+				continue;
+			if (write->return_seq < read->call_seq && (is_empty || (source && source->return_seq < write->call_seq)))
+				blame_failover(p, write, read);
+			if (!is_empty && json_same(json_member(write->request, "value"), value))
+				source = write;
+		}
+	}
+}
+
+void repl_check_safety(struct play *p)
+{
+	if (repl_has_mode(p, "async")) {
+		check_async(p);
+	} else if (repl_has_mode(p, "sync")) {
+		need_followers_refuse(p);
+		need_fenced_failovers(p);
+		check_failovers(p);
+		check_sync(p);
+	} else {
+		check_chain(p);
+	}
+}

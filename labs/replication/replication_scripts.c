@@ -1,0 +1,189 @@
+/* replication_scripts.c - the words of the scripted tests, and the failovers after a storm. */
+#include "replication.h"
+
+#include "kit.h"
+#include "replication_rules.h"
+#include "scene.h"
+#include "weather.h"
+
+/* Writes without a reply may take effect at any time. They all use key 0, so that they hide no loss on other keys. */
+static void attempt_all(struct play *p, int node, enum request type, int64_t n)
+{
+	const struct op *last = NULL;
+	for (int64_t i = 0; i < n; i++)
+		last = play_send_body(p, -1, node, slice_of(repl_request_body(p, type, type == READ ? i : 0, SLICE_NONE)),
+			ATTEMPT_MS);
+	play_wait(p, last);
+}
+
+/* Reads, n concurrent writes and reads again, at a node that may refuse them or stay silent. */
+static void attempt(struct play *p, lane_set at, int64_t n)
+{
+	attempt_all(p, lane_first(at), READ, KEYS);
+	attempt_all(p, lane_first(at), WRITE, n);
+	attempt_all(p, lane_first(at), READ, KEYS);
+}
+
+/* A read that may fail or get no reply, from a client that outwaits the node's own timeouts. */
+static void attempt_patiently(struct play *p, lane_set at, int64_t key)
+{
+	play_wait(p, repl_send_request(p, lane_first(at), READ, key));
+}
+
+/* The followers had converged, and have been restarted while the leader is down. */
+static void need_unchanged(struct play *p, lane_set at, int64_t unused)
+{
+	(void)unused;
+	for (int64_t key = 0; key < KEYS; key++) {
+		const struct op *before = NULL, *read = repl_demand_access(p, lane_first(at), READ, key);
+		for (size_t i = 0; history_at(play_history(p), i) != read; i++) {
+			const struct op *op = history_at(play_history(p), i);
+			if (op->node == read->node && !repl_is_write(op) && json_get_int(play_json(p, op->request), "key", -1) == key)
+				before = op;
+		}
+		if (before && repl_value_in(p, before->answer) != repl_value_in(p, read->answer))
+			FAIL_OPS(p, OPS(before, read), .rule = "durability: a follower keeps its log across a restart",
+				.expected = play_text(p, "the same value for key %lld as before the restart", (long long)key),
+				.seen = play_text(p, "%s; after the restart, %s", say_answer(p, before), say_answer(p, read)),
+				.hint = "does a follower save each entry before it serves it, and load its log in init?");
+	}
+}
+
+/* Skips an epoch, which promote_late can use. */
+static const struct op *send_failover(struct play *p, lane_set at)
+{
+	repl_store(p)->epoch += 2;
+	return play_send(p, lane_first(at), "{\"type\":\"failover\",\"epoch\":%lld}", (long long)repl_store(p)->epoch);
+}
+
+static void demand_failover(struct play *p, const struct op *op)
+{
+	repl_demand(p, op, "the epoch is new and this node can reach a majority",
+		"which nodes is the new leader waiting for? A majority, including itself, must be enough, and messages can be lost");
+}
+
+static void promote(struct play *p, lane_set at, int64_t unused)
+{
+	(void)unused;
+	demand_failover(p, send_failover(p, at));
+}
+
+/* A node is promoted twice, and another leads in between. The first reply that it gets the second time is a delayed
+ * one from the first time, whose log lacks that leader's writes. */
+static void promote_twice(struct play *p, lane_set at, int64_t writes)
+{
+	enum { HOLD_MS = 60000, DELIVERY_MS = 30 };
+	lane_set other = play_some(p, scene_all(p) & ~at, 1);
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = other, .to = at, .mean_ns = HOLD_MS * NS_PER_MS });
+	promote(p, at, 0);
+	play_for(p, DELIVERY_MS);
+	scene_alone(p, at);
+	promote(p, other, 0);
+	repl_write_at(p, other, writes);
+	const struct op *second = send_failover(p, at);
+	play_for(p, DELIVERY_MS);
+	play_heal(p);
+	demand_failover(p, second);
+}
+
+static bool has_sent(struct play *p, void *node)
+{
+	const struct event *e = trace_at(play_trace(p), trace_count(play_trace(p)));
+	return e->kind == EVENT_SEND && e->src == *(const int *)node;
+}
+
+/* The leader has just been promoted, and only `at` can hear it. That follower crashes while it saves the leader's log.
+ * If it writes several files, only the first survives, and its acknowledgement is lost. */
+static void crash_while_saving(struct play *p, lane_set at, int64_t unused)
+{
+	int follower = lane_first(at);
+	(void)unused;
+	if (!play_steps_are_exact(p) || !play_watch_writes(p, at) || !play_until(p, has_sent, &follower, ATTEMPT_MS))
+		return;
+	scene_alone(p, scene_all(p));
+	play_kill(p, follower);
+	if (!play_is_partial(p))
+		play_tear(p, follower);
+	play_for(p, ATTEMPT_MS);
+	scene_start(p, at);
+}
+
+static void need_refusals(struct play *p, lane_set at, int64_t unused)
+{
+	(void)unused;
+	for (; at; at &= at - 1)
+		for (enum request type = WRITE; type <= READ; type++) {
+			const struct op *op = repl_send_request(p, lane_first(at), type, 0);
+			play_wait(p, op);
+			need_refused_by_follower(p, op);
+		}
+}
+
+/* An operator's request that was overtaken by the latest one. `more` has its other fields. */
+void repl_need_old_epoch_rejected(struct play *p, int node, const char *more)
+{
+	const char *body = play_text(p, "{\"type\":\"failover\",\"epoch\":%lld%s}", (long long)repl_store(p)->epoch - 1, more);
+	const struct op *op = play_send_body(p, -1, node, slice_of(body), ATTEMPT_MS);
+	play_wait(p, op);
+	if (op->status == OP_OK)
+		FAIL_OPS(p, OPS(op), .rule = "fencing: an old epoch never replaces a newer one",
+			.expected = play_text(p, "error 22 or no reply, because a majority is in epoch %lld",
+				(long long)repl_store(p)->epoch),
+			.seen = play_text(p, "%s, to %s", say_answer(p, op), body),
+			.hint = "does every node compare a request's epoch with the highest that it has seen"
+				IF_CRASH(", and keep that on disk") "? Does this node count a rejection toward its majority?");
+}
+
+static void promote_late(struct play *p, lane_set at, int64_t unused)
+{
+	(void)unused;
+	repl_need_old_epoch_rejected(p, lane_first(at), "");
+}
+
+/* Leaves each node only the links to its successor and to the nodes before it. */
+static void cut_shortcuts(struct play *p, lane_set unused, int64_t none)
+{
+	(void)unused, (void)none;
+	for (int node = 0; node + 2 < play_nodes(p); node++)
+		play_cut_one_way(p, lane_bit(node), scene_all(p) & ~(lane_bit(node + 2) - 1));
+}
+
+static const struct scene_word words[] = {
+	{ .name = "write", .act = repl_write_at }, { .name = "read", .act = repl_read_at }, { .name = "attempt",
+	.act = attempt },
+	{ .name = "converge", .act = repl_need_convergence }, { .name = "promote", .act = promote },
+	{ .name = "overtaken", .act = promote_late }, { .name = "shortcuts", .act = cut_shortcuts },
+	{ .name = "unchanged", .act = need_unchanged }, { .name = "twice", .act = promote_twice },
+	{ .name = "refuse", .act = need_refusals }, { .name = "tear", .act = crash_while_saving },
+	{ .name = "await", .act = attempt_patiently }, { 0 },
+};
+
+void repl_play_script(struct play *p)
+{
+	scene_play(p, play_test(p)->script, words);
+	repl_check_safety(p);
+}
+
+/* --- after random faults in mode sync --- */
+
+/* The leader of the highest epoch must still serve, without a further failover. Then any node takes over, and crashes
+ * together with as many others as the next leader can do without. */
+void repl_judge_failovers(struct play *p)
+{
+	struct store *s = repl_store(p);
+	if (day_is_whole(p)) {
+		if (s->epoch == 1 || s->epoch == s->leader_epoch)
+			repl_read_at(p, lane_bit(s->leader), 0);
+		lane_set leader = play_some(p, scene_all(p), 1);
+		const struct op *last = play_send(p, lane_first(leader), "%s", play_test(p)->part->last);
+		s->epoch = json_get_int(play_json(p, last->request), "epoch", 0);
+		demand_failover(p, last);
+		repl_read_at(p, leader, 0);
+		repl_write_at(p, leader, 1);
+		scene_kill(p, leader | play_some(p, scene_all(p) & ~leader, (play_nodes(p) - 1) / 2 - 1));
+		leader = play_some(p, scene_here(p), 1);
+		promote(p, leader, 0);
+		repl_read_at(p, leader, 0);
+	}
+	repl_check_safety(p);
+}

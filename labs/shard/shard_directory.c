@@ -1,0 +1,114 @@
+/* shard_directory.c - placements of single keys, in scripts and under load. */
+#include "shard.h"
+
+#include "kit.h"
+#include "scene.h"
+
+const struct op *shard_ask_place(struct play *p, const char *key, int node)
+{
+	return play_ask(p, 0, "{\"type\":\"place\",\"key\":\"%s\",\"node\":\"%s\"}", key, play_node_name(p, node));
+}
+
+/* With the same keys in the table, it chooses the same ones again. */
+void shard_place(struct play *p, lane_set set, int64_t n)
+{
+	struct table *t = shard_table(p);
+	(void)set;
+	size_t written;
+	const char **keys = shard_written_keys(p, &written);
+	n = (size_t)n < written ? n : (int64_t)written;
+	t->placed = arena_alloc(play_arena(p), (size_t)n * sizeof *t->placed);
+	t->place = arena_alloc(play_arena(p), (size_t)n * sizeof *t->place);
+	for (t->placed_n = 0; t->placed_n < (size_t)n; t->placed_n++) {
+		const char *key = t->placed[t->placed_n] = keys[t->placed_n * written / (size_t)n];
+		int node = t->place[t->placed_n] = (int)rng_below(play_rng(p), (uint64_t)play_nodes(p));
+		need_answer(p, shard_ask_place(p, key, node));
+	}
+}
+
+/* Each node is assigned a key that is written only afterwards. n1 may refuse that. */
+void shard_place_unwritten(struct play *p, lane_set set, int64_t n)
+{
+	struct table *t = shard_table(p);
+	(void)set, (void)n;
+	t->placed = arena_alloc(play_arena(p), (size_t)play_nodes(p) * sizeof *t->placed);
+	t->place = arena_alloc(play_arena(p), (size_t)play_nodes(p) * sizeof *t->place);
+	t->placed_n = 0;
+	for (int node = 0; node < play_nodes(p); node++) {
+		const char *key = t->placed[t->placed_n] = shard_new_key(p, t, false);
+		t->place[t->placed_n] = node;
+		t->placed_n += shard_ask_place(p, key, node)->status == OP_OK;
+		shard_put_value(p, key, 1000 + t->values++);
+	}
+}
+
+void shard_need_placed(struct play *p, lane_set set, int64_t n)
+{
+	const struct table *t = shard_table(p);
+	(void)set, (void)n;
+	for (size_t i = 0; i < t->placed_n; i++) {
+		int keeper = shares_keeper(t->now, t->placed[i]);
+		uint64_t kill = 0;
+		if (keeper != t->place[i])
+			FAIL_OPS(p, OPS(t->now->list[keeper], t->now->list[t->place[i]]),
+				.rule = "placement: a key stays on the node it was assigned to",
+				.expected = play_text(p, "%s is stored on %s, because n1 acknowledged that placement", t->placed[i],
+					play_node_name(p, t->place[i])),
+				.seen = play_text(p, "it is stored on %s%s", play_node_name(p, keeper),
+					say_crash(p, 1, t->now->list[keeper]->call_seq, &kill)),
+				.hint = "check that lookups consult the directory, and that the directory survives a restart. Does a "
+					"placement count if the key had no value yet, or had been placed before?");
+	}
+}
+
+/* Gets and puts, and now and then a node's own list. */
+static void next_listing(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	if (rng_below(rng, 20) == 0)
+		buf_str(body, "{\"type\":\"keys\"}");
+	else
+		shard_next_known(p, op, rng, body, arg);
+}
+
+/* Client 1 is the operator, and moves the keys that the others use most. */
+void shard_next_placing(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
+{
+	if (op->client != 1) {
+		next_listing(p, op, rng, body, arg);
+		return;
+	}
+	const char *key = shard_table(p)->key[rng_below(rng, HOT)];
+	op->node = 0;
+	buf_printf(body, "{\"type\":\"place\",\"key\":\"%s\",\"node\":\"%s\"}", key,
+		play_node_name(p, (int)rng_below(rng, (uint64_t)play_nodes(p))));
+}
+
+/* A `place` whose outcome is unknown may take effect even after a later one. */
+static bool may_still_move(struct play *p, const char *key)
+{
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (op->status == OP_MAYBE && strcmp(op->f, "place") == 0 &&
+			strcmp(json_get_string(play_json(p, op->request), "key", ""), key) == 0)
+			return true;
+	}
+	return false;
+}
+
+/* The hot keys are placed once more, and must be found there. */
+void shard_judge_placements(struct play *p)
+{
+	struct table *t = shard_table(p);
+	shard_need_one_table(p);
+	t->placed = arena_alloc(play_arena(p), HOT * sizeof *t->placed);
+	t->place = arena_alloc(play_arena(p), HOT * sizeof *t->place);
+	for (size_t i = 0; i < HOT && !t->skipped; i++) {
+		t->placed[t->placed_n] = t->key[i];
+		t->place[t->placed_n] = play_one(p, scene_all(p));
+		need_answer(p, shard_ask_place(p, t->key[i], t->place[t->placed_n]));
+		t->placed_n += !may_still_move(p, t->key[i]);
+	}
+	play_for(p, SHARD_SETTLE_MS);
+	shard_judge_day(p);
+	shard_need_placed(p, 0, 0);
+}

@@ -1,0 +1,111 @@
+/* shard_history.c - checks that gets and puts behave as on one table. */
+#include "shard.h"
+
+#include "carried.h"
+#include "kit.h"
+#include "scene.h"
+
+/* --- the answers are those of one table ---
+ *
+ * A key is a letter and its number: "t0042". */
+
+int64_t shard_key_number(const char *key)
+{
+	return key && strlen(key) >= 5 ? strtol(key + 1, NULL, 10) : -1;
+}
+
+static bool take(struct play *p, const struct op *op, struct lin_op *out)
+{
+	const json_t *asked = play_json(p, op->request);
+	bool get = strcmp(op->f, "get") == 0;
+	out->f = get ? LIN_READ : LIN_WRITE;
+	out->key = shard_key_number(json_get_string(asked, "key", NULL));
+	out->value = json_get_int(asked, "value", 0);
+	out->result = op->status == OP_OK ? json_get_int(play_answer(p, op), "value", 0) : LIN_NIL;
+	return out->key >= 0 && (get ? !lin_is_maybe(out) : strcmp(op->f, "put") == 0);
+}
+
+/* The last request about membership that began before a place; NULL: none. */
+const struct op *shard_last_change(struct play *p, uint64_t before)
+{
+	const struct op *last = NULL;
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (op->call_seq && op->call_seq < before && (strcmp(op->f, "join") == 0 || strcmp(op->f, "leave") == 0))
+			last = op;
+	}
+	return last;
+}
+
+/* When the node died that had got this value last; if it did not: where to look for any other death. Answers tell the
+ * value, too, but do not hand it over. */
+static uint64_t death_of_keeper(struct play *p, const struct op *put, uint64_t until)
+{
+	int64_t value = json_get_int(play_json(p, put->request), "value", 0);
+	uint64_t got = put->call_seq;
+	lane_set all = scene_all(p);
+	int keeper = put->node;
+	const struct event *e = next_carrying(p, EVENT_RECV, value, got, until, all, all);
+	for (; e; e = next_carrying(p, EVENT_RECV, value, e->seq + 1, until, all, all)) {
+		if (e->arg >= 0)
+			continue;
+		keeper = e->dst;
+		got = e->seq;
+	}
+	uint64_t kill = last_event(p, EVENT_KILL, keeper, LANE_NONE, until);
+	return kill > got ? kill : put->call_seq;
+}
+
+static _Noreturn void fail_lost(struct play *p, const struct op *put, const struct op *get)
+{
+	const struct op *change = shard_last_change(p, get->return_seq);
+	uint64_t kill = 0;
+	const char *crash = say_crash(p, death_of_keeper(p, put, get->return_seq), get->return_seq, &kill);
+	const char *since = change && change->return_seq > put->return_seq ? play_text(p, "; \"%s %s\" was requested at %s",
+		change->f, json_get_string(play_json(p, change->request), "node", "?"), say_time(p, change->call_ns)) : "";
+	FAIL_OPS(p, OPS(put, get), .rule = "durability: a stored key can be read from any node",
+		.expected = play_text(p, "a value for %s, because %s acknowledged a put at %s",
+			json_get_string(play_json(p, put->request), "key", "?"), play_node_name(p, put->node),
+			say_time(p, put->return_ns)),
+		.seen = play_text(p, "%s%s%s", say_answer(p, get), since, crash),
+		.hint = "which node owned this key at the time of the put, and which owns it now? Check how requests are routed and "
+			"how the key migrates",
+		.evidence = { kill ? kill : change && *since ? change->call_seq : 0 });
+}
+
+/* "No such key", although somebody was told that it is there. */
+void shard_need_found(struct play *p)
+{
+	const struct history *h = play_history(p);
+	const struct op **put = arena_zero(play_arena(p), (shard_table(p)->n + 1) * sizeof *put);
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		int64_t key = shard_key_number(json_get_string(play_json(p, op->request), "key", NULL));
+		if (key < 0 || (size_t)key >= shard_table(p)->n)
+			continue;
+		if (strcmp(op->f, "put") == 0 && op->status == OP_OK && (!put[key] || op->return_seq < put[key]->return_seq))
+			put[key] = op;
+		if (strcmp(op->f, "get") == 0 && op->status == OP_FAILED && op->code == ERROR_NO_KEY && put[key] &&
+			put[key]->return_seq < op->call_seq)
+			fail_lost(p, put[key], op);
+	}
+}
+
+static const char *why_extreme(struct play *p, const struct op *const *ops, size_t n)
+{
+	for (size_t i = 0; i < n; i++) {
+		int64_t value = json_get_int(play_json(p, ops[i]->request), "value", 1);
+		if (value <= 0 || value > INT32_MAX)
+			return "one of these values is 0, negative or large. Does it keep its sign and all 64 bits when it is "
+				"forwarded, saved and transferred?";
+	}
+	return NULL;
+}
+
+void shard_need_one_table(struct play *p)
+{
+	shard_need_found(p);
+	need_order(p, &(struct object){ .take = take, .model = &lin_map, .key = "key", .refusal = ERROR_NO_KEY,
+		.hint = "could two nodes have served this key at the same time? The old owner must stop before the new owner "
+			"starts", .diagnose = why_extreme });
+}
