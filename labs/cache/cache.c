@@ -9,6 +9,7 @@
 #include "parts/edge_values.h"
 #include "scene.h"
 #include "swarm.h"
+#include "validation.h"
 
 enum {
 	KEYS = 4,
@@ -17,6 +18,7 @@ enum {
 	HOLD_MS = 3000,    /* a limit on held messages; the tests release them sooner */
 	GAP_MS = 10,       /* lets a fill that nobody waits for arrive */
 	HERD = 20,
+	BURST = 70,        /* more concurrent requests than a small table holds */
 };
 enum { N1, N2 };
 enum request { GET, PUT, REQUESTS };
@@ -151,7 +153,7 @@ static void next_get(struct play *p, struct op *op, struct rng *rng, struct buf 
 /* So many gets of one key at once, at the web servers from `first` on. */
 static void get_concurrently(struct play *p, int first, int64_t key, int n)
 {
-	const struct op *gets[HERD];
+	const struct op *gets[BURST];
 	for (int i = 0; i < n; i++)
 		gets[i] = send_request(p, first + i % (WEB_SERVERS - first), GET, key);
 	for (int i = 0; i < n; i++)
@@ -227,6 +229,28 @@ static void play_missing(struct play *p)
 	get_repeatedly(p, "these keys have no value. Can your cache tell a cached null from a miss?");
 }
 
+/* Requests for BURST keys from `first` on arrive at one web server together. */
+static void ask_burst(struct play *p, int node, enum request type, int64_t first)
+{
+	const struct op *ops[BURST];
+	for (int i = 0; i < BURST; i++)
+		ops[i] = send_request(p, node, type, first + i);
+	for (int i = 0; i < BURST; i++)
+		demand(p, ops[i]);
+	play_for(p, GAP_MS);
+}
+
+/* Hundreds of keys are cached together, read again, and invalidated. */
+static void use_many_keys(struct play *p)
+{
+	static const enum request steps[] = { PUT, GET, GET, PUT, GET };
+	int64_t bursts = play_time_is_exact(p) ? 4 : 1;
+	for (size_t step = 0; step < ARRAY_LEN(steps); step++)
+		for (int64_t i = 0; i < bursts; i++)
+			ask_burst(p, (int)step % WEB_SERVERS, steps[step], KEYS + i * BURST);
+	check_safety(p);
+}
+
 static void play_invalidate(struct play *p)
 {
 	begin(p);
@@ -237,6 +261,7 @@ static void play_invalidate(struct play *p)
 		ask(p, WEB_SERVERS - 1 - writer, GET, i % KEYS);
 	}
 	check_safety(p);
+	use_many_keys(p);
 }
 
 /* --- races --- */
@@ -364,7 +389,10 @@ static void play_stampede(struct play *p)
 	need_store_reads(p, most, WEB_SERVERS, play_text(p, "%d concurrent gets of one key", HERD),
 		"does every miss reach the store? While one web server holds the key's lease, the others should wait and ask "
 		"again. That also applies to a key that was invalidated or has expired");
+	ask(p, N1, PUT, 1);
+	get_concurrently(p, N2, 1, BURST);
 	miss_continuously(p);
+	check_safety(p);
 }
 
 static void play_holder_crash(struct play *p)
@@ -480,6 +508,45 @@ static void lose_store(struct play *p, int64_t key)
 	check_safety(p);
 }
 
+/* n1 cannot reach these servers, and the store's reply to its get is held. A get that is sent more than the bound
+ * after a put must not share that read. */
+static void overtake_bypassing_get(struct play *p, lane_set unreachable, int64_t key)
+{
+	play_heal(p);
+	begin(p);
+	ask(p, N2, PUT, key);
+	play_cut_one_way(p, lane_bit(N1), unreachable);
+	const struct op *first = send_request(p, N1, GET, key);
+	while (first->status == OP_PENDING &&
+		last_event(p, EVENT_SEND, N1, store_lane(p), trace_count(play_trace(p)) + 1) < first->call_seq)
+		play_for(p, GAP_MS);
+	hold(p, store(p), lane_bit(N1), HOLD_MS);
+	play_for(p, GAP_MS);
+	ask(p, N2, PUT, key);
+	play_for(p, STALE_MS);
+	play_wait(p, send_request(p, N1, GET, key));
+	play_wait(p, first);
+	check_safety(p);
+}
+
+/* The store's replies take nearly as long as the lesson allows, while gets wait for one another's leases. */
+static void wait_for_slow_store(struct play *p, int64_t key)
+{
+	enum { GETS = 8 };
+	const struct op *ops[GETS + 1];
+	play_heal(p);
+	begin(p);
+	hold(p, store(p), scene_all(p), HOLD_MS - 2 * STORE_MS);
+	for (int i = 0; i <= GETS; i++)
+		ops[i] = send_request(p, i % WEB_SERVERS, i < GETS ? GET : PUT, key + i / GETS);
+	for (int i = 0; i <= GETS; i++) {
+		play_wait(p, ops[i]);
+		state_of(p)->gave_up = ops[i];
+		demand(p, ops[i]);
+	}
+	check_safety(p);
+}
+
 static void play_late_fill(struct play *p)
 {
 	begin_with_outages(p);
@@ -487,6 +554,9 @@ static void play_late_fill(struct play *p)
 	fill_late(p, 0, false);
 	fill_late(p, 1, true);
 	lose_store(p, 2);
+	overtake_bypassing_get(p, cache_servers(p), 4);
+	overtake_bypassing_get(p, cache_servers(p) | lane_bit(play_nodes(p) - 1), 5);
+	wait_for_slow_store(p, 6);
 }
 
 /* The cache servers are up whenever a web server needs them, so no get may be stale. */
@@ -503,6 +573,8 @@ static void play_restart(struct play *p)
 /* The quiet phase has outlasted every stale entry. */
 static void judge(struct play *p)
 {
+	static const char *const malformed[] = { "{\"type\":\"put\",\"key\":0}",
+		"{\"type\":\"put\",\"key\":1,\"value\":\"x\"}", NULL };
 	if (day_is_whole(p)) {
 		get_all_keys(p);
 		for (int node = 0; node < WEB_SERVERS; node++)
@@ -510,8 +582,11 @@ static void judge(struct play *p)
 	}
 	check_safety(p);
 	need_odd_refused(p);
-	if (play_test(p)->day.garbage)
-		need_only_valid_writes(p);
+	if (!play_test(p)->day.garbage)
+		return;
+	need_rejected(p, N2, malformed);
+	play_for(p, 2 * STORE_MS);
+	need_only_valid_writes(p);
 }
 
 /* --- tables --- */
@@ -533,7 +608,7 @@ static const char *why_no_outage_reply(struct play *p, const struct op *op)
 {
 	if (op == state_of(p)->gave_up)
 		return "this test delays the store's reply. Does the web server wait 4 s for it? The SDK's default timeout is "
-			"shorter";
+			"shorter. Does a get that was told to wait keep asking until then?";
 	return "what does the web server do when a cache server does not answer? A get can use the gutter or the store, and a "
 		"put needs only the store. Is a get waiting for a lease that never expires?";
 }

@@ -183,6 +183,20 @@ static bool store_was_silent(struct play *p, const struct op *get)
 		last_event(p, EVENT_RECV, store_lane(p), get->node, get->return_seq) < get->call_seq;
 }
 
+/* During the get, its web server received the reply to a read of the key that the store had executed before `newer`,
+ * and the get ended in the same instant. Returns that read, or NULL. */
+static const struct store_request *shared_read(struct play *p, const struct store_log *log,
+	const struct store_request *newer, const struct op *get)
+{
+	for (const struct store_request *r = log->at; r < newer; r++) {
+		bool candidate = !r->is_write && r->key == get->key && r->arrival->src == get->node;
+		const struct event *reply = candidate ? reply_arrival(p, r, get->return_seq) : NULL;
+		if (reply && reply->seq > get->call_seq && get->return_ns - reply->t_ns < NS_PER_MS)
+			return r;
+	}
+	return NULL;
+}
+
 static _Noreturn void fail_stale(struct play *p, const struct store_log *log, const struct op *put,
 	const struct op *get, int64_t stale_ms)
 {
@@ -204,6 +218,10 @@ static _Noreturn void fail_stale(struct play *p, const struct store_log *log, co
 			"that";
 	else if (!stale_ms)
 		explain_race(p, log, newer, get, &f);
+	const struct store_request *shared = shared_read(p, log, newer, get);
+	if (shared)
+		f.hint = play_text(p, "the get ended when the store's reply to an older read arrived (%s, before that put). Can a "
+			"get share a read of the store that began before it?", hint_cite(p, shared->arrival->seq));
 	play_fail_ops(p, OPS(put, get), f);
 }
 

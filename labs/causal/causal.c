@@ -153,6 +153,23 @@ static const struct op *find_divergence(struct play *p, int64_t key, struct op *
 	return NULL;
 }
 
+/* A hint about an acknowledged write that no message has carried to the node; NULL if there is none. */
+static const char *why_undelivered(struct play *p, int node)
+{
+	for (size_t i = history_count(play_history(p)); i-- > 0;) {
+		const struct op *write = history_at(play_history(p), i);
+		if (write->status != OP_OK || strcmp(write->f, "write") != 0 || write->node == node ||
+			next_carrier(p, EVENT_RECV, write->call_seq, write->value, lane_bit(node)))
+			continue;
+		uint64_t restart = last_event(p, EVENT_START, write->node, write->node, trace_count(play_trace(p)));
+		return play_text(p, "no message has carried the value %lld to %s (%s). Does %s resend each of its writes until "
+			"every node has acknowledged it%s?", (long long)write->value, play_node_name(p, node),
+			hint_cite(p, write->call_seq), play_node_name(p, write->node),
+			restart > write->call_seq ? ", even after a restart" : "");
+	}
+	return NULL;
+}
+
 static const char *why_diverged(struct play *p)
 {
 	if (play_test(p)->part == &leaders)
@@ -217,6 +234,16 @@ static void judge_context_size(struct play *p)
 	need_small_contexts(p);
 }
 
+static void resume_session(struct play *p, int client, int node)
+{
+	struct op *read = send_request(p, client, node, READ, 0);
+	play_wait(p, read);
+	const char *undelivered = read->status == OP_OK ? NULL : why_undelivered(p, node);
+	demand(p, read, undelivered ? undelivered : "all writes have been delivered. Which version in the context is this "
+		"node waiting for?" IF_RESTART(" After a restart, does it still know every version that was visible, even one that "
+		"was overwritten?"));
+}
+
 /* The nodes have converged, so each must accept every context, however old it is. The clients' last writes show that
  * every node still replicates, and that its versions still increase. */
 static void resume_sessions(struct play *p)
@@ -226,9 +253,7 @@ static void resume_sessions(struct play *p)
 		history_at(play_history(p), i)->final = false; /* a write that timed out may still be waiting for its context */
 	for (int client = 1; client <= play_test(p)->day.clients; client++)
 		for (int node = 0; node < play_nodes(p); node++)
-			demand(p, send_request(p, client, node, READ, 0), "all writes have been delivered. Which version in the context "
-				"is this node waiting for?" IF_RESTART(" After a restart, does it still know every version that was visible, "
-				"even one that was overwritten?"));
+			resume_session(p, client, node);
 	for (int node = 0; node < play_nodes(p); node++)
 		ask(p, 1 + node % play_test(p)->day.clients, node, WRITE, node % clients_of(p)->keys);
 }
@@ -277,11 +302,36 @@ static void converge(struct play *p, lane_set unused, int64_t none)
 	need_convergence(p);
 }
 
+/* Longer than a node that gives up is likely to retry. Only in the simulator. */
+static void outlast(struct play *p, lane_set unused, int64_t none)
+{
+	enum { OUTAGE_MS = 65000 };
+	(void)unused, (void)none;
+	play_for(p, play_time_is_exact(p) ? OUTAGE_MS : 0);
+}
+
+/* An isolated node writes n keys and restarts. It gets the usual time for each 100 of them. Only in the simulator. */
+static void clear_backlog(struct play *p, lane_set at, int64_t n)
+{
+	if (!play_time_is_exact(p))
+		return;
+	check_safety(p);
+	scene_alone(p, at);
+	for (int64_t i = 0; i < n; i++)
+		ask(p, lane_first(at) + 1, lane_first(at), WRITE, KEYS + i);
+	scene_kill(p, at);
+	scene_start(p, at);
+	play_heal(p);
+	play_for(p, n / 100 * VISIBLE_MS);
+	need_convergence(p);
+}
+
 static void play_script(struct play *p)
 {
 	static const struct scene_word words[] = {
 		{ .name = "write", .act = write_own_keys }, { .name = "clash", .act = write_same_key },
-		{ .name = "read", .act = read_all_keys }, { .name = "converge", .act = converge }, { 0 },
+		{ .name = "read", .act = read_all_keys }, { .name = "converge", .act = converge },
+		{ .name = "outlast", .act = outlast }, { .name = "backlog", .act = clear_backlog }, { 0 },
 	};
 	scene_play(p, play_test(p)->script, words);
 	check_safety(p);
@@ -353,7 +403,7 @@ static void heal_and_judge(struct play *p)
  * from his context. */
 static void browse_before_album(struct play *p)
 {
-	enum { FIRST = COMMENT + 1, OTHERS = 40 };
+	enum { FIRST = COMMENT + 1, OTHERS = 140 };
 	const struct op *last = NULL;
 	for (int64_t key = FIRST; key < FIRST + OTHERS; key++)
 		last = ask(p, DAVE, N2, WRITE, key);
@@ -431,6 +481,7 @@ static void play_independent(struct play *p)
 		ask(p, BOB, N2, WRITE, ALBUM);
 	const struct op *comment = ask(p, DAVE, N2, WRITE, COMMENT);
 	scene_kill(p, lane_bit(N2));
+	play_for(p, POLL_MS); /* what n2 has sent so far is lost */
 	scene_start(p, lane_bit(N2));
 	scene_alone(p, lane_bit(N1));
 	await_write(p, CAROL, N3, comment, "this client had seen only its own writes. Does a write that is sent again keep "
@@ -439,18 +490,61 @@ static void play_independent(struct play *p)
 	heal_and_judge(p);
 }
 
+/* In the second round, n3 holds a long chain of writes, and has saved its state once more. */
 static void play_restart(struct play *p)
 {
+	enum { CHAIN = 140 };
 	separate_n1_from_n3(p);
 	add_photo_to_album(p);
-	watch(p);
-	scene_kill(p, lane_bit(N3));
-	scene_start(p, lane_bit(N3));
-	watch(p);
+	for (int round = 0; round < 2; round++) {
+		for (int i = 0; i < round * CHAIN; i++)
+			ask(p, BOB, N2, WRITE, COMMENT);
+		watch(p);
+		scene_kill(p, lane_bit(N3));
+		scene_start(p, lane_bit(N3));
+		watch(p);
+		check_safety(p);
+	}
 	heal_and_judge(p);
 }
 
 #define NOT_WOKEN "a request must be answered once its context is visible on this node. What wakes it up?"
+
+/* A client reads a write at its node, and sends its next request to n3. Every fourth one is a write. */
+static struct op *follow_to_n3(struct play *p, int client, const struct op *write)
+{
+	ask(p, client, write->node, READ, write->key);
+	return client / 2 % 4 ? send_request(p, client, N3, READ, write->key) : send_request(p, client, N3, WRITE, COMMENT);
+}
+
+/* Many requests wait at n3, alternately for a write of n1 and of n2. The write of n2 arrives seconds before the other.
+ * If n3 shows that one too late, the requests that wait for it may time out, but get no error. */
+static void wait_for_two_origins(struct play *p)
+{
+	enum { FIRST = ERIN + 1, WAITING = 66, HEAL_MS = 3500, PROBE_MS = 4500 };
+	struct op *ops[WAITING];
+	scene_alone(p, scene_all(p));
+	const struct op *writes[] = { ask(p, DAVE, N1, WRITE, PHOTO), ask(p, ERIN, N2, WRITE, ALBUM) };
+	int64_t began_ms = play_elapsed_ms(p);
+	for (int i = 0; i < WAITING; i++)
+		ops[i] = follow_to_n3(p, FIRST + i, writes[i == WAITING - 1 ? 0 : i % 2]);
+	scene_alone(p, lane_bit(N1));
+	for (int i = 1; i < WAITING - 1; i += 2)
+		demand(p, ops[i], "the write in this context can reach the node, while other requests wait for an unreachable "
+			"one. Does the node keep every waiting request, and check each of them whenever writes become visible?");
+	if (play_elapsed_ms(p) < began_ms + HEAL_MS)
+		play_for(p, began_ms + HEAL_MS - play_elapsed_ms(p));
+	play_heal(p);
+	play_for(p, PROBE_MS - HEAL_MS);
+	bool in_time = same_value(ask(p, 0, N3, READ, PHOTO)->answer, writes[0]->request) &&
+		play_elapsed_ms(p) < began_ms + REPLY_MS - POLL_MS;
+	for (int i = 0; i < WAITING; i++) {
+		play_wait(p, ops[i]);
+		if (in_time || ops[i]->answer.n)
+			demand(p, ops[i], "this request waited 3.5 s for its context. Does the node keep it that long, and check it "
+				"whenever writes become visible?");
+	}
+}
 
 /* Alice and Bob move to n3. No other request arrives while theirs wait, so only replication can release them. */
 static void play_move(struct play *p)
@@ -462,6 +556,8 @@ static void play_move(struct play *p)
 	play_heal(p);
 	demand(p, read, NOT_WOKEN);
 	demand(p, write, NOT_WOKEN);
+	judge(p);
+	wait_for_two_origins(p);
 	judge(p);
 }
 
@@ -518,11 +614,11 @@ static const struct test tests[] = {
 		.answered = 100, .linger_ms = 100, .weather = BAD_NETWORK } },
 	{ .id = "leaders-partition", .title = "no request waits for another node", .points = 6, .nodes = 3, .part = &leaders,
 		SCRIPT = "write all 2; converge; alone all; write all 30; read all; for 2000; heal; converge; "
-			"alone all; write n2 100; for 10000; heal; converge" },
+			"alone all; write n2 100; for 10000; heal; converge; alone all; write all 1; outlast; heal; converge" },
 	{ .id = "leaders-restart", .title = "nodes restart before they have replicated", .points = 7, .nodes = 3,
 		.part = &leaders, .needs = MAY_MISS, SCRIPT = "write all 3; converge; read all; alone all; kill all; start all; "
-			"read all; write all 2; kill all; start all; read all; heal; converge; "
-			"kill n2; write n1 2; start n2; write n2 1; converge" },
+			"read all; write all 2; kill all; start all; read all; for 1000; heal; converge; "
+			"kill n2; write n1 2; start n2; write n2 1; converge; backlog n3 280" },
 	{ .id = "conflict-concurrent", .title = "partitioned nodes write the same key", .points = 10, .nodes = 3,
 		.part = &conflict, .needs = MAY_MISS, SCRIPT = "2 x (alone all; clash all 1; heal; converge); "
 			"a = 1 of all; clash a 6; converge; read all; b = 1 of all-a; clash b 1; converge" },

@@ -21,6 +21,8 @@ static const struct call calls[] = {
 	{ 0 },
 };
 
+enum { BACKLOG = 280, BACKLOG_SYNC_MS = 2 * CRDT_SYNC_MS };
+
 /* --- G-Set --- */
 
 /* One malformed message has a valid element 1 beside a bad delta, so a node may accept it. */
@@ -80,6 +82,29 @@ static void judge_gset(struct play *p)
 		if (strcmp(h.op[i]->f, "add") == 0)
 			need_own_add(p, h, i);
 	need_rejected(p, 0, malformed);
+}
+
+/* An isolated node adds more elements than a small table or batch holds. No update follows the partition. */
+static void play_gset_backlog(struct play *p)
+{
+	enum { FIRST = 1000000 };
+	day_play(p);
+	play_cut(p, CUT_ALL_NODES);
+	for (int i = 0; i < BACKLOG; i++)
+		crdt_wait(p, play_send(p, play_nodes(p) - 1, "{\"type\":\"add\",\"element\":%d}", FIRST + i));
+	play_heal(p);
+	play_for(p, BACKLOG_SYNC_MS);
+	for (int node = 0; node < play_nodes(p); node++) {
+		const struct op *read = crdt_wait(p, play_send(p, node, CRDT_READ));
+		const json_t *set = crdt_value(p, read);
+		for (int i = 0; i < BACKLOG; i++)
+			if (!has_element(set, FIRST + i))
+				FAIL_OPS(p, OPS(read), .rule = "convergence: every node gets every element", .kind = FINDING_LIVENESS,
+					.expected = play_text(p, "%d, from add %d of the %d that the last node acknowledged while it was isolated",
+						FIRST + i, i + 1, BACKLOG),
+					.seen = play_text(p, "a set of %zu elements without it: %s", json_array_size(set), crdt_say_value(p, read)),
+					.hint = "is there a limit on the elements in the set, or on the updates that a node keeps or sends?");
+	}
 }
 
 static void each_set(struct play *p, const struct op *op)
@@ -172,7 +197,7 @@ static const struct test variants[] = {
 static const struct test tests[] = {
 	{ .id = "gset-local", .title = "one node keeps a set", .points = 5, G_SET, .nodes = 1, .day = { .answered = 100 } },
 	{ .id = "gset-partition", .title = "sets converge after partitions", .points = 10, G_SET, .nodes = 5,
-		.kind = TEST_LIVENESS, .needs = MAY_MISS, .day = { PARTITIONS } },
+		.kind = TEST_LIVENESS, .needs = MAY_MISS, .day = { PARTITIONS }, .play = play_gset_backlog },
 	{ .id = "gset-garbage", .title = "malformed requests change nothing", .points = 5, G_SET, .nodes = 3,
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "counter-grow", .title = "a G-Counter on a bad network", .points = 10, G_COUNTER, .nodes = 3,
@@ -189,7 +214,7 @@ static const struct test tests[] = {
 		.day = { LOAD, .weather = BAD_NETWORK OVERTAKING } },
 	{ .id = "text-local", .title = "one node edits a text", .points = 5, RGA, .nodes = 1, .day = { .answered = 100 } },
 	{ .id = "text-partition", .title = "concurrent edits converge", .points = 10, RGA, .nodes = 3, .needs = MAY_MISS,
-		.day = { PARTITIONS } },
+		.day = { PARTITIONS }, .play = text_play_partition },
 	{ .id = "text-typing", .title = "concurrent phrases do not interleave", .points = 5, RGA, .nodes = 2,
 		.needs = MAY_MISS, .play = text_play_typing },
 	{ STORMS, .points = 5, TYPE(storm, "or-set"), GALE, .swarm.variants = variants },

@@ -33,13 +33,19 @@ bool crdt_certainly_saw(const struct op *later, const struct op *earlier);
 /* A chain of messages leads from the start of `earlier` to `later`. If `later` has no reply, it may run at any time. */
 bool crdt_possibly_saw(struct play *, const struct op *later, const struct op *earlier);
 
-/* For plays: sends the generator's next request to a node, without waiting. */
+/* For plays: sends a request, or the generator's next one, to a node without waiting. */
+struct op *crdt_send_body(struct play *, int node, const char *body);
 struct op *crdt_send(struct play *, int node,
 	void (*next)(struct play *, struct op *, struct rng *, struct buf *, void *));
 /* Waits for a valid reply, which a replica owes even when it is isolated. */
 const struct op *crdt_wait(struct play *, const struct op *);
 /* Heals the network, lets the replicas synchronize, and makes a final read on each. */
 void crdt_sync(struct play *);
+/* Only these two nodes can exchange messages, for several gossip periods. Then all are isolated. */
+void crdt_meet(struct play *, int a, int b);
+/* Three nodes meet one pair at a time, in each of the six orders, so that updates arrive indirectly and before those
+ * that they refer to. `update` is called three times in an order, for one isolated node each. Only in the simulator. */
+void crdt_relay(struct play *, void (*update)(struct play *, int node, int step), void (*judge)(struct play *));
 
 /* The "value" of a reply; borrowed until the run ends. */
 const json_t *crdt_value(struct play *, const struct op *);
@@ -63,6 +69,7 @@ void orset_play_rounds(struct play *);
 void text_next_edit(struct play *, struct op *, struct rng *, struct buf *body, void *);
 void text_each(struct play *, const struct op *);
 void text_judge(struct play *);
+void text_play_partition(struct play *);
 
 /* --- crdt_typing.c --- */
 void text_play_typing(struct play *);

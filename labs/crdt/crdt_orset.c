@@ -195,6 +195,33 @@ void orset_judge(struct play *p)
 	need_same_values(p, true, "do both adds and removes reach every node, and does their order of arrival matter?");
 }
 
+static void send_update(struct play *p, int node, const char *type, int64_t element)
+{
+	struct op *op = crdt_send_body(p, node, play_text(p, "{\"type\":\"%s\",\"element\":%lld}", type, (long long)element));
+	op->key = element;
+	crdt_wait(p, op);
+}
+
+/* The first node adds two elements, and the second removes them. The third adds one of them again. */
+static void relay_update(struct play *p, int node, int step)
+{
+	crdt_wait(p, crdt_send_body(p, node, CRDT_READ));
+	for (int64_t element = step == 2; element < 2; element++)
+		send_update(p, node, step == 1 ? "remove" : "add", element);
+}
+
+/* One remove must cancel more tags than a small table holds. */
+static void remove_many_tags(struct play *p)
+{
+	enum { ADDS = 70, ELEMENT = 2 };
+	for (int i = 0; i < ADDS; i++)
+		send_update(p, i % 2, "add", ELEMENT);
+	crdt_sync(p);
+	send_update(p, 2, "remove", ELEMENT);
+	crdt_sync(p);
+	orset_judge(p);
+}
+
 /* In each round all nodes start from the same state and are isolated, so every read has exactly one correct result. */
 void orset_play_rounds(struct play *p)
 {
@@ -207,4 +234,6 @@ void orset_play_rounds(struct play *p)
 		crdt_sync(p);
 		orset_judge(p);
 	}
+	crdt_relay(p, relay_update, orset_judge);
+	remove_many_tags(p);
 }

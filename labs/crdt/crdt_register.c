@@ -99,6 +99,22 @@ void register_judge(struct play *p)
 	need_same_values(p, false, "did both nodes receive both writes? If their timestamps are equal, what breaks the tie?");
 }
 
+/* Two isolated nodes write the same value, and the third another one. One of the two then hears from the others in
+ * turn. register_judge needs distinct values, so only convergence is checked. */
+static void write_equal_values(struct play *p, int order)
+{
+	enum { NODES = 3 };
+	int a = order % NODES, b = (a + 1 + order / NODES) % NODES, c = NODES - a - b;
+	play_cut(p, CUT_ALL_NODES);
+	for (int node = 0; node < NODES; node++)
+		crdt_wait(p, play_send(p, node, "{\"type\":\"write\",\"value\":%d}", 2 * order + 1 + (node == b)));
+	crdt_meet(p, a, c);
+	crdt_meet(p, a, b);
+	crdt_sync(p);
+	need_same_values(p, false, "two of the three concurrent writes had the same value. Does a merge take the higher "
+		"timestamp even if the value stays the same?");
+}
+
 /* All nodes write at the same instant and with the same history, so both logical and physical clocks tie. */
 void register_play_ties(struct play *p)
 {
@@ -117,4 +133,6 @@ void register_play_ties(struct play *p)
 		crdt_sync(p);
 		register_judge(p);
 	}
+	for (int order = 0; order < 6 && play_time_is_exact(p); order++)
+		write_equal_values(p, order);
 }

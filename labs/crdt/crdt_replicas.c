@@ -3,6 +3,8 @@
  * In a play, op->extra is the place in the trace of the last final read before the operation. Otherwise it is 0. */
 #include "crdt.h"
 
+#include "scene.h"
+
 void crdt_begin(struct play *p)
 {
 	play_set_data(p, arena_zero(play_arena(p), sizeof(struct crdt_run)));
@@ -43,6 +45,13 @@ static uint64_t last_sync(struct play *p)
 	return 0;
 }
 
+struct op *crdt_send_body(struct play *p, int node, const char *body)
+{
+	struct op *op = play_send(p, node, "%s", body);
+	op->extra = (int64_t)last_sync(p);
+	return op;
+}
+
 struct op *crdt_send(struct play *p, int node,
 	void (*next)(struct play *, struct op *, struct rng *, struct buf *, void *))
 {
@@ -51,10 +60,9 @@ struct op *crdt_send(struct play *p, int node,
 	next(p, &draft, play_rng(p), &b, NULL);
 	struct slice body = arena_copy(play_arena(p), buf_as_slice(&b));
 	buf_done(&b);
-	struct op *op = play_send(p, node, "%s", body.s);
+	struct op *op = crdt_send_body(p, node, body.s);
 	op->key = draft.key;
 	op->value = draft.value;
-	op->extra = (int64_t)last_sync(p);
 	return op;
 }
 
@@ -77,6 +85,33 @@ void crdt_sync(struct play *p)
 		struct op *read = play_send(p, node, CRDT_READ);
 		read->final = true;
 		crdt_wait(p, read);
+	}
+}
+
+void crdt_meet(struct play *p, int a, int b)
+{
+	enum { MEETING_MS = 1000, DRAIN_MS = 50 };
+	scene_star(p, a, lane_bit(b));
+	play_for(p, MEETING_MS);
+	play_cut(p, CUT_ALL_NODES);
+	play_for(p, DRAIN_MS);
+}
+
+void crdt_relay(struct play *p, void (*update)(struct play *, int node, int step), void (*judge)(struct play *))
+{
+	enum { NODES = 3, ORDERS = 6 };
+	assert(play_nodes(p) == NODES);
+	for (int order = 0; order < ORDERS && play_time_is_exact(p); order++) {
+		int a = order % NODES, b = (a + 1 + order / NODES) % NODES, c = NODES - a - b;
+		play_cut(p, CUT_ALL_NODES);
+		update(p, a, 0);
+		crdt_meet(p, a, b);
+		update(p, b, 1);
+		crdt_meet(p, b, c);
+		update(p, c, 2);
+		crdt_meet(p, a, c);
+		crdt_sync(p);
+		judge(p);
 	}
 }
 

@@ -223,3 +223,32 @@ void text_judge(struct play *p)
 	}
 	need_same_values(p, false, "do all inserts and deletes reach every node?");
 }
+
+/* --- edits that arrive before the words that they refer to --- */
+
+static void send_edit(struct play *p, int node, bool inserts, int index)
+{
+	struct crdt_run *run = play_data(p);
+	int64_t word = inserts ? ++run->updates : 0;
+	struct op *op = crdt_send_body(p, node, inserts ?
+		play_text(p, "{\"type\":\"insert\",\"index\":%d,\"word\":\"w%lld\"}", index, (long long)word) :
+		play_text(p, "{\"type\":\"delete\",\"index\":%d}", index));
+	op->key = index;
+	op->value = word;
+	crdt_wait(p, op);
+}
+
+/* Each node inserts two words after the first one of the text. The later nodes then delete that one. */
+static void relay_edit(struct play *p, int node, int step)
+{
+	send_edit(p, node, true, step ? 1 : 0);
+	send_edit(p, node, true, step ? 2 : 1);
+	if (step)
+		send_edit(p, node, false, 0);
+}
+
+void text_play_partition(struct play *p)
+{
+	day_play(p);
+	crdt_relay(p, relay_edit, text_judge);
+}

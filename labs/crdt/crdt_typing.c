@@ -91,10 +91,35 @@ static void play_round(struct play *p, const struct round *round)
 			"is each word attached to the ID of the word before it, rather than to a position or to its spelling?");
 }
 
+/* More words than a small table or batch holds. Only the last ones are typed from left to right, because a design may
+ * give each word an ID that grows with the length of its phrase. */
+static void type_long_phrase(struct play *p)
+{
+	enum { WORDS = 140, PHRASE = 36 };
+	const char *words[WORDS + 1] = { NULL };
+	for (int i = 0; i < WORDS; i++)
+		words[i] = play_text(p, "\"%d\"", i);
+	const char *rest = text_of(p, crdt_wait(p, play_send(p, 1, CRDT_READ)), 0, SIZE_MAX);
+	play_cut(p, CUT_ALL_AND_SERVICES);
+	const char *expected = play_text(p, "%s%s", type_phrase(p, 1, 0, words + WORDS - PHRASE), rest);
+	for (int i = WORDS - PHRASE; i-- > 0;)
+		expected = play_text(p, "%s%s", type_phrase(p, 1, 0, (const char *const[]){ words[i], NULL }), expected);
+	crdt_sync(p);
+	for (int node = 1; node >= 0; node--) {
+		const struct op *read = crdt_wait(p, play_send(p, node, CRDT_READ));
+		if (strcmp(text_of(p, read, 0, SIZE_MAX), expected) != 0)
+			FAIL_OPS(p, OPS(read), .rule = "no lost updates: a word stays until it is deleted",
+				.expected = "the 140 words \"0\" to \"139\" that n2 inserted at the start, and then the earlier text",
+				.seen = play_text(p, "%zu words: %s", json_array_size(crdt_value(p, read)), crdt_say_value(p, read)),
+				.hint = "is there a limit on the words in the text or in a message, or on the depth of the tree?");
+	}
+}
+
 void text_play_typing(struct play *p)
 {
 	type_phrase(p, 0, 0, (const char *const[]){ W(see), W(me), NULL });
 	crdt_sync(p);
 	for (size_t i = 0; i < ARRAY_LEN(rounds); i++)
 		play_round(p, &rounds[i]);
+	type_long_phrase(p);
 }

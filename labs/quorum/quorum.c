@@ -91,9 +91,12 @@ static void ask(struct play *p, struct op *op, struct buf *body, int64_t key, en
 /* After some reads comes a write. */
 static int64_t then_write(struct play *p, struct op *op, void *arg)
 {
-	(void)p, (void)arg;
+	enum { LONGEST_PAUSE_MS = 200 };
+	(void)arg;
 	bool writes = !op->before && (op->extra == REPLACE || op->extra == DELETE);
-	return writes && op->status == OP_OK ? 0 : -1;
+	if (!writes || op->status != OP_OK)
+		return -1;
+	return op->call_seq % 4 == 0 && swarm_option(p, "old contexts") ? (int64_t)(op->return_seq % LONGEST_PAUSE_MS) : 0;
 }
 
 /* Each key has one client that writes it, and all read it. */
@@ -137,6 +140,8 @@ static void next_swarm(struct play *p, struct op *op, struct rng *rng, struct bu
 	int act = op->before ? GET : swarm_operation(p, rng, weights, ACTS);
 	int64_t key = op->before ? 0 : (int64_t)rng_below(rng, (uint64_t)swarm_keys(p));
 	(void)arg;
+	if (op->before && play_test(p)->day.node == ANY_NODE && swarm_option(p, "contexts from other replicas"))
+		op->node = op->before->node + 1;
 	op->node %= store_of(p)->replicas; /* fallback nodes get no requests */
 	if (act != LOCAL) {
 		ask(p, op, body, key, (enum act)act);
@@ -296,6 +301,41 @@ static void put_beside(struct play *p, lane_set at, int64_t n)
 static void replace(struct play *p, lane_set at, int64_t n) { play_load(p, (struct load){ REPLACE, FRESH, n, 1, at }); }
 static void get(struct play *p, lane_set at, int64_t n) { play_load(p, (struct load){ GET, FRESH, n, 1, at }); }
 static void delete(struct play *p, lane_set at, int64_t n) { play_load(p, (struct load){ DELETE, FRESH, n, 1, at }); }
+
+/* The keys that were written last. */
+static void delete_newest(struct play *p, lane_set at, int64_t n)
+{
+	play_load(p, (struct load){ DELETE, FRESH + store_of(p)->fresh - n, n, 1, at });
+}
+
+/* n siblings of one key, which must all be read, and then replaced by one put. */
+static void pile_up(struct play *p, lane_set at, int64_t n)
+{
+	play_load(p, (struct load){ NEW, FRESH, 1, n, at });
+	replace(p, at, 1);
+	get(p, at, 1);
+}
+
+/* More keys than a small table or batch holds. In real time, saving them would take too long. */
+static void put_many(struct play *p, lane_set at, int64_t n)
+{
+	put_new(p, at, play_time_is_exact(p) ? n : CLIENTS);
+}
+
+/* Longer than a node is likely to keep what it considers temporary. In real time, only `ms`. */
+static void outlast(struct play *p, lane_set set, int64_t ms)
+{
+	enum { OUTAGE_MS = 65000 };
+	(void)set;
+	play_for(p, play_time_is_exact(p) ? OUTAGE_MS : ms);
+}
+
+/* The fallback nodes cannot reach these replicas, and so keep their hints. */
+static void block_handoff(struct play *p, lane_set to, int64_t n)
+{
+	(void)n;
+	play_cut_one_way(p, scene_all(p) & ~replicas(p), to);
+}
 
 /* r nodes know together all that was confirmed. */
 static void need_known(struct play *p, lane_set at, int64_t n)
@@ -491,7 +531,9 @@ static const struct scene_word words[] = {
 	{ .name = "get", .act = get }, { .name = "delete", .act = delete }, { .name = "beside", .act = put_beside },
 	{ .name = "known", .act = need_known }, { .name = "equal", .act = need_equal_replicas },
 	{ .name = "weigh", .act = weigh }, { .name = "overtake", .act = overtake, .n = 70001 },
-	{ .name = "counted", .act = put_counting_nodes }, { 0 },
+	{ .name = "counted", .act = put_counting_nodes }, { .name = "delete-newest", .act = delete_newest },
+	{ .name = "pile", .act = pile_up }, { .name = "many", .act = put_many }, { .name = "outlast", .act = outlast },
+	{ .name = "block-handoff", .act = block_handoff }, { 0 },
 };
 
 /* A day may have one, too: it comes before the first request. */
@@ -537,6 +579,11 @@ static const struct part enough = PART("enough", "read and write quorums", next_
 #define CUT(n) .part = &cut, .nodes = n, SLOW, .points = 2
 #define HALVES .clients = 20, .node = ANY_NODE, .rate = 100, .ms = 3000, .answer_ms = 2000, .weather = "cut halves"
 
+/* A fallback node may get hints of one key for two replicas, of which it can reach only the second. */
+#define TWO_OWNERS(first, second, third) "kill " first "; replace 6; block-handoff " first "; start " first "; " \
+	"kill " second "; replace " third " 6; kill " first " " third "; heal; start " second "; for 3000; equal; " \
+	"start " first " " third "; for 3000; "
+
 #define STORM_AT(where) .day = { .clients = 8, .node = where, .rate = 100, .ms = 1500, .weather = "storm for 1500ms" }
 #define STORM_DAY STORM_AT(ANY_NODE)
 static const struct test variants[] = {
@@ -556,18 +603,20 @@ static const struct test tests[] = {
 	{ .id = "siblings-two", .title = "two clients write one key concurrently", .points = 10, DAY(siblings), NRW(3, 2, 2),
 		.day = { .clients = 2, .node = ANY_NODE, .count = 100, .answered = 100 } },
 	{ .id = "siblings-many", .title = "eight clients write three keys", .points = 10, DAY(siblings), NRW(3, 2, 2),
-		.day = { .clients = 8, .node = ANY_NODE, .count = 300, .answered = 100 } },
+		.script = "pile 70", .day = { .clients = 8, .node = ANY_NODE, .count = 300, .answered = 100 } },
 	{ .id = "siblings-crash", .title = "siblings survive crashes", .points = 5, DAY(siblings), NRW(3, 2, 2),
 		.script = "kill n3; new n1 10; kill n1 n2; start n2 n3; get 10; start n1",
 		.day = { .clients = 8, .node = ANY_NODE, .rate = 100, .ms = 3000, .answer_ms = 1000, .answered = 50,
 			.weather = "300ms kill n1 for 200ms; 1s kill n2 for 200ms; 1700ms kill n3 for 200ms; 2400ms kill n1 for 200ms" } },
 	{ .id = "handoff-down", .title = "writes succeed while a replica is down", .points = 10,
-		SCRIPT(handoff, 5), NRW(3, 2, 3),
+		SCRIPT(handoff, 5), NRW(3, 2, 3), .limit_ms = 240000,
 		.script = "new 18; kill n4 n5; new 2; start n4 n5; for 1000; "
-			"kill n3; replace 10; new 10; beside 5; for 20000; kill n1 n2; start n3; for 3000; equal; "
+			"kill n3; replace 10; new 10; beside 5; outlast 20000; kill n1 n2; start n3; for 3000; equal; "
 			/* the first attempts to hand off are lost, and then their acknowledgements */
 			"start n1 n2; kill n3; replace 10; new 5; kill n1 n2; alone n3; start n3; for 1000; heal; hold n3; for 1000; "
-			"heal; for 3000; equal; start n1 n2; overtake n3" },
+			"heal; for 3000; equal; start n1 n2; "
+			TWO_OWNERS("n2", "n1", "n3") TWO_OWNERS("n1", "n3", "n2") TWO_OWNERS("n2", "n3", "n1")
+			"kill n3; many 140; kill n1 n2; start n3; for 3000; equal; start n1 n2; overtake n3" },
 	{ .id = "handoff-alone", .title = "hints survive crashes of fallback nodes",
 		.points = 5, SCRIPT(handoff, 5), NRW(3, 2, 3),
 		.script = "kill n2 n3; new 20; kill n1 n4 n5; start n4 n5 n2 n3; for 3000; equal; "
@@ -582,10 +631,18 @@ static const struct test tests[] = {
 			"alone n3; replace n2 2; for 50; heal; get n3 2; for 500; equal); "
 			"new 18; kill n3; new 10; start n3; get 30; for 500; equal" },
 	{ .id = "repair-delete", .title = "deleted values do not reappear", .points = 10, SCRIPT(repair, 3), NRW(3, 2, 2),
-		.script = "new 20; kill n3; delete 10; start n3; for 3000; get 20; for 500; equal" },
+		.script = "new 20; kill n3; delete 10; outlast 0; start n3; for 3000; get 20; for 500; equal; "
+			/* only n3 remembers a delete, of values that it never had */
+			"3 x (kill n3; new n1 2; kill n2; start n3; delete-newest n1 2; kill n1 n3; start n2 n3; known 26; start n1); "
+			/* only the coordinator remembers one */
+			"new 2; kill n2; delete-newest n1 2; kill n1 n3; start n1 n2; known 28" },
 	{ .id = "trees-heal", .title = "replicas converge after a partition", .points = 5, SCRIPT(trees, 3),
-		NRW(3, 1, 1),
-		.script = "new 30; for 100; alone n3; replace 20; new 20; delete 5; for 1500; heal; for 10000; equal" },
+		NRW(3, 1, 1), .limit_ms = 240000,
+		.script = "new 30; for 100; alone n3; replace 20; new 20; delete 5; for 1500; heal; for 10000; equal; "
+			/* both sides change the same keys, and restart before they meet */
+			"alone n3; replace n3 8; delete n1 4; replace n2 2; new n3 5; kill all; start all; heal; for 10000; equal; "
+			/* only deletes differ, and no request follows a long partition */
+			"alone n1; delete-newest n1 3; outlast 0; heal; for 10000; equal" },
 	{ .id = "trees-cost", .title = "anti-entropy sends little data", .points = 5, SCRIPT(trees, 3),
 		.kind = TEST_EFFICIENCY, NRW(3, 2, 2),
 		.script = "new 200; for 3000; kill n3; replace 5; start n3; weigh 0; for 10000; weigh 40000; equal" },

@@ -19,7 +19,8 @@ static const struct call calls[] = {
 static const char *why_no_session_reply(struct play *p, const struct op *op)
 {
 	(void)p;
-	return repl_is_write(op) ? NULL : "a read with a token must be answered once the node has caught up. What wakes it up?";
+	return repl_is_write(op) ? NULL :
+		"a read with a token must be answered once the node has caught up. What wakes it up?";
 }
 
 static const char *why_no_async_reply(struct play *p, const struct op *op)
@@ -27,6 +28,13 @@ static const char *why_no_async_reply(struct play *p, const struct op *op)
 	(void)p, (void)op;
 	return "can the leader acknowledge a write, and a follower serve a read, from its own log alone"
 		IF_RESTART(", even right after a restart") "?";
+}
+
+static void play_chain_reads(struct play *p)
+{
+	day_play(p);
+	repl_burst(p, lane_bit(0), 0);
+	repl_check_safety(p);
 }
 
 #define WITH_FAILOVERS .next = repl_next_with_failovers, .each = repl_follow_failover, \
@@ -69,22 +77,24 @@ static const struct test tests[] = {
 		.needs = NEEDS_BITE, .day = { .clients = 6, .rate = 300, .count = 200, .answered = 100, .linger_ms = 100,
 		.weather = "loss nodes > nodes 30%; duplicate nodes > nodes 30%; reorder nodes > nodes 50%" } },
 	{ .id = "async-partition", .title = "no request waits for another node", .points = 6, IN(async, "async", 3),
-		SCRIPT = "write n1 4; converge; alone all; write n1 6; read all; for 20000; heal; converge" },
+		SCRIPT = "write n1 4; converge; alone all; write n1 6; read all; for 20000; heal; converge; backlog n3" },
 	{ .id = "async-restart", .title = "the leader and the followers restart", .points = 6, IN(async, "async", 3),
 		SCRIPT = "write n1 4; converge; kill n2; write n1 4; kill n1; start n1 n2; converge; write n1 2; converge; "
 			"kill n1 n3; start n3; unchanged n3; start n1; write n1 3; converge" },
 	{ .id = "session-lag", .title = "clients move between lagging followers", .points = 10, IN(session, "async", 3),
 		.day = { .clients = 6, .rate = 200, .count = 300, .answered = 100,
-		.weather = "latency n1 > n2 20ms; latency n1 > n3 100ms" } },
+		.weather = "latency n1 > n2 20ms; latency n1 > n3 100ms" }, .play = repl_play_session_lag },
 	{ .id = "session-faults", .title = "sessions survive partitions and restarts", .points = 7, IN(session, "async", 3),
 		.day = { .clients = 6, .rate = 80, .ms = 3000, .answered = 90, .weather = "latency nodes > nodes 20ms; "
-		"duplicate nodes > nodes 20%; 500ms cut n1 > n2 for 400ms; 1300ms kill n3 for 200ms; 2s kill n1 for 200ms" } },
+		"duplicate nodes > nodes 20%; 500ms cut n1 > n2 for 400ms; 1300ms kill n3 for 200ms; 2s kill n1 for 200ms" },
+		.play = repl_play_session_faults },
 	{ .id = "sync-majority", .title = "a write needs a majority, and no more", .points = 10, IN(synchronous, "sync", 5),
 		UNRELIABLE(2), SCRIPT = "l = n1; write l 6; refuse all-l; read l; a = 2 of all-l; kill a; write l 6; read l; "
-			"b = 1 of here-l; kill b; attempt l 3; start a; refuse a; write l 3; read l; kill l; start l; read l; write l 1" },
+			"b = 1 of here-l; kill b; attempt l 3; start a; refuse a; write l 3; read l; kill l; start l; read l; "
+			"write l 1; burst l; repeat l" },
 	{ .id = "failover-stale", .title = "a follower that lags is promoted", .points = 10, IN(failover, "sync", 3),
 		UNRELIABLE(2), SCRIPT = "write n1 3; a = n1; 3 x (b = 1 of all-a; c = all-ab; alone b; write a 4; kill a c; "
-			"start c; heal; promote b; read b; write b 2; start a; a = b)" },
+			"start c; heal; promote b; read b; write b 2; start a; a = b); far-behind a" },
 	{ .id = "failover-fence", .title = "the old leader is still running", .points = 10, IN(failover, "sync", 3),
 		SCRIPT = "l = n1; write l 3; a = 1 of all-l; b = all-la; alone l; promote a; write a 3; attempt l 12; "
 			"kill a b; start b; heal; attempt l 3; promote l; read l; start a; write l 3; "
@@ -99,10 +109,11 @@ static const struct test tests[] = {
 			"read b" },
 	{ .id = "chain-path", .title = "writes travel along the chain", .points = 6, IN(chain, "chain", 4), UNRELIABLE(2),
 		.needs = MAY_MISS, SCRIPT = "shortcuts; 3 x (write n1 3; read n4); alone n4; attempt n1 3; await n2 1; read n4; "
-			"kill n4; start n4; read n4; heal; write n1 1" },
+			"kill n4; start n4; read n4; heal; write n1 1; repeat n1" },
 	{ .id = "chain-reads", .title = "reads at every node are linearizable", .points = 6, IN(chain, "chain", 4),
 		.day = { .clients = 8, .count = 250, .answered = 100,
-		.weather = "latency nodes > nodes 10ms; duplicate nodes > nodes 20%; reorder nodes > nodes 20%" } },
+		.weather = "latency nodes > nodes 10ms; duplicate nodes > nodes 20%; reorder nodes > nodes 20%" },
+		.play = play_chain_reads },
 	{ .id = "chain-crash", .title = "the middle, the head and the tail fail", .points = 8, IN(chain, "chain", 5),
 		.network = { .mean_ns = 8 * NS_PER_MS, .dist = DIST_EXPONENTIAL }, .play = repl_play_chain_crashes },
 	{ .id = "chain-garbage", .title = "malformed requests are harmless", .points = 3, IN(chain, "chain", 3),

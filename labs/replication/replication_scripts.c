@@ -62,7 +62,7 @@ static void demand_failover(struct play *p, const struct op *op)
 		"which nodes is the new leader waiting for? A majority, including itself, must be enough, and messages can be lost");
 }
 
-static void promote(struct play *p, lane_set at, int64_t unused)
+void repl_promote(struct play *p, lane_set at, int64_t unused)
 {
 	(void)unused;
 	demand_failover(p, send_failover(p, at));
@@ -75,10 +75,10 @@ static void promote_twice(struct play *p, lane_set at, int64_t writes)
 	enum { HOLD_MS = 60000, DELIVERY_MS = 30 };
 	lane_set other = play_some(p, scene_all(p) & ~at, 1);
 	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = other, .to = at, .mean_ns = HOLD_MS * NS_PER_MS });
-	promote(p, at, 0);
+	repl_promote(p, at, 0);
 	play_for(p, DELIVERY_MS);
 	scene_alone(p, at);
-	promote(p, other, 0);
+	repl_promote(p, other, 0);
 	repl_write_at(p, other, writes);
 	const struct op *second = send_failover(p, at);
 	play_for(p, DELIVERY_MS);
@@ -151,11 +151,13 @@ static void cut_shortcuts(struct play *p, lane_set unused, int64_t none)
 static const struct scene_word words[] = {
 	{ .name = "write", .act = repl_write_at }, { .name = "read", .act = repl_read_at }, { .name = "attempt",
 	.act = attempt },
-	{ .name = "converge", .act = repl_need_convergence }, { .name = "promote", .act = promote },
+	{ .name = "converge", .act = repl_need_convergence }, { .name = "promote", .act = repl_promote },
 	{ .name = "overtaken", .act = promote_late }, { .name = "shortcuts", .act = cut_shortcuts },
 	{ .name = "unchanged", .act = need_unchanged }, { .name = "twice", .act = promote_twice },
 	{ .name = "refuse", .act = need_refusals }, { .name = "tear", .act = crash_while_saving },
-	{ .name = "await", .act = attempt_patiently }, { 0 },
+	{ .name = "await", .act = attempt_patiently }, { .name = "backlog", .act = repl_catch_up },
+	{ .name = "far-behind", .act = repl_promote_far_behind }, { .name = "burst", .act = repl_burst },
+	{ .name = "repeat", .act = repl_repeat_write }, { 0 },
 };
 
 void repl_play_script(struct play *p)
@@ -182,7 +184,7 @@ void repl_judge_failovers(struct play *p)
 		repl_write_at(p, leader, 1);
 		scene_kill(p, leader | play_some(p, scene_all(p) & ~leader, (play_nodes(p) - 1) / 2 - 1));
 		leader = play_some(p, scene_here(p), 1);
-		promote(p, leader, 0);
+		repl_promote(p, leader, 0);
 		repl_read_at(p, leader, 0);
 	}
 	repl_check_safety(p);

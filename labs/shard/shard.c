@@ -64,6 +64,9 @@ static const struct test variants[] = {
 	{ .part = &growing, .nodes = 4, .config = "{\"strategy\":\"range\"}", STORM_DAY, SLOW_ONLY },
 	{ .part = &placing, .nodes = 4, .config = "{\"strategy\":\"directory\"}", STORM_DAY, SLOW_ONLY },
 	{ DISTURBED }, { DISTURBED },
+	{ MOVING, .play = shard_play_sparse, .swarm = { .min_nodes = 4, .without = SWARM_ALL } },
+	{ .part = &directory, .nodes = 5, .config = "{\"strategy\":\"directory\",\"spare\":1}", .play = shard_play_pinned,
+		.swarm = { .min_nodes = 4, .without = SWARM_ALL } },
 	{ 0 },
 };
 
@@ -85,7 +88,7 @@ static const struct test tests[] = {
 		SCRIPT(ring, 5, "ring\",\"spare\":1"),
 		.script = "fill 50; look; join spare; look; few-moves 20; get 50; share 300; prove" },
 	{ .id = "ring-even", .title = "keys are balanced across five nodes", .points = 10, SCRIPT(ring, 5, "ring\""),
-		.script = "fill 300; look; even 125" },
+		.script = "fill 300; look; even 125; drain" },
 	{ .id = "ring-leave", .title = "a leaving node hands over its keys", .points = 5, SCRIPT(ring, 5, "ring\""),
 		.script = "fill 40; look; leave n2; look; few-moves 20; get 50; unknown; prove; "
 			"leave n5; look; join n2; look; get-all" },
@@ -96,8 +99,8 @@ static const struct test tests[] = {
 	{ .id = "directory", .title = "placements survive a restart", .points = 10,
 		SCRIPT(directory, 4, "directory\""),
 		.script = "fill 25; place 12; look; placed; place 12; look; placed; get 50; extremes 16; kill all; start all; "
-			"get-all; look; placed; place 12; look; placed; place-unwritten; look; placed; kill all; start all; look; placed; "
-			"get-all; prove" },
+			"get-all; look; placed; place 70; look; placed; kill all; start all; look; placed; place-unwritten; look; "
+			"placed; kill all; start all; look; placed; get-all; prove" },
 	{ .id = "moving-keys", .title = "a node joins and leaves under load", .points = 10, MOVING,
 		.day = { .clients = 12, .node = ANY_NODE, .rate = 500, .ms = 2000, .answer_ms = 1000, .answered = 100,
 			/* At first n5 confirms so late that its keys are sent again: by then it has newer values. */

@@ -49,6 +49,7 @@ void shard_begin(struct play *p);
 void shard_look(struct play *p, lane_set set, int64_t n);
 void shard_need_share(struct play *p, lane_set set, int64_t more);
 void shard_prove(struct play *p, lane_set set, int64_t n);
+void shard_get_all(struct play *p, lane_set set, int64_t n);
 void shard_play_script(struct play *p);
 
 /* --- shard_directory.c --- */
@@ -88,6 +89,10 @@ void shard_overwrite_all(struct play *);
 void shard_need_owners(struct play *);
 /* The last node joins. Then every key can be read, and the history is linearizable. */
 void shard_need_readable(struct play *);
+
+/* --- shard_sequences.c: variants of storm --- */
+void shard_play_sparse(struct play *);
+void shard_play_pinned(struct play *);
 
 /* --- shard_changes.c --- */
 /* Runs some of the directed joins and leaves, as the seed chooses. All nodes are up, and are members. */

@@ -8,7 +8,7 @@
 struct table *shard_table(struct play *p) { return play_data(p); }
 
 /* The same keys whatever the seed: a node whose shares are even enough has them so each time. Only storms, which do
- * not check the balance, may have some long ones. */
+ * not check the balance, may have some long ones, and some that are prefixes of others. */
 const char *shard_new_key(struct play *p, struct table *t, bool in_order)
 {
 	char letter = in_order ? 't' : (char)('a' + 7 * t->n % 26);
@@ -16,6 +16,8 @@ const char *shard_new_key(struct play *p, struct table *t, bool in_order)
 	t->key[t->n] = play_text(p, "%c%04zu", letter, t->n);
 	if (t->n % 7 == 1 && swarm_option(p, "awkward keys"))
 		t->key[t->n] = play_text(p, "%s: A long key, with spaces and [brackets] %040d", t->key[t->n], 0);
+	if ((t->n % 7 == 2 || t->n % 7 == 4) && !in_order && swarm_option(p, "awkward keys"))
+		t->key[t->n] = play_text(p, "%s+%zu", t->key[t->n - 1], t->n);
 	return t->key[t->n++];
 }
 

@@ -4,9 +4,16 @@
 #include "kit.h"
 #include "scene.h"
 
+static const struct op *send_place(struct play *p, const char *key, int node)
+{
+	return play_send(p, 0, "{\"type\":\"place\",\"key\":\"%s\",\"node\":\"%s\"}", key, play_node_name(p, node));
+}
+
 const struct op *shard_ask_place(struct play *p, const char *key, int node)
 {
-	return play_ask(p, 0, "{\"type\":\"place\",\"key\":\"%s\",\"node\":\"%s\"}", key, play_node_name(p, node));
+	const struct op *op = send_place(p, key, node);
+	play_wait(p, op);
+	return op;
 }
 
 /* With the same keys in the table, it chooses the same ones again. */
@@ -56,7 +63,9 @@ void shard_need_placed(struct play *p, lane_set set, int64_t n)
 					play_node_name(p, t->place[i])),
 				.seen = play_text(p, "it is stored on %s%s", play_node_name(p, keeper),
 					say_crash(p, 1, t->now->list[keeper]->call_seq, &kill)),
-				.hint = "check that lookups consult the directory, and that the directory survives a restart. Does a "
+				.hint = shard_last_change(p, UINT64_MAX) ? "a node has joined since. Does the directory record every placement, "
+					"even of a key that was on that node already? Does it take precedence over the new ring?" :
+					"check that lookups consult the directory, and that the directory survives a restart. Does a "
 					"placement count if the key had no value yet, or had been placed before?");
 	}
 }
@@ -95,17 +104,26 @@ static bool may_still_move(struct play *p, const char *key)
 	return false;
 }
 
-/* The hot keys are placed once more, and must be found there. */
+/* The hot keys are placed once more, concurrently, and must be found there. */
 void shard_judge_placements(struct play *p)
 {
 	struct table *t = shard_table(p);
 	shard_need_one_table(p);
 	t->placed = arena_alloc(play_arena(p), HOT * sizeof *t->placed);
 	t->place = arena_alloc(play_arena(p), HOT * sizeof *t->place);
+	int node[HOT];
+	const struct op *first[HOT];
+	for (size_t i = 0; i < HOT && !t->skipped; i++) {
+		node[i] = play_one(p, scene_all(p));
+		first[i] = send_place(p, t->key[i], node[i]);
+	}
+	for (size_t i = 0; i < HOT && !t->skipped; i++)
+		play_wait(p, first[i]);
 	for (size_t i = 0; i < HOT && !t->skipped; i++) {
 		t->placed[t->placed_n] = t->key[i];
-		t->place[t->placed_n] = play_one(p, scene_all(p));
-		need_answer(p, shard_ask_place(p, t->key[i], t->place[t->placed_n]));
+		t->place[t->placed_n] = node[i];
+		if (first[i]->status != OP_OK) /* n1 may refuse while it is busy */
+			need_answer(p, shard_ask_place(p, t->key[i], node[i]));
 		t->placed_n += !may_still_move(p, t->key[i]);
 	}
 	play_for(p, SHARD_SETTLE_MS);

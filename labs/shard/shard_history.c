@@ -1,17 +1,21 @@
 /* shard_history.c - checks that gets and puts behave as on one table. */
 #include "shard.h"
 
+#include "canon.h"
 #include "carried.h"
 #include "kit.h"
 #include "scene.h"
 
 /* --- the answers are those of one table ---
  *
- * A key is a letter and its number: "t0042". */
+ * A key is a letter and its number: "t0042". One that extends another key ends in its own number: "t0042+43". */
 
 int64_t shard_key_number(const char *key)
 {
-	return key && strlen(key) >= 5 ? strtol(key + 1, NULL, 10) : -1;
+	if (!key || strlen(key) < 5)
+		return -1;
+	const char *plus = strrchr(key, '+');
+	return strtol((plus ? plus : key) + 1, NULL, 10);
 }
 
 static bool take(struct play *p, const struct op *op, struct lin_op *out)
@@ -91,8 +95,27 @@ void shard_need_found(struct play *p)
 	}
 }
 
+static bool read_other_key(struct play *p, const struct op *get)
+{
+	struct slice value = json_member(get->answer, "value");
+	bool written = false;
+	for (size_t i = 0; value.s && i < history_count(play_history(p)); i++) {
+		const struct op *put = history_at(play_history(p), i);
+		if (strcmp(put->f, "put") != 0 || !slice_eq(json_member(put->request, "value"), value))
+			continue;
+		if (slice_eq(json_member(put->request, "key"), json_member(get->request, "key")))
+			return false;
+		written = true;
+	}
+	return written;
+}
+
 static const char *why_extreme(struct play *p, const struct op *const *ops, size_t n)
 {
+	for (size_t i = 0; i < n; i++)
+		if (read_other_key(p, ops[i]))
+			return "this value was written to another key. Does the node store and compare whole keys, even if one is long "
+				"or a prefix of another? Does each reply go to its own request?";
 	for (size_t i = 0; i < n; i++) {
 		int64_t value = json_get_int(play_json(p, ops[i]->request), "value", 1);
 		if (value <= 0 || value > INT32_MAX)

@@ -63,7 +63,7 @@ static void next_in_turn(struct play *p, struct op *op, struct rng *rng, struct 
 	buf_str(body, shard_ask_get(p, shard_table(p)->key[(*(size_t *)asked)++]));
 }
 
-static void get_all(struct play *p, lane_set set, int64_t n)
+void shard_get_all(struct play *p, lane_set set, int64_t n)
 {
 	size_t asked = 0;
 	(void)set, (void)n;
@@ -136,6 +136,19 @@ static void leave(struct play *p, lane_set set, int64_t n)
 	shard_change(p, false, set);
 }
 
+/* Members leave until two remain, so that hundreds of keys move from one node to another. Too slow for real time. */
+static void drain(struct play *p, lane_set set, int64_t n)
+{
+	enum { REMAINING = 2, GETS = 100 };
+	(void)n;
+	if (!play_time_is_exact(p))
+		return;
+	for (int node = play_nodes(p) - 1; node >= REMAINING; node--)
+		shard_change(p, false, lane_bit(node));
+	shard_look(p, set, 0);
+	get(p, set, GETS);
+}
+
 /* The bounds on balance and on moves hold only for many keys. */
 static void even(struct play *p, lane_set set, int64_t percent)
 {
@@ -201,8 +214,8 @@ static const struct scene_word words[] = {
 	.act = shard_scan },
 	{ .name = "fill-and-scan", .act = shard_fill_and_scan }, { .name = "live-scans", .act = shard_need_live_scans },
 	{ .name = "share", .act = shard_need_share }, { .name = "extremes", .act = put_extremes },
-	{ .name = "get-all", .act = get_all }, { .name = "place-unwritten", .act = shard_place_unwritten },
-	{ .name = "scan-edges", .act = shard_scan_edges }, { 0 },
+	{ .name = "get-all", .act = shard_get_all }, { .name = "place-unwritten", .act = shard_place_unwritten },
+	{ .name = "scan-edges", .act = shard_scan_edges }, { .name = "drain", .act = drain }, { 0 },
 };
 
 void shard_play_script(struct play *p)

@@ -139,6 +139,27 @@ static const struct op *rival(struct story *s, const struct op *read, const stru
 	return NULL;
 }
 
+/* A sentence about another node that received the value and is still up; or "". */
+static const char *say_holder(struct story *s, const struct op *read, const struct op *write)
+{
+	lane_set others = 0;
+	for (int node = 0; node < play_nodes(s->p); node++)
+		others |= node != read->node && play_is_up(s->p, node) ? lane_bit(node) : 0;
+	uint64_t got = next_carrier(s->p, EVENT_RECV, write->call_seq, write->value, others);
+	return got ? play_text(s->p, " Another node got the value: %s. What did it do with it?", hint_cite(s->p, got)) : "";
+}
+
+static const char *hint_for_lost_sibling(struct story *s, const struct op *read, bool crashed)
+{
+	enum { MANY = 8 };
+	size_t n = ((const struct shown *)read->data)->n;
+	if (n >= MANY)
+		return play_text(s->p, "this read has %zu other siblings. Is there a limit on their number? If not, how does a "
+			"node compare versions, and can it detect concurrent writes?", n);
+	return play_text(s->p, "only one of these two values is left. How does a node compare versions, and can it detect "
+		"concurrent writes?%s", crashed ? " Did a crash lose the value, or make a node use a version twice?" : "");
+}
+
 static const char *hint_for_missing(struct story *s, const struct op *read, const struct op *write)
 {
 	struct play *p = s->p;
@@ -147,7 +168,7 @@ static const char *hint_for_missing(struct story *s, const struct op *read, cons
 	if (read->final && own_crash && was_known(p, write->call_seq, own_crash, PAST_POSSIBLE))
 		return play_text(p, "%s. Had it saved the write? If not: " HINT_MISSED, say_event(p, own_crash));
 	if (read->final)
-		return HINT_MISSED;
+		return play_text(p, HINT_MISSED "%s", say_holder(s, read, write));
 	if (s->promised == SEES_OWN && read->node == write->node)
 		return "the same node coordinated the write and the read. Does it store the value locally, and include its own "
 			"copy in reads?";
@@ -167,8 +188,7 @@ static _Noreturn void fail_missing(struct story *s, const struct op *read, const
 			.expected = play_text(p, "%s is still present, because the client that wrote %lld had not read it",
 				say_write(s, write), (long long)other->value),
 			.seen = play_text(p, "%s%s", say_answer(p, read), crash),
-			.hint = "a node kept only one of these two values. How does it compare versions, and can it detect concurrent "
-				"writes?");
+			.hint = hint_for_lost_sibling(s, read, kill != 0));
 	FAIL_OPS(p, OPS(write, read), .rule = promise(s, read), .evidence = { kill }, .expected = say_write(s, write),
 		.seen = play_text(p, "%s%s", say_answer(p, read), crash),
 		.hint = hint_for_missing(s, read, write), .kind = read->final ? FINDING_LIVENESS : FINDING_SAFETY);
@@ -185,8 +205,11 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 			"no resurrection: an overwritten value does not reappear", .kind = FINDING_SAFETY,
 		.expected = play_text(s->p, "%lld is absent, because it was superseded by %s", (long long)value, say_write(s, by)),
 		.seen = say_answer(s->p, read),
-		.hint = removed ? "a replica still had the old value. Do the others keep a tombstone that shows it was deleted?" :
-			"the write's context covered the old value. Do both put and merge discard the versions that it covers?");
+		.hint = play_text(s->p, "%s%s", removed ?
+			"a replica still had the old value. Do the others keep a tombstone that shows it was deleted?" :
+			"the write's context covered the old value. Do both put and merge discard the versions that it covers?",
+			suspect_informed_crash(s->p, by->call_seq, read->return_seq) ? " A node has crashed since. Does it save every "
+			"change before it acknowledges it, even one that changes only the version vector?" : ""));
 }
 
 /* A definite error is a promise: nobody will ever see that value. */

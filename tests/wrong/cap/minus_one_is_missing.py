@@ -1,4 +1,4 @@
-# test: ap-calm  takes a negative value for a missing one
+# test: ap-newest  takes a negative value for a missing one
 # next: must not be negative
 import pathlib
 import sys

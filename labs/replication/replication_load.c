@@ -1,0 +1,165 @@
+/* replication_load.c - long logs, many concurrent requests and repeated requests, as the last phases of scripts.
+ *
+ * A run stays below the lesson's 1,000 requests. The long phases run only in the simulator. */
+#include "replication.h"
+
+#include "kit.h"
+#include "scene.h"
+
+enum {
+	BACKLOG = 270,     /* writes, each to a key of its own */
+	BURST = 70,        /* concurrent requests */
+	OUTAGE_MS = 65000,
+	FIRST_CLIENT = 7,  /* the clients from here on have taken no part in a workload */
+	SESSIONS = 65,
+};
+
+/* Returns the writes, in the run's arena. */
+static const struct op **write_backlog(struct play *p, int node)
+{
+	const struct op **writes = (const struct op **)arena_alloc(play_arena(p), BACKLOG * sizeof *writes);
+	repl_check_safety(p);
+	for (int i = 0; i < BACKLOG; i++)
+		writes[i] = repl_demand_access(p, node, WRITE, KEYS + i);
+	return writes;
+}
+
+static void need_backlog(struct play *p, int node, const struct op **writes, int step, struct finding finding)
+{
+	for (int i = BACKLOG - 1; i >= 0; i -= step) {
+		const struct op *read = repl_demand_access(p, node, READ, KEYS + i);
+		int64_t value = repl_value_in(p, writes[i]->request);
+		if (repl_value_in(p, read->answer) == value)
+			continue;
+		finding.expected = play_text(p, "%lld for key %d, from write %d of the %d that %s had missed", (long long)value,
+			KEYS + i, i + 1, BACKLOG, play_node_name(p, node));
+		finding.seen = say_answer(p, read);
+		play_fail_ops(p, OPS(writes[i], read), finding);
+	}
+}
+
+void repl_catch_up(struct play *p, lane_set at, int64_t unused)
+{
+	enum { SAMPLE = 8 };
+	(void)unused;
+	if (!play_time_is_exact(p))
+		return;
+	scene_alone(p, at);
+	const struct op **writes = write_backlog(p, 0);
+	play_for(p, OUTAGE_MS);
+	play_heal(p);
+	play_for(p, CONVERGE_MS);
+	need_backlog(p, lane_first(at), writes, 1, (struct finding){ .kind = FINDING_LIVENESS,
+		.rule = "convergence: every follower catches up with the leader",
+		.hint = "this follower was isolated for over a minute, and no write has come since. Does the leader keep "
+			"resending? Is there a limit on the entries that it keeps or sends?" });
+	scene_kill(p, scene_all(p));
+	scene_start(p, at);
+	need_backlog(p, lane_first(at), writes, SAMPLE, (struct finding){
+		.rule = "durability: a follower keeps its log across a restart",
+		.hint = "the follower had this entry before its restart. Does it save and load its whole log, however long?" });
+}
+
+void repl_promote_far_behind(struct play *p, lane_set leader, int64_t unused)
+{
+	(void)unused;
+	if (!play_time_is_exact(p))
+		return;
+	lane_set next = play_some(p, scene_all(p) & ~leader, 1);
+	scene_alone(p, next);
+	const struct op **writes = write_backlog(p, lane_first(leader));
+	scene_kill(p, leader);
+	play_heal(p);
+	repl_promote(p, next, 0);
+	need_backlog(p, lane_first(next), writes, 3, (struct finding){
+		.rule = "durability: an acknowledged write survives a failover",
+		.hint = "compare the log that the new leader received with the one that it adopted. Is there a limit on the "
+			"entries in a message or a log?" });
+}
+
+void repl_burst(struct play *p, lane_set at, int64_t unused)
+{
+	const struct op *ops[BURST];
+	(void)unused;
+	for (enum request type = WRITE; type <= READ; type++) {
+		for (int i = 0; i < BURST; i++)
+			ops[i] = repl_send_request(p, lane_first(at), type, KEYS + i);
+		for (int i = 0; i < BURST; i++)
+			repl_demand(p, ops[i], "a majority, or the whole chain, is up and reachable",
+				"70 requests arrived together. Does the node keep each one until it can reply, and resend what is lost?");
+	}
+}
+
+void repl_repeat_write(struct play *p, lane_set at, int64_t unused)
+{
+	struct slice body = slice_of(repl_request_body(p, WRITE, 0, SLICE_NONE));
+	(void)unused;
+	scene_alone(p, at);
+	play_wait(p, play_send_body(p, -1, lane_first(at), body, ATTEMPT_MS));
+	repl_check_safety(p);
+	const struct op *again = play_send_body(p, -1, lane_first(at), body, REPLY_MS);
+	play_wait(p, again);
+	if (again->status == OP_OK && !play_is_partial(p))
+		FAIL_OPS(p, OPS(again), .rule = "durability: an isolated leader acknowledges no write",
+			.expected = "an error or no reply, because no other node can have stored this write",
+			.seen = say_answer(p, again),
+			.hint = "the client repeated a write that had timed out, and waited 5 s. Does the leader take an equal entry in "
+				"its log for a committed one? What does it reply when it stops waiting?");
+}
+
+/* --- sessions --- */
+
+static struct op *send_in_session(struct play *p, int client, int node, enum request type, int64_t key)
+{
+	const char *body = repl_request_body(p, type, key, repl_store(p)->token[client]);
+	return play_send_body(p, client, node, slice_of(body), REPLY_MS);
+}
+
+static void ask_leader(struct play *p, int client, enum request type, int64_t key)
+{
+	repl_keep_token(p, repl_demand(p, send_in_session(p, client, 0, type, key), "the leader has every write",
+		"compare the token in the request with the leader's log"));
+}
+
+/* Each client writes a key of its own, or reads the one before. Some then read a key without a value, which must not
+ * cost them their token. Then all read at the last node. */
+static void move_to_follower(struct play *p, const struct op *reads[SESSIONS])
+{
+	int64_t first = repl_store(p)->keys, unwritten = first + SESSIONS;
+	for (int i = 0; i < SESSIONS; i++) {
+		ask_leader(p, FIRST_CLIENT + i, i % 2 ? READ : WRITE, first + i / 2);
+		if (i % 4 < 2)
+			ask_leader(p, FIRST_CLIENT + i, READ, unwritten);
+		reads[i] = send_in_session(p, FIRST_CLIENT + i, play_nodes(p) - 1, READ, first + i / 2);
+	}
+}
+
+void repl_play_session_lag(struct play *p)
+{
+	enum { LAG_MS = 400 };
+	const struct op *reads[SESSIONS];
+	day_play(p);
+	play_latency(p, lane_bit(0), lane_bit(play_nodes(p) - 1), LAG_MS, 0, DIST_CONSTANT);
+	move_to_follower(p, reads);
+	for (int i = 0; i < SESSIONS; i++)
+		repl_demand(p, reads[i], "this node lags by only 400 ms",
+			"65 reads were waiting at this node. Does it keep all of them, and check each one whenever its log grows?");
+	repl_check_safety(p);
+}
+
+/* The reads may fail or time out, but must neither be stale nor delay a read that has no token. */
+void repl_play_session_faults(struct play *p)
+{
+	const struct op *reads[SESSIONS];
+	int last = play_nodes(p) - 1;
+	day_play(p);
+	scene_alone(p, lane_bit(last));
+	move_to_follower(p, reads);
+	repl_demand(p, send_in_session(p, 0, last, READ, 0), "a read without a token never waits",
+		"other reads are waiting for their tokens at this isolated node. Does this one queue behind them?");
+	for (int i = 0; i < SESSIONS; i++) {
+		play_wait(p, reads[i]);
+		need_keys(p, reads[i]);
+	}
+	repl_check_safety(p);
+}

@@ -1,0 +1,118 @@
+/* shard_sequences.c - variants of storm that combine two mechanisms, one step at a time and without network faults. */
+#include "shard.h"
+
+#include "scene.h"
+
+enum { COORDINATOR = 0, SLOW_MS = 40 };
+
+static void restart(struct play *p, lane_set nodes)
+{
+	scene_kill(p, nodes);
+	scene_start(p, nodes);
+	play_for(p, SHARD_SETTLE_MS);
+}
+
+/* --- a table with so few keys that most transfers are empty --- */
+
+/* Unknown keys reach every owner, and leave the table as it is. */
+static void need_all_ranges_served(struct play *p, const char *change)
+{
+	enum { PROBES = 24 };
+	const struct op *gets[PROBES];
+	for (int i = 0; i < PROBES; i++)
+		gets[i] = play_send(p, i % play_nodes(p), "{\"type\":\"get\",\"key\":\"u%d\"}", i);
+	for (int i = 0; i < PROBES; i++) {
+		play_wait(p, gets[i]);
+		if (gets[i]->status != OP_FAILED || gets[i]->code != ERROR_NO_KEY)
+			FAIL_OPS(p, OPS(shard_last_change(p, UINT64_MAX), gets[i]), .kind = FINDING_LIVENESS,
+				.rule = "progress: every key is served after a change and a restart", .seen = say_answer(p, gets[i]),
+				.expected = play_text(p, "error 20 for the unknown key u%d, because n1 acknowledged the %s and all nodes "
+					"are up again", i, change),
+				.hint = "follow this get: which node does not serve the key? The table is nearly empty. Does a node save the "
+					"new epoch and each completed transfer, even if no key moved?");
+	}
+}
+
+/* More clients than in any workload wait at one node for a slow transfer. */
+static void burst_during_change(struct play *p, lane_set node)
+{
+	enum { BURST = 70 };
+	struct table *t = shard_table(p);
+	const struct op *puts[BURST];
+	int router = play_one(p, scene_all(p));
+	play_latency(p, scene_all(p) & ~lane_bit(COORDINATOR), scene_all(p), SLOW_MS, 0, DIST_CONSTANT);
+	const struct op *change = shard_send_change(p, !(t->members & node), node);
+	play_for(p, SLOW_MS / 4);
+	for (int i = 0; i < BURST; i++)
+		puts[i] = play_send(p, router, "%s", shard_ask_put(p, shard_new_key(p, t, false)));
+	for (int i = 0; i <= BURST; i++) {
+		const struct op *op = i < BURST ? puts[i] : change;
+		play_wait(p, op);
+		need_answer(p, op);
+	}
+	play_heal(p);
+}
+
+/* Any node but n1 joins or leaves, and some nodes restart before anything else can make them save. */
+void shard_play_sparse(struct play *p)
+{
+	enum { CHANGES = 4 };
+	shard_begin(p);
+	struct table *t = shard_table(p);
+	lane_set others = scene_all(p) & ~lane_bit(COORDINATOR), node = others & ~t->members;
+	for (int i = 0; i < CHANGES; i++) {
+		bool joins = !(t->members & node);
+		shard_put_value(p, shard_new_key(p, t, false), 1000 + t->values++);
+		shard_change(p, joins, node);
+		restart(p, i % 2 ? play_some(p, scene_all(p), 2) : node);
+		need_all_ranges_served(p, joins ? "join" : "leave");
+		shard_need_owners(p);
+		node = play_some(p, lane_set_count(t->members) > 2 ? others : others & ~t->members, 1);
+	}
+	burst_during_change(p, node);
+	shard_need_owners(p);
+	shard_get_all(p, 0, 0);
+	shard_need_one_table(p);
+}
+
+/* --- placements, and then a join --- */
+
+/* Most keys are placed where they are already. Some are first placed elsewhere, and so return to the ring's choice. */
+static void pin_keys(struct play *p, size_t n)
+{
+	struct table *t = shard_table(p);
+	t->placed = (const char **)arena_alloc(play_arena(p), (n + 1) * sizeof *t->placed);
+	t->place = arena_alloc(play_arena(p), (n + 1) * sizeof *t->place);
+	for (t->placed_n = 0; t->placed_n < n; t->placed_n++) {
+		size_t i = t->placed_n;
+		struct share share = t->now->item[i];
+		t->placed[i] = share.key;
+		t->place[i] = i % 4 ? share.node : play_one(p, t->members);
+		if (i % 4 == 1)
+			need_answer(p, shard_ask_place(p, share.key, play_one(p, t->members)));
+		need_answer(p, shard_ask_place(p, share.key, t->place[i]));
+	}
+}
+
+/* A node may support `join` only for the other strategies, and refuse it here. */
+void shard_play_pinned(struct play *p)
+{
+	enum { KEYS = 32 };
+	shard_begin(p);
+	struct table *t = shard_table(p);
+	shard_ask_many(p, shard_next_new, KEYS, NULL);
+	shard_need_owners(p);
+	pin_keys(p, t->now->n * 3 / 4);
+	const struct op *join = shard_send_change(p, true, lane_bit(play_nodes(p) - 1));
+	play_wait(p, join);
+	if (join->status != OP_OK)
+		return;
+	shard_need_owners(p);
+	shard_need_placed(p, 0, 0);
+	shard_overwrite_all(p);
+	restart(p, scene_all(p));
+	shard_need_owners(p);
+	shard_need_placed(p, 0, 0);
+	shard_get_all(p, 0, 0);
+	shard_need_one_table(p);
+}
