@@ -23,6 +23,7 @@ static const struct call calls[] = {
 enum {
 	N1, N2, N3,
 	TTL_MS = 2000, PROGRESS_MS = 5000, REAL_TIME_SLACK_MS = 10000, RETRY_MS = 100, OBSERVE_MS = 40, STORM_MS = 3000,
+	OUTAGE_MS = 65000,
 };
 
 /* --- liveness --- */
@@ -74,9 +75,38 @@ static const struct op *ask_local(struct play *p, int node, const char *type)
 	return op;
 }
 
+/* The node is cut off for longer than any timeout or retry limit. Only on sim. */
+static void begin_outage(struct play *p, int node)
+{
+	observe(p, 0, TTL_MS);
+	etcd_isolate(p, node);
+	play_for(p, OUTAGE_MS);
+}
+
+/* The node may have backed off, so it gets twice the outage before the usual bound begins. */
+static void end_outage(struct play *p, int node, bool (*has_recovered)(struct play *, int node))
+{
+	etcd_rejoin(p);
+	for (int waited_ms = 0; waited_ms < 2 * OUTAGE_MS && !has_recovered(p, node); waited_ms += TTL_MS)
+		play_for(p, TTL_MS);
+}
+
 /* --- discovery --- */
 
 static const char *const databases[] = { "db-east", "db-west", "eu/db-north", NULL };
+
+/* Their names differ in length, and one is a prefix of the others. */
+static const struct known_service {
+	const char *name, *const *instances;
+} services[] = {
+	{ "db", databases }, { "db2", (const char *const[]){ "other", NULL } },
+	{ "db-old", (const char *const[]){ "archive", NULL } }, { "d", (const char *const[]){ NULL } },
+};
+
+static const char *discover_body(struct play *p, const char *service)
+{
+	return play_text(p, "{\"type\":\"discover\",\"service\":\"%s\"}", service);
+}
 
 static void put_key(struct play *p, const char *key)
 {
@@ -86,10 +116,9 @@ static void put_key(struct play *p, const char *key)
 
 static void register_databases(struct play *p)
 {
-	for (size_t i = 0; databases[i]; i++)
-		put_key(p, play_text(p, "/services/db/%s", databases[i]));
-	put_key(p, "/services/db2/other");
-	put_key(p, "/services/db-old/other");
+	for (const struct known_service *s = services; s < services + ARRAY_LEN(services); s++)
+		for (size_t i = 0; s->instances[i]; i++)
+			put_key(p, play_text(p, "/services/%s/%s", s->name, s->instances[i]));
 }
 
 static bool lists(struct play *p, const struct op *op, const char *const *names)
@@ -113,7 +142,7 @@ static void need_instances(struct play *p, int node, const char *service, const 
 	for (size_t i = 0; names[i]; i++)
 		expected = play_text(p, "%s%s\"%s\"", expected, i ? "," : "", names[i]);
 	for (int64_t since_ms = play_elapsed_ms(p);;) {
-		const struct op *op = play_ask(p, node, "{\"type\":\"discover\",\"service\":\"%s\"}", service);
+		const struct op *op = play_ask(p, node, "%s", discover_body(p, service));
 		need_keys(p, op);
 		if (lists(p, op, names))
 			return;
@@ -121,22 +150,50 @@ static void need_instances(struct play *p, int node, const char *service, const 
 			play_need_answer(p, op);
 		if (!may_retry(p, since_ms))
 			fail_liveness(p, (struct finding){ .rule = "discover lists a service's instances",
-				.expected = play_text(p, "[%s] in any order, as under /services/%s/", expected, service),
-				.seen = say_answer(p, op), .nodes = lane_bit(node), .evidence = { op->call_seq, op->return_seq },
+				.expected = play_text(p, "[%s] in any order, as under /services/%s/", play_quote(p, slice_of(expected)),
+					service),
+				.seen = play_text(p, "%s (%zu names)", say_answer(p, op),
+					json_array_size(json_get(play_answer(p, op), "instances"))),
+				.nodes = lane_bit(node), .evidence = { op->call_seq, op->return_seq },
 				.hint = "does the range cover exactly this prefix, including its last slash? A name is all that follows the "
-					"prefix. Keys are in base64, and an empty result has no \"kvs\"" });
+					"prefix. Keys are in base64, and an empty result has no \"kvs\". Is the number of names limited?" });
 	}
 }
 
-/* The node's last earlier reply with all databases, since it started; or NULL. */
-static const struct op *earlier_listing(struct play *p, const struct op *op)
+/* NULL unless the request is a discover for one of `services`. */
+static const struct known_service *service_of(struct play *p, const struct op *op)
+{
+	const char *name = strcmp(op->f, "discover") == 0 ? json_get_string(play_json(p, op->request), "service", "") : "";
+	for (size_t i = 0; i < ARRAY_LEN(services); i++)
+		if (strcmp(services[i].name, name) == 0)
+			return &services[i];
+	return NULL;
+}
+
+/* A hint if the node had a discover for another service open at the same time; or NULL. */
+static const char *overlap_hint(struct play *p, const struct op *op)
+{
+	const struct history *h = play_history(p);
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *other = history_at(h, i);
+		if (other->node == op->node && other->call_seq < op->return_seq &&
+			(other->status == OP_PENDING || other->return_seq > op->call_seq) && service_of(p, other) &&
+			service_of(p, other) != service_of(p, op))
+			return play_text(p, "the node had a discover for %s open at the same time. Does each request keep its own "
+				"prefix and client until etcd replies?", service_of(p, other)->name);
+	}
+	return NULL;
+}
+
+/* The node's last earlier reply with all instances, since it started; or NULL. */
+static const struct op *earlier_listing(struct play *p, const struct op *op, const struct known_service *s)
 {
 	const struct history *h = play_history(p);
 	uint64_t start = last_event(p, EVENT_START, op->node, LANE_NONE, op->return_seq);
 	for (size_t i = history_count(h); i-- > 0;) {
 		const struct op *old = history_at(h, i);
 		if (old->node == op->node && old->call_seq > start && old->return_seq < op->call_seq &&
-			strcmp(old->f, "discover") == 0 && old->status == OP_OK && lists(p, old, databases))
+			old->status == OP_OK && service_of(p, old) == s && lists(p, old, s->instances))
 			return old;
 	}
 	return NULL;
@@ -145,24 +202,55 @@ static const struct op *earlier_listing(struct play *p, const struct op *op)
 /* For runs in which the databases never change. A node may answer from a cache that is not loaded yet. */
 static void check_discover(struct play *p, const struct op *op)
 {
-	if (strcmp(op->f, "discover") != 0 || op->status != OP_OK || lists(p, op, databases))
+	const struct known_service *s = op->status == OP_OK ? service_of(p, op) : NULL;
+	if (!s || lists(p, op, s->instances))
 		return;
+	const char *const *names = s->instances, *overlap = overlap_hint(p, op);
 	const json_t *instances = json_get(play_answer(p, op), "instances");
 	for (size_t i = 0; i < json_array_size(instances); i++) {
 		size_t known = 0;
-		while (databases[known] && !slice_is(slice_of(json_string_value(json_array_get(instances, i))), databases[known]))
+		while (names[known] && !slice_is(slice_of(json_string_value(json_array_get(instances, i))), names[known]))
 			known++;
-		if (!databases[known])
+		if (!names[known])
 			FAIL_OPS(p, OPS(op), .rule = "discover lists a service's instances", .seen = say_answer(p, op),
-				.expected = "only names under /services/db/",
-				.hint = "does the range cover exactly this prefix, and is the name all that follows it?");
+				.expected = play_text(p, "only names under /services/%s/", s->name),
+				.hint = overlap ? overlap : "does the range cover exactly this prefix, and is the name all that follows it?");
 	}
-	const struct op *old = earlier_listing(p, op);
+	const struct op *old = earlier_listing(p, op, s);
 	if (old)
 		FAIL_OPS(p, OPS(old, op), .rule = "discover lists a service's instances",
 			.expected = "the same instances as before, since none was deleted, or error 11",
 			.seen = play_text(p, "%s, but then %s", say_answer(p, old), say_answer(p, op)),
-			.hint = "does the node take an error or a timeout for an empty result?");
+			.hint = play_text(p, "does the node take an error or a timeout for an empty result?%s%s", overlap ? " Also, " : "",
+				overlap ? overlap : ""));
+}
+
+/* So many requests at once, for all services in turn. */
+static void discover_concurrently(struct play *p, int node, size_t n)
+{
+	const struct op **ops = arena_alloc(play_arena(p), n * sizeof(struct op *));
+	for (size_t i = 0; i < ARRAY_LEN(services); i++)
+		need_instances(p, node, services[i].name, services[i].instances);
+	for (size_t i = 0; i < n; i++)
+		ops[i] = send_patiently(p, node, discover_body(p, services[i % ARRAY_LEN(services)].name));
+	for (size_t i = 0; i < n; i++) {
+		play_wait(p, ops[i]);
+		if (!ops[i]->answer.n && play_time_is_exact(p))
+			FAIL_OPS(p, OPS(ops[i]), .rule = "discover lists a service's instances", .kind = FINDING_LIVENESS,
+				.expected = play_text(p, "a reply to each of %zu concurrent requests", n), .seen = say_answer(p, ops[i]),
+				.hint = "does each request keep its own prefix and client until etcd replies, however many are open?");
+		need_keys(p, ops[i]);
+		check_discover(p, ops[i]);
+	}
+}
+
+static void discover_large_service(struct play *p)
+{
+	enum { INSTANCES = 140 };
+	const char *names[INSTANCES + 1] = { NULL };
+	for (int i = 0; i < INSTANCES; i++)
+		put_key(p, play_text(p, "/services/web/%s", names[i] = play_text(p, "w%d", i)));
+	need_instances(p, N2, "web", names);
 }
 
 static void discover(struct play *p)
@@ -170,6 +258,7 @@ static void discover(struct play *p)
 	register_databases(p);
 	for (int node = 0; node < play_nodes(p); node++)
 		need_instances(p, node, "db", databases);
+	discover_concurrently(p, N1, ARRAY_LEN(services));
 	need_instances(p, N1, "mail", (const char *const[]){ NULL });
 	etcd_ask(p, "kv/deleterange", play_text(p, "{\"key\":%s}", etcd_quote(p, "/services/db/db-east")));
 	play_note(p, "the operator deletes /services/db/db-east");
@@ -240,6 +329,11 @@ static void need_stable_registrations(struct play *p, const char *hint)
 static void stay_registered(struct play *p)
 {
 	need_stable_registrations(p, "its lease expired. Does the node send lease/keepalive several times in each TTL?");
+	if (play_time_is_exact(p)) {
+		register_databases(p);
+		discover_concurrently(p, N3, 70);
+		discover_large_service(p);
+	}
 	need_etcd_safety(p);
 }
 
@@ -256,13 +350,32 @@ static void crash_worker(struct play *p)
 	need_all_registered(p, "the node restarted while its old key existed. Does it attach the key to its new lease?");
 }
 
+static bool is_registered(struct play *p, int node)
+{
+	return registration(p, node) != 0;
+}
+
+/* Meanwhile the other nodes must keep their keys. */
+static void isolate_worker_for_long(struct play *p)
+{
+	int64_t created = registration(p, N1);
+	begin_outage(p, N3);
+	end_outage(p, N3, is_registered);
+	need_registration(p, N3, true, "the node was cut off for a minute. Does it ever stop trying to reach etcd?");
+	if (registration(p, N1) != created)
+		fail_stability(p, (struct finding){ .rule = "a live node stays registered",
+			.expected = "its key is never deleted while it can reach etcd",
+			.seen = play_text(p, "%s was deleted", worker_key(p, N1)), .nodes = lane_bit(N1),
+			.hint = "the node has run for over a minute without a fault. When did it last renew this lease?" });
+}
+
 static void isolate_worker(struct play *p)
 {
 	register_databases(p);
 	need_all_registered(p, NEVER_REGISTERED);
 	need_instances(p, N2, "db", databases);
 	etcd_isolate(p, N2);
-	const struct op *lookup = send_patiently(p, N2, "{\"type\":\"discover\",\"service\":\"db\"}");
+	const struct op *lookup = send_patiently(p, N2, discover_body(p, "db"));
 	need_registration(p, N2, false, NEVER_REMOVED);
 	etcd_rejoin(p);
 	need_all_registered(p, NOT_REGISTERED_AGAIN);
@@ -271,6 +384,8 @@ static void isolate_worker(struct play *p)
 	check_discover(p, lookup); /* it may have been refused, answered from a cache or after the partition, or not at all */
 	play_kill(p, N2);
 	need_registration(p, N2, false, "the node registered again after a partition. Is the new key attached to its lease?");
+	if (play_time_is_exact(p))
+		isolate_worker_for_long(p);
 }
 
 /* --- configuration --- */
@@ -348,6 +463,29 @@ static void watch_config(struct play *p)
 	need_latest_config(p, NOT_RESUMED);
 }
 
+static bool has_latest_config(struct play *p, int node)
+{
+	return config_is_latest(p, ask_local(p, node, "config"));
+}
+
+/* The revision passes 100, and the number of settings 128. A node gets them as a backlog of events, and then in a
+ * range. */
+static void miss_many_changes(struct play *p)
+{
+	begin_outage(p, N2);
+	for (int i = 0; i < 130; i++)
+		config_put(p, i % SETTINGS);
+	config_add_many(p);
+	config_add_many(p);
+	config_await(p);
+	end_outage(p, N2, has_latest_config);
+	need_latest_config(p, "n2 was cut off for a minute, and 132 changes were made. Does a node ever stop retrying its "
+		"watch? Are revisions compared as numbers, and is the number of events or settings limited?");
+	play_kill(p, N3);
+	play_start(p, N3);
+	need_latest_config(p, "n3 restarted. Does it load all settings, however many there are?");
+}
+
 static void miss_changes(struct play *p)
 {
 	observe(p, OBSERVE_CONFIG, OBSERVE_MS);
@@ -365,6 +503,8 @@ static void miss_changes(struct play *p)
 		play_for(p, 400);
 	}
 	need_latest_config(p, NOT_RESUMED);
+	if (play_time_is_exact(p))
+		miss_many_changes(p);
 }
 
 /* A paused node gets the first change from its open watch, and must ask for the others. */
@@ -513,6 +653,29 @@ static void delay_lease_replies(struct play *p, int node)
 	need_leader(p, node, MISLED);
 }
 
+/* The only node left gets its first lease late, wins the election with it, and is cut off before it can renew it. */
+static void isolate_new_leader(struct play *p)
+{
+	enum { LATE_MS = 900, POLL_MS = 10 };
+	scene_kill(p, scene_all(p));
+	play_for(p, TTL_MS + 200);
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = lane_bit(etcd_lane(p)), .to = lane_bit(N1),
+		.mean_ns = LATE_MS * NS_PER_MS });
+	play_start(p, N1);
+	play_for(p, LATE_MS - POLL_MS);
+	for (int waited_ms = 0; waited_ms < TTL_MS && !leader_token(p, ask_local(p, N1, "leader")); waited_ms += POLL_MS)
+		play_for(p, POLL_MS);
+	etcd_isolate(p, N1);
+	play_for(p, TTL_MS + 200);
+	need_etcd_safety(p);
+	etcd_rejoin(p);
+}
+
+static bool leads(struct play *p, int node)
+{
+	return leader_token(p, ask_local(p, node, "leader")) != 0;
+}
+
 /* A leader is paused. Its successor's last keep-alives are acknowledged late; then it loses its quorum. */
 static void isolate_leader(struct play *p)
 {
@@ -540,6 +703,19 @@ static void isolate_leader(struct play *p)
 		delay_lease_replies(p, old.node);
 	play_for(p, 2 * OBSERVE_MS);
 	need_etcd_safety(p);
+	if (!play_time_is_exact(p))
+		return;
+	isolate_new_leader(p);
+	begin_outage(p, N1);
+	end_outage(p, N1, leads);
+	need_leader(p, LANE_NONE, "the only node left was cut off for a minute. Does it ever stop asking for a lease, or "
+		"campaigning?");
+}
+
+static const char *stored_result(struct play *p)
+{
+	const json_t *range = etcd_ask(p, "kv/range", play_text(p, "{\"key\":%s}", etcd_quote(p, "/result")));
+	return etcd_text(p, json_array_get(json_get(range, "kvs"), 0), "value");
 }
 
 /* Leadership may move between the two requests, so a refusal is retried. */
@@ -548,8 +724,7 @@ static struct leader need_published(struct play *p, int former)
 	for (int64_t since_ms = play_elapsed_ms(p);;) {
 		struct leader leader = need_leader(p, former, NO_SUCCESSOR);
 		const struct op *op = play_ask(p, leader.node, "%s", publish_body(p, leader.node));
-		const json_t *range = etcd_ask(p, "kv/range", play_text(p, "{\"key\":%s}", etcd_quote(p, "/result")));
-		const char *stored = etcd_text(p, json_array_get(json_get(range, "kvs"), 0), "value");
+		const char *stored = stored_result(p);
 		if (op->status == OP_OK && strcmp(stored, json_get_string(play_json(p, op->request), "value", "")) == 0)
 			return leader;
 		if (op->code == ERROR_NOT_SUPPORTED)
@@ -560,6 +735,39 @@ static struct leader need_published(struct play *p, int former)
 				.seen = play_text(p, "%s, and /result is \"%s\"", say_answer(p, op), play_quote(p, slice_of(stored))),
 				.hint = "does the transaction's comparison succeed? Reply only after etcd has",
 				.evidence = { op->call_seq, op->return_seq } });
+	}
+}
+
+static void need_acknowledged(struct play *p, const struct op *op, const char *hint)
+{
+	play_wait(p, op);
+	if (op->status != OP_OK)
+		fail_liveness(p, (struct finding){ .rule = "the leader publishes", .nodes = lane_bit(op->node),
+			.expected = "publish_ok from the leader, since there are no faults", .seen = say_answer(p, op), .hint = hint,
+			.evidence = { op->call_seq, op->return_seq } });
+}
+
+/* Without faults: many values at once, and then an empty one, a long one and one that was published before. */
+static void publish_variety(struct play *p, int leader)
+{
+	const struct op *ops[70];
+	for (size_t i = 0; i < ARRAY_LEN(ops); i++)
+		ops[i] = send_patiently(p, leader, publish_body(p, leader));
+	for (size_t i = 0; i < ARRAY_LEN(ops); i++)
+		need_acknowledged(p, ops[i], "many publishes were open at once. Does each keep its own value and client until etcd "
+			"replies? Can one of them make the comparison of another fail?");
+	need_publish_safety(p);
+	const char *const values[] = { "again", "", play_text(p, "%05000d", 1), "again" };
+	for (size_t i = 0; i < ARRAY_LEN(values); i++) {
+		static const char ANY_VALUE[] = "is every string published whole, even if it is empty, long or repeated?";
+		const struct op *op = send_patiently(p, leader, play_text(p, "{\"type\":\"publish\",\"value\":\"%s\"}", values[i]));
+		need_acknowledged(p, op, ANY_VALUE);
+		const char *stored = stored_result(p);
+		if (strcmp(stored, values[i]) != 0)
+			FAIL_OPS(p, OPS(op), .rule = "an acknowledged publish was written", .kind = FINDING_SAFETY,
+				.expected = play_text(p, "/result has the published value, of %zu bytes", strlen(values[i])),
+				.seen = play_text(p, "%s, but /result is \"%s\", of %zu bytes", say_answer(p, op),
+					play_quote(p, slice_of(stored)), strlen(stored)), .hint = ANY_VALUE);
 	}
 }
 
@@ -629,8 +837,10 @@ static void delay_write(struct play *p)
 {
 	enum { DELAY_MS = 2 * TTL_MS };
 	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
-	if (play_time_is_exact(p))
+	if (play_time_is_exact(p)) {
+		publish_variety(p, need_published(p, LANE_NONE).node);
 		lose_reply(p, need_published(p, LANE_NONE).node);
+	}
 	struct leader old = need_published(p, LANE_NONE);
 	int follower = (old.node + 1) % play_nodes(p);
 	play_for(p, 2 * OBSERVE_MS);
@@ -695,9 +905,9 @@ static void begin_storm(struct play *p)
 
 static void next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
-	static const char *const bodies[] = { "{\"type\":\"discover\",\"service\":\"db\"}", "{\"type\":\"config\"}",
-		"{\"type\":\"leader\"}", NULL };
-	static const unsigned weights[] = { 1, 1, 1, 4 };
+	static const unsigned weights[] = { 2, 1, 1, 4 };
+	const char *const bodies[] = { discover_body(p, services[rng_below(rng, ARRAY_LEN(services))].name),
+		"{\"type\":\"config\"}", "{\"type\":\"leader\"}", NULL };
 	const char *fixed = bodies[swarm_operation(p, rng, weights, (int)ARRAY_LEN(weights))];
 	(void)arg;
 	buf_str(body, fixed ? fixed : publish_body(p, op->node));
@@ -754,7 +964,7 @@ static const struct part discovery = { .id = "discover", .title = "keys and rang
 
 static const char *const lookups[] = { "{\"type\":\"discover\",\"service\":\"db\"}", NULL };
 
-#define IN(name) .part = &(name), .nodes = 3, .etcd = true
+#define IN(name) .part = &(name), .nodes = 3, .etcd = true, .limit_ms = LAB_LIMIT_MS + 3 * OUTAGE_MS
 
 static const struct test tests[] = {
 	{ .id = "discover-list", .title = "a range lists a service's instances", .points = 8, IN(discovery),

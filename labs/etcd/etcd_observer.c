@@ -5,12 +5,14 @@
 
 enum { FIRST_POLLER = CLIENTS_MAX - NODES_MAX, POLL_TIMEOUT_MS = 1000, QUESTIONS = 2 };
 
-static const char *const setting_names[SETTINGS] = { "color", "limit", "mode", "db/port", "rate", "region", "size",
-	"ttl" };
+/* Some names are prefixes of others, and one repeats the prefix /config/. */
+static const char *const setting_names[SETTINGS] = { "db", "db/port", "mode", "color", "mode2", "app/config/mode", "limit",
+	"lim" };
 
 /* The value of each setting; NULL: there is none. */
 struct config {
 	const char *value[SETTINGS];
+	size_t many;        /* the number of further settings: "s0" has the value "0", and so on */
 	uint64_t requested; /* the length of the trace when the operator sent this change */
 };
 
@@ -113,13 +115,19 @@ static void send_change(struct play *p, const char *path, const char *request)
 	etcd_send(p, path, request, config_changed, observer_of(p));
 }
 
-/* The base64 of the longer value has both + and /. */
+/* The base64 of the second kind has both + and /. Long values come only after many changes. */
+static const char *value_of_change(struct play *p, size_t n)
+{
+	if (n % 7 == 4)
+		return "";
+	return n > 100 && n % 50 == 0 ? play_text(p, "v%01100zu", n) : play_text(p, "v%zu%s", n, n % 7 == 6 ? " é???~~~" : "");
+}
+
 static const char *put_request(struct play *p, struct config *next, int setting)
 {
-	size_t n = observer_of(p)->configs_n - 1;
 	const char *key = play_text(p, "/config/%s", setting_names[setting]);
-	const char *value = next->value[setting] = n % 7 == 4 ? "" : play_text(p, "v%zu%s", n, n % 7 == 6 ? " é???~~~" : "");
-	play_note(p, "the operator sets %s to %s", key, *value ? value : "an empty value");
+	const char *value = next->value[setting] = value_of_change(p, observer_of(p)->configs_n - 1);
+	play_note(p, "the operator sets %s to %s", key, *value ? play_quote(p, slice_of(value)) : "an empty value");
 	return play_text(p, "{\"key\":%s,\"value\":%s}", etcd_quote(p, key), etcd_quote(p, value));
 }
 
@@ -153,6 +161,18 @@ void config_move(struct play *p, int setting)
 	const char *put = put_request(p, next, setting), *delete = delete_request(p, next, (setting + 1) % SETTINGS);
 	send_change(p, "kv/txn", play_text(p, "{\"success\":[{\"request_put\":%s},{\"request_delete_range\":%s}]}", put,
 		delete));
+}
+
+void config_add_many(struct play *p)
+{
+	enum { COUNT = 100 };
+	struct config *next = begin_change(p, false);
+	const char *puts = "";
+	play_note(p, "the operator creates /config/s%zu to /config/s%zu", next->many, next->many + COUNT - 1);
+	for (int i = 0; i < COUNT; i++, next->many++)
+		puts = play_text(p, "%s%s{\"request_put\":{\"key\":%s,\"value\":%s}}", puts, i ? "," : "",
+			etcd_quote(p, play_text(p, "/config/s%zu", next->many)), etcd_quote(p, play_text(p, "%zu", next->many)));
+	send_change(p, "kv/txn", play_text(p, "{\"success\":[%s]}", puts));
 }
 
 void config_clear(struct play *p)
@@ -198,7 +218,15 @@ static bool shows(const json_t *values, const struct config *config)
 				return false;
 			n++;
 		}
-	return json_object_size(values) == n;
+	if (json_object_size(values) != n + config->many)
+		return false;
+	for (size_t i = 0; i < config->many; i++) {
+		char name[24];
+		snprintf(name, sizeof name, "s%zu", i);
+		if (strcmp(json_get_string(values, name, ""), name + 1) != 0)
+			return false;
+	}
+	return true;
 }
 
 bool config_is_latest(struct play *p, const struct op *op)
@@ -214,9 +242,11 @@ const char *config_latest(struct play *p)
 	for (int i = 0; i < SETTINGS; i++) {
 		const char *value = o->configs[o->configs_n - 1].value[i];
 		if (value)
-			text = play_text(p, "%s%s\"%s\":\"%s\"", text, *text ? "," : "", setting_names[i], value);
+			text = play_text(p, "%s%s\"%s\":\"%s\"", text, *text ? "," : "", setting_names[i],
+				play_quote(p, slice_of(value)));
 	}
-	return play_text(p, "{%s}", text);
+	size_t many = o->configs[o->configs_n - 1].many;
+	return play_text(p, "{%s}%s", text, many ? play_text(p, " and the %zu settings from s0 on", many) : "");
 }
 
 struct config_cursor {
@@ -233,6 +263,25 @@ static size_t find_config(const struct observer *o, const struct op *op, const j
 	return o->configs_n;
 }
 
+/* How the reply differs from the latest state that existed before it. */
+static const char *say_difference(struct play *p, const struct op *op, const json_t *values)
+{
+	const struct observer *o = observer_of(p);
+	const struct config *c = &o->configs[o->configs_n - 1];
+	while (c > o->configs && c->requested > op->return_seq)
+		c--;
+	const char *names = "";
+	size_t count = c->many;
+	for (int i = 0; i < SETTINGS; i++) {
+		count += c->value[i] != NULL;
+		if (strcmp(json_get_string(values, setting_names[i], "(none)"), c->value[i] ? c->value[i] : "(none)") != 0)
+			names = play_text(p, "%s, \"%s\" %s", names, setting_names[i], !c->value[i] ? "should not exist" :
+				play_text(p, "should be \"%s\"", play_quote(p, slice_of(c->value[i]))));
+	}
+	return play_text(p, "The cache has %zu settings. By the latest change there are %zu%s", json_object_size(values), count,
+		names);
+}
+
 static void check_config(struct play *p, const struct op *op, struct config_cursor *cursor)
 {
 	const struct observer *o = observer_of(p);
@@ -245,10 +294,11 @@ static void check_config(struct play *p, const struct op *op, struct config_curs
 		state = find_config(o, op, values, 0);
 	if (state == o->configs_n)
 		FAIL_OPS(p, OPS(op), .rule = "a cache shows a state that etcd has had", .kind = FINDING_SAFETY,
-			.expected = "the keys of /config/, without that prefix, as they were at one revision", .seen = say_answer(p, op),
-			.hint = "the node missed or misread a change. Does each watch start at the revision after the last one applied? "
-				"Are deletions applied, also when it reloads after a compaction? Is every event of a revision applied, and "
-				"a put without \"value\", which is empty?");
+			.expected = "the keys of /config/, without that prefix, as they were at one revision",
+			.seen = play_text(p, "%s. %s", say_answer(p, op), say_difference(p, op, values)),
+			.hint = "find the change that the node missed or misread. Does each watch start at the revision after the last "
+				"one applied? Are deletions applied, also when it reloads after a compaction? Is every event of a revision "
+				"applied, and a put without \"value\", which is empty? Are names and values stored and compared whole?");
 	if (cursor->op && cursor->op->return_seq > op->call_seq)
 		return;
 	if (cursor->op && state < cursor->state)
@@ -350,7 +400,7 @@ static void check_claim(struct play *p, const struct op *op, int64_t token, cons
 		.seen = play_text(p, "%s claimed to lead with token %lld at %s, but %s", play_node_name(p, op->node),
 			(long long)token, say_time(p, op->return_ns), say_sample(p, s)),
 		.hint = ended ? "the key is gone. Does the node stop leading when its lease ends by its own clock, counted from "
-			"when it sent the keep-alive? Is the key attached to its current lease?" :
+			"when it sent the keep-alive or the grant? Is the key attached to its current lease?" :
 			"does a transaction create the key only if it is missing? Is the token its create_revision, and the value the "
 			"node's name?");
 }

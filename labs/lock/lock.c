@@ -1,7 +1,7 @@
 /* lock.c - a lock service in the style of Chubby and ZooKeeper. n1 is a durable server, and the other nodes take locks
  * through sessions. Learners design the messages between nodes; the grader compares the server's znodes with the locks
  * that the nodes report (parts/lock_safety.h). */
-#include "lock_clients.h"
+#include "lock_limits.h"
 #include "parts/link_faults.h"
 #include "situation.h"
 #include "swarm.h"
@@ -192,12 +192,14 @@ static void need_handover(struct play *p, const struct znode *holder, const stru
 /* The next waiter has only just arrived, or its predecessor has just left: no periodic check has set its watch yet. */
 static void hand_over_to_newcomers(struct play *p, struct znode holder)
 {
-	for (int round = 0; round < 4; round++) {
+	for (int round = 0; round < 6; round++) {
 		int other = N2 + round % 2;
 		struct znode leaves = round < 2 ? (struct znode){ .token = NO_TOKEN } : create(p, N4, A);
 		struct znode next = create(p, other, A);
-		if (leaves.token != NO_TOKEN)
+		if (leaves.token != NO_TOKEN) {
+			play_for(p, MONITOR_MS); /* the waiter sets its watch */
 			release(p, &leaves);
+		}
 		play_for(p, MONITOR_MS);
 		need_handover(p, &holder, &next, "does a waiter set its watch immediately after it has created its znode, and "
 			"again after each event?");
@@ -260,6 +262,28 @@ static void lose_event(struct play *p)
 
 /* --- leases --- */
 
+/* The node is cut off with requests open, and its session expires. It need not answer them, but an enqueue_ok must
+ * name a znode of its new session. */
+static void expire_with_open_requests(struct play *p, int node)
+{
+	if (!play_time_is_exact(p))
+		return;
+	take(p, node, A);
+	isolate(p, node);
+	struct op *ops[] = { lock_send(p, "enqueue", node, B), lock_send(p, "enqueue", node, AB) };
+	play_for(p, 2 * LEASE_MS);
+	play_heal(p);
+	for (size_t i = 0; i < ARRAY_LEN(ops); i++) {
+		play_wait(p, ops[i]);
+		if (ops[i]->status != OP_OK)
+			continue;
+		struct znode z = lock_await(p, ops[i]);
+		need_znode(p, &z, "the node acknowledged an enqueue that was open while its session expired. With which session "
+			"and request number did it send it again, and did the server execute it?");
+		need_lock_held(p, &z, "its enqueue was open while the session expired. Does the node keep the new znode?");
+	}
+}
+
 /* The holder's last keep-alives are acknowledged late, and then the server hears no more from it. */
 static void delay_replies(struct play *p)
 {
@@ -277,6 +301,7 @@ static void delay_replies(struct play *p)
 		play_for(p, 700); /* the old holder learns of the expiry, and opens a new session */
 		lock_release(p, &waiter);
 	}
+	expire_with_open_requests(p, N4);
 	need_lock_safety(p);
 }
 
@@ -327,6 +352,7 @@ static void pause_holder(struct play *p)
 	release(p, &next); /* the resource must remember the token of a lock that has no znodes */
 	lock_write(p, &old);
 	need_lock_safety(p);
+	lock_wait_long(p, &old);
 }
 
 static void restart_server(struct play *p)
@@ -482,6 +508,7 @@ static void crash_server(struct play *p)
 	restart_between_sessions(p);
 	need_lock_safety(p);
 	replay_to_client(p, N4);
+	lock_use_many(p);
 }
 
 /* --- the tables --- */
@@ -544,7 +571,7 @@ static const struct test tests[] = {
 	{ .id = "lease-clocks", .title = "clocks drift and jump", .points = 10, .part = &lease, .nodes = 3, FAULTY_CLOCKS,
 		.play = isolate_slow_holder },
 	{ .id = "fence-pause", .title = "a paused holder writes too late", .points = 10, .part = &fence, .nodes = 4,
-		.play = pause_holder },
+		.limit_ms = LAB_LIMIT_MS + 3 * LOCK_OUTAGE_MS, .play = pause_holder },
 	{ .id = "fence-restart", .title = "the server crashes and restarts", .points = 10, .part = &fence, .nodes = 4,
 		.play = crash_server },
 	{ STORMS, .points = 5, .part = &fence, .nodes = 3, FAULTY_CLOCKS,

@@ -24,11 +24,17 @@ static const struct op *finish(struct play *p, struct op *op, int lock, int64_t 
 	return op;
 }
 
-struct op *lock_send(struct play *p, const char *type, int node, int lock)
+struct op *lock_send_patiently(struct play *p, const char *type, int node, int lock, int64_t timeout_ms)
 {
-	struct op *op = play_send(p, node, "{\"type\":\"%s\",\"lock\":\"%s\"}", type, LOCK_NAMES[lock]);
+	const char *body = play_text(p, "{\"type\":\"%s\",\"lock\":\"%s\"}", type, LOCK_NAMES[lock]);
+	struct op *op = timeout_ms ? play_send_body(p, -1, node, slice_of(body), timeout_ms) : play_send(p, node, "%s", body);
 	op->key = lock;
 	return op;
+}
+
+struct op *lock_send(struct play *p, const char *type, int node, int lock)
+{
+	return lock_send_patiently(p, type, node, lock, 0);
 }
 
 struct znode lock_await(struct play *p, struct op *op)
@@ -117,6 +123,13 @@ void lock_monitor(struct play *p, int64_t period_ms)
 	poll_all(p, m);
 }
 
+void lock_monitor_stop(struct play *p)
+{
+	struct monitor *m = play_data(p);
+	if (m)
+		m->stopped = true;
+}
+
 /* --- liveness --- */
 
 _Noreturn void lock_fail_liveness(struct play *p, struct finding f)
@@ -134,16 +147,24 @@ static const char *say_znode(struct play *p, const struct znode *z)
 		(long long)z->token);
 }
 
-void need_znode(struct play *p, const struct znode *z, const char *hint)
+void need_znodes(struct play *p, const struct znode *z, size_t n, const char *hint)
 {
 	const struct op *list = lock_list(p);
-	if (lock_find(lock_znodes(p, list), z->lock, z->token))
+	const struct znode_list listed = lock_znodes(p, list);
+	while (n > 0 && lock_find(listed, z->lock, z->token))
+		z++, n--;
+	if (n == 0)
 		return;
 	if (!play_time_is_exact(p) && play_elapsed_ms(p) > 500)
 		play_unknown(p, "a znode is missing, but in real time a busy machine can expire a session: run the test on sim");
 	lock_fail_liveness(p, (struct finding){ .rule = "a znode lasts as long as its session",
 		.expected = play_text(p, "%s exists", say_znode(p, z)), .seen = say_answer(p, list), .hint = hint,
 		.nodes = lane_bit(z->owner) | lane_bit(LOCK_SERVER), .evidence = { list->return_seq } });
+}
+
+void need_znode(struct play *p, const struct znode *z, const char *hint)
+{
+	need_znodes(p, z, 1, hint);
 }
 
 void need_znode_deleted(struct play *p, const struct znode *z, int64_t ms, const char *hint)
@@ -161,14 +182,36 @@ void need_znode_deleted(struct play *p, const struct znode *z, int64_t ms, const
 	}
 }
 
+/* The owner's last acknowledged enqueue or release for this lock; or NULL. */
+static const struct op *last_change(struct play *p, const struct znode *z)
+{
+	const struct history *h = play_history(p);
+	const struct op *last = NULL;
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		if (op->status == OP_OK && op->node == z->owner && op->key == z->lock &&
+			(strcmp(op->f, "enqueue") == 0 || strcmp(op->f, "release") == 0) && (!last || op->return_seq > last->return_seq))
+			last = op;
+	}
+	return last;
+}
+
 static _Noreturn void fail_not_held(struct play *p, const struct znode *z, int64_t ms, const char *hint)
 {
+	const struct op *last = last_change(p, z);
+	int64_t told = last ? json_get_int(play_answer(p, last), "token", z->token) : z->token;
+	if (told != z->token)
+		hint = play_text(p, "its last enqueue for this lock returned token %lld instead. Did the server execute that "
+			"request, or take it for a duplicate? Did the node match the right reply to it? Otherwise: %s", (long long)told,
+			hint);
 	lock_fail_liveness(p, (struct finding){ .rule = "the first znode gets the lock",
 		.expected = play_text(p, "its owner holds the lock within %lld ms", (long long)ms),
-		.seen = play_text(p, "%s is first, but %s does not report it as held", say_znode(p, z),
-			play_node_name(p, z->owner)),
+		.seen = play_text(p, "%s is first, but %s does not report it as held%s", say_znode(p, z),
+			play_node_name(p, z->owner), !last ? "" : play_text(p, ". Its last acknowledged request for this lock was the "
+				"%s at %s", last->f, say_time(p, last->call_ns))),
 		.hint = hint, .nodes = lane_bit(z->owner) | lane_bit(LOCK_SERVER),
-		.evidence = { last_event(p, EVENT_REPLY, z->owner, LANE_NONE, trace_count(play_trace(p)) + 1) } });
+		.evidence = { last ? last->call_seq : 0, last ? last->return_seq : 0,
+			last_event(p, EVENT_REPLY, z->owner, LANE_NONE, trace_count(play_trace(p)) + 1) } });
 }
 
 void need_lock_held(struct play *p, const struct znode *z, const char *hint)
@@ -251,9 +294,7 @@ static void need_sessions_kept(struct play *p)
 
 void lock_judge(struct play *p)
 {
-	struct monitor *m = play_data(p);
-	if (m)
-		m->stopped = true;
+	lock_monitor_stop(p);
 	need_lock_safety(p);
 	if (!day_is_whole(p))
 		return;
@@ -291,7 +332,7 @@ static void next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 {
 	static const unsigned weights[OPERATIONS] = { [ENQUEUE] = 4, [RELEASE] = 3, [WRITE] = 3 };
 	int kind = swarm_operation(p, rng, weights, operations);
-	int lock = (int)rng_below(rng, (uint64_t)swarm_range(p, "locks", 1, 2, LOCKS));
+	int lock = (int)rng_below(rng, (uint64_t)swarm_range(p, "locks", 1, 2, USUAL_LOCKS));
 	uint64_t holders_back = rng_below(rng, 2);
 	op->node = 1 + (int)rng_below(rng, (uint64_t)play_nodes(p) - 1);
 	op->key = lock;

@@ -11,6 +11,8 @@ enum { LOCK_LEASE_MS = 1000 };
 
 /* Sends an enqueue or a release, and does not wait. */
 struct op *lock_send(struct play *, const char *type, int node, int lock);
+/* The same, from a client that waits so long. */
+struct op *lock_send_patiently(struct play *, const char *type, int node, int lock, int64_t timeout_ms);
 /* Waits for its reply, and fails the test without one. The token is that of an enqueue_ok. */
 struct znode lock_await(struct play *, struct op *);
 
@@ -23,6 +25,7 @@ bool lock_is_held(struct play *, const struct znode *);
 
 /* From now on, n1 is asked for its znodes and the other nodes for their locks, each once in period_ms. */
 void lock_monitor(struct play *, int64_t period_ms);
+void lock_monitor_stop(struct play *);
 /* The node answers `held`, although it is cut off. */
 void need_held_answered(struct play *, int node);
 
@@ -30,6 +33,8 @@ void need_held_answered(struct play *, int node);
 _Noreturn void lock_fail_liveness(struct play *, struct finding);
 /* The znode is there now. In real time a busy machine can expire a session, so its absence gives no verdict. */
 void need_znode(struct play *, const struct znode *, const char *hint);
+/* The same for several znodes, with one request. */
+void need_znodes(struct play *, const struct znode *, size_t n, const char *hint);
 /* The znode is gone within so many ms. */
 void need_znode_deleted(struct play *, const struct znode *, int64_t ms, const char *hint);
 /* Its owner holds the lock within LOCK_PROGRESS_MS. */

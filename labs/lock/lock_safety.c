@@ -2,7 +2,10 @@
 
 #include <stdlib.h>
 
-const char *const LOCK_NAMES[LOCKS] = { "a", "b", "ab" }; /* one name is a prefix of another */
+/* Some names are prefixes of others. */
+#define TEN(name) name "0", name "1", name "2", name "3", name "4", name "5", name "6", name "7", name "8", name "9"
+const char *const LOCK_NAMES[LOCKS] = { "a", "b", "ab", TEN("job-"), TEN("job-1"), TEN("job-2"), TEN("job-3"),
+	TEN("job-4"), TEN("job-5"), TEN("nightly-backup-of-db-") };
 
 /* What the replies have shown of one token. */
 struct record {
@@ -250,10 +253,14 @@ static void check_claim(struct checker *c, const struct znode *z, const struct o
 
 static void check_held(struct checker *c, const struct op *op)
 {
-	for (int lock = 0; lock < LOCKS; lock++) {
-		struct znode z = { .lock = lock, .owner = op->node, .token = lock_held_token(c->play, op, lock) };
-		if (z.token != NO_TOKEN)
-			check_claim(c, &z, op);
+	const json_t *tokens = json_get(play_answer(c->play, op), "tokens");
+	size_t left = json_object_size(tokens);
+	for (int lock = 0; lock < LOCKS && left > 0; lock++) {
+		struct znode z = { .lock = lock, .owner = op->node, .token = json_get_int(tokens, LOCK_NAMES[lock], NO_TOKEN) };
+		if (z.token == NO_TOKEN)
+			continue;
+		check_claim(c, &z, op);
+		left--;
 	}
 }
 
@@ -289,7 +296,8 @@ static void check_write(struct checker *c, const struct op *op)
 				.seen = play_text(p, "a write with token %lld was accepted at %s, after one with %s at %s",
 					(long long)op->value, say_time(p, op->return_ns), say_znode(p, &r->znode),
 					say_time(p, r->written->return_ns)),
-				.hint = restarted ? "the server restarted in between. Does it save the highest token before it replies?" :
+				.hint = restarted ? "the server restarted in between. Does it save the highest token before it replies, and "
+					"restore it? Can anything else lower or remove that of a lock?" :
 					"what does the store remember of earlier writes, and what does it compare the token with?");
 		}
 		const struct op **first = op->status == OP_OK ? &r->written : &r->refused;

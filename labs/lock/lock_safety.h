@@ -7,7 +7,8 @@
 
 #include "kit.h"
 
-enum { LOCK_SERVER = 0, LOCKS = 3, NO_TOKEN = -1 };
+enum { LOCK_SERVER = 0, NO_TOKEN = -1 };
+enum { USUAL_LOCKS = 3, LOCKS = USUAL_LOCKS + 70 }; /* only one script uses more than the first three */
 extern const char *const LOCK_NAMES[LOCKS];
 
 struct znode {

@@ -17,6 +17,7 @@
 #include "kv.h"
 #include "kv_retries.h"
 #include "parts/raft.h"
+#include "raft_kv_crowd.h"
 #include "situation.h"
 #include "swarm.h"
 #include "wording.h"
@@ -80,6 +81,14 @@ static lane_set leader(struct play *p)
 	if (has_reports(p))
 		play_until(p, there_is_a_leader, NULL, SETTLE_MS);
 	return lane_bit(leader_now(p) >= 0 ? leader_now(p) : guess);
+}
+
+static const char *why_stalled(struct play *p, const struct kv_op *o)
+{
+	(void)o;
+	return play_test(p)->config && leader_now(p) >= 0 ? "there is a leader. Does its request get committed and get applied? "
+		"Does the reply go to the right client? If a follower keeps rejecting it, compare prev_log_index with the end of "
+		"that follower's snapshot" : NULL;
 }
 
 static const char *tell(struct play *p, int node)
@@ -494,6 +503,50 @@ static void storm(struct play *p, lane_set set, int64_t ms)
 	hear_late(p, leader(p), rng_between(play_rng(p), 600, 1000));
 }
 
+/* --- followers and snapshots --- */
+
+static void mute(struct play *p, lane_set set, int64_t n)
+{
+	(void)n;
+	play_cut_one_way(p, set, scene_all(p) & ~set);
+}
+
+/* Writes until the node's data folder shrinks, if it ever does. */
+static void until_compacted(struct play *p, lane_set node, int64_t most)
+{
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
+	for (int64_t before = 0, bytes; most > 0 && (bytes = play_storage_bytes(p, lane_first(node))) >= before; most--) {
+		struct kv_op *o = kv_write(p, c, 0);
+		kv_try(p, o, lane_first(node));
+		kv_need(p, c, o);
+		before = bytes;
+	}
+}
+
+/* A follower misses hundreds of keys and sessions, and stays cut off for a minute. It catches up while messages are
+ * duplicated, and then leads. Afterwards all nodes restart. */
+static void crowd(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	if (!play_time_is_exact(p))
+		return;
+	lane_set behind = lane_bit(play_one(p, scene_all(p) & ~leader(p)));
+	scene_alone(p, behind);
+	crowd_fill(p);
+	play_for(p, CROWD_OUTAGE_MS);
+	serving_node(p);
+	play_heal(p);
+	play_duplicate(p, 100);
+	play_latency(p, behind, scene_all(p), 20, 0, DIST_CONSTANT); /* a copy arrives before the next chunk of a snapshot */
+	play_for(p, 2 * ELECTION_MS);
+	play_heal(p);
+	replace_leader(p, behind, 8);
+	crowd_check(p);
+	scene_kill(p, scene_all(p));
+	scene_start(p, scene_all(p));
+	crowd_check(p);
+}
+
 /* --- the log does not grow for ever --- */
 
 static void weigh(struct play *p, lane_set set, int64_t n)
@@ -594,6 +647,8 @@ static const struct scene_word words[] = {
 	{ .name = "crash-follower", .act = crash_holder }, { .name = "fill-log", .act = fill_log },
 	{ .name = "reelected", .act = await_reelection, .n = SETTLE_MS },
 	{ .name = "isolate-winner", .act = isolate_winner, .n = SETTLE_MS },
+	{ .name = "mute", .act = mute }, { .name = "crowd", .act = crowd },
+	{ .name = "until-compacted", .act = until_compacted, .n = 2 * SNAPSHOT_ENTRIES },
 	{ .name = "bounded", .act = need_bounded }, { .more = kv_words },
 };
 
@@ -604,6 +659,7 @@ static void play_script(struct play *p)
 	struct kv *kv = kv_new(p);
 	kv->tell = tell;
 	kv->why_old = why_old;
+	kv->why_stalled = why_stalled;
 	kv->why_lost = why_lost;
 	kv->led_alone = led_alone;
 	kv->restarted = play_test(p)->config ? "If it loaded a snapshot, were the map and sessions captured together, and "
@@ -655,6 +711,12 @@ static const struct part
 #define REELECTED "write; for 300; a = leader; b = 1 of all-a; c = all-ab; split c; fill-log a 12; for 50; hold b; " \
 	"for 110; pause b; write; alone b; write; for 300; e = leader; star a c-e; reelected a; d = 1 of c-e; " \
 	"star a bd; release b; for 10; star a d; minority a 1; heal; resume b; again"
+/* b misses the commit that makes a compact. If the next message that it gets has entries, and is no heartbeat, it
+ * compacts eight entries after a from then on. */
+#define LATE_COMMIT(ms) "alone all-ab; until-compacted a; alone b; 8 x (write); for " #ms "; heal; for 200; "
+/* While b's replies are lost, it compacts entries that a sends again. Then it is needed for a majority. */
+#define AHEAD_OF_LEADER "a = leader; b = 1 of all-a; " LATE_COMMIT(0) LATE_COMMIT(50) LATE_COMMIT(100) \
+	"until-compacted a; for 100; mute b; 12 x (write); for 300; alone all-ab; write; heal; for 300"
 
 static const struct test tests[] = {
 	{ .id = "map-check", .title = "incomplete requests are rejected", .points = 1, .nodes = 3,
@@ -695,16 +757,17 @@ static const struct test tests[] = {
 			"a = leader; b = 1 of all-a; lose b; read; heal; hear; read; go-on; plain; mistyped-seq" },
 
 	{ .id = "snap-bounded", .title = "disk usage stays bounded", .points = 8, .kind = TEST_EFFICIENCY, .nodes = 3,
-		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD,
+		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD, .limit_ms = 5 * LAB_LIMIT_MS,
 		.script = "2 x (load 25); 4 x (load 25; weigh); weigh-anew; load 75; 4 x (load 25; weigh); bounded; weigh-anew; "
 			"a = leader; b = 1 of all-a; alone b; load here 100; heal; rate 20; load 20; rate 0; a = leader; kill a-b; "
-			"load 25; start all; 4 x (load 25; weigh); kill all; start all; load 25; weigh; bounded" },
+			"load 25; start all; 4 x (load 25; weigh); kill all; start all; load 25; weigh; bounded; "
+			"2 x (" AHEAD_OF_LEADER ")" },
 	{ .id = "snap-sessions", .title = "sessions survive in snapshots", .points = 6, .nodes = 3,
-		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD,
+		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD, .limit_ms = 5 * LAB_LIMIT_MS,
 		.script = "plain; keys 3; remember; refusals; write; load 60; write; kill all; heal; start all; read; repeat; "
 			"retry-refusals; read; still-zero; a = leader; b = 1 of all-a; alone b; remember; refusals; write; "
 			"load here 60; write; heal; rate 20; load 20; replace-leader b; read; repeat; retry-refusals; read; "
-			"still-zero; kill all; start all; read; repeat; retry-refusals; read" },
+			"still-zero; kill all; start all; read; repeat; retry-refusals; read; crowd" },
 
 	{ .id = "everything", .title =
 		"all faults combined, five nodes", .points = 6, .nodes = 5, .play = play_with_sessions, .config = FOLD,

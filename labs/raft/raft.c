@@ -169,7 +169,7 @@ static const struct test tests[] = {
 
 	{ .id = "persist-all", .title = "all nodes crash and restart", .points = 2, .nodes = 3, PART(persist),
 		.script = "2 x (commit 3; applied; kill all; start all); commit; a = leader; kill a; commit; start a; commit; "
-			"caught-up" },
+			"caught-up; backlog 1100" },
 	{ .id = "persist-one-by-one", .title =
 		"different majorities restart in turn", .points = 3, .nodes = 5, PART(persist),
 		.script = "commit 3; a = leader; b = 2 of all-a; kill b; commit 3; kill all; c = 1 of all-b; start b; for 500; "
@@ -241,10 +241,12 @@ static const struct test tests[] = {
 		PART(member), .needs = NEEDS_BITE,
 		.script = "commit 3; applied; malformed-change; " ROLES "c = 1 of all-ab; star c all-ac; wins c; "
 			"star c all-abc; early-change bc; heal; remove b; kill b; commit; remove b; a = leader; c = 1 of all-ab; "
-			"alone c; for 200; commit 3" },
+			"alone c; for 200; commit 3; heal; caught-up; remove c; kill c; commit; applied; a = leader; "
+			"alone all; propose a; stuck 500; heal; kill members; start members" },
 	{ .id = "member-remove-leader", .title = "the leader is removed and steps down", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 4, PART(member), .needs = MAY_MISS,
-		.script = "commit 3; applied; a = leader; remove a; steps-down a 5000; alone a; for 700; kill a; heal; commit 3" },
+		.script = "commit 3; applied; interrupted-removal; commit; caught-up; a = leader; remove a; steps-down a 5000; "
+			"alone a; for 700; kill a; heal; commit 3" },
 	{ .id = "member-one-at-a-time", .title = "a second change waits for the first", .points = 3, .nodes = 5,
 		PART(member), .needs = NEEDS_BITE, .config = THREE_FOLD_LATE,
 		.script = "m = members; commit 3; applied; a = leader; b = members-a; alone b; two-changes a; split b; commit 2; "

@@ -1,5 +1,6 @@
 /* raft_members.c - changes of the members, one server at a time (Ongaro's thesis, chapter 4). */
 #include "kit.h"
+#include "parts/raft_suspects.h"
 #include "raft_steps.h"
 #include "situation.h"
 #include "swarm.h"
@@ -60,6 +61,16 @@ static void need_reply(struct play *p, const struct op *op, const char *because)
 		FAIL_AS(p, &silent, .at = { op->call_seq }, .text = { because, play_quote(p, op->request) });
 }
 
+/* For a node that still refuses a change; otherwise NULL. */
+static const char *refusal_hint(struct play *p, const struct op *op)
+{
+	if (op->status != OP_FAILED || op->code != ERROR_UNAVAILABLE || raft_node(p, op->node)->role != RAFT_LEADER)
+		return NULL;
+	return play_text(p, "%s leads, and still refuses. Which of its conditions for error 11 holds, and is the state behind "
+		"it up to date?%s", play_node_name(p, op->node),
+		raft_snapshot_hint(p, op->node, op->return_seq, "both the latest and the committed configuration"));
+}
+
 /* Asks the leader until it is done. It may refuse as long as it has committed nothing in its own term. */
 static void need_change(struct play *p, const char *what, int node, lane_set after)
 {
@@ -73,7 +84,8 @@ static void need_change(struct play *p, const char *what, int node, lane_set aft
 			play_need_answer(p, op);
 		if (op->status == OP_PENDING || (op->status != OP_OK && play_now(p) > until))
 			FAIL_AS(p, &unchanged, .at = { op->call_seq, op->return_seq }, .n = { CHANGE_MS / 1000 }, .nodes = w->members,
-				.text = { say_answer(p, op), raft_stories(p, w->members | lane_bit(op->node)) });
+				.text = { say_answer(p, op), raft_stories(p, w->members | lane_bit(op->node)) },
+				.hint = refusal_hint(p, op));
 		if (op->status == OP_OK)
 			break;
 		play_for(p, 50);
@@ -105,7 +117,7 @@ void raft_add_all(struct play *p, lane_set nodes)
 			play_need_answer(p, op);
 		else if (play_now(p) > until)
 			FAIL_AS(p, &unchanged, .at = { op->call_seq, op->return_seq }, .n = { CHANGE_MS / 1000 },
-				.text = { say_answer(p, op), raft_stories(p, scene_all(p)) });
+				.text = { say_answer(p, op), raft_stories(p, scene_all(p)) }, .hint = refusal_hint(p, op));
 		else if (leader >= 0) /* a leader without a no-op entry needs a command before it accepts a change */
 			play_wait(p, play_send_body(p, -1, leader, raft_propose_body(p, 0), RETRY_MS));
 		play_for(p, 50);
@@ -163,6 +175,39 @@ void raft_steps_down(struct play *p, lane_set removed, int64_t limit_ms)
 	int node = lane_first(removed);
 	if (!play_until(p, leads_no_more, &node, limit_ms))
 		FAIL_AS(p, &stays, .at = { raft_node(p, node)->state_seq }, .n = { limit_ms / 1000, raft_node(p, node)->term });
+}
+
+static bool has_leader(struct play *p, void *set)
+{
+	return raft_leader_of(p, *(lane_set *)set) >= 0;
+}
+
+/* One of four members is down. The leader appends its own removal, and restarts before any other node has that entry.
+ * The other two need its vote and cannot get it, so it must stand itself. Afterwards it is added again. */
+void raft_interrupted_removal(struct play *p, lane_set set, int64_t n)
+{
+	static const struct wording stalled = { "Liveness: a connected majority elects a leader",
+		"Ongaro's thesis (2014), section 4.2.2", "{x} are up and connected, so one of them leads within {0} s",
+		"no leader. Final state: {y}", "{a} restarted with its own removal in its log, uncommitted. Only it can win, "
+		"because its log is the longest. Does it start elections until that removal is committed?" };
+	(void)set, (void)n;
+	if (!play_time_is_exact(p))
+		return;
+	int leader = raft_need_leader(p);
+	lane_set down = lane_bit(play_one(p, scene_all(p) & ~lane_bit(leader))), up = scene_all(p) & ~down;
+	scene_kill(p, down);
+	scene_alone(p, scene_all(p));
+	const struct op *op = send_change(p, leader, "remove", leader, RETRY_MS);
+	play_for(p, 20);
+	scene_kill(p, lane_bit(leader));
+	scene_start(p, lane_bit(leader));
+	play_heal(p);
+	if (!play_until(p, has_leader, &up, LEADER_MS) && !play_is_partial(p))
+		FAIL_AS(p, &stalled, .at = { op->call_seq, raft_node(p, leader)->start_seq }, .n = { LEADER_MS / 1000 },
+			.nodes = up, .text = { say_nodes(p, up), raft_stories(p, up) });
+	raft_need_commits(p, 1, 0);
+	scene_start(p, down);
+	raft_add_all(p, lane_bit(leader));
 }
 
 /* The one that leads, and reaches too few, is to remove the other one. */

@@ -314,12 +314,13 @@ static void need_undisturbed(struct play *p, lane_set set, int64_t ms)
 
 struct slice raft_propose_body(struct play *p, int pad)
 {
+	static const char alphabet[] = "abcdefghijklmnopqrstuvwxyz-: ";
 	struct raft_world *w = raft_world(p);
 	w->commands++;
 	struct buf b = BUF_EMPTY;
 	buf_printf(&b, "{\"type\":\"propose\",\"command\":\"c%u %04x", w->commands, (unsigned)rng_below(play_rng(p), 65536));
 	for (int i = 0; i < pad; i++)
-		buf_char(&b, (char)('a' + (i + (int)w->commands) % 26));
+		buf_char(&b, alphabet[((unsigned)i + w->commands) % (sizeof alphabet - 1)]);
 	buf_str(&b, "\"}");
 	struct slice body = arena_copy(play_arena(p), buf_as_slice(&b));
 	buf_done(&b);
@@ -598,6 +599,7 @@ static const struct scene_word words[] = {
 	{ .name = "two-changes", .act = raft_two_changes }, { .name = "malformed-change", .act = raft_malformed_change },
 	{ .name = "torn-snapshots", .act = raft_torn_snapshots },
 	{ .name = "torn-install", .act = raft_torn_install, .n = 1000 },
+	{ .name = "backlog", .act = raft_backlog }, { .name = "interrupted-removal", .act = raft_interrupted_removal },
 	{ .name = "member-storm", .act = raft_member_storm }, { .name = "delayed-change", .act = raft_delayed_change }, { 0 },
 };
 

@@ -65,8 +65,9 @@ void raft_need_commits(struct play *, int n, int pad);
 /* The whole company applies what was committed. */
 void raft_need_applied(struct play *, int64_t limit_ms);
 
-/* --- what only one test needs (raft_hard.c, raft_members.c, raft_storm.c, raft_torn.c) --- */
+/* --- what only one test needs (raft_backlog.c, raft_hard.c, raft_members.c, raft_storm.c, raft_torn.c) --- */
 void raft_burst(struct play *, lane_set, int64_t);
+void raft_backlog(struct play *, lane_set, int64_t commands);
 void raft_backup(struct play *, lane_set, int64_t);
 void raft_cost(struct play *, lane_set, int64_t);
 void raft_bytes(struct play *, lane_set, int64_t);
@@ -86,6 +87,7 @@ void raft_torn_snapshots(struct play *, lane_set, int64_t times);
 void raft_torn_install(struct play *, lane_set, int64_t limit_ms);
 void raft_member_storm(struct play *, lane_set, int64_t ms);
 void raft_delayed_change(struct play *, lane_set, int64_t);
+void raft_interrupted_removal(struct play *, lane_set, int64_t);
 void raft_malformed_change(struct play *, lane_set, int64_t);
 /* At the end of every test (raft_configurations.c). */
 void raft_need_configurations(struct play *);

@@ -94,7 +94,8 @@ static const struct part
 	move = { .id = "move", .title = "moving a shard" },
 	handoff = { .id = "handoff", .title = "handoffs under faults" };
 
-#define PART(name) .play = play_script, .part = &name
+#define LIMIT .limit_ms = 5 * LAB_LIMIT_MS
+#define PART(name) .play = play_script, .part = &name, LIMIT
 #define SNAPSHOTS "{\"snapshot_entries\":10}"
 /* Both groups have shards, and shard 0 is in group 1 and has a value. */
 #define TWO_GROUPS "join 2; move 1; settle; write; "
@@ -107,10 +108,11 @@ static const struct test tests[] = {
 	{ .id = "config-first", .title = "the controller returns configuration 0", .points = 2, .nodes = 9, PART(config),
 		.script = "first-queries" },
 	{ .id = "config-balance", .title = "changes rebalance with few moves", .points = 10, .nodes = 15, PART(config),
-		.script = "invalid-changes; join 2; leave 3; join 3; join 4; leave 1; random-changes 12; audit" },
+		.script = "invalid-changes; join 2; leave 3; join 3; join 4; leave 1; random-changes 12; many-changes; "
+			"kill lead0; audit" },
 	{ .id = "config-failover", .title = "the controller survives crashes", .points = 10, .nodes = 12, PART(config),
 		.config = SNAPSHOTS, .script = "join 2; join 3; retry-change; race 50; for 20; a = lead0; kill a; wait; "
-			"start a; stale-query; kill g0; start g0; audit; retry-after-restart" },
+			"start a; stale-query; kill g0; start g0; audit; retry-after-restart; lead-after-snapshot" },
 
 	{ .id = "serve-owner", .title = "only the owner serves a shard", .points = 8, .nodes = 9, PART(serve),
 		.script = "plain; fill; census; drain; load 30; a = lead1; kill a; load 20; census" },
@@ -118,7 +120,8 @@ static const struct test tests[] = {
 		.day.garbage = true, .script = "load 10; garbage; misdirected; load 10" },
 
 	{ .id = "move-basic", .title = "data follows the configuration", .points = 10, .nodes = 12, PART(move),
-		.script = "plain; fill; join 2; settle; census; fill; join 3; leave 1; settle; census; fill; join 1; settle" },
+		.script = "plain; fill; join 2; settle; census; fill; join 3; leave 1; settle; census; fill; join 1; settle; "
+			"6 x (move 2; move 3; move 1); settle" },
 	{ .id = "move-load", .title = "shards move while clients write", .points = 9, .nodes = 9, PART(move),
 		.script = TWO_GROUPS "for 300; overtaken-requests; drain; "
 			"slow-groups 10; clients 6; rate 120; shuffle 1200; run 1200; wait" },
@@ -128,14 +131,14 @@ static const struct test tests[] = {
 			"lose-acks; probe g1; probe g2; heal; settle; "
 			"a = lead1; alone a; move 2; read; write; probe a" },
 	{ .id = "move-sessions", .title = "sessions move with their shard", .points = 11, .nodes = 9, PART(move),
-		.script = TWO_GROUPS "retry-after-moves 2" },
+		.script = TWO_GROUPS "retry-in-empty-shard 7; retry-after-moves 2; retry-many-sessions 130" },
 
 	{ .id = "handoff-available", .title = "unaffected shards stay available", .points = 5, .nodes = 9,
-		.kind = TEST_LIVENESS, .play = play_with_cleanup, .part = &handoff,
+		.kind = TEST_LIVENESS, .play = play_with_cleanup, .part = &handoff, LIMIT,
 		.script = TWO_GROUPS "fill; kill g2; move 2; for 500; unaffected; kill g0; for 300; unaffected; "
-			"start all; settle; kill g2; move 1; for 500; unaffected" },
+			"start all; settle; kill g2; move 1; for 500; unaffected; start all; settle; stall-handoff" },
 	{ .id = "handoff-late", .title = "messages of an earlier move arrive late", .points = 7, .nodes = 9, PART(handoff),
-		.script = TWO_GROUPS "late-transfer; move 1; settle; write; late-ack" },
+		.script = TWO_GROUPS "late-transfer; move 1; settle; write; late-ack; restart-awaiting" },
 	{ .id = "handoff-crash", .title = "groups crash during a handoff", .points = 7, .nodes = 9, PART(handoff),
 		.config = SNAPSHOTS, .script = TWO_GROUPS "uncommitted-transfer; crash-at-turn 1; crash-at-turn 2" },
 

@@ -5,6 +5,8 @@
  * respect real time. */
 #include "shard_kv.h"
 
+#include "parts/raft_suspects.h"
+
 #define GUIDE "the lab's guide, part 1"
 #define HINT_LOG "does this request go through the controller's log, and is it evaluated when the entry is applied?"
 #define HINT_TWICE "was a retry executed again? The controller needs a session table, in its snapshots too"
@@ -48,6 +50,12 @@ static const char *say_op(struct play *p, const struct admin_op *o)
 	return play_text(p, "for %s, %s", play_quote(p, o->body), say_answer(p, o->reply));
 }
 
+static const char *with_snapshot(struct play *p, const char *hint, const struct op *reply)
+{
+	return play_text(p, "%s%s", hint, raft_snapshot_hint(p, reply->node, reply->return_seq,
+		"the list of configurations and the sessions"));
+}
+
 /* --- one reply --- */
 
 static struct shard_config read_config(struct play *p, const struct op *reply)
@@ -80,7 +88,8 @@ static void take_config(struct play *p, const struct admin_op *o)
 	if (o->asked != LATEST && o->asked != o->number)
 		FAIL_OPS(p, OPS(o->reply), .rule = "correct replies: a query returns the requested configuration", .source = GUIDE,
 			.expected = play_text(p, "configuration %lld, or error 20 if it does not exist", (long long)o->asked),
-			.seen = say_op(p, o), .hint = "does the controller keep all earlier configurations?");
+			.seen = say_op(p, o), .hint = with_snapshot(p, "does the controller keep all earlier configurations, each at "
+				"the position of its number?", o->reply));
 	if (o->number == 0 && !known->reply && !are_equal(known, &got))
 		FAIL_OPS(p, OPS(o->reply), .rule = "correct replies: group 1 begins with all shards", .source = GUIDE,
 			.expected = play_text(p, "configuration 0 has %s", say_config(p, known)), .seen = say_op(p, o),
@@ -89,8 +98,8 @@ static void take_config(struct play *p, const struct admin_op *o)
 		FAIL_OPS(p, OPS(known->reply, o->reply), .rule = "agreement: a configuration never changes", .source = GUIDE,
 			.expected = play_text(p, "configuration %lld is the same in every reply", (long long)o->number),
 			.seen = play_text(p, "%s, but %s", say_answer(p, known->reply), say_answer(p, o->reply)),
-			.hint = "is rebalancing deterministic, without randomness or the order of a hash table? Does a change copy "
-				"the lists of the previous configuration?");
+			.hint = with_snapshot(p, "is rebalancing deterministic, without randomness or the order of a hash table? Does a "
+				"change copy the lists of the previous configuration?", o->reply));
 	got.creator = known->creator;
 	if (!known->reply)
 		*known = got;
@@ -122,7 +131,8 @@ void configs_take(struct play *p, struct admin_op *o)
 		FAIL_OPS(p, OPS(o->reply), .rule = "correct replies: each change creates at most one configuration",
 			.source = GUIDE, .expected = play_text(p, "a number from %d to %lld, since %lld changes were requested", least,
 				(long long)w->changes, (long long)w->changes),
-			.seen = say_op(p, o), .hint = "does numbering begin with configuration 0? If so, " HINT_TWICE);
+			.seen = say_op(p, o),
+			.hint = with_snapshot(p, "does numbering begin with configuration 0? If so, " HINT_TWICE ".", o->reply));
 	if (o->kind == ADMIN_QUERY)
 		take_config(p, o);
 	else
@@ -251,7 +261,8 @@ static void need_real_time(struct play *p, const struct admin_op *o, bool comple
 			.expected = is_query ? play_text(p, "a configuration, since number %lld existed before the request",
 				(long long)from) : play_text(p, "success, since configuration %lld has %s", (long long)from,
 				say_config(p, &w->config[from])),
-			.seen = say_op(p, o), .hint = is_query ? HINT_LOG : "check the conditions for error 22. Or " HINT_TWICE);
+			.seen = say_op(p, o), .hint = with_snapshot(p, is_query ? "does the controller keep all configurations? If so, "
+				HINT_LOG : "check the conditions for error 22. Or " HINT_TWICE ".", o->reply));
 	if (newest && o->number >= 0 && (is_query ? o->asked == LATEST && o->number < from : o->number <= from))
 		FAIL_OPS(p, OPS(newest->reply, o->reply), .rule = "linearizability: the controller never goes back",
 			.source = GUIDE, .expected = play_text(p, "a number of at least %lld", (long long)from + !is_query),

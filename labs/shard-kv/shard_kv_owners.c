@@ -1,12 +1,14 @@
 /* shard_kv_owners.c - which group serves a shard: where clients send requests, and what the replies must show. */
 #include "shard_kv.h"
 
+#include "parts/raft_suspects.h"
+
 #include <stdlib.h>
 
 #define GUIDE "the lab's guide, part 3"
 #define HINT_HANDOFF "which configuration has each group reached, and does any still hold the shard? The old owner " \
 	"must keep it, in snapshots too, and resend it until the new owner has committed this very transfer. A duplicate " \
-	"needs an acknowledgement too"
+	"needs an acknowledgement too, and no step may time out"
 
 enum {
 	PER_CONFIG_MS = 1000, /* added to the time limit for each configuration, since a group may have to catch up */
@@ -72,7 +74,7 @@ static const char *why_lost(struct play *p, const struct op *write)
 {
 	return !has_moved(p, write->key) ? NULL : play_text(p, "shard %d has moved, and group %d acknowledged the write. Did "
 		"a late or duplicate transfer install older data? Did the new owner serve before the data arrived, or the old "
-		"owner after it sent the data?", shard_of(write->key), group_of(write->node));
+		"owner after it sent the data? Both must be checked when a request is applied.", shard_of(write->key), group_of(write->node));
 }
 
 static const char *why_old(struct play *p, const struct op *answer, const struct op *write, bool lost)
@@ -286,6 +288,7 @@ void need_cleanup(struct play *p)
 				.expected = play_text(p, "within %lld s, %s lists exactly the keys of group %d", (long long)limit_ms / 1000,
 					play_node_name(p, node), group_of(node)),
 				.seen = play_text(p, "%s, but %s", say_answer(p, listed), flaw),
-				.hint = "does the old owner delete a shard once it is acknowledged, in a log entry that all replicas apply?");
+				.hint = play_text(p, "does the old owner delete a shard once it is acknowledged, in a log entry that all "
+					"replicas apply?%s", raft_snapshot_hint(p, node, listed->return_seq, "the set of shards")));
 	}
 }

@@ -13,6 +13,7 @@
 
 #include "calls.h"
 #include "kv_retries.h"
+#include "parts/kv_bulk.h"
 #include "situation.h"
 #include "storm_clock.h"
 #include "swarm.h"
@@ -24,6 +25,7 @@ enum {
 	PROBE_MS = 300,    /* the wait for replies that are not required */
 	NOTICE_MS = 500,   /* usually enough for a group to learn a configuration and act on it */
 	LATE_MS = 1300,
+	OUTAGE_MS = 65000,
 	PROBES_MAX = 24    /* at least the number of nodes */
 };
 
@@ -106,6 +108,14 @@ static void random_changes(struct play *p, lane_set set, int64_t n)
 	}
 }
 
+/* The number of configurations passes 128. */
+static void many_changes(struct play *p, lane_set set, int64_t n)
+{
+	(void)n;
+	if (play_time_is_exact(p))
+		random_changes(p, set, 52);
+}
+
 /* A change is retried at the next leader. */
 static void retry_change(struct play *p, lane_set set, int64_t n)
 {
@@ -137,6 +147,28 @@ static void retry_after_restart(struct play *p, lane_set set, int64_t n)
 	admin_repeat(p, refused);
 	admin_repeat(p, done);
 	admin_change(p, ADMIN_JOIN, group, 0);
+}
+
+/* A follower that has some configurations misses enough changes to need a snapshot. Then leaders crash until it leads. */
+static void lead_after_snapshot(struct play *p, lane_set set, int64_t n)
+{
+	lane_set behind = lane_bit(play_one(p, group_nodes(0) & ~leader_of(p, 0)));
+	(void)set, (void)n;
+	scene_kill(p, behind);
+	const struct admin_op *done = admin_change_by(p, 3, ADMIN_MOVE, owner_now(shard_world(p), 1), 0);
+	for (int i = 0; i < 8; i++)
+		admin_change(p, ADMIN_MOVE, owner_now(shard_world(p), 1), i);
+	scene_start(p, behind);
+	play_for(p, NOTICE_MS);
+	lane_set leader;
+	for (int i = 0; i < 6 && (leader = leader_of(p, 0)) != behind; i++) {
+		scene_kill(p, leader);
+		admin_query(p, LATEST);
+		scene_start(p, leader);
+		play_for(p, PROBE_MS);
+	}
+	admin_repeat(p, done);
+	admin_audit(p, true);
 }
 
 /* The isolated leader gets a query after the others have created a newer configuration. */
@@ -351,6 +383,57 @@ static void retry_after_moves(struct play *p, lane_set set, int64_t rounds)
 	}
 }
 
+/* A shard without keys moves, and its session table has a refusal that would be a success by now. */
+static void retry_in_empty_shard(struct play *p, lane_set set, int64_t shard)
+{
+	struct kv_client *a = new_client(p), *b = new_client(p);
+	struct kv_op *write = kv_write(p, a, shard), *refused = complete(p, b, kv_cas(p, b, shard, write->value));
+	(void)set;
+	move_shard(p, (int)shard, 3 - owner_now(shard_world(p), (int)shard));
+	write->give_up_ns = play_now(p) + 2 * KV_GIVE_UP_MS * NS_PER_MS;
+	kv_need(p, a, write);
+	retry(p, refused);
+}
+
+/* A counter in shard 0 is set to 0, and each session raises it by one. */
+static const char *reset_body(struct play *p, size_t i)
+{
+	return play_text(p, "{\"type\":\"write\",\"key\":%d,\"value\":0,\"session\":\"r%zu\",\"seq\":1}", SHARD_COUNT, i);
+}
+
+static const char *count_body(struct play *p, size_t i)
+{
+	return play_text(p, "{\"type\":\"cas\",\"key\":%d,\"from\":%zu,\"to\":%zu,\"session\":\"m%zu\",\"seq\":1}",
+		SHARD_COUNT, i, i + 1, i);
+}
+
+/* So many sessions use shard 0 once, and all of them retry after it has moved. */
+static void retry_many_sessions(struct play *p, lane_set set, int64_t sessions)
+{
+	int from = owner_now(shard_world(p), 0);
+	struct kv_client *c = new_client(p);
+	(void)set;
+	if (!play_time_is_exact(p))
+		return;
+	struct kv_bulk bulk = { .nodes = group_nodes(from), .n = 1, .body = reset_body,
+		.rule = "correct replies: results match the stored data", .expected = "since the previous session stored that value",
+		.hint = "was the previous request executed, or taken for a retry of another session?" };
+	kv_bulk_need(p, &bulk);
+	bulk.n = (size_t)sessions;
+	bulk.body = count_body;
+	kv_bulk_need(p, &bulk);
+	kv_need(p, c, kv_write(p, c, SHARD_COUNT));
+	move_shard(p, 0, 3 - from);
+	need_handoffs(p, 1);
+	bulk.nodes = group_nodes(3 - from);
+	bulk.concurrent = true;
+	bulk.rule = "exactly-once semantics: an operation takes effect once";
+	bulk.expected = "as before the move";
+	bulk.hint = play_text(p, "the shard had over %lld sessions when it moved. Are all of them kept, sent and installed?",
+		(long long)sessions);
+	kv_bulk_need(p, &bulk);
+}
+
 /* --- faults during a handoff. Unless they say otherwise, shard 0 begins in group 1 --- */
 
 static void write_at_owner(struct play *p)
@@ -463,6 +546,43 @@ static void late_ack(struct play *p, lane_set set, int64_t n)
 	write_at_owner(p);
 }
 
+/* Group 1 restarts while it awaits shard 0 from group 2. Its new leader gets requests before it has applied its log
+ * again, so its state still says that it serves the shard. */
+static void restart_awaiting(struct play *p, lane_set set, int64_t n)
+{
+	enum { LINK_MS = 20 };
+	(void)set, (void)n;
+	play_cut_one_way(p, group_nodes(2), group_nodes(1));
+	move_shard(p, 0, 1);
+	play_for(p, NOTICE_MS);
+	for (int writes = 0; writes < 2; writes++) {
+		scene_kill(p, group_nodes(1));
+		play_latency(p, group_nodes(1), group_nodes(1), LINK_MS, 0, DIST_CONSTANT);
+		scene_start(p, group_nodes(1));
+		play_until(p, has_leader, shard_world(p)->raft[1], LEADER_MS);
+		probe_key(p, group_nodes(1), 0, writes);
+	}
+	play_heal(p);
+	write_at_owner(p);
+}
+
+/* A handoff is stuck for longer than any timeout or retry limit. Neither group may settle it alone. */
+static void stall_handoff(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	if (!play_time_is_exact(p))
+		return;
+	write_at_owner(p);
+	play_cut_one_way(p, group_nodes(1), group_nodes(2));
+	play_cut_one_way(p, group_nodes(2), group_nodes(1));
+	move_shard(p, 0, 2);
+	play_note(p, "the two groups stay partitioned for a minute");
+	play_for(p, OUTAGE_MS);
+	probe(p, group_nodes(2), 0);
+	probe(p, group_nodes(1), 0);
+	unaffected(p, 0, 0);
+}
+
 static void write_other_shards(struct play *p, int rounds)
 {
 	struct kv_client *c = new_client(p);
@@ -545,6 +665,10 @@ const struct scene_word shard_kv_words[] = {
 	{ .name = "late-ack", .act = late_ack }, { .name = "uncommitted-transfer", .act = uncommitted_transfer },
 	{ .name = "crash-at-turn", .act = crash_at_turn }, { .name = "overtaken-requests", .act = overtaken_requests },
 	{ .name = "retry-after-restart", .act = retry_after_restart }, { .name = "plain", .act = plain_requests },
-	{ .name = "misdirected", .act = misdirected },
+	{ .name = "misdirected", .act = misdirected }, { .name = "lead-after-snapshot", .act = lead_after_snapshot },
+	{ .name = "retry-in-empty-shard", .act = retry_in_empty_shard },
+	{ .name = "retry-many-sessions", .act = retry_many_sessions },
+	{ .name = "restart-awaiting", .act = restart_awaiting }, { .name = "stall-handoff", .act = stall_handoff },
+	{ .name = "many-changes", .act = many_changes },
 	{ .name = "drain", .act = drain }, { .name = "storm", .act = storm }, { .more = kv_words },
 };

@@ -1,0 +1,38 @@
+/* raft_backlog.c - a log that is longer than any batch, file segment or table that a node may have sized for the tests. */
+#include "raft_steps.h"
+
+enum {
+	BURST = 100,
+	PER_ENTRY_MS = 120 /* enough for one entry per heartbeat */
+};
+
+/* No reply is required. Those that come are checked as always. */
+static void propose_burst(struct play *p)
+{
+	const struct op *ops[BURST];
+	int leader = raft_need_leader(p);
+	for (int i = 0; i < BURST; i++)
+		ops[i] = raft_send(p, leader, BURST * PER_ENTRY_MS);
+	for (int i = 0; i < BURST; i++)
+		play_wait(p, ops[i]);
+}
+
+/* A follower is down for so many commands, and catches up. Then all nodes restart and apply the whole log again. */
+void raft_backlog(struct play *p, lane_set set, int64_t commands)
+{
+	const int64_t limit_ms = CAUGHT_UP_MS + commands * PER_ENTRY_MS;
+	(void)set;
+	if (!play_time_is_exact(p))
+		return;
+	lane_set behind = lane_bit(play_one(p, scene_all(p) & ~lane_bit(raft_need_leader(p))));
+	scene_kill(p, behind);
+	for (int64_t sent = 0; sent < commands; sent += BURST)
+		propose_burst(p);
+	raft_need_commits(p, 1, 0);
+	scene_start(p, behind);
+	raft_need_applied(p, limit_ms);
+	scene_kill(p, scene_all(p));
+	scene_start(p, scene_all(p));
+	raft_need_commits(p, 1, 0);
+	raft_need_applied(p, limit_ms);
+}

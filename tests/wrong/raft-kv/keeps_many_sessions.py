@@ -1,0 +1,18 @@
+# test: snap-sessions  the table holds the last 256 sessions
+# next: keep every session forever
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
+raft_kv = __import__("raft-kv")
+
+
+class Bounded(raft_kv.Store):
+    def apply(self, op):
+        answer = super().apply(op)
+        while len(self.sessions) > 256:
+            del self.sessions[next(iter(self.sessions))]
+        return answer
+
+
+raft_kv.Store = Bounded
+raft_kv.main()
