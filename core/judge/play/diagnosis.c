@@ -38,6 +38,9 @@ static const char *remedy(const struct event *e)
 {
 	if (e->why == BAD_NO_NEWLINE || (e->why == BAD_NOT_JSON && contains(e->text, "}{")))
 		return "the newline is missing: end each message with \"\\n\", then flush stdout";
+	if (e->why == BAD_NOT_JSON && e->text.n > 1 && memcmp(e->text.s, "{\"", 2) == 0)
+		return "this line begins like a message, so look for what has damaged it: a line break, a string that is "
+			"unescaped or cut off, or data that was already freed or overwritten";
 	switch (e->why) {
 	case BAD_TOO_LONG: return "split large messages, or send only what the receiver lacks";
 	case BAD_TOO_DEEP: return "flatten the message: JSON can be nested at most 200 levels deep";
