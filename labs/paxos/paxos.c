@@ -7,6 +7,7 @@
 #include "kv_benchmark.h"
 #include "kv_retries.h"
 #include "parts/kv_checks.h"
+#include "parts/kv_crowd.h"
 #include "paxos_rules.h"
 #include "paxos_takeover.h"
 #include "situation.h"
@@ -20,7 +21,8 @@ enum {
 	DECIDE_MS = 10000, /* a proposer that can reach a majority replies within this time */
 	REJECT_MS = 300,   /* an acceptor may reject a request by ignoring it */
 	FAILOVER_MS = 2000,
-	STORM_MS = 1500
+	STORM_MS = 1500,
+	LONG_VALUE_DIGITS = 300
 };
 
 static const struct call calls[] = {
@@ -157,14 +159,15 @@ static void play_acceptor_restart(struct play *p)
 
 /* --- one decree --- */
 
-/* In some storms, the first values are strings that look like no value. */
+/* In some storms, the first values are strings that look like no value. In others, all are long. */
 static const char *propose_body(struct play *p, size_t n)
 {
 	static const char *const fruit[] = { "apple", "cherry", "grape", "lemon", "mango", "peach", "quince" };
 	static const char *const awkward[] = { "", "null", "0", "\\\"" };
 	if (n < ARRAY_LEN(awkward) && swarm_option(p, "awkward values"))
 		return play_text(p, "{\"type\":\"propose\",\"value\":\"%s\"}", awkward[(n + play_seed(p)) % ARRAY_LEN(awkward)]);
-	return play_text(p, "{\"type\":\"propose\",\"value\":\"%s-%zu\"}", fruit[n % ARRAY_LEN(fruit)], n + 1);
+	int digits = swarm_option(p, "long values") ? LONG_VALUE_DIGITS : 1;
+	return play_text(p, "{\"type\":\"propose\",\"value\":\"%s-%0*zu\"}", fruit[n % ARRAY_LEN(fruit)], digits, n + 1);
 }
 
 static const struct op *propose(struct play *p, int node, int64_t timeout_ms)
@@ -192,6 +195,18 @@ static void need_decision(struct play *p, const struct op *op)
 		.n = { (play_now(p) - op->call_ns) / NS_PER_S, (int64_t)x->prepares, (int64_t)x->accepts, x->top_ballot },
 		.hint = livelock ? "this looks like a livelock, in which proposers keep preempting each other. Does a rejected "
 			"proposer back off for a random time that grows with each attempt?" : NULL);
+}
+
+static void need_queued_decision(struct play *p, const struct op *answered, const struct op *op)
+{
+	static const struct wording forgotten = { "Liveness: a proposer answers every waiting client",
+		"the lab's guide, part 2", "propose_ok for the request that {a} received at {@a}",
+		"no reply, although {b} answered another client at {@b}",
+		"many clients were waiting at {a}. Does it keep every one of them until the value is chosen?" };
+	play_wait(p, op);
+	if (!op->answer.n)
+		FAIL_AS(p, &forgotten, .at = { op->call_seq, answered->return_seq });
+	need_decision(p, op);
 }
 
 static void propose_concurrently(struct play *p, lane_set nodes)
@@ -248,10 +263,12 @@ static void play_adopt(struct play *p)
 	propose_in_turn(p);
 }
 
-/* Exactly half of the acceptors reply, each of them twice: first in phase 1, and then in phase 2. */
+/* Exactly half of the acceptors reply, each of them twice: first in phase 1, and then in phase 2. Meanwhile, more
+ * clients queue up at the proposer. */
 static void play_quorum(struct play *p)
 {
-	enum { STALL_MS = 500 };
+	enum { STALL_MS = 500, QUEUE = 40 };
+	const struct op *queued[QUEUE];
 	lane_set half = play_some(p, scene_all(p), play_nodes(p) / 2), others = scene_all(p) & ~half;
 	play_duplicate(p, 100);
 	play_cut_off(p, half);
@@ -262,9 +279,13 @@ static void play_quorum(struct play *p)
 	play_latency(p, half, others, 10, 0, DIST_CONSTANT);
 	play_sometimes(p, wait_for_accept(p, DECIDE_MS / 2), "half of the acceptors are cut off in phase 2");
 	play_cut_off(p, half);
+	for (int i = 0; i < QUEUE; i++)
+		queued[i] = propose(p, op->node, STALL_MS + DECIDE_MS);
 	play_for(p, STALL_MS);
 	play_heal(p);
 	need_decision(p, op);
+	for (int i = 0; i < QUEUE; i++)
+		need_queued_decision(p, op, queued[i]);
 	propose_in_turn(p);
 }
 
@@ -429,7 +450,7 @@ static const char *why_stale(struct play *p, const struct op *answer, const stru
 		return play_text(p, "the old write was retried, and its value is in two chosen slots. Does %s check the session "
 			"when it applies a slot? Does it send reads through the log?", name);
 	return play_text(p, "does %s send reads through the log, and apply the slots strictly in order, without skipping "
-		"a gap?", name);
+		"a gap? Does it apply only chosen values? A node's own vote for a slot may have lost", name);
 }
 
 static const char *why_stalled(struct play *p, const struct kv_op *o)
@@ -507,6 +528,58 @@ static void choose_twice(struct play *p, lane_set old, int64_t n)
 	play_heal(p);
 }
 
+static void read_first_at(struct play *p, lane_set node, int64_t key)
+{
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
+	struct kv_op *o = kv_read(p, c, key);
+	kv_try(p, o, lane_first(node));
+	kv_need(p, c, o);
+}
+
+/* An isolated leader votes for a value that loses its slot. It later learns the winner, and leads again. A restarted
+ * node then learns the log from it, and serves a read of the winner's key. */
+static void outvote(struct play *p, lane_set old, int64_t n)
+{
+	enum { KEY = 2 };
+	struct kv_client *c = kv_client_new(p, kv_of(p), old);
+	struct kv_op *o = kv_write(p, c, 1);
+	(void)n;
+	scene_alone(p, old);
+	kv_try(p, o, lane_first(old));
+	kv_let_go(c, o);
+	c->nodes = scene_all(p) & ~old;
+	kv_need(p, c, kv_write(p, c, KEY));
+	play_heal(p);
+	read_first_at(p, old, KEY);
+	lane_set successor = leader(p) & ~old ? leader(p) & ~old : play_some(p, scene_all(p) & ~old, 1);
+	scene_kill(p, successor);
+	read_first_at(p, old, KEY);
+	scene_start(p, successor);
+	lane_set third = scene_all(p) & ~old & ~successor;
+	restart(p, third);
+	read_first_at(p, third, KEY);
+}
+
+/* One node misses a long run of slots, and is then needed for a majority. After a restart of all nodes, the promises
+ * must report the whole log. */
+static void build_long_log(struct play *p, lane_set old, int64_t n)
+{
+	(void)n;
+	if (!play_time_is_exact(p))
+		return;
+	int lagging = play_one(p, scene_all(p) & ~old);
+	scene_alone(p, lane_bit(lagging));
+	struct kv_crowd *crowd = kv_crowd_write(p);
+	scene_alone(p, leader(p) & ~lane_bit(lagging));
+	kv_crowd_check(p, crowd, lagging);
+	play_heal(p);
+	restart(p, scene_all(p));
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
+	struct kv_op *o = kv_read(p, c, 0);
+	o->give_up_ns += KV_CROWD_CATCH_UP_MS * NS_PER_MS;
+	kv_need(p, c, o);
+}
+
 static void lossy(struct play *p, lane_set set, int64_t percent)
 {
 	(void)set;
@@ -548,7 +621,8 @@ static const struct scene_word words[] = {
 	{ .name = "failover", .act = benchmark_failover }, { .name = "gap", .act = make_gap },
 	{ .name = "lossy", .act = lossy }, { .name = "garbage", .act = garbage }, { .name = "storm", .act = storm },
 	{ .name = "decree", .act = choose_decree }, { .name = "twice", .act = choose_twice },
-	{ .name = "edges", .act = kv_edge_cases }, { .more = kv_words },
+	{ .name = "edges", .act = kv_edge_cases }, { .name = "outvote", .act = outvote },
+	{ .name = "crowd", .act = build_long_log }, { .more = kv_words },
 };
 
 static void play_store(struct play *p)
@@ -616,7 +690,8 @@ static const struct test tests[] = {
 		STORE(failover) = "write; failover leader; read" },
 	{ .id = "failover-gaps", .title = "the log has gaps", .points = 8, .nodes = 3,
 		STORE(failover) = "write; a = leader; gap a; kill a; read; start a; write; "
-			"a = leader; gap a; for 500; read; remember; kill all; start all; read; write; repeat; decree" },
+			"a = leader; gap a; for 500; read; remember; kill all; start all; read; write; repeat; decree; "
+			"write; outvote leader; write; crowd leader" },
 	{ .id = "failover-partition", .title = "partitions, retries and lost messages", .points = 8, .nodes = 5,
 		STORE(failover) = "write; a = leader; alone a; write; loyal a 1; heal; "
 			"write; a = leader; lose a; read; write; loyal a 1; again; read; heal; late all; "

@@ -9,6 +9,7 @@
 #include "kv_benchmark.h"
 #include "kv_retries.h"
 #include "parts/kv_checks.h"
+#include "parts/kv_crowd.h"
 #include "situation.h"
 #include "vr_rules.h"
 #include "storm_clock.h"
@@ -232,8 +233,8 @@ static void await_recovery(struct play *p, lane_set node, int64_t n)
 {
 	static const struct wording stuck = { "Liveness: a restarted replica recovers", VR_PAPER "4.3",
 		"{x} acknowledges operations again within {0} s", "{x} has sent no prepare_ok since its restart. {y}",
-		"does {x} resend recovery until it has enough responses? Replicas ignore it during a view change. Does {x} "
-		"then become a normal backup, with its timers running?" };
+		"does {x} resend recovery until it has enough responses? Replicas ignore it during a view change. Does a "
+		"replica's later response replace its earlier one? Does {x} then become a normal backup, with its timers running?" };
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
 	int64_t limit_ms = RECOVER_MS + swarm_recovery_ms(p), deadline_ns = play_now(p) + limit_ms * NS_PER_MS;
 	(void)n;
@@ -242,6 +243,12 @@ static void await_recovery(struct play *p, lane_set node, int64_t n)
 			FAIL_AS(p, &stuck, .n = { limit_ms / 1000 }, .text = { say_nodes(p, node), kv_tell_nodes(p) }, .nodes = node);
 		kv_need(p, c, kv_write(p, c, KV_KEYS));
 	}
+}
+
+static bool has_recovered(struct play *p, void *unused)
+{
+	(void)unused;
+	return !vr_of(p)->failed;
 }
 
 static void need_small_disk(struct play *p, lane_set set, int64_t n)
@@ -300,6 +307,45 @@ static void meet_deposed_primary(struct play *p, lane_set old, int64_t n)
 		"a deposed primary responds to a recovering replica");
 	play_heal(p);
 	await_recovery(p, backup, 0);
+}
+
+/* A long log goes through a state transfer, a recovery and a view change. The recovered replica then leads. */
+static void transfer_long_log(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	if (!play_time_is_exact(p))
+		return;
+	scene_alone(p, play_some(p, scene_all(p) & ~primary(p) & ~next_primary(p), 1));
+	struct kv_crowd *crowd = kv_crowd_write(p);
+	play_heal(p);
+	play_for(p, RECOVER_MS);
+	lane_set restarted = next_primary(p);
+	scene_kill(p, restarted);
+	scene_start(p, restarted);
+	await_recovery(p, restarted, 0);
+	scene_alone(p, primary(p) & ~restarted);
+	kv_crowd_check(p, crowd, lane_first(restarted));
+}
+
+/* For a minute no replica reaches another, while one recovers and the others try to change the view. They get twice as
+ * long to resume, because they may have backed off. */
+static void isolate_for_long(struct play *p, lane_set node, int64_t n)
+{
+	enum { ISOLATION_MS = 65000 };
+	(void)n;
+	if (!play_time_is_exact(p))
+		return;
+	scene_kill(p, node);
+	scene_alone(p, scene_all(p));
+	scene_start(p, node);
+	play_for(p, ISOLATION_MS);
+	play_heal(p);
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
+	struct kv_op *o = kv_write(p, c, 0);
+	o->give_up_ns += 2 * ISOLATION_MS * NS_PER_MS;
+	kv_need(p, c, o);
+	play_until(p, has_recovered, NULL, 2 * ISOLATION_MS);
+	await_recovery(p, node, 0);
 }
 
 /* --- the storm: its own crashes would ignore the fault model, so the lab injects them --- */
@@ -381,6 +427,7 @@ static const struct scene_word words[] = {
 	{ .name = "disk", .act = need_small_disk }, { .name = "replay", .act = replay_responses },
 	{ .name = "deposed", .act = meet_deposed_primary }, { .name = "interrupt", .act = interrupt_transfer },
 	{ .name = "old-acks", .act = deliver_old_acks }, { .name = "storm", .act = storm },
+	{ .name = "crowd", .act = transfer_long_log }, { .name = "outage", .act = isolate_for_long },
 	{ .name = "edges", .act = kv_edge_cases }, { .more = kv_words },
 };
 
@@ -451,10 +498,12 @@ static const struct test tests[] = {
 			"lossy 10; duplicate 10; clients 4; load 30" },
 
 	{ .id = "recovery-rolling", .title = "every replica restarts in turn", .points = 8, .nodes = 3, .part = &recovery,
-		SCRIPT = "remember; load 10; 3 x (write; a = primary; kill a; start a; recovered a; read); repeat; disk" },
+		.limit_ms = 600000,
+		SCRIPT = "remember; load 10; 3 x (write; a = primary; kill a; start a; recovered a; read); repeat; disk; "
+			"a = primary; b = 1 of all-a; outage b; repeat" },
 	{ .id = "recovery-silent", .title = "a recovering replica does not vote", .points = 7, .nodes = 3, .part = &recovery,
 		SCRIPT = "write; a = primary; b = next; c = all-ab; alone b; write; kill c; alone a; start c; for 1500; heal; "
-			"recovered c; read" },
+			"recovered c; read; crowd" },
 	{ .id = "recovery-stale", .title = "old responses and a deposed primary", .points = 6, .nodes = 5, .part = &recovery,
 		SCRIPT = "write; a = primary; b = 1 of all-a; replay b; write; heal; recovered b; "
 			"a = primary; alone a; write; deposed a; read" },

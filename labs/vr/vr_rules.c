@@ -468,9 +468,12 @@ static void check_recovered(struct vr *x, struct play *p, const struct vr_messag
 		play_text(p, "it had not taken the state of view %lld from its primary, %s", (long long)latest,
 			play_node_name(p, vr_primary(p, latest)));
 	bool has_used_responses = m->kind == VR_PREPARE_OK && r->responses;
+	const char *interrupted = !r->recoveries || r->recoveries->e->seq < r->restart ? NULL : "{b} had begun to recover, so "
+		"what made it send this? Does it ignore all other messages and its timeout until it has recovered, however long "
+		"that takes? Does it wait for the right responses?";
 	FAIL_AS(p, &not_recovered, .at = { r->restart, m->e->seq }, .n = { majority(p) }, .text = { m->type, why },
-		.hint = !has_used_responses ? NULL : senders ? "a deposed primary still answers, with an old log. Does {b} wait "
-			"for a majority of responses, and for the primary of the highest view in them?" :
+		.hint = !has_used_responses ? interrupted : senders ? "a deposed primary still answers, with an old log. Does "
+			"{b} wait for a majority of responses, and for the primary of the highest view in them?" :
 			"responses to an earlier recovery can arrive late. Does {b} compare their nonce with its own?");
 }
 

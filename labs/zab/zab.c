@@ -7,6 +7,7 @@
 #include "kv_benchmark.h"
 #include "kv_retries.h"
 #include "parts/kv_checks.h"
+#include "parts/kv_crowd.h"
 #include "storm.h"
 #include "swarm.h"
 #include "validation.h"
@@ -168,6 +169,39 @@ static void need_equal_replicas(struct play *p)
 	}
 }
 
+static void await_backlog(struct play *p)
+{
+	play_for(p, POLL_MS);
+	int64_t last = last_reported(p);
+	play_until(p, has_caught_up, &last, KV_CROWD_CATCH_UP_MS);
+	need_delivered(p, 0, 0);
+}
+
+/* An observer and a follower miss a long run of transactions. That follower is then needed for a quorum. Finally, all
+ * nodes load the long history from their disks. */
+static void transfer_long_history(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	if (!play_time_is_exact(p))
+		return;
+	play_calm(p);
+	kv_need_read(p, 0);
+	await_backlog(p);
+	lane_set old = lane_bit(zab_of(p)->leader);
+	lane_set lagging_voter = play_some(p, zab_of(p)->voters & ~old, 1);
+	scene_alone(p, lagging_voter | play_some(p, observers(p), 1));
+	struct kv_crowd *crowd = kv_crowd_write(p);
+	play_heal(p);
+	await_backlog(p);
+	scene_alone(p, old);
+	kv_crowd_check(p, crowd, lane_first(lagging_voter));
+	play_heal(p);
+	scene_kill(p, scene_all(p));
+	scene_start(p, scene_all(p));
+	kv_need_read(p, 0);
+	await_backlog(p);
+}
+
 static void benchmark_commits(struct play *p, lane_set node, int64_t n)
 {
 	(void)n;
@@ -287,7 +321,8 @@ static const struct scene_word words[] = {
 	{ .name = "pipeline", .act = benchmark_pipeline }, { .name = "failover", .act = benchmark_failover },
 	{ .name = "slow", .act = slow }, { .name = "shuffle", .act = shuffle }, { .name = "lossy", .act = lossy },
 	{ .name = "mute", .act = mute }, { .name = "garbage", .act = garbage }, { .name = "storm", .act = storm },
-	{ .name = "edges", .act = kv_edge_cases }, { .more = zab_epoch_words },
+	{ .name = "edges", .act = kv_edge_cases }, { .name = "crowd", .act = transfer_long_history },
+	{ .more = zab_epoch_words },
 };
 
 /* Describes a node in a liveness verdict. */
@@ -371,7 +406,7 @@ static const struct test tests[] = {
 	{ .id = "epoch-first", .title = "each leader establishes a new epoch", .points = 5, .nodes = 5,
 		CLUSTER(epochs) = "a = 3 of all; slow a 20; kill leader; leader; elected; stable; elected" },
 	{ .id = "epoch-duel", .title = "two candidates pick the same epoch", .points = 3, .nodes = 5, .needs = MAY_MISS,
-		CLUSTER(epochs) = "duel; leader; elected" },
+		CLUSTER(epochs) = "duel; leader; elected; rematch; leader; elected" },
 	{ .id = "epoch-restart", .title = "promises survive a crash", .points = 5, .nodes = 3,
 		CLUSTER(epochs) = "b = leader; stall; kill b; a = discoverer; kill all-b; heal; start all-a; leader; "
 			"start a; reboot; elected" },
@@ -403,10 +438,10 @@ static const struct test tests[] = {
 	{ .id = "observer-learn", .title = "observers deliver, and serve local reads", .points = 5, TWO_OBSERVERS,
 		.needs = MAY_MISS,
 		STORE(observing) = "o = observers; load 10; local o; a = 1 of o; kill a; kill leader; write; start a; local o; "
-			"restored a; local here 1000" },
+			"restored a; local here 1000; crowd" },
 	{ .id = "observer-quorum", .title = "observers are in no quorum", .points = 8, TWO_OBSERVERS,
-		STORE(observing) = "o = observers; write; a = leader; split all-ao; ask a; write; read; heal; delivered; "
-			"kill o; kill leader; write" },
+		STORE(observing) = "o = observers; write; a = leader; split all-ao; ask a; write; read; elected; heal; "
+			"delivered; kill o; kill leader; write" },
 
 	{ STORMS, .points = 7, .nodes = 3, .play = play_store, .check = check, .script = "leader; storm",
 		.swarm = { .variants = other_storms } },

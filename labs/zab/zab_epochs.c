@@ -163,16 +163,15 @@ static bool is_proposed_again(struct play *p, const struct event *first)
 }
 
 /* A candidate crashes when only one node has promised its epoch. That node is slow, so the next candidate picks the
- * same epoch, and asks it while the other promises are still in flight. */
-static void repeat_epoch(struct play *p, lane_set set, int64_t n)
+ * same epoch, and asks it while the other promises are still in flight. If there is a `latecomer`, it starts only after
+ * the crash, and the node that has promised restarts with it. Returns whether the epoch was proposed again. */
+static bool contest_epoch(struct play *p, lane_set latecomer)
 {
 	enum { DELAY_MS = 5, NEXT_CANDIDATE_MS = 1000 };
 	int64_t since = (int64_t)trace_count(play_trace(p));
-	(void)set, (void)n;
-	scene_kill(p, scene_all(p));
 	play_latency(p, scene_all(p), scene_all(p), DELAY_MS, 0, DIST_CONSTANT);
 	delay_all(p, "ack_epoch");
-	scene_start(p, scene_all(p));
+	scene_start(p, scene_all(p) & ~latecomer);
 	wait_for_epoch(p, has_sent_new_epoch, since);
 	const struct event *first = zab_of(p)->new_epoch;
 	lane_set candidate = lane_bit(first->src), promiser = lane_bit(first->dst);
@@ -180,9 +179,42 @@ static void repeat_epoch(struct play *p, lane_set set, int64_t n)
 	play_for(p, 2 * DELAY_MS);
 	scene_kill(p, candidate);
 	play_latency(p, promiser, scene_all(p), 6 * DELAY_MS, 0, DIST_CONSTANT);
+	if (latecomer) {
+		scene_kill(p, promiser & ~latecomer);
+		scene_start(p, promiser | latecomer);
+	}
 	play_for(p, NEXT_CANDIDATE_MS);
-	play_sometimes(p, is_proposed_again(p, first), "two candidates propose the same epoch to one node");
+	bool is_contested = is_proposed_again(p, first);
 	play_heal(p);
+	return is_contested;
+}
+
+static void repeat_epoch(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	scene_kill(p, scene_all(p));
+	play_sometimes(p, contest_epoch(p, 0), "two candidates propose the same epoch to one node");
+}
+
+/* The same across a restart of the node that has promised. The second candidate is n1, which an index of 0 can be
+ * mistaken for. It otherwise loses every tie, so it first becomes the only follower in the latest epoch. */
+static void repeat_epoch_after_restart(struct play *p, lane_set set, int64_t n)
+{
+	enum { SYNC_MS = 150 };
+	lane_set first = lane_bit(0);
+	(void)set, (void)n;
+	if (!play_time_is_exact(p))
+		return;
+	scene_kill(p, scene_all(p));
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = scene_all(p), .to = scene_all(p) & ~first,
+		.mean_ns = 2 * SETTLE_MS * NS_PER_MS, .type = "new_leader" });
+	scene_start(p, scene_all(p));
+	discoverer(p);
+	play_for(p, SYNC_MS);
+	scene_kill(p, scene_all(p));
+	play_heal(p);
+	play_for(p, POLL_MS);
+	contest_epoch(p, first);
 }
 
 /* In real time, a busy machine can make a correct node time out. */
@@ -320,5 +352,6 @@ const struct scene_word zab_epoch_words[] = {
 	{ .name = "reboot", .act = restart_all }, { .name = "stall", .act = stall_sync },
 	{ .name = "duel", .act = repeat_epoch }, { .name = "stable", .act = need_stable },
 	{ .name = "outbid", .act = outbid_leader }, { .name = "outdated", .act = elect_outdated_leader },
-	{ .name = "tear", .act = tear_synchronization }, { .more = kv_words },
+	{ .name = "tear", .act = tear_synchronization }, { .name = "rematch", .act = repeat_epoch_after_restart },
+	{ .more = kv_words },
 };

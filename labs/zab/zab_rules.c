@@ -61,7 +61,8 @@ static const struct wording
 	early_proposal = { "Primary integrity: a leader proposes only after a quorum has synchronized", SYNCHRONIZATION,
 		"ack_leader for epoch {0} from {1} of the voters ({x}), counting the leader, before any proposal",
 		"{a} proposed {y} at {@a}, {z}",
-		"does {a} wait for a quorum of ack_leader before it serves clients? Observers do not count" },
+		"does {a} wait for a quorum of ack_leader before it serves clients? Count only those of this epoch. Observers "
+		"do not count" },
 	skipped_zxid = { "Local primary order: a leader numbers its proposals consecutively", BROADCAST,
 		"the next proposal has zxid {x}", "{a} proposed {y} at {@a}",
 		"does the counter of {a} begin at 1 in each epoch, and grow by 1 with each proposal?" },
@@ -478,7 +479,8 @@ static void check_one_promise(struct zab *z, struct play *p, const struct messag
 	const char *restart = say_restart(p, m, node->promised_at);
 	FAIL_AS(p, &two_promises, .at = { node->promised_at, m->e->seq }, .n = { m->epoch },
 		.text = { play_node_name(p, node->promised_to), play_quote(p, m->e->text), restart },
-		.hint = *restart ? NOT_SAVED : NULL);
+		.hint = *restart ? "does {a} save its accepted epoch before it sends a message, and load it at startup? It may "
+			"repeat that epoch's promise only if it still knows to whom it gave its promise" : NULL);
 }
 
 /* Repeating a promise is harmless, and so is a promise to a leader that has finished discovery without it. */
