@@ -1,6 +1,7 @@
 /* kafka.c - a replicated log. The first part is Maelstrom's `kafka` workload and accepts any design. The others check
  * Kafka's own: in-sync replicas (kafka_isr.c), idempotent producers, consumer groups (kafka_groups.c). */
 #include "kafka.h"
+#include "scene.h"
 #include "situation.h"
 #include "swarm.h"
 #include "validation.h"
@@ -65,12 +66,15 @@ static void begin(struct play *p)
 {
 	static const char divergent[] = "did a broker keep entries from an old epoch that the new leader does not have, or "
 		"did the new leader lose entries in " IF_CRASH("a restart or ") "a truncation?"
-		IF_CRASH(" Is a truncation saved to disk?");
+		IF_CRASH(" Is a truncation saved to disk?") " Was an entry committed before every member of the ISR had stored it?";
 	const bool has_producers = in_part(p, "producer") || in_part(p, "group");
 	struct kafka_options options = { .keys = (int)swarm_range(p, "keys", 1, 4, 7), .writes_per_key = -1,
 		.first_value = KAFKA_FIRST_VALUE, .strict = true, .data = arena_zero(play_arena(p), sizeof(struct clients)) };
 	if (!in_part(p, "isr"))
 		options.hint[KAFKA_INCONSISTENT_OFFSETS] = options.hint[KAFKA_LOST_WRITE] = options.hint[KAFKA_UNSEEN] = divergent;
+	if (!in_part(p, "isr"))
+		options.hint[KAFKA_PHANTOM] = "is each message stored unchanged, under its own key? Can a truncation remove entries "
+			"that the broker has already applied" IF_DELAY(", for example after a late or repeated reply to a fetch") "?";
 	options.hint[KAFKA_DUPLICATE] = has_producers ? "was it sent again with the same producer and seq, perhaps "
 		"after a later seq? Does a new leader know each producer's last seq?" :
 		"can a forwarded request or a fetch reply be applied twice?";
@@ -471,6 +475,31 @@ static void regrow_truncated_log(struct play *p)
 	judge(p);
 }
 
+/* The leader and one follower store entries that the third broker's epoch discards. The old leader then leads again,
+ * and cannot reach that follower, whose log is now shorter than it remembers. */
+static void lead_again_with_shorter_logs(struct play *p)
+{
+	enum { LOST = 20, PROBES = 15 };
+	int old = isr_await_all(p).leader, follower = other(p, old, 0), third = other(p, old, 1);
+	play_cut_off(p, lane_bit(third));
+	cut_from_services(p, old);
+	cut_from_services(p, follower);
+	for (int i = 0; i < LOST; i++)
+		send_as(p, old, new_message(p), 5);
+	play_for(p, KAFKA_RECOVERY_MS + 1000);
+	play_heal(p);
+	need_send(p, third, NULL, if_leader_gone);
+	isr_await_all(p);
+	play_for(p, 500);
+	play_pause(p, follower);
+	play_kill(p, third);
+	for (int i = 0; i < PROBES; i++)
+		send_as(p, old, new_message(p), 100);
+	play_calm(p);
+	need_send(p, old, NULL, if_restarted);
+	need_isr_rules(p);
+}
+
 /* An isolated leader appends entries that nobody else gets. Later it is the only broker that can become leader.
  * Then it restarts, so its disk must not have those entries either. */
 static void diverge(struct play *p)
@@ -489,8 +518,10 @@ static void diverge(struct play *p)
 	play_start(p, old);
 	play_for(p, 1000);
 	finish(p);
-	if (play_time_is_exact(p)) /* in real time this would take too long */
-		regrow_truncated_log(p);
+	if (!play_time_is_exact(p)) /* in real time the rest would take too long */
+		return;
+	lead_again_with_shorter_logs(p);
+	regrow_truncated_log(p);
 }
 
 static void tempt_unclean_election(struct play *p)
@@ -537,12 +568,26 @@ static void retry(struct play *p)
 	need_send(p, other(p, leader, 1), &second, if_leader_gone);
 	send_behind(p, other(p, leader, 1), &first, second.result + 1);
 	finish(p);
+	need_many_producers(p);
 }
 
 static void send_some(struct play *p, int node, const char *hint)
 {
 	for (int i = 0; i < 8; i++)
 		need_send(p, node, NULL, hint);
+}
+
+/* The groups must keep their generations and offsets through a crash of all brokers, and a minute without members. */
+static void abandon_groups(struct play *p)
+{
+	enum { IDLE_MS = 65000 };
+	if (!play_time_is_exact(p))
+		return;
+	need_group_rules(p);
+	scene_kill(p, scene_all(p));
+	scene_start(p, scene_all(p));
+	play_for(p, IDLE_MS);
+	need_group_drained(p, 1, 1, 1);
 }
 
 static void rebalance(struct play *p)
@@ -565,6 +610,9 @@ static void rebalance(struct play *p)
 	need_group_drained(p, 0, 2, 1);
 	need_group_drained(p, 1, 1, 3);
 	play_calm(p);
+	isr_await_all(p);
+	need_large_group(p, 10); /* g1 is a prefix of g10 */
+	abandon_groups(p);
 	judge(p);
 }
 
@@ -592,8 +640,10 @@ static const struct test tests[] = {
 	{ .id = "epoch-diverge", .title = "an isolated leader returns", .points = 8, SCRIPTED(epoch, diverge),
 		.limit_ms = 300000 },
 	{ .id = "epoch-unclean", .title = "only a stale broker is up", .points = 8, SCRIPTED(epoch, tempt_unclean_election) },
-	{ .id = "producer-retry", .title = "retries add no duplicates", .points = 8, SCRIPTED(producer, retry) },
-	{ .id = "group-rebalance", .title = "consumers join and crash", .points = 9, SCRIPTED(group, rebalance) },
+	{ .id = "producer-retry", .title = "retries add no duplicates", .points = 8, SCRIPTED(producer, retry),
+		.limit_ms = 300000 },
+	{ .id = "group-rebalance", .title = "consumers join and crash", .points = 9, SCRIPTED(group, rebalance),
+		.limit_ms = 300000 },
 	{ .id = "group-garbage", .title = "malformed requests are harmless", .points = 3, .part = &group, .nodes = 3,
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ STORMS, .points = 5, .part = &group, .nodes = 3, .swarm = { .max_nodes = 4, .longest_ms = 5000 },

@@ -46,6 +46,8 @@ void group_commit_ahead(struct play *, const struct op *consume, int64_t generat
 void need_unknown_group_fenced(struct play *);
 /* Members that call in time keep their generation. The group must be new, and nothing may fail meanwhile. */
 void need_stable_group(struct play *, int group);
+/* Dozens of members, most of them without a key, agree on a generation. The group must be new. */
+void need_large_group(struct play *, int group);
 /* These members run until they share the keys evenly and have committed every acknowledged message. */
 void need_group_drained(struct play *, int group, int first_member, int members);
 /* Assignments are exclusive, stale generations are fenced, and delivery resumes after the committed offset. */
@@ -55,5 +57,13 @@ void need_group_rules(struct play *);
 
 /* Any JSON value is a message, and equal ones are appended again. Nothing may fail meanwhile. */
 void need_any_message(struct play *);
+/* A poll from the send's offset soon begins with this message, which is JSON. */
+void need_polled(struct play *, int node, const struct op *send, const char *key, const char *message,
+	const char *hint);
+
+/* --- idempotent producers (kafka_producers.c) --- */
+
+/* Hundreds of producers are remembered, also after a crash of all brokers and a minute of silence. */
+void need_many_producers(struct play *);
 
 #endif

@@ -70,8 +70,8 @@ int64_t group_again(struct play *p, const struct op *op)
 	return is_consume(op) && kafka_messages(p, op).n ? op->result : -1;
 }
 
-/* Sends the body to a running broker, frees it, and waits for the reply. */
-static struct op *ask(struct play *p, struct buf *body, int64_t group, int64_t value)
+/* Sends the body to a running broker, and frees it. */
+static struct op *begin_request(struct play *p, struct buf *body, int64_t group, int64_t value)
 {
 	int node = (int)rng_below(play_rng(p), (uint64_t)play_nodes(p));
 	for (int i = 0; i < play_nodes(p) && !play_is_up(p, node); i++)
@@ -81,6 +81,13 @@ static struct op *ask(struct play *p, struct buf *body, int64_t group, int64_t v
 	struct op *op = play_send_body(p, -1, node, text, KAFKA_ATTEMPT_MS);
 	op->key = group;
 	op->value = value;
+	return op;
+}
+
+/* The same, and it waits for the reply. */
+static struct op *ask(struct play *p, struct buf *body, int64_t group, int64_t value)
+{
+	struct op *op = begin_request(p, body, group, value);
 	play_wait(p, op);
 	need_keys(p, op);
 	return op;
@@ -143,7 +150,8 @@ static void check_consumes(struct play *p, const struct op *a, const struct op *
 			.expected = "one member for each key in each generation",
 			.seen = play_text(p, "in generation %lld of g%lld, key %d was assigned to both m%lld and m%lld",
 				(long long)first, (long long)a->key, __builtin_ctzll(shared), (long long)a->value, (long long)b->value),
-			.hint = "does the generation increase whenever a member joins or leaves?");
+			.hint = "does the generation increase whenever a member joins or leaves? Within one, does each member keep "
+				"its own place in the group?");
 }
 
 static void check_fencing(struct play *p, const struct op *commit, const struct op *consume)
@@ -202,15 +210,16 @@ static void check_start(struct play *p, const struct op *consume, struct kafka_e
 	if (c.by && first.offset <= c.certainly)
 		FAIL_OPS(p, OPS(c.by, consume), .rule = "committed messages are not delivered again", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "a start after the committed offset %lld", (long long)c.certainly), .seen = seen,
-			.hint = "a committed offset is that of the last processed message. Where does consume start?");
+			.hint = "a committed offset is that of the last processed message. Where does consume start? Does the group keep "
+				"its highest offsets, even without members" IF_CRASH(", and through a crash") "?");
 	for (const struct kafka_op *op = ops; op < ops + n; op++) {
 		const struct kafka_entry *e = op->f == KAFKA_SEND && op->got.n ? op->got.at : NULL;
 		if (e && e->key == first.key && e->offset > c.possibly && e->offset < first.offset)
 			FAIL_OPS(p, OPS(history_at(play_history(p), op->index), consume), .kind = FINDING_SAFETY,
 				.rule = "at-least-once processing", .seen = seen,
 				.expected = play_text(p, "offset %lld, which no member of this group has committed", (long long)e->offset),
-				.hint = "is an offset committed before the message is processed? Only a successful commit_group of "
-					"this group may move its position");
+				.hint = "what has moved the group's position? Only a successful commit_group of this very group may: "
+					"not a consume, a refused commit, a commit_offsets or another group");
 	}
 }
 
@@ -267,6 +276,50 @@ void need_stable_group(struct play *p, int group)
 					(long long)generation_of(p, before[1])), .seen = say_answer(p, last[1]),
 				.hint = "does every consume renew the member's session, for a whole second? Does the generation change only "
 					"with the members?");
+	}
+}
+
+/* All members call at the same time, so that no session ends during a round. Returns the reply of a member that is not
+ * in a balanced group with the others, or NULL. */
+static const struct op *find_unsettled(struct play *p, int group, int members)
+{
+	struct op **ops = arena_alloc(play_arena(p), (size_t)members * sizeof(struct op *));
+	uint64_t covered = 0;
+	for (int i = 0; i < members; i++) {
+		struct buf body = BUF_EMPTY;
+		print_consume(p, &body, group, 1 + i);
+		ops[i] = begin_request(p, &body, group, 1 + i);
+	}
+	for (int i = 0; i < members; i++) {
+		play_wait(p, ops[i]);
+		need_keys(p, ops[i]);
+	}
+	for (int i = 0; i < members; i++) {
+		if (!is_consume(ops[i]) || generation_of(p, ops[i]) != generation_of(p, ops[0]) ||
+			__builtin_popcountll(assigned(p, ops[i])) > 1)
+			return ops[i];
+		covered |= assigned(p, ops[i]);
+	}
+	return __builtin_popcountll(covered) < kafka_options(p)->keys ? ops[0] : NULL;
+}
+
+void need_large_group(struct play *p, int group)
+{
+	enum { MEMBERS = 34 };
+	int64_t deadline_ns = play_now(p) + KAFKA_RECOVERY_MS * NS_PER_MS;
+	for (; play_time_is_exact(p); play_for(p, ROUND_MS)) {
+		int64_t began_ns = play_now(p);
+		const struct op *op = find_unsettled(p, group, MEMBERS);
+		bool sessions_may_end = 2 * (play_now(p) - began_ns) + ROUND_MS * NS_PER_MS >= SESSION_MS * NS_PER_MS;
+		if (!op || sessions_may_end)
+			return;
+		if (play_now(p) <= deadline_ns)
+			continue;
+		need_group_rules(p);
+		FAIL_OPS(p, OPS(op), .rule = "a group divides its keys among its members", .kind = FINDING_LIVENESS,
+			.expected = play_text(p, "within 5 s, the %d members of g%d are in one generation, and each key has a member of "
+				"its own", MEMBERS, group), .seen = play_text(p, "they are not; for example, %s", say_answer(p, op)),
+			.hint = "can a group have any number of members, even more than keys? Are their names compared whole?");
 	}
 }
 

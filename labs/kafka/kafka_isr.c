@@ -167,6 +167,7 @@ struct replication {
 	size_t n;
 	struct store store;
 	lane_set former_leaders;
+	lane_set replaced_leaders; /* another broker has taken over from them */
 };
 
 static struct copies *copies_of(const struct replication *r, int64_t value)
@@ -205,6 +206,9 @@ static void check_shown(struct play *p, const struct replication *r, const struc
 	if (c->shown->node != m->leader && (r->former_leaders & lane_bit(c->shown->node)))
 		hint = play_text(p, "%s is a former leader. Did it keep entries from an old epoch that the new leader does "
 			"not have? If not: %s", play_node_name(p, c->shown->node), hint);
+	else if (r->replaced_leaders & lane_bit(c->shown->node))
+		hint = play_text(p, "%s has led before. Does it forget its followers' positions in each new epoch? If so: %s",
+			play_node_name(p, c->shown->node), hint);
 	if (m->isr & ~c->brokers)
 		FAIL_OPS(p, OPS(c->shown), .rule = "high watermark: clients see only what the whole ISR has", .source = design,
 			.expected = "a message is acknowledged or returned only after it has reached every member of the ISR",
@@ -267,6 +271,7 @@ void need_isr_rules(struct play *p)
 		if (replay(p, &r.store, trace_at(t, seq)) && old.written) {
 			check_change(p, &r, old, trace_at(t, seq));
 			r.former_leaders |= lane_bit(old.leader);
+			r.replaced_leaders |= lane_bit(old.leader) & ~lane_bit(r.store.metadata.leader);
 		}
 		for (size_t i = 0; reply_at[seq] && i < reply_at[seq]->got.n; i++) {
 			struct copies *c = copies_of(&r, reply_at[seq]->got.at[i].value);

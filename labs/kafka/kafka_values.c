@@ -3,11 +3,14 @@
 
 #define KEY "orders/eu west"
 #define KEY_JSON "\"" KEY "\""
+#define TIMES_10(text) text text text text text text text text text text
 
-static const char *const messages[] = { "0", "0", "-1", "\"\"", "false", "\"a \\\"b\\\"\"", "[1,[2]]", "{\"type\":7}" };
+static const char *const messages[] = { "0", "0", "-1", "\"\"", "false", "\"a \\\"b\\\"\"", "[1,[2]]", "{\"type\":7}",
+	"5000000000", "0.5", "\"" TIMES_10(TIMES_10("a long line ")) "\"" };
 
 /* The broker may need a while to learn that the message is committed. */
-static void need_polled(struct play *p, int node, const struct op *send, const char *message)
+void need_polled(struct play *p, int node, const struct op *send, const char *key, const char *message,
+	const char *hint)
 {
 	int64_t offset = json_get_int(play_answer(p, send), "offset", 0);
 	int64_t deadline_ns = play_now(p) + 2 * KAFKA_RECOVERY_MS * NS_PER_MS;
@@ -15,15 +18,13 @@ static void need_polled(struct play *p, int node, const struct op *send, const c
 	const struct op *op = NULL;
 	while (!op || (!pair && play_now(p) < deadline_ns)) {
 		play_for(p, op ? 100 : 0);
-		op = play_ask(p, node, "{\"type\":\"poll\",\"offsets\":{%s:%lld}}", KEY_JSON, (long long)offset);
-		pair = json_array_get(json_get(json_get(play_answer(p, op), "msgs"), KEY), 0);
+		op = play_ask(p, node, "{\"type\":\"poll\",\"offsets\":{\"%s\":%lld}}", key, (long long)offset);
+		pair = json_array_get(json_get(json_get(play_answer(p, op), "msgs"), key), 0);
 	}
 	if (!pair || !json_equal(pair, play_json(p, slice_of(play_text(p, "[%lld,%s]", (long long)offset, message)))))
 		FAIL_OPS(p, OPS(send, op), .rule = "a poll returns each message unchanged",
-			.expected = play_text(p, "[%lld,%s] as the first pair of the key %s", (long long)offset, message, KEY_JSON),
-			.seen = say_answer(p, op),
-			.hint = "a key is any string, and a message is any JSON value. Does your code treat an empty or false one as "
-				"missing, or convert it?");
+			.expected = play_text(p, "[%lld,%s] as the first pair of the key \"%s\"", (long long)offset,
+				play_quote(p, slice_of(message)), key), .seen = say_answer(p, op), .hint = hint);
 }
 
 void need_any_message(struct play *p)
@@ -39,5 +40,6 @@ void need_any_message(struct play *p)
 				.hint = "is a message skipped because it equals an earlier one, or is empty or false?");
 	}
 	for (size_t i = ARRAY_LEN(messages); i-- > 0;)
-		need_polled(p, (int)(i + 1) % play_nodes(p), send[i], messages[i]);
+		need_polled(p, (int)(i + 1) % play_nodes(p), send[i], KEY, messages[i], "a key is any string, and a message is any "
+			"JSON value. Does your code treat an empty or false one as missing, convert it, or cut it off?");
 }
