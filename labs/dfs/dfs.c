@@ -3,6 +3,7 @@
  * The grader plays the client library (dfs_client.h), so it sees where each block is placed. It treats the
  * metadata server's list of replicas as a claim, and reads each replica while the nodes are isolated. */
 #include "kit.h"
+#include "dfs_load.h"
 #include "dfs_steps.h"
 #include "proto.h"
 #include "scene.h"
@@ -15,6 +16,7 @@ enum {
 	PLACEMENTS = 60,
 	PATTERN_DIGITS = 24, /* enough to identify a block in a file */
 	LARGE_DIGITS = 6000, LARGE_BLOCKS = 6,
+	LONG_OUTAGE_MS = 65000,
 };
 
 /* --- faults --- */
@@ -107,15 +109,17 @@ static void locate_all(struct play *p)
 /* As strings, index 10 comes before 2, and /f10 begins with /f1. One commit is repeated, as after a lost reply. */
 static void write_long_file(struct play *p)
 {
-	enum { LONG_FILE = 10, BLOCKS = 12 };
+	enum { LONG_FILE = 10 };
 	lane_set nodes;
-	for (int index = 0; index < BLOCKS; index++)
+	for (int index = 0; index < (play_time_is_exact(p) ? 140 : 12); index++)
 		dfs_commit(p, dfs_allocate(p, LONG_FILE, index, false, DFS_DIGITS));
 	dfs_attempt(p, 0, dfs_commit_body(p, dfs_versions(p)));
 	dfs_locate(p, LONG_FILE, 0, &nodes);
 	restart(p, lane_bit(0));
 	dfs_locate(p, LONG_FILE, 0, &nodes);
 	locate_all(p);
+	for (int file = 0; file <= LONG_FILE; file++) /* the counter may have passed a bound that was saved in advance */
+		dfs_allocate(p, file, 0, false, DFS_DIGITS);
 }
 
 /* No data is written, so the lists of nodes are not checked. */
@@ -166,6 +170,7 @@ static void play_pipeline(struct play *p)
 	const struct dfs_version *unwritten = dfs_allocate(p, 0, 0, false, DFS_DIGITS);
 	dfs_need_error(p, dfs_try_read(p, unwritten->pipeline[0], unwritten, dfs_pipeline(unwritten)), ERROR_NO_KEY,
 		"this version was never written. What does read reply when the node has no copy?");
+	dfs_need_concurrent_io(p, false);
 }
 
 /* The whole pipeline crashes right after write_ok. A node may refuse the read, but only if it has the block on disk. */
@@ -251,6 +256,9 @@ static void play_repair(struct play *p)
 	play_for(p, 4000);
 	play_heal(p);
 	dfs_need_repair(p);
+	if (play_time_is_exact(p))
+		play_calm(p);
+	dfs_need_mass_repair(p);
 }
 
 /* Two data nodes are up. */
@@ -292,16 +300,32 @@ static void play_rack_failure(struct play *p)
  * ever chooses them, so that a node which deletes both versions leaves no copy. */
 static void commit_slowly(struct play *p)
 {
-	enum { WAIT_MS = 3000 };
+	enum { WAIT_MS = 3000, LONG_WAIT_MS = 8000 };
 	const struct dfs_version *old = dfs_write_block(p, 2, 0, false, DFS_DIGITS);
 	struct dfs_version *v[] = { dfs_allocate(p, 3, 0, false, DFS_DIGITS), NULL };
 	for (int i = 0; i < PLACEMENTS && (!v[1] || dfs_pipeline(v[1]) != dfs_pipeline(old)); i++)
 		v[1] = dfs_allocate(p, 2, 0, false, DFS_DIGITS);
 	for (size_t i = 0; i < ARRAY_LEN(v); i++)
 		dfs_store(p, v[i]);
-	play_for(p, WAIT_MS);
+	play_for(p, play_time_is_exact(p) ? LONG_WAIT_MS : WAIT_MS);
 	for (size_t i = 0; i < ARRAY_LEN(v); i++)
 		dfs_commit(p, v[i]);
+	play_for(p, WAIT_MS);
+	dfs_need_soon_for_all(p, dfs_is_readable);
+}
+
+/* All nodes restart between the writes and the commits. n1 may then refuse a commit, but must not accept one for a
+ * version that it has had deleted. */
+static void commit_after_restart(struct play *p)
+{
+	enum { WAIT_MS = 4000 };
+	struct dfs_version *v[] = { dfs_allocate(p, 4, 0, false, DFS_DIGITS), dfs_allocate(p, 2, 0, false, DFS_DIGITS) };
+	for (size_t i = 0; i < ARRAY_LEN(v); i++)
+		dfs_store(p, v[i]);
+	restart(p, scene_all(p));
+	play_for(p, WAIT_MS);
+	for (size_t i = 0; i < ARRAY_LEN(v); i++)
+		v[i]->commit = dfs_attempt(p, 0, dfs_commit_body(p, v[i]));
 	play_for(p, WAIT_MS);
 	dfs_need_soon_for_all(p, dfs_is_readable);
 }
@@ -326,11 +350,14 @@ static void need_lasting_deletion(struct play *p)
 static void play_stale(struct play *p)
 {
 	commit_slowly(p);
+	if (play_time_is_exact(p))
+		commit_after_restart(p);
 	dfs_write_blocks(p, 6, false, DFS_DIGITS);
 	int absent = dfs_versions(p)->pipeline[1];
 	play_kill(p, absent);
 	dfs_need_repair(p);
 	dfs_write_blocks(p, 6, false, DFS_DIGITS);
+	play_for(p, play_time_is_exact(p) ? LONG_OUTAGE_MS : 0);
 	scene_alone(p, lane_bit(absent));
 	scene_start(p, lane_bit(absent));
 	for (const struct dfs_version *v = dfs_versions(p); v; v = v->older)
@@ -346,18 +373,38 @@ static void play_stale(struct play *p)
 		need_lasting_deletion(p);
 }
 
-/* Two of one block's replicas are corrupt. */
+static void read_corrupted(struct play *p, lane_set nodes)
+{
+	for (const struct dfs_version *v = dfs_versions(p); v; v = v->older)
+		for (lane_set rest = v->corrupted & nodes; rest; rest &= rest - 1)
+			dfs_need_error(p, dfs_try_read(p, lane_first(rest), v, dfs_pipeline(v)), ERROR_NO_KEY,
+				"this node's copy is corrupt. What does read reply when the checksum does not match?");
+}
+
+/* The node has read its replicas before, and some are repairs. It may serve them from memory until it restarts. */
+static void corrupt_again(struct play *p, int node)
+{
+	for (struct dfs_version *v = dfs_versions(p); v; v = v->older)
+		if (v->commit)
+			damage(p, node, v, slice_of(v->data));
+	read_corrupted(p, lane_bit(node));
+	restart(p, lane_bit(node));
+	read_corrupted(p, lane_bit(node));
+	dfs_need_repair(p);
+}
+
+/* Two of one block's replicas are corrupt. Then each node's are, in turn. */
 static void play_corrupt_read(struct play *p)
 {
+	dfs_write_block(p, 2, 0, false, LARGE_DIGITS);
 	dfs_write_blocks(p, 6, false, DFS_DIGITS);
 	const struct dfs_version *last = dfs_versions(p);
 	corrupt(p, last->pipeline[0]);
 	corrupt(p, last->pipeline[2]);
-	for (const struct dfs_version *v = last; v; v = v->older)
-		for (lane_set rest = v->corrupted; rest; rest &= rest - 1)
-			dfs_need_error(p, dfs_try_read(p, lane_first(rest), v, dfs_pipeline(v)), ERROR_NO_KEY,
-				"this node's copy is corrupt. What does read reply when the checksum does not match?");
+	read_corrupted(p, dfs_data_nodes(p));
 	dfs_need_repair(p);
+	for (int node = 1; node < play_nodes(p) && play_steps_are_exact(p); node++)
+		corrupt_again(p, node);
 }
 
 /* No client notices the corruption. The sound replica is cut off, so only the corrupt one could be copied. */
@@ -383,6 +430,14 @@ static int64_t stored_bytes(struct play *p)
 	return sum;
 }
 
+/* Three racks are impossible, but three nodes are not. */
+static void allocate_in_two_racks(struct play *p)
+{
+	scene_kill(p, dfs_rack(p, play_one(p, dfs_data_nodes(p))));
+	play_for(p, DFS_REPAIR_MS);
+	dfs_need_live_pipeline(p, dfs_allocate(p, 3, 0, true, DFS_DIGITS));
+}
+
 static void play_parity(struct play *p)
 {
 	int64_t before = stored_bytes(p);
@@ -399,6 +454,9 @@ static void play_parity(struct play *p)
 		dfs_need_soon_for_all(p, dfs_is_readable);
 		scene_start(p, rack);
 	}
+	dfs_need_concurrent_io(p, true);
+	if (play_time_is_exact(p))
+		allocate_in_two_racks(p);
 }
 
 /* One fragment is corrupt and unnoticed when another is lost, so a repair could only use the corrupt one. */
@@ -516,6 +574,7 @@ static const struct part meta = { .id = "meta", .title = "the metadata server" }
 	"\",\"n5\":\"" n5 "\",\"n6\":\"" n6 "\",\"n7\":\"" n7 "\"}}"
 #define TWO_RACKS RACKS("a", "a", "b", "b", "b")
 #define THREE_RACKS RACKS("a", "b", "b", "c", "c")
+#define INTERLEAVED_RACKS RACKS("a2", "b", "a", "a2", "b") /* one name is a prefix of another */
 #define PLAY(group, function) .part = &(group), .play = (function), .needs = MAY_MISS, .limit_ms = LIMIT_MS
 #define STORM_DAY .part = &parity, .limit_ms = LIMIT_MS, \
 	.day = { .clients = 3, .rate = 20, .ms = 1500, .weather = "storm for 1500ms" }
@@ -545,7 +604,7 @@ static const struct test tests[] = {
 		PLAY(checksum, play_corrupt_copy) },
 	{ .id = "parity-read", .title = "fragments survive the loss of a rack", .points = 7, THREE_RACKS,
 		PLAY(parity, play_parity) },
-	{ .id = "parity-repair", .title = "lost fragments are rebuilt", .points = 6, THREE_RACKS,
+	{ .id = "parity-repair", .title = "lost fragments are rebuilt", .points = 6, INTERLEAVED_RACKS,
 		PLAY(parity, play_parity_repair) },
 	{ STORMS, .points = 6, TWO_RACKS, STORM_DAY, .swarm = { STORM_BOUNDS, .variants = with_parity } },
 	{ 0 },

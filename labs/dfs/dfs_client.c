@@ -215,7 +215,9 @@ static struct dfs_version *check_entry(struct play *p, const struct op *op, int 
 				.expected = play_text(p, "%s, committed at %s", dfs_say(p, v), say_time(p, v->commit->return_ns)),
 				.seen = play_text(p, "%s%s", say_answer(p, op), say_restart(p, v->commit, op)),
 				.hint = index > 0 && named && json_array_size(json_get(play_answer(p, op), "blocks")) > 10 ?
-					"are the blocks listed in the numeric order of their indexes?" : "does only commit change a file"
+					"are the blocks listed in the numeric order of their indexes?" : !entry && index > 10 ?
+					"the list ends early. Can a file have any number of blocks" IF_RESTART(", and are all saved and loaded") "?" :
+					"does only commit change a file, and only at its own path and index"
 					IF_RESTART(", and is the file table saved before commit_ok") "?");
 	}
 	if (entry)
@@ -264,7 +266,7 @@ static _Noreturn void fail_read(struct play *p, const struct op *op, const struc
 		.expected = play_text(p, "%s for %s, or an error", play_quote(p, slice_of(v->data)), dfs_say(p, v)),
 		.seen = play_text(p, "%s returned %s at %s", node, play_quote(p, slice_of(data)), when),
 		.hint = v->parity ? "which fragments did this node combine? Check their order, the XOR, and leading zeros" :
-			"does the node store each version under its own block and version number?" };
+			"does the node store all digits of each version, under its own block and version number?" };
 	for (const struct dfs_version *other = dfs_versions(p); other; other = other->older)
 		if (other->block == v->block && strcmp(other->data, data) == 0) {
 			f.rule = "consistency: a stale replica is never served";
@@ -276,7 +278,8 @@ static _Noreturn void fail_read(struct play *p, const struct op *op, const struc
 		f.seen = play_text(p, "%s; the lab had corrupted the copy on %s", f.seen, say_nodes(p, v->corrupted));
 		f.hint = v->parity ? "is every fragment verified against its checksum before it is used, including the XOR? Check "
 			"reads, fetches and repairs" : (v->corrupted & lane_bit(op->node)) ?
-			"does this node verify the checksum that it saved when it received the block?" :
+			"does this node verify the checksum that it saved when it received the block, on every read and over all digits? "
+			"Does a repaired replica have one too?" :
 			"this node's disk is sound, so it got the data from another. Is the checksum verified before a block is copied?";
 	}
 	play_fail_ops(p, OPS(op), f);

@@ -173,10 +173,10 @@ static bool holds_for_all(struct play *p, dfs_block_check *check, struct finding
 }
 
 /* The last attempt begins after the deadline, so that slow attempts do not shorten the time. */
-void dfs_need_soon_for_all(struct play *p, dfs_block_check *check)
+void dfs_need_for_all(struct play *p, dfs_block_check *check, int64_t limit_ms)
 {
-	int64_t end_ms = play_elapsed_ms(p) + DFS_REPAIR_MS;
-	for (struct finding f = { 0 };; play_for(p, DFS_POLL_MS)) {
+	int64_t end_ms = play_elapsed_ms(p) + limit_ms;
+	for (struct finding f = { 0 };; play_for(p, DFS_POLL_MS * (limit_ms / DFS_REPAIR_MS))) {
 		bool is_last = play_elapsed_ms(p) >= end_ms;
 		if (holds_for_all(p, check, &f))
 			return;
@@ -184,6 +184,11 @@ void dfs_need_soon_for_all(struct play *p, dfs_block_check *check)
 		if (is_last)
 			play_fail(p, &f);
 	}
+}
+
+void dfs_need_soon_for_all(struct play *p, dfs_block_check *check)
+{
+	dfs_need_for_all(p, check, DFS_REPAIR_MS);
 }
 
 static const char *say_listed(struct play *p, const struct dfs_version *v, lane_set listed)
@@ -202,7 +207,8 @@ bool dfs_is_readable(struct play *p, struct dfs_version *v, lane_set listed, str
 		.expected = "a live node that locate lists returns the block",
 		.seen = read ? play_text(p, "%s; %s", say_listed(p, v, listed), say_answer(p, read)) : say_listed(p, v, listed),
 		.hint = was_slow ? "this version waited for its commit, and replaced an old one or began a new block. Does n1 "
-			"leave a version alone that may still be committed? Does a node delete only the stale version?" :
+			"leave a version alone that may still be committed, however long that takes" IF_CRASH(", even after a restart")
+			"? Does a node delete only the stale version?" :
 			!read ? "does a data node keep the old version until a new one is committed"
 			IF_CRASH(", and find its blocks after a restart") "? How does n1 learn where they are?" :
 			v->parity ? "can a node decode the block from any two fragments, and does it skip a node that is down?" :
@@ -212,7 +218,7 @@ bool dfs_is_readable(struct play *p, struct dfs_version *v, lane_set listed, str
 	return false;
 }
 
-static bool is_placed(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
+bool dfs_is_placed(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
 {
 	lane_set dead = listed & ~dfs_live_nodes(p);
 	int racks = dfs_count_racks(p, dfs_live_nodes(p)) < 2 || v->parity ? 1 : 2;
@@ -220,7 +226,9 @@ static bool is_placed(struct play *p, struct dfs_version *v, lane_set listed, st
 		.expected = "at least three nodes, all of them up",
 		.seen = play_text(p, "%s%s", say_listed(p, v, listed), dead ? play_text(p, "; down: %s", say_nodes(p, dead)) : ""),
 		.hint = dead ? "when does n1 declare a data node dead, and stop counting its replicas?" :
-			"does n1 keep looking for blocks with too few copies, and repeat an order that had no effect?" };
+			!listed ? "do the nodes that stored this version still have it, and report it? Does n1 accept their reports?" :
+			"does n1 keep looking for blocks with too few copies, and repeat an order that had no effect? Can the node that "
+			"gets the order fetch, store and report the block?" };
 	if (dead || lane_set_count(listed) < DFS_COPIES)
 		return false;
 	*f = (struct finding){ .rule = "rack awareness: every block has replicas in two racks",
@@ -233,7 +241,7 @@ static bool is_placed(struct play *p, struct dfs_version *v, lane_set listed, st
 bool dfs_is_served(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
 {
 	const struct op *failed = NULL;
-	if (!is_placed(p, v, listed, f))
+	if (!dfs_is_placed(p, v, listed, f))
 		return false;
 	if (!v->parity)
 		play_cut(p, CUT_ALL_NODES);
@@ -309,7 +317,7 @@ bool dfs_has_no_stale_replicas(struct play *p, struct dfs_version *v, lane_set l
 /* Waits until n1 claims that all is well, and then checks the claim. */
 void dfs_need_repair(struct play *p)
 {
-	dfs_need_soon_for_all(p, is_placed);
+	dfs_need_soon_for_all(p, dfs_is_placed);
 	dfs_need_soon_for_all(p, dfs_is_served);
 	if (dfs_count_racks(p, dfs_data_nodes(p)) >= DFS_COPIES)
 		dfs_need_soon_for_all(p, survives_any_loss);

@@ -35,8 +35,9 @@ void dfs_need_live_pipeline(struct play *, const struct dfs_version *);
 /* --- properties of committed blocks --- */
 /* Looks at one block. Returns false and fills in the finding if the property does not hold yet. */
 typedef bool dfs_block_check(struct play *, struct dfs_version *, lane_set listed, struct finding *);
-dfs_block_check dfs_is_readable, dfs_is_served, dfs_is_in_three_racks, dfs_has_no_stale_replicas;
-/* The property holds for every block within DFS_REPAIR_MS. */
+dfs_block_check dfs_is_readable, dfs_is_placed, dfs_is_served, dfs_is_in_three_racks, dfs_has_no_stale_replicas;
+/* The property holds for every block within DFS_REPAIR_MS, or within a longer limit. */
+void dfs_need_for_all(struct play *, dfs_block_check *, int64_t limit_ms);
 void dfs_need_soon_for_all(struct play *, dfs_block_check *);
 /* Every block has its copies, and each listed node returns it. */
 void dfs_need_repair(struct play *);

@@ -1,0 +1,13 @@
+/* dfs_load.h - steps with many concurrent requests or many blocks. They run only in the simulator. */
+#ifndef DLAB_DFS_LOAD_H
+#define DLAB_DFS_LOAD_H
+
+#include "lab.h"
+
+/* Blocks of all sizes are written at the same time, and then read at the same time. All nodes must be up. */
+void dfs_need_concurrent_io(struct play *, bool parity);
+/* Many blocks are written, and three nodes crash. Every block that still has a replica is repaired, and the others
+ * return with their nodes. All nodes must be up. */
+void dfs_need_mass_repair(struct play *);
+
+#endif
