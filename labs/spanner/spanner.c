@@ -159,9 +159,62 @@ static void need_unlocked(struct play *p, const struct op *writer, int64_t key, 
 		.seen = play_text(p, "%s, but %s still has the lock", say_answer(p, writer), play_node_name(p, shard_of(p, key))));
 }
 
+static const char secondaries[] = "does the coordinator commit all secondary keys too, after the primary?";
+
+/* The i-th read of the transaction returns a list of this length. */
+static void need_length(struct play *p, const struct op *reader, size_t i, size_t length, const char *why,
+	const char *hint)
+{
+	const struct txn_micro *m = &txn_of(p, reader)->micro[i];
+	if (m->list_n != length)
+		FAIL_OPS(p, OPS(reader), .rule = "Atomicity: a snapshot has all writes of a committed transaction, and no others",
+			.expected = play_text(p, "a list of length %zu in key %lld, because %s", length, (long long)m->key, why),
+			.seen = play_text(p, "its length is %zu: %s", (size_t)m->list_n, say_answer(p, reader)), .hint = hint,
+			.kind = FINDING_SAFETY);
+}
+
+/* One transaction has many keys on each shard, and makes one list long. */
+static void commit_large(struct play *p)
+{
+	enum { KEYS = 40, MORE_APPENDS = 140 };
+	static const char hint[] = "this transaction has 40 keys, and 141 appends to one of them. Does a table or a buffer "
+		"have a fixed size? Does every key get its own read, prewrite and commit?";
+	struct txn_micro appends[KEYS + MORE_APPENDS], reads[KEYS];
+	for (int i = 0; i < KEYS; i++)
+		reads[i] = (struct txn_micro){ .f = TXN_READ, .key = txn_reserve_key(p) };
+	for (int i = 0; i < KEYS + MORE_APPENDS; i++)
+		appends[i] = (struct txn_micro){ .f = TXN_APPEND, .key = reads[i < KEYS ? i : 1].key, .value = 1000000 + i };
+	const struct op *writer = need_commit(p, txn_send(p, N2, appends, ARRAY_LEN(appends)), hint);
+	for (int i = 0; i < KEYS; i++)
+		need_unlocked(p, writer, reads[i].key, secondaries);
+	const struct op *reader = need_commit(p, txn_send(p, N3, reads, KEYS), hint);
+	for (size_t i = 0; i < KEYS; i++)
+		need_length(p, reader, i, i == 1 ? 1 + MORE_APPENDS : 1, "the appends were acknowledged before it began", hint);
+}
+
+/* One coordinator runs many transactions at the same time. They share no key. */
+static void commit_many(struct play *p)
+{
+	enum { TXNS = 34 };
+	static const char hint[] = "the node coordinated 34 transactions at the same time. Has each its own state, timers and "
+		"timestamps, however many there are?";
+	const struct op *ops[TXNS];
+	int64_t keys[TXNS][2];
+	for (int i = 0; i < TXNS; i++) {
+		keys[i][0] = txn_reserve_key(p);
+		keys[i][1] = txn_reserve_key(p);
+		ops[i] = send_appends(p, N2, keys[i][0], keys[i][1], 1 + i);
+	}
+	for (int i = 0; i < TXNS; i++)
+		need_commit(p, ops[i], hint);
+	for (int i = 0; i < TXNS; i++)
+		ops[i] = send_reads(p, N3, keys[i][0], keys[i][1]);
+	for (int i = 0; i < TXNS; i++)
+		need_both(p, need_commit(p, ops[i], hint), 1 + i, "the appends were acknowledged before it began", hint);
+}
+
 static void play_commit(struct play *p)
 {
-	static const char secondaries[] = "does the coordinator commit the secondary keys too, after the primary?";
 	begin(p);
 	for (int node = N1; node <= N3; node++) {
 		int64_t x = fresh_key(p, node), y = fresh_key(p, (node + 1) % 3);
@@ -174,6 +227,10 @@ static void play_commit(struct play *p)
 		need_unlocked(p, writer, y, secondaries);
 		need_both(p, read_both(p, (node + 2) % 3, x, y), 1, "the appends were acknowledged before it began",
 			"does the coordinator commit the secondary keys too? Does each transaction get a new start_ts?");
+	}
+	if (play_time_is_exact(p)) {
+		commit_large(p);
+		commit_many(p);
 	}
 }
 
@@ -250,6 +307,28 @@ static void play_lock_wait(struct play *p)
 	}
 }
 
+/* One transaction meets the locks of four others at the same time. Two of these have committed, and two share their
+ * primary key. It also appends to a key that it must first roll forward. */
+static void resolve_several(struct play *p)
+{
+	static const char hint[] = "it met the locks of several transactions, with different outcomes. Does it resolve each "
+		"lock by that lock's own primary and start_ts, and then read the key again?";
+	struct planted t[] = { plant_locks(p, N1), plant_locks(p, N2), plant_locks(p, N3), { 0 } };
+	shard_commit(p, t[0].primary, t[0].start_ts, t[0].commit_ts);
+	shard_commit(p, t[2].primary, t[2].start_ts, t[2].commit_ts);
+	t[3] = (struct planted){ .primary = t[0].primary, .secondary = fresh_key(p, N2) };
+	t[3].start_ts = shard_timestamp(p);
+	shard_prewrite(p, t[3].primary, PLANTED, t[3].start_ts, t[3].primary);
+	shard_prewrite(p, t[3].secondary, PLANTED, t[3].start_ts, t[3].primary);
+	struct txn_micro steps[ARRAY_LEN(t) + 1] = { [ARRAY_LEN(t)] = { .f = TXN_APPEND, .key = t[2].secondary, .value = 1 } };
+	for (size_t i = 0; i < ARRAY_LEN(t); i++)
+		steps[i] = (struct txn_micro){ .f = TXN_READ, .key = t[i].secondary };
+	const struct op *op = need_commit(p, txn_send(p, N1, steps, ARRAY_LEN(steps)), hint);
+	for (size_t i = 0; i < ARRAY_LEN(t); i++)
+		need_length(p, op, i, i % 2 == 0,
+			i % 2 ? "the lock's primary had not committed" : "the lock's primary had committed", hint);
+}
+
 static void play_abandoned(struct play *p)
 {
 	begin(p);
@@ -272,16 +351,17 @@ static void play_abandoned(struct play *p)
 			.expected = "the primary refuses the late commit", .seen = "it committed, below the reader's snapshot",
 			.hint = "does the reader roll back the primary first, and only then the secondary?", .kind = FINDING_SAFETY);
 	need_commit(p, send_appends(p, N3, t.primary, t.secondary, 1), "does a rollback remove the lock?");
+	resolve_several(p);
 }
 
-static void lose_first_request(struct play *p)
+static void lose_first_requests(struct play *p, int64_t ms, const char *hint)
 {
 	int64_t x = fresh_key(p, N3), y = fresh_key(p, N1);
 	play_cut_off(p, lane_bit(N2));
 	const struct op *writer = send_appends(p, N2, x, y, 1);
-	play_for(p, 100);
+	play_for(p, ms);
 	play_heal(p);
-	need_commit(p, writer, "its first request was lost. Does the coordinator repeat a request after 250 ms?");
+	need_commit(p, writer, hint);
 }
 
 static void lose_next(struct play *p, lane_set from, lane_set to, const char *type)
@@ -360,9 +440,11 @@ static void play_coordinator(struct play *p)
 {
 	bool is_exact = play_time_is_exact(p), finished = false;
 	begin(p);
-	lose_first_request(p);
-	if (is_exact)
+	lose_first_requests(p, 100, "its first request was lost. Does the coordinator repeat a request after 250 ms?");
+	if (is_exact) {
 		lose_each_message(p);
+		lose_first_requests(p, 900, "its requests were lost for 0.9 s. Does the coordinator keep repeating them for 2 s?");
+	}
 	for (int step = is_exact ? 0 : 3; step < (is_exact ? 16 : 5) && !finished; step++)
 		for (int crashes = 0; crashes <= 1; crashes++) {
 			int64_t x = fresh_key(p, N3), y = fresh_key(p, N1);
@@ -388,9 +470,26 @@ static void play_coordinator(struct play *p)
 
 /* --- TrueTime --- */
 
+#define EXTERNAL_CONSISTENCY "External consistency: a transaction sees all that committed before it began"
+
 static void set_skew(struct play *p, int node, int64_t ms)
 {
 	play_fault(p, (struct fault){ .kind = FAULT_SKEW, .from = lane_bit(node), .offset_ns = ms * NS_PER_MS });
+}
+
+/* A transaction on the coordinator's own shard needs no message, but it needs the commit wait. */
+static void commit_locally(struct play *p, int fast, int slow, const char *hint)
+{
+	int64_t key = fresh_key(p, fast);
+	const struct txn_micro append = { .f = TXN_APPEND, .key = key, .value = 1 };
+	const struct op *writer = need_commit(p, txn_send(p, fast, &append, 1), hint);
+	const struct op *reader = need_commit(p, txn_send(p, slow, &(struct txn_micro){ .f = TXN_READ, .key = key }, 1), hint);
+	if (!txn_of(p, reader)->micro[0].list_n)
+		FAIL_OPS(p, OPS(writer, reader), .rule = EXTERNAL_CONSISTENCY, .kind = FINDING_SAFETY,
+			.expected = play_text(p, "[1], because %s, whose clock is faster, had acknowledged the append",
+				play_node_name(p, fast)), .seen = say_answer(p, reader),
+			.hint = "is there a commit wait for every transaction that writes, even to a single key of the coordinator's own "
+				"shard?");
 }
 
 /* A reader with a slow clock follows a writer with a fast one. The third node is down, so it cannot be an oracle. */
@@ -408,11 +507,11 @@ static void play_commit_wait(struct play *p)
 		const struct op *writer = need_commit(p, send_appends(p, fast, x, y, 1), hint);
 		const struct op *reader = need_commit(p, send_reads(p, slow, x, y), hint);
 		if (!txn_of(p, reader)->micro[0].list_n && !txn_of(p, reader)->micro[1].list_n)
-			FAIL_OPS(p, OPS(writer, reader), .kind = FINDING_SAFETY,
-				.rule = "External consistency: a transaction sees all that committed before it began",
+			FAIL_OPS(p, OPS(writer, reader), .rule = EXTERNAL_CONSISTENCY, .kind = FINDING_SAFETY,
 				.expected = play_text(p, "[1] in both keys, because %s had acknowledged the appends", play_node_name(p, fast)),
 				.seen = play_text(p, "%s. Its clock is %d ms behind the writer's", say_answer(p, reader), 2 * skew_ms),
 				.hint = hint_for(p, &(struct txn_anomaly){ .order = TXN_REAL_TIME }));
+		commit_locally(p, fast, slow, hint);
 		need_isolation(p);
 		play_start(p, down);
 	}
@@ -443,7 +542,21 @@ static void begin_together(struct play *p)
 			need_commit(p, writers[round][node], "several transactions began at the same time. Has each its own start_ts?");
 }
 
-/* A fast clock puts a snapshot in the future. A slow one then commits below it, between the two reads. */
+/* A slow clock commits between the two reads of a fast one, which may also write a third key. */
+static void write_between_reads(struct play *p, int delay_ms, bool reader_writes)
+{
+	int64_t x = fresh_key(p, N2), y = fresh_key(p, N3);
+	const struct txn_micro steps[] = { { .f = TXN_READ, .key = x }, { .f = TXN_READ, .key = y },
+		{ .f = TXN_APPEND, .key = fresh_key(p, N1), .value = 1 } };
+	const struct op *reader = txn_send(p, N1, steps, reader_writes ? 3 : 2);
+	play_for(p, delay_ms);
+	need_commit(p, send_appends(p, N2, x, y, 1), "does a reader leave the keys unlocked?");
+	play_wait(p, reader);
+	read_both(p, N2, x, y);
+	need_isolation(p);
+}
+
+/* A fast clock puts a snapshot in the future. A slow one then commits below it. */
 static void play_future_snapshot(struct play *p)
 {
 	begin(p);
@@ -452,13 +565,8 @@ static void play_future_snapshot(struct play *p)
 	set_skew(p, N2, -SKEW_MS);
 	play_latency(p, lane_bit(N1), lane_bit(N3), 180, 0, DIST_CONSTANT);
 	for (int delay_ms = 5; delay_ms < 100; delay_ms += 30) {
-		int64_t x = fresh_key(p, N2), y = fresh_key(p, N3);
-		const struct op *reader = send_reads(p, N1, x, y);
-		play_for(p, delay_ms);
-		need_commit(p, send_appends(p, N2, x, y, 1), "does a reader leave the keys unlocked?");
-		play_wait(p, reader);
-		read_both(p, N2, x, y);
-		need_isolation(p);
+		write_between_reads(p, delay_ms, false);
+		write_between_reads(p, delay_ms, true);
 	}
 }
 
@@ -500,8 +608,10 @@ static const struct test storm_variants[] = {
 
 static const struct test tests[] = {
 	{ .id = "mvcc-versions", .title = "reads at old timestamps", .points = 6, ORACLE(mvcc), .play = play_versions },
-	{ .id = "mvcc-locks", .title = "conflicts, duplicates and rollbacks", .points = 10, ORACLE(mvcc), .play = play_locks },
-	{ .id = "mvcc-restart", .title = "a shard crashes", .points = 5, ORACLE(mvcc), .play = play_restart },
+	{ .id = "mvcc-locks", .title = "conflicts, duplicates and rollbacks", .points = 10, ORACLE(mvcc), .play = play_locks,
+		.limit_ms = 300000 },
+	{ .id = "mvcc-restart", .title = "a shard crashes", .points = 5, ORACLE(mvcc), .play = play_restart,
+		.limit_ms = 300000 },
 
 	{ .id = "snapshot-oracle", .title = "timestamps increase", .points = 4, ORACLE(snapshot), .play = play_oracle },
 	{ .id = "snapshot-commit", .title = "a transaction spans two shards", .points = 8, ORACLE(snapshot),

@@ -2,7 +2,7 @@
 
 #include "weather.h"
 
-enum { ORACLE = 0, KEYS = 2, RECENT = 4, ROLLBACKS = 40, CRASH_EVERY = 15 };
+enum { ORACLE = 0, KEYS = 2, RECENT = 4, ROLLBACKS = 140, VERSIONS = 140, CRASH_EVERY = 15 };
 
 int shard_of(const struct play *p, int64_t key)
 {
@@ -18,10 +18,21 @@ static const char *read_request(struct play *p, int64_t key, int64_t ts)
 	return play_text(p, "{\"type\":\"read\",\"key\":%lld,\"ts\":%lld}", (long long)key, (long long)ts);
 }
 
-static const char *prewrite_request(struct play *p, int64_t key, int64_t value, int64_t start_ts, int64_t primary)
+static const char *list_of(struct play *p, int64_t item, int length)
 {
-	return play_text(p, "{\"type\":\"prewrite\",\"key\":%lld,\"value\":[%lld],\"start_ts\":%lld,\"primary\":%lld}",
-		(long long)key, (long long)value, (long long)start_ts, (long long)primary);
+	struct buf list = BUF_EMPTY;
+	buf_char(&list, '[');
+	for (int i = 0; i < length; i++)
+		buf_printf(&list, "%s%lld", i ? "," : "", (long long)item);
+	const char *text = play_text(p, "%s]", buf_cstr(&list));
+	buf_done(&list);
+	return text;
+}
+
+static const char *prewrite_request(struct play *p, int64_t key, const char *value, int64_t start_ts, int64_t primary)
+{
+	return play_text(p, "{\"type\":\"prewrite\",\"key\":%lld,\"value\":%s,\"start_ts\":%lld,\"primary\":%lld}",
+		(long long)key, value, (long long)start_ts, (long long)primary);
 }
 
 static const char *commit_request(struct play *p, int64_t key, int64_t start_ts, int64_t commit_ts)
@@ -60,7 +71,8 @@ const json_t *shard_read(struct play *p, int64_t key, int64_t ts)
 
 bool shard_prewrite(struct play *p, int64_t key, int64_t value, int64_t start_ts, int64_t primary)
 {
-	return json_is_true(field(p, ask(p, shard_of(p, key), prewrite_request(p, key, value, start_ts, primary)), "granted"));
+	const char *request = prewrite_request(p, key, list_of(p, value, 1), start_ts, primary);
+	return json_is_true(field(p, ask(p, shard_of(p, key), request), "granted"));
 }
 
 bool shard_commit(struct play *p, int64_t key, int64_t start_ts, int64_t commit_ts)
@@ -75,9 +87,10 @@ void shard_rollback(struct play *p, int64_t key, int64_t start_ts)
 
 /* --- the model --- */
 
-/* One transaction's write to one key. Its value is [start_ts]. */
+/* One transaction's write to one key. Its value is usually [start_ts]. */
 struct write {
 	int64_t key, primary, start_ts, commit_ts;
+	const char *value;
 	enum { NEW, LOCKED, COMMITTED, ROLLED_BACK } state;
 };
 
@@ -135,6 +148,12 @@ static bool equals(const json_t *number, int64_t expected)
 	return json_is_integer(number) && json_integer_value(number) == expected;
 }
 
+static bool is_list(struct play *p, const json_t *value, const char *expected)
+{
+	const json_t *list = play_json(p, slice_of(expected));
+	return value && (json_array_size(list) ? json_equal(value, list) : json_array_size(value) == 0);
+}
+
 static void check_read(struct model *m, int64_t key, int64_t ts)
 {
 	struct play *p = m->play;
@@ -144,13 +163,14 @@ static void check_read(struct model *m, int64_t key, int64_t ts)
 	if (lock && !(equals(field(p, op, "lock"), lock->start_ts) && equals(field(p, op, "primary"), lock->primary)))
 		fail_reply(m, op, "A read does not pass an earlier lock",
 			play_text(p, "lock %lld and primary %lld", (long long)lock->start_ts, (long long)lock->primary),
-			"does a read report a lock whose start_ts is at most ts? That transaction may yet commit below ts");
-	if (!lock && (field(p, op, "lock") || !value || json_array_size(value) != (version != NULL) ||
-		(version && !equals(json_array_get(value, 0), version->start_ts))))
+			"does a read report a lock whose start_ts is at most ts? That transaction may yet commit below ts. Only its own "
+			"commit or rollback removes a lock");
+	if (!lock && (field(p, op, "lock") || !is_list(p, value, version ? version->value : "[]")))
 		fail_reply(m, op, "A read returns the newest version in its snapshot", !version ? "no lock, and the value []" :
-			play_text(p, "no lock, and the value [%lld], which was committed at %lld", (long long)version->start_ts,
+			play_text(p, "no lock, and the value %s, which was committed at %lld", play_quote(p, slice_of(version->value)),
 				(long long)version->commit_ts),
-			"does a read take the newest version with commit_ts <= ts, and ignore a lock that is later than ts?");
+			"does a read take the key's newest version with commit_ts <= ts, and ignore a lock that is later than ts? Is "
+			"every version kept whole, however old it is?");
 }
 
 static const char *refusal(const struct model *m, const struct write *w)
@@ -168,7 +188,7 @@ static const char *refusal(const struct model *m, const struct write *w)
 static void check_prewrite(struct model *m, struct write *w)
 {
 	struct play *p = m->play;
-	const struct op *op = exchange(m, prewrite_request(p, w->key, w->start_ts, w->start_ts, w->primary));
+	const struct op *op = exchange(m, prewrite_request(p, w->key, w->value, w->start_ts, w->primary));
 	const char *why = refusal(m, w);
 	if (w->state != COMMITTED && json_is_true(field(p, op, "granted")) != !why)
 		fail_reply(m, op, "A prewrite is granted exactly if it has no conflict",
@@ -229,6 +249,7 @@ static struct write *new_write(struct model *m)
 {
 	int64_t key = draw_key(m);
 	m->writes[m->n] = (struct write){ .key = key, .primary = draw_key(m), .start_ts = m->clock += 2 };
+	m->writes[m->n].value = list_of(m->play, m->clock, 1);
 	return &m->writes[m->n++];
 }
 
@@ -282,20 +303,64 @@ static void repeat_requests(struct model *m, struct write *w)
 	check_rollback(m, w);
 }
 
-/* A record must outlast many later ones. A lock or a later version would hide its loss, so none remains. */
-static void roll_back_many(struct model *m)
+/* A record must outlast many later ones. A lock or a later version would hide its loss, so none remains. Returns the
+ * first write. */
+static struct write *roll_back_many(struct model *m)
 {
 	for (struct write *w = m->writes; w < m->writes + m->n; w++)
 		if (w->state == LOCKED)
 			check_rollback(m, w);
 	struct write *first = new_write(m);
 	check_rollback(m, first);
-	for (int i = 1; i < ROLLBACKS; i++) {
+	for (int i = 1; i < (play_time_is_exact(m->play) ? ROLLBACKS : 40); i++) {
 		struct write *w = new_write(m);
 		w->key = first->key;
 		check_rollback(m, w);
 	}
 	check_prewrite(m, first);
+	return first;
+}
+
+static struct write *lock_value(struct model *m, int64_t key, const char *value)
+{
+	struct write *w = new_write(m);
+	w->key = key;
+	w->value = value ? value : w->value;
+	check_prewrite(m, w);
+	return w;
+}
+
+static struct write *commit_value(struct model *m, int64_t key, const char *value)
+{
+	struct write *w = lock_value(m, key, value);
+	check_commit(m, w);
+	return w;
+}
+
+/* Versions, locks and rollback records outlast many later versions, a minute, and a restart if the test has them. The
+ * two new keys equal key 0 modulo a power of two. */
+static void keep_old_records(struct model *m, struct write *rolled_back, bool restarts)
+{
+	enum { LONG_LIST = 600, IDLE_MS = 65000 };
+	struct play *p = m->play;
+	const int64_t key = play_nodes(p) * INT64_C(65536), locked_key = 10 * key;
+	const char *values[] = { NULL, "[]", "[0,-1,5000000000]", "[0,-1,5000000000]", list_of(p, 1234567, LONG_LIST) };
+	struct write *old[ARRAY_LEN(values)], *lock = lock_value(m, locked_key, NULL);
+	for (size_t i = 0; i < ARRAY_LEN(values); i++)
+		old[i] = commit_value(m, key, values[i]);
+	for (int i = (int)ARRAY_LEN(values) + 1; i < VERSIONS; i++)
+		commit_value(m, key, NULL);
+	play_for(p, IDLE_MS);
+	m->crashes_next = restarts;
+	commit_value(m, key, NULL);
+	for (size_t i = 0; i < ARRAY_LEN(values); i++) {
+		check_read(m, key, old[i]->commit_ts);
+		repeat_requests(m, old[i]);
+	}
+	check_read(m, locked_key, m->clock);
+	check_commit(m, lock);
+	check_prewrite(m, rolled_back);
+	check_read(m, 0, m->clock);
 }
 
 typedef void request_check(struct model *, struct write *);
@@ -331,7 +396,7 @@ static void outrun_saved_bound(struct model *m)
 
 void shard_exercise(struct play *p, unsigned features, int requests)
 {
-	enum { DIRECTED_WRITES = 8 + ROLLBACKS };
+	enum { DIRECTED_WRITES = 9 + ROLLBACKS + VERSIONS };
 	struct model m = { .play = p,
 		.writes = arena_zero(play_arena(p), (size_t)(requests + DIRECTED_WRITES) * sizeof *m.writes) };
 	bool directed_crashes = (features & SHARD_CRASHES) && !play_test(p)->storms;
@@ -351,8 +416,9 @@ void shard_exercise(struct play *p, unsigned features, int requests)
 	}
 	for (size_t i = 0; i < m.n && (features & SHARD_CONFLICTS); i += play_test(p)->storms ? 4 : 1)
 		repeat_requests(&m, &m.writes[i]);
-	if ((features & SHARD_CONFLICTS) && !play_test(p)->storms)
-		roll_back_many(&m);
+	struct write *rolled_back = (features & SHARD_CONFLICTS) && !play_test(p)->storms ? roll_back_many(&m) : NULL;
+	if (rolled_back && play_time_is_exact(p))
+		keep_old_records(&m, rolled_back, directed_crashes);
 	if (directed_crashes && (features & SHARD_TIMESTAMPS) && play_time_is_exact(p))
 		outrun_saved_bound(&m);
 }
