@@ -233,6 +233,8 @@ static const struct test variants[] = {
 	{ ARMY(4), DRAWN(mutations, 1), .swarm = { SIZES(3, 5) } },
 	{ ARMY(4), DRAWN(mutations, 2), .swarm = { SIZES(4, 5) } },
 	{ ARMY(5), .play = play_history_or_storm, .treason.ways = any_way, .treason.traitors = 2, .swarm = { SIZES(4, 7) } },
+	{ ARMY(4), .play = play_history_or_storm, .treason.ways = any_way, .treason.traitors = 1, .swarm = { SIZES(3, 5) } },
+	{ ARMY(4), .play = play_staggered_or_storm, .swarm = { SIZES(4, 7) } },
 	{ ARMY(4), STAGGERED(1), .swarm = { SIZES(4, 7) } },
 	{ ARMY(7), STAGGERED(2), .swarm = { SIZES(7, 7) } },
 	{ 0 },

@@ -6,6 +6,7 @@
 
 #include "generals_campaign.h"
 #include "parts/generated.h"
+#include "parts/near_signature.h"
 #include "scene.h"
 #include "signed.h"
 
@@ -24,16 +25,17 @@ static const struct wording
 		"{a} decides {x} in campaign {0}, where its valid orders were: {z}", "{a} decided {y}{w}",
 		"does {a} check the path, the round and every signature of each order, and retreat unless it has exactly one?" };
 
-enum { CAMPAIGNS = 12, ORDERS = 2, LIES_PER_ROUND = 3, PATH_MAX_NODES = FAULTS_MAX + 2 };
+enum { USUAL_CAMPAIGNS = 12, CAMPAIGNS = 70, ORDERS = 2, LIES_PER_ROUND = 3, PATH_MAX_NODES = FAULTS_MAX + 2 };
 enum { MARGIN_MS = 30, DELAY_MS = 200 };
 
-enum flaw { NO_FLAW, OTHER_CAMPAIGN, OTHER_ORDER, OTHER_KEY, SHORT_CHAIN, UNSIGNED, FLAWS };
+enum flaw { NO_FLAW, OTHER_CAMPAIGN, OTHER_ORDER, OTHER_KEY, NEAR_MISS, NO_STRING, SHORT_CHAIN, UNSIGNED, FLAWS };
 
 struct order {
 	int campaign, attack, sender;
 	int path[PATH_MAX_NODES], length;
 	int64_t at_ms;
 	enum flaw flaw;
+	enum near_miss miss; /* of NEAR_MISS */
 	int flawed;          /* the place in the path whose signature has the flaw */
 	lane_set missing;    /* loyal nodes on the path that have not signed the order */
 	const char *invalid; /* why; NULL: it is valid */
@@ -42,7 +44,7 @@ struct order {
 struct simulation {
 	struct generated *g;
 	struct play *p;
-	int faults;
+	int faults, count;
 	struct campaign campaigns[CAMPAIGNS];
 	struct order accepted[GENERALS_MAX][ORDERS]; /* by each loyal node in the current campaign; length 0: none */
 	int paths[(FAULTS_MAX + 1) * LIES_PER_ROUND], paths_n; /* that Byzantine nodes have used in it */
@@ -72,13 +74,19 @@ static struct order extended(struct order o, int node)
 static const char *signature(struct simulation *s, const struct order *o, int place)
 {
 	enum flaw flaw = place == o->flawed ? o->flaw : NO_FLAW;
-	int campaign = flaw == OTHER_CAMPAIGN ? (o->campaign + 1) % CAMPAIGNS : o->campaign;
+	int campaign = flaw == OTHER_CAMPAIGN ? (o->campaign + 1) % s->count : o->campaign;
 	const char *members = play_text(s->p, "\"id\":%d,\"order\":\"%s\"", campaign + 1,
 		order_name(o->attack != (flaw == OTHER_ORDER)));
 	int node = o->path[place];
 	if (flaw == OTHER_KEY || (!flaw && (o->missing & lane_bit(node))))
 		return node == o->sender ? play_digest(s->p, members) : play_signature(s->p, o->sender, members);
-	return play_signature(s->p, node, members);
+	const char *sig = play_signature(s->p, node, members);
+	return flaw == NEAR_MISS ? near_signature(s->p, sig, o->miss) : sig;
+}
+
+static const char *signature_json(struct simulation *s, const struct order *o, int place)
+{
+	return o->flaw == NO_STRING && place == o->flawed ? "null" : play_text(s->p, "\"%s\"", signature(s, o, place));
 }
 
 static const char *body_of(struct simulation *s, const struct order *o)
@@ -87,19 +95,21 @@ static const char *body_of(struct simulation *s, const struct order *o)
 	for (int i = 0; i < o->length; i++) {
 		path = play_text(s->p, "%s%s\"%s\"", path, i ? "," : "", play_node_name(s->p, o->path[i]));
 		if (i < o->length - 1 && !(o->flaw == SHORT_CHAIN && i == o->flawed))
-			chain = play_text(s->p, "%s%s\"%s\"", chain, *chain ? "," : "", signature(s, o, i));
+			chain = play_text(s->p, "%s%s%s", chain, *chain ? "," : "", signature_json(s, o, i));
 	}
 	const char *members = play_text(s->p, "\"id\":%d,\"order\":\"%s\",\"path\":[%s]", o->campaign + 1,
 		order_name(o->attack), path);
 	return o->flaw == UNSIGNED ? play_text(s->p, "{\"type\":\"order\",%s}", members) :
-		play_text(s->p, "{\"type\":\"signed_order\",%s,\"chain\":[%s],\"sig\":\"%s\"}", members, chain,
-			signature(s, o, o->length - 1));
+		play_text(s->p, "{\"type\":\"signed_order\",%s,\"chain\":[%s],\"sig\":%s}", members, chain,
+			signature_json(s, o, o->length - 1));
 }
 
 static const char *why_invalid(const struct simulation *s, const struct order *o)
 {
 	static const char *const flaws[FLAWS] = { NULL, "a signature is from another campaign",
-		"a signature is for the other order", "a signature has the wrong key", "a signature is missing", "it is unsigned" };
+		"a signature is for the other order", "a signature has the wrong key",
+		"a signature is empty, truncated or wrong in its last digit", "a signature is null", "a signature is missing",
+		"it is unsigned" };
 	if (o->path[0] != s->campaigns[o->campaign].commander)
 		return "its path does not begin with the commander";
 	if (o->path[o->length - 1] != o->sender)
@@ -193,11 +203,14 @@ static void send_maliciously(struct simulation *s, int campaign, int round)
 	o.missing = nodes_of(&o) & ~signers(s, &o, round);
 	int arrival = round <= s->faults && generated_chance(s->g, 20) ? round + 1 : round;
 	o.at_ms = (arrival - 1) * ROUND_MS + generated_between(s->g, MARGIN_MS, ROUND_MS - MARGIN_MS);
+	if (generated_chance(s->g, 25)) /* close to the end of its round */
+		o.at_ms = round * ROUND_MS + (arrival > round ? MARGIN_MS : -MARGIN_MS);
 	if (o.missing || generated_chance(s->g, 30)) {
 		o.flawed = generated_between(s->g, 0, o.length - 1);
 		while (o.missing && !(o.missing & lane_bit(o.path[o.flawed])))
 			o.flawed = (o.flawed + 1) % o.length;
 		o.flaw = (enum flaw)generated_between(s->g, NO_FLAW + 1, FLAWS - 1);
+		o.miss = (enum near_miss)generated_between(s->g, EMPTY_SIGNATURE, NEAR_MISSES - 1);
 		o.flaw = o.flaw == SHORT_CHAIN && o.flawed == o.length - 1 ? OTHER_KEY : o.flaw;
 	}
 	for (int node = 0; !why_invalid(s, &o) && o.length == round && node < play_nodes(s->p); node++)
@@ -328,15 +341,16 @@ void generals_play_history(struct play *p)
 	lane_set told[CAMPAIGNS][ORDERS] = { { 0 } };
 	int subject = play_one(p, scene_all(p) & ~play_traitors(p));
 	s.g = generated_begin(p, subject, play_traitors(p));
-	for (int i = 0; i < CAMPAIGNS; i++) {
+	s.count = generated_chance(s.g, 40) ? CAMPAIGNS : USUAL_CAMPAIGNS;
+	for (int i = 0; i < s.count; i++) {
 		generate(&s, i);
 		campaign_ask(p, &s.campaigns[i], subject);
 	}
 	generated_deliver(s.g);
-	for (int i = 0; i < CAMPAIGNS; i++)
+	for (int i = 0; i < s.count; i++)
 		play_wait(p, s.campaigns[i].ops[subject]);
 	play_for(p, (s.faults + 1) * ROUND_MS); /* a node that decides early still relays */
 	check_relays(&s, told);
-	for (int i = 0; i < CAMPAIGNS; i++)
+	for (int i = 0; i < s.count; i++)
 		check_campaign(&s, &s.campaigns[i], told[i]);
 }

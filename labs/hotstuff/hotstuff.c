@@ -1,5 +1,6 @@
 /* hotstuff.c - the ledger of pbft (ledger.h), ordered by chained HotStuff (Yin and others 2019). Up to f of 3f + 1
  * replicas are Byzantine (lie.h). Replicas may pause and messages may be lost, but no replica restarts. */
+#include "parts/bft_catch_up.h"
 #include "hotstuff.h"
 
 #define SIGNED_FIELDS "type view value parent"
@@ -84,6 +85,8 @@ static const struct test variants[] = {
 	{ BFT_STORM(storm), GENERATED_HISTORY(hotstuff_play_history) },
 	{ BFT_STORM(storm), GENERATED_HISTORY(hotstuff_play_history) },
 	{ BFT_TIMED_SCRIPT(storm, hotstuff_play_pacemaker) },
+	{ BFT_TIMED_SCRIPT(storm, hotstuff_play_catch_up) },
+	{ BFT_STORM(storm), BFT_BACKLOG },
 	{ 0 },
 };
 

@@ -48,11 +48,16 @@ const char *hotstuff_forgery_hint(struct play *);
 /* For scripts: certificates signed by n1 to n3, of which the TC has n3's signature made by `third`. */
 const char *hotstuff_qc(struct play *, struct hotstuff_block);
 const char *hotstuff_tc(struct play *, int64_t view, int third);
+/* Signed by n1, n2 and, under `name`, by `third`. */
+const char *hotstuff_certificate(struct play *, const char *type, struct hotstuff_block, const char *name, int third);
+/* Delivers the leader's proposal with these certificates. `tc` may be NULL. */
+void hotstuff_deliver(struct bft_script *, struct hotstuff_block, const char *qc, const char *tc);
 /* Delivers a well-formed proposal, and returns its block. */
 struct hotstuff_block hotstuff_propose(struct bft_script *, struct hotstuff_block parent, int64_t view,
 	const char *value);
 
 void hotstuff_play_pacemaker(struct play *);
+void hotstuff_play_catch_up(struct play *);
 void hotstuff_play_vote(struct play *);
 void hotstuff_play_vote_once(struct play *);
 void hotstuff_play_forgery(struct play *);

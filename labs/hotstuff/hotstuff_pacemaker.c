@@ -4,7 +4,6 @@
 #include "scene.h"
 
 #define GUIDE "the lab's guide, parts 3 and 4"
-#define SENT "n4 sent {x} at {@a}"
 
 enum { T = BFT_TIMEOUT_MS, LAST_VIEW = VIEWS_PER_TURN - 1, OWN_VIEW = 30, FAR_VIEW = 90 };
 
@@ -23,20 +22,29 @@ static const struct wording
 	stopped_voting = { "Pacemaker: a replica keeps voting after a timeout", GUIDE, "a vote in view {0}",
 		"n4 sent none within 3 s of the proposal, which was sent at {@a}",
 		"a new_view promises nothing. Does it change your replica's view, or its last voted view?" },
-	no_tc = { "Pacemaker: a new_view carries the highest TC", GUIDE, "a `tc` for view 10, which n1 has shown n4", SENT,
+	no_tc = { "Pacemaker: a new_view carries the highest TC", GUIDE, "a `tc` for view 10, which n1 has shown n4", BFT_SENT,
 		"does your replica keep the highest TC of every message, and attach it?" },
 	few_requests = { "Pacemaker: a view starts only with a certificate", GUIDE,
-		"no proposal: only n1 has asked for view 30. The other requests are forged, or for view 20", SENT,
+		"no proposal: only n1 has asked for view 30. The other requests are forged, or for view 20", BFT_SENT,
 		"does your replica verify each new_view, and count its author once and for one view?" },
 	no_proposal = { "Pacemaker: 2f + 1 new_view messages start a view", GUIDE,
 		"a proposal in view 30, which n4 leads and three replicas have asked for",
 		"n4 sent none within 3 s of the last new_view, which was sent at {@a}",
 		"does your replica form a TC from new_view messages, whatever QCs they carry, and then propose?" },
 	old_parent = { "Pacemaker: a new leader builds on the highest QC", HOTSTUFF_PAPER "section 4.3",
-		"a proposal on top of the block of view 9, whose QC came in n2's new_view", SENT,
+		"a proposal on top of the block of view 9, whose QC came in n2's new_view", BFT_SENT,
 		"does the leader learn the QC of every new_view, and keep the highest?" },
+	older_tc = { "Pacemaker: a replica's view never decreases", GUIDE,
+		"no new_view yet: n4 is in view 90, although an old message with a TC for view 10 has arrived", BFT_SENT,
+		"does your replica keep its highest TC when a lower one arrives?" },
+	long_timeout = { "Pacemaker: a replica times out after timeout_ms in one view", GUIDE,
+		"a new_view 900 ms after the QC for view 90", "that QC arrived at {@a}, and n4 sent {x}",
+		"does the timeout count only the views since the highest QC, so that a new QC shortens it again?" },
+	no_own_tc = { "Pacemaker: 2f + 1 new_view messages start a view", GUIDE,
+		"a new_view for view 130, since three replicas have asked all for view 120", "n4 sent none within 9 s of {@a}",
+		"does every replica form a TC from 2f + 1 new_view messages, not only the leader of that view?" },
 	constant_timeout = { "Pacemaker: the timeout grows with each failed turn", GUIDE,
-		"no new_view within 1.8 s, since eight turns have passed without a QC", SENT,
+		"no new_view within 1.8 s, since eight turns have passed without a QC", BFT_SENT,
 		"does your replica add timeout_ms for every ten views since its highest QC?" };
 
 #define NEW_VIEW BFT_MATCH(.type = "new_view")
@@ -85,7 +93,8 @@ static void time_out(struct bft_script *s, struct hotstuff_block *blocks)
 		if (view == 3)
 			bft_expect(s, BFT_MATCH("vote", "view", view, NULL), &stopped_voting);
 	}
-	const struct event *e = expect_request(s, (struct bft_wait){ s->last, T, 2 * T, NULL }, 20, lane_bit(N3), 8);
+	const struct event *e = expect_request(s, (struct bft_wait){ s->last, T, 2 * T, bft_request_more }, 20,
+		lane_bit(N3), 8);
 	for (int i = 0; i < 2; i++)
 		e = expect_request(s, (struct bft_wait){ e->seq, 0, 10 * T, NULL }, 10, others, 8);
 }
@@ -113,7 +122,7 @@ static void take_over(struct bft_script *s, const struct hotstuff_block *blocks)
 		ask(s, author, N1, OWN_VIEW, blocks[7]);
 	}
 	/* A vote for the same three fields must not replace n1's signature in the TC. */
-	bft_deliver(s, N1, N1, hotstuff_members(s->play, "vote", (struct hotstuff_block){ OWN_VIEW, BFT_NIL, BFT_NIL }));
+	bft_send(s, N1, hotstuff_members(s->play, "vote", (struct hotstuff_block){ OWN_VIEW, BFT_NIL, BFT_NIL }));
 	ask(s, N2, N2, 20, blocks[8]);
 	bft_forbid(s, BFT_MATCH(.type = "proposal"), &few_requests);
 	ask(s, N2, N2, OWN_VIEW, blocks[9]);
@@ -123,20 +132,32 @@ static void take_over(struct bft_script *s, const struct hotstuff_block *blocks)
 		FAIL_AS(s->play, &old_parent, .at = { e->seq }, .text = { play_quote(s->play, e->text) });
 }
 
+static void skip_turns(struct bft_script *s, struct hotstuff_block certified)
+{
+	struct hotstuff_block far = hotstuff_propose(s, certified, FAR_VIEW, BFT_NIL);
+	s->since = s->last;
+	play_for(s->play, 2 * T);
+	bft_forbid(s, NEW_VIEW, &constant_timeout);
+	ask(s, N1, N1, 20, certified);
+	play_for(s->play, 2 * T);
+	bft_forbid(s, NEW_VIEW, &older_tc);
+	hotstuff_propose(s, far, FAR_VIEW + 1, BFT_NIL);
+	bft_expect_after(s, NEW_VIEW, (struct bft_wait){ s->last, T, 2 * T, NULL }, &long_timeout);
+	for (int author = N1; author <= N3; author++)
+		ask(s, author, author, 120, far);
+	if (!bft_await(s, BFT_MATCH("new_view", "view", 130, NULL), 10 * T))
+		FAIL_AS(s->play, &no_own_tc, .at = { s->last }, .nodes = lane_bit(N4));
+}
+
 void hotstuff_play_pacemaker(struct play *p)
 {
-	if (!play_time_is_exact(p)) {
-		day_play(p);
+	if (!bft_is_timed(p))
 		return;
-	}
 	struct bft_script s = bft_script_begin(p);
 	struct hotstuff_block blocks[VIEWS_PER_TURN] = { HOTSTUFF_GENESIS };
 	time_out(&s, blocks);
 	learn_tc(&s, blocks);
 	take_over(&s, blocks);
-	hotstuff_propose(&s, blocks[LAST_VIEW], FAR_VIEW, BFT_NIL);
-	s.since = s.last;
-	play_for(p, 2 * T);
-	bft_forbid(&s, NEW_VIEW, &constant_timeout);
+	skip_turns(&s, blocks[LAST_VIEW]);
 	hotstuff_need_valid_messages(p, lane_bit(N4));
 }

@@ -1,89 +1,102 @@
 /* hotstuff_scripts.c - the grader plays n1 to n3, which lead views 1 to 29, against n4, which leads view 30. */
 #include "parts/bft_malformed.h"
+#include "parts/near_signature.h"
 #include "hotstuff.h"
-
-#define NOTHING_SENT "n4 sent none within 3 s of the last proposal, which was sent at {@a}"
-#define SENT "n4 sent {x} at {@a}"
 
 static const struct wording
 	no_vote = { "Voting: a replica votes for a safe proposal", HOTSTUFF_PAPER "section 5",
-		"a vote for {x} in view {0}, with \"by\":\"n4\"", NOTHING_SENT,
+		"a vote for {x} in view {0}, with \"by\":\"n4\"", BFT_NOTHING_SENT,
 		"does your replica take the author from `by`, and not from `src`? Does it accept a proposal whose QC or "
 		"timeout certificate is valid and whose parent is at least as recent as its lock?" },
 	wrong_vote = { "Voting: a vote names the block and goes to the next leader", HOTSTUFF_PAPER "section 5",
-		"a vote to n1 with the proposal's view, value and parent", SENT,
+		"a vote to n1 with the proposal's view, value and parent", BFT_SENT,
 		"does your replica copy all three fields, and send the vote only to the leader of view + 1?" },
 	no_reply = { "Three-chain: three certified blocks in consecutive views commit", HOTSTUFF_PAPER "section 5",
-		"a reply to request {x}: views 10, 11 and 12 are certified, and its block is their ancestor", NOTHING_SENT,
+		"a reply to request {x}: views 10, 11 and 12 are certified, and its block is their ancestor", BFT_NOTHING_SENT,
 		"does a commit also execute the block's uncommitted ancestors, oldest first?" },
 	voted_twice = { "No equivocation: one vote per view", HOTSTUFF_PAPER "section 6",
-		"no vote for the leader's second proposal in view {0}", SENT,
+		"no vote for the leader's second proposal in view {0}", BFT_SENT,
 		"does your replica remember the last view in which it voted, and vote only in later ones?" },
 	no_request = { "Validity: replicas vote only for client requests", "the lab's guide, part 1",
-		"no vote in view {0}, whose block names a request that no client sent", SENT,
+		"no vote in view {0}, whose block names a request that no client sent", BFT_SENT,
 		"before it votes, does your replica check that the value is nil or a request that it has received?" },
 	no_late_vote = { "Voting: a replica votes for a safe proposal", HOTSTUFF_PAPER "section 5",
 		"a vote in view {0}, now that the request or the ancestor that it waited for has arrived",
 		"n4 sent none within 3 s of that, at {@a}",
-		"does your replica keep a proposal that it cannot vote for yet, and try again when a request or a block arrives?" },
+		"does your replica keep a proposal that it cannot vote for yet, and try again when a request or a block arrives? "
+		"An older proposal must not replace it" },
 	false_genesis = { "Quorum: a QC has 2f + 1 valid signatures", HOTSTUFF_PAPER "section 4.2",
-		"no vote in view 1: the QC has no signatures, and its block is not the genesis block", SENT,
+		"no vote in view 1: the QC has no signatures, and its block is not the genesis block", BFT_SENT,
 		"does your replica compare the value and the parent of a QC for view 0 with those of the genesis block?" },
 	earlier_view = { "Validity: a block's view is later than its parent's", "the lab's guide, part 1",
-		"no vote in view {0}, whose QC is from that same view", SENT,
+		"no vote in view {0}, whose QC is from that same view", BFT_SENT,
 		"does your replica require a view later than the QC's, even if the proposal has a valid TC?" },
 	missed_lock = { "Locking: a replica votes only for blocks that respect its lock", HOTSTUFF_PAPER "section 4.3",
-		"no vote in view {0}: a QC has locked a later block than its parent", SENT,
+		"no vote in view {0}: a QC has locked a later block than its parent", BFT_SENT,
 		"does your replica lock on every valid QC, also if it does not vote for the proposal that carries it, or if the "
 		"ancestors arrive only later?" },
 	missing_ancestor = { "Locking: a replica knows a block's ancestors before it votes", "the lab's guide, part 2",
-		"no vote in view {0} while the block of view 41 is missing", SENT,
+		"no vote in view {0} while the block of view 41 is missing", BFT_SENT,
 		"without the parent of the QC's block, your replica cannot move its lock. Does the vote wait for it?" },
 	skipped_request = { "Total order: replicas execute the committed chain, oldest block first",
-		HOTSTUFF_PAPER "section 5", "no reply for the block of view 16 before the request of view 15 has arrived", SENT,
+		HOTSTUFF_PAPER "section 5", "no reply for the block of view 16 before the request of view 15 has arrived", BFT_SENT,
 		"does your replica wait for a committed request that it has not received?" },
 	no_late_reply = { "Execution: a replica executes every committed request", "the lab's guide, part 2",
 		"a reply to request {x}. The chain had one request twice, and then one that arrived after its commit",
 		"n4 sent none within 3 s of its arrival at {@a}",
 		"does your replica skip a request that it has executed, and go on executing when a missing one arrives?" },
 	not_oldest = { "Leading: a leader proposes its oldest waiting request", "the lab's guide, part 2",
-		"a proposal for the request that arrived first, since the chain has only empty blocks", SENT,
+		"a proposal for the request that arrived first, since the chain has only empty blocks", BFT_SENT,
 		"does your replica keep its waiting requests in the order of arrival? Otherwise one can starve" },
 	proposed_again = { "Leading: a leader proposes a request that is not yet in the chain", "the lab's guide, part 2",
-		"another request, or nil, in view 31", SENT ", although the parent block has that request",
+		"another request, or nil, in view 31", BFT_SENT ", although the parent block has that request",
 		"does your replica look for the request in the uncommitted ancestors of its new block?" },
 	few_votes = { "Quorum: a QC has votes from 2f + 1 distinct replicas", HOTSTUFF_PAPER "section 4.2",
-		"no proposal in view 30: n1 has repeated its vote, and the others are forged or for another block", SENT,
+		"no proposal in view 30: n1 has repeated its vote, and the others are forged or for another block", BFT_SENT,
 		"as leader, does your replica verify each vote, and count its author once and for one block?" },
 	no_proposal = { "Leading: a QC starts the next view", HOTSTUFF_PAPER "section 5",
 		"a proposal in view 30, which n4 leads, after all replicas have voted in view 29",
 		"n4 sent none within 3 s of the last vote, which was sent at {@a}",
 		"does your replica collect votes by their `by` field, and propose once it has a QC and a request waits?" },
 	wrong_leader = { "Validity: replicas vote only for the leader's proposal", HOTSTUFF_PAPER "section 5",
-		"no vote in view 1: one proposal is by n2, and the other has an invalid signature", SENT,
-		"does your replica check the signature, and that the author is node_ids[view // 10 % n]?" },
+		"no vote in view 1: one proposal is by n2, and the others have invalid signatures", BFT_SENT,
+		"does your replica compare the whole signature, and check that the author is node_ids[view // 10 % n]?" },
 	short_qc = { "Quorum: a QC has 2f + 1 valid signatures", HOTSTUFF_PAPER "section 4.2",
-		"no vote in view 2, because only two signatures in the QC are valid", SENT,
+		"no vote in view 2, because only two signatures in the QC are valid", BFT_SENT,
 		"does your replica verify every signature in a QC, and require 2f + 1 valid ones?" },
+	near_qc = { "Quorum: a QC has 2f + 1 valid signatures", HOTSTUFF_PAPER "section 4.2",
+		"no vote in view 2: each QC has an incomplete or altered signature, a signer twice, or signatures for another type",
+		BFT_SENT, "does your replica compare all 32 digits with the signature of a `vote`, and count each signer once?" },
+	known_view = { "Quorum: a QC has 2f + 1 valid signatures", HOTSTUFF_PAPER "section 4.2",
+		"no vote in view 10: its QC is forged. n4 holds a valid QC for that view, but for another block", BFT_SENT,
+		"does your replica verify a QC even if it is not higher than one that it holds?" },
+	lost_votes = { "Leading: a QC starts the next view", HOTSTUFF_PAPER "section 5",
+		"a proposal in view 31, after all replicas have voted in view 30", BFT_NOTHING_SENT,
+		"does the leader go on while a request waits? Does it keep n1's vote while n3 sends many votes for other blocks?" },
+	no_older_reply = { "Execution: a replica executes every committed request", "the lab's guide, part 2",
+		"a reply to request {x}, which is committed. Its client has two requests, c0-1000 and then c0-100",
+		BFT_NOTHING_SENT, "does your replica tell requests apart by their whole value, and execute one whose msg_id is "
+		"below that of an executed one?" },
 	other_qc = { "Quorum: a block's QC certifies its parent", HOTSTUFF_PAPER "section 5",
-		"no vote in view 2, because the QC is for another block than the parent", SENT,
+		"no vote in view 2, because the QC is for another block than the parent", BFT_SENT,
 		"does your replica check that `parent` is the ID of the block in `qc`?" },
 	skipped_views = { "Pacemaker: a view starts only with a certificate", "the lab's guide, part 1",
-		"no vote in view {0}, which has neither a QC from the view before nor a valid timeout certificate", SENT,
+		"no vote in view {0}, which has neither a QC from the view before nor a valid timeout certificate", BFT_SENT,
 		"if a proposal's view is not its QC's view + 1, does your replica require a `tc` for exactly that view, with "
 		"2f + 1 valid signatures?" },
 	stalled = { "Robustness: a replica survives malformed messages", "the lab's guide, Messages",
-		"a vote in view {0}, whose valid proposal followed the malformed messages", NOTHING_SENT,
+		"a vote in view {0}, whose valid proposal followed the malformed messages", BFT_NOTHING_SENT,
 		"does your replica ignore a message with a missing or mistyped field, and go on to the next one? Does it "
+		"survive extreme numbers and long strings? Does it "
 		"verify the certificates in every type of message before it changes its view?" },
 	broke_lock = { "Locking: a replica votes only for blocks that respect its lock", HOTSTUFF_PAPER "section 4.3",
-		"no vote in view 10: its parent is the genesis block, and n4 has locked the block of view 1", SENT,
+		"no vote in view 10: its parent is the genesis block, and n4 has locked the block of view 1", BFT_SENT,
 		"when a QC certifies a block, does your replica lock that block's parent, and check the lock before it votes?" },
 	short_chain = { "Three-chain: a commit requires three certified blocks in consecutive views",
-		HOTSTUFF_PAPER "section 5", "no reply while only the blocks of views 1 and 2 are certified", SENT,
+		HOTSTUFF_PAPER "section 5", "no reply while only the blocks of views 1 and 2 are certified", BFT_SENT,
 		"does your replica wait for the QC of the third block? A proposal for it is not enough" },
 	broken_chain = { "Three-chain: a commit requires three certified blocks in consecutive views",
-		HOTSTUFF_PAPER "section 5", "no reply while the certified blocks have the views 1, 2, 10 and 11", SENT,
+		HOTSTUFF_PAPER "section 5", "no reply while the certified blocks have the views 1, 2, 10 and 11", BFT_SENT,
 		"does your replica check that the three views are consecutive? A gap can hide a conflicting QC" };
 
 const char *hotstuff_members(struct play *p, const char *type, struct hotstuff_block b)
@@ -92,20 +105,32 @@ const char *hotstuff_members(struct play *p, const char *type, struct hotstuff_b
 		b.value, b.parent);
 }
 
-/* Signed by n1, n2 and, under `name`, by `third`. */
-static const char *certificate_as(struct play *p, const char *type, struct hotstuff_block b, const char *name,
+static const char *with_sigs(struct play *p, struct hotstuff_block b, const char *sigs)
+{
+	return play_text(p, "{\"view\":%lld,\"value\":\"%s\",\"parent\":\"%s\",\"sigs\":{%s}}", (long long)b.view, b.value,
+		b.parent, sigs);
+}
+
+const char *hotstuff_certificate(struct play *p, const char *type, struct hotstuff_block b, const char *name,
 	int third)
 {
 	const char *text = hotstuff_members(p, type, b);
 	const char *sigs = b.view == 0 ? "" : play_text(p, "\"n1\":\"%s\",\"n2\":\"%s\",\"%s\":\"%s\"",
 		play_signature(p, N1, text), play_signature(p, N2, text), name, play_signature(p, third, text));
-	return play_text(p, "{\"view\":%lld,\"value\":\"%s\",\"parent\":\"%s\",\"sigs\":{%s}}", (long long)b.view, b.value,
-		b.parent, sigs);
+	return with_sigs(p, b, sigs);
+}
+
+/* Two signatures are valid, and the third is nearly right. */
+static const char *near_certificate(struct play *p, const char *type, struct hotstuff_block b, enum near_miss kind)
+{
+	const char *text = hotstuff_members(p, type, b);
+	return with_sigs(p, b, play_text(p, "\"n1\":\"%s\",\"n2\":\"%s\",\"n3\":\"%s\"", play_signature(p, N1, text),
+		play_signature(p, N2, text), near_signature(p, play_signature(p, N3, text), kind)));
 }
 
 static const char *certificate(struct play *p, const char *type, struct hotstuff_block b, int third)
 {
-	return certificate_as(p, type, b, "n3", third);
+	return hotstuff_certificate(p, type, b, "n3", third);
 }
 
 const char *hotstuff_qc(struct play *p, struct hotstuff_block b) { return certificate(p, "vote", b, N3); }
@@ -125,22 +150,21 @@ static const char *proposal(struct play *p, struct hotstuff_block b, const char 
 	return play_text(p, "%s,\"qc\":%s%s%s", hotstuff_members(p, "proposal", b), qc, tc ? ",\"tc\":" : "", tc ? tc : "");
 }
 
-static void deliver(struct bft_script *s, struct hotstuff_block b, const char *qc, const char *tc)
+void hotstuff_deliver(struct bft_script *s, struct hotstuff_block b, const char *qc, const char *tc)
 {
 	int leader = hotstuff_leader(s->play, b.view);
-	bft_deliver(s, leader, leader, proposal(s->play, b, qc, tc));
+	bft_send(s, leader, proposal(s->play, b, qc, tc));
 }
 
 struct hotstuff_block hotstuff_propose(struct bft_script *s, struct hotstuff_block parent, int64_t view,
 	const char *value)
 {
 	struct hotstuff_block b = child_of(s->play, parent, view, value);
-	deliver(s, b, hotstuff_qc(s->play, parent), view == parent.view + 1 ? NULL : hotstuff_tc(s->play, view, N3));
+	hotstuff_deliver(s, b, hotstuff_qc(s->play, parent), view == parent.view + 1 ? NULL : hotstuff_tc(s->play, view, N3));
 	return b;
 }
 
 #define VOTE_IN(view, value) BFT_MATCH("vote", "view", view, value)
-#define REPLY BFT_MATCH(.type = "add_ok")
 
 /* A proposal that n4 must vote for. */
 static struct hotstuff_block extend(struct bft_script *s, struct hotstuff_block parent, int64_t view, const char *value)
@@ -172,6 +196,7 @@ void hotstuff_play_vote_once(struct play *p)
 	bft_forbid(&s, VOTE_IN(1, s.older), &voted_twice);
 	hotstuff_propose(&s, second, 3, "c3-1");
 	bft_forbid(&s, VOTE_IN(3, NULL), &no_request);
+	hotstuff_propose(&s, first, 2, BFT_NIL);
 	bft_expect(&s, VOTE_IN(3, bft_request(&s, 3)), &no_late_vote);
 }
 
@@ -182,15 +207,15 @@ static void send_malformed(struct bft_script *s, struct hotstuff_block certified
 	struct hotstuff_block late = child_of(p, certified, 20, BFT_NIL), turn = { 20, BFT_NIL, BFT_NIL };
 	const char *qc = hotstuff_qc(p, certified), *tc = hotstuff_tc(p, 10, N3),
 		*new_view = hotstuff_members(p, "new_view", turn);
-	const char *unknown_qc = certificate_as(p, "vote", certified, "n99", N3);
-	const char *unknown_tc = certificate_as(p, "new_view", turn, "n99", N3);
+	const char *unknown_qc = hotstuff_certificate(p, "vote", certified, "n99", N3);
+	const char *unknown_tc = hotstuff_certificate(p, "new_view", turn, "n99", N3);
 	play_note(p, "certificates with an unknown signer and malformed messages follow");
-	deliver(s, late, unknown_qc, unknown_tc);
-	deliver(s, late, qc, unknown_tc);
+	hotstuff_deliver(s, late, unknown_qc, unknown_tc);
+	hotstuff_deliver(s, late, qc, unknown_tc);
 	bft_forbid(s, VOTE_IN(20, NULL), &skipped_views);
-	bft_deliver(s, N3, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, unknown_qc, unknown_tc));
-	bft_deliver(s, N3, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, qc, hotstuff_tc(p, 20, N1)));
-	bft_deliver(s, N3, N3, play_text(p, "\"type\":\"sync\",\"qc\":%s", certificate(p, "vote", late, N1)));
+	bft_send(s, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, unknown_qc, unknown_tc));
+	bft_send(s, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, qc, hotstuff_tc(p, 20, N1)));
+	bft_send(s, N3, play_text(p, "\"type\":\"sync\",\"qc\":%s", certificate(p, "vote", late, N1)));
 	bft_return_malformed(s);
 	bft_send_malformed_signed(s, N3, proposal(p, late, qc, tc));
 	bft_send_malformed_signed(s, N3, hotstuff_members(p, "vote", certified));
@@ -201,29 +226,53 @@ static void send_malformed(struct bft_script *s, struct hotstuff_block certified
 		"\"type\":\"blocks\",\"blocks\":[{\"view\":20,\"value\":\"nil\",\"parent\":\"%s\"}]", late.parent));
 }
 
+/* Either a QC for view 2, or a TC for view 20. */
+static void send_near_certificates(struct bft_script *s, struct hotstuff_block first, bool is_tc)
+{
+	struct play *p = s->play;
+	struct hotstuff_block b = child_of(p, first, is_tc ? 20 : 2, BFT_NIL), turn = { 20, BFT_NIL, BFT_NIL };
+	struct hotstuff_block about = is_tc ? turn : first;
+	const char *type = is_tc ? "new_view" : "vote";
+	const char *forged[NEAR_MISSES + 2] = { [NEAR_MISSES] = hotstuff_certificate(p, type, about, "n1", N1),
+		certificate(p, is_tc ? "vote" : "new_view", about, N3) };
+	for (enum near_miss kind = EMPTY_SIGNATURE; kind < NEAR_MISSES; kind++)
+		forged[kind] = near_certificate(p, type, about, kind);
+	for (size_t i = 0; i < ARRAY_LEN(forged); i++)
+		hotstuff_deliver(s, b, is_tc ? hotstuff_qc(p, first) : forged[i], is_tc ? forged[i] : NULL);
+}
+
 void hotstuff_play_forgery(struct play *p)
 {
 	struct bft_script s = bft_script_begin(p);
 	const char *genesis_qc = hotstuff_qc(p, HOTSTUFF_GENESIS);
 	struct hotstuff_block rival = child_of(p, HOTSTUFF_GENESIS, 1, s.older);
-	bft_deliver(&s, N2, N2, proposal(p, rival, genesis_qc, NULL));
+	bft_send(&s, N2, proposal(p, rival, genesis_qc, NULL));
 	bft_deliver(&s, N1, N2, proposal(p, rival, genesis_qc, NULL));
+	bft_send_near_misses(&s, N1, proposal(p, rival, genesis_qc, NULL));
 	bft_forbid(&s, VOTE_IN(1, NULL), &wrong_leader);
 	hotstuff_propose(&s, (struct hotstuff_block){ 0, s.older, BFT_NIL }, 1, BFT_NIL);
 	bft_forbid(&s, VOTE_IN(1, NULL), &false_genesis);
 	struct hotstuff_block first = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
-	deliver(&s, child_of(p, first, 2, BFT_NIL), certificate(p, "vote", first, N1), NULL);
+	hotstuff_deliver(&s, child_of(p, first, 2, BFT_NIL), certificate(p, "vote", first, N1), NULL);
 	bft_forbid(&s, VOTE_IN(2, NULL), &short_qc);
-	deliver(&s, child_of(p, first, 2, s.older), hotstuff_qc(p, rival), NULL);
+	send_near_certificates(&s, first, false);
+	bft_forbid(&s, VOTE_IN(2, NULL), &near_qc);
+	hotstuff_deliver(&s, child_of(p, first, 2, s.older), hotstuff_qc(p, rival), NULL);
 	bft_forbid(&s, VOTE_IN(2, NULL), &other_qc);
 	struct hotstuff_block late = child_of(p, first, 20, BFT_NIL);
-	deliver(&s, late, hotstuff_qc(p, first), NULL);
-	deliver(&s, late, hotstuff_qc(p, first), hotstuff_tc(p, 20, N1));
-	deliver(&s, late, hotstuff_qc(p, first), hotstuff_tc(p, 10, N3));
+	hotstuff_deliver(&s, late, hotstuff_qc(p, first), NULL);
+	hotstuff_deliver(&s, late, hotstuff_qc(p, first), hotstuff_tc(p, 20, N1));
+	hotstuff_deliver(&s, late, hotstuff_qc(p, first), hotstuff_tc(p, 10, N3));
+	send_near_certificates(&s, first, true);
 	bft_forbid(&s, VOTE_IN(20, NULL), &skipped_views);
+	hotstuff_propose(&s, first, 2, BFT_NIL);
+	struct hotstuff_block uncertified = child_of(p, HOTSTUFF_GENESIS, 1, BFT_NIL);
+	hotstuff_deliver(&s, child_of(p, uncertified, 10, s.older), certificate(p, "vote", uncertified, N1),
+		hotstuff_tc(p, 10, N3));
+	bft_forbid(&s, VOTE_IN(10, NULL), &known_view);
 	struct hotstuff_block tenth = extend(&s, first, 10, BFT_NIL);
 	send_malformed(&s, first);
-	deliver(&s, child_of(p, tenth, 11, BFT_NIL), hotstuff_qc(p, tenth), hotstuff_tc(p, 20, N1));
+	hotstuff_deliver(&s, child_of(p, tenth, 11, BFT_NIL), hotstuff_qc(p, tenth), hotstuff_tc(p, 20, N1));
 	hotstuff_propose(&s, tenth, 11, BFT_NIL);
 	bft_expect(&s, VOTE_IN(11, BFT_NIL), &stalled);
 	hotstuff_propose(&s, child_of(p, tenth, 20, BFT_NIL), 20, BFT_NIL);
@@ -257,14 +306,26 @@ void hotstuff_play_lock(struct play *p)
 	move_lock_without_voting(&s, fork, extend(&s, fork, 11, BFT_NIL));
 }
 
-static void commit_before_request(struct bft_script *s, struct hotstuff_block b)
+static struct hotstuff_block commit_before_request(struct bft_script *s, struct hotstuff_block b)
 {
 	const char *const values[] = { s->newer, "c3-1", s->older, BFT_NIL, BFT_NIL, BFT_NIL };
 	for (size_t i = 0; i < ARRAY_LEN(values); i++)
 		b = hotstuff_propose(s, b, b.view + 1, values[i]);
-	bft_forbid(s, BFT_MATCH(.type = "add_ok", .value = s->older), &skipped_request);
-	bft_expect(s, BFT_MATCH(.type = "add_ok", .value = bft_request(s, 3)), &no_late_reply);
-	bft_expect(s, BFT_MATCH(.type = "add_ok", .value = s->older), &no_late_reply);
+	bft_forbid(s, BFT_REPLY(s->older), &skipped_request);
+	bft_expect(s, BFT_REPLY(bft_request(s, 3)), &no_late_reply);
+	bft_expect(s, BFT_REPLY(s->older), &no_late_reply);
+	return b;
+}
+
+/* One value is a prefix of the other. */
+static void commit_lower_msg_id(struct bft_script *s, struct hotstuff_block b)
+{
+	const char *values[] = { bft_request_with_id(s, 1000), NULL, BFT_NIL, BFT_NIL, BFT_NIL };
+	values[1] = bft_request_with_id(s, 100);
+	for (size_t i = 0; i < ARRAY_LEN(values); i++)
+		b = hotstuff_propose(s, b, b.view + 1, values[i]);
+	bft_expect(s, BFT_REPLY(values[0]), &no_older_reply);
+	bft_expect(s, BFT_REPLY(values[1]), &no_older_reply);
 }
 
 void hotstuff_play_broken_chain(struct play *p)
@@ -272,13 +333,20 @@ void hotstuff_play_broken_chain(struct play *p)
 	struct bft_script s = bft_script_begin(p);
 	struct hotstuff_block b = extend(&s, extend(&s, HOTSTUFF_GENESIS, 1, s.newer), 2, BFT_NIL);
 	extend(&s, b, 3, BFT_NIL);
-	bft_forbid(&s, REPLY, &short_chain);
+	bft_forbid(&s, BFT_REPLY(NULL), &short_chain);
 	for (int view = 10; view <= 12; view++)
 		b = extend(&s, b, view, BFT_NIL);
-	bft_forbid(&s, REPLY, &broken_chain);
+	bft_forbid(&s, BFT_REPLY(NULL), &broken_chain);
 	b = hotstuff_propose(&s, b, 13, BFT_NIL);
-	bft_expect(&s, BFT_MATCH(.type = "add_ok", .value = s.newer), &no_reply);
-	commit_before_request(&s, b);
+	bft_expect(&s, BFT_REPLY(s.newer), &no_reply);
+	b = commit_before_request(&s, b);
+	if (play_time_is_exact(p))
+		commit_lower_msg_id(&s, b);
+}
+
+static const char *useless_vote(struct play *p, int index)
+{
+	return hotstuff_members(p, "vote", (struct hotstuff_block){ 30 + index % 8, play_text(p, "c99-%d", index), BFT_NIL });
 }
 
 void hotstuff_play_lead(struct play *p)
@@ -289,18 +357,21 @@ void hotstuff_play_lead(struct play *p)
 		b = hotstuff_propose(&s, b, view, BFT_NIL);
 	const char *vote = hotstuff_members(p, "vote", b);
 	for (int author = N1; author <= N3; author++) {
-		bft_deliver(&s, N1, N1, vote);
+		bft_send(&s, N1, vote);
 		bft_deliver(&s, author, author == N1 ? N2 : N1, vote);
 	}
-	bft_deliver(&s, N3, N3, hotstuff_members(p, "vote", (struct hotstuff_block){ b.view, s.newer, b.parent }));
+	bft_send_near_misses(&s, N2, vote);
+	bft_send(&s, N3, hotstuff_members(p, "vote", (struct hotstuff_block){ b.view, s.newer, b.parent }));
 	bft_forbid(&s, BFT_MATCH("proposal", "view", 30, NULL), &few_votes);
-	bft_deliver(&s, N2, N2, vote);
-	bft_deliver(&s, N3, N3, vote);
+	bft_send_from(&s, N2, N3, vote);
 	const struct event *e = bft_expect(&s, BFT_MATCH("proposal", "view", 30, NULL), &no_proposal);
 	if (strcmp(bft_string(p, e, "value"), s.older) != 0)
 		FAIL_AS(p, &not_oldest, .at = { e->seq }, .text = { play_quote(p, e->text) });
-	for (int author = N1; author <= N3; author++)
-		bft_deliver(&s, author, author, hotstuff_members(p, "vote", child_of(p, b, 30, s.older)));
+	vote = hotstuff_members(p, "vote", child_of(p, b, 30, s.older));
+	bft_send(&s, N1, vote);
+	bft_flood(&s, N3, useless_vote);
+	bft_send_from(&s, N2, N3, vote);
+	bft_expect(&s, BFT_MATCH("proposal", "view", 31, NULL), &lost_votes);
 	bft_forbid(&s, BFT_MATCH("proposal", "view", 31, s.older), &proposed_again);
 	hotstuff_need_valid_messages(p, lane_bit(N4));
 }

@@ -92,7 +92,7 @@ void bft_need_cost(struct play *p, int most, const char *hint)
 static const char *send_request(struct bft_script *s, int client, const char *body)
 {
 	struct play *p = s->play;
-	const struct op *op = play_send_body(p, client, N4, slice_of(body), REQUEST_MS);
+	const struct op *op = play_send_body(p, client, s->target, slice_of(body), REQUEST_MS);
 	s->last = trace_count(play_trace(p));
 	s->first = s->first ? s->first : s->last;
 	play_for(p, STEP_MS);
@@ -100,12 +100,24 @@ static const char *send_request(struct bft_script *s, int client, const char *bo
 		SLICE_ARG(json_member(op->request, "msg_id")));
 }
 
+bool bft_is_timed(struct play *p)
+{
+	if (!play_time_is_exact(p))
+		day_play(p);
+	return play_time_is_exact(p);
+}
+
 struct bft_script bft_script_begin(struct play *p)
 {
-	struct bft_script s = { .play = p };
 	play_note(p, "the grader plays n1, n2 and n3. Their messages reach n4 from c0, and `by` names the author");
 	for (int node = N1; node < N4; node++)
 		play_pause(p, node);
+	return bft_script_with_requests(p, N4);
+}
+
+struct bft_script bft_script_with_requests(struct play *p, int target)
+{
+	struct bft_script s = { .play = p, .target = target };
 	s.older = send_request(&s, 1, "{\"type\":\"add\",\"amount\":5}");
 	s.newer = send_request(&s, 2, "{\"type\":\"add\",\"amount\":900}");
 	return s;
@@ -116,13 +128,48 @@ const char *bft_request(struct bft_script *s, int client)
 	return send_request(s, client, "{\"type\":\"add\",\"amount\":-70}");
 }
 
-void bft_deliver(struct bft_script *s, int author, int signer, const char *members)
+/* The message enters the trace only when time passes. */
+static void send_body(struct bft_script *s, const char *body)
 {
 	struct play *p = s->play;
-	play_throw(p, N4, slice_of(play_text(p, "{%s,\"by\":\"%s\",\"sig\":\"%s\"}", members, play_node_name(p, author),
-		play_signature(p, signer, members))));
 	s->last = trace_count(play_trace(p));
+	play_throw(p, N4, slice_of(body));
 	play_for(p, STEP_MS);
+	for (uint64_t seq = s->last + 1; seq <= trace_count(play_trace(p)); seq++)
+		if (trace_at(play_trace(p), seq)->src == lane_client(play_lanes(p), 0)) {
+			s->last = seq;
+			return;
+		}
+}
+
+const char *bft_request_with_id(struct bft_script *s, int msg_id)
+{
+	send_body(s, play_text(s->play, "{\"type\":\"add\",\"amount\":3,\"msg_id\":%d}", msg_id));
+	return play_text(s->play, "c0-%d", msg_id);
+}
+
+void bft_request_more(struct bft_script *s)
+{
+	enum { FIRST_MSG_ID = 5000 };
+	bft_request_with_id(s, FIRST_MSG_ID + s->further_requests++);
+}
+
+void bft_send_with_sig(struct bft_script *s, int author, const char *sig, const char *members)
+{
+	send_body(s, play_text(s->play, "{%s,\"by\":\"%s\",\"sig\":\"%s\"}", members, play_node_name(s->play, author), sig));
+}
+
+void bft_deliver(struct bft_script *s, int author, int signer, const char *members)
+{
+	bft_send_with_sig(s, author, play_signature(s->play, signer, members), members);
+}
+
+void bft_send(struct bft_script *s, int author, const char *members) { bft_deliver(s, author, author, members); }
+
+void bft_send_from(struct bft_script *s, int first, int last, const char *members)
+{
+	for (int author = first; author <= last; author++)
+		bft_send(s, author, members);
 }
 
 struct search {

@@ -62,11 +62,17 @@ void bft_need_cost(struct play *, int most, const char *hint);
 
 /* --- scripts --- */
 
+/* For the wordings of bft_forbid and bft_expect. */
+#define BFT_SENT "n4 sent {x} at {@a}"
+#define BFT_NOTHING_SENT "n4 sent none within 3 s of the last message, which was sent at {@a}"
+
 struct bft_script {
 	struct play *play;
 	const char *older, *newer; /* the values of the two requests that n4 has received, in that order */
 	uint64_t first, last;      /* the first request and the last message sent to n4 */
 	uint64_t since;            /* patterns match only what n4 sent after this place */
+	int target;                /* of requests: N4 or ALL_NODES */
+	int further_requests;      /* sent by bft_request_more */
 };
 
 /* Matches messages from n4. `type` may be "add_ok", and then `value` is that of the request. */
@@ -77,12 +83,28 @@ struct bft_pattern {
 	const char *value; /* NULL: any */
 };
 #define BFT_MATCH(...) ((struct bft_pattern){ __VA_ARGS__ })
+#define BFT_REPLY(request) BFT_MATCH(.type = "add_ok", .value = (request))
 
+/* For BFT_TIMED_SCRIPT. Without exact time, runs the row's workload and returns false. */
+bool bft_is_timed(struct play *);
+/* Pauses n1 to n3, and sends n4 the two requests. */
 struct bft_script bft_script_begin(struct play *);
+/* Only sends the requests. */
+struct bft_script bft_script_with_requests(struct play *, int target);
 /* Sends n4 an `add` from this client, and returns its value. */
 const char *bft_request(struct bft_script *, int client);
+/* Sends n4 an `add` from c0, which does not wait for the reply. Returns its value. */
+const char *bft_request_with_id(struct bft_script *, int msg_id);
+/* The same with a new msg_id. It serves to disturb a wait. */
+void bft_request_more(struct bft_script *);
 /* Delivers a message with these members to n4. It is validly signed if `signer` is the author. */
 void bft_deliver(struct bft_script *, int author, int signer, const char *members);
+/* The same with a valid signature. */
+void bft_send(struct bft_script *, int author, const char *members);
+/* One valid copy by each author from `first` to `last`. */
+void bft_send_from(struct bft_script *, int first, int last, const char *members);
+/* The same with this signature. */
+void bft_send_with_sig(struct bft_script *, int author, const char *sig, const char *members);
 /* The first matching message; NULL if there is none within this time. */
 const struct event *bft_await(struct bft_script *, struct bft_pattern, int64_t ms);
 

@@ -1,8 +1,9 @@
 #include "bft_malformed.h"
 
 #include "canon.h"
+#include "near_signature.h"
 
-enum { GAP_MS = 2, MAX_DEPTH = 3, MAX_COPIES = 100, MAX_TYPES = 8, MAX_BYTES = 8192, UNSIGNED = -1 };
+enum { GAP_MS = 2, MAX_DEPTH = 3, MAX_COPIES = 200, MAX_TYPES = 8, MAX_BYTES = 8192, UNSIGNED = -1 };
 
 /* --- making copies --- */
 
@@ -29,6 +30,23 @@ static json_t *wrong_container(const json_t *value) { return json_is_array(value
 
 static void vary(struct copies *, json_t *value, int depth);
 
+static void try_value(struct copies *c, json_t *object, const char *key, json_t *value)
+{
+	json_object_set_new(object, key, value);
+	add_copy(c);
+}
+
+static void try_extremes(struct copies *c, json_t *object, const char *key, const json_t *value)
+{
+	static const int64_t numbers[] = { -1, -1000003, INT32_MAX, INT64_C(9007199254740991) };
+	for (size_t i = 0; json_is_integer(value) && i < ARRAY_LEN(numbers); i++)
+		try_value(c, object, key, json_integer(numbers[i]));
+	if (json_is_string(value)) {
+		try_value(c, object, key, json_string(""));
+		try_value(c, object, key, json_string(play_text(c->play, "c99-%0300d", 1)));
+	}
+}
+
 static void vary_members(struct copies *c, json_t *object, int depth)
 {
 	json_t *original = json_copy(object), *value;
@@ -38,10 +56,9 @@ static void vary_members(struct copies *c, json_t *object, int depth)
 			continue;
 		json_object_del(object, key);
 		add_copy(c);
-		json_object_set_new(object, key, wrong_scalar(value));
-		add_copy(c);
-		json_object_set_new(object, key, wrong_container(value));
-		add_copy(c);
+		try_value(c, object, key, wrong_scalar(value));
+		try_value(c, object, key, wrong_container(value));
+		try_extremes(c, object, key, value);
 		json_object_set(object, key, value);
 		vary(c, value, depth + 1);
 	}
@@ -75,6 +92,12 @@ static void send_members(struct bft_script *s, const char *members)
 	play_for(s->play, GAP_MS);
 }
 
+static const char *signed_by(struct play *p, int author, const char *members)
+{
+	return play_text(p, "%s,\"by\":\"%s\",\"sig\":\"%s\"", members, play_node_name(p, author),
+		play_signature(p, author, members));
+}
+
 static void send_copies(struct bft_script *s, struct slice body, int author)
 {
 	struct play *p = s->play;
@@ -88,8 +111,7 @@ static void send_copies(struct bft_script *s, struct slice body, int author)
 	vary(&c, c.message, 0);
 	json_decref(c.message); /* before time passes: a failing test does not return */
 	for (size_t i = 0; i < c.n; i++)
-		send_members(s, author == UNSIGNED ? c.members[i] : play_text(p, "%s,\"by\":\"%s\",\"sig\":\"%s\"",
-			c.members[i], play_node_name(p, author), play_signature(p, author, c.members[i])));
+		send_members(s, author == UNSIGNED ? c.members[i] : signed_by(p, author, c.members[i]));
 }
 
 void bft_send_malformed(struct bft_script *s, const char *members)
@@ -107,6 +129,22 @@ void bft_send_malformed_signed(struct bft_script *s, int author, const char *mem
 		send_members(s, play_text(p, "%s%s,\"sig\":\"%s\"", members, authors[i], play_signature(p, author, members)));
 	for (size_t i = 0; i < ARRAY_LEN(signatures); i++)
 		send_members(s, play_text(p, "%s,\"by\":\"%s\"%s", members, play_node_name(p, author), signatures[i]));
+}
+
+void bft_send_near_misses(struct bft_script *s, int author, const char *members)
+{
+	for (enum near_miss kind = EMPTY_SIGNATURE; kind < NEAR_MISSES; kind++)
+		bft_send_with_sig(s, author, near_signature(s->play, play_signature(s->play, author, members), kind), members);
+}
+
+void bft_flood(struct bft_script *s, int author, const char *(*members)(struct play *, int index))
+{
+	enum { MESSAGES = 1100 };
+	if (!play_time_is_exact(s->play))
+		return;
+	play_note(s->play, "%d useless messages by %s follow", MESSAGES, play_node_name(s->play, author));
+	for (int i = 0; i < MESSAGES; i++)
+		send_members(s, signed_by(s->play, author, members(s->play, i)));
 }
 
 /* A forwarded request does not count: its copy would come from a client, and be a new request. */

@@ -4,10 +4,12 @@
 #include "byzantine.h"
 #include "ledger.h"
 #include "pbft_catch_up.h"
+#include "pbft_causes.h"
 #include "pbft_checkpoints.h"
 #include "pbft_final_read.h"
 #include "pbft_history.h"
 #include "pbft_late_request.h"
+#include "pbft_script.h"
 #include "pbft_votes.h"
 #include "situation.h"
 
@@ -20,7 +22,9 @@ static void judge_phases(struct play *p)
 	need_signed(p, "commit");
 	ledger_judge(p);
 	if (strcmp(play_test(p)->id, "phases-one") == 0) {
-		ledger_need_all_replies(p, 5000, "does every replica execute the request and reply, not only the primary or a few?");
+		const char *hint = pbft_early_checkpoint_hint(p);
+		ledger_need_all_replies(p, 5000, hint ? hint : "find the last reply of the silent replica. Does it have the commit "
+			"votes for the next sequence number? Does every replica execute and reply, not only the primary or a few?");
 		pbft_need_late_requests(p);
 	}
 	if (play_test(p)->day.garbage && day_is_whole(p))
@@ -83,8 +87,9 @@ static const char *why_not_caught_up(struct play *p, const struct op *op)
 {
 	(void)op;
 	return !last_event(p, EVENT_PAUSE, 0, 0, trace_count(play_trace(p))) ? why_silent(p, op) :
-		"n4 has missed view 1 and three checkpoints, and is needed now that n1 is paused. Does it get the checkpointed "
-		"state, verify it against its certificate, and go on from there, with the clients' last msg_ids?";
+		"n4 has missed view 1 and several checkpoints, and is needed now that n1 is paused. Does it get the checkpointed "
+		"state, verify it against its certificate, and go on from there, with every client's last msg_id? Does it ignore "
+		"a state that arrives again later?";
 }
 
 static const char *why_no_new_view(struct play *p, const struct op *op)
@@ -251,13 +256,15 @@ static const struct part replacing = { .id = "storm", .next = ledger_next, .judg
 static const struct part behind = { .id = "storm", .unanswered = why_not_caught_up };
 static const struct test variants[] = {
 	{ BYZANTINE_STORM }, { BYZANTINE_STORM },
-	{ CLUSTER(behind, 4), .play = pbft_play_catch_up, BY(N1, false_state) },
+	{ CLUSTER(behind, 4), .play = pbft_play_catch_up, .limit_ms = 600000, BY(N1, false_state) },
 	{ DRAWN_STORM, .treason.twins = &format },
 	{ DRAWN_STORM, .treason.mutations = &format, .treason.traitors = 1 },
 	{ FOUR(joining), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, favors_n4) },
 	{ STORM_ROW, GENERATED_HISTORY(pbft_play_history) }, { STORM_ROW, GENERATED_HISTORY(pbft_play_history) },
 	{ FOUR(replacing), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, saboteur),
 		.day.weather = "latency n2,n3,n4 > nodes 20ms" },
+	{ STORM_ROW, .play = pbft_play_script, .needs = NO_ANSWERS, .limit_ms = 300000 },
+	{ CLUSTER(storm, 7), .play = pbft_play_script, .needs = NO_ANSWERS, .limit_ms = 300000, .day.count = 10 },
 	/* Every replica still holds n2's request for view 1 when view 2 begins. */
 	{ FOUR(replacing), .day.rate = 5, .day.ms = 3000, .day.answer_ms = 15000,
 		.day.weather = "pause n1 for 1200ms; 2s pause n2" },

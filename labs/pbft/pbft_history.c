@@ -6,11 +6,15 @@
 #include "pbft_history.h"
 
 #include "parts/bft_generated.h"
+#include "parts/near_signature.h"
 #include "situation.h"
 
 enum { NUMBERS = 4, VIEWS_MAX = 8, PLAYED = 3, OVERTAKEN_MAX = 30, REQUEST_MS = 5000, SETTLE_MS = 10, LATE_MS = 100 };
 
-enum flaw { NO_FLAW, TWO_CHANGES, OLD_CHANGE, EMPTIED_LIST, OTHER_KEY, FORGED_CERTIFICATE, FLAWS };
+enum flaw { NO_FLAW, TWO_CHANGES, OLD_CHANGE, EMPTIED_LIST, OTHER_KEY, FORGED_CERTIFICATE, REPEATED_CHANGE, FLAWS };
+
+/* What a forged certificate has for the correct replicas. */
+enum forgery { OWN_KEY, NEAR_MISS, NO_ENTRY, OWN_ENTRY, UNKNOWN_SIGNER, FORGERIES };
 
 static const char *const flaw_names[FLAWS] = {
 	[TWO_CHANGES] = "only two view_change messages",
@@ -18,6 +22,7 @@ static const char *const flaw_names[FLAWS] = {
 	[EMPTIED_LIST] = "a view_change whose digest does not match its list",
 	[OTHER_KEY] = "a view_change with an invalid signature",
 	[FORGED_CERTIFICATE] = "a forged certificate",
+	[REPEATED_CHANGE] = "the same replica's view_change twice",
 };
 
 struct certificate {
@@ -39,6 +44,8 @@ struct simulation {
 	struct prepared formed[VIEWS_MAX];
 	int views;                    /* entries of `formed`, with the current view's */
 	const char *old_change[PLAYED];
+	enum forgery forgery;
+	enum near_miss miss;
 	int timely, attack; /* percent: a correct replica gets the prepare votes; each attack occurs */
 };
 
@@ -73,20 +80,34 @@ static void send_vote(struct simulation *s, int from, const char *type, int numb
 	struct step step = { .from = from, .body = sign(s, from, members, ""),
 		.what = play_text(s->p, "%s for %s in view %d, sequence number %d", type, name_of(s, request), s->view, number) };
 	if (from == bft_byzantine(s->g) && s->g->done && generated_chance(s->g, s->attack / 4)) {
-		step.body = play_text(s->p, "{%s,\"sig\":\"%s\"}", members, play_digest(s->p, members));
+		step.body = play_text(s->p, "{%s,\"sig\":\"%s\"}", members,
+			near_signature(s->p, play_signature(s->p, from, members), s->miss));
 		step.what = play_text(s->p, "%s, with an invalid signature", step.what);
-		step.question = "does your replica verify the signature of every incoming message?";
+		step.question = "does your replica verify the whole signature of every incoming message?";
 	}
 	generated_add(s->g, step);
+}
+
+static const char *certificate_entry(struct simulation *s, struct certificate c, int number, int node)
+{
+	int byzantine = bft_byzantine(s->g);
+	bool is_forged = c.is_forged && node != byzantine;
+	node = is_forged && s->forgery == OWN_ENTRY ? byzantine : node;
+	const char *type = node == pbft_primary(s->p, c.view) ? "pre_prepare" : "prepare", *name = play_node_name(s->p, node);
+	const char *members = pbft_members(s->p, type, c.view, number, digest_of(s, c.request));
+	const char *sig = play_signature(s->p, is_forged && s->forgery != NEAR_MISS ? byzantine : node, members);
+	if (is_forged && s->forgery == NO_ENTRY)
+		return NULL;
+	return play_text(s->p, "\"%s%s\":\"%s\"", name, is_forged && s->forgery == UNKNOWN_SIGNER ? "0" : "",
+		is_forged && s->forgery == NEAR_MISS ? near_signature(s->p, sig, s->miss) : sig);
 }
 
 static const char *certificate_text(struct simulation *s, struct certificate c, int number)
 {
 	const char *sigs = "", *digest = digest_of(s, c.request);
 	for (int node = N1; node < PLAYED; node++) {
-		const char *type = node == pbft_primary(s->p, c.view) ? "pre_prepare" : "prepare";
-		sigs = play_text(s->p, "%s%s\"%s\":\"%s\"", sigs, node ? "," : "", play_node_name(s->p, node),
-			play_signature(s->p, c.is_forged ? bft_byzantine(s->g) : node, pbft_members(s->p, type, c.view, number, digest)));
+		const char *entry = certificate_entry(s, c, number, node);
+		sigs = entry ? play_text(s->p, "%s%s%s", sigs, *sigs ? "," : "", entry) : sigs;
 	}
 	return play_text(s->p, "{\"view\":%d,\"number\":%d,\"digest\":\"%s\",\"sigs\":{%s}}", c.view, number, digest, sigs);
 }
@@ -164,7 +185,8 @@ static void request_view(struct simulation *s)
 	choose_certificates(s);
 	struct prepared forged = with_forgery(s, s->held[byzantine]);
 	if (generated_chance(s->g, s->attack))
-		send_change(s, byzantine, &forged, "does your replica verify every signature in a certificate?");
+		send_change(s, byzantine, &forged, "does your replica require whole, valid signatures from 2f + 1 distinct "
+			"replicas in a certificate?");
 	for (int i = 0, first = generated_between(s->g, N1, N3); i < PLAYED; i++)
 		if (generated_chance(s->g, 75))
 			send_change(s, (first + i) % PLAYED, &s->held[(first + i) % PLAYED], NULL);
@@ -202,6 +224,7 @@ static struct prepared send_new_view(struct simulation *s, enum flaw flaw)
 		flaw = OTHER_KEY;
 	for (int i = 0; i < PLAYED; i++) {
 		int node = (first + i) % PLAYED;
+		node = flaw == REPEATED_CHANGE && node == victim ? primary : node;
 		const char *entry = entry_text(s, node, node == victim ? flaw : NO_FLAW, &list);
 		if (!entry)
 			continue;
@@ -368,6 +391,8 @@ void pbft_play_history(struct play *p)
 	play_heal(p);
 	uint64_t since = trace_count(play_trace(p));
 	s.attack = generated_between(s.g, 5, 35);
+	s.forgery = generated_chance(s.g, 30) ? NEAR_MISS : (enum forgery)generated_between(s.g, OWN_KEY, FORGERIES - 1);
+	s.miss = (enum near_miss)generated_between(s.g, EMPTY_SIGNATURE, NEAR_MISSES - 1);
 	send_vote(&s, N1, "pre_prepare", 1, 1);
 	need_first_vote(s.g);
 	run_view(&s, &(struct prepared){ 0 });

@@ -2,6 +2,7 @@
 
 #include "canon.h"
 #include "ledger.h"
+#include "pbft_causes.h"
 #include "pbft_checkpoints.h"
 #include "pbft_view_changes.h"
 #include "scene.h"
@@ -279,6 +280,7 @@ static void need_grounds(struct play *p, word_rule rule)
 void pbft_judge_votes(struct play *p)
 {
 	need_grounds(p, need_no_belief);
+	pbft_need_no_false_state(p);
 	ledger_judge(p);
 	need_grounds(p, need_right_time);
 	pbft_need_equal_checkpoints(p);

@@ -1,5 +1,6 @@
 /* tendermint.c - the ledger of pbft (ledger.h), ordered by Tendermint (Buchman, Kwon and Milosevic 2018). Up to f of
  * 3f + 1 validators are Byzantine (lie.h). Validators may pause and messages may be lost, but no validator restarts. */
+#include "parts/bft_catch_up.h"
 #include "tendermint.h"
 
 #define SIGNED_FIELDS "type height round value"
@@ -76,6 +77,8 @@ static const struct test variants[] = {
 	{ BFT_STORM(storm), GENERATED_HISTORY(tendermint_play_history) },
 	{ BFT_STORM(storm), GENERATED_HISTORY(tendermint_play_history) },
 	{ BFT_TIMED_SCRIPT(storm, tendermint_play_timeouts) },
+	{ BFT_TIMED_SCRIPT(storm, tendermint_play_catch_up) },
+	{ BFT_STORM(storm), BFT_BACKLOG },
 	{ 0 },
 };
 

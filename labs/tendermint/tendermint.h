@@ -27,9 +27,13 @@ void tendermint_play_history(struct play *);
 
 /* The signed members of a message. */
 const char *tendermint_members(struct play *, const char *type, int height, int round, const char *value);
+/* For scripts: a vote at height 1, and a proposal by the round's proposer. */
+void tendermint_vote(struct bft_script *, int author, const char *type, int round, const char *value);
+void tendermint_propose(struct bft_script *, int height, int round, const char *value, int valid_round);
 #define IN_ROUND(type, round, value) BFT_MATCH(type, "round", round, value)
 
 void tendermint_play_timeouts(struct play *);
+void tendermint_play_catch_up(struct play *);
 void tendermint_play_prevote(struct play *);
 void tendermint_play_quorum(struct play *);
 void tendermint_play_forgery(struct play *);

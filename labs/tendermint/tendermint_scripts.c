@@ -3,79 +3,95 @@
 #include "parts/bft_malformed.h"
 #include "tendermint.h"
 
-#define NOTHING_SENT "n4 sent none within 3 s of the last message, which was sent at {@a}"
-#define SENT "n4 sent {x} at {@a}"
-
 static const struct wording
 	no_prevote = { "Prevote: a validator prevotes for a valid proposal", TENDERMINT_PAPER ", line 22",
-		"a prevote for {x} at height 1, round {0}, with \"by\":\"n4\"", NOTHING_SENT,
+		"a prevote for {x} at height 1, round {0}, with \"by\":\"n4\"", BFT_NOTHING_SENT,
 		"does your validator take the author from `by`, and not from `src`? Does it name a request as in \"c1-1\"?" },
 	no_precommit = { "Precommit: a validator precommits after a polka", TENDERMINT_PAPER ", line 36",
-		"a precommit for {x} in round {0}, after prevotes from n1, n2 and n4 itself", NOTHING_SENT,
-		"does your validator count its own prevote?" },
+		"a precommit for {x} in round {0}, after prevotes from n1, n2 and n4 itself", BFT_NOTHING_SENT,
+		"does your validator count its own prevote? Does it accept a valid vote after a forged copy?" },
 	no_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
-		"a reply to request {x}, after precommits from n1, n2 and n4 itself", NOTHING_SENT,
+		"a reply to request {x}, after precommits from n1, n2 and n4 itself", BFT_NOTHING_SENT,
 		"does your validator count its own precommit, and execute the request that the value names?" },
 	no_skip = { "Round synchronization: f + 1 validators in a later round are followed", TENDERMINT_PAPER ", line 55",
-		"a prevote in round {0}, which has a proposal and messages from two validators", NOTHING_SENT,
+		"a prevote in round {0}, which has a proposal and messages from two validators", BFT_NOTHING_SENT,
 		"does your validator keep messages for later rounds, and start a round that f + 1 validators have reached? "
 		"If it is locked on another value, it prevotes nil" },
 	no_unlock = { "Locking: a later polka releases a lock", TENDERMINT_PAPER ", line 28",
-		"a prevote for {x} in round {0}. Its polka in round 1 is later than n4's lock from round 0", NOTHING_SENT,
+		"a prevote for {x} in round {0}. Its polka in round 1 is later than n4's lock from round 0", BFT_NOTHING_SENT,
 		"does your validator accept a proposal whose valid_round has a polka and is at least its locked round?" },
 	no_valid_value = { "Valid value: a proposer repeats the last value that had a polka", TENDERMINT_PAPER ", line 15",
 		"a proposal for {x} in round 3 with \"valid_round\":0", "n4 had sent no such proposal by {@a}",
 		"does your validator record valid_value and valid_round at a polka, and propose them in its turn?" },
 	no_late_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
-		"a reply to request {x}, which has three precommits in another round than n4's own", NOTHING_SENT,
+		"a reply to request {x}, which has three precommits in another round than n4's own", BFT_NOTHING_SENT,
 		"does your validator decide on the precommits of any one round, earlier or later? If the request comes after "
 		"them, does it apply the rules again?" },
 	no_early_vote = { "Prevote: a validator prevotes for a valid proposal", TENDERMINT_PAPER ", line 22",
 		"a prevote and a precommit at height 3, whose messages arrived before that height and before their request",
-		NOTHING_SENT, "does your validator keep messages for later heights, and apply every rule again after a decision, "
+		BFT_NOTHING_SENT, "does your validator keep messages for later heights, and apply every rule again after a decision, "
 		"a request and its own vote?" },
 	no_oldest = { "Proposal: a proposer proposes its oldest waiting request", "the lab's guide, part 1",
-		"a proposal for {x} at height 4", NOTHING_SENT,
+		"a proposal for {x} at height 4", BFT_NOTHING_SENT,
 		"does your validator start the next height if a request waits, and propose the one that arrived first?" },
 	no_locked_prevote = { "Locking: a validator prevotes for its locked value", TENDERMINT_PAPER ", line 23",
-		"a prevote for {x} in round {0}, since n4 is locked on it", NOTHING_SENT,
+		"a prevote for {x} in round {0}, since n4 is locked on it", BFT_NOTHING_SENT,
 		"does your validator accept a proposal for its locked value, whatever its valid_round?" },
 	kept_lock = { "Locking: each height starts without a lock", TENDERMINT_PAPER ", line 53",
-		"a prevote for {x} at height 2", NOTHING_SENT,
+		"a prevote for {x} at height 2", BFT_NOTHING_SENT,
 		"does a decision reset the round, the lock and the valid value?" },
 	other_polka = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 28",
-		"no prevote for the proposal of round {0}. The polka of its valid_round was for nil or for the locked value", SENT,
+		"no prevote for the proposal of round {0}. The polka of its valid_round was for nil or for the locked value", BFT_SENT,
 		"does your validator count the prevotes of valid_round for the proposed value only? A polka for nil releases "
 		"nothing" },
 	counted_prevotes = { "Quorum: each validator counts once", TENDERMINT_PAPER ", line 36",
-		"no precommit for the value: only n1 and n4 have prevoted for it", SENT ", after n1 repeated its prevote",
+		"no precommit for the value: only n1 and n4 have prevoted for it", BFT_SENT ", after n1 repeated its prevote",
 		"does your validator count distinct authors of one value, rather than messages, and require 2f + 1?" },
 	counted_precommits = { "Quorum: each validator counts once", TENDERMINT_PAPER ", line 49",
-		"no reply: only n1 and n4 have precommitted in round 0", SENT,
+		"no reply: only n1 and n4 have precommitted in round 0", BFT_SENT,
 		"does your validator require precommits from 2f + 1 distinct authors in one round?" },
 	not_waiting = { "Validity: validators prevote only for a waiting request", TENDERMINT_PAPER ", line 23",
-		"no prevote at height 2 for a request that is already executed, or that no client sent", SENT,
+		"no prevote at height 2 for a request that is already executed, or that no client sent", BFT_SENT,
 		"before it prevotes, does your validator check that it holds the request, and has not executed it?" },
 	wrong_proposer = { "Validity: only the round's proposer may propose", TENDERMINT_PAPER ", line 22",
-		"no prevote for n2's proposal in round 0, whose proposer is n1", SENT,
+		"no prevote for n2's proposal in round 0, whose proposer is n1", BFT_SENT,
 		"does your validator check that the proposal's author is node_ids[(height - 1 + round) % n]?" },
 	forged = { "Authentication: messages with invalid signatures are ignored", "the lab's guide, Messages",
-		"no precommit: the prevotes by n2 and n3 are signed with n1's key", SENT,
-		"does your validator verify each signature with the key of the author in `by`?" },
+		"no precommit: the prevotes by n2 and n3 have another key, or a signature that is incomplete or for another "
+		"message", BFT_SENT, "does your validator verify each signature with the key of the author in `by`, and compare "
+		"all 32 digits?" },
 	stalled = { "Robustness: a validator survives malformed messages", "the lab's guide, Messages",
-		"a reply to request {x}, after malformed messages and then valid precommits from n1 and n2", NOTHING_SENT,
-		"does your validator ignore a message with a missing or mistyped field, and go on to the next one?" },
+		"a reply to request {x}, after malformed messages and then valid precommits from n1 and n2", BFT_NOTHING_SENT,
+		"does your validator ignore a message with a missing or mistyped field, and go on to the next one? Does it "
+		"survive extreme numbers and long strings, and keep n1's precommit while n3 sends many useless votes?" },
 	followed_one = { "Round synchronization: one validator cannot force a new round", TENDERMINT_PAPER ", line 55",
-		"no prevote in round 1, since only n2 has sent messages for it", SENT,
+		"no prevote in round 1, since only n2 has sent messages for it", BFT_SENT,
 		"does your validator wait for f + 1 distinct authors before it skips to a later round?" },
 	dropped_lock = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 23",
-		"a prevote for nil in round 1, since n4 precommitted another value in round 0", SENT,
+		"a prevote for nil in round 1, since n4 precommitted another value in round 0", BFT_SENT,
 		"does your validator lock the value that it precommits, and keep the lock from round to round?" },
 	believed_round = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 28",
-		"no prevote for the proposal of round 2. It claims valid_round 1, but that round had no polka", SENT,
+		"no prevote for the proposal of round 2. It claims valid_round 1, but that round had no polka", BFT_SENT,
 		"before it unlocks, does your validator hold 2f + 1 prevotes for the value from valid_round?" },
+	stale_lock = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 38",
+		"a prevote for nil in round 9: the proposal's polka is from round 6, and n4 last precommitted in round 8", BFT_SENT,
+		"does each precommit for a value set locked_round, also if that value is locked already?" },
+	stale_valid_value = { "Valid value: a proposer repeats the last value that had a polka", TENDERMINT_PAPER ", line 42",
+		"a proposal in round {0} for {y} with \"valid_round\":{1}", BFT_SENT,
+		"does every polka for a value set both valid_value and valid_round, also if the value is the same? Does a "
+		"decision reset them?" },
+	no_turn = { "Round synchronization: f + 1 validators in a later round are followed", TENDERMINT_PAPER ", line 55",
+		"a proposal in round {0}, whose proposer is n4, after votes from two validators for that round", BFT_NOTHING_SENT,
+		"does your validator count the authors of all types of message, in any later round, however far ahead?" },
+	followed_highest = { "Round synchronization: one validator cannot force a new round", TENDERMINT_PAPER ", line 55",
+		"no proposal in round {0}, since only n3 has sent a message for it", BFT_SENT,
+		"does your validator count the authors for each later round separately?" },
+	no_far_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
+		"a reply to request {x}. Its precommits arrived many heights early, and its client has other requests",
+		BFT_NOTHING_SENT, "does your validator keep the messages of every later height? Does it tell requests apart by "
+		"their whole value, and execute one whose msg_id is below that of an executed one?" },
 	older_polka = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 29",
-		"a prevote for nil in round 5: the proposal's polka is from round 0, and n4's lock from round 4", SENT,
+		"a prevote for nil in round 5: the proposal's polka is from round 0, and n4's lock from round 4", BFT_SENT,
 		"does your validator compare valid_round with its locked round, and move its lock with each precommit?" };
 
 const char *tendermint_members(struct play *p, const char *type, int height, int round, const char *value)
@@ -88,43 +104,35 @@ static const char *members(struct bft_script *s, const char *type, int round, co
 	return tendermint_members(s->play, type, 1, round, value);
 }
 
-static void vote(struct bft_script *s, int author, const char *type, int round, const char *value)
+void tendermint_vote(struct bft_script *s, int author, const char *type, int round, const char *value)
 {
-	bft_deliver(s, author, author, members(s, type, round, value));
+	bft_send(s, author, members(s, type, round, value));
 }
 
-static void propose(struct bft_script *s, int author, int round, const char *value, int valid_round)
+void tendermint_propose(struct bft_script *s, int height, int round, const char *value, int valid_round)
 {
-	bft_deliver(s, author, author,
-		play_text(s->play, "%s,\"valid_round\":%d", members(s, "proposal", round, value), valid_round));
-}
-
-static void propose_at(struct bft_script *s, int height, const char *value)
-{
-	int author = tendermint_proposer(s->play, height, 0);
-	bft_deliver(s, author, author,
-		play_text(s->play, "%s,\"valid_round\":-1", tendermint_members(s->play, "proposal", height, 0, value)));
+	bft_send(s, tendermint_proposer(s->play, height, round), play_text(s->play, "%s,\"valid_round\":%d",
+		tendermint_members(s->play, "proposal", height, round, value), valid_round));
 }
 
 /* From n1 and the validators after it. */
 static void vote_at(struct bft_script *s, int authors, const char *type, int height, int round, const char *value)
 {
-	for (int author = N1; author < authors; author++)
-		bft_deliver(s, author, author, tendermint_members(s->play, type, height, round, value));
+	bft_send_from(s, N1, authors - 1, tendermint_members(s->play, type, height, round, value));
 }
 
 /* n4 prevotes for the newer request, which it would not propose by itself. */
 static void open_round_0(struct bft_script *s)
 {
-	propose(s, N1, 0, s->newer, -1);
+	tendermint_propose(s, 1, 0, s->newer, -1);
 	bft_expect(s, IN_ROUND("prevote", 0, s->newer), &no_prevote);
 	need_signed_by_any(s->play, "prevote");
 }
 
 static void complete_polka(struct bft_script *s, int round, const char *value)
 {
-	vote(s, N1, "prevote", round, value);
-	vote(s, N2, "prevote", round, value);
+	tendermint_vote(s, N1, "prevote", round, value);
+	tendermint_vote(s, N2, "prevote", round, value);
 	bft_expect(s, IN_ROUND("precommit", round, value), &no_precommit);
 }
 
@@ -145,10 +153,10 @@ void tendermint_play_prevote(struct play *p)
 /* From height 2 on, messages arrive before their height and their request. n4 may prevote nil for an unknown one. */
 static void deliver_early(struct bft_script *s)
 {
-	propose_at(s, 3, "c4-1");
+	tendermint_propose(s, 3, 0, "c4-1", -1);
 	vote_at(s, 2, "prevote", 3, 0, "c4-1");
 	vote_at(s, 3, "precommit", 2, 1, "c3-1");
-	bft_expect(s, BFT_MATCH(.type = "add_ok", .value = bft_request(s, 3)), &no_late_reply);
+	bft_expect(s, BFT_REPLY(bft_request(s, 3)), &no_late_reply);
 	const char *fourth = bft_request(s, 4);
 	const struct event *prevote = bft_expect(s, BFT_MATCH("prevote", "height", 3, NULL), &no_early_vote);
 	if (strcmp(bft_string(s->play, prevote, "value"), fourth) == 0)
@@ -158,27 +166,43 @@ static void deliver_early(struct bft_script *s)
 	bft_expect(s, BFT_MATCH("proposal", "height", 4, s->older), &no_oldest);
 }
 
+/* The precommits arrive highest first. The values are prefixes of each other, and not in the order of their msg_ids. */
+static void decide_far_ahead(struct bft_script *s)
+{
+	enum { FIRST_HEIGHT = 5, HEIGHTS = 21 };
+	const char *values[HEIGHTS];
+	for (int i = 0; i < HEIGHTS; i++)
+		values[i] = bft_request_with_id(s, i + 1 < HEIGHTS ? 1000 + i : 100);
+	for (int i = HEIGHTS; i-- > 0;)
+		vote_at(s, 3, "precommit", FIRST_HEIGHT + i, 0, values[i]);
+	vote_at(s, 3, "precommit", FIRST_HEIGHT - 1, 0, s->older);
+	for (int i = 0; i < HEIGHTS; i++)
+		bft_expect(s, BFT_REPLY(values[i]), &no_far_reply);
+}
+
 void tendermint_play_quorum(struct play *p)
 {
 	struct bft_script s = bft_script_begin(p);
 	open_round_0(&s);
 	for (int i = 0; i < 3; i++)
-		vote(&s, N1, "prevote", 0, s.newer);
-	vote(&s, N3, "prevote", 0, s.older);
+		tendermint_vote(&s, N1, "prevote", 0, s.newer);
+	tendermint_vote(&s, N3, "prevote", 0, s.older);
 	bft_forbid(&s, IN_ROUND("precommit", 0, s.newer), &counted_prevotes);
 	complete_polka(&s, 0, s.newer);
 	for (int i = 0; i < 3; i++)
-		vote(&s, N1, "precommit", 0, s.newer);
-	vote(&s, N3, "precommit", 1, s.newer);
-	bft_forbid(&s, BFT_MATCH(.type = "add_ok"), &counted_precommits);
-	vote(&s, N2, "precommit", 0, s.newer);
-	bft_expect(&s, BFT_MATCH(.type = "add_ok", .value = s.newer), &no_reply);
+		tendermint_vote(&s, N1, "precommit", 0, s.newer);
+	tendermint_vote(&s, N3, "precommit", 1, s.newer);
+	bft_forbid(&s, BFT_REPLY(NULL), &counted_precommits);
+	tendermint_vote(&s, N2, "precommit", 0, s.newer);
+	bft_expect(&s, BFT_REPLY(s.newer), &no_reply);
 	const char *const invalid[] = { s.newer, "c99-1" };
 	for (size_t i = 0; i < ARRAY_LEN(invalid); i++) {
-		propose_at(&s, 2, invalid[i]);
+		tendermint_propose(&s, 2, 0, invalid[i], -1);
 		bft_forbid(&s, BFT_MATCH("prevote", "height", 2, invalid[i]), &not_waiting);
 	}
 	deliver_early(&s);
+	if (play_time_is_exact(p))
+		decide_far_ahead(&s);
 }
 
 /* n3 is Byzantine. Whatever n4 makes of its messages, one validator can neither complete nor block a quorum. */
@@ -194,80 +218,137 @@ static void send_malformed(struct bft_script *s)
 	bft_send_malformed_signed(s, N3, members(s, "precommit", 0, s->newer));
 }
 
+static const char *useless_vote(struct play *p, int index)
+{
+	return tendermint_members(p, "prevote", 2 + index, 0, BFT_NIL);
+}
+
+/* n4 has seen the borrowed signatures in valid messages, or gets those later. */
+static void forge_prevote(struct bft_script *s, int author)
+{
+	struct play *p = s->play;
+	const char *prevote = members(s, "prevote", 0, s->newer), *later = tendermint_members(p, "prevote", 2, 0, s->newer);
+	bft_deliver(s, author, N1, prevote);
+	bft_send_near_misses(s, author, prevote);
+	bft_send(s, author, later);
+	bft_send_with_sig(s, author, play_signature(p, author, later), prevote);
+	bft_send_with_sig(s, author, play_signature(p, author, prevote), members(s, "prevote", 0, s->older));
+}
+
 void tendermint_play_forgery(struct play *p)
 {
 	struct bft_script s = bft_script_begin(p);
-	propose(&s, N2, 0, s.older, -1);
+	bft_send(&s, N2, play_text(p, "%s,\"valid_round\":-1", members(&s, "proposal", 0, s.older)));
 	bft_forbid(&s, IN_ROUND("prevote", 0, s.older), &wrong_proposer);
 	open_round_0(&s);
-	bft_deliver(&s, N2, N1, members(&s, "prevote", 0, s.newer));
-	bft_deliver(&s, N3, N1, members(&s, "prevote", 0, s.newer));
+	forge_prevote(&s, N2);
+	forge_prevote(&s, N3);
 	bft_forbid(&s, IN_ROUND("precommit", 0, s.newer), &forged);
 	complete_polka(&s, 0, s.newer);
 	send_malformed(&s);
-	vote(&s, N1, "precommit", 0, s.newer);
-	vote(&s, N2, "precommit", 0, s.newer);
-	bft_expect(&s, BFT_MATCH(.type = "add_ok", .value = s.newer), &stalled);
+	tendermint_vote(&s, N1, "precommit", 0, s.newer);
+	bft_flood(&s, N3, useless_vote);
+	tendermint_vote(&s, N2, "precommit", 0, s.newer);
+	bft_expect(&s, BFT_REPLY(s.newer), &stalled);
 }
 
 /* n4 is still locked from round 0, and that round is decided after all. */
 static void keep_lock_until_decision(struct bft_script *s)
 {
-	propose(s, N1, 4, s->newer, -1);
-	vote(s, N2, "prevote", 4, BFT_NIL);
+	tendermint_propose(s, 1, 4, s->newer, -1);
+	tendermint_vote(s, N2, "prevote", 4, BFT_NIL);
 	bft_expect(s, IN_ROUND("prevote", 4, s->newer), &no_locked_prevote);
 	vote_at(s, 3, "prevote", 1, 4, BFT_NIL);
 	for (int round = 6; round <= 10; round += 4) {
-		propose(s, N3, round, s->older, round == 6 ? 4 : 0);
-		vote(s, N1, "prevote", round, BFT_NIL);
+		tendermint_propose(s, 1, round, s->older, round == 6 ? 4 : 0);
+		tendermint_vote(s, N1, "prevote", round, BFT_NIL);
 		bft_forbid(s, IN_ROUND("prevote", round, s->older), &other_polka);
 	}
 	vote_at(s, 3, "precommit", 1, 0, s->newer);
-	bft_expect(s, BFT_MATCH(.type = "add_ok", .value = s->newer), &no_late_reply);
-	propose_at(s, 2, s->older);
+	bft_expect(s, BFT_REPLY(s->newer), &no_late_reply);
+	tendermint_propose(s, 2, 0, s->older, -1);
 	bft_expect(s, BFT_MATCH("prevote", "height", 2, s->older), &kept_lock);
 }
 
 void tendermint_play_lock(struct play *p)
 {
 	struct bft_script s = locked_in_round_0(p);
-	propose(&s, N2, 1, s.older, -1);
-	vote(&s, N2, "prevote", 1, s.older);
+	tendermint_propose(&s, 1, 1, s.older, -1);
+	tendermint_vote(&s, N2, "prevote", 1, s.older);
 	bft_forbid(&s, IN_ROUND("prevote", 1, NULL), &followed_one);
-	vote(&s, N3, "prevote", 1, s.older);
+	tendermint_vote(&s, N3, "prevote", 1, s.older);
 	bft_expect(&s, IN_ROUND("prevote", 1, NULL), &no_skip);
 	bft_forbid(&s, IN_ROUND("prevote", 1, s.older), &dropped_lock);
-	propose(&s, N3, 2, s.older, 1);
-	vote(&s, N2, "prevote", 2, BFT_NIL);
-	vote(&s, N3, "prevote", 2, s.older);
+	tendermint_propose(&s, 1, 2, s.older, 1);
+	tendermint_vote(&s, N2, "prevote", 2, BFT_NIL);
+	tendermint_vote(&s, N3, "prevote", 2, s.older);
 	bft_forbid(&s, IN_ROUND("prevote", 2, s.older), &believed_round);
 	keep_lock_until_decision(&s);
+}
+
+/* n4 precommits its locked value again in round 8, and only then sees the polka of round 6 for the other value. */
+static void renew_lock(struct bft_script *s)
+{
+	tendermint_propose(s, 1, 8, s->older, 4);
+	complete_polka(s, 8, s->older);
+	vote_at(s, 3, "prevote", 1, 6, s->newer);
+	tendermint_propose(s, 1, 9, s->newer, 6);
+	tendermint_vote(s, N3, "prevote", 9, s->newer);
+	bft_forbid(s, IN_ROUND("prevote", 9, s->newer), &stale_lock);
 }
 
 void tendermint_play_unlock(struct play *p)
 {
 	struct bft_script s = locked_in_round_0(p);
-	propose(&s, N2, 1, s.older, -1);
-	vote(&s, N2, "prevote", 1, s.older);
-	vote(&s, N3, "prevote", 1, s.older);
-	propose(&s, N1, 4, s.older, 1);
-	vote(&s, N3, "prevote", 4, BFT_NIL);
-	vote(&s, N1, "prevote", 4, s.older);
-	vote(&s, N1, "prevote", 1, s.older); /* completes the polka after n4 has left round 1 */
+	tendermint_propose(&s, 1, 1, s.older, -1);
+	tendermint_vote(&s, N2, "prevote", 1, s.older);
+	tendermint_vote(&s, N3, "prevote", 1, s.older);
+	tendermint_propose(&s, 1, 4, s.older, 1);
+	tendermint_vote(&s, N3, "prevote", 4, BFT_NIL);
+	tendermint_vote(&s, N1, "prevote", 4, s.older);
+	tendermint_vote(&s, N1, "prevote", 1, s.older); /* completes the polka after n4 has left round 1 */
 	bft_expect(&s, IN_ROUND("prevote", 4, s.older), &no_unlock);
 	complete_polka(&s, 4, s.older);
-	propose(&s, N2, 5, s.newer, 0);
-	vote(&s, N2, "prevote", 5, s.newer);
-	vote(&s, N3, "prevote", 5, BFT_NIL);
+	tendermint_propose(&s, 1, 5, s.newer, 0);
+	tendermint_vote(&s, N2, "prevote", 5, s.newer);
+	tendermint_vote(&s, N3, "prevote", 5, BFT_NIL);
 	bft_forbid(&s, IN_ROUND("prevote", 5, s.newer), &older_polka);
+	renew_lock(&s);
+}
+
+/* n1 and n2 take n4 to a round in which it proposes. */
+static void need_proposal(struct bft_script *s, int height, int round, const char *value, int valid_round)
+{
+	vote_at(s, 2, "precommit", height, round, BFT_NIL);
+	const struct event *e = bft_expect(s, IN_ROUND("proposal", round, NULL), &no_turn);
+	if (strcmp(bft_string(s->play, e, "value"), value) != 0 || bft_int(e, "valid_round") != valid_round)
+		FAIL_AS(s->play, &stale_valid_value, .at = { e->seq }, .n = { round, valid_round },
+			.text = { play_quote(s->play, e->text), value });
+}
+
+static void replace_valid_value(struct bft_script *s)
+{
+	enum { FAR_ROUND = 303 };
+	for (int round = 5; round <= 9; round += 4) {
+		tendermint_propose(s, 1, round, s->older, round == 5 ? -1 : 5);
+		vote_at(s, 3, "prevote", 1, round, s->older);
+		need_proposal(s, 1, round + 2, s->older, round);
+	}
+	tendermint_vote(s, N3, "prevote", FAR_ROUND, BFT_NIL);
+	tendermint_vote(s, N1, "prevote", 12, BFT_NIL);
+	bft_forbid(s, IN_ROUND("proposal", FAR_ROUND, NULL), &followed_highest);
+	need_proposal(s, 1, FAR_ROUND, s->older, 9);
+	vote_at(s, 3, "precommit", 1, 9, s->older);
+	need_proposal(s, 2, 2, s->newer, -1);
 }
 
 void tendermint_play_valid_value(struct play *p)
 {
 	struct bft_script s = locked_in_round_0(p);
-	vote(&s, N1, "prevote", 3, BFT_NIL);
-	vote(&s, N2, "prevote", 3, BFT_NIL);
+	tendermint_vote(&s, N1, "prevote", 3, BFT_NIL);
+	tendermint_vote(&s, N2, "prevote", 3, BFT_NIL);
 	const struct event *e = bft_expect(&s, IN_ROUND("proposal", 3, s.newer), &no_valid_value);
 	if (bft_int(e, "valid_round") != 0)
 		FAIL_AS(p, &no_valid_value, .at = { e->seq }, .text = { s.newer });
+	replace_valid_value(&s);
 }

@@ -3,7 +3,6 @@
 
 #include "situation.h"
 
-#define SENT "n4 sent {x} at {@a}"
 #define TIMED "the wait began at {@a}, and n4 sent {x}"
 
 enum { T = BFT_TIMEOUT_MS, LATE_ROUND = 20, GOSSIP_MS = 500 };
@@ -11,7 +10,8 @@ enum { T = BFT_TIMEOUT_MS, LATE_ROUND = 20, GOSSIP_MS = 500 };
 static const struct wording
 	propose_timeout = { "Propose timeout: a validator prevotes nil after timeout_ms", TENDERMINT_PAPER ", line 57",
 		"a prevote for nil 900 ms after the start of round 0, which has no proposal", TIMED,
-		"does each height start with the timeout of round 0? Are the timers of earlier rounds and heights ignored?" },
+		"does each height start with the timeout of round 0? Are the timers of earlier rounds and heights ignored? A "
+		"further request must not restart the timer" },
 	prevote_timeout = { "Prevote timeout: a validator waits for a polka, and then precommits nil",
 		TENDERMINT_PAPER ", lines 34 and 61", "a precommit for nil 300 ms after the third validator's prevote", TIMED,
 		"does the timer start once, when 2f + 1 validators have prevoted for anything? Further messages must not "
@@ -24,17 +24,17 @@ static const struct wording
 		"a precommit for nil immediately after three prevotes for nil", TIMED,
 		"does your validator count the prevotes for nil like those for a value?" },
 	few_prevotes = { "Quorum: a precommit requires 2f + 1 prevotes", TENDERMINT_PAPER ", line 34",
-		"no precommit while only n1 and n4 have prevoted", SENT,
+		"no precommit while only n1 and n4 have prevoted", BFT_SENT,
 		"does the prevote timeout start only when 2f + 1 validators have prevoted?" },
 	two_precommits = { "No equivocation: one prevote and one precommit per round", TENDERMINT_PAPER ", line 36",
-		"no second precommit in round 0, whose polka came after n4's precommit for nil", SENT,
+		"no second precommit in round 0, whose polka came after n4's precommit for nil", BFT_SENT,
 		"does your validator check its step before it precommits on a polka?" },
 	left_round = { "Round synchronization: a round ends only after 2f + 1 precommits", TENDERMINT_PAPER ", line 47",
-		"no prevote in round {0}: the round before it has fewer than three precommits", SENT,
+		"no prevote in round {0}: the round before it has fewer than three precommits", BFT_SENT,
 		"does the precommit timeout start only when 2f + 1 validators have precommitted in this round? Is one from an "
 		"earlier round ignored?" },
 	not_locked = { "Locking: a validator locks only what it precommits", TENDERMINT_PAPER ", line 37",
-		"a prevote for the proposal of round 1, since n4 precommitted nil in round 0", SENT,
+		"a prevote for the proposal of round 1, since n4 precommitted nil in round 0", BFT_SENT,
 		"when a polka comes after its precommit, does your validator set only valid_value and valid_round?" },
 	locked_nil = { "Locking: a validator locks only what it precommits", TENDERMINT_PAPER ", line 44",
 		"a prevote for its own proposal of {x} in round 3, since n4 has precommitted only nil",
@@ -45,30 +45,28 @@ static const struct wording
 		"does your validator set valid_value even after it has precommitted nil, and propose that rather than its locked "
 		"value? A polka for nil must not replace it" },
 	constant_timeout = { "Propose timeout: timeouts grow with the round", "the lab's guide, part 2",
-		"no prevote for nil in round 20 until 1.9 s after its start", SENT,
+		"no prevote for nil in round 20 until 1.9 s after its start", BFT_SENT,
 		"does your validator add 50 ms per round to each timeout? Is a timer from an earlier round ignored?" },
+	late_timeout = { "Timeouts: every timeout grows with the round", "the lab's guide, part 2",
+		"the vote that follows a prevote or precommit timeout of 2.3 s, in round 40", TIMED,
+		"does your validator add 50 ms per round to all three timeouts, and start each of them again in every round?" },
 	no_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
 		"a reply to request {x}, after precommits from n1, n3 and n2, which had first precommitted another value",
 		"n4 sent none within 3 s of the last one, which was sent at {@a}",
 		"if an author signs two values in one round, does your validator count it once for each?" },
 	no_gossip = { "Gossip: a stalled validator relays all messages of its height", "the lab's guide, part 4",
 		"gossip to every other validator every 500 ms while a request waits, with {x}", "n4 sent none to {y} since {@a}",
-		"does your validator repeat its gossip, at every height? Does it include the messages of other authors and of "
-		"earlier rounds?" };
-
-static void vote(struct bft_script *s, int author, const char *type, int round, const char *value)
-{
-	bft_deliver(s, author, author, tendermint_members(s->play, type, 1, round, value));
-}
+		"does your validator repeat its gossip, at every height? Does it include every type of message, of all authors and "
+		"rounds? Further messages and requests must not postpone it" };
 
 static void prevote_anything(struct bft_script *s)
 {
-	vote(s, N2, "prevote", 0, play_text(s->play, "c99-%llu", (unsigned long long)s->last));
+	tendermint_vote(s, N2, "prevote", 0, play_text(s->play, "c99-%llu", (unsigned long long)s->last));
 }
 
 static void precommit_anything(struct bft_script *s)
 {
-	vote(s, N2, "precommit", 0, play_text(s->play, "c99-%llu", (unsigned long long)s->last));
+	tendermint_vote(s, N2, "precommit", 0, play_text(s->play, "c99-%llu", (unsigned long long)s->last));
 }
 
 static bool has_text(const struct event *e, const char *text)
@@ -76,12 +74,21 @@ static bool has_text(const struct event *e, const char *text)
 	return memmem(e->text.s, e->text.n, text, strlen(text)) != NULL;
 }
 
-/* The format is the learner's. `signature` is demanded only if the gossip shows signatures as they are. */
-static void need_gossip(struct bft_script *s, const char *signature, const char *what)
+/* Returns the place at which it began. */
+static uint64_t stall(struct bft_script *s, int height)
 {
-	struct play *p = s->play;
 	uint64_t since = s->last;
-	play_for(p, 4 * GOSSIP_MS);
+	for (int i = 0; i < 8; i++) {
+		play_for(s->play, GOSSIP_MS / 2);
+		bft_send(s, N2, tendermint_members(s->play, "prevote", height, 0, play_text(s->play, "c98-%d", i)));
+		bft_request_more(s);
+	}
+	return since;
+}
+
+/* The format is the learner's. `signature` is demanded only if the gossip shows signatures as they are. */
+static void need_gossip(struct play *p, uint64_t since, const char *signature, const char *what)
+{
 	for (int node = N1; node < N4; node++) {
 		const struct event *e = message_since(p, since, EVENT_SEND, "gossip", lane_bit(N4), lane_bit(node));
 		while (e && signature && has_text(e, "\"sig\"") && !has_text(e, signature))
@@ -91,53 +98,64 @@ static void need_gossip(struct bft_script *s, const char *signature, const char 
 	}
 }
 
+static void need_relayed(struct play *p, uint64_t since, int author, const char *type, int round, const char *value)
+{
+	need_gossip(p, since, play_signature(p, author, tendermint_members(p, type, 1, round, value)),
+		play_text(p, "%s's %s for %s in round %d", play_node_name(p, author), type, value, round));
+}
+
 /* The polka is completed after n4 has precommitted nil. */
 static void time_out_in_round_0(struct bft_script *s)
 {
-	bft_expect_after(s, IN_ROUND("prevote", 0, BFT_NIL), (struct bft_wait){ s->first, T, 2 * T, NULL }, &propose_timeout);
-	vote(s, N1, "prevote", 0, s->newer);
+	bft_expect_after(s, IN_ROUND("prevote", 0, BFT_NIL), (struct bft_wait){ s->first, T, 2 * T, bft_request_more },
+		&propose_timeout);
+	tendermint_vote(s, N1, "prevote", 0, s->newer);
 	play_for(s->play, T);
 	bft_forbid(s, IN_ROUND("precommit", 0, NULL), &few_prevotes);
-	vote(s, N2, "prevote", 0, s->older);
+	tendermint_vote(s, N2, "prevote", 0, s->older);
 	bft_expect_after(s, IN_ROUND("precommit", 0, BFT_NIL), (struct bft_wait){ s->last, T / 3, 2 * T, prevote_anything },
 		&prevote_timeout);
-	vote(s, N3, "prevote", 0, s->newer);
-	vote(s, N2, "prevote", 0, s->newer);
+	tendermint_vote(s, N3, "prevote", 0, s->newer);
+	tendermint_vote(s, N2, "prevote", 0, s->newer);
 	bft_forbid(s, IN_ROUND("precommit", 0, s->newer), &two_precommits);
 }
 
 static void time_out_into_round_1(struct bft_script *s)
 {
 	struct play *p = s->play;
-	bft_deliver(s, N2, N2, play_text(p, "%s,\"valid_round\":-1", tendermint_members(p, "proposal", 1, 1, s->older)));
-	vote(s, N1, "precommit", 0, s->newer);
+	tendermint_propose(s, 1, 1, s->older, -1);
+	tendermint_vote(s, N1, "precommit", 0, s->newer);
 	play_for(p, 2 * T);
 	bft_forbid(s, IN_ROUND("prevote", 1, NULL), &left_round);
-	vote(s, N2, "precommit", 0, BFT_NIL);
+	tendermint_vote(s, N2, "precommit", 0, BFT_NIL);
 	bft_expect_after(s, IN_ROUND("prevote", 1, NULL), (struct bft_wait){ s->last, T / 3, 2 * T, precommit_anything },
 		&precommit_timeout);
 	bft_forbid(s, IN_ROUND("prevote", 1, BFT_NIL), &not_locked);
 	for (int author = N1; author < N4; author++)
-		vote(s, author, "prevote", 1, BFT_NIL);
+		tendermint_vote(s, author, "prevote", 1, BFT_NIL);
 	bft_expect_after(s, IN_ROUND("precommit", 1, BFT_NIL), (struct bft_wait){ s->last, 0, T / 6, NULL }, &nil_polka);
-	need_gossip(s, play_signature(p, N1, tendermint_members(p, "prevote", 1, 0, s->newer)), "n1's prevote of round 0");
+	uint64_t since = stall(s, 1);
+	need_relayed(p, since, N1, "prevote", 0, s->newer);
+	need_relayed(p, since, N2, "prevote", 0, s->newer);
+	need_relayed(p, since, N1, "precommit", 0, s->newer);
+	need_relayed(p, since, N2, "proposal", 1, s->older);
 }
 
 /* n4 leaves each round while one of its timers runs. */
 static void skip_rounds(struct bft_script *s)
 {
-	vote(s, N1, "precommit", 1, BFT_NIL);
-	vote(s, N2, "precommit", 1, s->older);
-	vote(s, N1, "prevote", 3, BFT_NIL);
-	vote(s, N2, "prevote", 3, BFT_NIL);
+	tendermint_vote(s, N1, "precommit", 1, BFT_NIL);
+	tendermint_vote(s, N2, "precommit", 1, s->older);
+	tendermint_vote(s, N1, "prevote", 3, BFT_NIL);
+	tendermint_vote(s, N2, "prevote", 3, BFT_NIL);
 	bft_expect(s, IN_ROUND("proposal", 3, s->newer), &no_valid_value);
 	bft_expect(s, IN_ROUND("prevote", 3, s->newer), &locked_nil);
 	play_for(s->play, 3 * T);
 	bft_forbid(s, IN_ROUND("prevote", 4, NULL), &left_round);
 	for (int round = LATE_ROUND - 4; round <= LATE_ROUND; round += 4) {
 		play_for(s->play, T);
-		vote(s, N1, "prevote", round, s->newer);
-		vote(s, N3, "prevote", round, s->newer);
+		tendermint_vote(s, N1, "prevote", round, s->newer);
+		tendermint_vote(s, N3, "prevote", round, s->newer);
 	}
 	play_for(s->play, T + T / 3);
 	bft_forbid(s, IN_ROUND("prevote", LATE_ROUND, NULL), &constant_timeout);
@@ -145,28 +163,42 @@ static void skip_rounds(struct bft_script *s)
 
 static void decide_and_time_out(struct bft_script *s)
 {
-	vote(s, N2, "prevote", LATE_ROUND, s->newer);
-	vote(s, N2, "precommit", LATE_ROUND, s->older);
-	vote(s, N1, "precommit", LATE_ROUND, s->newer);
-	vote(s, N3, "precommit", LATE_ROUND, s->newer);
-	vote(s, N2, "precommit", LATE_ROUND, s->newer);
+	tendermint_vote(s, N2, "prevote", LATE_ROUND, s->newer);
+	tendermint_vote(s, N2, "precommit", LATE_ROUND, s->older);
+	tendermint_vote(s, N1, "precommit", LATE_ROUND, s->newer);
+	tendermint_vote(s, N3, "precommit", LATE_ROUND, s->newer);
+	tendermint_vote(s, N2, "precommit", LATE_ROUND, s->newer);
 	uint64_t decided = s->since = s->last;
 	if (!bft_await(s, BFT_MATCH("prevote", "height", 2, NULL), 2 * T))
-		bft_expect(s, BFT_MATCH(.type = "add_ok", .value = s->newer), &no_reply);
+		bft_expect(s, BFT_REPLY(s->newer), &no_reply);
 	bft_expect_after(s, BFT_MATCH("prevote", "height", 2, BFT_NIL), (struct bft_wait){ decided, T, 2 * T, NULL },
 		&propose_timeout);
-	need_gossip(s, NULL, "its messages of height 2");
+	need_gossip(s->play, stall(s, 2), NULL, "its messages of height 2");
+}
+
+static void time_out_in_late_round(struct bft_script *s)
+{
+	enum { ROUND = 40, WAIT_MS = T / 3 + 50 * ROUND };
+	struct play *p = s->play;
+	tendermint_propose(s, 2, ROUND, s->older, -1);
+	bft_send_from(s, N1, N2, tendermint_members(p, "prevote", 2, ROUND, BFT_NIL));
+	bft_expect_after(s, IN_ROUND("precommit", ROUND, BFT_NIL),
+		(struct bft_wait){ s->last, WAIT_MS * 3 / 4, 2 * WAIT_MS, NULL }, &late_timeout);
+	tendermint_propose(s, 2, ROUND + 1, s->older, -1);
+	bft_send(s, N1, tendermint_members(p, "precommit", 2, ROUND, BFT_NIL));
+	bft_send(s, N2, tendermint_members(p, "precommit", 2, ROUND, s->older));
+	bft_expect_after(s, IN_ROUND("prevote", ROUND + 1, NULL),
+		(struct bft_wait){ s->last, WAIT_MS * 3 / 4, 2 * WAIT_MS, NULL }, &late_timeout);
 }
 
 void tendermint_play_timeouts(struct play *p)
 {
-	if (!play_time_is_exact(p)) {
-		day_play(p);
+	if (!bft_is_timed(p))
 		return;
-	}
 	struct bft_script s = bft_script_begin(p);
 	time_out_in_round_0(&s);
 	time_out_into_round_1(&s);
 	skip_rounds(&s);
 	decide_and_time_out(&s);
+	time_out_in_late_round(&s);
 }

@@ -1,0 +1,20 @@
+/* bft_catch_up.h - variants of `storm` in which a replica misses decisions, and then catches up without further requests.
+ *
+ * The learner chooses the messages for catching up, so both the replica that is behind and its helper are real. */
+#ifndef DLAB_BFT_CATCH_UP_H
+#define DLAB_BFT_CATCH_UP_H
+
+#include "bft.h"
+
+/* Added to a row of `storm`. */
+#define BFT_BACKLOG .play = bft_play_backlog, .limit_ms = 900000
+
+/* In one run of five, n4 misses hundreds of requests and more than a minute. The others run the row's workload. */
+void bft_play_backlog(struct play *);
+
+/* A script in which the grader plays only n1 and n2. n3 gets the requests too, but is cut off. */
+struct bft_script bft_script_without_n3(struct play *);
+/* Reconnects n3, which must reply to this request. The first attempt to catch up is interrupted. */
+void bft_need_n3_reply(struct bft_script *, const char *value, const char *hint);
+
+#endif

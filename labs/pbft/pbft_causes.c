@@ -1,0 +1,72 @@
+#include "pbft_causes.h"
+
+#include "parts/bft.h"
+
+static const struct wording other_sum = { "Correct replies: the sum reflects all earlier requests",
+	"Castro and Liskov (1999), section 4.3", "the sum {1} at sequence number {0}, as {b} replied at {@b}",
+	"{a} replied with the sum {2} at {@a}. The Byzantine replica {c} had sent it an altered state at {@c}",
+	"does your replica install a transferred state only if its certificate is valid and the state has the certified "
+	"digest? If so, does it restore all of that state?" };
+
+static bool is_result(struct play *p, const struct event *e)
+{
+	return bft_answered_value(p, e) && bft_is_correct(p, e->src);
+}
+
+static void need_same_sum(struct play *p, const struct event *reply, const struct event *state)
+{
+	for (uint64_t seq = state->seq; seq <= trace_count(play_trace(p)); seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->kind == EVENT_REPLY && e->dst == reply->dst && e->arg == reply->arg && is_result(p, e) &&
+			bft_int(e, "number") == bft_int(reply, "number") && bft_int(e, "sum") != bft_int(reply, "sum"))
+			FAIL_AS(p, &other_sum, .at = { reply->seq, seq, state->seq },
+				.n = { bft_int(e, "number"), bft_int(e, "sum"), bft_int(reply, "sum") });
+	}
+}
+
+void pbft_need_no_false_state(struct play *p)
+{
+	const struct event *state[NODES_MAX] = { 0 };
+	if (lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
+		return;
+	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (event_is_lie(e) && e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->dst) &&
+			slice_is(trace_type_name(play_trace(p), e->type), "state")) {
+			const struct event *end = message_end(p, seq);
+			state[e->dst] = end && end->kind == EVENT_RECV && !state[e->dst] ? e : state[e->dst];
+		} else if (e->kind == EVENT_REPLY && is_result(p, e) && state[e->src]) {
+			need_same_sum(p, e, state[e->src]);
+		}
+	}
+}
+
+static const char *hint_for(struct play *p, int node)
+{
+	const struct trace *t = play_trace(p);
+	uint64_t replied = last_event(p, EVENT_REPLY, node, LANE_NONE, trace_count(t));
+	int64_t executed = replied ? bft_int(trace_at(t, replied), "number") : -1, checkpoint = INT64_MAX;
+	lane_set senders = 0;
+	for (uint64_t seq = 1; executed > 0 && seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind != EVENT_RECV || e->dst != node || !slice_is(trace_type_name(t, e->type), "checkpoint"))
+			continue;
+		int64_t number = bft_int(&(struct event){ .text = trace_body(t, e) }, "number");
+		checkpoint = number > executed && checkpoint == INT64_MAX ? number : checkpoint;
+		senders |= number == checkpoint ? lane_bit(e->src) : 0;
+		if (lane_set_count(senders) >= bft_quorum(p))
+			return play_text(p, "%s last replied with sequence number %lld, and 2f + 1 others announced checkpoint %lld to "
+				"it. Did it discard votes that it still needed? A checkpoint is stable only once the replica has executed "
+				"that far. Otherwise, does every replica execute each request and reply?", play_node_name(p, node),
+				(long long)executed, (long long)checkpoint);
+	}
+	return NULL;
+}
+
+const char *pbft_early_checkpoint_hint(struct play *p)
+{
+	const char *hint = NULL;
+	for (int node = 0; node < play_nodes(p) && !hint; node++)
+		hint = hint_for(p, node);
+	return hint;
+}
