@@ -54,6 +54,18 @@ const struct proxied_call *proxy_watch(struct play *p, const struct event *e)
 	return call;
 }
 
+int lesson_part(const struct play *p)
+{
+	const struct part *own = play_test(p)->part;
+	int position = 0;
+	for (const struct test *t = play_lab(p)->tests; own && own->id && t->id; t++) {
+		position += t > play_lab(p)->tests && t->part != t[-1].part;
+		if (t->part && strcmp(t->part->id, own->id) == 0)
+			return position;
+	}
+	return 0;
+}
+
 /* --- requests --- */
 
 static void track(struct play *p, struct op *op)

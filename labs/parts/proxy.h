@@ -41,6 +41,9 @@ struct proxied_call *proxy_call_in(struct play *, struct slice body);
 /* An integer field of the message that the event is about; or -1. */
 int64_t proxy_int(const struct play *, const struct event *, const char *key);
 
+/* The position of the test's part in the lesson, from 0. A scenario test without a named part gets 0. */
+int lesson_part(const struct play *);
+
 /* --- requests. `fields` are the JSON members of a call besides type and id --- */
 
 struct op *send_call(struct play *, const char *fields);

@@ -310,7 +310,7 @@ void need_commits(struct play *p, unsigned percent)
 	size_t committed = 0, aborted = 0;
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
-		if (!txn_of(p, op) || asks_to_abort(op) || !writes(txn_of(p, op)))
+		if (!txn_of(p, op) || op->final || asks_to_abort(op) || !writes(txn_of(p, op)))
 			continue;
 		committed += op->status == OP_OK;
 		aborted += op->status == OP_FAILED;

@@ -21,7 +21,7 @@ void need_final_state(struct play *);
 void need_commit_at_each_node(struct play *);
 /* Each value that a node returned could have reached it in messages. */
 void need_writes_in_messages(struct play *);
-/* At least this percentage of the transactions that write have committed. */
+/* At least this percentage of the transactions that write have committed. Those marked `final` do not count. */
 void need_commits(struct play *, unsigned percent);
 
 #endif

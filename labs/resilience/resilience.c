@@ -79,22 +79,12 @@ static void need_error_11(struct play *p)
 	}
 }
 
-static enum lesson_part lesson_part(const struct play *p)
-{
-	static const char *const ids[] = { "deadline", "retry", "breaker", "limit", "overload" };
-	const struct part *part = play_test(p)->part;
-	for (size_t i = 0; part && i < ARRAY_LEN(ids); i++)
-		if (strcmp(part->id, ids[i]) == 0)
-			return (enum lesson_part)i;
-	return PART_DEADLINE;
-}
-
 static void check(struct play *p)
 {
 	need_deadlines_met(p);
 	need_error_11(p);
-	need_backend_rules(p, lesson_part(p));
-	need_gateway_rules(p, lesson_part(p));
+	need_backend_rules(p, (enum lesson_part)lesson_part(p));
+	need_gateway_rules(p, (enum lesson_part)lesson_part(p));
 }
 
 /* --- calls --- */
@@ -271,6 +261,73 @@ static void succeed_late(struct play *p)
 	play_sometimes(p, slow->status == OP_OK, "an attempt succeeds after later ones have opened the breaker");
 }
 
+/* One call to each backend at a fixed rate. */
+static void call_both(struct play *p, int64_t ms)
+{
+	enum { GAP_MS = 40 };
+	size_t mark = proxy_mark(p);
+	for (int64_t left_ms = ms; left_ms > 0; left_ms -= GAP_MS) {
+		call(p, N2, PATIENT_MS);
+		call(p, N3, PATIENT_MS);
+		play_for(p, GAP_MS);
+	}
+	need_replies(p, mark);
+}
+
+static const struct op *probe(struct play *p, int backend)
+{
+	return call(p, backend, PATIENT_MS);
+}
+
+static void close_breakers(struct play *p, const char *hint)
+{
+	for (int backend = 1; backend < play_nodes(p); backend++)
+		need_service_restored(p, probe, backend, 3 * MOST_OPEN_MS, hint);
+}
+
+static const char stuck_hint[] = "is a breaker stuck, open or waiting for a probe that has ended? Has a failed call kept "
+	"its slot?";
+
+static void open_breaker(struct play *p)
+{
+	tune_backend(p, N2, 0, FAIL_ALL);
+	for (int i = 0; i < MOST_FAILURES; i++)
+		burst(p, 1, PATIENT_MS);
+}
+
+/* An attempt times out after later ones have opened the breaker. Then both backends fail for several open periods: one
+ * with errors, and one silently. */
+static void fail_late(struct play *p)
+{
+	enum { GAP_MS = 5 };
+	close_breakers(p, stuck_hint);
+	play_for(p, MOST_OPEN_MS);
+	tune_backend(p, N2, 0, FAIL_ALL);
+	play_cut_off(p, lane_bit(N2));
+	call(p, N2, PATIENT_MS);
+	play_for(p, GAP_MS);
+	play_heal(p);
+	offer_load(p, MOST_FAILURES + 2, GAP_MS, PATIENT_MS);
+	play_kill(p, N3);
+	call_both(p, 5 * MOST_OPEN_MS);
+	play_start(p, N3);
+}
+
+/* The probe's success resets the count, so one more failure leaves the breaker closed. Time does not reset it. */
+static void fail_rarely(struct play *p)
+{
+	enum { PAUSE_MS = 11000 };
+	close_breakers(p, stuck_hint);
+	tune_backend(p, N2, 0, 1);
+	burst(p, 1, PATIENT_MS);
+	call_healthy(p, N2, 1, "only one attempt has failed since the probe. Does its success reset the count of failures?");
+	tune_backend(p, N2, 0, FAIL_ALL);
+	for (int i = 0; i < MOST_FAILURES / 2 + 1; i++) {
+		play_for(p, PAUSE_MS);
+		burst(p, 2, PATIENT_MS);
+	}
+}
+
 static void play_recover(struct play *p)
 {
 	enum { CALLS = 6, HASTY_MS = 200 };
@@ -293,6 +350,10 @@ static void play_recover(struct play *p)
 		need_success(p, history_at(play_history(p), i), "the probe has succeeded",
 			"does a successful probe close the breaker?");
 	succeed_late(p);
+	if (!play_time_is_exact(p))
+		return;
+	fail_late(p);
+	fail_rarely(p);
 }
 
 /* --- limits --- */
@@ -323,6 +384,41 @@ static void play_bulkhead(struct play *p)
 	fail_every_other(p, RETRY_TOKENS / 2, MAX_ATTEMPTS - 1);
 }
 
+static void exhaust_tenant(struct play *p, const char *tenant, int backend)
+{
+	for (int i = 0; i < TENANT_BURST + 5; i++)
+		need_reply(p, call_as(p, tenant, backend, PATIENT_MS));
+}
+
+/* Hundreds of tenants call once, while one whose name begins theirs stays over its limit. */
+static void call_as_many_tenants(struct play *p)
+{
+	enum { TENANTS = 270 };
+	exhaust_tenant(p, "t1", N2);
+	for (int i = 0; i < TENANTS; i++) {
+		need_success(p, call_as(p, i ? play_text(p, "t1%d", i) : "t", N2, PATIENT_MS), "this is the tenant's first call",
+			"does each tenant have its own bucket, which starts full, however many there are? Are whole names compared?");
+		if (i % 4 == 0)
+			need_reply(p, call_as(p, "t1", N2, PATIENT_MS));
+	}
+	exhaust_tenant(p, "t1", N2);
+	exhaust_tenant(p, "newcomer", N2);
+}
+
+/* The first calls after the open period get no attempt, so none of them can be the probe. */
+static void refuse_probe(struct play *p)
+{
+	open_breaker(p);
+	play_for(p, MOST_OPEN_MS + MARGIN_MS);
+	exhaust_tenant(p, "greedy", N3);
+	for (int i = 0; i < 2; i++)
+		call_as(p, "greedy", N3, PATIENT_MS);
+	need_reply(p, call_as(p, "greedy", N2, PATIENT_MS));
+	play_wait(p, call(p, N2, 0));
+	close_breakers(p, "after the open period, one call was over its rate limit, and one had no time left. Does the breaker "
+		"wait for a probe that was never sent?");
+}
+
 static void play_rate(struct play *p)
 {
 	enum { CALLS = 100, GAP_MS = 10 };
@@ -345,9 +441,26 @@ static void play_rate(struct play *p)
 		"does each call take a token? Does the bucket stop filling at 10 tokens while the tenant is idle?");
 	need_many(p, "admitted of 100 calls", admitted, TENANT_BURST + TENANT_RATE - 3, rule,
 		"does the bucket refill continuously? Are fractions of a token lost when calls come every 10 ms?");
+	if (!play_time_is_exact(p))
+		return;
+	call_as_many_tenants(p);
+	refuse_probe(p);
 }
 
 /* --- overload --- */
+
+/* Each job has time for its wait, so none may be shed. need_backend_rules checks when they end. */
+static void queue_many_jobs(struct play *p)
+{
+	enum { JOBS = 68, SERVICE_MS = 30 };
+	tune_backend(p, N3, SERVICE_MS, 0);
+	size_t mark = proxy_mark(p);
+	for (int i = 0; i < JOBS; i++)
+		send_work(p, N3, 2 * JOBS * SERVICE_MS);
+	for (size_t i = mark; i < mark + JOBS; i++)
+		need_success(p, history_at(play_history(p), i), "this job can end in time",
+			"does the backend queue every job that fits into its timeout, however many are waiting?");
+}
 
 static void play_shed(struct play *p)
 {
@@ -367,6 +480,8 @@ static void play_shed(struct play *p)
 				.seen = say_answer(p, jobs[i]), .hint = "does the backend compare its backlog with the job's timeout_ms?");
 	}
 	need_success(p, send_work(p, N2, TIMEOUT_MS), "the backend is idle", "does a refused job add to the backlog?");
+	if (play_time_is_exact(p))
+		queue_many_jobs(p);
 }
 
 enum { LOADED_SERVICE_MS = 20, LOADED_TIMEOUT_MS = 1000 };
@@ -421,18 +536,28 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 	write_call(p, op, body, call_fields(p, (int)op->key, op->value, tenant));
 }
 
-static const struct op *probe(struct play *p, int backend)
+/* A slot that was lost during the faults, or released twice, shows only when all slots are needed. */
+static void fill_bulkheads(struct play *p)
 {
-	return call(p, backend, PATIENT_MS);
+	play_for(p, MOST_OPEN_MS);
+	for (int backend = 1; backend < play_nodes(p); backend++) {
+		need_reply(p, probe(p, backend));
+		play_for(p, 1);
+		size_t mark = proxy_mark(p);
+		for (int i = 0; i <= SLOTS; i++)
+			probe(p, backend);
+		need_replies(p, mark);
+	}
+	check(p);
 }
 
 static void judge(struct play *p)
 {
 	need_replies(p, 0);
 	check(p);
-	for (int backend = 1; backend < play_nodes(p); backend++)
-		need_service_restored(p, probe, backend, 3 * MOST_OPEN_MS,
-			"is a breaker stuck, open or waiting for a probe that has ended? Has a failed call kept its slot?");
+	close_breakers(p, stuck_hint);
+	if (play_time_is_exact(p) && swarm_option(p, "full bulkheads") && play_seed(p) % 2)
+		fill_bulkheads(p);
 	need_backends_validate(p);
 	need_odd_refused(p);
 }

@@ -65,7 +65,8 @@ static void check_rate(const struct gateway *g, const struct gateway_call *last)
 					(long long)(period_ns / NS_PER_MS)),
 				.seen = play_text(p, "%d from %s to %s", admitted, say_time(p, first->op->call_ns),
 					say_time(p, last->first->t_ns)),
-				.hint = "does a tenant have one bucket for all backends? Does each call take a token, whatever its outcome?",
+				.hint = "does a tenant have one bucket for all backends? Does each call take a token, whatever its outcome? "
+					"Is every bucket kept, however many tenants there are?",
 				.nodes = lane_bit(PROXY), .t_ns = last->first->t_ns, .evidence = { first->op->call_seq, last->first->seq });
 	}
 }

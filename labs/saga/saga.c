@@ -11,7 +11,7 @@
 #include "weather.h"
 
 enum { FLIGHT, HOTEL, CAR, NO_SERVICE = -1, IN_FLIGHT_MS = 20, BUSY_MS = 50, OUTAGE_MS = 60000, RELEASE_MS = 3000 };
-enum { LIMIT_MS = 600000 };
+enum { LIMIT_MS = 600000, MS_PER_WAITING_TRIP = 50 }; /* a relay may work through a backlog in batches */
 
 static const struct call calls[] = {
 	{ "buy {trip:int units:int}", "buy_ok {trip:int granted:bool}", "sells the units if they are free. Sent to a service",
@@ -34,7 +34,7 @@ static const struct call calls[] = {
 
 static void play_buy(struct play *p) { service_exercise(p, 0, 60); }
 static void play_refund(struct play *p) { service_exercise(p, WITH_REFUNDS | WITH_IDLE_TIME, 200); }
-static void play_restart(struct play *p) { service_exercise(p, WITH_REFUNDS | WITH_CRASHES, 100); }
+static void play_restart(struct play *p) { service_exercise(p, WITH_REFUNDS | WITH_CRASHES | WITH_MANY_TRIPS, 100); }
 static void play_reserve(struct play *p)
 {
 	service_exercise(p, WITH_REFUNDS | WITH_RESERVATIONS | WITH_IDLE_TIME, 250);
@@ -260,6 +260,32 @@ static void repeat_after_restart(struct play *p)
 	need_balanced_books(p, FINISH_MS);
 }
 
+static void book_small_trips(struct play *p, enum method method, int count)
+{
+	for (int i = 0; i < count; i++)
+		need_answer(p, play_ask(p, ORCHESTRATOR, "%s", trip_request(p, trip_new(p, method, (const int64_t[]){ 1, 1, 1 }))));
+}
+
+/* Many older and newer sagas are stuck at n4. One that does not need n4 loses a request, and must still finish. Then
+ * n1 restarts with the whole backlog. */
+static void restart_with_backlog(struct play *p)
+{
+	enum { STUCK = 135, BACKLOG_MS = FINISH_MS + 2 * STUCK * MS_PER_WAITING_TRIP };
+	int64_t began_ms = play_elapsed_ms(p);
+	play_kill(p, 1 + CAR);
+	book_small_trips(p, SAGA, STUCK);
+	play_for(p, 2 * IN_FLIGHT_MS);
+	play_cut_off(p, lane_bit(1 + FLIGHT));
+	struct trip *t = book(p, SAGA, HOTEL);
+	play_for(p, IN_FLIGHT_MS);
+	play_heal(p);
+	book_small_trips(p, SAGA, STUCK);
+	need_finished(p, t, BACKLOG_MS + 2 * (play_elapsed_ms(p) - began_ms));
+	play_kill(p, ORCHESTRATOR);
+	play_start(p, ORCHESTRATOR);
+	need_balanced_books(p, BACKLOG_MS + 2 * (play_elapsed_ms(p) - began_ms));
+}
+
 static void play_saga_crashes(struct play *p)
 {
 	play_watch_writes(p, lane_bit(ORCHESTRATOR));
@@ -270,6 +296,8 @@ static void play_saga_crashes(struct play *p)
 			play_start(p, ORCHESTRATOR);
 			need_finished(p, t, FINISH_MS);
 		}
+	if (play_time_is_exact(p))
+		restart_with_backlog(p);
 	repeat_after_restart(p);
 }
 
@@ -292,14 +320,17 @@ static void release_after_restart(struct play *p)
 {
 	play_kill(p, 1 + CAR);
 	book(p, TCC, NO_SERVICE);
+	int more = play_time_is_exact(p) ? 70 : 0;
+	book_small_trips(p, TCC, more);
 	play_for(p, GIVE_UP_MS / 2);
 	play_kill(p, ORCHESTRATOR);
 	play_start(p, ORCHESTRATOR);
-	int64_t since_ms = play_elapsed_ms(p);
+	int64_t since_ms = play_elapsed_ms(p) + (int64_t)more * MS_PER_WAITING_TRIP;
 	play_for(p, GIVE_UP_MS);
 	for (int i = FLIGHT; i <= HOTEL; i++)
-		need_released(p, i, since_ms, 0, "n1 has restarted with an undecided trip. Does it cancel it, or set a new timeout?");
-	need_balanced_books(p, FINISH_MS + 2 * RELEASE_MS);
+		need_released(p, i, since_ms, 0, "n1 has restarted with undecided trips. Does it cancel each, or give each a new "
+			"timeout?");
+	need_balanced_books(p, FINISH_MS + 2 * (RELEASE_MS + (int64_t)more * MS_PER_WAITING_TRIP));
 }
 
 /* After each restart one service is unreachable for longer than the timeout, which tempts n1 to change its decision. */

@@ -26,7 +26,7 @@ struct stock stock_of(struct play *, const struct op *);
 bool stock_equals(struct stock, struct stock);
 const char *say_stock(struct play *, struct stock);
 
-enum { WITH_REFUNDS = 1, WITH_RESERVATIONS = 2, WITH_CRASHES = 4, WITH_IDLE_TIME = 8 };
+enum { WITH_REFUNDS = 1, WITH_RESERVATIONS = 2, WITH_CRASHES = 4, WITH_IDLE_TIME = 8, WITH_MANY_TRIPS = 16 };
 
 /* Sends one service random requests, and compares each reply and the stock after it with a sequential model. */
 void service_exercise(struct play *, unsigned features, int requests);

@@ -3,7 +3,7 @@
 #include "saga.h"
 #include "weather.h"
 
-enum { SMALL = 30, RECENT = 5, DOWN_MS = 5, IDLE_MS = 60000 };
+enum { SMALL = 30, RECENT = 5, DOWN_MS = 5, IDLE_MS = 60000, MANY_EVENTS = 1500 };
 
 enum request { BUY, REFUND, TRY, CONFIRM, CANCEL };
 static const char *const request_names[] = { "buy", "refund", "try_reserve", "confirm", "cancel" };
@@ -169,6 +169,8 @@ static _Noreturn void fail_request(struct play *p, const struct order *before, e
 		f.hint = play_text(p, "%s has restarted. Is every record saved with the counters, in one write and before the "
 			"reply? If so: %s", play_node_name(p, op->node), f.hint);
 	}
+	if (op->call_seq > earlier->call_seq + MANY_EVENTS)
+		f.hint = play_text(p, "many other trips came in between. Is the number of records limited? If not: %s", f.hint);
 	play_fail_ops(p, OPS(earlier, op, shown), f);
 }
 
@@ -235,6 +237,17 @@ static void stay_idle(struct play *p, struct exercise *x)
 			.hint = "does the service release units by itself? Only n1 knows whether the trip was confirmed elsewhere");
 }
 
+/* Hundreds of later trips, and a restart, must not displace a record. Some IDs begin with those of earlier trips. */
+static void add_many_trips(struct play *p, struct exercise *x)
+{
+	enum { TRIPS = 270, FIRST_ID = 10 * FIRST_TRIP };
+	x->features &= ~(unsigned)WITH_CRASHES;
+	for (int i = 0; i < TRIPS; i++)
+		exchange(p, x, &(struct order){ .trip = FIRST_ID + i, .units = 1 }, i % 8 ? REFUND : BUY);
+	play_kill(p, x->node);
+	play_start(p, x->node);
+}
+
 /* The orders are undone first, so that a forgotten refusal would now be granted. */
 static void repeat_all(struct play *p, struct exercise *x)
 {
@@ -258,6 +271,8 @@ void service_exercise(struct play *p, unsigned features, int requests)
 	}
 	if ((features & WITH_IDLE_TIME) && play_time_is_exact(p))
 		stay_idle(p, &x);
+	if ((features & WITH_MANY_TRIPS) && play_time_is_exact(p))
+		add_many_trips(p, &x);
 	if (features & (WITH_IDLE_TIME | WITH_CRASHES))
 		repeat_all(p, &x);
 }

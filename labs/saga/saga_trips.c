@@ -331,7 +331,7 @@ static _Noreturn void fail_pending(struct play *p, const struct trip *t, const s
 	uint64_t last = last_request(p, t), kill = last_event(p, EVENT_KILL, ORCHESTRATOR, LANE_NONE, status->call_seq);
 	const char *hint = !last ? "does n1 start each trip without waiting for others? Do its messages have the field trip?" :
 		"does n1 resend each request until its reply arrives, without a limit? Can other trips keep postponing the "
-		"timer? Does every reply advance the trip?";
+		"timer, or crowd this one out of a batch? Does every reply advance the trip?";
 	const struct op *request = t->requested ? t->requested : status;
 	if (kill > request->call_seq)
 		hint = play_text(p, "n1 has restarted. Are the trip and its outbox saved in one write, and does the relay run "

@@ -40,9 +40,11 @@ static void need_forwarded(struct play *p, const struct op *op)
 
 /* --- calls --- */
 
+/* Negative keys stand for long names that differ only at their ends. */
 static const char *call_fields(struct play *p, int64_t key, bool is_idempotent)
 {
-	const char *name = key == 0 ? "" : key == 1 ? "Zo\\u00eb \\\"#1\\\"" :
+	const char *name = key < 0 ? play_text(p, "user-%0300lld", (long long)-key) : key == 0 ? "" :
+		key == 1 ? "Zo\\u00eb \\\"#1\\\"" :
 		play_text(p, "user-%0*lld", key < AWKWARD_KEYS ? 300 : 1, (long long)key);
 	return play_text(p, "\"key\":\"%s\",\"idempotent\":%s", name, is_idempotent ? "true" : "false");
 }
@@ -126,10 +128,13 @@ static struct range binomial_range(int n, double probability)
 static void need_share(struct play *p, size_t mark, int host, struct range r, const char *rule, const char *hint)
 {
 	int got = attempts_since(p, mark, host);
+	const struct config *newest = latest_config(p);
+	for (const struct config *c = newest; c; c = c->earlier)
+		newest = c->epoch > newest->epoch ? c : newest;
 	if (got < r.least || got > r.most)
 		FAIL(p, .rule = rule, .nodes = lane_bit(PROXY) | lane_bit(host), .hint = hint,
 			.expected = play_text(p, "%s gets %d to %d of %d attempts, after %s", play_node_name(p, host), r.least, r.most,
-				attempts_since(p, mark, ANY_NODE), play_quote(p, latest_config(p)->op->request)),
+				attempts_since(p, mark, ANY_NODE), play_quote(p, newest->op->request)),
 			.seen = play_text(p, "it got %d", got));
 }
 
@@ -192,13 +197,13 @@ static void play_updates(struct play *p)
 
 /* --- balancing --- */
 
-/* The weights of the hosts in use add up to ten. */
+/* The weights of the hosts in use add up to ten. They share what the canary leaves. */
 static void need_weighted(struct play *p, const struct config *c, int calls, int ejected, const char *hint)
 {
 	size_t mark = route_many(p, calls);
 	for (int host = 1; host <= HOSTS; host++)
 		if (c->weights[host] && host != ejected)
-			need_share(p, mark, host, binomial_range(calls, c->weights[host] / 10.0),
+			need_share(p, mark, host, binomial_range(calls, c->weights[host] * (100 - c->percent) / 1000.0),
 				"weighted balancing: a host's share is proportional to its weight", hint);
 }
 
@@ -244,15 +249,44 @@ static void avoid_slow_host(struct play *p, int slow_host)
 			need_forwarded(p, c.op);
 			continue;
 		}
-		if (busy && busy->status == OP_PENDING && play_order_is_exact(p))
+		if (busy && busy->status == OP_PENDING && play_order_is_exact(p)) {
+			check(p);
 			FAIL_OPS(p, OPS(busy, c.op), .rule = "least connections: a call goes to a host with the fewest attempts in flight",
 				.expected = "an idle host",
 				.seen = play_text(p, "%s, although the attempt of %s was still in flight there",
 					say_event(p, proxied(c.op)->first_sent), say_time(p, busy->call_ns)),
 				.hint = "does a host's count rise with each attempt, and fall again when the attempt ends?");
+		}
 		busy = c.op;
 	}
 	need_replies(p, mark);
+}
+
+/* Dozens of attempts are in flight at one host during an update. Once they have ended, it counts as idle: no more and
+ * no less. */
+static void update_while_busy(struct play *p, int host)
+{
+	enum { CALLS = 68 };
+	struct config only = { .policy = ROUND_ROBIN };
+	only.weights[host] = 1;
+	configure_sidecar(p, only);
+	delay_backend(p, host, 100);
+	size_t mark = proxy_mark(p);
+	for (int i = 0; i < CALLS; i++)
+		start_call(p, random_key(p), false);
+	play_for(p, 1);
+	configure_sidecar(p, all_hosts(p, LEAST_CONN));
+	for (size_t i = mark; i < mark + CALLS; i++)
+		need_success(p, history_at(play_history(p), i), "its host is healthy",
+			"does n1 keep track of every call in progress, however many there are, and also during an update?");
+	avoid_slow_host(p, host);
+	play_heal(p);
+	delay_backend(p, next_host(host), 100);
+	only.policy = LEAST_CONN;
+	only.weights[next_host(host)] = 1;
+	configure_sidecar(p, only);
+	avoid_slow_host(p, next_host(host));
+	play_heal(p);
 }
 
 static void play_least_conn(struct play *p)
@@ -263,6 +297,8 @@ static void play_least_conn(struct play *p)
 		avoid_slow_host(p, host);
 		play_heal(p);
 	}
+	if (play_time_is_exact(p))
+		update_while_busy(p, any_host(p));
 	route_many(p, 1);
 }
 
@@ -284,6 +320,13 @@ static void need_same_hosts(struct play *p, const struct placement *keys, int re
 	}
 }
 
+static void need_spread_keys(struct play *p, size_t mark, const char *hint)
+{
+	for (int host = 1; host <= HOSTS; host++)
+		need_share(p, mark, host, (struct range){ 1, RING_KEYS * 2 / 3 }, "consistent hashing: keys spread over all hosts",
+			hint);
+}
+
 static void play_ring_hash(struct play *p)
 {
 	struct placement keys[RING_KEYS];
@@ -294,9 +337,12 @@ static void play_ring_hash(struct play *p)
 		keys[i].key = random_key(p);
 		keys[i].host = route(p, keys[i].key, forwarding_hint);
 	}
-	for (int host = 1; host <= HOSTS; host++)
-		need_share(p, mark, host, (struct range){ 1, RING_KEYS * 2 / 3 }, "consistent hashing: keys spread over all hosts",
-			"does each host have at least 50 points on the ring? Does the hash function mix similar strings well?");
+	need_spread_keys(p, mark,
+		"does each host have at least 50 points on the ring? Does the hash function mix similar strings well?");
+	mark = proxy_mark(p);
+	for (int i = 0; i < RING_KEYS; i++)
+		route(p, -AWKWARD_KEYS - random_key(p), forwarding_hint);
+	need_spread_keys(p, mark, "these keys are long, and differ only at their ends. Does n1 hash the whole key?");
 	int removed = any_host(p);
 	c.weights[removed] = 0;
 	configure_sidecar(p, c);
@@ -383,9 +429,12 @@ static const struct op *fail_until_ejected(struct play *p, int host)
 	return NULL;
 }
 
+static const char ejection_hint[] = "do both errors and timeouts count as failures? Is an ejected host left out of the "
+	"choice?";
+
 /* The host is healthy again, but n1 cannot know that. In real time,
  * only the call is certain to precede the ejection. */
-static void need_ejection(struct play *p, int host, const struct op *third)
+static void need_ejection(struct play *p, int host, const struct op *third, const char *hint)
 {
 	int64_t until_ns = (play_time_is_exact(p) ? third->return_ns : third->call_ns) + (EJECT_MS - MARGIN_MS) * NS_PER_MS;
 	for (; play_now(p) < until_ns; play_for(p, 30)) {
@@ -394,8 +443,7 @@ static void need_ejection(struct play *p, int host, const struct op *third)
 			FAIL_OPS(p, OPS(third, op), .rule = "outlier ejection: a host that keeps failing gets no calls for a second",
 				.expected = play_text(p, "no attempt at %s, whose third consecutive failure was at %s",
 					play_node_name(p, host), say_time(p, third->return_ns)),
-				.seen = say_event(p, proxied(op)->first_sent),
-				.hint = "do both errors and timeouts count as failures? Is an ejected host left out of the choice?");
+				.seen = say_event(p, proxied(op)->first_sent), .hint = hint);
 	}
 }
 
@@ -440,6 +488,40 @@ static void eject_repeatedly(struct play *p, int host)
 	}
 }
 
+/* Each ejection lasts a second, however many came before it. */
+static void return_repeatedly(struct play *p, int host)
+{
+	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
+	for (int round = 0; round < 4; round++) {
+		play_for(p, EJECT_MS + MARGIN_MS);
+		size_t mark = proxy_mark(p);
+		fail_until_ejected(p, host);
+		need_share(p, mark, host, (struct range){ 1, EJECT_AFTER }, "outlier ejection: a host returns",
+			"this host keeps failing. Does every ejection end after a second, also a repeated one?");
+	}
+}
+
+/* Failures count as consecutive, however far apart they are, and whatever stale updates arrive in between. */
+static void fail_rarely(struct play *p, int host)
+{
+	enum { PAUSE_MS = 11000 };
+	struct config stale = all_hosts(p, WEIGHTED);
+	const struct op *op = NULL;
+	stale.epoch = latest_config(p)->epoch - 1;
+	for (int failures = 0; failures < EJECT_AFTER; failures++) {
+		play_for(p, PAUSE_MS);
+		configure_sidecar(p, stale);
+		tune_backend(p, host, 0, 1);
+		for (int i = 0; i < 2 * HOSTS && (i == 0 || proxied(op)->first_host != host); i++)
+			op = call_once(p);
+	}
+	configure_sidecar(p, stale);
+	if (proxied(op)->first_host == host)
+		need_ejection(p, host, op, "these failures were 11 s apart. Does only a success reset the count? Is a stale update "
+			"ignored as a whole?");
+	need_return(p, host, op);
+}
+
 static void play_errors(struct play *p)
 {
 	int host = any_host(p);
@@ -455,10 +537,13 @@ static void play_errors(struct play *p)
 	tune_backend(p, host, 0, EJECT_AFTER);
 	const struct op *third = fail_until_ejected(p, host);
 	if (third)
-		need_ejection(p, host, third);
+		need_ejection(p, host, third, ejection_hint);
 	need_return(p, host, third);
-	if (play_steps_are_exact(p))
-		eject_repeatedly(p, host);
+	if (!play_steps_are_exact(p))
+		return;
+	fail_rarely(p, host);
+	eject_repeatedly(p, host);
+	return_repeatedly(p, host);
 }
 
 static void play_timeouts(struct play *p)
@@ -469,14 +554,15 @@ static void play_timeouts(struct play *p)
 	const struct op *third = fail_until_ejected(p, host);
 	play_start(p, host);
 	if (third)
-		need_ejection(p, host, third);
+		need_ejection(p, host, third, ejection_hint);
 	need_return(p, host, third);
 }
 
-/* Two of three hosts fail, so one of the two stays in use. */
-static void fail_majority(struct play *p, int healthy)
+/* Two of three hosts fail, so one of the two stays in use. A canary is not a fourth host. */
+static void fail_majority(struct play *p, int healthy, bool has_canary)
 {
 	struct config c = all_hosts(p, ROUND_ROBIN);
+	c.canary = has_canary ? next_host(healthy) : 0;
 	c.weights[next_host(healthy)] = 0;
 	configure_sidecar(p, c);
 	tune_all(p, FAIL_ALL);
@@ -487,7 +573,28 @@ static void fail_majority(struct play *p, int healthy)
 	for (int i = 0; i < 2 * HOSTS; i++)
 		call_once(p);
 	need_many(p, "calls to the two failing hosts of three", 2 * HOSTS - attempts_since(p, mark, healthy), 1,
-		"outlier ejection: half of the hosts stay in use", "one of three hosts is less than half. How does n1 round?");
+		"outlier ejection: half of the hosts stay in use", has_canary ?
+		"one of three hosts is less than half. Does n1 count the canary as a host?" :
+		"one of three hosts is less than half. How does n1 round?");
+}
+
+/* A node fails, and is then removed or becomes the canary. One of the two remaining hosts must still be ejected. */
+static void fail_beside_unlisted(struct play *p, int unlisted, int percent)
+{
+	struct config c = { .policy = ROUND_ROBIN, .canary = percent ? unlisted : 0, .percent = percent };
+	int failing = next_host(unlisted);
+	tune_all(p, 0);
+	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
+	play_for(p, EJECT_MS + MARGIN_MS);
+	route_many(p, 2 * HOSTS);
+	play_for(p, EJECT_MS + MARGIN_MS); /* now no host can still be ejected */
+	tune_backend(p, unlisted, 0, FAIL_ALL);
+	fail_until_ejected(p, unlisted);
+	c.weights[failing] = c.weights[next_host(failing)] = 1;
+	configure_sidecar(p, c);
+	tune_backend(p, failing, 0, FAIL_ALL);
+	for (int i = 0; i < 10 * HOSTS; i++)
+		call_once(p);
 }
 
 /* Half of the hosts are ejected, also for retries. Then an update leaves only those. */
@@ -523,10 +630,23 @@ static void play_all_fail(struct play *p)
 		"can n1 eject more than half of the hosts? The few that remain would be overloaded");
 	play_for(p, EJECT_MS + MARGIN_MS);
 	route_many(p, 2 * HOSTS);
-	fail_majority(p, any_host(p));
+	fail_majority(p, any_host(p), false);
+	if (play_steps_are_exact(p))
+		fail_beside_unlisted(p, any_host(p), 0);
 }
 
 /* --- canaries --- */
+
+static void weigh_beside_canary(struct play *p, int canary)
+{
+	struct config c = { .policy = WEIGHTED, .canary = canary, .percent = 50 };
+	for (int host = next_host(canary), i = 0; host != canary; host = next_host(host), i++)
+		c.weights[host] = i == 1 ? 4 : 3;
+	tune_all(p, 0);
+	configure_sidecar(p, c);
+	need_weighted(p, &c, SAMPLE, PROXY, "the canary gets half of the calls. Is the choice among the hosts independent of "
+		"that decision, and is the canary left out of the total weight?");
+}
 
 static void play_canary(struct play *p)
 {
@@ -556,6 +676,11 @@ static void play_canary(struct play *p)
 	c.canary = c.percent = 0;
 	configure_sidecar(p, c);
 	need_turns(p, &c);
+	if (!play_steps_are_exact(p))
+		return;
+	weigh_beside_canary(p, any_host(p));
+	fail_majority(p, any_host(p), true);
+	fail_beside_unlisted(p, any_host(p), 30);
 }
 
 /* --- random workloads --- */
@@ -598,6 +723,27 @@ static void reject_updates(struct play *p)
 	route_many(p, 2 * HOSTS);
 }
 
+/* A count of attempts in flight that went wrong during the faults shows when only two hosts compete. */
+static void compare_counts(struct play *p)
+{
+	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
+	play_for(p, EJECT_MS + MARGIN_MS);
+	for (int host = 1; host < play_nodes(p); host++)
+		call_once(p);
+	play_for(p, EJECT_MS + MARGIN_MS);
+	for (int host = 2; host < play_nodes(p); host++) {
+		struct config c = { .policy = LEAST_CONN };
+		c.weights[host - 1] = c.weights[host] = 1;
+		configure_sidecar(p, c);
+		size_t mark = proxy_mark(p);
+		for (int i = 0; i < HOSTS; i++)
+			start_call(p, random_key(p), false);
+		need_replies(p, mark);
+		play_for(p, 1);
+	}
+	check(p);
+}
+
 static void judge(struct play *p)
 {
 	for (size_t i = 0; i < proxy_mark(p); i++) {
@@ -607,6 +753,8 @@ static void judge(struct play *p)
 	}
 	check(p);
 	need_service_restored(p, probe, 0, 3 * EJECT_MS, forwarding_hint);
+	if (play_steps_are_exact(p) && swarm_option(p, "pairs of hosts") && play_seed(p) % 2)
+		compare_counts(p);
 	if (play_test(p)->day.garbage)
 		reject_updates(p);
 	need_backends_validate(p);

@@ -48,15 +48,6 @@ enum { LATEST_TIMEOUT_MS = 2 * ATTEMPT_MS };
 /* The lesson's parts, in order. */
 enum lesson_part { PART_DISCOVER, PART_BALANCE, PART_RETRY, PART_EJECT, PART_CANARY };
 
-static enum lesson_part lesson_part(const struct play *p)
-{
-	static const char *const ids[] = { "discover", "balance", "retry", "eject", "canary" };
-	for (size_t i = 0; play_test(p)->part && i < ARRAY_LEN(ids); i++)
-		if (strcmp(play_test(p)->part->id, ids[i]) == 0)
-			return (enum lesson_part)i;
-	return PART_DISCOVER;
-}
-
 /* Adds the attempt as {a}, its call as {x} and its host as {y}. {z} is the configuration unless it is given, and {w}
  * the first of `others`. */
 static _Noreturn void fail_as(struct play *p, const struct wording *as, const struct attempt *a, lane_set others,
@@ -147,16 +138,30 @@ static void check_ejection(const struct attempts *as, const struct attempt *a)
 	if (n < EJECT_AFTER || may_be_reset(as, a->host, failed[n - 1]->sent, a->sent))
 		return;
 	lane_set listed = listed_in(a->config);
-	lane_set ejected = possibly_ejected(as, failed[n - 1]->sent->t_ns, a->sent->t_ns) | lane_bit(a->host);
+	lane_set suspects = possibly_ejected(as, failed[n - 1]->sent->t_ns, a->sent->t_ns);
+	lane_set ejected = (suspects & listed) | lane_bit(a->host);
 	bool has_choice = !a->first || (others_in_use(as, a, a->sent) & ~lane_bit(a->first->host));
 	if ((listed & lane_bit(a->host)) && 2 * lane_set_count(ejected) <= lane_set_count(listed) && has_choice)
 		FAIL_ATTEMPT(as->p, &not_ejected, a, 0,
 			.at = { 0, failed[2]->sent->seq, failed[1]->sent->seq, failed[0]->sent->seq },
+			.hint = !(suspects & ~listed) ? NULL : play_text(as->p, "%s has failed too, but is not in `hosts`. Does n1 count "
+				"only those when it keeps half of them in use? If so: %s",
+				play_node_name(as->p, lane_first(suspects & ~listed)), not_ejected.hint),
 			.text[2] = play_text(as->p, "as a %s, after %s", a->first ? "retry" : "first attempt",
 				play_quote(as->p, a->config->op->request)));
 }
 
 /* --- the policies, for first attempts --- */
+
+/* The last attempt at the same host that was in flight during an update, and has ended since; or NULL. */
+static const struct attempt *spanned_update(const struct attempts *as, const struct attempt *a)
+{
+	for (const struct attempt *b = a; b-- > as->all;)
+		if (b->host == a->host && b->config != a->config && latest_end_ns(b) > a->config->op->call_ns &&
+			latest_end_ns(b) <= a->sent->t_ns)
+			return b;
+	return NULL;
+}
 
 /* A sidecar may compare only two random hosts, so it must merely avoid the busiest one. An update may reset its
  * counts. */
@@ -172,8 +177,11 @@ static void check_least_conn(const struct attempts *as, const struct attempt *a)
 	for (int host = 1; host <= HOSTS; host++)
 		most = host != a->host && a->config->weights[host] && load[host] > most ? load[host] : most;
 	lane_set others = load[a->host] > most ? others_in_use(as, a, a->sent) : 0;
+	const struct attempt *old = others ? spanned_update(as, a) : NULL;
 	if (others)
-		FAIL_ATTEMPT(as->p, &busiest, a, others, .n = { load[a->host], most });
+		FAIL_ATTEMPT(as->p, &busiest, a, others, .at[1] = old ? old->sent->seq : 0, .n = { load[a->host], most },
+			.hint = !old ? NULL : play_text(as->p, "the attempt at {y} of {@b} ended after that update. Does it lower a count "
+				"that the update had reset? If not: %s", busiest.hint));
 }
 
 static bool is_choice_of(const struct attempt *a, enum policy policy)
@@ -240,7 +248,7 @@ void need_sidecar_rules(struct play *p, const struct config *latest)
 	attempts_read(&as, p, latest);
 	for (const struct attempt *a = as.all; a < as.all + as.n; a++) {
 		if (a->config)
-			check_host(&as, a, lesson_part(p));
+			check_host(&as, a, (enum lesson_part)lesson_part(p));
 		if (a->config && a->next)
 			check_success(&as, a);
 		if (a->config && a->next && lesson_part(p) >= PART_RETRY)

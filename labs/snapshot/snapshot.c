@@ -73,7 +73,8 @@ static void judge_garbage(struct play *p)
 	need_rejected(p, 0, (const char *const[]){
 		"{\"type\":\"transfer\",\"to\":\"n2\",\"amount\":0}", "{\"type\":\"transfer\",\"to\":\"n2\",\"amount\":-5}",
 		"{\"type\":\"transfer\",\"to\":\"n2\",\"amount\":\"5\"}", "{\"type\":\"transfer\",\"to\":\"n1\",\"amount\":5}",
-		"{\"type\":\"transfer\",\"to\":\"bank\",\"amount\":5}", NULL });
+		"{\"type\":\"transfer\",\"to\":\"bank\",\"amount\":5}", "{\"type\":\"transfer\",\"to\":\"n22\",\"amount\":5}",
+		"{\"type\":\"transfer\",\"to\":\"\",\"amount\":5}", NULL });
 }
 
 /* --- part 2: markers. No deposit crosses the cut, so all channel states are empty --- */
@@ -148,10 +149,22 @@ static void snapshot_under_load(struct play *p, lane_set initiators, int64_t id)
 	branches_audit(p);
 }
 
+/* Hundreds of deposits cross the cut on one channel. */
+static void snapshot_with_backlog(struct play *p, int64_t id)
+{
+	struct cast n = draw_cast(p);
+	hold(p, n.b, n.a);
+	for (int i = 0; i < (play_time_is_exact(p) ? 270 : 3); i++)
+		branches_transfer(p, n.b, n.a, 1 + i % 3);
+	branches_snapshot(p, n.a, id);
+	branches_audit(p);
+}
+
 static void play_busy(struct play *p)
 {
 	for (int id = 1; id <= 3; id++)
 		snapshot_under_load(p, play_some(p, scene_all(p), 1), id);
+	snapshot_with_backlog(p, 4);
 }
 
 /* --- part 4: concurrent snapshots --- */
@@ -161,6 +174,20 @@ static void play_initiators(struct play *p)
 	snapshot_under_load(p, play_some(p, scene_all(p), 2), 1);
 	snapshot_under_load(p, scene_all(p), 2);
 	snapshot_under_load(p, play_some(p, scene_all(p), 1), 1); /* a late initiator, after the snapshot is complete */
+}
+
+/* Dozens of snapshots wait for one channel, each with a different number of deposits. Some IDs begin with earlier
+ * ones. */
+static void overlap_many(struct play *p)
+{
+	enum { FIRST_ID = 7000 };
+	struct cast n = draw_cast(p);
+	delay(p, lane_bit(n.b), scene_all(p), HOLD_MS);
+	for (int i = 0; i < (play_time_is_exact(p) ? 68 : 2); i++) {
+		branches_transfer(p, n.b, n.a, 1 + i % 3);
+		branches_snapshot(p, i % 2 ? n.a : n.b, i == 1 ? 10 * FIRST_ID : FIRST_ID + i);
+	}
+	branches_audit(p);
 }
 
 /* The first deposit is in flight in three snapshots, the second in two, and the third in one. */
@@ -178,6 +205,7 @@ static void play_overlap(struct play *p)
 	branches_audit(p);
 	load(p, with_snapshots, ROUND_MS);
 	branches_audit(p);
+	overlap_many(p);
 }
 
 /* --- part 5: restoring --- */
@@ -205,6 +233,23 @@ static void restore_too_early(struct play *p, int64_t id)
 	branches_audit(p);
 }
 
+/* One snapshot has a long channel state, one a balance of 0, and one an ID that equals another in its low 32 bits. */
+static void restore_extremes(struct play *p)
+{
+	const int64_t ids[] = { 100, 0, (INT64_C(1) << 32) + 100 };
+	struct cast n = draw_cast(p);
+	snapshot_with_backlog(p, ids[0]);
+	for (size_t i = 1; i < ARRAY_LEN(ids); i++) {
+		branches_spend_all(p, i == 1 ? n.a : n.b, n.c);
+		branches_snapshot(p, n.b, ids[i]);
+		branches_audit(p);
+	}
+	overlap_many(p);
+	play_for(p, play_time_is_exact(p) ? HOLD_MS : 0); /* no snapshot may expire */
+	for (size_t i = 0; i < ARRAY_LEN(ids); i++)
+		branches_restore(p, i ? scene_all(p) : 0, branches_audited(p, ids[i]), false);
+}
+
 static void play_crash(struct play *p)
 {
 	enum { LATEST = 21 };
@@ -220,6 +265,7 @@ static void play_crash(struct play *p)
 		branches_audit(p);
 	}
 	branches_restore(p, scene_all(p), branches_audited(p, LATEST), false);
+	restore_extremes(p);
 	for (int again = 0; again < 2; again++) {
 		branches_restore(p, 0, branches_audited(p, 1), false);
 		load(p, only_money, STEP_MS);
@@ -244,6 +290,16 @@ static void play_rollback(struct play *p)
 		roll_back(p, id == 2 ? many_snapshots : only_money, play_some(p, scene_all(p), 1), branches_audited(p, id), id == 3);
 	}
 	snapshot_with_money_in_flight(p, 4);
+	/* The delayed messages are from each of the last ten epochs, which pass 9. */
+	for (int i = 0; i < (play_time_is_exact(p) ? 9 : 1); i++) {
+		branches_abandon(p);
+		delay(p, scene_all(p), scene_all(p), HOLD_MS);
+		branches_transfer(p, i % play_nodes(p), (i + 1) % play_nodes(p), 1 + i);
+		branches_snapshot(p, i % play_nodes(p), 2000 + i);
+		branches_restore_early(p, branches_audited(p, 4));
+	}
+	branches_restore(p, play_some(p, scene_all(p), 1), branches_audited(p, 4), false);
+	snapshot_with_money_in_flight(p, 5);
 }
 
 /* --- the randomized test, and scenario files --- */

@@ -44,13 +44,13 @@ static const struct wording
 		"a restore, do deposits carry the new epoch?" },
 	lost_snapshot = { "Durability: a complete snapshot survives a crash", "the lab's guide, part 5",
 		"restore_ok for snapshot {0}, which was collected earlier", "{x}",
-		"does {a} save each snapshot to disk when it completes, and keep the older ones?" },
+		"does {a} save each snapshot to disk when it completes, and keep all the older ones, however many and however old?" },
 	wrong_restore = { "Conservation: a restore recovers the recorded state", "the lab's guide, part 5",
 		"{a} has {0} after restoring snapshot {1}: its recorded balance plus its channel states", "{x}",
 		"does {a} replace its balance, and then apply the deposits that the snapshot recorded in flight?" },
 	stale_deposit = { "Conservation: a deposit from before a restore is discarded", "the lab's guide, part 5",
 		"{a} still has {0} after restoring snapshot {1}, since no transfer has followed", "{x}",
-		"a delayed deposit has arrived, whose transfer was rolled back. Does {a} drop messages from an earlier epoch?" };
+		"a delayed deposit has arrived, whose transfer was rolled back. Does {a} drop messages from every earlier epoch?" };
 
 struct branches {
 	struct epoch epoch;
@@ -446,15 +446,21 @@ static void begin_epoch(struct play *p, const struct snapshot *s)
 	b->abandoned = false;
 }
 
+void branches_restore_early(struct play *p, const struct snapshot *s)
+{
+	branches_abandon(p);
+	branches_of(p)->restores++;
+	for (int i = 0; i < play_nodes(p); i++)
+		restore_node(p, i, s);
+}
+
 void branches_restore(struct play *p, lane_set crashed, const struct snapshot *s, bool records)
 {
 	struct branches *b = branches_of(p);
 	branches_abandon(p);
-	b->restores++;
 	scene_kill(p, crashed);
 	scene_start(p, crashed);
-	for (int i = 0; i < play_nodes(p); i++)
-		restore_node(p, i, s);
+	branches_restore_early(p, s);
 	size_t end = history_count(play_history(p));
 	uint64_t restored = trace_count(play_trace(p));
 	if (records) {

@@ -36,6 +36,8 @@ void branches_abandon(struct play *);
 const struct snapshot *branches_any_snapshot(struct play *);
 /* The audited snapshot with this ID. */
 const struct snapshot *branches_audited(struct play *, int64_t id);
+/* Restores the snapshot on all nodes, and leaves the faults in place. A call of branches_restore must follow. */
+void branches_restore_early(struct play *, const struct snapshot *);
 /* Crashes and restarts `crashed`, and restores the snapshot on all nodes. Then ends all faults, so that delayed
  * deposits from before the restore arrive. Checks the balances after both steps, and that no abandoned snapshot
  * completes. With `records`, all nodes start a new snapshot before the delayed messages arrive. */

@@ -33,6 +33,10 @@ static const struct wording
 		"{a} sent it at {@a}, before its marker. It arrived at {@c}, after {c} had recorded at {@b}. But {x}",
 		"does {c} record every deposit that arrives on a channel between its own recording and that channel's marker? "
 		"A deposit belongs to every snapshot that is still recording the channel" },
+	truncated = { "Snapshot consistency: money in flight is in the channel state", PAPER,
+		"snapshot {0} has all {1} deposits from {x} that reached {a} after it had recorded at {@a}, and before the marker",
+		"{a} lists only {2}", "does {a} record every deposit until the channel's marker, however many arrive, and also "
+		"equal amounts?" },
 	not_in_flight = { "Snapshot consistency: a channel state holds only deposits that cross the cut", PAPER,
 		"in snapshot {0}, the channel from {a} to {b} holds the deposits just before the marker of {@a}, in order: {x}",
 		"{y}", "does {b} start with an empty list when it records, and stop recording this channel at its marker?" },
@@ -58,6 +62,21 @@ struct snapshot *snapshot_find(const struct epoch *x, int64_t id)
 		s = s->older;
 	return s;
 }
+
+/* The node's reply to the last `restore` that it has refused while it knew of the snapshot; 0: none. */
+static uint64_t refused_restore(struct play *p, const struct snapshot *s, int node)
+{
+	for (size_t i = history_count(play_history(p)); s->trigger[node] && i-- > 0;) {
+		const struct op *op = history_at(play_history(p), i);
+		if (op->node == node && op->call_seq > s->trigger[node] && op->answer.n && op->status != OP_OK &&
+			strcmp(op->f, "restore") == 0)
+			return op->return_seq;
+	}
+	return 0;
+}
+
+static const char refusal_hint[] = "{a} refused a restore while this snapshot was in progress. Does a restore that gets "
+	"error 20 change nothing, and keep the snapshots in progress (rule 18)?";
 
 /* --- following the messages --- */
 
@@ -115,8 +134,10 @@ static void on_marker(struct epoch *x, struct play *p, const struct event *e)
 	if (!s)
 		return;
 	struct marker *m = marker_of(p, s, e->src, e->dst);
+	uint64_t refusal = m->sent ? refused_restore(p, s, e->src) : 0;
 	if (m->sent)
-		FAIL_AS(p, &second_marker, .at = { m->sent, e->seq }, .n = { s->id }, .text = { play_node_name(p, e->dst) });
+		FAIL_AS(p, &second_marker, .at = { m->sent, e->seq, refusal }, .n = { s->id },
+			.text = { play_node_name(p, e->dst) }, .hint = refusal ? refusal_hint : NULL);
 	m->sent = e->seq;
 }
 
@@ -162,7 +183,9 @@ static void need_markers(struct play *p, const struct snapshot *s)
 void snapshot_fail_incomplete(struct play *p, const struct snapshot *s, const struct op *collect)
 {
 	need_markers(p, s);
-	FAIL_AS(p, &incomplete, .at = { collect->return_seq }, .n = { s->id }, .text = { say_answer(p, collect) });
+	uint64_t refusal = refused_restore(p, s, collect->node);
+	FAIL_AS(p, &incomplete, .at = { collect->return_seq, refusal }, .n = { s->id }, .text = { say_answer(p, collect) },
+		.hint = refusal ? refusal_hint : NULL);
 }
 
 void need_not_premature(struct play *p, const struct snapshot *s, const struct op *collect)
@@ -212,11 +235,24 @@ static _Noreturn void fail_not_in_flight(const struct local_state *c, int from)
 			"check a deposit's epoch before it adds it to a channel state?" : NULL);
 }
 
+/* A long list that lacks deposits is reported by its length, because a quote would be cut. */
+static void need_whole_list(const struct local_state *c, int from, const json_t *list)
+{
+	enum { LONG = 8 };
+	int64_t crossed = 0, listed = (int64_t)json_array_size(list);
+	for (const struct deposit *d = c->epoch->deposits; (d = next_incoming(c, d, from)); d = d->older)
+		crossed += d->arrived > c->recorded_by;
+	if (listed >= LONG && listed < crossed && play_order_is_exact(c->p))
+		FAIL_AS(c->p, &truncated, .at = { c->recorded_by, c->collect->return_seq }, .nodes = lane_bit(from),
+			.n = { c->snapshot->id, crossed, listed }, .text = { play_node_name(c->p, from) });
+}
+
 /* The list must be the last deposits before the marker. The node recorded between its trigger and its first marker,
  * which bounds the list's length. Returns the list's sum. */
 static int64_t check_channel(const struct local_state *c, int from, const json_t *list)
 {
 	struct play *p = c->p;
+	need_whole_list(c, from, list);
 	const struct deposit *d = next_incoming(c, c->epoch->deposits, from);
 	int64_t sum = 0, amount;
 	for (size_t i = json_array_size(list); i > 0; i--, d = next_incoming(c, d->older, from)) {

@@ -196,6 +196,12 @@ static void need_outcome(struct play *p, lane_set set, int64_t n)
 			.hint = "does each phase have a timeout? A missing vote means abort, but a missing reply to precommit does not");
 }
 
+static void begin_workload(struct play *p)
+{
+	if (strcmp(play_test(p)->id, "precommit-many") == 0)
+		bank_need_queues(p);
+}
+
 static void judge_workload(struct play *p)
 {
 	if (day_is_whole(p))
@@ -282,6 +288,39 @@ static void overtake_prepare(struct play *p, lane_set two, int64_t n)
 	need_outcome(p, 0, 0);
 }
 
+/* n1 restarts, and asks for an account whose participant has missed the commit. Only the new balance covers the second
+ * transfer, so it may get error 11, but not error 22. */
+static void spend_locked_funds(struct play *p, lane_set two, int64_t n)
+{
+	enum { AMOUNT = 77 };
+	lane_set payee = two & (two - 1), payer = two & ~payee;
+	int from = account_of(lane_first(payer)), to = account_of(lane_first(payee));
+	int64_t before = bank_need_balance(p, to);
+	(void)n;
+	begin_transfer(p, two, AMOUNT);
+	need_step(p, lane_bit(COORDINATOR), "decide");
+	crash_node(p, COORDINATOR, payer);
+	play_start(p, COORDINATOR);
+	need_unblocked(p, payer, 0);
+	const struct op *first = world_of(p)->transfer, *op = send_transfer(p, to, from, before + AMOUNT);
+	play_wait(p, op);
+	if (op->code == INSUFFICIENT_FUNDS && !play_is_partial(p) && bank_need_balance(p, to) == before + AMOUNT)
+		FAIL_OPS(p, OPS(first, op), .rule = "Linearizability: a transfer gets error 22 only for insufficient funds",
+			.expected = play_text(p, "transfer_ok or error 11, because a committed transfer had raised account %d to %lld", to,
+				(long long)(before + AMOUNT)),
+			.seen = say_answer(p, op), .nodes = payee, .kind = FINDING_SAFETY,
+			.hint = "the participant had missed that decision, so the account was still locked. Does it check the lock "
+				"before the balance? Does n1 tell the two kinds of refusal apart?");
+}
+
+/* Begins a transfer between the other accounts of two participants. */
+static void begin_other_transfer(struct play *p, lane_set two, int64_t n)
+{
+	(void)n;
+	world_of(p)->transfer = send_transfer(p, account_of(lane_first(two)) + ACCOUNTS / 2,
+		account_of(lane_first(two & (two - 1))) + ACCOUNTS / 2, 100 + (int64_t)history_count(play_history(p)));
+}
+
 /* Unlike at-decide, this demands nothing: the participants may finish before a slow coordinator. */
 static void await_decide(struct play *p, lane_set node, int64_t n)
 {
@@ -311,7 +350,8 @@ static const struct scene_word words[] = {
 	{ .name = "probe", .act = probe }, { .name = "audit", .act = audit },
 	{ .name = "traffic", .act = make_traffic }, { .name = "tear", .act = tear },
 	{ .name = "await-decide", .act = await_decide }, { .name = "overtake-votes", .act = overtake_votes },
-	{ .name = "overtake-prepare", .act = overtake_prepare }, { 0 },
+	{ .name = "overtake-prepare", .act = overtake_prepare }, { .name = "spend-locked", .act = spend_locked_funds },
+	{ .name = "other-transfer", .act = begin_other_transfer }, { 0 },
 };
 
 /* In a script, c is the coordinator, a and b are the participants, and d is the fourth node. */
@@ -381,8 +421,24 @@ static void crash_round(struct play *p, lane_set mortal)
 	}
 }
 
+/* n4 misses a commit. n2, and then n1, must still know it a thousand transactions later. */
+static void play_long_run(struct play *p)
+{
+	scene_play(p, "a = n4; b = n2; transfer ab; at-precommit a; crash a; outcome", words);
+	bank_need_long_incarnation(p);
+	scene_play(p, play_seed(p) / 250 % 2 ? "crash n2" : "crash n1", words);
+	scene_play(p, "start n4; unblocked n4; audit; crash n1; audit", words);
+	bank_need_transfer(p, 3, 4, 2);
+	bank_audit(p);
+	bank_judge(p);
+}
+
 static void play_storm(struct play *p)
 {
+	if (bank_run_is_long(p)) {
+		play_long_run(p);
+		return;
+	}
 	lane_set spared = swarm_option(p, "a participant stays up") ? play_some(p, scene_all(p) & ~lane_bit(0), 1) : 0;
 	int64_t end_ms = play_elapsed_ms(p) + STORM_MS;
 	play_workload_start(p, &(struct workload){ .clients = 5, .rate = (double)swarm_range(p, "rate", 15, 30, 60),
@@ -412,8 +468,8 @@ static void play_explored(struct play *p)
 }
 
 static const struct part
-	precommit = { .id = "precommit", .title = "a third phase", .next = bank_next, .last = "{\"type\":\"read\"}",
-		.judge = judge_workload },
+	precommit = { .id = "precommit", .title = "a third phase", .begin = begin_workload, .next = bank_next,
+		.last = "{\"type\":\"read\"}", .judge = judge_workload },
 	terminate = { .id = "terminate", .title = "deciding without the coordinator" },
 	recover = { .id = "recover", .title = "restarts and total failure" },
 	partition = { .id = "partition", .title = "where the protocol breaks" };
@@ -426,7 +482,7 @@ static const char *const transfers[] = {
 #define UNIFORM(mean_ms, jitter_ms) .nodes = 4, \
 	.network = { .mean_ns = (mean_ms) * NS_PER_MS, .jitter_ns = (jitter_ms) * NS_PER_MS, .dist = DIST_UNIFORM }
 #define WORKLOAD .part = &precommit, UNIFORM(2, 1), .day
-#define PLAY(in) .part = &(in), UNIFORM(10, 2), .needs = MAY_MISS, .limit_ms = 600000, .play
+#define PLAY(in) .part = &(in), UNIFORM(10, 2), .needs = MAY_MISS, .limit_ms = 1200000, .play
 #define SCRIPT(in) PLAY(in) = play_script, .script
 
 /* n1 crashes while it sends a message, which reaches only some participants. */
@@ -439,6 +495,9 @@ static const char *const transfers[] = {
 /* n1 crashes while it sends precommit, and the backup coordinator after some rounds of messages. */
 #define BACKUP_CRASHES(informed, rounds, reached) N1_CRASHES("precommit", informed) \
 	"reach " reached "; crash-backup ab " rounds "; unblocked here; audit; "
+/* n1 restarts during one transfer, and crashes again this many milliseconds into another. */
+#define TWO_UNDECIDED(ms) N1_CRASHES("precommit", "a") "start c; other-transfer ab; for " ms "; reach ab; crash c; "
+#define A_WAITS_A_MINUTE "start a; for 60000; probe a 100; start bc; for 60000; audit; "
 
 /* In real time, these schedules would take minutes, and most would miss their step. */
 static const char simulated_recoveries[] =
@@ -453,7 +512,17 @@ static const char simulated_recoveries[] =
 	BACKUP_CRASHES("a", "3", "c") BACKUP_CRASHES("b", "3", "c")
 	"overtake-votes ab; audit; overtake-votes a; audit; overtake-prepare ab; audit; "
 	/* A restarted n1 asks for locked accounts. The funds suffice for only one of the two transfers. */
-	"transfer ad 6500; at-precommit c; reach ad; crash c; start c; transfer ad 6501; outcome; audit";
+	"transfer ad 6500; at-precommit c; reach ad; crash c; start c; transfer ad 6501; outcome; audit; "
+	"spend-locked ab; audit; "
+	/* Two transactions are undecided at the same participants. */
+	N1_CRASHES("precommit", "a") "start c; traffic ab 1; unblocked ab; audit; "
+	TWO_UNDECIDED("15") "unblocked ab; audit; " TWO_UNDECIDED("35") "unblocked ab; audit; "
+	TWO_UNDECIDED("35") "kill ab; audit; " TWO_UNDECIDED("35") "crash a; unblocked b; start a; unblocked a; audit; "
+	/* a is alone for a minute, after a commit and after an abort. It may then have backed off. */
+	A_CRASHES("prepare", "c") "outcome; unblocked b; crash b; crash c; " A_WAITS_A_MINUTE
+	N1_CRASHES("precommit", "a") "crash a; unblocked b; crash b; " A_WAITS_A_MINUTE
+	/* The others must still know the outcome after a minute. */
+	A_CRASHES("precommit", "a") "outcome; for 65000; traffic bd 1; crash c; start a; unblocked a; audit";
 
 static void play_recover_all(struct play *p)
 {

@@ -2,7 +2,10 @@
  * at their answers (bank.h), and at which nodes had exchanged messages by then. */
 #include "bank.h"
 #include "late_messages.h"
+#include "overlapping_transfers.h"
 #include "round_trip.h"
+#include "suspects.h"
+#include "swarm.h"
 #include "validation.h"
 
 /* Their keys are there, and whole numbers; but they must not move money. */
@@ -77,6 +80,7 @@ static void begin_votes(struct play *p)
 	if (is_test(p, "votes-many")) {
 		read_between_decisions(p);
 		overtake_prepare(p);
+		bank_need_queues(p);
 	}
 }
 
@@ -86,15 +90,39 @@ static void begin_participant(struct play *p)
 	outlast_retries(p);
 }
 
+static void begin_storm(struct play *p)
+{
+	if (bank_run_is_long(p)) {
+		bank_need_long_incarnation(p);
+		play_kill(p, 0);
+		play_start(p, 0);
+		play_for(p, 3000);
+		bank_need_transfer(p, 3, 4, 2);
+	} else if (swarm_option(p, "overlapping transfers") && play_seed(p) % 3 == 0) {
+		overlap_randomly(p);
+	}
+}
+
 static void begin_coordinator(struct play *p)
 {
-	if (!play_test(p)->storms)
+	if (play_test(p)->storms)
+		begin_storm(p);
+	else
 		recover_while_idle(p);
 	ask_too_soon(p);
-	if (is_test(p, "coordinator-back"))
+	if (is_test(p, "coordinator-back")) {
 		repeat_old_messages(p, lane_bit(0));
-	if (is_test(p, "coordinator-gone"))
+		overlap_directed(p);
+	}
+	if (is_test(p, "coordinator-gone")) {
 		stall_each_step(p);
+		outlast_doubt(p);
+	}
+}
+
+static const char *unanswered(struct play *p, const struct op *op)
+{
+	return suspect_crash(p, ANY_LANE, 1, op->call_seq) ? bank_lock_hint(p, op) : NULL;
 }
 
 static void look_at(struct play *p, const struct op *op)
@@ -150,7 +178,7 @@ static void judge(struct play *p)
 }
 
 #define PART(word, says, first) { .id = word, .title = says, .begin = first, .next = bank_next, .each = bank_each, \
-	.last = "{\"type\":\"read\"}", .settle_ms = 3000, .judge = judge }
+	.last = "{\"type\":\"read\"}", .settle_ms = 3000, .unanswered = unanswered, .judge = judge }
 static const struct part calm = PART("calm", "prepare, then commit", begin),
 	votes = PART("votes", "locks and retries", begin_votes),
 	participant = PART("participant", "participant recovery", begin_participant),
@@ -166,7 +194,7 @@ static const char *const transfers[] = {
 #define BANK(in) .part = &in, .nodes = 4
 #define BAD "loss nodes > nodes 20%; duplicate nodes > nodes 80%; reorder nodes > nodes 50%"
 /* Until every step has had its turns: that is minutes, which cost nothing on sim. */
-#define KILL .limit_ms = 750000, .day.ms = 500000, .day.rate = 20, .day.clients = 4, .day.answer_ms = 1000, .day.weather
+#define KILL .limit_ms = 900000, .day.ms = 500000, .day.rate = 20, .day.clients = 4, .day.answer_ms = 1000, .day.weather
 
 static const struct test tests[] = {
 	{ .id = "calm-read", .title = "n1 collects the balances", .points = 2, BANK(calm), .play = look_only },

@@ -5,6 +5,7 @@
 #include "kit.h"
 #include "parts/txn_rules.h"
 #include "swarm.h"
+#include "txn_backlog.h"
 #include "txn_extremes.h"
 #include "txn_workload.h"
 
@@ -41,6 +42,14 @@ static void race_updates(struct play *p)
 	int64_t x = txn_reserve_key(p);
 	const struct op *first = SEND(0, R(x), W(x, 1));
 	wait_for(p, first, SEND(1, R(x), W(x, 2)));
+}
+
+/* Each transaction reads the key that the other one creates. */
+static void race_skew(struct play *p)
+{
+	int64_t x = txn_reserve_key(p), y = txn_reserve_key(p);
+	const struct op *first = SEND(0, R(x), W(y, 1));
+	wait_for(p, first, SEND(1, R(y), W(x, 1)));
 }
 
 /* A write at one node, and then a read-only transaction at another. That one may be refused, so it is repeated. */
@@ -92,11 +101,15 @@ static void begin_local(struct play *p)
 static void begin_uncommitted(struct play *p)
 {
 	begin(p, "read-uncommitted", true, 0, 4);
+	if (is_test(p, "uncommitted-partition"))
+		replicate_backlog(p);
 }
 
 static void begin_committed(struct play *p)
 {
 	begin(p, "read-committed", true, 15, 4);
+	if (is_test(p, "committed-partition"))
+		outlast_partition(p);
 }
 
 static void begin_snapshot(struct play *p)
@@ -107,8 +120,13 @@ static void begin_snapshot(struct play *p)
 static void begin_serializable(struct play *p)
 {
 	begin(p, "strict-serializable", swarm_option(p, "registers"), 5, 12);
-	if (is_test(p, "serializable-lists"))
+	if (is_test(p, "serializable-lists")) {
 		read_after_write(p);
+		race_skew(p);
+		catch_up_from_afar(p);
+	}
+	if (is_test(p, "serializable-network"))
+		lose_service_replies(p);
 }
 
 /* --- checks --- */
@@ -173,6 +191,8 @@ static const struct part local = { PART("local", "transactions on one node", beg
 #define SNAPSHOT .part = &snapshot, .nodes = 3, LEVEL("snapshot-isolation")
 #define SERIALIZABLE .part = &serializable, .nodes = 3, LEVEL("strict-serializable")
 
+/* For a test that begins with a phase from txn_backlog.h. */
+#define LONG .limit_ms = 600000
 #define CLIENTS .clients = 6, .node = ANY_NODE
 /* Without faults, transactions overlap only if messages take some time. */
 #define BUSY CLIENTS, .rate = 80, .count = 300, .answered = 100, .weather = "latency * > * 5ms"
@@ -205,18 +225,18 @@ static const struct test tests[] = {
 	{ .id = "uncommitted-replicas", .title = "three replicas converge", .points = 10, UNCOMMITTED,
 		.day = { CLIENTS, .rate = 300, .count = 400, .answered = 100, .weather = "latency nodes > nodes 20ms" } },
 	{ .id = "uncommitted-partition", .title = "available during partitions", .points = 15, UNCOMMITTED,
-		.kind = TEST_LIVENESS, .needs = MAY_MISS, .day = { PARTITIONS } },
+		.kind = TEST_LIVENESS, .needs = MAY_MISS, LONG, .day = { PARTITIONS } },
 	{ .id = "committed-abort", .title = "no aborted or intermediate reads", .points = 7, COMMITTED, .day = { BUSY } },
 	{ .id = "committed-partition", .title = "no circular information flow", .points = 8, COMMITTED, .needs = MAY_MISS,
-		.day = { PARTITIONS } },
+		LONG, .day = { PARTITIONS } },
 	{ .id = "committed-storm", .title = "read committed under random faults", .points = 5, COMMITTED, .storms = 120,
 		.needs = MAY_MISS, RANDOM("gale"), .swarm.variants = available_variants },
 	{ .id = "snapshot-registers", .title = "no lost updates", .points = 8, SNAPSHOT, .day = { BUSY } },
 	{ .id = "snapshot-lists", .title = "appends have one order", .points = 7, SNAPSHOT, .day = { BUSY } },
 	{ .id = "serializable-lists", .title = "no write skew and no stale reads", .points = 10, SERIALIZABLE,
-		.day = { BUSY } },
+		LONG, .day = { BUSY } },
 	{ .id = "serializable-network", .title = "loss, duplication and reordering", .points = 5, SERIALIZABLE,
-		.needs = NEEDS_BITE, .day = { CLIENTS, .rate = 30, .count = 200, .answered = 80, .weather = BAD_NETWORK } },
+		.needs = NEEDS_BITE, LONG, .day = { CLIENTS, .rate = 30, .count = 200, .answered = 80, .weather = BAD_NETWORK } },
 	{ .id = "serializable-crash", .title = "commits survive crashes", .points = 5, SERIALIZABLE,
 		.day = { CLIENTS, .rate = 50, .ms = 4000, .answered = 80,
 			.weather = "latency * > * 2ms; 1s kill n1 for 1s; 2500ms kill n? for 500ms; 3500ms kill nodes for 100ms" } },

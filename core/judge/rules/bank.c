@@ -178,8 +178,9 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 	const struct op *read = history_at(h, bad->index), *of = half ? history_at(h, half->index) : read;
 	const char *crash = say_crash(p, half ? half->call : good, bad->ret, &kill);
 	const char *who = !half ? crash : play_text(p,
-		". The difference matches the transfer from account %d to account %d at %s%s",
-		(int)half->from, (int)half->key, say_time(p, of->call_ns), crash);
+		". The difference matches the transfer from account %d to account %d at %s%s%s",
+		(int)half->from, (int)half->key, say_time(p, of->call_ns), of->status == OP_FAILED ? ", which n1 had refused" : "",
+		crash);
 	FAIL_OPS(p, OPS(of, read), .evidence = { kill },
 		.rule = later ? "Isolation: a read never sees half a transfer" :
 			"Atomicity: a transfer commits on all participants or on none",
@@ -191,7 +192,7 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 			later ? "are both accounts locked against reads and other transfers from the yes vote until the decision?" :
 			play_text(p, "trace this transfer on each node. Did all participants act on the same decision, exactly once?%s",
 				suspect_crash(p, ANY_LANE, half ? half->call : good, bad->ret) ?
-				" Were the votes and the decision saved before they were sent?" : ""));
+				" Were the votes and the decision saved before they were sent, and are all of them recovered unchanged?" : ""));
 }
 
 static void rules(struct play *p, const struct lin_op *ops, size_t n)
@@ -289,7 +290,9 @@ static void need_bank_order(struct play *p)
 	need_order(p, &(struct object){ .take = take, .model = &bank, .rules = rules, .refusal = ERROR_PRECONDITION,
 		.hint = play_test(p)->day.clients == 1 && !play_test(p)->day.garbage ? ALONE :
 			"is a transfer visible on one participant before the other? A request for a locked account must wait for "
-			"the decision, instead of seeing the old balance or failing" });
+			"the decision, instead of seeing the old balance or failing"
+			IF_CRASH(". If these requests follow a crash: does every node recover all its open transactions, each with "
+				"its locks and its own ID?") });
 }
 
 void bank_judge(struct play *p)
@@ -301,17 +304,22 @@ void bank_judge(struct play *p)
 
 /* --- service after the faults --- */
 
+const char *bank_lock_hint(struct play *p, const struct op *op)
+{
+	return play_text(p, "is an account still locked, or marked as busy on n1?%s%s",
+		suspect_crash(p, lane_bit(0), 1, op->call_seq) ?
+		" n1 has restarted. Does it finish its old transactions, and give the new ones higher IDs, even if it crashed "
+		"before its first commit? Does a participant in doubt keep asking n1?" : "",
+		suspect_crash(p, ~lane_bit(0), 1, op->call_seq) ?
+		" Does a restarted participant ask for the decision, and does n1 work with it again?" : "");
+}
+
 static _Noreturn void fail_unserved(struct play *p, const struct op *op)
 {
 	FAIL_OPS(p, OPS(op), .rule = "Liveness: every account is available once its transactions have ended",
 		.kind = FINDING_LIVENESS, .expected = play_text(p, "a result for %s", play_quote(p, op->request)),
-		.seen = say_answer(p, op),
-		.hint = play_text(p, "no other request is in progress. Is one of its accounts still locked, or marked as busy on "
-			"n1?%s%s", suspect_crash(p, lane_bit(0), 1, op->call_seq) ?
-			" Does a participant in doubt keep asking n1? Does a restarted n1 finish its old transactions, and give the new "
-			"ones higher IDs?" : "",
-			suspect_crash(p, ~lane_bit(0), 1, op->call_seq) ?
-			" Does a restarted participant ask for the decision, and does n1 work with it again?" : ""));
+		.seen = play_text(p, "%s, while no other request was in progress", say_answer(p, op)),
+		.hint = bank_lock_hint(p, op));
 }
 
 /* The request gets its result. Error 11 is tolerated twice, since a node may not have noticed yet that all are back. */
@@ -347,7 +355,7 @@ int64_t bank_need_balance(struct play *p, int account)
 }
 
 /* If the total is wrong, a later read shows whether money was lost or only seen in transit. */
-static void need_read(struct play *p)
+void bank_need_read(struct play *p)
 {
 	enum { LATER_MS = 3000 };
 	static const char request[] = "{\"type\":\"read\"}";
@@ -370,7 +378,50 @@ void bank_audit(struct play *p)
 	}
 	for (int from = 0; from < ACCOUNTS; from += 2)
 		bank_need_transfer(p, from, from + 1, balances[from]);
-	need_read(p);
+	bank_need_read(p);
+}
+
+static void need_burst(struct play *p, int node, const char *body)
+{
+	enum { REQUESTS = 68, REPLY_MS = 5000 + REQUESTS * 250 };
+	const struct op *ops[REQUESTS];
+	for (int i = 0; i < REQUESTS; i++)
+		ops[i] = play_send_body(p, -1, node, slice_of(body), REPLY_MS);
+	for (int i = 0; i < REQUESTS; i++) {
+		play_wait(p, ops[i]);
+		need_keys(p, ops[i]);
+		if (ops[i]->status != OP_OK)
+			FAIL_OPS(p, OPS(ops[i]), .rule = "Liveness: every request gets its result, however many are waiting",
+				.kind = FINDING_LIVENESS, .seen = say_answer(p, ops[i]),
+				.expected = play_text(p, "a result for each of %d concurrent requests, since no message was lost", REQUESTS),
+				.hint = "where does a request wait for a locked account? Does that queue keep every request, without a limit?");
+	}
+}
+
+void bank_need_queues(struct play *p)
+{
+	enum { LINK_MS = 10 };
+	if (!play_steps_are_exact(p))
+		return;
+	play_latency(p, lanes_all_nodes(play_lanes(p)), lanes_all_nodes(play_lanes(p)), LINK_MS, 0, DIST_CONSTANT);
+	const struct op *transfer = play_send(p, 0, "{\"type\":\"transfer\",\"from\":0,\"to\":1,\"amount\":7}");
+	play_for(p, LINK_MS + LINK_MS / 2);
+	need_burst(p, 1, "{\"type\":\"balance\",\"account\":0}");
+	play_wait(p, transfer);
+	play_heal(p);
+	need_burst(p, 0, "{\"type\":\"read\"}");
+}
+
+bool bank_run_is_long(struct play *p)
+{
+	return play_test(p)->storms && play_seed(p) % 250 == 61 && play_steps_are_exact(p);
+}
+
+void bank_need_long_incarnation(struct play *p)
+{
+	enum { TRANSFERS = 1050 };
+	for (int i = 0; i < TRANSFERS; i++)
+		bank_need_transfer(p, 3 + i % 2, 4 - i % 2, 1);
 }
 
 void bank_need_validation(struct play *p)

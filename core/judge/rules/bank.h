@@ -21,6 +21,15 @@ void bank_audit(struct play *);
 /* Single requests of that kind. */
 int64_t bank_need_balance(struct play *, int account);
 void bank_need_transfer(struct play *, int from, int to, int64_t amount);
+void bank_need_read(struct play *);
+/* For a part's `unanswered`: why an account may still be locked. */
+const char *bank_lock_hint(struct play *, const struct op *);
+/* Dozens of requests wait for a locked account, and then at n1. All must succeed. Does nothing in real time. */
+void bank_need_queues(struct play *);
+/* True for the few storms that begin with bank_need_long_incarnation. */
+bool bank_run_is_long(struct play *);
+/* Over a thousand transfers between accounts 3 and 4, to overflow tables and the low part of a transaction ID. */
+void bank_need_long_incarnation(struct play *);
 /* Requires error 12 for transfers that have exactly one defect each (validation.h). The generated malformed transfers
  * cannot show that the amount is checked, because their two accounts are the same. */
 void bank_need_validation(struct play *);

@@ -1,0 +1,187 @@
+#include "overlapping_transfers.h"
+
+#include "bank.h"
+#include "scene.h"
+
+enum {
+	COORDINATOR = 0, PARTICIPANTS = 3, ACCOUNTS = 6, TRANSFERS = ACCOUNTS / 2, OVERDRAFT = 70000,
+	LINK_MS = 10, STEPS = 6, HOLD_MS = 90, IDLE_MS = 100,
+	VOTE_TIMEOUT_MS = 1200, RESOLVE_MS = 3000, OUTAGE_MS = 60000
+};
+
+enum link_fault { LOSE_REQUESTS, LOSE_REPLIES, HOLD_ONE_REQUEST, LINK_FAULTS };
+
+/* A step lasts as long as one message takes. */
+struct schedule {
+	int accounts[ACCOUNTS]; /* the payer and the payee of each transfer */
+	int start_step[TRANSFERS];
+	bool is_overdraft[TRANSFERS];
+	int victim, fault_step; /* the fault is on the link between n1 and this participant */
+	enum link_fault fault;
+	int64_t wait_ms;        /* between the last step and the crash */
+	lane_set crashed;
+	int restarts;
+	bool sends_at_restart;  /* a new transfer follows each restart immediately */
+};
+
+/* The amounts differ, so that a verdict can name the transfer. */
+static const struct op *send_transfer(struct play *p, int from, int to, bool is_overdraft)
+{
+	return play_send(p, COORDINATOR, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":%zu}", from, to,
+		(is_overdraft ? OVERDRAFT : 1) + history_count(play_history(p)));
+}
+
+static void ask_balances(struct play *p, int participant)
+{
+	for (int account = participant - 1; account < ACCOUNTS; account += PARTICIPANTS)
+		play_send(p, participant, "{\"type\":\"balance\",\"account\":%d}", account);
+}
+
+static void break_link(struct play *p, const struct schedule *s)
+{
+	lane_set coordinator = lane_bit(COORDINATOR), victim = lane_bit(s->victim);
+	if (s->fault == LOSE_REQUESTS)
+		play_cut_one_way(p, coordinator, victim);
+	else if (s->fault == LOSE_REPLIES)
+		play_cut_one_way(p, victim, coordinator);
+	else
+		play_fault(p, (struct fault){ .kind = FAULT_HOLD, .from = coordinator, .to = victim,
+			.mean_ns = HOLD_MS * NS_PER_MS });
+}
+
+static void run_step(struct play *p, const struct schedule *s, int step)
+{
+	for (size_t i = 0; i < TRANSFERS; i++)
+		if (s->start_step[i] == step)
+			send_transfer(p, s->accounts[2 * i], s->accounts[2 * i + 1], s->is_overdraft[i]);
+	play_for(p, LINK_MS / 2);
+	if (s->fault_step == step)
+		break_link(p, s);
+	if (step % 2)
+		ask_balances(p, s->victim);
+	play_for(p, LINK_MS / 2);
+}
+
+static void run_schedule(struct play *p, const struct schedule *s)
+{
+	play_for(p, IDLE_MS); /* the previous transaction may still hold its accounts */
+	int64_t began_ms = play_elapsed_ms(p);
+	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	for (int step = 0; step < STEPS; step++)
+		run_step(p, s, step);
+	play_for(p, s->wait_ms);
+	for (int i = 0; i < s->restarts; i++) {
+		scene_kill(p, s->crashed);
+		scene_start(p, s->crashed);
+		if (s->sends_at_restart)
+			send_transfer(p, s->accounts[i], s->accounts[i + 2], false);
+		play_for(p, LINK_MS + LINK_MS / 2);
+	}
+	if (s->fault == HOLD_ONE_REQUEST)
+		play_for(p, HOLD_MS);
+	play_heal(p);
+	ask_balances(p, s->victim);
+	play_for(p, RESOLVE_MS + 2 * (play_elapsed_ms(p) - began_ms));
+	bank_need_read(p);
+}
+
+/* n1 crashes during the first transfer of an incarnation, so only its startup can have saved a new epoch. */
+static void crash_before_first_commit(struct play *p)
+{
+	play_for(p, IDLE_MS);
+	int64_t before = bank_need_balance(p, 0);
+	play_kill(p, COORDINATOR);
+	play_start(p, COORDINATOR);
+	play_for(p, IDLE_MS);
+	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	const struct op *old = send_transfer(p, 0, 1, false);
+	play_for(p, LINK_MS + LINK_MS / 2);
+	play_kill(p, COORDINATOR);
+	play_for(p, LINK_MS);
+	play_start(p, COORDINATOR);
+	const struct op *op = send_transfer(p, 0, 1, false);
+	play_wait(p, op);
+	play_heal(p);
+	play_for(p, RESOLVE_MS);
+	int64_t moved = before - bank_need_balance(p, 0);
+	if (op->status == OP_OK && moved == json_get_int(play_json(p, old->request), "amount", 0))
+		FAIL_OPS(p, OPS(old, op), .rule = "Durability: an acknowledged transfer takes effect", .nodes = lane_bit(COORDINATOR),
+			.expected = play_text(p, "account 0 pays for %s", play_quote(p, op->request)),
+			.seen = play_text(p, "%s, but the account has lost %lld, the amount of the transfer that n1 was preparing when it "
+				"crashed", say_answer(p, op), (long long)moved),
+			.hint = "did the restarted n1 reuse that transaction's ID? Does it save its new epoch at startup, before the "
+				"first prepare?");
+}
+
+void overlap_directed(struct play *p)
+{
+	struct schedule s = { .accounts = { 0, 1, 3, 2, 5, 4 }, .start_step = { 0, 1, 1 }, .victim = 2, .fault_step = 1,
+		.fault = HOLD_ONE_REQUEST };
+	const lane_set crashes[] = { lane_bit(COORDINATOR), lane_bit(s.victim), scene_all(p) };
+	if (!play_steps_are_exact(p))
+		return;
+	crash_before_first_commit(p);
+	run_schedule(p, &s);
+	s.fault = LOSE_REQUESTS;
+	s.start_step[2] = 0;
+	for (size_t i = 0; i < 2 * ARRAY_LEN(crashes); i++) {
+		s.is_overdraft[0] = i % 2;
+		s.crashed = crashes[i / 2];
+		s.restarts = 2;
+		run_schedule(p, &s);
+	}
+}
+
+static struct schedule draw_schedule(struct play *p, struct rng *rng)
+{
+	struct schedule s = { 0 };
+	for (int i = 0; i < ACCOUNTS; i++) {
+		size_t place = rng_below(rng, (uint64_t)i + 1);
+		s.accounts[i] = s.accounts[place];
+		s.accounts[place] = i;
+	}
+	for (int i = 0; i < TRANSFERS; i++) {
+		s.start_step[i] = (int)rng_below(rng, i == TRANSFERS - 1 ? STEPS : 2);
+		s.is_overdraft[i] = rng_below(rng, 3) == 0;
+	}
+	s.victim = 1 + (int)rng_below(rng, PARTICIPANTS);
+	s.fault_step = (int)rng_below(rng, 4);
+	s.fault = (enum link_fault)rng_below(rng, LINK_FAULTS);
+	s.wait_ms = rng_below(rng, 4) ? 0 : VOTE_TIMEOUT_MS;
+	s.crashed = (lane_set)rng_next(rng) & scene_all(p);
+	s.restarts = (int)rng_below(rng, 3);
+	s.sends_at_restart = rng_below(rng, 2);
+	return s;
+}
+
+void overlap_randomly(struct play *p)
+{
+	enum { SCHEDULES = 3 };
+	for (int i = 0; i < SCHEDULES && play_steps_are_exact(p); i++) {
+		struct schedule s = draw_schedule(p, play_rng(p));
+		run_schedule(p, &s);
+	}
+}
+
+/* A participant whose backoff doubles without a bound may need as long again for its next question. */
+void outlast_doubt(struct play *p)
+{
+	enum { PAYEE = 2 };
+	if (!play_steps_are_exact(p))
+		return;
+	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	send_transfer(p, 0, 1, false);
+	play_for(p, LINK_MS);
+	send_transfer(p, 2, 3, false);
+	play_for(p, LINK_MS / 2);
+	play_cut_off(p, lane_bit(PAYEE));
+	play_for(p, LINK_MS);
+	play_kill(p, COORDINATOR);
+	play_for(p, OUTAGE_MS);
+	play_heal(p);
+	play_start(p, COORDINATOR);
+	play_for(p, OUTAGE_MS + RESOLVE_MS);
+	for (int account = 0; account < ACCOUNTS; account++)
+		bank_need_balance(p, account);
+	bank_need_read(p);
+}

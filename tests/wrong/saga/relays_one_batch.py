@@ -1,0 +1,15 @@
+# test: outbox-crash  the relay resends only the 100 oldest requests
+# next: crowd this one out of a batch
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))
+import saga
+
+
+class Wrong(saga.Orchestrator):
+    def relay(self):
+        self.relay_is_set = False
+        self.send(list(self.outbox.values())[:100])
+
+
+saga.main(orchestrator=Wrong)
