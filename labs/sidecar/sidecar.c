@@ -643,6 +643,7 @@ static void weigh_beside_canary(struct play *p, int canary)
 	for (int host = next_host(canary), i = 0; host != canary; host = next_host(host), i++)
 		c.weights[host] = i == 1 ? 4 : 3;
 	tune_all(p, 0);
+	play_for(p, EJECT_MS + MARGIN_MS); /* the failures of the former canary may have ejected it as a host */
 	configure_sidecar(p, c);
 	need_weighted(p, &c, SAMPLE, PROXY, "the canary gets half of the calls. Is the choice among the hosts independent of "
 		"that decision, and is the canary left out of the total weight?");
