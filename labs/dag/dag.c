@@ -23,9 +23,14 @@ static lane_set executors(struct play *p)
 	return scene_all(p) & ~lane_bit(DRIVER);
 }
 
+static const struct op *start_within(struct play *p, const char *type, const struct rdd *r, int64_t ms)
+{
+	return play_send_body(p, -1, DRIVER, slice_of(play_text(p, "{\"type\":\"%s\",\"rdd\":%lld}", type, r->name)), ms);
+}
+
 static const struct op *start(struct play *p, const char *type, const struct rdd *r)
 {
-	return play_send_body(p, -1, DRIVER, slice_of(play_text(p, "{\"type\":\"%s\",\"rdd\":%d}", type, r->id)), JOB_MS);
+	return start_within(p, type, r, JOB_MS);
 }
 
 static void need_idle_driver(struct play *p, uint64_t from)
@@ -51,10 +56,9 @@ static const struct op *finish(struct play *p, const struct op *op)
 	if (is_silent && last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p))))
 		FAIL_OPS(p, OPS(op), .rule = "Liveness: a job survives the crash of an executor", .kind = FINDING_LIVENESS,
 			.expected = "a reply within 20 s", .seen = silence,
-			.hint = "does n1 forget a shuffle output that could not be fetched, and run its map task again? Does a task "
-				"that times out move to another executor?");
-	if (is_silent && has_empty_data(rdd_by_id(p, json_get_int(play_json(p, op->request), "rdd", 0))) &&
-		strcmp(op->f, "collect") == 0)
+			.hint = play_text(p, "does n1 forget a shuffle output that could not be fetched, and run its map task again? "
+				"Does a task that times out move to another executor?%s", note_on_ids(p)));
+	if (is_silent && has_empty_data(rdd_requested(p, op)) && strcmp(op->f, "collect") == 0)
 		FAIL_OPS(p, OPS(op), .rule = "Termination: every job finishes", .kind = FINDING_LIVENESS,
 			.expected = "a reply within 20 s", .seen = silence,
 			.hint = "this job has empty partitions or buckets. Can your nodes tell an empty one from a missing one?");
@@ -222,6 +226,51 @@ static void play_reduce(struct play *p)
 	need_direct_shuffle(p);
 }
 
+/* Two `read` RDDs may have pages in common, in the same partition or in another. */
+static void collect_shared_pages(struct play *p)
+{
+	const struct rdd *pages = rdd_read(p), *sums = rdd_derive(p, RDD_REDUCE, pages);
+	for (int shift = 0; shift < 2; shift++)
+		collect(p, rdd_join(p, sums, rdd_read_from(p, pages->param + shift)));
+}
+
+static void collect_large_numbers(struct play *p)
+{
+	const struct rdd *large = rdd_derive_with(p, RDD_MAP_VALUES, rdd_read(p), 5000000000);
+	const struct rdd *sums = rdd_derive(p, RDD_REDUCE, rdd_derive_with(p, RDD_MAP, large, 7000000000));
+	collect(p, rdd_join(p, sums, sums));
+}
+
+/* One stage has 20 RDDs, and nine more stages follow it. */
+static void collect_long_lineage(struct play *p)
+{
+	enum { NARROW = 18, SHUFFLES = 9 };
+	const struct rdd *r = rdd_read(p);
+	for (int i = 0; i < NARROW; i++)
+		r = rdd_derive(p, i % 2 ? RDD_MAP : RDD_MAP_VALUES, r);
+	for (int i = 0; i < SHUFFLES; i++)
+		r = rdd_derive(p, RDD_REDUCE, rdd_derive_with(p, RDD_MAP, r, 1000 - i));
+	collect(p, r);
+	finish(p, start(p, "stages", r));
+}
+
+/* Several of the jobs are for the same RDD. Each gets time for those ahead of it. */
+static void collect_many(struct play *p, const struct rdd *a, const struct rdd *b)
+{
+	enum { JOBS = 20, EXTRA_MS = 1000 };
+	const struct op *jobs[JOBS];
+	for (int i = 0; i < JOBS; i++)
+		jobs[i] = start_within(p, "collect", i % 3 ? a : b, JOB_MS + JOBS * EXTRA_MS);
+	for (int i = 0; i < JOBS; i++) {
+		play_wait(p, jobs[i]);
+		if (jobs[i]->status != OP_OK && !jobs[i]->answer.n)
+			FAIL_OPS(p, OPS(jobs[i]), .rule = "Termination: every job finishes", .kind = FINDING_LIVENESS,
+				.expected = play_text(p, "a reply to each of %d concurrent jobs", JOBS), .seen = say_answer(p, jobs[i]),
+				.hint = "is there room for any number of jobs and tasks, also for several jobs on the same RDD?");
+		finish(p, jobs[i]);
+	}
+}
+
 static void play_join(struct play *p)
 {
 	const struct rdd *sums = reduced_pages(p), *mapped = mapped_pages(p);
@@ -239,6 +288,12 @@ static void play_join(struct play *p)
 		jobs[i] = start(p, "collect", rdd_by_id(p, last->id + STORM_RDDS - i));
 	for (int i = 0; i < 3; i++)
 		finish(p, jobs[i]);
+	collect_large_numbers(p);
+	collect_shared_pages(p);
+	if (!play_time_is_exact(p))
+		return;
+	collect_long_lineage(p);
+	collect_many(p, sums, reduced_pages(p));
 }
 
 /* --- part 4: caching --- */
@@ -281,6 +336,15 @@ static void need_marks_anywhere(struct play *p)
 		}
 		need_reuse(p, known, collect(p, second), second, 0);
 	}
+}
+
+static void need_empty_partitions_cached(struct play *p)
+{
+	const struct rdd *empty = rdd_derive_with(p, RDD_FILTER, rdd_read(p), 1);
+	finish(p, start(p, "cache", empty));
+	collect(p, empty);
+	need_no_rereads(p, collect_child(p, empty), 0, "Caching: a cached partition is computed once",
+		"this cached RDD has no pairs. Can your nodes tell an empty partition from one that is not cached?");
 }
 
 /* It restarts immediately, or stays down. */
@@ -329,6 +393,7 @@ static void play_cache(struct play *p)
 			"Caching: a cached partition is computed once",
 			"does the task go to the executor that has the cached partition, and does that look in its cache first?");
 	need_marks_anywhere(p);
+	need_empty_partitions_cached(p);
 	need_unknown_rejected(p, "cache");
 }
 
@@ -346,12 +411,34 @@ static void play_skipped_stages(struct play *p)
 		reuse_random_graph(p, false);
 }
 
+/* --- part 5: recovery --- */
+
+/* All executors are down for a minute, and no request follows their return. n1 may have backed off meanwhile. */
+static void collect_through_outage(struct play *p)
+{
+	enum { OUTAGE_MS = 65000 };
+	const struct op *job = start_within(p, "collect", reduced_pages(p), 3 * OUTAGE_MS + JOB_MS);
+	play_for(p, rng_between(play_rng(p), 0, HOP_MS));
+	for (int node = 1; node < play_nodes(p); node++)
+		if (play_is_up(p, node))
+			play_kill(p, node);
+	play_for(p, OUTAGE_MS);
+	play_calm(p);
+	play_wait(p, job);
+	if (job->status != OP_OK)
+		FAIL_OPS(p, OPS(job), .rule = "Liveness: a job that runs during the faults finishes after them",
+			.kind = FINDING_LIVENESS, .expected = "the result, once the executors are back after 65 s",
+			.seen = say_answer(p, job),
+			.hint = "when did n1 last send a task? Does it keep trying, however long and often a task has failed?");
+	finish(p, job);
+}
+
 static void play_jobs_in_turn(struct play *p)
 {
 	reuse_random_graph(p, true);
+	if (play_time_is_exact(p) && swarm_option(p, "all executors crash"))
+		collect_through_outage(p);
 }
-
-/* --- part 5: recovery --- */
 
 static void need_minimal_recovery(struct play *p, const struct rdd *r, lane_set crashed)
 {
@@ -421,7 +508,7 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 	if (kind == DEFINE_AGAIN)
 		buf_str(body, rdd_definition(p, r));
 	else
-		buf_printf(body, "{\"type\":\"%s\",\"rdd\":%d}", types[kind], r->id);
+		buf_printf(body, "{\"type\":\"%s\",\"rdd\":%lld}", types[kind], r->name);
 }
 
 /* n1 is never down, so it owes a reply to each request, even if the client has given up. */
@@ -435,7 +522,7 @@ static void need_eventual_reply(struct play *p, const struct op *op, int64_t dea
 			.kind = FINDING_LIVENESS, .expected = "a reply within 20 s after the faults end",
 			.seen = play_text(p, "no reply to %s by %s", play_quote(p, op->request), say_time(p, play_now(p))),
 			.hint = "which task of this job was the last to be sent, and what became of it? Does every task have a "
-				"timeout, and does n1 schedule all jobs again after each reply, failure and timeout?");
+				"timeout, and does n1 keep trying? Does it schedule all jobs again after each reply, failure and timeout?");
 	need_correct_reply(p, done);
 }
 

@@ -16,7 +16,8 @@ enum rdd_op { RDD_READ, RDD_MAP, RDD_MAP_VALUES, RDD_FILTER, RDD_REDUCE, RDD_JOI
 struct pair { int64_t key, value; };
 
 struct rdd {
-	int id;
+	int id;                       /* the grader's number, from 1 in the order of definition */
+	long long name;               /* the ID in requests; usually the same */
 	enum rdd_op op;
 	const struct rdd *parents[2]; /* NULL where there is none */
 	int64_t param;
@@ -27,8 +28,9 @@ struct rdd {
 
 /* --- the lineage graph and its sequential results (dag_graph.c). They are kept in play_data --- */
 
-/* These define an RDD at n1. IDs count from 1. */
+/* These define an RDD at n1. */
 const struct rdd *rdd_read(struct play *);
+const struct rdd *rdd_read_from(struct play *, int64_t page); /* the checks on repeated reads then no longer apply */
 const struct rdd *rdd_derive(struct play *, enum rdd_op, const struct rdd *parent);
 const struct rdd *rdd_join(struct play *, const struct rdd *left, const struct rdd *right);
 const struct rdd *rdd_derive_with(struct play *, enum rdd_op, const struct rdd *parent, int64_t param);
@@ -36,6 +38,8 @@ const struct rdd *rdd_derive_with(struct play *, enum rdd_op, const struct rdd *
 int rdd_random_graph(struct play *, int count);
 /* NULL if there is no such RDD. */
 const struct rdd *rdd_by_id(struct play *, int64_t id);
+const struct rdd *rdd_by_name(struct play *, int64_t name);
+const struct rdd *rdd_requested(struct play *, const struct op *);
 const char *rdd_definition(struct play *, const struct rdd *);
 /* "RDD 3 = reduce(2)" */
 const char *say_rdd(struct play *, const struct rdd *);
@@ -44,6 +48,8 @@ int pair_compare(const void *, const void *);
 
 /* --- the checks (dag_checks.c) --- */
 
+/* The end of a hint, if the run has unusual IDs; otherwise "". */
+const char *note_on_ids(struct play *);
 /* A successful reply to `collect` or `stages` is correct. Other operations pass. */
 void need_correct_reply(struct play *, const struct op *);
 

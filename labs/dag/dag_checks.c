@@ -9,6 +9,11 @@
 
 enum { FETCH_MS = 300 }; /* the lesson's timeout for a fetch */
 
+const char *note_on_ids(struct play *p)
+{
+	return rdd_by_name(p, 0) ? " (This run's RDD IDs are in no order, and include 0 and one beyond 32 bits.)" : "";
+}
+
 /* --- results --- */
 
 static const char *say_values(struct play *p, const struct pair *pairs, size_t count, int64_t key)
@@ -32,8 +37,7 @@ static bool is_cached(struct play *p, const struct rdd *r)
 {
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		if (op->status == OP_OK && strcmp(op->f, "cache") == 0 &&
-			json_get_int(play_json(p, op->request), "rdd", 0) == r->id)
+		if (op->status == OP_OK && strcmp(op->f, "cache") == 0 && rdd_requested(p, op) == r)
 			return true;
 	}
 	return false;
@@ -55,8 +59,24 @@ static const char *ask_about_cache(struct play *p, const struct rdd *r)
 		"its input?", say_rdd(p, cached));
 }
 
-static const char *why_wrong(struct play *p, const struct op *op, const struct rdd *r)
+/* A join in the lineage that reads a shuffle output; NULL if there is none. */
+static const struct rdd *wide_join(const struct rdd *r)
 {
+	if (!r || (r->op == RDD_JOIN && (rdd_is_wide(r, r->parents[0]) || rdd_is_wide(r, r->parents[1]))))
+		return r;
+	const struct rdd *found = wide_join(r->parents[0]);
+	return found ? found : wide_join(r->parents[1]);
+}
+
+static bool has_large_param(const struct rdd *r)
+{
+	return r && (r->param > INT32_MAX || has_large_param(r->parents[0]));
+}
+
+static const char *why_wrong(struct play *p, const struct op *op, const struct rdd *r, bool lacks_pairs)
+{
+	if (has_large_param(r))
+		return "this job's params, keys and values need more than 32 bits. Does every variable and message hold them?";
 	if (!needs_shuffle(r))
 		return "does n1 wait for all 6 partitions, and take each once? Check each operation against the lesson's table";
 	uint64_t crash = suspect_crash(p, ANY_LANE, 1, op->return_seq);
@@ -67,6 +87,10 @@ static const char *why_wrong(struct play *p, const struct op *op, const struct r
 	if (timeout)
 		return play_text(p, "a fetch has timed out: %s, and it did not arrive within %d ms. Does a task stop when one "
 			"of its fetches fails?%s", hint_cite(p, timeout), FETCH_MS, ask_about_cache(p, r));
+	if (lacks_pairs && wide_join(r))
+		return play_text(p, "pairs are missing, and the job includes %s. Was a task sent before the map tasks of both "
+			"sides had finished? If not, does it fetch from all 6 of them, and is the result of a map shuffled again?",
+			say_rdd(p, wide_join(r)));
 	return "do all pairs of a key meet in one partition? A map changes the keys, so its result needs a new shuffle. Does "
 		"a task fetch its bucket from all 6 map tasks, and keep the two sides of a join apart?";
 }
@@ -98,7 +122,8 @@ static void need_pairs(struct play *p, const struct op *op, const struct rdd *r)
 	int64_t key = i == count || (i < r->count && r->pairs[i].key < seen[i].key) ? r->pairs[i].key : seen[i].key;
 	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run",
 		.expected = play_text(p, "%s has %s", say_rdd(p, r), say_values(p, r->pairs, r->count, key)),
-		.seen = play_text(p, "n1 returned %s", say_values(p, seen, count, key)), .hint = why_wrong(p, op, r));
+		.seen = play_text(p, "n1 returned %s", say_values(p, seen, count, key)),
+		.hint = play_text(p, "%s%s", why_wrong(p, op, r, count < r->count), note_on_ids(p)));
 }
 
 /* --- stages --- */
@@ -116,14 +141,15 @@ static void mark_stage(const struct rdd *r, bool *members, bool *ends)
 			mark_stage(r->parents[i], members, ends);
 }
 
-static bool lists_stage(const json_t *stages, const bool *members)
+static bool lists_stage(struct play *p, const json_t *stages, const bool *members)
 {
 	for (size_t s = 0; s < json_array_size(stages); s++) {
 		bool listed[RDDS_MAX + 1] = { false };
 		const json_t *stage = json_array_get(stages, s);
 		for (size_t i = 0; i < json_array_size(stage); i++) {
-			int64_t id;
-			listed[json_whole(json_array_get(stage, i), &id) && id >= 1 && id <= RDDS_MAX ? id : 0] = true;
+			int64_t name;
+			const struct rdd *r = json_whole(json_array_get(stage, i), &name) ? rdd_by_name(p, name) : NULL;
+			listed[r ? r->id : 0] = true;
 		}
 		if (memcmp(listed, members, sizeof listed) == 0)
 			return true;
@@ -153,11 +179,11 @@ static void need_stages(struct play *p, const struct op *op, const struct rdd *r
 			continue;
 		count++;
 		mark_stage(rdd_by_id(p, id), members, ends);
-		if (!lists_stage(stages, members))
+		if (!lists_stage(p, stages, members))
 			FAIL_OPS(p, OPS(op), .rule = rule, .seen = say_answer(p, op),
 				.expected = play_text(p, "a stage with exactly these RDDs: %s", say_stage(p, members)),
-				.hint = "is the parent of each reduce or join already partitioned by key? Only if it is not, the "
-					"dependency is wide. map_values and filter keep the partitioning, and map loses it");
+				.hint = play_text(p, "is the parent of each reduce or join already partitioned by key? Only if it is not, "
+					"the dependency is wide. map_values and filter keep the partitioning, and map loses it%s", note_on_ids(p)));
 	}
 	if (json_array_size(stages) != count)
 		FAIL_OPS(p, OPS(op), .rule = rule, .seen = say_answer(p, op), .expected = play_text(p, "only %zu stages", count),
@@ -168,7 +194,7 @@ void need_correct_reply(struct play *p, const struct op *op)
 {
 	if (op->status != OP_OK)
 		return;
-	const struct rdd *r = rdd_by_id(p, json_get_int(play_json(p, op->request), "rdd", 0));
+	const struct rdd *r = rdd_requested(p, op);
 	need_keys(p, op);
 	if (r && strcmp(op->f, "collect") == 0)
 		need_pairs(p, op, r);

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "parts/edge_values.h"
+
 enum { VALUE_MAX = 100000, RECENT = 4 };
 
 static const char *const op_names[] = { "read", "map", "map_values", "filter", "reduce", "join" };
@@ -22,6 +24,19 @@ static struct graph *graph_of(struct play *p)
 const struct rdd *rdd_by_id(struct play *p, int64_t id)
 {
 	return id >= 1 && id <= graph_of(p)->count ? &graph_of(p)->rdds[id - 1] : NULL;
+}
+
+const struct rdd *rdd_by_name(struct play *p, int64_t name)
+{
+	const struct rdd *r = rdd_by_id(p, 1);
+	while (r && r->name != name)
+		r = rdd_by_id(p, r->id + 1);
+	return r;
+}
+
+const struct rdd *rdd_requested(struct play *p, const struct op *op)
+{
+	return rdd_by_name(p, json_get_int(play_json(p, op->request), "rdd", INT64_MIN));
 }
 
 bool rdd_is_wide(const struct rdd *child, const struct rdd *parent)
@@ -94,19 +109,28 @@ static void compute(struct play *p, struct rdd *r)
 
 static const char *say_parents(struct play *p, const struct rdd *r)
 {
-	return r->parents[1] ? play_text(p, "%d,%d", r->parents[0]->id, r->parents[1]->id) :
-		r->parents[0] ? play_text(p, "%d", r->parents[0]->id) : "";
+	return r->parents[1] ? play_text(p, "%lld,%lld", r->parents[0]->name, r->parents[1]->name) :
+		r->parents[0] ? play_text(p, "%lld", r->parents[0]->name) : "";
 }
 
 const char *say_rdd(struct play *p, const struct rdd *r)
 {
-	return play_text(p, "RDD %d = %s(%s)", r->id, op_names[r->op], say_parents(p, r));
+	return play_text(p, "RDD %lld = %s(%s)", r->name, op_names[r->op], say_parents(p, r));
 }
 
 const char *rdd_definition(struct play *p, const struct rdd *r)
 {
-	return play_text(p, "{\"type\":\"define\",\"rdd\":%d,\"op\":\"%s\",\"parents\":[%s],\"param\":%lld}", r->id,
+	return play_text(p, "{\"type\":\"define\",\"rdd\":%lld,\"op\":\"%s\",\"parents\":[%s],\"param\":%lld}", r->name,
 		op_names[r->op], say_parents(p, r), (long long)r->param);
+}
+
+/* In some storms the IDs are in no order, and include 0, prefixes of each other, and one beyond 32 bits. */
+static long long name_for(struct play *p, int id)
+{
+	static const long long names[] = { 110, 11, 0, 1, 1000, TWO_TO_THE_32 + 1, 10, 256, 3, 2 };
+	if (!swarm_option(p, "unordered IDs") || !swarm_option(p, "unusual IDs"))
+		return id;
+	return id <= (int)ARRAY_LEN(names) ? names[((uint64_t)id + play_seed(p)) % ARRAY_LEN(names)] : 1000 + id;
 }
 
 static const struct rdd *define(struct play *p, enum rdd_op op, const struct rdd *a, const struct rdd *b, int64_t param)
@@ -115,7 +139,7 @@ static const struct rdd *define(struct play *p, enum rdd_op op, const struct rdd
 	if (g->count == RDDS_MAX)
 		play_unknown(p, "the test has defined too many RDDs");
 	struct rdd *r = &g->rdds[g->count++];
-	*r = (struct rdd){ .id = g->count, .op = op, .parents = { a, b }, .param = param,
+	*r = (struct rdd){ .id = g->count, .name = name_for(p, g->count), .op = op, .parents = { a, b }, .param = param,
 		.partitioned = op >= RDD_REDUCE || (op > RDD_MAP && a->partitioned) };
 	compute(p, r);
 	need_answer(p, play_ask(p, DRIVER, "%s", rdd_definition(p, r)));
@@ -127,6 +151,11 @@ const struct rdd *rdd_read(struct play *p)
 {
 	graph_of(p)->pages += PARTITIONS;
 	return define(p, RDD_READ, NULL, NULL, graph_of(p)->pages);
+}
+
+const struct rdd *rdd_read_from(struct play *p, int64_t page)
+{
+	return define(p, RDD_READ, NULL, NULL, page);
 }
 
 const struct rdd *rdd_derive(struct play *p, enum rdd_op op, const struct rdd *parent)

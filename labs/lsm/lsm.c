@@ -54,9 +54,21 @@ enum request { PUT, DELETE, GET, SCAN, FLUSH, STATS, COMPACT, SPLIT, REQUESTS };
 static const char *const unusual_values[] = { "", "", "a b", " a ", "a\nb", "a\n", "a\tb\r", "\"a\"", "a\\n\\",
 	"1,a=b|c:d;", "null", "deleted", "-", "0", "%s%n", "\xc3\xa9\xe2\x82\xac" };
 
+/* The longest value, made of characters that most formats escape. */
+static const struct op *send_escaped_put(struct play *p, int64_t key, bool is_ascii)
+{
+	const char *unit = is_ascii ? "\"\n\\\r\"" : "\n\xc3\xa9\xc3\xa9\"\xf0\x9f\x98\x80";
+	char *value = arena_zero(play_arena(p), LSM_LONG + 1);
+	for (size_t i = 0; i < LSM_LONG; i++)
+		value[i] = unit[i % strlen(unit)];
+	return lsm_send_value(p, key, value);
+}
+
 static const struct op *send_random_put(struct play *p, int64_t key)
 {
 	struct rng *rng = play_rng(p);
+	if (key == 1 && swarm_option(p, "long values") && swarm_option(p, "unusual values"))
+		return send_escaped_put(p, key, rng_below(rng, 2)); /* only one key, so that a scan fits into a message */
 	if (swarm_option(p, "empty values") && rng_below(rng, 4) == 0)
 		return lsm_send_value(p, key, "");
 	if (swarm_option(p, "unusual values") && rng_below(rng, 3) == 0)
@@ -131,6 +143,25 @@ static void put_unusual_values(struct play *p)
 	lsm_finish(p, lsm_send_put(p, LSM_KEYS - 1, LSM_LONG));
 }
 
+static void put_escaped_values(struct play *p)
+{
+	for (int i = 0; i < 2; i++)
+		lsm_finish(p, send_escaped_put(p, LSM_KEYS - 2 - i, i));
+}
+
+/* The keys are even, and spread over the whole range in no order. */
+static int64_t scattered_key(int index) { return (index + 1) * INT64_C(123458) % LSM_KEYS; }
+
+/* The memtable gets this many keys, and the log grows beyond 64 KiB. */
+static void fill_memtable(struct play *p, int keys)
+{
+	enum { LONG_PUTS = 45 };
+	for (int i = 0; i < keys; i++)
+		lsm_finish(p, lsm_send_put(p, scattered_key(i), i < 3 ? LSM_LONG : LSM_SHORT));
+	for (int i = 0; i < LONG_PUTS; i++)
+		lsm_finish(p, lsm_send_put(p, scattered_key(i % 3), LSM_LONG));
+}
+
 /* --- crash points --- */
 
 /* What becomes of the writes that are not synced. */
@@ -190,8 +221,8 @@ static void need_size(struct play *p, int64_t key, const char *field, int64_t ex
 {
 	const struct op *op = stats(p, key);
 	if (lsm_field(p, op, field) != expected)
-		FAIL_OPS(p, OPS(op), .rule = "The tablet has the expected structure", .seen = say_answer(p, op), .hint = hint,
-			.expected = play_text(p, "%s = %lld in the tablet of key %lld", field, (long long)expected, (long long)key));
+		FAIL_OPS(p, OPS(op), .rule = "The tablet has the expected structure", .seen = say_answer(p, op),
+			.hint = lsm_hint(p, hint), .expected = play_text(p, "%s = %lld in the tablet of key %lld", field, (long long)expected, (long long)key));
 }
 
 /* --- part 1: the write-ahead log --- */
@@ -202,6 +233,16 @@ static void play_replay(struct play *p)
 {
 	exercise_with_restarts(p, SCAN);
 	put_unusual_values(p);
+	restart(p);
+	scan_all(p);
+	put_escaped_values(p);
+	restart(p);
+	scan_all(p);
+	if (!play_time_is_exact(p))
+		return;
+	for (int i = 0; i < 2; i++)
+		erase(p, LSM_KEYS - 2 - i);
+	fill_memtable(p, 300);
 	restart(p);
 	scan_all(p);
 }
@@ -260,6 +301,10 @@ static void play_tables(struct play *p)
 	put(p, 2);
 	lsm_finish(p, lsm_send_value(p, 2, unusual_values[2])); /* the value that its SSTable has */
 	get(p, 2);
+	put_escaped_values(p);
+	flush(p);
+	restart(p);
+	scan_all(p);
 }
 
 enum { FILTER_TABLES = 4, FILTER_ROWS = 20, FILTER_CHECKS = 400 };
@@ -330,13 +375,39 @@ static void need_merged_filter(struct play *p)
 	scan_all(p);
 }
 
+/* One SSTable has over a thousand keys, and dozens of small ones hide some of them. */
+static void merge_large_tree(struct play *p)
+{
+	enum { KEYS = 1100, TABLES = 70 };
+	fill_memtable(p, KEYS);
+	need_size(p, 0, "memtable", KEYS, "does the memtable keep every entry until a flush is requested?");
+	flush(p);
+	compact(p, 0, LSM_ALL_TABLES);
+	need_filters(p, 1, "false positive rate of a large SSTable",
+		"this SSTable has over 1,000 keys. Does the size of a filter grow with them, by 10 bits for each key?");
+	for (int i = 0; i < TABLES; i++) {
+		put(p, scattered_key(3 + i % 7));
+		erase(p, scattered_key(KEYS - 1 - i));
+		flush(p);
+	}
+	restart(p);
+	need_size(p, 0, "tables", TABLES + 1, "does the manifest list every SSTable, and does only `compact` merge them?");
+	for (int i = 3; i < 10; i++) {
+		get(p, scattered_key(i));
+		get(p, scattered_key(KEYS - 7 * i));
+	}
+	compact(p, 0, TABLES);
+	need_size(p, 0, "tables", 2, "does `compact` replace exactly the newest `count` SSTables with one?");
+	scan_all(p);
+}
+
 static void play_merge(struct play *p)
 {
 	const struct op *deleted = put(p, 0), *overwritten = put(p, 1), *live = put(p, 2);
 	lsm_stats(p, 0);
 	flush(p);
 	erase(p, 0);
-	put(p, 3);
+	const struct op *merged_away = put(p, 3);
 	flush(p);
 	put(p, 1);
 	put(p, 3);
@@ -345,6 +416,7 @@ static void play_merge(struct play *p)
 	read_all(p, 4);
 	need_size(p, 0, "tables", 2, "does `compact` replace exactly the newest `count` SSTables with one?");
 	need_size(p, 0, "entries", 6, "does the merged SSTable have one entry for each key, tombstones included?");
+	lsm_need_on_disk(p, merged_away, false, "does a compaction delete its inputs also when an older SSTable remains?");
 	compact(p, 0, 2);
 	read_all(p, 4);
 	need_size(p, 0, "entries", 3, "does a compaction that includes the oldest SSTable drop the tombstones?");
@@ -355,11 +427,14 @@ static void play_merge(struct play *p)
 		erase(p, key);
 	flush(p);
 	compact(p, 0, LSM_ALL_TABLES); /* its result is empty */
+	lsm_need_on_disk(p, live, false, "does a compaction delete its inputs also when its result is empty?");
 	restart(p);
 	read_all(p, 4);
 	exercise_with_restarts(p, COMPACT);
 	lsm_need_space_freed(p);
 	need_merged_filter(p);
+	if (play_time_is_exact(p))
+		merge_large_tree(p);
 }
 
 /* Three SSTables, and a write that is only in the log. */
@@ -394,6 +469,28 @@ static void play_compaction_crashes(struct play *p)
 
 /* --- part 4: splits --- */
 
+/* Dozens of tablets share one SSTable, and each then gets one of its own. */
+static void split_often(struct play *p)
+{
+	enum { TABLETS = 35 };
+	for (int i = 0; i < TABLETS; i++)
+		put(p, scattered_key(i));
+	flush(p);
+	for (int i = 0; i < TABLETS; i++) {
+		split(p, scattered_key(i));
+		put(p, scattered_key(i) + 1);
+	}
+	flush(p);
+	restart(p);
+	for (int i = 0; i < TABLETS; i++) {
+		stats(p, scattered_key(i));
+		get(p, scattered_key(i));
+		put(p, scattered_key(i));
+	}
+	lsm_need_space_freed(p);
+	scan_all(p);
+}
+
 static void play_split(struct play *p)
 {
 	lsm_stats(p, put(p, 0)->key);
@@ -420,6 +517,8 @@ static void play_split(struct play *p)
 	put(p, LSM_KEYS - 1);
 	lsm_need_space_freed(p);
 	read_all(p, 12);
+	if (play_time_is_exact(p))
+		split_often(p);
 }
 
 static const struct op *begin_split(struct play *p, int64_t round)

@@ -199,19 +199,38 @@ static const struct op *put_with_newline(struct play *p)
 	return NULL;
 }
 
+const char *lsm_hint(struct play *p, const char *hint)
+{
+	enum { MANY_PUTS = 250, MANY_FLUSHES = 60, MANY_SPLITS = 30 };
+	int puts = 0, flushes = 0, splits = 0;
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		puts += is(op, "put");
+		flushes += is(op, "flush");
+		splits += is(op, "split");
+	}
+	if (play_test(p)->disk || (puts < MANY_PUTS && flushes < MANY_FLUSHES && splits < MANY_SPLITS))
+		return hint;
+	return play_text(p, "after %d puts, %d flushes and %d splits, does a file, a list or a reply exceed a fixed size? If "
+		"not: %s", puts, flushes, splits, hint);
+}
+
 static _Noreturn void fail_stale(struct play *p, const struct op *read, const struct op *write, const char *seen)
 {
 	struct interval since = interval_since(p, write);
 	const char *text = lsm_value(write), *hint = hint_for(p, write, since);
 	const struct op *odd = since.crashed ? put_with_newline(p) : NULL;
 	if (odd && odd != write)
-		hint = play_text(p, "%s Also, can your file format hold the value %s of key %lld?", hint, quote(p, lsm_value(odd)),
-			(long long)odd->key);
+		hint = play_text(p, "%s Also, can your file format hold the value %s of key %lld?", hint,
+			say_value(p, lsm_value(odd), strlen(lsm_value(odd))), (long long)odd->key);
 	if (text && !*text)
 		hint = play_text(p, "can your node tell an empty value from a tombstone? Also, %s", hint);
 	else if (text && !lsm_has_unique_value(write))
 		hint = play_text(p, "can your file format hold this value, and one that the key has had before? Also, %s", hint);
-	FAIL_OPS(p, OPS(write, read), .kind = FINDING_SAFETY, .hint = hint, .seen = seen,
+	if (odd && strlen(lsm_value(odd)) == LSM_LONG && !play_test(p)->disk)
+		hint = play_text(p, "key %lld was given 1,500 bytes of quotes and line breaks, which escapes make several times "
+			"as long. Can a record be that long? If so: %s", (long long)odd->key, hint_for(p, write, since));
+	FAIL_OPS(p, OPS(write, read), .kind = FINDING_SAFETY, .hint = lsm_hint(p, hint), .seen = seen,
 		.rule = since.crashed ? "Durability: an acknowledged write survives a crash" : "A read returns the latest write",
 		.expected = play_text(p, "%s, because the %s of key %lld was acknowledged at %s",
 			say_value(p, text, text ? strlen(text) : 0), write->f, (long long)write->key, say_time(p, write->return_ns)));

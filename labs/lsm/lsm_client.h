@@ -28,6 +28,8 @@ const struct op *lsm_finish(struct play *, const struct op *);
 int64_t lsm_field(struct play *, const struct op *, const char *name);
 /* The value of a put, in the run's arena; NULL for a delete. */
 const char *lsm_value(const struct op *);
+/* The hint, preceded by a question about fixed sizes if the run has stored much. */
+const char *lsm_hint(struct play *, const char *hint);
 /* A valid put or delete. */
 bool lsm_is_write(const struct op *);
 /* It was sent by lsm_send_put. */

@@ -44,7 +44,7 @@ static void need_between(struct play *p, const struct change *c, const char *wha
 	if (value >= least && value <= most)
 		return;
 	const char *range = least == most ? "" : play_text(p, " to %lld", (long long)most);
-	FAIL_OPS(p, OPS(c->before.op, c->op ? c->op : c->before.op, c->after.op), .hint = hint,
+	FAIL_OPS(p, OPS(c->before.op, c->op ? c->op : c->before.op, c->after.op), .hint = lsm_hint(p, hint),
 		.rule = "The tablet has the expected structure",
 		.expected = play_text(p, "%s = %lld%s after %s", what, (long long)least, range,
 			c->op ? play_quote(p, c->op->request) : "the restart"),

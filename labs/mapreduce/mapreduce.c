@@ -296,15 +296,16 @@ static const struct event *second_reading(struct play *p, const struct op *op, c
 }
 
 /* With the patience of part 3, a second, the answer comes as well: but then n1 takes the slow worker for a dead one. */
-static void need_help(struct play *p)
+static void need_help(struct play *p, const struct op *op)
 {
 	enum { MOST_MS = 900 };
-	const struct op *op = history_at(play_history(p), 0);
 	const struct event *a, *b = second_reading(p, op, &a);
 	if (!b || !play_time_is_exact(p))
 		return;
 	int64_t ms = b->t_ns > a->t_ns ? (b->t_ns - a->t_ns) / NS_PER_MS : 0;
-	play_measure(p, "time until a backup task starts", (double)ms, "ms", play_text(p, "<= %d", MOST_MS));
+	bool is_first = op == history_at(play_history(p), 0);
+	if (is_first)
+		play_measure(p, "time until a backup task starts", (double)ms, "ms", play_text(p, "<= %d", MOST_MS));
 	if (ms > MOST_MS)
 		FAIL_OPS(p, OPS(op), .rule = "Speculative execution: a straggler gets a backup task",
 			.expected = play_text(p,
@@ -312,9 +313,30 @@ static void need_help(struct play *p)
 			.seen = play_text(p,
 				"%s requested %.*s at %s, and %s did not request it until %s", play_node_name(p, a->src),
 				SLICE_ARG(json_member(a->text, "key")), say_time(p, a->t_ns), play_node_name(p, b->src), say_time(p, b->t_ns)),
-			.hint =
-				"does n1 wait for the task to time out? It should start a backup task earlier when a worker is idle",
+			.hint = is_first ?
+				"does n1 wait for the task to time out? It should start a backup task earlier when a worker is idle" :
+				"the first job got its backup task in time. Which timer, count or time limit is left over from it?",
 			.evidence = { a->seq, b->seq });
+}
+
+/* The last job finds n1 idle, and the straggler's earlier tasks expired. */
+static void play_slow_disk(struct play *p)
+{
+	enum { IDLE_MS = 3000, JOB_MS = 5000 };
+	day_play(p);
+	need_help(p, history_at(play_history(p), 0));
+	const struct event *slow_read;
+	second_reading(p, history_at(play_history(p), 0), &slow_read);
+	if (!slow_read || !play_time_is_exact(p) || play_is_partial(p))
+		return;
+	play_for(p, IDLE_MS);
+	play_fault(p, (struct fault){ .kind = FAULT_RATE, .from = lane_bit(slow_read->dst),
+		.to = lane_bit(slow_read->src), .rate_bps = 500 });
+	const struct op *job = play_send_body(p, -1, 0, slice_of(COUNT(5)), JOB_MS);
+	play_wait(p, job);
+	need_answer(p, job);
+	judge(p);
+	need_help(p, job);
 }
 
 static const struct call calls[] = {
@@ -361,6 +383,19 @@ static const char *why_late(struct play *p, const struct op *op)
 	return NULL;
 }
 
+/* A worker that is up, and that n1 has not used during this job, although it did before. */
+static const char *why_unused(struct play *p, const struct op *op)
+{
+	for (int worker = 1; worker < play_nodes(p); worker++) {
+		uint64_t last = last_event(p, EVENT_SEND, op->node, worker, trace_count(play_trace(p)));
+		if (last && last < op->call_seq && play_is_up(p, worker))
+			return play_text(p, "%s is up, but has got no task of this job: %s, and nothing since. Does n1 still count it "
+				"as busy or failed, after a task of an earlier job? If not, is every open task assigned again?",
+				play_node_name(p, worker), hint_cite(p, last));
+	}
+	return NULL;
+}
+
 /* Where somebody asked later, and was answered, the first job may have been forgotten for the second one. */
 static const char *why_silent(struct play *p, const struct op *op)
 {
@@ -369,9 +404,10 @@ static const char *why_silent(struct play *p, const struct op *op)
 		if (other->status == OP_OK && other->node == op->node && other->client != op->client &&
 			other->call_seq > op->call_seq && other->call_ns < op->call_ns + NS_PER_S)
 			return play_text(p, "another client requested `%s` at %s and got a reply. Did that job overwrite the first "
-				"one?", other->f, say_time(p, other->call_ns));
+				"one? Is there room for any number of waiting jobs?", other->f, say_time(p, other->call_ns));
 	}
-	return why_late(p, op);
+	const char *late = why_late(p, op);
+	return late ? late : why_unused(p, op);
 }
 
 #define PART(word, says, how) { .id = word, .title = says, .settle_ms = 100, .judge = how, .unanswered = why_silent }
@@ -380,7 +416,7 @@ static const struct part one = PART("one", "map and reduce", judge), crash = PAR
 	combine = PART("combine", "combiners", judge_combine),
 	storm = { .id = "storm", .title =
 	"randomized faults", .settle_ms = 10000, .last = "{\"type\":\"count\",\"pages\":4}",
-		.next = next_job, .judge = judge_storm };
+		.next = next_job, .judge = judge_storm, .unanswered = why_unused };
 
 #define ASK(...) .clients = 1, .answered = 100, .asks = (const char *const[]){ __VA_ARGS__, NULL }
 /* A page takes 80 ms to read, as if from a disk. */
@@ -420,6 +456,23 @@ static void deliver_stale_tasks(struct play *p)
 	judge(p);
 }
 
+/* Jobs wait in line, some of them equal. Each gets time for those ahead of it. */
+static void play_burst(struct play *p)
+{
+	enum { JOBS = 20, REAL_TIME_JOBS = 4, JOB_MS = 5000 };
+	static const char *const bodies[] = { COUNT(2), INDEX(1), COUNT(1), COUNT(1), INDEX(2) };
+	const struct op *jobs[JOBS];
+	size_t count = play_time_is_exact(p) ? JOBS : REAL_TIME_JOBS;
+	day_play(p);
+	for (size_t i = 0; i < count; i++)
+		jobs[i] = play_send_body(p, -1, 0, slice_of(bodies[i % ARRAY_LEN(bodies)]), (int64_t)count * JOB_MS);
+	for (size_t i = 0; i < count; i++) {
+		play_wait(p, jobs[i]);
+		need_answer(p, jobs[i]);
+	}
+	judge(p);
+}
+
 static void play_late(struct play *p)
 {
 	day_play(p);
@@ -439,6 +492,7 @@ static const struct test tests[] = {
 	{ .id = "many-count", .title = "word count on four workers", .points = 15, EACH(5, many),
 		.day = { ASK(COUNT(10)), .count = 1, .weather = DISK } },
 	{ .id = "many-jobs", .title = "concurrent and consecutive jobs", .points = 5, EACH(5, many),
+		.play = play_burst,
 		.day = { ASK(INDEX(12), COUNT(8), INDEX(5)), .at_once = 2, .count = 2, .weather = DISK } },
 	{ .id = "many-quiet", .title = "idle workers do not poll", .points = 5, .kind = TEST_EFFICIENCY, EACH(5, many),
 		.day = { ASK(COUNT(8)), .count = 4, .rate = 0.5, .weather = DISK, .per_request = 200 } },
@@ -448,7 +502,7 @@ static const struct test tests[] = {
 		.day = { ASK(COUNT(9)), .count = 2, .weather = DISK "; kill n? for 20ms after 2 read" } },
 	{ .id = "crash-any", .title = "a worker crashes at each step", .points = 10, EACH(4, crash), STEPS,
 		.day = { ASK(COUNT(3)), .ms = 800000, .rate = 1, .weather = DISK "; kill n? for 8s at every step of count" } },
-	{ .id = "slow-disk", .title = "one worker has a slow disk", .points = 10, EACH(4, slow), .check = need_help,
+	{ .id = "slow-disk", .title = "one worker has a slow disk", .points = 10, EACH(4, slow), .play = play_slow_disk,
 		.day = { ASK(COUNT(5), INDEX(9)), .count = 2, .weather = DISK "; rate lin-kv > n? 500B/s" } },
 	{ .id = "slow-late", .title = "delayed and duplicated replies", .points = 5, EACH(4, slow),
 		.play = play_late, .limit_ms = 180000,

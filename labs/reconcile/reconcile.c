@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "kit.h"
+#include "parts/edge_values.h"
 #include "reconcile_cluster.h"
 #include "swarm.h"
 
@@ -104,6 +105,18 @@ static void exercise_api(struct play *p, enum api_request last)
 	need_api_reply(p, LIST);
 }
 
+/* Two long names differ only at their ends, and a third needs escapes. The spec is long too. */
+static void store_large_objects(struct play *p)
+{
+	const char *names[] = { play_text(p, "%0200d", 1), play_text(p, "%0200d", 2), "a\\\"b\\\\c" };
+	const char *spec = play_text(p, "{\"text\":\"%04200d\",\"number\":%lld}", 7, (long long)LARGEST_EXACT_INT);
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		need_api_reply(p, create_body(p, names[i], "config", i ? "{}" : spec));
+	need_api_reply(p, LIST);
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		need_api_reply(p, delete_body(p, names[i]));
+}
+
 static void play_objects(struct play *p)
 {
 	static const char *const names[] = { "a", "b", "c" };
@@ -119,6 +132,7 @@ static void play_objects(struct play *p)
 	for (int i = 0; i < 2 * HISTORY + 1; i++)
 		set_config(p, play_text(p, "config-%d", i));
 	exercise_api(p, API_LIST);
+	store_large_objects(p);
 }
 
 static void play_conflict(struct play *p)
@@ -133,6 +147,7 @@ static void play_conflict(struct play *p)
 	need_api_reply(p, update_body(p, "b", 2, config_spec(p)));
 	set_config(p, "b");
 	need_api_reply(p, update_body(p, "b", 2, config_spec(p)));
+	need_api_reply(p, update_body(p, "b", TWO_TO_THE_32 + cluster_now(p)->version, config_spec(p)));
 	exercise_api(p, API_UPDATE);
 }
 
@@ -254,17 +269,69 @@ static void play_restart(struct play *p)
 		"events, instead of comparing the whole state?");
 }
 
+/* Writes until every earlier event is gone. */
+static void overflow_history(struct play *p)
+{
+	for (int i = 0; i <= HISTORY; i++)
+		ask(p, apply_body(p, "noise", "config", config_spec(p)));
+}
+
+static void relist_after_long_partition(struct play *p)
+{
+	enum { PARTITION_MS = 65000 };
+	scale(p, "db", 1);
+	need_reconciled(p, "does n2 return to watching after a list, from that list's version?");
+	play_cut_off(p, lane_bit(CONTROLLER));
+	play_for(p, play_time_is_exact(p) ? PARTITION_MS : 200);
+	ask(p, delete_body(p, "db"));
+	scale(p, "web", 2);
+	overflow_history(p);
+	play_heal(p);
+	need_reconciled(p, "db was deleted and web scaled down, during a second and longer partition. When did n2 last send a "
+		"request? It must keep trying every few seconds. Does a new list also replace the deployments in its cache?");
+}
+
+static void relist_nothing(struct play *p)
+{
+	play_cut_off(p, lane_bit(CONTROLLER));
+	play_for(p, 200);
+	ask(p, delete_body(p, "web"));
+	for (int i = 0; i < 2; i++)
+		delete_pod(p, "web");
+	overflow_history(p);
+	ask(p, delete_body(p, "noise"));
+	play_heal(p);
+	play_for(p, 3000);
+	scale(p, "web", 2);
+	need_reconciled(p, "all objects were deleted during a partition, and web was then created again. Does an empty list "
+		"also replace the cache and its version?");
+}
+
 static void play_relist(struct play *p)
 {
 	begin_with(p, 3);
 	play_cut_off(p, lane_bit(CONTROLLER));
 	play_for(p, 200);
 	delete_pod(p, "web");
-	for (int i = 0; i <= HISTORY; i++)
-		ask(p, apply_body(p, "noise", "config", config_spec(p)));
+	overflow_history(p);
 	play_heal(p);
 	need_stable(p, "a pod was deleted during the partition, and that event is gone. Does n2 repeat a watch that timed "
 		"out, list again after error 22, and replace its whole cache?");
+	relist_after_long_partition(p);
+	relist_nothing(p);
+}
+
+/* The controller must list again while its writes are held. The list's reply may arrive after theirs. */
+static void relist_during_writes(struct play *p, const char *write, int replicas, bool holds_list)
+{
+	hold(p, CONTROLLER, API_SERVER, write);
+	scale(p, "web", replicas);
+	play_for(p, HOLD_MS / 3);
+	if (holds_list)
+		hold(p, API_SERVER, CONTROLLER, "list_ok");
+	overflow_history(p);
+	need_reconciled(p, "n2 had to list again while its writes were delayed. Does it stop waiting for a write whose event "
+		"is gone, once a list shows it?");
 }
 
 static void play_stale(struct play *p)
@@ -288,6 +355,10 @@ static void play_stale(struct play *p)
 	hold(p, CONTROLLER, API_SERVER, "delete");
 	scale(p, "web", 2);
 	need_reconciled(p, hint);
+
+	relist_during_writes(p, "create", 4, false);
+	relist_during_writes(p, "create", 6, true);
+	relist_during_writes(p, "delete", 3, true);
 }
 
 static void play_lost(struct play *p)
@@ -391,16 +462,44 @@ static void delay_messages(struct play *p)
 		bool is_reply = strstr(type, "_ok") != NULL;
 		if (!is_random)
 			hold(p, is_reply ? API_SERVER : CONTROLLER, is_reply ? CONTROLLER : API_SERVER, type);
-		play_for(p, HOLD_MS + rng_between(rng, 1, 100));
+		int64_t ms = HOLD_MS + rng_between(rng, 1, 100), first_ms = rng_between(rng, 1, ms - 1);
+		play_for(p, first_ms);
+		if (i < 2 && swarm_option(p, "the history overflows") && swarm_option(p, "during a rollout"))
+			overflow_history(p);
+		play_for(p, ms - first_ms);
 	}
 	play_heal(p);
 	play_for(p, HOLD_MS);
 }
 
+/* The controller's own writes overflow the history. It gets time for one write in each round trip. */
+static void play_large_cluster(struct play *p)
+{
+	enum { PODS = 70, DEPLOYMENTS = 18, POD_MS = 1000 };
+	static const char hint[] = "this run has many pods and deployments, and n2's own writes overflow the history. Is there "
+		"room for all of them, and does n2 stop waiting for a write once a list shows it?";
+	cluster_now(p)->checks_bounds = true;
+	cluster_now(p)->extra_ms = PODS * POD_MS;
+	kubelet_start(p);
+	scale(p, "web", PODS);
+	need_reconciled(p, hint);
+	deploy(p, "web", PODS, "v2", PODS / 2, PODS / 4);
+	need_reconciled(p, hint);
+	ask(p, delete_body(p, "web"));
+	for (int i = 0; i < DEPLOYMENTS; i++)
+		scale(p, play_text(p, "app%d", i), 1);
+	need_reconciled(p, hint);
+}
+
 /* A spec changes only while the controller is idle. Otherwise a write for the old spec could break the new bounds. */
 static void play_rollouts(struct play *p)
 {
-	static const char *const images[] = { "v1", "v1", "v2", "v3", BROKEN_IMAGE };
+	enum { LARGE_EVERY = 25 };
+	static const char *const images[] = { "v1", "v1", "v2", "v10", BROKEN_IMAGE };
+	if (play_time_is_exact(p) && play_seed(p) % LARGE_EVERY == LARGE_EVERY - 1) {
+		play_large_cluster(p);
+		return;
+	}
 	struct rng *rng = play_rng(p);
 	struct cluster *c = cluster_now(p);
 	c->checks_bounds = play_time_is_exact(p);
@@ -411,6 +510,8 @@ static void play_rollouts(struct play *p)
 		int surge = (int)rng_between(rng, 0, 2);
 		int unavailable = (int)rng_between(rng, !surge, 2);
 		deploy(p, "web", (int)rng_between(rng, 0, 5), image, surge, unavailable);
+		if (swarm_option(p, "two rollouts at a time"))
+			deploy(p, "db", 2 - round, round ? "v1" : "v10", round, 1 - round);
 		delay_messages(p);
 		if (strcmp(image, BROKEN_IMAGE) == 0)
 			c->checks_bounds &= await_stall(p);
@@ -442,7 +543,8 @@ static const struct part
 #define IN(group) .part = &(group), .nodes = 2
 
 static const struct test variants[] = {
-	{ IN(rollout), .play = play_rollouts, .network = { .mean_ns = NS_PER_MS, .dist = DIST_CONSTANT },
+	{ IN(rollout), .play = play_rollouts, .limit_ms = 300000,
+		.network = { .mean_ns = NS_PER_MS, .dist = DIST_CONSTANT },
 		.swarm = { .without = SWARM_ALL & ~SWARM_DELAY, .longest_ms = HOLD_MS, .no_backoff = true } },
 	{ 0 },
 };
@@ -459,7 +561,7 @@ static const struct test tests[] = {
 	{ .id = "level-restart", .title = "changes happen while the controller is down", .points = 9, IN(level),
 		.play = play_restart },
 	{ .id = "level-relist", .title = "the controller misses events", .points = 9, IN(level), .needs = MAY_MISS,
-		.play = play_relist },
+		.limit_ms = 180000, .play = play_relist },
 	{ .id = "stale-cache", .title = "the controller's cache lags behind", .points = 12, IN(stale),
 		.needs = MAY_MISS, .play = play_stale },
 	{ .id = "stale-lost", .title = "creates are lost", .points = 6, IN(stale), .needs = MAY_MISS, .play = play_lost },

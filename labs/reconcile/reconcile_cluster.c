@@ -98,7 +98,8 @@ static void check_bounds(struct play *p, const struct cluster *c, const struct a
 		fail_write(p, w, (struct finding){ .kind = FINDING_SAFETY, .rule = "no pod is created twice",
 			.expected = play_text(p, "at most %lld pods of %s with one image", replicas, d->name),
 			.seen = play_text(p, ", which makes %lld", (long long)pods.with_image),
-			.hint = "did the controller count pods in a stale cache, which did not show its own earlier writes yet?" });
+			.hint = "did the controller count pods in a stale cache, which did not show its own earlier writes yet? "
+				"That can be so after a list as well as after a watch" });
 	if (w->change == ADDED && pods.all > most)
 		fail_write(p, w, (struct finding){ .kind = FINDING_SAFETY, .rule = "a rollout respects max_surge",
 			.expected = play_text(p, "at most %lld pods of %s (replicas + max_surge)", most, d->name),
@@ -248,8 +249,8 @@ static int64_t last_write_ns(const struct cluster *c)
 
 static void need_quiet(struct play *p, int64_t quiet_ms, const char *hint)
 {
-	int64_t limit_ms = CONVERGE_MS + swarm_recovery_ms(p), until_ms = play_elapsed_ms(p) + limit_ms;
 	struct cluster *c = cluster_now(p);
+	int64_t limit_ms = CONVERGE_MS + swarm_recovery_ms(p) + c->extra_ms, until_ms = play_elapsed_ms(p) + limit_ms;
 	for (; play_elapsed_ms(p) < until_ms + quiet_ms; play_for(p, TICK_MS), cluster_now(p))
 		if (play_now(p) - last_write_ns(c) >= quiet_ms * NS_PER_MS && !find_difference(p, c))
 			return;

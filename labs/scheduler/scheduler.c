@@ -95,6 +95,11 @@ static void play_remote(struct play *p)
 	yarn_heartbeat(p, 0, 0);
 	for (int i = 0; i < 12; i++)
 		yarn_heartbeat(p, 1 + i % 2, 100);
+	if (!play_time_is_exact(p))
+		return;
+	JOB(.queue = yarn_of(p)->queues, .tasks = 300, .memory = 2, .local = 1);
+	for (int i = 0; i < 270; i++) /* its wait outgrows a byte */
+		yarn_heartbeat(p, 1 + i % 2, 100);
 }
 
 /* --- preemption --- */
@@ -109,6 +114,27 @@ static void need_guarantee(struct play *p, const struct yarn_queue *q)
 			.seen = play_text(p, "it has %d GB, while other queues exceed their guarantees", usage), .nodes = lane_bit(0),
 			.hint = "no task finishes in this test. Does the scheduler kill tasks to make room for the waiting queue"
 				IF_RESTART(", also after a restart") "?");
+}
+
+/* In any state: while no task finishes, a job that is owed room gets it within six heartbeats of each machine. */
+static void need_room_made(struct play *p)
+{
+	struct yarn *y = yarn_of(p);
+	for (const struct yarn_job *j; (j = yarn_owed_room(p, y));) {
+		int usage = yarn_queue_usage(y, j->queue), rounds = 0;
+		for (; rounds < 6 && yarn_owed_room(p, y) == j && yarn_queue_usage(y, j->queue) == usage; rounds++)
+			yarn_rounds(p, 1, 0);
+		if (yarn_queue_usage(y, j->queue) > usage)
+			continue;
+		if (yarn_owed_room(p, y) == j)
+			FAIL(p, .kind = FINDING_LIVENESS, .rule = "no starvation: a queue with preempt gets its guarantee",
+				.expected = play_text(p, "room for a task of %s (%d GB), because %s uses %d GB of its guaranteed %d",
+					j->name, j->memory, j->queue->name, usage, j->queue->guarantee), .nodes = lane_bit(0),
+				.seen = "none after six heartbeats of each machine, although other queues can spare enough on one of them",
+				.hint = "may a task preempt if it reaches the guarantee exactly, and a victim's queue fall to exactly its "
+					"own? Does the search for victims count the free memory, and go on past a job that cannot be spared?");
+		return;
+	}
 }
 
 static void play_preempt(struct play *p)
@@ -152,6 +178,42 @@ static void play_lost(struct play *p)
 		yarn_random_step(p);
 }
 
+/* The scheduler crashes after each heartbeat of a wait, although none of them launches anything. */
+static void restart_while_waiting(struct play *p, const struct yarn_queue *q)
+{
+	yarn_rounds(p, 3, 100);
+	JOB(.queue = q, .tasks = 2, .memory = 1, .local = 1u << (MACHINES_MAX - 1));
+	for (int i = 0; i < LOCALITY_DELAY + 3; i++) {
+		yarn_heartbeat(p, i % 2, 100);
+		play_kill(p, 0);
+		play_start(p, 0);
+	}
+}
+
+/* Many queues, jobs and machines, of which one is large. The queues' ratios are close to each other. Machines report
+ * in reverse order at first, so m10 precedes m1. */
+static void grow_cluster(struct play *p)
+{
+	enum { IDLE_MS = 700000 };
+	struct yarn *y = yarn_of(p);
+	int first = y->queue_count;
+	yarn_add_machines(p, MACHINES_MAX - y->machine_count - 1, 4);
+	yarn_add_machines(p, 1, 270);
+	while (y->queue_count < QUEUES_MAX)
+		QUEUE(play_text(p, "team%d", 13 - y->queue_count), .guarantee = yarn_between(p, 101, 140), .limit = 1000,
+			.is_fair = y->queue_count % 2);
+	while (y->job_count < JOBS_MAX)
+		JOB(.queue = &y->queues[first + y->job_count % (y->queue_count - first)], .tasks = 6, .memory = 1,
+			.local = y->job_count % 5 == 0);
+	for (int m = MACHINES_MAX - 1; m >= 0; m--)
+		yarn_heartbeat(p, m, 0);
+	play_for(p, IDLE_MS); /* without expiry_ms, no machine expires */
+	yarn_heartbeat(p, 2, 100);
+	play_kill(p, 0);
+	play_start(p, 0);
+	yarn_rounds(p, 1, 30);
+}
+
 static void play_restart(struct play *p)
 {
 	yarn_add_machines(p, 2, 2);
@@ -162,6 +224,33 @@ static void play_restart(struct play *p)
 	yarn_client(p)->tears = true;
 	JOB(.queue = QUEUE("dev", .guarantee = 2, .is_fair = true), .tasks = 6, .memory = 1);
 	yarn_rounds(p, 2, 50);
+	yarn_client(p)->restarts = yarn_client(p)->tears = false;
+	restart_while_waiting(p, yarn_of(p)->queues);
+	if (!play_time_is_exact(p))
+		return;
+	yarn_of(p)->suspect = "this run has dozens of jobs and many queues and machines, some with similar names. Is there "
+		"room for all of them and for long replies, and does no machine expire?";
+	grow_cluster(p);
+}
+
+/* Two queues have filled the cluster with tasks of several sizes, before a third asks for its guarantee. One run in
+ * four has large machines, where a task needs dozens of victims. */
+static void reclaim_from_many(struct play *p)
+{
+	int scale = yarn_between(p, 0, 3) ? 1 : 8;
+	yarn_add_machines(p, 2, scale * yarn_between(p, 4, 7));
+	const struct yarn_queue *dev = QUEUE("dev", .guarantee = yarn_between(p, 1, 3), .limit = 1000, .is_fair = true),
+		*test = QUEUE("test", .guarantee = yarn_between(p, 1, 3), .limit = 1000, .preempts = yarn_between(p, 0, 1));
+	for (int i = 0; i < 4; i++)
+		JOB(.queue = yarn_between(p, 0, 1) ? dev : test, .tasks = scale * yarn_between(p, 1, 6),
+			.memory = yarn_between(p, 1, 2));
+	yarn_rounds(p, 1, 0);
+	JOB(.queue = QUEUE("prod", .guarantee = scale * 4, .preempts = true), .tasks = 4,
+		.memory = scale * yarn_between(p, 1, 4));
+	while (yarn_is_stormy(p))
+		yarn_rounds(p, 1, 0);
+	yarn_client(p)->loss_percent = 0;
+	need_room_made(p);
 }
 
 /* The waiting queue's input is on one machine, so it must also preempt on remote ones. */
@@ -187,8 +276,9 @@ static void play_storm(struct play *p)
 	yarn_client(p)->loss_percent = swarm_option(p, "lost replies") ? 15 : 0;
 	storm_begin(p, STORM, STORM_MS, NULL);
 	yarn_client(p)->storm_until_ns = storm_now(p) + STORM_MS * NS_PER_MS;
-	if (swarm_option(p, "reclaiming") && yarn_between(p, 0, 3) == 0) {
-		reclaim_in_storm(p);
+	yarn_of(p)->has_similar_names = swarm_option(p, "similar names");
+	if (swarm_option(p, "reclaiming") && yarn_between(p, 0, 1) == 0) {
+		(yarn_between(p, 0, 2) ? reclaim_from_many : reclaim_in_storm)(p);
 		return;
 	}
 	yarn_begin_random(p);
@@ -196,6 +286,8 @@ static void play_storm(struct play *p)
 		yarn_random_step(p);
 	for (int i = 0; i < 20; i++)
 		yarn_random_step(p);
+	yarn_client(p)->loss_percent = 0;
+	need_room_made(p);
 }
 
 /* A job that was rejected must not be launched. */
@@ -254,7 +346,8 @@ static const struct test tests[] = {
 	{ .id = "preempt-reclaim", .title = "a queue reclaims its guarantee", .points = 10, IN(preempt, play_preempt) },
 	{ .id = "preempt-restraint", .title = "no task is killed in vain", .points = 6, IN(preempt, play_restraint) },
 	{ .id = "recover-lost", .title = "replies are lost", .points = 6, IN(recover, play_lost) },
-	{ .id = "recover-restart", .title = "the scheduler crashes", .points = 6, IN(recover, play_restart) },
+	{ .id = "recover-restart", .title = "the scheduler crashes", .points = 6, IN(recover, play_restart),
+		.limit_ms = 900000 },
 	{ .id = "recover-garbage", .title = "malformed requests are harmless", .points = 3, IN(recover, NULL),
 		.day = { .clients = 1, .asks = valid_requests, .garbage = true, .answered = 100 } },
 	{ STORMS, .points = 8, IN(recover, play_storm), .swarm = { .longest_ms = 1000, .no_backoff = true } },

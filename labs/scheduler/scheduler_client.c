@@ -5,7 +5,7 @@
 #include "swarm.h"
 #include "weather.h"
 
-enum { NO_LIMIT = 100, PATIENCE_MS = 200, PAUSE_MS = 20 };
+enum { NO_LIMIT = 100, PATIENCE_MS = 200, PAUSE_MS = 20, RANDOM_QUEUES = 3 };
 
 struct yarn_client *yarn_client(struct play *p)
 {
@@ -98,16 +98,25 @@ const struct yarn_queue *yarn_add_queue(struct play *p, struct yarn_queue queue)
 	return &y->queues[y->queue_count++];
 }
 
-void yarn_submit(struct play *p, struct yarn_job job)
+/* Not in alphabetical order, so that sorting by name is not FIFO. */
+static const char *job_name(struct play *p, int index)
 {
-	/* Not in alphabetical order, so that sorting by name is not FIFO. */
-	static const char *const names[JOBS_MAX] = {
+	static const char *const similar[RANDOM_JOBS] = {
+		"sort-10", "sort", "sort-1", "20", "2", "Sort", "sort-100", "1", "re-sort", "sort 1", "10", "s",
+	}, *const names[RANDOM_JOBS] = {
 		"sort", "grep", "train", "join", "scan", "etl", "rank", "crawl", "merge", "audit", "stats", "index",
 	};
+	if (index >= RANDOM_JOBS)
+		return play_text(p, "nightly-report-of-the-data-warehouse-%d", JOBS_MAX - index);
+	return yarn_of(p)->has_similar_names ? similar[index] : names[index];
+}
+
+void yarn_submit(struct play *p, struct yarn_job job)
+{
 	struct yarn *y = yarn_of(p);
 	const char *local = "";
 	assert(y->job_count < JOBS_MAX);
-	job.name = names[y->job_count];
+	job.name = job_name(p, y->job_count);
 	for (int m = 0; m < MACHINES_MAX; m++)
 		if (job.local >> m & 1)
 			local = play_text(p, "%s%s\"m%d\"", local, *local ? "," : "", m + 1);
@@ -185,17 +194,19 @@ void yarn_submit_random(struct play *p)
 	job.memory = yarn_between(p, 1, (int)swarm_range(p, "memory", 1, 3, 4));
 	job.local = yarn_between(p, 0, 1) ? 1u << yarn_between(p, 0, y->machine_count - 1) : 0;
 	if (job.local && yarn_between(p, 0, 2) == 0) /* the second machine may be one that never reports */
-		job.local |= 1u << yarn_between(p, 0, MACHINES_MAX - 1);
+		job.local |= 1u << (yarn_between(p, 0, 1) ? yarn_between(p, 0, 3) : MACHINES_MAX - 1);
 	yarn_submit(p, job);
 }
 
 /* The guarantees add up to at most the cluster's memory. */
 void yarn_begin_random(struct play *p)
 {
-	static const char *const names[QUEUES_MAX] = { "prod", "dev", "test" };
+	static const char *const usual[RANDOM_QUEUES] = { "prod", "dev", "test" },
+		*const similar[RANDOM_QUEUES] = { "prod-eu", "prod", "prod-eu2" };
+	const char *const *names = yarn_of(p)->has_similar_names ? similar : usual;
 	for (int i = 0; i < 3; i++)
 		yarn_add_machines(p, 1, yarn_between(p, 4, 6));
-	for (int i = 0, count = yarn_between(p, 1, QUEUES_MAX); i < count; i++) {
+	for (int i = 0, count = yarn_between(p, 1, RANDOM_QUEUES); i < count; i++) {
 		struct yarn_queue queue = { .name = names[i], .guarantee = yarn_between(p, 1, 4) };
 		queue.limit = yarn_between(p, 0, 2) ? NO_LIMIT : yarn_between(p, 4, 8);
 		queue.is_fair = yarn_between(p, 0, 1);
@@ -224,7 +235,7 @@ static void repeat_name(struct play *p)
 void yarn_random_step(struct play *p)
 {
 	const struct yarn *y = yarn_of(p);
-	if (y->job_count < JOBS_MAX && yarn_between(p, 1, 6) == 1)
+	if (y->job_count < RANDOM_JOBS && yarn_between(p, 1, 6) == 1)
 		yarn_submit_random(p);
 	else if (yarn_client(p)->repeats_names && yarn_between(p, 1, 12) == 1)
 		repeat_name(p);

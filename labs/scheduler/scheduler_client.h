@@ -6,6 +6,8 @@
 
 #include "scheduler_rules.h"
 
+enum { RANDOM_JOBS = 12 }; /* the most that a random workload submits */
+
 struct yarn_client {
 	struct yarn yarn;
 	int64_t storm_until_ns; /* on the storm clock; 0: every request must be answered */

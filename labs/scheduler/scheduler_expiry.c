@@ -124,7 +124,7 @@ static void play_random(struct play *p)
 	report(p, &l, ALL_MACHINES, 0);
 	for (int i = 0; i < 30; i++) {
 		unsigned machines = (unsigned)yarn_between(p, 1, ALL_MACHINES);
-		if (yarn_of(p)->job_count < JOBS_MAX && i % 3 == 0)
+		if (yarn_of(p)->job_count < RANDOM_JOBS && i % 3 == 0)
 			yarn_submit_random(p);
 		period(p, &l, machines, 30);
 		report(p, &l, machines, 30);

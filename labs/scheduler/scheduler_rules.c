@@ -118,6 +118,8 @@ static _Noreturn void fail_decision(const struct decision *d, struct finding f)
 	else if (d->y->repeated)
 		f.hint = play_text(d->p, "%s Also, a request repeated the name %s. Did that change anything?", f.hint,
 			d->y->repeated);
+	if (d->y->has_similar_names)
+		f.hint = play_text(d->p, "%s (In this run, some names are numbers, or begin with another name.)", f.hint);
 	play_fail_ops(d->p, OPS(d->op), f);
 }
 
@@ -156,6 +158,22 @@ static void check_resources(const struct decision *d, const struct yarn_job *j)
 			.hint = "does the check of the limit include the new task, and the queue's tasks on all machines?");
 }
 
+/* The job was passed over. If only its wait makes it eligible, a restart may have lost that. */
+static const char *ask_about_wait(const struct decision *d, const struct yarn_job *j, const char *hint)
+{
+	const struct history *h = play_history(d->p);
+	uint64_t kill = last_event(d->p, EVENT_KILL, LANE_NONE, LANE_NONE, d->op->call_seq);
+	int since_restart = 0;
+	for (size_t i = history_count(h); i-- > 0 && since_restart <= LOCALITY_DELAY + 1;)
+		since_restart += history_at(h, i)->call_seq > kill && history_at(h, i)->status == OP_OK &&
+			strcmp(history_at(h, i)->f, "heartbeat") == 0;
+	if (!kill || is_local(j, d->machine) || since_restart > LOCALITY_DELAY + 1)
+		return hint;
+	return play_text(d->p, "%s has waited for %d heartbeats, only %d of them since the scheduler restarted. Does it save "
+		"the waits at every heartbeat, also one that changes nothing else? If so: %s", j->name, j->least_wait,
+		since_restart, hint);
+}
+
 static void check_queue_order(const struct decision *d, const struct yarn_job *j)
 {
 	const struct yarn_job *waiting = queue_ahead(d, j->queue);
@@ -167,10 +185,10 @@ static void check_queue_order(const struct decision *d, const struct yarn_job *j
 			q->name, yarn_queue_usage(d->y, q), q->guarantee, waiting->name),
 		.seen = play_text(d->p, "a task goes to %s in %s, which already uses %d of %d", j->name, j->queue->name,
 			yarn_queue_usage(d->y, j->queue), j->queue->guarantee),
-		.hint = waiting->memory > free_memory(d) ?
+		.hint = ask_about_wait(d, waiting, waiting->memory > free_memory(d) ?
 			"the waiting task does not fit yet. If smaller tasks take every gap, when will it?" :
-			"does the scheduler compare the queues' usage / guarantee again before each task? Does it skip a queue only "
-			"if its next task would exceed the limit?");
+			"does the scheduler compare the queues' usage / guarantee without rounding, again before each task? Does it "
+			"skip a queue only if its next task would exceed the limit?"));
 }
 
 static void check_job_order(const struct decision *d, const struct yarn_job *j)
@@ -180,13 +198,15 @@ static void check_job_order(const struct decision *d, const struct yarn_job *j)
 		FAIL_DECISION(d, .rule = "FIFO: the oldest job of a queue goes first",
 			.expected = play_text(d->p, "%s is served first: it is older, and has a pending task", other->name),
 			.seen = play_text(d->p, "a task goes to %s", j->name),
-			.hint = "are the jobs in order of submission? Is a job skipped because its task does not fit yet, or "
-				"because the scheduler has miscounted its tasks or its wait?");
+			.hint = ask_about_wait(d, other, "are the jobs in order of submission? Is a job skipped because its task does "
+				"not fit yet, or because the scheduler has miscounted its tasks or its wait?"));
 	if (other)
 		FAIL_DECISION(d, .rule = "fairness: the job with the least memory goes first",
 			.expected = play_text(d->p, "%s is served first: it uses %d GB", other->name, job_usage(other)),
 			.seen = play_text(d->p, "a task goes to %s, which already uses %d GB", j->name, job_usage(j)),
-			.hint = "does the scheduler compare memory, not the number of tasks, again before each task?");
+			.hint = ask_about_wait(d, other,
+				"does the scheduler compare memory, not the number of tasks, again before each task? Does it count the "
+				"tasks on all machines?"));
 }
 
 static void launch(const struct decision *d, struct yarn_job *j)
@@ -196,7 +216,8 @@ static void launch(const struct decision *d, struct yarn_job *j)
 		FAIL_DECISION(d, .rule = "locality: a job waits for a machine that has its input",
 			.expected = play_text(d->p, "%s passes up other machines for %d heartbeats", j->name, LOCALITY_DELAY),
 			.seen = play_text(d->p, "it gets a remote task after %d", j->most_wait),
-			.hint = "does the job's wait begin at its submission, and again at each local launch?");
+			.hint = "does the job's wait begin at its submission, and again at each local launch?"
+				IF_RESTART(" Is it saved after the launch?") " A machine is local only if its whole name is in `local`");
 	check_queue_order(d, j);
 	check_job_order(d, j);
 	j->running[d->machine]++;
@@ -206,7 +227,8 @@ static void launch(const struct decision *d, struct yarn_job *j)
 
 static const char *why_idle(const struct decision *d, const struct yarn_job *next)
 {
-	const char *hint = !is_local(next, d->machine) ? "this job's delay is over. Does it ever accept a remote machine?" :
+	const char *hint = !is_local(next, d->machine) ? "this job's delay is over. Does it ever accept a remote machine, "
+		"and keep doing so until its next local launch?" :
 		"does the scheduler fill the machine, even beyond a queue's guarantee? Is a task pending again if it was killed, "
 		"or if its launch was lost?";
 	for (const struct yarn_job *j = d->y->jobs; j < d->y->jobs + d->y->job_count; j++)
@@ -227,7 +249,7 @@ static void check_work_conservation(const struct decision *d)
 		if (j && !queue_ahead(d, q))
 			FAIL_DECISION(d, .kind = FINDING_LIVENESS, .rule = "work conservation: no memory is idle while a task can use it",
 				.expected = play_text(d->p, "another launch: %s has %d tasks of %d GB pending", j->name, pending(j), j->memory),
-				.seen = play_text(d->p, "%d GB stay free", free_memory(d)), .hint = why_idle(d, j));
+				.seen = play_text(d->p, "%d GB stay free", free_memory(d)), .hint = ask_about_wait(d, j, why_idle(d, j)));
 	}
 }
 
@@ -283,6 +305,54 @@ static void check_kills_needed(const struct decision *d, int largest_victim, int
 		FAIL_DECISION(d, .rule = "preemption kills no more than it needs", .expected = "kills only to restore a guarantee",
 			.seen = play_text(d->p, "that takes %d GB, and %d GB were free without one of the kills", needed, room),
 			.hint = "does the scheduler stop killing when the task fits? Does it kill although the task already fits?");
+}
+
+/* The least memory that the queue's tasks on this machine give up, if they are killed in any order while it can spare
+ * them. */
+static int sure_to_free(const struct decision *d, const struct yarn_queue *q)
+{
+	int spare = yarn_queue_usage(d->y, q) - q->guarantee, here = 0, largest = 0, count = 0;
+	for (const struct yarn_job *j = d->y->jobs; j < d->y->jobs + d->y->job_count; j++)
+		if (j->queue == q && j->running[d->machine]) {
+			here += j->running[d->machine] * j->memory;
+			count += j->running[d->machine];
+			largest = j->memory > largest ? j->memory : largest;
+		}
+	if (here <= spare)
+		return here;
+	if (spare < largest || !here)
+		return 0;
+	return here == count * largest ? spare / largest * largest : spare - largest + 1;
+}
+
+/* The job that is next however ties are broken and waits are counted; or NULL. */
+static const struct yarn_job *only_next_job(const struct decision *d)
+{
+	const struct yarn_job *next = NULL;
+	for (const struct yarn_job *j = d->y->jobs; j < d->y->jobs + d->y->job_count; j++) {
+		if (!may_lead_queue(d, j) || exceeds_limit(d, j) || queue_ahead(d, j->queue))
+			continue;
+		if (next)
+			return NULL;
+		next = j;
+	}
+	return next && waiting_job(d, next->queue) == next ? next : NULL;
+}
+
+const struct yarn_job *yarn_owed_room(struct play *p, struct yarn *y)
+{
+	for (int machine = 0; machine < y->machine_count; machine++) {
+		const struct decision d = { p, y, machine, NULL };
+		const struct yarn_job *j = only_next_job(&d);
+		if (!j || !j->queue->preempts || yarn_queue_usage(y, j->queue) + j->memory > j->queue->guarantee)
+			continue;
+		int room = free_memory(&d);
+		for (int i = 0; i < y->queue_count; i++)
+			room += sure_to_free(&d, &y->queues[i]);
+		if (room >= j->memory)
+			return j;
+	}
+	return NULL;
 }
 
 /* --- expired machines --- */

@@ -7,7 +7,7 @@
 
 #include "lab.h"
 
-enum { MACHINES_MAX = 4, QUEUES_MAX = 3, JOBS_MAX = 12 };
+enum { MACHINES_MAX = 18, QUEUES_MAX = 10, JOBS_MAX = 70 };
 enum { LOCALITY_DELAY = 5 }; /* heartbeats for which a job passes up remote machines */
 
 struct yarn_queue {
@@ -34,6 +34,7 @@ struct yarn {
 	int memory[MACHINES_MAX];       /* of m1, m2, ... */
 	int queue_count, job_count, machine_count;
 	unsigned expired;     /* a bit for each machine that has expired and not yet reported that it is empty */
+	bool has_similar_names; /* those of jobs and queues are prefixes of each other, or numbers */
 	const char *repeated; /* the last known name that was sent again; or NULL */
 	const char *suspect;  /* a question that precedes the hint of any failure; or NULL */
 };
@@ -41,6 +42,8 @@ struct yarn {
 int yarn_queue_usage(const struct yarn *, const struct yarn_queue *);
 /* Checks the reply to a machine's heartbeat, and carries out its kills and launches. */
 void yarn_apply_reply(struct play *, struct yarn *, int machine, const struct op *);
+/* A job for which any scheduler can and must make room on some machine, by preemption; or NULL. */
+const struct yarn_job *yarn_owed_room(struct play *, struct yarn *);
 /* The machine's running tasks become orphans. */
 void yarn_expire(struct yarn *, int machine);
 /* The scheduler may have processed a heartbeat, but the machine has received no reply. */

@@ -9,7 +9,7 @@
 #include "swarm.h"
 #include "validation.h"
 
-enum { HOLD_MS = 400, IN_FLIGHT_MS = 20, HALF = CREDITS / 2 };
+enum { HOLD_MS = 400, IN_FLIGHT_MS = 20, HALF = CREDITS / 2, BACKLOG = 20 };
 enum { EVERYTHING = WITH_WATERMARKS | WITH_LATE_EVENTS | WITH_SINK };
 
 static const struct call calls[] = {
@@ -98,6 +98,10 @@ static void play_skew(struct play *p)
 		stream_feed(j, stream_slowest(j, &j->now), 15);
 		stream_need_results(j);
 	}
+	stream_feed(j, stream_slowest(j, &j->now), 15);
+	stream_stall(j); /* a source that is silent for long still holds the watermark back */
+	stream_feed(j, any_source(j), 15);
+	stream_need_results(j);
 }
 
 /* --- part 3: barriers --- */
@@ -117,6 +121,12 @@ static void play_restore(struct play *p)
 	flow(j, 5);
 	stream_crash_after_barrier(j);
 	flow(j, 2);
+	stream_checkpoint(j);
+	for (int i = 0; i < BACKLOG; i++) { /* none of these completes */
+		stream_feed(j, any_source(j), 1);
+		stream_await_checkpoint(j);
+	}
+	recover(j, scene_all(p));
 }
 
 /* The slowest source sends its barrier first, so the watermarks behind the barrier could fire windows. */
@@ -143,6 +153,11 @@ static void play_align(struct play *p)
 	recover(j, 0);
 	flow(j, 2);
 	stream_checkpoint(j);
+	begin_alignment(j);
+	stream_stall(j);
+	stream_checkpoint(j);
+	stream_need_results(j);
+	recover(j, 0);
 }
 
 static void play_stale(struct play *p)
@@ -189,6 +204,10 @@ static void play_commit(struct play *p)
 	commit(j, second);
 	commit(j, flow_and_checkpoint(j));
 	commit(j, third);
+	struct position last = flow_and_checkpoint(j);
+	stream_stall(j);
+	stream_need_safe_results(j);
+	commit(j, last);
 }
 
 /* n1 crashes before a commit, after one, and before the coordinator has heard of its checkpoint. */
@@ -278,6 +297,10 @@ static void play_blocked_channel(struct play *p)
 		stream_need_results(j);
 	}
 	need_credits_back(j, blocked);
+	overload_blocked_channel(j, blocked);
+	stream_stall(j);
+	stream_need_backpressure(j, blocked, stream_records_behind_barrier(j, blocked), "behind its barrier",
+		"does only n1 return credits, and only for records that it has processed?");
 }
 
 /* --- the randomized test --- */
@@ -349,12 +372,47 @@ static void take_step(struct stream_job *j, enum step step, struct position *pre
 		stream_need_safe_results(j);
 }
 
+/* Hundreds of rows are open, because all sources but one run far ahead. They fire in many transactions, whose commits
+ * are lost. The job is restored in each of these states. */
+static void play_backlog(struct play *p, unsigned features)
+{
+	enum { EVENTS_EACH = 360 };
+	struct stream_job *j = stream_new(p, EVERYTHING | features);
+	int last = any_source(j);
+	for (int source = 1; source < play_nodes(p); source++)
+		stream_feed(j, source, source == last ? 0 : EVENTS_EACH);
+	stream_checkpoint(j);
+	recover(j, scene_all(p));
+	for (int i = 0; i < BACKLOG; i++) {
+		stream_feed(j, last, EVENTS_EACH / BACKLOG);
+		stream_checkpoint(j);
+	}
+	stream_need_results(j);
+	if (rng_below(play_rng(p), 2))
+		commit(j, j->completed);
+	for (int i = 0; i < 2; i++)
+		recover(j, scene_all(p));
+}
+
+static unsigned storm_features(struct play *p)
+{
+	bool is_extreme = swarm_option(p, "extreme numbers");
+	return EVERYTHING | WITH_CREDITS | (swarm_option(p, "gaps") ? WITH_GAPS : 0) |
+		(is_extreme && swarm_option(p, "any numbers") ? WITH_ANY_NUMBERS : 0) |
+		(is_extreme && swarm_option(p, "large times") ? WITH_LARGE_TIMES : 0);
+}
+
 static void play_storm(struct play *p)
 {
+	enum { BACKLOG_EVERY = 40 };
 	static const unsigned weights[STEPS] = { 8, 3, 12, 1, 4, 2, 3, 1, 3 };
-	struct stream_job *j = stream_new(p, EVERYTHING | WITH_CREDITS | (swarm_option(p, "gaps") ? WITH_GAPS : 0) |
-		(swarm_option(p, "any numbers") && swarm_option(p, "extreme numbers") ? WITH_ANY_NUMBERS : 0));
+	if (play_time_is_exact(p) && play_seed(p) % BACKLOG_EVERY == BACKLOG_EVERY / 4) {
+		play_backlog(p, play_seed(p) / BACKLOG_EVERY % 2 ? WITH_MANY_KEYS : 0);
+		return;
+	}
+	struct stream_job *j = stream_new(p, storm_features(p));
 	struct position previous = { 0 };
+	j->started.checkpoint = swarm_option(p, "checkpoint IDs pass 9") ? 7 : 0;
 	play_note(p, "this lab's storm delays channels, pauses n1, and crashes nodes before a restore");
 	for (int i = 0; i < 30; i++)
 		take_step(j, (enum step)swarm_operation(p, play_rng(p), weights, STEPS), &previous);
@@ -396,7 +454,7 @@ static const struct part
 
 #define FIFO(n) .nodes = (n), \
 	.network = { .mean_ns = 4 * NS_PER_MS, .jitter_ns = 3 * NS_PER_MS, .dist = DIST_UNIFORM, .in_order = true }
-#define PLAY(in, n, fn) .part = &(in), FIFO(n), .needs = MAY_MISS, .play = (fn)
+#define PLAY(in, n, fn) .part = &(in), FIFO(n), .needs = MAY_MISS, .limit_ms = LAB_LIMIT_MS * 2, .play = (fn)
 
 static const struct test explored[] = {
 	{ FIFO(3), .play = play_explored, .swarm = { .without = SWARM_ALL & ~SWARM_DELAY, .longest_ms = HOLD_MS } }, { 0 },
@@ -421,7 +479,7 @@ static const struct test tests[] = {
 	{ .id = "credit-pause", .title = "n1 stops processing", .points = 8, PLAY(credit, 3, play_pause_operator) },
 	{ .id = "credit-align", .title = "alignment blocks one channel", .points = 6, PLAY(credit, 3, play_blocked_channel) },
 
-	{ STORMS, .points = 10, FIFO(3), .play = play_storm,
+	{ STORMS, .points = 10, FIFO(3), .limit_ms = 3600000, .play = play_storm,
 		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_ALL & ~SWARM_DELAY, .explored = explored } },
 	{ 0 },
 };

@@ -9,7 +9,7 @@ enum {
 	OPERATOR = 0, STREAM_NODES = 5,
 	WINDOW = 10, DISORDER = 5, CREDITS = 8, /* the lesson's constants */
 	CATCH_UP_MS = 3000,                     /* the lesson's bound on every wait */
-	KEYS = 3, EVENTS_MAX = 400, STEP_MAX = 6, GAP_MAX = 45,
+	KEYS = 3, MANY_KEYS = 70, EVENTS_MAX = 400, STEP_MAX = 6, GAP_MAX = 45,
 	GAPS_UNTIL = 600, /* no gap begins after this time */
 	WINDOWS = (GAPS_UNTIL + GAP_MAX + EVENTS_MAX * STEP_MAX) / WINDOW + 1
 };
@@ -18,6 +18,8 @@ enum {
 enum { WITH_WATERMARKS = 1, WITH_LATE_EVENTS = 2, WITH_SINK = 4, WITH_CREDITS = 8 };
 /* Unusual input: keys and values that are zero, negative or large; gaps in event time and in the checkpoint IDs. */
 enum { WITH_ANY_NUMBERS = 16, WITH_GAPS = 32 };
+/* Event times pass 2^32. There are MANY_KEYS keys, and event time advances slowly. */
+enum { WITH_LARGE_TIMES = 64, WITH_MANY_KEYS = 128 };
 
 struct input_event {
 	int key;           /* an index into the job's keys */
@@ -42,7 +44,9 @@ struct position {
 struct stream_job {
 	struct play *p;
 	unsigned features;
-	int64_t keys[KEYS];
+	int64_t keys[MANY_KEYS];
+	int key_count;
+	int64_t origin;     /* added to every time in a request or a verdict */
 	struct input inputs[STREAM_NODES];
 	struct position now, started, completed, committed;
 	lane_set triggered; /* the sources that have sent the barrier of `started`; 0: no checkpoint is in progress */
@@ -51,6 +55,7 @@ struct stream_job {
 	bool torn;          /* it has done so */
 	bool delayed;       /* messages were delayed since the last time that n1 had caught up */
 	bool stale;         /* that was so at a restore */
+	bool stalled;       /* the run has had a minute without requests */
 	const struct op *restored; /* n1's latest restore, or NULL */
 };
 
@@ -59,6 +64,8 @@ struct stream_job {
 /* In the run's arena. */
 struct stream_job *stream_new(struct play *, unsigned features);
 lane_set stream_sources(const struct stream_job *);
+/* Nothing happens for over a minute, which is longer than any timeout that a node may have. Only in simulated time. */
+void stream_stall(struct stream_job *);
 /* Offers the source its next event. False: it has no credit. */
 bool stream_offer(struct stream_job *, int source);
 /* The source must accept so many events, each within CATCH_UP_MS. */
@@ -90,6 +97,10 @@ void stream_crash_after_barrier(struct stream_job *);
 /* --- checking n1's results (stream_results.c) --- */
 
 int64_t stream_watermark(const struct stream_job *, const struct position *, int source);
+/* The same, as the nodes see it. */
+long long stream_shown_watermark(const struct stream_job *, int source);
+/* The hint, with what is unusual about this run. */
+const char *stream_hint(const struct stream_job *, const char *hint);
 /* The source with the lowest watermark. */
 int stream_slowest(const struct stream_job *, const struct position *);
 /* Reads the results, and checks the safety rules. */

@@ -2,6 +2,7 @@
  * knows exactly which events precede each barrier. */
 #include "stream.h"
 
+#include "parts/edge_values.h"
 #include "scene.h"
 #include "weather.h"
 
@@ -13,7 +14,13 @@ struct stream_job *stream_new(struct play *p, unsigned features)
 	j->p = p;
 	j->features = features;
 	static const int64_t usual[KEYS] = { 1, 2, 3 }, unusual[KEYS] = { 0, -1, 65536 };
-	memcpy(j->keys, features & WITH_ANY_NUMBERS ? unusual : usual, sizeof j->keys);
+	j->key_count = features & WITH_MANY_KEYS ? MANY_KEYS : KEYS;
+	for (int i = 0; i < j->key_count; i++)
+		j->keys[i] = i >= KEYS ? i + 1 : features & WITH_ANY_NUMBERS ? unusual[i] : usual[i];
+	if (features & WITH_LARGE_TIMES) {
+		j->origin = (TWO_TO_THE_32 / WINDOW - 2) * WINDOW;
+		j->keys[KEYS - 1] = j->keys[0] + TWO_TO_THE_32;
+	}
 	j->can_tear = (features & WITH_SINK) && play_watch_writes(p, lane_bit(OPERATOR));
 	return j;
 }
@@ -21,6 +28,15 @@ struct stream_job *stream_new(struct play *p, unsigned features)
 lane_set stream_sources(const struct stream_job *j)
 {
 	return lanes_all_nodes(play_lanes(j->p)) & ~lane_bit(OPERATOR);
+}
+
+void stream_stall(struct stream_job *j)
+{
+	enum { STALL_MS = 65000 };
+	if (!play_time_is_exact(j->p))
+		return;
+	play_for(j->p, STALL_MS);
+	j->stalled = true;
 }
 
 static const json_t *need_reply(struct play *p, const struct op *op)
@@ -35,7 +51,7 @@ static const json_t *need_reply(struct play *p, const struct op *op)
 /* Unusual values often cancel each other out. */
 static int64_t random_value(const struct stream_job *j)
 {
-	static const int64_t unusual[] = { 0, 0, 1, 1, -1, -1, -50, 2000000000 };
+	static const int64_t unusual[] = { 0, 0, 1, 1, -1, -1, -50, 2000000000, -5000000000 };
 	struct rng *rng = play_rng(j->p);
 	return j->features & WITH_ANY_NUMBERS ? unusual[rng_below(rng, ARRAY_LEN(unusual))] : rng_between(rng, 1, 99);
 }
@@ -47,14 +63,14 @@ static void generate(struct stream_job *j, struct input *in)
 	int64_t watermark = in->count ? in->events[in->count - 1].watermark : 0;
 	int64_t earliest = watermark - (j->features & WITH_LATE_EVENTS ? 2 : 0);
 	struct input_event *e = &in->events[in->count++];
-	in->clock += rng_between(rng, 0, STEP_MAX);
+	in->clock += j->features & WITH_MANY_KEYS ? in->count % 16 == 0 : rng_between(rng, 0, STEP_MAX);
 	if ((j->features & WITH_GAPS) && in->clock < GAPS_UNTIL && rng_below(rng, 10) == 0)
 		in->clock += rng_between(rng, WINDOW, GAP_MAX);
 	if ((j->features & WITH_GAPS) && (j->features & WITH_LATE_EVENTS) && rng_below(rng, 8) == 0)
 		earliest -= 2 * WINDOW;
 	e->time = rng_below(rng, 2) ? in->clock : earliest + rng_between(rng, 0, 3);
 	e->time = e->time < 0 ? 0 : e->time > in->clock ? in->clock : e->time;
-	e->key = (int)rng_below(rng, KEYS);
+	e->key = (int)rng_below(rng, (uint64_t)j->key_count);
 	e->value = random_value(j);
 	e->late = e->time < watermark;
 	e->watermark = e->time - DISORDER > watermark ? e->time - DISORDER : watermark;
@@ -67,9 +83,9 @@ static void need_lateness(struct stream_job *j, const struct op *op, const struc
 		return;
 	FAIL_OPS(p, OPS(op), .rule = "Late events: an event is late if it is behind its source's watermark",
 		.expected = play_text(p, "\"late\":%s for time %lld, because the source's watermark is %lld",
-			e->late ? "true" : "false", (long long)e->time, (long long)stream_watermark(j, &j->now, op->node)),
-		.seen = say_answer(p, op), .hint = j->restored ? "does the source save and restore its watermark?" :
-			"is the watermark the highest time so far minus 5? An event exactly on it is not late");
+			e->late ? "true" : "false", (long long)(j->origin + e->time), stream_shown_watermark(j, op->node)),
+		.seen = say_answer(p, op), .hint = stream_hint(j, j->restored ? "does the source save and restore its watermark?" :
+			"is the watermark the highest time so far minus 5? An event exactly on it is not late"));
 }
 
 bool stream_is_blocked(const struct stream_job *j, int source)
@@ -95,7 +111,7 @@ static void need_within_credit(struct stream_job *j, int source, int accepted, c
 	struct play *p = j->p;
 	if (accepted > CREDITS && !play_is_partial(p))
 		FAIL(p, .rule = "Backpressure: a channel holds at most 8 unprocessed records", .nodes = lane_bit(source),
-			.expected = "error 11 after at most 8 events", .hint = hint,
+			.expected = "error 11 after at most 8 events", .hint = stream_hint(j, hint),
 			.seen = play_text(p, "%s accepted %d events %s", play_node_name(p, source), accepted, why));
 }
 
@@ -110,7 +126,7 @@ static const struct op *offer(struct stream_job *j, int source)
 		generate(j, in);
 	const struct input_event *e = &in->events[*offset];
 	const struct op *op = play_ask(j->p, source, "{\"type\":\"event\",\"key\":%lld,\"time\":%lld,\"value\":%lld}",
-		(long long)j->keys[e->key], (long long)e->time, (long long)e->value);
+		(long long)j->keys[e->key], (long long)(j->origin + e->time), (long long)e->value);
 	if (op->status == OP_FAILED && op->code == NO_CREDIT)
 		return op;
 	need_lateness(j, op, e);
@@ -186,7 +202,8 @@ static void need_unsaved(struct stream_job *j, int missing)
 		FAIL_OPS(j->p, OPS(op), .rule = "Snapshot consistency: a checkpoint needs a barrier from every source",
 			.expected = play_text(j->p, "\"saved\":false, because %s has not sent barrier %lld",
 				play_node_name(j->p, missing), (long long)j->started.checkpoint),
-			.seen = say_answer(j->p, op), .hint = "does n1 wait for the barrier on all of its input channels?");
+			.seen = say_answer(j->p, op),
+			.hint = stream_hint(j, "does n1 wait for the barrier on all of its input channels?"));
 }
 
 void stream_trigger(struct stream_job *j, int source)
@@ -215,7 +232,8 @@ void stream_await_checkpoint(struct stream_job *j)
 		else if (is_due)
 			FAIL_OPS(p, OPS(op), .rule = "Liveness: every checkpoint completes", .kind = FINDING_LIVENESS,
 				.expected = "\"saved\":true within 3 s of the last source's barrier", .seen = say_answer(p, op),
-				.hint = "does n1 unblock all channels after a checkpoint and at a restore? A barrier needs no credit");
+				.hint = stream_hint(j,
+					"does n1 unblock all channels after a checkpoint and at a restore? A barrier needs no credit"));
 	}
 }
 

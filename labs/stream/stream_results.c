@@ -11,13 +11,14 @@ struct row {
 	int64_t least, most; /* of an expected row: bounds on its sum while some of its events are in flight */
 };
 
-struct table { struct row rows[WINDOWS][KEYS]; };
+/* By window, then by key. A job with more keys has fewer windows. */
+struct table { struct row rows[WINDOWS * KEYS]; };
 
 /* One row of a reply, beside the row that it should be. */
 struct comparison {
 	struct stream_job *j;
 	const struct op *op;
-	int start;
+	long long start; /* as the nodes see it */
 	long long key;
 	struct row seen, right;
 };
@@ -25,6 +26,32 @@ struct comparison {
 int64_t stream_watermark(const struct stream_job *j, const struct position *at, int source)
 {
 	return at->offset[source] ? j->inputs[source].events[at->offset[source] - 1].watermark : 0;
+}
+
+long long stream_shown_watermark(const struct stream_job *j, int source)
+{
+	int64_t watermark = 0;
+	for (int i = 0; i < j->now.offset[source]; i++)
+		if (j->origin + j->inputs[source].events[i].time - DISORDER > watermark)
+			watermark = j->origin + j->inputs[source].events[i].time - DISORDER;
+	return watermark;
+}
+
+const char *stream_hint(const struct stream_job *j, const char *hint)
+{
+	int most = 0;
+	for (int source = 1; source < play_nodes(j->p); source++)
+		most = j->inputs[source].count > most ? j->inputs[source].count : most;
+	if (j->origin)
+		return play_text(j->p, "%s (This run's times and one of its keys need more than 32 bits.)", hint);
+	const char *unusual = j->stalled ? "this run had a minute without requests, in which a timeout may have fired" :
+		(j->features & WITH_SINK) && most > EVENTS_MAX / 2 ? "this run has many rows, which may exceed a fixed size" : NULL;
+	return unusual ? play_text(j->p, "%s. If that does not matter: %s", unusual, hint) : hint;
+}
+
+static int window_count(const struct stream_job *j)
+{
+	return WINDOWS * KEYS / j->key_count;
 }
 
 int stream_slowest(const struct stream_job *j, const struct position *at)
@@ -47,7 +74,7 @@ static void compute(const struct stream_job *j, struct table *t)
 		for (int i = 0; i < j->now.offset[source]; i++) {
 			const struct input_event *e = &j->inputs[source].events[i];
 			int64_t start = e->time / WINDOW * WINDOW;
-			struct row *row = &t->rows[e->time / WINDOW][e->key];
+			struct row *row = &t->rows[e->time / WINDOW * j->key_count + e->key];
 			if (e->late)
 				continue;
 			row->sum += e->value;
@@ -59,15 +86,16 @@ static void compute(const struct stream_job *j, struct table *t)
 static const char *say_row(const struct comparison *c, struct row row)
 {
 	if (row.list == ABSENT)
-		return play_text(c->j->p, "no row for window %d and key %lld", c->start, c->key);
-	return play_text(c->j->p, "[%d, %lld, %lld] in %s", c->start, c->key, (long long)row.sum, list_names[row.list]);
+		return play_text(c->j->p, "no row for window %lld and key %lld", c->start, c->key);
+	return play_text(c->j->p, "[%lld, %lld, %lld] in %s", c->start, c->key, (long long)row.sum, list_names[row.list]);
 }
 
 static _Noreturn void fail_row(const struct comparison *c, const char *rule, const char *expected, const char *hint)
 {
 	struct play *p = c->j->p;
 	const struct op *restored = c->j->restored;
-	FAIL_OPS(p, OPS(restored ? restored : c->op, c->op), .rule = rule, .expected = expected, .hint = hint,
+	FAIL_OPS(p, OPS(restored ? restored : c->op, c->op), .rule = rule, .expected = expected,
+		.hint = stream_hint(c->j, hint),
 		.kind = strncmp(rule, "Liveness", strlen("Liveness")) == 0 ? FINDING_LIVENESS : FINDING_SAFETY,
 		.seen = play_text(p, "n1 had %s at %s%s", say_row(c, c->seen), say_time(p, c->op->return_ns),
 			restored ? play_text(p, ", after the restore at %s", say_time(p, restored->call_ns)) : ""));
@@ -76,7 +104,7 @@ static _Noreturn void fail_row(const struct comparison *c, const char *rule, con
 /* -1 if no event has this key. */
 static int key_index(const struct stream_job *j, int64_t key)
 {
-	for (int i = 0; i < KEYS; i++)
+	for (int i = 0; i < j->key_count; i++)
 		if (j->keys[i] == key)
 			return i;
 	return -1;
@@ -96,13 +124,14 @@ static void read_list(struct stream_job *j, const struct op *op, enum list list,
 		const json_t *row = json_array_get(rows, i);
 		int64_t start, key, sum;
 		if (json_array_size(row) != 3 || !json_whole(json_array_get(row, 0), &start) ||
-			!json_whole(json_array_get(row, 1), &key) || !json_whole(json_array_get(row, 2), &sum) || start < 0 ||
-			start % WINDOW || start >= WINDOWS * WINDOW || key_index(j, key) < 0)
+			!json_whole(json_array_get(row, 1), &key) || !json_whole(json_array_get(row, 2), &sum) || start < j->origin ||
+			start % WINDOW || start >= j->origin + window_count(j) * WINDOW || key_index(j, key) < 0)
 			FAIL_OPS(p, OPS(op), .rule = "Reply format: a row is [start, key, sum]", .seen = say_answer(p, op),
 				.expected = play_text(p, "a window's start, an event's key and a sum in row %zu of %s", i + 1,
-					list_names[list]), .hint = "is the start the event's time, rounded down to a multiple of 10?");
-		struct row *known = &t->rows[start / WINDOW][key_index(j, key)];
-		struct comparison c = { j, op, (int)start, key, .seen = { .sum = sum, .list = list } };
+					list_names[list]),
+				.hint = stream_hint(j, "is the start the event's time, rounded down to a multiple of 10?"));
+		struct row *known = &t->rows[(start - j->origin) / WINDOW * j->key_count + key_index(j, key)];
+		struct comparison c = { j, op, start, key, .seen = { .sum = sum, .list = list } };
 		if (known->list != ABSENT)
 			fail_row(&c, "Exactly-once processing: a window has one row for each key",
 				play_text(p, "no second row beside %s", say_row(&c, *known)), list == OUTPUT && known->list == OUTPUT ?
@@ -150,10 +179,10 @@ static void need_safe_row(const struct comparison *c)
 	struct stream_job *j = c->j;
 	int slowest = stream_slowest(j, &j->now);
 	bool fired = c->seen.list > OPEN;
-	if (fired && !has_fired(j, &j->now, c->start))
+	if (fired && !has_fired(j, &j->now, c->start - j->origin))
 		fail_row(c, "Watermark rule: a window fires only when every source has passed its end",
-			play_text(j->p, "window %d stays open until %d, and the watermark of %s is only %lld", c->start,
-				c->start + WINDOW, play_node_name(j->p, slowest), (long long)stream_watermark(j, &j->now, slowest)),
+			play_text(j->p, "window %lld stays open until %lld, and the watermark of %s is only %lld", c->start,
+				c->start + WINDOW, play_node_name(j->p, slowest), stream_shown_watermark(j, slowest)),
 			j->restored ? play_text(j->p, "%s This goes for watermarks too", why_too_much(j)) :
 			"does n1 use the minimum of the watermarks of all sources? A silent source has watermark 0");
 	if (c->seen.sum > c->right.most || c->seen.sum < c->right.least || (fired && c->seen.sum != c->right.sum) ||
@@ -185,10 +214,10 @@ static bool check_results(struct stream_job *j, struct comparison *lag)
 		read_list(j, op, list, &seen);
 	compute(j, &right);
 	lag->op = NULL;
-	for (int window = 0; window < WINDOWS; window++)
-		for (int key = 0; key < KEYS; key++) {
-			struct comparison c = { j, op, window * WINDOW, j->keys[key], seen.rows[window][key],
-				right.rows[window][key] };
+	for (int window = 0; window < window_count(j); window++)
+		for (int key = 0; key < j->key_count; key++) {
+			int row = window * j->key_count + key;
+			struct comparison c = { j, op, j->origin + window * WINDOW, j->keys[key], seen.rows[row], right.rows[row] };
 			need_safe_row(&c);
 			bool should_fire = (j->features & WITH_WATERMARKS) && c.seen.list == OPEN && c.right.list > OPEN;
 			if (!lag->op && (lacks_events(&c) || should_fire))
@@ -215,12 +244,12 @@ void stream_need_results(struct stream_job *j)
 			break;
 		if (is_due && lacks_events(&lag))
 			fail_row(&lag, "Liveness: every accepted event is counted",
-				play_text(p, "the row [%d, %lld, %lld] within 3 s", lag.start, lag.key, (long long)lag.right.sum),
+				play_text(p, "the row [%lld, %lld, %lld] within 3 s", lag.start, lag.key, (long long)lag.right.sum),
 				why_wrong(&lag));
 		if (is_due)
 			fail_row(&lag, "Liveness: a window fires when the watermark reaches its end",
 				play_text(p, "the window fires within 3 s, because every source's watermark is at least %lld",
-					(long long)stream_watermark(j, &j->now, stream_slowest(j, &j->now))),
+					stream_shown_watermark(j, stream_slowest(j, &j->now))),
 				j->restored ? "does n1 save and restore the watermark of each channel, and process those that it held back?" :
 				"does a window fire when the watermark equals its end? Does a source send every new watermark?");
 	}

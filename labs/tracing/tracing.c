@@ -8,7 +8,7 @@
 #include "swarm.h"
 
 enum { GAP_MS = 7, SETTLE_MS = 10000, SKEW_MS = 5000, RATIO_REQUESTS = 80, RATIO_MIN = 3, RATIO_MAX = 45 };
-enum { MADE_UP_TRACES = 12 };
+enum { MADE_UP_TRACES = 12, MANY_DRAWS_EVERY = 15 };
 
 enum depth_of_check { CHECK_CONTEXT, CHECK_SPANS, CHECK_RETRIES }; /* each includes those before it */
 
@@ -130,6 +130,15 @@ static void send_similar_traces(struct play *p)
 	tracing_send(p, 1, "00-10000000000000000000000000000000-ffffffffffffffff-01", NULL);
 }
 
+/* Concurrent requests continue one trace, each with its own tracestate. */
+static void send_one_trace(struct play *p)
+{
+	const char *trace_id = hex(p, 4);
+	const char *states[] = { "shop=first", NULL, play_text(p, "a=%s,b=\"x\\y\",c=%s,d=%s", hex(p, 30), hex(p, 30), hex(p, 30)) };
+	for (size_t i = 0; i < ARRAY_LEN(states); i++)
+		tracing_send(p, 1, play_text(p, "00-%s-%s-01", trace_id, hex(p, 2)), states[i]);
+}
+
 static void play_headers(struct play *p)
 {
 	static const char *const odd[] = {
@@ -163,6 +172,7 @@ static void play_headers(struct play *p)
 	tracing_send(p, 1, traceparent(p, "fe", "01-more-and-More"),
 		play_text(p, "a=%s, b@c=X y;z,d=%s", hex(p, 30), hex(p, 30)));
 	send_similar_traces(p);
+	send_one_trace(p);
 	audit(p, CHECK_CONTEXT);
 }
 
@@ -173,6 +183,9 @@ static void play_spans(struct play *p)
 	send_trees(p);
 	send_similar_traces(p);
 	audit(p, CHECK_SPANS);
+	tracing_send_large(p, traceparent(p, "00", "01"));
+	audit(p, CHECK_SPANS);
+	need_spans_kept(p);
 }
 
 static void play_lost(struct play *p)
@@ -240,7 +253,8 @@ static void play_paths(struct play *p, int depth, int64_t skew_ms)
 	int checked = check_paths(p, skew_ms);
 	for (int i = 0; i < MADE_UP_TRACES; i++)
 		need_made_up_path(p, depth == 1 ? 1 : (int)rng_between(play_rng(p), 2, 5), skew_ms);
-	play_measure(p, "critical paths checked", checked + MADE_UP_TRACES, "", NULL);
+	need_long_path(p, skew_ms);
+	play_measure(p, "critical paths checked", checked + MADE_UP_TRACES + 1, "", NULL);
 }
 
 static void play_steps(struct play *p)
@@ -274,6 +288,8 @@ static void play_storm(struct play *p)
 	static const char *const flags[] = { "01", "01", "01", "00", NULL, NULL, "10", "0d" };
 	tracing_begin(p);
 	tracing_send(p, 1, mutated_traceparent(p), "shop=1");
+	if (play_seed(p) % MANY_DRAWS_EVERY == 0) /* a rate that is wrong by one percent shows only in many traces */
+		send_some(p, 20, 1, NULL);
 	for (int round = 0; round < 3; round++) {
 		send_some(p, 2, (int)rng_between(play_rng(p), 1, 2), flags[rng_below(play_rng(p), ARRAY_LEN(flags))]);
 		play_for(p, rng_between(play_rng(p), 0, 400));

@@ -7,7 +7,8 @@
 
 #include "kit.h"
 
-enum { TRACE_ID_DIGITS = 32, SPAN_ID_DIGITS = 16, JOBS_MAX = 1024, STEPS_MAX = 3, CALLS_MAX = 3, ATTEMPTS = 3 };
+enum { TRACE_ID_DIGITS = 32, SPAN_ID_DIGITS = 16, JOBS_MAX = 1024, ATTEMPTS = 3 };
+enum { USUAL_STEPS = 3, USUAL_CALLS = 3, STEPS_MAX = 10, CALLS_MAX = 18 }; /* of a job, and of a step */
 enum { TIME_TOLERANCE_MS = 5, ATTEMPT_MS = 500, ATTEMPT_TOLERANCE_MS = 150 };
 
 struct context {
@@ -29,7 +30,7 @@ struct attempt {
 struct job {
 	const char *name;
 	struct request *request;
-	struct job *parent, *calls[STEPS_MAX][CALLS_MAX + 1]; /* each step ends with NULL */
+	struct job *parent, **calls[STEPS_MAX]; /* each step ends with NULL */
 	int node;
 	int64_t delay_ms;
 	struct attempt *attempts; /* oldest first */
@@ -68,6 +69,8 @@ struct tracing {
 struct tracing *tracing_begin(struct play *);
 /* Sends a random tree with `depth` levels below its root, and does not wait. Either header may be NULL. */
 void tracing_send(struct play *, int depth, const char *traceparent, const char *tracestate);
+/* Sends a job with a long name, a long delay, and the most steps and calls. It needs a network without faults. */
+void tracing_send_large(struct play *, const char *traceparent);
 /* Waits for the replies to all requests. */
 void tracing_wait(struct play *);
 /* Checks the context of all calls so far. False if calls are still due; with `final`, that fails the test. */
@@ -107,5 +110,13 @@ void need_executions(struct play *, const struct request *);
 
 /* Asks a node for the critical path of a random trace with up to `depth` levels below its root. */
 void need_made_up_path(struct play *, int depth, int64_t skew_ms);
+/* The same, with well over a hundred spans and a long path. */
+void need_long_path(struct play *, int64_t skew_ms);
+
+/* --- tracing_load.c --- */
+
+/* A node starts over a thousand traces, many at a time, and a minute passes. It still has the spans of all earlier
+ * requests. Only in simulated time. */
+void need_spans_kept(struct play *);
 
 #endif

@@ -29,7 +29,8 @@ static const struct wording
 		"does {a} check the version, the length, the case and IDs of all zeros, and otherwise draw a new ID?" },
 	wrong_state = { "Context propagation: tracestate travels with its traceparent", W3C,
 		"{y} in the call of {x}", "{a} sent {z}",
-		"does {a} forward tracestate unchanged, and drop it when it starts a new trace?" },
+		"does {a} keep each request's own tracestate, forward it unchanged and whole, and drop it when it starts a new "
+		"trace?" },
 	reused_id = { "Uniqueness: every attempt has its own span ID", "the lab's guide, parts 1 and 3",
 		"a new span ID in the call of {x}", "{a} sent {y}, which was already used at {@b}",
 		"does {a} draw a new span ID for each message that it sends?" },
@@ -37,7 +38,7 @@ static const struct wording
 		"the sampled flag {0} in the call of {x}, as at {@b}", "{a} sent the flag {1}",
 		"does {a} inherit the decision from the lowest bit of the flags? Only the root of a new trace decides" },
 	not_called = { "Completion: every call of a job is made", "the lab's guide, part 1",
-		"{y} sends work for {x}", "it never did", "does {y} make every call of every step?" },
+		"{y} sends work for {x}", "it never did", "does {y} make every call of every step, however many there are?" },
 	not_retried = { "Completion: a call without a reply is retried", "the lab's guide, part 3",
 		"a reply, or 3 attempts to call {x}", "{a} made {0}, and no reply arrived",
 		"does {a} retry after 500 ms, and does the callee reply to each request?" },
@@ -53,6 +54,8 @@ static const struct wording
 	serial = { "Step order: the calls of a step are concurrent", "the lab's guide, part 1",
 		"{a} sends all calls of a step together", "{a} called {x} only at {@a}, after a reply at {@b}",
 		"does {a} wait for one call before it makes the next of the same step?" };
+
+enum { LARGE = -1 }; /* in place of a tree's depth */
 
 static const char LOST_IN_RETRY[] = "this message is a retry. Does it get its context from the job's server span, as "
 	"the first attempt did?";
@@ -94,6 +97,14 @@ static int64_t draw_delay_ms(struct rng *rng, bool is_root)
 	return kind == 0 ? 0 : kind == 1 && is_root ? rng_between(rng, 200, 700) : rng_between(rng, 10, 70);
 }
 
+static int64_t draw_steps(struct rng *rng, int depth, bool is_root)
+{
+	if (depth == LARGE)
+		return STEPS_MAX;
+	int64_t steps = depth ? rng_between(rng, is_root, USUAL_STEPS - 1) : 0;
+	return steps + (is_root && steps == USUAL_STEPS - 1 && rng_below(rng, 3) == 0);
+}
+
 /* Writes the job's fields into `body`. Without faults, a call takes less than the lesson's timeout. */
 static struct job *draw_job(struct play *p, struct request *r, struct job *parent, int depth, struct buf *body)
 {
@@ -104,17 +115,24 @@ static struct job *draw_job(struct play *p, struct request *r, struct job *paren
 	*j = (struct job){ .name = play_text(p, "job%zu", t->job_count), .request = r, .parent = parent,
 		.node = play_one(p, scene_all(p) & ~(parent ? lane_bit(parent->node) : 0)),
 		.delay_ms = draw_delay_ms(rng, !parent) };
+	if (depth == LARGE) {
+		j->name = play_text(p, "%s-with-a-name-that-is-longer-than-a-buffer-of-sixty-four-bytes-can-hold", j->name);
+		j->delay_ms = 2500;
+	}
 	r->jobs++;
 	if (parent)
 		buf_printf(body, "\"node\":\"%s\",", play_node_name(p, j->node));
 	buf_printf(body, "\"job\":\"%s\",\"delay_ms\":%lld,\"steps\":[", j->name, (long long)j->delay_ms);
-	int64_t steps = depth ? rng_between(rng, parent ? 0 : 1, STEPS_MAX - 1) : 0;
-	steps += !parent && steps == STEPS_MAX - 1 && rng_below(rng, 3) == 0;
+	int64_t steps = draw_steps(rng, depth, !parent);
+	static struct job *no_calls[1];
+	for (int64_t step = steps; step < STEPS_MAX; step++)
+		j->calls[step] = no_calls;
 	for (int step = 0; step < steps; step++) {
-		int64_t calls = rng_between(rng, 1, parent ? CALLS_MAX - 1 : CALLS_MAX);
+		int64_t calls = depth == LARGE && step == 1 ? CALLS_MAX : rng_between(rng, 1, parent ? USUAL_CALLS - 1 : USUAL_CALLS);
+		j->calls[step] = arena_zero(play_arena(p), (size_t)(calls + 1) * sizeof *j->calls[step]);
 		for (int i = 0; i < calls; i++) {
 			buf_str(body, i ? ",{" : step ? ",[{" : "[{");
-			j->calls[step][i] = draw_job(p, r, j, depth - 1, body);
+			j->calls[step][i] = draw_job(p, r, j, depth == LARGE ? 0 : depth - 1, body);
 			buf_char(body, '}');
 		}
 		buf_char(body, ']');
@@ -137,13 +155,22 @@ void tracing_send(struct play *p, int depth, const char *traceparent, const char
 	buf_str(&b, "{\"type\":\"work\",");
 	if (traceparent)
 		buf_printf(&b, "\"traceparent\":\"%s\",", traceparent);
-	if (tracestate)
-		buf_printf(&b, "\"tracestate\":\"%s\",", tracestate);
+	if (tracestate) {
+		buf_str(&b, "\"tracestate\":\"");
+		for (const char *c = tracestate; *c; c++)
+			buf_printf(&b, "%s%c", strchr("\"\\", *c) ? "\\" : "", *c);
+		buf_str(&b, "\",");
+	}
 	r->root = draw_job(p, r, NULL, depth, &b);
 	buf_char(&b, '}');
 	struct slice body = arena_copy(play_arena(p), buf_as_slice(&b));
 	buf_done(&b);
 	r->op = play_send_body(p, -1, r->root->node, body, REQUEST_TIMEOUT_MS);
+}
+
+void tracing_send_large(struct play *p, const char *traceparent)
+{
+	tracing_send(p, LARGE, traceparent, NULL);
 }
 
 static void need_new_trace(struct play *p, struct request *r, const char *id)
@@ -274,6 +301,16 @@ static bool has_started(const struct job *j)
 	return !j->parent;
 }
 
+/* NULL unless the caller has retried another call of the same job. */
+static const char *ask_about_siblings(struct play *p, const struct job *j)
+{
+	for (const struct job *other = j->request->root; other < j->request->root + j->request->jobs; other++)
+		if (other != j && other->parent == j->parent && other->attempts && other->attempts->next)
+			return play_text(p, "another call of %s was retried: %s. Does each call have its own count of attempts, and "
+				"its own timer?", j->parent->name, hint_cite(p, other->attempts->next->sent->seq));
+	return NULL;
+}
+
 static bool need_call(struct play *p, const struct job *j, bool final)
 {
 	int attempts = 0;
@@ -281,7 +318,8 @@ static bool need_call(struct play *p, const struct job *j, bool final)
 		if (a->answered || ++attempts == ATTEMPTS)
 			return true;
 	if (final && j->attempts)
-		FAIL_AS(p, &not_retried, .at = { j->attempts->sent->seq }, .n = { attempts }, .text = { j->name });
+		FAIL_AS(p, &not_retried, .at = { j->attempts->sent->seq }, .n = { attempts }, .text = { j->name },
+			.hint = ask_about_siblings(p, j));
 	if (final)
 		FAIL_AS(p, &not_called, .at = { j->request->op->call_seq },
 			.text = { j->name, play_node_name(p, j->parent->node) });

@@ -24,8 +24,9 @@ static const struct wording
 		"does {a} keep the request with each execution, also when the same job runs twice?" },
 	continued_early = { "Step order: a job continues when its delay and all calls of the step have ended", GUIDE,
 		"{x} waits for {y}", "{a} continued at {@a}, while {z}",
-		"does {a} count each call once, when a reply arrives or its third attempt times out? A late or duplicated reply "
-		"must not end another call, and each execution needs its own state and delay" },
+		"does {a} count each call once, when a reply arrives or its third attempt times out? Does each call have its own "
+		"count of attempts? A late or duplicated reply must not end another call, and each execution needs its own state "
+		"and delay" },
 	continued_late = { "Step order: a job continues as soon as its delay or step has ended", GUIDE,
 		"{x} continues right after {y}, by {z}", "{a} continued only at {@a}",
 		"does {a} wait for delay_ms once, send all calls of a step together, and time out each attempt after 500 ms?" },

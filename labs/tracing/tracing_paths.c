@@ -1,7 +1,7 @@
 /* tracing_paths.c - makes up traces for `critical_path` that are deeper and longer than those of the real requests. */
 #include "tracing.h"
 
-enum { MADE_UP_JOBS = 24, MADE_UP_STEPS = 4, NAMES = 40 };
+enum { MADE_UP_JOBS = 24, MADE_UP_STEPS = 4, NAMES = 40, LONG_JOBS = 70 };
 
 struct builder {
 	struct play *p;
@@ -49,7 +49,7 @@ static struct outcome add_call(struct builder *b, const struct span *server, int
 static struct outcome add_step(struct builder *b, const struct span *server, int64_t start_ms, int depth)
 {
 	struct outcome last = { 0 };
-	for (int64_t calls = rng_between(play_rng(b->p), 1, CALLS_MAX); calls > 0; calls--) {
+	for (int64_t calls = rng_between(play_rng(b->p), 1, USUAL_CALLS); calls > 0; calls--) {
 		struct outcome call = add_call(b, server, start_ms, depth);
 		last = call.end_ms > last.end_ms ? call : last;
 		start_ms += rng_below(play_rng(b->p), 4) == 0;
@@ -64,12 +64,20 @@ static struct outcome add_job(struct builder *b, const char *parent_id, const ch
 	struct outcome job = { start_ms + rng_between(rng, 1, 70), play_text(b->p, "\"%s\"", name) };
 	s->is_server = true;
 	b->jobs++;
-	for (int64_t steps = depth ? rng_between(rng, 0, MADE_UP_STEPS) : 0; steps > 0 && b->jobs < b->most_jobs; steps--) {
+	int64_t steps = b->jobs == 1 && b->most_jobs == LONG_JOBS ? LONG_JOBS : depth ? rng_between(rng, 0, MADE_UP_STEPS) : 0;
+	for (; steps > 0 && b->jobs < b->most_jobs; steps--) {
 		struct outcome step = add_step(b, s, job.end_ms, depth);
 		job = (struct outcome){ step.end_ms + (int64_t)rng_below(rng, 2), play_text(b->p, "%s,%s", job.path, step.path) };
 	}
 	s->end_ms = job.end_ms;
 	return job;
+}
+
+void need_long_path(struct play *p, int64_t skew_ms)
+{
+	struct builder b = { .p = p, .most_jobs = LONG_JOBS };
+	struct outcome root = add_job(&b, "", "root", 0, 1);
+	need_path(p, 0, b.spans, play_text(p, "[%s]", root.path), skew_ms);
 }
 
 void need_made_up_path(struct play *p, int depth, int64_t skew_ms)

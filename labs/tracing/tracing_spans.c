@@ -19,7 +19,8 @@ static const struct wording
 		"does {a} store the span whose ID it sent, also when the attempt times out?" },
 	no_server = { "Trace completeness: every execution has a server span", GUIDE,
 		"a server span for {x} with {y}", "{a} received that request at {@a}, but reports no such span",
-		"does {a} store a span whenever the context is sampled, with the received span ID as its parent?" },
+		"does {a} store a span whenever the context is sampled, with the job's whole name, and with the received span ID "
+		"as its parent?" },
 	wrong_parent = { "Causality: a span's parent is the span that caused it", GUIDE,
 		"the parent of the client span for {x} is a server span of {a} for {y}", "its parent_id is \"{z}\"",
 		"which span does {a} use as the parent? It must be the job's own, not an earlier call or the caller's" },

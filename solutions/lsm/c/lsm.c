@@ -234,8 +234,11 @@ static void truncate_log(off_t length)
 
 static void show_entry(const struct entry *entry)
 {
-	const char *text = entry->value ? dlab_format(node, "%.8s", dlab_string(node, value_of(entry))) : "deleted";
-	dlab_show(node, "memtable", (struct dlab_cell){ .at = entry->key, .text = text });
+	const char *text = entry->value ? dlab_string(node, value_of(entry)) : "deleted";
+	int length = (int)strnlen(text, 8);
+	while (((unsigned char)text[length] & 0xc0) == 0x80) /* the rest of a UTF-8 character */
+		length++;
+	dlab_show(node, "memtable", (struct dlab_cell){ .at = entry->key, .text = dlab_format(node, "%.*s", length, text) });
 }
 
 static void show_tablets(void)

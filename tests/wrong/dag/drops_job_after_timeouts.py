@@ -1,5 +1,5 @@
 # test: storm  n1 drops its jobs after a few timeouts in a row
-# next: what became of it
+# next: keep trying
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))
