@@ -853,8 +853,10 @@ func (r *raft) onInit(dlab.Message) {
 	var saved savedVote
 	r.Load("vote", &saved)
 	r.term, r.vote = saved.Term, saved.Vote
-	r.snapshot.Members = config.Members
 	hasSnapshot := r.Load("snapshot", &r.snapshot)
+	if !hasSnapshot { // not before Load, which would decode into the array that this slice may share with r.IDs
+		r.snapshot.Members = config.Members
+	}
 	r.useSnapshot()
 	r.log.node = r.Node
 	r.log.load(r.snapshot.Index, r.snapshot.Term)
