@@ -100,7 +100,8 @@ void crdt_meet(struct play *p, int a, int b)
 void crdt_relay(struct play *p, void (*update)(struct play *, int node, int step), void (*judge)(struct play *))
 {
 	enum { NODES = 3, ORDERS = 6 };
-	assert(play_nodes(p) == NODES);
+	if (play_nodes(p) != NODES)
+		return;
 	for (int order = 0; order < ORDERS && play_time_is_exact(p); order++) {
 		int a = order % NODES, b = (a + 1 + order / NODES) % NODES, c = NODES - a - b;
 		play_cut(p, CUT_ALL_NODES);

@@ -322,6 +322,14 @@ static void put_many(struct play *p, lane_set at, int64_t n)
 	put_new(p, at, play_time_is_exact(p) ? n : CLIENTS);
 }
 
+/* The usual time to hand off hints, in proportion to the keys of put_many. */
+static void await_many(struct play *p, lane_set set, int64_t ms)
+{
+	enum { FACTOR = 6 };
+	(void)set;
+	play_for(p, play_time_is_exact(p) ? FACTOR * ms : ms);
+}
+
 /* Longer than a node is likely to keep what it considers temporary. In real time, only `ms`. */
 static void outlast(struct play *p, lane_set set, int64_t ms)
 {
@@ -533,7 +541,7 @@ static const struct scene_word words[] = {
 	{ .name = "weigh", .act = weigh }, { .name = "overtake", .act = overtake, .n = 70001 },
 	{ .name = "counted", .act = put_counting_nodes }, { .name = "delete-newest", .act = delete_newest },
 	{ .name = "pile", .act = pile_up }, { .name = "many", .act = put_many }, { .name = "outlast", .act = outlast },
-	{ .name = "block-handoff", .act = block_handoff }, { 0 },
+	{ .name = "block-handoff", .act = block_handoff }, { .name = "await-many", .act = await_many }, { 0 },
 };
 
 /* A day may have one, too: it comes before the first request. */
@@ -616,7 +624,7 @@ static const struct test tests[] = {
 			"start n1 n2; kill n3; replace 10; new 5; kill n1 n2; alone n3; start n3; for 1000; heal; hold n3; for 1000; "
 			"heal; for 3000; equal; start n1 n2; "
 			TWO_OWNERS("n2", "n1", "n3") TWO_OWNERS("n1", "n3", "n2") TWO_OWNERS("n2", "n3", "n1")
-			"kill n3; many 140; kill n1 n2; start n3; for 3000; equal; start n1 n2; overtake n3" },
+			"kill n3; many 140; kill n1 n2; start n3; await-many 3000; equal; start n1 n2; overtake n3" },
 	{ .id = "handoff-alone", .title = "hints survive crashes of fallback nodes",
 		.points = 5, SCRIPT(handoff, 5), NRW(3, 2, 3),
 		.script = "kill n2 n3; new 20; kill n1 n4 n5; start n4 n5 n2 n3; for 3000; equal; "

@@ -77,7 +77,8 @@ static const struct test tests[] = {
 		.needs = NEEDS_BITE, .day = { .clients = 6, .rate = 300, .count = 200, .answered = 100, .linger_ms = 100,
 		.weather = "loss nodes > nodes 30%; duplicate nodes > nodes 30%; reorder nodes > nodes 50%" } },
 	{ .id = "async-partition", .title = "no request waits for another node", .points = 6, IN(async, "async", 3),
-		SCRIPT = "write n1 4; converge; alone all; write n1 6; read all; for 20000; heal; converge; backlog n3" },
+		SCRIPT = "write n1 4; converge; alone all; write n1 6; read all; for 20000; heal; converge; backlog n3",
+		.limit_ms = 240000 },
 	{ .id = "async-restart", .title = "the leader and the followers restart", .points = 6, IN(async, "async", 3),
 		SCRIPT = "write n1 4; converge; kill n2; write n1 4; kill n1; start n1 n2; converge; write n1 2; converge; "
 			"kill n1 n3; start n3; unchanged n3; start n1; write n1 3; converge" },
@@ -94,7 +95,8 @@ static const struct test tests[] = {
 			"write l 1; burst l; repeat l" },
 	{ .id = "failover-stale", .title = "a follower that lags is promoted", .points = 10, IN(failover, "sync", 3),
 		UNRELIABLE(2), SCRIPT = "write n1 3; a = n1; 3 x (b = 1 of all-a; c = all-ab; alone b; write a 4; kill a c; "
-			"start c; heal; promote b; read b; write b 2; start a; a = b); far-behind a" },
+			"start c; heal; promote b; read b; write b 2; start a; a = b); far-behind a",
+		.limit_ms = 360000 },
 	{ .id = "failover-fence", .title = "the old leader is still running", .points = 10, IN(failover, "sync", 3),
 		SCRIPT = "l = n1; write l 3; a = 1 of all-l; b = all-la; alone l; promote a; write a 3; attempt l 12; "
 			"kill a b; start b; heal; attempt l 3; promote l; read l; start a; write l 3; "

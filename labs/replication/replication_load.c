@@ -8,6 +8,7 @@
 
 enum {
 	BACKLOG = 270,     /* writes, each to a key of its own */
+	BACKLOG_MS = 3 * CONVERGE_MS,
 	BURST = 70,        /* concurrent requests */
 	OUTAGE_MS = 65000,
 	FIRST_CLIENT = 7,  /* the clients from here on have taken no part in a workload */
@@ -38,21 +39,38 @@ static void need_backlog(struct play *p, int node, const struct op **writes, int
 	}
 }
 
+/* The follower misses only one write, so that a minute of retransmissions stays cheap. */
+static void outlast_retries(struct play *p, lane_set at)
+{
+	scene_alone(p, at);
+	const struct op *write = repl_demand_access(p, 0, WRITE, 0);
+	play_for(p, OUTAGE_MS);
+	play_heal(p);
+	play_for(p, CONVERGE_MS);
+	const struct op *read = repl_demand_access(p, lane_first(at), READ, 0);
+	if (repl_value_in(p, read->answer) != repl_value_in(p, write->request))
+		FAIL_OPS(p, OPS(write, read), .kind = FINDING_LIVENESS,
+			.rule = "convergence: every follower catches up with the leader", .seen = say_answer(p, read),
+			.expected = play_text(p, "%lld, 3 s after the partition has healed", (long long)repl_value_in(p, write->request)),
+			.hint = "this follower was isolated for over a minute, and no write has come since. Does the leader keep "
+				"resending?");
+}
+
 void repl_catch_up(struct play *p, lane_set at, int64_t unused)
 {
 	enum { SAMPLE = 8 };
 	(void)unused;
 	if (!play_time_is_exact(p))
 		return;
+	outlast_retries(p, at);
 	scene_alone(p, at);
 	const struct op **writes = write_backlog(p, 0);
-	play_for(p, OUTAGE_MS);
 	play_heal(p);
-	play_for(p, CONVERGE_MS);
+	play_for(p, BACKLOG_MS);
 	need_backlog(p, lane_first(at), writes, 1, (struct finding){ .kind = FINDING_LIVENESS,
 		.rule = "convergence: every follower catches up with the leader",
-		.hint = "this follower was isolated for over a minute, and no write has come since. Does the leader keep "
-			"resending? Is there a limit on the entries that it keeps or sends?" });
+		.hint = "this follower was isolated, and no write has come since. Is there a limit on the entries that the "
+			"leader keeps or sends?" });
 	scene_kill(p, scene_all(p));
 	scene_start(p, at);
 	need_backlog(p, lane_first(at), writes, SAMPLE, (struct finding){
@@ -136,14 +154,14 @@ static void move_to_follower(struct play *p, const struct op *reads[SESSIONS])
 
 void repl_play_session_lag(struct play *p)
 {
-	enum { LAG_MS = 400 };
+	enum { LAG_MS = 100 }; /* any more, and a read that is forwarded to the leader may time out */
 	const struct op *reads[SESSIONS];
 	day_play(p);
 	play_latency(p, lane_bit(0), lane_bit(play_nodes(p) - 1), LAG_MS, 0, DIST_CONSTANT);
 	move_to_follower(p, reads);
 	for (int i = 0; i < SESSIONS; i++)
-		repl_demand(p, reads[i], "this node lags by only 400 ms",
-			"65 reads were waiting at this node. Does it keep all of them, and check each one whenever its log grows?");
+		repl_demand(p, reads[i], "this node lags by only 100 ms",
+			"65 reads with new tokens came to this node. Does it keep all of them, and check each one whenever its log grows?");
 	repl_check_safety(p);
 }
 

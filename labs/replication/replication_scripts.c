@@ -149,8 +149,8 @@ static void cut_shortcuts(struct play *p, lane_set unused, int64_t none)
 }
 
 static const struct scene_word words[] = {
-	{ .name = "write", .act = repl_write_at }, { .name = "read", .act = repl_read_at }, { .name = "attempt",
-	.act = attempt },
+	{ .name = "write", .act = repl_write_at }, { .name = "read", .act = repl_read_at },
+	{ .name = "attempt", .act = attempt },
 	{ .name = "converge", .act = repl_need_convergence }, { .name = "promote", .act = repl_promote },
 	{ .name = "overtaken", .act = promote_late }, { .name = "shortcuts", .act = cut_shortcuts },
 	{ .name = "unchanged", .act = need_unchanged }, { .name = "twice", .act = promote_twice },

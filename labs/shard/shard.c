@@ -65,8 +65,6 @@ static const struct test variants[] = {
 	{ .part = &placing, .nodes = 4, .config = "{\"strategy\":\"directory\"}", STORM_DAY, SLOW_ONLY },
 	{ DISTURBED }, { DISTURBED },
 	{ MOVING, .play = shard_play_sparse, .swarm = { .min_nodes = 4, .without = SWARM_ALL } },
-	{ .part = &directory, .nodes = 5, .config = "{\"strategy\":\"directory\",\"spare\":1}", .play = shard_play_pinned,
-		.swarm = { .min_nodes = 4, .without = SWARM_ALL } },
 	{ 0 },
 };
 

@@ -53,7 +53,6 @@ void shard_get_all(struct play *p, lane_set set, int64_t n);
 void shard_play_script(struct play *p);
 
 /* --- shard_directory.c --- */
-const struct op *shard_ask_place(struct play *p, const char *key, int node);
 void shard_place(struct play *p, lane_set set, int64_t n);
 void shard_place_unwritten(struct play *p, lane_set set, int64_t n);
 void shard_need_placed(struct play *p, lane_set set, int64_t n);
@@ -90,9 +89,8 @@ void shard_need_owners(struct play *);
 /* The last node joins. Then every key can be read, and the history is linearizable. */
 void shard_need_readable(struct play *);
 
-/* --- shard_sequences.c: variants of storm --- */
+/* --- shard_sequences.c: a variant of storm --- */
 void shard_play_sparse(struct play *);
-void shard_play_pinned(struct play *);
 
 /* --- shard_changes.c --- */
 /* Runs some of the directed joins and leaves, as the seed chooses. All nodes are up, and are members. */

@@ -9,7 +9,7 @@ static const struct op *send_place(struct play *p, const char *key, int node)
 	return play_send(p, 0, "{\"type\":\"place\",\"key\":\"%s\",\"node\":\"%s\"}", key, play_node_name(p, node));
 }
 
-const struct op *shard_ask_place(struct play *p, const char *key, int node)
+static const struct op *ask_place(struct play *p, const char *key, int node)
 {
 	const struct op *op = send_place(p, key, node);
 	play_wait(p, op);
@@ -29,7 +29,7 @@ void shard_place(struct play *p, lane_set set, int64_t n)
 	for (t->placed_n = 0; t->placed_n < (size_t)n; t->placed_n++) {
 		const char *key = t->placed[t->placed_n] = keys[t->placed_n * written / (size_t)n];
 		int node = t->place[t->placed_n] = (int)rng_below(play_rng(p), (uint64_t)play_nodes(p));
-		need_answer(p, shard_ask_place(p, key, node));
+		need_answer(p, ask_place(p, key, node));
 	}
 }
 
@@ -44,7 +44,7 @@ void shard_place_unwritten(struct play *p, lane_set set, int64_t n)
 	for (int node = 0; node < play_nodes(p); node++) {
 		const char *key = t->placed[t->placed_n] = shard_new_key(p, t, false);
 		t->place[t->placed_n] = node;
-		t->placed_n += shard_ask_place(p, key, node)->status == OP_OK;
+		t->placed_n += ask_place(p, key, node)->status == OP_OK;
 		shard_put_value(p, key, 1000 + t->values++);
 	}
 }
@@ -63,9 +63,7 @@ void shard_need_placed(struct play *p, lane_set set, int64_t n)
 					play_node_name(p, t->place[i])),
 				.seen = play_text(p, "it is stored on %s%s", play_node_name(p, keeper),
 					say_crash(p, 1, t->now->list[keeper]->call_seq, &kill)),
-				.hint = shard_last_change(p, UINT64_MAX) ? "a node has joined since. Does the directory record every placement, "
-					"even of a key that was on that node already? Does it take precedence over the new ring?" :
-					"check that lookups consult the directory, and that the directory survives a restart. Does a "
+				.hint = "check that lookups consult the directory, and that the directory survives a restart. Does a "
 					"placement count if the key had no value yet, or had been placed before?");
 	}
 }
@@ -123,7 +121,7 @@ void shard_judge_placements(struct play *p)
 		t->placed[t->placed_n] = t->key[i];
 		t->place[t->placed_n] = node[i];
 		if (first[i]->status != OP_OK) /* n1 may refuse while it is busy */
-			need_answer(p, shard_ask_place(p, t->key[i], node[i]));
+			need_answer(p, ask_place(p, t->key[i], node[i]));
 		t->placed_n += !may_still_move(p, t->key[i]);
 	}
 	play_for(p, SHARD_SETTLE_MS);

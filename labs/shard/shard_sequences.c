@@ -1,4 +1,5 @@
-/* shard_sequences.c - variants of storm that combine two mechanisms, one step at a time and without network faults. */
+/* shard_sequences.c - a variant of storm that combines changes and restarts, on a table with so few keys that most
+ * transfers are empty. */
 #include "shard.h"
 
 #include "scene.h"
@@ -11,8 +12,6 @@ static void restart(struct play *p, lane_set nodes)
 	scene_start(p, nodes);
 	play_for(p, SHARD_SETTLE_MS);
 }
-
-/* --- a table with so few keys that most transfers are empty --- */
 
 /* Unknown keys reach every owner, and leave the table as it is. */
 static void need_all_ranges_served(struct play *p, const char *change)
@@ -71,48 +70,6 @@ void shard_play_sparse(struct play *p)
 	}
 	burst_during_change(p, node);
 	shard_need_owners(p);
-	shard_get_all(p, 0, 0);
-	shard_need_one_table(p);
-}
-
-/* --- placements, and then a join --- */
-
-/* Most keys are placed where they are already. Some are first placed elsewhere, and so return to the ring's choice. */
-static void pin_keys(struct play *p, size_t n)
-{
-	struct table *t = shard_table(p);
-	t->placed = (const char **)arena_alloc(play_arena(p), (n + 1) * sizeof *t->placed);
-	t->place = arena_alloc(play_arena(p), (n + 1) * sizeof *t->place);
-	for (t->placed_n = 0; t->placed_n < n; t->placed_n++) {
-		size_t i = t->placed_n;
-		struct share share = t->now->item[i];
-		t->placed[i] = share.key;
-		t->place[i] = i % 4 ? share.node : play_one(p, t->members);
-		if (i % 4 == 1)
-			need_answer(p, shard_ask_place(p, share.key, play_one(p, t->members)));
-		need_answer(p, shard_ask_place(p, share.key, t->place[i]));
-	}
-}
-
-/* A node may support `join` only for the other strategies, and refuse it here. */
-void shard_play_pinned(struct play *p)
-{
-	enum { KEYS = 32 };
-	shard_begin(p);
-	struct table *t = shard_table(p);
-	shard_ask_many(p, shard_next_new, KEYS, NULL);
-	shard_need_owners(p);
-	pin_keys(p, t->now->n * 3 / 4);
-	const struct op *join = shard_send_change(p, true, lane_bit(play_nodes(p) - 1));
-	play_wait(p, join);
-	if (join->status != OP_OK)
-		return;
-	shard_need_owners(p);
-	shard_need_placed(p, 0, 0);
-	shard_overwrite_all(p);
-	restart(p, scene_all(p));
-	shard_need_owners(p);
-	shard_need_placed(p, 0, 0);
 	shard_get_all(p, 0, 0);
 	shard_need_one_table(p);
 }

@@ -334,7 +334,8 @@ void need_equal(struct play *p, const struct versions *v)
 			FAIL_OPS(p, OPS(a, b), .rule = "convergence: all replicas eventually hold the same values",
 				.kind = FINDING_LIVENESS, .expected = "the same values on every replica",
 				.seen = play_text(p, "%s; %s", say_answer(p, a), say_answer(p, b)),
-				.hint = "how do two replicas discover a difference in a key that no client reads or writes?");
+				.hint = "how do two replicas discover a difference in a key that no client reads or writes? That takes "
+					"hinted handoff or anti-entropy, which must continue after a lost message");
 	}
 	play_measure(p, "replicas of keys compared", (double)n, "", NULL);
 }

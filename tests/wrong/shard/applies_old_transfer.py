@@ -1,5 +1,5 @@
 # test: storm  a transfer from an earlier epoch is applied if its sender is awaited again
-# next: was its state up to date
+# next: how the key migrates
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
