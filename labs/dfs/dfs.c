@@ -454,9 +454,11 @@ static void play_parity(struct play *p)
 		dfs_need_soon_for_all(p, dfs_is_readable);
 		scene_start(p, rack);
 	}
+	if (!play_time_is_exact(p))
+		return;
+	dfs_need_soon_for_all(p, dfs_is_placed); /* n1 has heard from the last rack again */
 	dfs_need_concurrent_io(p, true);
-	if (play_time_is_exact(p))
-		allocate_in_two_racks(p);
+	allocate_in_two_racks(p);
 }
 
 /* One fragment is corrupt and unnoticed when another is lost, so a repair could only use the corrupt one. */

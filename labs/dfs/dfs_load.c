@@ -39,7 +39,7 @@ static void read_concurrently(struct play *p, struct dfs_version *const *v, int 
 
 void dfs_need_concurrent_io(struct play *p, bool parity)
 {
-	const int digits[] = { parity ? 2 : 0, 2, 6, 1026, 4098, 6000 };
+	const int digits[] = { 2, 4, 6, 1026, 4098, 6000 };
 	struct dfs_version *v[CONCURRENT];
 	if (!play_time_is_exact(p))
 		return;
@@ -65,8 +65,8 @@ static bool is_placed(struct play *p, struct dfs_version *v, lane_set listed, st
 		return true;
 	f->seen = play_text(p, "after %d s, locate lists %s for %s; up: %s", MASS_REPAIR_MS / 1000,
 		listed ? say_nodes(p, listed) : "no node", dfs_say(p, v), say_nodes(p, dfs_live_nodes(p)));
-	f->hint = play_text(p, "there are over %d blocks. Does each block report list all of a node's replicas, and does every "
-		"block get its turn in the repair? %s", MANY_BLOCKS, question);
+	f->hint = play_text(p, "there are over %d blocks. Does each block report list all of a node's replicas, and does "
+		"every block get its turn in the repair? %s", MANY_BLOCKS, question);
 	return false;
 }
 
@@ -77,9 +77,11 @@ static bool note_holders(struct play *p, struct dfs_version *v, lane_set listed,
 	return is_placed(p, v, listed, f, "Do n1 and the data nodes find all their blocks after a restart?");
 }
 
+/* A block that all three crashed nodes had may be lost, because n1 may have had any further replica deleted. */
 static bool is_repaired_or_lost(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f)
 {
-	return !(v->listed & dfs_live_nodes(p)) || is_placed(p, v, listed, f, "Three nodes crashed together, so a block may "
+	lane_set crashed = dfs_data_nodes(p) & ~dfs_live_nodes(p);
+	return !(crashed & ~v->listed) || is_placed(p, v, listed, f, "Three nodes crashed together, so a block may "
 		"have one replica left, or none. Is one enough, and does the repair go on after a block that has none?");
 }
 
