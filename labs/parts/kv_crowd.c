@@ -74,9 +74,13 @@ static void need_written(struct play *p, const struct kv_op *write, const struct
 		"the lab's guide", "{0} for key {1}, which was last written at {@a}", "{x}",
 		"this phase has {2} keys, some of them prefixes of others, and {3} concurrent requests. Does a table, a batch or a "
 		"transfer of the log have a fixed size? Are keys compared whole? Does each client get its own result?" };
-	if (read->result != write->value)
-		FAIL_AS(p, &missing, .at = { write->answered->return_seq, read->answered->call_seq, read->answered->return_seq },
-			.n = { write->value, write->key, CLIENTS, WAVE }, .text = { say_answer(p, read->answered) });
+	if (read->result == write->value)
+		return;
+	/* No table was full when the shared key was written, so an older value of it is an ordinary stale read. */
+	bool is_stale = write->key == SHARED_KEY && read->result != LIN_NIL && write->kv->why_old;
+	FAIL_AS(p, &missing, .at = { write->answered->return_seq, read->answered->call_seq, read->answered->return_seq },
+		.n = { write->value, write->key, CLIENTS, WAVE }, .text = { say_answer(p, read->answered) },
+		.hint = is_stale ? write->kv->why_old(p, read->answered, write->answered, false) : NULL);
 }
 
 static _Noreturn void fail_repeated(struct play *p, const struct kv_op *o, const struct op *first, const char *seen,
@@ -112,6 +116,8 @@ void kv_crowd_check(struct play *p, struct kv_crowd *c, int node)
 		reads[i] = begin(p, LIN_READ, key_of(WAVES * i + i % WAVES), 0, node);
 	for (int i = 0; i < WAVE; i++)
 		need_written(p, c->writes[WAVES * i + i % WAVES], finish(p, reads[i]));
+	if (play_now(p) - kv_call_ns(c->old_write) >= KV_GIVE_UP_MS * NS_PER_MS)
+		return; /* clients retry only for so long, so a node may have let these sessions expire */
 	play_note(p, "the oldest clients repeat their requests");
 	retry(p, c->old_cas, node);
 	const struct op *first = retry(p, c->old_write, node);

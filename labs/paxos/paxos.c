@@ -561,18 +561,22 @@ static void outvote(struct play *p, lane_set old, int64_t n)
 }
 
 /* One node misses a long run of slots, and is then needed for a majority. After a restart of all nodes, the promises
- * must report the whole log. */
+ * must report the whole log. Each step takes many messages, so pauses keep them below the limit for one second. */
 static void build_long_log(struct play *p, lane_set old, int64_t n)
 {
+	enum { PAUSE_MS = 1000 };
 	(void)n;
 	if (!play_time_is_exact(p))
 		return;
 	int lagging = play_one(p, scene_all(p) & ~old);
 	scene_alone(p, lane_bit(lagging));
 	struct kv_crowd *crowd = kv_crowd_write(p);
+	play_for(p, PAUSE_MS);
 	scene_alone(p, leader(p) & ~lane_bit(lagging));
 	kv_crowd_check(p, crowd, lagging);
+	play_for(p, PAUSE_MS);
 	play_heal(p);
+	play_for(p, PAUSE_MS);
 	restart(p, scene_all(p));
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
 	struct kv_op *o = kv_read(p, c, 0);

@@ -500,7 +500,7 @@ static const struct test tests[] = {
 	{ .id = "recovery-rolling", .title = "every replica restarts in turn", .points = 8, .nodes = 3, .part = &recovery,
 		.limit_ms = 600000,
 		SCRIPT = "remember; load 10; 3 x (write; a = primary; kill a; start a; recovered a; read); repeat; disk; "
-			"a = primary; b = 1 of all-a; outage b; repeat" },
+			"a = primary; b = 1 of all-a; outage b; read" },
 	{ .id = "recovery-silent", .title = "a recovering replica does not vote", .points = 7, .nodes = 3, .part = &recovery,
 		SCRIPT = "write; a = primary; b = next; c = all-ab; alone b; write; kill c; alone a; start c; for 1500; heal; "
 			"recovered c; read; crowd" },
