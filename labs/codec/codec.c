@@ -247,8 +247,8 @@ static const char *resolution_hint(struct play *p, const struct avro_schema *wri
 		dropped = play_text(p, "%s%s%s (%s)", dropped, *dropped ? ", " : "", f->name, f->type);
 		drops_array |= strcmp(f->type, "array") == 0;
 	}
-	return play_text(p, "%s%sdo you read all %zu fields of the writer's schema, in its order, and match their whole names? Do "
-		"the fields that it lacks get the reader's defaults?",
+	return play_text(p, "%s%sdo you read all %zu fields of the writer's schema, in its order, and match their whole "
+		"names? Do the fields that it lacks get the reader's defaults?",
 		*dropped ? play_text(p, "the reader must read and drop %s. ", play_quote(p, slice_of(dropped))) : "",
 		drops_array ? "A dropped array also ends only at the count 0, after any number of blocks with positive or negative "
 			"counts. Otherwise: " : "", writer->n);

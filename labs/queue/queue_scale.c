@@ -5,7 +5,8 @@
 enum { MANY = 300, MANY_DURABLE = 140 /* a broker may rewrite its whole file for each request */ };
 enum { LONG_ACK_MS = 70000, SHORT_ACK_MS = 4000, LARGE_MESSAGE_BYTES = 5000 };
 
-#define LONG_NAME "a-subscription-whose-name-differs-from-the-others-only-at-its-very-end-"
+/* A node may name a timer after a subscription, and the name of a timer has at most 64 bytes. */
+#define LONG_NAME "a-name-that-differs-only-at-its-end-"
 
 static struct model_message *receive(struct model *m, struct model_subscription *from, const char *consumer)
 {
@@ -121,6 +122,6 @@ void queue_play_many_subscriptions(struct play *p, enum queue_feature features)
 				.expected = play_text(p, "the message 7 in number %d of the %d subscriptions to \"all\"%s", i + 1, count,
 					durable ? ", after a restart" : ""),
 				.hint = "is there a limit on the number of subscriptions, or on the length of a name? These names differ "
-					"only after 70 characters");
+					"only after 36 characters");
 	}
 }

@@ -52,7 +52,8 @@ static void route(struct play *p, lane_set nodes, int64_t n)
 	route_all_pairs(p, overlay_of_part(p));
 }
 
-/* In real time, a burst would cause false timeouts. */
+/* In real time, a burst would cause false timeouts. Bursts leave room for a few timers per value, of which a node may
+ * have 1,024. */
 static void burst(struct play *p, lane_set nodes, int64_t count)
 {
 	(void)nodes;
@@ -213,10 +214,9 @@ static const struct test tests[] = {
 	{ .id = "mesh-garbage", .title = "malformed messages are harmless", .points = 5, CLUSTER(mesh, 3, 0),
 		.day = { .clients = 1, .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "ring-paths", .title = "the shorter way around the ring", .points = 15, CLUSTER(ring, 8, 0),
-		SCRIPT = "broadcast; measure; route; burst 1100" },
+		SCRIPT = "broadcast; measure; route; burst 300" },
 	{ .id = "ring-repair", .title = "packets bypass crashed nodes", .points = 15, CLUSTER(ring, 7, 4),
-		SCRIPT = "kill n2; route; kill n3; kill n6; broadcast; route; burst 300; start all; "
-			"broadcast; route" },
+		SCRIPT = "kill n2; route; kill n3; kill n6; broadcast; route; burst 150; start all; broadcast; route" },
 	{ .id = "tree-paths", .title = "up and down a binary tree", .points = 10, CLUSTER(tree, 10, 0),
 		SCRIPT = "broadcast; measure; route" },
 	{ .id = "tree-repair", .title = "no subtree is orphaned", .points = 15, CLUSTER(tree, 9, 4),
