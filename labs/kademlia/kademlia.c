@@ -272,7 +272,7 @@ static void crash_holders(struct play *p, lane_set nodes, int64_t count)
 /* Waits until every key has k copies again. */
 static void await_repair(struct play *p, lane_set nodes, int64_t n)
 {
-	lane_set holders[KAD_MAX_KEYS];
+	lane_set holders[KAD_MAX_KEYS] = { 0 };
 	const struct overlay *o = kad_overlay(p);
 	int weak = 0, limit_ms = REPAIR_MS + o->bulk_keys * BULK_REPAIR_MS;
 	(void)nodes, (void)n;
