@@ -222,7 +222,8 @@ static void need_size(struct play *p, int64_t key, const char *field, int64_t ex
 	const struct op *op = stats(p, key);
 	if (lsm_field(p, op, field) != expected)
 		FAIL_OPS(p, OPS(op), .rule = "The tablet has the expected structure", .seen = say_answer(p, op),
-			.hint = lsm_hint(p, hint), .expected = play_text(p, "%s = %lld in the tablet of key %lld", field, (long long)expected, (long long)key));
+			.hint = lsm_hint(p, hint),
+			.expected = play_text(p, "%s = %lld in the tablet of key %lld", field, (long long)expected, (long long)key));
 }
 
 /* --- part 1: the write-ahead log --- */

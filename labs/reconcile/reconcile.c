@@ -276,19 +276,23 @@ static void overflow_history(struct play *p)
 		ask(p, apply_body(p, "noise", "config", config_spec(p)));
 }
 
+/* The controller may have backed off, so it gets twice the partition's length as extra time. */
 static void relist_after_long_partition(struct play *p)
 {
 	enum { PARTITION_MS = 65000 };
 	scale(p, "db", 1);
 	need_reconciled(p, "does n2 return to watching after a list, from that list's version?");
 	play_cut_off(p, lane_bit(CONTROLLER));
-	play_for(p, play_time_is_exact(p) ? PARTITION_MS : 200);
+	int64_t ms = play_time_is_exact(p) ? PARTITION_MS : 200;
+	play_for(p, ms);
 	ask(p, delete_body(p, "db"));
 	scale(p, "web", 2);
 	overflow_history(p);
 	play_heal(p);
+	cluster_now(p)->extra_ms = 2 * ms;
 	need_reconciled(p, "db was deleted and web scaled down, during a second and longer partition. When did n2 last send a "
-		"request? It must keep trying every few seconds. Does a new list also replace the deployments in its cache?");
+		"request? It must keep trying. Does a new list also replace the deployments in its cache?");
+	cluster_now(p)->extra_ms = 0;
 }
 
 static void relist_nothing(struct play *p)
@@ -476,8 +480,8 @@ static void delay_messages(struct play *p)
 static void play_large_cluster(struct play *p)
 {
 	enum { PODS = 70, DEPLOYMENTS = 18, POD_MS = 1000 };
-	static const char hint[] = "this run has many pods and deployments, and n2's own writes overflow the history. Is there "
-		"room for all of them, and does n2 stop waiting for a write once a list shows it?";
+	static const char hint[] = "this run has many pods and deployments, and n2's own writes overflow the history. "
+		"Is there room for all of them, and does n2 stop waiting for a write once a list shows it?";
 	cluster_now(p)->checks_bounds = true;
 	cluster_now(p)->extra_ms = PODS * POD_MS;
 	kubelet_start(p);
@@ -504,16 +508,24 @@ static void play_rollouts(struct play *p)
 	struct cluster *c = cluster_now(p);
 	c->checks_bounds = play_time_is_exact(p);
 	scale(p, "db", 1);
-	begin_with(p, (int)rng_between(rng, 1, 4));
+	int first_replicas = (int)rng_between(rng, 1, 4);
+	bool is_stalled = false;
+	begin_with(p, first_replicas);
 	for (int round = 0; round < 2; round++) {
 		const char *image = images[rng_below(rng, ARRAY_LEN(images) - (size_t)round)];
 		int surge = (int)rng_between(rng, 0, 2);
 		int unavailable = (int)rng_between(rng, !surge, 2);
-		deploy(p, "web", (int)rng_between(rng, 0, 5), image, surge, unavailable);
+		int replicas = (int)rng_between(rng, 0, 5);
+		/* A rollback does not scale down. A controller with deterministic names would have to replace the pods that the
+		 * stalled rollout has left, although they have the right image. */
+		if (is_stalled && strcmp(image, "v1") == 0 && replicas < first_replicas)
+			replicas = first_replicas;
+		deploy(p, "web", replicas, image, surge, unavailable);
 		if (swarm_option(p, "two rollouts at a time"))
 			deploy(p, "db", 2 - round, round ? "v1" : "v10", round, 1 - round);
 		delay_messages(p);
-		if (strcmp(image, BROKEN_IMAGE) == 0)
+		is_stalled = strcmp(image, BROKEN_IMAGE) == 0;
+		if (is_stalled)
 			c->checks_bounds &= await_stall(p);
 		else
 			need_reconciled(p, "no message was lost. With this spec and these pods, what do the two limits allow next? "
@@ -561,7 +573,7 @@ static const struct test tests[] = {
 	{ .id = "level-restart", .title = "changes happen while the controller is down", .points = 9, IN(level),
 		.play = play_restart },
 	{ .id = "level-relist", .title = "the controller misses events", .points = 9, IN(level), .needs = MAY_MISS,
-		.limit_ms = 180000, .play = play_relist },
+		.limit_ms = 300000, .play = play_relist },
 	{ .id = "stale-cache", .title = "the controller's cache lags behind", .points = 12, IN(stale),
 		.needs = MAY_MISS, .play = play_stale },
 	{ .id = "stale-lost", .title = "creates are lost", .points = 6, IN(stale), .needs = MAY_MISS, .play = play_lost },

@@ -29,7 +29,7 @@ struct cluster {
 	int64_t version;            /* of the last write that was replayed */
 	uint64_t scanned;           /* events of the trace */
 	bool checks_bounds;         /* each write of the controller must respect max_surge and max_unavailable */
-	int64_t extra_ms;           /* added to the time for convergence, in a run with many pods */
+	int64_t extra_ms;           /* added to the time for convergence, after a long partition or with many pods */
 	const struct op *kubelet;   /* its latest request */
 };
 

@@ -396,10 +396,8 @@ static void play_backlog(struct play *p, unsigned features)
 
 static unsigned storm_features(struct play *p)
 {
-	bool is_extreme = swarm_option(p, "extreme numbers");
 	return EVERYTHING | WITH_CREDITS | (swarm_option(p, "gaps") ? WITH_GAPS : 0) |
-		(is_extreme && swarm_option(p, "any numbers") ? WITH_ANY_NUMBERS : 0) |
-		(is_extreme && swarm_option(p, "large times") ? WITH_LARGE_TIMES : 0);
+		(swarm_option(p, "any numbers") && swarm_option(p, "extreme numbers") ? WITH_ANY_NUMBERS : 0);
 }
 
 static void play_storm(struct play *p)

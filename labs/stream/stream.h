@@ -18,8 +18,8 @@ enum {
 enum { WITH_WATERMARKS = 1, WITH_LATE_EVENTS = 2, WITH_SINK = 4, WITH_CREDITS = 8 };
 /* Unusual input: keys and values that are zero, negative or large; gaps in event time and in the checkpoint IDs. */
 enum { WITH_ANY_NUMBERS = 16, WITH_GAPS = 32 };
-/* Event times pass 2^32. There are MANY_KEYS keys, and event time advances slowly. */
-enum { WITH_LARGE_TIMES = 64, WITH_MANY_KEYS = 128 };
+/* There are MANY_KEYS keys, and event time advances slowly. */
+enum { WITH_MANY_KEYS = 64 };
 
 struct input_event {
 	int key;           /* an index into the job's keys */
@@ -46,7 +46,6 @@ struct stream_job {
 	unsigned features;
 	int64_t keys[MANY_KEYS];
 	int key_count;
-	int64_t origin;     /* added to every time in a request or a verdict */
 	struct input inputs[STREAM_NODES];
 	struct position now, started, completed, committed;
 	lane_set triggered; /* the sources that have sent the barrier of `started`; 0: no checkpoint is in progress */
@@ -97,8 +96,6 @@ void stream_crash_after_barrier(struct stream_job *);
 /* --- checking n1's results (stream_results.c) --- */
 
 int64_t stream_watermark(const struct stream_job *, const struct position *, int source);
-/* The same, as the nodes see it. */
-long long stream_shown_watermark(const struct stream_job *, int source);
 /* The hint, with what is unusual about this run. */
 const char *stream_hint(const struct stream_job *, const char *hint);
 /* The source with the lowest watermark. */

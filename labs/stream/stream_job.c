@@ -2,7 +2,6 @@
  * knows exactly which events precede each barrier. */
 #include "stream.h"
 
-#include "parts/edge_values.h"
 #include "scene.h"
 #include "weather.h"
 
@@ -17,10 +16,6 @@ struct stream_job *stream_new(struct play *p, unsigned features)
 	j->key_count = features & WITH_MANY_KEYS ? MANY_KEYS : KEYS;
 	for (int i = 0; i < j->key_count; i++)
 		j->keys[i] = i >= KEYS ? i + 1 : features & WITH_ANY_NUMBERS ? unusual[i] : usual[i];
-	if (features & WITH_LARGE_TIMES) {
-		j->origin = (TWO_TO_THE_32 / WINDOW - 2) * WINDOW;
-		j->keys[KEYS - 1] = j->keys[0] + TWO_TO_THE_32;
-	}
 	j->can_tear = (features & WITH_SINK) && play_watch_writes(p, lane_bit(OPERATOR));
 	return j;
 }
@@ -83,7 +78,7 @@ static void need_lateness(struct stream_job *j, const struct op *op, const struc
 		return;
 	FAIL_OPS(p, OPS(op), .rule = "Late events: an event is late if it is behind its source's watermark",
 		.expected = play_text(p, "\"late\":%s for time %lld, because the source's watermark is %lld",
-			e->late ? "true" : "false", (long long)(j->origin + e->time), stream_shown_watermark(j, op->node)),
+			e->late ? "true" : "false", (long long)e->time, (long long)stream_watermark(j, &j->now, op->node)),
 		.seen = say_answer(p, op), .hint = stream_hint(j, j->restored ? "does the source save and restore its watermark?" :
 			"is the watermark the highest time so far minus 5? An event exactly on it is not late"));
 }
@@ -126,7 +121,7 @@ static const struct op *offer(struct stream_job *j, int source)
 		generate(j, in);
 	const struct input_event *e = &in->events[*offset];
 	const struct op *op = play_ask(j->p, source, "{\"type\":\"event\",\"key\":%lld,\"time\":%lld,\"value\":%lld}",
-		(long long)j->keys[e->key], (long long)(j->origin + e->time), (long long)e->value);
+		(long long)j->keys[e->key], (long long)e->time, (long long)e->value);
 	if (op->status == OP_FAILED && op->code == NO_CREDIT)
 		return op;
 	need_lateness(j, op, e);

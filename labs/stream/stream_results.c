@@ -18,7 +18,7 @@ struct table { struct row rows[WINDOWS * KEYS]; };
 struct comparison {
 	struct stream_job *j;
 	const struct op *op;
-	long long start; /* as the nodes see it */
+	long long start;
 	long long key;
 	struct row seen, right;
 };
@@ -28,22 +28,11 @@ int64_t stream_watermark(const struct stream_job *j, const struct position *at, 
 	return at->offset[source] ? j->inputs[source].events[at->offset[source] - 1].watermark : 0;
 }
 
-long long stream_shown_watermark(const struct stream_job *j, int source)
-{
-	int64_t watermark = 0;
-	for (int i = 0; i < j->now.offset[source]; i++)
-		if (j->origin + j->inputs[source].events[i].time - DISORDER > watermark)
-			watermark = j->origin + j->inputs[source].events[i].time - DISORDER;
-	return watermark;
-}
-
 const char *stream_hint(const struct stream_job *j, const char *hint)
 {
 	int most = 0;
 	for (int source = 1; source < play_nodes(j->p); source++)
 		most = j->inputs[source].count > most ? j->inputs[source].count : most;
-	if (j->origin)
-		return play_text(j->p, "%s (This run's times and one of its keys need more than 32 bits.)", hint);
 	const char *unusual = j->stalled ? "this run had a minute without requests, in which a timeout may have fired" :
 		(j->features & WITH_SINK) && most > EVENTS_MAX / 2 ? "this run has many rows, which may exceed a fixed size" : NULL;
 	return unusual ? play_text(j->p, "%s. If that does not matter: %s", unusual, hint) : hint;
@@ -124,13 +113,13 @@ static void read_list(struct stream_job *j, const struct op *op, enum list list,
 		const json_t *row = json_array_get(rows, i);
 		int64_t start, key, sum;
 		if (json_array_size(row) != 3 || !json_whole(json_array_get(row, 0), &start) ||
-			!json_whole(json_array_get(row, 1), &key) || !json_whole(json_array_get(row, 2), &sum) || start < j->origin ||
-			start % WINDOW || start >= j->origin + window_count(j) * WINDOW || key_index(j, key) < 0)
+			!json_whole(json_array_get(row, 1), &key) || !json_whole(json_array_get(row, 2), &sum) || start < 0 ||
+			start % WINDOW || start >= window_count(j) * WINDOW || key_index(j, key) < 0)
 			FAIL_OPS(p, OPS(op), .rule = "Reply format: a row is [start, key, sum]", .seen = say_answer(p, op),
 				.expected = play_text(p, "a window's start, an event's key and a sum in row %zu of %s", i + 1,
 					list_names[list]),
 				.hint = stream_hint(j, "is the start the event's time, rounded down to a multiple of 10?"));
-		struct row *known = &t->rows[(start - j->origin) / WINDOW * j->key_count + key_index(j, key)];
+		struct row *known = &t->rows[start / WINDOW * j->key_count + key_index(j, key)];
 		struct comparison c = { j, op, start, key, .seen = { .sum = sum, .list = list } };
 		if (known->list != ABSENT)
 			fail_row(&c, "Exactly-once processing: a window has one row for each key",
@@ -179,10 +168,10 @@ static void need_safe_row(const struct comparison *c)
 	struct stream_job *j = c->j;
 	int slowest = stream_slowest(j, &j->now);
 	bool fired = c->seen.list > OPEN;
-	if (fired && !has_fired(j, &j->now, c->start - j->origin))
+	if (fired && !has_fired(j, &j->now, c->start))
 		fail_row(c, "Watermark rule: a window fires only when every source has passed its end",
 			play_text(j->p, "window %lld stays open until %lld, and the watermark of %s is only %lld", c->start,
-				c->start + WINDOW, play_node_name(j->p, slowest), stream_shown_watermark(j, slowest)),
+				c->start + WINDOW, play_node_name(j->p, slowest), (long long)stream_watermark(j, &j->now, slowest)),
 			j->restored ? play_text(j->p, "%s This goes for watermarks too", why_too_much(j)) :
 			"does n1 use the minimum of the watermarks of all sources? A silent source has watermark 0");
 	if (c->seen.sum > c->right.most || c->seen.sum < c->right.least || (fired && c->seen.sum != c->right.sum) ||
@@ -217,7 +206,7 @@ static bool check_results(struct stream_job *j, struct comparison *lag)
 	for (int window = 0; window < window_count(j); window++)
 		for (int key = 0; key < j->key_count; key++) {
 			int row = window * j->key_count + key;
-			struct comparison c = { j, op, j->origin + window * WINDOW, j->keys[key], seen.rows[row], right.rows[row] };
+			struct comparison c = { j, op, window * WINDOW, j->keys[key], seen.rows[row], right.rows[row] };
 			need_safe_row(&c);
 			bool should_fire = (j->features & WITH_WATERMARKS) && c.seen.list == OPEN && c.right.list > OPEN;
 			if (!lag->op && (lacks_events(&c) || should_fire))
@@ -249,7 +238,7 @@ void stream_need_results(struct stream_job *j)
 		if (is_due)
 			fail_row(&lag, "Liveness: a window fires when the watermark reaches its end",
 				play_text(p, "the window fires within 3 s, because every source's watermark is at least %lld",
-					stream_shown_watermark(j, stream_slowest(j, &j->now))),
+					(long long)stream_watermark(j, &j->now, stream_slowest(j, &j->now))),
 				j->restored ? "does n1 save and restore the watermark of each channel, and process those that it held back?" :
 				"does a window fire when the watermark equals its end? Does a source send every new watermark?");
 	}

@@ -134,7 +134,8 @@ static void send_similar_traces(struct play *p)
 static void send_one_trace(struct play *p)
 {
 	const char *trace_id = hex(p, 4);
-	const char *states[] = { "shop=first", NULL, play_text(p, "a=%s,b=\"x\\y\",c=%s,d=%s", hex(p, 30), hex(p, 30), hex(p, 30)) };
+	const char *states[] = { "shop=first", NULL,
+		play_text(p, "a=%s,b=\"x\\y\",c=%s,d=%s", hex(p, 30), hex(p, 30), hex(p, 30)) };
 	for (size_t i = 0; i < ARRAY_LEN(states); i++)
 		tracing_send(p, 1, play_text(p, "00-%s-%s-01", trace_id, hex(p, 2)), states[i]);
 }

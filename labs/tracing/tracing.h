@@ -115,8 +115,8 @@ void need_long_path(struct play *, int64_t skew_ms);
 
 /* --- tracing_load.c --- */
 
-/* A node starts over a thousand traces, many at a time, and a minute passes. It still has the spans of all earlier
- * requests. Only in simulated time. */
+/* A node starts over a thousand traces, many at a time, and a minute passes. It still has an earlier span that
+ * no client has collected. Only in simulated time. */
 void need_spans_kept(struct play *);
 
 #endif

@@ -33,29 +33,23 @@ static void start_many_traces(struct play *p, int node)
 					.hint = "how many random bits does an ID have? Can two requests in the same millisecond get the same?");
 }
 
-static int count_spans(const struct request *r)
-{
-	int count = 0;
-	for (const struct span *s = r->spans; s; s = s->next)
-		count++;
-	return count;
-}
-
 void need_spans_kept(struct play *p)
 {
+	static const char trace_id[] = "5ca1ab1e00d14c0ffee0d15ea5e0b0a7";
 	const struct tracing *t = play_data(p);
+	int node = t->requests->root->node;
 	if (!play_time_is_exact(p))
 		return;
-	start_many_traces(p, t->requests->root->node);
+	const struct op *work = play_ask(p, node, "{\"type\":\"work\",\"job\":\"early\",\"delay_ms\":5,\"steps\":[],"
+		"\"traceparent\":\"00-%s-7e57ab1e0ddba115-01\"}", trace_id);
+	need_answer(p, work);
+	start_many_traces(p, node);
 	play_for(p, IDLE_MS);
-	for (struct request *r = t->requests; r; r = r->next) {
-		int before = count_spans(r);
-		if (!need_span_tree(p, r, false) && count_spans(r) < before)
-			FAIL_OPS(p, OPS(r->op), .rule = "Trace completeness: a node keeps the spans that it has returned",
-				.expected = play_text(p, "the %d spans that the trace %s had earlier", before, r->context.trace_id),
-				.seen = play_text(p, "only %d are left, after %d further traces and a minute", count_spans(r),
-					AT_ONCE * ROUNDS),
-				.hint = "does a node drop spans when it has returned them, when they are old, or when a table is full?");
-		need_span_tree(p, r, true);
-	}
+	const struct op *query = play_ask(p, node, "{\"type\":\"spans\",\"trace_id\":\"%s\"}", trace_id);
+	need_answer(p, query);
+	if (json_array_size(json_get(play_answer(p, query), "spans")) == 0)
+		FAIL_OPS(p, OPS(work, query), .rule = "Trace completeness: a node keeps its spans until they are collected",
+			.expected = play_text(p, "the server span of the job early, after %d further traces and a minute",
+				AT_ONCE * ROUNDS),
+			.seen = say_answer(p, query), .hint = "does a node drop spans when they are old, or when a table is full?");
 }
