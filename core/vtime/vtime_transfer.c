@@ -91,8 +91,8 @@ enum fate socket_waits(struct vtime *v, struct thread *t, const struct net_socke
 	return call_watches(v, t, &s->changes, result);
 }
 
-/* `r`: what the last try has said. What was moved before counts more. A closed stream never blocks, so a call on it that
- * moves nothing counts as a poll: a loop that ignores end of file would otherwise keep time from passing. */
+/* `r`: what the last try has said. What was moved before counts more. A closed stream never blocks, so a call on it
+ * that moves nothing counts as a poll: a loop that ignores end of file would otherwise keep time from passing. */
 static enum fate conclude(struct vtime *v, struct thread *t, const struct net_socket *s, const struct transfer *x,
 	bool reads, long r)
 {

@@ -4,7 +4,6 @@
  * matter. */
 #include "canon.h"
 #include "kit.h"
-#include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "swarm.h"
 
@@ -257,14 +256,15 @@ static void need_reply_to(struct play *p, long long id, const char *type, const 
 		.expected = play_text(p, "%s with \"in_reply_to\":%lld in reply to %s", reply_type, id, body),
 		.seen = last > call ? play_text(p, "n1 sent %s", play_quote(p, trace_at(t, last)->text)) :
 			"n1 did not reply within 5 s",
-		.hint = "earlier requests got their replies. A msg_id can be 0, need more than 32 bits, or be no greater than the "
+		.hint = "earlier requests got their replies. A msg_id can be 0, need more than 32 bits, or be smaller than the "
 			"previous one, and fields come in any order",
 		.nodes = lane_bit(0), .evidence = { call, last > call ? last : 0 });
 }
 
+/* The IDs are distinct, as the lesson promises, and have at most 14 digits, like the numbers in `values`. */
 static void need_any_id(struct play *p, const char *type, const char *reply_type)
 {
-	static const long long ids[] = { 70000, 2147483648, LARGEST_EXACT_INT, 1000, 1000, 0 };
+	static const long long ids[] = { 70000, 2147483648, 99999999999999, 1000, 0 };
 	for (size_t i = 0; i < ARRAY_LEN(ids); i++)
 		need_reply_to(p, ids[i], type, reply_type);
 }

@@ -81,6 +81,22 @@ static bool had_a_life(struct play *p, int node, uint64_t before)
 	return last_event(p, EVENT_KILL, node, LANE_NONE, before) > 0;
 }
 
+/* For a read of a later phase, the place of the workload's last final read, which was right. Otherwise 0. */
+static uint64_t workload_end(struct play *p, const struct op *read)
+{
+	const struct history *h = play_history(p);
+	uint64_t end = 0;
+	for (size_t i = 0; !read->final && i < history_count(h); i++)
+		if (history_at(h, i)->final && history_at(h, i)->call_seq < read->call_seq)
+			end = history_at(h, i)->call_seq;
+	return end;
+}
+
+static bool server_crash_may_explain(struct play *p, const struct op *read)
+{
+	return last_event(p, EVENT_KILL, SERVER, LANE_NONE, read->return_seq) > workload_end(p, read);
+}
+
 /* --- why a read is wrong --- */
 
 /* When there is no room, the last one makes it. */
@@ -107,7 +123,7 @@ static struct counter_story story(struct play *p, enum counter_wrong wrong, cons
 	}
 	if (wrong == COUNTER_REFUSED)
 		s.score = 6;
-	else if (wrong == COUNTER_TWICE && had_a_life(p, SERVER, read->return_seq))
+	else if (wrong == COUNTER_TWICE && server_crash_may_explain(p, read))
 		s.score = w.restarted ? 4 : 0; /* a crash doubles many adds, and any one may fit by chance */
 	else if (wrong == COUNTER_TWICE)
 		s.score = w.arrived > 1 ? 3 : w.arrived == 0; /* what came once was hardly counted twice */
@@ -127,28 +143,20 @@ static struct counter_story story(struct play *p, enum counter_wrong wrong, cons
 	"restart?"
 #define LIFE "a front end crashed and restarted. Does it reuse idempotency keys from before the crash? n1 would " \
 	"discard those adds as duplicates"
+#define EXPIRED "did n1 expire the key too early? The front end may still be retrying, or a copy may still be in flight"
 #define AGE "n1 restarted late in the run. Does it recover the age of each key, or does the next add " \
 	"expire keys that are still needed?"
 
 static void judge_table(struct play *);
 
-/* The add belongs to the workload, whose final reads were right, and this read to a later phase. */
-static bool was_read_since(struct play *p, const struct op *add, const struct op *read)
-{
-	const struct history *h = play_history(p);
-	for (size_t i = 0; !read->final && i < history_count(h); i++)
-		if (history_at(h, i)->final && history_at(h, i)->call_seq > add->call_seq)
-			return true;
-	return false;
-}
-
 /* Where keys grow old, an add came to n1 in two of its lives. That keys are saved at all, earlier tests have shown. */
 static bool may_be_age(struct play *p, const struct op *read)
 {
 	const struct history *h = play_history(p);
-	for (size_t i = 0; play_test(p)->part->judge == judge_table && i < history_count(h); i++)
-		if (history_at(h, i)->value && !was_read_since(p, history_at(h, i), read) &&
-			way_of(p, history_at(h, i), read->return_seq).restarted)
+	if (play_test(p)->part->judge != judge_table || !server_crash_may_explain(p, read))
+		return false;
+	for (size_t i = 0; i < history_count(h); i++)
+		if (history_at(h, i)->value && way_of(p, history_at(h, i), read->return_seq).restarted)
 			return true;
 	return false;
 }
@@ -174,7 +182,7 @@ static const char *hint_twice(struct play *p, const struct op *read, const struc
 	if (w.restarted)
 		return ON_DISK;
 	if (w.arrived > 1 && w.last_ns - w.first_ns > 3 * NS_PER_S)
-		return "did n1 expire the key too early? The front end may still be retrying, or a copy may still be in flight";
+		return EXPIRED;
 	return KEY;
 }
 
@@ -219,11 +227,13 @@ static const char *hint_several(struct play *p, enum counter_wrong wrong, const 
 	bool front_crashed = false;
 	for (int i = 1; i < play_nodes(p); i++)
 		front_crashed |= had_a_life(p, i, read->call_seq);
-	if (had_a_life(p, SERVER, read->return_seq))
-		return front_crashed ? "no single add explains this value, and both n1 and a front end have restarted. Find the first "
-			"wrong step of the counter in `dlab replay`, and check the key of that request" : ON_DISK;
+	if (server_crash_may_explain(p, read))
+		return front_crashed ? "no single add explains this value, and both n1 and a front end have restarted. Find the "
+			"first wrong step of the counter in `dlab replay`, and check the key of that request" : ON_DISK;
 	if (wrong == COUNTER_LOST && front_crashed)
 		return LIFE;
+	if (wrong == COUNTER_TWICE && play_test(p)->part->judge == judge_table && workload_end(p, read))
+		return EXPIRED;
 	return wrong == COUNTER_TWICE ? KEY : "trace one missing add. Did its front end accept a reply that belongs to "
 		"another request? Can two different adds have the same key?";
 }

@@ -13,7 +13,7 @@ void overtake_one_add(struct play *, int from, int to);
 void restart_with_many_pending(struct play *);
 /* Both the incarnation number and the sequence number of n2 reach two digits. */
 void add_in_many_incarnations(struct play *);
-/* No reply reaches n2 until after its deadline, and its last retries are in flight for almost 3 s. These adds may fail. */
+/* No reply reaches n2 before its deadline, and its last retries are in flight for almost 3 s. These adds may fail. */
 void delay_last_retries(struct play *);
 /* More adds than n1 may keep keys, and more slowly than in the workload of `pruned`. */
 void add_slowly(struct play *);

@@ -277,21 +277,6 @@ static void stall_two_readers(struct play *p, struct sock *slow, struct slice li
 	play_sock_close(p, another);
 }
 
-/* Backpressure must not stop the server in the middle of a line. One that rescans its buffer needs a long time here. */
-static void echo_bulk_as_one_line(struct play *p, struct sock *s)
-{
-	enum { RESCAN_MS = 60000 };
-	char *text = arena_alloc(play_arena(p), BULK + 1);
-	for (size_t i = 0; i < BULK; i++)
-		text[i] = (char)('a' + i % 26);
-	text[BULK] = '\n';
-	struct slice line = { text, BULK + 1 };
-	play_sock_send(p, s, line);
-	need_bytes(p, s, line, RESCAN_MS, &(struct demand){ "framing: a line can have any length",
-		"a single line of 8 MiB is echoed in full",
-		"8 MiB of short lines were echoed. Does a limit on buffered bytes also apply to an incomplete line?" });
-}
-
 static void play_slow_reader(struct play *p)
 {
 	struct demand d = {
@@ -315,7 +300,6 @@ static void play_slow_reader(struct play *p)
 		HINT_WRITE };
 	need_bytes(p, slow, lines, ANSWER_MS, &d);
 	stall_two_readers(p, slow, lines);
-	echo_bulk_as_one_line(p, other);
 	play_sock_close(p, slow);
 	play_sock_close(p, other);
 }

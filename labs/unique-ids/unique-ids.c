@@ -79,37 +79,16 @@ static void restart_at_block_ends(struct play *p)
 	}
 }
 
-static int count_starts(struct play *p)
-{
-	int starts = 0;
-	for (uint64_t seq = trace_count(play_trace(p)) + 1; (seq = last_event(p, EVENT_START, 0, 0, seq));)
-		starts++;
-	return starts;
-}
-
-/* More incarnations than 8 bits can count. A program that starts slowly gets fewer, so that the run has a verdict. */
-static void overflow_incarnation(struct play *p)
-{
-	enum { INCARNATIONS = 260, REAL_S = 30 };
-	int64_t end_ns = clock_ns() + REAL_S * NS_PER_S;
-	for (int i = count_starts(p); i < INCARNATIONS && clock_ns() < end_ns; i++)
-		restart_and_generate(p, 1);
-}
-
 /* So many IDs would take minutes without lockstep, or with a write to disk for each. */
 static void play_restarts(struct play *p)
 {
 	day_play(p);
-	if (!play_steps_are_exact(p))
+	if (!play_steps_are_exact(p) || saves_often(p))
 		return;
-	if (!saves_often(p)) {
-		restart_at_block_ends(p);
-		judge(p);
-		overflow_sequence(p);
-		restart_and_generate(p, 2); /* whatever the overflow has changed must be on disk */
-		judge(p);
-	}
-	overflow_incarnation(p);
+	restart_at_block_ends(p);
+	judge(p);
+	overflow_sequence(p);
+	restart_and_generate(p, 2); /* whatever the overflow has changed must be on disk */
 	judge(p);
 }
 

@@ -8,6 +8,10 @@ import lamport
 class Short(lamport.Lamport):
     asked, missing, deferred = None, (), ()
 
+    def on_note(self, msg):
+        """The inherited handler would consult the queue, which this algorithm does not keep."""
+        self.receive(msg["body"]["time"])
+
     def on_lock(self, msg):
         self.client, self.missing = msg, set(self.others)
         self.asked = self.tell_all("request")

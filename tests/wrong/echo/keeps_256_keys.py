@@ -6,7 +6,8 @@ solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/echo/python/
 text = solution.read_text()
 for old, new in [
     ('    node.reply(msg,',
-     '    if type(msg["body"].get("echo")) is dict:\n        msg["body"]["echo"] = dict(list(msg["body"]["echo"].items())[:256])\n    node.reply(msg,'),
+     '    if type(msg["body"].get("echo")) is dict:\n'
+     '        msg["body"]["echo"] = dict(list(msg["body"]["echo"].items())[:256])\n    node.reply(msg,'),
 ]:
     assert old in text
     text = text.replace(old, new)
