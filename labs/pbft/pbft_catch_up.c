@@ -28,8 +28,8 @@ static void add_concurrently(struct play *p, int rounds, int clients)
 /* The lesson leaves the format of a state open, so it is in a message of any other type. */
 static bool may_be_state(struct play *p, const struct event *e)
 {
-	static const char *const fixed[] = { "pre_prepare", "prepare", "commit", "checkpoint", "view_change", "new_view", "add",
-		"read" };
+	static const char *const fixed[] = { "pre_prepare", "prepare", "commit", "checkpoint", "view_change", "new_view",
+		"add", "read" };
 	for (size_t i = 0; i < ARRAY_LEN(fixed); i++)
 		if (slice_is(trace_type_name(play_trace(p), e->type), fixed[i]))
 			return false;

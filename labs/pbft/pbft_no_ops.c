@@ -1,5 +1,5 @@
-/* pbft_no_ops.c - a script (pbft_script.h) in which view 1 carries over a full window of no-ops. Its Byzantine primary n2
- * then ignores a request, and n4 finally starts view 3. */
+/* pbft_no_ops.c - a script (pbft_script.h) in which view 1 carries over a full window of no-ops. Its Byzantine
+ * primary n2 then ignores a request, and n4 finally starts view 3. */
 #include "parts/bft.h"
 #include "pbft_certificates.h"
 #include "pbft_script.h"
@@ -122,7 +122,8 @@ static const struct event *expect(struct play *p, struct search s, uint64_t caus
 
 /* --- the script --- */
 
-static void start_view_1(struct play *p)
+/* Returns false if n4 takes the invalid new_view as proof that n2 is faulty, and requests a later view. */
+static bool start_view_1(struct play *p)
 {
 	pbft_send_from(p, quorum_of(p), change(p, 1, 0), evidence(p, 0));
 	send_new_view(p, pbft_played(p, 0, bft_quorum(p) - 1));
@@ -131,6 +132,7 @@ static void start_view_1(struct play *p)
 	if (e)
 		FAIL_AS(p, &few_changes, .at = { e->seq }, .n = { bft_quorum(p) - 1 });
 	send_new_view(p, quorum_of(p));
+	return !pbft_await_request(p, 0, 1, 1);
 }
 
 /* The lowest number commits last, so all become executable together. */
@@ -159,8 +161,8 @@ static void announce(struct play *p, lane_set nodes, int number, const char *dig
 static void exchange_checkpoints(struct play *p, uint64_t committed)
 {
 	const char *digests[WINDOW / INTERVAL + 1];
-	for (int i = 1; i <= WINDOW / INTERVAL; i++)
-		digests[i] = bft_string(p, expect(p, SENT("checkpoint", 0, (int64_t)i * INTERVAL), committed, &no_checkpoint), "digest");
+	for (int64_t i = 1; i <= WINDOW / INTERVAL; i++)
+		digests[i] = bft_string(p, expect(p, SENT("checkpoint", 0, i * INTERVAL), committed, &no_checkpoint), "digest");
 	announce(p, lane_bit(N2), WINDOW, PBFT_NULL);
 	for (int copy = 0; copy < 2; copy++)
 		announce(p, pbft_played(p, 2, bft_quorum(p) - 2), WINDOW, digests[WINDOW / INTERVAL]);
@@ -209,7 +211,10 @@ static void check_view_change(struct play *p, const struct event *e)
 
 void pbft_play_no_ops(struct play *p)
 {
-	start_view_1(p);
+	if (!start_view_1(p)) {
+		pbft_send_request(p, 1); /* a run without any request does not pass */
+		return;
+	}
 	exchange_checkpoints(p, commit_window(p));
 	send_extreme_votes(p, N2);
 	check_view_change(p, ignore_request(p));

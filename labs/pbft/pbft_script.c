@@ -23,20 +23,22 @@ uint64_t pbft_send_from(struct play *p, lane_set nodes, const char *members, con
 {
 	uint64_t seq = 0;
 	for (; nodes; nodes &= nodes - 1)
-		seq = play_inject(p, &(struct injection){ lane_first(nodes), N4, pbft_signed_body(p, lane_first(nodes), members, more),
-			"a scripted message", true });
+		seq = play_inject(p, &(struct injection){ lane_first(nodes), N4,
+			pbft_signed_body(p, lane_first(nodes), members, more), "a scripted message", true });
 	play_for(p, 1);
 	return seq;
 }
 
 const char *pbft_change_evidence(struct play *p, const char *prepared)
 {
-	return play_text(p, ",\"stable\":{\"view\":0,\"number\":0,\"digest\":\"null\",\"sigs\":{}},\"prepared\":[%s]", prepared);
+	return play_text(p, ",\"stable\":{\"view\":0,\"number\":0,\"digest\":\"null\",\"sigs\":{}},\"prepared\":[%s]",
+		prepared);
 }
 
 uint64_t pbft_request_view(struct play *p, lane_set nodes, int64_t view)
 {
-	return pbft_send_from(p, nodes, pbft_members(p, "view_change", view, 0, play_digest(p, "")), pbft_change_evidence(p, ""));
+	return pbft_send_from(p, nodes, pbft_members(p, "view_change", view, 0, play_digest(p, "")),
+		pbft_change_evidence(p, ""));
 }
 
 uint64_t pbft_send_request(struct play *p, int client)

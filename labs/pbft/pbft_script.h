@@ -1,6 +1,7 @@
 /* pbft_script.h - scripts for `storm` in which the grader plays all of four or seven replicas but n4.
  *
- * They order only no-ops, so they need not know the learner's digests. Their time bounds are several times the lesson's. */
+ * They order only no-ops, so they need not know the learner's digests. Their time bounds are several times
+ * the lesson's. */
 #ifndef DLAB_PBFT_SCRIPT_H
 #define DLAB_PBFT_SCRIPT_H
 
