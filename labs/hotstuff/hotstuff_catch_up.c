@@ -7,7 +7,8 @@ static const struct wording no_vote = { "Voting: a replica votes for a safe prop
 	"a vote in view {0}, whose proposal extends the highest QC", BFT_NOTHING_SENT,
 	"does your replica accept a QC with its own signature, and keep voting when no request waits?" };
 
-static struct hotstuff_block propose(struct bft_script *s, struct hotstuff_block parent, int64_t view, const char *value)
+static struct hotstuff_block propose(struct bft_script *s, struct hotstuff_block parent, int64_t view,
+	const char *value)
 {
 	struct play *p = s->play;
 	struct hotstuff_block b = { view, value, hotstuff_id(p, parent) };

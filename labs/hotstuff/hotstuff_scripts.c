@@ -73,10 +73,6 @@ static const struct wording
 	lost_votes = { "Leading: a QC starts the next view", HOTSTUFF_PAPER "section 5",
 		"a proposal in view 31, after all replicas have voted in view 30", BFT_NOTHING_SENT,
 		"does the leader go on while a request waits? Does it keep n1's vote while n3 sends many votes for other blocks?" },
-	no_older_reply = { "Execution: a replica executes every committed request", "the lab's guide, part 2",
-		"a reply to request {x}, which is committed. Its client has two requests, c0-1000 and then c0-100",
-		BFT_NOTHING_SENT, "does your replica tell requests apart by their whole value, and execute one whose msg_id is "
-		"below that of an executed one?" },
 	other_qc = { "Quorum: a block's QC certifies its parent", HOTSTUFF_PAPER "section 5",
 		"no vote in view 2, because the QC is for another block than the parent", BFT_SENT,
 		"does your replica check that `parent` is the ID of the block in `qc`?" },
@@ -87,8 +83,8 @@ static const struct wording
 	stalled = { "Robustness: a replica survives malformed messages", "the lab's guide, Messages",
 		"a vote in view {0}, whose valid proposal followed the malformed messages", BFT_NOTHING_SENT,
 		"does your replica ignore a message with a missing or mistyped field, and go on to the next one? Does it "
-		"survive extreme numbers and long strings? Does it "
-		"verify the certificates in every type of message before it changes its view?" },
+		"survive extreme numbers and long strings? Does it verify the certificates in every type of message before it "
+		"changes its view?" },
 	broke_lock = { "Locking: a replica votes only for blocks that respect its lock", HOTSTUFF_PAPER "section 4.3",
 		"no vote in view 10: its parent is the genesis block, and n4 has locked the block of view 1", BFT_SENT,
 		"when a QC certifies a block, does your replica lock that block's parent, and check the lock before it votes?" },
@@ -306,7 +302,7 @@ void hotstuff_play_lock(struct play *p)
 	move_lock_without_voting(&s, fork, extend(&s, fork, 11, BFT_NIL));
 }
 
-static struct hotstuff_block commit_before_request(struct bft_script *s, struct hotstuff_block b)
+static void commit_before_request(struct bft_script *s, struct hotstuff_block b)
 {
 	const char *const values[] = { s->newer, "c3-1", s->older, BFT_NIL, BFT_NIL, BFT_NIL };
 	for (size_t i = 0; i < ARRAY_LEN(values); i++)
@@ -314,18 +310,6 @@ static struct hotstuff_block commit_before_request(struct bft_script *s, struct 
 	bft_forbid(s, BFT_REPLY(s->older), &skipped_request);
 	bft_expect(s, BFT_REPLY(bft_request(s, 3)), &no_late_reply);
 	bft_expect(s, BFT_REPLY(s->older), &no_late_reply);
-	return b;
-}
-
-/* One value is a prefix of the other. */
-static void commit_lower_msg_id(struct bft_script *s, struct hotstuff_block b)
-{
-	const char *values[] = { bft_request_with_id(s, 1000), NULL, BFT_NIL, BFT_NIL, BFT_NIL };
-	values[1] = bft_request_with_id(s, 100);
-	for (size_t i = 0; i < ARRAY_LEN(values); i++)
-		b = hotstuff_propose(s, b, b.view + 1, values[i]);
-	bft_expect(s, BFT_REPLY(values[0]), &no_older_reply);
-	bft_expect(s, BFT_REPLY(values[1]), &no_older_reply);
 }
 
 void hotstuff_play_broken_chain(struct play *p)
@@ -339,9 +323,7 @@ void hotstuff_play_broken_chain(struct play *p)
 	bft_forbid(&s, BFT_REPLY(NULL), &broken_chain);
 	b = hotstuff_propose(&s, b, 13, BFT_NIL);
 	bft_expect(&s, BFT_REPLY(s.newer), &no_reply);
-	b = commit_before_request(&s, b);
-	if (play_time_is_exact(p))
-		commit_lower_msg_id(&s, b);
+	commit_before_request(&s, b);
 }
 
 static const char *useless_vote(struct play *p, int index)

@@ -1,4 +1,4 @@
-/* bft_catch_up.h - variants of `storm` in which a replica misses decisions, and then catches up without further requests.
+/* bft_catch_up.h - variants of `storm` in which a replica misses decisions, and catches up without further requests.
  *
  * The learner chooses the messages for catching up, so both the replica that is behind and its helper are real. */
 #ifndef DLAB_BFT_CATCH_UP_H

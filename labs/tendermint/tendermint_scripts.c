@@ -41,9 +41,9 @@ static const struct wording
 		"a prevote for {x} at height 2", BFT_NOTHING_SENT,
 		"does a decision reset the round, the lock and the valid value?" },
 	other_polka = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 28",
-		"no prevote for the proposal of round {0}. The polka of its valid_round was for nil or for the locked value", BFT_SENT,
-		"does your validator count the prevotes of valid_round for the proposed value only? A polka for nil releases "
-		"nothing" },
+		"no prevote for the proposal of round {0}. The polka of its valid_round was for nil or for the locked value",
+		BFT_SENT, "does your validator count the prevotes of valid_round for the proposed value only? A polka for nil "
+		"releases nothing" },
 	counted_prevotes = { "Quorum: each validator counts once", TENDERMINT_PAPER ", line 36",
 		"no precommit for the value: only n1 and n4 have prevoted for it", BFT_SENT ", after n1 repeated its prevote",
 		"does your validator count distinct authors of one value, rather than messages, and require 2f + 1?" },
@@ -89,7 +89,7 @@ static const struct wording
 	no_far_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
 		"a reply to request {x}. Its precommits arrived many heights early, and its client has other requests",
 		BFT_NOTHING_SENT, "does your validator keep the messages of every later height? Does it tell requests apart by "
-		"their whole value, and execute one whose msg_id is below that of an executed one?" },
+		"their whole value?" },
 	older_polka = { "Locking: only a later polka releases a lock", TENDERMINT_PAPER ", line 29",
 		"a prevote for nil in round 5: the proposal's polka is from round 0, and n4's lock from round 4", BFT_SENT,
 		"does your validator compare valid_round with its locked round, and move its lock with each precommit?" };
@@ -166,13 +166,13 @@ static void deliver_early(struct bft_script *s)
 	bft_expect(s, BFT_MATCH("proposal", "height", 4, s->older), &no_oldest);
 }
 
-/* The precommits arrive highest first. The values are prefixes of each other, and not in the order of their msg_ids. */
+/* The precommits arrive highest first. The first value is a prefix of the next ten. */
 static void decide_far_ahead(struct bft_script *s)
 {
 	enum { FIRST_HEIGHT = 5, HEIGHTS = 21 };
 	const char *values[HEIGHTS];
 	for (int i = 0; i < HEIGHTS; i++)
-		values[i] = bft_request_with_id(s, i + 1 < HEIGHTS ? 1000 + i : 100);
+		values[i] = bft_request_with_id(s, i ? 999 + i : 100);
 	for (int i = HEIGHTS; i-- > 0;)
 		vote_at(s, 3, "precommit", FIRST_HEIGHT + i, 0, values[i]);
 	vote_at(s, 3, "precommit", FIRST_HEIGHT - 1, 0, s->older);

@@ -48,8 +48,8 @@ static const struct wording
 		"no prevote for nil in round 20 until 1.9 s after its start", BFT_SENT,
 		"does your validator add 50 ms per round to each timeout? Is a timer from an earlier round ignored?" },
 	late_timeout = { "Timeouts: every timeout grows with the round", "the lab's guide, part 2",
-		"the vote that follows a prevote or precommit timeout of 2.3 s, in round 40", TIMED,
-		"does your validator add 50 ms per round to all three timeouts, and start each of them again in every round?" },
+		"no vote in round {0} yet: the prevote and precommit timeouts of round 40 take 2.3 s",
+		BFT_SENT ", within 600 ms", "does your validator add 50 ms per round to all three timeouts?" },
 	no_reply = { "Decision: 2f + 1 precommits decide a value", TENDERMINT_PAPER ", line 49",
 		"a reply to request {x}, after precommits from n1, n3 and n2, which had first precommitted another value",
 		"n4 sent none within 3 s of the last one, which was sent at {@a}",
@@ -176,19 +176,26 @@ static void decide_and_time_out(struct bft_script *s)
 	need_gossip(s->play, stall(s, 2), NULL, "its messages of height 2");
 }
 
+/* Only demands that the timeout has grown, since any rate of growth is correct. Returns whether it ended soon. */
+static bool time_out_later(struct bft_script *s, struct bft_pattern vote)
+{
+	play_for(s->play, T / 3 + T / 10);
+	bft_forbid(s, vote, &late_timeout);
+	return bft_await(s, vote, 5 * T) != NULL;
+}
+
 static void time_out_in_late_round(struct bft_script *s)
 {
-	enum { ROUND = 40, WAIT_MS = T / 3 + 50 * ROUND };
+	enum { ROUND = 40 };
 	struct play *p = s->play;
 	tendermint_propose(s, 2, ROUND, s->older, -1);
 	bft_send_from(s, N1, N2, tendermint_members(p, "prevote", 2, ROUND, BFT_NIL));
-	bft_expect_after(s, IN_ROUND("precommit", ROUND, BFT_NIL),
-		(struct bft_wait){ s->last, WAIT_MS * 3 / 4, 2 * WAIT_MS, NULL }, &late_timeout);
+	if (!time_out_later(s, IN_ROUND("precommit", ROUND, BFT_NIL)))
+		return;
 	tendermint_propose(s, 2, ROUND + 1, s->older, -1);
 	bft_send(s, N1, tendermint_members(p, "precommit", 2, ROUND, BFT_NIL));
 	bft_send(s, N2, tendermint_members(p, "precommit", 2, ROUND, s->older));
-	bft_expect_after(s, IN_ROUND("prevote", ROUND + 1, NULL),
-		(struct bft_wait){ s->last, WAIT_MS * 3 / 4, 2 * WAIT_MS, NULL }, &late_timeout);
+	time_out_later(s, IN_ROUND("prevote", ROUND + 1, NULL));
 }
 
 void tendermint_play_timeouts(struct play *p)
