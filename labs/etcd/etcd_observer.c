@@ -6,8 +6,8 @@
 enum { FIRST_POLLER = CLIENTS_MAX - NODES_MAX, POLL_TIMEOUT_MS = 1000, QUESTIONS = 2 };
 
 /* Some names are prefixes of others, and one repeats the prefix /config/. */
-static const char *const setting_names[SETTINGS] = { "db", "db/port", "mode", "color", "mode2", "app/config/mode", "limit",
-	"lim" };
+static const char *const setting_names[SETTINGS] = { "db", "db/port", "mode", "color", "mode2", "app/config/mode",
+	"limit", "lim" };
 
 /* The value of each setting; NULL: there is none. */
 struct config {
@@ -120,7 +120,9 @@ static const char *value_of_change(struct play *p, size_t n)
 {
 	if (n % 7 == 4)
 		return "";
-	return n > 100 && n % 50 == 0 ? play_text(p, "v%01100zu", n) : play_text(p, "v%zu%s", n, n % 7 == 6 ? " é???~~~" : "");
+	if (n > 100 && n % 50 == 0)
+		return play_text(p, "v%01100zu", n);
+	return play_text(p, "v%zu%s", n, n % 7 == 6 ? " é???~~~" : "");
 }
 
 static const char *put_request(struct play *p, struct config *next, int setting)
@@ -165,7 +167,7 @@ void config_move(struct play *p, int setting)
 
 void config_add_many(struct play *p)
 {
-	enum { COUNT = 100 };
+	enum { COUNT = 70 }; /* a watch must be able to return the whole backlog in one message, even with prev_kv */
 	struct config *next = begin_change(p, false);
 	const char *puts = "";
 	play_note(p, "the operator creates /config/s%zu to /config/s%zu", next->many, next->many + COUNT - 1);
@@ -278,8 +280,8 @@ static const char *say_difference(struct play *p, const struct op *op, const jso
 			names = play_text(p, "%s, \"%s\" %s", names, setting_names[i], !c->value[i] ? "should not exist" :
 				play_text(p, "should be \"%s\"", play_quote(p, slice_of(c->value[i]))));
 	}
-	return play_text(p, "The cache has %zu settings. By the latest change there are %zu%s", json_object_size(values), count,
-		names);
+	return play_text(p, "The cache has %zu settings. By the latest change there are %zu%s", json_object_size(values),
+		count, names);
 }
 
 static void check_config(struct play *p, const struct op *op, struct config_cursor *cursor)

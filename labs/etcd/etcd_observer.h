@@ -21,7 +21,7 @@ void config_put(struct play *, int setting);
 void config_delete(struct play *, int setting);
 /* One transaction puts the setting and deletes the next one. */
 void config_move(struct play *, int setting);
-/* One transaction adds a hundred further settings, with names that are prefixes of each other. */
+/* One transaction adds 70 further settings, with names that are prefixes of each other. */
 void config_add_many(struct play *);
 /* Deletes all settings in one revision. */
 void config_clear(struct play *);

@@ -283,7 +283,7 @@ static void need_every_node_served(struct play *p, int lock)
 
 static void need_sessions_kept(struct play *p)
 {
-	struct znode queue[NODES_MAX];
+	struct znode queue[NODES_MAX] = { 0 };
 	for (int node = 1; node < play_nodes(p); node++)
 		queue[node] = lock_enqueue(p, node, 0);
 	play_for(p, 2 * LOCK_LEASE_MS);

@@ -6,8 +6,8 @@ enum {
 	REPLY_MS = 5000, PER_REQUEST_MS = 250 /* a node may work through a burst one request at a time */
 };
 
-static const char TOO_MANY[] = "the node asked for 70 locks at once, with names such as job-1 and job-10. Is the number "
-	"of requests, znodes or watches limited anywhere? Are names compared whole, and tokens as numbers?";
+static const char TOO_MANY[] = "the node asked for 70 locks at once, with names such as job-1 and job-10. Is the "
+	"number of requests, znodes or watches limited anywhere? Are names compared whole, and tokens as numbers?";
 
 static void send_burst(struct play *p, const char *type, int node, struct znode *results)
 {
@@ -86,8 +86,8 @@ static struct znode need_return(struct play *p, int node, int lock)
 
 void lock_wait_long(struct play *p, const struct znode *stale)
 {
-	static const char IDLE[] = "its owner was connected and idle for a minute. Does a session, a lock or a watch end after "
-		"a fixed time, or after a number of keep-alives?";
+	static const char IDLE[] = "its owner was connected and idle for a minute. Does a session, a lock or a watch end "
+		"after a fixed time, or after a number of keep-alives?";
 	if (!play_time_is_exact(p))
 		return;
 	struct znode queue[2];

@@ -123,7 +123,7 @@ static _Noreturn void fail_token(struct checker *c, const struct record *old, co
 static void need_not_released(struct checker *c, const struct record *r, const struct op *op)
 {
 	struct play *p = c->play;
-	if (precedes(r->released, op))
+	if (r->released && precedes(r->released, op))
 		FAIL_OPS(p, OPS(r->released, op), .rule = "a released znode is gone", .kind = FINDING_SAFETY,
 			.expected = "after release_ok, the node never reports that token again",
 			.seen = play_text(p, "%s was released at %s, but then %s", say_znode(p, &r->znode),

@@ -1,5 +1,5 @@
-/* kv_bulk.h - hundreds of requests to a replicated store, each with one possible result. They exceed a fixed capacity
- * for keys, sessions or waiting clients. They are no operations of kv.h, so its clients must not read what they write. */
+/* kv_bulk.h - many requests to a replicated store, each with one possible result. They exceed a fixed capacity for
+ * keys, sessions or waiting clients. kv.h does not track them, so its clients must not read what they write. */
 #ifndef DLAB_KV_BULK_H
 #define DLAB_KV_BULK_H
 

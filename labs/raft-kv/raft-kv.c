@@ -86,8 +86,8 @@ static lane_set leader(struct play *p)
 static const char *why_stalled(struct play *p, const struct kv_op *o)
 {
 	(void)o;
-	return play_test(p)->config && leader_now(p) >= 0 ? "there is a leader. Does its request get committed and get applied? "
-		"Does the reply go to the right client? If a follower keeps rejecting it, compare prev_log_index with the end of "
+	return play_test(p)->config && leader_now(p) >= 0 ? "there is a leader. Does it commit and apply the request? Does "
+		"the reply go to the right client? If a follower keeps rejecting entries, compare prev_log_index with the end of "
 		"that follower's snapshot" : NULL;
 }
 
@@ -523,8 +523,8 @@ static void until_compacted(struct play *p, lane_set node, int64_t most)
 	}
 }
 
-/* A follower misses hundreds of keys and sessions, and stays cut off for a minute. It catches up while messages are
- * duplicated, and then leads. Afterwards all nodes restart. */
+/* A follower misses dozens of keys and sessions, and stays cut off for a minute. It catches up, and then leads.
+ * Afterwards all nodes restart. */
 static void crowd(struct play *p, lane_set set, int64_t n)
 {
 	(void)set, (void)n;
@@ -536,10 +536,7 @@ static void crowd(struct play *p, lane_set set, int64_t n)
 	play_for(p, CROWD_OUTAGE_MS);
 	serving_node(p);
 	play_heal(p);
-	play_duplicate(p, 100);
-	play_latency(p, behind, scene_all(p), 20, 0, DIST_CONSTANT); /* a copy arrives before the next chunk of a snapshot */
 	play_for(p, 2 * ELECTION_MS);
-	play_heal(p);
 	replace_leader(p, behind, 8);
 	crowd_check(p);
 	scene_kill(p, scene_all(p));

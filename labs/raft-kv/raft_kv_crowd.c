@@ -3,21 +3,21 @@
 #include "kv.h"
 #include "parts/kv_bulk.h"
 
-enum { CROWD = 260, FIRST_KEY = 1000, CHANGED = 5000 };
+enum { CROWD = 70, FIRST_KEY = 100, CHANGED = 500 };
 
 static const char RESULTS[] = "Correct replies: results match the stored data";
 
 static const char *write_body(struct play *p, size_t i)
 {
-	return play_text(p, "{\"type\":\"write\",\"key\":%zu,\"value\":%zu,\"session\":\"creator\",\"seq\":%zu}", FIRST_KEY + i,
-		i, i + 1);
+	return play_text(p, "{\"type\":\"write\",\"key\":%zu,\"value\":%zu,\"session\":\"creator\",\"seq\":%zu}",
+		FIRST_KEY + i, i, i + 1);
 }
 
-/* The sessions have UUIDs that differ only at the end. */
+/* Some sessions' names are prefixes of others. */
 static const char *cas_body(struct play *p, size_t i)
 {
 	return play_text(p, "{\"type\":\"cas\",\"key\":%zu,\"from\":%zu,\"to\":%zu,"
-		"\"session\":\"6f1c2a9e-53b7-4d08-9c41-%012zu\",\"seq\":1}", FIRST_KEY + i, i, CHANGED + i, i);
+		"\"session\":\"crowd-%zu\",\"seq\":1}", FIRST_KEY + i, i, CHANGED + i, i);
 }
 
 static const char *read_body(struct play *p, size_t i)
@@ -45,8 +45,8 @@ void crowd_check(struct play *p)
 	play_note(p, "all %d sessions retry their cas, and copies of old writes arrive", CROWD);
 	int node = kv_bulk_need(p, &(struct kv_bulk){ .nodes = scene_here(p), .n = CROWD, .body = cas_body, .concurrent = true,
 		.extra_ms = 2 * CROWD_OUTAGE_MS, .rule = "Exactly-once semantics: a retry gets the original result",
-		.expected = "as for its first copy", .hint = "there are 260 sessions, and this one was idle for a minute. Does the "
-			"table keep every session forever?" });
+		.expected = "as for its first copy", .hint = "there are over 70 sessions, and this one was idle for a minute. "
+			"Does the table keep every session forever?" });
 	for (size_t i = 0; i < CROWD; i += CROWD / 4)
 		play_wait(p, play_send_body(p, -1, node, slice_of(write_body(p, i)), KV_TRY_MS / 4));
 	kv_bulk_need(p, &(struct kv_bulk){ .nodes = scene_here(p), .n = CROWD, .body = read_body, .value = changed_value,

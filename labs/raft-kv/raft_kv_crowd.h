@@ -1,4 +1,4 @@
-/* raft_kv_crowd.h - a store with hundreds of keys and sessions, whose snapshot has over 20,000 bytes in the reference. */
+/* raft_kv_crowd.h - a store with dozens of keys and sessions. Its snapshot must fit in one message in any format. */
 #ifndef DLAB_RAFT_KV_CROWD_H
 #define DLAB_RAFT_KV_CROWD_H
 

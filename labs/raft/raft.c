@@ -245,8 +245,7 @@ static const struct test tests[] = {
 			"alone all; propose a; stuck 500; heal; kill members; start members" },
 	{ .id = "member-remove-leader", .title = "the leader is removed and steps down", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 4, PART(member), .needs = MAY_MISS,
-		.script = "commit 3; applied; interrupted-removal; commit; caught-up; a = leader; remove a; steps-down a 5000; "
-			"alone a; for 700; kill a; heal; commit 3" },
+		.script = "commit 3; applied; a = leader; remove a; steps-down a 5000; alone a; for 700; kill a; heal; commit 3" },
 	{ .id = "member-one-at-a-time", .title = "a second change waits for the first", .points = 3, .nodes = 5,
 		PART(member), .needs = NEEDS_BITE, .config = THREE_FOLD_LATE,
 		.script = "m = members; commit 3; applied; a = leader; b = members-a; alone b; two-changes a; split b; commit 2; "

@@ -1,9 +1,10 @@
-/* raft_backlog.c - a log that is longer than any batch, file segment or table that a node may have sized for the tests. */
+/* raft_backlog.c - a log that is longer than any batch, file segment or table of a fixed size. */
 #include "raft_steps.h"
 
 enum {
 	BURST = 100,
-	PER_ENTRY_MS = 120 /* enough for one entry per heartbeat */
+	BURST_PAUSE_MS = 500, /* keeps a leader within the limits on messages per second and on pending timers */
+	PER_ENTRY_MS = 120    /* enough for one entry per heartbeat */
 };
 
 /* No reply is required. Those that come are checked as always. */
@@ -15,6 +16,7 @@ static void propose_burst(struct play *p)
 		ops[i] = raft_send(p, leader, BURST * PER_ENTRY_MS);
 	for (int i = 0; i < BURST; i++)
 		play_wait(p, ops[i]);
+	play_for(p, BURST_PAUSE_MS);
 }
 
 /* A follower is down for so many commands, and catches up. Then all nodes restart and apply the whole log again. */

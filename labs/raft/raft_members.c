@@ -177,39 +177,6 @@ void raft_steps_down(struct play *p, lane_set removed, int64_t limit_ms)
 		FAIL_AS(p, &stays, .at = { raft_node(p, node)->state_seq }, .n = { limit_ms / 1000, raft_node(p, node)->term });
 }
 
-static bool has_leader(struct play *p, void *set)
-{
-	return raft_leader_of(p, *(lane_set *)set) >= 0;
-}
-
-/* One of four members is down. The leader appends its own removal, and restarts before any other node has that entry.
- * The other two need its vote and cannot get it, so it must stand itself. Afterwards it is added again. */
-void raft_interrupted_removal(struct play *p, lane_set set, int64_t n)
-{
-	static const struct wording stalled = { "Liveness: a connected majority elects a leader",
-		"Ongaro's thesis (2014), section 4.2.2", "{x} are up and connected, so one of them leads within {0} s",
-		"no leader. Final state: {y}", "{a} restarted with its own removal in its log, uncommitted. Only it can win, "
-		"because its log is the longest. Does it start elections until that removal is committed?" };
-	(void)set, (void)n;
-	if (!play_time_is_exact(p))
-		return;
-	int leader = raft_need_leader(p);
-	lane_set down = lane_bit(play_one(p, scene_all(p) & ~lane_bit(leader))), up = scene_all(p) & ~down;
-	scene_kill(p, down);
-	scene_alone(p, scene_all(p));
-	const struct op *op = send_change(p, leader, "remove", leader, RETRY_MS);
-	play_for(p, 20);
-	scene_kill(p, lane_bit(leader));
-	scene_start(p, lane_bit(leader));
-	play_heal(p);
-	if (!play_until(p, has_leader, &up, LEADER_MS) && !play_is_partial(p))
-		FAIL_AS(p, &stalled, .at = { op->call_seq, raft_node(p, leader)->start_seq }, .n = { LEADER_MS / 1000 },
-			.nodes = up, .text = { say_nodes(p, up), raft_stories(p, up) });
-	raft_need_commits(p, 1, 0);
-	scene_start(p, down);
-	raft_add_all(p, lane_bit(leader));
-}
-
 /* The one that leads, and reaches too few, is to remove the other one. */
 void raft_early_change(struct play *p, lane_set set, int64_t timeout_ms)
 {

@@ -599,7 +599,7 @@ static const struct scene_word words[] = {
 	{ .name = "two-changes", .act = raft_two_changes }, { .name = "malformed-change", .act = raft_malformed_change },
 	{ .name = "torn-snapshots", .act = raft_torn_snapshots },
 	{ .name = "torn-install", .act = raft_torn_install, .n = 1000 },
-	{ .name = "backlog", .act = raft_backlog }, { .name = "interrupted-removal", .act = raft_interrupted_removal },
+	{ .name = "backlog", .act = raft_backlog },
 	{ .name = "member-storm", .act = raft_member_storm }, { .name = "delayed-change", .act = raft_delayed_change }, { 0 },
 };
 

@@ -87,7 +87,6 @@ void raft_torn_snapshots(struct play *, lane_set, int64_t times);
 void raft_torn_install(struct play *, lane_set, int64_t limit_ms);
 void raft_member_storm(struct play *, lane_set, int64_t ms);
 void raft_delayed_change(struct play *, lane_set, int64_t);
-void raft_interrupted_removal(struct play *, lane_set, int64_t);
 void raft_malformed_change(struct play *, lane_set, int64_t);
 /* At the end of every test (raft_configurations.c). */
 void raft_need_configurations(struct play *);

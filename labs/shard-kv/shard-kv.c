@@ -94,8 +94,9 @@ static const struct part
 	move = { .id = "move", .title = "moving a shard" },
 	handoff = { .id = "handoff", .title = "handoffs under faults" };
 
-#define LIMIT .limit_ms = 5 * LAB_LIMIT_MS
-#define PART(name) .play = play_script, .part = &name, LIMIT
+enum { LIMIT_MS = 5 * LAB_LIMIT_MS };
+
+#define PART(name) .play = play_script, .part = &(name), .limit_ms = LIMIT_MS
 #define SNAPSHOTS "{\"snapshot_entries\":10}"
 /* Both groups have shards, and shard 0 is in group 1 and has a value. */
 #define TWO_GROUPS "join 2; move 1; settle; write; "
@@ -134,7 +135,7 @@ static const struct test tests[] = {
 		.script = TWO_GROUPS "retry-in-empty-shard 7; retry-after-moves 2; retry-many-sessions 130" },
 
 	{ .id = "handoff-available", .title = "unaffected shards stay available", .points = 5, .nodes = 9,
-		.kind = TEST_LIVENESS, .play = play_with_cleanup, .part = &handoff, LIMIT,
+		.kind = TEST_LIVENESS, .play = play_with_cleanup, .part = &handoff, .limit_ms = LIMIT_MS,
 		.script = TWO_GROUPS "fill; kill g2; move 2; for 500; unaffected; kill g0; for 300; unaffected; "
 			"start all; settle; kill g2; move 1; for 500; unaffected; start all; settle; stall-handoff" },
 	{ .id = "handoff-late", .title = "messages of an earlier move arrive late", .points = 7, .nodes = 9, PART(handoff),

@@ -74,7 +74,8 @@ static const char *why_lost(struct play *p, const struct op *write)
 {
 	return !has_moved(p, write->key) ? NULL : play_text(p, "shard %d has moved, and group %d acknowledged the write. Did "
 		"a late or duplicate transfer install older data? Did the new owner serve before the data arrived, or the old "
-		"owner after it sent the data? Both must be checked when a request is applied.", shard_of(write->key), group_of(write->node));
+		"owner after it sent the data? Both must be checked when a request is applied.",
+		shard_of(write->key), group_of(write->node));
 }
 
 static const char *why_old(struct play *p, const struct op *answer, const struct op *write, bool lost)

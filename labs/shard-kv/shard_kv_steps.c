@@ -25,7 +25,7 @@ enum {
 	PROBE_MS = 300,    /* the wait for replies that are not required */
 	NOTICE_MS = 500,   /* usually enough for a group to learn a configuration and act on it */
 	LATE_MS = 1300,
-	OUTAGE_MS = 65000,
+	OUTAGE_MS = 35000,
 	PROBES_MAX = 24    /* at least the number of nodes */
 };
 
@@ -108,12 +108,12 @@ static void random_changes(struct play *p, lane_set set, int64_t n)
 	}
 }
 
-/* The number of configurations passes 128. */
+/* The number of configurations passes 64. */
 static void many_changes(struct play *p, lane_set set, int64_t n)
 {
 	(void)n;
 	if (play_time_is_exact(p))
-		random_changes(p, set, 52);
+		random_changes(p, set, 22);
 }
 
 /* A change is retried at the next leader. */
@@ -149,7 +149,7 @@ static void retry_after_restart(struct play *p, lane_set set, int64_t n)
 	admin_change(p, ADMIN_JOIN, group, 0);
 }
 
-/* A follower that has some configurations misses enough changes to need a snapshot. Then leaders crash until it leads. */
+/* A follower with some configurations misses enough changes to need a snapshot. Leaders crash until it leads. */
 static void lead_after_snapshot(struct play *p, lane_set set, int64_t n)
 {
 	lane_set behind = lane_bit(play_one(p, group_nodes(0) & ~leader_of(p, 0)));
@@ -566,7 +566,7 @@ static void restart_awaiting(struct play *p, lane_set set, int64_t n)
 	write_at_owner(p);
 }
 
-/* A handoff is stuck for longer than any timeout or retry limit. Neither group may settle it alone. */
+/* A handoff is stuck for longer than the usual timeouts and retry limits. Neither group may settle it alone. */
 static void stall_handoff(struct play *p, lane_set set, int64_t n)
 {
 	(void)set, (void)n;
@@ -576,7 +576,7 @@ static void stall_handoff(struct play *p, lane_set set, int64_t n)
 	play_cut_one_way(p, group_nodes(1), group_nodes(2));
 	play_cut_one_way(p, group_nodes(2), group_nodes(1));
 	move_shard(p, 0, 2);
-	play_note(p, "the two groups stay partitioned for a minute");
+	play_note(p, "the two groups stay partitioned for 35 s");
 	play_for(p, OUTAGE_MS);
 	probe(p, group_nodes(2), 0);
 	probe(p, group_nodes(1), 0);

@@ -1,4 +1,4 @@
-# test: snap-sessions  the table holds the last 256 sessions
+# test: snap-sessions  the table holds the last 64 sessions
 # next: keep every session forever
 import pathlib
 import sys
@@ -9,7 +9,7 @@ raft_kv = __import__("raft-kv")
 class Bounded(raft_kv.Store):
     def apply(self, op):
         answer = super().apply(op)
-        while len(self.sessions) > 256:
+        while len(self.sessions) > 64:
             del self.sessions[next(iter(self.sessions))]
         return answer
 

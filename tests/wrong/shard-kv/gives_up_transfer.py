@@ -1,4 +1,4 @@
-# test: handoff-available  a transfer is sent at most 300 times
+# test: handoff-available  a transfer is sent at most 200 times
 # next: no step may time out
 import pathlib
 import sys
@@ -12,7 +12,7 @@ class Wrong(kv.ShardKv):
     def send_shard(self, shard):
         transfer = self.store.config["number"], shard
         self.attempts[transfer] = self.attempts.get(transfer, 0) + 1
-        if self.attempts[transfer] <= 300:
+        if self.attempts[transfer] <= 200:
             super().send_shard(shard)
 
 

@@ -1,4 +1,4 @@
-# test: config-balance  the controller keeps only the last 100 configurations
+# test: config-balance  the controller keeps only the last 64 configurations
 # next: keep all configurations
 import pathlib
 import sys
@@ -8,7 +8,7 @@ kv = __import__("shard-kv")
 
 class Controller(kv.Controller):
     def query(self, number):
-        return super().query(-1 if number < len(self.configs) - 100 else number)
+        return super().query(-1 if number < len(self.configs) - 64 else number)
 
 
 class Wrong(kv.ShardKv):
