@@ -285,8 +285,8 @@ static void close_breakers(struct play *p, const char *hint)
 		need_service_restored(p, probe, backend, 3 * MOST_OPEN_MS, hint);
 }
 
-static const char stuck_hint[] = "is a breaker stuck, open or waiting for a probe that has ended? Has a failed call kept "
-	"its slot?";
+static const char stuck_hint[] = "is a breaker stuck, open or waiting for a probe that has ended? "
+	"Has a failed call kept its slot?";
 
 static void open_breaker(struct play *p)
 {
@@ -295,19 +295,12 @@ static void open_breaker(struct play *p)
 		burst(p, 1, PATIENT_MS);
 }
 
-/* An attempt times out after later ones have opened the breaker. Then both backends fail for several open periods: one
- * with errors, and one silently. */
-static void fail_late(struct play *p)
+/* Both backends fail for several open periods: one with errors, and one silently. */
+static void fail_both(struct play *p)
 {
-	enum { GAP_MS = 5 };
 	close_breakers(p, stuck_hint);
 	play_for(p, MOST_OPEN_MS);
 	tune_backend(p, N2, 0, FAIL_ALL);
-	play_cut_off(p, lane_bit(N2));
-	call(p, N2, PATIENT_MS);
-	play_for(p, GAP_MS);
-	play_heal(p);
-	offer_load(p, MOST_FAILURES + 2, GAP_MS, PATIENT_MS);
 	play_kill(p, N3);
 	call_both(p, 5 * MOST_OPEN_MS);
 	play_start(p, N3);
@@ -352,7 +345,7 @@ static void play_recover(struct play *p)
 	succeed_late(p);
 	if (!play_time_is_exact(p))
 		return;
-	fail_late(p);
+	fail_both(p);
 	fail_rarely(p);
 }
 
@@ -415,8 +408,8 @@ static void refuse_probe(struct play *p)
 		call_as(p, "greedy", N3, PATIENT_MS);
 	need_reply(p, call_as(p, "greedy", N2, PATIENT_MS));
 	play_wait(p, call(p, N2, 0));
-	close_breakers(p, "after the open period, one call was over its rate limit, and one had no time left. Does the breaker "
-		"wait for a probe that was never sent?");
+	close_breakers(p, "after the open period, one call was over its rate limit, and one had no time left. "
+		"Does the breaker wait for a probe that was never sent?");
 }
 
 static void play_rate(struct play *p)

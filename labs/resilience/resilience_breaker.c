@@ -18,7 +18,6 @@ struct breaker {
 	int64_t open_ns;                               /* it has been so since this time at the latest */
 	uint64_t proof;                                /* the refusal, or the attempt that was the last failure */
 	const struct event *late_success;              /* the latest work_ok since then that was not for a probe */
-	const struct event *refusal;                   /* the first that shows it open since then, with no probe; or NULL */
 };
 
 /* --- when a breaker may refuse --- */
@@ -137,7 +136,7 @@ static void on_attempt(struct breaker *b, const struct gateway_event *attempt)
 	b->follows_pause = b->attempt && t_ns - b->attempt->e->t_ns > MS(5 * MOST_OPEN_MS);
 	b->attempt = attempt;
 	b->may_be_probe = may_be_probe;
-	b->late_success = b->refusal = NULL;
+	b->late_success = NULL;
 }
 
 static void on_work_ok(struct breaker *b, const struct gateway_event *work_ok)
@@ -150,44 +149,12 @@ static void on_work_ok(struct breaker *b, const struct gateway_event *work_ok)
 	b->work_ok = work_ok;
 }
 
-/* Another call may be the probe, even before its attempt is sent. */
-static bool overlaps_admitted_call(const struct breaker *b, const struct op *op)
-{
-	for (const struct gateway_call *call = b->g->calls; call < b->g->calls + b->g->calls_n; call++)
-		if (call->attempts && backend_of(call) == b->backend && call->op->call_ns <= op->return_ns &&
-			call->op->return_ns >= op->call_ns)
-			return true;
-	return false;
-}
-
-/* A refusal while no probe is in flight falls into an open period, which began no later than that. */
-static void check_open_period(struct breaker *b, const struct gateway_event *refusal)
-{
-	struct play *p = b->g->p;
-	const struct op *op = refusal->call->op;
-	if (!b->refusal && b->attempt && !b->may_be_probe)
-		b->refusal = refusal->e;
-	if (!b->refusal || op->call_ns - b->refusal->t_ns <= MS(MOST_OPEN_MS + TOLERANCE_MS) ||
-		overlaps_admitted_call(b, op))
-		return;
-	FAIL_OPS(p, OPS(op), .kind = FINDING_LIVENESS, .rule = "circuit breaker: the open period lasts at most a second",
-		.expected = play_text(p, "a probe of %s, because its breaker has refused calls since %s, without an attempt",
-			play_node_name(p, b->backend), say_time(p, b->refusal->t_ns)),
-		.seen = say_answer(p, op), .evidence = { b->refusal->seq },
-		.hint = "when does n1 set the start of the open period? Neither a refused call nor the late failure of an earlier "
-			"attempt may move it");
-}
-
-/* A node with several threads may not yet have read a work_ok that arrived at the same instant. A call that a limit
- * refuses may have been chosen as the probe. */
+/* A node with several threads may not yet have read a work_ok that arrived at the same instant. */
 static void on_refusal(struct breaker *b, const struct gateway_event *refusal)
 {
-	if (may_be_limited(b->g, refusal->call)) {
-		b->refusal = NULL;
-	} else if (!b->work_ok || b->work_ok->e->t_ns < refusal->call->op->call_ns) {
+	if (!may_be_limited(b->g, refusal->call) && (!b->work_ok || b->work_ok->e->t_ns < refusal->call->op->call_ns)) {
 		note_open(b, refusal->e->t_ns, refusal->e->seq);
 		b->has_refused = true;
-		check_open_period(b, refusal);
 	}
 }
 

@@ -129,7 +129,7 @@ static void need_share(struct play *p, size_t mark, int host, struct range r, co
 {
 	int got = attempts_since(p, mark, host);
 	const struct config *newest = latest_config(p);
-	for (const struct config *c = newest; c; c = c->earlier)
+	for (const struct config *c = newest->earlier; c; c = c->earlier)
 		newest = c->epoch > newest->epoch ? c : newest;
 	if (got < r.least || got > r.most)
 		FAIL(p, .rule = rule, .nodes = lane_bit(PROXY) | lane_bit(host), .hint = hint,

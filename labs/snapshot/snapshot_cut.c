@@ -75,8 +75,8 @@ static uint64_t refused_restore(struct play *p, const struct snapshot *s, int no
 	return 0;
 }
 
-static const char refusal_hint[] = "{a} refused a restore while this snapshot was in progress. Does a restore that gets "
-	"error 20 change nothing, and keep the snapshots in progress (rule 18)?";
+static const char refusal_hint[] = "{a} refused a restore while this snapshot was in progress. "
+	"Does a restore that gets error 20 change nothing, and keep the snapshots in progress (rule 18)?";
 
 /* --- following the messages --- */
 

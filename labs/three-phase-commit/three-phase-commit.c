@@ -425,7 +425,7 @@ static void crash_round(struct play *p, lane_set mortal)
 static void play_long_run(struct play *p)
 {
 	scene_play(p, "a = n4; b = n2; transfer ab; at-precommit a; crash a; outcome", words);
-	bank_need_long_incarnation(p);
+	bank_many_transfers(p, play_test(p)->limit_ms / 2);
 	scene_play(p, play_seed(p) / 250 % 2 ? "crash n2" : "crash n1", words);
 	scene_play(p, "start n4; unblocked n4; audit; crash n1; audit", words);
 	bank_need_transfer(p, 3, 4, 2);

@@ -93,7 +93,7 @@ static void begin_participant(struct play *p)
 static void begin_storm(struct play *p)
 {
 	if (bank_run_is_long(p)) {
-		bank_need_long_incarnation(p);
+		bank_many_transfers(p, LAB_LIMIT_MS / 2);
 		play_kill(p, 0);
 		play_start(p, 0);
 		play_for(p, 3000);

@@ -127,7 +127,7 @@ void catch_up_from_afar(struct play *p)
 
 void lose_service_replies(struct play *p)
 {
-	enum { LINK_MS = 10, STEPS = 3, LOSS_MS = 6000 };
+	enum { LINK_MS = 10, STEPS = 3, LOSS_MS = 4000 }; /* shorter than the client waits */
 	lane_set service = lane_bit(lane_service(play_lanes(p), SERVICE_LIN_KV)), all = scene_all(p) | service;
 	for (int step = 0; step < STEPS && play_time_is_exact(p); step++) {
 		int64_t key = txn_reserve_key(p);

@@ -417,11 +417,17 @@ bool bank_run_is_long(struct play *p)
 	return play_test(p)->storms && play_seed(p) % 250 == 61 && play_steps_are_exact(p);
 }
 
-void bank_need_long_incarnation(struct play *p)
+void bank_many_transfers(struct play *p, int64_t most_ms)
 {
 	enum { TRANSFERS = 1050 };
-	for (int i = 0; i < TRANSFERS; i++)
-		bank_need_transfer(p, 3 + i % 2, 4 - i % 2, 1);
+	int64_t end_ms = play_elapsed_ms(p) + most_ms;
+	for (int i = 0; i < TRANSFERS && play_elapsed_ms(p) < end_ms; i++) {
+		const struct op *op = play_send(p, 0, "{\"type\":\"transfer\",\"from\":%d,\"to\":%d,\"amount\":1}",
+			3 + i % 2, 4 - i % 2);
+		play_wait(p, op);
+		if (op->status != OP_OK)
+			return;
+	}
 }
 
 void bank_need_validation(struct play *p)

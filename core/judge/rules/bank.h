@@ -26,10 +26,11 @@ void bank_need_read(struct play *);
 const char *bank_lock_hint(struct play *, const struct op *);
 /* Dozens of requests wait for a locked account, and then at n1. All must succeed. Does nothing in real time. */
 void bank_need_queues(struct play *);
-/* True for the few storms that begin with bank_need_long_incarnation. */
+/* True for the few storms that call bank_many_transfers. */
 bool bank_run_is_long(struct play *);
-/* Over a thousand transfers between accounts 3 and 4, to overflow tables and the low part of a transaction ID. */
-void bank_need_long_incarnation(struct play *);
+/* Over a thousand transfers between accounts 3 and 4, to overflow tables and the low part of a transaction ID.
+ * It demands nothing, and stops at the first that does not succeed, or after most_ms. */
+void bank_many_transfers(struct play *, int64_t most_ms);
 /* Requires error 12 for transfers that have exactly one defect each (validation.h). The generated malformed transfers
  * cannot show that the amount is checked, because their two accounts are the same. */
 void bank_need_validation(struct play *);

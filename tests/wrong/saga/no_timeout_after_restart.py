@@ -1,5 +1,5 @@
 # test: tcc-crash  a restarted n1 retries an undecided trip without a timeout
-# next: set a new timeout
+# next: give each a new timeout
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))

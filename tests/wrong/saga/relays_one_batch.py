@@ -1,4 +1,4 @@
-# test: outbox-crash  the relay resends only the 100 oldest requests
+# test: outbox-crash  the relay resends only the 20 oldest requests
 # next: crowd this one out of a batch
 import pathlib
 import sys
@@ -9,7 +9,7 @@ import saga
 class Wrong(saga.Orchestrator):
     def relay(self):
         self.relay_is_set = False
-        self.send(list(self.outbox.values())[:100])
+        self.send(list(self.outbox.values())[:20])
 
 
 saga.main(orchestrator=Wrong)

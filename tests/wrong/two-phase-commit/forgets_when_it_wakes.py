@@ -1,5 +1,5 @@
 # test: coordinator-back  n1 reads its commits and clears the file, to begin anew
-# next: durable when it was acknowledged
+# next: recovered unchanged
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/two-phase-commit/python"))
 from two_phase_commit import Bank, main
