@@ -322,8 +322,8 @@ static const char *lost_hint(struct play *p, const struct replica_run *run, cons
 			"which value, and what does an acknowledgement clear?", hint_cite(p, forward->seq),
 			play_node_name(p, forward->src));
 	if (nodes_forward(p, run))
-		return "nodes forwarded other values, but not this one. Was it cleared from the pending values, or is the next "
-			"round still waiting, for example because of a long backoff?";
+		return "nodes forwarded other values, but not this one. Was it mistaken for a duplicate, or cleared from the "
+			"pending values? Is the next round still waiting, for example because of a long backoff?";
 	return "the value reached only some nodes. Does a node forward values that it learns from other nodes?";
 }
 

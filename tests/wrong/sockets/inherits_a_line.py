@@ -1,5 +1,5 @@
 # test: storm
-# next: the kernel reuses descriptor numbers
+# next: kernel reuses descriptor numbers
 """Keeps unfinished lines by descriptor, and forgets to clear one when a client is reset: the next one with it inherits it."""
 import pathlib
 import sys
