@@ -203,7 +203,7 @@ static void grow_cluster(struct play *p)
 		QUEUE(play_text(p, "team%d", 13 - y->queue_count), .guarantee = yarn_between(p, 101, 140), .limit = 1000,
 			.is_fair = y->queue_count % 2);
 	while (y->job_count < JOBS_MAX)
-		JOB(.queue = &y->queues[first + y->job_count % (y->queue_count - first)], .tasks = 6, .memory = 1,
+		JOB(.queue = &y->queues[first + y->job_count % (QUEUES_MAX - first)], .tasks = 6, .memory = 1,
 			.local = y->job_count % 5 == 0);
 	for (int m = MACHINES_MAX - 1; m >= 0; m--)
 		yarn_heartbeat(p, m, 0);
