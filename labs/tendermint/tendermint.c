@@ -79,6 +79,7 @@ static const struct test variants[] = {
 	{ BFT_TIMED_SCRIPT(storm, tendermint_play_timeouts) },
 	{ BFT_TIMED_SCRIPT(storm, tendermint_play_catch_up) },
 	{ BFT_STORM(storm), BFT_BACKLOG },
+	{ BFT_DRAWN_STORM(storm), .treason.mutations = &format, .treason.traitors = 1 },
 	{ 0 },
 };
 

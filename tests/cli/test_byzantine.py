@@ -5,6 +5,7 @@ import hmac
 import json
 import pathlib
 import subprocess
+import sys
 import tempfile
 import unittest
 
@@ -109,6 +110,15 @@ class Tendermint(unittest.TestCase):
         done = dlab(self.folder, "debug", path, "--at", request["seq"], "--wait")
         self.assertNotEqual(done.returncode, 0)
         self.assertIn("ran as two processes", done.stderr)
+
+    def test_a_hint_names_a_forgery_that_had_a_delayed_effect(self):
+        dlab(self.folder, "test", "tendermint", "-t", "storm", "--seeds", 2 * SEEDS, "--no-shrink",
+             "--json", "out.json", "--", sys.executable,
+             ROOT / "tests/wrong/tendermint/trusts_relayed_votes.py")
+        runs = json.loads(pathlib.Path(self.folder, "out.json").read_text())["tests"][0]["runs"]
+        hints = [run["hint"] for run in runs if run["verdict"] == "failed"]
+        self.assertEqual([hint for hint in hints if "verify every signature in a gossip" not in hint], [])
+        self.assertTrue(any("Earlier, " in hint for hint in hints), hints)
 
     def test_other_fabrics_leave_them_out(self):
         seed = min(self.twins).name.split(".")[-2]

@@ -1,5 +1,7 @@
 #include "byzantine.h"
 
+#include <string.h>
+
 #include "byzantine_mark.h"
 
 /* The message whose arrival led to this event, or NULL. */
@@ -9,13 +11,38 @@ static const struct event *trigger_of(const struct trace *t, uint64_t seq)
 	return cause && trace_at(t, cause)->kind == EVENT_RECV ? trace_message(t, trace_at(t, cause)->msg) : NULL;
 }
 
+static bool is_forged(const struct event *sent)
+{
+	unsigned kind = sent ? event_mark(sent) & MARK_ALTERATION : ALTERED_NOT;
+	return kind == ALTERED_AUTHOR || kind == ALTERED_SIGNATURE || kind == ALTERED_CONTENTS;
+}
+
+/* The last forged message that arrived at the sender of this event before it, or NULL. */
+static const struct event *earlier_forgery(const struct trace *t, uint64_t seq)
+{
+	if (!seq || seq > trace_count(t) || trace_at(t, seq)->kind != EVENT_SEND)
+		return NULL;
+	for (uint64_t before = seq - 1; before; before--) {
+		const struct event *e = trace_at(t, before);
+		if (e->kind == EVENT_RECV && e->dst == trace_at(t, seq)->src && is_forged(trace_message(t, e->msg)))
+			return trace_message(t, e->msg);
+	}
+	return NULL;
+}
+
 const char *byzantine_hint(struct play *p, const struct finding *f)
 {
-	const struct event *sent = play_traitors(p) ? trigger_of(play_trace(p), f->evidence[0]) : NULL;
-	unsigned kind = sent ? event_mark(sent) & MARK_ALTERATION : ALTERED_NOT;
-	if (kind != ALTERED_AUTHOR && kind != ALTERED_SIGNATURE && kind != ALTERED_CONTENTS)
+	if (!play_traitors(p))
+		return f->hint;
+	const struct event *sent = trigger_of(play_trace(p), f->evidence[0]);
+	bool is_trigger = is_forged(sent);
+	if (!is_trigger && !(sent = f->hint && *f->hint ? earlier_forgery(play_trace(p), f->evidence[0]) : NULL))
 		return f->hint;
 	const char *type = play_quote(p, trace_type_name(play_trace(p), sent->type));
+	if (!is_trigger)
+		return play_text(p, "%s%s Earlier, %s received a forged %s from the Byzantine node %s. Does it verify every "
+			"signature in a %s?", f->hint, f->hint[strlen(f->hint) - 1] == '?' ? "" : ".",
+			play_node_name(p, sent->dst), type, play_node_name(p, sent->src), type);
 	return play_text(p, "%s did this on receiving a forged %s from the Byzantine node %s. Does it verify every signature "
 		"in a %s?%s%s", play_node_name(p, sent->dst), type, play_node_name(p, sent->src), type,
 		f->hint ? " If so, " : "", f->hint ? f->hint : "");

@@ -1,5 +1,5 @@
 # test: storm  it gossips in its own format, and trusts the votes in it; only mutated messages show it
-# next: -
+# next: verify every signature
 import pathlib
 import sys
 
