@@ -11,7 +11,7 @@ import unittest
 
 from class_fixtures import DLAB, ROOT, main
 
-SEEDS = 60
+SEEDS = 120
 ALTERATIONS = 4  # different kinds that so many seeds must show
 
 
@@ -112,7 +112,7 @@ class Tendermint(unittest.TestCase):
         self.assertIn("ran as two processes", done.stderr)
 
     def test_a_hint_names_a_forgery_that_had_a_delayed_effect(self):
-        dlab(self.folder, "test", "tendermint", "-t", "storm", "--seeds", 2 * SEEDS, "--no-shrink",
+        dlab(self.folder, "test", "tendermint", "-t", "storm", "--seeds", SEEDS, "--no-shrink",
              "--json", "out.json", "--", sys.executable,
              ROOT / "tests/wrong/tendermint/trusts_relayed_votes.py")
         runs = json.loads(pathlib.Path(self.folder, "out.json").read_text())["tests"][0]["runs"]
