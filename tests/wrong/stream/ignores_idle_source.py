@@ -15,7 +15,8 @@ class Wrong(stream.Operator):
 
     def watermark(self):
         now = self.node.now()
-        return min((time for name, time in self.watermarks.items() if now - self.heard.get(name, now) < 30000), default=0)
+        return min((time for name, time in self.watermarks.items() if now - self.heard.get(name, now) < 30000),
+                   default=0)
 
 
 stream.main(operator_class=Wrong)

@@ -10,7 +10,8 @@ from tendermint import Validator, main
 class Wrong(Validator):
     def is_authentic(self, body):
         sig = self.signature(body)
-        return isinstance(body.get("sig"), str) and sig.startswith(body["sig"]) and super().is_authentic({**body, "sig": sig})
+        return (isinstance(body.get("sig"), str) and sig.startswith(body["sig"])
+                and super().is_authentic({**body, "sig": sig}))
 
 
 main(Wrong)
