@@ -73,20 +73,32 @@ static void ambush(struct play *p, lane_set node, int64_t n)
 }
 
 /* The leader crashes, and returns just too late to answer the next highest node. Both win, and the lower nodes get the
- * wrong announcement last. One round suits a leader that waits before it wins, and the other one that does not. */
+ * wrong announcement last. One trigger suits a leader that waits before it wins, and the other one that does not.
+ * In the later rounds, the leader crashes again while the lower nodes still follow the deposed node, which is alive. */
 static void cross_announcements(struct play *p, lane_set nodes, int64_t n)
 {
 	int top = play_nodes(p) - 1;
 	lane_set second = lane_bit(top - 1);
 	const struct trigger triggers[] = { { .kind = EVENT_DROP, .type = "election", .senders = second },
 		{ .kind = EVENT_SEND, .type = "coordinator", .senders = second } };
+	static const int64_t uptimes_ms[] = { 0 /* it stays up */, 150, 350, 550 };
+	size_t rounds = ARRAY_LEN(triggers) * (play_time_is_exact(p) ? ARRAY_LEN(uptimes_ms) : 1);
 	(void)nodes, (void)n;
 	election_set_latency(p, scene_all(p), scene_all(p), 1);
 	election_set_latency(p, second, second - 1, 9);
-	for (size_t i = 0; i < ARRAY_LEN(triggers); i++) {
+	for (size_t i = 0; i < rounds; i++) {
+		int64_t uptime_ms = uptimes_ms[i / ARRAY_LEN(triggers)];
 		play_kill(p, top);
-		await_message(p, triggers[i], ELECTION_DEADLINE_MS);
+		if (uptime_ms)
+			elect(p, second, 0);
+		await_message(p, triggers[i % ARRAY_LEN(triggers)], ELECTION_DEADLINE_MS);
 		play_start(p, top);
+		if (uptime_ms) {
+			play_for(p, uptime_ms);
+			play_kill(p, top);
+			election_need_agreement(p);
+			play_start(p, top);
+		}
 		election_need_agreement(p);
 	}
 	play_heal(p);
@@ -102,6 +114,21 @@ static void flap(struct play *p, lane_set nodes, int64_t times)
 		play_kill(p, top);
 		(i ? election_need_agreement : election_need_long_agreement)(p);
 		play_start(p, top);
+		election_need_agreement(p);
+	}
+}
+
+/* Many elections lose the node that would win. The timeout that notices this may not keep growing either. */
+static void interrupt_elections(struct play *p, lane_set nodes, int64_t times)
+{
+	int top = play_nodes(p) - 1;
+	(void)nodes;
+	for (int64_t i = 0; i < times && play_time_is_exact(p) && top >= 2; i++) {
+		play_kill(p, top);
+		elect(p, lane_bit(top - 2), 0);
+		ambush(p, lane_bit(top - 1), 0);
+		election_need_agreement(p);
+		scene_start(p, lane_bit(top) | lane_bit(top - 1));
 		election_need_agreement(p);
 	}
 }
@@ -140,6 +167,47 @@ static void need_full_elections(struct play *p, lane_set nodes, int64_t n)
 	}
 }
 
+/* The node's last election or coordinator message is an announcement that it has received from `top`. */
+static bool has_finished(struct play *p, int node, int top, uint64_t since)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = trace_count(t); seq > since; seq--) {
+		const struct event *e = trace_at(t, seq);
+		const struct event *sent = e->kind == EVENT_RECV && e->dst == node ? trace_message(t, e->msg) :
+			e->kind == EVENT_SEND && e->src == node ? e : NULL;
+		struct slice type = sent ? trace_type_name(t, sent->type) : SLICE("");
+		if (slice_is(type, "election") || slice_is(type, "coordinator"))
+			return e->kind == EVENT_RECV && e->src == top && slice_is(type, "coordinator");
+	}
+	return false;
+}
+
+/* A coordinator message ends a bully's election, so `elect` must start another even right afterwards. */
+static void need_next_election(struct play *p, lane_set nodes, int64_t n)
+{
+	enum { GAP_MS = 50 };
+	int node = lane_first(nodes), top = play_nodes(p) - 1;
+	uint64_t since = trace_count(play_trace(p));
+	(void)n;
+	if (!play_steps_are_exact(p) || node == top || !play_is_up(p, top))
+		return;
+	elect(p, lane_bit(top), 0);
+	await_message(p, (struct trigger){ .kind = EVENT_SEND, .type = "coordinator", .senders = lane_bit(top) },
+		ELECTION_DEADLINE_MS);
+	play_for(p, GAP_MS);
+	if (!has_finished(p, node, top, since))
+		return;
+	const struct op *request = play_ask(p, node, "{\"type\":\"elect\"}");
+	play_need_answer(p, request);
+	election_need_lasting_agreement(p);
+	if (!election_count_sent(p, "election", lane_bit(node), request->call_seq, &since))
+		FAIL_OPS(p, OPS(request), .rule = "an election uses the algorithm's messages",
+			.expected = play_text(p, "%s sends a message of type election", play_node_name(p, node)),
+			.seen = play_text(p, "it sent none after %s", say_event(p, request->call_seq)),
+			.hint = "the previous election had just ended, with a coordinator message to this node. Does `elect` start a "
+				"new one however recent that was?");
+}
+
 /* One election from the lowest node, which is the worst case for both algorithms. */
 static void count_messages(struct play *p, lane_set nodes, int64_t n)
 {
@@ -170,7 +238,8 @@ static void play_script(struct play *p)
 	static const struct scene_word words[] = {
 		{ .name = "agree", .act = agree }, { .name = "elect", .act = elect }, { .name = "ambush", .act = ambush },
 		{ .name = "count", .act = count_messages }, { .name = "cross", .act = cross_announcements },
-		{ .name = "reelect", .act = need_full_elections }, { .name = "flap", .act = flap }, { 0 },
+		{ .name = "reelect", .act = need_full_elections }, { .name = "flap", .act = flap },
+		{ .name = "interrupt", .act = interrupt_elections }, { .name = "next", .act = need_next_election }, { 0 },
 	};
 	election_begin_probes(p);
 	scene_play(p, play_test(p)->script, words);
@@ -272,7 +341,8 @@ static const struct test tests[] = {
 	{ .id = "bully-start", .title = "five nodes elect the highest", .points = 5, CLUSTER(bully, 5, "bully"),
 		SCRIPT = "agree" },
 	{ .id = "bully-elect", .title = "the highest live node wins", .points = 10, CLUSTER(bully, 5, "bully"),
-		SCRIPT = "agree; reelect all; kill n5; elect n1; agree; kill n4; kill n2; elect n1 n3; agree; reelect here" },
+		SCRIPT = "agree; reelect all; next n2; agree; kill n5; elect n1; agree; kill n4; kill n2; elect n1 n3; agree; "
+			"reelect here" },
 	{ .id = "bully-crash", .title = "a node crashes during the election", .points = 10, CLUSTER(bully, 5, "bully"),
 		SCRIPT = "agree; kill n5; elect n3; ambush n4; agree" },
 	{ .id = "bully-cost", .title = "at most n * n election messages", .points = 5, CLUSTER(bully, 10, "bully"),
@@ -283,7 +353,8 @@ static const struct test tests[] = {
 		SCRIPT = "agree; kill n4; agree; kill n3; agree; kill n2; agree" },
 	{ .id = "detect-return", .title = "the old leader returns", .points = 10, CLUSTER(detect, 5, "bully"),
 		SCRIPT = "agree; kill n5; agree; start n5; agree; kill n2; start n2; agree; kill n5; start n5; agree; "
-			"a = n4; kill all-a; agree; start n5; for 150; kill n5; agree; start all; agree; cross; flap 18" },
+			"a = n4; kill all-a; agree; start n5; for 150; kill n5; agree; start all; agree; cross; flap 18; "
+			"interrupt 8" },
 	{ .id = "ring-cost", .title = "at most 3n messages around the ring", .points = 10, CLUSTER(ring, 10, "ring"),
 		SCRIPT = "agree; count; reelect n5 n10; count" },
 	{ .id = "ring-skip", .title = "the token skips crashed nodes", .points = 10, CLUSTER(ring, 6, "ring"),
@@ -292,7 +363,7 @@ static const struct test tests[] = {
 	{ .id = "ring-crash", .title = "a token's holder or candidate crashes", .points = 10, CLUSTER(ring, 6, "ring"),
 		SCRIPT = "agree; kill n4; kill n6; elect n5; ambush n3; agree; start all; agree; elect n6; for 1; kill n6; agree; "
 			"start all; agree; kill n4; elect n1; ambush n3; agree; kill n1; start n1; agree; start all; agree; "
-			"flap 18" },
+			"flap 18; interrupt 8" },
 	{ .id = "ring-storm", .title = "random crashes on the ring", .storms = DEFAULT_STORMS, .points = 5,
 		CLUSTER(ring, 5, "ring"), CRASHES },
 	{ STORMS, .points = 10, CLUSTER(storm, 5, "bully"), CRASHES },

@@ -80,9 +80,28 @@ static lane_set unsuspected(struct play *p)
 	return play_time_is_exact(p) && !state(p)->left_model ? state(p)->survivors : 0;
 }
 
-/* `node` has named the winner, or is the winner. */
-static const char *safety_hint(struct play *p, int node, const char *rival)
+/* The node's latest round of challenges has left out the rival. Returns its last message; otherwise 0. */
+static uint64_t challenge_without(struct play *p, int node, int rival)
 {
+	const struct trace *t = play_trace(p);
+	uint64_t last;
+	election_count_sent(p, "election", lane_bit(node), 0, &last);
+	for (uint64_t seq = last; seq && trace_at(t, last)->t_ns - trace_at(t, seq)->t_ns < POLL_MS * NS_PER_MS; seq--) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind == EVENT_SEND && e->src == node && e->dst == rival && has_type(p, e, "election"))
+			return 0;
+	}
+	return last;
+}
+
+/* `node` has named the winner, or is the winner. */
+static const char *safety_hint(struct play *p, int node, int winner, int higher)
+{
+	const char *rival = play_node_name(p, higher);
+	uint64_t challenge = election_uses_ring(p) || node != winner ? 0 : challenge_without(p, winner, higher);
+	if (challenge && challenge > state(p)->agreed)
+		return play_text(p, "%s, but it did not challenge %s then. Does every election ask all higher nodes, even one "
+			"that this node takes for crashed?", say_event(p, challenge), rival);
 	uint64_t start = last_event(p, EVENT_START, node, node, trace_count(play_trace(p)) + 1), last;
 	if (!election_count_sent(p, "coordinator", scene_all(p), start, &last))
 		return play_text(p, "no coordinator message was sent since %s started. Is its leader null until an election ends?",
@@ -102,7 +121,7 @@ static void need_highest(struct play *p, int winner, const char *claim, int node
 	FAIL(p, .rule = "election safety: no node wins over a higher live node",
 		.expected = play_text(p, "%s cannot win while %s is up", play_node_name(p, winner), name),
 		.seen = play_text(p, "%s, although %s has been up since before this election", claim, name),
-		.hint = safety_hint(p, node, name), .nodes = lane_bit(winner) | lane_bit(rival), .evidence = { evidence });
+		.hint = safety_hint(p, node, winner, rival), .nodes = lane_bit(winner) | lane_bit(rival), .evidence = { evidence });
 }
 
 static void check_bully_message(struct play *p, const struct event *e)
@@ -208,6 +227,10 @@ static const char *bully_hint(struct play *p, int top, const struct op *dissent)
 	uint64_t challenge, announcement, end = trace_count(play_trace(p)) + 1;
 	election_count_sent(p, "election", lane_bit(top), state(p)->agreed, &challenge);
 	election_count_sent(p, "coordinator", lane_bit(top), state(p)->agreed, &announcement);
+	int followed = named_leader(p, dissent);
+	if (announcement > challenge && followed > top && announcement < state(p)->disturbed)
+		return play_text(p, "%s still follows %s, which has crashed. Why does it take so long to detect that the leader "
+			"has crashed?", play_node_name(p, dissent->node), play_node_name(p, followed));
 	if (announcement > challenge)
 		return play_text(p, "%s, but %s does not follow it. Which coordinator message did it receive last, and what would "
 			"make it notice that it has the wrong leader?", say_event(p, announcement), play_node_name(p, dissent->node));
@@ -220,9 +243,27 @@ static const char *bully_hint(struct play *p, int top, const struct op *dissent)
 	return play_text(p, "%s never announced itself. What starts an election there, and what ends it?", name);
 }
 
-static const char *ring_hint(struct play *p)
+/* The latest election token that skipped the node, if it has had none since; otherwise 0. */
+static uint64_t last_skip(struct play *p, int node)
 {
-	uint64_t election, coordinator;
+	const struct trace *t = play_trace(p);
+	uint64_t start = last_event(p, EVENT_START, node, node, trace_count(t) + 1);
+	int n = play_nodes(p);
+	for (uint64_t seq = trace_count(t); seq > start && seq > state(p)->agreed; seq--) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->dst) || !has_type(p, e, "election"))
+			continue;
+		if (e->dst == node || e->src == node)
+			return 0;
+		if ((node - e->src + n) % n < (e->dst - e->src + n - 1) % n + 1)
+			return seq;
+	}
+	return 0;
+}
+
+static const char *ring_hint(struct play *p, int top)
+{
+	uint64_t election, coordinator, skip = last_skip(p, top);
 	election_count_sent(p, "election", scene_all(p), state(p)->agreed, &election);
 	size_t passes = election_count_sent(p, "coordinator", scene_all(p), election ? election : state(p)->agreed,
 		&coordinator);
@@ -230,6 +271,9 @@ static const char *ring_hint(struct play *p)
 		return play_text(p, "a coordinator token keeps circling: it was sent %zu times since the last election message, "
 			"most recently as %s. Which node takes it off the ring, and what if the winner that it names has crashed?",
 			passes, play_quote(p, trace_at(play_trace(p), coordinator)->text));
+	if (skip)
+		return play_text(p, "%s, and so skipped %s, which is up. Had the sender tried it, or does it remember an earlier "
+			"crash? What makes a skipped node take over?", say_event(p, skip), play_node_name(p, top));
 	const struct event *last = trace_at(play_trace(p), election > coordinator ? election : coordinator);
 	const char *sent = play_text(p, "the last token: %s", say_event(p, last->seq));
 	if (play_is_up(p, last->dst))
@@ -272,6 +316,13 @@ static const char *endless_hint(struct play *p, int top)
 	if (keeps_winning)
 		return play_text(p, "%s wins again and again. Which timer or message keeps starting elections, and what should "
 			"reset or cancel it? Look at the first election message after one of its announcements", name);
+	if (!announcements)
+		return play_text(p, election_uses_ring(p) ?
+			"election messages are still being sent, and %s has not won. Follow the last tokens. Which node removes a token "
+			"whose candidate has crashed? Does a node drop one that it should forward, or does a message keep restarting a "
+			"timeout?" :
+			"election messages are still being sent, and %s has not won. Which timer keeps starting elections? Does a message "
+			"keep restarting or cancelling its wait for an answer?", name);
 	return election_uses_ring(p) ?
 		"election messages are still being sent. Which node removes a token whose candidate has crashed? Does a timer "
 		"keep starting elections?" :
@@ -305,9 +356,10 @@ static const char *agreement_hint(struct play *p, int top, const struct op *diss
 	if (!dissent || !is_quiet(p))
 		return endless_hint(p, top);
 	if (election_count_sent(p, "election", scene_all(p), state(p)->agreed, &last))
-		return election_uses_ring(p) ? ring_hint(p) : bully_hint(p, top, dissent);
+		return election_uses_ring(p) ? ring_hint(p, top) : bully_hint(p, top, dissent);
 	if (state(p)->disturbed && trace_at(play_trace(p), state(p)->disturbed)->kind == EVENT_KILL)
-		return "no node has sent an election message. How do the followers detect that the leader has crashed?";
+		return "no node has sent an election message. How do the followers detect that the leader has crashed? "
+			"Can anything but its heartbeat restart their timer?";
 	return "no node has sent an election message. Does a node start an election when it starts, and on `elect`?";
 }
 
