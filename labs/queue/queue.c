@@ -312,6 +312,7 @@ static void play_at_scale(struct play *p)
 		{ "dead-letter", queue_play_many_deliveries, QUEUE_DEAD_LETTERS },
 		{ "dead-letter", queue_play_many_messages, QUEUE_DEAD_LETTERS },
 		{ "durable-restart", queue_play_many_messages, QUEUE_DURABILITY },
+		{ "durable-restart", queue_play_newest_acknowledged, QUEUE_DURABILITY },
 		{ "durable-changes", queue_play_many_subscriptions, QUEUE_DURABILITY },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(phases) && play_time_is_exact(p); i++)

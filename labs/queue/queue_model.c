@@ -23,11 +23,12 @@ static void route(struct model *m, const char *subject, struct model_message mes
 }
 
 /* This may move the messages of any subscription. */
-static void release(struct model *m, const struct model_subscription *s, struct model_message *c)
+static void release(struct model *m, const struct model_subscription *s, struct model_message *c, bool by_crash)
 {
 	c->state = s->is.max_deliveries && c->deliveries >= s->is.max_deliveries ? MESSAGE_GONE : MESSAGE_READY;
 	if (c->state == MESSAGE_GONE && s->is.dead_letter)
-		route(m, s->is.dead_letter, (struct model_message){ .value = c->value, .origin = c->last, .is_dead_letter = true });
+		route(m, s->is.dead_letter, (struct model_message){ .value = c->value, .origin = c->last, .is_dead_letter = true,
+			.moved_by_crash = by_crash });
 }
 
 static void forget(struct model_subscription *s)
@@ -54,7 +55,7 @@ bool model_pass_deadlines(struct model *m)
 	for (struct model_message *c; (c = find_due(m, play_now(m->p) + REQUEST_MS * NS_PER_MS, &s)); passed = true) {
 		int64_t left_ms = (c->last->return_ns - play_now(m->p)) / NS_PER_MS + s->is.ack_ms + queue_slack_ms(m->p) + 2;
 		play_for(m->p, left_ms > 0 ? left_ms : 0);
-		release(m, s, c);
+		release(m, s, c, false);
 	}
 	return passed;
 }
@@ -77,7 +78,7 @@ void model_crash(struct model *m, bool torn)
 	play_for(m->p, longest_ms ? longest_ms + queue_slack_ms(m->p) + 2 : 0);
 	struct model_subscription *s;
 	for (struct model_message *c; (c = find_due(m, INT64_MAX, &s));)
-		release(m, s, c);
+		release(m, s, c, true);
 }
 
 /* --- verdicts --- */
@@ -162,7 +163,7 @@ void model_subscribe(struct model *m, struct model_subscription *s, struct queue
 	if (s->is.subject)
 		s->repeated = op;
 	else
-		*s = (struct model_subscription){ .is = wanted, .changed = op };
+		*s = (struct model_subscription){ .is = wanted, .changed = op, .reuses_name = s->changed != NULL };
 }
 
 void model_unsubscribe(struct model *m, struct model_subscription *s)
@@ -187,7 +188,7 @@ void model_answer(struct model *m, struct model_subscription *s, struct model_me
 	if (kind == QUEUE_ACK)
 		c->state = MESSAGE_GONE;
 	else
-		release(m, s, c);
+		release(m, s, c, false);
 }
 
 /* --- receive --- */
@@ -209,17 +210,33 @@ static const char *say_message(struct play *p, const struct model_message *c)
 		say_request(p, c->origin));
 }
 
+static const char *missing_hint(struct play *p, const struct model_message *c, const struct op *op)
+{
+	static const char prefetch[] = "Does the prefetch limit count only this consumer's messages in flight?";
+	if (c->last && strcmp(c->last->f, "receive") == 0 && op->call_ns > c->deadline_ns)
+		return play_text(p, "its deadline had passed %lld ms earlier.%s Does a message become ready after a nack or its "
+			"deadline, until it has had all its deliveries? %s", (long long)((op->call_ns - c->deadline_ns) / NS_PER_MS),
+			c->overtakes ? " An earlier delivery had a later deadline: is the timer always set for the earliest?" : "",
+			prefetch);
+	if (c->last)
+		return play_text(p, "does a message become ready after a nack or its deadline, until it has had all its deliveries? "
+			"%s", prefetch);
+	if (c->moved_by_crash)
+		return "its last delivery was in flight when the broker crashed. Does recovery publish it as a dead letter, and "
+			"only after all subscriptions are loaded?";
+	if (c->is_dead_letter)
+		return "is a dead letter published like any message, to every pattern that matches?";
+	return play_text(p, "is the message copied to every subscription whose pattern matches, whatever its value? %s",
+		prefetch);
+}
+
 static void check_nothing_ready(struct model *m, const struct model_subscription *s, const struct op *op)
 {
 	EACH_MESSAGE(c, s)
 		if (c->state == MESSAGE_READY && !(m->dead_letters_may_lag && c->is_dead_letter && !c->deliveries))
 			fail(m, s, c->last ? c->last : c->origin, op, (struct finding){ .rule = "a ready message is delivered",
 				.kind = FINDING_LIVENESS, .expected = play_text(m->p, "a message, such as %s", say_message(m->p, c)),
-				.hint = c->last ? "does a message become ready after a nack or its deadline, until it has had all its "
-					"deliveries? Does the prefetch limit count only this consumer's messages in flight?" :
-					c->is_dead_letter ? "is a dead letter published like any message, to every pattern that matches?" :
-					"is the message copied to every subscription whose pattern matches, whatever its value? Does the "
-					"prefetch limit count only this consumer's messages in flight?" });
+				.hint = missing_hint(m->p, c, op) });
 }
 
 /* A message that may have its first delivery now. Dead letters have no order, because deadlines are inexact. */
@@ -269,8 +286,9 @@ static _Noreturn void fail_unexpected(struct model *m, const struct model_subscr
 					"its pattern matches, with tokens compared whole?" });
 	fail(m, s, NULL, op, (struct finding){ .rule = "no phantom messages", .kind = FINDING_SAFETY,
 		.expected = play_text(m->p, "no delivery of %s, which is not waiting in this subscription", play_quote(m->p, value)),
-		.hint = "does a new subscription start empty, and get only the subjects that its pattern matches, with tokens "
-			"compared whole? Is each message routed and delivered once, unchanged?" });
+		.hint = play_text(m->p, "does a new subscription start empty, and get only the subjects that its pattern matches, "
+			"with tokens compared whole? Is each message routed and delivered once, unchanged?%s", s->reuses_name ?
+			" An earlier subscription had this name, and was removed or not durable. Has it survived?" : "") });
 }
 
 /* The lesson does not say that a redelivery has the same id. */
@@ -287,7 +305,9 @@ static struct model_message *identify(struct model *m, const struct model_subscr
 		if (!same || (first && c->state != MESSAGE_READY))
 			fail(m, s, c->last, op, (struct finding){ .rule = "message IDs are unique", .kind = FINDING_SAFETY,
 				.expected = play_text(m->p, "a new id, because %lld belongs to %s", (long long)id, say_message(m->p, c)),
-				.hint = "a late ack would remove the wrong message. Does every message, even a dead letter, get a new id?" });
+				.hint = play_text(m->p, "a late ack would remove the wrong message. Does every message, even a dead letter, "
+					"get a new id?%s", same ? play_text(m->p, " The values are equal, so this may instead be delivery %d of the "
+					"old message. Is its count exact, and is it removed in time?", c->deliveries + 1) : "") });
 		if (c->state != MESSAGE_READY)
 			fail_redelivery(m, s, op, c);
 		m->keeps_ids = true;
@@ -322,5 +342,8 @@ struct model_message *model_receive(struct model *m, struct model_subscription *
 	c->consumer = consumer;
 	c->id = id;
 	c->deadline_ns = op->call_ns + s->is.ack_ms * NS_PER_MS;
+	c->overtakes = c->deadline_ns < m->latest_deadline_ns;
+	if (!c->overtakes)
+		m->latest_deadline_ns = c->deadline_ns;
 	return c;
 }

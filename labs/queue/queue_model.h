@@ -14,6 +14,8 @@ struct model_message {
 	const struct op *last;        /* its latest delivery, nack or ack; NULL: none */
 	enum { MESSAGE_READY, MESSAGE_IN_FLIGHT, MESSAGE_GONE } state;
 	bool is_dead_letter;
+	bool moved_by_crash;          /* a dead letter whose last delivery was in flight when the broker crashed */
+	bool overtakes;               /* its latest delivery has an earlier deadline than some delivery before it */
 	int deliveries;
 	const char *consumer;         /* these three are of the latest delivery */
 	int64_t id, deadline_ns;
@@ -23,6 +25,7 @@ struct model_subscription {
 	struct queue_subscription is; /* `subject` is NULL while it does not exist */
 	const struct op *changed;     /* the request that created or removed it; NULL: none */
 	const struct op *repeated;    /* a later subscribe; NULL: none */
+	bool reuses_name;             /* an earlier subscription had this name */
 	struct model_message *message;
 	size_t messages, cap;
 };
@@ -33,6 +36,7 @@ struct model {
 	struct play *p;
 	struct model_subscription subscription[MODEL_SUBSCRIPTIONS];
 	const char *remark; /* begins each hint; or NULL */
+	int64_t latest_deadline_ns; /* of all deliveries */
 	bool keeps_ids; /* the broker has redelivered a message with the same id */
 	bool dead_letters_may_lag; /* a receive need not find one yet */
 	bool undecided; /* a reply had two explanations, or came too near a deadline. The model has stopped */
@@ -60,6 +64,8 @@ enum queue_feature { QUEUE_ONCE, QUEUE_ACKS, QUEUE_DEAD_LETTERS, QUEUE_WILDCARDS
 void queue_play_many_messages(struct play *, enum queue_feature);
 void queue_play_many_deliveries(struct play *, enum queue_feature);
 void queue_play_many_subscriptions(struct play *, enum queue_feature);
+/* The newest messages are acknowledged before a crash, so the queue no longer shows the highest ID. */
+void queue_play_newest_acknowledged(struct play *, enum queue_feature);
 
 /* queue_session.c: random subscriptions, messages and requests, with the features of the test's part. */
 void queue_play_session(struct play *, int requests);

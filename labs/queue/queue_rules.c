@@ -382,7 +382,8 @@ static _Noreturn void fail_missing(const struct rules *r, const struct view *v, 
 		f.expected = play_text(p, "%lld again: %s, and did not acknowledge it", (long long)q->value,
 			say_receive(p, c->last_delivery));
 		f.hint = late ? "does the message become ready as soon as a nack arrives or its deadline passes?" :
-			"is a message deleted on delivery? It must become ready again after a nack or its deadline";
+			"is a message deleted on delivery, or by an ack with another id? It must become ready again after a nack or its "
+			"deadline";
 	} else if (late && got) {
 		f.rule = "first deliveries are in FIFO order";
 		f.kind = FINDING_SAFETY;

@@ -100,6 +100,25 @@ void queue_play_many_deliveries(struct play *p, enum queue_feature features)
 	drain(&m, s);
 }
 
+void queue_play_newest_acknowledged(struct play *p, enum queue_feature features)
+{
+	enum { MESSAGES = 3 };
+	struct model m = { .p = p, .remark = "The newest messages were acknowledged before the crash. Is the ID counter "
+		"itself saved, or derived from the messages that remain?" };
+	(void)features;
+	struct model_subscription *s = subscribe(&m, 0, (struct queue_subscription){ .name = "newest", .subject = "newest",
+		.ack_ms = SHORT_ACK_MS, .durable = true });
+	for (int i = 0; i < MESSAGES; i++) {
+		model_publish(&m, "newest", play_text(p, "%d", i));
+		struct model_message *c = receive(&m, s, "w1");
+		if (c && i > 0)
+			model_answer(&m, s, c, QUEUE_ACK);
+	}
+	model_crash(&m, false);
+	model_publish(&m, "newest", play_text(p, "%d", MESSAGES));
+	drain(&m, s);
+}
+
 /* One model has too few subscriptions, so these are checked here. */
 void queue_play_many_subscriptions(struct play *p, enum queue_feature features)
 {
