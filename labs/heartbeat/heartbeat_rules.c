@@ -13,6 +13,7 @@ enum {
 	PERIOD_ERROR_MS = 10,
 	LAG_MS = PERIOD_MS + PERIOD_ERROR_MS, /* a node may look for silent peers only when it sends heartbeats */
 	STEADY_TRUST_MS = 120, LONG_SILENCE_MS = 10000,
+	FIRST_PERIOD_SENDS = 3, /* after a pause: one that is overdue, one on the old schedule, and one to spare */
 	READ_MS = 3, /* outside lockstep, a message that has just arrived may still be unread */
 	/* In real time, a node's clock and the trace disagree by as much as the node waited for a processor. */
 	REAL_SLACK_MS = 500, REAL_SLOW_MS = 100, REAL_SILENT_MS = 2000
@@ -29,6 +30,11 @@ static const struct wording
 	too_often = { "Heartbeats: every node sends one to every peer each 100 ms", "the lab's guide, part 1",
 		"a message of type heartbeat from {a} to {x} every 100 ms", "{a} sent one at {@a}, and the next at {@b}",
 		"is there just one timer? A heartbeat needs no reply" },
+	in_a_burst = { "Heartbeats: every node sends one to every peer each 100 ms", "the lab's guide, part 1",
+		"a message of type heartbeat from {a} to {x} every 100 ms",
+		"{a} sent {0} within 100 ms of starting or resuming, the last at {@a}",
+		"does {a} make up for the heartbeats that it missed during a pause? Their short intervals would distort the "
+		"receiver's estimate. Set the timer from the current time" },
 	not_a_peer = { "Reply format: only other nodes are suspected", "the lab's guide, part 1",
 		"only names of other nodes in \"suspected\"", "{x}", "does {a} leave itself out?" },
 	too_early = { "Accuracy: a peer is trusted until its timeout", CHANDRA "accuracy", "{b} trusts {x}, since {y}",
@@ -66,6 +72,7 @@ struct link_state {
 	const struct event *received, *sent; /* the latest heartbeats, or NULL */
 	bool read_late;                      /* the node may have read the latest one long after it arrived */
 	int heartbeats, outages;             /* received; and the intervals among them that are left out */
+	int early_sends;                     /* in the first period since the node was ready or resumed */
 	bool was_suspected;                  /* in the node's previous reply */
 	const struct op *phi_op;             /* the latest reply to `phi`, or NULL */
 	double phi;                          /* in that reply */
@@ -74,6 +81,7 @@ struct link_state {
 
 struct node_state {
 	const struct event *started, *ready;
+	const struct event *resumed; /* the end of its latest pause; or NULL */
 	int64_t running_ns; /* since it was ready or resumed */
 	bool running;
 	bool jumped;        /* its wall clock, since it started */
@@ -122,6 +130,9 @@ static void on_send(struct detector_run *r, const struct event *e)
 	bool settled = l->sent && l->sent->t_ns > r->node[e->src].running_ns + PERIOD_MS * NS_PER_MS;
 	if (settled && play_time_is_exact(r->p) && in_ms(e->t_ns - l->sent->t_ns) < PERIOD_MS - PERIOD_ERROR_MS)
 		FAIL_AS(r->p, &too_often, .at = { l->sent->seq, e->seq }, .text = { play_node_name(r->p, e->dst) });
+	l->early_sends += in_ms(e->t_ns - r->node[e->src].running_ns) < PERIOD_MS;
+	if (l->early_sends > FIRST_PERIOD_SENDS && play_steps_are_exact(r->p))
+		FAIL_AS(r->p, &in_a_burst, .at = { e->seq }, .n = { l->early_sends }, .text = { play_node_name(r->p, e->dst) });
 	if (r->node[e->src].running && play_time_is_exact(r->p))
 		need_heartbeats(r, e->src, e->dst, e->t_ns, e->seq);
 	l->sent = e;
@@ -151,6 +162,7 @@ static void on_pause(struct detector_run *r, const struct event *e)
 {
 	for (int peer = 0; peer < play_nodes(r->p); peer++) {
 		struct link_state *l = link_of(r, e->src, peer);
+		l->early_sends = 0;
 		if (may_be_unread(r->p, l, e->t_ns)) {
 			l->read_late = true;
 			arrivals_doubt(&l->arrivals);
@@ -189,8 +201,8 @@ static const char *say_timeout(const struct query *q, struct range allowed)
 	case ADAPTIVE:
 		return play_text(p, "the timeout is %.0f ms (%s)", e.mean + DEVIATIONS * e.deviation, say_estimate(q));
 	case PHI:
-		return play_text(p, "phi reaches the threshold %d after %.0f ms (%s)", q->threshold,
-			e.mean + q->r->deviations[q->threshold].most * e.deviation, say_estimate(q));
+		return play_text(p, "phi reaches %s threshold %d after %.0f ms (%s)", q->op->key ? "the" : "the default",
+			q->threshold, e.mean + q->r->deviations[q->threshold].most * e.deviation, say_estimate(q));
 	default:
 		return play_text(p, "the timeout for this %s link must be between %.0f and %.0f ms",
 			arrivals_are_steady(&q->link->arrivals) ? "steady" : "bursty", allowed.least, allowed.most);
@@ -220,6 +232,18 @@ static const char *clock_hint(const struct query *q)
 	bool may_matter = q->r->detector != FIXED && q->r->node[q->op->node].jumped;
 	return !may_matter ? "" :
 		"the wall clock of {b} has jumped. Are silences and intervals on the monotonic clock? If so: ";
+}
+
+/* A hint that comes first if the node's own pause has ended during this silence, or within the window; or "". */
+static const char *pause_hint(const struct query *q)
+{
+	struct play *p = q->r->p;
+	const struct event *resumed = q->r->node[q->op->node].resumed;
+	if (!resumed || in_ms(q->since->t_ns - resumed->t_ns) > (q->r->detector == FIXED ? 0 : WINDOW * PERIOD_MS))
+		return "";
+	return play_text(p, "{b} itself was paused until %s. Does that %s? It must not. Otherwise: ",
+		say_time(p, resumed->t_ns), resumed->seq > q->since->seq ?
+			"restart or shorten the silence, or change the window" : "make it clear the window, or leave out intervals");
 }
 
 /* The intervals that the node should have, and the rules that matter for these; or "". */
@@ -262,7 +286,7 @@ static void check_suspicion(const struct query *q, bool suspected)
 	struct facts f = { .at = { q->since->seq, q->op->return_seq }, .n = { llround(q->silence.most) },
 		.text = { play_node_name(r->p, q->peer), say_timeout(q, allowed), say_since(q) }, .nodes = lane_bit(q->peer) };
 	struct wording words = suspected ? too_early : too_late;
-	words.hint = play_text(r->p, "%s%s%s", clock_hint(q), persists ? "" : window_hint(q), hint);
+	words.hint = play_text(r->p, "%s%s%s%s", pause_hint(q), clock_hint(q), persists ? "" : window_hint(q), hint);
 	play_fail_as(r->p, &words, &f);
 }
 
@@ -290,7 +314,7 @@ static void check_phi(const struct query *q, double phi)
 		phi_of(arrivals_estimate(&q->link->arrivals), q->silence.most), play_node_name(p, q->peer), say_estimate(q));
 	FAIL_AS(p, &wrong_phi, .at = { q->since->seq, q->op->return_seq }, .n = { llround(q->silence.most) },
 		.text = { expected, say_answer(p, q->op), say_since(q) },
-		.hint = play_text(p, "%s%s%s", clock_hint(q), window_hint(q), wrong_phi.hint));
+		.hint = play_text(p, "%s%s%s%s", pause_hint(q), clock_hint(q), window_hint(q), wrong_phi.hint));
 }
 
 static void measure_quality(const struct query *q, bool suspected)
@@ -417,6 +441,8 @@ static void take_event(struct detector_run *r, const struct event *e)
 	}
 	if (e->kind == EVENT_READY)
 		n->ready = e;
+	if (e->kind == EVENT_RESUME)
+		n->resumed = e;
 	if (e->kind == EVENT_READY || e->kind == EVENT_RESUME || e->kind == EVENT_PAUSE) {
 		n->running = e->kind != EVENT_PAUSE;
 		n->running_ns = e->t_ns;

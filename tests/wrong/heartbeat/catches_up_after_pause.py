@@ -1,0 +1,18 @@
+# test: storm  all heartbeats that a pause has missed are sent in a burst
+# next: make up for the heartbeats
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))
+import heartbeat
+
+
+class Wrong(heartbeat.Detector):
+    due = None
+
+    def tick(self):
+        super().tick()
+        self.due = (self.now() if self.due is None else self.due) + 100
+        self.node.timer("heartbeat", max(self.due - self.now(), 0), self.tick)
+
+
+Wrong().node.run()
