@@ -228,7 +228,8 @@ static const struct test variants[] = {
 	{ .part = &storm, .nodes = 5, FOUNDED_BY("\"n1\",\"n2\""), HISTORY(swim_play_growth, judge_join),
 		.swarm.min_nodes = 3, .swarm.max_nodes = 6 },
 	{ SWIM(storm, 5), HISTORY(swim_play_partition, judge_suspect), .limit_ms = 200000 },
-	{ SWIM(storm, 3), HISTORY(swim_play_relapse, judge_suspect), .swarm.min_nodes = 3, .swarm.max_nodes = 4 },
+	{ SWIM(storm, 3), HISTORY(swim_play_relapse, judge_suspect), .swarm.min_nodes = 3, .swarm.max_nodes = 4,
+		.limit_ms = 400000 },
 	{ SWIM(storm, 4), HISTORY(swim_play_broken_link, judge_indirect), .swarm.min_nodes = 3, .swarm.max_nodes = 5 },
 	{ 0 },
 };

@@ -8,7 +8,7 @@ enum {
 	FOUND = 10, EACH_DOUBLING = 8, /* periods */
 	SHORT_PAUSE_MS = 5 * SWIM_PERIOD_MS,
 	GOSSIP_MS = 3000, /* for an update to reach everyone */
-	JOIN_LOSS_MS = 400,
+	JOIN_LOSS_MS = 900, /* less than a pause that must be tolerated */
 	LONGEST_FAULT_MS = 60000
 };
 
@@ -65,14 +65,15 @@ static void join(struct play *p, int node, int to)
 	if (loss < 2) {
 		play_fault(p, (struct fault){ .kind = FAULT_LOSS, .from = lane_bit(loss ? node : to),
 			.to = lane_bit(loss ? to : node), .p_million = 1000000 });
-		play_at(p, rng_between(play_rng(p), 10, JOIN_LOSS_MS), heal, NULL);
+		play_at(p, rng_below(play_rng(p), 2) ? JOIN_LOSS_MS : rng_between(play_rng(p), 10, JOIN_LOSS_MS), heal, NULL);
 	}
 	const struct op *op = play_ask(p, node, "{\"type\":\"join\",\"to\":\"%s\"}", play_node_name(p, to));
 	if (op->status != OP_OK)
 		FAIL_OPS(p, OPS(op), .rule = "Join: a node joins through any member", .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "join_ok within 5 s, since %s is a live member", play_node_name(p, to)),
 			.seen = say_answer(p, op),
-			.hint = loss < 2 ? "the first request or its reply was lost. Does the node retry after a timeout?" :
+			.hint = loss < 2 ? "the first request or its reply was lost. Does the node retry after a timeout, and keep "
+				"trying?" :
 				"does every member answer a node that wants to join, even one that it considers dead?");
 }
 
@@ -137,9 +138,24 @@ void swim_play_comeback(struct play *p)
 		crash(p, ending == 3 ? lane_bit(node) : others, others | lane_bit(node));
 }
 
+/* The node refutes more suspicions than it will get messages while it recovers from a restart. */
+static void raise_incarnation(struct play *p, int node)
+{
+	enum { PAUSES = 80, PAUSE_MS = 800 };
+	for (int i = 0; i < PAUSES; i++) {
+		play_pause(p, node);
+		play_for(p, PAUSE_MS);
+		play_resume(p, node);
+		play_for(p, SHORT_PAUSE_MS);
+	}
+	play_for(p, GOSSIP_MS);
+}
+
 void swim_play_relapse(struct play *p)
 {
 	lane_set all = scene_all(p), node = play_some(p, all, 1);
+	if (play_time_is_exact(p) && play_nodes(p) == 3 && rng_below(play_rng(p), 2))
+		raise_incarnation(p, lane_first(node));
 	crash(p, node, all);
 	prolong(p, all & ~node);
 	scene_start(p, node);
@@ -187,11 +203,17 @@ void swim_play_partition(struct play *p)
 	lane_set live = scene_all(p) & ~lane_bit(victim);
 	play_kill(p, victim);
 	for (int partitions = play_time_is_exact(p) && rng_below(play_rng(p), 4) == 0 ? 2 : 1; partitions > 0; partitions--) {
-		play_cut_off(p, play_some(p, live, (int)rng_between(play_rng(p), 1, 2)));
+		bool all_alone = play_time_is_exact(p) && rng_below(play_rng(p), 3) == 0;
+		if (all_alone)
+			play_cut(p, CUT_ALL_NODES);
+		else
+			play_cut_off(p, play_some(p, live, (int)rng_between(play_rng(p), 1, 2)));
 		observe(p, live, swim_detection_ms(p) + POLL_MS);
 		prolong(p, live);
 		play_heal(p);
 		play_for(p, swim_detection_ms(p)); /* one side's old updates may briefly remove any member of the other */
+		if (all_alone) /* random probes need several hits to merge so many sides */
+			play_for(p, swim_detection_ms(p));
 		observe(p, live, POLL_MS);
 	}
 }

@@ -19,13 +19,15 @@ void swim_play_pauses(struct play *);
 /* One node pauses or restarts, which changes its incarnation. Then it leaves, and joins again. Then it leaves
  * again, crashes, or is the only survivor. */
 void swim_play_comeback(struct play *);
-/* One node is removed after a crash, and restarts. Then it crashes again, or all the others do. */
+/* One node is removed after a crash, and restarts. Then it crashes again, or all the others do. Sometimes it has a high
+ * incarnation number from many pauses. */
 void swim_play_relapse(struct play *);
 /* Nodes join a group whose founders are the first nodes, and one may leave. Then one crashes, or all but one. */
 void swim_play_growth(struct play *);
 /* A link fails, and a node may crash. */
 void swim_play_broken_link(struct play *);
-/* A node crashes for good, and the others are partitioned until each side has removed the other, once or twice. */
+/* A node crashes for good, and the others are partitioned until each side has removed the other, once or twice.
+ * Sometimes every node is alone. */
 void swim_play_partition(struct play *);
 
 #endif

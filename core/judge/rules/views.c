@@ -230,6 +230,9 @@ static const char *hint_for_returned(struct views_run *r, int by, int whom)
 			"running?", play_node_name(r->p, by), name);
 	switch (trace_at(play_trace(r->p), sights_turn(r->sights, whom))->kind) {
 	case EVENT_REPLY:
+		if (last_event(r->p, EVENT_RECV, whom, LANE_NONE, trace_count(play_trace(r->p)) + 1) == 0)
+			return play_text(r->p, "no node has received a message from %s. Does it keep sending its request to join until "
+				"one is answered?", name);
 		return play_text(r->p, "is the update that %s has joined gossiped to all members?", name);
 	case EVENT_FAULT:
 		return play_text(r->p, "%s is reachable again. Does any node still probe members that it has declared dead, each "
