@@ -155,6 +155,14 @@ static void probe_for(struct play *p, int64_t ms, const char *type)
 static void watch(struct play *p, lane_set nodes, int64_t ms) { (void)nodes; probe_for(p, ms, "bounds"); }
 static void read_times(struct play *p, lane_set nodes, int64_t ms) { (void)nodes; probe_for(p, ms, "read_time"); }
 
+/* Reading the clock must not move it. */
+static void read_in_burst(struct play *p, lane_set nodes, int64_t count)
+{
+	for (; nodes && play_time_is_exact(p); nodes &= nodes - 1)
+		for (int64_t i = 0; i < count; i++)
+			probe_if_up(p, lane_first(nodes), "read_time");
+}
+
 static void need_synchronized(struct play *p, int64_t within_ms)
 {
 	int64_t end_ms = play_elapsed_ms(p) + (play_time_is_exact(p) ? within_ms : REAL_SYNC_MS);
@@ -232,6 +240,7 @@ static void run_script(struct play *p, const char *script)
 		{ .name = "replies", .act = delay_replies }, { .name = "degraded", .act = degraded },
 		{ .name = "recovered", .act = recovered }, { .name = "synced", .act = synced },
 		{ .name = "watch", .act = watch }, { .name = "read", .act = read_times },
+		{ .name = "burst", .act = read_in_burst },
 		{ .name = "tick", .act = tick, .n = 1 }, { .name = "exchange", .act = exchange }, { 0 },
 	};
 	scene_play(p, script, words);
@@ -376,7 +385,7 @@ static const struct test tests[] = {
 		SCRIPT = DRIFTING "degraded; requests n2 780; replies n3 780; watch 2000; watch 6000; heal; "
 			"watch 1500; recovered; watch 100" },
 	{ .id = "monotonic-resync", .title = "a fast clock is corrected", .points = 10, CLUSTER(monotonic, 3),
-		SCRIPT = DRIFTING "alone n1; degraded; read 1400; heal; read 1500; recovered; read 100; "
+		SCRIPT = DRIFTING "alone n1; degraded; read 1400; heal; read 1500; recovered; read 100; burst n2 300; "
 			"alone n1; degraded; read 20000; heal; read 1500" },
 	{ .id = "hlc-local", .title = "timestamps grow when the clock does not", .points = 10, CLUSTER(hlc, 1),
 		SCRIPT = "tick n1 3; ahead n1; tick n1 30; behind n1; 30 x (tick n1; for 25)" },

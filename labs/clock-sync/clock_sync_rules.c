@@ -143,6 +143,20 @@ static void need_containment(struct play *p, const struct op *op)
 			.hint = hint_for_miss(p, op, error));
 }
 
+static const char *hint_for_error(struct play *p, const struct op *op, int64_t error)
+{
+	enum { BURST_MS = 50, BURST_READINGS = 50 };
+	const struct op *other;
+	int readings = 0;
+	for (size_t i = 0; (other = next_ok(p, &i)) != op;)
+		readings += other->node == op->node && op->call_ns - other->call_ns < BURST_MS * NS_PER_MS;
+	if (error > 0 && readings >= BURST_READINGS)
+		return play_text(p, "the node had answered %d requests in the last %d ms. Does each reading move its clock "
+			"forward? Two readings may be equal", readings, BURST_MS);
+	return "does read_time follow the middle of the interval, except while that is behind an earlier reading? "
+		"Does any part of it come from this node's wall clock?";
+}
+
 static void need_accuracy(struct play *p, const struct op *op)
 {
 	const struct clock_op *c = data(op);
@@ -158,8 +172,7 @@ static void need_accuracy(struct play *p, const struct op *op)
 		FAIL_OPS(p, OPS(op), .rule = "read_time is close to true time",
 			.expected = play_text(p, "an error of at most %lld ms", (long long)limit),
 			.seen = play_text(p, "%s, which is %s", say_answer(p, op), say_error(p, error)),
-			.hint = "does read_time follow the middle of the interval, except while that is behind an earlier reading? "
-				"Does any part of it come from this node's wall clock?");
+			.hint = hint_for_error(p, op, error));
 }
 
 /* In lockstep, the trace shows which input a node was handling when it replied. */
