@@ -284,6 +284,7 @@ static void malformed(struct request *r)
 		{ HEX("avro_decode", "02010000"), "the string's length is negative" },
 		{ HEX("avro_decode", "0200000000"), "a byte is left over after the record" },
 		{ WRITER("02", "balance", "long"), "the writer has no id, and the reader has no default for it" },
+		{ HEX("avro_decode", "02000000") ",\"writer\":[]", "the writer has no fields at all, and so no id" },
 		{ WRITER("0261", "id", "string"), "the writer's id is a string, and the reader's is a long" },
 	};
 	size_t pick = rng_below(r->rng, ARRAY_LEN(cases));
