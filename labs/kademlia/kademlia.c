@@ -232,6 +232,12 @@ static void put_again(struct play *p, lane_set nodes, int64_t n)
 	kad_need_second_put(p);
 }
 
+static void get_after_miss(struct play *p, lane_set nodes, int64_t n)
+{
+	(void)nodes, (void)n;
+	kad_need_get_after_miss(p);
+}
+
 static void put_bulk(struct play *p, lane_set nodes, int64_t count)
 {
 	(void)nodes;
@@ -269,14 +275,16 @@ static void crash_holders(struct play *p, lane_set nodes, int64_t count)
 		crash_node(p, kad_closest(p, holders[0] & o->members, o->key[0]));
 }
 
-/* Waits until every key has k copies again. */
-static void await_repair(struct play *p, lane_set nodes, int64_t n)
+/* Waits until every key has k copies again. With `busy`, clients keep reading the first key. */
+static void await_repair(struct play *p, lane_set nodes, int64_t busy)
 {
 	lane_set holders[KAD_MAX_KEYS] = { 0 };
 	const struct overlay *o = kad_overlay(p);
 	int weak = 0, limit_ms = REPAIR_MS + o->bulk_keys * BULK_REPAIR_MS;
-	(void)nodes, (void)n;
+	(void)nodes;
 	for (int waited_ms = 0; waited_ms < limit_ms; waited_ms += POLL_MS) {
+		if (busy && play_time_is_exact(p))
+			kad_get_everywhere(p);
 		play_for(p, POLL_MS);
 		kad_find_holders(p, holders);
 		for (weak = 0; weak < o->keys_n && lane_set_count(holders[weak]) >= KAD_K;)
@@ -291,7 +299,9 @@ static void await_repair(struct play *p, lane_set nodes, int64_t n)
 				limit_ms / 1000),
 			.seen = play_text(p, "it is stored only at %s", say_nodes(p, holders[weak])),
 			.hint = play_text(p, "does each holder republish each of its keys in every period, to the nodes that are closest "
-				"now? %s", o->bulk_keys ? play_text(p, "It has about %d keys. Is there a limit on one round?", o->bulk_keys) :
+				"now? %s", o->bulk_keys ? play_text(p, "It has about %d keys. Is there a limit on one round? "
+				"Does a store of one key delay the others?", o->bulk_keys) :
+				busy ? "Clients kept reading. Does a request restart the timer, or a read count as a store?" :
 				"If it skips a key that another node has stored there, does it do so for one period only?"),
 			.evidence = { last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p)) + 1) });
 }
@@ -330,7 +340,8 @@ static void play_script(struct play *p)
 		{ .name = "crash_holders", .act = crash_holders }, { .name = "repair", .act = await_repair },
 		{ .name = "join_near_key", .act = join_near_key }, { .name = "start_small", .act = start_small },
 		{ .name = "put_again", .act = put_again }, { .name = "put_bulk", .act = put_bulk }, { .name = "idle", .act = idle },
-		{ .name = "concurrent_lookups", .act = concurrent_lookups }, { 0 },
+		{ .name = "concurrent_lookups", .act = concurrent_lookups },
+		{ .name = "get_after_miss", .act = get_after_miss }, { .name = "busy_repair", .act = await_repair, .n = 1 }, { 0 },
 	};
 	scene_play(p, play_test(p)->script, words);
 }
@@ -443,6 +454,26 @@ static void churn(struct play *p, bool is_first)
 	need_answers(p, 100);
 }
 
+static void look_up_everywhere(struct play *p, int target)
+{
+	for (lane_set nodes = kad_overlay(p)->members; nodes; nodes &= nodes - 1)
+		kad_check_lookup(p, kad_ask(p, lane_first(nodes), play_text(p, "{\"type\":\"lookup\",\"target\":%d}", target)));
+}
+
+/* Lookups time out on a node. After it has returned, they must find it again. */
+static void crash_and_return(struct play *p)
+{
+	const struct overlay *o = kad_overlay(p);
+	int node = play_one(p, o->members);
+	crash_node(p, node);
+	if (play_is_up(p, node))
+		return;
+	look_up_everywhere(p, o->id[node]);
+	join_via(p, node, o->members);
+	play_for(p, KAD_RETURN_MS);
+	look_up_everywhere(p, o->id[node]);
+}
+
 /* The general storm would leave Kademlia's fault model: it crashes any number of nodes at once, and its partitions
  * split the overlay for good. */
 static void play_storm(struct play *p)
@@ -456,6 +487,9 @@ static void play_storm(struct play *p)
 		await_repair(p, 0, 0);
 	}
 	kad_need_gets(p);
+	if (play_time_is_exact(p) && lane_set_count(kad_overlay(p)->members) > FEWEST_MEMBERS &&
+		rng_below(play_rng(p), 5) == 0)
+		crash_and_return(p);
 }
 
 static bool may_crash(struct play *p, int node)
@@ -512,11 +546,13 @@ static const struct test tests[] = {
 	{ .id = "lookup-64", .title = "O(log n) hops and contacts", .points = 15, STATIC(lookup, 64),
 		SCRIPT = "join all; lookups 100; tables" },
 	{ .id = "store-get", .title = "values are stored at k nodes", .points = 10, STATIC(store, 16),
-		SCRIPT = "join all; put 12; idle 130000; get; crash_holders 2; get; put_again; put 8; put_bulk 270; get" },
+		SCRIPT = "join all; put 12; idle 130000; get; get_after_miss; crash_holders 2; get; put_again; put 8; "
+			"put_bulk 270; get" },
 	{ .id = "store-garbage", .title = "malformed requests are harmless", .points = 5, STATIC(store, 5),
 		.day = { .clients = 2, .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "churn-crash", .title = "a value outlives its first holders", .points = 15, CHURN(12),
-		SCRIPT = "join all; put 3; 2 x (crash_holders 2; repair); idle 65000; crash_holders 2; repair; get" },
+		SCRIPT = "join all; put 3; crash_holders 2; repair; crash_holders 2; busy_repair; idle 65000; crash_holders 2; "
+			"repair; get" },
 	{ .id = "churn-join", .title = "a value moves to closer nodes", .points = 5, CHURN(12),
 		SCRIPT = "join all 2; put 1; get; join all 6; repair; join_near_key; get; put_bulk 70; crash_holders 2; "
 			"repair" },

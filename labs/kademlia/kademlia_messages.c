@@ -63,6 +63,31 @@ static int target_of(struct play *p, const struct event *reply)
 	return read_id(json_member(query->text, "target"));
 }
 
+/* The latest ping since the node's last `inspect` that it has sent to a node that was down; otherwise 0. */
+static uint64_t failed_ping(struct play *p, int node)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = trace_count(t); seq > kad_overlay(p)->table[node].inspect->call_seq; seq--) {
+		const struct event *e = trace_at(t, seq);
+		const struct event *end = e->kind == EVENT_SEND && e->src == node && kad_has_type(p, e, "ping") ?
+			message_end(p, seq) : NULL;
+		if (end && end->kind == EVENT_DROP)
+			return seq;
+	}
+	return 0;
+}
+
+static const char *omission_hint(struct play *p, int node, int omitted)
+{
+	static const char usual[] = "does the reply take k contacts from all buckets, by their XOR distance from the target?";
+	uint64_t ping = failed_ping(p, node);
+	if (!ping)
+		return play_text(p, "%s Can a live contact drop out of the table?", usual);
+	return play_text(p, "since then, %s, which was down. Has that timeout evicted the live %s? It may remove only the "
+		"pinged node, even if the bucket has changed meanwhile. Otherwise: %s", say_event(p, ping),
+		play_node_name(p, omitted), usual);
+}
+
 static void need_closest_contacts(struct play *p, const struct event *reply, lane_set named)
 {
 	const struct overlay *o = kad_overlay(p);
@@ -74,10 +99,10 @@ static void need_closest_contacts(struct play *p, const struct event *reply, lan
 	/* The node that asks may be left out after the k closest have been chosen. */
 	if (kad_count_closer(p, named | lane_bit(reply->dst), node, target) < KAD_K)
 		fail_reply(p, reply, "find_node_ok lists the k closest contacts",
-			play_text(p, "the reply for target %d includes %s, which is in the table of %s at distance %d", target,
-				kad_say_node(p, node), play_node_name(p, reply->src), o->id[node] ^ target),
-			"does the reply take k contacts from all buckets, by their XOR distance from the target? Can a live "
-			"contact drop out of the table?");
+			play_text(p, "the reply for target %d includes %s, at distance %d. It has never crashed, and was in the table "
+				"of %s at %s", target, kad_say_node(p, node), o->id[node] ^ target, play_node_name(p, reply->src),
+				say_time(p, o->table[reply->src].inspect->return_ns)),
+			omission_hint(p, reply->src, node));
 }
 
 static void check_reply(struct play *p, const struct event *reply)

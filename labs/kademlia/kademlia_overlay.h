@@ -8,6 +8,7 @@
 #include "kit.h"
 
 enum { KAD_BITS = 16, KAD_IDS = 1 << KAD_BITS, KAD_K = 4, KAD_MAX_KEYS = 512, KAD_GET_ATTEMPTS = 3 };
+enum { KAD_RETURN_MS = 1500 }; /* after a restart, until lookups must no longer pass over the node */
 
 /* What the grader knows of one node's routing table. */
 struct table {
@@ -79,8 +80,13 @@ void kad_check_access(struct play *, const struct op *);
 void kad_find_holders(struct play *, lane_set holders[KAD_MAX_KEYS]);
 /* Puts random keys, and checks where they are stored. */
 void kad_need_puts(struct play *, int count);
-/* Puts the first key again, through one of its holders, and checks that it has k copies. */
+/* Puts the first key again, through one of its holders, and checks that it has k copies. Then the same for another
+ * key that has lost a holder, through the node that first put it. */
 void kad_need_second_put(struct play *);
+/* Every member fails to get a key. Then it is put, and must be found. */
+void kad_need_get_after_miss(struct play *);
+/* Every member gets the first key, and may fail to find it. */
+void kad_get_everywhere(struct play *);
 /* Each key can be read through one of three random members, and an unused key cannot. */
 void kad_need_gets(struct play *);
 

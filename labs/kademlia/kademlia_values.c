@@ -137,20 +137,34 @@ void kad_need_puts(struct play *p, int count)
 	}
 }
 
+static void need_second_put(struct play *p, int i, int node)
+{
+	const struct overlay *o = kad_overlay(p);
+	lane_set after[KAD_MAX_KEYS];
+	const struct op *first = first_put(p, o->key[i]), *op = kad_ask(p, node,
+		play_text(p, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", o->key[i], (long long)kad_value_of(p, o->key[i])));
+	kad_find_holders(p, after);
+	if (lane_set_count(after[i]) < KAD_K && lane_set_count(o->members) >= KAD_K)
+		FAIL_OPS(p, OPS(first, op), .rule = "replication: a value is stored at k nodes", .source = "Kademlia, section 2.3",
+			.expected = play_text(p, "%d live nodes store key %d when put_ok is sent", KAD_K, o->key[i]),
+			.seen = play_text(p, "%s, and the key is stored only at %s", say_answer(p, op), say_nodes(p, after[i])),
+			.hint = "this is the key's second put, and some of its holders have crashed. Does a put run a new lookup and "
+				"store at all k nodes, even if this node has put the key before, or it or another holds it?");
+}
+
 void kad_need_second_put(struct play *p)
 {
 	const struct overlay *o = kad_overlay(p);
-	lane_set before[KAD_MAX_KEYS], after[KAD_MAX_KEYS];
-	kad_find_holders(p, before);
-	const struct op *first = first_put(p, o->key[0]), *op = kad_ask(p, play_one(p, before[0]),
-		play_text(p, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", o->key[0], (long long)kad_value_of(p, o->key[0])));
-	kad_find_holders(p, after);
-	if (lane_set_count(after[0]) < KAD_K && lane_set_count(o->members) >= KAD_K)
-		FAIL_OPS(p, OPS(first, op), .rule = "replication: a value is stored at k nodes", .source = "Kademlia, section 2.3",
-			.expected = play_text(p, "%d live nodes store key %d when put_ok is sent", KAD_K, o->key[0]),
-			.seen = play_text(p, "%s, and the key is stored only at %s", say_answer(p, op), say_nodes(p, after[0])),
-			.hint = "this is the key's second put, and some of its holders have crashed. Does a put run a new lookup and "
-				"store at all k nodes, even if this node or another has the key already?");
+	lane_set holders[KAD_MAX_KEYS];
+	kad_find_holders(p, holders);
+	need_second_put(p, 0, play_one(p, holders[0]));
+	for (int i = 1; i < o->keys_n; i++) {
+		int publisher = first_put(p, o->key[i])->node;
+		if (lane_set_count(holders[i]) < KAD_K && (o->members & lane_bit(publisher))) {
+			need_second_put(p, i, publisher);
+			return;
+		}
+	}
 }
 
 static const struct op *get(struct play *p, int node, int key)
@@ -164,7 +178,7 @@ static const struct op *get(struct play *p, int node, int key)
 }
 
 /* Nodes without a copy go first, because a holder needs no lookup. */
-static void need_get(struct play *p, int key, lane_set holders)
+static void need_get(struct play *p, int key, lane_set holders, const char *remark)
 {
 	lane_set untried = kad_overlay(p)->members, tried = 0;
 	const struct op *op = NULL;
@@ -179,8 +193,32 @@ static void need_get(struct play *p, int key, lane_set holders)
 		.expected = play_text(p, "the value %lld for key %d, which is stored at %s", (long long)kad_value_of(p, key), key,
 			say_nodes(p, holders)),
 		.seen = play_text(p, "%s all replied with error %d", say_nodes(p, tried), NO_SUCH_KEY),
-		.hint = "does get continue until it has the value, or the k closest live nodes have all replied without it? 0 is a "
-			"value too, and so is -1");
+		.hint = play_text(p, "%sdoes get continue until it has the value, or the k closest live nodes have all replied "
+			"without it? 0 is a value too, and so is -1", remark));
+}
+
+static void get_everywhere(struct play *p, int key)
+{
+	for (lane_set nodes = kad_overlay(p)->members; nodes; nodes &= nodes - 1)
+		get(p, lane_first(nodes), key);
+}
+
+void kad_get_everywhere(struct play *p)
+{
+	get_everywhere(p, kad_overlay(p)->key[0]);
+}
+
+void kad_need_get_after_miss(struct play *p)
+{
+	const struct overlay *o = kad_overlay(p);
+	lane_set holders[KAD_MAX_KEYS];
+	int key = unused_key(p);
+	get_everywhere(p, key);
+	kad_check_access(p, kad_ask(p, play_one(p, o->members),
+		play_text(p, "{\"type\":\"put\",\"key\":%d,\"value\":%lld}", key, (long long)kad_value_of(p, key))));
+	kad_find_holders(p, holders);
+	need_get(p, key, holders[kad_key_index(o, key)], "these nodes were also asked for the key before its put. Does a node "
+		"remember that a key was missing? Otherwise: ");
 }
 
 void kad_need_gets(struct play *p)
@@ -189,7 +227,7 @@ void kad_need_gets(struct play *p)
 	lane_set holders[KAD_MAX_KEYS];
 	kad_find_holders(p, holders);
 	for (int i = 0; i < o->keys_n; i++)
-		need_get(p, o->key[i], holders[i]);
+		need_get(p, o->key[i], holders[i], "");
 	int node = play_one(p, o->members);
 	get(p, node, unused_key(p));
 }
