@@ -61,6 +61,16 @@ static void burst(struct play *p, lane_set nodes, int64_t count)
 		topologies_burst(p, overlay_of_part(p), (int)count);
 }
 
+/* Only two adjacent nodes stay up, so a bypass must cross all the others. The restart gives them new views. */
+static void open_long_gap(struct play *p, lane_set nodes, int64_t n)
+{
+	int first = play_one(p, scene_all(p));
+	lane_set pair = lane_bit(first) | lane_bit((first + 1) % play_nodes(p));
+	(void)nodes, (void)n;
+	scene_kill(p, topologies_live(p));
+	scene_start(p, pair);
+}
+
 /* Flooding a ring in both directions takes about n / 4 hops on average, and in one direction n / 2. */
 static void measure(struct play *p, lane_set nodes, int64_t n)
 {
@@ -74,7 +84,7 @@ static void play_script(struct play *p)
 {
 	static const struct scene_word words[] = {
 		{ .name = "broadcast", .act = broadcast }, { .name = "route", .act = route }, { .name = "measure", .act = measure },
-		{ .name = "burst", .act = burst }, { 0 },
+		{ .name = "burst", .act = burst }, { .name = "long_gap", .act = open_long_gap }, { 0 },
 	};
 	scene_play(p, play_test(p)->script, words);
 	topologies_need_end(p);
@@ -223,9 +233,9 @@ static const struct test tests[] = {
 		SCRIPT = "kill n2; broadcast; route; kill n1; kill n4; broadcast; route; burst 150; start all; broadcast; route" },
 	{ .id = "gossip-paths", .title = "few hops with three peers each", .points = 10, CLUSTER(gossip, 12, 0),
 		SCRIPT = "broadcast; measure; burst 70" },
-	{ .id = "gossip-repair", .title = "most of the nodes crash", .points = 10, CLUSTER(gossip, 10, 4),
-		SCRIPT = "kill n2; kill n3; kill n6; kill n7; kill n9; kill n10; broadcast; kill n4; kill n8; broadcast; "
-			"start n3; broadcast" },
+	{ .id = "gossip-repair", .title = "most of the nodes crash", .points = 10, CLUSTER(gossip, 12, 4),
+		SCRIPT = "kill n2; kill n3; kill n6; kill n7; kill n9; kill n10; kill n12; broadcast; kill n4; kill n8; "
+			"kill n11; broadcast; start n3; broadcast; 3 x (long_gap; broadcast)" },
 	{ STORMS, .points = 10, CLUSTER(storm, 7, 4), .play = play_storm,
 		.swarm = { .min_nodes = 2, .max_nodes = 9, .without = SWARM_ALL & ~SWARM_CRASH, .no_backoff = true,
 			.explored = explored } },

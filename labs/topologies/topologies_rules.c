@@ -18,6 +18,7 @@ struct transfer {
 	const struct op *request;
 	lane_set links[NODES_MAX]; /* the live nodes that each node has sent it to */
 	lane_set reached;
+	lane_set senders, tried;   /* of any packet; and the nodes that were down when one was sent to them */
 	uint8_t *repeats;          /* by sender and receiver */
 	int packets;
 	uint64_t last;             /* its last packet */
@@ -30,6 +31,8 @@ struct checker {
 	int burst;                 /* the size of the burst that is in flight; or 0 */
 	int64_t first_value, last_packet_ns;
 	lane_set crashed;          /* at any time */
+	lane_set senders;          /* of any packet */
+	lane_set timed_out[NODES_MAX]; /* the crashed nodes to which each node has sent a packet since it started */
 	lane_set gossip_peers[NODES_MAX];
 	lane_set used[NODES_MAX];  /* the links of all checked broadcasts, under their lower end */
 	int broadcasts, deliveries, hops, packets;
@@ -114,16 +117,18 @@ static const char *hint_for(struct play *p, const struct transfer *t, const char
 	return usual;
 }
 
-/* A clause about another broadcast that a node could mistake this one for; or "". */
-static const char *say_lookalike(struct play *p, const struct transfer *t)
+/* A hint if a node that got both this value and one that it could mistake it for has not forwarded it; or NULL. */
+static const char *lookalike_hint(struct play *p, const struct transfer *t)
 {
 	const struct checker *c = checker(p);
 	for (int i = 0; i < c->count; i++) {
 		const struct transfer *other = c->transfers[i];
-		if (other != t && other->to == TO_EVERY_NODE && (uint32_t)other->value == (uint32_t)t->value)
-			return play_text(p, "; another value, %lld, has the same lowest 32 bits", (long long)other->value);
+		lane_set silent = t->reached & other->reached & ~t->senders;
+		if (other != t && other->to == TO_EVERY_NODE && (uint32_t)other->value == (uint32_t)t->value && silent)
+			return play_text(p, "%s had the value and sent no packet, but also had %lld, which has the same lowest 32 bits. "
+				"Does the set of values seen keep all 64 bits?", say_nodes(p, silent), (long long)other->value);
 	}
-	return "";
+	return NULL;
 }
 
 /* --- each packet --- */
@@ -191,8 +196,10 @@ static void need_budget(struct play *, const struct transfer *);
 void topologies_watch(struct play *p, const struct event *e)
 {
 	struct checker *c = checker(p);
-	if (e->kind == EVENT_KILL)
+	if (e->kind == EVENT_KILL) {
 		c->crashed |= lane_bit(e->src);
+		c->timed_out[e->src] = 0;
+	}
 	for (int i = 0; (e->kind == EVENT_KILL || e->kind == EVENT_START) && i < c->count; i++)
 		c->transfers[i]->disturbed = true;
 	struct transfer *t = transfer_of(p, e);
@@ -207,6 +214,10 @@ void topologies_watch(struct play *p, const struct event *e)
 		t->links[e->src] |= lane_bit(e->dst);
 		t->reached |= lane_bit(e->dst);
 	}
+	t->senders |= lane_bit(e->src);
+	c->senders |= lane_bit(e->src);
+	t->tried |= play_is_up(p, e->dst) ? 0 : lane_bit(e->dst);
+	c->timed_out[e->src] |= t->tried & lane_bit(e->dst);
 	t->packets++;
 	t->last = e->seq;
 	c->last_packet_ns = e->t_ns;
@@ -228,6 +239,14 @@ static lane_set unreached(struct play *p, const struct transfer *t)
 	return missing;
 }
 
+/* Whether nodes that had the value have all the missing ones among their earlier timeouts. */
+static bool may_be_remembered(struct play *p, const struct transfer *t, lane_set missing)
+{
+	for (lane_set nodes = t->reached; nodes; nodes &= nodes - 1)
+		missing &= ~checker(p)->timed_out[lane_first(nodes)];
+	return !missing;
+}
+
 static const char *delivery_hint(struct play *p, const struct transfer *t, lane_set missing)
 {
 	lane_set down = scene_all(p) & ~topologies_live(p), restarted = missing & checker(p)->crashed;
@@ -235,28 +254,43 @@ static const char *delivery_hint(struct play *p, const struct transfer *t, lane_
 		return play_text(p, "%s has restarted. Do its neighbours still treat it as crashed? Does any node take the value "
 			"for one that it has seen before?",
 			play_node_name(p, lane_first(restarted)));
+	if (may_be_remembered(p, t, missing))
+		return play_text(p, "%s, after earlier packets to it had timed out. Does a node remember a crash, instead of "
+			"trying its real neighbour for each value?%s",
+			say_event(p, last_event(p, EVENT_START, lane_first(missing), lane_first(missing), t->request->call_seq)),
+			t->tried && t->overlay != OVERLAY_MESH ? play_text(p, " If not, follow the packets to %s. Where does the value "
+				"go after each timeout?", say_nodes(p, t->tried)) : "");
+	if (!t->packets && (checker(p)->senders & lane_bit(t->origin)))
+		return "the origin has sent packets for other values. Does it take this value for one that it has seen, or does it "
+			"not handle this overlay?";
 	if (!t->packets)
 		return "does the origin send a message of type \"packet\" with the request's \"value\"?";
 	if (!down || t->overlay == OVERLAY_MESH)
 		return t->overlay == OVERLAY_GOSSIP ? "is the successor in every view? Random links alone can leave a node out" :
 			"which node should have forwarded it next, and what are that node's neighbours?";
+	if (!t->tried)
+		return "no packet with this value went to a crashed node, so none timed out. Which node should have forwarded it "
+			"next? Does it take the value for one that it has seen, or remember a neighbour's crash?";
 	if (t->overlay == OVERLAY_TREE)
 		return "a crash has left an orphaned subtree. Which node forwards in place of the crashed one, and what if the next "
 			"node is down too?";
-	return "a crash has left a gap in the ring. Where does the packet go after a timeout, and after a second one?";
+	return play_text(p, "a crash has left a gap in the ring, and packets to %s timed out. Where does the packet go after "
+		"each timeout, however many there are?", say_nodes(p, t->tried));
 }
 
 static void need_arrival(struct play *p, const struct transfer *t)
 {
 	lane_set missing = unreached(p, t), down = scene_all(p) & ~topologies_live(p);
+	const char *lookalike = missing ? lookalike_hint(p, t) : NULL;
 	if (missing)
 		FAIL(p, .rule = "delivery: a value reaches its live destinations", .kind = FINDING_LIVENESS, .nodes = missing,
 			.expected = play_text(p, "%s arrives within %d s", describe(p, t), DEADLINE_MS / 1000),
-			.seen = play_text(p, "it did not reach %s%s; %s%s", say_nodes(p, missing),
+			.seen = play_text(p, "it did not reach %s%s; %s", say_nodes(p, missing),
 				down ? play_text(p, " (down: %s)", say_nodes(p, down)) : "",
-				t->last ? play_text(p, "the last packet: %s", say_event(p, t->last)) : "no node sent a packet",
-				say_lookalike(p, t)),
-			.hint = hint_for(p, t, delivery_hint(p, t, missing)), .evidence = { t->request->call_seq, t->last });
+				t->last ? play_text(p, "the last packet: %s", say_event(p, t->last)) : "no node sent a packet"),
+			.hint = lookalike ? play_text(p, "%s If it does: %s", lookalike, delivery_hint(p, t, missing)) :
+				hint_for(p, t, delivery_hint(p, t, missing)),
+			.evidence = { t->request->call_seq, t->last });
 }
 
 static bool is_quiet(struct play *p)
