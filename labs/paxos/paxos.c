@@ -8,6 +8,7 @@
 #include "kv_retries.h"
 #include "parts/kv_checks.h"
 #include "parts/kv_crowd.h"
+#include "parts/kv_leaders.h"
 #include "paxos_rules.h"
 #include "paxos_takeover.h"
 #include "situation.h"
@@ -182,7 +183,7 @@ static void need_decision(struct play *p, const struct op *op)
 		PAXOS_PAPER "2.4", "propose_ok from {a} within {0} s",
 		"no reply. The nodes sent {1} prepare and {2} accept messages, and the highest ballot was {3}",
 		"follow the last ballot of {a}. Does it resend lost messages, retry with a higher ballot after a rejection, "
-		"and reply to every waiting client?" };
+		"and reply to every waiting client? Can other work restart or replace its timer?" };
 	play_wait(p, op);
 	const struct paxos *x = paxos_of(p);
 	if (op->answer.n) {
@@ -503,11 +504,10 @@ static void make_gap(struct play *p, lane_set node, int64_t n)
 }
 
 /* An isolated leader puts a write into a late slot. The others choose its retry in an earlier slot, and overwrite the
- * key. The next quorum includes the old leader, so it chooses the first copy too. */
-static void choose_twice(struct play *p, lane_set old, int64_t n)
+ * key. The next quorum includes the old leader, so it chooses the first copy too. Returns whether it did. */
+static bool try_choosing_twice(struct play *p, lane_set old)
 {
 	enum { EARLIER_WRITES = 3, BATCH_MS = 50 };
-	(void)n;
 	scene_alone(p, old);
 	for (int i = 0; i < EARLIER_WRITES; i++) {
 		struct kv_client *c = kv_client_new(p, kv_of(p), old);
@@ -526,6 +526,17 @@ static void choose_twice(struct play *p, lane_set old, int64_t n)
 	kv_need_read(p, 0);
 	kv_need_read(p, 0); /* the first may have had a slot before that copy */
 	play_heal(p);
+	return paxos_is_chosen_twice(paxos_of(p), slice_of(play_text(p, "%lld", (long long)o->value)));
+}
+
+/* Competing ballots can take the first copy's slot. A write settles who leads before the next attempt. */
+static void choose_twice(struct play *p, lane_set old, int64_t n)
+{
+	enum { ATTEMPTS = 3 };
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
+	(void)n;
+	for (int i = 1; !try_choosing_twice(p, old) && i < ATTEMPTS && play_time_is_exact(p); i++, old = leader(p))
+		kv_need(p, c, kv_write(p, c, 0));
 }
 
 static void read_first_at(struct play *p, lane_set node, int64_t key)
@@ -584,6 +595,18 @@ static void build_long_log(struct play *p, lane_set old, int64_t n)
 	kv_need(p, c, o);
 }
 
+static void need_no_local_results(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	kv_need_no_local_results(p, leader, scene_alone);
+}
+
+static void lead_again(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	kv_lead_again(p, leader);
+}
+
 static void lossy(struct play *p, lane_set set, int64_t percent)
 {
 	(void)set;
@@ -626,6 +649,7 @@ static const struct scene_word words[] = {
 	{ .name = "lossy", .act = lossy }, { .name = "garbage", .act = garbage }, { .name = "storm", .act = storm },
 	{ .name = "decree", .act = choose_decree }, { .name = "twice", .act = choose_twice },
 	{ .name = "edges", .act = kv_edge_cases }, { .name = "outvote", .act = outvote },
+	{ .name = "shortcuts", .act = need_no_local_results }, { .name = "comeback", .act = lead_again },
 	{ .name = "crowd", .act = build_long_log }, { .more = kv_words },
 };
 
@@ -695,11 +719,11 @@ static const struct test tests[] = {
 	{ .id = "failover-gaps", .title = "the log has gaps", .points = 8, .nodes = 3,
 		STORE(failover) = "write; a = leader; gap a; kill a; read; start a; write; "
 			"a = leader; gap a; for 500; read; remember; kill all; start all; read; write; repeat; decree; "
-			"write; outvote leader; write; crowd leader" },
+			"write; outvote leader; comeback; write; crowd leader" },
 	{ .id = "failover-partition", .title = "partitions, retries and lost messages", .points = 8, .nodes = 5,
 		STORE(failover) = "write; a = leader; alone a; write; loyal a 1; heal; "
 			"write; a = leader; lose a; read; write; loyal a 1; again; read; heal; late all; "
-			"remember; write; repeat; read; twice leader; edges; lossy 10; clients 4; load 30" },
+			"remember; write; repeat; read; twice leader; edges; lossy 10; clients 4; load 30; heal; shortcuts" },
 
 	{ STORMS, .points = 6, .nodes = 3, .play = play_store, .check = check, .script = "storm",
 		.swarm = { .max_nodes = 5, .variants = decree_storm } },

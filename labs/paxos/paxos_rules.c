@@ -37,7 +37,7 @@ static const struct wording
 		"{b} proposes {x} for slot {1}, because {a} reported that it accepted this value in ballot {2}",
 		"{b} sent accept with {y} in ballot {0} at {@b}",
 		"the reported value may already be chosen. Does {b} compare the accepted ballots in all promises, before it "
-		"falls back on a value of its own?" },
+		"falls back on a value of its own? Does it forget what it has adopted when it takes a new ballot?" },
 	invented_value = { "Validity: only a proposed value is chosen", PAXOS_PAPER "2.1",
 		"a value from a client's propose request in slot 0", "{a} sent accept with {x} at {@a}",
 		"does {a} pass the client's value on unchanged? Slot 0 is not part of the log, which begins at slot 1" },
@@ -552,7 +552,8 @@ static void check_vote_is_reported(struct paxos *x, struct play *p, const struct
 		return;
 	const struct vote *v = reported(promise, q->slot);
 	const char *restart = say_restart(x, p, m, acked);
-	const char *not_saved = v && same_value(v->value, q->value) ? BALLOT_NOT_SAVED : NOT_SAVED;
+	const char *not_saved = v && same_value(v->value, q->value) ? BALLOT_NOT_SAVED :
+		NOT_SAVED " If it does: does prepare_ok list every slot that the prepare covers, even those that {a} has applied?";
 	FAIL_AS(p, &hidden_vote, .at = { acked, m->e->seq, *restart ? x->started[m->e->src] : 0 },
 		.n = { m->ballot, q->slot, q->ballot },
 		.text = { play_quote(p, q->value), v ? play_quote(p, v->text) : "nothing", restart },

@@ -10,6 +10,7 @@
 #include "kv_retries.h"
 #include "parts/kv_checks.h"
 #include "parts/kv_crowd.h"
+#include "parts/kv_leaders.h"
 #include "situation.h"
 #include "vr_rules.h"
 #include "storm_clock.h"
@@ -86,6 +87,13 @@ static const char *why_stale(struct play *p, const struct op *answer, const stru
 		play_node_name(p, answer->node));
 }
 
+static const char *why_twice(struct play *p, const struct kv_op *o)
+{
+	(void)p, (void)o;
+	return "is the request in the log twice? Before the primary appends one, it must look in the client table, and in the "
+		"uncommitted end of its log, including what it has inherited in a view change. Does a backup update that table?";
+}
+
 static const char *why_no_primary(struct play *p)
 {
 	int64_t view = highest_view(p);
@@ -94,11 +102,12 @@ static const char *why_no_primary(struct play *p)
 	bool is_absent = (vr_of(p)->failed & lane_bit(node)) || !(scene_here(p) & lane_bit(node));
 	if (view == vr_of(p)->view)
 		return !is_absent ? NULL : play_text(p, "%s, the primary of view %lld, has failed. Does a backup start a view "
-			"change when it hears nothing from the primary, even if it has heard nothing since `init`?", name,
-			(long long)view);
+			"change when it hears nothing from the primary, even if it has heard nothing since `init`? Can another message "
+			"restart its timeout, such as a request, a recovery or one from a lower view?", name, (long long)view);
 	if (is_absent)
 		return play_text(p, "view %lld cannot start, because its primary, %s, has failed too. Does a view change that "
-			"does not finish time out, and move on to the next view?", (long long)view, name);
+			"does not finish time out, and move on to the next view? Does a repeated message restart that timeout?",
+			(long long)view, name);
 	return play_text(p, "view %lld has not started. Do the replicas resend their messages, and does %s receive "
 		"do_view_change from a majority, including itself?", (long long)view, name);
 }
@@ -226,6 +235,55 @@ static void deliver_old_acks(struct play *p, lane_set old, int64_t n)
 	play_sometimes(p, primary(p) == old && vr_of(p)->view > view &&
 		message_since(p, since, EVENT_RECV, "prepare_ok", slow, old), "a primary receives prepare_ok from an earlier view");
 	play_calm(p);
+}
+
+static void need_no_local_results(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	kv_need_no_local_results(p, primary, scene_alone);
+}
+
+static void lead_again(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	kv_lead_again(p, primary);
+}
+
+static bool has_started_view(struct play *p, void *after)
+{
+	return vr_of(p)->view > *(const int64_t *)after;
+}
+
+/* A cas reaches the backups, but the primary is cut off before it commits. The retry reaches the next primary when that
+ * has inherited the cas, and no backup has acknowledged it in the new view. */
+static void retry_inherited_request(struct play *p, lane_set old, int64_t n)
+{
+	enum { KEY = 3, PREPARE_MS = 50 };
+	static const struct wording refused = { "Exactly-once semantics: an operation takes effect once", VR_PAPER "4.1",
+		"cas_ok for every copy of {x}, since the value was {0} and no other client has changed it",
+		"{a} received it at {@a}, and was cut off before it could commit. After a retry in the next view, {y}", NULL };
+	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
+	int64_t value = kv_need(p, c, kv_write(p, c, KEY))->value, view = vr_of(p)->view;
+	struct kv_op *o = kv_cas(p, c, KEY, value);
+	(void)n;
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = scene_all(p), .to = scene_all(p),
+		.mean_ns = OUTAGE_MS * NS_PER_MS, .type = "prepare_ok" });
+	const struct op *first = kv_try(p, o, lane_first(old));
+	play_for(p, PREPARE_MS);
+	scene_alone(p, old);
+	bool has_started = play_until(p, has_started_view, &view, FAILOVER_MS);
+	play_sometimes(p, has_started && first->status != OP_OK, "a retry reaches a new primary that has not committed it");
+	o->perhaps = true;
+	o->give_up_ns = play_now(p) + KV_GIVE_UP_MS * NS_PER_MS;
+	kv_try(p, o, lane_first(primary(p)));
+	play_for(p, PREPARE_MS);
+	play_heal(p);
+	const struct op *answer = kv_need(p, c, o)->answered, *again = answer;
+	if (answer->code != ERROR_PRECONDITION)
+		play_wait(p, again = kv_try(p, o, answer->node));
+	if (again->code == ERROR_PRECONDITION)
+		FAIL_AS(p, &refused, .at = { first->call_seq, again->return_seq }, .n = { value }, .hint = why_twice(p, o),
+			.text = { kv_name(p, o), say_answer(p, again) });
 }
 
 /* Writes until the restarted replica takes part again. */
@@ -428,6 +486,8 @@ static const struct scene_word words[] = {
 	{ .name = "deposed", .act = meet_deposed_primary }, { .name = "interrupt", .act = interrupt_transfer },
 	{ .name = "old-acks", .act = deliver_old_acks }, { .name = "storm", .act = storm },
 	{ .name = "crowd", .act = transfer_long_log }, { .name = "outage", .act = isolate_for_long },
+	{ .name = "shortcuts", .act = need_no_local_results }, { .name = "comeback", .act = lead_again },
+	{ .name = "inherit", .act = retry_inherited_request },
 	{ .name = "edges", .act = kv_edge_cases }, { .more = kv_words },
 };
 
@@ -437,6 +497,7 @@ static void play_store(struct play *p)
 	struct kv *kv = kv_new(p);
 	kv->tell = describe;
 	kv->why_old = why_stale;
+	kv->why_twice = why_twice;
 	kv->why_stalled = why_stalled;
 	kv->sources = (struct kv_sources){ .progress = VR_PAPER "4", .durability = VR_PAPER "4.2",
 		.exactly_once = VR_PAPER "4.1", .fresh_reads = VR_PAPER "4.1" };
@@ -489,13 +550,13 @@ static const struct test tests[] = {
 		SCRIPT = "a = primary; b = next; duplicate 100; kill ab; write; read" },
 	{ .id = "view-logs", .title = "the replicas have different logs", .points = 10, .nodes = 3, .part = &view,
 		SCRIPT = "write; a = primary; alone next; write; write; alone a; read; heal; for 300; write; "
-			"a = primary; alone a; burst a 6; write; alone primary; read" },
+			"a = primary; alone a; burst a 6; write; alone primary; read; heal; for 500; inherit primary; comeback" },
 	{ .id = "view-transfer", .title = "a state transfer is interrupted", .points = 4, .nodes = 3, .part = &view,
 		SCRIPT = "write; a = primary; write; lose a; read; interrupt a; read" },
 	{ .id = "view-partition", .title = "an isolated primary, and lost messages", .points = 6, .nodes = 5,
 		.part = &view, SCRIPT = "write; a = primary; alone a; write; loyal a 1; heal; for 300; "
 			"write; a = primary; lose a; read; write; loyal a 1; again; read; heal; late all; for 300; old-acks primary; "
-			"lossy 10; duplicate 10; clients 4; load 30" },
+			"lossy 10; duplicate 10; clients 4; load 30; heal; shortcuts" },
 
 	{ .id = "recovery-rolling", .title = "every replica restarts in turn", .points = 8, .nodes = 3, .part = &recovery,
 		.limit_ms = 600000,

@@ -25,8 +25,9 @@ static const struct wording
 		"the new primary relies on the old view being closed. Does {a} drop every message from a lower view?" },
 	two_entries = { "Log matching: a view has one request per op-number", VR_PAPER "4.1",
 		"operation {0} of view {1} is {x}, as {a} sent at {@a}", "{b} sent {z} at {@b} with {y} in that position",
-		"does {b} append a request only at its op-number, and replace its whole uncommitted log in a new view? A log "
-		"holds the `request` values of the prepare messages, unchanged" },
+		"does {b} append a request only at its op-number, and replace its whole uncommitted log in a new view? Does it "
+		"apply a view's commit-number only once it has that view's log? A log holds the `request` values of the prepare "
+		"messages, unchanged" },
 	gap = { "Safety: prepare_ok covers all earlier operations", VR_PAPER "4.1",
 		"{a} has operations 1 to {0} of view {1} when it acknowledges operation {0}",
 		"{a} sent prepare_ok at {@a}, but had not received operation {2} in that view",
@@ -361,13 +362,17 @@ static lane_set outranked(const struct vr_view *v, const struct vr_message *offe
 	return senders;
 }
 
-static const char *say_log(struct play *p, const struct vr_view *v)
+static _Noreturn void fail_selection(struct play *p, const struct vr_view *v, const struct vr_message *best)
 {
-	for (const struct vr_message *offer = v->offers; offer; offer = offer->next)
-		if (offer->op == v->start->op && begins_with(v->start, offer))
-			return play_text(p, "the log of %s, which has last_normal %lld and length %lld",
-				play_node_name(p, offer->e->src), (long long)offer->last_normal, (long long)offer->op);
-	return play_text(p, "another log, of length %lld", (long long)v->start->op);
+	const struct vr_message *taken = v->offers;
+	while (taken && !(taken->op == v->start->op && begins_with(v->start, taken)))
+		taken = taken->next;
+	FAIL_AS(p, &wrong_log, .at = { best->e->seq, v->start->e->seq }, .n = { v->number, best->last_normal, best->op },
+		.text = { taken ? play_text(p, "the log of %s, which has last_normal %lld and length %lld",
+			play_node_name(p, taken->e->src), (long long)taken->last_normal, (long long)taken->op) :
+			play_text(p, "another log, of length %lld", (long long)v->start->op) },
+		.hint = taken ? NULL : "no do_view_change that {b} received had this log. Does {b} replace its whole uncommitted "
+			"log with the selected one, before it executes anything? " OWN_OFFER);
 }
 
 /* The primary may use any majority of the offers that it has received, and may append to the log that it selects. */
@@ -385,8 +390,7 @@ static void check_selection(struct play *p, struct vr_view *v)
 		FAIL_AS(p, &few_offers, .at = { v->start->e->seq }, .n = { v->number, majority(p), play_nodes(p) },
 			.text = { say_only(p, senders) });
 	if (!selected)
-		FAIL_AS(p, &wrong_log, .at = { best->e->seq, v->start->e->seq }, .n = { v->number, best->last_normal, best->op },
-			.text = { say_log(p, v) });
+		fail_selection(p, v, best);
 	v->inherited = selected->op;
 }
 

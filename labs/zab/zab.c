@@ -8,6 +8,7 @@
 #include "kv_retries.h"
 #include "parts/kv_checks.h"
 #include "parts/kv_crowd.h"
+#include "parts/kv_leaders.h"
 #include "storm.h"
 #include "swarm.h"
 #include "validation.h"
@@ -261,6 +262,23 @@ static void mute(struct play *p, lane_set node, int64_t n)
 	scene_cut(p, &part, node);
 }
 
+static void isolate_unnoticed(struct play *p, lane_set node)
+{
+	mute(p, node, 0);
+}
+
+static void need_no_local_results(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	kv_need_no_local_results(p, zab_await_leader, isolate_unnoticed);
+}
+
+static void lead_again(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	kv_lead_again(p, zab_await_leader);
+}
+
 static void shuffle(struct play *p, lane_set set, int64_t percent)
 {
 	(void)set;
@@ -322,6 +340,7 @@ static const struct scene_word words[] = {
 	{ .name = "slow", .act = slow }, { .name = "shuffle", .act = shuffle }, { .name = "lossy", .act = lossy },
 	{ .name = "mute", .act = mute }, { .name = "garbage", .act = garbage }, { .name = "storm", .act = storm },
 	{ .name = "edges", .act = kv_edge_cases }, { .name = "crowd", .act = transfer_long_history },
+	{ .name = "shortcuts", .act = need_no_local_results }, { .name = "comeback", .act = lead_again },
 	{ .more = zab_epoch_words },
 };
 
@@ -338,7 +357,8 @@ static const char *why_stale(struct play *p, const struct op *answer, const stru
 {
 	(void)write, (void)lost;
 	return play_text(p, "does %s broadcast reads too? Does it execute each request on a state that includes all earlier "
-		"proposals?", play_node_name(p, answer->node));
+		"proposals of its epoch, and none that was truncated? Is that state rebuilt for each new epoch?",
+		play_node_name(p, answer->node));
 }
 
 static const char *why_stalled(struct play *p, const struct kv_op *o)
@@ -423,7 +443,7 @@ static const struct test tests[] = {
 
 	{ .id = "sync-failover", .title = "leaders crash, or are not heard", .points = 6, .nodes = 3, .kind = TEST_LIVENESS,
 		STORE(recovery) = "write; a = leader; failover a; read; start a; delivered; "
-			"a = leader; mute a; write; loyal a 1" },
+			"a = leader; mute a; write; loyal a 1; heal; shortcuts; comeback" },
 	{ .id = "sync-wait", .title = "clients arrive during synchronization", .points = 8, .nodes = 3,
 		STORE(recovery) = "write; a = leader; stall; lose a; discoverer; rate 40; run 300; for 300; heal; wait; "
 			"again; read; a = leader; b = 1 of all-a; kill b; write; outbid b; write; delivered" },

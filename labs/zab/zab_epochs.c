@@ -114,8 +114,7 @@ static lane_set discoverer(struct play *p)
 	return lane_bit(zab_of(p)->discoverer);
 }
 
-/* Waits until a connected node has established an epoch. */
-static lane_set leader(struct play *p)
+lane_set zab_await_leader(struct play *p)
 {
 	wait_for_epoch(p, is_established, 0);
 	return lane_bit(zab_of(p)->leader);
@@ -348,7 +347,7 @@ static void tear_synchronization(struct play *p, lane_set follower, int64_t n)
 
 const struct scene_word zab_epoch_words[] = {
 	{ .name = "elected", .set = zab_elected }, { .name = "voted", .act = need_votes },
-	{ .name = "discoverer", .set = discoverer }, { .name = "leader", .set = leader },
+	{ .name = "discoverer", .set = discoverer }, { .name = "leader", .set = zab_await_leader },
 	{ .name = "reboot", .act = restart_all }, { .name = "stall", .act = stall_sync },
 	{ .name = "duel", .act = repeat_epoch }, { .name = "stable", .act = need_stable },
 	{ .name = "outbid", .act = outbid_leader }, { .name = "outdated", .act = elect_outdated_leader },

@@ -14,6 +14,8 @@ extern const struct scene_word zab_epoch_words[];
 
 /* Waits until the connected nodes name one of themselves, and the isolated ones are looking. Returns that leader. */
 lane_set zab_elected(struct play *);
+/* Waits until a connected node has established an epoch. */
+lane_set zab_await_leader(struct play *);
 /* The leader of the latest established epoch, or -1 if it has crashed. */
 int zab_current_leader(struct play *);
 /* How far the latest epoch has come, for a verdict. */

@@ -90,7 +90,8 @@ static const struct wording
 		IF_CRASH(" Check what each node saves, and when") },
 	early_reply = { "Commit rule: clients see only committed transactions", BROADCAST,
 		"a proposal that contains {x} is committed before the reply", "{a} replied {y} at {@a}, but {z}",
-		"does {a} broadcast the change with propose, and reply only when it delivers that transaction?" };
+		"does {a} broadcast the change with propose, and reply only when it delivers that transaction? Can a reply show "
+		"speculative state: in a local read, for a retry, or from an earlier epoch?" };
 
 /* What one node did in one epoch. */
 struct member {
@@ -650,7 +651,7 @@ static void check_delivery(struct zab *z, struct play *p, const struct message *
 		FAIL_AS(p, &not_committed, .at = { m->e->seq }, .n = { quorum(z) },
 			.text = { zab_say_zxid(p, m->zxid), say_nodes(p, z->voters), say_holders(p, m->zxid) },
 			.hint = superseded ? "a later epoch began without this transaction. Does {a} truncate its history when it "
-				"synchronizes, and deliver only after that?" : NULL);
+				"synchronizes? Does it deliver on a commit or ping only if that is from its current epoch?" : NULL);
 	if (!contains(p, z->delivered, m->zxid) && !contains(p, m->zxid, z->delivered))
 		FAIL_AS(p, &diverged, .at = { z->delivered_at, m->e->seq },
 			.text = { zab_say_zxid(p, z->delivered), zab_say_zxid(p, m->zxid) });
