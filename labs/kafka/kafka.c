@@ -75,6 +75,9 @@ static void begin(struct play *p)
 	if (!in_part(p, "isr"))
 		options.hint[KAFKA_PHANTOM] = "is each message stored unchanged, under its own key? Can a truncation remove entries "
 			"that the broker has already applied" IF_DELAY(", for example after a late or repeated reply to a fetch") "?";
+	if (!in_part(p, "isr"))
+		options.hint[KAFKA_LOST_COMMIT] = "can a lower commit overwrite a higher one? Does the broker that answered know of "
+			"every acknowledged commit? A follower may not, and neither may a leader that has been replaced";
 	options.hint[KAFKA_DUPLICATE] = has_producers ? "was it sent again with the same producer and seq, perhaps "
 		"after a later seq? Does a new leader know each producer's last seq?" :
 		"can a forwarded request or a fetch reply be applied twice?";
@@ -500,6 +503,16 @@ static void lead_again_with_shorter_logs(struct play *p)
 	need_isr_rules(p);
 }
 
+/* The new leader commits an offset, and the isolated one is asked for it. need_consistent_logs checks its answer. */
+static void list_at_old_leader(struct play *p, int old, const struct op *send)
+{
+	long long key = send->key, offset = json_get_int(play_answer(p, send), "offset", 0);
+	const char *commit = play_text(p, "{\"type\":\"commit_offsets\",\"offsets\":{\"%lld\":%lld}}", key, offset);
+	const char *list = play_text(p, "{\"type\":\"list_committed_offsets\",\"keys\":[\"%lld\"]}", key);
+	play_wait(p, play_send_body(p, -1, send->node, slice_of(commit), KAFKA_ATTEMPT_MS));
+	play_wait(p, play_send_body(p, -1, old, slice_of(list), KAFKA_ATTEMPT_MS));
+}
+
 /* An isolated leader appends entries that nobody else gets. Later it is the only broker that can become leader.
  * Then it restarts, so its disk must not have those entries either. */
 static void diverge(struct play *p)
@@ -511,8 +524,8 @@ static void diverge(struct play *p)
 	for (int i = 0; i < 3; i++)
 		probe(p, old, last);
 	for (int i = 0; i < 6; i++)
-		need_send(p, other(p, old, i), NULL, if_leader_gone);
-	play_wait(p, play_send_body(p, -1, old, SLICE("{\"type\":\"list_committed_offsets\",\"keys\":[\"0\",\"1\"]}"), 100));
+		last = need_send(p, other(p, old, i), NULL, if_leader_gone);
+	list_at_old_leader(p, old, last);
 	restore_leader(p, old);
 	play_kill(p, old);
 	play_start(p, old);
@@ -568,6 +581,7 @@ static void retry(struct play *p)
 	need_send(p, other(p, leader, 1), &second, if_leader_gone);
 	send_behind(p, other(p, leader, 1), &first, second.result + 1);
 	finish(p);
+	need_overtaken_send_dropped(p);
 	need_many_producers(p);
 }
 

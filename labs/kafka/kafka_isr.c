@@ -5,6 +5,7 @@
 #include "canon.h"
 #include "copies.h"
 #include "kafka.h"
+#include "scene.h"
 #include "swarm.h"
 
 enum { VALUE_BYTES_MAX = 256, MIN_ISR = 2, LOOK_MS = 100 };
@@ -124,6 +125,35 @@ const char *isr_describe(struct play *p)
 		(long long)m.epoch, play_node_name(p, m.leader), say_brokers(p, m.isr));
 }
 
+/* The place of the last message between two brokers in the past two seconds, or 0. */
+static uint64_t recent_message(struct play *p, int from, int to)
+{
+	uint64_t seq = last_event(p, EVENT_SEND, from, to, trace_count(play_trace(p)) + 1);
+	return seq && play_now(p) - trace_at(play_trace(p), seq)->t_ns < 2 * NS_PER_S ? seq : 0;
+}
+
+/* Says how far a broker outside the ISR gets with its leader. */
+static void explain_absence(struct play *p, struct isr_metadata m, int broker, struct finding *f)
+{
+	const char *name = play_node_name(p, broker), *leader = play_node_name(p, m.leader);
+	uint64_t request = recent_message(p, broker, m.leader), reply = recent_message(p, m.leader, broker);
+	f->seen = play_text(p, "%s, without %s", f->seen, name);
+	f->nodes = lane_bit(broker) | lane_bit(m.leader);
+	finding_add_evidence(f, request);
+	finding_add_evidence(f, reply);
+	if (!request)
+		f->hint = play_text(p, "%s has sent %s nothing for 2 s. Does it read the metadata again, and repeat a fetch that "
+			"got no reply?", name, leader);
+	else if (!reply)
+		f->hint = play_text(p, "%s has sent %s nothing for 2 s. Does it know that it leads epoch %lld, and do the fetches "
+			"of %s carry that epoch?", leader, name, (long long)m.epoch, name);
+	else
+		f->hint = play_text(p, "compare the last fetches of %s. If they reach the end of the leader's log: does %s add it, "
+			"and retry a cas that failed? If they stay behind: does %s append the entries?%s", name, leader, name,
+			strcmp(play_test(p)->part->id, "isr") == 0 ? "" : " If the logs diverge, does it truncate to the lower of the two "
+			"ends of the epoch, the leader's and its own?");
+}
+
 static struct isr_metadata await(struct play *p, lane_set members, struct finding failure)
 {
 	for (int64_t waited = 0;; waited += LOOK_MS) {
@@ -138,6 +168,9 @@ static struct isr_metadata await(struct play *p, lane_set members, struct findin
 	need_consistent_logs(p);
 	failure.seen = isr_describe(p);
 	failure.kind = FINDING_LIVENESS;
+	struct isr_metadata m = current(p);
+	if (m.written && (members & ~m.isr))
+		explain_absence(p, m, lane_first(members & ~m.isr), &failure);
 	play_fail(p, &failure);
 }
 
