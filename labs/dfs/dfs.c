@@ -133,6 +133,8 @@ static void play_namespace(struct play *p)
 		locate_all(p);
 		if (round == 1) /* the last change before this restart is a commit */
 			dfs_commit(p, dfs_allocate(p, 1, 0, false, DFS_DIGITS));
+		if (round == 2) /* or the allocation of a replacement */
+			dfs_allocate(p, 0, 0, false, DFS_DIGITS);
 		restart(p, lane_bit(0));
 		dfs_allocate(p, 0, 0, false, DFS_DIGITS);
 		dfs_allocate(p, 2, 0, false, DFS_DIGITS);
@@ -246,6 +248,7 @@ static void play_repair(struct play *p)
 	dfs_write_blocks(p, 8, false, DFS_DIGITS);
 	need_listed_promptly(p, dfs_versions(p));
 	play_kill(p, dfs_versions(p)->pipeline[0]);
+	dfs_need_repair_while_writing(p);
 	dfs_need_repair(p);
 	dfs_write_blocks(p, 2, false, DFS_DIGITS);
 	need_listed_promptly(p, dfs_versions(p));
@@ -477,6 +480,20 @@ static void tempt_corrupt_rebuild(struct play *p, int position)
 	dfs_need_repair(p);
 }
 
+/* A node returns after its fragment was rebuilt. That fragment exists twice, so three nodes remain after the next loss.
+ * The block is new, because earlier repairs may have copied the other fragments of an old one. */
+static void lose_unique_fragment(struct play *p)
+{
+	const struct dfs_version *v = dfs_write_block(p, 3, 0, true, DFS_DIGITS);
+	int returning = v->pipeline[play_seed(p) % DFS_COPIES];
+	play_kill(p, returning);
+	dfs_need_soon_for_all(p, dfs_is_placed);
+	scene_start(p, lane_bit(returning));
+	play_for(p, DFS_POLL_MS);
+	play_kill(p, v->pipeline[(play_seed(p) + 1) % DFS_COPIES]);
+	dfs_need_repair(p);
+}
+
 /* Every block loses a fragment, and then another, so it is readable only if the first was rebuilt correctly. */
 static void play_parity_repair(struct play *p)
 {
@@ -498,9 +515,7 @@ static void play_parity_repair(struct play *p)
 	dfs_need_soon_for_all(p, dfs_is_readable);
 	play_calm(p);
 	dfs_need_repair(p);
-	/* The first fragment now exists twice, so three nodes remain after the next loss. */
-	play_kill(p, dfs_versions(p)->pipeline[(play_seed(p) + 1) % DFS_COPIES]);
-	dfs_need_repair(p);
+	lose_unique_fragment(p);
 	play_calm(p);
 	for (int position = 0; position < DFS_COPIES && play_time_is_exact(p); position++)
 		tempt_corrupt_rebuild(p, position);

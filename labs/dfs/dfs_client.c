@@ -179,7 +179,7 @@ struct dfs_version *dfs_check_allocate(struct play *p, const struct op *op, int 
 				.expected = "a new pair of block and version for every allocate",
 				.seen = play_text(p, "%s; later %s%s", say_answer(p, old->allocate), say_answer(p, op),
 					say_restart(p, old->allocate, op)),
-				.hint = "does every allocate advance the counter"
+				.hint = "does every allocate advance the counter, for a replacement too"
 					IF_RESTART(", and is the counter saved before the reply") "?");
 	return clients_of(p)->newest = v;
 }
@@ -192,12 +192,26 @@ void dfs_check_write(struct play *p, const struct op *op, const struct dfs_versi
 			.expected = play_text(p, "%s store the block before write_ok", say_nodes(p, dfs_pipeline(v))),
 			.seen = play_text(p, "%s, before any acknowledgement from %s could have reached it", say_answer(p, op),
 				say_nodes(p, missing)),
-			.hint = "does each node wait for the rest of the pipeline before it replies, and treat a timeout as a failure?");
+			.hint = "does each node wait for the rest of the pipeline before it replies, and treat a timeout as a failure?"
+				IF_DELAY(" Does it wait for a duplicate of the write too, although it has that version?"));
 }
 
 static bool may_be_committed(const struct dfs_version *v, const struct op *locate)
 {
 	return v->commit && v->commit->call_seq && v->commit->call_seq < locate->return_seq && v->commit->status != OP_FAILED;
+}
+
+/* The entry names a version that a client has committed, but to another file. */
+static void check_not_misplaced(struct play *p, const struct op *op, int file, int index, const json_t *entry)
+{
+	for (const struct dfs_version *v = dfs_versions(p); entry && v; v = v->older)
+		if (v->file != file && may_be_committed(v, op) && v->block == json_get_int(entry, "block", -1) &&
+			v->number == json_get_int(entry, "version", -1))
+			FAIL_OPS(p, OPS(v->commit, op), .rule = "consistency: a commit changes only its own file",
+				.expected = play_text(p, "only blocks that were committed to /f%d", file),
+				.seen = play_text(p, "index %d of /f%d is %s: %s", index, file, dfs_say(p, v), say_answer(p, op)),
+				.hint = "are paths compared in full, in commit and in locate? /f1 is a prefix of /f10. Does each file have "
+					"a list of its own?");
 }
 
 /* The version that a locate reports for one index. `entry` is NULL if the reply has none. */
@@ -210,7 +224,8 @@ static struct dfs_version *check_entry(struct play *p, const struct op *op, int 
 			continue;
 		if (named && v->block == block && v->number == number)
 			return v;
-		if (dfs_is_committed(v) && v->commit->return_seq < op->call_seq)
+		if (dfs_is_committed(v) && v->commit->return_seq < op->call_seq) {
+			check_not_misplaced(p, op, file, index, entry);
 			FAIL_OPS(p, OPS(v->commit, op), .rule = "consistency: locate returns the last committed version of each block",
 				.expected = play_text(p, "%s, committed at %s", dfs_say(p, v), say_time(p, v->commit->return_ns)),
 				.seen = play_text(p, "%s%s", say_answer(p, op), say_restart(p, v->commit, op)),
@@ -219,7 +234,9 @@ static struct dfs_version *check_entry(struct play *p, const struct op *op, int 
 					"the list ends early. Can a file have any number of blocks" IF_RESTART(", and are all saved and loaded") "?" :
 					"does only commit change a file, and only at its own path and index"
 					IF_RESTART(", and is the file table saved before commit_ok") "?");
+		}
 	}
+	check_not_misplaced(p, op, file, index, entry);
 	if (entry)
 		FAIL_OPS(p, OPS(op), .rule = "atomicity: a block is visible only after its commit",
 			.expected = play_text(p, "no entry at index %d of /f%d, or one that a client has committed", index, file),

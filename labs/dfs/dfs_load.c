@@ -57,6 +57,51 @@ void dfs_need_concurrent_io(struct play *p, bool parity)
 		read_concurrently(p, v, position);
 }
 
+/* --- steady traffic --- */
+
+static bool are_placed(struct play *p, int file, struct finding *f)
+{
+	lane_set listed;
+	for (int index = 0; index < dfs_length(p, file); index++) {
+		struct dfs_version *v = dfs_locate(p, file, index, &listed);
+		if (!dfs_is_placed(p, v, listed, f))
+			return false;
+	}
+	return true;
+}
+
+/* A write that fails, or whose pipeline has a node that is down, is left out. */
+static void try_write(struct play *p, int file)
+{
+	const struct op *op = dfs_attempt(p, 0, dfs_allocate_body(p, file, 0, false));
+	struct dfs_version *v = op->status == OP_OK ? dfs_check_allocate(p, op, DFS_DIGITS) : NULL;
+	if (!v || (dfs_pipeline(v) & ~dfs_live_nodes(p)))
+		return;
+	v->write = dfs_attempt(p, v->pipeline[0], dfs_write_body(p, v));
+	if (v->write->status == OP_OK)
+		dfs_commit(p, v);
+}
+
+void dfs_need_repair_while_writing(struct play *p)
+{
+	enum { BUSY_FILE = 2, PAUSE_MS = 100, WRITES = 5 };
+	int64_t end_ms = play_elapsed_ms(p) + DFS_REPAIR_MS;
+	for (struct finding f = { 0 }; play_time_is_exact(p);) {
+		bool is_last = play_elapsed_ms(p) >= end_ms;
+		if (are_placed(p, 0, &f) && are_placed(p, 1, &f))
+			return;
+		f.kind = FINDING_LIVENESS;
+		f.hint = play_text(p, "%s A client kept writing another file meanwhile. Can its requests restart a timer of n1?",
+			f.hint);
+		if (is_last)
+			play_fail(p, &f);
+		for (int i = 0; i < WRITES; i++) {
+			try_write(p, BUSY_FILE);
+			play_for(p, PAUSE_MS);
+		}
+	}
+}
+
 /* --- many blocks --- */
 
 static bool is_placed(struct play *p, struct dfs_version *v, lane_set listed, struct finding *f, const char *question)

@@ -256,7 +256,8 @@ bool dfs_is_served(struct play *p, struct dfs_version *v, lane_set listed, struc
 			.expected = v->parity ? "each listed node returns the block" : "each listed node returns the block on its own",
 			.seen = play_text(p, "%s, but %s", say_listed(p, v, listed), say_answer(p, failed)),
 			.hint = (v->corrupted & lane_bit(failed->node)) ?
-				"this node's copy was corrupt. Does it delete the copy, so that n1 stops counting it?" :
+				"this node's copy was corrupt. Does it delete the copy, and does each block report replace the "
+				"previous one at n1, even if it is empty?" :
 				"does n1 count only replicas of the committed version, as of each node's latest heartbeat? Does a data node "
 				"keep the old version until a new one is committed?",
 			.nodes = lane_bit(failed->node), .evidence = { failed->call_seq } };
