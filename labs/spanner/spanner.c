@@ -329,6 +329,29 @@ static void resolve_several(struct play *p)
 			i % 2 ? "the lock's primary had not committed" : "the lock's primary had committed", hint);
 }
 
+/* Three transactions in turn have one primary key, and leave a secondary each. Only the first has been rolled back. One
+ * node resolves their locks in separate transactions, beginning with the second. */
+static void resolve_in_turn(struct play *p)
+{
+	static const char hint[] = "this node has resolved the lock of another transaction with the same primary key. Does it "
+		"ask the primary about each lock's own start_ts?";
+	static const int order[] = { 1, 0, 2 };
+	int64_t primary = fresh_key(p, N2), secondary[ARRAY_LEN(order)];
+	for (size_t i = 0; i < ARRAY_LEN(order); i++) {
+		int64_t start_ts = shard_timestamp(p);
+		secondary[i] = fresh_key(p, N3);
+		shard_prewrite(p, primary, PLANTED, start_ts, primary);
+		shard_prewrite(p, secondary[i], PLANTED, start_ts, primary);
+		if (i == 0)
+			shard_rollback(p, primary, start_ts);
+		else
+			shard_commit(p, primary, start_ts, shard_timestamp(p));
+	}
+	for (size_t i = 0; i < ARRAY_LEN(order); i++)
+		need_length(p, read_both(p, N1, secondary[order[i]], secondary[order[i]]), 0, order[i] != 0,
+			order[i] ? "the lock's primary had committed" : "the lock's primary was rolled back", hint);
+}
+
 static void play_abandoned(struct play *p)
 {
 	begin(p);
@@ -352,6 +375,7 @@ static void play_abandoned(struct play *p)
 			.hint = "does the reader roll back the primary first, and only then the secondary?", .kind = FINDING_SAFETY);
 	need_commit(p, send_appends(p, N3, t.primary, t.secondary, 1), "does a rollback remove the lock?");
 	resolve_several(p);
+	resolve_in_turn(p);
 }
 
 static void lose_first_requests(struct play *p, int64_t ms, const char *hint)
@@ -556,6 +580,22 @@ static void write_between_reads(struct play *p, int delay_ms, bool reader_writes
 	need_isolation(p);
 }
 
+/* A slow clock appends to a key between the read and the prewrite of a fast one. Neither has another key. */
+static void write_before_prewrite(struct play *p, int delay_ms)
+{
+	int64_t key = fresh_key(p, N2);
+	const struct op *fast = txn_send(p, N1, &(struct txn_micro){ .f = TXN_APPEND, .key = key, .value = 1 }, 1);
+	play_for(p, delay_ms);
+	const struct op *slow = txn_send(p, N2, &(struct txn_micro){ .f = TXN_APPEND, .key = key, .value = 2 }, 1);
+	play_wait(p, fast);
+	play_wait(p, slow);
+	const struct op *reader = read_both(p, N1, key, key);
+	if (fast->status == OP_OK && slow->status == OP_OK)
+		need_length(p, reader, 0, 2, "two appends were acknowledged", "one of them was lost. Does every transaction wait "
+			"until earliest > start_ts before it reads, even with a single key? A slower clock can otherwise commit below it");
+	need_isolation(p);
+}
+
 /* A fast clock puts a snapshot in the future. A slow one then commits below it. */
 static void play_future_snapshot(struct play *p)
 {
@@ -568,6 +608,8 @@ static void play_future_snapshot(struct play *p)
 		write_between_reads(p, delay_ms, false);
 		write_between_reads(p, delay_ms, true);
 	}
+	play_latency(p, lane_bit(N1), lane_bit(N2), 40, 0, DIST_CONSTANT);
+	write_before_prewrite(p, 50);
 }
 
 static void play_garbage(struct play *p)

@@ -19,6 +19,11 @@ static const struct wording
 		"{b} has the reply to the prewrite of key {1} before it commits transaction {0}",
 		"it sent that prewrite at {@a}, and a commit at {@b} without a reply",
 		"does the coordinator wait until every prewrite is granted? A duplicate reply must not count twice" },
+	below_read = { "Snapshot isolation: no transaction commits below a snapshot that has read its key", PAPER,
+		"a commit_ts above {0}, since {a} read key {1} at that timestamp before the prewrite of transaction {2} arrived",
+		"{b} sent commit with commit_ts {3} at {@b}",
+		"does every transaction ask the oracle for a new commit_ts after its last prewrite is granted, even with one key? "
+		"The reply to a request that was sent earlier can be too low" },
 	early_secondary = { "Atomicity: the primary decides a transaction's outcome", PAPER,
 		"{a} learns the outcome of transaction {0} from its primary, key {1}, before it sends {x} for key {2}",
 		"it sent {x} at {@a}, without a reply to a commit or rollback of the primary",
@@ -30,6 +35,20 @@ struct prewrite {
 	int64_t key;
 	const struct event *sent;
 	uint64_t arrived;
+	const struct event *read; /* of this key before it arrived, with the highest ts; or NULL */
+};
+
+/* The read with the highest ts that has reached a key. */
+struct latest_read {
+	struct latest_read *next;
+	int64_t key;
+	const struct event *sent;
+};
+
+/* Only the reads at the oracle's timestamps. */
+struct reads {
+	struct latest_read *keys;
+	int64_t issued; /* the highest timestamp that the oracle has sent to a node */
 };
 
 struct transaction {
@@ -90,6 +109,10 @@ static void on_commit(struct play *p, struct transaction *t, const struct event 
 	for (const struct prewrite *w = t->prewrites; w && !t->commit && e->src == t->first->src; w = w->next)
 		if (!knows(p, w->arrived, e))
 			FAIL_AS(p, &early_commit, .at = { w->sent->seq, e->seq }, .n = { t->start_ts, w->key });
+	for (const struct prewrite *w = t->prewrites; w && !t->commit; w = w->next)
+		if (w->read && field(w->read, "ts") > field(e, "commit_ts"))
+			FAIL_AS(p, &below_read, .at = { w->read->seq, e->seq, w->arrived },
+				.n = { field(w->read, "ts"), w->key, t->start_ts, field(e, "commit_ts") });
 	t->commit = t->commit ? t->commit : e->seq;
 	t->commit_ts = field(e, "commit_ts");
 }
@@ -102,6 +125,34 @@ static void check_secondary(struct play *p, const struct transaction *t, const s
 		return;
 	if (!knows(p, t->decided, e))
 		FAIL_AS(p, &early_secondary, .at = { e->seq }, .n = { t->start_ts, t->primary, field(e, "key") }, .text = { type });
+}
+
+static struct latest_read *latest_read_of(struct play *p, struct reads *reads, int64_t key)
+{
+	struct latest_read *r = reads->keys;
+	while (r && r->key != key)
+		r = r->next;
+	if (r)
+		return r;
+	r = arena_alloc(play_arena(p), sizeof *r);
+	*r = (struct latest_read){ .next = reads->keys, .key = key };
+	return reads->keys = r;
+}
+
+/* Call for each arrival, before on_arrival. */
+static void track_reads(struct play *p, struct reads *reads, struct transaction *all, const struct event *sent)
+{
+	struct slice type = trace_type_name(play_trace(p), sent->type);
+	if (slice_is(type, "timestamp_ok") && field(sent, "ts") > reads->issued)
+		reads->issued = field(sent, "ts");
+	if (slice_is(type, "read") && field(sent, "ts") <= reads->issued) {
+		struct latest_read *r = latest_read_of(p, reads, field(sent, "key"));
+		r->sent = r->sent && field(r->sent, "ts") >= field(sent, "ts") ? r->sent : sent;
+	}
+	struct transaction *t = slice_is(type, "prewrite") ? find_transaction(all, sent) : NULL;
+	struct prewrite *w = t ? find_prewrite(t, sent) : NULL;
+	if (w && !w->arrived)
+		w->read = latest_read_of(p, reads, w->key)->sent;
 }
 
 static void on_arrival(struct transaction *t, const struct event *sent, bool is_prewrite, uint64_t arrival)
@@ -122,11 +173,14 @@ static struct transaction *new_transaction(struct play *p, struct transaction *o
 }
 
 /* Returns the list of transactions, which a first prewrite extends. */
-static struct transaction *read_event(struct play *p, struct transaction *all, const struct event *e)
+static struct transaction *read_event(struct play *p, struct reads *reads, struct transaction *all,
+	const struct event *e)
 {
 	const struct event *sent = e->kind == EVENT_RECV ? trace_message(play_trace(p), e->msg) : e;
 	if (!sent || sent->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst))
 		return all;
+	if (e != sent && play_order_is_exact(p))
+		track_reads(p, reads, all, sent);
 	struct slice type = trace_type_name(play_trace(p), sent->type);
 	bool is_prewrite = slice_is(type, "prewrite"), is_commit = slice_is(type, "commit");
 	if ((!is_prewrite && !is_commit && !slice_is(type, "rollback")) || field(sent, "start_ts") <= 0)
@@ -150,6 +204,7 @@ static struct transaction *read_event(struct play *p, struct transaction *all, c
 void need_protocol(struct play *p)
 {
 	struct transaction *all = NULL;
+	struct reads reads = { 0 };
 	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++)
-		all = read_event(p, all, trace_at(play_trace(p), seq));
+		all = read_event(p, &reads, all, trace_at(play_trace(p), seq));
 }

@@ -193,7 +193,8 @@ static void check_prewrite(struct model *m, struct write *w)
 	if (w->state != COMMITTED && json_is_true(field(p, op, "granted")) != !why)
 		fail_reply(m, op, "A prewrite is granted exactly if it has no conflict",
 			why ? play_text(p, "a refusal, because %s", why) : "a grant, because no other lock or later version exists",
-			"does a prewrite check for a rollback record, another lock and a later version? A duplicate is granted again");
+			"does a prewrite check for a rollback record, another lock and a later version? A duplicate is granted again. "
+			"Does a rollback leave its record even without a lock, or under another transaction's? A refusal leaves none");
 	if (!why)
 		w->state = LOCKED;
 	if (w->state == COMMITTED && equals(json_object_get(shard_read(p, w->key, m->clock), "lock"), w->start_ts))
@@ -337,6 +338,19 @@ static struct write *commit_value(struct model *m, int64_t key, const char *valu
 	return w;
 }
 
+/* While another transaction holds the lock, a rollback leaves its record, and a refused prewrite leaves none. */
+static void arrive_under_lock(struct model *m, int64_t key, bool restarts)
+{
+	struct write *holder = lock_value(m, key, NULL), *refused = lock_value(m, key, NULL), *aborted = new_write(m);
+	aborted->key = key;
+	check_rollback(m, aborted);
+	m->crashes_next = restarts;
+	check_rollback(m, holder);
+	check_prewrite(m, aborted);
+	check_prewrite(m, refused);
+	check_rollback(m, refused);
+}
+
 /* Versions, locks and rollback records outlast many later versions, a minute, and a restart if the test has them. The
  * two new keys equal key 0 modulo a power of two. */
 static void keep_old_records(struct model *m, struct write *rolled_back, bool restarts)
@@ -396,7 +410,7 @@ static void outrun_saved_bound(struct model *m)
 
 void shard_exercise(struct play *p, unsigned features, int requests)
 {
-	enum { DIRECTED_WRITES = 9 + ROLLBACKS + VERSIONS };
+	enum { DIRECTED_WRITES = 12 + ROLLBACKS + VERSIONS };
 	struct model m = { .play = p,
 		.writes = arena_zero(play_arena(p), (size_t)(requests + DIRECTED_WRITES) * sizeof *m.writes) };
 	bool directed_crashes = (features & SHARD_CRASHES) && !play_test(p)->storms;
@@ -417,6 +431,8 @@ void shard_exercise(struct play *p, unsigned features, int requests)
 	for (size_t i = 0; i < m.n && (features & SHARD_CONFLICTS); i += play_test(p)->storms ? 4 : 1)
 		repeat_requests(&m, &m.writes[i]);
 	struct write *rolled_back = (features & SHARD_CONFLICTS) && !play_test(p)->storms ? roll_back_many(&m) : NULL;
+	if (rolled_back)
+		arrive_under_lock(&m, rolled_back->key, directed_crashes);
 	if (rolled_back && play_time_is_exact(p))
 		keep_old_records(&m, rolled_back, directed_crashes);
 	if (directed_crashes && (features & SHARD_TIMESTAMPS) && play_time_is_exact(p))
