@@ -16,6 +16,7 @@
 #include "kit.h"
 #include "kv.h"
 #include "kv_retries.h"
+#include "parts/kv_shortcuts.h"
 #include "parts/raft.h"
 #include "raft_kv_crowd.h"
 #include "situation.h"
@@ -38,6 +39,7 @@ struct world {
 	struct weight early, late;
 	bool has_zero; /* PLAIN_KEY has the value 0 */
 	struct kv_op *refused[2]; /* a cas that got error 20, and one that got error 22 */
+	const struct op *unrepeatable; /* from kv_send_unrepeatable */
 	int64_t refusal_keys;     /* how many keys these have used */
 };
 
@@ -376,6 +378,30 @@ static void mistyped_seq(struct play *p, lane_set set, int64_t n)
 			.hint = "does the node check the types of session and seq before it logs a request?");
 }
 
+/* --- shortcuts --- */
+
+static void ask_deposed(struct play *p, lane_set a, int64_t n)
+{
+	(void)n;
+	kv_ask_deposed_leader(p, scene_all(p), lane_first(a));
+}
+
+static void retry_unchanged(struct play *p, lane_set set, int64_t n) { (void)n, kv_retry_unchanged(p, set); }
+
+static void send_unrepeatable(struct play *p, lane_set set, int64_t n)
+{
+	struct world *w = play_data(p);
+	(void)n;
+	w->unrepeatable = kv_send_unrepeatable(p, set);
+}
+
+static void applied_once(struct play *p, lane_set set, int64_t n)
+{
+	const struct world *w = play_data(p);
+	(void)n;
+	kv_need_applied_once(p, set, w->unrepeatable);
+}
+
 /* --- crashes right after an acknowledgement --- */
 
 /* Only the leader and one follower have the write. One of the two restarts, and must form a majority without the
@@ -646,6 +672,8 @@ static const struct scene_word words[] = {
 	{ .name = "isolate-winner", .act = isolate_winner, .n = SETTLE_MS },
 	{ .name = "mute", .act = mute }, { .name = "crowd", .act = crowd },
 	{ .name = "until-compacted", .act = until_compacted, .n = 2 * SNAPSHOT_ENTRIES },
+	{ .name = "ask-deposed", .act = ask_deposed }, { .name = "retry-unchanged", .act = retry_unchanged },
+	{ .name = "unrepeatable", .act = send_unrepeatable }, { .name = "applied-once", .act = applied_once },
 	{ .name = "bounded", .act = need_bounded }, { .more = kv_words },
 };
 
@@ -674,6 +702,7 @@ static void play_with_sessions(struct play *p)
 {
 	play_script(p);
 	kv_need_same_results(p);
+	kv_need_definite_errors(p);
 }
 
 static const struct call calls[] = {
@@ -714,6 +743,11 @@ static const struct part
 /* While b's replies are lost, it compacts entries that a sends again. Then it is needed for a majority. */
 #define AHEAD_OF_LEADER "a = leader; b = 1 of all-a; " LATE_COMMIT(0) LATE_COMMIT(50) LATE_COMMIT(100) \
 	"until-compacted a; for 100; mute b; 12 x (write); for 300; alone all-ab; write; heal; for 300"
+/* A write commits without its leader, which then gets a snapshot that covers it. The load leaves key 0 alone. */
+#define COVERED_BY_SNAPSHOT "write; a = leader; lose a; read; hear; load here 45; heal; for 500; read"
+/* Only a and b have a write. c replaces it on a, and then b wins and commits it (Figure 8 of the paper). */
+#define REPLACED_BUT_COMMITTED "write; for 300; a = leader; b = 1 of all-a; split ab; ask a; for 50; " \
+	"isolate-winner all-ab; c = leader; star c a; for 400; star b all-abc; for 1000; split all-ac; read; hear; heal"
 
 static const struct test tests[] = {
 	{ .id = "map-check", .title = "incomplete requests are rejected", .points = 1, .nodes = 3,
@@ -733,7 +767,8 @@ static const struct test tests[] = {
 		.script = "clients 3; load 20; 2 x (a = leader; alone a; ask a; rate 15; run here 3000; loyal a 3000; wait; heal; "
 			"again; rate 0; load 10); write; a = leader; b = 1 of all-a; alone b; write; kill a; heal; a = leader; "
 			"loyal a 200; heal; start all; a = leader; replace-waiting a; "
-			"a = leader; hear-late a 900; read; " LONGEST_LOG "; " LONGEST_LOG_OLD_TERM },
+			"a = leader; hear-late a 900; read; " LONGEST_LOG "; " LONGEST_LOG_OLD_TERM
+			"; heal; write; for 300; a = leader; ask-deposed a" },
 	{ .id = "read-partition", .title = "many kinds of network partition", .points = 10, .nodes = 5, PART(reads),
 		.needs = NEEDS_BITE,
 		.script = "clients 6; rate 20; cut-often 9000; run 9000; wait" },
@@ -751,7 +786,8 @@ static const struct test tests[] = {
 		.script = ONCE("", "lose", "") ONCE("", "lose-cas", "") ONCE("a = 1 of all-a; ", "lose", "")
 			ONCE("", "lose-cas", "kill all; heal; start all; ") "ask-twice; refuse-again; "
 			"a = leader; lose a; read; heal; hear; read; late all; read; "
-			"a = leader; b = 1 of all-a; lose b; read; heal; hear; read; go-on; plain; mistyped-seq" },
+			"a = leader; b = 1 of all-a; lose b; read; heal; hear; read; go-on; plain; mistyped-seq; "
+			"retry-unchanged all" },
 
 	{ .id = "snap-bounded", .title = "disk usage stays bounded", .points = 8, .kind = TEST_EFFICIENCY, .nodes = 3,
 		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD, .limit_ms = 5 * LAB_LIMIT_MS,
@@ -763,12 +799,13 @@ static const struct test tests[] = {
 		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD, .limit_ms = 5 * LAB_LIMIT_MS,
 		.script = "plain; keys 3; remember; refusals; write; load 60; write; kill all; heal; start all; read; repeat; "
 			"retry-refusals; read; still-zero; a = leader; b = 1 of all-a; alone b; remember; refusals; write; "
-			"load here 60; write; heal; rate 20; load 20; replace-leader b; read; repeat; retry-refusals; read; "
-			"still-zero; kill all; start all; read; repeat; retry-refusals; read; crowd" },
+			"load here 60; write; unrepeatable all; heal; rate 20; load 20; replace-leader b; read; repeat; "
+			"retry-refusals; read; still-zero; applied-once all; kill all; start all; read; repeat; retry-refusals; read; "
+			"crowd; rate 0; " COVERED_BY_SNAPSHOT },
 
 	{ .id = "everything", .title =
 		"all faults combined, five nodes", .points = 6, .nodes = 5, .play = play_with_sessions, .config = FOLD,
-		.script = "clients 6; rate 20; hurt-all 12000; run 12000; wait" },
+		.script = "clients 6; rate 20; hurt-all 12000; run 12000; wait; heal; " REPLACED_BUT_COMMITTED },
 	{ STORMS, .points = 4, .nodes = 3, .play = play_with_sessions, .config = "{\"snapshot_entries\":10}",
 		.script = "storm 1500", .swarm.max_nodes = 5 },
 	{ 0 },

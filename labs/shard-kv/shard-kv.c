@@ -8,6 +8,7 @@
 #include "shard_kv.h"
 
 #include "kv_retries.h"
+#include "parts/kv_shortcuts.h"
 #include "swarm.h"
 
 static void watch(struct play *p, const struct event *e)
@@ -58,6 +59,7 @@ static void play_script(struct play *p)
 		kv_judge(p);
 	}
 	kv_need_same_results(p);
+	kv_need_definite_errors(p);
 	play_for(p, 0); /* the last reply may have come in the middle of a handler's reports */
 	for (int group = 0; group < w->groups; group++)
 		raft_end(w->raft[group], p);
@@ -113,10 +115,12 @@ static const struct test tests[] = {
 			"kill lead0; audit" },
 	{ .id = "config-failover", .title = "the controller survives crashes", .points = 10, .nodes = 12, PART(config),
 		.config = SNAPSHOTS, .script = "join 2; join 3; retry-change; race 50; for 20; a = lead0; kill a; wait; "
-			"start a; stale-query; kill g0; start g0; audit; retry-after-restart; lead-after-snapshot" },
+			"start a; stale-query; kill g0; start g0; audit; retry-after-restart; lead-after-snapshot; "
+			"stale-refusals" },
 
 	{ .id = "serve-owner", .title = "only the owner serves a shard", .points = 8, .nodes = 9, PART(serve),
-		.script = "plain; fill; census; drain; load 30; a = lead1; kill a; load 20; census" },
+		.script = "plain; a = lead1; ask-deposed a; retry-unchanged g1; "
+			"fill; census; drain; load 30; a = lead1; kill a; load 20; census" },
 	{ .id = "serve-garbage", .title = "malformed messages are harmless", .points = 3, .nodes = 9, PART(serve),
 		.day.garbage = true, .script = "load 10; garbage; misdirected; load 10" },
 
@@ -141,7 +145,8 @@ static const struct test tests[] = {
 	{ .id = "handoff-late", .title = "messages of an earlier move arrive late", .points = 7, .nodes = 9, PART(handoff),
 		.script = TWO_GROUPS "late-transfer; move 1; settle; write; late-ack; restart-awaiting" },
 	{ .id = "handoff-crash", .title = "groups crash during a handoff", .points = 7, .nodes = 9, PART(handoff),
-		.config = SNAPSHOTS, .script = TWO_GROUPS "uncommitted-transfer; crash-at-turn 1; crash-at-turn 2" },
+		.config = SNAPSHOTS, .script = TWO_GROUPS "uncommitted-transfer; crash-at-turn 1; crash-at-turn 2; "
+			"leave 2; settle; a = lead1; lose a; read; hear; write-others 3; heal; for 500; read; serve-after-snapshot" },
 
 	{ STORMS, .points = 7, STORM_OF(9, "join 2; "), .swarm.variants = storm_variants },
 	{ 0 },

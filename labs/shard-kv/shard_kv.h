@@ -64,6 +64,8 @@ static inline int owner_now(const struct shard_world *w, int shard) { return w->
 const struct admin_op *admin_change(struct play *, enum admin_kind, int group, int shard);
 /* The same for another operator, from 1 to 14, which has its own session. */
 const struct admin_op *admin_change_by(struct play *, int client, enum admin_kind, int group, int shard);
+/* Any operation, whose first attempt goes to that node. A change does not fetch its configuration. */
+const struct admin_op *admin_ask_at(struct play *, int node, struct admin_op plan);
 const struct admin_op *admin_query(struct play *, int64_t number);
 /* Sends a completed change again, and requires the same reply. */
 void admin_repeat(struct play *, const struct admin_op *);

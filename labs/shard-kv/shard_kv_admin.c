@@ -87,14 +87,19 @@ static void finish(struct play *p, struct admin_op *o)
 	}
 }
 
-const struct admin_op *admin_query(struct play *p, int64_t number)
+const struct admin_op *admin_ask_at(struct play *p, int node, struct admin_op plan)
 {
-	struct admin_op *o = begin(p, (struct admin_op){ .kind = ADMIN_QUERY, .asked = number }, 0);
-	o->next = play_one(p, group_nodes(0));
+	struct admin_op *o = begin(p, plan, 0);
+	o->next = node;
 	finish(p, o);
 	configs_take(p, o);
 	configs_judge(p, false);
 	return o;
+}
+
+const struct admin_op *admin_query(struct play *p, int64_t number)
+{
+	return admin_ask_at(p, play_one(p, group_nodes(0)), (struct admin_op){ .kind = ADMIN_QUERY, .asked = number });
 }
 
 const struct admin_op *admin_change(struct play *p, enum admin_kind kind, int group, int shard)

@@ -250,6 +250,19 @@ static bool may_be_refused(const struct shard_world *w, const struct admin_op *o
 	return false;
 }
 
+/* For a request that was refused, although `newest` had made it valid. */
+static const char *refusal_hint(struct play *p, const struct admin_op *o, const struct admin_op *newest)
+{
+	const struct op *reply = o->reply;
+	bool is_immediate = trace_at(play_trace(p), reply->return_seq)->cause == reply->call_seq;
+	if (is_immediate && newest && newest->reply->node != reply->node)
+		return play_text(p, "%s replied without contacting another node, and it was %s that had returned number %lld. A "
+			"deposed or new leader can lack the latest configuration: " HINT_LOG, play_node_name(p, reply->node),
+			play_node_name(p, newest->reply->node), (long long)newest->number);
+	return with_snapshot(p, o->kind == ADMIN_QUERY ? "does the controller keep all configurations? If so, " HINT_LOG :
+		"check the conditions for error 22. Or " HINT_TWICE ".", reply);
+}
+
 static void need_real_time(struct play *p, const struct admin_op *o, bool complete)
 {
 	const struct shard_world *w = shard_world(p);
@@ -261,8 +274,7 @@ static void need_real_time(struct play *p, const struct admin_op *o, bool comple
 			.expected = is_query ? play_text(p, "a configuration, since number %lld existed before the request",
 				(long long)from) : play_text(p, "success, since configuration %lld has %s", (long long)from,
 				say_config(p, &w->config[from])),
-			.seen = say_op(p, o), .hint = with_snapshot(p, is_query ? "does the controller keep all configurations? If so, "
-				HINT_LOG : "check the conditions for error 22. Or " HINT_TWICE ".", o->reply));
+			.seen = say_op(p, o), .hint = refusal_hint(p, o, newest));
 	if (newest && o->number >= 0 && (is_query ? o->asked == LATEST && o->number < from : o->number <= from))
 		FAIL_OPS(p, OPS(newest->reply, o->reply), .rule = "linearizability: the controller never goes back",
 			.source = GUIDE, .expected = play_text(p, "a number of at least %lld", (long long)from + !is_query),

@@ -270,6 +270,30 @@ static const char *flaw_of(struct play *p, const struct op *listed)
 	return NULL;
 }
 
+/* Another node of the group whose list is right; or -1. */
+static int correct_peer(struct play *p, int node)
+{
+	for (int peer = GROUP_SIZE * group_of(node); group_of(peer) == group_of(node); peer++)
+		if (peer != node && !flaw_of(p, play_ask(p, peer, "{\"type\":\"keys\"}")))
+			return peer;
+	return -1;
+}
+
+static const char *cleanup_hint(struct play *p, const struct op *listed)
+{
+	int node = listed->node, peer = correct_peer(p, node);
+	const char *snapshot = raft_snapshot_hint(p, node, listed->return_seq, "the set of shards");
+	if (peer < 0)
+		return play_text(p, "does the old owner delete a shard once it is acknowledged, in a log entry that all replicas "
+			"apply? Does `keys` list every shard that is left? No node of the group lists the right keys.%s", snapshot);
+	uint64_t kill = last_event(p, EVENT_KILL, node, LANE_NONE, listed->call_seq);
+	return play_text(p, "%s lists the right keys, so %s lags behind its group or has diverged. Is each step of a handoff a "
+		"log entry that all replicas apply? Does loading a snapshot replace all shards, and delete those that it "
+		"lacks?%s%s",
+		play_node_name(p, peer), play_node_name(p, node), !kill ? "" : play_text(p, " %s crashed at %s.",
+			play_node_name(p, node), say_time(p, trace_at(play_trace(p), kill)->t_ns)), snapshot);
+}
+
 void need_cleanup(struct play *p)
 {
 	const struct shard_world *w = shard_world(p);
@@ -289,7 +313,6 @@ void need_cleanup(struct play *p)
 				.expected = play_text(p, "within %lld s, %s lists exactly the keys of group %d", (long long)limit_ms / 1000,
 					play_node_name(p, node), group_of(node)),
 				.seen = play_text(p, "%s, but %s", say_answer(p, listed), flaw),
-				.hint = play_text(p, "does the old owner delete a shard once it is acknowledged, in a log entry that all "
-					"replicas apply?%s", raft_snapshot_hint(p, node, listed->return_seq, "the set of shards")));
+				.hint = cleanup_hint(p, listed));
 	}
 }

@@ -14,6 +14,7 @@
 #include "calls.h"
 #include "kv_retries.h"
 #include "parts/kv_bulk.h"
+#include "parts/kv_shortcuts.h"
 #include "situation.h"
 #include "storm_clock.h"
 #include "swarm.h"
@@ -189,6 +190,36 @@ static void stale_query(struct play *p, lane_set set, int64_t n)
 	play_heal(p);
 }
 
+static bool has_successor(struct play *p, void *former)
+{
+	int leader = raft_leader(shard_world(p)->raft[0], p);
+	return leader >= 0 && leader != *(const int *)former;
+}
+
+/* The isolated leader is the first to get a request that is valid only after a change that it has missed. */
+static void ask_after_missed_change(struct play *p, struct admin_op missed, struct admin_op request)
+{
+	int former = lane_first(leader_of(p, 0)), other = (former + 1) % GROUP_SIZE;
+	scene_alone(p, lane_bit(former));
+	if (play_until(p, has_successor, &former, NOTICE_MS))
+		other = raft_leader(shard_world(p)->raft[0], p);
+	request.asked = admin_ask_at(p, other, missed)->number;
+	admin_ask_at(p, former, request);
+	play_heal(p);
+	play_for(p, PROBE_MS);
+	admin_audit(p, false);
+}
+
+/* Groups 1 and 2 must have joined. */
+static void stale_refusals(struct play *p, lane_set set, int64_t n)
+{
+	const struct admin_op leaves = { .kind = ADMIN_LEAVE, .group = 2 }, joins = { .kind = ADMIN_JOIN, .group = 2 };
+	(void)set, (void)n;
+	ask_after_missed_change(p, leaves, (struct admin_op){ .kind = ADMIN_QUERY });
+	ask_after_missed_change(p, joins, (struct admin_op){ .kind = ADMIN_MOVE, .group = 2 });
+	ask_after_missed_change(p, leaves, joins);
+}
+
 /* --- clients --- */
 
 static struct kv_client *new_client(struct play *p)
@@ -213,6 +244,14 @@ static void plain_requests(struct play *p, lane_set set, int64_t n)
 	(void)set, (void)n;
 	kv_try_plain_requests(p, kv_need(p, c, kv_write(p, c, 0))->answered->node, SHARD_COUNT);
 }
+
+static void ask_deposed(struct play *p, lane_set leader, int64_t n)
+{
+	(void)n;
+	kv_ask_deposed_leader(p, group_nodes(1), lane_first(leader));
+}
+
+static void retry_unchanged(struct play *p, lane_set group, int64_t n) { (void)n, kv_retry_unchanged(p, group); }
 
 struct probes {
 	struct kv_client *client[PROBES_MAX];
@@ -591,6 +630,28 @@ static void write_other_shards(struct play *p, int rounds)
 			kv_need(p, c, kv_write(p, c, key));
 }
 
+static void write_others(struct play *p, lane_set set, int64_t n) { (void)set, write_other_shards(p, (int)n); }
+
+/* Group 1 owns all shards. A follower installs a snapshot that is followed by requests without a session, and leaders
+ * crash until it leads. */
+static void serve_after_snapshot(struct play *p, lane_set set, int64_t n)
+{
+	lane_set leader, behind = lane_bit(play_one(p, group_nodes(1) & ~leader_of(p, 1)));
+	(void)set, (void)n;
+	scene_kill(p, behind);
+	write_other_shards(p, 3);
+	const struct op *last = kv_send_unrepeatable(p, group_nodes(1));
+	scene_start(p, behind);
+	play_for(p, NOTICE_MS);
+	for (int i = 0; i < 6 && (leader = leader_of(p, 1)) != behind; i++) {
+		scene_kill(p, leader);
+		write_at_owner(p);
+		scene_start(p, leader);
+		play_for(p, PROBE_MS);
+	}
+	kv_need_applied_once(p, group_nodes(1), last);
+}
+
 /* Both groups take a snapshot while the handoff is open, and restart from it. Then the new owner's leader receives the
  * shard, but cannot replicate it, and crashes. */
 static void uncommitted_transfer(struct play *p, lane_set set, int64_t n)
@@ -669,6 +730,8 @@ const struct scene_word shard_kv_words[] = {
 	{ .name = "retry-in-empty-shard", .act = retry_in_empty_shard },
 	{ .name = "retry-many-sessions", .act = retry_many_sessions },
 	{ .name = "restart-awaiting", .act = restart_awaiting }, { .name = "stall-handoff", .act = stall_handoff },
-	{ .name = "many-changes", .act = many_changes },
+	{ .name = "many-changes", .act = many_changes }, { .name = "stale-refusals", .act = stale_refusals },
+	{ .name = "ask-deposed", .act = ask_deposed }, { .name = "retry-unchanged", .act = retry_unchanged },
+	{ .name = "write-others", .act = write_others }, { .name = "serve-after-snapshot", .act = serve_after_snapshot },
 	{ .name = "drain", .act = drain }, { .name = "storm", .act = storm }, { .more = kv_words },
 };

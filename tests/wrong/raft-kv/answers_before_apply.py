@@ -1,5 +1,5 @@
 # test: read-leader-cut  a write is acknowledged as soon as it stands in the own log
-# next: check that the applied
+# next: did a majority store the write
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

@@ -1,0 +1,22 @@
+# test: handoff-crash  a client whose entry is covered by an installed snapshot gets error 11
+# next: installs a snapshot
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))
+kv = __import__("shard-kv")
+
+
+class Wrong(kv.ShardKv):
+    earlier = ()
+
+    def give_up_waiting(self):
+        self.earlier, self.waiting = list(self.waiting.items()), {}
+
+    def install(self, snapshot):
+        super().install(snapshot)
+        for _, msg in self.earlier:
+            self.refuse(msg)
+        self.earlier = ()
+
+
+kv.raft_kv.main(Wrong)
