@@ -239,6 +239,39 @@ static void begin_storm(struct play *p)
 		link_faults_start(p, N1, LEASE_MS);
 }
 
+/* A release arrives while the enqueue is open. The node may execute them in either order. */
+static void release_early(struct play *p, int node)
+{
+	struct op *enqueue = lock_send(p, "enqueue", node, A), *release = lock_send(p, "release", node, A);
+	struct znode z = lock_await(p, enqueue);
+	lock_await(p, release);
+	play_for(p, MONITOR_MS);
+	lock_list(p);
+	lock_is_held(p, &z);
+	need_lock_safety(p);
+	z = lock_enqueue(p, node, A);
+	need_lock_held(p, &z, "just before, a release arrived while an enqueue was open. Can the reply to an enqueue make the "
+		"node record a znode that the release then deletes? Does it still have that old token?");
+	lock_release(p, &z);
+}
+
+/* The first delete is lost, and the application asks again. Whichever release is acknowledged, the znode is gone. */
+static void release_twice(struct play *p, int node)
+{
+	struct znode z = take(p, node, A);
+	play_cut_one_way(p, lane_bit(node), lane_bit(N1));
+	struct op *first = lock_send(p, "release", node, A);
+	play_for(p, MONITOR_MS);
+	struct op *second = lock_send(p, "release", node, A);
+	play_for(p, MONITOR_MS);
+	if (first->status == OP_OK || second->status == OP_OK)
+		need_znode_deleted(p, &z, 0, "the node got two releases while it could not reach the server. Does it reply "
+			"immediately if it knows of no znode? The delete of an earlier release may still be in flight");
+	play_heal(p);
+	lock_await(p, first);
+	lock_await(p, second);
+}
+
 /* The partition is too short to end the waiter's session. */
 static void lose_event(struct play *p)
 {
@@ -257,6 +290,9 @@ static void lose_event(struct play *p)
 	lock_is_held(p, &waiter);
 	play_heal(p);
 	lock_await(p, request);
+	for (int round = 0; round < 4; round++) /* the order of messages varies */
+		release_early(p, N2);
+	release_twice(p, N4);
 	monitor(p);
 }
 

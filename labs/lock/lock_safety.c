@@ -202,30 +202,64 @@ static void check_znodes(struct checker *c, const struct op *op)
 
 /* --- held --- */
 
-static bool was_released(struct checker *c, const struct record *r, const struct op *claim)
+/* The owner's last release of this lock that was requested before the znode was found missing; or NULL. */
+static const struct op *last_release(struct checker *c, const struct record *r)
 {
 	const struct history *h = play_history(c->play);
+	const struct op *last = NULL;
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
 		if (op->node == r->znode.owner && is(op, "release") && op->key == r->znode.lock &&
-			op->call_seq > r->seen->return_seq && op->call_seq < claim->return_seq)
-			return true;
+			op->call_seq < r->deleted->return_seq && op->call_seq > (last ? last->call_seq : 0))
+			last = op;
 	}
-	return false;
+	return last;
+}
+
+/* The last message from one node that another received before a place in the trace. */
+static const char *say_last_message(struct play *p, int from, int to, uint64_t before)
+{
+	uint64_t seq = last_event(p, EVENT_RECV, from, to, before);
+	return seq ? hint_cite(p, seq) :
+		play_text(p, "%s received nothing from %s", play_node_name(p, to), play_node_name(p, from));
+}
+
+/* The server has run for a whole lease, on its fastest clock. */
+static bool may_have_expired(struct play *p, const struct record *r)
+{
+	const int64_t shortest_lease_ns = 900 * NS_PER_MS;
+	uint64_t start = last_event(p, EVENT_START, LOCK_SERVER, LANE_NONE, r->deleted->return_seq);
+	return r->deleted->return_ns - (start ? trace_at(play_trace(p), start)->t_ns : 0) >= shortest_lease_ns;
+}
+
+/* The causes of a deletion that no release asked for. */
+static const char *server_hint(struct play *p, const struct record *r, const struct op *claim)
+{
+	int owner = r->znode.owner;
+	if (last_event(p, EVENT_KILL, LOCK_SERVER, LANE_NONE, r->deleted->call_seq) > r->seen->call_seq)
+		return "the server restarted. Did it restore every znode, and give every session a full lease?";
+	if (!may_have_expired(p, r))
+		return "the server had run for less than a lease. Which message or timer made it delete the znode?";
+	return play_text(p, "the session may have expired at the server. The last messages: %s; %s. Does the node count its "
+		"lease from when it sent the keep-alive, and extend it only for messages that renew it at the server? Does it "
+		"forget the znodes of an expired session?%s", say_last_message(p, owner, LOCK_SERVER, r->deleted->return_seq),
+		say_last_message(p, LOCK_SERVER, owner, claim->return_seq), play_test(p)->clocks.drift_percent > 0 ?
+			" Does its lease allow for clock drift, and do both sides use the monotonic clock?" : "");
 }
 
 static const char *stale_claim_hint(struct checker *c, const struct record *r, const struct op *claim)
 {
 	struct play *p = c->play;
-	if (was_released(c, r, claim))
-		return "the node was asked to release this lock. Does it stop holding it before it sends the delete?";
-	if (last_event(p, EVENT_KILL, LOCK_SERVER, LANE_NONE, r->deleted->call_seq) > r->seen->call_seq)
-		return "the server restarted. Did it restore every znode, and give every session a full lease?";
-	if (play_test(p)->clocks.drift_percent > 0)
-		return "the session expired first at the server. Does the node's lease allow for clock drift, and do both use the "
-			"monotonic clock?";
-	return "the session expired first at the server. Does the node count its lease from when it sent the keep-alive, and "
-		"forget the znodes of an expired session?";
+	const struct op *release = last_release(c, r);
+	if (!release || (release->status == OP_OK && release->return_seq < r->seen->return_seq))
+		return server_hint(p, r, claim);
+	const char *hint = play_text(p, "%s. Does it stop holding the lock before it sends the delete?%s",
+		hint_cite(p, release->call_seq), release->call_seq > r->seen->return_seq ? "" : " The znode first appeared after "
+			"that request. Can the reply to an enqueue make the node record a znode that the release then deletes?");
+	if ((release->status == OP_OK && precedes(release, claim)) || !may_have_expired(p, r))
+		return hint;
+	return play_text(p, "check whether n1 deleted the znode for a release. If so: %s If not: %s", hint,
+		server_hint(p, r, claim));
 }
 
 static void check_claim(struct checker *c, const struct znode *z, const struct op *op)
