@@ -23,7 +23,7 @@ static const struct call calls[] = {
 enum {
 	N1, N2, N3,
 	TTL_MS = 2000, PROGRESS_MS = 5000, REAL_TIME_SLACK_MS = 10000, RETRY_MS = 100, OBSERVE_MS = 40, STORM_MS = 3000,
-	OUTAGE_MS = 65000,
+	OUTAGE_MS = 65000, ERROR_MS = 2200, /* until the error of etcd_time_out has arrived */
 };
 
 /* --- liveness --- */
@@ -369,6 +369,16 @@ static void isolate_worker_for_long(struct play *p)
 			.hint = "the node has run for over a minute without a fault. When did it last renew this lease?" });
 }
 
+static void discover_despite_error(struct play *p, int node)
+{
+	need_instances(p, node, "db", databases);
+	etcd_time_out(p, node, "kv/range");
+	const struct op *lookup = send_patiently(p, node, discover_body(p, "db"));
+	play_for(p, ERROR_MS);
+	etcd_time_out(p, node, NULL);
+	check_discover(p, lookup);
+}
+
 static void isolate_worker(struct play *p)
 {
 	register_databases(p);
@@ -384,8 +394,10 @@ static void isolate_worker(struct play *p)
 	check_discover(p, lookup); /* it may have been refused, answered from a cache or after the partition, or not at all */
 	play_kill(p, N2);
 	need_registration(p, N2, false, "the node registered again after a partition. Is the new key attached to its lease?");
-	if (play_time_is_exact(p))
-		isolate_worker_for_long(p);
+	if (!play_time_is_exact(p))
+		return;
+	discover_despite_error(p, N3);
+	isolate_worker_for_long(p);
 }
 
 /* --- configuration --- */
@@ -507,6 +519,24 @@ static void miss_changes(struct play *p)
 		miss_many_changes(p);
 }
 
+/* The range with which n2 reloads its cache gets an error. */
+static void fail_reload(struct play *p)
+{
+	play_pause(p, N2);
+	config_put(p, 0);
+	play_for(p, 200);
+	config_put(p, 2);
+	config_put_and_compact(p, 3);
+	play_for(p, 200);
+	etcd_time_out(p, N2, "kv/range");
+	play_latency(p, lane_bit(etcd_lane(p)), lane_bit(N2), OBSERVE_MS, 0, DIST_CONSTANT); /* a poll sees each step */
+	play_resume(p, N2);
+	play_for(p, ERROR_MS + 500);
+	etcd_time_out(p, N2, NULL);
+	play_heal(p);
+	need_latest_config(p, "a range got an error from etcd after a compaction. Does the node send it again?");
+}
+
 /* A paused node gets the first change from its open watch, and must ask for the others. */
 static void compact_history(struct play *p)
 {
@@ -538,6 +568,8 @@ static void compact_history(struct play *p)
 		"after the revision in the reply's header?");
 	config_put(p, 1);
 	need_latest_config(p, "after the reload, does the node watch again?");
+	if (play_time_is_exact(p))
+		fail_reload(p);
 }
 
 /* --- election --- */
@@ -546,6 +578,35 @@ struct leader {
 	int node;
 	int64_t token;
 };
+
+/* The oldest key under /election/; NULL if there is none. */
+static const json_t *election_key(struct play *p)
+{
+	const char *request = play_text(p, "{%s,\"sort_order\":\"ASCEND\",\"sort_target\":\"CREATE\"}",
+		etcd_prefix(p, "/election/"));
+	return json_array_get(json_get(etcd_ask(p, "kv/range", request), "kvs"), 0);
+}
+
+static _Noreturn void fail_no_leader(struct play *p, int former, const char *hint)
+{
+	const json_t *key = election_key(p);
+	const char *value = key ? etcd_text(p, key, "value") : "", *state = "/election/ is empty";
+	int owner = lane_find(play_lanes(p), slice_of(value));
+	bool has_lease = key && etcd_number(p, key, "lease");
+	bool is_unclaimed = has_lease && lane_is_node(play_lanes(p), owner) && owner != former && play_is_up(p, owner);
+	if (key)
+		state = play_text(p, "the oldest key in /election/ has the value \"%s\", create_revision %lld and %s lease",
+			play_quote(p, slice_of(value)), (long long)etcd_number(p, key, "create_revision"), has_lease ? "a" : "no");
+	if (is_unclaimed)
+		hint = play_text(p, "that key names %s, which is running. Does the node recognize a key with its current lease as "
+			"its own" IF_RETRY(", even if it never got the reply to the transaction that created it") "? Does each "
+			"acknowledged keep-alive extend its own deadline? Otherwise: %s", value, hint);
+	fail_liveness(p, (struct finding){ .rule = "a leader is elected",
+		.expected = play_text(p, "a node that can reach etcd leads within %lld ms", (long long)bound_ms(p)),
+		.seen = play_text(p, "each of them answers leader with token 0, and %s", state), .hint = hint,
+		.nodes = is_unclaimed ? lane_bit(owner) : lanes_all_nodes(play_lanes(p)),
+		.evidence = { is_unclaimed ? last_event(p, EVENT_REPLY, owner, LANE_NONE, trace_count(play_trace(p)) + 1) : 0 } });
+}
 
 /* Any leader but the node `former`. */
 static struct leader need_leader(struct play *p, int former, const char *hint)
@@ -558,9 +619,7 @@ static struct leader need_leader(struct play *p, int former, const char *hint)
 				return (struct leader){ node, token };
 		}
 	} while (may_retry(p, since_ms));
-	fail_liveness(p, (struct finding){ .rule = "a leader is elected",
-		.expected = play_text(p, "a node that can reach etcd leads within %lld ms", (long long)bound_ms(p)),
-		.seen = "each of them answers leader with token 0", .hint = hint, .nodes = lanes_all_nodes(play_lanes(p)) });
+	fail_no_leader(p, former, hint);
 }
 
 static const char NO_LEADER[] = "does each node try to create the election key, and recognize the key as its own?",
@@ -747,6 +806,35 @@ static void need_acknowledged(struct play *p, const struct op *op, const char *h
 			.evidence = { op->call_seq, op->return_seq } });
 }
 
+static void need_stored(struct play *p, int leader, const char *value, const char *hint)
+{
+	const struct op *op = send_patiently(p, leader, play_text(p, "{\"type\":\"publish\",\"value\":\"%s\"}", value));
+	need_acknowledged(p, op, hint);
+	const char *stored = stored_result(p);
+	if (strcmp(stored, value) != 0)
+		FAIL_OPS(p, OPS(op), .rule = "an acknowledged publish was written", .kind = FINDING_SAFETY,
+			.expected = play_text(p, "/result has the published value, of %zu bytes", strlen(value)),
+			.seen = play_text(p, "%s, but /result is \"%s\", of %zu bytes", say_answer(p, op),
+				play_quote(p, slice_of(stored)), strlen(stored)), .hint = hint);
+}
+
+/* A node publishes a value, loses its lease, and publishes the same value when it leads again. */
+static void publish_after_successor(struct play *p, int node)
+{
+	static const char SKIPPED[] = "the node had published this value before, but another leader has written since. Does "
+		"it skip a write that it takes for a repetition?";
+	need_stored(p, node, "repeated", SKIPPED);
+	etcd_isolate(p, node);
+	need_published(p, node);
+	scene_kill(p, scene_all(p) & ~lane_bit(node));
+	etcd_rejoin(p);
+	int leader = need_leader(p, LANE_NONE, "the old leader is the only node left. Does it campaign again with a new "
+		"lease?").node;
+	if (leader == node)
+		need_stored(p, node, "repeated", SKIPPED);
+	scene_start(p, scene_all(p) & ~lane_bit(node));
+}
+
 /* Without faults: many values at once, and then an empty one, a long one and one that was published before. */
 static void publish_variety(struct play *p, int leader)
 {
@@ -758,17 +846,8 @@ static void publish_variety(struct play *p, int leader)
 			"replies? Can one of them make the comparison of another fail?");
 	need_publish_safety(p);
 	const char *const values[] = { "again", "", play_text(p, "%05000d", 1), "again" };
-	for (size_t i = 0; i < ARRAY_LEN(values); i++) {
-		static const char ANY_VALUE[] = "is every string published whole, even if it is empty, long or repeated?";
-		const struct op *op = send_patiently(p, leader, play_text(p, "{\"type\":\"publish\",\"value\":\"%s\"}", values[i]));
-		need_acknowledged(p, op, ANY_VALUE);
-		const char *stored = stored_result(p);
-		if (strcmp(stored, values[i]) != 0)
-			FAIL_OPS(p, OPS(op), .rule = "an acknowledged publish was written", .kind = FINDING_SAFETY,
-				.expected = play_text(p, "/result has the published value, of %zu bytes", strlen(values[i])),
-				.seen = play_text(p, "%s, but /result is \"%s\", of %zu bytes", say_answer(p, op),
-					play_quote(p, slice_of(stored)), strlen(stored)), .hint = ANY_VALUE);
-	}
+	for (size_t i = 0; i < ARRAY_LEN(values); i++)
+		need_stored(p, leader, values[i], "is every string published whole, even if it is empty, long or repeated?");
 }
 
 static void need_refused(struct play *p, const struct op *op)
@@ -797,6 +876,16 @@ static void lose_reply(struct play *p, int leader)
 			.evidence = { op->call_seq } });
 	play_heal(p);
 	need_etcd_safety(p);
+	play_for(p, 2 * TTL_MS);
+}
+
+/* The write takes effect, but etcd replies with an error. */
+static void fail_write(struct play *p, int leader)
+{
+	const char *body = publish_body(p, leader);
+	etcd_time_out(p, leader, etcd_quote(p, json_get_string(play_json(p, slice_of(body)), "value", "")));
+	need_refused(p, send_patiently(p, leader, body));
+	etcd_time_out(p, leader, NULL);
 	play_for(p, 2 * TTL_MS);
 }
 
@@ -840,6 +929,8 @@ static void delay_write(struct play *p)
 	if (play_time_is_exact(p)) {
 		publish_variety(p, need_published(p, LANE_NONE).node);
 		lose_reply(p, need_published(p, LANE_NONE).node);
+		fail_write(p, need_published(p, LANE_NONE).node);
+		publish_after_successor(p, need_published(p, LANE_NONE).node);
 	}
 	struct leader old = need_published(p, LANE_NONE);
 	int follower = (old.node + 1) % play_nodes(p);
@@ -919,6 +1010,9 @@ static void leave_one_node(struct play *p, int leader)
 	int survivor = play_one(p, scene_all(p) & ~lane_bit(leader));
 	observe(p, OBSERVE_ELECTION, 10 * OBSERVE_MS);
 	scene_kill(p, scene_all(p) & ~lane_bit(survivor));
+	for (int node = 0; node < play_nodes(p); node++)
+		if (node != survivor && play_is_up(p, node)) /* shrink has left out this crash */
+			return;
 	need_leader(p, leader, "this is the only node left. Does it still campaign, with a valid lease? Is "
 		"the old leader's key attached to its lease?");
 	for (int node = 0; node < play_nodes(p); node++)

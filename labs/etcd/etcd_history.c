@@ -117,8 +117,8 @@ static void check_publish(struct play *p, const struct etcd_history *h, const st
 		FAIL_OPS(p, OPS(op), .rule = "a refused publish was not written", .kind = FINDING_SAFETY,
 			.expected = "error 13 if the write may have taken effect",
 			.seen = play_text(p, "%s, but etcd wrote the value at revision %lld", say_answer(p, op), (long long)w->revision),
-			.hint = "what does the node reply when etcd's answer is late or missing? Only a failed comparison shows that a "
-				"write that was sent had no effect");
+			.hint = "what does the node reply when etcd's answer is late or missing, or is an error? Only a failed "
+				"comparison shows that a write that was sent had no effect");
 	for (; w && w < h->writes + h->writes_n; w++)
 		if (strcmp(w->value, value) == 0 && (!w->leader || strcmp(w->leader, play_node_name(p, op->node)) != 0))
 			FAIL_OPS(p, OPS(op), .rule = "only the leader writes the result", .kind = FINDING_SAFETY,

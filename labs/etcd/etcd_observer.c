@@ -300,14 +300,16 @@ static void check_config(struct play *p, const struct op *op, struct config_curs
 			.seen = play_text(p, "%s. %s", say_answer(p, op), say_difference(p, op, values)),
 			.hint = "find the change that the node missed or misread. Does each watch start at the revision after the last "
 				"one applied? Are deletions applied, also when it reloads after a compaction? Is every event of a revision "
-				"applied, and a put without \"value\", which is empty? Are names and values stored and compared whole?");
+				"applied, and a put without \"value\", which is empty? Are names and values stored and compared whole? Is an "
+				"error taken for an empty range?");
 	if (cursor->op && cursor->op->return_seq > op->call_seq)
 		return;
 	if (cursor->op && state < cursor->state)
 		FAIL_OPS(p, OPS(cursor->op, op), .rule = "a cache never goes back in time", .kind = FINDING_SAFETY,
 			.expected = "the same state as before, or a later one",
 			.seen = play_text(p, "%s, but then %s", say_answer(p, cursor->op), say_answer(p, op)),
-			.hint = "is more than one watch or range open at a time, or is the cache cleared before its new contents arrive?");
+			.hint = "is more than one watch or range open at a time, or is the cache cleared before its new contents arrive? "
+				"Does the node take an error for an empty range?");
 	*cursor = (struct config_cursor){ op, state };
 }
 

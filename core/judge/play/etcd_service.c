@@ -18,6 +18,7 @@ struct request {
 	json_t *body;            /* freed by the run */
 	int node;                /* or GRADER */
 	struct slice msg_id;
+	bool times_out;          /* its response is replaced by an error */
 	etcd_callback *callback; /* the grader's */
 	void *arg;
 };
@@ -31,6 +32,7 @@ struct etcd_service {
 	struct etcd_gateway *gateway; /* likewise */
 	unsigned pumps;
 	int open[NODES_MAX];          /* unanswered requests */
+	const char *time_out[NODES_MAX]; /* see etcd_time_out */
 	int isolated;                 /* a node, or LANE_NONE */
 };
 
@@ -65,6 +67,10 @@ static void answer(struct play *p, struct request *r, json_t *response)
 		return;
 	}
 	p->etcd->open[r->node]--;
+	if (r->times_out) {
+		json_decref(response);
+		response = etcd_error(GRPC_UNAVAILABLE, "etcdserver: request timed out");
+	}
 	print_reply(&b, r, response);
 	if (b.n > MAX_REPLY) {
 		b.n = 0;
@@ -286,6 +292,23 @@ void etcd_rejoin(struct play *p)
 	s->isolated = LANE_NONE;
 }
 
+void etcd_time_out(struct play *p, int node, const char *text)
+{
+	struct fault delay = { .kind = FAULT_HOLD, .from = lane_bit(etcd_lane(p)), .to = lane_bit(node),
+		.mean_ns = NODE_TIMEOUT_MS * NS_PER_MS };
+	uint32_t ordinal;
+	p->etcd->time_out[node] = NULL;
+	if (!text || !p->etcd->model)
+		return;
+	if (play_skips(p, STREAM_PLAY, &ordinal)) {
+		p->partial = true;
+		return;
+	}
+	p->etcd->time_out[node] = text;
+	fault_set_type(&delay, SLICE("error"));
+	play_fault_quietly(p, &delay);
+}
+
 /* --- the engine --- */
 
 void etcd_service_begin(struct play *p)
@@ -331,6 +354,9 @@ void etcd_service_request(struct play *p, int node, struct slice body)
 	r->path = play_text(p, "%s", json_get_string(r->body, "type", ""));
 	r->msg_id = services_msg_id(body);
 	p->etcd->open[node]++;
+	const char **text = &p->etcd->time_out[node];
+	r->times_out = *text && memmem(body.s, body.n, *text, strlen(*text));
+	*text = r->times_out ? NULL : *text;
 	json_object_del(r->body, "type");
 	json_object_del(r->body, "msg_id");
 	json_t *error = refusal(p, r);

@@ -15,6 +15,9 @@ int etcd_lane(const struct play *);
  * sim, the node is cut off from the model. One node at a time. */
 void etcd_isolate(struct play *, int node);
 void etcd_rejoin(struct play *);
+/* On sim, the node's next request that contains the text is executed, but gets error 14 after 2 s, as from a member
+ * that has lost its quorum. The text is static or in the run's arena. NULL cancels this. */
+void etcd_time_out(struct play *, int node, const char *text);
 
 /* The response may be an error, and is freed by the run. */
 typedef void etcd_callback(struct play *, const json_t *response, void *arg);
