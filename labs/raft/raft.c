@@ -231,8 +231,10 @@ static const struct test tests[] = {
 	{ .id = "member-add", .title =
 		"the cluster grows from three to five", .points = 2, .kind = TEST_LIVENESS, .nodes = 5,
 		PART(member), .needs = NEEDS_BITE, .config = THREE_FOLD,
-		.script = "m = members; commit 5; for 1000; outsiders; add n4; commit; caught-up; add n4; add n5; commit; caught-up; "
-			"b = 2 of m; " RESTART_TWO "alone b; for 200; commit 3; heal; commit 7; caught-up; " RESTART_TWO },
+		.script = "m = members; commit 5; for 1000; outsiders; a = leader; c = 1 of m-a; alone c; add n4; commit; "
+			"caught-up; add n4; add n5; commit; caught-up; b = m-c; kill all; alone all-b; start all; no-leader 1000; "
+			"alone c; 2 x (commit 7); heal; caught-up; star c a; no-leader 1000; heal; commit; caught-up; "
+			"b = 2 of m; alone b; for 200; commit 3; heal; commit 7; caught-up; " RESTART_TWO },
 	{ .id = "member-unknown", .title = "a follower accepts an unknown leader", .points = 2,
 		.kind = TEST_LIVENESS, .nodes = 5, PART(member), .needs = NEEDS_BITE, .config = THREE,
 		.script = "m = members; commit 3; caught-up; a = leader; b = 1 of m-a; alone b; add n4; add n5; commit; caught-up; "
@@ -245,7 +247,8 @@ static const struct test tests[] = {
 			"alone all; propose a; stuck 500; heal; kill members; start members" },
 	{ .id = "member-remove-leader", .title = "the leader is removed and steps down", .points = 2, .kind = TEST_LIVENESS,
 		.nodes = 4, PART(member), .needs = MAY_MISS,
-		.script = "commit 3; applied; a = leader; remove a; steps-down a 5000; alone a; for 700; kill a; heal; commit 3" },
+		.script = "commit 3; applied; a = leader; remove a; steps-down a 5000; alone a; for 700; kill a; heal; commit 3; "
+			"b = leader; c = 1 of members-b; kill c; repeated-removal c; remove c" },
 	{ .id = "member-one-at-a-time", .title = "a second change waits for the first", .points = 3, .nodes = 5,
 		PART(member), .needs = NEEDS_BITE, .config = THREE_FOLD_LATE,
 		.script = "m = members; commit 3; applied; a = leader; b = members-a; alone b; two-changes a; split b; commit 2; "

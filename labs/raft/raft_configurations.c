@@ -25,6 +25,10 @@ static const struct wording
 		"{a} sent the change in entry {0} at {@a}. At {@b} it sent another in entry {1}, with leader_commit {2}",
 		"does {a} check that the previous one is committed at the moment when it appends a change, even if it has accepted "
 		"the request earlier?" },
+	uncommitted_snapshot = { "Snapshot consistency: a snapshot has a committed configuration", THESIS,
+		"a snapshot up to entry {0} has the members as of that entry, {x}", "{a} sent one with the members {y} at {@a}",
+		"does {a} send the configuration that it saved with the snapshot, or the latest one in its log? A follower cannot "
+		"undo a change that came in a snapshot" },
 	outsider_stands = { "Membership: only members start elections", THESIS,
 		"{a} starts no election, since the members that it has applied are {x}, and no client has asked to add it",
 		"it became a candidate in term {0} at {@a}", "when its election timer fires, does {a} check that it is a member?" };
@@ -38,6 +42,7 @@ struct configuration {
 struct configurations {
 	struct configuration *at; /* in log order; in the run's arena */
 	size_t n, cap;
+	int64_t applied;          /* the highest index that any node has reported */
 	lane_set known[NODES_MAX]; /* what each node has applied since it started */
 	struct { int64_t term; struct configuration entry; } sent[NODES_MAX]; /* the last change that each leader created */
 };
@@ -80,9 +85,11 @@ static void need_single_change(struct play *p, lane_set old, const struct config
 static void take_entry(struct configurations *all, struct play *p, const struct event *e)
 {
 	struct slice list = json_member(e->text, "members");
+	int64_t index = report_number(e->text, "index");
+	all->applied = index > all->applied ? index : all->applied;
 	if (!list.n || list.s[0] != '[' || slice_is(json_member(e->text, "snapshot"), "true"))
 		return;
-	const struct configuration c = { report_number(e->text, "index"), raft_names(p, play_json(p, list)), e->seq };
+	const struct configuration c = { index, raft_names(p, play_json(p, list)), e->seq };
 	if (!c.members)
 		return;
 	all->known[e->src] = c.members;
@@ -127,6 +134,25 @@ static void take_append(struct configurations *all, struct play *p, const struct
 	}
 }
 
+/* Likewise. A later configuration does no harm if it is committed. Its apply report may follow in the same handler. */
+static void take_snapshot(const struct configurations *all, struct play *p, const struct event *e)
+{
+	const json_t *body = play_json(p, e->text);
+	int64_t index = json_get_int(body, "last_included_index", INT64_MAX);
+	lane_set members = raft_names(p, json_get(body, "members"));
+	if (!members || all->n == 1 || index > all->applied || members == members_at(all, index))
+		return;
+	for (size_t i = 0; i < all->n; i++)
+		if (all->at[i].index > index && all->at[i].members == members)
+			return;
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = e->seq; seq <= trace_count(t) && trace_at(t, seq)->t_ns == e->t_ns; seq++)
+		if (trace_at(t, seq)->kind == EVENT_APPLY)
+			return;
+	FAIL_AS(p, &uncommitted_snapshot, .at = { e->seq }, .n = { index },
+		.text = { say_nodes(p, members_at(all, index)), say_nodes(p, members) });
+}
+
 static void take_state(const struct configurations *all, struct play *p, const struct event *e)
 {
 	if (!(all->known[e->src] & lane_bit(e->src)) && slice_is(report_text(p, e->text, "role"), "candidate") &&
@@ -168,6 +194,9 @@ void raft_need_configurations(struct play *p)
 		else if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && !raft_world(p)->raft.proof.foreign &&
 			slice_is(trace_type_name(t, e->type), "append_entries"))
 			take_append(&all, p, e);
+		else if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && play_time_is_exact(p) &&
+			slice_is(trace_type_name(t, e->type), "install_snapshot"))
+			take_snapshot(&all, p, e);
 	}
 	for (size_t i = 0; i < history_count(play_history(p)); i++)
 		need_right_reply(&all, p, history_at(play_history(p), i));

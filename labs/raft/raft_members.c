@@ -215,6 +215,27 @@ void raft_two_changes(struct play *p, lane_set set, int64_t n)
 		need_reply(p, second, "the previous change is not committed");
 }
 
+/* An isolated leader is asked twice to remove a node. The second request would change nothing in its log. */
+void raft_repeated_removal(struct play *p, lane_set node, int64_t n)
+{
+	static const struct wording uncommitted = { "Correct replies: reconfigure_ok follows the commit", THESIS,
+		"no reconfigure_ok, since the leader reaches no other member", "{b} received {x} twice, and replied {y}",
+		"does {b} check that no change is pending before it acknowledges a request that changes nothing? A change that is "
+		"only in the log may still be overwritten" };
+	int leader = raft_need_leader(p);
+	(void)n;
+	scene_alone(p, scene_all(p));
+	const struct op *op = NULL;
+	for (int i = 0; i < 2 && !play_is_partial(p); i++) {
+		op = send_change(p, leader, "remove", lane_first(node), CHANGE_MS);
+		play_for(p, 30);
+	}
+	if (op && op->status == OP_OK)
+		FAIL_AS(p, &uncommitted, .at = { op->call_seq, op->return_seq },
+			.text = { play_quote(p, op->request), play_quote(p, op->answer) });
+	play_heal(p);
+}
+
 /* A leader that nobody hears wants to add n4. */
 void raft_lost_change(struct play *p, lane_set leader, int64_t ms)
 {

@@ -596,6 +596,7 @@ static const struct scene_word words[] = {
 	{ .name = "outsiders", .act = raft_outsiders }, { .name = "steps-down", .act = raft_steps_down },
 	{ .name = "early-change", .act = raft_early_change, .n = 300 },
 	{ .name = "lost-change", .act = raft_lost_change, .n = 5 },
+	{ .name = "repeated-removal", .act = raft_repeated_removal },
 	{ .name = "two-changes", .act = raft_two_changes }, { .name = "malformed-change", .act = raft_malformed_change },
 	{ .name = "torn-snapshots", .act = raft_torn_snapshots },
 	{ .name = "torn-install", .act = raft_torn_install, .n = 1000 },

@@ -97,6 +97,7 @@ void raft_outsiders(struct play *, lane_set, int64_t);
 void raft_steps_down(struct play *, lane_set, int64_t);
 void raft_early_change(struct play *, lane_set, int64_t);
 void raft_lost_change(struct play *, lane_set, int64_t);
+void raft_repeated_removal(struct play *, lane_set, int64_t);
 void raft_two_changes(struct play *, lane_set, int64_t);
 
 #endif

@@ -1,4 +1,4 @@
-# test: storm  acknowledges a change that is in its log, but not committed
+# test: member-remove-leader  acknowledges a change that is in its log, but not committed
 # next: only in the log
 import pathlib
 import sys
