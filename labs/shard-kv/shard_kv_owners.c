@@ -287,8 +287,8 @@ static const char *cleanup_hint(struct play *p, const struct op *listed)
 		return play_text(p, "does the old owner delete a shard once it is acknowledged, in a log entry that all replicas "
 			"apply? Does `keys` list every shard that is left? No node of the group lists the right keys.%s", snapshot);
 	uint64_t kill = last_event(p, EVENT_KILL, node, LANE_NONE, listed->call_seq);
-	return play_text(p, "%s lists the right keys, so %s lags behind its group or has diverged. Is each step of a handoff a "
-		"log entry that all replicas apply? Does loading a snapshot replace all shards, and delete those that it "
+	return play_text(p, "%s lists the right keys, so %s lags behind its group or has diverged. Is each step of a handoff "
+		"a log entry that all replicas apply? Does loading a snapshot replace all shards, and delete those that it "
 		"lacks?%s%s",
 		play_node_name(p, peer), play_node_name(p, node), !kill ? "" : play_text(p, " %s crashed at %s.",
 			play_node_name(p, node), say_time(p, trace_at(play_trace(p), kill)->t_ns)), snapshot);
