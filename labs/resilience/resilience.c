@@ -136,6 +136,22 @@ static int burst(struct play *p, int count, int64_t timeout_ms)
 
 /* --- deadlines --- */
 
+/* A `tune` that repeats the current settings arrives between two jobs. */
+static void tune_while_busy(struct play *p, int64_t service_ms)
+{
+	const struct op *first = send_work(p, N2, PATIENT_MS);
+	tune_backend(p, N2, (int)service_ms, 0);
+	const struct op *second = send_work(p, N2, PATIENT_MS);
+	need_success(p, first, "no job was to fail", "a tune arrived while this job ran. Does it leave the queue unchanged?");
+	need_success(p, second, "no job was to fail", "does tune only set its two variables?");
+	int64_t gap_ms = (second->return_ns - first->return_ns) / NS_PER_MS;
+	if (play_time_is_exact(p) && gap_ms < service_ms - TOLERANCE_MS)
+		FAIL_OPS(p, OPS(first, second), .rule = "a backend runs one job at a time, in order",
+			.expected = play_text(p, "the second job ends at least %lld ms after the first", (long long)service_ms),
+			.seen = play_text(p, "%s, %lld ms after the first", say_answer(p, second), (long long)gap_ms),
+			.hint = "a tune with the same values arrived between the two jobs. Does it leave the queue unchanged?");
+}
+
 static void play_backend(struct play *p)
 {
 	enum { JOBS = 4, SERVICE_MS = 50 };
@@ -152,6 +168,7 @@ static void play_backend(struct play *p)
 				.seen = play_text(p, "it ended after %lld ms", (long long)took_ms),
 				.hint = "does a job begin when the one before it ends, and take service_ms?");
 	}
+	tune_while_busy(p, SERVICE_MS);
 }
 
 static void play_forward(struct play *p)

@@ -1,6 +1,6 @@
 /* resilience_backend.c - compares each reply of a backend with a model of its queue.
  *
- * The lesson does not say what a `tune` or a pause does to the jobs in the queue. After either, their times are not
+ * The lesson does not say what new settings or a pause do to the jobs in the queue. After either, their times are not
  * checked until the queue is empty. The same holds after a `work` with a repeated id, which a backend may deduplicate.
  * A restarted backend may remember its last `tune`, so its jobs are not checked until the next one. */
 #include "resilience.h"
@@ -146,10 +146,12 @@ static void on_work(struct backend *b, const struct event *e, const json_t *body
 
 static void on_tune(struct backend *b, const json_t *body)
 {
-	b->service_ms = json_get_int(body, "service_ms", -1);
-	b->least_failures = b->most_failures = json_get_int(body, "fail_next", -1);
+	int64_t service_ms = json_get_int(body, "service_ms", -1), failures = json_get_int(body, "fail_next", -1);
+	bool is_same = service_ms == b->service_ms && !failures && !b->most_failures && !b->has_old_tune;
+	b->service_ms = service_ms;
+	b->least_failures = b->most_failures = failures;
 	b->is_unknown |= b->service_ms < 0 || b->service_ms > LAB_LIMIT_MS || b->most_failures < 0;
-	b->is_disturbed |= b->n > 0;
+	b->is_disturbed |= b->n > 0 && !is_same;
 	b->was_tuned = true;
 	b->has_old_tune = false;
 }

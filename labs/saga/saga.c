@@ -378,6 +378,22 @@ static void release_under_load(struct play *p)
 	need_balanced_books(p, FINISH_MS + 2 * RELEASE_MS);
 }
 
+/* The client keeps repeating its request, which must not postpone the timeout. */
+static void release_despite_repeats(struct play *p)
+{
+	play_kill(p, 1 + CAR);
+	int64_t since_ms = play_elapsed_ms(p);
+	struct trip *t = book(p, TCC, NO_SERVICE);
+	while (play_elapsed_ms(p) - since_ms <= RELEASE_MS) {
+		play_for(p, GIVE_UP_MS / 4);
+		need_answer(p, play_ask(p, ORCHESTRATOR, "%s", trip_request(p, t)));
+	}
+	for (int i = FLIGHT; i <= HOTEL; i++)
+		need_released(p, i, since_ms, 0, play_text(p, "the client has repeated book_tcc for trip %lld every %d ms. Does a "
+			"repeated request leave the trip and its timer unchanged?", (long long)t->id, GIVE_UP_MS / 4));
+	need_balanced_books(p, FINISH_MS + 2 * RELEASE_MS);
+}
+
 /* One trip needs the crashed service for a confirm, and another for a cancel. */
 static void decide_during_outage(struct play *p)
 {
@@ -403,8 +419,10 @@ static void play_timeout(struct play *p)
 	need_balanced_books(p, FINISH_MS);
 
 	release_under_load(p);
-	if (play_time_is_exact(p))
+	if (play_time_is_exact(p)) {
+		release_despite_repeats(p);
 		decide_during_outage(p);
+	}
 }
 
 #define PART(word, says, generator) { .id = (word), .title = (says), .begin = allow_slow_replies, \

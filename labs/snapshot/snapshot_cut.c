@@ -33,6 +33,12 @@ static const struct wording
 		"{a} sent it at {@a}, before its marker. It arrived at {@c}, after {c} had recorded at {@b}. But {x}",
 		"does {c} record every deposit that arrives on a channel between its own recording and that channel's marker? "
 		"A deposit belongs to every snapshot that is still recording the channel" },
+	stopped_early = { "Snapshot consistency: money in flight is in the channel state", PAPER,
+		"snapshot {0} has the deposit of {1} in the channel from {a} to {b}",
+		"{a} sent it at {@a}, before its marker. It arrived at {@c}. The list ends where the marker of snapshot {2} "
+		"arrived, at {@b}: {x}",
+		"does each snapshot keep its own set of open channels, which only its own marker changes? A deposit belongs to "
+		"every snapshot that is still recording the channel" },
 	truncated = { "Snapshot consistency: money in flight is in the channel state", PAPER,
 		"snapshot {0} has all {1} deposits from {x} that reached {a} after it had recorded at {@a}, and before the marker",
 		"{a} lists only {2}", "does {a} record every deposit until the channel's marker, however many arrive, and also "
@@ -247,12 +253,49 @@ static void need_whole_list(const struct local_state *c, int from, const json_t 
 			.n = { c->snapshot->id, crossed, listed }, .text = { play_node_name(c->p, from) });
 }
 
+/* Fails if the list is only a part of the deposits that crossed the cut, and names the first one that it lacks. */
+static void need_no_gap(const struct local_state *c, int from, const json_t *list)
+{
+	struct play *p = c->p;
+	size_t count = 0, matched = 0;
+	for (const struct deposit *d = c->epoch->deposits; (d = next_incoming(c, d, from)); d = d->older)
+		count += d->arrived > c->recorded_by;
+	if (json_array_size(list) >= count || !play_order_is_exact(p))
+		return;
+	const struct deposit **crossed = arena_alloc(play_arena(p), count * sizeof(void *)), *gap = NULL;
+	size_t place = count, before_gap = 0;
+	for (const struct deposit *d = c->epoch->deposits; (d = next_incoming(c, d, from)); d = d->older)
+		if (d->arrived > c->recorded_by)
+			crossed[--place] = d;
+	for (size_t i = 0; i < count; i++) {
+		int64_t amount;
+		if (json_whole(json_array_get(list, matched), &amount) && amount == crossed[i]->amount) {
+			matched++;
+		} else if (!gap) {
+			gap = crossed[i];
+			before_gap = i;
+		}
+	}
+	if (!gap || matched < json_array_size(list))
+		return;
+	uint64_t list_end = before_gap ? crossed[before_gap - 1]->arrived : c->recorded_by;
+	for (const struct snapshot *s = c->epoch->snapshots; s && matched == before_gap; s = s->older) {
+		uint64_t other = marker_of(p, s, from, c->node)->arrived;
+		if (other > list_end && other < gap->arrived)
+			FAIL_AS(p, &stopped_early, .at = { gap->sent->seq, other, gap->arrived },
+				.n = { c->snapshot->id, gap->amount, s->id }, .text = { say_answer(p, c->collect) });
+	}
+	FAIL_AS(p, &missed, .at = { gap->sent->seq, c->recorded_by, gap->arrived }, .n = { c->snapshot->id, gap->amount },
+		.text = { say_answer(p, c->collect) });
+}
+
 /* The list must be the last deposits before the marker. The node recorded between its trigger and its first marker,
  * which bounds the list's length. Returns the list's sum. */
 static int64_t check_channel(const struct local_state *c, int from, const json_t *list)
 {
 	struct play *p = c->p;
 	need_whole_list(c, from, list);
+	need_no_gap(c, from, list);
 	const struct deposit *d = next_incoming(c, c->epoch->deposits, from);
 	int64_t sum = 0, amount;
 	for (size_t i = json_array_size(list); i > 0; i--, d = next_incoming(c, d->older, from)) {
@@ -261,9 +304,6 @@ static int64_t check_channel(const struct local_state *c, int from, const json_t
 			fail_not_in_flight(c, from);
 		sum += amount;
 	}
-	if (d && play_order_is_exact(p) && d->arrived > c->recorded_by)
-		FAIL_AS(p, &missed, .at = { d->sent->seq, c->recorded_by, d->arrived }, .n = { c->snapshot->id, d->amount },
-			.text = { say_answer(p, c->collect) });
 	return sum;
 }
 

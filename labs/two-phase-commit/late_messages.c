@@ -150,6 +150,51 @@ void recover_while_idle(struct play *p)
 	}
 }
 
+struct load {
+	const struct op *latest;
+	bool is_over;
+};
+
+/* One transfer at a time, between the other accounts of the payer's and the payee's nodes. */
+static void keep_transferring(struct play *p, void *arg)
+{
+	struct load *load = arg;
+	if (load->is_over)
+		return;
+	if (!load->latest || load->latest->status != OP_PENDING)
+		load->latest = send_transfer(p, 3, 4, 1);
+	play_at(p, IDLE_MS, keep_transferring, load);
+}
+
+void recover_while_busy(struct play *p)
+{
+	if (!play_steps_are_exact(p))
+		return;
+	struct load *load = arena_zero(play_arena(p), sizeof *load);
+	play_for(p, IDLE_MS); /* the previous transaction may still hold its accounts */
+	slow_links(p);
+	const struct op *orphan = send_transfer(p, 0, 1, new_amount(p));
+	play_for(p, LINK_MS + LINK_MS / 2);
+	play_kill(p, COORDINATOR);
+	play_start(p, COORDINATOR);
+	keep_transferring(p, load);
+	play_for(p, RESOLVE_MS);
+	for (int account = 0; account <= 1; account++) {
+		const struct op *op = play_send(p, PAYER + account, "{\"type\":\"balance\",\"account\":%d}", account);
+		play_wait(p, op);
+		if (!op->answer.n && !play_is_partial(p))
+			FAIL_OPS(p, OPS(orphan, op), .rule = "Liveness: a transaction in doubt is resolved while others run",
+				.kind = FINDING_LIVENESS, .seen = say_answer(p, op),
+				.expected = play_text(p, "the balance of account %d, since n1 had restarted 3 s before the request", account),
+				.hint = "n1 crashed while it prepared a transfer on this account, and transfers between other accounts kept "
+					"coming. Can they postpone the timer that asks n1 for the decision?");
+	}
+	load->is_over = true;
+	play_wait(p, load->latest);
+	play_heal(p);
+	play_for(p, IDLE_MS);
+}
+
 /* --- delays --- */
 
 static void need_reply(struct play *p, const struct op *op)

@@ -113,6 +113,7 @@ static void begin_coordinator(struct play *p)
 	if (is_test(p, "coordinator-back")) {
 		repeat_old_messages(p, lane_bit(0));
 		overlap_directed(p);
+		recover_while_busy(p);
 	}
 	if (is_test(p, "coordinator-gone")) {
 		stall_each_step(p);
