@@ -392,7 +392,7 @@ static void weigh(struct play *p, lane_set set, int64_t most)
 
 /* --- after random faults --- */
 
-static struct op *ask_once(struct play *p, int node, enum act act, int64_t key)
+static struct op *send_once(struct play *p, int node, enum act act, int64_t key)
 {
 	struct op fields = { 0 };
 	struct buf body = BUF_EMPTY;
@@ -402,12 +402,19 @@ static struct op *ask_once(struct play *p, int node, enum act act, int64_t key)
 	struct op *op = play_send(p, node, "%s", text);
 	op->key = fields.key;
 	op->value = fields.value;
+	return op;
+}
+
+static struct op *ask_once(struct play *p, int node, enum act act, int64_t key)
+{
+	struct op *op = send_once(p, node, act, key);
 	play_wait(p, op);
 	return op;
 }
 
 struct op *quorum_get(struct play *p, int node, int64_t key) { return ask_once(p, node, GET, key); }
 struct op *quorum_put(struct play *p, int node, int64_t key) { return ask_once(p, node, NEW, key); }
+struct op *quorum_send_put(struct play *p, int node, int64_t key) { return send_once(p, node, NEW, key); }
 
 /* An instructor's scenario uses this part too, and may come before the later parts of the lesson. */
 static void judge_siblings(struct play *p)
@@ -512,7 +519,7 @@ static void need_both(struct play *p, int node, const struct op *first, const st
 }
 
 /* The first put shows how long a hint takes, and how often it is offered. So the second one reaches the stand-in 20 ms
- * after an offer, whose answer takes 60. These requests are not for need_versions: it is a script's last word. */
+ * after an offer, whose answer takes 60. These requests are not for need_versions: it must not run after them. */
 static void overtake(struct play *p, lane_set away, int64_t value)
 {
 	lane_set others = replicas(p) & ~away;
@@ -541,7 +548,9 @@ static const struct scene_word words[] = {
 	{ .name = "weigh", .act = weigh }, { .name = "overtake", .act = overtake, .n = 70001 },
 	{ .name = "counted", .act = put_counting_nodes }, { .name = "delete-newest", .act = delete_newest },
 	{ .name = "pile", .act = pile_up }, { .name = "many", .act = put_many }, { .name = "outlast", .act = outlast },
-	{ .name = "block-handoff", .act = block_handoff }, { .name = "await-many", .act = await_many }, { 0 },
+	{ .name = "block-handoff", .act = block_handoff }, { .name = "await-many", .act = await_many },
+	{ .name = "under-load", .act = quorum_handoff_under_load }, { .name = "hinted-delete", .act = quorum_handoff_delete },
+	{ .name = "equal-values", .act = quorum_repair_equal_values }, { 0 },
 };
 
 /* A day may have one, too: it comes before the first request. */
@@ -624,7 +633,8 @@ static const struct test tests[] = {
 			"start n1 n2; kill n3; replace 10; new 5; kill n1 n2; alone n3; start n3; for 1000; heal; hold n3; for 1000; "
 			"heal; for 3000; equal; start n1 n2; "
 			TWO_OWNERS("n2", "n1", "n3") TWO_OWNERS("n1", "n3", "n2") TWO_OWNERS("n2", "n3", "n1")
-			"kill n3; many 140; kill n1 n2; start n3; await-many 3000; equal; start n1 n2; overtake n3" },
+			"kill n3; many 140; kill n1 n2; start n3; await-many 3000; equal; start n1 n2; overtake n3; "
+			"under-load; hinted-delete" },
 	{ .id = "handoff-alone", .title = "hints survive crashes of fallback nodes",
 		.points = 5, SCRIPT(handoff, 5), NRW(3, 2, 3),
 		.script = "kill n2 n3; new 20; kill n1 n4 n5; start n4 n5 n2 n3; for 3000; equal; "
@@ -650,7 +660,7 @@ static const struct test tests[] = {
 			/* both sides change the same keys, and restart before they meet */
 			"alone n3; replace n3 8; delete n1 4; replace n2 2; new n3 5; kill all; start all; heal; for 10000; equal; "
 			/* only deletes differ, and no request follows a long partition */
-			"alone n1; delete-newest n1 3; outlast 0; heal; for 10000; equal" },
+			"alone n1; delete-newest n1 3; outlast 0; heal; for 10000; equal; equal-values" },
 	{ .id = "trees-cost", .title = "anti-entropy sends little data", .points = 5, SCRIPT(trees, 3),
 		.kind = TEST_EFFICIENCY, NRW(3, 2, 2),
 		.script = "new 200; for 3000; kill n3; replace 5; start n3; weigh 0; for 10000; weigh 40000; equal" },

@@ -11,6 +11,17 @@ struct op *quorum_put(struct play *, int node, int64_t key);
 /* The request must succeed. */
 struct op *quorum_read_replica(struct play *, int node, int64_t key);
 
+/* As quorum_put, but does not wait. */
+struct op *quorum_send_put(struct play *, int node, int64_t key);
+
+/* --- quorum_delivery.c: words that end a script, with n = 3 and all nodes up. They act only in the simulator --- */
+/* n2 returns while n3 stays down, and puts keep sending hints to the fallback nodes. */
+void quorum_handoff_under_load(struct play *, lane_set unused, int64_t none);
+/* n3 misses a delete, and returns when only the fallback nodes are up. */
+void quorum_handoff_delete(struct play *, lane_set unused, int64_t none);
+/* n3 misses puts of one value to many keys. */
+void quorum_repair_equal_values(struct play *, lane_set unused, int64_t none);
+
 /* --- quorum_recovery.c --- */
 /* After a storm that used the keys below `keys`: the first `replicas` nodes serve requests again. Reads their local
  * values, and marks as final those reads that must agree. The caller checks them (versions.h). */

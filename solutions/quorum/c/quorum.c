@@ -69,6 +69,7 @@ struct node {
 	struct dlab *d;
 	int me, nodes, n, r, w;
 	struct entry *entries;
+	bool handoff_due; /* the timer "hints" is set */
 };
 
 static void *resize(void *old, size_t n)
@@ -549,12 +550,23 @@ static void on_given(struct dlab *d, const struct dlab_msg *m, void *arg)
 	save(n);
 }
 
+static dlab_handler give_back;
+
+/* A running timer is left alone. If each new hint restarted it, a stream of writes would postpone the handoff. */
+static void schedule_handoff(struct node *n)
+{
+	if (!n->handoff_due)
+		dlab_timer(n->d, "hints", HINT_MS, give_back, n);
+	n->handoff_due = true;
+}
+
 /* Until the replica has confirmed it. */
 static void give_back(struct dlab *d, const struct dlab_msg *m, void *arg)
 {
 	struct node *n = arg;
 	bool some = false;
 	(void)m;
+	n->handoff_due = false;
 	for (int owner = 0; owner < n->n; owner++) {
 		bool any = false;
 		for (struct entry *e = n->entries; e; e = e->next)
@@ -568,14 +580,14 @@ static void give_back(struct dlab *d, const struct dlab_msg *m, void *arg)
 		some = true;
 	}
 	if (some)
-		dlab_timer(d, "hints", HINT_MS, give_back, n);
+		schedule_handoff(n);
 }
 
 static void on_hint(struct dlab *d, const struct dlab_msg *m, void *arg)
 {
 	learn_text(arg, dlab_string(d, dlab_get(m->body, "key")), (int)dlab_int(dlab_get(m->body, "owner"), 0),
 		dlab_get(m->body, "state"));
-	dlab_timer(d, "hints", HINT_MS, give_back, arg);
+	schedule_handoff(arg);
 	dlab_reply(d, m, dlab_body(d, "hint_ok"));
 }
 
@@ -704,7 +716,7 @@ static void on_init(struct dlab *d, const struct dlab_msg *m, void *arg)
 	if (n->me < n->n)
 		dlab_timer(d, "sync", SYNC_MS + (int64_t)dlab_random(d, SYNC_MS), sync_trees, n);
 	else
-		dlab_timer(d, "hints", HINT_MS, give_back, n);
+		schedule_handoff(n);
 }
 
 int main(void)

@@ -51,6 +51,7 @@ class Quorum:
         self.states = {}    # key -> state
         self.hints = {}     # replica that was away -> {key: state}
         self.calls = 0
+        self.handoff_due = False  # the timer "hints" is set
         for name in ("init", "get", "put", "delete", "replica", "store", "fetch", "hint", "compare", "states"):
             node.on(name, getattr(self, "on_" + name))
 
@@ -63,7 +64,7 @@ class Quorum:
         if self.node.node_id in self.replicas:
             self.node.timer("sync", SYNC_MS + self.node.random(SYNC_MS), self.sync)
         elif self.hints:
-            self.node.timer("hints", HINT_MS, self.give_back)
+            self.schedule_handoff()
 
     def save(self):
         self.node.save("states", [self.states, self.hints])
@@ -236,8 +237,17 @@ class Quorum:
         mine = self.hints.setdefault(msg["body"]["for"], {})
         mine[msg["body"]["key"]] = self.merge(mine.get(msg["body"]["key"], empty()), msg["body"]["state"])
         self.save()
-        self.node.timer("hints", HINT_MS, self.give_back)
+        self.schedule_handoff()
         self.node.reply(msg, {"type": "hint_ok"})
+
+    def schedule_handoff(self):
+        """A running timer is left alone. If each new hint restarted it, a stream of writes would postpone handoff."""
+        def due():
+            self.handoff_due = False
+            self.give_back()
+        if not self.handoff_due:
+            self.handoff_due = True
+            self.node.timer("hints", HINT_MS, due)
 
     def give_back(self):
         """Until the replica has confirmed it."""
@@ -250,7 +260,7 @@ class Quorum:
                 self.node.rpc(name, {"type": "states", "states": states, "back": False},
                               lambda msg, name=name, given=dict(states): answered(name, given, msg), ANSWER_MS)
         if any(self.hints.values()):
-            self.node.timer("hints", HINT_MS, self.give_back)
+            self.schedule_handoff()
 
     # --- anti-entropy: two replicas compare hashes of hashes, and go on only where they differ ---
 

@@ -15,7 +15,7 @@ class Wrong(Quorum):
             if states:
                 self.node.rpc(name, {"type": "states", "states": states, "back": False},
                               lambda msg, name=name, keys=set(states): answered(name, keys, msg), 100)
-                self.node.timer("hints", 300, self.give_back)
+                self.schedule_handoff()
 
 
 main(Wrong)

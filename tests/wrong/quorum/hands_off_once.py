@@ -11,6 +11,7 @@ class Wrong(Quorum):
     def give_back(self):
         super().give_back()
         self.node.cancel_timer("hints")
+        self.handoff_due = False
 
 
 main(Wrong)
