@@ -299,6 +299,18 @@ static void overtake_with_second_miss(struct play *p, const struct op *slow)
 	demand(p, third);
 }
 
+/* The slow get's lease may have expired when the put invalidates the key. That get may fail. */
+static void overtake_old_lease(struct play *p, int64_t key, int64_t age_ms)
+{
+	const struct op *slow = begin_slow_request(p, GET, key);
+	play_for(p, age_ms);
+	ask(p, N2, PUT, key);
+	hold(p, store(p), lane_bit(N1), 0);
+	play_wait(p, slow);
+	play_for(p, GAP_MS);
+	ask(p, N2, GET, key);
+}
+
 static void play_stale_fill(struct play *p)
 {
 	begin(p);
@@ -318,6 +330,28 @@ static void play_stale_fill(struct play *p)
 	finish_slow_request(p, slow);
 	demand(p, later);
 	check_safety(p);
+
+	overtake_old_lease(p, 3, 600);
+	overtake_old_lease(p, 4, 1100);
+	check_safety(p);
+}
+
+/* The acknowledgement of a put's invalidation is slow. Meanwhile a get caches that put's value, and a second put at the
+ * same web server replaces it in the store. */
+static void put_during_invalidation(struct play *p, int64_t key)
+{
+	enum { ACK_MS = 200 }; /* below the shortest timeout that the lesson suggests */
+	play_heal(p);
+	begin(p);
+	play_latency(p, cache_servers(p), lane_bit(N1), ACK_MS, 0, DIST_CONSTANT);
+	const struct op *first = send_request(p, N1, PUT, key);
+	play_for(p, 2 * STORE_MS + GAP_MS);
+	const struct op *get = send_request(p, N2, GET, key);
+	play_for(p, GAP_MS);
+	ask(p, N1, PUT, key);
+	demand(p, first);
+	demand(p, get);
+	ask(p, N2, GET, key);
 }
 
 static void play_order(struct play *p)
@@ -347,6 +381,9 @@ static void play_order(struct play *p)
 	play_latency(p, lane_bit(N1), scene_all(p) & ~lane_bit(N1), 30, 0, DIST_CONSTANT);
 	ask(p, N1, PUT, 2);
 	ask(p, N2, GET, 2);
+	check_safety(p);
+
+	put_during_invalidation(p, 3);
 	check_safety(p);
 }
 

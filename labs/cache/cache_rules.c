@@ -176,6 +176,18 @@ static void explain_race(struct play *p, const struct store_log *log, const stru
 	}
 }
 
+/* The put's web server sent nothing between the store's acknowledgement and its own. */
+static bool skipped_invalidation(struct play *p, const struct op *put)
+{
+	const struct event *stored = reply_arrival(p, put->data, put->return_seq);
+	if (!stored || stored->dst != put->node)
+		return false;
+	for (int node = 0; node < play_nodes(p); node++)
+		if (last_event(p, EVENT_SEND, put->node, node, put->return_seq) > stored->seq)
+			return false;
+	return true;
+}
+
 /* The web server asked the store during the get, and has no reply. */
 static bool store_was_silent(struct play *p, const struct op *get)
 {
@@ -216,6 +228,9 @@ static _Noreturn void fail_stale(struct play *p, const struct store_log *log, co
 	if (store_was_silent(p, get))
 		f.hint = "the store had not answered this web server. Does it take a timeout for a missing key? Only error 20 means "
 			"that";
+	else if (!stale_ms && skipped_invalidation(p, put))
+		f.hint = play_text(p, "%s sent no message to a cache server between write_ok and put_ok, and an earlier "
+			"invalidation does not cover this write. So %s", play_node_name(p, put->node), f.hint);
 	else if (!stale_ms)
 		explain_race(p, log, newer, get, &f);
 	const struct store_request *shared = shared_read(p, log, newer, get);
