@@ -84,11 +84,44 @@ static void judge_gset(struct play *p)
 	need_rejected(p, 0, malformed);
 }
 
+static bool has_sent(struct play *p, void *node)
+{
+	const struct event *e = trace_at(play_trace(p), trace_count(play_trace(p)));
+	return e->kind == EVENT_SEND && e->src == *(const int *)node;
+}
+
+/* A long partition heals just after the isolated node has tried to send, so its whole retry interval counts. */
+static void outlast_retries(struct play *p)
+{
+	enum { ELEMENT = 2000000, PARTITION_MS = 15000, DRAIN_MS = 50 };
+	int last = play_nodes(p) - 1;
+	play_cut_off(p, lane_bit(last));
+	const struct op *add = crdt_wait(p, play_send(p, last, "{\"type\":\"add\",\"element\":%d}", ELEMENT));
+	play_for(p, PARTITION_MS);
+	play_until(p, has_sent, &last, PARTITION_MS);
+	play_for(p, DRAIN_MS);
+	play_heal(p);
+	uint64_t healed = trace_count(play_trace(p));
+	play_for(p, CRDT_SYNC_MS);
+	bool is_silent = last_event(p, EVENT_SEND, last, LANE_NONE, trace_count(play_trace(p)) + 1) <= healed;
+	for (int node = 0; node < last; node++) {
+		const struct op *read = crdt_wait(p, play_send(p, node, CRDT_READ));
+		if (!has_element(crdt_value(p, read), ELEMENT))
+			FAIL_OPS(p, OPS(add, read), .rule = "convergence: every node gets every element", .kind = FINDING_LIVENESS,
+				.expected = play_text(p, "%d, 3 s after a long partition of %s healed", ELEMENT, play_node_name(p, last)),
+				.seen = crdt_say_value(p, read),
+				.hint = is_silent ? "the node that took this add sent nothing in the 3 s after the partition. Do its retries "
+					"stop, or back off for that long?" : "is an update resent until every node has it, however long that takes?");
+	}
+}
+
 /* An isolated node adds more elements than a small table or batch holds. No update follows the partition. */
 static void play_gset_backlog(struct play *p)
 {
 	enum { FIRST = 1000000 };
 	day_play(p);
+	if (play_time_is_exact(p))
+		outlast_retries(p);
 	play_cut(p, CUT_ALL_NODES);
 	for (int i = 0; i < BACKLOG; i++)
 		crdt_wait(p, play_send(p, play_nodes(p) - 1, "{\"type\":\"add\",\"element\":%d}", FIRST + i));
