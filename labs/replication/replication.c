@@ -108,10 +108,12 @@ static const struct test tests[] = {
 			"heal; write b 1; for 30; alone b; promote a; alone all; kill l; start l; alone a; attempt b 3; heal; read a; "
 			/* a follower restarts when a shorter log has replaced its own, and it alone has a committed write */
 			"for 30; alone a; attempt a 12; promote l; for 30; alone b; write l 1; kill l a; start a; heal; promote b; "
-			"read b" },
+			"read b; start l; write b 1; for 500; late-acks b" },
 	{ .id = "chain-path", .title = "writes travel along the chain", .points = 6, IN(chain, "chain", 4), UNRELIABLE(2),
 		.needs = MAY_MISS, SCRIPT = "shortcuts; 3 x (write n1 3; read n4); alone n4; attempt n1 3; await n2 1; read n4; "
-			"kill n4; start n4; read n4; heal; write n1 1; repeat n1" },
+			"kill n4; start n4; read n4; heal; write n1 1; "
+			/* the tail has committed a write, and no other node knows it */
+			"cut-outgoing n4; attempt n1 1; read n4; await n3 0; await n1 0; heal; write n1 1; repeat n1" },
 	{ .id = "chain-reads", .title = "reads at every node are linearizable", .points = 6, IN(chain, "chain", 4),
 		.day = { .clients = 8, .count = 250, .answered = 100,
 		.weather = "latency nodes > nodes 10ms; duplicate nodes > nodes 20%; reorder nodes > nodes 20%" },

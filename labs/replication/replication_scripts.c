@@ -86,6 +86,25 @@ static void promote_twice(struct play *p, lane_set at, int64_t writes)
 	demand_failover(p, second);
 }
 
+/* What the followers reply during one read is held until the leader has been replaced, and has received a second read.
+ * Those replies say nothing about who leads during the second one. */
+static void acknowledge_late(struct play *p, lane_set leader, int64_t key)
+{
+	enum { HOLD_MS = 60000, DELIVERY_MS = 30 };
+	lane_set followers = scene_all(p) & ~leader, successor = play_some(p, followers, 1);
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = followers, .to = leader, .mean_ns = HOLD_MS * NS_PER_MS });
+	const struct op *first = repl_send_request(p, lane_first(leader), READ, key);
+	play_for(p, DELIVERY_MS);
+	scene_alone(p, leader);
+	repl_promote(p, successor, 0);
+	repl_demand_access(p, lane_first(successor), WRITE, key);
+	const struct op *second = repl_send_request(p, lane_first(leader), READ, key);
+	play_for(p, DELIVERY_MS);
+	play_heal(p);
+	play_wait(p, first);
+	play_wait(p, second);
+}
+
 static bool has_sent(struct play *p, void *node)
 {
 	const struct event *e = trace_at(play_trace(p), trace_count(play_trace(p)));
@@ -148,6 +167,13 @@ static void cut_shortcuts(struct play *p, lane_set unused, int64_t none)
 		play_cut_one_way(p, lane_bit(node), scene_all(p) & ~(lane_bit(node + 2) - 1));
 }
 
+/* These nodes still receive messages, but none of theirs reaches another node. */
+static void cut_outgoing(struct play *p, lane_set from, int64_t unused)
+{
+	(void)unused;
+	play_cut_one_way(p, from, scene_all(p) & ~from);
+}
+
 static const struct scene_word words[] = {
 	{ .name = "write", .act = repl_write_at }, { .name = "read", .act = repl_read_at },
 	{ .name = "attempt", .act = attempt },
@@ -157,7 +183,8 @@ static const struct scene_word words[] = {
 	{ .name = "refuse", .act = need_refusals }, { .name = "tear", .act = crash_while_saving },
 	{ .name = "await", .act = attempt_patiently }, { .name = "backlog", .act = repl_catch_up },
 	{ .name = "far-behind", .act = repl_promote_far_behind }, { .name = "burst", .act = repl_burst },
-	{ .name = "repeat", .act = repl_repeat_write }, { 0 },
+	{ .name = "repeat", .act = repl_repeat_write }, { .name = "late-acks", .act = acknowledge_late },
+	{ .name = "cut-outgoing", .act = cut_outgoing }, { 0 },
 };
 
 void repl_play_script(struct play *p)
