@@ -216,6 +216,58 @@ static const char *diagnose_cp(struct play *p, const struct op *const *ops, size
 	return NULL;
 }
 
+/* The only write that can explain the read; NULL if there are several, or none. */
+static const struct access *only_source(const struct accesses *all, const struct access *read)
+{
+	const struct access *source = NULL;
+	for (const struct access *w = all->writes; w < all->writes + all->writes_n; w++) {
+		if (!may_explain(w, read))
+			continue;
+		if (source)
+			return NULL;
+		source = w;
+	}
+	return source;
+}
+
+/* An access with another value that lies strictly between the two reads; NULL if there is none. */
+static const struct access *between(const struct access *list, size_t n, const struct access *first,
+	const struct access *last)
+{
+	for (const struct access *a = list; a < list + n; a++)
+		if (a->value != last->value && precedes(first->op, a->op) && precedes(a->op, last->op))
+			return a;
+	return NULL;
+}
+
+/* The earliest reply to a read that returned the same value, which may be this read's own. */
+static const struct access *first_read_of(const struct accesses *all, const struct access *read)
+{
+	for (const struct access *other = all->reads; other < all->reads + all->reads_n; other++)
+		if (other->value == read->value && other->op->return_seq < read->op->return_seq)
+			read = other;
+	return read;
+}
+
+/* A value that was written once is read, replaced and read again, and its write had not succeeded at the first read. */
+static void need_single_effect(struct play *p, const struct accesses *all)
+{
+	for (const struct access *read = all->reads; read < all->reads + all->reads_n; read++) {
+		const struct access *source = only_source(all, read), *first = first_read_of(all, read);
+		if (!source || precedes(source->op, first->op))
+			continue;
+		const struct access *write = between(all->writes, all->writes_n, first, read);
+		const struct access *other = write ? write : between(all->reads, all->reads_n, first, read);
+		if (other && !diagnose_cp(p, (const struct op *[]){ source->op, other->op }, 2))
+			FAIL_OPS(p, OPS(first->op, other->op, read->op), .rule = "linearizability: an overwritten value does not return",
+				.expected = play_text(p, "%s takes effect at one instant", say_write(p, source)),
+				.seen = play_text(p, "%s; then %s; then %s", say_read(p, first),
+					write ? play_text(p, "%s completed", say_write(p, write)) : say_read(p, other), say_read(p, read)),
+				.hint = "that write had not completed at the first read. Can a read return a value before a majority has it? "
+					"Can two writes get the same timestamp, or can a retry store one write again with a new one?");
+	}
+}
+
 void cap_need_linearizable(struct play *p)
 {
 	static const int64_t zero = 0;
@@ -225,6 +277,7 @@ void cap_need_linearizable(struct play *p)
 	*all = collect(p, CAP_CP);
 	play_set_data(p, all);
 	need_fresh_reads(p, all);
+	need_single_effect(p, all);
 	need_order(p, &(struct object){ .take = take_cp, .model = &model, .diagnose = diagnose_cp,
 		.hint = "can a read return a value before a majority has it? Can two writes get the same timestamp?" });
 }
