@@ -170,7 +170,7 @@ static const char *why_undelivered(struct play *p, int node)
 	return NULL;
 }
 
-static const char *why_diverged(struct play *p)
+static const char *why_diverged(struct play *p, int a, int b)
 {
 	if (play_test(p)->part == &leaders)
 		return "does a node resend each of its writes until every other node has saved it"
@@ -178,6 +178,9 @@ static const char *why_diverged(struct play *p)
 	if (play_test(p)->part == &conflict)
 		return "do all nodes pick the same winner, in whatever order the writes arrive? Compare versions, and break a tie by "
 			"the node's name";
+	const char *undelivered = why_undelivered(p, a);
+	if (undelivered || (undelivered = why_undelivered(p, b)))
+		return play_text(p, "%s Other writes can depend on one that has been overwritten", undelivered);
 	return "is a write still held back" IF_CRASH(", or was a held write lost in a restart") "? Check the held writes "
 		"again whenever one becomes visible. If none is held, compare the versions of these two values";
 }
@@ -198,7 +201,8 @@ static void need_convergence(struct play *p)
 		FAIL_OPS(p, OPS(at_first, read), .kind = FINDING_LIVENESS, .rule = "convergence: all nodes reach the same values",
 			.expected = play_text(p, "the same value for key %lld on every node, 3 s after the last write and fault",
 				(long long)read->key),
-			.seen = play_text(p, "%s, but %s", say_answer(p, at_first), say_answer(p, read)), .hint = why_diverged(p));
+			.seen = play_text(p, "%s, but %s", say_answer(p, at_first), say_answer(p, read)),
+			.hint = why_diverged(p, at_first->node, read->node));
 	}
 }
 
