@@ -47,6 +47,35 @@ static void repeat_changes(struct play *p)
 	}
 }
 
+/* A leave cannot finish, because its node is isolated, and the operator repeats it. */
+static void repeat_unfinished_leave(struct play *p)
+{
+	lane_set last = last_node(p);
+	const struct op *leave[2];
+	scene_alone(p, last);
+	for (size_t i = 0; i < ARRAY_LEN(leave); i++) {
+		leave[i] = shard_send_change(p, LEAVE, last);
+		play_for(p, FAULT_MS);
+		if (leave[i]->status != OP_OK)
+			continue;
+		const struct op *list = play_ask(p, lane_first(last), "{\"type\":\"keys\"}");
+		if (json_array_size(json_get(play_need_answer(p, list), "keys")) > 0)
+			FAIL_OPS(p, OPS(leave[i], list), .rule = "completed changes: leave_ok means that the node's keys have migrated",
+				.expected = play_text(p, "no leave_ok while %s is isolated and still has keys", say_nodes(p, last)),
+				.seen = play_text(p, "%s; then %s", say_answer(p, leave[i]), say_answer(p, list)),
+				.hint = i ? "this request repeated a leave whose migration had not finished. Does n1 wait for that "
+					"migration, even though the node is no longer in its member list?" :
+					"does n1 wait until the leaving node has handed over its keys, however long that takes?");
+	}
+	play_calm(p);
+	play_wait(p, leave[0]);
+	play_wait(p, leave[1]);
+	play_for(p, SHARD_SETTLE_MS);
+	shard_change(p, LEAVE, last);
+	shard_need_owners(p);
+	shard_change(p, JOIN, last);
+}
+
 /* A node gives keys to the last one and crashes. A new epoch begins before it can repeat the transfer, so the keys
  * come back if their deletion was not saved. */
 static void crash_after_transfer(struct play *p)
@@ -116,7 +145,7 @@ void shard_play_changes(struct play *p)
 	} schedules[] = {
 		{ "repeated changes", repeat_changes }, { "crash after a transfer", crash_after_transfer },
 		{ "late acknowledgement", acknowledge_late }, { "late transfer", transfer_late },
-		{ "change after a restart", change_after_restart },
+		{ "change after a restart", change_after_restart }, { "repeated unfinished leave", repeat_unfinished_leave },
 	};
 	play_for(p, SHARD_SETTLE_MS);
 	for (size_t i = 0; i < ARRAY_LEN(schedules); i++) {

@@ -105,12 +105,29 @@ static const struct op **puts_by_key(struct play *p)
 	return put;
 }
 
+/* A hint about a node that the scan's node wrote to, and then waited for in vain; NULL if there is none. */
+static const char *why_incomplete(struct play *p, const struct op *scan)
+{
+	enum { SHORTEST_TIMEOUT_MS = 100 };
+	for (int node = 0; node < play_nodes(p); node++) {
+		uint64_t heard = last_event(p, EVENT_RECV, node, scan->node, scan->return_seq), asked = 0;
+		for (uint64_t seq = scan->return_seq; (seq = last_event(p, EVENT_SEND, scan->node, node, seq)) > scan->call_seq;)
+			asked = seq > heard ? seq : asked;
+		if (asked && scan->return_ns - trace_at(play_trace(p), asked)->t_ns >= SHORTEST_TIMEOUT_MS * NS_PER_MS)
+			return play_text(p, "%s, and answered the scan without having heard from %s since. Does a part of a scan that "
+				"times out count as empty?", hint_cite(p, asked), play_node_name(p, node));
+	}
+	return NULL;
+}
+
 static _Noreturn void fail_live_scan(struct play *p, const struct op *scan, const struct op *put, const char *what)
 {
+	const char *silent = put ? why_incomplete(p, scan) : NULL;
 	FAIL_OPS(p, OPS(put ? put : scan, scan), .rule = "range scan: a scan during a split returns every stored key once",
 		.expected = "every key that was acknowledged before the scan began, once and in order, and only written keys",
 		.seen = play_text(p, "%s: %s", what, say_answer(p, scan)),
-		.hint = "scans are correct once the puts have ended, so a range was probably moving. Does a scan retry when a "
+		.hint = silent ? silent :
+			"scans are correct once the puts have ended, so a range was probably moving. Does a scan retry when a "
 			"node has a different list of boundaries, or is still waiting for keys?");
 }
 
