@@ -163,20 +163,26 @@ static void keep_transferring(struct play *p, void *arg)
 		return;
 	if (!load->latest || load->latest->status != OP_PENDING)
 		load->latest = send_transfer(p, 3, 4, 1);
-	play_at(p, IDLE_MS, keep_transferring, load);
+	play_at(p, 2 * LINK_MS, keep_transferring, load);
 }
 
-void recover_while_busy(struct play *p)
+/* Either n1 crashes before it decides, or its decision to the payer is lost. */
+static void resolve_under_load(struct play *p, bool crashes, const char *hint)
 {
-	if (!play_steps_are_exact(p))
-		return;
 	struct load *load = arena_zero(play_arena(p), sizeof *load);
 	play_for(p, IDLE_MS); /* the previous transaction may still hold its accounts */
 	slow_links(p);
 	const struct op *orphan = send_transfer(p, 0, 1, new_amount(p));
 	play_for(p, LINK_MS + LINK_MS / 2);
-	play_kill(p, COORDINATOR);
-	play_start(p, COORDINATOR);
+	if (crashes) {
+		play_kill(p, COORDINATOR);
+		play_start(p, COORDINATOR);
+	} else {
+		play_cut_one_way(p, lane_bit(COORDINATOR), lane_bit(PAYER));
+		play_for(p, 2 * LINK_MS);
+		play_heal(p);
+		slow_links(p);
+	}
 	keep_transferring(p, load);
 	play_for(p, RESOLVE_MS);
 	for (int account = 0; account <= 1; account++) {
@@ -185,14 +191,23 @@ void recover_while_busy(struct play *p)
 		if (!op->answer.n && !play_is_partial(p))
 			FAIL_OPS(p, OPS(orphan, op), .rule = "Liveness: a transaction in doubt is resolved while others run",
 				.kind = FINDING_LIVENESS, .seen = say_answer(p, op),
-				.expected = play_text(p, "the balance of account %d, since n1 had restarted 3 s before the request", account),
-				.hint = "n1 crashed while it prepared a transfer on this account, and transfers between other accounts kept "
-					"coming. Can they postpone the timer that asks n1 for the decision?");
+				.expected = play_text(p, "the balance of account %d, since the last fault ended 3 s earlier", account),
+				.hint = hint);
 	}
 	load->is_over = true;
 	play_wait(p, load->latest);
 	play_heal(p);
 	play_for(p, IDLE_MS);
+}
+
+void recover_while_busy(struct play *p)
+{
+	if (!play_steps_are_exact(p))
+		return;
+	resolve_under_load(p, true, "n1 crashed while it prepared a transfer on this account, and transfers between other "
+		"accounts kept coming. Can they postpone the timer that asks n1 for the decision?");
+	resolve_under_load(p, false, "n1's messages to n2 were lost for a moment after the votes, and transfers between other "
+		"accounts kept coming. Can they postpone the timer that resends a decision?");
 }
 
 /* --- delays --- */

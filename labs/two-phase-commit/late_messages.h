@@ -13,7 +13,7 @@ void repeat_old_messages(struct play *, lane_set restarted);
 /* Crashes n1 at each step of a transfer, alone and with a participant. The nodes must then resolve it on their own,
  * without a new request to n1. */
 void recover_while_idle(struct play *);
-/* Crashes n1 before a decision. The nodes must then resolve the transfer while other accounts stay busy. */
+/* Crashes n1 before a decision, and then loses one. Each transfer must be resolved while other accounts stay busy. */
 void recover_while_busy(struct play *);
 /* A transfer's first message is briefly delayed, and a later transfer on the same nodes finishes meanwhile. */
 void overtake_prepare(struct play *);
