@@ -59,6 +59,24 @@ static const char *ask_about_cache(struct play *p, const struct rdd *r)
 		"its input?", say_rdd(p, cached));
 }
 
+/* "" unless an earlier job has collected a cached RDD, and this one has read no page since the crash. */
+static const char *ask_about_skipped_stages(struct play *p, const struct op *job, const struct rdd *r, uint64_t crash)
+{
+	const struct rdd *cached = cached_after_shuffle(p, r);
+	const struct event *read = first_read(p, job->call_seq > crash ? job->call_seq : crash, ANY_READER);
+	if (!cached || (read && read->seq < job->return_seq))
+		return "";
+	for (size_t i = 0; i < history_count(play_history(p)); i++) {
+		const struct op *op = history_at(play_history(p), i);
+		if (op->status == OP_OK && op->return_seq < job->call_seq && strcmp(op->f, "collect") == 0 &&
+			rdd_requested(p, op) == cached)
+			return play_text(p, "%s is cached and was collected at %s, and this job read no page after the crash. Does "
+				"n1 skip its parent stages, although a crash can lose cached partitions? If not, ", say_rdd(p, cached),
+				say_time(p, op->return_ns));
+	}
+	return "";
+}
+
 /* A join in the lineage that reads a shuffle output; NULL if there is none. */
 static const struct rdd *wide_join(const struct rdd *r)
 {
@@ -82,8 +100,8 @@ static const char *why_wrong(struct play *p, const struct op *op, const struct r
 	uint64_t crash = suspect_crash(p, ANY_LANE, 1, op->return_seq);
 	uint64_t timeout = suspect_timeout(p, ~lane_bit(DRIVER), FETCH_MS, op->return_seq);
 	if (crash)
-		return play_text(p, "does a lost shuffle output fail the task, or does it look like an empty bucket? %s.%s",
-			hint_cite(p, crash), ask_about_cache(p, r));
+		return play_text(p, "%sdoes a lost shuffle output fail the task, or does it look like an empty bucket? %s.%s",
+			ask_about_skipped_stages(p, op, r, crash), hint_cite(p, crash), ask_about_cache(p, r));
 	if (timeout)
 		return play_text(p, "a fetch has timed out: %s, and it did not arrive within %d ms. Does a task stop when one "
 			"of its fetches fails?%s", hint_cite(p, timeout), FETCH_MS, ask_about_cache(p, r));

@@ -140,6 +140,45 @@ static void need_no_others(struct play *p, const struct op *op, const json_t *se
 					"check the range of pages that this job reads. Could the data be left over from an earlier job?");
 }
 
+/* The most frequent wrong word, if every wrong count is exactly doubled; otherwise NULL. */
+static const char *doubled_word(const json_t *seen, const json_t *right)
+{
+	const char *found = NULL;
+	void *at = json_object_iter((json_t *)(uintptr_t)right);
+	for (; at; at = json_object_iter_next((json_t *)(uintptr_t)right, at)) {
+		const char *word = json_object_iter_key(at);
+		int64_t is = json_get_int(seen, word, 0), should = json_get_int(right, word, 0);
+		if (is != should && is != 2 * should)
+			return NULL;
+		if (is != should && (!found || should > json_get_int(right, found, 0)))
+			found = word;
+	}
+	return found;
+}
+
+/* Names a reduce result that n1 has added twice, if its messages show the word's final count. */
+static void need_results_merged_once(struct play *p, const struct op *op, const json_t *seen, const json_t *right)
+{
+	const char *word = pages_of(p, op) > 1 ? doubled_word(seen, right) : NULL;
+	if (!word)
+		return;
+	long long count = json_get_int(right, word, 0);
+	uint64_t at[2] = { 0 };
+	for (uint64_t seq = op->return_seq; seq > op->call_seq && !at[0]; seq--) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		const struct event *sent = e->kind == EVENT_RECV && e->dst == op->node ? trace_message(play_trace(p), e->msg) : NULL;
+		if (sent && json_get_int(json_get(play_json(p, sent->text), "words"), word, 0) == count)
+			at[at[1] ? 0 : 1] = seq;
+	}
+	if (at[0])
+		FAIL_OPS(p, OPS(op), .rule = "Exactly-once processing: each reduce result is counted once",
+			.expected = play_text(p, "the count %lld for \"%s\"", count, word),
+			.seen = play_text(p, "%lld, and every other wrong count is doubled too", 2 * count),
+			.hint = play_text(p, "the right count arrived twice: %s, and %s. Does n1 merge the output of only one attempt "
+				"of a reduce task, even if its worker fails later?", hint_cite(p, at[0]), hint_cite(p, at[1])),
+			.evidence = { at[0], at[1] });
+}
+
 static void need_pages(struct play *p, const struct op *op)
 {
 	const json_t *seen = json_get(play_answer(p, op), "words"), *right = one_machine(p, op);
@@ -149,6 +188,7 @@ static void need_pages(struct play *p, const struct op *op)
 	need_no_others(p, op, seen);
 	if (strcmp(op->f, "count") != 0)
 		return;
+	need_results_merged_once(p, op, seen, right);
 	for (int64_t page = n - 1; page >= 0; page--) {
 		int64_t times = times_counted(p, seen, page);
 		times = times < 0 ? 1 : times > 2 ? 2 : times; /* a negative count is a wrong word, not a repeated page */

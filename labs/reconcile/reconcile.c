@@ -338,6 +338,23 @@ static void relist_during_writes(struct play *p, const char *write, int replicas
 		"is gone, once a list shows it?");
 }
 
+/* The user deletes an orphan first, so the controller's delete fails. Its creates succeed, but its cache lags. */
+static void fail_one_write(struct play *p, int replicas)
+{
+	static const char hint[] = "a delete failed, because its pod was already gone. Does the controller then continue?";
+	scale(p, "db", 1);
+	need_reconciled(p, "does the controller count the pods of each owner separately?");
+	hold(p, CONTROLLER, API_SERVER, "create");
+	play_for(p, HOLD_MS / 8);
+	hold(p, CONTROLLER, API_SERVER, "delete");
+	scale(p, "web", replicas);
+	ask(p, delete_body(p, "db"));
+	play_for(p, HOLD_MS / 2);
+	hold(p, API_SERVER, CONTROLLER, "watch_ok");
+	delete_pod(p, "db");
+	need_reconciled(p, hint);
+}
+
 static void play_stale(struct play *p)
 {
 	static const char *const hint = "does the controller continue when its cache has caught up with its writes?";
@@ -363,6 +380,7 @@ static void play_stale(struct play *p)
 	relist_during_writes(p, "create", 4, false);
 	relist_during_writes(p, "create", 6, true);
 	relist_during_writes(p, "delete", 3, true);
+	fail_one_write(p, 5);
 }
 
 static void play_lost(struct play *p)

@@ -242,6 +242,20 @@ static const char *find_difference(struct play *p, const struct cluster *c)
 	return NULL;
 }
 
+/* Names an old pod that is not ready, if its deployment already has all of its new pods. Otherwise returns the hint. */
+static const char *ask_about_old_pod(struct play *p, const struct cluster *c, const char *hint)
+{
+	for (const struct api_object *pod = c->objects; pod < c->objects + c->n; pod++) {
+		const struct api_object *d = strcmp(pod->kind, "pod") == 0 && !is_ready(pod) ? owner_of(c, pod) : NULL;
+		if (d && strcmp(image_of(pod), image_of(d)) != 0 &&
+			cluster_count(c, d->name, image_of(d)).with_image == json_get_int(d->spec, "replicas", 0))
+			return play_text(p, "the pod %s of the old image %s was never deleted. Does the controller delete old pods "
+				"that are not ready, even when %s has all of its new pods?", play_quote(p, slice_of(pod->name)),
+				image_of(pod), d->name);
+	}
+	return hint;
+}
+
 static int64_t last_write_ns(const struct cluster *c)
 {
 	return c->version ? c->writes[c->version - 1].reply->t_ns : 0;
@@ -264,8 +278,8 @@ static void need_quiet(struct play *p, int64_t quiet_ms, const char *hint)
 			(double)limit_ms / 1000),
 		.seen = play_text(p, "%s. The last write was at %s", difference ? difference : "the pods keep changing",
 			say_time(p, last_write_ns(c))),
-		.hint = difference && play_now(p) - last_write_ns(c) >= STABLE_MS * NS_PER_MS ? hint : play_text(p,
-			"n2 is still writing. Does a pass leave a deployment alone that has the right pods? Also, %s", hint),
+		.hint = difference && play_now(p) - last_write_ns(c) >= STABLE_MS * NS_PER_MS ? ask_about_old_pod(p, c, hint) :
+			play_text(p, "n2 is still writing. Does a pass leave a deployment alone that has the right pods? Also, %s", hint),
 		.nodes = lane_bit(CONTROLLER), .evidence = { c->version ? c->writes[c->version - 1].reply->seq : 0 });
 }
 

@@ -56,6 +56,7 @@ struct stream_job {
 	bool stale;         /* that was so at a restore */
 	bool stalled;       /* the run has had a minute without requests */
 	const struct op *restored; /* n1's latest restore, or NULL */
+	const struct op *late_commit; /* the latest commit that followed one with a higher ID, or NULL */
 };
 
 /* --- driving the job (stream_job.c) --- */

@@ -101,13 +101,35 @@ int stream_records_behind_barrier(const struct stream_job *j, int source)
 	return records_since(j, source, j->started.offset[source]);
 }
 
+/* The arrival of the first message on this channel that was in flight at the latest restore; 0 if there is none. */
+static uint64_t stale_arrival(const struct stream_job *j, int from, int to)
+{
+	const struct trace *t = play_trace(j->p);
+	for (uint64_t seq = j->restored ? j->restored->call_seq : UINT64_MAX; seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		const struct event *sent = e->kind == EVENT_RECV && e->src == from && e->dst == to ? trace_message(t, e->msg) : NULL;
+		if (sent && sent->seq < j->restored->call_seq)
+			return seq;
+	}
+	return 0;
+}
+
 static void need_within_credit(struct stream_job *j, int source, int accepted, const char *why, const char *hint)
 {
 	struct play *p = j->p;
-	if (accepted > CREDITS && !play_is_partial(p))
-		FAIL(p, .rule = "Backpressure: a channel holds at most 8 unprocessed records", .nodes = lane_bit(source),
-			.expected = "error 11 after at most 8 events", .hint = stream_hint(j, hint),
-			.seen = play_text(p, "%s accepted %d events %s", play_node_name(p, source), accepted, why));
+	if (accepted <= CREDITS || play_is_partial(p))
+		return;
+	uint64_t record = stale_arrival(j, source, OPERATOR), credit = stale_arrival(j, OPERATOR, source);
+	if (record && credit)
+		hint = play_text(p, "%s Does n1 return a credit for a record that it drops? Messages from before the restore "
+			"arrived after it in both directions: %s, and %s", hint, hint_cite(p, credit), hint_cite(p, record));
+	else if (record)
+		hint = play_text(p, "a message from before the restore arrived after it: %s. Does n1 return a credit for a record "
+			"that it drops? If not, %s", hint_cite(p, record), hint);
+	FAIL(p, .rule = "Backpressure: a channel holds at most 8 unprocessed records", .nodes = lane_bit(source),
+		.expected = "error 11 after at most 8 events", .hint = stream_hint(j, hint),
+		.seen = play_text(p, "%s accepted %d events %s", play_node_name(p, source), accepted, why),
+		.evidence = { j->restored ? j->restored->call_seq : 0, record ? record : credit });
 }
 
 /* Returns the refusal, or NULL if the source has accepted the event. */
@@ -240,7 +262,10 @@ void stream_checkpoint(struct stream_job *j)
 
 void stream_commit(struct stream_job *j, struct position complete)
 {
-	need_reply(j->p, play_ask(j->p, OPERATOR, "{\"type\":\"commit\",\"id\":%lld}", (long long)complete.checkpoint));
+	const struct op *op = play_ask(j->p, OPERATOR, "{\"type\":\"commit\",\"id\":%lld}", (long long)complete.checkpoint);
+	need_reply(j->p, op);
+	if (complete.checkpoint < j->committed.checkpoint)
+		j->late_commit = op;
 	if (complete.checkpoint > j->committed.checkpoint)
 		j->committed = complete;
 }

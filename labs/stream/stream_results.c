@@ -105,6 +105,16 @@ static const char *ask_about_tear(const struct stream_job *j, const char *otherw
 		"write?" : otherwise;
 }
 
+static const char *why_published_twice(const struct stream_job *j)
+{
+	const char *hint = ask_about_tear(j,
+		"does the sink remember" IF_CRASH(", on disk,") " which transactions it has committed?");
+	const struct op *late = j->late_commit;
+	return !late ? hint : play_text(j->p, "the commit of checkpoint %lld at %s followed that of a later one. Does it "
+		"lower the ID of the last published transaction? If not: %s",
+		(long long)json_get_int(play_json(j->p, late->request), "id", 0), say_time(j->p, late->call_ns), hint);
+}
+
 static void read_list(struct stream_job *j, const struct op *op, enum list list, struct table *t)
 {
 	struct play *p = j->p;
@@ -124,7 +134,7 @@ static void read_list(struct stream_job *j, const struct op *op, enum list list,
 		if (known->list != ABSENT)
 			fail_row(&c, "Exactly-once processing: a window has one row for each key",
 				play_text(p, "no second row beside %s", say_row(&c, *known)), list == OUTPUT && known->list == OUTPUT ?
-				ask_about_tear(j, "does the sink remember" IF_CRASH(", on disk,") " which transactions it has committed?") :
+				why_published_twice(j) :
 				"did the window fire before n1 had the minimum watermark of all sources? Is a row removed from the list "
 				"that it leaves?");
 		*known = c.seen;

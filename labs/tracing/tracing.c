@@ -130,11 +130,11 @@ static void send_similar_traces(struct play *p)
 	tracing_send(p, 1, "00-10000000000000000000000000000000-ffffffffffffffff-01", NULL);
 }
 
-/* Concurrent requests continue one trace, each with its own tracestate. */
+/* Concurrent requests continue one trace, each with its own tracestate. They outnumber the nodes, so two meet. */
 static void send_one_trace(struct play *p)
 {
 	const char *trace_id = hex(p, 4);
-	const char *states[] = { "shop=first", NULL,
+	const char *states[] = { "shop=first", NULL, "shop=third",
 		play_text(p, "a=%s,b=\"x\\y\",c=%s,d=%s", hex(p, 30), hex(p, 30), hex(p, 30)) };
 	for (size_t i = 0; i < ARRAY_LEN(states); i++)
 		tracing_send(p, 1, play_text(p, "00-%s-%s-01", trace_id, hex(p, 2)), states[i]);
@@ -189,15 +189,21 @@ static void play_spans(struct play *p)
 	need_spans_kept(p);
 }
 
+static void lose_attempts(struct play *p, int attempts, int depth)
+{
+	play_loss(p, 100);
+	send_some(p, 2, depth, "01");
+	send_some(p, 2, depth, NULL);
+	play_for(p, 200 + (attempts - 1) * ATTEMPT_MS);
+	play_heal(p);
+	audit(p, CHECK_RETRIES);
+}
+
 static void play_lost(struct play *p)
 {
 	tracing_begin(p);
-	play_loss(p, 100);
-	send_some(p, 2, 2, "01");
-	send_some(p, 2, 2, NULL);
-	play_for(p, 200);
-	play_heal(p);
-	audit(p, CHECK_RETRIES);
+	lose_attempts(p, 1, 2);
+	lose_attempts(p, 2, 1);
 }
 
 /* The messages of one node take longer than the timeout, so jobs run more than once. */
