@@ -522,6 +522,26 @@ static void fail_rarely(struct play *p, int host)
 	need_return(p, host, op);
 }
 
+/* The host's work_ok for an earlier attempt is delayed, and arrives during its ejection. */
+static void succeed_late(struct play *p, int host)
+{
+	enum { HOLD_MS = 300, STEP_MS = 5 };
+	size_t mark = proxy_mark(p);
+	const struct op *late = NULL;
+	play_fault(p, (struct fault){ .kind = FAULT_HOLD, .from = lane_bit(host), .to = lane_bit(PROXY),
+		.mean_ns = HOLD_MS * NS_PER_MS });
+	for (int i = 0; i < 2 * HOSTS && !attempts_since(p, mark, host); i++) {
+		late = start_call(p, random_key(p), false);
+		play_for(p, STEP_MS);
+	}
+	tune_backend(p, host, 0, EJECT_AFTER);
+	const struct op *third = fail_until_ejected(p, host);
+	if (third && late->status == OP_PENDING)
+		need_ejection(p, host, third, "the work_ok for an earlier attempt was delayed until after that failure. Does a "
+			"success only reset the count, and leave the ejection in place?");
+	need_return(p, host, third);
+}
+
 static void play_errors(struct play *p)
 {
 	int host = any_host(p);
@@ -542,6 +562,7 @@ static void play_errors(struct play *p)
 	if (!play_steps_are_exact(p))
 		return;
 	fail_rarely(p, host);
+	succeed_late(p, host);
 	eject_repeatedly(p, host);
 	return_repeatedly(p, host);
 }
