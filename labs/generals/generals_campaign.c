@@ -27,6 +27,10 @@ static const struct wording
 		"one decision in campaign {0}", "{a} decided {x}, and {b} decided {y}; Byzantine: {z}", NULL },
 	unfaithful = { "Relay rule: a loyal general passes on the value that it has", PAPER "3",
 		"{x} has {y} from {a} for the path {z} by the end of round {1}, in campaign {0}", "it has {w}", NULL },
+	stopped_early = { "Relay rule: a loyal general passes on the value that it has", PAPER "3",
+		"{a} relays attack for the path {x} to {y} by the end of round {1}, in campaign {0}",
+		"{a} replied at {@a}, and received that order at {@b}. {y} got no such relay in time, and so counts retreat",
+		"does your node keep the campaign and go on relaying after it has decided? The others still need its relays" },
 	wrong_majority = { "Majority rule: the decision is the result of OM(m)", PAPER "3",
 		"{a} decides {x} in campaign {0}, given the orders that it received", "{a} decided {y}", NULL };
 
@@ -265,6 +269,24 @@ static void need_relayed(const struct evidence *v, int path, int sender, bool at
 	}
 }
 
+/* The part of need_relayed that concerns orders which reach a node after its reply. It is checked before agreement,
+ * because it names the node that is at fault. */
+static void need_relays_after_reply(const struct evidence *v, int sender)
+{
+	struct play *p = v->p;
+	uint64_t replied = v->c->ops[sender]->return_seq;
+	for (int path = 1; path < PATHS; path++) {
+		const struct told *told = &v->told[sender][path];
+		if (!told->attack || told->seq < replied || length_of(path) > v->c->faults)
+			continue;
+		int relayed = extend(path, sender);
+		for (int node = 0; node < play_nodes(p); node++)
+			if (!contains(relayed, node) && !v->told[node][relayed].attack)
+				FAIL_AS(p, &stopped_early, .at = { replied, told->seq }, .n = { v->c->id, length_of(relayed) },
+					.text = { say_path(p, relayed), play_node_name(p, node) });
+	}
+}
+
 static bool resolves_to_attack(const struct evidence *v, int self, int path)
 {
 	int lead = v->told[self][path].attack ? 1 : -1;
@@ -287,6 +309,11 @@ static void need_oral_rules(const struct evidence *v)
 	}
 }
 
+static bool has_exact_oral_orders(const struct evidence *v)
+{
+	return play_time_is_exact(v->p) && !v->c->sign && !v->unclear;
+}
+
 void campaigns_check(struct play *p, const struct campaign *all, size_t n)
 {
 	struct evidence *judged = arena_zero(play_arena(p), n * sizeof *judged);
@@ -302,10 +329,14 @@ void campaigns_check(struct play *p, const struct campaign *all, size_t n)
 		gather(v);
 		count += play_time_is_exact(p) || !v->too_slow;
 	}
-	for (size_t i = 0; i < count; i++)
+	for (size_t i = 0; i < count; i++) {
+		for (int node = 0; node < play_nodes(p) && has_exact_oral_orders(&judged[i]); node++)
+			if (is_loyal(p, node))
+				need_relays_after_reply(&judged[i], node);
 		need_consistency(&judged[i]);
-	for (size_t i = 0; i < count && play_time_is_exact(p); i++)
-		if (!judged[i].c->sign && !judged[i].unclear)
+	}
+	for (size_t i = 0; i < count; i++)
+		if (has_exact_oral_orders(&judged[i]))
 			need_oral_rules(&judged[i]);
 	if (!count)
 		play_unknown(p, "loyal nodes missed the ends of their rounds, perhaps because the machine is busy; use sim");
