@@ -10,8 +10,8 @@ enum { T = BFT_TIMEOUT_MS, LAST_VIEW = VIEWS_PER_TURN - 1, OWN_VIEW = 30, FAR_VI
 static const struct wording
 	first_timeout = { "Pacemaker: a replica times out after timeout_ms in one view", GUIDE,
 		"a new_view 900 ms after the view has changed", "the view changed at {@a}, and n4 sent {x}",
-		"does the timer restart when the view changes, and only then? Does your replica learn the view from the QC or "
-		"TC of every message?" },
+		"does the timer restart when the view changes, and only then? A repeated proposal or QC, a vote, a new_view or a "
+		"request must not restart it. Does your replica learn the view from the QC or TC of every message?" },
 	further_timeout = { "Pacemaker: a stalled replica repeats its new_view", GUIDE,
 		"another new_view after each further timeout", "n4 timed out at {@a}, and then sent {x}",
 		"does your replica restart the timer after each timeout?" },
@@ -76,10 +76,16 @@ static const struct event *expect_request(struct bft_script *s, struct bft_wait 
 	return e;
 }
 
-/* A message that does not change the view. */
-static void repeat_first_proposal(struct bft_script *s)
+/* In view 2, the Byzantine leader n1 sends a valid message of each type. None of them changes the view. */
+static void stall_view_2(struct bft_script *s)
 {
-	hotstuff_propose(s, HOTSTUFF_GENESIS, 1, s->newer);
+	struct play *p = s->play;
+	struct hotstuff_block first = hotstuff_propose(s, HOTSTUFF_GENESIS, 1, s->newer);
+	struct hotstuff_block second = hotstuff_propose(s, first, 2, BFT_NIL);
+	bft_send(s, N1, hotstuff_members(p, "vote", second));
+	bft_send(s, N1, play_text(p, "\"type\":\"sync\",\"qc\":%s", hotstuff_qc(p, first)));
+	bft_send(s, N1, play_text(p, "%s,\"qc\":%s",
+		hotstuff_members(p, "new_view", (struct hotstuff_block){ VIEWS_PER_TURN, BFT_NIL, BFT_NIL }), hotstuff_qc(p, first)));
 }
 
 /* Fills in the blocks of the first turn. n4 times out in view 2, and three times in view 9. */
@@ -89,7 +95,7 @@ static void time_out(struct bft_script *s, struct hotstuff_block *blocks)
 	for (int view = 1; view <= LAST_VIEW; view++) {
 		blocks[view] = hotstuff_propose(s, blocks[view - 1], view, view == 1 ? s->newer : BFT_NIL);
 		if (view == 2)
-			expect_request(s, (struct bft_wait){ s->last, T, 2 * T, repeat_first_proposal }, 10, lane_bit(N2), 1);
+			expect_request(s, (struct bft_wait){ s->last, T, 2 * T, stall_view_2 }, 10, lane_bit(N2), 1);
 		if (view == 3)
 			bft_expect(s, BFT_MATCH("vote", "view", view, NULL), &stopped_voting);
 	}
