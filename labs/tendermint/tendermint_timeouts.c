@@ -1,6 +1,7 @@
 /* tendermint_timeouts.c - a script (bft.h) in which n4's timeouts expire. n2 is Byzantine. */
 #include "tendermint.h"
 
+#include "inject.h"
 #include "situation.h"
 
 #define TIMED "the wait began at {@a}, and n4 sent {x}"
@@ -54,10 +55,14 @@ static const struct wording
 		"a reply to request {x}, after precommits from n1, n3 and n2, which had first precommitted another value",
 		"n4 sent none within 3 s of the last one, which was sent at {@a}",
 		"if an author signs two values in one round, does your validator count it once for each?" },
+	partial_gossip = { "Gossip: a stalled validator relays all messages of its height", "the lab's guide, part 4",
+		"gossip with {x}", "n4's gossip to {y} at {@a} lacks it, as does all later gossip",
+		"does your validator include every type of message, of all authors and rounds? A validator may need a polka "
+		"from any earlier round to release its lock" },
 	no_gossip = { "Gossip: a stalled validator relays all messages of its height", "the lab's guide, part 4",
 		"gossip to every other validator every 500 ms while a request waits, with {x}", "n4 sent none to {y} since {@a}",
-		"does your validator repeat its gossip, at every height? Does it include every type of message, of all authors and "
-		"rounds? Further messages and requests must not postpone it" };
+		"does your validator repeat its gossip, at every height? Further messages, gossip and requests must not "
+		"postpone it" };
 
 static void prevote_anything(struct bft_script *s)
 {
@@ -74,6 +79,14 @@ static bool has_text(const struct event *e, const char *text)
 	return memmem(e->text.s, e->text.n, text, strlen(text)) != NULL;
 }
 
+/* n2 gossips too. The format is the learner's, so it returns the first gossip of n4. */
+static void return_gossip(struct play *p)
+{
+	const struct event *e = message_since(p, 0, EVENT_SEND, "gossip", lane_bit(N4), lane_bit(N2));
+	if (e && play_can_inject(p))
+		play_inject(p, &(struct injection){ N2, N4, play_text(p, "%.*s", SLICE_ARG(e->text)), "a scripted message", true });
+}
+
 /* Returns the place at which it began. */
 static uint64_t stall(struct bft_script *s, int height)
 {
@@ -82,6 +95,8 @@ static uint64_t stall(struct bft_script *s, int height)
 		play_for(s->play, GOSSIP_MS / 2);
 		bft_send(s, N2, tendermint_members(s->play, "prevote", height, 0, play_text(s->play, "c98-%d", i)));
 		bft_request_more(s);
+		if (height == 1)
+			return_gossip(s->play);
 	}
 	return since;
 }
@@ -91,10 +106,13 @@ static void need_gossip(struct play *p, uint64_t since, const char *signature, c
 {
 	for (int node = N1; node < N4; node++) {
 		const struct event *e = message_since(p, since, EVENT_SEND, "gossip", lane_bit(N4), lane_bit(node));
+		if (!e)
+			FAIL_AS(p, &no_gossip, .at = { since }, .text = { what, play_node_name(p, node) }, .nodes = lane_bit(N4));
+		uint64_t first = e->seq;
 		while (e && signature && has_text(e, "\"sig\"") && !has_text(e, signature))
 			e = message_since(p, e->seq, EVENT_SEND, "gossip", lane_bit(N4), lane_bit(node));
 		if (!e)
-			FAIL_AS(p, &no_gossip, .at = { since }, .text = { what, play_node_name(p, node) }, .nodes = lane_bit(N4));
+			FAIL_AS(p, &partial_gossip, .at = { first }, .text = { what, play_node_name(p, node) });
 	}
 }
 
@@ -137,6 +155,7 @@ static void time_out_into_round_1(struct bft_script *s)
 	uint64_t since = stall(s, 1);
 	need_relayed(p, since, N1, "prevote", 0, s->newer);
 	need_relayed(p, since, N2, "prevote", 0, s->newer);
+	need_relayed(p, since, N2, "prevote", 0, s->older);
 	need_relayed(p, since, N1, "precommit", 0, s->newer);
 	need_relayed(p, since, N2, "proposal", 1, s->older);
 }
@@ -159,6 +178,16 @@ static void skip_rounds(struct bft_script *s)
 	}
 	play_for(s->play, T + T / 3);
 	bft_forbid(s, IN_ROUND("prevote", LATE_ROUND, NULL), &constant_timeout);
+}
+
+/* A lock from round 0 may still need its polka. Only the content is checked here, since the wait was short. */
+static void need_old_rounds_relayed(struct bft_script *s)
+{
+	struct play *p = s->play;
+	for (int node = N1; node < N4; node++)
+		if (!message_since(p, s->last, EVENT_SEND, "gossip", lane_bit(N4), lane_bit(node)))
+			return;
+	need_relayed(p, s->last, N3, "prevote", 0, s->newer);
 }
 
 static void decide_and_time_out(struct bft_script *s)
@@ -206,6 +235,7 @@ void tendermint_play_timeouts(struct play *p)
 	time_out_in_round_0(&s);
 	time_out_into_round_1(&s);
 	skip_rounds(&s);
+	need_old_rounds_relayed(&s);
 	decide_and_time_out(&s);
 	time_out_in_late_round(&s);
 }
