@@ -292,8 +292,9 @@ static const struct test tests[] = {
 
 	{ .id = "view-mute", .title = "the primary is silent", .points = 5, FOUR(view), .day.count = 40,
 		BY(N1, mute) },
+	/* n2's new_view is delayed, so that n4 joins the view change first, and shows what it would list. */
 	{ .id = "view-prepared", .title = "only one replica has executed", .points = 5,
-		FROM_N4(odd_order), .day.weather = N4_IS_SLOW },
+		FROM_N4(odd_order), .day.weather = N4_IS_SLOW "; latency n2 > n4 10ms" },
 	{ .id = "view-alone", .title = "only one replica is prepared", .points = 5,
 		FROM_N4(odd_order), .day.weather = N4_IS_SLOW "; latency n2,n3 > n2,n3 3s for 450ms" },
 	{ .id = "view-invented", .title = "forged certificates", .points = 5,

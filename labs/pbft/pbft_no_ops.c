@@ -53,15 +53,7 @@ static uint64_t vote(struct play *p, lane_set nodes, const char *type, int64_t n
 /* For a no-op at the end of the window. */
 static const char *evidence(struct play *p, int view)
 {
-	const char *sigs = "";
-	for (lane_set rest = quorum_of(p); rest; rest &= rest - 1) {
-		int node = lane_first(rest);
-		const char *type = node == pbft_primary(p, view) ? "pre_prepare" : "prepare";
-		sigs = play_text(p, "%s%s\"%s\":\"%s\"", sigs, *sigs ? "," : "", play_node_name(p, node),
-			play_signature(p, node, pbft_members(p, type, view, WINDOW, PBFT_NULL)));
-	}
-	return pbft_change_evidence(p,
-		play_text(p, "{\"view\":%d,\"number\":%d,\"digest\":\"null\",\"sigs\":{%s}}", view, WINDOW, sigs));
+	return pbft_change_evidence(p, pbft_no_op_certificate(p, view, WINDOW));
 }
 
 static const char *change(struct play *p, int view, int certified_view)

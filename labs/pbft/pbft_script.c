@@ -29,6 +29,18 @@ uint64_t pbft_send_from(struct play *p, lane_set nodes, const char *members, con
 	return seq;
 }
 
+const char *pbft_no_op_certificate(struct play *p, int view, int number)
+{
+	const char *sigs = "";
+	for (lane_set rest = pbft_played(p, 0, bft_quorum(p)); rest; rest &= rest - 1) {
+		int node = lane_first(rest);
+		const char *type = node == pbft_primary(p, view) ? "pre_prepare" : "prepare";
+		sigs = play_text(p, "%s%s\"%s\":\"%s\"", sigs, *sigs ? "," : "", play_node_name(p, node),
+			play_signature(p, node, pbft_members(p, type, view, number, PBFT_NULL)));
+	}
+	return play_text(p, "{\"view\":%d,\"number\":%d,\"digest\":\"null\",\"sigs\":{%s}}", view, number, sigs);
+}
+
 const char *pbft_change_evidence(struct play *p, const char *prepared)
 {
 	return play_text(p, ",\"stable\":{\"view\":0,\"number\":0,\"digest\":\"null\",\"sigs\":{}},\"prepared\":[%s]",
@@ -85,6 +97,10 @@ void pbft_play_script(struct play *p)
 	play_replace(p, scene_all(p) & ~lane_bit(N4));
 	if (rng_below(play_rng(p), 2)) {
 		pbft_play_no_ops(p);
+		return;
+	}
+	if (rng_below(play_rng(p), 2)) {
+		pbft_play_abandoned_views(p);
 		return;
 	}
 	pbft_play_stalled_views(p);

@@ -1,7 +1,7 @@
 /* pbft_script.h - scripts for `storm` in which the grader plays all of four or seven replicas but n4.
  *
- * They order only no-ops, so they need not know the learner's digests. Their time bounds are several times
- * the lesson's. */
+ * They order only no-ops and what n4 has proposed, so they need not compute the learner's digests. Their time bounds
+ * are several times the lesson's. */
 #ifndef DLAB_PBFT_SCRIPT_H
 #define DLAB_PBFT_SCRIPT_H
 
@@ -9,10 +9,11 @@
 
 enum { STEP_MS = 200, REACT_MS = 4000 };
 
-/* Draws one of the two scripts. Without exact time, the row's workload runs instead. */
+/* Draws one of the scripts. Without exact time, the row's workload runs instead. */
 void pbft_play_script(struct play *);
 void pbft_play_stalled_views(struct play *);
 void pbft_play_no_ops(struct play *);
+void pbft_play_abandoned_views(struct play *);
 
 /* The first replicas other than n4, after leaving out `skipped` of them. */
 lane_set pbft_played(struct play *, int skipped, int count);
@@ -20,6 +21,8 @@ lane_set pbft_played(struct play *, int skipped, int count);
 const char *pbft_signed_body(struct play *, int node, const char *members, const char *more);
 /* Sends n4 a copy from each of these replicas. Returns the place of the last one. */
 uint64_t pbft_send_from(struct play *, lane_set nodes, const char *members, const char *more);
+/* A prepared certificate, signed by the first 2f + 1 replicas other than n4. */
+const char *pbft_no_op_certificate(struct play *, int view, int number);
 /* The end of a view_change with no stable checkpoint and these certificates. */
 const char *pbft_change_evidence(struct play *, const char *prepared);
 /* They have prepared nothing. */

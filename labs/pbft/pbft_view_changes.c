@@ -30,7 +30,7 @@ static const struct wording
 		"does your replica start above the highest stable checkpoint, take the certificate with the highest view for "
 		"each number, fill gaps with \"null\", and reject a pre_prepare that differs?" };
 
-/* A commit that a correct replica has sent, for the first time. */
+/* The first copy of a commit: when a correct replica sent it, or when that of a Byzantine one arrived. */
 struct commit {
 	const struct event *event;
 	int64_t view, number;
@@ -47,6 +47,7 @@ struct checker {
 	struct play *p;
 	int64_t requested[NODES_MAX];        /* the latest view */
 	int64_t heard[NODES_MAX][NODES_MAX]; /* the latest view that the first replica knows the second to have reached */
+	lane_set unseen;                     /* Byzantine replicas whose commits may reach a replica unnoticed */
 	struct commit *commits;
 	struct new_view *new_views;
 	size_t commits_n, commits_cap, new_views_n, new_views_cap;
@@ -54,10 +55,10 @@ struct checker {
 
 /* --- view_change --- */
 
-static void add_commit(struct checker *c, const struct event *e)
+static void add_commit(struct checker *c, const struct event *e, const struct event *sent)
 {
-	struct commit commit = { e, bft_int(e, "view"), bft_int(e, "number"), false };
-	lane_set others = play_traitors(c->p);
+	struct commit commit = { e, bft_int(sent, "view"), bft_int(sent, "number"), false };
+	lane_set others = c->unseen;
 	for (size_t i = c->commits_n; i-- > 0;) {
 		if (c->commits[i].number != commit.number || c->commits[i].view != commit.view)
 			continue;
@@ -78,6 +79,10 @@ static void note_received(struct checker *c, const struct event *e)
 	bool is_vote = slice_is(type, "prepare") || slice_is(type, "commit") || slice_is(type, "pre_prepare") ||
 		slice_is(type, "view_change") || slice_is(type, "checkpoint");
 	struct event sent = { .text = trace_body(t, e) };
+	if (slice_is(type, "commit") && !bft_is_correct(c->p, e->src))
+		add_commit(c, e, &sent);
+	if (!is_vote && !slice_is(type, "new_view"))
+		c->unseen = play_traitors(c->p);
 	for (int node = 0; node < play_nodes(c->p); node++) {
 		if (is_vote && node != e->src)
 			continue;
@@ -210,7 +215,7 @@ static void check_prepare(const struct checker *c, const struct event *e)
 
 void pbft_need_view_changes(struct play *p)
 {
-	struct checker c = { .p = p };
+	struct checker c = { .p = p, .unseen = !play_test(p)->treason.ways ? play_traitors(p) : 0 };
 	struct slice previous = SLICE("");
 	if (!play_steps_are_exact(p) || !play_test(p)->treason.signs || lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
 		return;
@@ -227,7 +232,7 @@ void pbft_need_view_changes(struct play *p)
 		if (!bft_is_correct(p, e->src))
 			continue;
 		if (slice_is(type, "commit"))
-			add_commit(&c, e);
+			add_commit(&c, e, e);
 		else if (slice_is(type, "prepare") && c.new_views_n)
 			check_prepare(&c, e);
 		else if (slice_is(type, "view_change"))

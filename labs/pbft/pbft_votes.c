@@ -281,6 +281,7 @@ void pbft_judge_votes(struct play *p)
 {
 	need_grounds(p, need_no_belief);
 	pbft_need_no_false_state(p);
+	pbft_need_no_early_checkpoint(p);
 	ledger_judge(p);
 	need_grounds(p, need_right_time);
 	pbft_need_equal_checkpoints(p);
