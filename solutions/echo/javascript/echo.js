@@ -6,6 +6,7 @@ const dlab = require("../dlab.js");
 const node = new dlab.Node();
 
 node.on("echo", (msg) => {
+  if ((msg.body.in_reply_to ?? null) !== null) return; // a reply is never answered
   if (node.rejectMalformed(msg, "echo:any")) return;
   node.reply(msg, { type: "echo_ok", echo: msg.body.echo });
 });

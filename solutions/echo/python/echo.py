@@ -8,6 +8,8 @@ node = dlab.Node()
 
 @node.on("echo")
 def echo(msg):
+    if msg["body"].get("in_reply_to") is not None:
+        return  # a reply is never answered
     node.reply(msg, {"type": "echo_ok", "echo": msg["body"].get("echo")})
 
 

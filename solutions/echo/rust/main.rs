@@ -5,7 +5,8 @@ use dlab::{object, Node};
 fn main() {
     let mut node = Node::new();
     node.on("echo", |node, _state, msg| {
-        if !node.reject_malformed(msg, "echo:any") {
+        // A reply is never answered.
+        if msg.body["in_reply_to"].is_null() && !node.reject_malformed(msg, "echo:any") {
             node.reply(msg, object! { "type": "echo_ok", "echo": msg.body["echo"] });
         }
     });
