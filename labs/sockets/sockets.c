@@ -304,6 +304,25 @@ static void play_slow_reader(struct play *p)
 	play_sock_close(p, other);
 }
 
+/* The server is paused while the client half-closes and starts to read. So it finds the end of file and room for output
+ * together, while earlier output may still be queued. */
+static void half_close_during_pause(struct play *p, struct slice input, const char *rule)
+{
+	struct sock *s = play_sock_connect_slow(p, 0);
+	need_open(p, s);
+	play_sock_send(p, s, input);
+	play_sock_stall(p, s, RESET_STALL_MS, ANSWER_MS);
+	play_fault(p, (struct fault){ .kind = FAULT_PAUSE, .from = lane_bit(0) });
+	play_sock_half_close(p, s);
+	play_sock_release(p, s);
+	play_sock_recv(p, s, input.n, RESET_STALL_MS);
+	play_fault(p, (struct fault){ .kind = FAULT_RESUME, .from = lane_bit(0) });
+	need_end(p, s, input, ANSWER_MS, &(struct demand){ rule,
+		"a client that half-closes while output is queued gets all of its lines in order, then the incomplete last one",
+		"at end of file, append the last line to the queued output, and close only when all of it is sent" });
+	play_sock_close(p, s);
+}
+
 /* A server with backpressure sees the end of file only if the input fits into the buffers, and has output left only if
  * the kernel's do not hold it all. Those sizes vary, so several are tried. Each input ends with an incomplete line. */
 static void half_close_without_reading(struct play *p, struct slice lines, const struct demand *d)
@@ -326,6 +345,7 @@ static void half_close_without_reading(struct play *p, struct slice lines, const
 		play_sock_release(p, s);
 		need_end(p, s, input, ANSWER_MS, &all);
 		play_sock_close(p, s);
+		half_close_during_pause(p, input, d->rule);
 	}
 }
 

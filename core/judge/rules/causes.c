@@ -283,12 +283,13 @@ static const uint64_t *requests(struct play *p)
  *
  * After a message stamped 5 the receipt has at least 6, and the next event of that node 7. Only receipts count that
  * must move the clock on: a second copy may be taken for what it is. Of a vector, the clock is the node's own entry,
- * and a message must move it on when it tells of an event that was not known there. */
+ * and every message but a second copy must move it on, even one that a later message has overtaken. */
 
 struct receipt {
 	uint64_t seq;   /* of the last one that moved the clock; 0: an event since then has told a stamp */
 	int64_t clock;  /* what it shows at least */
 	uint64_t heard; /* the last event at this node that may have moved it */
+	uint64_t stale; /* the last one since that stamp that had no new entry; or 0 */
 };
 
 static bool has_news(const struct stamps *s, const int64_t *told, int node)
@@ -299,6 +300,16 @@ static bool has_news(const struct stamps *s, const int64_t *told, int node)
 	return false;
 }
 
+/* The receiver has had no message with this timestamp from this sender. */
+static bool is_first_copy(struct play *p, const struct causes *rule, const struct event *e)
+{
+	struct slice stamp = written(p, rule, e->seq);
+	for (uint64_t seq = e->seq; (seq = last_event(p, EVENT_RECV, e->src, e->dst, seq));)
+		if (slice_eq(written(p, rule, seq), stamp))
+			return false;
+	return e->src != e->dst;
+}
+
 static void note_receipt(struct play *p, struct stamps *s, const struct event *e, struct receipt *r)
 {
 	const struct causes *rule = s->rule;
@@ -307,9 +318,10 @@ static void note_receipt(struct play *p, struct stamps *s, const struct event *e
 	r->heard = e->seq;
 	if (!told)
 		return;
-	bool moves = rule->vector ? has_news(s, told, e->dst) : *told >= r->clock;
+	bool moves = rule->vector ? has_news(s, told, e->dst) || is_first_copy(p, rule, e) : *told >= r->clock;
 	if (moves && sent->arg < 0) /* nobody may have waited for an answer */
-		*r = (struct receipt){ e->seq, (rule->vector ? r->clock : *told) + 1, e->seq };
+		*r = (struct receipt){ e->seq, (rule->vector ? r->clock : *told) + 1, e->seq,
+			rule->vector && !has_news(s, told, e->dst) ? e->seq : r->stale };
 	raise_most(s, s->most[e->dst], told);
 }
 
@@ -322,6 +334,9 @@ static _Noreturn void fail_uncounted(struct play *p, const struct causes *rule, 
 			rule->key, entry, (long long)r->clock),
 		.hint = "receiving a message and sending one are separate events. Does the clock advance for each of them?",
 		.nodes = lane_bit(e->src), .t_ns = e->t_ns + 1 };
+	if (r->stale)
+		f.hint = play_text(p, "%s The message at %s had no new entry, but it was no duplicate, so it counts too", f.hint,
+			say_time(p, trace_at(play_trace(p), r->stale)->t_ns));
 	tell_way(p, rule, (uint64_t[]){ r->seq, seq }, 2, &f);
 	play_fail(p, &f);
 }
@@ -338,7 +353,7 @@ static void need_counted(struct play *p, const struct causes *rule, uint64_t sin
 	if (r->seq && now && e->kind != EVENT_STATE && own <= r->clock)
 		fail_uncounted(p, rule, r, seq);
 	if (own >= r->clock)
-		*r = (struct receipt){ 0, own, r->heard };
+		*r = (struct receipt){ 0, own, r->heard, 0 };
 }
 
 static void need_receipts(struct play *p, const struct causes *rule, const uint64_t *request)

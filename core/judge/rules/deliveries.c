@@ -234,6 +234,45 @@ static int first_difference(const struct told *a, const struct told *b)
 	return -1;
 }
 
+static bool carries(const struct trace *t, const struct event *e, struct slice value)
+{
+	struct slice body = trace_body(t, e);
+	return body.n && memmem(body.s, body.n, value.s, value.n);
+}
+
+/* The node crashed with the request unanswered, and sent its value again before any message or client had told it that
+ * value. Returns that message; 0: none. */
+static uint64_t resubmission(struct play *p, const struct op *given, struct slice value, uint64_t until)
+{
+	const struct trace *t = play_trace(p);
+	bool crashed = false;
+	for (uint64_t seq = given->call_seq; seq < until && (crashed || seq != given->return_seq); seq++) {
+		const struct event *e = trace_at(t, seq);
+		crashed |= e->kind == EVENT_KILL && event_lane(e) == given->node;
+		if (crashed && (e->kind == EVENT_RECV || e->kind == EVENT_CALL) && e->dst == given->node && carries(t, e, value))
+			return 0;
+		if (crashed && e->kind == EVENT_SEND && e->src == given->node && carries(t, e, value))
+			return seq;
+	}
+	return 0;
+}
+
+static const char *hint_for_duplicate(struct play *p, const struct room *r, const struct given *g,
+	const struct op *read)
+{
+	for (const struct given *same = r->given; same < r->given + r->given_n; same++) {
+		uint64_t again = slice_eq(same->value, g->value) ? resubmission(p, same->op, g->value, read->return_seq) : 0;
+		if (again)
+			return play_text(p, "%s crashed with this message pending, and sent it again after the restart (%s). Did the "
+				"message keep its ID, so that the receiver can recognize it?", play_node_name(p, same->op->node),
+				hint_cite(p, again));
+	}
+	return play_text(p, "%s. How does a node recognize a message that it already has?",
+		suspect_duplicate(p, lane_bit(read->node), g->op->call_seq, read->return_seq) ?
+		"both the network and your retransmissions create duplicates" :
+		"the network sent this node no duplicate, but a retransmission or a second path also creates one");
+}
+
 static void need_once(struct play *p, struct room *r, const struct told *t)
 {
 	memset(r->place, -1, r->given_n * sizeof *r->place);
@@ -245,10 +284,7 @@ static void need_once(struct play *p, struct room *r, const struct told *t)
 					r->given[t->value[i]].again ? " for each time that it was posted" : ""),
 				.seen = play_text(p, "%s returned it in positions %d and %d at %s", node_of(p, t), r->place[t->value[i]] + 1,
 					i + 1, say_time(p, t->read->return_ns)),
-				.hint = play_text(p, "%s. How does a node recognize a message that it already has?",
-					suspect_duplicate(p, lane_bit(t->read->node), given->call_seq, t->read->return_seq) ?
-					"both the network and your retransmissions create duplicates" :
-					"the network sent this node no duplicate, but a retransmission or a second path also creates one"));
+				.hint = hint_for_duplicate(p, r, &r->given[t->value[i]], t->read));
 		r->place[t->value[i]] = i;
 	}
 }

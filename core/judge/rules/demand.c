@@ -183,8 +183,11 @@ void need_end(struct play *p, struct sock *s, struct slice want, int64_t idle_ms
 {
 	play_sock_recv_eof(p, s, idle_ms);
 	const char *seen = say_instead(p, s, want, idle_ms);
-	if (!seen && sock_state(s) == SOCK_BROKEN)
-		seen = play_text(p, "%s received all expected data, then %s", sock_name(s), say_stopped(p, s, idle_ms));
+	if (sock_state(s) == SOCK_BROKEN && bytes_alike(sock_got(s), want) == sock_got(s).n)
+		sock_fail(p, s, &(struct demand){ d->rule, d->expected,
+			"the connection ended with a reset, which discards unsent output. close() sends a reset if SO_LINGER is set to 0, "
+			"or if input is still unread" },
+			seen ? seen : play_text(p, "%s received all expected data, then %s", sock_name(s), say_stopped(p, s, idle_ms)));
 	if (!seen && sock_state(s) != SOCK_EOF)
 		sock_fail(p, s, &(struct demand){ d->rule, d->expected,
 			"read() returns 0 at end of file, and again on every later call. Does the node notice that, and close the "

@@ -46,6 +46,13 @@ static int restarts_between(struct play *p, const struct op *a, const struct op 
 	return restarts;
 }
 
+/* From 2^53 on, a double cannot hold every integer. */
+static bool may_be_rounded(struct play *p, struct slice value)
+{
+	double number = strtod(play_text(p, "%.*s", (int)value.n, value.s), NULL);
+	return number >= 0x1p53 || number <= -0x1p53;
+}
+
 static const char *hint_for(struct play *p, const struct op *a, const struct op *b, uint64_t restart)
 {
 	if (a->node != b->node)
@@ -69,13 +76,17 @@ static _Noreturn void fail_twice(struct play *p, const char *key, const struct g
 	const char *first = play_node_name(p, x->node), *second = play_node_name(p, y->node);
 	uint64_t restart = x->node == y->node ? last_event(p, EVENT_START, x->node, LANE_NONE, y->return_seq) : 0;
 	restart = restart > x->return_seq ? restart : 0;
+	const char *hint = hint_for(p, x, y, restart);
+	if (x->node == y->node && !restart && may_be_rounded(p, json_member(y->answer, key)))
+		hint = play_text(p, "this number exceeds 2^53, where a double rounds neighbouring integers to the same value. Does "
+			"it pass through a double? If not: %s", hint);
 	FAIL_OPS(p, OPS(y), .rule = play_text(p, "uniqueness: no %s is issued twice", key),
 		.expected = play_text(p, "%zu distinct values for %zu requests", n, n),
 		.seen = play_text(p, "%s returned %s at %s, and %s at %s%s. Duplicates in this run: %zu", first,
 			play_quote(p, json_member(y->answer, key)), say_time(p, x->return_ns),
 			x->node == y->node ? "again" : play_text(p, "%s returned the same value", second), say_time(p, y->return_ns),
 			restart ? ", after a restart" : "", twice),
-		.hint = hint_for(p, x, y, restart), .nodes = lane_bit(x->node), .evidence = { x->return_seq, restart });
+		.hint = hint, .nodes = lane_bit(x->node), .evidence = { x->return_seq, restart });
 }
 
 void need_distinct(struct play *p, const struct distinct *d)

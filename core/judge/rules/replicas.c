@@ -310,6 +310,11 @@ static const char *lost_hint(struct play *p, const struct replica_run *run, cons
 	const struct set_value *v)
 {
 	lane_set all = lanes_all_nodes(play_lanes(p));
+	if (v->lost_on & lane_bit(add->node) && add->status == OP_OK &&
+		!suspect_crash(p, lane_bit(add->node), add->call_seq, trace_count(play_trace(p))))
+		return play_text(p, "%s acknowledged this value, but does not return it itself. Is it never stored, or mistaken for "
+			"a duplicate?%s", play_node_name(p, add->node),
+			v->value != (int32_t)v->value ? " It needs more than 32 bits: is it truncated in a comparison?" : "");
 	if (next_carrier(p, EVENT_DROP, add->call_seq, v->value, v->lost_on))
 		return "the network drops messages without telling the sender. How does the sender detect a loss, and does it "
 			"retransmit?";
@@ -379,7 +384,7 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 		way = play_text(p, "; a message carrying it from %s to %s was lost at %s%s",
 			play_node_name(p, trace_at(play_trace(p), drop)->src), to, say_time(p, trace_at(play_trace(p), drop)->t_ns),
 			say_again(p, trace_at(play_trace(p), drop), v->value, &hint));
-	else if (!next_carrier(p, EVENT_SEND, add->call_seq, v->value, lane_bit(node)))
+	else if (node != add->node && !next_carrier(p, EVENT_SEND, add->call_seq, v->value, lane_bit(node)))
 		way = play_text(p, "; no message sent to %s contains %lld", to, (long long)v->value);
 	uint64_t had = node == add->node ? add->call_seq :
 		next_carrier(p, EVENT_RECV, add->call_seq, v->value, lane_bit(node));

@@ -4,6 +4,7 @@
  * that value, or had confirmed it, before: then the other must go. A write *may have seen* another one when messages
  * can have brought word of it: only then may the other go. Between the two lies what nobody sees from outside. */
 #include "canon.h"
+#include "carried.h"
 #include "ints.h"
 #include "kit.h"
 #include "suspects.h"
@@ -205,6 +206,36 @@ static const char *hint_for_stopped(struct play *p, const struct op *write, cons
 		crash ? play_text(p, " Does it survive a restart? %s", say_event(p, crash)) : "");
 }
 
+/* The value was sent to the node of the read, but every such message was lost. Returns the last loss; else NULL. */
+static const struct event *lost_on_the_way(struct play *p, int64_t value, const struct op *write, const struct op *read)
+{
+	const struct event *last = NULL, *e;
+	lane_set to = lane_bit(read->node);
+	if (write->node == read->node || next_carrying(p, EVENT_RECV, value, write->call_seq, read->return_seq, ANY_LANE, to))
+		return NULL;
+	while ((e = next_carrying(p, EVENT_DROP, value, last ? last->seq + 1 : write->call_seq, read->return_seq,
+		ANY_LANE, to)))
+		last = e;
+	return last;
+}
+
+static void need_arrived(struct play *p, const struct siblings *v, size_t read, const struct op *write)
+{
+	const struct op *op = v->read[read];
+	const struct event *drop = op->final ? lost_on_the_way(p, value_of(v, write), write, op) : NULL;
+	if (!drop)
+		return;
+	const char *to = play_node_name(p, op->node);
+	FAIL_OPS(p, OPS(write, op), .rule = "convergence: all replicas eventually return the same values",
+		.kind = FINDING_LIVENESS,
+		.expected = play_text(p, "%lld reaches %s, because no causally later write has replaced it",
+			(long long)value_of(v, write), to),
+		.seen = play_text(p, "%s; every message that carried it to %s was lost, the last one from %s at %s; then %s",
+			say_write(p, v, write), to, play_node_name(p, drop->src), say_time(p, drop->t_ns), say_read(p, v, read)),
+		.hint = "this write never arrived. Is it retransmitted after a loss, until the receiver has this very version? An "
+			"acknowledgement of an older version can arrive late", .evidence = { drop->seq });
+}
+
 static void need_kept(struct play *p, const struct siblings *v, size_t read)
 {
 	for (size_t i = 0; i < v->writes; i++) {
@@ -212,6 +243,7 @@ static void need_kept(struct play *p, const struct siblings *v, size_t read)
 		if (old->status != OP_OK || shows(v, read, value_of(v, old)) || !has_heard(v, op, old) ||
 			may_be_replaced(p, v, old, op))
 			continue;
+		need_arrived(p, v, read, old);
 		bool came = was_known(p, old->call_seq, op->return_seq, PAST_POSSIBLE);
 		const struct op *other = came ? rival(v, read, old) : NULL;
 		const char *way = other ? play_text(p, "%s, and %s", say_write(p, v, old), say_write(p, v, other)) :
