@@ -407,7 +407,10 @@ static void check_stock(struct play *p, int service)
 	FAIL_OPS(p, OPS(op), .rule = "Conservation: a service has sold exactly the units of the booked trips",
 		.expected = play_text(p, "%s at the %s service", say_stock(p, want), service_names[service]),
 		.seen = say_answer(p, op),
-		.hint = got.free > want.free ?
+		.hint = got.free == want.free && got.held > 0 ?
+			"units of booked trips are still held. Does confirm move them to sold?"
+			IF_RESTART(" Is that saved before confirm_ok?") :
+			got.free > want.free ?
 			"too many units are free. Was a step compensated twice, or a booked trip compensated?"
 			IF_RESTART(" Is each sale saved?") :
 			"too few units are free. Was a duplicate request executed, or a trip forgotten after it had begun?");
