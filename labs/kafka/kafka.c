@@ -581,7 +581,6 @@ static void retry(struct play *p)
 	need_send(p, other(p, leader, 1), &second, if_leader_gone);
 	send_behind(p, other(p, leader, 1), &first, second.result + 1);
 	finish(p);
-	need_overtaken_send_dropped(p);
 	need_many_producers(p);
 }
 

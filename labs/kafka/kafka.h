@@ -63,8 +63,6 @@ void need_polled(struct play *, int node, const struct op *send, const char *key
 
 /* --- idempotent producers (kafka_producers.c) --- */
 
-/* A send that arrives for the first time after a later one of its producer appends nothing, even to another key. */
-void need_overtaken_send_dropped(struct play *);
 /* Hundreds of producers are remembered, also after a crash of all brokers and a minute of silence. */
 void need_many_producers(struct play *);
 

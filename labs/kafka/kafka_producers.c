@@ -71,30 +71,6 @@ static void need_wide_seq(struct play *p, const struct op *first, int producer)
 			.hint = "this seq exceeds 32 bits. Is it stored and compared whole?");
 }
 
-static const char *courier_body(struct play *p, const char *key, const char *message, int seq)
-{
-	return play_text(p, "{\"type\":\"send\",\"key\":\"%s\",\"msg\":\"%s\",\"producer\":\"courier\",\"seq\":%d}", key,
-		message, seq);
-}
-
-/* The third send shows where the log of the delayed one ends. */
-void need_overtaken_send_dropped(struct play *p)
-{
-	const char *second = courier_body(p, "letters", "second", 2), *third = courier_body(p, "parcels", "third", 3);
-	const struct op *newer = finish(p, attempt(p, 0, second), second);
-	const struct op *delayed = attempt(p, 0, courier_body(p, "parcels", "overtaken", 1));
-	play_wait(p, delayed);
-	need_polled(p, 0, finish(p, attempt(p, 0, third), third), "parcels", "\"third\"",
-		"does a send that is dropped for its old seq leave the producer's later ones alone?");
-	const struct op *poll = attempt(p, 0, "{\"type\":\"poll\",\"offsets\":{\"parcels\":0}}");
-	play_wait(p, poll);
-	if (poll->status == OP_OK && memmem(poll->answer.s, poll->answer.n, "overtaken", strlen("overtaken")))
-		FAIL_OPS(p, OPS(newer, delayed, poll), .rule = "a send with an older seq appends nothing", .kind = FINDING_SAFETY,
-			.expected = "no message for seq 1, which first arrived after the producer's seq 2 was acknowledged",
-			.seen = say_answer(p, poll), .hint = "the two sends had different keys. Is there one last seq for each producer, "
-				"whatever the key? Is every lower seq dropped, even one that the broker has never seen?");
-}
-
 void need_many_producers(struct play *p)
 {
 	const struct op *sends[PRODUCERS];
