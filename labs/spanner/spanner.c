@@ -516,10 +516,30 @@ static void commit_locally(struct play *p, int fast, int slow, const char *hint)
 				"shard?");
 }
 
+/* A lost message makes one phase outlast the clocks' uncertainty. A wait that began before that phase is then over. */
+static void commit_after_loss(struct play *p, int fast, int slow, const char *type)
+{
+	int64_t key = fresh_key(p, slow);
+	const struct txn_micro append = { .f = TXN_APPEND, .key = key, .value = 1 }, read = { .f = TXN_READ, .key = key };
+	const char *resend = play_text(p, "one %s message was lost. Is every request repeated after 250 ms?", type);
+	lose_next(p, scene_all(p), scene_all(p), type);
+	const struct op *writer = need_commit(p, txn_send(p, fast, &append, 1), resend);
+	const struct op *reader = need_commit(p, txn_send(p, slow, &read, 1), resend);
+	if (!txn_of(p, reader)->micro[0].list_n)
+		FAIL_OPS(p, OPS(writer, reader), .rule = EXTERNAL_CONSISTENCY, .kind = FINDING_SAFETY,
+			.expected = play_text(p, "[1], because %s, whose clock is faster, had acknowledged the append",
+				play_node_name(p, fast)),
+			.seen = play_text(p, "%s. The append was slow, because one %s message was lost", say_answer(p, reader), type),
+			.hint = "does the commit wait last until earliest > commit_ts, however long the earlier phases took? Time that "
+				"passed before commit_ts was chosen does not count");
+	play_heal(p);
+}
+
 /* A reader with a slow clock follows a writer with a fast one. The third node is down, so it cannot be an oracle. */
 static void play_commit_wait(struct play *p)
 {
 	static const char hint[] = "the third node is down. With epsilon_ms, do timestamps come from the node's own clock?";
+	static const char *const lost[] = { [N1] = "prewrite", [N2] = "read", [N3] = "prewrite_ok" };
 	int skew_ms = play_time_is_exact(p) ? WIDEST_SKEW_MS : SKEW_MS;
 	begin(p);
 	for (int down = N1; down <= N3; down++) {
@@ -536,6 +556,8 @@ static void play_commit_wait(struct play *p)
 				.seen = play_text(p, "%s. Its clock is %d ms behind the writer's", say_answer(p, reader), 2 * skew_ms),
 				.hint = hint_for(p, &(struct txn_anomaly){ .order = TXN_REAL_TIME }));
 		commit_locally(p, fast, slow, hint);
+		if (play_time_is_exact(p))
+			commit_after_loss(p, fast, slow, lost[down]);
 		need_isolation(p);
 		play_start(p, down);
 	}
