@@ -4,6 +4,7 @@
  * metadata server's list of replicas as a claim, and reads each replica while the nodes are isolated. */
 #include "kit.h"
 #include "dfs_load.h"
+#include "dfs_overlaps.h"
 #include "dfs_steps.h"
 #include "proto.h"
 #include "scene.h"
@@ -286,6 +287,7 @@ static void need_no_allocation(struct play *p)
 static void play_rack_failure(struct play *p)
 {
 	lane_set rack = dfs_rack(p, play_one(p, dfs_data_nodes(p)));
+	dfs_interrupt_repair(p);
 	dfs_write_blocks(p, 4, false, DFS_DIGITS);
 	scene_kill(p, rack);
 	dfs_need_soon_for_all(p, dfs_is_readable);
@@ -353,6 +355,7 @@ static void need_lasting_deletion(struct play *p)
 static void play_stale(struct play *p)
 {
 	commit_slowly(p);
+	dfs_write_during_collection(p);
 	if (play_time_is_exact(p))
 		commit_after_restart(p);
 	dfs_write_blocks(p, 6, false, DFS_DIGITS);
