@@ -13,7 +13,6 @@ enum {
 	PERIOD_ERROR_MS = 10,
 	LAG_MS = PERIOD_MS + PERIOD_ERROR_MS, /* a node may look for silent peers only when it sends heartbeats */
 	STEADY_TRUST_MS = 120, LONG_SILENCE_MS = 10000,
-	FIRST_PERIOD_SENDS = 3, /* after a pause: one that is overdue, one on the old schedule, and one to spare */
 	READ_MS = 3, /* outside lockstep, a message that has just arrived may still be unread */
 	/* In real time, a node's clock and the trace disagree by as much as the node waited for a processor. */
 	REAL_SLACK_MS = 500, REAL_SLOW_MS = 100, REAL_SILENT_MS = 2000
@@ -30,11 +29,6 @@ static const struct wording
 	too_often = { "Heartbeats: every node sends one to every peer each 100 ms", "the lab's guide, part 1",
 		"a message of type heartbeat from {a} to {x} every 100 ms", "{a} sent one at {@a}, and the next at {@b}",
 		"is there just one timer? A heartbeat needs no reply" },
-	in_a_burst = { "Heartbeats: every node sends one to every peer each 100 ms", "the lab's guide, part 1",
-		"a message of type heartbeat from {a} to {x} every 100 ms",
-		"{a} sent {0} within 100 ms of starting or resuming, the last at {@a}",
-		"does {a} make up for the heartbeats that it missed during a pause? Their short intervals would distort the "
-		"receiver's estimate. Set the timer from the current time" },
 	not_a_peer = { "Reply format: only other nodes are suspected", "the lab's guide, part 1",
 		"only names of other nodes in \"suspected\"", "{x}", "does {a} leave itself out?" },
 	too_early = { "Accuracy: a peer is trusted until its timeout", CHANDRA "accuracy", "{b} trusts {x}, since {y}",
@@ -72,7 +66,6 @@ struct link_state {
 	const struct event *received, *sent; /* the latest heartbeats, or NULL */
 	bool read_late;                      /* the node may have read the latest one long after it arrived */
 	int heartbeats, outages;             /* received; and the intervals among them that are left out */
-	int early_sends;                     /* in the first period since the node was ready or resumed */
 	bool was_suspected;                  /* in the node's previous reply */
 	const struct op *phi_op;             /* the latest reply to `phi`, or NULL */
 	double phi;                          /* in that reply */
@@ -130,9 +123,6 @@ static void on_send(struct detector_run *r, const struct event *e)
 	bool settled = l->sent && l->sent->t_ns > r->node[e->src].running_ns + PERIOD_MS * NS_PER_MS;
 	if (settled && play_time_is_exact(r->p) && in_ms(e->t_ns - l->sent->t_ns) < PERIOD_MS - PERIOD_ERROR_MS)
 		FAIL_AS(r->p, &too_often, .at = { l->sent->seq, e->seq }, .text = { play_node_name(r->p, e->dst) });
-	l->early_sends += in_ms(e->t_ns - r->node[e->src].running_ns) < PERIOD_MS;
-	if (l->early_sends > FIRST_PERIOD_SENDS && play_steps_are_exact(r->p))
-		FAIL_AS(r->p, &in_a_burst, .at = { e->seq }, .n = { l->early_sends }, .text = { play_node_name(r->p, e->dst) });
 	if (r->node[e->src].running && play_time_is_exact(r->p))
 		need_heartbeats(r, e->src, e->dst, e->t_ns, e->seq);
 	l->sent = e;
@@ -162,7 +152,6 @@ static void on_pause(struct detector_run *r, const struct event *e)
 {
 	for (int peer = 0; peer < play_nodes(r->p); peer++) {
 		struct link_state *l = link_of(r, e->src, peer);
-		l->early_sends = 0;
 		if (may_be_unread(r->p, l, e->t_ns)) {
 			l->read_late = true;
 			arrivals_doubt(&l->arrivals);

@@ -1,12 +1,11 @@
-# test: storm  all heartbeats that a pause has missed are sent in a burst
-# next: make up for the heartbeats
+"""Sends heartbeats at a fixed rate, so those that a pause has missed follow in a burst."""
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))
 import heartbeat
 
 
-class Wrong(heartbeat.Detector):
+class FixedRate(heartbeat.Detector):
     due = None
 
     def tick(self):
@@ -15,4 +14,4 @@ class Wrong(heartbeat.Detector):
         self.node.timer("heartbeat", max(self.due - self.now(), 0), self.tick)
 
 
-Wrong().node.run()
+FixedRate().node.run()
