@@ -454,26 +454,6 @@ static void churn(struct play *p, bool is_first)
 	need_answers(p, 100);
 }
 
-static void look_up_everywhere(struct play *p, int target)
-{
-	for (lane_set nodes = kad_overlay(p)->members; nodes; nodes &= nodes - 1)
-		kad_check_lookup(p, kad_ask(p, lane_first(nodes), play_text(p, "{\"type\":\"lookup\",\"target\":%d}", target)));
-}
-
-/* Lookups time out on a node. After it has returned, they must find it again. */
-static void crash_and_return(struct play *p)
-{
-	const struct overlay *o = kad_overlay(p);
-	int node = play_one(p, o->members);
-	crash_node(p, node);
-	if (play_is_up(p, node))
-		return;
-	look_up_everywhere(p, o->id[node]);
-	join_via(p, node, o->members);
-	play_for(p, KAD_RETURN_MS);
-	look_up_everywhere(p, o->id[node]);
-}
-
 /* The general storm would leave Kademlia's fault model: it crashes any number of nodes at once, and its partitions
  * split the overlay for good. */
 static void play_storm(struct play *p)
@@ -487,9 +467,6 @@ static void play_storm(struct play *p)
 		await_repair(p, 0, 0);
 	}
 	kad_need_gets(p);
-	if (play_time_is_exact(p) && lane_set_count(kad_overlay(p)->members) > FEWEST_MEMBERS &&
-		rng_below(play_rng(p), 5) == 0)
-		crash_and_return(p);
 }
 
 static bool may_crash(struct play *p, int node)

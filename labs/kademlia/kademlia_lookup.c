@@ -139,18 +139,7 @@ static bool is_undisturbed(struct play *p, const struct op *op, const struct tra
 	return t->queries == lane_set_count(t->asked);
 }
 
-/* The nodes that have restarted so recently that a query to their previous incarnation may only just have timed out. */
-static lane_set just_restarted(struct play *p, const struct op *op)
-{
-	lane_set nodes = 0;
-	for (lane_set left = kad_overlay(p)->crashed; left; left &= left - 1) {
-		uint64_t start = last_event(p, EVENT_START, lane_first(left), lane_first(left), op->return_seq);
-		if (!start || op->call_ns - trace_at(play_trace(p), start)->t_ns < KAD_RETURN_MS * NS_PER_MS)
-			nodes |= lane_bit(lane_first(left));
-	}
-	return nodes;
-}
-
+/* A node may remember a timeout (Kademlia, section 4.1), and so pass over one that has crashed and returned. */
 static lane_set live_candidates(struct play *p, const struct op *op, const struct transcript *t)
 {
 	const struct overlay *o = kad_overlay(p);
@@ -159,7 +148,7 @@ static lane_set live_candidates(struct play *p, const struct op *op, const struc
 		if (t->told_at[node] && (play_steps_are_exact(p) ||
 			trace_at(play_trace(p), t->told_at[node])->t_ns + NS_PER_MS < op->return_ns))
 			known |= lane_bit(node);
-	return known & o->members & (~just_restarted(p, op) | t->replied | lane_bit(op->node));
+	return known & o->members & (~o->crashed | t->replied | lane_bit(op->node));
 }
 
 /* The first message that could be a store. The lookup may have ended there, and need not heed later replies. */
@@ -197,9 +186,7 @@ static void need_no_closer_candidate(struct play *p, const struct op *op, const 
 		.expected = play_text(p, "the result for target %d includes %s, which is alive", t->target, kad_say_node(p, node)),
 		.seen = play_text(p, "%s, although %s", say_answer(p, op), node == op->node ? "it is itself a candidate" :
 			play_text(p, "it had learned of that node when %s", say_event(p, t->told_at[node]))),
-		.hint = o->crashed & ~t->asked & lane_bit(node) && node != op->node ?
-			"that node has crashed and returned, and this lookup never asked it. Does a timeout exclude a node only for the "
-			"rest of one lookup?" : t->asked & o->crashed ?
+		.hint = t->asked & o->crashed ?
 			"one of the queried nodes has crashed. Does the lookup continue with the next candidate after a timeout?" :
 			"does every contact in a reply become a candidate, as well as this node itself? Does each lookup have "
 			"its own state?",

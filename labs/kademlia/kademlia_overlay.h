@@ -8,7 +8,6 @@
 #include "kit.h"
 
 enum { KAD_BITS = 16, KAD_IDS = 1 << KAD_BITS, KAD_K = 4, KAD_MAX_KEYS = 512, KAD_GET_ATTEMPTS = 3 };
-enum { KAD_RETURN_MS = 1500 }; /* after a restart, until lookups must no longer pass over the node */
 
 /* What the grader knows of one node's routing table. */
 struct table {

@@ -1,5 +1,4 @@
-# test: storm  a node that has timed out is excluded until it sends a message
-# next: only for the rest of one lookup
+"""Excludes a node that has timed out from all lookups, until that node sends a message."""
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))
@@ -15,7 +14,7 @@ class Excluding(Lookup):
         return super().closest()
 
 
-class Wrong(Kademlia):
+class Remembering(Kademlia):
     lookup_class = Excluding
 
     def evict(self, name):
@@ -27,4 +26,4 @@ class Wrong(Kademlia):
         super().observe(name, id, may_probe)
 
 
-main(Wrong)
+main(Remembering)
