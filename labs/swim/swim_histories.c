@@ -4,7 +4,7 @@
 #include "scene.h"
 
 enum {
-	POLL_MS = 250,
+	POLL_MS = 250, STEP_MS = 50,
 	FOUND = 10, EACH_DOUBLING = 8, /* periods */
 	SHORT_PAUSE_MS = 5 * SWIM_PERIOD_MS,
 	GOSSIP_MS = 3000, /* for an update to reach everyone */
@@ -151,6 +151,41 @@ static void raise_incarnation(struct play *p, int node)
 	play_for(p, GOSSIP_MS);
 }
 
+/* Polls `witness` until this list of its reply names the node, or for a few periods. */
+static void await_listed(struct play *p, int witness, const char *list, int node)
+{
+	for (int ms = 0; ms < SHORT_PAUSE_MS; ms += STEP_MS) {
+		play_for(p, STEP_MS);
+		const struct op *op = play_ask(p, witness, "{\"type\":\"members\"}");
+		need_answer(p, op);
+		need_keys(p, op);
+		const json_t *names = json_get(play_answer(p, op), list);
+		for (size_t i = 0; i < json_array_size(names); i++) {
+			const char *name = json_string_value(json_array_get(names, i));
+			if (name && strcmp(name, play_node_name(p, node)) == 0)
+				return;
+		}
+	}
+}
+
+/* A removed node returns and crashes, and only one member sees that. This witness crashes after it has passed on its
+ * suspicion. The others may then list the node again, so their lists are read only when they must have removed it. */
+static void return_unseen(struct play *p, int node)
+{
+	int witness = play_one(p, scene_all(p) & ~lane_bit(node));
+	lane_set others = scene_all(p) & ~lane_bit(node) & ~lane_bit(witness);
+	play_cut_off(p, others);
+	play_start(p, node);
+	await_listed(p, witness, "alive", node);
+	play_kill(p, node);
+	await_listed(p, witness, "suspected", node);
+	play_heal(p);
+	play_for(p, 2 * SWIM_PERIOD_MS);
+	play_kill(p, witness);
+	play_for(p, swim_detection_ms(p));
+	observe(p, others, POLL_MS);
+}
+
 void swim_play_relapse(struct play *p)
 {
 	lane_set all = scene_all(p), node = play_some(p, all, 1);
@@ -161,6 +196,8 @@ void swim_play_relapse(struct play *p)
 	scene_start(p, node);
 	observe(p, all, swim_detection_ms(p) + POLL_MS);
 	crash(p, rng_below(play_rng(p), 2) ? node : all & ~node, all);
+	if (play_time_is_exact(p) && !play_is_up(p, lane_first(node)))
+		return_unseen(p, lane_first(node));
 }
 
 /* A node joins through the previous one, or through the same member as that did. Both know the whole group. */

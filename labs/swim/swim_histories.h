@@ -20,7 +20,7 @@ void swim_play_pauses(struct play *);
  * again, crashes, or is the only survivor. */
 void swim_play_comeback(struct play *);
 /* One node is removed after a crash, and restarts. Then it crashes again, or all the others do. Sometimes it has a high
- * incarnation number from many pauses. */
+ * incarnation number from many pauses. After a second crash, it returns briefly, and only one member sees that. */
 void swim_play_relapse(struct play *);
 /* Nodes join a group whose founders are the first nodes, and one may leave. Then one crashes, or all but one. */
 void swim_play_growth(struct play *);

@@ -170,6 +170,10 @@ static const char *hint_for_late(struct views_run *r, int who, int whom)
 {
 	const char *name = play_node_name(r->p, whom);
 	uint64_t turn = sights_turn(r->sights, whom);
+	if (r->talk[whom].dropped && suspects(r, who, whom) && last_event(r->p, EVENT_KILL, whom, LANE_NONE, turn))
+		return play_text(r->p, "%s has crashed before, and %s still suspects it. Does every suspicion start a timer, even "
+			"of a member that was last known as dead? Does the right update win when two conflict?", name,
+			play_node_name(r->p, who));
 	if (r->talk[whom].dropped)
 		return play_text(r->p, "another node has removed it, but %s has not. Are updates piggybacked and forwarded "
 			"often enough, and does the right one win when two conflict?", play_node_name(r->p, who));
@@ -222,6 +226,17 @@ static const char *hint_for_newcomer(struct views_run *r, int who)
 		"%s has joined or returned. How does it obtain the full membership list?", play_node_name(r->p, who));
 }
 
+static const char *hint_for_paused(struct views_run *r, int whom)
+{
+	const struct trace *t = play_trace(r->p);
+	uint64_t pause = sights_turn(r->sights, whom), resume = last_event(r->p, EVENT_RESUME, whom, LANE_NONE, pause);
+	bool recent = resume && trace_at(t, pause)->t_ns - trace_at(t, resume)->t_ns < r->v->dead_ms * NS_PER_MS;
+	return play_text(r->p, "%s was declared dead during a short pause. %sIs a node suspected first, and is the "
+		"suspicion timeout long enough?", play_node_name(r->p, whom), !recent ? "" :
+		play_text(r->p, "It had survived a pause that ended at %s. Was the old suspicion timer still running? Each "
+			"suspicion needs the full timeout. ", say_time(r->p, trace_at(t, resume)->t_ns)));
+}
+
 static const char *hint_for_returned(struct views_run *r, int by, int whom)
 {
 	const char *name = play_node_name(r->p, whom);
@@ -241,8 +256,7 @@ static const char *hint_for_returned(struct views_run *r, int by, int whom)
 		return play_text(r->p, "the others still consider %s dead. Does it learn this, and refute it with a higher "
 			"incarnation number?", name);
 	case EVENT_PAUSE:
-		return play_text(r->p, "%s was declared dead during a short pause. Is a node suspected first, and is the "
-			"suspicion timeout long enough?", name);
+		return hint_for_paused(r, whom);
 	default:
 		return play_text(r->p, "%s was only paused. Did it learn that it was suspected, and did its refutation reach "
 			"the others with a higher incarnation number?", name);
