@@ -113,6 +113,17 @@ static bool has_drifted(struct play *p, const struct op *op)
 	return false;
 }
 
+/* The node's latest message from the server, if it answers a request that was not the node's latest; otherwise 0. */
+static uint64_t late_reply(struct play *p, const struct op *op)
+{
+	const struct trace *t = play_trace(p);
+	uint64_t arrival = last_event(p, EVENT_RECV, TIME_SERVER, op->node, op->return_seq);
+	const struct event *reply = arrival ? trace_message(t, trace_at(t, arrival)->msg) : NULL;
+	const struct event *cause = reply && reply->cause ? trace_at(t, reply->cause) : NULL;
+	const struct event *request = cause && cause->kind == EVENT_RECV ? trace_message(t, cause->msg) : NULL;
+	return request && last_event(p, EVENT_SEND, op->node, TIME_SERVER, arrival) > request->seq ? arrival : 0;
+}
+
 static const char *hint_for_miss(struct play *p, const struct op *op, int64_t error)
 {
 	if (op->node == TIME_SERVER)
@@ -120,6 +131,12 @@ static const char *hint_for_miss(struct play *p, const struct op *op, int64_t er
 	if (error < -REAL_ACCURACY_MS || error > REAL_ACCURACY_MS)
 		return "does the interval depend on this node's wall clock? That clock is wrong and can jump. Use the server's "
 			"time and the monotonic clock, and reply with error 11 until you have a sample";
+	bool beyond_drift = -error * NS_PER_MS > op->return_ns / 10;
+	uint64_t late = beyond_drift ? late_reply(p, op) : 0;
+	if (late)
+		return play_text(p, "drift cannot explain this much. The server's reply at %s arrived after the node had sent a "
+			"newer request. Is each reply paired with the send time of its own request? Does the interval cover that "
+			"whole round trip?", say_time(p, trace_at(play_trace(p), late)->t_ns));
 	if (has_drifted(p, op))
 		return "does the interval widen on both sides as its sample ages? This node's clock can drift by 5%, during "
 			"the round trip too. A slow clock needs 1 / 0.95, which is more than 1.05";
@@ -283,6 +300,19 @@ static void need_causality(struct play *p, const struct op *b)
 	}
 }
 
+static const char *hint_for_counter(struct play *p, const struct op *op)
+{
+	const struct clock_op *c = data(op);
+	const struct op *other, *previous = NULL;
+	for (size_t i = 0; (other = next_ok(p, &i)) != op;)
+		previous = other->node == op->node && (is(other, "tick") || is(other, "observe")) ? other : previous;
+	if (previous && is(op, "observe") && c->issued.physical == c->given.physical &&
+		data(previous)->issued.physical < c->given.physical)
+		return play_text(p, "the request's %s moved physical forward from %s. Is logical then the received counter plus 1, "
+			"whatever the node's own counter was?", say_timestamp(p, c->given), say_timestamp(p, data(previous)->issued));
+	return "does logical restart at 0 when the wall clock moves physical forward?";
+}
+
 /* The paper bounds the counter by the number of earlier events with the same physical part. Some implementations count
  * a request and its reply as two events. */
 static void need_small_counter(struct play *p, const struct op *op)
@@ -296,7 +326,7 @@ static void need_small_counter(struct play *p, const struct op *op)
 		FAIL_OPS(p, OPS(op), .rule = "the counter stays small",
 			.expected = play_text(p, "a counter near the number of events with this physical part, which is at most %lld",
 				(long long)events),
-			.seen = say_issued(p, op), .hint = "does logical restart at 0 when the wall clock moves physical forward?");
+			.seen = say_issued(p, op), .hint = hint_for_counter(p, op));
 }
 
 void clock_sync_need_hlc(struct play *p)

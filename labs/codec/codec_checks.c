@@ -44,6 +44,10 @@ static const char *with_sizes(struct play *p, const struct op *op, const char *h
 {
 	enum { MANY_UNKNOWN = 8, LONG_REQUEST = 1000 };
 	const struct account *a = &((const struct expectation *)op->data)->account;
+	uint64_t highest = a->unknown_n ? a->unknown[a->unknown_n - 1].number : 0;
+	if (highest << 3 > INT32_MAX)
+		hint = play_text(p, "%s%s The record has field number %llu, whose tag does not fit a signed 32-bit integer", hint,
+			hint[strlen(hint) - 1] == '?' ? "" : ".", (unsigned long long)highest);
 	if (a->unknown_n <= MANY_UNKNOWN && op->request.n < LONG_REQUEST)
 		return hint;
 	return play_text(p, "%s%s This request is also large, with %zu bytes of JSON%s, so check for fixed limits", hint,

@@ -243,8 +243,9 @@ static const char *bully_hint(struct play *p, int top, const struct op *dissent)
 	return play_text(p, "%s never announced itself. What starts an election there, and what ends it?", name);
 }
 
-/* The latest election token that skipped the node, if it has had none since; otherwise 0. */
-static uint64_t last_skip(struct play *p, int node)
+/* The latest election token that skipped the node, if it has had none since; otherwise 0. `own`: one that it has sent
+ * counts too. */
+static uint64_t last_skip(struct play *p, int node, bool own)
 {
 	const struct trace *t = play_trace(p);
 	uint64_t start = last_event(p, EVENT_START, node, node, trace_count(t) + 1);
@@ -253,9 +254,9 @@ static uint64_t last_skip(struct play *p, int node)
 		const struct event *e = trace_at(t, seq);
 		if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->dst) || !has_type(p, e, "election"))
 			continue;
-		if (e->dst == node || e->src == node)
+		if (e->dst == node || (own && e->src == node))
 			return 0;
-		if ((node - e->src + n) % n < (e->dst - e->src + n - 1) % n + 1)
+		if (e->src != node && (node - e->src + n) % n < (e->dst - e->src + n - 1) % n + 1)
 			return seq;
 	}
 	return 0;
@@ -263,7 +264,7 @@ static uint64_t last_skip(struct play *p, int node)
 
 static const char *ring_hint(struct play *p, int top)
 {
-	uint64_t election, coordinator, skip = last_skip(p, top);
+	uint64_t election, coordinator, skip = last_skip(p, top, true);
 	election_count_sent(p, "election", scene_all(p), state(p)->agreed, &election);
 	size_t passes = election_count_sent(p, "coordinator", scene_all(p), election ? election : state(p)->agreed,
 		&coordinator);
@@ -316,6 +317,11 @@ static const char *endless_hint(struct play *p, int top)
 	if (keeps_winning)
 		return play_text(p, "%s wins again and again. Which timer or message keeps starting elections, and what should "
 			"reset or cancel it? Look at the first election message after one of its announcements", name);
+	if (!announcements && !election_uses_ring(p) && !election_count_sent(p, "election", lane_bit(top), since, &last) &&
+		play_steps_are_exact(p) && sends_heartbeats(p, top))
+		return play_text(p, "%s sends heartbeats, but has not announced itself while the others keep sending election "
+			"messages. Does a node that already leads send coordinator again when it is challenged? If it is never "
+			"challenged, which timer keeps starting elections?", name);
 	if (!announcements)
 		return play_text(p, election_uses_ring(p) ?
 			"election messages are still being sent, and %s has not won. Follow the last tokens. Which node removes a token "
@@ -353,6 +359,10 @@ static const char *agreement_hint(struct play *p, int top, const struct op *diss
 	if (dissent && !election_uses_ring(p) && election_count_sent(p, "election", lane_bit(top), state(p)->agreed, &last) &&
 		play_now(p) - trace_at(play_trace(p), last)->t_ns > ELECTION_DEADLINE_MS / 2 * NS_PER_MS)
 		return bully_hint(p, top, dissent);
+	uint64_t skip = dissent && election_uses_ring(p) ? last_skip(p, dissent->node, false) : 0;
+	if (skip && !is_quiet(p) && play_now(p) - trace_at(play_trace(p), skip)->t_ns < ELECTION_DEADLINE_MS / 2 * NS_PER_MS)
+		return play_text(p, "%s, and so skipped %s, which is up. Does every token try the real successor first, or does "
+			"the sender remember an earlier crash?", say_event(p, skip), play_node_name(p, dissent->node));
 	if (!dissent || !is_quiet(p))
 		return endless_hint(p, top);
 	if (election_count_sent(p, "election", scene_all(p), state(p)->agreed, &last))

@@ -265,6 +265,12 @@ static const char *delivery_hint(struct play *p, const struct transfer *t, lane_
 			"not handle this overlay?";
 	if (!t->packets)
 		return "does the origin send a message of type \"packet\" with the request's \"value\"?";
+	lane_set silent = t->reached & ~t->senders;
+	if (silent && !t->tried && t->to == TO_EVERY_NODE && t->overlay != OVERLAY_MESH &&
+		(checker(p)->crashed & lane_bit(t->origin)))
+		return play_text(p, "%s received the value and sent no packet, and its origin has restarted. Does a node take it "
+			"for a duplicate, such as by a sequence number that restarts too? If not, which node should have forwarded "
+			"it, and does that node remember a crash?", say_nodes(p, silent));
 	if (!down || t->overlay == OVERLAY_MESH)
 		return t->overlay == OVERLAY_GOSSIP ? "is the successor in every view? Random links alone can leave a node out" :
 			"which node should have forwarded it next, and what are that node's neighbours?";
