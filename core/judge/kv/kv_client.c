@@ -66,6 +66,8 @@ static void add_try(struct play *p, struct kv_op *o, struct op *request)
 static int node_from(const struct play *p, lane_set nodes, int node)
 {
 	int n = play_nodes(p);
+	if (!(nodes & lanes_all_nodes(play_lanes(p))) && play_is_partial(p)) /* shrink has left out a restart */
+		return node % n;
 	assert(nodes & lanes_all_nodes(play_lanes(p)));
 	while (!(nodes & lane_bit(node % n)))
 		node++;
