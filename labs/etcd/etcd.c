@@ -1022,6 +1022,24 @@ static void leave_one_node(struct play *p, int leader)
 	need_published(p, LANE_NONE);
 }
 
+/* A node gets a lease over a slow link, and crashes while its registration is in flight. That request arrives after the
+ * next incarnation has registered, and attaches the key to the old lease. */
+static void register_late(struct play *p)
+{
+	enum { DELAY_MS = 200 };
+	int node = play_one(p, scene_all(p));
+	play_kill(p, node);
+	play_latency(p, lane_bit(node), lane_bit(etcd_lane(p)), DELAY_MS, 0, DIST_CONSTANT);
+	play_start(p, node);
+	play_for(p, DELAY_MS + 50);
+	play_kill(p, node);
+	play_heal(p);
+	play_start(p, node);
+	play_for(p, TTL_MS + 1000);
+	need_registration(p, node, true, "a request from before the node's restart arrived late. If that attaches the key to "
+		"the old lease, the key expires with it. Does the node put its key again, although its own lease is still valid?");
+}
+
 static void judge_storm(struct play *p)
 {
 	need_etcd_safety(p);
@@ -1032,6 +1050,8 @@ static void judge_storm(struct play *p)
 	config_put(p, 0);
 	need_latest_config(p, "the faults have ended. Does the node still have a watch open, whatever "
 		"became of the last one?");
+	if (play_time_is_exact(p) && swarm_option(p, "late registration"))
+		register_late(p);
 	int leader = need_published(p, LANE_NONE).node;
 	if (swarm_option(p, "one survivor"))
 		leave_one_node(p, leader);
