@@ -170,9 +170,41 @@ static void need_no_later_holder(struct checker *c, const struct record *first, 
 				.hint = "what made this node conclude that it is first? A deleted predecessor may have been only a waiter");
 }
 
+/* Whether an enqueue at the owner can have created a second znode with this token. */
+static bool may_be_recreated(struct checker *c, const struct record *r, const struct op *listing)
+{
+	const struct history *h = play_history(c->play);
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		if (op->node == r->znode.owner && is(op, "enqueue") && op->key == r->znode.lock &&
+			op->call_seq > r->seen->call_seq && op->call_seq < listing->return_seq)
+			return true;
+	}
+	return false;
+}
+
+static _Noreturn void fail_returned(struct checker *c, const struct record *r, const struct op *op)
+{
+	struct play *p = c->play;
+	uint64_t kill = last_event(p, EVENT_KILL, LOCK_SERVER, LANE_NONE, op->return_seq);
+	bool restarted = kill > r->deleted->call_seq;
+	FAIL_OPS(p, OPS(r->deleted, op), .rule = "a deleted znode never returns", .kind = FINDING_SAFETY,
+		.expected = "once n1 has stopped listing a znode, it never lists it again",
+		.seen = play_text(p, "%s was gone at %s, but n1 listed it at %s, without a new enqueue", say_znode(p, &r->znode),
+			say_time(p, r->deleted->return_ns), say_time(p, op->return_ns)),
+		.hint = !restarted ? "what did n1 receive in between? Can a late copy of a create be executed again?" :
+			r->released ? "the znode was released, and then the server restarted. Does it save every change before it "
+				"replies, including a deletion?" :
+			"no release of this znode was acknowledged, so its session may have expired. Then the server restarted. Does "
+				"it save every change, including a deletion that a timer causes?",
+		.evidence = { restarted ? kill : 0 });
+}
+
 static void check_listed(struct checker *c, const struct znode *z, const struct op *op)
 {
 	struct record *r = record_sighting(c, z, op);
+	if (precedes(r->deleted, op) && !may_be_recreated(c, r, op))
+		fail_returned(c, r, op);
 	if (precedes(r->deleted, op) || r->last_listed == op)
 		fail_token(c, r, z, op);
 	EACH_RECORD(c, old)
