@@ -63,6 +63,9 @@ static const struct part
 /* A log that is wrong, and shorter than the leader's: its refusal names an index that the leader wants to commit. */
 #define SHORT_AND_WRONG "caught-up; a = leader; alone a; 6 x (propose a); commit; b = leader; alone all; " \
 	"8 x (propose b); for 110; split ab; commit; "
+/* The replaced entries span several files or blocks of a log that is saved in parts. Then their node restarts. */
+#define LONG_CONFLICT "a = leader; alone a; 36 x (propose a); 2 x (commit 20); heal; caught-up; kill a; start a; " \
+	"commit; caught-up"
 /* A snapshot comes to an old leader. It covers a command whose client waits, and ends amid entries that are wrong. The
  * election that follows makes a tell where its log ends. */
 #define COVERED "a = leader; deaf a; propose a; for 60; alone a; 25 x (propose a); commit 15; applied; b = leader; " \
@@ -185,7 +188,7 @@ static const struct test tests[] = {
 		.needs = NEEDS_BITE,
 		.script = "commit; caught-up; a = leader; b = 1 of all-a; c = all-ab; alone c; 8 x (propose a); for 300; d = 1 of c; "
 			"star d c-d; wins d; c = 1 of c-d; alone bc; commit 2; applied; kill a; start a; star b ac; for 1500; heal; "
-			"commit; caught-up" },
+			"commit; caught-up; " LONG_CONFLICT },
 	{ .id = "persist-figure-8", .title = "Figure 8: entries from earlier terms", .points = 3, .nodes = 5,
 		PART(persist), .needs = NEEDS_BITE,
 		.script = "commit 2; caught-up; figure-8; heal; start all; commit 2; caught-up; figure-8 31000; heal; start all" },

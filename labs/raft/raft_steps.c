@@ -185,10 +185,46 @@ static const char *old_vote_hint(struct play *p, lane_set set)
 	return NULL;
 }
 
+/* How many vote requests a node has received from another since it last sent that one anything but its own. */
+static int unanswered_requests(struct play *p, int voter, int candidate)
+{
+	const struct trace *t = play_trace(p);
+	int n = 0;
+	for (uint64_t seq = trace_count(t); seq > 0; seq--) {
+		const struct event *e = trace_at(t, seq);
+		bool sent = e->kind == EVENT_SEND && e->src == voter && e->dst == candidate;
+		if (!sent && !(e->kind == EVENT_RECV && e->src == candidate && e->dst == voter))
+			continue;
+		bool is_request = slice_is(trace_type_name(t, e->type), "request_vote");
+		if (sent && !is_request)
+			break;
+		n += !sent && is_request;
+	}
+	return n;
+}
+
+/* A node keeps ignoring the vote requests of one in an earlier term. NULL: none does. */
+static const char *silent_voter_hint(struct play *p, lane_set set)
+{
+	enum { OFTEN = 5 };
+	for (lane_set voters = set; voters; voters &= voters - 1)
+		for (lane_set candidates = set; candidates; candidates &= candidates - 1) {
+			int voter = lane_first(voters), candidate = lane_first(candidates);
+			int64_t term = raft_node(p, voter)->term, behind = raft_node(p, candidate)->term;
+			int n = behind < term ? unanswered_requests(p, voter, candidate) : 0;
+			if (n >= OFTEN)
+				return play_text(p, "%s, in term %lld, has not replied to the last %d request_vote messages of %s, which is "
+					"still in term %lld. Does a node reply to a vote or pre-vote request from an earlier term? The sender "
+					"learns the current term from that refusal", play_node_name(p, voter), (long long)term, n,
+					play_node_name(p, candidate), (long long)behind);
+		}
+	return NULL;
+}
+
 static const char *leaderless_hint(struct play *p, lane_set set)
 {
 	const char *unclaimed = unclaimed_hint(p, set), *pretender = pretender_hint(p, set), *asleep = asleep_hint(p, set);
-	const char *old_vote = old_vote_hint(p, set);
+	const char *old_vote = old_vote_hint(p, set), *silent_voter = silent_voter_hint(p, set);
 	lane_set folded = raft_world(p)->folded & set;
 	unsigned reports = 0, candidacies = 0, victories = 0;
 	int64_t term = 0;
@@ -211,6 +247,7 @@ static const char *leaderless_hint(struct play *p, lane_set set)
 			"it is appended, and is undone if its entry is overwritten" :
 		term_rose_by_itself(p, term) ? play_text(p, "the term rose to %lld, although some terms had no candidate. Do "
 			"nodes adopt the term of a pre-vote request? That term has not started yet", (long long)term) :
+		silent_voter ? silent_voter :
 		!candidacies ? "no node started an election. Check which messages reset the election timer, and what happens "
 			"when it fires" :
 		asleep ? asleep :
