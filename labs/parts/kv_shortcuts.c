@@ -96,6 +96,45 @@ void kv_ask_deposed_leader(struct play *p, lane_set group, int leader)
 	play_heal(p);
 }
 
+/* --- replaced entries without a session --- */
+
+static const struct op *send_plain(struct play *p, int node, const char *type, int key, const char *fields)
+{
+	const char *body = play_text(p, "{\"type\":\"%s\",\"key\":%d%s}", type, key, fields);
+	return play_send_body(p, -1, node, slice_of(body), 3 * KV_TRY_MS);
+}
+
+void kv_replace_plain_writes(struct play *p, lane_set group, int leader)
+{
+	enum { WRITES = 6, LOST_KEY = 300, OTHER_KEY = LOST_KEY + WRITES };
+	static const char VALUE[] = ",\"value\":-4";
+	const struct op *writes[WRITES];
+	scene_alone(p, lane_bit(leader));
+	for (int i = 0; i < WRITES; i++)
+		writes[i] = send_plain(p, leader, "write", LOST_KEY + i, VALUE);
+	struct kv_client *c = client_of(p, group);
+	int node = need_write(p, c, UNCHANGED_KEY)->answered->node;
+	for (int i = 0; i < WRITES; i++)
+		play_wait(p, send_plain(p, node, "write", OTHER_KEY, VALUE));
+	play_heal(p);
+	for (int i = 0; i < WRITES; i++)
+		play_wait(p, writes[i]);
+	node = need_write(p, c, UNCHANGED_KEY)->answered->node;
+	for (int i = 0; i < WRITES; i++) {
+		if (writes[i]->status != OP_OK)
+			continue;
+		const struct op *read = send_plain(p, node, "read", LOST_KEY + i, "");
+		play_wait(p, read);
+		if (read->status == OP_FAILED && read->code == ERROR_NO_KEY)
+			FAIL_OPS(p, OPS(writes[i], read), .rule = "Linearizability: an acknowledged write takes effect",
+				.kind = FINDING_SAFETY, .expected = play_text(p, "the value of %s", play_quote(p, writes[i]->request)),
+				.seen = play_text(p, "%s, but then %s", say_answer(p, writes[i]), say_answer(p, read)),
+				.hint = play_text(p, "%s was cut off when it got this write, and the others committed different ones. None "
+					"of them has a session. Does it reply only once the entry is committed, and compare the entry's term "
+					"to check that it is the one this client submitted?", play_node_name(p, leader)));
+	}
+}
+
 /* --- retries of requests that changed nothing --- */
 
 void kv_retry_unchanged(struct play *p, lane_set group)
@@ -128,8 +167,7 @@ enum { APPLIED_ONCE = -2, APPLIED_TWICE = -3 };
 
 static const struct op *ask_without_session(struct play *p, int node, const char *type, const char *fields)
 {
-	const char *body = play_text(p, "{\"type\":\"%s\",\"key\":%d%s}", type, UNREPEATABLE_KEY, fields);
-	const struct op *op = play_send_body(p, -1, node, slice_of(body), KV_TRY_MS);
+	const struct op *op = send_plain(p, node, type, UNREPEATABLE_KEY, fields);
 	play_wait(p, op);
 	return op;
 }

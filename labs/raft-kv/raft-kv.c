@@ -171,6 +171,29 @@ static bool had_got(struct play *p, const struct op *answer, const struct op *wr
 		next_carrying(p, EVENT_RECV, value, write->call_seq, write->return_seq, scene_all(p), lane_bit(answer->node));
 }
 
+/* The last install_snapshot that a node received between two places in the trace; or NULL. */
+static const struct event *last_snapshot(struct play *p, int node, uint64_t after, uint64_t before)
+{
+	const struct trace *t = play_trace(p);
+	while ((before = last_event(p, EVENT_RECV, LANE_NONE, node, before)) > after) {
+		const struct event *e = trace_at(t, before);
+		if (lane_is_node(play_lanes(p), e->src) && slice_is(trace_type_name(t, e->type), "install_snapshot"))
+			return e;
+	}
+	return NULL;
+}
+
+/* Since the write, the node that answered got a snapshot from one that had got a snapshot itself. NULL: it did not. */
+static const char *relayed_snapshot_hint(struct play *p, const struct op *answer, const struct op *write)
+{
+	const struct event *second = last_snapshot(p, answer->node, write->return_seq, answer->call_seq);
+	const struct event *first = second ? last_snapshot(p, second->src, write->return_seq, second->seq) : NULL;
+	return !first ? NULL : play_text(p, "after that write, %s received install_snapshot at %s, and sent one to %s at %s. "
+		"Does installing a snapshot replace the map, and also the snapshot that the node sends when it leads?",
+		play_node_name(p, second->src), say_time(p, first->t_ns), play_node_name(p, answer->node),
+		say_time(p, second->t_ns));
+}
+
 /* lost: nobody has seen that write since. Then it may be in no log at all. */
 static const char *why_old(struct play *p, const struct op *answer, const struct op *write, bool lost)
 {
@@ -189,7 +212,7 @@ static const char *why_old(struct play *p, const struct op *answer, const struct
 	if (own && own->seq > write->return_seq && had_got(p, answer, write))
 		return play_text(p, "%s received that write as a follower. Do followers apply committed entries to their map? "
 			"If so, check whether a majority stored the entry", name);
-	return NULL;
+	return relayed_snapshot_hint(p, answer, write);
 }
 
 /* Leaders are killed until that node leads, which has it all from a snapshot. */
@@ -386,6 +409,12 @@ static void ask_deposed(struct play *p, lane_set a, int64_t n)
 	kv_ask_deposed_leader(p, scene_all(p), lane_first(a));
 }
 
+static void replace_plain(struct play *p, lane_set a, int64_t n)
+{
+	(void)n;
+	kv_replace_plain_writes(p, scene_all(p), lane_first(a));
+}
+
 static void retry_unchanged(struct play *p, lane_set set, int64_t n) { (void)n, kv_retry_unchanged(p, set); }
 
 static void send_unrepeatable(struct play *p, lane_set set, int64_t n)
@@ -510,7 +539,7 @@ static void isolate_winner(struct play *p, lane_set set, int64_t limit_ms)
 static void await_reelection(struct play *p, lane_set set, int64_t limit_ms)
 {
 	bool leads = play_until(p, has_leader, &set, limit_ms);
-	play_sometimes(p, leads || !has_reports(p), "a deposed leader is elected again");
+	play_sometimes(p, leads || !has_reports(p), "the only node that can win an election is elected");
 }
 
 /* A stale read after late acknowledgements needs three faults in a row, which random schedules rarely produce. So a
@@ -674,7 +703,7 @@ static const struct scene_word words[] = {
 	{ .name = "until-compacted", .act = until_compacted, .n = 2 * SNAPSHOT_ENTRIES },
 	{ .name = "ask-deposed", .act = ask_deposed }, { .name = "retry-unchanged", .act = retry_unchanged },
 	{ .name = "unrepeatable", .act = send_unrepeatable }, { .name = "applied-once", .act = applied_once },
-	{ .name = "bounded", .act = need_bounded }, { .more = kv_words },
+	{ .name = "replace-plain", .act = replace_plain }, { .name = "bounded", .act = need_bounded }, { .more = kv_words },
 };
 
 static void play_script(struct play *p)
@@ -748,6 +777,10 @@ static const struct part
 /* Only a and b have a write. c replaces it on a, and then b wins and commits it (Figure 8 of the paper). */
 #define REPLACED_BUT_COMMITTED "write; for 300; a = leader; b = 1 of all-a; split ab; ask a; for 50; " \
 	"isolate-winner all-ab; c = leader; star c a; for 400; star b all-abc; for 1000; split all-ac; read; hear; heal"
+/* c installs a snapshot, and leads before it compacts its own log. It passes the snapshot on to d, which leads next. */
+#define RELAYED_SNAPSHOT "rate 0; write; for 300; a = leader; b = 2 of all-a; c = 1 of b; d = b-c; alone b; " \
+	"load here 60; until-compacted a; alone d; for 500; star c all-ab; reelected c; star c all-a; for 500; " \
+	"star d all-ab; reelected d; for 100; heal; for 300"
 
 static const struct test tests[] = {
 	{ .id = "map-check", .title = "incomplete requests are rejected", .points = 1, .nodes = 3,
@@ -768,7 +801,7 @@ static const struct test tests[] = {
 			"again; rate 0; load 10); write; a = leader; b = 1 of all-a; alone b; write; kill a; heal; a = leader; "
 			"loyal a 200; heal; start all; a = leader; replace-waiting a; "
 			"a = leader; hear-late a 900; read; " LONGEST_LOG "; " LONGEST_LOG_OLD_TERM
-			"; heal; write; for 300; a = leader; ask-deposed a" },
+			"; heal; write; for 300; a = leader; ask-deposed a; write; for 300; a = leader; replace-plain a" },
 	{ .id = "read-partition", .title = "many kinds of network partition", .points = 10, .nodes = 5, PART(reads),
 		.needs = NEEDS_BITE,
 		.script = "clients 6; rate 20; cut-often 9000; run 9000; wait" },
@@ -805,7 +838,8 @@ static const struct test tests[] = {
 
 	{ .id = "everything", .title =
 		"all faults combined, five nodes", .points = 6, .nodes = 5, .play = play_with_sessions, .config = FOLD,
-		.script = "clients 6; rate 20; hurt-all 12000; run 12000; wait; heal; " REPLACED_BUT_COMMITTED },
+		.script = "clients 6; rate 20; hurt-all 12000; run 12000; wait; heal; " REPLACED_BUT_COMMITTED "; "
+			RELAYED_SNAPSHOT },
 	{ STORMS, .points = 4, .nodes = 3, .play = play_with_sessions, .config = "{\"snapshot_entries\":10}",
 		.script = "storm 1500", .swarm.max_nodes = 5 },
 	{ 0 },
