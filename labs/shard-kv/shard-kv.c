@@ -102,6 +102,13 @@ enum { LIMIT_MS = 5 * LAB_LIMIT_MS };
 #define SNAPSHOTS "{\"snapshot_entries\":10}"
 /* Both groups have shards, and shard 0 is in group 1 and has a value. */
 #define TWO_GROUPS "join 2; move 1; settle; write; "
+/* Shard 0 moves to group `to`. The leader a of `group` hears from group `from` only while its followers are down, so
+ * a successor overwrites what it logs for that step. Then a is the only node that can win an election. */
+#define LEADS_AGAIN(group, from, to) "settle; for 300; ignore-group g" #group " " #from "; move " #to "; for 500; " \
+	"a = lead" #group "; b = g" #group "-a; kill b; heal; for 150; alone a; ignore-group g" #group " " #from "; " \
+	"for 50; start b; for 600; write-others 1; heal; ignore-group g" #group " " #from "; for 300; " \
+	"c = lead" #group "; d = 1 of b-c; kill d; write-others 1; kill c; start d; write-others 1; start c; heal; " \
+	"settle; write; "
 #define STORM_OF(n, joins) .nodes = (n), .play = play_with_cleanup, .config = SNAPSHOTS, .script = joins "storm 1200", \
 	.swarm.longest_ms = 2000, .swarm.no_backoff = true
 
@@ -146,6 +153,7 @@ static const struct test tests[] = {
 		.script = TWO_GROUPS "late-transfer; move 1; settle; write; late-ack; restart-awaiting" },
 	{ .id = "handoff-crash", .title = "groups crash during a handoff", .points = 7, .nodes = 9, PART(handoff),
 		.config = SNAPSHOTS, .script = TWO_GROUPS "uncommitted-transfer; crash-at-turn 1; crash-at-turn 2; "
+			LEADS_AGAIN(1, 2, 1) LEADS_AGAIN(2, 0, 2) LEADS_AGAIN(2, 1, 1)
 			"leave 2; settle; a = lead1; lose a; read; hear; write-others 3; heal; for 500; read; serve-after-snapshot" },
 
 	{ STORMS, .points = 7, STORM_OF(9, "join 2; "), .swarm.variants = storm_variants },

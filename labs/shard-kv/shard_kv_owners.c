@@ -211,6 +211,26 @@ void need_single_owner(struct play *p)
 
 /* --- every shard reaches its owner --- */
 
+/* A data group's leader has regained its office without a restart, after another node had it. "": none has. */
+static const char *reelection_hint(struct play *p)
+{
+	const struct shard_world *w = shard_world(p);
+	for (int group = 1; group < w->groups; group++) {
+		const struct raft *r = w->raft[group];
+		int node = raft_leader(r, p);
+		for (const struct raft_leader *own = r->leader; node >= 0 && own; own = own->next) {
+			if (own->node != node || own->seq < r->node[node].start_seq)
+				continue;
+			for (const struct raft_leader *other = r->leader; other; other = other->next)
+				if (other->node != node && other->term > own->term)
+					return play_text(p, ". %s leads again, after %s had replaced it in term %lld. Does it log a step of the "
+						"handoff again if its first entry was overwritten?", play_node_name(p, node),
+						play_node_name(p, other->node), (long long)other->term);
+		}
+	}
+	return "";
+}
+
 static _Noreturn void fail_handoff(struct play *p, const struct kv_op *o, int64_t limit_ms)
 {
 	const struct shard_world *w = shard_world(p);
@@ -221,7 +241,7 @@ static _Noreturn void fail_handoff(struct play *p, const struct kv_op *o, int64_
 			(long long)limit_ms / 1000, say_owners(p, shard, o->tries[0])),
 		.seen = play_text(p, "%s took %s. Final state: %s; %s; %s", kv_name(p, o), kv_story(p, o), tell(p, first),
 			tell(p, first + 1), tell(p, first + 2)),
-		.hint = !has_moved(p, o->key) ? why_stalled(p, o) : HINT_HANDOFF);
+		.hint = !has_moved(p, o->key) ? why_stalled(p, o) : play_text(p, HINT_HANDOFF "%s", reelection_hint(p)));
 }
 
 void need_handoffs(struct play *p, int keys)

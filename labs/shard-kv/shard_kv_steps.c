@@ -497,6 +497,9 @@ static void lose_acks(struct play *p, lane_set set, int64_t n)
 	play_for(p, NOTICE_MS);
 }
 
+/* These nodes receive nothing from group n. */
+static void ignore_group(struct play *p, lane_set set, int64_t n) { play_cut_one_way(p, group_nodes((int)n), set); }
+
 static void slow_groups(struct play *p, lane_set set, int64_t ms)
 {
 	(void)set;
@@ -733,5 +736,6 @@ const struct scene_word shard_kv_words[] = {
 	{ .name = "many-changes", .act = many_changes }, { .name = "stale-refusals", .act = stale_refusals },
 	{ .name = "ask-deposed", .act = ask_deposed }, { .name = "retry-unchanged", .act = retry_unchanged },
 	{ .name = "write-others", .act = write_others }, { .name = "serve-after-snapshot", .act = serve_after_snapshot },
+	{ .name = "ignore-group", .act = ignore_group },
 	{ .name = "drain", .act = drain }, { .name = "storm", .act = storm }, { .more = kv_words },
 };
