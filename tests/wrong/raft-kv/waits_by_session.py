@@ -1,4 +1,4 @@
-# test: read-leader-cut  a waiting client is matched with the applied entry by session and seq, which may both be missing
+# test: read-leader-cut  a waiting client is matched with its entry by session and seq, which may both be missing
 # next: the one this client submitted
 import pathlib
 import sys
