@@ -4,6 +4,8 @@
 #include "wording.h"
 
 #define PAPER "Lamport, Shostak and Pease: The Byzantine Generals Problem (1982), section "
+#define RELAY_RULE "Relay rule: a loyal general passes on the value that it has"
+#define RELAY_DUE "{x} has {y} from {a} for the path {z} by the end of round {1}, in campaign {0}"
 
 /* A path is a number with one octal digit for each node, counted from 1. The commander is the first digit. */
 enum { PATH_BASE = 8, PATHS = PATH_BASE * PATH_BASE * PATH_BASE };
@@ -25,9 +27,14 @@ static const struct wording
 		"{b} decided {y}; Byzantine: {z}", NULL },
 	divided = { "Agreement: all loyal lieutenants obey the same order (IC1)", PAPER "1",
 		"one decision in campaign {0}", "{a} decided {x}, and {b} decided {y}; Byzantine: {z}", NULL },
-	unfaithful = { "Relay rule: a loyal general passes on the value that it has", PAPER "3",
-		"{x} has {y} from {a} for the path {z} by the end of round {1}, in campaign {0}", "it has {w}", NULL },
-	stopped_early = { "Relay rule: a loyal general passes on the value that it has", PAPER "3",
+	unfaithful = { RELAY_RULE, PAPER "3", RELAY_DUE, "it has {w}", NULL },
+	relayed_repeat = { RELAY_RULE, PAPER "3", RELAY_DUE,
+		"it has {w}. {a} received {y} at {@c}, and then {w} for the same path at {@d}. Only the first order counts",
+		"does your node keep the first valid order for a path, so that it neither stores nor relays a second one?" },
+	relayed_late = { RELAY_RULE, PAPER "3", RELAY_DUE,
+		"it has {w}. {a} received that order at {@d}, after its round had ended, so it counts as retreat",
+		"does your node ignore a late order, by the clock of its own campaign, so that it neither stores nor relays it?" },
+	stopped_early = { RELAY_RULE, PAPER "3",
 		"{a} relays attack for the path {x} to {y} by the end of round {1}, in campaign {0}",
 		"{a} replied at {@a}, and received that order at {@b}. {y} got no such relay in time, and so counts retreat",
 		"does your node keep the campaign and go on relaying after it has decided? The others still need its relays" },
@@ -252,6 +259,38 @@ static void need_consistency(const struct evidence *v)
 
 /* --- the rules of OM(m). A missing order counts as retreat, so a node may also relay retreat by silence --- */
 
+/* The arrival of an oral order with this path and value at the node, before place `end`; 0 if there is none. */
+static uint64_t find_arrival(const struct evidence *v, int node, int path, bool attack, uint64_t end)
+{
+	const struct trace *t = play_trace(v->p);
+	for (uint64_t seq = 1; seq < end; seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind != EVENT_SEND || e->dst != node || !slice_is(trace_type_name(t, e->type), "order"))
+			continue;
+		const json_t *body = play_json(v->p, e->text);
+		const struct event *arrival = message_end(v->p, seq);
+		bool value;
+		if (json_get_int(body, "id", -1) == v->c->id && read_order(body, &value) && value == attack && arrival &&
+			arrival->kind == EVENT_RECV && arrival->seq < end && read_path(v, e, json_get(body, "path")) == path)
+			return arrival->seq;
+	}
+	return 0;
+}
+
+/* The evidence includes the order that the sender had to relay, and one that it has relayed instead. */
+static _Noreturn void fail_relay(const struct evidence *v, int path, int sender, int node, bool attack)
+{
+	struct play *p = v->p;
+	int received = path / PATH_BASE;
+	const struct told *told = &v->told[node][path];
+	uint64_t kept = v->told[sender][received].seq;
+	uint64_t ignored = received ? find_arrival(v, sender, received, told->attack, told->seq) : 0;
+	FAIL_AS(p, !ignored ? &unfaithful : kept ? &relayed_repeat : &relayed_late,
+		.at = { v->c->ops[sender]->call_seq, told->seq, kept, ignored }, .n = { v->c->id, length_of(path) },
+		.text = { play_node_name(p, node), order_name(attack), say_path(p, path),
+			told->seq ? order_name(told->attack) : "nothing" }, .hint = ignored ? NULL : hint_for(v, CHECK_RELAY));
+}
+
 static void need_relayed(const struct evidence *v, int path, int sender, bool attack)
 {
 	struct play *p = v->p;
@@ -260,10 +299,7 @@ static void need_relayed(const struct evidence *v, int path, int sender, bool at
 		if (contains(path, node))
 			continue;
 		if (is_loyal(p, sender) && told->attack != attack)
-			FAIL_AS(p, &unfaithful, .at = { v->c->ops[sender]->call_seq, told->seq },
-				.n = { v->c->id, length_of(path) },
-				.text = { play_node_name(p, node), order_name(attack), say_path(p, path),
-					told->seq ? order_name(told->attack) : "nothing" }, .hint = hint_for(v, CHECK_RELAY));
+			fail_relay(v, path, sender, node, attack);
 		if (length_of(path) <= v->c->faults)
 			need_relayed(v, extend(path, node), node, told->attack);
 	}
@@ -275,7 +311,7 @@ static void need_relays_after_reply(const struct evidence *v, int sender)
 {
 	struct play *p = v->p;
 	uint64_t replied = v->c->ops[sender]->return_seq;
-	for (int path = 1; path < PATHS; path++) {
+	for (int path = 1; replied && path < PATHS; path++) {
 		const struct told *told = &v->told[sender][path];
 		if (!told->attack || told->seq < replied || length_of(path) > v->c->faults)
 			continue;

@@ -1,5 +1,5 @@
 /* hotstuff_catch_up.c - n4 commits two requests and then learns QCs that commit nothing. It must still help n3 to catch
- * up (bft_catch_up.h). Every QC has the votes of n1, n2 and n4. */
+ * up (bft_catch_up.h). Every QC has the votes of n1, n2 and n4. n1 is Byzantine. */
 #include "parts/bft_catch_up.h"
 #include "hotstuff.h"
 
@@ -31,5 +31,7 @@ void hotstuff_play_catch_up(struct play *p)
 		b = propose(&s, b, view, BFT_NIL);
 	bft_need_n3_reply(&s, s.older, "look at n4's answers to n3. Only the QC for view 4 commits this request; those for "
 		"views 10 and 11 commit nothing. Does the idle n4 answer a new_view with the QC of its latest commit, and supply "
-		"committed blocks? Does n3 apply a QC below its highest, and repeat a lost fetch?");
+		"committed blocks? Does n3 apply a QC below its highest, and repeat a lost fetch?",
+		"does your replica compute the ID of each fetched block itself, and use the block only if a certified one refers "
+		"to that ID?");
 }

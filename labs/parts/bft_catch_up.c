@@ -6,7 +6,12 @@
 
 static const struct wording no_reply = { "Liveness: every correct replica executes each request",
 	"the lab's guide, part 4", "a reply from n3 to request {x}, which was decided at n4 while n3 was cut off",
-	"none within 30 s after the partition had healed at {@a}. n1 and n2 were silent, so only n4 could help", NULL };
+	"none within 30 s after the partition had healed at {@a}. Only n4 could help: n2 was silent, and the Byzantine n1 "
+	"sent at most altered copies of n4's messages", NULL };
+static const struct wording believed_copy = { "Agreement: correct replicas execute the same requests in the same order",
+	"the lab's guide, part 4", "request {x} as number 1, as decided at n4",
+	"n3 executed {y} first, and replied at {@a}. At {@b}, the Byzantine n1 had sent it a copy of n4's `{z}` message in "
+	"which these two values were swapped", NULL };
 
 /* --- a long absence --- */
 
@@ -53,31 +58,111 @@ struct bft_script bft_script_without_n3(struct play *p)
 struct awaited {
 	uint64_t read;
 	const char *value; /* of the request that n3 must answer; NULL: n3 must hear from n4 */
+	bool has_occurred;
 };
 
-static bool has_occurred(struct play *p, void *arg)
+static bool is_awaited(struct play *p, const struct event *e, const char *value)
+{
+	const char *answered = e->src == N3 ? bft_answered_value(p, e) : NULL;
+	return value ? answered && strcmp(answered, value) == 0 : e->kind == EVENT_RECV && e->src == N4 && e->dst == N3;
+}
+
+static bool is_help(const struct event *e) { return e->kind == EVENT_SEND && e->src == N4 && e->dst == N3; }
+
+/* Stops at the awaited event, and at each message that n4 sends to n3. */
+static bool read_events(struct play *p, void *arg)
 {
 	struct awaited *a = arg;
 	while (a->read < trace_count(play_trace(p))) {
 		const struct event *e = trace_at(play_trace(p), ++a->read);
-		const char *answered = e->src == N3 ? bft_answered_value(p, e) : NULL;
-		if (a->value ? answered && strcmp(answered, a->value) == 0 : e->kind == EVENT_RECV && e->src == N4 && e->dst == N3)
+		a->has_occurred = is_awaited(p, e, a->value);
+		if (a->has_occurred || is_help(e))
 			return true;
 	}
 	return false;
 }
 
-void bft_need_n3_reply(struct bft_script *s, const char *value, const char *hint)
+static bool has_occurred(struct play *p, void *arg)
 {
-	enum { CONTACT_MS = 5000, INTERRUPTION_MS = 2000 };
+	const struct awaited *a = arg;
+	while (read_events(p, arg))
+		if (a->has_occurred)
+			return true;
+	return false;
+}
+
+/* The text with the values of the script's two requests swapped; NULL if it has neither. */
+static const char *swap_values(const struct bft_script *s, struct slice text)
+{
+	const char *values[] = { play_text(s->play, "\"%s\"", s->older), play_text(s->play, "\"%s\"", s->newer) };
+	struct buf b = BUF_EMPTY;
+	bool is_changed = false;
+	for (size_t at = 0; at < text.n;) {
+		size_t i = 0;
+		while (i < 2 && (text.n - at < strlen(values[i]) || memcmp(text.s + at, values[i], strlen(values[i])) != 0))
+			i++;
+		buf_printf(&b, "%.*s", i < 2 ? (int)strlen(values[1 - i]) : 1, i < 2 ? values[1 - i] : text.s + at);
+		at += i < 2 ? strlen(values[i]) : 1;
+		is_changed |= i < 2;
+	}
+	const char *swapped = is_changed ? play_text(s->play, "%s", buf_cstr(&b)) : NULL;
+	buf_done(&b);
+	return swapped;
+}
+
+/* Meanwhile, the Byzantine n1 overtakes each message from n4 to n3 with an altered copy. The copy keeps all IDs and
+ * signatures, so this needs no knowledge of the format. `copy` is the place of the latest one. */
+static void await_despite_copies(struct bft_script *s, const char *value, int64_t ms, uint64_t *copy)
+{
 	struct play *p = s->play;
+	struct awaited a = { trace_count(play_trace(p)), value, false };
+	int64_t end_ms = play_elapsed_ms(p) + ms;
+	while (read_events(p, &a) ||
+		(play_elapsed_ms(p) < end_ms && play_until(p, read_events, &a, end_ms - play_elapsed_ms(p)))) {
+		if (a.has_occurred)
+			return;
+		const char *body = play_can_inject(p) ? swap_values(s, trace_at(play_trace(p), a.read)->text) : NULL;
+		if (body)
+			*copy = play_inject(p, &(struct injection){ N1, N3, body, "an altered copy of n4's message", true });
+	}
+}
+
+/* NULL if n3 has not replied to this request. */
+static const struct event *n3_reply(struct play *p, const char *value)
+{
+	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++)
+		if (is_awaited(p, trace_at(play_trace(p), seq), value))
+			return trace_at(play_trace(p), seq);
+	return NULL;
+}
+
+static void need_copies_ignored(struct bft_script *s, uint64_t copy, const char *hint)
+{
+	struct play *p = s->play;
+	const struct event *reply = n3_reply(p, s->older);
+	if (copy && reply && copy < reply->seq && bft_int(reply, "number") == 1)
+		FAIL_AS(p, &believed_copy, .at = { reply->seq, copy }, .hint = hint,
+			.text = { s->newer, s->older, bft_string(p, trace_at(play_trace(p), copy), "type") });
+}
+
+void bft_need_n3_reply(struct bft_script *s, const char *value, const char *hint, const char *forgery_hint)
+{
+	enum { CONTACT_MS = 5000, INTERRUPTION_MS = 2000, COPIES_MS = 2000 };
+	struct play *p = s->play;
+	uint64_t copy = 0;
 	play_heal(p);
-	play_until(p, has_occurred, &(struct awaited){ trace_count(play_trace(p)), NULL }, CONTACT_MS);
+	await_despite_copies(s, NULL, CONTACT_MS, &copy);
 	play_cut_off(p, lane_bit(N3));
 	play_for(p, INTERRUPTION_MS);
 	play_heal(p);
 	uint64_t healed = trace_count(play_trace(p));
-	if (!play_until(p, has_occurred, &(struct awaited){ 0, value }, 2 * BFT_REPLY_MS))
+	/* The copies end early, since a node may take only the first answer to each of its attempts. */
+	if (!n3_reply(p, value))
+		await_despite_copies(s, value, COPIES_MS, &copy);
+	bool has_replied = n3_reply(p, value) ||
+		play_until(p, has_occurred, &(struct awaited){ trace_count(play_trace(p)), value, false }, 2 * BFT_REPLY_MS);
+	need_copies_ignored(s, copy, forgery_hint);
+	if (!has_replied)
 		FAIL_AS(p, &no_reply, .text = { value }, .nodes = lane_bit(N3), .hint = hint, .at = { healed,
 			last_event(p, EVENT_SEND, N4, N3, trace_count(play_trace(p))) });
 	ledger_judge(p);

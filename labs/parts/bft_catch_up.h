@@ -14,7 +14,9 @@ void bft_play_backlog(struct play *);
 
 /* A script in which the grader plays only n1 and n2. n3 gets the requests too, but is cut off. */
 struct bft_script bft_script_without_n3(struct play *);
-/* Reconnects n3, which must reply to this request. The first attempt to catch up is interrupted. */
-void bft_need_n3_reply(struct bft_script *, const char *value, const char *hint);
+/* Reconnects n3, which must reply to this request. The first attempt to catch up is interrupted, and the
+ * Byzantine n1 sends altered copies of n4's messages. n4 must have decided `newer` first. `forgery_hint` is for an n3
+ * that believes a copy. */
+void bft_need_n3_reply(struct bft_script *, const char *value, const char *hint, const char *forgery_hint);
 
 #endif

@@ -45,6 +45,11 @@ static const struct wording
 		"n4 had sent no such proposal 3 s after {@a}",
 		"does your validator set valid_value even after it has precommitted nil, and propose that rather than its locked "
 		"value? A polka for nil must not replace it" },
+	locked_value_proposed = { "Valid value: a proposer repeats the last value that had a polka",
+		TENDERMINT_PAPER ", line 42", "a proposal for {x} with \"valid_round\":2 in round 5 of height 3",
+		"n4 sent {y} at {@a}. It had locked {z} in round 0. The polka of round 2 was complete at {@b}, after its "
+		"precommit for nil",
+		"does a polka set valid_value even if your validator holds a lock and has precommitted nil?" },
 	constant_timeout = { "Propose timeout: timeouts grow with the round", "the lab's guide, part 2",
 		"no prevote for nil in round 20 until 1.9 s after its start", BFT_SENT,
 		"does your validator add 50 ms per round to each timeout? Is a timer from an earlier round ignored?" },
@@ -227,6 +232,34 @@ static void time_out_in_late_round(struct bft_script *s)
 	time_out_later(s, IN_ROUND("prevote", ROUND + 1, NULL));
 }
 
+/* At height 3, n4 locks one value in round 0, and sees a polka for another too late to precommit it in round 2.
+ * Earlier phases judge the steps that lead there. */
+static void see_late_polka_while_locked(struct bft_script *s)
+{
+	enum { DECIDING_ROUND = 43 };
+	struct play *p = s->play;
+	const char *locked = bft_request(s, 3), *valid = bft_request_with_id(s, 9000);
+	tendermint_propose(s, 2, DECIDING_ROUND, s->older, -1);
+	bft_send_from(s, N1, N3, tendermint_members(p, "prevote", 2, DECIDING_ROUND, s->older));
+	bft_send_from(s, N1, N3, tendermint_members(p, "precommit", 2, DECIDING_ROUND, s->older));
+	s->since = s->last;
+	tendermint_propose(s, 3, 0, locked, -1);
+	bft_send_from(s, N1, N2, tendermint_members(p, "prevote", 3, 0, locked));
+	if (!bft_await(s, IN_ROUND("precommit", 0, locked), T))
+		return;
+	tendermint_propose(s, 3, 2, valid, -1);
+	bft_send(s, N1, tendermint_members(p, "prevote", 3, 2, valid));
+	bft_send(s, N2, tendermint_members(p, "prevote", 3, 2, BFT_NIL));
+	if (!bft_await(s, IN_ROUND("precommit", 2, BFT_NIL), 5 * T))
+		return;
+	bft_send_from(s, N2, N3, tendermint_members(p, "prevote", 3, 2, valid));
+	uint64_t polka = s->last;
+	bft_send_from(s, N1, N2, tendermint_members(p, "prevote", 3, 5, BFT_NIL));
+	const struct event *e = bft_await(s, IN_ROUND("proposal", 5, NULL), T);
+	if (e && (strcmp(bft_string(p, e, "value"), valid) != 0 || bft_int(e, "valid_round") != 2))
+		FAIL_AS(p, &locked_value_proposed, .at = { e->seq, polka }, .text = { valid, play_quote(p, e->text), locked });
+}
+
 void tendermint_play_timeouts(struct play *p)
 {
 	if (!bft_is_timed(p))
@@ -238,4 +271,5 @@ void tendermint_play_timeouts(struct play *p)
 	need_old_rounds_relayed(&s);
 	decide_and_time_out(&s);
 	time_out_in_late_round(&s);
+	see_late_polka_while_locked(&s);
 }

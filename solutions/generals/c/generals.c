@@ -191,6 +191,8 @@ static void on_order(struct dlab *d, const struct dlab_msg *m, void *arg)
 		c = c->next;
 	if (!c || order == INVALID || !read_path(d, c, m, &path))
 		return;
+	if (strcmp(m->type, c->sign ? "signed_order" : "order") != 0)
+		return;
 	if (dlab_now(d) - c->start_ms > path.length * ROUND_MS) /* absent once its round has ended (assumption A3) */
 		return;
 	struct dlab_json chain = signatures_of(d, m);

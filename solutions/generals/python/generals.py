@@ -96,6 +96,8 @@ class General:
         campaign, order = self.campaigns.get(body.get("id")), body.get("order")
         if not campaign or order not in (ATTACK, RETREAT):
             return
+        if body["type"] != ("signed_order" if campaign.sign else "order"):
+            return
         if not self.is_valid_path(campaign, body.get("path"), msg["src"]):
             return
         path = tuple(body["path"])
