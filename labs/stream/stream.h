@@ -26,6 +26,7 @@ struct input_event {
 	int64_t time, value;
 	int64_t watermark; /* of its source, after this event */
 	bool late;
+	bool held;         /* its source last accepted it behind a barrier, while n1 waited for another */
 };
 
 /* One source's input. It is generated on demand, and repeats itself after a restore. */
@@ -48,6 +49,7 @@ struct stream_job {
 	int key_count;
 	struct input inputs[STREAM_NODES];
 	struct position now, started, completed, committed;
+	struct position resumed; /* where the latest restore put the sources */
 	lane_set triggered; /* the sources that have sent the barrier of `started`; 0: no checkpoint is in progress */
 	int64_t epoch;
 	bool can_tear;      /* the fabric can undo all but the first save of n1's last step */

@@ -147,7 +147,7 @@ static const struct op *offer(struct stream_job *j, int source)
 	if (op->status == OP_FAILED && op->code == NO_CREDIT)
 		return op;
 	need_lateness(j, op, e);
-	++*offset;
+	in->events[(*offset)++].held = stream_is_blocked(j, source);
 	if ((j->features & WITH_CREDITS) && stream_is_blocked(j, source))
 		need_within_credit(j, source, stream_records_behind_barrier(j, source),
 			"behind its barrier, while n1 waited for another barrier",
@@ -312,7 +312,7 @@ void stream_recover(struct stream_job *j, lane_set crashed)
 	j->epoch++;
 	j->stale |= j->delayed;
 	j->triggered = 0;
-	j->now = j->committed = j->completed;
+	j->now = j->committed = j->resumed = j->completed;
 	j->restored = restore(j, OPERATOR);
 	for (int source = 1; source < play_nodes(j->p); source++)
 		restore(j, source);

@@ -115,6 +115,56 @@ static const char *why_published_twice(const struct stream_job *j)
 		(long long)json_get_int(play_json(j->p, late->request), "id", 0), say_time(j->p, late->call_ns), hint);
 }
 
+/* Names a record of this row that n1 had to hold back together with a later watermark that ends its window. */
+static const char *ask_about_held_order(const struct comparison *c, const char *hint)
+{
+	const struct stream_job *j = c->j;
+	for (int source = 1; source < play_nodes(j->p); source++) {
+		const struct input_event *e = j->inputs[source].events, *end = e + j->now.offset[source], *record = NULL;
+		for (; e < end; e++) {
+			if (!e->held)
+				record = NULL;
+			else if (!e->late && j->keys[e->key] == c->key && e->time / WINDOW * WINDOW == c->start)
+				record = e;
+			if (record && e->watermark >= c->start + WINDOW)
+				return play_text(j->p, "behind its barrier, %s accepted an event of this row (time %lld, value %lld), and "
+					"then reached the watermark %lld. Does n1 process the records and watermarks that it held back in "
+					"their order of arrival? If so: %s", play_node_name(j->p, source), (long long)record->time,
+					(long long)record->value, (long long)e->watermark, hint);
+		}
+	}
+	return hint;
+}
+
+/* The source's latest message of the type `watermark`; 0 if there is none, as when a node uses other names. */
+static uint64_t last_watermark_sent(const struct stream_job *j, int source)
+{
+	const struct trace *t = play_trace(j->p);
+	for (uint64_t seq = trace_count(t); seq > 0; seq--) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind == EVENT_SEND && e->src == source && slice_is(trace_type_name(t, e->type), "watermark"))
+			return seq;
+	}
+	return 0;
+}
+
+static const char *why_not_fired(const struct comparison *c)
+{
+	const struct stream_job *j = c->j;
+	if (!j->restored)
+		return "does a window fire when the watermark equals its end? Does a source send every new watermark?";
+	for (int source = 1; source < play_nodes(j->p); source++) {
+		int64_t resumed = stream_watermark(j, &j->resumed, source);
+		uint64_t sent = last_watermark_sent(j, source);
+		if (resumed < c->start + WINDOW && sent && sent < j->restored->call_seq)
+			return play_text(j->p, "the watermark of %s has risen from %lld to %lld since the restore, but its last "
+				"watermark message is older: %s. Does a restore reset what the source remembers having sent?",
+				play_node_name(j->p, source), (long long)resumed, (long long)stream_watermark(j, &j->now, source),
+				hint_cite(j->p, sent));
+	}
+	return "does n1 save and restore the watermark of each channel, and process those that it held back?";
+}
+
 static void read_list(struct stream_job *j, const struct op *op, enum list list, struct table *t)
 {
 	struct play *p = j->p;
@@ -134,9 +184,9 @@ static void read_list(struct stream_job *j, const struct op *op, enum list list,
 		if (known->list != ABSENT)
 			fail_row(&c, "Exactly-once processing: a window has one row for each key",
 				play_text(p, "no second row beside %s", say_row(&c, *known)), list == OUTPUT && known->list == OUTPUT ?
-				why_published_twice(j) :
+				why_published_twice(j) : ask_about_held_order(&c,
 				"did the window fire before n1 had the minimum watermark of all sources? Is a row removed from the list "
-				"that it leaves?");
+				"that it leaves?"));
 		*known = c.seen;
 	}
 }
@@ -187,7 +237,7 @@ static void need_safe_row(const struct comparison *c)
 	if (c->seen.sum > c->right.most || c->seen.sum < c->right.least || (fired && c->seen.sum != c->right.sum) ||
 		(c->seen.list != ABSENT && c->right.list == ABSENT))
 		fail_row(c, "Exactly-once processing: each event is counted once, in its window", say_row(c, c->right),
-			why_wrong(c));
+			fired && c->seen.sum < c->right.sum ? ask_about_held_order(c, why_wrong(c)) : why_wrong(c));
 	if (!(j->features & WITH_SINK) || (c->seen.list == OUTPUT) == (c->right.list == OUTPUT))
 		return;
 	if (c->seen.list == OUTPUT)
@@ -249,8 +299,7 @@ void stream_need_results(struct stream_job *j)
 			fail_row(&lag, "Liveness: a window fires when the watermark reaches its end",
 				play_text(p, "the window fires within 3 s, because every source's watermark is at least %lld",
 					(long long)stream_watermark(j, &j->now, stream_slowest(j, &j->now))),
-				j->restored ? "does n1 save and restore the watermark of each channel, and process those that it held back?" :
-				"does a window fire when the watermark equals its end? Does a source send every new watermark?");
+				why_not_fired(&lag));
 	}
 	j->delayed = false;
 }
