@@ -136,6 +136,38 @@ static struct yarn_job *named_job(const struct decision *d, const json_t *name)
 
 /* --- launches --- */
 
+/* Call this only for a reply without kills. */
+static void note_abandoned_preemption(const struct decision *d)
+{
+	const struct yarn_job *end = d->y->jobs + d->y->job_count;
+	bool has_victim = false;
+	for (const struct yarn_job *j = d->y->jobs; j < end; j++)
+		has_victim |= j->running[d->machine] && yarn_queue_usage(d->y, j->queue) - j->memory >= j->queue->guarantee;
+	for (const struct yarn_job *j = d->y->jobs; has_victim && j < end; j++)
+		if (j->queue->preempts && pending(j) > 0 && j->memory > free_memory(d) &&
+			yarn_queue_usage(d->y, j->queue) + j->memory <= j->queue->guarantee)
+			d->y->left_waiting[d->machine] = j;
+}
+
+/* The scheduler has counted too few tasks on this machine. It may have subtracted victims that it did not kill. */
+static const char *ask_about_victims(const struct decision *d, int machine, const char *hint)
+{
+	const struct yarn_job *waiting = d->y->left_waiting[machine];
+	return !waiting ? hint : play_text(d->p, "at the latest heartbeat of m%d, a task of %s was within its queue's "
+		"guarantee and did not fit, and nothing was killed. If the scheduler abandons a preemption, does it count the "
+		"victims as running again? If so: %s", machine + 1, waiting->name, hint);
+}
+
+/* The same, for the first such machine that runs a task of the job's queue. */
+static const char *ask_about_queue_victims(const struct decision *d, const struct yarn_job *j, const char *hint)
+{
+	for (int machine = 0; machine < d->y->machine_count; machine++)
+		for (const struct yarn_job *other = d->y->jobs; other < d->y->jobs + d->y->job_count; other++)
+			if (d->y->left_waiting[machine] && other->queue == j->queue && other->running[machine])
+				return ask_about_victims(d, machine, hint);
+	return hint;
+}
+
 static void check_resources(const struct decision *d, const struct yarn_job *j)
 {
 	int memory = d->y->memory[d->machine], usage = yarn_queue_usage(d->y, j->queue) + j->memory;
@@ -143,22 +175,24 @@ static void check_resources(const struct decision *d, const struct yarn_job *j)
 		FAIL_DECISION(d, .kind = FINDING_SAFETY, .rule = "no machine is overcommitted",
 			.expected = play_text(d->p, "tasks of at most %d GB on this machine", memory),
 			.seen = play_text(d->p, "a task of %s brings the total to %d GB", j->name, memory - free_memory(d) + j->memory),
-			.hint = "does the free memory account for the running tasks, and for those earlier in this reply?");
+			.hint = ask_about_victims(d, d->machine,
+				"does the free memory account for the running tasks, and for those earlier in this reply?"));
 	if (pending(j) <= 0)
 		FAIL_DECISION(d, .kind = FINDING_SAFETY, .rule = "no task runs twice",
 			.expected = play_text(d->p, "%d tasks of %s in all", j->tasks, j->name),
 			.seen = play_text(d->p, "another is launched, although %d run and %d have finished", sum(j->running),
 				sum(j->finished)),
-			.hint = "does the scheduler remember the launches and reports of every machine"
-				IF_CRASH(", also after a restart") "?");
+			.hint = ask_about_queue_victims(d, j, "does the scheduler remember the launches and reports of every machine"
+				IF_CRASH(", also after a restart") "?"));
 	if (usage > j->queue->limit)
 		FAIL_DECISION(d, .kind = FINDING_SAFETY, .rule = "a queue stays within its limit",
 			.expected = play_text(d->p, "at most %d GB for %s", j->queue->limit, j->queue->name),
 			.seen = play_text(d->p, "a task of %s brings it to %d GB", j->name, usage),
-			.hint = "does the check of the limit include the new task, and the queue's tasks on all machines?");
+			.hint = ask_about_queue_victims(d, j,
+				"does the check of the limit include the new task, and the queue's tasks on all machines?"));
 }
 
-/* The job was passed over. If only its wait makes it eligible, a restart may have lost that. */
+/* The job was passed over. If only its wait makes it eligible, that may be miscounted, or lost in a restart. */
 static const char *ask_about_wait(const struct decision *d, const struct yarn_job *j, const char *hint)
 {
 	const struct history *h = play_history(d->p);
@@ -167,6 +201,9 @@ static const char *ask_about_wait(const struct decision *d, const struct yarn_jo
 	for (size_t i = history_count(h); i-- > 0 && since_restart <= LOCALITY_DELAY + 1;)
 		since_restart += history_at(h, i)->call_seq > kill && history_at(h, i)->status == OP_OK &&
 			strcmp(history_at(h, i)->f, "heartbeat") == 0;
+	if (!is_local(j, d->machine) && j->wait_without_task && j->least_wait - j->wait_without_task <= LOCALITY_DELAY + 1)
+		hint = play_text(d->p, "%s had no pending task at %d of the %d heartbeats since its submission or last local "
+			"launch. Does its wait grow at those too? If so: %s", j->name, j->wait_without_task, j->least_wait, hint);
 	if (!kill || is_local(j, d->machine) || since_restart > LOCALITY_DELAY + 1)
 		return hint;
 	return play_text(d->p, "%s has waited for %d heartbeats, only %d of them since the scheduler restarted. Does it save "
@@ -222,13 +259,13 @@ static void launch(const struct decision *d, struct yarn_job *j)
 	check_job_order(d, j);
 	j->running[d->machine]++;
 	if (is_local(j, d->machine))
-		j->least_wait = j->most_wait = 0;
+		j->least_wait = j->most_wait = j->wait_without_task = 0;
 }
 
 static const char *why_idle(const struct decision *d, const struct yarn_job *next)
 {
-	const char *hint = !is_local(next, d->machine) ? "this job's delay is over. Does it ever accept a remote machine, "
-		"and keep doing so until its next local launch?" :
+	const char *hint = !is_local(next, d->machine) ? play_text(d->p, "this job's delay is over, after %d heartbeats. "
+		"Does it ever accept a remote machine, and keep doing so until its next local launch?", next->least_wait) :
 		"does the scheduler fill the machine, even beyond a queue's guarantee? Is a task pending again if it was killed, "
 		"or if its launch was lost?";
 	for (const struct yarn_job *j = d->y->jobs; j < d->y->jobs + d->y->job_count; j++)
@@ -396,8 +433,11 @@ void yarn_apply_reply(struct play *p, struct yarn *y, int machine, const struct 
 {
 	const struct decision d = { p, y, machine, op };
 	const json_t *reply = play_need_answer(p, op), *launches = json_get(reply, "launch");
-	for (int i = 0; i < y->job_count; i++)
-		y->jobs[i].least_wait++, y->jobs[i].most_wait++;
+	for (struct yarn_job *j = y->jobs; j < y->jobs + y->job_count; j++) {
+		j->least_wait++, j->most_wait++;
+		j->wait_without_task += pending(j) <= 0;
+	}
+	y->left_waiting[machine] = NULL;
 	if (count_orphans(&d)) {
 		kill_orphans(&d, reply);
 		return;
@@ -406,11 +446,15 @@ void yarn_apply_reply(struct play *p, struct yarn *y, int machine, const struct 
 	int largest_victim = kill_tasks(&d, json_get(reply, "kill")), room = free_memory(&d), needed = 0;
 	for (size_t i = 0; i < json_array_size(launches); i++) {
 		bool may_be_for_guarantee = may_preempt(y);
+		if (!largest_victim)
+			note_abandoned_preemption(&d);
 		launch(&d, named_job(&d, json_array_get(launches, i)));
 		needed = may_be_for_guarantee ? room - free_memory(&d) : needed;
 	}
 	if (largest_victim)
 		check_kills_needed(&d, largest_victim, needed, room - largest_victim);
+	else
+		note_abandoned_preemption(&d);
 	check_work_conservation(&d);
 }
 
@@ -419,6 +463,6 @@ void yarn_lose_reply(struct yarn *y, int machine)
 	for (int i = 0; i < y->job_count; i++) {
 		y->jobs[i].most_wait++;
 		if (is_local(&y->jobs[i], machine))
-			y->jobs[i].least_wait = 0;
+			y->jobs[i].least_wait = y->jobs[i].wait_without_task = 0;
 	}
 }

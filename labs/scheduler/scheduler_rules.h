@@ -26,12 +26,15 @@ struct yarn_job {
 	int orphans[MACHINES_MAX], uncounted[MACHINES_MAX];
 	/* Heartbeats since its submission or its last local launch. A heartbeat without a reply makes this a range. */
 	int least_wait, most_wait;
+	int wait_without_task; /* those of least_wait at which it had no pending task */
 };
 
 struct yarn {
 	struct yarn_queue queues[QUEUES_MAX];
 	struct yarn_job jobs[JOBS_MAX]; /* in order of submission */
 	int memory[MACHINES_MAX];       /* of m1, m2, ... */
+	/* The job for which each machine's latest heartbeat could have tried to preempt, but killed nothing; or NULL. */
+	const struct yarn_job *left_waiting[MACHINES_MAX];
 	int queue_count, job_count, machine_count;
 	unsigned expired;     /* a bit for each machine that has expired and not yet reported that it is empty */
 	bool has_similar_names; /* those of jobs and queues are prefixes of each other, or numbers */
