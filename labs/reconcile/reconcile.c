@@ -341,7 +341,8 @@ static void relist_during_writes(struct play *p, const char *write, int replicas
 /* The user deletes an orphan first, so the controller's delete fails. Its creates succeed, but its cache lags. */
 static void fail_one_write(struct play *p, int replicas)
 {
-	static const char hint[] = "a delete failed, because its pod was already gone. Does the controller then continue?";
+	static const char hint[] = "the user deleted a pod of db while n2's deletes were delayed. Does the controller "
+		"continue if its own delete gets error 20?";
 	scale(p, "db", 1);
 	need_reconciled(p, "does the controller count the pods of each owner separately?");
 	hold(p, CONTROLLER, API_SERVER, "create");
