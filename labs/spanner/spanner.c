@@ -618,6 +618,27 @@ static void write_before_prewrite(struct play *p, int delay_ms)
 	need_isolation(p);
 }
 
+/* N1's fast clock reads a key while an append to it is in flight. If it sees the append, N2's slow clock must too. */
+static void read_during_commit_wait(struct play *p, int shard, int delay_ms)
+{
+	static const char hint[] = "does a reader retry a locked key?";
+	int64_t key = fresh_key(p, shard);
+	const struct txn_micro append = { .f = TXN_APPEND, .key = key, .value = 1 }, read = { .f = TXN_READ, .key = key };
+	const struct op *writer = txn_send(p, N1, &append, 1);
+	play_for(p, delay_ms);
+	const struct op *fast = need_commit(p, txn_send(p, N1, &read, 1), hint);
+	const struct op *slow = need_commit(p, txn_send(p, N2, &read, 1), hint);
+	if (txn_of(p, fast)->micro[0].list_n && !txn_of(p, slow)->micro[0].list_n)
+		FAIL_OPS(p, OPS(writer, fast, slow), .rule = EXTERNAL_CONSISTENCY, .kind = FINDING_SAFETY,
+			.expected = play_text(p, "[1], because a read at n1 had returned that append at %s, before this one began",
+				say_time(p, fast->return_ns)),
+			.seen = say_answer(p, slow),
+			.hint = "does every transaction wait until earliest > start_ts before it reads, even if it is a single read? "
+				"It can otherwise return a version whose commit_ts is still in the future");
+	play_wait(p, writer);
+	need_isolation(p);
+}
+
 /* A fast clock puts a snapshot in the future. A slow one then commits below it. */
 static void play_future_snapshot(struct play *p)
 {
@@ -632,6 +653,9 @@ static void play_future_snapshot(struct play *p)
 	}
 	play_latency(p, lane_bit(N1), lane_bit(N2), 40, 0, DIST_CONSTANT);
 	write_before_prewrite(p, 50);
+	play_latency(p, lane_bit(N1), lane_bit(N2), 1, 0, DIST_CONSTANT);
+	for (int shard = N1; shard <= N2; shard++)
+		read_during_commit_wait(p, shard, 130);
 }
 
 static void play_garbage(struct play *p)
