@@ -1,6 +1,7 @@
 #include "broadcast_backlog.h"
 
 #include "canon.h"
+#include "carried.h"
 #include "ints.h"
 #include "parts/liveness.h"
 #include "parts/phases.h"
@@ -16,6 +17,7 @@ struct backlog_run {
 	int count;
 	int64_t first;          /* the values are consecutive */
 	int64_t partition_ms;
+	uint64_t healed_seq;
 };
 
 /* The first of the values that a read lacks, counted from 0; `count` if it has them all. */
@@ -44,9 +46,24 @@ static const char *hint_for_missing(struct play *p, const struct backlog *plan)
 		"message did not carry?";
 }
 
+/* The value's first arrival after the partition, if it was never sent to the node that lacks it; else NULL. */
+static const struct event *dead_end(struct play *p, const struct op *broadcast, int lacking, uint64_t healed_seq)
+{
+	uint64_t end = trace_count(play_trace(p));
+	lane_set all = lanes_all_nodes(play_lanes(p));
+	if (next_carrying(p, EVENT_SEND, broadcast->value, broadcast->call_seq, end, all, lane_bit(lacking)))
+		return NULL;
+	return next_carrying(p, EVENT_RECV, broadcast->value, healed_seq, end, all, all & ~lane_bit(broadcast->node));
+}
+
 static _Noreturn void fail_missing(struct play *p, const struct op *broadcast, const struct op *read,
 	const struct backlog_run *run)
 {
+	const struct event *arrival = dead_end(p, broadcast, read->node, run->healed_seq);
+	const char *hint = !arrival ? hint_for_missing(p, &run->plan) :
+		play_text(p, "%s received this value after the partition (%s), but no message to %s contains it. Is it queued for "
+			"that node, and does an acknowledgement clear only the values that its message carried?",
+			play_node_name(p, arrival->dst), hint_cite(p, arrival->seq), play_node_name(p, read->node));
 	FAIL_OPS(p, OPS(broadcast, read), .rule = "eventual consistency: every value reaches every node",
 		.kind = FINDING_LIVENESS,
 		.expected = play_text(p, "every node gets the %d values that were broadcast while %s was isolated for %.0f s",
@@ -54,7 +71,7 @@ static _Noreturn void fail_missing(struct play *p, const struct op *broadcast, c
 		.seen = play_text(p, "%lld was submitted to %s at %s, and %s still did not have it %d s after the partition",
 			(long long)broadcast->value, play_node_name(p, broadcast->node), say_time(p, broadcast->call_ns),
 			play_node_name(p, read->node), (int)(run->plan.wait_ms / 1000)),
-		.hint = hint_for_missing(p, &run->plan));
+		.hint = hint, .evidence = { arrival ? arrival->seq : 0 });
 }
 
 /* The partition ends early for a node that replies slowly or retransmits very often, because that node would exceed the
@@ -78,6 +95,7 @@ static void broadcast_in_partition(struct play *p, struct backlog_run *run)
 	if (plan->silence_ms)
 		play_for_at_most(p, plan->silence_ms, MOST_SILENT_EVENTS);
 	run->partition_ms = play_elapsed_ms(p) - start_ms;
+	run->healed_seq = trace_count(play_trace(p));
 	play_heal(p);
 }
 

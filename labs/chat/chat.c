@@ -372,6 +372,24 @@ static void play_equal_posts(struct play *p)
 	judge_again(p, 0);
 }
 
+/* The room is quiet for a long time. Then one node misses a post, and no later post reveals the gap. The time allowed
+ * suffices for a node whose polls have backed off during the silence. */
+static void play_post_after_silence(struct play *p)
+{
+	enum { QUIET_MS = 35000, MOST_EVENTS = 6000, LOSS_MS = 300, ALLOWANCE = 2 * QUIET_MS / MS_PER_POST };
+	day_play(p);
+	if (!play_time_is_exact(p))
+		return;
+	play_for_at_most(p, QUIET_MS, MOST_EVENTS);
+	size_t first = history_count(play_history(p));
+	play_cut_off(p, lane_bit(play_nodes(p) - 1));
+	post(p, 0, ALLOWANCE);
+	play_for(p, LOSS_MS);
+	play_heal(p);
+	need_replies_since(p, first);
+	judge_again(p, ALLOWANCE);
+}
+
 /* The first post of an incarnation is lost, and many later ones overtake its retransmission. */
 static void play_overtaken_post(struct play *p)
 {
@@ -465,7 +483,7 @@ static const struct test tests[] = {
 	{ .id = "total-busy", .title = "total order with concurrent senders", .points = 15, PEOPLE(total, 5, 10),
 		.play = play_equal_posts, .day.rate = 200, .day.count = 150, .day.weather = "latency n2 > nodes 20ms" },
 	{ .id = "total-loss", .title = "total order despite message loss", .points = 5, PEOPLE(total, 5, 10), .day.rate = 60,
-		.day.count = 90, .day.weather = BAD },
+		.play = play_post_after_silence, .limit_ms = 600000, .day.count = 90, .day.weather = BAD },
 	{ .id = "crash-back", .title = "a follower crashes repeatedly", .points = 10, ROOM(crash, 3),
 		.play = play_overtaken_post, .limit_ms = 600000,
 		.day.ms = 12000, .day.rate = 20, .day.weather = "kill n? for 300ms at every step of say" },

@@ -403,6 +403,10 @@ static const char *unanswered(struct play *p, const struct op *op)
 	if (w.sent == 0)
 		return play_text(p, "%s never sent n1 a message containing %lld. Check that front ends forward every add", front,
 			(long long)op->value);
+	if (w.arrived > 1 && w.answered == 0 && had_a_life(p, op->node, op->call_seq))
+		return play_text(p, "n1 received the request %d times and never replied, not even to the first copy. %s had "
+			"restarted before it. Does n1 judge it by what it remembers of the earlier incarnation, such as old keys or a "
+			"low-water mark?", w.arrived, front);
 	if (w.arrived > 1 && w.answered < w.arrived)
 		return play_text(p, "n1 received the request %d times but replied to only %d of them. Does it reply to duplicates?",
 			w.arrived, w.answered);

@@ -402,11 +402,12 @@ static void echo_boundary_lines(struct play *p, struct sock *s)
 
 static void play_long_line(struct play *p)
 {
+	enum { SHORT_BINARY_LINE = 4096 };
 	struct demand d = {
 		"framing: a line can have any length",
 		"a line of 1,048,576 bytes is echoed in full",
 		"a fixed-size buffer truncates long lines, so let it grow. If it already grows, check that you do not rescan or "
-		"copy the whole buffer on every read" };
+		"copy the whole buffer on every read, and that no limit stops the reading before the newline" };
 	struct sock *s = need_connection(p, 0);
 	char *letters = arena_alloc(play_arena(p), BIG_LINE + 1);
 	for (size_t i = 0; i < BIG_LINE; i++)
@@ -415,12 +416,18 @@ static void play_long_line(struct play *p)
 	struct slice line = { letters, BIG_LINE + 1 };
 	play_sock_send(p, s, line);
 	need_bytes(p, s, line, ANSWER_MS, &d);
-	line = random_line(p, BIG_LINE);
+	line = random_line(p, SHORT_BINARY_LINE);
 	play_sock_send(p, s, line);
 	need_bytes(p, s, line, ANSWER_MS, &(struct demand){
 		"binary safety: a line can contain any byte",
-		"a line of 1,048,576 random bytes, including zero bytes, is echoed unchanged",
+		"a line of 4,096 random bytes, including zero bytes, is echoed unchanged",
 		"treat the input as bytes with a length. Do not decode it, and avoid strlen() and strchr()" });
+	line = random_line(p, BIG_LINE);
+	play_sock_send(p, s, line);
+	need_bytes(p, s, line, ANSWER_MS, &(struct demand){ d.rule,
+		"a second line of 1,048,576 bytes, now random ones, is echoed unchanged",
+		"an equally long line and a shorter binary one were echoed, but reads can split each line differently. Does the "
+		"server keep reading until the newline, however much input it has buffered?" });
 	echo(p, s, "short again\n", &d);
 	echo_boundary_lines(p, s);
 	play_sock_close(p, s);

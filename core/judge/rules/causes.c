@@ -282,14 +282,14 @@ static const uint64_t *requests(struct play *p)
 /* --- a receipt has a number of its own ---
  *
  * After a message stamped 5 the receipt has at least 6, and the next event of that node 7. Only receipts count that
- * must move the clock on: a second copy may be taken for what it is. Of a vector, the clock is the node's own entry,
- * and every message but a second copy must move it on, even one that a later message has overtaken. */
+ * must move the clock on: a second copy may be taken for what it is. Of a vector, the clock is the node's own entry.
+ * A first copy must move the clock on even if a later message has overtaken it. */
 
 struct receipt {
 	uint64_t seq;   /* of the last one that moved the clock; 0: an event since then has told a stamp */
 	int64_t clock;  /* what it shows at least */
 	uint64_t heard; /* the last event at this node that may have moved it */
-	uint64_t stale; /* the last one since that stamp that had no new entry; or 0 */
+	uint64_t stale; /* the last one since that stamp that told nothing new; or 0 */
 };
 
 static bool has_news(const struct stamps *s, const int64_t *told, int node)
@@ -310,6 +310,16 @@ static bool is_first_copy(struct play *p, const struct causes *rule, const struc
 	return e->src != e->dst;
 }
 
+/* The previous message from this sender had a greater scalar timestamp. */
+static bool is_overtaken(struct play *p, const struct causes *rule, const struct event *e, int64_t told)
+{
+	int64_t time;
+	for (uint64_t seq = e->seq; (seq = last_event(p, EVENT_RECV, e->src, e->dst, seq));)
+		if (slice_int(written(p, rule, seq), &time))
+			return time > told;
+	return false;
+}
+
 static void note_receipt(struct play *p, struct stamps *s, const struct event *e, struct receipt *r)
 {
 	const struct causes *rule = s->rule;
@@ -318,10 +328,10 @@ static void note_receipt(struct play *p, struct stamps *s, const struct event *e
 	r->heard = e->seq;
 	if (!told)
 		return;
-	bool moves = rule->vector ? has_news(s, told, e->dst) || is_first_copy(p, rule, e) : *told >= r->clock;
+	bool fresh = rule->vector ? has_news(s, told, e->dst) : *told >= r->clock;
+	bool moves = fresh || ((rule->vector || is_overtaken(p, rule, e, *told)) && is_first_copy(p, rule, e));
 	if (moves && sent->arg < 0) /* nobody may have waited for an answer */
-		*r = (struct receipt){ e->seq, (rule->vector ? r->clock : *told) + 1, e->seq,
-			rule->vector && !has_news(s, told, e->dst) ? e->seq : r->stale };
+		*r = (struct receipt){ e->seq, (fresh && !rule->vector ? *told : r->clock) + 1, e->seq, fresh ? r->stale : e->seq };
 	raise_most(s, s->most[e->dst], told);
 }
 
@@ -335,8 +345,8 @@ static _Noreturn void fail_uncounted(struct play *p, const struct causes *rule, 
 		.hint = "receiving a message and sending one are separate events. Does the clock advance for each of them?",
 		.nodes = lane_bit(e->src), .t_ns = e->t_ns + 1 };
 	if (r->stale)
-		f.hint = play_text(p, "%s The message at %s had no new entry, but it was no duplicate, so it counts too", f.hint,
-			say_time(p, trace_at(play_trace(p), r->stale)->t_ns));
+		f.hint = play_text(p, "%s The message at %s %s, but it was no duplicate, so it counts too", f.hint,
+			say_time(p, trace_at(play_trace(p), r->stale)->t_ns), rule->vector ? "had no new entry" : "was reordered");
 	tell_way(p, rule, (uint64_t[]){ r->seq, seq }, 2, &f);
 	play_fail(p, &f);
 }

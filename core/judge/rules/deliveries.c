@@ -101,13 +101,36 @@ static size_t find(const struct room *r, struct slice value)
 
 /* --- what nodes showed --- */
 
+/* Compares the value with the submitted one that shares the longest prefix with it. "": none shares enough. */
+static const char *say_nearest(struct play *p, const struct room *r, const struct op *read, struct slice value)
+{
+	enum { LEAST_SHARED = 8 };
+	const struct given *nearest = NULL;
+	size_t most = LEAST_SHARED - 1;
+	value = canonical(p, value);
+	for (const struct given *g = r->given; g < r->given + r->given_n && g->op->call_seq < read->return_seq; g++) {
+		size_t n = 0;
+		while (n < value.n && n < g->value.n && value.s[n] == g->value.s[n])
+			n++;
+		if (n > most) {
+			most = n;
+			nearest = g;
+		}
+	}
+	if (!nearest)
+		return "";
+	return play_text(p, ". As JSON it has %zu bytes, and %s a value of %zu bytes that was submitted to %s at %s", value.n,
+		most + 1 == value.n ? "is a truncated copy of" : play_text(p, "shares the first %zu with", most), nearest->value.n,
+		play_node_name(p, nearest->op->node), say_time(p, nearest->op->call_ns));
+}
+
 static _Noreturn void fail_invented(struct play *p, const struct room *r, const struct op *read, struct slice value)
 {
 	FAIL_OPS(p, OPS(read), .rule = "integrity: a node delivers only messages that clients sent",
 		.expected = play_text(p, "only values that a client submitted with %s", r->words->give),
-		.seen = play_text(p, "%s returned %s at %s", play_node_name(p, read->node), play_quote(p, value),
-			say_time(p, read->return_ns)),
-		.hint = hint_for_invented(p, "that appends to the list", read));
+		.seen = play_text(p, "%s returned %s at %s%s", play_node_name(p, read->node), play_quote(p, value),
+			say_time(p, read->return_ns), say_nearest(p, r, read, value)),
+		.hint = hint_for_invented(p, "that stores, sends or retransmits a message", read));
 }
 
 /* Its place in `given`; -1: no client had given it by then. Of what was given several times, a list shows the first one

@@ -10,6 +10,7 @@
 #include "dlab.h"
 
 enum { MALFORMED = 12, AGAIN_MS = 100, ID = 80 };
+enum { BATCH_BYTES = 50000 }; /* a message must fit into a line of 60,000 bytes */
 
 struct line { /* text NULL: it has not come yet */
 	char *id, *text;
@@ -88,17 +89,21 @@ static void show_what_fits(struct node *n)
 
 /* --- the host --- */
 
-/* All from a place on. */
+/* Sends one batch from a place on. The follower's next `more` asks for the rest. */
 static void tell(struct node *n, const char *to, size_t place)
 {
 	struct dlab_text *list = dlab_array(n->d), *body = dlab_body(n->d, "lines");
 	if (place >= n->shown)
 		return;
-	for (size_t i = place; i < n->shown; i++) {
+	for (size_t i = place, bytes = 0; i < n->shown; i++) {
 		struct dlab_text *line = dlab_array(n->d);
 		dlab_put_string(line, NULL, n->line[i].id);
 		dlab_put_string(line, NULL, n->line[i].text);
-		dlab_put(list, NULL, dlab_as_json(line));
+		struct dlab_json json = dlab_as_json(line);
+		bytes += json.n + 1;
+		if (i > place && bytes > BATCH_BYTES)
+			break;
+		dlab_put(list, NULL, json);
 	}
 	dlab_put_int(body, "place", (int64_t)place);
 	dlab_put(body, "lines", dlab_as_json(list));

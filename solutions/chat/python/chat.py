@@ -7,12 +7,13 @@
   higher number.
 - A node resubmits its own messages until they are delivered, and regularly asks n1 for everything after its last
   delivery. The same request restores the room after a crash."""
-import os, sys
+import json, os, sys
 here = os.path.dirname(os.path.abspath(__file__))
 sys.path[:0] = [os.path.join(here, up) for up in ("..", "../../../core/sdk/python")]
 import dlab
 
 AGAIN_MS = 100
+BATCH_BYTES = 50000  # a message must fit into a line of 60,000 bytes
 
 
 class Chat:
@@ -68,9 +69,15 @@ class Chat:
         return any(id == other for other, _ in self.room)
 
     def tell(self, name, place):
-        """All from this place on."""
-        if place < len(self.room):
-            self.node.send(name, {"type": "lines", "place": place, "lines": self.room[place:]})
+        """Send one batch from this place on. The follower's next `more` asks for the rest."""
+        lines, size = [], 0
+        for line in self.room[place:]:
+            size += len(json.dumps(line)) + 2
+            if lines and size > BATCH_BYTES:
+                break
+            lines.append(line)
+        if lines:
+            self.node.send(name, {"type": "lines", "place": place, "lines": lines})
 
     def on_more(self, msg):
         self.tell(msg["src"], msg["body"]["place"])

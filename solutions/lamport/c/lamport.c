@@ -121,7 +121,13 @@ static void on_order(struct dlab *d, const struct dlab_msg *m, void *arg)
 	size_t n = 0;
 	while (events && dlab_next(list, &item)) {
 		const char *node = dlab_string(d, dlab_get(item, "node"));
-		events[n++] = (struct event){ dlab_int(dlab_get(item, "time"), 0), node ? node : "", item };
+		int64_t time = dlab_int(dlab_get(item, "time"), INT64_MIN);
+		if (!node || time == INT64_MIN) {
+			dlab_reply_error(d, m, MALFORMED, "each event needs a time and a node");
+			free(events);
+			return;
+		}
+		events[n++] = (struct event){ time, node, item };
 	}
 	if (n)
 		qsort(events, n, sizeof *events, compare);

@@ -105,13 +105,26 @@ func (n *node) onSend(m dlab.Message) {
 // --- order ---
 
 func (n *node) onOrder(m dlab.Message) {
-	var body struct{ Events []stamp }
+	var body struct {
+		Events []struct {
+			Time *int64
+			Node *string
+		}
+	}
 	if m.Decode(&body) != nil || body.Events == nil {
 		n.ReplyError(m, 12, "events must be a list of events")
 		return
 	}
-	sort.Slice(body.Events, func(i, k int) bool { return body.Events[i].before(body.Events[k]) })
-	n.Reply(m, dlab.Body{"type": "order_ok", "events": body.Events})
+	events := []stamp{}
+	for _, e := range body.Events {
+		if e.Time == nil || e.Node == nil {
+			n.ReplyError(m, 12, "each event needs a time and a node")
+			return
+		}
+		events = append(events, stamp{*e.Time, *e.Node})
+	}
+	sort.Slice(events, func(i, k int) bool { return events[i].before(events[k]) })
+	n.Reply(m, dlab.Body{"type": "order_ok", "events": events})
 }
 
 // --- use ---
