@@ -468,6 +468,20 @@ static void play_rolling_upgrade(struct play *p)
 		reset_row(p, &rows[i]);
 }
 
+/* A packed list ends in the middle of a varint. What follows is valid either as it is, or after a decoder has read past
+ * the list's end to finish that varint. */
+static void need_packed_bounds(struct play *p)
+{
+	static const char *const records[] = { "220180", "2201800801", "22018001", "220180010801", "08012202028180011801" };
+	for (size_t i = 0; i < ARRAY_LEN(records); i++) {
+		struct buf body = BUF_EMPTY;
+		struct request r = request_begin(p, play_rng(p), &body);
+		buf_printf(r.body, HEX("proto_decode", "%s"), records[i]);
+		r.e->malformed = "the packed list ends in the middle of a varint";
+		request_ask(&r, 0);
+	}
+}
+
 /* Version 2 must validate its requests too, and only it looks at the bytes of get_email. */
 static void judge_garbage(struct play *p)
 {
@@ -489,6 +503,7 @@ static void judge_garbage(struct play *p)
 		(i % 8 == 7 ? from_newer_proto : damaged)(&r);
 		request_ask(&r, 0);
 	}
+	need_packed_bounds(p);
 }
 
 /* --- tests --- */
