@@ -14,6 +14,9 @@ enum { CLOCK_ERROR_MS = 20, REQUEST_MS = 50 };
 
 static void route(struct model *m, const char *subject, struct model_message message)
 {
+	EACH_SUBSCRIPTION(s, m)
+		if (s->is.subject && !s->is.durable && queue_matches(s->is.subject, subject))
+			message.transient = s->is.name;
 	EACH_SUBSCRIPTION(s, m) {
 		if (!s->is.subject || !queue_matches(s->is.subject, subject))
 			continue;
@@ -97,7 +100,17 @@ static const char *say_subscription(struct play *p, const struct model_subscript
 	return text;
 }
 
-/* `cause` is the request that made the reply wrong; or NULL. */
+/* The first crash after that place in the trace; otherwise 0. */
+static uint64_t next_crash(struct play *p, uint64_t seq)
+{
+	const struct trace *t = play_trace(p);
+	while (++seq <= trace_count(t))
+		if (trace_at(t, seq)->kind == EVENT_KILL)
+			return seq;
+	return 0;
+}
+
+/* `cause` is the request that made the reply wrong; or NULL. A finding with evidence already names its crash. */
 static _Noreturn void fail(struct model *m, const struct model_subscription *s, const struct op *cause,
 	const struct op *op, struct finding f)
 {
@@ -111,7 +124,8 @@ static _Noreturn void fail(struct model *m, const struct model_subscription *s, 
 	if (s->repeated)
 		f.hint = play_text(p, "%s Does the later subscribe at %s leave the subject, the options and the queue unchanged?",
 			f.hint, say_time(p, s->repeated->call_ns));
-	if (s->changed && crash > s->changed->call_seq) {
+	if (s->changed && crash > s->changed->call_seq && !f.evidence[0]) {
+		crash = crash > cause->call_seq ? next_crash(p, cause->call_seq) : crash;
 		f.hint = play_text(p, "%s The broker crashed at %s: is all that it had confirmed saved in one step, and loaded?",
 			f.hint, say_time(p, trace_at(play_trace(p), crash)->t_ns));
 		finding_add_evidence(&f, crash);
@@ -230,11 +244,27 @@ static const char *missing_hint(struct play *p, const struct model_message *c, c
 		prefetch);
 }
 
+/* `c` should have been delivered. If it has waited since before a crash, that crash is the first suspect. */
+static _Noreturn void fail_undelivered(struct model *m, const struct model_subscription *s, const struct op *op,
+	const struct model_message *c, struct finding f)
+{
+	struct play *p = m->p;
+	uint64_t crash = c->last || c->is_dead_letter ? 0 : next_crash(p, c->origin->return_seq);
+	if (crash) {
+		f.rule = "a confirmed message survives a crash, in its place in the queue";
+		const char *also = c->transient ? play_text(p, " It also matched \"%s\", which is not durable.", c->transient) : "";
+		f.hint = play_text(p, "is this message saved before publish_ok, and loaded in order? The broker confirmed it, "
+			"and crashed at %s.%s If it is: %s", say_time(p, trace_at(play_trace(p), crash)->t_ns), also, f.hint);
+		finding_add_evidence(&f, crash);
+	}
+	fail(m, s, c->last ? c->last : c->origin, op, f);
+}
+
 static void check_nothing_ready(struct model *m, const struct model_subscription *s, const struct op *op)
 {
 	EACH_MESSAGE(c, s)
 		if (c->state == MESSAGE_READY && !(m->dead_letters_may_lag && c->is_dead_letter && !c->deliveries))
-			fail(m, s, c->last ? c->last : c->origin, op, (struct finding){ .rule = "a ready message is delivered",
+			fail_undelivered(m, s, op, c, (struct finding){ .rule = "a ready message is delivered",
 				.kind = FINDING_LIVENESS, .expected = play_text(m->p, "a message, such as %s", say_message(m->p, c)),
 				.hint = missing_hint(m->p, c, op) });
 }
@@ -280,7 +310,7 @@ static _Noreturn void fail_unexpected(struct model *m, const struct model_subscr
 {
 	EACH_MESSAGE(c, s)
 		if (!c->deliveries && !c->is_dead_letter)
-			fail(m, s, c->origin, op, (struct finding){ .rule = "first deliveries are in FIFO order",
+			fail_undelivered(m, s, op, c, (struct finding){ .rule = "first deliveries are in FIFO order",
 				.kind = FINDING_SAFETY, .expected = play_text(m->p, "the next new message, %s", say_message(m->p, c)),
 				.hint = "does receive take the oldest message, unchanged? Does a subscription get exactly the subjects that "
 					"its pattern matches, with tokens compared whole?" });

@@ -16,6 +16,7 @@ struct model_message {
 	bool is_dead_letter;
 	bool moved_by_crash;          /* a dead letter whose last delivery was in flight when the broker crashed */
 	bool overtakes;               /* its latest delivery has an earlier deadline than some delivery before it */
+	const char *transient;        /* a subscription that is not durable and got a copy too; NULL: none */
 	int deliveries;
 	const char *consumer;         /* these three are of the latest delivery */
 	int64_t id, deadline_ns;
