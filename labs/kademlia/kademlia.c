@@ -1,5 +1,6 @@
 /* kademlia.c - a distributed hash table (Maymounkov and Mazieres, 2002). Nodes crash and join; links are reliable.
  * The grader assigns the IDs, so a node can learn another's only from messages. */
+#include "canon.h"
 #include "kademlia_overlay.h"
 #include "scene.h"
 #include "situation.h"
@@ -166,6 +167,34 @@ static void crowd_bucket(struct play *p, int count)
 	}
 }
 
+/* Says which requests n1 has sent since the victim crashed. `usual` is the hint unless they suggest another. */
+static const char *eviction_hint(struct play *p, int victim, const char *usual)
+{
+	const struct trace *t = play_trace(p);
+	uint64_t crash = last_event(p, EVENT_KILL, victim, LANE_NONE, trace_count(t) + 1), earlier = 0;
+	lane_set asked = 0;
+	for (uint64_t seq = 1; crash && seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind != EVENT_SEND || e->src != 0 || !lane_is_node(play_lanes(p), e->dst) ||
+			json_member(e->text, "in_reply_to").n)
+			continue;
+		if (seq > crash)
+			asked |= lane_bit(e->dst);
+		else if (kad_has_type(p, e, "ping"))
+			earlier = seq;
+	}
+	if (asked)
+		return play_text(p, "%s Since %s crashed, n1 has sent requests to %s", usual, play_node_name(p, victim),
+			say_nodes(p, asked));
+	if (!earlier)
+		return "n1 has sent no ping. Does a newcomer to a full bucket cause one?";
+	const struct event *end = message_end(p, earlier);
+	return play_text(p, "%s n1 has sent no ping for the last %d newcomers. Its last one: %s",
+		end && end->kind == EVENT_DROP ? usual :
+		"does a bucket ping again after a ping has been answered? Which state does that reply leave behind?", KAD_K,
+		say_event(p, earlier));
+}
+
 /* Each of k newcomers causes a probe, so one of the probes must reach the crashed contact. */
 static void need_eviction(struct play *p, int victim, const char *hint)
 {
@@ -181,7 +210,7 @@ static void need_eviction(struct play *p, int victim, const char *hint)
 			.kind = FINDING_LIVENESS,
 			.expected = play_text(p, "one of the %d nodes that joined after %s crashed takes its place", KAD_K,
 				play_node_name(p, victim)),
-			.seen = say_answer(p, op), .hint = hint);
+			.seen = say_answer(p, op), .hint = eviction_hint(p, victim, hint));
 }
 
 /* All nodes but n1 fall into its farthest bucket. k of them fill it, and two more find it full. Then the newest contact
@@ -194,7 +223,7 @@ static void play_full_bucket(struct play *p)
 	play_first_contacts(p);
 	crowd_bucket(p, 2);
 	need_eviction(p, KAD_K, "which contact does a full bucket ping? One that replies must move to the tail, so that the "
-		"next is pinged next time. One that times out must make room");
+		"next is pinged next time. One that times out must make room.");
 	need_eviction(p, 1, "the bucket's first eviction worked. Does it still ping its oldest contact after a ping has timed "
 		"out? Which state does that timeout leave behind?");
 }
