@@ -98,7 +98,7 @@ static const struct test tests[] = {
 		SCRIPT(directory, 4, "directory\""),
 		.script = "fill 25; place 12; look; placed; place 12; look; placed; get 50; extremes 16; kill all; start all; "
 			"get-all; look; placed; place 70; look; placed; kill all; start all; look; placed; place-unwritten; look; "
-			"placed; kill all; start all; look; placed; get-all; prove" },
+			"placed; kill all; start all; look; placed; new-zero; kill all; start all; get-all; prove" },
 	{ .id = "moving-keys", .title = "a node joins and leaves under load", .points = 10, MOVING,
 		.day = { .clients = 12, .node = ANY_NODE, .rate = 500, .ms = 2000, .answer_ms = 1000, .answered = 100,
 			/* At first n5 confirms so late that its keys are sent again: by then it has newer values. */

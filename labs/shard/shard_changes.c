@@ -137,6 +137,33 @@ static void change_after_restart(struct play *p)
 	shard_change(p, JOIN, last_node(p));
 }
 
+/* Puts wait at a joining node for its slow transfers. It is told to leave as soon as the join is acknowledged, so a
+ * key can move on before its put is retried. The puts are 1 ms apart, to meet every phase of a retry timer. */
+static void leave_right_after_join(struct play *p)
+{
+	enum { PUTS = 30 };
+	const struct table *t = shard_table(p);
+	const struct op *puts[PUTS];
+	lane_set last = last_node(p);
+	size_t n = t->n < PUTS ? t->n : PUTS;
+	shard_change(p, LEAVE, last);
+	play_latency(p, scene_all(p), scene_all(p), 0, 0, DIST_CONSTANT);
+	play_latency(p, givers(p), last, SLOW_MS, 0, DIST_CONSTANT);
+	const struct op *join = shard_send_change(p, JOIN, last);
+	for (size_t i = 0; i < n; i++) {
+		play_for(p, 1);
+		puts[i] = play_send(p, lane_first(last), "%s", shard_ask_put(p, t->key[i]));
+	}
+	play_wait(p, join);
+	if (join->status == OP_OK)
+		change_during_faults(p, LEAVE, last);
+	play_calm(p);
+	for (size_t i = 0; i < n; i++)
+		play_wait(p, puts[i]);
+	play_for(p, SHARD_SETTLE_MS);
+	shard_change(p, JOIN, last);
+}
+
 void shard_play_changes(struct play *p)
 {
 	static const struct {
@@ -146,6 +173,7 @@ void shard_play_changes(struct play *p)
 		{ "repeated changes", repeat_changes }, { "crash after a transfer", crash_after_transfer },
 		{ "late acknowledgement", acknowledge_late }, { "late transfer", transfer_late },
 		{ "change after a restart", change_after_restart }, { "repeated unfinished leave", repeat_unfinished_leave },
+		{ "leave right after a join", leave_right_after_join },
 	};
 	play_for(p, SHARD_SETTLE_MS);
 	for (size_t i = 0; i < ARRAY_LEN(schedules); i++) {

@@ -72,7 +72,10 @@ static _Noreturn void fail_lost(struct play *p, const struct op *put, const stru
 			json_get_string(play_json(p, put->request), "key", "?"), play_node_name(p, put->node),
 			say_time(p, put->return_ns)),
 		.seen = play_text(p, "%s%s%s", say_answer(p, get), since, crash),
-		.hint = "which node owned this key at the time of the put, and which owns it now? Check how requests are routed and "
+		.hint = kill && !*since && json_get_int(play_json(p, put->request), "value", 1) == 0 ?
+			"this put wrote 0, and a node has crashed since. Does the owner save every put before it acknowledges it, and "
+			"tell 0 from a missing key?" :
+			"which node owned this key at the time of the put, and which owns it now? Check how requests are routed and "
 			"how the key migrates",
 		.evidence = { kill ? kill : change && *since ? change->call_seq : 0 });
 }

@@ -57,6 +57,13 @@ static void put_extremes(struct play *p, lane_set set, int64_t n)
 		shard_put_value(p, shard_table(p)->key[i], values[i % ARRAY_LEN(values)]);
 }
 
+/* A node that takes a missing key for 0 sees no change in this put. */
+static void put_new_zero(struct play *p, lane_set set, int64_t n)
+{
+	(void)set, (void)n;
+	shard_put_value(p, shard_new_key(p, shard_table(p), false), 0);
+}
+
 static void next_in_turn(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *asked)
 {
 	op->node = (int)rng_below(rng, (uint64_t)play_nodes(p));
@@ -215,7 +222,8 @@ static const struct scene_word words[] = {
 	{ .name = "fill-and-scan", .act = shard_fill_and_scan }, { .name = "live-scans", .act = shard_need_live_scans },
 	{ .name = "share", .act = shard_need_share }, { .name = "extremes", .act = put_extremes },
 	{ .name = "get-all", .act = shard_get_all }, { .name = "place-unwritten", .act = shard_place_unwritten },
-	{ .name = "scan-edges", .act = shard_scan_edges }, { .name = "drain", .act = drain }, { 0 },
+	{ .name = "scan-edges", .act = shard_scan_edges }, { .name = "drain", .act = drain },
+	{ .name = "new-zero", .act = put_new_zero }, { 0 },
 };
 
 void shard_play_script(struct play *p)
