@@ -177,6 +177,44 @@ static void check_read(struct play *p, const struct updates *updates, bool *pres
 			need_all_removed(p, &updates[known], read);
 }
 
+static bool lists(struct play *p, const struct op *read, int64_t element)
+{
+	const json_t *list = crdt_value(p, read);
+	int64_t item;
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (json_whole(json_array_get(list, i), &item) && item == element)
+			return true;
+	return false;
+}
+
+/* Two final reads disagree about an element that was both added and removed. */
+static _Noreturn void fail_diverged(struct play *p, const struct updates *u, const struct op *with,
+	const struct op *without)
+{
+	const struct op *add = u->adds.op[u->adds.n - 1], *remove = u->removes.op[u->removes.n - 1];
+	FAIL_OPS(p, OPS(add, remove, with, without), .kind = FINDING_LIVENESS,
+		.rule = "convergence: replicas with the same updates have the same value",
+		.expected = play_text(p, "%lld on every node or on none, %.3g s after the last update and the last fault",
+			(long long)u->element, (double)day_settle_ms(p) / 1000),
+		.seen = play_text(p, "%s, but %s. Its last add and remove: %s, and %s", crdt_say_value(p, with),
+			crdt_say_value(p, without), say_update(p, add), say_update(p, remove)),
+		.hint = play_text(p, "either %s lacks an add, or %s lacks a tombstone. Do both reach every node? Is a tombstone "
+			"kept forever? A delayed message can still carry the add that it cancels", play_node_name(p, without->node),
+			play_node_name(p, with->node)));
+}
+
+static void need_same_membership(struct play *p, const struct crdt_history *h, const struct updates *u)
+{
+	for (size_t i = 1; i < h->n && u->adds.n && u->removes.n; i++) {
+		const struct op *a = h->op[i - 1], *b = h->op[i];
+		if (!a->final || !b->final)
+			continue;
+		bool in_a = lists(p, a, u->element);
+		if (in_a != lists(p, b, u->element))
+			fail_diverged(p, u, in_a ? a : b, in_a ? b : a);
+	}
+}
+
 void orset_judge(struct play *p)
 {
 	struct crdt_history h = crdt_history(p);
@@ -192,6 +230,8 @@ void orset_judge(struct play *p)
 	for (size_t i = 0; i < h.n; i++)
 		if (h.op[i]->status == OP_OK && strcmp(h.op[i]->f, "read") == 0)
 			check_read(p, updates, present, h.op[i]);
+	for (size_t i = 1; i < room; i++)
+		need_same_membership(p, &h, &updates[i]);
 	need_same_values(p, true, "do both adds and removes reach every node, and does their order of arrival matter?");
 }
 

@@ -116,6 +116,33 @@ static struct view view_of(struct text *t, const struct op *op)
 
 /* --- which words a reply has --- */
 
+/* Whether the node had itself replied without the word, when it received this request. */
+static bool knew_of_delete(const struct text *t, const struct view *v, size_t word)
+{
+	for (const struct view *own = t->views; own < v; own++)
+		if (own->op->node == v->op->node && (own->fate[word] & DELETED) && crdt_certainly_saw(v->op, own->op))
+			return true;
+	return false;
+}
+
+static _Noreturn void fail_unapplied_delete(struct play *p, const struct op *gone, const struct op *read, size_t word)
+{
+	const char *from = play_node_name(p, gone->node), *to = play_node_name(p, read->node);
+	uint64_t sent = last_event(p, EVENT_SEND, gone->node, read->node, read->call_seq);
+	bool stopped = !sent || read->call_ns - trace_at(play_trace(p), sent)->t_ns > CRDT_SYNC_MS / 2 * NS_PER_MS;
+	bool heard = last_event(p, EVENT_RECV, gone->node, read->node, read->call_seq) > gone->call_seq;
+	const char *hint = "does a delete leave a tombstone that reaches every node and survives every merge?";
+	if (stopped)
+		hint = play_text(p, "%s sent nothing to %s after %s. Is an update resent until an acknowledgement covers that very "
+			"update? A delayed one may be for an older state.%s", from, to,
+			say_time(p, sent ? trace_at(play_trace(p), sent)->t_ns : 0),
+			heard ? " If it did arrive, does its tombstone survive every merge?" : "");
+	FAIL_OPS(p, OPS(gone, read), .rule = "convergence: every node applies every delete", .kind = FINDING_LIVENESS,
+		.expected = play_text(p, "no w%zu, once the replicas have had time to synchronize", word), .hint = hint,
+		.seen = play_text(p, "w%zu was gone from %s at %s, but %s still had it at %s", word, from,
+			say_time(p, gone->return_ns), to, say_time(p, read->return_ns)));
+}
+
 static void need_not_deleted(struct text *t, const struct view *v, size_t word)
 {
 	struct play *p = t->play;
@@ -124,6 +151,8 @@ static void need_not_deleted(struct text *t, const struct view *v, size_t word)
 		return;
 	while (!(earlier->fate[word] & DELETED) || !crdt_certainly_saw(v->op, earlier->op))
 		earlier++;
+	if (!knew_of_delete(t, v, word))
+		fail_unapplied_delete(p, earlier->op, v->op, word);
 	FAIL_OPS(p, OPS(earlier->op, v->op), .rule = "monotonic reads: a deleted word never returns",
 		.expected = play_text(p, "no w%zu", word),
 		.seen = play_text(p, "w%zu was gone from %s at %s, but %s had it at %s", word, play_node_name(p, earlier->op->node),
@@ -183,6 +212,51 @@ static void check_content(struct text *t, struct view *v, bool *present)
 
 /* --- their order --- */
 
+/* The word that preceded this one in the reply to its insert; 0 if there is none, or no reply. */
+static size_t parent_of(const struct text *t, size_t word)
+{
+	for (const struct view *v = t->views; v < t->views + t->n; v++)
+		for (size_t i = 1; v->op == t->insert[word] && i < v->n; i++)
+			if (v->words[i] == word)
+				return v->words[i - 1];
+	return 0;
+}
+
+/* The word was deleted before the reply, and its node had never listed it: it may know only the tombstone. */
+static bool knows_only_tombstone(const struct text *t, const struct op *reply, size_t word)
+{
+	bool is_deleted = false;
+	for (const struct view *v = t->views; v < t->views + t->n && v->op->call_seq < reply->return_seq; v++) {
+		is_deleted |= v->deleted == word;
+		for (size_t i = 0; v->op->node == reply->node && i < v->n; i++)
+			if (v->words[i] == word)
+				return false;
+	}
+	return is_deleted;
+}
+
+/* A hint about an ancestor of the word that the reply's node may know only as a tombstone; NULL if there is none. */
+static const char *why_misplaced(const struct text *t, const struct op *reply, size_t word)
+{
+	size_t ancestor = word;
+	for (size_t depth = 0; depth < t->words && (ancestor = parent_of(t, ancestor)); depth++)
+		if (knows_only_tombstone(t, reply, ancestor))
+			return play_text(t->play, "the place of w%zu depends on w%zu, which was deleted before %s ever listed it. Does "
+				"a tombstone keep its own parent, also in messages? If so, ", word, ancestor,
+				play_node_name(t->play, reply->node));
+	return NULL;
+}
+
+static const char *why_reordered(const struct text *t, const struct op *first, const struct op *second,
+	size_t a, size_t b)
+{
+	const char *tombstone = NULL;
+	for (int i = 0; i < 4 && !tombstone && parent_of(t, a) != parent_of(t, b); i++)
+		tombstone = why_misplaced(t, i < 2 ? second : first, i % 2 ? a : b);
+	return play_text(t->play, "%swhat orders two words that were inserted at the same place: their IDs, or their arrival?",
+		tombstone ? tombstone : "");
+}
+
 static void check_order(struct text *t, const struct view *v)
 {
 	struct play *p = t->play;
@@ -196,7 +270,7 @@ static void check_order(struct text *t, const struct view *v)
 					.seen = play_text(p, "w%zu was before w%zu on %s at %s, but after it on %s at %s", b, a,
 						play_node_name(p, other->node), say_time(p, other->return_ns), play_node_name(p, v->op->node),
 						say_time(p, v->op->return_ns)),
-					.hint = "what orders two words that were inserted at the same place: their IDs, or their arrival?");
+					.hint = why_reordered(t, other, v->op, a, b));
 			t->before[a * t->words + b] = v->op;
 		}
 }
