@@ -308,6 +308,11 @@ static void delete_newest(struct play *p, lane_set at, int64_t n)
 	play_load(p, (struct load){ DELETE, FRESH + store_of(p)->fresh - n, n, 1, at });
 }
 
+static void get_newest(struct play *p, lane_set at, int64_t n)
+{
+	play_load(p, (struct load){ GET, FRESH + store_of(p)->fresh - n, n, 1, at });
+}
+
 /* n siblings of one key, which must all be read, and then replaced by one put. */
 static void pile_up(struct play *p, lane_set at, int64_t n)
 {
@@ -550,7 +555,7 @@ static const struct scene_word words[] = {
 	{ .name = "pile", .act = pile_up }, { .name = "many", .act = put_many }, { .name = "outlast", .act = outlast },
 	{ .name = "block-handoff", .act = block_handoff }, { .name = "await-many", .act = await_many },
 	{ .name = "under-load", .act = quorum_handoff_under_load }, { .name = "hinted-delete", .act = quorum_handoff_delete },
-	{ .name = "equal-values", .act = quorum_repair_equal_values }, { 0 },
+	{ .name = "equal-values", .act = quorum_repair_equal_values }, { .name = "get-newest", .act = get_newest }, { 0 },
 };
 
 /* A day may have one, too: it comes before the first request. */
@@ -600,6 +605,10 @@ static const struct part enough = PART("enough", "read and write quorums", next_
 #define TWO_OWNERS(first, second, third) "kill " first "; replace 6; block-handoff " first "; start " first "; " \
 	"kill " second "; replace " third " 6; kill " first " " third "; heal; start " second "; for 3000; equal; " \
 	"start " first " " third "; for 3000; "
+
+/* n3 misses a delete, and then the key is read. */
+#define MISSED_DELETE(reader) "new 1; for 50; alone n3; delete-newest n1 1; for 50; heal; get-newest " reader " 1; " \
+	"for 500; equal"
 
 #define STORM_AT(where) .day = { .clients = 8, .node = where, .rate = 100, .ms = 1500, .weather = "storm for 1500ms" }
 #define STORM_DAY STORM_AT(ANY_NODE)
@@ -653,7 +662,9 @@ static const struct test tests[] = {
 			/* only n3 remembers a delete, of values that it never had */
 			"3 x (kill n3; new n1 2; kill n2; start n3; delete-newest n1 2; kill n1 n3; start n2 n3; known 26; start n1); "
 			/* only the coordinator remembers one */
-			"new 2; kill n2; delete-newest n1 2; kill n1 n3; start n1 n2; known 28" },
+			"new 2; kill n2; delete-newest n1 2; kill n1 n3; start n1 n2; known 28; "
+			/* a read must repair a replica that lacks no value, but has a deleted one */
+			"start n3; get 28; 5 x (" MISSED_DELETE("n1") "; " MISSED_DELETE("n3") ")" },
 	{ .id = "trees-heal", .title = "replicas converge after a partition", .points = 5, SCRIPT(trees, 3),
 		NRW(3, 1, 1), .limit_ms = 240000,
 		.script = "new 30; for 100; alone n3; replace 20; new 20; delete 5; for 1500; heal; for 10000; equal; "

@@ -205,7 +205,9 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 			"no resurrection: an overwritten value does not reappear", .kind = FINDING_SAFETY,
 		.expected = play_text(s->p, "%lld is absent, because it was superseded by %s", (long long)value, say_write(s, by)),
 		.seen = say_answer(s->p, read),
-		.hint = play_text(s->p, "%s%s", removed ?
+		.hint = play_text(s->p, "%s%s", removed && read->final ?
+			"this replica's own copy still has the value. Do the others keep a tombstone, and does read repair send it "
+			"to a replica that lacks no value?" : removed ?
 			"a replica still had the old value. Do the others keep a tombstone that shows it was deleted?" :
 			"the write's context covered the old value. Do both put and merge discard the versions that it covers?",
 			suspect_informed_crash(s->p, by->call_seq, read->return_seq) ? " A node has crashed since. Does it save every "
