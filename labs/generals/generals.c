@@ -19,10 +19,16 @@
 #define ATTACK "\"order\":\"attack\""
 #define RETREAT "\"order\":\"retreat\""
 #define FROM_COMMANDER .with = "\"chain\":[]"
+#define IN_CAMPAIGN_5 .with = "\"id\":5"
 #define SILENCE { TO(EVERY_NODE), .withhold = true }
 
 static const struct lie
 	two_faced[] = { { TO(LIE_TO_HALF), .set = ATTACK }, { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
+	/* In campaign 5, n7 learns only from loyal relays what the Byzantine nodes have told the majority. */
+	shuns_n7[] = {
+		{ TO(N(7)), IN_CAMPAIGN_5, .withhold = true }, { TO(N(6)), IN_CAMPAIGN_5, .set = RETREAT },
+		{ TO(EVERY_NODE), IN_CAMPAIGN_5, .set = ATTACK },
+		{ TO(LIE_TO_HALF), .set = ATTACK }, { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
 	mirrored[] = { { TO(LIE_TO_HALF), .set = RETREAT }, { TO(EVERY_NODE), .set = ATTACK }, { 0 } },
 	coward[] = { { TO(EVERY_NODE), .set = RETREAT }, { 0 } },
 	silent[] = { SILENCE, { 0 } },
@@ -110,6 +116,20 @@ static int traitor_count(const struct play *p)
 static void play_oral(struct play *p)
 {
 	play_campaigns(p, traitor_count(p), ORAL);
+}
+
+/* n1 and n3 are Byzantine. The last campaign is that of shuns_n7. */
+static void play_recursion(struct play *p)
+{
+	struct campaign all[] = {
+		{ .commander = 0, .faults = 2, .attack = true },
+		{ .commander = 1, .faults = 2, .attack = true },
+		{ .commander = 2, .faults = 2, .attack = true },
+		{ .commander = play_one(p, scene_all(p) & ~play_traitors(p)), .faults = 2 },
+		{ .commander = 0, .faults = 2, .attack = true },
+	};
+	campaigns_run(p, all, ARRAY_LEN(all));
+	campaigns_check(p, all, ARRAY_LEN(all));
 }
 
 static void play_signed(struct play *p)
@@ -262,7 +282,7 @@ static const struct test tests[] = {
 		PLAY(absent, 4, play_oral_slowly), BY(N(4), impostor) },
 
 	{ .id = "recursion-seven", .title = "OM(2) with two Byzantine generals of seven", .points = 18,
-		PLAY(recursion, 7, play_oral), BY(N(1) | N(3), two_faced) },
+		PLAY(recursion, 7, play_recursion), BY(N(1) | N(3), shuns_n7) },
 
 	{ .id = "bound-three", .title = "three generals are too few (not graded)", .points = 0,
 		PLAY(bound, 3, play_three), BY(N(3), coward) },
