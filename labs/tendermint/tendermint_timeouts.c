@@ -21,6 +21,10 @@ static const struct wording
 		TENDERMINT_PAPER ", lines 47 and 65", "a prevote in round 1, 300 ms after the third validator's precommit", TIMED,
 		"does the timer start once, when 2f + 1 validators have precommitted anything? Further messages must not "
 		"restart it" },
+	no_next_round = { "Precommit timeout: a validator waits for a decision, and then starts the next round",
+		TENDERMINT_PAPER ", lines 47 and 65", "a prevote in round 1 of height 4, after three precommits for nil in round 0",
+		"n4 sent none within 3 s of the third, at {@a}. The others' prevotes of round 0 had not reached it",
+		"does the precommit timeout start in any step, even if your validator has not precommitted?" },
 	nil_polka = { "Prevote timeout: a polka for nil needs no wait", TENDERMINT_PAPER ", line 44",
 		"a precommit for nil immediately after three prevotes for nil", TIMED,
 		"does your validator count the prevotes for nil like those for a value?" },
@@ -232,6 +236,20 @@ static void time_out_in_late_round(struct bft_script *s)
 	time_out_later(s, IN_ROUND("prevote", ROUND + 1, NULL));
 }
 
+/* Decides n4's proposal in round 5 of height 3. At height 4, n4 gets the others' precommits without their prevotes. */
+static void time_out_without_precommit(struct bft_script *s, const char *proposed, const char *waiting)
+{
+	struct play *p = s->play;
+	s->since = s->last;
+	bft_send_from(s, N2, N3, tendermint_members(p, "prevote", 3, 5, proposed));
+	bft_send_from(s, N1, N3, tendermint_members(p, "precommit", 3, 5, proposed));
+	if (!bft_await(s, BFT_MATCH("prevote", "height", 4, NULL), 2 * T))
+		return;
+	tendermint_propose(s, 4, 1, waiting, -1);
+	bft_send_from(s, N1, N3, tendermint_members(p, "precommit", 4, 0, BFT_NIL));
+	bft_expect(s, IN_ROUND("prevote", 1, NULL), &no_next_round);
+}
+
 /* At height 3, n4 locks one value in round 0, and sees a polka for another too late to precommit it in round 2.
  * Earlier phases judge the steps that lead there. */
 static void see_late_polka_while_locked(struct bft_script *s)
@@ -258,6 +276,8 @@ static void see_late_polka_while_locked(struct bft_script *s)
 	const struct event *e = bft_await(s, IN_ROUND("proposal", 5, NULL), T);
 	if (e && (strcmp(bft_string(p, e, "value"), valid) != 0 || bft_int(e, "valid_round") != 2))
 		FAIL_AS(p, &locked_value_proposed, .at = { e->seq, polka }, .text = { valid, play_quote(p, e->text), locked });
+	if (e)
+		time_out_without_precommit(s, valid, locked);
 }
 
 void tendermint_play_timeouts(struct play *p)
