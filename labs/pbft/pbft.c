@@ -8,6 +8,7 @@
 #include "pbft_checkpoints.h"
 #include "pbft_final_read.h"
 #include "pbft_history.h"
+#include "pbft_ignored_request.h"
 #include "pbft_late_request.h"
 #include "pbft_script.h"
 #include "pbft_votes.h"
@@ -40,6 +41,8 @@ static void judge_views(struct play *p)
 	need_signed(p, "view_change");
 	need_signed_by_any(p, "new_view");
 	pbft_judge_votes(p);
+	if (strcmp(play_test(p)->id, "view-halves") == 0)
+		pbft_need_ignored_request_noticed(p);
 }
 
 /* The log goes along when a primary is replaced: so long as it is short, so is that message. */
