@@ -338,6 +338,17 @@ static void fail_rarely(struct play *p)
 	}
 }
 
+/* The retry budget is used up before the breaker opens, and again after it has closed. */
+static void retry_after_closing(struct play *p)
+{
+	for (int round = 0; round < 3; round++) {
+		if (round)
+			open_breaker(p);
+		close_breakers(p, stuck_hint);
+		fail_every_other(p, RETRY_TOKENS / 2, MAX_ATTEMPTS - 1);
+	}
+}
+
 static void play_recover(struct play *p)
 {
 	enum { CALLS = 6, HASTY_MS = 200 };
@@ -364,6 +375,7 @@ static void play_recover(struct play *p)
 		return;
 	fail_both(p);
 	fail_rarely(p);
+	retry_after_closing(p);
 }
 
 /* --- limits --- */

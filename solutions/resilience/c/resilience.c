@@ -231,6 +231,8 @@ static void attempt(struct dlab *d, const struct dlab_msg *m, void *arg)
 	if (timeout_ms <= 0) {
 		finish(d, c, "deadline exceeded");
 	} else if (!breaker_allows(&c->upstream->breaker, dlab_now(d))) {
+		if (c->attempts)
+			bucket_add(&c->upstream->budget, CALLS_PER_RETRY); /* a retry that is not sent returns its token */
 		finish(d, c, "circuit open");
 	} else {
 		struct dlab_text *work = dlab_body(d, "work");

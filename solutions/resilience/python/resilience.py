@@ -154,6 +154,8 @@ class Gateway:
         if timeout_ms <= 0:
             self.finish(call, "deadline exceeded")
         elif not breaker.allows(self.node.now()):
+            if call.attempts:
+                call.upstream.budget.add(CALLS_PER_RETRY)  # a retry that is not sent returns its token
             self.finish(call, "circuit open")
         else:
             call.attempts += 1
