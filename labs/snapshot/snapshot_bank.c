@@ -48,6 +48,9 @@ static const struct wording
 	wrong_restore = { "Conservation: a restore recovers the recorded state", "the lab's guide, part 5",
 		"{a} has {0} after restoring snapshot {1}: its recorded balance plus its channel states", "{x}",
 		"does {a} replace its balance, and then apply the deposits that the snapshot recorded in flight?" },
+	changed = { "Snapshot consistency: a complete snapshot never changes", "the lab's guide, parts 3 and 5",
+		"the same part of snapshot {0} as before it was restored: {x}", "{y}",
+		"does {a} save its whole part, and leave the recorded balance and channel states unchanged when it restores them?" },
 	stale_deposit = { "Conservation: a deposit from before a restore is discarded", "the lab's guide, part 5",
 		"{a} still has {0} after restoring snapshot {1}, since no transfer has followed", "{x}",
 		"a delayed deposit has arrived, whose transfer was rolled back. Does {a} drop messages from every earlier epoch?" };
@@ -428,6 +431,32 @@ static void need_discarded(struct play *p, size_t end, uint64_t restored)
 	}
 }
 
+/* An empty list may be left out. */
+static bool is_same_part(struct play *p, const json_t *x, const json_t *y)
+{
+	for (int from = 0; from < play_nodes(p); from++) {
+		const json_t *xs = json_get(json_get(x, "channels"), play_node_name(p, from));
+		const json_t *ys = json_get(json_get(y, "channels"), play_node_name(p, from));
+		if (json_array_size(xs) != json_array_size(ys))
+			return false;
+		for (size_t i = 0; i < json_array_size(xs); i++) {
+			int64_t before, after;
+			if (!json_whole(json_array_get(xs, i), &before) || !json_whole(json_array_get(ys, i), &after) || before != after)
+				return false;
+		}
+	}
+	return json_get_int(x, "balance", 0) == json_get_int(y, "balance", 0);
+}
+
+/* A node need not serve collect for a snapshot of an earlier epoch. If it does, its part must be the same. */
+static void need_unchanged(struct play *p, int node, const struct snapshot *s)
+{
+	const struct op *before = s->collected[node], *op = ask(p, node, body_with_id(p, "collect", s->id), s->id, 0);
+	if (before && op->status == OP_OK && !is_same_part(p, play_answer(p, before), play_answer(p, op)))
+		FAIL_AS(p, &changed, .at = { before->return_seq, op->return_seq }, .n = { s->id },
+			.text = { play_quote(p, before->answer), say_answer(p, op) });
+}
+
 static void restore_node(struct play *p, int node, const struct snapshot *s)
 {
 	const struct op *op = ask_restore(p, node, s->id, branches_of(p)->restores);
@@ -475,6 +504,8 @@ void branches_restore(struct play *p, lane_set crashed, const struct snapshot *s
 	for (int i = 0; i < play_nodes(p); i++)
 		need_balance(p, i, s->restored[i], &stale_deposit, s->id);
 	need_discarded(p, end, restored);
+	for (int i = 0; i < play_nodes(p); i++)
+		need_unchanged(p, i, s);
 	if (!records)
 		begin_epoch(p, s);
 }

@@ -361,4 +361,5 @@ void need_consistent_cut(const struct epoch *x, struct play *p, struct snapshot 
 	int64_t balance = json_get_int(reply, "balance", 0), in_flight = check_channels(&c, json_get(reply, "channels"));
 	check_balance(&c, balance, in_flight);
 	s->restored[c.node] = balance + in_flight;
+	s->collected[c.node] = collect;
 }

@@ -27,6 +27,7 @@ struct snapshot {
 	int64_t id;
 	uint64_t trigger[NODES_MAX]; /* the first request or marker for each node; 0: none yet */
 	int64_t restored[NODES_MAX]; /* each node's recorded balance plus its channel states, once they are checked */
+	const struct op *collected[NODES_MAX]; /* the collect that was checked for `restored` */
 	struct marker *markers;      /* by sender and receiver */
 };
 
