@@ -311,6 +311,8 @@ static void spend_locked_funds(struct play *p, lane_set two, int64_t n)
 			.seen = say_answer(p, op), .nodes = payee, .kind = FINDING_SAFETY,
 			.hint = "the participant had missed that decision, so the account was still locked. Does it check the lock "
 				"before the balance? Does n1 tell the two kinds of refusal apart?");
+	if (op->status == OP_OK) /* later transfers need funds in that account */
+		bank_need_transfer(p, from, to, before);
 }
 
 /* Begins a transfer between the other accounts of two participants. */
@@ -319,6 +321,23 @@ static void begin_other_transfer(struct play *p, lane_set two, int64_t n)
 	(void)n;
 	world_of(p)->transfer = send_transfer(p, account_of(lane_first(two)) + ACCOUNTS / 2,
 		account_of(lane_first(two & (two - 1))) + ACCOUNTS / 2, 100 + (int64_t)history_count(play_history(p)));
+}
+
+/* The accounts of an undecided transfer must be unlocked in time, while others on the same nodes stay busy. */
+static void need_unblocked_under_load(struct play *p, lane_set two, int64_t n)
+{
+	const struct op *undecided = world_of(p)->transfer;
+	const struct op *op = ask_balance(p, account_of(lane_first(two)));
+	(void)n;
+	while (op->status == OP_PENDING) {
+		make_traffic(p, two, 1);
+		play_for(p, MAX_DELAY_MS);
+	}
+	if (!op->answer.n && !play_is_partial(p))
+		FAIL_OPS(p, OPS(undecided, op), .rule = "Liveness: an undecided transaction is resolved while others run",
+			.kind = FINDING_LIVENESS, .expected = "a balance within 5 s, since all nodes are up", .seen = say_answer(p, op),
+			.hint = "n1 crashed during a transfer on this account and restarted. Transfers between other accounts then kept "
+				"coming. Can their messages postpone the timer that starts the termination protocol?");
 }
 
 /* Unlike at-decide, this demands nothing: the participants may finish before a slow coordinator. */
@@ -351,7 +370,8 @@ static const struct scene_word words[] = {
 	{ .name = "traffic", .act = make_traffic }, { .name = "tear", .act = tear },
 	{ .name = "await-decide", .act = await_decide }, { .name = "overtake-votes", .act = overtake_votes },
 	{ .name = "overtake-prepare", .act = overtake_prepare }, { .name = "spend-locked", .act = spend_locked_funds },
-	{ .name = "other-transfer", .act = begin_other_transfer }, { 0 },
+	{ .name = "other-transfer", .act = begin_other_transfer },
+	{ .name = "unblocked-under-load", .act = need_unblocked_under_load }, { 0 },
 };
 
 /* In a script, c is the coordinator, a and b are the participants, and d is the fourth node. */
@@ -518,6 +538,9 @@ static const char simulated_recoveries[] =
 	N1_CRASHES("precommit", "a") "start c; traffic ab 1; unblocked ab; audit; "
 	TWO_UNDECIDED("15") "unblocked ab; audit; " TWO_UNDECIDED("35") "unblocked ab; audit; "
 	TWO_UNDECIDED("35") "kill ab; audit; " TWO_UNDECIDED("35") "crash a; unblocked b; start a; unblocked a; audit; "
+	/* A restarted n1 keeps the participants busy with other transactions. */
+	N1_CRASHES("prepare", "ab") "start c; unblocked-under-load ab; audit; "
+	N1_CRASHES("precommit", "ab") "start c; unblocked-under-load ab; audit; "
 	/* a is alone for a minute, after a commit and after an abort. It may then have backed off. */
 	A_CRASHES("prepare", "c") "outcome; unblocked b; crash b; crash c; " A_WAITS_A_MINUTE
 	N1_CRASHES("precommit", "a") "crash a; unblocked b; crash b; " A_WAITS_A_MINUTE

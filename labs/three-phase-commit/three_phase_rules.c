@@ -29,12 +29,18 @@ static const struct wording
 		"does {b} send precommit, and wait for the replies or a timeout? If {b} crashed now, {y} would abort" },
 	disagreement = { "Agreement: all nodes reach the same decision", BOOK "7.3",
 		"every decide for transaction {x} says {y}, like that of {a} at {@a}", "{b} sent {z} at {@b}{w}",
-		"which states did the two nodes collect? Only one node may coordinate at a time, and a decision is final" };
+		"which states did the two nodes collect? Only one node may coordinate at a time, and a decision is final" },
+	late_abort = { "Agreement: all nodes reach the same decision", BOOK "7.5",
+		"{a} commits transaction {x}, since it sent precommit at {@a} and has not crashed",
+		"{b} sent abort at {@b}, and {c} sent commit at {@c}",
+		"what does {a} do when a reply to precommit is missing? All participants have voted yes, and a precommitted one "
+		"may commit without {a}. Only a missing vote means abort" };
 
 struct three_phase_txn {
 	struct three_phase_txn *next;
 	struct slice id;
 	const struct event *prepare, *decision; /* the first of each */
+	const struct event *precommit;          /* the coordinator's first, unless it has crashed before its decision */
 	lane_set participants;
 	uint64_t prepared[NODES_MAX]; /* where each participant first received the prepare; 0: not yet */
 	lane_set crashed;      /* down at some time since the first prepare */
@@ -131,6 +137,7 @@ static void on_precommit(struct three_phase *x, struct play *p, const struct eve
 	if (e->src == t->prepare->src && !t->precommitted) {
 		note_delay(x, p, t->prepare->t_ns, e);
 		check_votes(p, t, e);
+		t->precommit = e;
 	}
 	t->precommitted |= informed_by(p, e);
 	x->last_precommit = e->seq;
@@ -158,6 +165,8 @@ static void check_agreement(struct three_phase *x, struct play *p, const struct 
 		return;
 	bool restarted = t->crashed & lane_bit(e->src);
 	excuse_if_late(x, p);
+	if (t->precommit && t->decision->src == t->precommit->src && is_commit(e))
+		FAIL_AS(p, &late_abort, .at = { t->precommit->seq, t->decision->seq, e->seq }, .text = { play_quote(p, t->id) });
 	FAIL_AS(p, &disagreement, .at = { t->decision->seq, e->seq },
 		.text = { play_quote(p, t->id), is_commit(e) ? "abort" : "commit", is_commit(e) ? "commit" : "abort",
 			restarted ? ", after a restart" : "" },
@@ -216,8 +225,11 @@ static void on_crash(struct three_phase *x, int node)
 {
 	x->down |= lane_bit(node);
 	x->owes_reply_ns[node] = 0;
-	for (struct three_phase_txn *t = x->txns; t; t = t->next)
+	for (struct three_phase_txn *t = x->txns; t; t = t->next) {
 		t->crashed |= lane_bit(node);
+		if (node == t->prepare->src && !t->decision)
+			t->precommit = NULL;
+	}
 }
 
 static bool is_between_nodes(const struct play *p, const struct event *e)
