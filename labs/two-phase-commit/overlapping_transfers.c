@@ -113,6 +113,42 @@ static void crash_before_first_commit(struct play *p)
 				"first prepare?");
 }
 
+/* n3 misses the commit of a transfer. Then n1 or n3 restarts, saves its state for another transfer, and restarts again.
+ * The record that it had recovered must survive that save. */
+static void save_between_restarts(struct play *p, int node)
+{
+	enum { PAYEE = 2 };
+	play_for(p, IDLE_MS);
+	int64_t began_ms = play_elapsed_ms(p), total = bank_need_balance(p, 0) + bank_need_balance(p, 1);
+	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	const struct op *first = send_transfer(p, 0, 1, false);
+	play_for(p, LINK_MS + LINK_MS / 2);
+	play_cut_one_way(p, lane_bit(COORDINATOR), lane_bit(PAYEE));
+	play_for(p, 2 * LINK_MS);
+	play_kill(p, node);
+	play_start(p, node);
+	if (node == PAYEE) {
+		play_heal(p);
+		play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	}
+	const struct op *second = send_transfer(p, node == PAYEE ? 4 : 3, 2, false);
+	play_for(p, (node == PAYEE ? 1 : 5) * LINK_MS + LINK_MS / 2);
+	play_kill(p, node);
+	play_start(p, node);
+	play_heal(p);
+	play_for(p, RESOLVE_MS + 2 * (play_elapsed_ms(p) - began_ms));
+	int64_t lost = total - bank_need_balance(p, 0) - bank_need_balance(p, 1);
+	if (lost == json_get_int(play_json(p, first->request), "amount", 0))
+		FAIL_OPS(p, OPS(first, second), .rule = "Atomicity: a transfer commits on all participants or on none",
+			.nodes = lane_bit(node),
+			.expected = play_text(p, "account 1 receives the %lld that account 0 paid", (long long)lost),
+			.seen = play_text(p, "it never did. n3 had missed the decision. Then %s restarted, was sent another transfer, and "
+				"restarted again", play_node_name(p, node)),
+			.hint = play_text(p, "does %s recover its record of the first transfer, and keep it in each later save?",
+				play_node_name(p, node)));
+	bank_need_read(p);
+}
+
 void overlap_directed(struct play *p)
 {
 	struct schedule s = { .accounts = { 0, 1, 3, 2, 5, 4 }, .start_step = { 0, 1, 1 }, .victim = 2, .fault_step = 1,
@@ -130,6 +166,8 @@ void overlap_directed(struct play *p)
 		s.restarts = 2;
 		run_schedule(p, &s);
 	}
+	save_between_restarts(p, COORDINATOR);
+	save_between_restarts(p, s.victim);
 }
 
 static struct schedule draw_schedule(struct play *p, struct rng *rng)

@@ -164,6 +164,55 @@ static void need_balances(struct play *p, const struct lin_op *ops, size_t n)
 	}
 }
 
+/* While the requests come one at a time, every balance is known. Fails if the first wrong reply is an overdraft. */
+static void need_funds(struct play *p, const struct lin_op *ops, size_t n)
+{
+	int64_t now[ACCOUNTS], next[ACCOUNTS];
+	memcpy(now, bank.start.w, sizeof now);
+	for (const struct lin_op *o = ops; o < ops + n && !play_test(p)->day.garbage; o++) {
+		size_t count;
+		if (lin_is_maybe(o) || (o + 1 < ops + n && o[1].call < o->ret))
+			return;
+		if (bank_step((struct lin_state){ now, ACCOUNTS }, o, next, &count)) {
+			memcpy(now, next, sizeof now);
+			continue;
+		}
+		const struct op *op = history_at(play_history(p), o->index);
+		if (o->f == TRANSFER && o->result)
+			FAIL_OPS(p, OPS(op), .rule = "Validity: a transfer commits only if the funds are sufficient",
+				.expected = play_text(p, "error 22 for a transfer of %lld from account %d to account %d, since the earlier "
+					"transfers had left %lld in account %d", (long long)o->value, (int)o->from, (int)o->key,
+					(long long)now[o->from], (int)o->from),
+				.seen = say_answer(p, op),
+				.hint = play_text(p, "does the paying account's node compare its balance with the whole amount%s? Does n1 "
+					"abort after a no vote?", (o->from - o->key) % (play_nodes(p) - 1) ? "" :
+					", also when it stores both accounts, as it does here"));
+		return;
+	}
+}
+
+/* The read lacks one half of a transfer that was acknowledged before it began. Fails if a message from n1 to the node
+ * of that half was lost during the read. */
+static void explain_by_lost_request(struct play *p, const struct lin_op *half, const struct lin_op *bad)
+{
+	const struct op *read = history_at(play_history(p), bad->index), *of = history_at(play_history(p), half->index);
+	int account = (int)(missing(bad) > 0 ? half->key : half->from), node = 1 + account % (play_nodes(p) - 1);
+	if (of->status != OP_OK || of->return_seq > read->call_seq)
+		return;
+	for (uint64_t seq = read->return_seq; seq > read->call_seq; seq--) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		const struct event *end = e->kind == EVENT_SEND && e->src == 0 && e->dst == node ? message_end(p, seq) : NULL;
+		if (end && end->kind == EVENT_DROP && json_get_int(play_json(p, e->text), "account", -1) == account)
+			FAIL_OPS(p, OPS(of, read), .evidence = { seq }, .rule = "Isolation: a read never sees half a transfer",
+				.expected = play_text(p, "%d balances that add up to %d", ACCOUNTS, ACCOUNTS * START),
+				.seen = play_text(p, "%s. That fits a balance of account %d from before the transfer of %lld, which was "
+					"acknowledged at %s. During the read, n1's request %s to %s was lost", say_answer(p, read), account,
+					(long long)half->value, say_time(p, of->return_ns), play_quote(p, e->text), play_node_name(p, node)),
+				.hint = "what does n1 do when a request for a balance times out? It must ask again or fail the read, and "
+					"not use an earlier value");
+	}
+}
+
 /* The sum is wrong: one half of a transfer is seen, of the last one of that amount if there is one. */
 static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t n, const struct lin_op *bad)
 {
@@ -174,6 +223,8 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 		good = is_whole(o) && o->ret < bad->call && missing(o) == 0 ? o->ret : good;
 		later = is_whole(o) && o->call > bad->ret && missing(o) == 0 ? o : later;
 	}
+	if (half && later)
+		explain_by_lost_request(p, half, bad);
 	const struct history *h = play_history(p);
 	const struct op *read = history_at(h, bad->index), *of = half ? history_at(h, half->index) : read;
 	const char *crash = say_crash(p, half ? half->call : good, bad->ret, &kill);
@@ -198,6 +249,7 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 static void rules(struct play *p, const struct lin_op *ops, size_t n)
 {
 	need_balances(p, ops, n);
+	need_funds(p, ops, n);
 	for (size_t i = 0; i < n; i++)
 		if (is_whole(&ops[i]) && missing(&ops[i]) != 0)
 			fail_half(p, ops, n, &ops[i]);
