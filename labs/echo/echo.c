@@ -56,8 +56,6 @@ static const char *same_hint(struct play *p, const struct op *op, struct slice g
 	if (from)
 		return play_text(p, "this value was sent by %s, not by %s. Build each reply from the request that it answers", from,
 			lane_name(play_lanes(p), lane_client(play_lanes(p), op->client)));
-	if (json_is_real(json_get(play_json(p, op->request), "echo")) && json_is_number(json_get(play_answer(p, op), "echo")))
-		return "return the value unchanged. Is the number rounded when it is parsed or printed? A double can need 17 digits";
 	return want && have ? where_differs(p, want, have) : "return the value unchanged, whatever its JSON type";
 }
 
@@ -190,7 +188,7 @@ static void next_long(struct play *p, struct op *op, struct rng *rng, struct buf
 	buf_str(body, "\"}");
 }
 
-/* The numbers survive a JSON library that stores them as doubles. Only the last one needs more than 14 digits. */
+/* The numbers survive a JSON library that stores them as doubles and prints 14 digits. */
 static const char *const values[] = {
 	ECHO("\"gr\xc3\xbc\xc3\x9f dich\""), ECHO("\"\xe4\xbd\xa0\xe5\xa5\xbd\""), ECHO("\"\xf0\x9f\x90\x98 in the room\""),
 	ECHO("\"e\xcc\x81 is not \xc3\xa9\""), ECHO("\"quote \\\" backslash \\\\ slash / newline \\n tab \\t\""),
@@ -205,8 +203,7 @@ static const char *const values[] = {
 	ECHO("[[[[[[[[[[{\"a\":[[[[[[[[[[20]]]]]]]]]]}]]]]]]]]]]"), ECHO("{\"a\":null,\"A\":\"\",\"ab\":[],\"\\u00e9\":0}"),
 	/* Values that look like a part of the protocol. */
 	ECHO("{\"type\":\"init\",\"src\":\"c9\",\"msg_id\":77,\"in_reply_to\":5,\"echo\":1}"),
-	ECHO("{\"\":{},\"q\\\"\\n\":[[[[[[[[[[\"]\"]]]]]]]]]]}"),
-	ECHO("0.30000000000000004"), NULL,
+	ECHO("{\"\":{},\"q\\\"\\n\":[[[[[[[[[[\"]\"]]]]]]]]]]}"), NULL,
 };
 
 /* A swarm seed also sends the values above, requests of an unknown type, and replies. */
@@ -264,7 +261,7 @@ static void need_reply_to(struct play *p, long long id, const char *type, const 
 		.nodes = lane_bit(0), .evidence = { call, last > call ? last : 0 });
 }
 
-/* The IDs are distinct, as the lesson promises, and have at most 14 digits, like the integers in `values`. */
+/* The IDs are distinct, as the lesson promises, and have at most 14 digits, like the numbers in `values`. */
 static void need_any_id(struct play *p, const char *type, const char *reply_type)
 {
 	static const long long ids[] = { 70000, 2147483648, 99999999999999, 1000, 0 };
