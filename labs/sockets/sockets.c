@@ -327,7 +327,7 @@ static void half_close_during_pause(struct play *p, struct slice input, const ch
  * the kernel's do not hold it all. Those sizes vary, so several are tried. Each input ends with an incomplete line. */
 static void half_close_without_reading(struct play *p, struct slice lines, const struct demand *d)
 {
-	enum { FIRST = 384 << 10, STEP = 768 << 10, LAST = 5 << 20, TAIL = 10 };
+	enum { FIRST = 448 << 10, STEP = 768 << 10, LAST = 5 << 20, TAIL = 10 };
 	struct demand blocked = {
 		"isolation: a slow reader does not block other clients",
 		"other clients get replies while one that has half-closed is not reading yet",
