@@ -162,6 +162,20 @@ static const char *lease_hint(struct play *p, const struct op *answer)
 	return "";
 }
 
+/* The reply followed a message from another node that was sent before the request. "": it did not. */
+static const char *earlier_round_hint(struct play *p, const struct op *answer)
+{
+	const struct trace *t = play_trace(p);
+	uint64_t cause = trace_at(t, answer->return_seq)->cause;
+	const struct event *e = cause ? trace_at(t, cause) : NULL;
+	if (!e || e->kind != EVENT_RECV || !lane_is_node(play_lanes(p), e->src))
+		return "";
+	const struct event *sent = trace_message(t, e->msg);
+	return !sent || sent->seq > answer->call_seq ? "" : play_text(p, " It replied on receiving a message that %s had sent "
+		"at %s, before this request. Only a round that starts after a read arrives can confirm it. Does the read share "
+		"the round or the log entry of an earlier request?", play_node_name(p, e->src), say_time(p, sent->t_ns));
+}
+
 /* The value came to the node of that answer before it was acknowledged, and that node has lived since. */
 static bool had_got(struct play *p, const struct op *answer, const struct op *write)
 {
@@ -204,7 +218,7 @@ static const char *why_old(struct play *p, const struct op *answer, const struct
 		return play_text(p, "%s was leader of term %lld, but %s had already won term %lld. Does %s confirm its "
 			"leadership with a majority before replying?%s",
 			name, (long long)own->term, play_node_name(p, last->node), (long long)last->term, name,
-			answered_alone(p, answer) ? lease_hint(p, answer) : "");
+			answered_alone(p, answer) ? lease_hint(p, answer) : earlier_round_hint(p, answer));
 	if (own && own->seq > write->return_seq && (!lost || answered_alone(p, answer)))
 		return play_text(p, "%s became leader at %s, after the write was acknowledged. Does a new leader commit an "
 			"entry from its own term before serving reads?",
