@@ -109,6 +109,11 @@ enum { LIMIT_MS = 5 * LAB_LIMIT_MS };
 	"for 50; start b; for 600; write-others 1; heal; ignore-group g" #group " " #from "; for 300; " \
 	"c = lead" #group "; d = 1 of b-c; kill d; write-others 1; kill c; start d; write-others 1; start c; heal; " \
 	"settle; write; "
+/* Group 1's leader a is deposed while it sends shard 0. The shard returns and changes. When it leaves again, a is the
+ * only node that can win an election. */
+#define SENDS_AGAIN "heal; start all; move 1; settle; write; for 300; ignore-group g2 1; move 2; for 500; a = lead1; " \
+	"b = g1-a; alone a; write-others 1; heal; settle; move 1; settle; write; for 300; ignore-group g2 1; move 2; " \
+	"for 500; c = lead1; d = 1 of b-c; kill d; write-others 1; kill c; start d; write-others 1; start c; heal; settle"
 #define STORM_OF(n, joins) .nodes = (n), .play = play_with_cleanup, .config = SNAPSHOTS, .script = joins "storm 1200", \
 	.swarm.longest_ms = 2000, .swarm.no_backoff = true
 
@@ -150,7 +155,7 @@ static const struct test tests[] = {
 		.script = TWO_GROUPS "fill; kill g2; move 2; for 500; unaffected; kill g0; for 300; unaffected; "
 			"start all; settle; kill g2; move 1; for 500; unaffected; start all; settle; stall-handoff" },
 	{ .id = "handoff-late", .title = "messages of an earlier move arrive late", .points = 7, .nodes = 9, PART(handoff),
-		.script = TWO_GROUPS "late-transfer; move 1; settle; write; late-ack; restart-awaiting" },
+		.script = TWO_GROUPS "late-transfer; move 1; settle; write; late-ack; restart-awaiting; " SENDS_AGAIN },
 	{ .id = "handoff-crash", .title = "groups crash during a handoff", .points = 7, .nodes = 9, PART(handoff),
 		.config = SNAPSHOTS, .script = TWO_GROUPS "uncommitted-transfer; crash-at-turn 1; crash-at-turn 2; "
 			LEADS_AGAIN(1, 2, 1) LEADS_AGAIN(2, 0, 2) LEADS_AGAIN(2, 1, 1)

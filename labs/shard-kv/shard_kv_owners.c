@@ -2,6 +2,7 @@
 #include "shard_kv.h"
 
 #include "parts/raft_suspects.h"
+#include "wording.h"
 
 #include <stdlib.h>
 
@@ -70,19 +71,73 @@ static bool has_moved(struct play *p, int64_t key)
 	return false;
 }
 
+/* Another node of the group led before that write and again after it, without a restart. "": none did. */
+static const char *former_leader_hint(struct play *p, const struct op *write)
+{
+	const struct raft *r = shard_world(p)->raft[group_of(write->node)];
+	for (const struct raft_leader *again = r->leader; again; again = again->next) {
+		if (again->node == write->node || again->seq < write->return_seq)
+			continue;
+		uint64_t start = last_event(p, EVENT_START, again->node, LANE_NONE, again->seq);
+		for (const struct raft_leader *first = r->leader; first; first = first->next)
+			if (first->node == again->node && first->seq > start && first->seq < write->call_seq)
+				return play_text(p, " %s led that group before the write, and again from %s, without a restart. Did it "
+					"send a copy of the shard that it had kept from an earlier handoff?", play_node_name(p, again->node),
+					say_time(p, trace_at(play_trace(p), again->seq)->t_ns));
+	}
+	return "";
+}
+
 static const char *why_lost(struct play *p, const struct op *write)
 {
 	return !has_moved(p, write->key) ? NULL : play_text(p, "shard %d has moved, and group %d acknowledged the write. Did "
 		"a late or duplicate transfer install older data? Did the new owner serve before the data arrived, or the old "
-		"owner after it sent the data? Both must be checked when a request is applied.",
-		shard_of(write->key), group_of(write->node));
+		"owner after it sent the data? Both must be checked when a request is applied.%s",
+		shard_of(write->key), group_of(write->node), former_leader_hint(p, write));
+}
+
+/* The update whose value a read returned; or NULL. */
+static const struct kv_op *source_of(struct play *p, const struct op *answer)
+{
+	const struct kv *kv = kv_of(p);
+	const struct kv_op *read = NULL;
+	for (size_t i = 0; i < kv->n; i++)
+		if (kv->ops[i]->answered == answer && kv->ops[i]->f == LIN_READ)
+			read = kv->ops[i];
+	for (size_t i = 0; read && i < kv->n; i++)
+		if (kv->ops[i]->f != LIN_READ && kv->ops[i]->key == read->key && kv->ops[i]->value == read->result)
+			return kv->ops[i];
+	return NULL;
+}
+
+/* A copy of the update that the answer shows arrived after the newer write was sent. kv_repeat's copies are not in
+ * the history, so this searches the trace. NULL: none did. */
+static const char *resent_hint(struct play *p, const struct op *answer, const struct op *write)
+{
+	const struct trace *t = play_trace(p);
+	const struct kv_op *old = source_of(p, answer);
+	if (!old || !old->answered || old->answered->return_seq > write->call_seq)
+		return NULL;
+	const struct slice request = old->answered->request;
+	for (uint64_t seq = write->call_seq; seq < answer->return_seq; seq++) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind != EVENT_CALL)
+			continue;
+		struct slice body = trace_body(t, e);
+		if (body.n == request.n && memcmp(body.s, request.s, body.n) == 0)
+			return play_text(p, "%s (session s%lld, seq %lld) was sent again at %s. Was that copy executed? Snapshots and "
+				"transfers must keep the highest seq of every session, whatever its last operation was.", kv_name(p, old),
+				(long long)old->session, (long long)old->seq, say_time(p, e->t_ns));
+	}
+	return NULL;
 }
 
 static const char *why_old(struct play *p, const struct op *answer, const struct op *write, bool lost)
 {
-	(void)answer, (void)lost;
-	const char *hint = why_lost(p, write);
-	return hint ? play_text(p, "%s Did a deposed leader answer alone?", hint) : NULL;
+	(void)lost;
+	const char *resent = resent_hint(p, answer, write), *moved = why_lost(p, write);
+	return !moved ? resent : play_text(p, "%s%s%s Did a deposed leader answer alone?", resent ? resent : "",
+		resent ? " If it was not: " : "", moved);
 }
 
 static const char *why_twice(struct play *p, const struct kv_op *o)
