@@ -190,6 +190,28 @@ static void restart_while_waiting(struct play *p, const struct yarn_queue *q)
 	}
 }
 
+/* The last heartbeat before the crash only reports a finished task, long after all waits are over. The report frees
+ * the queue's limit, and another machine is the first to report after the restart. */
+static void restart_after_completion(struct play *p)
+{
+	struct yarn *y = yarn_of(p);
+	yarn_rounds(p, 2, 100);
+	const struct yarn_queue *q = QUEUE("batch", .guarantee = 1, .limit = 1);
+	JOB(.queue = q, .tasks = 1, .memory = 1);
+	yarn_rounds(p, LOCALITY_DELAY, 0);
+	yarn_heartbeat(p, 0, 100);
+	play_kill(p, 0);
+	const char *earlier = y->suspect;
+	if (!play_is_up(p, 0))
+		y->suspect = play_text(p, "just before the crash, m1 reported that the task of %s had finished, and got no launch. "
+			"Does the scheduler save every report, even if its reply is empty?", y->jobs[y->job_count - 1].name);
+	play_start(p, 0);
+	JOB(.queue = q, .tasks = 1, .memory = 1);
+	yarn_heartbeat(p, 1, 0);
+	y->suspect = earlier;
+	yarn_rounds(p, 1, 100);
+}
+
 /* Many queues, jobs and machines, of which one is large. The queues' ratios are close to each other. Machines report
  * in reverse order at first, so m10 precedes m1. */
 static void grow_cluster(struct play *p)
@@ -226,6 +248,7 @@ static void play_restart(struct play *p)
 	yarn_rounds(p, 2, 50);
 	yarn_client(p)->restarts = yarn_client(p)->tears = false;
 	restart_while_waiting(p, yarn_of(p)->queues);
+	restart_after_completion(p);
 	if (!play_time_is_exact(p))
 		return;
 	yarn_of(p)->suspect = "this run has dozens of jobs and many queues and machines, some with similar names. Is there "
