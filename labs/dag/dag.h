@@ -45,6 +45,8 @@ const char *rdd_definition(struct play *, const struct rdd *);
 const char *say_rdd(struct play *, const struct rdd *);
 bool rdd_is_wide(const struct rdd *child, const struct rdd *parent);
 int pair_compare(const void *, const void *);
+/* A copy of the RDD, with the pairs that it would have if these pages were empty. */
+const struct rdd *rdd_without_pages(struct play *, const struct rdd *, const int64_t *pages, size_t count);
 
 /* --- the checks (dag_checks.c) --- */
 
@@ -64,6 +66,12 @@ int64_t page_of(struct play *, const struct event *);
 #define ANY_READER (~(lane_set)0)
 /* The first request for a page from this place in the trace on, by one of these nodes; NULL if there is none. */
 const struct event *first_read(struct play *, uint64_t from, lane_set readers);
+
+/* --- wrong results that lack whole pages (dag_lost_pages.c) --- */
+
+/* A hint, if these sorted pairs are the job's result without pages whose reads went unanswered; otherwise NULL. */
+const char *ask_about_lost_pages(struct play *, const struct op *job, const struct rdd *, const struct pair *seen,
+	size_t count);
 
 /* --- reuse between jobs that run one at a time (dag_reuse.c) --- */
 

@@ -138,10 +138,11 @@ static void need_pairs(struct play *p, const struct op *op, const struct rdd *r)
 	if (i == count && i == r->count)
 		return;
 	int64_t key = i == count || (i < r->count && r->pairs[i].key < seen[i].key) ? r->pairs[i].key : seen[i].key;
+	const char *lost = ask_about_lost_pages(p, op, r, seen, count);
 	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run",
 		.expected = play_text(p, "%s has %s", say_rdd(p, r), say_values(p, r->pairs, r->count, key)),
 		.seen = play_text(p, "n1 returned %s", say_values(p, seen, count, key)),
-		.hint = play_text(p, "%s%s", why_wrong(p, op, r, count < r->count), note_on_ids(p)));
+		.hint = play_text(p, "%s%s%s", lost ? lost : "", why_wrong(p, op, r, count < r->count), note_on_ids(p)));
 }
 
 /* --- stages --- */

@@ -52,9 +52,21 @@ int pair_compare(const void *left, const void *right)
 
 /* --- the sequential run --- */
 
-static void read_pages(struct play *p, struct rdd *r)
+struct page_list { const int64_t *pages; size_t count; };
+
+static bool lists_page(struct page_list list, int64_t page)
+{
+	for (size_t i = 0; i < list.count; i++)
+		if (list.pages[i] == page)
+			return true;
+	return false;
+}
+
+static void read_pages(struct play *p, struct rdd *r, struct page_list skipped)
 {
 	for (int partition = 0; partition < PARTITIONS; partition++) {
+		if (lists_page(skipped, r->param + partition))
+			continue;
 		const char *at = play_page(p, r->param + partition).s;
 		for (int position = 1; position <= PAGE_WORDS; position++) {
 			at += strspn(at, " \n");
@@ -90,7 +102,7 @@ static void transform(struct rdd *r, struct pair pair)
 		r->pairs[r->count++] = pair;
 }
 
-static void compute(struct play *p, struct rdd *r)
+static void compute(struct play *p, struct rdd *r, struct page_list skipped)
 {
 	const struct rdd *a = r->parents[0], *b = r->parents[1];
 	size_t room = b ? join(a, b, NULL) : a ? a->count : PARTITIONS * PAGE_WORDS;
@@ -98,11 +110,31 @@ static void compute(struct play *p, struct rdd *r)
 	if (b)
 		r->count = join(a, b, r->pairs);
 	else if (!a)
-		read_pages(p, r);
+		read_pages(p, r, skipped);
 	else
 		for (size_t i = 0; i < a->count; i++)
 			transform(r, a->pairs[i]);
 	qsort(r->pairs, r->count, sizeof *r->pairs, pair_compare);
+}
+
+/* `copies` holds the RDDs that are already recomputed, by ID. */
+static const struct rdd *recompute(struct play *p, const struct rdd *r, struct page_list skipped, struct rdd **copies)
+{
+	if (!r || copies[r->id])
+		return r ? copies[r->id] : NULL;
+	struct rdd *copy = copies[r->id] = arena_zero(play_arena(p), sizeof *copy);
+	*copy = *r;
+	copy->count = 0;
+	for (size_t i = 0; i < ARRAY_LEN(r->parents); i++)
+		copy->parents[i] = recompute(p, r->parents[i], skipped, copies);
+	compute(p, copy, skipped);
+	return copy;
+}
+
+const struct rdd *rdd_without_pages(struct play *p, const struct rdd *r, const int64_t *pages, size_t count)
+{
+	struct rdd *copies[RDDS_MAX + 1] = { NULL };
+	return recompute(p, r, (struct page_list){ pages, count }, copies);
 }
 
 /* --- definitions --- */
@@ -141,7 +173,7 @@ static const struct rdd *define(struct play *p, enum rdd_op op, const struct rdd
 	struct rdd *r = &g->rdds[g->count++];
 	*r = (struct rdd){ .id = g->count, .name = name_for(p, g->count), .op = op, .parents = { a, b }, .param = param,
 		.partitioned = op >= RDD_REDUCE || (op > RDD_MAP && a->partitioned) };
-	compute(p, r);
+	compute(p, r, (struct page_list){ 0 });
 	need_answer(p, play_ask(p, DRIVER, "%s", rdd_definition(p, r)));
 	return r;
 }
