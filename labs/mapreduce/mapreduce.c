@@ -7,6 +7,7 @@
 #include "canon.h"
 #include "eventual_reply.h"
 #include "kit.h"
+#include "suspects.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -122,8 +123,34 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 			"the page was read only once. Is its output merged twice, or added to data left over from an earlier job?" :
 			times ? "the page was mapped more than once, which is allowed. Do reducers use the output of only one "
 				"attempt?" :
+			kill ? "a worker crashed during this job. If it held this page's pairs, does a reducer report them as missing, "
+				"also its own? Which worker had them last, and were they fetched before n1 replied?" :
 			"trace this page. Which worker held its intermediate pairs, and were they fetched before n1 replied?",
 		.evidence = { at[0], at[1], at[2], kill });
+}
+
+/* Words are missing, and a worker has crashed since it read a page during this job. */
+static void need_no_lost_output(struct play *p, const struct op *op, const json_t *seen, const json_t *right)
+{
+	uint64_t read = 0, crash = 0;
+	if (json_object_size(seen) >= json_object_size(right))
+		return;
+	for (uint64_t seq = op->call_seq; seq < op->return_seq && !crash; seq++) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		if (e->kind == EVENT_SEND && lane_is_service(play_lanes(p), e->dst))
+			crash = suspect_crash(p, lane_bit(e->src), read = seq, op->return_seq);
+	}
+	if (!crash)
+		return;
+	const struct event *lost = trace_at(play_trace(p), read);
+	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run",
+		.expected = play_text(p, "%zu different words", json_object_size(right)),
+		.seen = play_text(p, "the result has %zu", json_object_size(seen)),
+		.hint = play_text(p, "%s asked for %.*s at %s, and lost its map output in a crash at %s. Does a reducer report "
+			"missing pairs, also its own? Were those pages mapped again, and were they fetched before n1 replied?",
+			play_node_name(p, lost->src), SLICE_ARG(json_member(lost->text, "key")), say_time(p, lost->t_ns),
+			say_time(p, trace_at(play_trace(p), crash)->t_ns)),
+		.evidence = { read, crash });
 }
 
 /* The number of a page that nobody has asked for. */
@@ -214,6 +241,7 @@ static void judge(struct play *p)
 			continue;
 		need_keys(p, op);
 		need_pages(p, op);
+		need_no_lost_output(p, op, json_get(play_answer(p, op), "words"), one_machine(p, op));
 		need_output(p, op, &(struct output){ .key = "words", .what = "word", .right = one_machine(p, op),
 			.if_odd = "this word is not in the requested pages. Check which pages are read, and split the text at both "
 				"spaces and newlines",
