@@ -215,6 +215,12 @@ const char *lsm_hint(struct play *p, const char *hint)
 		"not: %s", puts, flushes, splits, hint);
 }
 
+static bool is_long_with_newline(const struct op *write)
+{
+	const char *text = write ? lsm_value(write) : NULL;
+	return text && strlen(text) == LSM_LONG && strchr(text, '\n');
+}
+
 static _Noreturn void fail_stale(struct play *p, const struct op *read, const struct op *write, const char *seen)
 {
 	struct interval since = interval_since(p, write);
@@ -227,9 +233,12 @@ static _Noreturn void fail_stale(struct play *p, const struct op *read, const st
 		hint = play_text(p, "can your node tell an empty value from a tombstone? Also, %s", hint);
 	else if (text && !lsm_has_unique_value(write))
 		hint = play_text(p, "can your file format hold this value, and one that the key has had before? Also, %s", hint);
-	if (odd && strlen(lsm_value(odd)) == LSM_LONG && !play_test(p)->disk)
-		hint = play_text(p, "key %lld was given 1,500 bytes of quotes and line breaks, which escapes make several times "
-			"as long. Can a record be that long? If so: %s", (long long)odd->key, hint_for(p, write, since));
+	if (is_long_with_newline(odd) && !play_test(p)->disk) {
+		const struct op *large = is_long_with_newline(write) ? write : odd;
+		hint = play_text(p, "%s %lld was given 1,500 bytes of quotes and line breaks, which escapes make several times "
+			"as long. Can a record be that long? If so: %s", large->key == write->key ? "key" : "in the same log, key",
+			(long long)large->key, hint_for(p, write, since));
+	}
 	FAIL_OPS(p, OPS(write, read), .kind = FINDING_SAFETY, .hint = lsm_hint(p, hint), .seen = seen,
 		.rule = since.crashed ? "Durability: an acknowledged write survives a crash" : "A read returns the latest write",
 		.expected = play_text(p, "%s, because the %s of key %lld was acknowledged at %s",
