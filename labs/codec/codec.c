@@ -482,6 +482,18 @@ static void need_packed_bounds(struct play *p)
 	}
 }
 
+/* A run needs a successful request. A slow node may be sent so few that an error is the correct reply to all. */
+static void need_one_success(struct play *p)
+{
+	for (size_t i = 0; i < history_count(play_history(p)); i++)
+		if (history_at(play_history(p), i)->status == OP_OK)
+			return;
+	struct buf body = BUF_EMPTY;
+	struct request r = request_begin(p, play_rng(p), &body);
+	unsigned_varint(&r);
+	request_ask(&r, 0);
+}
+
 /* Version 2 must validate its requests too, and only it looks at the bytes of get_email. */
 static void judge_garbage(struct play *p)
 {
@@ -491,6 +503,8 @@ static void judge_garbage(struct play *p)
 		HEX("varint_decode", "01") ",\"zigzag\":1}", HEX("avro_decode", "02000000") ",\"writer\":[\"id\"]}",
 		HEX("avro_decode", "0202") ",\"writer\":[{\"name\":\"id\",\"type\":\"long\"},{\"name\":1,\"type\":\"long\"}]}",
 		NULL };
+	if (play_test(p)->storms)
+		need_one_success(p);
 	if (!play_test(p)->day.garbage || !day_is_whole(p))
 		return;
 	need_odd_refused(p);
