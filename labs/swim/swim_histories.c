@@ -58,10 +58,10 @@ static void heal(struct play *p, void *arg)
 	play_heal(p);
 }
 
-/* In one join of three, the node's first requests or their replies are lost. */
+/* In two joins of three, the node's first requests or their replies are lost. */
 static void join(struct play *p, int node, int to)
 {
-	uint64_t loss = rng_below(play_rng(p), 6);
+	uint64_t loss = rng_below(play_rng(p), 3);
 	if (loss < 2) {
 		play_fault(p, (struct fault){ .kind = FAULT_LOSS, .from = lane_bit(loss ? node : to),
 			.to = lane_bit(loss ? to : node), .p_million = 1000000 });
