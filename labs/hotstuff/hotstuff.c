@@ -35,8 +35,8 @@ static const char *why_unanswered(struct play *p, const struct op *op)
 		return "does the leader propose empty blocks until the request commits, and one more to tell the others?";
 	if (strcmp(play_test(p)->part->id, "pacemaker") == 0)
 		return "when the leader is silent, does the next one receive 2f + 1 new_view messages, and propose with `tc`?";
-	return "compare the replicas' views and highest QCs. Does a stalled replica repeat its new_view to all, does an "
-		"idle one answer it, and are missing blocks fetched?";
+	return "compare the replicas' views and highest QCs. Does a stalled replica repeat its new_view to all and count "
+		"its own, does an idle one answer it, and are missing blocks fetched?";
 }
 
 #define PART(word, says) .id = (word), .title = (says), .next = ledger_next, .judge = judge, \
@@ -87,6 +87,9 @@ static const struct test variants[] = {
 	{ BFT_TIMED_SCRIPT(storm, hotstuff_play_pacemaker) },
 	{ BFT_TIMED_SCRIPT(storm, hotstuff_play_catch_up) },
 	{ BFT_STORM(storm), BFT_BACKLOG },
+	/* The first two leaders are silent, so the TC for the second needs the new_view of every correct replica. */
+	{ BFT_CLUSTER(storm, 7), .day.clients = 1, .day.count = 1, .swarm.without = SWARM_ALL,
+		.treason.ways = (const struct lie *const[]){ mute, NULL }, .treason.who = 1 << N1 | 1 << N2 },
 	{ 0 },
 };
 
