@@ -135,6 +135,36 @@ static int other_host_in_use(struct play *p, const struct config *known, int fai
 	return 0;
 }
 
+/* The last stale update that lists the host and was sent after the known configuration; or NULL. */
+static const struct config *stale_listing(struct play *p, const struct config *known, int host)
+{
+	for (const struct config *c = state_of(p)->latest; known && c != known; c = c->earlier)
+		if (c->op && c->epoch < known->epoch && (c->weights[host] || (c->percent && c->canary == host)))
+			return c;
+	return NULL;
+}
+
+static _Noreturn void fail_unlisted(struct play *p, const struct proxied_call *call, const struct config *known,
+	const struct event *e)
+{
+	const struct config *stale = stale_listing(p, known, e->dst);
+	struct finding f = { .rule = "discovery: calls go only to the hosts of the newest configuration",
+		.expected = known ? play_text(p, "a host from %s", play_quote(p, known->op->request)) :
+			"error 11, because n1 has no configuration yet",
+		.seen = say_event(p, e->seq),
+		.hint = "does a newer epoch replace the whole configuration? Is an older epoch ignored, and a "
+			"malformed update as a whole? At 0 %, the canary gets no call" };
+	if (!stale)
+		fail_attempt(p, call, f);
+	f.seen = play_text(p, "%s. That host is in the stale update of %s: %s", f.seen, say_time(p, stale->op->call_ns),
+		play_quote(p, stale->op->request));
+	f.hint = "is an older epoch ignored as a whole? A stale update must not even lower the epoch that n1 compares with. "
+		"If it is ignored, does a newer epoch replace the whole configuration?";
+	if (stale->earlier != known && stale->earlier->op && stale->earlier->epoch < stale->epoch)
+		f.seen = play_text(p, "%s. The update before it had epoch %lld", f.seen, (long long)stale->earlier->epoch);
+	fail_attempt(p, call, f);
+}
+
 static void check_attempt(struct play *p, const struct proxied_call *call, const struct event *e)
 {
 	const struct config *known = config_before(p, call->op);
@@ -150,12 +180,7 @@ static void check_attempt(struct play *p, const struct proxied_call *call, const
 			.seen = play_text(p, "%s, as attempt %d", say_event(p, e->seq), call->attempts),
 			.hint = "what ends the retries of a call when every host fails?" });
 	if (!may_be_listed(p, known, e->dst))
-		fail_attempt(p, call, (struct finding){ .rule = "discovery: calls go only to the hosts of the newest configuration",
-			.expected = known ? play_text(p, "a host from %s", play_quote(p, known->op->request)) :
-				"error 11, because n1 has no configuration yet",
-			.seen = say_event(p, e->seq),
-			.hint = "does a newer epoch replace the whole configuration? Is an older epoch ignored, and a "
-				"malformed update as a whole? At 0 %, the canary gets no call" });
+		fail_unlisted(p, call, known, e);
 	int other = call->attempts > 1 && e->dst == call->first_host ? other_host_in_use(p, known, e->dst) : 0;
 	if (other)
 		fail_attempt(p, call, (struct finding){ .kind = FINDING_LIVENESS, .rule = "failover: a retry goes to another host",
