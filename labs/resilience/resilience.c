@@ -229,6 +229,20 @@ static int fail_every_other(struct play *p, int rounds, int failures)
 	return retries;
 }
 
+/* Each round earns one token, for which concurrent calls compete. Too few of them fail to open a circuit breaker. */
+static void compete_for_tokens(struct play *p)
+{
+	enum { ROUNDS = 8, CONCURRENT = 3 };
+	for (int i = 0; i < ROUNDS; i++) {
+		call_healthy(p, N2, CALLS_PER_TOKEN - CONCURRENT, budget_hint);
+		play_for(p, 1);
+		tune_backend(p, N2, 0, CONCURRENT);
+		burst(p, CONCURRENT, PATIENT_MS);
+		tune_backend(p, N2, 0, 0);
+		play_for(p, ATTEMPT_MS + 2 * TOLERANCE_MS);
+	}
+}
+
 /* need_gateway_rules checks the budget from both sides, and needs many calls to see an error of a tenth. */
 static void play_budget(struct play *p)
 {
@@ -240,8 +254,10 @@ static void play_budget(struct play *p)
 		"does each retry take a token from the budget? Is the budget capped at 10 tokens?");
 	tune_backend(p, N3, 0, MAX_ATTEMPTS - 1);
 	need_success(p, call(p, N3, PATIENT_MS), "only n2's budget is used up", "does each backend have its own budget?");
-	if (play_time_is_exact(p))
+	if (play_time_is_exact(p)) {
 		fail_every_other(p, 5 * ROUNDS, MAX_ATTEMPTS);
+		compete_for_tokens(p);
+	}
 	call_healthy(p, N2, 3 * CALLS_PER_TOKEN, budget_hint);
 	tune_backend(p, N2, 0, MAX_ATTEMPTS - 1);
 	need_success(p, call(p, N2, PATIENT_MS), "30 calls have earned three retries", "does each call refill the budget?");

@@ -12,6 +12,26 @@ static int calls_between(const struct gateway *g, int backend, int64_t since_ns,
 	return n;
 }
 
+/* An earlier retry of another call to the same backend, sent within one backoff of this one; or NULL. */
+static const struct attempt *concurrent_retry(const struct gateway *g, const struct attempt *retry)
+{
+	for (const struct attempt *a = retry; a-- > g->attempts && a->sent->t_ns >= retry->sent->t_ns - MS(BACKOFF_MS);)
+		if (is_retry(a) && a->call != retry->call && backend_of(a->call) == backend_of(retry->call) &&
+			a->sent->t_ns >= retry->call->first->t_ns)
+			return a;
+	return NULL;
+}
+
+static const char *overdraft_hint(const struct gateway *g, const struct attempt *last)
+{
+	static const char usual[] = "does each retry take a token from the budget, also after a timeout? Is it capped at 10 "
+		"tokens? Does only an admitted call add to it, and only once?";
+	const struct attempt *other = concurrent_retry(g, last);
+	return !other ? usual : play_text(g->p, "two concurrent calls were retried at %s and %s. Does n1 check for a "
+		"token and take it in one step? If so: %s", say_time(g->p, other->sent->t_ns), say_time(g->p, last->sent->t_ns),
+		usual);
+}
+
 /* Over any period, a token bucket gives at most its cap and what was added. One more token allows for rounding. */
 static void check_budget(const struct gateway *g, const struct attempt *last)
 {
@@ -28,8 +48,7 @@ static void check_budget(const struct gateway *g, const struct attempt *last)
 					play_node_name(p, backend), calls),
 				.seen = play_text(p, "%d retries from %s to %s", retries, say_time(p, first->sent->t_ns),
 					say_time(p, last->sent->t_ns)),
-				.hint = "does each retry take a token from the budget, also after a timeout? Is it capped at 10 tokens? Does "
-					"only an admitted call add to it, and only once?",
+				.hint = overdraft_hint(g, last),
 				.nodes = lane_bit(PROXY), .t_ns = last->sent->t_ns, .evidence = { first->sent->seq, last->sent->seq });
 	}
 }
