@@ -149,6 +149,31 @@ static void save_between_restarts(struct play *p, int node)
 	bank_need_read(p);
 }
 
+/* n3 stores both accounts of a transfer, and misses its decision. Then n1 or n3 restarts. */
+static void crash_during_local_transfer(struct play *p, int node)
+{
+	enum { FROM = 1, TO = 4, PARTICIPANT = 2 };
+	play_for(p, IDLE_MS);
+	int64_t began_ms = play_elapsed_ms(p), before = bank_need_balance(p, TO);
+	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
+	const struct op *op = send_transfer(p, FROM, TO, false);
+	play_for(p, LINK_MS + LINK_MS / 2);
+	play_cut_one_way(p, lane_bit(COORDINATOR), lane_bit(PARTICIPANT));
+	play_for(p, 2 * LINK_MS);
+	play_kill(p, node);
+	play_start(p, node);
+	play_heal(p);
+	play_for(p, RESOLVE_MS + 2 * (play_elapsed_ms(p) - began_ms));
+	if (op->status == OP_OK && bank_need_balance(p, TO) == before)
+		FAIL_OPS(p, OPS(op), .rule = "Durability: an acknowledged transfer takes effect", .nodes = lane_bit(node),
+			.expected = play_text(p, "account %d receives the amount of %s", TO, play_quote(p, op->request)),
+			.seen = play_text(p, "%s, but the balance is still %lld. n3 stores both accounts and was cut off from n1 after "
+				"the first message. Then %s restarted", say_answer(p, op), (long long)before, play_node_name(p, node)),
+			.hint = play_text(p, "does %s save its %s even if the transaction has only one participant?",
+				play_node_name(p, node), node == COORDINATOR ? "decision" : "vote"));
+	bank_need_read(p);
+}
+
 void overlap_directed(struct play *p)
 {
 	struct schedule s = { .accounts = { 0, 1, 3, 2, 5, 4 }, .start_step = { 0, 1, 1 }, .victim = 2, .fault_step = 1,
@@ -168,6 +193,8 @@ void overlap_directed(struct play *p)
 	}
 	save_between_restarts(p, COORDINATOR);
 	save_between_restarts(p, s.victim);
+	crash_during_local_transfer(p, COORDINATOR);
+	crash_during_local_transfer(p, s.victim);
 }
 
 static struct schedule draw_schedule(struct play *p, struct rng *rng)

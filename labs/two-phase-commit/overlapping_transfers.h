@@ -8,7 +8,8 @@
 #include "lab.h"
 
 /* n1 crashes twice without a commit in between. Then one participant misses two decisions, while a third transfer
- * commits without it, and nodes restart twice. Finally, a new transfer comes between two restarts. */
+ * commits without it, and nodes restart twice. A new transfer comes between two restarts. Finally, a restart
+ * interrupts a transfer with only one participant. */
 void overlap_directed(struct play *);
 /* The same with random accounts, steps, faults and crashes. */
 void overlap_randomly(struct play *);
