@@ -11,6 +11,8 @@
 
 struct canon {
 	const char *at, *end;
+	bool rounds;     /* numbers that are written as doubles are rounded to the nearest double */
+	bool has_double; /* such a number was read */
 };
 
 static void skip_space(struct canon *c)
@@ -39,7 +41,7 @@ static int64_t read_exponent(struct canon *c)
 }
 
 /* -12.50 becomes -125e-1, 0.0 becomes 0. */
-static void canon_number(struct buf *out, struct canon *c)
+static void exact_number(struct buf *out, struct canon *c)
 {
 	struct buf digits = BUF_EMPTY;
 	int64_t exponent = 0;
@@ -66,6 +68,45 @@ static void canon_number(struct buf *out, struct canon *c)
 		buf_int(out, exponent);
 	}
 	buf_done(&digits);
+}
+
+/* It has an exponent or a fraction, or more digits than a 256-bit integer: %.0f prints a large double that way. */
+static bool is_written_as_double(struct slice number)
+{
+	enum { LONGEST_INTEGER = 80 };
+	bool point = false;
+	for (size_t i = 0; i < number.n; i++) {
+		if ((number.s[i] | 0x20) == 'e' || (point && number.s[i] != '0'))
+			return true;
+		point |= number.s[i] == '.';
+	}
+	return number.n > LONGEST_INTEGER;
+}
+
+/* Rounds the canonical number that begins at `start` and ends the buffer. One that overflows a double stays. */
+static void round_to_double(struct buf *out, size_t start)
+{
+	json_t *j = json_loadb(out->s + start, out->n - start, JSON_DECODE_ANY, NULL);
+	if (!j)
+		return;
+	struct buf text = BUF_EMPTY;
+	json_print(&text, j);
+	out->n = start;
+	exact_number(out, &(struct canon){ .at = text.s, .end = text.s + text.n });
+	buf_done(&text);
+	json_decref(j);
+}
+
+static void canon_number(struct buf *out, struct canon *c)
+{
+	const char *begin = c->at;
+	size_t start = out->n;
+	exact_number(out, c);
+	if (!is_written_as_double((struct slice){ begin, (size_t)(c->at - begin) }))
+		return;
+	c->has_double = true;
+	if (c->rounds)
+		round_to_double(out, start);
 }
 
 /* Printable ASCII without escapes. */
@@ -181,19 +222,28 @@ static void canon_value(struct buf *out, struct canon *c)
 
 void json_canon(struct buf *out, struct slice value)
 {
-	struct canon c = { value.s, value.s + value.n };
+	struct canon c = { .at = value.s, .end = value.s + value.n };
 	canon_value(out, &c);
 }
 
-bool json_same(struct slice a, struct slice b)
+static bool have_same_text(struct slice a, struct slice b, bool rounds, bool *has_double)
 {
 	struct buf x = BUF_EMPTY, y = BUF_EMPTY;
-	json_canon(&x, a);
-	json_canon(&y, b);
+	struct canon first = { .at = a.s, .end = a.s + a.n, .rounds = rounds };
+	struct canon second = { .at = b.s, .end = b.s + b.n, .rounds = rounds };
+	canon_value(&x, &first);
+	canon_value(&y, &second);
+	*has_double = first.has_double || second.has_double;
 	bool same = slice_eq(buf_as_slice(&x), buf_as_slice(&y));
 	buf_done(&x);
 	buf_done(&y);
 	return same;
+}
+
+bool json_same(struct slice a, struct slice b)
+{
+	bool has_double;
+	return have_same_text(a, b, false, &has_double) || (has_double && have_same_text(a, b, true, &has_double));
 }
 
 /* `key` as it is written, between its quotes. */

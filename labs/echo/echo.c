@@ -1,7 +1,7 @@
 /* echo.c - the first lab: the protocol. A node answers `echo {echo}` with `echo_ok {echo}`.
  *
- * What comes back is compared as a JSON value (canon.h): escapes, blanks, the order of keys and 1.0 for 1 do not
- * matter. */
+ * What comes back is compared as a JSON value (canon.h): escapes, blanks, the order of keys, 1.0 for 1 and the
+ * spelling of a double do not matter. */
 #include "canon.h"
 #include "kit.h"
 #include "parts/liveness.h"
@@ -196,7 +196,7 @@ static const char *const values[] = {
 	ECHO("{\"a\":[1,2.5,null,true]}"), ECHO("null"), ECHO("false"), ECHO("true"), ECHO("0"), ECHO("[]"), ECHO("{}"),
 	ECHO("-0.5"), ECHO("99999999999999"), ECHO("-99999999999999"), ECHO("3.1415926535898"), ECHO("1e-9"),
 	/* Strings that are special to C, to a parser or to a function that splits lines. */
-	ECHO("\"100%s %d%%\""), ECHO("\"C:\\\\new\\\\\""), ECHO("\" \\r\\n\\b\\f\\/ \""),
+	ECHO("\"100%s %d%% %s%s%s%s%s%s%s%s%n\""), ECHO("\"C:\\\\new\\\\\""), ECHO("\" \\r\\n\\b\\f\\/ \""),
 	ECHO("\"a\xe2\x80\xa8z\xc2\x85\x7f\""), ECHO("\"123\""), ECHO("\"null\""), ECHO("\"}}, {\\\"a\\\": [\""),
 	ECHO("\"\\\\u0041\\\\n\""), ECHO("\"\\u007f\\u0080\\u07FF\\u0800\\ud7ff\\ue000\\uD840\\uDC00\\udbff\\udffd\""),
 	ECHO("1.5e300"), ECHO("-2.5E-7"), ECHO("4294967296"), ECHO("[null,\"\",[],{},0,false,0]"),

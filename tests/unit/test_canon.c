@@ -78,6 +78,26 @@ static void members(void **state)
 	assert_false(json_same(SLICE("1"), SLICE("\"1\"")));
 }
 
+static void doubles(void **state)
+{
+	(void)state;
+	static const struct { const char *a, *b; bool same; } pairs[] = {
+		{ "3.1415926535898", "3.1415926535898002", true }, { "1e-9", "1.0000000000000001e-09", true },
+		{ "1.5e300", "1.5000000000000001e+300", true }, { "-2.5E-7", "-2.4999999999999999e-07", true },
+		{ "{\"a\":[0.1,2]}", "{\"a\":[0.1000000000000000055511,2.0]}", true },
+		{ "1e90", "999999999999999966484112715463900049825186092620125502979674597309179755437379230686511104", true },
+		{ "9007199254740993", "9007199254740993.0", true }, { "9007199254740993", "9007199254740993e0", true },
+		{ "0.3", "0.30000000000000004", false }, { "3.1415926535898", "3.14159", false }, { "1e400", "1e401", false },
+		{ "9007199254740993", "9007199254740992", false }, { "9007199254740993", "9.007199254740992e15", false },
+		{ "[0.5,9007199254740993]", "[0.5,9007199254740992]", false }, { "\"0.1\"", "\"0.10000000000000001\"", false },
+	};
+	for (size_t i = 0; i < ARRAY_LEN(pairs); i++) {
+		struct slice a = slice_of(pairs[i].a), b = slice_of(pairs[i].b);
+		if (json_same(a, b) != pairs[i].same || json_same(b, a) != pairs[i].same)
+			fail_msg("%s and %s", pairs[i].a, pairs[i].b);
+	}
+}
+
 static void endless_exponents(void **state)
 {
 	(void)state;
@@ -104,7 +124,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(same), cmocka_unit_test(different), cmocka_unit_test(members), cmocka_unit_test(endless_exponents),
-		cmocka_unit_test(deep),
+		cmocka_unit_test(deep), cmocka_unit_test(doubles),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }
