@@ -108,6 +108,16 @@ static void put_in_order(uint64_t *places, size_t n, uint64_t place)
 	places[i] = place;
 }
 
+/* The front end returned a value that n1 last sent to it before this add reached n1. */
+static bool predates(struct play *p, const struct op *read, const struct op *add)
+{
+	uint64_t reached = add->node == SERVER ? add->call_seq : way_of(p, add, read->return_seq).evidence[0];
+	lane_set front = lane_bit(read->node), server = lane_bit(SERVER);
+	return reached && !may_have_consulted(p, read, SERVER) &&
+		next_carrying(p, EVENT_SEND, read->result, 1, reached, server, front) &&
+		!next_carrying(p, EVENT_SEND, read->result, reached, read->return_seq, server, front);
+}
+
 static struct counter_story story(struct play *p, enum counter_wrong wrong, const struct op *read, const struct op *add)
 {
 	struct way w = way_of(p, add, read->return_seq);
@@ -268,7 +278,8 @@ static const char *hint(struct play *p, enum counter_wrong wrong, const struct o
 	return wrong == COUNTER_TWICE ? hint_twice(p, read, other) : hint_lost(p, read, other);
 }
 
-static const struct counter counter = { .add = "add", .read = "read", .key = "value", .story = story, .hint = hint };
+static const struct counter counter = { .add = "add", .read = "read", .key = "value", .story = story, .hint = hint,
+	.predates = predates };
 
 /* An add without a whole number is refused. */
 static void need_refusals(struct play *p)

@@ -183,6 +183,7 @@ static void play_many_writes(struct play *p)
 	enum { WRITES = 256, PARTITION_MS = 200 }; /* a counter of 8 bits returns to the value that the others know */
 	day_play(p);
 	need_siblings_after_partition(p, &values, WRITES, PARTITION_MS);
+	need_write_after_isolation(p, &values);
 }
 
 static const struct call calls[] = {

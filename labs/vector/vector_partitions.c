@@ -8,6 +8,7 @@
 enum {
 	FIRST_VALUE = 500000, /* above those of the workload */
 	REPLY_MS = 5000, CONVERGE_MS = 1000, LOOK_MS = 100,
+	LATE_MS = 30000,      /* for a replica whose backoff has not been reset since the previous partition */
 	MS_PER_WRITE = 100,   /* for a replica that sends its backlog one write at a time */
 	MOST_EVENTS = 30000   /* the partition ends early for replicas that retransmit very often */
 };
@@ -62,5 +63,21 @@ void need_siblings_after_partition(struct play *p, const struct replicas *words,
 	need_siblings(p, words);
 	newest[0] = write_at(p, 0);
 	await_values(p, newest, 1, allowed_ms);
+	need_siblings(p, words);
+}
+
+void need_write_after_isolation(struct play *p, const struct replicas *words)
+{
+	enum { PARTITION_MS = 1500, LATENCY_MS = 250 };
+	if (!play_time_is_exact(p))
+		return;
+	lane_set all = lanes_all_nodes(play_lanes(p));
+	int64_t start_ms = play_elapsed_ms(p);
+	play_cut_off(p, lane_bit(play_nodes(p) - 1));
+	int64_t value = write_at(p, 0);
+	play_latency(p, all, all, LATENCY_MS, 0, DIST_CONSTANT); /* the first copies are already in flight */
+	play_for_at_most(p, PARTITION_MS, MOST_EVENTS);
+	play_heal(p);
+	await_values(p, &value, 1, LATE_MS + 2 * (play_elapsed_ms(p) - start_ms));
 	need_siblings(p, words);
 }

@@ -9,4 +9,8 @@
  * Call it after day_play. It does nothing in real time. */
 void need_siblings_after_partition(struct play *, const struct replicas *, int writes, int64_t ms);
 
+/* One replica misses a write while the others agree on it, over slow links on which their messages cross. It must get
+ * the write afterwards. Call it once the replicas have converged. It does nothing in real time. */
+void need_write_after_isolation(struct play *, const struct replicas *);
+
 #endif

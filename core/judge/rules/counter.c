@@ -180,6 +180,8 @@ static _Noreturn void fail_value(struct play *p, const struct counter *c, const 
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *add = history_at(h, i);
 		enum share share = share_of(c, add, read);
+		if (share == SHARE_ACKED && c->predates && c->predates(p, read, add))
+			fail_guess(p, c, read, s, &(struct guess){ COUNTER_LOST, add, c->story(p, COUNTER_LOST, read, add) });
 		if (share == SHARE_REFUSED)
 			consider(p, c, read, s, add, COUNTER_REFUSED, &best);
 		if (share == SHARE_ACKED || share == SHARE_OPEN)

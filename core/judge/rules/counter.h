@@ -29,6 +29,8 @@ struct counter {
 	struct counter_story (*story)(struct play *, enum counter_wrong, const struct op *read, const struct op *add);
 	/* What to look at; add NULL: no single one explains it. For COUNTER_BACK it is the read before. */
 	const char *(*hint)(struct play *, enum counter_wrong, const struct op *read, const struct op *add);
+	/* Optional: the trace shows that the read's value was computed before this add. That outweighs any sum that fits. */
+	bool (*predates)(struct play *, const struct op *read, const struct op *add);
 };
 
 /* Judges every read so far, in the order of the answers: the first wrong one is nearest to its cause. How many there

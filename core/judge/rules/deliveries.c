@@ -236,12 +236,33 @@ static const struct told *shown_by(const struct room *r, int value)
 	return NULL;
 }
 
+/* Before its reply, another node received a message from this one that contains the value. Escapes can be written in
+ * several ways, so a value that has any counts as received. */
+static bool was_passed_on(struct play *p, const struct given *g)
+{
+	const struct trace *t = play_trace(p);
+	for (size_t i = 0; i < g->value.n; i++)
+		if (g->value.s[i] == '\\' || (unsigned char)g->value.s[i] > '~')
+			return true;
+	for (uint64_t seq = g->op->call_seq; seq < g->op->return_seq; seq++) {
+		const struct event *e = trace_at(t, seq);
+		struct slice body = e->kind == EVENT_RECV && e->src == g->op->node ? trace_body(t, e) : SLICE_NONE;
+		if (body.n && memmem(body.s, body.n, g->value.s, g->value.n))
+			return true;
+	}
+	return false;
+}
+
 /* A restarted node has acknowledged a value that no node ever shows. NULL: it is not so. */
 static const char *hint_for_reused_id(struct play *p, const struct room *r, int value)
 {
 	const struct op *op = r->given[value].op;
 	if (shown_by(r, value) || !last_event(p, EVENT_KILL, op->node, LANE_NONE, op->call_seq))
 		return NULL;
+	if (op->status == OP_OK && r->given[value].value.s[0] == '"' && !was_passed_on(p, &r->given[value]))
+		return play_text(p, "%s had restarted, and acknowledged %s before any message containing it had reached another "
+			"node. Does it reuse message IDs from before the crash, or match a waiting client to an older message by only a "
+			"part of its ID?", play_node_name(p, op->node), say_value(p, r, value));
 	return play_text(p, "no node ever delivered %s, and %s had restarted before it was posted. Does it reuse message IDs "
 		"from before the crash?", say_value(p, r, value), play_node_name(p, op->node));
 }
