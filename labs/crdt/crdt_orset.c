@@ -80,6 +80,18 @@ static const struct op *certain_remove(const struct updates *u, size_t add, cons
 	return ended_before(proof, read) ? proof : NULL;
 }
 
+static _Noreturn void fail_undelivered(struct play *p, const struct op *add, const struct op *remove,
+	const struct op *read)
+{
+	FAIL_OPS(p, OPS(add, remove, read), .rule = "convergence: every add reaches every node", .kind = FINDING_LIVENESS,
+		.expected = play_text(p, "no %lld, because its adds had time to reach %s before it was removed there",
+			(long long)add->key, play_node_name(p, remove->node)),
+		.seen = play_text(p, "%s, but no message can have carried that add to %s. So it survived when %s, and %s",
+			say_update(p, add), play_node_name(p, remove->node), say_update(p, remove), crdt_say_value(p, read)),
+		.hint = "is every add sent to the other nodes, even if the element was already present? Its new tag changes the "
+			"state, although the value stays the same");
+}
+
 static void need_live_add(struct play *p, const struct updates *u, const struct op *read, int64_t element)
 {
 	const struct op *add = NULL, *remove = NULL;
@@ -102,17 +114,36 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 			.expected = play_text(p, "no %lld, because no add of it can have reached this node", (long long)element),
 			.seen = crdt_say_value(p, read),
 			.hint = "where does this element come from? Can a remove insert it? Do elements keep their sign and all 64 bits?");
+	if (strcmp(remove->f, "remove") == 0 && !crdt_possibly_saw(p, remove, add))
+		fail_undelivered(p, add, remove, read);
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "observed remove: a remove cancels the adds that its node has seen",
 		.expected = play_text(p, "no %lld, because every add of it was removed", (long long)element),
-		.seen = play_text(p, "%s. Knowing that, %s, but then %s", say_update(p, add),
+		.seen = play_text(p, "%s. %s, %s, but then %s", say_update(p, add),
+			add->node == remove->node ? "Knowing that" : "When that add should have arrived",
 			strcmp(remove->f, "read") == 0 ? crdt_say_value(p, remove) : say_update(p, remove), crdt_say_value(p, read)),
 		.kind = FINDING_SAFETY,
 		.hint = "does a remove cover all tags of the element, from every node, and what stops a merge from bringing "
 			"them back?");
 }
 
+/* The read lacks the added element. It may list another one in its place. */
+static void need_no_32_bit_twin(struct play *p, const struct op *add, const struct op *read)
+{
+	const json_t *list = crdt_value(p, read);
+	int64_t twin;
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (json_whole(json_array_get(list, i), &twin) && (uint32_t)twin == (uint32_t)add->key)
+			FAIL_OPS(p, OPS(add, read), .rule = "no lost updates: an element stays until a remove has seen its add",
+				.expected = play_text(p, "%lld is present", (long long)add->key), .kind = FINDING_SAFETY,
+				.seen = play_text(p, "%s, and no remove of it can have cancelled that add here. But %s", say_update(p, add),
+					crdt_say_value(p, read)),
+				.hint = play_text(p, "%lld and %lld are equal in their low 32 bits. Do comparisons and hashes of elements use "
+					"all 64? If so, does every add get a new tag and reach every node?", (long long)add->key, (long long)twin));
+}
+
 static _Noreturn void fail_missing(struct play *p, const struct op *add, const struct op *remove, const struct op *read)
 {
+	need_no_32_bit_twin(p, add, read);
 	if (!remove)
 		FAIL_OPS(p, OPS(add, read), .rule = "no lost updates: an element stays until it is removed",
 			.expected = play_text(p, "%lld is present", (long long)add->key),
