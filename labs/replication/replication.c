@@ -113,7 +113,8 @@ static const struct test tests[] = {
 		.needs = MAY_MISS, SCRIPT = "shortcuts; 3 x (write n1 3; read n4); alone n4; attempt n1 3; await n2 1; read n4; "
 			"kill n4; start n4; read n4; heal; write n1 1; "
 			/* the tail has committed a write, and no other node knows it */
-			"cut-outgoing n4; attempt n1 1; read n4; await n3 0; await n1 0; heal; write n1 1; repeat n1" },
+			"cut-outgoing n4; attempt n1 1; read n4; await n3 0; await n1 0; heal; write n1 1; repeat n1; "
+			"h = n1; lose-acks all-h" },
 	{ .id = "chain-reads", .title = "reads at every node are linearizable", .points = 6, IN(chain, "chain", 4),
 		.day = { .clients = 8, .count = 250, .answered = 100,
 		.weather = "latency nodes > nodes 10ms; duplicate nodes > nodes 20%; reorder nodes > nodes 20%" },

@@ -174,6 +174,23 @@ static void cut_outgoing(struct play *p, lane_set from, int64_t unused)
 	play_cut_one_way(p, from, scene_all(p) & ~from);
 }
 
+/* For each of these nodes in turn, what it sends up the chain is lost for a moment. No other request follows the write,
+ * so no later acknowledgement covers it. */
+static void lose_acknowledgements(struct play *p, lane_set from, int64_t key)
+{
+	enum { LOSS_MS = 60 };
+	for (; from; from &= from - 1) {
+		lane_set node = lane_bit(lane_first(from));
+		play_cut_one_way(p, node, node - 1);
+		const struct op *write = repl_send_request(p, 0, WRITE, key);
+		play_for(p, LOSS_MS);
+		play_heal(p);
+		repl_demand(p, write, play_text(p, "every node is up, and the messages from %s towards the head were lost for "
+			"only %d ms", say_nodes(p, node), LOSS_MS), "no other write followed this one. Is an entry resent until it is "
+			"acknowledged, and does a node acknowledge again when it receives an entry that is already committed?");
+	}
+}
+
 static const struct scene_word words[] = {
 	{ .name = "write", .act = repl_write_at }, { .name = "read", .act = repl_read_at },
 	{ .name = "attempt", .act = attempt },
@@ -184,7 +201,7 @@ static const struct scene_word words[] = {
 	{ .name = "await", .act = attempt_patiently }, { .name = "backlog", .act = repl_catch_up },
 	{ .name = "far-behind", .act = repl_promote_far_behind }, { .name = "burst", .act = repl_burst },
 	{ .name = "repeat", .act = repl_repeat_write }, { .name = "late-acks", .act = acknowledge_late },
-	{ .name = "cut-outgoing", .act = cut_outgoing }, { 0 },
+	{ .name = "cut-outgoing", .act = cut_outgoing }, { .name = "lose-acks", .act = lose_acknowledgements }, { 0 },
 };
 
 void repl_play_script(struct play *p)
