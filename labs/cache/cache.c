@@ -407,6 +407,27 @@ static void miss_continuously(struct play *p)
 		demand(p, gets[i]);
 }
 
+/* A put invalidates the lease of a get. That get's fill arrives while one of a herd holds the next lease. */
+static void stampede_after_rejected_fill(struct play *p, int64_t key)
+{
+	size_t before = store_reads(p);
+	const struct op *put = send_request(p, N2, PUT, key);
+	play_for(p, STORE_MS - GAP_MS);
+	const struct op *early = send_request(p, N1, GET, key);
+	demand(p, put);
+	get_concurrently(p, N1, key, HERD);
+	demand(p, early);
+	size_t reads = store_reads(p) - before;
+	check_safety(p);
+	if (reads > 2 * WEB_SERVERS)
+		FAIL_OPS(p, OPS(put, early), .kind = FINDING_COST, .rule = "load: the cache shields the store",
+			.expected = play_text(p, "at most %d reads of lin-kv: %d for a get during a put, and %d for %d concurrent gets "
+				"after it", 2 * WEB_SERVERS, WEB_SERVERS, WEB_SERVERS, HERD),
+			.seen = play_text(p, "%zu reads", reads),
+			.hint = "the first get missed before the put's invalidation, so its fill had an old token. Does a rejected fill "
+				"leave the current lease in place?");
+}
+
 /* The key is new, then invalidated twice, and finally old enough to have expired. */
 static void play_stampede(struct play *p)
 {
@@ -428,6 +449,7 @@ static void play_stampede(struct play *p)
 		"again. That also applies to a key that was invalidated or has expired");
 	ask(p, N1, PUT, 1);
 	get_concurrently(p, N2, 1, BURST);
+	stampede_after_rejected_fill(p, 2);
 	miss_continuously(p);
 	check_safety(p);
 }
