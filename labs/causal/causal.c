@@ -44,7 +44,8 @@ static void check_safety(struct play *p)
 
 /* --- requests --- */
 
-/* Sets op->key and op->value. Values are distinct. The first is 0 only in a storm or on one node. */
+/* Sets op->key and op->value. Values are distinct, except in repeat_value_before_comment. The first is 0 only in a
+ * storm or on one node. */
 static const char *request_body(struct play *p, struct op *op, enum request type, int64_t key_index)
 {
 	struct clients *c = clients_of(p);
@@ -423,6 +424,18 @@ static void browse_before_album(struct play *p)
 	watch(p);
 }
 
+/* n3 still holds Bob's album back. He writes the value that another key already has, and then a comment. The checker
+ * attributes a read of that value to its first write, so no session may depend on that one. */
+static void repeat_value_before_comment(struct play *p)
+{
+	enum { STRANGER = ERIN + 1 };
+	ask(p, STRANGER, N2, WRITE, clients_of(p)->keys);
+	clients_of(p)->writes--; /* the next write gets the same value */
+	ask(p, BOB, N2, WRITE, clients_of(p)->keys - 1);
+	ask(p, BOB, N2, WRITE, COMMENT);
+	watch(p);
+}
+
 /* In the second round, n3 has an older photo, and Bob's comment depends on the new one only through his own write. */
 static void play_album(struct play *p)
 {
@@ -437,6 +450,7 @@ static void play_album(struct play *p)
 	}
 	check_safety(p);
 	browse_before_album(p);
+	repeat_value_before_comment(p);
 	heal_and_judge(p);
 }
 

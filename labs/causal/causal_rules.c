@@ -150,6 +150,16 @@ static const char *version_hint(struct play *p)
 		IF_CRASH(", even before a restart") "? Does a node keep the higher one, whichever arrives last?";
 }
 
+/* A write between these two that stored a value which its key had been given before; NULL if there is none. */
+static const struct access *repeated_value(const struct access *write, const struct access *read)
+{
+	for (const struct access *w = write + 1; w < read; w++)
+		for (const struct access *old = w - w->index; old < w && depends_on(read, w) && depends_on(w, write); old++)
+			if (old->is_write && old->op->key == w->op->key && old->op->value == w->op->value)
+				return w;
+	return NULL;
+}
+
 static const char *hint_for(struct play *p, const struct access *write, const struct access *read)
 {
 	const struct access *last = step_towards(read, write);
@@ -166,6 +176,10 @@ static const char *hint_for(struct play *p, const struct access *write, const st
 		return "this node restarted in between. Does it save each write before it acknowledges or serves it?";
 	if (one_key)
 		return read->source ? version_hint(p) : "does the node store a write before it replies, and keep it?";
+	const struct access *repeat = repeated_value(write, read);
+	if (repeat)
+		return play_text(p, "in between, %s, a value that the key already had. Does such a write still get a version that "
+			"depends on its client's context?", say_access(p, repeat));
 	return "a write became visible before one that it depends on. Does its context name every write that the client "
 		"had read or written, however many? Does the node wait for exactly those writes, not just for a higher "
 		"version of their keys?";
