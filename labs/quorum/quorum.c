@@ -431,6 +431,13 @@ static void judge_siblings(struct play *p)
 		need_equal(p, &versions);
 }
 
+static void play_two_writers(struct play *p)
+{
+	day_play(p);
+	if (day_is_whole(p))
+		quorum_need_repeated_value_kept(p);
+}
+
 /* --- a write quorum consists of distinct nodes --- */
 
 enum { PUT_MS = 2000 };
@@ -627,7 +634,7 @@ static const struct test tests[] = {
 	{ .id = "enough-garbage", .title = "survives malformed messages", .points = 5, DAY(enough), NRW(3, 2, 2),
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "siblings-two", .title = "two clients write one key concurrently", .points = 10, DAY(siblings), NRW(3, 2, 2),
-		.day = { .clients = 2, .node = ANY_NODE, .count = 100, .answered = 100 } },
+		.day = { .clients = 2, .node = ANY_NODE, .count = 100, .answered = 100 }, .play = play_two_writers },
 	{ .id = "siblings-many", .title = "eight clients write three keys", .points = 10, DAY(siblings), NRW(3, 2, 2),
 		.script = "pile 70", .day = { .clients = 8, .node = ANY_NODE, .count = 300, .answered = 100 } },
 	{ .id = "siblings-crash", .title = "siblings survive crashes", .points = 5, DAY(siblings), NRW(3, 2, 2),

@@ -22,6 +22,10 @@ void quorum_handoff_delete(struct play *, lane_set unused, int64_t none);
 /* n3 misses puts of one value to many keys. */
 void quorum_repair_equal_values(struct play *, lane_set unused, int64_t none);
 
+/* --- quorum_siblings.c --- */
+/* Needs r + w > n and no faults. It repeats values, so need_versions must not run afterwards. */
+void quorum_need_repeated_value_kept(struct play *);
+
 /* --- quorum_recovery.c --- */
 /* After a storm that used the keys below `keys`: the first `replicas` nodes serve requests again. Reads their local
  * values, and marks as final those reads that must agree. The caller checks them (versions.h). */
