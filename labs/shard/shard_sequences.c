@@ -14,7 +14,7 @@ static void restart(struct play *p, lane_set nodes)
 }
 
 /* Unknown keys reach every owner, and leave the table as it is. */
-static void need_all_ranges_served(struct play *p, const char *change)
+static void need_all_ranges_served(struct play *p, const char *change, const char *question)
 {
 	enum { PROBES = 24 };
 	const struct op *gets[PROBES];
@@ -27,9 +27,31 @@ static void need_all_ranges_served(struct play *p, const char *change)
 				.rule = "progress: every key is served after a change and a restart", .seen = say_answer(p, gets[i]),
 				.expected = play_text(p, "error 20 for the unknown key u%d, because n1 acknowledged the %s and all nodes "
 					"are up again", i, change),
-				.hint = "follow this get: which node does not serve the key? The table is nearly empty. Does a node save the "
-					"new epoch and each completed transfer, even if no key moved?");
+				.hint = play_text(p, "follow this get: which node does not serve the key? The table is nearly empty. %s",
+					question));
 	}
+}
+
+/* The transfers of a change are lost, except those to and from n1, and their senders restart. */
+static void lose_transfers(struct play *p, lane_set node)
+{
+	lane_set members = shard_table(p)->members, peers = members & ~node & ~lane_bit(COORDINATOR);
+	bool joins = !(members & node);
+	lane_set senders = joins ? peers : node;
+	play_cut_one_way(p, senders, joins ? node : peers);
+	const struct op *change = shard_send_change(p, joins, node);
+	play_for(p, SLOW_MS);
+	scene_kill(p, senders);
+	play_for(p, SLOW_MS);
+	play_heal(p);
+	scene_start(p, senders);
+	play_wait(p, change);
+	play_for(p, SHARD_SETTLE_MS);
+	if (change->status != OP_OK)
+		shard_change(p, joins, node);
+	need_all_ranges_served(p, joins ? "join" : "leave", play_text(p, "Messages from %s were lost during the change. "
+		"After a restart, does a node resend every unacknowledged transfer, even an empty one?", say_nodes(p, senders)));
+	shard_need_owners(p);
 }
 
 /* More clients than in any workload wait at one node for a slow transfer. */
@@ -64,10 +86,12 @@ void shard_play_sparse(struct play *p)
 		shard_put_value(p, shard_new_key(p, t, false), 1000 + t->values++);
 		shard_change(p, joins, node);
 		restart(p, i % 2 ? play_some(p, scene_all(p), 2) : node);
-		need_all_ranges_served(p, joins ? "join" : "leave");
+		need_all_ranges_served(p, joins ? "join" : "leave",
+			"Does a node save the new epoch and each completed transfer, even if no key moved?");
 		shard_need_owners(p);
 		node = play_some(p, lane_set_count(t->members) > 2 ? others : others & ~t->members, 1);
 	}
+	lose_transfers(p, node);
 	burst_during_change(p, node);
 	shard_need_owners(p);
 	shard_get_all(p, 0, 0);
