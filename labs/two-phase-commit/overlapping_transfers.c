@@ -144,7 +144,8 @@ static void save_between_restarts(struct play *p, int node)
 			.expected = play_text(p, "account 1 receives the %lld that account 0 paid", (long long)lost),
 			.seen = play_text(p, "it never did. n3 had missed the decision. Then %s restarted, was sent another transfer, and "
 				"restarted again", play_node_name(p, node)),
-			.hint = play_text(p, "does %s recover its record of the first transfer, and keep it in each later save?",
+			.hint = play_text(p, "were the %s of %s saved before they were sent? Does it recover its record of the first "
+				"transfer, and keep it in each later save?", node == COORDINATOR ? "decisions" : "votes",
 				play_node_name(p, node)));
 	bank_need_read(p);
 }
@@ -169,7 +170,8 @@ static void crash_during_local_transfer(struct play *p, int node)
 			.expected = play_text(p, "account %d receives the amount of %s", TO, play_quote(p, op->request)),
 			.seen = play_text(p, "%s, but the balance is still %lld. n3 stores both accounts and was cut off from n1 after "
 				"the first message. Then %s restarted", say_answer(p, op), (long long)before, play_node_name(p, node)),
-			.hint = play_text(p, "does %s save its %s even if the transaction has only one participant?",
+			.hint = play_text(p, "was the transfer durable when it was acknowledged? Does %s save its %s even if the "
+				"transaction has only one participant?",
 				play_node_name(p, node), node == COORDINATOR ? "decision" : "vote"));
 	bank_need_read(p);
 }
