@@ -537,7 +537,8 @@ static void leak_batch(struct play *p, int batch, const struct demand *leaks)
 /* More clients than the slack allows disappear while the server has output for them, so that its send fails. */
 static void leak_by_failed_sends(struct play *p, int before)
 {
-	struct slice lines = bulk_lines(p, overflowing_size(p));
+	enum { SIMULATED_BACKLOG = 2 << 20 }; /* a server with backpressure has stopped reading, so only the send fails */
+	struct slice lines = bulk_lines(p, play_time_is_exact(p) ? SIMULATED_BACKLOG : BULK);
 	for (int i = 0; i < LEAK_SLACK + 4; i++)
 		vanish(p, VANISH_IN_ANSWER, lines);
 	need_files_closed(p, before, "24 clients that reset their connections without reading",
