@@ -1,0 +1,81 @@
+"""What the demo nodes share. A demo node subclasses a Python reference solution, and only adds drawing:
+
+    from drawing import Picture, after_each_event, item, reference
+    swim = reference("swim")
+
+    class Drawn(swim.Swim):
+        def __init__(self, node):
+            super().__init__(node)
+            picture = Picture(node, "graph:members")
+            after_each_event(node, lambda: picture.draw([item(node.node_id, to=self.round)]))
+
+    swim.main(Drawn)
+"""
+from __future__ import annotations
+
+import importlib.util
+import json
+import pathlib
+import sys
+from collections.abc import Callable, Iterable
+from types import ModuleType
+from typing import Any, NamedTuple
+
+SOLUTIONS = pathlib.Path(__file__).resolve().parents[3] / "solutions"
+
+
+def reference(lab: str) -> ModuleType:
+    """Imports a lab's Python reference. It is found by its path, because the demo node has the same file name."""
+    path = SOLUTIONS / lab / "python" / f"{lab}.py"
+    spec = importlib.util.spec_from_file_location("reference_" + lab.replace("-", "_"), path)
+    assert spec and spec.loader
+    module = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
+    sys.path.append(str(path.parent))
+    spec.loader.exec_module(module)
+    return module
+
+
+class Item(NamedTuple):
+    """The arguments of `show` after `what`."""
+    at: str
+    text: dict[str, Any]
+    tone: str | int | None
+    settled: bool
+
+
+def item(at: object, label: object = None, tone: str | int | None = None, settled: bool = False, **keys: Any) -> Item:
+    """Keys whose value is None are left out. Write `from_` for the key "from"."""
+    keys["label"] = None if label is None else str(label)
+    return Item(str(at), {key.rstrip("_"): value for key, value in keys.items() if value is not None}, tone, settled)
+
+
+class Picture:
+    """This node's part of a picture, such as "graph:overlay"."""
+
+    def __init__(self, node: Any, what: str) -> None:
+        self.node = node
+        self.what = what
+        self.shown: dict[str, str] = {}  # as JSON, because an item may refer to state that changes later
+
+    def draw(self, items: Iterable[Item]) -> None:
+        """Replaces all of this node's items, and sends only the changes. An item that is no longer listed is removed,
+        even if another node has shown it since."""
+        wanted = {each.at: each for each in items}
+        encoded = {at: json.dumps(each) for at, each in wanted.items()}
+        removed = [(at,) for at in self.shown if at not in wanted]
+        changed = [each for at, each in wanted.items() if encoded[at] != self.shown.get(at)]
+        self.node.show_all(self.what, [*removed, *changed])
+        self.shown = encoded
+
+
+def after_each_event(node: Any, redraw: Callable[[], None]) -> None:
+    """Calls redraw() after the handler of init, and of every later message and timer. It sets no timer and draws no
+    random number, so the node sends what the reference sends. A handler of init may call this too."""
+    flush = node._flush
+
+    def redraw_and_flush() -> None:
+        if node.node_id:
+            redraw()
+        flush()
+
+    node._flush = redraw_and_flush
