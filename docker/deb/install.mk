@@ -5,8 +5,9 @@ ZSH_DIR = $(DESTDIR)$(PREFIX)/share/zsh/site-functions
 LIB_DIR = $(DESTDIR)$(PREFIX)/lib/dlab
 SHARE_DIR = $(DESTDIR)$(PREFIX)/share/dlab
 
-# The nodes that the demos start, beside the solutions.
-DEMO_NODES = $(sort $(shell sed -n 's|^node: *\(tests/[^[:space:]]*\).*|\1|p' $(wildcard stages/*/*/*.scenario) /dev/null))
+# The nodes that the demos start, and the modules that they import, beside the solutions.
+DEMO_NODES = $(sort $(wildcard tests/nodes/demos/*.py) \
+	$(shell sed -n 's|^node: *\(tests/[^[:space:]]*\).*|\1|p' $(wildcard stages/*/*/*.scenario) /dev/null))
 # SOLUTIONS=no leaves out the reference solutions, and the demo nodes, which are derived from them.
 SOLUTIONS ?= yes
 $(if $(filter yes no,$(SOLUTIONS)),,$(error SOLUTIONS must be yes or no))
