@@ -17,6 +17,7 @@ enum condition_kind {
 	CONDITION_NEW_LEADER,  /* a node other than $A leads; binds $N to it, and $M to all but $A and $N */
 	CONDITION_TWO_LEADERS, /* the same, and $A still reports that it leads */
 	CONDITION_LEADS, CONDITION_FOLLOWS, CONDITION_UP, CONDITION_APPLIED, CONDITION_BOARD, /* of `nodes` */
+	CONDITION_PICTURE,     /* `text` is an item's name, and optionally a part of its label or JSON */
 	CONDITION_REPLY, CONDITION_REPLIES, CONDITION_ERROR, CONDITION_SILENCE
 };
 

@@ -204,7 +204,7 @@ char **syntax_words(struct arena *a, struct slice text, struct err *e)
 
 /* --- conditions --- */
 
-enum operands { NOTHING, NODES, NODES_AND_TEXT, ANY_TEXT, COUNT };
+enum operands { NOTHING, NODES, NODES_AND_TEXT, TEXT, ANY_TEXT, COUNT };
 
 static const struct condition_form {
 	const char *words;
@@ -219,6 +219,7 @@ static const struct condition_form {
 	{ "up", CONDITION_UP, NODES, "up all" },
 	{ "applied", CONDITION_APPLIED, NODES_AND_TEXT, "applied n1 apple" },
 	{ "board", CONDITION_BOARD, NODES_AND_TEXT, "board n1,n2 cart=2" },
+	{ "picture", CONDITION_PICTURE, TEXT, "picture n1 leader" },
 	{ "reply", CONDITION_REPLY, ANY_TEXT, "reply" },
 	{ "replies", CONDITION_REPLIES, COUNT, "replies 2" },
 	{ "error", CONDITION_ERROR, NOTHING, "error" },
@@ -255,6 +256,7 @@ static bool take_operands(struct arena *a, struct slice text, enum operands oper
 	c->text = arena_copy(a, text).s;
 	switch (operands) {
 	case NODES: return *c->nodes && !text.n;
+	case TEXT:
 	case NODES_AND_TEXT: return text.n > 0;
 	case COUNT: return slice_int(text, &c->count) && c->count > 0 && c->count <= REPLIES_MAX;
 	case ANY_TEXT: return true;
@@ -274,5 +276,5 @@ int syntax_condition(struct arena *a, struct slice text, struct condition *c, st
 			return take_operands(a, text, f->operands, c) ? 0 : err_set(e, "write this condition as in `%s`", f->example);
 		}
 	return err_set(e, "\"%.*s\" is not a condition; use leader, new leader, two leaders, follower, up, applied, board, "
-		"reply, replies, error or silence", QUOTED(text));
+		"picture, reply, replies, error or silence", QUOTED(text));
 }

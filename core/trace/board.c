@@ -234,6 +234,11 @@ static void show_cell(struct board *b, const struct lanes *lanes, const struct e
 	struct slice cell)
 {
 	char room[256];
+	if (drawing_names_picture(what)) {
+		drawing_show(&b->drawing, what, cell,
+			(struct drawing_source){ ms_of(e), e->src, tone_of(b, json_member(cell, "tone")) });
+		return;
+	}
 	struct slice at = plain(json_member(cell, "at"), room, sizeof room);
 	int column = at.n ? column_of(b, lanes, what, at) : -1;
 	struct slice text = json_member(cell, "text");
@@ -364,6 +369,7 @@ static void forget_node(struct board *b, int node)
 {
 	memset(board_cell(b, node, 0), 0, BOARD_COLUMNS * sizeof *b->cell);
 	b->row[node] = (struct board_row){ .term = -1, .started = true };
+	drawing_forget_node(&b->drawing, node);
 }
 
 /* --- clients --- */
@@ -440,6 +446,7 @@ void board_done(struct board *b)
 {
 	free(b->row);
 	free(b->cell);
+	drawing_done(&b->drawing);
 	*b = (struct board){ 0 };
 }
 
@@ -449,14 +456,17 @@ void board_copy(struct board *to, const struct board *from)
 	struct board_cell *cell = to->cell;
 	memcpy(row, from->row, (size_t)from->nodes * sizeof *row);
 	memcpy(cell, from->cell, (size_t)from->nodes * BOARD_COLUMNS * sizeof *cell);
+	drawing_done(&to->drawing);
 	*to = *from;
+	to->drawing = drawing_clone(&from->drawing);
 	to->row = row;
 	to->cell = cell;
 }
 
 size_t board_bytes(const struct board *b)
 {
-	return sizeof *b + (size_t)b->nodes * (sizeof *b->row + BOARD_COLUMNS * sizeof *b->cell);
+	return sizeof *b + (size_t)b->nodes * (sizeof *b->row + BOARD_COLUMNS * sizeof *b->cell) +
+		drawing_bytes(&b->drawing);
 }
 
 void board_apply(struct board *b, const struct lanes *lanes, const struct event *e)

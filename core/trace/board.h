@@ -8,6 +8,7 @@
 #ifndef DLAB_BOARD_H
 #define DLAB_BOARD_H
 
+#include "drawing.h"
 #include "event.h"
 #include "lanes.h"
 
@@ -92,6 +93,7 @@ struct board {
 	struct board_ask ask[BOARD_ASKS];          /* the newest last */
 	struct board_row *row;                     /* owned; one a node */
 	struct board_cell *cell;                   /* owned; [node][BOARD_COLUMNS] */
+	struct drawing drawing;                    /* owned; what nodes show as pictures */
 };
 
 void board_init(struct board *, const struct lanes *);

@@ -28,6 +28,7 @@ struct drawing_item {
 	char at[DRAWING_NAME];
 	char label[DRAWING_NAME]; /* `text`, or its key "label", or else `at` */
 	char *keys;               /* owned; `text` if that is an object, or else "{}" */
+	uint32_t hash;            /* of the whole `at` */
 	uint32_t since_ms;        /* when it last changed */
 	int16_t node;             /* its owner */
 	uint8_t tone;             /* as on the board; 0: none */
@@ -41,18 +42,42 @@ struct drawing_picture {
 	struct drawing_item *item; /* owned; in the order in which they first appeared */
 	int items;                 /* at least 1 */
 	uint32_t dropped;          /* items that were replaced for lack of room */
+	uint32_t changed_ms;
 };
 
 /* All zero: no picture. */
 struct drawing {
 	struct drawing_picture picture[DRAWING_PICTURES]; /* in the order in which they first appeared */
 	int pictures;
+	bool used; /* there is a picture, or there was one */
 };
+
+/* What the board knows about a `show`. */
+struct drawing_source {
+	uint32_t ms;
+	int16_t node;
+	uint8_t tone;
+};
+
+void drawing_done(struct drawing *);
+/* A deep copy; owned. */
+struct drawing drawing_clone(const struct drawing *);
+/* What it has allocated. */
+size_t drawing_bytes(const struct drawing *);
+/* True if `what`, without its quotes, begins with a kind of picture. */
+bool drawing_names_picture(struct slice what);
+/* Adds, changes or removes an item. `cell` is valid JSON: an object with "at", "text" and "settled". */
+void drawing_show(struct drawing *, struct slice what, struct slice cell, struct drawing_source);
+void drawing_forget_node(struct drawing *, int node);
 
 /* The index of the item with this `at`; -1: none. */
 int drawing_find(const struct drawing_picture *, const char *at);
 /* Copies a key of a JSON object, a string or a number, as text. False, and "", if there is none. */
 bool drawing_text(struct slice object, const char *key, char out[DRAWING_NAME]);
+/* The same for a value, such as an element of a list. */
+bool drawing_value(struct slice value, char out[DRAWING_NAME]);
+/* True if the key's value is `true`. */
+bool drawing_flag(struct slice object, const char *key);
 /* False if the key is missing or not a finite number. */
 bool drawing_number(struct slice object, const char *key, double *out);
 /* The key "mark" of a JSON object. */

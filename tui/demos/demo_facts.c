@@ -131,6 +131,25 @@ static bool contains(const struct buf *text, const char *part)
 	return !n;
 }
 
+/* "B0" or "B0 lost": the name of an item, and a part of its label or its JSON. */
+static bool picture_has(const struct drawing *d, const char *what)
+{
+	size_t n = strcspn(what, " \t");
+	const char *part = what + n + strspn(what + n, " \t");
+	struct buf text = BUF_EMPTY;
+	bool found = false;
+	for (const struct drawing_picture *p = d->picture; p < d->picture + d->pictures; p++)
+		for (int i = 0; i < p->items && !found; i++) {
+			if (!slice_is((struct slice){ what, n }, p->item[i].at))
+				continue;
+			text.n = 0;
+			buf_printf(&text, "%s\n%s", p->item[i].label, p->item[i].keys);
+			found = contains(&text, part);
+		}
+	buf_done(&text);
+	return found;
+}
+
 static bool has_applied(const struct demo_facts *f, int node, const char *command)
 {
 	char *line = xasprintf("\n%s\n", command);
@@ -168,6 +187,7 @@ static bool holds(const struct demo_facts *f, const struct condition *c, const s
 	case CONDITION_NEW_LEADER: return has_new_leader(f, v, false);
 	case CONDITION_TWO_LEADERS: return has_new_leader(f, v, true);
 	case CONDITION_LEADS: return leader >= 0 && (nodes & lane_bit(leader));
+	case CONDITION_PICTURE: return picture_has(&f->board->drawing, text);
 	case CONDITION_REPLY: return f->oks > 0 && f->errors == 0 && contains(&f->answer, text);
 	case CONDITION_REPLIES: return f->oks >= c->count;
 	case CONDITION_ERROR: return f->errors > 0;

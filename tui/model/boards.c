@@ -9,8 +9,6 @@ void boards_init(struct boards *b, const struct lanes *lanes)
 	*b = (struct boards){ .every = FIRST_EVERY };
 	board_init(&b->end, lanes);
 	board_init(&b->now, lanes);
-	size_t room = BOARDS_BYTES / board_bytes(&b->end);
-	b->room = room < BOARDS_KEYS ? (int)room : BOARDS_KEYS;
 }
 
 static void free_key(struct board *key)
@@ -32,10 +30,12 @@ static void thin_out(struct boards *b)
 {
 	int kept = 0;
 	for (int i = 0; i < b->keys; i++) {
-		if (i % 2)
+		if (i % 2) {
 			b->key[kept++] = b->key[i];
-		else
+		} else {
+			b->bytes -= board_bytes(b->key[i]);
 			free_key(b->key[i]);
+		}
 	}
 	b->keys = kept;
 	b->every *= 2;
@@ -43,8 +43,10 @@ static void thin_out(struct boards *b)
 
 static void keep_key(struct boards *b, const struct lanes *lanes)
 {
-	if (b->keys == b->room)
+	size_t bytes = board_bytes(&b->end); /* varies with its pictures */
+	while (b->keys == BOARDS_KEYS || (b->keys > 0 && b->bytes + bytes > BOARDS_BYTES))
 		thin_out(b);
+	b->bytes += bytes;
 	struct board *key = xmalloc(sizeof *key);
 	board_init(key, lanes);
 	board_copy(key, &b->end);

@@ -14,7 +14,8 @@ struct boards {
 	struct board end;               /* after all that was seen */
 	struct board now;               /* the one that was last asked for */
 	struct board *key[BOARDS_KEYS]; /* owned; in the order of time */
-	int keys, room;
+	int keys;
+	size_t bytes;                   /* of all keys */
 	uint64_t every;                 /* events between two of them */
 };
 

@@ -77,6 +77,7 @@ struct dash {
 	enum view view, before;     /* before: where Esc goes back to from the guide */
 	bool ascii, presenter, blank;
 	bool single;                /* one view at a time, even in a wide terminal */
+	bool table;                 /* Cluster: the table, even if the nodes draw pictures */
 	bool mouse;                 /* clicks are ours; else the terminal marks text with them */
 	struct verbs verbs;
 	struct narration narration;

@@ -8,7 +8,10 @@ enum { NAME_W = 6, STATE_W = 14, COUNTER_W = 6, WIDE_W = 110, BLOCK_MAX = TRAFFI
 bool activity_replaces_board(struct dash *d)
 {
 	const struct survey *s = &d->survey;
-	if (s->boards.end.born || boards_at(&d->survey.boards, d->source, d->at)->born)
+	if (s->boards.end.born || s->boards.end.drawing.used)
+		return false;
+	const struct board *now = boards_at(&d->survey.boards, d->source, d->at);
+	if (now->born || now->drawing.used)
 		return false;
 	/* A demo's nodes usually report data with their first messages, and the layout should not jump. */
 	return !d->narration.say || s->traffic.end.latency_ns > 0;

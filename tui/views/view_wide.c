@@ -16,6 +16,8 @@ struct panes {
 static int board_width(const struct dash *d, int most)
 {
 	struct board_plan plan;
+	if (d->survey.boards.end.drawing.used && !d->table)
+		return most;
 	board_plan(&plan, &d->survey.boards.end, &d->survey.now, source_lanes(d->source),
 		(struct rect){ 0, 0, most, PICTURE_H }, false);
 	return plan_width(&plan) < most ? plan_width(&plan) : most;

@@ -1,0 +1,57 @@
+/* view_picture.h - the Cluster view of a run whose nodes draw pictures (drawing.h), and what all pictures share.
+ *
+ * view_picture.c draws the frame and gives each picture a rectangle. picture_KIND.c fills it. picture_item.c decides
+ * how an item looks, so that a mark means the same in every picture. */
+#ifndef DLAB_VIEW_PICTURE_H
+#define DLAB_VIEW_PICTURE_H
+
+#include "dash.h"
+#include "drawing.h"
+
+/* All borrowed. */
+struct picture_view {
+	struct dash *dash;
+	struct grid *grid;
+	const struct drawing_picture *picture;
+	const struct moment *moment;
+	const struct lanes *lanes;
+	uint32_t now_ms;
+	uint32_t fresh_ms; /* what has changed since then is recent */
+};
+
+/* Draws the board's pictures, of which there is at least one. */
+void view_pictures(struct dash *, struct grid *, struct rect, const struct board *);
+
+/* Each draws one picture, without its title. The grid is clipped to the rectangle, which is at least 1 by 1. */
+void picture_graph(const struct picture_view *, struct rect);
+void picture_levels(const struct picture_view *, struct rect);
+void picture_axis(const struct picture_view *, struct rect);
+/* The lines that a picture needs at this width to show everything in its smallest form. Pictures share the screen in
+ * proportion to these. */
+int picture_graph_lines(const struct picture_view *, int width);
+int picture_levels_lines(const struct picture_view *, int width);
+int picture_axis_lines(const struct picture_view *, int width);
+
+/* --- items --- */
+
+enum { ITEM_LABEL_MAX = DRAWING_NAME + 16 };
+
+/* The item's object, for drawing_text and its relatives. */
+static inline struct slice item_keys(const struct drawing_item *item)
+{
+	return slice_of(item->keys);
+}
+
+bool item_owner_is_down(const struct picture_view *, const struct drawing_item *);
+bool item_is_recent(const struct picture_view *, const struct drawing_item *);
+/* The look of its text and lines: its tone; red if gone; dim if faint, or if its owner is down; strong if in focus or
+ * recent. Never LOOK_REVERSE. */
+int item_look(const struct picture_view *, const struct drawing_item *);
+/* Its label with the signs that replace colour: "▶ focus ◀", "(faint)", "✗ gone", and "✗ " too if its owner
+ * is down. Returns the columns. */
+int item_label(const struct picture_view *, const struct drawing_item *, char out[ITEM_LABEL_MAX]);
+/* Draws it as a block with its label, and its key "detail" if there is room. A block is filled, unless it is faint or
+ * its owner is down: then it has a dashed outline. */
+void item_block(const struct picture_view *, const struct drawing_item *, struct rect);
+
+#endif
