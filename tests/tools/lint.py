@@ -96,6 +96,11 @@ def javascript_check(work: Path, programs: list[Path]) -> Check:
                          "node.d.ts", *map(str, [*work.glob("*.js"), *programs])], work)
 
 
+def browser_check(path: Path) -> Check:
+    return Check(f"tsc {path}", ["tsc", "--noEmit", "--allowJs", "--checkJs", "--strict", "--skipLibCheck",
+                                 "--target", "es2022", "--lib", "es2022,dom", "--typeRoots", "none", str(path)])
+
+
 def java_check(work: Path, programs: list[Path]) -> Check:
     """Each class Main is renamed after its folder, so that one run of the compiler is enough."""
     for path in (work / program for program in programs if program.name == "Main.java"):
@@ -118,6 +123,9 @@ def checks(paths: list[Path], scratch: Path) -> Iterator[Check]:
     files = {name: [path for path in paths if language(path) == name] for name in set(LANGUAGES.values())}
     yield from map(c_check, files["c"])
     yield from map(go_check, files["go"])
+    in_browser = [path for path in files["javascript"] if ROOT / "tui" in path.resolve().parents]
+    files["javascript"] = [path for path in files["javascript"] if path not in in_browser]
+    yield from map(browser_check, in_browser)
     for name, check in (("javascript", javascript_check), ("java", java_check), ("rust", rust_check)):
         if files[name]:
             yield check(*stage(files[name], name, scratch))

@@ -140,13 +140,20 @@ static void print_keyframes(struct buf *b, const struct animation *a, const stru
 	buf_str(b, "{opacity:0}}\n");
 }
 
-void animation_print(struct buf *b, const struct animation *a, const char *title)
+/* The array is owned, and the pieces are borrowed. */
+static struct piece **sort_into_groups(const struct animation *a)
 {
 	struct piece **sorted = xcalloc(a->pieces + 1, sizeof *sorted);
-	struct buf style = BUF_EMPTY, body = BUF_EMPTY;
 	for (size_t i = 0; i < a->pieces; i++)
 		sorted[i] = a->piece[i];
 	qsort(sorted, a->pieces, sizeof *sorted, by_group);
+	return sorted;
+}
+
+void animation_print(struct buf *b, const struct animation *a, const char *title)
+{
+	struct piece **sorted = sort_into_groups(a);
+	struct buf style = BUF_EMPTY, body = BUF_EMPTY;
 	buf_printf(&style, "g{opacity:0;animation:%lldms step-end infinite}g.on{opacity:1}"
 		"@media (prefers-reduced-motion:reduce){g{animation:none!important}}\n", (long long)a->end_ms);
 	for (size_t i = 0, group = 0; i < a->pieces; group++) {
@@ -162,5 +169,23 @@ void animation_print(struct buf *b, const struct animation *a, const char *title
 	buf_str(b, "</svg>\n");
 	buf_done(&style);
 	buf_done(&body);
+	free(sorted);
+}
+
+void animation_print_frames(struct buf *b, const struct animation *a, struct rect cells)
+{
+	struct piece **sorted = sort_into_groups(a);
+	picture_begin_inline(b, cells);
+	for (size_t i = 0; i < a->pieces;) {
+		const struct piece *first = sorted[i];
+		buf_str(b, is_visible(first, a->poster_ms) ? "<g class=\"on\" data-frames=\"" : "<g data-frames=\"");
+		for (size_t k = 0; k < first->toggles; k++)
+			buf_printf(b, "%s%lld", k ? " " : "", (long long)first->toggle_ms[k]);
+		buf_str(b, "\">");
+		for (; i < a->pieces && compare_groups(first, sorted[i]) == 0; i++)
+			buf_str(b, sorted[i]->svg);
+		buf_str(b, "</g>\n");
+	}
+	buf_str(b, "</svg>\n");
 	free(sorted);
 }

@@ -17,5 +17,9 @@ void animation_add(struct animation *, const struct grid *, int ms);
 void animation_set_poster(struct animation *);
 /* Appends the image. There is at least one frame. */
 void animation_print(struct buf *, const struct animation *, const char *title);
+/* Appends an element for an HTML page, which shows these cells and whose script chooses the frame. Each group lists in
+ * `data-frames` the times at which it appears, disappears, appears, and so on. The poster's groups have the class
+ * `on`. */
+void animation_print_frames(struct buf *, const struct animation *, struct rect cells);
 
 #endif

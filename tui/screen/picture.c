@@ -148,16 +148,30 @@ void picture_pieces(const struct grid *g, bool fine, picture_piece_fn *fn, void 
 	buf_done(&out.svg);
 }
 
+static void print_style(struct buf *b, const char *more)
+{
+	buf_printf(b, "<style>%s", font);
+	tint_print(b, colours, light, dark);
+	print_tones(b);
+	buf_printf(b, "%s</style>\n", more);
+}
+
 void picture_begin(struct buf *b, int columns, int rows, const char *title, const char *style)
 {
 	int w = 2 * PAD + columns * CELL_W, h = 2 * PAD + rows * CELL_H;
 	buf_printf(b, "<svg xmlns=\"http://www.w3.org/2000/svg\" viewBox=\"0 0 %d %d\" width=\"%d\" height=\"%d\" "
 		"role=\"img\">\n<title>", w, h, w, h);
 	export_add_xml(b, slice_of(title));
-	buf_printf(b, "</title>\n<desc>%d columns, %d rows of a terminal</desc>\n<style>%s", columns, rows, font);
-	tint_print(b, colours, light, dark);
-	print_tones(b);
-	buf_printf(b, "%s</style>\n<rect x=\"0\" y=\"0\" width=\"%d\" height=\"%d\"/>\n", style, w, h);
+	buf_printf(b, "</title>\n<desc>%d columns, %d rows of a terminal</desc>\n", columns, rows);
+	print_style(b, style);
+	buf_printf(b, "<rect x=\"0\" y=\"0\" width=\"%d\" height=\"%d\"/>\n", w, h);
+}
+
+void picture_begin_inline(struct buf *b, struct rect cells)
+{
+	buf_printf(b, "<svg viewBox=\"%d %d %d %d\" role=\"img\" aria-label=\"The dashboard's view\">\n", cells.x * CELL_W,
+		cells.y * CELL_H, 2 * PAD + cells.w * CELL_W, 2 * PAD + cells.h * CELL_H);
+	print_style(b, "");
 }
 
 static void print_piece(void *b, const char *svg, bool background)

@@ -1,0 +1,146 @@
+// Steps through a demo's page (demo_page.c). The captions and all frames are already in the document, so this script
+// only chooses what is visible.
+//
+// A stop is where the page waits: at each caption, and at the end of the last step if that changes the picture.
+// While a step plays, its caption stays. The next caption appears together with the frame that it describes.
+"use strict";
+
+const element = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
+const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
+
+const steps = Array.from(document.querySelectorAll("section"), section => {
+  const [first, frames, playMs, fromMs, toMs] =
+    ["first", "frames", "play", "from", "to"].map(key => Number(section.dataset[key]));
+  return { section, first, frames, playMs, fromMs, toMs };
+});
+
+// A group appears in the first frame of its list, disappears in the second, and so on.
+const groups = Array.from(document.querySelectorAll("g"), node =>
+  ({ node, toggles: (node.dataset.frames || "").split(" ").map(Number) }));
+
+const lastStep = steps.length - 1;
+const lastStop = changesPicture(lastStep) ? steps.length : lastStep;
+let currentStop = 0;
+let shownFrame = -1;
+let animation = 0; // the pending animation frame, while the step before currentStop plays
+
+/** @param {number} index */
+function changesPicture(index) {
+  const { first, frames } = steps[index];
+  return groups.some(group => group.toggles.some(frame => frame > first && frame < first + frames));
+}
+
+/** Shows a step after the given part of it, from 0 to 1, has played.
+ * @param {number} index
+ * @param {number} part */
+function draw(index, part) {
+  const { first, frames, fromMs, toMs } = steps[index];
+  const frame = first + Math.floor(part * (frames - 1));
+  element("clock").textContent = `t = ${((fromMs + part * (toMs - fromMs)) / 1000).toFixed(3)} s`;
+  if (frame === shownFrame) return;
+  shownFrame = frame;
+  for (const { node, toggles } of groups) {
+    node.classList.toggle("on", toggles.filter(toggle => toggle <= frame).length % 2 === 1);
+  }
+}
+
+/** @param {number} index */
+function showCaption(index) {
+  const ended = !animation && currentStop === lastStop;
+  steps.forEach((step, i) => step.section.classList.toggle("current", i === index));
+  document.body.classList.toggle("playing", animation !== 0);
+  element("counter").textContent = `Step ${index + 1} of ${steps.length}`;
+  element("next").textContent = animation ? "Skip" : currentStop === lastStep && !ended ? "Finish" : "Next";
+  element("next").setAttribute("aria-disabled", String(ended));
+  for (const id of ["back", "replay"]) element(id).setAttribute("aria-disabled", String(currentStop === 0));
+}
+
+const fragmentOf = (/** @type {number} */ stop) => stop > lastStep ? "#end" : `#step-${stop + 1}`;
+
+function stopOfFragment() {
+  const match = /^#step-(\d+)$/.exec(location.hash);
+  return location.hash === "#end" ? lastStop : match ? Math.min(Number(match[1]) - 1, lastStep) : 0;
+}
+
+/** @param {number} stop */
+function jump(stop) {
+  cancelAnimationFrame(animation);
+  animation = 0;
+  currentStop = Math.max(0, Math.min(stop, lastStop));
+  const index = Math.min(currentStop, lastStep);
+  showCaption(index);
+  draw(index, currentStop - index);
+  try {
+    if (stopOfFragment() !== currentStop) history.replaceState(null, "", fragmentOf(currentStop));
+  } catch {
+    // A sandboxed frame may not change its URL, and Safari limits how often a page does.
+  }
+}
+
+/** Plays the step that leads to a stop.
+ * @param {number} stop */
+function playTo(stop) {
+  const index = stop - 1, began = performance.now();
+  const tick = () => {
+    const part = (performance.now() - began) / steps[index].playMs;
+    if (!(part < 1)) return jump(stop);
+    animation = requestAnimationFrame(tick);
+    draw(index, part);
+  };
+  jump(stop);
+  tick();
+  if (animation) showCaption(index);
+}
+
+function next() {
+  if (animation || currentStop === lastStop) jump(currentStop);
+  else if (reducedMotion.matches) jump(currentStop + 1);
+  else playTo(currentStop + 1);
+}
+
+function back() {
+  jump(currentStop - 1);
+}
+
+// The reader asks for this motion, so it plays even with reduced motion.
+function replay() {
+  if (currentStop > 0) playTo(currentStop);
+}
+
+function notes() {
+  element("notes").setAttribute("aria-pressed", String(document.body.classList.toggle("notes")));
+}
+
+const keys = new Map([
+  ["ArrowRight", next], ["ArrowDown", next], ["PageDown", next], [" ", next],
+  ["ArrowLeft", back], ["ArrowUp", back], ["PageUp", back],
+  ["Home", () => jump(0)], ["End", () => jump(lastStop)],
+  ["r", replay], ["R", replay], ["n", notes], ["N", notes],
+]);
+
+document.addEventListener("keydown", event => {
+  const action = event.key === " " && event.shiftKey ? back : keys.get(event.key);
+  const pressesButton = event.key === " " && event.target instanceof HTMLButtonElement;
+  if (!action || pressesButton || event.ctrlKey || event.altKey || event.metaKey) return;
+  event.preventDefault();
+  action();
+});
+
+for (const [id, action] of Object.entries({ back, next, replay, notes })) {
+  element(id).addEventListener("click", event => {
+    if (event.detail > 0) element(id).blur(); // after a mouse click, Space still means "next"
+    action();
+  });
+}
+
+element("stage").addEventListener("click", event => {
+  const box = element("stage").getBoundingClientRect();
+  if (event.clientX < box.left + box.width / 4) back();
+  else next();
+});
+
+addEventListener("hashchange", () => jump(stopOfFragment()));
+document.body.classList.add("slides");
+document.querySelector("nav")?.removeAttribute("hidden");
+element("notes").hidden = !document.querySelector(".note");
+jump(stopOfFragment());
