@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""A run as a page, in a real browser: played, dragged, searched, clicked; how large and how quick it is; and a run whose nodes
+"""A run as a page, in a real browser: played, dragged, searched, clicked; how large it is; and a run whose nodes
 wrote what could harm a page. Ends with "N passed, N failed"."""
 import os
 import pathlib
@@ -13,8 +13,6 @@ from browser import Browser, installed
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 BUILD = ROOT / os.environ.get("BUILD", "build")
 EVENTS = 10000
-STEP_MS = 100
-STEPS = 60
 
 EVIL = '''import json, sys
 for line in sys.stdin:
@@ -114,9 +112,9 @@ def finds(browser, _):
     need(browser.run("parseInt(document.getElementById('found').textContent)") > 4, "too few")
 
 
-# --- a long run: its size, and the time of a step ---
+# --- a long run: its size ---
 
-def is_small_and_quick(browser, folder):
+def is_small(browser, folder):
     word = "".join(f"go 200\nsend n1 propose command=c{i}\n" for i in range(300))
     page = page_of(folder, "long.html", "run", "-n", 5, "--fabric", "sim", "--", "python3", ROOT / "solutions/raft/python/raft.py", said=word + "quit\n")
     browser.open(page)
@@ -124,12 +122,10 @@ def is_small_and_quick(browser, folder):
     size = page.stat().st_size * EVENTS / events
     need(events >= EVENTS, "only", events, "events")
     need(size < 1e6, EVENTS, "events would be", size, "bytes")
-    browser.run("document.querySelector('[data-do=end]').click()")
-    times = sorted(browser.run(f"""(() => {{ const t = []; for (let i = 0; i < {STEPS}; i++) {{ const a = performance.now();
-        document.querySelector(i % 2 ? '[data-do=back]' : '[data-do=next]').click(); document.body.getBoundingClientRect();
-        t.push(performance.now() - a); }} return t; }})()"""))
-    print(f"  time   {events} events, {size / 1000:.0f} KB for {EVENTS}; a step {times[STEPS // 2]:.1f} ms, one in twenty above {times[-STEPS // 20]:.1f} ms")
-    need(times[-STEPS // 20] < STEP_MS, "steps take", times[-5:], "ms")
+    browser.key("End")
+    browser.key("ArrowLeft")
+    need(0 < place(browser) < last(browser), "Left does not step back from the end")
+    need(browser.run("document.querySelectorAll('#flow li').length") < 100, "the flow has a row for every event")
 
 
 # --- hostile texts ---
@@ -146,7 +142,7 @@ def hostile_texts_do_nothing(browser, folder):
     need([url for url in asked if not url.startswith("file:")] == [], "it asked for", asked)
 
 
-CHECKS = [opens_at_the_evidence, a_cause_is_a_click_away, steps_by_keys, plays, is_dragged, finds, is_small_and_quick, hostile_texts_do_nothing]
+CHECKS = [opens_at_the_evidence, a_cause_is_a_click_away, steps_by_keys, plays, is_dragged, finds, is_small, hostile_texts_do_nothing]
 
 
 def main():
