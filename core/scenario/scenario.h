@@ -18,6 +18,7 @@ enum condition_kind {
 	CONDITION_TWO_LEADERS, /* the same, and $A still reports that it leads */
 	CONDITION_LEADS, CONDITION_FOLLOWS, CONDITION_UP, CONDITION_APPLIED, CONDITION_BOARD, /* of `nodes` */
 	CONDITION_PICTURE,     /* `text` is an item's name, and optionally a part of its label or JSON */
+	CONDITION_SENT, CONDITION_FLYING, /* `text` is a message type, and optionally a part of the body */
 	CONDITION_REPLY, CONDITION_REPLIES, CONDITION_ERROR, CONDITION_SILENCE
 };
 

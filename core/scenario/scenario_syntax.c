@@ -220,6 +220,8 @@ static const struct condition_form {
 	{ "applied", CONDITION_APPLIED, NODES_AND_TEXT, "applied n1 apple" },
 	{ "board", CONDITION_BOARD, NODES_AND_TEXT, "board n1,n2 cart=2" },
 	{ "picture", CONDITION_PICTURE, TEXT, "picture n1 leader" },
+	{ "sent", CONDITION_SENT, NODES_AND_TEXT, "sent n1,n2 prevote nil" },
+	{ "flying", CONDITION_FLYING, TEXT, "flying marker" },
 	{ "reply", CONDITION_REPLY, ANY_TEXT, "reply" },
 	{ "replies", CONDITION_REPLIES, COUNT, "replies 2" },
 	{ "error", CONDITION_ERROR, NOTHING, "error" },
@@ -276,5 +278,5 @@ int syntax_condition(struct arena *a, struct slice text, struct condition *c, st
 			return take_operands(a, text, f->operands, c) ? 0 : err_set(e, "write this condition as in `%s`", f->example);
 		}
 	return err_set(e, "\"%.*s\" is not a condition; use leader, new leader, two leaders, follower, up, applied, board, "
-		"picture, reply, replies, error or silence", QUOTED(text));
+		"picture, sent, flying, reply, replies, error or silence", QUOTED(text));
 }

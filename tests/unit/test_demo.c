@@ -179,6 +179,45 @@ static void words_are_compared_with_the_board(void **state)
 	end(&s);
 }
 
+static void pass(struct stage *s, struct event e, const char *type)
+{
+	demo_messages_add(&s->run.facts.messages, &s->lanes, &e, slice_of(type));
+}
+
+static void messages_are_sent_and_fly(void **state)
+{
+	struct stage s;
+	(void)state;
+	begin(&s);
+	struct event vote = { .kind = EVENT_SEND, .src = 0, .dst = 1, .msg = 1, .text = SLICE("{\"round\":12}") };
+	assert_true(holds(&s, "not flying vote"));
+	pass(&s, vote, "vote");
+	assert_true(holds(&s, "flying vote"));
+	assert_true(holds(&s, "sent n1 vote \"round\":12"));
+	assert_false(holds(&s, "sent n1 vote \"round\":1"));
+	assert_false(holds(&s, "flying vote nil"));
+	assert_false(holds(&s, "sent n1 vot"));
+	assert_false(holds(&s, "sent n1,n2 vote"));
+	pass(&s, (struct event){ .kind = EVENT_START, .src = 0 }, "");
+	assert_false(holds(&s, "sent n1 vote"));
+	assert_true(holds(&s, "flying vote"));
+	pass(&s, (struct event){ .kind = EVENT_RECV, .src = 0, .dst = 1, .msg = 1 }, "vote");
+	assert_false(holds(&s, "flying vote"));
+	for (vote.msg = 2; vote.msg < 40; vote.msg++) {
+		vote.src = (int16_t)(2 + vote.msg % 2);
+		pass(&s, vote, "vote");
+		pass(&s, (struct event){ .kind = EVENT_DROP, .why = vote.src == 2 ? DROP_CUT : DROP_WITHHELD, .src = vote.src,
+			.msg = vote.msg }, "vote");
+	}
+	assert_true(holds(&s, "sent n3 vote"));
+	assert_false(holds(&s, "sent n4 vote"));
+	vote.dst = (int16_t)lane_service(&s.lanes, 0);
+	pass(&s, vote, "vote");
+	assert_true(holds(&s, "sent n4 vote"));
+	assert_false(holds(&s, "flying vote"));
+	end(&s);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -187,6 +226,7 @@ int main(void)
 		cmocka_unit_test(who_goes_on_without_a_second_leader_speaks_of_the_one_there_is),
 		cmocka_unit_test(a_number_in_a_reply_matches_as_a_whole),
 		cmocka_unit_test(words_are_compared_with_the_board),
+		cmocka_unit_test(messages_are_sent_and_fly),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

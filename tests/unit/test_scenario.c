@@ -71,6 +71,7 @@ static void errors_name_the_line(void **state)
 		{ V "send n1 {\"a\":1}", "f:2: a request needs" }, { V "step", "f:2: `step` works only" },
 		{ V "kill $A", "f:2: $A stands for no node" }, { V "wait leader\ncaption: $D", "f:3: $D stands for no node" },
 		{ V "wait new leader", "f:2: this condition needs an earlier" }, { V "wait", "f:2: \"\" is not a condition" },
+		{ V "wait sent n1", "f:2: write this condition as in `sent" }, { V "wait flying", "f:2: write this condition" },
 		{ V "expect up n9", "f:2: expected \"all\" or nodes" }, { V "wait applied n1", "f:2: write this condition" },
 		{ V "caption: a\nheal\nquestion: b", "f:4: a step has one question" }, { V "note: a", "f:2: note belongs to a step" },
 		{ V "caption: \x1b[2J", "f:2: the line contains the control character U+001B" },

@@ -45,6 +45,7 @@ static void say_awaited(struct demo_run *r)
 		[CONDITION_FOLLOWS] = " to become a follower", [CONDITION_UP] = "the nodes",
 		[CONDITION_APPLIED] = " to apply the entry", [CONDITION_BOARD] = "the nodes to reach the expected state",
 		[CONDITION_PICTURE] = "the nodes to reach the expected state",
+		[CONDITION_SENT] = " to send the message", [CONDITION_FLYING] = "a message to be in flight",
 		[CONDITION_REPLY] = "a reply to the client", [CONDITION_REPLIES] = "replies to the clients",
 		[CONDITION_ERROR] = "an error reply to the client", [CONDITION_SILENCE] = "a client request to time out",
 	};

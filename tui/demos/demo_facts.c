@@ -20,6 +20,7 @@ void facts_done(struct demo_facts *f)
 	for (int i = 0; i < NODES_MAX; i++)
 		buf_done(&f->applied[i]);
 	buf_done(&f->answer);
+	demo_messages_done(&f->messages);
 }
 
 void facts_forget_replies(struct demo_facts *f)
@@ -84,6 +85,7 @@ void facts_add(struct demo_facts *f, struct source *s, const struct event *e)
 	board_apply(f->board, f->lanes, e);
 	if (lane_is_node(f->lanes, e->src))
 		add_node_event(f, e);
+	demo_messages_add(&f->messages, f->lanes, e, e->type ? source_type(s, e->type) : SLICE_NONE);
 	if (e->kind == EVENT_REPLY)
 		add_reply(f, s, e);
 	if ((e->kind == EVENT_CALL || e->kind == EVENT_SEND) && lane_is_client(f->lanes, e->src)) {
@@ -119,16 +121,21 @@ static bool board_has(const struct board *b, int node, struct slice what)
 }
 
 /* A number matches only as a whole: "value":5 is not in "value":50. */
-static bool contains(const struct buf *text, const char *part)
+static bool slice_has(struct slice text, const char *part)
 {
 	size_t n = strlen(part);
-	for (size_t i = 0; n && i + n <= text->n; i++) {
-		const unsigned char *at = (const unsigned char *)text->s + i;
+	for (size_t i = 0; n && i + n <= text.n; i++) {
+		const unsigned char *at = (const unsigned char *)text.s + i;
 		if (memcmp(at, part, n) == 0 && !(i > 0 && isdigit(at[-1]) && isdigit(at[0])) &&
-		    !(i + n < text->n && isdigit(at[n - 1]) && isdigit(at[n])))
+		    !(i + n < text.n && isdigit(at[n - 1]) && isdigit(at[n])))
 			return true;
 	}
 	return !n;
+}
+
+static bool contains(const struct buf *text, const char *part)
+{
+	return slice_has(buf_as_slice(text), part);
 }
 
 /* "B0" or "B0 lost": the name of an item, and a part of its label or its JSON. */
@@ -150,6 +157,20 @@ static bool picture_has(const struct drawing *d, const char *what)
 	return found;
 }
 
+/* "prevote" or "prevote nil": a type, and a part of the body. With `sender` -1, the message must be in flight. */
+static bool has_message(const struct demo_facts *f, int sender, const char *what)
+{
+	size_t n = strcspn(what, " \t");
+	const char *part = what + n + strspn(what + n, " \t");
+	const struct demo_message_type *t = demo_messages_of(&f->messages, (struct slice){ what, n });
+	for (size_t i = t ? t->messages : 0; i-- > 0;) {
+		const struct demo_message *m = &t->message[i];
+		if ((sender < 0 ? m->flying : m->counts && m->src == sender) && slice_has(demo_message_body(t, m), part))
+			return true;
+	}
+	return false;
+}
+
 static bool has_applied(const struct demo_facts *f, int node, const char *command)
 {
 	char *line = xasprintf("\n%s\n", command);
@@ -163,6 +184,7 @@ static bool node_satisfies(const struct demo_facts *f, int node, enum condition_
 	switch (kind) {
 	case CONDITION_FOLLOWS: return f->follows[node];
 	case CONDITION_UP: return f->node[node].life != LIFE_DOWN;
+	case CONDITION_SENT: return has_message(f, node, text);
 	case CONDITION_APPLIED: return has_applied(f, node, text);
 	default: return board_has(f->board, node, slice_of(text + (*text == '!'))) != (*text == '!');
 	}
@@ -188,6 +210,7 @@ static bool holds(const struct demo_facts *f, const struct condition *c, const s
 	case CONDITION_TWO_LEADERS: return has_new_leader(f, v, true);
 	case CONDITION_LEADS: return leader >= 0 && (nodes & lane_bit(leader));
 	case CONDITION_PICTURE: return picture_has(&f->board->drawing, text);
+	case CONDITION_FLYING: return has_message(f, -1, text);
 	case CONDITION_REPLY: return f->oks > 0 && f->errors == 0 && contains(&f->answer, text);
 	case CONDITION_REPLIES: return f->oks >= c->count;
 	case CONDITION_ERROR: return f->errors > 0;

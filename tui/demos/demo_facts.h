@@ -3,6 +3,7 @@
 #define DLAB_DEMO_FACTS_H
 
 #include "board.h"
+#include "demo_messages.h"
 #include "scenario.h"
 #include "scenario_variables.h"
 #include "source.h"
@@ -14,6 +15,7 @@ struct demo_facts {
 	bool leads[NODES_MAX], follows[NODES_MAX];
 	int64_t term[NODES_MAX];
 	struct buf applied[NODES_MAX]; /* owned; each command between newlines */
+	struct demo_messages messages;
 	int oks, errors;           /* replies to clients since facts_forget_replies */
 	struct buf answer;         /* owned; the body of the last one */
 	int client;                /* the lane of the latest request since then; LANE_NONE: there was none */
