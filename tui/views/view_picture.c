@@ -11,7 +11,7 @@ static const struct picture_form {
 
 	[PICTURE_LEVELS] = { NULL, NULL },
 
-	[PICTURE_AXIS] = { NULL, NULL },
+	[PICTURE_AXIS] = { picture_axis, picture_axis_lines },
 };
 
 void view_pictures(struct dash *d, struct grid *g, struct rect r, const struct board *b)
