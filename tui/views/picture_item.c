@@ -7,7 +7,7 @@
 
 bool item_owner_is_down(const struct picture_view *v, const struct drawing_item *item)
 {
-	return v->moment->node[item->node].life == LIFE_DOWN;
+	return v->moment->node[item->node].life == LIFE_DOWN && !drawing_flag(item_keys(item), "durable");
 }
 
 bool item_is_recent(const struct picture_view *v, const struct drawing_item *item)
@@ -36,10 +36,10 @@ int item_label(const struct picture_view *v, const struct drawing_item *item, ch
 	return (int)text_columns(slice_of(out));
 }
 
-static void draw_outline(struct grid *g, struct rect r, int look)
+static void draw_outline(struct grid *g, struct rect r, int look, bool closed)
 {
 	int32_t across = g->ascii ? '.' : 0x254c, down = g->ascii ? ':' : 0x254e;
-	if (r.h > 2) {
+	if (closed) {
 		grid_frame(g, r, look, NULL);
 		grid_fill(g, (struct rect){ r.x + 1, r.y, r.w - 2, 1 }, look, across);
 		grid_fill(g, (struct rect){ r.x + 1, r.y + r.h - 1, r.w - 2, 1 }, look, across);
@@ -49,24 +49,82 @@ static void draw_outline(struct grid *g, struct rect r, int look)
 	grid_fill(g, (struct rect){ r.x + r.w - 1, r.y, 1, r.h }, look, down);
 }
 
+static void draw_heavy_border(struct grid *g, struct rect r, int look)
+{
+	static const int32_t corner[] = { 0x250f, 0x2513, 0x2517, 0x251b };
+	for (int side = 0; side < 2; side++) {
+		grid_fill(g, (struct rect){ r.x, r.y + side * (r.h - 1), r.w, 1 }, look, g->ascii ? '#' : 0x2501);
+		grid_fill(g, (struct rect){ r.x + side * (r.w - 1), r.y, 1, r.h }, look, g->ascii ? '#' : 0x2503);
+	}
+	for (int i = 0; i < 4 && !g->ascii; i++)
+		grid_put(g, r.x + i % 2 * (r.w - 1), r.y + i / 2 * (r.h - 1), look, corner[i]);
+}
+
+/* The lines for a text that is broken at spaces: at most `most`, and 1 if a word is too wide. */
+static int count_lines(const char *text, int columns, int most)
+{
+	for (const char *word = text; *word; word += strspn(word, " ")) {
+		size_t n = strcspn(word, " ");
+		if ((int)text_columns((struct slice){ word, n }) > columns)
+			return 1;
+		word += n;
+	}
+	int lines = grid_count_lines(slice_of(text), columns);
+	return lines < most ? lines : most;
+}
+
+/* Centres a text in the r.h lines of `r`. The last line takes all that is left. */
+static void draw_lines(struct grid *g, struct rect r, int look, const char *text)
+{
+	struct slice rest = slice_of(text);
+	for (int i = 0; i < r.h; i++) {
+		char line[ITEM_LABEL_MAX];
+		struct slice part = i < r.h - 1 ? grid_next_line(&rest, r.w) : rest;
+		snprintf(line, sizeof line, "%.*s", SLICE_ARG(part));
+		overflow_centred(g, r.x, r.y + i, r.w, look, line);
+	}
+}
+
+/* The label and the detail, in the middle of `r`. */
+static void draw_texts(struct grid *g, struct rect r, int look, const char *label, const char *detail)
+{
+	int label_h = count_lines(label, r.w, *detail && r.h > 1 ? r.h - 1 : r.h);
+	int detail_h = label_h < r.h ? count_lines(detail, r.w, r.h - label_h) : 0;
+	int y = r.y + (r.h - label_h - detail_h) / 2;
+	draw_lines(g, (struct rect){ r.x, y, r.w, label_h }, look, label);
+	draw_lines(g, (struct rect){ r.x, y + label_h, r.w, detail_h }, look & ~LOOK_STRONG, detail);
+}
+
 void item_block(const struct picture_view *v, const struct drawing_item *item, struct rect r)
 {
 	struct grid *g = v->grid;
-	char label[ITEM_LABEL_MAX], detail[DRAWING_NAME];
+	char label[ITEM_LABEL_MAX], detail[DRAWING_NAME], both[2 * ITEM_LABEL_MAX];
+	if (r.w < 1 || r.h < 1)
+		return;
 	bool hollow = item->mark == ITEM_FAINT || item_owner_is_down(v, item);
-	int look = item_look(v, item) | (hollow ? 0 : LOOK_REVERSE), edge = r.w > 2;
-	int lines = hollow && r.h > 2 ? r.h - 2 : r.h;
-	bool two = drawing_text(item_keys(item), "detail", detail) && lines > 1;
+	int look = item_look(v, item) | (hollow ? 0 : LOOK_REVERSE), edge = r.w > 2, label_w = item_label(v, item, label);
+	bool detailed = drawing_text(item_keys(item), "detail", detail) && *detail;
+	bool border = (hollow || item->mark == ITEM_FOCUS) && r.h > 2 + detailed && edge;
 	grid_fill(g, r, look, ' ');
 	if (hollow) {
-		draw_outline(g, r, look);
+		draw_outline(g, r, look, border);
+	} else if (border) {
+		draw_heavy_border(g, r, look);
 	} else if (g->ascii) {
 		grid_fill(g, (struct rect){ r.x, r.y, 1, r.h }, look, '[');
 		grid_fill(g, (struct rect){ r.x + r.w - 1, r.y, 1, r.h }, look, ']');
 	}
-	item_label(v, item, label);
-	int y = r.y + (r.h - 1 - two) / 2;
-	overflow_centred(g, r.x + edge, y, r.w - 2 * edge, look, label);
-	if (two)
-		overflow_centred(g, r.x + edge, y + 1, r.w - 2 * edge, look & ~LOOK_STRONG, detail);
+	struct rect inside = { r.x + edge, r.y + border, r.w - 2 * edge, r.h - 2 * border };
+	snprintf(both, sizeof both, "%s  %s", label, detail);
+	if (inside.h > 1 || !detailed) {
+		draw_texts(g, inside, look, label, detail);
+	} else if ((int)text_columns(slice_of(both)) <= inside.w) {
+		overflow_centred(g, inside.x, inside.y, inside.w, look, both);
+	} else {
+		overflow_centred(g, inside.x, inside.y, inside.w, look, label);
+		if (label_w <= inside.w) /* the detail is left out */
+			grid_put(g, r.x + r.w - 1, inside.y, look, grid_glyph(g, GLYPH_ELLIPSIS));
+	}
+	if (item->settled && (r.h > 1 || !detailed) && edge)
+		grid_put(g, r.x + r.w - 1, r.y, look, grid_glyph(g, GLYPH_PASS));
 }

@@ -402,7 +402,7 @@ void view_cluster(struct dash *d, struct grid *g, struct rect r)
 	}
 	const struct board *b = boards_at(&d->survey.boards, d->source, d->at);
 	if (b->drawing.pictures && !d->table) {
-		view_pictures(d, g, r, b);
+		view_pictures(d, g, r);
 		return;
 	}
 	struct painter a = { .d = d, .g = g, .now_ms = (uint32_t)(d->t_ns / NS_PER_MS) };

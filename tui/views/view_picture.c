@@ -1,7 +1,15 @@
-/* view_picture.c - the frame around the pictures. */
+/* view_picture.c - the frame around the pictures: the nodes, the titles, and the clients' latest requests. */
 #include "view_picture.h"
 
-enum { FRESH_MS = 250 };
+#include "overflow.h"
+#include "text.h"
+
+enum {
+	FRESH_MS = 250,
+	SHARE_MIN = 2,  /* a title and one line */
+	REQUESTS_H = 3, /* two requests, below the count of the earlier ones */
+	TALL_H = 20
+};
 
 static const struct picture_form {
 	void (*draw)(const struct picture_view *, struct rect);
@@ -9,27 +17,124 @@ static const struct picture_form {
 } forms[PICTURE_AXIS + 1] = {
 	[PICTURE_GRAPH] = { NULL, NULL },
 
-	[PICTURE_LEVELS] = { NULL, NULL },
+	[PICTURE_LEVELS] = { picture_levels, picture_levels_lines },
 
 	[PICTURE_AXIS] = { picture_axis, picture_axis_lines },
 };
 
-void view_pictures(struct dash *d, struct grid *g, struct rect r, const struct board *b)
+/* Lines for each picture, with its title. */
+struct shares {
+	int need[DRAWING_PICTURES], total;
+	int pictures; /* that have room */
+};
+
+static struct picture_view view_of(const struct cluster_state *s)
 {
-	struct picture_view v = { .dash = d, .grid = g, .moment = dash_moment(d), .lanes = source_lanes(d->source),
+	struct dash *d = s->d;
+	struct picture_view v = { .dash = d, .grid = s->g, .moment = s->moment, .lanes = s->lanes,
 		.now_ms = (uint32_t)(d->t_ns / NS_PER_MS) };
 	uint32_t recent_ms = (uint32_t)(FRESH_MS * (d->speed < 1 ? d->speed : 1));
 	v.fresh_ms = v.now_ms > recent_ms ? v.now_ms - recent_ms : 0;
 	if (d->mark_ns >= 0 && !d->playing) /* in a demo, all that its step has changed */
 		v.fresh_ms = (uint32_t)(d->mark_ns / NS_PER_MS);
-	int h = (r.h - 1) / b->drawing.pictures;
-	for (int i = 0; i < b->drawing.pictures && h > 1; i++) {
-		v.picture = &b->drawing.picture[i];
-		struct rect inside = { r.x + 1, r.y + i * h + 1, r.w - 2, h - 1 }, clip = g->clip;
-		grid_str(g, inside.x, inside.y - 1, inside.w, LOOK_BOLD, v.picture->title);
-		grid_clip(g, inside);
-		if (forms[v.picture->kind].draw)
-			forms[v.picture->kind].draw(&v, inside);
-		g->clip = clip;
+	return v;
+}
+
+static struct shares find_needs(struct picture_view v, const struct drawing *drawing, struct rect r)
+{
+	struct shares s = { .pictures = drawing->pictures };
+	if (s.pictures * SHARE_MIN > r.h)
+		s.pictures = (r.h - 1) / SHARE_MIN;
+	for (int i = 0; i < s.pictures; i++) {
+		v.picture = &drawing->picture[i];
+		int lines = forms[v.picture->kind].lines ? forms[v.picture->kind].lines(&v, r.w) : 1;
+		s.need[i] = lines < 1 ? SHARE_MIN : lines < r.h ? lines + 1 : r.h;
+		s.total += s.need[i];
 	}
+	return s;
+}
+
+/* Spare lines are shared in proportion to need. Missing lines are taken from the tallest picture. */
+static void share_lines(const struct shares *s, int h, int lines[DRAWING_PICTURES])
+{
+	int given = 0;
+	for (int i = 0; i < s->pictures; i++)
+		given += lines[i] = s->total < h ? s->need[i] * h / s->total : s->need[i];
+	while (s->pictures > 0 && given != h) {
+		int tallest = 0, change = given < h ? 1 : -1;
+		for (int i = 1; i < s->pictures; i++)
+			tallest = lines[i] > lines[tallest] ? i : tallest;
+		lines[tallest] += change;
+		given += change;
+	}
+}
+
+/* Requests get only lines that the pictures can well spare. The end of the run decides whether there are any, so that
+ * the pictures stay in place. */
+static int request_lines(const struct cluster_state *s, int need, int h)
+{
+	if (s->board->asks == 0 && s->d->survey.boards.end.asks == 0)
+		return 0;
+	if (h >= TALL_H && need + REQUESTS_H <= h)
+		return REQUESTS_H;
+	return 2 * need + REQUESTS_H - 1 <= h ? REQUESTS_H - 1 : 0;
+}
+
+static void print_title(struct buf *b, const struct grid *g, const struct drawing_picture *p)
+{
+	buf_str(b, p->title);
+	if (p->dropped)
+		buf_printf(b, " %s %u older", utf8_or(g, "\xe2\x80\xa6", "~"), (unsigned)p->dropped);
+}
+
+static void draw_picture(const struct picture_view *v, struct rect r, bool ruled)
+{
+	struct grid *g = v->grid;
+	struct buf title = BUF_EMPTY;
+	print_title(&title, g, v->picture);
+	int x = grid_text(g, r.x, r.y, r.w, LOOK_BOLD, buf_as_slice(&title)) + (title.n > 0);
+	buf_done(&title);
+	if (ruled)
+		grid_fill(g, (struct rect){ x, r.y, r.x + r.w - x, 1 }, LOOK_DIM, grid_glyph(g, GLYPH_DASH));
+	struct rect inside = { r.x, r.y + 1, r.w, r.h - 1 }, clip = grid_clip(g, inside);
+	if (forms[v->picture->kind].draw && inside.w > 0 && inside.h > 0)
+		forms[v->picture->kind].draw(v, inside);
+	g->clip = clip;
+}
+
+/* The nodes share a line with the first title if they can. Returns the room for the pictures. */
+static struct rect draw_nodes(const struct cluster_state *s, struct rect r)
+{
+	struct buf title = BUF_EMPTY;
+	print_title(&title, s->g, &s->board->drawing.picture[0]);
+	int title_w = (int)text_columns(buf_as_slice(&title)) + 3;
+	buf_done(&title);
+	if (picture_nodes_fit(s, r.w - title_w)) {
+		picture_nodes(s, (struct rect){ r.x + title_w, r.y, r.w - title_w, 1 });
+		return r;
+	}
+	picture_nodes(s, (struct rect){ r.x, r.y, r.w, 1 });
+	return (struct rect){ r.x, r.y + 1, r.w, r.h - 1 };
+}
+
+void view_pictures(struct dash *d, struct grid *g, struct rect whole)
+{
+	struct cluster_state s;
+	cluster_state_init(&s, d, g);
+	const struct drawing *drawing = &s.board->drawing;
+	struct picture_view v = view_of(&s);
+	struct rect r = draw_nodes(&s, (struct rect){ whole.x + 1, whole.y, whole.w - 2, whole.h });
+	struct shares shares = find_needs(v, drawing, r);
+	int hidden = drawing->pictures - shares.pictures, lines[DRAWING_PICTURES] = { 0 };
+	int requests = hidden ? 0 : request_lines(&s, shares.total, r.h);
+	share_lines(&shares, r.h - requests - (hidden > 0), lines);
+	for (int i = 0; i < shares.pictures; i++) {
+		v.picture = &drawing->picture[i];
+		draw_picture(&v, (struct rect){ r.x, r.y, r.w, lines[i] }, i > 0);
+		r.y += lines[i];
+	}
+	if (hidden)
+		overflow_count(g, r.x, r.y, r.w, hidden, hidden > 1 ? "pictures" : "picture");
+	if (requests)
+		draw_client_requests(&s, (struct rect){ whole.x - 1, r.y, whole.w + 1, requests });
 }

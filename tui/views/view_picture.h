@@ -7,6 +7,7 @@
 
 #include "dash.h"
 #include "drawing.h"
+#include "node_summary.h"
 
 /* All borrowed. */
 struct picture_view {
@@ -20,7 +21,10 @@ struct picture_view {
 };
 
 /* Draws the board's pictures, of which there is at least one. */
-void view_pictures(struct dash *, struct grid *, struct rect, const struct board *);
+void view_pictures(struct dash *, struct grid *, struct rect);
+/* The nodes in one line, aligned right. They fit if every node is named, with what is notable about it. */
+void picture_nodes(const struct cluster_state *, struct rect);
+bool picture_nodes_fit(const struct cluster_state *, int width);
 
 /* Each draws one picture, without its title. The grid is clipped to the rectangle, which is at least 1 by 1. */
 void picture_graph(const struct picture_view *, struct rect);
@@ -42,6 +46,7 @@ static inline struct slice item_keys(const struct drawing_item *item)
 	return slice_of(item->keys);
 }
 
+/* False for an item with the key "durable", which outlasts a crash. */
 bool item_owner_is_down(const struct picture_view *, const struct drawing_item *);
 bool item_is_recent(const struct picture_view *, const struct drawing_item *);
 /* The look of its text and lines: its tone; red if gone; dim if faint, or if its owner is down; strong if in focus or
@@ -51,7 +56,7 @@ int item_look(const struct picture_view *, const struct drawing_item *);
  * is down. Returns the columns. */
 int item_label(const struct picture_view *, const struct drawing_item *, char out[ITEM_LABEL_MAX]);
 /* Draws it as a block with its label, and its key "detail" if there is room. A block is filled, unless it is faint or
- * its owner is down: then it has a dashed outline. */
+ * its owner is down: then it has a dashed outline. A block in focus has a heavy border, and a settled one a tick. */
 void item_block(const struct picture_view *, const struct drawing_item *, struct rect);
 
 #endif

@@ -109,7 +109,8 @@ struct dlab_cell {
 	bool settled;      /* marks the value as final */
 };
 /* Sets a cell: dlab_show(d, "log", (struct dlab_cell){ .at = 3, .text = "apple", .tone = term }) writes "apple" into
- * column 3 of the group "log". Cells are never graded. */
+ * column 3 of the group "log". Cells are never graded.
+ * A group named "graph:TITLE", "levels:TITLE" or "axis:TITLE" is a picture: see `dlab guide pictures`. */
 void dlab_show(struct dlab *, const char *what, struct dlab_cell);
 /* Sets several cells at once. */
 void dlab_show_all(struct dlab *, const char *what, const struct dlab_cell *, size_t n);

@@ -245,6 +245,7 @@ public final class Dlab {
      * show("log", Json.object("at", 3, "text", "apple")) writes "apple" into column 3 of the group "log".
      * "at" is a number or a name. Omit "text" to clear the cell. "tone" (a number or a name) selects the colour, and
      * "settled" (true) marks the value as final. Cells are never graded.
+     * A group named "graph:TITLE", "levels:TITLE" or "axis:TITLE" is a picture: see `dlab guide pictures`.
      */
     public void show(String what, Json cell) {
         tell(cell.with("type", "show").put("what", what));

@@ -197,6 +197,7 @@ class Node {
   /**
    * Sets a cell: show("log", { at: 3, text: "apple", tone: term }) writes "apple" into column 3 of the group "log".
    * Cells are never graded.
+   * A group named "graph:TITLE", "levels:TITLE" or "axis:TITLE" is a picture: see `dlab guide pictures`.
    * @param {string} what
    * @param {Cell} cell
    */

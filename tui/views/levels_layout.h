@@ -1,0 +1,57 @@
+/* levels_layout.h - where the rows, boxes and blocks of a `levels` picture go.
+ *
+ * A row is a sequence of groups: a box with its blocks, or a single block outside any box. A row that is too wide
+ * continues on further shelves while there are lines left. After that, its last blocks are left out. */
+#ifndef DLAB_LEVELS_LAYOUT_H
+#define DLAB_LEVELS_LAYOUT_H
+
+#include "view_picture.h"
+
+/* A row or a box. */
+struct levels_part {
+	char name[DRAWING_NAME];
+	const struct drawing_item *declaration; /* its item with `empty`; NULL: none */
+	double order;                           /* of a row: its rank */
+	double capacity;                        /* in units of `size`; 0: none */
+	int row;                                /* of a group */
+	bool is_box;                            /* of a group */
+	bool sized;                             /* of a row: its widths are to scale */
+};
+
+/* A block, or the place of an empty row or box. */
+struct levels_block {
+	const struct drawing_item *item; /* NULL: no block */
+	int row, group;                  /* group -1: an empty row */
+	double size, column;             /* column 0: directly after the block before */
+	int label_w, text_w;             /* the columns for its label, and for both its label and its detail */
+	bool arrow;
+	int x, w;
+	int box_x, box_w;                /* of its box; set in the first of the box's blocks on a shelf */
+};
+
+/* A horizontal band with blocks of one row. */
+struct levels_shelf {
+	int row, first, count;
+	int hidden;      /* blocks after these that are left out */
+	bool roomy;      /* every label and detail fits */
+	bool boxed, arrow;
+	bool rule;       /* the line above it is free for a rule and for arrows */
+	struct rect r;   /* without the row's name; its width is that of the content */
+};
+
+struct levels_layout {
+	struct levels_part row[DRAWING_ITEMS], group[DRAWING_ITEMS];
+	struct levels_block block[2 * DRAWING_ITEMS]; /* in the order in which they are drawn */
+	struct levels_shelf shelf[2 * DRAWING_ITEMS];
+	int rows, groups, blocks, shelves;
+	int hidden_rows; /* the last line counts them */
+	int name_w;      /* the columns for the rows' names */
+	bool framed;     /* boxes have frames; otherwise a box's name precedes its blocks */
+};
+
+/* Owned: free. */
+struct levels_layout *levels_layout(const struct picture_view *, struct rect);
+/* The heading of a row or box, with the signs of its declaration. Returns the columns. */
+int levels_heading(const struct picture_view *, const struct levels_part *, char out[ITEM_LABEL_MAX]);
+
+#endif

@@ -1,0 +1,108 @@
+/* picture_levels.c - a `levels` picture: named rows of blocks, some of them in boxes. */
+#include <stdlib.h>
+
+#include "levels_layout.h"
+#include "overflow.h"
+#include "text.h"
+
+static int heading_look(const struct picture_view *v, const struct levels_part *part)
+{
+	const struct drawing_item *item = part->declaration;
+	if (item && item_owner_is_down(v, item))
+		return LOOK_RED;
+	return item && (item->tone || item->mark) ? item_look(v, item) | LOOK_STRONG : LOOK_BOLD;
+}
+
+/* The name, and below it the detail. Each takes several lines if it must. */
+static void draw_row_name(const struct picture_view *v, const struct levels_part *row, struct rect r)
+{
+	char name[ITEM_LABEL_MAX], detail[DRAWING_NAME] = "";
+	if (r.w < 1)
+		return;
+	levels_heading(v, row, name);
+	if (row->declaration)
+		drawing_text(item_keys(row->declaration), "detail", detail);
+	int name_h = grid_count_lines(slice_of(name), r.w), detail_h = *detail ? grid_count_lines(slice_of(detail), r.w) : 0;
+	int above = name_h + detail_h < r.h ? (r.h - name_h - detail_h) / 2 : 0;
+	r.y += above;
+	r.h -= above;
+	int used = grid_wrapped(v->grid, r, heading_look(v, row), slice_of(name));
+	if (*detail && used < r.h)
+		grid_wrapped(v->grid, (struct rect){ r.x, r.y + used, r.w, r.h - used }, LOOK_PLAIN, slice_of(detail));
+	else if (*detail)
+		grid_put(v->grid, r.x + r.w, r.y, LOOK_DIM, grid_glyph(v->grid, GLYPH_ELLIPSIS));
+}
+
+static void draw_box(const struct picture_view *v, const struct levels_part *box, struct rect r, bool framed)
+{
+	struct grid *g = v->grid;
+	char name[ITEM_LABEL_MAX];
+	int look = heading_look(v, box), edge = look == LOOK_BOLD ? LOOK_PLAIN : look;
+	levels_heading(v, box, name);
+	if (framed) {
+		grid_frame(g, r, edge, NULL);
+		grid_printf(g, r.x + 1, r.y, -1, look, " %s ", name);
+		return;
+	}
+	int x = grid_str(g, r.x, r.y + (r.h - 1) / 2, -1, look, name);
+	grid_fill(g, (struct rect){ x + 1, r.y, 1, r.h }, edge, '{');
+	grid_fill(g, (struct rect){ r.x + r.w - 1, r.y, 1, r.h }, edge, '}');
+}
+
+/* Centred above its block, and from column `left` on. Returns the next free column. */
+static int draw_arrow(const struct picture_view *v, const struct levels_block *b, int x, int y, int left)
+{
+	struct grid *g = v->grid;
+	char text[DRAWING_NAME];
+	const char *head = g->ascii ? "v" : "\xe2\x96\xbc";
+	drawing_text(item_keys(b->item), "arrow", text);
+	int w = (int)text_columns(slice_of(text)) + 6, right = g->clip.x + g->clip.w;
+	x += (b->w - w) / 2;
+	x = x + w > right ? right - w : x;
+	return grid_printf(g, x < left ? left : x, y, -1, LOOK_YELLOW | LOOK_STRONG, " %s %s %s ", head, text, head);
+}
+
+static void draw_shelf(const struct picture_view *v, const struct levels_layout *l, const struct levels_shelf *s,
+	struct rect whole)
+{
+	struct grid *g = v->grid;
+	int inset = l->framed && s->boxed, right = whole.x + whole.w, arrow_x = whole.x;
+	for (int i = s->first; i < s->first + s->count; i++) {
+		const struct levels_block *b = &l->block[i];
+		if (b->group >= 0 && l->group[b->group].is_box && (i == s->first || b[-1].group != b->group))
+			draw_box(v, &l->group[b->group], (struct rect){ s->r.x + b->box_x, s->r.y, b->box_w, s->r.h }, l->framed);
+		if (!b->item)
+			continue;
+		struct rect r = { s->r.x + b->x, s->r.y + inset, b->w, s->r.h - 2 * inset };
+		r.w = r.x + r.w > right ? right - r.x : r.w;
+		if (r.w > 0)
+			item_block(v, b->item, r);
+		if (b->arrow)
+			arrow_x = draw_arrow(v, b, r.x, s->r.y - 1, arrow_x);
+	}
+	int middle = s->r.y + (s->r.h - 1) / 2, count_x = s->r.x + s->r.w + 1;
+	if (l->block[s->first].group < 0)
+		grid_str(g, s->r.x, middle, -1, LOOK_DIM, "empty");
+	if (s->hidden && count_x < right)
+		overflow_count(g, count_x, middle, right - count_x, s->hidden, "");
+	else if (s->hidden || s->r.x + s->r.w > right)
+		grid_mark_cut(g, right - 1, middle);
+}
+
+void picture_levels(const struct picture_view *v, struct rect r)
+{
+	struct grid *g = v->grid;
+	struct levels_layout *l = levels_layout(v, r);
+	for (int i = 0; i < l->shelves; i++) {
+		const struct levels_shelf *s = &l->shelf[i];
+		bool begins_row = i == 0 || s[-1].row != s->row;
+		if (s->rule && begins_row && i > 0)
+			grid_fill(g, (struct rect){ r.x, s->r.y - 1, r.w, 1 }, LOOK_DIM, grid_glyph(g, GLYPH_LIGHT));
+		if (begins_row)
+			draw_row_name(v, &l->row[s->row], (struct rect){ r.x, s->r.y, l->name_w - 2, s->r.h });
+		draw_shelf(v, l, s, r);
+	}
+	if (l->hidden_rows)
+		overflow_count(g, r.x, r.y + r.h - 1, r.w, l->hidden_rows, l->hidden_rows > 1 ? "rows" : "row");
+	free(l);
+}
