@@ -24,9 +24,10 @@ from typing import Any, NamedTuple
 SOLUTIONS = pathlib.Path(__file__).resolve().parents[3] / "solutions"
 
 
-def reference(lab: str) -> ModuleType:
-    """Imports a lab's Python reference. It is found by its path, because the demo node has the same file name."""
-    path = next((SOLUTIONS / lab / "python").glob(lab.replace("-", "[-_]") + ".py"))
+def reference(lab: str, name: str = "") -> ModuleType:
+    """Imports a lab's Python reference. It is found by its path, because the demo node has the same file name.
+    `name` is that of its module, if it differs from the lab's."""
+    path = next((SOLUTIONS / lab / "python").glob((name or lab).replace("-", "[-_]") + ".py"))
     spec = importlib.util.spec_from_file_location("reference_" + lab.replace("-", "_"), path)
     assert spec and spec.loader
     module = sys.modules[spec.name] = importlib.util.module_from_spec(spec)
