@@ -39,6 +39,8 @@ void script_done(struct demo_script *);
 void script_set_step(struct demo_script *, size_t index, const struct script_step *);
 /* Where step `index` ends. */
 struct script_place script_step_end(const struct demo_script *, size_t index);
+/* Whether the step is the last one, and nothing happens in it. */
+bool script_only_concludes(const struct demo_script *, size_t index);
 /* How long an audience needs to read a caption and its question. */
 int script_reading_ms(const char *caption, const char *question);
 /* Owned. */

@@ -32,3 +32,16 @@ int store_amend(const char *path, const struct store_pair *pairs, size_t n, uint
 	free(plain);
 	return rc;
 }
+
+int store_copy(const char *from, const char *to, struct err *e)
+{
+	char *plain = store_plain_path(from), *plain_to = store_plain_path(to);
+	sqlite3 *db = NULL;
+	bool ok = sqlite3_open_v2(plain, &db, SQLITE_OPEN_READONLY, NULL) == SQLITE_OK &&
+		run_and_free(db, sqlite3_mprintf("VACUUM INTO %Q", plain_to));
+	int rc = ok ? 0 : err_set(e, "cannot write %s: %s", to, sqlite3_errmsg(db));
+	sqlite3_close(db);
+	free(plain);
+	free(plain_to);
+	return rc;
+}

@@ -47,6 +47,7 @@ static void begin(struct stage *s)
 	s->scenario = scenario_load(DLAB_TESTS "/../stages/04-consensus/raft/split-brain.scenario", &(struct err){ "" });
 	assert_non_null(s->scenario);
 	demo_begin(&s->run, s->scenario, hear, s);
+	demo_go(&s->run);
 	for (int n = 0; n < 5; n++)
 		s->run.facts.node[n].life = LIFE_UP;
 	elect(s, 0, 1);

@@ -19,10 +19,10 @@
 #include "debugger.h"
 #include "demo_cluster.h"
 #include "demo_place.h"
-#include "demo_review.h"
-#include "demo_view.h"
+#include "demo_session.h"
 #include "live.h"
 #include "out_of_memory.h"
+#include "presenter.h"
 #include "rows.h"
 #include "runfile.h"
 #include "scenario_files.h"
@@ -38,13 +38,13 @@ struct app {
 	int signals; /* signalfd */
 	int64_t drawn_ns, ticked_ns;
 	bool dirty;
+	bool was_idle; /* nothing moved while the loop waited, so that time is not played */
 	struct live *live; /* owned; NULL: none */
+	char *store;       /* owned; the file of that run */
 	int stores;        /* live runs so far */
 	struct locked_folder fallback; /* for their files, in a read-only workspace */
-	struct demo_run demo; /* while demo.demo is not NULL */
-	struct demo_review review;
+	struct presenter presenter;
 	struct demo_list demos; /* read when the first one is asked for */
-	int64_t demo_began_ns;
 	pid_t test;        /* `dlab test`, while it runs */
 	FILE *test_words;  /* owned; what it says */
 	off_t test_read;   /* so much of it is in dash.tested */
@@ -74,6 +74,17 @@ static bool is_sim(char *const *words)
 	return false;
 }
 
+/* The file of a demo's run keeps its captions. Without them it is still a run, so a failure is not reported. */
+static void stop_live(struct app *a)
+{
+	struct err ignored;
+	bool was_live = a->live;
+	live_stop(a->live);
+	a->live = a->presenter.live = NULL;
+	if (was_live && a->presenter.run.demo)
+		demo_store_script(&a->presenter.run, a->store, &ignored);
+}
+
 /* words: the arguments of `dlab run`, without its name. */
 static int go_live(struct app *a, struct dash *d, char *const *words, const char *cwd, int64_t t_ns, struct err *e)
 {
@@ -94,11 +105,10 @@ static int go_live(struct app *a, struct dash *d, char *const *words, const char
 	struct live *l = live_start(&(struct live_spec){ .argv = argv, .cwd = cwd, .store = path, .sim = sim }, e);
 	int rc = l ? dash_open(d, path, e) : -1;
 	if (rc == 0) {
-		live_stop(a->live);
+		stop_live(a);
 		a->live = l;
-		a->demo.demo = NULL;
-		a->review.active = false;
-		d->narration = (struct narration){ 0 };
+		free(a->store);
+		a->store = xstrdup(path);
 		live_set_granted(l, t_ns);
 		d->live = true;
 		d->live_sim = sim;
@@ -116,53 +126,10 @@ static int send_line(void *ctx, const char *line, struct err *e)
 	struct app *a = ctx;
 	if (!a->live)
 		return err_set(e, "there is no live run");
-	return live_send(a->live, line, e);
+	return presenter_allows(&a->presenter, line) ? live_send(a->live, line, e) : 0;
 }
 
 /* --- demos --- */
-
-static int demo_line(void *ctx, const char *line)
-{
-	struct err ignored;
-	return send_line(ctx, line, &ignored);
-}
-
-static void narrate(struct app *a)
-{
-	struct dash *d = &a->dash;
-	const struct demo_run *r = &a->demo;
-	int before = d->narration.step;
-	d->narration = (struct narration){ .title = r->demo->title, .say = r->say, .gate = demo_gate(r), .step = r->step + 1,
-		.steps = (int)r->demo->steps_n };
-	review_record(&a->review, r, d);
-	demo_switch_view(d, r->demo, before, d->narration.step);
-	if (before != d->narration.step)
-		demo_place_write(r->demo, r->step, r->notes);
-	d->playing = demo_plays(r);
-	d->follow = d->playing && !d->live_sim;
-	a->dirty = true;
-}
-
-/* What was done in a scene where it stands belongs to it: it goes on in the fork, which has the same past. Who
- * went back further has undone what it told, so it begins again. */
-static void go_on_with(struct app *a, const struct demo_run *scene, double speed)
-{
-	a->demo = *scene;
-	a->dash.speed = speed;
-	narrate(a);
-	a->dash.follow = true; /* to the place of the fork; the scene's next step lets time pass */
-}
-
-static void begin_demo(struct app *a, const struct scenario *demo)
-{
-	demo_end(&a->demo);
-	review_done(&a->review);
-	demo_begin(&a->demo, demo, demo_line, a);
-	a->demo_began_ns = clock_ns();
-	a->dash.speed = a->dash.live_sim ? demo->speed : 1;
-	a->dash.follow = false;
-	narrate(a);
-}
 
 static int fork_run(void *ctx, struct dash *d, int64_t t_ns, struct err *e)
 {
@@ -172,20 +139,22 @@ static int fork_run(void *ctx, struct dash *d, int64_t t_ns, struct err *e)
 	char *words[] = { from, path, at, seconds, NULL };
 	enum view view = d->view;
 	struct app *a = ctx;
-	const struct demo_run scene = a->demo;
-	bool told = scene.seen <= d->at;
-	double speed = d->speed;
-	int rc = go_live(a, d, words, NULL, t_ns, e);
-	if (rc == 0 && scene.demo && told)
-		go_on_with(a, &scene, speed);
-	else if (rc == 0 && scene.demo)
-		begin_demo(a, scene.demo);
+	uint64_t seq = d->at;
+	int rc = presenter_replays(&a->presenter) ? err_set(e, "a recorded demo cannot be changed") :
+		go_live(a, d, words, NULL, t_ns, e);
 	if (rc == 0) {
+		presenter_forked(&a->presenter, a->live, seq);
 		d->view = view;
 		d->row = GRID_MAX;
 	}
 	free(path);
 	return rc;
+}
+
+/* What is live here is not lost for a stored run. */
+static int need_room(const struct app *a, struct err *e)
+{
+	return a->live ? err_set(e, "a live run is in progress; stop it with q first") : 0;
 }
 
 static int play_scene(void *ctx, const char *lab, struct err *e)
@@ -197,48 +166,26 @@ static int play_scene(void *ctx, const char *lab, struct err *e)
 	const struct scenario *scene = demo_list_of_lab(&a->demos, lab);
 	if (!scene)
 		return err_set(e, "there is no demo for %s yet", lab);
+	char *recording = demo_recording(scene);
+	if (recording) {
+		int opened = need_room(a, e) != 0 ? -1 : presenter_replay(&a->presenter, recording, e);
+		free(recording);
+		return opened;
+	}
 	int rc = demo_cluster_init(&cluster, scene, "sim", (uint64_t)scene->seed, NULL, e);
 	if (rc == 0)
 		rc = go_live(a, &a->dash, cluster.words, cluster.cwd, 0, e);
 	if (rc == 0) {
 		a->dash.view = VIEW_CLUSTER;
-		begin_demo(a, scene);
+		presenter_begin(&a->presenter, scene, a->live);
 	}
 	demo_cluster_done(&cluster);
 	return rc;
 }
 
-/* Forward also lets time go on that somebody has stopped. */
 static void demo_key(void *ctx, int step)
 {
-	struct app *a = ctx;
-	bool reviewed = a->review.active;
-	if (step < 0 || reviewed)
-		review_move(&a->review, &a->demo, &a->dash, step);
-	else
-		demo_go(&a->demo);
-	if (!a->review.active && (step > 0 || reviewed))
-		narrate(a);
-}
-
-/* What the audience has seen is what counts: up to the playhead. Where time is real, it passes without events,
- * too. */
-static void see_demo(struct app *a)
-{
-	struct dash *d = &a->dash;
-	int64_t now = d->live_sim ? d->t_ns : clock_ns() - a->demo_began_ns;
-	if (!a->demo.demo || !a->live)
-		return;
-	if (a->review.active) {
-		review_follow(&a->review, &a->demo, d);
-		if (!a->review.active)
-			narrate(a);
-		return;
-	}
-	if (d->live_sim && a->demo.step == 0 && d->t_ns == 0) /* nodes start in no time: then what they show is there */
-		dash_goto(d, source_seek(d->source, 0));
-	if (demo_see(&a->demo, d->source, d->live_sim ? d->at : source_count(d->source), now))
-		narrate(a);
+	presenter_key(&((struct app *)ctx)->presenter, step);
 }
 
 /* On sim the run is let go a little further than the playhead, so that it is never waited for. */
@@ -250,38 +197,27 @@ static void drive(struct app *a, int64_t dt_ns)
 	if (live_over(a->live)) {
 		const char *words = live_words(a->live);
 		dash_say(d, *words, "%s", *words ? words : "the live run has ended");
-		live_stop(a->live);
-		a->live = NULL;
+		stop_live(a);
 		d->live = false;
 		a->dirty = true;
 		return;
 	}
-	if (!d->live_sim)
+	if (!d->live_sim || presenter_sets_time(&a->presenter))
 		return;
 	if (source_reached_ns(d->source) > live_granted_ns(a->live)) /* it has begun, or was stepped */
 		live_set_granted(a->live, source_reached_ns(d->source));
-	int64_t ahead_ns = d->t_ns + 2 * (int64_t)((double)dt_ns * d->speed);
-	if (d->playing && a->demo.demo)
-		demo_grant_time(&a->demo, a->live, ahead_ns);
-	else if (d->playing)
-		live_time(a->live, ahead_ns);
+	if (d->playing)
+		live_time(a->live, d->t_ns + 2 * (int64_t)((double)dt_ns * d->speed));
 }
 
 /* --- what the dashboard may ask of the world --- */
-
-/* What is live here is not lost for a stored run. */
-static int need_room(const struct app *a, struct err *e)
-{
-	return a->live ? err_set(e, "a live run is in progress; stop it with q first") : 0;
-}
 
 /* Nothing of a run that is left behind may be used any more, so a scene about it is over. */
 static int show_stored(struct app *a, const char *path, struct err *e)
 {
 	if (need_room(a, e) != 0 || dash_open(&a->dash, path, e) != 0)
 		return -1;
-	demo_end(&a->demo);
-	a->dash.narration = (struct narration){ 0 };
+	presenter_end(&a->presenter);
 	return 0;
 }
 
@@ -526,7 +462,7 @@ static void take_signals(struct app *a)
 static int wait_ms(const struct app *a)
 {
 	const struct dash *d = &a->dash;
-	bool moves = d->source && (d->playing || d->live || d->survey.seen < source_count(d->source));
+	bool moves = d->source && (d->playing || d->live || d->automatic || d->survey.seen < source_count(d->source));
 	if (a->dirty || moves) {
 		int64_t last = a->dirty ? a->drawn_ns : a->ticked_ns; /* what moves may have nothing new to draw for long */
 		int64_t left = FRAME_MS - (clock_ns() - last) / NS_PER_MS;
@@ -537,11 +473,9 @@ static int wait_ms(const struct app *a)
 
 static void tick(struct app *a)
 {
-	int64_t now = clock_ns();
-	drive(a, now - a->ticked_ns);
-	if (dash_tick(&a->dash, now - a->ticked_ns))
-		a->dirty = true;
-	see_demo(a);
+	int64_t now = clock_ns(), dt_ns = a->was_idle ? 0 : now - a->ticked_ns;
+	drive(a, dt_ns);
+	a->dirty |= presenter_tick(&a->presenter, dt_ns);
 	look_at_test(a);
 	a->ticked_ns = now;
 }
@@ -552,7 +486,9 @@ static void loop(struct app *a)
 	a->dirty = true;
 	while (!a->dash.quit) {
 		struct pollfd fds[] = { { .fd = STDIN_FILENO, .events = POLLIN }, { .fd = a->signals, .events = POLLIN } };
-		if (poll(fds, ARRAY_LEN(fds), wait_ms(a)) < 0 && errno != EINTR)
+		int wait = wait_ms(a);
+		a->was_idle = wait < 0 || wait >= WAITING_MS;
+		if (poll(fds, ARRAY_LEN(fds), wait) < 0 && errno != EINTR)
 			return;
 		if (fds[0].revents & (POLLHUP | POLLERR)) /* the terminal is gone */
 			return;
@@ -582,6 +518,8 @@ static int show(const struct app_spec *spec, struct err *e)
 	if (a.signals < 0)
 		return -1;
 	dash_init(&a.dash, rows_ascii());
+	a.presenter.dash = &a.dash;
+	a.dash.automatic = spec->automatic;
 	a.dash.verbs = (struct verbs){ .ctx = &a, .open = open_run, .write = write_screen, .copy = copy,
 		.save = save_scenario, .debug = debug_event,
 		.send = send_line, .fork = fork_run, .demo = demo_key, .test = test_lab, .scene = play_scene };
@@ -596,7 +534,9 @@ static int show(const struct app_spec *spec, struct err *e)
 			home_choose(&a.dash.home, lab);
 	}
 	if (rc == 0 && spec->demo)
-		begin_demo(&a, spec->demo);
+		presenter_begin(&a.presenter, spec->demo, a.live);
+	if (rc == 0 && spec->recording)
+		rc = presenter_replay(&a.presenter, spec->recording, e);
 	if (rc == 0 && spec->test)
 		rc = start_test(&a, spec->test, e);
 	a.term = rc == 0 ? term_open(e) : NULL;
@@ -604,14 +544,12 @@ static int show(const struct app_spec *spec, struct err *e)
 		loop(&a);
 		term_close(a.term);
 	}
-	live_stop(a.live);
-	demo_end(&a.demo);
-	review_done(&a.review);
+	stop_live(&a);
+	presenter_end(&a.presenter);
+	free(a.store);
 	demo_list_close(&a.demos);
 	end_test(&a);
 	rc = a.term ? a.test_status : -1;
-	if (spec->demo)
-		demo_place_clear();
 	grid_done(&a.grid);
 	dash_done(&a.dash);
 	locked_folder_close(&a.fallback);

@@ -14,6 +14,8 @@ struct app_spec {
 	char *const *live;     /* borrowed; arguments of `dlab run` for a live run; NULL: none */
 	const char *cwd;       /* borrowed; where the live run starts; NULL: here */
 	const struct scenario *demo; /* borrowed; what is shown with the live run; NULL: nothing */
+	const char *recording; /* borrowed; the run file of a demo to play; NULL: none */
+	bool automatic;        /* the demo continues without keys */
 	char *const *test;     /* borrowed; arguments of `dlab test`, whose runs are followed; NULL: none */
 };
 

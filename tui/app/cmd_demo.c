@@ -6,27 +6,22 @@
 
 #include "app.h"
 #include "cmd.h"
-#include "demo.h"
-#include "demo_cluster.h"
 #include "demo_place.h"
+#include "demo_session.h"
+#include "demo_transcript.h"
 #include "files.h"
-#include "live.h"
 #include "record.h"
-#include "rows.h"
 #include "scenario_files.h"
-#include "text.h"
-#include "workspace.h"
 
 extern const struct command cmd_demo;
 
-enum { CHUNK_MS = 20, LOOK_MS = 10, CHUNK_LOOK_MS = 1, NOTES_LOOK_MS = 200, PLAIN_WIDTH = 160 };
+enum { NOTES_LOOK_MS = 200 };
 
 struct options {
 	const char *fabric;
 	int64_t seed; /* -1: the scenario's */
-	bool plain, notes;
-	const char *record;
-	int w, h;
+	bool plain, notes, automatic, check;
+	struct record_spec record;
 };
 
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
@@ -35,13 +30,19 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	if (strcmp(o->name, "seed") == 0)
 		return cmd_number(&cmd_demo, o->name, value, 0, INT64_MAX, &x->seed);
 	if (strcmp(o->name, "size") == 0)
-		return still_parse_size(&cmd_demo, value, &x->w, &x->h);
+		return still_parse_size(&cmd_demo, value, &x->record.w, &x->record.h);
+	if (strcmp(o->name, "step") == 0)
+		return cmd_number(&cmd_demo, o->name, value, 1, INT32_MAX, &x->record.step);
 	if (strcmp(o->name, "fabric") == 0)
 		x->fabric = value;
 	else if (strcmp(o->name, "record") == 0)
-		x->record = value;
+		x->record.file = value;
 	else if (strcmp(o->name, "plain") == 0)
 		x->plain = true;
+	else if (strcmp(o->name, "auto") == 0)
+		x->automatic = true;
+	else if (strcmp(o->name, "check") == 0)
+		x->check = true;
 	else
 		x->notes = true;
 	return 0;
@@ -53,157 +54,6 @@ static int list(const struct demo_list *demos)
 		printf("  %-20s %s\n", demos->demo[i]->name, demos->demo[i]->summary);
 	printf("`dlab demo NAME` plays a demo; `dlab demo --notes` in a second terminal shows the speaker's notes.\n");
 	return *demos->problem.text ? cmd_world(&demos->problem) : EXIT_PASSED;
-}
-
-/* --- lines instead of a screen --- */
-
-struct plain {
-	struct demo_run run;
-	struct live *live;
-	struct source *source;
-	struct rows rows;
-	struct style style;
-	struct buf line;
-	uint64_t printed;
-	int step;
-	enum demo_phase phase; /* that was told */
-};
-
-static int send_line(void *ctx, const char *line)
-{
-	struct plain *p = ctx;
-	struct err ignored;
-	printf("> %s\n", line);
-	return live_send(p->live, line, &ignored);
-}
-
-static void print_rows(struct plain *p)
-{
-	for (; p->printed < source_count(p->source); p->printed++) {
-		const struct event *e = source_at(p->source, p->printed + 1);
-		if (!e)
-			return;
-		if (!rows_hides(&p->rows, e) && e->kind != EVENT_TIMER && e->kind != EVENT_NOTE) {
-			p->line.n = 0;
-			rows_print(&p->line, &p->rows, e, false);
-			fwrite(p->line.s, 1, p->line.n, stdout);
-		}
-		if (e->kind != EVENT_STATE)
-			rows_see(&p->rows, e);
-	}
-}
-
-/* At a gate: an empty line goes on, any other is for the run. False when nobody is there. */
-static bool hear_teacher(struct plain *p)
-{
-	char *line = NULL;
-	size_t room = 0;
-	ssize_t n;
-	while ((n = getline(&line, &room, stdin)) > 1) {
-		line[n - (line[n - 1] == '\n')] = '\0';
-		send_line(p, line);
-	}
-	free(line);
-	return n == 1;
-}
-
-static void tell(struct plain *p)
-{
-	const char *gate = demo_gate(&p->run);
-	if (p->step != p->run.step) {
-		printf("\n%d of %zu: %s\n", p->run.step + 1, p->run.demo->steps_n, p->run.say);
-		demo_place_write(p->run.demo, p->run.step, p->run.notes);
-	}
-	p->step = p->run.step;
-	if (gate)
-		printf("%s\n", gate);
-	fflush(stdout);
-	p->phase = p->run.phase;
-	if (gate && p->run.phase != DEMO_OVER && (hear_teacher(p) || p->run.phase == DEMO_SAYING))
-		demo_go(&p->run);
-}
-
-/* On sim, until the file shows all of the time that was granted: what a scene does then happens at the same moment
- * whenever it is played, on a busy machine too. A file tells nobody that it grows. */
-static void catch_up(struct plain *p)
-{
-	while (!live_over(p->live) && source_reached_ns(p->source) < live_granted_ns(p->live)) {
-		poll(NULL, 0, CHUNK_LOOK_MS);
-		source_refresh(p->source);
-	}
-	live_set_granted(p->live, source_reached_ns(p->source));
-}
-
-static void let_time_pass(struct plain *p, bool sim)
-{
-	if (sim) {
-		demo_grant_time(&p->run, p->live, live_granted_ns(p->live) + CHUNK_MS * NS_PER_MS);
-		catch_up(p);
-	} else {
-		poll(NULL, 0, LOOK_MS);
-		source_refresh(p->source);
-	}
-}
-
-static void play_scene(struct plain *p, bool sim)
-{
-	int64_t began = clock_ns();
-	if (sim)
-		catch_up(p); /* with where it begins */
-	while (!live_over(p->live)) {
-		print_rows(p);
-		int64_t now = sim ? live_granted_ns(p->live) : clock_ns() - began;
-		if (demo_see(&p->run, p->source, source_count(p->source), now) || p->step != p->run.step || p->phase != p->run.phase)
-			tell(p);
-		if (p->phase == DEMO_OVER || demo_has_failed(&p->run))
-			break;
-		let_time_pass(p, sim);
-	}
-}
-
-/* The scene's end; or why the run ended before. */
-static int end_of(struct plain *p, struct err *e)
-{
-	if (p->run.phase == DEMO_OVER)
-		return EXIT_PASSED;
-	if (demo_has_failed(&p->run)) {
-		demo_explain_failure(&p->run, e);
-		fflush(stdout);
-		fprintf(stderr, "dlab demo: %s\n", e->text);
-		return EXIT_FAILED;
-	}
-	const char *words = live_words(p->live);
-	return err_set(e, "%s", *words ? words : "the run ended before the demo finished");
-}
-
-static int play_plain(const struct scenario *d, const struct demo_cluster *cluster, bool sim, struct err *e)
-{
-	static char dlab[] = "dlab", run[] = "run", store[] = "--store";
-	struct locked_folder fallback = { 0 };
-	char *path = demo_store(&fallback, e), *head[] = { dlab, run, store, path };
-	char **argv = xcalloc(ARRAY_LEN(head) + cluster->words_n + 1, sizeof *argv);
-	memcpy(argv, head, sizeof head);
-	memcpy(argv + ARRAY_LEN(head), cluster->words, cluster->words_n * sizeof *argv);
-	struct plain p = { .style = style_of(stdout), .step = -1 };
-	const struct live_spec spec = { .argv = argv, .cwd = cluster->cwd, .store = path, .sim = sim };
-	p.live = path ? live_start(&spec, e) : NULL;
-	p.source = p.live ? source_open(path, e) : NULL;
-	if (p.source) {
-		rows_init_with(&p.rows, source_lanes(p.source), &p.style,
-			&(struct rows_plan){ .width = PLAIN_WIDTH, .last_seq = 9999 }, source_sent_of, p.source);
-		demo_begin(&p.run, d, send_line, &p);
-		play_scene(&p, sim);
-	}
-	int rc = p.source ? end_of(&p, e) : -1;
-	source_close(p.source);
-	live_stop(p.live);
-	demo_end(&p.run);
-	demo_place_clear();
-	locked_folder_close(&fallback);
-	buf_done(&p.line);
-	free(argv);
-	free(path);
-	return rc;
 }
 
 /* --- the speaker's notes --- */
@@ -244,11 +94,33 @@ static int all_notes(const struct scenario *d)
 	return EXIT_PASSED;
 }
 
-static int record(const struct scenario *d, const struct demo_cluster *cluster, const struct options *o, struct err *e)
+/* --- playing --- */
+
+static int exit_status(int rc, const struct err *e)
 {
-	int rc = record_demo(&(struct record_spec){ d, cluster, o->record, o->w, o->h }, e);
-	if (rc == EXIT_FAILED)
+	fflush(stdout);
+	if (rc == EXIT_FAILED && *e->text)
 		fprintf(stderr, "dlab demo: %s\n", e->text);
+	return rc < 0 ? cmd_world(e) : rc;
+}
+
+static bool is_sim(const struct options *o)
+{
+	return strcmp(o->fabric, "sim") == 0;
+}
+
+static int play_without_screen(const struct scenario *d, const struct demo_cluster *cluster, const struct options *o,
+	struct err *e)
+{
+	struct demo_session s;
+	int rc = session_open(&s, d, cluster, is_sim(o), e);
+	if (rc == 0)
+		rc = o->record.file || o->check ? session_play_all(&s, o->check, e) : transcript_of_session(&s, o->automatic, e);
+	if (rc == EXIT_PASSED && o->record.file)
+		rc = record_demo(s.path, &o->record, e);
+	else if (rc == EXIT_PASSED && o->check)
+		printf("%s: the conditions of each caption hold when it appears\n", d->name);
+	session_close(&s);
 	return rc;
 }
 
@@ -256,21 +128,42 @@ static int play(const struct scenario *d, const struct options *o, char *const *
 {
 	struct err e = { "" };
 	struct demo_cluster cluster;
-	if (strcmp(o->fabric, "sim") != 0 && strcmp(o->fabric, "proc") != 0 && strcmp(o->fabric, "docker") != 0)
-		return cmd_usage(&cmd_demo, "there is no fabric \"%s\": sim, proc or docker", o->fabric);
-	if (o->record && (o->notes || o->plain || strcmp(o->fabric, "sim") != 0))
-		return cmd_usage(&cmd_demo, "--record works only on sim, and not with --plain or --notes");
 	if (o->notes)
 		return all_notes(d);
 	int rc = demo_cluster_init(&cluster, d, o->fabric, (uint64_t)(o->seed < 0 ? d->seed : o->seed), command, &e);
-	if (rc == 0 && o->record)
-		rc = record(d, &cluster, o, &e);
-	else if (rc == 0 && (o->plain || !app_can_draw()))
-		rc = play_plain(d, &cluster, strcmp(o->fabric, "sim") == 0, &e);
+	if (rc == 0 && (o->record.file || o->check || o->plain || !app_can_draw()))
+		rc = play_without_screen(d, &cluster, o, &e);
 	else if (rc == 0)
-		rc = app_run(&(struct app_spec){ .view = VIEW_CLUSTER, .live = cluster.words, .cwd = cluster.cwd, .demo = d }, &e);
+		rc = app_run(&(struct app_spec){ .view = VIEW_CLUSTER, .live = cluster.words, .cwd = cluster.cwd, .demo = d,
+			.automatic = o->automatic }, &e);
 	demo_cluster_done(&cluster);
-	return rc < 0 ? cmd_world(&e) : rc;
+	return exit_status(rc, &e);
+}
+
+static int play_recording(const char *path, const struct options *o)
+{
+	struct err e = { "" };
+	if (o->record.file)
+		return exit_status(record_demo(path, &o->record, &e), &e);
+	if (o->plain || !app_can_draw())
+		return exit_status(transcript_of_recording(path, o->automatic, &e), &e);
+	return exit_status(app_run(&(struct app_spec){ .view = -1, .recording = path, .automatic = o->automatic }, &e), &e);
+}
+
+/* Whether the options ask for more than a recording has. `seed` is the recording's, or -1. */
+static bool needs_nodes(const struct options *o, const struct cmd_words *words, int64_t seed)
+{
+	return !is_sim(o) || o->check || o->notes || words->after || (o->seed >= 0 && o->seed != seed);
+}
+
+static int play_bundled(const struct scenario *d, const struct options *o, const struct cmd_words *words)
+{
+	char *recording = o->notes || words->after ? NULL : demo_recording(d);
+	int rc = !recording ? play(d, o, words->after) : !needs_nodes(o, words, d->seed) ? play_recording(recording, o) :
+		cmd_world(&(struct err){ "this installation has no reference solutions, so demos play from recordings; "
+			"omit --seed, --fabric and --check, or give your own node after --" });
+	free(recording);
+	return rc;
 }
 
 static int play_named(const struct demo_list *demos, const struct options *o, const struct cmd_words *words)
@@ -279,19 +172,35 @@ static int play_named(const struct demo_list *demos, const struct options *o, co
 	const char *name = words->word[0];
 	const struct scenario *bundled = demo_list_find(demos, name);
 	if (bundled)
-		return play(bundled, o, words->after);
+		return play_bundled(bundled, o, words);
 	if (!strpbrk(name, "./") && (!file_exists(name) || file_is_folder(name)))
 		return *demos->problem.text ? cmd_world(&demos->problem) :
 			cmd_usage(&cmd_demo, "there is no demo \"%s\"; `dlab demo` lists them", name);
+	if (record_is_run_file(name))
+		return !needs_nodes(o, words, -1) ? play_recording(name, o) :
+			cmd_usage(&cmd_demo, "a recording takes no --seed, --fabric, --check, --notes or command");
 	struct scenario *own = scenario_load(name, &e);
 	int rc = own ? play(own, o, words->after) : cmd_usage(&cmd_demo, "%s", e.text);
 	scenario_free(own);
 	return rc;
 }
 
+static int check_options(const struct options *o)
+{
+	if (!is_sim(o) && strcmp(o->fabric, "proc") != 0 && strcmp(o->fabric, "docker") != 0)
+		return cmd_usage(&cmd_demo, "there is no fabric \"%s\": sim, proc or docker", o->fabric);
+	if (o->record.file && (o->notes || o->plain || !is_sim(o)))
+		return cmd_usage(&cmd_demo, "--record works only on sim, and not with --plain or --notes");
+	if (o->record.step && !(o->record.file && record_takes_step(o->record.file)))
+		return cmd_usage(&cmd_demo, "--step needs --record with an SVG or text file");
+	if (o->check && (o->notes || o->plain))
+		return cmd_usage(&cmd_demo, "--check does not work with --plain or --notes");
+	return 0;
+}
+
 static int run(int argc, char **argv)
 {
-	struct options o = { .fabric = "sim", .seed = -1, .w = 100, .h = 30 };
+	struct options o = { .fabric = "sim", .seed = -1, .record = { .w = 100, .h = 30 } };
 	struct cmd_words words;
 	struct demo_list demos;
 	int rc = cmd_parse(&cmd_demo, argc, argv, &words, take_option, &o);
@@ -299,8 +208,10 @@ static int run(int argc, char **argv)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n > 1 || (words.after && !words.n))
 		return cmd_usage(&cmd_demo, "expected at most one demo name or scenario file, before any --");
-	if (words.n == 0 && o.record)
-		return cmd_usage(&cmd_demo, "--record needs a demo name or scenario file");
+	if (words.n == 0 && (o.record.file || o.check))
+		return cmd_usage(&cmd_demo, "--%s needs a demo name or scenario file", o.check ? "check" : "record");
+	if ((rc = check_options(&o)) != 0)
+		return rc;
 	if (words.n == 0 && o.notes)
 		return follow_notes();
 	demo_list_open(&demos);
@@ -314,9 +225,12 @@ static const struct cmd_option options[] = {
 	  .help = "sim (default), proc or docker" },
 	{ .name = "seed", .letter = 's', .value = "N",
 	  .help = "random seed (default: the scenario's, or 1)" },
-	{ .name = "plain", .help = "print text instead of using the dashboard; on a terminal, questions wait for Enter" },
+	{ .name = "plain", .help = "print text instead of using the dashboard; on a terminal, each step waits for Enter" },
+	{ .name = "auto", .help = "continue without keys, after the reading time of each caption" },
+	{ .name = "check", .help = "check that each caption has conditions, and that they hold when it appears" },
 	{ .name = "record", .value = "FILE", .choices = "@files",
-	  .help = "save the demo to FILE, as an animation (.svg) or as a text screen per question; - is stdout" },
+	  .help = "save the demo: an animation (.svg), a run (.db), or a text screen per step; - is stdout" },
+	{ .name = "step", .value = "N", .help = "with --record: only the screen of step N" },
 	{ .name = "size", .value = "WxH", .help = "with --record: columns and rows (default 100x30)" },
 	{ .name = "notes", .help = "show the speaker's notes for NAME, or for the demo running in another terminal" },
 	{ 0 },
@@ -327,11 +241,12 @@ const struct command cmd_demo = {
 	.arguments = "[NAME | FILE] [OPTIONS] [-- COMMAND...]",
 	.summary = "Play a scripted demo for a class",
 	.help = "Without NAME, lists the demos. A demo starts a cluster of the bundled nodes and follows real events.\n"
-		"It pauses at each question until you press PgDn or Right (a presentation clicker works).\n"
+		"It pauses at each step until you press PgDn or Right (a presentation clicker works).\n"
 		"b blanks the screen. All dashboard keys work, so you can crash nodes and partition the network.\n"
 		"If an event that the demo needs does not happen, the caption says so, and PgDn skips it.\n"
-		"FILE is a scenario of your own (see `dlab guide scenarios`). COMMAND replaces the demo's node.\n"
-		"On sim, --plain prints the same lines for the same seed.\n"
+		"FILE is a scenario of your own (see `dlab guide scenarios`) or a recorded run (.db).\n"
+		"COMMAND replaces the demo's node.\n"
+		"On sim, a seed gives the same run in the dashboard, with --plain and in a recording.\n"
 		"Exit status: 0, or 1 if an expected event did not happen in time.",
 	.completes = "@demos @files",
 	.options = options,

@@ -1,137 +1,134 @@
 #include "record.h"
 
-#include <poll.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "animation.h"
 #include "app.h"
-#include "cmd.h"
-#include "demo_place.h"
-#include "demo_view.h"
-#include "live.h"
+#include "demo_frames.h"
+#include "picture.h"
 #include "rows.h"
+#include "store_amend.h"
 
-enum { FRAME_MS = 100, READING_MS = 3500, FRAMES_MAX = 6000 };
+enum { FRAME_MS = 100, FRAMES_MAX = 6000 };
 
 struct recorder {
-	const struct record_spec *spec;
 	struct dash dash;
+	struct demo_script script;
 	struct grid grid;
-	struct demo_run run;
-	struct live *live;
-	struct animation *animation; /* NULL: text */
 	struct buf out;
 };
 
-static int send_line(void *ctx, const char *line)
+static bool ends_with(const char *path, const char *extension)
 {
-	struct err ignored;
-	return live_send(((struct recorder *)ctx)->live, line, &ignored);
+	size_t n = strlen(path), m = strlen(extension);
+	return n > m && strcmp(path + n - m, extension) == 0;
 }
 
-/* Waits until the file has all events of the granted time, and moves the playhead there. */
-static void catch_up(struct recorder *r)
+bool record_is_run_file(const char *path)
 {
-	struct dash *d = &r->dash;
-	while (!live_over(r->live) && source_reached_ns(d->source) < live_granted_ns(r->live)) {
-		poll(NULL, 0, 1); /* nothing signals that a file has grown */
-		source_refresh(d->source);
+	return ends_with(path, ".db");
+}
+
+bool record_takes_step(const char *path)
+{
+	return !record_is_run_file(path);
+}
+
+/* The screen on which a step's caption appears; after the last step, the end. */
+static void draw_step(struct recorder *r, size_t step)
+{
+	if (step == r->script.steps_n || script_only_concludes(&r->script, step))
+		demo_show_end(&r->dash, &r->script);
+	else
+		demo_show_place(&r->dash, &r->script, step, r->script.steps[step].begin);
+	r->dash.narration.keys = NULL;
+	dash_draw(&r->dash, &r->grid);
+}
+
+static size_t count_screens(const struct demo_script *s)
+{
+	return s->steps_n + !script_only_concludes(s, s->steps_n - 1);
+}
+
+static void add_motion(struct recorder *r, struct animation *animation, size_t step, int64_t frame_ns)
+{
+	const struct demo_script *s = &r->script;
+	for (int64_t t = s->steps[step].begin.t_ns + frame_ns; t < script_step_end(s, step).t_ns; t += frame_ns) {
+		demo_show_place(&r->dash, s, step, demo_place_at(&r->dash, s, step, t));
+		dash_draw(&r->dash, &r->grid);
+		animation_add(animation, &r->grid, FRAME_MS);
 	}
-	live_set_granted(r->live, source_reached_ns(d->source));
-	while (survey_go(&d->survey, d->source, NS_PER_S))
-		;
-	dash_goto(d, source_count(d->source));
-	d->t_ns = live_granted_ns(r->live);
 }
 
-static void add_frame(struct recorder *r)
+static int print_animation(struct recorder *r, struct err *e)
 {
-	struct dash *d = &r->dash;
-	const struct demo_run *run = &r->run;
-	demo_switch_view(d, run->demo, d->narration.step, run->step + 1);
-	d->narration = (struct narration){ .title = run->demo->title, .say = run->say, .step = run->step + 1,
-		.gate = run->phase == DEMO_PLAYING ? NULL : demo_gate(run), .steps = (int)run->demo->steps_n };
-	d->playing = demo_plays(run);
-	if (!r->animation && d->playing)
-		return;
-	dash_draw(d, &r->grid);
-	if (!r->animation) {
-		grid_print(&r->out, &r->grid, false);
-		return;
+	const struct demo_script *s = &r->script;
+	int64_t frame_ms = (int64_t)(s->speed * FRAME_MS + 0.5), frame_ns = (frame_ms ? frame_ms : 1) * NS_PER_MS;
+	if (s->end.t_ns / frame_ns > FRAMES_MAX)
+		return err_set(e, "the demo is longer than %d minutes; raise its speed", FRAMES_MAX * FRAME_MS / 60000);
+	struct animation *animation = animation_new();
+	for (size_t step = 0; step < count_screens(s); step++) {
+		draw_step(r, step);
+		const struct narration *n = &r->dash.narration;
+		animation_add(animation, &r->grid, script_reading_ms(step < s->steps_n ? n->say : "", n->gate));
+		if (step <= s->steps_n / 2)
+			animation_set_poster(animation);
+		if (step < s->steps_n)
+			add_motion(r, animation, step, frame_ns);
 	}
-	animation_add(r->animation, &r->grid, d->playing ? FRAME_MS : READING_MS);
-	if (!d->playing && (size_t)run->step <= run->demo->steps_n / 2)
-		animation_set_poster(r->animation);
+	animation_print(&r->out, animation, s->title);
+	animation_free(animation);
+	return 0;
 }
 
-static int play(struct recorder *r, struct err *e)
+static int print_screens(struct recorder *r, const struct record_spec *spec, struct err *e)
 {
-	int64_t frame_ms = (int64_t)(r->dash.speed * FRAME_MS + 0.5);
-	catch_up(r);
-	demo_begin(&r->run, r->spec->demo, send_line, r);
-	for (int frames = 0; !live_over(r->live); frames++) {
-		demo_see(&r->run, r->dash.source, r->dash.at, r->dash.t_ns);
-		if (demo_has_failed(&r->run)) {
-			demo_explain_failure(&r->run, e);
-			return EXIT_FAILED;
-		}
-		if (frames == FRAMES_MAX)
-			return err_set(e, "the demo is longer than %d minutes; raise its speed", FRAMES_MAX * FRAME_MS / 60000);
-		add_frame(r);
-		if (r->run.phase == DEMO_OVER)
-			return EXIT_PASSED;
-		if (r->run.phase == DEMO_SAYING)
-			demo_go(&r->run);
-		demo_grant_time(&r->run, r->live, r->dash.t_ns + (frame_ms ? frame_ms : 1) * NS_PER_MS);
-		catch_up(r);
+	if ((size_t)spec->step > r->script.steps_n)
+		return err_set(e, "there is no step %lld: the demo has %zu", (long long)spec->step, r->script.steps_n);
+	if (!spec->step && still_is_picture(spec->file))
+		return print_animation(r, e);
+	size_t first = spec->step ? (size_t)spec->step - 1 : 0, end = spec->step ? first + 1 : count_screens(&r->script);
+	for (size_t step = first; step < end; step++) {
+		draw_step(r, step);
+		if (still_is_picture(spec->file))
+			picture_print(&r->out, &r->grid, r->script.title);
+		else
+			grid_print(&r->out, &r->grid, false);
 	}
-	const char *words = live_words(r->live);
-	return err_set(e, "%s", *words ? words : "the run ended before the demo finished");
+	return 0;
 }
 
-static struct live *start_run(const struct demo_cluster *cluster, char *path, struct err *e)
+/* A recording is meant for other machines, so it does not say where its nodes were. */
+static int save_run(const char *run, const char *file, struct err *e)
 {
-	static char dlab[] = "dlab", run[] = "run", store[] = "--store";
-	char *head[] = { dlab, run, store, path };
-	char **argv = xcalloc(ARRAY_LEN(head) + cluster->words_n + 1, sizeof *argv);
-	memcpy(argv, head, sizeof head);
-	memcpy(argv + ARRAY_LEN(head), cluster->words, cluster->words_n * sizeof *argv);
-	const struct live_spec spec = { .argv = argv, .cwd = cluster->cwd, .store = path, .sim = true };
-	struct live *live = live_start(&spec, e);
-	free(argv);
-	return live;
+	const struct store_pair places[] = { { STORE_COMMAND, slice_of("[]") }, { STORE_CWD, slice_of("") } };
+	char *draft = xasprintf("%s.draft-%ld", file, (long)getpid()), *part = xasprintf("%s.part-%ld", file, (long)getpid());
+	bool made = store_copy(run, draft, e) == 0 && store_amend(draft, places, ARRAY_LEN(places), 0, e) == 0 &&
+		store_copy(draft, part, e) == 0;
+	int rc = !made ? -1 : rename(part, file) == 0 ? 0 : err_errno(e, "cannot write %s", file);
+	unlink(draft);
+	unlink(part);
+	free(draft);
+	free(part);
+	return rc;
 }
 
-int record_demo(const struct record_spec *spec, struct err *e)
+int record_demo(const char *run, const struct record_spec *spec, struct err *e)
 {
 	struct recorder *r = xcalloc(1, sizeof *r);
-	struct locked_folder fallback = { 0 };
-	char *path = demo_store(&fallback, e);
-	r->spec = spec;
-	r->animation = still_is_picture(spec->file) ? animation_new() : NULL;
-	dash_init(&r->dash, rows_ascii() && !r->animation);
+	dash_init(&r->dash, rows_ascii() && !still_is_picture(spec->file));
 	grid_init(&r->grid, spec->w, spec->h, r->dash.ascii);
-	r->live = path ? start_run(spec->cluster, path, e) : NULL;
-	int rc = r->live ? dash_open(&r->dash, path, e) : -1;
-	if (rc == 0) {
-		r->dash.view = VIEW_CLUSTER;
-		r->dash.live = r->dash.live_sim = true;
-		r->dash.speed = spec->demo->speed;
-		rc = play(r, e);
-	}
-	if (rc == EXIT_PASSED && r->animation)
-		animation_print(&r->out, r->animation, spec->demo->title);
-	if (rc == EXIT_PASSED)
-		rc = still_save(spec->file, &r->out, e);
+	int rc = demo_open_recording(&r->dash, &r->script, run, e);
+	if (rc == 0 && record_is_run_file(spec->file))
+		rc = save_run(run, spec->file, e);
+	else if (rc == 0)
+		rc = print_screens(r, spec, e) != 0 ? -1 : still_save(spec->file, &r->out, e);
 	dash_done(&r->dash);
-	live_stop(r->live);
-	demo_end(&r->run);
-	locked_folder_close(&fallback);
-	if (r->animation)
-		animation_free(r->animation);
+	script_done(&r->script);
 	grid_done(&r->grid);
 	buf_done(&r->out);
 	free(r);
-	free(path);
 	return rc;
 }

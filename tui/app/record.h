@@ -1,17 +1,19 @@
-/* record.h - plays a demo on sim without a terminal and saves its screens. The same seed gives the same file. */
+/* record.h - saves a demo that has been played. The same run gives the same file. */
 #ifndef DLAB_RECORD_H
 #define DLAB_RECORD_H
 
-#include "demo_cluster.h"
+#include "base.h"
 
 struct record_spec {
-	const struct scenario *demo;
-	const struct demo_cluster *cluster;
-	const char *file; /* *.svg: an animation. Otherwise text, a screen per question and the last one; "-" is stdout */
+	const char *file; /* *.svg: an animation. *.db: the run. Otherwise text, a screen per step; "-" is stdout */
 	int w, h;
+	int64_t step;     /* only this step's screen, from 1; 0: all */
 };
 
-/* An exit status as commands give it, or -1 and an error. EXIT_FAILED comes with an error too. */
-int record_demo(const struct record_spec *, struct err *);
+/* `run` is a run file with a demo's script. 0, or -1 and an error. */
+int record_demo(const char *run, const struct record_spec *, struct err *);
+/* Both go by the file's name. */
+bool record_is_run_file(const char *path);
+bool record_takes_step(const char *path);
 
 #endif

@@ -2,7 +2,8 @@
 
 #include <stdio.h>
 
-#include "live.h"
+#include "demo_claims.h"
+#include "demo_frames.h"
 #include "run_command.h"
 
 enum { LATE_MS = 3000 };
@@ -30,10 +31,13 @@ static void fill_in(const struct demo_run *r, char out[DEMO_TEXT_MAX], const cha
 static void say(struct demo_run *r, bool missed)
 {
 	const struct scenario_step *step = step_of(r);
-	fill_in(r, r->say, missed ? "Not this time. Normally: " : r->astray ? "Normally: " : "", step->caption, "");
+	bool doubtful = r->astray || claims_broken(r, CLAIMS_OWN);
+	fill_in(r, r->say, missed ? "Not this time. Normally: " : doubtful ? "Normally: " : "", step->caption, "");
 	r->astray |= missed;
 	fill_in(r, r->notes, "", step->note, "");
-	fill_in(r, r->gate, "", step->question ? step->question : "", DEMO_GATE_KEYS);
+	fill_in(r, r->gate, "", step->question ? step->question : "", "");
+	script_set_step(&r->script, (size_t)r->step, &(struct script_step){ .caption = r->say, .question = r->gate,
+		.note = r->notes, .view = step->view, .begin = { r->seen, r->facts.now_ns } });
 }
 
 /* "n2 to follow" */
@@ -103,7 +107,7 @@ static void begin_waiting(struct demo_run *r)
 	r->met_ns = -1;
 	r->cell_was_shown = false;
 	r->waited = true;
-	r->late = false;
+	r->late = r->skip = false;
 }
 
 /* Runs actions until one must wait. False at the end of the step. */
@@ -125,37 +129,61 @@ static bool run_actions(struct demo_run *r)
 
 /* --- steps --- */
 
+/* The expectations at the start of a step are about its caption, so they still see the previous step's replies. */
 static void play(struct demo_run *r)
 {
 	r->phase = DEMO_PLAYING;
 	r->action = step_of(r)->first;
-	facts_forget_replies(&r->facts);
+	while (action_of(r)->kind == ACTION_EXPECT && satisfies(r, &action_of(r)->condition))
+		r->action++;
+	if (action_of(r)->kind != ACTION_EXPECT)
+		facts_forget_replies(&r->facts);
 	run_actions(r);
+}
+
+/* A last step that only sums up needs no key. */
+static bool only_concludes(const struct demo_run *r)
+{
+	const struct scenario_step *step = step_of(r);
+	for (const struct scenario_action *a = r->demo->actions + step->first; a < r->demo->actions + step->end; a++)
+		if (a->kind != ACTION_EXPECT && (a->kind != ACTION_HOLD || a->ns > 0))
+			return false;
+	return r->step > 0 && (size_t)r->step + 1 == r->demo->steps_n && !step->question &&
+		(r->astray || !claims_broken(r, CLAIMS_OWN));
 }
 
 static void enter(struct demo_run *r, int step, bool missed)
 {
+	r->hurry = r->skip = false;
 	if ((size_t)step == r->demo->steps_n) {
 		r->phase = DEMO_OVER;
+		r->script.end = (struct script_place){ r->seen, r->facts.now_ns };
 		return;
 	}
 	r->step = step;
 	say(r, missed);
-	r->phase = DEMO_SAYING;
-	if (!step_of(r)->question)
-		play(r);
+	r->phase = only_concludes(r) ? DEMO_OVER : DEMO_SAYING;
 }
 
 void demo_begin(struct demo_run *r, const struct scenario *d, int (*send)(void *, const char *), void *ctx)
 {
 	*r = (struct demo_run){ .demo = d, .send = send, .ctx = ctx };
 	facts_init(&r->facts, &d->lanes);
+	script_init(&r->script, d->title, d->summary, d->speed);
 	enter(r, 0, false);
+}
+
+void demo_begin_at(struct demo_run *r, struct source *s)
+{
+	r->exact = true;
+	demo_see(r, s, source_count(s), 0);
+	say(r, false);
 }
 
 void demo_end(struct demo_run *r)
 {
 	facts_done(&r->facts);
+	script_done(&r->script);
 	*r = (struct demo_run){ 0 };
 }
 
@@ -169,13 +197,21 @@ static void bind_missing(struct demo_run *r)
 	variables_bind_missing(&r->variables, &r->demo->lanes);
 }
 
+static void skip_step(struct demo_run *r)
+{
+	bind_missing(r);
+	enter(r, r->step + 1, true);
+}
+
 bool demo_go(struct demo_run *r)
 {
 	if (r->phase == DEMO_SAYING) {
 		play(r);
+	} else if (r->phase == DEMO_PLAYING && r->exact && !demo_has_failed(r)) {
+		r->hurry = true;
+		r->skip |= r->late;
 	} else if (r->phase == DEMO_PLAYING && r->late) {
-		bind_missing(r);
-		enter(r, r->step + 1, true);
+		skip_step(r);
 	} else if (r->phase == DEMO_PLAYING) {
 		say_awaited(r); /* who does not want to wait hears for what, and may go on */
 	} else {
@@ -188,7 +224,7 @@ const char *demo_gate(const struct demo_run *r)
 {
 	switch (r->phase) {
 	case DEMO_SAYING: return r->gate;
-	case DEMO_OVER: return "The end. Explore the run, or press q to quit.";
+	case DEMO_OVER: return DEMO_THE_END;
 	default: return r->late ? r->gate : NULL;
 	}
 }
@@ -198,13 +234,9 @@ bool demo_plays(const struct demo_run *r)
 	return r->phase == DEMO_PLAYING;
 }
 
-void demo_grant_time(const struct demo_run *r, struct live *live, int64_t wanted_ns)
+int64_t demo_go_ends_ns(const struct demo_run *r)
 {
-	bool in_go = r->phase == DEMO_PLAYING && action_of(r)->kind == ACTION_GO;
-	if (in_go && wanted_ns >= r->began_ns + action_of(r)->ns)
-		live_time_exactly(live, r->began_ns + action_of(r)->ns);
-	else
-		live_time(live, wanted_ns);
+	return r->phase == DEMO_PLAYING && action_of(r)->kind == ACTION_GO ? r->began_ns + action_of(r)->ns : -1;
 }
 
 /* --- waiting --- */
@@ -289,6 +321,12 @@ static bool look(struct demo_run *r)
 		if (!run_actions(r))
 			enter(r, r->step + 1, false);
 		return true;
+	}
+	if (demo_has_failed(r)) {
+		r->hurry = false;
+		if (r->skip)
+			skip_step(r);
+		return r->phase != DEMO_PLAYING;
 	}
 	if (r->late || !(is_overdue(r, LATE_MS) || is_overdue(r, step_of(r)->timeout_ms)))
 		return false;

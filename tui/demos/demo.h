@@ -1,20 +1,16 @@
 /* demo.h - plays a scenario for a class: what is said, what is done, and which real event it waits for.
  *
- * A scene never pretends: each step ends when its condition holds in the trace. Who teaches may kill and cut as he
- * likes; when the condition does not come, the scene says what it waits for, and goes on without it at a key. The
- * runner has no terminal and no clock: the dashboard and `dlab demo --plain` both call it.
+ * A step shows its caption and waits for a key. Then its actions run, until their conditions hold in the trace. The
+ * presenter may add faults; if a condition then does not hold, the demo says what it waits for, and a key skips the
+ * step. The runner has no terminal and no clock. On sim, demo_clock.h decides when it looks at the run.
  *
- *   SAYING --gate's key, or none--> PLAYING --its last action--> next step ... --> OVER
- *                                      `-- it does not come: the key --' */
+ *   SAYING --key--> PLAYING --its last action--> next step ... --> OVER
+ *                      `-- it does not come: a key --' */
 #ifndef DLAB_DEMO_H
 #define DLAB_DEMO_H
 
 #include "demo_facts.h"
-
-struct live;
-
-/* Ends each question on the screen. */
-#define DEMO_GATE_KEYS "  Press PgDn or Right."
+#include "demo_script.h"
 
 enum { DEMO_TEXT_MAX = 2 * SCENARIO_TEXT_MAX };
 
@@ -33,23 +29,30 @@ struct demo_run {
 	bool late;            /* it should have held by now */
 	bool undisturbed;     /* A was found by `wait leader`, and the scene has made no fault since */
 	bool waited;          /* since the last request */
+	bool exact;           /* on sim, and without commands from the presenter: keys must not change the run */
+	bool hurry;           /* a key was pressed while the step played: show its end without delay */
+	bool skip;            /* the key was for skipping the step, which happens if it times out */
+	bool granted;         /* the run has been given time that the demo has not looked at yet */
 	struct variables variables;
 	char say[DEMO_TEXT_MAX], notes[DEMO_TEXT_MAX], gate[DEMO_TEXT_MAX];
+	struct demo_script script; /* owned; the steps so far */
 	struct demo_facts facts;
 	int (*send)(void *ctx, const char *line); /* to the live run */
 	void *ctx;
 };
 
 void demo_begin(struct demo_run *, const struct scenario *, int (*send)(void *, const char *), void *ctx);
+/* On sim, once the nodes have started: the first caption is about that state, and the run is exact. */
+void demo_begin_at(struct demo_run *, struct source *);
 /* Gives back what it owns. One without a demo owns nothing. */
 void demo_end(struct demo_run *);
-/* The key that goes on: past a gate; while something is awaited, first to hear for what, then without it. False when
- * the scene is over. */
+/* The presenter's key. It starts a step. While one plays, it asks what the step waits for, and then skips it; but an
+ * exact run only hurries. False when the demo is over. */
 bool demo_go(struct demo_run *);
 /* Takes in the events up to `seq`, then looks at the step: what it does next meets the nodes as they are now.
  * True when the demo has moved on, or its words have changed. */
 bool demo_see(struct demo_run *, struct source *, uint64_t seq, int64_t now_ns);
-/* The gate's words; NULL when none is there now. */
+/* The question ("" for none), a warning or the closing words; NULL while a step plays as planned. */
 const char *demo_gate(const struct demo_run *);
 /* An expectation has failed, or a wait has timed out. */
 bool demo_has_failed(const struct demo_run *);
@@ -57,7 +60,7 @@ bool demo_has_failed(const struct demo_run *);
 int demo_explain_failure(const struct demo_run *, struct err *);
 /* True while time should pass. */
 bool demo_plays(const struct demo_run *);
-/* On sim: lets the run advance towards `wanted_ns`, but so that a `go` ends on time. */
-void demo_grant_time(const struct demo_run *, struct live *, int64_t wanted_ns);
+/* When the `go` that the demo waits for ends; -1 if it waits for none. */
+int64_t demo_go_ends_ns(const struct demo_run *);
 
 #endif

@@ -102,6 +102,21 @@ static int add_node(struct demo_cluster *c, const struct scenario *s, char *cons
 	return !c->cwd ? -1 : s->node ? use_bundled_node(c, s, e) : use_reference(c, s, e);
 }
 
+char *demo_recording(const struct scenario *s)
+{
+	struct err ignored;
+	char *own = s->node ? beside_file(s, s->node) : NULL;
+	bool can_run = own || s->command || reference_check_installed(&ignored) == 0;
+	char *home = can_run ? NULL : dlab_home(&ignored);
+	char *path = home ? xasprintf("%s/recordings/%s.db", home, s->name) : NULL;
+	free(own);
+	free(home);
+	if (path && file_exists(path))
+		return path;
+	free(path);
+	return NULL;
+}
+
 int demo_cluster_init(struct demo_cluster *c, const struct scenario *s, const char *fabric, uint64_t seed,
 	char *const *command, struct err *e)
 {

@@ -21,13 +21,13 @@ static char *in_state(const char *name, struct err *e)
 }
 
 /* By a rename, so that a reader never sees half of it. */
-void demo_place_write(const struct scenario *d, int step, const char *notes)
+void demo_place_write(const struct narration *n, const char *notes)
 {
 	struct err ignored;
 	char *path = in_state("demo.txt", &ignored), *part = in_state("demo.txt.part", &ignored);
 	FILE *f = part ? fopen(part, "w") : NULL;
 	if (f) {
-		fprintf(f, "%s, step %d of %zu\n%s\n", d->title, step + 1, d->steps_n, notes);
+		fprintf(f, "%s, step %d of %d\n%s\n", n->title, n->step, n->steps, notes);
 		if (fclose(f) == 0 && path)
 			rename(part, path);
 	}

@@ -2,11 +2,11 @@
 #ifndef DLAB_DEMO_PLACE_H
 #define DLAB_DEMO_PLACE_H
 
-#include "demo.h"
+#include "dash.h"
 #include "locked_folder.h"
 
 /* A failure is none of the audience's business: the demo goes on. */
-void demo_place_write(const struct scenario *, int step, const char *notes);
+void demo_place_write(const struct narration *, const char *notes);
 void demo_place_clear(void);
 /* Appends what stands there; false when no demo runs. */
 bool demo_place_read(struct buf *);

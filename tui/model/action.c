@@ -114,6 +114,14 @@ static void do_play(struct dash *d, const char *arg)
 		dash_goto(d, 0);
 }
 
+static void do_auto(struct dash *d, const char *arg)
+{
+	(void)arg;
+	d->automatic = d->narration.say && !d->automatic;
+	dash_say(d, !d->narration.say, "%s", !d->narration.say ? "no demo is running" :
+		d->automatic ? "the demo continues by itself" : "the demo waits for a key at each step");
+}
+
 static void do_follow(struct dash *d, const char *arg)
 {
 	(void)arg;
@@ -219,11 +227,12 @@ STEP(do_previous, -1)
 STEP(do_page_down, PAGE)
 STEP(do_page_up, -PAGE)
 
-/* While a demo asks, the key that goes on is its. */
+/* In a demo, this key continues, unless the presenter has paused within a step. */
 static void do_next(struct dash *d, const char *arg)
 {
 	(void)arg;
-	if (d->narration.gate && d->verbs.demo && !d->help && !d->inspector)
+	bool in_demo = d->narration.gate || (d->narration.say && d->playing);
+	if (in_demo && d->verbs.demo && !d->help && !d->inspector && d->view != VIEW_HOME && d->view != VIEW_GUIDE)
 		d->verbs.demo(d->verbs.ctx, 1);
 	else
 		step(d, 1);
@@ -744,6 +753,7 @@ const struct action all_actions[] = {
 	{ "scene", { 'x' }, "x", IN(HOME), "demo", "play a demo for the selected lab", do_scene },
 	{ "slower", { '<' }, "<", RUN_VIEWS, NULL, "halve the playback speed", do_slower },
 	{ "faster", { '>' }, ">", RUN_VIEWS, "speed", "double the playback speed", do_faster },
+	{ "auto", { 'A' }, "A", RUN_VIEWS, NULL, "in a demo, continue without keys", do_auto },
 	{ "follow", { 'F' }, "F", RUN_VIEWS, NULL, "follow the latest event of a live run", do_follow },
 	{ "goto", { 0 }, "", RUN_VIEWS, NULL, "go to an event (123) or a time (1.5s)", do_goto },
 	{ "cluster", { '1' }, "1", ANYWHERE, NULL, "nodes, links and messages in flight", do_cluster },

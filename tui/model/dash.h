@@ -62,8 +62,9 @@ struct verbs {
 
 /* What stands in the demo's box; all borrowed, NULL: no demo. */
 struct narration {
-	const char *title, *say, *gate;
+	const char *title, *say, *gate; /* gate: a question or a warning, or ""; NULL while the step plays */
 	int step, steps;
+	const char *keys; /* how to continue; NULL while the step plays */
 };
 
 /* Which columns of the board are shown when they do not all fit. The view notes what it has drawn. */
@@ -76,6 +77,7 @@ struct board_window {
 struct dash {
 	enum view view, before;     /* before: where Esc goes back to from the guide */
 	bool ascii, presenter, blank;
+	bool automatic;             /* a demo continues by itself, after the reading time of each caption */
 	bool single;                /* one view at a time, even in a wide terminal */
 	bool table;                 /* Cluster: the table, even if the nodes draw pictures */
 	bool mouse;                 /* clicks are ours; else the terminal marks text with them */

@@ -141,7 +141,7 @@ struct live *live_start(const struct live_spec *spec, struct err *e)
 	return l;
 }
 
-int live_send(struct live *l, const char *line, struct err *e)
+int live_queue(struct live *l, const char *line, struct err *e)
 {
 	if (has_ended(l, 0))
 		return err_set(e, "the live run has ended");
@@ -149,8 +149,15 @@ int live_send(struct live *l, const char *line, struct err *e)
 		return err_set(e, "the live run is not reading commands");
 	buf_str(&l->queue, line);
 	buf_char(&l->queue, '\n');
-	push(l);
 	return 0;
+}
+
+int live_send(struct live *l, const char *line, struct err *e)
+{
+	int rc = live_queue(l, line, e);
+	if (rc == 0)
+		push(l);
+	return rc;
 }
 
 int64_t live_granted_ns(const struct live *l)

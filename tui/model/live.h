@@ -20,6 +20,8 @@ struct live;
 struct live *live_start(const struct live_spec *, struct err *);
 /* A line to its stdin; it never waits. -1 and an error when the run is over, or does not read. */
 int live_send(struct live *, const char *line, struct err *);
+/* The same, but the line is written together with the next one, or by live_over. */
+int live_queue(struct live *, const char *line, struct err *);
 /* On sim: lets time pass up to that moment of the run. */
 void live_time(struct live *, int64_t t_ns);
 /* The same without rounding down to whole milliseconds. */

@@ -18,6 +18,7 @@ struct source {
 	char *path;             /* owned */
 	struct store_run *run;  /* owned */
 	uint64_t count, clock;
+	uint64_t hidden;        /* events after `count`, which readers do not see yet */
 	int64_t reached_ns;
 	bool finished, cut_off;
 	unsigned idle;          /* refreshes that found nothing new */
@@ -129,7 +130,7 @@ uint64_t source_count(const struct source *s)
 
 bool source_finished(const struct source *s)
 {
-	return s->finished || s->cut_off;
+	return (s->finished || s->cut_off) && !s->hidden;
 }
 
 bool source_cut_off(const struct source *s)
@@ -218,6 +219,29 @@ uint64_t source_seek(struct source *s, int64_t t_ns)
 			hi = mid - 1;
 	}
 	return lo;
+}
+
+void source_hide_all(struct source *s)
+{
+	if (!source_finished(s))
+		return;
+	s->hidden = s->count;
+	s->count = 0;
+}
+
+void source_reveal(struct source *s, uint64_t seq)
+{
+	uint64_t more = seq <= s->count ? 0 : seq - s->count < s->hidden ? seq - s->count : s->hidden;
+	s->count += more;
+	s->hidden -= more;
+}
+
+uint64_t source_seek_hidden(struct source *s, int64_t t_ns)
+{
+	s->count += s->hidden;
+	uint64_t seq = source_seek(s, t_ns);
+	s->count -= s->hidden;
+	return seq;
 }
 
 struct slice source_type(struct source *s, uint16_t type)

@@ -40,6 +40,12 @@ const struct event *source_sent_of(void *source, const struct event *);
 struct slice source_body(struct source *, const struct event *);
 /* The last event that is not later than t; 0 when none is. */
 uint64_t source_seek(struct source *, int64_t t_ns);
+/* Makes a finished run look like a live one that has no events yet. Call it before anything has read the run. */
+void source_hide_all(struct source *);
+/* Makes the events up to `seq` visible. */
+void source_reveal(struct source *, uint64_t seq);
+/* As source_seek, but among the hidden events too. */
+uint64_t source_seek_hidden(struct source *, int64_t t_ns);
 struct slice source_type(struct source *, uint16_t type);
 /* Value of a key (a static string) of the file's meta; "" when there is none. Borrowed until source_refresh. */
 const char *source_meta(struct source *, const char *key);

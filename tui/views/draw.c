@@ -18,6 +18,8 @@ static void print_status(struct buf *b, struct dash *d)
 		buf_printf(b, "loading %d %%", (int)(100 * d->survey.seen / source_count(s)));
 	else if (d->live)
 		buf_str(b, "LIVE");
+	else if (d->narration.say)
+		buf_str(b, "recorded");
 	else if (*verdict)
 		buf_str(b, verdict);
 	else if (source_cut_off(s))
@@ -87,7 +89,7 @@ static void tabs(struct dash *d, struct grid *g)
 
 static int gate_lines(const struct narration *n, int columns)
 {
-	return n->gate ? grid_count_lines(slice_of(n->gate), columns) : 0;
+	return n->gate && *n->gate ? grid_count_lines(slice_of(n->gate), columns) : 0;
 }
 
 /* The box grows in a narrow window, where its text needs more lines. */
@@ -103,9 +105,12 @@ static void narration(const struct narration *n, struct grid *g, struct rect r)
 	char *head = xasprintf("%s  %d of %d", n->title, n->step, n->steps);
 	grid_fill(g, r, LOOK_PLAIN, ' ');
 	grid_frame(g, r, LOOK_BOLD, head);
+	if (n->keys)
+		grid_printf(g, r.x + r.w - 4 - (int)strlen(n->keys), r.y + r.h - 1, -1, LOOK_PLAIN, " %s ", n->keys);
+	int look = n->gate ? LOOK_BOLD : LOOK_DIM; /* while a step plays, the picture moves on from its caption */
 	int room = r.h - 2, asks = gate_lines(n, r.w - 4) < room / 2 ? gate_lines(n, r.w - 4) : room / 2;
-	grid_wrapped(g, (struct rect){ r.x + 2, r.y + 1, r.w - 4, room - asks }, LOOK_BOLD, slice_of(n->say));
-	if (n->gate)
+	grid_wrapped(g, (struct rect){ r.x + 2, r.y + 1, r.w - 4, room - asks }, look, slice_of(n->say));
+	if (asks)
 		grid_wrapped(g, (struct rect){ r.x + 2, r.y + 1 + room - asks, r.w - 4, asks }, LOOK_YELLOW, slice_of(n->gate));
 	free(head);
 }

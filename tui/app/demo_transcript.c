@@ -1,0 +1,163 @@
+#include "demo_transcript.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "demo_frames.h"
+#include "demo_place.h"
+#include "rows.h"
+#include "text.h"
+
+enum { WIDTH = 160 };
+
+struct transcript {
+	struct demo_session *session; /* borrowed; NULL for a recording */
+	struct source *source;        /* borrowed */
+	bool automatic;
+	struct rows rows;
+	struct style style;
+	struct buf line;
+	uint64_t printed;
+};
+
+static void transcript_init(struct transcript *t, struct source *source, bool automatic)
+{
+	*t = (struct transcript){ .source = source, .automatic = automatic, .style = style_of(stdout) };
+	rows_init_with(&t->rows, source_lanes(source), &t->style, &(struct rows_plan){ .width = WIDTH, .last_seq = 9999 },
+		source_sent_of, source);
+}
+
+static void transcript_done(struct transcript *t)
+{
+	demo_place_clear();
+	buf_done(&t->line);
+}
+
+static void print_events(struct transcript *t, uint64_t last)
+{
+	for (const struct event *e; t->printed < last && (e = source_at(t->source, t->printed + 1)); t->printed++) {
+		if (!rows_hides(&t->rows, e) && e->kind != EVENT_TIMER && e->kind != EVENT_NOTE) {
+			t->line.n = 0;
+			rows_print(&t->line, &t->rows, e, false);
+			fwrite(t->line.s, 1, t->line.n, stdout);
+		}
+		if (e->kind != EVENT_STATE)
+			rows_see(&t->rows, e);
+	}
+}
+
+/* Without the control characters that a file from someone else may have. */
+static void print_line(struct transcript *t, const char *text)
+{
+	t->line.n = 0;
+	text_add(&t->line, slice_of(text), SIZE_MAX, false);
+	printf("%s\n", buf_cstr(&t->line));
+}
+
+/* An empty line continues; any other is a command for the run. False at the end of the input. */
+static bool hear_presenter(struct transcript *t)
+{
+	char *line = NULL;
+	size_t room = 0;
+	ssize_t n;
+	fflush(stdout);
+	while ((n = getline(&line, &room, stdin)) > 1) {
+		line[n - (line[n - 1] == '\n')] = '\0';
+		if (t->session)
+			session_interfere(t->session, line);
+		else
+			printf("A recorded demo cannot be changed.\n");
+	}
+	free(line);
+	return n == 1;
+}
+
+static void print_step(struct transcript *t, const struct demo_script *script, size_t index, size_t steps)
+{
+	const struct script_step *step = &script->steps[index];
+	printf("\n%zu of %zu: ", index + 1, steps);
+	print_line(t, step->caption);
+	if (*step->question)
+		print_line(t, step->question);
+	demo_place_write(&(struct narration){ .title = script->title, .step = (int)index + 1, .steps = (int)steps },
+		step->note);
+}
+
+static void pause_at(struct transcript *t, const struct script_step *step)
+{
+	bool terminal = isatty(STDIN_FILENO);
+	if (terminal && !t->automatic)
+		printf("Press Enter.\n");
+	fflush(stdout);
+	if (t->automatic)
+		poll(NULL, 0, script_reading_ms(step->caption, step->question));
+	else if (terminal || *step->question)
+		hear_presenter(t);
+}
+
+static void warn(struct transcript *t, struct demo_run *r)
+{
+	print_line(t, r->gate);
+	if (!t->automatic && hear_presenter(t))
+		demo_go(r);
+}
+
+int transcript_of_session(struct demo_session *s, bool automatic, struct err *e)
+{
+	struct transcript t;
+	struct demo_run *r = &s->run;
+	transcript_init(&t, s->source, automatic);
+	t.session = s;
+	s->echo = true;
+	bool changed = false;
+	for (int told = -1; !s->ended;) {
+		print_events(&t, r->seen);
+		if (told < r->step)
+			print_step(&t, &r->script, (size_t)(told = r->step), r->demo->steps_n);
+		if (r->phase == DEMO_SAYING) {
+			pause_at(&t, &r->script.steps[r->step]);
+			changed = demo_go(r);
+		}
+		if (changed && r->phase == DEMO_PLAYING && r->late)
+			warn(&t, r);
+		changed = false;
+		if (told < r->step)
+			continue;
+		if (!session_continues(s))
+			break;
+		changed = session_advance(s);
+	}
+	if (r->phase == DEMO_OVER)
+		print_line(&t, DEMO_THE_END);
+	transcript_done(&t);
+	return session_finish(s, e);
+}
+
+static void print_recording(struct source *source, const struct demo_script *script, bool automatic)
+{
+	struct transcript t;
+	transcript_init(&t, source, automatic);
+	for (size_t i = 0; i < script->steps_n; i++) {
+		print_events(&t, script->steps[i].begin.seq);
+		print_step(&t, script, i, script->steps_n);
+		if (!script_only_concludes(script, i))
+			pause_at(&t, &script->steps[i]);
+	}
+	print_events(&t, script->end.seq);
+	print_line(&t, DEMO_THE_END);
+	transcript_done(&t);
+}
+
+int transcript_of_recording(const char *path, bool automatic, struct err *e)
+{
+	struct demo_script script = { 0 };
+	struct source *source = source_open(path, e);
+	int rc = source ? script_from_json(&script, source_meta(source, DEMO_SCRIPT_KEY), e) : -1;
+	if (rc == 0)
+		print_recording(source, &script, automatic);
+	script_done(&script);
+	source_close(source);
+	return rc;
+}

@@ -1,0 +1,15 @@
+/* demo_transcript.h - a demo as lines of text: `dlab demo --plain`.
+ *
+ * On a terminal, each step waits for Enter. Other input is read only at questions and warnings, so that a script can
+ * answer those. With `automatic`, no input is read, and each caption gets its reading time. */
+#ifndef DLAB_DEMO_TRANSCRIPT_H
+#define DLAB_DEMO_TRANSCRIPT_H
+
+#include "demo_session.h"
+
+/* Plays and finishes the session. Returns what session_finish does. */
+int transcript_of_session(struct demo_session *, bool automatic, struct err *);
+/* 0, or -1 and an error. */
+int transcript_of_recording(const char *path, bool automatic, struct err *);
+
+#endif

@@ -1,0 +1,220 @@
+#include "presenter.h"
+
+#include "demo_clock.h"
+#include "demo_frames.h"
+#include "demo_place.h"
+
+enum { WORK_MS = 30 }; /* between two frames */
+
+static int queue_line(void *ctx, const char *line)
+{
+	struct presenter *p = ctx;
+	struct err ignored;
+	return p->live ? live_queue(p->live, line, &ignored) : -1;
+}
+
+static void narrate(struct presenter *p)
+{
+	struct dash *d = p->dash;
+	const struct demo_run *r = &p->run;
+	bool new_step = d->narration.step != r->step + 1;
+	demo_show_step(d, &r->script, (size_t)r->step);
+	d->narration.steps = (int)r->demo->steps_n;
+	d->narration.gate = demo_gate(r);
+	if (r->phase != DEMO_SAYING)
+		d->narration.keys = NULL;
+	if (new_step)
+		demo_place_write(&d->narration, r->notes);
+	d->playing = demo_plays(r);
+	d->follow = d->playing && !d->live_sim;
+}
+
+void presenter_end(struct presenter *p)
+{
+	if (p->run.demo || presenter_replays(p))
+		demo_place_clear();
+	demo_end(&p->run);
+	script_done(&p->replayer.script);
+	p->dash->narration = (struct narration){ 0 };
+	*p = (struct presenter){ .dash = p->dash };
+}
+
+void presenter_begin(struct presenter *p, const struct scenario *demo, struct live *live)
+{
+	struct dash *d = p->dash;
+	presenter_end(p);
+	p->live = live;
+	p->began_ns = clock_ns();
+	p->starting = d->live_sim;
+	demo_begin(&p->run, demo, queue_line, p);
+	d->speed = d->live_sim ? demo->speed : 1;
+	d->single = true;
+	narrate(p);
+	d->follow = !d->live_sim;
+}
+
+int presenter_replay(struct presenter *p, const char *recording, struct err *e)
+{
+	presenter_end(p);
+	return replayer_open(&p->replayer, p->dash, recording, e);
+}
+
+bool presenter_replays(const struct presenter *p)
+{
+	return p->replayer.script.steps_n > 0;
+}
+
+void presenter_forked(struct presenter *p, struct live *live, uint64_t seq)
+{
+	if (!p->run.demo)
+		return;
+	if (p->run.seen > seq)
+		presenter_begin(p, p->run.demo, live);
+	p->live = live;
+	p->starting = p->review.active = p->run.exact = p->run.granted = false;
+	narrate(p);
+	p->dash->follow = true; /* to the place of the fork */
+}
+
+void presenter_key(struct presenter *p, int by)
+{
+	bool reviewed = p->review.active;
+	p->read_ns = 0;
+	if (presenter_replays(p)) {
+		replayer_key(&p->replayer, p->dash, by);
+		return;
+	}
+	if (p->starting) {
+		p->key_waits = by > 0;
+		return;
+	}
+	if (by < 0 || reviewed)
+		review_move(&p->review, &p->run, p->dash, by);
+	else if (p->live)
+		demo_go(&p->run);
+	if (presenter_sets_time(p) && demo_plays(&p->run) && p->live)
+		demo_grant_time(&p->run, p->live); /* in one write with the step's commands */
+	if (!p->review.active && (by > 0 || reviewed))
+		narrate(p);
+}
+
+/* Stepping past the last event would give the run time that the demo has not planned. */
+bool presenter_allows(struct presenter *p, const char *line)
+{
+	if (p->run.demo && p->run.phase != DEMO_OVER && strcmp(line, "step") == 0 && presenter_sets_time(p)) {
+		presenter_key(p, 1);
+		return false;
+	}
+	p->run.exact = p->starting = false;
+	return true;
+}
+
+bool presenter_sets_time(const struct presenter *p)
+{
+	return p->run.demo && p->dash->live_sim &&
+		(p->starting || p->review.active || demo_plays(&p->run) || (p->run.exact && p->run.phase == DEMO_SAYING));
+}
+
+/* --- time --- */
+
+static struct script_place last_look(const struct presenter *p)
+{
+	return (struct script_place){ p->run.seen, p->run.facts.now_ns };
+}
+
+static void await_start(struct presenter *p)
+{
+	if (!demo_catch_up(p->live, p->dash->source, clock_ns() + WORK_MS * NS_PER_MS))
+		return;
+	p->starting = false;
+	demo_begin_at(&p->run, p->dash->source);
+	narrate(p);
+	demo_goto(p->dash, last_look(p));
+	if (p->key_waits)
+		presenter_key(p, 1);
+}
+
+/* Takes every look that the playhead reaches in this frame. */
+static void advance_run(struct presenter *p, int64_t dt_ns)
+{
+	struct dash *d = p->dash;
+	struct demo_run *r = &p->run;
+	int64_t wanted_ns = d->t_ns + (int64_t)((double)dt_ns * d->speed), deadline_ns = clock_ns() + WORK_MS * NS_PER_MS;
+	while (demo_plays(r)) {
+		bool hurry = r->hurry || d->follow;
+		demo_grant_time(r, p->live);
+		if (!demo_catch_up(p->live, d->source, deadline_ns) || (!hurry && wanted_ns < live_granted_ns(p->live)))
+			return;
+		if (demo_look(r, p->live, d->source))
+			narrate(p);
+		if (hurry || !demo_plays(r))
+			demo_goto(d, last_look(p));
+	}
+}
+
+/* At a caption, Space replays what the presenter has stepped back over, and otherwise continues. */
+static void play_at_caption(struct presenter *p, int64_t dt_ns)
+{
+	struct dash *d = p->dash;
+	if (d->t_ns + (int64_t)((double)dt_ns * d->speed) < last_look(p).t_ns)
+		return;
+	bool was_there = d->at == last_look(p).seq && d->t_ns == last_look(p).t_ns;
+	demo_goto(d, last_look(p));
+	d->playing = false;
+	if (was_there)
+		presenter_key(p, 1);
+}
+
+/* Where the presenter or real time moves the run, the demo sees what the audience has seen. */
+static bool observe(struct presenter *p)
+{
+	struct dash *d = p->dash;
+	bool changed = d->live_sim ? demo_see(&p->run, d->source, d->at, d->t_ns) :
+		demo_see(&p->run, d->source, source_count(d->source), clock_ns() - p->began_ns);
+	if (changed)
+		narrate(p);
+	return changed;
+}
+
+static bool tick_live(struct presenter *p, int64_t dt_ns)
+{
+	struct dash *d = p->dash;
+	bool changed = p->starting || d->playing;
+	if (p->starting)
+		await_start(p);
+	else if (d->playing && presenter_sets_time(p) && !p->review.active)
+		(demo_plays(&p->run) ? advance_run : play_at_caption)(p, dt_ns);
+	changed |= dash_tick(d, dt_ns);
+	if (p->review.active) {
+		review_follow(&p->review, &p->run, d);
+		if (!p->review.active)
+			narrate(p);
+	} else if (!presenter_sets_time(p)) {
+		changed |= observe(p);
+	}
+	return changed;
+}
+
+static bool continue_after_reading(struct presenter *p, int64_t dt_ns)
+{
+	const struct dash *d = p->dash;
+	const struct narration *n = &d->narration;
+	bool covered = d->blank || d->help || d->prompt != PROMPT_NONE || d->view == VIEW_HOME || d->view == VIEW_GUIDE;
+	if (!d->automatic || !n->keys || p->starting || covered || d->playing) {
+		p->read_ns = 0;
+		return false;
+	}
+	p->read_ns += dt_ns;
+	if (p->read_ns < script_reading_ms(n->say, n->gate) * NS_PER_MS)
+		return false;
+	presenter_key(p, 1);
+	return true;
+}
+
+bool presenter_tick(struct presenter *p, int64_t dt_ns)
+{
+	bool continued = continue_after_reading(p, dt_ns);
+	if (presenter_replays(p))
+		return replayer_tick(&p->replayer, p->dash, dt_ns) || continued;
+	return (p->run.demo && p->live ? tick_live(p, dt_ns) : dash_tick(p->dash, dt_ns)) || continued;
+}

@@ -1,0 +1,76 @@
+#include "demo_frames.h"
+
+#include <strings.h>
+
+/* Steps count from 1; 0 is before the demo. */
+static enum view view_of_step(const struct demo_script *s, size_t step)
+{
+	const char *name = step > 0 && step <= s->steps_n ? s->steps[step - 1].view : "";
+	for (int v = VIEW_CLUSTER; v < VIEW_GUIDE; v++)
+		if (strcasecmp(view_name((enum view)v), name) == 0)
+			return (enum view)v;
+	return VIEW_CLUSTER;
+}
+
+void demo_show_step(struct dash *d, const struct demo_script *s, size_t step)
+{
+	if (view_of_step(s, (size_t)d->narration.step) != view_of_step(s, step + 1)) {
+		d->view = view_of_step(s, step + 1);
+		d->pane = d->scroll = 0;
+	}
+	d->narration = (struct narration){ .title = s->title, .say = s->steps[step].caption,
+		.gate = s->steps[step].question, .keys = DEMO_GATE_KEYS, .step = (int)step + 1, .steps = (int)s->steps_n };
+}
+
+void demo_goto(struct dash *d, struct script_place place)
+{
+	dash_goto(d, place.seq);
+	d->t_ns = place.t_ns;
+}
+
+void demo_show_place(struct dash *d, const struct demo_script *s, size_t step, struct script_place place)
+{
+	const struct script_place begin = s->steps[step].begin;
+	source_reveal(d->source, place.seq);
+	while (survey_go(&d->survey, d->source, NS_PER_S))
+		;
+	demo_show_step(d, s, step);
+	demo_goto(d, place);
+	d->follow = false;
+	d->playing = place.seq != begin.seq || place.t_ns != begin.t_ns;
+	if (d->playing)
+		d->narration.gate = d->narration.keys = NULL;
+}
+
+struct script_place demo_place_at(struct dash *d, const struct demo_script *s, size_t step, int64_t t_ns)
+{
+	struct script_place place = s->steps[step].begin, end = script_step_end(s, step);
+	if (t_ns <= place.t_ns)
+		return place;
+	if (t_ns >= end.t_ns)
+		return end;
+	uint64_t seq = source_seek_hidden(d->source, t_ns);
+	return (struct script_place){ seq < place.seq ? place.seq : seq > end.seq ? end.seq : seq, t_ns };
+}
+
+void demo_show_end(struct dash *d, const struct demo_script *s)
+{
+	demo_show_place(d, s, s->steps_n - 1, s->end);
+	d->playing = false;
+	d->narration.gate = DEMO_THE_END;
+	d->narration.keys = NULL;
+}
+
+int demo_open_recording(struct dash *d, struct demo_script *s, const char *path, struct err *e)
+{
+	*s = (struct demo_script){ 0 };
+	if (dash_open(d, path, e) != 0 || script_from_json(s, source_meta(d->source, DEMO_SCRIPT_KEY), e) != 0)
+		return -1;
+	source_hide_all(d->source);
+	d->narration = (struct narration){ 0 };
+	d->view = VIEW_CLUSTER;
+	d->single = true;
+	d->speed = s->speed;
+	demo_show_place(d, s, 0, s->steps[0].begin);
+	return 0;
+}

@@ -1,0 +1,141 @@
+#include "demo_session.h"
+
+#include <poll.h>
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "cmd.h"
+#include "demo_claims.h"
+#include "demo_clock.h"
+#include "demo_place.h"
+#include "store_amend.h"
+
+enum { REAL_TIME_LOOK_MS = 10 };
+
+static int queue_line(void *ctx, const char *line)
+{
+	struct demo_session *s = ctx;
+	struct err ignored;
+	if (s->echo)
+		printf("> %s\n", line);
+	return live_queue(s->live, line, &ignored);
+}
+
+static struct live *start_run(const struct demo_cluster *cluster, char *path, bool sim, struct err *e)
+{
+	static char dlab[] = "dlab", run[] = "run", store[] = "--store";
+	char *head[] = { dlab, run, store, path };
+	char **argv = xcalloc(ARRAY_LEN(head) + cluster->words_n + 1, sizeof *argv);
+	memcpy(argv, head, sizeof head);
+	memcpy(argv + ARRAY_LEN(head), cluster->words, cluster->words_n * sizeof *argv);
+	const struct live_spec spec = { .argv = argv, .cwd = cluster->cwd, .store = path, .sim = sim };
+	struct live *live = live_start(&spec, e);
+	free(argv);
+	return live;
+}
+
+int session_open(struct demo_session *s, const struct scenario *demo, const struct demo_cluster *cluster, bool sim,
+	struct err *e)
+{
+	*s = (struct demo_session){ .sim = sim };
+	s->path = demo_store(&s->fallback, e);
+	s->live = s->path ? start_run(cluster, s->path, sim, e) : NULL;
+	s->source = s->live ? source_open(s->path, e) : NULL;
+	if (!s->source)
+		return -1;
+	s->began_ns = clock_ns();
+	demo_begin(&s->run, demo, queue_line, s);
+	s->ended = sim && !demo_catch_up(s->live, s->source, INT64_MAX);
+	if (sim && !s->ended)
+		demo_begin_at(&s->run, s->source);
+	return 0;
+}
+
+void session_interfere(struct demo_session *s, const char *line)
+{
+	s->run.exact = false;
+	queue_line(s, line);
+	if (!s->sim)
+		live_over(s->live); /* writes the line, since time does not wait */
+}
+
+bool session_advance(struct demo_session *s)
+{
+	if (s->sim) {
+		demo_grant_time(&s->run, s->live);
+		s->ended = !demo_catch_up(s->live, s->source, INT64_MAX);
+		return !s->ended && demo_look(&s->run, s->live, s->source);
+	}
+	s->ended = live_over(s->live);
+	poll(NULL, 0, REAL_TIME_LOOK_MS);
+	source_refresh(s->source);
+	return demo_see(&s->run, s->source, source_count(s->source), clock_ns() - s->began_ns);
+}
+
+bool session_continues(const struct demo_session *s)
+{
+	return s->run.phase != DEMO_OVER && !demo_has_failed(&s->run) && !s->ended;
+}
+
+int demo_store_script(const struct demo_run *r, const char *path, struct err *e)
+{
+	struct demo_script script = r->script;
+	if (r->phase == DEMO_PLAYING)
+		script.end = (struct script_place){ r->seen, r->facts.now_ns };
+	char *json = script_to_json(&script);
+	int rc = store_amend(path, &(struct store_pair){ DEMO_SCRIPT_KEY, slice_of(json) }, 1, 0, e);
+	free(json);
+	return rc;
+}
+
+static int outcome(struct demo_session *s, struct err *e)
+{
+	if (s->run.phase == DEMO_OVER)
+		return EXIT_PASSED;
+	if (demo_has_failed(&s->run)) {
+		demo_explain_failure(&s->run, e);
+		return EXIT_FAILED;
+	}
+	const char *words = live_words(s->live);
+	return err_set(e, "%s", *words ? words : "the run ended before the demo finished");
+}
+
+static void stop_run(struct demo_session *s)
+{
+	source_close(s->source);
+	live_stop(s->live);
+	s->source = NULL;
+	s->live = NULL;
+}
+
+int session_finish(struct demo_session *s, struct err *e)
+{
+	struct err ignored;
+	int rc = outcome(s, e);
+	stop_run(s);
+	int stored = demo_store_script(&s->run, s->path, rc == EXIT_PASSED ? e : &ignored);
+	return rc == EXIT_PASSED ? stored : rc;
+}
+
+int session_play_all(struct demo_session *s, bool check, struct err *e)
+{
+	for (int checked = -1; !s->ended; session_advance(s)) {
+		if (check && checked < s->run.step && claims_check(&s->run, e) != 0)
+			return EXIT_FAILED;
+		checked = s->run.step;
+		if (s->run.phase == DEMO_SAYING)
+			demo_go(&s->run);
+		if (!session_continues(s))
+			break;
+	}
+	return session_finish(s, e);
+}
+
+void session_close(struct demo_session *s)
+{
+	stop_run(s);
+	demo_end(&s->run);
+	locked_folder_close(&s->fallback);
+	free(s->path);
+	s->path = NULL;
+}
