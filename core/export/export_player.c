@@ -6,6 +6,7 @@
 #include "byzantine_mark.h"
 #include "export.h"
 #include "export_player.h"
+#include "lab_terms.h"
 #include "moment.h"
 #include "player.h"
 #include "text.h"
@@ -234,6 +235,11 @@ static void add_cells(struct player *w, int node, bool *open, bool *any)
 	memcpy(told, now, sizeof now);
 }
 
+static const struct lab_terms *terms_of(const struct player *w)
+{
+	return lab_terms_of(store_meta_get(w->x->run, STORE_LAB), store_meta_get(w->x->run, STORE_OPTIONS));
+}
+
 static void add_row(struct player *w, int node, bool *open, bool *any)
 {
 	const struct board_row *r = &w->board.row[node];
@@ -246,7 +252,7 @@ static void add_row(struct player *w, int node, bool *open, bool *any)
 	*told = now;
 	open_part(w, "rows", open, any);
 	buf_printf(&w->line, "[%d,%d,", node, now.life);
-	buf_json_string(&w->line, slice_of(now.role));
+	buf_json_string(&w->line, slice_of(lab_role(terms_of(w), now.role)));
 	buf_printf(&w->line, ",%d,%d]", now.term, now.leads);
 }
 
@@ -337,11 +343,23 @@ static void add_changes(struct player *w, struct err *err)
 
 /* --- names --- */
 
+/* The protocol's word for a term, and the name of each node's replica group if there are groups. */
+static void add_terms(struct player *w)
+{
+	const struct lab_terms *terms = terms_of(w);
+	char name[GROUP_NAME];
+	buf_printf(&w->line, ",\n\"term\":\"%s\",\"groups\":[", terms->term);
+	for (int i = 0; terms->group_size && i < w->x->lanes->nodes; i++)
+		buf_printf(&w->line, "%s\"%s\"", i ? "," : "", lab_group_name(terms, i, false, name));
+	buf_char(&w->line, ']');
+}
+
 static void add_names(struct player *w)
 {
 	const char *comma = "";
+	add_terms(w);
 	buf_printf(&w->line, ",\n\"first\":%llu,\"nodes\":%d,\"votes\":%s,\"lanes\":[", (unsigned long long)w->first,
-		w->x->lanes->nodes, w->board.votes ? "true" : "false");
+		w->x->lanes->nodes, w->board.votes && !terms_of(w)->group_size ? "true" : "false");
 	for (int i = 0; i < lanes_count(w->x->lanes); i++)
 		if (w->lane[i] >= 0) {
 			buf_printf(&w->line, "%s\"%s\"", comma, lane_name(w->x->lanes, i));

@@ -89,7 +89,8 @@
   function rowOf(b, columns, node) {
     const r = b.rows[node], line = make("tr", undefined, r.life ? "" : "down");
     const head = make("th", name(node) + (r.life === 0 ? " ✗ down" : (r.leads ? " ★" : "") + (r.life === 2 ? " paused" : "")));
-    const role = make("td", [r.role, r.term >= 0 && r.term !== undefined ? "term " + r.term : ""].filter(Boolean).join(" "), "role");
+    const words = [run.groups[node] && run.groups[node] + ":", r.role, r.term >= 0 && `${run.term} ${r.term}`];
+    const role = make("td", words.filter(Boolean).join(" "), "role");
     line.append(head, role);
     for (const [id] of columns) {
       const cell = b.cells[node].get(id);

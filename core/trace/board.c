@@ -412,6 +412,21 @@ static void see_call(struct board *b, const struct lanes *lanes, const struct ev
 	write_values(a->asked, sizeof a->asked, e->text);
 }
 
+/* A reply that is no error can still say that a transaction, a trip or a reservation has failed. */
+static bool reports_failure(struct slice reply)
+{
+	static const struct { const char *key, *value; } failures[] = {
+		{ "state", "\"failed\"" }, { "state", "\"aborted\"" }, { "committed", "false" }, { "granted", "false" },
+		{ "success", "false" },
+	};
+	struct slice key, value;
+	for (size_t pos = 0; json_member_next(reply, &pos, &key, &value);)
+		for (size_t i = 0; i < ARRAY_LEN(failures); i++)
+			if (slice_is(key, failures[i].key) && slice_is(value, failures[i].value))
+				return true;
+	return false;
+}
+
 static void see_reply(struct board *b, const struct event *e)
 {
 	char room[64];
@@ -427,6 +442,7 @@ static void see_reply(struct board *b, const struct event *e)
 			shorten_copy(a->told, sizeof a->told, plain(why, room, sizeof room));
 		else
 			write_values(a->told, sizeof a->told, e->text);
+		a->refused |= reports_failure(e->text);
 		return;
 	}
 }
@@ -491,10 +507,10 @@ void board_apply(struct board *b, const struct lanes *lanes, const struct event 
 	}
 }
 
-bool board_disagrees(const struct board *b, int column)
+bool board_disagrees(const struct board *b, int column, int from, int to)
 {
 	const struct board_cell *first = NULL;
-	for (int n = 0; n < b->nodes; n++) {
+	for (int n = from; n < to; n++) {
 		const struct board_cell *c = board_cell(b, n, column);
 		if (c->held != HELD_SETTLED || c->tone == 0)
 			continue;

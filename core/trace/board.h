@@ -72,7 +72,8 @@ struct board_ask {
 	int64_t id;
 	uint32_t call_ms, reply_ms;
 	int16_t client, node;
-	bool answered, refused;
+	bool answered;
+	bool refused; /* the reply is an error, or reports a failed outcome */
 };
 
 /* How a colour came into it: a term, an owner, a version. */
@@ -111,7 +112,7 @@ static inline struct board_cell *board_cell(const struct board *b, int node, int
 {
 	return &b->cell[node * BOARD_COLUMNS + column];
 }
-/* Two nodes have settled different things here, and both say whose they are. */
-bool board_disagrees(const struct board *, int column);
+/* Two of the nodes `from` to `to` - 1 have settled different things here, and both say whose they are. */
+bool board_disagrees(const struct board *, int column, int from, int to);
 
 #endif

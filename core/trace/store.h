@@ -53,7 +53,7 @@ enum { STORE_APPLICATION_ID = 0x646c6162, STORE_VERSION = 1 };
 #define STORE_SCHEDULE "schedule"     /* the workload and its faults; only of a run of `dlab explore` */
 #define STORE_SCENARIO "scenario"     /* the text of the scenario file; only of a scenario test */
 #define STORE_SCENARIO_PATH "scenario_path" /* where that file was */
-#define STORE_OPTIONS "options"       /* a JSON object; only of a test that a command line configures (maelstrom) */
+#define STORE_OPTIONS "options"       /* a JSON object: the settings of maelstrom, or the lab of free play */
 #define STORE_VERDICT "verdict"
 #define STORE_RULE "rule"
 #define STORE_SOURCE "source"

@@ -78,9 +78,9 @@ static void what_was_settled_and_changes_is_broken(void **state)
 	begin(&t, 3);
 	says(&t, EVENT_APPLY, 0, "{\"type\":\"apply\",\"index\":1,\"term\":1,\"command\":\"x\"}");
 	says(&t, EVENT_APPLY, 1, "{\"type\":\"apply\",\"index\":1,\"term\":1,\"command\":\"x\"}");
-	assert_false(board_disagrees(&t.board, 0));
+	assert_false(board_disagrees(&t.board, 0, 0, t.board.nodes));
 	says(&t, EVENT_APPLY, 2, "{\"type\":\"apply\",\"index\":1,\"term\":2,\"command\":\"y\"}");
-	assert_true(board_disagrees(&t.board, 0));
+	assert_true(board_disagrees(&t.board, 0, 0, t.board.nodes));
 	assert_false(cell(&t, 0, "1")->broken);
 	says(&t, EVENT_APPLY, 0, "{\"type\":\"apply\",\"index\":1,\"term\":2,\"command\":\"y\"}");
 	assert_true(cell(&t, 0, "1")->broken);
@@ -125,6 +125,46 @@ static void clients_ask_and_are_answered(void **state)
 	assert_true(read->answered && read->refused);
 	assert_string_equal(read->told, "no leader");
 	board_done(&t.board);
+}
+
+static void a_failed_outcome_is_no_success(void **state)
+{
+	static const struct { const char *reply; bool refused; } cases[] = {
+		{ "{\"type\":\"status_ok\",\"state\":\"failed\"}", true },
+		{ "{\"type\":\"buy_ok\",\"trip\":1,\"granted\":false}", true },
+		{ "{\"type\":\"status_ok\",\"state\":\"booked\"}", false },
+		{ "{\"type\":\"read_ok\",\"value\":\"failed\"}", false },
+		{ "{\"type\":\"read_ok\",\"value\":{\"success\":false}}", false },
+	};
+	struct told t;
+	(void)state;
+	begin(&t, 1);
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		tell(&t, EVENT_CALL, lane_client(&t.lanes, 1), 0, "{\"type\":\"ask\",\"msg_id\":7}", -1);
+		tell(&t, EVENT_REPLY, 0, lane_client(&t.lanes, 1), cases[i].reply, 7);
+		assert_true(t.board.ask[i].answered);
+		assert_int_equal(t.board.ask[i].refused, cases[i].refused);
+	}
+	board_done(&t.board);
+}
+
+static void a_lab_has_its_own_words(void **state)
+{
+	static const char *const malformed[] = { "", "{", "[]", "{\"lab\":7}", "{\"lab\":\"\"}", "{\"lab\":[\"vr\"]}" };
+	const struct lab_terms *vr = lab_terms_of(SLICE("vr"), SLICE_NONE);
+	const struct lab_terms *sharded = lab_terms_of(SLICE("shard-kv"), SLICE_NONE);
+	char name[GROUP_NAME];
+	(void)state;
+	assert_string_equal(vr->term, "view");
+	assert_string_equal(lab_role(vr, "leader"), "primary");
+	assert_string_equal(lab_role(vr, "recovering"), "recovering");
+	assert_ptr_equal(lab_terms_of(SLICE("free"), SLICE("{\"lab\":\"vr\"}")), vr);
+	for (size_t i = 0; i < ARRAY_LEN(malformed); i++)
+		assert_string_equal(lab_terms_of(SLICE("free"), slice_of(malformed[i]))->term, "term");
+	assert_string_equal(lab_group_name(vr, 2, false, name), "");
+	assert_string_equal(lab_group_name(sharded, 2, false, name), "controller");
+	assert_string_equal(lab_group_name(sharded, 3, false, name), "group 1");
+	assert_string_equal(lab_group_name(sharded, NODES_MAX - 1, true, name), "g41");
 }
 
 static void the_oldest_columns_are_forgotten(void **state)
@@ -185,6 +225,51 @@ static void has_room(const struct board_plan *p)
 	assert_true(end <= p->r.x + p->r.w);
 }
 
+static void plan_for(struct board_plan *p, const struct told *t, const char *lab, struct rect r, bool fills)
+{
+	struct board_style style = { .terms = lab_terms_of(slice_of(lab), SLICE_NONE), .fill = fills, .first = -1 };
+	board_plan_styled(p, &t->board, &t->moment, &t->lanes, r, style);
+}
+
+static void only_one_replica_group_must_agree(void **state)
+{
+	struct told t;
+	struct board_plan p;
+	struct rect r = { 0, 0, 100, 30 };
+	(void)state;
+	begin(&t, 8);
+	says(&t, EVENT_APPLY, 0, "{\"index\":1,\"term\":1,\"command\":\"join\"}");
+	says(&t, EVENT_APPLY, 6, "{\"index\":1,\"term\":1,\"command\":\"write\"}");
+	plan_for(&p, &t, "raft", r, false);
+	assert_int_equal(p.odd, 0);
+	plan_for(&p, &t, "shard-kv", r, false);
+	assert_int_equal(p.odd, -1);
+	says(&t, EVENT_APPLY, 7, "{\"index\":1,\"term\":1,\"command\":\"cas\"}");
+	plan_for(&p, &t, "shard-kv", r, false);
+	assert_true(p.odd == 0 && p.odd_from == 6 && p.odd_to == 8);
+	board_done(&t.board);
+}
+
+static void a_small_table_fills_a_demo(void **state)
+{
+	struct told t;
+	struct board_plan p;
+	char heading[PLAN_HEADING];
+	(void)state;
+	begin(&t, 3);
+	says(&t, EVENT_STATE, 0, "{\"role\":\"leader\",\"term\":2,\"vote\":\"n1\"}");
+	says(&t, EVENT_SHOW, 0, "{\"what\":\"log\",\"cells\":[{\"at\":1,\"text\":\"x\"},{\"at\":2,\"text\":\"y\"}]}");
+	plan_for(&p, &t, "zab", (struct rect){ 0, 0, 120, 25 }, true);
+	assert_int_equal(p.tall, 5);
+	assert_in_range(p.x[2] + p.w[2], 105, 120);
+	assert_true(p.named[0] && p.named[1] && p.named[2]);
+	plan_heading(&p, 0, heading);
+	assert_string_equal(heading, "vote in epoch 2");
+	plan_heading(&p, 2, heading);
+	assert_string_equal(heading, "log 2");
+	board_done(&t.board);
+}
+
 /* Nodes, names, cells, cuts and clients each have their place, whatever the size. */
 static void nothing_overlaps(void **state)
 {
@@ -205,6 +290,9 @@ static void nothing_overlaps(void **state)
 					board_plan(&p, &t.board, &t.moment, &t.lanes, (struct rect){ 2, 3, w, h }, h % 2);
 					if (!p.turned)
 						has_room(&p);
+					plan_for(&p, &t, h % 2 ? "shard-kv" : "paxos", (struct rect){ 2, 3, w, h }, true);
+					if (!p.turned)
+						has_room(&p);
 					upright += !p.turned;
 				}
 		}
@@ -219,6 +307,8 @@ int main(void)
 		cmocka_unit_test(a_cell_is_empty_open_and_settled), cmocka_unit_test(what_was_settled_and_changes_is_broken),
 		cmocka_unit_test(a_restart_forgets_and_a_snapshot_folds), cmocka_unit_test(clients_ask_and_are_answered),
 		cmocka_unit_test(the_oldest_columns_are_forgotten), cmocka_unit_test(nothing_overlaps),
+		cmocka_unit_test(a_failed_outcome_is_no_success), cmocka_unit_test(a_lab_has_its_own_words),
+		cmocka_unit_test(only_one_replica_group_must_agree), cmocka_unit_test(a_small_table_fills_a_demo),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -322,6 +322,16 @@ static bool subscript_or_mark_at(const struct grid *g, int x, int y)
 	return x < g->w && (is_subscript(g->cells[y * g->w + x].c) || is_cut_mark(g, x, y));
 }
 
+/* The same on the last line of a tall cell. A word that covers the cell's edges begins above the frame's corner. */
+static bool subscript_or_mark_below(const struct grid *g, const struct token *t)
+{
+	int x = t->x + 1, y = t->y + 1;
+	for (; y < t->y + 3 && !subscript_or_mark_at(g, x, y); y++)
+		if (y + 1 >= g->h || char_at(g, x, y) != ' ') /* only the cell's own blank lines lie between */
+			return false;
+	return subscript_or_mark_at(g, x, y);
+}
+
 /* Every cell has the tone 4711. Other cells' subscripts and marks must not stand in for its own. */
 static void check_subscripts(const struct grid *g)
 {
@@ -329,7 +339,7 @@ static void check_subscripts(const struct grid *g)
 		return;
 	for (struct token t = { .y = 2 }; next_token(g, &t);) {
 		bool cell = strcmp(t.text, "qq") == 0 || strncmp(t.text, "99504", 5) == 0 || strcmp(t.text, "suspected") == 0;
-		require(!cell || subscript_or_mark_at(g, t.end, t.y) || subscript_or_mark_at(g, t.x, t.y + 1), g,
+		require(!cell || subscript_or_mark_at(g, t.end, t.y) || subscript_or_mark_below(g, &t), g,
 			"a subscript is hidden without a mark", t.text);
 	}
 }

@@ -135,6 +135,8 @@ int demo_cluster_init(struct demo_cluster *c, const struct scenario *s, const ch
 		add_word(c, xstrdup("--etcd"));
 	if (s->sockets)
 		add_word(c, xstrdup("--sockets"));
+	if (lab && (lab->kind == LAB_SOCKETS) == s->sockets) /* the name of a socket lab implies --sockets */
+		add_word(c, xstrdup(lab->id));
 	add_word(c, xstrdup("--"));
 	return add_node(c, s, command, e);
 }

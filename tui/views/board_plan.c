@@ -5,9 +5,9 @@
 #include "text.h"
 
 enum {
-	HEAD_LEAST = 12, HEAD_MOST = 26, TRACK_W = 5, NOTE_FROM_W = 70,
-	LOST_W = 14, LABEL_LEAST = 4, CELL_LEAST = 5, CELL_MOST = 16, CELL_LARGE = 14,
-	ASKS_LEAST = 2, ASKS_MOST = 6
+	HEAD_LEAST = 12, HEAD_MOST = 28, TRACK_W = 5, NOTE_FROM_W = 70, GROUP_NAMES_FROM_W = 90,
+	LOST_W = 14, GROUP_GAP = 2, CELL_LEAST = 5, CELL_MOST = 16, CELL_LARGE = 14, CELL_FILLED = 34,
+	ASKS_LEAST = 2, ASKS_MOST = 6, TALL_MOST = 7
 };
 
 /* --- who reaches whom --- */
@@ -64,6 +64,18 @@ static int lines_of(const struct board_plan *p)
 		(p->asks ? p->asks + 1 : 0);
 }
 
+/* A table that fills the window leaves room for one partition and a few requests, so that it seldom changes size. */
+static bool choose_tall_lines(struct board_plan *p)
+{
+	int later = (p->parts == 1) + (p->asks ? ASKS_LEAST - p->asks : ASKS_LEAST + 1);
+	for (p->tall = TALL_MOST; p->tall > 3; p->tall -= 2) {
+		p->pitch = p->tall + 1;
+		if (lines_of(p) + later <= p->r.h)
+			return true;
+	}
+	return false;
+}
+
 /* From the most generous on, the first one that fits. */
 static void choose_lines(struct board_plan *p)
 {
@@ -71,7 +83,10 @@ static void choose_lines(struct board_plan *p)
 		{ 3, 4, 0 }, { 3, 3, 0 }, { 1, 2, 1 }, { 1, 2, 0 }, { 1, 1, 0 },
 	};
 	int asks = p->b->asks < ASKS_LEAST ? p->b->asks : ASKS_LEAST;
-	for (p->asks = asks; p->asks >= 0; p->asks--)
+	p->asks = asks;
+	if (p->style.fill && choose_tall_lines(p))
+		return;
+	for (; p->asks >= 0; p->asks--)
 		for (size_t i = 0; i < ARRAY_LEN(sizes); i++) {
 			p->tall = sizes[i].tall;
 			p->pitch = sizes[i].pitch;
@@ -92,6 +107,13 @@ static void fill_with_asks(struct board_plan *p)
 
 /* --- columns --- */
 
+static int group_width(const struct board_plan *p)
+{
+	char name[GROUP_NAME];
+	int w = (int)strlen(lab_group_name(p->style.terms, 0, p->r.w < GROUP_NAMES_FROM_W, name));
+	return w ? w + 2 : 0;
+}
+
 static int head_width(const struct board_plan *p)
 {
 	int most = HEAD_LEAST;
@@ -102,9 +124,9 @@ static int head_width(const struct board_plan *p)
 			n += (int)sizeof PLAN_NOT_STARTED;
 		if (r->leads)
 			n += 2;
-		n += (int)text_columns(slice_of(r->role)) + (*r->role != '\0');
+		n += (int)text_columns(slice_of(lab_role(p->style.terms, r->role))) + (*r->role != '\0');
 		if (r->term >= 0)
-			n += snprintf(NULL, 0, "term %d", r->term) + 1;
+			n += snprintf(NULL, 0, "%s %d", p->style.terms->term, r->term) + 1;
 		if (*r->note && p->r.w >= NOTE_FROM_W)
 			n += (int)text_columns(slice_of(r->note)) + 1;
 		most = n > most ? n : most;
@@ -163,6 +185,26 @@ static int subscript_width(const struct board_plan *p, int column)
 	return w;
 }
 
+int plan_heading(const struct board_plan *p, int column, char heading[PLAN_HEADING])
+{
+	const struct board_column *c = &p->b->column[column];
+	const struct board_group *g = &p->b->group[c->group];
+	if (g->votes)
+		snprintf(heading, PLAN_HEADING, "vote in %s %s", p->style.terms->term, c->name);
+	else if (!*g->what || strcmp(g->what, c->name) == 0)
+		snprintf(heading, PLAN_HEADING, "%s", c->name);
+	else
+		snprintf(heading, PLAN_HEADING, "%s %s", g->what, c->name);
+	return (int)text_columns(slice_of(heading));
+}
+
+/* Including the gap after the column. */
+static int heading_width(const struct board_plan *p, int column)
+{
+	char heading[PLAN_HEADING];
+	return plan_heading(p, column, heading) + 1;
+}
+
 /* A cell is as wide as the longest text in its group: so nothing moves when one changes. */
 static int cell_width(const struct board_plan *p, int group)
 {
@@ -176,7 +218,7 @@ static int cell_width(const struct board_plan *p, int group)
 			most = larger(most, (int)text_columns(slice_of(board_cell(p->b, n, i)->text)));
 	}
 	most = larger(most + 3 + (most < 3), with_subscript);
-	return p->large && most < CELL_LARGE ? CELL_LARGE : most;
+	return p->style.large && most < CELL_LARGE ? CELL_LARGE : most;
 }
 
 static uint32_t changed_ms(const struct board *b, int column)
@@ -191,8 +233,8 @@ static uint32_t changed_ms(const struct board *b, int column)
 static uint64_t worth(const struct board_plan *p, int column)
 {
 	const struct board_column *c = &p->b->column[column];
-	if (p->first >= 0)
-		return (uint64_t)(column < p->first ? column : 2 * BOARD_COLUMNS - column);
+	if (p->style.first >= 0)
+		return (uint64_t)(column < p->style.first ? column : 2 * BOARD_COLUMNS - column);
 	bool ordered = c->numbered && !of_nodes(p, c);
 	uint64_t age = ordered ? (uint64_t)(c->number & 0xffffffff) : changed_ms(p->b, column);
 	return (column == p->odd ? UINT64_C(1) << 60 : 0) | (p->b->group[c->group].votes ? 0 : UINT64_C(1) << 50) | age;
@@ -201,20 +243,23 @@ static uint64_t worth(const struct board_plan *p, int column)
 struct choice {
 	bool in[BOARD_COLUMNS];
 	int w[BOARD_COLUMNS];
+	int heading_w[BOARD_COLUMNS]; /* the first column that is shown of a group is at least this wide */
 };
 
-static int label_width(const struct board_plan *p, int group)
+/* Before a group's first column; `previous` is the group on its left, or -1. */
+static int gap_after(int previous)
 {
-	return larger(LABEL_LEAST, (int)text_columns(slice_of(p->b->group[group].what)) + 2);
+	return previous < 0 ? TRACK_W - 1 : GROUP_GAP;
 }
 
 static int width_of(const struct board_plan *p, const struct choice *c)
 {
 	int w = 0, group = -1;
 	for (int i = 0; i < p->b->columns; i++) {
-		if (c->in[i] && p->b->column[i].group != group)
-			w += label_width(p, group = p->b->column[i].group);
-		w += c->in[i] ? c->w[i] : 0;
+		if (!c->in[i])
+			continue;
+		w += p->b->column[i].group == group ? c->w[i] : gap_after(group) + larger(c->w[i], c->heading_w[i]);
+		group = p->b->column[i].group;
 	}
 	return w;
 }
@@ -245,12 +290,17 @@ static int lost_width(const struct board_plan *p)
  * stay whole. If columns must be left out even so, the others get their subscripts back. */
 static void choose_widths(const struct board_plan *p, struct choice *c, int room)
 {
-	int padded[BOARD_GROUPS], least[BOARD_COLUMNS];
+	int padded[BOARD_GROUPS], least[BOARD_COLUMNS], votes_w = 0;
+	for (int i = 0; i < p->b->columns; i++)
+		votes_w += p->b->group[p->b->column[i].group].votes ? heading_width(p, i) : 0;
 	for (int g = 0; g < p->b->groups; g++)
 		padded[g] = cell_width(p, g);
 	for (int i = 0; i < p->b->columns; i++) {
 		c->in[i] = true;
+		c->heading_w[i] = heading_width(p, i);
 		c->w[i] = padded[p->b->column[i].group];
+		if (!p->b->group[p->b->column[i].group].votes || votes_w <= room / 3)
+			c->w[i] = larger(c->w[i], c->heading_w[i]);
 		least[i] = larger(column_width(p, i, false), subscript_width(p, i));
 	}
 	narrow(p, c, least, room - lost_width(p));
@@ -286,25 +336,52 @@ void plan_rank(const struct board_plan *p, int rank[BOARD_COLUMNS])
 	}
 }
 
+/* Widens the narrowest columns while there is room. Votes are short and secondary, and keep their width. */
+static void widen(const struct board_plan *p, struct choice *c, int room)
+{
+	for (int w = CELL_LEAST; w <= CELL_FILLED; w++) {
+		struct choice wider = *c;
+		for (int i = 0; i < p->b->columns; i++)
+			if (!p->b->group[p->b->column[i].group].votes)
+				wider.w[i] = larger(wider.w[i], w);
+		if (width_of(p, &wider) > room)
+			return;
+		*c = wider;
+	}
+}
+
+/* The first column of a group always names the group. The others do if all of them have room for it. */
+static void place_columns(struct board_plan *p, const struct choice *c)
+{
+	bool narrow_group[BOARD_GROUPS] = { false };
+	int x = p->r.x + 1 + p->head_w, group = -1;
+	for (int i = 0; i < p->b->columns; i++)
+		narrow_group[p->b->column[i].group] |= c->in[i] && c->w[i] < c->heading_w[i];
+	for (int i = 0; i < p->b->columns; i++) {
+		if (!c->in[i])
+			continue;
+		bool first = p->b->column[i].group != group;
+		x += first ? gap_after(group) : 0;
+		group = p->b->column[i].group;
+		p->column[p->columns] = i;
+		p->named[p->columns] = first || !narrow_group[group];
+		p->x[p->columns] = x;
+		p->w[p->columns] = first ? larger(c->w[i], c->heading_w[i]) : c->w[i];
+		x += p->w[p->columns++];
+	}
+}
+
 static void choose_columns(struct board_plan *p, int room)
 {
-	struct choice c = { { false }, { 0 } };
+	struct choice c = { { false }, { 0 }, { 0 } };
 	int rank[BOARD_COLUMNS];
 	plan_rank(p, rank);
 	choose_widths(p, &c, room);
 	for (int n = p->b->columns - 1; n >= 0 && (n >= PLAN_COLUMNS || width_of(p, &c) > room); n--)
 		c.in[rank[n]] = false;
-	int x = p->r.x + 1 + p->head_w, group = -1;
-	for (int i = 0; i < p->b->columns; i++) {
-		if (!c.in[i])
-			continue;
-		if (p->b->column[i].group != group)
-			x += label_width(p, group = p->b->column[i].group);
-		p->column[p->columns] = i;
-		p->x[p->columns] = x;
-		p->w[p->columns++] = c.w[i];
-		x += c.w[i];
-	}
+	if (p->style.fill)
+		widen(p, &c, room - lost_width(p));
+	place_columns(p, &c);
 }
 
 int plan_width(const struct board_plan *p)
@@ -314,30 +391,38 @@ int plan_width(const struct board_plan *p)
 	return complete ? p->x[last] + p->w[last] + 1 + lost_width(p) - p->r.x : p->r.w;
 }
 
-static int find_odd(const struct board *b)
+/* Only the nodes of one replica group must agree. */
+static void find_odd(struct board_plan *p)
 {
-	int i = 0;
-	while (i < b->columns && !board_disagrees(b, i))
-		i++;
-	return i < b->columns ? i : -1;
+	int nodes = p->b->nodes, size = p->style.terms->group_size ? p->style.terms->group_size : nodes;
+	for (p->odd = 0; p->odd < p->b->columns; p->odd++)
+		for (p->odd_from = 0; p->odd_from < nodes; p->odd_from += size) {
+			p->odd_to = p->odd_from + size < nodes ? p->odd_from + size : nodes;
+			if (board_disagrees(p->b, p->odd, p->odd_from, p->odd_to))
+				return;
+		}
+	p->odd = -1;
 }
 
 void board_plan(struct board_plan *p, const struct board *b, const struct moment *m, const struct lanes *l,
 	struct rect r, bool large)
 {
-	board_plan_from(p, b, m, l, r, large, -1);
+	struct board_style style = { .terms = lab_terms_of(SLICE(""), SLICE("")), .large = large, .first = -1 };
+	board_plan_styled(p, b, m, l, r, style);
 }
 
-void board_plan_from(struct board_plan *p, const struct board *b, const struct moment *m, const struct lanes *l,
-	struct rect r, bool large, int first)
+void board_plan_styled(struct board_plan *p, const struct board *b, const struct moment *m, const struct lanes *l,
+	struct rect r, struct board_style style)
 {
-	*p = (struct board_plan){ .b = b, .m = m, .l = l, .r = r, .large = large, .first = first, .odd = find_odd(b) };
+	*p = (struct board_plan){ .b = b, .m = m, .l = l, .r = r, .style = style };
+	find_odd(p);
 	find_parts(p);
 	choose_lines(p);
 	if (p->turned)
 		return;
 	fill_with_asks(p);
-	p->head_w = head_width(p);
+	p->group_w = group_width(p);
+	p->head_w = p->group_w + head_width(p);
 	p->track_w = TRACK_W;
 	choose_columns(p, r.w - 2 - p->head_w);
 }

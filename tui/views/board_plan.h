@@ -10,39 +10,53 @@
 
 #include "board.h"
 #include "grid.h"
+#include "lab_terms.h"
 #include "moment.h"
 
 enum { PLAN_COLUMNS = 80, PLAN_SUBSCRIPT = 12 };
 #define PLAN_NOT_STARTED "not started"
+
+enum { PLAN_HEADING = 2 * BOARD_TEXT };
+
+struct board_style {
+	const struct lab_terms *terms; /* static */
+	bool large;                    /* wide cells, for a projector */
+	bool fill;                     /* cells grow until the table fills the window */
+	int first;                     /* the column that the user has scrolled to; -1: none */
+};
 
 struct board_plan {
 	const struct board *b;    /* borrowed, all three */
 	const struct moment *m;
 	const struct lanes *l;
 	struct rect r;
-	bool large;               /* to be read from the last row of a hall */
-	int first;                /* the column that the user has scrolled to; -1: none */
+	struct board_style style;
 	int order[NODES_MAX];     /* the nodes from top to bottom */
 	int part[NODES_MAX];      /* by place: in which part of the cluster it stands */
 	int size[NODES_MAX];      /* of each part */
 	int parts;
 	bool turned;
-	int tall;                 /* lines of a cell: 1 or 3 */
+	int tall;                 /* lines of a cell: 1, 3, 5 or 7 */
 	int pitch;                /* lines from one row to the next */
 	int gap;                  /* empty lines around the line of a cut */
 	int asks;                 /* clients' requests that are shown */
 	int odd;                  /* a column on which nodes disagree; -1: none */
+	int odd_from, odd_to;     /* among these nodes, which are one replica group; odd_to is not included */
+	int group_w;              /* columns for the names of replica groups; part of head_w */
 	int head_w, track_w;      /* columns for names, and for messages on their way */
 	int column[PLAN_COLUMNS]; /* of the board, from left to right */
 	int x[PLAN_COLUMNS], w[PLAN_COLUMNS];
+	bool named[PLAN_COLUMNS]; /* its heading includes the name of its group of columns */
 	int columns;
 };
 
 void board_plan(struct board_plan *, const struct board *, const struct moment *, const struct lanes *, struct rect,
 	bool large);
-/* The same with adjacent columns, from `first` on; at the board's end, those before it fill the window. */
-void board_plan_from(struct board_plan *, const struct board *, const struct moment *, const struct lanes *,
-	struct rect, bool large, int first);
+/* With a `first` column, the columns are adjacent; at the board's end, those before it fill the window. */
+void board_plan_styled(struct board_plan *, const struct board *, const struct moment *, const struct lanes *,
+	struct rect, struct board_style);
+/* A column's name after that of its group: "log 3". Returns its width. */
+int plan_heading(const struct board_plan *, int column, char heading[PLAN_HEADING]);
 /* The width that the columns need; that of the window if there are none, or some are left out. */
 int plan_width(const struct board_plan *);
 /* The number of a cell's tone, for terms that share a colour and for screens without colours. Returns its length:

@@ -70,15 +70,31 @@ static void draw_data(const struct cluster_state *s, int node, struct rect r)
 	buf_done(&b);
 }
 
-/* The node's ID or term, at the right end of its title. */
+/* The longest form that fits, from "group 1 term 3" to "g1 t3". In a lab with groups, the last one is "g1". */
+static void print_term(const struct cluster_state *s, int node, int room, char *tag, size_t cap)
+{
+	int term = s->board->row[node].term;
+	for (int form = 0; form < 4 && (form == 0 || (int)strlen(tag) >= room); form++) {
+		char group[GROUP_NAME];
+		const char *gap = *lab_group_name(s->terms, node, form > 0, group) ? " " : "";
+		if (term < 0 || (form == 3 && *group))
+			snprintf(tag, cap, "%s", group);
+		else if (form < 2)
+			snprintf(tag, cap, "%s%s%s %d", group, gap, s->terms->term, term);
+		else
+			snprintf(tag, cap, "%s%s%c%d", group, gap, s->terms->term[0], term);
+	}
+}
+
+/* The node's ID, or its group and term, at the right end of its title. */
 static void draw_tag(const struct cluster_state *s, int node, struct rect r, int look, int used)
 {
-	char tag[24] = "";
-	int term = s->board->row[node].term, id = s->traffic->lookup.contact[node].id;
+	char tag[2 * GROUP_NAME] = "";
+	int id = s->traffic->lookup.contact[node].id;
 	if (id >= 0)
 		snprintf(tag, sizeof tag, "ID %d", id);
-	else if (term >= 0 && snprintf(tag, sizeof tag, "term %d", term) >= r.w - used)
-		snprintf(tag, sizeof tag, "t%d", term);
+	else
+		print_term(s, node, r.w - used, tag, sizeof tag);
 	int w = (int)strlen(tag);
 	if (w > 0 && w < r.w - used)
 		grid_str(s->g, r.x + r.w - w - (w + 1 < r.w - used), r.y, w, look, tag);

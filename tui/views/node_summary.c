@@ -24,6 +24,7 @@ static void spread_side(struct cluster_state *s, int first)
 void cluster_state_init(struct cluster_state *s, struct dash *d, struct grid *g)
 {
 	*s = (struct cluster_state){ .d = d, .g = g, .lanes = source_lanes(d->source), .moment = dash_moment(d) };
+	s->terms = board_terms(d);
 	s->board = boards_at(&d->survey.boards, d->source, d->at);
 	s->traffic = traffic_at(&d->survey.traffic, d->source, d->at);
 	int nodes = s->lanes->nodes, placed = 0;
@@ -46,6 +47,7 @@ struct node_status node_status(const struct cluster_state *s, int node)
 	const struct board_row *row = &s->board->row[node];
 	const struct pbft_roles *pbft = &s->traffic->pbft;
 	const char *star = utf8_or(s->g, "\xe2\x98\x85", "*");
+	const char *role = lab_role(s->terms, row->role);
 	int life = s->moment->node[node].life;
 	if (life == LIFE_DOWN && !row->started)
 		return (struct node_status){ "-", "not started", LOOK_DIM };
@@ -58,8 +60,8 @@ struct node_status node_status(const struct cluster_state *s, int node)
 	if (pbft->primary == node)
 		return (struct node_status){ star, "primary", LOOK_GREEN };
 	if (row->leads)
-		return (struct node_status){ star, row->role, row->tone ? look_tone(row->tone) : LOOK_GREEN };
-	return (struct node_status){ "", !*row->role && pbft->primary >= 0 ? "backup" : row->role, look_tone(row->tone) };
+		return (struct node_status){ star, role, row->tone ? look_tone(row->tone) : LOOK_GREEN };
+	return (struct node_status){ "", !*row->role && pbft->primary >= 0 ? "backup" : role, look_tone(row->tone) };
 }
 
 void print_span(struct buf *b, int64_t ns)
@@ -76,7 +78,7 @@ void print_span(struct buf *b, int64_t ns)
 void draw_client_requests(const struct cluster_state *s, struct rect r)
 {
 	struct painter a = { .d = s->d, .g = s->g, .now_ms = (uint32_t)(s->d->t_ns / NS_PER_MS) };
-	a.p = (struct board_plan){ .b = s->board, .m = s->moment, .l = s->lanes, .r = r,
+	a.p = (struct board_plan){ .b = s->board, .m = s->moment, .l = s->lanes, .r = r, .style.terms = s->terms,
 		.asks = s->board->asks < r.h - 1 ? s->board->asks : r.h - 1 };
 	if (a.p.asks > 0)
 		board_draw_asks(&a, r.y + 1);

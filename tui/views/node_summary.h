@@ -3,12 +3,14 @@
 #define DLAB_NODE_SUMMARY_H
 
 #include "dash.h"
+#include "lab_terms.h"
 
 /* The model at the playhead; all borrowed. */
 struct cluster_state {
 	struct dash *d;
 	struct grid *g;
 	const struct lanes *lanes;
+	const struct lab_terms *terms;
 	const struct moment *moment;
 	const struct board *board;
 	const struct cluster_traffic *traffic;

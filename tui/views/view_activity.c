@@ -90,9 +90,12 @@ static void draw_summary(const struct cluster_state *s, const struct table *t, i
 	struct buf b = BUF_EMPTY;
 	int look = LOOK_BOLD | (node == s->d->node ? LOOK_REVERSE : 0);
 	grid_str(s->g, t->r.x + 1, y, NAME_W, look, lane_name(s->lanes, node));
+	char group[GROUP_NAME];
+	if (*lab_group_name(s->terms, node, true, group))
+		buf_printf(&b, "%s ", group);
 	buf_printf(&b, "%s%s%s", status.sign, *status.sign ? " " : "", *status.word ? status.word : *row->note ? "" : "up");
 	if (s->moment->node[node].life != LIFE_DOWN && row->term >= 0)
-		buf_printf(&b, " term %d", row->term);
+		buf_printf(&b, " %s %d", s->terms->term, row->term);
 	if (s->moment->node[node].life != LIFE_DOWN && *row->note)
 		buf_printf(&b, "%s%s", b.n ? ", " : "", row->note);
 	moment_print_clock(&b, s->moment, node);
@@ -169,7 +172,8 @@ static int state_width(const struct cluster_state *s, struct rect r)
 		const struct board_row *row = &s->board->row[i];
 		struct buf clock = BUF_EMPTY;
 		moment_print_clock(&clock, s->moment, i);
-		int w = (int)(strlen(row->role) + strlen(row->note) + clock.n) + (row->term >= 0 ? 12 : 4);
+		int w = (int)(strlen(row->role) + strlen(row->note) + clock.n) + (row->term >= 0 ? 8 : 4);
+		w += (row->term >= 0 ? (int)strlen(s->terms->term) : 0) + (s->terms->group_size ? 4 : 0);
 		wanted = w > wanted ? w : wanted;
 		buf_done(&clock);
 	}

@@ -12,6 +12,11 @@
 enum { FRESH_MS = 250, LOOK_AROUND = 1500, CELL_WIDE = 12 };
 enum { ASK_FRAME_W = 22 }; /* the columns of a client's line that hold neither its request nor its reply */
 
+const struct lab_terms *board_terms(const struct dash *d)
+{
+	return lab_terms_of(slice_of(source_meta(d->source, STORE_LAB)), slice_of(source_meta(d->source, STORE_OPTIONS)));
+}
+
 bool board_is_new(const struct painter *a, uint32_t since_ms)
 {
 	return since_ms >= a->fresh_ms && since_ms <= a->now_ms && since_ms > 0;
@@ -59,7 +64,7 @@ static void draw_settled(const struct painter *a, struct rect r, const struct bo
 		grid_put(a->g, r.x, r.y + i, end, a->g->ascii ? '[' : ' ');
 		grid_put(a->g, r.x + r.w - 1, r.y + i, end, a->g->ascii ? ']' : ' ');
 	}
-	draw_content(a, r, look, text, subscript);
+	draw_content(a, r, look | (a->p.style.fill ? LOOK_STRONG : 0), text, subscript);
 	if (c->broken)
 		grid_put(a->g, r.x, y, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, grid_glyph(a->g, GLYPH_GONE));
 }
@@ -76,7 +81,7 @@ static void draw_open(const struct painter *a, struct rect r, const struct board
 		grid_put(a->g, r.x, y, edge, either(a, 0x2502, '('));
 		grid_put(a->g, r.x + r.w - 1, y, edge, either(a, 0x2502, ')'));
 	}
-	draw_content(a, r, look | (fresh ? LOOK_STRONG : 0), c->text, subscript);
+	draw_content(a, r, look | (fresh || a->p.style.fill ? LOOK_STRONG : 0), c->text, subscript);
 }
 
 static void draw_cells(const struct painter *a, int node, int top)
@@ -125,7 +130,7 @@ static void draw_state(const struct painter *a, int node, int x, int y, int end)
 	const struct board_row *r = &a->p.b->row[node];
 	if (r->term >= 0) {
 		char term[24];
-		int w = snprintf(term, sizeof term, "term %d", r->term);
+		int w = snprintf(term, sizeof term, "%s %d", a->p.style.terms->term, r->term);
 		grid_str(a->g, end - w - 1, y, w, look_tone(r->tone), term);
 		end -= w + 2;
 	}
@@ -137,17 +142,19 @@ static void draw_state(const struct painter *a, int node, int x, int y, int end)
 static void draw_leader(const struct painter *a, int node, int x, int y, int top)
 {
 	const struct board_row *r = &a->p.b->row[node];
-	int look = look_tone(r->tone) | LOOK_REVERSE | LOOK_STRONG, w = a->p.head_w - 1;
+	int look = look_tone(r->tone) | LOOK_REVERSE | LOOK_STRONG, w = a->p.head_w - a->p.group_w - 1;
 	const char *star = a->g->ascii ? "*" : "\xe2\x98\x85";
 	grid_fill(a->g, (struct rect){ x, top, w, a->p.tall }, look, ' ');
-	int at = grid_printf(a->g, x, y, w, look, " %s %s %s", lane_name(a->p.l, node), star, r->role);
+	int at = grid_printf(a->g, x, y, w, look, " %s %s %s", lane_name(a->p.l, node), star,
+		lab_role(a->p.style.terms, r->role));
 	if (r->term >= 0)
-		grid_printf(a->g, at, y, x + w - at, look, " term %d", r->term);
+		grid_printf(a->g, at, y, x + w - at, look, " %s %d", a->p.style.terms->term, r->term);
 }
 
 static void draw_name(const struct painter *a, int place, int top)
 {
-	int node = a->p.order[place], x = a->p.r.x + 1, y = top + a->p.tall / 2, end = x + a->p.head_w;
+	int node = a->p.order[place], x = a->p.r.x + 1 + a->p.group_w, y = top + a->p.tall / 2;
+	int end = a->p.r.x + 1 + a->p.head_w;
 	const char *name = lane_name(a->p.l, node);
 	int life = a->p.m->node[node].life, chosen = node == a->d->node ? LOOK_REVERSE : 0;
 	if (life == LIFE_UP && a->p.b->row[node].leads) {
@@ -168,11 +175,39 @@ static void draw_name(const struct painter *a, int place, int top)
 	int room = (a->p.columns ? a->p.x[0] - 1 : a->p.r.x + a->p.r.w) - (x + 1);
 	int look = gaps.n ? LOOK_RED : LOOK_YELLOW;
 	moment_print_clock(&gaps, a->p.m, node);
-	if (gaps.n && a->p.pitch > 1)
+	bool last = place == a->p.l->nodes - 1; /* the line below it may be taken by a divergence or a count of requests */
+	bool taken = last && a->p.tall == 1 && (a->p.odd >= 0 || a->p.asks < a->p.b->asks || a->p.b->asks_dropped);
+	if (gaps.n && a->p.pitch > 1 && !taken)
 		grid_text(a->g, x + 1, top + a->p.tall / 2 + 1, room, look, buf_as_slice(&gaps));
 	else if (gaps.n)
 		grid_put(a->g, a->p.r.x, y, look, grid_glyph(a->g, GLYPH_ELLIPSIS));
 	buf_done(&gaps);
+}
+
+static bool is_same_group(const struct board_plan *p, int place, int other)
+{
+	return other < p->l->nodes && p->part[other] == p->part[place] &&
+		lab_group_of(p->style.terms, p->order[other]) == lab_group_of(p->style.terms, p->order[place]);
+}
+
+/* A named bracket around the adjacent rows of each replica group. */
+static void draw_groups(const struct painter *a)
+{
+	int x = a->p.r.x + a->p.group_w, w = a->p.group_w - 2;
+	for (int first = 0, last = 0; a->p.group_w && first < a->p.l->nodes; first = ++last) {
+		char name[GROUP_NAME];
+		while (is_same_group(&a->p, first, last + 1))
+			last++;
+		int node = a->p.order[first], top = a->y[node], bottom = a->y[a->p.order[last]];
+		grid_fill(a->g, (struct rect){ x, top, 1, bottom - top + 1 }, LOOK_BOLD, grid_glyph(a->g, GLYPH_UP));
+		if (bottom > top) {
+			grid_put(a->g, x, top, LOOK_BOLD, grid_glyph(a->g, GLYPH_TL));
+			grid_put(a->g, x, bottom, LOOK_BOLD, grid_glyph(a->g, GLYPH_BL));
+		}
+		if ((int)strlen(lab_group_name(a->p.style.terms, node, false, name)) > w)
+			lab_group_name(a->p.style.terms, node, true, name);
+		grid_str(a->g, a->p.r.x + 1, (top + bottom) / 2, w, LOOK_BOLD, name);
+	}
 }
 
 /* --- messages on their way --- */
@@ -250,7 +285,8 @@ void board_each_message(const struct painter *a, void (*fn)(const struct painter
 static void say_size(const struct painter *a, char *to, size_t cap, int part)
 {
 	int n = a->p.size[part], of = a->p.l->nodes;
-	snprintf(to, cap, "%d of %d%s", n, of, !a->p.b->votes ? "" : 2 * n > of ? ": a majority" : ": no majority");
+	bool one_quorum = a->p.b->votes && !a->p.group_w;
+	snprintf(to, cap, "%d of %d%s", n, of, !one_quorum ? "" : 2 * n > of ? ": a majority" : ": no majority");
 }
 
 static void draw_cut(const struct painter *a, int y, int part)
@@ -278,21 +314,22 @@ void board_draw_odd(const struct painter *a, int y)
 	const struct board *b = a->p.b;
 	int column = a->p.odd;
 	struct buf text = BUF_EMPTY;
-	for (int i = 0; i < b->nodes; i++) {
+	for (int i = a->p.odd_from; i < a->p.odd_to; i++) {
 		const struct board_cell *c = board_cell(b, i, column);
 		bool told = c->held != HELD_SETTLED || !c->tone;
-		for (int k = 0; k < i && !told; k++)
+		for (int k = a->p.odd_from; k < i && !told; k++)
 			told = board_cell(b, k, column)->held == HELD_SETTLED && board_cell(b, k, column)->hash == c->hash;
 		if (told)
 			continue;
 		buf_printf(&text, "%s %s for", text.n ? "," : "", c->text);
-		for (int k = i; k < b->nodes; k++)
+		for (int k = i; k < a->p.odd_to; k++)
 			if (board_cell(b, k, column)->held == HELD_SETTLED && board_cell(b, k, column)->hash == c->hash)
 				buf_printf(&text, " %s", lane_name(a->p.l, k));
 	}
-	const struct board_column *at = &b->column[column];
-	grid_printf(a->g, a->p.r.x + 1, y, a->p.r.w - 2, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, " %s DIVERGED  %s %s is%s ",
-		a->g->ascii ? "x" : "\xe2\x9c\x97", b->group[at->group].what, at->name, buf_cstr(&text));
+	char heading[PLAN_HEADING];
+	plan_heading(&a->p, column, heading);
+	grid_printf(a->g, a->p.r.x + 1, y, a->p.r.w - 2, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, " %s DIVERGED  %s is%s ",
+		a->g->ascii ? "x" : "\xe2\x9c\x97", heading, buf_cstr(&text));
 	buf_done(&text);
 }
 
@@ -310,6 +347,8 @@ static void draw_ask(const struct painter *a, int y, int asked_w, const struct b
 		grid_printf(a->g, x, y, end - x, LOOK_YELLOW, "%s no reply", ascii ? "?" : "\xe2\x80\xa6");
 	else if (ask->refused)
 		grid_printf(a->g, x, y, end - x, LOOK_RED, "%s %s", ascii ? "x" : "\xe2\x9c\x97", ask->told);
+	else if (!*ask->told && a->p.style.terms->accepted)
+		grid_printf(a->g, x, y, end - x, LOOK_PLAIN, "%s %s", ascii ? "-" : "\u00b7", a->p.style.terms->accepted);
 	else
 		grid_printf(a->g, x, y, end - x, LOOK_GREEN, "%s %s", ascii ? "ok" : "\xe2\x9c\x93", *ask->told ? ask->told : "done");
 }
@@ -350,17 +389,13 @@ void board_draw_hidden(const struct painter *a, const int *shown, int n, int wid
 
 static void draw_columns(const struct painter *a)
 {
-	const struct board *b = a->p.b;
-	int y = a->p.r.y, group = -1;
 	for (int i = 0; i < a->p.columns; i++) {
-		const struct board_column *c = &b->column[a->p.column[i]];
-		if (c->group != group) {
-			group = c->group;
-			int w = (int)text_columns(slice_of(b->group[group].what));
-			grid_str(a->g, a->p.x[i] - w - 1, y, w, LOOK_DIM, b->group[group].what);
-		}
-		bool odd = a->p.column[i] == a->p.odd;
-		overflow_centred(a->g, a->p.x[i], y, a->p.w[i] - 1, odd ? LOOK_RED | LOOK_REVERSE : LOOK_DIM, c->name);
+		char heading[PLAN_HEADING];
+		int column = a->p.column[i];
+		int look = column == a->p.odd ? LOOK_RED | LOOK_REVERSE : a->p.style.fill ? LOOK_BOLD : LOOK_DIM;
+		plan_heading(&a->p, column, heading);
+		overflow_centred(a->g, a->p.x[i], a->p.r.y, a->p.w[i] - 1, look,
+			a->p.named[i] ? heading : a->p.b->column[column].name);
 	}
 }
 
@@ -387,6 +422,7 @@ static void draw_rows(struct painter *a)
 		}
 		y += a->p.pitch;
 	}
+	draw_groups(a);
 	board_each_message(a, draw_message);
 	y -= a->p.pitch > a->p.tall;
 	if (a->p.odd >= 0)
@@ -410,8 +446,9 @@ void view_cluster(struct dash *d, struct grid *g, struct rect r)
 	a.fresh_ms = a.now_ms > new_ms ? a.now_ms - new_ms : 0;
 	if (d->mark_ns >= 0 && !d->playing) /* in a scene, all that its step has changed */
 		a.fresh_ms = (uint32_t)(d->mark_ns / NS_PER_MS);
-	board_plan_from(&a.p, b, dash_moment(d), source_lanes(d->source), r, d->presenter,
-		d->board.scrolled ? d->board.first : -1);
+	struct board_style style = { .terms = board_terms(d), .large = d->presenter, .fill = d->narration.title != NULL,
+		.first = d->board.scrolled ? d->board.first : -1 };
+	board_plan_styled(&a.p, b, dash_moment(d), source_lanes(d->source), r, style);
 	if (a.p.turned)
 		board_draw_turned(&a);
 	else

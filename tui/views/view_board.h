@@ -19,6 +19,8 @@ static inline int32_t either(const struct painter *a, int32_t utf8, int32_t asci
 	return a->g->ascii ? ascii : utf8;
 }
 
+/* The words of the run's lab. */
+const struct lab_terms *board_terms(const struct dash *);
 /* Changed a moment ago. */
 bool board_is_new(const struct painter *, uint32_t since_ms);
 /* Calls fn for each message between nodes that has left by now and has not ended: with its end, and its sending. */

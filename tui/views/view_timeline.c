@@ -2,7 +2,7 @@
  * faults, and what the verdict rests on. */
 #include <stdio.h>
 
-#include "board_plan.h"
+#include "view_board.h"
 #include "dash.h"
 #include "overflow.h"
 #include "shorten.h"
@@ -115,7 +115,7 @@ static void print_leader(struct dash *d, const struct span *s, char out[WORDS_MA
 	if (s->term < 0)
 		snprintf(out, WORDS_MAX, "%s", name);
 	else
-		snprintf(out, WORDS_MAX, "%s term %d", name, (int)s->term);
+		snprintf(out, WORDS_MAX, "%s %s %d", name, board_terms(d)->term, (int)s->term);
 }
 
 static void draw_span(struct grid *g, struct rect r, int look, const char *words)

@@ -1,6 +1,6 @@
 #include "view_wide.h"
 
-#include "board_plan.h"
+#include "view_board.h"
 
 enum {
 	THREE_COLUMNS_W = 190, /* below this, the logs share a column with the picture */
@@ -18,8 +18,8 @@ static int board_width(const struct dash *d, int most)
 	struct board_plan plan;
 	if (d->survey.boards.end.drawing.used && !d->table)
 		return most;
-	board_plan(&plan, &d->survey.boards.end, &d->survey.now, source_lanes(d->source),
-		(struct rect){ 0, 0, most, PICTURE_H }, false);
+	board_plan_styled(&plan, &d->survey.boards.end, &d->survey.now, source_lanes(d->source),
+		(struct rect){ 0, 0, most, PICTURE_H }, (struct board_style){ .terms = board_terms(d), .first = -1 });
 	return plan_width(&plan) < most ? plan_width(&plan) : most;
 }
 

@@ -200,13 +200,15 @@ static int play_new(const struct options *o, const struct workspace *w, const st
 		test.network = network_of(o->latency_ms);
 		test.disk = o->disk ? DISK_FAULTS : 0;
 		test.etcd = o->etcd || (named && named->tests[0].etcd);
+		char *settings = named ? xasprintf("{\"lab\":\"%s\"}", named->id) : NULL; /* for lab_terms.h */
 		struct run_spec spec = { .lab = lab, .test = &test, .fabric = fabric, .argv = command, .cwd = cwd,
-			.image = o->image, .seed = (uint64_t)o->seed, .first = (int)o->first };
+			.image = o->image, .seed = (uint64_t)o->seed, .first = (int)o->first, .options = settings };
 		if (lacks_virtual_time(&spec, &e)) {
 			spec.fabric = &fabric_proc;
 			free(announce_fallback(&e));
 		}
 		rc = play(&spec, o, runs, NULL);
+		free(settings);
 	} else {
 		rc = cmd_usage(&cmd_run, "%s", e.text);
 	}
@@ -254,6 +256,7 @@ static int play_fork(struct rerun *a, struct store_run *r, const struct options 
 		test.etcd = meta_int(r, STORE_ETCD, 0) != 0;
 		int64_t latency_ns = meta_int(r, STORE_LATENCY, 0); /* the file may be a stranger's */
 		test.network.mean_ns = latency_ns <= LATENCY_MAX_MS * NS_PER_MS ? latency_ns : 0;
+		a->spec.options = store_meta_get(r, STORE_OPTIONS).s;
 		a->spec.lab = lab;
 		a->spec.test = &test;
 	} else {

@@ -261,7 +261,7 @@ class ShardKv(raft_kv.RaftKv):  # type: ignore[name-defined,misc]
         """A leader that cannot commit must not fill its log with copies of a shard."""
         return any(entry["op"] == op for entry in self.entries_after(self.applied))
 
-    # --- the dashboard shows shards. It compares all nodes' logs and votes, so these are left out ---
+    # --- the dashboard shows shards, in place of logs and votes ---
 
     def report(self) -> None:
         state = {"role": self.role, "term": self.term}

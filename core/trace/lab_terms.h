@@ -1,0 +1,27 @@
+/* lab_terms.h - the words in which a lab's protocol is described, and its replica groups.
+ *
+ * Nodes of every lab report `state` in Raft's words, because graders and scenarios read those. Displays translate them:
+ * a "leader" of "term" 3 in the lab vr is the primary of view 3. */
+#ifndef DLAB_LAB_TERMS_H
+#define DLAB_LAB_TERMS_H
+
+#include "base.h"
+
+enum { GROUP_NAME = 24 };
+
+struct lab_terms {
+	const char *term, *leader, *follower;
+	const char *accepted; /* what an empty reply means if it does not say that the request succeeded; or NULL */
+	int group_size;       /* consecutive nodes form replica groups, and the first is the controller; 0: no groups */
+};
+
+/* Static; Raft's words for an unknown lab. `lab` and `options` are a run's STORE_LAB and STORE_OPTIONS. */
+const struct lab_terms *lab_terms_of(struct slice lab, struct slice options);
+/* The protocol's word for a reported role, or else `role` itself. */
+const char *lab_role(const struct lab_terms *, const char *role);
+/* The index of a node's replica group; 0 in a lab without groups. */
+int lab_group_of(const struct lab_terms *, int node);
+/* "controller" or "group 2"; if `brief`, "ctl" or "g2"; "" in a lab without groups. Returns `out`. */
+const char *lab_group_name(const struct lab_terms *, int node, bool brief, char out[GROUP_NAME]);
+
+#endif
