@@ -6,8 +6,8 @@
 #include "rows.h"
 #include "text.h"
 
-extern const struct export_format export_json, export_shiviz, export_mermaid, export_svg, export_html, export_otlp,
-	export_edn;
+extern const struct export_format export_json, export_shiviz, export_mermaid, export_svg, export_html,
+	export_html_player, export_otlp, export_edn;
 
 /* In the order of the help. */
 const struct export_format *const export_formats[] = {
@@ -16,6 +16,7 @@ const struct export_format *const export_formats[] = {
 	&export_mermaid,
 	&export_svg,
 	&export_html,
+	&export_html_player,
 	&export_otlp,
 	&export_edn,
 	NULL

@@ -9,7 +9,7 @@
 #include "text.h"
 #include "workspace.h"
 
-extern const struct export_format export_html;
+extern const struct export_format export_html, export_html_player;
 
 enum { LOG_LINES = 200, LINE_COLUMNS = 1000, COMMAND_COLUMNS = 20000, TITLE_COLUMNS = 200 };
 
@@ -274,6 +274,14 @@ static int write_html(struct export *x, struct err *err)
 const struct export_format export_html = {
 	.name = "html",
 	.what = "a web page with the verdict and a player for the run",
+	.most = 60,
+	.write = write_html,
+};
+
+/* The same page under a name that never means a demo's page (cmd_export.c). */
+const struct export_format export_html_player = {
+	.name = "player",
+	.what = "a web page with the verdict and a player, also for a demo's run",
 	.most = 60,
 	.write = write_html,
 };

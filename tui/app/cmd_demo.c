@@ -229,7 +229,7 @@ static const struct cmd_option options[] = {
 	{ .name = "auto", .help = "continue without keys, after the reading time of each caption" },
 	{ .name = "check", .help = "check that each caption has conditions, and that they hold when it appears" },
 	{ .name = "record", .value = "FILE", .choices = "@files",
-	  .help = "save the demo: an animation (.svg), a run (.db), or a text screen per step; - is stdout" },
+	  .help = "save a web page (.html), an animation (.svg), a run (.db), or a text screen per step; - is stdout" },
 	{ .name = "step", .value = "N", .help = "with --record: only the screen of step N" },
 	{ .name = "size", .value = "WxH", .help = "with --record: columns and rows (default 100x30)" },
 	{ .name = "notes", .help = "show the speaker's notes for NAME, or for the demo running in another terminal" },

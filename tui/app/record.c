@@ -7,11 +7,13 @@
 #include "animation.h"
 #include "app.h"
 #include "demo_frames.h"
+#include "demo_page.h"
 #include "picture.h"
 #include "rows.h"
 #include "store_amend.h"
 
 enum { FRAME_MS = 100, FRAMES_MAX = 6000 };
+enum { BORDER_ROWS = 4 }; /* of a screen, which a page replaces with text */
 
 struct recorder {
 	struct dash dash;
@@ -31,9 +33,14 @@ bool record_is_run_file(const char *path)
 	return ends_with(path, ".db");
 }
 
+static bool is_page(const char *path)
+{
+	return ends_with(path, ".html") || ends_with(path, ".htm");
+}
+
 bool record_takes_step(const char *path)
 {
-	return !record_is_run_file(path);
+	return !record_is_run_file(path) && !is_page(path);
 }
 
 /* The screen on which a step's caption appears; after the last step, the end. */
@@ -115,8 +122,18 @@ static int save_run(const char *run, const char *file, struct err *e)
 	return rc;
 }
 
+static int save_page(const char *run, const struct record_spec *spec, struct err *e)
+{
+	struct buf page = BUF_EMPTY;
+	int rc = demo_page_print(&page, run, spec->w, spec->h - BORDER_ROWS, e) != 0 ? -1 : still_save(spec->file, &page, e);
+	buf_done(&page);
+	return rc;
+}
+
 int record_demo(const char *run, const struct record_spec *spec, struct err *e)
 {
+	if (is_page(spec->file))
+		return save_page(run, spec, e);
 	struct recorder *r = xcalloc(1, sizeof *r);
 	dash_init(&r->dash, rows_ascii() && !still_is_picture(spec->file));
 	grid_init(&r->grid, spec->w, spec->h, r->dash.ascii);

@@ -1,11 +1,12 @@
-/* record.h - saves a demo that has been played. The same run gives the same file. */
+/* record.h - saves a demo that has been played. The same run gives the same file, but for a page's nonce. */
 #ifndef DLAB_RECORD_H
 #define DLAB_RECORD_H
 
 #include "base.h"
 
 struct record_spec {
-	const char *file; /* *.svg: an animation. *.db: the run. Otherwise text, a screen per step; "-" is stdout */
+	/* *.html: a web page. *.svg: an animation. *.db: the run. Otherwise text, a screen per step; "-" is stdout */
+	const char *file;
 	int w, h;
 	int64_t step;     /* only this step's screen, from 1; 0: all */
 };

@@ -1,4 +1,6 @@
 /* draw.c - the frame around the views: title, tabs, the demo's box, prompt, footer. */
+#include "draw.h"
+
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -217,6 +219,15 @@ static void body(struct dash *d, struct grid *g, struct rect r)
 	draws[d->view](d, g, r);
 	if (d->inspector && !whole)
 		view_inspector(d, g, (struct rect){ r.x + r.w / 3, r.y, r.w - r.w / 3, r.h });
+}
+
+void dash_draw_view(struct dash *d, struct grid *g)
+{
+	grid_clear(g);
+	struct rect r = { 0, 0, g->w, g->h - 1 }, screen = grid_clip(g, r);
+	body(d, g, r);
+	g->clip = screen;
+	network(d, g, g->h - 1);
 }
 
 void dash_draw(struct dash *d, struct grid *g)

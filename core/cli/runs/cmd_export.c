@@ -5,11 +5,13 @@
 #include <stdlib.h>
 
 #include "cmd.h"
+#include "demo_script.h"
 #include "export.h"
 #include "output_file.h"
 #include "runfile.h"
 
 extern const struct command cmd_export;
+extern const struct export_format export_demo_page; /* in tui/ */
 
 enum { EVENTS_MAX = 1 << 30 };
 
@@ -91,13 +93,28 @@ static void say_what_was_left(const struct options *o, uint64_t shown, uint64_t 
 		fprintf(stderr, "dlab export: no event matches the selected time range, nodes and types\n");
 }
 
+/* A demo's page needs the dashboard's views, and shows the whole run. Without them, or for a selection of events, the
+ * run gets the player. */
+static const struct export_format *format_for(const struct options *o, struct store_run *run)
+{
+	const struct export_ask *ask = &o->ask;
+	bool selects = ask->windowed || ask->nodes.n || ask->types.n || ask->most;
+	if (strcmp(o->format->name, "html") != 0 || selects || store_meta_get(run, DEMO_SCRIPT_KEY).n == 0)
+		return o->format;
+#ifdef DLAB_TUI
+	return &export_demo_page;
+#else
+	return o->format;
+#endif
+}
+
 static int export_file(const struct options *o, struct store_run *run, struct err *e)
 {
 	struct output_file t;
 	uint64_t shown = 0, left = 0;
 	if (output_file_open(&t, o->out, e) != 0)
 		return -1;
-	int rc = export_run(o->format, &o->ask, run, t.file, &shown, &left, e);
+	int rc = export_run(format_for(o, run), &o->ask, run, t.file, &shown, &left, e);
 	if (output_file_close(&t, rc == 0, e) != 0)
 		return rc ? rc : -1;
 	if (rc != 0)
@@ -141,8 +158,8 @@ static int run(int argc, char **argv)
 }
 
 static const struct cmd_option options[] = {
-	{ .name = "as", .value = "FORMAT", .choices = "json shiviz mermaid svg html otlp edn",
-	  .help = "json, shiviz, mermaid, svg, html, otlp or edn" },
+	{ .name = "as", .value = "FORMAT", .choices = "json shiviz mermaid svg html player otlp edn",
+	  .help = "json, shiviz, mermaid, svg, html, player, otlp or edn" },
 	{ .name = "output", .letter = 'o', .value = "FILE", .choices = "@files",
 	  .help = "write to FILE instead of stdout" },
 	{ .name = "from", .value = "S", .help = "start S seconds into the run" },
@@ -176,6 +193,8 @@ const struct command cmd_export = {
 		"`html` writes a self-contained page with the verdict and a player (Space plays, Left and Right step,\n"
 		"/ searches). The page loads no other files and runs only its own script. It also has a diagram, the last\n"
 		"200 log lines (of all nodes, or those given with --node) and the commands that reproduce the run.\n"
+		"For a demo's run, `html` writes a page that steps through its captions and pictures, unless options\n"
+		"select events. `player` writes the page with the player for any run.\n"
 		"`otlp` writes OpenTelemetry traces as OTLP/JSON, with a span for each end of a message and for each timer.\n"
 		"See `dlab guide dashboard` for the mapping.\n"
 		"`edn` writes the clients' history as Jepsen does, for `dlab check` or Elle. See `dlab guide histories`.\n"

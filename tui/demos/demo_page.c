@@ -1,0 +1,90 @@
+#include "demo_page.h"
+
+#include <stdlib.h>
+
+#include "demo_film.h"
+#include "demo_frames.h"
+#include "export_player.h"
+#include "slides.h"
+
+enum { NARROW_COLUMNS = MIN_W, NARROW_ROWS = 26 };
+
+extern const struct export_format export_demo_page;
+
+/* Nothing for an empty text. */
+static void add_paragraph(struct buf *b, const char *role, const char *text)
+{
+	if (!*text)
+		return;
+	buf_printf(b, "<p class=\"%s\">", role);
+	export_add_text(b, text);
+	buf_str(b, "</p>\n");
+}
+
+static void add_head(struct buf *b, const struct demo_script *s, const char *key)
+{
+	export_html_head(b, key);
+	export_add_text(b, s->title);
+	buf_printf(b, "</title>\n<style>\n%s%s</style>\n</head>\n<body>\n<header>\n<h1>", export_html_css, slides_css);
+	export_add_text(b, s->title);
+	buf_str(b, "</h1>\n");
+	add_paragraph(b, "about", s->summary);
+	buf_str(b, "</header>\n");
+}
+
+static void add_steps(struct buf *b, const struct demo_script *s, const struct film_step *plan)
+{
+	buf_str(b, "<div id=\"steps\" aria-live=\"polite\">\n");
+	for (size_t i = 0; i < s->steps_n; i++) {
+		const struct script_step *step = &s->steps[i];
+		buf_printf(b, "<section data-first=\"%d\" data-frames=\"%d\" data-play=\"%d\" data-from=\"%lld\" data-to=\"%lld\">\n",
+			plan[i].first, plan[i].frames, plan[i].play_ms, (long long)(step->begin.t_ns / NS_PER_MS),
+			(long long)(script_step_end(s, i).t_ns / NS_PER_MS));
+		add_paragraph(b, "caption", step->caption);
+		add_paragraph(b, "question", step->question);
+		add_paragraph(b, "note", step->note);
+		buf_str(b, "</section>\n");
+	}
+	buf_str(b, "</div>\n");
+}
+
+static void add_page(struct buf *b, struct dash *d, const struct demo_script *s, int columns, int rows, const char *key)
+{
+	struct film_step *plan = film_plan(s);
+	add_head(b, s, key);
+	buf_str(b, "<main>\n<div id=\"stage\">\n<div id=\"wide\">");
+	film_print(b, d, s, plan, columns, rows);
+	buf_str(b, "</div>\n<div id=\"narrow\">");
+	film_print(b, d, s, plan, NARROW_COLUMNS, NARROW_ROWS);
+	buf_str(b, "</div>\n</div>\n");
+	add_steps(b, s, plan);
+	buf_printf(b, "</main>\n%s<script nonce=\"%s\">\n%s</script>\n</body>\n</html>\n", slides_html, key, slides_js);
+	free(plan);
+}
+
+int demo_page_print(struct buf *b, const char *run_path, int columns, int rows, struct err *e)
+{
+	struct dash d;
+	struct demo_script script;
+	char key[32];
+	dash_init(&d, false);
+	int rc = demo_open_recording(&d, &script, run_path, e) == 0 ? player_key(key, sizeof key, e) : -1;
+	if (rc == 0)
+		add_page(b, &d, &script, columns, rows, key);
+	dash_done(&d);
+	script_done(&script);
+	return rc;
+}
+
+static int write_page(struct export *x, struct err *e)
+{
+	x->shown = store_events(x->run);
+	return demo_page_print(&x->out, x->ask->path, DEMO_PAGE_COLUMNS, DEMO_PAGE_ROWS, e);
+}
+
+/* `dlab export --as html` uses this format for the run of a demo. */
+const struct export_format export_demo_page = {
+	.name = "html",
+	.what = "a web page with a demo's captions and pictures",
+	.write = write_page,
+};

@@ -1,0 +1,15 @@
+/* demo_page.h - a played demo as one web page, which steps through its captions and pictures.
+ *
+ * The page loads no other file. Its policy lets only its own script run, and all text of the run is escaped. */
+#ifndef DLAB_DEMO_PAGE_H
+#define DLAB_DEMO_PAGE_H
+
+#include "base.h"
+
+enum { DEMO_PAGE_COLUMNS = 100, DEMO_PAGE_ROWS = 26 }; /* the default size of the picture */
+
+/* Appends the page of a run file that has a demo's script. A narrow screen gets a second picture, with fewer columns.
+ * 0, or -1 and an error. */
+int demo_page_print(struct buf *, const char *run_path, int columns, int rows, struct err *);
+
+#endif
