@@ -139,7 +139,8 @@ static bool is_undisturbed(struct play *p, const struct op *op, const struct tra
 	return t->queries == lane_set_count(t->asked);
 }
 
-/* A node may remember a timeout (Kademlia, section 4.1), and so pass over one that has crashed and returned. */
+/* A node may remember a timeout (Kademlia, section 4.1), and so pass over one that has crashed and returned. That holds
+ * even if it has replied, since a request to its earlier incarnation can time out during this lookup. */
 static lane_set live_candidates(struct play *p, const struct op *op, const struct transcript *t)
 {
 	const struct overlay *o = kad_overlay(p);
@@ -148,7 +149,7 @@ static lane_set live_candidates(struct play *p, const struct op *op, const struc
 		if (t->told_at[node] && (play_steps_are_exact(p) ||
 			trace_at(play_trace(p), t->told_at[node])->t_ns + NS_PER_MS < op->return_ns))
 			known |= lane_bit(node);
-	return known & o->members & (~o->crashed | t->replied | lane_bit(op->node));
+	return known & o->members & (~o->crashed | lane_bit(op->node));
 }
 
 /* The first message that could be a store. The lookup may have ended there, and need not heed later replies. */
@@ -166,7 +167,7 @@ int kad_skipped_candidate(struct play *p, const struct op *put, lane_set holders
 {
 	const struct overlay *o = kad_overlay(p);
 	struct transcript t = read_transcript(p, put, first_store(p, put));
-	lane_set skipped = (live_candidates(p, put, &t) | (t.replied & o->members)) & ~holders;
+	lane_set skipped = (live_candidates(p, put, &t) | (t.replied & o->members & ~o->crashed)) & ~holders;
 	if (!skipped || !play_steps_are_exact(p) || !is_undisturbed(p, put, &t))
 		return -1;
 	int node = kad_closest(p, skipped, t.target);
