@@ -196,4 +196,7 @@ void queue_play_session(struct play *p, int requests)
 	}
 	for (size_t i = 0; i < MODEL_SUBSCRIPTIONS; i++)
 		drain(&s, &s.model.subscription[i]);
+	/* A wildcard subscription would keep a copy of every later message, and so hide a counter that is not saved. */
+	for (size_t i = 0; i < MODEL_SUBSCRIPTIONS && s.features == QUEUE_DURABILITY; i++)
+		model_unsubscribe(&s.model, &s.model.subscription[i]);
 }
