@@ -15,7 +15,7 @@ static const struct picture_form {
 	void (*draw)(const struct picture_view *, struct rect);
 	int (*lines)(const struct picture_view *, int width);
 } forms[PICTURE_AXIS + 1] = {
-	[PICTURE_GRAPH] = { NULL, NULL },
+	[PICTURE_GRAPH] = { picture_graph, picture_graph_lines },
 
 	[PICTURE_LEVELS] = { picture_levels, picture_levels_lines },
 
