@@ -187,13 +187,13 @@ static void place_across(struct graph *g, struct window *w)
 	bool detail = any_detail(w);
 	int h = box_height(r.h, detail), gap = most(1, gap_between_rows(g));
 	while (h > 1 && row_pitch(w, r.h, h) < h + (h > 2 ? gap : 1))
-		h = box_height(h - 1, detail);
+		h = h > 3 ? box_height(h - 1, detail) : h - 1;
 	int pitch = row_pitch(w, r.h, h), top = r.y + (r.h - h - nearest(w->rows * pitch)) / 2;
 	for (struct graph_vertex *v = g->vertex; v < g->vertex + g->vertices; v++) {
 		const struct layer *l = &w->layer[v->layer];
 		if (is_in_window(w, v))
 			v->box = (struct rect){ l->start, top + nearest((v->row - w->first_row) * pitch), l->size,
-				box_height(h, l->has_detail) };
+				h == 2 ? h : box_height(h, l->has_detail) };
 	}
 }
 
@@ -212,7 +212,7 @@ static void place_lines(struct window *w, const struct graph *g, int h)
 	struct rect r = g->area;
 	for (int keep = key_vertex(g)->layer; w->layers > 1 && total_height(w, 1, GAP_MIN_H) > r.h;)
 		drop_farthest_layer(w, keep);
-	while (h > 1 && total_height(w, h, h > 2 ? GAP_GOOD_H + h / 4 : GAP_GOOD_H) > r.h)
+	while (h > 1 && total_height(w, h, h > 2 ? GAP_GOOD_H + h / 4 : GAP_MIN_H) > r.h)
 		h--;
 	int gap = GAP_MAX_H;
 	while (gap > GAP_MIN_H && total_height(w, h, gap) > r.h)

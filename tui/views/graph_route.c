@@ -1,20 +1,20 @@
 /* graph_route.c - finds a path for each edge: a straight one on a ring, and otherwise one with right angles.
  *
- * The second kind is an A* search over cells and directions. Bends and crossings cost extra. Sharing a line is cheap
- * where it cannot mislead, so the edges of a tree or a shuffle form one bus. */
+ * The second kind is an A* search over cells and directions. Bends and crossings cost extra. Edges share a line
+ * where that cannot mislead, so the edges of a tree or a shuffle form one bus. */
 #include <math.h>
 #include <stdlib.h>
 
 #include "graph.h"
 
 enum {
-	COST_STEP = 4, COST_SHARED = 3, COST_OFF_TRACK = 2, COST_BEND = 6, COST_CROSSING = 12, COST_OVERLAP = 400,
-	COST_BESIDE_BOX = 3, COST_OFF_CENTRE = 14, COST_SIDE = 40,
+	COST_STEP = 4, COST_OFF_TRACK = 2, COST_BEND = 6, COST_CROSSING = 12, COST_OVERLAP = 400,
+	COST_BESIDE_BOX = 3, COST_OFF_CENTRE = 20, COST_SIDE = 80,
 	SEARCH_BUDGET = 300000 /* states for one picture; the edges that remain are counted as omitted */
 };
 
-/* What is in a cell. Merging and foreign lines are relative to the edge that is being routed. */
-enum { IN_BOX = 1, BESIDE_BOX = 2, MERGING = 4, FOREIGN_ACROSS = 8, FOREIGN_DOWN = 16 };
+/* What is in a cell. A foreign line is one that the edge being routed must not merge with. */
+enum { IN_BOX = 1, BESIDE_BOX = 2, FOREIGN_ACROSS = 4, FOREIGN_DOWN = 8 };
 
 static const int dx[] = { 1, 0, -1, 0 }, dy[] = { 0, 1, 0, -1 };
 
@@ -108,14 +108,14 @@ static int port_cost(const struct router *r, struct rect box, int x, int y, int 
 
 static int cell_cost(const struct router *r, struct graph_step s)
 {
-	int cell = r->cell[index_of(r, s.x, s.y)], cost = cell & MERGING ? COST_SHARED : COST_STEP;
+	int cell = r->cell[index_of(r, s.x, s.y)], cost = COST_STEP;
 	if (cell & (foreign_along(s.in) | foreign_along(s.out)))
 		cost += COST_OVERLAP;
 	else if (cell & (FOREIGN_ACROSS | FOREIGN_DOWN))
 		cost += COST_CROSSING;
-	if (s.out % 2 != r->forward % 2 && (r->forward % 2 ? s.y : s.x) != r->track)
-		cost += COST_OFF_TRACK;
-	return cost + (s.in != s.out ? COST_BEND : 0) + (cell & BESIDE_BOX ? COST_BESIDE_BOX : 0);
+	if ((r->forward % 2 ? s.y : s.x) != r->track)
+		cost += (s.out % 2 != r->forward % 2 ? COST_OFF_TRACK : 0) + (cell & BESIDE_BOX ? COST_BESIDE_BOX : 0);
+	return cost + (s.in != s.out ? COST_BEND : 0);
 }
 
 static int distance(int at, int first, int size)
@@ -125,7 +125,7 @@ static int distance(int at, int first, int size)
 
 static int cost_ahead(const struct router *r, struct graph_step s)
 {
-	return COST_SHARED * (distance(s.x, r->to.x, r->to.w) + distance(s.y, r->to.y, r->to.h));
+	return COST_STEP * (distance(s.x, r->to.x, r->to.w) + distance(s.y, r->to.y, r->to.h));
 }
 
 /* --- the search --- */
@@ -185,16 +185,17 @@ static void search(struct router *r, struct graph_edge *e)
 	}
 }
 
-static void mark_lines(struct router *r, const struct graph_edge *e, bool present)
+static void mark_foreign_lines(struct router *r, const struct graph_edge *e, bool present)
 {
 	for (const struct graph_edge *other = r->g->edge; other < e; other++) {
-		bool merges = graph_may_merge(r->g, e, other);
+		if (graph_may_merge(r->g, e, other))
+			continue;
 		for (int i = 0; i < other->steps; i++) {
 			struct graph_step s = other->step[i];
 			uint8_t *cell = &r->cell[index_of(r, s.x, s.y)];
 			int foreign = i == other->steps - 1 ? FOREIGN_ACROSS | FOREIGN_DOWN :
 				foreign_along(s.in) | foreign_along(s.out);
-			*cell = (uint8_t)(present ? *cell | (merges ? MERGING : foreign) : *cell & (IN_BOX | BESIDE_BOX));
+			*cell = (uint8_t)(present ? *cell | foreign : *cell & (IN_BOX | BESIDE_BOX));
 		}
 	}
 }
@@ -263,9 +264,9 @@ void graph_route(struct graph *g)
 			continue;
 		}
 		aim(&r, e);
-		mark_lines(&r, e, true);
+		mark_foreign_lines(&r, e, true);
 		search(&r, e);
-		mark_lines(&r, e, false);
+		mark_foreign_lines(&r, e, false);
 	}
 	free(r.cell);
 	free(r.state);

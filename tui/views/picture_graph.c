@@ -277,12 +277,13 @@ static struct omissions draw_panels(const struct picture_view *view, struct rect
 	graph_read_panels(&panels, view->picture);
 	while (panels.count > 1 && (r.w + 1) / panels.count <= PANEL_MIN_W)
 		panels.count--;
-	int pitch = (r.w + 1) / panels.count, margin = panels.count > 1 && pitch > PANEL_ROOMY_W;
-	for (int i = 0; i < panels.count; i++) {
-		struct rect panel = { r.x + i * pitch + margin, r.y, pitch - 1 - 2 * margin, r.h };
+	int margin = panels.count > 1 && r.w / panels.count > PANEL_ROOMY_W;
+	for (int i = 0, x = r.x; i < panels.count; i++) {
+		int pitch = (r.w + panels.count - i) / panels.count;
+		struct rect panel = { x + margin, r.y, pitch - 1 - 2 * margin, r.h };
 		if (i)
-			grid_fill(view->grid, (struct rect){ r.x + i * pitch - 1, r.y, 1, r.h }, LOOK_DIM,
-				grid_glyph(view->grid, GLYPH_UP));
+			grid_fill(view->grid, (struct rect){ x - 1, r.y, 1, r.h }, LOOK_DIM, grid_glyph(view->grid, GLYPH_UP));
+		x += pitch;
 		if (*panels.title[i] && r.h > 1) {
 			overflow_centred(view->grid, panel.x, panel.y++, panel.w, LOOK_BOLD, panels.title[i]);
 			panel.h--;
