@@ -12,14 +12,23 @@ DEMO_NODES = $(sort $(wildcard tests/nodes/demos/*.py) \
 SOLUTIONS ?= yes
 $(if $(filter yes no,$(SOLUTIONS)),,$(error SOLUTIONS must be yes or no))
 REFERENCES = $(if $(filter yes,$(SOLUTIONS)),solutions $(DEMO_NODES))
-install: $(BUILD)/dlab ## install dlab in DESTDIR/PREFIX (default: /usr/local)
+# Without them, the demos play from recordings. source.tar.gz has no demos to record.
+DEMOS = $(wildcard stages/*/*/*.scenario)
+RECORDINGS = $(if $(and $(filter no,$(SOLUTIONS)),$(wildcard solutions)),$(addprefix $(BUILD)/recordings/,$(notdir $(DEMOS:.scenario=.db))))
+$(BUILD)/recordings/%.db: $(BUILD)/dlab $(DEMOS) $(wildcard $(DEMO_NODES) solutions/*/python/*.py core/sdk/python/*.py)
+	@mkdir -p $(@D)
+	$(call say,RECORD,$@)work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && cd "$$work" && \
+	  DLAB_HOME="$(CURDIR)" PYTHONDONTWRITEBYTECODE=1 "$(abspath $<)" demo $* --record "$(abspath $@)" </dev/null
+
+install: $(BUILD)/dlab $(RECORDINGS) ## install dlab in DESTDIR/PREFIX (default: /usr/local)
 	install -d $(DESTDIR)$(PREFIX)/bin $(MAN_DIR) $(BASH_DIR) $(ZSH_DIR) $(SHARE_DIR)/core
 	install -m 755 $(BUILD)/dlab $(DESTDIR)$(PREFIX)/bin/dlab
 	$(if $(AGENT_CONTEXT),install -D -m 644 -t $(LIB_DIR) $(AGENT_CONTEXT))
 	rm -rf $(SHARE_DIR)/stages $(SHARE_DIR)/core/sdk
 	cp -R stages $(SHARE_DIR)/stages
 	cp -R core/sdk $(SHARE_DIR)/core/sdk
-	rm -rf $(SHARE_DIR)/solutions $(SHARE_DIR)/tests $(SHARE_DIR)/docker
+	rm -rf $(SHARE_DIR)/solutions $(SHARE_DIR)/tests $(SHARE_DIR)/docker $(SHARE_DIR)/recordings
+	$(if $(RECORDINGS),install -D -m 644 -t $(SHARE_DIR)/recordings $(RECORDINGS))
 	cp -R --parents docker/grade docker/compose.yaml docker/by-hand.py $(REFERENCES) $(SHARE_DIR)
 	@# For `dlab grade --package gradescope`, whose image may have to build dlab.
 	tar --sort=name --owner=0 --group=0 --numeric-owner --mtime=@0 --exclude=__pycache__ \

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Every demo, as lines, on sim: it must come to its end whatever the seed; and the speaker's notes.
+# Every demo on sim: it must come to its end whatever the seed, with true captions; and the speaker's notes.
 #   DEMO_SEEDS=N tests/cli/demo.sh [BUILD]     Ends with "N passed, N failed".
 source "$(dirname "$0")/tally.bash"
 dlab="$build/dlab"
@@ -21,7 +21,8 @@ unruly_teacher() {
 }
 
 for demo in $("$dlab" demo | awk '/^  [a-z]/ { print $1 }'); do
-	for ((seed = 1; seed <= ${DEMO_SEEDS:-1}; seed++)); do
+	ok "$demo: each caption's conditions hold when it appears" timeout 120 "$dlab" demo "$demo" --check > out
+	for ((seed = 2; seed <= ${DEMO_SEEDS:-1}; seed++)); do # test_demo_pace.py has seed 1
 		timeout 120 "$dlab" demo "$demo" --plain --seed "$seed" > out 2> errors < /dev/null
 		ok "$demo, seed $seed, ends well" [ $? = 0 ] || tail -n 12 out errors
 		ok "$demo, seed $seed, says so" has 'The end.'
@@ -64,6 +65,25 @@ held() {
 held $!
 ok "a scene that was held up ends well" wait $!
 ok "and is the same scene" cmp free out
+# checks LINE...: an echo demo with these lines after its first request
+checks() {
+	printf '%s\n' 'scenario: 1' 'lab: echo' 'nodes: 1' 'caption: One.' 'send n1 echo echo=hi' "$@" > own.scenario
+	"$dlab" demo own.scenario --check > out 2> errors
+}
+ok "a wait checks the next caption" checks 'wait reply hi' 'wait 50ms' 'caption: Two.'
+ok "an expectation sees the previous step's reply" checks 'go 50' 'caption: Two.' 'expect reply hi'
+checks 'wait reply' 'go 50' 'caption: Two.' 'kill n1'
+ok "time that passes after a wait leaves the caption unchecked" has 'own.scenario:9: nothing checks caption 2' errors
+checks 'go 50' 'caption: Two.' 'expect reply' 'caption: Three.' 'kill n1'
+ok "a caption does not inherit the conditions of the one before" has 'nothing checks caption 3' errors
+checks 'go 50' 'caption: n1 is down.' 'expect not up n1' 'kill n1'
+ok "a caption that comes too early fails the check" [ $? = 1 ]
+ok "which names the line" has 'own.scenario:8: `expect not up n1` does not hold when caption 2 appears' errors
+"$dlab" demo own.scenario --plain > out 2> errors < /dev/null
+ok "and the class is not told so as a fact" has 'Normally: n1 is down.'
+echo 'not a run' > bad.db
+"$dlab" demo bad.db > out 2> errors
+ok "a damaged recording is refused" has 'bad.db' errors
 "$dlab" demo --plain nosuch > out 2> errors; ok "no such demo" has 'there is no demo "nosuch"' errors
 "$dlab" demo --notes > out 2> errors; ok "no demo runs" has 'no demo is running'
 ok "no node is left" bash -c "$(declare -f nodes_here); work='$work'; ! nodes_here"

@@ -20,6 +20,8 @@ rests() {
 start 100 34 "$build/dlab demo split-brain --fabric $fabric"
 ok "the demo begins" shows 'Raft: split brain'
 [ "$fabric" != sim ] || keys '>' '>' '>' # a class would not have it so fast
+ok "the first caption waits" shows 'Press PgDn or Right.'
+keys NPage
 ok "a leader, and the first gate" shows 'When may n'
 [ "$fabric" != sim ] || ok "while a class thinks, it rests" rests # elsewhere time does not stand still
 keys NPage; ok "the second gate" shows 'can elect a leader?'
@@ -39,7 +41,9 @@ ok "and the cut" bash -c 'grep -q "✗ PARTITION" shown'
 "$build/dlab" demo --notes > notes 2>&1 & notes=$!
 keys NPage; ok "one commits" shows 'What happens to "banana"?'
 keys 2; ok "all keys work meanwhile" shows 'seq'
-keys 1 NPage; ok "healed, the end" shows 'The end.'
+keys 1 NPage; ok "healed" shows 'stepped down'
+keys NPage; ok "all agree" shows 'All five have applied'
+keys NPage; ok "the end" shows 'The end.'
 ok "one leader is left" bash -c '[ "$(grep -o "★ leader" shown | wc -l)" = 1 ]'
 keys Q Enter; ok "q leaves a live run when asked twice" shows 'prompt>'
 wait "$notes"
@@ -48,7 +52,7 @@ ok "the notes followed" grep -q 'at most one leader per term' notes
 # --- who teaches kills three of five, and nobody can lead any more ---
 if [ "$fabric" = sim ]; then
 	keys "$build/dlab demo split-brain" Enter; ok "it begins again" shows 'Raft: split brain'
-	keys '>' '>' '>'; ok "a leader again" shows 'When may n'
+	keys '>' '>' '>' NPage; ok "a leader again" shows 'When may n'
 	keys ':' 'open' Enter; ok "another run does not take its place" shows 'a live run is in progress'
 	keys 2 H t; ok "nor does a test" shows 'a live run is in progress'
 	keys 1; ok "and it is still there" shows 'When may n'
@@ -63,7 +67,8 @@ if [ "$fabric" = sim ]; then
 	ok "with the presenter's faults" has 'kill n1,n2,n3' improvised.scenario
 	keys Q Enter; ok "and ends" shows 'prompt>'
 	keys "$build/dlab demo improvised.scenario" Enter; ok "the saved file plays" shows 'improvised'
-	keys '>' '>' '>' '>' '>' '>'; ok "to its end" shows 'The end.'
+	keys '>' '>' '>' '>' '>' '>' NPage; ok "its second step" shows '2 of 2'
+	keys NPage; ok "to its end" shows 'The end.'
 	ok "and crashes the same nodes" grep -q 'n2 ✗ down' shown
 	keys Q Enter; ok "and ends, too" shows 'prompt>'
 fi

@@ -173,6 +173,17 @@ class Formats(Fixture):
         self.assertIn("Week 1", self.dlab("plan", prefix=home))
         self.assertNotIn("compare", self.dlab("next", prefix=home))
 
+    def test_demos_without_solutions(self):
+        (self.work / "stages").symlink_to(ROOT / "stages")
+        home = ["env", f"DLAB_HOME={self.work}"]
+        self.assertIn("no reference solutions", self.dlab("demo cap", status=3, prefix=home))
+        (self.work / "recordings").mkdir()
+        self.dlab("demo cap --record recordings/cap.db")
+        self.assertNotIn(str(ROOT).encode(), (self.work / "recordings/cap.db").read_bytes())
+        self.assertEqual(self.dlab("demo cap --record -", prefix=home), self.dlab("demo cap --record -"))
+        self.assertIn("The end", self.dlab("demo cap", prefix=home))
+        self.assertIn("demos play from recordings", self.dlab("demo cap --seed 2", status=3, prefix=home))
+
 
 if __name__ == "__main__":
     result = unittest.main(argv=sys.argv[:1] + sys.argv[2:], exit=False).result

@@ -60,6 +60,22 @@ holds 'it has the nodes of the demos' "$dlab" demo split-brain --plain
 holds 'it is built again' make -s -C "$here" deb
 holds 'the same tree gives the same package' cmp first.deb "$deb"
 
+# The students' package: every demo plays, although no solution is in it.
+holds 'it is built without the solutions' make -s -C "$here" deb SOLUTIONS=no
+cp "$deb" students.deb
+dpkg-deb -x students.deb students
+holds 'which are not in it' test ! -e students/usr/share/dlab/solutions -a ! -e students/usr/share/dlab/tests
+names_no_folder() { ! grep -rlF "$here" students; }
+holds 'its recordings do not name the folder where it was built' names_no_folder
+plays() { students/usr/bin/dlab demo "$1" --plain < /dev/null | grep 'The end'; }
+for demo in $("$dlab" demo | awk '/^  [a-z]/ { print $1 }'); do
+	holds "it plays $demo" plays "$demo"
+done
+rm -r "$build/recordings"
+holds 'it is recorded again' make -s -C "$here" deb SOLUTIONS=no
+holds 'the same tree gives the same recordings' cmp students.deb "$deb"
+cp first.deb "$deb"
+
 if command -v lintian >/dev/null; then
 	holds 'lintian has no errors' lintian --fail-on error --allow-root "$deb"
 else

@@ -1025,14 +1025,30 @@ static bool acts(const struct action *a)
 }
 
 /* Help and the way back are always there, at the right. */
+/* A demo's keys come first. Returns the column after them. */
+static int footer_of_demo(struct grid *g, int x, int y, int end)
+{
+	static const struct action keys[] = {
+		{ .key = { KEYS_PAGE_DOWN }, .keys = "PgDn", .label = "next step" },
+		{ .key = { KEYS_PAGE_UP }, .keys = "PgUp", .label = "previous" },
+		{ .key = { 'A' }, .keys = "A", .label = "auto" },
+	};
+	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
+		x = footer_key(g, x, y, end, &keys[i]);
+	return x;
+}
+
 void action_footer(struct dash *d, struct grid *g, int y)
 {
 	enum { ALWAYS_W = 17 };
 	int x = 1, always = g->w - ALWAYS_W;
 	bool omitted = false;
 	bool can_act = d->live || (d->source && d->verbs.fork);
+	bool demo = d->narration.say && d->view != VIEW_HOME && d->view != VIEW_GUIDE;
+	if (demo)
+		x = footer_of_demo(g, x, y, g->w - ALWAYS_W - 2);
 	for (const struct action *a = all_actions; a->name; a++) {
-		if (!a->label || !action_is_here(d, a) || (acts(a) && !can_act))
+		if (!a->label || !action_is_here(d, a) || (acts(a) && !can_act) || (demo && a->fn == do_next))
 			continue;
 		if (a->fn == do_help || a->fn == do_back) {
 			always = footer_key(g, always, y, g->w, a);

@@ -1,0 +1,166 @@
+#!/usr/bin/env python3
+"""Demos in the real dashboard: keys at random times change neither the run nor where each caption appears.
+
+demo.sh checks that a caption's conditions hold at its place in the run. Here the screen shows it at that place.
+usage: test_demo_pace.py [DEMO...]     KEY_SEED=N chooses the keys. Ends with "N passed, N failed".
+"""
+import concurrent.futures
+import contextlib
+import json
+import os
+import random
+import re
+import shlex
+import sqlite3
+import subprocess
+import sys
+import tempfile
+import time
+import traceback
+from pathlib import Path
+
+from learner_fixtures import DLAB, ENV
+
+KEY_SEED = int(os.environ.get("KEY_SEED", 1))
+WAIT_S = 120
+HINT, END = "Press PgDn or Right.", "The end."
+GO = ("NPage", "Right", "Space")
+DETOURS = ((), (), ("b", "b"), ("2", "8"), ("?", "?"), ("<", ">"))
+ANY = (*GO, *GO, "NPage", "NPage", "PPage", "Left", "Down", "G", "F", "2", "1")
+
+
+class Screen:
+    """`dlab demo` in a terminal of its own."""
+
+    def __init__(self, folder, *words):
+        self.tmux = ["tmux", "-S", f"{folder}/tmux", "-f", "/dev/null"]
+        command = f"{shlex.join([str(DLAB), 'demo', *words])}; echo exit status $?; read _"
+        subprocess.run([*self.tmux, "-u", "new-session", "-d", "-x", "120", "-y", "35", "bash", "-c", command],
+                       cwd=folder, env={**ENV, "LC_ALL": "C.UTF-8", "TMUX": ""}, check=True)
+
+    def close(self):
+        subprocess.run([*self.tmux, "kill-server"], check=False)
+
+    def press(self, *keys):
+        if keys:
+            subprocess.run([*self.tmux, "send-keys", *keys], check=True)
+
+    def text(self):
+        return subprocess.check_output([*self.tmux, "capture-pane", "-p"], encoding="utf-8")
+
+    def wait(self, *patterns):
+        """Until one screen matches all patterns."""
+        deadline = time.monotonic() + WAIT_S
+        while not all(re.search(pattern, text) for text in [self.text()] for pattern in patterns):
+            assert time.monotonic() < deadline, f"expected {patterns} on this screen:\n{self.text()}"
+            time.sleep(0.05)
+
+    def quit(self):
+        self.press(":", "quit!", "Enter")
+        self.wait("exit status 0")
+
+
+def dlab(folder, *words):
+    return subprocess.check_output([DLAB, *words], cwd=folder, env=ENV, stdin=subprocess.DEVNULL, encoding="utf-8")
+
+
+def read_run(path):
+    """The hash of all its events, and its script."""
+    with contextlib.closing(sqlite3.connect(path)) as db:
+        meta = dict(db.execute("SELECT key, value FROM meta"))
+    return meta["trace_hash"], json.loads(meta["demo"])
+
+
+def take_run(folder):
+    [path] = Path(folder, ".dlab/runs").glob("*.db")
+    run = read_run(path)
+    path.unlink()
+    return run
+
+
+def present(screen, script, rng):
+    """Stops at every caption, which must be on the screen at its own time."""
+    steps = script["steps"]
+    screen.wait(re.escape(HINT))
+    screen.press(*">" * rng.randint(5, 9))
+    for number, step in enumerate(steps, 1):
+        first_word = re.escape(step["caption"].split()[0])
+        screen.wait(f" {number} of {len(steps)} ", f"{step['begin']['t_ns'] / 1e9:.3f} s .* PAUSED", f"│ {first_word}",
+                    f"{re.escape(HINT)}|{END}")
+        if number == len(steps) and step["begin"] == script["end"]:
+            break
+        time.sleep(rng.random() / 20)
+        screen.press(*rng.choice(DETOURS), *(("PPage", "NPage") if number > 1 and rng.random() < 0.2 else ()),
+                     rng.choice(GO))
+        time.sleep(rng.random() / 20)
+        screen.press(*rng.choice(DETOURS))
+    screen.wait(END)
+
+
+def press_blindly(screen, script, rng):
+    """Keys arrive while the nodes start, within steps and during a review."""
+    deadline = time.monotonic() + WAIT_S
+    while END not in screen.text():
+        assert time.monotonic() < deadline, f"the demo does not end:\n{screen.text()}"
+        screen.press(*rng.choices(ANY, k=rng.randint(1, 3)))
+        time.sleep(rng.random() / 10)
+
+
+def dashboard_plays_the_plain_run(folder, name, presenter):
+    transcript = dlab(folder, "demo", name, "--plain")
+    assert END in transcript and not re.search(r"^(\d+ of|>).*\$", transcript, re.M), transcript[-2000:]
+    plain = take_run(folder)
+    with contextlib.closing(Screen(folder, name)) as screen:
+        screen.wait(" 1 of ")
+        presenter(screen, plain[1], random.Random(f"{name} {KEY_SEED}"))
+        screen.quit()
+    shown = take_run(folder)
+    assert shown == plain, f"the dashboard played\n{shown}\nbut --plain played\n{plain}"
+
+
+def recording_plays_like_the_demo(folder, name, presenter):
+    transcript = dlab(folder, "demo", name, "--plain")
+    plain = take_run(folder)
+    dlab(folder, "demo", name, "--record", "recording.db")
+    assert read_run(Path(folder, "recording.db")) == plain
+    assert dlab(folder, "demo", "recording.db", "--plain") == re.sub(r"^> .*\n", "", transcript, flags=re.M)
+    with contextlib.closing(Screen(folder, "recording.db")) as screen:
+        presenter(screen, plain[1], random.Random(KEY_SEED))
+        screen.press(":", "kill n1", "Enter", "Enter")
+        screen.wait("a recorded demo cannot be changed")
+        screen.quit()
+
+
+def automatic_mode_needs_no_key(folder):
+    Path(folder, "a.scenario").write_text("scenario: 1\nlab: echo\nnodes: 1\ncaption: One.\nn1 echo echo=hi\n"
+                                          "caption: Two.\nexpect reply hi\n")
+    with contextlib.closing(Screen(folder, "a.scenario", "--auto")) as screen:
+        screen.wait(END, "Two")
+
+
+def passes(test, *arguments):
+    with tempfile.TemporaryDirectory() as folder:
+        try:
+            test(folder, *arguments)
+        except (AssertionError, subprocess.CalledProcessError):
+            names = [getattr(argument, "__name__", argument) for argument in arguments]
+            print(f"FAILED {test.__name__} {names}, KEY_SEED={KEY_SEED}\n{traceback.format_exc()}", flush=True)
+            return False
+    return True
+
+
+def main():
+    names = sys.argv[1:] or re.findall(r"^  (\S+)", dlab(".", "demo"), re.M)
+    blind = names if sys.argv[1:] or os.environ.get("DLAB_SOAK") else names[::9]
+    tests = [(dashboard_plays_the_plain_run, name, present) for name in names]
+    tests += [(dashboard_plays_the_plain_run, name, press_blindly) for name in blind]
+    tests += [(recording_plays_like_the_demo, "split-brain", presenter) for presenter in (present, press_blindly)]
+    tests += [(automatic_mode_needs_no_key,)]
+    with concurrent.futures.ThreadPoolExecutor(2) as pool:
+        results = list(pool.map(lambda test: passes(*test), tests))
+    print(f"{results.count(True)} passed, {results.count(False)} failed")
+    return not all(results)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
