@@ -10,7 +10,7 @@
 enum { BOX_DRAWING = 0x2500, LIGHT = 1, HEAVY = 2, PANEL_MIN_W = 10, PANEL_ROOMY_W = 28 };
 
 struct omissions {
-	int vertices, edges, labels, details;
+	int vertices, edges, labels;
 };
 
 /* A cell of the graph's area. */
@@ -258,7 +258,6 @@ static void draw_graph(const struct picture_view *view, const char *panel, struc
 		item_block(view, v->item, v->box);
 		take(&c, v->box);
 		omitted->vertices--;
-		omitted->details += v->has_detail && v->box.h == 1;
 	}
 	draw_headings(&c, r);
 	omitted->edges += g->edges_dropped;
@@ -301,7 +300,7 @@ static void add_count(struct buf *b, int n, const char *one, const char *many)
 
 static bool is_complete(struct omissions o)
 {
-	return !o.vertices && !o.edges && !o.labels && !o.details;
+	return !o.vertices && !o.edges && !o.labels;
 }
 
 static void draw_omissions(struct grid *g, struct rect line, struct omissions o)
@@ -310,7 +309,6 @@ static void draw_omissions(struct grid *g, struct rect line, struct omissions o)
 	add_count(&text, o.vertices, "vertex", "vertices");
 	add_count(&text, o.edges, "edge", "edges");
 	add_count(&text, o.labels, "label", "labels");
-	add_count(&text, o.details, "detail", "details");
 	grid_put(g, line.x, line.y, LOOK_YELLOW, grid_glyph(g, GLYPH_ELLIPSIS));
 	if (line.w > 2)
 		overflow_text(g, line.x + 2, line.y, line.w - 2, LOOK_YELLOW, buf_cstr(&text));

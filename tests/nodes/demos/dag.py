@@ -1,0 +1,47 @@
+"""The node of the lineage demo. The driver draws the planned partitions, and an executor those that it has computed."""
+from drawing import Picture, item, reference
+
+dag = reference("dag")
+
+WHAT = "graph:Lineage"
+NOUNS = {"read": "page", "reduce": "sums"}
+COMPUTED, RECOMPUTED, CACHE_HIT = "blue", "orange", "green"
+
+
+def name(rdd, partition):
+    return f"rdd{rdd}-{partition}"
+
+
+def vertex(rdd, partition, suffix, mark=None, colour=None):
+    """A narrow dependency leads to one partition of the parent, and a wide one to all."""
+    inputs = [{"at": name(parent, i), "mark": mark if mark == "faint" or i == partition else None}
+              for parent in rdd["parents"] for i in (range(dag.PARTITIONS) if parent in rdd["wide"] else [partition])]
+    heading = f"RDD {rdd['rdd']}: {'shuffle, ' if rdd['wide'] else ''}{rdd['op']}"
+    return item(name(rdd["rdd"], partition), f"{NOUNS.get(rdd['op'], 'pairs')} {partition}{suffix}", colour=colour,
+                mark=mark, from_=inputs, row=partition, heading=heading)
+
+
+class Driver(dag.Driver):
+    def __init__(self, node):
+        super().__init__(node)
+        self.picture = Picture(node, WHAT)
+
+    def on_define(self, msg):
+        super().on_define(msg)
+        self.picture.draw(vertex(rdd, i, "", "faint") for rdd in self.rdds.values() for i in range(dag.PARTITIONS))
+
+
+class Executor(dag.Executor):
+    def compute(self, task, id):
+        me, executors = self.node.node_id, self.node.node_ids[1:]
+        if (id, task.partition) in self.cache:
+            style = f" cached, {me}", None, CACHE_HIT
+        elif executors[task.partition % len(executors)] == me:
+            style = f" on {me}", None, COMPUTED
+        else:
+            style = f" again, {me}", "focus", RECOMPUTED
+        self.node.show(WHAT, *vertex(task.rdds[id], task.partition, *style))
+        return super().compute(task, id)
+
+
+dag.main(Driver, Executor)

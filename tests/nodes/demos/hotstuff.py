@@ -1,0 +1,53 @@
+"""The node of the three-chain demo. n2 draws its newest blocks, and the quorum certificates that it has seen."""
+from drawing import Picture, after_each_event, item, reference
+
+hotstuff = reference("hotstuff")
+
+OBSERVER, BLOCKS = "n2", 5
+COLOURS = {"proposed": "tan", "certified": "blue", "locked": "orange", "committed": "green"}
+
+
+class Drawn(hotstuff.Replica):
+    def __init__(self, node):
+        super().__init__(node)
+        self.signers = {}  # by block
+        self.requests = {hotstuff.NIL: "empty"}  # a block's value -> its label
+        self.picture = Picture(node, f"graph:The chain at {OBSERVER}")
+        after_each_event(node, self.redraw)
+
+    def on_request(self, msg):
+        body = msg["body"]
+        self.requests[f"{msg['src']}-{body.get('msg_id')}"] = f"{body['type']} {body.get('amount', '')}".strip()
+        super().on_request(msg)
+
+    def observe_qc(self, qc):
+        self.signers.setdefault(qc.block, sorted(qc.sigs))
+        super().observe_qc(qc)
+
+    def phase(self, block):
+        if block.view <= self.committed_view:
+            return "committed"
+        return "locked" if block.view <= self.locked_view else "certified" if block in self.signers else "proposed"
+
+    def items(self):
+        blocks = sorted(block for block in self.blocks.values() if block != hotstuff.GENESIS)[-BLOCKS:]
+        parents = {block.parent for block in blocks}
+        for block in blocks:
+            at, parent = f"view{block.view}", self.blocks.get(block.parent)
+            abandoned = block != blocks[-1] and block.id() not in parents
+            phase = "abandoned" if abandoned else self.phase(block)
+            yield item(at, self.requests.get(block.value, block.value), colour=COLOURS.get(phase), detail=phase,
+                       layout="chain", layer=block.view, row=int(abandoned), mark="gone" if abandoned else None,
+                       heading=f"view {block.view}", to=parent and f"view{parent.view}")
+            if block in self.signers:
+                in_three_chain = 0 < self.committed_view <= block.view <= self.committed_view + 2
+                mark = "focus" if in_three_chain else None
+                yield item(f"qc{block.view}", "QC", detail=" ".join(self.signers[block]), layer=block.view, row=1,
+                           colour="purple", mark=mark, to={"at": at, "mark": mark})
+
+    def redraw(self):
+        if self.me == OBSERVER:
+            self.picture.draw(self.items())
+
+
+hotstuff.main(Drawn)

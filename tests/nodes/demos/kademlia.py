@@ -1,0 +1,74 @@
+"""The node of the dht demo, with IDs of four bits as the leaves of a binary tree.
+
+Each node draws its leaf and its values. n1 draws the tree, and below the leaves either its routing table or the
+distances that the lookup of its latest `put` has found."""
+from drawing import Picture, after_each_event, item, reference
+
+kademlia = reference("kademlia")
+
+OBSERVER, BITS = "n1", 4
+PREFIXES = ("", "0", "1", "00", "01", "10", "11")
+LEAVES, NUMBERS, VALUES = 3, 4, 5  # layers
+FAR, CLOSE, VALUE = "tan", "orange", "green"
+BUCKETS = ("teal", "green", "purple", "orange")
+
+
+def binary(id):
+    return format(id, f"0{BITS}b")
+
+
+class Drawn(kademlia.Kademlia):
+    def __init__(self):
+        super().__init__()
+        self.key = self.search = None
+        picture = Picture(self.node, "graph:The ID space")
+        after_each_event(self.node, lambda: picture.draw(self.items()))
+
+    def on_put(self, msg):
+        self.key, self.search = msg["body"].get("key"), None
+        super().on_put(msg)
+
+    def lookup(self, target, on_done, kind="find_node"):
+        search = self.lookup_class(self, kind, target, on_done)
+        if target == self.key and not self.search:
+            self.search = search
+        search.advance()
+
+    def row(self, name):
+        """The demo gives the nodes ascending IDs."""
+        return self.node.node_ids.index(name)
+
+    def tree(self):
+        key = binary(self.key) if self.search else None
+        for prefix in PREFIXES:
+            on_path = key and key.startswith(prefix)
+            label = prefix.ljust(BITS, "x") if prefix else f"key {self.key} = {key}" if key else "all IDs"
+            yield item("prefix" + prefix, label, colour=CLOSE if on_path else FAR, layout="tree", layer=len(prefix),
+                       links={"at": "prefix" + prefix[:-1], "mark": "focus" if on_path else None} if prefix else None)
+
+    def numbers(self):
+        if self.search:
+            closest = self.search.closest()
+            for name, id in self.search.candidates.items():
+                yield item("below-" + name, self.distance(id, self.key), colour=CLOSE if name in closest else FAR,
+                           layer=NUMBERS, row=self.row(name), heading=f"ID XOR {self.key}", links=name)
+        else:
+            for name, id in self.contacts().items():
+                yield item("below-" + name, self.bucket_index(id), colour=BUCKETS[self.bucket_index(id)],
+                           layer=NUMBERS, row=self.row(name), heading=f"{OBSERVER}'s bucket", links=name)
+
+    def items(self):
+        me = self.node.node_id
+        if self.id < 0:
+            return
+        if me == OBSERVER:
+            yield from self.tree()
+            yield from self.numbers()
+        yield item(me, me, colour="blue", detail=binary(self.id), layer=LEAVES, row=self.row(me), heading="node, ID",
+                   links="prefix" + binary(self.id)[:2])
+        if self.values:
+            yield item("value-" + me, " ".join(map(str, self.values.values())), colour=VALUE, layer=VALUES,
+                       row=self.row(me), heading="stores", links="below-" + me)
+
+
+kademlia.main(Drawn)

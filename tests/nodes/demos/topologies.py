@@ -1,0 +1,56 @@
+"""The node of the overlays demo. It draws its links in each overlay, and the link on which a broadcast reached it.
+
+The request `zoom overlay=NAME` hides the other overlays."""
+from drawing import Picture, after_each_event, item, reference
+
+topologies = reference("topologies")
+
+WAITING, ORIGIN, REACHED, REPAIRED = "tan", "orange", "green", "purple"
+
+
+class Drawn(topologies.Router):
+    def __init__(self):
+        super().__init__()
+        self.overlays = topologies.OVERLAYS
+        self.arrival = {}  # overlay -> the sender and hop count of the latest value
+        self.node.on("zoom", self.on_zoom)
+        picture = Picture(self.node, "graph:The paths of a broadcast")
+        after_each_event(self.node, lambda: picture.draw(map(self.vertex, self.overlays)))
+
+    def on_zoom(self, msg):
+        self.overlays = [name for name in topologies.OVERLAYS if name == msg["body"].get("overlay")]
+        self.arrival.clear()
+        self.node.reply(msg, {"type": "zoom_ok"})
+
+    def show(self, packet, sender):
+        super().show(packet, sender)
+        self.arrival[packet["overlay"]] = sender, packet["hops"]
+
+    def name(self, overlay, index):
+        """Panels are ordered by the names of their vertices."""
+        return f"{topologies.OVERLAYS.index(overlay)}-{overlay}-{self.node.node_ids[index]}"
+
+    def title(self, overlay):
+        if overlay == "gossip":
+            return f"gossip: {len(self.view)} peers"
+        ends = sum(peer != at for at in range(self.size) for peer in self.neighbours(overlay, at))
+        return f"{overlay}: {ends // 2} links"
+
+    def vertex(self, overlay):
+        peers = [peer for peer in self.neighbours(overlay, self.me) if peer != self.me]
+        links = [{"at": self.name(overlay, peer), "mark": "faint"} for peer in peers]
+        sender, hops = self.arrival.get(overlay, (None, None))
+        colour, arrow, detail = WAITING if hops is None else ORIGIN, None, None
+        if sender is not None:
+            colour, arrow = REACHED, {"at": self.name(overlay, sender), "mark": "focus"}
+            if overlay == "tree" and sender not in peers:
+                colour, arrow["label"] = REPAIRED, "bypass"
+        if len(self.overlays) == 1:
+            detail = "waiting" if hops is None else "origin" if hops == 0 else f"hop {hops}"
+        tree = overlay == "tree"
+        return item(self.name(overlay, self.me), self.node.node_id, panel=self.title(overlay), detail=detail,
+                    layout="tree" if tree else "ring", layer=(self.me + 1).bit_length() if tree else None,
+                    colour=colour, links=links, from_=arrow)
+
+
+Drawn().node.run()
