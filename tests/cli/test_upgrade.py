@@ -178,7 +178,7 @@ class Formats(Fixture):
         home = ["env", f"DLAB_HOME={self.work}"]
         self.assertIn("no reference solutions", self.dlab("demo cap", status=3, prefix=home))
         (self.work / "recordings").mkdir()
-        self.dlab("demo cap --record recordings/cap.db")
+        self.dlab(f"demo cap --record {self.work}/recordings/cap.db")
         self.assertNotIn(str(ROOT).encode(), (self.work / "recordings/cap.db").read_bytes())
         self.assertEqual(self.dlab("demo cap --record -", prefix=home), self.dlab("demo cap --record -"))
         self.assertIn("The end", self.dlab("demo cap", prefix=home))

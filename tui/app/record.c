@@ -112,7 +112,10 @@ static int save_run(const char *run, const char *file, struct err *e)
 {
 	const struct store_pair places[] = { { STORE_COMMAND, slice_of("[]") }, { STORE_CWD, slice_of("") } };
 	char *draft = xasprintf("%s.draft-%ld", file, (long)getpid()), *part = xasprintf("%s.part-%ld", file, (long)getpid());
-	bool made = store_copy(run, draft, e) == 0 && store_amend(draft, places, ARRAY_LEN(places), 0, e) == 0 &&
+	FILE *empty = fopen(draft, "wx"); /* says better than SQLite why the folder cannot be written */
+	if (!empty || fclose(empty) != 0)
+		err_errno(e, "cannot write %s", file);
+	bool made = empty && store_copy(run, draft, e) == 0 && store_amend(draft, places, ARRAY_LEN(places), 0, e) == 0 &&
 		store_copy(draft, part, e) == 0;
 	int rc = !made ? -1 : rename(part, file) == 0 ? 0 : err_errno(e, "cannot write %s", file);
 	unlink(draft);
