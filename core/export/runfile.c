@@ -139,6 +139,13 @@ char *runfile_passed(const struct workspace *w, const char *run)
 	return path;
 }
 
+char *runfile_failed(const struct workspace *w, const char *run)
+{
+	char *folder = xasprintf("%s/runs", w->state), *path = newest(folder, run, 0, has_failed);
+	free(folder);
+	return path;
+}
+
 /* --- what a file says --- */
 
 char **runfile_command(struct store_run *r)

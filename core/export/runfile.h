@@ -21,6 +21,8 @@ char *runfile_newest(const struct workspace *, time_t since, bool failed);
 
 /* The newest run of LAB/TEST that has passed. Owned by the caller; NULL: none. */
 char *runfile_passed(const struct workspace *, const char *run);
+/* The same for a run that has ended and not passed. */
+char *runfile_failed(const struct workspace *, const char *run);
 
 struct rerun {
 	struct run_spec spec; /* borrows from here; no store_path, marker, guard, core */

@@ -53,8 +53,9 @@ keys C-c; ok "ctrl-c leaves" shows 'prompt>'
 start 100 32 "cd course && $build/dlab"
 ok "it says what is next" shows 'Next: one of echo'
 keys t; ok "t runs the tests, and ends at the failure" shows 'a test failed; this is its evidence'
-keys H; ok "and now it says why" shows 'It failed:'
-keys j j j j j; ok "another lab" shows 'of lamport'
+keys H; ok "and now it says why" shows 'Latest failure: one of echo'
+keys f; ok "f opens that run" shows 'echo_ok echo=0'
+keys H j j j j j; ok "another lab" shows 'lamport: Lamport clocks'
 keys x; ok "x plays a scene about it" shows 'Lamport clocks  1 of'
 keys Q Enter; ok "it leaves" shows 'prompt>'
 

@@ -452,7 +452,7 @@ static void add_layout_words(struct token_set *whole)
 	struct grid g;
 	grid_init(&g, LARGE_W, 1, false);
 	grid_str(&g, 0, 0, -1, LOOK_PLAIN, "more nodes labs tests in Operations initials only of this lab a wider window c 0 "
-		"hidden node link links message messages details requests Tab turns the page t "
+		"hidden node link links message messages details requests Tab turns the page t larger "
 		"latest event graph press label labels no subscripts");
 	set_add_screen(whole, &g);
 	grid_done(&g);
@@ -463,7 +463,7 @@ static void check_scene(struct dash *d, int first_w)
 {
 	static const struct narration caption = { "Two-phase commit", "The coordinator has crashed after the participants "
 		"voted. They hold their locks on 8870400 and cannot decide alone, so every later transfer waits for them.",
-		"May a participant abort after a timeout?  Press PgDn or Right.", 3, 5 };
+		"May a participant abort after a timeout?", 3, 5, .keys = "Press PgDn or Right." };
 	struct token_set *whole = xcalloc(1, sizeof *whole);
 	struct grid large, g;
 	add_layout_words(whole);

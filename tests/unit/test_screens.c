@@ -11,6 +11,7 @@
 #include "action.h"
 #include "dash.h"
 #include "demo.h"
+#include "demo_frames.h"
 #include "scenario_files.h"
 #include "files.h"
 #include "registry.h"
@@ -252,7 +253,7 @@ static void test_long_roadmap(void **state)
 		labs[i] = lab_echo;
 		labs[i].id = ids[i];
 		labs[i].stage = 1 + i * 9 / LABS;
-		d->home.lab[i] = (struct home_lab){ .lab = &labs[i], .of = 100 };
+		d->home.lab[i] = (struct home_lab){ .lab = &labs[i], .of = 100, .elective = i % 2 };
 	}
 	d->home.n = LABS;
 	for (d->home.at = 0; d->home.at < LABS; d->home.at++) {

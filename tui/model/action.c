@@ -351,6 +351,21 @@ static void do_scene(struct dash *d, const char *arg)
 	for_lab(d, d->verbs.scene);
 }
 
+static void do_failure(struct dash *d, const char *arg)
+{
+	const struct latest_failure *f = &d->home.failure;
+	struct err e = { "" };
+	(void)arg;
+	if (!f->lab)
+		dash_say(d, true, "there is no failure to open");
+	else if (!*f->run)
+		dash_say(d, true, "its run file is gone; run the test again");
+	else if (!d->verbs.open || d->verbs.open(d->verbs.ctx, d, f->run, &e) != 0)
+		dash_say(d, true, "%s", *e.text ? e.text : "runs cannot be opened in this mode");
+	else
+		home_choose(&d->home, home_find(&d->home, f->lab->id));
+}
+
 static void do_causes(struct dash *d, const char *arg)
 {
 	(void)arg;
@@ -751,6 +766,7 @@ const struct action all_actions[] = {
 	  "inspect or open the selection", do_enter },
 	{ "test", { 't' }, "t", IN(HOME), "test", "run and watch the selected lab's tests", do_test },
 	{ "scene", { 'x' }, "x", IN(HOME), "demo", "play a demo for the selected lab", do_scene },
+	{ "failure", { 'f' }, "f", IN(HOME), NULL, "open the run of the latest failure", do_failure },
 	{ "slower", { '<' }, "<", RUN_VIEWS, NULL, "halve the playback speed", do_slower },
 	{ "faster", { '>' }, ">", RUN_VIEWS, "speed", "double the playback speed", do_faster },
 	{ "auto", { 'A' }, "A", RUN_VIEWS, NULL, "in a demo, continue without keys", do_auto },

@@ -2,21 +2,26 @@
 
 #include <stdio.h>
 
-#include "road.h"
 #include "shorten.h"
 
-/* NULL where nothing was done yet. With a road, also where the learner stands on it. */
-static struct progress *progress_here(struct road *road)
+/* NULL where nothing was done yet. With a home, also reads its next step and its latest failure. */
+static struct progress *progress_here(struct home *h)
 {
 	struct workspace w;
-	struct err ignored;
-	if (road)
-		*road = (struct road){ 0 };
-	if (workspace_open(&w, &ignored) != 0)
+	struct err e = { "" };
+	bool opened = workspace_open(&w, &e) == 0;
+	struct progress *p = opened ? progress_look(w.state, &e) : NULL;
+	if (h && !p)
+		shorten_copy(h->next.error, sizeof h->next.error, slice_of(e.text));
+	if (!opened)
 		return NULL;
-	struct progress *p = progress_look(w.state, &ignored);
-	if (road)
-		road_find(road, &w, p);
+	if (h) {
+		h->next.in_workspace = w.doc != NULL;
+		road_find(&h->next.road, &w, p);
+		if (!*h->next.error)
+			next_commands_find(&h->next.commands, &w, &h->next.road);
+		latest_failure_find(&h->failure, &w, p);
+	}
 	workspace_close(&w);
 	return p;
 }
@@ -48,9 +53,9 @@ void home_read(struct home *h)
 {
 	int at = h->n > 0 ? h->at : -1;
 	struct arena arena;
-	struct road road;
-	struct progress *p = progress_here(&road);
 	*h = (struct home){ 0 };
+	struct progress *p = progress_here(h);
+	const struct lab *next = h->next.road.lab;
 	arena_init(&arena);
 	for (int stage = 1; stage <= STAGE_COUNT; stage++)
 		for (const struct lab *const *l = all_labs; *l && h->n < HOME_LABS; l++)
@@ -60,7 +65,7 @@ void home_read(struct home *h)
 			}
 	arena_done(&arena);
 	progress_close(p);
-	home_choose(h, at >= 0 ? at : road.lab ? home_find(h, road.lab->id) : h->n - 1);
+	home_choose(h, at >= 0 ? at : next ? home_find(h, next->id) : *h->next.error ? 0 : h->n - 1);
 }
 
 void home_choose(struct home *h, int lab)

@@ -2,7 +2,8 @@
 #ifndef DLAB_HOME_H
 #define DLAB_HOME_H
 
-#include "lab.h"
+#include "latest_failure.h"
+#include "next_commands.h"
 #include "style.h"
 
 enum { HOME_LABS = 96, HOME_TESTS = 64 };
@@ -23,11 +24,21 @@ struct home_lab {
 	char unmet[64]; /* its prerequisites that are not done: "vector, shard" */
 };
 
+/* What `dlab next` shows. */
+struct home_next {
+	bool in_workspace;
+	char error[300]; /* why the workspace or its progress cannot be read; "": they can */
+	struct road road;
+	struct next_commands commands;
+};
+
 struct home {
 	struct home_lab lab[HOME_LABS];
 	int n, at;
 	struct home_test test[HOME_TESTS]; /* of lab[at] */
 	int tests;
+	struct home_next next;
+	struct latest_failure failure;
 };
 
 /* Reads the progress of the workspace here; without one, nothing is done yet. At first that lab is chosen where the

@@ -3,45 +3,26 @@
 #include <stdlib.h>
 
 #include "cmd.h"
-#include "reference.h"
-#include "road.h"
+#include "next_commands.h"
 #include "style.h"
 #include "text.h"
 #include "workspace_labs.h"
 
 extern const struct command cmd_next;
 
-enum { STEPS_MAX = 6 };
-
-/* A command to type, and what for. */
-struct step {
-	char *command;   /* owned */
-	const char *why; /* static */
-};
-
-struct steps {
-	struct step at[STEPS_MAX];
-	size_t n;
-};
-
-static void add_step(struct steps *s, const char *why, char *command)
+/* One below the other, as wide as the longest. */
+static void print_commands(const struct workspace *w, const struct road *r, const struct style *style)
 {
-	assert(s->n < STEPS_MAX);
-	s->at[s->n++] = (struct step){ command, why };
-}
-
-/* One below the other, as wide as the longest. Frees them. */
-static void print_steps(struct steps *s, const struct style *style)
-{
+	struct next_commands c;
 	int wide = 0;
-	for (size_t i = 0; i < s->n; i++)
-		if ((int)strlen(s->at[i].command) > wide)
-			wide = (int)strlen(s->at[i].command);
-	printf("\n");
-	for (size_t i = 0; i < s->n; i++) {
-		printf("  %-*s  %s# %s%s\n", wide, s->at[i].command, style->dim, s->at[i].why, style->off);
-		free(s->at[i].command);
-	}
+	next_commands_find(&c, w, r);
+	for (int i = 0; i < c.n; i++)
+		if ((int)strlen(c.at[i].line) > wide)
+			wide = (int)strlen(c.at[i].line);
+	if (c.n)
+		printf("\n");
+	for (int i = 0; i < c.n; i++)
+		printf("  %-*s  %s# %s%s\n", wide, c.at[i].line, style->dim, c.at[i].why, style->off);
 }
 
 static void print_folded(const struct style *s, const char *colour, char *text)
@@ -50,56 +31,6 @@ static void print_folded(const struct style *s, const char *colour, char *text)
 	printf("%s%s%s\n", colour, lines, s->off);
 	free(lines);
 	free(text);
-}
-
-static void no_workspace(const struct style *s)
-{
-	struct steps steps = { .n = 0 };
-	print_folded(s, "", xstrdup("First, create a workspace: the folder that holds your code."));
-	add_step(&steps, "or --lang c, go", xstrdup("dlab new my-labs --lang python"));
-	add_step(&steps, "enter it", xstrdup("cd my-labs"));
-	add_step(&steps, "show the next step", xstrdup("dlab next"));
-	print_steps(&steps, s);
-}
-
-static void add_compare(struct steps *steps, const struct lab *lab)
-{
-	struct err ignored;
-	if (reference_check_installed(&ignored) == 0)
-		add_step(steps, "measure your solution", xasprintf("dlab compare %s", lab->id));
-}
-
-static const struct lab *first_missing(const struct workspace *w, bool elective)
-{
-	const struct lab *lab = roadmap_after(NULL);
-	while (lab && (workspace_has_lab(w, lab) || roadmap_is_elective(lab) != elective))
-		lab = roadmap_after(lab);
-	return lab;
-}
-
-static void all_done(const struct workspace *w, const struct road *r, const struct style *s)
-{
-	struct steps steps = { .n = 0 };
-	print_folded(s, s->green, xstrdup("You have completed every lab in this workspace."));
-	if (!r->before)
-		return;
-	add_compare(&steps, r->before);
-	const struct lab *missing = first_missing(w, false) ? first_missing(w, false) : first_missing(w, true);
-	if (missing)
-		add_step(&steps, "start a lab that it lacks", xasprintf("dlab next %s", missing->id));
-	add_step(&steps, "add any new labs", xstrdup("dlab new --add ."));
-	print_steps(&steps, s);
-}
-
-/* At its first visit a lab is introduced, and the one before it can be looked back on. */
-static void add_arrival(const struct road *r, struct steps *steps)
-{
-	if (r->begun)
-		return;
-	if (r->before)
-		add_compare(steps, r->before);
-	if (!r->before || r->before->stage != r->lab->stage)
-		add_step(steps, "stage overview", xasprintf("dlab guide %d", r->lab->stage));
 }
 
 static void print_place(const struct lab *lab, struct progress *p, const struct style *s)
@@ -115,32 +46,18 @@ static void print_place(const struct lab *lab, struct progress *p, const struct 
 
 static void print_next(const struct road *r, struct progress *p, const struct style *s)
 {
-	struct steps steps = { .n = 0 };
 	const char *lab = r->lab->id;
-	char *word = r->part ? catalogue_part_word(r->lab, r->part) : xstrdup(r->test->id);
 	if (r->before && !r->begun)
 		print_folded(s, s->green, xasprintf("%s is done.", r->before->id));
 	print_folded(s, s->bold, xasprintf("Now: test \"%s\" of %s: %s.", r->test->id, lab, r->test->title));
 	if (r->part)
 		print_folded(s, "", xasprintf("Part %s: %s.", r->part->id, r->part->title));
-	/* A plain run of the test repeats seed 1 on sim, so only other violations need their own command. */
-	bool needs_repeat = r->violation.test && (r->violation.seed != 1 || strcmp(r->violation.fabric, "sim") != 0);
-	if (needs_repeat)
+	if (next_needs_repeat(r))
 		print_folded(s, s->red, xasprintf("With seed %llu it violated a safety property: %s. The lab is not passed until "
 			"that run passes.", (unsigned long long)r->violation.seed, r->rule));
 	else if (r->tried)
 		print_folded(s, s->red, xasprintf("It failed last time%s%s.", *r->rule ? ", on this check: " : "", r->rule));
 	print_place(r->lab, p, s);
-	add_arrival(r, &steps);
-	add_step(&steps, "read the lesson",
-		xasprintf("dlab guide %s%s%s", lab, r->part ? " " : "", r->part ? r->part->id : ""));
-	add_step(&steps, "run the tests", xasprintf("dlab test %s -t %s", lab, word));
-	if (needs_repeat)
-		add_step(&steps, "repeat that run", violation_command(&r->violation));
-	add_step(&steps, "get a hint", xasprintf("dlab hint %s %s", lab, r->test->id));
-	print_steps(&steps, s);
-	printf("\nYour code is in %s/.\n", lab);
-	free(word);
 }
 
 /* For a learner who upgraded: a promoted lab that is postponed, or that an older workspace lacks. */
@@ -183,13 +100,16 @@ static int show(struct workspace *w, const struct lab *chosen)
 	if (chosen && road.lab != chosen && w->doc && (road.before != chosen || road.begun))
 		print_folded(&style, style.green, xasprintf("%s is done.", chosen->id));
 	if (!w->doc)
-		no_workspace(&style);
+		print_folded(&style, "", xstrdup("First, create a workspace: the folder that holds your code."));
 	else if (road.lab)
 		print_next(&road, progress, &style);
 	else
-		all_done(w, &road, &style);
-	if (w->doc && road.lab)
+		print_folded(&style, style.green, xstrdup("You have completed every lab in this workspace."));
+	print_commands(w, &road, &style);
+	if (w->doc && road.lab) {
+		printf("\nYour code is in %s/.\n", road.lab->id);
 		mention_promoted(w, &road, progress, &style);
+	}
 	progress_close(progress);
 	return EXIT_PASSED;
 }
