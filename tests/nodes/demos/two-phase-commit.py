@@ -1,0 +1,60 @@
+"""The node of the blocked-commit demo: the reference solution, which also draws its part in the latest transfer."""
+from collections.abc import Iterator
+
+from drawing import Item, Picture, after_each_event, item, reference
+
+tpc = reference("two-phase-commit")
+
+
+class DrawnBank(tpc.Bank):
+    def __init__(self, node):
+        super().__init__(node)
+        self.state = "idle"  # in the latest transfer
+        self.latest = None   # the coordinator's latest Transaction
+        self.presumed: list[str] = []  # the participants that asked about a transaction without a record
+        self.prepared_ms = 0
+        picture = Picture(node, "graph:two-phase commit")
+        after_each_event(node, lambda: picture.draw(self.items()))
+
+    def show(self, number, changes, text):
+        super().show(number, changes, text)
+        if any(changes.values()):
+            self.state, self.latest = text, self.active.get(number)
+
+    def promise(self, number, changes):
+        self.prepared_ms = self.node.now()
+        super().promise(number, changes)
+
+    def ask(self, msg):
+        if msg["body"]["number"] not in self.active:
+            self.presumed.append(msg["src"])
+        super().ask(msg)
+
+    def coordinator(self) -> Item:
+        t, detail, arrows = self.latest, "no record on disk", []
+        if t and t.commit:
+            detail, arrows = "commit record on disk", [{"at": name, "label": "commit"} for name in t.parts]
+        elif t:
+            detail = f"{len(t.votes)} of {len(t.parts)} votes"
+        arrows += [{"at": name, "label": "abort"} for name in self.presumed]
+        return item(tpc.COORDINATOR, "n1 coordinator", detail=detail, to=arrows, layer=0)
+
+    def participant(self) -> Item:
+        me, account = self.node.node_id, min(self.accounts)
+        if self.state != "prepared":
+            return item(me, f"{me} {self.state}", tone=self.state, layer=1, heading="participants",
+                        detail=f"account {account}: {self.accounts[account][0]}")
+        has_asked = self.node.now() - self.prepared_ms >= tpc.ASK_MS
+        return item(me, f"{me} {'BLOCKED' if has_asked else 'prepared'}", tone="prepared", layer=1,
+                    heading="participants", mark="focus" if has_asked else None,
+                    detail="voted yes, holds lock" if has_asked else f"account {account} locked",
+                    to=[{"at": tpc.COORDINATOR, "label": "outcome?" if has_asked else "voted yes"}])
+
+    def items(self) -> Iterator[Item]:
+        me = self.node.node_id
+        yield self.coordinator() if me == tpc.COORDINATOR else self.participant()
+        if self.asked:
+            yield item(f"{me}/read", "a read", layer=2, to=[{"at": me, "label": "waits"}])
+
+
+tpc.main(DrawnBank)

@@ -1,0 +1,43 @@
+"""The node of the lost-update demo: the reference solution, which also draws the history of the account in key 1."""
+from collections.abc import Iterator
+
+from drawing import Item, Picture, after_each_event, item, reference
+
+txn = reference("txn")
+ACCOUNT = 1
+
+
+def name_of(timestamp: tuple[int, str]) -> str:
+    return "{}@{}".format(*timestamp)
+
+
+class DrawnStore(txn.AvailableStore):
+    def __init__(self, node, isolation):
+        super().__init__(node, isolation)
+        self.history = []  # of the commits made here: timestamp and value, and the same of the version that it read
+        picture = Picture(node, "graph:versions of the balance")
+        after_each_event(node, lambda: picture.draw(self.items()))
+
+    def commit(self, t):
+        before = self.timestamps.get(ACCOUNT), self.values.get(ACCOUNT)
+        super().commit(t)
+        self.history.append((self.timestamps[ACCOUNT], self.values[ACCOUNT], *before))
+
+    def version(self, timestamp, value, parent, old) -> Item:
+        if not parent:
+            return item(name_of(timestamp), f"balance {value}", tone=value, layer=0)
+        current = self.timestamps[ACCOUNT]
+        lost = current != timestamp and current[0] == timestamp[0]  # with an equal clock, it cannot have read this one
+        return item(name_of(timestamp), f"{old} + {value - old} = {value}", tone=value, layer=1, heading="deposits",
+                    detail="LOST UPDATE" if lost else f"committed at {timestamp[1]}", mark="gone" if lost else None,
+                    from_=[{"at": name_of(parent), "label": f"read {old}"}])
+
+    def items(self) -> Iterator[Item]:
+        for commit in self.history:
+            yield self.version(*commit)
+        me, value = self.node.node_id, self.values.get(ACCOUNT)
+        yield item(me, f"{me} has {value or 'nothing'}", tone=value, layer=2, heading="replicas",
+                   from_=[name_of(self.timestamps[ACCOUNT])] if value else None)
+
+
+txn.main(DrawnStore)
