@@ -386,7 +386,7 @@ static void write_values(char *to, size_t cap, struct slice body)
 		buf_printf(&text, "%s%.*s ", n++ ? " " : "", SLICE_ARG(key));
 		add_value(&text, only = value);
 	}
-	if (n == 1) {
+	if (n == 1 && !json_member(body, "probes").n) { /* alone, the cost of a read would look like its result */
 		text.n = 0;
 		add_value(&text, only);
 	}

@@ -177,6 +177,9 @@ static void words_are_compared_with_the_board(void **state)
 	assert_false(holds(&s, "board n1,n2 7"));
 	assert_false(holds(&s, "board all !7"));
 	assert_false(holds(&s, "board n2 cart=2"));
+	tell(&s, 0, "{\"what\":\"graph:g\",\"at\":\"B0\",\"text\":{\"label\":\"map 10\",\"mark\":\"gone\"}}");
+	assert_true(holds(&s, "picture B0") && holds(&s, "picture B0 map 10") && holds(&s, "picture B0 gone"));
+	assert_false(holds(&s, "picture B") || holds(&s, "picture B0 map 1") || holds(&s, "picture cart"));
 	end(&s);
 }
 

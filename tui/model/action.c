@@ -405,6 +405,13 @@ static void do_split(struct dash *d, const char *arg)
 	dash_say(d, false, d->single ? "one view at a time" : "wide terminals show several views side by side");
 }
 
+static void do_table(struct dash *d, const char *arg)
+{
+	(void)arg;
+	d->table = !d->table;
+	dash_say(d, false, d->table ? "showing the table" : "showing the nodes' pictures, if they draw any");
+}
+
 static void do_mouse(struct dash *d, const char *arg)
 {
 	(void)arg;
@@ -819,6 +826,7 @@ const struct action all_actions[] = {
 	{ "save", { 0 }, "", RUN_VIEWS, NULL, "save a live run as a scenario: FILE", do_save },
 	{ "copy", { 'y' }, "y", RUN_VIEWS, NULL, "copy the selected event's text", do_copy },
 	{ "presenter", { 'B' }, "B", IN(CLUSTER), NULL, "large layout for a projector", do_presenter },
+	{ "table", { 0 }, "", IN(CLUSTER), NULL, "the table, or the nodes' pictures", do_table },
 	{ "split", { 'W' }, "W", RUN_VIEWS, NULL, "in a wide terminal: one view, or several", do_split },
 	{ "mouse", { 'M' }, "M", ANYWHERE, NULL, "turn mouse control on or off", do_mouse },
 	/* as clickers send it */

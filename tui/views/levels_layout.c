@@ -73,8 +73,9 @@ static void read_item(const struct picture_view *v, struct levels_layout *l, con
 	char label[ITEM_LABEL_MAX];
 	struct slice keys = item_keys(item);
 	int row = find_row(l, keys), group = find_group(l, keys, row);
-	double size = amount(keys, "size"), column = amount(keys, "column");
-	l->row[row].sized |= size > 0 || column > 0;
+	double size = amount(keys, "size"), column = 0;
+	l->row[row].sized |= size > 0 || drawing_number(keys, "column", &column);
+	column = amount(keys, "column");
 	if (drawing_flag(keys, "empty")) {
 		struct levels_part *part = group < 0 ? &l->row[row] : &l->group[group];
 		part->declaration = item;
@@ -356,7 +357,10 @@ int picture_levels_lines(const struct picture_view *v, int width)
 	l->framed = true;
 	for (int i = 0; i < l->shelves; i++)
 		wrap_shelf(v, l, i, width - l->name_w, GRID_MAX);
-	int lines = total_height(l, 1, true);
+	bool details = false;
+	for (int i = 0; i < v->picture->items; i++)
+		details |= columns_of_key(&v->picture->item[i], "detail") > 0;
+	int lines = total_height(l, 1 + details, true);
 	free(l);
 	return lines;
 }
