@@ -23,7 +23,7 @@ displays raft-election '=+-* +[0-9]+ms' 'n2 election +[0-9]+ms' '\* leader'
 displays broadcast '17: known' '1 of 7: n7' 'G gossip'
 displays resharding 'grape>n4' 'grape>n3' 'n4 +0 % +0 keys'
 displays dht 'XOR distance to 1101' 'n8 1110 +3 store via n7'
-demo 0 lost-replica --record - # its stale replica is on the board for less than a frame
+displays lost-replica 're-replicated from n2' 'n4 stale'
 displays traitor 'n1 ! Byzantine' 'n1>n3 seq 2' 'n2 \* primary'
 
 printf '%s\n' 'scenario: 1' 'lab: echo' 'nodes: 1' 'caption: <b>' 'view: network' 'n1 echo echo=hi' > own.scenario

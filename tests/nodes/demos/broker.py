@@ -1,0 +1,59 @@
+"""The node of the poison-message demo: draws each queue, and every delivery that needs an ack.
+The file is not named after its lab, because queue.py would hide Python's own module."""
+from drawing import Picture, after_each_event, item, reference
+
+broker = reference("queue", "broker")
+COLUMNS = 3
+
+
+class Drawn(broker.Broker):
+    def __init__(self, node):
+        super().__init__(node)
+        self.deliveries = []  # each has the message, its consumer, the attempt and the outcome
+        self.dead = {}        # by the ID of a dead letter: how often its original was delivered
+        picture = Picture(node, "levels:broker")
+        after_each_event(node, lambda: picture.draw(self.items()))
+
+    def lend(self, subscription, message, consumer):
+        super().lend(subscription, message, consumer)
+        self.deliveries.append(dict(message, limit=subscription.get("max_deliveries"), outcome="in flight"))
+
+    def finish(self, message, outcome):
+        for delivery in self.deliveries:
+            if delivery["id"] == message["id"] and delivery["outcome"] == "in flight":
+                delivery["outcome"] = outcome
+
+    def remove(self, subscription, message, why):
+        self.finish(message, why)
+        super().remove(subscription, message, why)
+
+    def release(self, subscription, message):
+        self.finish(message, "no ack")
+        last_id = self.last_id
+        super().release(subscription, message)
+        if self.last_id > last_id:
+            self.dead[self.last_id] = message["deliveries"]
+
+    def ready(self, row, message):
+        keys = {}
+        if message["id"] in self.dead:
+            keys = dict(mark="focus", column=COLUMNS - 1, detail="poison message",
+                        arrow=f"moved after {self.dead[message['id']]} failed deliveries")
+        elif message["deliveries"]:
+            keys = dict(mark="focus", detail="ready again")
+        return item(message["msg"], f"job: {message['msg']}", message["msg"], row=row, order=message["id"], **keys)
+
+    def items(self):
+        yield item("work", "work queue", empty=True, row="work", rank=0, size=COLUMNS)
+        yield item("deliveries", "deliveries to workers", empty=True, row="deliveries", rank=1, size=COLUMNS)
+        yield item("failed", "dead-letter queue", empty=True, row="failed", rank=2, size=COLUMNS)
+        for name, subscription in self.subscriptions.items():
+            yield from (self.ready(name, message) for message in subscription["queue"] if "consumer" not in message)
+        for number, each in enumerate(self.deliveries, 1):
+            yield item(f"delivery{number}", f"{each['msg']} to {each['consumer']}", each["msg"],
+                       settled=each["outcome"] == "acked", row="deliveries", order=number,
+                       detail=f"try {each['deliveries']}/{each['limit']}: {each['outcome']}",
+                       mark={"no ack": "gone", "in flight": "focus"}.get(each["outcome"]))
+
+
+broker.main(Drawn)
