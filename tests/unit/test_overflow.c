@@ -314,10 +314,11 @@ static void check_nothing_missing(const struct grid *g, const struct grid *large
 	free(shown);
 }
 
-/* Whether the next thing on a line, past blanks and the bottom of a frame, is a subscript or a mark. */
+/* Whether the next thing on a line, past blanks, shading and the bottom of a frame, is a subscript or a mark. */
 static bool subscript_or_mark_at(const struct grid *g, int x, int y)
 {
-	while (x < g->w - 1 && (char_at(g, x, y) == ' ' || char_at(g, x, y) == FRAME_LINE))
+	while (x < g->w - 1 && (char_at(g, x, y) == ' ' || char_at(g, x, y) == FRAME_LINE ||
+		(!g->ascii && char_at(g, x, y) == grid_glyph(g, GLYPH_EMPTY))))
 		x++;
 	return x < g->w && (is_subscript(g->cells[y * g->w + x].c) || is_cut_mark(g, x, y));
 }

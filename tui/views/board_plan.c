@@ -198,11 +198,11 @@ int plan_heading(const struct board_plan *p, int column, char heading[PLAN_HEADI
 	return (int)text_columns(slice_of(heading));
 }
 
-/* Including the gap after the column. */
+/* Including the gap after the column, and in a filled table some more between headings. */
 static int heading_width(const struct board_plan *p, int column)
 {
 	char heading[PLAN_HEADING];
-	return plan_heading(p, column, heading) + 1;
+	return plan_heading(p, column, heading) + 1 + p->style.fill;
 }
 
 /* A cell is as wide as the longest text in its group: so nothing moves when one changes. */
@@ -277,13 +277,25 @@ static void narrow(const struct board_plan *p, struct choice *c, const int *leas
 	}
 }
 
-/* Room on the right for the values that were replaced, once there are any. */
+/* Room on the right for replaced values, once there are any. A filled table leaves no more than they need. */
 static int lost_width(const struct board_plan *p)
 {
+	int w = 0;
 	for (int n = 0; n < p->b->nodes; n++)
 		if (*p->b->row[n].lost)
-			return LOST_W;
-	return 0;
+			w = larger(w, (int)(text_columns(slice_of(p->b->row[n].lost)) + sizeof "was "));
+	return w > LOST_W || (w && !p->style.fill) ? LOST_W : w;
+}
+
+/* A filled table leaves out earlier votes, so that they take at most a third of its width. */
+static void drop_old_votes(const struct board_plan *p, struct choice *c, int room)
+{
+	for (int i = p->b->columns - 1, used = 0; i >= 0; i--)
+		if (p->b->group[p->b->column[i].group].votes) {
+			c->in[i] = used == 0 || used + c->heading_w[i] <= room / 3;
+			c->w[i] = larger(c->w[i], c->heading_w[i]);
+			used += c->heading_w[i];
+		}
 }
 
 /* Gives up padding first, then subscripts, then the ends of long words and of the states of cluster members. Numbers
@@ -303,6 +315,8 @@ static void choose_widths(const struct board_plan *p, struct choice *c, int room
 			c->w[i] = larger(c->w[i], c->heading_w[i]);
 		least[i] = larger(column_width(p, i, false), subscript_width(p, i));
 	}
+	if (p->style.fill && p->style.first < 0)
+		drop_old_votes(p, c, room);
 	narrow(p, c, least, room - lost_width(p));
 	for (int i = 0; i < p->b->columns; i++)
 		least[i] = column_width(p, i, false);

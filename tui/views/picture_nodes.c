@@ -43,8 +43,11 @@ static void put_node(struct pen *p, int node, enum node_form form)
 	if (form == FORM_COUNTS && !notable)
 		return;
 	const char *pad = notable ? " " : "";
-	snprintf(text, sizeof text, "%s%s%s%s%s%s%s", pad, lane_name(p->s->lanes, node), pad, status.sign, word ? " " : "",
-		word ? status.word : "", pad);
+	char group[GROUP_NAME] = "";
+	if (word && notable)
+		lab_group_name(p->s->terms, node, true, group);
+	snprintf(text, sizeof text, "%s%s%s%s%s%s%s%s%s", pad, lane_name(p->s->lanes, node), pad, status.sign,
+		*group ? " " : "", group, word ? " " : "", word ? status.word : "", pad);
 	int x = p->x, look = notable ? status.look | LOOK_REVERSE | LOOK_STRONG : status.look;
 	if (!put(p, look, text)) {
 		p->omitted++;

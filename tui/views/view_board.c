@@ -9,7 +9,7 @@
 #include "text.h"
 #include "view_picture.h"
 
-enum { FRESH_MS = 250, LOOK_AROUND = 1500, CELL_WIDE = 12 };
+enum { FRESH_MS = 250, LOOK_AROUND = 1500, CELL_WIDE = 12, SHADE_LEAST = 2 };
 enum { ASK_FRAME_W = 22 }; /* the columns of a client's line that hold neither its request nor its reply */
 
 const struct lab_terms *board_terms(const struct dash *d)
@@ -69,6 +69,16 @@ static void draw_settled(const struct painter *a, struct rect r, const struct bo
 		grid_put(a->g, r.x, y, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, grid_glyph(a->g, GLYPH_GONE));
 }
 
+/* A wide cell of one line has no frame, so it is shaded on both sides of its text to be seen from afar. */
+static void shade_margins(const struct painter *a, struct rect r, int look, const char *text)
+{
+	int margin = (r.w - 2 - (int)text_columns(slice_of(text))) / 2 - 1;
+	if (margin < SHADE_LEAST)
+		return;
+	grid_fill(a->g, (struct rect){ r.x + 1, r.y, margin, 1 }, look, grid_glyph(a->g, GLYPH_EMPTY));
+	grid_fill(a->g, (struct rect){ r.x + r.w - 1 - margin, r.y, margin, 1 }, look, grid_glyph(a->g, GLYPH_EMPTY));
+}
+
 static void draw_open(const struct painter *a, struct rect r, const struct board_cell *c, const char *subscript,
 	bool dead)
 {
@@ -80,6 +90,8 @@ static void draw_open(const struct painter *a, struct rect r, const struct board
 	} else {
 		grid_put(a->g, r.x, y, edge, either(a, 0x2502, '('));
 		grid_put(a->g, r.x + r.w - 1, y, edge, either(a, 0x2502, ')'));
+		if (a->p.style.fill && *subscript && !a->g->ascii)
+			shade_margins(a, r, look, c->text);
 	}
 	draw_content(a, r, look | (fresh || a->p.style.fill ? LOOK_STRONG : 0), c->text, subscript);
 }
