@@ -89,8 +89,10 @@ static void begin_cut(struct stage *s)
 	begin(s);
 	demo_go(&s->run);
 	s->run.facts.oks = 1;
-	for (int n = 0; n < s->lanes.nodes; n++)
+	for (int n = 0; n < s->lanes.nodes; n++) {
 		tell(s, n, "{\"type\":\"show\",\"what\":\"log\",\"at\":1,\"text\":\"apple\"}");
+		buf_str(&s->run.facts.applied[n], "\napple\n");
+	}
 	see(s, 300);
 	see(s, 600);
 	assert_int_equal(s->run.step, 2);

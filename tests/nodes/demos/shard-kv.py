@@ -1,0 +1,57 @@
+"""The node of the shard-handoff demo: the reference solution, whose leaders also draw their group's shards."""
+from collections.abc import Iterator
+from itertools import groupby
+
+from drawing import Item, Picture, after_each_event, item, reference
+
+shard_kv = reference("shard-kv")
+
+WORDS = {"serving": "serving", "frozen": "FROZEN"}
+
+
+class DrawnShardKv(shard_kv.ShardKv):
+    def __init__(self, node):
+        super().__init__(node)
+        self.picture = Picture(node, "levels:shards")
+        after_each_event(node, self.draw)
+
+    def draw(self) -> None:
+        """A deposed leader leaves the items to its successor, which shows all of them again."""
+        if self.role != "leader":
+            self.picture.shown = {}
+        elif self.group:
+            self.picture.draw(self.group_items())
+        else:
+            self.picture.draw(self.controller_items())
+
+    def heading(self, row: str, config: shard_kv.Json) -> Item:
+        return item(f"g{self.group}", row, row=row, empty=True, rank=self.group, size=shard_kv.SHARDS,
+                    detail=f"config {config['number']}")
+
+    def block(self, row: str, shards: list[int], **keys) -> Item:
+        """Adjacent shards. The block is named after the last one."""
+        label = f"shards {shards[0]} to {shards[-1]}" if len(shards) > 1 else f"shard {shards[0]}"
+        return item(f"g{self.group}/{shards[-1]}", label, row=row, column=shards[0], order=shards[0], size=len(shards),
+                    **keys)
+
+    def controller_items(self) -> Iterator[Item]:
+        config = self.store.configs[-1]
+        yield self.heading("controller", config)
+        for owner, shards in groupby(range(shard_kv.SHARDS), config["shards"].__getitem__):
+            yield self.block("controller", list(shards), tone=f"g{owner}", detail=f"assigned to group {owner}")
+
+    def group_items(self) -> Iterator[Item]:
+        row = f"group {self.group}"
+        yield self.heading(row, self.store.config)
+        for state, adjacent in groupby(range(shard_kv.SHARDS), self.store.state):
+            shards = list(adjacent)
+            if state == "arriving":
+                yield self.block(row, shards, mark="faint", detail="awaited, not served")
+            elif state != "absent":
+                data = [f"key {key} = {value}" for shard in shards for key, value in self.store.data[shard].map.items()]
+                frozen = state == "frozen"
+                yield self.block(row, shards, tone="frozen" if frozen else f"g{self.group}",
+                                 mark="focus" if frozen else None, detail=", ".join([WORDS[state], *data]))
+
+
+shard_kv.raft_kv.main(DrawnShardKv)
