@@ -1,0 +1,64 @@
+"""The node of the etcd-failover demo: the reference solution, which draws its roles and n1's lease over time."""
+from drawing import Picture, after_each_event, item, reference
+
+etcd = reference("etcd")
+SHOWN_MS = 4500  # the axis covers at least this, so that it is seldom rescaled
+
+
+class DrawnWorker(etcd.Worker):
+    def __init__(self, node):
+        self.periods = []       # of each role: its start, its name and the token
+        self.keep_alives = {}   # when it was sent -> whether etcd acknowledged it
+        self.renewed_at = None  # the last renewal of a lease under which this node led
+        super().__init__(node)
+        picture = Picture(node, "axis:leader election on etcd")
+        after_each_event(node, lambda: picture.draw([*self.role_items(), *self.lease_items()]))
+
+    def keep_alive(self):
+        if self.token:
+            self.keep_alives[self.node.now()] = False
+        super().keep_alive()
+
+    def renewed(self, sent):
+        if sent in self.keep_alives:
+            self.keep_alives[sent] = True
+        super().renewed(sent)
+
+    def show_role(self):
+        super().show_role()
+        if self.leads():
+            self.renewed_at = self.lease_end + etcd.MARGIN_MS - 1000 * etcd.TTL_S
+        if not self.periods or self.periods[-1][1] != self.shown:
+            self.periods.append((self.node.now(), self.shown, self.token))
+
+    def role_items(self):
+        me = self.node.node_id
+        row = {"row": me, "rank": 2 + self.node.node_ids.index(me), "now": True, "min": 0, "max": SHOWN_MS}
+        yield item(f"{me} row", empty=True, **row)
+        ends = [start for start, _, _ in self.periods[1:]] + [None]
+        for (start, role, token), end in zip(self.periods, ends):
+            span = {"from_": start, "to": end, "open": end is None, **row}
+            if role == "leader":
+                yield item(f"{me}-leads", f"leader, token {token}", tone=me, **span)
+            elif self.renewed_at is not None and start > self.renewed_at:
+                yield item(f"{me}-{start}", role, mark="faint", **span)
+
+    def lease_items(self):
+        if self.renewed_at is None or self.node.node_id != self.node.node_ids[0]:
+            return
+        me, expiry = self.node.node_id, self.renewed_at + 1000 * etcd.TTL_S
+        row = {"row": "keep-alives", "rank": 0}
+        yield item("keep-alives", empty=True, **row)
+        for sent, acknowledged in self.keep_alives.items():
+            if acknowledged:
+                label = "last ack" if sent == self.renewed_at else ""
+                yield item(f"keep-alive-{sent}", label, tone=me, from_=sent, **row)
+            elif self.node.now() > sent:
+                yield item(f"keep-alive-{sent}", "", mark="gone", from_=sent, **row)
+        yield item("lease", f"lease of {me}: {etcd.TTL_S} s", tone="lease", row="lease", rank=1, from_=self.renewed_at,
+                   to=expiry)
+        if not self.leads():
+            yield item("deadline", f"{me} steps down before its lease expires", from_=expiry - etcd.MARGIN_MS)
+
+
+etcd.main(DrawnWorker)
