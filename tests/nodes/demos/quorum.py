@@ -46,11 +46,11 @@ class DrawnQuorum(quorum.Quorum):
         for dot, put in self.written.items():
             is_sibling = dot in self.versions() and len(self.versions()) > 1
             yield item(dot, f"cart {put['value']}", tone=put["value"], mark="focus" if is_sibling else None,
-                       heading="siblings" if is_sibling else None,
-                       detail=f"W={self.w}: {' + '.join([me, *put['acks']])}",
+                       heading="concurrent siblings" if is_sibling else None,
+                       detail=f"quorum {' '.join(sorted([me, *put['acks']]))}",
                        from_=[{"at": old, "label": f"put at {me}"} for old in put["replaced"]])
         if self.read:
-            yield item("get", f"get at {me}", detail=f"R={self.r}: {' and '.join(map(str, self.read))}",
+            yield item("get", f"get at {me}", detail=f"returns {' and '.join(map(str, self.read))}",
                        from_=[dot for dot, value in self.versions().items() if value in self.read])
 
     def stored(self) -> Iterator[Item]:

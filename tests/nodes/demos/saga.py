@@ -29,12 +29,12 @@ class DrawnService(saga.Service):
         body = msg["body"]
         super().on_take(msg, state)
         now = self.state_of(body["trip"])
-        detail = {"undone": "too late: refused", "refused": f"refused: only {self.stock()['free']}"}.get(now)
-        show_request(self.node, self.node.node_id, body["type"], detail or f"{body['units']} {now}", tone="do",
+        detail = {"undone": "too late: refused", "refused": "refused: too few"}.get(now)
+        show_request(self.node, self.node.node_id, body["type"], detail or f"{body['units']} {now}", colour="green",
                      mark="gone" if detail else None)
         if now == "refused" and body["type"] == "buy":
             me = self.node.node_id
-            self.node.show(PICTURE, *item(f"{me}/undo", "step failed", detail="nothing sold", tone="undo", row=1,
+            self.node.show(PICTURE, *item(f"{me}/undo", "step failed", detail="nothing sold", colour="orange", row=1,
                                           layer=saga.SERVICES.index(me), from_=f"{me}/do"))
 
     def on_undo(self, msg):
@@ -44,7 +44,7 @@ class DrawnService(saga.Service):
         self.undo_requests[trip] += 1
         detail = "repeated: no effect" if self.undo_requests[trip] > 1 else \
             f"{record['units']} free again" if record else "TOMBSTONE"
-        show_request(self.node, self.node.node_id, msg["body"]["type"], detail, tone="undo",
+        show_request(self.node, self.node.node_id, msg["body"]["type"], detail, colour="orange",
                      mark=None if record and self.undo_requests[trip] == 1 else "focus")
 
 

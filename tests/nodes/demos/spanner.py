@@ -25,10 +25,10 @@ class DrawnShard(spanner.Shard):
         role = "" if primary is None else ", primary" if primary == key else ", secondary"
         keys: dict = {"detail": f"empty, at {self.node.node_id}"}
         if row["lock"]:
-            keys = {"detail": "LOCKED", "tone": "lock",
+            keys = {"detail": "LOCKED", "colour": "orange",
                     "to": None if primary == key else {"at": f"key{primary}", "label": "lock points to"}}
         elif row["versions"]:
-            keys = {"detail": f"{row['versions'][-1]['value']} COMMITTED", "tone": "version"}
+            keys = {"detail": f"{row['versions'][-1]['value']} COMMITTED", "colour": "green"}
         return item(f"key{key}", f"key {key}{role}", layer=1, row=key, **keys)
 
 

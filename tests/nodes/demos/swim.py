@@ -27,7 +27,7 @@ class DrawnSwim(swim.Swim):
     def object(self, what):
         refutation = super().object(what)
         self.draw("refutes", f"refutes: alive, incarnation {refutation[0]}", from_=self.node.now(), mark="focus",
-                  tone="alive")
+                  colour="green")
         return refutation
 
     def know(self, name, what):
@@ -35,9 +35,9 @@ class DrawnSwim(swim.Swim):
         now, state = self.node.now(), what[1]
         if state == swim.SUSPECTED:
             since = self.suspected_ms.setdefault(name, now)
-            self.draw(name, f"suspects {name}", from_=since, open=True, tone="suspected")
+            self.draw(name, f"suspects {name}", from_=since, open=True, colour="orange")
         elif name in self.suspected_ms:
-            self.draw(name, f"suspects {name}", from_=self.suspected_ms.pop(name), to=now, tone="suspected",
+            self.draw(name, f"suspects {name}", from_=self.suspected_ms.pop(name), to=now, colour="orange",
                       detail="refuted" if state == swim.ALIVE else "no refutation")
         if state == swim.DEAD:
             self.draw(f"{name} dead", f"{name} dead", from_=now, open=True, mark="gone")

@@ -24,7 +24,7 @@ class Phases:
                                   order=phase, **self.place, **keys)
 
     def decide(self, commit: bool, detail: str) -> None:
-        self.enter(3, "COMMITTED" if commit else "ABORTED", detail, tone=2, mark=None if commit else "gone")
+        self.enter(3, "COMMITTED" if commit else "ABORTED", detail, colour="green", mark=None if commit else "gone")
 
     def items(self) -> Iterator[Item]:
         yield item(self.node.node_id, empty=True, size=3, **self.place)
@@ -41,7 +41,7 @@ class DrawnCoordinator(tpc.Coordinator):
         super().prepare(transfer)
 
     def precommit(self, participants):
-        self.phases.enter(2, "precommitted", "all voted yes", tone=1)
+        self.phases.enter(2, "precommitted", "all voted yes", colour="orange")
         super().precommit(participants)
 
     def decide(self, participants, reply):
@@ -56,7 +56,7 @@ class DrawnParticipant(tpc.Participant):
 
     def on_precommit(self, msg):
         if self.is_operational(msg["body"]["txn"]):
-            self.phases.enter(2, "precommitted", f"told by {msg['src']}", tone=1)
+            self.phases.enter(2, "precommitted", f"told by {msg['src']}", colour="orange")
         super().on_precommit(msg)
 
     def watch_coordinator(self, txn):

@@ -4,6 +4,7 @@ from collections.abc import Iterator
 from drawing import Item, Picture, after_each_event, item, reference
 
 tpc = reference("two-phase-commit")
+COLOURS = {"committed": "green", "aborted": "purple"}
 
 
 class DrawnBank(tpc.Bank):
@@ -42,10 +43,10 @@ class DrawnBank(tpc.Bank):
     def participant(self) -> Item:
         me, account = self.node.node_id, min(self.accounts)
         if self.state != "prepared":
-            return item(me, f"{me} {self.state}", tone=self.state, layer=1, heading="participants",
+            return item(me, f"{me} {self.state}", colour=COLOURS.get(self.state), layer=1, heading="participants",
                         detail=f"account {account}: {self.accounts[account][0]}")
         has_asked = self.node.now() - self.prepared_ms >= tpc.ASK_MS
-        return item(me, f"{me} {'BLOCKED' if has_asked else 'prepared'}", tone="prepared", layer=1,
+        return item(me, f"{me} {'BLOCKED' if has_asked else 'prepared'}", colour="orange", layer=1,
                     heading="participants", mark="focus" if has_asked else None,
                     detail="voted yes, holds lock" if has_asked else f"account {account} locked",
                     to=[{"at": tpc.COORDINATOR, "label": "outcome?" if has_asked else "voted yes"}])
