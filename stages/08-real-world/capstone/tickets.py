@@ -32,10 +32,23 @@ class TicketOffice:
         ledger = self.node.load("ledger")
         if ledger:
             self.sold, self.given, self.received = ledger
-        self.node.show("tickets", "stock", str(self.stock()))
+        self.show()
 
     def persist(self) -> None:
         self.node.save("ledger", [self.sold, self.given, self.received])
+        self.show()
+
+    def show(self) -> None:
+        """Draws a row with every ticket that this node has held: sold, given away or in stock."""
+        me = self.node.node_id
+        origins = ["own share"] * SHARE + [f"from {peer}" for peer, n in self.received.items() for _ in range(n)]
+        tickets: list[Message] = [{"label": "sold", "colour": "blue"}] * self.sold
+        for peer, total in self.given.items():
+            tickets += [{"label": "given", "detail": f"to {peer}", "mark": "faint"}] * total
+        tickets += [{"label": "ticket", "colour": "green"}] * self.stock()
+        row: Message = {"row": me, "rank": self.node.node_ids.index(me), "size": 1, "durable": True}
+        self.node.show_all("levels:each node's tickets", [(f"{me}/{i}", {"detail": origin, **ticket, **row})
+                                                          for i, (origin, ticket) in enumerate(zip(origins, tickets))])
         self.node.show("tickets", "stock", str(self.stock()))
 
     def buy(self, msg: Message) -> None:
