@@ -6,7 +6,7 @@
 
 #include "text.h"
 
-enum { STACK_MAX = 8, BAR_LINES_MAX = 5, HEAD_LINES_MAX = 3, GAP_MAX = 2, SHORTEST_MS = 10 };
+enum { STACK_MAX = 8, BAR_LINES_MAX = 7, HEAD_LINES_MAX = 3, GAP_MAX = 2, SHORTEST_MS = 10 };
 
 /* The values that the axis must cover, and the most of them that it may show. */
 struct extent {
@@ -370,6 +370,8 @@ static void place_down(struct axis_layout *l, struct axis_item *it, struct spaci
 		const struct axis_row *row = &l->row[it->row];
 		it->r.y = row->y + lane_top(row, it->lane, s);
 		it->r.h = row->tall >> it->lane & 1 ? s.bar : s.point;
+		if (s.bar > 2 && row->tall >> (it->lane + 1)) /* a blank line between thick bars */
+			it->r.h--;
 	}
 }
 

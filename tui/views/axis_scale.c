@@ -6,6 +6,7 @@
 enum { TICK_GAP = 5 }; /* the fewest columns between two labels */
 
 static const double LARGEST = 1e15, SMALLEST_RANGE = 1e-6, PRECISION = 1e-12, ROUNDING = 1e-6;
+static const double ONE_TICK = 1.01; /* a step of this many ranges gives at most one tick, despite rounding */
 
 double axis_clamp(double value)
 {
@@ -37,7 +38,7 @@ static void choose_step(struct axis_scale *s)
 		for (int i = 0; i < 3; i++) {
 			s->step = multiples[i] * pow(10, exponent);
 			s->decimals = exponent < 0 ? -exponent : 0;
-			if (s->step > range || s->step / range * (s->columns - 1) >= columns_needed(s))
+			if (s->step > range * ONE_TICK || s->step / range * (s->columns - 1) >= columns_needed(s))
 				return;
 		}
 }

@@ -68,6 +68,12 @@ static int bar_look(const struct axis_painter *p, const struct axis_item *it)
 	return item_look(p->v, it->item) | (is_hollow(p, it) ? 0 : LOOK_REVERSE);
 }
 
+/* A line without a tone or a mark has the text's colour, which no bar has. */
+static int line_look(const struct axis_painter *p, const struct axis_item *it)
+{
+	return it->item->tone || it->item->mark || is_hollow(p, it) ? item_look(p->v, it->item) : LOOK_BOLD;
+}
+
 /* --- the axis and the rows --- */
 
 static void draw_axis(struct axis_painter *p)
@@ -80,7 +86,7 @@ static void draw_axis(struct axis_painter *p)
 	overflow_text(p->g, p->r.x, y + 1, l->plot.x - p->r.x - 3, LOOK_DIM, l->unit);
 	for (int n = 0, x; (x = axis_tick(&l->scale, n, label)) >= 0; n++) {
 		int w = columns_of(label), start = x - w / 2 + w > right ? right - w : x - w / 2;
-		grid_put(p->g, x, y, LOOK_PLAIN, sign(p, 0x252c, '+'));
+		grid_put(p->g, x, y, LOOK_BOLD, sign(p, 0x252c, '+'));
 		start = n == 0 && start < next ? next : start;
 		if (start >= next && start + w <= right)
 			next = grid_str(p->g, start, y + 1, w, LOOK_PLAIN, label) + 1;
@@ -175,7 +181,7 @@ static void draw_line(struct axis_painter *p, const struct axis_item *it)
 		return;
 	for (int y = it->r.y > 0 ? it->r.y : 0; y < it->r.y + it->r.h && y < p->g->h; y++) {
 		int under = p->g->cells[y * p->g->w + it->r.x].look;
-		grid_put(p->g, it->r.x, y, under & LOOK_REVERSE ? under : item_look(p->v, it->item), c);
+		grid_put(p->g, it->r.x, y, under & LOOK_REVERSE ? under : line_look(p, it), c);
 	}
 }
 
@@ -204,8 +210,9 @@ static void draw_head(struct axis_painter *p, const struct axis_item *it)
 	if (it->label_x < 0)
 		return;
 	struct rect r = { it->label_x, it->r.y, it->columns + 2 < p->r.w ? it->columns + 2 : p->r.w, 1 };
-	grid_fill(p->g, r, bar_look(p, it), ' ');
-	overflow_text(p->g, r.x + 1, r.y, r.w - 2, bar_look(p, it), it->label);
+	int look = line_look(p, it) | (is_hollow(p, it) ? 0 : LOOK_REVERSE);
+	grid_fill(p->g, r, look, ' ');
+	overflow_text(p->g, r.x + 1, r.y, r.w - 2, look, it->label);
 	take(p, r);
 }
 
@@ -246,14 +253,14 @@ static void draw_text_line(struct axis_painter *p, struct rect room, int look, s
 	grid_text(p->g, x, room.y, w, look, s);
 }
 
-/* The label, broken at spaces, and then the detail if it fits. False if the label does not fit. */
+/* The label, on at most two lines, and then the detail if it fits. False if the label does not fit. */
 static bool label_inside(struct axis_painter *p, const struct axis_item *it, struct rect room)
 {
 	struct slice label = slice_of(it->label);
 	if (room.w < 1 || !words_fit(it->label, room.w))
 		return false;
 	int lines = grid_count_lines(label, room.w), look = bar_look(p, it);
-	if (lines > room.h || lines > 3)
+	if (lines > room.h || lines > 2)
 		return false;
 	bool detailed = *it->detail && lines < room.h && columns_of(it->detail) <= room.w;
 	for (room.y += (room.h - lines - detailed) / 2; label.n; room.y++)
@@ -302,11 +309,13 @@ static bool label_above(struct axis_painter *p, const struct axis_item *it)
 	return true;
 }
 
-/* A label with no room at all leaves an ellipsis in its bar. */
+/* A marked label covers a line rather than be parted from its signs. One with no room leaves an ellipsis. */
 static void label_bar(struct axis_painter *p, const struct axis_item *it)
 {
 	struct rect room = text_room(p, it, false);
-	if (label_inside(p, it, text_room(p, it, true)) || label_inside(p, it, room) || label_beside(p, it, it->columns) ||
+	struct rect clear = text_room(p, it, true);
+	bool keep_whole = it->item->mark != ITEM_PLAIN && it->columns > clear.w && it->columns <= room.w;
+	if ((!keep_whole && label_inside(p, it, clear)) || label_inside(p, it, room) || label_beside(p, it, it->columns) ||
 		label_above(p, it) || (room.w < SHORTEST_LABEL && label_beside(p, it, SHORTEST_LABEL)))
 		return;
 	room = room.w > 0 ? room : it->r;
