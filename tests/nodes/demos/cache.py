@@ -1,0 +1,118 @@
+"""The node of the cache-lease demo: draws requests, the store's value and the cache's entries over time."""
+from drawing import Picture, after_each_event, item, reference
+
+cache = reference("cache")
+PICTURE = "axis:the history of key 1"
+VISIBLE_MS = 600
+
+
+class History:
+    """A node's bars and points. They are named NODE.KIND and a count, such as n4.lease2."""
+
+    def __init__(self, node):
+        self.node = node
+        self.items = {}
+        picture = Picture(node, PICTURE)
+        after_each_event(node, lambda: picture.draw(item(at, **keys) for at, keys in self.items.items()))
+
+    def add(self, kind, label, row, **keys):
+        """Returns the item's keys, which the caller may change."""
+        prefix = f"{self.node.node_id}.{kind}"
+        at = prefix + str(1 + sum(at.startswith(prefix) for at in self.items))
+        self.items[at] = dict(keys, label=label, row=row, from_=self.node.now())
+        return self.items[at]
+
+    def end(self, keys, **changes):
+        keys.update(changes, open=None, to=self.node.now())
+
+
+def web_row(name):
+    return f"web {name}"
+
+
+class DrawnCache(cache.CacheServer):
+    def __init__(self, node):
+        super().__init__(node)
+        self.history = History(node)
+        self.row = f"{'gutter' if node.node_id == node.node_ids[-1] else 'cache'} {node.node_id}"
+        self.bars = {}  # by key: the lease or the value
+
+    def add(self, kind, label, **keys):
+        return self.history.add(kind, label, self.row, rank=int(self.node.node_id[1:]), **keys)
+
+    def end_bar(self, key, **changes):
+        if key in self.bars:
+            self.history.end(self.bars.pop(key), **changes)
+
+    def grant_lease(self, msg, key):
+        super().grant_lease(msg, key)
+        self.end_bar(key)
+        self.bars[key] = self.add("lease", f"lease for {msg['src']}", open=True, tone=msg["src"])
+
+    def on_fill(self, msg):
+        key, value = msg["body"]["key"], msg["body"]["value"]
+        if self.holds_lease(key, msg["body"]["token"]):
+            self.end_bar(key, label="lease")
+            self.bars[key] = self.add("value", f"cached {value}", open=True, tone=f"value {value}")
+        else:
+            self.add("refused", f"stale {value} refused", mark="gone", sender=web_row(msg["src"]))
+        super().on_fill(msg)
+
+    def on_invalidate(self, msg):
+        key = msg["body"]["key"]
+        if key in self.entries and not self.entries[key].is_filled:
+            self.bars[key].update(mark="gone", detail="cancelled")
+            self.add("cancel", "invalidate", sender=web_row(msg["src"]), tone=msg["src"])
+        elif key in self.entries:
+            self.add("delete", "invalidate", sender=web_row(msg["src"]), tone=msg["src"])
+        self.end_bar(key)
+        super().on_invalidate(msg)
+
+
+class DrawnWeb(cache.WebServer):
+    def __init__(self, node):
+        super().__init__(node)
+        self.history = History(node)
+        self.row = web_row(node.node_id)
+        self.bars = {}  # by request
+        self.stored = None
+        self.history.items[node.node_id] = dict(row=self.row, empty=True, now=True, last=VISIBLE_MS,
+                                                rank=int(node.node_id[1:]))
+
+    def begin(self, request, kind, label):
+        self.bars[id(request)] = self.history.add(kind, label, self.row, open=True, tone=self.node.node_id)
+
+    def on_get(self, get):
+        self.begin(get, "get", "get")
+        super().on_get(get)
+
+    def on_looked_up(self, get, server, reply):
+        bar = self.bars[id(get)]
+        if reply["type"] == "hit":
+            self.history.end(bar, label=f"waits, hits {reply['value']}" if bar.get("mark") else f"hit {reply['value']}")
+        elif reply["type"] == "wait":
+            bar.update(label="waits", mark="faint")
+        else:
+            bar["label"] = "get: reads the store" if reply["type"] == "miss" else "get: timed out"
+        super().on_looked_up(get, server, reply)
+
+    def on_read(self, get, lease, reply):
+        self.history.end(self.bars[id(get)], label=f"get: read {reply.get('value')} from the store")
+        super().on_read(get, lease, reply)
+
+    def on_put(self, put):
+        self.begin(put, "put", f"put {put['body']['value']}")
+        super().on_put(put)
+
+    def on_written(self, put, reply):
+        """The store draws nothing, so its row shows the writes that it has acknowledged to this server."""
+        self.history.end(self.bars[id(put)])
+        if reply["type"] == "write_ok":
+            if self.stored:
+                self.history.end(self.stored)
+            label = f"value {put['body']['value']}"
+            self.stored = self.history.add("store", label, "store", open=True, tone=label)
+        super().on_written(put, reply)
+
+
+cache.main(DrawnCache, DrawnWeb)

@@ -1,0 +1,61 @@
+"""The node of the false-suspicion demo: draws the heartbeats, and what n1 concludes from their arrivals."""
+from drawing import Picture, after_each_event, item, reference
+
+heartbeat = reference("heartbeat")
+OBSERVER = "n1"
+VISIBLE_MS = 1800
+
+
+class Drawn(heartbeat.Detector):
+    def __init__(self):
+        super().__init__()
+        self.sent = []
+        self.arrivals = {}  # by peer
+        self.mistakes = []  # the peer, its last arrival, the end of its timeout, and its next arrival
+        picture = Picture(self.node, f"axis:heartbeats, and the timeouts of {OBSERVER}")
+        after_each_event(self.node, lambda: picture.draw(self.items()))
+
+    def tick(self):
+        self.sent.append(self.now())
+        super().tick()
+
+    def silence(self, name):
+        """When the peer's current timeout began, and when it ends."""
+        start = self.now() - self.peers[name].silence(self.now())
+        return start, start + round(self.timeout(self.peers[name]))
+
+    def on_heartbeat(self, msg):
+        name = msg["src"]
+        if self.is_suspected(name):
+            self.mistakes.append((name, *self.silence(name), self.now()))
+        self.arrivals.setdefault(name, []).append(self.now())
+        super().on_heartbeat(msg)
+
+    def beats(self, kind, name, times, **row):
+        recent = sorted({time for time in times if time > self.now() - VISIBLE_MS})
+        return [item(f"{name}.{kind}{time}", "", from_=time, tone=name, **row) for time in recent]
+
+    def view_of(self, name):
+        row = {"row": f"{OBSERVER} hears {name}", "rank": int(name[1:]) + 0.5}
+        start, end = self.silence(name)
+        with_bar = {start, *(heard for peer, heard, _, _ in self.mistakes if peer == name)}
+        yield from self.beats("heard", name, set(self.arrivals.get(name, [])) - with_bar, **row)
+        yield item(f"{name}.timeout", f"timeout {end - start} ms", from_=start, to=end, tone=name, **row)
+        if self.is_suspected(name):
+            yield item(f"{name}.suspected", "suspected", from_=end, open=True, mark="gone", **row)
+        for i, (peer, heard, began, ended) in enumerate(self.mistakes):
+            if peer == name:
+                yield item(f"{name}.expired{i}", began - heard, from_=heard, to=began, tone=name, **row)
+                yield item(f"{name}.mistake{i}", "false suspicion", from_=began, to=ended, mark="gone", **row)
+
+    def items(self):
+        me = self.node.node_id
+        if me != OBSERVER:
+            yield from self.beats("sent", me, self.sent, row=f"{me} sends", rank=int(me[1:]))
+            return
+        yield item("axis", empty=True, now=True, last=VISIBLE_MS)
+        for name in self.peers:
+            yield from self.view_of(name)
+
+
+Drawn().node.run()
