@@ -274,6 +274,24 @@ static void test_the_sides_of_a_partition(void **state)
 	run_free(r);
 }
 
+static void test_a_partition_separates_declared_rows(void **state)
+{
+	struct run *r = run_new(3);
+	(void)state;
+	show(r, 0, "a", "'row':'a','empty':true");
+	show(r, 1, "b", "'row':'b','empty':true");
+	show(r, 2, "c", "'row':'c','empty':true");
+	show(r, 0, "d", "'row':'undeclared'");
+	add(r, EVENT_FAULT, LANE_NONE, "cut n1,n2 | n3");
+	open_run(r);
+	const char *rule = strstr(screen(r, 60, 20, false), "= x PARTITION =");
+	assert_non_null(rule);
+	assert_null(strstr(rule, "\n b "));
+	assert_non_null(strstr(rule, "\n c "));
+	assert_null(strstr(rule + 1, "= x PARTITION ="));
+	run_free(r);
+}
+
 static void test_pictures_share_the_height_by_need(void **state)
 {
 	struct run *r = run_new(1);
@@ -312,6 +330,7 @@ int main(void)
 		cmocka_unit_test(test_every_block_is_drawn_or_counted),
 		cmocka_unit_test(test_rows_and_items_that_are_left_out_are_counted),
 		cmocka_unit_test(test_extreme_items_stay_inside_any_rectangle), cmocka_unit_test(test_the_line_of_nodes),
+		cmocka_unit_test(test_a_partition_separates_declared_rows),
 		cmocka_unit_test(test_the_sides_of_a_partition), cmocka_unit_test(test_pictures_share_the_height_by_need),
 		cmocka_unit_test(test_the_table_command),
 	};

@@ -89,6 +89,22 @@ static void draw_shelf(const struct picture_view *v, const struct levels_layout 
 		grid_mark_cut(g, right - 1, middle);
 }
 
+/* The line between two rows. It shows a network partition between the nodes that declared them. */
+static void draw_rule(const struct picture_view *v, const struct drawing_item *above, const struct drawing_item *below,
+	struct rect r)
+{
+	struct grid *g = v->grid;
+	if (!above || !below || v->side[above->node] == v->side[below->node]) {
+		grid_fill(g, r, LOOK_DIM, grid_glyph(g, GLYPH_LIGHT));
+		return;
+	}
+	const char *label = utf8_or(g, " \xe2\x9c\x97 PARTITION ", " x PARTITION ");
+	int w = (int)text_columns(slice_of(label));
+	grid_fill(g, r, LOOK_RED, g->ascii ? '=' : 0x2501);
+	if (w <= r.w)
+		grid_str(g, r.x + (r.w - w) / 2, r.y, w, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, label);
+}
+
 void picture_levels(const struct picture_view *v, struct rect r)
 {
 	struct grid *g = v->grid;
@@ -97,7 +113,8 @@ void picture_levels(const struct picture_view *v, struct rect r)
 		const struct levels_shelf *s = &l->shelf[i];
 		bool begins_row = i == 0 || s[-1].row != s->row;
 		if (s->rule && begins_row && i > 0)
-			grid_fill(g, (struct rect){ r.x, s->r.y - 1, r.w, 1 }, LOOK_DIM, grid_glyph(g, GLYPH_LIGHT));
+			draw_rule(v, l->row[s[-1].row].declaration, l->row[s->row].declaration,
+				(struct rect){ r.x, s->r.y - 1, r.w, 1 });
 		if (begins_row)
 			draw_row_name(v, &l->row[s->row], (struct rect){ r.x, s->r.y, l->name_w - 2, s->r.h });
 		draw_shelf(v, l, s, r);

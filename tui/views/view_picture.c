@@ -32,7 +32,7 @@ static struct picture_view view_of(const struct cluster_state *s)
 {
 	struct dash *d = s->d;
 	struct picture_view v = { .dash = d, .grid = s->g, .moment = s->moment, .lanes = s->lanes,
-		.now_ms = (uint32_t)(d->t_ns / NS_PER_MS) };
+		.side = s->side, .now_ms = (uint32_t)(d->t_ns / NS_PER_MS) };
 	uint32_t recent_ms = (uint32_t)(FRESH_MS * (d->speed < 1 ? d->speed : 1));
 	v.fresh_ms = v.now_ms > recent_ms ? v.now_ms - recent_ms : 0;
 	if (d->mark_ns >= 0 && !d->playing) /* in a demo, all that its step has changed */

@@ -16,6 +16,7 @@ struct picture_view {
 	const struct drawing_picture *picture;
 	const struct moment *moment;
 	const struct lanes *lanes;
+	const int *side;   /* of the network partition, by node */
 	uint32_t now_ms;
 	uint32_t fresh_ms; /* what has changed since then is recent */
 };
