@@ -24,6 +24,15 @@ class DrawnSwim(swim.Swim):
         self.ticked_ms = now
         super().tick()
 
+    def ping_one(self, name):
+        """The Network view has a node's latest cell below its name."""
+        self.node.show("probe", "pings", name)
+        super().ping_one(name)
+
+    def ask_others(self, name):
+        self.node.show("probe", "no reply", name)
+        super().ask_others(name)
+
     def object(self, what):
         refutation = super().object(what)
         self.draw("refutes", f"refutes: alive, incarnation {refutation[0]}", from_=self.node.now(), mark="focus",
