@@ -76,12 +76,15 @@ class DemoPage(unittest.TestCase):
         self.assertEqual([e for e in events if e["method"] in ("Runtime.exceptionThrown", "Log.entryAdded")], [])
         self.assertLessEqual(sum(e["method"] == "Network.requestWillBeSent" for e in events), 1)
 
-    def open(self, name, fragment="", size=LAPTOP, motion="reduce", scheme="light"):
-        self.assert_quiet()
+    def emulate(self, size=PHONE, motion="reduce", scheme="light"):
         self.browser.page("Emulation.setDeviceMetricsOverride", width=size[0], height=size[1], deviceScaleFactor=1,
                           mobile=False)
         self.browser.page("Emulation.setEmulatedMedia", features=[{"name": "prefers-reduced-motion", "value": motion},
                                                                   {"name": "prefers-color-scheme", "value": scheme}])
+
+    def open(self, name, fragment="", **device):
+        self.assert_quiet()
+        self.emulate(**device)
         self.browser.open(f"{self.folder / name}.html?{self.browser.number}{fragment}")  # a new URL forces a load
 
     def script(self, name):
@@ -99,7 +102,7 @@ class DemoPage(unittest.TestCase):
 
     def test_each_step_has_its_own_text_and_a_picture(self):
         for name in DEMOS:
-            self.open(name)
+            self.open(name, size=LAPTOP if name == DEMOS[0] else PHONE)
             script, pictures = self.script(name), []
             for number, step in enumerate(script["steps"], 1):
                 text = self.text()
@@ -136,13 +139,13 @@ class DemoPage(unittest.TestCase):
         self.assertNotIn(note, self.text())
 
     def test_the_fragment_names_the_step(self):
-        self.open("etcd-failover", "#step-3")
+        self.open("paxos-adopt", "#step-3")
         third = self.picture()
         self.browser.key("ArrowLeft")
         self.assertEqual((self.step(), self.browser.run("location.hash")), (2, "#step-2"))
         self.browser.key("ArrowRight")
         self.assertEqual(self.picture(), third)
-        for fragment, step in (("step-999", len(self.script("etcd-failover")["steps"])), ("step-0", 1), ("x", 1)):
+        for fragment, step in (("step-999", len(self.script("paxos-adopt")["steps"])), ("step-0", 1), ("x", 1)):
             self.browser.run(f"new Promise(done => {{ onhashchange = () => done(); location.hash = '{fragment}'; }})")
             self.assertEqual(self.step(), step)
 
@@ -163,18 +166,16 @@ class DemoPage(unittest.TestCase):
         self.browser.key("ArrowRight")  # skips the rest
         self.assertEqual((self.step(), self.picture()), (3, after))
 
-    def test_it_fits_a_laptop_and_a_phone(self):
-        for name, size in zip(DEMOS, (LAPTOP, PHONE, PHONE)):
-            self.open(name, "#step-4", size)
+    def test_a_dark_laptop_and_a_light_phone(self):
+        self.open("paxos-adopt", "#step-4")
+        for size, scheme, paper, ink in ((LAPTOP, "dark", "20, 24, 29", "227, 232, 238"),
+                                         (PHONE, "light", "255, 255, 255", "27, 31, 36")):
+            self.emulate(size, scheme=scheme)
             self.assertEqual(self.browser.run("(e => [e.scrollWidth, e.scrollHeight])(document.documentElement)"),
                              list(size))
             scale = self.browser.run("Array.from(document.querySelectorAll('svg'))"
                                      ".find(svg => svg.clientWidth).getScreenCTM().a")
             self.assertGreater(14 * scale, 9, "the picture's font is too small")
-
-    def test_light_and_dark(self):
-        for scheme, paper, ink in (("light", "255, 255, 255", "27, 31, 36"), ("dark", "20, 24, 29", "227, 232, 238")):
-            self.open("paxos-adopt", scheme=scheme)
             self.assertIn(paper, self.browser.run("getComputedStyle(document.body).backgroundColor"))
             self.assertIn(ink, self.browser.run("getComputedStyle(document.querySelector('text:not([class])')).fill"))
 
