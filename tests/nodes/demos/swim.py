@@ -26,11 +26,11 @@ class DrawnSwim(swim.Swim):
 
     def ping_one(self, name):
         """The Network view has a node's latest cell below its name."""
-        self.node.show("probe", "pings", name)
+        self.node.show("ping", "to", name)
         super().ping_one(name)
 
     def ask_others(self, name):
-        self.node.show("probe", "no reply", name)
+        self.node.show("ping", "no reply", name)
         super().ask_others(name)
 
     def object(self, what):
