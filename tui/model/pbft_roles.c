@@ -50,6 +50,8 @@ void pbft_roles_apply(struct pbft_roles *p, struct source *s, const struct event
 	bool orders = slice_is(type, "pre_prepare");
 	if (!(orders || slice_is(type, "new_view")) || !body_is_object(e->text))
 		return;
+	if (!orders && json_member(e->text, "qc").n) /* HotStuff's new_view, which every replica sends */
+		return;
 	int64_t view = body_number(e->text, "view");
 	if (view < 0 || view % lanes->nodes != e->src)
 		return;

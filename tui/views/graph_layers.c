@@ -90,17 +90,22 @@ static int by_wish(const void *pa, const void *pb)
 	return a->row != b->row ? (a->row > b->row) - (a->row < b->row) : a->visit - b->visit;
 }
 
-/* The mean row of its neighbours in the layers from `low` to `high`. A chain keeps its first branch straight. */
+/* The mean row of its nearest neighbours in the layers from `low` to `high`. A chain's first branch is straight. */
 static double preferred_row(const struct graph *g, int v, int low, int high, double otherwise)
 {
 	double sum = 0, least = INFINITY;
-	int n = 0;
-	for (int i = 0; i < g->vertices; i++)
-		if (g->vertex[i].layer >= low && g->vertex[i].layer <= high && (g->edge_at[i][v] || g->edge_at[v][i])) {
-			sum += g->vertex[i].row;
-			least = fmin(least, g->vertex[i].row);
-			n++;
-		}
+	int n = 0, nearest = g->layers;
+	for (int i = 0; i < g->vertices; i++) {
+		const struct graph_vertex *other = &g->vertex[i];
+		int distance = abs(other->layer - g->vertex[v].layer);
+		if (other->layer < low || other->layer > high || distance > nearest || !(g->edge_at[i][v] || g->edge_at[v][i]))
+			continue;
+		bool first = distance < nearest;
+		nearest = distance;
+		sum = first ? other->row : sum + other->row;
+		least = first ? other->row : fmin(least, other->row);
+		n = first ? 1 : n + 1;
+	}
 	return !n ? otherwise : g->layout == GRAPH_CHAIN ? least : sum / n;
 }
 

@@ -230,7 +230,7 @@ static void aim(struct router *r, const struct graph_edge *e)
 	int sign = dx[r->forward] + dy[r->forward];
 	int first = down ? (sign > 0 ? from.y + from.h : from.y - 1) : (sign > 0 ? from.x + from.w : from.x - 1);
 	int last = down ? (sign > 0 ? to.y - 1 : to.y + to.h) : (sign > 0 ? to.x - 1 : to.x + to.w);
-	int bias = track_bias(r->g, e);
+	int bias = abs(a->layer - b->layer) > 1 ? -1 : track_bias(r->g, e);
 	r->track = bias < 0 ? first + (down ? 0 : sign) : bias > 0 ? last - (down ? 1 : 2) * sign :
 		first + (last - first) / 2;
 }

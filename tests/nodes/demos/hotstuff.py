@@ -42,8 +42,9 @@ class Drawn(hotstuff.Replica):
             if block in self.signers:
                 in_three_chain = 0 < self.committed_view <= block.view <= self.committed_view + 2
                 mark = "focus" if in_three_chain else None
-                yield item(f"qc{block.view}", "QC", detail=" ".join(self.signers[block]), layer=block.view, row=1,
-                           colour="purple", mark=mark, to={"at": at, "mark": mark})
+                yield item(f"qc{block.view}", f"QC {block.view}", detail=" ".join(self.signers[block]),
+                           layer=block.view, row=1, colour="purple", mark=mark,
+                           to={"at": at, "mark": mark, "label": "certifies"})
 
     def redraw(self):
         if self.me == OBSERVER:

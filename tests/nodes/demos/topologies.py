@@ -46,7 +46,7 @@ class Drawn(topologies.Router):
             if overlay == "tree" and sender not in peers:
                 colour, arrow["label"] = REPAIRED, "bypass"
         if len(self.overlays) == 1:
-            detail = "waiting" if hops is None else "origin" if hops == 0 else f"hop {hops}"
+            detail = None if hops is None else "origin" if hops == 0 else f"hop {hops}"
         tree = overlay == "tree"
         return item(self.name(overlay, self.me), self.node.node_id, panel=self.title(overlay), detail=detail,
                     layout="tree" if tree else "ring", layer=(self.me + 1).bit_length() if tree else None,
