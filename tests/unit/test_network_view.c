@@ -376,6 +376,16 @@ static void test_equivocation(void **state)
 	assert_true(is_equivocation("1", "1", "aaaaab"));
 }
 
+static void test_hotstuff_has_no_primary(void **state)
+{
+	struct run *r = run_new(4);
+	(void)state;
+	send_to(r, 2, 1, "new_view", "\"view\":10,\"qc\":{}");
+	open_run(r);
+	expect(r, false, "primary");
+	run_free(r);
+}
+
 static void test_lookup(void **state)
 {
 	static const char *const ids[] = { "\"id\":0", "\"id\":12", "\"id\":14" };
@@ -478,6 +488,7 @@ int main(void)
 		cmocka_unit_test(test_a_message_moves_to_its_receiver), cmocka_unit_test(test_partitions),
 		cmocka_unit_test(test_timers), cmocka_unit_test(test_any_size),
 		cmocka_unit_test(test_jumps_agree_with_the_trace),
+		cmocka_unit_test(test_hotstuff_has_no_primary),
 		cmocka_unit_test(test_equivocation), cmocka_unit_test(test_lookup), cmocka_unit_test(test_ring),
 		cmocka_unit_test(test_activity), cmocka_unit_test(test_animation),
 	};

@@ -1,5 +1,5 @@
 """The node of the lineage demo. The driver draws the planned partitions, and an executor those that it has computed."""
-from drawing import Picture, item, reference
+from drawing import Picture, after_each_event, item, reference
 
 dag = reference("dag")
 
@@ -25,10 +25,12 @@ class Driver(dag.Driver):
     def __init__(self, node):
         super().__init__(node)
         self.picture = Picture(node, WHAT)
+        after_each_event(node, self.redraw)
 
-    def on_define(self, msg):
-        super().on_define(msg)
-        self.picture.draw(vertex(rdd, i, "", "faint") for rdd in self.rdds.values() for i in range(dag.PARTITIONS))
+    def redraw(self):
+        if self.node.node_id == self.node.node_ids[0]:
+            plan = [vertex(rdd, i, "", "faint") for rdd in self.rdds.values() for i in range(dag.PARTITIONS)]
+            self.picture.draw(plan or [item("empty", "no RDDs yet", mark="faint")])
 
 
 class Executor(dag.Executor):

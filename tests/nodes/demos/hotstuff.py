@@ -31,10 +31,14 @@ class Drawn(hotstuff.Replica):
 
     def items(self):
         blocks = sorted(block for block in self.blocks.values() if block != hotstuff.GENESIS)[-BLOCKS:]
+        if not blocks:
+            yield item("empty", "no blocks yet", mark="faint")
         parents = {block.parent for block in blocks}
         for block in blocks:
             at, parent = f"view{block.view}", self.blocks.get(block.parent)
             abandoned = block != blocks[-1] and block.id() not in parents
+            if abandoned and parent not in blocks:
+                continue
             phase = "abandoned" if abandoned else self.phase(block)
             yield item(at, self.requests.get(block.value, block.value), colour=COLOURS.get(phase), detail=phase,
                        layout="chain", layer=block.view, row=int(abandoned), mark="gone" if abandoned else None,

@@ -59,13 +59,12 @@ class Drawn(kademlia.Kademlia):
 
     def items(self):
         me = self.node.node_id
-        if self.id < 0:
-            return
         if me == OBSERVER:
             yield from self.tree()
             yield from self.numbers()
-        yield item(me, me, colour="blue", detail=binary(self.id), layer=LEAVES, row=self.row(me), heading="node, ID",
-                   links="prefix" + binary(self.id)[:2])
+        if self.id >= 0:
+            yield item(me, me, colour="blue", detail=binary(self.id), layer=LEAVES, row=self.row(me),
+                       heading="node, ID", links="prefix" + binary(self.id)[:2])
         if self.values:
             yield item("value-" + me, " ".join(map(str, self.values.values())), colour=VALUE, layer=VALUES,
                        row=self.row(me), heading="stores", links="below-" + me)

@@ -43,11 +43,11 @@ class Drawn(sidecar.Sidecar):
 
     def items(self):
         hosts = [self.hosts[name] for name in self.config["hosts"]]
-        if hosts:
+        if self.node.node_id == self.node.node_ids[0]:
             yield item("application", "application", colour=APPLICATION, detail=self.answer or "no call yet",
                        to="sidecar")
             yield item("sidecar", f"sidecar {self.node.node_id}", colour=PROXY,
-                       detail=f"{len(self.candidates())} of {len(hosts)} hosts")
+                       detail=f"{len(self.candidates())} of {len(hosts)} hosts" if hosts else "no hosts yet")
             yield from map(self.host_item, hosts)
 
 

@@ -47,10 +47,12 @@ class Drawn(topologies.Router):
                 colour, arrow["label"] = REPAIRED, "bypass"
         if len(self.overlays) == 1:
             detail = None if hops is None else "origin" if hops == 0 else f"hop {hops}"
-        tree = overlay == "tree"
+        tree, arrows = overlay == "tree", [arrow] if arrow else []
+        if tree and len(self.overlays) == 1:  # as arrows, the links can share lines with the paths
+            arrows += [link for link, peer in zip(links, peers) if peer < self.me]
         return item(self.name(overlay, self.me), self.node.node_id, panel=self.title(overlay), detail=detail,
                     layout="tree" if tree else "ring", layer=(self.me + 1).bit_length() if tree else None,
-                    colour=colour, links=links, from_=arrow)
+                    colour=colour, links=links, from_=arrows)
 
 
 Drawn().node.run()
