@@ -86,11 +86,12 @@ static void begin_step(struct parser *p, const char *caption)
 {
 	struct scenario *s = p->s;
 	const char *view = s->steps_n ? last_step(p)->view : NULL;
+	struct label_lists labels = s->steps_n ? last_step(p)->labels : (struct label_lists){ 0 };
 	if (s->steps_n)
 		finish_step(p);
 	s->steps = arena_room(&s->arena, s->steps, s->steps_n, &p->steps_cap, sizeof *s->steps);
 	s->steps[s->steps_n++] = (struct scenario_step){ .caption = caption, .note = "", .timeout_ms = TIMEOUT_MS,
-		.view = view, .first = s->actions_n, .end = s->actions_n };
+		.view = view, .labels = labels, .first = s->actions_n, .end = s->actions_n };
 }
 
 static bool key_is(struct slice key, const char *name)
@@ -101,7 +102,7 @@ static bool key_is(struct slice key, const char *name)
 static bool is_step_key(struct slice key)
 {
 	return key_is(key, "caption") || key_is(key, "note") || key_is(key, "question") || key_is(key, "timeout") ||
-		key_is(key, "view");
+		key_is(key, "view") || key_is(key, "messages") || key_is(key, "cells") || key_is(key, "timers");
 }
 
 static int parse_view(struct parser *p, struct slice value, struct err *e)
@@ -113,6 +114,18 @@ static int parse_view(struct parser *p, struct slice value, struct err *e)
 			return 0;
 		}
 	return err_set(e, "there is no view \"%.*s\": cluster, flow, timeline, logs, operations or network", QUOTED(value));
+}
+
+static int parse_labels(struct parser *p, struct slice key, struct slice value, struct err *e)
+{
+	struct label_lists *lists = &last_step(p)->labels;
+	const char **list = key_is(key, "messages") ? &lists->messages : key_is(key, "cells") ? &lists->cells : &lists->timers;
+	if (list != &lists->messages && !lists->messages)
+		return err_set(e, "%.*s needs an earlier `messages:`", QUOTED(key));
+	if (value.n > SCENARIO_TEXT_MAX)
+		return err_set(e, "the list is longer than %d bytes", SCENARIO_TEXT_MAX);
+	*list = key_is(value, "off") ? NULL : arena_copy(&p->s->arena, value).s;
+	return label_list_check(value, e);
 }
 
 static int parse_step_text(struct parser *p, struct slice key, struct slice value, struct err *e)
@@ -157,6 +170,8 @@ static int parse_key(struct parser *p, struct slice key, struct slice value, str
 		return syntax_duration(syntax_strip_comment(value), &last_step(p)->timeout_ms, e);
 	if (key_is(key, "view"))
 		return parse_view(p, syntax_strip_comment(value), e);
+	if (key_is(key, "messages") || key_is(key, "cells") || key_is(key, "timers"))
+		return parse_labels(p, key, value, e);
 	return parse_step_text(p, key, value, e);
 }
 

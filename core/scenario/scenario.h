@@ -6,6 +6,7 @@
 #define DLAB_SCENARIO_H
 
 #include "arena.h"
+#include "label_list.h"
 #include "lanes.h"
 
 #define SCENARIO_EXTENSION ".scenario"
@@ -52,6 +53,7 @@ struct scenario_step {
 	const char *caption, *note;
 	const char *question; /* NULL: the step starts by itself */
 	const char *view;     /* the dashboard's view, from this step or an earlier one; NULL: the default */
+	struct label_lists labels; /* likewise */
 	int64_t timeout_ms;   /* of each wait */
 	size_t first, end;    /* its actions; at least one of them lets time pass */
 };

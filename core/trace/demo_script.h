@@ -19,6 +19,7 @@ struct script_place {
 struct script_step {
 	const char *caption, *question, *note;
 	const char *view;          /* as in a scenario's `view:` */
+	const char *messages, *cells, *timers; /* likewise */
 	struct script_place begin; /* where the caption appears. The step plays from there to the next step's place */
 };
 

@@ -9,6 +9,7 @@
 
 #include "action.h"
 #include "animation.h"
+#include "diagram.h"
 #include "network.h"
 
 static const char run_file[] = "network-view.db";
@@ -305,6 +306,153 @@ static void test_any_size(void **state)
 	}
 }
 
+/* --- the messages that a demo has chosen --- */
+
+static void choose(struct run *r, enum view view, const char *messages, const char *cells, const char *timers)
+{
+	r->dash.view = view;
+	r->dash.single = true;
+	r->dash.narration = (struct narration){ .title = "A demo", .say = "Text.", .labels = { messages, cells, timers } };
+}
+
+static void test_labels(void **state)
+{
+	static const struct { const char *list, *body, *label; } cases[] = {
+		{ "a, t", "{}", "default" }, { "t = {n} of {s}, t = no", "{\"n\":7,\"s\":\"\\u0041\"}", "7 of A" },
+		{ "a = 1, * = {b.r}/{b.x}/{b.r.r}", "{\"b\":{\"r\":2,\"x\":null}}", "2/nil/nil" },
+		{ "t={v}={ok}", "{\"v\":[1,\"b\"],\"ok\":false}", "1,b=no" }, { "t = {v}", "{\"v\":", "nil" },
+		{ "t = {v", "[1]", "nil" }, { "tt, a = t", "{}", "" }, { "", "{}", "" },
+	};
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct buf b = BUF_EMPTY;
+		excerpt_print_label(&b, label_list_find(cases[i].list, SLICE("t"), "default"), slice_of(cases[i].body));
+		assert_string_equal(buf_cstr(&b), cases[i].label);
+		buf_done(&b);
+	}
+}
+
+static void expect_order(struct run *r, const char *first, const char *second)
+{
+	expect(r, true, first);
+	if (!strstr(strstr(r->screen.s, first), second))
+		fail_msg("\"%s\" does not follow \"%s\":\n%s", second, first, r->screen.s);
+}
+
+static void test_chosen_messages_in_the_graph(void **state)
+{
+	static const char *const absent[] = { "noise", "secret", "700ms", "In flight", "hidden" };
+	struct run *r = run_new(3);
+	(void)state;
+	add(r, EVENT_SHOW, 0, "{\"what\":\"account\",\"at\":\"a\",\"text\":9500}", 0);
+	add(r, EVENT_SHOW, 0, "{\"what\":\"other\",\"at\":\"b\",\"text\":\"secret\"}", 0);
+	add(r, EVENT_ARM, 1, "election", 300);
+	add(r, EVENT_ARM, 1, "retry", 700);
+	struct event deposit = send_to(r, 1, 0, "deposit", "\"amount\":500");
+	send_to(r, 1, 0, "marker", "");
+	struct event noise = send_to(r, 2, 0, "noise", "");
+	finish(r, deposit, EVENT_RECV);
+	open_run(r);
+	choose(r, VIEW_NETWORK, "marker, deposit = pay {amount}", "account = balance {text}", "election");
+	expect(r, false, "pay 500");
+	dash_goto(&r->dash, noise.seq);
+	expect_order(r, "pay 500", "marker"); /* the receiver is at the top */
+	expect_order(r, "balance 9500", "300ms");
+	for (size_t i = 0; i < ARRAY_LEN(absent); i++)
+		expect(r, false, absent[i]);
+	r->dash.all = true;
+	expect(r, true, "In flight: 3");
+	run_free(r);
+}
+
+static void test_sequence_diagram(void **state)
+{
+	static const char shown[] = "{\"what\":\"room\",\"cells\":[{\"at\":0,\"text\":\"hi\"},{\"at\":1},7]}";
+	struct run *r = run_new(3);
+	(void)state;
+	struct event fast = send_to(r, 0, 1, "say", "\"text\":\"ask\""), slow = send_to(r, 0, 2, "say", "\"text\":\"ask\"");
+	send_to(r, 0, 1, "noise", "");
+	r->ms = 10;
+	finish(r, fast, EVENT_RECV);
+	add(r, EVENT_SHOW, 1, shown, 0);
+	add(r, EVENT_SHOW, 1, shown, 0);
+	struct event reply = send_to(r, 1, 2, "say", "\"text\":\"yes\""), lost = send_to(r, 1, 0, "say", "\"text\":\"yes\"");
+	r->ms = 20;
+	finish(r, reply, EVENT_RECV);
+	finish(r, lost, EVENT_DROP);
+	r->ms = 30;
+	finish(r, slow, EVENT_RECV);
+	add(r, EVENT_TIMER, 0, "retry", 0);
+	add(r, EVENT_EXIT, 1, "killed", 1009);
+	add(r, EVENT_NOTE, LANE_NONE, "> heal", 0);
+	open_run(r);
+	choose(r, VIEW_FLOW, "say = {text}", "room = has {text}", "retry");
+	expect_order(r, "- ask -", "has hi");
+	assert_null(strstr(strstr(r->screen.s, "has hi") + 1, "has "));
+	expect_order(r, "| x---", "-*---");
+	expect_order(r, "- yes -", " ask -");
+	expect_order(r, "timeout", "= heal =");
+	expect(r, true, "crash");
+	expect(r, false, "noise");
+	dash_goto(&r->dash, slow.seq);
+	expect_order(r, ". ask .", ".>.");
+	expect(r, false, "yes");
+	run_free(r);
+}
+
+static void add_random_event(struct run *r, struct rng *rng, struct event *open)
+{
+	static const char *const texts[] = { "\"\\u001b[2J\"", "[[1],{}]", "\"\xe6\x97\xa5\xe6\x9c\xac\"", "\"\"", "1e999",
+		"\"a label that is far too long for any gap between two lifelines, 1234567\"" };
+	static const int kinds[] = { EVENT_EXIT, EVENT_START, EVENT_PAUSE, EVENT_TIMER, EVENT_ARM, EVENT_STATE, EVENT_SHOW };
+	int src = (int)rng_below(rng, (uint64_t)r->lanes.nodes), dst = (int)rng_below(rng, (uint64_t)r->lanes.nodes + 1);
+	const char *text = texts[rng_below(rng, ARRAY_LEN(texts))];
+	r->ms += rng_below(rng, 4) == 0;
+	if (rng_below(rng, 3) == 0) {
+		add(r, kinds[rng_below(rng, ARRAY_LEN(kinds))], src, arena_printf(&r->arena,
+			"{\"what\":\"w\",\"at\":%d,\"text\":%s,\"role\":%s}", dst, text, text), 5);
+	} else if (open->msg) {
+		finish(r, *open, rng_below(rng, 5) ? EVENT_RECV : EVENT_DROP);
+		open->msg *= rng_below(rng, 5) == 0; /* some are duplicated */
+	} else {
+		*open = send_to(r, src, dst, "m", arena_printf(&r->arena, "\"v\":%s", text));
+	}
+}
+
+static void check_diagram_stays_inside(struct run *r, int w, int h, bool ascii)
+{
+	struct grid g;
+	grid_init(&g, w, h, ascii);
+	diagram_draw(&r->dash, &g, (struct rect){ 0, 2, w, h - 10 });
+	for (int i = 0; i < w * h; i++)
+		assert_true(i / w >= 2 && i / w < h - 8 ? g.cells[i].c != 0x1b : g.cells[i].c == ' ');
+	grid_done(&g);
+}
+
+static void test_chosen_messages_at_any_size(void **state)
+{
+	static const int clusters[] = { 1, 2, 3, 4, 7, 12, 33 };
+	struct rng rng;
+	(void)state;
+	rng_seed(&rng, 9);
+	for (size_t i = 0; i < ARRAY_LEN(clusters); i++) {
+		struct run *r = run_new(clusters[i]);
+		struct event open[8] = { 0 };
+		for (int n = 0; n < (clusters[i] == 3 ? EXCERPT_EVENTS + 100 : 200); n++)
+			add_random_event(r, &rng, &open[rng_below(&rng, ARRAY_LEN(open))]);
+		open_run(r);
+		choose(r, VIEW_NETWORK, "* = {v}", "*", "*");
+		for (int round = 0; round < 12; round++) {
+			int w = round ? (int)rng_between(&rng, MIN_W, 180) : MIN_W;
+			int h = round ? (int)rng_between(&rng, MIN_H, 50) : MIN_H;
+			check_nodes_accounted_for(r, w, h);
+			check_diagram_stays_inside(r, w, h, round % 2);
+			dash_goto(&r->dash, rng_below(&rng, source_count(r->dash.source)));
+		}
+		run_free(r);
+	}
+}
+
 /* --- snapshots --- */
 
 static int count_in_flight(const struct cluster_traffic *t)
@@ -487,6 +635,8 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_message_moves_to_its_receiver), cmocka_unit_test(test_partitions),
 		cmocka_unit_test(test_timers), cmocka_unit_test(test_any_size),
+		cmocka_unit_test(test_labels), cmocka_unit_test(test_chosen_messages_in_the_graph),
+		cmocka_unit_test(test_sequence_diagram), cmocka_unit_test(test_chosen_messages_at_any_size),
 		cmocka_unit_test(test_jumps_agree_with_the_trace),
 		cmocka_unit_test(test_hotstuff_has_no_primary),
 		cmocka_unit_test(test_equivocation), cmocka_unit_test(test_lookup), cmocka_unit_test(test_ring),

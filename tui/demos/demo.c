@@ -37,7 +37,8 @@ static void say(struct demo_run *r, bool missed)
 	fill_in(r, r->notes, "", step->note, "");
 	fill_in(r, r->gate, "", step->question ? step->question : "", "");
 	script_set_step(&r->script, (size_t)r->step, &(struct script_step){ .caption = r->say, .question = r->gate,
-		.note = r->notes, .view = step->view, .begin = { r->seen, r->facts.now_ns } });
+		.note = r->notes, .view = step->view, .messages = step->labels.messages, .cells = step->labels.cells,
+		.timers = step->labels.timers, .begin = { r->seen, r->facts.now_ns } });
 }
 
 /* "n2 to follow" */

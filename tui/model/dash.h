@@ -11,6 +11,7 @@
 #include "filter.h"
 #include "grid.h"
 #include "home.h"
+#include "label_list.h"
 #include "points.h"
 #include "survey.h"
 
@@ -65,6 +66,7 @@ struct narration {
 	const char *title, *say, *gate; /* gate: a question or a warning, or ""; NULL while the step plays */
 	int step, steps;
 	const char *keys; /* how to continue; NULL while the step plays */
+	struct label_lists labels; /* what Network and Flow show */
 };
 
 /* Which columns of the board are shown when they do not all fit. The view notes what it has drawn. */
@@ -140,6 +142,11 @@ bool dash_step(struct dash *, int by);
 bool dash_shows(struct dash *, const struct event *);
 /* How things stand after the chosen event. */
 const struct moment *dash_moment(struct dash *);
+/* Whether Network and Flow show only what a demo's step has chosen. */
+static inline bool dash_shows_excerpt(const struct dash *d)
+{
+	return d->narration.labels.messages && *d->narration.labels.messages && !d->all;
+}
 int64_t dash_end_ns(const struct dash *);
 void dash_say(struct dash *, bool bad, const char *fmt, ...) PRINTF_LIKE(3, 4);
 /* A copy of the guide of a lab, wrapped; 0, or -1 and an error. */

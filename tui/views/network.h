@@ -3,6 +3,7 @@
 #define DLAB_NETWORK_H
 
 #include "dots.h"
+#include "excerpt.h"
 #include "node_summary.h"
 
 enum { VERTICES_MAX = NODES_MAX + SERVICES };
@@ -25,12 +26,34 @@ struct omitted {
 };
 
 void network_layout(struct network_layout *, const struct cluster_state *, struct rect);
+/* On the circle, with cards of this size. False if they do not fit. */
+bool network_layout_cards(struct network_layout *, const struct cluster_state *, struct rect, int w, int h);
 /* On the circle, the position of a vertex; a fraction lies between two. */
 struct xy network_position(const struct network_layout *, double index);
 
+/* The part of the line between two cards that lies outside both. */
+struct path {
+	struct xy from, to;
+};
+
+struct path network_path(const struct network_layout *, int src, int dst);
+int32_t network_arrow(const struct grid *, struct path);
+/* Whether a cell of the picture is covered by neither a card nor a message. */
+bool network_is_free(const struct cluster_state *, const struct network_layout *, struct rect cell);
+/* Links and partitions. */
+void network_draw_links(const struct cluster_state *, const struct network_layout *, struct omitted *);
 void network_draw_graph(const struct cluster_state *, struct rect, struct omitted *);
 void network_draw_card(const struct cluster_state *, const struct network_layout *, int lane);
 void network_draw_panel(const struct cluster_state *, struct rect);
+
+/* The graph with only what a demo's step has chosen. False, with nothing drawn, if the cards do not fit. */
+bool network_draw_labelled(const struct cluster_state *, struct rect, struct omitted *);
+/* A label is centred in its line, with a blank on each side. Only `text` is ever shortened. */
+void network_draw_label(struct grid *, struct rect line, int look, const char *before, const char *text,
+	const char *after);
+int network_label_width(const char *before, const char *text, const char *after);
+int network_message_look(const struct excerpt_entry *);
+int network_cell_look(int tone, bool settled);
 
 /* The time left, as a bar and a number. */
 void network_draw_timer(const struct cluster_state *, int node, const struct pending_timer *, struct rect);

@@ -26,12 +26,7 @@ static bool contains(struct rect r, struct rect cell)
 	return cell.x >= r.x && cell.x < r.x + r.w && cell.y >= r.y && cell.y < r.y + r.h;
 }
 
-/* The part of the line between two cards that lies outside both. */
-struct path {
-	struct xy from, to;
-};
-
-static struct path path_between(const struct network_layout *l, int src, int dst)
+struct path network_path(const struct network_layout *l, int src, int dst)
 {
 	struct xy a = middle_of(l->card[src]), b = middle_of(l->card[dst]);
 	double dx = fabs(b.x - a.x), dy = fabs(b.y - a.y);
@@ -81,7 +76,7 @@ static int link_look(const struct cluster_state *s, int a, int b)
 /* A cut is marked at the receiver that it affects. */
 static void mark_cut(const struct cluster_state *s, const struct network_layout *l, int from, int to)
 {
-	struct path p = path_between(l, from, to);
+	struct path p = network_path(l, from, to);
 	struct rect at = xy_cell(xy_between(p.from, p.to, 0.8));
 	if (is_cut(s, from, to))
 		grid_put(s->g, at.x, at.y, LOOK_RED | LOOK_STRONG, grid_glyph(s->g, GLYPH_GONE));
@@ -107,7 +102,7 @@ static void draw_links(const struct cluster_state *s, const struct network_layou
 			int a = l->lane[i], b = l->lane[k];
 			if (!has_link(s, a, b) || !link_is_shown(s, links, a, b))
 				continue;
-			struct path p = path_between(l, a, b);
+			struct path p = network_path(l, a, b);
 			dots_line(s->g, p.from, p.to, link_look(s, a, b));
 			mark_cut(s, l, a, b);
 			mark_cut(s, l, b, a);
@@ -144,7 +139,19 @@ static void label_partition(const struct cluster_state *s, const struct network_
 		grid_str(s->g, at.x, at.y, w, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, label);
 }
 
-/* Walls pass between neighbours on different sides. Two sides get a straight one, which no link crosses. */
+/* Also in the line above or below one. */
+static bool is_behind_card(const struct network_layout *l, struct xy point)
+{
+	for (int i = 0; i < l->vertices; i++) {
+		struct rect c = l->card[l->lane[i]];
+		if (contains((struct rect){ c.x, c.y - 1, c.w, c.h + 2 }, xy_cell(point)))
+			return true;
+	}
+	return false;
+}
+
+/* Walls pass between neighbours on different sides. Two sides get a straight one, which no link crosses, unless a card
+ * would hide it. */
 static void draw_partition(const struct cluster_state *s, const struct network_layout *l)
 {
 	struct xy gap[NODES_MAX];
@@ -155,11 +162,19 @@ static void draw_partition(const struct cluster_state *s, const struct network_l
 		if (are_partitioned(s, l->lane[i], l->lane[(i + 1) % nodes]))
 			gap[gaps++] = l->vertices == 2 ? network_position(l, i + 0.5) :
 				xy_between(network_position(l, i), network_position(l, i + 1), 0.5);
-	struct xy middle = gaps == 2 ? xy_between(gap[0], gap[1], 0.5) :
-		xy_between(network_position(l, 0), network_position(l, l->vertices / 2.0), 0.5);
+	struct xy centre = xy_between(network_position(l, 0), network_position(l, l->vertices / 2.0), 0.5);
+	struct xy middle = gaps == 2 ? xy_between(gap[0], gap[1], 0.5) : centre;
+	if (gaps == 2 && is_behind_card(l, middle))
+		middle = xy_between(middle, centre, 0.4);
 	for (int i = 0; i < gaps; i++)
 		draw_wall(s, l, middle, gap[i]);
 	label_partition(s, l, middle);
+}
+
+void network_draw_links(const struct cluster_state *s, const struct network_layout *l, struct omitted *omitted)
+{
+	draw_links(s, l, omitted);
+	draw_partition(s, l);
 }
 
 /* --- messages --- */
@@ -199,15 +214,14 @@ static double progress(const struct cluster_state *s, const struct marker *m)
 	return whole > 0 ? fmax(0, fmin(age / whole, 1)) : 0;
 }
 
-static int32_t arrow(const struct grid *g, struct path p)
+int32_t network_arrow(const struct grid *g, struct path p)
 {
 	static const int32_t utf8[] = { 0x2192, 0x2198, 0x2193, 0x2199, 0x2190, 0x2196, 0x2191, 0x2197 };
 	double angle = atan2(2 * (p.to.y - p.from.y), p.to.x - p.from.x) + 2 * M_PI;
 	return g->ascii ? ">v<^"[(int)(angle / M_PI_2 + 0.501) % 4] : utf8[(int)(angle / M_PI_4 + 0.501) % 8];
 }
 
-/* Cards and other markers are never covered. */
-static bool is_free(const struct cluster_state *s, const struct network_layout *l, struct rect cell)
+bool network_is_free(const struct cluster_state *s, const struct network_layout *l, struct rect cell)
 {
 	for (int i = 0; i < l->vertices; i++)
 		if (contains(l->card[l->lane[i]], cell))
@@ -219,7 +233,7 @@ static bool is_free(const struct cluster_state *s, const struct network_layout *
 static bool draw_marker(const struct cluster_state *s, const struct network_layout *l, const struct marker *m)
 {
 	const struct flight *f = m->flight;
-	struct path p = path_between(l, f->src, f->dst);
+	struct path p = network_path(l, f->src, f->dst);
 	bool lost = m->end_ns ? m->lost : is_cut(s, f->src, f->dst);
 	int look = lost || f->altered ? LOOK_RED | LOOK_REVERSE | LOOK_STRONG : network_type_look(f->type);
 	double ideal = progress(s, m) * (are_partitioned(s, f->src, f->dst) ? 0.5 : 1);
@@ -227,10 +241,12 @@ static bool draw_marker(const struct cluster_state *s, const struct network_layo
 		double part = ideal + (i % 2 ? -i - 1 : i) / (2.0 * PATH_STEPS);
 		struct rect at = xy_cell(xy_between(p.from, p.to, part));
 		at.x -= (p.to.x > p.from.x) == (part > 0.5);
-		if (part < 0 || part > 1 || !is_free(s, l, at) || !is_free(s, l, (struct rect){ at.x + 1, at.y, 1, 1 }))
+		if (part < 0 || part > 1 || !network_is_free(s, l, at) ||
+		    !network_is_free(s, l, (struct rect){ at.x + 1, at.y, 1, 1 }))
 			continue;
 		grid_put(s->g, at.x, at.y, look, network_letter(s->traffic, f->type));
-		grid_put(s->g, at.x + 1, at.y, look, lost ? grid_glyph(s->g, GLYPH_GONE) : f->altered ? '!' : arrow(s->g, p));
+		grid_put(s->g, at.x + 1, at.y, look, lost ? grid_glyph(s->g, GLYPH_GONE) : f->altered ? '!' :
+			network_arrow(s->g, p));
 		return true;
 	}
 	return false;
@@ -262,8 +278,7 @@ void network_draw_graph(const struct cluster_state *s, struct rect r, struct omi
 {
 	struct network_layout l;
 	network_layout(&l, s, r);
-	draw_links(s, &l, omitted);
-	draw_partition(s, &l);
+	network_draw_links(s, &l, omitted);
 	for (int i = 0; i < l.vertices; i++) {
 		if (is_placed(&l, l.lane[i]))
 			network_draw_card(s, &l, l.lane[i]);

@@ -49,9 +49,8 @@ static bool too_close(struct rect a, struct rect b)
 	return a.x < b.x + b.w + 2 && b.x < a.x + a.w + 2 && a.y < b.y + b.h + (a.h > 1) && b.y < a.y + a.h + (a.h > 1);
 }
 
-static bool try_circle(struct network_layout *l, int w, bool timers, bool data)
+static bool place_on_circle(struct network_layout *l, int w, int h)
 {
-	int h = 1 + timers + data;
 	bool crowded = h > 1 && 3 * l->vertices * w * h > l->r.w * l->r.h; /* the links would disappear behind the cards */
 	if (crowded || l->vertices > CIRCLE_MAX || w > l->r.w || h > l->r.h)
 		return false;
@@ -66,6 +65,13 @@ static bool try_circle(struct network_layout *l, int w, bool timers, bool data)
 	}
 	l->circle = true;
 	l->words = w >= CARD_MIN_W;
+	return true;
+}
+
+static bool try_circle(struct network_layout *l, int w, bool timers, bool data)
+{
+	if (!place_on_circle(l, w, 1 + timers + data))
+		return false;
 	l->timers = timers;
 	l->data = data;
 	return true;
@@ -95,6 +101,13 @@ static void place_in_rows(struct network_layout *l, int w, int selected)
 	for (int i = 0; i < page && first + i < l->vertices; i++)
 		l->card[l->lane[first + i]] =
 			(struct rect){ l->r.x + i % columns * (w + 1), l->r.y + i / columns * pitch, w, 1 };
+}
+
+bool network_layout_cards(struct network_layout *l, const struct cluster_state *s, struct rect r, int w, int h)
+{
+	*l = (struct network_layout){ .r = r };
+	list_vertices(l, s);
+	return place_on_circle(l, w, h);
 }
 
 void network_layout(struct network_layout *l, const struct cluster_state *s, struct rect r)

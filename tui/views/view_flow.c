@@ -1,7 +1,7 @@
 /* view_flow.c - nodes as columns, time downwards, a row per event. */
 #include <stdlib.h>
 
-#include "dash.h"
+#include "diagram.h"
 #include "overflow.h"
 #include "rows.h"
 
@@ -168,6 +168,8 @@ static bool continues(struct dash *d, uint64_t q, int by)
 
 void view_flow(struct dash *d, struct grid *g, struct rect r)
 {
+	if (dash_shows_excerpt(d) && diagram_draw(d, g, r))
+		return;
 	struct window *w = xcalloc(1, sizeof *w);
 	choose(d, w, r.h - 1);
 	if (w->n == r.h - 1)

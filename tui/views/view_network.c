@@ -52,11 +52,25 @@ static const char *draw_pictures(const struct cluster_state *s, struct rect r, s
 	return has_ring ? "ring (press 8)" : NULL;
 }
 
+/* The picture has the whole view, without the panel. */
+static bool draw_excerpt(const struct cluster_state *s, struct rect r)
+{
+	struct omitted omitted = { 0 };
+	int margin = r.h >= REQUESTS_FROM_H;
+	struct rect picture = { r.x + 1, r.y + margin, r.w - 2, r.h - 1 - margin };
+	if (!network_draw_labelled(s, picture, &omitted))
+		return false;
+	draw_omitted(s, &omitted, NULL, (struct rect){ picture.x, r.y + r.h - 1, picture.w, 1 });
+	return true;
+}
+
 void view_network(struct dash *d, struct grid *g, struct rect r)
 {
 	struct cluster_state s;
 	struct omitted omitted = { 0 };
 	cluster_state_init(&s, d, g);
+	if (dash_shows_excerpt(d) && draw_excerpt(&s, r))
+		return;
 	omitted.requests = r.h < REQUESTS_FROM_H && s.board->asks > 0;
 	if (r.h >= REQUESTS_FROM_H) {
 		r.h -= REQUESTS;

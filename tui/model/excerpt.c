@@ -1,0 +1,253 @@
+#include "excerpt.h"
+
+#include <stdlib.h>
+
+#include "message_fields.h"
+#include "moment.h"
+#include "run_command.h"
+#include "shorten.h"
+
+enum { TEXT_ROOM = 256, CELL_LOOK_BACK = 256 };
+
+struct reader {
+	struct excerpt *x;
+	struct source *source;
+	const struct lanes *lanes;
+	const struct label_lists *lists;
+	struct buf label;
+};
+
+/* --- labels --- */
+
+static struct slice unquoted(struct slice value, char room[TEXT_ROOM])
+{
+	if (value.n < 2 || value.s[0] != '"')
+		return value;
+	return json_key((struct slice){ value.s + 1, value.n - 2 }, room, TEXT_ROOM);
+}
+
+static void print_scalar(struct buf *b, struct slice value)
+{
+	char room[TEXT_ROOM];
+	if (!value.n || slice_is(value, "null"))
+		buf_str(b, "nil");
+	else if (slice_is(value, "true") || slice_is(value, "false"))
+		buf_str(b, value.s[0] == 't' ? "yes" : "no");
+	else
+		buf_slice(b, unquoted(value, room));
+}
+
+/* "ballot.round" is a member of a member. */
+static void print_field(struct buf *b, struct slice path, const void *body)
+{
+	struct slice value = *(const struct slice *)body, item;
+	char *keys = xasprintf("%.*s", SLICE_ARG(path)), *rest = keys;
+	for (const char *key; (key = strsep(&rest, "."));)
+		value = value.n && value.s[0] == '{' ? json_member(value, key) : SLICE_NONE;
+	free(keys);
+	if (!value.n || value.s[0] != '[') {
+		print_scalar(b, value);
+		return;
+	}
+	for (size_t pos = 0, n = 0; n < EXCERPT_LABEL && json_item_next(value, &pos, &item); n++) {
+		buf_str(b, n ? "," : "");
+		print_scalar(b, item);
+	}
+}
+
+void excerpt_print_label(struct buf *b, struct slice label, struct slice body)
+{
+	if (!body_is_object(body))
+		body = SLICE_NONE;
+	label_expand(b, label, print_field, &body);
+}
+
+/* Appends to what r->label holds. */
+static struct slice label_of(struct reader *r, struct slice label, struct slice body)
+{
+	excerpt_print_label(&r->label, label, body);
+	return slice_of(buf_cstr(&r->label));
+}
+
+static uint64_t hash_of(uint64_t seed, struct slice text)
+{
+	return hash_bytes(seed, text.n ? text.s : "", text.n);
+}
+
+/* Tones are given out in order of first use, so that the first few labels all differ. */
+static uint8_t tone_of(struct excerpt *x, struct slice text)
+{
+	uint64_t hash = hash_of(1, text);
+	int i = 0;
+	while (i < x->tones && x->tone[i] != hash)
+		i++;
+	if (i == EXCERPT_TONES)
+		return (uint8_t)(1 + hash % EXCERPT_TONES);
+	x->tone[i] = hash;
+	x->tones += i == x->tones;
+	return (uint8_t)(1 + i);
+}
+
+/* --- entries --- */
+
+static struct excerpt_entry *add(struct excerpt *x, const struct event *e, enum excerpt_kind kind, struct slice label)
+{
+	if (x->entries == x->cap) {
+		x->cap = 2 * x->cap + 64;
+		x->entry = xrealloc(x->entry, (size_t)x->cap * sizeof *x->entry);
+	}
+	struct excerpt_entry *entry = &x->entry[x->entries++];
+	*entry = (struct excerpt_entry){ .t_ns = e->t_ns, .seq = e->seq, .id = e->msg, .src = e->src, .dst = e->dst,
+		.kind = (uint8_t)kind };
+	shorten_copy(entry->label, sizeof entry->label, label);
+	return entry;
+}
+
+static bool is_peer(const struct reader *r, int lane)
+{
+	return lane >= 0 && lane < r->lanes->nodes + SERVICES;
+}
+
+static void add_message(struct reader *r, const struct event *e)
+{
+	struct slice type = source_type(r->source, e->type), label = label_list_find(r->lists->messages, type, "{type}");
+	if (!label.s || slice_is(type, "init") || slice_is(type, "init_ok"))
+		return;
+	if (is_peer(r, e->src) && is_peer(r, e->dst)) {
+		struct excerpt_entry *m = add(r->x, e, EXCERPT_MESSAGE, label_of(r, label, e->text));
+		m->tone = tone_of(r->x, slice_of(m->label));
+		m->altered = event_is_lie(e);
+	} else if (is_peer(r, e->src) || is_peer(r, e->dst)) {
+		buf_str(&r->label, is_peer(r, e->src) ? "reply: " : "client: ");
+		struct excerpt_entry *c = add(r->x, e, EXCERPT_CLIENT, label_of(r, label, e->text));
+		c->src = c->dst = is_peer(r, e->src) ? e->src : e->dst;
+	}
+}
+
+static void end_message(struct reader *r, const struct event *e)
+{
+	bool run_ended = e->kind == EVENT_DROP && e->why == DROP_END;
+	if (run_ended || !label_list_find(r->lists->messages, source_type(r->source, e->type), "").s)
+		return;
+	for (int i = r->x->entries - 1; i >= 0; i--) {
+		struct excerpt_entry *m = &r->x->entry[i];
+		if (m->kind != EXCERPT_MESSAGE || m->id != e->msg)
+			continue;
+		if (m->fate == MESSAGE_DELIVERED) /* this is a duplicate */
+			return;
+		m->fate = e->kind == EVENT_RECV ? MESSAGE_DELIVERED : MESSAGE_LOST;
+		m->end_ns = e->t_ns;
+		if (e->kind == EVENT_RECV)
+			add(r->x, e, EXCERPT_ARRIVAL, SLICE(""))->sent = i;
+		return;
+	}
+}
+
+/* Whether the cell has had this label since its node last started. */
+static bool is_unchanged(const struct excerpt *x, const struct excerpt_entry *cell)
+{
+	for (int i = (int)(cell - x->entry) - 1, n = 0; i >= 0 && n < CELL_LOOK_BACK; i--, n++) {
+		const struct excerpt_entry *old = &x->entry[i];
+		if (old->src == cell->src && old->kind == EXCERPT_LIFE && old->life == LIFE_DOWN)
+			break;
+		if (old->src == cell->src && old->kind == EXCERPT_CELL && old->id == cell->id)
+			return strcmp(old->label, cell->label) == 0 && old->settled == cell->settled;
+	}
+	return false;
+}
+
+static void add_cell(struct reader *r, const struct event *e, struct slice what, struct slice label, struct slice cell)
+{
+	char room[TEXT_ROOM];
+	if (!body_is_object(cell))
+		return;
+	struct slice text = json_member(cell, "text"), tone = json_member(cell, "tone");
+	if (e->kind == EVENT_SHOW && (!text.n || slice_is(text, "null") || slice_is(text, "\"\"")))
+		return;
+	r->label.n = 0;
+	struct excerpt_entry *c = add(r->x, e, EXCERPT_CELL, label_of(r, label, cell));
+	c->id = hash_of(hash_of(1, what), unquoted(json_member(cell, "at"), room));
+	c->settled = slice_is(json_member(cell, "settled"), "true");
+	c->tone = tone.n && !slice_is(tone, "null") ? tone_of(r->x, unquoted(tone, room)) : 0;
+	r->x->entries -= is_unchanged(r->x, c);
+}
+
+static void add_report(struct reader *r, const struct event *e)
+{
+	char room[TEXT_ROOM];
+	bool is_state = e->kind == EVENT_STATE;
+	if (!r->lists->cells || !*r->lists->cells || !body_is_object(e->text))
+		return;
+	struct slice what = is_state ? SLICE("state") : unquoted(json_member(e->text, "what"), room), cell;
+	struct slice label = label_list_find(r->lists->cells, what, is_state ? "{role}" : "{at} {text}");
+	struct slice cells = json_member(e->text, "cells");
+	if (label.s && (is_state || !cells.n || cells.s[0] != '['))
+		add_cell(r, e, what, label, e->text);
+	else if (label.s)
+		for (size_t pos = 0, n = 0; n < CELL_LOOK_BACK && json_item_next(cells, &pos, &cell); n++)
+			add_cell(r, e, what, label, cell);
+}
+
+static void add_timer(struct reader *r, const struct event *e)
+{
+	struct slice label = label_list_find(r->lists->timers, e->text, "timeout");
+	if (label.s)
+		add(r->x, e, EXCERPT_TIMER, label_of(r, label, SLICE_NONE));
+}
+
+static void add_command(struct reader *r, const struct event *e)
+{
+	struct slice command = run_command_of(e), rest = command;
+	if (!command.s)
+		return;
+	struct slice word = line_take_word(&rest);
+	bool links = slice_is(word, "cut") || slice_is(word, "heal") || named_partition_exists(word);
+	add(r->x, e, links ? EXCERPT_LINKS : EXCERPT_COMMAND, links ? command : SLICE(""));
+}
+
+static void add_node_event(struct reader *r, const struct event *e)
+{
+	if (e->kind == EVENT_SHOW || e->kind == EVENT_STATE)
+		add_report(r, e);
+	else if (e->kind == EVENT_TIMER)
+		add_timer(r, e);
+	else if (e->kind == EVENT_EXIT)
+		add(r->x, e, EXCERPT_LIFE, SLICE("crash"))->life = LIFE_DOWN;
+	else if (e->kind == EVENT_PAUSE)
+		add(r->x, e, EXCERPT_LIFE, SLICE("pause"))->life = LIFE_PAUSED;
+	else if (e->kind == EVENT_RESUME)
+		add(r->x, e, EXCERPT_LIFE, SLICE("resume"))->life = LIFE_UP;
+	else if (e->kind == EVENT_START)
+		add(r->x, e, EXCERPT_LIFE, slice_of(e->arg == 1 ? "" : "restart"))->life = LIFE_UP;
+}
+
+static void add_event(struct reader *r, const struct event *e)
+{
+	r->label.n = 0;
+	if (e->kind == EVENT_SEND || e->kind == EVENT_CALL || e->kind == EVENT_REPLY)
+		add_message(r, e);
+	else if (e->kind == EVENT_RECV || e->kind == EVENT_DROP)
+		end_message(r, e);
+	else if (e->kind == EVENT_NOTE)
+		add_command(r, e);
+	else if (lane_is_node(r->lanes, e->src))
+		add_node_event(r, e);
+}
+
+void excerpt_read(struct excerpt *x, struct source *s, const struct label_lists *lists, uint64_t last)
+{
+	struct reader r = { .x = x, .source = s, .lanes = source_lanes(s), .lists = lists };
+	*x = (struct excerpt){ .first = last > EXCERPT_EVENTS ? last - EXCERPT_EVENTS + 1 : 1 };
+	for (uint64_t q = x->first; q <= last; q++) {
+		const struct event *e = source_at(s, q);
+		if (e)
+			add_event(&r, e);
+	}
+	buf_done(&r.label);
+}
+
+void excerpt_done(struct excerpt *x)
+{
+	free(x->entry);
+	*x = (struct excerpt){ 0 };
+}

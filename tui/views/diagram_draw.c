@@ -1,0 +1,241 @@
+/* diagram_draw.c - draws a sequence diagram: lifelines, then lines, then labels. */
+#include <stdlib.h>
+
+#include "diagram.h"
+#include "network.h"
+#include "overflow.h"
+
+enum { GAP_MIN = 9, TITLE_MAX_W = 24, ROOMY_H = 20 };
+
+struct canvas {
+	const struct cluster_state *s;
+	struct grid *g;
+	const struct diagram *d;
+	struct rect r; /* below the titles */
+	int gap;       /* between lifelines */
+};
+
+static int x_of(const struct canvas *c, int lane)
+{
+	return c->r.x + (c->r.w - c->gap * c->d->columns) / 2 + c->gap * c->d->column[lane] + c->gap / 2;
+}
+
+static int y_of(const struct canvas *c, int row)
+{
+	return c->r.y + c->d->line[row];
+}
+
+static int32_t glyph(const struct canvas *c, int32_t utf8, char ascii)
+{
+	return c->g->ascii ? ascii : utf8;
+}
+
+/* --- lifelines --- */
+
+static void draw_lifeline(const struct canvas *c, int lane, int from_y, int life)
+{
+	int y = from_y > c->r.y ? from_y : c->r.y;
+	int32_t line = life == LIFE_UP ? grid_glyph(c->g, GLYPH_UP) : life == LIFE_PAUSED ? glyph(c, 0x250a, ':') : ' ';
+	grid_fill(c->g, (struct rect){ x_of(c, lane), y, 1, c->r.y + c->r.h - y }, life == LIFE_UP ? LOOK_DIM : LOOK_YELLOW,
+		line);
+}
+
+static void draw_lifelines(const struct canvas *c)
+{
+	const struct excerpt *x = c->d->x;
+	struct moment start;
+	survey_moment(&c->s->d->survey, c->s->d->source, x->first - 1, &start);
+	for (const int *lane = c->d->lane; lane < c->d->lane + c->d->columns; lane++)
+		draw_lifeline(c, *lane, c->r.y, lane_is_node(c->s->lanes, *lane) ? start.node[*lane].life : LIFE_UP);
+	for (int i = 0; i < x->entries; i++)
+		if (x->entry[i].kind == EXCERPT_LIFE)
+			draw_lifeline(c, x->entry[i].src, y_of(c, c->d->place[i].row), x->entry[i].life);
+}
+
+static void draw_title(const struct canvas *c, int lane, int y)
+{
+	struct node_status status = { "", "", LOOK_BLUE };
+	struct buf text = BUF_EMPTY;
+	int w = c->gap - 1 < TITLE_MAX_W ? c->gap - 1 : TITLE_MAX_W;
+	struct rect r = { x_of(c, lane) - w / 2, y, w, 1 };
+	if (lane_is_node(c->s->lanes, lane)) {
+		status = node_status(c->s, lane);
+		status.look = *status.sign ? status.look : LOOK_BOLD;
+		grid_spot(c->g, (struct spot){ .r = r, .kind = SPOT_NODE, .value = lane });
+	}
+	buf_printf(&text, "%s%s%s%s%s", lane_name(c->s->lanes, lane), *status.sign ? " " : "", status.sign,
+		*status.word ? " " : "", status.word);
+	grid_fill(c->g, r, status.look | LOOK_REVERSE, ' ');
+	overflow_centred(c->g, r.x, y, w, status.look | LOOK_REVERSE | LOOK_STRONG, buf_cstr(&text));
+	buf_done(&text);
+}
+
+/* --- messages --- */
+
+static int direction(const struct canvas *c, const struct excerpt_entry *m)
+{
+	return c->d->column[m->dst] > c->d->column[m->src] ? 1 : -1;
+}
+
+/* The label, centred on the columns from `a` to `b`, in either order. */
+static void draw_label(const struct canvas *c, const struct excerpt_entry *m, int a, int b, int y)
+{
+	network_draw_label(c->g, (struct rect){ a < b ? a : b, y, abs(b - a) + 1, 1 },
+		network_message_look(m) | LOOK_REVERSE, m->altered ? "! " : "", m->label, "");
+}
+
+static void draw_shaft(const struct canvas *c, const struct excerpt_entry *m, int a, int b, int y)
+{
+	grid_fill(c->g, (struct rect){ a < b ? a : b, y, abs(b - a) + 1, 1 }, network_message_look(m),
+		m->fate == MESSAGE_FLYING ? glyph(c, 0x2505, '.') : glyph(c, 0x2501, '-'));
+}
+
+/* A message that has not arrived stops short of the lifeline. */
+static int head_x(const struct canvas *c, const struct excerpt_entry *m)
+{
+	return x_of(c, m->dst) - direction(c, m) * (m->fate == MESSAGE_DELIVERED ? 1 : 2);
+}
+
+static void draw_head(const struct canvas *c, const struct excerpt_entry *m, int y)
+{
+	bool right = direction(c, m) > 0, flying = m->fate == MESSAGE_FLYING;
+	if (m->fate == MESSAGE_LOST)
+		grid_put(c->g, head_x(c, m), y, LOOK_RED | LOOK_STRONG, grid_glyph(c->g, GLYPH_GONE));
+	else
+		grid_put(c->g, head_x(c, m), y, network_message_look(m),
+			right ? glyph(c, flying ? 0x25b7 : 0x25b6, '>') : glyph(c, flying ? 0x25c1 : 0x25c0, '<'));
+}
+
+/* The copies of an arrow on one side of its sender, by distance, except delayed ones. False if there are none. */
+static bool list_copies(const struct canvas *c, int first, int side, const struct excerpt_entry *to[DIAGRAM_COLUMNS])
+{
+	const struct excerpt *x = c->d->x;
+	bool any = false;
+	for (int i = first; i < x->entries && x->entry[i].t_ns == x->entry[first].t_ns; i++)
+		if (c->d->place[i].copy_of == first && !c->d->place[i].delayed && direction(c, &x->entry[i]) == side) {
+			to[abs(c->d->column[x->entry[i].dst] - c->d->column[x->entry[i].src])] = &x->entry[i];
+			any = true;
+		}
+	return any;
+}
+
+/* Half of an arrow: the shaft to the farthest receiver, all heads, and the label. */
+static void draw_side(const struct canvas *c, int first, int side)
+{
+	const struct excerpt_entry *m = &c->d->x->entry[first], *to[DIAGRAM_COLUMNS] = { 0 };
+	int from = x_of(c, m->src), y = y_of(c, c->d->place[first].row), nearest = 0;
+	list_copies(c, first, side, to);
+	for (int n = DIAGRAM_COLUMNS - 1; n > 0; n--)
+		if (to[n]) {
+			if (!nearest)
+				draw_shaft(c, to[n], from + side, head_x(c, to[n]), y);
+			draw_head(c, to[n], y);
+			nearest = n;
+		}
+	if (!nearest)
+		return;
+	bool within_gap = network_label_width(m->altered ? "! " : "", m->label, "") <= c->gap - 3;
+	draw_label(c, m, from + side, within_gap ? from + side * (c->gap - 3) : head_x(c, to[nearest]) - side, y);
+}
+
+static void draw_slanted_line(const struct canvas *c, int i)
+{
+	const struct excerpt_entry *m = &c->d->x->entry[i];
+	const struct diagram_place *p = &c->d->place[i];
+	int side = direction(c, m), top = y_of(c, p->row);
+	dots_line(c->g, (struct xy){ x_of(c, m->src) + 0.5 + side * c->gap / 3.0, top + 0.5 },
+		(struct xy){ x_of(c, m->dst) + 0.5 - side * c->gap / 3.0, y_of(c, p->end_row) + 0.5 }, network_message_look(m));
+}
+
+/* Both ends of a delayed message have its label. */
+static void draw_delayed(const struct canvas *c, int i)
+{
+	const struct excerpt_entry *m = &c->d->x->entry[i];
+	int side = direction(c, m), from = x_of(c, m->src) + side, y = y_of(c, c->d->place[i].row);
+	int w = network_label_width(m->altered ? "! " : "", m->label, "");
+	w = w < c->gap - 4 ? w : c->gap - 4;
+	int lead = c->gap / 3 > w / 2 + 2 ? c->gap / 3 - w / 2 - 1 : 1, head = head_x(c, m);
+	const struct excerpt_entry *copies[DIAGRAM_COLUMNS];
+	if (!list_copies(c, c->d->place[i].copy_of, side, copies)) {
+		draw_shaft(c, m, from, from + side * lead, y);
+		draw_label(c, m, from + side * lead, from + side * (lead + w - 1), y);
+	}
+	y = y_of(c, c->d->place[i].end_row);
+	draw_shaft(c, m, head, head - side * lead, y);
+	draw_label(c, m, head - side * lead, head - side * (lead + w - 1), y);
+	draw_head(c, m, y);
+}
+
+/* --- entries --- */
+
+static void draw_note(const struct canvas *c, const struct excerpt_entry *e, int y)
+{
+	static const int life_looks[] = { [LIFE_DOWN] = LOOK_RED, [LIFE_UP] = LOOK_GREEN, [LIFE_PAUSED] = LOOK_YELLOW };
+	int look = e->kind == EXCERPT_LIFE ? life_looks[e->life] | LOOK_REVERSE : e->kind == EXCERPT_TIMER ? LOOK_YELLOW :
+		e->kind == EXCERPT_CLIENT ? LOOK_PLAIN : network_cell_look(e->tone, e->settled);
+	network_draw_label(c->g, (struct rect){ x_of(c, e->src) - (c->gap - 1) / 2, y, c->gap - 1 + c->gap % 2, 1 },
+		look | LOOK_STRONG, e->kind == EXCERPT_MESSAGE ? "to self: " : "", e->label,
+		e->settled ? utf8_or(c->g, " \xe2\x9c\x93", " +") : "");
+}
+
+static void draw_links_command(const struct canvas *c, const struct excerpt_entry *e, int y)
+{
+	struct rect line = { c->r.x, y, c->r.w, 1 };
+	int look = strncmp(e->label, "heal", 4) == 0 ? LOOK_GREEN : LOOK_RED;
+	grid_fill(c->g, line, look, glyph(c, 0x2550, '='));
+	network_draw_label(c->g, line, look | LOOK_STRONG | LOOK_REVERSE, "", e->label, "");
+}
+
+static void draw_entry(const struct canvas *c, int i)
+{
+	const struct excerpt_entry *e = &c->d->x->entry[i];
+	int y = y_of(c, c->d->place[i].row);
+	if (e->kind == EXCERPT_LINKS) {
+		draw_links_command(c, e, y);
+	} else if (e->src == e->dst) {
+		draw_note(c, e, y);
+	} else if (c->d->place[i].copy_of == i) {
+		draw_side(c, i, -1);
+		draw_side(c, i, 1);
+		grid_put(c->g, x_of(c, e->src), y, network_message_look(e), grid_glyph(c->g, GLYPH_DOT));
+	}
+}
+
+static void draw_entries(const struct canvas *c)
+{
+	const struct diagram *d = c->d;
+	for (int i = 0; i < d->x->entries; i++)
+		if (d->place[i].end_row >= d->first_row)
+			draw_slanted_line(c, i);
+	for (int i = 0; i < d->x->entries; i++)
+		if (d->place[i].row >= d->first_row && (*d->x->entry[i].label || d->x->entry[i].kind == EXCERPT_MESSAGE))
+			draw_entry(c, i);
+	for (int i = 0; i < d->x->entries; i++)
+		if (d->place[i].end_row >= d->first_row)
+			draw_delayed(c, i);
+}
+
+bool diagram_draw(struct dash *dash, struct grid *g, struct rect r)
+{
+	struct cluster_state s;
+	struct excerpt x;
+	struct diagram d;
+	int top = r.h >= ROOMY_H ? 3 : 1;
+	struct rect body = { r.x + 1, r.y + top, r.w - 2, r.h - top - (top > 1) };
+	excerpt_read(&x, dash->source, &dash->narration.labels, dash->at);
+	bool fits = diagram_plan(&d, &x, source_lanes(dash->source), body.w / GAP_MIN, body.h);
+	if (fits) {
+		cluster_state_init(&s, dash, g);
+		struct canvas c = { &s, g, &d, body, body.w / d.columns };
+		for (int i = 0; i < d.columns; i++)
+			draw_title(&c, d.lane[i], r.y + top / 2);
+		overflow_scroll(g, (struct rect){ r.x, body.y, r.w, body.h }, d.first_row > 0 || x.first > 1, false);
+		struct rect clip = grid_clip(g, body);
+		draw_lifelines(&c);
+		draw_entries(&c);
+		g->clip = clip;
+		diagram_done(&d);
+	}
+	excerpt_done(&x);
+	return fits;
+}
