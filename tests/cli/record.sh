@@ -19,12 +19,12 @@ displays() { # DEMO PATTERN...
 	done
 }
 
-displays raft-election '=+-* +[0-9]+ms' 'n2 election +[0-9]+ms' '\* leader'
-displays broadcast '17: known' '1 of 7: n7' 'G gossip'
+displays raft-election '=+-* +[0-9]+ms' 'request_vote [v<>^]' '\* leader'
+displays broadcast '7 \+ +17 \+' 'gossip 17 x'
 displays resharding 'grape>n4' 'grape>n3' 'n4 +0 % +0 keys'
 displays dht 'XOR distance to 1101' 'n8 1110 +3 store via n7'
 displays lost-replica 're-replicated from n2' 'n4 stale'
-displays traitor 'n1 ! Byzantine' 'n1>n3 seq 2' 'n2 \* primary'
+displays traitor 'n1 ! Byzantine' 'pre-prepare #2 -+>' 'n2 \* primary'
 
 printf '%s\n' 'scenario: 1' 'lab: echo' 'nodes: 1' 'caption: <b>' 'view: network' 'n1 echo echo=hi' > own.scenario
 demo 0 own.scenario --record own.svg

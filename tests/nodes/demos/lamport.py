@@ -1,0 +1,20 @@
+"""The node of the clocks demo: the reference, which shows how each event got its timestamp."""
+from drawing import reference
+
+lamport = reference("lamport")
+
+
+class Drawn(lamport.Lamport):
+    def tick(self):
+        time = super().tick()
+        self.node.show("event", "latest", f"clock {time}", tone="local")
+        return time
+
+    def receive(self, time):
+        before = self.time
+        after = super().receive(time)
+        self.node.show("event", "latest", f"max({before}, {time}) + 1 = {after}", tone="receive")
+        return after
+
+
+lamport.main(Drawn)
