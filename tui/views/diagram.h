@@ -28,7 +28,7 @@ struct diagram {
 	int *line;                    /* owned; by row up to `rows`: 0 for the first row, -1 above it */
 };
 
-/* Lays out the excerpt for `lines` lines. False, with nothing to free, if it needs more than `max_columns` lifelines. */
+/* Lays out the excerpt for `lines` lines. False, with nothing to free, if `max_columns` lifelines are too few. */
 bool diagram_plan(struct diagram *, const struct excerpt *, const struct lanes *, int max_columns, int lines);
 void diagram_done(struct diagram *);
 /* False, with nothing drawn, if the lifelines do not fit. */
