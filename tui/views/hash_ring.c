@@ -106,16 +106,26 @@ static bool is_blank(const struct grid *g, struct rect within, struct rect r)
 	return true;
 }
 
+/* Whether another node has had this key. A cleared cell keeps the time of its last change. */
+static bool has_moved(const struct cluster_state *s, const struct ring_item *item)
+{
+	for (int i = 0; i < s->board->columns; i++)
+		for (int node = 0; s->board->column[i].name == item->name && node < s->lanes->nodes; node++)
+			if (node != item->node && board_cell(s->board, node, i)->since_ms > 0)
+				return true;
+	return false;
+}
+
 /* Next to its position, or as near as there is room. False if there is none. */
 static bool draw_label(struct grid *g, struct rect within, const struct ellipse *e, const struct ring_item *item,
-	struct slice text)
+	struct slice text, bool filled)
 {
 	static const int shifts[] = { 0, 1, -1 };
 	int w = (int)text_columns(text), direction = item->token ? -1 : 1;
 	double side = direction * sin(item->degrees * 2 * M_PI / FULL_TURN);
 	w = w < LABEL_MAX_W ? w : LABEL_MAX_W;
 	double left = (w - 1) * (1 - fmax(-1, fmin(1, 2 * side))) / 2; /* labels extend away from the ring */
-	int look = look_tone(item->node + 1) | (item->token ? LOOK_REVERSE | LOOK_STRONG : 0);
+	int look = look_tone(item->node + 1) | (filled ? LOOK_REVERSE | LOOK_STRONG : 0);
 	for (int step = 0; step < 6; step++)
 		for (size_t i = 0; i < ARRAY_LEN(shifts); i++) {
 			struct xy p = on_ellipse(e, item->degrees, direction * (1 + step / 2.0));
@@ -142,10 +152,11 @@ static void draw_items(const struct hash_ring *ring, const struct cluster_state 
 		}
 	for (const struct ring_item *item = ring->item; item < ring->item + ring->items; item++) {
 		text.n = 0;
+		bool moved = !item->token && has_moved(s, item);
 		if (!item->token)
-			buf_printf(&text, "%s%s", item->name, utf8_or(s->g, "\xe2\x86\x92", ">"));
+			buf_printf(&text, "%s%s%s", moved ? "*" : "", item->name, utf8_or(s->g, "\xe2\x86\x92", ">"));
 		buf_str(&text, lane_name(s->lanes, item->node));
-		omitted->labels += !draw_label(s->g, r, e, item, buf_as_slice(&text));
+		omitted->labels += !draw_label(s->g, r, e, item, buf_as_slice(&text), item->token || moved);
 	}
 	buf_done(&text);
 }
