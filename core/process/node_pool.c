@@ -12,8 +12,10 @@
 #include "../preload/checkpoint_protocol.h"
 #include "fork_server.h"
 #include "guard.h"
+#include "host_command.h"
 #include "plain_program.h"
 #include "preload_library.h"
+#include "runtime_pool.h"
 #include "checkpoint_library.h" /* made from core/preload/checkpoint*.c */
 
 enum {
@@ -51,6 +53,7 @@ enum suitability { NOT_EXAMINED, SUITABLE, UNSUITABLE };
 struct node_pool {
 	struct fork_servers *servers; /* borrowed */
 	struct guard *guard;          /* borrowed */
+	struct runtime_pool *runtimes; /* owned; or NULL */
 	char *path;                   /* owned; the program or its script */
 	struct stat version;          /* of that file, when the pool was made */
 	enum suitability program;
@@ -74,7 +77,7 @@ static uint64_t memory_budget(void)
 	return share < CHECKPOINT_BYTES_MAX ? share : CHECKPOINT_BYTES_MAX;
 }
 
-struct node_pool *node_pool_new(char *const *argv, struct fork_servers *servers, struct guard *guard)
+struct node_pool *node_pool_new(char *const *argv, const char *cwd, struct fork_servers *servers, struct guard *guard)
 {
 	const char *setting = getenv("DLAB_REUSE");
 	if ((setting && strcmp(setting, "0") == 0) || getenv("LD_PRELOAD") || getenv(CHECKPOINT_VARIABLE))
@@ -84,9 +87,15 @@ struct node_pool *node_pool_new(char *const *argv, struct fork_servers *servers,
 	pool->guard = guard;
 	pool->path = servers ? fork_servers_script(servers) : xstrdup(argv[0]);
 	pool->version = version_of(pool->path);
-	pool->program = servers ? SUITABLE : NOT_EXAMINED;
+	pool->runtimes = runtime_pool_new(host_command(argv, cwd), guard);
+	pool->program = servers ? SUITABLE : pool->runtimes ? UNSUITABLE : NOT_EXAMINED;
 	pool->bytes_max = memory_budget();
 	return pool;
+}
+
+struct runtime_pool *node_pool_runtimes(const struct node_pool *pool)
+{
+	return pool ? pool->runtimes : NULL;
 }
 
 static void forget(struct node_pool *pool, struct pooled *p)
@@ -137,13 +146,14 @@ void node_pool_free(struct node_pool *pool)
 	if (!pool)
 		return;
 	evict(pool, UINT64_MAX);
+	runtime_pool_free(pool->runtimes);
 	free(pool->path);
 	free(pool);
 }
 
 int64_t node_pool_cpu_ns(const struct node_pool *pool)
 {
-	int64_t sum = 0;
+	int64_t sum = runtime_pool_cpu_ns(node_pool_runtimes(pool));
 	for (size_t i = 0; pool && i < pool->n; i++)
 		sum += pool->process[i].cpu_ns;
 	return sum;
@@ -253,6 +263,8 @@ static bool is_outdated(const struct node_pool *pool)
 int node_pool_spawn(struct node_pool *pool, unsigned hash_seed, const char *folder, struct child *c,
 	const struct child_spec *spec, struct err *e)
 {
+	if (runtime_pool_spawn(pool->runtimes, c, spec))
+		return 0;
 	if (is_outdated(pool) || (pool->servers && fork_servers_have_failed(pool->servers))) {
 		pool->program = UNSUITABLE;
 		evict(pool, UINT64_MAX);
@@ -361,6 +373,7 @@ void node_pool_offer(struct node_pool *pool, struct child *c)
 {
 	if (!pool || !c->pid || c->reaped || c->in < 0)
 		return;
+	runtime_pool_offer(pool->runtimes, c);
 	if (pool->program == NOT_EXAMINED && pool->run + 1 >= RUNS_BEFORE_REUSE)
 		pool->program = can_load_library(pool, c->pid) ? SUITABLE : UNSUITABLE;
 	for (struct pooled *p = pool->process; p < pool->process + pool->n; p++)

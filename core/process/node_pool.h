@@ -4,7 +4,8 @@
  * A process takes a checkpoint before the program's first instruction (preload/checkpoint.c). Instead of being
  * killed, it restores the checkpoint and waits here. It is a node at most once in a run, so that all incarnations have
  * different pids. This works for Python nodes from a fork server and for plain C and C++ programs (plain_program.h).
- * Any other node, and one that changes what a checkpoint cannot restore, is started and killed as usual.
+ * Any other node, and one that changes what a checkpoint cannot restore, is started and killed as usual, unless its
+ * language runtime has a host (runtime_pool.h).
  *
  * The process restores itself, so the pool is only for trusted nodes. DLAB_REUSE=0 turns it off. */
 #ifndef DLAB_NODE_POOL_H
@@ -15,12 +16,15 @@
 struct fork_servers;
 struct guard;
 struct node_pool;
+struct runtime_pool;
 
 /* For nodes of one command that run in lockstep. The arguments are borrowed until node_pool_free; `servers` is NULL
  * unless the command runs Python. Returns NULL if reuse is turned off. */
-struct node_pool *node_pool_new(char *const *argv, struct fork_servers *servers, struct guard *);
+struct node_pool *node_pool_new(char *const *argv, const char *cwd, struct fork_servers *servers, struct guard *);
 /* Ends the waiting processes. This and the functions below, except node_pool_spawn, accept NULL. */
 void node_pool_free(struct node_pool *);
+/* The command's hosts, for runtime_pool_begin_run and runtime_pool_end_run. Borrowed; or NULL. */
+struct runtime_pool *node_pool_runtimes(const struct node_pool *);
 
 /* As fork_servers_spawn, or child_spawn if there are no servers. The library is written to `folder` if it is needed. */
 int node_pool_spawn(struct node_pool *, unsigned hash_seed, const char *folder, struct child *,

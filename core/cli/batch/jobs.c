@@ -18,6 +18,7 @@
 #include "guard.h"
 #include "measure_names.h"
 #include "node_pool.h"
+#include "runtime_pool.h"
 
 enum { WORKERS_MAX = 64, AHEAD_PER_WORKER = 32 /* jobs that may begin while an earlier one has not ended */ };
 
@@ -171,6 +172,21 @@ struct worker {
 	struct node_pool *pool;            /* owned; or NULL */
 };
 
+/* A run with reused language runtimes may have to be repeated with cold starts, so no one may observe it. */
+static void run_job(struct job *j)
+{
+	struct runtime_pool *runtimes = node_pool_runtimes(j->spec.pool);
+	if (!j->keep && !j->spec.watch && !j->spec.take_over && !j->spec.store_live)
+		runtime_pool_begin_run(runtimes);
+	run_test_with(&j->spec, &j->result, &j->err, j->keep, j->keep_ctx);
+	if (!runtime_pool_end_run(runtimes, j->result.verdict == VERDICT_PASS))
+		return;
+	if (j->store_path && j->result.verdict != VERDICT_PASS)
+		unlink(j->store_path);
+	result_done(&j->result);
+	run_test(&j->spec, &j->result, &j->err);
+}
+
 static void do_job(struct job *j, struct worker *w)
 {
 	if (w->argv != j->spec.argv) {
@@ -179,7 +195,7 @@ static void do_job(struct job *j, struct worker *w)
 		node_pool_free(w->pool);
 		fork_servers_free(w->fork_servers);
 		w->fork_servers = fork_servers_new(j->spec.argv, j->spec.cwd, w->guard);
-		w->pool = node_pool_new(j->spec.argv, w->fork_servers, w->guard);
+		w->pool = node_pool_new(j->spec.argv, j->spec.cwd, w->fork_servers, w->guard);
 	}
 	/* Forked nodes share their addresses, which would hide a dependence on them from the determinism check. */
 	j->spec.fork_servers = j->twice ? NULL : w->fork_servers;
@@ -193,7 +209,7 @@ static void do_job(struct job *j, struct worker *w)
 	if (j->twice)
 		determinism_run(&j->spec, &j->result, &j->err);
 	else
-		run_test_with(&j->spec, &j->result, &j->err, j->keep, j->keep_ctx);
+		run_job(j);
 	j->spec.manner = NULL;
 	j->spec.fork_servers = NULL;
 	j->spec.pool = NULL;

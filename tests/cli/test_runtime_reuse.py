@@ -1,0 +1,52 @@
+#!/usr/bin/env python3
+"""dlab's side of runtime reuse. The runtime is tests/nodes/fake_jvm.py, so that no JDK is needed."""
+import json
+import os
+import pathlib
+import subprocess
+import tempfile
+import unittest
+
+from test_fork_server import DLAB, ROOT, processes_in
+
+SEEDS = 8
+
+
+class RuntimeReuse(unittest.TestCase):
+    def play(self, behaviour, *options, flag="-XX:hashCode=2", **env):
+        """The exit status and the hashes of the runs. Sets self.starts to the kind of each process."""
+        with tempfile.TemporaryDirectory() as name:
+            folder = pathlib.Path(name)
+            (folder / "dlab/host").mkdir(parents=True)
+            (folder / "dlab/host/Host.class").touch()
+            (folder / "java").write_text(f'#!/bin/sh\nexec python3 -S "{ROOT}/tests/nodes/fake_jvm.py" "$@"\n')
+            (folder / "java").chmod(0o755)
+            env = {**{key: value for key, value in os.environ.items() if "JAVA" not in key}, **env}
+            done = subprocess.run([DLAB, "test", "echo", "-t", "one", "--seeds", str(SEEDS), "-j", "1", "--json", "-",
+                                   *options, "--", "./java", flag, "-cp", ".", behaviour],
+                                  cwd=folder, env=env, capture_output=True, text=True, timeout=120)
+            self.assertEqual(processes_in(name), [])
+            self.starts = (folder / "starts").read_text().split()
+            return done.returncode, [run["hash"] for run in json.loads(done.stdout)["tests"][0]["runs"]]
+
+    def test_reuse_and_fallbacks(self):
+        cold = self.play("works", DLAB_REUSE="0")
+        self.assertEqual((cold[0], self.starts), (0, ["cold"] * SEEDS))
+        self.assertEqual(self.play("works"), cold)
+        self.assertEqual(self.starts, ["cold", "host"])
+        for behaviour in "exits", "answers-wrongly", "cannot-reset":
+            with self.subTest(behaviour):
+                self.assertEqual(self.play(behaviour), cold)
+                self.assertEqual(self.starts.count("cold"), SEEDS)
+                self.assertIn(self.starts.count("host"), (1, 2))
+
+    def test_an_unknown_flag_means_cold_starts(self):
+        self.play("works", flag="-verbose:gc")
+        self.assertNotIn("host", self.starts)
+
+
+if __name__ == "__main__":
+    result = unittest.main(exit=False).result
+    failed = len(result.failures) + len(result.errors)
+    print(f"{max(0, result.testsRun - failed)} passed, {failed} failed")
+    raise SystemExit(failed > 0)
