@@ -135,6 +135,8 @@ static void draw_side(const struct canvas *c, int first, int side)
 	if (!nearest)
 		return;
 	bool within_gap = network_label_width(m->altered ? "! " : "", m->label, "") <= c->gap - 3;
+	if (within_gap) /* beside the first receiver, so that it is not taken for a message to a node in between */
+		from += side * (nearest - 1) * c->gap;
 	draw_label(c, m, from + side, within_gap ? from + side * (c->gap - 3) : head_x(c, to[nearest]) - side, y);
 }
 

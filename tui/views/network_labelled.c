@@ -20,7 +20,7 @@ int network_message_look(const struct excerpt_entry *m)
 
 int network_cell_look(int tone, bool settled)
 {
-	return (tone ? look_tone(tone) : settled ? LOOK_GREEN : LOOK_BOLD) | LOOK_STRONG | (settled ? LOOK_REVERSE : 0);
+	return (tone ? look_tone(tone) : settled ? LOOK_GREEN : LOOK_BOLD) | LOOK_STRONG | (tone || settled ? LOOK_REVERSE : 0);
 }
 
 static int columns_of(const char *text)
