@@ -20,7 +20,8 @@ int network_message_look(const struct excerpt_entry *m)
 
 int network_cell_look(int tone, bool settled)
 {
-	return (tone ? look_tone(tone) : settled ? LOOK_GREEN : LOOK_BOLD) | LOOK_STRONG | (tone || settled ? LOOK_REVERSE : 0);
+	int colour = tone ? look_tone(tone) : settled ? LOOK_GREEN : LOOK_BOLD;
+	return colour | LOOK_STRONG | (tone || settled ? LOOK_REVERSE : 0);
 }
 
 static int columns_of(const char *text)
