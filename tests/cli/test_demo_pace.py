@@ -22,7 +22,7 @@ from pathlib import Path
 from learner_fixtures import DLAB, ENV
 
 KEY_SEED = int(os.environ.get("KEY_SEED", 1))
-WAIT_S = 120
+WAIT_S = int(os.environ.get("WAIT_S", 120))
 HINT, END = "Press PgDn or Right.", "The end."
 GO = ("NPage", "Right", "Space")
 DETOURS = ((), (), ("b", "b"), ("2", "8"), ("?", "?"), ("<", ">"))

@@ -124,6 +124,7 @@ static struct script_place last_look(const struct presenter *p)
 
 static void await_start(struct presenter *p)
 {
+	p->key_waits |= p->dash->playing; /* Space */
 	if (!demo_catch_up(p->live, p->dash->source, clock_ns() + WORK_MS * NS_PER_MS))
 		return;
 	p->starting = false;
