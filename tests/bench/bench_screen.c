@@ -2,6 +2,7 @@
  *
  *	bench_screen stored EVENTS JUMPS    opens a stored run and draws; then jumps to places by chance
  *	                                    and steps through the wide layout
+ *	bench_screen pictures EVENTS JUMPS  the same, but the nodes draw three pictures of 60 items each
  *	bench_screen live SECONDS RATE      another process writes a run at that rate while this one follows it,
  *	                                    30 frames a second
  *
@@ -71,6 +72,16 @@ static void add_message(struct making *m)
 	trace_append(m->trace, &e);
 }
 
+static bool with_pictures;
+
+static const char *picture_item(struct making *m)
+{
+	static const char *const kinds[] = { "graph", "levels", "axis" };
+	int at = (int)rng_below(&m->rng, 60), from = (int)(m->now / NS_PER_MS);
+	return arena_printf(&m->arena, "{\"type\":\"show\",\"what\":\"%s:bench\",\"at\":\"i%d\",\"text\":{\"label\":\"v%d\","
+		"\"to\":[\"i%d\"],\"row\":\"r%d\",\"from\":%d}}", kinds[rng_below(&m->rng, 3)], at, from, at / 2, at % 5, from);
+}
+
 /* Now and then something else: requests, reports, faults, logs. */
 static void add_some(struct making *m)
 {
@@ -99,6 +110,8 @@ static void add_some(struct making *m)
 		e.text = slice_of(arena_printf(&m->arena,
 			"{\"type\":\"show\",\"what\":\"log\",\"at\":%llu,\"text\":\"c%llu\",\"tone\":%llu,\"settled\":%s}",
 			at, at, term, rng_below(&m->rng, 2) ? "true" : "false"));
+		if (with_pictures)
+			e.text = slice_of(picture_item(m));
 		break;
 	case 23: case 24: case 25: case 26: e.kind = EVENT_ARM; e.text = SLICE("election"); e.arg = 200; break;
 	default: add_message(m); return;
@@ -320,11 +333,12 @@ static void live(int seconds, int rate)
 
 int main(int argc, char **argv)
 {
-	if (argc == 4 && strcmp(argv[1], "stored") == 0)
+	with_pictures = argc == 4 && strcmp(argv[1], "pictures") == 0;
+	if (with_pictures || (argc == 4 && strcmp(argv[1], "stored") == 0))
 		stored(strtoull(argv[2], NULL, 10), atoi(argv[3]));
 	else if (argc == 4 && strcmp(argv[1], "live") == 0)
 		live(atoi(argv[2]), atoi(argv[3]));
 	else
-		die("stored EVENTS JUMPS, or live SECONDS RATE");
+		die("stored EVENTS JUMPS, pictures EVENTS JUMPS, or live SECONDS RATE");
 	return 0;
 }

@@ -300,6 +300,10 @@ def dashboard(report, folder):
     ratio = r["wide_frame_s"] / screen(folder, "stored", *((2000, 5) if TINY else (20000, 300)))["wide_frame_s"]
     report.at_most("a wide frame, against one with 20,000 events", ratio, 3,
                    f"{ratio:.1f} times, {1000 * r['wide_frame_s']:.2f} ms")
+    drawn = screen(folder, "pictures", *((5000, 5) if TINY else (1000000, 300)))
+    report.at_most("the slowest jump if the nodes draw pictures", drawn["jump_s"], 0.05,
+                   f"{1000 * drawn['jump_s']:.1f} ms, {drawn['jump_s'] / r['jump_s']:.1f} times that without")
+    report.at_most("memory of it", drawn["memory_mb"], 60, f"{drawn['memory_mb']:.0f} MB")
     r = screen(folder, "live", 1 if TINY else 10, 20000)
     report.at_most("20,000 events a second, live: events lost", r["events"] - r["seen"], 0, f"{r['events'] - r['seen']} of {r['events']:,}")
     report.at_most("frames a second of it", r["frames_a_second"], 30, f"{r['frames_a_second']:.0f}")
