@@ -32,7 +32,7 @@ enum debugger debugger_for_executable(char *const *argv, bool *is_rust)
 {
 	const char *path = argv[0];
 	if (*interpreter_of(argv))
-		return DEBUGGER_NONE;
+		return strcmp(interpreter_of(argv), "java") == 0 ? DEBUGGER_JDB : DEBUGGER_NONE;
 	struct buf file = BUF_EMPTY;
 	struct err ignored;
 	enum debugger debugger = DEBUGGER_NONE;

@@ -11,6 +11,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "debug_jdb.h"
 #include "files.h"
 #include "proto.h"
 #include "text.h"
@@ -200,7 +201,8 @@ static void check_quit(struct debug_node *d)
 		d->debugger = 0;
 		d->quit = true;
 	}
-	if (d->debugger && d->armed && !d->closed && !is_traced(d->child.pid))
+	bool uses_ptrace = d->spec.debugger == DEBUGGER_GDB || d->spec.debugger == DEBUGGER_DELVE;
+	if (uses_ptrace && d->debugger && d->armed && !d->closed && !is_traced(d->child.pid))
 		d->quit = true; /* it has detached, and the node would run on */
 }
 
@@ -295,9 +297,22 @@ static int start_debugger(struct debug_node *d, struct err *e)
 	return pid > 0 ? 0 : err_errno(e, "cannot start the debugger");
 }
 
+static int start_jdb_driver(struct debug_node *d, struct err *e)
+{
+	pid_t pid = fork();
+	if (pid == 0) {
+		prepare_exec(SIGTERM);
+		jdb_drive(&d->spec);
+	}
+	d->debugger = pid > 0 ? pid : 0;
+	return pid > 0 ? 0 : err_errno(e, "cannot start the debugger");
+}
+
 static void wait_for_enter(struct debug_node *d)
 {
 	struct pollfd keys = { .fd = STDIN_FILENO, .events = POLLIN };
+	if (d->spec.port)
+		printf("The debug agent listens on 127.0.0.1:%d.\n", d->spec.port);
 	printf("The node is waiting, as process %ld. Attach your debugger and set a breakpoint.\n"
 		"Then press Enter here to deliver the event.\n", (long)d->child.pid);
 	fflush(stdout);
@@ -322,12 +337,13 @@ int debug_node_attach(struct debug_node *d, struct err *e)
 		kill(d->child.pid, SIGUSR2);
 	else if (d->spec.external)
 		d->armed = true;
-	else if (start_debugger(d, e) != 0)
+	else if ((d->spec.debugger == DEBUGGER_JDB ? start_jdb_driver(d, e) : start_debugger(d, e)) != 0)
 		return -1;
 	while (!d->armed && !is_over(d))
 		debug_node_poll(d);
 	if (!d->armed && !terminated && !interrupted)
-		return err_set(e, "the debugger could not attach to the node%s", d->spec.debugger == DEBUGGER_PDB ? "" :
+		return err_set(e, "the debugger could not attach to the node%s",
+			d->spec.debugger != DEBUGGER_GDB && d->spec.debugger != DEBUGGER_DELVE ? "" :
 			". It needs ptrace, which a container or kernel.yama.ptrace_scope above 1 can forbid");
 	if (d->spec.external)
 		wait_for_enter(d);

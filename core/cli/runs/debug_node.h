@@ -27,6 +27,7 @@ struct debug_spec {
 	enum debugger debugger;
 	bool external;       /* the user attaches a debugger, for example from an editor */
 	bool is_rust;        /* rust-gdb, if installed, can print its strings and collections */
+	int port;            /* of the JVM's debug agent; 0: the user has started one */
 	char *const *argv;
 	const char *cwd;
 	const char *folder;  /* private and empty */
@@ -36,7 +37,7 @@ struct debug_spec {
 struct debug_node {
 	struct debug_spec spec;
 	struct child child;
-	pid_t debugger;       /* gdb or delve, while it runs */
+	pid_t debugger;       /* gdb, delve or the driver of jdb, while it runs */
 	int notes, event;     /* the two files */
 	bool loaded, armed, stopped;
 	bool at_prompt;       /* of pdb */

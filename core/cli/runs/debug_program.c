@@ -3,6 +3,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "debug_jdb.h"
 #include "files.h"
 #include "python_command.h"
 
@@ -77,9 +78,40 @@ static bool is_script(const char *path)
 	return script;
 }
 
+/* The class path of a lab that java.mk builds then leads into the copy. */
+static char **build_classes(const struct workspace *w, char *const *argv, const char *folder, const char *scripts,
+	struct err *e)
+{
+	size_t at = jdb_class_path_at(argv);
+	bool is_ours = at && strncmp(argv[at], "bin/java/", strlen("bin/java/")) == 0 && !strchr(argv[at], ':');
+	const char *lab = is_ours ? find_lab(w, argv) : NULL;
+	char **command = with_program(argv[0], argv);
+	if (!lab)
+		return command;
+	char *script = xasprintf("%s/build.sh", scripts);
+	char *main_class = xasprintf("%s/%s", argv[at], argv[at + 1] ? argv[at + 1] : "");
+	for (char *dot = main_class; (dot = strchr(dot, '.'));)
+		*dot = '/';
+	char *main_file = xasprintf("%s.class", main_class);
+	free(command[at]);
+	command[at] = xasprintf("%s/copy/%s", folder, argv[at]);
+	printf("Building %s for debugging.\n", argv[at]);
+	fflush(stdout);
+	if (workspace_build(w, lab, run_build_script, &(struct build){ script, folder, main_file }, e) != 0) {
+		command_free(command);
+		command = NULL;
+	}
+	free(main_file);
+	free(main_class);
+	free(script);
+	return command;
+}
+
 char **debug_program_build(const struct workspace *w, char *const *argv, const char *folder, const char *scripts,
 	struct err *e)
 {
+	if (strcmp(interpreter_of(argv), "java") == 0)
+		return build_classes(w, argv, folder, scripts, e);
 	size_t root = strlen(w->root);
 	bool is_ours = strncmp(argv[0], w->root, root) == 0 && argv[0][root] == '/' && !strstr(argv[0] + root, "/../");
 	const char *lab = is_ours && !is_script(argv[0]) ? find_lab(w, argv) : NULL;
@@ -125,9 +157,6 @@ static int explain_no_debugger(char *const *argv, struct err *e)
 	if (strcmp(name, "node") == 0 || strcmp(name, "nodejs") == 0)
 		return err_set(e, "there is no debugger for JavaScript nodes. Log with console.log, run the test again, and read "
 			"the log with `dlab replay`");
-	if (strcmp(name, "java") == 0)
-		return err_set(e, "dlab starts no debugger for Java, but you can attach jdb with --wait. See \"Attaching an "
-			"editor\" in `dlab guide debugger`");
 	return err_set(e, "there is no debugger for %s. The command must be `python3 SCRIPT`, or a program compiled with "
 		"debug information (-g). Give such a command after --, or attach your own debugger with --wait", argv[0]);
 }
@@ -151,11 +180,13 @@ char **debug_program_choose(struct debug_spec *spec, char *const *argv, struct e
 	spec->debugger = command ? DEBUGGER_PDB : debugger_for_executable(argv, &spec->is_rust);
 	if (!spec->external && ((spec->debugger == DEBUGGER_NONE && explain_no_debugger(argv, e) != 0) ||
 		(spec->debugger == DEBUGGER_GDB && need_gdb(e) != 0) ||
+		(spec->debugger == DEBUGGER_JDB && need_program("jdb", "default-jdk-headless", e) != 0) ||
 		(spec->debugger == DEBUGGER_DELVE && need_program("dlv", "delve", e) != 0))) {
 		command_free(command);
 		return NULL;
 	}
-	command = command ? command : with_program(argv[0], argv);
+	if (!command)
+		command = spec->debugger == DEBUGGER_JDB ? jdb_add_agent(spec, argv, e) : with_program(argv[0], argv);
 	spec->argv = command;
 	return command;
 }

@@ -1,0 +1,89 @@
+#!/usr/bin/env python3
+"""`dlab debug` under jdb. usage: java.py [unittest's arguments]"""
+import re
+import shutil
+import sys
+import unittest
+
+sys.dont_write_bytecode = True
+from run import ROOT, Case, needs, snapshot  # noqa: E402
+from terminal import Terminal  # noqa: E402
+
+JDB = r"main\[1\] "
+# Saves only every fourth number.
+NODE = """public final class Main {
+    private final Dlab node = new Dlab();
+    private long count;
+
+    private void onGenerate(Dlab.Message msg) {
+        count++;
+        if (count % 4 == 0) {
+            node.save("count", count);
+        }
+        node.reply(msg, Json.object("type", "generate_ok", "id", node.id() + "-" + count));
+    }
+
+    public static void main(String[] args) {
+        Main main = new Main();
+        main.node.on("init", msg -> {
+            main.count = main.node.load("count").isNull() ? 0 : main.node.load("count").asLong();
+        });
+        main.node.on("generate", main::onGenerate);
+        main.node.run();
+    }
+}
+"""
+
+
+@needs("jdb")
+class Java(Case):
+    def flat_workspace(self):
+        shutil.unpack_archive(ROOT / "tests/compat/releases/e03e90db-java.tar.xz", self.work)
+        self.work /= "java"
+        self.source = self.work / "unique-ids/Main.java"
+        self.source.write_text(NODE)
+
+    def from_the_verdict(self):
+        verdict = self.dlab("test unique-ids -t restart --seed 1 -j 1", status=1)
+        node, number = re.search(r'(n\d) returned "n\d-(\d+)" .* after a restart', verdict).groups()
+        before = snapshot(self.work)
+        with self.terminal(re.search(r"^ +debug +dlab (.*)$", verdict, re.M)[1]) as t:
+            t.expect(r"Main.onGenerate\(\), line=6 .*\n6 +count\+\+;")
+            self.ask(t, JDB, "p count", rf"count = {int(number) - 1}\n")
+            self.ask(t, JDB, "event", rf'Event \d+, {node} at .*"type":"generate"')
+            self.ask(t, JDB, "break Main.java:10", "Set breakpoint")
+            self.ask(t, JDB, "continue", r"Breakpoint hit.*\n10 +node.reply")
+            self.leave(t, JDB)
+            self.assertNotIn("diverges", t.text)
+        self.assertEqual(snapshot(self.work), before)
+        self.assertEqual(list(self.temporary.glob("dlab-*")), [])
+
+    def test_flat_workspace(self):
+        self.flat_workspace()
+        self.from_the_verdict()
+
+    def test_changed_code_and_an_editor(self):
+        self.flat_workspace()
+        events = self.record()
+        with self.terminal(f"debug --at {events[6]}") as t:
+            self.ask(t, JDB, "continue", "no more input for n1")
+            self.assertEqual(t.wait(), 0)
+        with self.terminal(f"debug --wait --at {events[6]}") as t:
+            address = t.expect(r"listens on (127.0.0.1:\d+)")[1]
+            with Terminal(["jdb", "-attach", address], self.work, self.env) as editor:
+                self.ask(editor, "> ", "stop at Main:6", "Set breakpoint")
+                self.ask(t, "press Enter", "", "\n")
+                editor.expect("Breakpoint hit")
+        self.edit("count++;", 'if (++count == 6) { node.log("stuck"); while (count > 0) { } }')
+        with self.terminal(f"debug --at {events[6]}") as t:
+            self.ask(t, JDB, "continue", r"\nstuck")
+            t.type("\x03")
+            t.expect(r"\[1\] Main.onGenerate")
+            self.leave(t, JDB)
+
+
+if __name__ == "__main__":
+    result = unittest.main(exit=False).result
+    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
+    print(f"{result.testsRun - failed - skipped} passed, {failed} failed, {skipped} skipped")
+    sys.exit(failed > 0)
