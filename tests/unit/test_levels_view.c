@@ -292,6 +292,18 @@ static void test_a_partition_separates_declared_rows(void **state)
 	run_free(r);
 }
 
+static void test_a_cut_separates_rows_although_a_third_node_reaches_both(void **state)
+{
+	struct run *r = run_new(3);
+	(void)state;
+	show(r, 0, "a", "'row':'a','empty':true");
+	show(r, 1, "b", "'row':'b','empty':true");
+	add(r, EVENT_FAULT, LANE_NONE, "cut n1 | n2");
+	open_run(r);
+	expect(r, 60, 20, true, "= x PARTITION =");
+	run_free(r);
+}
+
 static void test_pictures_share_the_height_by_need(void **state)
 {
 	struct run *r = run_new(1);
@@ -305,6 +317,8 @@ static void test_pictures_share_the_height_by_need(void **state)
 	expect(r, 80, 12, false, "client");
 	expect(r, 80, 30, true, "client > n1");
 	expect(r, 80, 3, true, "~ 1 more picture");
+	r->dash.narration.title = "a demo";
+	assert_null(strstr(screen(r, 80, 30, true), "client"));
 	run_free(r);
 }
 
@@ -331,6 +345,7 @@ int main(void)
 		cmocka_unit_test(test_rows_and_items_that_are_left_out_are_counted),
 		cmocka_unit_test(test_extreme_items_stay_inside_any_rectangle), cmocka_unit_test(test_the_line_of_nodes),
 		cmocka_unit_test(test_a_partition_separates_declared_rows),
+		cmocka_unit_test(test_a_cut_separates_rows_although_a_third_node_reaches_both),
 		cmocka_unit_test(test_the_sides_of_a_partition), cmocka_unit_test(test_pictures_share_the_height_by_need),
 		cmocka_unit_test(test_the_table_command),
 	};

@@ -89,12 +89,19 @@ static void draw_shelf(const struct picture_view *v, const struct levels_layout 
 		grid_mark_cut(g, right - 1, middle);
 }
 
+/* Two nodes can be cut from each other although a third reaches both. */
+static bool are_separated(const struct picture_view *v, int a, int b)
+{
+	return v->side[a] != v->side[b] ||
+		(moment_link(v->moment, FAULT_CUT, a, b) && moment_link(v->moment, FAULT_CUT, b, a));
+}
+
 /* The line between two rows. It shows a network partition between the nodes that declared them. */
 static void draw_rule(const struct picture_view *v, const struct drawing_item *above, const struct drawing_item *below,
 	struct rect r)
 {
 	struct grid *g = v->grid;
-	if (!above || !below || v->side[above->node] == v->side[below->node]) {
+	if (!above || !below || !are_separated(v, above->node, below->node)) {
 		grid_fill(g, r, LOOK_DIM, grid_glyph(g, GLYPH_LIGHT));
 		return;
 	}

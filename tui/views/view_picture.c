@@ -70,10 +70,10 @@ static void share_lines(const struct shares *s, int h, int lines[DRAWING_PICTURE
 }
 
 /* Requests get only lines that the pictures can well spare. The end of the run decides whether there are any, so that
- * the pictures stay in place. */
+ * the pictures stay in place. A demo has none: its caption reports the replies that matter. */
 static int request_lines(const struct cluster_state *s, int need, int h)
 {
-	if (s->board->asks == 0 && s->d->survey.boards.end.asks == 0)
+	if (s->d->narration.title || (s->board->asks == 0 && s->d->survey.boards.end.asks == 0))
 		return 0;
 	if (h >= TALL_H && need + REQUESTS_H <= h)
 		return REQUESTS_H;

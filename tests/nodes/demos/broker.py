@@ -37,11 +37,11 @@ class Drawn(broker.Broker):
     def ready(self, row, message):
         keys = {}
         if message["id"] in self.dead:
-            keys = dict(mark="focus", column=COLUMNS - 1, detail="poison message",
+            keys = dict(mark="focus", column=COLUMNS - 1, detail="poison message", colour="orange",
                         arrow=f"moved after {self.dead[message['id']]} failed deliveries")
         elif message["deliveries"]:
             keys = dict(mark="focus", detail="ready again")
-        return item(message["msg"], f"job: {message['msg']}", message["msg"], row=row, order=message["id"], **keys)
+        return item(message["msg"], f"{message['msg']} job", message["msg"], row=row, order=message["id"], **keys)
 
     def items(self):
         yield item("work", "work queue", empty=True, row="work", rank=0, size=COLUMNS)
@@ -50,7 +50,8 @@ class Drawn(broker.Broker):
         for name, subscription in self.subscriptions.items():
             yield from (self.ready(name, message) for message in subscription["queue"] if "consumer" not in message)
         for number, each in enumerate(self.deliveries, 1):
-            yield item(f"delivery{number}", f"{each['msg']} to {each['consumer']}", each["msg"],
+            yield item(f"delivery{number}", f"{each['consumer']}: {each['msg']} job", each["msg"],
+                       colour="green" if each["outcome"] == "acked" else None,
                        settled=each["outcome"] == "acked", row="deliveries", order=number,
                        detail=f"try {each['deliveries']}/{each['limit']}: {each['outcome']}",
                        mark={"no ack": "gone", "in flight": "focus"}.get(each["outcome"]))

@@ -3,7 +3,9 @@ from drawing import Picture, after_each_event, item, reference
 
 cache = reference("cache")
 PICTURE = "axis:the history of key 1"
-VISIBLE_MS = 600
+VISIBLE_MS = 700
+HOP_MS = 20  # a request's bar includes the round trip of its last message to the cache
+COLOURS = {10: "tan", 20: "orange", 30: "blue"}
 
 
 class History:
@@ -22,8 +24,8 @@ class History:
         self.items[at] = dict(keys, label=label, row=row, from_=self.node.now())
         return self.items[at]
 
-    def end(self, keys, **changes):
-        keys.update(changes, open=None, to=self.node.now())
+    def end(self, keys, after_ms=0, **changes):
+        keys.update(changes, open=None, to=self.node.now() + after_ms)
 
 
 def web_row(name):
@@ -47,25 +49,27 @@ class DrawnCache(cache.CacheServer):
     def grant_lease(self, msg, key):
         super().grant_lease(msg, key)
         self.end_bar(key)
-        self.bars[key] = self.add("lease", f"lease for {msg['src']}", open=True, tone=msg["src"])
+        self.bars[key] = self.add("lease", f"lease for {msg['src']}", open=True, colour="green",
+                                  sender=web_row(msg["src"]))
 
     def on_fill(self, msg):
         key, value = msg["body"]["key"], msg["body"]["value"]
         if self.holds_lease(key, msg["body"]["token"]):
             self.end_bar(key, label="lease")
-            self.bars[key] = self.add("value", f"cached {value}", open=True, tone=f"value {value}")
+            self.bars[key] = self.add("value", f"cached {value}", open=True, colour=COLOURS.get(value))
         else:
-            self.add("refused", f"stale {value} refused", mark="gone", sender=web_row(msg["src"]))
+            self.end_bar(key)
+            self.bars[key] = self.add("refused", f"stale {value} REFUSED", open=True, mark="gone",
+                                      sender=web_row(msg["src"]))
         super().on_fill(msg)
 
     def on_invalidate(self, msg):
         key = msg["body"]["key"]
-        if key in self.entries and not self.entries[key].is_filled:
-            self.bars[key].update(mark="gone", detail="cancelled")
-            self.add("cancel", "invalidate", sender=web_row(msg["src"]), tone=msg["src"])
-        elif key in self.entries:
-            self.add("delete", "invalidate", sender=web_row(msg["src"]), tone=msg["src"])
         self.end_bar(key)
+        if key in self.entries and not self.entries[key].is_filled:
+            self.bars[key] = self.add("cancel", "lease cancelled", open=True, mark="faint", sender=web_row(msg["src"]))
+        elif key in self.entries:
+            self.add("delete", "invalidate", sender=web_row(msg["src"]), colour="purple")
         super().on_invalidate(msg)
 
 
@@ -80,7 +84,7 @@ class DrawnWeb(cache.WebServer):
                                                 rank=int(node.node_id[1:]))
 
     def begin(self, request, kind, label):
-        self.bars[id(request)] = self.history.add(kind, label, self.row, open=True, tone=self.node.node_id)
+        self.bars[id(request)] = self.history.add(kind, label, self.row, open=True, colour="teal")
 
     def on_get(self, get):
         self.begin(get, "get", "get")
@@ -97,7 +101,8 @@ class DrawnWeb(cache.WebServer):
         super().on_looked_up(get, server, reply)
 
     def on_read(self, get, lease, reply):
-        self.history.end(self.bars[id(get)], label=f"get: read {reply.get('value')} from the store")
+        self.history.end(self.bars[id(get)], HOP_MS, label=f"get: read {reply.get('value')} from the store",
+                         colour=COLOURS.get(reply.get("value")))
         super().on_read(get, lease, reply)
 
     def on_put(self, put):
@@ -106,12 +111,12 @@ class DrawnWeb(cache.WebServer):
 
     def on_written(self, put, reply):
         """The store draws nothing, so its row shows the writes that it has acknowledged to this server."""
-        self.history.end(self.bars[id(put)])
+        self.history.end(self.bars[id(put)], HOP_MS, colour=COLOURS.get(put["body"]["value"]))
         if reply["type"] == "write_ok":
             if self.stored:
                 self.history.end(self.stored)
             label = f"value {put['body']['value']}"
-            self.stored = self.history.add("store", label, "store", open=True, tone=label)
+            self.stored = self.history.add("store", label, "store", open=True, colour=COLOURS.get(put["body"]["value"]))
         super().on_written(put, reply)
 
 

@@ -3,11 +3,12 @@ from drawing import Picture, after_each_event, item, reference
 
 clock_sync = reference("clock-sync")
 EPOCH_MS = 1767225600000  # true wall-clock time when a simulated run begins
+LATER_MS = 2000
 
 
-def interval_item(at, name, interval, row):
+def interval_item(at, interval, **keys):
     earliest, latest = interval
-    return item(at, f"{name}: {latest - earliest} ms", from_=earliest - EPOCH_MS, to=latest - EPOCH_MS, **row)
+    return item(at, f"width {latest - earliest} ms", from_=earliest - EPOCH_MS, to=latest - EPOCH_MS, **keys)
 
 
 class Drawn(clock_sync.ClockSync):
@@ -16,24 +17,34 @@ class Drawn(clock_sync.ClockSync):
     def __init__(self):
         super().__init__()
         self.sampled = None  # the interval when the current sample arrived
-        picture = Picture(self.node, "axis:intervals and wall clocks, minus true time")
+        self.sampled_ms = 0
+        self.later = None    # the interval LATER_MS after that
+        picture = Picture(self.node, "axis:clock intervals around true time")
         after_each_event(self.node, lambda: picture.draw(self.items()))
 
     def add_sample(self, sample):
         super().add_sample(sample)
         if self.sample is sample:
-            self.sampled = self.interval()
+            self.sampled, self.sampled_ms, self.later = self.interval(), self.node.now(), None
 
     def items(self):
         me, wall = self.node.node_id, self.node.wall()
         if self.is_server():
-            yield item(me, f"true time: the clock of {me}", from_=0, unit="ms", min=-400, max=600)
+            yield item(me, f"true time: the clock of {me}", from_=0, unit="ms", min=-200, max=300)
             return
-        row = {"row": me, "rank": int(me[1:]), "tone": me, "relative": True}
-        yield item(f"{me}.wall", "wall clock", from_=wall - EPOCH_MS, **row)
+        rank, keys = 3 * int(me[1:]), {"tone": me, "relative": True}
+        if self.sampled and not self.later and self.node.now() - self.sampled_ms >= LATER_MS:
+            self.later = self.interval()
         if self.sampled:
-            yield interval_item(me, "interval", self.interval(), row)
-            yield interval_item(f"{me}.sample", "last sync", self.sampled, dict(row, tone="sample"))
+            yield interval_item(f"{me}.sample", self.sampled, row=f"{me} at sync", rank=rank, **keys)
+        if self.later:
+            yield interval_item(f"{me}.later", self.later, row=f"{me} after {LATER_MS // 1000} s", rank=rank + 1,
+                                **keys)
+        else:
+            yield item(f"{me}.wall", "wall clock", from_=wall - EPOCH_MS, row=f"{me} now", rank=rank + 2, min=-400,
+                       max=600, **keys)
+        if self.sampled:
+            yield interval_item(me, self.interval(), row=f"{me} now", rank=rank + 2, **keys)
 
 
 Drawn().node.run()

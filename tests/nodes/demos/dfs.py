@@ -37,14 +37,9 @@ class DrawnMetadataServer(dfs.MetadataServer):
 class DrawnDataNode(dfs.DataNode):
     def __init__(self, node):
         super().__init__(node)
-        self.written_by = {}   # by version
         self.copied_from = {}  # by version
         picture = Picture(node, PICTURE)
         after_each_event(node, lambda: picture.draw(self.items()))
-
-    def on_write(self, msg):
-        self.written_by[dfs.version_in(msg["body"])] = msg["src"] if msg["src"] in self.node.node_ids else "client"
-        super().on_write(msg)
 
     def gather(self, version, fragments, nodes, done):
         others = [name for name in nodes if name != self.node.node_id]
@@ -56,10 +51,9 @@ class DrawnDataNode(dfs.DataNode):
         me = self.node.node_id
         yield item(me, empty=True, row="disks", box=me, order=self.node.node_ids.index(me))
         for version in sorted(self.replicas):
-            source, writer = self.copied_from.get(version), self.written_by.get(version)
+            source = self.copied_from.get(version)
             yield item(f"{me}/v{version[1]}", f"v{version[1]}", version[1], row="disks", box=me,
-                       mark="focus" if source else None, arrow=source and f"re-replicated from {source}",
-                       detail="new copy" if source else writer and f"via {writer}")
+                       mark="focus" if source else None, detail=f"new: from {source}" if source else "replica")
 
 
 dfs.main(DrawnMetadataServer, DrawnDataNode)

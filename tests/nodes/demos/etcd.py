@@ -41,7 +41,7 @@ class DrawnWorker(etcd.Worker):
             if role == "leader":
                 yield item(f"{me}-leads", f"leader, token {token}", tone=me, **span)
             elif self.renewed_at is not None and start > self.renewed_at:
-                yield item(f"{me}-{start}", role, mark="faint", **span)
+                yield item(f"{me}-{start}", "stepped down" if role == "no lease" else role, mark="faint", **span)
 
     def lease_items(self):
         if self.renewed_at is None or self.node.node_id != self.node.node_ids[0]:
@@ -51,12 +51,12 @@ class DrawnWorker(etcd.Worker):
         yield item("keep-alives", empty=True, **row)
         for sent, acknowledged in self.keep_alives.items():
             if acknowledged:
-                label = "last ack" if sent == self.renewed_at else ""
+                label = "ack" if sent == self.renewed_at else ""
                 yield item(f"keep-alive-{sent}", label, tone=me, from_=sent, **row)
             elif self.node.now() > sent:
                 yield item(f"keep-alive-{sent}", "", mark="gone", from_=sent, **row)
-        yield item("lease", f"lease of {me}: {etcd.TTL_S} s", tone="lease", row="lease", rank=1, from_=self.renewed_at,
-                   to=expiry)
+        yield item("lease", f"lease of {me}: last ack + {etcd.TTL_S} s", tone="lease", row="lease", rank=1,
+                   from_=self.periods[0][0], to=expiry)
         if not self.leads():
             yield item("deadline", f"{me} steps down before its lease expires", from_=expiry - etcd.MARGIN_MS)
 

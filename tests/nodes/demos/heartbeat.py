@@ -45,8 +45,9 @@ class Drawn(heartbeat.Detector):
             yield item(f"{name}.suspected", "suspected", from_=end, open=True, mark="gone", **row)
         for i, (peer, heard, began, ended) in enumerate(self.mistakes):
             if peer == name:
-                yield item(f"{name}.expired{i}", began - heard, from_=heard, to=began, tone=name, **row)
-                yield item(f"{name}.mistake{i}", "false suspicion", from_=began, to=ended, mark="gone", **row)
+                yield item(f"{name}.expired{i}", f"{began - heard} ms", from_=heard, to=began, tone=name, **row)
+                yield item(f"{name}.mistake{i}", "false suspicion", from_=began, to=ended, mark="gone",
+                           detail="delayed", **row)
 
     def items(self):
         me = self.node.node_id

@@ -16,7 +16,7 @@ class DrawnBroker(kafka.Broker):
     def draw(self) -> None:
         self.logs.draw(self.log_items())
         if self.leading:
-            label = f"high watermark (ISR {' '.join(self.metadata['isr'])})"
+            label = f"high watermark (in sync: {' '.join(self.metadata['isr'])})"
             self.watermark.draw([item("watermark", label, from_=self.high_watermark, mark="focus")])
         else:
             self.watermark.shown = {}  # the line now belongs to the new leader
@@ -27,7 +27,7 @@ class DrawnBroker(kafka.Broker):
         for offset, entry in enumerate(self.log.entries):
             committed = offset < self.high_watermark
             yield item(f"{self.me}/{offset}", entry["request"].get("msg", "-"), tone=entry["epoch"], settled=committed,
-                       row=self.me, from_=offset, to=offset + 1, durable=True, mark=None if committed else "faint",
+                       row=self.me, from_=offset, to=offset + 1, durable=True, colour=None if committed else "tan",
                        detail=f"epoch {entry['epoch']}, {'readable' if committed else 'hidden'}")
 
 

@@ -3,7 +3,7 @@ from drawing import Picture, after_each_event, item, reference
 
 lock = reference("lock")
 PICTURE = "axis:who believes that it holds the lock"
-STORE = "store"
+STORE = "store n1"
 SHORTEST_MS = 100  # of a bar that has ended
 
 
@@ -27,10 +27,9 @@ class DrawnServer(lock.Server):
 
     def is_stale(self, name, token):
         stale, owner = super().is_stale(name, token), self.owners.get(token)
-        label = f"write {token}: {'rejected' if stale else 'ok'}"
+        label = f"rejected: token {token} < {self.fences[name]}" if stale else f"write {token}: ok"
         self.items.append(item(f"{'rejected' if stale else 'write'}{token}", label, row=STORE, from_=self.node.now(),
-                               sender=owner, tone=owner, mark="gone" if stale else None,
-                               detail=f"token {token} < {self.fences[name]}" if stale else None))
+                               sender=owner, tone=owner, mark="gone" if stale else None))
         return stale
 
 
@@ -55,8 +54,8 @@ class DrawnClient(lock.Client):
     def current_belief(self):
         for token in self.tokens.values():
             if token not in self.first:
-                return f"waits with token {token}", "faint"
-            return (f"holds token {token}", None) if self.has_lease() else None
+                return "waits for the lock", "faint"
+            return (f"token {token}", None) if self.has_lease() else None
         return None
 
     def draw(self):

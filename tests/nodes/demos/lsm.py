@@ -28,7 +28,7 @@ class Drawn(lsm.Server):
     def entry(self, level, key, value, **keys):
         keys.update(row=level, column=key - 1, order=key)
         if value is None:
-            return item(f"{level}/{key}", "TOMBSTONE", mark="gone", **dict(keys, detail=f"key {key} is deleted"))
+            return item(f"{level}/{key}", "TOMBSTONE", **dict(keys, mark="gone", detail=f"key {key} is deleted"))
         return item(f"{level}/{key}", f"{key} = {value}", tone=key, **keys)
 
     def items(self):
@@ -45,8 +45,8 @@ class Drawn(lsm.Server):
                 arrow = "hides" if key in deleted else None
                 if self.last_read == (table, key):
                     arrow = f"get({key}) stops here" + (": not found" if value is None else "")
-                yield self.entry(level, key, value, durable=True, arrow=arrow,
-                                 detail="still on disk" if key in deleted else None)
+                hidden = {"mark": "faint", "detail": "hidden, still on disk"} if key in deleted else {}
+                yield self.entry(level, key, value, durable=True, arrow=arrow, **hidden)
             deleted |= {key for key, value in entries.items() if value is None}
 
 

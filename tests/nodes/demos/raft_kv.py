@@ -1,70 +1,40 @@
-"""The node of the stale-read-right demo: the reference solution, which also draws its map and its clients' requests."""
+"""The node of the stale-read-right demo: the reference solution, which also draws the requests in its log."""
 from collections.abc import Iterator
-from dataclasses import dataclass
-from typing import Any, Optional
 
 from drawing import Item, Picture, after_each_event, item, reference
 
 raft_kv = reference("raft-kv")
-
-VISIBLE_MS = 300
-
-
-@dataclass
-class Operation:
-    request: dict[str, Any]
-    start_ms: int
-    end_ms: Optional[int] = None
-    reply: Optional[dict[str, Any]] = None
-
-    def item(self, at: str, row: str) -> Item:
-        body = self.request["body"]
-        keys = {"row": row, "from_": self.start_ms, "to": self.end_ms, "unit": "ms", "last": VISIBLE_MS,
-                "max": self.start_ms + VISIBLE_MS // 3}
-        asked = f"{body['type']} {body.get('key')}"
-        if self.reply is None:
-            return item(at, f"{asked}: no reply", open=True, mark="focus", **keys)
-        if self.reply["type"] == "error":
-            return item(at, f"{asked}: error", mark="gone", **keys)
-        if body["type"] == "read":
-            return item(at, f"{asked} returns {self.reply['value']}", tone=self.reply["value"], mark="focus", **keys)
-        value = body.get("value", body.get("to"))
-        return item(at, f"{asked} = {value}", tone=value, settled=True, **keys)
+COLUMNS = 3
 
 
 class DrawnRaftKv(raft_kv.RaftKv):
     def __init__(self, node):
         super().__init__(node)
-        self.operations: list[Operation] = []
-        self.send_reply, node.reply = node.reply, self.record_reply
-        replicas, requests = Picture(node, "levels:replicas"), Picture(node, "axis:client requests")
-        after_each_event(node, lambda: (replicas.draw(self.replica_items()), requests.draw(self.request_items())))
+        picture = Picture(node, "levels:the log of each replica")
+        after_each_event(node, lambda: picture.draw(self.items()))
 
-    def on_request(self, msg):
-        if raft_kv.good_request(msg["body"]):
-            self.operations.append(Operation(msg, self.node.now()))
-        super().on_request(msg)
-
-    def record_reply(self, msg, body):
-        for operation in self.operations:
-            if operation.request is msg:
-                operation.reply, operation.end_ms = body, self.node.now()
-        self.send_reply(msg, body)
-
-    def replica_items(self) -> Iterator[Item]:
+    def entry_items(self, index: int, op: dict) -> Iterator[Item]:
         me = self.node.node_id
-        values = ", ".join(f"{key} = {value}" for key, value in self.store.map.items())
-        yield item(me, f"{me}: {values or 'empty'}", tone=next(iter(self.store.map.values()), None),
-                   detail=f"{self.role}, term {self.term}", order=self.node.node_ids.index(me))
+        label = f"{op['type']} {op['key']}" + (f" = {op['value']}" if "value" in op else "")
+        keys = {"row": me, "order": index, "size": 1}
+        if index <= self.commit:
+            yield item(f"{me}/{index}", label, op.get("value", "read"), detail="committed", **keys)
+        elif index in self.waiting:
+            acks = 1 + sum(match >= index for match in self.match.values())
+            yield item(f"{me}/{index}", label, mark="focus", detail="waits, no reply", **keys)
+            yield item(f"{me}/acks", f"{acks} of {len(self.members())} have it", mark="gone", detail="no majority",
+                       **dict(keys, order=index + 0.5))
+        else:
+            yield item(f"{me}/{index}", label, mark="faint", detail="uncommitted", **keys)
 
-    def request_items(self) -> Iterator[Item]:
+    def items(self) -> Iterator[Item]:
         me = self.node.node_id
-        for number, operation in enumerate(self.operations, 1):
-            yield operation.item(f"{me}/{number}", f"at {me}")
-            if operation.reply and operation.reply["type"] == "write_ok":
-                yield item(f"{me}/{number}/end", "the write has completed", from_=operation.end_ms,
-                           tone=operation.request["body"]["value"])
+        state = [f"term {self.term}", *(f"{key} = {value}" for key, value in self.store.map.items())]
+        yield item(me, f"{me} {self.role}", row=me, empty=True, rank=self.node.node_ids.index(me), size=COLUMNS,
+                   detail=", ".join(state))
+        for index, entry in enumerate(self.log, 1):
+            if entry["op"]:
+                yield from self.entry_items(index, entry["op"])
 
 
-if __name__ == "__main__":
-    raft_kv.main(DrawnRaftKv)
+raft_kv.main(DrawnRaftKv)

@@ -1,9 +1,8 @@
-"""The nodes of the control-loop demo: n1 draws the desired and the actual state, and n2 its cache and its last pass."""
+"""The nodes of the control-loop demo: n1 draws the spec and the pods, and n2 the loop of its last pass."""
 from drawing import Picture, after_each_event, item, reference
 
 reconcile = reference("reconcile")
-PICTURE = "levels:control loop"
-COLUMNS = 3
+PICTURE = "graph:control loop"
 
 
 def pods_in(objects):
@@ -18,6 +17,11 @@ def pods(count):
     return f"{count} pod" + "s" * (count != 1)
 
 
+def place(number):
+    """The pods are side by side below the controller's steps, and joined, so that they close its loop."""
+    return {"layer": number - 1, "row": 2, "links": [f"pod{number - 1}", f"missing{number - 1}"]}
+
+
 class DrawnApiServer(reconcile.ApiServer):
     def __init__(self, node):
         super().__init__(node)
@@ -26,16 +30,14 @@ class DrawnApiServer(reconcile.ApiServer):
 
     def items(self):
         wanted, actual = replicas_in(self.objects), pods_in(self.objects)
-        yield item("desired", "desired state", empty=True, row="desired", rank=0, size=COLUMNS, detail="spec on n1")
-        yield item("actual", "actual state", empty=True, row="actual", rank=1, size=COLUMNS, detail="pods on n1")
         if wanted:
-            yield item("spec", f"replicas: {wanted}", "spec", row="desired", size=wanted)
+            yield item("spec", f"replicas: {wanted}", layer=1, row=0, colour="purple", detail="desired state")
         for number, pod in enumerate(actual, 1):
             orphan = pod["spec"]["owner"] not in self.objects
-            yield item(f"pod{number}", f"pod {number}", "pod", row="actual", order=number,
-                       detail="no owner" if orphan else None)
+            yield item(f"pod{number}", f"pod {number}", colour="green",
+                       detail="no owner" if orphan else "actual state", **place(number))
         for number in range(len(actual) + 1, wanted + 1):
-            yield item(f"missing{number}", "MISSING", row="actual", order=number, mark="gone")
+            yield item(f"missing{number}", "MISSING", mark="gone", detail=f"pod {number}", **place(number))
 
 
 class DrawnController(reconcile.Controller):
@@ -49,10 +51,10 @@ class DrawnController(reconcile.Controller):
 
     def replace_cache(self, objects):
         super().replace_cache(objects)
-        self.source = "list all objects"
+        self.source = "list"
 
     def on_watched(self, reply):
-        self.source = "watch for changes"
+        self.source = "watch"
         super().on_watched(reply)
 
     def reconcile(self):
@@ -64,19 +66,20 @@ class DrawnController(reconcile.Controller):
         super().write(body)
 
     def items(self):
-        yield item("cache", "n2's cache", empty=True, row="cache", rank=2, size=COLUMNS)
-        yield item("loop", "controller n2", empty=True, row="loop", rank=3, size=COLUMNS)
-        for number, _ in enumerate(pods_in(self.cache), 1):
-            yield item(f"cached{number}", f"pod {number}", "pod", row="cache", order=number)
         if not self.seen:
             return
+        cached = len(pods_in(self.cache))
         action = ", ".join(f"{kind} {pods(self.writes.count(kind))}" for kind in dict.fromkeys(self.writes))
         if action and not self.writes_in_flight:
             action = "wait for the cache"
-        yield item("observe", "1. observe", "loop", row="loop", order=1, detail=self.source)
-        yield item("compare", "2. compare", "loop", row="loop", order=2, detail="wants %d, has %d" % self.seen)
-        yield item("act", "3. act", "act" if action else "loop", row="loop", order=3, detail=action or "nothing to do",
-                   mark="focus" if action else None)
+        yield item("observe", "1. observe", layer=0, row=1, colour="blue", from_="pod1", to="compare",
+                   detail=f"{self.source}: {pods(cached)}")
+        yield item("compare", "2. compare", layer=1, row=1, colour="blue", from_="spec", to="act",
+                   detail="wants %d, has %d" % self.seen)
+        arrow = "focus" if self.writes_in_flight else "faint"
+        yield item("act", "3. act", layer=2, row=1, colour="orange" if action else "blue",
+                   detail=action or "nothing to do", mark="focus" if action else None,
+                   to=[{"at": at, "mark": arrow} for at in ("pod3", "missing3")])
 
 
 reconcile.main(DrawnController, DrawnApiServer)

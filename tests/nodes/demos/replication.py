@@ -21,7 +21,7 @@ class DrawnReplica(replication.Replica):
 
     def read_reply(self, msg, position):
         reply = super().read_reply(msg, position)
-        self.latest = (position, f"a read got {reply['value']}")
+        self.latest = (position, f"a client read {reply['value']}")
         return reply
 
     def replace_log(self, entries):
@@ -30,7 +30,7 @@ class DrawnReplica(replication.Replica):
         super().replace_log(entries)
 
     def entry_item(self, at: str, row: str, position: int, entry: list[int], **keys) -> Item:
-        return item(at, "key {} = {}".format(*entry), row=row, order=position, **keys)
+        return item(at, "#{}: key {} = {}".format(position, *entry), row=row, order=position, **keys)
 
     def own_log(self, me: str) -> Iterator[Item]:
         for position, entry in enumerate(self.log, 1):

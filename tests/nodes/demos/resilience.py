@@ -6,7 +6,7 @@ resilience = reference("resilience")
 TONES = {"closed": 1, "open": 2, "half-open": 3}  # as in the reference's table
 DETAILS = {"closed": "calls pass", "open": "calls fail fast"}
 CALLS, BREAKER, ATTEMPTS = ({"row": row, "rank": rank, "now": True, "min": 0, "max": 3000}
-                            for rank, row in enumerate(("client calls", "breaker", "sent to n2")))
+                            for rank, row in enumerate(("client calls", "n1's breaker", "attempts at n2")))
 
 
 class DrawnGateway(resilience.Gateway):
@@ -42,8 +42,8 @@ class DrawnGateway(resilience.Gateway):
         super().finish(call, error)
         at, began, now = f"call-{call.msg['body']['id']}", self.began[call][0], self.node.now()
         if call.attempts:
-            self.put(at, "error" if error else "ok", detail=f"{now - began} ms" if error else None, from_=began, to=now,
-                     **self.outcome(not error), **CALLS)
+            self.put(at, "error" if error else "ok", detail=f"{call.attempts} attempts" if error else None, from_=began,
+                     to=now, **self.outcome(not error), **CALLS)
         else:
             self.put(at, "", from_=now, mark="gone", **CALLS)
 

@@ -2,6 +2,7 @@
 from drawing import Picture, after_each_event, item, reference
 
 scheduler = reference("scheduler")
+COLOURS = {"dev": "blue", "prod": "green"}
 
 
 def tasks(count, queue):
@@ -11,40 +12,52 @@ def tasks(count, queue):
 class Drawn(scheduler.Scheduler):
     def __init__(self):
         super().__init__()
-        self.killed = {}       # by machine: the jobs of the tasks that its last heartbeat killed
-        self.beneficiary = {}  # by machine: the job for which they were killed
+        self.before = None  # the last heartbeat's machine if it killed tasks: its name, its tasks, and the victims
         picture = Picture(self.node, "levels:tasks on each machine; width is memory")
         after_each_event(self.node, lambda: picture.draw([*self.running(), *self.preempted(), *self.waiting()]))
 
     def preempt(self, machine):
-        job = self.next_job(machine)
-        kill = self.killed[machine["name"]] = super().preempt(machine)
-        self.beneficiary[machine["name"]] = job if kill else None
+        had = self.placed()[machine["name"]]
+        kill = super().preempt(machine)
+        self.before = (machine["name"], had, kill) if kill else None
         return kill
 
-    def running(self):
-        """A queue's memory is interchangeable. Its guarantee is drawn on the last machines."""
-        used = dict.fromkeys(self.queues, 0)
-        for rank, (name, machine) in reversed(list(enumerate(self.machines.items()))):
-            yield item(name, f"machine {name}", empty=True, row=name, rank=rank, size=machine["memory"],
-                       detail=f"{machine['memory']} GB")
-            for order, job in enumerate(self.jobs.values()):
-                queue, count = job["queue"], self.tasks_on(machine)[job["name"]]
-                for task in range(1, count + 1):
+    def placed(self):
+        """By machine: each task's job, number and share. A queue's memory is interchangeable, so its guarantee is drawn
+        on the last machines."""
+        used, placed = dict.fromkeys(self.queues, 0), {name: [] for name in self.machines}
+        for name, machine in reversed(self.machines.items()):
+            for job in self.jobs.values():
+                queue = job["queue"]
+                for task in range(1, self.tasks_on(machine)[job["name"]] + 1):
                     used[queue] += job["memory"]
                     share = "guaranteed" if used[queue] <= self.queues[queue]["guarantee"] else "borrowed"
-                    new = task == count and job is self.beneficiary.get(name)
-                    yield item(f"{name}/{job['name']}{task}", f"{queue} task", queue, row=name, order=order,
-                               size=job["memory"], detail=share, mark="focus" if new else None)
+                    placed[name].append((job, task, share))
+        return placed
+
+    def task_item(self, row, order, job, task, share, **keys):
+        colour = "orange" if share == "borrowed" else COLOURS.get(job["queue"])
+        return item(f"{row}/{job['name']}{task}", f"{job['queue']} task", row=row, order=order, size=job["memory"],
+                    colour=colour, **{"detail": share, **keys})
+
+    def running(self):
+        for rank, (name, placed) in enumerate(self.placed().items()):
+            memory = self.machines[name]["memory"]
+            yield item(name, f"machine {name}", empty=True, row=name, rank=rank, size=memory, detail=f"{memory} GB")
+            for order, task in enumerate(placed, 1):
+                new = self.before and self.before[0] == name and order == len(placed)
+                keys = {"mark": "focus", "arrow": "preempted to make room"} if new else {}
+                yield self.task_item(name, order, *task, **keys)
 
     def preempted(self):
-        yield item("preempted", empty=True, row="preempted", rank=len(self.machines))
-        for name, kill in self.killed.items():
-            for victim in dict.fromkeys(kill):
-                job, count = self.jobs[victim], kill.count(victim)
-                yield item(f"killed/{name}", tasks(count, job["queue"]), row="preempted", mark="gone",
-                           size=count * job["memory"], detail=f"on {name}",
-                           arrow=f"killed for {self.beneficiary[name]['queue']}'s share")
+        if not self.before:
+            return
+        name, had, kill = self.before
+        yield item("before", f"{name} before", empty=True, row="before", rank=list(self.machines).index(name) - 0.5)
+        for order, (job, task, share) in enumerate(had, 1):
+            killed = sum(other is job for other, _, _ in had) - task < kill.count(job["name"])
+            keys = {"mark": "gone", "detail": "KILLED"} if killed else {}
+            yield self.task_item("before", order, job, task, share, **keys)
 
     def waiting(self):
         yield item("pending", empty=True, row="pending", rank=len(self.machines) + 1)
@@ -52,7 +65,8 @@ class Drawn(scheduler.Scheduler):
             queue = self.queues[job["queue"]]
             if self.pending(job):
                 yield item(f"pending/{name}", tasks(self.pending(job), job["queue"]), row="pending", size=2,
-                           mark="faint", detail=f"has {self.queue_usage(queue)} GB, guarantee {queue['guarantee']} GB")
+                           mark="faint",
+                           detail=f"{job['queue']} uses {self.queue_usage(queue)} GB, guarantee {queue['guarantee']}")
 
 
 scheduler.main(Drawn)

@@ -6,6 +6,7 @@ from drawing import Item, Picture, after_each_event, item, reference
 
 shard_kv = reference("shard-kv")
 
+COLOURS = {1: "blue", 2: "purple"}
 WORDS = {"serving": "serving", "frozen": "FROZEN"}
 
 
@@ -38,7 +39,7 @@ class DrawnShardKv(shard_kv.ShardKv):
         config = self.store.configs[-1]
         yield self.heading("controller", config)
         for owner, shards in groupby(range(shard_kv.SHARDS), config["shards"].__getitem__):
-            yield self.block("controller", list(shards), tone=f"g{owner}", detail=f"assigned to group {owner}")
+            yield self.block("controller", list(shards), colour=COLOURS.get(owner), detail=f"assigned to group {owner}")
 
     def group_items(self) -> Iterator[Item]:
         row = f"group {self.group}"
@@ -46,11 +47,11 @@ class DrawnShardKv(shard_kv.ShardKv):
         for state, adjacent in groupby(range(shard_kv.SHARDS), self.store.state):
             shards = list(adjacent)
             if state == "arriving":
-                yield self.block(row, shards, mark="faint", detail="awaited, not served")
+                yield self.block(row, shards, mark="faint", detail="awaited, not served", arrow="transfer waits")
             elif state != "absent":
                 data = [f"key {key} = {value}" for shard in shards for key, value in self.store.data[shard].map.items()]
                 frozen = state == "frozen"
-                yield self.block(row, shards, tone="frozen" if frozen else f"g{self.group}",
+                yield self.block(row, shards, colour="orange" if frozen else COLOURS.get(self.group),
                                  mark="focus" if frozen else None, detail=", ".join([WORDS[state], *data]))
 
 

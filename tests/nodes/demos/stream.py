@@ -26,7 +26,7 @@ class DrawnSource(stream.Source):
         if me == stream.OPERATOR:
             return
         row = {"row": f"source {me}", "rank": int(me[1:]), "tone": me}
-        events = [item(f"{me}.{i}", f"+{event['value']}", from_=event["time"], **row)
+        events = [item(f"{me}.{i}", f"value {event['value']}", from_=event["time"], **row)
                   for i, event in enumerate(self.events)]
         progress = item(me, f"watermark {self.watermark}", from_=0, to=self.watermark or None, **row)
         self.picture.draw([progress, *events])
@@ -50,7 +50,7 @@ class DrawnOperator(stream.Operator):
     def held_records(self):
         for source, messages in self.held.items():
             for i, record in enumerate(msg["body"] for msg in messages if msg["body"]["type"] == "record"):
-                yield item(f"held{i}", f"+{record['value']} behind the barrier of {source}", row="n1 holds back",
+                yield item(f"held{i}", f"value {record['value']} behind the barrier of {source}", row="n1 holds back",
                            rank=50, from_=record["time"], mark="focus", tone=source)
 
     def draw(self):

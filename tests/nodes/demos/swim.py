@@ -35,8 +35,8 @@ class DrawnSwim(swim.Swim):
 
     def object(self, what):
         refutation = super().object(what)
-        self.draw("refutes", f"refutes: alive, incarnation {refutation[0]}", from_=self.node.now(), mark="focus",
-                  colour="green")
+        self.draw("refutes", f"{self.me} refutes", from_=self.node.now(), colour="green",
+                  detail=f"incarnation {refutation[0]}")
         return refutation
 
     def know(self, name, what):

@@ -24,8 +24,8 @@ class Drawn(tracing.Service):
         attempt = 1 + sum(keys["at"].startswith(name) for keys in spans.values())
         what = job if kind == "server" else "call" if attempt == 1 else "retry"
         spans[span.context.span_id] = dict(
-            at=f"{name}{attempt}", label=f"{what}: span {span.context.span_id[:DIGITS]}", row=f"{me} {kind}",
-            detail=f"trace {parent.trace_id[:DIGITS]}, parent {parent.span_id[:DIGITS] or 'none'}", tone=me,
+            at=f"{name}{attempt}", label=f"{what}, trace {parent.trace_id[:DIGITS]}", row=f"{me} {kind}",
+            detail=f"span {span.context.span_id[:DIGITS]}, parent {parent.span_id[:DIGITS] or 'none'}", tone=me,
             sender=f"{self.caller} client" if kind == "server" else f"{me} server", from_=span.start_ms, open=True,
             now=True)
         return span
@@ -40,7 +40,7 @@ class Drawn(tracing.Service):
     def on_outcome(self, job, call, number, span, reply):
         if reply["body"]["type"] == "error":
             keys = self.keys_of(span)
-            keys.update(label=keys["label"] + ", timeout", mark="gone")
+            keys.update(label=keys["label"] + ": timeout", mark="gone")
         super().on_outcome(job, call, number, span, reply)
 
     def draw(self):

@@ -1,0 +1,53 @@
+"""The node of the zab-truncate demo: the reference solution, which also draws its history, and what it truncated."""
+from collections.abc import Iterator
+
+from drawing import Item, Picture, after_each_event, item, reference
+
+zab = reference("zab")
+COLUMNS = 2
+
+
+class RememberingHistory(zab.History):
+    before = None  # the last truncation: the epoch and the transactions before it, and the last zxid that it kept
+
+    def adopt(self, epoch, after, txns):
+        if after < self.last():
+            self.before = (self.current_epoch, list(self.txns), after)
+        super().adopt(epoch, after, txns)
+
+
+class DrawnVoter(zab.Voter):
+    def __init__(self, node, *parts):
+        super().__init__(node, *parts)
+        self.rank = node.node_ids.index(node.node_id)
+        picture = Picture(node, "levels:histories; a zxid is epoch:counter")
+        after_each_event(node, lambda: picture.draw([*self.history_items(), *self.truncated_items()]))
+
+    def txn_item(self, row: str, txn: zab.Json, state: str, **keys) -> Item:
+        zxid, change = zab.label(txn["zxid"]), txn["value"]
+        return item(f"{row}/{zxid}", f"{change.get('key')} = {change.get('value')}", txn["zxid"] // zab.EPOCH, row=row,
+                    order=txn["zxid"], size=1, detail=f"zxid {zxid}, {state}", **keys)
+
+    def history_items(self) -> Iterator[Item]:
+        me, before = self.node.node_id, self.history.before
+        role = "leader" if self.leadership else "follower" if self.leader else "looking"
+        yield item(me, f"{me} {role}", row=me, empty=True, rank=self.rank, size=COLUMNS,
+                   detail=f"epoch {self.history.current_epoch}")
+        for i, txn in enumerate(self.history.txns):
+            replaces = before and i == self.history.length_through(before[2])
+            yield self.txn_item(me, txn, "committed" if i < self.delivered else "only proposed",
+                                mark="focus" if replaces else None if i < self.delivered else "faint",
+                                arrow=f"replaced from leader {self.leader}" if replaces else None)
+
+    def truncated_items(self) -> Iterator[Item]:
+        if not self.history.before:
+            return
+        (epoch, txns, after), row = self.history.before, f"{self.node.node_id}-before"
+        yield item(row, f"{self.node.node_id} before sync", row=row, empty=True, rank=self.rank - 0.5,
+                   detail=f"epoch {epoch}")
+        for txn in txns:
+            kept = txn["zxid"] <= after
+            yield self.txn_item(row, txn, "committed" if kept else "TRUNCATED", mark=None if kept else "gone")
+
+
+zab.main(history=RememberingHistory, voter=DrawnVoter)
