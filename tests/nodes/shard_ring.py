@@ -8,8 +8,12 @@ from shard import Shard, main, number_of  # noqa: E402
 VIRTUAL_NODES = 2
 
 
+def degrees(name):
+    return "%.1f" % (360 * number_of(name) / 2 ** 64)
+
+
 class VisibleRing(Shard):
-    on_screen = frozenset()
+    on_screen = vacated = frozenset()
 
     def points(self, name):
         return super().points(name)[:VIRTUAL_NODES]
@@ -27,9 +31,16 @@ class VisibleRing(Shard):
         me = self.node.node_id
         names = set(self.table) | set(self.points(me) if me in self.map["now"]["nodes"] else ())
         removed = [(name,) for name in sorted(self.on_screen - names)]
-        added = [(name, "%.1f" % (360 * number_of(name) / 2 ** 64), me) for name in sorted(names - self.on_screen)]
+        added = [(name, degrees(name), me) for name in sorted(names - self.on_screen)]
         self.node.show_all("ring", removed + added)
         self.on_screen = names
+        self.show_vacated([name for name, in removed if name in self.points(me)], names)
+
+    def show_vacated(self, left, occupied):
+        me = self.node.node_id
+        self.node.show_all("vacated", [(name, degrees(name), me) for name in left])
+        self.node.show_all("vacated", [(name,) for name in sorted(self.vacated & occupied)])
+        self.vacated = (self.vacated | set(left)) - occupied
 
 
 main(VisibleRing)

@@ -564,10 +564,12 @@ static void test_ring(void **state)
 		"\"cells\":[{\"at\":\"n1/0\",\"text\":90},{\"at\":\"fig\",\"text\":300}]}", 0);
 	add(r, EVENT_SHOW, 1, "{\"what\":\"ring\","
 		"\"cells\":[{\"at\":\"n2\",\"text\":180},{\"at\":\"bad\",\"text\":\"nan\"}]}", 0);
+	add(r, EVENT_SHOW, 1, "{\"what\":\"vacated\",\"at\":\"n2/1\",\"text\":310}", 0);
 	open_run(r);
+	expect(r, true, "n2 left");
 	expect(r, true, "n1 75 % 1 key");
 	expect(r, true, "n2 25 % 0 keys");
-	expect(r, true, "fig>n1");
+	expect(r, true, "fig: n1");
 	expect(r, true, "~ hidden: graph (press 8)");
 	action_key(&r->dash, '8');
 	expect(r, true, "~ hidden: ring (press 8)");

@@ -77,16 +77,21 @@ static int direction(const struct canvas *c, const struct excerpt_entry *m)
 	return c->d->column[m->dst] > c->d->column[m->src] ? 1 : -1;
 }
 
+static int message_look(const struct excerpt_entry *m)
+{
+	return m->fate == MESSAGE_LOST ? LOOK_RED | LOOK_STRONG : network_message_look(m);
+}
+
 /* The label, centred on the columns from `a` to `b`, in either order. */
 static void draw_label(const struct canvas *c, const struct excerpt_entry *m, int a, int b, int y)
 {
 	network_draw_label(c->g, (struct rect){ a < b ? a : b, y, abs(b - a) + 1, 1 },
-		network_message_look(m) | LOOK_REVERSE, m->altered ? "! " : "", m->label, "");
+		message_look(m) | LOOK_REVERSE, m->altered ? "! " : "", m->label, "");
 }
 
 static void draw_shaft(const struct canvas *c, const struct excerpt_entry *m, int a, int b, int y)
 {
-	grid_fill(c->g, (struct rect){ a < b ? a : b, y, abs(b - a) + 1, 1 }, network_message_look(m),
+	grid_fill(c->g, (struct rect){ a < b ? a : b, y, abs(b - a) + 1, 1 }, message_look(m),
 		m->fate == MESSAGE_FLYING ? glyph(c, 0x2505, '.') : glyph(c, 0x2501, '-'));
 }
 
@@ -119,16 +124,19 @@ static bool list_copies(const struct canvas *c, int first, int side, const struc
 	return any;
 }
 
-/* Half of an arrow: the shaft to the farthest receiver, all heads, and the label. */
+/* Half of an arrow: the shafts, all heads, and the label. It is red beyond the last copy that is not lost. */
 static void draw_side(const struct canvas *c, int first, int side)
 {
 	const struct excerpt_entry *m = &c->d->x->entry[first], *to[DIAGRAM_COLUMNS] = { 0 };
 	int from = x_of(c, m->src), y = y_of(c, c->d->place[first].row), nearest = 0;
+	const struct excerpt_entry *shaft = NULL;
 	list_copies(c, first, side, to);
 	for (int n = DIAGRAM_COLUMNS - 1; n > 0; n--)
 		if (to[n]) {
-			if (!nearest)
-				draw_shaft(c, to[n], from + side, head_x(c, to[n]), y);
+			if (!shaft || (shaft->fate == MESSAGE_LOST && to[n]->fate != MESSAGE_LOST)) {
+				shaft = to[n];
+				draw_shaft(c, shaft, from + side, head_x(c, shaft), y);
+			}
 			draw_head(c, to[n], y);
 			nearest = n;
 		}
@@ -137,7 +145,7 @@ static void draw_side(const struct canvas *c, int first, int side)
 	bool within_gap = network_label_width(m->altered ? "! " : "", m->label, "") <= c->gap - 3;
 	if (within_gap) /* beside the first receiver, so that it is not taken for a message to a node in between */
 		from += side * (nearest - 1) * c->gap;
-	draw_label(c, m, from + side, within_gap ? from + side * (c->gap - 3) : head_x(c, to[nearest]) - side, y);
+	draw_label(c, shaft, from + side, within_gap ? from + side * (c->gap - 3) : head_x(c, to[nearest]) - side, y);
 }
 
 static void draw_slanted_line(const struct canvas *c, int i)

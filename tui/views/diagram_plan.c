@@ -3,7 +3,7 @@
 
 #include "diagram.h"
 
-enum { NEARBY = 256, PITCH_MAX = 3, SPACED_ROWS_MIN = 10 };
+enum { NEARBY = 256, PITCH_MAX = 3, SPACED_ROWS_MIN = 10, SMALL_SCREEN_ROWS = 14 };
 
 /* Entries of one instant share rows where their columns allow it. */
 struct packer {
@@ -146,11 +146,12 @@ static int first_row_within(const struct diagram *d, int rows)
 	return -1;
 }
 
-/* Blank lines between the rows help the reader, unless they leave too few rows. */
+/* Blank lines between the rows help the reader, unless they leave fewer rows than a small screen has. */
 static void choose_rows(struct diagram *d, int lines)
 {
 	int spaced = (lines + 1) / 2;
-	d->first_row = spaced >= SPACED_ROWS_MIN ? first_row_within(d, spaced) : -1;
+	int rows = spaced > SMALL_SCREEN_ROWS ? spaced : SMALL_SCREEN_ROWS;
+	d->first_row = spaced >= SPACED_ROWS_MIN ? first_row_within(d, rows) : -1;
 	if (d->first_row < 0)
 		d->first_row = first_row_within(d, lines);
 	if (d->first_row < 0)

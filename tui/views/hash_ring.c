@@ -5,7 +5,7 @@
 #include "network.h"
 #include "text.h"
 
-enum { FULL_TURN = 360, LABEL_MAX_W = 16, ASPECT = 3 };
+enum { FULL_TURN = 360, LABEL_MAX_W = 20, ASPECT = 4, UPPER_HALF = 0x2580, LOWER_HALF = 0x2584, FULL_BLOCK = 0x2588 };
 
 static int by_degrees(const void *a, const void *b)
 {
@@ -22,11 +22,26 @@ static bool is_token_of(const char *name, const char *node)
 	return strncmp(name, node, n) == 0 && (!name[n] || name[n] == '/');
 }
 
+/* A cleared cell keeps the time of its last change. */
+static int former_holder(const struct cluster_state *s, int column, int holder)
+{
+	int former = -1;
+	uint32_t latest_ms = 0;
+	for (int node = 0; node < s->lanes->nodes; node++) {
+		uint32_t since_ms = board_cell(s->board, node, column)->since_ms;
+		if (node != holder && since_ms > latest_ms) {
+			former = node;
+			latest_ms = since_ms;
+		}
+	}
+	return former;
+}
+
 /* While a key migrates, two nodes show it; the one that got it last counts. */
-static void read_column(struct hash_ring *ring, const struct cluster_state *s, int column)
+static void read_column(struct hash_ring *ring, const struct cluster_state *s, int column, bool vacated)
 {
 	const struct board_cell *best = NULL;
-	struct ring_item item = { .name = s->board->column[column].name };
+	struct ring_item item = { .name = s->board->column[column].name, .vacated = vacated };
 	for (int node = 0; node < s->lanes->nodes; node++) {
 		const struct board_cell *c = board_cell(s->board, node, column);
 		char *end;
@@ -39,7 +54,8 @@ static void read_column(struct hash_ring *ring, const struct cluster_state *s, i
 	}
 	if (!best)
 		return;
-	item.token = is_token_of(item.name, lane_name(s->lanes, item.node));
+	item.token = !vacated && is_token_of(item.name, lane_name(s->lanes, item.node));
+	item.former_node = item.token || vacated ? -1 : former_holder(s, column, item.node);
 	ring->tokens += item.token;
 	ring->item[ring->items++] = item;
 }
@@ -49,9 +65,11 @@ bool hash_ring_read(struct hash_ring *ring, const struct cluster_state *s)
 	const struct board *b = s->board;
 	ring->items = ring->tokens = 0;
 	ring->incomplete = b->born > (uint32_t)b->columns;
-	for (int i = 0; i < b->columns; i++)
-		if (strcmp(b->group[b->column[i].group].what, "ring") == 0)
-			read_column(ring, s, i);
+	for (int i = 0; i < b->columns; i++) {
+		const char *what = b->group[b->column[i].group].what;
+		if (strcmp(what, "ring") == 0 || strcmp(what, "vacated") == 0)
+			read_column(ring, s, i, strcmp(what, "ring") != 0);
+	}
 	qsort(ring->item, (size_t)ring->items, sizeof ring->item[0], by_degrees);
 	return ring->tokens > 0;
 }
@@ -93,6 +111,22 @@ static struct xy on_ellipse(const struct ellipse *e, double degrees, double outw
 		e->centre.y - (e->ry + outward) * cos(angle) };
 }
 
+static bool is_arc(int32_t c)
+{
+	return c == UPPER_HALF || c == LOWER_HALF || c == FULL_BLOCK;
+}
+
+static void put_arc(struct grid *g, struct xy p, int look)
+{
+	struct rect at = xy_cell(p);
+	if (g->ascii || at.x < 0 || at.x >= g->w || at.y < 0 || at.y >= g->h) {
+		dots_put(g, p, look);
+		return;
+	}
+	int32_t half = p.y - at.y < 0.5 ? UPPER_HALF : LOWER_HALF, old = g->cells[at.y * g->w + at.x].c;
+	grid_put(g, at.x, at.y, look, is_arc(old) && old != half ? FULL_BLOCK : half);
+}
+
 static bool is_blank(const struct grid *g, struct rect within, struct rect r)
 {
 	if (r.x < within.x || r.x + r.w > within.x + within.w || r.y < within.y || r.y >= within.y + within.h)
@@ -100,20 +134,10 @@ static bool is_blank(const struct grid *g, struct rect within, struct rect r)
 	for (int x = r.x - (r.x > within.x); x < r.x + r.w + (r.x + r.w < within.x + within.w); x++) {
 		const struct cell *c = &g->cells[r.y * g->w + x];
 		bool margin = x < r.x || x >= r.x + r.w;
-		if (c->c != ' ' && !(margin && (is_dots(c->c) || c->c == '.')))
+		if (c->c != ' ' && !(margin && (is_arc(c->c) || c->c == '.')))
 			return false;
 	}
 	return true;
-}
-
-/* Whether another node has had this key. A cleared cell keeps the time of its last change. */
-static bool has_moved(const struct cluster_state *s, const struct ring_item *item)
-{
-	for (int i = 0; i < s->board->columns; i++)
-		for (int node = 0; s->board->column[i].name == item->name && node < s->lanes->nodes; node++)
-			if (node != item->node && board_cell(s->board, node, i)->since_ms > 0)
-				return true;
-	return false;
 }
 
 /* Next to its position, or as near as there is room. False if there is none. */
@@ -121,11 +145,11 @@ static bool draw_label(struct grid *g, struct rect within, const struct ellipse 
 	struct slice text, bool filled)
 {
 	static const int shifts[] = { 0, 1, -1 };
-	int w = (int)text_columns(text), direction = item->token ? -1 : 1;
+	int w = (int)text_columns(text), direction = item->token || item->vacated ? -1 : 1;
 	double side = direction * sin(item->degrees * 2 * M_PI / FULL_TURN);
 	w = w < LABEL_MAX_W ? w : LABEL_MAX_W;
 	double left = (w - 1) * (1 - fmax(-1, fmin(1, 2 * side))) / 2; /* labels extend away from the ring */
-	int look = look_tone(item->node + 1) | (filled ? LOOK_REVERSE | LOOK_STRONG : 0);
+	int look = (item->vacated ? LOOK_RED : look_tone(item->node + 1)) | (filled ? LOOK_REVERSE | LOOK_STRONG : 0);
 	for (int step = 0; step < 6; step++)
 		for (size_t i = 0; i < ARRAY_LEN(shifts); i++) {
 			struct xy p = on_ellipse(e, item->degrees, direction * (1 + step / 2.0));
@@ -139,32 +163,56 @@ static bool draw_label(struct grid *g, struct rect within, const struct ellipse 
 	return false;
 }
 
+static void draw_marker(struct grid *g, const struct ellipse *e, const struct ring_item *item)
+{
+	struct rect at = xy_cell(on_ellipse(e, item->degrees, 0));
+	grid_put(g, at.x, at.y, (item->vacated ? LOOK_RED : look_tone(item->node + 1)) | LOOK_STRONG,
+		grid_glyph(g, item->vacated ? GLYPH_GONE : item->token ? GLYPH_DOT : GLYPH_RING));
+}
+
+static void print_label(struct buf *b, const struct cluster_state *s, const struct ring_item *item)
+{
+	const char *node = lane_name(s->lanes, item->node), *arrow = utf8_or(s->g, "\xe2\x86\x92", ">");
+	if (item->token || item->vacated)
+		buf_printf(b, "%s%s", node, item->vacated ? " left" : "");
+	else if (item->former_node >= 0)
+		buf_printf(b, "%s: %s%s%s", item->name, lane_name(s->lanes, item->former_node), arrow, node);
+	else
+		buf_printf(b, "%s: %s", item->name, node);
+}
+
 static void draw_items(const struct hash_ring *ring, const struct cluster_state *s, struct rect r,
 	const struct ellipse *e, struct omitted *omitted)
 {
 	struct buf text = BUF_EMPTY;
 	for (int tokens = 0; tokens < 2; tokens++) /* a token covers a key in the same cell */
-		for (const struct ring_item *item = ring->item; item < ring->item + ring->items; item++) {
-			struct rect at = xy_cell(on_ellipse(e, item->degrees, 0));
+		for (const struct ring_item *item = ring->item; item < ring->item + ring->items; item++)
 			if (item->token == tokens)
-				grid_put(s->g, at.x, at.y, look_tone(item->node + 1) | LOOK_STRONG,
-					grid_glyph(s->g, item->token ? GLYPH_DOT : GLYPH_RING));
-		}
+				draw_marker(s->g, e, item);
 	for (const struct ring_item *item = ring->item; item < ring->item + ring->items; item++) {
 		text.n = 0;
-		bool moved = !item->token && has_moved(s, item);
-		if (!item->token)
-			buf_printf(&text, "%s%s%s", moved ? "*" : "", item->name, utf8_or(s->g, "\xe2\x86\x92", ">"));
-		buf_str(&text, lane_name(s->lanes, item->node));
-		omitted->labels += !draw_label(s->g, r, e, item, buf_as_slice(&text), item->token || moved);
+		print_label(&text, s, item);
+		bool filled = item->token || item->vacated || item->former_node >= 0;
+		omitted->labels += !draw_label(s->g, r, e, item, buf_as_slice(&text), filled);
 	}
 	buf_done(&text);
+}
+
+/* Below the top of the ring, if the labels leave room. */
+static void draw_direction(struct grid *g, struct rect r, const struct ellipse *e)
+{
+	const char *text = utf8_or(g, "clockwise \xe2\x94\x81\xe2\x96\xb6", "clockwise ->");
+	int w = (int)text_columns(slice_of(text));
+	struct rect at = xy_cell((struct xy){ e->centre.x - w / 2.0, e->centre.y - e->ry + 2 });
+	at.w = w;
+	if (is_blank(g, r, at))
+		grid_str(g, at.x, at.y, w, LOOK_BOLD, text);
 }
 
 void hash_ring_draw(const struct hash_ring *ring, const struct cluster_state *s, struct rect r, struct omitted *omitted)
 {
 	struct ellipse e = { { r.x + r.w / 2.0, r.y + r.h / 2.0 }, 0, r.h / 2.0 - 1.55 };
-	e.rx = fmin(fmax(r.w / 2.0 - 12.1, r.w / 4.0), (r.h > 20 ? 2.1 : ASPECT) * e.ry);
+	e.rx = fmin(fmax(r.w / 2.0 - 15.1, r.w / 4.0), (r.h > 20 ? 2.4 : ASPECT) * e.ry);
 	e.ry = fmin(e.ry, e.rx / 2);
 	omitted->details |= ring->incomplete;
 	if (e.ry < 1) {
@@ -174,7 +222,8 @@ void hash_ring_draw(const struct hash_ring *ring, const struct cluster_state *s,
 	int steps = (int)(16 * e.rx);
 	for (int i = 0; i < steps; i++) {
 		double degrees = (double)FULL_TURN * i / steps;
-		dots_put(s->g, on_ellipse(&e, degrees, 0), look_tone(owner_at(ring, degrees) + 1));
+		put_arc(s->g, on_ellipse(&e, degrees, 0), look_tone(owner_at(ring, degrees) + 1));
 	}
 	draw_items(ring, s, r, &e, omitted);
+	draw_direction(s->g, r, &e);
 }

@@ -61,12 +61,14 @@ void network_draw_timer(const struct cluster_state *, int node, const struct pen
 char network_letter(const struct cluster_traffic *, int type);
 int network_type_look(int type);
 
-/* A token or a key on the hash ring, from the cells that nodes show as "ring". */
+/* A token or a key on the hash ring, from the cells that nodes show as "ring" or "vacated". */
 struct ring_item {
 	const char *name; /* borrowed from the board */
 	double degrees;
 	int node;
+	int former_node; /* that had this key before; -1: none */
 	bool token;
+	bool vacated;    /* a position that a token has left; it is not a token */
 };
 
 struct hash_ring {

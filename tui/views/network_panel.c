@@ -233,7 +233,7 @@ static void draw_share(const struct panel *p, int node, struct rect r)
 {
 	int keys = 0;
 	for (int i = 0; i < p->ring.items; i++)
-		keys += !p->ring.item[i].token && p->ring.item[i].node == node;
+		keys += !p->ring.item[i].token && !p->ring.item[i].vacated && p->ring.item[i].node == node;
 	grid_printf(p->s->g, r.x, r.y, r.w, look_tone(node + 1), "%-4s %3.0f %%  %d %s", lane_name(p->s->lanes, node),
 		100 * hash_ring_share(&p->ring, node), keys, keys == 1 ? "key" : "keys");
 }

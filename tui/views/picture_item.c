@@ -15,24 +15,25 @@ bool item_is_recent(const struct picture_view *v, const struct drawing_item *ite
 	return item->since_ms > 0 && item->since_ms >= v->fresh_ms && item->since_ms <= v->now_ms;
 }
 
-/* The key "colour" names one of the terminal's tones. */
-static int tone_of(const struct drawing_item *item)
+/* The key "colour" names red, or one of the terminal's tones. */
+static int colour_of(const struct drawing_item *item)
 {
 	static const char *const colours[] = { "blue", "orange", "purple", "teal", "green", "tan" };
 	char name[DRAWING_NAME];
 	drawing_text(item_keys(item), "colour", name);
 	for (size_t i = 0; i < ARRAY_LEN(colours); i++)
 		if (!strcmp(name, colours[i]))
-			return (int)i + 1;
-	return item->tone;
+			return look_tone((int)i + 1);
+	if (!strcmp(name, "red"))
+		return LOOK_RED;
+	return item->tone ? look_tone(item->tone) : item->mark == ITEM_FOCUS ? LOOK_YELLOW : LOOK_BLUE;
 }
 
 int item_look(const struct picture_view *v, const struct drawing_item *item)
 {
 	if (item_owner_is_down(v, item) || item->mark == ITEM_FAINT)
 		return LOOK_DIM;
-	int tone = tone_of(item), colour = item->mark == ITEM_GONE ? LOOK_RED : tone ? look_tone(tone) :
-		item->mark == ITEM_FOCUS ? LOOK_YELLOW : LOOK_BLUE;
+	int colour = item->mark == ITEM_GONE ? LOOK_RED : colour_of(item);
 	return colour | (item->mark == ITEM_FOCUS || item_is_recent(v, item) ? LOOK_STRONG : 0);
 }
 

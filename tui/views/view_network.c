@@ -58,7 +58,10 @@ static bool draw_excerpt(const struct cluster_state *s, struct rect r)
 	struct omitted omitted = { 0 };
 	int margin = r.h >= REQUESTS_FROM_H;
 	struct rect picture = { r.x + 1, r.y + margin, r.w - 2, r.h - 1 - margin };
-	if (!network_draw_labelled(s, picture, &omitted))
+	struct hash_ring ring;
+	if (hash_ring_read(&ring, s) && !s->d->pane)
+		hash_ring_draw(&ring, s, picture, &omitted);
+	else if (!network_draw_labelled(s, picture, &omitted))
 		return false;
 	draw_omitted(s, &omitted, NULL, (struct rect){ picture.x, r.y + r.h - 1, picture.w, 1 });
 	return true;

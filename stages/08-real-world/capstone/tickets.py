@@ -71,8 +71,11 @@ class TicketOffice:
 
     def accept(self, msg: Message) -> None:
         peer = msg["src"]
+        before = self.stock()
         self.received[peer] = max(self.received.get(peer, 0), msg["body"]["total"])
         self.persist()
+        gained = self.stock() - before
+        self.node.show("grant", peer, f"+{gained} tickets" if gained else "+0: duplicate", tone=min(gained, 1))
 
 
 if __name__ == "__main__":

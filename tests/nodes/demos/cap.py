@@ -55,8 +55,8 @@ class DrawnCap(cap.Cap):
             if got is None:
                 yield item(register + ".read", "refused", detail="no majority", mark="gone", **keys)
             else:
-                yield item(register + ".read", f"returns {got}", mark="focus", colour=COLOURS[got % 4],
-                           detail="local copy" if register == "ap" else "majority", **keys)
+                yield item(register + ".read", f"returns {got}", colour=COLOURS[got % 4],
+                           detail="may be stale" if register == "ap" else "majority", **keys)
 
     def draw(self) -> None:
         for register, picture in self.pictures.items():

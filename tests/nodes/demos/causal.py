@@ -38,7 +38,7 @@ class Drawn(causal.Replica):
             yield self.vertex(write.version, label, detail="discarded", mark="gone", layer=layer, to=deps)
         for dep in write.deps:
             if dep not in self.writes:
-                yield self.vertex(dep, f"write {dep}", detail="not received", mark="faint")
+                yield self.vertex(dep, "its dependency", detail="not received", mark="faint")
 
     def items(self):
         if not self.writes:

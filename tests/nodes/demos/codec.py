@@ -1,4 +1,6 @@
-"""The node of the rolling-upgrade demo: the reference solution, which also draws the last record that it wrote."""
+"""The node of the rolling-upgrade demo: the reference solution, which also draws the last record that it wrote.
+
+The demo passes one record through the nodes in order, so arrows come from the previous node's fields."""
 from collections.abc import Iterator
 
 from drawing import Item, Picture, after_each_event, item, reference
@@ -11,7 +13,7 @@ class DrawnCodec(codec.Codec):
         super().__init__()
         self.account: dict = {}
         self.unknown = b""
-        picture = Picture(self.node, "levels:the account, as each node last wrote it")
+        picture = Picture(self.node, "graph:one record, rewritten by each node in turn")
         after_each_event(self.node, lambda: picture.draw(self.items()))
 
     def write_back(self, account, unknown):
@@ -19,21 +21,23 @@ class DrawnCodec(codec.Codec):
         return super().write_back(account, unknown)
 
     def items(self) -> Iterator[Item]:
-        me = self.node.node_id
-        yield item(me, f"{me}: schema v{self.version}", empty=True, row=me, rank=self.node.node_ids.index(me), size=9,
-                   detail="old code" if self.version == 1 else "new code")
+        me, index = self.node.node_id, self.node.node_ids.index(self.node.node_id)
+
+        def field(name, row, label, detail, colour, arrow, mark=None):
+            edge = {"at": f"{self.node.node_ids[index - 1]}.{name}", "label": arrow, "mark": "focus"} if index else None
+            return item(f"{me}.{name}", label, detail=detail, colour=colour, mark=mark, layer=index, row=row,
+                        from_=edge)
+
+        yield item(me, f"{me}: {'old' if self.version == 1 else 'new'} code", detail=f"schema v{self.version}",
+                   colour="tan" if self.version == 1 else "teal", layer=index, row=0)
         if not self.account:
             return
-        yield item(me + ".id", "id", detail=str(self.account["id"]), row=me, order=0, size=2, colour="blue")
-        yield item(me + ".balance", "balance", detail=str(self.account["balance"]), row=me, order=1, size=3,
-                   colour="blue")
+        change = "".join(f"{amount:+}" for amount in self.account["changes"][-1:])
+        yield field("balance", 1, "balance", str(self.account["balance"]), "blue", change)
         if self.account.get("email"):
-            yield item(me + ".email", f"field {codec.EMAIL}: email", detail=self.account["email"], row=me, order=2,
-                       size=4, colour="green")
-        if self.unknown:
-            number, _, _ = self.read_field(codec.Reader(self.unknown))
-            yield item(me + ".unknown", f"field {number}: unknown", detail=f"{len(self.unknown)} bytes copied", row=me,
-                       order=3, size=4, colour="orange", mark="focus")
+            yield field("email", 2, "email", self.account["email"], "green", "intact")
+        elif self.unknown:
+            yield field("email", 2, "unknown field", "bytes copied", "orange", "read", "focus")
 
 
 DrawnCodec().node.run()

@@ -42,11 +42,12 @@ class DrawnNode(dlab.Node):
     def front_end(self) -> Iterator[Item]:
         for k, attempt in enumerate(self.tries, 1):
             yield item(f"try{k}", f"try {k}: add {attempt['delta']}", detail=attempt["outcome"], layer=0, row=k,
-                       heading=f"front end {self.node_id}", colour="blue")
+                       heading=f"front end {self.node_id}", colour="blue",
+                       mark="gone" if attempt["outcome"] == "reply lost" else None)
 
     def arrival(self, k: int, request: dict, applied: bool) -> Item:
         return item(f"arrival{k}", "new key: apply" if applied else "known key: skip", detail="key " + request["key"],
-                    colour="green" if applied else "orange", **self.place(k, request, applied))
+                    colour="green" if applied else "teal", **self.place(k, request, applied))
 
     def place(self, k: int, request: dict, applied: bool) -> dict:
         effect = {"at": "counter", "label": f"{request['delta']:+}", "mark": "focus"} if applied else None
@@ -55,8 +56,11 @@ class DrawnNode(dlab.Node):
     def server(self) -> Iterator[Item]:
         for k, (request, applied) in enumerate(self.arrivals, 1):
             yield self.arrival(k, request, applied)
+        expected = sum({request["key"]: request["delta"] for request, _ in self.arrivals}.values())
+        correct = self.script.value == expected
         yield item("counter", f"counter = {self.script.value}", layer=2, row=(max(len(self.arrivals), 1) + 1) / 2,
-                   heading="n1's state", mark="focus")
+                   heading="n1's state", mark="focus", detail=None if correct else f"should be {expected}",
+                   colour="green" if correct else "red")
 
 
 def main(kind: type[DrawnNode] = DrawnNode) -> None:

@@ -8,7 +8,10 @@ OPPOSITE = {generals.ATTACK: generals.RETREAT, generals.RETREAT: generals.ATTACK
 
 class Drawn(generals.General):
     def on_agree(self, msg):
-        self.node.state({"role": "commander" if msg["body"].get("commander") == self.node.node_id else "lieutenant"})
+        commands = msg["body"].get("commander") == self.node.node_id
+        self.node.state({"role": "commander" if commands else "lieutenant"})
+        if commands:
+            self.node.show("fault", "fault", "BYZANTINE", tone="fault")
         super().on_agree(msg)
 
     def relay(self, campaign, order, path, chain):

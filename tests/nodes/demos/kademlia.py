@@ -1,7 +1,8 @@
 """The node of the dht demo, with IDs of four bits as the leaves of a binary tree.
 
 Each node draws its leaf and its values. n1 draws the tree, and below the leaves either its routing table or the
-distances that the lookup of its latest `put` has found."""
+distances that the lookup of its latest `put` has found. The request `distances key=K` replaces the tree with a
+bar for each node."""
 from drawing import Picture, after_each_event, item, reference
 
 kademlia = reference("kademlia")
@@ -21,8 +22,29 @@ class Drawn(kademlia.Kademlia):
     def __init__(self):
         super().__init__()
         self.key = self.search = None
-        picture = Picture(self.node, "graph:The ID space")
-        after_each_event(self.node, lambda: picture.draw(self.items()))
+        self.bars = False
+        self.node.on("distances", self.on_distances)
+        tree, bars = Picture(self.node, "graph:The ID space"), Picture(self.node, "axis:XOR distance from the key")
+
+        def redraw():
+            tree.draw(() if self.bars else self.items())
+            bars.draw(self.distance_bars() if self.bars else ())
+
+        after_each_event(self.node, redraw)
+
+    def on_distances(self, msg):
+        self.key, self.bars = msg["body"]["key"], True
+        self.node.reply(msg, {"type": "distances_ok"})
+
+    def distance_bars(self):
+        me, distance = self.node.node_id, self.distance(self.id, self.key)
+        stored = " ".join(map(str, self.values.values()))
+        yield item("bar-" + me, f"stores {stored}" if stored else distance, colour=VALUE if stored else FAR, from_=0,
+                   row=f"{me}: {binary(self.id)} xor {binary(self.key)}", to=distance,
+                   rank=distance, unit="distance")
+        if self.search:
+            closest = [self.distance(self.search.candidates[name], self.key) for name in self.search.closest()]
+            yield item("cutoff", f"put: the {len(closest)} closest", from_=max(closest) + 0.5, colour=CLOSE)
 
     def on_put(self, msg):
         self.key, self.search = msg["body"].get("key"), None
@@ -63,8 +85,8 @@ class Drawn(kademlia.Kademlia):
             yield from self.tree()
             yield from self.numbers()
         if self.id >= 0:
-            yield item(me, me, colour="blue", detail=binary(self.id), layer=LEAVES, row=self.row(me),
-                       heading="node, ID", links="prefix" + binary(self.id)[:2])
+            yield item(me, me, colour=VALUE if self.values else "blue", detail=binary(self.id), layer=LEAVES,
+                       row=self.row(me), heading="node, ID", links="prefix" + binary(self.id)[:2])
         if self.values:
             yield item("value-" + me, " ".join(map(str, self.values.values())), colour=VALUE, layer=VALUES,
                        row=self.row(me), heading="stores", links="below-" + me)

@@ -47,7 +47,7 @@ class DrawnQuorum(quorum.Quorum):
             is_sibling = dot in self.versions() and len(self.versions()) > 1
             yield item(dot, f"cart {put['value']}", tone=put["value"], mark="focus" if is_sibling else None,
                        heading="concurrent siblings" if is_sibling else None,
-                       detail=f"quorum {' '.join(sorted([me, *put['acks']]))}",
+                       detail=f"W={self.w}: {' '.join(sorted([me, *put['acks']]))}",
                        from_=[{"at": old, "label": f"put at {me}"} for old in put["replaced"]])
         if self.read:
             yield item("get", f"get at {me}", detail=f"returns {' and '.join(map(str, self.read))}",

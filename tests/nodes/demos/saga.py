@@ -6,6 +6,7 @@ from drawing import Picture, after_each_event, item, reference
 
 saga = reference("saga")
 PICTURE = "graph:the steps of a trip, and their compensations"
+UNITS = ("seats", "rooms", "cars")
 VERBS = {"buy": "buy", "try_reserve": "try", "refund": "refund", "cancel": "cancel"}
 
 
@@ -29,12 +30,13 @@ class DrawnService(saga.Service):
         body = msg["body"]
         super().on_take(msg, state)
         now = self.state_of(body["trip"])
-        detail = {"undone": "too late: refused", "refused": "refused: too few"}.get(now)
-        show_request(self.node, self.node.node_id, body["type"], detail or f"{body['units']} {now}", colour="green",
-                     mark="gone" if detail else None)
+        units = UNITS[saga.SERVICES.index(self.node.node_id)]
+        detail = {"undone": "too late: refused", "refused": f"too few {units}"}.get(now)
+        show_request(self.node, self.node.node_id, body["type"], detail or f"{body['units']} {units} {now}",
+                     colour="green", mark="gone" if detail else None)
         if now == "refused" and body["type"] == "buy":
             me = self.node.node_id
-            self.node.show(PICTURE, *item(f"{me}/undo", "step failed", detail="nothing sold", colour="orange", row=1,
+            self.node.show(PICTURE, *item(f"{me}/undo", "step failed", detail="nothing sold", colour="tan", row=1,
                                           layer=saga.SERVICES.index(me), from_=f"{me}/do"))
 
     def on_undo(self, msg):
@@ -75,8 +77,8 @@ class DrawnOrchestrator(saga.Orchestrator):
         yield item("trip", f"trip {trip['id']}: {trip['state']}" if trip else "no trip", row="outbox", empty=True,
                    durable=True)
         for message in self.outbox.values():
-            yield item(f"outbox/{message['dest']}", f"{message['body']['type']} to {message['dest']}", row="outbox",
-                       durable=True)
+            yield item(f"outbox/{message['dest']}", f"{message['body']['type']} to {message['dest']}: no reply yet",
+                       row="outbox", durable=True)
 
 
 saga.main(DrawnOrchestrator, DrawnService)

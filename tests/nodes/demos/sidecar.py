@@ -35,7 +35,7 @@ class Drawn(sidecar.Sidecar):
             self.latest.pop(host.name, None)
             return item(host.name, f"{host.name} EJECTED", mark="gone",
                         detail=f"{sidecar.EJECT_AFTER} failures in a row",
-                        from_={"at": "sidecar", "label": "no calls", "mark": "gone"})
+                        from_={"at": "sidecar", "label": "no calls sent", "mark": "faint"})
         failures = f"{host.failures} failure{'s in a row' if host.failures > 1 else ''}"
         return item(host.name, f"host {host.name}", colour=FAILING if host.failures else HEALTHY,
                     detail=failures if host.failures else f"served {self.served[host.name]}",

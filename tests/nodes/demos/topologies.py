@@ -1,11 +1,12 @@
 """The node of the overlays demo. It draws its links in each overlay, and the link on which a broadcast reached it.
 
-The request `zoom overlay=NAME` hides the other overlays."""
+The request `zoom overlay=NAME` hides the other overlays, and `paths` arranges the nodes by their hop count."""
 from drawing import Picture, after_each_event, item, reference
 
 topologies = reference("topologies")
 
 WAITING, ORIGIN, REACHED, REPAIRED = "tan", "orange", "green", "purple"
+HOP_COLOURS = (ORIGIN, REACHED, "blue", "purple")
 
 
 class Drawn(topologies.Router):
@@ -13,14 +14,22 @@ class Drawn(topologies.Router):
         super().__init__()
         self.overlays = topologies.OVERLAYS
         self.arrival = {}  # overlay -> the sender and hop count of the latest value
+        self.by_hops = False
         self.node.on("zoom", self.on_zoom)
+        self.node.on("paths", self.on_paths)
         picture = Picture(self.node, "graph:The paths of a broadcast")
-        after_each_event(self.node, lambda: picture.draw(map(self.vertex, self.overlays)))
+        after_each_event(self.node, lambda: picture.draw(map(self.path if self.by_hops else self.vertex,
+                                                             self.overlays)))
 
     def on_zoom(self, msg):
         self.overlays = [name for name in topologies.OVERLAYS if name == msg["body"].get("overlay")]
         self.arrival.clear()
+        self.by_hops = False
         self.node.reply(msg, {"type": "zoom_ok"})
+
+    def on_paths(self, msg):
+        self.by_hops = True
+        self.node.reply(msg, {"type": "paths_ok"})
 
     def show(self, packet, sender):
         super().show(packet, sender)
@@ -32,9 +41,18 @@ class Drawn(topologies.Router):
 
     def title(self, overlay):
         if overlay == "gossip":
-            return f"gossip: {len(self.view)} peers"
+            return f"gossip: fanout {len(self.view)}"
         ends = sum(peer != at for at in range(self.size) for peer in self.neighbours(overlay, at))
         return f"{overlay}: {ends // 2} links"
+
+    def path(self, overlay):
+        """The mesh has too many nodes at one hop for a line, so it runs from left to right."""
+        sender, hops = self.arrival.get(overlay, (None, 0))
+        arrow = None if sender is None else {"at": self.name(overlay, sender), "mark": "focus"}
+        return item(self.name(overlay, self.me), self.node.node_id, panel=self.title(overlay), layer=hops, from_=arrow,
+                    layout="layers" if overlay == "mesh" else "tree", colour=HOP_COLOURS[min(hops, 3)],
+                    heading=f"hop {hops}" if hops and overlay == "mesh" else None,
+                    detail=f"hop {hops}" if hops and overlay == "ring" else None)
 
     def vertex(self, overlay):
         peers = [peer for peer in self.neighbours(overlay, self.me) if peer != self.me]

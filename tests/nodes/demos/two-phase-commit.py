@@ -36,7 +36,7 @@ class DrawnBank(tpc.Bank):
         if t and t.commit:
             detail, arrows = "commit record on disk", [{"at": name, "label": "commit"} for name in t.parts]
         elif t:
-            detail = f"{len(t.votes)} of {len(t.parts)} votes"
+            detail = f"got {len(t.votes)} of {len(t.parts)} votes"
         arrows += [{"at": name, "label": "abort"} for name in self.presumed]
         return item(tpc.COORDINATOR, "n1 coordinator", detail=detail, to=arrows, layer=0)
 

@@ -29,8 +29,8 @@ class DrawnStore(txn.AvailableStore):
         current = self.timestamps[ACCOUNT]
         lost = current != timestamp and current[0] == timestamp[0]  # with an equal clock, it cannot have read this one
         return item(name_of(timestamp), f"{old} + {value - old} = {value}", tone=value, layer=1, heading="deposits",
-                    detail="LOST UPDATE" if lost else f"committed at {timestamp[1]}", mark="gone" if lost else None,
-                    from_=[{"at": name_of(parent), "label": f"read {old}"}])
+                    detail="committed, then LOST" if lost else f"committed, time {name_of(timestamp)}",
+                    mark="gone" if lost else None, from_=[{"at": name_of(parent), "label": f"read {old}"}])
 
     def items(self) -> Iterator[Item]:
         for commit in self.history:
