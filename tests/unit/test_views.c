@@ -133,6 +133,11 @@ static void stories(void **state)
 		{ HALVES "4100 n1 1234", GONE, false },
 		{ HALVES "3000 n1 2", LIVES, false },
 		{ HALVES "5000 heal; 7100 n1 12", LIVES, false },
+		{ HALVES "5000 heal; 5500 n1 13; 7100 n1 1234", NULL, false }, /* n3 has told n1 that n2 is dead */
+		{ HALVES "5000 heal; 7100 n1 134", LIVES, false },
+		{ HALVES "5000 heal; 5500 n1 234", LIVES, false },
+		{ HALVES "4900 n1 1", LIVES, false },
+		{ HALVES "1900 heal; 2500 n1 134", LIVES, false }, /* too short for either side to remove a node */
 		{ "1000 cut n1 > n2; 4100 n1 134", LIVES, false },
 		{ "1000 cut n1 > n3,n4; 4100 n1 12; 4100 n1 1234", NULL, false }, /* half of them: nobody can say */
 		/* suspicions */

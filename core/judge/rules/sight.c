@@ -7,6 +7,7 @@
 struct place {
 	uint8_t standing;
 	uint64_t turn;
+	int64_t stale_until_ns; /* until then, a report of its death from before a heal may still spread */
 	lane_set near; /* members that run, which it hears and is heard by, with itself; empty: it is none */
 };
 
@@ -39,6 +40,11 @@ static struct sight *sight_at(const struct sights *s, int who, int whom) { retur
 const struct sight *sights_of(const struct sights *s, int who, int whom) { return sight_at(s, who, whom); }
 enum standing sights_standing(const struct sights *s, int node) { return s->place[node].standing; }
 uint64_t sights_turn(const struct sights *s, int node) { return s->place[node].turn; }
+
+bool sights_may_be_reported_dead(const struct sights *s, int node, int64_t t_ns)
+{
+	return t_ns < s->place[node].stale_until_ns;
+}
 
 bool sights_are_cut(const struct sights *s, int a, int b)
 {
@@ -113,8 +119,11 @@ static void see_all(struct sights *s, uint64_t cut)
 			bool open = !company || s->place[k].standing == STANDING_BETWEEN;
 			enum sight_kind kind = open ? SIGHT_UNSURE : !(company & lane_bit(k)) ? SIGHT_GONE :
 				close ? SIGHT_HERE : SIGHT_UNSURE;
-			if (see(s, sight_at(s, i, k), kind) && cut)
-				s->place[k].turn = cut;
+			if (!see(s, sight_at(s, i, k), kind) || !cut)
+				continue;
+			s->place[k].turn = cut;
+			if (kind == SIGHT_HERE && !sight_at(s, i, k)->firm)
+				s->place[k].stale_until_ns = s->now.t_ns + s->back_ns;
 		}
 	}
 }

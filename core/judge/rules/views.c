@@ -354,6 +354,8 @@ static void judge_here(struct views_run *r, const struct op *op, int whom, const
 {
 	if (!s->firm && op->call_ns - s->since_ns < r->v->back_ms * NS_PER_MS)
 		return;
+	if (op->node != whom && sights_may_be_reported_dead(r->sights, whom, op->call_ns))
+		return;
 	if (!listed && (op->node == whom || !is_hasty(r)))
 		fail_missing(r, op, whom, "Accuracy: a live node stays on every membership list");
 	if (r->v->no_doubts && play_time_is_exact(r->p) && (r->talk[whom].doubters & lane_bit(op->node)))
