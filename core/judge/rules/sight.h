@@ -32,8 +32,8 @@ enum standing sights_standing(const struct sights *, int node);
 const struct sight *sights_of(const struct sights *, int who, int whom);
 /* How a node went or came back last: the place of its kill, its answer to a request, a cut; 0: it was always there. */
 uint64_t sights_turn(const struct sights *, int node);
-/* Within back_ms before t_ns, a partition healed whose other side had reason to declare this node dead. Gossip can carry
- * that claim to any node before the refutation arrives. */
+/* Within back_ms before t_ns, a partition healed whose other side had reason to declare this node dead.
+ * Gossip can carry that claim to any node before the refutation arrives. */
 bool sights_may_be_reported_dead(const struct sights *, int node, int64_t t_ns);
 bool sights_are_cut(const struct sights *, int a, int b);
 
