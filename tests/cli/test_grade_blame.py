@@ -143,7 +143,7 @@ class Blame(GradingTest):
                      "import org.nosuch.*;\nfinal")
 
     def test_rust(self):
-        self.compile("rustc", "rust", "echo/main.rs", "use dlab::", "use dlabb::", "use nosuch::X;\nuse dlab::")
+        self.compile("cargo", "rust", "echo/src/main.rs", "use dlab::", "use dlabb::", "use nosuch::X;\nuse dlab::")
 
 
 if __name__ == "__main__":

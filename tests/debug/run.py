@@ -296,9 +296,21 @@ class OtherRuns(Case):
             self.leave(t, GDB)
 
     @needs("gdb")
-    @needs("rustc")
+    @needs("cargo")
     def test_rust(self):
         self.dlab("new rust --lang rust")
+        self.work /= "rust"
+        shutil.copy(ROOT / "tests/sdk/rust_paxos.rs", self.work / "paxos/src/main.rs")
+        typed = "n1 prepare ballot=101 slot=0\nkill n1\nstart n1\ngo 100\nn1 prepare ballot=201 slot=0\n"
+        with self.terminal(f"debug --at {self.record(typed, 'paxos')[1]}") as t:
+            t.expect(r"on_message \(.*\)\s+at paxos/src/main.rs")
+            self.ask(t, GDB, "print state.durable.promised", "= 101")
+            self.leave(t, GDB)
+
+    @needs("gdb")
+    @needs("rustc")
+    def test_rust_without_cargo(self):
+        self.dlab("new rust --lang rust-make")
         self.work /= "rust"
         with self.terminal(f"debug --at {self.record()[1]}") as t:
             t.expect(r"on_generate \(.*\)\s+at unique-ids/main.rs")

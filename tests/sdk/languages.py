@@ -30,6 +30,9 @@ class Language:
     def solve(self, lab):
         shutil.copytree(starters.ROOT / "solutions" / lab / self.name, self.work / lab, dirs_exist_ok=True)
 
+    def inferred_entry(self):
+        return self.entries["echo"]
+
     def test_workspace(self):
         self.assertEqual(self.entries.keys(), self.labs.keys())
         command_of = self.compile_all()
@@ -51,7 +54,7 @@ class Language:
         grade = ["grade", "--labs", "echo", "--seeds", "1", "--storms", "7", "-o", "grades", "--box", "none",
                  "--single", "ada"]
         repairs = self.dlab(self.folder, *grade, "--dry-run")
-        self.assertIn(json.dumps(self.entries["echo"], separators=(",", ":")), repairs)
+        self.assertIn(json.dumps(self.inferred_entry(), separators=(",", ":")), repairs)
         self.assertIn(f"added the starter's {self.sdk}", repairs)
         if SOAK or "build" not in self.entries["echo"]:
             self.dlab(self.folder, *grade)
@@ -91,13 +94,20 @@ class Java(Language, starters.StarterCase):
 class Rust(Language, starters.StarterCase):
     name, sdk = "rust", "dlab.rs"
 
+    def solve(self, lab):
+        shutil.copy(starters.ROOT / "solutions" / lab / "rust/main.rs", self.work / lab / "src")
+
+    def inferred_entry(self):
+        return {"run": ["bin/echo"], "build": ["make", "-s", "-f", "rust.mk", "bin/echo"]}
+
     def compile_all(self):
         """One run of the compiler checks all starters as modules. A starter is built only when it has to run."""
         self.command(self.work, "kafka")
-        modules = [f'#[path = "{lab}/main.rs"] mod lab{number};' for number, lab in enumerate(self.labs)]
+        library = next(self.work.glob("target/debug/deps/libdlab-*.rlib"))
+        modules = [f'#[path = "{lab}/src/main.rs"] mod lab{number};' for number, lab in enumerate(self.labs)]
         (self.work / "all.rs").write_text("\n".join(modules))
         self.call(self.work, "rustc", "--edition", "2021", "--crate-type", "lib", "--emit", "metadata", "all.rs",
-                  "-D", "warnings", "-A", "dead-code", "--extern", f"dlab={next(self.work.glob('bin/*/libdlab.rlib'))}")
+                  "-D", "warnings", "-A", "dead-code", "--extern", f"dlab={library}")
         (self.work / "all.rs").unlink()
         return lambda lab: self.command(self.work, lab)
 

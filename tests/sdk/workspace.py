@@ -6,12 +6,12 @@ from pathlib import Path
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
-TOOLS = {"javascript": ["node"], "java": ["javac", "java"], "rust": ["rustc"]}
+TOOLS = {"javascript": ["node"], "java": ["javac", "java"], "rust": ["rustc", "cargo"]}
 JAVA = ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"]
 
 # The SDKs promise to work with the distribution's compilers, which are older than those that people install themselves.
 os.environ["PATH"] = os.pathsep.join(["/usr/bin", os.environ.get("PATH", os.defpath)])
-os.environ.update(RUSTFLAGS="", SDKFLAGS="")  # for rust.mk: without optimization, it builds several times faster
+os.environ.update(RUSTFLAGS="-Copt-level=0", SDKFLAGS="")  # without optimization, Rust builds several times faster
 
 
 def installed():

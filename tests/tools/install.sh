@@ -72,6 +72,7 @@ case $1 in all)
 	want "gcc-aarch64-linux-gnu libc6-dev-arm64-cross" command -v aarch64-linux-gnu-gcc
 	want valgrind command -v valgrind
 	want gdb command -v gdb
+	want cargo test -x /usr/bin/cargo
 	want delve command -v dlv
 	want ruby command -v ruby
 	want erlang-base command -v erl

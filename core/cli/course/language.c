@@ -3,6 +3,7 @@
 #include <glob.h>
 #include <stdlib.h>
 
+#include "cargo_workspace.h"
 #include "catalogue.h"
 #include "files.h"
 #include "starter.h"
@@ -33,6 +34,10 @@ static const char makefile[] =
 	.texts = { { "go.mod", "module dlab\n\ngo 1.19\n" } }, .run = { "bin/%s" }, \
 	.build = { "go", "build", "-buildvcs=false", "-o", "bin/%s", "./%s" }, .first_file = "%s/%f"
 
+#define RUST_SDK \
+	{ "rust/dlab.rs", "dlab.rs", false }, { "rust/dlab_json.rs", "dlab_json.rs", false }, \
+	{ "rust/dlab_convert.rs", "dlab_convert.rs", false }, { "rust/dlab_hmac.rs", "dlab_hmac.rs", false }
+
 static const struct language languages[] = {
 	{ .name = "python", .title = "Python", .ending = ".py", .folder = "python", .starter = "%s.py",
 		.template = "start.py.in",
@@ -58,10 +63,13 @@ static const struct language languages[] = {
 		.run = { "java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xmx512m", "-cp",
 			"bin/java/%s", "Main" },
 		.build = { "make", "-s", "-f", "java.mk", "bin/java/%s/Main.class" }, .first_file = "%s/%f" },
+	/* --target-dir overrides the user's settings, which could put the program elsewhere. */
 	{ .name = "rust", .title = "Rust", .ending = ".rs", .folder = "rust", .starter = "main.rs",
-		.template = "start.rs.in",
-		.sdk = { { "rust/dlab.rs", "dlab.rs", false }, { "rust/dlab_json.rs", "dlab_json.rs", false },
-			{ "rust/rust.mk", "rust.mk", false } },
+		.template = "start.rs.in", .sdk = { RUST_SDK }, .sources = "src", .ignored = "/target/\n", .cargo = true,
+		.run = { "target/debug/%s" }, .build = { "cargo", "build", "-q", "--target-dir", "target", "-p", "%s" },
+		.first_file = "%s/%f" },
+	{ .name = "rust-make", .title = "Rust", .ending = ".rs", .folder = "rust", .starter = "main.rs",
+		.template = "start.rs.in", .sdk = { RUST_SDK, { "rust/rust.mk", "rust.mk", false } }, .makefile = "rust.mk",
 		.run = { "bin/%s" }, .build = { "make", "-s", "-f", "rust.mk", "bin/%s" }, .first_file = "%s/%f" },
 	/* As people write them, without the SDK. */
 	{ .name = "python-threads", .title = "Python with threads", .ending = ".py", .folder = "python", .starter = "%s.py",
@@ -76,6 +84,35 @@ const struct language *language_find(const char *name)
 		if (strcmp(languages[i].name, name) == 0)
 			return &languages[i];
 	return NULL;
+}
+
+static bool uses_makefile(const char *root, const json_t *doc, const char *name)
+{
+	char *path = xasprintf("%s/%s", root, name);
+	bool uses = file_exists(path);
+	free(path);
+	const char *lab;
+	json_t *labs = json_get(doc, "labs"), *entry;
+	json_object_foreach(labs, lab, entry) {
+		const json_t *build = json_get(entry, "build");
+		for (size_t i = 0; i < json_array_size(build); i++) {
+			const char *word = json_string_value(json_array_get(build, i));
+			uses |= word && strcmp(word, name) == 0;
+		}
+	}
+	return uses;
+}
+
+const struct language *language_in_workspace(const char *name, const char *root, const json_t *doc)
+{
+	const struct language *l = language_find(name);
+	for (size_t i = 0; l && i < ARRAY_LEN(languages); i++) {
+		const struct language *earlier = &languages[i];
+		if (earlier->makefile && strcmp(earlier->folder, name) == 0 &&
+		    (uses_makefile(root, doc, earlier->makefile) || (l->cargo && cargo_is_foreign(root))))
+			return earlier;
+	}
+	return l;
 }
 
 const struct language *language_of_solutions(const char *name)
@@ -119,7 +156,7 @@ json_t *language_entry(const struct language *l, const char *lab, const char *fi
 
 /* --- starters --- */
 
-char *starter_file(const char *folder, const struct language *lang, const char *lab)
+static char *main_file_in(const char *folder, const struct language *lang, const char *lab)
 {
 	char *under = xstrdup(lab);
 	for (char *c = under; *c; c++)
@@ -140,6 +177,16 @@ char *starter_file(const char *folder, const struct language *lang, const char *
 	}
 	free(pattern);
 	free(under);
+	return found;
+}
+
+char *starter_file(const char *folder, const struct language *lang, const char *lab)
+{
+	char *sources = lang->sources ? xasprintf("%s/%s", folder, lang->sources) : NULL;
+	char *name = sources ? main_file_in(sources, lang, lab) : NULL;
+	char *found = name ? xasprintf("%s/%s", lang->sources, name) : main_file_in(folder, lang, lab);
+	free(name);
+	free(sources);
 	return found;
 }
 
@@ -173,13 +220,15 @@ static int write_starter(const char *home, const struct language *l, const struc
 int starter_make(const char *home, const struct language *l, const struct lab *lab, const char *to, struct err *e)
 {
 	char *folder = catalogue_folder(home, lab->id);
-	const char *own = lab->calls ? l->name : l->folder; /* a server of raw sockets has no SDK anyway */
+	const char *own = lab->calls && !l->makefile ? l->name : l->folder; /* a server of raw sockets has no SDK anyway */
 	char *start = xasprintf("%s/start/%s", folder ? folder : "", own);
+	char *sources = l->sources ? xasprintf("%s/%s", to, l->sources) : xstrdup(to);
 	int rc = 0;
 	if (file_is_folder(start))
-		rc = folder_copy_new(start, to, leave_out, e) == 0 ? 1 : -1;
+		rc = folder_copy_new(start, sources, leave_out, e) == 0 ? 1 : -1;
 	else if (lab->kind == LAB_LINES && lab->calls)
-		rc = write_starter(home, l, lab, folder ? folder : "", to, e) == 0 ? 1 : -1;
+		rc = write_starter(home, l, lab, folder ? folder : "", sources, e) == 0 ? 1 : -1;
+	free(sources);
 	free(start);
 	free(folder);
 	return rc;

@@ -20,15 +20,21 @@ struct language {
 	const char *folder;       /* of its solutions, and under core/sdk/ */
 	const char *starter;      /* the file that is made from a lab's calls: "%s.py" */
 	const char *template;     /* what it is made from: "start.py.in" */
-	struct sdk_file sdk[5];   /* ended by one without `from` */
+	struct sdk_file sdk[8];   /* ended by one without `from` */
 	struct text_file texts[2];
 	/* Words with %s for the lab, %f for the starter's main file; ended by NULL. */
 	const char *run[12], *build[8];
 	const char *first_file;   /* what a learner opens: "%s/%f" */
+	const char *sources;      /* the folder inside a lab that holds its code: "src"; NULL: the lab's own */
+	const char *ignored;      /* further lines of .gitignore; or NULL */
+	bool cargo;               /* each lab is a member of a Cargo workspace */
+	const char *makefile;     /* of an earlier layout of the language `folder`: the file that identifies it */
 };
 
 /* NULL when there are no starters in it. Static. */
 const struct language *language_find(const char *name);
+/* Like language_find, with the layout that an existing workspace has. `doc` is its dlab.json. */
+const struct language *language_in_workspace(const char *name, const char *root, const json_t *doc);
 /* The one in which there are solutions for such a workspace; NULL: there is none. */
 const struct language *language_of_solutions(const char *name);
 /* The pattern with the lab in the place of "%s", and the file in that of "%f". Owned by the caller. */

@@ -17,13 +17,13 @@ static void add_file(struct reference *r, const char *name)
 		r->files[r->n++] = xstrdup(name);
 }
 
-static void add_files(struct reference *r, const char *ending)
+static void add_files(struct reference *r, const char *prefix, const char *ending)
 {
 	glob_t all;
-	char *pattern = xasprintf("%s/*%s", r->folder, ending);
+	char *pattern = xasprintf("%s/%s*%s", r->folder, prefix, ending);
 	if (glob(pattern, 0, NULL, &all) == 0) {
 		for (size_t i = 0; i < all.gl_pathc; i++)
-			add_file(r, strrchr(all.gl_pathv[i], '/') + 1);
+			add_file(r, strrchr(all.gl_pathv[i], '/') + 1 - strlen(prefix));
 		globfree(&all);
 	}
 	free(pattern);
@@ -56,9 +56,14 @@ bool reference_of_folder(struct reference *r, const char *folder, const struct l
 	if (first)
 		add_file(r, first);
 	free(first);
-	add_files(r, l->ending);
+	add_files(r, "", l->ending);
+	if (l->sources) {
+		char *prefix = xasprintf("%s/", l->sources);
+		add_files(r, prefix, l->ending);
+		free(prefix);
+	}
 	if (strcmp(l->name, "c") == 0)
-		add_files(r, ".h");
+		add_files(r, "", ".h");
 	if (r->n)
 		return true;
 	reference_done(r);

@@ -88,7 +88,7 @@ static const struct dialect dialects[] = {
 		},
 	}, {
 		.language = "rust", .between_asked = "\n", .between_answered = "", .strict = true,
-		.reserved = " as async await box break const continue crate do dyn else enum extern false final fn for if "
+		.reserved = " as async await box break const continue crate do dyn else enum extern false final fn for gen if "
 			"impl in let loop match mod move msg mut node override pub ref return self state static struct super "
 			"trait true try type unsafe use where while yield ",
 		.asked = {

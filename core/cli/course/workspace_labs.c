@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "cargo_workspace.h"
 #include "files.h"
 #include "sdk_version.h"
 
@@ -64,6 +65,18 @@ static bool is_entry_for(const json_t *entry, const struct language *language, c
 	return same;
 }
 
+int workspace_register_lab(const char *root, const struct language *language, const struct lab *lab,
+	const json_t *entry, struct err *e)
+{
+	if (!language->cargo || !is_entry_for(entry, language, lab, ""))
+		return 0;
+	char *folder = xasprintf("%s/%s", root, lab->id), *file = starter_file(folder, language, lab->id);
+	int rc = file ? cargo_add_member(root, lab->id, e) : 0;
+	free(file);
+	free(folder);
+	return rc;
+}
+
 bool workspace_lacks_program(const char *folder, const struct language *language, const struct lab *lab,
 	const json_t *entry)
 {
@@ -118,7 +131,7 @@ static int add_entry(struct workspace *w, const struct language *language, const
 
 int workspace_need_lab(struct workspace *w, const struct lab *lab, struct err *e)
 {
-	const struct language *language = language_find(json_get_string(w->doc, "language", ""));
+	const struct language *language = language_in_workspace(json_get_string(w->doc, "language", ""), w->root, w->doc);
 	if (!language)
 		return 0;
 	const json_t *entry = json_get(json_get(w->doc, "labs"), lab->id);
@@ -126,6 +139,10 @@ int workspace_need_lab(struct workspace *w, const struct lab *lab, struct err *e
 	int created = workspace_lacks_program(folder, language, lab, entry) ? create_starter(w, language, lab, folder, e) : 0;
 	char *file = created > 0 || (created == 0 && !entry) ? starter_file(folder, language, lab->id) : NULL;
 	int rc = created < 0 ? -1 : file && !entry ? add_entry(w, language, lab, file, e) : 0;
+	if (rc == 0)
+		rc = workspace_register_lab(w->root, language, lab, json_get(json_get(w->doc, "labs"), lab->id), e);
+	if (rc == 0 && language->cargo)
+		rc = cargo_drop_missing_members(w->root, e);
 	if (rc == 0 && file)
 		announce(w, lab, file, created, entry);
 	free(file);

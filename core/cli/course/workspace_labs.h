@@ -1,4 +1,5 @@
-/* workspace_labs.h - adds labs to a workspace. No file of the learner is overwritten; dlab.json only gains entries. */
+/* workspace_labs.h - adds labs to a workspace. No file of the learner is overwritten; dlab.json only gains entries,
+ * and Cargo.toml changes only in its list of members. */
 #ifndef DLAB_WORKSPACE_LABS_H
 #define DLAB_WORKSPACE_LABS_H
 
@@ -12,6 +13,9 @@ bool workspace_lacks_program(const char *folder, const struct language *, const 
 /* Creates the lab's starter if its program is missing, adds its entry if dlab.json lacks it, and says so on stderr.
  * Does nothing without a dlab.json, or if that names no language with starters. -1 and an error. */
 int workspace_need_lab(struct workspace *, const struct lab *, struct err *);
+/* Adds the files that the language's build tool needs for a lab, if `entry` has the starter's commands. */
+int workspace_register_lab(const char *root, const struct language *, const struct lab *, const json_t *entry,
+	struct err *);
 /* Copies the SDK files that the folder lacks. `home` is dlab_home(). */
 int workspace_copy_sdk(const char *home, const struct language *, const char *folder, struct err *);
 /* Writes the folder's dlab.json, with a line for each lab. */

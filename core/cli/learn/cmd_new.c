@@ -106,8 +106,11 @@ static int make_lab(struct making *m, const struct lab *lab, struct err *e)
 static int make_labs(struct making *m, struct err *e)
 {
 	int rc = 0;
-	for (const struct lab *const *l = all_labs; *l && rc == 0; l++)
+	for (const struct lab *const *l = all_labs; *l && rc == 0; l++) {
 		rc = m->main_path && roadmap_is_elective(*l) ? 0 : make_lab(m, *l, e);
+		if (rc == 0)
+			rc = workspace_register_lab(m->dir, m->language, *l, json_get(json_get(m->doc, "labs"), (*l)->id), e);
+	}
 	return rc;
 }
 
@@ -167,6 +170,8 @@ static int make_readme(const struct making *m, struct err *e)
 				strstr(f->to, ".mk") ? "build configuration" : "the SDK; its comments are the API reference");
 	for (size_t i = 0; i < ARRAY_LEN(l->texts) && l->texts[i].to; i++)
 		buf_printf(&b, "| `%s` | build configuration |\n", l->texts[i].to);
+	if (l->cargo)
+		buf_str(&b, "| `Cargo.toml` | the Cargo workspace; open this folder in your editor |\n");
 	buf_str(&b, "| `dlab.json` | each lab's build and run commands, which you can edit |\n"
 		"| `.dlab/` | your progress and recorded runs |\n\n"
 		"`dlab list` shows all labs and your points. `dlab doctor` checks your setup.\n"
@@ -185,7 +190,10 @@ static int make_files(struct making *m, struct err *e)
 	for (size_t i = 0; i < ARRAY_LEN(l->texts) && l->texts[i].to; i++)
 		if (make_text(m, l->texts[i].to, l->texts[i].text, e) != 0)
 			return -1;
-	if (make_readme(m, e) != 0 || make_text(m, ".gitignore", "/.dlab/\n/bin/\n__pycache__/\n", e) != 0)
+	char *ignored = xasprintf("/.dlab/\n/bin/\n__pycache__/\n%s", l->ignored ? l->ignored : "");
+	int rc = make_readme(m, e) == 0 ? make_text(m, ".gitignore", ignored, e) : -1;
+	free(ignored);
+	if (rc != 0)
 		return -1;
 	return m->labs_made ? workspace_write(m->dir, m->doc, e) : 0;
 }
@@ -201,7 +209,8 @@ static int begin_new(struct making *m, struct err *e)
 	if (!empty)
 		return cmd_usage(&cmd_new, "%s is not empty; choose a new folder, or use --add to add labs to an existing "
 			"workspace", m->dir);
-	m->doc = json_pack("{s:i, s:s, s:{}}", "format", WORKSPACE_FORMAT, "language", m->language->name, "labs");
+	const char *name = m->language->makefile ? m->language->folder : m->language->name;
+	m->doc = json_pack("{s:i, s:s, s:{}}", "format", WORKSPACE_FORMAT, "language", name, "labs");
 	return folder_make(m->dir, e) == 0 ? 0 : cmd_world(e);
 }
 
@@ -217,10 +226,10 @@ static int begin_added(struct making *m, const char *language, struct err *e)
 	else if (!m->doc)
 		rc = cmd_usage(&cmd_new, "%s", e->text);
 	free(path);
-	if (rc != 0 || language)
+	if (rc != 0)
 		return rc;
-	const char *own = json_get_string(m->doc, "language", "python");
-	m->language = language_find(own);
+	const char *own = language ? language : json_get_string(m->doc, "language", "python");
+	m->language = language_in_workspace(own, m->dir, m->doc);
 	return m->language ? 0 : cmd_usage(&cmd_new, "dlab.json says \"language\": \"%s\", for which there are no starters; "
 		"pass --lang python, c, go, javascript, java or rust", own);
 }

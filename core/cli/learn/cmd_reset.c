@@ -85,7 +85,7 @@ static int reset(struct reset *r, struct err *e)
 	if (!r->w.doc)
 		return cmd_usage(&cmd_reset, "not in a workspace (no dlab.json in this folder or its parents)");
 	const char *language = json_get_string(r->w.doc, "language", "python");
-	r->language = language_find(language);
+	r->language = language_in_workspace(language, r->w.root, r->w.doc);
 	if (!r->language)
 		return cmd_usage(&cmd_reset, "dlab.json says \"language\": \"%s\", for which there are no starters", language);
 	r->folder = xasprintf("%s/%s", r->w.root, r->lab->id);
@@ -97,7 +97,8 @@ static int reset(struct reset *r, struct err *e)
 		return cmd_usage(&cmd_reset, "dlab.json has no entry for %s; `dlab new --add .` adds labs", r->lab->id);
 	if (is_new)
 		return EXIT_PASSED;
-	if (put_back(r, e) != 0)
+	const json_t *entry = json_get(json_get(r->w.doc, "labs"), r->lab->id);
+	if (put_back(r, e) != 0 || workspace_register_lab(r->w.root, r->language, r->lab, entry, e) != 0)
 		return cmd_world(e);
 	print_done(r);
 	return EXIT_PASSED;

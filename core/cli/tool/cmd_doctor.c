@@ -21,6 +21,7 @@
 #include "fabric.h"
 #include "file_list.h"
 #include "files.h"
+#include "language.h"
 #include "scratch.h"
 #include "style.h"
 #include "vtime.h"
@@ -237,9 +238,9 @@ static void check_programs(struct checkup *c)
 	static const struct program programs[] = {
 		{ .what = "python3", .command = "python3 --version 2>&1", .language = "python", .major = 3, .minor = 8,
 		  .remedy = "apt-get install python3" },
-		{ .what = "cc", .command = "cc --version 2>/dev/null", .language = "c rust",
+		{ .what = "cc", .command = "cc --version 2>/dev/null", .language = "c rust rust-make",
 		  .remedy = "apt-get install build-essential" },
-		{ .what = "make", .command = "make --version 2>/dev/null", .language = "c java rust",
+		{ .what = "make", .command = "make --version 2>/dev/null", .language = "c java rust-make",
 		  .remedy = "apt-get install make" },
 		{ .what = "go", .command = "go version 2>/dev/null", .language = "go", .major = 1, .minor = 19,
 		  .remedy = "apt-get install golang" },
@@ -249,8 +250,10 @@ static void check_programs(struct checkup *c)
 		  .remedy = "apt-get install default-jdk-headless", .on_demand = true },
 		{ .what = "java", .command = "java --version 2>/dev/null", .language = "java", .major = 17,
 		  .remedy = "apt-get install default-jdk-headless", .on_demand = true },
-		{ .what = "rustc", .command = "rustc --version 2>/dev/null", .language = "rust", .major = 1, .minor = 63,
-		  .remedy = "apt-get install rustc", .on_demand = true },
+		{ .what = "rustc", .command = "rustc --version 2>/dev/null", .language = "rust rust-make", .major = 1,
+		  .minor = 63, .remedy = "apt-get install rustc", .on_demand = true },
+		{ .what = "cargo", .command = "cargo --version 2>/dev/null", .language = "rust",
+		  .remedy = "apt-get install cargo", .on_demand = true },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(programs); i++)
 		check_program(c, &programs[i]);
@@ -434,6 +437,8 @@ static int run(int argc, char **argv)
 	if (workspace_open(&c.w, &e) != 0)
 		return cmd_usage(&cmd_doctor, "%s", e.text);
 	c.language = json_get_string(c.w.doc, "language", "");
+	const struct language *layout = language_in_workspace(c.language, c.w.root, c.w.doc);
+	c.language = layout ? layout->name : c.language;
 	check_all(&c);
 	workspace_close(&c.w);
 	if (c.bad)

@@ -139,6 +139,7 @@ bool path_is_own_source(const char *path)
 {
 	return path_is_source(path) && !path_through(path, "dlab.py dlab.h dlab.c dlab_hmac.h dlab.go dlab.js Dlab.java "
 		"Json.java dlab.rs dlab_json.rs dlab_validate.py dlab_validate.h dlab_validate.go vendor vendored "
+		"dlab_convert.rs dlab_hmac.rs "
 		"_vendor third_party third-party thirdparty 3rdparty external deps node_modules site-packages target "
 		"cJSON.c cJSON.h jsmn.h uthash.h json.hpp stb_ds.h");
 }

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "cargo_submission.h"
 #include "encoding.h"
 #include "files.h"
 #include "registry.h"
@@ -136,11 +137,19 @@ static bool names_other_lab(const struct intake *in, const char *name)
 	return false;
 }
 
+/* The name of the folder that a file belongs to. For Rust, that is the package around src/. */
+static const char *owning_folder(struct intake *in, const char *path)
+{
+	const char *folder = path_parent(&in->arena, path);
+	bool in_package = word_in(path_extension(path), ".rs") && word_in(path_name(folder), "src");
+	return path_name(in_package ? path_parent(&in->arena, folder) : folder);
+}
+
 static enum likelihood likelihood_of(struct intake *in, const char *path)
 {
 	if (!path_is_own_source(path) || !(word_in(path_extension(path), ".py .js .rb") || starter_kit_language(in, path)))
 		return UNRELATED;
-	const char *name = path_name(path), *folder = path_name(path_parent(&in->arena, path));
+	const char *name = path_name(path), *folder = owning_folder(in, path);
 	bool is_main = locate_is_named(name, "main"), in_folder = locate_is_named(folder, in->lab);
 	if (locate_is_named(name, in->lab) || (in_folder && is_main))
 		return names_other_lab(in, folder) ? ANY_MAIN : NAMED_AFTER_LAB;
@@ -168,7 +177,7 @@ static int report_no_code(struct intake *in, struct err *e)
 	for (size_t i = 0; i < in->files.n; i++) {
 		const char *path = in->files.path[i];
 		if (path_is_own_source(path) && !names_other_lab(in, path_name(path)) &&
-		    !names_other_lab(in, path_name(path_parent(&in->arena, path))) &&
+		    !names_other_lab(in, owning_folder(in, path)) &&
 		    !names_other_lab(in, arena_printf(&in->arena, "%.*s", (int)strcspn(path, "/"), path)))
 			return err_set(e, "cannot tell how to run %s from files such as %s", in->lab, path);
 	}
@@ -235,11 +244,20 @@ static int infer_entry(struct intake *in, const char *reason, json_t **entry, st
 		return rc;
 	}
 	const char *folder = path_parent(&in->arena, file), *extension = path_extension(file);
+	bool is_member = cargo_submission_is_member(in, file);
+	if (is_member)
+		folder = path_parent(&in->arena, folder);
+	else if (word_in(extension, ".rs")) /* its edition and dependencies are unknown */
+		in->guessed |= word_in(path_name(folder), "src") || intake_find(in, "Cargo.toml");
 	if (locate_is_named(path_name(folder), in->lab))
 		folder = path_parent(&in->arena, folder);
 	enter_folder(in, folder);
 	file += *folder ? strlen(folder) + 1 : 0;
 	intake_repaired(in, "used the default command for %s, because %s", file, reason);
+	if (is_member) {
+		*entry = starter_kit_entry(in, "rust");
+		return *entry ? 0 : err_set(e, "there is no default command for %s", file);
+	}
 	const char *language = starter_kit_language(in, file);
 	if (!strchr(file, '/') && starter_kit_needs_parent(in, file)) {
 		*entry = json_pack("{s:[s, s]}", "run", "node", path_join(&in->arena, in->lab, file));
@@ -282,6 +300,8 @@ int locate_work(struct intake *in, struct err *e)
 		entry = inferred;
 		in->inferred = true;
 	}
+	if (rc == 0)
+		rc = cargo_submission_prepare(in, entry, e);
 	if (rc == 0 && (repair_files(in, entry, e) != 0 || starter_kit_complete(in, entry, e) != 0 ||
 			write_config(in, doc, entry, e) != 0))
 		rc = -1;

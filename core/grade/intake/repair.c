@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "cargo_submission.h"
 #include "encoding.h"
 #include "files.h"
 #include "starter_kit.h"
@@ -149,6 +150,8 @@ static bool lost_lab_folder(struct intake *in, const json_t *build)
 		return false;
 	if (word_in(starter_kit_build_tool(build), "java.mk rust.mk"))
 		return true;
+	if (cargo_submission_has_usual_build(in, build))
+		return !cargo_submission_has_package(in);
 	struct buf text = BUF_EMPTY;
 	bool own_makefile = file_read(intake_path(in, "Makefile"), SCRIPT_BYTES, &text, &(struct err){ "" }) == 0 ?
 		!strstr(buf_cstr(&text), "$(wildcard */*.c)") : intake_find(in, "makefile GNUmakefile") != NULL;

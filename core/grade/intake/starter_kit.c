@@ -29,8 +29,8 @@ static int make_workspace(const char *folder, const char *language, struct err *
 
 int starter_kit_make(const char *folder, struct err *e)
 {
-	static const char *const languages[] = { "python", "c", "go", "javascript", "java", "rust", "python-threads",
-		"goroutines" };
+	static const char *const languages[] = { "python", "c", "go", "javascript", "java", "rust", "rust-make",
+		"python-threads", "goroutines" };
 	tree_remove(folder, &(struct err){ "" });
 	int rc = folder_make(folder, e);
 	for (size_t i = 0; i < ARRAY_LEN(languages) && rc == 0; i++) {
@@ -76,7 +76,7 @@ const char *starter_kit_language(struct intake *in, const char *file)
 		return word_in(path_extension(file), ".c") ? "c" : "go";
 	if (strcmp(path_name(file), "Main.java") == 0 && file_mentions(in, file, "new Dlab("))
 		return "java";
-	return strcmp(path_name(file), "main.rs") == 0 && file_mentions(in, file, "dlab::") ? "rust" : NULL;
+	return strcmp(path_name(file), "main.rs") == 0 && file_mentions(in, file, "dlab::") ? "rust-make" : NULL;
 }
 
 bool starter_kit_needs_parent(struct intake *in, const char *file)
@@ -122,7 +122,11 @@ int starter_kit_complete(struct intake *in, const json_t *entry, struct err *e)
 		{ "java", "java.mk", "java.mk", ".java", "main" },
 		{ "rust", "dlab.rs", "rust.mk", ".rs", "fn main" },
 		{ "rust", "dlab_json.rs", "rust.mk", ".rs", "fn main" },
-		{ "rust", "rust.mk", "rust.mk", ".rs", "fn main" },
+		{ "rust-make", "rust.mk", "rust.mk", ".rs", "fn main" },
+		{ "rust", "dlab.rs", "cargo", ".toml", "path = \"dlab.rs\"" },
+		{ "rust", "dlab_json.rs", NULL, ".rs", "mod dlab_json;" },
+		{ "rust", "dlab_convert.rs", NULL, ".rs", "mod dlab_convert;" },
+		{ "rust", "dlab_hmac.rs", NULL, ".rs", "mod dlab_hmac;" },
 	};
 	struct slice tool = slice_of(starter_kit_build_tool(json_get(entry, "build")));
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++) {

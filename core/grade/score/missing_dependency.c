@@ -31,6 +31,7 @@ static const char *const messages[][2] = {
 	{ "missing go.sum entry", "" },
 	/* Rust */
 	{ "feature `edition", "is required" },
+	{ "this version of Cargo is older than", "" },
 	{ "lock file version", "" },
 	{ "requires rustc ", "" },
 	{ "no matching package named", "" },

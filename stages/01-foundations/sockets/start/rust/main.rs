@@ -18,7 +18,7 @@ fn serve(mut conn: TcpStream) -> io::Result<()> {
 }
 
 // Part 3: the standard library has no signal handlers. Call the C library's, with 15 for SIGTERM:
-//     extern "C" {
+//     extern "C" { // in edition 2024: unsafe extern "C"
 //         fn signal(number: i32, handler: extern "C" fn(i32)) -> usize;
 //         fn _exit(status: i32) -> !;
 //     }
