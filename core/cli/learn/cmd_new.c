@@ -311,7 +311,7 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "lang", .letter = 'l', .value = "LANGUAGE",
-	  .choices = "python c go javascript java rust python-threads goroutines",
+	  .choices = "python c go javascript java rust python-threads goroutines rust-make",
 	  .help = "python (default), c, go, javascript, java or rust; python-threads and goroutines use no SDK. With "
 		"--add, the default is the workspace's language" },
 	{ .name = "main-path", .help = "leave out the electives; `dlab next LAB` adds one when you want it" },
