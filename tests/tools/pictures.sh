@@ -25,9 +25,9 @@ cd "$box"
 "$dlab" open raft/log-rejoin --view cluster --size 110x26 --still "$to/dashboard-cluster.svg"
 
 # The animation at the top of the README: the split-brain demo in the Network view, slow enough to follow each message.
-sed -e 's/^speed:.*/speed: 0.12/' -e 's/^latency:.*/latency: 25ms/' -e '0,/^note:/s//view: network\nnote:/' \
+sed -e 's/^speed:.*/speed: 0.1/' -e 's/^latency:.*/latency: 25ms/' -e '0,/^note:/s//view: network\nnote:/' \
 	"$root/stages/04-consensus/raft/split-brain.scenario" > split-brain.scenario
-"$dlab" demo split-brain.scenario --seed 3 --size 100x30 --record "$to/split-brain.svg"
+"$dlab" demo split-brain.scenario --seed 2 --size 100x30 --record "$to/split-brain.svg"
 [ "$(wc -c < "$to/split-brain.svg")" -lt 300000 ] || {
 	echo "pictures: split-brain.svg is larger than 300 kB; raise the speed or choose another seed" >&2
 	exit 1

@@ -56,7 +56,7 @@ class DrawnCap(cap.Cap):
                 yield item(register + ".read", "refused", detail="no majority", mark="gone", **keys)
             else:
                 yield item(register + ".read", f"returns {got}", colour=COLOURS[got % 4],
-                           detail="may be stale" if register == "ap" else "majority", **keys)
+                           detail="local copy" if register == "ap" else "majority", **keys)
 
     def draw(self) -> None:
         for register, picture in self.pictures.items():

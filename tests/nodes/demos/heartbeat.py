@@ -47,7 +47,7 @@ class Drawn(heartbeat.Detector):
             if peer == name:
                 yield item(f"{name}.expired{i}", f"{began - heard} ms", from_=heard, to=began, tone=name, **row)
                 yield item(f"{name}.mistake{i}", "false suspicion", from_=began, to=ended, mark="gone",
-                           detail="delayed", **row)
+                           detail="(late heartbeats)", **row)
 
     def items(self):
         me = self.node.node_id

@@ -45,7 +45,7 @@ class Drawn(lsm.Server):
                 arrow = "hides" if key in deleted else None
                 if self.last_read == (table, key):
                     arrow = f"get({key}) stops here" + (": not found" if value is None else "")
-                hidden = {"mark": "faint", "detail": "hidden, still on disk"} if key in deleted else {}
+                hidden = {"mark": "faint", "detail": "still on disk"} if key in deleted else {}
                 yield self.entry(level, key, value, durable=True, arrow=arrow, **hidden)
             deleted |= {key for key, value in entries.items() if value is None}
 

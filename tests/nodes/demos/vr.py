@@ -44,14 +44,14 @@ class DrawnReplica(vr.Replica):
         for op, entry in enumerate(self.log, 1):
             yield self.entry(me, op, entry, detail="committed" if op <= self.commit else "uncommitted")
         if self.choice and self.is_primary():
-            yield item("choice", self.choice[0], row=me, order=COLUMNS, size=2, detail=self.choice[1], mark="focus",
-                       colour="green")
+            yield item("choice", self.choice[0], row="view change", rank=len(self.node.node_ids), size=COLUMNS,
+                       detail=self.choice[1], mark="focus", colour="green")
 
     def lost_offer_items(self) -> Iterator[Item]:
         if not self.offered or self.offered[1] == self.log[:len(self.offered[1])]:
             return
         (view, log), row = self.offered, f"{self.node.node_id}-offer"
-        yield item(row, f"{self.node.node_id}'s log LOST", row=row, empty=True, rank=self.rank() - 0.5, mark="gone",
+        yield item(row, f"{self.node.node_id}'s old log", row=row, empty=True, rank=self.rank() - 0.5, mark="gone",
                    detail=f"from view {view}")
         for op, entry in enumerate(log, 1):
             kept = self.log[op - 1:op] == [entry]
