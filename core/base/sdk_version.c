@@ -18,6 +18,7 @@ static const struct sdk {
 	{ "dlab.go", "\nconst SDKVersion = ", false },
 	{ "dlab.js", "\nconst SDK_VERSION = ", true },
 	{ "Dlab.java", " int SDK_VERSION = ", true },
+	{ "src/main/java/dlab/Dlab.java", " int SDK_VERSION = ", true },
 	{ "dlab.rs", "\npub const SDK_VERSION: u32 = ", true },
 };
 

@@ -13,7 +13,7 @@
 
 enum {
 	HOSTS_MAX = 32,
-	IDLE_RUNS_MAX = 24,
+	IDLE_RUNS_MAX = 128, /* large clusters are rare, and a new host is slow for its first runs */
 	HOST_BYTES_MAX = 256 << 20, /* a host that has grown beyond this is replaced */
 	INCARNATIONS_PER_MEMORY_CHECK = 8,
 	READY_LIMIT_MS = 2000,

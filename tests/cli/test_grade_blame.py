@@ -139,7 +139,7 @@ class Blame(GradingTest):
         self.compile("go", "go", "echo/main.go", '"dlab"', '"dlabb"', '"example.org/nosuch"')
 
     def test_java(self):
-        self.compile("javac", "java", "echo/Main.java", "public final", "import dlabb.*;\nfinal",
+        self.compile("javac", "java", "src/main/java/echo/Main.java", "public final", "import dlabb.*;\nfinal",
                      "import org.nosuch.*;\nfinal")
 
     def test_rust(self):

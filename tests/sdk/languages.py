@@ -73,6 +73,9 @@ class JavaScript(Language, starters.StarterCase):
 class Java(Language, starters.StarterCase):
     name, sdk = "java", "Dlab.java"
 
+    def solve(self, lab):
+        shutil.copy(starters.ROOT / "solutions" / lab / "java/Main.java", self.work / "src/main/java" / lab)
+
     def test_grading_ignores_submitted_classes(self):
         (self.work / "bin/java/echo").mkdir(parents=True)
         for name in ("Main", "Dlab"):
@@ -81,14 +84,8 @@ class Java(Language, starters.StarterCase):
         self.assertEqual(re.findall(r"removed the prebuilt (\S+),", repairs), ["bin/java/echo/Main.class"])
 
     def compile_all(self):
-        """Each starter's class gets its own name, so that one run of the compiler is enough."""
-        names = {lab: "Main_" + lab.replace("-", "_") for lab in self.labs}
-        for lab, name in names.items():
-            source = (self.work / lab / "Main.java").read_text()
-            (self.folder / f"{name}.java").write_text(re.sub(r"\bMain\b", name, source))
-        self.call(self.folder, "javac", *(f"-J{flag}" for flag in workspace.JAVA[1:]), "-XDstringConcat=inline",
-                  "-Xlint", "-Werror", "-d", "all", *self.folder.glob("*.java"), *self.work.glob("*.java"))
-        return lambda lab: [*workspace.JAVA, "-cp", self.folder / "all", names[lab]]
+        self.call(self.folder, *workspace.JAVAC, "-d", "all", *self.work.rglob("*.java"))
+        return lambda lab: [*workspace.JAVA, "-cp", self.folder / "all", lab.replace("-", "_") + ".Main"]
 
 
 class Rust(Language, starters.StarterCase):

@@ -8,6 +8,7 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[1]
 TOOLS = {"javascript": ["node"], "java": ["javac", "java"], "rust": ["rustc", "cargo"]}
 JAVA = ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData"]
+JAVAC = ["javac", *(f"-J{flag}" for flag in JAVA[1:]), "-XDstringConcat=inline", "-Xlint", "-Werror"]
 
 # The SDKs promise to work with the distribution's compilers, which are older than those that people install themselves.
 os.environ["PATH"] = os.pathsep.join(["/usr/bin", os.environ.get("PATH", os.defpath)])
@@ -25,5 +26,8 @@ def build_probe(language, folder):
     shutil.copytree(HERE / language, work / "probe")
     if language == "javascript":
         return ["node", work / "probe/probe.js"]
+    if language == "java":
+        subprocess.run([*JAVAC, "-d", "classes", *work.glob("*.java"), "probe/Main.java"], cwd=work, check=True)
+        return [*JAVA, "-cp", work / "classes", "probe.Main"]
     subprocess.run(["make", "-s", "-f", f"{language}.mk"], cwd=work, check=True)
-    return [*JAVA, "-cp", work / "bin/java/probe", "Main"] if language == "java" else [work / "bin/probe"]
+    return [work / "bin/probe"]

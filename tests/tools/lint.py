@@ -103,6 +103,8 @@ def browser_check(path: Path) -> Check:
 
 def java_check(work: Path, programs: list[Path]) -> Check:
     """Each class Main is renamed after its folder, so that one run of the compiler is enough."""
+    for path in (work / program for program in programs if (work / "host" / program.name).exists()):
+        path.unlink()  # the SDK has it already
     for path in (work / program for program in programs if program.name == "Main.java"):
         name = f"Main_{path.parent.name}"
         path.with_name(f"{name}.java").write_text(re.sub(r"\bMain\b", name, path.read_text()))

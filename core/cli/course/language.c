@@ -6,6 +6,7 @@
 #include "cargo_workspace.h"
 #include "catalogue.h"
 #include "files.h"
+#include "java_flat.h"
 #include "starter.h"
 
 enum { REMARKS_MAX = 1 << 16 };
@@ -34,6 +35,14 @@ static const char makefile[] =
 	.texts = { { "go.mod", "module dlab\n\ngo 1.19\n" } }, .run = { "bin/%s" }, \
 	.build = { "go", "build", "-buildvcs=false", "-o", "bin/%s", "./%s" }, .first_file = "%s/%f"
 
+#define JAVA_SDK(folder) \
+	{ "java/Dlab.java", folder "Dlab.java", false }, { "java/Json.java", folder "Json.java", false }, \
+	{ "java/JsonRecords.java", folder "JsonRecords.java", true }, \
+	{ "java/NodeFuture.java", folder "NodeFuture.java", true }
+#define JAVA_HOST(name) { "java/host/" name ".java", "src/main/java/dlab/host/" name ".java", true }
+/* The flags shorten the start of the JVM, which a test may repeat thousands of times. */
+#define JAVA_COMMAND "java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xmx512m"
+
 #define RUST_SDK \
 	{ "rust/dlab.rs", "dlab.rs", false }, { "rust/dlab_json.rs", "dlab_json.rs", false }, \
 	{ "rust/dlab_convert.rs", "dlab_convert.rs", false }, { "rust/dlab_hmac.rs", "dlab_hmac.rs", false }
@@ -55,13 +64,18 @@ static const struct language languages[] = {
 		.template = "start.js.in", .sdk = { { "javascript/dlab.js", "dlab.js", false } },
 		.texts = { { "package.json", "{ \"private\": true, \"type\": \"commonjs\" }\n" } },
 		.run = { "node", "%s/%f" }, .first_file = "%s/%f" },
-	/* The flags shorten the start of the JVM, which a test may repeat thousands of times. */
+	/* With constant identity hash codes, a HashMap has the same order in a reused JVM as in a new one. */
 	{ .name = "java", .title = "Java", .ending = ".java", .folder = "java", .starter = "Main.java",
-		.template = "start.java.in",
-		.sdk = { { "java/Dlab.java", "Dlab.java", false }, { "java/Json.java", "Json.java", false },
-			{ "java/java.mk", "java.mk", false } },
-		.run = { "java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xmx512m", "-cp",
-			"bin/java/%s", "Main" },
+		.template = "start.java.in", .lab_folder = "src/main/java/%p", .ignored = "/target/\n/.idea/\n",
+		.sdk = { JAVA_SDK("src/main/java/dlab/"), JAVA_HOST("ClassFile"), JAVA_HOST("Host"), JAVA_HOST("Input"),
+			JAVA_HOST("Program"), JAVA_HOST("Restrictions"), { "java/java.mk", "java.mk", false },
+			{ "java/pom.xml", "pom.xml", false } },
+		.run = { JAVA_COMMAND, "-XX:+UnlockExperimentalVMOptions", "-XX:hashCode=2", "-cp", "bin/java/%p", "%p.Main" },
+		.build = { "make", "-s", "-f", "java.mk", "bin/java/%p/%p/Main.class" }, .first_file = "src/main/java/%p/%f" },
+	{ .name = "java-flat", .title = "Java", .ending = ".java", .folder = "java", .starter = "Main.java",
+		.template = "start.java.in", .makefile = "Dlab.java", .convert = java_flat_convert,
+		.sdk = { JAVA_SDK(""), { "java/flat.mk", "java.mk", false } },
+		.run = { JAVA_COMMAND, "-cp", "bin/java/%s", "Main" },
 		.build = { "make", "-s", "-f", "java.mk", "bin/java/%s/Main.class" }, .first_file = "%s/%f" },
 	/* --target-dir overrides the user's settings, which could put the program elsewhere. */
 	{ .name = "rust", .title = "Rust", .ending = ".rs", .folder = "rust", .starter = "main.rs",
@@ -103,13 +117,27 @@ static bool uses_makefile(const char *root, const json_t *doc, const char *name)
 	return uses;
 }
 
+static bool uses_commands_of(const struct language *l, const json_t *doc)
+{
+	const char *lab;
+	json_t *labs = json_get(doc, "labs"), *entry;
+	bool uses = false;
+	json_object_foreach(labs, lab, entry) {
+		json_t *usual = language_entry(l, lab, "");
+		uses |= json_equal(json_get(usual, "build"), json_get(entry, "build"));
+		json_decref(usual);
+	}
+	return uses;
+}
+
 const struct language *language_in_workspace(const char *name, const char *root, const json_t *doc)
 {
 	const struct language *l = language_find(name);
 	for (size_t i = 0; l && i < ARRAY_LEN(languages); i++) {
 		const struct language *earlier = &languages[i];
 		if (earlier->makefile && strcmp(earlier->folder, name) == 0 &&
-		    (uses_makefile(root, doc, earlier->makefile) || (l->cargo && cargo_is_foreign(root))))
+		    (uses_makefile(root, doc, earlier->makefile) || uses_commands_of(earlier, doc) ||
+		     (l->cargo && cargo_is_foreign(root))))
 			return earlier;
 	}
 	return l;
@@ -125,13 +153,26 @@ char *language_fill(const char *pattern, const char *lab, const char *file)
 {
 	struct buf b = BUF_EMPTY;
 	for (const char *c = pattern; *c; c++) {
-		if (c[0] == '%' && (c[1] == 's' || c[1] == 'f'))
+		if (c[0] == '%' && (c[1] == 's' || c[1] == 'f')) {
 			buf_str(&b, *++c == 's' ? lab : file);
-		else
+		} else if (c[0] == '%' && c[1] == 'p') {
+			for (const char *letter = lab; *letter; letter++)
+				buf_char(&b, *letter == '-' ? '_' : *letter);
+			c++;
+		} else {
 			buf_char(&b, *c);
+		}
 	}
 	buf_cstr(&b);
 	return b.s;
+}
+
+char *language_lab_folder(const struct language *l, const char *root, const char *lab)
+{
+	char *relative = language_fill(l && l->lab_folder ? l->lab_folder : "%s", lab, "");
+	char *folder = xasprintf("%s%s%s", root ? root : "", root ? "/" : "", relative);
+	free(relative);
+	return folder;
 }
 
 static json_t *fill_words(const char *const *words, size_t max, const char *lab, const char *file)
@@ -223,11 +264,16 @@ int starter_make(const char *home, const struct language *l, const struct lab *l
 	const char *own = lab->calls && !l->makefile ? l->name : l->folder; /* a server of raw sockets has no SDK anyway */
 	char *start = xasprintf("%s/start/%s", folder ? folder : "", own);
 	char *sources = l->sources ? xasprintf("%s/%s", to, l->sources) : xstrdup(to);
+	char *main_file = xasprintf("%s/%s", sources, l->starter);
+	bool converts = l->convert && !file_exists(main_file);
 	int rc = 0;
 	if (file_is_folder(start))
 		rc = folder_copy_new(start, sources, leave_out, e) == 0 ? 1 : -1;
 	else if (lab->kind == LAB_LINES && lab->calls)
 		rc = write_starter(home, l, lab, folder ? folder : "", sources, e) == 0 ? 1 : -1;
+	if (rc == 1 && converts && l->convert(main_file, e) != 0)
+		rc = -1;
+	free(main_file);
 	free(sources);
 	free(start);
 	free(folder);

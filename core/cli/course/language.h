@@ -20,12 +20,14 @@ struct language {
 	const char *folder;       /* of its solutions, and under core/sdk/ */
 	const char *starter;      /* the file that is made from a lab's calls: "%s.py" */
 	const char *template;     /* what it is made from: "start.py.in" */
-	struct sdk_file sdk[8];   /* ended by one without `from` */
+	struct sdk_file sdk[12];  /* ended by one without `from` */
 	struct text_file texts[2];
-	/* Words with %s for the lab, %f for the starter's main file; ended by NULL. */
+	/* Words with %s for the lab, %p for its Java package, %f for the starter's main file; ended by NULL. */
 	const char *run[12], *build[8];
 	const char *first_file;   /* what a learner opens: "%s/%f" */
 	const char *sources;      /* the folder inside a lab that holds its code: "src"; NULL: the lab's own */
+	const char *lab_folder;   /* where a lab's files are: "src/main/java/%p"; NULL: "%s" */
+	int (*convert)(const char *path, struct err *); /* adapts a new source file to an earlier layout; or NULL */
 	const char *ignored;      /* further lines of .gitignore; or NULL */
 	bool cargo;               /* each lab is a member of a Cargo workspace */
 	const char *makefile;     /* of an earlier layout of the language `folder`: the file that identifies it */
@@ -39,6 +41,9 @@ const struct language *language_in_workspace(const char *name, const char *root,
 const struct language *language_of_solutions(const char *name);
 /* The pattern with the lab in the place of "%s", and the file in that of "%f". Owned by the caller. */
 char *language_fill(const char *pattern, const char *lab, const char *file);
+/* The folder of a lab's files, below `root`, or relative to the workspace for NULL. The language can be NULL. Owned by
+ * the caller. */
+char *language_lab_folder(const struct language *, const char *root, const char *lab);
 /* What dlab.json says of a lab whose starter has that main file. Owned by the caller. */
 json_t *language_entry(const struct language *, const char *lab, const char *file);
 

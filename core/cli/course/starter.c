@@ -353,8 +353,12 @@ static void fill(struct arena *a, const struct starter *s, struct slice template
 		calls[i] = call_blanks(a, s, &s->lab->calls[i]);
 		validates |= fields_to_validate(a, s, &s->lab->calls[i]) != NULL;
 	}
+	char *package = arena_printf(a, "%s", s->lab->id);
+	for (char *dash = package; (dash = strchr(dash, '-'));)
+		*dash = '_';
 	const struct blank blanks[] = {
 		{ .name = "LAB", .value = s->lab->id },
+		{ .name = "PACKAGE", .value = package },
 		{ .name = "TITLE", .value = s->lab->title },
 		{ .name = "REMARKS", .value = remarks_on(a, s, NULL) },
 		{ .name = "IMPORTS", .value = asks_any(s->lab) ? "(\n\t\"encoding/json\"\n\n\t\"dlab\"\n)" : "\"dlab\"" },

@@ -44,8 +44,11 @@ int workspace_copy_sdk(const char *home, const struct language *language, const 
 	int rc = 0;
 	for (const struct sdk_file *f = language->sdk; f->from && rc == 0; f++) {
 		char *from = xasprintf("%s/core/sdk/%s", home, f->from), *to = xasprintf("%s/%s", folder, f->to);
-		if (!file_exists(to) && !(f->optional && !file_exists(from)))
+		if (!file_exists(to) && !(f->optional && !file_exists(from))) {
 			rc = file_copy_new(from, to, e);
+			if (rc == 0 && language->convert && strstr(f->to, language->ending))
+				rc = language->convert(to, e);
+		}
 		free(from);
 		free(to);
 	}
@@ -108,13 +111,13 @@ static int create_starter(const struct workspace *w, const struct language *lang
 	return rc;
 }
 
-static void announce(const struct workspace *w, const struct lab *lab, const char *file, bool created,
-	bool listed)
+static void announce(const struct workspace *w, const struct lab *lab, const char *folder, const char *file,
+	bool created, bool listed)
 {
 	int sdk = sdk_version_in(w->root);
 	fprintf(stderr, listed ? "The program of %s was missing. Its starter is now %s/%s.\n" :
 		created ? "Added the lab %s to this workspace. Its starter is %s/%s.\n" :
-		"Added the lab %s to dlab.json, with your existing %s/%s.\n", lab->id, lab->id, file);
+		"Added the lab %s to dlab.json, with your existing %s/%s.\n", lab->id, folder + strlen(w->root) + 1, file);
 	if (created && sdk > 0 && sdk < SDK_CURRENT)
 		fprintf(stderr, "Your SDK copy is version %d. If the lesson uses a newer function, see `dlab guide upgrading`.\n",
 			sdk);
@@ -135,7 +138,7 @@ int workspace_need_lab(struct workspace *w, const struct lab *lab, struct err *e
 	if (!language)
 		return 0;
 	const json_t *entry = json_get(json_get(w->doc, "labs"), lab->id);
-	char *folder = xasprintf("%s/%s", w->root, lab->id);
+	char *folder = language_lab_folder(language, w->root, lab->id);
 	int created = workspace_lacks_program(folder, language, lab, entry) ? create_starter(w, language, lab, folder, e) : 0;
 	char *file = created > 0 || (created == 0 && !entry) ? starter_file(folder, language, lab->id) : NULL;
 	int rc = created < 0 ? -1 : file && !entry ? add_entry(w, language, lab, file, e) : 0;
@@ -144,7 +147,7 @@ int workspace_need_lab(struct workspace *w, const struct lab *lab, struct err *e
 	if (rc == 0 && language->cargo)
 		rc = cargo_drop_missing_members(w->root, e);
 	if (rc == 0 && file)
-		announce(w, lab, file, created, entry);
+		announce(w, lab, folder, file, created, entry);
 	free(file);
 	free(folder);
 	return rc == 0 ? 0 : err_wrap(e, "cannot add the lab %s", lab->id);

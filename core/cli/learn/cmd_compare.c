@@ -212,7 +212,8 @@ static int measure_learner(struct compare *c, struct err *e)
 	store_loaded_done(&loaded);
 	read_judged(x, c->run);
 	const struct language *l = language_of_solutions(json_get_string(c->w.doc, "language", ""));
-	char *folder = xasprintf("%s/%s", c->w.root, c->lab->id);
+	char *folder = language_lab_folder(l ? language_in_workspace(l->name, c->w.root, c->w.doc) : NULL, c->w.root,
+		c->lab->id);
 	if (l && is_of_workspace(c) && reference_of_folder(&own, folder, c->lab, l)) {
 		measure_lines(x, &own);
 		reference_done(&own);

@@ -74,7 +74,7 @@ static void add_entry(struct making *m, const char *lab, const char *file)
 
 static int make_lab(struct making *m, const struct lab *lab, struct err *e)
 {
-	char *to = in_dir(m, lab->id);
+	char *to = language_lab_folder(m->language, m->dir, lab->id);
 	const json_t *entry = json_get(json_get(m->doc, "labs"), lab->id);
 	bool needs_starter = !file_exists(to) || workspace_lacks_program(to, m->language, lab, entry);
 	if (entry && !needs_starter) {
@@ -162,11 +162,14 @@ static int make_readme(const struct making *m, struct err *e)
 		"    dlab test echo      # run the tests\n"
 		"    dlab hint echo      # get a hint\n"
 		"    dlab watch          # rerun the tests whenever you save a file\n\n"
-		"| Path | Purpose |\n|---|---|\n"
-		"| `echo/`, ... | your code: one folder per lab, with starter code |\n");
+		"| Path | Purpose |\n|---|---|\n");
+	char *echo = language_lab_folder(l, NULL, "echo");
+	buf_printf(&b, "| `%s/`, ... | your code: one folder per lab, with starter code |\n", echo);
+	free(echo);
 	for (const struct sdk_file *f = l->sdk; f->from; f++)
 		if (!f->optional)
 			buf_printf(&b, "| `%s` | %s |\n", f->to,
+				strstr(f->to, ".xml") ? "the project, for your IDE" :
 				strstr(f->to, ".mk") ? "build configuration" : "the SDK; its comments are the API reference");
 	for (size_t i = 0; i < ARRAY_LEN(l->texts) && l->texts[i].to; i++)
 		buf_printf(&b, "| `%s` | build configuration |\n", l->texts[i].to);

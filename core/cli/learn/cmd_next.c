@@ -107,7 +107,10 @@ static int show(struct workspace *w, const struct lab *chosen)
 		print_folded(&style, style.green, xstrdup("You have completed every lab in this workspace."));
 	print_commands(w, &road, &style);
 	if (w->doc && road.lab) {
-		printf("\nYour code is in %s/.\n", road.lab->id);
+		const char *language = json_get_string(w->doc, "language", "");
+		char *folder = language_lab_folder(language_in_workspace(language, w->root, w->doc), NULL, road.lab->id);
+		printf("\nYour code is in %s/.\n", folder);
+		free(folder);
 		mention_promoted(w, &road, progress, &style);
 	}
 	progress_close(progress);

@@ -17,7 +17,7 @@ struct reset {
 	struct workspace w;
 	const struct lab *lab;
 	const struct language *language;
-	char *folder; /* owned; root/LAB */
+	char *folder; /* owned; of the lab's files */
 	char *fresh;  /* owned; where the starter is made before it gets there */
 	char *kept;   /* owned; what was there has this name now; NULL: nothing was */
 };
@@ -48,7 +48,9 @@ static int put_back(struct reset *r, struct err *e)
 		return rc < 0 ? rc : err_set(e, "%s has no starter in %s", r->lab->id, r->language->title);
 	rmdir(r->folder); /* an empty folder is not worth keeping */
 	if (file_exists(r->folder)) {
-		r->kept = free_name(r->folder);
+		char *outside_sources = xasprintf("%s/%s", r->w.root, r->lab->id);
+		r->kept = free_name(outside_sources);
+		free(outside_sources);
 		if (rename(r->folder, r->kept) != 0)
 			return err_errno(e, "cannot rename %s", r->folder);
 	}
@@ -88,7 +90,7 @@ static int reset(struct reset *r, struct err *e)
 	r->language = language_in_workspace(language, r->w.root, r->w.doc);
 	if (!r->language)
 		return cmd_usage(&cmd_reset, "dlab.json says \"language\": \"%s\", for which there are no starters", language);
-	r->folder = xasprintf("%s/%s", r->w.root, r->lab->id);
+	r->folder = language_lab_folder(r->language, r->w.root, r->lab->id);
 	r->fresh = xasprintf("%s/starter", r->w.state);
 	bool is_new = !workspace_has_lab(&r->w, r->lab) && workspace_lacks_program(r->folder, r->language, r->lab, NULL);
 	if (!workspace_has_lab(&r->w, r->lab) && workspace_need_lab(&r->w, r->lab, e) != 0)

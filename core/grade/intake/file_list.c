@@ -135,11 +135,18 @@ bool path_is_source(const char *path)
 		".rb .cs .fs .ml .hs .erl .ex .exs .lua .pl .php .sh .swift .zig .nim .jl .r .d .dart .rkt .scm .lisp");
 }
 
+bool path_is_java_sdk(const char *path)
+{
+	return strstr(path, "src/main/java/dlab/");
+}
+
 bool path_is_own_source(const char *path)
 {
+	if (path_is_java_sdk(path))
+		return false;
 	return path_is_source(path) && !path_through(path, "dlab.py dlab.h dlab.c dlab_hmac.h dlab.go dlab.js Dlab.java "
 		"Json.java dlab.rs dlab_json.rs dlab_validate.py dlab_validate.h dlab_validate.go vendor vendored "
-		"dlab_convert.rs dlab_hmac.rs "
+		"dlab_convert.rs dlab_hmac.rs JsonRecords.java NodeFuture.java "
 		"_vendor third_party third-party thirdparty 3rdparty external deps node_modules site-packages target "
 		"cJSON.c cJSON.h jsmn.h uthash.h json.hpp stb_ds.h");
 }

@@ -34,5 +34,7 @@ bool path_is_archive(const char *path);
 bool path_is_source(const char *path);
 /* Source code other than dlab's SDKs and third-party packages. */
 bool path_is_own_source(const char *path);
+/* A file of the SDK's package in a Java project. */
+bool path_is_java_sdk(const char *path);
 
 #endif

@@ -7,6 +7,7 @@
 #include "cargo_submission.h"
 #include "encoding.h"
 #include "files.h"
+#include "java_submission.h"
 #include "registry.h"
 #include "repair.h"
 #include "starter_kit.h"
@@ -210,9 +211,9 @@ static int find_main_file(struct intake *in, const char **main_file, struct err 
 }
 
 /* The starter's build expects the sources in a folder named after the lab. */
-static int move_to_lab_folder(struct intake *in, const char *main_file, struct err *e)
+static int move_to_folder(struct intake *in, const char *main_file, const char *folder, struct err *e)
 {
-	const char *from = folder_of(in, main_file), *to = intake_path(in, in->lab);
+	const char *from = folder_of(in, main_file), *to = intake_path(in, folder);
 	if (strcmp(from, to) == 0)
 		return 0;
 	unlink(to); /* a binary that is named after the lab */
@@ -229,9 +230,27 @@ static int move_to_lab_folder(struct intake *in, const char *main_file, struct e
 			return err_errno(e, "cannot move %s", path);
 		}
 	}
-	intake_repaired(in, "moved the source files into %s/", in->lab);
+	intake_repaired(in, "moved the source files into %s/", folder);
 	intake_enter(in, in->root);
 	return 0;
+}
+
+static int move_to_lab_folder(struct intake *in, const char *main_file, struct err *e)
+{
+	return move_to_folder(in, main_file, in->lab, e);
+}
+
+static int infer_java_project(struct intake *in, const char *file, const char *reason, json_t **entry, struct err *e)
+{
+	const char *project = java_submission_project_of(in, file);
+	const char *folder = project ? project : path_parent(&in->arena, file);
+	enter_folder(in, folder);
+	file += *folder ? strlen(folder) + 1 : 0;
+	intake_repaired(in, "used the default command for %s, because %s", file, reason);
+	in->guessed |= !project; /* it may declare another package, or have lost some that it imports */
+	*entry = starter_kit_entry(in, "java");
+	return *entry ? move_to_folder(in, file, java_submission_folder(in), e) :
+		err_set(e, "there is no default command for %s", file);
 }
 
 static int infer_entry(struct intake *in, const char *reason, json_t **entry, struct err *e)
@@ -243,6 +262,9 @@ static int infer_entry(struct intake *in, const char *reason, json_t **entry, st
 		err_set(e, "%s (%s)", detail.text, reason);
 		return rc;
 	}
+	const char *layout = starter_kit_language(in, file);
+	if (layout && strcmp(layout, "java") == 0)
+		return infer_java_project(in, file, reason, entry, e);
 	const char *folder = path_parent(&in->arena, file), *extension = path_extension(file);
 	bool is_member = cargo_submission_is_member(in, file);
 	if (is_member)
@@ -302,6 +324,8 @@ int locate_work(struct intake *in, struct err *e)
 	}
 	if (rc == 0)
 		rc = cargo_submission_prepare(in, entry, e);
+	if (rc == 0)
+		rc = java_submission_prepare(in, entry, e);
 	if (rc == 0 && (repair_files(in, entry, e) != 0 || starter_kit_complete(in, entry, e) != 0 ||
 			write_config(in, doc, entry, e) != 0))
 		rc = -1;

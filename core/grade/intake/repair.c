@@ -8,6 +8,7 @@
 #include "cargo_submission.h"
 #include "encoding.h"
 #include "files.h"
+#include "java_submission.h"
 #include "starter_kit.h"
 
 enum { SCRIPT_BYTES = 4 << 20 };
@@ -143,10 +144,15 @@ static void repair_words(struct intake *in, json_t *words, const json_t *build)
 	}
 }
 
+static const char *lab_folder(struct intake *in, const json_t *build)
+{
+	return java_submission_has_usual_build(in, build) ? java_submission_folder(in) : in->lab;
+}
+
 /* Platforms drop the folders when a student uploads files one by one. */
 static bool lost_lab_folder(struct intake *in, const json_t *build)
 {
-	if (file_is_folder(intake_path(in, in->lab)))
+	if (file_is_folder(intake_path(in, lab_folder(in, build))))
 		return false;
 	if (word_in(starter_kit_build_tool(build), "java.mk rust.mk"))
 		return true;
@@ -167,7 +173,7 @@ int repair_commands(struct intake *in, json_t *entry, struct err *reason)
 	repair_words(in, build, NULL);
 	repair_words(in, run, build);
 	if (build)
-		return lost_lab_folder(in, build) ? err_set(reason, "the folder %s/ is missing", in->lab) : 0;
+		return lost_lab_folder(in, build) ? err_set(reason, "the folder %s/ is missing", lab_folder(in, build)) : 0;
 	const char *program = word_at(run, 0), *script = word_at(run, word_in(word_at(run, 1), "-u") ? 2 : 1);
 	bool local = strchr(program, '/') && *program != '/';
 	const char *file = local ? program : path_is_source(script) && *script != '-' ? script : NULL;

@@ -29,8 +29,8 @@ static int make_workspace(const char *folder, const char *language, struct err *
 
 int starter_kit_make(const char *folder, struct err *e)
 {
-	static const char *const languages[] = { "python", "c", "go", "javascript", "java", "rust", "rust-make",
-		"python-threads", "goroutines" };
+	static const char *const languages[] = { "python", "c", "go", "javascript", "java", "java-flat", "rust",
+		"rust-make", "python-threads", "goroutines" };
 	tree_remove(folder, &(struct err){ "" });
 	int rc = folder_make(folder, e);
 	for (size_t i = 0; i < ARRAY_LEN(languages) && rc == 0; i++) {
@@ -74,8 +74,10 @@ const char *starter_kit_language(struct intake *in, const char *file)
 {
 	if (word_in(path_extension(file), ".c .go"))
 		return word_in(path_extension(file), ".c") ? "c" : "go";
-	if (strcmp(path_name(file), "Main.java") == 0 && file_mentions(in, file, "new Dlab("))
+	if (strcmp(path_name(file), "Main.java") == 0 && file_mentions(in, file, "import dlab."))
 		return "java";
+	if (strcmp(path_name(file), "Main.java") == 0 && file_mentions(in, file, "new Dlab("))
+		return "java-flat";
 	return strcmp(path_name(file), "main.rs") == 0 && file_mentions(in, file, "dlab::") ? "rust-make" : NULL;
 }
 
@@ -117,9 +119,11 @@ int starter_kit_complete(struct intake *in, const json_t *entry, struct err *e)
 		{ "go", "go.mod", "go", ".go", "package main" },
 		{ "go", "dlab_validate.go", "go", ".go", ".RejectMalformed(" },
 		{ "javascript", "dlab.js", NULL, ".js", "../dlab" },
-		{ "java", "Dlab.java", "java.mk", ".java", "Dlab" },
-		{ "java", "Json.java", "java.mk", ".java", "Dlab" },
-		{ "java", "java.mk", "java.mk", ".java", "main" },
+		{ "java-flat", "Dlab.java", "java.mk", ".java", "Dlab" },
+		{ "java-flat", "Json.java", "java.mk", ".java", "Dlab" },
+		{ "java-flat", "JsonRecords.java", "java.mk", ".java", "JsonRecords." },
+		{ "java-flat", "NodeFuture.java", "java.mk", ".java", "NodeFuture<" },
+		{ "java-flat", "java.mk", "java.mk", ".java", "main" },
 		{ "rust", "dlab.rs", "rust.mk", ".rs", "fn main" },
 		{ "rust", "dlab_json.rs", "rust.mk", ".rs", "fn main" },
 		{ "rust-make", "rust.mk", "rust.mk", ".rs", "fn main" },

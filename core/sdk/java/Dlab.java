@@ -1,7 +1,10 @@
-// Dlab.java - the SDK for nodes in Java. It needs only Json.java and the standard library of Java 17 or newer.
+// Dlab.java - the SDK for nodes in Java. It needs only the standard library of Java 17 or newer.
+
+package dlab;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.File;
 import java.io.FileDescriptor;
@@ -22,12 +25,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
@@ -38,6 +43,9 @@ import java.util.function.Consumer;
  * node.on("echo", msg -> node.reply(msg, Json.object("type", "echo_ok", "echo", msg.get("echo"))));
  * node.run();
  * }</pre>
+ *
+ * <p>A body can also be a record. Its name and components are written in snake_case, so {@code new ReadOk(7)} of
+ * {@code record ReadOk(long lastValue) {}} is sent as {"type":"read_ok","last_value":7}.
  *
  * <ul>
  * <li>Handlers run one at a time, to completion. You need no threads or locks.
@@ -71,6 +79,16 @@ public final class Dlab {
             return get("type").is("text") ? get("type").asString() : "";
         }
 
+        /** The body as a record. See Json.as. */
+        public <T extends Record> T as(Class<T> type) {
+            return type.cast(JsonRecords.read(body, type, ""));
+        }
+
+        /** Whether the body has the type that this record is sent with. */
+        public boolean is(Class<? extends Record> type) {
+            return type().equals(JsonRecords.messageType(type));
+        }
+
         private boolean isRequest() {
             return get("msg_id").is("int") && get("in_reply_to").isNull();
         }
@@ -88,6 +106,7 @@ public final class Dlab {
     private final Map<String, Consumer<Message>> handlers = new HashMap<>();
     private final Map<String, Timer> timers = new LinkedHashMap<>();
     private final Map<Long, Call> pending = new HashMap<>(); // RPCs, by msg_id
+    private final List<NodeFuture<?>> futures = new ArrayList<>();
     private final StringBuilder output = new StringBuilder();
     private final Printed printed = new Printed();
     private final boolean underDlab = System.getenv("DLAB_NODE") != null; // dlab keeps the timers
@@ -144,14 +163,42 @@ public final class Dlab {
         handlers.put(type, handler);
     }
 
+    /**
+     * Sets the handler for the type that this record is sent with. The handler gets the message and its body. A message
+     * that does not fit the record is dropped, and a request is answered with error 12. The record's constructor can
+     * reject further values, by throwing IllegalArgumentException.
+     */
+    public <T extends Record> void on(Class<T> type, BiConsumer<Message, T> handler) {
+        on(JsonRecords.messageType(type), msg -> {
+            T body;
+            try {
+                body = msg.as(type);
+            } catch (IllegalArgumentException malformed) {
+                if (msg.isRequest()) {
+                    replyError(msg, 12, String.valueOf(malformed.getMessage()));
+                }
+                return;
+            }
+            handler.accept(msg, body);
+        });
+    }
+
     /** Sends a body to a node, a client or a service. */
     public void send(String dest, Json body) {
         output.append(Json.object("src", id, "dest", dest, "body", body)).append('\n');
     }
 
+    public void send(String dest, Record body) {
+        send(dest, bodyOf(body));
+    }
+
     /** Like send, but sets in_reply_to to the request's msg_id. */
     public void reply(Message msg, Json body) {
         send(msg.src(), msg.get("msg_id").is("int") ? body.with("in_reply_to", msg.get("msg_id")) : body);
+    }
+
+    public void reply(Message msg, Record body) {
+        reply(msg, bodyOf(body));
     }
 
     /** Replies with an error. `dlab guide protocol` lists the codes. */
@@ -180,6 +227,25 @@ public final class Dlab {
         pending.put(call.id(), call);
         send(dest, body.with("msg_id", call.id()));
         watchDeadline(call.due());
+    }
+
+    public void rpc(String dest, Record body, long timeoutMs, Consumer<Message> onReply) {
+        rpc(dest, bodyOf(body), timeoutMs, onReply);
+    }
+
+    /**
+     * Sends a request, and returns a future of the reply or of the timeout's error message. Continue with thenAccept
+     * or thenCompose: join() and get() cannot wait, and throw if there is no result yet. An exception that no later
+     * stage handles crashes the node, except in a stage that follows CompletableFuture.allOf or anyOf.
+     */
+    public CompletableFuture<Message> rpc(String dest, Json body, long timeoutMs) {
+        CompletableFuture<Message> reply = new NodeFuture<>(futures);
+        rpc(dest, body, timeoutMs, reply::complete);
+        return reply;
+    }
+
+    public CompletableFuture<Message> rpc(String dest, Record body, long timeoutMs) {
+        return rpc(dest, bodyOf(body), timeoutMs);
     }
 
     // --- time and randomness ---
@@ -313,12 +379,14 @@ public final class Dlab {
 
     /** Reads messages until the input ends. */
     public void run() {
-        InputStream in = new FileInputStream(FileDescriptor.in);
+        // The JVM's own System.in would make further system calls for each read.
+        InputStream in = System.in instanceof BufferedInputStream ? new FileInputStream(FileDescriptor.in) : System.in;
         ExecutorService reader = underDlab ? null : Executors.newSingleThreadExecutor(Dlab::daemon);
         ByteArrayOutputStream line = new ByteArrayOutputStream();
         byte[] chunk = new byte[1 << 16];
         try {
-            for (int count; (count = underDlab ? in.read(chunk) : runTimers(reader.submit(() -> in.read(chunk)))) > 0;) {
+            int count;
+            while ((count = underDlab ? in.read(chunk) : runTimers(reader.submit(() -> in.read(chunk)))) > 0) {
                 int start = 0;
                 for (int i = 0; i < count; i++) {
                     if (chunk[i] == '\n') {
@@ -335,12 +403,19 @@ public final class Dlab {
             }
         } catch (IOException | InterruptedException | ExecutionException e) {
             throw new IllegalStateException("cannot read the input", e);
+        }
+        printed.endLine();
+    }
+
+    private void handle(byte[] line) {
+        try {
+            handleLine(line);
         } finally {
             printed.endLine();
         }
     }
 
-    private void handle(byte[] line) {
+    private void handleLine(byte[] line) {
         Json envelope = tryParse(line);
         if (isMessage(envelope)) {
             if (envelope.get("at_ms").is("int")) {
@@ -433,6 +508,9 @@ public final class Dlab {
     }
 
     private void flush() {
+        if (!futures.isEmpty()) {
+            NodeFuture.throwUnobserved(futures);
+        }
         printed.endLine();
         writeTo(STDOUT, output.append(lockstep ? DONE : "").toString().getBytes(UTF_8));
         output.setLength(0);
@@ -465,6 +543,13 @@ public final class Dlab {
     }
 
     // --- helpers ---
+
+    /** A component named "type" takes the place of the record's name. */
+    private static Json bodyOf(Record record) {
+        Json body = Json.object("type", JsonRecords.messageType(record.getClass()));
+        body.asMap().putAll(JsonRecords.write(record).asMap());
+        return body;
+    }
 
     private static Thread daemon(Runnable task) {
         Thread thread = new Thread(task);

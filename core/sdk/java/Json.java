@@ -1,5 +1,8 @@
 // Json.java - JSON values for the Java SDK.
 
+package dlab;
+
+import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -7,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -28,7 +32,11 @@ public final class Json {
 
     // --- building ---
 
-    /** Converts null, a Json, a boolean, a number, a string, an enum, an Iterable or a Map, whose keys get sorted. */
+    /**
+     * Converts null, a Json, a boolean, a number, a string, an enum, an Optional, an array, an Iterable, a Map, whose
+     * keys get sorted, or a record. A record's component lastIndex gets the key "last_index", and one that is an empty
+     * Optional is left out.
+     */
     public static Json of(Object value) {
         if (value instanceof Json json) {
             return json;
@@ -52,6 +60,16 @@ public final class Json {
                 members.put(String.valueOf(member.getKey()), of(member.getValue()));
             }
             return new Json(members);
+        } else if (value instanceof Record record) {
+            return JsonRecords.write(record);
+        } else if (value instanceof Optional<?> optional) {
+            return of(optional.orElse(null));
+        } else if (value.getClass().isArray()) {
+            Json list = list();
+            for (int i = 0; i < Array.getLength(value); i++) {
+                list.add(Array.get(value, i));
+            }
+            return list;
         }
         throw new IllegalArgumentException("cannot convert a " + value.getClass().getTypeName() + " to JSON");
     }
@@ -101,7 +119,7 @@ public final class Json {
 
     /** Returns a member, or NULL if it is missing or this is not an object. */
     public Json get(String key) {
-        return has(key) ? asMap().get(key) : NULL;
+        return value instanceof Map<?, ?> members && members.get(key) instanceof Json member ? member : NULL;
     }
 
     public Json get(int index) {
@@ -156,6 +174,20 @@ public final class Json {
     @SuppressWarnings("unchecked")
     public Map<String, Json> asMap() {
         return as(Map.class, "an object");
+    }
+
+    /**
+     * Converts this value to a record, as in {@code node.load("state").as(State.class)}. NULL becomes null.
+     *
+     * <p>A component can be a long, int, double or boolean, a String, an enum, a Json, a record, or an array, List,
+     * Set, Map or Optional of those. Collections are mutable. A component's key may be missing only if it is an
+     * Optional. A JSON null gives null, except for a primitive or inside a collection. Other keys are ignored.
+     *
+     * @throws IllegalArgumentException if the value does not fit. The message names the field.
+     */
+    @SuppressWarnings("unchecked")
+    public <T> T as(Class<T> type) {
+        return (T) JsonRecords.read(this, type, "");
     }
 
     private <T> T as(Class<T> type, String expected) {
@@ -219,8 +251,9 @@ public final class Json {
     }
 
     private static void writeString(StringBuilder out, String text) {
-        out.append('"');
-        for (int i = 0, c; i < text.length(); i += Character.charCount(c)) {
+        int plain = plainEnd(text, 0);
+        out.append('"').append(plain == text.length() ? text : text.substring(0, plain));
+        for (int i = plain, c; i < text.length(); i += Character.charCount(c)) {
             c = text.codePointAt(i);
             int escape = "\"\\\b\f\n\r\t".indexOf(c);
             if (escape >= 0) {
@@ -232,6 +265,15 @@ public final class Json {
             }
         }
         out.append('"');
+    }
+
+    /** The index of the first character, from `start` on, that may need an escape. */
+    private static int plainEnd(String text, int start) {
+        int end = start;
+        for (char c; end < text.length() && (c = text.charAt(end)) >= ' ' && c < 0x7f && c != '"' && c != '\\';) {
+            end++;
+        }
+        return end;
     }
 
     /** Parses JSON text. Throws IllegalArgumentException if it is invalid. */
@@ -253,20 +295,20 @@ public final class Json {
         /** Reads a value and the white space around it. */
         Json value(int depth) {
             require(depth < DEPTH_MAX);
-            skipAll(" \t\r\n");
-            Json value = take("{") ? members(depth) : take("[") ? items(depth) : take("\"") ? new Json(string())
+            skipSpace();
+            Json value = take('{') ? members(depth) : take('[') ? items(depth) : take('"') ? new Json(string())
                 : take("true") ? of(true) : take("false") ? of(false) : take("null") ? NULL : new Json(number());
-            skipAll(" \t\r\n");
+            skipSpace();
             return value;
         }
 
         private Json members(int depth) {
             Json object = object();
-            skipAll(" \t\r\n");
-            while (!take("}")) {
-                require(object.asMap().isEmpty() || take(","));
+            skipSpace();
+            while (!take('}')) {
+                require(object.asMap().isEmpty() || take(','));
                 Json key = value(depth + 1);
-                require(key.is("text") && take(":"));
+                require(key.is("text") && take(':'));
                 object.put(key.asString(), value(depth + 1));
             }
             return object;
@@ -274,16 +316,21 @@ public final class Json {
 
         private Json items(int depth) {
             Json list = list();
-            skipAll(" \t\r\n");
-            while (!take("]")) {
-                require(list.asList().isEmpty() || take(","));
+            skipSpace();
+            while (!take(']')) {
+                require(list.asList().isEmpty() || take(','));
                 list.add(value(depth + 1));
             }
             return list;
         }
 
         private String string() {
-            StringBuilder out = new StringBuilder();
+            String plain = text.substring(at, plainEnd(text, at));
+            at += plain.length();
+            if (take('"')) {
+                return plain;
+            }
+            StringBuilder out = new StringBuilder(plain);
             for (char c; (c = next()) != '"';) {
                 require(c >= ' ');
                 out.append(c == '\\' ? escaped() : c);
@@ -292,7 +339,7 @@ public final class Json {
         }
 
         private char escaped() {
-            if (!take("u")) {
+            if (!take('u')) {
                 int escape = "\"\\/bfnrt".indexOf(next());
                 require(escape >= 0);
                 return "\"\\/\b\f\n\r\t".charAt(escape);
@@ -305,15 +352,15 @@ public final class Json {
 
         private Number number() {
             int start = at;
-            take("-");
-            require(take("0") || skipAll("0123456789"));
+            take('-');
+            require(take('0') || skipDigits());
             int integerEnd = at;
-            require(!take(".") || skipAll("0123456789"));
-            if (take("e") || take("E")) {
-                if (!take("+")) {
-                    take("-");
+            require(!take('.') || skipDigits());
+            if (take('e') || take('E')) {
+                if (!take('+')) {
+                    take('-');
                 }
-                require(skipAll("0123456789"));
+                require(skipDigits());
             }
             String digits = text.substring(start, at);
             if (at != integerEnd) {
@@ -331,16 +378,28 @@ public final class Json {
             return text.charAt(at++);
         }
 
+        private boolean take(char c) {
+            boolean found = at < text.length() && text.charAt(at) == c;
+            at += found ? 1 : 0;
+            return found;
+        }
+
         private boolean take(String word) {
             boolean found = text.startsWith(word, at);
             at += found ? word.length() : 0;
             return found;
         }
 
+        private void skipSpace() {
+            while (at < text.length() && text.charAt(at) <= ' ' && " \t\r\n".indexOf(text.charAt(at)) >= 0) {
+                at++;
+            }
+        }
+
         /** Returns whether there was anything to skip. */
-        private boolean skipAll(String characters) {
+        private boolean skipDigits() {
             int start = at;
-            while (at < text.length() && characters.indexOf(text.charAt(at)) >= 0) {
+            while (at < text.length() && text.charAt(at) >= '0' && text.charAt(at) <= '9') {
                 at++;
             }
             return at > start;

@@ -10,6 +10,10 @@
 // - A node saves a value before it acknowledges it to a client. After a crash, it sends those values again and asks
 //   its peers for all of theirs.
 
+package broadcast;
+
+import dlab.Dlab;
+import dlab.Json;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

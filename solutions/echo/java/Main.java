@@ -1,4 +1,10 @@
 // echo: replies to each echo request with the same value.
+
+package echo;
+
+import dlab.Dlab;
+import dlab.Json;
+
 public final class Main {
     public static void main(String[] args) {
         Dlab node = new Dlab();

@@ -1,5 +1,9 @@
 // probe: calls every function of the SDK on demand, like the probes in the other languages.
 
+package probe;
+
+import dlab.Dlab;
+import dlab.Json;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,4 +1,10 @@
 // exactly-once: `add {delta}` on any node updates the counter on n1 exactly once. `read {}` returns it.
+
+package exactly_once;
+
+import dlab.Dlab;
+import dlab.Json;
+
 public final class Main {
     private final Dlab node = new Dlab();
     private long value; // for now, each node has its own counter

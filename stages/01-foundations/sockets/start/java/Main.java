@@ -2,6 +2,8 @@
 //
 // This starter serves one client at a time. It reads the input but does not reply yet.
 
+package sockets;
+
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;

@@ -2,6 +2,10 @@
 //
 // A client sends {"type": "broadcast", "message": 7} to one node and {"type": "read"} to any.
 
+package broadcast;
+
+import dlab.Dlab;
+import dlab.Json;
 import java.util.ArrayList;
 import java.util.List;
 

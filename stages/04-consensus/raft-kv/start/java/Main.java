@@ -1,5 +1,9 @@
 // raft-kv: a replicated map. Any node may receive `read {key}`, `write {key, value}` and `cas {key, from, to}`.
 
+package raft_kv;
+
+import dlab.Dlab;
+import dlab.Json;
 import java.util.Map;
 import java.util.TreeMap;
 

@@ -3,6 +3,10 @@
 // Clients send {"type": "propose", "command": "..."} to any node. The starter only reports that it is a follower.
 // Start with onElectionTimeout.
 
+package raft;
+
+import dlab.Dlab;
+import dlab.Json;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""`dlab debug` under jdb. usage: java.py [unittest's arguments]"""
+"""`dlab debug` under jdb. usage: test_java.py [unittest's arguments]"""
 import re
 import shutil
 import sys
@@ -57,6 +57,13 @@ class Java(Case):
             self.assertNotIn("diverges", t.text)
         self.assertEqual(snapshot(self.work), before)
         self.assertEqual(list(self.temporary.glob("dlab-*")), [])
+
+    def test_project(self):
+        self.dlab("new java --lang java")
+        self.work /= "java"
+        head = "package unique_ids; import dlab.Dlab; import dlab.Json; "
+        (self.work / "src/main/java/unique_ids/Main.java").write_text(head + NODE)
+        self.from_the_verdict()
 
     def test_flat_workspace(self):
         self.flat_workspace()

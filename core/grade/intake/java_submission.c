@@ -1,0 +1,49 @@
+#include "java_submission.h"
+
+#include "files.h"
+#include "starter_kit.h"
+
+const char *java_submission_folder(struct intake *in)
+{
+	char *folder = arena_printf(&in->arena, "src/main/java/%s", in->lab);
+	for (char *dash = folder; (dash = strchr(dash, '-'));)
+		*dash = '_';
+	return folder;
+}
+
+bool java_submission_has_usual_build(struct intake *in, const json_t *build)
+{
+	if (!word_in(starter_kit_build_tool(build), "java.mk"))
+		return false;
+	json_t *usual = starter_kit_entry(in, "java");
+	bool same = json_equal(json_get(usual, "build"), build);
+	json_decref(usual);
+	return same;
+}
+
+const char *java_submission_project_of(struct intake *in, const char *file)
+{
+	const char *folder = path_parent(&in->arena, file), *project = folder;
+	for (const char *rest = java_submission_folder(in); *rest; rest = path_parent(&in->arena, rest))
+		project = path_parent(&in->arena, project);
+	return strcmp(folder, path_join(&in->arena, project, java_submission_folder(in))) == 0 ? project : NULL;
+}
+
+int java_submission_prepare(struct intake *in, const json_t *entry, struct err *e)
+{
+	if (!java_submission_has_usual_build(in, json_get(entry, "build")))
+		return 0;
+	const char *starter = path_join(&in->arena, in->starters, "java");
+	struct file_list files = file_list_tree(&in->arena, starter);
+	for (size_t i = 0; i < files.n; i++) {
+		const char *file = files.path[i];
+		if ((!path_is_java_sdk(file) && strcmp(file, "java.mk") != 0) || file_exists(intake_path(in, file)))
+			continue;
+		if (file_copy_new(path_join(&in->arena, starter, file), intake_path(in, file), e) != 0)
+			return -1;
+		file_list_add(&in->arena, &in->files, file);
+		file_list_add(&in->arena, &in->added, path_name(file));
+		intake_repaired(in, "added the starter's %s", path_name(file));
+	}
+	return 0;
+}

@@ -1,0 +1,121 @@
+#!/usr/bin/env python3
+"""Java workspaces: both layouts, records, futures and JVM reuse. Only DLAB_SOAK=1 runs the tests that compile."""
+import json
+import os
+import shutil
+import subprocess
+import unittest
+
+import workspace  # first, because it sets PATH
+import starters
+
+compiles = unittest.skipUnless(os.environ.get("DLAB_SOAK") and "java" in workspace.installed(),
+                               "needs DLAB_SOAK=1 and a JDK")
+GRADE = ["grade", "--labs", "raft-kv", "--box", "none", "--dry-run", "--single"]
+
+
+class JavaProject(starters.StarterCase):
+    def flat_workspace(self):
+        shutil.unpack_archive(starters.ROOT / "tests/compat/releases/e03e90db-java.tar.xz", self.folder)
+        return self.folder / "java"
+
+    def test_layout(self):
+        self.dlab(self.folder, "new", "java", "--lang", "java", "--main-path")
+        work = self.folder / "java"
+        main = work / "src/main/java/raft_kv/Main.java"
+        self.assertIn("\npackage raft_kv;\n", main.read_text())
+        self.assertIn("src/main/java/", self.dlab(work, "next"))
+        main.write_text("mine")
+        self.dlab(work, "reset", "raft-kv")
+        self.assertEqual((work / "raft-kv.old/Main.java").read_text(), "mine")
+        self.dlab(work, "new", "--add", ".")
+        self.assertEqual(len(list(work.glob("src/main/java/*/Main.java"))), len(self.labs))
+        shutil.rmtree(work / "src/main/java/dlab")
+        (work / "dlab.json").unlink()
+        repairs = self.dlab(self.folder, *GRADE, "java")
+        self.assertIn("raft_kv.Main", repairs)
+        self.assertIn("added the starter's Dlab.java", repairs)
+        self.assertNotIn("moved", repairs)
+
+    def test_a_flat_workspace_keeps_its_layout(self):
+        work = self.flat_workspace()
+        (work / "Dlab.java").unlink()
+        self.dlab(work, "new", "--add", ".")
+        self.assertFalse((work / "src").exists())
+        for path in work.rglob("*.java"):
+            self.assertNotRegex(path.read_text(), r"(?m)^(package|import dlab)|\n\n\n", path)
+        self.assertIn('"bin/java/raft-kv","Main"', self.dlab(self.folder, *GRADE, "java/raft-kv"))
+
+    @compiles
+    def test_a_flat_workspace_builds_with_its_old_sdk(self):
+        work = self.flat_workspace()
+        self.dlab(work, "new", "--add", ".")
+        self.check_validation(work, "kafka", self.command(work, "kafka"))
+
+    @compiles
+    def test_programs(self):
+        """One test, so that everything is compiled once."""
+        self.work = self.new("java")
+        package = self.work / "src/main/java/unique_ids"
+        shutil.copytree(workspace.HERE / "java_project", package, dirs_exist_ok=True)
+        (package / "Main.java").write_text((package / "UniqueIds.java").read_text().replace("UniqueIds", "Main"))
+        self.java = self.command(self.work, "unique-ids")[:-1]
+        for check in self.check_records, self.check_futures, self.check_reuse, self.check_fallbacks:
+            with self.subTest(check.__name__):
+                check()
+
+    def talk(self, *bodies):
+        """The node's last messages to the client, and its log."""
+        init = {"type": "init", "node_id": "n1", "node_ids": ["n1"]}
+        lines = [json.dumps({"src": "c1", "dest": "n1", "body": {"msg_id": 1, **body}}) for body in (init, *bodies)]
+        done = subprocess.run([*self.java, "unique_ids.Idioms"], cwd=self.work, input="\n".join(lines) + "\n",
+                              env={**os.environ, "DLAB_NODE": "n1", "DLAB_LOCKSTEP": "1"}, capture_output=True,
+                              text=True)
+        sent = map(json.loads, done.stdout.splitlines())
+        return [msg["body"] for msg in sent if msg["dest"] == "c1"][1:], done.stderr
+
+    def check_records(self):
+        good = {"type": "append_entries", "prev_index": 2, "entries": [{"term": 1, "command": None}],
+                "roles": {"7": "LEADER"}}
+        full = {**good, "rates": [0.5]}
+        bad = {"prev_index must be an integer": {"prev_index": None}, "prev_index is negative": {"prev_index": -1},
+               "entries[0].command is missing": {"entries": [{"term": 1}]},
+               "entries[0] must not be null": {"entries": [None]},
+               "entries[0].term must be a 32-bit integer": {"entries": [{"term": 2 ** 31, "command": ""}]},
+               'the key "x" must be an integer': {"roles": {"x": "LEADER"}},
+               "roles.7 must be one of [LEADER, FOLLOWER]": {"roles": {"7": "KING"}}}
+        replies, _ = self.talk(good, full, *({**good, **change} for change in bad.values()))
+        self.assertEqual(replies[:2], [{**body, "in_reply_to": 1} for body in (good, full)])
+        self.assertEqual([(reply["code"], reply["text"]) for reply in replies[2:]], [(12, text) for text in bad])
+
+    def check_futures(self):
+        chain = {"type": "ask", "then": "compose"}
+        replies, log = self.talk(chain, {"in_reply_to": 1}, {"in_reply_to": 2, "what": "yes"},
+                                 chain, {"in_reply_to": 3}, {"in_reply_to": 4})
+        self.assertEqual(([reply["what"] for reply in replies], log), (["yes", "what is missing"], ""))
+        self.assertIn("cannot wait for a future", self.talk({"type": "ask", "then": "join"})[1])
+        self.assertIn("what is missing", self.talk({"type": "ask", "then": "throw"}, {"in_reply_to": 1})[1])
+
+    def play(self, *words, **env):
+        """The hashes of the runs, which must pass, and the reasons for which a host gave up."""
+        log = self.folder / "host.log"
+        log.write_text("")
+        done = subprocess.run([starters.DLAB, "test", "-j", "1", "--json", "-", *words], cwd=self.work, text=True,
+                              env={**starters.ENV, "DLAB_HOST_LOG": str(log), **env}, capture_output=True)
+        self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
+        return [run["hash"] for test in json.loads(done.stdout)["tests"] for run in test["runs"]], log.read_text()
+
+    def check_reuse(self):
+        words = ["unique-ids", "-t", "storm", "--seeds", "4"]
+        self.assertEqual(self.play(*words), self.play(*words, DLAB_REUSE="0"))
+
+    def check_fallbacks(self):
+        for name, reason in dict(Stateless="^$", Counter="^$", Property="uses java.lang.System.setProperty",
+                                 Async="created a thread", StackTrace="stack trace", Finally="try block").items():
+            words = ["echo", "-t", "one", "--seeds", "3", "--", *self.java, f"unique_ids.Echoes${name}"]
+            hashes, log = self.play(*words)
+            self.assertRegex(log, reason)
+            self.assertEqual(hashes, self.play(*words, DLAB_REUSE="0")[0], name)
+
+
+starters.main()
