@@ -2,6 +2,7 @@
 
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <unistd.h>
 
 #include "box.h"
@@ -9,6 +10,7 @@
 #include "docker_pods.h"
 #include "docker_sweep.h"
 #include "docker_talk.h"
+#include "own_container.h"
 
 enum { MEMORY_MB = 2048, THREADS = 512, LOOK_EVERY_MS = 500 };
 
@@ -21,12 +23,12 @@ static json_t *words_of(char *const *argv)
 	return words;
 }
 
-static json_t *body_of(const char *image, const char *folder, char *const *argv, bool rootless)
+static json_t *body_of(const char *image, const char *source, const char *folder, char *const *argv, bool rootless)
 {
 	char user[32];
 	snprintf(user, sizeof user, "%u:%u", rootless ? 0 : geteuid(), rootless ? 0 : getegid());
 	json_t *host = pods_limits(MEMORY_MB, THREADS,
-		json_pack("[{s:s, s:s, s:s}]", "Type", "bind", "Source", folder, "Target", folder));
+		json_pack("[{s:s, s:s, s:s}]", "Type", "bind", "Source", source, "Target", folder));
 	json_object_set_new(host, "NetworkMode", json_string("none"));
 	json_object_set_new(host, "Tmpfs", json_pack("{s:s}", "/tmp", "size=1g,mode=1777,exec"));
 	return json_pack("{s:s, s:[s], s:o, s:s, s:s, s:[s], s:b, s:b, s:o, s:o}", "Image", image ? image : AGENT_IMAGE,
@@ -89,8 +91,13 @@ int docker_command(const char *image, const char *folder, char *const *argv, int
 	struct docker *d = docker_open(e);
 	struct engine_features engine;
 	int rc = -1;
-	if (d && docker_features(d, &engine, e) == 0 && docker_prepare_images(d, image, e) == 0)
-		rc = docker_do(d, "POST", body_of(image, folder, argv, engine.rootless), &made, e, "/containers/create");
+	json_t *own_container = d ? own_container_inspect(d) : NULL;
+	char *source = d ? own_container_host_path(own_container, folder, e) : NULL;
+	if (source && docker_features(d, &engine, e) == 0 && docker_prepare_images(d, image, e) == 0)
+		rc = docker_do(d, "POST", body_of(image, source, folder, argv, engine.rootless), &made, e,
+			"/containers/create");
+	free(source);
+	json_decref(own_container);
 	if (rc == 0) {
 		const char *id = json_get_string(made, "Id", "");
 		rc = run(d, id, folder, log, e);

@@ -10,6 +10,7 @@
 #include "files.h"
 
 #define CONTEXT_FILE "agent-image.tar"
+#define RUNTIME_DOCKERFILE "runtime.Dockerfile"
 
 enum { CONTEXT_MAX_BYTES = 64 << 20, HTTP_NOT_FOUND = 404 };
 
@@ -52,15 +53,31 @@ static char *find_context(void)
 	return path;
 }
 
-static void print_build_request(struct buf *path)
+/* In the functions below, a runtime of NULL stands for the agent image. */
+static const char *image_name(const struct runtime_image *runtime)
+{
+	return runtime ? runtime->name : AGENT_IMAGE;
+}
+
+static enum image_state own_image_state(struct docker *d, const struct runtime_image *runtime, struct err *e)
+{
+	return runtime ? inspect_image(d, runtime->name, NULL, e) : agent_image_state(d, e);
+}
+
+static void print_build_request(struct buf *path, const struct runtime_image *runtime)
 {
 	const char *base = getenv("DLAB_BASE_IMAGE");
-	buf_str(path, "/build?forcerm=1&t=" AGENT_IMAGE);
-	if (!base || !*base)
+	buf_printf(path, "/build?forcerm=1&t=%s%s", image_name(runtime), runtime ? "&dockerfile=" RUNTIME_DOCKERFILE : "");
+	if (!runtime && (!base || !*base))
 		return;
 	struct buf args = BUF_EMPTY;
-	buf_str(&args, "{\"BASE\":");
-	buf_json_string(&args, slice_of(base));
+	buf_char(&args, '{');
+	if (runtime)
+		buf_printf(&args, "\"PROGRAM\":\"%s\",\"PACKAGE\":\"%s\"", runtime->program, runtime->package);
+	if (base && *base) {
+		buf_str(&args, runtime ? ",\"BASE\":" : "\"BASE\":");
+		buf_json_string(&args, slice_of(base));
+	}
 	buf_char(&args, '}');
 	buf_str(path, "&buildargs=");
 	for (size_t i = 0; i < args.n; i++)
@@ -85,16 +102,16 @@ static int check_build_log(const char *log, struct err *e)
 	return rc;
 }
 
-static int build_image(struct docker *d, const char *context_path, struct err *e)
+static int build_image(struct docker *d, const struct runtime_image *runtime, const char *context_path, struct err *e)
 {
 	struct buf context = BUF_EMPTY;
 	struct buf request = BUF_EMPTY;
 	struct docker_call call = { 0 };
 	struct err cause;
-	fputs("dlab: building the Docker image " AGENT_IMAGE " (once; may take a few minutes)\n", stderr);
+	fprintf(stderr, "dlab: building the Docker image %s (once; may take a few minutes)\n", image_name(runtime));
 	int rc = file_read(context_path, CONTEXT_MAX_BYTES, &context, &cause);
 	if (rc == 0) {
-		print_build_request(&request);
+		print_build_request(&request, runtime);
 		docker_send_tar(d, &call, buf_as_slice(&context), buf_cstr(&request));
 		rc = docker_finish(d, &call, 1, &cause);
 	}
@@ -103,27 +120,31 @@ static int build_image(struct docker *d, const char *context_path, struct err *e
 	docker_call_done(&call);
 	buf_done(&request);
 	buf_done(&context);
+	if (rc != 0 && runtime)
+		return err_set(e, "cannot build the Docker image %s: %.500s. The build installs the Debian package %s. "
+			"Without internet access, use --image with a local image that has `%s`",
+			runtime->name, cause.text, runtime->package, runtime->program);
 	if (rc != 0)
 		return err_set(e, "cannot build the Docker image " AGENT_IMAGE ": %.500s. If this machine cannot pull images, "
 			"set DLAB_BASE_IMAGE to a local Debian or Ubuntu image. For the full log, run `docker build -t "
 			AGENT_IMAGE " - < %s`", cause.text, context_path);
-	enum image_state state = agent_image_state(d, e);
+	enum image_state state = own_image_state(d, runtime, e);
 	if (state == IMAGE_MISSING || state == IMAGE_OUTDATED)
-		err_set(e, "%s did not produce an agent image for this build of dlab: reinstall dlab", context_path);
+		err_set(e, "%s did not produce an image for this build of dlab: reinstall dlab", context_path);
 	return state == IMAGE_READY ? 0 : -1;
 }
 
 /* Concurrent runs lock the context file, so only the first one builds. Without the lock they only repeat the work. */
-static int build_image_once(struct docker *d, struct err *e)
+static int build_image_once(struct docker *d, const struct runtime_image *runtime, struct err *e)
 {
 	char *path = find_context();
 	if (!path)
-		return err_set(e, "cannot build the Docker image " AGENT_IMAGE " because " CONTEXT_FILE " is missing: "
-			"reinstall dlab, or run `make image` in the source tree");
+		return err_set(e, "cannot build the Docker image %s because " CONTEXT_FILE " is missing: "
+			"reinstall dlab, or run `make image` in the source tree", image_name(runtime));
 	int lock = open(path, O_RDONLY | O_CLOEXEC);
 	if (lock >= 0)
 		flock(lock, LOCK_EX);
-	int rc = agent_image_state(d, e) == IMAGE_READY ? 0 : build_image(d, path, e);
+	int rc = own_image_state(d, runtime, e) == IMAGE_READY ? 0 : build_image(d, runtime, path, e);
 	if (lock >= 0)
 		close(lock);
 	free(path);
@@ -140,5 +161,13 @@ int docker_prepare_images(struct docker *d, const char *node_image, struct err *
 		state = agent_image_state(d, e);
 	if (state == IMAGE_ERROR)
 		return -1;
-	return state == IMAGE_READY ? 0 : build_image_once(d, e);
+	return state == IMAGE_READY ? 0 : build_image_once(d, NULL, e);
+}
+
+int docker_prepare_runtime_image(struct docker *d, const struct runtime_image *runtime, struct err *e)
+{
+	enum image_state state = own_image_state(d, runtime, e);
+	if (state == IMAGE_ERROR)
+		return -1;
+	return state == IMAGE_READY ? 0 : build_image_once(d, runtime, e);
 }

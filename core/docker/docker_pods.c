@@ -10,6 +10,7 @@
 #include "docker_sweep.h"
 #include "files.h"
 #include "guard.h"
+#include "own_container.h"
 #include "proto.h"
 #include "workspace.h"
 
@@ -88,9 +89,22 @@ static json_t *volume_mount(const struct pods *p, int node)
 		"VolumeOptions", "NoCopy", 1, "Labels", labels_of(p, node, NULL));
 }
 
-static json_t *read_only_mount(const char *source, const char *target)
+static char *host_path(const struct pods *p, const char *folder, struct err *e)
 {
-	return json_pack("{s:s, s:s, s:s, s:b}", "Type", "bind", "Source", source, "Target", target, "ReadOnly", 1);
+	char *real = realpath(folder, NULL);
+	char *path = own_container_host_path(p->own_container, real ? real : folder, e);
+	free(real);
+	return path;
+}
+
+static json_t *read_only_mount(const struct pods *p, const char *folder, const char *target)
+{
+	struct err ignored; /* check_shared has reported it */
+	char *source = host_path(p, folder, &ignored);
+	json_t *mount = json_pack("{s:s, s:s, s:s, s:b}", "Type", "bind", "Source", source ? source : "", "Target", target,
+		"ReadOnly", 1);
+	free(source);
+	return mount;
 }
 
 json_t *pods_limits(int memory_mb, int threads, json_t *mounts)
@@ -145,7 +159,7 @@ static json_t *agent_body(const struct pods *p, int node)
 {
 	json_t *mounts = json_pack("[o]", volume_mount(p, node));
 	if (is_clients(p, node))
-		json_array_append_new(mounts, read_only_mount(p->dial.folder, HARNESS_FOLDER));
+		json_array_append_new(mounts, read_only_mount(p, p->dial.folder, HARNESS_FOLDER));
 	json_t *host = pods_limits(AGENT_MEMORY_MB, POD_THREADS, mounts);
 	if (p->port)
 		json_object_set_new(host, "Sysctls", tcp_settings());
@@ -268,7 +282,7 @@ static json_t *node_mounts(const struct pods *p, int node)
 	json_t *mounts = json_pack("[o]", volume_mount(p, node));
 	folders_find(&f, p->cluster);
 	for (int i = 0; i < f.n; i++)
-		json_array_append_new(mounts, read_only_mount(f.path[i], f.path[i]));
+		json_array_append_new(mounts, read_only_mount(p, f.path[i], f.path[i]));
 	folders_done(&f);
 	return mounts;
 }
@@ -354,7 +368,7 @@ static json_t *node_body(const struct pods *p, int node)
 		json_pack("[{s:s, s:i, s:i}]", "Name", "nofile", "Soft", POD_FILES, "Hard", POD_FILES));
 	json_object_set_new(host, "Tmpfs", memory_folders(cwd, p->engine.tmpfs_copies_up));
 	json_t *body = json_pack("{s:s, s:[s, s], s:o, s:s, s:s, s:o, s:o, s:o}", "Image",
-		p->cluster->image ? p->cluster->image : AGENT_IMAGE, "Entrypoint", "/dlab/dlab-agent", "node",
+		p->image, "Entrypoint", "/dlab/dlab-agent", "node",
 		"Cmd", node_command(p->cluster), "User", user, "WorkingDir", cwd ? cwd : "/", "Env", node_environment(p, node),
 		"Labels", labels_of(p, node, "node"), "HostConfig", host);
 	free(network);
@@ -383,6 +397,37 @@ static int check_folders(const struct pods *p, struct err *e)
 		}
 	folders_done(&f);
 	return rc;
+}
+
+static int check_shared(const struct pods *p, const char *folder, struct err *e)
+{
+	char *path = host_path(p, folder, e);
+	int rc = path ? 0 : -1;
+	free(path);
+	return rc;
+}
+
+static int find_own_container(struct pods *p, struct err *e)
+{
+	struct folders f = { .n = 0 };
+	p->own_container = own_container_inspect(p->docker);
+	int rc = p->port ? check_shared(p, p->dial.folder, e) : 0;
+	folders_find(&f, p->cluster);
+	for (int i = 0; i < f.n && rc == 0; i++)
+		rc = check_shared(p, f.path[i], e);
+	folders_done(&f);
+	return rc;
+}
+
+static int prepare_images(struct pods *p, struct err *e)
+{
+	const struct cluster *c = p->cluster;
+	const struct runtime_image *runtime = c->image ? NULL : runtime_image_for(c->argv, c->cwd);
+	p->image = c->image ? c->image : runtime ? runtime->name : AGENT_IMAGE;
+	if (runtime && (runtime_image_check(runtime, c->argv, c->cwd, e) != 0 ||
+	    docker_prepare_runtime_image(p->docker, runtime, e) != 0))
+		return -1;
+	return docker_prepare_images(p->docker, c->image, e);
 }
 
 /* --- all of them side by side --- */
@@ -520,7 +565,7 @@ int pods_open(struct pods *p, const struct cluster *cluster, struct err *e)
 	p->docker = docker_open(e);
 	bool can_dial = p->docker && (!p->port || dial_open(&p->dial, cluster->data_root, e) == 0);
 	if (can_dial && check_folders(p, e) == 0 && docker_features(p->docker, &p->engine, e) == 0 &&
-	    docker_prepare_images(p->docker, cluster->image, e) == 0) {
+	    find_own_container(p, e) == 0 && prepare_images(p, e) == 0) {
 		if (cluster->guard)
 			guard_last(cluster->guard, docker_sweep_session);
 		if (make_all(p, e) == 0)
@@ -540,6 +585,8 @@ void pods_close(struct pods *p)
 		docker_sweep_label(p->docker, DOCKER_LABEL_RUN, p->run, CLOSE_LIMIT_MS, &ignored);
 	docker_close(p->docker);
 	dial_done(&p->dial);
+	json_decref(p->own_container);
+	p->own_container = NULL;
 	p->docker = NULL;
 	p->made = false;
 }
@@ -625,7 +672,8 @@ pid_t pods_pid(const struct pods *p, int node)
 {
 	struct err ignored;
 	json_t *doc = NULL;
-	if (docker_do(p->docker, "GET", NULL, &doc, &ignored, "/containers/%s/json", p->pod[node].name) != 0)
+	if (!own_container_sees_host_pids(p->own_container) ||
+	    docker_do(p->docker, "GET", NULL, &doc, &ignored, "/containers/%s/json", p->pod[node].name) != 0)
 		return 0;
 	pid_t pid = (pid_t)json_get_int(json_get(doc, "State"), "Pid", 0);
 	json_decref(doc);

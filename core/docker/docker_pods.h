@@ -30,6 +30,8 @@ struct pods {
 	const struct cluster *cluster; /* borrowed */
 	struct docker *docker;         /* owned */
 	struct engine_features engine;
+	json_t *own_container;         /* owned; see own_container.h */
+	const char *image;             /* borrowed or static; the nodes' image */
 	char run[64];                  /* the network's name, and the beginning of all others */
 	int count;                     /* of pods: the nodes', and the clients' where there is one */
 	char address[PODS_MAX][16];

@@ -480,6 +480,8 @@ static int run_open(struct play *p, keep_fn keep, void *ctx, struct err *e)
 	if (p->spec->store_path && !p->spec->store_failed_only && open_store(p, e) != 0)
 		return -1;
 	p->fabric = p->ops->open(&p->cluster, e);
+	if (p->ops == &fabric_docker) /* it may have built an image, which must not count against the run's time limit */
+		p->real_began_ns = clock_ns();
 	if (!p->fabric) {
 		store_abandon(p->store);
 		p->store = NULL;

@@ -1,0 +1,94 @@
+#include "runtime_image.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+/* A class file starts with a magic number, a minor and a major version (JVM Specification, section 4.1). */
+enum { IMAGE_JAVA_RELEASE = 17, MAJOR_MINUS_RELEASE = 44, CLASS_HEADER_BYTES = 8, SHEBANG_MAX_BYTES = 256 };
+
+static const struct runtime_image java = { "dlab-java:" DLAB_VERSION, "java", "default-jdk-headless" };
+static const struct runtime_image node = { "dlab-node:" DLAB_VERSION, "node", "nodejs" };
+
+static const char *file_name(const char *path)
+{
+	const char *slash = strrchr(path, '/');
+	return slash ? slash + 1 : path;
+}
+
+static const struct runtime_image *image_of_interpreter(const char *path)
+{
+	const char *name = file_name(path);
+	if (strcmp(name, "java") == 0)
+		return &java;
+	return strcmp(name, "node") == 0 || strcmp(name, "nodejs") == 0 ? &node : NULL;
+}
+
+static size_t read_start(const char *cwd, const char *path, void *bytes, size_t size)
+{
+	char *full = path[0] == '/' ? xstrdup(path) : xasprintf("%s/%s", cwd, path);
+	FILE *f = fopen(full, "re");
+	size_t n = f ? fread(bytes, 1, size, f) : 0;
+	if (f)
+		fclose(f);
+	free(full);
+	return n;
+}
+
+/* The interpreter is the first word of the line, or follows `env` and its options. */
+static const struct runtime_image *image_of_shebang(char *line)
+{
+	line[strcspn(line, "\n")] = '\0';
+	for (char *word; (word = strsep(&line, " \t"));)
+		if (*word && *word != '-' && strcmp(file_name(word), "env") != 0)
+			return image_of_interpreter(word);
+	return NULL;
+}
+
+const struct runtime_image *runtime_image_for(char *const *argv, const char *cwd)
+{
+	char start[SHEBANG_MAX_BYTES] = "";
+	if (strchr(argv[0], '/'))
+		read_start(cwd, argv[0], start, sizeof start - 1);
+	const struct runtime_image *image = strncmp(start, "#!", 2) == 0 ? image_of_shebang(start + 2) : NULL;
+	/* A learner's own program may be called "node" too, but it is not given a script. */
+	return image || !argv[1] ? image : image_of_interpreter(argv[0]);
+}
+
+/* The release that a class in a folder was compiled for; 0 if there is no such class. */
+static int class_release(const char *cwd, const char *folder, const char *class_name)
+{
+	unsigned char header[CLASS_HEADER_BYTES];
+	char *path = xasprintf("%s/%s.class", folder, class_name);
+	for (size_t i = strlen(folder) + 1, end = i + strlen(class_name); i < end; i++)
+		if (path[i] == '.')
+			path[i] = '/';
+	bool found = read_start(cwd, path, header, sizeof header) == sizeof header &&
+		memcmp(header, "\xca\xfe\xba\xbe", 4) == 0;
+	free(path);
+	return found ? (header[6] << 8 | header[7]) - MAJOR_MINUS_RELEASE : 0;
+}
+
+static int main_class_release(char *const *argv, const char *cwd)
+{
+	const char *class_path = ".";
+	for (argv++; *argv && **argv == '-'; argv++)
+		if (argv[1] && (!strcmp(*argv, "-cp") || !strcmp(*argv, "-classpath") || !strcmp(*argv, "--class-path")))
+			class_path = *++argv;
+	int release = 0;
+	char *copy = xstrdup(class_path), *rest = copy;
+	for (char *folder; *argv && release == 0 && (folder = strsep(&rest, ":"));)
+		release = class_release(cwd, folder, *argv);
+	free(copy);
+	return release;
+}
+
+int runtime_image_check(const struct runtime_image *image, char *const *argv, const char *cwd, struct err *e)
+{
+	const char *base = getenv("DLAB_BASE_IMAGE"); /* another base has a Java of its own */
+	int release = image == &java && !(base && *base) ? main_class_release(argv, cwd) : 0;
+	if (release <= IMAGE_JAVA_RELEASE)
+		return 0;
+	return err_set(e, "the node was compiled for Java %d, but dlab's image has Java %d: run `docker pull "
+		"eclipse-temurin:%d` and add `--image eclipse-temurin:%d`, or compile with `javac --release %d`",
+		release, IMAGE_JAVA_RELEASE, release, release, IMAGE_JAVA_RELEASE);
+}
