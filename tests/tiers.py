@@ -115,6 +115,7 @@ def soak():
         yield script(path, minutes=60, alone=True)
     yield make("lint, path analysis", "lint", minutes=90)
     yield make("docker", "test-docker", minutes=90)
+    yield script("docker/course.py", name="the course container", minutes=120, alone=True, needs=("deps-docker",))
     yield make("netem", "test-docker-netem", minutes=60)
     for lab in lab_ids():
         yield script("labs/check-labs.py", lab, name=f"lab {lab}", minutes=120, alone=True, lab=lab)

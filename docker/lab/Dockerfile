@@ -1,35 +1,44 @@
-# dlab on any computer with Docker, and what nodes in Python, C, Go and JavaScript need.
+# The course container: dlab, with the compilers and debuggers of its six languages, for amd64 and arm64.
+# docker/lab/run builds and starts it. stages/manual/container.md lists the build arguments.
 #
-#   docker build -t dlab -f docker/lab/Dockerfile .    once, in dlab's folder
-#   docker run -it -v "$PWD":/lab dlab                 in the folder where you want to work
-#
-# BASE is for machines that cannot pull: an image with a Debian in it. DEB is a package that `make deb` has made on the same
-# Debian, which saves building it here. MORE names further packages of Debian to have in the image.
+# The layers go from what changes rarely to what changes often. Images with and without the solutions share the
+# languages and the compiled program.
 ARG BASE=debian:bookworm-slim
 
+FROM ${BASE} AS languages
+ARG LANGUAGES="python c go javascript java rust"
+ARG MORE
+COPY docker/lab/install-languages /tmp/
+RUN MORE="${MORE}" sh /tmp/install-languages ${LANGUAGES} && rm /tmp/install-languages && \
+	useradd --create-home --shell /bin/bash learner && install -d -o learner -g learner /lab
+
+# Only what the compiler needs, so that a change to a lesson or a test does not compile dlab again.
+FROM ${BASE} AS sources
+WORKDIR /context
+COPY . .
+RUN mkdir /sources && find . -type f -regextype egrep ! -path './docker/lab/*' \
+	-regex '\./(Makefile|(core|labs|tui|docker)/.*|stages/.*/position)' -exec cp -p --parents -t /sources {} +
+
+# Builds /dlab.deb, unless DEB names a package in the build context. Python records the demos when SOLUTIONS=no.
 FROM ${BASE} AS package
 ARG DEB
 WORKDIR /dlab
 COPY tests/tools/install.sh tests/tools/
-RUN [ -n "${DEB}" ] || { apt-get update -qq && apt-get install -y -qq --no-install-recommends make >/dev/null && tests/tools/install.sh deb; }
+RUN [ -n "${DEB}" ] || { apt-get update -qq && \
+	apt-get install -y -qq --no-install-recommends make python3 >/dev/null && tests/tools/install.sh deb; }
+COPY --from=sources /sources/ ./
+# The package is stripped, so debug information would only cost time.
+RUN [ -n "${DEB}" ] || make -s -j "$(nproc)" CFLAGS=-g0
 COPY . .
-RUN [ -n "${DEB}" ] || make -s -j "$(nproc)" deb; cp ${DEB:-build/dlab_*.deb} /dlab.deb
+ARG SOLUTIONS=yes
+RUN { [ -n "${DEB}" ] || make -s -j "$(nproc)" deb SOLUTIONS="${SOLUTIONS}"; } && cp ${DEB:-build/dlab_*.deb} /dlab.deb
 
-FROM ${BASE}
-ARG MORE
-# Of the compilers, what builds a node: not what builds Go itself, nor gcc's -flto.
-RUN apt-get update -qq && \
-	apt-get install -y -qq --no-install-recommends bash-completion gcc golang-go less libarchive13 libc6-dev make nano \
-		nodejs procps python3 tini ${MORE} >/dev/null && \
-	rm -rf /var/lib/apt/lists/* /var/cache/apt/* /usr/share/doc/* /usr/lib/gcc/*/*/lto1 /usr/bin/*-lto-dump-* \
-		/usr/share/go-*/api /usr/share/go-*/test /usr/share/go-*/src/cmd /usr/lib/go-*/pkg/linux_*/cmd \
-		/usr/lib/go-*/pkg/tool/*/pprof /usr/lib/go-*/pkg/tool/*/trace && \
-	find /usr/share/go-*/src \( -name testdata -o -name '*_test.go' \) -prune -exec rm -rf {} + && \
-	useradd --create-home --shell /bin/bash learner && install -d -o learner -g learner /lab
+FROM languages
 COPY --from=package /dlab.deb /tmp/
 RUN apt-get update -qq && apt-get install -y -qq --no-install-recommends /tmp/dlab.deb >/dev/null && \
 	rm -rf /tmp/dlab.deb /var/lib/apt/lists/* /var/cache/apt/*
 COPY docker/lab/enter /usr/local/bin/enter
 ENV LANG=C.UTF-8 TERM=xterm-256color
 WORKDIR /lab
-ENTRYPOINT ["tini", "--", "enter"]
+# With --pid host, tini is not process 1, and -s lets it reap orphans all the same.
+ENTRYPOINT ["tini", "-s", "--", "enter"]

@@ -22,7 +22,7 @@ import time
 import traceback
 import zipfile
 
-from engine import AGENT_IMAGE, BASE, BUILD, ROOT, VERSION, Engine, call, choose, docker, without_agent_image
+from engine import AGENT_IMAGE, BASE, BUILD, ROOT, VERSION, Engine, call, choose, docker, soak, without_agent_image
 
 IMAGE = "dlab:test"
 OWNER = 4321  # somebody who has no name in the image
@@ -207,18 +207,20 @@ def the_package_goes_without_a_trace(_):
 
 # ---
 
-def build_image():
-    """From the package that the tree makes here, where this is the Debian of the image; None, or what went wrong."""
+def build_image(all_languages=False):
+    """From the package that the tree makes here, where this is the Debian of the image; None, or what went wrong.
+    The checks that run by default need only Python."""
+    languages = () if all_languages or soak(True) else ("--build-arg", "LANGUAGES=python")
     made = call("make", "-s", "-C", ROOT, "deb", limit=BUILD_LIMIT_S)
     if made.returncode != 0:
         return made.stdout
     with tempfile.TemporaryDirectory(prefix="dlab-lab-") as context:
         shutil.copy(next(BUILD.glob(f"dlab_{VERSION}_*.deb")), f"{context}/dlab.deb")
-        for name in ("tests/tools/install.sh", "docker/lab/Dockerfile", "docker/lab/enter"):
+        for name in ("tests/tools/install.sh", "docker/lab/Dockerfile", "docker/lab/enter", "docker/lab/install-languages"):
             pathlib.Path(context, name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, f"{context}/{name}")
         made = docker("build", "-q", "--network", "host", "-t", IMAGE, "--build-arg", "DEB=dlab.deb", "-f", f"{context}/docker/lab/Dockerfile",
-                      context, limit=BUILD_LIMIT_S)
+                      *languages, context, limit=BUILD_LIMIT_S)
     return None if made.returncode == 0 else made.stdout
 
 
@@ -245,7 +247,7 @@ def run_one(name, function):
 
 def run_all(chosen, engine):
     missing = engine.missing
-    fault = None if missing else build_image()
+    fault = None if missing else build_image(all_languages=len(sys.argv) > 1)
     if fault:
         missing = why_not()
     if missing:

@@ -1,0 +1,87 @@
+# Publishes a release when a tag such as v0.3.0 is pushed: the course container on ghcr.io, and the Debian packages on
+# the release's page, each for amd64 and arm64, with and without the solutions. The release stays a draft until then.
+name: release
+on:
+  push:
+    tags: ['v[0-9]+.[0-9]+.[0-9]+']
+permissions: {}
+concurrency: release
+env:
+  GH_REPO: ${{ github.repository }}
+
+jobs:
+  draft:
+    runs-on: ubuntu-24.04
+    permissions: {contents: write}
+    outputs:
+      version: ${{ steps.names.outputs.version }}
+      image: ${{ steps.names.outputs.image }}
+    steps:
+      - uses: actions/checkout@v7
+        with: {persist-credentials: false}
+      - name: Check the tag against the Makefile
+        id: names
+        run: |
+          version=$(sed -n 's/^VERSION := //p' Makefile)
+          if [ "$GITHUB_REF_NAME" != "v$version" ]; then
+            echo "::error::The tag is $GITHUB_REF_NAME, but the Makefile has version $version."
+            exit 1
+          fi
+          printf 'version=%s\nimage=ghcr.io/%s\n' "$version" "${GITHUB_REPOSITORY,,}" >> "$GITHUB_OUTPUT"
+      - name: Create the draft
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          changelog="$GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$GITHUB_REF_NAME/.github/CHANGELOG.md"
+          gh release view "$GITHUB_REF_NAME" > /dev/null 2>&1 ||
+            gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See the [changelog]($changelog)."
+
+  # Each architecture builds on its own hardware, because the build runs dlab to record the demos.
+  build:
+    needs: draft
+    strategy:
+      matrix:
+        include:
+          - {architecture: amd64, runner: ubuntu-24.04}
+          - {architecture: arm64, runner: ubuntu-24.04-arm}
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    permissions: {contents: write, packages: write}
+    env:
+      IMAGE: ${{ needs.draft.outputs.image }}
+      VERSION: ${{ needs.draft.outputs.version }}
+      ARCHITECTURE: ${{ matrix.architecture }}
+    steps:
+      - uses: actions/checkout@v7
+        with: {persist-credentials: false}
+      - name: Build and try the images and packages
+        run: |
+          docker/lab/build-release "$IMAGE" build/release \
+            --label "org.opencontainers.image.source=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY"
+      - name: Upload them
+        env:
+          GH_TOKEN: ${{ github.token }}
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
+          docker push "$IMAGE:$VERSION-$ARCHITECTURE"
+          docker push "$IMAGE:$VERSION-no-solutions-$ARCHITECTURE"
+          gh release upload "$GITHUB_REF_NAME" build/release/*.deb --clobber
+
+  publish:
+    needs: [draft, build]
+    runs-on: ubuntu-24.04
+    permissions: {contents: write, packages: write}
+    env:
+      IMAGE: ${{ needs.draft.outputs.image }}
+      VERSION: ${{ needs.draft.outputs.version }}
+      GH_TOKEN: ${{ github.token }}
+    steps:
+      - name: Give both architectures one name
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<< "$GH_TOKEN"
+          docker buildx imagetools create -t "$IMAGE:$VERSION" -t "$IMAGE:latest" \
+            "$IMAGE:$VERSION"-{amd64,arm64}
+          docker buildx imagetools create -t "$IMAGE:$VERSION-no-solutions" -t "$IMAGE:no-solutions" \
+            "$IMAGE:$VERSION-no-solutions"-{amd64,arm64}
+      - name: Publish the release
+        run: gh release edit "$GITHUB_REF_NAME" --draft=false

@@ -1,0 +1,230 @@
+#!/usr/bin/env python3
+"""The course in its container, as a learner who is not root: the README's commands, the six languages and their
+debuggers, the host's engine, and the images and packages of a release. usage: course.py [PART OF A NAME]
+
+Only the checks of a release compile dlab in a container. The others install this tree's package (lab.py).
+Everything runs on this machine's architecture; for the other one, apt only resolves the packages.
+"""
+import os
+import pathlib
+import re
+import shutil
+import sys
+from typing import Callable
+
+from engine import BASE, ROOT, VERSION, Engine, call, docker, left
+from lab import IMAGE, OWNER, PROMPT, build_image, need, run_one, why_not
+
+sys.path.insert(0, str(ROOT / "tests/debug"))
+from terminal import Terminal
+
+SOCKET = "/var/run/docker.sock"
+RUN_LIMIT_S, RELEASE_LIMIT_S = 1200, 3600
+SUFFIXES = {"python": "py", "c": "c", "go": "go", "javascript": "js", "java": "java", "rust": "rs"}
+LANGUAGES = tuple(SUFFIXES)
+# The prompt, and a command that prints the stack.
+DEBUGGERS = {"python": (r"\(Pdb\) ", "where"), "c": (r"\(gdb\) ", "backtrace"), "go": (r"\(dlv\) ", "stack"),
+             "java": (r"\w+\[1\] ", "where"), "rust": (r"\(gdb\) ", "backtrace")}
+CHECKS = []
+
+
+def check(function: Callable) -> Callable:
+    CHECKS.append((function.__name__.replace("_", " "), function))
+    return function
+
+
+def launcher(folder: pathlib.Path, *words: object) -> list:
+    """docker/lab/run, started by a member of the engine's group. That user may be unable to read the checkout."""
+    script = shutil.copy(ROOT / "docker/lab/run", folder)
+    return ["setpriv", f"--reuid={OWNER}", f"--regid={OWNER}", f"--groups={os.stat(SOCKET).st_gid}", "env", "-i",
+            f"PATH={os.environ['PATH']}", f"HOME={folder}", script, "--image", IMAGE, *map(str, words)]
+
+
+def run(folder: pathlib.Path, *words: object, status: int = 0, said: str = "") -> str:
+    done = call(*launcher(folder, *words), said=said, cwd=folder, limit=RUN_LIMIT_S)
+    need(done.returncode == status, words, "gave", done.returncode, done.stdout[-3000:])
+    return done.stdout
+
+
+def solve(workspace: pathlib.Path, language: str, lab: str = "echo") -> str:
+    """Replaces the starter with the reference, and returns the file's name."""
+    [reference] = (ROOT / "solutions" / lab / language).glob(f"*.{SUFFIXES[language]}")
+    [starter] = (path for path in workspace.rglob(f"*{reference.suffix}") if lab in str(path.relative_to(workspace)))
+    starter.write_text(reference.read_text())
+    return starter.name
+
+
+def course_commands() -> list:
+    block = re.search(r"To start the course:\n\n((?:    .*\n)+)", (ROOT / "README.md").read_text())
+    return [line.strip() for line in block[1].splitlines()]
+
+
+@check
+def the_readme_commands(folder: pathlib.Path) -> None:
+    """All of them, as they are written. The last one grades the starter, which fails until it is solved."""
+    commands = course_commands()
+    seen = run(folder, "lab", said="".join(f'{line}\necho "status $? of user $(id -u)"\n' for line in commands))
+    statuses = re.findall(rf"^status (\d+) of user {OWNER}$", seen, re.M)
+    need(statuses == ["0"] * (len(commands) - 1) + ["1"], statuses, seen[-3000:])
+
+
+@check
+def the_one_command_of_the_manual(folder: pathlib.Path) -> None:
+    """On a terminal. The work is still there in the next container, and belongs to the learner."""
+    words = re.search(r"^    docker/lab/run ([^#\n]*)", (ROOT / "stages/manual/container.md").read_text(), re.M)[1]
+    command = launcher(folder, *words.replace("~", str(folder)).split())
+    for first in (True, False):
+        with Terminal(command, folder, os.environ) as terminal:
+            terminal.expect("Created a workspace" if first else "already a workspace")
+            terminal.expect(PROMPT)
+            terminal.type("dlab test echo; exit\n")
+            need(terminal.wait() == (1 if first else 0), terminal.text[-3000:])
+        solve(folder / "lab", "python")
+    need({path.lstat().st_uid for path in (folder / "lab").rglob("*")} == {OWNER})
+
+
+def language_works(language: str, folder: pathlib.Path) -> None:
+    run(folder, "--lang", language, "my labs")
+    source = solve(folder / "my labs", language)
+    run(folder, "my labs", "--", "test", "echo", "-t", "one", "--seed", "1")
+    if language not in DEBUGGERS:
+        return
+    prompt, stack = DEBUGGERS[language]
+    events = run(folder, "my labs", "--", "replay", "--node", "n1")
+    event = re.search(r'^\s*(\d+) .* echo_ok ', events, re.M)
+    need(event, events[:3000])
+    with Terminal(launcher(folder, "my labs", "--", "debug", "--at", event[1], "--node", "n1"), folder,
+                  os.environ) as terminal:
+        terminal.expect(prompt)
+        terminal.type(f"{stack}\n")
+        terminal.expect(re.escape(source))
+        terminal.expect(prompt)
+
+
+CHECKS += [(f"language {name}", lambda folder, name=name: language_works(name, folder)) for name in LANGUAGES]
+
+
+@check
+def the_tools_of_each_language(folder: pathlib.Path) -> None:
+    script = "set -e; jdb -version; rust-gdb --version; cargo new -q --vcs none --edition 2024 a; cd a; cargo run -q\n"
+    need("Hello, world!" in run(folder, ".", said=script))
+
+
+@check
+def the_sandbox(folder: pathlib.Path) -> None:
+    run(folder, "lab")
+    solve(folder / "lab", "python")
+    run(folder, "--sandbox", "lab", "--", "test", "echo", "-t", "one", "--box")
+
+
+def on_docker(folder: pathlib.Path, *words: object, status: int = 0) -> str:
+    seen = run(folder, "--docker", "lab", "--", "test", *words[:3], "--fabric", "docker", *words[3:], status=status)
+    need(left() == [0, 0, 0], left())
+    return " ".join(seen.split())
+
+
+def engine_runs(language: str, folder: pathlib.Path) -> None:
+    run(folder, "--lang", language, "lab")
+    solve(folder / "lab", language)
+    on_docker(folder, "echo", "-t", "one")
+
+
+CHECKS += [(f"the engine runs {name}", lambda folder, name=name: engine_runs(name, folder)) for name in LANGUAGES]
+
+
+@check
+def the_engine_and_raw_sockets(folder: pathlib.Path) -> None:
+    """The clients' pod needs /tmp, the installed solution /usr/share/dlab, and counting open files the host's PIDs."""
+    run(folder, "lab")
+    run(folder, "--docker", "lab", said="PYTHONPATH=/usr/share/dlab/core/sdk/python dlab test echo -t one "
+        "--fabric docker -- python3 /usr/share/dlab/solutions/echo/python/echo.py\n")
+    shutil.copy(ROOT / "tests/wrong/sockets/leaks_descriptors.py", folder / "lab")
+    seen = on_docker(folder, "sockets", "-t", "no-leaks", "--", "python3", "leaks_descriptors.py", status=1)
+    need("open" in seen and "5,000 connections" in seen, seen)
+
+
+@check
+def the_engine_grades_a_submission(folder: pathlib.Path) -> None:
+    run(folder, "lab/class/ada")
+    solve(folder / "lab/class/ada", "python")
+    seen = run(folder, "--docker", "lab", "--", "grade", "class", "--labs", "echo", "--seeds", "1", "--box", "docker")
+    need(re.search(r"ada +100 of 100", seen), seen)
+
+
+@check
+def the_engine_cannot_mount_a_private_folder(folder: pathlib.Path) -> None:
+    seen = run(folder, "--docker", "lab", said="dlab new ~/a && cd ~/a && dlab test echo --fabric docker\n", status=3)
+    need("/home/learner/a exists only inside dlab's container" in " ".join(seen.split()), seen)
+
+
+@check
+def the_engine_has_no_image_for_a_runtime(folder: pathlib.Path) -> None:
+    run(folder, "--lang", "javascript", "lab")
+    docker("rmi", "--no-prune", f"dlab-node:{VERSION}")
+    seen = run(folder, "--docker", "lab", said="DLAB_BASE_IMAGE=No:Name dlab test echo --fabric docker\n", status=3)
+    need("use --image with a local image that has `node`" in " ".join(seen.split()), seen)
+
+
+@check
+def bad_arguments(folder: pathlib.Path) -> None:
+    for words, message in ((["--lang"], "needs a value"), (["--long"], "no option"), (["a", "b"], "only one folder"),
+                           (["a:b"], "colon"), (["--no-solutions"], "cannot be combined"),
+                           (["--lang", "c", "--", "list"], "cannot be combined"), (["--lang", "cobol", "a"], "cobol")):
+        need(message in run(folder, *words, status=2), words)
+    need("is not a workspace" in run(folder, "."))
+
+
+@check
+def both_architectures_have_the_packages(_: pathlib.Path) -> None:
+    """install-languages, with an apt-get that only simulates, for a system on which nothing is installed."""
+    for architecture in ("amd64", "arm64"):
+        settings = (f'APT::Architecture "{architecture}"; APT::Architectures {{ "{architecture}"; }}; '
+                    'APT::Get::Simulate "true"; Dir::State::status "/dev/null";')
+        done = docker("run", "--rm", "-i", "--network", "host", "-e", f"SETTINGS={settings}", BASE, "sh", "-c",
+                      'echo "$SETTINGS" >/etc/apt/apt.conf.d/simulate && exec sh -s "$@"', "sh", *LANGUAGES,
+                      said=(ROOT / "docker/lab/install-languages").read_text(), limit=RUN_LIMIT_S)
+        need(done.returncode == 0, architecture, done.stdout[-3000:])
+
+
+@check
+def a_release_is_built_from_source(folder: pathlib.Path) -> None:
+    done = call(ROOT / "docker/lab/build-release", "dlab-test-release", folder, "--network", "host",
+                limit=RELEASE_LIMIT_S)
+    need(done.returncode == 0, done.stdout[-3000:])
+    packages = {"no-solutions" in path.name: call("dpkg-deb", "-c", path).stdout for path in folder.glob("*.deb")}
+    need("/solutions/" in packages[False] and "/solutions/" not in packages[True], list(folder.iterdir()))
+    need(packages[True].count(".db\n") == packages[True].count(".scenario\n") > 0, "a demo has no recording")
+
+
+@check
+def a_release_is_what_the_launcher_builds(folder: pathlib.Path) -> None:
+    """From the layers of the check above."""
+    words = ["--no-solutions", "--build", folder, "--", "solution", "echo", "--anyway"]
+    done = call(ROOT / "docker/lab/run", *words, limit=RELEASE_LIMIT_S)
+    need(f"Building the image dlab:{VERSION}-no-solutions" in done.stdout and done.returncode != 0, done.stdout[-3000:])
+    done = call(ROOT / "docker/lab/run", "--no-solutions", folder, "--", "demo", "split-brain", "--plain", limit=120)
+    need(done.returncode == 0 and "Building" not in done.stdout, done.stdout[-3000:])
+
+
+def main() -> int:
+    chosen = [c for c in CHECKS if len(sys.argv) == 1 or any(word in c[0] for word in sys.argv[1:])]
+    engine = Engine()
+    try:
+        missing = engine.missing or (None if os.geteuid() == 0 else "only root can become another user")
+        fault = None if missing else build_image(all_languages=True)
+        missing = missing or (fault and why_not())
+        if missing:
+            print(f"  all skipped: {missing}\n0 passed, 0 failed, {len(chosen)} skipped")
+            return 0
+        if fault:
+            print(f"  FAILED  the image cannot be built: {fault.strip()[-3000:]}\n0 passed, 1 failed")
+            return 1
+        results = [run_one(*c) for c in chosen]
+    finally:
+        engine.stop()
+    print(f"{results.count('ok')} passed, {results.count('FAILED')} failed")
+    return 1 if "FAILED" in results else 0
+
+
+if __name__ == "__main__":
+    sys.exit(main())
