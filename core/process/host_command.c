@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "files.h"
+#include "workspace.h"
 
 static bool runs(char *const *argv, const char *program)
 {
@@ -57,9 +58,44 @@ static char **java_host(char *const *argv, const char *cwd)
 	return has_host ? insert_words(argv, at + 2, host, ARRAY_LEN(host)) : NULL;
 }
 
+/* --- JavaScript --- */
+
+/* The host works only with the SDK, which is beside the script or in a folder above it. */
+static bool has_javascript_sdk(const char *script, const char *cwd)
+{
+	char *folder = xasprintf("%s/%s", script[0] == '/' ? "" : cwd, script);
+	bool found = false;
+	for (char *slash; !found && (slash = strrchr(folder, '/'));) {
+		*slash = '\0';
+		char *sdk = xasprintf("%s/dlab.js", folder);
+		found = file_exists(sdk);
+		free(sdk);
+	}
+	free(folder);
+	return found;
+}
+
+/* For `node SCRIPT [ARGUMENTS]`. */
+static char **javascript_host(char *const *argv, const char *cwd)
+{
+	if (!(runs(argv, "node") || runs(argv, "nodejs")) || !argv[1] || argv[1][0] == '-' || getenv("NODE_OPTIONS") ||
+		getenv("NODE_V8_COVERAGE") || getenv("NODE_DEBUG") || getenv("NODE_PRESERVE_SYMLINKS"))
+		return NULL;
+	const char *ending = strrchr(argv[1], '.');
+	if (!ending || (strcmp(ending, ".js") != 0 && strcmp(ending, ".mjs") != 0 && strcmp(ending, ".cjs") != 0) ||
+		!has_javascript_sdk(argv[1], cwd))
+		return NULL;
+	char *home = dlab_home(&(struct err){ "" }), *path = xasprintf("%s/core/sdk/node_host/host.cjs", home ? home : "");
+	const char *const host[] = { "--experimental-vm-modules", path };
+	char **words = home && file_exists(path) ? insert_words(argv, 1, host, ARRAY_LEN(host)) : NULL;
+	free(home);
+	free(path);
+	return words;
+}
+
 char **host_command(char *const *argv, const char *cwd)
 {
-	static char **(*const runtimes[])(char *const *, const char *) = { java_host };
+	static char **(*const runtimes[])(char *const *, const char *) = { java_host, javascript_host };
 	char **host = NULL;
 	for (size_t i = 0; i < ARRAY_LEN(runtimes) && !host; i++)
 		host = runtimes[i](argv, cwd ? cwd : ".");

@@ -93,12 +93,16 @@ class Blame(GradingTest):
 
     def test_javascript(self):
         def requiring(module):
+            return edited("javascript-commonjs", "echo/echo.js", '"../dlab.js"', module)
+
+        def importing(module):
             return edited("javascript", "echo/echo.js", '"../dlab.js"', module)
         self.need("node")
         nested = {"echo/a.js": 'require("./b")', "echo/b.js": 'require("./c")',
                   "echo/c.js": 'require("no-such")'}
-        self.expect({"package": (requiring('"dlab"'), "'dlab'"), "folder": (requiring('"./dlab.js"'), "./dlab.js")},
-                    {"library": (requiring('"no-such"'), "no-such"),
+        self.expect({"package": (requiring('"dlab"'), "'dlab'"), "folder": (requiring('"./dlab.js"'), "./dlab.js"),
+                     "import": (importing('"dlab"'), "'dlab'"), "path": (importing('"./dlab.js"'), "dlab.js")},
+                    {"library": (requiring('"no-such"'), "no-such"), "module": (importing('"no-such"'), "no-such"),
                      "nested": ({**requiring('"./a"'), **nested}, "MODULE_NOT_FOUND")})
 
     def test_messages_of_go_java_and_rust(self):

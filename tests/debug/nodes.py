@@ -139,3 +139,18 @@ threading.Thread(target=count_rounds, daemon=True).start()
 # A library's read loop, which the debugger skips.
 exec(compile("for line in sys.stdin: threading.Thread(target=generate, args=(line,)).start()", "<library>", "exec"))
 """
+
+JAVASCRIPT = """import * as dlab from "../dlab.js";
+
+const node = new dlab.Node();
+let count = 0, restored = 0;
+
+node.on("init", () => (count = restored = node.load("count") ?? 0));
+node.on("generate", async function onGenerate(msg) {
+  count += 1;
+  const id = `${node.id}-${count}`;
+  if (count % 4 === 0) node.save("count", count);
+  node.reply(msg, { type: "generate_ok", id });
+});
+node.run();
+"""

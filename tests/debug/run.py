@@ -24,6 +24,7 @@ BUILD = ROOT / os.environ.get("BUILD", "build")
 ENV = {**os.environ, "PATH": f"{BUILD}:{os.environ['PATH']}", "DLAB_HOME": str(ROOT), "TERM": "xterm", "NO_COLOR": "1",
        "PYTHONDONTWRITEBYTECODE": "1", "DLAB_NO_SHRINK": "1", "PAGER": ""}
 PDB, GDB, DELVE = r"\(Pdb\) ", r"\(gdb\) ", r"\(dlv\) "
+NODE = r"\(node\) "
 FILES = {"python": "unique-ids/unique-ids.py", "c": "unique-ids/unique-ids.c", "go": "unique-ids/main.go"}
 SOURCES = {"python": nodes.PYTHON, "c": nodes.C, "go": nodes.GO}
 # n1 issues IDs 1 to 5, having saved 4, and after its restart issues 5 again.
@@ -245,6 +246,64 @@ class Python(Case):
         self.assertNotIn("dlab debug", self.dlab("test unique-ids -t one-node --fabric proc -j 1", status=1))
 
 
+@needs("node")
+class JavaScript(Case):
+    def setUp(self):
+        super().setUp()
+        self.dlab("new js --lang javascript")
+        self.work /= "js"
+        self.source = self.work / "unique-ids/unique-ids.js"
+        self.source.write_text(nodes.JAVASCRIPT)
+
+    def test_from_the_verdict(self):
+        verdict = self.dlab("test unique-ids -t restart --seed 1 -j 1", status=1)
+        number = re.search(r'returned "n\d-(\d+)" .* after a restart', verdict)[1]
+        with self.terminal(re.search(r"^ +debug +dlab (.*)$", verdict, re.M)[1]) as t:
+            t.expect(r"unique-ids.js:\d+ in onGenerate\n-> +\d+ +count \+= 1;")
+            self.ask(t, NODE, "p [count + 1, restored > 0]", rf"\[ {number}, true \]")
+            self.ask(t, NODE, "event", r'Event \d+, n\d at .*"type":"generate"')
+            self.ask(t, NODE, "next", r"-> +\d+ +const id")
+            self.ask(t, NODE, "p nothing", "ReferenceError")
+            self.ask(t, NODE, "break nowhere.js:3", "no file named")
+            self.leave(t, NODE)
+            self.assertNotIn("diverges", t.text)
+
+    def test_a_statement_a_loop_and_an_exception(self):
+        requests = self.record()
+        self.edit("  count += 1;\n", """  count += 1;
+          if (count === 1) debugger;
+          if (count === 3) console.log("looping");
+          while (count === 3);
+          const left = null;
+          if (count > 3) left.over();\n""")
+        with self.terminal(f"debug --at {requests[2]}") as t:
+            t.expect("before the chosen event")
+            self.ask(t, NODE, "skip", f"Event {requests[2]}, ")
+            self.ask(t, NODE, "continue", "looping\n")
+            t.type("\x03")
+            self.ask(t, NODE, "p count = 70", r"\n70\n")
+            self.ask(t, NODE, "continue", "Uncaught TypeError")
+            self.ask(t, NODE, "locals", "left = null")
+            self.ask(t, NODE, "continue", "TypeError")
+            t.wait()
+
+    def test_an_old_sdk_to_the_end(self):
+        (self.work / "package.json").unlink()
+        shutil.copy(ROOT / "tests/compat/dlab_0.3.0.cjs", self.work / "dlab.js")
+        self.edit('import * as dlab from "../dlab.js"', 'const dlab = require("../dlab.js")')
+        output = self.dlab(f"debug --at {self.record()[6]}", typed="p count\ncontinue\n")
+        self.assertRegex(output, r"\(node\) 5\n(.|\n)*no more input for n1")
+        self.assertNotRegex(output, "diverges|Waiting for")
+
+    def test_waiting_for_an_editor(self):
+        self.env["NODE_OPTIONS"] = "--inspect-port=0"
+        with self.terminal(f"debug --wait --at {self.record()[6]}") as t:
+            t.expect(r"ws://127.0.0.1:\d+")
+            t.type("\r")
+            t.expect("no more input for n1")
+            self.assertEqual(t.wait(), 0)
+
+
 class OtherRuns(Case):
     def test_a_crash_between_two_files(self):
         node = ROOT / "tests/wrong/exactly-once/value_then_keys.py"
@@ -315,13 +374,6 @@ class OtherRuns(Case):
         with self.terminal(f"debug --at {self.record()[1]}") as t:
             t.expect(r"on_generate \(.*\)\s+at unique-ids/main.rs")
             self.leave(t, GDB)
-
-    @needs("node")
-    def test_javascript_is_refused(self):
-        self.dlab("new js --lang javascript")
-        self.work /= "js"
-        self.assertNotIn("dlab debug", self.dlab("test echo -t one -j 1", status=1))
-        self.assertIn("no debugger for JavaScript", self.dlab("debug", status=2))
 
     def test_waiting_for_another_debugger(self):
         self.workspace("c")

@@ -65,8 +65,8 @@ class JavaScript(Language, starters.StarterCase):
     name, sdk = "javascript", "dlab.js"
 
     def compile_all(self):
-        check = "for (const file of process.argv.slice(1)) new vm.Script(fs.readFileSync(file, 'utf8'), file)"
-        self.call(self.work, "node", "-e", check, *self.work.glob("*/*.js"))
+        check = "for (const file of process.argv.slice(1)) new vm.SourceTextModule(fs.readFileSync(file, 'utf8'))"
+        self.call(self.work, "node", "--experimental-vm-modules", "-e", check, *self.work.glob("*/*.js"))
         return lambda lab: self.entries[lab]["run"]
 
 

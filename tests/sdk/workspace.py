@@ -25,6 +25,7 @@ def build_probe(language, folder):
     shutil.copytree(ROOT / "core/sdk" / language, work)
     shutil.copytree(HERE / language, work / "probe")
     if language == "javascript":
+        (work / "package.json").write_text('{"type": "module"}')
         return ["node", work / "probe/probe.js"]
     if language == "java":
         subprocess.run([*JAVAC, "-d", "classes", *work.glob("*.java"), "probe/Main.java"], cwd=work, check=True)

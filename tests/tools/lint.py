@@ -19,11 +19,12 @@ from typing import NamedTuple
 ROOT = Path(__file__).resolve().parents[2]
 FOLDERS = (".ci", "core", "docker", "labs", "solutions", "stages", "tests", "tui")
 LANGUAGES = {".c": "c", ".h": "c", ".py": "python", ".pyi": "python", ".sh": "shell", ".bash": "shell", ".go": "go",
-             ".js": "javascript", ".java": "java", ".rs": "rust"}
+             ".js": "javascript", ".cjs": "commonjs", ".java": "java", ".rs": "rust"}
 # Whether the types of Node.js are installed depends on where it came from, so its own API stays unchecked.
-NODE_TYPES = """declare module "fs"; declare module "net"; declare module "path"; declare module "stream";
-declare const Buffer: any, console: any, process: any, TextDecoder: any;
-declare const clearTimeout: any, setImmediate: any, setTimeout: any;
+NODE_TYPES = """declare module "node:*";
+declare const Buffer: any, console: any, process: any, TextDecoder: any, URL: any, __dirname: string, performance: any;
+declare const clearInterval: any, clearTimeout: any, setImmediate: any, setInterval: any, setTimeout: any;
+declare const AbortController: any, AbortSignal: any, DOMException: any;
 """
 PATH_ANALYSIS = bool(sys.argv[1:] or os.environ.get("DLAB_SOAK"))
 
@@ -92,8 +93,15 @@ def stage(paths: list[Path], name: str, scratch: Path) -> tuple[Path, list[Path]
 def javascript_check(work: Path, programs: list[Path]) -> Check:
     (work / "node.d.ts").write_text(NODE_TYPES)
     return Check("tsc", ["tsc", "--noEmit", "--allowJs", "--checkJs", "--strict", "--skipLibCheck",
-                         "--target", "es2022", "--lib", "es2022", "--module", "commonjs", "--typeRoots", "none",
+                         "--target", "es2022", "--lib", "es2022", "--module", "es2022", "--typeRoots", "none",
                          "node.d.ts", *map(str, [*work.glob("*.js"), *programs])], work)
+
+
+def commonjs_check(paths: list[Path], scratch: Path) -> Check:
+    (scratch / "node.d.ts").write_text(NODE_TYPES)
+    return Check("tsc, CommonJS", ["tsc", "--noEmit", "--allowJs", "--checkJs", "--strict", "--skipLibCheck",
+                                   "--target", "es2022", "--lib", "es2022", "--module", "commonjs",
+                                   "--typeRoots", "none", str(scratch / "node.d.ts"), *map(str, paths)])
 
 
 def browser_check(path: Path) -> Check:
@@ -128,6 +136,8 @@ def checks(paths: list[Path], scratch: Path) -> Iterator[Check]:
     in_browser = [path for path in files["javascript"] if ROOT / "tui" in path.resolve().parents]
     files["javascript"] = [path for path in files["javascript"] if path not in in_browser]
     yield from map(browser_check, in_browser)
+    if commonjs := [path for path in files["commonjs"] if ROOT / "tests" not in path.resolve().parents]:
+        yield commonjs_check(commonjs, scratch)
     for name, check in (("javascript", javascript_check), ("java", java_check), ("rust", rust_check)):
         if files[name]:
             yield check(*stage(files[name], name, scratch))

@@ -31,6 +31,8 @@ const char *interpreter_of(char *const *argv)
 enum debugger debugger_for_executable(char *const *argv, bool *is_rust)
 {
 	const char *path = argv[0];
+	if (strncmp(interpreter_of(argv), "node", strlen("node")) == 0)
+		return DEBUGGER_INSPECTOR;
 	if (*interpreter_of(argv))
 		return strcmp(interpreter_of(argv), "java") == 0 ? DEBUGGER_JDB : DEBUGGER_NONE;
 	struct buf file = BUF_EMPTY;

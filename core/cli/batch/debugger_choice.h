@@ -4,11 +4,11 @@
 
 #include "store.h"
 
-enum debugger { DEBUGGER_PDB, DEBUGGER_GDB, DEBUGGER_DELVE, DEBUGGER_JDB, DEBUGGER_NONE };
+enum debugger { DEBUGGER_PDB, DEBUGGER_GDB, DEBUGGER_DELVE, DEBUGGER_JDB, DEBUGGER_INSPECTOR, DEBUGGER_NONE };
 
 /* Static: "node", "java" and so on if the command runs such an interpreter; otherwise "". */
 const char *interpreter_of(char *const *argv);
-/* For a compiled program with debug information, gdb or delve; for Java, jdb; otherwise none. */
+/* For a compiled program with debug information, gdb or delve; for Java, jdb; for Node.js, its inspector. */
 enum debugger debugger_for_executable(char *const *argv, bool *is_rust);
 /* Whether `dlab debug PATH` accepts the run and has a debugger for its node. */
 bool debugger_can_replay(const char *path, struct store_run *);

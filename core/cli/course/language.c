@@ -5,6 +5,7 @@
 
 #include "cargo_workspace.h"
 #include "catalogue.h"
+#include "commonjs.h"
 #include "files.h"
 #include "java_flat.h"
 #include "starter.h"
@@ -47,6 +48,15 @@ static const char makefile[] =
 	{ "rust/dlab.rs", "dlab.rs", false }, { "rust/dlab_json.rs", "dlab_json.rs", false }, \
 	{ "rust/dlab_convert.rs", "dlab_convert.rs", false }, { "rust/dlab_hmac.rs", "dlab_hmac.rs", false }
 
+/* jsconfig.json makes editors treat the folder as one project, and complete names from the SDK's comments. */
+#define IN_JAVASCRIPT(type) \
+	.title = "JavaScript", .ending = ".js", .folder = "javascript", .starter = "%s.js", .template = "start.js.in", \
+	.sdk = { { "javascript/dlab.js", "dlab.js", false } }, .ignored = "/node_modules/\n", \
+	.texts = { { "package.json", "{\n  \"private\": true,\n  \"type\": \"" type "\",\n" \
+			"  \"engines\": { \"node\": \">=18\" },\n  \"scripts\": { \"test\": \"dlab test\" }\n}\n" }, \
+		{ "jsconfig.json", "{\n  \"compilerOptions\": { \"target\": \"es2022\", \"module\": \"node16\" }\n}\n" } }, \
+	.run = { "node", "%s/%f" }, .first_file = "%s/%f"
+
 static const struct language languages[] = {
 	{ .name = "python", .title = "Python", .ending = ".py", .folder = "python", .starter = "%s.py",
 		.template = "start.py.in",
@@ -59,11 +69,8 @@ static const struct language languages[] = {
 		.build = { "make", "-s", "bin/%s" }, .first_file = "%s/%f" },
 	{ .name = "go", .title = "Go", .ending = ".go", .folder = "go", .starter = "main.go", .template = "start.go.in",
 		.sdk = { { "go/dlab.go", "dlab.go", false }, { "go/dlab_validate.go", "dlab_validate.go", false } }, IN_GO },
-	/* Without its own package.json, one in a parent folder could turn the files into ES modules. */
-	{ .name = "javascript", .title = "JavaScript", .ending = ".js", .folder = "javascript", .starter = "%s.js",
-		.template = "start.js.in", .sdk = { { "javascript/dlab.js", "dlab.js", false } },
-		.texts = { { "package.json", "{ \"private\": true, \"type\": \"commonjs\" }\n" } },
-		.run = { "node", "%s/%f" }, .first_file = "%s/%f" },
+	{ .name = "javascript", IN_JAVASCRIPT("module") },
+	{ .name = "javascript-commonjs", .commonjs = true, IN_JAVASCRIPT("commonjs") },
 	/* With constant identity hash codes, a HashMap has the same order in a reused JVM as in a new one. */
 	{ .name = "java", .title = "Java", .ending = ".java", .folder = "java", .starter = "Main.java",
 		.template = "start.java.in", .lab_folder = "src/main/java/%p", .ignored = "/target/\n/.idea/\n",
@@ -132,6 +139,8 @@ static bool uses_commands_of(const struct language *l, const json_t *doc)
 
 const struct language *language_in_workspace(const char *name, const char *root, const json_t *doc)
 {
+	if (strcmp(name, "javascript") == 0 && commonjs_is_used(root))
+		return language_find("javascript-commonjs");
 	const struct language *l = language_find(name);
 	for (size_t i = 0; l && i < ARRAY_LEN(languages); i++) {
 		const struct language *earlier = &languages[i];
@@ -261,7 +270,7 @@ static int write_starter(const char *home, const struct language *l, const struc
 int starter_make(const char *home, const struct language *l, const struct lab *lab, const char *to, struct err *e)
 {
 	char *folder = catalogue_folder(home, lab->id);
-	const char *own = lab->calls && !l->makefile ? l->name : l->folder; /* a server of raw sockets has no SDK anyway */
+	const char *own = lab->calls && !l->makefile && !l->commonjs ? l->name : l->folder; /* raw sockets need no SDK */
 	char *start = xasprintf("%s/start/%s", folder ? folder : "", own);
 	char *sources = l->sources ? xasprintf("%s/%s", to, l->sources) : xstrdup(to);
 	char *main_file = xasprintf("%s/%s", sources, l->starter);
@@ -274,6 +283,11 @@ int starter_make(const char *home, const struct language *l, const struct lab *l
 	if (rc == 1 && converts && l->convert(main_file, e) != 0)
 		rc = -1;
 	free(main_file);
+	if (rc == 1 && l->commonjs) {
+		char *file = xasprintf("%s/%s.js", to, lab->id);
+		rc = commonjs_convert(file, e) == 0 ? 1 : -1;
+		free(file);
+	}
 	free(sources);
 	free(start);
 	free(folder);

@@ -29,6 +29,7 @@ struct language {
 	const char *lab_folder;   /* where a lab's files are: "src/main/java/%p"; NULL: "%s" */
 	int (*convert)(const char *path, struct err *); /* adapts a new source file to an earlier layout; or NULL */
 	const char *ignored;      /* further lines of .gitignore; or NULL */
+	bool commonjs;            /* dlab's ES modules are converted as they are copied */
 	bool cargo;               /* each lab is a member of a Cargo workspace */
 	const char *makefile;     /* of an earlier layout of the language `folder`: the file that identifies it */
 };

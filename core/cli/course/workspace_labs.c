@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "cargo_workspace.h"
+#include "commonjs.h"
 #include "files.h"
 #include "sdk_version.h"
 
@@ -48,6 +49,8 @@ int workspace_copy_sdk(const char *home, const struct language *language, const 
 			rc = file_copy_new(from, to, e);
 			if (rc == 0 && language->convert && strstr(f->to, language->ending))
 				rc = language->convert(to, e);
+			if (rc == 0 && language->commonjs)
+				rc = commonjs_convert(to, e);
 		}
 		free(from);
 		free(to);

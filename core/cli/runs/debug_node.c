@@ -35,6 +35,23 @@ bool debug_node_uses_pdb(const struct debug_node *d)
 	return d->spec.debugger == DEBUGGER_PDB && !d->spec.external;
 }
 
+static bool uses_inspector_prompt(const struct debug_node *d)
+{
+	return d->spec.debugger == DEBUGGER_INSPECTOR && !d->spec.external;
+}
+
+static bool has_launcher(const struct debug_node *d)
+{
+	return d->spec.debugger == DEBUGGER_PDB || d->spec.debugger == DEBUGGER_INSPECTOR;
+}
+
+static void ask_inspector_prompt(const struct debug_node *d, const char *request)
+{
+	char *path = xasprintf("%s/%s", d->spec.folder, request);
+	file_write_new(path, slice_of(""), &(struct err){ "" }); /* it may still be there */
+	free(path);
+}
+
 int debug_node_open(struct debug_node *d, const struct debug_spec *spec, struct err *e)
 {
 	*d = (struct debug_node){ .spec = *spec };
@@ -95,11 +112,13 @@ static int fork_node(const void *ctx, const struct child_spec *spec, const int f
 	}
 	prepare_exec(SIGKILL);
 	/* With Yama, as on Ubuntu, only an ancestor may attach unless the process names another. This survives exec. */
-	if (d->spec.debugger != DEBUGGER_PDB)
+	if (!has_launcher(d))
 		prctl(PR_SET_PTRACER, d->spec.external ? PR_SET_PTRACER_ANY : (unsigned long)parent);
 	if (!debug_node_uses_pdb(d))
 		setsid();
-	if (d->spec.debugger == DEBUGGER_PDB) {
+	if (d->spec.debugger == DEBUGGER_INSPECTOR)
+		fcntl(fds[0], F_SETFL, O_NONBLOCK); /* see inspector_launcher.cjs */
+	if (has_launcher(d)) {
 		dup2(STDIN_FILENO, TERMINAL_IN_FD);
 		dup2(STDOUT_FILENO, TERMINAL_OUT_FD);
 	}
@@ -167,7 +186,7 @@ static void take_notes(struct debug_node *d)
 		d->armed |= note == NOTE_ARMED;
 		d->stopped |= note == NOTE_STOPPED;
 		if (note == NOTE_STOPPED || note == NOTE_RESUMED)
-			d->at_prompt = note == NOTE_STOPPED && debug_node_uses_pdb(d);
+			d->at_prompt = note == NOTE_STOPPED && (debug_node_uses_pdb(d) || uses_inspector_prompt(d));
 		d->quit |= note == NOTE_QUIT;
 	}
 }
@@ -195,6 +214,10 @@ static bool has_exited(pid_t pid)
 /* Ctrl-C belongs to the debugger while there is one. */
 static void check_quit(struct debug_node *d)
 {
+	if (interrupted && uses_inspector_prompt(d) && (d->attached || d->stopped)) {
+		ask_inspector_prompt(d, "interrupt");
+		interrupted = 0;
+	}
 	d->quit |= terminated || (interrupted && !d->debugger && !(debug_node_uses_pdb(d) && d->loaded));
 	interrupted = 0;
 	if (d->debugger && waitpid(d->debugger, NULL, WNOHANG) == d->debugger) {
@@ -235,7 +258,7 @@ static bool is_over(const struct debug_node *d)
 static void wait_until_idle(struct debug_node *d)
 {
 	int64_t limit = clock_ns() + IDLE_WAIT_S * NS_PER_S;
-	while (d->spec.debugger == DEBUGGER_PDB && !d->loaded && !is_over(d))
+	while (has_launcher(d) && !d->loaded && !is_over(d))
 		debug_node_poll(d);
 	for (int idle = 0; idle < IDLE_POLLS && !is_over(d) && clock_ns() < limit;) {
 		debug_node_poll(d);
@@ -335,8 +358,10 @@ int debug_node_attach(struct debug_node *d, struct err *e)
 	d->armed = d->stopped = false;
 	if (d->spec.debugger == DEBUGGER_PDB)
 		kill(d->child.pid, SIGUSR2);
+	else if (uses_inspector_prompt(d))
+		ask_inspector_prompt(d, "attach");
 	else if (d->spec.external)
-		d->armed = true;
+		d->armed = d->spec.debugger != DEBUGGER_INSPECTOR || kill(d->child.pid, SIGUSR1) == 0; /* opens its port */
 	else if ((d->spec.debugger == DEBUGGER_JDB ? start_jdb_driver(d, e) : start_debugger(d, e)) != 0)
 		return -1;
 	while (!d->armed && !is_over(d))

@@ -7,6 +7,8 @@
  *   event   describes the event that the node is handling
  *   notes   a FIFO to which they write the letters below
  *
+ * The prompt for Node.js is inside the process too. It stops the node if the file `attach` or `interrupt` appears.
+ *
  * Nothing here has a time limit, since the user may be looking at a stopped node. */
 #ifndef DLAB_DEBUG_NODE_H
 #define DLAB_DEBUG_NODE_H
@@ -15,10 +17,10 @@
 #include "debugger_choice.h"
 
 enum debug_note {
-	NOTE_LOADED = 'l',  /* the Python launcher handles its signals */
+	NOTE_LOADED = 'l',  /* the launcher for Python or Node.js is ready */
 	NOTE_ARMED = 'a',   /* the debugger will stop in the next handler */
 	NOTE_STOPPED = 's', /* it has stopped in the learner's code */
-	NOTE_RESUMED = 'r', /* pdb has left its prompt */
+	NOTE_RESUMED = 'r', /* a debugger inside the node has left its prompt */
 	NOTE_QUIT = 'q'     /* the user has left pdb */
 };
 
@@ -40,7 +42,7 @@ struct debug_node {
 	pid_t debugger;       /* gdb, delve or the driver of jdb, while it runs */
 	int notes, event;     /* the two files */
 	bool loaded, armed, stopped;
-	bool at_prompt;       /* of pdb */
+	bool at_prompt;       /* of a debugger inside the node */
 	bool attached;        /* the debugger has taken over; the node's log goes to the terminal */
 	bool closed;          /* the node's stdout has ended */
 	bool quit;            /* the user has ended the session */

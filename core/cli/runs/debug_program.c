@@ -153,10 +153,6 @@ static int need_gdb(struct err *e)
 
 static int explain_no_debugger(char *const *argv, struct err *e)
 {
-	const char *name = interpreter_of(argv);
-	if (strcmp(name, "node") == 0 || strcmp(name, "nodejs") == 0)
-		return err_set(e, "there is no debugger for JavaScript nodes. Log with console.log, run the test again, and read "
-			"the log with `dlab replay`");
 	return err_set(e, "there is no debugger for %s. The command must be `python3 SCRIPT`, or a program compiled with "
 		"debug information (-g). Give such a command after --, or attach your own debugger with --wait", argv[0]);
 }
@@ -174,6 +170,16 @@ static char **python_command(const struct debug_spec *spec, char *const *argv)
 	return command;
 }
 
+/* Node.js loads the launcher before the script. */
+static char **javascript_command(const struct debug_spec *spec, char *const *argv)
+{
+	char **command = xcalloc(word_count(argv) + 2, sizeof *command);
+	for (size_t i = 0; argv[i]; i++)
+		command[i ? i + 1 : 0] = xstrdup(argv[i]);
+	command[1] = xasprintf("--require=%s/inspector_launcher.cjs", spec->scripts);
+	return command;
+}
+
 char **debug_program_choose(struct debug_spec *spec, char *const *argv, struct err *e)
 {
 	char **command = python_command(spec, argv);
@@ -185,6 +191,8 @@ char **debug_program_choose(struct debug_spec *spec, char *const *argv, struct e
 		command_free(command);
 		return NULL;
 	}
+	if (spec->debugger == DEBUGGER_INSPECTOR)
+		command = javascript_command(spec, argv);
 	if (!command)
 		command = spec->debugger == DEBUGGER_JDB ? jdb_add_agent(spec, argv, e) : with_program(argv[0], argv);
 	spec->argv = command;

@@ -30,7 +30,7 @@ static int make_workspace(const char *folder, const char *language, struct err *
 int starter_kit_make(const char *folder, struct err *e)
 {
 	static const char *const languages[] = { "python", "c", "go", "javascript", "java", "java-flat", "rust",
-		"rust-make", "python-threads", "goroutines" };
+		"rust-make", "python-threads", "goroutines", "javascript-commonjs" };
 	tree_remove(folder, &(struct err){ "" });
 	int rc = folder_make(folder, e);
 	for (size_t i = 0; i < ARRAY_LEN(languages) && rc == 0; i++) {
@@ -118,7 +118,11 @@ int starter_kit_complete(struct intake *in, const json_t *entry, struct err *e)
 		{ "go", "dlab.go", "go", ".go", "\"dlab\"" },
 		{ "go", "go.mod", "go", ".go", "package main" },
 		{ "go", "dlab_validate.go", "go", ".go", ".RejectMalformed(" },
-		{ "javascript", "dlab.js", NULL, ".js", "../dlab" },
+		{ "javascript", "dlab.js", NULL, ".js", "from \"../dlab" },
+		{ "javascript", "dlab.js", NULL, ".js", "from '../dlab" },
+		{ "javascript", "package.json", NULL, ".js", "from \"../dlab" },
+		{ "javascript", "package.json", NULL, ".js", "from '../dlab" },
+		{ "javascript-commonjs", "dlab.js", NULL, ".js", "../dlab" },
 		{ "java-flat", "Dlab.java", "java.mk", ".java", "Dlab" },
 		{ "java-flat", "Json.java", "java.mk", ".java", "Dlab" },
 		{ "java-flat", "JsonRecords.java", "java.mk", ".java", "JsonRecords." },

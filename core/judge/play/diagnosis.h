@@ -11,6 +11,8 @@ struct finding diagnose_output(struct play *p, const struct finding *f);
 bool dropped_a_message(struct play *p, int node);
 /* Extends the finding about a node that has just exited, if it was handling an unknown or malformed request. */
 void diagnose_exit(struct play *p, int node, struct finding *f);
+/* The finding's hint, after the name of any call in a JavaScript node that cannot work under its SDK. */
+const char *javascript_hint(struct play *p, const struct finding *f);
 /* Whether a failed run is worth repeating with the nodes numbered from n0. */
 bool may_need_first_zero(const struct play *p);
 

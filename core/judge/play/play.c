@@ -233,6 +233,7 @@ _Noreturn void play_fail(struct play *p, const struct finding *f)
 	if (!all.hint && (f->hint || f->evidence[0]))
 		all.hint = hint_without_cause(p, &all);
 	all.hint = byzantine_hint(p, &all);
+	all.hint = javascript_hint(p, &all);
 	set_verdict(p, VERDICT_FAIL, &all);
 	over(p);
 }

@@ -6,24 +6,36 @@
 //     node.on("echo", (msg) => node.reply(msg, { type: "echo_ok", echo: msg.body.echo }));
 //     node.run();
 //
-// - Handlers run one at a time. An async handler may await rpc(); other handlers run while it waits.
-// - Use now() and timer() for time, and random() and randomUnit() for randomness, so that the simulator can
-//   reproduce a run exactly. Avoid Date.now, setTimeout, Math.random and asynchronous I/O.
+// - Handlers run one at a time. An async handler may await rpc() or sleep(); other handlers run while it waits.
+// - The simulator can reproduce a run exactly, because time and randomness come from dlab. That includes setTimeout,
+//   setInterval, timers/promises, Date, performance.now and Math.random.
+// - fs.promises and the callbacks of fs work: an operation finishes before the node takes its next message. Other
+//   background work does not, so use createHmac and not crypto.subtle, and gzipSync and not gzip.
 // - Messages are buffered and sent in one write when the handler returns.
 // - An integer beyond 2^53 arrives as a BigInt. You can send a BigInt, a Set (as a list) and a Map (as an object).
 // - console.log writes to the node's log, which `dlab replay` shows.
 // - An uncaught exception crashes the node and leaves a stack trace in its log.
-"use strict";
 
-const fs = require("fs");
-const path = require("path");
-const stream = require("stream");
+import fs from "node:fs";
+import modules from "node:module";
+import path from "node:path";
+import stream from "node:stream";
+import timers from "node:timers";
+import timerPromises from "node:timers/promises";
 
 const SDK_VERSION = 3;
 
 const DONE = '{"dest":"dlab","body":{"type":"done"}}\n';
 const EPOCH_MS = 1767225600000; // the simulator's wall clock when a run begins
 const CELLS_PER_MESSAGE = 300; // keeps a line below the size limit
+const IMMEDIATE_ROUNDS = 100; // a longer chain of setImmediate calls continues 1 ms later, so that time can advance
+const NEWLINE = 10;
+const NO_BYTES = Buffer.alloc(0);
+const DELAY_MAX_MS = 2 ** 31 - 1; // as in Node.js
+const RANDOM_STEP = 0x9e3779b97f4a7c15n;
+const TIMEOUTS_TIMER = "sleep or setTimeout"; // all of them share one of dlab's timers
+
+const real = { setTimeout, clearTimeout, setImmediate }; // Node.js's own
 
 /** @typedef {Record<string, any>} Body */
 /** @typedef {{ src: string, dest: string, body: Body }} Message */
@@ -63,6 +75,10 @@ class Node {
   #wall;
   #start = monotonicMs() - Math.max(0, Date.now() - Number(process.env.DLAB_BEGAN_MS || Infinity));
   #randomState = BigInt(process.env.DLAB_SEED || Math.floor(Math.random() * 2 ** 53));
+  /** @type {Timeout[]} those that the current step still has to call */
+  #dueTimeouts = [];
+  /** @type {((value?: unknown) => void) | undefined} set while the node waits for input under another harness */
+  #wake;
 
   // --- messages ---
 
@@ -82,6 +98,7 @@ class Node {
    * @param {Body} body
    */
   send(dest, body) {
+    this.#resume();
     this.#output += encode({ src: this.id, dest, body }) + "\n";
   }
 
@@ -124,7 +141,7 @@ class Node {
    */
   rpc(dest, body, timeoutMs = 1000) {
     const id = ++this.#lastId;
-    const due = this.#now + Math.max(1, Math.trunc(timeoutMs));
+    const due = this.now() + Math.max(1, Math.trunc(timeoutMs));
     this.send(dest, { ...body, msg_id: id });
     this.#watchDeadline(due);
     return new Promise((handler) => this.#pending.set(id, { due, dest, handler }));
@@ -134,6 +151,7 @@ class Node {
 
   /** The monotonic clock, in milliseconds. It does not advance during a handler. */
   now() {
+    this.#resume();
     return this.#now;
   }
 
@@ -151,7 +169,7 @@ class Node {
   timer(name, afterMs, handler) {
     const delay = Math.max(0, Math.trunc(afterMs));
     this.#timers.delete(name);
-    this.#timers.set(name, { due: this.#now + delay, handler });
+    this.#timers.set(name, { due: this.now() + delay, handler });
     this.#tell({ type: "timer", name, after_ms: delay });
   }
 
@@ -161,14 +179,24 @@ class Node {
   }
 
   /**
+   * Waits at least 1 ms, as in `await node.sleep(100)`. Other handlers run in the meantime.
+   * @param {number} ms
+   * @returns {Promise<void>}
+   */
+  sleep(ms) {
+    if (typeof ms !== "number" || !(ms <= DELAY_MAX_MS)) {
+      throw new RangeError(`sleep needs a number of milliseconds below 2^31, not ${typeof ms} ${String(ms)}`);
+    }
+    return new Promise((resolve) => setTimeout(resolve, Math.max(1, ms)));
+  }
+
+  /**
    * A random integer, 0 <= result < n. The generator is splitmix64.
    * @param {number} n
    */
   random(n) {
-    let z = (this.#randomState = BigInt.asUintN(64, this.#randomState + 0x9e3779b97f4a7c15n));
-    z = BigInt.asUintN(64, (z ^ (z >> 30n)) * 0xbf58476d1ce4e5b9n);
-    z = BigInt.asUintN(64, (z ^ (z >> 27n)) * 0x94d049bb133111ebn);
-    return Number((z ^ (z >> 31n)) % BigInt(n));
+    this.#randomState = BigInt.asUintN(64, this.#randomState + RANDOM_STEP);
+    return Number(mix(this.#randomState) % BigInt(n));
   }
 
   /** A random number, 0 <= result < 1. */
@@ -257,12 +285,16 @@ class Node {
   /** Reads messages until the input ends, then exits. */
   async run() {
     redirectPrinting();
-    let rest = Buffer.alloc(0);
+    Timeout.node = this;
+    for (const timeout of [...Timeout.pending.values()]) timeout.refresh();
+    let rest = NO_BYTES;
     for await (const chunk of this.#underDlab ? blockingInput() : this.#inputWithTimers()) {
-      rest = Buffer.concat([rest, chunk]);
-      for (let end; (end = rest.indexOf("\n")) >= 0; rest = rest.subarray(end + 1)) {
-        await this.#handle(rest.subarray(0, end));
+      const input = rest.length ? Buffer.concat([rest, chunk]) : chunk;
+      let start = 0;
+      for (let end; start < input.length && (end = input.indexOf(NEWLINE, start)) >= 0; start = end + 1) {
+        await this.#handle(input.subarray(start, end));
       }
+      rest = start < input.length ? Buffer.from(input.subarray(start)) : NO_BYTES; // the chunk will be overwritten
     }
     if (rest.length) await this.#handle(rest);
     process.exit(0);
@@ -313,6 +345,7 @@ class Node {
       this.#now = 0;
     }
     this.#lastId = this.#now * 1000; // replies to an earlier incarnation may still arrive, so do not reuse its IDs
+    for (const timeout of [...Timeout.pending.values()]) timeout.refresh(); // they count from here
     this.reply(msg, { type: "init_ok" });
     this.#handlers.get("init")?.(msg);
   }
@@ -348,8 +381,41 @@ class Node {
     if (this.#underDlab) this.send("dlab", body);
   }
 
+  /** Lets every async handler run until it ends, or waits for a message or a timer. */
+  async #settle() {
+    for (let rounds = 1; ; rounds++) {
+      await new Promise(real.setImmediate);
+      const active = this.#underDlab ? process.getActiveResourcesInfo() : [];
+      if (active.includes("Timeout")) throw new Error(REAL_TIMER);
+      if (active.some(isFileRequest)) { // of import(), for example
+        await new Promise((resolve) => real.setTimeout(resolve, 1));
+        rounds--;
+      } else if (active.includes("Immediate") && rounds < IMMEDIATE_ROUNDS) {
+        continue;
+      } else if (this.#dueTimeouts.length) {
+        this.#dueTimeouts.shift()?.callIfDue(this.#now);
+      } else {
+        if (active.includes("Immediate")) setTimeout(() => {}, 1);
+        return;
+      }
+    }
+  }
+
+  /** Sets dlab's timer for the earliest timeout. */
+  #watchTimeouts() {
+    Timeout.changed = false;
+    let due = Infinity;
+    for (const timeout of Timeout.pending.values()) due = Math.min(due, timeout.due);
+    if (due === Infinity) {
+      this.cancelTimer(TIMEOUTS_TIMER);
+    } else if (due !== this.#timers.get(TIMEOUTS_TIMER)?.due) {
+      this.timer(TIMEOUTS_TIMER, due - this.#now, () => (this.#dueTimeouts = Timeout.dueAt(this.#now)));
+    }
+  }
+
   async #flush() {
-    await new Promise(setImmediate); // every async handler runs until it ends or waits for another message
+    await this.#settle();
+    if (Timeout.changed && this.id) this.#watchTimeouts();
     if (printed.rest.length) print(Buffer.from("\n"));
     const text = this.#output + (this.#lockstep ? DONE : "");
     this.#output = "";
@@ -368,11 +434,18 @@ class Node {
     return Math.floor(monotonicMs() - this.#start);
   }
 
+  /** Under another harness, Node.js runs callbacks while the node waits for input. They may use the node. */
+  #resume() {
+    if (!this.#wake) return;
+    this.#now = this.#clock();
+    this.#wake();
+    this.#wake = undefined;
+  }
+
   /** Under another harness, such as Maelstrom, the node runs its own timers while it waits for input. */
   async *#inputWithTimers() {
-    /** @type {(value?: unknown) => void} */
-    let wake = () => {};
-    process.stdin.on("readable", () => wake()).on("end", () => wake());
+    const wake = () => this.#resume();
+    process.stdin.on("readable", wake).on("end", wake);
     for (;;) {
       this.#now = this.#clock();
       for (const [name, timer] of [...this.#timers].sort((a, b) => a[1].due - b[1].due)) {
@@ -387,12 +460,318 @@ class Node {
         return;
       } else {
         const due = Math.min(this.#now + 60000, ...[...this.#timers.values()].map((timer) => timer.due));
-        const timeout = setTimeout(() => wake(), Math.max(0, due - this.#clock()));
-        await new Promise((resolve) => (wake = resolve));
-        clearTimeout(timeout);
+        const timeout = real.setTimeout(wake, Math.max(0, due - this.#clock()));
+        await new Promise((resolve) => (this.#wake = resolve));
+        real.clearTimeout(timeout);
+        await this.#flush();
       }
     }
   }
+}
+
+// --- Node.js's timers, clocks and randomness under dlab ---
+
+const REAL_TIMER = "this setTimeout or setInterval uses the real clock, because the program started it, or kept a " +
+  "copy of the function, before it loaded dlab.js. Load dlab.js first";
+
+/** What setTimeout and setInterval return. */
+class Timeout {
+  /** @type {Map<number, Timeout>} by ID, in the order in which they were started */
+  static pending = new Map();
+  static changed = false;
+  /** @type {Node | undefined} Until it runs, a timeout also waits on the real clock. */
+  static node;
+  static #lastId = 0;
+
+  due = 0;
+  #id = ++Timeout.#lastId;
+  #closed = false;
+  #referenced = true;
+  /** @type {any} */
+  #realTimer;
+  #callback;
+  #delay;
+  #args;
+  #repeats;
+
+  /**
+   * @param {Function} callback
+   * @param {unknown} delay
+   * @param {unknown[]} args
+   * @param {boolean} repeats
+   */
+  constructor(callback, delay, args, repeats) {
+    if (typeof callback !== "function") throw new TypeError("the callback of a timer must be a function");
+    this.#callback = callback;
+    this.#delay = Number(delay) >= 1 && Number(delay) <= DELAY_MAX_MS ? Math.trunc(Number(delay)) : 1;
+    this.#args = args;
+    this.#repeats = repeats;
+    this.refresh();
+  }
+
+  /** @param {number} now */
+  static dueAt(now) {
+    Timeout.changed = true;
+    return [...Timeout.pending.values()].filter((timeout) => timeout.due <= now).sort((a, b) => a.due - b.due);
+  }
+
+  /** @param {any} timeout a Timeout, its ID, or a timer of Node.js */
+  static clear(timeout) {
+    if (typeof timeout === "number" || typeof timeout === "string") Timeout.pending.get(Number(timeout))?.close();
+    else if (timeout instanceof Timeout) timeout.close();
+    else real.clearTimeout(timeout);
+  }
+
+  /** @param {number} now */
+  callIfDue(now) {
+    if (this.#closed || this.due > now) return;
+    if (this.#repeats) this.refresh();
+    else this.#stop();
+    this.#callback(...this.#args);
+  }
+
+  refresh() {
+    if (this.#closed) return this;
+    this.#stop();
+    Timeout.pending.set(this.#id, this);
+    if (Timeout.node) this.due = Timeout.node.now() + this.#delay;
+    else this.#realTimer = real.setTimeout(() => this.callIfDue(Infinity), this.#delay);
+    return this.#referenced ? this : this.unref();
+  }
+
+  close() {
+    this.#closed = true;
+    this.#stop();
+    return this;
+  }
+
+  ref() {
+    this.#referenced = true;
+    this.#realTimer?.ref();
+    return this;
+  }
+
+  unref() {
+    this.#referenced = false;
+    this.#realTimer?.unref();
+    return this;
+  }
+
+  hasRef() {
+    return this.#referenced;
+  }
+
+  [Symbol.toPrimitive]() {
+    return this.#id;
+  }
+
+  #stop() {
+    real.clearTimeout(this.#realTimer);
+    this.#realTimer = undefined;
+    Timeout.pending.delete(this.#id);
+    Timeout.changed = true;
+  }
+}
+
+/**
+ * The setTimeout of timers/promises.
+ * @param {number} [ms]
+ * @param {unknown} [value]
+ * @param {{ signal?: any }} [options]
+ */
+function delayed(ms, value, options) {
+  const signal = options?.signal;
+  return new Promise((resolve, reject) => {
+    const timeout = new Timeout(() => {
+      signal?.removeEventListener("abort", abort);
+      resolve(value);
+    }, ms, [], false);
+    const abort = () => {
+      timeout.close();
+      const details = { name: "AbortError", code: "ABORT_ERR", cause: signal.reason };
+      reject(Object.assign(new Error("The operation was aborted"), details));
+    };
+    if (signal?.aborted) abort();
+    else signal?.addEventListener("abort", abort, { once: true });
+  });
+}
+
+/**
+ * The setInterval of timers/promises. A slow consumer gets the ticks that it has missed.
+ * @param {number} [ms]
+ * @param {unknown} [value]
+ * @param {{ signal?: any }} [options]
+ */
+async function* ticks(ms, value, options) {
+  const now = () => Timeout.node?.now() ?? 0;
+  const period = Math.max(1, ms || 1);
+  for (let due = now() + period; ; due += period) {
+    if (!Timeout.node) due = period;
+    if (due > now() || options?.signal?.aborted) await delayed(due - now(), value, options);
+    yield value;
+  }
+}
+
+function replaceTimers() {
+  /** @type {(repeats: boolean) => (callback: Function, ms?: number, ...args: unknown[]) => Timeout} */
+  const starter = (repeats) => (callback, ms, ...args) => new Timeout(callback, ms, args, repeats);
+  const functions = {
+    setTimeout: Object.assign(starter(false), { [Symbol.for("nodejs.util.promisify.custom")]: delayed }),
+    setInterval: starter(true),
+    clearTimeout: Timeout.clear,
+    clearInterval: Timeout.clear,
+  };
+  Object.assign(globalThis, functions);
+  Object.assign(timers, functions);
+  Object.assign(timerPromises, { setTimeout: delayed, setInterval: ticks });
+  timerPromises.scheduler.wait = (/** @type {number} */ ms, options = {}) => delayed(ms, undefined, options);
+  AbortSignal.timeout = (/** @type {number} */ ms) => {
+    const controller = new AbortController();
+    const reason = () => new DOMException("The operation was aborted due to timeout", "TimeoutError");
+    new Timeout(() => controller.abort(reason()), ms, [], false).unref();
+    return controller.signal;
+  };
+}
+
+/** @param {bigint} z a state of splitmix64 */
+function mix(z) {
+  z = BigInt.asUintN(64, (z ^ (z >> 30n)) * 0xbf58476d1ce4e5b9n);
+  z = BigInt.asUintN(64, (z ^ (z >> 27n)) * 0x94d049bb133111ebn);
+  return z ^ (z >> 31n);
+}
+
+function replaceClocksAndRandomness() {
+  const started = Number(process.env.DLAB_NOW_MS || 0);
+  performance.now = () => (Timeout.node?.now() ?? started) - started;
+  Date.now = () => Timeout.node?.wall() ?? EPOCH_MS + started;
+  globalThis.Date = new Proxy(Date, {
+    construct: (target, args, type) => Reflect.construct(target, args.length ? args : [Date.now()], type),
+    apply: () => String(new Date()),
+  });
+  let state = mix(BigInt(process.env.DLAB_SEED || 0)); // a sequence apart from that of Node.random
+  Math.random = () => Number(mix((state = BigInt.asUintN(64, state + RANDOM_STEP))) >> 11n) / 2 ** 53;
+}
+
+// --- Node.js's asynchronous file operations under dlab ---
+//
+// Node.js runs them on several threads, so they would finish in any order. These call the synchronous functions.
+
+const FILE_OPERATIONS = ("access appendFile chmod chown close copyFile cp fchmod fdatasync fstat fsync ftruncate " +
+  "link lstat mkdir mkdtemp open readdir readFile readlink realpath rename rm rmdir stat symlink truncate unlink " +
+  "utimes writeFile").split(" ");
+
+/** @param {string} resource */
+function isFileRequest(resource) {
+  return resource.startsWith("FSReq") || resource === "CloseReq";
+}
+
+/** @type {(fd: number, ...args: any[]) => [number, unknown]} The buffer may be missing, or among the options. */
+function readInto(fd, ...args) {
+  if (!ArrayBuffer.isView(args[0])) args = [args[0]?.buffer ?? Buffer.alloc(16384), args[0] ?? {}];
+  const [buffer, offset, length = buffer.byteLength - offset, position = null] = args;
+  if (typeof offset !== "number") return [fs.readSync(fd, buffer, offset ?? {}), buffer];
+  return [fs.readSync(fd, buffer, offset, length, position), buffer];
+}
+
+/** @type {(name: string, file: any, data: any, options: any) => Promise<void>} The data may be an iterable. */
+async function writeWhole(name, file, data, options) {
+  if (typeof data !== "string" && !ArrayBuffer.isView(data)) {
+    const chunks = [];
+    const encoding = typeof options === "string" ? options : options?.encoding;
+    for await (const chunk of data) chunks.push(Buffer.from(chunk, encoding));
+    data = Buffer.concat(chunks);
+  }
+  fs[name](file instanceof FileHandle ? file.fd : file, data, options);
+}
+
+/** What fs.promises.open returns. */
+class FileHandle {
+  constructor(/** @type {number} */ fd) { this.fd = fd; }
+  async stat(/** @type {unknown} */ options) { return fs.fstatSync(this.fd, options); }
+  async chmod(/** @type {unknown} */ mode) { fs.fchmodSync(this.fd, mode); }
+  async truncate(length = 0) { fs.ftruncateSync(this.fd, length); }
+  async sync() { fs.fsyncSync(this.fd); }
+  async datasync() { fs.fdatasyncSync(this.fd); }
+  async readFile(/** @type {unknown} */ options) { return fs.readFileSync(this.fd, options); }
+  writeFile(/** @type {unknown} */ data, options = {}) { return writeWhole("writeFileSync", this, data, options); }
+  appendFile(/** @type {unknown} */ data, options = {}) { return this.writeFile(data, options); }
+  createReadStream(options = {}) { return fs.createReadStream("", this.#streamOptions(options)); }
+  createWriteStream(options = {}) { return fs.createWriteStream("", this.#streamOptions(options)); }
+
+  /** @param {unknown[]} args */
+  async read(...args) {
+    const [bytesRead, buffer] = readInto(this.fd, ...args);
+    return { bytesRead, buffer };
+  }
+
+  /** @param {unknown[]} args */
+  async write(...args) {
+    return { bytesWritten: fs.writeSync(this.fd, ...args), buffer: args[0] };
+  }
+
+  /** @param {unknown[]} args */
+  async readv(...args) {
+    return { bytesRead: fs.readvSync(this.fd, ...args), buffers: args[0] };
+  }
+
+  /** @param {unknown[]} args */
+  async writev(...args) {
+    return { bytesWritten: fs.writevSync(this.fd, ...args), buffers: args[0] };
+  }
+
+  async *readLines() {
+    const lines = fs.readFileSync(this.fd, "utf8").split(/\r\n?|\n/);
+    await this.close();
+    yield* lines.at(-1) ? lines : lines.slice(0, -1);
+  }
+
+  async close() {
+    if (this.fd >= 0) fs.closeSync(this.fd);
+    this.fd = -1;
+  }
+
+  [/** @type {any} */ (Symbol).asyncDispose]() {
+    return this.close();
+  }
+
+  /** @param {{}} options */
+  #streamOptions(options) {
+    const close = (/** @type {number} */ _, /** @type {() => void} */ done) => this.close().then(done, done);
+    return { ...options, fd: this.fd, fs: { read: fs.read, write: fs.write, close } };
+  }
+}
+
+function replaceFileOperations() {
+  /** @type {(name: string, run: (...args: any[]) => unknown[]) => void} */
+  const withCallback = (name, run) => {
+    const original = fs[name];
+    const replacement = (/** @type {any[]} */ ...args) => {
+      if (typeof args.at(-1) !== "function") return original(...args);
+      const callback = args.pop();
+      try {
+        real.setImmediate(callback, null, ...run(...args));
+      } catch (error) {
+        real.setImmediate(callback, error);
+      }
+    };
+    fs[name] = Object.setPrototypeOf(replacement, original); // util.promisify reads properties of the original
+  };
+  const promises = fs.promises;
+  for (const name of FILE_OPERATIONS) {
+    const run = fs[name + "Sync"];
+    withCallback(name, (...args) => [run(...args)]);
+    if (promises[name]) {
+      promises[name] = async (/** @type {any} */ file, /** @type {unknown[]} */ ...args) =>
+        run(file instanceof FileHandle ? file.fd : file, ...args);
+    }
+  }
+  withCallback("read", readInto);
+  for (const name of ["readv", "write", "writev"]) {
+    withCallback(name, (...args) => [fs[name + "Sync"](...args), args[1]]);
+  }
+  promises.open = async (/** @type {unknown[]} */ ...args) => new FileHandle(fs.openSync(...args));
+  promises.writeFile = writeWhole.bind(null, "writeFileSync");
+  promises.appendFile = writeWhole.bind(null, "appendFileSync");
 }
 
 // --- validation ---
@@ -404,9 +783,8 @@ class Node {
  * @returns {boolean}
  */
 function hasType(value, type) {
-  const itemFits = (/** @type {unknown} */ item) => hasType(item, type.slice(1, -1));
-  if (type.startsWith("[")) return Array.isArray(value) && value.every(itemFits);
-  if (type.startsWith("{")) return isObject(value) && Object.values(value).every(itemFits);
+  if (type[0] === "[") return Array.isArray(value) && allHaveType(value, type.slice(1, -1));
+  if (type[0] === "{") return isObject(value) && allHaveType(Object.values(value), type.slice(1, -1));
   switch (type) {
     case "int": return typeof value === "bigint" ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value);
     case "text": return typeof value === "string";
@@ -416,12 +794,27 @@ function hasType(value, type) {
   }
 }
 
+/** @type {(items: unknown[], type: string) => boolean} */
+function allHaveType(items, type) {
+  return items.every((item) => hasType(item, type));
+}
+
+/** @type {Map<string, { key: string, type: string, optional: boolean }[]>} */
+const parsedFields = new Map();
+
+/** @param {string} fields */
+function parseFields(fields) {
+  const parsed = (fields.match(/\S+/g) ?? []).map((field) => field.split(":"))
+    .map(([name, type]) => ({ key: name.replace(/\?$/, ""), type, optional: name.endsWith("?") }));
+  parsedFields.set(fields, parsed);
+  return parsed;
+}
+
 /** @type {(body: Body, fields: string) => string} */
 function findProblem(body, fields) {
-  for (const [name, type] of (fields.match(/\S+/g) ?? []).map((field) => field.split(":"))) {
-    const key = name.replace(/\?$/, "");
+  for (const { key, type, optional } of parsedFields.get(fields) ?? parseFields(fields)) {
     if (!Object.hasOwn(body, key)) {
-      if (key === name) return `${key} is missing`;
+      if (!optional) return `${key} is missing`;
     } else if (!hasType(body[key], type)) {
       return `${key} must have the type ${type}`;
     }
@@ -464,15 +857,29 @@ function decode(text) {
 }
 
 /**
+ * Whether JSON.stringify, which is much faster, gives the same text as encode.
+ * @param {any} value
+ * @returns {boolean}
+ */
+function isPlain(value) {
+  if (typeof value !== "object") return typeof value !== "bigint" && typeof value !== "function";
+  if (value === null) return true;
+  if (Array.isArray(value)) return value.every(isPlain);
+  return Object.getPrototypeOf(value) === Object.prototype && Object.values(value).every(isPlain);
+}
+
+/**
  * Like JSON.stringify, but it also accepts a BigInt, a Set and a Map.
  * @param {any} value
  * @returns {string}
  */
 function encode(value) {
+  if (isPlain(value)) return JSON.stringify(value) ?? "null";
   if (typeof value === "bigint") return String(value);
-  if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
+  if (typeof value === "function") return "null";
   if (typeof value.toJSON === "function") return encode(value.toJSON());
-  if (Array.isArray(value) || value instanceof Set) return `[${Array.from(value, encode).join(",")}]`;
+  if (value instanceof Set) return encode([...value]);
+  if (Array.isArray(value)) return `[${Array.from(value, encode).join(",")}]`;
   const members = (value instanceof Map ? [...value] : Object.entries(value)).filter(([, item]) => item !== undefined);
   return `{${members.map(([key, item]) => `${JSON.stringify(String(key))}:${encode(item)}`).join(",")}}`;
 }
@@ -562,6 +969,12 @@ function redirectPrinting() {
   }
 }
 
-if ("DLAB_NODE" in process.env) redirectPrinting();
+if ("DLAB_NODE" in process.env) {
+  redirectPrinting();
+  replaceTimers();
+  replaceFileOperations();
+  if ("DLAB_LOCKSTEP" in process.env) replaceClocksAndRandomness();
+  modules.syncBuiltinESMExports(); // for named imports
+}
 
-module.exports = { Node, hasType, SDK_VERSION };
+export { Node, hasType, SDK_VERSION };

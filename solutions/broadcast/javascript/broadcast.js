@@ -9,9 +9,8 @@
 // - Unacknowledged values are retransmitted every round, which overcomes message loss and partitions.
 // - A node saves a value before it acknowledges it to a client. After a crash, it sends those values again and asks
 //   its peers for all of theirs.
-"use strict";
 
-const dlab = require("../dlab.js");
+import * as dlab from "../dlab.js";
 
 const MS_PER_LEAF = 30; // the hub sends at most 33 messages a second, whatever the number of leaves
 const ROUND_MIN_MS = 250;

@@ -1,7 +1,6 @@
 // echo: replies to each echo request with the same value.
-"use strict";
 
-const dlab = require("../dlab.js");
+import * as dlab from "../dlab.js";
 
 const node = new dlab.Node();
 

@@ -1,7 +1,6 @@
 // probe: calls every function of the SDK on demand, like the probes in the other languages.
-"use strict";
 
-const dlab = require("../dlab.js");
+import * as dlab from "../dlab.js";
 
 if (process.env.DLAB_EARLY) console.log("before the node");
 const node = new dlab.Node();

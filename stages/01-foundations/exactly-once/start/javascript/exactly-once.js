@@ -1,7 +1,6 @@
 // exactly-once: `add {delta}` on any node updates the counter on n1 exactly once. `read {}` returns it.
-"use strict";
 
-const dlab = require("../dlab.js");
+import * as dlab from "../dlab.js";
 
 const node = new dlab.Node();
 let value = 0; // for now, each node has its own counter

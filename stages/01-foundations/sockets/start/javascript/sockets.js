@@ -1,9 +1,8 @@
 // Lab sockets: send every line back to the client that sent it. `dlab guide sockets` has the rules.
 //
 // Node.js serves all connections from one event loop. This starter reads the input but does not reply yet.
-"use strict";
 
-const net = require("net");
+import net from "node:net";
 
 /** @param {any} conn a net.Socket */
 function serve(conn) {

@@ -1,9 +1,8 @@
 // broadcast: a value submitted to one node must eventually reach every node.
 //
 // A client sends {"type": "broadcast", "message": 7} to one node and {"type": "read"} to any.
-"use strict";
 
-const dlab = require("../dlab.js");
+import * as dlab from "../dlab.js";
 
 const node = new dlab.Node();
 /** @type {number[]} */

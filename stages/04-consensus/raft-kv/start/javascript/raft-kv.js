@@ -1,7 +1,6 @@
 // raft-kv: a replicated map. Any node may receive `read {key}`, `write {key, value}` and `cas {key, from, to}`.
-"use strict";
 
-const dlab = require("../dlab.js");
+import * as dlab from "../dlab.js";
 
 const node = new dlab.Node();
 const store = new Map(); // not replicated yet: each node has its own map

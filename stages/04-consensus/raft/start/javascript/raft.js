@@ -2,9 +2,8 @@
 //
 // Clients send {"type": "propose", "command": "..."} to any node. The starter only reports that it is a follower.
 // Start with onElectionTimeout.
-"use strict";
 
-const dlab = require("../dlab.js");
+import * as dlab from "../dlab.js";
 
 const node = new dlab.Node();
 const raft = {

@@ -1,0 +1,37 @@
+// Ends the host when a program does something that a later incarnation might notice. dlab then starts it cold.
+"use strict";
+
+const { writeSync } = require("node:fs");
+
+const { kill, pid } = process;
+
+/** @type {(reason: string) => never} */
+function doubt(reason) {
+  writeSync(2, `dlab: this node needs cold starts: ${reason}\n`);
+  for (;;) kill(pid, "SIGKILL"); // process.exit would run the program's listeners
+}
+
+/**
+ * A stand-in for a function or object, which ends the host when it is used.
+ * @param {string} name
+ * @returns {any}
+ */
+function trap(name) {
+  const use = () => doubt(`it uses ${name}`);
+  return new Proxy(function () {}, { apply: use, construct: use, get: use, set: use, has: use });
+}
+
+/**
+ * Makes a call of these methods end the host. The program may still read them, or replace them.
+ * @param {any} object
+ * @param {string[]} names
+ */
+function forbid(object, names) {
+  for (const name of names.filter((name) => typeof object[name] === "function")) {
+    object[name] = function () {
+      doubt(`it calls ${name}`);
+    };
+  }
+}
+
+module.exports = { doubt, trap, forbid };

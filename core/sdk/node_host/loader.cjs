@@ -1,0 +1,179 @@
+// Runs a program with new instances of all its modules, whether they are CommonJS or ES modules.
+"use strict";
+
+const { existsSync, readFileSync, realpathSync } = require("node:fs");
+const Module = require("node:module");
+const path = require("node:path");
+const { fileURLToPath, pathToFileURL } = require("node:url");
+const vm = require("node:vm");
+const { builtin } = require("./builtins.cjs");
+const { doubt, trap } = require("./doubt.cjs");
+
+const COMMONJS_PARAMETERS = ["exports", "require", "module", "__filename", "__dirname"];
+
+/** @type {Map<string, { source: string, code: any }>} by file: the compiled code, or V8's code cache */
+const compiled = new Map();
+/** @type {Map<any, { module: any, ready: unknown, values: Map<string, unknown> }>} built-ins as ES modules */
+const facades = new Map();
+/** @type {Map<string, boolean>} */
+const moduleFolders = new Map();
+const load = Module._load;
+let sdkLoaded = false;
+
+const importModuleDynamically = () => doubt("it calls import()");
+
+/**
+ * @param {string} folder
+ * @returns {boolean}
+ */
+function holdsEsModules(folder) {
+  let holds = moduleFolders.get(folder);
+  if (holds === undefined) {
+    const manifest = path.join(folder, "package.json");
+    if (existsSync(manifest)) holds = JSON.parse(readFileSync(manifest, "utf8")).type === "module";
+    else holds = folder !== "/" && path.basename(folder) !== "node_modules" && holdsEsModules(path.dirname(folder));
+    moduleFolders.set(folder, holds);
+  }
+  return holds;
+}
+
+/** @param {string} file */
+function isEsModule(file) {
+  return file.endsWith(".mjs") || (file.endsWith(".js") && holdsEsModules(path.dirname(file)));
+}
+
+/** @param {string} source */
+function isSdk(source) {
+  return source.includes("\nconst SDK_VERSION = ") && source.includes("\nfunction* blockingInput() {");
+}
+
+/** @type {(file: string, source: string, compile: () => unknown) => any} */
+function compileOnce(file, source, compile) {
+  sdkLoaded ||= isSdk(source);
+  if (compiled.get(file)?.source !== source) compiled.set(file, { source, code: compile() });
+  return compiled.get(file)?.code;
+}
+
+// --- CommonJS ---
+
+/**
+ * Stands in for Module.prototype._compile.
+ * @this {any}
+ * @param {string} source
+ * @param {string} filename
+ */
+function runCommonJs(source, filename) {
+  if (isEsModule(filename)) doubt("it requires an ES module");
+  const run = compileOnce(filename, source, () =>
+    vm.compileFunction(source, COMMONJS_PARAMETERS, { filename, importModuleDynamically }));
+  const require = Object.assign((/** @type {string} */ id) => this.require(id), Module.createRequire(filename));
+  return run.call(this.exports, this.exports, require, this, filename, path.dirname(filename));
+}
+
+// --- ES modules ---
+
+/** As in Node.js, named imports of built-in modules change only when the program asks for it. */
+function updateFacades() {
+  for (const [exports, { module, values }] of facades) {
+    for (const [name, old] of values) {
+      const value = name === "default" ? exports : exports[name];
+      if (value === old) continue;
+      values.set(name, value);
+      module.setExport(name, value);
+    }
+  }
+}
+
+/** @param {any} exports */
+function facadeOf(exports) {
+  if (!facades.has(exports)) {
+    const names = [...new Set([...Object.keys(exports), "default"])];
+    const module = new vm.SyntheticModule(names, () => {});
+    const ready = module.link(() => {}).then(() => module.evaluate()).then(() => module);
+    facades.set(exports, { module, ready, values: new Map(names.map((name) => [name, undefined])) });
+  }
+  return facades.get(exports)?.ready;
+}
+
+/** @type {(meta: any, module: any) => void} */
+function initializeImportMeta(meta, { identifier }) {
+  const [major, minor] = process.versions.node.split(".").map(Number);
+  const filename = fileURLToPath(identifier);
+  if (major > 21 || (major === 20 && minor >= 11)) Object.assign(meta, { dirname: path.dirname(filename), filename });
+  else if (major === 21) doubt("import.meta varies in Node.js 21");
+  Object.assign(meta, { resolve: trap("import.meta.resolve"), url: identifier });
+  Object.defineProperty(meta, "main", { get: () => doubt("it reads import.meta.main") });
+}
+
+/**
+ * V8 forgets what it has optimized in an ES module, but not in a function. The SDK is simple enough to become one.
+ * @param {string} source
+ * @param {string} filename
+ */
+function compileSdk(source, filename) {
+  const names = /^export \{ ([\w, ]+) \};$/m.exec(source)?.[1].split(", ");
+  const body = source.replace(/^import (\w+) from ("node:[\w/]+");$/gm, "const $1 = builtin($2);")
+    .replace(/^export (\{ [\w, ]+ \};)$/m, "return $1");
+  try {
+    return names && { names, run: vm.compileFunction(`"use strict";${body}`, ["builtin"], { filename }) };
+  } catch {
+    return undefined; // its owner has edited it
+  }
+}
+
+/** @param {string} file */
+function newEsModule(file) {
+  const source = readFileSync(file, "utf8");
+  const options = { identifier: pathToFileURL(file).href, initializeImportMeta, importModuleDynamically };
+  const code = compileOnce(file, source, () => (isSdk(source) && compileSdk(source, options.identifier)) ||
+    new vm.SourceTextModule(source, options).createCachedData());
+  if (!code.run) return new vm.SourceTextModule(source, { ...options, cachedData: code });
+  const sdk = new vm.SyntheticModule(code.names, () => {
+    const exports = code.run.call(undefined, builtin);
+    for (const name of code.names) sdk.setExport(name, exports[name]);
+  });
+  return sdk;
+}
+
+/** @param {string} main */
+async function runEsModule(main) {
+  const instances = new Map([[main, newEsModule(main)]]);
+  /** @type {(specifier: string, importer: any, extra: any) => unknown} */
+  const link = (specifier, importer, { attributes = {} }) => {
+    const exports = builtin(specifier);
+    if (exports) return facadeOf(exports);
+    const isPath = /^\.{0,2}\/[^?#]*$/.test(specifier) && Object.keys(attributes).length === 0;
+    const file = isPath && realpathSync.native(fileURLToPath(new URL(specifier, importer.identifier)));
+    if (!file || !isEsModule(file)) doubt(`it imports ${specifier}`);
+    if (!instances.has(file)) instances.set(file, newEsModule(file));
+    return instances.get(file);
+  };
+  await instances.get(main).link(link);
+  updateFacades();
+  await instances.get(main).evaluate();
+}
+
+// --- both ---
+
+function install() {
+  const { emitWarning } = process;
+  process.emitWarning = () => {}; // the first such module prints that it is experimental
+  new vm.SyntheticModule([], () => {});
+  process.emitWarning = emitWarning;
+  delete process.mainModule;
+  Module._load = (/** @type {string} */ specifier, /** @type {unknown[]} */ ...args) =>
+    builtin(specifier) ?? load(specifier, ...args);
+  Module.prototype._compile = runCommonJs;
+  Module.syncBuiltinESMExports = updateFacades;
+}
+
+/** @param {string} script an absolute path */
+function run(script) {
+  const main = realpathSync.native(script);
+  for (const file of Object.keys(Module._cache)) delete Module._cache[file];
+  sdkLoaded = false;
+  if (isEsModule(main)) runEsModule(main).catch((error) => doubt(String(error)));
+  else load(main, null, true);
+}
+
+module.exports = { install, run, hasLoadedSdk: () => sdkLoaded };

@@ -1,0 +1,566 @@
+// dlab.js - the SDK for nodes in JavaScript. It needs only Node.js 18 or newer.
+//
+// A node is a process that reads one JSON message per line and writes one per line:
+//
+//     const node = new dlab.Node();
+//     node.on("echo", (msg) => node.reply(msg, { type: "echo_ok", echo: msg.body.echo }));
+//     node.run();
+//
+// - Handlers run one at a time. An async handler may await rpc(); other handlers run while it waits.
+// - Use now() and timer() for time, and random() and randomUnit() for randomness, so that the simulator can
+//   reproduce a run exactly. Avoid Date.now, setTimeout, Math.random and asynchronous I/O.
+// - Messages are buffered and sent in one write when the handler returns.
+// - An integer beyond 2^53 arrives as a BigInt. You can send a BigInt, a Set (as a list) and a Map (as an object).
+// - console.log writes to the node's log, which `dlab replay` shows.
+// - An uncaught exception crashes the node and leaves a stack trace in its log.
+"use strict";
+
+const fs = require("fs");
+const path = require("path");
+const stream = require("stream");
+
+const SDK_VERSION = 3;
+
+const DONE = '{"dest":"dlab","body":{"type":"done"}}\n';
+const EPOCH_MS = 1767225600000; // the simulator's wall clock when a run begins
+const CELLS_PER_MESSAGE = 300; // keeps a line below the size limit
+
+/** @typedef {Record<string, any>} Body */
+/** @typedef {{ src: string, dest: string, body: Body }} Message */
+/** @typedef {(msg: Message) => unknown} Handler */
+/**
+ * One cell of the dashboard's cluster table, which has one row per node.
+ * @typedef {object} Cell
+ * @property {number | bigint | string} at the column: a number or a name
+ * @property {unknown} [text] the content; omit it to clear the cell
+ * @property {number | string} [tone] selects the colour, such as a term or an owner
+ * @property {boolean} [settled] marks the value as final
+ */
+
+class Node {
+  /** This node's name. It is set when "init" arrives. */
+  id = "";
+  /** @type {string[]} The names of all nodes, including this one. */
+  ids = [];
+  /** @type {Body} Settings from the test. */
+  config = decode(process.env.DLAB_CONFIG || "{}");
+  /** @type {string | undefined} A folder that survives a crash. */
+  dataDir = process.env.DLAB_DATA_DIR;
+
+  /** @type {Map<string, Handler>} */
+  #handlers = new Map();
+  /** @type {Map<string, { due: number, handler: () => unknown }>} */
+  #timers = new Map();
+  /** @type {Map<number, { due: number, dest: string, handler: Handler }>} pending RPCs, by msg_id */
+  #pending = new Map();
+  #rpcDeadline = Infinity; // when the timer that all pending RPCs share fires
+  #lastId = 0;
+  #output = "";
+  #underDlab = "DLAB_NODE" in process.env; // dlab keeps the timers
+  #lockstep = "DLAB_LOCKSTEP" in process.env; // it also keeps the time, and waits for "done" after every line
+  #now = Number(process.env.DLAB_NOW_MS || 0);
+  /** @type {number | undefined} from the last message; dlab sends it after a clock fault */
+  #wall;
+  #start = monotonicMs() - Math.max(0, Date.now() - Number(process.env.DLAB_BEGAN_MS || Infinity));
+  #randomState = BigInt(process.env.DLAB_SEED || Math.floor(Math.random() * 2 ** 53));
+
+  // --- messages ---
+
+  /**
+   * Sets the handler for messages of a type. A handler of "init" runs after the SDK's own setup. Use it to load()
+   * state after a restart.
+   * @param {string} type
+   * @param {Handler} handler
+   */
+  on(type, handler) {
+    this.#handlers.set(type, handler);
+  }
+
+  /**
+   * Sends a body to a node, a client or a service.
+   * @param {string} dest
+   * @param {Body} body
+   */
+  send(dest, body) {
+    this.#output += encode({ src: this.id, dest, body }) + "\n";
+  }
+
+  /**
+   * Like send, but sets in_reply_to to the request's msg_id.
+   * @param {Message} msg
+   * @param {Body} body
+   */
+  reply(msg, body) {
+    this.send(msg.src, hasType(msg.body.msg_id, "int") ? { ...body, in_reply_to: msg.body.msg_id } : body);
+  }
+
+  /**
+   * @param {Message} msg
+   * @param {number} code `dlab guide protocol` lists the codes
+   * @param {string} text
+   */
+  replyError(msg, code, text) {
+    this.reply(msg, { type: "error", code, text });
+  }
+
+  /**
+   * Returns true if a field is missing or has the wrong type. If msg is a request, it also replies with error 12.
+   * @param {Message} msg
+   * @param {string} fields as in "key:text value:int token?:any". A field with ? may be missing. The types are
+   *   int (64 bits), text, bool, any, [T] (a list of T) and {T} (an object whose values are T).
+   */
+  rejectMalformed(msg, fields) {
+    const problem = findProblem(msg.body, fields);
+    if (problem && isRequest(msg)) this.replyError(msg, 12, problem);
+    return problem !== "";
+  }
+
+  /**
+   * Sends a request. The promise resolves to the reply, or after the timeout to a message with the body
+   * { type: "error", code: 0, text: "timeout" }. A request that timed out may still have been executed.
+   * @param {string} dest
+   * @param {Body} body
+   * @returns {Promise<Message>}
+   */
+  rpc(dest, body, timeoutMs = 1000) {
+    const id = ++this.#lastId;
+    const due = this.#now + Math.max(1, Math.trunc(timeoutMs));
+    this.send(dest, { ...body, msg_id: id });
+    this.#watchDeadline(due);
+    return new Promise((handler) => this.#pending.set(id, { due, dest, handler }));
+  }
+
+  // --- time and randomness ---
+
+  /** The monotonic clock, in milliseconds. It does not advance during a handler. */
+  now() {
+    return this.#now;
+  }
+
+  /** The wall clock, in milliseconds since 1970. Unlike now(), it can jump forwards and backwards. */
+  wall() {
+    return this.#wall ?? (this.#lockstep ? EPOCH_MS + this.#now : Date.now());
+  }
+
+  /**
+   * Calls the handler once, afterMs from now. Reusing a name replaces the timer.
+   * @param {string} name
+   * @param {number} afterMs
+   * @param {() => unknown} handler
+   */
+  timer(name, afterMs, handler) {
+    const delay = Math.max(0, Math.trunc(afterMs));
+    this.#timers.delete(name);
+    this.#timers.set(name, { due: this.#now + delay, handler });
+    this.#tell({ type: "timer", name, after_ms: delay });
+  }
+
+  /** @param {string} name */
+  cancelTimer(name) {
+    if (this.#timers.delete(name)) this.#tell({ type: "timer", name, after_ms: null });
+  }
+
+  /**
+   * A random integer, 0 <= result < n. The generator is splitmix64.
+   * @param {number} n
+   */
+  random(n) {
+    let z = (this.#randomState = BigInt.asUintN(64, this.#randomState + 0x9e3779b97f4a7c15n));
+    z = BigInt.asUintN(64, (z ^ (z >> 30n)) * 0xbf58476d1ce4e5b9n);
+    z = BigInt.asUintN(64, (z ^ (z >> 27n)) * 0x94d049bb133111ebn);
+    return Number((z ^ (z >> 31n)) % BigInt(n));
+  }
+
+  /** A random number, 0 <= result < 1. */
+  randomUnit() {
+    return this.random(2 ** 53) / 2 ** 53;
+  }
+
+  // --- reports and durable state ---
+
+  /**
+   * Sends a report to the dashboard and the checker. Each lesson lists the keys.
+   * @param {Body} report
+   */
+  state(report) {
+    this.#tell({ ...report, type: "state" });
+  }
+
+  /**
+   * Reports that an entry was applied to the state machine. Only some labs need this.
+   * @param {Body} report
+   */
+  apply(report) {
+    this.#tell({ ...report, type: "apply" });
+  }
+
+  /**
+   * Sets a cell: show("log", { at: 3, text: "apple", tone: term }) writes "apple" into column 3 of the group "log".
+   * Cells are never graded.
+   * @param {string} what
+   * @param {Cell} cell
+   */
+  show(what, cell) {
+    this.#tell({ type: "show", what, ...cell });
+  }
+
+  /**
+   * Sets several cells at once.
+   * @param {string} what
+   * @param {Cell[]} cells
+   */
+  showAll(what, cells) {
+    for (let i = 0; i < cells.length; i += CELLS_PER_MESSAGE) {
+      this.#tell({ type: "show", what, cells: cells.slice(i, i + CELLS_PER_MESSAGE) });
+    }
+  }
+
+  /**
+   * Writes a line to the node's log.
+   * @param {string} text
+   */
+  log(text) {
+    writeAll(2, text + "\n");
+  }
+
+  /**
+   * Atomically writes a JSON value to the file `name`: a crash or power loss leaves either the old value or the new
+   * one. The new one is durable when this returns. Returns false when there is no dataDir.
+   * @param {string} name
+   * @param {unknown} value
+   */
+  save(name, value) {
+    if (!this.dataDir) return false;
+    const file = path.join(this.dataDir, name);
+    fs.writeFileSync(file + ".tmp", encode(value));
+    this.#sync(file + ".tmp");
+    fs.renameSync(file + ".tmp", file);
+    this.#sync(path.dirname(file));
+    return true;
+  }
+
+  /**
+   * Returns the value saved under that name, or null.
+   * @param {string} name
+   * @returns {any}
+   */
+  load(name) {
+    const file = this.dataDir && path.join(this.dataDir, name);
+    if (!file || !fs.statSync(file, { throwIfNoEntry: false })) return null;
+    this.#sync(path.dirname(file)); // a crash may have interrupted save() after its rename
+    return decode(fs.readFileSync(file, "utf8"));
+  }
+
+  // --- the event loop ---
+
+  /** Reads messages until the input ends, then exits. */
+  async run() {
+    redirectPrinting();
+    let rest = Buffer.alloc(0);
+    for await (const chunk of this.#underDlab ? blockingInput() : this.#inputWithTimers()) {
+      rest = Buffer.concat([rest, chunk]);
+      for (let end; (end = rest.indexOf("\n")) >= 0; rest = rest.subarray(end + 1)) {
+        await this.#handle(rest.subarray(0, end));
+      }
+    }
+    if (rest.length) await this.#handle(rest);
+    process.exit(0);
+  }
+
+  /** @param {Uint8Array} line */
+  #handle(line) {
+    const msg = parseMessage(line);
+    if (msg) {
+      this.#dispatch(msg);
+    } else if (String(line).trim()) {
+      this.log(`dlab: skipped a line that is not a message: ${encode(String(line).slice(0, 200))}`);
+    }
+    return this.#flush();
+  }
+
+  /** @param {Message & { at_ms?: any, wall_ms?: any }} msg */
+  #dispatch(msg) {
+    const { type, name, in_reply_to: id } = msg.body;
+    if (Number.isInteger(msg.at_ms)) {
+      this.#now = msg.at_ms;
+      this.#wall = Number.isInteger(msg.wall_ms) ? msg.wall_ms : undefined;
+    } else if (!this.#lockstep) {
+      this.#now = this.#clock();
+    }
+    if (type === "init") {
+      this.#init(msg);
+    } else if (msg.src === "dlab") {
+      if (type === "timer") this.#fire(name);
+    } else {
+      const handler = this.#pending.get(id)?.handler ?? this.#handlers.get(type);
+      this.#pending.delete(id);
+      if (handler) handler(msg);
+      else if (isRequest(msg)) this.replyError(msg, 10, `this node has no handler for the type ${encode(type)}`);
+    }
+  }
+
+  /** @param {Message} msg */
+  #init(msg) {
+    if (this.id) {
+      this.replyError(msg, 22, "this node is already initialized");
+      return;
+    }
+    this.id = printed.nodeId = msg.body.node_id;
+    this.ids = msg.body.node_ids;
+    if (!this.#underDlab) {
+      this.#start = monotonicMs();
+      this.#now = 0;
+    }
+    this.#lastId = this.#now * 1000; // replies to an earlier incarnation may still arrive, so do not reuse its IDs
+    this.reply(msg, { type: "init_ok" });
+    this.#handlers.get("init")?.(msg);
+  }
+
+  /** @param {string} name */
+  #fire(name) {
+    const timer = this.#timers.get(name);
+    if (!timer || timer.due > this.#now) return; // it was cancelled or restarted while this message was in flight
+    this.#timers.delete(name);
+    timer.handler();
+  }
+
+  /** @param {number} due */
+  #watchDeadline(due) {
+    if (due >= this.#rpcDeadline) return;
+    this.#rpcDeadline = due;
+    this.timer("rpc time-out", due - this.#now, () => this.#expireRpcs());
+  }
+
+  async #expireRpcs() {
+    this.#rpcDeadline = Infinity;
+    const calls = [...this.#pending].sort((a, b) => a[1].due - b[1].due);
+    for (const [id, { dest, handler }] of calls.filter(([, call]) => call.due <= this.#now)) {
+      this.#pending.delete(id);
+      handler({ src: dest, dest: this.id, body: { type: "error", in_reply_to: id, code: 0, text: "timeout" } });
+    }
+    await null; // the code that awaits these RPCs goes first
+    this.#watchDeadline(calls.find(([id]) => this.#pending.has(id))?.[1].due ?? Infinity);
+  }
+
+  /** @param {Body} body */
+  #tell(body) {
+    if (this.#underDlab) this.send("dlab", body);
+  }
+
+  async #flush() {
+    await new Promise(setImmediate); // every async handler runs until it ends or waits for another message
+    if (printed.rest.length) print(Buffer.from("\n"));
+    const text = this.#output + (this.#lockstep ? DONE : "");
+    this.#output = "";
+    writeAll(1, text);
+  }
+
+  /** @param {string} file */
+  #sync(file) {
+    if (this.#lockstep) return; // tests with power loss do not use lockstep mode
+    const fd = fs.openSync(file, "r");
+    fs.fsyncSync(fd);
+    fs.closeSync(fd);
+  }
+
+  #clock() {
+    return Math.floor(monotonicMs() - this.#start);
+  }
+
+  /** Under another harness, such as Maelstrom, the node runs its own timers while it waits for input. */
+  async *#inputWithTimers() {
+    /** @type {(value?: unknown) => void} */
+    let wake = () => {};
+    process.stdin.on("readable", () => wake()).on("end", () => wake());
+    for (;;) {
+      this.#now = this.#clock();
+      for (const [name, timer] of [...this.#timers].sort((a, b) => a[1].due - b[1].due)) {
+        if (timer.due > this.#now) break;
+        this.#fire(name);
+        await this.#flush();
+      }
+      const chunk = process.stdin.read();
+      if (chunk) {
+        yield chunk;
+      } else if (process.stdin.readableEnded) {
+        return;
+      } else {
+        const due = Math.min(this.#now + 60000, ...[...this.#timers.values()].map((timer) => timer.due));
+        const timeout = setTimeout(() => wake(), Math.max(0, due - this.#clock()));
+        await new Promise((resolve) => (wake = resolve));
+        clearTimeout(timeout);
+      }
+    }
+  }
+}
+
+// --- validation ---
+
+/**
+ * Whether a value is present and has a type such as "int" or "[text]".
+ * @param {any} value
+ * @param {string} type
+ * @returns {boolean}
+ */
+function hasType(value, type) {
+  const itemFits = (/** @type {unknown} */ item) => hasType(item, type.slice(1, -1));
+  if (type.startsWith("[")) return Array.isArray(value) && value.every(itemFits);
+  if (type.startsWith("{")) return isObject(value) && Object.values(value).every(itemFits);
+  switch (type) {
+    case "int": return typeof value === "bigint" ? BigInt.asIntN(64, value) === value : Number.isSafeInteger(value);
+    case "text": return typeof value === "string";
+    case "bool": return typeof value === "boolean";
+    case "any": return value !== undefined;
+    default: throw new TypeError(`unknown field type: ${type}`);
+  }
+}
+
+/** @type {(body: Body, fields: string) => string} */
+function findProblem(body, fields) {
+  for (const [name, type] of (fields.match(/\S+/g) ?? []).map((field) => field.split(":"))) {
+    const key = name.replace(/\?$/, "");
+    if (!Object.hasOwn(body, key)) {
+      if (key === name) return `${key} is missing`;
+    } else if (!hasType(body[key], type)) {
+      return `${key} must have the type ${type}`;
+    }
+  }
+  return "";
+}
+
+/** @param {unknown} value */
+function isObject(value) {
+  return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+/** @param {Message} msg */
+function isRequest({ body }) {
+  return hasType(body.msg_id, "int") && (body.in_reply_to ?? null) === null;
+}
+
+// --- JSON ---
+
+const STRING_OR_NUMBER = /("[^"\\]*(?:\\.[^"\\]*)*")(\s*:)?|-?\d[\d.eE+-]*/g;
+const utf8 = new TextDecoder("utf-8", { fatal: true });
+
+/**
+ * Like JSON.parse, but an integer that a number cannot hold exactly becomes a BigInt.
+ * @param {string} text
+ * @returns {any}
+ */
+function decode(text) {
+  const parsed = JSON.parse(text);
+  if (!/\d{16}/.test(text)) return parsed;
+  // Large integers pass through JSON.parse as strings. A first letter tells them from real strings.
+  const tagged = text.replace(STRING_OR_NUMBER, (token, string, colon) => {
+    if (string) return colon ? token : `"s${string.slice(1)}`;
+    return /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"n${token}"` : token;
+  });
+  return JSON.parse(tagged, (_, value) => {
+    if (typeof value !== "string") return value;
+    return value[0] === "n" ? BigInt(value.slice(1)) : value.slice(1);
+  });
+}
+
+/**
+ * Like JSON.stringify, but it also accepts a BigInt, a Set and a Map.
+ * @param {any} value
+ * @returns {string}
+ */
+function encode(value) {
+  if (typeof value === "bigint") return String(value);
+  if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
+  if (typeof value.toJSON === "function") return encode(value.toJSON());
+  if (Array.isArray(value) || value instanceof Set) return `[${Array.from(value, encode).join(",")}]`;
+  const members = (value instanceof Map ? [...value] : Object.entries(value)).filter(([, item]) => item !== undefined);
+  return `{${members.map(([key, item]) => `${JSON.stringify(String(key))}:${encode(item)}`).join(",")}}`;
+}
+
+/**
+ * @param {Uint8Array} line
+ * @returns {any} null if the line is not JSON
+ */
+function tryDecode(line) {
+  try {
+    return decode(utf8.decode(line));
+  } catch {
+    return null;
+  }
+}
+
+/**
+ * @param {Uint8Array} line
+ * @returns {Message | null}
+ */
+function parseMessage(line) {
+  const msg = tryDecode(line);
+  if (typeof msg?.src !== "string" || !isObject(msg.body)) return null;
+  return msg.body.type === "init" && findProblem(msg.body, "node_id:text node_ids:[text]") ? null : msg;
+}
+
+// --- input and output ---
+
+function monotonicMs() {
+  return Number(process.hrtime.bigint() / 1000n) / 1000;
+}
+
+/**
+ * Runs a read or write, and repeats it if the descriptor is non-blocking and not ready.
+ * @param {() => number} transfer
+ */
+function retry(transfer) {
+  for (;;) {
+    try {
+      return transfer();
+    } catch (/** @type {any} */ error) {
+      if (error.code === "EPIPE") process.exit(0); // the harness has gone
+      if (error.code !== "EAGAIN" && error.code !== "EINTR") throw error;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 1);
+    }
+  }
+}
+
+function* blockingInput() {
+  const buffer = Buffer.alloc(1 << 16);
+  for (let count; (count = retry(() => fs.readSync(0, buffer))) > 0; ) yield buffer.subarray(0, count);
+}
+
+/** @type {(fd: number, data: string | Uint8Array) => void} */
+function writeAll(fd, data) {
+  const bytes = typeof data === "string" ? Buffer.from(data) : data;
+  for (let done = 0; done < bytes.length; ) done += retry(() => fs.writeSync(fd, bytes, done));
+}
+
+const printed = { nodeId: process.env.DLAB_NODE, rest: Buffer.alloc(0) };
+
+/**
+ * Printed lines go to the log (stderr), except complete messages from this node.
+ * @param {Uint8Array} chunk
+ */
+function print(chunk) {
+  printed.rest = Buffer.concat([printed.rest, chunk]);
+  for (let end; (end = printed.rest.indexOf("\n")) >= 0; printed.rest = printed.rest.subarray(end + 1)) {
+    const line = printed.rest.subarray(0, end + 1);
+    const msg = tryDecode(line);
+    const isMessage = typeof msg?.dest === "string" && isObject(msg.body);
+    const received = isMessage && "id" in msg && msg.dest === printed.nodeId;
+    writeAll(isMessage && !received && (msg.src ?? printed.nodeId) === printed.nodeId ? 1 : 2, line);
+  }
+}
+
+/** Node.js's own streams may write asynchronously, which would lose text in a crash. */
+function redirectPrinting() {
+  const sinks = { stdout: print, stderr: (/** @type {Uint8Array} */ chunk) => writeAll(2, chunk) };
+  for (const [name, sink] of Object.entries(sinks)) {
+    /** @type {(chunk: Uint8Array, encoding: string, done: () => void) => void} */
+    const write = (chunk, _, done) => {
+      sink(chunk);
+      done();
+    };
+    Object.defineProperty(process, name, { value: new stream.Writable({ write }), configurable: true });
+  }
+}
+
+if ("DLAB_NODE" in process.env) redirectPrinting();
+
+module.exports = { Node, hasType, SDK_VERSION };
