@@ -23,7 +23,7 @@ displays raft-election '=+-* +[0-9]+ms' 'request_vote [v<>^]' '\* leader'
 displays broadcast 'has 17 \+' 'gossip 17 -*x'
 displays resharding 'grape: n4 ' 'grape: n4>n3' ' cherry: n3' 'n4 left'
 displays dht 'XOR distance to 1101' 'n8 1110 +3 store via n7'
-displays lost-replica 're-replicated from n2' 'n4 stale'
+displays lost-replica 'new: from n2' 'n4 stale'
 displays traitor 'n1 ! Byzantine' 'add 5 as #2' 'n2 \* primary'
 
 printf '%s\n' 'scenario: 1' 'lab: echo' 'nodes: 1' 'caption: <b>' 'view: network' 'n1 echo echo=hi' > own.scenario
