@@ -180,7 +180,7 @@ static void test_overlapping_items_are_stacked(void **state)
 
 static void test_close_labels_stay_whole(void **state)
 {
-	char label[16];
+	char label[24];
 	(void)state;
 	show("'min':0,'max':100,'empty':true");
 	for (int i = 0; i < 3; i++) {
