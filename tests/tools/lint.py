@@ -133,7 +133,8 @@ def checks(paths: list[Path], scratch: Path) -> Iterator[Check]:
     files = {name: [path for path in paths if language(path) == name] for name in set(LANGUAGES.values())}
     yield from map(c_check, files["c"])
     yield from map(go_check, files["go"])
-    in_browser = [path for path in files["javascript"] if ROOT / "tui" in path.resolve().parents]
+    in_browser = [path for path in files["javascript"]
+                  if {ROOT / "tui", ROOT / "core/export"} & set(path.resolve().parents)]
     files["javascript"] = [path for path in files["javascript"] if path not in in_browser]
     yield from map(browser_check, in_browser)
     if commonjs := [path for path in files["commonjs"] if ROOT / "tests" not in path.resolve().parents]:
