@@ -81,8 +81,8 @@ class Suggestions(Case):
             self.follow(shown, failure)
         for form in re.search(r"the formats are (.*)", self.dlab("export --as nothing", 2))[1].split(", "):
             exported = self.dlab(f"export {run} --as {form}")
-            self.assertEqual(f"dlab {repeat} " in exported, form == "html")
-            self.follow(page_text(exported) if form == "html" else exported, failure)
+            self.assertEqual(f"dlab {repeat} " in exported, form in ("html", "player"))
+            self.follow(page_text(exported) if form in ("html", "player") else exported, failure)
         self.assertEqual(self.kinds, {repeat, *others})
         shrunk = self.dlab(f"shrink {run}")
         self.follow(shrunk, seen(shrunk))

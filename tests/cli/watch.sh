@@ -62,7 +62,7 @@ keys h; ok 'h is a hint' shows 'hint 1 of 3'
 keys h; ok 'h again is the next one' shows 'hint 2 of 3'
 keys l; ok 'l lists the tests' shows 'dlab test echo -t answer'
 keys o; ok 'o opens the run' shows 'PAUSED'
-keys q; ok 'and q leads to its lab' shows 'Enter opens the guide'
+keys q; ok 'and q leads to its lab' shows 'echo: the request-response protocol'
 keys q; ok 'and back' shows 'q quit'
 keys n; ok 'n is the next part' shows 'echo, part line'
 (cd ws && save "$right")
