@@ -37,7 +37,7 @@ note: {MARKUP}
 go 100
 n1 echo echo=hi
 """
-# The page's clock stands still, and advance(ms) moves it and waits for a frame.
+# The page's clock is stopped, and advance(ms) moves it and waits for a frame.
 MANUAL_CLOCK = """(() => {
   let now = 0;
   performance.now = () => now;
