@@ -1,0 +1,165 @@
+#!/usr/bin/env python3
+"""Checks that a node which follows a lesson's steps passes, part by part.
+
+A walk is one patch for each part, solutions/LAB/walk/N-PART.patch, starting from the Python starter. Each main-path lab
+has one. The node after a part must pass that part's tests and, with DLAB_SOAK=1 or --seeds, those of all earlier parts.
+Tests without a part count as the last part's.
+
+To change a walk, --unpack it into one file for each part, edit those, and --pack them again:
+
+    walks.py --from DIR --unpack LAB       writes DIR/LAB/N-PART.py
+    walks.py --from DIR LAB                tests those files
+    walks.py --from DIR --pack LAB         writes the patches
+"""
+import argparse
+import difflib
+import json
+import os
+import re
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+from job import Job, prefer_plain_python
+from lab import DLAB, ROOT, Lab
+
+SOAK_SEEDS, QUICK_STORMS = 10, 3
+
+
+def patches_of(lab):
+    return sorted((ROOT / "solutions" / lab.id / "walk").glob("*.patch"))
+
+
+def side(hunk, sign):
+    return [line[1:] for line in hunk.splitlines(True) if line[0] in (" ", sign)]
+
+
+def hunks(patch):
+    pieces = re.split(r"^@@ -(\d+).*\n", patch.read_text(), flags=re.M)
+    return list(zip(map(int, pieces[1::2]), pieces[2::2]))
+
+
+def base_of(lab):
+    """The first patch has the whole starter as its context, so a walk can be unpacked after the starter has changed."""
+    return side(hunks(patches_of(lab)[0])[0][1], "-")
+
+
+def unpack(lab):
+    """{"N-PART": the node's source}"""
+    nodes, lines = {}, base_of(lab) if patches_of(lab) else []
+    for patch in patches_of(lab):
+        for first, hunk in reversed(hunks(patch)):
+            old = slice(first - 1, first - 1 + len(side(hunk, "-")))
+            if lines[old] != side(hunk, "-"):
+                sys.exit(f"{patch}: the hunk at line {first} does not apply")
+            lines[old] = side(hunk, "+")
+        nodes[patch.stem] = "".join(lines)
+    return nodes
+
+
+def pack(lab, nodes, starter):
+    folder, name = ROOT / "solutions" / lab.id / "walk", f"{lab.id}/{starter.name}"
+    shutil.rmtree(folder, ignore_errors=True)
+    folder.mkdir()
+    before = starter.read_text().splitlines(True)
+    context = len(before)
+    for step, source in nodes.items():
+        after = (source.rstrip("\n") + "\n").splitlines(True)
+        change = difflib.unified_diff(before, after, f"a/{name}", f"b/{name}", n=context)
+        (folder / f"{step}.patch").write_text("".join(change))
+        before, context = after, 3
+
+
+def play(lab, program, tests, seeds):
+    """The output of a failure, or None."""
+    for is_storm in (False, True):
+        chosen = [word for test in tests if test.endswith("storm") == is_storm for word in ("-t", test)]
+        count = seeds or (QUICK_STORMS if is_storm else 1)
+        if chosen:
+            job = lab.grade("walk", ["python3", program], *chosen, "--seeds", str(count), "--brief",
+                            cwd=program.parents[1])
+            if job.status:
+                return job.text[-3000:]
+    return None
+
+
+def check_parts(lab, nodes, program, options):
+    tests = []
+    for number, (step, source) in enumerate(nodes.items(), 1):
+        parts = [step.split("-", 1)[1]] + ([None] if number == len(nodes) else [])
+        tests = (tests if options.seeds else []) + [test["id"] for test in lab.tests if test["part"] in parts]
+        chosen = [test for test in tests if not options.test or test in options.test]
+        if chosen and (not options.part or number in options.part):
+            program.write_text(source)
+            yield f"part {step} passes {len(chosen)} tests", play(lab, program, chosen, options.seeds)
+
+
+def check(lab, nodes, program, options):
+    """Yields (what, problem or None)."""
+    steps = [f"{number}-{part['id']}" for number, part in enumerate(lab.parts, 1)]
+    if list(nodes)[:len(steps)] != steps:
+        yield "the walk has every part", f"expected {steps}, found {list(nodes)}"
+        return
+    if options.pack:
+        pack(lab, nodes, program)
+    if options.pack or not options.folder:
+        is_current = "".join(base_of(lab)) == program.read_text()
+        yield "the walk begins with the starter", None if is_current else "unpack it, edit it and pack it again"
+        program.write_text(list(nodes.values())[-1])
+        job = Job(["flake8", "--config", ROOT / ".flake8", "--extend-ignore=E401,E402", program])
+        yield "the finished node passes the linter", job.text if job.status else None
+    if not options.pack:
+        yield from check_parts(lab, nodes, program, options)
+
+
+def read_options():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawTextHelpFormatter)
+    parser.add_argument("--from", dest="folder", type=Path, help="a folder of unpacked walks")
+    parser.add_argument("--pack", action="store_true")
+    parser.add_argument("--unpack", action="store_true")
+    parser.add_argument("--seeds", type=int, default=SOAK_SEEDS if os.environ.get("DLAB_SOAK") else 0)
+    parser.add_argument("--part", type=int, action="append", help="only the node after part N")
+    parser.add_argument("-t", "--test", action="append", help="only this test")
+    parser.add_argument("labs", nargs="*")
+    options = parser.parse_args()
+    rows = json.loads(Job([DLAB, "list", "--json"]).text)["labs"]
+    if unknown := set(options.labs) - {row["id"] for row in rows}:
+        parser.error(f"no such lab: {', '.join(unknown)}")
+    if (options.pack or options.unpack) and not options.folder:
+        parser.error("--pack and --unpack need --from")
+    return options, [Lab(row) for row in rows if (row["id"] in options.labs if options.labs else not row["elective"])]
+
+
+def nodes_of(lab, options):
+    if not options.folder:
+        return unpack(lab)
+    return {path.stem: path.read_text() for path in sorted((options.folder / lab.id).glob("[0-9]-*.py"))}
+
+
+def main():
+    options, labs = read_options()
+    if options.unpack:
+        for lab in labs:
+            (options.folder / lab.id).mkdir(parents=True, exist_ok=True)
+            for step, source in unpack(lab).items():
+                (options.folder / lab.id / f"{step}.py").write_text(source)
+        return 0
+    prefer_plain_python()
+    os.environ["DLAB_NO_SHRINK"] = "1"
+    results = []
+    with tempfile.TemporaryDirectory(prefix="walks-") as folder:
+        Job([DLAB, "new", "work", "--lang", "python"], cwd=folder)
+        for lab in labs:
+            program = Path(folder, "work", lab.id, f"{lab.id}.py")
+            for what, problem in check(lab, nodes_of(lab, options), program, options):
+                results.append(problem is None)
+                print(f"  ok     {lab.id}: {what}" if results[-1] else f"  FAILED {lab.id}: {what}\n{problem}",
+                      flush=True)
+    print(f"{results.count(True)} passed, {results.count(False)} failed")
+    return 0 if results and all(results) else 1
+
+
+if __name__ == "__main__":
+    sys.exit(main())
