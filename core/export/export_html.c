@@ -162,6 +162,8 @@ static void add_when(struct export *x, const struct scene *s)
 static void add_verdict(struct export *x, const struct scene *s)
 {
 	buf_str(&x->out, "<dl>\n");
+	add_term(x, "variant", meta(x, STORE_VARIANT));
+	add_term(x, "phase", meta(x, STORE_PHASE));
 	add_term(x, "rule", meta(x, STORE_RULE));
 	add_term(x, "source", meta(x, STORE_SOURCE));
 	add_term(x, "expected", meta(x, STORE_EXPECTED));

@@ -24,7 +24,8 @@ static void add_line(struct export *x, struct buf *line)
 static void add_head(struct export *x, struct buf *b)
 {
 	static const char *const keys[] = { STORE_DLAB, STORE_STATE, STORE_LAB, STORE_TEST, STORE_TITLE, STORE_FABRIC,
-		STORE_SEED, STORE_SKIP, STORE_VERDICT, STORE_RULE, STORE_SOURCE, STORE_EXPECTED, STORE_SEEN, STORE_HINT };
+		STORE_SEED, STORE_SKIP, STORE_VERDICT, STORE_RULE, STORE_SOURCE, STORE_EXPECTED, STORE_SEEN, STORE_HINT,
+		STORE_VARIANT, STORE_PHASE };
 	uint64_t evidence[64];
 	buf_printf(b, "{\"kind\":\"run\",\"format\":1,\"events\":%llu,\"nodes\":[", (unsigned long long)store_events(x->run));
 	for (int i = 0; i < x->lanes->nodes; i++)

@@ -276,12 +276,17 @@ def check_texts(tally, lab):
     named = {m[1]: int(m[2]) for m in re.finditer(r"^- \*\*([\w-]+)\*\* \((\d+)", guide, re.M)}
     tally.say(messages.renewed(guide, lab.calls) == guide, f"{lab.id}: the guide's table of messages is the judge's",
               "    `make guides` writes it")
+    tally.say(messages.with_phases(guide, lab.tests) == guide, f"{lab.id}: the guide lists the phases of each test",
+              "    `make guides` writes them")
     table, parts = ({row["id"]: row["points"] for row in rows} for rows in (lab.tests, lab.parts))
     tally.say({**parts, **table, **named} == {**parts, **table} and table.keys() <= named.keys(),  # it may name parts, too
               f"{lab.id}: the guide names the tests and points of the judge", f"    guide: {named}\n    judge: {table} {parts}")
     tally.say(sum(table.values()) == 100, f"{lab.id}: the points add up to 100", str(sum(table.values())))
-    levels = dict(re.findall(r"^## ([\w-]+)\n(.*?)(?=^## |\Z)", hints, re.M | re.S))
-    short = [t for t in table if not all(re.search(rf"^{n}\. ", levels.get(t, ""), re.M) for n in (1, 2, 3))]
+    levels = dict(re.findall(r"^## ([\w/-]+)\n(.*?)(?=^## |\Z)", hints, re.M | re.S))
+    of_phases = {name for name in levels if "/" in name}
+    unknown = of_phases - {f"{test['id']}/{phase['id']}" for test in lab.tests for phase in test["phases"]}
+    tally.say(not unknown, f"{lab.id}: the hints name only phases that exist", f"    unknown: {sorted(unknown)}")
+    short = [t for t in (*table, *of_phases) if not all(re.search(rf"^{n}\. ", levels.get(t, ""), re.M) for n in (1, 2, 3))]
     tally.say(not short, f"{lab.id}: the hints have three levels for every test", f"    missing: {short}")
     tell_problems(tally, f"{lab.id}: links, commands and names of its texts", texts.problems_of_lab(lab.id, folder))
 

@@ -12,6 +12,7 @@ enum { LOOK_MS = 100 };
 static void print_verdict(struct source *s)
 {
 	static const struct { const char *name, *key; } fields[] = { { "verdict", STORE_VERDICT }, { "rule", STORE_RULE },
+		{ "variant", STORE_VARIANT }, { "phase", STORE_PHASE },
 		{ "expected", STORE_EXPECTED }, { "seen", STORE_SEEN }, { "next", STORE_HINT } };
 	struct buf b = BUF_EMPTY;
 	for (size_t i = 0; i < ARRAY_LEN(fields); i++) {

@@ -3,6 +3,7 @@
 
 #include "dash.h"
 #include "overflow.h"
+#include "phase_log.h"
 #include "rows.h"
 
 /* A field with its name before it, wrapped at spaces. Returns the next line, which may be below the window. */
@@ -48,6 +49,17 @@ static int evidence_lines(struct dash *d, struct grid *g, struct rect r, int y)
 	return y;
 }
 
+static int skipped_lines(struct source *s, struct grid *g, struct rect r, int y)
+{
+	struct buf text = BUF_EMPTY;
+	json_t *log = json_loads(source_meta(s, STORE_PHASES), 0, NULL);
+	skipped_print(&text, json_get(log, "skipped"));
+	y = field(g, r, y, "note", buf_cstr(&text), LOOK_YELLOW);
+	json_decref(log);
+	buf_done(&text);
+	return y;
+}
+
 /* Draws from line y on, which is above the window when it is scrolled. Returns the line after the last. */
 static int draw_verdict(struct dash *d, struct grid *g, struct rect r, int y)
 {
@@ -59,11 +71,14 @@ static int draw_verdict(struct dash *d, struct grid *g, struct rect r, int y)
 	const char *none = source_cut_off(s) ? "none: dlab was killed" : source_finished(s) ? "none: this run was not graded" :
 		"pending: the test is still running";
 	y = field(g, r, y, "verdict", *verdict ? verdict : none, *verdict ? look : LOOK_PLAIN);
+	y = field(g, r, y, "variant", source_meta(s, STORE_VARIANT), LOOK_PLAIN);
+	y = field(g, r, y, "phase", source_meta(s, STORE_PHASE), LOOK_PLAIN);
 	y = field(g, r, y, "rule", rule, LOOK_BOLD);
 	y = field(g, r, y, "source", source_meta(s, STORE_SOURCE), LOOK_DIM);
 	y = field(g, r, y, "expected", source_meta(s, STORE_EXPECTED), LOOK_PLAIN);
 	y = field(g, r, y, "seen", source_meta(s, STORE_SEEN), LOOK_PLAIN);
 	y = field(g, r, y, "next", source_meta(s, STORE_HINT), LOOK_PLAIN);
+	y = skipped_lines(s, g, r, y);
 	if (source_evidence(s, &evidence) > 0) {
 		grid_str(g, r.x, ++y, r.w, LOOK_DIM, "evidence (Enter shows the selected event in Flow)");
 		y = evidence_lines(d, g, r, y + 1);

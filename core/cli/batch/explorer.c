@@ -1,4 +1,5 @@
 #include "explorer.h"
+#include "phase.h"
 
 #include <stdlib.h>
 
@@ -167,10 +168,20 @@ static int batch_run(struct batch *b, struct err *e)
 
 /* --- depth 0 --- */
 
+static bool are_same_phases(const struct test_phase *a, const struct test_phase *b)
+{
+	if (!a || !b)
+		return a == b;
+	while (a->id && b->id && a->play == b->play)
+		a++, b++;
+	return !a->id && !b->id;
+}
+
 /* Rows with equal runs may still differ under faults, as two failure detectors do. */
 static bool are_same_rows(const struct test *a, const struct test *b)
 {
 	return a->part == b->part && a->play == b->play && a->check == b->check && a->disk == b->disk &&
+		are_same_phases(a->phases, b->phases) &&
 		a->treason.ways == b->treason.ways && a->swarm.without == b->swarm.without &&
 		a->swarm.longest_ms == b->swarm.longest_ms && slice_eq(slice_of(a->config), slice_of(b->config));
 }

@@ -19,6 +19,7 @@
 #include "lab_folder.h"
 #include "measure_names.h"
 #include "node_pool.h"
+#include "phase_log.h"
 #include "runtime_pool.h"
 
 enum { WORKERS_MAX = 64, AHEAD_PER_WORKER = 32 /* jobs that may begin while an earlier one has not ended */ };
@@ -41,8 +42,8 @@ static json_t *measures_to_json(const struct result *r)
 	json_t *list = json_array();
 	for (int i = 0; i < r->measures_n; i++) {
 		const struct measure *m = &r->measures[i];
-		json_array_append_new(list, json_pack("{s:s, s:f, s:s, s:s}", "what", measure_json_name(m->what),
-			"value", m->value, "unit", m->unit, "bound", m->bound));
+		json_array_append_new(list, json_pack("{s:s, s:f, s:s, s:s, s:s*}", "what", measure_json_name(m->what),
+			"value", m->value, "unit", m->unit, "bound", m->bound, "phase", m->phase[0] ? m->phase : NULL));
 	}
 	return list;
 }
@@ -78,6 +79,8 @@ json_t *result_to_json(const struct result *r)
 	json_object_set_new(o, "measures", measures_to_json(r));
 	if (r->situations.n)
 		json_object_set_new(o, "situations", situations_to_json(&r->situations));
+	if (r->phase_log)
+		json_object_update(o, r->phase_log);
 	if (r->exploration)
 		json_object_set(o, "exploration", r->exploration);
 	json_object_set_new(o, "start_failed", json_boolean(r->start_failed));
@@ -117,6 +120,7 @@ static void measures_from_json(struct result *r, const json_t *list)
 		snprintf(to->what, sizeof to->what, "%s", measure_label(name));
 		get_array(to->unit, sizeof to->unit, m, "unit");
 		get_array(to->bound, sizeof to->bound, m, "bound");
+		get_array(to->phase, sizeof to->phase, m, "phase");
 		to->value = json_number_value(json_get(m, "value"));
 	}
 }
@@ -145,6 +149,7 @@ void result_from_json(struct result *r, const json_t *o)
 		r->notices[r->notices_n++] = xstrdup(json_string_value(json_array_get(notices, i)));
 	measures_from_json(r, json_get(o, "measures"));
 	situations_merge_json(&r->situations, json_get(o, "situations"));
+	r->phase_log = phase_log_from_run(o);
 	r->exploration = json_incref(json_get(o, "exploration"));
 	r->start_failed = json_is_true(json_get(o, "start_failed"));
 	r->timed_out = json_is_true(json_get(o, "timed_out"));

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "phase.h"
 #include "shrink.h"
 
 enum {
@@ -148,7 +149,7 @@ struct needed_faults *needed_faults_find(const struct job *failed)
 	bool found = repeats(&r, first) && search(f, &r, first);
 	result_done(&r.result);
 	/* A script may wait for the effect of its own fault, and then even a correct node fails without that fault. */
-	bool is_script = failed->spec.test->play && !failed->spec.test->storms;
+	bool is_script = test_is_scripted(failed->spec.test) && !failed->spec.test->storms;
 	bool is_conclusive = !is_script || first->kind == FINDING_SAFETY;
 	f->bare_ns = is_conclusive ? f->bare_ns : 0;
 	if (found && (f->kept || is_conclusive))

@@ -2,6 +2,7 @@
 
 #include "course_text.h"
 #include "course_view.h"
+#include "phase_log.h"
 #include "workspace.h"
 
 #include <stdlib.h>
@@ -25,7 +26,7 @@ bool test_report_passed(const struct test_report *t)
 
 char *test_report_unreached(const struct test_report *t)
 {
-	return t->done && !t->worst ? situations_missed_text(&t->situations, t->done) : NULL;
+	return t->done && !t->worst ? unchecked_text(&t->situations, t->done, t->skipped) : NULL;
 }
 
 static void keep(struct job **place, struct job *j)
@@ -72,6 +73,7 @@ void test_report_add(struct test_report *t, struct job *j)
 	t->done++;
 	t->passed += passed;
 	situations_merge(&t->situations, &j->result.situations);
+	skipped_merge(&t->skipped, json_get(j->result.phase_log, "skipped"));
 	t->real_ns += j->result.real_ns;
 	t->cpu_ns += j->result.cpu_ns;
 	if (t->runs)
@@ -87,6 +89,7 @@ void test_report_done(struct test_report *t)
 	job_free(t->worst);
 	job_free(t->last);
 	json_decref(t->runs);
+	json_decref(t->skipped);
 	needed_faults_free(t->faults);
 }
 
@@ -119,7 +122,8 @@ static void clear_line(FILE *f, const struct style *s)
 
 static bool is_same_measure(const struct measure *a, const struct measure *b)
 {
-	return strcmp(a->what, b->what) == 0 && strcmp(a->unit, b->unit) == 0 && strcmp(a->bound, b->bound) == 0;
+	return strcmp(a->what, b->what) == 0 && strcmp(a->unit, b->unit) == 0 && strcmp(a->bound, b->bound) == 0 &&
+		strcmp(a->phase, b->phase) == 0;
 }
 
 /* The BFT labs bound a figure that the engine also reports, under a longer name. JSON output has both. */
@@ -133,7 +137,7 @@ static bool is_redundant(const struct result *r, const struct measure *m)
 	return false;
 }
 
-/* A measure that a test takes in several phases gets one line, with its values in order. */
+/* A measure that a test takes several times in a phase gets one line, with its values in order. */
 static void print_measures(FILE *f, const struct style *s, const struct result *r)
 {
 	bool printed[MEASURES_MAX] = { false };
@@ -148,8 +152,8 @@ static void print_measures(FILE *f, const struct style *s, const struct result *
 				fprintf(f, "%s %.*g", k > i ? ", then" : "", measure_digits(value), value);
 				printed[k] = true;
 			}
-		fprintf(f, "%s%s%s%s%s%s\n", m->unit[0] ? " " : "", m->unit,
-			m->bound[0] ? " (" : "", m->bound, m->bound[0] ? ")" : "", s->off);
+		fprintf(f, "%s%s%s%s%s%s%s%s\n", m->unit[0] ? " " : "", m->unit,
+			m->bound[0] ? " (" : "", m->bound, m->bound[0] ? ")" : "", m->phase[0] ? ", in phase " : "", m->phase, s->off);
 	}
 }
 
@@ -185,7 +189,7 @@ static void print_situations(FILE *f, const struct style *s, const struct test_r
 	char *lines = missed ? text_fold(missed, s->terminal ? (size_t)s->width - BLOCK_INDENT : SIZE_MAX) : NULL;
 	for (char *rest = lines; rest;)
 		fprintf(f, "      %s%s%s\n", s->yellow, strsep(&rest, "\n"), s->off);
-	if (!missed && !t->worst && t->further)
+	if (situations_all_reached(&t->situations) && !t->worst && t->further)
 		fprintf(f, "      %sreached its situation with seed %llu%s\n", s->dim, (unsigned long long)t->last_seed,
 			s->off);
 	free(lines);
@@ -379,6 +383,8 @@ void report_failure(FILE *f, const struct style *s, const struct lab_report *l, 
 		report_field(f, s, "error", j->err.text);
 		return;
 	}
+	print_prose(f, s, "variant", phase_label(json_get(r->phase_log, "variant")).s);
+	print_prose(f, s, "phase", phase_label(json_get(r->phase_log, "phase")).s);
 	print_rule(f, s, r);
 	print_prose(f, s, "expected", r->expected);
 	print_prose(f, s, "seen", r->seen);
@@ -450,17 +456,21 @@ void report_failures(FILE *f, const struct style *s, const struct lab_report *l)
 
 void report_lab_tail(FILE *f, const struct style *s, const struct lab_report *l)
 {
-	size_t passed = 0;
+	size_t passed = 0, incomplete = 0;
 	double points = 0, all = 0;
 	for (size_t i = 0; i < l->n; i++) {
 		bool ok = test_report_passed(&l->tests[i]);
 		passed += ok;
+		incomplete += ok && l->tests[i].skipped;
 		points += ok && !l->tests[i].shortened ? course_test_points(l->lab, l->tests[i].test) : 0;
 		all += course_test_points(l->lab, l->tests[i].test);
 	}
 	fprintf(f, "\n%s%s%zu of %zu tests passed, %s of %s points%s  %s%.2f s%s\n", s->bold,
 		passed == l->n ? s->green : s->red, passed, l->n, points_text(points).s, points_text(all).s, s->off, s->dim,
 		seconds(l->real_ns), s->off);
+	if (incomplete)
+		fprintf(f, "%sPhases or checks were skipped in %zu passing test%s.%s\n", s->yellow, incomplete,
+			incomplete == 1 ? "" : "s", s->off);
 	const struct test_report *t = report_violation(l);
 	if (t && (passed > 0 || l->n == 1)) /* an untouched starter fails everything, and needs no warning */
 		fprintf(f, "%sThe lab is not passed: %s violates a safety property with seed %llu.%s\n", s->red, t->test->id,
@@ -474,10 +484,11 @@ json_t *report_json(const struct lab_report *l)
 	json_t *tests = json_array();
 	for (size_t i = 0; i < l->n; i++) {
 		const struct test_report *t = &l->tests[i];
-		json_array_append_new(tests, json_pack("{s:s, s:s, s:i, s:b, s:i, s:i, s:O, s:b, s:o, s:o*}", "id", t->test->id,
+		json_array_append_new(tests, json_pack("{s:s, s:s, s:i, s:b, s:i, s:i, s:O, s:b, s:o, s:o, s:o*}",
+			"id", t->test->id,
 			"title", t->test->title, "points", (int)t->test->points, "passed", test_report_passed(t), "seeds", (int)t->n,
 			"seeds_passed", (int)t->passed, "runs", t->runs, "safety_violation", *t->violated != '\0',
-			"situations", situations_to_json(&t->situations),
+			"situations", situations_to_json(&t->situations), "skipped", t->skipped ? json_incref(t->skipped) : json_array(),
 			"depends_on", t->faults ? needed_faults_json(t->faults) : NULL));
 	}
 	return json_pack("{s:s, s:s, s:s, s:s*, s:b, s:o}", "lab", l->lab->id, "title", l->lab->title, "fabric", l->fabric,
@@ -532,6 +543,17 @@ static void junit_problem(FILE *f, const struct lab_report *l, const struct test
 	fprintf(f, "</%s>", tag);
 }
 
+static void junit_unchecked(FILE *f, const struct test_report *t)
+{
+	char *text = test_report_unreached(t);
+	if (!text)
+		return;
+	fputs("<system-out>", f);
+	xml_text(f, text);
+	fputs("</system-out>", f);
+	free(text);
+}
+
 static void junit_lab(FILE *f, const struct lab_report *l)
 {
 	size_t failures = 0, errors = 0, skipped = 0;
@@ -550,6 +572,8 @@ static void junit_lab(FILE *f, const struct lab_report *l)
 			fputs("<skipped/>", f);
 		else if (t->worst)
 			junit_problem(f, l, t);
+		else
+			junit_unchecked(f, t);
 		fputs("</testcase>\n", f);
 	}
 	fputs(" </testsuite>\n", f);

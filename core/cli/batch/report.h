@@ -14,6 +14,7 @@ struct test_report {
 	size_t further;   /* those of n that were added because a situation was not reached (situation.h) */
 	size_t done, passed;
 	struct situations situations; /* of all runs */
+	json_t *skipped;  /* owned; what any run skipped (phase_log.h); or NULL */
 	bool enough;      /* no more of its runs are needed: n becomes what there were */
 	bool shortened;   /* it passed in a workspace, but with too few runs to earn its points */
 	int64_t real_ns, cpu_ns; /* of all runs */
@@ -40,7 +41,7 @@ struct lab_report {
 };
 
 bool test_report_passed(const struct test_report *);
-/* It passed without reaching a situation that it states: a sentence, owned by the caller. Otherwise NULL. */
+/* It passed, but missed a situation or skipped something: sentences, owned by the caller. Otherwise NULL. */
 char *test_report_unreached(const struct test_report *);
 /* Adds a run; takes what it keeps. */
 void test_report_add(struct test_report *, struct job *);

@@ -4,6 +4,7 @@
 
 #include "catalogue.h"
 #include "export.h"
+#include "phase_log.h"
 #include "report.h"
 
 static unsigned earned(const struct lab_report *l)
@@ -104,6 +105,8 @@ static void add_failure(struct buf *b, const struct lab_report *l, const struct 
 	buf_printf(b, "<details open><summary><code>%s</code> <span class=\"failed\">", t->test->id);
 	export_add_text(b, r->verdict == VERDICT_WORLD ? t->worst->err.text : r->rule);
 	buf_str(b, "</span></summary>\n<dl>\n");
+	add_term(b, "variant", phase_label(json_get(r->phase_log, "variant")).s);
+	add_term(b, "phase", phase_label(json_get(r->phase_log, "phase")).s);
 	add_term(b, "source", r->source);
 	add_term(b, "expected", r->expected);
 	add_term(b, "seen", r->seen);

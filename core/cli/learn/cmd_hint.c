@@ -10,6 +10,7 @@
 #include "hints_file.h"
 #include "lesson_language.h"
 #include "markdown.h"
+#include "phase_list.h"
 #include "progress.h"
 #include "runfile.h"
 #include "scenario_test.h"
@@ -25,6 +26,7 @@ static const char FORMAT_KEY[] = "_format"; /* cannot be the id of a lab */
 struct options {
 	int64_t level; /* 0: the next one */
 	bool only_rule;
+	const char *phase; /* of TEST/PHASE; or NULL */
 };
 
 /* The hints that apply to a test. */
@@ -35,6 +37,7 @@ struct topic {
 	struct buf own, shared;    /* the two files */
 	struct hints of_test, of_rule;
 	bool rule_first;
+	char *name;                /* owned; "TEST", or "TEST/PHASE" if of_test has the hints of a phase */
 };
 
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
@@ -117,6 +120,32 @@ static void find_hints(struct topic *t)
 	t->rule_first = t->of_rule.n || t->test->storms || !strchr(t->rule, ':');
 	if (!t->of_rule.n)
 		t->of_rule = hints_of_rule(buf_as_slice(&t->shared), t->rule);
+}
+
+/* A phase or a variant that has its own hints replaces those of its test. `label` begins with its id, or is NULL. */
+static void use_phase(struct topic *t, const char *label)
+{
+	if (!label)
+		return;
+	char *name = xasprintf("%s/%.*s", t->test->id, (int)strcspn(label, ":"), label);
+	struct hints h = hints_of_test(buf_as_slice(&t->own), name);
+	free(h.n ? t->name : name);
+	if (h.n) {
+		t->of_test = h;
+		t->name = name;
+	}
+}
+
+static void use_failed_phase(const struct workspace *w, struct topic *t)
+{
+	static const char *const keys[] = { STORE_VARIANT, STORE_PHASE };
+	char *run = xasprintf("%s/%s", t->lab->id, t->test->id);
+	for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
+		char *label = of_failed_run(w, run, keys[i]);
+		use_phase(t, label);
+		free(label);
+	}
+	free(run);
 }
 
 /* --- how far the learner has come --- */
@@ -210,7 +239,7 @@ static void print_hint(const struct topic *t, const struct hints *h, int level)
 {
 	struct style s = style_of(stdout);
 	struct buf text = BUF_EMPTY, source = BUF_EMPTY;
-	printf("%s%s / %s, hint %d of %d%s%s\n", s.bold, t->lab->id, t->test->id, level, h->n,
+	printf("%s%s / %s, hint %d of %d%s%s\n", s.bold, t->lab->id, h == &t->of_rule ? t->test->id : t->name, level, h->n,
 		h == &t->of_rule ? " on the broken rule" : "", s.off);
 	if (h == &t->of_rule) {
 		text_add(&text, slice_of(t->rule), SIZE_MAX, false);
@@ -226,7 +255,7 @@ static void print_hint(const struct topic *t, const struct hints *h, int level)
 
 static void print_what_is_left(const json_t *memory, const struct topic *t, const struct hints *h, int level)
 {
-	const char *lab = t->lab->id, *test = t->test->id;
+	const char *lab = t->lab->id, *test = h == &t->of_rule ? t->test->id : t->name;
 	bool is_rule = h == &t->of_rule;
 	if (level < h->n)
 		printf("%d more: `dlab hint %s %s%s` shows the next.\n", h->n - level, lab, test,
@@ -239,6 +268,24 @@ static void print_what_is_left(const json_t *memory, const struct topic *t, cons
 		printf("That was the last hint.\n");
 }
 
+/* A failure can show in a later phase than the one that caused it. */
+static void print_other_phases(const struct topic *t)
+{
+	json_t *list = phase_list(t->test);
+	const char *heading = "Hints on other phases of this test:\n";
+	for (size_t i = 0; i < json_array_size(list); i++) {
+		const char *id = json_get_string(json_array_get(list, i), "id", "");
+		char *name = xasprintf("%s/%s", t->test->id, id);
+		if (phase_list_find(list, id) == json_array_get(list, i) && strcmp(name, t->name) != 0 &&
+			hints_of_test(buf_as_slice(&t->own), name).n) {
+			printf("%s  dlab hint %s %s\n", heading, t->lab->id, name);
+			heading = "";
+		}
+		free(name);
+	}
+	json_decref(list);
+}
+
 /* Shows the level that was asked for, or the one after the last that was seen. */
 static int show_level(const struct workspace *w, json_t *memory, const struct topic *t, const struct hints *h,
 	int64_t asked)
@@ -248,6 +295,8 @@ static int show_level(const struct workspace *w, json_t *memory, const struct to
 	int level = asked ? (int)asked : seen < h->n ? (int)seen + 1 : h->n;
 	print_hint(t, h, level);
 	print_what_is_left(memory, t, h, level);
+	if (level == h->n && h == &t->of_test)
+		print_other_phases(t);
 	char *key = memory_key(h);
 	memory_set(memory, t->lab->id, key, level > seen ? level : seen);
 	free(key);
@@ -311,18 +360,42 @@ static const struct test *next_test(const struct workspace *w, const struct lab 
 
 static int hint(const struct workspace *w, const struct lab *lab, const struct test *test, const struct options *o)
 {
-	struct topic t = { .lab = lab, .test = test };
+	struct topic t = { .lab = lab, .test = test, .name = xstrdup(test->id) };
 	struct err e;
 	int rc = read_files(&t, &e) == 0 ? 0 : cmd_world(&e);
 	if (rc == 0) {
 		t.rule = broken_rule(w, &t);
 		find_hints(&t);
+		use_phase(&t, o->phase);
+		if (o->phase)
+			t.rule_first = false;
+		else if (t.rule)
+			use_failed_phase(w, &t);
 		rc = show(w, &t, o);
 	}
+	free(t.name);
 	free(t.rule);
 	buf_done(&t.own);
 	buf_done(&t.shared);
 	return rc;
+}
+
+/* Reads TEST or TEST/PHASE. NULL after a usage error. */
+static const struct test *need_test(const struct lab *lab, const char *word, struct options *o)
+{
+	size_t n = strcspn(word, "/");
+	char *id = xasprintf("%.*s", (int)n, word);
+	const struct test *t = cmd_need_test(&cmd_hint, lab, id);
+	free(id);
+	if (!t || !word[n])
+		return t;
+	o->phase = word + n + 1;
+	json_t *list = phase_list(t);
+	bool exists = phase_list_find(list, o->phase) || (t->phases && strcmp(o->phase, "final") == 0);
+	json_decref(list);
+	if (!exists)
+		cmd_usage(&cmd_hint, "the test %s has no phase \"%s\"; `dlab list %s` shows them", t->id, o->phase, lab->id);
+	return exists ? t : NULL;
 }
 
 static int run(int argc, char **argv)
@@ -337,7 +410,7 @@ static int run(int argc, char **argv)
 	if (words.n < 1 || words.n > 2 || words.after)
 		return cmd_usage(&cmd_hint, "expected a lab and optionally a test, as in `dlab hint echo one`");
 	const struct lab *lab = cmd_need_lab(&cmd_hint, words.word[0]);
-	const struct test *t = lab && words.n == 2 ? cmd_need_test(&cmd_hint, lab, words.word[1]) : NULL;
+	const struct test *t = lab && words.n == 2 ? need_test(lab, words.word[1], &o) : NULL;
 	if (!lab || (words.n == 2 && !t))
 		return EXIT_USAGE;
 	if (workspace_open(&w, &e) != 0)
@@ -361,12 +434,12 @@ static const struct cmd_option options[] = {
 
 const struct command cmd_hint = {
 	.name = "hint",
-	.arguments = "LAB [TEST] [--level N] [--rule]",
+	.arguments = "LAB [TEST[/PHASE]] [--level N] [--rule]",
 	.summary = "Show the next hint for a test",
 	.help = "Each test has a few hints, from a guiding question to an outline of the solution.\n"
 		"After a failure, there may also be hints on the rule that the run broke.\n"
 		"Every call shows the next one and says how many are left.\n"
-		"TEST defaults to the first test that you have not passed.",
+		"TEST defaults to the first test that you have not passed, and PHASE to the one in which it failed.",
 	.completes = "@labs @tests",
 	.options = options,
 	.run = run,

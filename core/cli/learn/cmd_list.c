@@ -7,6 +7,7 @@
 #include "cmd.h"
 #include "course_text.h"
 #include "course_view.h"
+#include "phase_list.h"
 #include "road.h"
 #include "style.h"
 #include "text.h"
@@ -101,6 +102,7 @@ static json_t *test_json(struct view *v, const struct lab *lab, const struct tes
 	json_object_set_new(j, "kind", json_string(test_kind_name(t->kind)));
 	json_object_set_new(j, "points", json_integer(t->points));
 	json_object_set_new(j, "nodes", json_integer(t->nodes));
+	json_object_set_new(j, "phases", phase_list(t));
 	int tried = row_of(v, lab, t, &row);
 	json_object_set_new(j, "passed", json_boolean(row.passes > 0));
 	json_object_set_new(j, "safety_violation", json_boolean(row.violated));
@@ -262,6 +264,17 @@ static void print_test_line(struct view *v, const struct lab *lab, const struct 
 			*row.last_rule ? ": " : "", row.last_rule, s->off);
 }
 
+static void print_phases(const struct style *s, const struct test *t)
+{
+	struct buf lines = BUF_EMPTY;
+	json_t *list = phase_list(t);
+	phase_list_print(&lines, list, strcmp(s->fail, "FAILED") == 0 ? 12 : 7);
+	if (lines.n)
+		printf("%s%s%s", s->dim, buf_cstr(&lines), s->off);
+	json_decref(list);
+	buf_done(&lines);
+}
+
 /* The tests of a part; NULL: those of no part. */
 static void print_tests(struct view *v, const struct lab *lab, const struct part *part, int wide)
 {
@@ -273,6 +286,7 @@ static void print_tests(struct view *v, const struct lab *lab, const struct part
 			putchar('\n');
 		first = false;
 		print_test_line(v, lab, t, wide);
+		print_phases(&v->style, t);
 	}
 }
 

@@ -386,6 +386,8 @@ static void print_tail(struct replay *r)
 			meta(r, STORE_TEST));
 	else
 		putchar('\n');
+	report_field(stdout, s, "variant", meta(r, STORE_VARIANT));
+	report_field(stdout, s, "phase", meta(r, STORE_PHASE));
 	report_field(stdout, s, "rule", meta(r, STORE_RULE));
 	report_field(stdout, s, "source", meta(r, STORE_SOURCE));
 	report_field(stdout, s, "expected", meta(r, STORE_EXPECTED));

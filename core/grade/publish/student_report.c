@@ -6,6 +6,7 @@
 #include "files.h"
 #include "grade_html.h"
 #include "lab_folder.h"
+#include "phase_log.h"
 
 /* Calls `add` for each part of a verdict that is not empty. */
 static void add_verdict(struct buf *b, const struct grade *g,
@@ -13,7 +14,11 @@ static void add_verdict(struct buf *b, const struct grade *g,
 {
 	json_t *details = json_loads(g->details, 0, NULL);
 	bool build_output = strcmp(g->verdict, "no build") == 0;
+	struct phase_label variant = phase_label(json_get(details, "variant"));
+	struct phase_label phase = phase_label(json_get(details, "phase"));
 	const struct { const char *label, *text; bool preformatted; } parts[] = {
+		{ "Variant", variant.s, false },
+		{ "Phase", phase.s, false },
 		{ "Property", strcmp(g->rule, g->verdict) == 0 ? "" : g->rule, false },
 		{ "Source", json_get_string(details, "source", ""), false },
 		{ "Expected", json_get_string(details, "expected", ""), false },

@@ -13,6 +13,7 @@
 #include "lab_build.h"
 #include "lab_folder.h"
 #include "missing_dependency.h"
+#include "phase_log.h"
 #include "registry.h"
 #include "scenario_grading.h"
 #include "scenario_test.h"
@@ -221,7 +222,8 @@ static const char *scenario_to_repeat(const struct test_runner *r, const struct 
 
 static const char *details_of(const struct test_runner *r, const struct test *t, const json_t *run)
 {
-	static const char *const keys[] = { "source", "expected", "events_that_matter", "stderr", "kind", "faults" };
+	static const char *const keys[] = { "source", "expected", "events_that_matter", "stderr", "kind", "faults",
+		"variant", "phase" };
 	struct file_list words = test_command(r, t, json_get_int(run, "seed", 0),
 		scenario_to_repeat(r, t));
 	struct buf text = BUF_EMPTY;
@@ -241,10 +243,12 @@ static const char *details_of(const struct test_runner *r, const struct test *t,
 	return print_details(r, details);
 }
 
-static const char *details_of_pass(const struct test_runner *r, const struct situations *situations, size_t runs)
+static const char *details_of_pass(const struct test_runner *r, const struct situations *situations, size_t runs,
+	json_t *skipped)
 {
-	char *missed = situations_missed_text(situations, runs);
-	const char *details = missed ? print_details(r, json_pack("{s:s}", "unreached", missed)) : "";
+	char *missed = unchecked_text(situations, runs, skipped);
+	const char *details = missed ? print_details(r, json_pack("{s:s, s:O*}", "unreached", missed, "skipped", skipped)) :
+		"";
 	free(missed);
 	return details;
 }
@@ -362,7 +366,7 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 	struct grade x = new_grade(r->job, t, "passed");
 	struct situations situations = { .n = 0 };
 	int64_t most = count + FURTHER_SEEDS_MAX;
-	json_t *failure = NULL;
+	json_t *failure = NULL, *skipped = NULL;
 	int rc = 0;
 	while (x.seeds < count && rc == 0) {
 		json_t *report = run_seeds(r, t, first + x.seeds, count - x.seeds,
@@ -371,6 +375,7 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 			r->retried = true;
 		else
 			rc = report ? count_runs(r, report, &x, &failure, e) : -1;
+		skipped_merge(&skipped, json_get(json_array_get(json_get(report, "tests"), 0), "skipped"));
 		if (needs_further_seed(&situations, report) && !failure && x.seeds == count && count < most)
 			count++;
 		if (runs.most > runs.always && x.seeds >= runs.always)
@@ -380,12 +385,13 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 	}
 	r->start_failures = !x.passed && json_is_true(json_get(failure, "start_failed")) ? r->start_failures + 1 : 0;
 	x.points = failure ? 0 : t->points;
-	x.details = failure || is_hidden(r->job, t) ? "" : details_of_pass(r, &situations, (size_t)x.seeds);
+	x.details = failure || is_hidden(r->job, t) ? "" : details_of_pass(r, &situations, (size_t)x.seeds, skipped);
 	if (rc >= 0)
 		rc = failure ? describe_failure(r, t, failure, &x, e) : 0;
 	if (rc == 0)
 		rc = gradebook_put(r->job->book, &x, e);
 	json_decref(failure);
+	json_decref(skipped);
 	return rc == 0 ? g->files.write(r->job->book, g->folder, r->job->who, e) : -1;
 }
 

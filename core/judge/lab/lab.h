@@ -115,7 +115,7 @@ struct swarm_bounds {
 	int64_t longest_ms;       /* of the one long outage; 0: a minute */
 	bool no_backoff;          /* the lesson fixes the retry period, so recovery takes no longer after a long outage */
 	/* Other rows, for parts with their own workload or fault model; ended by { 0 }. Half of the seeds run one of them.
-	 * A variant has its own bounds, and needs no id, title or points. */
+	 * A variant has its own bounds, id and title, and no points. */
 	const struct test *variants;
 	/* Further rows of that kind, which only `dlab explore` runs. It can use a row whose faults come from a storm
 	 * (storm.h), and injects single faults instead. A row that injects its own needs a counterpart here. */
@@ -134,7 +134,7 @@ struct test {
 	unsigned storms;     /* the default number of seeds of a randomized fault test (storm.h); 0: one */
 	int nodes;
 	int64_t limit_ms;    /* of the run's clock, after the last init_ok; 0: LAB_LIMIT_MS */
-	void (*play)(struct play *);  /* NULL: the test is its day */
+	void (*play)(struct play *);  /* NULL: the test is its phases, or else its day */
 	void (*check)(struct play *); /* or NULL */
 	unsigned needs;
 	struct network network;       /* links when no fault is on; all zero: LAB_NETWORK */
@@ -149,6 +149,7 @@ struct test {
 	struct swarm_bounds swarm;
 	bool large_messages;          /* sim, proc: a line may have LARGE_LINE_MAX_BYTES, and a node may send more often */
 	bool etcd;                    /* nodes can use the service etcd (etcd_service.h) */
+	const struct test_phase *phases; /* PHASES(...) of phase.h; NULL: the test has a single situation */
 };
 
 enum { DEFAULT_STORMS = 500 };
@@ -171,7 +172,7 @@ struct lab {
 	/* Called for every event as it is traced, or NULL: invariants that stop the run at the first broken one. */
 	void (*watch)(struct play *, const struct event *);
 	const char *sim_note; /* printed after the tests have run on sim; or NULL */
-	bool docker; /* marked D in the catalogue: also runs on Docker */
+	bool docker; /* ignored: every lab runs on Docker */
 	bool pages;  /* lin-kv holds a long text (services.h), the same for the judge: play_page */
 	bool watches_startup; /* `watch` also gets the events from before all nodes were ready */
 };

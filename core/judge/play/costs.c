@@ -5,6 +5,7 @@
 
 #include "canon.h"
 #include "kit.h"
+#include "phase.h"
 #include "play.h"
 
 enum {
@@ -150,8 +151,8 @@ static void need_few_per_request(struct play *p, uint64_t messages, double bound
 {
 	const struct costs *c = p->costs;
 	double requests = (double)requests_of(p), each = (double)messages / requests;
-	bool exact = play_time_is_exact(p);
-	play_measure(p, rule, each, "", bound > 0 && exact ? play_text(p, "<= %.4g", bound) : NULL);
+	bool exact = bound > 0 && play_supports(p, EXACT_TIME, "the exact limit on messages per request");
+	play_measure(p, rule, each, "", exact ? play_text(p, "<= %.4g", bound) : NULL);
 	if (bound <= 0 || each <= bound)
 		return;
 	double news = exact ? each : (double)(messages - find_repeats(p, c->to_ns, BY_THE_SAME).n) / requests / LENIENT;
@@ -170,6 +171,6 @@ void need_costs(struct play *p)
 		need_few_per_request(p, messages, day->per_request);
 	if (day->per_node_s > 0 || !requests_of(p))
 		need_at_most(p, "messages per node per second", (double)messages / node_seconds,
-			play_time_is_exact(p) ? day->per_node_s : 0, "",
+			day->per_node_s > 0 && play_supports(p, EXACT_TIME, "the limit on the message rate") ? day->per_node_s : 0, "",
 			"`dlab replay` shows the messages: which ones are sent to every node, or sent repeatedly?");
 }

@@ -8,6 +8,7 @@
 #include "calls.h"
 #include "costs.h"
 #include "kit.h"
+#include "phase.h"
 #include "play.h"
 #include "storm.h"
 #include "storm_clock.h"
@@ -293,6 +294,7 @@ static void begin(struct play *p, struct day_run *d)
 	const struct day *day = &p->test->day;
 	if (p->test->part->begin)
 		p->test->part->begin(p);
+	phases_play_slot(p, AFTER_BEGIN);
 	costs_begin(p);
 	weather_begin(p, day->weather);
 	d->weather = p->happened;
@@ -333,10 +335,14 @@ void day_play_with_faults(struct play *p, void (*start_faults)(struct play *), i
 			costs_end(p);
 	}
 	d->over = true;
-	if (!d->lost)
+	if (!d->lost) {
 		ask_last(p, day);
+		phases_play_slot(p, BEFORE_JUDGE);
+	}
 	if (part->judge)
 		part->judge(p);
+	if (!d->lost)
+		phases_play_slot(p, AFTER_JUDGE);
 	need_answers(p, day->answered);
 	if (unanswered && !part->last)
 		need_answer(p, unanswered);

@@ -1,5 +1,6 @@
 #include "explored_run.h"
 
+#include "phase.h"
 #include "play.h"
 #include "schedule_run.h"
 #include "short_workload.h"
@@ -29,6 +30,8 @@ void explored_run_configure(struct play *p)
 	(void)rc;
 	struct swarm *s = p->swarm = arena_zero(&p->arena, sizeof *s);
 	s->test = swarm_row_of(schedule.workload.test, schedule.workload.row);
+	if (schedule.workload.row != schedule.workload.test)
+		phases_name_variant(p, schedule.workload.row);
 	s->test.title = EXPLORED_TITLE;
 	s->faults = SWARM_ALL & ~s->test.swarm.without;
 	s->pace = 1;

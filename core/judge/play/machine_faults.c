@@ -1,6 +1,7 @@
 #include "machine_faults.h"
 
 #include "kit.h"
+#include "phase.h"
 #include "play.h"
 
 enum {
@@ -15,6 +16,9 @@ static bool names_disk_fault(const char *text)
 
 bool test_needs_disks(const struct test *t)
 {
+	for (const struct test_phase *phase = t->phases; phase && phase->id; phase++)
+		if (names_disk_fault(phase->script))
+			return true;
 	return t->disk || names_disk_fault(t->day.weather) || names_disk_fault(t->script);
 }
 

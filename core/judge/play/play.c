@@ -14,6 +14,7 @@
 #include "canon.h"
 #include "day.h"
 #include "finding_kind.h"
+#include "phase.h"
 #include "swarm.h"
 #include "diagnosis.h"
 #include "hint_conditions.h"
@@ -24,7 +25,7 @@
 #include "text.h"
 #include "voices.h"
 
-enum { EVENTS_LIMIT = 5000000, SENDS_A_SECOND = 5000, MEMORY_LIMIT_MB = 2048, LOOKS_PER_CLOCK = 16,
+enum { EVENTS_LIMIT = 5000000, MEMORY_LIMIT_MB = 2048, LOOKS_PER_CLOCK = 16,
 	QUOTE_COLUMNS = 200, EVENTS_PER_INSTANT = 500000 };
 
 const struct network LAB_NETWORK = { .mean_ns = NS_PER_MS, .dist = DIST_EXPONENTIAL };
@@ -223,6 +224,7 @@ static void set_verdict(struct play *p, enum verdict v, const struct finding *f)
 	snprintf(r->nodes, sizeof r->nodes, "%s", buf_cstr(&b));
 	buf_done(&b);
 	memcpy(r->evidence, f->evidence, sizeof r->evidence);
+	phases_locate(p, f);
 }
 
 _Noreturn void play_fail(struct play *p, const struct finding *f)
@@ -259,6 +261,7 @@ void play_measure(struct play *p, const char *what, double value, const char *un
 	snprintf(m->what, sizeof m->what, "%s", what);
 	snprintf(m->unit, sizeof m->unit, "%s", unit ? unit : "");
 	snprintf(m->bound, sizeof m->bound, "%s", bound ? bound : "");
+	snprintf(m->phase, sizeof m->phase, "%s", phases_current_id(p));
 	m->value = value;
 }
 
@@ -570,50 +573,6 @@ static void count_bite(struct play *p, const struct event *e)
 		p->bites.doubled++;
 }
 
-/* The last message of this second that a timer led to, if most of them are such; NULL: answers lead to them. */
-static const struct event *sent_by_timer(struct play *p, const struct event *e)
-{
-	const struct event *last = NULL;
-	int timers = 0;
-	for (uint64_t s = e->seq; s > 0; s--) {
-		const struct event *at = trace_at(p->trace, s), *cause = at->cause ? trace_at(p->trace, at->cause) : NULL;
-		if (at->t_ns / NS_PER_S < e->t_ns / NS_PER_S)
-			break;
-		if (at->kind == EVENT_SEND && at->src == e->src && cause && cause->kind == EVENT_TIMER) {
-			last = last ? last : at;
-			timers++;
-		}
-	}
-	return 2 * timers > SENDS_A_SECOND ? last : NULL;
-}
-
-/* Far more than any machine could send. On sim time passes only between messages, so nodes that ask in circles would
- * keep the test from ever ending. */
-static void count_send(struct play *p, const struct event *e)
-{
-	struct play_node *n = &p->node[e->src];
-	int64_t second = e->t_ns / NS_PER_S;
-	n->sends = second == n->second ? n->sends + 1 : 1;
-	n->second = second;
-	unsigned most = p->test->large_messages ? LINES_PER_STEP : SENDS_A_SECOND;
-	if (n->sends <= most)
-		return;
-	uint64_t cause = e->seq;
-	while (--cause > 0 && (trace_at(p->trace, cause)->kind != EVENT_RECV || trace_at(p->trace, cause)->dst != e->src))
-		;
-	const struct event *again = sent_by_timer(p, e);
-	const char *name = lane_name(&p->lanes, e->src), *to = lane_name(&p->lanes, again ? again->dst : e->dst);
-	FAIL(p, .rule = "nodes do not flood the network",
-		.expected = play_text(p, "a node sends fewer than %u messages per second", most),
-		.seen = play_text(p, "%s reached that limit within %.3f s and is still sending",
-			name, (double)(e->t_ns % NS_PER_S) / 1e9),
-		.hint = again ? play_text(p, "timers triggered most of these messages, the last one to %s. How long is a round "
-			"trip, and how long does %s wait before it retransmits?", to, name) :
-			play_text(p, "%s gets a reply from %s and immediately repeats the same request. What should change in the next "
-				"attempt? Retry immediately only after making progress", name, to),
-		.nodes = lane_bit(e->src), .evidence = { again ? again->cause : cause, again ? again->seq : e->seq });
-}
-
 /* Virtual time does not advance while a timer is due, so an endless chain of 0 ms timers would never end a run. */
 static void check_timer_loop(struct play *p, const struct event *e)
 {
@@ -639,7 +598,7 @@ static void handle(struct play *p, const struct event *given)
 	case EVENT_SEND:
 		note_call(p, e);
 		if (lane_is_node(&p->lanes, e->src) && !event_is_by_twin(e))
-			count_send(p, e);
+			send_limit_count(p, e);
 		break;
 	case EVENT_TIMER: check_timer_loop(p, e); break;
 	case EVENT_CALL: note_call(p, e); break;

@@ -33,6 +33,7 @@ struct play_node {
 	int64_t exit_status;     /* -1: has not ended by itself */
 	int64_t second;          /* of the run's clock: in it, so many messages have left the node */
 	unsigned sends;
+	uint64_t extra_sends;    /* allowed in that second for the load that the test caused (send_limit.c) */
 	struct local_clock clock; /* as the clock faults have left it */
 	const char *init_remark; /* what was wrong with its answer to init; arena or static; NULL: nothing */
 };
@@ -115,6 +116,8 @@ struct play {
 	struct costs *costs;     /* likewise (costs.c) */
 	struct replica_run *replicas; /* likewise (replicas.c) */
 	struct scene *scene;     /* in the run's arena; NULL: none (scene.c) */
+	const struct test_phase *test_phase;  /* static; the one that is running, or NULL (phase.c) */
+	const struct scene_word *phase_words; /* borrowed; for the scripts of the phases */
 	struct kv *kv;           /* likewise (kv_client.c) */
 	struct partition cuts;   /* of the scene, and who is not in reach of the others by them; a heal ends both */
 	lane_set apart;
@@ -165,6 +168,11 @@ void search_begin(struct play *, int64_t ms, lane_set may_crash, int (*role)(str
 /* These two do nothing unless a search is running. */
 void search_see(struct play *, const struct event *);
 void search_end(struct play *);
+
+/* send_limit.c: counts a message that a node sent, and fails the test if the node floods the network. */
+void send_limit_count(struct play *, const struct event *);
+/* The messages of the whole run that the test's own requests and faults account for. */
+uint64_t send_limit_excused(struct play *);
 
 /* --- for sockets --- */
 /* The fabric's dial. */

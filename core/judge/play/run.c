@@ -23,6 +23,8 @@
 #include "machine_faults.h"
 #include "measure_names.h"
 #include "node_pool.h"
+#include "phase.h"
+#include "phase_log.h"
 #include "play.h"
 #include "scenario_test.h"
 #include "scene.h"
@@ -47,6 +49,7 @@ void result_done(struct result *r)
 	free(r->stderr_tail);
 	free(r->parts);
 	free(r->parts_ns);
+	json_decref(r->phase_log);
 	json_decref(r->exploration);
 	for (int i = 0; i < r->notices_n; i++)
 		free(r->notices[i]);
@@ -175,6 +178,10 @@ static void measures_json(struct buf *b, const struct result *r)
 		buf_json_string(b, slice_of(m->unit));
 		buf_str(b, ",\"bound\":");
 		buf_json_string(b, slice_of(m->bound));
+		if (m->phase[0]) {
+			buf_str(b, ",\"phase\":");
+			buf_json_string(b, slice_of(m->phase));
+		}
 		buf_char(b, '}');
 	}
 	buf_char(b, ']');
@@ -183,13 +190,18 @@ static void measures_json(struct buf *b, const struct result *r)
 static int finish_store(struct play *p, struct err *e)
 {
 	const struct result *r = p->result;
-	struct buf measures = BUF_EMPTY;
+	struct buf measures = BUF_EMPTY, phases = BUF_EMPTY;
+	struct phase_label variant = phase_label(json_get(r->phase_log, "variant"));
+	struct phase_label phase = phase_label(json_get(r->phase_log, "phase"));
+	if (r->phase_log)
+		json_print(&phases, r->phase_log);
 	measures_json(&measures, r);
 	struct store_pair pairs[] = {
 		{ STORE_VERDICT, slice_of(p->unjudged ? "" : verdict_name(r->verdict)) }, { STORE_RULE, slice_of(r->rule) },
 		{ STORE_SOURCE, slice_of(r->source) }, { STORE_EXPECTED, slice_of(r->expected) },
 		{ STORE_SEEN, slice_of(r->seen) }, { STORE_HINT, slice_of(r->hint) },
-		{ STORE_MEASURES, buf_as_slice(&measures) },
+		{ STORE_MEASURES, buf_as_slice(&measures) }, { STORE_PHASES, slice_of(buf_cstr(&phases)) },
+		{ STORE_VARIANT, slice_of(variant.s) }, { STORE_PHASE, slice_of(phase.s) },
 	};
 	size_t n = 0;
 	while (n < EVIDENCE_MAX && r->evidence[n])
@@ -198,6 +210,7 @@ static int finish_store(struct play *p, struct err *e)
 		.evidence = r->evidence, .evidence_n = n };
 	int rc = store_finish(p->store, &meta, e);
 	buf_done(&measures);
+	buf_done(&phases);
 	p->store = NULL;
 	if (rc == 0 && strcmp(p->part_path, p->spec->store_path) != 0 && rename(p->part_path, p->spec->store_path) != 0)
 		return err_errno(e, "cannot rename the run file to %s", p->spec->store_path);
@@ -414,6 +427,8 @@ static void play_all(struct play *p)
 	clock_faults_begin(p);
 	if (p->test->play)
 		p->test->play(p);
+	else if (p->test->phases)
+		play_phases(p, NULL);
 	else
 		day_play(p);
 	if (p->spec->take_over) /* asked for a time that the test has not lasted */

@@ -54,6 +54,7 @@ struct run_spec {
 struct measure {
 	char what[48], unit[16], bound[24];
 	double value;
+	char phase[32]; /* its id; "": none */
 };
 
 /* The precision for "%.*g": four significant digits, or as many as it takes to avoid an exponent. */
@@ -86,6 +87,7 @@ struct result {
 	struct measure measures[MEASURES_MAX];
 	int measures_n;
 	struct situations situations; /* that the test stated in this run */
+	json_t *phase_log;      /* owned; phase_log.h; or NULL */
 	json_t *exploration;    /* owned; of a run with a schedule (schedule_run.h); or NULL */
 	uint64_t events_n, messages_n;
 	uint32_t ordinals;      /* how many operations and faults can be left out, with those that were */

@@ -1,6 +1,8 @@
 #include "scenario_test.h"
 
 #include "day.h"
+#include "kit.h"
+#include "phase.h"
 #include "registry.h"
 #include "scenario_faults.h"
 #include "scenario_limits.h"
@@ -27,15 +29,23 @@ static void start_faults(struct play *p)
 	scenario_faults_start(p, t->scenario, t->duration_ms);
 }
 
+static void play_workload_with_faults(struct play *p)
+{
+	const struct scenario_test *t = data_of(play_test(p));
+	day_play_with_faults(p, start_faults, t->duration_ms + t->recovery_ms);
+}
+
 static void play_scenario(struct play *p)
 {
 	const struct scenario_test *t = data_of(play_test(p));
-	if (!t->play) {
-		day_play_with_faults(p, start_faults, t->duration_ms + t->recovery_ms);
-		return;
+	if (t->play) {
+		start_faults(p);
+		t->play(p);
+	} else if (play_test(p)->phases) {
+		play_phases(p, NULL);
+	} else {
+		play_workload_with_faults(p);
 	}
-	start_faults(p);
-	t->play(p);
 }
 
 const struct scenario *scenario_of_test(const struct test *t)
@@ -126,6 +136,24 @@ static void set_workload(struct day *day, const struct scenario *s, const struct
 		.answer_ms = !faults || !t->part.last ? 0 : limits->timeout_ms, .answered = faults ? 0 : 100 };
 }
 
+/* The storm's workload, under the scenario's faults, with the phases that run inside it. NULL if it has no workload. */
+static const struct test_phase *workload_phases(struct scenario *s, const struct test_phase *storm)
+{
+	size_t all = 0, n = 0;
+	bool has_workload = false;
+	while (storm && storm[all].id)
+		all++;
+	struct test_phase *phases = arena_zero(&s->arena, (all + 1) * sizeof *phases);
+	for (size_t i = 0; i < all; i++)
+		if (storm[i].slot != IN_SEQUENCE) {
+			phases[n++] = storm[i];
+		} else if (storm[i].play == day_play && !has_workload) {
+			phases[n++] = (struct test_phase){ "scenario", "the scenario's faults", .play = play_workload_with_faults };
+			has_workload = true;
+		}
+	return has_workload ? phases : NULL;
+}
+
 const struct lab *scenario_test_make(struct scenario *s, struct test *test, struct err *e)
 {
 	const struct lab *lab = find_lab(s, e);
@@ -133,7 +161,8 @@ const struct lab *scenario_test_make(struct scenario *s, struct test *test, stru
 	struct scenario_limits limits;
 	if (!lab || find_base(s, lab, test, e) != 0 || scenario_limits_read(&limits, lab, test, &s->arena, e) != 0)
 		return NULL;
-	if (test->play && !limits.script) {
+	const struct test_phase *phases = test->play ? NULL : workload_phases(s, test->phases);
+	if (test->play ? !limits.script : test->phases && !phases) {
 		refuse_lab(s, e);
 		return NULL;
 	}
@@ -155,6 +184,8 @@ const struct lab *scenario_test_make(struct scenario *s, struct test *test, stru
 	test->nodes = (int)s->nodes;
 	test->disk |= s->disk ? DISK_FAULTS : 0;
 	test->part = &t->part;
+	test->phases = phases;
+	test->swarm.variants = NULL;
 	test->play = play_scenario;
 	return lab;
 }

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "calls.h"
+#include "phase.h"
 #include "play.h"
 
 enum { TOKENS = 6, HOLD_MS = 600000 };
@@ -142,6 +144,40 @@ static const struct scene_word common[] = {
 	{ .name = "resume", .act = do_resume }, { .name = "for", .act = do_for }, { 0 },
 };
 
+void scene_restart(struct play *p, lane_set set)
+{
+	scene_kill(p, set);
+	scene_start(p, set);
+}
+
+void scene_garbage(struct play *p)
+{
+	struct slice body;
+	for (size_t i = 0; (body = call_garbage(p, i)).s; i++)
+		for (int node = 0; node < p->lanes.nodes; node++)
+			play_throw(p, node, body);
+}
+
+static void do_restart(struct play *p, lane_set set, int64_t n) { (void)n, scene_restart(p, set); }
+static void do_garbage(struct play *p, lane_set set, int64_t n) { (void)set, (void)n, scene_garbage(p); }
+static void do_mute(struct play *p, lane_set set, int64_t n) { (void)n, play_cut_one_way(p, set, scene_all(p) & ~set); }
+static void do_outlast(struct play *p, lane_set set, int64_t n) { (void)set, play_long_outage(p, LONG_OUTAGE_MS, n); }
+
+static void do_lossy(struct play *p, lane_set set, int64_t percent)
+{
+	(void)set;
+	play_loss(p, (uint32_t)percent);
+	play_duplicate(p, (uint32_t)percent);
+	play_reorder(p, (uint32_t)percent);
+}
+
+/* A lab's word of the same name takes precedence over these. */
+static const struct scene_word defaults[] = {
+	{ .name = "restart", .act = do_restart }, { .name = "garbage", .act = do_garbage },
+	{ .name = "mute", .act = do_mute }, { .name = "outlast", .act = do_outlast }, { .name = "lossy", .act = do_lossy },
+	{ 0 },
+};
+
 /* --- reading --- */
 
 static _Noreturn void refuse(struct play *p, const char *at)
@@ -213,6 +249,7 @@ static void step_play(struct play *p, const struct slice *t, size_t n)
 	}
 	const struct scene_word *word = word_find(common, t[0]);
 	word = word ? word : word_find(p->scene->words, t[0]);
+	word = word ? word : word_find(defaults, t[0]);
 	if (!word)
 		refuse(p, t[0].s);
 	int64_t number = word->n;
@@ -255,7 +292,14 @@ static const char *steps_play(struct play *p, const char *at)
 
 void scene_play(struct play *p, const char *script, const struct scene_word *words)
 {
-	p->scene = arena_zero(&p->arena, sizeof *p->scene);
+	p->scene = NULL;
+	scene_continue(p, script, words);
+}
+
+void scene_continue(struct play *p, const char *script, const struct scene_word *words)
+{
+	if (!p->scene)
+		p->scene = arena_zero(&p->arena, sizeof *p->scene);
 	p->scene->words = words;
 	steps_play(p, script);
 }

@@ -14,7 +14,13 @@
  *     heal               kill SET      start SET      pause SET      resume SET      for MS
  *     N x (STEPS)
  *
- * Any other step is a word of the lab. */
+ * Any other step is a word of the lab. These exist unless the lab defines them itself:
+ *
+ *     restart SET        kill, then start
+ *     mute SET           they receive, but cannot send to the others
+ *     lossy PERCENT      messages are lost, duplicated and reordered
+ *     garbage            every node gets each malformed request
+ *     outlast MS         waits 65 s; in real time only MS (play_long_outage) */
 #ifndef DLAB_SCENE_H
 #define DLAB_SCENE_H
 
@@ -30,6 +36,8 @@ struct scene_word {
 
 /* `words` are the lab's, ended by one without a name. */
 void scene_play(struct play *, const char *script, const struct scene_word *words);
+/* The same, with the variables that earlier scripts of this run have set. */
+void scene_continue(struct play *, const char *script, const struct scene_word *words);
 
 /* --- the same steps for plays in C --- */
 lane_set scene_all(const struct play *);
@@ -40,6 +48,8 @@ void scene_alone(struct play *, lane_set);
 void scene_star(struct play *, int hub, lane_set spokes);
 void scene_kill(struct play *, lane_set);
 void scene_start(struct play *, lane_set);
+void scene_restart(struct play *, lane_set);
+void scene_garbage(struct play *);
 
 /* Some of a set, by chance. */
 lane_set play_some(struct play *, lane_set of, int n);

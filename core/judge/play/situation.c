@@ -1,7 +1,9 @@
 #include "situation.h"
 
 #include <stdio.h>
+#include <stdlib.h>
 
+#include "phase_log.h"
 #include "play.h"
 
 /* False if the text is too long or the table is full. */
@@ -70,6 +72,18 @@ char *situations_missed_text(const struct situations *all, size_t runs)
 		}
 	buf_str(&text, ". The test passes, but has not checked that case.");
 	char *result = xstrdup(buf_cstr(&text));
+	buf_done(&text);
+	return result;
+}
+
+char *unchecked_text(const struct situations *all, size_t runs, const json_t *skipped)
+{
+	struct buf text = BUF_EMPTY;
+	char *missed = situations_missed_text(all, runs);
+	buf_str(&text, missed ? missed : "");
+	skipped_print(&text, skipped);
+	char *result = text.n ? xstrdup(buf_cstr(&text)) : NULL;
+	free(missed);
 	buf_done(&text);
 	return result;
 }

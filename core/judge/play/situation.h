@@ -32,6 +32,9 @@ struct situations {
 
 void situations_merge(struct situations *, const struct situations *more);
 bool situations_all_reached(const struct situations *);
+/* What a passing test has not checked: the situations that so many runs missed, and what they skipped (phase_log.h).
+ * One or more lines, owned by the caller; NULL if it checked everything. */
+char *unchecked_text(const struct situations *, size_t runs, const json_t *skipped);
 /* A sentence about those that so many runs did not reach. Owned by the caller; NULL if all were reached. */
 char *situations_missed_text(const struct situations *, size_t runs);
 

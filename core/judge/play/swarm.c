@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "byzantine.h"
+#include "phase.h"
 #include "play.h"
 #include "scenario_test.h"
 #include "storm_clock.h"
@@ -51,7 +52,7 @@ struct test swarm_row_of(const struct test *main, const struct test *row)
 }
 
 /* A variant is written for its own cluster size, so a size that the user chose leaves out those that cannot have it. */
-static struct test draw_row(const struct test *main, struct rng *rng, int forced_nodes)
+static const struct test *draw_row(const struct test *main, struct rng *rng, int forced_nodes)
 {
 	const struct test *variants = main->swarm.variants;
 	uint64_t n = 0;
@@ -59,11 +60,21 @@ static struct test draw_row(const struct test *main, struct rng *rng, int forced
 		n++;
 	uint64_t draw = n ? rng_below(rng, 2 * n) : 0;
 	if (draw >= n)
-		return *main;
-	struct test row = variants[draw];
-	if (forced_nodes && (forced_nodes < least_nodes(&row) || forced_nodes > most_nodes(&row)))
-		return *main;
-	return swarm_row_of(main, &row);
+		return main;
+	const struct test *row = &variants[draw];
+	return forced_nodes && (forced_nodes < least_nodes(row) || forced_nodes > most_nodes(row)) ? main : row;
+}
+
+static struct test choose_row(struct play *p, struct rng *rng)
+{
+	const struct test *row = draw_row(p->test, rng, p->spec->nodes);
+	if (row == p->test)
+		return *row;
+	const char *name = row->id && row->title ? play_text(p, "variant %s (%s)", row->id, row->title) : "a variant";
+	if (treason_is_generated(&row->treason) && !play_supports(p, EXACT_TIME, name))
+		return *p->test;
+	phases_name_variant(p, row);
+	return swarm_row_of(p->test, row);
 }
 
 static unsigned draw_faults(struct rng *rng, unsigned allowed)
@@ -113,9 +124,7 @@ void swarm_draw(struct play *p)
 	struct test *t = &s->test;
 	struct rng rng;
 	rng_seed(&rng, rng_derive(p->spec->seed, STREAM_SWARM));
-	*t = draw_row(p->test, &rng, p->spec->nodes);
-	if (treason_is_generated(&t->treason) && p->ops != &fabric_sim)
-		*t = *p->test;
+	*t = choose_row(p, &rng);
 	p->test = t;
 	s->faults = draw_faults(&rng, SWARM_ALL & ~t->swarm.without);
 	s->pace = rng_below(&rng, 2) ? 1 : log_uniform(&rng, 1.0 / 16, 2);

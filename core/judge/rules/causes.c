@@ -10,6 +10,7 @@
  * can have come in messages. */
 #include "canon.h"
 #include "kit.h"
+#include "phase.h"
 
 struct stamp {
 	uint64_t seq;
@@ -473,7 +474,7 @@ void need_causes(struct play *p, const struct causes *rule)
 	play_measure(p, "timestamped events", (double)s.all, "", NULL);
 	if (s.all == 0)
 		need_stamps(p, rule);
-	if (play_steps_are_exact(p))
+	if (play_supports(p, EXACT_STEPS, "the check of the timestamps of receive events"))
 		need_receipts(p, rule, request);
 }
 

@@ -7,6 +7,7 @@
 #include "check.h"
 #include "ints.h"
 #include "kit.h"
+#include "phase.h"
 #include "play.h"
 #include "suspects.h"
 
@@ -479,7 +480,8 @@ void need_soon(struct play *p, const struct replicas *r)
 	for (size_t i = 0; i < n; i++)
 		latency[i] = run->report.values[i].stable_ns;
 	int64_t median = measure_quantile(latency, n, 0.5), max = latency[n - 1];
-	bool exact = play_time_is_exact(p); /* else the machine's load shows in them */
+	bool exact = (p->test->day.median_ms || p->test->day.slowest_ms) && /* in real time, the machine's load shows */
+		play_supports(p, EXACT_TIME, "the limits on latency");
 	int64_t median_ms = exact ? p->test->day.median_ms : 0, slowest_ms = exact ? p->test->day.slowest_ms : 0;
 	play_measure(p, "stable latency, median", (double)median / (double)NS_PER_S, "s", say_bound(p, median_ms));
 	play_measure(p, "stable latency, slowest", (double)max / (double)NS_PER_S, "s", say_bound(p, slowest_ms));

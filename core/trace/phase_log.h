@@ -1,0 +1,34 @@
+/* phase_log.h - which phases a run went through, and what it skipped.
+ *
+ * The log is metadata and not part of the trace, so naming a phase changes no trace hash. It is a JSON object, the same
+ * in a run file (STORE_PHASES) and as members of a run in `dlab test --json`. Every member is optional:
+ *
+ *   "variant"   {id, title}: the row that a storm's seed drew
+ *   "phases"    [{id, title, seq, t_ns}], in order; each lasts from event `seq` until the next one begins
+ *   "phase"     {id, title}: the phase in which the run failed
+ *   "skipped"   [{what, why, phase?}]: phases and checks that the fabric or the node could not run
+ *
+ * The functions accept NULL and malformed logs, because a run file is untrusted. */
+#ifndef DLAB_PHASE_LOG_H
+#define DLAB_PHASE_LOG_H
+
+#include "json.h"
+
+/* The members of a log that the object has, as a new log; NULL if it has none. */
+json_t *phase_log_from_run(const json_t *run);
+/* The entry of "phases" that contains an event or a time; borrowed; or NULL. */
+const json_t *phase_log_at_event(const json_t *log, uint64_t seq);
+const json_t *phase_log_at_time(const json_t *log, int64_t t_ns);
+
+/* "drain: three nodes leave", of a phase or a variant; empty for NULL. */
+struct phase_label {
+	char s[200];
+};
+struct phase_label phase_label(const json_t *entry);
+
+/* Adds the entries that are new. *all is owned by the caller, and NULL while it is empty. */
+void skipped_merge(json_t **all, const json_t *more);
+/* Appends a sentence for each reason, each on its own line. */
+void skipped_print(struct buf *, const json_t *skipped);
+
+#endif
