@@ -6,9 +6,10 @@
 #include <strings.h>
 #include <time.h>
 
+#include "iso_time.h"
 #include "scenario_syntax.h"
 
-enum { YEAR_MIN = 2000, YEAR_MAX = 2200, OFFSET_MAX_S = 14 * HOUR_S, DURATION_MAX_S = 366 * DAY_S, ZONE_MAX = 64 };
+enum { YEAR_MIN = 2000, YEAR_MAX = 2200, DURATION_MAX_S = 366 * DAY_S, ZONE_MAX = 64 };
 
 #define ZONE_CHARACTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_+-/"
 
@@ -149,87 +150,17 @@ void course_time_print_exact(struct buf *b, const struct course_time *t)
 
 /* --- parsing --- */
 
-static void advance(struct slice *s, size_t n)
-{
-	*s = (struct slice){ s->s + n, s->n - n };
-}
-
-static bool take(struct slice *s, char c)
-{
-	bool found = s->n && *s->s == c;
-	advance(s, found);
-	return found;
-}
-
-static bool take_blanks(struct slice *s)
-{
-	size_t before = s->n;
-	while (take(s, ' '))
-		;
-	return s->n < before;
-}
-
-static bool take_number(struct slice *s, size_t least_digits, size_t most_digits, int *out)
-{
-	size_t n = 0;
-	for (*out = 0; n < s->n && n < most_digits && isdigit((unsigned char)s->s[n]); n++)
-		*out = *out * 10 + s->s[n] - '0';
-	advance(s, n);
-	return n >= least_digits;
-}
-
-struct written_time {
-	int year, month, day, hour, minute, second, offset_s;
-	bool has_seconds, has_offset;
-};
-
-static bool take_offset(struct slice *s, struct written_time *w)
-{
-	int hours, minutes;
-	w->has_offset = true;
-	if (take(s, 'Z') || slice_is(*s, "UTC")) {
-		advance(s, slice_is(*s, "UTC") ? s->n : 0);
-		return true;
-	}
-	int sign = take(s, '-') ? -1 : take(s, '+') ? 1 : 0;
-	if (!sign || !take_number(s, 2, 2, &hours))
-		return false;
-	take(s, ':');
-	if (!take_number(s, 2, 2, &minutes) || minutes > 59)
-		return false;
-	w->offset_s = sign * (hours * HOUR_S + minutes * MINUTE_S);
-	return abs(w->offset_s) <= OFFSET_MAX_S;
-}
-
 static bool read_written(struct slice s, struct written_time *w)
 {
 	*w = (struct written_time){ .hour = 23, .minute = 59 };
-	if (!take_number(&s, 4, 4, &w->year) || !take(&s, '-') || !take_number(&s, 2, 2, &w->month) || !take(&s, '-') ||
-	    !take_number(&s, 2, 2, &w->day))
+	if (!iso_take_date(&s, w))
 		return false;
 	if (!s.n)
 		return true;
-	if (!(take(&s, 'T') || take_blanks(&s)) || !take_number(&s, 1, 2, &w->hour) || !take(&s, ':') ||
-	    !take_number(&s, 2, 2, &w->minute))
+	if (!(iso_take_text(&s, "T") || iso_take_blanks(&s)) || !iso_take_clock(&s, w))
 		return false;
-	w->has_seconds = take(&s, ':');
-	if (w->has_seconds && !take_number(&s, 2, 2, &w->second))
-		return false;
-	take_blanks(&s);
-	return !s.n || (take_offset(&s, w) && !s.n);
-}
-
-static int clock_seconds(const struct written_time *w, int64_t *clock_s, struct err *e)
-{
-	struct tm tm = { .tm_year = w->year - 1900, .tm_mon = w->month - 1, .tm_mday = w->day };
-	if (w->year < YEAR_MIN || w->year > YEAR_MAX)
-		return err_set(e, "the year must be from %d to %d", YEAR_MIN, YEAR_MAX);
-	if (w->hour > 23 || w->minute > 59 || w->second > 59)
-		return err_set(e, "the time of day must be from 00:00 to 23:59");
-	*clock_s = (int64_t)timegm(&tm) + (int64_t)w->hour * HOUR_S + (int64_t)w->minute * MINUTE_S + w->second;
-	if (tm.tm_mon != w->month - 1 || tm.tm_mday != w->day)
-		return err_set(e, "there is no date %04d-%02d-%02d (year, month, day)", w->year, w->month, w->day);
-	return 0;
+	iso_take_blanks(&s);
+	return !s.n || (iso_take_offset(&s, w) && !s.n);
 }
 
 static int find_offset(const char *zone, int64_t clock_s, int *offset_s, struct err *e)
@@ -251,7 +182,9 @@ int course_time_parse(struct slice text, const char *zone, struct course_time *o
 	int64_t clock_s = 0;
 	if (!read_written(text, &w))
 		return err_set(e, "expected a date and a 24-hour time, such as 2027-01-29 23:59, but found \"%.*s\"", QUOTED(text));
-	if (clock_seconds(&w, &clock_s, e) != 0 || (!w.has_offset && find_offset(zone, clock_s, &w.offset_s, e) != 0))
+	if (w.year < YEAR_MIN || w.year > YEAR_MAX)
+		return err_set(e, "the year must be from %d to %d", YEAR_MIN, YEAR_MAX);
+	if (iso_clock_seconds(&w, &clock_s, e) != 0 || (!w.has_offset && find_offset(zone, clock_s, &w.offset_s, e) != 0))
 		return -1;
 	*out = make_time(clock_s - w.offset_s, w.has_seconds, zone, w.offset_s);
 	return 0;
@@ -279,8 +212,8 @@ int course_duration_parse(struct slice text, int64_t *seconds, bool *whole_days,
 {
 	struct slice s = text;
 	int count;
-	bool has_count = take_number(&s, 1, 6, &count);
-	take_blanks(&s);
+	bool has_count = iso_take_number(&s, 1, 6, &count);
+	iso_take_blanks(&s);
 	for (size_t i = 0; has_count && i < ARRAY_LEN(units); i++) {
 		size_t n = strlen(units[i].name);
 		if ((s.n != n && s.n != n - 1) || strncasecmp(s.s, units[i].name, s.n) != 0)

@@ -16,7 +16,7 @@ class Times(CourseGradingTest):
 
     def test_moodles_worksheet(self):
         rows = {1: "Friday, 12 March 2027, 11:59 PM", 2: "Sunday, 14 March 2027, 12:00\u202fAM",
-                3: "Monday, March 15, 2027, 13:05", 4: "Montag, 15. März 2027, 13:05"}
+                3: "Monday, March 15, 2027, 13:05", 4: "maanantai 15. maaliskuuta 2027, 13:05"}
         self.put({"class": {f"Student {n}_{n}_assignsubmission_file": work() for n in rows},
                   "sheet.csv": "Identifier,Full name,Last modified (submission),Last modified (grade)\n" +
                   "".join(f'Participant {n},Student {n},"{time}",-\n' for n, time in rows.items())})
@@ -24,7 +24,7 @@ class Times(CourseGradingTest):
         said = self.by_course("class", "--roster", "sheet.csv")
         self.assertEqual([row[-1] for row in self.table("moodle-worksheet.csv")[1:]], ["80", "72", "64", "80"])
         self.assertIn("its times were read as America/New_York", said)
-        self.assertIn("cannot use Moodle's time \"Montag", said)
+        self.assertIn('ignored the time of submission of "Student 4": "maanantai', said)
 
     def test_canvas_has_only_a_mark(self):
         self.put({"class": {"a_11_21_lab.zip": zipped(work()), "b_LATE_12_22_lab.zip": zipped(work())},

@@ -13,7 +13,8 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t n)
 	buf_add(&text, data, n);
 	if (timestamp_parse(buf_cstr(&text), &t))
 		need(t.seconds > -86400);
-	json_t *rows = times_file_parse(&text, &e);
+	json_t *warnings = json_array(), *rows = times_file_parse(&text, "times.csv", warnings, &e);
+	json_decref(warnings);
 	need(rows || *e.text);
 	for (size_t i = 0; i < json_array_size(rows); i++) {
 		const json_t *row = json_array_get(rows, i);

@@ -40,7 +40,7 @@ cp "$deb" first.deb
 field() { dpkg-deb --field "$deb" "$1" | grep -Eq -e "$2"; }
 holds 'its version is that of the tree' field Version "^$version\$"
 holds 'it depends on the libraries that it is linked with' field Depends 'libjansson4 .*libsqlite3-0 '
-holds 'what it loads and starts at run time is recommended' field Recommends 'libarchive13, python3'
+holds 'what it loads and starts at run time is recommended' field Recommends 'libarchive13, python3, tzdata, libyaml-0-2'
 
 dpkg-deb -x "$deb" tree
 holds 'all belongs to root' bash -c '! dpkg-deb --contents "$0" | grep -v " root/root "' "$deb"

@@ -51,6 +51,7 @@ struct options {
 	const char *course_folder, *times;
 	struct scenario_set scenarios;
 	int64_t seed, seeds, jobs;
+	int64_t storm_time_s;
 	int64_t storms; /* 0: as the rubric or the lab says */
 	int part, parts; /* this part of all submissions; 0: all */
 	int64_t slurm;   /* so many parts are given to Slurm; 0: none */
@@ -177,6 +178,8 @@ static int take_option(void *ctx, const struct cmd_option *option, const char *v
 		return cmd_number(&cmd_grade, option->name, value, 1, SEEDS_MAX, &o->seeds);
 	if (strcmp(option->name, "storms") == 0)
 		return cmd_number(&cmd_grade, option->name, value, 1, RUBRIC_STORMS_MAX, &o->storms);
+	if (strcmp(option->name, "storm-time") == 0)
+		return cmd_number(&cmd_grade, option->name, value, 1, DAY_S, &o->storm_time_s);
 	if (strcmp(option->name, "seed") == 0)
 		return take_seed(o, value);
 	if (strcmp(option->name, "slurm") == 0)
@@ -297,6 +300,7 @@ static int grade_by_slurm(struct session *s, struct err *e)
 		{ "--seed", arena_printf(a, "%llu", (unsigned long long)s->grading.seed) },
 		{ "--seeds", arena_printf(a, "%lld", (long long)s->grading.seeds) }, { "--jobs", arena_printf(a, "%d", cpus) },
 		{ "--storms", o->storms ? arena_printf(a, "%lld", (long long)o->storms) : NULL },
+		{ "--storm-time", o->storm_time_s ? arena_printf(a, "%lld", (long long)o->storm_time_s) : NULL },
 		{ "--rubric", o->rubric }, { "--roster", o->roster }, { "--course", o->course_folder },
 		{ "--times", o->times } };
 	size_t room = 2 * (ARRAY_LEN(settings) + o->regrade_n + o->scenarios.n) + (size_t)s->words.n + 3;
@@ -482,7 +486,7 @@ static int read_course_settings(struct session *s, struct err *e)
 		return -1;
 	if (o->rubric)
 		printf("Using the rubric %s.\n", o->rubric);
-	if (o->times && !(s->times = times_file_read(o->times, e)))
+	if (o->times && !(s->times = times_file_read(o->times, s->class.warnings, e)))
 		return -1;
 	return lateness_check_times(o->course, s->times, e) == 0 ? 0 : err_wrap(e, "%s", o->times);
 }
@@ -535,14 +539,14 @@ static int grade_into(struct session *s, const char *folder)
 		labs[i] = o->course ? course_assignment(o->course, o->labs[i]->id)->lab : o->labs[i];
 	const struct download_options download = { .labs = labs, .out = o->out, .scratch = s->desk, .single = o->single };
 	struct err e = { "" };
-	if ((o->roster && !(s->roster = roster_read(o->roster, &e))) ||
+	if ((o->roster && !(s->roster = roster_read(o->roster, s->class.warnings, &e))) ||
 	    (!o->merge && download_read(&s->class, s->words.word, s->words.n, &download, &e) != 0) || read_rubric(s, &e) != 0)
 		return disk_is_full(folder) ? cmd_world(grade_printable(&e)) : cmd_usage(&cmd_grade, "%s", grade_printable(&e)->text);
 	for (size_t i = 0; i < o->regrade_n; i++)
 		if (!json_get(s->class.identities, o->regrade[i]))
 			return cmd_usage(&cmd_grade, "--regrade: no submission is named \"%s\"; --dry-run lists the names", o->regrade[i]);
 	s->grading = (struct grading){ .folder = folder, .labs = o->labs, .seeds = o->seeds, .rubric = s->rubric,
-		.box = o->box, .image = o->image, .dry_run = o->dry_run };
+		.box = o->box, .image = o->image, .dry_run = o->dry_run, .storm_time_s = o->storm_time_s };
 	int rc = open_gradebook(s, &e) != 0 ? -1 : o->merge ? merge(s, &e) : grade_class(s, &e);
 	if (rc == 0)
 		rc = publish(s, &e);
@@ -735,6 +739,8 @@ static const struct cmd_option options[] = {
 	  .help = "runs per directed test, all of which must pass (default 3)" },
 	{ .name = "storms", .value = "N",
 	  .help = "runs per randomized fault test (default: the rubric's number, or else 500)" },
+	{ .name = "storm-time", .value = "SECONDS",
+	  .help = "for autograders: run storms last, and beyond the first 50 only until a submission has taken this long" },
 	{ .name = "seed", .letter = 's', .value = "N",
 	  .help = "derive the tests' seeds from N (default: a random number, stored in grades.db)" },
 	{ .name = "jobs", .letter = 'j', .value = "N",

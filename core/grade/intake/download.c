@@ -7,6 +7,7 @@
 
 #include "encoding.h"
 #include "files.h"
+#include "gradescope_metadata.h"
 #include "identity.h"
 #include "locate.h"
 #include "platform.h"
@@ -123,7 +124,7 @@ static void add_from_gradescope(const struct reader *r, const struct layout *l, 
 static int add_class(const struct reader *r, const struct layout *l, struct err *e)
 {
 	json_t *submitters = l->gradescope ?
-		platform_gradescope_submitters(path_join(r->arena, l->folder, GRADESCOPE_METADATA), e) : json_object();
+		gradescope_metadata_read(path_join(r->arena, l->folder, GRADESCOPE_METADATA), e) : json_object();
 	int rc = submitters ? 0 : -1;
 	r->class->platform = l->platform ? l->platform : r->class->platform;
 	for (size_t i = 0; i < l->ignored.n; i++) {
@@ -166,11 +167,12 @@ static int add_autograder_submission(const struct reader *r, const char *path, s
 
 static const char *classroom_assignment(const struct reader *r, const struct layout *l)
 {
-	const char *name = path_name(l->folder), *suffix = strstr(name, "-submissions");
-	size_t n = suffix ? (size_t)(suffix - name) + 1 : 0;
-	for (size_t i = 0; n && i < l->entries.n; i++)
-		if (strncmp(l->entries.path[i], name, n) == 0)
-			return arena_printf(r->arena, "%.*s", (int)n, name);
+	const char *name = path_name(l->folder), *suffix = strstr(name, "_submissions_");
+	suffix = suffix ? suffix : strstr(name, "-submissions");
+	const char *prefix = suffix ? arena_printf(r->arena, "%.*s-", (int)(suffix - name), name) : NULL;
+	for (size_t i = 0; prefix && i < l->entries.n; i++)
+		if (strncmp(l->entries.path[i], prefix, strlen(prefix)) == 0)
+			return prefix;
 	return NULL;
 }
 
@@ -201,7 +203,7 @@ static struct layout read_layout(const struct reader *r, const char *folder)
 	l.canvas = platform_is_canvas(r->arena, &l.entries);
 	l.assignment = classroom_assignment(r, &l);
 	l.platform = l.gradescope ? "Gradescope" : l.canvas ? "Canvas" : moodle ? "Moodle" :
-		l.assignment ? "GitHub Classroom" : NULL;
+		!l.assignment ? NULL : strstr(path_name(folder), "_submissions_") ? "Classroom 50" : "GitHub Classroom";
 	return l;
 }
 
@@ -254,7 +256,7 @@ static bool has_platform_names(const char *archive)
 	struct file_list names = submission_peek(&a, archive);
 	for (size_t i = 0; i < names.n && !found; i++)
 		found = strstr(names.path[i], "submission_") || strstr(names.path[i], "-submissions/") ||
-			platform_parse_canvas(&a, path_name(names.path[i]), &p);
+			strstr(names.path[i], "_submissions_") || platform_parse_canvas(&a, path_name(names.path[i]), &p);
 	arena_done(&a);
 	return found;
 }

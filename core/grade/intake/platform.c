@@ -1,10 +1,6 @@
 #include "platform.h"
 
 #include <ctype.h>
-#include <stdio.h>
-#include <stdlib.h>
-
-#include "identity.h"
 
 #define DIGITS "0123456789"
 
@@ -116,76 +112,4 @@ bool platform_is_canvas(struct arena *a, const struct file_list *entries)
 	json_decref(users);
 	json_decref(attachments);
 	return consistent && matches && 2 * matches >= entries->n;
-}
-
-/* --- Gradescope: machine-written YAML, of which only the submitters and the time are read --- */
-
-static void set_scalar(json_t *person, const char *field, char *text)
-{
-	json_t *quoted = *text == '"' ? json_loads(text, JSON_DECODE_ANY, NULL) : NULL;
-	if (*text == '\'') {
-		char *to = text;
-		for (const char *c = text + 1; c[0] && c[1]; c += *c == '\'' ? 2 : 1)
-			*to++ = *c;
-		*to = '\0';
-	}
-	if (*text != '!' && !word_in(text, "~ null"))
-		person_set(person, field, quoted ? json_string_value(quoted) : text);
-	json_decref(quoted);
-}
-
-static void read_submitter_line(json_t *people, char *line)
-{
-	static const char *const keys[][2] = { { ":name: ", "name" }, { ":sid: ", "number" }, { ":email: ", "email" } };
-	if (*line == '-')
-		json_array_append_new(people, json_object());
-	line += strspn(line, "- ");
-	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
-		if (strncmp(line, keys[i][0], strlen(keys[i][0])) == 0)
-			set_scalar(json_array_get(people, json_array_size(people) - 1), keys[i][1], line + strlen(keys[i][0]));
-}
-
-/* A time that occurs twice has a YAML anchor, as in "&1 2027-01-30 04:59:12.365935000 Z". */
-static void read_time_line(json_t *submission, const char *line)
-{
-	static const char key[] = ":created_at: ";
-	if (strncmp(line, key, strlen(key)) != 0 || json_get(submission, "submitted"))
-		return;
-	line += strlen(key);
-	line += *line == '&' ? strcspn(line, " ") : 0;
-	json_object_set_new(submission, "submitted", json_string(line + strspn(line, " ")));
-}
-
-json_t *platform_gradescope_submitters(const char *metadata, struct err *e)
-{
-	FILE *f = fopen(metadata, "re");
-	if (!f) {
-		err_errno(e, "cannot read %s", metadata);
-		return NULL;
-	}
-	json_t *all = json_object(), *submission = NULL;
-	char *line = NULL;
-	size_t size = 0, key_indent = 0;
-	bool in_submitters = false;
-	while (getline(&line, &size, f) > 0) {
-		line[strcspn(line, "\r\n")] = '\0';
-		size_t indent = strspn(line, " ");
-		if (!line[indent])
-			continue;
-		if (indent == 0) {
-			line[strcspn(line, ":")] = '\0';
-			submission = json_pack("{s:[]}", "people");
-			json_object_set_new_nocheck(all, line, submission);
-			key_indent = 0;
-		} else if (!key_indent || (indent == key_indent && line[indent] != '-')) {
-			key_indent = indent;
-			in_submitters = strncmp(line + indent, ":submitters:", strlen(":submitters:")) == 0;
-			read_time_line(submission, line + indent);
-		} else if (in_submitters) {
-			read_submitter_line(json_get(submission, "people"), line + indent);
-		}
-	}
-	free(line);
-	fclose(f);
-	return all;
 }

@@ -3,6 +3,7 @@
  *     Canvas        NAME_[LATE_]USER_ATTACHMENT_FILE, or [LATE_]anon_ID_ATTACHMENT_FILE
  *     Moodle        NAME_PARTICIPANT_assignsubmission_PLUGIN[_FILE]
  *     Gradescope    submission_N, described by submission_metadata.yml
+ *     Classroom 50  CLASSROOM-ASSIGNMENT_submissions_TIME/CLASSROOM-ASSIGNMENT-LOGIN
  *     GitHub        ASSIGNMENT-submissions/ASSIGNMENT-LOGIN */
 #ifndef DLAB_PLATFORM_H
 #define DLAB_PLATFORM_H
@@ -26,7 +27,5 @@ bool platform_parse_canvas(struct arena *, const char *entry, struct platform_na
 bool platform_parse_moodle(struct arena *, const char *entry, struct platform_name *);
 /* False for names that only resemble Canvas's, such as cs_101_2025_NAME.zip. */
 bool platform_is_canvas(struct arena *, const struct file_list *entries);
-/* Maps each folder of a Gradescope export to {"people": [...], "submitted": its time}; owned. NULL and an error. */
-json_t *platform_gradescope_submitters(const char *metadata, struct err *);
 
 #endif

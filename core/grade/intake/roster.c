@@ -1,16 +1,14 @@
 #include "roster.h"
 
-#include <ctype.h>
 #include <stdlib.h>
 
-#include "csv.h"
-#include "encoding.h"
+#include "csv_table.h"
 #include "file_list.h"
 #include "files.h"
 #include "identity.h"
-#include "person_name.h"
+#include "moodle_worksheet.h"
 
-enum { ROSTER_BYTES = 16 << 20, HEADER_ROWS = 30, HEADING_MAX = 64 };
+enum { ROSTER_BYTES = 16 << 20 };
 #define DIGITS "0123456789"
 
 /* Headings are compared by their letters and digits only. */
@@ -29,63 +27,12 @@ static const struct { const char *field, *headings; } columns[] = {
 	{ "group", "group groupname" },
 	{ "modified", "lastmodifiedgrade" },
 	{ "submitted", "lastmodifiedsubmission" },
+	{ "status", "status" },
+	{ "due", "duedate" },
+	{ "cutoff", "cutoffdate" },
 	{ "maximum", "maximumgrade" },
 	{ "sis", "sisuserid sisloginid" },
 };
-
-/* A dash or a spreadsheet's error value stands for an empty cell. */
-static const char *cell(const json_t *row, size_t column)
-{
-	const char *text = json_string_value(json_array_get(row, column));
-	return text && !word_in(text, "- n/a #N/A #REF! #VALUE! #NAME?") ? text + (*text == '\'') : "";
-}
-
-/* Maps each recognized field to its column number; owned. */
-static json_t *read_header(const json_t *row)
-{
-	json_t *header = json_object();
-	for (size_t i = 0; i < json_array_size(row); i++) {
-		char heading[HEADING_MAX] = "";
-		size_t n = 0;
-		for (const char *c = cell(row, i); *c && n + 1 < sizeof heading; c++)
-			if (isalnum((unsigned char)*c))
-				heading[n++] = *c;
-		for (size_t k = 0; k < ARRAY_LEN(columns); k++)
-			if (word_in(heading, columns[k].headings) && !json_get(header, columns[k].field))
-				json_object_set_new(header, columns[k].field, json_integer((json_int_t)i));
-	}
-	/* In GitHub Classroom's roster, "name" is whatever the student put into a GitHub profile. */
-	if (!json_get(header, "identifier") || !json_get(header, "github"))
-		json_object_del(header, "profile");
-	else if (json_equal(json_get(header, "name"), json_get(header, "profile")))
-		json_object_del(header, "name");
-	return header;
-}
-
-struct table {
-	json_t *rows, *header; /* owned */
-	size_t header_row;
-};
-
-/* The header is the row, under any separator, with the most recognized headings. */
-static struct table find_table(const char *text, struct err *e)
-{
-	struct table best = { 0 };
-	for (const char *separator = ",;\t|"; *separator; separator++) {
-		json_t *rows = csv_parse(text, *separator, e);
-		for (size_t i = 0; i < json_array_size(rows) && i < HEADER_ROWS; i++) {
-			json_t *header = read_header(json_array_get(rows, i));
-			if (json_object_size(header) > json_object_size(best.header)) {
-				json_decref(best.rows);
-				json_decref(best.header);
-				best = (struct table){ json_incref(rows), json_incref(header), i };
-			}
-			json_decref(header);
-		}
-		json_decref(rows);
-	}
-	return best;
-}
 
 static bool has_id(const json_t *person)
 {
@@ -94,6 +41,66 @@ static bool has_id(const json_t *person)
 		if (json_get(person, fields[i]))
 			return true;
 	return false;
+}
+
+static void add_column(json_t *header, const char *field, size_t column)
+{
+	if (field && !json_get(header, field))
+		json_object_set_new(header, field, json_integer((json_int_t)column));
+}
+
+/* Maps each recognized field to its column number; owned. Empty without an ID. */
+static json_t *read_header(const json_t *row)
+{
+	json_t *header = json_object();
+	for (size_t i = 0; i < json_array_size(row); i++)
+		for (size_t k = 0; k < ARRAY_LEN(columns); k++)
+			if (word_in(csv_heading(row, i).s, columns[k].headings))
+				add_column(header, columns[k].field, i);
+	for (size_t i = 0; i < json_array_size(row); i++)
+		add_column(header, moodle_translated_field(csv_cell(row, i)), i);
+	if (!has_id(header))
+		json_object_clear(header);
+	/* In GitHub Classroom's roster, "name" is whatever the student put into a GitHub profile. */
+	if (!json_get(header, "identifier") || !json_get(header, "github"))
+		json_object_del(header, "profile");
+	else if (json_equal(json_get(header, "name"), json_get(header, "profile")))
+		json_object_del(header, "name");
+	return header;
+}
+
+static bool has_participants(const struct csv_table *t, const char *field)
+{
+	for (size_t i = t->header_row + 1; i < json_array_size(t->rows); i++)
+		if (moodle_participant(csv_table_get(t, i, field)))
+			return true;
+	return false;
+}
+
+static void drop_if_translated(const struct csv_table *t, const char *field)
+{
+	if (moodle_translated_field(csv_table_get(t, t->header_row, field)))
+		json_object_del(t->header, field);
+}
+
+/* Some headings have a known meaning only in Moodle's worksheet. */
+static void settle_worksheet_columns(const struct csv_table *t)
+{
+	static const char *const fields[] = { "status", "due", "cutoff" };
+	if (has_participants(t, "id")) { /* in German */
+		json_object_set(t->header, "identifier", json_get(t->header, "id"));
+		json_object_del(t->header, "id");
+	}
+	if (!json_get(t->header, "cutoff")) /* then a heading such as "Date limite" could mean either */
+		drop_if_translated(t, "due");
+	if (has_participants(t, "identifier")) {
+		if (!json_get(t->header, "name") && !json_get(t->header, "last")) /* in Italian */
+			json_object_set(t->header, "name", json_get(t->header, "first"));
+		return;
+	}
+	drop_if_translated(t, "group");
+	for (size_t i = 0; i < ARRAY_LEN(fields); i++)
+		json_object_del(t->header, fields[i]);
 }
 
 /* Removes the thousands separators of "20,250,001". Dots or spaces may be part of a student number. */
@@ -138,7 +145,6 @@ static const char *meaning_of(const char *identifier)
 
 static int interpret(json_t *person, const json_t *header, struct err *e)
 {
-	static const char participant[] = "Participant ";
 	if (restore_number(person, "identifier", false, e) != 0)
 		return -1;
 	const char *identifier = person_get(person, "identifier"), *meaning = meaning_of(identifier);
@@ -147,8 +153,8 @@ static int interpret(json_t *person, const json_t *header, struct err *e)
 	const char *id = canvas ? "canvas_id" : "number";
 	if (!json_get(person, id))
 		person_set(person, id, person_get(person, "id"));
-	if (strncasecmp(identifier, participant, sizeof participant - 1) == 0)
-		person_set(person, "moodle_id", identifier + sizeof participant - 1);
+	if (moodle_participant(identifier))
+		person_set(person, "moodle_id", moodle_participant(identifier));
 	else if (!json_get(person, meaning))
 		person_set(person, meaning, identifier);
 	if (!json_get(person, "name") && json_get(person, "last"))
@@ -168,18 +174,18 @@ static bool is_new(json_t *seen, const json_t *person)
 }
 
 /* Skips rows without an ID, such as "Points Possible", and repeated rows. */
-static int read_people(const struct table *t, json_t *people, struct err *e)
+static int read_people(const struct csv_table *t, json_t *people, struct err *e)
 {
 	json_t *seen = json_object();
 	int rc = 0;
 	for (size_t i = t->header_row + 1; i < json_array_size(t->rows) && rc == 0; i++) {
-		json_t *row = json_array_get(t->rows, i), *person = json_object(), *column;
+		json_t *person = json_object(), *column;
 		const char *field;
 		json_object_foreach(t->header, field, column)
-			person_set(person, field, cell(row, (size_t)json_integer_value(column)));
-		bool summary = word_in(cell(row, 0), "total totals sum average mean");
-		bool decoration = json_array_size(row) == 1 && !name_hash(cell(row, 0)); /* a rule or a code fence */
-		if (has_id(person) && !summary && !decoration && !json_equal(row, json_array_get(t->rows, t->header_row))) {
+			if (!word_in(csv_table_get(t, i, field), "#N/A #REF! #VALUE! #NAME?"))
+				person_set(person, field, csv_table_get(t, i, field));
+		bool summary = word_in(csv_cell(json_array_get(t->rows, i), 0), "total totals sum average mean");
+		if (has_id(person) && !summary && csv_table_is_data(t, i)) {
 			if (interpret(person, t->header, e) != 0)
 				rc = err_wrap(e, "row %zu", i + 1);
 			else if (is_new(seen, person))
@@ -191,28 +197,28 @@ static int read_people(const struct table *t, json_t *people, struct err *e)
 	return rc == 0 && !json_array_size(people) ? err_set(e, "there are no students below the header row") : rc;
 }
 
-static int parse(struct buf *text, json_t *people, struct err *e)
+static int parse(struct buf *text, const char *path, json_t *people, json_t *warnings, struct err *e)
 {
-	encoding_to_utf8(text);
-	if (strlen(buf_cstr(text)) != text->n)
-		return err_set(e, "this is not a text file; save it as CSV");
-	if (!text->n)
-		return err_set(e, "the file is empty");
-	err_set(e, "cannot find a header row with an ID column (ID, SIS Login ID, Identifier, ID number, Email address, SID "
-		"or github_username). Export the file with English headings");
-	struct table t = find_table(buf_cstr(text), e);
-	int rc = has_id(t.header) ? read_people(&t, people, e) : -1;
-	json_decref(t.rows);
-	json_decref(t.header);
+	struct csv_table t;
+	if (csv_table_find(text, read_header, "cannot find a header row with an ID column (ID, SIS Login ID, Identifier, "
+	    "ID number, Email address, SID or username). Export the file with English headings", &t, e) != 0)
+		return -1;
+	settle_worksheet_columns(&t);
+	int rc = read_people(&t, people, e);
+	if (rc == 0) {
+		moodle_worksheet_interpret(people, path, warnings);
+		csv_table_warn_unused(&t, path, warnings);
+	}
+	csv_table_done(&t);
 	return rc;
 }
 
-json_t *roster_read(const char *path, struct err *e)
+json_t *roster_read(const char *path, json_t *warnings, struct err *e)
 {
 	struct buf text = BUF_EMPTY;
 	json_t *people = json_array();
 	int rc = file_read(path, ROSTER_BYTES, &text, e);
-	if (rc == 0 && parse(&text, people, e) != 0)
+	if (rc == 0 && parse(&text, path, people, warnings, e) != 0)
 		rc = err_wrap(e, "%s", path);
 	buf_done(&text);
 	if (rc == 0)

@@ -1,21 +1,29 @@
-/* timestamp.h - reads submission times as learning platforms and instructors write them:
+/* timestamp.h - reads submission times as learning platforms, spreadsheets and instructors write them:
  *
  *     2027-01-30T04:59:12.365935Z               ISO 8601, with Z, an offset or no zone; seconds are optional
  *     2027-01-29 23:59:12 -0500                 Gradescope's tables and metadata
- *     Friday, 29 January 2027, 11:59 PM         Moodle in English, also with the month first or a 24-hour clock
+ *     Friday, 29 January 2027, 11:59 PM         Moodle, in the languages of moodle_worksheet.h
+ *     1/29/2027 23:59, 29.01.2027 23:59         spreadsheets
  *
- * Forms such as 1/2/2027 are refused, because their meaning depends on the country. */
+ * 1/2/2027 depends on the country, so it is read only if other dates of its file show which number is the day. */
 #ifndef DLAB_TIMESTAMP_H
 #define DLAB_TIMESTAMP_H
 
-#include "base.h"
+#include "json.h"
 
 struct timestamp {
 	int64_t seconds; /* since 1970, in UTC; without a zone, as if the clock had shown UTC */
 	bool has_zone;
 };
 
-/* False unless all of the text is a valid time. Fractions of a second are dropped. */
+enum { MONTH_FIRST = 1, DAY_FIRST = 2 };
+
+/* False unless all of the text is a valid and unambiguous time. Fractions of a second are dropped. */
 bool timestamp_parse(const char *text, struct timestamp *);
+/* The order that a date such as 1/29/2027 proves, or 0. */
+unsigned timestamp_order(const char *text);
+/* The time in ISO 8601, as an owned string. `orders` combines timestamp_order of all times in the file.
+ * NULL and an error that quotes the text and names the cause. */
+json_t *timestamp_to_iso(const char *text, unsigned orders, struct err *);
 
 #endif

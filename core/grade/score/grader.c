@@ -174,7 +174,8 @@ static int record_outcome(const struct lab_job *job, struct outcome *o, bool rea
 int grade_submission(const struct grading *g, struct gradebook *book, const struct submission *s, struct err *e)
 {
 	char *log = xasprintf("%s/desk/%s.log", g->folder, s->who), *report = xasprintf("%s/desk/%s.json", g->folder, s->who);
-	struct lab_job job = { .grading = g, .book = book, .who = s->who, .log = log, .report = report };
+	struct lab_job job = { .grading = g, .book = book, .who = s->who, .log = log, .report = report,
+		.started_ns = clock_ns() };
 	size_t n = 0;
 	while (g->labs[n])
 		n++;

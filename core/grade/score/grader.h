@@ -28,6 +28,7 @@ struct grading {
 	uint64_t seed;                  /* from which the tests' seeds are drawn; secret until the grades are known */
 	int64_t seeds;                  /* of each test */
 	json_t *storms;                 /* owned; storm_count.h */
+	int64_t storm_time_s;           /* storm_count.h; 0: no limit */
 	const json_t *rubric;           /* borrowed; NULL: points as the labs have them */
 	enum grade_box box;
 	const char *image;              /* for BOX_DOCKER; NULL: dlab's own, a Debian with Python */

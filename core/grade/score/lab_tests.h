@@ -12,6 +12,7 @@ struct lab_job {
 	const char *who;
 	const char *log, *report; /* paths of scratch files */
 	const struct lab *lab;
+	int64_t started_ns; /* when the grading of the submission began */
 };
 
 /* Records the tests that have no result yet. -1 and an error if the submission cannot be graded here. */

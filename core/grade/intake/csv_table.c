@@ -1,0 +1,108 @@
+#include "csv_table.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#include "csv.h"
+#include "encoding.h"
+#include "file_list.h"
+#include "identity.h"
+#include "person_name.h"
+
+enum { HEADER_ROWS = 30 };
+
+int csv_table_find(struct buf *text, json_t *(*read_header)(const json_t *row), const char *no_header,
+	struct csv_table *best, struct err *e)
+{
+	*best = (struct csv_table){ 0 };
+	encoding_to_utf8(text);
+	if (strlen(buf_cstr(text)) != text->n)
+		return err_set(e, "this is not a text file; save it as CSV");
+	err_set(e, "%s", text->n ? no_header : "the file is empty");
+	for (const char *separator = ",;\t|"; *separator; separator++) {
+		json_t *rows = csv_parse(buf_cstr(text), *separator, e);
+		for (size_t i = 0; i < json_array_size(rows) && i < HEADER_ROWS; i++) {
+			json_t *header = read_header(json_array_get(rows, i));
+			if (json_object_size(header) > json_object_size(best->header)) {
+				csv_table_done(best);
+				*best = (struct csv_table){ json_incref(rows), json_incref(header), i };
+			}
+			json_decref(header);
+		}
+		json_decref(rows);
+	}
+	return best->header ? 0 : -1;
+}
+
+void csv_table_done(struct csv_table *t)
+{
+	json_decref(t->rows);
+	json_decref(t->header);
+}
+
+/* A leading apostrophe marks a cell as text. */
+const char *csv_cell(const json_t *row, size_t column)
+{
+	const char *text = json_string_value(json_array_get(row, column));
+	text = !text ? "" : text + (*text == '\'');
+	return word_in(text, "- n/a") ? "" : text;
+}
+
+struct csv_heading csv_heading(const json_t *row, size_t column)
+{
+	struct csv_heading heading = { "" };
+	size_t n = 0;
+	for (const char *c = csv_cell(row, column); *c && n + 1 < sizeof heading.s; c++)
+		if (isalnum((unsigned char)*c))
+			heading.s[n++] = *c;
+	return heading;
+}
+
+const char *csv_table_get(const struct csv_table *t, size_t row, const char *field)
+{
+	return csv_cell(json_array_get(t->rows, row), (size_t)json_get_int(t->header, field, -1));
+}
+
+bool csv_table_is_data(const struct csv_table *t, size_t index)
+{
+	const json_t *row = json_array_get(t->rows, index);
+	bool has_words = false;
+	for (size_t i = 0; i < json_array_size(row) && !has_words; i++)
+		has_words = name_hash(csv_cell(row, i)) != 0;
+	return has_words && !json_equal(row, json_array_get(t->rows, t->header_row));
+}
+
+/* For each of the first `n` columns, whether it has values but no field; owned. */
+static bool *find_unused(const struct csv_table *t, size_t n)
+{
+	bool *unused = xcalloc(n + 1, sizeof *unused);
+	for (size_t i = t->header_row + 1; i < json_array_size(t->rows); i++) {
+		const json_t *row = csv_table_is_data(t, i) ? json_array_get(t->rows, i) : NULL;
+		for (size_t k = 0; k < json_array_size(row); k++)
+			unused[k] |= *csv_cell(row, k) != '\0';
+	}
+	for (void *i = json_object_iter(t->header); i; i = json_object_iter_next(t->header, i))
+		unused[json_integer_value(json_object_iter_value(i))] = false;
+	return unused;
+}
+
+void csv_table_warn_unused(const struct csv_table *t, const char *path, json_t *warnings)
+{
+	size_t width = 0, count = 0;
+	for (size_t i = 0; i < json_array_size(t->rows); i++)
+		if (json_array_size(json_array_get(t->rows, i)) > width)
+			width = json_array_size(json_array_get(t->rows, i));
+	bool *unused = find_unused(t, width);
+	struct buf names = BUF_EMPTY;
+	for (size_t i = 0; i < width; i++) {
+		const char *heading = csv_cell(json_array_get(t->rows, t->header_row), i);
+		if (unused[i] && *heading)
+			buf_printf(&names, "%s\"%s\"", count++ ? ", " : "", heading);
+		else if (unused[i])
+			buf_printf(&names, "%s%zu (no heading)", count++ ? ", " : "", i + 1);
+	}
+	if (count)
+		warning_add(warnings, "%s: ignored the column%s %s", path, count == 1 ? "" : "s", buf_cstr(&names));
+	buf_done(&names);
+	free(unused);
+}

@@ -1,0 +1,34 @@
+/* csv_table.h - finds the table in a CSV file as spreadsheets save it: in any encoding of encoding.h, with any common
+ * separator, and possibly below a title. */
+#ifndef DLAB_CSV_TABLE_H
+#define DLAB_CSV_TABLE_H
+
+#include "json.h"
+
+struct csv_table {
+	json_t *rows;   /* owned; csv.h */
+	json_t *header; /* owned; maps each recognized field to its column number */
+	size_t header_row;
+};
+
+/* A heading reduced to its ASCII letters and digits. */
+struct csv_heading {
+	char s[64];
+};
+
+/* The header is the row, under any separator, in which `read_header` recognizes the most fields. Converts the text to
+ * UTF-8 in place. If there is no such row and no other cause, fails with the error `no_header`. */
+int csv_table_find(struct buf *text, json_t *(*read_header)(const json_t *row), const char *no_header,
+	struct csv_table *, struct err *);
+void csv_table_done(struct csv_table *);
+/* "" if the row has no such cell, or if it holds only a dash or n/a. */
+const char *csv_cell(const json_t *row, size_t column);
+struct csv_heading csv_heading(const json_t *row, size_t column);
+/* Like csv_cell, by a field of the header. */
+const char *csv_table_get(const struct csv_table *, size_t row, const char *field);
+/* False for an empty row, a rule, or a repetition of the header. */
+bool csv_table_is_data(const struct csv_table *, size_t row);
+/* Adds one warning that names the columns which have values but no field. `warnings` is an array of strings. */
+void csv_table_warn_unused(const struct csv_table *, const char *path, json_t *warnings);
+
+#endif

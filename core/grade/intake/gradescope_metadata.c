@@ -1,0 +1,143 @@
+#include "gradescope_metadata.h"
+
+#include <dlfcn.h>
+#include <yaml.h>
+
+#include "encoding.h"
+#include "files.h"
+#include "identity.h"
+#include "platform.h"
+
+enum { METADATA_BYTES = 1 << 30 }; /* it has the autograder's output for every attempt */
+
+#define YAML_FUNCTIONS(X) \
+	X(yaml_parser_initialize) X(yaml_parser_set_input_string) X(yaml_parser_load) X(yaml_parser_delete) \
+	X(yaml_document_get_root_node) X(yaml_document_get_node) X(yaml_document_delete)
+
+struct reader {
+#define X(name) __typeof__(&(name)) name; /* NOLINT(bugprone-macro-parentheses): the name of a member */
+	YAML_FUNCTIONS(X)
+#undef X
+	yaml_document_t document;
+};
+
+static bool load_function(void *library, const char *name, void *function)
+{
+	void *found = dlsym(library, name);
+	memcpy(function, (const void *)&found, sizeof found);
+	return found;
+}
+
+static int load_library(struct reader *r, struct err *e)
+{
+	void *library = dlopen("libyaml-0.so.2", RTLD_NOW);
+	bool complete = library;
+#define X(name) complete = complete && load_function(library, #name, (void *)&r->name);
+	YAML_FUNCTIONS(X)
+#undef X
+	return complete ? 0 : err_set(e, "reading it needs libyaml; install it with `apt-get install libyaml-0-2`");
+}
+
+static const yaml_node_t *node_at(struct reader *r, int index)
+{
+	return r->yaml_document_get_node(&r->document, index);
+}
+
+/* "" for null, and for anything but a scalar. */
+static const char *text_of(const yaml_node_t *node)
+{
+	if (!node || node->type != YAML_SCALAR_NODE)
+		return "";
+	const char *text = (const char *)node->data.scalar.value;
+	return node->data.scalar.style == YAML_PLAIN_SCALAR_STYLE && word_in(text, "~ null") ? "" : text;
+}
+
+/* Ruby writes a key that is a symbol with a leading colon. */
+static const yaml_node_t *member(struct reader *r, const yaml_node_t *mapping, const char *key)
+{
+	if (!mapping || mapping->type != YAML_MAPPING_NODE)
+		return NULL;
+	for (const yaml_node_pair_t *p = mapping->data.mapping.pairs.start; p < mapping->data.mapping.pairs.top; p++) {
+		const char *name = text_of(node_at(r, p->key));
+		if (strcmp(name + (*name == ':'), key) == 0)
+			return node_at(r, p->value);
+	}
+	return NULL;
+}
+
+/* Ruby writes a string of unknown encoding in Base64, which is of no use as a name. */
+static void set_field(json_t *object, const char *field, const yaml_node_t *node)
+{
+	if (node && !strstr((const char *)node->tag, "binary"))
+		person_set(object, field, text_of(node));
+}
+
+static json_t *read_people(struct reader *r, const yaml_node_t *list)
+{
+	static const char *const keys[][2] = { { "name", "name" }, { "sid", "number" }, { "email", "email" } };
+	json_t *people = json_array();
+	for (const yaml_node_item_t *i = list->data.sequence.items.start; i < list->data.sequence.items.top; i++) {
+		json_t *person = json_object();
+		for (size_t k = 0; k < ARRAY_LEN(keys); k++)
+			set_field(person, keys[k][1], member(r, node_at(r, *i), keys[k][0]));
+		json_array_append_new(people, person);
+	}
+	return people;
+}
+
+static int read_submissions(struct reader *r, json_t *all, struct err *e)
+{
+	const yaml_node_t *root = r->yaml_document_get_root_node(&r->document);
+	if (!root || root->type != YAML_MAPPING_NODE)
+		return err_set(e, "it lists no submissions; export them again");
+	for (const yaml_node_pair_t *p = root->data.mapping.pairs.start; p < root->data.mapping.pairs.top; p++) {
+		const yaml_node_t *key = node_at(r, p->key), *entry = node_at(r, p->value);
+		const yaml_node_t *submitters = member(r, entry, "submitters");
+		if (!submitters || submitters->type != YAML_SEQUENCE_NODE)
+			return err_set(e, "line %zu: \"%s\" has no list of submitters", key->start_mark.line + 1, text_of(key));
+		if (json_get(all, text_of(key)))
+			return err_set(e, "line %zu: \"%s\" is listed twice", key->start_mark.line + 1, text_of(key));
+		json_t *submission = json_pack("{s:o}", "people", read_people(r, submitters));
+		set_field(submission, "submitted", member(r, entry, "created_at"));
+		json_object_set_new(all, text_of(key), submission);
+	}
+	return 0;
+}
+
+static int parse(struct buf *text, json_t *all, struct err *e)
+{
+	struct reader r = { 0 };
+	yaml_parser_t parser;
+	int rc;
+	if (load_library(&r, e) != 0)
+		return -1;
+	if (!r.yaml_parser_initialize(&parser))
+		return err_set(e, "out of memory");
+	encoding_to_utf8(text);
+	r.yaml_parser_set_input_string(&parser, (const unsigned char *)buf_cstr(text), text->n);
+	if (r.yaml_parser_load(&parser, &r.document)) {
+		rc = read_submissions(&r, all, e);
+		r.yaml_document_delete(&r.document);
+	} else if (parser.error == YAML_READER_ERROR) {
+		rc = err_set(e, "byte %zu is not valid YAML: %s", parser.problem_offset + 1, parser.problem);
+	} else {
+		rc = err_set(e, "line %zu is not valid YAML: %s", parser.problem_mark.line + 1,
+			parser.problem ? parser.problem : "out of memory");
+	}
+	r.yaml_parser_delete(&parser);
+	return rc;
+}
+
+json_t *gradescope_metadata_read(const char *path, struct err *e)
+{
+	struct buf text = BUF_EMPTY;
+	json_t *all = json_object();
+	int rc = file_read(path, METADATA_BYTES, &text, e);
+	if (rc == 0 && parse(&text, all, e) != 0)
+		rc = err_wrap(e, GRADESCOPE_METADATA);
+	buf_done(&text);
+	if (rc == 0)
+		return all;
+	json_decref(all);
+	return NULL;
+}

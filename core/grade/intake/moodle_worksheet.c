@@ -1,0 +1,150 @@
+#include "moodle_worksheet.h"
+
+#include <strings.h>
+
+#include "identity.h"
+#include "person_name.h"
+#include "timestamp.h"
+
+enum { TRANSLATIONS_MAX = 6 };
+
+/* The headings of Moodle's language packs de, fr, es, it, pt and nl, where they differ from English. */
+static const struct { const char *field, *headings[TRANSLATIONS_MAX]; } translations[] = {
+	{ "identifier", { "Identifiant", "Identificador", "Identificativo", "Identificatie" } },
+	{ "name", { "Vollständiger Name", "Nom complet", "Nombre completo", "Nome completo", "Volledige naam" } },
+	{ "first", { "Vorname", "Prénom", "Nombre", "Nome", "Voornaam" } },
+	{ "last", { "Nachname", "Nom de famille", "Apellido(s)", "Cognome", "Apelido", "Achternaam" } },
+	{ "email", { "E-Mail-Adresse", "Adresse de courriel", "Dirección de correo", "Indirizzo email", "E-mailadres" } },
+	{ "number", { "ID-Nummer", "Numéro d'identification", "Número de ID", "Codice identificativo",
+		"Número de identificação (ID)", "Nummer (ID)" } },
+	{ "login", { "Anmeldename", "Nom d'utilisateur", "Nombre de usuario", "Nome de utilizador", "Gebruikersnaam" } },
+	{ "status", { "Statut", "Estado", "Stato" } },
+	{ "group", { "Gruppe", "Groupe", "Grupo", "Gruppo", "Groep" } },
+	{ "due", { "Fälligkeitsdatum", "Date limite", "Fecha de entrega", "Termine consegne",
+		"Data limite para submeter trabalhos", "Uiterste inleverdatum" } },
+	{ "cutoff", { "Letzte Abgabemöglichkeit", "Date butoir", "Fecha límite", "Data limite", "Data de fecho",
+		"Afsluitdatum" } },
+	{ "maximum", { "Bestwertung", "Note maximale", "Calificación máxima", "Valutazione massima", "Nota máxima",
+		"Maximaal cijfer" } },
+	{ "submitted", { "Zuletzt geändert (Abgabe)", "Dernière modification (travail remis)",
+		"Última modificación (entrega)", "Ultima modifica (consegna)", "Última atualização (submissão)",
+		"Laatst gewijzigd (inzending)" } },
+	{ "modified", { "Zuletzt geändert (Bewertung)", "Dernière modification (note)",
+		"Última modificación (calificación)", "Ultima modifica (valutazione)", "Última atualização (avaliação)",
+		"Laatst gewijzigd (beoordeling)" } },
+};
+static const char *const participants[] = { "Participante", "Participant", "Teilnehmer/in", "Partecipante",
+	"Deelnemer", NULL };
+static const char *const drafts[] = { "Draft", "Entwurf", "Brouillon", "Borrador", "Bozza", "Trabalho em curso",
+	"Concept", NULL };
+static const struct { const char *field, *description; } times[] = {
+	{ "submitted", "time of submission" }, { "due", "due date" }, { "cutoff", "cut-off date" },
+	{ "extension", "extension" },
+};
+
+const char *moodle_translated_field(const char *heading)
+{
+	uint64_t hash = name_hash(heading);
+	for (size_t i = 0; hash && i < ARRAY_LEN(translations); i++)
+		for (size_t k = 0; k < TRANSLATIONS_MAX && translations[i].headings[k]; k++)
+			if (hash == name_hash(translations[i].headings[k]))
+				return translations[i].field;
+	return NULL;
+}
+
+static const char *after_prefix(const char *text, const char *const *prefixes)
+{
+	for (; *prefixes; prefixes++)
+		if (strncasecmp(text, *prefixes, strlen(*prefixes)) == 0)
+			return text + strlen(*prefixes);
+	return NULL;
+}
+
+const char *moodle_participant(const char *identifier)
+{
+	const char *number = after_prefix(identifier, participants);
+	if (!number)
+		return NULL;
+	number += *number == ' ';
+	return *number && !number[strspn(number, "0123456789")] ? number : NULL;
+}
+
+/* A status is a list such as "Submitted for grading - 2 days late - Extension granted until: DATE". Sites can reword
+ * it, but the extension is always last, and no other item has a colon. Returns its time, or else the whole item. */
+static const char *find_extension(const char *status)
+{
+	struct timestamp t;
+	for (const char *next; (next = strstr(status, " - ")) && strchr(next, ':');)
+		status = next + strlen(" - ");
+	for (const char *at = status; (at = strchr(at, ' ')); at++)
+		if (timestamp_parse(at + 1, &t))
+			return at + 1;
+	return strchr(status, ':') ? status : "";
+}
+
+static void read_status(json_t *person)
+{
+	const char *status = person_get(person, "status");
+	person_set(person, "draft", after_prefix(status, drafts) ? "yes" : "");
+	person_set(person, "extension", find_extension(status));
+	json_object_del(person, "status");
+}
+
+static void read_times(json_t *person, unsigned orders, const char *path, json_t *warnings)
+{
+	struct err e = { "" };
+	struct timestamp t;
+	for (size_t i = 0; i < ARRAY_LEN(times); i++) {
+		const char *text = person_get(person, times[i].field);
+		if (!*text || timestamp_parse(text, &t) ||
+		    json_object_set_new(person, times[i].field, timestamp_to_iso(text, orders, &e)) == 0)
+			continue;
+		warning_add(warnings, "%s: ignored the %s of \"%s\": %s", path, times[i].description,
+			person_display_name(person), e.text);
+		json_object_del(person, times[i].field);
+	}
+	/* This time goes back to Moodle, whose upload understands only English and ISO 8601. */
+	const char *modified = person_get(person, "modified");
+	if (!strstr(modified, "day, "))
+		json_object_set_new(person, "modified", timestamp_to_iso(modified, orders, &e));
+}
+
+/* A row without a cut-off date has none, or an override that leaves it unchanged. */
+static int64_t cutoff_of(const json_t *person)
+{
+	struct timestamp t;
+	return timestamp_parse(person_get(person, "cutoff"), &t) ? t.seconds : INT64_MAX;
+}
+
+/* The class's cutoff is the course's to set, so only exceptions to the most common one are kept. */
+static void keep_later_cutoffs(json_t *people)
+{
+	json_t *counts = json_object(), *person;
+	int64_t common = INT64_MAX, most = 0;
+	for (size_t i = 0; (person = json_array_get(people, i)); i++) {
+		int64_t count = json_get_int(counts, person_get(person, "cutoff"), 0) + 1;
+		json_object_set_new(counts, person_get(person, "cutoff"), json_integer(count));
+		if (count > most || (count == most && cutoff_of(person) < common)) {
+			most = count;
+			common = cutoff_of(person);
+		}
+	}
+	for (size_t i = 0; (person = json_array_get(people, i)); i++)
+		if (cutoff_of(person) <= common)
+			json_object_del(person, "cutoff");
+	json_decref(counts);
+}
+
+void moodle_worksheet_interpret(json_t *people, const char *path, json_t *warnings)
+{
+	json_t *person;
+	unsigned orders = 0;
+	for (size_t i = 0; (person = json_array_get(people, i)); i++) {
+		read_status(person);
+		for (size_t k = 0; k < ARRAY_LEN(times); k++)
+			orders |= timestamp_order(person_get(person, times[k].field));
+	}
+	for (size_t i = 0; (person = json_array_get(people, i)); i++)
+		read_times(person, orders, path, warnings);
+	keep_later_cutoffs(people);
+}

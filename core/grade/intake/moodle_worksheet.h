@@ -1,0 +1,24 @@
+/* moodle_worksheet.h - what Moodle's grading worksheet (mod/assign/gradingtable.php) has beyond a roster.
+ *
+ * It is read in English, Dutch, French, German, Italian, Portuguese and Spanish. A person (identity.h) gets:
+ *
+ *     submitted    the last change to the submission
+ *     extension    from the status
+ *     due          every row has it once the assignment has an override for anyone
+ *     cutoff       only if it is later than that of most students
+ *     draft        "yes" if the work was uploaded, but not submitted for grading
+ *
+ * Times are valid (timestamp.h). */
+#ifndef DLAB_MOODLE_WORKSHEET_H
+#define DLAB_MOODLE_WORKSHEET_H
+
+#include "json.h"
+
+/* The field of a person that a heading in one of the other languages stands for, or NULL. */
+const char *moodle_translated_field(const char *heading);
+/* The number in "Participant 12" or "Teilnehmer/in12", or NULL. */
+const char *moodle_participant(const char *identifier);
+/* Turns the cells that `people` have into the fields above. An unreadable time is dropped, with a warning. */
+void moodle_worksheet_interpret(json_t *people, const char *path, json_t *warnings);
+
+#endif

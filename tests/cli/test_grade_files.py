@@ -1,0 +1,118 @@
+#!/usr/bin/env python3
+"""`dlab grade` reads worksheets, times and metadata as platforms and spreadsheets save them."""
+import csv
+import io
+
+from class_fixtures import below, main, zipped
+from course_fixtures import ONE_TEST, CourseGradingTest, course, work
+
+# The headings, the word before a participant's number, and the form of a time in March 2027.
+LANGUAGES = {
+    "de": ("ID|Vollständiger Name|E-Mail-Adresse|Status|Zuletzt geändert (Abgabe)|Zuletzt geändert (Bewertung)",
+           "Teilnehmer/in", "Montag, {}. März 2027, 13:05"),
+    "fr": ("Identifiant|Nom complet|Adresse de courriel|Statut|Dernière modification (travail remis)|"
+           "Dernière modification (note)", "Participant", "lundi {} mars 2027, 13:05"),
+    "es": ("Identificador|Nombre completo|Dirección de correo|Estado|Última modificación (entrega)|"
+           "Última modificación (calificación)", "Participante ", "lunes, {} de marzo de 2027, 13:05"),
+    "it": ("Identificativo|Nome|Indirizzo email|Stato|Ultima modifica (consegna)|Ultima modifica (valutazione)",
+           "Partecipante", "lunedì, {} marzo 2027, 13:05"),
+    "pt": ("Identificador|Nome completo|E-mail|Estado|Última atualização (submissão)|Última atualização (avaliação)",
+           "Participante", "segunda-feira, {} de março de 2027 às 13:05"),
+    "nl": ("Identificatie|Volledige naam|E-mailadres|Status|Laatst gewijzigd (inzending)|"
+           "Laatst gewijzigd (beoordeling)", "Deelnemer", "maandag, {} maart 2027, 13:05"),
+}
+
+
+def sheet(headings, *rows):
+    text = io.StringIO()
+    csv.writer(text).writerows([headings.split("|"), *rows])
+    return text.getvalue()
+
+
+class FileTest(CourseGradingTest):
+    def setUp(self):
+        super().setUp()
+        self.put({"course": course(ONE_TEST)})
+
+
+class Moodle(FileTest):
+    def with_sheet(self, headings, *rows):
+        self.put({"class": {f"Student {n}_{n}_assignsubmission_file": work() for n in range(1, len(rows) + 1)},
+                  "sheet.csv": sheet(headings, *rows)})
+        return self.by_course("class", "--roster", "sheet.csv")
+
+    def uploaded(self):
+        return [row[-1] for row in self.table("moodle-worksheet.csv")[1:]]
+
+    def test_other_languages(self):
+        for language, (headings, participant, time) in LANGUAGES.items():
+            with self.subTest(language):
+                email = "a@example.org"
+                said = self.with_sheet(headings, [participant + "1", "Student 1", email, "OK", time.format(15),
+                                                  time.format(22)])
+                self.assertNotIn("ignored", said)
+                self.assertEqual(self.table("moodle-worksheet.csv")[1],
+                                 ["Participant 1", "Student 1", "2027-03-22 13:05", "64"])
+                self.assertEqual(self.table("moodle.csv")[1][1], email)
+
+    def test_nothing_is_ignored_silently(self):
+        said = self.with_sheet("Identifier|Full name|Status|Grade|Deadline",
+                               ["Participant 1", "Student 1", "Submitted - Extension granted until: soon", "", "x", "y"])
+        self.assertIn('sheet.csv: ignored the columns "Deadline", 6 (no heading)', said)
+        self.assertIn('ignored the extension of "Student 1"', said)
+
+
+class Spreadsheets(FileTest):
+    def with_times(self, text, **options):
+        self.put({"class": {"a": work(), "b": work()}, "times.csv": text})
+        return self.by_course("class", "--times", "times.csv", **options)
+
+    def test_one_date_settles_the_order_of_the_others(self):
+        for late, score in ("3/15/2027 08:15", 80), ("15/3/2027 08:15", 0):
+            self.with_times(f"student,submitted\na,3/4/2027 10:00\nb,{late}\n")
+            self.assertEqual(self.scores(), {"a": score, "b": 64})
+
+    def test_an_ambiguous_date_is_refused(self):
+        self.assertRegex(self.with_times("student,submitted\na,3/4/2027 10:00\n", status=2),
+                         "row 2: .*the day could be 3 or 4")
+
+    def test_a_title_decimals_and_a_misspelled_column(self):
+        said = self.with_times("Late work\r\rStudent;Days;Assigment\ra;2.0;raft\rb;3,00;\r;;\r")
+        self.assertEqual(self.scores(), {"a": 72, "b": 64})
+        self.assertIn('times.csv: ignored the column "Assigment"', said)
+
+
+class Downloads(FileTest):
+    def test_any_yaml(self):
+        metadata = """# A comment
+submission_1:
+  :history:
+  - :created_at: &1 2027-03-15 12:00:00.000000000 Z
+    :submitters: &2
+    - :name: Student
+        A
+      :sid: ~
+      :email: "a\\x40example.org" # escaped
+  :submitters: *2
+  :created_at: *1
+"submission_2": {"submitters": [{"name": "B", "email": "b@example.org"}], "created_at": "2027-03-14T12:00:00Z"}
+"""
+        self.put({"export": {"submission_1": work(), "submission_2": work(),
+                             "submission_metadata.yml": metadata.replace("\n", "\r\n").encode("utf-16")}})
+        self.by_course("export")
+        self.assertEqual(self.scores(), {"Student A": 64, "B": 72})
+        self.assertIn("a@example.org", self.output("moodle.csv"))
+        for text, error in ((metadata.replace("*1", "*9"), "line 11 is not valid YAML"), ("", "lists no submissions"),
+                            ("submission_1:\n", "has no list of submitters")):
+            self.put({"export/submission_metadata.yml": text})
+            self.assertIn(error, self.by_course("export", status=2))
+
+    def test_classroom_50(self):
+        self.put({"class.zip": zipped(below("ds-warm-up_submissions_2027_03_13_T_09_00_00/ds-warm-up-s-a", work())),
+                  "roster.csv": "username,first_name,last_name,email,section,github_id\ns-a,Student,A,a@example.org,,1\n"})
+        self.assertIn("1 submission from Classroom 50", self.by_course("class.zip", "--roster", "roster.csv"))
+        self.assertEqual(self.table("moodle.csv")[1][1:], ["a@example.org", "80"])
+
+
+if __name__ == "__main__":
+    main()
