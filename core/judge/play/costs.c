@@ -14,6 +14,7 @@ enum {
 };
 
 struct costs {
+	uint64_t excused; /* beyond STORM, for the load that the test caused */
 	uint64_t messages;
 	uint64_t most;  /* the test ends with the next one */
 	int64_t from_ns, to_ns;
@@ -117,14 +118,20 @@ static _Noreturn void fail_most(struct play *p)
 	const char *seen = play_text(p, "%llu messages after %zu requests, %.1f s after the first",
 		(unsigned long long)c->messages, requests_of(p), (double)(play_now(p) - c->from_ns) / (double)NS_PER_S);
 	if (c->most == STORM)
-		fail_costs(p, "message traffic is bounded", play_text(p, "far fewer than %d messages between nodes", STORM), seen);
+		fail_costs(p, "message traffic is bounded",
+			play_text(p, "far fewer than %llu messages between nodes", (unsigned long long)(STORM + c->excused)), seen);
 	fail_costs(p, rule, play_text(p, "at most %.4g: %llu for all %lld requests", bound, (unsigned long long)c->most,
 		(long long)p->test->day.count), seen);
 }
 
 void costs_watch(struct play *p, const struct event *e)
 {
-	if (is_between_nodes(p, e) && ++p->costs->messages > p->costs->most && p->phase == PLAY_PLAYING)
+	struct costs *c = p->costs;
+	if (!is_between_nodes(p, e) || ++c->messages <= c->most + c->excused || p->phase != PLAY_PLAYING)
+		return;
+	if (c->most == STORM)
+		c->excused = send_limit_excused(p);
+	if (c->messages > c->most + c->excused)
 		fail_most(p);
 }
 
