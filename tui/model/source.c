@@ -4,7 +4,7 @@
 
 #include "owner.h"
 
-enum { METAS_MAX = 24, IDLE_LOOK = 8, SELECT_SPAN = 1024, HINTS = 4 * SOURCE_PAGES };
+enum { METAS_MAX = 32, IDLE_LOOK = 8, SELECT_SPAN = 1024, HINTS = 4 * SOURCE_PAGES };
 
 struct page {
 	uint64_t first;      /* seq of its first event; 0: free */

@@ -8,6 +8,7 @@
 #include "action.h"
 #include "dash.h"
 #include "overflow.h"
+#include "phase_log.h"
 #include "view_wide.h"
 
 enum { BOX_H = 6, BOX_MOST = 8, TESTS_W = 30 };
@@ -30,23 +31,35 @@ static void print_status(struct buf *b, struct dash *d)
 		buf_str(b, "still running");
 }
 
+/* "TEST/PHASE", with the phase or else the variant at the time that is shown. */
+static void print_test(struct buf *b, struct dash *d)
+{
+	json_t *log = json_loads(source_meta(d->source, STORE_PHASES), 0, NULL);
+	const json_t *phase = phase_log_at_time(log, d->t_ns);
+	const char *id = json_get_string(phase ? phase : json_get(log, "variant"), "id", "");
+	buf_printf(b, "%s%s%s", source_meta(d->source, STORE_TEST), *id ? "/" : "", id);
+	json_decref(log);
+}
+
 /* The run's name gives way to the time and the verdict. */
 static void title_of_run(struct dash *d, struct grid *g)
 {
 	struct source *s = d->source;
-	struct buf time = BUF_EMPTY, speed = BUF_EMPTY, status = BUF_EMPTY;
+	struct buf time = BUF_EMPTY, speed = BUF_EMPTY, status = BUF_EMPTY, test = BUF_EMPTY;
 	const char *lab = source_meta(s, STORE_LAB), *demo = d->narration.title;
 	buf_printf(&time, "  %.3f s", (double)d->t_ns / (double)NS_PER_S);
 	buf_printf(&speed, " x%g  %s  ", d->speed, d->follow ? "FOLLOWING" : d->playing ? "playing" : "PAUSED");
 	print_status(&status, d);
+	print_test(&test, d);
 	int end = g->w - (int)(time.n + speed.n + status.n);
 	end = end < MIN_W / 4 ? MIN_W / 4 : end;
 	int x = grid_str(g, 1, 0, end - 1, LOOK_BOLD | LOOK_REVERSE, demo ? demo : *lab ? lab : "run");
-	x = grid_printf(g, x, 0, end - x, LOOK_REVERSE, " %s seed %s  %s", demo ? "" : source_meta(s, STORE_TEST),
+	x = grid_printf(g, x, 0, end - x, LOOK_REVERSE, " %s seed %s  %s", demo ? "" : buf_cstr(&test),
 		source_meta(s, STORE_SEED), source_meta(s, STORE_FABRIC));
 	x = grid_text(g, x, 0, -1, LOOK_BOLD | LOOK_REVERSE, buf_as_slice(&time));
 	x = grid_text(g, x, 0, -1, LOOK_REVERSE, buf_as_slice(&speed));
 	grid_text(g, x, 0, -1, LOOK_BOLD | LOOK_REVERSE, buf_as_slice(&status));
+	buf_done(&test);
 	buf_done(&time);
 	buf_done(&speed);
 	buf_done(&status);
