@@ -305,3 +305,29 @@ bool cmd_need_tests(const struct command *c, const struct lab *lab, const char *
 	say_tests(c, lab, word, near.best);
 	return false;
 }
+
+const struct part *cmd_need_part(const struct command *c, const struct lab *lab, const char *word)
+{
+	struct nearest near = { .word = word };
+	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));)
+		if (catalogue_part(t) && catalogue_means(lab, word, t))
+			return t->part;
+	struct buf all = BUF_EMPTY;
+	for (const struct part *p = NULL; (p = catalogue_next_part(lab, p));) {
+		nearest_offer(&near, p->id);
+		buf_printf(&all, "%s%s", all.n ? ", " : "", p->id);
+	}
+	if (lab->optional) {
+		nearest_offer(&near, lab->optional->part->id);
+		buf_printf(&all, ", %s (optional)", lab->optional->part->id);
+	}
+	if (all.n == 0)
+		cmd_usage(c, "the lab %s has no parts: `dlab %s %s` shows all of it", lab->id, c->name, lab->id);
+	else
+		cmd_usage(c, "the lab %s has no part \"%s\"%s%s%c Its parts: %s", lab->id, word,
+			near.best ? "; did you mean " : "", near.best ? near.best : "", near.best ? '?' : '.', buf_cstr(&all));
+	buf_done(&all);
+	return NULL;
+}
+
+/* --- showing --- */

@@ -82,6 +82,8 @@ const struct lab *cmd_need_lab(const struct command *, const char *id);
 /* Prints that the followed course lacks the lab; returns NULL. */
 const struct lab *cmd_refuse_omitted_lab(const struct command *, const struct lab *);
 const struct test *cmd_need_test(const struct command *, const struct lab *, const char *id);
+/* A part by its name, as after -t of `dlab test`, or by that of one of its tests. NULL after printing. */
+const struct part *cmd_need_part(const struct command *, const struct lab *, const char *word);
 bool cmd_need_tests(const struct command *, const struct lab *, const char *word);
 
 #endif

@@ -138,33 +138,6 @@ static int unknown(const struct manual *manual, const char *word)
 	return cmd_usage(&cmd_guide, "there is no guide \"%s\"; `dlab guide` lists all guides", word);
 }
 
-/* A part is meant by its name, as after -t of `dlab test`, or by that of one of its tests. NULL after printing. */
-static const struct part *need_part(const struct lab *lab, const char *word)
-{
-	struct nearest near = { .word = word };
-	for (const struct test *t = NULL; (t = catalogue_next_test(lab, t));)
-		if (catalogue_part(t) && catalogue_means(lab, word, t))
-			return t->part;
-	struct buf all = BUF_EMPTY;
-	for (const struct part *p = NULL; (p = catalogue_next_part(lab, p));) {
-		nearest_offer(&near, p->id);
-		buf_printf(&all, "%s%s", all.n ? ", " : "", p->id);
-	}
-	if (lab->optional) {
-		nearest_offer(&near, lab->optional->part->id);
-		buf_printf(&all, ", %s (optional)", lab->optional->part->id);
-	}
-	if (all.n == 0)
-		cmd_usage(&cmd_guide, "the lab %s has no parts: `dlab guide %s` shows the whole lesson", lab->id, lab->id);
-	else
-		cmd_usage(&cmd_guide, "the lab %s has no part \"%s\"%s%s%c Its parts: %s", lab->id, word,
-			near.best ? "; did you mean " : "", near.best ? near.best : "", near.best ? '?' : '.', buf_cstr(&all));
-	buf_done(&all);
-	return NULL;
-}
-
-/* --- showing --- */
-
 static void add_part(const struct lab *lab, const struct part *part, struct slice guide, struct buf *out)
 {
 	struct slice text = guide_part(guide, part->id);
@@ -206,7 +179,7 @@ static int read_lab(const struct lab *lab, const struct cmd_words *words, const 
 {
 	struct err e;
 	struct buf guide = BUF_EMPTY;
-	const struct part *part = words->n > 1 ? need_part(lab, words->word[1]) : NULL;
+	const struct part *part = words->n > 1 ? cmd_need_part(&cmd_guide, lab, words->word[1]) : NULL;
 	if (words->n > 1 && !part)
 		return EXIT_USAGE;
 	if (o->lang && !o->view.language)

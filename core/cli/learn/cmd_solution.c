@@ -3,10 +3,12 @@
 #include <stdlib.h>
 
 #include "cmd.h"
+#include "catalogue.h"
 #include "markdown.h"
 #include "pager.h"
 #include "reference.h"
 #include "road.h"
+#include "walk.h"
 
 extern const struct command cmd_solution;
 
@@ -28,8 +30,16 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	return 0;
 }
 
+static void suggest_part(const struct lab *lab, const struct part *part)
+{
+	struct buf patch = BUF_EMPTY;
+	if (part && walk_read(lab, part, &patch, &(struct err){ "" }) > 0)
+		fprintf(stderr, "`dlab solution %s %s --anyway` shows only that part.\n", lab->id, part->id);
+	buf_done(&patch);
+}
+
 /* Whoever reads it too early has solved nothing. */
-static bool is_earned(const struct workspace *w, const struct lab *lab)
+static bool is_earned(const struct workspace *w, const struct lab *lab, const struct part *part)
 {
 	struct err ignored;
 	struct road road;
@@ -38,8 +48,10 @@ static bool is_earned(const struct workspace *w, const struct lab *lab)
 	progress_close(p);
 	if (open)
 		fprintf(stderr, "dlab: %s is not done yet: %s has not passed. You will learn more by solving it first.\n"
-			"Try `dlab hint %s %s`, or use `dlab solution %s --anyway` to see the solution now.\n", lab->id,
-			road.test->id, lab->id, road.test->id, lab->id);
+			"Try `dlab hint %s %s`, or use `dlab solution %s%s%s --anyway` to see the solution now.\n", lab->id,
+			road.test->id, lab->id, road.test->id, lab->id, part ? " " : "", part ? part->id : "");
+	if (open && !part)
+		suggest_part(lab, catalogue_part(road.test));
 	return !open;
 }
 
@@ -107,7 +119,7 @@ static int show(const struct workspace *w, const struct lab *lab, const struct o
 	struct reference r;
 	if (!registry_folder(lab->id) && reference_check_installed(&e) != 0)
 		return cmd_world(&e);
-	if (!o->anyway && !is_earned(w, lab))
+	if (!o->anyway && !is_earned(w, lab, NULL))
 		return EXIT_FAILED;
 	char *home = dlab_home(&e);
 	if (!home)
@@ -128,6 +140,50 @@ static int show(const struct workspace *w, const struct lab *lab, const struct o
 	return rc;
 }
 
+static void print_part(const struct lab *lab, const struct part *part, int number, struct slice patch, bool raw)
+{
+	struct buf out = BUF_EMPTY, head = BUF_EMPTY;
+	struct style style = style_of(stdout);
+	buf_printf(&head, "# %s, part %d: %s\n\n", lab->id, number, part->title);
+	if (patch.n)
+		buf_printf(&head, "This change, in Python, follows the part's steps. It applies to %s.\n",
+			number == 1 ? "the starter" : "the result of the earlier parts");
+	else
+		buf_str(&head, "A node that follows the steps of the earlier parts needs no change.\n");
+	if (raw) {
+		buf_slice(&out, patch);
+	} else {
+		add_markdown(&out, &head, &style);
+		buf_char(&out, '\n');
+		walk_print(&out, patch, &style);
+	}
+	pager_show(buf_as_slice(&out), &style);
+	buf_done(&head);
+	buf_done(&out);
+}
+
+static int show_part(const struct workspace *w, const struct lab *lab, const struct part *part, const struct options *o)
+{
+	struct err e;
+	struct buf patch = BUF_EMPTY;
+	if (!registry_folder(lab->id) && reference_check_installed(&e) != 0)
+		return cmd_world(&e);
+	if (o->language && o->language != language_find("python"))
+		return cmd_usage(&cmd_solution, "the solution of a single part exists only in Python");
+	int number = walk_read(lab, part, &patch, &e), rc = EXIT_PASSED;
+	if (number < 0)
+		rc = cmd_world(&e);
+	else if (number == 0)
+		rc = cmd_usage(&cmd_solution, "the part %s has no separate solution; `dlab solution %s` shows the whole one",
+			part->id, lab->id);
+	else if (!o->anyway && !is_earned(w, lab, part))
+		rc = EXIT_FAILED;
+	else
+		print_part(lab, part, number, buf_as_slice(&patch), o->raw);
+	buf_done(&patch);
+	return rc;
+}
+
 static int run(int argc, char **argv)
 {
 	struct options o = { .anyway = false };
@@ -137,14 +193,15 @@ static int run(int argc, char **argv)
 	int rc = cmd_parse(&cmd_solution, argc, argv, &words, take_option, &o);
 	if (rc != 0)
 		return rc < 0 ? EXIT_PASSED : rc;
-	if (words.n != 1 || words.after)
-		return cmd_usage(&cmd_solution, "expected a lab, as in `dlab solution echo`");
+	if (words.n < 1 || words.n > 2 || words.after)
+		return cmd_usage(&cmd_solution, "expected a lab and optionally a part, as in `dlab solution echo`");
 	const struct lab *lab = cmd_need_lab(&cmd_solution, words.word[0]);
-	if (!lab)
+	const struct part *part = lab && words.n == 2 ? cmd_need_part(&cmd_solution, lab, words.word[1]) : NULL;
+	if (!lab || (words.n == 2 && !part))
 		return EXIT_USAGE;
 	if (workspace_open(&w, &e) != 0)
 		return cmd_usage(&cmd_solution, "%s", e.text);
-	rc = show(&w, lab, &o);
+	rc = part ? show_part(&w, lab, part, &o) : show(&w, lab, &o);
 	workspace_close(&w);
 	return rc;
 }
@@ -153,17 +210,18 @@ static const struct cmd_option options[] = {
 	{ .name = "anyway", .help = "show it even if you have not passed every test" },
 	{ .name = "lang", .value = "LANGUAGE", .choices = "python c go javascript java rust",
 	  .help = "language (default: the workspace's)" },
-	{ .name = "raw", .help = "print the source files without formatting" },
+	{ .name = "raw", .help = "print the source files or the patch without formatting" },
 	{ 0 },
 };
 
 const struct command cmd_solution = {
 	.name = "solution",
-	.arguments = "LAB [OPTIONS]",
+	.arguments = "LAB [PART] [OPTIONS]",
 	.summary = "Read the reference solution of a lab you have completed",
 	.help = "Once you have passed all of a lab's tests, shows its reference solution in your workspace's language,\n"
-		"with notes on the design.",
-	.completes = "@labs",
+		"with notes on the design.\n"
+		"With a PART of a main-path lab, shows only the change that this part's steps make, in Python.",
+	.completes = "@labs @parts",
 	.options = options,
 	.run = run,
 };

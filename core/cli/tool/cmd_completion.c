@@ -132,6 +132,7 @@ static const char *zsh_action(const char *choices)
 {
 	static const struct { const char *name, *action; } actions[] = {
 		{ "@labs", "_dlab_lab" }, { "@tests", "_dlab_test" }, { "@labs @tests", "_dlab_lab_or_test" },
+		{ "@labs @parts", "_dlab_lab_or_part" },
 		{ "@parts @tests", "_dlab_part_or_test" }, { "@pages @labs @parts", "_dlab_page_or_part" },
 		{ "@runs", "_dlab_run" }, { "@files", "_files" }, { "@folders", "_files -/" }, { "@commands", "_dlab_command" },
 	};

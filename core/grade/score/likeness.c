@@ -1,6 +1,7 @@
 #include "likeness.h"
 
 #include <ctype.h>
+#include <fnmatch.h>
 #include <stdlib.h>
 
 #include "file_list.h"
@@ -119,6 +120,22 @@ static void mark_file(struct buf *to, struct buf *text)
 	buf_add(to, &h, sizeof h);
 }
 
+/* The solution of a single part is a patch. Keeps its added lines. */
+static void keep_added_lines(struct buf *patch)
+{
+	size_t n = 0;
+	bool is_first = true, is_added = false;
+	for (size_t i = 0; i < patch->n; i++) {
+		char c = patch->s[i];
+		if (is_first)
+			is_added = c == '+';
+		else if (is_added)
+			patch->s[n++] = c;
+		is_first = c == '\n';
+	}
+	patch->n = n;
+}
+
 void marks_add(struct buf *to, const char *folder, enum marks_kind kind)
 {
 	struct arena a;
@@ -128,10 +145,14 @@ void marks_add(struct buf *to, const char *folder, enum marks_kind kind)
 	for (size_t i = 0; i < files.n; i++) {
 		const char *path = files.path[i];
 		bool wanted = kind == MARKS_OWN_CODE ? path_is_own_source(path) : kind == MARKS_ALL_TEXT || path_is_source(path);
+		bool is_patch = kind == MARKS_OWN_CODE && fnmatch("[1-9]-*.patch", path, 0) == 0;
 		text.n = 0;
-		if (!wanted || file_read(path_join(&a, folder, path), FILE_BYTES, &text, &(struct err){ "" }) != 0 ||
+		if (!(wanted || is_patch) ||
+		    file_read(path_join(&a, folder, path), FILE_BYTES, &text, &(struct err){ "" }) != 0 ||
 		    memchr(text.s, '\0', text.n))
 			continue;
+		if (is_patch)
+			keep_added_lines(&text);
 		if (kind == MARKS_FILES)
 			mark_file(to, &text);
 		else
