@@ -35,6 +35,17 @@ bool encoding_to_utf8(struct buf *text)
 	return slice_utf8(buf_as_slice(text)) ? marked : convert(text, "CP1252") || convert(text, "ISO-8859-1");
 }
 
+void encoding_to_lf(struct buf *text)
+{
+	size_t n = 0;
+	for (size_t i = 0; i < text->n; i++)
+		if (text->s[i] != '\r')
+			text->s[n++] = text->s[i];
+		else if (i + 1 == text->n || text->s[i + 1] != '\n')
+			text->s[n++] = '\n';
+	text->n = n;
+}
+
 char *encoding_name(struct arena *a, const char *name)
 {
 	struct buf text = BUF_EMPTY;

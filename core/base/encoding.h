@@ -7,6 +7,8 @@
 
 /* Removes a byte order mark and converts UTF-16 or Windows-1252. Returns true if the text changed. */
 bool encoding_to_utf8(struct buf *text);
+/* Turns the line ends CR LF and CR into LF. */
+void encoding_to_lf(struct buf *text);
 /* A file name as UTF-8. */
 char *encoding_name(struct arena *, const char *name);
 /* Reads a JSON file in any of these encodings. The caller owns the result; NULL and an error. */

@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
-#include "encoding.h"
 #include "files.h"
 #include "lab_folder.h"
+#include "markdown_source.h"
 #include "registry.h"
 
 enum { LESSON_MAX = 1 << 20, COPIED_FILE_MAX = 16 << 20, HASH_DIGITS = 16 };
@@ -138,11 +138,9 @@ static int add_lesson(struct listing *l, const char *lab, struct err *e)
 	struct buf text = BUF_EMPTY;
 	if (!file_exists(path))
 		return 0;
-	int rc = add_file(l, relative, e) == 0 ? file_read(path, LESSON_MAX, &text, e) : -1;
-	if (rc == 0) {
-		encoding_to_utf8(&text);
+	int rc = add_file(l, relative, e) == 0 ? markdown_source_read(path, LESSON_MAX, &text, e) : -1;
+	if (rc == 0)
 		rc = add_figures(l, buf_cstr(&text), e);
-	}
 	buf_done(&text);
 	return rc;
 }
@@ -243,6 +241,16 @@ int course_copy_verify(const char *folder, struct err *e)
 
 /* --- writing --- */
 
+static int copy_file(const char *from, const char *to, struct err *e)
+{
+	if (!word_in(path_extension(from), ".md"))
+		return file_copy_new(from, to, e);
+	struct buf text = BUF_EMPTY;
+	int rc = markdown_source_read(from, COPIED_FILE_MAX, &text, e) == 0 ? file_write_new(to, buf_as_slice(&text), e) : -1;
+	buf_done(&text);
+	return rc;
+}
+
 static int write_files(const struct course *c, enum course_audience audience, const char *to, struct arena *a,
 	struct err *e)
 {
@@ -250,7 +258,7 @@ static int write_files(const struct course *c, enum course_audience audience, co
 	struct buf text = BUF_EMPTY, manifest = BUF_EMPTY;
 	int rc = course_copy_files(c, audience, a, &files, e);
 	for (size_t i = 0; i < files.n && rc == 0; i++) {
-		rc = file_copy_new(path_join(a, c->folder, files.path[i]), path_join(a, to, files.path[i]), e);
+		rc = copy_file(path_join(a, c->folder, files.path[i]), path_join(a, to, files.path[i]), e);
 		if (rc == 0)
 			rc = add_manifest_line(&manifest, to, files.path[i], e);
 	}

@@ -4,8 +4,7 @@
 
 #include "course_text.h"
 #include "course_view.h"
-#include "encoding.h"
-#include "files.h"
+#include "markdown_source.h"
 #include "registry.h"
 
 enum { LESSON_MAX = 1 << 20 };
@@ -25,14 +24,7 @@ char *course_lesson_file(const char *file)
 int course_lesson_read(const struct lab *lab, struct buf *out, struct err *e)
 {
 	char *name = xasprintf("%s.md", lab->id), *path = course_omits(lab) ? NULL : course_lesson_file(name);
-	struct buf text = BUF_EMPTY;
-	int rc = !path ? 0 : file_read(path, LESSON_MAX, &text, e) == 0 ? 1 : -1;
-	if (rc == 1)
-		encoding_to_utf8(&text);
-	for (size_t i = 0; rc == 1 && i < text.n; i++)
-		if (text.s[i] != '\r')
-			buf_char(out, text.s[i]);
-	buf_done(&text);
+	int rc = !path ? 0 : markdown_source_read(path, LESSON_MAX, out, e) == 0 ? 1 : -1;
 	free(path);
 	free(name);
 	return rc;

@@ -5,6 +5,7 @@
 #include "catalogue.h"
 #include "course_lesson.h"
 #include "files.h"
+#include "markdown_source.h"
 #include "workspace.h"
 
 enum { GUIDE_MAX = 1 << 20 };
@@ -13,7 +14,7 @@ enum { GUIDE_MAX = 1 << 20 };
 static int read_and_free(char *folder, const char *name, struct buf *text, struct err *e)
 {
 	char *path = folder ? xasprintf("%s/%s", folder, name) : NULL;
-	int rc = path ? file_read(path, GUIDE_MAX, text, e) : -1;
+	int rc = path ? markdown_source_read(path, GUIDE_MAX, text, e) : -1;
 	free(path);
 	free(folder);
 	return rc;

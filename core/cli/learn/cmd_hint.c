@@ -10,6 +10,7 @@
 #include "hints_file.h"
 #include "lesson_language.h"
 #include "markdown.h"
+#include "markdown_source.h"
 #include "phase_list.h"
 #include "progress.h"
 #include "runfile.h"
@@ -61,7 +62,7 @@ static int read_files(struct topic *t, struct err *e)
 	char *folder = catalogue_folder(home, t->lab->id), *shared = xasprintf("%s/stages/rule-hints.md", home);
 	char *path = folder ? xasprintf("%s/hints.md", folder) : NULL;
 	bool has_none = path && registry_folder(t->lab->id) && !file_exists(path);
-	int rc = has_none ? 0 : path ? file_read(path, HINTS_MAX, &t->own, e) :
+	int rc = has_none ? 0 : path ? markdown_source_read(path, HINTS_MAX, &t->own, e) :
 		err_set(e, "there is no folder for %s in %s/stages", t->lab->id, home);
 	if (rc == 0 && file_exists(shared))
 		rc = file_read(shared, HINTS_MAX, &t->shared, e);
