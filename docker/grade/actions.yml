@@ -21,11 +21,12 @@ jobs:
           sudo apt-get update
           sudo apt-get install -y /tmp/dlab.deb libarchive13
       # As root, because the runner restricts user namespaces. --rubric overrides any grade.json in the repository.
+      # sudo resets PATH and HOME, through which Cargo is found. A rerun keeps its ID, and so its seeds.
       - name: Grade
         run: |
           printf '%s\n' "$RUBRIC" > /tmp/rubric.json
-          sudo dlab grade "$PWD" --single --labs "$LABS" --seeds "$SEEDS" --rubric /tmp/rubric.json \
-            --out /tmp/grades "$@"
+          sudo env "PATH=$PATH" "HOME=$HOME" dlab grade "$PWD" --single --labs "$LABS" --seeds "$SEEDS" \
+            --seed "$GITHUB_RUN_ID" --rubric /tmp/rubric.json --out /tmp/grades "$@"
           sed 's/^/    /' /tmp/grades/grades.csv >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v7
         if: always()

@@ -31,12 +31,13 @@ jobs:
             cp build/dlab ../../bin/dlab
           fi
       # As root, because the runner restricts user namespaces.
+      # sudo resets PATH and HOME, through which Cargo is found. A rerun keeps its ID, and so its seeds.
       - name: Grade
         run: |
           dlab=$RUNNER_TEMP/dlab-course
           printf '%s\n' "$RUBRIC" > "$dlab/rubric.json"
-          sudo "$dlab/bin/dlab" grade "$PWD" --single --course "$dlab/share/dlab/course" --labs "$LABS" \
-            --seeds "$SEEDS" --rubric "$dlab/rubric.json" --out /tmp/grades
+          sudo env "PATH=$PATH" "HOME=$HOME" "$dlab/bin/dlab" grade "$PWD" --single --course "$dlab/share/dlab/course" \
+            --labs "$LABS" --seeds "$SEEDS" --seed "$GITHUB_RUN_ID" --rubric "$dlab/rubric.json" --out /tmp/grades
           sed 's/^/    /' /tmp/grades/grades.csv >> "$GITHUB_STEP_SUMMARY"
       - uses: actions/upload-artifact@v7
         if: always()

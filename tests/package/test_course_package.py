@@ -22,7 +22,7 @@ from course_fixtures import (FORGETFUL, OWN_LAB, RESTART, SECRET, WITH_SCENARIOS
                              shop_work, work)
 
 NOBODY = {"user": 65534, "group": 65534, "extra_groups": []} if os.geteuid() == 0 else {}
-TOOLS = "sh mkdir rm cp dirname timeout env sed tar gzip true prlimit setpriv".split()
+TOOLS = "sh chmod mkdir rm cp dirname timeout env sed tar gzip true prlimit setpriv".split()
 COURSE = WITH_SCENARIOS + "extension: extended@example.org +1 day\n# SECRET-COMMENT\n" + OWN_LAB
 
 
@@ -58,14 +58,17 @@ class Packages(unittest.TestCase):
         top.chmod(0o755)
         subprocess.run(["make", "-s", "install", f"BUILD={DLAB.parent}", "-o", DLAB, f"DESTDIR={top}",
                         "PREFIX=/teacher"], cwd=ROOT, check=True)
-        write(top, {"tools/sudo": '#!/bin/sh\nexec "$@" $BOX\n'})
-        (top / "tools/sudo").chmod(0o755)
+        write(top, {"tools/sudo": '#!/bin/sh\nexec "$@" $BOX\n', "tools/apt-get": "#!/bin/sh\n",
+                    "tools/curl": '#!/bin/sh\ncp "${3#file://}" "$2"\n'})
+        for tool in (top / "tools").iterdir():
+            tool.chmod(0o755)
         for tool in (*TOOLS, "python3"):
             (top / "tools" / tool).symlink_to(shutil.which(tool, path=os.defpath))
         cls.put("home", {"course": {**course(COURSE), **own_lab(), "notes.txt": "SECRET-NOTES",
                                     "grade.json": '{"late": {"days": {"SECRET-LATE": 1}}}'}})
-        cls.said = cls.run_as_user("teacher", "home", "dlab", "course", "package", "course")
         cls.students = top / "home/packages/students"
+        cls.said = cls.run_as_user("teacher", "home", "dlab", "course", "package", "course",
+                                   "--url", f"file://{cls.students}/dlab-course.tar.gz")
         with tarfile.open(cls.students / "dlab-course.tar.gz") as archive:
             archive.extractall(top)
 
@@ -97,7 +100,8 @@ class Packages(unittest.TestCase):
         return found, files
 
     def test_students_get_no_solution_hidden_test_or_extension(self):
-        secrets = [b"SECRET-", SECRET.split("\n", 1)[1].encode(), b"extended@example.org"]
+        secrets = [b"SECRET-", SECRET.split("\n", 1)[1].encode(), b"extended@example.org",
+                   (self.students.parent / ".autograder-secret").read_bytes()]
         for path in self.students.iterdir():
             self.assertEqual(self.leaks(path, secrets)[0], [], path.name)
         files = self.leaks(self.students / "dlab-course.tar.gz", [])[1]
@@ -150,11 +154,24 @@ class Packages(unittest.TestCase):
         (self.top / folder / "temp/dlab-course").chmod(0o777)
         temp = self.top / folder / "temp"
         self.run_as_user("dlab-course", f"{folder}/repository", "sh", "-ec", script.replace("/tmp/", f"{temp}/"), **env,
-                         RUNNER_TEMP=str(temp), GITHUB_STEP_SUMMARY=str(temp / "summary"), BOX="--box none")
+                         RUNNER_TEMP=str(temp), GITHUB_STEP_SUMMARY=str(temp / "summary"), BOX="--box none",
+                         GITHUB_RUN_ID="7")
         return (temp / "summary").read_text().split()[1]
 
     def test_github(self):
         self.assertEqual(self.run_workflow(self.students / "warm-up.yml", "github"), '"repository",48,48,64')
+
+    def test_classroom_50(self):
+        self.put("c50", {"ds-warm-up-a": work(FORGETFUL), "temp": {}})
+        self.run_as_user("none", "c50/ds-warm-up-a", "python3", self.students / "autograder.py", BOX="--box none",
+                         RUNNER_TEMP=str(self.top / "c50/temp"), CLASSROOM="ds", ASSIGNMENT="warm-up", OWNER="a",
+                         ASSIGNMENT_TYPE="individual", SUBMISSION_TAG="submit/1", COMMIT_URL="c", RELEASE_URL="r")
+        result = json.loads((self.top / "c50/ds-warm-up-a/result.json").read_text())
+        self.assertRegex(result.pop("datetime"), r"^[-\d]{10}T[:\d]{8}Z$")
+        self.assertEqual(len(result.pop("tests")), 3)
+        self.assertEqual(result, {"schema": "classroom50/result/v1", "classroom": "ds", "assignment": "warm-up",
+                                  "assignment_type": "individual", "owner": "a", "submission": "submit/1",
+                                  "commit": "c", "release": "r", "review": "c", "score": 48, "max-score": 64})
 
     def test_scenarios_without_a_course(self):
         text = "# it's 100% ${{ plain }} text \\n \u00e9\n" + RESTART

@@ -12,6 +12,7 @@
 #include "own_lab_trial.h"
 #include "package.h"
 #include "package_manifest.h"
+#include "package_secret.h"
 #include "student_package.h"
 #include "workspace_course.h"
 
@@ -20,7 +21,7 @@ enum { SEEDS_MAX = 100000 };
 const struct cmd_option course_package_options[] = {
 	{ .name = "out", .letter = 'o', .value = "DIR", .choices = "@folders",
 	  .help = "package: the output folder (default packages)" },
-	{ .name = "url", .value = "URL", .help = "package: where the GitHub workflows download the students' package" },
+	{ .name = "url", .value = "URL", .help = "package: where GitHub and Classroom 50 download the students' package" },
 	{ .name = "rubric", .value = "FILE", .choices = "@files",
 	  .help = "package: the autograders' rubric (default: the course's grade.json, if it exists)" },
 	{ .name = "seeds", .value = "N", .help = "package: the autograders' runs per directed test (default 3)" },
@@ -40,6 +41,7 @@ struct packaging {
 	json_t *rubric;        /* owned */
 	const char *url, *seeds;
 	const char *out, *scratch;
+	struct package_secret secret;
 	struct file_list written; /* relative to `out` */
 	struct buf obsolete;      /* owned; the report on files of earlier packages */
 };
@@ -67,13 +69,15 @@ static int write_autograders(const struct packaging *p, struct err *e)
 	int rc = course_copy_write(p->course, COURSE_FOR_GRADERS, copy, e);
 	for (size_t i = 0; i < p->course->n && rc == 0; i++) {
 		const char *name = p->course->assignments[i].name;
-		struct package_settings s = { .labs = name, .rubric = p->rubric, .seeds = p->seeds, .course = copy };
+		struct package_settings s = { .labs = name, .rubric = p->rubric, .seeds = p->seeds, .course = copy,
+			.secret = p->secret.hex };
 		rc = package_write_gradescope(&s, arena_printf(arena, "%s/gradescope/%s.zip", p->scratch, name), e);
 		s.dlab = p->url;
 		if (rc == 0)
 			rc = package_write_actions(&s, arena_printf(arena, "%s/students/%s.yml", p->scratch, name), e);
 	}
-	return rc;
+	const struct package_settings all = { .dlab = p->url, .rubric = p->rubric, .seeds = p->seeds };
+	return rc == 0 ? package_write_classroom50(&all, below(p, p->scratch, "students/autograder.py"), e) : -1;
 }
 
 static int move_files(struct packaging *p, const char *name, struct err *e)
@@ -93,7 +97,7 @@ static int move_files(struct packaging *p, const char *name, struct err *e)
 static int write_packages(struct packaging *p, struct err *e)
 {
 	setenv(NO_COURSE_VARIABLE, "1", 1); /* for the demos, as the output folder may be in a workspace */
-	if (folder_make(p->out, e) != 0)
+	if (folder_make(p->out, e) != 0 || package_secret_get(p->out, &p->secret, e) != 0)
 		return -1;
 	char *made = mkdtemp(path_join(&p->course->arena, p->out, ".package-XXXXXX"));
 	char *scratch = made ? realpath(made, NULL) : NULL;
@@ -102,7 +106,8 @@ static int write_packages(struct packaging *p, struct err *e)
 	p->scratch = scratch;
 	bool done = folder_make(below(p, scratch, "students"), e) == 0 &&
 		folder_make(below(p, scratch, "gradescope"), e) == 0 && write_autograders(p, e) == 0 &&
-		write_for_students(p, e) == 0 && move_files(p, "students", e) == 0 && move_files(p, "gradescope", e) == 0;
+		write_for_students(p, e) == 0 && package_secret_keep(p->out, &p->secret, e) == 0 &&
+		move_files(p, "students", e) == 0 && move_files(p, "gradescope", e) == 0;
 	tree_remove(scratch, &(struct err){ "" });
 	free(scratch);
 	return done ? package_manifest_update(&p->course->arena, p->out, &p->written, &p->obsolete, e) : -1;
@@ -113,6 +118,7 @@ static void print_result(const struct packaging *p)
 	printf("For students:\n  %s/students/" STUDENT_PACKAGE ".tar.gz\n", p->out);
 	for (size_t i = 0; i < p->course->n; i++)
 		printf("  %s/students/%s.yml\n", p->out, p->course->assignments[i].name);
+	printf("For Classroom 50%s:\n  %s/students/autograder.py\n", p->url ? "" : ", which needs --url", p->out);
 	printf("For Gradescope only, as they contain the hidden tests and extensions:\n");
 	for (size_t i = 0; i < p->course->n; i++)
 		printf("  %s/gradescope/%s.zip\n", p->out, p->course->assignments[i].name);

@@ -7,6 +7,7 @@
 #include "files.h"
 #include "forms_ci.h"
 #include "lab_tests.h"
+#include "private_paths.h"
 #include "registry.h"
 #include "rubric.h"
 #include "scenario_grading.h"
@@ -23,7 +24,7 @@ int forms_write(const char *folder, const char *name, struct buf *b, struct err 
 	return rc;
 }
 
-static int write_all(const struct student_report *r, struct err *e)
+static int write_all(const struct student_report *r, const char *folder, struct err *e)
 {
 	enum { RESULTS, PAGE, JUNIT, AUTOLAB, CLASSROOM, FORMS };
 	static const char *const names[FORMS] = { "results.json", "index.html", "junit.xml", "autolab.json", "result.json" };
@@ -33,11 +34,14 @@ static int write_all(const struct student_report *r, struct err *e)
 	if (!*r->problem || strcmp(r->problem, GRADING_UNFINISHED) == 0) {
 		form_junit(&text[JUNIT], r->grades, r->n);
 		form_autolab(&text[AUTOLAB], r->grades, r->n);
-		form_classroom50(&text[CLASSROOM], r->grades, r->n);
 	}
+	if (!*r->problem)
+		form_classroom50(&text[CLASSROOM], r->grades, r->n);
 	int rc = 0;
-	for (int i = 0; i < FORMS; i++)
+	for (int i = 0; i < FORMS; i++) {
+		private_paths_remove(&text[i], folder, r->who);
 		rc |= forms_write(r->folder, names[i], &text[i], e);
+	}
 	return rc;
 }
 
@@ -97,7 +101,7 @@ int forms_student(struct gradebook *book, const char *folder, const char *who, s
 	r.rubric = gradebook_rubric(book);
 	int rc = r.n >= 0 && r.problem ? split_off_hidden(r, g, folder, &a, e) : -1;
 	if (rc == 0)
-		rc = folder_make(r.folder, e) == 0 ? write_all(&r, e) : -1;
+		rc = folder_make(r.folder, e) == 0 ? write_all(&r, folder, e) : -1;
 	arena_done(&a);
 	return rc;
 }

@@ -1,5 +1,6 @@
 #include "forms_ci.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <time.h>
 
@@ -26,6 +27,49 @@ void form_autolab(struct buf *b, const struct grade *g, int n)
 	json_decref(line);
 }
 
+/* Rounds the shares to integers that add up to `total`, by the largest remainder method. The result is owned. */
+static json_int_t *apportion(const double *shares, int n, json_int_t total)
+{
+	json_int_t *whole = xcalloc((size_t)n + 1, sizeof *whole);
+	for (int i = 0; i < n; i++) {
+		whole[i] = (json_int_t)fmax(0, shares[i]);
+		total -= whole[i];
+	}
+	for (int given = 0; given < total && given < n; given++) {
+		int best = 0;
+		for (int i = 1; i < n; i++)
+			if (shares[i] - (double)whole[i] > shares[best] - (double)whole[best])
+				best = i;
+		whole[best]++;
+	}
+	return whole;
+}
+
+/* Classroom 50 takes only integers, and its totals are the sums over the tests. The totals are rounded first, so that
+ * rounding errors do not add up. A test's maximum is its points earned plus its points lost. */
+static void add_whole_scores(json_t *result, const struct grade *g, int n)
+{
+	double of, points = grades_sum(g, n, NULL, NULL, &of), *shares = xcalloc((size_t)n + 1, sizeof *shares);
+	json_int_t score = llround(grade_round(points)), most = llround(grade_round(of));
+	for (int i = 0; i < n; i++)
+		shares[i] = g[i].points;
+	json_int_t *earned = apportion(shares, n, score);
+	for (int i = 0; i < n; i++)
+		shares[i] = g[i].of - g[i].points;
+	json_int_t *lost = apportion(shares, n, most - score);
+	json_t *tests = json_array();
+	for (int i = 0; i < n; i++)
+		json_array_append_new(tests, json_pack("{s:o, s:b, s:I, s:I}", "test-name",
+			json_sprintf("%s/%s", g[i].lab, g[i].test), "passed", grade_passed(&g[i]), "score", earned[i],
+			"max-score", earned[i] + lost[i]));
+	json_object_set_new(result, "score", json_integer(score < 0 ? 0 : score < most ? score : most));
+	json_object_set_new(result, "max-score", json_integer(most));
+	json_object_set_new(result, "tests", tests);
+	free(lost);
+	free(earned);
+	free(shares);
+}
+
 /* What the classroom has said in the environment comes back with the scores. */
 bool form_classroom50(struct buf *b, const struct grade *g, int n)
 {
@@ -38,20 +82,15 @@ bool form_classroom50(struct buf *b, const struct grade *g, int n)
 		return false;
 	char now[40];
 	time_t t = time(NULL);
-	double of, points = grades_sum(g, n, NULL, NULL, &of);
 	strftime(now, sizeof now, "%Y-%m-%dT%H:%M:%SZ", gmtime(&t));
-	json_t *all = json_pack("{s:s, s:s, s:o, s:o}", "schema", "classroom50/result/v1", "datetime", now, "score",
-		number(points), "max-score", number(of));
+	json_t *all = json_pack("{s:s, s:s}", "schema", "classroom50/result/v1", "datetime", now);
 	for (size_t i = 0; i < ARRAY_LEN(said); i++) {
 		const char *value = getenv(said[i].variable);
 		json_object_set_new(all, said[i].key, json_string(value ? value : ""));
 	}
-	json_t *tests = json_array();
-	for (int i = 0; i < n; i++)
-		json_array_append_new(tests, json_pack("{s:o, s:b, s:o, s:o}", "test-name",
-			json_sprintf("%s/%s", g[i].lab, g[i].test), "passed", grade_passed(&g[i]),
-			"score", number(g[i].points), "max-score", number(g[i].of)));
-	json_object_set_new(all, "tests", tests);
+	if (!*json_get_string(all, "review", ""))
+		json_object_set(all, "review", json_get(all, "commit"));
+	add_whole_scores(all, g, n);
 	json_print(b, all);
 	json_decref(all);
 	return true;

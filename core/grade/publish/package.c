@@ -4,6 +4,7 @@
 
 #include "file_list.h"
 #include "files.h"
+#include "package_secret.h"
 #include "workspace.h"
 
 enum { TEMPLATE_MAX = 1 << 16 };
@@ -56,6 +57,7 @@ static int add_scripts(struct archive_writer *w, const struct package_settings *
 		return -1;
 	fill_in(&script, "\nLABS=", s->labs);
 	fill_in(&script, "\nSEEDS=", s->seeds);
+	fill_in(&script, "\nSECRET=", s->secret);
 	if (add(w, "run_autograder", &script, e) != 0 || template_read("setup.sh", &setup, e) != 0)
 		return -1;
 	return add(w, "setup.sh", &setup, e);
@@ -141,15 +143,21 @@ static void add_scenarios(struct buf *text, const struct package_settings *s)
 	buf_done(&lines);
 }
 
+static void print_public_rubric(struct buf *b, const struct package_settings *s)
+{
+	json_t *public = s->rubric ? json_deep_copy(s->rubric) : json_object();
+	json_object_del(public, "late"); /* it names students, and every student can read the workflow */
+	json_print(b, public);
+	json_decref(public);
+}
+
 int package_write_actions(const struct package_settings *s, const char *to, struct err *e)
 {
 	struct buf text = BUF_EMPTY;
 	int rc = template_read(s->course ? "course-actions.yml" : "actions.yml", &text, e);
 	if (rc == 0) {
 		struct buf rubric = BUF_EMPTY;
-		json_t *public = s->rubric ? json_deep_copy(s->rubric) : json_object();
-		json_object_del(public, "late"); /* it names students, and every student can read the workflow */
-		json_print(&rubric, public);
+		print_public_rubric(&rubric, s);
 		/* YAML would read an assignment that is named 01 or null as something else. */
 		(s->course || !*s->labs ? fill_in_yaml : fill_in)(&text, "\n  LABS: ", s->labs);
 		fill_in(&text, "\n  SEEDS: ", s->seeds);
@@ -158,10 +166,39 @@ int package_write_actions(const struct package_settings *s, const char *to, stru
 			fill_in_yaml(&text, "\n  PACKAGE: ", s->dlab);
 		if (s->scenarios)
 			add_scenarios(&text, s);
-		json_decref(public);
 		buf_done(&rubric);
 		rc = file_replace(to, buf_as_slice(&text), e);
 	}
+	buf_done(&text);
+	return rc;
+}
+
+/* --- Classroom 50: a Python script --- */
+
+/* A JSON string is also a Python string. */
+static void fill_in_python(struct buf *text, const char *key, const char *value)
+{
+	struct buf literal = BUF_EMPTY;
+	json_t *string = json_string_nocheck(value);
+	json_print(&literal, string);
+	fill_in(text, key, buf_cstr(&literal));
+	json_decref(string);
+	buf_done(&literal);
+}
+
+int package_write_classroom50(const struct package_settings *s, const char *to, struct err *e)
+{
+	struct buf text = BUF_EMPTY, rubric = BUF_EMPTY;
+	int rc = template_read("autograder.py", &text, e);
+	if (rc == 0) {
+		print_public_rubric(&rubric, s);
+		if (s->dlab)
+			fill_in_python(&text, "\nPACKAGE = ", s->dlab);
+		fill_in_python(&text, "\nSEEDS = ", s->seeds);
+		fill_in_python(&text, "\nRUBRIC = ", buf_cstr(&rubric));
+		rc = file_replace(to, buf_as_slice(&text), e);
+	}
+	buf_done(&rubric);
 	buf_done(&text);
 	return rc;
 }
@@ -185,7 +222,12 @@ int package_find(const char *kind)
 char *package_write(int kind, const struct package_settings *s, const char *folder, struct err *e)
 {
 	char *to = xasprintf("%s/%s", folder, kinds[kind].file);
-	if (folder_make(folder, e) == 0 && kinds[kind].write(s, to, e) == 0)
+	struct package_secret secret;
+	struct package_settings settings = *s;
+	settings.secret = secret.hex;
+	if (folder_make(folder, e) == 0 && package_secret_get(folder, &secret, e) == 0 &&
+	    kinds[kind].write(&settings, to, e) == 0 &&
+	    (kinds[kind].write != package_write_gradescope || package_secret_keep(folder, &secret, e) == 0))
 		return to;
 	free(to);
 	return NULL;

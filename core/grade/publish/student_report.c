@@ -6,7 +6,9 @@
 #include "files.h"
 #include "grade_html.h"
 #include "lab_folder.h"
+#include "lab_tests.h"
 #include "phase_log.h"
+#include "storm_count.h"
 
 /* Calls `add` for each part of a verdict that is not empty. */
 static void add_verdict(struct buf *b, const struct grade *g,
@@ -214,6 +216,58 @@ static json_t *test_json(const struct grade *g)
 		"output", take_string(&output), "visibility", "visible");
 }
 
+static void add_problem(struct buf *output, const struct student_report *r)
+{
+	if (strcmp(r->problem, GRADING_UNFINISHED) == 0)
+		buf_printf(output, "Grading stopped after %d test%s, so there is no score yet. A score needs all tests, and the "
+			"first %d runs of each storm. Please tell your instructor.\n", r->n, r->n == 1 ? "" : "s", STORMS_MINIMUM);
+	else if (*r->problem)
+		add_as_text(output, "Not graded", r->problem, false);
+}
+
+/* Gradescope hides the total while any test is hidden. But the summary and capped scores would still give the results
+ * away, so the summary becomes a hidden entry, and each test shows its points before any deduction. */
+static void withhold_hidden_results(json_t *all, const struct student_report *r, const char *visibility)
+{
+	json_t *tests = json_get(all, "tests");
+	struct buf output = BUF_EMPTY;
+	buf_printf(&output, "The hidden tests and your total are shown %s.\n",
+		strcmp(visibility, "after_due_date") == 0 ? "after the due date" : "when the grades are published");
+	for (int i = 0; i < r->n; i++) {
+		const struct grade *g = &r->grades[i];
+		const char *late = assignment_lateness(r->rubric, r->who, g->lab).calculation;
+		json_t *test = json_array_get(tests, (size_t)i);
+		json_object_set_new(test, "score", json_real(grade_round(g->earned)));
+		if (assignment_hides(r->rubric, g->lab, g->test))
+			json_object_set_new(test, "visibility", json_string(visibility));
+		if (*late && (i == 0 || strcmp(g->lab, g[-1].lab) != 0))
+			add_as_text(&output, g->lab, late, false);
+	}
+	add_problem(&output, r);
+	for (const char *const *note = r->notes; *note; note++)
+		if (!strstr(*note, HIDDEN_TEST))
+			add_as_text(&output, "Note", *note, false);
+	if (*json_get_string(all, "output", ""))
+		json_array_append_new(tests, json_pack("{s:s, s:O, s:s}", "name", "Summary", "output", json_get(all, "output"),
+			"visibility", visibility));
+	json_object_set_new(all, "output", take_string(&output));
+}
+
+static bool has_hidden_results(const struct student_report *r)
+{
+	for (int i = 0; i < r->n; i++)
+		if (assignment_hides(r->rubric, r->grades[i].lab, r->grades[i].test))
+			return true;
+	return false;
+}
+
+/* Any score would blame the student, or reward a node for being slow. */
+static bool needs_instructor(const char *problem)
+{
+	return strcmp(problem, GRADING_UNFINISHED) == 0 || strncmp(problem, GRADER_ERROR, strlen(GRADER_ERROR)) == 0 ||
+		strncmp(problem, MACHINE_ERROR, strlen(MACHINE_ERROR)) == 0;
+}
+
 void student_report_gradescope(struct buf *b, const struct student_report *r)
 {
 	struct buf output = BUF_EMPTY;
@@ -223,10 +277,7 @@ void student_report_gradescope(struct buf *b, const struct student_report *r)
 		json_array_append_new(tests, test_json(&r->grades[i]));
 		seconds += r->grades[i].seconds;
 	}
-	if (strcmp(r->problem, GRADING_UNFINISHED) == 0)
-		buf_str(&output, "Grading stopped early. Only the tests below were run.\n");
-	else if (*r->problem)
-		add_as_text(&output, "Not graded", r->problem, false);
+	add_problem(&output, r);
 	add_safety_sentence(&output, r, "\n");
 	add_late_sentence(&output, r);
 	add_late_calculations(&output, r, false);
@@ -238,7 +289,10 @@ void student_report_gradescope(struct buf *b, const struct student_report *r)
 	static const char *const formats[] = { "output_format", "test_output_format", "test_name_format" };
 	for (size_t i = 0; i < ARRAY_LEN(formats); i++)
 		json_object_set_new(all, formats[i], json_string("text"));
-	if (strncmp(r->problem, GRADER_ERROR, strlen(GRADER_ERROR)) == 0) { /* a score of 0 would blame the student */
+	const char *visibility = json_get_string(r->rubric, "hidden_results", "visible");
+	if (strcmp(visibility, "visible") != 0 && has_hidden_results(r))
+		withhold_hidden_results(all, r, visibility);
+	if (needs_instructor(r->problem)) { /* Gradescope would add up the tests */
 		json_object_del(all, "score");
 		json_object_del(all, "tests");
 	}

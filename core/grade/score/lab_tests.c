@@ -14,6 +14,7 @@
 #include "lab_folder.h"
 #include "missing_dependency.h"
 #include "phase_log.h"
+#include "private_paths.h"
 #include "registry.h"
 #include "scenario_grading.h"
 #include "scenario_test.h"
@@ -36,6 +37,7 @@ struct test_runner {
 	int start_failures, fault_searches;
 	int64_t hung_ns;
 	bool any_passed, retried;
+	bool may_know_hidden; /* the node has been through a hidden test, and could have kept a record of it */
 };
 
 /* --- results --- */
@@ -48,6 +50,17 @@ static bool has_result(const struct lab_job *job, const struct test *t)
 static bool is_hidden(const struct lab_job *job, const struct test *t)
 {
 	return assignment_hides(job->grading->rubric, job->lab->id, t->id);
+}
+
+/* Whether students may read what the node wrote in this test. */
+static bool may_quote(const struct test_runner *r, const struct test *t)
+{
+	return !is_hidden(r->job, t) && !r->may_know_hidden;
+}
+
+static const char *kind_of(const struct lab_job *job, const struct test *t)
+{
+	return is_hidden(job, t) ? HIDDEN_TEST : "test";
 }
 
 static struct grade new_grade(const struct lab_job *job, const struct test *t, const char *verdict)
@@ -100,7 +113,7 @@ int lab_job_spawn(const struct lab_job *job, const char *folder, const char *pro
 {
 	pid_t parent = getpid(), pid = fork();
 	if (pid < 0)
-		return err_errno(e, "cannot start a test");
+		return err_errno(e, MACHINE_ERROR "cannot start a test");
 	if (pid == 0) {
 		int in = open("/dev/null", O_RDONLY), log = open(job->log, O_WRONLY | O_CREAT | O_APPEND, 0644);
 		prctl(PR_SET_PDEATHSIG, SIGTERM);
@@ -115,8 +128,8 @@ int lab_job_spawn(const struct lab_job *job, const char *folder, const char *pro
 	int status;
 	while (waitpid(pid, &status, 0) < 0)
 		if (errno != EINTR)
-			return err_errno(e, "cannot wait for a test");
-	return WIFEXITED(status) ? WEXITSTATUS(status) : err_set(e, "a test was killed by a signal");
+			return err_errno(e, MACHINE_ERROR "cannot wait for a test");
+	return WIFEXITED(status) ? WEXITSTATUS(status) : err_set(e, MACHINE_ERROR "a test was killed by a signal");
 }
 
 static int run_dlab(const struct test_runner *r, const char *const *argv, struct err *e)
@@ -186,18 +199,20 @@ static json_t *run_seeds(const struct test_runner *r, const struct test *t, int6
 	if (status >= STATUS_FAILED && registry_folder(r->in->lab) && grader_failed(r, t, e))
 		return NULL;
 	if (status > STATUS_FAILED)
-		err_set(e, "the test %s/%s could not be run; see %s", r->job->lab->id, t->id, r->job->log);
+		err_set(e, MACHINE_ERROR "the test %s/%s could not be run; see %s", r->job->lab->id, t->id, r->job->log);
 	return status == 0 || status == STATUS_FAILED ? json_read_file(r->job->report, REPORT_MAX, e) : NULL;
 }
 
 static void export_replay(const struct test_runner *r, const struct test *t, const char *run_file)
 {
 	const char *page = arena_printf(&r->in->arena, "%s/%s/%s/%s-%s.html", r->job->grading->folder,
-		is_hidden(r->job, t) ? HIDDEN_FOLDER : "students", r->job->who, r->job->lab->id, t->id);
+		may_quote(r, t) ? "students" : HIDDEN_FOLDER, r->job->who, r->job->lab->id, t->id);
 	struct err ignored;
 	unlink(page);
 	if (*run_file && folder_make(path_parent(&r->in->arena, page), &ignored) == 0)
 		run_dlab(r, (const char *[]){ "dlab", "export", run_file, "--as", "html", "-o", page, NULL }, &ignored);
+	if (may_quote(r, t))
+		private_paths_remove_in_file(page, r->job->grading->folder, r->job->who);
 }
 
 /* Takes the document. */
@@ -266,22 +281,35 @@ static int check_blame(struct intake *in, const json_t *run, struct err *e)
 	return 0;
 }
 
+/* Leaves nothing that the node could have written. */
+static void withhold_output(const struct test_runner *r, const struct test *t, const json_t *run, struct grade *x)
+{
+	json_t *rest = json_pack("{s:O*, s:O*}", "kind", json_get(run, "kind"), "seed", json_get(run, "seed"));
+	x->seen = "This run is not shown, because it came after the hidden tests. Repeat it to see what happened.";
+	x->next = "";
+	x->details = details_of(r, t, rest);
+	json_decref(rest);
+}
+
 static int describe_failure(const struct test_runner *r, const struct test *t, const json_t *run, struct grade *x,
 	struct err *e)
 {
 	if (check_blame(r->in, run, e) != 0) /* it quotes the node, which could describe a hidden test */
-		return !is_hidden(r->job, t) ? -1 :
-			err_set(e, "in the hidden test %s, the program lacked a module or a tool, or could not be started", t->id);
+		return may_quote(r, t) ? -1 : err_set(e, "in the %s %s, the program lacked a module or a tool, or could not be "
+			"started", kind_of(r->job, t), t->id);
 	x->verdict = json_get_string(run, "verdict", "failed");
 	x->rule = json_get_string(run, "rule", "");
 	x->seen = json_get_string(run, "seen", "");
 	x->next = json_get_string(run, "hint", "");
 	x->details = details_of(r, t, run);
+	if (r->may_know_hidden && !is_hidden(r->job, t))
+		withhold_output(r, t, run, x);
 	export_replay(r, t, json_get_string(run, "file", ""));
 	if (json_is_true(json_get(run, "timed_out")))
-		return flag(r->job, "a test timed out; if the machine was overloaded, grade again with --regrade", e);
-	return strcmp(x->verdict, "unknown") != 0 ? 0 :
-		flag(r->job, arena_printf(&r->in->arena, "the test %s was inconclusive and earned no points", t->id), e);
+		return flag(r->job, arena_printf(&r->in->arena, "a %s timed out; if the machine was overloaded, grade again with "
+			"--regrade", kind_of(r->job, t)), e);
+	return strcmp(x->verdict, "unknown") != 0 ? 0 : flag(r->job,
+		arena_printf(&r->in->arena, "the %s %s was inconclusive and earned no points", kind_of(r->job, t), t->id), e);
 }
 
 /* Virtual time advances past a spinning thread, so such a node never times out. It shows as a failed run that used much
@@ -317,7 +345,7 @@ static void keep_failure(struct test_runner *r, const json_t *test, json_t *run,
 static int count_runs(struct test_runner *r, const json_t *report, struct grade *x, json_t **failure, struct err *e)
 {
 	json_t *runs = json_get(json_array_get(json_get(report, "tests"), 0), "runs"), *run = NULL;
-	const char *verdict = "", *notice = json_get_string(report, "notice", "");
+	const char *verdict = "";
 	for (size_t i = 0; i < json_array_size(runs); i++) {
 		run = json_array_get(runs, i);
 		verdict = json_get_string(run, "verdict", "");
@@ -329,11 +357,19 @@ static int count_runs(struct test_runner *r, const json_t *report, struct grade 
 			keep_failure(r, json_array_get(json_get(report, "tests"), 0), run, failure);
 	}
 	if (!run)
-		return err_set(e, "a test produced no report; see %s", r->job->log);
+		return err_set(e, MACHINE_ERROR "a test produced no report; see %s", r->job->log);
 	int64_t hung_ns = time_hung(run, verdict);
 	bool timed_out = hung_ns || json_is_true(json_get(run, "timed_out"));
 	r->hung_ns += hung_ns;
-	return *notice && flag(r->job, notice, e) != 0 ? -1 : timed_out || json_is_true(json_get(run, "start_failed"));
+	return timed_out || json_is_true(json_get(run, "start_failed"));
+}
+
+/* A notice explains a change of fabric, and can name the node's files or threads. */
+static int flag_notice(const struct test_runner *r, const struct test *t, const json_t *report, struct err *e)
+{
+	const char *notice = json_get_string(report, "notice", "");
+	return !*notice ? 0 : flag(r->job, may_quote(r, t) ? notice :
+		arena_printf(&r->in->arena, "a %s did not run in virtual time", kind_of(r->job, t)), e);
 }
 
 /* A node that has started before and now times out at startup was probably starved by another submission. */
@@ -357,6 +393,19 @@ static bool needs_further_seed(struct situations *situations, const json_t *repo
 	return !situations_all_reached(situations) && ran_on_sim(report);
 }
 
+/* A search earns no points, so with a time limit it may start only in the first quarter. */
+static bool may_search_faults(const struct test_runner *r)
+{
+	int64_t limit_ns = r->job->grading->storm_time_s * NS_PER_S;
+	return r->fault_searches < FAULT_SEARCHES_MAX && (!limit_ns || clock_ns() - r->job->started_ns < limit_ns / 4);
+}
+
+static int flag_fewer_storms(const struct test_runner *r, const struct grade *x, int64_t most, struct err *e)
+{
+	return flag(r->job, arena_printf(&r->in->arena, "%lld of the %lld runs of %s fitted into the time limit, and all "
+		"passed; at least %d are required", (long long)x->seeds, (long long)most, x->test, STORMS_MINIMUM), e);
+}
+
 static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 {
 	const struct grading *g = r->job->grading;
@@ -366,15 +415,21 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 	struct grade x = new_grade(r->job, t, "passed");
 	struct situations situations = { .n = 0 };
 	int64_t most = count + FURTHER_SEEDS_MAX;
+	int64_t start_ns = clock_ns(), deadline_ns = storm_deadline(g, r->job->lab, t, r->job->started_ns);
 	json_t *failure = NULL, *skipped = NULL;
 	int rc = 0;
 	while (x.seeds < count && rc == 0) {
-		json_t *report = run_seeds(r, t, first + x.seeds, count - x.seeds,
-			!failure && r->fault_searches < FAULT_SEARCHES_MAX, e);
+		int64_t batch = !deadline_ns ? count - x.seeds :
+			storm_next_batch(count, x.seeds, clock_ns() - start_ns, deadline_ns - clock_ns());
+		if (!batch) {
+			rc = failure || x.seeds >= runs.most ? 0 : flag_fewer_storms(r, &x, runs.most, e);
+			break;
+		}
+		json_t *report = run_seeds(r, t, first + x.seeds, batch, !failure && may_search_faults(r), e);
 		if (deserves_retry(r, report))
 			r->retried = true;
 		else
-			rc = report ? count_runs(r, report, &x, &failure, e) : -1;
+			rc = report && flag_notice(r, t, report, e) == 0 ? count_runs(r, report, &x, &failure, e) : -1;
 		skipped_merge(&skipped, json_get(json_array_get(json_get(report, "tests"), 0), "skipped"));
 		if (needs_further_seed(&situations, report) && !failure && x.seeds == count && count < most)
 			count++;
@@ -397,9 +452,13 @@ static int run_test(struct test_runner *r, const struct test *t, struct err *e)
 
 /* --- one lab --- */
 
-static int run_tests(struct test_runner *r, struct err *e)
+/* With a time limit, storms are left for a second pass. */
+static int run_tests(struct test_runner *r, bool second_pass, struct err *e)
 {
+	const struct grading *g = r->job->grading;
 	for (const struct test *t = r->job->lab->tests; t->id; t++) {
+		if (second_pass != (g->storm_time_s && test_is_storm(t)))
+			continue;
 		if (r->start_failures >= START_FAILURES_MAX)
 			return lab_tests_skip(r->job, "failed", "Not run, because the node did not start in the two previous tests.",
 				"the node does not start", e);
@@ -408,6 +467,7 @@ static int run_tests(struct test_runner *r, struct err *e)
 				"endless loop or a blocking call.", "the node hung repeatedly, so the remaining tests were not run", e);
 		if (!has_result(r->job, t) && run_test(r, t, e) != 0)
 			return -1;
+		r->may_know_hidden |= is_hidden(r->job, t) && (g->box == BOX_USER || g->box == BOX_NONE);
 	}
 	return 0;
 }
@@ -419,7 +479,7 @@ int lab_tests_run(const struct lab_job *job, struct intake *in, const struct wor
 	if (rc != 0)
 		return rc == BUILD_FAILED ? lab_tests_skip(job, "no build", output, "the build failed", e) : -1;
 	struct test_runner r = { .job = job, .in = in, .command = workspace_command(w, in->lab, e) };
-	rc = r.command ? run_tests(&r, e) : -1;
+	rc = r.command && run_tests(&r, false, e) == 0 ? run_tests(&r, true, e) : -1;
 	command_free(r.command);
 	return rc;
 }

@@ -6,6 +6,11 @@
 #include "intake.h"
 #include "workspace.h"
 
+/* Every note about the result of a hidden test has these words. */
+#define HIDDEN_TEST "hidden test"
+/* The start of a submission's problem if the grading machine is at fault. */
+#define MACHINE_ERROR "dlab failed: "
+
 struct lab_job {
 	const struct grading *grading;
 	struct gradebook *book;

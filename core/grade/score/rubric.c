@@ -119,9 +119,19 @@ static int check_storms(json_t *storms, struct err *e)
 	return check_numbers(storms, "storms", knows_lab, "lab (see `dlab list`)", e);
 }
 
+/* The values are Gradescope's. */
+static int check_hidden_results(const json_t *value, struct err *e)
+{
+	static const char *const choices[] = { "visible", "after_due_date", "after_published" };
+	for (size_t i = 0; json_is_string(value) && i < ARRAY_LEN(choices); i++)
+		if (strcmp(json_string_value(value), choices[i]) == 0)
+			return 0;
+	return value ? err_set(e, "\"hidden_results\" must be \"visible\", \"after_due_date\" or \"after_published\"") : 0;
+}
+
 static int check(const json_t *doc, struct err *e)
 {
-	static const char *const parts[] = { "format", "labs", "tests", "late", "safety_cap", "storms" };
+	static const char *const parts[] = { "format", "labs", "tests", "late", "safety_cap", "storms", "hidden_results" };
 	if (format_version_check(doc, "format", RUBRIC_FORMAT, e) != 0)
 		return -1;
 	json_t *rest = json_is_object(doc) ? json_copy((json_t *)(uintptr_t)doc) : NULL;
@@ -130,7 +140,7 @@ static int check(const json_t *doc, struct err *e)
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		json_object_del(rest, parts[i]);
 	void *odd = json_object_iter(rest);
-	int rc = odd ? err_set(e, "unknown key \"%s\"; use format, labs, tests, safety_cap, storms or late",
+	int rc = odd ? err_set(e, "unknown key \"%s\"; use format, labs, tests, safety_cap, storms, late or hidden_results",
 		json_object_iter_key(odd)) : 0;
 	json_decref(rest);
 	if (rc == 0)
@@ -141,6 +151,8 @@ static int check(const json_t *doc, struct err *e)
 		rc = check_cap(json_get(doc, "safety_cap"), e);
 	if (rc == 0)
 		rc = check_storms(json_get(doc, "storms"), e);
+	if (rc == 0)
+		rc = check_hidden_results(json_get(doc, "hidden_results"), e);
 	return rc == 0 ? check_late(json_get(doc, "late"), e) : rc;
 }
 
