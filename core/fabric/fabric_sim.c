@@ -377,7 +377,7 @@ static int sim_start(struct fabric *f, int node, struct err *e)
 {
 	f->ran_last = -1;
 	if (f->writes[node])
-		writes_step(f->writes[node]);
+		writes_start(f->writes[node]);
 	bool own = f->manner == MANNER_OWN_TIME;
 	if (own ? own_start(f, node, e) : node_start(&f->router, f->now, node, NULL, &f->child[node], e))
 		return -1;

@@ -1,10 +1,12 @@
 #include "writes.h"
 
 #include <dirent.h>
+#include <fcntl.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/inotify.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "files.h"
@@ -17,6 +19,12 @@ struct file {
 	bool existed;
 	bool too_long;    /* it cannot be given back */
 	int first, last;  /* of the changes in this step; 0: it was not touched */
+	struct file *temporary; /* its first change in this step was a rename of that file; or NULL */
+	bool saved_again;       /* its second change was another such rename */
+	int changes;            /* in this step */
+	bool is_reused;         /* a temporary file that has served two saves of one file in some step */
+	int held;               /* the descriptor of its placeholder; -1: none */
+	int renamed_at;         /* the change that renamed the placeholder; 0: none yet; -1: it was deleted or replaced */
 };
 
 struct writes {
@@ -27,6 +35,9 @@ struct writes {
 	int files;
 	int changes;      /* in this step */
 	bool unclear;     /* more has happened than is told here */
+	bool watches_saves;
+	struct file *moved; /* the source of the latest rename; or NULL */
+	uint32_t cookie;    /* of that rename */
 };
 
 /* One inotify instance serves all nodes and all runs. Closing an instance blocks for several milliseconds, and a user
@@ -59,7 +70,7 @@ static struct file *file_named(struct writes *w, const char *name)
 			return &w->file[i];
 	if (w->files == FILES_MOST)
 		return NULL;
-	w->file[w->files] = (struct file){ .name = xstrdup(name), .before = BUF_EMPTY };
+	w->file[w->files] = (struct file){ .name = xstrdup(name), .before = BUF_EMPTY, .held = -1 };
 	return &w->file[w->files++];
 }
 
@@ -73,6 +84,21 @@ static void file_keep(const struct writes *w, struct file *f)
 	free(path);
 }
 
+static void follow_renames(struct writes *w, struct file *f, const struct inotify_event *e)
+{
+	struct file *source = (e->mask & IN_MOVED_TO) && e->cookie == w->cookie ? w->moved : NULL;
+	if (!f->renamed_at && (e->mask & (IN_MOVED_FROM | IN_MOVED_TO | IN_DELETE)))
+		f->renamed_at = e->mask & IN_MOVED_FROM ? w->changes : -1;
+	if (e->mask & IN_MOVED_FROM) {
+		w->moved = f;
+		w->cookie = e->cookie;
+	}
+	if (++f->changes == 1)
+		f->temporary = source;
+	else if (f->changes == 2 && source && source == f->temporary)
+		f->saved_again = source->is_reused = true;
+}
+
 static void take_change(struct writes *w, const struct inotify_event *e)
 {
 	struct file *f = e->len ? file_named(w, e->name) : NULL;
@@ -83,6 +109,7 @@ static void take_change(struct writes *w, const struct inotify_event *e)
 	}
 	f->first = f->first ? f->first : w->changes;
 	f->last = w->changes;
+	follow_renames(w, f, e);
 }
 
 static void take_changes(void)
@@ -125,10 +152,47 @@ struct writes *writes_watch(const char *folder)
 	return w;
 }
 
+void writes_watch_saves(const char *folder)
+{
+	for (struct writes *w = inotify.watched; w; w = w->next)
+		w->watches_saves |= strcmp(w->folder, folder) == 0;
+}
+
+/* The node may run as another user, who owns the folder. */
+static void create_placeholder(const struct writes *w, struct file *f)
+{
+	struct stat folder;
+	char *path = path_of(w, f);
+	f->held = stat(w->folder, &folder) == 0 ? open(path, O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666) : -1;
+	if (f->held >= 0 && (fchmod(f->held, 0666) != 0 || fchown(f->held, folder.st_uid, (gid_t)-1) != 0)) {
+		unlink(path);
+		close(f->held);
+		f->held = -1;
+	}
+	free(path);
+}
+
+static void remove_placeholders(struct writes *w)
+{
+	take_changes();
+	for (struct file *f = w->file; f < w->file + w->files; f++) {
+		if (f->held < 0)
+			continue;
+		char *path = path_of(w, f);
+		if (!f->first)
+			unlink(path);
+		free(path);
+		close(f->held);
+		f->held = -1;
+		take_changes();
+	}
+}
+
 void writes_free(struct writes *w)
 {
 	if (!w)
 		return;
+	remove_placeholders(w);
 	for (int i = 0; i < w->files; i++) {
 		free(w->file[i].name);
 		buf_done(&w->file[i].before);
@@ -143,16 +207,34 @@ void writes_free(struct writes *w)
 	free(w);
 }
 
-void writes_step(struct writes *w)
+static void forget_changes(struct writes *w)
 {
-	take_changes();
-	for (int i = 0; i < w->files; i++)
-		if (w->file[i].first) {
-			file_keep(w, &w->file[i]);
-			w->file[i].first = w->file[i].last = 0;
-		}
+	for (struct file *f = w->file; f < w->file + w->files; f++) {
+		f->first = f->last = f->changes = f->renamed_at = 0;
+		f->saved_again = false;
+	}
 	w->changes = 0;
 	w->unclear = false;
+}
+
+void writes_start(struct writes *w)
+{
+	remove_placeholders(w);
+	for (int i = 0; i < w->files; i++)
+		if (w->file[i].first)
+			file_keep(w, &w->file[i]);
+	forget_changes(w);
+}
+
+void writes_step(struct writes *w)
+{
+	writes_start(w);
+	for (int i = 0; w->watches_saves && i < w->files; i++)
+		if (w->file[i].is_reused) {
+			create_placeholder(w, &w->file[i]);
+			take_changes();
+			forget_changes(w);
+		}
 }
 
 /* Something to read was written, and it is no file that came and went within the step. */
@@ -175,20 +257,53 @@ static const struct file *first_written(const struct writes *w)
 	return first;
 }
 
+/* The number of other files that were written, all after this change. -1 if one cannot be taken back to it. */
+static int written_after(const struct writes *w, const struct file *first, int change)
+{
+	int others = 0;
+	for (int i = 0; i < w->files; i++) {
+		const struct file *f = &w->file[i];
+		if (f == first || !was_written(w, f))
+			continue;
+		if (f->first < change || f->too_long)
+			return -1;
+		others++;
+	}
+	return others;
+}
+
+/* Reads what the first of several saves wrote. False unless that save used the placeholder. */
+static bool read_first_save(const struct file *f, struct buf *to)
+{
+	struct stat st;
+	if (!f->saved_again || f->temporary->held < 0 || f->temporary->renamed_at != f->first - 1 ||
+		fstat(f->temporary->held, &st) != 0 || st.st_size > BYTES_MOST)
+		return false;
+	buf_room(to, (size_t)st.st_size + 1);
+	to->n = (size_t)st.st_size;
+	return pread(f->temporary->held, to->s, to->n, 0) == st.st_size;
+}
+
 bool writes_several(struct writes *w)
 {
 	take_changes();
 	const struct file *first = first_written(w);
-	int others = 0;
-	for (int i = 0; first && i < w->files; i++) {
-		const struct file *f = &w->file[i];
-		if (f == first || !was_written(w, f))
-			continue;
-		if (f->first < first->last || f->too_long)
-			return false;
-		others++;
-	}
-	return others > 0 && !w->unclear;
+	struct buf saved = BUF_EMPTY;
+	bool several = first && !w->unclear && (written_after(w, first, first->last) > 0 ||
+		(written_after(w, first, first->first) >= 0 && read_first_save(first, &saved)));
+	buf_done(&saved);
+	return several;
+}
+
+static void restore_first_save(const struct writes *w, const struct file *f)
+{
+	struct err e;
+	struct buf saved = BUF_EMPTY;
+	char *path = path_of(w, f);
+	if (read_first_save(f, &saved))
+		file_replace(path, buf_as_slice(&saved), &e);
+	buf_done(&saved);
+	free(path);
 }
 
 static void file_give_back(const struct writes *w, const struct file *f)
@@ -207,6 +322,11 @@ void writes_tear(struct writes *w, struct buf *what)
 	const struct file *first = first_written(w);
 	const char *between = " but not ";
 	buf_printf(what, "`%s`", first->name);
+	if (written_after(w, first, first->last) <= 0) {
+		restore_first_save(w, first);
+		buf_str(what, " once, but not a second time");
+		between = ", nor ";
+	}
 	for (int i = 0; i < w->files; i++)
 		if (&w->file[i] != first && was_written(w, &w->file[i])) {
 			file_give_back(w, &w->file[i]);

@@ -14,9 +14,17 @@ struct writes;
 /* Files in a folder (not below). NULL when they cannot be watched. Owned: writes_free, to which NULL is harmless. */
 struct writes *writes_watch(const char *folder);
 void writes_free(struct writes *);
+/* From now on, the watcher of this folder can also separate two saves of one file.
+ *
+ * A save writes a temporary file and renames it, so the second save destroys the result of the first. Once a step has
+ * saved twice through one temporary name, each later step finds an empty placeholder under that name. The watcher holds
+ * it open, and can thus read the first save afterwards. Appends and random temporary names are not separated. */
+void writes_watch_saves(const char *folder);
+/* The node is about to start. Like writes_step, but without placeholders, since it may list its folder. */
+void writes_start(struct writes *);
 /* A step begins: what is there now was there before it. */
 void writes_step(struct writes *);
-/* The step wrote one file, and others only afterwards. */
+/* The step wrote one file, and others only afterwards. Or it began with a save that can be separated. */
 bool writes_several(struct writes *);
 /* Takes back all but the first. Nobody else may write meanwhile. "`counter`, and not `seen`" is appended. */
 void writes_tear(struct writes *, struct buf *what);

@@ -152,6 +152,62 @@ static void folders_are_left_alone(void **state)
 	assert_false(writes_several(b->writes));
 }
 
+/* Through a temporary file with a fixed name. */
+static void resave(const struct bench *b, const char *name, const char *text)
+{
+	char *from = xasprintf("%s/tmp", b->folder), *to = xasprintf("%s/%s", b->folder, name);
+	append(b, "tmp", text);
+	assert_int_equal(rename(from, to), 0);
+	free(from);
+	free(to);
+}
+
+static void begin_after_two_saves(struct bench *b)
+{
+	begin(b);
+	writes_watch_saves(b->folder);
+	resave(b, "state", "0");
+	writes_step(b->writes);
+	assert_holds(b, "tmp", NULL);
+	resave(b, "state", "1");
+	resave(b, "state", "2");
+	assert_false(writes_several(b->writes));
+	writes_step(b->writes);
+}
+
+static void the_first_save_stays(void **state)
+{
+	struct bench *b = *state;
+	begin_after_two_saves(b);
+	resave(b, "state", "3");
+	append(b, "log", "x");
+	resave(b, "state", "4");
+	assert_torn(b, "`state` once, but not a second time, nor `log`");
+	assert_holds(b, "state", "3");
+	assert_holds(b, "log", NULL);
+}
+
+static void a_starting_node_finds_no_placeholder(void **state)
+{
+	struct bench *b = *state;
+	begin_after_two_saves(b);
+	assert_holds(b, "tmp", "");
+	writes_start(b->writes);
+	assert_holds(b, "tmp", NULL);
+}
+
+static void a_deleted_placeholder_is_not_a_save(void **state)
+{
+	struct bench *b = *state;
+	begin_after_two_saves(b);
+	char *path = xasprintf("%s/tmp", b->folder);
+	assert_int_equal(unlink(path), 0);
+	free(path);
+	resave(b, "state", "3");
+	resave(b, "state", "4");
+	assert_false(writes_several(b->writes));
+}
+
 int main(void)
 {
 #define T(f) cmocka_unit_test_setup_teardown(f, setup, teardown)
@@ -161,6 +217,9 @@ int main(void)
 		T(each_step_stands_alone),
 		T(files_written_by_turns_are_left_alone),
 		T(folders_are_left_alone),
+		T(the_first_save_stays),
+		T(a_starting_node_finds_no_placeholder),
+		T(a_deleted_placeholder_is_not_a_save),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

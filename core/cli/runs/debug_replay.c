@@ -238,8 +238,6 @@ static int run_step(struct replay *r, const struct event *input, struct slice li
 	const struct event *crash = (r->keeps_time ? timed_step_crash : step_crash)(r->trace, input->seq);
 	if (announce(r, input, e) != 0)
 		return -1;
-	if (r->writes)
-		writes_step(r->writes);
 	if (!p->quit && child_write(&p->child, line.s, line.n) != 0 && errno != EPIPE)
 		return err_errno(e, "cannot deliver event %llu", (unsigned long long)input->seq);
 	bool done = r->keeps_time ? read_timed_outputs(r, input) : read_outputs(r, input);
@@ -265,6 +263,8 @@ static int start(struct replay *r, const struct event *init, struct err *e)
 	char **env = node_environment(&r->router, init->t_ns, r->node);
 	if (r->keeps_time)
 		timed_replay_start(&r->timed, init, env);
+	if (r->writes)
+		writes_start(r->writes);
 	int rc = debug_node_start(r->process, env, e);
 	command_free(env);
 	r->router.messages = init->msg - 1;
@@ -282,7 +282,11 @@ static int deliver(struct replay *r, const struct event *input, struct err *e)
 		r->router.messages = r->timer_id - 1;
 	}
 	r->router.node[r->node].phase = NODE_READY; /* the recording decides when the node takes input */
-	return router_deliver(&r->router, input->t_ns, &item, &node, &line) ? run_step(r, input, line, e) : 0;
+	if (!router_deliver(&r->router, input->t_ns, &item, &node, &line))
+		return 0;
+	if (r->writes)
+		writes_step(r->writes);
+	return run_step(r, input, line, e);
 }
 
 static void stop(struct replay *r, const struct event *exit)
@@ -357,9 +361,11 @@ static void survey(struct replay *r)
 	for (uint64_t seq = 1; seq <= trace_count(r->trace); seq++) {
 		const struct event *e = trace_at(r->trace, seq);
 		r->is_byzantine |= e->src == r->node && event_is_lie(e);
-		if (!r->writes && is_torn_write(e, r->name)) {
+		if (is_torn_write(e, r->name)) {
 			char *folder = node_data_dir(&r->cluster, r->node);
-			r->writes = writes_watch(folder);
+			r->writes = r->writes ? r->writes : writes_watch(folder);
+			if (text_after(e->text, "` once, ").s)
+				writes_watch_saves(folder);
 			free(folder);
 		}
 	}

@@ -7,6 +7,8 @@
 #include <unistd.h>
 
 #include "play.h"
+#include "weather.h"
+#include "writes.h"
 
 enum { FILE_BYTES_MAX = 32 << 20, DEPTH_MAX = 8 };
 
@@ -92,4 +94,14 @@ uint64_t play_stored_hash(struct play *p, int node)
 	uint64_t sum = 0;
 	visit_files(p, node, &(struct visitor){ add_hash, &sum, O_RDONLY });
 	return sum;
+}
+
+bool play_watch_saves(struct play *p, lane_set nodes)
+{
+	if (!play_steps_are_exact(p) || !play_watch_writes(p, nodes))
+		return false;
+	for (int node = 0; node < play_nodes(p); node++)
+		if (nodes & lane_bit(node))
+			writes_watch_saves(play_text(p, "%s/%s", p->cluster.data_root, play_node_name(p, node)));
+	return true;
 }

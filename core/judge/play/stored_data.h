@@ -13,5 +13,9 @@
 int play_overwrite_stored(struct play *, int node, struct slice old, struct slice replacement);
 /* A hash of the contents of the node's files; 0 if there are none, or if the folder cannot be read. */
 uint64_t play_stored_hash(struct play *, int node);
+/* Like play_watch_writes (weather.h), but play_tear can then also crash a node between its first two saves of one file.
+ * That works once the node has saved that file twice in an earlier step, so call this early, or repeat the situation.
+ * False without exact steps. */
+bool play_watch_saves(struct play *, lane_set);
 
 #endif
