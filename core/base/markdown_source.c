@@ -70,11 +70,12 @@ int markdown_source_read(const char *path, size_t limit, struct buf *out, struct
 {
 	struct source s = { .text = BUF_EMPTY };
 	int rc = file_read(path, limit, &s.text, e);
-	if (rc == 0) {
-		encoding_to_utf8(&s.text);
-		encoding_to_lf(&s.text);
+	encoding_to_utf8(&s.text);
+	encoding_to_lf(&s.text);
+	if (rc == 0 && strlen(buf_cstr(&s.text)) != s.text.n)
+		rc = err_set(e, "%s contains a NUL character; save it as UTF-8 text", path);
+	if (rc == 0)
 		add_without_comments(&s, out);
-	}
 	buf_done(&s.text);
 	return rc;
 }

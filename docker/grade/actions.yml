@@ -25,6 +25,7 @@ jobs:
       - name: Grade
         run: |
           printf '%s\n' "$RUBRIC" > /tmp/rubric.json
+          chmod o+x "$HOME" # so that the sandbox can reach ~/.cargo and ~/.rustup
           sudo env "PATH=$PATH" "HOME=$HOME" dlab grade "$PWD" --single --labs "$LABS" --seeds "$SEEDS" \
             --seed "$GITHUB_RUN_ID" --rubric /tmp/rubric.json --out /tmp/grades "$@"
           sed 's/^/    /' /tmp/grades/grades.csv >> "$GITHUB_STEP_SUMMARY"

@@ -71,6 +71,7 @@ def main() -> None:
     folder.chmod(0o755)
     top = install(folder)
     (folder / "rubric.json").write_text(RUBRIC)
+    run("chmod", "o+x", Path.home())  # so that the sandbox can reach ~/.cargo and ~/.rustup
     # As root, because the runner restricts user namespaces.
     run_as_root(top / "bin/dlab", "grade", Path.cwd(), "--single", "--course", top / "share/dlab/course",
                 "--labs", ASSIGNMENT, "--seeds", SEEDS, "--seed", seed(), "--storm-time", STORM_TIME,

@@ -36,6 +36,7 @@ jobs:
         run: |
           dlab=$RUNNER_TEMP/dlab-course
           printf '%s\n' "$RUBRIC" > "$dlab/rubric.json"
+          chmod o+x "$HOME" # so that the sandbox can reach ~/.cargo and ~/.rustup
           sudo env "PATH=$PATH" "HOME=$HOME" "$dlab/bin/dlab" grade "$PWD" --single --course "$dlab/share/dlab/course" \
             --labs "$LABS" --seeds "$SEEDS" --seed "$GITHUB_RUN_ID" --rubric "$dlab/rubric.json" --out /tmp/grades
           sed 's/^/    /' /tmp/grades/grades.csv >> "$GITHUB_STEP_SUMMARY"

@@ -134,8 +134,10 @@ class GitHub(AutograderTest):
         for name in "actions.yml", "course-actions.yml":
             step = re.search(r"name: Grade\n +run: \|\n((?: {10}.*\n)+)", (ROOT / "docker/grade" / name).read_text())
             done = subprocess.run(["sh", "-ec", textwrap.dedent(step[1]).replace("/tmp/", "")], cwd=self.folder,
-                                  env={**self.env, "HOME": "/home/runner", "RUNNER_TEMP": "."}, capture_output=True)
-            self.assertEqual(done.stdout, b"cargo of /home/runner\n", name)
+                                  env={**self.env, "HOME": str(self.folder), "RUNNER_TEMP": "."}, capture_output=True)
+            self.assertEqual(done.stdout, f"cargo of {self.folder}\n".encode(), name)
+            self.assertEqual(self.folder.stat().st_mode & 0o777, 0o701)
+            self.folder.chmod(0o700)
 
 
 class Pages(AutograderTest):

@@ -76,6 +76,12 @@ class Spreadsheets(FileTest):
         self.assertRegex(self.with_times("student,submitted\na,3/4/2027 10:00\n", status=2),
                          "row 2: .*the day could be 3 or 4")
 
+    def test_formatted_ids_and_a_capitalized_assignment(self):
+        self.put({"class": {"20270001": work(), "17": work()},
+                  "times.csv": 'student,days,assignment\n"20,270,001",2,Warm-up\n17.0,3,\n'})
+        self.by_course("class", "--times", "times.csv")
+        self.assertEqual(self.scores(), {"20270001": 72, "17": 64})
+
     def test_a_title_decimals_and_a_misspelled_column(self):
         said = self.with_times("Late work\r\rStudent;Days;Assigment\ra;2.0;raft\rb;3,00;\r;;\r")
         self.assertEqual(self.scores(), {"a": 72, "b": 64})

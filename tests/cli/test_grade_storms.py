@@ -40,7 +40,7 @@ class Storms(GradingTest):
 
     def test_the_rubric_sets_the_number_and_late_work_keeps_it(self):
         self.put({"class/a": self.correct})
-        self.assertNotIn("Continuing", self.grade_with({"storms": {"echo": 12, "raft": 900}}))
+        self.assertNotIn("Continuing", self.grade_with({"storms": {"echo": 12.0, "raft": 900}}))
         self.put({"class/b": self.correct})
         self.assertIn("Continuing with 12 storms for echo", self.grade_with({"storms": 3}))
         self.assertEqual(self.storms(), {"a": (12, 12), "b": (12, 12)})

@@ -48,6 +48,12 @@ class Comments(CourseGradingTest):
         self.assertIn("One sentence", self.all_text("public/site"))
         self.assertFalse("ZEBRA" in self.all_text("public"))
 
+    def test_a_nul_does_not_cut_a_lesson_short_silently(self):
+        self.put({"course": {**course(ONE_TEST), "lessons/echo.md": "# echo\n\0\nThe rest.\n"}})
+        done = subprocess.run([DLAB, "course", "check", self.folder / "course"], capture_output=True)
+        self.assertEqual(done.returncode, 1)
+        self.assertIn(b"echo.md contains a NUL", done.stdout + done.stderr)
+
 
 if __name__ == "__main__":
     main()

@@ -180,7 +180,8 @@ class Packages(unittest.TestCase):
         self.run_as_user("teacher", "plain", *command, "gradescope")
         self.run_as_user("teacher", "plain", *command, "actions", "https://example.org/dlab.deb")
         tests = self.autograde(self.top / "plain/grades/autograder.zip", work())["tests"]
-        self.assertEqual((tests[-1]["name"], sum(test["score"] for test in tests)), ("echo restart", 110))
+        self.assertEqual([test["name"] for test in tests[-2:]], ["echo restart", "echo storm"])
+        self.assertEqual(sum(test["score"] for test in tests), 110)
         self.assertNotIn("${{", (self.top / "plain/grades/dlab.yml").read_text())
         self.assertRegex(self.run_workflow(self.top / "plain/grades/dlab.yml", "plain-github"), ",110$")
         self.assertEqual((self.top / "plain-github/temp/scenarios/echo/restart.scenario").read_text(), text)

@@ -208,7 +208,7 @@ const struct command cmd_course = {
 		"init writes an example course into DIR.\n"
 		"check reads the course in DIR or the current folder, shows what students get, and runs its scenario tests\n"
 		"and its own labs' tests on the reference solutions. It exits with status 1 if the course has an error.\n"
-		"package writes the students' package and the autograders (`dlab guide grading`).\n"
+		"package writes the students' package and the autograders (`dlab guide autograders`).\n"
 		"update, in a student's workspace, takes a newer version from DIR or from where the course came. It adds\n"
 		"new labs, repairs a damaged copy, and keeps all code and progress.",
 	.completes = "init check package update @folders",

@@ -10,6 +10,7 @@
 #include "person_name.h"
 
 enum { HEADER_ROWS = 30 };
+#define DIGITS "0123456789"
 
 int csv_table_find(struct buf *text, json_t *(*read_header)(const json_t *row), const char *no_header,
 	struct csv_table *best, struct err *e)
@@ -56,6 +57,19 @@ struct csv_heading csv_heading(const json_t *row, size_t column)
 		if (isalnum((unsigned char)*c))
 			heading.s[n++] = *c;
 	return heading;
+}
+
+json_t *csv_unformat_number(const char *text, const char *separators)
+{
+	size_t n = strspn(text, DIGITS);
+	const char *rest = text + n;
+	struct buf digits = BUF_EMPTY;
+	buf_add(&digits, text, n);
+	for (; n <= 3 && *rest && strchr(separators, *rest) && strspn(rest + 1, DIGITS) == 3; rest += 4)
+		buf_add(&digits, rest + 1, 3);
+	json_t *result = json_string_nocheck(n && (!*rest || word_in(rest, ".0 ,0 .00 ,00")) ? buf_cstr(&digits) : text);
+	buf_done(&digits);
+	return result;
 }
 
 const char *csv_table_get(const struct csv_table *t, size_t row, const char *field)

@@ -103,31 +103,13 @@ static void settle_worksheet_columns(const struct csv_table *t)
 		json_object_del(t->header, fields[i]);
 }
 
-/* Removes the thousands separators of "20,250,001". Dots or spaces may be part of a student number. */
-static void ungroup_digits(json_t *person, const char *field, const char *separators)
-{
-	const char *text = person_get(person, field);
-	size_t n = strspn(text, DIGITS);
-	bool grouped = n >= 1 && n <= 3;
-	struct buf digits = BUF_EMPTY;
-	buf_add(&digits, text, n);
-	for (text += n; grouped && *text; text += grouped ? 4 : 0) {
-		grouped = strchr(separators, *text) && strspn(text + 1, DIGITS) == 3;
-		buf_add(&digits, text + 1, grouped ? 3 : 0);
-	}
-	if (grouped)
-		person_set(person, field, buf_cstr(&digits));
-	buf_done(&digits);
-}
-
 /* Spreadsheets treat IDs as numbers. "12345.0" can be restored, but "1.23E+11" has lost digits. */
 static int restore_number(json_t *person, const char *field, bool digits_only, struct err *e)
 {
-	ungroup_digits(person, field, digits_only ? ",. '" : ",");
+	if (json_get(person, field)) /* dots or spaces may be part of a student number */
+		json_object_set_new(person, field, csv_unformat_number(person_get(person, field), digits_only ? ",. '" : ","));
 	const char *text = person_get(person, field), *rest = text + strspn(text, DIGITS);
-	if (rest > text && word_in(rest, ".0 ,0 .00 ,00"))
-		json_object_set_new(person, field, json_stringn(text, (size_t)(rest - text)));
-	else if (*rest && (digits_only || (rest > text && !strchr(rest, '@') && strcasestr(rest, "E+"))))
+	if (*rest && (digits_only || (rest > text && !strchr(rest, '@') && strcasestr(rest, "E+"))))
 		return err_set(e, "\"%s\" is not a valid ID. If a spreadsheet reformatted it, export the file again", text);
 	return 0;
 }

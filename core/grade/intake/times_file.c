@@ -1,9 +1,10 @@
 #include "times_file.h"
 
+#include <ctype.h>
+#include <stdlib.h>
 #include <strings.h>
 
 #include "csv_table.h"
-#include "file_list.h"
 #include "files.h"
 #include "timestamp.h"
 
@@ -28,17 +29,24 @@ static json_t *read_header(const json_t *row)
 	return header;
 }
 
-/* Spreadsheets write 2 as 2.0 or 2,00. With three zeros, it could be 2000. */
-static struct slice without_zero_fraction(const char *text)
+/* Assignments have lowercase names, but spreadsheets capitalize what is typed. */
+static json_t *lowercase(const char *text)
 {
-	size_t n = strspn(text, "0123456789");
-	return n && word_in(text + n, ".0 ,0 .00 ,00") ? (struct slice){ text, n } : slice_of(text);
+	char *copy = xstrdup(text);
+	for (char *c = copy; *c; c++)
+		*c = (char)tolower((unsigned char)*c);
+	json_t *result = json_string_nocheck(copy);
+	free(copy);
+	return result;
 }
 
 static json_t *read_days(const char *text, struct err *e)
 {
 	int64_t days = 0;
-	if (slice_int(without_zero_fraction(text), &days) && days >= 0 && days <= DAYS_MAX)
+	json_t *digits = csv_unformat_number(text, "");
+	bool whole = slice_int(slice_of(json_string_value(digits)), &days);
+	json_decref(digits);
+	if (whole && days >= 0 && days <= DAYS_MAX)
 		return json_integer(days);
 	err_set(e, "\"%s\" is not a whole number of days from 0 to %d", text, DAYS_MAX);
 	return NULL;
@@ -55,21 +63,22 @@ static bool has_extra_cells(const struct csv_table *t, const json_t *row)
 /* A row with neither a time nor days says nothing. Gradescope writes one for a student who did not submit. */
 static int read_row(const struct csv_table *t, size_t row, unsigned orders, json_t *entries, struct err *e)
 {
-	struct slice student = without_zero_fraction(csv_table_get(t, row, "student"));
+	const char *student = csv_table_get(t, row, "student");
 	const char *time = csv_table_get(t, row, "submitted"), *days = csv_table_get(t, row, "days");
 	if (has_extra_cells(t, json_array_get(t->rows, row)))
 		return err_set(e, "it has more cells than the header; put a cell that contains a comma in straight quotes");
 	if (!*time && !*days)
 		return 0;
-	if (!student.n)
+	if (!*student)
 		return err_set(e, "the student is missing");
 	if (*time && *days)
 		return err_set(e, "give either a time or a number of days, not both");
 	json_t *value = *time ? timestamp_to_iso(time, orders, e) : read_days(days, e);
 	if (!value)
 		return -1;
-	json_array_append_new(entries, json_pack("{s:I, s:s%, s:s, s:o}", "row", (json_int_t)row + 1, "student", student.s,
-		student.n, "assignment", csv_table_get(t, row, "assignment"), *time ? "submitted" : "days", value));
+	json_array_append_new(entries, json_pack("{s:I, s:o, s:o, s:o}", "row", (json_int_t)row + 1,
+		"student", csv_unformat_number(student, ","), "assignment", lowercase(csv_table_get(t, row, "assignment")),
+		*time ? "submitted" : "days", value));
 	return 0;
 }
 

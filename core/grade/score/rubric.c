@@ -100,7 +100,8 @@ static int check_cap(json_t *cap, struct err *e)
 
 static bool is_storm_count(const json_t *value)
 {
-	return json_is_integer(value) && json_integer_value(value) >= 1 && json_integer_value(value) <= RUBRIC_STORMS_MAX;
+	double n = json_number_value(value);
+	return n >= 1 && n <= RUBRIC_STORMS_MAX && n == (double)(int64_t)n;
 }
 
 static int check_storms(json_t *storms, struct err *e)
@@ -242,7 +243,7 @@ static double scale(const json_t *rubric, const struct grade *g, int n)
 int64_t rubric_storms(const json_t *rubric, const char *lab)
 {
 	const json_t *storms = json_get(rubric, "storms");
-	return json_is_integer(storms) ? json_integer_value(storms) : json_get_int(storms, assignment_lab(rubric, lab), 0);
+	return (int64_t)json_number_value(json_is_number(storms) ? storms : json_get(storms, assignment_lab(rubric, lab)));
 }
 
 double rubric_late_factor(const json_t *rubric, const char *who, double *days_late)
