@@ -63,6 +63,7 @@ enum { STORE_APPLICATION_ID = 0x646c6162, STORE_VERSION = 1 };
 #define STORE_EXPECTED "expected"
 #define STORE_SEEN "seen"
 #define STORE_HINT "hint"
+#define STORE_EXPLANATION "explanation" /* JSON (explanation.h); only of a failure, and absent before 0.4.0 */
 #define STORE_MEASURES "measures"     /* what the judge has measured: JSON, as in `dlab test --json` */
 
 struct store_pair {

@@ -99,7 +99,7 @@ static int store_difference(const char *path, const struct result *r, struct err
 	const struct store_pair pairs[] = {
 		{ STORE_VERDICT, slice_of(verdict_name(r->verdict)) }, { STORE_RULE, slice_of(r->rule) },
 		{ STORE_SOURCE, SLICE("") }, { STORE_EXPECTED, slice_of(r->expected) }, { STORE_SEEN, slice_of(r->seen) },
-		{ STORE_HINT, slice_of(r->hint) },
+		{ STORE_HINT, slice_of(r->hint) }, { STORE_EXPLANATION, SLICE("") }, { STORE_PHASE, SLICE("") },
 	};
 	return store_amend(path, pairs, ARRAY_LEN(pairs), r->evidence[0], e);
 }

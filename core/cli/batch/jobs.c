@@ -79,6 +79,8 @@ json_t *result_to_json(const struct result *r)
 	json_object_set_new(o, "measures", measures_to_json(r));
 	if (r->situations.n)
 		json_object_set_new(o, "situations", situations_to_json(&r->situations));
+	if (r->explanation)
+		json_object_set(o, "explanation", r->explanation);
 	if (r->phase_log)
 		json_object_update(o, r->phase_log);
 	if (r->exploration)
@@ -149,6 +151,7 @@ void result_from_json(struct result *r, const json_t *o)
 		r->notices[r->notices_n++] = xstrdup(json_string_value(json_array_get(notices, i)));
 	measures_from_json(r, json_get(o, "measures"));
 	situations_merge_json(&r->situations, json_get(o, "situations"));
+	r->explanation = json_incref(json_get(o, "explanation"));
 	r->phase_log = phase_log_from_run(o);
 	r->exploration = json_incref(json_get(o, "exploration"));
 	r->start_failed = json_is_true(json_get(o, "start_failed"));

@@ -2,6 +2,7 @@
 
 #include "course_text.h"
 #include "course_view.h"
+#include "explanation.h"
 #include "phase_log.h"
 #include "workspace.h"
 
@@ -373,6 +374,33 @@ static const char *advice(const struct result *r)
 		r->hint;
 }
 
+struct field_output {
+	FILE *file;
+	const struct style *style;
+};
+
+static void print_subject(void *ctx, const char *about, const char *text)
+{
+	const struct field_output *out = ctx;
+	char *lines = xstrdup(text), *rest = lines;
+	for (const char *label = about; rest; label = "")
+		print_prose(out->file, out->style, label, strsep(&rest, "\n"));
+	free(lines);
+}
+
+void report_facts(FILE *f, const struct style *s, const json_t *explanation)
+{
+	explanation_each_subject(explanation, print_subject, &(struct field_output){ f, s });
+}
+
+void report_hint(FILE *f, const struct style *s, const json_t *explanation, const char *hint)
+{
+	struct buf text = BUF_EMPTY;
+	const char *label = explanation_print_hint(&text, explanation, hint);
+	print_prose(f, s, label, buf_cstr(&text));
+	buf_done(&text);
+}
+
 void report_failure(FILE *f, const struct style *s, const struct lab_report *l, const struct test_report *t)
 {
 	const struct job *j = t->worst;
@@ -391,15 +419,16 @@ void report_failure(FILE *f, const struct style *s, const struct lab_report *l, 
 	print_faults(f, s, t->faults);
 	if (l->brief) {
 		print_block(f, s, "the last lines of its stderr", r->stderr_tail);
-		print_prose(f, s, "next", advice(r));
+		report_hint(f, s, r->explanation, advice(r));
 		return;
 	}
 	report_field(f, s, "nodes", r->nodes);
 	print_when(f, s, j);
+	report_facts(f, s, r->explanation);
 	print_block(f, s, "relevant events", r->events);
 	print_block(f, s, "the last lines of its stderr", r->stderr_tail);
 	print_notices(f, s, r);
-	print_prose(f, s, "next", advice(r));
+	report_hint(f, s, r->explanation, advice(r));
 	print_again(f, s, l, j);
 }
 

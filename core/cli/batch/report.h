@@ -61,6 +61,9 @@ const struct test_report *report_violation(const struct lab_report *);
 void report_failures(FILE *, const struct style *, const struct lab_report *);
 /* "    label     text", the text made harmless and indented when it has several lines; nothing when it is empty. */
 void report_field(FILE *, const struct style *, const char *label, const char *text);
+/* The fields of an explanation (explanation.h), which may be NULL. */
+void report_facts(FILE *, const struct style *, const json_t *explanation);
+void report_hint(FILE *, const struct style *, const json_t *explanation, const char *hint);
 /* The `dlab debug` command for a run file, if it can replay that run. The run may be NULL. */
 struct store_run;
 void report_debug(FILE *, const struct style *, const char *path, struct store_run *);

@@ -6,6 +6,7 @@
 #include "byzantine_mark.h"
 #include "cmd.h"
 #include "determinism.h"
+#include "explanation.h"
 #include "jobs.h"
 #include "repeat_command.h"
 #include "report.h"
@@ -28,7 +29,7 @@ struct options {
 	double from_s, to_s;
 	struct words nodes, types, not_types;
 	int64_t around, rows, width;
-	bool evidence, all, raw, json, again;
+	bool evidence, all, raw, json, again, story;
 };
 
 struct replay {
@@ -43,6 +44,7 @@ struct replay {
 	uint8_t *shown;            /* owned; by seq: SHOWN, MARKED */
 	bool lane[LANES_MAX];      /* --node */
 	struct buf out;
+	json_t *explanation;       /* owned; or NULL */
 };
 
 enum { SHOWN = 1, MARKED = 2 };
@@ -86,6 +88,7 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 	if (strcmp(o->name, "width") == 0)
 		return cmd_number(&cmd_replay, o->name, value, WIDTH_MIN, WIDTH_MAX, &x->width);
 	x->evidence |= strcmp(o->name, "evidence") == 0;
+	x->story |= strcmp(o->name, "story") == 0;
 	x->all |= strcmp(o->name, "all") == 0;
 	x->raw |= strcmp(o->name, "raw") == 0;
 	x->json |= strcmp(o->name, "json") == 0;
@@ -392,7 +395,8 @@ static void print_tail(struct replay *r)
 	report_field(stdout, s, "source", meta(r, STORE_SOURCE));
 	report_field(stdout, s, "expected", meta(r, STORE_EXPECTED));
 	report_field(stdout, s, "seen", meta(r, STORE_SEEN));
-	report_field(stdout, s, "next", meta(r, STORE_HINT));
+	report_facts(stdout, s, r->explanation);
+	report_hint(stdout, s, r->explanation, meta(r, STORE_HINT));
 	if (strcmp(verdict, "failed") == 0)
 		report_debug(stdout, s, r->path, r->file);
 	print_repeat(r);
@@ -487,6 +491,33 @@ static int show(struct replay *r)
 	return EXIT_PASSED;
 }
 
+static int show_story(struct replay *r)
+{
+	if (!r->explanation)
+		return cmd_usage(&cmd_replay, "this run has no story: it did not fail a check, or dlab 0.3.0 or earlier recorded "
+			"it. Try --evidence");
+	explanation_print_story(&r->out, r->explanation);
+	if (r->o->json) {
+		struct buf line = BUF_EMPTY;
+		json_print(&line, r->explanation);
+		r->out.n = 0;
+		text_add_json(&r->out, buf_as_slice(&line));
+		puts(buf_cstr(&r->out));
+		buf_done(&line);
+		return EXIT_PASSED;
+	}
+	struct buf line = BUF_EMPTY;
+	size_t width = r->o->width || r->style.terminal ? (size_t)terminal_width(r->o, &r->style) : SIZE_MAX;
+	printf("%sfailed%s: %s\n", r->style.red, r->style.off, meta(r, STORE_RULE));
+	buf_cstr(&r->out);
+	for (char *rest = r->out.s; rest && *rest; line.n = 0) {
+		text_add(&line, slice_of(strsep(&rest, "\n")), width, rows_ascii());
+		puts(buf_cstr(&line));
+	}
+	buf_done(&line);
+	return EXIT_PASSED;
+}
+
 /* --- once more --- */
 
 static void keep_lines(void *ctx, const struct trace *t, const struct history *h)
@@ -578,6 +609,7 @@ static void replay_done(struct replay *r)
 {
 	store_loaded_done(&r->run);
 	store_close(r->file);
+	json_decref(r->explanation);
 	free(r->ended);
 	free(r->shown);
 	buf_done(&r->out);
@@ -596,7 +628,9 @@ static int replay(const struct options *o, const struct workspace *w, const char
 		store_close(r.file);
 		rc = cmd_world(&e);
 	} else {
-		rc = o->again ? again(&r, w, after) : show(&r);
+		struct slice explanation = store_meta_get(r.file, STORE_EXPLANATION);
+		r.explanation = json_loadb(explanation.s, explanation.n, 0, NULL);
+		rc = o->again ? again(&r, w, after) : o->story ? show_story(&r) : show(&r);
 		replay_done(&r);
 	}
 	free(path);
@@ -633,6 +667,7 @@ static const struct cmd_option options[] = {
 	{ .name = "around", .value = "SEQ", .help = "only the rows around event SEQ" },
 	{ .name = "rows", .value = "N", .help = "number of rows on each side of --around (default 20), or in total for "
 		"--evidence (default 40)" },
+	{ .name = "story", .help = "one screen of the events that matter for a failure, with repeats folded" },
 	{ .name = "evidence", .help = "only the events that the verdict cites, and their causes" },
 	{ .name = "all", .help = "show every event, including sends, timer settings, unchanged states and show reports" },
 	{ .name = "raw", .help = "one plain line per event, for comparing runs with diff" },

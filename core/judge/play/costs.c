@@ -135,10 +135,16 @@ void costs_watch(struct play *p, const struct event *e)
 		fail_most(p);
 }
 
+void play_cost_begins(struct play *p)
+{
+	p->cost_since_ns = play_now(p);
+}
+
 void costs_begin(struct play *p)
 {
 	const struct day *day = &p->test->day;
 	struct costs *c = p->costs = arena_zero(&p->arena, sizeof *c);
+	play_cost_begins(p);
 	c->from_ns = play_now(p);
 	c->most = STORM;
 	/* How many requests there will be is known when each is asked once. */

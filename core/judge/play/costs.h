@@ -7,6 +7,8 @@
 /* Counts from now on; what is sent until the last costs_end is the price of the requests. */
 void costs_begin(struct play *);
 void costs_end(struct play *);
+/* For a lab with its own budget: it counts from now on, and so does the verdict's table of messages. */
+void play_cost_begins(struct play *);
 /* For every event: a storm ends the test at once, and so does a bound that is passed already. */
 void costs_watch(struct play *, const struct event *);
 /* The bounds of the test's day; those without one are figures. */

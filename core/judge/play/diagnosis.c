@@ -3,7 +3,9 @@
 #include <signal.h>
 
 #include "calls.h"
+#include "explanation.h"
 #include "kit.h"
+#include "stored_data.h"
 
 static bool contains(struct slice text, const char *part)
 {
@@ -101,6 +103,7 @@ struct finding diagnose_output(struct play *p, const struct finding *f)
 		out.hint = play_text(p, "%s. Dropped lines are never delivered, so fix this first. If the test still fails: %s",
 			remedy(e), f->hint);
 	finding_add_evidence(&out, e->seq);
+	citation_add(p, e->seq, NULL);
 	return out;
 }
 
@@ -175,4 +178,45 @@ bool may_need_first_zero(const struct play *p)
 	}
 	/* A real-time run is slow to repeat, and with faults it may pass by luck. */
 	return play_time_is_exact(p) || (crashed && !faults);
+}
+
+/* --- the explanation --- */
+
+/* The engine's advice about a process that has ended only says where to look. */
+void classify_hint(struct play *p, const struct finding *f, bool is_advice)
+{
+	json_t *events = citations_in(p, f->hint, true);
+	for (size_t i = 0; i < ARRAY_LEN(f->evidence); i++)
+		if (f->evidence[i] - 1 < trace_count(p->trace)) {
+			const struct event *e = trace_at(p->trace, f->evidence[i]);
+			is_advice &= e->kind != EVENT_EXIT || p->node[e->src].exit_status < 0;
+		}
+	const char *kind = json_array_size(events) ? "diagnosis" : is_advice ? "common cause" : "next step";
+	json_decref(p->result->explanation);
+	p->result->explanation = json_pack("{s:s, s:o}", "hint_kind", kind, "hint_events", events);
+}
+
+void explain_failure(struct play *p)
+{
+	struct result *r = p->result;
+	uint64_t evidence[2 * EVIDENCE_MAX] = { 0 };
+	json_t *cited = citations_in(p, r->seen, false);
+	json_array_extend(cited, json_get(r->explanation, "hint_events"));
+	memcpy(evidence, r->evidence, sizeof r->evidence);
+	for (size_t i = 0; i < EVIDENCE_MAX; i++)
+		evidence[EVIDENCE_MAX + i] = (uint64_t)json_integer_value(json_array_get(cited, i));
+	struct failed_run run = { .trace = p->trace, .history = p->history, .network = &p->cluster.network,
+		.rule = r->rule, .expected = r->expected ? r->expected : "", .seen = r->seen ? r->seen : "",
+		.evidence = evidence, .evidence_n = ARRAY_LEN(evidence), .nodes = p->accused, .t_ns = r->t_ns,
+		.cost_since_ns = p->cost_since_ns < r->t_ns ? p->cost_since_ns : 0, .is_safety = r->kind == FINDING_SAFETY,
+		.has_causes = play_steps_are_exact(p) };
+	run.files_n = play_saved_files(p, &run.files);
+	json_t *made = explanation_make(&run);
+	json_object_update(r->explanation, made);
+	struct buf story = BUF_EMPTY;
+	explanation_print_story(&story, made);
+	r->events = story.n ? xstrdup(buf_cstr(&story)) : NULL;
+	buf_done(&story);
+	json_decref(made);
+	json_decref(cited);
 }

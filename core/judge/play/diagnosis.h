@@ -13,6 +13,10 @@ bool dropped_a_message(struct play *p, int node);
 void diagnose_exit(struct play *p, int node, struct finding *f);
 /* The finding's hint, after the name of any call in a JavaScript node that cannot work under its SDK. */
 const char *javascript_hint(struct play *p, const struct finding *f);
+/* Starts the result's explanation with the kind of the finding's hint. `is_advice`: it came with the finding. */
+void classify_hint(struct play *p, const struct finding *f, bool is_advice);
+/* Completes the explanation of a failed run, while the nodes' folders still exist. */
+void explain_failure(struct play *p);
 /* Whether a failed run is worth repeating with the nodes numbered from n0. */
 bool may_need_first_zero(const struct play *p);
 

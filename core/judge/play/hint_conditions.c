@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "kit.h"
+#include "play.h"
 #include "suspects.h"
 
 enum { OPEN = '\001', CLOSE = '\002', CITE = '\003' };
@@ -11,6 +12,40 @@ enum { OPEN = '\001', CLOSE = '\002', CITE = '\003' };
 const char *hint_cite(struct play *p, uint64_t seq)
 {
 	return play_text(p, "%s%c%llu%c", say_event(p, seq), CITE, (unsigned long long)seq, CLOSE);
+}
+
+const char *hint_diagnosis(struct play *p, uint64_t seq, uint64_t other_seq, const char *text)
+{
+	if (!seq || !text)
+		return NULL;
+	return play_text(p, "%s%c%llu%c%c%llu%c", text, CITE, (unsigned long long)seq, CLOSE, CITE,
+		(unsigned long long)other_seq, CLOSE);
+}
+
+struct citation {
+	uint64_t seq;
+	const char *text; /* NULL: the hint cites the event directly */
+	struct citation *older;
+};
+
+const char *citation_add(struct play *p, uint64_t seq, const char *text)
+{
+	struct citation *c = arena_alloc(&p->arena, sizeof *c);
+	*c = (struct citation){ seq, text, p->citations };
+	p->citations = c;
+	return text;
+}
+
+json_t *citations_in(const struct play *p, const char *text, bool of_hint)
+{
+	struct finding sorted = { 0 };
+	json_t *events = json_array();
+	for (const struct citation *c = p->citations; c && text; c = c->older)
+		if (c->text ? strstr(text, c->text) != NULL : of_hint)
+			finding_add_evidence(&sorted, c->seq);
+	for (size_t i = 0; i < ARRAY_LEN(sorted.evidence) && sorted.evidence[i]; i++)
+		json_array_append_new(events, json_integer((json_int_t)sorted.evidence[i]));
+	return events;
 }
 
 /* The last event at or before the time of the failure. */
@@ -48,8 +83,10 @@ static void copy_supported(struct play *p, struct finding *f, struct buf *b)
 			uint64_t seq = strtoull(at + 1, NULL, 10);
 			at += strspn(at + 1, "0123456789");
 			at += at[1] == CLOSE;
-			if (!hidden && seq <= trace_count(play_trace(p)))
+			if (!hidden && seq <= trace_count(play_trace(p))) {
 				finding_add_evidence(f, seq);
+				citation_add(p, seq, NULL);
+			}
 		} else if (*at == CLOSE) {
 			hidden -= hidden > 0;
 		} else if (!hidden && (b->n || *at != ' ')) {

@@ -7,7 +7,10 @@
  * The macros give string literals, so they also work in tables and formats, and they can be nested. play_fail drops
  * each part whose sign is not in the trace up to the time of the failure. If nothing remains, the hint points to the
  * event that broke the rule. Faults that a script only acts out, such as a request that it sends twice, are no signs.
- * For a sign that is specific to a lab, use suspects.h and hint_cite. */
+ * For a sign that is specific to a lab, use suspects.h and hint_cite.
+ *
+ * A hint is shown as a diagnosis only if it cites events: with hint_diagnosis, hint_cite, say_event or say_answer.
+ * Any other hint is marked as a common cause. */
 #ifndef DLAB_HINT_CONDITIONS_H
 #define DLAB_HINT_CONDITIONS_H
 
@@ -26,6 +29,15 @@
 /* For use inside a hint: "n2 sent ack to n1 at 0.120 s". The event joins the verdict's evidence. */
 const char *hint_cite(struct play *, uint64_t seq);
 
+/* A finding about this run, with the one or two events that prove it; they join the evidence. NULL if `seq` is 0. */
+const char *hint_diagnosis(struct play *, uint64_t seq, uint64_t other_seq, const char *text);
+
+/* --- for the engine --- */
+
+/* Records that the text describes this event, and returns the text. */
+const char *citation_add(struct play *, uint64_t seq, const char *text);
+/* The events whose descriptions are in the text, and with `of_hint` those of hint_resolve. Owned by the caller. */
+json_t *citations_in(const struct play *, const char *text, bool of_hint);
 /* The finding with its conditions and citations resolved; its hint is NULL if nothing remains. */
 struct finding hint_resolve(struct play *, const struct finding *);
 /* The hint for a finding that has none. Like all these strings, it is static or in the run's arena. */

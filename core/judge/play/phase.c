@@ -124,6 +124,8 @@ static bool run_phase(struct play *p, const struct test_phase *phase)
 	if ((phase->when && !phase->when(p)) || !play_supports(p, phase->needs, NULL))
 		return false;
 	log_beginning(p, phase);
+	if (phase->slot == IN_SEQUENCE)
+		p->cost_since_ns = play_now(p);
 	if (phase->script)
 		scene_continue(p, phase->script, p->phase_words);
 	if (phase->play)

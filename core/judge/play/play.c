@@ -232,10 +232,13 @@ _Noreturn void play_fail(struct play *p, const struct finding *f)
 	if (takes_over(p)) /* a fork is there to see what comes after */
 		play_hand_over(p);
 	struct finding supported = hint_resolve(p, f), all = diagnose_output(p, &supported);
+	const char *fixed_advice = supported.hint && all.hint == supported.hint ? all.hint : NULL;
 	if (!all.hint && (f->hint || f->evidence[0]))
 		all.hint = hint_without_cause(p, &all);
-	all.hint = byzantine_hint(p, &all);
+	const char *general = all.hint = byzantine_hint(p, &all);
 	all.hint = javascript_hint(p, &all);
+	classify_hint(p, &all, fixed_advice && all.hint == general);
+	p->accused = all.nodes;
 	set_verdict(p, VERDICT_FAIL, &all);
 	over(p);
 }

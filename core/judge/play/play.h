@@ -118,6 +118,9 @@ struct play {
 	struct scene *scene;     /* in the run's arena; NULL: none (scene.c) */
 	const struct test_phase *test_phase;  /* static; the one that is running, or NULL (phase.c) */
 	const struct scene_word *phase_words; /* borrowed; for the scripts of the phases */
+	struct citation *citations; /* in the run's arena; the newest first (hint_conditions.c) */
+	int64_t cost_since_ns;   /* play_cost_begins */
+	lane_set accused;        /* the nodes of the finding that failed the test */
 	struct kv *kv;           /* likewise (kv_client.c) */
 	struct partition cuts;   /* of the scene, and who is not in reach of the others by them; a heal ends both */
 	lane_set apart;

@@ -32,7 +32,7 @@
 #include "sock.h"
 #include "swarm.h"
 
-enum { EVENTS_SHOWN = 10, INIT_LIMIT_S = 10, STEP_LIMIT_S = 10, DATA_ROOT_TRIES = 5, LIVE_LATENCY_MS = 30 };
+enum { INIT_LIMIT_S = 10, STEP_LIMIT_S = 10, DATA_ROOT_TRIES = 5, LIVE_LATENCY_MS = 30 };
 
 const char *verdict_name(enum verdict verdict)
 {
@@ -49,6 +49,7 @@ void result_done(struct result *r)
 	free(r->stderr_tail);
 	free(r->parts);
 	free(r->parts_ns);
+	json_decref(r->explanation);
 	json_decref(r->phase_log);
 	json_decref(r->exploration);
 	for (int i = 0; i < r->notices_n; i++)
@@ -190,9 +191,11 @@ static void measures_json(struct buf *b, const struct result *r)
 static int finish_store(struct play *p, struct err *e)
 {
 	const struct result *r = p->result;
-	struct buf measures = BUF_EMPTY, phases = BUF_EMPTY;
+	struct buf measures = BUF_EMPTY, phases = BUF_EMPTY, explanation = BUF_EMPTY;
 	struct phase_label variant = phase_label(json_get(r->phase_log, "variant"));
 	struct phase_label phase = phase_label(json_get(r->phase_log, "phase"));
+	if (r->explanation)
+		json_print(&explanation, r->explanation);
 	if (r->phase_log)
 		json_print(&phases, r->phase_log);
 	measures_json(&measures, r);
@@ -202,6 +205,7 @@ static int finish_store(struct play *p, struct err *e)
 		{ STORE_SEEN, slice_of(r->seen) }, { STORE_HINT, slice_of(r->hint) },
 		{ STORE_MEASURES, buf_as_slice(&measures) }, { STORE_PHASES, slice_of(buf_cstr(&phases)) },
 		{ STORE_VARIANT, slice_of(variant.s) }, { STORE_PHASE, slice_of(phase.s) },
+		{ STORE_EXPLANATION, slice_of(buf_cstr(&explanation)) },
 	};
 	size_t n = 0;
 	while (n < EVIDENCE_MAX && r->evidence[n])
@@ -211,6 +215,7 @@ static int finish_store(struct play *p, struct err *e)
 	int rc = store_finish(p->store, &meta, e);
 	buf_done(&measures);
 	buf_done(&phases);
+	buf_done(&explanation);
 	p->store = NULL;
 	if (rc == 0 && strcmp(p->part_path, p->spec->store_path) != 0 && rename(p->part_path, p->spec->store_path) != 0)
 		return err_errno(e, "cannot rename the run file to %s", p->spec->store_path);
@@ -481,9 +486,8 @@ static void fill_result(struct play *p)
 	late_replies_explain(p);
 	damage_notice(p);
 	explored_run_report(p);
-	struct buf b = BUF_EMPTY;
-	explain_events(&b, p->trace, r->evidence, EVIDENCE_MAX, EVENTS_SHOWN);
-	r->events = b.n ? b.s : NULL;
+	if (r->verdict == VERDICT_FAIL)
+		explain_failure(p);
 	r->real_ns = clock_ns() - p->real_began_ns;
 }
 
@@ -565,6 +569,7 @@ static void try_first_zero(const struct run_spec *spec, struct result *r)
 			"names, add --first 0%s%s", r->hint ? ". Otherwise: " : "", r->hint ? r->hint : "");
 		free(r->hint);
 		r->hint = hint;
+		json_object_set_new(r->explanation, "hint_kind", json_string("next step"));
 	}
 	result_done(&second);
 }

@@ -80,13 +80,14 @@ struct result {
 	char nodes[160];        /* "n1, n3" */
 	int64_t t_ns;           /* when the rule was broken */
 	uint64_t evidence[EVIDENCE_MAX];
-	char *events;           /* owned; the events that matter, one a line; NULL: none */
+	char *events;           /* owned; the explanation's story as text; NULL: none */
 	char *stderr_tail;      /* owned; last lines of a node that ended; NULL: none */
 	char *notices[NOTICES_MAX]; /* owned; lints and bad lines, summed up */
 	int notices_n;
 	struct measure measures[MEASURES_MAX];
 	int measures_n;
 	struct situations situations; /* that the test stated in this run */
+	json_t *explanation;    /* owned; of a failure (explanation.h); or NULL */
 	json_t *phase_log;      /* owned; phase_log.h; or NULL */
 	json_t *exploration;    /* owned; of a run with a schedule (schedule_run.h); or NULL */
 	uint64_t events_n, messages_n;

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "explanation.h"
 #include "play.h"
 #include "weather.h"
 #include "writes.h"
@@ -14,7 +15,7 @@ enum { FILE_BYTES_MAX = 32 << 20, DEPTH_MAX = 8 };
 
 /* What to do with each regular file. `text` is its content. */
 struct visitor {
-	void (*visit)(int fd, struct slice text, void *arg);
+	void (*visit)(int fd, const char *name, struct slice text, void *arg);
 	void *arg;
 	int access; /* O_RDONLY or O_RDWR */
 };
@@ -30,7 +31,7 @@ static void visit_file(int folder, const char *name, const struct visitor *v)
 		char *text = xcalloc((size_t)st.st_size + 1, 1);
 		ssize_t n = pread(fd, text, (size_t)st.st_size, 0);
 		if (n > 0)
-			v->visit(fd, (struct slice){ text, (size_t)n }, v->arg);
+			v->visit(fd, name, (struct slice){ text, (size_t)n }, v->arg);
 		free(text);
 	}
 	close(fd);
@@ -62,13 +63,50 @@ static bool visit_files(struct play *p, int node, const struct visitor *v)
 		visit_folder(AT_FDCWD, play_text(p, "%s/%s", p->cluster.data_root, play_node_name(p, node)), 0, v);
 }
 
+struct file_copies {
+	struct arena *arena;
+	struct saved_file *at;
+	size_t n, cap, bytes;
+	int node;
+};
+
+static void copy_file(int fd, const char *name, struct slice text, void *arg)
+{
+	struct file_copies *all = arg;
+	(void)fd;
+	all->bytes += text.n;
+	if (all->bytes > FILE_BYTES_MAX)
+		return;
+	all->at = arena_room(all->arena, all->at, all->n, &all->cap, sizeof *all->at);
+	all->at[all->n++] = (struct saved_file){ all->node, arena_printf(all->arena, "%s", name),
+		arena_copy(all->arena, text) };
+}
+
+static int by_node_and_name(const void *a, const void *b)
+{
+	const struct saved_file *x = a, *y = b;
+	return x->node != y->node ? x->node - y->node : strcmp(x->name, y->name);
+}
+
+size_t play_saved_files(struct play *p, const struct saved_file **files)
+{
+	struct file_copies all = { .arena = &p->arena };
+	for (; all.node < play_nodes(p); all.node++)
+		visit_files(p, all.node, &(struct visitor){ copy_file, &all, O_RDONLY });
+	if (all.n)
+		qsort(all.at, all.n, sizeof *all.at, by_node_and_name);
+	*files = all.at;
+	return all.bytes > FILE_BYTES_MAX ? 0 : all.n;
+}
+
 struct overwrite {
 	struct slice old, replacement;
 	int found;
 };
 
-static void overwrite_in_file(int fd, struct slice text, void *arg)
+static void overwrite_in_file(int fd, const char *name, struct slice text, void *arg)
 {
+	(void)name;
 	struct overwrite *o = arg;
 	const char *end = text.s + text.n;
 	for (const char *at = text.s; (at = memmem(at, (size_t)(end - at), o->old.s, o->old.n)); at += o->old.n)
@@ -83,9 +121,9 @@ int play_overwrite_stored(struct play *p, int node, struct slice old, struct sli
 }
 
 /* A sum, because the order of a folder's entries is arbitrary. */
-static void add_hash(int fd, struct slice text, void *sum)
+static void add_hash(int fd, const char *name, struct slice text, void *sum)
 {
-	(void)fd;
+	(void)fd, (void)name;
 	*(uint64_t *)sum += hash_bytes(0, text.s, text.n);
 }
 

@@ -11,6 +11,9 @@
  * followed. The node must be down or, on sim, between two steps. Returns the number of occurrences, or -1 if the folder
  * cannot be read. */
 int play_overwrite_stored(struct play *, int node, struct slice old, struct slice replacement);
+/* The files of all nodes, by node and name, in the run's arena. Returns how many; 0 if they are too large. */
+struct saved_file;
+size_t play_saved_files(struct play *, const struct saved_file **);
 /* A hash of the contents of the node's files; 0 if there are none, or if the folder cannot be read. */
 uint64_t play_stored_hash(struct play *, int node);
 /* Like play_watch_writes (weather.h), but play_tear can then also crash a node between its first two saves of one file.

@@ -86,7 +86,7 @@ const char *say_time(struct play *p, int64_t t_ns)
 	return play_text(p, "%.3f s", seconds(t_ns));
 }
 
-const char *say_event(struct play *p, uint64_t seq)
+static const char *event_sentence(struct play *p, uint64_t seq)
 {
 	const struct trace *t = play_trace(p);
 	const struct event *e = trace_at(t, seq);
@@ -100,16 +100,31 @@ const char *say_event(struct play *p, uint64_t seq)
 	case EVENT_DROP: return play_text(p, "the %s message from %s to %s was lost at %s", type, src, dst, at);
 	case EVENT_START: return play_text(p, "%s was started at %s", src, at);
 	case EVENT_KILL: return play_text(p, "%s was killed at %s", src, at);
+	case EVENT_EXIT: return play_text(p, "%s exited at %s", src, at);
+	case EVENT_PAUSE: return play_text(p, "%s was paused at %s", src, at);
+	case EVENT_RESUME: return play_text(p, "%s resumed at %s", src, at);
+	case EVENT_TIMER: return play_text(p, "a timer of %s fired at %s", src, at);
+	case EVENT_FAULT: return play_text(p, "a fault was injected at %s", at);
 	default: return play_text(p, "%s reported its state at %s", src, at);
 	}
 }
 
-const char *say_answer(struct play *p, const struct op *op)
+const char *say_event(struct play *p, uint64_t seq)
+{
+	return citation_add(p, seq, event_sentence(p, seq));
+}
+
+static const char *answer_sentence(struct play *p, const struct op *op)
 {
 	const char *name = play_node_name(p, op->node);
 	if (op->answer.n)
 		return play_text(p, "%s answered %s at %s", name, play_quote(p, op->answer), say_time(p, op->return_ns));
 	return play_text(p, "%s did not answer the %s request sent at %s", name, op->f, say_time(p, op->call_ns));
+}
+
+const char *say_answer(struct play *p, const struct op *op)
+{
+	return citation_add(p, last_seq(op), answer_sentence(p, op));
 }
 
 const struct event *message_end(struct play *p, uint64_t sent)

@@ -4,7 +4,6 @@
 
 #include "byzantine_mark.h"
 #include "message_fault.h"
-#include "scene.h"
 
 static const char *const fault_titles[FAULT_KIND_COUNT] = {
 	[FAULT_LATENCY] = "changed latency", [FAULT_LOSS] = "message loss", [FAULT_DUPLICATE] = "message duplication",
@@ -16,6 +15,11 @@ static const char *const fault_titles[FAULT_KIND_COUNT] = {
 static double seconds(const struct event *e)
 {
 	return (double)e->t_ns / (double)NS_PER_S;
+}
+
+static int first_node(lane_set nodes)
+{
+	return lane_set_count((nodes & -nodes) - 1);
 }
 
 static bool read_fault(const struct trace *t, const struct event *e, struct fault *out)
@@ -32,7 +36,7 @@ static bool read_fault(const struct trace *t, const struct event *e, struct faul
 static void add_line(struct fault_summary *s, struct buf *b, bool is_crash)
 {
 	s->line = xrealloc(s->line, (s->n + 1) * sizeof *s->line);
-	s->line[s->n++] = (struct fault_line){ xstrdup(buf_cstr(b)), is_crash };
+	s->line[s->n++] = (struct fault_line){ xstrdup(buf_cstr(b)), is_crash, 0 };
 	buf_done(b);
 }
 
@@ -82,7 +86,7 @@ static lane_set crashed_together(const struct trace *t, const struct event *kill
 static void add_crash(struct fault_summary *s, const struct trace *t, const struct event *e, lane_set nodes)
 {
 	struct buf b = BUF_EMPTY;
-	const struct event *start = next_on_node(t, e, EVENT_START, lane_first(nodes));
+	const struct event *start = next_on_node(t, e, EVENT_START, first_node(nodes));
 	add_nodes(&b, trace_lanes(t), nodes);
 	buf_printf(&b, " %s at %.3f s", e->kind == EVENT_KILL ? "crashed" : "lost power", seconds(e));
 	if (start)
@@ -149,7 +153,7 @@ static bool add_groups(struct buf *b, const struct lanes *l, const struct partit
 				return false;
 	}
 	for (int i = 0; i < l->nodes; i++)
-		if (lane_first(all & ~p->drop[i]) == i) {
+		if (first_node(all & ~p->drop[i]) == i) {
 			buf_str(b, i ? " | " : "");
 			add_nodes(b, l, all & ~p->drop[i]);
 		}
@@ -215,6 +219,7 @@ void fault_summary_read(struct fault_summary *s, const struct trace *t, const st
 	fault_summary_done(s);
 	for (uint64_t seq = 1; seq <= trace_count(t) && trace_at(t, seq)->t_ns <= until_ns; seq++) {
 		const struct event *e = trace_at(t, seq);
+		size_t lines = s->n;
 		struct fault f;
 		s->has_lies |= event_is_lie(e) || event_is_by_twin(e);
 		s->has_loss |= (e->kind == EVENT_DROP && e->why == DROP_LOSS) || (e->kind == EVENT_RECV && e->why == 1);
@@ -240,6 +245,8 @@ void fault_summary_read(struct fault_summary *s, const struct trace *t, const st
 		} else {
 			add_other(s, t, e, &f);
 		}
+		if (s->n > lines)
+			s->line[lines].seq = e->seq;
 	}
 }
 

@@ -8,6 +8,7 @@
 struct fault_line {
 	char *text; /* owned */
 	bool is_crash;
+	uint64_t seq; /* its first event */
 };
 
 struct fault_summary {

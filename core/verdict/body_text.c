@@ -1,0 +1,141 @@
+#include "body_text.h"
+
+#include <ctype.h>
+
+#include "canon.h"
+#include "proto.h"
+#include "text.h"
+
+enum { VALUE_COLUMNS_MIN = 12, ELLIPSIS = 3 };
+
+bool body_is_object(struct slice text)
+{
+	return text.n && text.s[0] == '{' && json_valid(text, NULL);
+}
+
+bool body_key_is_id(struct slice key)
+{
+	return slice_is(key, "msg_id") || slice_is(key, "in_reply_to");
+}
+
+static bool ends_with(struct slice text, const char *end)
+{
+	return text.n >= strlen(end) && memcmp(text.s + text.n - strlen(end), end, strlen(end)) == 0;
+}
+
+static bool follows_id_key(struct slice before)
+{
+	while (ends_with(before, " ") || ends_with(before, ":"))
+		before.n--;
+	return ends_with(before, "\"msg_id\"") || ends_with(before, "\"in_reply_to\"");
+}
+
+static bool is_whole_word(struct slice text, size_t at, size_t end)
+{
+	const unsigned char *s = (const unsigned char *)text.s;
+	if (at && (isalnum(s[at - 1]) || s[at - 1] == '_' || s[at - 1] == '.' || s[at - 1] == '-'))
+		return false;
+	return end == text.n || !(isalnum(s[end]) || s[end] == '_' || (s[end] == '.' && end + 1 < text.n &&
+		isdigit(s[end + 1])));
+}
+
+const char *body_find(struct slice text, struct slice value)
+{
+	for (size_t at = 0; value.n && at < text.n; at++) {
+		const char *found = memmem(text.s + at, text.n - at, value.s, value.n);
+		if (!found)
+			break;
+		at = (size_t)(found - text.s);
+		if (is_whole_word(text, at, at + value.n) && !follows_id_key((struct slice){ text.s, at }))
+			return found;
+	}
+	return NULL;
+}
+
+uint64_t body_hash(struct slice body)
+{
+	struct slice key, value;
+	uint64_t hash = 0;
+	if (!body_is_object(body))
+		return body.n ? hash_bytes(0, body.s, body.n) : 0;
+	for (size_t pos = 0; json_member_next(body, &pos, &key, &value);)
+		if (!body_key_is_id(key))
+			hash += hash_bytes(hash_bytes(0, key.s, key.n), value.s, value.n);
+	return hash;
+}
+
+/* --- abridging --- */
+
+static void add_from(struct buf *b, struct slice text, size_t at, size_t columns)
+{
+	while (at < text.n && ((unsigned char)text.s[at] & 0xc0) == 0x80)
+		at++;
+	text_add(b, (struct slice){ text.s + at, text.n - at }, columns, false);
+}
+
+/* A list keeps both ends, because the newest entries of a log are the last. */
+static void add_cut(struct buf *b, struct slice text, struct slice focus, size_t columns)
+{
+	const char *found = text.n > columns ? body_find(text, focus) : NULL;
+	size_t at = found ? (size_t)(found - text.s) : 0, half = columns / 2;
+	if (at > half) {
+		buf_str(b, "...");
+		add_from(b, text, at - half + ELLIPSIS, columns + focus.n);
+	} else if (!found && text.n > columns && text.s[0] == '[' && half >= VALUE_COLUMNS_MIN) {
+		text_add(b, text, half, false);
+		add_from(b, text, text.n - half, half);
+	} else {
+		text_add(b, text, columns + (found ? focus.n : 0), false);
+	}
+}
+
+/* Without the quotes around keys, and without white space between tokens. */
+static void add_compact(struct buf *b, struct slice json)
+{
+	for (size_t at = 0, end; at < json.n; at = end + 1) {
+		end = at;
+		if (json.s[at] == '"')
+			for (end++; end + 1 < json.n && json.s[end] != '"';)
+				end += json.s[end] == '\\' ? 2 : 1;
+		if (end > at && end + 1 < json.n && json.s[end + 1] == ':')
+			buf_add(b, json.s + at + 1, end - at - 1);
+		else if (!isspace((unsigned char)json.s[at]))
+			buf_add(b, json.s + at, end - at + 1);
+	}
+}
+
+static void add_fields(struct buf *b, struct slice body, struct slice focus, size_t value_columns, size_t columns)
+{
+	struct slice key, value, type = json_member(body, "type");
+	struct buf compact = BUF_EMPTY;
+	bool has_type = type.n > 2 && type.s[0] == '"';
+	if (has_type)
+		text_add(b, (struct slice){ type.s + 1, type.n - 2 }, columns, false);
+	for (size_t pos = 0; b->n <= columns && json_member_next(body, &pos, &key, &value);) {
+		if (body_key_is_id(key) || (has_type && slice_is(key, "type")))
+			continue;
+		buf_str(b, b->n ? " " : "");
+		text_add(b, key, columns, false);
+		buf_char(b, '=');
+		compact.n = 0;
+		add_compact(&compact, value);
+		add_cut(b, buf_as_slice(&compact), focus, value_columns);
+	}
+	buf_str(b, b->n ? "" : "{}");
+	buf_done(&compact);
+}
+
+void body_abridge(struct buf *out, struct slice body, struct slice focus, size_t columns)
+{
+	struct buf b = BUF_EMPTY;
+	if (!body_is_object(body)) {
+		add_cut(out, body, focus, columns);
+		return;
+	}
+	for (size_t each = columns; each >= VALUE_COLUMNS_MIN && (!b.n || b.n > columns); each -= each / 6) {
+		b.n = 0;
+		add_fields(&b, body, focus, each, columns);
+	}
+	text_add(out, buf_as_slice(&b), columns, false);
+	buf_done(&b);
+}

@@ -1,0 +1,54 @@
+/* inquiry.h - what the parts of an explanation share while it is being made. Only for this folder.
+ *
+ * Each part states facts, and nominates events for the story. Strings that these functions return are in the arena. */
+#ifndef DLAB_INQUIRY_H
+#define DLAB_INQUIRY_H
+
+#include "explanation.h"
+
+/* The story takes the events of the highest rank. */
+enum rank { RANK_NONE, RANK_CONTEXT, RANK_CHANGE, RANK_CAUSE, RANK_TRAIL, RANK_TRIGGER, RANK_EVIDENCE };
+
+struct inquiry {
+	const struct failed_run *run;
+	const struct trace *trace;
+	const struct lanes *lanes;
+	struct arena arena;
+	uint64_t until;      /* the last event that belongs to the failure */
+	lane_set accused;    /* nodes only */
+	uint8_t *rank;       /* by seq */
+	uint32_t *fate;      /* by the seq of a SEND: its first arrival up to `until`, or else its loss; 0: in flight */
+	struct slice focus;  /* the value that is followed; an abridged body keeps it visible */
+	json_t *facts;       /* owned */
+};
+
+void inquiry_init(struct inquiry *, const struct failed_run *);
+void inquiry_done(struct inquiry *);
+void inquiry_fact(struct inquiry *, const char *about, const char *fmt, ...) PRINTF_LIKE(3, 4);
+/* The event may be NULL. */
+void inquiry_nominate(struct inquiry *, const struct event *, enum rank);
+bool inquiry_is_evidence(const struct inquiry *, uint64_t seq);
+
+/* The arrival, request, timer or start whose handler produced the event; of an arrival or loss, its SEND. Or NULL. */
+const struct event *inquiry_cause(const struct inquiry *, const struct event *);
+const struct event *inquiry_fate(const struct inquiry *, const struct event *sent);
+/* The node's last event of a kind up to `until`; or NULL. */
+const struct event *inquiry_last(const struct inquiry *, int kind, int node, uint64_t until);
+
+const char *inquiry_name(const struct inquiry *, int lane);
+const char *inquiry_time(struct inquiry *, const struct event *); /* "1.640 s" */
+const char *inquiry_type(struct inquiry *, const struct event *);
+const char *inquiry_abridge(struct inquiry *, struct slice text, size_t columns);
+/* Frees the buffer. */
+const char *inquiry_take(struct inquiry *, struct buf *);
+
+/* The parts. The first two return false if the failure is not of their kind. */
+bool explain_traffic(struct inquiry *);
+bool explain_request(struct inquiry *);
+void explain_values(struct inquiry *);
+void explain_state(struct inquiry *);
+/* The table of the messages from a time on. */
+void traffic_table(struct inquiry *, int64_t since_ns, bool by_bytes);
+json_t *story_make(struct inquiry *);
+
+#endif

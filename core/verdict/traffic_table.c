@@ -1,0 +1,155 @@
+/* traffic_table.c - the messages between nodes by type, trigger and sender. */
+#include <stdlib.h>
+
+#include "body_text.h"
+#include "inquiry.h"
+
+enum { ROWS_MAX = 256, ROWS_SHOWN = 6, SENDERS_SHOWN = 3, TIMER_COLUMNS = 20 };
+
+struct row {
+	const struct event *largest, *trigger;
+	uint64_t messages, bytes, lost, repeats, weight;
+	unsigned by_sender[NODES_MAX];
+};
+
+struct table {
+	struct row *row;
+	size_t n;
+	uint64_t messages, bytes;
+	uint64_t *sent, sent_cap; /* a hash set of (sender, receiver, body) */
+};
+
+/* Timers often have a number in their name. */
+static struct slice timer_stem(const struct event *timer)
+{
+	size_t n = 0;
+	while (n < timer->text.n && (timer->text.s[n] < '0' || timer->text.s[n] > '9'))
+		n++;
+	return (struct slice){ timer->text.s, n };
+}
+
+static bool is_same_trigger(const struct event *a, const struct event *b)
+{
+	if (!a || !b || a->kind != b->kind)
+		return a == b;
+	return a->kind == EVENT_TIMER ? slice_eq(timer_stem(a), timer_stem(b)) : a->type == b->type;
+}
+
+static bool is_repeat(struct table *t, const struct event *e)
+{
+	uint64_t key = rng_derive(body_hash(e->text), (uint64_t)e->src << 16 | (uint64_t)e->dst) | 1;
+	uint64_t at = key % t->sent_cap;
+	while (t->sent[at] && t->sent[at] != key)
+		at = (at + 1) % t->sent_cap;
+	bool found = t->sent[at];
+	t->sent[at] = key;
+	return found;
+}
+
+static void count(const struct inquiry *q, struct table *t, const struct event *e, bool by_bytes)
+{
+	const struct event *trigger = q->run->has_causes ? inquiry_cause(q, e) : NULL, *end = inquiry_fate(q, e);
+	struct row *r = t->row;
+	t->messages++;
+	t->bytes += e->text.n;
+	while (r < t->row + t->n && (r->largest->type != e->type || !is_same_trigger(r->trigger, trigger)))
+		r++;
+	if (r == t->row + ROWS_MAX)
+		return;
+	t->n += r == t->row + t->n;
+	if (!r->largest || e->text.n >= r->largest->text.n) {
+		r->largest = e;
+		r->trigger = trigger;
+	}
+	r->messages++;
+	r->bytes += e->text.n;
+	r->lost += end && end->kind == EVENT_DROP;
+	r->repeats += is_repeat(t, e);
+	r->by_sender[e->src]++;
+	r->weight = by_bytes ? r->bytes : r->messages;
+}
+
+static int heaviest_first(const void *a, const void *b)
+{
+	const struct row *x = a, *y = b;
+	if (x->weight != y->weight)
+		return x->weight < y->weight ? 1 : -1;
+	return (x->largest->seq > y->largest->seq) - (x->largest->seq < y->largest->seq);
+}
+
+static const char *trigger_text(struct inquiry *q, const struct event *e)
+{
+	if (!e)
+		return "unknown";
+	if (e->kind == EVENT_TIMER)
+		return arena_printf(&q->arena, "timer %s%s", inquiry_abridge(q, timer_stem(e), TIMER_COLUMNS),
+			timer_stem(e).n < e->text.n ? "*" : "");
+	if (e->kind == EVENT_CALL)
+		return arena_printf(&q->arena, "client's %s", inquiry_type(q, e));
+	return e->kind == EVENT_RECV ? inquiry_type(q, e) : "startup";
+}
+
+static const char *senders_text(struct inquiry *q, const struct row *r)
+{
+	struct buf b = BUF_EMPTY;
+	int senders = 0, busiest = 0;
+	for (int node = 0; node < q->lanes->nodes; node++) {
+		busiest = r->by_sender[node] > r->by_sender[busiest] ? node : busiest;
+		if (r->by_sender[node])
+			buf_printf(&b, "%s%s", senders++ ? "," : "", inquiry_name(q, node));
+	}
+	if (senders > SENDERS_SHOWN) {
+		b.n = 0;
+		buf_printf(&b, "%d nodes", senders);
+	}
+	if (senders > 1)
+		buf_printf(&b, " (%s: %u)", inquiry_name(q, busiest), r->by_sender[busiest]);
+	return inquiry_take(q, &b);
+}
+
+static void tell_rows(struct inquiry *q, const struct table *t)
+{
+	inquiry_fact(q, "traffic", "%6s %8s %7s %5s  type <- trigger; senders", "count", "bytes", "repeats", "lost");
+	for (const struct row *r = t->row; r < t->row + t->n && r < t->row + ROWS_SHOWN; r++) {
+		inquiry_fact(q, "traffic", "%6llu %8llu %7llu %5llu  %s <- %s; %s", (unsigned long long)r->messages,
+			(unsigned long long)r->bytes, (unsigned long long)r->repeats, (unsigned long long)r->lost,
+			inquiry_type(q, r->largest), trigger_text(q, r->trigger), senders_text(q, r));
+		inquiry_nominate(q, r->largest, r < t->row + ROWS_SHOWN / 2 ? RANK_CAUSE : RANK_CHANGE);
+		inquiry_nominate(q, r->trigger, r < t->row + ROWS_SHOWN / 2 ? RANK_CHANGE : RANK_NONE);
+	}
+}
+
+void traffic_table(struct inquiry *q, int64_t since_ns, bool by_bytes)
+{
+	struct table t = { .row = arena_zero(&q->arena, ROWS_MAX * sizeof *t.row), .sent_cap = 2 * q->until + 1 };
+	t.sent = arena_zero(&q->arena, t.sent_cap * sizeof *t.sent);
+	for (uint64_t seq = 1; seq <= q->until; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (e->kind == EVENT_SEND && e->t_ns >= since_ns && lane_is_node(q->lanes, e->src) &&
+			!lane_is_client(q->lanes, e->dst))
+			count(q, &t, e, by_bytes);
+	}
+	if (!t.messages)
+		return;
+	qsort(t.row, t.n, sizeof *t.row, heaviest_first);
+	inquiry_fact(q, "traffic", "from %.3f s to the failure, the nodes sent %llu message%s (%llu bytes)%s:",
+		(double)since_ns / (double)NS_PER_S, (unsigned long long)t.messages, t.messages == 1 ? "" : "s",
+		(unsigned long long)t.bytes, t.n > ROWS_SHOWN ? ", including" : "");
+	tell_rows(q, &t);
+}
+
+static bool mentions(const struct failed_run *run, const char *word)
+{
+	return strcasestr(run->rule, word) || strcasestr(run->expected, word);
+}
+
+bool explain_traffic(struct inquiry *q)
+{
+	const struct failed_run *run = q->run;
+	bool by_bytes = mentions(run, "bytes") || mentions(run, " kB") || mentions(run, " GB");
+	bool is_limit = mentions(run, "at most") || mentions(run, "fewer") || mentions(run, "more than");
+	if (run->is_safety || !is_limit || mentions(run, "disk") || !(by_bytes || mentions(run, "messages")))
+		return false;
+	traffic_table(q, run->cost_since_ns, by_bytes);
+	return true;
+}
