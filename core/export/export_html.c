@@ -4,6 +4,7 @@
  * The page may be opened by somebody who does not trust whoever wrote the nodes. So it has no resource from elsewhere
  * and one script, its policy forbids any other, no text of the run ever stands in a tag, and all of it is escaped. */
 #include "export_player.h"
+#include "explanation.h"
 #include "export_scene.h"
 #include "repeat_command.h"
 #include "text.h"
@@ -26,7 +27,7 @@ const char export_html_css[] =
 	".about{color:var(--dim);margin:0 0 1rem;overflow-wrap:anywhere}\n"
 	".passed{color:var(--good)}.failed{color:var(--bad)}.unknown{color:var(--unsure)}"
 	"dl{display:grid;grid-template-columns:max-content 1fr;gap:.4rem 1.2rem;margin:0}dt{color:var(--dim)}"
-	"dd{margin:0;white-space:pre-wrap;overflow-wrap:anywhere}\n"
+	"dd{margin:0;min-width:0;white-space:pre-wrap;overflow-wrap:anywhere}\n"
 	"figure{margin:0;overflow-x:auto;border:1px solid var(--edge);border-radius:6px}"
 	"pre,code{font-family:ui-monospace,SFMono-Regular,Menlo,Consolas,monospace;font-size:.85rem}"
 	"pre{background:var(--code);padding:.8rem 1rem;border-radius:6px;overflow:auto;max-height:32rem;margin:0 0 .8rem}"
@@ -159,6 +160,30 @@ static void add_when(struct export *x, const struct scene *s)
 	buf_done(&b);
 }
 
+static void add_subject(void *x, const char *about, const char *text)
+{
+	add_term(x, about, slice_of(text));
+}
+
+static void add_explanation(struct export *x)
+{
+	struct buf hint = BUF_EMPTY, story = BUF_EMPTY;
+	struct slice stored = meta(x, STORE_EXPLANATION);
+	json_t *explanation = json_loadb(stored.s, stored.n, 0, NULL);
+	const char *label = explanation_print_hint(&hint, explanation, meta(x, STORE_HINT).s);
+	explanation_each_subject(explanation, add_subject, x);
+	add_term(x, label, buf_as_slice(&hint));
+	explanation_print_story(&story, explanation);
+	if (story.n) {
+		buf_str(&x->out, "<dt>events</dt><dd><pre>");
+		export_add_text(&x->out, buf_cstr(&story));
+		buf_str(&x->out, "</pre></dd>\n");
+	}
+	json_decref(explanation);
+	buf_done(&hint);
+	buf_done(&story);
+}
+
 static void add_verdict(struct export *x, const struct scene *s)
 {
 	buf_str(&x->out, "<dl>\n");
@@ -169,7 +194,7 @@ static void add_verdict(struct export *x, const struct scene *s)
 	add_term(x, "expected", meta(x, STORE_EXPECTED));
 	add_term(x, "seen", meta(x, STORE_SEEN));
 	add_when(x, s);
-	add_term(x, "next", meta(x, STORE_HINT));
+	add_explanation(x);
 	buf_str(&x->out, "</dl>\n");
 }
 

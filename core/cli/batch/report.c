@@ -4,6 +4,7 @@
 #include "course_view.h"
 #include "explanation.h"
 #include "phase_log.h"
+#include "relevance.h"
 #include "workspace.h"
 
 #include <stdlib.h>
@@ -139,13 +140,17 @@ static bool is_redundant(const struct result *r, const struct measure *m)
 }
 
 /* A measure that a test takes several times in a phase gets one line, with its values in order. */
-static void print_measures(FILE *f, const struct style *s, const struct result *r)
+static void print_measures(FILE *f, const struct style *s, const struct job *j, bool names_seed, const char *lesson)
 {
+	const struct result *r = &j->result;
 	bool printed[MEASURES_MAX] = { false };
 	for (int i = 0; i < r->measures_n; i++) {
 		const struct measure *m = &r->measures[i];
-		if (printed[i] || is_redundant(r, m))
+		if (printed[i] || is_redundant(r, m) || !measure_is_relevant(m, lesson))
 			continue;
+		if (names_seed)
+			fprintf(f, "      %swith seed %llu:%s\n", s->dim, (unsigned long long)j->spec.seed, s->off);
+		names_seed = false;
 		fprintf(f, "      %s%s", s->dim, m->what);
 		for (int k = i; k < r->measures_n; k++)
 			if (is_same_measure(m, &r->measures[k])) {
@@ -159,9 +164,9 @@ static void print_measures(FILE *f, const struct style *s, const struct result *
 }
 
 /* Of several seeds the measures of the last are shown: they differ little, and a median would need all in memory. */
-static const struct result *shown_result(const struct test_report *t)
+static const struct job *shown_run(const struct test_report *t)
 {
-	return t->worst ? &t->worst->result : &t->last->result;
+	return t->worst ? t->worst : t->last;
 }
 
 static int id_width(const struct lab_report *l)
@@ -220,11 +225,10 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 		fprintf(f, "  %s%.2f s%s", s->dim, seconds(t->real_ns), s->off);
 	fputc('\n', f);
 	print_situations(f, s, t);
-	if (t->done > 1 && shown_result(t)->measures_n)
-		fprintf(f, "      %swith seed %llu:%s\n", s->dim, (unsigned long long)(t->worst ? t->worst : t->last)->spec.seed,
-			s->off);
+	char *lesson = l->verbose || l->own_command ? NULL : lesson_on_one_line(l->lab);
 	if (t->done)
-		print_measures(f, s, shown_result(t));
+		print_measures(f, s, shown_run(t), t->done > 1, lesson);
+	free(lesson);
 	fflush(f);
 }
 
@@ -350,10 +354,11 @@ static void print_again(FILE *f, const struct style *s, const struct lab_report 
 	buf_done(&b);
 }
 
-static void print_notices(FILE *f, const struct style *s, const struct result *r)
+static void print_notices(FILE *f, const struct style *s, const struct result *r, bool verbose)
 {
-	for (int i = 0; i < r->notices_n; i++)
-		print_prose(f, s, i ? "" : "warning", r->notices[i]);
+	for (int i = 0, shown = 0; i < r->notices_n; i++)
+		if (verbose || warning_is_relevant(r, r->notices[i]))
+			print_prose(f, s, shown++ ? "" : "warning", r->notices[i]);
 }
 
 static void print_faults(FILE *f, const struct style *s, const struct needed_faults *faults)
@@ -427,7 +432,7 @@ void report_failure(FILE *f, const struct style *s, const struct lab_report *l, 
 	report_facts(f, s, r->explanation);
 	print_block(f, s, "relevant events", r->events);
 	print_block(f, s, "the last lines of its stderr", r->stderr_tail);
-	print_notices(f, s, r);
+	print_notices(f, s, r, l->verbose);
 	report_hint(f, s, r->explanation, advice(r));
 	print_again(f, s, l, j);
 }

@@ -37,6 +37,7 @@ struct lab_report {
 	const char *command_words; /* how to repeat it: " -- python3 x.py", or "" in a workspace */
 	const char *own_command;   /* borrowed; what repeats it, if that is not `dlab test`. Its test has no points */
 	int64_t real_ns;
+	bool verbose;              /* all measures and warnings, not only the relevant ones (relevance.h) */
 	bool brief;                /* of a failure only what was expected, what was seen, and where to look */
 };
 

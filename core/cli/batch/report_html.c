@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "explanation.h"
 #include "export.h"
 #include "phase_log.h"
 #include "report.h"
@@ -86,6 +87,20 @@ static void add_term(struct buf *b, const char *name, const char *text)
 	buf_str(b, "</dd>\n");
 }
 
+static void add_subject(void *b, const char *about, const char *text)
+{
+	add_term(b, about, text);
+}
+
+static void add_explanation(struct buf *b, const struct result *r)
+{
+	struct buf hint = BUF_EMPTY;
+	const char *label = explanation_print_hint(&hint, r->explanation, r->hint);
+	explanation_each_subject(r->explanation, add_subject, b);
+	add_term(b, label, buf_cstr(&hint));
+	buf_done(&hint);
+}
+
 static void add_faults(struct buf *b, const struct needed_faults *faults)
 {
 	char *text = faults ? needed_faults_text(faults) : NULL, *rest = text;
@@ -112,7 +127,7 @@ static void add_failure(struct buf *b, const struct lab_report *l, const struct 
 	add_term(b, "seen", r->seen);
 	add_faults(b, t->faults);
 	add_term(b, "nodes", r->nodes);
-	add_term(b, "next", r->hint);
+	add_explanation(b, r);
 	add_term(b, "stderr", r->stderr_tail);
 	buf_str(b, "<dt>repeat</dt><dd><code>");
 	export_add_text(b, buf_cstr(&repeat));

@@ -15,6 +15,7 @@
 #include "jobs.h"
 #include "maelstrom_usage.h"
 #include "node_choice.h"
+#include "relevance.h"
 #include "report.h"
 #include "road.h"
 #include "scenario_set.h"
@@ -36,7 +37,7 @@ struct options {
 	const char *fabric, *image;
 	const char *file[FORMS]; /* where a form of the report goes, in the order of `forms`; or NULL */
 	int64_t seed, seeds, jobs, first;
-	bool check_determinism, keep_all, first_failure, box, brief, no_shrink;
+	bool check_determinism, keep_all, first_failure, box, brief, verbose, no_shrink;
 	bool seed_given, seeds_given;
 	struct skip_set skip;
 	struct scenario_set scenarios;
@@ -90,6 +91,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		x->first_failure = true;
 	else if (strcmp(o->name, "brief") == 0)
 		x->brief = true;
+	else if (strcmp(o->name, "verbose") == 0)
+		x->verbose = true;
 	else if (strcmp(o->name, "no-shrink") == 0)
 		x->no_shrink = true;
 	else if (strcmp(o->name, "skip") == 0)
@@ -445,7 +448,8 @@ static void print_passing_notices(const struct plan *p)
 			continue;
 		const struct result *r = &t->last->result;
 		for (int k = 0; k < r->notices_n; k++)
-			printf("  %swarning%s in %s: %s\n", p->style.dim, p->style.off, t->test->id, r->notices[k]);
+			if (p->options->verbose || warning_is_relevant(r, r->notices[k]))
+				printf("  %swarning%s in %s: %s\n", p->style.dim, p->style.off, t->test->id, r->notices[k]);
 	}
 }
 
@@ -663,7 +667,7 @@ static int run(int argc, char **argv)
 		count_runs(&p);
 		p.report = (struct lab_report){ .lab = p.lab, .fabric = p.fabric->name, .seed = (uint64_t)o.seed, .tests = p.tests,
 			.n = p.tests_n, .command_words = p.words,
-			.brief = o.brief, .notice = p.notice };
+			.brief = o.brief, .verbose = o.verbose, .notice = p.notice };
 		if (!words.after && skip_is_empty(&o.skip) && !o.scenarios.n)
 			open_progress(&p, &w);
 		rc = run_plan(&p, &e);
@@ -701,6 +705,7 @@ static const struct cmd_option options[] = {
 	  .help = "skip these operations and faults, as printed by `dlab shrink`: 0-7,9-" },
 	{ .name = "first-failure", .letter = 'x', .help = "stop at the first run that does not pass" },
 	{ .name = "brief", .help = "for each failure, show only what was expected, what happened, and a hint" },
+	{ .name = "verbose", .letter = 'v', .help = "show every measure and warning" },
 	{ .name = "no-shrink",
 	  .help = "do not repeat a failed run to find the faults that it depends on (or set DLAB_NO_SHRINK=1)" },
 	{ .name = "keep", .help = "with --seeds: also keep the run files of passing runs" },

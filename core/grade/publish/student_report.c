@@ -3,12 +3,18 @@
 #include <stdlib.h>
 
 #include "assignments.h"
+#include "explanation.h"
 #include "files.h"
 #include "grade_html.h"
 #include "lab_folder.h"
 #include "lab_tests.h"
 #include "phase_log.h"
 #include "storm_count.h"
+
+static void add_subject(void *facts, const char *about, const char *text)
+{
+	buf_printf(facts, "%s: %s\n", about, text);
+}
 
 /* Calls `add` for each part of a verdict that is not empty. */
 static void add_verdict(struct buf *b, const struct grade *g,
@@ -18,6 +24,9 @@ static void add_verdict(struct buf *b, const struct grade *g,
 	bool build_output = strcmp(g->verdict, "no build") == 0;
 	struct phase_label variant = phase_label(json_get(details, "variant"));
 	struct phase_label phase = phase_label(json_get(details, "phase"));
+	struct buf facts = BUF_EMPTY, hint = BUF_EMPTY;
+	const char *hint_label = explanation_print_hint(&hint, json_get(details, "explanation"), g->next);
+	explanation_each_subject(json_get(details, "explanation"), add_subject, &facts);
 	const struct { const char *label, *text; bool preformatted; } parts[] = {
 		{ "Variant", variant.s, false },
 		{ "Phase", phase.s, false },
@@ -26,15 +35,18 @@ static void add_verdict(struct buf *b, const struct grade *g,
 		{ "Expected", json_get_string(details, "expected", ""), false },
 		{ build_output ? "Build output" : "Observed", g->seen, build_output || strchr(g->seen, '\n') },
 		{ "Faults", json_get_string(details, "faults", ""), true },
+		{ "From the run", buf_cstr(&facts), true },
 		{ "Relevant events", json_get_string(details, "events_that_matter", ""), true },
 		{ "Node log", json_get_string(details, "stderr", ""), true },
 		{ "Warnings", json_get_string(details, "warnings", ""), false },
-		{ "Hint", g->next, false },
+		{ strcmp(hint_label, "diagnosis") == 0 ? "Diagnosis" : "Hint", buf_cstr(&hint), false },
 		{ "To repeat it", json_get_string(details, "command", ""), true },
 	};
 	for (size_t i = 0; i < ARRAY_LEN(parts); i++)
 		if (*parts[i].text)
 			add(b, parts[i].label, parts[i].text, parts[i].preformatted);
+	buf_done(&facts);
+	buf_done(&hint);
 	json_decref(details);
 }
 

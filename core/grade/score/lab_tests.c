@@ -238,7 +238,7 @@ static const char *scenario_to_repeat(const struct test_runner *r, const struct 
 static const char *details_of(const struct test_runner *r, const struct test *t, const json_t *run)
 {
 	static const char *const keys[] = { "source", "expected", "events_that_matter", "stderr", "kind", "faults",
-		"variant", "phase" };
+		"variant", "phase", "explanation" };
 	struct file_list words = test_command(r, t, json_get_int(run, "seed", 0),
 		scenario_to_repeat(r, t));
 	struct buf text = BUF_EMPTY;

@@ -1,0 +1,63 @@
+#include "relevance.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#include "body_text.h"
+#include "catalogue.h"
+#include "files.h"
+#include "workspace.h"
+
+enum { LESSON_MAX = 1 << 20 };
+
+static char *without_line_breaks(struct slice text)
+{
+	char *line = xcalloc(text.n + 1, 1), *end = line;
+	for (size_t i = 0; i < text.n; i++)
+		if (!isspace((unsigned char)text.s[i]))
+			*end++ = text.s[i];
+		else if (end > line && end[-1] != ' ')
+			*end++ = ' ';
+	return line;
+}
+
+char *lesson_on_one_line(const struct lab *lab)
+{
+	struct err ignored;
+	struct buf text = BUF_EMPTY;
+	char *home = dlab_home(&ignored), *folder = home ? catalogue_folder(home, lab->id) : NULL;
+	char *path = folder ? xasprintf("%s/guide.md", folder) : NULL;
+	bool found = path && file_read(path, LESSON_MAX, &text, &ignored) == 0;
+	char *lesson = found ? without_line_breaks(buf_as_slice(&text)) : NULL;
+	buf_done(&text);
+	free(path);
+	free(folder);
+	free(home);
+	return lesson;
+}
+
+bool measure_is_relevant(const struct measure *m, const char *lesson)
+{
+	return m->bound[0] || !lesson || strcasestr(lesson, m->what);
+}
+
+/* A warning about a node begins with its name. */
+static bool is_about_other_node(const struct result *r, const char *warning)
+{
+	struct slice name = { warning, strcspn(warning, " ") };
+	return name.n > 1 && *warning == 'n' && isdigit((unsigned char)warning[1]) && r->nodes[0] &&
+		!body_find(slice_of(r->nodes), name);
+}
+
+/* Under faults, correct nodes also reply late or twice, and need not use the faulty links. */
+bool warning_is_relevant(const struct result *r, const char *warning)
+{
+	bool is_extra_reply = strstr(warning, "does not affect your score");
+	if (r->verdict == VERDICT_PASS)
+		return !is_extra_reply && !strstr(warning, "over the faulty links");
+	if (is_extra_reply)
+		return r->kind != FINDING_SAFETY && r->kind != FINDING_COST && !is_about_other_node(r, warning);
+	if (strstr(warning, "with an unexpected key") || strstr(warning, "dlab filled it in"))
+		return r->kind == FINDING_OTHER || r->kind == FINDING_NODE;
+	return true;
+}
