@@ -7,6 +7,9 @@
 #include "canon.h"
 #include "eventual_reply.h"
 #include "kit.h"
+#include "phase.h"
+#include "query.h"
+#include "situation.h"
 #include "suspects.h"
 #include "swarm.h"
 #include "validation.h"
@@ -61,11 +64,9 @@ struct found {
 
 static const json_t *one_machine(struct play *p, const struct op *op)
 {
-	struct found *last = play_data(p);
-	if (!last)
-		play_set_data(p, last = arena_zero(play_arena(p), sizeof *last));
+	struct found *last = PLAY_STATE(p, struct found);
 	if (!last->op || !slice_eq(last->op->request, op->request))
-		*last = (struct found){ op, read_pages(p, 0, pages_of(p, op), strcmp(op->f, "index") == 0) };
+		*last = (struct found){ op, read_pages(p, 0, pages_of(p, op), op_is(op, "index")) };
 	return last->words;
 }
 
@@ -213,7 +214,7 @@ static void need_pages(struct play *p, const struct op *op)
 	if (json_equal(seen, right))
 		return;
 	need_no_others(p, op, seen);
-	if (strcmp(op->f, "count") != 0)
+	if (!op_is(op, "count"))
 		return;
 	need_results_merged_once(p, op, seen, right);
 	for (int64_t page = n - 1; page >= 0; page--) {
@@ -280,7 +281,7 @@ static int latest_reader(struct play *p)
 static void run_job_after_storm(struct play *p)
 {
 	enum { MAP_PHASE_MS = 120, CRASH_JOB_MS = 10000 };
-	bool crashes = play_nodes(p) > 2 && play_time_is_exact(p);
+	bool crashes = play_nodes(p) > 2 && play_supports(p, EXACT_TIME, "a crash during the last job");
 	const struct op *job = play_send_body(p, -1, 0, slice_of(INDEX(3)), CRASH_JOB_MS + swarm_recovery_ms(p));
 	if (crashes) {
 		play_for(p, rng_between(play_rng(p), 0, MAP_PHASE_MS));
@@ -290,15 +291,14 @@ static void run_job_after_storm(struct play *p)
 	need_answer(p, job);
 }
 
-static void judge_storm(struct play *p)
-{
-	if (day_is_whole(p))
-		run_job_after_storm(p);
-	judge(p);
-}
-
 /* What goes through the service has travelled, too. */
 static const lane_set everybody = ~(lane_set)0;
+
+/* In real time, a timeout can repeat a task without any fault. 0 is no limit. */
+static double traffic_limit(struct play *p, double limit)
+{
+	return play_supports(p, EXACT_TIME, "the limit on traffic") ? limit : 0;
+}
 
 static void judge_many(struct play *p)
 {
@@ -310,7 +310,7 @@ static void judge_many(struct play *p)
 		return;
 	need_spread(p, 50, "pages read");
 	need_at_most(p, "bytes sent to n1 per byte of output",
-		(double)measure_bytes(p, everybody, lane_bit(0)) / answers, play_time_is_exact(p) ? 1.5 : 0, "",
+		(double)measure_bytes(p, everybody, lane_bit(0)) / answers, traffic_limit(p, 1.5), "",
 		"n1 should receive each word only once. Do the workers run reduce, or do they send their intermediate pairs to "
 		"n1?");
 }
@@ -323,7 +323,7 @@ static void judge_combine(struct play *p)
 		text += (double)pages_of(p, history_at(play_history(p), i)) * (double)play_page(p, 0).n;
 	if (day_is_whole(p))
 		need_at_most(p, "bytes sent by nodes per byte of input",
-			(double)measure_bytes(p, lanes_all_nodes(play_lanes(p)), everybody) / text, play_time_is_exact(p) ? 1 : 0, "",
+			(double)measure_bytes(p, lanes_all_nodes(play_lanes(p)), everybody) / text, traffic_limit(p, 1), "",
 			"inspect a shuffle message in `dlab replay`. If it repeats a word, combine the values before sending");
 }
 
@@ -368,7 +368,7 @@ static void need_help(struct play *p, const struct op *op)
 {
 	enum { MOST_MS = 900 };
 	const struct event *a, *b = second_reading(p, op, &a);
-	if (!b || !play_time_is_exact(p))
+	if (!b || !play_supports(p, EXACT_TIME, "the time limit for a backup task"))
 		return;
 	int64_t ms = b->t_ns > a->t_ns ? (b->t_ns - a->t_ns) / NS_PER_MS : 0;
 	bool is_first = op == history_at(play_history(p), 0);
@@ -387,15 +387,18 @@ static void need_help(struct play *p, const struct op *op)
 			.evidence = { a->seq, b->seq });
 }
 
+static void need_first_backup(struct play *p)
+{
+	need_help(p, history_at(play_history(p), 0));
+}
+
 /* The last job finds n1 idle, and the straggler's earlier tasks expired. */
-static void play_slow_disk(struct play *p)
+static void straggle_again(struct play *p)
 {
 	enum { IDLE_MS = 3000, JOB_MS = 5000 };
-	day_play(p);
-	need_help(p, history_at(play_history(p), 0));
 	const struct event *slow_read;
 	second_reading(p, history_at(play_history(p), 0), &slow_read);
-	if (!slow_read || !play_time_is_exact(p) || play_is_partial(p))
+	if (!play_sometimes(p, slow_read, "the worker with the slow disk gets a map task") || play_is_partial(p))
 		return;
 	play_for(p, IDLE_MS);
 	play_fault(p, (struct fault){ .kind = FAULT_RATE, .from = lane_bit(slow_read->dst),
@@ -484,7 +487,7 @@ static const struct part one = PART("one", "map and reduce", judge), crash = PAR
 	combine = PART("combine", "combiners", judge_combine),
 	storm = { .id = "storm", .title =
 	"randomized faults", .settle_ms = 10000, .last = "{\"type\":\"count\",\"pages\":4}",
-		.next = next_job, .judge = judge_storm, .unanswered = why_unused };
+		.next = next_job, .judge = judge, .unanswered = why_unused };
 
 #define ASK(...) .clients = 1, .answered = 100, .asks = (const char *const[]){ __VA_ARGS__, NULL }
 /* A page takes 80 ms to read, as if from a disk. */
@@ -530,8 +533,7 @@ static void play_burst(struct play *p)
 	enum { JOBS = 20, REAL_TIME_JOBS = 4, JOB_MS = 5000 };
 	static const char *const bodies[] = { COUNT(2), INDEX(1), COUNT(1), COUNT(1), INDEX(2) };
 	const struct op *jobs[JOBS];
-	size_t count = play_time_is_exact(p) ? JOBS : REAL_TIME_JOBS;
-	day_play(p);
+	size_t count = play_supports(p, EXACT_TIME, "a burst of more than 4 jobs") ? JOBS : REAL_TIME_JOBS;
 	for (size_t i = 0; i < count; i++)
 		jobs[i] = play_send_body(p, -1, 0, slice_of(bodies[i % ARRAY_LEN(bodies)]), (int64_t)count * JOB_MS);
 	for (size_t i = 0; i < count; i++) {
@@ -539,13 +541,6 @@ static void play_burst(struct play *p)
 		need_answer(p, jobs[i]);
 	}
 	judge(p);
-}
-
-static void play_late(struct play *p)
-{
-	day_play(p);
-	if (play_time_is_exact(p))
-		deliver_stale_tasks(p);
 }
 
 static const struct test tests[] = {
@@ -560,8 +555,10 @@ static const struct test tests[] = {
 	{ .id = "many-count", .title = "word count on four workers", .points = 15, EACH(5, many),
 		.day = { ASK(COUNT(10)), .count = 1, .weather = DISK } },
 	{ .id = "many-jobs", .title = "concurrent and consecutive jobs", .points = 5, EACH(5, many),
-		.play = play_burst,
-		.day = { ASK(INDEX(12), COUNT(8), INDEX(5)), .at_once = 2, .count = 2, .weather = DISK } },
+		.day = { ASK(INDEX(12), COUNT(8), INDEX(5)), .at_once = 2, .count = 2, .weather = DISK },
+		.phases = PHASES(
+			{ "pairs", "an index and a count arrive together, twice", .play = day_play },
+			{ "burst", "20 small jobs arrive together", .play = play_burst }) },
 	{ .id = "many-quiet", .title = "idle workers do not poll", .points = 5, .kind = TEST_EFFICIENCY, EACH(5, many),
 		.day = { ASK(COUNT(8)), .count = 4, .rate = 0.5, .weather = DISK, .per_request = 200 } },
 	{ .id = "crash-map", .title = "a worker crashes during map", .points = 10, EACH(4, crash),
@@ -570,21 +567,34 @@ static const struct test tests[] = {
 		.day = { ASK(COUNT(9)), .count = 2, .weather = DISK "; kill n? for 20ms after 2 read" } },
 	{ .id = "crash-any", .title = "a worker crashes at each step", .points = 10, EACH(4, crash), STEPS,
 		.day = { ASK(COUNT(3)), .ms = 800000, .rate = 1, .weather = DISK "; kill n? for 8s at every step of count" } },
-	{ .id = "slow-disk", .title = "one worker has a slow disk", .points = 10, EACH(4, slow), .play = play_slow_disk,
-		.day = { ASK(COUNT(5), INDEX(9)), .count = 2, .weather = DISK "; rate lin-kv > n? 500B/s" } },
-	{ .id = "slow-late", .title = "delayed and duplicated replies", .points = 5, EACH(4, slow),
-		.play = play_late, .limit_ms = 180000,
+	{ .id = "slow-disk", .title = "one worker has a slow disk", .points = 10, EACH(4, slow),
+		.day = { ASK(COUNT(5), INDEX(9)), .count = 2, .weather = DISK "; rate lin-kv > n? 500B/s" },
+		.phases = PHASES(
+			{ "jobs", "two jobs run while one worker reads slowly", .play = day_play },
+			{ "backup", "the first job got a backup task in time", .play = need_first_backup },
+			{ "again", "after 3 s without jobs, another one needs a backup",
+				.play = straggle_again, .needs = EXACT_TIME }) },
+	{ .id = "slow-late", .title = "tasks and replies arrive late or twice", .points = 5, EACH(4, slow),
+		.limit_ms = 180000,
 		.day = { ASK(COUNT(9), COUNT(5)), .count = 8, .answer_ms = 10000,
-			.weather = DISK "; latency n? > nodes mean 300ms exponential; duplicate nodes > nodes 30%" } },
+			.weather = DISK "; latency n? > nodes mean 300ms exponential; duplicate nodes > nodes 30%" },
+		.phases = PHASES(
+			{ "replies", "one worker's messages are late, and some come twice", .play = day_play },
+			{ "stale-tasks", "restarted workers get tasks of the previous job",
+				.play = deliver_stale_tasks, .needs = EXACT_TIME }) },
 	{ .id = "combine", .title =
 		"traffic is smaller than the input", .points = 5, .kind = TEST_EFFICIENCY, EACH(5, combine),
 		.day = { ASK(COUNT(12)), .count = 1, .weather = DISK } },
 	{ STORMS, .points = 5, EACH(4, storm), .swarm = { .min_nodes = 2, .max_nodes = 5 },
-		.day = { .clients = 3, .rate = 6, .ms = 1500, .answer_ms = 3000, .weather = DISK "; squall for 1500ms" } },
+		.day = { .clients = 3, .rate = 6, .ms = 1500, .answer_ms = 3000, .weather = DISK "; squall for 1500ms" },
+		.phases = PHASES(
+			{ "faults", "jobs run under random faults", .play = day_play },
+			{ "last-job", "one more job, during which a worker may crash",
+				.play = run_job_after_storm, .slot = BEFORE_JUDGE }) },
 	{ 0 },
 };
 
 const struct lab lab_mapreduce = {
 	.id = "mapreduce", .title = "fault-tolerant batch processing", .stage = 6, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true, .pages = true,
+	.calls = calls, .pages = true,
 };
