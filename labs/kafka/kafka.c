@@ -1,6 +1,8 @@
 /* kafka.c - a replicated log. The first part is Maelstrom's `kafka` workload and accepts any design. The others check
  * Kafka's own: in-sync replicas (kafka_isr.c), idempotent producers, consumer groups (kafka_groups.c). */
 #include "kafka.h"
+#include "phase.h"
+#include "query.h"
 #include "scene.h"
 #include "situation.h"
 #include "swarm.h"
@@ -55,6 +57,7 @@ enum { RETRIES = 3 };
 struct clients {
 	int64_t seq[CLIENTS_MAX];
 	bool stop;
+	int leader; /* as the previous phase left it */
 };
 
 static struct clients *clients_of(struct play *p)
@@ -115,7 +118,7 @@ static void next_late_commit(struct play *p, struct rng *rng, struct buf *body)
 {
 	const struct op *old = history_at(play_history(p), rng_next(rng) % history_count(play_history(p)));
 	buf_str(body, "{\"type\":\"commit_offsets\",\"offsets\":{");
-	if (old->status == OP_OK && strcmp(old->f, "send") == 0 && old->shrinkable)
+	if (old->status == OP_OK && op_is(old, "send") && old->shrinkable)
 		buf_printf(body, "\"%lld\":%lld", (long long)old->key, (long long)json_get_int(play_answer(p, old), "offset", 0));
 	buf_str(body, "}}");
 }
@@ -125,8 +128,8 @@ static void next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 	enum { PLAIN, LATE_COMMIT, IDEMPOTENT, CONSUME, KINDS };
 	const bool groups = in_part(p, "group");
 	const unsigned weights[KINDS] = { 10, 1, groups || in_part(p, "producer") ? 4 : 0, groups ? 4 : 0 };
-	int kind = !op->before ? swarm_operation(p, rng, weights, KINDS) : strcmp(op->before->f, "send") == 0 ? IDEMPOTENT :
-		strcmp(op->before->f, "consume") == 0 ? CONSUME : PLAIN;
+	int kind = !op->before ? swarm_operation(p, rng, weights, KINDS) : op_is(op->before, "send") ? IDEMPOTENT :
+		op_is(op->before, "consume") ? CONSUME : PLAIN;
 	if (kind == PLAIN)
 		kafka_next(p, op, rng, body, arg);
 	else if (kind == LATE_COMMIT)
@@ -143,9 +146,9 @@ static int64_t again(struct play *p, struct op *op, void *arg)
 	int retries = 0;
 	for (const struct op *earlier = op->before; earlier; earlier = earlier->before)
 		retries++;
-	if (strcmp(op->f, "send") == 0 && op->result)
+	if (op_is(op, "send") && op->result)
 		return (op->status == OP_OK ? retries == 0 && op->result % 4 == 0 : retries < RETRIES) ? 10 : -1;
-	return strcmp(op->f, "consume") == 0 ? group_again(p, op) : kafka_again(p, op, arg);
+	return op_is(op, "consume") ? group_again(p, op) : kafka_again(p, op, arg);
 }
 
 /* --- checks --- */
@@ -241,7 +244,7 @@ static const struct op *last_acknowledged(struct play *p, int producer, int64_t 
 {
 	for (size_t i = history_count(play_history(p)); i-- > 0;) {
 		const struct op *op = history_at(play_history(p), i);
-		if (op->shrinkable && op->status == OP_OK && strcmp(op->f, "send") == 0 && op->result && op->result < below &&
+		if (op->shrinkable && op->status == OP_OK && op_is(op, "send") && op->result && op->result < below &&
 			(!producer || op->client == producer))
 			return op;
 	}
@@ -271,24 +274,22 @@ static void need_validation(struct play *p)
 	need_validation_everywhere(p);
 }
 
-static void judge(struct play *p)
+/* Every broker is back in the ISR, and acknowledges a send. */
+static void need_recovery(struct play *p)
 {
 	need_safety(p);
-	if (!day_is_whole(p))
-		return;
 	isr_await_all(p);
 	for (int node = 0; node < play_nodes(p); node++)
 		need_send(p, node, NULL, if_healthy);
-	if (test_is_swarm(play_test(p)))
-		send_delayed_copy(p);
-	if (in_part(p, "group"))
+}
+
+static void judge(struct play *p)
+{
+	if (day_is_whole(p) && in_part(p, "group"))
 		need_group_drained(p, 0, 101, 2);
-	kafka_judge(p);
+	if (day_is_whole(p))
+		kafka_judge(p);
 	need_safety(p);
-	if (play_test(p)->day.garbage)
-		need_validation(p);
-	else if (play_test(p)->day.answered == 100)
-		need_any_message(p);
 }
 
 /* --- scripted tests: clients run in the background while the faults follow the leader --- */
@@ -323,6 +324,7 @@ static void finish(struct play *p)
 	play_for(p, 500);
 	clients_of(p)->stop = true;
 	play_workload_wait(p);
+	need_recovery(p);
 	judge(p);
 }
 
@@ -371,7 +373,7 @@ static void delay_rejoin(struct play *p, int leader, int follower, const struct 
 	play_for(p, HOLD_MS);
 }
 
-static void shrink_and_grow(struct play *p)
+static void crash_follower(struct play *p)
 {
 	int leader = start(p), follower = other(p, leader, 0);
 	play_kill(p, follower);
@@ -379,8 +381,13 @@ static void shrink_and_grow(struct play *p)
 	play_for(p, 1000);
 	play_latency(p, lane_bit(leader), lane_bit(follower), 50, 0, DIST_CONSTANT);
 	play_start(p, follower);
-	leader = isr_await_all(p).leader;
+	clients_of(p)->leader = isr_await_all(p).leader;
 	play_heal(p);
+}
+
+static void pause_follower(struct play *p)
+{
+	int leader = clients_of(p)->leader;
 	play_pause(p, other(p, leader, 1));
 	const struct op *last = need_send(p, leader, NULL, if_follower_gone);
 	play_resume(p, other(p, leader, 1));
@@ -401,13 +408,18 @@ static void lose_followers(struct play *p)
 	finish(p);
 }
 
-static void fail_over(struct play *p)
+static void crash_leader(struct play *p)
 {
 	int leader = start(p);
 	play_kill(p, leader);
 	need_send(p, other(p, leader, 0), NULL, if_leader_gone);
 	play_start(p, leader);
-	leader = isr_await_all(p).leader;
+	clients_of(p)->leader = isr_await_all(p).leader;
+}
+
+static void pause_leader(struct play *p)
+{
+	int leader = clients_of(p)->leader;
 	play_pause(p, leader);
 	need_send(p, other(p, leader, 1), NULL, if_leader_gone);
 	finish(p);
@@ -475,6 +487,7 @@ static void regrow_truncated_log(struct play *p)
 	}
 	kafka_options(p)->hint[KAFKA_DUPLICATE] = "did truncated entries return after a restart? A truncation must remove "
 		"them from every file of the log. If it does: can a forwarded request be appended twice?";
+	need_recovery(p);
 	judge(p);
 }
 
@@ -531,10 +544,6 @@ static void diverge(struct play *p)
 	play_start(p, old);
 	play_for(p, 1000);
 	finish(p);
-	if (!play_time_is_exact(p)) /* in real time the rest would take too long */
-		return;
-	lead_again_with_shorter_logs(p);
-	regrow_truncated_log(p);
 }
 
 static void tempt_unclean_election(struct play *p)
@@ -581,7 +590,6 @@ static void retry(struct play *p)
 	need_send(p, other(p, leader, 1), &second, if_leader_gone);
 	send_behind(p, other(p, leader, 1), &first, second.result + 1);
 	finish(p);
-	need_many_producers(p);
 }
 
 static void send_some(struct play *p, int node, const char *hint)
@@ -594,8 +602,6 @@ static void send_some(struct play *p, int node, const char *hint)
 static void abandon_groups(struct play *p)
 {
 	enum { IDLE_MS = 65000 };
-	if (!play_time_is_exact(p))
-		return;
 	need_group_rules(p);
 	scene_kill(p, scene_all(p));
 	scene_start(p, scene_all(p));
@@ -603,11 +609,16 @@ static void abandon_groups(struct play *p)
 	need_group_drained(p, 1, 1, 1);
 }
 
-static void rebalance(struct play *p)
+static void keep_members(struct play *p)
 {
 	begin(p);
-	int leader = isr_await_all(p).leader;
+	clients_of(p)->leader = isr_await_all(p).leader;
 	need_stable_group(p, 2);
+}
+
+static void fence_commits(struct play *p)
+{
+	int leader = clients_of(p)->leader;
 	send_some(p, leader, if_healthy);
 	const struct op *slow = group_consume(p, 0, 1);
 	group_consume(p, 0, 2);
@@ -616,6 +627,11 @@ static void rebalance(struct play *p)
 	group_commit_ahead(p, group_consume(p, 0, 2), 1000);
 	need_unknown_group_fenced(p);
 	need_group_drained(p, 0, 1, 2);
+}
+
+static void crash_member_and_leader(struct play *p)
+{
+	int leader = clients_of(p)->leader;
 	send_some(p, leader, if_healthy);
 	group_consume(p, 0, 1); /* and m1 crashes before it commits */
 	play_kill(p, leader);
@@ -624,8 +640,17 @@ static void rebalance(struct play *p)
 	need_group_drained(p, 1, 1, 3);
 	play_calm(p);
 	isr_await_all(p);
+}
+
+static void grow_group(struct play *p)
+{
 	need_large_group(p, 10); /* g1 is a prefix of g10 */
-	abandon_groups(p);
+}
+
+static void play_groups(struct play *p)
+{
+	play_phases(p, NULL);
+	need_recovery(p);
 	judge(p);
 }
 
@@ -637,7 +662,10 @@ static const struct part isr = PART("isr", "in-sync replicas and the high waterm
 	epoch = PART("epoch", "leader epochs"), producer = PART("producer", "the idempotent producer"),
 	group = PART("group", "consumer groups");
 
-#define SCRIPTED(in, by) .part = &(in), .nodes = 3, .play = (by), .needs = MAY_MISS
+#define IN(in) .part = &(in), .nodes = 3, .needs = MAY_MISS
+#define SCRIPTED(in, by) IN(in), .play = (by)
+#define EVERY_BROKER \
+	{ "each-broker", "each broker is in the ISR and acknowledges a send", .play = need_recovery, .slot = BEFORE_JUDGE }
 
 static const struct test tests[] = {
 	{ .id = "log-single", .title = "one node stores the logs", .points = 8, .part = &logs, .nodes = 1,
@@ -645,26 +673,65 @@ static const struct test tests[] = {
 	{ .id = "log-two", .title = "two nodes share the logs", .points = 7, .part = &logs, .nodes = 2,
 		.day = { .clients = 4, .node = OWN_NODE, .rate = 1000, .count = 400 } },
 	{ .id = "isr-replicate", .title = "three brokers store every message", .points = 10, .part = &isr, .nodes = 3,
-		.day = { .clients = 6, .node = ANY_NODE, .rate = 200, .count = 250, .answered = 100 } },
-	{ .id = "isr-shrink", .title = "followers leave and rejoin the ISR", .points = 10, SCRIPTED(isr, shrink_and_grow) },
+		.day = { .clients = 6, .node = ANY_NODE, .rate = 200, .count = 250, .answered = 100 },
+		.phases = PHASES(
+			{ "requests", "six clients send, poll and commit", .play = day_play },
+			EVERY_BROKER,
+			{ "values", "messages are strings, lists and other JSON values",
+				.play = need_any_message, .slot = AFTER_JUDGE }) },
+	{ .id = "isr-shrink", .title = "followers leave and rejoin the ISR", .points = 10, IN(isr),
+		.phases = PHASES(
+			{ "crash", "a follower crashes, and returns over a slow link", .play = crash_follower },
+			{ "late-reply", "a paused follower rejoins, and lin-kv replies late", .play = pause_follower }) },
 	{ .id = "isr-watermark", .title = "both followers crash", .points = 10, SCRIPTED(isr, lose_followers) },
-	{ .id = "epoch-failover", .title = "the leader crashes or freezes", .points = 8, SCRIPTED(epoch, fail_over) },
+	{ .id = "epoch-failover", .title = "the leader crashes or freezes", .points = 8, IN(epoch),
+		.phases = PHASES(
+			{ "crash", "the leader crashes and returns", .play = crash_leader },
+			{ "pause", "its successor is paused", .play = pause_leader }) },
 	{ .id = "epoch-restart", .title = "all brokers crash", .points = 6, SCRIPTED(epoch, restart_all) },
-	{ .id = "epoch-diverge", .title = "an isolated leader returns", .points = 8, SCRIPTED(epoch, diverge),
-		.limit_ms = 300000 },
+	{ .id = "epoch-diverge", .title = "an isolated leader returns", .points = 8, IN(epoch),
+		.limit_ms = 300000,
+		.phases = PHASES(
+			{ "isolated", "an isolated leader appends, leads again and restarts", .play = diverge },
+			{ "shorter-log", "a leader returns to a follower that has truncated",
+				.play = lead_again_with_shorter_logs, .needs = EXACT_TIME },
+			{ "regrow", "64 entries are truncated, and 33 restarts follow",
+				.play = regrow_truncated_log, .needs = EXACT_TIME }) },
 	{ .id = "epoch-unclean", .title = "only a stale broker is up", .points = 8, SCRIPTED(epoch, tempt_unclean_election) },
-	{ .id = "producer-retry", .title = "retries add no duplicates", .points = 8, SCRIPTED(producer, retry),
-		.limit_ms = 300000 },
-	{ .id = "group-rebalance", .title = "consumers join and crash", .points = 9, SCRIPTED(group, rebalance),
-		.limit_ms = 300000 },
+	{ .id = "producer-retry", .title = "retries add no duplicates", .points = 8, IN(producer),
+		.limit_ms = 300000,
+		.phases = PHASES(
+			{ "retries", "sends are repeated, also after all brokers crash", .play = retry },
+			{ "many", "264 producers; some retry after a crash and 65 s",
+				.play = need_many_producers, .needs = EXACT_TIME }) },
+	{ .id = "group-rebalance", .title = "groups survive joins, crashes and silence", .points = 9,
+		SCRIPTED(group, play_groups),
+		.limit_ms = 300000,
+		.phases = PHASES(
+			{ "stable", "two members call only every 700 ms", .play = keep_members },
+			{ "fencing", "commits name a wrong generation or an unknown group", .play = fence_commits },
+			{ "crash", "a member and the leader crash", .play = crash_member_and_leader },
+			{ "large", "one group has 34 members", .play = grow_group, .needs = EXACT_TIME },
+			{ "idle", "all brokers crash, and no member calls for 65 s",
+				.play = abandon_groups, .needs = EXACT_TIME }) },
 	{ .id = "group-garbage", .title = "malformed requests are harmless", .points = 3, .part = &group, .nodes = 3,
-		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
+		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 },
+		.phases = PHASES(
+			{ "requests", "malformed requests arrive between valid ones", .play = day_play },
+			EVERY_BROKER,
+			{ "items", "each broker gets wrong types in fields and their items",
+				.play = need_validation, .slot = AFTER_JUDGE }) },
 	{ STORMS, .points = 5, .part = &group, .nodes = 3, .swarm = { .max_nodes = 4, .longest_ms = 5000 },
-		.day = { .clients = 6, .node = ANY_NODE, .rate = 30, .ms = 2500, .weather = "storm for 2500ms" } },
+		.day = { .clients = 6, .node = ANY_NODE, .rate = 30, .ms = 2500, .weather = "storm for 2500ms" },
+		.phases = PHASES(
+			{ "faults", "clients work under random faults", .play = day_play },
+			EVERY_BROKER,
+			{ "delayed-copy", "a producer's previous message arrives again",
+				.play = send_delayed_copy, .slot = BEFORE_JUDGE }) },
 	{ 0 },
 };
 
 const struct lab lab_kafka = {
 	.id = "kafka", .title = "a replicated log with in-sync replicas", .stage = 8, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true,
+	.calls = calls,
 };

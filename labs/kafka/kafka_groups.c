@@ -2,12 +2,14 @@
  * is the member (consume) or the generation (commit_group). A commit's `result` says how far its generation is ahead
  * of the one that the consumer was given. */
 #include "kafka.h"
+#include "phase.h"
+#include "query.h"
 #include "swarm.h"
 
 enum { GROUPS = 2, KEYS_MAX = 64, ROUND_MS = 200, BUSY_ROUND_MS = 5, SLOW_COMMIT_MS = 300, SESSION_MS = 1000 };
 
-static bool is_consume(const struct op *op) { return op->status == OP_OK && strcmp(op->f, "consume") == 0; }
-static bool is_commit(const struct op *op) { return op_counts(op) && strcmp(op->f, "commit_group") == 0; }
+static bool is_consume(const struct op *op) { return op->status == OP_OK && op_is(op, "consume"); }
+static bool is_commit(const struct op *op) { return op_counts(op) && op_is(op, "commit_group"); }
 
 struct membership {
 	int64_t generation;
@@ -264,7 +266,7 @@ void need_stable_group(struct play *p, int group)
 {
 	enum { ROUNDS = 3, PAUSE_MS = 700 };
 	const struct op *last[] = { group_consume(p, group, 1), group_consume(p, group, 2) };
-	for (int round = 0; round < ROUNDS && play_time_is_exact(p); round++) {
+	for (int round = 0; round < ROUNDS && play_supports(p, EXACT_TIME, NULL); round++) {
 		const struct op *before[] = { last[0], last[1] };
 		play_for(p, PAUSE_MS);
 		for (int i = 0; i < 2; i++)
@@ -307,10 +309,12 @@ void need_large_group(struct play *p, int group)
 {
 	enum { MEMBERS = 34 };
 	int64_t deadline_ns = play_now(p) + KAFKA_RECOVERY_MS * NS_PER_MS;
-	for (; play_time_is_exact(p); play_for(p, ROUND_MS)) {
+	for (;; play_for(p, ROUND_MS)) {
 		int64_t began_ns = play_now(p);
 		const struct op *op = find_unsettled(p, group, MEMBERS);
 		bool sessions_may_end = 2 * (play_now(p) - began_ns) + ROUND_MS * NS_PER_MS >= SESSION_MS * NS_PER_MS;
+		if (op && sessions_may_end)
+			play_skip(p, NULL, "the brokers reply too slowly to keep that many sessions alive");
 		if (!op || sessions_may_end)
 			return;
 		if (play_now(p) <= deadline_ns)

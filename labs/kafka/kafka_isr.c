@@ -5,6 +5,7 @@
 #include "canon.h"
 #include "copies.h"
 #include "kafka.h"
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 
@@ -226,14 +227,14 @@ static void note_arrival(struct play *p, struct replication *r, const struct eve
 static const char *say_shown(struct play *p, const struct replication *r, const struct copies *c)
 {
 	return play_text(p, "%s %s %lld at %s", play_node_name(p, c->shown->node),
-		strcmp(c->shown->f, "send") == 0 ? "acknowledged" : play_text(p, "answered a %s with", c->shown->f),
+		op_is(c->shown, "send") ? "acknowledged" : play_text(p, "answered a %s with", c->shown->f),
 		KAFKA_FIRST_VALUE + (long long)(c - r->message), say_time(p, c->shown->return_ns));
 }
 
 static void check_shown(struct play *p, const struct replication *r, const struct copies *c)
 {
 	const struct isr_metadata *m = &r->store.metadata;
-	const char *hint = strcmp(c->shown->f, "send") != 0 ? "does a read stop at the high watermark, or at the end of the "
+	const char *hint = !op_is(c->shown, "send") ? "does a read stop at the high watermark, or at the end of the "
 		"log?" : "does the leader wait for every broker that lin-kv may list, including one that it is adding or has "
 		"not yet removed?";
 	if (c->shown->node != m->leader && (r->former_leaders & lane_bit(c->shown->node)))
@@ -342,7 +343,7 @@ void need_replicated_commits(struct play *p)
 	size_t n = 0;
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
-		if (op_counts(op) && (strcmp(op->f, "commit_offsets") == 0 || strcmp(op->f, "commit_group") == 0))
+		if (op_counts(op) && (op_is(op, "commit_offsets") || op_is(op, "commit_group")))
 			all[n++] = (struct commit){ op, kafka_offsets(p, json_get(play_json(p, op->request), "offsets")) };
 	}
 	for (const struct commit *c = all; c < all + n; c++)

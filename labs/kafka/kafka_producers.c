@@ -74,8 +74,6 @@ static void need_wide_seq(struct play *p, const struct op *first, int producer)
 void need_many_producers(struct play *p)
 {
 	const struct op *sends[PRODUCERS];
-	if (!play_time_is_exact(p))
-		return;
 	play_note(p, "%d producers send a message each, %d at a time", PRODUCERS, WAVE);
 	for (int first = 0; first < PRODUCERS; first += WAVE) {
 		for (int i = first; i < first + WAVE; i++)
