@@ -4,6 +4,8 @@
  * lineage graphs (dag_graph.c), and checks the results and the pages that were read (dag_checks.c). */
 #include "dag.h"
 #include "eventual_reply.h"
+#include "phase.h"
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 #include "validation.h"
@@ -58,7 +60,7 @@ static const struct op *finish(struct play *p, const struct op *op)
 			.expected = "a reply within 20 s", .seen = silence,
 			.hint = play_text(p, "does n1 forget a shuffle output that could not be fetched, and run its map task again? "
 				"Does a task that times out move to another executor?%s", note_on_ids(p)));
-	if (is_silent && has_empty_data(rdd_requested(p, op)) && strcmp(op->f, "collect") == 0)
+	if (is_silent && has_empty_data(rdd_requested(p, op)) && op_is(op, "collect"))
 		FAIL_OPS(p, OPS(op), .rule = "Termination: every job finishes", .kind = FINDING_LIVENESS,
 			.expected = "a reply within 20 s", .seen = silence,
 			.hint = "this job has empty partitions or buckets. Can your nodes tell an empty one from a missing one?");
@@ -134,6 +136,11 @@ static void play_collect(struct play *p)
 	collect(p, rdd_derive(p, RDD_FILTER, pages));
 	collect(p, rdd_derive_with(p, RDD_FILTER, mapped, 1)); /* it is empty */
 	collect(p, rdd_derive_with(p, RDD_MAP, pages, 1));     /* it has each pair six times */
+}
+
+static void collect_concurrently(struct play *p)
+{
+	const struct rdd *mapped = rdd_by_id(p, 2); /* from play_collect */
 	collect_both(p, mapped, mapped_pages(p), 0);
 	collect_both(p, mapped, mapped, 7);
 	need_distributed(p);
@@ -151,7 +158,8 @@ static void play_pipeline(struct play *p)
 	for (int i = 0; i < LONG_CHAIN; i++)
 		r = rdd_derive(p, i == LONG_CHAIN / 2 ? RDD_FILTER : i % 2 ? RDD_MAP : RDD_MAP_VALUES, r);
 	need_at_most(p, "time added by 12 narrow operations", duration_ms(collect(p, r)) - short_ms,
-		play_time_is_exact(p) ? 10 * HOP_MS : 0, "ms", "does one task run the whole chain for its partition?");
+		play_supports(p, EXACT_TIME, "the limit on a job's duration") ? 10 * HOP_MS : 0, "ms",
+		"does one task run the whole chain for its partition?");
 }
 
 static void begin_garbage(struct play *p)
@@ -168,9 +176,8 @@ static void define_again(struct play *p, struct op *op, struct rng *rng, struct 
 #define DEFINE(op, parents, param) \
 	"{\"type\":\"define\",\"rdd\":900,\"op\":\"" op "\",\"parents\":[" parents "],\"param\":" param "}"
 
-static void judge_garbage(struct play *p)
+static void define_invalid(struct play *p)
 {
-	need_odd_refused(p);
 	need_rejected(p, DRIVER, (const char *const[]){ DEFINE("sort", "1", "1"), DEFINE("map", "899", "1"),
 		DEFINE("map", "", "1"), DEFINE("map", "1,2", "1"), DEFINE("filter", "1", "0"), DEFINE("map", "900", "1"),
 		DEFINE("join", "1", "1"), DEFINE("join", "1,899", "1"), DEFINE("read", "1", "1"), DEFINE("read", "", "0"),
@@ -179,8 +186,7 @@ static void judge_garbage(struct play *p)
 		"{\"type\":\"define\",\"rdd\":900,\"op\":\"read\",\"parents\":0,\"param\":1}",
 		"{\"type\":\"define\",\"rdd\":\"one\",\"op\":\"read\",\"parents\":[],\"param\":1}",
 		"{\"type\":\"collect\",\"rdd\":900}", NULL });
-	if (day_is_whole(p))
-		collect(p, rdd_by_id(p, 2));
+	collect(p, rdd_by_id(p, 2));
 }
 
 /* --- parts 2 and 3: stages and shuffles --- */
@@ -195,6 +201,10 @@ static void play_plan(struct play *p)
 	for (int id = 1; rdd_by_id(p, id); id++)
 		finish(p, start(p, "stages", rdd_by_id(p, id)));
 	need_lazy(p);
+}
+
+static void plan_unknown(struct play *p)
+{
 	need_unknown_rejected(p, "stages");
 }
 
@@ -255,9 +265,10 @@ static void collect_long_lineage(struct play *p)
 }
 
 /* Several of the jobs are for the same RDD. Each gets time for those ahead of it. */
-static void collect_many(struct play *p, const struct rdd *a, const struct rdd *b)
+static void collect_many(struct play *p)
 {
 	enum { JOBS = 20, EXTRA_MS = 1000 };
+	const struct rdd *a = rdd_by_id(p, 3) /* the sums of play_join */, *b = reduced_pages(p);
 	const struct op *jobs[JOBS];
 	for (int i = 0; i < JOBS; i++)
 		jobs[i] = start_within(p, "collect", i % 3 ? a : b, JOB_MS + JOBS * EXTRA_MS);
@@ -280,20 +291,17 @@ static void play_join(struct play *p)
 	const struct rdd *few = rdd_derive_with(p, RDD_FILTER, rdd_derive_with(p, RDD_MAP, rdd_read(p), 1000), 2);
 	collect(p, rdd_join(p, few, few));
 	collect(p, rdd_join(p, sums, sums));
-	const struct rdd *last = rdd_join(p, sums, rdd_derive(p, RDD_MAP_VALUES, sums));
-	collect(p, last);
-	rdd_random_graph(p, STORM_RDDS);
+	collect(p, rdd_join(p, sums, rdd_derive(p, RDD_MAP_VALUES, sums)));
+}
+
+static void collect_random_graph(struct play *p)
+{
+	int last = rdd_random_graph(p, STORM_RDDS) + STORM_RDDS - 1;
 	const struct op *jobs[3];
 	for (int i = 0; i < 3; i++)
-		jobs[i] = start(p, "collect", rdd_by_id(p, last->id + STORM_RDDS - i));
+		jobs[i] = start(p, "collect", rdd_by_id(p, last - i));
 	for (int i = 0; i < 3; i++)
 		finish(p, jobs[i]);
-	collect_large_numbers(p);
-	collect_shared_pages(p);
-	if (!play_time_is_exact(p))
-		return;
-	collect_long_lineage(p);
-	collect_many(p, sums, reduced_pages(p));
 }
 
 /* --- part 4: caching --- */
@@ -392,8 +400,10 @@ static void play_cache(struct play *p)
 		need_no_rereads(p, collect(p, rdd_derive(p, i ? RDD_FILTER : RDD_REDUCE, cached)), 0,
 			"Caching: a cached partition is computed once",
 			"does the task go to the executor that has the cached partition, and does that look in its cache first?");
-	need_marks_anywhere(p);
-	need_empty_partitions_cached(p);
+}
+
+static void cache_unknown(struct play *p)
+{
 	need_unknown_rejected(p, "cache");
 }
 
@@ -407,6 +417,10 @@ static void play_skipped_stages(struct play *p)
 	need_no_rereads(p, collect(p, rdd_join(p, sums, mapped_pages(p))), 0, rule, hint);
 	need_answer(p, play_ask(p, DRIVER, "%s", rdd_definition(p, sums->parents[0])));
 	need_no_rereads(p, collect_child(p, sums), 0, rule, "do the shuffle outputs of an RDD survive a repeated define?");
+}
+
+static void reuse_random_graphs(struct play *p)
+{
 	for (int graph = 0; graph < 6; graph++)
 		reuse_random_graph(p, false);
 }
@@ -436,8 +450,11 @@ static void collect_through_outage(struct play *p)
 static void play_jobs_in_turn(struct play *p)
 {
 	reuse_random_graph(p, true);
-	if (play_time_is_exact(p) && swarm_option(p, "all executors crash"))
-		collect_through_outage(p);
+}
+
+static bool has_outage(struct play *p)
+{
+	return swarm_option(p, "all executors crash");
 }
 
 static void need_minimal_recovery(struct play *p, const struct rdd *r, lane_set crashed)
@@ -475,7 +492,7 @@ static void play_lost_shuffle(struct play *p)
 /* The crashes are spread over the measured duration of a job with three stages. */
 static void play_crash_in_job(struct play *p)
 {
-	const int rounds = play_time_is_exact(p) ? 10 : 1;
+	const int rounds = play_supports(p, EXACT_TIME, "nine of the ten crash points") ? 10 : 1;
 	double job_ms = 0;
 	for (int round = 0; round <= rounds; round++) {
 		const struct op *job = start(p, "collect", rdd_derive(p, RDD_REDUCE, rdd_derive(p, RDD_MAP, reduced_pages(p))));
@@ -526,7 +543,6 @@ static void need_eventual_reply(struct play *p, const struct op *op, int64_t dea
 	need_correct_reply(p, done);
 }
 
-/* Whatever the faults have left behind, every RDD can be computed, also without one of the executors. */
 static void judge_storm(struct play *p)
 {
 	size_t requests = history_count(play_history(p));
@@ -540,6 +556,11 @@ static void judge_storm(struct play *p)
 	for (size_t i = 0; i < requests; i++)
 		if (op_counts(history_at(play_history(p), i)) && history_at(play_history(p), i)->status != OP_OK)
 			need_eventual_reply(p, history_at(play_history(p), i), deadline_ns);
+}
+
+/* Whatever the faults have left behind, every RDD can be computed, also without one of the executors. */
+static void collect_after_storm(struct play *p)
+{
 	collect(p, rdd_by_id(p, STORM_RDDS));
 	if (play_nodes(p) > 2 && swarm_option(p, "an executor stays down"))
 		play_kill(p, play_one(p, executors(p)));
@@ -548,7 +569,7 @@ static void judge_storm(struct play *p)
 
 static const struct part
 	narrow = { .id = "narrow", .title = "lazy, partitioned datasets", .begin = begin_garbage, .next = define_again,
-		.settle_ms = 50, .judge = judge_garbage },
+		.settle_ms = 50, .judge = need_odd_refused },
 	stages = { .id = "stages", .title = "narrow and wide dependencies" },
 	shuffle = { .id = "shuffle", .title = "reduce and join" },
 	cache = { .id = "cache", .title = "reuse between jobs" },
@@ -556,37 +577,74 @@ static const struct part
 		.settle_ms = 100, .judge = judge_storm };
 
 #define LINKS(ms) .network = { .mean_ns = (ms) * NS_PER_MS, .dist = DIST_CONSTANT }
-#define PLAY(in, n, fn) .part = &(in), .nodes = (n), .limit_ms = 600000, .play = (fn)
+#define IN(in, n) .part = &(in), .nodes = (n), .limit_ms = 600000
+#define PLAY(in, n, fn) IN(in, n), .play = (fn)
 
-#define STORM_DAY .part = &lineage, \
+static const struct test_phase storm_phases[] = {
+	{ "faults", "jobs run under random faults", .play = day_play },
+	{ "last-jobs", "two more jobs; an executor may stay down", .play = collect_after_storm, .slot = AFTER_JUDGE },
+	{ 0 },
+};
+
+#define STORM_DAY .part = &lineage, .phases = storm_phases, \
 	.day = { .clients = 3, .rate = 8, .ms = 1500, .answer_ms = 3000, .weather = "squall for 1500ms" }
 
 static const struct test variants[] = {
 	/* No message is lost or delayed, so a repeated read is never the result of a false timeout. */
-	{ PLAY(lineage, 4, play_jobs_in_turn), LINKS(5),
+	{ .id = "crashes", .title = "executors crash, and the network is reliable", IN(lineage, 4), LINKS(5),
+		.phases = PHASES(
+			{ "reuse", "one crash between jobs; only lost pages are read again", .play = play_jobs_in_turn },
+			{ "outage", "all executors are down for 65 s", .play = collect_through_outage, .when = has_outage,
+				.needs = EXACT_TIME }),
 		.swarm = { .min_nodes = 3, .max_nodes = 5, .without = SWARM_ALL & ~SWARM_CRASH } },
 	/* With slow links, more faults fall inside a job. */
-	{ STORM_DAY, .nodes = 4, LINKS(25), .swarm = { .min_nodes = 2, .max_nodes = 5, .longest_ms = 3000 } },
+	{ .id = "slow-links", .title = "messages take 25 ms", STORM_DAY, .nodes = 4, LINKS(25),
+		.swarm = { .min_nodes = 2, .max_nodes = 5, .longest_ms = 3000 } },
 	{ 0 },
 };
 
 static const struct test tests[] = {
 	{ .id = "narrow-collect", .title = "read, map and filter on three executors", .points = 10, LINKS(5),
-		PLAY(narrow, 4, play_collect) },
+		IN(narrow, 4),
+		.phases = PHASES(
+			{ "operations", "one job for each operation, and an empty result", .play = play_collect },
+			{ "overlap", "two jobs overlap, also on the same RDD", .play = collect_concurrently }) },
 	{ .id = "narrow-pipeline", .title = "one task runs a long chain", .points = 7, LINKS(HOP_MS),
 		PLAY(narrow, 3, play_pipeline) },
 	{ .id = "narrow-garbage", .title = "malformed requests are harmless", .points = 3, .part = &narrow, .nodes = 2,
-		.day = { .clients = 1, .garbage = true, .answered = 100 } },
+		.day = { .clients = 1, .garbage = true, .answered = 100 },
+		.phases = PHASES(
+			{ "types", "fields are missing or have the wrong type", .play = day_play },
+			{ "definitions", "operations, parents and params are invalid",
+				.play = define_invalid, .slot = AFTER_JUDGE }) },
 
-	{ .id = "stages-plan", .title = "random graphs are cut into stages", .points = 12, PLAY(stages, 2, play_plan) },
+	{ .id = "stages-plan", .title = "random graphs are cut into stages", .points = 12, IN(stages, 2),
+		.phases = PHASES(
+			{ "graphs", "the stages of every RDD in five graphs", .play = play_plan },
+			{ "unknown", "the RDD does not exist", .play = plan_unknown }) },
 
 	{ .id = "shuffle-reduce", .title = "sums by key, in up to three stages", .points = 12, LINKS(5),
 		PLAY(shuffle, 4, play_reduce) },
-	{ .id = "shuffle-join", .title = "joins, and concurrent jobs", .points = 12, PLAY(shuffle, 4, play_join) },
+	{ .id = "shuffle-join", .title = "joins, and concurrent jobs", .points = 12, IN(shuffle, 4),
+		.phases = PHASES(
+			{ "sides", "joins with wide, narrow and equal sides", .play = play_join },
+			{ "random", "three concurrent jobs on a random graph", .play = collect_random_graph },
+			{ "numbers", "keys and values exceed 32 bits", .play = collect_large_numbers },
+			{ "shared-pages", "two RDDs read the same pages", .play = collect_shared_pages },
+			{ "long", "a job has ten stages", .play = collect_long_lineage, .needs = EXACT_TIME },
+			{ "burst", "20 jobs arrive together", .play = collect_many, .needs = EXACT_TIME }) },
 
-	{ .id = "cache-reuse", .title = "a cached RDD is computed once", .points = 9, PLAY(cache, 5, play_cache) },
+	{ .id = "cache-reuse", .title = "a cached RDD is computed once", .points = 9, IN(cache, 5),
+		.phases = PHASES(
+			{ "marked", "jobs use a marked and an unmarked RDD", .play = play_cache },
+			{ "anywhere", "marks come late, twice, or anywhere in a stage", .play = need_marks_anywhere },
+			{ "empty", "the cached RDD is empty", .play = need_empty_partitions_cached },
+			{ "unknown", "the RDD does not exist", .play = cache_unknown }) },
 	{ .id = "cache-shuffle", .title = "later jobs skip finished stages", .points = 6,
-		PLAY(cache, 4, play_skipped_stages) },
+		IN(cache, 4),
+		.phases = PHASES(
+			{ "outputs", "three later jobs use the same shuffle", .play = play_skipped_stages },
+			{ "random", "jobs, marks and repeated definitions on random graphs", .play = reuse_random_graphs }) },
 
 	{ .id = "lineage-cache", .title = "cached partitions are lost", .points = 6, PLAY(lineage, 4, play_lost_cache) },
 	{ .id = "lineage-shuffle", .title = "shuffle outputs are lost", .points = 9, LINKS(5),
@@ -601,5 +659,5 @@ static const struct test tests[] = {
 
 const struct lab lab_dag = {
 	.id = "dag", .title = "dataflow jobs with recovery by lineage", .stage = 6, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true, .pages = true,
+	.calls = calls, .pages = true,
 };

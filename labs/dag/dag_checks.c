@@ -5,6 +5,8 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "phase.h"
+#include "query.h"
 #include "suspects.h"
 
 enum { FETCH_MS = 300 }; /* the lesson's timeout for a fetch */
@@ -37,7 +39,7 @@ static bool is_cached(struct play *p, const struct rdd *r)
 {
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		if (op->status == OP_OK && strcmp(op->f, "cache") == 0 && rdd_requested(p, op) == r)
+		if (op->status == OP_OK && op_is(op, "cache") && rdd_requested(p, op) == r)
 			return true;
 	}
 	return false;
@@ -68,7 +70,7 @@ static const char *ask_about_skipped_stages(struct play *p, const struct op *job
 		return "";
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		if (op->status == OP_OK && op->return_seq < job->call_seq && strcmp(op->f, "collect") == 0 &&
+		if (op->status == OP_OK && op->return_seq < job->call_seq && op_is(op, "collect") &&
 			rdd_requested(p, op) == cached)
 			return play_text(p, "%s is cached and was collected at %s, and this job read no page after the crash. Does "
 				"n1 skip its parent stages, although a crash can lose cached partitions? If not, ", say_rdd(p, cached),
@@ -215,9 +217,9 @@ void need_correct_reply(struct play *p, const struct op *op)
 		return;
 	const struct rdd *r = rdd_requested(p, op);
 	need_keys(p, op);
-	if (r && strcmp(op->f, "collect") == 0)
+	if (r && op_is(op, "collect"))
 		need_pairs(p, op, r);
-	if (r && strcmp(op->f, "stages") == 0)
+	if (r && op_is(op, "stages"))
 		need_stages(p, op, r);
 }
 
@@ -262,7 +264,8 @@ static const struct event *redundant_with(struct play *p, const struct event *re
 void need_no_reread(struct play *p, const struct op *job, const struct event *read, lane_set crashed, const char *rule,
 	const char *hint)
 {
-	const struct event *earlier = play_time_is_exact(p) && !play_is_partial(p) ? redundant_with(p, read, crashed) : NULL;
+	bool is_checked = play_supports(p, EXACT_TIME, "the check for pages that are read again") && !play_is_partial(p);
+	const struct event *earlier = is_checked ? redundant_with(p, read, crashed) : NULL;
 	if (earlier)
 		FAIL_OPS(p, OPS(job), .rule = rule, .hint = hint, .kind = FINDING_COST,
 			.expected = play_text(p, "no new request for page %lld, because %s read it at %s and has not crashed",

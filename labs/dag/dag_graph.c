@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "parts/edge_values.h"
+#include "query.h"
 
 enum { VALUE_MAX = 100000, RECENT = 4 };
 
@@ -16,9 +17,7 @@ struct graph {
 
 static struct graph *graph_of(struct play *p)
 {
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct graph)));
-	return play_data(p);
+	return PLAY_STATE(p, struct graph);
 }
 
 const struct rdd *rdd_by_id(struct play *p, int64_t id)
