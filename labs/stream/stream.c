@@ -4,12 +4,13 @@
  * Channels are reliable and FIFO, but may be slow. Any node may crash, and then all nodes roll back. The grader reads
  * no message between nodes: it drives the job (stream_job.c) and checks the rows (stream_results.c). */
 #include "stream.h"
+#include "phase.h"
 #include "scene.h"
 #include "storm.h"
 #include "swarm.h"
 #include "validation.h"
 
-enum { HOLD_MS = 400, IN_FLIGHT_MS = 20, HALF = CREDITS / 2, BACKLOG = 20 };
+enum { HOLD_MS = 400, IN_FLIGHT_MS = 20, HALF = CREDITS / 2, BACKLOG = 20, BACKLOG_EVERY = 40 };
 enum { EVERYTHING = WITH_WATERMARKS | WITH_LATE_EVENTS | WITH_SINK };
 
 static const struct call calls[] = {
@@ -61,21 +62,24 @@ static void play_sums(struct play *p)
 	struct stream_job *j = stream_new(p, WITH_GAPS);
 	flow(j, 1);
 	flow(j, 10);
+}
+
+static void sum_any_numbers(struct play *p)
+{
+	struct stream_job *j = play_data(p);
 	j->features |= WITH_ANY_NUMBERS;
 	flow(j, 15);
 }
 
-static void judge_garbage(struct play *p)
+static void send_invalid_events(struct play *p)
 {
-	need_odd_refused(p);
 	need_rejected(p, 1, (const char *const[]){ "{\"type\":\"event\",\"key\":1,\"time\":-1,\"value\":1}",
 		"{\"type\":\"event\",\"key\":1,\"time\":3}", "{\"type\":\"event\",\"key\":\"a\",\"time\":3,\"value\":1}",
 		"{\"type\":\"event\",\"key\":1,\"time\":500,\"value\":\"1\"}", "{\"type\":\"event\",\"time\":500,\"value\":1}",
 		"{\"type\":\"event\",\"key\":1,\"value\":1}", "{\"type\":\"event\",\"key\":1,\"time\":1.5,\"value\":1}",
 		"{\"type\":\"checkpoint\"}", "{\"type\":\"checkpoint\",\"id\":\"1\"}", "{\"type\":\"restore\",\"id\":0}",
 		"{\"type\":\"restore\",\"epoch\":1}", NULL });
-	if (day_is_whole(p))
-		flow(stream_new(p, WITH_ANY_NUMBERS), 4);
+	flow(stream_new(p, WITH_ANY_NUMBERS), 4);
 }
 
 /* --- part 2: watermarks --- */
@@ -98,6 +102,11 @@ static void play_skew(struct play *p)
 		stream_feed(j, stream_slowest(j, &j->now), 15);
 		stream_need_results(j);
 	}
+}
+
+static void silence_sources(struct play *p)
+{
+	struct stream_job *j = play_data(p);
 	stream_feed(j, stream_slowest(j, &j->now), 15);
 	stream_stall(j); /* a source that is silent for long still holds the watermark back */
 	stream_feed(j, any_source(j), 15);
@@ -118,10 +127,20 @@ static void play_restore(struct play *p)
 	flow(j, 2);
 	stream_await_checkpoint(j);
 	recover(j, scene_all(p));
+}
+
+static void crash_source(struct play *p)
+{
+	struct stream_job *j = play_data(p);
 	flow(j, 5);
 	stream_crash_after_barrier(j);
 	flow(j, 2);
 	stream_checkpoint(j);
+}
+
+static void abandon_checkpoints(struct play *p)
+{
+	struct stream_job *j = play_data(p);
 	for (int i = 0; i < BACKLOG; i++) { /* none of these completes */
 		stream_feed(j, any_source(j), 1);
 		stream_await_checkpoint(j);
@@ -149,10 +168,20 @@ static void play_align(struct play *p)
 		stream_need_results(j);
 		recover(j, 0);
 	}
+}
+
+static void restore_during_alignment(struct play *p)
+{
+	struct stream_job *j = play_data(p);
 	begin_alignment(j);
 	recover(j, 0);
 	flow(j, 2);
 	stream_checkpoint(j);
+}
+
+static void align_slowly(struct play *p)
+{
+	struct stream_job *j = play_data(p);
 	begin_alignment(j);
 	stream_stall(j);
 	stream_checkpoint(j);
@@ -204,6 +233,11 @@ static void play_commit(struct play *p)
 	commit(j, second);
 	commit(j, flow_and_checkpoint(j));
 	commit(j, third);
+}
+
+static void commit_after_stall(struct play *p)
+{
+	struct stream_job *j = play_data(p);
 	struct position last = flow_and_checkpoint(j);
 	stream_stall(j);
 	stream_need_safe_results(j);
@@ -223,6 +257,11 @@ static void play_sink_crash(struct play *p)
 	stream_await_checkpoint(j);
 	recover(j, lane_bit(OPERATOR));
 	commit(j, flow_and_checkpoint(j));
+}
+
+static void crash_between_saves(struct play *p)
+{
+	struct stream_job *j = play_data(p);
 	flow_and_checkpoint(j);
 	stream_tear_commit(j);
 	flow_and_checkpoint(j);
@@ -258,11 +297,17 @@ static void need_all_credits(struct stream_job *j, int source)
 static void play_pause_operator(struct play *p)
 {
 	struct stream_job *j = stream_new(p, WITH_WATERMARKS);
-	int source = any_source(j);
+	int source = j->overloaded = any_source(j);
 	need_all_credits(j, source);
 	flow(j, 6);
 	overload_paused_operator(j, source, HALF);
 	flow(j, 6);
+}
+
+static void restore_credits(struct play *p)
+{
+	struct stream_job *j = play_data(p);
+	int source = j->overloaded;
 	delay(j, lane_bit(OPERATOR), lane_bit(source), HOLD_MS);
 	stream_feed(j, source, HALF);
 	stream_need_results(j);
@@ -287,7 +332,7 @@ static void overload_blocked_channel(struct stream_job *j, int source)
 static void play_blocked_channel(struct play *p)
 {
 	struct stream_job *j = stream_new(p, WITH_WATERMARKS);
-	int blocked = any_source(j);
+	int blocked = j->overloaded = any_source(j);
 	flow(j, 2);
 	for (int round = 0; round < CREDITS; round++) { /* a credit that is lost in each round adds up */
 		overload_blocked_channel(j, blocked);
@@ -297,6 +342,12 @@ static void play_blocked_channel(struct play *p)
 		stream_need_results(j);
 	}
 	need_credits_back(j, blocked);
+}
+
+static void block_for_long(struct play *p)
+{
+	struct stream_job *j = play_data(p);
+	int blocked = j->overloaded;
 	overload_blocked_channel(j, blocked);
 	stream_stall(j);
 	stream_need_backpressure(j, blocked, stream_records_behind_barrier(j, blocked), "behind its barrier",
@@ -374,9 +425,10 @@ static void take_step(struct stream_job *j, enum step step, struct position *pre
 
 /* Hundreds of rows are open, because all sources but one run far ahead. They fire in many transactions, whose commits
  * are lost. The job is restored in each of these states. */
-static void play_backlog(struct play *p, unsigned features)
+static void play_backlog(struct play *p)
 {
 	enum { EVENTS_EACH = 360 };
+	unsigned features = play_seed(p) / BACKLOG_EVERY % 2 ? WITH_MANY_KEYS : 0;
 	struct stream_job *j = stream_new(p, EVERYTHING | features);
 	int last = any_source(j);
 	for (int source = 1; source < play_nodes(p); source++)
@@ -394,6 +446,16 @@ static void play_backlog(struct play *p, unsigned features)
 		recover(j, scene_all(p));
 }
 
+static bool has_backlog(struct play *p)
+{
+	return play_seed(p) % BACKLOG_EVERY == BACKLOG_EVERY / 4;
+}
+
+static bool has_no_job_yet(struct play *p)
+{
+	return !play_data(p);
+}
+
 static unsigned storm_features(struct play *p)
 {
 	return EVERYTHING | WITH_CREDITS | (swarm_option(p, "gaps") ? WITH_GAPS : 0) |
@@ -402,12 +464,7 @@ static unsigned storm_features(struct play *p)
 
 static void play_storm(struct play *p)
 {
-	enum { BACKLOG_EVERY = 40 };
 	static const unsigned weights[STEPS] = { 8, 3, 12, 1, 4, 2, 3, 1, 3 };
-	if (play_time_is_exact(p) && play_seed(p) % BACKLOG_EVERY == BACKLOG_EVERY / 4) {
-		play_backlog(p, play_seed(p) / BACKLOG_EVERY % 2 ? WITH_MANY_KEYS : 0);
-		return;
-	}
 	struct stream_job *j = stream_new(p, storm_features(p));
 	struct position previous = { 0 };
 	j->started.checkpoint = swarm_option(p, "checkpoint IDs pass 9") ? 7 : 0;
@@ -444,7 +501,7 @@ static void play_explored(struct play *p)
 }
 
 static const struct part
-	window = { .id = "window", .title = "windows in event time", .settle_ms = 50, .judge = judge_garbage },
+	window = { .id = "window", .title = "windows in event time", .settle_ms = 50, .judge = need_odd_refused },
 	watermark = { .id = "watermark", .title = "when a window is complete" },
 	barrier = { .id = "barrier", .title = "checkpoints of a running job" },
 	sink = { .id = "sink", .title = "exactly-once output" },
@@ -452,37 +509,73 @@ static const struct part
 
 #define FIFO(n) .nodes = (n), \
 	.network = { .mean_ns = 4 * NS_PER_MS, .jitter_ns = 3 * NS_PER_MS, .dist = DIST_UNIFORM, .in_order = true }
-#define PLAY(in, n, fn) .part = &(in), FIFO(n), .needs = MAY_MISS, .limit_ms = LAB_LIMIT_MS * 2, .play = (fn)
+#define IN(in, n) .part = &(in), FIFO(n), .needs = MAY_MISS, .limit_ms = LAB_LIMIT_MS * 2
+#define PLAY(in, n, fn) IN(in, n), .play = (fn)
 
 static const struct test explored[] = {
 	{ FIFO(3), .play = play_explored, .swarm = { .without = SWARM_ALL & ~SWARM_DELAY, .longest_ms = HOLD_MS } }, { 0 },
 };
 
 static const struct test tests[] = {
-	{ .id = "window-sums", .title = "events arrive out of order", .points = 7, PLAY(window, 3, play_sums) },
+	{ .id = "window-sums", .title = "events arrive out of order", .points = 7, IN(window, 3),
+		.phases = PHASES(
+			{ "order", "two sources receive events out of order", .play = play_sums },
+			{ "numbers", "values are zero, negative or large", .play = sum_any_numbers }) },
 	{ .id = "window-garbage", .title = "malformed requests are harmless", .points = 3, .part = &window, FIFO(2),
 		.day = { .clients = 1, .garbage = true, .answered = 100,
-			.asks = (const char *const[]){ "{\"type\":\"results\"}", NULL } } },
+			.asks = (const char *const[]){ "{\"type\":\"results\"}", NULL } },
+		.phases = PHASES(
+			{ "requests", "malformed requests arrive between reads", .play = day_play },
+			{ "events", "a source gets invalid requests, and then valid events",
+				.play = send_invalid_events, .slot = AFTER_JUDGE }) },
 
 	{ .id = "watermark-fire", .title = "one source, with late events", .points = 9, PLAY(watermark, 2, play_fire) },
-	{ .id = "watermark-skew", .title = "one source is far ahead", .points = 11, PLAY(watermark, 4, play_skew) },
+	{ .id = "watermark-skew", .title = "one source is far ahead", .points = 11, IN(watermark, 4),
+		.phases = PHASES(
+			{ "turns", "three sources take turns to run far ahead", .play = play_skew },
+			{ "silence", "all sources are silent for 65 s", .play = silence_sources }) },
 
-	{ .id = "barrier-restore", .title = "all nodes crash and restore", .points = 9, PLAY(barrier, 3, play_restore) },
-	{ .id = "barrier-align", .title = "barriers arrive at different times", .points = 11, PLAY(barrier, 4, play_align) },
+	{ .id = "barrier-restore", .title = "all nodes crash and restore", .points = 9, IN(barrier, 3),
+		.phases = PHASES(
+			{ "older", "all nodes crash, and restore an older checkpoint", .play = play_restore },
+			{ "source", "a source crashes right after its barrier", .play = crash_source },
+			{ "incomplete", "20 checkpoints in a row never complete", .play = abandon_checkpoints }) },
+	{ .id = "barrier-align", .title = "barriers arrive at different times", .points = 11, IN(barrier, 4),
+		.phases = PHASES(
+			{ "records", "records follow one barrier before the others are sent", .play = play_align },
+			{ "restore", "a restore comes during alignment", .play = restore_during_alignment },
+			{ "long", "an alignment lasts 65 s", .play = align_slowly }) },
 	{ .id = "barrier-stale", .title = "old records arrive after a restore", .points = 6, PLAY(barrier, 3, play_stale) },
 
-	{ .id = "sink-commit", .title = "commits are repeated, late and lost", .points = 10, PLAY(sink, 3, play_commit) },
-	{ .id = "sink-crash", .title = "n1 crashes around a commit", .points = 10, PLAY(sink, 3, play_sink_crash) },
+	{ .id = "sink-commit", .title = "commits are repeated, late and lost", .points = 10, IN(sink, 3),
+		.phases = PHASES(
+			{ "notifications", "commits are repeated, reordered and lost", .play = play_commit },
+			{ "long", "a commit comes after 65 s", .play = commit_after_stall }) },
+	{ .id = "sink-crash", .title = "n1 crashes around a commit", .points = 10, IN(sink, 3),
+		.phases = PHASES(
+			{ "around", "n1 crashes before and after a commit", .play = play_sink_crash },
+			{ "two-saves", "n1 crashes inside a commit, and inside a restore", .play = crash_between_saves }) },
 
-	{ .id = "credit-pause", .title = "n1 stops processing", .points = 8, PLAY(credit, 3, play_pause_operator) },
-	{ .id = "credit-align", .title = "alignment blocks one channel", .points = 6, PLAY(credit, 3, play_blocked_channel) },
+	{ .id = "credit-pause", .title = "n1 stops processing", .points = 8, IN(credit, 3),
+		.phases = PHASES(
+			{ "pause", "a source gets events while n1 is paused", .play = play_pause_operator },
+			{ "restore", "restores come while credits are spent or in flight", .play = restore_credits }) },
+	{ .id = "credit-align", .title = "alignment blocks one channel", .points = 6, IN(credit, 3),
+		.phases = PHASES(
+			{ "blocked", "in eight checkpoints, one source stops and one goes on", .play = play_blocked_channel },
+			{ "long", "a channel is blocked for 65 s", .play = block_for_long }) },
 
-	{ STORMS, .points = 10, FIFO(3), .limit_ms = 3600000, .play = play_storm,
-		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_ALL & ~SWARM_DELAY, .explored = explored } },
+	{ STORMS, .points = 10, FIFO(3), .limit_ms = 3600000,
+		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_ALL & ~SWARM_DELAY, .explored = explored },
+		.phases = PHASES(
+			{ "backlog", "hundreds of rows, lost commits and restores",
+				.play = play_backlog, .when = has_backlog, .needs = EXACT_TIME },
+			{ "random", "random events, checkpoints, delays and crashes",
+				.play = play_storm, .when = has_no_job_yet }) },
 	{ 0 },
 };
 
 const struct lab lab_stream = {
 	.id = "stream", .title = "stream processing with exactly-once output", .stage = 6, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .docker = true,
+	.tests = tests, .calls = calls,
 };

@@ -44,6 +44,7 @@ struct position {
 
 struct stream_job {
 	struct play *p;
+	int overloaded; /* the source that a test of credits has chosen */
 	unsigned features;
 	int64_t keys[MANY_KEYS];
 	int key_count;

@@ -2,6 +2,7 @@
  * knows exactly which events precede each barrier. */
 #include "stream.h"
 
+#include "phase.h"
 #include "scene.h"
 #include "weather.h"
 
@@ -10,6 +11,7 @@ enum { NO_CREDIT = 11, RETRY_MS = 10 };
 struct stream_job *stream_new(struct play *p, unsigned features)
 {
 	struct stream_job *j = arena_zero(play_arena(p), sizeof *j);
+	play_set_data(p, j);
 	j->p = p;
 	j->features = features;
 	static const int64_t usual[KEYS] = { 1, 2, 3 }, unusual[KEYS] = { 0, -1, 65536 };
@@ -27,10 +29,9 @@ lane_set stream_sources(const struct stream_job *j)
 
 void stream_stall(struct stream_job *j)
 {
-	enum { STALL_MS = 65000 };
-	if (!play_time_is_exact(j->p))
+	if (!play_supports(j->p, EXACT_TIME, "the wait of 65 s"))
 		return;
-	play_for(j->p, STALL_MS);
+	play_for(j->p, LONG_OUTAGE_MS);
 	j->stalled = true;
 }
 
