@@ -2,6 +2,7 @@
  *
  * n1 is the scheduler. One client plays the administrator, the users and all machines. */
 #include "kit.h"
+#include "phase.h"
 #include "scheduler_client.h"
 #include "scheduler_expiry.h"
 #include "storm.h"
@@ -95,8 +96,10 @@ static void play_remote(struct play *p)
 	yarn_heartbeat(p, 0, 0);
 	for (int i = 0; i < 12; i++)
 		yarn_heartbeat(p, 1 + i % 2, 100);
-	if (!play_time_is_exact(p))
-		return;
+}
+
+static void wait_for_long(struct play *p)
+{
 	JOB(.queue = yarn_of(p)->queues, .tasks = 300, .memory = 2, .local = 1);
 	for (int i = 0; i < 270; i++) /* its wait outgrows a byte */
 		yarn_heartbeat(p, 1 + i % 2, 100);
@@ -179,8 +182,9 @@ static void play_lost(struct play *p)
 }
 
 /* The scheduler crashes after each heartbeat of a wait, although none of them launches anything. */
-static void restart_while_waiting(struct play *p, const struct yarn_queue *q)
+static void restart_while_waiting(struct play *p)
 {
+	const struct yarn_queue *q = yarn_of(p)->queues;
 	yarn_rounds(p, 3, 100);
 	JOB(.queue = q, .tasks = 2, .memory = 1, .local = 1u << (MACHINES_MAX - 1));
 	for (int i = 0; i < LOCALITY_DELAY + 3; i++) {
@@ -219,6 +223,8 @@ static void grow_cluster(struct play *p)
 	enum { IDLE_MS = 700000 };
 	struct yarn *y = yarn_of(p);
 	int first = y->queue_count;
+	y->suspect = "this run has dozens of jobs and many queues and machines, some with similar names. Is there "
+		"room for all of them and for long replies, and does no machine expire?";
 	yarn_add_machines(p, MACHINES_MAX - y->machine_count - 1, 4);
 	yarn_add_machines(p, 1, 270);
 	while (y->queue_count < QUEUES_MAX)
@@ -243,17 +249,14 @@ static void play_restart(struct play *p)
 	JOB(.queue = QUEUE("default", .guarantee = 4), .tasks = 3, .memory = 1);
 	yarn_rounds(p, 1, 0);
 	yarn_rounds(p, 2, 100);
+}
+
+static void crash_between_saves(struct play *p)
+{
 	yarn_client(p)->tears = true;
 	JOB(.queue = QUEUE("dev", .guarantee = 2, .is_fair = true), .tasks = 6, .memory = 1);
 	yarn_rounds(p, 2, 50);
 	yarn_client(p)->restarts = yarn_client(p)->tears = false;
-	restart_while_waiting(p, yarn_of(p)->queues);
-	restart_after_completion(p);
-	if (!play_time_is_exact(p))
-		return;
-	yarn_of(p)->suspect = "this run has dozens of jobs and many queues and machines, some with similar names. Is there "
-		"room for all of them and for long replies, and does no machine expire?";
-	grow_cluster(p);
 }
 
 /* Two queues have filled the cluster with tasks of several sizes, before a third asks for its guarantee. One run in
@@ -293,6 +296,13 @@ static void reclaim_in_storm(struct play *p)
 	need_guarantee(p, prod);
 }
 
+enum { RANDOM_REQUESTS, MANY_VICTIMS, REMOTE_VICTIMS };
+
+static bool is_drawn(struct play *p)
+{
+	return yarn_client(p)->workload == play_phase_number(p);
+}
+
 static void play_storm(struct play *p)
 {
 	yarn_client(p)->repeats_names = swarm_option(p, "repeated names");
@@ -300,10 +310,13 @@ static void play_storm(struct play *p)
 	storm_begin(p, STORM, STORM_MS, NULL);
 	yarn_client(p)->storm_until_ns = storm_now(p) + STORM_MS * NS_PER_MS;
 	yarn_of(p)->has_similar_names = swarm_option(p, "similar names");
-	if (swarm_option(p, "reclaiming") && yarn_between(p, 0, 1) == 0) {
-		(yarn_between(p, 0, 2) ? reclaim_from_many : reclaim_in_storm)(p);
-		return;
-	}
+	if (swarm_option(p, "reclaiming") && yarn_between(p, 0, 1) == 0)
+		yarn_client(p)->workload = yarn_between(p, 0, 2) ? MANY_VICTIMS : REMOTE_VICTIMS;
+	play_phases(p, NULL);
+}
+
+static void send_random_requests(struct play *p)
+{
 	yarn_begin_random(p);
 	while (yarn_is_stormy(p))
 		yarn_random_step(p);
@@ -314,9 +327,8 @@ static void play_storm(struct play *p)
 }
 
 /* A job that was rejected must not be launched. */
-static void judge_validation(struct play *p)
+static void submit_invalid_job(struct play *p)
 {
-	need_odd_refused(p);
 	play_need_answer(p, play_ask(p, 0, "{\"type\":\"add_queue\",\"name\":\"spare\",\"guarantee\":50,\"limit\":50,"
 		"\"fair\":false,\"preempt\":false}"));
 	need_rejected(p, 0, (const char *const[]){
@@ -354,7 +366,7 @@ static const struct part
 	share = { .id = "share", .title = "fair and capacity scheduling" },
 	locality = { .id = "locality", .title = "delay scheduling" },
 	preempt = { .id = "preempt", .title = "preemption" },
-	recover = { .id = "recover", .title = "lost replies and restarts", .settle_ms = 1, .judge = judge_validation };
+	recover = { .id = "recover", .title = "lost replies and restarts", .settle_ms = 1, .judge = need_odd_refused };
 
 #define IN(group, function) .part = &(group), .nodes = 1, .play = (function)
 
@@ -365,19 +377,39 @@ static const struct test tests[] = {
 	{ .id = "share-capacity", .title = "queues have guarantees and limits", .points = 10, IN(share, play_capacity) },
 	{ .id = "share-large", .title = "large tasks do not starve", .points = 8, IN(share, play_large) },
 	{ .id = "locality-wait", .title = "a job waits for a local machine", .points = 9, IN(locality, play_delay) },
-	{ .id = "locality-remote", .title = "a job does not wait forever", .points = 6, IN(locality, play_remote) },
+	{ .id = "locality-remote", .title = "a job does not wait forever", .points = 6, IN(locality, NULL),
+		.phases = PHASES(
+			{ "full", "the only local machine stays full", .play = play_remote },
+			{ "long", "a job's wait grows to 270 heartbeats", .play = wait_for_long, .needs = EXACT_TIME }) },
 	{ .id = "preempt-reclaim", .title = "a queue reclaims its guarantee", .points = 10, IN(preempt, play_preempt) },
 	{ .id = "preempt-restraint", .title = "no task is killed in vain", .points = 6, IN(preempt, play_restraint) },
 	{ .id = "recover-lost", .title = "replies are lost", .points = 6, IN(recover, play_lost) },
-	{ .id = "recover-restart", .title = "the scheduler crashes", .points = 6, IN(recover, play_restart),
-		.limit_ms = 900000 },
+	{ .id = "recover-restart", .title = "the scheduler crashes", .points = 6, IN(recover, NULL),
+		.limit_ms = 900000,
+		.phases = PHASES(
+			{ "replies", "the scheduler crashes after each reply", .play = play_restart },
+			{ "two-saves", "it crashes while it handles each request", .play = crash_between_saves },
+			{ "waiting", "it crashes while a job waits for a local machine", .play = restart_while_waiting },
+			{ "finished", "it crashes after the report of a finished task", .play = restart_after_completion },
+			{ "large", "dozens of jobs, 700 s of silence, and a crash", .play = grow_cluster, .needs = EXACT_TIME }) },
 	{ .id = "recover-garbage", .title = "malformed requests are harmless", .points = 3, IN(recover, NULL),
-		.day = { .clients = 1, .asks = valid_requests, .garbage = true, .answered = 100 } },
-	{ STORMS, .points = 8, IN(recover, play_storm), .swarm = { .longest_ms = 1000, .no_backoff = true } },
+		.day = { .clients = 1, .asks = valid_requests, .garbage = true, .answered = 100 },
+		.phases = PHASES(
+			{ "requests", "malformed requests arrive between valid ones", .play = day_play },
+			{ "rejected", "a machine has room for a job that was rejected",
+				.play = submit_invalid_job, .slot = AFTER_JUDGE }) },
+	{ STORMS, .points = 8, IN(recover, play_storm), .swarm = { .longest_ms = 1000, .no_backoff = true },
+		.phases = PHASES(
+			{ "random", "random queues, jobs and heartbeats",
+				.play = send_random_requests, .when = is_drawn, .n = RANDOM_REQUESTS },
+			{ "victims", "a queue reclaims memory from tasks of several sizes",
+				.play = reclaim_from_many, .when = is_drawn, .n = MANY_VICTIMS },
+			{ "remote", "a queue reclaims memory, also on remote machines",
+				.play = reclaim_in_storm, .when = is_drawn, .n = REMOTE_VICTIMS }) },
 	{ 0 },
 };
 
 const struct lab lab_scheduler = {
 	.id = "scheduler", .title = "cluster scheduling, as in YARN", .stage = 6, .kind = LAB_LINES,
-	.tests = tests, .optional = scheduler_expiry_tests, .calls = calls, .docker = true,
+	.tests = tests, .optional = scheduler_expiry_tests, .calls = calls,
 };

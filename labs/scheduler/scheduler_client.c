@@ -1,6 +1,8 @@
 #include "scheduler_client.h"
 
 #include "kit.h"
+#include "phase.h"
+#include "query.h"
 #include "storm_clock.h"
 #include "swarm.h"
 #include "weather.h"
@@ -9,9 +11,7 @@ enum { NO_LIMIT = 100, PATIENCE_MS = 200, PAUSE_MS = 20, RANDOM_QUEUES = 3 };
 
 struct yarn_client *yarn_client(struct play *p)
 {
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct yarn_client)));
-	return play_data(p);
+	return PLAY_STATE(p, struct yarn_client);
 }
 
 struct yarn *yarn_of(struct play *p)
@@ -67,7 +67,8 @@ static void restart_if_due(struct play *p)
 /* n1 crashes before its reply leaves. If it wrote several files for the request, only the first survives. */
 static bool tear_if_due(struct play *p, const char *body)
 {
-	if (!yarn_client(p)->tears || !play_steps_are_exact(p) || !play_watch_writes(p, lane_bit(0)))
+	if (!yarn_client(p)->tears || !play_supports(p, EXACT_STEPS, "a crash between two saves") ||
+		!play_watch_writes(p, lane_bit(0)))
 		return false;
 	need_answer(p, play_ask(p, 0, "%s", body));
 	play_note(p, "n1 crashes while it handles this request, so the client discards the reply");

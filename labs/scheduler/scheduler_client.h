@@ -9,6 +9,7 @@
 enum { RANDOM_JOBS = 12 }; /* the most that a random workload submits */
 
 struct yarn_client {
+	int workload; /* which of its workloads the randomized test has drawn */
 	struct yarn yarn;
 	int64_t storm_until_ns; /* on the storm clock; 0: every request must be answered */
 	unsigned loss_percent;  /* of the replies that the client discards */

@@ -1,6 +1,7 @@
 #include "scheduler_rules.h"
 
 #include "kit.h"
+#include "query.h"
 
 /* A heartbeat whose reply is being checked. */
 struct decision {
@@ -200,7 +201,7 @@ static const char *ask_about_wait(const struct decision *d, const struct yarn_jo
 	int since_restart = 0;
 	for (size_t i = history_count(h); i-- > 0 && since_restart <= LOCALITY_DELAY + 1;)
 		since_restart += history_at(h, i)->call_seq > kill && history_at(h, i)->status == OP_OK &&
-			strcmp(history_at(h, i)->f, "heartbeat") == 0;
+			op_is(history_at(h, i), "heartbeat");
 	if (!is_local(j, d->machine) && j->wait_without_task && j->least_wait - j->wait_without_task <= LOCALITY_DELAY + 1)
 		hint = play_text(d->p, "%s had no pending task at %d of the %d heartbeats since its submission or last local "
 			"launch. Does its wait grow at those too? If so: %s", j->name, j->wait_without_task, j->least_wait, hint);
