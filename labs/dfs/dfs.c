@@ -6,6 +6,7 @@
 #include "dfs_load.h"
 #include "dfs_overlaps.h"
 #include "dfs_steps.h"
+#include "phase.h"
 #include "proto.h"
 #include "scene.h"
 #include "stored_data.h"
@@ -17,16 +18,9 @@ enum {
 	PLACEMENTS = 60,
 	PATTERN_DIGITS = 24, /* enough to identify a block in a file */
 	LARGE_DIGITS = 6000, LARGE_BLOCKS = 6,
-	LONG_OUTAGE_MS = 65000,
 };
 
 /* --- faults --- */
-
-static void restart(struct play *p, lane_set nodes)
-{
-	scene_kill(p, nodes);
-	scene_start(p, nodes);
-}
 
 /* Changes the first, the last or any digit of the node's copy of these digits. Returns as play_overwrite_stored. */
 static int damage(struct play *p, int node, struct dfs_version *v, struct slice digits)
@@ -112,11 +106,12 @@ static void write_long_file(struct play *p)
 {
 	enum { LONG_FILE = 10 };
 	lane_set nodes;
-	for (int index = 0; index < (play_time_is_exact(p) ? 140 : 12); index++)
+	int blocks = play_supports(p, EXACT_TIME, "a file of more than 12 blocks") ? 140 : 12;
+	for (int index = 0; index < blocks; index++)
 		dfs_commit(p, dfs_allocate(p, LONG_FILE, index, false, DFS_DIGITS));
 	dfs_attempt(p, 0, dfs_commit_body(p, dfs_versions(p)));
 	dfs_locate(p, LONG_FILE, 0, &nodes);
-	restart(p, lane_bit(0));
+	scene_restart(p, lane_bit(0));
 	dfs_locate(p, LONG_FILE, 0, &nodes);
 	locate_all(p);
 	for (int file = 0; file <= LONG_FILE; file++) /* the counter may have passed a bound that was saved in advance */
@@ -136,12 +131,11 @@ static void play_namespace(struct play *p)
 			dfs_commit(p, dfs_allocate(p, 1, 0, false, DFS_DIGITS));
 		if (round == 2) /* or the allocation of a replacement */
 			dfs_allocate(p, 0, 0, false, DFS_DIGITS);
-		restart(p, lane_bit(0));
+		scene_restart(p, lane_bit(0));
 		dfs_allocate(p, 0, 0, false, DFS_DIGITS);
 		dfs_allocate(p, 2, 0, false, DFS_DIGITS);
 		locate_all(p);
 	}
-	write_long_file(p);
 }
 
 static bool carries(const struct event *e, const struct dfs_version *v)
@@ -173,6 +167,10 @@ static void play_pipeline(struct play *p)
 	const struct dfs_version *unwritten = dfs_allocate(p, 0, 0, false, DFS_DIGITS);
 	dfs_need_error(p, dfs_try_read(p, unwritten->pipeline[0], unwritten, dfs_pipeline(unwritten)), ERROR_NO_KEY,
 		"this version was never written. What does read reply when the node has no copy?");
+}
+
+static void write_concurrently(struct play *p)
+{
 	dfs_need_concurrent_io(p, false);
 }
 
@@ -213,10 +211,9 @@ static void play_pipeline_crash(struct play *p)
 			"a node of the pipeline is down. What does each node before it reply after a timeout, or after an error?");
 		scene_start(p, lane_bit(v->pipeline[position]));
 	}
-	restart(p, dfs_data_nodes(p));
+	scene_restart(p, dfs_data_nodes(p));
 	dfs_need_soon_for_all(p, dfs_is_readable);
 	dfs_need_repair(p);
-	crash_after_write(p);
 }
 
 /* One node is enough, because an older block report can arrive after a newer one. */
@@ -225,7 +222,8 @@ static void need_listed_promptly(struct play *p, const struct dfs_version *v)
 	enum { PROMPT_MS = 100 };
 	lane_set listed;
 	play_for(p, PROMPT_MS);
-	if (play_time_is_exact(p) && dfs_locate(p, v->file, v->index, &listed) && !listed)
+	if (play_supports(p, EXACT_TIME, "the time limit for a block report") &&
+		dfs_locate(p, v->file, v->index, &listed) && !listed)
 		FAIL_OPS(p, OPS(v->commit), .rule = "availability: a committed block can be read", .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "locate lists a node for a new block within %d ms", PROMPT_MS),
 			.seen = play_text(p, "it lists none for %s", dfs_say(p, v)),
@@ -236,14 +234,13 @@ static void need_listed_promptly(struct play *p, const struct dfs_version *v)
  * take too long. */
 static void need_settled_placement(struct play *p)
 {
-	if (!play_time_is_exact(p))
+	if (!play_supports(p, EXACT_TIME, "the check that allocate chooses only live nodes"))
 		return;
 	play_for(p, DFS_REPAIR_MS);
 	for (int i = 0; i < PLACEMENTS / 2; i++)
 		dfs_need_live_pipeline(p, dfs_allocate(p, 3, 0, false, DFS_DIGITS));
 }
 
-/* n1 restarts too, so it must learn the locations again, including those of the new copies. */
 static void play_repair(struct play *p)
 {
 	dfs_write_blocks(p, 8, false, DFS_DIGITS);
@@ -254,14 +251,22 @@ static void play_repair(struct play *p)
 	dfs_write_blocks(p, 2, false, DFS_DIGITS);
 	need_listed_promptly(p, dfs_versions(p));
 	need_settled_placement(p);
+}
+
+/* n1 restarts too, so it must learn the locations again, including those of the new copies. */
+static void repair_after_restart(struct play *p)
+{
 	play_kill(p, play_one(p, dfs_live_nodes(p)));
-	restart(p, lane_bit(0));
+	scene_restart(p, lane_bit(0));
 	play_loss(p, 30);
 	play_for(p, 4000);
 	play_heal(p);
 	dfs_need_repair(p);
-	if (play_time_is_exact(p))
-		play_calm(p);
+}
+
+static void repair_many(struct play *p)
+{
+	play_calm(p);
 	dfs_need_mass_repair(p);
 }
 
@@ -287,7 +292,8 @@ static void need_no_allocation(struct play *p)
 static void play_rack_failure(struct play *p)
 {
 	lane_set rack = dfs_rack(p, play_one(p, dfs_data_nodes(p)));
-	dfs_interrupt_repair(p);
+	if (play_supports(p, EXACT_TIME, "a crash during a repair"))
+		dfs_interrupt_repair(p);
 	dfs_write_blocks(p, 4, false, DFS_DIGITS);
 	scene_kill(p, rack);
 	dfs_need_soon_for_all(p, dfs_is_readable);
@@ -312,7 +318,7 @@ static void commit_slowly(struct play *p)
 		v[1] = dfs_allocate(p, 2, 0, false, DFS_DIGITS);
 	for (size_t i = 0; i < ARRAY_LEN(v); i++)
 		dfs_store(p, v[i]);
-	play_for(p, play_time_is_exact(p) ? LONG_WAIT_MS : WAIT_MS);
+	play_for(p, play_supports(p, EXACT_TIME, "a commit that is more than 3 s late") ? LONG_WAIT_MS : WAIT_MS);
 	for (size_t i = 0; i < ARRAY_LEN(v); i++)
 		dfs_commit(p, v[i]);
 	play_for(p, WAIT_MS);
@@ -327,7 +333,7 @@ static void commit_after_restart(struct play *p)
 	struct dfs_version *v[] = { dfs_allocate(p, 4, 0, false, DFS_DIGITS), dfs_allocate(p, 2, 0, false, DFS_DIGITS) };
 	for (size_t i = 0; i < ARRAY_LEN(v); i++)
 		dfs_store(p, v[i]);
-	restart(p, scene_all(p));
+	scene_restart(p, scene_all(p));
 	play_for(p, WAIT_MS);
 	for (size_t i = 0; i < ARRAY_LEN(v); i++)
 		v[i]->commit = dfs_attempt(p, 0, dfs_commit_body(p, v[i]));
@@ -354,16 +360,12 @@ static void need_lasting_deletion(struct play *p)
 /* The returning node cannot reach n1 at first, so it has to refuse the new versions by itself. */
 static void play_stale(struct play *p)
 {
-	commit_slowly(p);
-	dfs_write_during_collection(p);
-	if (play_time_is_exact(p))
-		commit_after_restart(p);
 	dfs_write_blocks(p, 6, false, DFS_DIGITS);
 	int absent = dfs_versions(p)->pipeline[1];
 	play_kill(p, absent);
 	dfs_need_repair(p);
 	dfs_write_blocks(p, 6, false, DFS_DIGITS);
-	play_for(p, play_time_is_exact(p) ? LONG_OUTAGE_MS : 0);
+	play_long_outage(p, LONG_OUTAGE_MS, 0);
 	scene_alone(p, lane_bit(absent));
 	scene_start(p, lane_bit(absent));
 	for (const struct dfs_version *v = dfs_versions(p); v; v = v->older)
@@ -375,8 +377,6 @@ static void play_stale(struct play *p)
 	scene_start(p, dfs_data_nodes(p) & ~dfs_live_nodes(p));
 	dfs_need_soon_for_all(p, dfs_has_no_stale_replicas);
 	dfs_need_repair(p);
-	if (play_time_is_exact(p))
-		need_lasting_deletion(p);
 }
 
 static void read_corrupted(struct play *p, lane_set nodes)
@@ -394,12 +394,12 @@ static void corrupt_again(struct play *p, int node)
 		if (v->commit)
 			damage(p, node, v, slice_of(v->data));
 	read_corrupted(p, lane_bit(node));
-	restart(p, lane_bit(node));
+	scene_restart(p, lane_bit(node));
 	read_corrupted(p, lane_bit(node));
 	dfs_need_repair(p);
 }
 
-/* Two of one block's replicas are corrupt. Then each node's are, in turn. */
+/* Two of one block's replicas are corrupt. */
 static void play_corrupt_read(struct play *p)
 {
 	dfs_write_block(p, 2, 0, false, LARGE_DIGITS);
@@ -409,7 +409,11 @@ static void play_corrupt_read(struct play *p)
 	corrupt(p, last->pipeline[2]);
 	read_corrupted(p, dfs_data_nodes(p));
 	dfs_need_repair(p);
-	for (int node = 1; node < play_nodes(p) && play_steps_are_exact(p); node++)
+}
+
+static void corrupt_each_node(struct play *p)
+{
+	for (int node = 1; node < play_nodes(p); node++)
 		corrupt_again(p, node);
 }
 
@@ -420,7 +424,7 @@ static void play_corrupt_copy(struct play *p)
 	corrupt(p, v->pipeline[0]);
 	play_kill(p, v->pipeline[1]);
 	scene_alone(p, lane_bit(v->pipeline[2]));
-	play_for(p, play_time_is_exact(p) ? DFS_REPAIR_MS : DFS_REPAIR_MS / 2);
+	play_long_outage(p, DFS_REPAIR_MS, DFS_REPAIR_MS / 2);
 	play_heal(p);
 	for (lane_set rest = dfs_live_nodes(p) & ~dfs_pipeline(v); rest; rest &= rest - 1)
 		dfs_try_read(p, lane_first(rest), v, lane_bit(lane_first(rest)));
@@ -434,6 +438,13 @@ static int64_t stored_bytes(struct play *p)
 	for (int node = 0; node < play_nodes(p) && sum >= 0; node++)
 		sum = play_storage_bytes(p, node) < 0 ? -1 : sum + play_storage_bytes(p, node);
 	return sum;
+}
+
+static bool is_measured(struct play *p, int64_t bytes)
+{
+	if (bytes < 0)
+		play_skip(p, "the limit on disk space", "dlab cannot read the data folders on this fabric");
+	return bytes >= 0;
 }
 
 /* Three racks are impossible, but three nodes are not. */
@@ -451,20 +462,25 @@ static void play_parity(struct play *p)
 		dfs_need_racks(p, dfs_write_block(p, i % 2, i / 2, true, LARGE_DIGITS), DFS_COPIES);
 	need_listed_promptly(p, dfs_versions(p));
 	dfs_need_soon_for_all(p, dfs_is_served);
-	if (before >= 0)
+	if (is_measured(p, before))
 		need_at_most(p, "bytes stored per digit written", (double)(stored_bytes(p) - before) / (LARGE_BLOCKS * LARGE_DIGITS),
 			2.2, "", "does each node store only its own fragment, which is half as long as the block?");
+}
+
+static void lose_each_rack(struct play *p)
+{
 	for (lane_set rest = dfs_data_nodes(p), rack; rest; rest &= ~rack) {
 		rack = dfs_rack(p, lane_first(rest));
 		scene_kill(p, rack);
 		dfs_need_soon_for_all(p, dfs_is_readable);
 		scene_start(p, rack);
 	}
-	if (!play_time_is_exact(p))
-		return;
+}
+
+static void write_fragments_concurrently(struct play *p)
+{
 	dfs_need_soon_for_all(p, dfs_is_placed); /* n1 has heard from the last rack again */
 	dfs_need_concurrent_io(p, true);
-	allocate_in_two_racks(p);
 }
 
 /* One fragment is corrupt and unnoticed when another is lost, so a repair could only use the corrupt one. */
@@ -495,6 +511,7 @@ static void lose_unique_fragment(struct play *p)
 	play_for(p, DFS_POLL_MS);
 	play_kill(p, v->pipeline[(play_seed(p) + 1) % DFS_COPIES]);
 	dfs_need_repair(p);
+	play_calm(p);
 }
 
 /* Every block loses a fragment, and then another, so it is readable only if the first was rebuilt correctly. */
@@ -507,10 +524,10 @@ static void play_parity_repair(struct play *p)
 	for (const struct dfs_version *v = dfs_versions(p); v; v = v->older)
 		lost += (dfs_pipeline(v) & lane_bit(first)) != 0;
 	play_kill(p, first);
-	restart(p, lane_bit(0));
+	scene_restart(p, lane_bit(0));
 	dfs_need_repair(p);
 	dfs_need_soon_for_all(p, dfs_is_in_three_racks);
-	if (before >= 0)
+	if (is_measured(p, before))
 		need_at_most(p, "bytes stored per digit of a repaired block",
 			(double)(play_storage_bytes(p, neighbour) - before) / (lost * LARGE_DIGITS), 0.75, "",
 			"does the new node store only the missing fragment, or the whole block?");
@@ -518,9 +535,11 @@ static void play_parity_repair(struct play *p)
 	dfs_need_soon_for_all(p, dfs_is_readable);
 	play_calm(p);
 	dfs_need_repair(p);
-	lose_unique_fragment(p);
-	play_calm(p);
-	for (int position = 0; position < DFS_COPIES && play_time_is_exact(p); position++)
+}
+
+static void corrupt_each_fragment(struct play *p)
+{
+	for (int position = 0; position < DFS_COPIES; position++)
 		tempt_corrupt_rebuild(p, position);
 }
 
@@ -541,18 +560,20 @@ static void corrupt_one_node(struct play *p, void *arg)
 	}
 }
 
-static void begin_storm(struct play *p)
+static bool has_corruption(struct play *p)
 {
-	if (play_steps_are_exact(p) && swarm_option(p, "corruption"))
-		play_at(p, 1000, corrupt_one_node, NULL);
+	return swarm_option(p, "corruption");
+}
+
+static void schedule_corruption(struct play *p)
+{
+	play_at(p, 1000, corrupt_one_node, NULL);
 }
 
 static void judge_garbage(struct play *p)
 {
-	if (!day_is_whole(p))
-		return;
-	dfs_need_repair(p);
-	need_validation_everywhere(p);
+	if (day_is_whole(p))
+		dfs_need_repair(p);
 }
 
 static void judge_storm(struct play *p)
@@ -588,49 +609,105 @@ static const struct part meta = { .id = "meta", .title = "the metadata server" }
 	repair = { .id = "repair", .title = "heartbeats and re-replication" },
 	stale = { .id = "stale", .title = "stale replicas" },
 	checksum = { .id = "checksum", .title = "checksums" },
-	parity = { .id = "parity", .title = "a parity code", CLIENTS, .begin = begin_storm, .judge = judge_storm };
+	parity = { .id = "parity", .title = "a parity code", CLIENTS, .judge = judge_storm };
 
 #define RACKS(n3, n4, n5, n6, n7) .nodes = 7, .config = "{\"racks\":{\"n2\":\"a\",\"n3\":\"" n3 "\",\"n4\":\"" n4 \
 	"\",\"n5\":\"" n5 "\",\"n6\":\"" n6 "\",\"n7\":\"" n7 "\"}}"
 #define TWO_RACKS RACKS("a", "a", "b", "b", "b")
 #define THREE_RACKS RACKS("a", "b", "b", "c", "c")
 #define INTERLEAVED_RACKS RACKS("a2", "b", "a", "a2", "b") /* one name is a prefix of another */
-#define PLAY(group, function) .part = &(group), .play = (function), .needs = MAY_MISS, .limit_ms = LIMIT_MS
-#define STORM_DAY .part = &parity, .limit_ms = LIMIT_MS, \
+#define IN(group) .part = &(group), .needs = MAY_MISS, .limit_ms = LIMIT_MS
+#define PLAY(group, function) IN(group), .play = (function)
+
+static const struct test_phase storm_phases[] = {
+	{ "corruption", "one node's replicas will be damaged after 1 s", .play = schedule_corruption, .slot = AFTER_BEGIN,
+		.when = has_corruption, .needs = EXACT_STEPS },
+	{ "faults", "clients write and read under random faults", .play = day_play },
+	{ 0 },
+};
+
+#define STORM_DAY .part = &parity, .phases = storm_phases, .limit_ms = LIMIT_MS, \
 	.day = { .clients = 3, .rate = 20, .ms = 1500, .weather = "storm for 1500ms" }
 #define STORM_BOUNDS .longest_ms = 8000, .no_backoff = true
 
-static const struct test with_parity[] = { { THREE_RACKS, STORM_DAY, .swarm = { STORM_BOUNDS } }, { 0 } };
+static const struct test with_parity[] = {
+	{ .id = "parity", .title = "three racks, and blocks with parity", THREE_RACKS, STORM_DAY,
+		.swarm = { STORM_BOUNDS } },
+	{ 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "meta-racks", .title = "blocks are spread over nodes and racks", .points = 8, TWO_RACKS,
 		PLAY(meta, play_placement) },
 	{ .id = "meta-files", .title = "committed blocks survive a restart of n1", .points = 8, TWO_RACKS,
-		PLAY(meta, play_namespace) },
+		IN(meta),
+		.phases = PHASES(
+			{ "restarts", "n1 restarts after allocations and commits", .play = play_namespace },
+			{ "long-file", "a file has 140 blocks, and a commit is repeated", .play = write_long_file }) },
 	{ .id = "pipeline-write", .title = "a block passes through three nodes", .points = 10, TWO_RACKS,
-		PLAY(pipeline, play_pipeline) },
+		IN(pipeline),
+		.phases = PHASES(
+			{ "one-by-one", "six writes, and a read of an unwritten version", .play = play_pipeline },
+			{ "concurrent", "36 concurrent writes and reads, of 2 to 6,000 digits",
+				.play = write_concurrently, .needs = EXACT_TIME }) },
 	{ .id = "pipeline-crash", .title = "a node of the pipeline is down", .points = 8, TWO_RACKS,
-		PLAY(pipeline, play_pipeline_crash) },
+		IN(pipeline),
+		.phases = PHASES(
+			{ "failed", "writes fail or stay uncommitted; data nodes restart", .play = play_pipeline_crash },
+			{ "acknowledged", "the whole pipeline crashes right after a write", .play = crash_after_write }) },
 	{ .id = "pipeline-garbage", .title = "malformed requests are harmless", .points = 4, TWO_RACKS, .part = &pipeline,
-		.needs = MAY_MISS, .day = { .clients = 2, .garbage = true, .answered = 100 } },
-	{ .id = "repair-node", .title = "lost replicas are replaced", .points = 12, TWO_RACKS, PLAY(repair, play_repair) },
+		.needs = MAY_MISS, .day = { .clients = 2, .garbage = true, .answered = 100 },
+		.phases = PHASES(
+			{ "requests", "malformed requests arrive between valid ones", .play = day_play },
+			{ "each-node", "every node gets each kind of malformed request",
+				.play = need_validation_everywhere, .slot = AFTER_JUDGE }) },
+	{ .id = "repair-node", .title = "lost replicas are replaced", .points = 12, TWO_RACKS, IN(repair),
+		.phases = PHASES(
+			{ "crash", "a data node crashes while a client keeps writing", .play = play_repair },
+			{ "restart", "another crashes, n1 restarts, and messages are lost", .play = repair_after_restart },
+			{ "many", "136 more blocks; three nodes crash, and then all",
+				.play = repair_many, .needs = EXACT_TIME }) },
 	{ .id = "repair-rack", .title = "a whole rack fails and returns", .points = 8, TWO_RACKS,
 		PLAY(repair, play_rack_failure) },
-	{ .id = "stale-return", .title = "a node returns with old versions", .points = 10, TWO_RACKS,
-		PLAY(stale, play_stale) },
+	{ .id = "stale-return", .title = "only stale versions are deleted", .points = 10, TWO_RACKS,
+		IN(stale),
+		.phases = PHASES(
+			{ "slow-commit", "two written versions wait 8 s for their commits", .play = commit_slowly },
+			{ "three-versions", "a write arrives while a stale version is deleted",
+				.play = dfs_write_during_collection, .needs = EXACT_TIME },
+			{ "restart", "all nodes restart between a write and its commit",
+				.play = commit_after_restart, .needs = EXACT_TIME },
+			{ "return", "a node returns with old versions after 65 s", .play = play_stale },
+			{ "deleted", "the data nodes restart, and cannot reach n1",
+				.play = need_lasting_deletion, .needs = EXACT_TIME }) },
 	{ .id = "checksum-read", .title = "a corrupt replica is not served", .points = 8, TWO_RACKS,
-		PLAY(checksum, play_corrupt_read) },
+		IN(checksum),
+		.phases = PHASES(
+			{ "stopped", "two nodes of a block are damaged while they are down", .play = play_corrupt_read },
+			{ "running", "each node in turn is damaged while it runs",
+				.play = corrupt_each_node, .needs = EXACT_STEPS }) },
 	{ .id = "checksum-copy", .title = "a corrupt replica is not copied", .points = 5, TWO_RACKS,
 		PLAY(checksum, play_corrupt_copy) },
 	{ .id = "parity-read", .title = "fragments survive the loss of a rack", .points = 7, THREE_RACKS,
-		PLAY(parity, play_parity) },
+		IN(parity),
+		.phases = PHASES(
+			{ "space", "six blocks of 6,000 digits are stored as fragments", .play = play_parity },
+			{ "racks", "each rack fails in turn", .play = lose_each_rack },
+			{ "concurrent", "36 concurrent writes and reads, of 2 to 6,000 digits",
+				.play = write_fragments_concurrently, .needs = EXACT_TIME },
+			{ "two-racks", "a block is allocated while a rack is down",
+				.play = allocate_in_two_racks, .needs = EXACT_TIME }) },
 	{ .id = "parity-repair", .title = "lost fragments are rebuilt", .points = 6, INTERLEAVED_RACKS,
-		PLAY(parity, play_parity_repair) },
+		IN(parity),
+		.phases = PHASES(
+			{ "rebuild", "a node crashes, n1 restarts, and then a rack fails", .play = play_parity_repair },
+			{ "duplicate", "one fragment exists twice when another is lost", .play = lose_unique_fragment },
+			{ "corrupt", "one fragment is corrupt when another is lost",
+				.play = corrupt_each_fragment, .needs = EXACT_TIME }) },
 	{ STORMS, .points = 6, TWO_RACKS, STORM_DAY, .swarm = { STORM_BOUNDS, .variants = with_parity } },
 	{ 0 },
 };
 
 const struct lab lab_dfs = {
 	.id = "dfs", .title = "a distributed file system", .stage = 8, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.docker = true,
 };

@@ -2,6 +2,7 @@
 
 #include "dfs_steps.h"
 #include "kit.h"
+#include "phase.h"
 #include "scene.h"
 
 enum { CONCURRENT = 36, FIRST_FILE = 20, REPLY_MS = 5000, MANY_BLOCKS = 136 };
@@ -41,8 +42,6 @@ void dfs_need_concurrent_io(struct play *p, bool parity)
 {
 	const int digits[] = { 2, 4, 6, 1026, 4098, 6000 };
 	struct dfs_version *v[CONCURRENT];
-	if (!play_time_is_exact(p))
-		return;
 	for (int i = 0; i < CONCURRENT; i++)
 		v[i] = dfs_allocate(p, FIRST_FILE + i, 0, parity, i < (int)ARRAY_LEN(digits) ? digits[i] : DFS_DIGITS);
 	for (int i = 0; i < CONCURRENT; i++)
@@ -86,7 +85,7 @@ void dfs_need_repair_while_writing(struct play *p)
 {
 	enum { BUSY_FILE = 2, PAUSE_MS = 100, WRITES = 5 };
 	int64_t end_ms = play_elapsed_ms(p) + DFS_REPAIR_MS;
-	for (struct finding f = { 0 }; play_time_is_exact(p);) {
+	for (struct finding f = { 0 }; play_supports(p, EXACT_TIME, "writes during a repair");) {
 		bool is_last = play_elapsed_ms(p) >= end_ms;
 		if (are_placed(p, 0, &f) && are_placed(p, 1, &f))
 			return;
@@ -134,8 +133,6 @@ void dfs_need_mass_repair(struct play *p)
 {
 	enum { FILES = DFS_FILES / 2 };
 	lane_set crashed = 0;
-	if (!play_time_is_exact(p))
-		return;
 	for (int i = 0; i < MANY_BLOCKS; i++) {
 		const struct dfs_version *v = dfs_write_block(p, FILES + i % FILES, i / FILES, false, DFS_DIGITS);
 		crashed = crashed ? crashed : dfs_pipeline(v);

@@ -62,8 +62,6 @@ static void crash_source_and_target(struct play *p, const struct dfs_version *v,
 
 void dfs_interrupt_repair(struct play *p)
 {
-	if (!play_time_is_exact(p))
-		return;
 	const struct dfs_version *v = dfs_write_block(p, 0, 0, false, DFS_DIGITS);
 	struct copy_search search = { .version = v, .seq = trace_count(play_trace(p)) };
 	play_kill(p, play_one(p, dfs_pipeline(v)));
@@ -91,8 +89,6 @@ void dfs_write_during_collection(struct play *p)
 	enum { UNUSED_FILE = 5 };
 	static const char hint[] = "only the first of these versions was stale. Does n1 order the deletion of only that one, "
 		"and does a data node delete exactly the version that the order names?";
-	if (!play_time_is_exact(p))
-		return;
 	const struct dfs_version *stale = dfs_write_block(p, UNUSED_FILE, 0, false, DFS_DIGITS);
 	struct dfs_version *committed = store_replacement(p, stale);
 	dfs_commit(p, committed);

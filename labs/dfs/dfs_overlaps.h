@@ -1,6 +1,6 @@
 /* dfs_overlaps.h - phases in which a crash or a write overlaps with the metadata server's background work.
  *
- * They depend on exact timing, so they do nothing in real time. */
+ * They need EXACT_TIME. */
 #ifndef DLAB_DFS_OVERLAPS_H
 #define DLAB_DFS_OVERLAPS_H
 
