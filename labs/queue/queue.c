@@ -2,6 +2,7 @@
  * message or answer late. A test's script names its subscriptions. The rules are in queue_rules.c. */
 #include "canon.h"
 #include "day.h"
+#include "phase.h"
 #include "queue_model.h"
 #include "swarm.h"
 
@@ -138,7 +139,7 @@ static const struct op *ask(struct play *p, struct queue_request q)
 	buf_done(&body);
 	op->data = record;
 	play_wait(p, op);
-	if (q.kind == QUEUE_PUBLISH && op->status != OP_OK && play_test(p)->play && in_part(p, "subject"))
+	if (q.kind == QUEUE_PUBLISH && op->status != OP_OK && in_part(p, "subject") && !play_test(p)->day.clients)
 		FAIL_OPS(p, OPS(op), .rule = "a slow subscriber blocks nobody else", .expected = "publish_ok",
 			.seen = say_answer(p, op), .kind = FINDING_LIVENESS,
 			.hint = "does publish wait for a subscription with a long backlog? Each must grow on its own");
@@ -265,8 +266,10 @@ static const struct op *outlast_earlier_deadline(struct play *p, const struct qu
 }
 
 /* The ack finds its message ready again. In the workload, another consumer has usually taken it by then. */
-static void acknowledge_late(struct play *p, const struct op *delivery)
+static void acknowledge_late(struct play *p)
 {
+	const struct clients *c = play_data(p);
+	const struct op *delivery = outlast_earlier_deadline(p, c->subscription[0]);
 	wait_for_deadlines(p);
 	settle(p, delivery, QUEUE_ACK);
 	receive(p, ((const struct queue_request *)delivery->data)->subscription, 1);
@@ -299,49 +302,23 @@ static void drop_without_dead_letter(struct play *p)
 			.hint = "this subscription has no dead_letter. Does the limit still apply?");
 }
 
-static void play_at_scale(struct play *p)
+/* When every deadline has passed, a new consumer empties each subscription. */
+static void drain(struct play *p)
 {
-	static const struct {
-		const char *test;
-		void (*play)(struct play *, enum queue_feature);
-		enum queue_feature features;
-	} phases[] = {
-		{ "once-group", queue_play_many_subscriptions, QUEUE_ONCE },
-		{ "ack-redeliver", queue_play_many_deliveries, QUEUE_ACKS },
-		{ "ack-prefetch", queue_play_many_messages, QUEUE_ACKS },
-		{ "dead-letter", queue_play_many_deliveries, QUEUE_DEAD_LETTERS },
-		{ "dead-letter", queue_play_many_messages, QUEUE_DEAD_LETTERS },
-		{ "durable-restart", queue_play_many_messages, QUEUE_DURABILITY },
-		{ "durable-restart", queue_play_newest_acknowledged, QUEUE_DURABILITY },
-		{ "durable-changes", queue_play_many_subscriptions, QUEUE_DURABILITY },
-	};
-	for (size_t i = 0; i < ARRAY_LEN(phases) && play_time_is_exact(p); i++)
-		if (strcmp(play_test(p)->id, phases[i].test) == 0)
-			phases[i].play(p, phases[i].features);
+	const struct clients *c = play_data(p);
+	publish(p, c->subjects[0]);
+	wait_for_deadlines(p);
+	play_note(p, "a new consumer empties every subscription");
+	for (size_t i = 0; i < c->subscriptions; i++)
+		for (size_t n = 0; n <= c->values && settle(p, receive(p, c->subscription[i], 9), QUEUE_ACK);)
+			n++;
 }
 
-/* When every deadline has passed, a new consumer empties each subscription. */
 static void judge(struct play *p)
 {
 	const struct clients *c = play_data(p);
-	if (day_is_whole(p)) {
-		publish(p, c->subjects[0]);
-		wait_for_deadlines(p);
-		play_note(p, "a new consumer empties every subscription");
-		for (size_t i = 0; i < c->subscriptions; i++)
-			for (size_t n = 0; n <= c->values && settle(p, receive(p, c->subscription[i], 9), QUEUE_ACK);)
-				n++;
-		if (in_part(p, "ack"))
-			acknowledge_late(p, outlast_earlier_deadline(p, c->subscription[0]));
-	}
 	play_measure(p, "deliveries checked", (double)need_queue_rules(p, c->values), "", NULL);
 	need_odd_refused(p);
-	if (in_part(p, "dead") && day_is_whole(p))
-		drop_without_dead_letter(p);
-	if (day_is_whole(p) && !play_test(p)->storms && !play_test(p)->day.garbage) {
-		queue_play_session(p, SESSION_REQUESTS);
-		play_at_scale(p);
-	}
 }
 
 /* --- scripted tests --- */
@@ -374,8 +351,8 @@ static void first_in_first_out(struct play *p)
 			receive(p, named(SLICE("jobs")), 1);
 	}
 	receive(p, named(SLICE("nobody")), 1);
+	drain(p);
 	judge(p);
-	deliver_any_values(p);
 }
 
 /* The rules would take too long on so many messages, so they do not see this subscription. */
@@ -406,9 +383,8 @@ static void stall_one_subscriber(struct play *p)
 			settle(p, receive(p, slow, 2), QUEUE_ACK);
 		settle(p, receive(p, named(SLICE("workers")), 1), QUEUE_ACK);
 	}
+	drain(p);
 	judge(p);
-	if (play_time_is_exact(p))
-		keep_long_backlog(p);
 }
 
 /* Checks first, so that a failed run ends early and has few crashes to explain. */
@@ -440,6 +416,7 @@ static void crash_after_each_reply(struct play *p)
 		}
 		wait_for_deadlines(p);
 	}
+	drain(p);
 	judge(p);
 }
 
@@ -458,10 +435,16 @@ static void change_subscriptions(struct play *p)
 	crash(p);
 	ask(p, (struct queue_request){ .kind = QUEUE_SUBSCRIBE, .subscription = &late });
 	receive(p, &late, 1);
+	drain(p);
 	judge(p);
 }
 
 static void play_session(struct play *p)
+{
+	queue_play_session(p, SESSION_REQUESTS);
+}
+
+static void play_short_session(struct play *p)
 {
 	queue_play_session(p, STORM_SESSION_REQUESTS);
 }
@@ -476,34 +459,96 @@ static const struct part once = PART("once", "at-most-once delivery"), ack = PAR
 #define BUSY .day = { .clients = 8, .rate = 150, .count = 300, .answered = 100 }
 #define DURABLE "metrics billing shipping returns"
 #define BROKER_FAULTS .swarm.without = (SWARM_ALL & ~(SWARM_PAUSE | SWARM_CRASH))
+#define DRAIN { "drain", "a new consumer empties each subscription", .play = drain, .slot = BEFORE_JUDGE }
+#define LATE_ACK { "late-ack", "deadlines pass in silence, and an ack follows", .play = acknowledge_late, \
+	.slot = BEFORE_JUDGE }
+#define RANDOM(at) { "random", "one client sends random requests to new subscriptions", .play = play_session, \
+	.slot = (at) }
 
-static const struct test variants[] = { { BROKER(durable, ""), BROKER_FAULTS, .play = play_session }, { 0 } };
+static const struct test variants[] = {
+	{ .id = "one-client", .title = "one client sends random requests, between crashes", BROKER(durable, ""),
+		BROKER_FAULTS, .play = play_short_session },
+	{ 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "once-fifo", .title = "one consumer gets each message, in order", .points = 10, BROKER(once, "jobs"),
-		.play = first_in_first_out },
+		.phases = PHASES(
+			{ "order", "one consumer reads, also from an unknown subscription", .play = first_in_first_out },
+			RANDOM(IN_SEQUENCE),
+			{ "values", "messages are equal, or of other JSON types", .play = deliver_any_values }) },
 	{ .id = "once-group", .title = "consumers share a subscription", .points = 10, BROKER(once, "jobs audit mail"),
-		.day = { .clients = 8, .count = 200, .answered = 100 } },
+		.day = { .clients = 8, .count = 200, .answered = 100 },
+		.phases = PHASES(
+			{ "clients", "eight clients share three subscriptions", .play = day_play },
+			DRAIN, RANDOM(AFTER_JUDGE),
+			{ "many", "300 subscriptions get one message",
+				.play = queue_play_many_subscriptions, .slot = AFTER_JUDGE, .needs = EXACT_TIME }) },
 	{ .id = "ack-redeliver", .title = "consumers crash, refuse and answer late", .points = 14, BROKER(ack, "tasks"),
-		BUSY },
-	{ .id = "ack-prefetch", .title = "a consumer holds at most two messages", .points = 8, BROKER(ack, "workers"), BUSY },
-	{ .id = "dead-letter", .title = "a message fails twice", .points = 12, BROKER(dead, "fragile failed"), BUSY },
+		BUSY,
+		.phases = PHASES(
+			{ "clients", "consumers acknowledge, refuse, answer late or crash", .play = day_play },
+			DRAIN, LATE_ACK, RANDOM(AFTER_JUDGE),
+			{ "refused", "one message is refused 300 times",
+				.play = queue_play_many_deliveries, .slot = AFTER_JUDGE, .needs = EXACT_TIME }) },
+	{ .id = "ack-prefetch", .title = "a consumer stays within its prefetch limit", .points = 8,
+		BROKER(ack, "workers"), BUSY,
+		.phases = PHASES(
+			{ "clients", "unreliable consumers have a prefetch limit of two", .play = day_play },
+			DRAIN, LATE_ACK, RANDOM(AFTER_JUDGE),
+			{ "many", "300 messages, a limit of 150, and a deadline of 70 s",
+				.play = queue_play_many_messages, .slot = AFTER_JUDGE, .needs = EXACT_TIME }) },
+	{ .id = "dead-letter", .title = "a message fails in all its deliveries", .points = 12,
+		BROKER(dead, "fragile failed"), BUSY,
+		.phases = PHASES(
+			{ "clients", "unreliable consumers get each message up to twice", .play = day_play },
+			DRAIN,
+			{ "dropped", "a subscription has a limit, but no dead letters",
+				.play = drop_without_dead_letter, .slot = AFTER_JUDGE },
+			RANDOM(AFTER_JUDGE),
+			{ "refused", "one message has 299 deliveries",
+				.play = queue_play_many_deliveries, .slot = AFTER_JUDGE, .needs = EXACT_TIME },
+			{ "many", "hundreds of messages time out together",
+				.play = queue_play_many_messages, .slot = AFTER_JUDGE, .needs = EXACT_TIME }) },
 	{ .id = "subject-wildcards", .title = "patterns with * and >", .points = 10,
-		BROKER(subject, "all-orders one-token europe paid bare"), BUSY },
+		BROKER(subject, "all-orders one-token europe paid bare"), BUSY,
+		.phases = PHASES(
+			{ "clients", "clients use five patterns and seven subjects", .play = day_play },
+			DRAIN, RANDOM(AFTER_JUDGE)) },
 	{ .id = "subject-slow", .title = "one subscriber stalls", .points = 8, BROKER(subject, "slow workers"),
-		.play = stall_one_subscriber },
+		.phases = PHASES(
+			{ "stalled", "one consumer stalls while 150 messages are published", .play = stall_one_subscriber },
+			RANDOM(IN_SEQUENCE),
+			{ "backlog", "a backlog grows to 1,100 messages", .play = keep_long_backlog, .needs = EXACT_TIME }) },
 	{ .id = "durable-restart", .title = "the broker crashes after each reply", .points = 13, BROKER(durable, DURABLE),
-		.play = crash_after_each_reply },
+		.phases = PHASES(
+			{ "replies", "the broker crashes right after its replies", .play = crash_after_each_reply },
+			RANDOM(IN_SEQUENCE),
+			{ "many", "it crashes with 140 messages, many of them in flight",
+				.play = queue_play_many_messages, .needs = EXACT_TIME },
+			{ "ids", "it crashes after the newest messages are acknowledged",
+				.play = queue_play_newest_acknowledged, .needs = EXACT_TIME }) },
 	{ .id = "durable-changes", .title = "subscriptions come and go", .points = 6,
-		BROKER(durable, "metrics billing all-orders"), .play = change_subscriptions },
+		BROKER(durable, "metrics billing all-orders"),
+		.phases = PHASES(
+			{ "changes", "subscriptions are added and removed before a crash", .play = change_subscriptions },
+			RANDOM(IN_SEQUENCE),
+			{ "many", "140 subscriptions get a message before a crash",
+				.play = queue_play_many_subscriptions, .needs = EXACT_TIME }) },
 	{ .id = "durable-garbage", .title = "malformed requests are harmless", .points = 4, BROKER(durable, DURABLE),
-		.day = { .garbage = true, .answered = 100 } },
+		.day = { .garbage = true, .answered = 100 },
+		.phases = PHASES(
+			{ "requests", "malformed requests arrive between valid ones", .play = day_play },
+			DRAIN) },
 	{ STORMS, .points = 5, BROKER(durable, DURABLE), BROKER_FAULTS, .swarm.variants = variants,
-		.day = { .clients = 8, .rate = 80, .ms = 1500, .answered = 100, .weather = "storm for 1500ms" } },
+		.day = { .clients = 8, .rate = 80, .ms = 1500, .answered = 100, .weather = "storm for 1500ms" },
+		.phases = PHASES(
+			{ "faults", "eight clients work while the broker crashes or pauses", .play = day_play },
+			DRAIN) },
 	{ 0 },
 };
 
 const struct lab lab_queue = {
 	.id = "queue", .title = "a message broker with acknowledgements", .stage = 2, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true,
+	.calls = calls,
 };

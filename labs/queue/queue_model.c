@@ -1,6 +1,7 @@
 #include "queue_model.h"
 
 #include "canon.h"
+#include "query.h"
 #include "weather.h"
 
 enum { CLOCK_ERROR_MS = 20, REQUEST_MS = 50 };
@@ -227,7 +228,7 @@ static const char *say_message(struct play *p, const struct model_message *c)
 static const char *missing_hint(struct play *p, const struct model_message *c, const struct op *op)
 {
 	static const char prefetch[] = "Does the prefetch limit count only this consumer's messages in flight?";
-	if (c->last && strcmp(c->last->f, "receive") == 0 && op->call_ns > c->deadline_ns)
+	if (c->last && op_is(c->last, "receive") && op->call_ns > c->deadline_ns)
 		return play_text(p, "its deadline had passed %lld ms earlier.%s Does a message become ready after a nack or its "
 			"deadline, until it has had all its deliveries? %s", (long long)((op->call_ns - c->deadline_ns) / NS_PER_MS),
 			c->overtakes ? " An earlier delivery had a later deadline: is the timer always set for the earliest?" : "",
@@ -298,7 +299,7 @@ static _Noreturn void fail_redelivery(struct model *m, const struct model_subscr
 	} else if (c->state == MESSAGE_IN_FLIGHT) {
 		f.rule = "one consumer at a time";
 		f.hint = "does each delivery set a new deadline, from this subscription's ack_ms? Is each id used only once?";
-	} else if (strcmp(c->last->f, "ack") == 0) {
+	} else if (op_is(c->last, "ack")) {
 		f.rule = "no delivery after an ack";
 		f.hint = "does an ack remove the message, even if its deadline has passed? Does each message have its own id?";
 	}

@@ -61,12 +61,15 @@ void model_crash(struct model *, bool torn);
 /* What a part of the lesson adds. Each includes those before it. */
 enum queue_feature { QUEUE_ONCE, QUEUE_ACKS, QUEUE_DEAD_LETTERS, QUEUE_WILDCARDS, QUEUE_DURABILITY };
 
-/* queue_scale.c: large counts, sizes and times, with these features. They need virtual time. */
-void queue_play_many_messages(struct play *, enum queue_feature);
-void queue_play_many_deliveries(struct play *, enum queue_feature);
-void queue_play_many_subscriptions(struct play *, enum queue_feature);
+/* Those of the test's part. */
+enum queue_feature queue_features(const struct play *);
+
+/* queue_scale.c: large counts, sizes and times. They need EXACT_TIME. */
+void queue_play_many_messages(struct play *);
+void queue_play_many_deliveries(struct play *);
+void queue_play_many_subscriptions(struct play *);
 /* The newest messages are acknowledged before a crash, so the queue no longer shows the highest ID. */
-void queue_play_newest_acknowledged(struct play *, enum queue_feature);
+void queue_play_newest_acknowledged(struct play *);
 
 /* queue_session.c: random subscriptions, messages and requests, with the features of the test's part. */
 void queue_play_session(struct play *, int requests);

@@ -51,9 +51,9 @@ static void acknowledge_some(struct model *m, struct model_subscription *in)
 	}
 }
 
-void queue_play_many_messages(struct play *p, enum queue_feature features)
+void queue_play_many_messages(struct play *p)
 {
-	bool durable = features >= QUEUE_DURABILITY, limited = features >= QUEUE_DEAD_LETTERS;
+	bool durable = queue_features(p) >= QUEUE_DURABILITY, limited = queue_features(p) >= QUEUE_DEAD_LETTERS;
 	int count = durable ? MANY_DURABLE : MANY, ack_ms = limited ? SHORT_ACK_MS : LONG_ACK_MS;
 	struct model m = { .p = p, .remark = play_text(p, "This phase has %d messages and as many in flight, one of %d bytes. "
 		"Is there a limit on a count, a size or a time?", count, LARGE_MESSAGE_BYTES) };
@@ -86,13 +86,14 @@ void queue_play_many_messages(struct play *p, enum queue_feature features)
 	drain(&m, idle);
 }
 
-void queue_play_many_deliveries(struct play *p, enum queue_feature features)
+void queue_play_many_deliveries(struct play *p)
 {
 	struct model m = { .p = p, .remark = "Consumers have refused this message many times. Is the count exact, and is "
 		"max_deliveries the only limit?" };
 	play_note(p, "consumers refuse one message up to %d times", MANY);
 	struct model_subscription *s = subscribe(&m, 0, (struct queue_subscription){ .name = "refused", .subject = "refused",
-		.ack_ms = LONG_ACK_MS, .prefetch = 1, .max_deliveries = features >= QUEUE_DEAD_LETTERS ? MANY - 1 : 0 });
+		.ack_ms = LONG_ACK_MS, .prefetch = 1,
+		.max_deliveries = queue_features(p) >= QUEUE_DEAD_LETTERS ? MANY - 1 : 0 });
 	model_publish(&m, "refused", "1");
 	struct model_message *c;
 	for (int i = 0; i < MANY && (c = receive(&m, s, "w1")); i++)
@@ -100,12 +101,11 @@ void queue_play_many_deliveries(struct play *p, enum queue_feature features)
 	drain(&m, s);
 }
 
-void queue_play_newest_acknowledged(struct play *p, enum queue_feature features)
+void queue_play_newest_acknowledged(struct play *p)
 {
 	enum { MESSAGES = 3 };
 	struct model m = { .p = p, .remark = "The newest messages were acknowledged before the crash. Is the ID counter "
 		"itself saved, or derived from the messages that remain?" };
-	(void)features;
 	struct model_subscription *s = subscribe(&m, 0, (struct queue_subscription){ .name = "newest", .subject = "newest",
 		.ack_ms = SHORT_ACK_MS, .durable = true });
 	for (int i = 0; i < MESSAGES; i++) {
@@ -120,9 +120,9 @@ void queue_play_newest_acknowledged(struct play *p, enum queue_feature features)
 }
 
 /* One model has too few subscriptions, so these are checked here. */
-void queue_play_many_subscriptions(struct play *p, enum queue_feature features)
+void queue_play_many_subscriptions(struct play *p)
 {
-	bool durable = features >= QUEUE_DURABILITY;
+	bool durable = queue_features(p) >= QUEUE_DURABILITY;
 	int count = durable ? MANY_DURABLE : MANY;
 	play_note(p, "%d subscriptions get one message", count);
 	for (int i = 0; i < count; i++)

@@ -1,5 +1,6 @@
 /* queue_session.c - one client draws subscriptions, patterns, options and messages, and the model checks each reply. */
 #include "queue_model.h"
+#include "phase.h"
 #include "weather.h"
 
 enum { SUBJECTS = 4 };
@@ -175,18 +176,24 @@ static void drain(struct session *s, struct model_subscription *from)
 	}
 }
 
-void queue_play_session(struct play *p, int requests)
+enum queue_feature queue_features(const struct play *p)
 {
 	static const char *const parts[] = { "once", "ack", "dead", "subject", "durable" };
+	enum queue_feature features = QUEUE_ONCE;
+	while (features < QUEUE_DURABILITY && strcmp(parts[features], play_test(p)->part->id) != 0)
+		features++;
+	return features;
+}
+
+void queue_play_session(struct play *p, int requests)
+{
 	static const char *const names[MODEL_SUBSCRIPTIONS] = { "q1", "q10", "Q1", "q" };
-	struct session s = { .model.p = p };
-	while (s.features < QUEUE_DURABILITY && strcmp(parts[s.features], play_test(p)->part->id) != 0)
-		s.features++;
+	struct session s = { .model.p = p, .features = queue_features(p) };
 	for (size_t i = 0; i < MODEL_SUBSCRIPTIONS; i++)
 		s.model.subscription[i].is.name = names[i];
-	if (s.features == QUEUE_DURABILITY && play_steps_are_exact(p))
+	if (s.features == QUEUE_DURABILITY && play_supports(p, EXACT_STEPS, "a crash between two saves"))
 		play_watch_writes(p, lane_bit(0));
-	if (!play_time_is_exact(p))
+	if (s.features > QUEUE_ONCE && !play_supports(p, EXACT_TIME, "random subscriptions with options or wildcards"))
 		s.features = QUEUE_ONCE; /* in real time, the waits for deadlines would take too long */
 	draw_subjects(&s);
 	play_note(p, "one client sends random requests to new subscriptions");
