@@ -3,6 +3,7 @@
  * Messages may be lost, duplicated and delayed. Nodes do not crash. A call gives up after three attempts, so the work
  * ends even while the faults last, and the spans are collected under them. */
 #include "tracing.h"
+#include "phase.h"
 #include "scene.h"
 #include "storm.h"
 #include "swarm.h"
@@ -170,6 +171,10 @@ static void play_headers(struct play *p)
 	tracing_send(p, 1, traceparent(p, "01", "01"), "shop=1");
 	tracing_send(p, 1, traceparent(p, "cc", "01-more"), "shop=2");
 	tracing_wait(p);
+}
+
+static void send_unusual_headers(struct play *p)
+{
 	tracing_send(p, 1, traceparent(p, "fe", "01-more-and-More"),
 		play_text(p, "a=%s, b@c=X y;z,d=%s", hex(p, 30), hex(p, 30)));
 	send_similar_traces(p);
@@ -184,9 +189,12 @@ static void play_spans(struct play *p)
 	send_trees(p);
 	send_similar_traces(p);
 	audit(p, CHECK_SPANS);
+}
+
+static void send_large_job(struct play *p)
+{
 	tracing_send_large(p, traceparent(p, "00", "01"));
 	audit(p, CHECK_SPANS);
-	need_spans_kept(p);
 }
 
 static void lose_attempts(struct play *p, int attempts, int depth)
@@ -203,6 +211,10 @@ static void play_lost(struct play *p)
 {
 	tracing_begin(p);
 	lose_attempts(p, 1, 2);
+}
+
+static void lose_two_attempts(struct play *p)
+{
 	lose_attempts(p, 2, 1);
 }
 
@@ -251,27 +263,25 @@ static void play_ratio(struct play *p)
 
 /* --- part 5: the critical path --- */
 
-static void play_paths(struct play *p, int depth, int64_t skew_ms)
+/* In these phases, the phase's number is the clock skew in ms. The test with skew also has deeper traces. */
+static void check_recorded_paths(struct play *p)
 {
-	tracing_begin(p);
+	int depth = play_phase_number(p) ? 2 : 1;
+	struct tracing *t = tracing_begin(p);
 	send_some(p, 6, depth, "01");
 	send_some(p, 6, depth, NULL);
 	audit(p, CHECK_SPANS);
-	int checked = check_paths(p, skew_ms);
+	t->paths_checked = check_paths(p, play_phase_number(p));
+}
+
+static void check_generated_paths(struct play *p)
+{
+	const struct tracing *t = play_data(p);
+	int64_t skew_ms = play_phase_number(p);
 	for (int i = 0; i < MADE_UP_TRACES; i++)
-		need_made_up_path(p, depth == 1 ? 1 : (int)rng_between(play_rng(p), 2, 5), skew_ms);
+		need_made_up_path(p, skew_ms ? (int)rng_between(play_rng(p), 2, 5) : 1, skew_ms);
 	need_long_path(p, skew_ms);
-	play_measure(p, "critical paths checked", checked + MADE_UP_TRACES + 1, "", NULL);
-}
-
-static void play_steps(struct play *p)
-{
-	play_paths(p, 1, 0);
-}
-
-static void play_skew(struct play *p)
-{
-	play_paths(p, 2, SKEW_MS);
+	play_measure(p, "critical paths checked", t->paths_checked + MADE_UP_TRACES + 1, "", NULL);
 }
 
 /* --- the randomized test --- */
@@ -345,7 +355,8 @@ static const char *const leaf_job[] = { "{\"type\":\"work\",\"job\":\"ping\",\"d
 
 #define CLUSTER(percent) .nodes = 3, .config = "{\"sample_percent\":" #percent "}", \
 	.network = { .mean_ns = 8 * NS_PER_MS, .jitter_ns = 4 * NS_PER_MS, .dist = DIST_UNIFORM }
-#define PLAY(in, percent, fn) .part = &(in), CLUSTER(percent), .needs = MAY_MISS, .play = (fn)
+#define IN(in, percent) .part = &(in), CLUSTER(percent), .needs = MAY_MISS
+#define PLAY(in, percent, fn) IN(in, percent), .play = (fn)
 
 static const struct test explored[] = {
 	{ CLUSTER(50), .play = play_explored, .swarm.without = SWARM_PAUSE | SWARM_CRASH }, { 0 },
@@ -354,19 +365,34 @@ static const struct test explored[] = {
 #define STORM_AT(percent) CLUSTER(percent), .play = play_storm, \
 	.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_PAUSE | SWARM_CRASH }
 
-static const struct test variants[] = { { STORM_AT(0) }, { STORM_AT(100) }, { 0 } };
+static const struct test variants[] = {
+	{ .id = "never", .title = "no new trace is sampled", STORM_AT(0) },
+	{ .id = "always", .title = "every new trace is sampled", STORM_AT(100) },
+	{ 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "context-propagate", .title = "concurrent requests keep their traces", .points = 12,
 		PLAY(context, 100, play_propagate) },
-	{ .id = "context-headers", .title = "an invalid traceparent starts a new trace", .points = 8,
-		PLAY(context, 100, play_headers) },
+	{ .id = "context-headers", .title = "invalid and unusual trace contexts", .points = 8,
+		IN(context, 100),
+		.phases = PHASES(
+			{ "invalid", "contexts are invalid, or of a higher version", .play = play_headers },
+			{ "unusual", "valid contexts are unusual, or continue the same trace", .play = send_unusual_headers }) },
 	{ .id = "context-garbage", .title = "malformed requests are harmless", .points = 2, .part = &context, CLUSTER(100),
 		.day = { .clients = 1, .asks = leaf_job, .garbage = true, .answered = 100 } },
 
-	{ .id = "span-tree", .title = "the spans match the calls", .points = 16, PLAY(span, 100, play_spans) },
+	{ .id = "span-tree", .title = "the spans match the calls", .points = 16, IN(span, 100),
+		.phases = PHASES(
+			{ "trees", "ten concurrent call trees, some with similar IDs", .play = play_spans },
+			{ "large", "one job has many steps and calls", .play = send_large_job },
+			{ "kept", "a span is collected after 1,088 more traces and 65 s",
+				.play = need_spans_kept, .needs = EXACT_TIME }) },
 
-	{ .id = "retry-lost", .title = "the first attempts are lost", .points = 10, PLAY(retry, 100, play_lost) },
+	{ .id = "retry-lost", .title = "the first attempts are lost", .points = 10, IN(retry, 100),
+		.phases = PHASES(
+			{ "first", "the first attempt of each call is lost", .play = play_lost },
+			{ "second", "the first two attempts are lost", .play = lose_two_attempts }) },
 	{ .id = "retry-slow", .title = "replies arrive after the timeout", .points = 8, PLAY(retry, 100, play_slow) },
 
 	{ .id = "sample-inherit", .title = "nodes follow the caller's decision", .points = 10,
@@ -374,8 +400,16 @@ static const struct test tests[] = {
 	{ .id = "sample-ratio", .title = "a quarter of the new traces are sampled", .points = 8,
 		PLAY(sample, 25, play_ratio) },
 
-	{ .id = "path-steps", .title = "sequential and concurrent calls", .points = 8, PLAY(path, 100, play_steps) },
-	{ .id = "path-skew", .title = "nested calls, and clocks that differ", .points = 8, PLAY(path, 100, play_skew) },
+	{ .id = "path-steps", .title = "sequential and concurrent calls", .points = 8, IN(path, 100),
+		.phases = PHASES(
+			{ "recorded", "traces that the nodes have recorded", .play = check_recorded_paths },
+			{ "generated", "traces from the grader, one of them long", .play = check_generated_paths }) },
+	{ .id = "path-skew", .title = "nested calls, and clocks that differ", .points = 8, IN(path, 100),
+		.phases = PHASES(
+			{ "recorded", "traces that the nodes have recorded, with clock skew",
+				.play = check_recorded_paths, .n = SKEW_MS },
+			{ "generated", "traces from the grader, up to five levels deep",
+				.play = check_generated_paths, .n = SKEW_MS }) },
 
 	{ STORMS, .points = 10, CLUSTER(50), .play = play_storm,
 		.swarm = { .min_nodes = 2, .max_nodes = 4, .without = SWARM_PAUSE | SWARM_CRASH, .variants = variants,
@@ -385,5 +419,5 @@ static const struct test tests[] = {
 
 const struct lab lab_tracing = {
 	.id = "tracing", .title = "distributed tracing", .stage = 7, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .docker = true,
+	.tests = tests, .calls = calls,
 };

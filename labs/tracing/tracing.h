@@ -58,6 +58,7 @@ struct request {
 };
 
 struct tracing {
+	int paths_checked;
 	struct request *requests, **last;
 	struct job jobs[JOBS_MAX];
 	size_t job_count;

@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "scene.h"
+#include "phase.h"
 #include "tracing.h"
 #include "wording.h"
 
@@ -363,7 +364,7 @@ static void need_step(struct play *p, struct job *const *calls, uint64_t continu
 
 void need_step_order(struct play *p, const struct request *r)
 {
-	if (!play_steps_are_exact(p) || !ran_once(r))
+	if (!play_supports(p, EXACT_STEPS, "the order and timing of a job's steps") || !ran_once(r))
 		return;
 	for (const struct job *j = r->root; j < r->root + r->jobs; j++) {
 		uint64_t continued = j->parent ? j->attempts->replied : r->op->return_seq;
@@ -405,7 +406,7 @@ static void need_delay(struct play *p, const struct job *j)
 
 void need_delays(struct play *p, const struct request *r)
 {
-	for (size_t i = 0; play_time_is_exact(p) && i < r->jobs; i++)
+	for (size_t i = 0; play_supports(p, EXACT_TIME, "the check of delay_ms") && i < r->jobs; i++)
 		need_delay(p, &r->root[i]);
 }
 
@@ -421,7 +422,9 @@ int executions(const struct job *j)
 void need_retry_policy(struct play *p)
 {
 	const struct tracing *t = play_data(p);
-	for (const struct job *j = t->jobs; play_order_is_exact(p) && j < t->jobs + t->job_count; j++) {
+	if (!play_supports(p, EXACT_ORDER, "the number of attempts"))
+		return;
+	for (const struct job *j = t->jobs; j < t->jobs + t->job_count; j++) {
 		int count = 0;
 		for (const struct attempt *a = j->attempts; a; a = a->next) {
 			int most = ATTEMPTS * executions(j->parent);

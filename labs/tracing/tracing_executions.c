@@ -4,6 +4,7 @@
  * An execution is skipped if its request was duplicated or shares its msg_id, or if no spans tell it from the others.
  * The bounds allow a caller to accept a late reply to an earlier attempt. */
 #include "tracing.h"
+#include "phase.h"
 #include "wording.h"
 
 #define GUIDE "the lab's guide, parts 1 and 3"
@@ -192,7 +193,7 @@ static bool has_own_reply(const struct job *j, const struct attempt *a)
 void need_executions(struct play *p, const struct request *r)
 {
 	bool has_spans = r->spans != NULL;
-	if (!play_steps_are_exact(p))
+	if (!play_supports(p, EXACT_STEPS, "the order and timing of a job's steps"))
 		return;
 	follow_execution(&(struct execution){ p, r->root, r->context.span_id, r->op->call_seq, r->op->return_seq, has_spans });
 	for (const struct job *j = r->root + 1; j < r->root + r->jobs; j++)

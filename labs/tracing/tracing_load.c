@@ -38,8 +38,6 @@ void need_spans_kept(struct play *p)
 	static const char trace_id[] = "5ca1ab1e00d14c0ffee0d15ea5e0b0a7";
 	const struct tracing *t = play_data(p);
 	int node = t->requests->root->node;
-	if (!play_time_is_exact(p))
-		return;
 	const struct op *work = play_ask(p, node, "{\"type\":\"work\",\"job\":\"early\",\"delay_ms\":5,\"steps\":[],"
 		"\"traceparent\":\"00-%s-7e57ab1e0ddba115-01\"}", trace_id);
 	need_answer(p, work);

@@ -1,5 +1,6 @@
 /* tracing_spans.c - compares the spans that nodes report, and the critical path, with the messages of the run. */
 #include "tracing.h"
+#include "phase.h"
 #include "wording.h"
 
 #define GUIDE "the lab's guide, part 2"
@@ -172,7 +173,7 @@ bool need_span_tree(struct play *p, struct request *r, bool final)
 static void need_duration(struct play *p, const struct job *j, const struct span *s, uint64_t from, uint64_t to)
 {
 	const struct trace *trace = play_trace(p);
-	bool exact = play_steps_are_exact(p);
+	bool exact = play_supports(p, EXACT_STEPS, "the exact duration of spans");
 	if (!s) /* the trace had its arrival only after the spans were collected */
 		return;
 	int64_t reported = s->end_ms - s->start_ms;
