@@ -4,6 +4,8 @@
  * can repeat one with a crash inside each of its syncs (crash_point.h). lsm_client.c checks the reads. */
 #include "crash_point.h"
 #include "lsm_structure.h"
+#include "phase.h"
+#include "scene.h"
 #include "storm.h"
 #include "swarm.h"
 #include "validation.h"
@@ -39,11 +41,7 @@ static void read_all(struct play *p, int64_t keys)
 		get(p, key);
 }
 
-static void restart(struct play *p)
-{
-	play_kill(p, LSM_SERVER);
-	play_start(p, LSM_SERVER);
-}
+static void restart(struct play *p) { scene_restart(p, lane_bit(LSM_SERVER)); }
 
 /* --- random requests --- */
 
@@ -233,14 +231,20 @@ static void play_memtable(struct play *p) { exercise(p, SCAN, 100); }
 static void play_replay(struct play *p)
 {
 	exercise_with_restarts(p, SCAN);
+}
+
+static void replay_unusual_values(struct play *p)
+{
 	put_unusual_values(p);
 	restart(p);
 	scan_all(p);
 	put_escaped_values(p);
 	restart(p);
 	scan_all(p);
-	if (!play_time_is_exact(p))
-		return;
+}
+
+static void replay_long_log(struct play *p)
+{
 	for (int i = 0; i < 2; i++)
 		erase(p, LSM_KEYS - 2 - i);
 	fill_memtable(p, 300);
@@ -260,11 +264,8 @@ static const struct op *begin_delete(struct play *p, int64_t round)
 	return lsm_send_delete(p, round);
 }
 
-static void play_power(struct play *p)
-{
-	sweep(p, (struct sweep){ "a put", begin_put, NULL });
-	sweep(p, (struct sweep){ "a delete", begin_delete, NULL });
-}
+static void play_put_crashes(struct play *p) { sweep(p, (struct sweep){ "a put", begin_put, NULL }); }
+static void play_delete_crashes(struct play *p) { sweep(p, (struct sweep){ "a delete", begin_delete, NULL }); }
 
 /* A long record spans sectors, so it can also have a hole. Each round appends behind the previous round's damage. */
 static void play_torn(struct play *p)
@@ -294,7 +295,15 @@ static void play_tables(struct play *p)
 	restart(p);
 	read_all(p, 4);
 	need_size(p, 0, "memtable", 0, "does a flush empty the memtable and the log?");
+}
+
+static void flush_at_random(struct play *p)
+{
 	exercise_with_restarts(p, STATS);
+}
+
+static void flush_unusual_values(struct play *p)
+{
 	put_unusual_values(p);
 	flush(p);
 	restart(p);
@@ -431,11 +440,12 @@ static void play_merge(struct play *p)
 	lsm_need_on_disk(p, live, false, "does a compaction delete its inputs also when its result is empty?");
 	restart(p);
 	read_all(p, 4);
+}
+
+static void compact_at_random(struct play *p)
+{
 	exercise_with_restarts(p, COMPACT);
 	lsm_need_space_freed(p);
-	need_merged_filter(p);
-	if (play_time_is_exact(p))
-		merge_large_tree(p);
 }
 
 /* Three SSTables, and a write that is only in the log. */
@@ -462,9 +472,13 @@ static const struct op *begin_major(struct play *p, int64_t round)
 	return lsm_send_compact(p, 0, LSM_ALL_TABLES);
 }
 
-static void play_compaction_crashes(struct play *p)
+static void play_merging_crashes(struct play *p)
 {
 	sweep(p, (struct sweep){ "a merging compaction", begin_merging, NULL });
+}
+
+static void play_major_crashes(struct play *p)
+{
 	sweep(p, (struct sweep){ "a major compaction", begin_major, NULL });
 }
 
@@ -512,14 +526,16 @@ static void play_split(struct play *p)
 	flush(p);
 	compact(p, 3, LSM_ALL_TABLES);
 	need_size(p, 3, "entries", 5, "does a compaction keep only the keys in its tablet's range?");
+}
+
+static void split_at_random(struct play *p)
+{
 	exercise_with_restarts(p, SPLIT);
 	split(p, 0);
 	split(p, LSM_KEYS - 1);
 	put(p, LSM_KEYS - 1);
 	lsm_need_space_freed(p);
 	read_all(p, 12);
-	if (play_time_is_exact(p))
-		split_often(p);
 }
 
 static const struct op *begin_split(struct play *p, int64_t round)
@@ -594,7 +610,7 @@ static void retry_unsynced(struct play *p)
 	stats(p, op->key);
 }
 
-static void play_storm(struct play *p)
+static void crash_at_random(struct play *p)
 {
 	struct rng *rng = play_rng(p);
 	for (int round = 0; round < 3; round++) {
@@ -609,10 +625,14 @@ static void play_storm(struct play *p)
 		play_start(p, LSM_SERVER);
 		scan_all(p);
 	}
-	if (swarm_option(p, "power loss after a read"))
-		read_unsynced(p);
-	else
-		retry_unsynced(p);
+}
+
+static bool reads_unsynced(struct play *p) { return swarm_option(p, "power loss after a read"); }
+static bool retries_unsynced(struct play *p) { return !reads_unsynced(p); }
+
+static void play_storm(struct play *p)
+{
+	play_phases(p, NULL);
 	for (int i = 0; i < 3; i++)
 		get(p, key_at(p, random_index(p)));
 }
@@ -667,31 +687,59 @@ static const struct test explored[] = {
 
 static const struct test tests[] = {
 	{ .id = "wal-memtable", .title = "puts, deletes, gets and scans", .points = 5, IN(wal), .play = play_memtable },
-	{ .id = "wal-replay", .title = "the log survives a crash", .points = 7, IN(wal), .play = play_replay },
-	{ .id = "wal-power", .title = "the log survives a power loss", .points = 8, POWER(wal), .play = play_power },
+	{ .id = "wal-replay", .title = "the log survives a crash", .points = 7, IN(wal),
+		.phases = PHASES(
+			{ "random", "random requests, and three plain crashes", .play = play_replay },
+			{ "values", "values contain delimiters and escapes", .play = replay_unusual_values },
+			{ "long", "the log grows to hundreds of records", .play = replay_long_log, .needs = EXACT_TIME }) },
+	{ .id = "wal-power", .title = "the log survives a power loss", .points = 8, POWER(wal),
+		.phases = PHASES(
+			{ "put", "each crash point of a put", .play = play_put_crashes },
+			{ "delete", "each crash point of a delete", .play = play_delete_crashes }) },
 	{ .id = "wal-torn", .title = "a power loss tears the last record", .points = 10, POWER(wal), .play = play_torn },
 
-	{ .id = "sstable-flush", .title = "the newest entry wins", .points = 8, IN(sstable), .play = play_tables },
+	{ .id = "sstable-flush", .title = "the newest entry wins", .points = 8, IN(sstable),
+		.phases = PHASES(
+			{ "first", "two puts and a delete are flushed before a crash", .play = play_tables },
+			{ "random", "random requests between stats, and plain crashes", .play = flush_at_random },
+			{ "values", "values contain delimiters, or equal an older one", .play = flush_unusual_values }) },
 	{ .id = "sstable-bloom", .title = "a get skips most SSTables", .points = 7, IN(sstable), .kind = TEST_EFFICIENCY,
 		.play = play_bloom },
 	{ .id = "sstable-power", .title = "power fails at each step of a flush", .points = 10, POWER(sstable),
 		.play = play_flush_crashes },
 
-	{ .id = "compaction-merge", .title = "deleted keys stay deleted", .points = 10, IN(compaction), .play = play_merge },
+	{ .id = "compaction-merge", .title = "deleted keys stay deleted", .points = 10, IN(compaction),
+		.phases = PHASES(
+			{ "tombstones", "a merging, a major and an empty compaction", .play = play_merge },
+			{ "random", "random requests, and plain crashes", .play = compact_at_random },
+			{ "filter", "gets of absent keys follow a compaction", .play = need_merged_filter },
+			{ "large", "the tree grows to 1,100 keys and 71 SSTables",
+				.play = merge_large_tree, .needs = EXACT_TIME }) },
 	{ .id = "compaction-power", .title = "power fails at each step of a compaction", .points = 10, POWER(compaction),
-		.play = play_compaction_crashes },
+		.phases = PHASES(
+			{ "merging", "each crash point of a merging compaction", .play = play_merging_crashes },
+			{ "major", "each crash point of a major compaction", .play = play_major_crashes }) },
 
-	{ .id = "tablet-split", .title = "both halves keep their data", .points = 8, IN(tablet), .play = play_split },
+	{ .id = "tablet-split", .title = "both halves keep their data", .points = 8, IN(tablet),
+		.phases = PHASES(
+			{ "halves", "a tablet splits, and each half is compacted", .play = play_split },
+			{ "random", "random requests, plain crashes, and splits at the ends", .play = split_at_random },
+			{ "many", "35 more tablets share SSTables", .play = split_often, .needs = EXACT_TIME }) },
 	{ .id = "tablet-power", .title = "power fails at each step of a split", .points = 5, POWER(tablet),
 		.play = play_split_crashes },
 	{ .id = "tablet-garbage", .title = "malformed requests change nothing", .points = 3, IN(tablet), .day.garbage = true,
 		.play = play_garbage },
 	{ STORMS, .points = 9, POWER(tablet), .swarm.without = SWARM_ALL & ~SWARM_CRASH, .swarm.explored = explored,
-		.play = play_storm },
+		.play = play_storm, .phases = PHASES(
+			{ "random", "crashes during random requests, and after recovery", .play = crash_at_random },
+			{ "read", "a plain crash, a scan, and then a power loss",
+				.play = read_unsynced, .when = reads_unsynced },
+			{ "retry", "a plain crash, a retry, and then a power loss",
+				.play = retry_unsynced, .when = retries_unsynced }) },
 	{ 0 },
 };
 
 const struct lab lab_lsm = {
 	.id = "lsm", .title = "a storage engine that survives power loss", .stage = 8, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true,
+	.calls = calls,
 };

@@ -1,9 +1,6 @@
 #include "lsm_client.h"
 
-static bool is(const struct op *op, const char *type)
-{
-	return strcmp(op->f, type) == 0;
-}
+#include "query.h"
 
 /* The `data` of a put or a delete. */
 struct write {
@@ -94,15 +91,15 @@ const struct op *lsm_send_scan(struct play *p, int64_t start, int64_t end)
 
 const struct op *lsm_send_again(struct play *p, const struct op *first)
 {
-	if (is(first, "put"))
+	if (op_is(first, "put"))
 		return lsm_send_value(p, first->key, lsm_value(first));
-	if (is(first, "scan"))
+	if (op_is(first, "scan"))
 		return lsm_send_scan(p, first->key, first->extra);
-	if (is(first, "compact"))
+	if (op_is(first, "compact"))
 		return lsm_send_compact(p, first->key, first->extra);
-	if (is(first, "delete"))
+	if (op_is(first, "delete"))
 		return lsm_send_delete(p, first->key);
-	return is(first, "flush") ? lsm_send_flush(p) : send_keyed(p, first->f, first->key, "");
+	return op_is(first, "flush") ? lsm_send_flush(p) : send_keyed(p, first->f, first->key, "");
 }
 
 int64_t lsm_field(struct play *p, const struct op *op, const char *name)
@@ -125,7 +122,7 @@ bool lsm_has_unique_value(const struct op *op)
 /* A malformed request has no data. */
 bool lsm_is_write(const struct op *op)
 {
-	return op->data && (is(op, "put") || is(op, "delete"));
+	return op->data && (op_is(op, "put") || op_is(op, "delete"));
 }
 
 static bool wrote(const struct op *write, const json_t *value)
@@ -156,12 +153,12 @@ static struct interval interval_since(struct play *p, const struct op *write)
 		const struct op *op = history_at(play_history(p), i);
 		if (op->call_ns < write->call_ns || op->call_seq < write->call_seq)
 			continue;
-		since.flushed |= is(op, "flush");
-		since.compacted |= is(op, "compact");
-		since.split |= is(op, "split");
+		since.flushed |= op_is(op, "flush");
+		since.compacted |= op_is(op, "compact");
+		since.split |= op_is(op, "split");
 		if (op->status != OP_OK)
 			since.interrupted = op;
-		else if (is(op, "flush") || is(op, "compact"))
+		else if (op_is(op, "flush") || op_is(op, "compact"))
 			since.interrupted = NULL;
 	}
 	return since;
@@ -169,13 +166,13 @@ static struct interval interval_since(struct play *p, const struct op *write)
 
 static const char *hint_for(struct play *p, const struct op *write, struct interval since)
 {
-	if (since.interrupted && is(since.interrupted, "flush"))
+	if (since.interrupted && op_is(since.interrupted, "flush"))
 		return "a crash interrupted a flush. Are the SSTable and then the manifest durable before the log is emptied?";
-	if (since.interrupted && is(since.interrupted, "compact"))
+	if (since.interrupted && op_is(since.interrupted, "compact"))
 		return "a crash interrupted a compaction. Are its output and then the manifest durable before an input is deleted?";
 	if (since.split && since.compacted)
 		return "do both halves of a split keep the parent's SSTables? Was a file deleted that another tablet still uses?";
-	if (since.compacted && is(write, "delete"))
+	if (since.compacted && op_is(write, "delete"))
 		return "was the tombstone dropped while an older SSTable still held the key?";
 	if (since.crashed && since.flushed)
 		return "is each SSTable synced before the manifest names it? Does recovery load the manifest, and then the log?";
@@ -205,9 +202,9 @@ const char *lsm_hint(struct play *p, const char *hint)
 	int puts = 0, flushes = 0, splits = 0;
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		puts += is(op, "put");
-		flushes += is(op, "flush");
-		splits += is(op, "split");
+		puts += op_is(op, "put");
+		flushes += op_is(op, "flush");
+		splits += op_is(op, "split");
 	}
 	if (play_test(p)->disk || (puts < MANY_PUTS && flushes < MANY_FLUSHES && splits < MANY_SPLITS))
 		return hint;
@@ -323,7 +320,7 @@ static void check_scan(struct play *p, const struct op *scan)
 		check_key(p, scan, json_integer_value(json_array_get(keys, i)), json_array_get(values, i));
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		bool is_missing = is(op, "put") && op->key >= scan->key && op->key < scan->extra;
+		bool is_missing = op_is(op, "put") && op->key >= scan->key && op->key < scan->extra;
 		for (size_t k = 0; is_missing && k < n; k++)
 			is_missing = json_integer_value(json_array_get(keys, k)) != op->key;
 		if (is_missing)
@@ -339,7 +336,7 @@ static void check_range(struct play *p, const struct op *stats)
 	bool knows_start = start == 0, knows_end = end == LSM_KEYS;
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		if (!is(op, "split"))
+		if (!op_is(op, "split"))
 			continue;
 		knows_start |= op->key == start;
 		knows_end |= op->key == end;
@@ -361,11 +358,11 @@ const struct op *lsm_finish(struct play *p, const struct op *op)
 	play_wait(p, op);
 	need_answer(p, op);
 	need_keys(p, op);
-	if (is(op, "get"))
+	if (op_is(op, "get"))
 		check_key(p, op, op->key, json_object_get(play_answer(p, op), "value"));
-	else if (is(op, "scan"))
+	else if (op_is(op, "scan"))
 		check_scan(p, op);
-	else if (is(op, "stats"))
+	else if (op_is(op, "stats"))
 		check_range(p, op);
 	return op;
 }

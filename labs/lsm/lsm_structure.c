@@ -1,6 +1,8 @@
 /* lsm_structure.c - see lsm_structure.h. */
 #include "lsm_structure.h"
 
+#include "phase.h"
+#include "query.h"
 #include "stored_data.h"
 
 static bool entries_include_memtable(struct play *p, struct lsm_stats s)
@@ -63,7 +65,7 @@ static const struct op *unflushed_write(struct play *p, const struct op *write)
 {
 	for (size_t i = history_count(play_history(p)); i-- > 0;) {
 		const struct op *op = history_at(play_history(p), i);
-		if (op->status == OP_OK && strcmp(op->f, "flush") == 0)
+		if (op->status == OP_OK && op_is(op, "flush"))
 			break;
 		if (op != write && lsm_is_write(op) && op->key == write->key)
 			return op;
@@ -149,7 +151,7 @@ void lsm_need_effect(struct play *p, const struct op *op, struct lsm_stats befor
 		void (*check)(struct play *, const struct change *);
 	} checks[] = { { "put", check_write }, { "delete", check_write }, { "flush", check_flush },
 		{ "compact", check_compaction }, { "split", check_split } };
-	if (strcmp(op->f, "get") == 0)
+	if (op_is(op, "get"))
 		check_get(p, op, before);
 	for (size_t i = 0; i < ARRAY_LEN(checks); i++)
 		if (strcmp(op->f, checks[i].type) == 0)
@@ -165,7 +167,7 @@ void lsm_need_recovered(struct play *p, struct lsm_stats before)
 
 void lsm_need_on_disk(struct play *p, const struct op *put, bool expected, const char *hint)
 {
-	if (!play_steps_are_exact(p))
+	if (!play_supports(p, EXACT_STEPS, "the search for values in the data folder"))
 		return;
 	struct slice value = slice_of(lsm_value(put));
 	int copies = play_overwrite_stored(p, LSM_SERVER, value, value);
