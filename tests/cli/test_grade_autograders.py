@@ -12,6 +12,16 @@ from course_fixtures import FORGETFUL, ONE_TEST, WITH_SCENARIOS, CourseGradingTe
 
 WRONG = b"import sys\ninput()\n1 / 0\n"
 WITH_STORM = ONE_TEST.replace("parts: one", "parts: one storm") + "hidden: hidden/crash.scenario\n"
+WRONG_AFTER_RESTART = b"""import json, os, sys
+mark = os.environ["DLAB_DATA_DIR"] + "/started"
+restarted = os.path.exists(mark)
+open(mark, "w").close()
+for line in sys.stdin:
+    m = json.loads(line)
+    body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"],
+            "echo": "wrong" if restarted else m["body"].get("echo")}
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+"""
 # Notices the hidden test's restart, and reports it in each later run.
 TELLS = """import os, sys
 mark, record = os.environ["DLAB_DATA_DIR"] + "/started", {record!r}
@@ -90,22 +100,15 @@ class Gradescope(AutograderTest):
         self.assertIn("dlab test echo --test storm --seed", self.results()["tests"][-1]["output"])
 
     def test_hidden_results_wait_for_publication(self):
-        corrupts = FORGETFUL.replace(NODE, b"").replace(b'sys.exit("LOG-OF-THE-NODE")', b"os.environ['ODD'] = 'x'") + b"""
-import json
-for line in sys.stdin:
-    m = json.loads(line)
-    body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"]["msg_id"],
-            "echo": os.environ.get("ODD", m["body"].get("echo"))}
-    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
-"""
         self.put({"course": course(ONE_TEST + "hidden: hidden/crash.scenario\n"),
                   "course/grade.json": '{"hidden_results": "after_published", "safety_cap": 10}',
-                  "class": {"a": work(), "b": work(corrupts)}, "times.csv": "student,days\na,2\nb,2\n"})
+                  "class": {"a": work(), "b": work(WRONG_AFTER_RESTART)}, "times.csv": "student,days\na,2\nb,2\n"})
         self.by_course("class", "--times", "times.csv")
         right, wrong = self.results(), self.results(who="b")
         self.assertEqual((right["score"], wrong["score"]), (72, 7.2))
         self.assertEqual([test["visibility"] for test in wrong["tests"]], ["visible"] + 2 * ["after_published"])
         self.assertEqual((right["output"], right["tests"][0]), (wrong["output"], wrong["tests"][0]))
+        self.assertNotRegex(wrong["tests"][1]["output"], "Phase|Variant|--seed")
         self.assertIn("violated in warm-up/crash", wrong["tests"][-1]["output"])
         self.put({"course/grade.json": '{"hidden_results": "later"}'})
         self.assertIn('"hidden_results" must be', self.by_course("class", status=2))

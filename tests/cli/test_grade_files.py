@@ -57,7 +57,7 @@ class Moodle(FileTest):
 
     def test_nothing_is_ignored_silently(self):
         said = self.with_sheet("Identifier|Full name|Status|Grade|Deadline",
-                               ["Participant 1", "Student 1", "Submitted - Extension granted until: soon", "", "x", "y"])
+                               ["Participant 1", "Student 1", "Extension granted until: soon", "", "x", "y"])
         self.assertIn('sheet.csv: ignored the columns "Deadline", 6 (no heading)', said)
         self.assertIn('ignored the extension of "Student 1"', said)
 
@@ -115,7 +115,8 @@ submission_1:
 
     def test_classroom_50(self):
         self.put({"class.zip": zipped(below("ds-warm-up_submissions_2027_03_13_T_09_00_00/ds-warm-up-s-a", work())),
-                  "roster.csv": "username,first_name,last_name,email,section,github_id\ns-a,Student,A,a@example.org,,1\n"})
+                  "roster.csv": "username,first_name,last_name,email,section,github_id\n"
+                                "s-a,Student,A,a@example.org,,1\n"})
         self.assertIn("1 submission from Classroom 50", self.by_course("class.zip", "--roster", "roster.csv"))
         self.assertEqual(self.table("moodle.csv")[1][1:], ["a@example.org", "80"])
 

@@ -28,14 +28,14 @@ static bool load_function(void *library, const char *name, void *function)
 	return found;
 }
 
-static int load_library(struct reader *r, struct err *e)
+static bool load_library(struct reader *r)
 {
 	void *library = dlopen("libyaml-0.so.2", RTLD_NOW);
 	bool complete = library;
 #define X(name) complete = complete && load_function(library, #name, (void *)&r->name);
 	YAML_FUNCTIONS(X)
 #undef X
-	return complete ? 0 : err_set(e, "reading it needs libyaml; install it with `apt-get install libyaml-0-2`");
+	return complete;
 }
 
 static const yaml_node_t *node_at(struct reader *r, int index)
@@ -109,8 +109,8 @@ static int parse(struct buf *text, json_t *all, struct err *e)
 	struct reader r = { 0 };
 	yaml_parser_t parser;
 	int rc;
-	if (load_library(&r, e) != 0)
-		return -1;
+	if (!load_library(&r))
+		return err_set(e, "reading it needs libyaml; install it with `apt-get install libyaml-0-2`");
 	if (!r.yaml_parser_initialize(&parser))
 		return err_set(e, "out of memory");
 	encoding_to_utf8(text);
