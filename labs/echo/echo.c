@@ -5,6 +5,8 @@
 #include "canon.h"
 #include "kit.h"
 #include "parts/liveness.h"
+#include "phase.h"
+#include "query.h"
 #include "swarm.h"
 
 enum { REPLY_MS = 5000 };
@@ -84,7 +86,7 @@ static void need_refusal(struct play *p, const struct op *op)
 static void look(struct play *p, const struct op *op)
 {
 	bool interrupted = play_test(p)->storms && !op->answer.n;
-	if (strcmp(op->f, "echo") != 0 && !interrupted)
+	if (!op_is(op, "echo") && !interrupted)
 		need_refusal(p, op);
 	else if (op->status == OP_OK)
 		need_same(p, op);
@@ -249,7 +251,7 @@ static void need_reply_to(struct play *p, long long id, const char *type, const 
 	call = last_event(p, EVENT_CALL, LANE_NONE, 0, trace_count(t) + 1);
 	play_until(p, has_reply, &call, REPLY_MS);
 	const struct event *reply = find_reply(t, trace_at(t, call));
-	if (reply && slice_is(trace_type_name(t, reply->type), reply_type))
+	if (reply && event_is(p, reply, reply_type))
 		return;
 	uint64_t last = last_event(p, EVENT_REPLY, 0, LANE_NONE, trace_count(t) + 1);
 	FAIL(p, .rule = "correlation: a reply has the msg_id of its request as in_reply_to",
@@ -271,20 +273,17 @@ static void need_any_id(struct play *p, const char *type, const char *reply_type
 
 static void play_ids(struct play *p)
 {
-	day_play(p);
 	need_any_id(p, "echo", "echo_ok");
 }
 
 static void play_unknown_types(struct play *p)
 {
-	day_play(p);
 	need_any_id(p, "ehco", "error");
 }
 
 /* Replies to msg_id 0, and of types that the node does not know. The last request shows that it has read them. */
 static void play_odd_replies(struct play *p)
 {
-	day_play(p);
 	play_throw(p, 0, SLICE("{\"type\":\"echo_ok\",\"echo\":7,\"in_reply_to\":0,\"msg_id\":70001}"));
 	play_throw(p, 0, SLICE("{\"type\":\"error\",\"code\":10,\"in_reply_to\":70002,\"msg_id\":70003}"));
 	play_throw(p, 0, SLICE("{\"type\":\"pong\",\"in_reply_to\":70004,\"msg_id\":70005}"));
@@ -308,7 +307,11 @@ static const struct part answers = { PART("answer", "requests and replies", next
 
 #define STORM_DAY \
 	.day = { .clients = 8, .node = ANY_NODE, .rate = 100, .ms = 1500, .answered = 100, .weather = "storm for 1500ms" }
-static const struct test variants[] = { { .nodes = 3, .part = &mixed, STORM_DAY }, { 0 } };
+static const struct test variants[] = {
+	{ .id = "mixed", .title = "any JSON value, unknown types and stray replies",
+		.nodes = 3, .part = &mixed, STORM_DAY },
+	{ 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "one", .title = "one node replies to echo", .points = 20, .nodes = 1, .part = &answers,
@@ -317,15 +320,24 @@ static const struct test tests[] = {
 		.day = { .clients = 3, .node = OWN_NODE, .count = 15, .answered = 100 } },
 	/* The numbers of their requests are small, stand in no order, and repeat. */
 	{ .id = "ids-out-of-order", .title = "each reply matches its request", .points = 15, .nodes = 1, .part = &answers,
-		.play = play_ids, .day = { .at_once = 60, .clients = 60, .rate = 2000, .count = 60, .answered = 100 } },
+		.day = { .at_once = 60, .clients = 60, .rate = 2000, .count = 60, .answered = 100 },
+		.phases = PHASES(
+			{ "concurrent", "60 concurrent clients use overlapping IDs", .play = day_play },
+			{ "any-id", "one client sends very large IDs, a smaller one, and 0", .play = play_ids }) },
 	{ .id = "long-line", .title = "echoes a 50 kB line", .points = 15, .nodes = 1, .part = &lines,
 		ONE_CLIENT, .day.count = ARRAY_LEN(long_strings) + LONG_VALUES },
 	{ .id = "unicode", .title = "echoes Unicode and any JSON value", .points = 15, .nodes = 1, .part = &lines,
 		ASKS(values) },
 	{ .id = "unknown-type", .title = "an unknown type gets error 10", .points = 10, .nodes = 1, .part = &odd,
-		.play = play_unknown_types, ASKS(strange) },
+		ASKS(strange),
+		.phases = PHASES(
+			{ "types", "unknown types arrive among valid requests", .play = day_play },
+			{ "any-id", "such requests have very large IDs, and the ID 0", .play = play_unknown_types }) },
 	{ .id = "garbage", .title = "survives malformed messages", .points = 10, .nodes = 1, .part = &odd,
-		.play = play_odd_replies, .day = { .garbage = true, .answered = 100 } },
+		.day = { .garbage = true, .answered = 100 },
+		.phases = PHASES(
+			{ "malformed", "malformed messages arrive among valid requests", .play = day_play },
+			{ "replies", "replies arrive that the node never asked for", .play = play_odd_replies }) },
 	{ STORMS, .points = 5, .nodes = 3, .part = &odd, STORM_DAY,
 		.swarm = { .min_nodes = 1, .variants = variants } },
 	{ 0 },
