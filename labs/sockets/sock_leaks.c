@@ -1,5 +1,7 @@
 #include "sock_leaks.h"
 
+#include "phase.h"
+
 enum { CLOSE_MS = 5000 };
 
 struct files {
@@ -17,6 +19,8 @@ static bool files_are_closed(void *arg)
 int need_files_closed(struct play *p, int before, const char *what, const char *hint)
 {
 	struct files f = { p, before + LEAK_SLACK, before };
+	if (before < 0)
+		play_skip(p, "the check for leaked descriptors", FILES_UNKNOWN);
 	if (before < 0 || play_sock_wait(p, files_are_closed, &f, CLOSE_MS))
 		return f.now;
 	struct demand d = { "resource cleanup: no file descriptor leaks",

@@ -5,6 +5,7 @@
 #include "demand.h"
 
 enum { LEAK_SLACK = 20 }; /* files that a server may open for itself meanwhile */
+#define FILES_UNKNOWN "dlab cannot count the server's open files here"
 
 /* Waits until the server has closed the connections that `what` names, and returns its number of open files. `before`
  * is from play_open_files; if the fabric does not know the number, this checks nothing. */

@@ -9,6 +9,8 @@
  * The node is a black box: what is judged came over a connection, or is its exit status or its number of open files. */
 #include "demand.h"
 #include "kit.h"
+#include "phase.h"
+#include "query.h"
 #include "sock_leaks.h"
 #include "sock_storm.h"
 
@@ -82,6 +84,20 @@ static struct slice bulk_lines(struct play *p, size_t total)
 static size_t overflowing_size(struct play *p)
 {
 	return play_time_is_exact(p) ? SIMULATED_BULK : BULK;
+}
+
+/* What the phases of a test share. */
+struct shared {
+	struct demand on_exit; /* first, because other tests make a demand their data; unused here */
+	struct sock *client, *other;
+	int open_files;        /* at the start; -1: unknown */
+};
+
+static void watch(struct play *p, const struct event *e)
+{
+	const struct demand *on_exit = play_data(p);
+	if (on_exit && on_exit->rule)
+		demand_watch(p, e);
 }
 
 /* --- the tests --- */
@@ -255,8 +271,11 @@ static void wait_for_brim(struct play *p, struct sock *slow, struct sock *other,
 }
 
 /* `slow` stalls for the second time, and another client with other lines stalls beside it. */
-static void stall_two_readers(struct play *p, struct sock *slow, struct slice lines)
+static void stall_two_readers(struct play *p)
 {
+	const struct shared *shared = PLAY_STATE(p, struct shared);
+	struct sock *slow = shared->client;
+	struct slice lines = bulk_lines(p, BULK);
 	struct demand d = { "flow control: a slow reader loses no data",
 		"two clients that stop reading at the same time, one of them for the second time, both get all of their lines",
 		"one slow reader was served correctly. Is the state of a partial write kept for each connection, and reset once "
@@ -268,13 +287,15 @@ static void stall_two_readers(struct play *p, struct sock *slow, struct slice li
 	play_sock_send(p, slow, first);
 	play_sock_send(p, another, second);
 	play_sock_stall(p, another, STALL_MS, ANSWER_MS);
-	if (play_time_is_exact(p))
+	if (play_supports(p, EXACT_TIME, "a stall of over a minute"))
 		play_for(p, SIMULATED_SILENCE_MS);
 	play_sock_release(p, another);
 	need_bytes(p, another, second, ANSWER_MS, &d);
 	play_sock_release(p, slow);
 	need_bytes(p, slow, first, ANSWER_MS, &d);
 	play_sock_close(p, another);
+	play_sock_close(p, slow);
+	play_sock_close(p, shared->other);
 }
 
 static void play_slow_reader(struct play *p)
@@ -299,10 +320,14 @@ static void play_slow_reader(struct play *p)
 		"the client receives all 8 MiB, in order, once it starts reading",
 		HINT_WRITE };
 	need_bytes(p, slow, lines, ANSWER_MS, &d);
-	stall_two_readers(p, slow, lines);
-	play_sock_close(p, slow);
-	play_sock_close(p, other);
+	*PLAY_STATE(p, struct shared) = (struct shared){ .client = slow, .other = other };
 }
+
+static const struct demand half_close = {
+	"half-close: the server sends all pending output, then closes",
+	"after the client shuts down its sending side, the server echoes both lines and closes",
+	"when read() returns 0, the client has stopped sending but can still receive. Send the remaining output, then "
+	"close" };
 
 /* The server is paused while the client half-closes and starts to read. So it finds the end of file and room for output
  * together, while earlier output may still be queued. */
@@ -325,9 +350,11 @@ static void half_close_during_pause(struct play *p, struct slice input, const ch
 
 /* A server with backpressure sees the end of file only if the input fits into the buffers, and has output left only if
  * the kernel's do not hold it all. Those sizes vary, so several are tried. Each input ends with an incomplete line. */
-static void half_close_without_reading(struct play *p, struct slice lines, const struct demand *d)
+static void half_close_without_reading(struct play *p)
 {
 	enum { FIRST = 448 << 10, STEP = 768 << 10, LAST = 5 << 20, TAIL = 10 };
+	const struct demand *d = &half_close;
+	struct slice lines = bulk_lines(p, BULK);
 	struct demand blocked = {
 		"isolation: a slow reader does not block other clients",
 		"other clients get replies while one that has half-closed is not reading yet",
@@ -351,11 +378,7 @@ static void half_close_without_reading(struct play *p, struct slice lines, const
 
 static void play_half_close(struct play *p)
 {
-	struct demand d = {
-		"half-close: the server sends all pending output, then closes",
-		"after the client shuts down its sending side, the server echoes both lines and closes",
-		"when read() returns 0, the client has stopped sending but can still receive. Send the remaining output, then "
-		"close" };
+	struct demand d = half_close;
 	struct sock *s = need_connection(p, 0);
 	play_sock_send(p, s, SLICE("one\ntwo\n"));
 	play_sock_half_close(p, s);
@@ -372,7 +395,6 @@ static void play_half_close(struct play *p)
 	play_sock_release(p, s);
 	need_end(p, s, lines, ANSWER_MS, &d);
 	play_sock_close(p, s);
-	half_close_without_reading(p, lines, &d);
 }
 
 /* Any byte but the newline, from the seed. */
@@ -388,8 +410,9 @@ static struct slice random_line(struct play *p, size_t n)
 }
 
 /* Lines that exactly fill a typical buffer, and their neighbours. */
-static void echo_boundary_lines(struct play *p, struct sock *s)
+static void echo_boundary_lines(struct play *p)
 {
+	struct sock *s = PLAY_STATE(p, struct shared)->client;
 	for (size_t size = 256; size <= 64 << 10; size *= 2)
 		for (size_t n = size - 1; n <= size + 1; n++) {
 			struct slice line = random_line(p, n - 1);
@@ -398,6 +421,7 @@ static void echo_boundary_lines(struct play *p, struct sock *s)
 				play_text(p, "a line of %zu bytes, including its newline, is echoed in full", n),
 				"what happens when a read fills the buffer exactly, or the newline is the first or last byte of a read?" });
 		}
+	play_sock_close(p, s);
 }
 
 static void play_long_line(struct play *p)
@@ -429,8 +453,7 @@ static void play_long_line(struct play *p)
 		"an equally long line and a shorter binary one were echoed, but reads can split each line differently. Does the "
 		"server keep reading until the newline, however much input it has buffered?" });
 	echo(p, s, "short again\n", &d);
-	echo_boundary_lines(p, s);
-	play_sock_close(p, s);
+	PLAY_STATE(p, struct shared)->client = s;
 }
 
 /* How a client can go away in the middle: of its own line, or of the node's answers. Where the client's end has arrived
@@ -535,9 +558,14 @@ static void leak_batch(struct play *p, int batch, const struct demand *leaks)
 }
 
 /* More clients than the slack allows disappear while the server has output for them, so that its send fails. */
-static void leak_by_failed_sends(struct play *p, int before)
+static void leak_by_failed_sends(struct play *p)
 {
 	enum { SIMULATED_BACKLOG = 2 << 20 }; /* a server with backpressure has stopped reading, so only the send fails */
+	int before = PLAY_STATE(p, struct shared)->open_files;
+	if (before < 0) {
+		play_skip(p, NULL, FILES_UNKNOWN);
+		return;
+	}
 	struct slice lines = bulk_lines(p, play_time_is_exact(p) ? SIMULATED_BACKLOG : BULK);
 	for (int i = 0; i < LEAK_SLACK + 4; i++)
 		vanish(p, VANISH_IN_ANSWER, lines);
@@ -554,21 +582,20 @@ static void play_no_leaks(struct play *p)
 	expect_alive(p, 0, &d);
 	struct sock *silent = need_connection(p, 0);
 	play_sock_send(p, silent, SLICE("let me "));
-	int before = play_open_files(p, 0);
+	int before = PLAY_STATE(p, struct shared)->open_files = play_open_files(p, 0);
 	for (int batch = 0; batch < LEAK_CONNECTIONS / CROWD; batch++)
 		leak_batch(p, batch, &d);
 	expect_alive(p, 0, &d);
-	play_for(p, play_time_is_exact(p) ? SIMULATED_SILENCE_MS : SILENCE_MS);
+	play_for(p, play_supports(p, EXACT_TIME, "an idle time of over a minute") ? SIMULATED_SILENCE_MS : SILENCE_MS);
 	play_sock_send(p, silent, SLICE("think\n"));
 	need_bytes(p, silent, SLICE("let me think\n"), ANSWER_MS, &(struct demand){
 		"persistent connections: an idle client stays connected",
 		"a client that pauses in mid-line while 5,000 others come and go still gets its echo",
 		"look for a timeout or cleanup that closed this connection. A client may stay idle indefinitely" });
 	int after = need_files_closed(p, before, "5,000 connections", d.hint);
-	if (before < 0)
-		return;
-	play_measure(p, "open files after 5,000 connections", after, "files", play_text(p, "<= %d", before + LEAK_SLACK));
-	leak_by_failed_sends(p, before);
+	if (before >= 0)
+		play_measure(p, "open files after 5,000 connections", after, "files",
+			play_text(p, "<= %d", before + LEAK_SLACK));
 }
 
 static void echo_awkward_last_lines(struct play *p)
@@ -688,28 +715,42 @@ static void play_sigterm(struct play *p)
 static const struct part stream = { .id = "stream", .title = "framing a byte stream" },
 	many = { .id = "many", .title = "concurrent clients" }, end = { .id = "end", .title = "closing connections" };
 
-#define TEST(PART, ID, TITLE, POINTS, KIND, LIMIT_S, PLAY) \
-	{ .id = ID, .title = TITLE, .points = POINTS, .kind = KIND, .nodes = 1, .limit_ms = (LIMIT_S) * 1000, .play = PLAY, \
-	  .part = &(PART) }
+#define TEST(PART, ID, TITLE, POINTS, KIND, LIMIT_S, ...) \
+	{ .id = ID, .title = TITLE, .points = POINTS, .kind = KIND, .nodes = 1, .limit_ms = (LIMIT_S) * 1000, \
+	  .part = &(PART), __VA_ARGS__ }
 
 static const struct test tests[] = {
-	TEST(stream, "one-line", "echoes a line", 6, TEST_SAFETY, 30, play_one_line),
-	TEST(stream, "two-in-one", "echoes two lines sent in one packet", 8, TEST_SAFETY, 30, play_two_in_one),
-	TEST(stream, "byte-by-byte", "reassembles a line sent byte by byte", 10, TEST_SAFETY, 30, play_byte_by_byte),
-	TEST(stream, "long-line", "echoes a 1 MiB line", 6, TEST_SAFETY, 90, play_long_line),
-	TEST(stream, "last-line", "echoes a last line that has no newline", 6, TEST_SAFETY, 30, play_last_line),
-	TEST(many, "many-clients", "serves 100 concurrent clients", 10, TEST_LIVENESS, 30, play_many_clients),
-	TEST(many, "slow-reader", "is not blocked by a slow reader", 10, TEST_LIVENESS, 300, play_slow_reader),
-	TEST(end, "half-close", "finishes sending after a half-close", 8, TEST_SAFETY, 180, play_half_close),
-	TEST(end, "reset", "survives connection resets", 10, TEST_SAFETY, 90, play_reset),
-	TEST(end, "no-leaks", "leaks nothing over 5,000 connections", 10, TEST_SAFETY, 300, play_no_leaks),
-	TEST(end, "restart", "restarts on the same port immediately", 6, TEST_LIVENESS, 30, play_restart),
-	TEST(end, "sigterm", "exits with status 0 on SIGTERM", 6, TEST_LIVENESS, 30, play_sigterm),
-	TEST(end, "storm", "serves 400 clients that behave randomly", 4, TEST_SAFETY, 60, play_sock_storm),
+	TEST(stream, "one-line", "echoes a line", 6, TEST_SAFETY, 30, .play = play_one_line),
+	TEST(stream, "two-in-one", "echoes two lines sent in one packet", 8, TEST_SAFETY, 30, .play = play_two_in_one),
+	TEST(stream, "byte-by-byte", "reassembles a line sent byte by byte", 10, TEST_SAFETY, 30, .play = play_byte_by_byte),
+	TEST(stream, "long-line", "echoes a 1 MiB line", 6, TEST_SAFETY, 90,
+		.phases = PHASES(
+			{ "long", "lines of 1 MiB, and lines of random bytes", .play = play_long_line },
+			{ "boundaries", "lines have the sizes of typical buffers", .play = echo_boundary_lines })),
+	TEST(stream, "last-line", "echoes a last line that has no newline", 6, TEST_SAFETY, 30, .play = play_last_line),
+	TEST(many, "many-clients", "serves 100 concurrent clients", 10, TEST_LIVENESS, 30, .play = play_many_clients),
+	TEST(many, "slow-reader", "is not blocked by a slow reader", 10, TEST_LIVENESS, 300,
+		.phases = PHASES(
+			{ "one", "one client sends 8 MiB without reading", .play = play_slow_reader },
+			{ "two", "two clients stop reading at the same time", .play = stall_two_readers })),
+	TEST(end, "half-close", "finishes sending after a half-close", 8, TEST_SAFETY, 180,
+		.phases = PHASES(
+			{ "pending", "clients half-close after two lines, and after 8 MiB", .play = play_half_close },
+			{ "unread", "clients half-close before reading; the server pauses",
+				.play = half_close_without_reading })),
+	TEST(end, "reset", "survives connection resets", 10, TEST_SAFETY, 90, .play = play_reset),
+	TEST(end, "no-leaks", "leaks nothing over 5,000 connections", 10, TEST_SAFETY, 300,
+		.phases = PHASES(
+			{ "connections", "5,000 connections end while one client stays idle", .play = play_no_leaks },
+			{ "failed-sends", "24 clients reset their connections with replies unread",
+				.play = leak_by_failed_sends })),
+	TEST(end, "restart", "restarts on the same port immediately", 6, TEST_LIVENESS, 30, .play = play_restart),
+	TEST(end, "sigterm", "exits with status 0 on SIGTERM", 6, TEST_LIVENESS, 30, .play = play_sigterm),
+	TEST(end, "storm", "serves 400 clients that behave randomly", 4, TEST_SAFETY, 60, .play = play_sock_storm),
 	{ .id = NULL },
 };
 
 const struct lab lab_sockets = {
 	.id = "sockets", .title = "a line-echo server on raw TCP", .stage = 1, .kind = LAB_SOCKETS, .tests = tests,
-		.watch = demand_watch, .docker = true,
+	.watch = watch,
 };
