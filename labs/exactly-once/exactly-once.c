@@ -9,8 +9,11 @@
 #include "kit.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
+#include "phase.h"
 #include "proto.h"
+#include "query.h"
 #include "round_trip.h"
+#include "scene.h"
 #include "validation.h"
 #include "weather.h"
 
@@ -217,13 +220,10 @@ static const char *hint_lost(struct play *p, const struct op *read, const struct
 /* An add that a front said yes to before the read, though nothing of it had come to n1. */
 static const struct op *never_handed_on(struct play *p, const struct op *read)
 {
-	const struct history *h = play_history(p);
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *add = history_at(h, i);
+	FOR_OPS(add, p, NULL)
 		if (add->value && add->node != SERVER && add->status == OP_OK && add->return_seq < read->call_seq &&
 			way_of(p, add, add->return_seq).arrived == 0)
 			return add;
-	}
 	return NULL;
 }
 
@@ -330,58 +330,45 @@ static void add_extremes(struct play *p)
 	need_counter(p, &counter);
 }
 
-static void play_calm_day(struct play *p)
-{
-	day_play(p);
-	add_extremes(p);
-}
-
 static void need_right_counter(struct play *p)
 {
 	read_everywhere(p);
 	need_counter(p, &counter);
 }
 
-static void play_lost_answers(struct play *p)
+static void play_overtaking(struct play *p)
 {
 	enum { FRONT = 1 };
-	day_play(p);
-	if (!play_time_is_exact(p))
-		return;
 	overtake_one_add(p, SERVER, FRONT);
 	need_right_counter(p);
 	overtake_one_add(p, FRONT, SERVER);
 	need_right_counter(p);
 }
 
-static void play_front_crashes(struct play *p)
+static void play_incarnations(struct play *p)
 {
-	if (play_time_is_exact(p)) {
-		add_in_many_incarnations(p);
-		need_right_counter(p);
-	}
-	day_play(p);
-}
-
-static void restart_server(struct play *p)
-{
-	play_kill(p, SERVER);
-	play_start(p, SERVER);
+	add_in_many_incarnations(p);
+	need_right_counter(p);
 }
 
 /* The second restart finds only what the first has left on disk. */
-static void play_crashes(struct play *p)
+static void restart_twice(struct play *p)
 {
-	day_play(p);
-	restart_server(p);
-	restart_server(p);
+	scene_restart(p, lane_bit(SERVER));
+	scene_restart(p, lane_bit(SERVER));
 	need_right_counter(p);
-	if (play_time_is_exact(p)) {
-		restart_with_many_pending(p);
-		need_right_counter(p);
-	}
+}
+
+static void play_pending_restart(struct play *p)
+{
+	restart_with_many_pending(p);
+	need_right_counter(p);
+}
+
+static void restart_after_extremes(struct play *p)
+{
 	add_extremes(p);
-	restart_server(p);
+	scene_restart(p, lane_bit(SERVER));
 	need_right_counter(p);
 }
 
@@ -484,7 +471,7 @@ static void judge_retries(struct play *p)
 	measure_quantile(window, WAVES, 0.5); /* sorts */
 	for (int i = WAVES - WAVES_BUSY; i < WAVES; i++)
 		busy += window[i];
-	bool wave = all >= OUTAGE_ADDS && play_time_is_exact(p); /* fewer messages are none */
+	bool wave = all >= OUTAGE_ADDS && play_supports(p, EXACT_TIME, "the check for jitter");
 	need_at_most(p, "retries in the 8 busiest 50 ms intervals", all ? 100 * (double)busy / (double)all : 0,
 		wave ? 50 : 0, "%",
 		"these requests all timed out together, so equal delays make them retry together. Do your delays have jitter?");
@@ -544,14 +531,14 @@ static void need_giving_up(struct play *p)
 	need_counter(p, &counter);
 }
 
-static void play_pruned(struct play *p)
+static void play_late_retries(struct play *p)
 {
-	day_play(p);
-	if (!play_time_is_exact(p)) /* in real time the rest could take minutes */
-		return;
-	need_giving_up(p);
 	delay_last_retries(p);
 	need_right_counter(p);
+}
+
+static void play_slow_adds(struct play *p)
+{
 	add_slowly(p); /* an abandoned add must not keep later keys from expiring */
 	read_everywhere(p);
 	judge_table(p);
@@ -582,13 +569,17 @@ static const struct part count = PART("count", "retries and deduplication", next
 	.day = { .clients = 8, .node = ANY_NODE, .rate = 100, .ms = 1500, .weather = "storm for 1500ms" }
 /* A message is in flight for at most 3 s, so only crashes and partitions may last longer. */
 static const struct test variants[] = {
-	{ STORM_ROW, .swarm = { .max_nodes = 5, .without = SWARM_DELAY | SWARM_PAUSE } },
+	{ .id = "long-outage", .title = "a crash or partition lasts up to a minute",
+		STORM_ROW, .swarm = { .max_nodes = 5, .without = SWARM_DELAY | SWARM_PAUSE } },
 	{ 0 },
 };
 
 static const struct test tests[] = {
 	{ .id = "calm", .title = "three nodes share one counter", .points = 10, .nodes = 3, .part = &count,
-		.play = play_calm_day, DAY(.clients = 6, .rate = 30, .count = 100, .answered = 100) },
+		DAY(.clients = 6, .rate = 30, .count = 100, .answered = 100),
+		.phases = PHASES(
+			{ "repeats", "each client adds the same number repeatedly", .play = day_play },
+			{ "extremes", "each node gets an add of 0 and a very large one", .play = add_extremes }) },
 	{ .id = "duplicates", .title = "half of all messages are duplicated", .points = 10, .nodes = 4, .part = &count,
 		.needs = NEEDS_BITE, SLOW, DAY(.clients = 8, .rate = 30, .count = 150, .answered = 100,
 		.weather = "duplicate * > * 50%; reorder * > * 30%") },
@@ -596,21 +587,35 @@ static const struct test tests[] = {
 		.needs = NEEDS_BITE, SLOW, DAY(.clients = 10, .rate = 20, .count = 160, .answered = 90,
 		.weather = "loss * > * 30%; duplicate * > * 20%; reorder * > * 20%") },
 	{ .id = "lost-answers", .title = "replies from n1 are lost", .points = 10, .nodes = 3, .part = &count,
-		.needs = NEEDS_BITE, .play = play_lost_answers, DAY(.clients = 12, .rate = 6, .ms = 9000, .answered = 100,
-		.weather = "500ms cut n1 > nodes for 8s") },
+		.needs = NEEDS_BITE, DAY(.clients = 12, .rate = 6, .ms = 9000, .answered = 100,
+		.weather = "500ms cut n1 > nodes for 8s"),
+		.phases = PHASES(
+			{ "silence", "all messages from n1 are lost for 8 s", .play = day_play },
+			{ "overtaken", "270 adds overtake the retry of one add, twice",
+				.play = play_overtaking, .needs = EXACT_TIME }) },
 	{ .id = "away", .title = "a partition outlasts the retry deadline", .points = 5, .nodes = 3,
 		.part = &count, .needs = NEEDS_BITE, DAY(.clients = 18, .rate = 4, .ms = 33000,
 		.weather = "cut n1 | n2 for 32s; cut n1 > n3 for 32s") },
 	{ .id = "crash", .title = "n1 crashes and restarts", .points = 10, .nodes = 3, .part = &lives,
-		.needs = NEEDS_BITE, .play = play_crashes, SLOW, DAY(.clients = 20, .rate = 30, .ms = 6500, .answered = 100,
+		.needs = NEEDS_BITE, SLOW, DAY(.clients = 20, .rate = 30, .ms = 6500, .answered = 100,
 		.weather = "duplicate * > * 20%; 700ms " LOSE_ANSWERS "; 1200ms kill n1 for 500ms; 2700ms " LOSE_ANSWERS "; "
-		"3200ms kill n1 for 500ms; 4300ms kill n1 for 300ms; 5200ms kill n1 for 300ms; 6100ms kill n1 for 300ms") },
+		"3200ms kill n1 for 500ms; 4300ms kill n1 for 300ms; 5200ms kill n1 for 300ms; 6100ms kill n1 for 300ms"),
+		.phases = PHASES(
+			{ "under-load", "n1 crashes five times, twice after lost replies", .play = day_play },
+			{ "twice", "n1 restarts twice in a row", .play = restart_twice },
+			{ "pending", "n1 restarts with 70 replies outstanding",
+				.play = play_pending_restart, .needs = EXACT_TIME },
+			{ "extremes", "n1 restarts after very large adds", .play = restart_after_extremes }) },
 	{ .id = "crash-steps", .title = "n1 crashes at every step of an add", .points = 5, .nodes = 3, .part = &lives,
 		DAY(.clients = 2, .rate = 20, .ms = 500000, .weather = "kill n1 for 300ms at every step of add") },
 	{ .id = "fronts", .title = "a front end crashes and restarts", .points = 10, .nodes = 3, .part = &lives,
-		.needs = NEEDS_BITE, .play = play_front_crashes, DAY(.clients = 20, .rate = 20, .ms = 5000, .answered = 100,
+		.needs = NEEDS_BITE, DAY(.clients = 20, .rate = 20, .ms = 5000, .answered = 100,
 		.weather = "500ms " LOSE_SOME "; 800ms kill n? for 100ms; 2s " LOSE_SOME "; 2300ms kill n? for 100ms; "
-		"3500ms " LOSE_SOME "; 3800ms kill n? for 100ms") },
+		"3500ms " LOSE_SOME "; 3800ms kill n? for 100ms"),
+		.phases = PHASES(
+			{ "incarnations", "n2 has twelve incarnations, with twelve adds each",
+				.play = play_incarnations, .needs = EXACT_TIME },
+			{ "pending", "front ends crash with requests pending", .play = day_play }) },
 	{ .id = "ends", .title = "half of all messages are lost", .points = 5, .kind = TEST_LIVENESS, .nodes = 4,
 		.part = &count, .needs = NEEDS_BITE, DAY(.clients = 6, .rate = 10, .count = 60, .answered = 70,
 		.weather = "loss * > * 50%") },
@@ -622,9 +627,17 @@ static const struct test tests[] = {
 		.part = &retries, .network = { .mean_ns = 10 * NS_PER_MS },
 		DAY(.clients = 4, .rate = 20, .count = 100, .answered = 100, .per_request = 3) },
 	{ .id = "pruned", .title = "old idempotency keys expire", .points = 5, .kind = TEST_EFFICIENCY, .nodes = 3,
-		.part = &forget, .needs = NEEDS_BITE, .play = play_pruned,
+		.part = &forget, .needs = NEEDS_BITE,
 		DAY(.clients = 10, .rate = 1.2, .ms = 75000, .answered = 90,
-		.weather = "loss * > * 10%; duplicate * > * 20%; " LATE_CRASH) },
+		.weather = "loss * > * 10%; duplicate * > * 20%; " LATE_CRASH),
+		.phases = PHASES(
+			{ "expiry", "about 90 adds arrive in 75 s, and n1 crashes midway", .play = day_play },
+			{ "deadline", "n2 cannot reach n1 for 32 s, and must tell its client",
+				.play = need_giving_up, .needs = EXACT_TIME },
+			{ "late-retries", "the last retries are in flight for almost 3 s",
+				.play = play_late_retries, .needs = EXACT_TIME },
+			{ "still-small", "after 70 more adds, the table must still be small",
+				.play = play_slow_adds, .needs = EXACT_TIME }) },
 	{ .id = "garbage", .title = "survives malformed messages", .points = 5, .nodes = 3, .part = &count,
 		DAY(.garbage = true, .answered = 100) },
 	{ STORMS, .points = 5, STORM_ROW, .swarm = { .max_nodes = 5, .longest_ms = 1000, .variants = variants } },
@@ -633,5 +646,5 @@ static const struct test tests[] = {
 
 const struct lab lab_exactly_once = {
 	.id = "exactly-once", .title = "retries and idempotency", .stage = 1, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true,
+	.calls = calls,
 };
