@@ -3,6 +3,7 @@
 #include "cap_registers.h"
 
 #include "moment.h"
+#include "query.h"
 
 enum { STEADY_MS = 1000, CONCURRENT_MS = 100 };
 
@@ -28,7 +29,7 @@ static const struct op initial_write = { .f = "", .status = OP_OK, .node = LANE_
 
 static bool uses(const struct op *op, enum cap_register r)
 {
-	return op_counts(op) && (strcmp(op->f, reads_of[r]) == 0 || strcmp(op->f, writes_of[r]) == 0);
+	return op_counts(op) && (op_is(op, reads_of[r]) || op_is(op, writes_of[r]));
 }
 
 static int64_t value_in(struct play *p, struct slice body)
@@ -42,9 +43,8 @@ static struct accesses collect(struct play *p, enum cap_register r)
 	size_t size = (history_count(h) + 1) * sizeof(struct access);
 	struct accesses all = { arena_alloc(play_arena(p), size), arena_alloc(play_arena(p), size), 0, 1 };
 	all.writes[0] = (struct access){ &initial_write, 0 };
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
-		if (uses(op, r) && strcmp(op->f, writes_of[r]) == 0 && op->status != OP_FAILED)
+	FOR_OPS(op, p, NULL) {
+		if (uses(op, r) && op_is(op, writes_of[r]) && op->status != OP_FAILED)
 			all.writes[all.writes_n++] = (struct access){ op, value_in(p, op->request) };
 		else if (uses(op, r) && op->status == OP_OK)
 			all.reads[all.reads_n++] = (struct access){ op, value_in(p, op->answer) };
@@ -158,7 +158,7 @@ static bool take_cp(struct play *p, const struct op *op, struct lin_op *out)
 {
 	if (!uses(op, CAP_CP))
 		return false;
-	if (strcmp(op->f, reads_of[CAP_CP]) == 0) {
+	if (op_is(op, reads_of[CAP_CP])) {
 		out->f = LIN_READ;
 		out->result = op->status == OP_OK ? value_in(p, op->answer) : LIN_ANY;
 		return op->status == OP_OK;
@@ -188,7 +188,7 @@ static void need_fresh_reads(struct play *p, const struct accesses *all)
 static const struct access *write_behind(struct play *p, const struct op *op)
 {
 	const struct accesses *all = play_data(p);
-	bool is_read = strcmp(op->f, reads_of[CAP_CP]) == 0;
+	bool is_read = op_is(op, reads_of[CAP_CP]);
 	const struct access read = { op, value_in(p, op->answer) };
 	for (const struct access *w = all->writes + all->writes_n; --w > all->writes;)
 		if (is_read ? may_explain(w, &read) : w->op == op)
@@ -301,9 +301,7 @@ static lane_set steady_reach(struct play *p, const struct op *op)
 
 void cap_need_majority_service(struct play *p)
 {
-	const struct history *h = play_history(p);
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_OPS(op, p, NULL) {
 		int reach = uses(op, CAP_CP) && op->status != OP_OK && op->answer.n ? lane_set_count(steady_reach(p, op)) : 0;
 		if (2 * reach > play_nodes(p))
 			FAIL_OPS(p, OPS(op), .rule = "availability: the majority serves CP requests", .kind = FINDING_LIVENESS,
@@ -353,14 +351,11 @@ static void need_source(struct play *p, const struct accesses *all, const struct
 
 void cap_need_local_service(struct play *p)
 {
-	const struct history *h = play_history(p);
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_OPS(op, p, NULL)
 		if (uses(op, CAP_AP) && op->status != OP_OK && op->answer.n)
 			FAIL_OPS(p, OPS(op), .rule = "availability: every AP request succeeds", .kind = FINDING_LIVENESS,
 				.expected = play_text(p, "%s_ok, whatever the state of the network", op->f), .seen = say_answer(p, op),
 				.hint = play_text(p, "does your %s handler reply from the local copy, without waiting for another node?", op->f));
-	}
 	struct accesses all = collect(p, CAP_AP);
 	for (const struct access *read = all.reads; read < all.reads + all.reads_n; read++) {
 		const struct access *old, *missed = missed_write(&all, read, hides_locally, &old);
