@@ -2,6 +2,8 @@
  * nodes, not at one instant, not while the network is cut, not after a crash. An id is any JSON value but null. */
 #include "kit.h"
 #include "parts/liveness.h"
+#include "phase.h"
+#include "query.h"
 #include "stored_data.h"
 
 #define GENERATE "{\"type\":\"generate\"}"
@@ -80,13 +82,28 @@ static void restart_at_block_ends(struct play *p)
 }
 
 /* So many IDs would take minutes without lockstep, or with a write to disk for each. */
-static void play_restarts(struct play *p)
+static bool can_issue_many(struct play *p)
 {
-	day_play(p);
-	if (!play_steps_are_exact(p) || saves_often(p))
+	struct saving { bool is_measured, is_frequent; } *saving = PLAY_STATE(p, struct saving);
+	if (!saving->is_measured)
+		*saving = (struct saving){ true, saves_often(p) };
+	if (saving->is_frequent)
+		play_skip(p, NULL, "the node writes to disk too often to issue so many IDs");
+	return !saving->is_frequent;
+}
+
+static void play_block_ends(struct play *p)
+{
+	if (!can_issue_many(p))
 		return;
 	restart_at_block_ends(p);
 	judge(p);
+}
+
+static void play_many_ids(struct play *p)
+{
+	if (!can_issue_many(p))
+		return;
 	overflow_sequence(p);
 	restart_and_generate(p, 2); /* whatever the overflow has changed must be on disk */
 	judge(p);
@@ -96,8 +113,7 @@ static void play_restarts(struct play *p)
 static void live_twice_at_once(struct play *p)
 {
 	enum { TIMES = 3 };
-	wait_for_running_nodes(p);
-	for (int i = 0; i < TIMES && !play_test(p)->storms; i++) {
+	for (int i = 0; i < TIMES; i++) {
 		play_wait(p, play_send(p, 0, GENERATE));
 		play_kill(p, 0);
 		play_start(p, 0);
@@ -113,7 +129,7 @@ static const struct part apart = {
 	.id = "apart", .title = "uniqueness without coordination", .begin = begin, .next = next, .judge = judge,
 };
 static const struct part lives = { .id = "lives", .title = "uniqueness across restarts", .next = next, .judge = judge },
-	clock = { .id = "clock", .title = "unreliable clocks", .begin = live_twice_at_once, .next = next,
+	clock = { .id = "clock", .title = "unreliable clocks", .begin = wait_for_running_nodes, .next = next,
 		.judge = judge };
 
 #define CUTS "500ms cut halves for 3s; 4s cut ring for 3s; 7500ms cut everything"
@@ -135,7 +151,8 @@ static const struct part lives = { .id = "lives", .title = "uniqueness across re
 	.day = { .clients = 12, .node = ANY_NODE, .rate = 300, .ms = 1500, .answered = 100, .weather = "storm for 1500ms" }
 /* The wall clock also jumps back within an incarnation. */
 static const struct test variants[] = {
-	{ STORM_ROW, .clocks = { .skew_ms = 100 }, .swarm = { .min_nodes = 1, .max_nodes = 5 } },
+	{ .id = "clock-jumps", .title = "the SDK's wall clock also jumps",
+		STORM_ROW, .clocks = { .skew_ms = 100 }, .swarm = { .min_nodes = 1, .max_nodes = 5 } },
 	{ 0 },
 };
 
@@ -149,10 +166,18 @@ static const struct test tests[] = {
 		.needs = MAY_MISS,
 		.day = { .clients = 12, .node = ANY_NODE, .rate = 150, .ms = 11000, .answered = 100, .weather = CUTS } },
 	{ .id = "restart", .title = "nodes crash and restart", .points = 20, LIVES(lives, 2000, MANY_KILLS),
-		.limit_ms = 600000, .play = play_restarts },
+		.limit_ms = 600000,
+		.phases = PHASES(
+			{ "crashes", "nodes restart separately and together, n1 over ten times", .play = day_play },
+			{ "round-numbers", "n1 restarts after round numbers of IDs, such as 100",
+				.play = play_block_ends, .needs = EXACT_STEPS },
+			{ "many-ids", "n1 issues 66,000 IDs, and restarts", .play = play_many_ids, .needs = EXACT_STEPS }) },
 	/* Who takes a life's number from the clock passes above, and fails here. */
 	{ .id = "clock-back", .title = "the clock jumps back at each restart", .points = 10, LIVES(clock, 300, KILLS),
-		.rough_clock = true },
+		.rough_clock = true,
+		.phases = PHASES(
+			{ "instant", "n1 restarts three times without delay", .play = live_twice_at_once, .slot = AFTER_BEGIN },
+			{ "crashes", "nodes restart separately and together", .play = day_play }) },
 	{ .id = "garbage", .title = "survives malformed messages", .points = 10, .nodes = 1, .part = &apart,
 		.day = { .garbage = true, .answered = 100 } },
 	{ STORMS, .points = 5, STORM_ROW, .swarm = { .min_nodes = 1, .max_nodes = 5, .variants = variants } },
