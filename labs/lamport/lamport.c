@@ -6,6 +6,7 @@
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "parts/logical_clock.h"
+#include "query.h"
 #include "swarm.h"
 
 /* --- count: the stamps agree with what happened before --- */
@@ -141,8 +142,7 @@ static const char *say_misplaced(struct play *p, struct slice list, struct slice
 
 static void judge_order(struct play *p)
 {
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
+	FOR_OPS(op, p, NULL) {
 		struct slice list = json_member(op->answer, "events");
 		if (op->status == OP_OK && !json_same(slice_is(list, "null") ? SLICE("[]") : list, slice_of(op->data)))
 			FAIL_OPS(p, OPS(op), .rule = "total order: events are sorted by timestamp, then by node name",
@@ -209,7 +209,7 @@ static const struct event *next_telling(struct play *p, const struct op *lock, u
 	const struct trace *t = play_trace(p);
 	for (uint64_t seq = from; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
-		if (e->kind == EVENT_SEND && e->src == lock->node && slice_is(trace_type_name(t, e->type), "request"))
+		if (e->kind == EVENT_SEND && e->src == lock->node && event_is(p, e, "request"))
 			return e;
 	}
 	return NULL;
@@ -222,7 +222,7 @@ static const char *why_astray(struct play *p)
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
 		if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst) &&
-			slice_is(trace_type_name(t, e->type), "lock_ok"))
+			event_is(p, e, "lock_ok"))
 			return play_text(p, "%s, but lock_ok should go to the client. Does a later message overwrite the saved client "
 				"request?", say_event(p, seq));
 	}
@@ -245,13 +245,10 @@ static uint64_t first_wide_timestamp(struct play *p)
 /* Locks were granted until the timestamps grew large, and none that was requested later. NULL: it is not so. */
 static const char *why_too_wide(struct play *p, const struct op *stuck)
 {
-	const struct history *h = play_history(p);
 	uint64_t wide = first_wide_timestamp(p);
-	for (size_t i = 0; i < history_count(h); i++) {
-		const struct op *op = history_at(h, i);
+	FOR_OPS(op, p, NULL)
 		if (op->status == OP_OK && asked(p, op) > INT32_MAX)
 			return NULL;
-	}
 	const struct event *request = next_telling(p, stuck, stuck->call_seq);
 	if (!wide || !request || request->seq < wide)
 		return NULL;
@@ -325,10 +322,14 @@ static const struct part storm = { .id = "storm", .title = "randomized faults", 
 #define LOCK_STORM .day.ms = 1500, .day.weather = "gale for 1500ms", .day.answer_ms = 90000, .limit_ms = 900000, \
 	.swarm = { .min_nodes = 2, .max_nodes = 5, .without = SWARM_ALL & ~(SWARM_DELAY | SWARM_PAUSE) }
 static const struct test variants[] = {
-	{ LOCK(3), .day.rate = 40, LOCK_STORM },
-	{ LOCK_WITH(mixed, 3, 10), .day.rate = 100, LOCK_STORM },
-	{ .nodes = 1, .part = &count, STORM_DAY(1, 100) },
-	{ .nodes = 3, .part = &order, STORM_DAY(3, 30) },
+	{ .id = "lock", .title = "nodes compete for the lock, with delays and pauses",
+		LOCK(3), .day.rate = 40, LOCK_STORM },
+	{ .id = "lock-and-events", .title = "events and notes mix with the lock's messages",
+		LOCK_WITH(mixed, 3, 10), .day.rate = 100, LOCK_STORM },
+	{ .id = "one-node", .title = "a single node receives timestamps, and crashes",
+		.nodes = 1, .part = &count, STORM_DAY(1, 100) },
+	{ .id = "order", .title = "nodes sort events",
+		.nodes = 3, .part = &order, STORM_DAY(3, 30) },
 	{ 0 },
 };
 
