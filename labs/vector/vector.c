@@ -6,6 +6,8 @@
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "parts/logical_clock.h"
+#include "phase.h"
+#include "query.h"
 #include "vector_partitions.h"
 
 /* --- count: the vectors agree with what happened before --- */
@@ -117,8 +119,7 @@ static void judge_compare(struct play *p)
 {
 	for (int i = 0; play_test(p)->storms && i < play_nodes(p); i++)
 		need_served(p, i, "{\"type\":\"compare\",\"a\":{},\"b\":{}}", REPLY_MS)->value = 0; /* equal */
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
+	FOR_OPS(op, p, NULL) {
 		const char *wanted = orders[op->value];
 		if (op->status != OP_OK || slice_is(json_member(op->answer, "order"), play_text(p, "\"%s\"", wanted)))
 			continue;
@@ -162,7 +163,7 @@ static void judge_use(struct play *p)
 /* The only write of the run so far is made in a partition, so only its writer can repair the loss. */
 static void play_lost_first_write(struct play *p)
 {
-	enum { PARTITION_MS = 300, LONG_PARTITION_MS = 60000, CONVERGE_MS = 1000 };
+	enum { PARTITION_MS = 300, CONVERGE_MS = 1000 };
 	play_cut_off(p, lane_bit(1));
 	const struct op *write = need_served(p, 1, "{\"type\":\"write\",\"value\":99}", REPLY_MS);
 	play_for(p, PARTITION_MS);
@@ -174,15 +175,22 @@ static void play_lost_first_write(struct play *p)
 			.kind = FINDING_LIVENESS, .expected = "[99] on both replicas, 1 s after the partition has healed",
 			.seen = say_answer(p, read),
 			.hint = "trace this write from replica to replica. Where does it stop, and is it retransmitted after a loss?");
-	day_play(p);
+}
+
+static void play_long_partition(struct play *p)
+{
+	enum { LONG_PARTITION_MS = 60000 };
 	need_siblings_after_partition(p, &values, 1, LONG_PARTITION_MS);
 }
 
 static void play_many_writes(struct play *p)
 {
 	enum { WRITES = 256, PARTITION_MS = 200 }; /* a counter of 8 bits returns to the value that the others know */
-	day_play(p);
 	need_siblings_after_partition(p, &values, WRITES, PARTITION_MS);
+}
+
+static void play_missed_write(struct play *p)
+{
 	need_write_after_isolation(p, &values);
 }
 
@@ -210,11 +218,14 @@ static const struct part use = { .id = "use", .title = "version vectors and sibl
 #define WRITE(n) .nodes = n, .part = &use, .day.node = OWN_NODE, .day.clients = n, .day.answered = 100
 #define KILL(notes) "kill n2 for 20ms after " #notes " note;"
 #define STORM_DAY(n, whom) .day = { .clients = n, .node = whom, .rate = 80, .ms = 1500, .weather = "storm for 1500ms" }
-#define TALK_STORM .nodes = 3, .part = &count, STORM_DAY(3, OWN_NODE), .swarm = { .min_nodes = 2, .max_nodes = 5 }
+#define TALK_STORM .id = "notes", .title = "nodes exchange timestamped notes, and crash", \
+	.nodes = 3, .part = &count, STORM_DAY(3, OWN_NODE), .swarm = { .min_nodes = 2, .max_nodes = 5 }
 static const struct test variants[] = {
 	{ TALK_STORM }, { TALK_STORM },
-	{ .nodes = 3, .part = &count, STORM_DAY(1, 0), .swarm = { .min_nodes = 2, .max_nodes = 5 } },
-	{ .nodes = 3, .part = &compare, STORM_DAY(3, ANY_NODE), .swarm = { .min_nodes = 2, .max_nodes = 5 } },
+	{ .id = "receive", .title = "n1 receives vectors from a client, and crashes",
+		.nodes = 3, .part = &count, STORM_DAY(1, 0), .swarm = { .min_nodes = 2, .max_nodes = 5 } },
+	{ .id = "compare", .title = "nodes compare vectors",
+		.nodes = 3, .part = &compare, STORM_DAY(3, ANY_NODE), .swarm = { .min_nodes = 2, .max_nodes = 5 } },
 	{ 0 },
 };
 
@@ -230,12 +241,23 @@ static const struct test tests[] = {
 	{ .id = "compare-two", .title = "compares vectors with two entries", .points = 10, PAIRS(2) },
 	{ .id = "compare-five", .title = "compares vectors with missing entries", .points = 10, PAIRS(5) },
 	{ .id = "use-two", .title = "two partitioned replicas accept writes", .points = 15, WRITE(2),
-		.play = play_lost_first_write, .limit_ms = 600000, .day.rate = 20, .day.ms = 2800,
-		.day.weather = "500ms cut halves for 800ms; 2200ms cut halves", .day.linger_ms = 400 },
+		.limit_ms = 600000, .day.rate = 20, .day.ms = 2800,
+		.day.weather = "500ms cut halves for 800ms; 2200ms cut halves", .day.linger_ms = 400,
+		.phases = PHASES(
+			{ "first-write", "the first write is made during a partition", .play = play_lost_first_write },
+			{ "conflicts", "two more partitions; one outlasts the last write", .play = day_play },
+			{ "long", "both replicas write, and stay apart for a minute",
+				.play = play_long_partition, .needs = EXACT_TIME }) },
 	{ .id = "use-five", .title = "five replicas on an unreliable network", .points = 15, WRITE(5),
-		.play = play_many_writes, .limit_ms = 600000,
+		.limit_ms = 600000,
 		.day.rate = 40, .day.ms = 2500, .day.weather = "loss nodes > nodes 20%; duplicate nodes > nodes 20%; "
-			"reorder nodes > nodes 30%; 1s cut oddly for 500ms" },
+			"reorder nodes > nodes 30%; 1s cut oddly for 500ms",
+		.phases = PHASES(
+			{ "unreliable", "a partition, and lost, duplicated and reordered messages", .play = day_play },
+			{ "all-isolated", "each replica accepts a write in isolation, and one 256",
+				.play = play_many_writes, .needs = EXACT_TIME },
+			{ "missed-write", "one replica misses a write on which the others agree",
+				.play = play_missed_write, .needs = EXACT_TIME }) },
 	{ STORMS, .points = 5, .nodes = 4, .part = &use, .swarm = { .min_nodes = 2, .max_nodes = 5, .variants = variants },
 		.day = { .clients = 4, .node = OWN_NODE, .rate = 50, .ms = 1500, .answered = 100, .weather = "gale for 1500ms" } },
 	{ 0 },

@@ -44,8 +44,6 @@ static void await_values(struct play *p, const int64_t *values, int n, int64_t l
 
 void need_siblings_after_partition(struct play *p, const struct replicas *words, int writes, int64_t ms)
 {
-	if (!play_time_is_exact(p))
-		return;
 	int nodes = play_nodes(p);
 	int64_t newest[NODES_MAX], start_ms = play_elapsed_ms(p);
 	uint64_t last_seq = trace_count(play_trace(p)) + MOST_EVENTS;
@@ -69,8 +67,6 @@ void need_siblings_after_partition(struct play *p, const struct replicas *words,
 void need_write_after_isolation(struct play *p, const struct replicas *words)
 {
 	enum { PARTITION_MS = 1500, LATENCY_MS = 250 };
-	if (!play_time_is_exact(p))
-		return;
 	lane_set all = lanes_all_nodes(play_lanes(p));
 	int64_t start_ms = play_elapsed_ms(p);
 	play_cut_off(p, lane_bit(play_nodes(p) - 1));
