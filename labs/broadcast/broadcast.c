@@ -6,6 +6,8 @@
 #include "kit.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
+#include "phase.h"
+#include "query.h"
 #include "validation.h"
 
 /* Every fifth broadcast has an edge value, until each has had its turn. Not among malformed messages: there, 0 tells
@@ -48,7 +50,6 @@ static void begin(struct play *p)
 	struct op *op[NODES_MAX];
 	struct slice body = topology(p);
 	wait_for_running_nodes(p);
-	play_set_data(p, arena_zero(play_arena(p), sizeof(int64_t)));
 	for (int i = 0; i < play_nodes(p); i++)
 		op[i] = play_send_body(p, -1, i, body, 5000);
 	for (int i = 0; i < play_nodes(p); i++)
@@ -60,7 +61,7 @@ static void begin(struct play *p)
 static void next(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)op, (void)arg;
-	int64_t *given = play_data(p);
+	int64_t *given = PLAY_STATE(p, int64_t);
 	bool read = rng_below(rng, 2) != 0;
 	int digit = (int)rng_below(rng, 10); /* values are distinct, and not to be guessed */
 	if (read) {
@@ -92,27 +93,33 @@ static void judge(struct play *p)
 /* Both waits exceed the lesson's 10 s. Anti-entropy among 25 nodes can take long to find the one source of a value. */
 enum { WAIT_MS = 30000, FEW_VALUES_WAIT_MS = 15000, FEW_VALUES = 4, SILENCE_MS = 55000 };
 
-/* Two long partitions outlast any limit on retries, and end at different points of an exponential backoff. Then the
- * backlog is larger than a batch or a queue is likely to be. */
+static void isolate_last(struct play *p)
+{
+	need_backlog_delivered(p, (struct backlog){ play_nodes(p) - 1, FEW_VALUES, SILENCE_MS, FEW_VALUES_WAIT_MS });
+}
+
+/* This partition ends at another point of an exponential backoff. */
+static void isolate_first(struct play *p)
+{
+	enum { SHORTER_SILENCE_MS = 30000 };
+	need_backlog_delivered(p, (struct backlog){ 0, FEW_VALUES, SHORTER_SILENCE_MS, FEW_VALUES_WAIT_MS });
+}
+
+/* The backlog is larger than a batch or a queue is likely to be. */
 static void play_large_backlog(struct play *p)
 {
-	enum { REAL_TIME_VALUES = 600, VALUES = 2100, MS_PER_VALUE = 50, SHORTER_SILENCE_MS = 30000 };
+	enum { REAL_TIME_VALUES = 600, VALUES = 2100, MS_PER_VALUE = 50 };
 	int last = play_nodes(p) - 1;
-	day_play(p);
-	if (!play_time_is_exact(p)) {
+	if (play_supports(p, EXACT_TIME, "a backlog of more than 600 values"))
+		need_backlog_delivered(p, (struct backlog){ last, VALUES, 0, VALUES * MS_PER_VALUE });
+	else
 		need_backlog_delivered(p, (struct backlog){ last, REAL_TIME_VALUES, 0, WAIT_MS });
-		return;
-	}
-	need_backlog_delivered(p, (struct backlog){ last, FEW_VALUES, SILENCE_MS, FEW_VALUES_WAIT_MS });
-	need_backlog_delivered(p, (struct backlog){ 0, FEW_VALUES, SHORTER_SILENCE_MS, FEW_VALUES_WAIT_MS });
-	need_backlog_delivered(p, (struct backlog){ last, VALUES, 0, VALUES * MS_PER_VALUE });
 }
 
 /* A node may have a strategy for each latency target, and each must survive a partition. */
 static void play_small_backlog(struct play *p)
 {
-	int64_t silence_ms = play_time_is_exact(p) ? SILENCE_MS : 0;
-	day_play(p);
+	int64_t silence_ms = play_supports(p, EXACT_TIME, "a partition of more than 5 s") ? SILENCE_MS : 0;
 	need_backlog_delivered(p, (struct backlog){ play_nodes(p) - 1, FEW_VALUES, silence_ms, WAIT_MS + silence_ms });
 }
 
@@ -139,12 +146,14 @@ static const struct part spread = PART("spread", "flooding and gossip"),
  * message lets them wait. Who is in a hurry must confirm, too: in `at-once` half a second has losses, which delays
  * too few values to show in the median. */
 #define DEAR(ms) .kind = TEST_EFFICIENCY, .nodes = 25, .config = "{\"within_ms\":" #ms "}", \
-	.play = play_small_backlog, .limit_ms = 600000, \
-	.network = { .mean_ns = 100 * NS_PER_MS, .dist = DIST_CONSTANT }
+	.limit_ms = 600000, .network = { .mean_ns = 100 * NS_PER_MS, .dist = DIST_CONSTANT }, .phases = PHASES( \
+		{ "measure", "messages and latency are measured", .play = day_play }, \
+		{ "partition", "a few values must outlast a partition of a minute", .play = play_small_backlog })
 
 /* A node may use another strategy for a tight target. The lesson promises only loss there. */
 static const struct test explored[] = {
-	{ .nodes = 5, .part = &soon, .config = "{\"within_ms\":150}", .swarm.without = SWARM_ALL & ~SWARM_LOSS,
+	{ .id = "low-latency", .title = "messages are lost while the target is 150 ms",
+		.nodes = 5, .part = &soon, .config = "{\"within_ms\":150}", .swarm.without = SWARM_ALL & ~SWARM_LOSS,
 		.day = { .clients = 10, .node = ANY_NODE, .rate = 60, .ms = 1500, .weather = "gale for 1500ms" } },
 	{ 0 },
 };
@@ -154,9 +163,14 @@ static const struct test tests[] = {
 		.day = { ASKED, .rate = 50, .count = 100 } },
 	{ .id = "five-nodes", .title = "every value reaches five nodes", .points = 15, .kind = TEST_LIVENESS, .nodes = 5,
 		.part = &spread, .day = { ASKED, .rate = 40, .count = 200 } },
-	{ .id = "partition", .title = "values spread after 5-second partitions", .points = 20, .kind = TEST_LIVENESS,
-		.nodes = 5, .needs = NEEDS_BITE, .part = &through, .play = play_large_backlog, .limit_ms = 600000,
-		.day = { ASKED, .rate = 20, .ms = 17500, .weather = CUTS } },
+	{ .id = "partition", .title = "values spread after partitions heal", .points = 20, .kind = TEST_LIVENESS,
+		.nodes = 5, .needs = NEEDS_BITE, .part = &through, .limit_ms = 600000,
+		.day = { ASKED, .rate = 20, .ms = 17500, .weather = CUTS },
+		.phases = PHASES(
+			{ "short", "three partitions last 5 s each", .play = day_play },
+			{ "long", "one node is isolated for a minute", .play = isolate_last, .needs = EXACT_TIME },
+			{ "first-node", "n1 is isolated for 35 s", .play = isolate_first, .needs = EXACT_TIME },
+			{ "backlog", "up to 2,100 values pile up while one node is isolated", .play = play_large_backlog }) },
 	{ .id = "loss", .title = "values spread despite 30 % loss", .points = 15, .kind = TEST_LIVENESS,
 		.nodes = 5, .needs = NEEDS_BITE, .part = &through, .day = { ASKED, .rate = 20, .ms = 10000, .weather = LOSS } },
 	{ .id = "efficient", .title = "25 nodes, at most 30 messages per operation", .points = 10, DEAR(1000), .part = &few,
@@ -176,5 +190,5 @@ static const struct test tests[] = {
 
 const struct lab lab_broadcast = {
 	.id = "broadcast", .title = "gossip and efficient broadcast", .stage = 2, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true,
+	.calls = calls,
 };
