@@ -3,11 +3,12 @@
 #include <stdlib.h>
 
 #include "canon.h"
-#include "inject.h"
 #include "kit.h"
 #include "message_fault.h"
 #include "parts/liveness.h"
 #include "parts/phases.h"
+#include "phase.h"
+#include "query.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -17,7 +18,7 @@ static long last_seen(struct play *p, int node)
 	const struct history *h = play_history(p);
 	for (size_t i = history_count(h); i-- > 0;) {
 		const struct op *op = history_at(h, i);
-		if (op->node != node || op->status != OP_OK || strcmp(op->f, "read") != 0)
+		if (op->node != node || op->status != OP_OK || !op_is(op, "read"))
 			continue;
 		const json_t *texts = json_get(play_answer(p, op), "texts");
 		const char *last = json_string_value(json_array_get(texts, json_array_size(texts) - 1));
@@ -114,9 +115,8 @@ static void next_in_room(struct play *p, struct op *op, struct rng *rng, struct 
 static bool has_converged(struct play *p)
 {
 	size_t acknowledged = 0, shortest = SIZE_MAX, longest = 0;
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
-		acknowledged += op->status == OP_OK && strcmp(op->f, "say") == 0;
+	FOR_OPS(op, p, NULL) {
+		acknowledged += op->status == OP_OK && op_is(op, "say");
 		if (!op->final)
 			continue;
 		size_t length = json_array_size(json_get(play_answer(p, op), "texts"));
@@ -176,11 +176,9 @@ static void redeliver_oldest(struct play *p)
 
 /* Whatever the faults left behind, each node can post again. This follows the convergence of the earlier posts, because
  * a new message would help a node that cannot detect the loss of the last one. */
-static void post_everywhere(struct play *p, bool after_oldest)
+static void post_everywhere(struct play *p)
 {
 	enum { REPLY_MS = 30000, ARRIVAL_MS = 100 };
-	if (after_oldest && play_can_inject(p))
-		redeliver_oldest(p);
 	for (int i = 0; i < play_nodes(p); i++)
 		need_served(p, i, play_text(p, "{\"type\":\"say\",\"text\":\"%s is back\"}", play_node_name(p, i)), REPLY_MS);
 	play_for(p, ARRIVAL_MS);
@@ -205,19 +203,33 @@ static void isolate_for_long(struct play *p)
 	await_convergence(p, 2 * (play_elapsed_ms(p) - start_ms));
 }
 
+/* The phases after a storm run only if the nodes have converged. Otherwise the test fails on that. */
 static bool ends_with_long_partition(struct play *p)
 {
 	enum { EVERY = 6 };
-	return play_time_is_exact(p) && play_seed(p) % EVERY == 0 && swarm_option(p, "long partition");
+	return play_seed(p) % EVERY == 0 && swarm_option(p, "long partition") && has_converged(p);
+}
+
+static bool ends_with_old_messages(struct play *p)
+{
+	return swarm_option(p, "oldest messages") && has_converged(p);
+}
+
+static void catch_up(struct play *p)
+{
+	await_convergence(p, 0);
+}
+
+static void post_after_storm(struct play *p)
+{
+	if (has_converged(p))
+		post_everywhere(p);
 }
 
 static void judge(struct play *p, enum telling telling)
 {
-	await_convergence(p, 0);
-	if (ends_with_long_partition(p) && day_is_whole(p) && has_converged(p))
-		isolate_for_long(p);
-	if (play_test(p)->storms && day_is_whole(p) && has_converged(p))
-		post_everywhere(p, swarm_option(p, "oldest messages"));
+	if (!play_test(p)->storms) /* a storm has waited in its phases */
+		catch_up(p);
 	need_deliveries(p, &(struct deliveries){ .give = "say", .value = "text", .read = "read", .list = "texts",
 		.telling = telling });
 }
@@ -247,10 +259,8 @@ static size_t times_shown(struct play *p, const struct op *read, const char *tex
 static size_t times_said(struct play *p, const struct op *say)
 {
 	size_t times = 0;
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
+	FOR_OPS(op, p, NULL)
 		times += op_counts(op) && slice_eq(json_member(op->request, "text"), json_member(say->request, "text"));
-	}
 	return times;
 }
 
@@ -262,7 +272,7 @@ static int who_shows(struct play *p, const struct op *say)
 	int node = -1;
 	for (size_t i = 0; i < history_count(play_history(p)) && node != say->node; i++) {
 		const struct op *read = history_at(play_history(p), i);
-		if (read->call_seq > say->call_seq && read->status == OP_OK && strcmp(read->f, "read") == 0 &&
+		if (read->call_seq > say->call_seq && read->status == OP_OK && op_is(read, "read") &&
 			times_shown(p, read, text) >= said)
 			node = read->node;
 	}
@@ -286,11 +296,9 @@ static const struct event *last_arrival(struct play *p, const struct op *say)
 /* A later post on the same node was acknowledged, and this text was posted only once. */
 static bool is_overtaken(struct play *p, const struct op *say)
 {
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
-		if (op->node == say->node && op->call_seq > say->call_seq && op->status == OP_OK && strcmp(op->f, "say") == 0)
+	FOR_OPS(op, p, NULL)
+		if (op->node == say->node && op->call_seq > say->call_seq && op->status == OP_OK && op_is(op, "say"))
 			return times_said(p, say) == 1;
-	}
 	return false;
 }
 
@@ -300,7 +308,7 @@ static const char *why_silent(struct play *p, const struct op *op)
 		"that delivery does not depend on a node that may be down";
 	const struct event *arrival = last_arrival(p, op);
 	int shown_on = who_shows(p, op);
-	if (op->code == ERROR_MALFORMED && strcmp(op->f, "say") == 0)
+	if (op->code == ERROR_MALFORMED && op_is(op, "say"))
 		return "this request is valid, so check your input validation. An empty string is a valid chat message";
 	if (shown_on < 0 && arrival && is_overtaken(p, op))
 		return play_text(p, "%s received this message, most recently at %s, and later posts of %s were acknowledged. "
@@ -319,7 +327,7 @@ static const char *why_silent(struct play *p, const struct op *op)
 			"follow this message in `dlab replay`: where was it lost or held back?";
 	if (times_said(p, op) > 1) /* a later copy would be mistaken for this one */
 		return what_for;
-	if (!arrival && !play_test(p)->day.weather && strcmp(op->f, "say") == 0)
+	if (!arrival && !play_test(p)->day.weather && op_is(op, "say"))
 		return "the network lost nothing, yet no other node received this message. Does it share its ID with another "
 			"message, or is it stuck in a queue?";
 	if (arrival && !last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p))))
@@ -360,7 +368,6 @@ static void judge_again(struct play *p, int posts)
 static void play_equal_posts(struct play *p)
 {
 	enum { NODE = 1, LATENCY_MS = 20 };
-	day_play(p);
 	size_t first = history_count(play_history(p));
 	play_latency(p, lane_bit(NODE), lanes_all_nodes(play_lanes(p)), LATENCY_MS, 0, DIST_CONSTANT);
 	play_send(p, NODE, "{\"type\":\"say\",\"text\":\"me too\"}");
@@ -377,9 +384,6 @@ static void play_equal_posts(struct play *p)
 static void play_post_after_silence(struct play *p)
 {
 	enum { QUIET_MS = 35000, MOST_EVENTS = 6000, LOSS_MS = 300, ALLOWANCE = 2 * QUIET_MS / MS_PER_POST };
-	day_play(p);
-	if (!play_time_is_exact(p))
-		return;
 	play_for_at_most(p, QUIET_MS, MOST_EVENTS);
 	size_t first = history_count(play_history(p));
 	play_cut_off(p, lane_bit(play_nodes(p) - 1));
@@ -394,9 +398,6 @@ static void play_post_after_silence(struct play *p)
 static void play_overtaken_post(struct play *p)
 {
 	enum { NODE = 1, POSTS = 70, LOSS_MS = 5 };
-	day_play(p);
-	if (!play_time_is_exact(p))
-		return;
 	size_t first = history_count(play_history(p));
 	play_kill(p, NODE);
 	play_for(p, DOWN_MS);
@@ -414,20 +415,15 @@ static void play_overtaken_post(struct play *p)
 static int count_posts(struct play *p)
 {
 	int posts = 0;
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
-		posts += op_counts(op) && strcmp(op->f, "say") == 0;
-	}
+	FOR_OPS(op, p, NULL)
+		posts += op_counts(op) && op_is(op, "say");
 	return posts;
 }
 
-/* A follower misses a long history, which still fits into one message. Then the oldest messages arrive again. */
+/* A follower misses a long history, which still fits into one message. */
 static void play_long_history(struct play *p)
 {
 	enum { NODE = 1, POSTS = 280, WAVE = 20 };
-	day_play(p);
-	if (!play_time_is_exact(p))
-		return;
 	play_kill(p, play_nodes(p) - 1);
 	for (int posts = count_posts(p); posts < POSTS; posts += WAVE) {
 		size_t first = history_count(play_history(p));
@@ -438,7 +434,12 @@ static void play_long_history(struct play *p)
 	play_for(p, DOWN_MS);
 	play_start(p, play_nodes(p) - 1);
 	judge_again(p, POSTS);
-	post_everywhere(p, true);
+}
+
+static void play_old_messages(struct play *p)
+{
+	redeliver_oldest(p);
+	post_everywhere(p);
 	judge_total(p);
 }
 
@@ -461,12 +462,24 @@ static const struct part room = PART("room", "reliable broadcast", next_in_room,
 #define ROOM(in, n) PEOPLE(in, n, n)
 #define BAD "loss nodes > nodes 20%; duplicate nodes > nodes 20%; reorder nodes > nodes 30%"
 #define FAR "latency n2 > n4 120ms; latency n3 > n5 120ms; latency n1 > n3 60ms"
-#define STORM_ROW(people, per_s) .nodes = 4, .part = &crash, .limit_ms = 600000, \
+static const struct test_phase storm_phases[] = {
+	{ "faults", "clients post during random faults", .play = day_play },
+	{ "catch-up", "the nodes converge", .play = catch_up, .slot = BEFORE_JUDGE },
+	{ "long", "one node is isolated for a minute",
+		.play = isolate_for_long, .slot = BEFORE_JUDGE, .when = ends_with_long_partition, .needs = EXACT_TIME },
+	{ "old-messages", "the oldest messages arrive again",
+		.play = redeliver_oldest, .slot = BEFORE_JUDGE, .when = ends_with_old_messages, .needs = EXACT_ORDER },
+	{ "post-again", "each node gets one more post", .play = post_after_storm, .slot = BEFORE_JUDGE },
+	{ 0 },
+};
+#define STORM_ROW(people, per_s) .nodes = 4, .part = &crash, .limit_ms = 600000, .phases = storm_phases, \
 	.day = { .clients = (people), .node = OWN_NODE, .rate = (per_s), .ms = 1500, .weather = "squall for 1500ms" }
 /* Several clients wait at each node when it crashes or loses messages. */
 static const struct test variants[] = {
-	{ STORM_ROW(10, 60), .swarm = { .min_nodes = 3, .max_nodes = 5 } },
-	{ STORM_ROW(4, 60), .swarm = { .min_nodes = 3, .max_nodes = 5 } },
+	{ .id = "ten-clients", .title = "several clients wait at each node",
+		STORM_ROW(10, 60), .swarm = { .min_nodes = 3, .max_nodes = 5 } },
+	{ .id = "four-clients", .title = "four clients post, as in the main runs",
+		STORM_ROW(4, 60), .swarm = { .min_nodes = 3, .max_nodes = 5 } },
 	{ 0 },
 };
 
@@ -481,20 +494,36 @@ static const struct test tests[] = {
 	{ .id = "causal-loss", .title = "causal order despite message loss", .points = 10, ROOM(causal, 5), .day.rate = 60,
 		.day.count = 90, .day.weather = BAD },
 	{ .id = "total-busy", .title = "total order with concurrent senders", .points = 15, PEOPLE(total, 5, 10),
-		.play = play_equal_posts, .day.rate = 200, .day.count = 150, .day.weather = "latency n2 > nodes 20ms" },
+		.day.rate = 200, .day.count = 150, .day.weather = "latency n2 > nodes 20ms",
+		.phases = PHASES(
+			{ "busy", "two clients per node send 200 requests per second", .play = day_play },
+			{ "equal-posts", "two posts with the same text overlap on one node", .play = play_equal_posts }) },
 	{ .id = "total-loss", .title = "total order despite message loss", .points = 5, PEOPLE(total, 5, 10), .day.rate = 60,
-		.play = play_post_after_silence, .limit_ms = 600000, .day.count = 90, .day.weather = BAD },
+		.limit_ms = 600000, .day.count = 90, .day.weather = BAD,
+		.phases = PHASES(
+			{ "loss", "messages are lost, duplicated and reordered", .play = day_play },
+			{ "last-post", "after up to 35 s of silence, one node misses a post",
+				.play = play_post_after_silence, .needs = EXACT_TIME }) },
 	{ .id = "crash-back", .title = "a follower crashes repeatedly", .points = 10, ROOM(crash, 3),
-		.play = play_overtaken_post, .limit_ms = 600000,
-		.day.ms = 12000, .day.rate = 20, .day.weather = "kill n? for 300ms at every step of say" },
+		.limit_ms = 600000,
+		.day.ms = 12000, .day.rate = 20, .day.weather = "kill n? for 300ms at every step of say",
+		.phases = PHASES(
+			{ "every-step", "a follower crashes at every step of a post", .play = day_play },
+			{ "overtaken", "n2 restarts, and the first of its 70 posts is lost",
+				.play = play_overtaken_post, .needs = EXACT_TIME }) },
 	{ .id = "crash-gone", .title = "the chat continues while a follower is down", .points = 10,
-		.play = play_long_history, .limit_ms = 600000,
-		ROOM(crash, 4), .day.ms = 16000, .day.rate = 10, .day.weather = "3s kill n? for 7s" },
+		.limit_ms = 600000,
+		ROOM(crash, 4), .day.ms = 16000, .day.rate = 10, .day.weather = "3s kill n? for 7s",
+		.phases = PHASES(
+			{ "down", "a follower is down for 7 s", .play = day_play },
+			{ "long-history", "a follower stays down until there are about 280 posts",
+				.play = play_long_history, .needs = EXACT_TIME },
+			{ "old-messages", "the oldest messages arrive again", .play = play_old_messages, .needs = EXACT_TIME }) },
 	{ STORMS, .points = 5, STORM_ROW(4, 60), .swarm = { .min_nodes = 3, .max_nodes = 5, .variants = variants } },
 	{ 0 },
 };
 
 const struct lab lab_chat = {
 	.id = "chat", .title = "causal and total order broadcast", .stage = 2, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true,
+	.calls = calls,
 };
