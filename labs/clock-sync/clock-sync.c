@@ -1,10 +1,12 @@
 /* clock-sync.c - clock synchronization with an error bound (Cristian, 1989), and hybrid logical clocks (Kulkarni et
- * al., 2014). parts/clock_sync_rules.h has the properties.
+ * al., 2014). clock_sync_rules.h has the properties.
  *
  * n1 is the time server. The other wall clocks are wrong by many seconds and can jump, and their rates drift. The tests
  * of hybrid logical clocks instead keep all wall clocks within HLC_SKEW_MS, and the clients carry the timestamps. */
-#include "kit.h"
 #include "clock_sync_rules.h"
+#include "kit.h"
+#include "phase.h"
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 #include "validation.h"
@@ -30,18 +32,14 @@ static const struct call calls[] = {
 };
 
 struct run {
-	int64_t degraded_ms; /* since when the server has been slow or unreachable; -1: it is not */
+	bool is_degraded;    /* the server is slow or unreachable */
+	int64_t degraded_ms; /* since when */
 	bool clocks_rest;
 };
 
 static struct run *run_of(struct play *p)
 {
-	if (!play_data(p)) {
-		struct run *r = arena_zero(play_arena(p), sizeof *r);
-		r->degraded_ms = -1;
-		play_set_data(p, r);
-	}
-	return play_data(p);
+	return PLAY_STATE(p, struct run);
 }
 
 static const struct op *ask(struct play *p, int node, const char *body, struct clock_op details)
@@ -111,21 +109,22 @@ static void delay_replies(struct play *p, lane_set nodes, int64_t ms)
 static void degraded(struct play *p, lane_set nodes, int64_t n)
 {
 	(void)nodes, (void)n;
+	run_of(p)->is_degraded = true;
 	run_of(p)->degraded_ms = play_elapsed_ms(p);
 }
 
 static void recovered(struct play *p, lane_set nodes, int64_t n)
 {
 	(void)nodes, (void)n;
-	run_of(p)->degraded_ms = -1;
+	run_of(p)->is_degraded = false;
 }
 
 /* --- reading intervals --- */
 
 static const struct op *probe(struct play *p, int node, const char *type)
 {
-	int64_t since_ms = run_of(p)->degraded_ms;
-	int64_t widening_ms = since_ms < 0 ? 0 : (play_elapsed_ms(p) - since_ms) * WIDENING_PERCENT / 100;
+	const struct run *r = run_of(p);
+	int64_t widening_ms = r->is_degraded ? (play_elapsed_ms(p) - r->degraded_ms) * WIDENING_PERCENT / 100 : 0;
 	return ask(p, node, play_text(p, "{\"type\":\"%s\"}", type),
 		(struct clock_op){ .accuracy_ms = ACCURACY_MS + widening_ms });
 }
@@ -139,7 +138,7 @@ static void probe_if_up(struct play *p, int node, const char *type)
 /* The server's replies enclose each round, because they are the only source of true time on proc and docker. */
 static void probe_for(struct play *p, int64_t ms, const char *type)
 {
-	if (!play_time_is_exact(p) && ms > REAL_PHASE_MS) /* only virtual time is cheap */
+	if (ms > REAL_PHASE_MS && !play_supports(p, EXACT_TIME, "the full length of a long outage"))
 		ms = REAL_LONG_PHASE_MS;
 	int64_t end_ms = play_elapsed_ms(p) + ms, step_ms = ms / (play_test(p)->storms ? STORM_PROBES_MAX : PROBES_MAX);
 	do {
@@ -158,7 +157,7 @@ static void read_times(struct play *p, lane_set nodes, int64_t ms) { (void)nodes
 /* Reading the clock must not move it. */
 static void read_in_burst(struct play *p, lane_set nodes, int64_t count)
 {
-	for (; nodes && play_time_is_exact(p); nodes &= nodes - 1)
+	for (; nodes; nodes &= nodes - 1)
 		for (int64_t i = 0; i < count; i++)
 			probe_if_up(p, lane_first(nodes), "read_time");
 }
@@ -211,7 +210,7 @@ static const char *event_body(struct play *p, struct hlc_timestamp given)
 
 static void tick(struct play *p, lane_set nodes, int64_t count)
 {
-	if (!play_time_is_exact(p) && count > REAL_TICKS_MAX)
+	if (count > REAL_TICKS_MAX && !play_supports(p, EXACT_TIME, "a burst of more than 270 events"))
 		count = REAL_TICKS_MAX;
 	while (count-- > 0)
 		ask(p, play_one(p, nodes), "{\"type\":\"tick\"}", (struct clock_op){ 0 });
@@ -231,24 +230,20 @@ static void exchange(struct play *p, lane_set nodes, int64_t count)
 	}
 }
 
-static void run_script(struct play *p, const char *script)
-{
-	static const struct scene_word words[] = {
-		{ .name = "followers", .set = followers }, { .name = "skew", .act = skew }, { .name = "jump", .act = jump },
-		{ .name = "fast", .act = fast }, { .name = "slow", .act = slow }, { .name = "ahead", .act = ahead },
-		{ .name = "behind", .act = behind }, { .name = "requests", .act = delay_requests },
-		{ .name = "replies", .act = delay_replies }, { .name = "degraded", .act = degraded },
-		{ .name = "recovered", .act = recovered }, { .name = "synced", .act = synced },
-		{ .name = "watch", .act = watch }, { .name = "read", .act = read_times },
-		{ .name = "burst", .act = read_in_burst },
-		{ .name = "tick", .act = tick, .n = 1 }, { .name = "exchange", .act = exchange }, { 0 },
-	};
-	scene_play(p, script, words);
-}
+static const struct scene_word words[] = {
+	{ .name = "followers", .set = followers }, { .name = "skew", .act = skew }, { .name = "jump", .act = jump },
+	{ .name = "fast", .act = fast }, { .name = "slow", .act = slow }, { .name = "ahead", .act = ahead },
+	{ .name = "behind", .act = behind }, { .name = "requests", .act = delay_requests },
+	{ .name = "replies", .act = delay_replies }, { .name = "degraded", .act = degraded },
+	{ .name = "recovered", .act = recovered }, { .name = "synced", .act = synced },
+	{ .name = "watch", .act = watch }, { .name = "read", .act = read_times },
+	{ .name = "burst", .act = read_in_burst },
+	{ .name = "tick", .act = tick, .n = 1 }, { .name = "exchange", .act = exchange }, { 0 },
+};
 
 static void play_script(struct play *p)
 {
-	run_script(p, play_test(p)->script);
+	play_phases(p, words);
 	play_test(p)->part->judge(p);
 }
 
@@ -316,7 +311,7 @@ static void play_episodes(struct play *p)
 	begin_storm(p);
 	synced(p, 0, 0);
 	for (int i = 0; i < EPISODES; i++)
-		run_script(p, draw_episode(p, play_rng(p)));
+		scene_play(p, draw_episode(p, play_rng(p)), words);
 	clock_sync_need_bounds(p);
 }
 
@@ -356,14 +351,17 @@ static const struct part offset = { .id = "offset", .title = "Cristian's algorit
 #define CLUSTER(in, n) .part = &(in), .nodes = (n), \
 	.network = { .mean_ns = 20 * NS_PER_MS, .jitter_ns = 10 * NS_PER_MS, .dist = DIST_UNIFORM }
 #define SCRIPT .play = play_script, .script
-#define DRIFTING "skew followers; fast n2; slow n3; synced; "
+#define DRIFTING { "synchronize", "a fast and a slow clock synchronize", \
+	.script = "skew followers; fast n2; slow n3; synced" }
 #define STORM_DAY .day = { .node = ANY_NODE, .rate = 80, .ms = 1500, .answer_ms = 2000, .answered = 100, \
 	.weather = "storm for 1500ms" }
 #define SWARM .min_nodes = 2, .max_nodes = 4, .longest_ms = 10000, .no_backoff = true
 
 static const struct test variants[] = {
-	{ CLUSTER(hlc, 3), STORM_DAY, .clocks = { .skew_ms = HLC_SKEW_MS, .drift_percent = 4.7 }, .swarm = { SWARM } },
-	{ CLUSTER(storm, 3), .play = play_episodes, .swarm = { SWARM } },
+	{ .id = "hlc", .title = "hybrid logical clocks, with skewed wall clocks",
+		CLUSTER(hlc, 3), STORM_DAY, .clocks = { .skew_ms = HLC_SKEW_MS, .drift_percent = 4.7 }, .swarm = { SWARM } },
+	{ .id = "one-at-a-time", .title = "single faults, with width and error checked throughout",
+		CLUSTER(storm, 3), .play = play_episodes, .swarm = { SWARM } },
 	{ 0 },
 };
 
@@ -376,26 +374,50 @@ static const struct test tests[] = {
 		SCRIPT = "requests n2 2; replies n2 70; requests n3 70; replies n3 2; skew followers; kill followers; "
 			"start followers; synced; watch 1000" },
 	{ .id = "offset-jump", .title = "wall clocks jump, and a node restarts", .points = 5, CLUSTER(offset, 3),
-		SCRIPT = "skew followers; synced; 4 x (jump followers; watch 130); kill n2; alone n2; degraded; start n2; "
-			"watch 300; heal; synced" },
+		.play = play_script, .phases = PHASES(
+			{ "jumps", "wall clocks keep jumping",
+				.script = "skew followers; synced; 4 x (jump followers; watch 130)" },
+			{ "restart", "n2 restarts while the server is unreachable",
+				.script = "kill n2; alone n2; degraded; start n2; watch 300; heal; synced" }) },
 	{ .id = "drift-partition", .title = "clocks drift without the server", .points = 15, CLUSTER(drift, 3),
-		SCRIPT = DRIFTING "alone n1; degraded; watch 20000; heal; watch 1500; recovered; watch 100; "
-			"alone n1; degraded; kill n2; start n2; watch 20000; heal; synced" },
+		.play = play_script, .phases = PHASES(
+			DRIFTING,
+			{ "partition", "the server is unreachable for 20 s",
+				.script = "alone n1; degraded; watch 20000; heal; watch 1500; recovered; watch 100" },
+			{ "restart", "n2 restarts during a second such partition",
+				.script = "alone n1; degraded; kill n2; start n2; watch 20000; heal; synced" }) },
 	{ .id = "drift-filter", .title = "slow replies do not widen the interval", .points = 10, CLUSTER(drift, 3),
-		SCRIPT = DRIFTING "degraded; requests n2 780; replies n3 780; watch 2000; watch 6000; heal; "
-			"watch 1500; recovered; watch 100" },
+		.play = play_script, .phases = PHASES(
+			DRIFTING,
+			{ "slow", "round trips take 800 ms, for 8 s",
+				.script = "degraded; requests n2 780; replies n3 780; watch 2000; watch 6000; heal; "
+					"watch 1500; recovered; watch 100" }) },
 	{ .id = "monotonic-resync", .title = "a fast clock is corrected", .points = 10, CLUSTER(monotonic, 3),
-		SCRIPT = DRIFTING "alone n1; degraded; read 1400; heal; read 1500; recovered; read 100; burst n2 300; "
-			"alone n1; degraded; read 20000; heal; read 1500" },
+		.play = play_script, .phases = PHASES(
+			DRIFTING,
+			{ "short", "the server returns after 1.4 s",
+				.script = "alone n1; degraded; read 1400; heal; read 1500; recovered; read 100" },
+			{ "burst", "n2 is read 300 times in one instant", .script = "burst n2 300", .needs = EXACT_TIME },
+			{ "long", "the server returns after 20 s",
+				.script = "alone n1; degraded; read 20000; heal; read 1500" }) },
 	{ .id = "hlc-local", .title = "timestamps grow when the clock does not", .points = 10, CLUSTER(hlc, 1),
 		SCRIPT = "tick n1 3; ahead n1; tick n1 30; behind n1; 30 x (tick n1; for 25)" },
 	{ .id = "hlc-causal", .title = "a receive is later than its send", .points = 10, CLUSTER(hlc, 3),
-		SCRIPT = "5 x (a = 1 of all; ahead a; behind all-a; exchange all 50; for 150); behind all; exchange all 30; "
-			"for 500; exchange all 30; ahead n1; tick n1; behind all; tick n1 1100; exchange all 20" },
+		.play = play_script, .phases = PHASES(
+			{ "exchange", "three nodes with skewed clocks exchange timestamps",
+				.script = "5 x (a = 1 of all; ahead a; behind all-a; exchange all 50; for 150); behind all; "
+					"exchange all 30; for 500; exchange all 30" },
+			{ "large-counter", "they exchange timestamps with a counter above 1,000",
+				.script = "ahead n1; tick n1; behind all; tick n1 1100; exchange all 20" }) },
 	{ .id = "hlc-restart", .title = "timestamps grow across restarts", .points = 5, CLUSTER(hlc, 2),
-		SCRIPT = "ahead n1; tick n1 3; behind all; kill n1; start n1; tick n1; ahead n1; tick n1; exchange n2 12; "
-			"kill n2; start n2; tick n2; 6 x (for 30; ahead n1; tick n1; exchange n2 3; 2 x (kill n2; start n2); tick n2); "
-			"ahead n1; tick n1; behind all; tick n1 270; kill n1; start n1; exchange n1 3" },
+		.play = play_script, .phases = PHASES(
+			{ "after-tick", "n1 restarts after its wall clock has jumped back",
+				.script = "ahead n1; tick n1 3; behind all; kill n1; start n1; tick n1" },
+			{ "after-observe", "n2 restarts after it has received later timestamps",
+				.script = "ahead n1; tick n1; exchange n2 12; kill n2; start n2; tick n2; "
+					"6 x (for 30; ahead n1; tick n1; exchange n2 3; 2 x (kill n2; start n2); tick n2)" },
+			{ "large-counter", "n1 restarts after a burst of 270 events",
+				.script = "ahead n1; tick n1; behind all; tick n1 270; kill n1; start n1; exchange n1 3" }) },
 	{ .id = "hlc-garbage", .title = "malformed requests get error 12", .points = 5, CLUSTER(hlc, 2),
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ STORMS, .points = 5, CLUSTER(storm, 3), STORM_DAY, .swarm = { SWARM, .variants = variants } },
@@ -404,5 +426,5 @@ static const struct test tests[] = {
 
 const struct lab lab_clock_sync = {
 	.id = "clock-sync", .title = "clock synchronization and hybrid logical clocks", .stage = 2, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .docker = true,
+	.tests = tests, .calls = calls,
 };

@@ -3,6 +3,8 @@
 #include <time.h>
 
 #include "kit.h"
+#include "phase.h"
+#include "query.h"
 
 #define SIM_EPOCH_MS INT64_C(1767225600000) /* stages/manual/protocol.md */
 #define READING_MAX (INT64_C(1) << 60)      /* differences of readings must not overflow */
@@ -17,7 +19,7 @@ enum {
 
 static bool is(const struct op *op, const char *type)
 {
-	return strcmp(op->f, type) == 0;
+	return op_is(op, type);
 }
 
 static const struct clock_op *data(const struct op *op)
@@ -70,7 +72,7 @@ struct window {
 
 static struct window true_time(struct play *p, const struct op *op)
 {
-	if (play_time_is_exact(p))
+	if (play_supports(p, EXACT_TIME, "the exact comparison with true time"))
 		return (struct window){ SIM_EPOCH_MS + op->call_ns / NS_PER_MS, SIM_EPOCH_MS + op->return_ns / NS_PER_MS,
 			ROUNDING_MS };
 	int64_t now_ms = (int64_t)time(NULL) * 1000;
@@ -177,7 +179,8 @@ static const char *hint_for_error(struct play *p, const struct op *op, int64_t e
 static void need_accuracy(struct play *p, const struct op *op)
 {
 	const struct clock_op *c = data(op);
-	int64_t limit = c->accuracy_ms + (play_time_is_exact(p) ? 0 : REAL_ACCURACY_MS);
+	bool is_exact = play_supports(p, EXACT_TIME, "the exact limits on width and error");
+	int64_t limit = c->accuracy_ms + (is_exact ? 0 : REAL_ACCURACY_MS);
 	if (c->latest - c->earliest > limit)
 		FAIL_OPS(p, OPS(op), .rule = "an interval is narrow", .kind = FINDING_COST,
 			.expected = play_text(p, "a width of at most %lld ms", (long long)limit),
@@ -195,7 +198,9 @@ static void need_accuracy(struct play *p, const struct op *op)
 /* In lockstep, the trace shows which input a node was handling when it replied. */
 static void need_local_reply(struct play *p, const struct op *op)
 {
-	uint64_t cause = play_steps_are_exact(p) ? trace_at(play_trace(p), op->return_seq)->cause : 0;
+	if (!play_supports(p, EXACT_STEPS, "the check that a reply waits for no other node"))
+		return;
+	uint64_t cause = trace_at(play_trace(p), op->return_seq)->cause;
 	const struct event *e = cause ? trace_at(play_trace(p), cause) : NULL;
 	if (e && e->kind == EVENT_RECV && lane_is_node(play_lanes(p), e->src))
 		FAIL_OPS(p, OPS(op), .rule = "a node answers from its own state", .kind = FINDING_LIVENESS,
@@ -209,8 +214,7 @@ static void need_local_reply(struct play *p, const struct op *op)
 /* Compares a reply with the later ones of the same incarnation. */
 static void need_progress(struct play *p, const struct op *a)
 {
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *b = history_at(play_history(p), i);
+	FOR_OPS(b, p, NULL) {
 		if (!b->data || !precedes_on_node(a, b))
 			continue;
 		bool refused = b->status == OP_FAILED && b->code == 11;
@@ -318,10 +322,8 @@ static const char *hint_for_counter(struct play *p, const struct op *op)
 static void need_small_counter(struct play *p, const struct op *op)
 {
 	int64_t events = 0;
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *other = history_at(play_history(p), i);
+	FOR_OPS(other, p, NULL)
 		events += other->data && (other->status != OP_OK || data(other)->issued.physical == data(op)->issued.physical);
-	}
 	if (data(op)->issued.logical > 2 * events + COUNTER_SLACK)
 		FAIL_OPS(p, OPS(op), .rule = "the counter stays small",
 			.expected = play_text(p, "a counter near the number of events with this physical part, which is at most %lld",
