@@ -2,9 +2,11 @@
  *
  * Nodes send no messages to each other. The clients play the database: they hand a node the bytes that other versions
  * wrote. A node's only state is its schema version, which must survive a crash. */
-#include "kit.h"
 #include "codec_checks.h"
 #include "day.h"
+#include "kit.h"
+#include "phase.h"
+#include "query.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -364,36 +366,33 @@ static void damaged(struct request *r)
 typedef void generator(struct request *);
 enum { GENERATORS_MAX = 14 };
 
-/* The last row is for storms and scenarios. */
-static const struct workload_mix {
-	const char *test;
-	generator *generators[GENERATORS_MAX + 1];
-} mixes[] = {
-	{ "varint-plain", { unsigned_varint } },
-	{ "varint-zigzag", { signed_varint } },
-	{ "proto-encode", { to_proto } },
-	{ "proto-decode", { from_proto } },
-	{ "proto-variants", { from_any_proto } },
-	{ "evolve-unknown", { from_newer_proto } },
-	{ "avro-record", { to_avro, from_avro } },
-	{ "avro-resolve", { from_other_avro } },
-	{ "garbage", { malformed, malformed, malformed, truncated, from_proto } },
-	{ NULL, { unsigned_varint, signed_varint, to_proto, from_any_proto, from_newer_proto, upgrade_or_email,
-		upgrade_or_email, to_avro, from_avro, from_other_avro, malformed, truncated, damaged, damaged } },
+/* A phase's number selects its requests. Storms and scenarios have all of them. */
+enum { ALL_REQUESTS, VARINT_PLAIN, VARINT_ZIGZAG, PROTO_ENCODE, PROTO_DECODE, PROTO_VARIANTS, EVOLVE_UNKNOWN,
+	AVRO_RECORD, AVRO_RESOLVE, GARBAGE };
+static generator *const mixes[][GENERATORS_MAX + 1] = {
+	[VARINT_PLAIN] = { unsigned_varint },
+	[VARINT_ZIGZAG] = { signed_varint },
+	[PROTO_ENCODE] = { to_proto },
+	[PROTO_DECODE] = { from_proto },
+	[PROTO_VARIANTS] = { from_any_proto },
+	[EVOLVE_UNKNOWN] = { from_newer_proto },
+	[AVRO_RECORD] = { to_avro, from_avro },
+	[AVRO_RESOLVE] = { from_other_avro },
+	[GARBAGE] = { malformed, malformed, malformed, truncated, from_proto },
+	[ALL_REQUESTS] = { unsigned_varint, signed_varint, to_proto, from_any_proto, from_newer_proto, upgrade_or_email,
+		upgrade_or_email, to_avro, from_avro, from_other_avro, malformed, truncated, damaged, damaged },
 };
 
 static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
-	const struct workload_mix *mix = mixes;
+	generator *const *mix = mixes[play_phase_number(p)];
 	unsigned weights[GENERATORS_MAX];
 	int n = 0;
 	(void)arg;
-	while (mix->test && strcmp(mix->test, play_test(p)->id) != 0)
-		mix++;
-	while (mix->generators[n])
+	while (mix[n])
 		weights[n++] = 1;
 	struct request r = request_begin(p, rng, body);
-	mix->generators[swarm_operation(p, rng, weights, n)](&r);
+	mix[swarm_operation(p, rng, weights, n)](&r);
 	op->data = request_end(&r);
 }
 
@@ -440,10 +439,14 @@ static void reset_row(struct play *p, struct row *row)
 		visit(p, row, (int)i % play_nodes(p), steps[i]);
 }
 
+struct database {
+	struct row rows[ROLLING_RECORDS];
+};
+
 /* Upgrades and restarts one node at a time. After each, every node updates the same rows. */
 static void play_rolling_upgrade(struct play *p)
 {
-	struct row rows[ROLLING_RECORDS];
+	struct row *rows = PLAY_STATE(p, struct database)->rows;
 	for (size_t i = 0; i < ROLLING_RECORDS; i++) {
 		struct buf bytes = BUF_EMPTY;
 		rows[i].account = sample_account(play_rng(p), true);
@@ -464,6 +467,11 @@ static void play_rolling_upgrade(struct play *p)
 				visit(p, &rows[i], node, ask_deposit);
 			}
 	}
+}
+
+static void reset_rows(struct play *p)
+{
+	struct row *rows = PLAY_STATE(p, struct database)->rows;
 	for (size_t i = 0; i < ROLLING_RECORDS; i++)
 		reset_row(p, &rows[i]);
 }
@@ -494,8 +502,15 @@ static void need_one_success(struct play *p)
 	request_ask(&r, 0);
 }
 
+static void judge_robust(struct play *p)
+{
+	if (play_test(p)->storms)
+		need_one_success(p);
+	need_odd_refused(p);
+}
+
 /* Version 2 must validate its requests too, and only it looks at the bytes of get_email. */
-static void judge_garbage(struct play *p)
+static void damage_after_upgrade(struct play *p)
 {
 #define ENCODE(type, changes) "{\"type\":\"" type "\",\"id\":1,\"name\":\"a\",\"balance\":1,\"changes\":" changes "}"
 	static const char *const mistyped[] = { ENCODE("proto_encode", "[1,\"2\"]"), ENCODE("avro_encode", "[1,2.5]"),
@@ -503,11 +518,6 @@ static void judge_garbage(struct play *p)
 		HEX("varint_decode", "01") ",\"zigzag\":1}", HEX("avro_decode", "02000000") ",\"writer\":[\"id\"]}",
 		HEX("avro_decode", "0202") ",\"writer\":[{\"name\":\"id\",\"type\":\"long\"},{\"name\":1,\"type\":\"long\"}]}",
 		NULL };
-	if (play_test(p)->storms)
-		need_one_success(p);
-	if (!play_test(p)->day.garbage || !day_is_whole(p))
-		return;
-	need_odd_refused(p);
 	play_need_answer(p, play_ask(p, 0, "{\"type\":\"upgrade\"}"));
 	need_odd_refused(p);
 	need_rejected(p, 0, mistyped);
@@ -533,25 +543,41 @@ static const struct part varints = { PART("varint", "variable-length integers") 
 	proto = { PART("proto", "Protocol Buffers") },
 	evolve = { PART("evolve", "schema evolution") },
 	avro = { PART("avro", "Avro") },
-	robust = { PART("robust", "malformed input and crashes"), .begin = allow_slow_replies, .judge = judge_garbage };
+	robust = { PART("robust", "malformed input and crashes"), .begin = allow_slow_replies, .judge = judge_robust };
 
-#define ONE_NODE(in, requests) .part = &(in), .nodes = 1, .day = { .clients = 1, .count = (requests), .answered = 100 }
+#define ONE_NODE(in, requests, mix) .part = &(in), .nodes = 1, \
+	.day = { .clients = 1, .count = (requests), .answered = 100 }, \
+	.phases = PHASES({ "samples", "one node gets " #requests " random requests", .play = day_play, .n = (mix) })
 
 static const struct test tests[] = {
-	{ .id = "varint-plain", .title = "unsigned integers", .points = 5, ONE_NODE(varints, 120) },
-	{ .id = "varint-zigzag", .title = "signed integers", .points = 10, ONE_NODE(varints, 120) },
-	{ .id = "proto-encode", .title = "writes an account", .points = 10, ONE_NODE(proto, 100) },
-	{ .id = "proto-decode", .title = "reads an account", .points = 10, ONE_NODE(proto, 100) },
-	{ .id = "proto-variants", .title = "reads every valid encoding", .points = 10, ONE_NODE(proto, 100) },
-	{ .id = "evolve-unknown", .title = "unknown fields survive an update", .points = 10, ONE_NODE(evolve, 120) },
+	{ .id = "varint-plain", .title = "unsigned integers", .points = 5,
+		ONE_NODE(varints, 120, VARINT_PLAIN) },
+	{ .id = "varint-zigzag", .title = "signed integers", .points = 10,
+		ONE_NODE(varints, 120, VARINT_ZIGZAG) },
+	{ .id = "proto-encode", .title = "writes an account", .points = 10,
+		ONE_NODE(proto, 100, PROTO_ENCODE) },
+	{ .id = "proto-decode", .title = "reads an account", .points = 10,
+		ONE_NODE(proto, 100, PROTO_DECODE) },
+	{ .id = "proto-variants", .title = "reads every valid encoding", .points = 10,
+		ONE_NODE(proto, 100, PROTO_VARIANTS) },
+	{ .id = "evolve-unknown", .title = "unknown fields survive an update", .points = 10,
+		ONE_NODE(evolve, 120, EVOLVE_UNKNOWN) },
 	{ .id = "evolve-rolling", .title = "a rolling upgrade loses no data", .points = 10, .part = &evolve, .nodes = 3,
-		.play = play_rolling_upgrade },
-	{ .id = "avro-record", .title = "writes and reads an account", .points = 10, ONE_NODE(avro, 160) },
-	{ .id = "avro-resolve", .title = "reads data of other schemas", .points = 10, ONE_NODE(avro, 100) },
+		.phases = PHASES(
+			{ "upgrade", "three nodes are upgraded and restarted in turn", .play = play_rolling_upgrade },
+			{ "defaults", "an address is repeated and cleared; a balance becomes 0", .play = reset_rows }) },
+	{ .id = "avro-record", .title = "writes and reads an account", .points = 10,
+		ONE_NODE(avro, 160, AVRO_RECORD) },
+	{ .id = "avro-resolve", .title = "reads data of other schemas", .points = 10,
+		ONE_NODE(avro, 100, AVRO_RESOLVE) },
 	{ .id = "avro-size", .title = "sizes in JSON, Protobuf and Avro", .points = 5, .kind = TEST_EFFICIENCY,
 		.part = &avro, .nodes = 1, .play = play_sizes },
 	{ .id = "garbage", .title = "malformed input gets error 12", .points = 5, .part = &robust, .nodes = 1,
-		.day = { .garbage = true, .answered = 100 } },
+		.day = { .garbage = true, .answered = 100 },
+		.phases = PHASES(
+			{ "version-1", "malformed requests and bytes arrive", .play = day_play, .n = GARBAGE },
+			{ "version-2", "the node is upgraded, and gets more kinds of damage",
+				.play = damage_after_upgrade, .slot = AFTER_JUDGE }) },
 	{ STORMS, .points = 5, .part = &robust, .nodes = 3,
 		.day = { .node = ANY_NODE, .rate = 80, .ms = 1500, .answer_ms = 1000, .answered = 100,
 			.weather = "storm for 1500ms" },
@@ -561,5 +587,5 @@ static const struct test tests[] = {
 
 const struct lab lab_codec = {
 	.id = "codec", .title = "binary formats and schema evolution", .stage = 2, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true,
+	.calls = calls,
 };

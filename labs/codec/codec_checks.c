@@ -2,13 +2,14 @@
 
 #include "canon.h"
 #include "kit.h"
+#include "query.h"
 
 enum { ERROR_OLD_VERSION = 22 };
 enum member { ID, NAME, BALANCE, CHANGES, EMAIL };
 
 static bool is(const struct op *op, const char *type)
 {
-	return strcmp(op->f, type) == 0;
+	return op_is(op, type);
 }
 
 static const char *say_bytes(struct play *p, struct slice bytes)
@@ -27,8 +28,7 @@ static struct slice keep(struct play *p, struct buf *b)
 static int version_during(struct play *p, const struct op *op)
 {
 	int version = 1;
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *other = history_at(play_history(p), i);
+	FOR_OPS(other, p, NULL) {
 		if (other->node != op->node)
 			continue;
 		bool shows_version_2 = is(other, "upgrade") || is(other, "get_email") || is(other, "set_email");
@@ -262,8 +262,7 @@ void codec_check_reply(struct play *p, const struct op *op)
 void codec_need_compact(struct play *p)
 {
 	double json = 0, sizes[2] = { 0 }, counts[2] = { 0 };
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
+	FOR_OPS(op, p, NULL) {
 		const struct expectation *e = op->data;
 		if (op->status != OP_OK)
 			continue;
