@@ -22,27 +22,22 @@ const char *bft_string(struct play *p, const struct event *e, const char *key)
 	return s.n >= 2 && s.s[0] == '"' ? play_text(p, "%.*s", (int)s.n - 2, s.s + 1) : "";
 }
 
-static bool has_type(struct play *p, const struct event *e, const char *type)
-{
-	return slice_is(trace_type_name(play_trace(p), e->type), type);
-}
-
 bool bft_is_authored(struct play *p, const struct event *e, const char *type)
 {
-	return e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && has_type(p, e, type) &&
+	return e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && event_is(p, e, type) &&
 		strcmp(bft_string(p, e, "by"), play_node_name(p, e->src)) == 0;
 }
 
 const char *bft_answered_value(struct play *p, const struct event *e)
 {
-	if (e->kind != EVENT_REPLY || !(has_type(p, e, "add_ok") || has_type(p, e, "read_ok")))
+	if (e->kind != EVENT_REPLY || !(event_is(p, e, "add_ok") || event_is(p, e, "read_ok")))
 		return NULL;
 	return play_text(p, "%s-%lld", lane_name(play_lanes(p), e->dst), (long long)e->arg);
 }
 
 const char *bft_request_value(struct play *p, const struct event *e)
 {
-	if (!has_type(p, e, "add") && !has_type(p, e, "read"))
+	if (!event_is(p, e, "add") && !event_is(p, e, "read"))
 		return NULL;
 	return play_text(p, "%s-%lld", lane_name(play_lanes(p), e->src), (long long)bft_int(e, "msg_id"));
 }
@@ -55,17 +50,7 @@ void bft_begin_storm(struct play *p) { day_set_reply_limit(p, BFT_REPLY_MS); }
 
 void bft_need_all_replies(struct play *p, const char *hint)
 {
-	int64_t limit_ms = BFT_REPLY_MS + swarm_recovery_ms(p);
-	ledger_need_all_replies(p, limit_ms, hint);
-	if (play_traitors(p) || !play_time_is_exact(p) || !day_is_whole(p) || !swarm_option(p, "a replica misses a request"))
-		return;
-	play_cut_off(p, lane_bit(N4));
-	const struct op *read = play_send_body(p, -1, ALL_NODES, SLICE("{\"type\":\"read\"}"), limit_ms);
-	play_wait(p, read);
-	need_answer(p, read);
-	play_for(p, IDLE_MS);
-	play_heal(p);
-	ledger_need_all_replies(p, limit_ms, hint);
+	ledger_need_all_replies(p, BFT_REPLY_MS + swarm_recovery_ms(p), hint);
 }
 
 void bft_need_cost(struct play *p, int most, const char *hint)
@@ -78,8 +63,9 @@ void bft_need_cost(struct play *p, int most, const char *hint)
 	double busy = (double)measure_traffic(p, 0, idle_from).server_messages / (double)play_test(p)->day.count;
 	uint64_t idle = measure_traffic(p, idle_from, play_now(p)).server_messages;
 	/* On a loaded machine, timeouts expire without a fault, so the figures only inform. */
-	need_at_most(p, "messages per request", busy, play_time_is_exact(p) ? most : 0, "", hint);
-	if (idle && play_time_is_exact(p))
+	bool is_bounded = play_supports(p, EXACT_TIME, "the limits on messages");
+	need_at_most(p, "messages per request", busy, is_bounded ? most : 0, "", hint);
+	if (idle && is_bounded)
 		FAIL(p, .rule = "Quiescence: replicas are silent while no request waits", .source = "the lab's guide",
 			.expected = "no messages from 500 ms after the last reply", .kind = FINDING_COST,
 			.seen = play_text(p, "the replicas sent %llu messages in the next 1.5 s", (unsigned long long)idle),
@@ -102,7 +88,7 @@ static const char *send_request(struct bft_script *s, int client, const char *bo
 
 bool bft_is_timed(struct play *p)
 {
-	if (!play_time_is_exact(p))
+	if (!play_supports(p, EXACT_TIME, NULL))
 		day_play(p);
 	return play_time_is_exact(p);
 }
@@ -113,6 +99,14 @@ struct bft_script bft_script_begin(struct play *p)
 	for (int node = N1; node < N4; node++)
 		play_pause(p, node);
 	return bft_script_with_requests(p, N4);
+}
+
+struct bft_script *bft_script_of(struct play *p)
+{
+	struct bft_script *s = PLAY_STATE(p, struct bft_script);
+	if (!s->play)
+		*s = bft_script_begin(p);
+	return s;
 }
 
 struct bft_script bft_script_with_requests(struct play *p, int target)
@@ -184,7 +178,7 @@ static bool matches(struct play *p, const struct event *e, struct bft_pattern wa
 		return false;
 	const char *answered = bft_answered_value(p, e);
 	if (answered)
-		return has_type(p, e, want.type) && (!want.value || strcmp(answered, want.value) == 0);
+		return event_is(p, e, want.type) && (!want.value || strcmp(answered, want.value) == 0);
 	return bft_is_authored(p, e, want.type) && (!want.key || bft_int(e, want.key) == want.number) &&
 		(!want.value || strcmp(bft_string(p, e, "value"), want.value) == 0);
 }

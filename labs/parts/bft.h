@@ -8,6 +8,8 @@
 
 #include "byzantine.h"
 #include "ledger.h"
+#include "phase.h"
+#include "query.h"
 #include "signed.h"
 #include "wording.h"
 
@@ -21,8 +23,9 @@
 #define BFT_CLUSTER(in, n) .part = &(in), .nodes = (n), .config = "{" BFT_KEYS "}", .treason.signs = SIGNED_FIELDS, \
 	.day.node = ALL_NODES
 #define BFT_WORKLOAD(in, n) BFT_CLUSTER(in, n), .day.answered = 100, .day.answer_ms = BFT_REPLY_MS
-#define BFT_SCRIPT(in, function) .part = &(in), .nodes = 4, .config = "{\"timeout_ms\":60000," BFT_KEYS "}", \
-	.treason.signs = SIGNED_FIELDS, .play = (function), .needs = NO_ANSWERS | MAY_MISS
+#define BFT_SCRIPT(in, function) BFT_SCRIPTED(in), .play = (function)
+#define BFT_SCRIPTED(in) .part = &(in), .nodes = 4, .config = "{\"timeout_ms\":60000," BFT_KEYS "}", \
+	.treason.signs = SIGNED_FIELDS, .needs = NO_ANSWERS | MAY_MISS
 #define BFT_STORM(in) BFT_CLUSTER(in, 4), .day.clients = 3, .day.rate = 10, .day.ms = 1500, \
 	.day.weather = "gale for 1500ms"
 /* A script whose timeouts expire, as a variant of `storm`. Without exact time, its play runs the workload instead. */
@@ -54,8 +57,7 @@ bool bft_is_correct(struct play *, int node);
 
 /* The `begin` of a storm: its final read gets BFT_REPLY_MS at least. */
 void bft_begin_storm(struct play *);
-/* ledger_need_all_replies, with as much time as the final read has. In some storms, n4 then misses a further read, and
- * must catch up while the others are idle. */
+/* ledger_need_all_replies, with as much time as the final read has. */
 void bft_need_all_replies(struct play *, const char *hint);
 /* After a workload without faults: at most `most` messages per request, and none once all are answered. */
 void bft_need_cost(struct play *, int most, const char *hint);
@@ -85,10 +87,12 @@ struct bft_pattern {
 #define BFT_MATCH(...) ((struct bft_pattern){ __VA_ARGS__ })
 #define BFT_REPLY(request) BFT_MATCH(.type = "add_ok", .value = (request))
 
-/* For BFT_TIMED_SCRIPT. Without exact time, runs the row's workload and returns false. */
+/* For BFT_TIMED_SCRIPT. Without exact time, reports the skip, runs the row's workload and returns false. */
 bool bft_is_timed(struct play *);
 /* Pauses n1 to n3, and sends n4 the two requests. */
 struct bft_script bft_script_begin(struct play *);
+/* The script that the phases of a test share, in play_data. The first call begins it. */
+struct bft_script *bft_script_of(struct play *);
 /* Only sends the requests. */
 struct bft_script bft_script_with_requests(struct play *, int target);
 /* Sends n4 an `add` from this client, and returns its value. */

@@ -2,6 +2,7 @@
 
 #include "inject.h"
 #include "situation.h"
+#include "swarm.h"
 #include "voices.h"
 
 static const struct wording no_reply = { "Liveness: every correct replica executes each request",
@@ -13,6 +14,23 @@ static const struct wording believed_copy = { "Agreement: correct replicas execu
 	"n3 executed {y} first, and replied at {@a}. At {@b}, the Byzantine n1 had sent it a copy of n4's `{z}` message in "
 	"which these two values were swapped", NULL };
 
+/* --- one missed request --- */
+
+bool bft_misses_request(struct play *p) { return swarm_option(p, "a replica misses a request"); }
+
+void bft_play_missed_request(struct play *p, const char *hint)
+{
+	enum { IDLE_MS = 1500 };
+	play_cut_off(p, lane_bit(N4));
+	const struct op *read = play_send_body(p, -1, ALL_NODES, SLICE("{\"type\":\"read\"}"),
+		BFT_REPLY_MS + swarm_recovery_ms(p));
+	play_wait(p, read);
+	need_answer(p, read);
+	play_for(p, IDLE_MS);
+	play_heal(p);
+	bft_need_all_replies(p, hint);
+}
+
 /* --- a long absence --- */
 
 static void next_request(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -22,10 +40,14 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 	op->alike = voices_needed(p);
 }
 
+bool bft_has_backlog(struct play *p) { return play_seed(p) % 5 == 1; }
+bool bft_has_no_backlog(struct play *p) { return !bft_has_backlog(p) || !play_time_is_exact(p); }
+bool bft_misses_after_backlog(struct play *p) { return !bft_has_no_backlog(p) && bft_misses_request(p); }
+
 void bft_play_backlog(struct play *p)
 {
-	enum { ONE_IN = 5, CLIENTS = 20, REQUESTS = 270, LEAST_MS = 70000 };
-	if (!play_time_is_exact(p) || play_seed(p) % ONE_IN != 1) {
+	enum { CLIENTS = 20, REQUESTS = 270, LEAST_MS = 70000 };
+	if (bft_has_no_backlog(p)) {
 		day_play(p);
 		return;
 	}

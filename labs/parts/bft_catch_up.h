@@ -6,9 +6,26 @@
 
 #include "bft.h"
 
-/* Added to a row of `storm`. */
+/* Added to a row of `storm` that has no phases. */
 #define BFT_BACKLOG .play = bft_play_backlog, .limit_ms = 900000
 
+/* The phases of `storm`, and those of its variant with a backlog. `miss` calls bft_play_missed_request. */
+#define BFT_STORM_PHASES(miss) .phases = PHASES(BFT_FAULTS(NULL, miss))
+#define BFT_BACKLOG_PHASES(miss) .limit_ms = 900000, .phases = PHASES(BFT_FAULTS(bft_has_no_backlog, miss), \
+	{ "absence", "n4 misses 270 requests and more than a minute", .play = bft_play_backlog, .needs = EXACT_TIME, \
+		.when = bft_has_backlog }, \
+	{ "missed-again", "n4 then misses one more read", .play = (miss), .when = bft_misses_after_backlog })
+#define BFT_FAULTS(condition, miss) \
+	{ "faults", "clients send requests during random faults", .play = day_play, .when = (condition) }, \
+	{ "missed", "n4 misses a read, and the others become idle", .play = (miss), .needs = EXACT_TIME, \
+		.slot = AFTER_JUDGE, .when = bft_misses_request }
+bool bft_misses_request(struct play *);
+bool bft_has_backlog(struct play *);
+bool bft_has_no_backlog(struct play *);
+bool bft_misses_after_backlog(struct play *);
+
+/* n4 misses a read, and must catch up while the others are idle. */
+void bft_play_missed_request(struct play *, const char *hint);
 /* In one run of five, n4 misses hundreds of requests and more than a minute. The others run the row's workload. */
 void bft_play_backlog(struct play *);
 

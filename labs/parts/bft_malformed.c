@@ -140,7 +140,7 @@ void bft_send_near_misses(struct bft_script *s, int author, const char *members)
 void bft_flood(struct bft_script *s, int author, const char *(*members)(struct play *, int index))
 {
 	enum { MESSAGES = 1100 };
-	if (!play_time_is_exact(s->play))
+	if (!play_supports(s->play, EXACT_TIME, "a flood of useless votes"))
 		return;
 	play_note(s->play, "%d useless messages by %s follow", MESSAGES, play_node_name(s->play, author));
 	for (int i = 0; i < MESSAGES; i++)

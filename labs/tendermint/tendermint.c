@@ -5,6 +5,11 @@
 
 #define SIGNED_FIELDS "type height round value"
 
+static const char why_behind[] = "does a validator that is behind keep gossiping? Do the others answer with the precommits "
+	"that decided its height, even when they are idle?";
+
+static void miss_request(struct play *p) { bft_play_missed_request(p, why_behind); }
+
 static void judge(struct play *p)
 {
 	need_signed_by_any(p, "proposal");
@@ -13,8 +18,7 @@ static void judge(struct play *p)
 	tendermint_need_rules(p);
 	ledger_judge(p);
 	if (play_test(p)->storms || play_traitors(p))
-		bft_need_all_replies(p, "does a validator that is behind keep gossiping? Do the others answer with the precommits "
-			"that decided its height, even when they are idle?");
+		bft_need_all_replies(p, why_behind);
 	if (play_test(p)->day.garbage && day_is_whole(p))
 		ledger_need_validation(p);
 	if (play_test(p)->kind == TEST_EFFICIENCY)
@@ -71,25 +75,42 @@ static const struct byzantine_format format = {
 /* --- tests --- */
 
 static const struct test variants[] = {
-	{ BFT_STORM(storm), .treason.ways = attacks, .treason.traitors = 1 },
-	{ BFT_DRAWN_STORM(storm), .treason.twins = &format },
-	{ BFT_DRAWN_STORM(storm), .treason.mutations = &format, .treason.traitors = 1 },
-	{ BFT_STORM(storm), GENERATED_HISTORY(tendermint_play_history) },
-	{ BFT_STORM(storm), GENERATED_HISTORY(tendermint_play_history) },
-	{ BFT_TIMED_SCRIPT(storm, tendermint_play_timeouts) },
-	{ BFT_TIMED_SCRIPT(storm, tendermint_play_catch_up) },
-	{ BFT_STORM(storm), BFT_BACKLOG },
-	{ BFT_DRAWN_STORM(storm), .treason.mutations = &format, .treason.traitors = 1 },
+	{ .id = "byzantine", .title = "one validator is Byzantine",
+		BFT_STORM(storm), .treason.ways = attacks, .treason.traitors = 1 },
+	{ .id = "twins", .title = "two copies of one validator share its name and key",
+		BFT_DRAWN_STORM(storm), .treason.twins = &format },
+	{ .id = "mutations", .title = "a Byzantine validator alters and replays messages",
+		BFT_DRAWN_STORM(storm), .treason.mutations = &format, .treason.traitors = 1 },
+	{ .id = "history", .title = "n4 alone gets a generated history",
+		BFT_STORM(storm), GENERATED_HISTORY(tendermint_play_history) },
+	{ .id = "history", .title = "n4 alone gets a generated history",
+		BFT_STORM(storm), GENERATED_HISTORY(tendermint_play_history) },
+	{ .id = "timeouts", .title = "a script lets n4's timeouts expire",
+		BFT_TIMED_SCRIPT(storm, tendermint_play_timeouts) },
+	{ .id = "helper", .title = "only n4 can help n3 to catch up",
+		BFT_TIMED_SCRIPT(storm, tendermint_play_catch_up) },
+	{ .id = "backlog", .title = "random faults, or a long absence of n4",
+		BFT_STORM(storm), BFT_BACKLOG_PHASES(miss_request) },
+	{ .id = "mutations", .title = "a Byzantine validator alters and replays messages",
+		BFT_DRAWN_STORM(storm), .treason.mutations = &format, .treason.traitors = 1 },
 	{ 0 },
 };
 
 static const struct test tests[] = {
 	{ .id = "vote-prevote", .title = "a validator prevotes for a proposal", .points = 4,
 		BFT_SCRIPT(vote, tendermint_play_prevote) },
-	{ .id = "vote-quorum", .title = "repeated votes count once", .points = 8,
-		BFT_SCRIPT(vote, tendermint_play_quorum) },
+	{ .id = "vote-quorum", .title = "quorums of repeated and early votes", .points = 8,
+		BFT_SCRIPTED(vote), .phases = PHASES(
+		{ "count", "votes are repeated, or for another value or round", .play = tendermint_play_quorum },
+		{ "validity", "n2 proposes requests that are not waiting", .play = tendermint_play_invalid_values },
+		{ "early", "messages arrive before their height and their request",
+			.play = tendermint_play_early_messages },
+		{ "far-ahead", "precommits arrive up to 21 heights early",
+			.play = tendermint_play_far_heights, .needs = EXACT_TIME }) },
 	{ .id = "vote-forged", .title = "forged and malformed messages", .points = 6,
-		BFT_SCRIPT(vote, tendermint_play_forgery) },
+		BFT_SCRIPTED(vote), .phases = PHASES(
+		{ "forged", "n2 proposes out of turn, and prevotes are forged", .play = tendermint_play_forgery },
+		{ "malformed", "n3 sends malformed messages and useless votes", .play = tendermint_play_malformed }) },
 	{ .id = "vote-cost", .title = "messages per request, and none when idle", .points = 8, .kind = TEST_EFFICIENCY,
 		BFT_WORKLOAD(vote, 4), .day.clients = 3, .day.count = 20 },
 	{ .id = "vote-garbage", .title = "malformed requests are harmless", .points = 4, BFT_WORKLOAD(vote, 4),
@@ -99,18 +120,27 @@ static const struct test tests[] = {
 		.day.weather = "pause n1" },
 
 	{ .id = "lock-keep", .title = "a lock holds without a later polka", .points = 12,
-		BFT_SCRIPT(lock, tendermint_play_lock) },
+		BFT_SCRIPTED(lock), .phases = PHASES(
+		{ "other-value", "the locked n4 gets proposals for another value", .play = tendermint_play_lock },
+		{ "nil-polka", "its locked value is proposed, and nil gets a polka", .play = tendermint_play_nil_polka },
+		{ "decision", "an earlier round decides, and the next height begins",
+			.play = tendermint_play_late_decision }) },
 	{ .id = "lock-release", .title = "a later polka releases a lock", .points = 8,
-		BFT_SCRIPT(lock, tendermint_play_unlock) },
+		BFT_SCRIPTED(lock), .phases = PHASES(
+		{ "release", "a later polka releases the lock, and an earlier one does not",
+			.play = tendermint_play_unlock },
+		{ "renew", "n4 precommits its locked value again", .play = tendermint_play_renewed_lock }) },
 	{ .id = "lock-propose", .title = "a proposer repeats its valid value", .points = 8,
-		BFT_SCRIPT(lock, tendermint_play_valid_value) },
+		BFT_SCRIPTED(lock), .phases = PHASES(
+		{ "polkas", "n4 proposes after each of several polkas", .play = tendermint_play_valid_value },
+		{ "far-round", "n4 proposes in round 303, and at the next height", .play = tendermint_play_far_round }) },
 
 	{ .id = "gossip-equivocate", .title = "n1 equivocates", .points = 10, BFT_WORKLOAD(gossip, 4), .day.at_once = 4,
 		.day.count = 6, .treason.ways = (const struct lie *const[]){ equivocating, NULL }, .treason.who = 1 },
 	{ .id = "gossip-seven", .title = "two of seven validators are Byzantine", .points = 10, BFT_WORKLOAD(gossip, 7),
 		.day.count = 8, .treason.ways = attacks, .treason.traitors = 2 },
 
-	{ STORMS, .points = 10, BFT_STORM(storm), .swarm.variants = variants },
+	{ STORMS, .points = 10, BFT_STORM(storm), BFT_STORM_PHASES(miss_request), .swarm.variants = variants },
 	{ 0 },
 };
 

@@ -36,9 +36,17 @@ void tendermint_play_timeouts(struct play *);
 void tendermint_play_catch_up(struct play *);
 void tendermint_play_prevote(struct play *);
 void tendermint_play_quorum(struct play *);
+void tendermint_play_invalid_values(struct play *);
+void tendermint_play_early_messages(struct play *);
+void tendermint_play_far_heights(struct play *);
 void tendermint_play_forgery(struct play *);
+void tendermint_play_malformed(struct play *);
 void tendermint_play_lock(struct play *);
+void tendermint_play_nil_polka(struct play *);
+void tendermint_play_late_decision(struct play *);
 void tendermint_play_unlock(struct play *);
+void tendermint_play_renewed_lock(struct play *);
 void tendermint_play_valid_value(struct play *);
+void tendermint_play_far_round(struct play *);
 
 #endif

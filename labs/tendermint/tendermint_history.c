@@ -296,7 +296,7 @@ static bool play_height(struct simulation *s)
 
 void tendermint_play_history(struct play *p)
 {
-	if (!play_can_inject(p)) {
+	if (!play_supports(p, EXACT_ORDER, NULL)) {
 		day_play(p);
 		return;
 	}

@@ -306,7 +306,7 @@ static void check_vote(struct play *p, const struct tallies *ts, const struct ev
 	const struct tally *other = vote_of(ts, e->src, vote->kind, vote);
 	if (other)
 		fail_vote(p, ts, vote->kind == PROPOSAL ? &two_proposals : &two_votes, e, vote, other->sent[e->src], NULL);
-	if (!play_order_is_exact(p))
+	if (!play_supports(p, EXACT_ORDER, "the evidence for each vote"))
 		return;
 	if (vote->kind == PROPOSAL)
 		check_proposal(p, ts, e, vote);

@@ -136,23 +136,24 @@ static void complete_polka(struct bft_script *s, int round, const char *value)
 	bft_expect(s, IN_ROUND("precommit", round, value), &no_precommit);
 }
 
-static struct bft_script locked_in_round_0(struct play *p)
+static struct bft_script *locked_in_round_0(struct play *p)
 {
-	struct bft_script s = bft_script_begin(p);
-	open_round_0(&s);
-	complete_polka(&s, 0, s.newer);
+	struct bft_script *s = bft_script_of(p);
+	open_round_0(s);
+	complete_polka(s, 0, s->newer);
 	return s;
 }
 
 void tendermint_play_prevote(struct play *p)
 {
-	struct bft_script s = bft_script_begin(p);
-	open_round_0(&s);
+	struct bft_script *s = bft_script_of(p);
+	open_round_0(s);
 }
 
 /* From height 2 on, messages arrive before their height and their request. n4 may prevote nil for an unknown one. */
-static void deliver_early(struct bft_script *s)
+void tendermint_play_early_messages(struct play *p)
 {
+	struct bft_script *s = bft_script_of(p);
 	tendermint_propose(s, 3, 0, "c4-1", -1);
 	vote_at(s, 2, "prevote", 3, 0, "c4-1");
 	vote_at(s, 3, "precommit", 2, 1, "c3-1");
@@ -167,9 +168,10 @@ static void deliver_early(struct bft_script *s)
 }
 
 /* The precommits arrive highest first. The first value is a prefix of the next ten. */
-static void decide_far_ahead(struct bft_script *s)
+void tendermint_play_far_heights(struct play *p)
 {
 	enum { FIRST_HEIGHT = 5, HEIGHTS = 21 };
+	struct bft_script *s = bft_script_of(p);
 	const char *values[HEIGHTS];
 	for (int i = 0; i < HEIGHTS; i++)
 		values[i] = bft_request_with_id(s, i ? 999 + i : 100);
@@ -182,27 +184,29 @@ static void decide_far_ahead(struct bft_script *s)
 
 void tendermint_play_quorum(struct play *p)
 {
-	struct bft_script s = bft_script_begin(p);
-	open_round_0(&s);
+	struct bft_script *s = bft_script_of(p);
+	open_round_0(s);
 	for (int i = 0; i < 3; i++)
-		tendermint_vote(&s, N1, "prevote", 0, s.newer);
-	tendermint_vote(&s, N3, "prevote", 0, s.older);
-	bft_forbid(&s, IN_ROUND("precommit", 0, s.newer), &counted_prevotes);
-	complete_polka(&s, 0, s.newer);
+		tendermint_vote(s, N1, "prevote", 0, s->newer);
+	tendermint_vote(s, N3, "prevote", 0, s->older);
+	bft_forbid(s, IN_ROUND("precommit", 0, s->newer), &counted_prevotes);
+	complete_polka(s, 0, s->newer);
 	for (int i = 0; i < 3; i++)
-		tendermint_vote(&s, N1, "precommit", 0, s.newer);
-	tendermint_vote(&s, N3, "precommit", 1, s.newer);
-	bft_forbid(&s, BFT_REPLY(NULL), &counted_precommits);
-	tendermint_vote(&s, N2, "precommit", 0, s.newer);
-	bft_expect(&s, BFT_REPLY(s.newer), &no_reply);
-	const char *const invalid[] = { s.newer, "c99-1" };
+		tendermint_vote(s, N1, "precommit", 0, s->newer);
+	tendermint_vote(s, N3, "precommit", 1, s->newer);
+	bft_forbid(s, BFT_REPLY(NULL), &counted_precommits);
+	tendermint_vote(s, N2, "precommit", 0, s->newer);
+	bft_expect(s, BFT_REPLY(s->newer), &no_reply);
+}
+
+void tendermint_play_invalid_values(struct play *p)
+{
+	struct bft_script *s = bft_script_of(p);
+	const char *const invalid[] = { s->newer, "c99-1" };
 	for (size_t i = 0; i < ARRAY_LEN(invalid); i++) {
-		tendermint_propose(&s, 2, 0, invalid[i], -1);
-		bft_forbid(&s, BFT_MATCH("prevote", "height", 2, invalid[i]), &not_waiting);
+		tendermint_propose(s, 2, 0, invalid[i], -1);
+		bft_forbid(s, BFT_MATCH("prevote", "height", 2, invalid[i]), &not_waiting);
 	}
-	deliver_early(&s);
-	if (play_time_is_exact(p))
-		decide_far_ahead(&s);
 }
 
 /* n3 is Byzantine. Whatever n4 makes of its messages, one validator can neither complete nor block a quorum. */
@@ -237,24 +241,30 @@ static void forge_prevote(struct bft_script *s, int author)
 
 void tendermint_play_forgery(struct play *p)
 {
-	struct bft_script s = bft_script_begin(p);
-	bft_send(&s, N2, play_text(p, "%s,\"valid_round\":-1", members(&s, "proposal", 0, s.older)));
-	bft_forbid(&s, IN_ROUND("prevote", 0, s.older), &wrong_proposer);
-	open_round_0(&s);
-	forge_prevote(&s, N2);
-	forge_prevote(&s, N3);
-	bft_forbid(&s, IN_ROUND("precommit", 0, s.newer), &forged);
-	complete_polka(&s, 0, s.newer);
-	send_malformed(&s);
-	tendermint_vote(&s, N1, "precommit", 0, s.newer);
-	bft_flood(&s, N3, useless_vote);
-	tendermint_vote(&s, N2, "precommit", 0, s.newer);
-	bft_expect(&s, BFT_REPLY(s.newer), &stalled);
+	struct bft_script *s = bft_script_of(p);
+	bft_send(s, N2, play_text(p, "%s,\"valid_round\":-1", members(s, "proposal", 0, s->older)));
+	bft_forbid(s, IN_ROUND("prevote", 0, s->older), &wrong_proposer);
+	open_round_0(s);
+	forge_prevote(s, N2);
+	forge_prevote(s, N3);
+	bft_forbid(s, IN_ROUND("precommit", 0, s->newer), &forged);
+	complete_polka(s, 0, s->newer);
 }
 
-/* n4 is still locked from round 0, and that round is decided after all. */
-static void keep_lock_until_decision(struct bft_script *s)
+void tendermint_play_malformed(struct play *p)
 {
+	struct bft_script *s = bft_script_of(p);
+	send_malformed(s);
+	tendermint_vote(s, N1, "precommit", 0, s->newer);
+	bft_flood(s, N3, useless_vote);
+	tendermint_vote(s, N2, "precommit", 0, s->newer);
+	bft_expect(s, BFT_REPLY(s->newer), &stalled);
+}
+
+/* n4 is still locked from round 0. */
+void tendermint_play_nil_polka(struct play *p)
+{
+	struct bft_script *s = bft_script_of(p);
 	tendermint_propose(s, 1, 4, s->newer, -1);
 	tendermint_vote(s, N2, "prevote", 4, BFT_NIL);
 	bft_expect(s, IN_ROUND("prevote", 4, s->newer), &no_locked_prevote);
@@ -264,6 +274,11 @@ static void keep_lock_until_decision(struct bft_script *s)
 		tendermint_vote(s, N1, "prevote", round, BFT_NIL);
 		bft_forbid(s, IN_ROUND("prevote", round, s->older), &other_polka);
 	}
+}
+
+void tendermint_play_late_decision(struct play *p)
+{
+	struct bft_script *s = bft_script_of(p);
 	vote_at(s, 3, "precommit", 1, 0, s->newer);
 	bft_expect(s, BFT_REPLY(s->newer), &no_late_reply);
 	tendermint_propose(s, 2, 0, s->older, -1);
@@ -272,23 +287,23 @@ static void keep_lock_until_decision(struct bft_script *s)
 
 void tendermint_play_lock(struct play *p)
 {
-	struct bft_script s = locked_in_round_0(p);
-	tendermint_propose(&s, 1, 1, s.older, -1);
-	tendermint_vote(&s, N2, "prevote", 1, s.older);
-	bft_forbid(&s, IN_ROUND("prevote", 1, NULL), &followed_one);
-	tendermint_vote(&s, N3, "prevote", 1, s.older);
-	bft_expect(&s, IN_ROUND("prevote", 1, NULL), &no_skip);
-	bft_forbid(&s, IN_ROUND("prevote", 1, s.older), &dropped_lock);
-	tendermint_propose(&s, 1, 2, s.older, 1);
-	tendermint_vote(&s, N2, "prevote", 2, BFT_NIL);
-	tendermint_vote(&s, N3, "prevote", 2, s.older);
-	bft_forbid(&s, IN_ROUND("prevote", 2, s.older), &believed_round);
-	keep_lock_until_decision(&s);
+	struct bft_script *s = locked_in_round_0(p);
+	tendermint_propose(s, 1, 1, s->older, -1);
+	tendermint_vote(s, N2, "prevote", 1, s->older);
+	bft_forbid(s, IN_ROUND("prevote", 1, NULL), &followed_one);
+	tendermint_vote(s, N3, "prevote", 1, s->older);
+	bft_expect(s, IN_ROUND("prevote", 1, NULL), &no_skip);
+	bft_forbid(s, IN_ROUND("prevote", 1, s->older), &dropped_lock);
+	tendermint_propose(s, 1, 2, s->older, 1);
+	tendermint_vote(s, N2, "prevote", 2, BFT_NIL);
+	tendermint_vote(s, N3, "prevote", 2, s->older);
+	bft_forbid(s, IN_ROUND("prevote", 2, s->older), &believed_round);
 }
 
 /* n4 precommits its locked value again in round 8, and only then sees the polka of round 6 for the other value. */
-static void renew_lock(struct bft_script *s)
+void tendermint_play_renewed_lock(struct play *p)
 {
+	struct bft_script *s = bft_script_of(p);
 	tendermint_propose(s, 1, 8, s->older, 4);
 	complete_polka(s, 8, s->older);
 	vote_at(s, 3, "prevote", 1, 6, s->newer);
@@ -299,21 +314,20 @@ static void renew_lock(struct bft_script *s)
 
 void tendermint_play_unlock(struct play *p)
 {
-	struct bft_script s = locked_in_round_0(p);
-	tendermint_propose(&s, 1, 1, s.older, -1);
-	tendermint_vote(&s, N2, "prevote", 1, s.older);
-	tendermint_vote(&s, N3, "prevote", 1, s.older);
-	tendermint_propose(&s, 1, 4, s.older, 1);
-	tendermint_vote(&s, N3, "prevote", 4, BFT_NIL);
-	tendermint_vote(&s, N1, "prevote", 4, s.older);
-	tendermint_vote(&s, N1, "prevote", 1, s.older); /* completes the polka after n4 has left round 1 */
-	bft_expect(&s, IN_ROUND("prevote", 4, s.older), &no_unlock);
-	complete_polka(&s, 4, s.older);
-	tendermint_propose(&s, 1, 5, s.newer, 0);
-	tendermint_vote(&s, N2, "prevote", 5, s.newer);
-	tendermint_vote(&s, N3, "prevote", 5, BFT_NIL);
-	bft_forbid(&s, IN_ROUND("prevote", 5, s.newer), &older_polka);
-	renew_lock(&s);
+	struct bft_script *s = locked_in_round_0(p);
+	tendermint_propose(s, 1, 1, s->older, -1);
+	tendermint_vote(s, N2, "prevote", 1, s->older);
+	tendermint_vote(s, N3, "prevote", 1, s->older);
+	tendermint_propose(s, 1, 4, s->older, 1);
+	tendermint_vote(s, N3, "prevote", 4, BFT_NIL);
+	tendermint_vote(s, N1, "prevote", 4, s->older);
+	tendermint_vote(s, N1, "prevote", 1, s->older); /* completes the polka after n4 has left round 1 */
+	bft_expect(s, IN_ROUND("prevote", 4, s->older), &no_unlock);
+	complete_polka(s, 4, s->older);
+	tendermint_propose(s, 1, 5, s->newer, 0);
+	tendermint_vote(s, N2, "prevote", 5, s->newer);
+	tendermint_vote(s, N3, "prevote", 5, BFT_NIL);
+	bft_forbid(s, IN_ROUND("prevote", 5, s->newer), &older_polka);
 }
 
 /* n1 and n2 take n4 to a round in which it proposes. */
@@ -328,12 +342,17 @@ static void need_proposal(struct bft_script *s, int height, int round, const cha
 
 static void replace_valid_value(struct bft_script *s)
 {
-	enum { FAR_ROUND = 303 };
 	for (int round = 5; round <= 9; round += 4) {
 		tendermint_propose(s, 1, round, s->older, round == 5 ? -1 : 5);
 		vote_at(s, 3, "prevote", 1, round, s->older);
 		need_proposal(s, 1, round + 2, s->older, round);
 	}
+}
+
+void tendermint_play_far_round(struct play *p)
+{
+	enum { FAR_ROUND = 303 };
+	struct bft_script *s = bft_script_of(p);
 	tendermint_vote(s, N3, "prevote", FAR_ROUND, BFT_NIL);
 	tendermint_vote(s, N1, "prevote", 12, BFT_NIL);
 	bft_forbid(s, IN_ROUND("proposal", FAR_ROUND, NULL), &followed_highest);
@@ -344,11 +363,11 @@ static void replace_valid_value(struct bft_script *s)
 
 void tendermint_play_valid_value(struct play *p)
 {
-	struct bft_script s = locked_in_round_0(p);
-	tendermint_vote(&s, N1, "prevote", 3, BFT_NIL);
-	tendermint_vote(&s, N2, "prevote", 3, BFT_NIL);
-	const struct event *e = bft_expect(&s, IN_ROUND("proposal", 3, s.newer), &no_valid_value);
+	struct bft_script *s = locked_in_round_0(p);
+	tendermint_vote(s, N1, "prevote", 3, BFT_NIL);
+	tendermint_vote(s, N2, "prevote", 3, BFT_NIL);
+	const struct event *e = bft_expect(s, IN_ROUND("proposal", 3, s->newer), &no_valid_value);
 	if (bft_int(e, "valid_round") != 0)
-		FAIL_AS(p, &no_valid_value, .at = { e->seq }, .text = { s.newer });
-	replace_valid_value(&s);
+		FAIL_AS(p, &no_valid_value, .at = { e->seq }, .text = { s->newer });
+	replace_valid_value(s);
 }
