@@ -5,6 +5,11 @@
 
 #define SIGNED_FIELDS "type view value parent"
 
+static const char why_behind[] = "does a replica that is behind repeat its new_view to all? Does an idle one answer with "
+	"the QC of its latest commit, and is a missing block fetched again after each timeout?";
+
+static void miss_request(struct play *p) { bft_play_missed_request(p, why_behind); }
+
 static void judge(struct play *p)
 {
 	need_signed_by_any(p, "proposal");
@@ -14,8 +19,7 @@ static void judge(struct play *p)
 	hotstuff_need_valid_messages(p, ~play_traitors(p));
 	ledger_judge(p);
 	if (play_test(p)->storms || play_traitors(p))
-		bft_need_all_replies(p, "does a replica that is behind repeat its new_view to all? Does an idle one answer with "
-			"the QC of its latest commit, and is a missing block fetched again after each timeout?");
+		bft_need_all_replies(p, why_behind);
 	if (play_test(p)->day.garbage && day_is_whole(p))
 		ledger_need_validation(p);
 	if (play_test(p)->kind == TEST_EFFICIENCY)
@@ -79,16 +83,25 @@ static const struct byzantine_format format = {
 #define STEADY .network = { .mean_ns = 2 * NS_PER_MS, .dist = DIST_CONSTANT }
 
 static const struct test variants[] = {
-	{ BFT_STORM(storm), .treason.ways = attacks, .treason.traitors = 1 },
-	{ BFT_DRAWN_STORM(storm), .treason.twins = &format },
-	{ BFT_DRAWN_STORM(storm), .treason.mutations = &format, .treason.traitors = 1 },
-	{ BFT_STORM(storm), GENERATED_HISTORY(hotstuff_play_history) },
-	{ BFT_STORM(storm), GENERATED_HISTORY(hotstuff_play_history) },
-	{ BFT_TIMED_SCRIPT(storm, hotstuff_play_pacemaker) },
-	{ BFT_TIMED_SCRIPT(storm, hotstuff_play_catch_up) },
-	{ BFT_STORM(storm), BFT_BACKLOG },
+	{ .id = "byzantine", .title = "one replica is Byzantine",
+		BFT_STORM(storm), .treason.ways = attacks, .treason.traitors = 1 },
+	{ .id = "twins", .title = "two copies of one replica share its name and key",
+		BFT_DRAWN_STORM(storm), .treason.twins = &format },
+	{ .id = "mutations", .title = "a Byzantine replica alters and replays messages",
+		BFT_DRAWN_STORM(storm), .treason.mutations = &format, .treason.traitors = 1 },
+	{ .id = "history", .title = "n4 alone gets a generated history",
+		BFT_STORM(storm), GENERATED_HISTORY(hotstuff_play_history) },
+	{ .id = "history", .title = "n4 alone gets a generated history",
+		BFT_STORM(storm), GENERATED_HISTORY(hotstuff_play_history) },
+	{ .id = "timeouts", .title = "a script lets n4's timeouts expire",
+		BFT_TIMED_SCRIPT(storm, hotstuff_play_pacemaker) },
+	{ .id = "helper", .title = "only n4 can help n3 to catch up",
+		BFT_TIMED_SCRIPT(storm, hotstuff_play_catch_up) },
+	{ .id = "backlog", .title = "random faults, or a long absence of n4",
+		BFT_STORM(storm), BFT_BACKLOG_PHASES(miss_request) },
 	/* The first two leaders are silent, so the TC for the second needs the new_view of every correct replica. */
-	{ BFT_CLUSTER(storm, 7), .day.clients = 1, .day.count = 1, .swarm.without = SWARM_ALL,
+	{ .id = "silent-leaders", .title = "the first two of seven leaders are silent",
+		BFT_CLUSTER(storm, 7), .day.clients = 1, .day.count = 1, .swarm.without = SWARM_ALL,
 		.treason.ways = (const struct lie *const[]){ mute, NULL }, .treason.who = 1 << N1 | 1 << N2 },
 	{ 0 },
 };
@@ -97,14 +110,28 @@ static const struct test tests[] = {
 	{ .id = "vote-first", .title = "a replica votes for the first block", .points = 4,
 		BFT_SCRIPT(vote, hotstuff_play_vote) },
 	{ .id = "vote-once", .title = "the leader proposes twice in a view", .points = 8,
-		BFT_SCRIPT(vote, hotstuff_play_vote_once) },
+		BFT_SCRIPTED(vote), .phases = PHASES(
+		{ "twice", "n1 proposes two blocks for view 1", .play = hotstuff_play_vote_once },
+		{ "late-request", "a proposal arrives before its request", .play = hotstuff_play_late_request }) },
 	{ .id = "vote-forged", .title = "forged and malformed messages", .points = 8,
-		BFT_SCRIPT(vote, hotstuff_play_forgery) },
+		BFT_SCRIPTED(vote), .phases = PHASES(
+		{ "forged", "proposals have a wrong author, signature, QC or TC", .play = hotstuff_play_forgery },
+		{ "malformed", "malformed messages precede a valid proposal", .play = hotstuff_play_malformed }) },
 
-	{ .id = "chain-lock", .title = "a fork below the lock", .points = 8, BFT_SCRIPT(chain, hotstuff_play_lock) },
+	{ .id = "chain-lock", .title = "a fork below the lock", .points = 8,
+		BFT_SCRIPTED(chain), .phases = PHASES(
+		{ "fork", "a fork starts below n4's lock, and is later certified", .play = hotstuff_play_lock },
+		{ "no-vote", "QCs arrive that n4 cannot vote on, one before its ancestors",
+			.play = hotstuff_play_lock_without_vote }) },
 	{ .id = "chain-broken", .title = "a chain with a gap in its views", .points = 10,
-		BFT_SCRIPT(chain, hotstuff_play_broken_chain) },
-	{ .id = "chain-lead", .title = "the leader counts votes", .points = 6, BFT_SCRIPT(chain, hotstuff_play_lead) },
+		BFT_SCRIPTED(chain), .phases = PHASES(
+		{ "gap", "the chain has the views 1, 2, 10, 11, 12 and 13", .play = hotstuff_play_broken_chain },
+		{ "execution", "blocks repeat a request, and commit one that has not arrived",
+			.play = hotstuff_play_commit_before_request }) },
+	{ .id = "chain-lead", .title = "the leader counts votes", .points = 6,
+		BFT_SCRIPTED(chain), .phases = PHASES(
+		{ "count", "votes of view 29 are repeated, forged or for another block", .play = hotstuff_play_lead },
+		{ "next-view", "n4 collects the votes for its own block", .play = hotstuff_play_next_view }) },
 	{ .id = "chain-cost", .title = "linear messages, and none when idle", .points = 8, .kind = TEST_EFFICIENCY,
 		BFT_WORKLOAD(chain, 7), STEADY, .day.clients = 1, .day.count = 8 },
 	{ .id = "chain-garbage", .title = "malformed requests are harmless", .points = 4, BFT_WORKLOAD(chain, 4),
@@ -121,7 +148,7 @@ static const struct test tests[] = {
 	{ .id = "recover-seven", .title = "two of seven replicas are Byzantine", .points = 10, BFT_WORKLOAD(recover, 7),
 		.day.clients = 2, .day.count = 8, .treason.ways = attacks, .treason.traitors = 2 },
 
-	{ STORMS, .points = 10, BFT_STORM(storm), .swarm.variants = variants },
+	{ STORMS, .points = 10, BFT_STORM(storm), BFT_STORM_PHASES(miss_request), .swarm.variants = variants },
 	{ 0 },
 };
 

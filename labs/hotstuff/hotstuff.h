@@ -60,9 +60,14 @@ void hotstuff_play_pacemaker(struct play *);
 void hotstuff_play_catch_up(struct play *);
 void hotstuff_play_vote(struct play *);
 void hotstuff_play_vote_once(struct play *);
+void hotstuff_play_late_request(struct play *);
 void hotstuff_play_forgery(struct play *);
+void hotstuff_play_malformed(struct play *);
 void hotstuff_play_lock(struct play *);
+void hotstuff_play_lock_without_vote(struct play *);
 void hotstuff_play_broken_chain(struct play *);
+void hotstuff_play_commit_before_request(struct play *);
 void hotstuff_play_lead(struct play *);
+void hotstuff_play_next_view(struct play *);
 
 #endif

@@ -267,7 +267,7 @@ static void generate(struct simulation *s, int block)
 
 void hotstuff_play_history(struct play *p)
 {
-	if (!play_can_inject(p)) {
+	if (!play_supports(p, EXACT_ORDER, NULL)) {
 		day_play(p);
 		return;
 	}

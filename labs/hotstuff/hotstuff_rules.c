@@ -269,7 +269,7 @@ static void check_trace(struct play *p, const struct generated *history)
 
 void hotstuff_need_rules(struct play *p)
 {
-	if (play_order_is_exact(p))
+	if (play_supports(p, EXACT_ORDER, "the evidence for each vote"))
 		check_trace(p, NULL);
 }
 

@@ -141,6 +141,14 @@ static struct hotstuff_block child_of(struct play *p, struct hotstuff_block pare
 	return (struct hotstuff_block){ view, value, hotstuff_id(p, parent) };
 }
 
+/* The end of a chain of empty blocks in these views. A phase finds the blocks of the one before it with this. */
+static struct hotstuff_block empty_chain(struct play *p, struct hotstuff_block b, int first_view, int last_view)
+{
+	for (int view = first_view; view <= last_view; view++)
+		b = child_of(p, b, view, BFT_NIL);
+	return b;
+}
+
 static const char *proposal(struct play *p, struct hotstuff_block b, const char *qc, const char *tc)
 {
 	return play_text(p, "%s,\"qc\":%s%s%s", hotstuff_members(p, "proposal", b), qc, tc ? ",\"tc\":" : "", tc ? tc : "");
@@ -172,9 +180,9 @@ static struct hotstuff_block extend(struct bft_script *s, struct hotstuff_block 
 
 void hotstuff_play_vote(struct play *p)
 {
-	struct bft_script s = bft_script_begin(p);
-	struct hotstuff_block b = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
-	const struct event *vote = bft_expect(&s, VOTE_IN(1, s.newer), &no_vote);
+	struct bft_script *s = bft_script_of(p);
+	struct hotstuff_block b = extend(s, HOTSTUFF_GENESIS, 1, s->newer);
+	const struct event *vote = bft_expect(s, VOTE_IN(1, s->newer), &no_vote);
 	if (vote->dst != N1 || strcmp(bft_string(p, vote, "parent"), b.parent) != 0)
 		FAIL_AS(p, &wrong_vote, .at = { vote->seq },
 			.text = { play_text(p, "%s to %s", play_quote(p, vote->text), lane_name(play_lanes(p), vote->dst)) });
@@ -183,17 +191,23 @@ void hotstuff_play_vote(struct play *p)
 
 void hotstuff_play_vote_once(struct play *p)
 {
-	struct bft_script s = bft_script_begin(p);
-	struct hotstuff_block first = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
-	hotstuff_propose(&s, HOTSTUFF_GENESIS, 1, s.older);
-	bft_forbid(&s, VOTE_IN(1, s.older), &voted_twice);
-	struct hotstuff_block second = extend(&s, first, 2, BFT_NIL);
-	hotstuff_propose(&s, HOTSTUFF_GENESIS, 1, s.older);
-	bft_forbid(&s, VOTE_IN(1, s.older), &voted_twice);
-	hotstuff_propose(&s, second, 3, "c3-1");
-	bft_forbid(&s, VOTE_IN(3, NULL), &no_request);
-	hotstuff_propose(&s, first, 2, BFT_NIL);
-	bft_expect(&s, VOTE_IN(3, bft_request(&s, 3)), &no_late_vote);
+	struct bft_script *s = bft_script_of(p);
+	struct hotstuff_block first = extend(s, HOTSTUFF_GENESIS, 1, s->newer);
+	hotstuff_propose(s, HOTSTUFF_GENESIS, 1, s->older);
+	bft_forbid(s, VOTE_IN(1, s->older), &voted_twice);
+	extend(s, first, 2, BFT_NIL);
+	hotstuff_propose(s, HOTSTUFF_GENESIS, 1, s->older);
+	bft_forbid(s, VOTE_IN(1, s->older), &voted_twice);
+}
+
+void hotstuff_play_late_request(struct play *p)
+{
+	struct bft_script *s = bft_script_of(p);
+	struct hotstuff_block first = child_of(p, HOTSTUFF_GENESIS, 1, s->newer);
+	hotstuff_propose(s, child_of(p, first, 2, BFT_NIL), 3, "c3-1");
+	bft_forbid(s, VOTE_IN(3, NULL), &no_request);
+	hotstuff_propose(s, first, 2, BFT_NIL);
+	bft_expect(s, VOTE_IN(3, bft_request(s, 3)), &no_late_vote);
 }
 
 /* n3 is Byzantine. It has no valid TC for view 20, so whatever n4 makes of its messages, n4 stays in view 10. */
@@ -239,46 +253,55 @@ static void send_near_certificates(struct bft_script *s, struct hotstuff_block f
 
 void hotstuff_play_forgery(struct play *p)
 {
-	struct bft_script s = bft_script_begin(p);
+	struct bft_script *s = bft_script_of(p);
 	const char *genesis_qc = hotstuff_qc(p, HOTSTUFF_GENESIS);
-	struct hotstuff_block rival = child_of(p, HOTSTUFF_GENESIS, 1, s.older);
-	bft_send(&s, N2, proposal(p, rival, genesis_qc, NULL));
-	bft_deliver(&s, N1, N2, proposal(p, rival, genesis_qc, NULL));
-	bft_send_near_misses(&s, N1, proposal(p, rival, genesis_qc, NULL));
-	bft_forbid(&s, VOTE_IN(1, NULL), &wrong_leader);
-	hotstuff_propose(&s, (struct hotstuff_block){ 0, s.older, BFT_NIL }, 1, BFT_NIL);
-	bft_forbid(&s, VOTE_IN(1, NULL), &false_genesis);
-	struct hotstuff_block first = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
-	hotstuff_deliver(&s, child_of(p, first, 2, BFT_NIL), certificate(p, "vote", first, N1), NULL);
-	bft_forbid(&s, VOTE_IN(2, NULL), &short_qc);
-	send_near_certificates(&s, first, false);
-	bft_forbid(&s, VOTE_IN(2, NULL), &near_qc);
-	hotstuff_deliver(&s, child_of(p, first, 2, s.older), hotstuff_qc(p, rival), NULL);
-	bft_forbid(&s, VOTE_IN(2, NULL), &other_qc);
+	struct hotstuff_block rival = child_of(p, HOTSTUFF_GENESIS, 1, s->older);
+	bft_send(s, N2, proposal(p, rival, genesis_qc, NULL));
+	bft_deliver(s, N1, N2, proposal(p, rival, genesis_qc, NULL));
+	bft_send_near_misses(s, N1, proposal(p, rival, genesis_qc, NULL));
+	bft_forbid(s, VOTE_IN(1, NULL), &wrong_leader);
+	hotstuff_propose(s, (struct hotstuff_block){ 0, s->older, BFT_NIL }, 1, BFT_NIL);
+	bft_forbid(s, VOTE_IN(1, NULL), &false_genesis);
+	struct hotstuff_block first = extend(s, HOTSTUFF_GENESIS, 1, s->newer);
+	hotstuff_deliver(s, child_of(p, first, 2, BFT_NIL), certificate(p, "vote", first, N1), NULL);
+	bft_forbid(s, VOTE_IN(2, NULL), &short_qc);
+	send_near_certificates(s, first, false);
+	bft_forbid(s, VOTE_IN(2, NULL), &near_qc);
+	hotstuff_deliver(s, child_of(p, first, 2, s->older), hotstuff_qc(p, rival), NULL);
+	bft_forbid(s, VOTE_IN(2, NULL), &other_qc);
 	struct hotstuff_block late = child_of(p, first, 20, BFT_NIL);
-	hotstuff_deliver(&s, late, hotstuff_qc(p, first), NULL);
-	hotstuff_deliver(&s, late, hotstuff_qc(p, first), hotstuff_tc(p, 20, N1));
-	hotstuff_deliver(&s, late, hotstuff_qc(p, first), hotstuff_tc(p, 10, N3));
-	send_near_certificates(&s, first, true);
-	bft_forbid(&s, VOTE_IN(20, NULL), &skipped_views);
-	hotstuff_propose(&s, first, 2, BFT_NIL);
+	hotstuff_deliver(s, late, hotstuff_qc(p, first), NULL);
+	hotstuff_deliver(s, late, hotstuff_qc(p, first), hotstuff_tc(p, 20, N1));
+	hotstuff_deliver(s, late, hotstuff_qc(p, first), hotstuff_tc(p, 10, N3));
+	send_near_certificates(s, first, true);
+	bft_forbid(s, VOTE_IN(20, NULL), &skipped_views);
+	hotstuff_propose(s, first, 2, BFT_NIL);
 	struct hotstuff_block uncertified = child_of(p, HOTSTUFF_GENESIS, 1, BFT_NIL);
-	hotstuff_deliver(&s, child_of(p, uncertified, 10, s.older), certificate(p, "vote", uncertified, N1),
+	hotstuff_deliver(s, child_of(p, uncertified, 10, s->older), certificate(p, "vote", uncertified, N1),
 		hotstuff_tc(p, 10, N3));
-	bft_forbid(&s, VOTE_IN(10, NULL), &known_view);
-	struct hotstuff_block tenth = extend(&s, first, 10, BFT_NIL);
-	send_malformed(&s, first);
-	hotstuff_deliver(&s, child_of(p, tenth, 11, BFT_NIL), hotstuff_qc(p, tenth), hotstuff_tc(p, 20, N1));
-	hotstuff_propose(&s, tenth, 11, BFT_NIL);
-	bft_expect(&s, VOTE_IN(11, BFT_NIL), &stalled);
-	hotstuff_propose(&s, child_of(p, tenth, 20, BFT_NIL), 20, BFT_NIL);
-	bft_forbid(&s, VOTE_IN(20, NULL), &earlier_view);
+	bft_forbid(s, VOTE_IN(10, NULL), &known_view);
+	extend(s, first, 10, BFT_NIL);
+}
+
+void hotstuff_play_malformed(struct play *p)
+{
+	struct bft_script *s = bft_script_of(p);
+	struct hotstuff_block first = child_of(p, HOTSTUFF_GENESIS, 1, s->newer);
+	struct hotstuff_block tenth = child_of(p, first, 10, BFT_NIL);
+	send_malformed(s, first);
+	hotstuff_deliver(s, child_of(p, tenth, 11, BFT_NIL), hotstuff_qc(p, tenth), hotstuff_tc(p, 20, N1));
+	hotstuff_propose(s, tenth, 11, BFT_NIL);
+	bft_expect(s, VOTE_IN(11, BFT_NIL), &stalled);
+	hotstuff_propose(s, child_of(p, tenth, 20, BFT_NIL), 20, BFT_NIL);
+	bft_forbid(s, VOTE_IN(20, NULL), &earlier_view);
 }
 
 /* The lock moves on a QC that n4 cannot vote on, and then on one whose ancestors are missing. */
-static void move_lock_without_voting(struct bft_script *s, struct hotstuff_block tenth, struct hotstuff_block eleventh)
+void hotstuff_play_lock_without_vote(struct play *p)
 {
-	struct play *p = s->play;
+	struct bft_script *s = bft_script_of(p);
+	struct hotstuff_block tenth = child_of(p, HOTSTUFF_GENESIS, 10, s->older);
+	struct hotstuff_block eleventh = child_of(p, tenth, 11, BFT_NIL);
 	hotstuff_propose(s, extend(s, eleventh, 12, BFT_NIL), 13, "c99-1");
 	hotstuff_propose(s, tenth, 20, BFT_NIL);
 	bft_forbid(s, VOTE_IN(20, NULL), &missed_lock);
@@ -293,17 +316,20 @@ static void move_lock_without_voting(struct bft_script *s, struct hotstuff_block
 
 void hotstuff_play_lock(struct play *p)
 {
-	struct bft_script s = bft_script_begin(p);
-	struct hotstuff_block first = extend(&s, HOTSTUFF_GENESIS, 1, s.newer);
-	extend(&s, extend(&s, first, 2, BFT_NIL), 3, BFT_NIL);
-	struct hotstuff_block fork = hotstuff_propose(&s, HOTSTUFF_GENESIS, 10, s.older);
-	bft_forbid(&s, VOTE_IN(10, NULL), &broke_lock);
+	struct bft_script *s = bft_script_of(p);
+	struct hotstuff_block first = extend(s, HOTSTUFF_GENESIS, 1, s->newer);
+	extend(s, extend(s, first, 2, BFT_NIL), 3, BFT_NIL);
+	struct hotstuff_block fork = hotstuff_propose(s, HOTSTUFF_GENESIS, 10, s->older);
+	bft_forbid(s, VOTE_IN(10, NULL), &broke_lock);
 	/* The others were not locked, and have certified the fork. */
-	move_lock_without_voting(&s, fork, extend(&s, fork, 11, BFT_NIL));
+	extend(s, fork, 11, BFT_NIL);
 }
 
-static void commit_before_request(struct bft_script *s, struct hotstuff_block b)
+void hotstuff_play_commit_before_request(struct play *p)
 {
+	struct bft_script *s = bft_script_of(p);
+	struct hotstuff_block first = child_of(p, HOTSTUFF_GENESIS, 1, s->newer);
+	struct hotstuff_block b = empty_chain(p, child_of(p, first, 2, BFT_NIL), 10, 13);
 	const char *const values[] = { s->newer, "c3-1", s->older, BFT_NIL, BFT_NIL, BFT_NIL };
 	for (size_t i = 0; i < ARRAY_LEN(values); i++)
 		b = hotstuff_propose(s, b, b.view + 1, values[i]);
@@ -314,16 +340,15 @@ static void commit_before_request(struct bft_script *s, struct hotstuff_block b)
 
 void hotstuff_play_broken_chain(struct play *p)
 {
-	struct bft_script s = bft_script_begin(p);
-	struct hotstuff_block b = extend(&s, extend(&s, HOTSTUFF_GENESIS, 1, s.newer), 2, BFT_NIL);
-	extend(&s, b, 3, BFT_NIL);
-	bft_forbid(&s, BFT_REPLY(NULL), &short_chain);
+	struct bft_script *s = bft_script_of(p);
+	struct hotstuff_block b = extend(s, extend(s, HOTSTUFF_GENESIS, 1, s->newer), 2, BFT_NIL);
+	extend(s, b, 3, BFT_NIL);
+	bft_forbid(s, BFT_REPLY(NULL), &short_chain);
 	for (int view = 10; view <= 12; view++)
-		b = extend(&s, b, view, BFT_NIL);
-	bft_forbid(&s, BFT_REPLY(NULL), &broken_chain);
-	b = hotstuff_propose(&s, b, 13, BFT_NIL);
-	bft_expect(&s, BFT_REPLY(s.newer), &no_reply);
-	commit_before_request(&s, b);
+		b = extend(s, b, view, BFT_NIL);
+	bft_forbid(s, BFT_REPLY(NULL), &broken_chain);
+	hotstuff_propose(s, b, 13, BFT_NIL);
+	bft_expect(s, BFT_REPLY(s->newer), &no_reply);
 }
 
 static const char *useless_vote(struct play *p, int index)
@@ -333,27 +358,33 @@ static const char *useless_vote(struct play *p, int index)
 
 void hotstuff_play_lead(struct play *p)
 {
-	struct bft_script s = bft_script_begin(p);
+	struct bft_script *s = bft_script_of(p);
 	struct hotstuff_block b = HOTSTUFF_GENESIS;
 	for (int view = 20; view <= 29; view++)
-		b = hotstuff_propose(&s, b, view, BFT_NIL);
+		b = hotstuff_propose(s, b, view, BFT_NIL);
 	const char *vote = hotstuff_members(p, "vote", b);
 	for (int author = N1; author <= N3; author++) {
-		bft_send(&s, N1, vote);
-		bft_deliver(&s, author, author == N1 ? N2 : N1, vote);
+		bft_send(s, N1, vote);
+		bft_deliver(s, author, author == N1 ? N2 : N1, vote);
 	}
-	bft_send_near_misses(&s, N2, vote);
-	bft_send(&s, N3, hotstuff_members(p, "vote", (struct hotstuff_block){ b.view, s.newer, b.parent }));
-	bft_forbid(&s, BFT_MATCH("proposal", "view", 30, NULL), &few_votes);
-	bft_send_from(&s, N2, N3, vote);
-	const struct event *e = bft_expect(&s, BFT_MATCH("proposal", "view", 30, NULL), &no_proposal);
-	if (strcmp(bft_string(p, e, "value"), s.older) != 0)
+	bft_send_near_misses(s, N2, vote);
+	bft_send(s, N3, hotstuff_members(p, "vote", (struct hotstuff_block){ b.view, s->newer, b.parent }));
+	bft_forbid(s, BFT_MATCH("proposal", "view", 30, NULL), &few_votes);
+	bft_send_from(s, N2, N3, vote);
+	const struct event *e = bft_expect(s, BFT_MATCH("proposal", "view", 30, NULL), &no_proposal);
+	if (strcmp(bft_string(p, e, "value"), s->older) != 0)
 		FAIL_AS(p, &not_oldest, .at = { e->seq }, .text = { play_quote(p, e->text) });
-	vote = hotstuff_members(p, "vote", child_of(p, b, 30, s.older));
-	bft_send(&s, N1, vote);
-	bft_flood(&s, N3, useless_vote);
-	bft_send_from(&s, N2, N3, vote);
-	bft_expect(&s, BFT_MATCH("proposal", "view", 31, NULL), &lost_votes);
-	bft_forbid(&s, BFT_MATCH("proposal", "view", 31, s.older), &proposed_again);
+}
+
+void hotstuff_play_next_view(struct play *p)
+{
+	struct bft_script *s = bft_script_of(p);
+	struct hotstuff_block b = empty_chain(p, HOTSTUFF_GENESIS, 20, 29);
+	const char *vote = hotstuff_members(p, "vote", child_of(p, b, 30, s->older));
+	bft_send(s, N1, vote);
+	bft_flood(s, N3, useless_vote);
+	bft_send_from(s, N2, N3, vote);
+	bft_expect(s, BFT_MATCH("proposal", "view", 31, NULL), &lost_votes);
+	bft_forbid(s, BFT_MATCH("proposal", "view", 31, s->older), &proposed_again);
 	hotstuff_need_valid_messages(p, lane_bit(N4));
 }
