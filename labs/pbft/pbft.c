@@ -1,6 +1,6 @@
 /* pbft.c - one sum on several nodes, of which f out of 3f + 1 may lie (Castro and Liskov 1999). The traitors are the
  * judge's: it alters what a node sends, and signs with that node's key (lie.h). The rules for answers stand in
- * ledger.h, those for votes in parts/pbft_votes.h. */
+ * ledger.h, those for votes in pbft_votes.h. */
 #include "byzantine.h"
 #include "ledger.h"
 #include "pbft_catch_up.h"
@@ -12,6 +12,7 @@
 #include "pbft_late_request.h"
 #include "pbft_script.h"
 #include "pbft_votes.h"
+#include "phase.h"
 #include "situation.h"
 
 static void judge_phases(struct play *p)
@@ -22,16 +23,17 @@ static void judge_phases(struct play *p)
 	need_signed(p, "prepare");
 	need_signed(p, "commit");
 	ledger_judge(p);
-	if (strcmp(play_test(p)->id, "phases-one") == 0) {
-		const char *hint = pbft_early_checkpoint_hint(p);
-		ledger_need_all_replies(p, 5000, hint ? hint : "find the last reply of the silent replica. Does it have the commit "
-			"votes for the next sequence number? Does every replica execute and reply, not only the primary or a few?");
-		pbft_need_late_requests(p);
-	}
 	if (play_test(p)->day.garbage && day_is_whole(p))
 		ledger_need_validation(p);
 	if (play_test(p)->kind == TEST_EFFICIENCY) /* pre_prepare n - 1, prepare (n - 1) squared, commit n (n - 1) */
 		play_measure(p, "theoretical count, 2n(n - 1)", 2.0 * play_nodes(p) * (play_nodes(p) - 1), "", NULL);
+}
+
+static void await_all_replies(struct play *p)
+{
+	const char *hint = pbft_early_checkpoint_hint(p);
+	ledger_need_all_replies(p, 5000, hint ? hint : "find the last reply of the silent replica. Does it have the commit "
+		"votes for the next sequence number? Does every replica execute and reply, not only the primary or a few?");
 }
 
 /* Whoever wants another primary, or is it, signs that too. A node may pass on the new_view of another. */
@@ -41,8 +43,6 @@ static void judge_views(struct play *p)
 	need_signed(p, "view_change");
 	need_signed_by_any(p, "new_view");
 	pbft_judge_votes(p);
-	if (strcmp(play_test(p)->id, "view-halves") == 0)
-		pbft_need_ignored_request_noticed(p);
 }
 
 /* The log goes along when a primary is replaced: so long as it is short, so is that message. */
@@ -106,8 +106,7 @@ static const char *why_no_new_view(struct play *p, const struct op *op)
 	.unanswered = why_silent }
 static const struct part
 	phases = PART("phases", "three-phase agreement", judge_phases),
-	checkpoint = { .id = "checkpoint", .title = "checkpoints", .begin = pbft_play_burst, .next = ledger_next,
-		.judge = judge_log, .unanswered = why_silent },
+	checkpoint = PART("checkpoint", "checkpoints", judge_log),
 	view = PART("view", "view changes", judge_views),
 	traitor = PART("traitor", "Byzantine replicas", pbft_judge_votes),
 	storm = { .id = "storm", .title = "randomized faults", .next = ledger_next, .last = "{\"type\":\"read\"}",
@@ -257,19 +256,46 @@ static const struct part joining = { .id = "storm", .next = ledger_next, .judge 
 static const struct part replacing = { .id = "storm", .next = ledger_next, .judge = pbft_judge_votes,
 	.unanswered = why_no_new_view };
 static const struct part behind = { .id = "storm", .unanswered = why_not_caught_up };
+static const struct test_phase scripts[] = {
+	{ "no-ops", "view 1 carries over 30 no-ops, and then ignores a request",
+		.play = pbft_play_no_ops, .needs = EXACT_TIME, .when = pbft_is_drawn, .n = NO_OPS },
+	{ "abandoned", "views start, but end before anything is prepared",
+		.play = pbft_play_abandoned_views, .needs = EXACT_TIME, .when = pbft_is_drawn, .n = ABANDONED_VIEWS },
+	{ "stalled", "the others request views that never start",
+		.play = pbft_play_stalled_views, .needs = EXACT_TIME, .when = pbft_is_drawn, .n = STALLED_VIEWS },
+	{ 0 },
+};
+#define SCRIPTS .play = pbft_play_script, .phases = scripts, .needs = NO_ANSWERS, .limit_ms = 300000
 static const struct test variants[] = {
-	{ BYZANTINE_STORM }, { BYZANTINE_STORM },
-	{ CLUSTER(behind, 4), .play = pbft_play_catch_up, .limit_ms = 600000, BY(N1, false_state) },
-	{ DRAWN_STORM, .treason.twins = &format },
-	{ DRAWN_STORM, .treason.mutations = &format, .treason.traitors = 1 },
-	{ FOUR(joining), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, favors_n4) },
-	{ STORM_ROW, GENERATED_HISTORY(pbft_play_history) }, { STORM_ROW, GENERATED_HISTORY(pbft_play_history) },
-	{ FOUR(replacing), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, saboteur),
+	{ .id = "byzantine", .title = "one replica is Byzantine",
+		BYZANTINE_STORM },
+	{ .id = "byzantine", .title = "one replica is Byzantine",
+		BYZANTINE_STORM },
+	{ .id = "catch-up", .title = "n4 falls behind, and needs a state transfer",
+		CLUSTER(behind, 4), .limit_ms = 600000, BY(N1, false_state), .check = pbft_judge_votes, .phases = PHASES(
+		{ "transfer", "n4 misses view 1, and is needed once n1 is paused", .play = pbft_play_catch_up },
+		{ "late-state", "the transferred state arrives again",
+			.play = pbft_play_late_state, .needs = EXACT_ORDER, .when = pbft_has_late_state }) },
+	{ .id = "twins", .title = "two copies of one replica share its name and key",
+		DRAWN_STORM, .treason.twins = &format },
+	{ .id = "mutations", .title = "a Byzantine replica alters and replays messages",
+		DRAWN_STORM, .treason.mutations = &format, .treason.traitors = 1 },
+	{ .id = "join", .title = "only n4 executes a request, and must join a view change",
+		FOUR(joining), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, favors_n4) },
+	{ .id = "history", .title = "n4 alone gets a generated history",
+		STORM_ROW, GENERATED_HISTORY(pbft_play_history) },
+	{ .id = "history", .title = "n4 alone gets a generated history",
+		STORM_ROW, GENERATED_HISTORY(pbft_play_history) },
+	{ .id = "saboteur", .title = "n1 forges every view_change",
+		FOUR(replacing), .day.clients = 1, .day.count = 3, .day.answer_ms = 15000, BY(N1, saboteur),
 		.day.weather = "latency n2,n3,n4 > nodes 20ms" },
-	{ STORM_ROW, .play = pbft_play_script, .needs = NO_ANSWERS, .limit_ms = 300000 },
-	{ CLUSTER(storm, 7), .play = pbft_play_script, .needs = NO_ANSWERS, .limit_ms = 300000, .day.count = 10 },
+	{ .id = "script-four", .title = "the grader plays three of four replicas",
+		STORM_ROW, SCRIPTS },
+	{ .id = "script-seven", .title = "the grader plays six of seven replicas",
+		CLUSTER(storm, 7), SCRIPTS, .day.count = 10 },
 	/* Every replica still holds n2's request for view 1 when view 2 begins. */
-	{ FOUR(replacing), .day.rate = 5, .day.ms = 3000, .day.answer_ms = 15000,
+	{ .id = "two-views", .title = "n1 and n2 are paused one after the other",
+		FOUR(replacing), .day.rate = 5, .day.ms = 3000, .day.answer_ms = 15000,
 		.day.weather = "pause n1 for 1200ms; 2s pause n2" },
 	{ 0 },
 };
@@ -278,7 +304,11 @@ static const struct test tests[] = {
 	{ .id = "phases-order", .title = "the primary assigns sequence numbers", .points = 2, CLUSTER(phases, 4),
 		.play = pbft_play_orders, .needs = NO_ANSWERS },
 	{ .id = "phases-one", .title = "one client, four replicas", .points = 3, FOUR(phases), .day.clients = 1,
-		.day.count = 30 },
+		.day.count = 30, .phases = PHASES(
+		{ "requests", "one client sends 30 requests in turn", .play = day_play },
+		{ "replies", "the remaining replicas reply too", .play = await_all_replies, .slot = AFTER_JUDGE },
+		{ "late-request", "two reads reach some backups 50 ms late",
+			.play = pbft_need_late_requests, .needs = EXACT_TIME, .slot = AFTER_JUDGE }) },
 	{ .id = "phases-many", .title = "ten concurrent clients, one slow link", .points = 5, FOUR(phases),
 		.day.clients = 10, .day.count = 100, .day.weather = "latency n1 > n3 20ms" },
 	{ .id = "phases-read", .title = "reads while two replicas lag", .points = 5, FOUR(phases), .day.clients = 1,
@@ -291,7 +321,9 @@ static const struct test tests[] = {
 		"malformed requests are harmless", .points = 5, FOUR(phases), .day.garbage = true },
 
 	{ .id = "checkpoint-log", .title = "a view change after 100 requests", .points = 10, FOUR(checkpoint),
-		.day.count = 110, .day.weather = "pause n1 after 210 prepare" },
+		.day.count = 110, .day.weather = "pause n1 after 210 prepare", .phases = PHASES(
+		{ "burst", "30 requests arrive together", .play = pbft_play_burst, .slot = AFTER_BEGIN },
+		{ "log", "110 requests follow, and n1 is paused after 70 of them", .play = day_play }) },
 
 	{ .id = "view-mute", .title = "the primary is silent", .points = 5, FOUR(view), .day.count = 40,
 		BY(N1, mute) },
@@ -309,14 +341,17 @@ static const struct test tests[] = {
 	{ .id = "view-again", .title = "certificates from two views conflict", .points = 5, FOUR(view), .day.at_once = 4,
 		.day.rate = 3, .day.ms = 4000, .day.answer_ms = 15000, BY(N1, odd_order), .day.weather = AGAIN },
 	{ .id = "view-halves", .title =
-		"a partition leaves no quorum", .points = 5, FOUR(view), .day.rate = 20, .day.ms = 9000,
-		.day.answer_ms = 15000, .day.weather = "500ms cut halves for 6s" },
+		"a partition, and an ignored request", .points = 5, FOUR(view), .day.rate = 20, .day.ms = 9000,
+		.day.answer_ms = 15000, .day.weather = "500ms cut halves for 6s", .phases = PHASES(
+		{ "partition", "the replicas are split two and two for 6 s", .play = day_play },
+		{ "ignored", "the primary serves all requests but one",
+			.play = pbft_need_ignored_request_noticed, .needs = EXACT_TIME, .slot = AFTER_JUDGE }) },
 
 	{ .id = "traitor-two-faced", .title = "the primary equivocates", .points = 4, FOUR(traitor),
 		.day.count = 60, BY(N1, hasty) },
 	{ .id = "traitor-twice", .title = "the primary orders each request twice", .points = 3, FOUR(traitor),
 		.day.clients = 1, .day.count = 20, BY(N1, twice) },
-	{ .id = "traitor-made-up", .title = "the primary invents a request", .points = 1, FOUR(traitor),
+	{ .id = "traitor-made-up", .title = "an invented request, and invalid numbers", .points = 1, FOUR(traitor),
 		.day.clients = 1, .day.count = 15, BY(N1, dreamer) },
 	{ .id = "traitor-backup", .title = "a backup acts as the primary", .points = 1, FOUR(traitor),
 		.day.clients = 1, .day.count = 6, BY(N2, usurper) },

@@ -39,7 +39,7 @@ static bool may_be_state(struct play *p, const struct event *e)
 /* Delivers the first state from a correct replica after that place again. */
 static void repeat_state(struct play *p, uint64_t since)
 {
-	for (uint64_t seq = since; play_can_inject(p) && seq <= trace_count(play_trace(p)); seq++) {
+	for (uint64_t seq = since; seq <= trace_count(play_trace(p)); seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		if (e->kind == EVENT_SEND && (e->src == N2 || e->src == N3) && e->dst == N4 && may_be_state(p, e)) {
 			play_inject(p, &(struct injection){ e->src, N4, play_text(p, "%.*s", SLICE_ARG(e->text)),
@@ -49,25 +49,34 @@ static void repeat_state(struct play *p, uint64_t since)
 	}
 }
 
+static bool is_long_absence(struct play *p)
+{
+	return swarm_option(p, "a long absence") && swarm_option(p, "many clients") &&
+		play_supports(p, EXACT_TIME, "the full length of a long outage");
+}
+
 /* n1 orders nothing in view 0, and lies about its state. n4 then requests view 1 after that has started, which is
  * when the lesson promises it a state transfer. */
 void pbft_play_catch_up(struct play *p)
 {
 	enum { TRANSFER_MS = 1500, LONG_MS = 65000 };
-	bool is_long = play_time_is_exact(p) && swarm_option(p, "a long absence") && swarm_option(p, "many clients");
+	bool is_long = is_long_absence(p);
 	int clients = is_long ? 68 : 4;
 	play_cut_off(p, lane_bit(N4));
 	add_concurrently(p, is_long ? 38 : 8, clients);
 	play_for(p, is_long ? LONG_MS : TRANSFER_MS);
 	play_heal(p);
-	uint64_t healed = trace_count(play_trace(p));
+	*PLAY_STATE(p, uint64_t) = trace_count(play_trace(p)); /* the state is transferred after this place */
 	play_latency(p, lane_bit(N2) | lane_bit(N3), lane_bit(N4), 5, 0, DIST_CONSTANT);
 	play_for(p, TRANSFER_MS);
 	play_pause(p, N1);
 	add_concurrently(p, 5, clients);
-	if (!is_long && swarm_option(p, "a late state")) {
-		repeat_state(p, healed);
-		add_concurrently(p, 6, clients);
-	}
-	pbft_judge_votes(p);
+}
+
+bool pbft_has_late_state(struct play *p) { return !is_long_absence(p) && swarm_option(p, "a late state"); }
+
+void pbft_play_late_state(struct play *p)
+{
+	repeat_state(p, *PLAY_STATE(p, uint64_t));
+	add_concurrently(p, 6, 4);
 }

@@ -6,5 +6,8 @@
 #include "lab.h"
 
 void pbft_play_catch_up(struct play *);
+/* The phase that follows it in some runs. */
+bool pbft_has_late_state(struct play *);
+void pbft_play_late_state(struct play *);
 
 #endif

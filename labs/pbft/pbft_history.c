@@ -375,7 +375,7 @@ static void need_first_vote(struct generated *g)
 
 void pbft_play_history(struct play *p)
 {
-	if (!play_can_inject(p)) {
+	if (!play_supports(p, EXACT_ORDER, NULL)) {
 		day_play(p);
 		return;
 	}

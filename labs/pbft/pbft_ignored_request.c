@@ -37,8 +37,6 @@ static int latest_primary(struct play *p)
 
 void pbft_need_ignored_request_noticed(struct play *p)
 {
-	if (!play_time_is_exact(p) || !day_is_whole(p))
-		return;
 	int primary = latest_primary(p), answered = 0;
 	uint64_t since = trace_count(play_trace(p));
 	for (int node = 0; node < play_nodes(p); node++)

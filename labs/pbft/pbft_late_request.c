@@ -36,8 +36,6 @@ static void need_late_request(struct play *p, lane_set late, int msg_id)
 
 void pbft_need_late_requests(struct play *p)
 {
-	if (!play_time_is_exact(p) || !day_is_whole(p))
-		return;
 	need_late_request(p, lane_bit(N3) | lane_bit(N4), FIRST_MSG_ID);
 	need_late_request(p, lane_bit(N4), FIRST_MSG_ID + 1);
 }

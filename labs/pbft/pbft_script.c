@@ -95,14 +95,12 @@ void pbft_play_script(struct play *p)
 		return;
 	play_note(p, "the grader plays all replicas but n4");
 	play_replace(p, scene_all(p) & ~lane_bit(N4));
-	if (rng_below(play_rng(p), 2)) {
-		pbft_play_no_ops(p);
-		return;
-	}
-	if (rng_below(play_rng(p), 2)) {
-		pbft_play_abandoned_views(p);
-		return;
-	}
-	pbft_play_stalled_views(p);
-	pbft_send_request(p, 1); /* a run without any request does not pass */
+	enum pbft_script *drawn = PLAY_STATE(p, enum pbft_script);
+	while (*drawn < STALLED_VIEWS && !rng_below(play_rng(p), 2))
+		++*drawn;
+	play_phases(p, NULL);
+	if (*drawn == STALLED_VIEWS)
+		pbft_send_request(p, 1); /* a run without any request does not pass */
 }
+
+bool pbft_is_drawn(struct play *p) { return *PLAY_STATE(p, enum pbft_script) == play_phase_number(p); }

@@ -9,7 +9,11 @@
 
 enum { STEP_MS = 200, REACT_MS = 4000 };
 
-/* Draws one of the scripts. Without exact time, the row's workload runs instead. */
+enum pbft_script { NO_OPS, ABANDONED_VIEWS, STALLED_VIEWS };
+
+/* The `when` of a phase whose number is a script. */
+bool pbft_is_drawn(struct play *);
+/* Draws one of the scripts, and runs its phase. Without exact time, the row's workload runs instead. */
 void pbft_play_script(struct play *);
 void pbft_play_stalled_views(struct play *);
 void pbft_play_no_ops(struct play *);

@@ -217,7 +217,8 @@ void pbft_need_view_changes(struct play *p)
 {
 	struct checker c = { .p = p, .unseen = !play_test(p)->treason.ways ? play_traitors(p) : 0 };
 	struct slice previous = SLICE("");
-	if (!play_steps_are_exact(p) || !play_test(p)->treason.signs || lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
+	if (!play_supports(p, EXACT_STEPS, "the checks of each view_change") ||
+		!play_test(p)->treason.signs || lane_set_count(play_traitors(p)) > bft_quorum(p) / 2)
 		return;
 	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
