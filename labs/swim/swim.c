@@ -2,6 +2,8 @@
  * grows like log n, nobody who lives is given up, and what it costs a node does not grow with n (Das, Gupta, Motivala
  * 2002). How nodes find out is their own affair: the judge compares their lists with what was so (need_views). */
 #include "kit.h"
+#include "phase.h"
+#include "query.h"
 #include "swim_histories.h"
 
 enum { PERIOD_MS = SWIM_PERIOD_MS, AWAY_MS = 6000, AWAY_IN_STORM_MS = 700, MESSAGE_BYTES = 300 };
@@ -28,9 +30,9 @@ static bool owes_list(struct play *p, const struct views *v, const struct op *po
 		const struct op *op = history_at(play_history(p), i);
 		if (!op_counts(op) || op->node != poll->node || op->call_seq > end)
 			continue;
-		if (strcmp(op->f, v->leave) == 0)
+		if (op_is(op, v->leave))
 			member = false;
-		else if (strcmp(op->f, v->join) == 0)
+		else if (op_is(op, v->join))
 			member = op->status == OP_OK && op->return_seq < poll->call_seq;
 	}
 	return member;
@@ -131,10 +133,9 @@ static void crash_accusers(struct play *p, void *arg)
 	play_at(p, ACCUSERS_DOWN_MS, restart_accusers, accusers);
 }
 
-static void begin_return(struct play *p)
+static void schedule_second_crash(struct play *p)
 {
-	if (strcmp(play_test(p)->id, "return-node") == 0 && play_steps_are_exact(p))
-		play_at(p, ACCUSERS_CRASH_MS, crash_accusers, NULL);
+	play_at(p, ACCUSERS_CRASH_MS, crash_accusers, NULL);
 }
 
 /* --- who comes and goes --- */
@@ -157,8 +158,6 @@ static void judge_join(struct play *p)
 	struct views v = promised(p);
 	v.members = swim_founders(p);
 	need_lists(p, &v);
-	if (strcmp(play_test(p)->id, "join-again") == 0 && day_is_whole(p))
-		need_invalid_joins_refused(p);
 }
 
 /* All but n1 join, one after another. Or a node leaves, and joins again later. */
@@ -197,7 +196,7 @@ static const struct part ping = { PART("ping", "round-robin probing", judge_ping
 	gossip = { PART("gossip", "gossip dissemination", judge_gossip) },
 	indirect = { PART("indirect", "indirect probes", judge_indirect) },
 	suspect = { PART("suspect", "suspicion and refutation", judge_suspect) },
-	back = { PART("return", "recovery", judge_suspect), .begin = begin_return },
+	back = { PART("return", "recovery", judge_suspect) },
 	join = { PART("join", "joining and leaving", judge_join), .next = next_change, .again = come_back,
 		.settle_ms = 10000 },
 	storm = { .id = "storm", .title = "randomized faults", .settle_ms = 8000, .last = MEMBERS, .judge = judge_end };
@@ -217,20 +216,32 @@ static const struct part crashes = { PART("storm", "randomized faults", judge_su
 #define HISTORY(story, rules) .play = (story), .check = (rules), .swarm.without = SWARM_ALL & ~SWARM_CRASH
 #define FOUNDED_BY(names) .config = "{\"period_ms\":200,\"members\":[" names "]}"
 static const struct test variants[] = {
-	{ CRASH_STORM }, { CRASH_STORM },
+	{ .id = "crashes", .title = "nodes crash and restart on a reliable network",
+		CRASH_STORM },
+	{ .id = "crashes", .title = "nodes crash and restart on a reliable network",
+		CRASH_STORM },
 	/* After the first crash has been detected, the last survivor has no helper for an indirect probe. */
-	{ SWIM(crashes, 3), .day = { .ms = 12000, .weather = "200ms kill n2; 6s kill n3" }, .swarm.no_backoff = true },
-	{ SWIM(rejoins, 5), STORM_DAY, .day.clients = 1, .day.rate = 4, .day.answer_ms = 5000,
+	{ .id = "survivor", .title = "two of three nodes crash in turn",
+		SWIM(crashes, 3), .day = { .ms = 12000, .weather = "200ms kill n2; 6s kill n3" }, .swarm.no_backoff = true },
+	{ .id = "rejoins", .title = "nodes leave and rejoin while messages are delayed",
+		SWIM(rejoins, 5), STORM_DAY, .day.clients = 1, .day.rate = 4, .day.answer_ms = 5000,
 		.swarm = { .no_backoff = true, .longest_ms = 500, .without = SWARM_CRASH | SWARM_PARTITION | SWARM_LOSS } },
-	{ SWIM(storm, 5), HISTORY(swim_play_pauses, judge_suspect) },
-	{ SWIM(storm, 5), HISTORY(swim_play_comeback, judge_join) },
-	{ SWIM(storm, 3), HISTORY(swim_play_comeback, judge_join), .swarm.min_nodes = 3, .swarm.max_nodes = 4 },
-	{ .part = &storm, .nodes = 5, FOUNDED_BY("\"n1\",\"n2\""), HISTORY(swim_play_growth, judge_join),
+	{ .id = "pauses", .title = "one node pauses up to twelve times",
+		SWIM(storm, 5), HISTORY(swim_play_pauses, judge_suspect) },
+	{ .id = "comeback", .title = "a node pauses or restarts, leaves and rejoins",
+		SWIM(storm, 5), HISTORY(swim_play_comeback, judge_join) },
+	{ .id = "comeback", .title = "a node pauses or restarts, leaves and rejoins",
+		SWIM(storm, 3), HISTORY(swim_play_comeback, judge_join), .swarm.min_nodes = 3, .swarm.max_nodes = 4 },
+	{ .id = "growth", .title = "nodes join, and then one or all but one crash",
+		.part = &storm, .nodes = 5, FOUNDED_BY("\"n1\",\"n2\""), HISTORY(swim_play_growth, judge_join),
 		.swarm.min_nodes = 3, .swarm.max_nodes = 6 },
-	{ SWIM(storm, 5), HISTORY(swim_play_partition, judge_suspect), .limit_ms = 200000 },
-	{ SWIM(storm, 3), HISTORY(swim_play_relapse, judge_suspect), .swarm.min_nodes = 3, .swarm.max_nodes = 4,
+	{ .id = "partition", .title = "a node crashes, and the others are partitioned",
+		SWIM(storm, 5), HISTORY(swim_play_partition, judge_suspect), .limit_ms = 200000 },
+	{ .id = "relapse", .title = "a removed node restarts, and then nodes crash again",
+		SWIM(storm, 3), HISTORY(swim_play_relapse, judge_suspect), .swarm.min_nodes = 3, .swarm.max_nodes = 4,
 		.limit_ms = 400000 },
-	{ SWIM(storm, 4), HISTORY(swim_play_broken_link, judge_indirect), .swarm.min_nodes = 3, .swarm.max_nodes = 5 },
+	{ .id = "link", .title = "a link fails, and a node may crash",
+		SWIM(storm, 4), HISTORY(swim_play_broken_link, judge_indirect), .swarm.min_nodes = 3, .swarm.max_nodes = 5 },
 	{ 0 },
 };
 
@@ -250,14 +261,20 @@ static const struct test tests[] = {
 		.day = { .ms = 16000, .weather = "1s pause n? for 1s; 6s pause n? for 1s; 11s pause n? for 1s" } },
 	{ .id = "suspect-loss", .title = "10% of messages are lost", .points = 10, SWIM(suspect, 5), .needs = NEEDS_BITE,
 		.day = { .ms = 30000, .weather = "loss nodes > nodes 10%" } },
-	{ .id = "return-node", .title = "a crashed node restarts", .points = 5, SWIM(back, 5),
-		.day = { .ms = 18000, .weather = "1s kill n? for 8s" } },
+	{ .id = "return-node", .title = "crashed nodes restart", .points = 5, SWIM(back, 5),
+		.day = { .ms = 18000, .weather = "1s kill n? for 8s" }, .phases = PHASES(
+		{ "accusers", "the first two nodes to notice a crash are set to crash too",
+			.play = schedule_second_crash, .needs = EXACT_STEPS },
+		{ "restart", "a node crashes, and all are up again 8 s later", .play = day_play }) },
 	{ .id = "return-half", .title = "a network partition heals", .points = 10, SWIM(back, 6), .needs = NEEDS_BITE,
 		.day = { .ms = 18000, .weather = "1s cut halves for 8s" } },
 	{ .id = "join-first", .title = "five nodes join in turn", .points = 5, .part = &join, .nodes = 6, FOUNDED_BY("\"n1\""),
 		.day = { .clients = 1, .count = 5, .rate = 2, .answered = 100 } },
 	{ .id = "join-again", .title = "two nodes leave and rejoin", .points = 5, SWIM(join, 5),
-		.day = { .clients = 1, .count = 2, .rate = 1, .node = ANY_NODE, .answered = 100 } },
+		.day = { .clients = 1, .count = 2, .rate = 1, .node = ANY_NODE, .answered = 100 }, .phases = PHASES(
+		{ "rejoin", "two nodes each leave, and rejoin 6 s later", .play = day_play },
+		{ "invalid", "join requests name no other node",
+			.play = need_invalid_joins_refused, .slot = AFTER_JUDGE }) },
 	{ STORMS, .points = 5, SWIM(storm, 5), STORM_DAY,
 		.swarm = { .min_nodes = 3, .max_nodes = 6, .no_backoff = true, .variants = variants } },
 	{ 0 },
@@ -265,5 +282,5 @@ static const struct test tests[] = {
 
 const struct lab lab_swim = {
 	.id = "swim", .title = "failure detection and membership",
-		.stage = 5, .kind = LAB_LINES, .tests = tests, .calls = calls, .docker = true,
+		.stage = 5, .kind = LAB_LINES, .tests = tests, .calls = calls,
 };

@@ -1,6 +1,7 @@
 #include "swim_histories.h"
 
 #include "kit.h"
+#include "phase.h"
 #include "scene.h"
 
 enum {
@@ -31,6 +32,8 @@ lane_set swim_founders(struct play *p)
 		}
 	return founders;
 }
+
+static bool has_long_forms(struct play *p) { return play_supports(p, EXACT_TIME, "long and repeated faults"); }
 
 /* Reads the lists of these nodes for so long. */
 static void observe(struct play *p, lane_set nodes, int64_t ms)
@@ -93,7 +96,7 @@ static void crash(struct play *p, lane_set victims, lane_set members)
 /* Sometimes the fault that has just been detected lasts a minute, in case the nodes give up on a dead member. */
 static void prolong(struct play *p, lane_set members)
 {
-	if (!play_time_is_exact(p) || rng_below(play_rng(p), 3))
+	if (!has_long_forms(p) || rng_below(play_rng(p), 3))
 		return;
 	play_for(p, LONGEST_FAULT_MS - swim_detection_ms(p) - 2 * (int64_t)POLL_MS);
 	observe(p, members, POLL_MS);
@@ -104,7 +107,7 @@ void swim_play_pauses(struct play *p)
 {
 	struct rng *rng = play_rng(p);
 	int node = play_one(p, scene_all(p));
-	for (int pauses = play_time_is_exact(p) && rng_below(rng, 6) == 0 ? 12 : 3; pauses > 0; pauses--) {
+	for (int pauses = has_long_forms(p) && rng_below(rng, 6) == 0 ? 12 : 3; pauses > 0; pauses--) {
 		observe(p, scene_all(p), rng_between(rng, SHORT_PAUSE_MS, 2 * SHORT_PAUSE_MS));
 		pause_for(p, node, play_time_is_exact(p) ? rng_between(rng, 700, SHORT_PAUSE_MS) : 700);
 	}
@@ -189,14 +192,14 @@ static void return_unseen(struct play *p, int node)
 void swim_play_relapse(struct play *p)
 {
 	lane_set all = scene_all(p), node = play_some(p, all, 1);
-	if (play_time_is_exact(p) && play_nodes(p) == 3 && rng_below(play_rng(p), 2))
+	if (has_long_forms(p) && play_nodes(p) == 3 && rng_below(play_rng(p), 2))
 		raise_incarnation(p, lane_first(node));
 	crash(p, node, all);
 	prolong(p, all & ~node);
 	scene_start(p, node);
 	observe(p, all, swim_detection_ms(p) + POLL_MS);
 	crash(p, rng_below(play_rng(p), 2) ? node : all & ~node, all);
-	if (play_time_is_exact(p) && !play_is_up(p, lane_first(node)))
+	if (!play_is_up(p, lane_first(node)) && has_long_forms(p))
 		return_unseen(p, lane_first(node));
 }
 
@@ -239,8 +242,8 @@ void swim_play_partition(struct play *p)
 	int victim = rng_below(play_rng(p), 3) ? play_nodes(p) - 1 : 0;
 	lane_set live = scene_all(p) & ~lane_bit(victim);
 	play_kill(p, victim);
-	for (int partitions = play_time_is_exact(p) && rng_below(play_rng(p), 4) == 0 ? 2 : 1; partitions > 0; partitions--) {
-		bool all_alone = play_time_is_exact(p) && rng_below(play_rng(p), 3) == 0;
+	for (int partitions = has_long_forms(p) && rng_below(play_rng(p), 4) == 0 ? 2 : 1; partitions > 0; partitions--) {
+		bool all_alone = has_long_forms(p) && rng_below(play_rng(p), 3) == 0;
 		if (all_alone)
 			play_cut(p, CUT_ALL_NODES);
 		else
