@@ -2,21 +2,20 @@
  *
  * zab_rules.h checks the protocol's rules on every message, so the tests only have to create the situations in
  * which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h). */
-#include "calls.h"
 #include "kit.h"
 #include "kv_benchmark.h"
 #include "kv_retries.h"
 #include "parts/kv_checks.h"
 #include "parts/kv_crowd.h"
 #include "parts/kv_leaders.h"
+#include "phase.h"
 #include "storm.h"
 #include "swarm.h"
-#include "validation.h"
 #include "wording.h"
 #include "zab_epochs.h"
 #include "zab_rules.h"
 
-enum { FAILOVER_MS = 2000, STORM_MS = 1500 };
+enum { STORM_MS = 1500 };
 
 static const struct call calls[] = {
 	{ "get_leader {}", "get_leader_ok {leader:text}", "names the node that this one follows, or itself if it leads",
@@ -137,8 +136,7 @@ static void need_restored(struct play *p, lane_set node, int64_t n)
 	int64_t value = kv_need(p, c, kv_write(p, c, KV_KEYS))->value;
 	(void)n;
 	await_delivery(p);
-	scene_kill(p, node);
-	scene_start(p, node);
+	scene_restart(p, node);
 	int64_t deadline = play_now(p) + SETTLE_MS * NS_PER_MS;
 	const struct op *op = local_read(p, lane_first(node), KV_KEYS);
 	while (json_get_int(play_answer(p, op), "value", -1) != value && play_now(p) < deadline) {
@@ -183,8 +181,6 @@ static void await_backlog(struct play *p)
 static void transfer_long_history(struct play *p, lane_set set, int64_t n)
 {
 	(void)set, (void)n;
-	if (!play_time_is_exact(p))
-		return;
 	play_calm(p);
 	kv_need_read(p, 0);
 	await_backlog(p);
@@ -197,16 +193,9 @@ static void transfer_long_history(struct play *p, lane_set set, int64_t n)
 	scene_alone(p, old);
 	kv_crowd_check(p, crowd, lane_first(lagging_voter));
 	play_heal(p);
-	scene_kill(p, scene_all(p));
-	scene_start(p, scene_all(p));
+	scene_restart(p, scene_all(p));
 	kv_need_read(p, 0);
 	await_backlog(p);
-}
-
-static void benchmark_commits(struct play *p, lane_set node, int64_t n)
-{
-	(void)n;
-	kv_benchmark_commits(p, lane_first(node));
 }
 
 /* With one proposal at a time, these writes would take ten round trips. */
@@ -225,7 +214,7 @@ static void benchmark_pipeline(struct play *p, lane_set node, int64_t n)
 	for (int i = 0; i < WRITES; i++)
 		kv_need(p, clients[i], writes[i]);
 	need_at_most(p, "time for 10 concurrent writes", (double)(play_now(p) - begin_ns) / NS_PER_MS,
-		play_time_is_exact(p) ? MOST_MS : 0, "ms",
+		play_supports(p, EXACT_TIME, "the limit on latency") ? MOST_MS : 0, "ms",
 		"does the leader propose each request immediately, while earlier proposals are still outstanding?");
 }
 
@@ -233,12 +222,6 @@ static const char *why_slow(struct play *p, uint64_t crash, uint64_t end)
 {
 	(void)p, (void)crash, (void)end;
 	return "how long do the followers wait for a ping? Does the first election succeed, or does an attempt time out?";
-}
-
-static void benchmark_failover(struct play *p, lane_set node, int64_t n)
-{
-	(void)n;
-	kv_benchmark_failover(p, lane_first(node), FAILOVER_MS, why_slow);
 }
 
 static void slow(struct play *p, lane_set nodes, int64_t ms)
@@ -267,39 +250,11 @@ static void isolate_unnoticed(struct play *p, lane_set node)
 	mute(p, node, 0);
 }
 
-static void need_no_local_results(struct play *p, lane_set set, int64_t n)
-{
-	(void)set, (void)n;
-	kv_need_no_local_results(p, zab_await_leader, isolate_unnoticed);
-}
-
-static void lead_again(struct play *p, lane_set set, int64_t n)
-{
-	(void)set, (void)n;
-	kv_lead_again(p, zab_await_leader);
-}
-
 static void shuffle(struct play *p, lane_set set, int64_t percent)
 {
 	(void)set;
 	play_duplicate(p, (uint32_t)percent);
 	play_reorder(p, (uint32_t)percent);
-}
-
-static void lossy(struct play *p, lane_set set, int64_t percent)
-{
-	play_loss(p, (uint32_t)percent);
-	shuffle(p, set, percent);
-}
-
-static void garbage(struct play *p, lane_set set, int64_t n)
-{
-	struct slice body;
-	(void)set, (void)n;
-	for (size_t i = 0; (body = call_garbage(p, i)).s; i++)
-		for (int node = 0; node < play_nodes(p); node++)
-			play_throw(p, node, body);
-	need_validation_everywhere(p);
 }
 
 /* zab_rules.c checks that a local read shows only committed values. */
@@ -324,23 +279,20 @@ static void storm(struct play *p, lane_set set, int64_t n)
 	*probes = 0;
 	play_for(p, POLL_MS); /* the last probe ends */
 	zab_elected(p);
-	if (swarm_option(p, "successor"))
-		kv_need_successor(p, zab_of(p)->voters, zab_current_leader);
-	else
-		need_equal_replicas(p);
 }
+
+static bool has_successor(struct play *p) { return swarm_option(p, "successor"); }
+static bool has_no_successor(struct play *p) { return !has_successor(p); }
+static void need_successor(struct play *p) { kv_need_successor(p, zab_of(p)->voters, zab_current_leader); }
 
 /* --- scripts --- */
 
 static const struct scene_word words[] = {
 	{ .name = "observers", .set = observers }, { .name = "proposed", .act = need_proposals },
 	{ .name = "delivered", .act = need_delivered }, { .name = "local", .act = need_local_reads },
-	{ .name = "restored", .act = need_restored }, { .name = "commits", .act = benchmark_commits },
-	{ .name = "pipeline", .act = benchmark_pipeline }, { .name = "failover", .act = benchmark_failover },
-	{ .name = "slow", .act = slow }, { .name = "shuffle", .act = shuffle }, { .name = "lossy", .act = lossy },
-	{ .name = "mute", .act = mute }, { .name = "garbage", .act = garbage }, { .name = "storm", .act = storm },
-	{ .name = "edges", .act = kv_edge_cases }, { .name = "crowd", .act = transfer_long_history },
-	{ .name = "shortcuts", .act = need_no_local_results }, { .name = "comeback", .act = lead_again },
+	{ .name = "restored", .act = need_restored }, { .name = "pipeline", .act = benchmark_pipeline },
+	{ .name = "slow", .act = slow }, { .name = "shuffle", .act = shuffle }, { .name = "unheard", .act = mute },
+	{ .name = "storm", .act = storm }, { .name = "crowd", .act = transfer_long_history },
 	{ .more = zab_epoch_words },
 };
 
@@ -371,13 +323,16 @@ static const char *why_stalled(struct play *p, const struct kv_op *o)
 
 static void play_cluster(struct play *p)
 {
-	scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
 }
 
 static void play_store(struct play *p)
 {
 	struct kv *kv = kv_new(p);
 	kv->tell = describe;
+	kv->leader = zab_await_leader;
+	kv->isolate = isolate_unnoticed;
+	kv->why_slow = why_slow;
 	kv->why_old = why_stale;
 	kv->why_stalled = why_stalled;
 	kv->cas_hint = "does the leader execute each request on a state that includes all earlier proposals, even the "
@@ -406,69 +361,126 @@ static const struct part
 	recovery = { .id = "sync", .title = "synchronization" },
 	observing = { .id = "observer", .title = "observers" };
 
-#define CLUSTER(in) .part = &(in), .play = play_cluster, .check = check, .script
-#define STORE(in) .part = &(in), .play = play_store, .check = check, .script
+#define CLUSTER(in) .part = &(in), .play = play_cluster, .check = check
+#define STORE(in) .part = &(in), .play = play_store, .check = check
 #define TWO_OBSERVERS .nodes = 5, .config = "{\"observers\":[\"n4\",\"n5\"]}"
 
+static const struct test_phase storm_phases[] = {
+	{ "faults", "clients send requests during random faults", .script = "leader; storm" },
+	{ "successor", "the leader is cut off once more", .play = need_successor, .when = has_successor },
+	{ "replicas", "local reads compare all nodes", .play = need_equal_replicas, .when = has_no_successor },
+	{ 0 },
+};
+
 static const struct test other_storms[] = {
-	{ .nodes = 3, .play = play_store, .check = check, .script = "leader; storm", .swarm.max_nodes = 5 },
-	{ TWO_OBSERVERS, .play = play_store, .check = check, .script = "leader; storm" }, { 0 },
+	{ .id = "larger", .title = "there are up to five voters",
+		.nodes = 3, .play = play_store, .check = check, .phases = storm_phases, .swarm.max_nodes = 5 },
+	{ .id = "observers", .title = "there are three voters and two observers",
+		TWO_OBSERVERS, .play = play_store, .check = check, .phases = storm_phases },
+	{ 0 },
 };
 
 static const struct test tests[] = {
 	{ .id = "elect-first", .title = "three nodes agree on a leader", .points = 4, .nodes = 3, .kind = TEST_LIVENESS,
-		CLUSTER(election) = "elected; voted" },
+		CLUSTER(election), .script = "elected; voted" },
 	{ .id = "elect-crash", .title = "leaders crash, return and lose their quorum", .points = 7, .nodes = 5,
 		.kind = TEST_LIVENESS,
-		CLUSTER(election) = "a = elected; kill a; elected; start a; a = elected; b = 1 of all-a; split all-ab; elected; "
-			"heal; elected; voted" },
+		CLUSTER(election), .phases = PHASES(
+		{ "crash", "the leader crashes and returns",
+			.script = "a = elected; kill a; elected; start a; a = elected" },
+		{ "minority", "the leader is partitioned with one follower",
+			.script = "b = 1 of all-a; split all-ab; elected; heal; elected; voted" }) },
 
 	{ .id = "epoch-first", .title = "each leader establishes a new epoch", .points = 5, .nodes = 5,
-		CLUSTER(epochs) = "a = 3 of all; slow a 20; kill leader; leader; elected; stable; elected" },
+		CLUSTER(epochs), .phases = PHASES(
+		{ "establish", "two leaders in turn, while three of five nodes are slow",
+			.script = "a = 3 of all; slow a 20; kill leader; leader; elected" },
+		{ "stable", "nothing fails for 3 s", .script = "stable; elected", .needs = EXACT_TIME }) },
 	{ .id = "epoch-duel", .title = "two candidates pick the same epoch", .points = 3, .nodes = 5, .needs = MAY_MISS,
-		CLUSTER(epochs) = "duel; leader; elected; rematch; leader; elected" },
+		CLUSTER(epochs), .phases = PHASES(
+		{ "duel", "a candidate crashes after one promise", .script = "duel; leader; elected" },
+		{ "restart", "the node that has promised restarts too",
+			.script = "rematch; leader; elected", .needs = EXACT_TIME }) },
 	{ .id = "epoch-restart", .title = "promises survive a crash", .points = 5, .nodes = 3,
-		CLUSTER(epochs) = "b = leader; stall; kill b; a = discoverer; kill all-b; heal; start all-a; leader; "
+		CLUSTER(epochs), .script = "b = leader; stall; kill b; a = discoverer; kill all-b; heal; start all-a; leader; "
 			"start a; reboot; elected" },
 
 	{ .id = "broadcast-basic", .title = "three nodes replicate a key-value store", .points = 8, .nodes = 3,
-		STORE(broadcast) = "one-by-one; proposed; clients 5; keys 1; load 40; remember; write; repeat; late all; edges" },
+		STORE(broadcast), .phases = PHASES(
+		{ "operations", "each operation at each node", .script = "one-by-one; proposed" },
+		{ "concurrent", "five clients share one key", .script = "clients 5; keys 1; load 40" },
+		{ "retries", "requests are repeated, some after newer ones",
+			.script = "remember; write; repeat; late all" },
+		{ "values", "values are 0, negative or large", .script = "edges" }) },
 	{ .id = "broadcast-order", .title = "proposals are delayed, reordered and lost", .points = 8, .nodes = 5,
-		STORE(broadcast) = "write; a = leader; b = 3 of all-a; slow b 20; shuffle 20; clients 6; load 30; heal; "
-			"b = 1 of all-a; alone b; write; for 20; heal; delivered" },
+		STORE(broadcast), .phases = PHASES(
+		{ "shuffle", "messages are delayed, duplicated and reordered",
+			.script = "write; a = leader; b = 3 of all-a; slow b 20; shuffle 20; clients 6; load 30; heal" },
+		{ "last", "a follower misses the last write",
+			.script = "b = 1 of all-a; alone b; write; for 20; heal; delivered" }) },
 	{ .id = "broadcast-cost", .title = "many proposals are outstanding", .points = 5, .nodes = 3, .kind = TEST_EFFICIENCY,
-		STORE(broadcast) = "write; commits leader; pipeline leader" },
+		STORE(broadcast), .phases = PHASES(
+		{ "sequential", "30 writes in turn", .script = "write; commits leader" },
+		{ "pipeline", "ten concurrent writes", .script = "pipeline leader" }) },
 	{ .id = "broadcast-garbage", .title = "malformed requests are harmless", .points = 3, .nodes = 3, .day.garbage = true,
-		STORE(broadcast) = "load 10; garbage; load 10" },
+		STORE(broadcast), .script = "load 10; malformed; load 10" },
 
 	{ .id = "sync-failover", .title = "leaders crash, or are not heard", .points = 6, .nodes = 3, .kind = TEST_LIVENESS,
-		STORE(recovery) = "write; a = leader; failover a; read; start a; delivered; "
-			"a = leader; mute a; write; loyal a 1; heal; shortcuts; comeback" },
+		STORE(recovery), .phases = PHASES(
+		{ "crash", "the leader crashes, and a client retries a write",
+			.script = "write; a = leader; failover a; read; start a; delivered" },
+		{ "stale-read", "clients read from a leader that has been replaced",
+			.script = "a = leader; unheard a; write; loyal a 1; heal" },
+		{ "no-change", "replaced leaders get requests that would change nothing",
+			.script = "shortcuts", .needs = EXACT_TIME },
+		{ "comeback", "a leader whose proposals were truncated leads again",
+			.script = "comeback", .needs = EXACT_TIME }) },
 	{ .id = "sync-wait", .title = "clients arrive during synchronization", .points = 8, .nodes = 3,
-		STORE(recovery) = "write; a = leader; stall; lose a; discoverer; rate 40; run 300; for 300; heal; wait; "
-			"again; read; a = leader; b = 1 of all-a; kill b; write; outbid b; write; delivered" },
+		STORE(recovery), .phases = PHASES(
+		{ "wait", "clients send requests while new_leader is delayed",
+			.script = "write; a = leader; stall; lose a; discoverer; rate 40; run 300; for 300; heal; wait; "
+				"again; read" },
+		{ "higher-epoch", "a node returns with a higher epoch than the leader's",
+			.script = "a = leader; b = 1 of all-a; kill b; write; outbid b; write; delivered" }) },
 	{ .id = "sync-truncate", .title = "an old leader has uncommitted proposals", .points = 9, .nodes = 5,
-		STORE(recovery) = "write; a = leader; b = 1 of all-a; split all-ab; ask a; write; heal; delivered; "
-			"remember; reboot; write; repeat; lossy 10; load 10" },
+		STORE(recovery), .phases = PHASES(
+		{ "truncate", "a leader and a follower return with an uncommitted proposal",
+			.script = "write; a = leader; b = 1 of all-a; split all-ab; ask a; write; heal; delivered" },
+		{ "restart", "all nodes restart, and a client repeats a request",
+			.script = "remember; reboot; write; repeat" },
+		{ "loss", "10% of the messages are lost", .script = "lossy 10; load 10" }) },
 	{ .id = "sync-recent", .title = "the most recent history must win", .points = 9, .nodes = 3,
-		STORE(recovery) = "write; a = leader; alone a; ask a; b = leader; kill b; heal; read; start b; delivered; "
-			"2 x (a = leader; b = 1 of all-a; kill b; write; kill a; start b; read; start a; delivered); "
-			"a = leader; b = 1 of all-a; kill b; write; kill a; start a; read; tear b; write; delivered; outdated leader" },
+		STORE(recovery), .phases = PHASES(
+		{ "epoch", "the survivor with the highest zxid has an older epoch",
+			.script = "write; a = leader; alone a; ask a; b = leader; kill b; heal; read; start b; delivered" },
+		{ "behind", "one survivor has missed a write",
+			.script = "2 x (a = leader; b = 1 of all-a; kill b; write; kill a; start b; read; start a; delivered)" },
+		{ "torn", "a follower crashes while it saves a new history",
+			.script = "a = leader; b = 1 of all-a; kill b; write; kill a; start a; read; tear b; write; delivered" },
+		{ "outdated", "an old ping leads a node to an outdated candidate",
+			.script = "outdated leader", .needs = EXACT_STEPS }) },
 
 	{ .id = "observer-learn", .title = "observers deliver, and serve local reads", .points = 5, TWO_OBSERVERS,
 		.needs = MAY_MISS,
-		STORE(observing) = "o = observers; load 10; local o; a = 1 of o; kill a; kill leader; write; start a; local o; "
-			"restored a; local here 1000; crowd" },
+		STORE(observing), .phases = PHASES(
+		{ "learn", "isolated observers answer local reads", .script = "o = observers; load 10; local o" },
+		{ "restart", "an observer restarts, with and without a missed write",
+			.script = "a = 1 of o; kill a; kill leader; write; start a; local o; restored a" },
+		{ "isolated", "every node answers local reads while isolated", .script = "local here 1000" },
+		{ "backlog", "two nodes miss 132 sessions, and then all restart",
+			.script = "crowd", .needs = EXACT_TIME }) },
 	{ .id = "observer-quorum", .title = "observers are in no quorum", .points = 8, TWO_OBSERVERS,
-		STORE(observing) = "o = observers; write; a = leader; split all-ao; ask a; write; read; elected; heal; "
-			"delivered; kill o; kill leader; write" },
+		STORE(observing), .phases = PHASES(
+		{ "minority", "the leader is partitioned with both observers",
+			.script = "o = observers; write; a = leader; split all-ao; ask a; write; read; elected; heal; delivered" },
+		{ "down", "both observers and one voter are down", .script = "kill o; kill leader; write" }) },
 
-	{ STORMS, .points = 7, .nodes = 3, .play = play_store, .check = check, .script = "leader; storm",
+	{ STORMS, .points = 7, .nodes = 3, .play = play_store, .check = check, .phases = storm_phases,
 		.swarm = { .variants = other_storms } },
 	{ 0 },
 };
 
 const struct lab lab_zab = {
 	.id = "zab", .title = "atomic broadcast with ZooKeeper's Zab", .stage = 4, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .watch = zab_watch, .watches_startup = true, .docker = true,
+	.calls = calls, .watch = zab_watch, .watches_startup = true,
 };

@@ -2,6 +2,8 @@
 
 #include "kit.h"
 #include "kv.h"
+#include "parts/kv_store_words.h"
+#include "phase.h"
 #include "situation.h"
 #include "swarm.h"
 #include "weather.h"
@@ -202,8 +204,6 @@ static void repeat_epoch_after_restart(struct play *p, lane_set set, int64_t n)
 	enum { SYNC_MS = 150 };
 	lane_set first = lane_bit(0);
 	(void)set, (void)n;
-	if (!play_time_is_exact(p))
-		return;
 	scene_kill(p, scene_all(p));
 	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = scene_all(p), .to = scene_all(p) & ~first,
 		.mean_ns = 2 * SETTLE_MS * NS_PER_MS, .type = "new_leader" });
@@ -227,8 +227,6 @@ static void need_stable(struct play *p, lane_set set, int64_t n)
 		"no vote while the leader is connected and nothing fails", "{a} sent one at {@a}",
 		"does {a} stop resending its vote once it follows or leads? Does the leader ping every node?" };
 	(void)set, (void)n;
-	if (!play_time_is_exact(p))
-		return;
 	play_for(p, IDLE_MS);
 	int64_t since = (int64_t)trace_count(play_trace(p));
 	if (play_until(p, has_sent_new_epoch, &since, IDLE_MS))
@@ -287,8 +285,6 @@ static void elect_outdated_leader(struct play *p, lane_set old, int64_t n)
 	struct fault ping = { .kind = FAULT_HOLD, .from = old };
 	struct kv_client *c = kv_client_new(p, kv_of(p), old);
 	(void)n;
-	if (!play_steps_are_exact(p))
-		return;
 	play_for(p, PING_MS);
 	for (lane_set rest = scene_all(p) & ~old; rest; rest &= rest - 1) {
 		ping.to = lane_bit(lane_first(rest));
@@ -329,7 +325,7 @@ static void tear_synchronization(struct play *p, lane_set follower, int64_t n)
 {
 	int node = lane_first(follower);
 	struct zab_node before = zab_of(p)->node[node];
-	bool can_tear = play_steps_are_exact(p) && play_watch_writes(p, follower);
+	bool can_tear = play_supports(p, EXACT_STEPS, "a crash between two saves") && play_watch_writes(p, follower);
 	(void)n;
 	scene_start(p, follower);
 	if (!can_tear || !play_until(p, has_received_history, &node, SETTLE_MS))
@@ -352,5 +348,5 @@ const struct scene_word zab_epoch_words[] = {
 	{ .name = "duel", .act = repeat_epoch }, { .name = "stable", .act = need_stable },
 	{ .name = "outbid", .act = outbid_leader }, { .name = "outdated", .act = elect_outdated_leader },
 	{ .name = "tear", .act = tear_synchronization }, { .name = "rematch", .act = repeat_epoch_after_restart },
-	{ .more = kv_words },
+	{ .more = kv_store_words },
 };

@@ -9,7 +9,7 @@ enum {
 	POLL_MS = 100
 };
 
-/* They continue with kv_words. */
+/* They continue with kv_store_words. */
 extern const struct scene_word zab_epoch_words[];
 
 /* Waits until the connected nodes name one of themselves, and the isolated ones are looking. Returns that leader. */
