@@ -6,6 +6,7 @@
 #include "generals_campaign.h"
 #include "generals_history.h"
 #include "generals_staggered.h"
+#include "phase.h"
 #include "scene.h"
 #include "storm.h"
 #include "swarm.h"
@@ -185,7 +186,7 @@ static void play_explored(struct play *p)
 
 static void play_history_or_storm(struct play *p)
 {
-	if (play_time_is_exact(p))
+	if (play_supports(p, EXACT_TIME, NULL))
 		generals_play_history(p);
 	else
 		play_storm(p);
@@ -193,7 +194,7 @@ static void play_history_or_storm(struct play *p)
 
 static void play_staggered_or_storm(struct play *p)
 {
-	if (play_time_is_exact(p))
+	if (play_supports(p, EXACT_TIME, NULL))
 		generals_play_staggered(p);
 	else
 		play_storm(p);
@@ -247,16 +248,26 @@ static const struct part
 #define SIZES(least, most) .min_nodes = (least), .max_nodes = (most), .without = SWARM_ALL & ~SWARM_DELAY
 
 static const struct test variants[] = {
-	{ ARMY(4), ANY(2), .needs = MAY_MISS, .swarm = { SIZES(4, 5) } },
-	{ ARMY(7), ANY(2), .needs = MAY_MISS, .swarm = { SIZES(7, 7) } },
-	{ ARMY(4), DRAWN(twins, 1), .swarm = { SIZES(3, 5) } },
-	{ ARMY(4), DRAWN(mutations, 1), .swarm = { SIZES(3, 5) } },
-	{ ARMY(4), DRAWN(mutations, 2), .swarm = { SIZES(4, 5) } },
-	{ ARMY(5), .play = play_history_or_storm, .treason.ways = any_way, .treason.traitors = 2, .swarm = { SIZES(4, 7) } },
-	{ ARMY(4), .play = play_history_or_storm, .treason.ways = any_way, .treason.traitors = 1, .swarm = { SIZES(3, 5) } },
-	{ ARMY(4), .play = play_staggered_or_storm, .swarm = { SIZES(4, 7) } },
-	{ ARMY(4), STAGGERED(1), .swarm = { SIZES(4, 7) } },
-	{ ARMY(7), STAGGERED(2), .swarm = { SIZES(7, 7) } },
+	{ .id = "signed-two", .title = "SM(2) with two Byzantine generals of four or five",
+		ARMY(4), ANY(2), .needs = MAY_MISS, .swarm = { SIZES(4, 5) } },
+	{ .id = "seven", .title = "both algorithms, with two Byzantine generals of seven",
+		ARMY(7), ANY(2), .needs = MAY_MISS, .swarm = { SIZES(7, 7) } },
+	{ .id = "twins", .title = "two copies of one general share its name and key",
+		ARMY(4), DRAWN(twins, 1), .swarm = { SIZES(3, 5) } },
+	{ .id = "mutations", .title = "Byzantine generals alter and replay messages",
+		ARMY(4), DRAWN(mutations, 1), .swarm = { SIZES(3, 5) } },
+	{ .id = "mutations", .title = "Byzantine generals alter and replay messages",
+		ARMY(4), DRAWN(mutations, 2), .swarm = { SIZES(4, 5) } },
+	{ .id = "history", .title = "one lieutenant gets random chains of signatures",
+		ARMY(5), .play = play_history_or_storm, .treason.ways = any_way, .treason.traitors = 2, .swarm = { SIZES(4, 7) } },
+	{ .id = "history", .title = "one lieutenant gets random chains of signatures",
+		ARMY(4), .play = play_history_or_storm, .treason.ways = any_way, .treason.traitors = 1, .swarm = { SIZES(3, 5) } },
+	{ .id = "staggered", .title = "campaigns begin at different times, and differ in m",
+		ARMY(4), .play = play_staggered_or_storm, .swarm = { SIZES(4, 7) } },
+	{ .id = "staggered", .title = "campaigns begin at different times, and differ in m",
+		ARMY(4), STAGGERED(1), .swarm = { SIZES(4, 7) } },
+	{ .id = "staggered", .title = "campaigns begin at different times, and differ in m",
+		ARMY(7), STAGGERED(2), .swarm = { SIZES(7, 7) } },
 	{ 0 },
 };
 
@@ -300,5 +311,5 @@ static const struct test tests[] = {
 
 const struct lab lab_generals = {
 	.id = "generals", .title = "the Byzantine generals problem", .stage = 7, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .docker = true,
+	.tests = tests, .calls = calls,
 };

@@ -1,5 +1,6 @@
 #include "generals_campaign.h"
 
+#include "phase.h"
 #include "signed.h"
 #include "wording.h"
 
@@ -347,7 +348,7 @@ static void need_oral_rules(const struct evidence *v)
 
 static bool has_exact_oral_orders(const struct evidence *v)
 {
-	return play_time_is_exact(v->p) && !v->c->sign && !v->unclear;
+	return !v->c->sign && play_supports(v->p, EXACT_TIME, "the checks of each relay and majority") && !v->unclear;
 }
 
 void campaigns_check(struct play *p, const struct campaign *all, size_t n)
