@@ -1,6 +1,7 @@
 /* election.c - leader election with the bully algorithm (Garcia-Molina, 1982) and on a ring (Chang and Roberts, 1979).
- * parts/election_rules.h has the fault model and the properties. */
+ * election_rules.h has the fault model and the properties. */
 #include "election_rules.h"
+#include "phase.h"
 #include "scene.h"
 #include "situation.h"
 #include "swarm.h"
@@ -82,7 +83,8 @@ static void cross_announcements(struct play *p, lane_set nodes, int64_t n)
 	const struct trigger triggers[] = { { .kind = EVENT_DROP, .type = "election", .senders = second },
 		{ .kind = EVENT_SEND, .type = "coordinator", .senders = second } };
 	static const int64_t uptimes_ms[] = { 0 /* it stays up */, 150, 350, 550 };
-	size_t rounds = ARRAY_LEN(triggers) * (play_time_is_exact(p) ? ARRAY_LEN(uptimes_ms) : 1);
+	bool crashes_again = play_supports(p, EXACT_TIME, "a crash after announcements have crossed");
+	size_t rounds = ARRAY_LEN(triggers) * (crashes_again ? ARRAY_LEN(uptimes_ms) : 1);
 	(void)nodes, (void)n;
 	election_set_latency(p, scene_all(p), scene_all(p), 1);
 	election_set_latency(p, second, second - 1, 9);
@@ -110,7 +112,7 @@ static void flap(struct play *p, lane_set nodes, int64_t times)
 {
 	int top = play_nodes(p) - 1;
 	(void)nodes;
-	for (int64_t i = 0; i < times && play_time_is_exact(p); i++) {
+	for (int64_t i = 0; i < times; i++) {
 		play_kill(p, top);
 		(i ? election_need_agreement : election_need_long_agreement)(p);
 		play_start(p, top);
@@ -123,7 +125,7 @@ static void interrupt_elections(struct play *p, lane_set nodes, int64_t times)
 {
 	int top = play_nodes(p) - 1;
 	(void)nodes;
-	for (int64_t i = 0; i < times && play_time_is_exact(p) && top >= 2; i++) {
+	for (int64_t i = 0; i < times && top >= 2; i++) {
 		play_kill(p, top);
 		elect(p, lane_bit(top - 2), 0);
 		ambush(p, lane_bit(top - 1), 0);
@@ -155,7 +157,7 @@ static void need_full_elections(struct play *p, lane_set nodes, int64_t n)
 		const struct op *request = play_ask(p, lane_first(nodes), "{\"type\":\"elect\"}");
 		play_need_answer(p, request);
 		election_need_agreement(p);
-		if (!play_time_is_exact(p) || election_left_model(p))
+		if (!play_supports(p, EXACT_TIME, "the check that `elect` starts a full election") || election_left_model(p))
 			return;
 		uint64_t last;
 		if (!election_count_sent(p, "coordinator", lane_bit(top), request->call_seq, &last))
@@ -189,7 +191,7 @@ static void need_next_election(struct play *p, lane_set nodes, int64_t n)
 	int node = lane_first(nodes), top = play_nodes(p) - 1;
 	uint64_t since = trace_count(play_trace(p));
 	(void)n;
-	if (!play_steps_are_exact(p) || node == top || !play_is_up(p, top))
+	if (node == top || !play_is_up(p, top))
 		return;
 	elect(p, lane_bit(top), 0);
 	await_message(p, (struct trigger){ .kind = EVENT_SEND, .type = "coordinator", .senders = lane_bit(top) },
@@ -212,7 +214,7 @@ static void need_next_election(struct play *p, lane_set nodes, int64_t n)
 static void count_messages(struct play *p, lane_set nodes, int64_t n)
 {
 	int top = lane_set_count(scene_here(p)) - 1;
-	double size = play_nodes(p), bounded = play_time_is_exact(p);
+	double size = play_nodes(p), bounded = play_supports(p, EXACT_TIME, "the limit on messages");
 	uint64_t last;
 	(void)nodes, (void)n;
 	const struct op *request = play_ask(p, 0, "{\"type\":\"elect\"}");
@@ -242,7 +244,7 @@ static void play_script(struct play *p)
 		{ .name = "interrupt", .act = interrupt_elections }, { .name = "next", .act = need_next_election }, { 0 },
 	};
 	election_begin_probes(p);
-	scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
 	election_need_lasting_agreement(p);
 }
 
@@ -308,14 +310,19 @@ static void judge_storm(struct play *p)
 		elect(p, lane_bit(0), 0);
 	}
 	election_need_agreement(p);
-	if (!test_is_swarm(play_test(p)))
-		return;
+}
+
+static bool is_randomized(struct play *p) { return test_is_swarm(play_test(p)); }
+static bool has_last_election(struct play *p) { return swarm_option(p, "a last election"); }
+
+static void play_crashes(struct play *p)
+{
 	crash_in_turn(p);
-	if (!swarm_option(p, "a last election")) {
-		election_need_agreement(p);
-		return;
-	}
-	election_need_lasting_agreement(p);
+	(has_last_election(p) ? election_need_lasting_agreement : election_need_agreement)(p);
+}
+
+static void play_last_election(struct play *p)
+{
 	need_full_elections(p, lane_bit(play_one(p, scene_here(p))), 0);
 }
 
@@ -333,16 +340,31 @@ static const struct part bully = { .id = "bully", .title = "the bully algorithm"
 	.limit_ms = 600000, \
 	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = 4 * NS_PER_MS, .dist = DIST_UNIFORM, .in_order = true }
 #define SCRIPT .play = play_script, .script
+#define SCRIPTS .play = play_script, .phases
+#define MANY_ELECTIONS \
+	{ "flap", "the leader crashes 18 times, once for a minute", .script = "flap 18", .needs = EXACT_TIME }, \
+	{ "interrupt", "eight elections lose the node that would win", .script = "interrupt 8", .needs = EXACT_TIME }
+static const struct test_phase storm_phases[] = {
+	{ "faults", "nodes crash and restart at random times", .play = day_play },
+	{ "elections", "nodes crash during elections, and some stay down",
+		.play = play_crashes, .slot = AFTER_JUDGE, .when = is_randomized },
+	{ "elect", "a client starts one more election",
+		.play = play_last_election, .slot = AFTER_JUDGE, .when = has_last_election },
+	{ 0 },
+};
 #define CRASHES .swarm = { .min_nodes = 3, .max_nodes = 6, .without = SWARM_ALL & ~SWARM_CRASH, .longest_ms = 5000, \
 	.no_backoff = true }, .day = { .node = ANY_NODE, .clients = 4, .rate = 30, .ms = 1500, .answer_ms = 1000, \
-	.answered = 100, .weather = "storm for 1500ms" }
+	.answered = 100, .weather = "storm for 1500ms" }, .phases = storm_phases
 
 static const struct test tests[] = {
 	{ .id = "bully-start", .title = "five nodes elect the highest", .points = 5, CLUSTER(bully, 5, "bully"),
 		SCRIPT = "agree" },
 	{ .id = "bully-elect", .title = "the highest live node wins", .points = 10, CLUSTER(bully, 5, "bully"),
-		SCRIPT = "agree; reelect all; next n2; agree; kill n5; elect n1; agree; kill n4; kill n2; elect n1 n3; agree; "
-			"reelect here" },
+		SCRIPTS = PHASES(
+		{ "alive", "each node gets elect while the leader is alive", .script = "agree; reelect all" },
+		{ "again", "elect arrives right after an election", .script = "next n2; agree", .needs = EXACT_STEPS },
+		{ "crashed", "nodes get elect after leaders have crashed",
+			.script = "kill n5; elect n1; agree; kill n4; kill n2; elect n1 n3; agree; reelect here" }) },
 	{ .id = "bully-crash", .title = "a node crashes during the election", .points = 10, CLUSTER(bully, 5, "bully"),
 		SCRIPT = "agree; kill n5; elect n3; ambush n4; agree" },
 	{ .id = "bully-cost", .title = "at most n * n election messages", .points = 5, CLUSTER(bully, 10, "bully"),
@@ -352,18 +374,27 @@ static const struct test tests[] = {
 	{ .id = "detect-crash", .title = "one leader after another crashes", .points = 10, CLUSTER(detect, 4, "bully"),
 		SCRIPT = "agree; kill n4; agree; kill n3; agree; kill n2; agree" },
 	{ .id = "detect-return", .title = "the old leader returns", .points = 10, CLUSTER(detect, 5, "bully"),
-		SCRIPT = "agree; kill n5; agree; start n5; agree; kill n2; start n2; agree; kill n5; start n5; agree; "
-			"a = n4; kill all-a; agree; start n5; for 150; kill n5; agree; start all; agree; cross; flap 18; "
-			"interrupt 8" },
+		SCRIPTS = PHASES(
+		{ "restart", "the old leader and a follower restart",
+			.script = "agree; kill n5; agree; start n5; agree; kill n2; start n2; agree; kill n5; start n5; agree" },
+		{ "brief", "the leader returns, and crashes after 150 ms",
+			.script = "a = n4; kill all-a; agree; start n5; for 150; kill n5; agree; start all; agree" },
+		{ "cross", "the announcements of n4 and n5 cross", .script = "cross" },
+		MANY_ELECTIONS) },
 	{ .id = "ring-cost", .title = "at most 3n messages around the ring", .points = 10, CLUSTER(ring, 10, "ring"),
 		SCRIPT = "agree; count; reelect n5 n10; count" },
 	{ .id = "ring-skip", .title = "the token skips crashed nodes", .points = 10, CLUSTER(ring, 6, "ring"),
 		SCRIPT = "agree; kill n2; kill n3; kill n6; agree; start n6; agree; start n2; agree; "
 			"start n3; agree; kill n4; kill n5; kill n6; agree; a = n2; kill all-a; agree" },
 	{ .id = "ring-crash", .title = "a token's holder or candidate crashes", .points = 10, CLUSTER(ring, 6, "ring"),
-		SCRIPT = "agree; kill n4; kill n6; elect n5; ambush n3; agree; start all; agree; elect n6; for 1; kill n6; agree; "
-			"start all; agree; kill n4; elect n1; ambush n3; agree; kill n1; start n1; agree; start all; agree; "
-			"flap 18; interrupt 8" },
+		SCRIPTS = PHASES(
+		{ "holder", "a node crashes while it holds the token",
+			.script = "agree; kill n4; kill n6; elect n5; ambush n3; agree; start all; agree" },
+		{ "candidate", "the token's candidate crashes",
+			.script = "elect n6; for 1; kill n6; agree; start all; agree" },
+		{ "lost", "a token is lost while the leader is alive",
+			.script = "kill n4; elect n1; ambush n3; agree; kill n1; start n1; agree; start all; agree" },
+		MANY_ELECTIONS) },
 	{ .id = "ring-storm", .title = "random crashes on the ring", .storms = DEFAULT_STORMS, .points = 5,
 		CLUSTER(ring, 5, "ring"), CRASHES },
 	{ STORMS, .points = 10, CLUSTER(storm, 5, "bully"), CRASHES },
@@ -372,5 +403,5 @@ static const struct test tests[] = {
 
 const struct lab lab_election = {
 	.id = "election", .title = "leader election", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.watch = election_watch, .watches_startup = true, .docker = true,
+	.watch = election_watch, .watches_startup = true,
 };

@@ -1,6 +1,8 @@
 #include "election_rules.h"
 
 #include "canon.h"
+#include "phase.h"
+#include "query.h"
 #include "scene.h"
 
 enum { POLL_MS = 200, STABLE_MS = 1000, LASTING_MS = 3000, LONG_MS = 65000 };
@@ -44,11 +46,6 @@ void election_set_latency(struct play *p, lane_set from, lane_set to, int64_t ms
 	state(p)->steering = false;
 }
 
-static bool has_type(struct play *p, const struct event *e, const char *type)
-{
-	return slice_is(trace_type_name(play_trace(p), e->type), type);
-}
-
 static int highest(lane_set nodes)
 {
 	int node = NO_LEADER;
@@ -64,7 +61,7 @@ size_t election_count_sent(struct play *p, const char *type, lane_set senders, u
 	for (uint64_t seq = since + 1; seq <= trace_count(play_trace(p)); seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && (senders & lane_bit(e->src)) &&
-			has_type(p, e, type)) {
+			event_is(p, e, type)) {
 			count++;
 			*last = seq;
 		}
@@ -77,7 +74,7 @@ size_t election_count_sent(struct play *p, const char *type, lane_set senders, u
 /* The nodes that no correct node can have taken for crashed. */
 static lane_set unsuspected(struct play *p)
 {
-	return play_time_is_exact(p) && !state(p)->left_model ? state(p)->survivors : 0;
+	return play_supports(p, EXACT_TIME, "the safety rule") && !state(p)->left_model ? state(p)->survivors : 0;
 }
 
 /* The node's latest round of challenges has left out the rival. Returns its last message; otherwise 0. */
@@ -88,7 +85,7 @@ static uint64_t challenge_without(struct play *p, int node, int rival)
 	election_count_sent(p, "election", lane_bit(node), 0, &last);
 	for (uint64_t seq = last; seq && trace_at(t, last)->t_ns - trace_at(t, seq)->t_ns < POLL_MS * NS_PER_MS; seq--) {
 		const struct event *e = trace_at(t, seq);
-		if (e->kind == EVENT_SEND && e->src == node && e->dst == rival && has_type(p, e, "election"))
+		if (e->kind == EVENT_SEND && e->src == node && e->dst == rival && event_is(p, e, "election"))
 			return 0;
 	}
 	return last;
@@ -126,7 +123,7 @@ static void need_highest(struct play *p, int winner, const char *claim, int node
 
 static void check_bully_message(struct play *p, const struct event *e)
 {
-	if (has_type(p, e, "coordinator"))
+	if (event_is(p, e, "coordinator"))
 		need_highest(p, e->src, say_event(p, e->seq), e->src, e->seq);
 	else if (e->dst <= e->src)
 		FAIL(p, .rule = "bully algorithm: election messages go to higher nodes",
@@ -166,9 +163,9 @@ static void send_probe(struct play *p, void *slot)
 static void watch_probes(struct play *p, const struct event *e)
 {
 	if (e->kind == EVENT_READY || (e->kind == EVENT_RECV && lane_is_node(play_lanes(p), e->dst) &&
-		has_type(p, trace_message(play_trace(p), e->msg), "coordinator")))
+		event_is(p, trace_message(play_trace(p), e->msg), "coordinator")))
 		play_at(p, 0, send_probe, &state(p)->probe[e->dst]);
-	if (e->kind != EVENT_REPLY || !has_type(p, e, "leader_ok"))
+	if (e->kind != EVENT_REPLY || !event_is(p, e, "leader_ok"))
 		return;
 	struct slice name = json_member(e->text, "leader");
 	int leader = name.n > 2 ? lane_find(play_lanes(p), (struct slice){ name.s + 1, name.n - 2 }) : LANE_UNKNOWN;
@@ -187,15 +184,15 @@ void election_watch(struct play *p, const struct event *e)
 		s->crashed |= lane_bit(e->src);
 	}
 	if (e->kind == EVENT_KILL || (e->kind == EVENT_START && s->crashed) ||
-		(e->kind == EVENT_CALL && has_type(p, e, "elect")))
+		(e->kind == EVENT_CALL && event_is(p, e, "elect")))
 		s->disturbed = e->seq;
 	s->left_model |= e->kind == EVENT_PAUSE ||
 		(e->kind == EVENT_FAULT && e->arg != FAULT_HEAL && e->arg != FAULT_UNCUT && !s->steering);
 	if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst))
 		return;
-	if (has_type(p, e, "election"))
+	if (event_is(p, e, "election"))
 		s->election_ns = e->t_ns;
-	else if (!has_type(p, e, "coordinator"))
+	else if (!event_is(p, e, "coordinator"))
 		return;
 	(election_uses_ring(p) ? check_ring_message : check_bully_message)(p, e);
 }
@@ -252,7 +249,7 @@ static uint64_t last_skip(struct play *p, int node, bool own)
 	int n = play_nodes(p);
 	for (uint64_t seq = trace_count(t); seq > start && seq > state(p)->agreed; seq--) {
 		const struct event *e = trace_at(t, seq);
-		if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->dst) || !has_type(p, e, "election"))
+		if (e->kind != EVENT_SEND || !lane_is_node(play_lanes(p), e->dst) || !event_is(p, e, "election"))
 			continue;
 		if (e->dst == node || (own && e->src == node))
 			return 0;
@@ -297,7 +294,7 @@ static bool sends_heartbeats(struct play *p, int node)
 	for (uint64_t seq = trace_count(t); seq > 0 && play_now(p) - trace_at(t, seq)->t_ns < LASTING_MS * NS_PER_MS; seq--) {
 		const struct event *e = trace_at(t, seq);
 		if (e->kind == EVENT_SEND && e->src == node && lane_is_node(play_lanes(p), e->dst) &&
-			!has_type(p, e, "election") && !has_type(p, e, "coordinator") &&
+			!event_is(p, e, "election") && !event_is(p, e, "coordinator") &&
 			(!e->cause || trace_at(t, e->cause)->kind != EVENT_RECV))
 			return true;
 	}
@@ -344,7 +341,7 @@ static uint64_t late_detection(struct play *p)
 		return 0;
 	for (uint64_t seq = crash; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
-		if (e->kind == EVENT_SEND && has_type(p, e, "election"))
+		if (e->kind == EVENT_SEND && event_is(p, e, "election"))
 			return e->t_ns - trace_at(t, crash)->t_ns >= ELECTION_DEADLINE_MS / 2 * NS_PER_MS ? seq : 0;
 	}
 	return 0;
