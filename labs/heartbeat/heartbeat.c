@@ -1,10 +1,12 @@
 /* heartbeat.c - failure detection by heartbeats: a fixed timeout, an adaptive one, and the phi accrual detector.
  *
- * The test's config selects the detector. Clients keep asking every node whom it suspects, and parts/heartbeat_rules.h
+ * The test's config selects the detector. Clients keep asking every node whom it suspects, and heartbeat_rules.h
  * compares each reply with the heartbeats that had reached that node. */
 #include "kit.h"
 #include "day.h"
 #include "heartbeat_rules.h"
+#include "phase.h"
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 #include "validation.h"
@@ -59,7 +61,7 @@ static void next_either(struct play *p, struct op *op, struct rng *rng, struct b
 static int64_t follow_phi(struct play *p, struct op *op, void *arg)
 {
 	(void)p, (void)arg;
-	return op->status == OP_OK && strcmp(op->f, "phi") == 0 ? 0 : -1;
+	return op->status == OP_OK && op_is(op, "phi") ? 0 : -1;
 }
 
 /* A client gives up early only on a node that was down or paused. */
@@ -74,17 +76,6 @@ static void judge_validation(struct play *p)
 	need_odd_refused(p);
 	need_rejected(p, 0, (const char *const[]){ THRESHOLD(0), THRESHOLD(9), THRESHOLD(-1), THRESHOLD(2.5),
 		THRESHOLD(true), THRESHOLD("3"), THRESHOLD(4294967297), NULL });
-}
-
-/* The part's first test asks only for phi. Thresholds come in the lesson's next step. */
-static bool asks_only_phi(const struct play *p)
-{
-	return strcmp(play_test(p)->id, "phi-level") == 0;
-}
-
-static void next_accrual(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
-{
-	(asks_only_phi(p) ? next_phi : next_threshold)(p, op, rng, body, arg);
 }
 
 /* --- a partition of over a minute, after which no node may have given up on a peer --- */
@@ -106,11 +97,8 @@ static void poll_nodes(struct play *p, int64_t every_ms, int64_t for_ms)
 }
 
 /* The crash at the end shows what the nodes have learned. Only virtual time is cheap enough. */
-static void judge_with_long_partition(struct play *p)
+static void play_long_partition(struct play *p)
 {
-	need_detector(p);
-	if (!play_time_is_exact(p) || !day_is_whole(p))
-		return;
 	int node = play_one(p, scene_all(p));
 	play_cut_off(p, lane_bit(node));
 	poll_nodes(p, SPARSE_MS, LONG_PARTITION_MS);
@@ -119,18 +107,6 @@ static void judge_with_long_partition(struct play *p)
 	play_kill(p, node);
 	poll_nodes(p, DENSE_MS, DENSE_PHASE_MS);
 	need_detector_again(p);
-}
-
-static void judge_accrual(struct play *p)
-{
-	(asks_only_phi(p) ? judge_with_long_partition : judge_validation)(p);
-}
-
-static void judge_timeouts(struct play *p)
-{
-	const char *id = play_test(p)->id;
-	bool is_about_outages = strcmp(id, "fixed-return") == 0 || strcmp(id, "adaptive-outage") == 0;
-	(is_about_outages ? judge_with_long_partition : need_detector)(p);
 }
 
 /* --- one node's heartbeats come in bursts. Then it crashes, and so does a node whose heartbeats were steady --- */
@@ -171,9 +147,9 @@ static const struct call calls[] = {
 
 #define PART(name, says, asks) .id = (name), .title = (says), .next = (asks), .settle_ms = 1
 static const struct part
-	fixed = { PART("fixed", "a fixed timeout", next_suspects), .last = SUSPECTS, .judge = judge_timeouts },
-	adaptive = { PART("adaptive", "learning the timeout", next_suspects), .last = SUSPECTS, .judge = judge_timeouts },
-	accrual = { PART("phi", "the phi accrual detector", next_accrual), .last = PHI, .judge = judge_accrual },
+	fixed = { PART("fixed", "a fixed timeout", next_suspects), .last = SUSPECTS, .judge = need_detector },
+	adaptive = { PART("adaptive", "learning the timeout", next_suspects), .last = SUSPECTS, .judge = need_detector },
+	accrual = { PART("phi", "the phi accrual detector", next_threshold), .last = PHI, .judge = judge_validation },
 	tradeoff = { PART("tradeoff", "detection time against false positives", next_suspects), .last = SUSPECTS,
 		.begin = begin_links, .judge = need_detector },
 	storm = { PART("storm", "randomized faults", next_either), .again = follow_phi, .begin = allow_slow_replies,
@@ -188,6 +164,8 @@ static const struct part
 #define STEADY .network = { .mean_ns = 2 * NS_PER_MS, .jitter_ns = NS_PER_MS, .dist = DIST_UNIFORM }
 #define RUN(in, n, per_s, duration, faults) .part = &(in), .nodes = (n), STEADY, \
 	.day = { .node = ANY_NODE, .rate = (per_s), .ms = (duration), .answered = 100, .weather = (faults) }
+#define LONG_PARTITION { "long-partition", "a node is cut off for 67 s, returns, and crashes", \
+	.play = play_long_partition, .needs = EXACT_TIME, .slot = AFTER_JUDGE }
 #define JITTER "latency n2 > nodes mean 150ms jitter 150ms uniform"
 
 #define STORM(in) STORM_OF(in, 50, 3000, "storm for 2500ms")
@@ -198,11 +176,16 @@ static const struct part
 /* After a pause, the grader cannot know a node's intervals until its window has been replaced. */
 #define LONG_STORM(in) STORM_OF(in, 30, 6000, "storm for 4500ms"), .swarm.without = SWARM_PAUSE
 static const struct test variants[] = {
-	{ STORM(timeouts), FIXED(250) },
-	{ STORM(timeouts), FIXED(1200), JUMPS },
-	{ STORM(timeouts), ADAPTIVE },
-	{ LONG_STORM(timeouts), ADAPTIVE, JUMPS },
-	{ LONG_STORM(storm), ACCRUAL, JUMPS },
+	{ .id = "fixed-short", .title = "a fixed timeout of 250 ms",
+		STORM(timeouts), FIXED(250) },
+	{ .id = "fixed-long", .title = "a fixed timeout of 1,200 ms, while wall clocks jump",
+		STORM(timeouts), FIXED(1200), JUMPS },
+	{ .id = "adaptive", .title = "the adaptive detector",
+		STORM(timeouts), ADAPTIVE },
+	{ .id = "adaptive-long", .title = "the adaptive detector for longer, while wall clocks jump",
+		LONG_STORM(timeouts), ADAPTIVE, JUMPS },
+	{ .id = "phi-long", .title = "the phi detector for longer, while wall clocks jump",
+		LONG_STORM(storm), ACCRUAL, JUMPS },
 	{ 0 },
 };
 
@@ -211,7 +194,9 @@ static const struct test tests[] = {
 	{ .id = "fixed-crash", .title = "two nodes crash", .points = 10, FIXED(300),
 		RUN(fixed, 4, 120, 2500, "500ms kill n2; 700ms kill n3 for 300ms") },
 	{ .id = "fixed-return", .title = "a partition heals, and a node restarts", .points = 10, FIXED(600),
-		RUN(fixed, 3, 100, 3300, "300ms cut n1,n2 | n3 for 1s; 1800ms kill n2 for 1s") },
+		RUN(fixed, 3, 100, 3300, "300ms cut n1,n2 | n3 for 1s; 1800ms kill n2 for 1s"), .phases = PHASES(
+		{ "return", "a partition and a crash last 1 s each", .play = day_play },
+		LONG_PARTITION) },
 	{ .id = "fixed-clock", .title = "wall clocks jump", .points = 4, FIXED(300),
 		RUN(fixed, 3, 100, 2000, "350ms jump n1 +5s; 550ms jump n2 +5s; 750ms kill n3; 850ms jump n1 -60s") },
 
@@ -221,10 +206,15 @@ static const struct test tests[] = {
 		RUN(adaptive, 3, 100, 3900, "150ms late nodes > nodes 600ms; 3100ms kill n?") },
 	{ .id = "adaptive-outage", .title = "a node crashes twice", .points = 8, ADAPTIVE,
 		RUN(adaptive, 4, 200, 4200, "900ms kill n2 for 1300ms; 2700ms kill n2; 1s late n3 > nodes 880ms; 2700ms kill n3; "
-			"1s late n4 > nodes 1020ms; 2700ms kill n4") },
+			"1s late n4 > nodes 1020ms; 2700ms kill n4"), .phases = PHASES(
+		{ "outages", "nodes crash soon after a long interval", .play = day_play },
+		LONG_PARTITION) },
 
 	{ .id = "phi-level", .title = "suspicion grows with the silence", .points = 10, ACCRUAL,
-		RUN(accrual, 4, 150, 3500, JITTER "; 2200ms kill n2; 2200ms kill n3") },
+		RUN(accrual, 4, 150, 3500, JITTER "; 2200ms kill n2; 2200ms kill n3"),
+		.day.asks = (const char *const[]){ PHI, NULL }, .phases = PHASES(
+		{ "level", "a steady node and a jittery one crash", .play = day_play },
+		LONG_PARTITION) },
 	{ .id = "phi-threshold", .title = "three thresholds on one detector", .points = 10, ACCRUAL,
 		RUN(accrual, 3, 300, 4000, JITTER "; 2800ms kill n2") },
 	{ .id = "phi-garbage", .title = "malformed requests are harmless", .points = 3, ACCRUAL, .part = &accrual,
@@ -239,5 +229,5 @@ static const struct test tests[] = {
 
 const struct lab lab_heartbeat = {
 	.id = "heartbeat", .title = "timeouts and accrual failure detection", .stage = 5, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .docker = true,
+	.tests = tests, .calls = calls,
 };

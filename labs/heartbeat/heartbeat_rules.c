@@ -4,6 +4,7 @@
 
 #include "heartbeat_model.h"
 #include "kit.h"
+#include "phase.h"
 #include "sight.h"
 #include "wording.h"
 
@@ -261,7 +262,7 @@ static void check_suspicion(const struct query *q, bool suspected)
 {
 	const struct detector_run *r = q->r;
 	struct range allowed = allowed_timeout(q), limit = allowed;
-	if (!play_time_is_exact(r->p))
+	if (!play_supports(r->p, EXACT_TIME, "the exact period and timeout"))
 		limit = (struct range){ allowed.least / 3, allowed.most * 1.5 + REAL_SLACK_MS };
 	bool just_resumed = in_ms(q->op->call_ns - r->node[q->op->node].running_ns) <= LAG_MS;
 	if (suspected ? q->silence.most >= limit.least : q->silence.least <= limit.most || just_resumed)
@@ -296,7 +297,7 @@ static void check_phi(const struct query *q, double phi)
 {
 	struct play *p = q->r->p;
 	struct range allowed = phi_range(&q->link->arrivals, q->silence);
-	if (!play_time_is_exact(p) || q->link->arrivals.unsure ||
+	if (!play_supports(p, EXACT_TIME, "the value of phi") || q->link->arrivals.unsure ||
 		(fmin(phi, PHI_MAX) >= allowed.least && fmin(phi, PHI_MAX) <= allowed.most))
 		return;
 	const char *expected = play_text(p, "phi of about %.2f for %s (%s)",
