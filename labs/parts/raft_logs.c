@@ -5,6 +5,7 @@
 #include "raft.h"
 
 #include "canon.h"
+#include "query.h"
 #include "wording.h"
 
 static const struct wording
@@ -27,11 +28,6 @@ static const struct wording
 		"which append_entries_ok replies had {a} received by then? Do they make a majority, and does it count only "
 		"successes from its current term, each up to the last entry of its own request? Does it "
 		"reset match_index when it is elected?" };
-
-static bool is_type(struct play *p, const struct event *e, const char *type)
-{
-	return slice_is(trace_type_name(play_trace(p), e->type), type);
-}
 
 /* --- acknowledged entries --- */
 
@@ -77,7 +73,7 @@ static const struct event *request_of(struct play *p, const struct event *e)
 	const struct trace *t = play_trace(p);
 	const struct event *received = e->cause ? trace_at(t, e->cause) : NULL;
 	const struct event *request = received && received->msg ? trace_message(t, received->msg) : NULL;
-	return request && is_type(p, request, "append_entries") && raft_is_answer_to(p, e, request) ? request : NULL;
+	return request && event_is(p, request, "append_entries") && raft_is_answer_to(p, e, request) ? request : NULL;
 }
 
 /* The first reply to a new leader may have been built before the node adopted its term. */
@@ -118,7 +114,7 @@ static void take_acknowledgement(struct raft_node *n, struct play *p, const stru
 /* Anything but a vote may come from a later leader, and replace entries. */
 static void take_arrival(struct raft_node *n, struct play *p, const struct event *e)
 {
-	if (!n->acknowledged.seq || is_type(p, e, "request_vote") || is_type(p, e, "request_vote_ok"))
+	if (!n->acknowledged.seq || event_is(p, e, "request_vote") || event_is(p, e, "request_vote_ok"))
 		return;
 	int64_t term = report_number(trace_body(play_trace(p), e), "term");
 	if (term < 0 || term > n->acknowledged.leader_term)
@@ -190,8 +186,8 @@ void raft_logs_message(struct raft *r, struct play *p, const struct event *e)
 		return;
 	if (e->kind == EVENT_RECV)
 		take_arrival(&r->node[e->dst], p, e);
-	else if (is_type(p, e, "append_entries_ok"))
+	else if (event_is(p, e, "append_entries_ok"))
 		take_acknowledgement(&r->node[e->src], p, e);
-	else if (r->reports == RAFT_ANY && is_type(p, e, "append_entries"))
+	else if (r->reports == RAFT_ANY && event_is(p, e, "append_entries"))
 		need_committed(&r->proof, p, e);
 }

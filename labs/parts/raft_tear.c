@@ -1,12 +1,19 @@
 /* raft_tear.c - crashes a Raft node between two file writes, such as its snapshot and its log. */
 #include "raft.h"
 
+#include "phase.h"
 #include "scene.h"
 #include "weather.h"
 
 bool raft_can_tear(struct play *p)
 {
-	return play_steps_are_exact(p) && play_watch_writes(p, scene_all(p));
+	static const char what[] = "the crash between two file writes";
+	if (!play_supports(p, EXACT_STEPS, what))
+		return false;
+	bool watches = play_watch_writes(p, scene_all(p));
+	if (!watches)
+		play_skip(p, what, RAFT_CANNOT_TEAR);
+	return watches;
 }
 
 void raft_tear(struct raft *r, struct play *p, int node)

@@ -24,8 +24,6 @@ void raft_backlog(struct play *p, lane_set set, int64_t commands)
 {
 	const int64_t limit_ms = CAUGHT_UP_MS + commands * PER_ENTRY_MS;
 	(void)set;
-	if (!play_time_is_exact(p))
-		return;
 	lane_set behind = lane_bit(play_one(p, scene_all(p) & ~lane_bit(raft_need_leader(p))));
 	scene_kill(p, behind);
 	for (int64_t sent = 0; sent < commands; sent += BURST)
@@ -33,8 +31,7 @@ void raft_backlog(struct play *p, lane_set set, int64_t commands)
 	raft_need_commits(p, 1, 0);
 	scene_start(p, behind);
 	raft_need_applied(p, limit_ms);
-	scene_kill(p, scene_all(p));
-	scene_start(p, scene_all(p));
+	scene_restart(p, scene_all(p));
 	raft_need_commits(p, 1, 0);
 	raft_need_applied(p, limit_ms);
 }

@@ -4,6 +4,7 @@
 #include "canon.h"
 #include "hint_conditions.h"
 #include "kit.h"
+#include "query.h"
 #include "raft_steps.h"
 #include "wording.h"
 
@@ -49,7 +50,7 @@ struct configurations {
 
 static lane_set named_in(struct play *p, const struct op *op, const char *field)
 {
-	struct slice name = strcmp(op->f, "reconfigure") == 0 ? report_text(p, op->request, field) : SLICE_NONE;
+	struct slice name = op_is(op, "reconfigure") ? report_text(p, op->request, field) : SLICE_NONE;
 	int node = name.s ? lane_find(play_lanes(p), name) : LANE_UNKNOWN;
 	return lane_is_node(play_lanes(p), node) ? lane_bit(node) : 0;
 }
@@ -180,7 +181,7 @@ void raft_need_configurations(struct play *p)
 	const struct trace *t = play_trace(p);
 	const lane_set initial = raft_world(p)->raft.proof.config.set[0];
 	struct configurations all = { 0 };
-	if (!play_order_is_exact(p) || raft_world(p)->raft.proof.config.n == 1)
+	if (raft_world(p)->raft.proof.config.n == 1 || !play_supports(p, EXACT_ORDER, "the checks of configurations"))
 		return;
 	append(&all, p, (struct configuration){ .members = initial });
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {

@@ -178,7 +178,8 @@ void raft_backup(struct play *p, lane_set set, int64_t unused)
 	} while (play_until(p, has_or_elected, &c, BACKUP_MS) && !has_caught_up(p, &c));
 	const char *limit = play_text(p, "%.1f", BACKUP_MS / 1000.0), *took = play_text(p, "%.1f", seconds_since(p, since_ns));
 	play_measure(p, "time to catch up", seconds_since(p, since_ns), "s", play_text(p, "<= %s s", limit));
-	if (!has_caught_up(p, &c) && play_time_is_exact(p) && (scene_here(p) & lane_bit(c.node)))
+	if (play_supports(p, EXACT_TIME, "the time limit for the repair") && !has_caught_up(p, &c) &&
+		(scene_here(p) & lane_bit(c.node)))
 		FAIL_AS(p, &slow_backup, .at = { raft_node(p, c.node)->state_seq }, .text = { limit, took },
 			.n = { UNCOMMITTED, c.index, LINK_MS, raft_applied(p, c.node)->index });
 }
@@ -341,8 +342,10 @@ void raft_torn_vote(struct play *p, lane_set set, int64_t lost_ms)
 {
 	struct raft_world *w = raft_world(p);
 	set = scene_all(p) & ~lane_bit(raft_need_leader(p));
-	if (!play_steps_are_exact(p) || !play_watch_writes(p, set))
+	if (!play_watch_writes(p, set)) {
+		play_skip(p, NULL, RAFT_CANNOT_TEAR);
 		return;
+	}
 	scene_alone(p, scene_all(p) & ~set);
 	w->doomed = play_is_partial(p) ? 0 : set;
 	if (!play_sometimes(p, play_until(p, somebody_dies, NULL, VOTE_MS), "a node crashes as it becomes a candidate")) {
@@ -535,7 +538,8 @@ void raft_garbage(struct play *p, lane_set set, int64_t gap_ms)
 		play_for(p, gap_ms);
 	}
 	raft_need_commits(p, 1, 0);
-	if (play_time_is_exact(p) && (w->raft.top_term != term || w->index != next))
+	if (play_supports(p, EXACT_TIME, "the check that the term and the log are unchanged") &&
+		(w->raft.top_term != term || w->index != next))
 		FAIL_AS(p, &changed, .n = { term, next, w->raft.top_term, w->index }, .nodes = scene_all(p));
 	need_propose_rejected(p);
 }

@@ -320,12 +320,6 @@ static void slow(struct play *p, lane_set set, int64_t ms)
 	play_latency(p, set, scene_all(p), ms, 0, DIST_CONSTANT);
 }
 
-static void mute(struct play *p, lane_set set, int64_t n)
-{
-	(void)n;
-	play_cut_one_way(p, set, scene_all(p) & ~set);
-}
-
 static void need_undisturbed(struct play *p, lane_set set, int64_t ms)
 {
 	const struct raft *r = &raft_world(p)->raft;
@@ -335,7 +329,7 @@ static void need_undisturbed(struct play *p, lane_set set, int64_t ms)
 	int64_t term = r->top_term, until = play_now(p) + ms * NS_PER_MS;
 	while (play_now(p) < until && r->top_term == term)
 		play_for(p, 50);
-	if (r->top_term == term || !play_time_is_exact(p))
+	if (!play_supports(p, EXACT_TIME, "the check that the term stays the same") || r->top_term == term)
 		return;
 	for (int i = 0; i < play_nodes(p); i++) /* who was there first */
 		if (r->node[i].term > r->node[who].term ||
@@ -529,7 +523,7 @@ static void need_refusal(struct play *p, lane_set set, int64_t timeout_ms)
 	const struct op *op = raft_send(p, lane_first(set), timeout_ms);
 	play_wait(p, op);
 	bool forwarded = log->entries > entries; /* then the follower may not know the outcome */
-	if (!op->answer.n && !forwarded && play_time_is_exact(p))
+	if (!op->answer.n && !forwarded && play_supports(p, EXACT_TIME, "the check that a follower replies"))
 		FAIL_AS(p, &no_refusal, .at = { op->call_seq, op->call_seq }, .text = { "nothing" });
 	if (op->status == OP_FAILED && op->code != ERROR_UNAVAILABLE && op->code != ERROR_ABORT)
 		FAIL_AS(p, &no_refusal, .at = { op->call_seq, op->return_seq },
@@ -613,7 +607,6 @@ static const struct scene_word words[] = {
 	{ .name = "leader", .set = leader_word }, { .name = "members", .set = members_word },
 	{ .name = "one-leader", .act = need_one_leader, .n = LEADER_MS }, { .name = "no-leader", .act = need_no_leader },
 	{ .name = "undisturbed", .act = need_undisturbed }, { .name = "slow", .act = slow },
-	{ .name = "mute", .act = mute },
 	{ .name = "commit", .act = commit, .n = 1 }, { .name = "propose", .act = propose, .n = 30000 },
 	{ .name = "applied", .act = applied, .n = COMMIT_MS }, { .name = "caught-up", .act = applied, .n = CAUGHT_UP_MS },
 	{ .name = "stuck", .act = need_stuck }, { .name = "refuses", .act = need_refusal, .n = 5000 },
@@ -697,7 +690,7 @@ static struct raft_world *world_begin(struct play *p)
 void raft_play(struct play *p)
 {
 	struct raft_world *w = world_begin(p);
-	scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
 	finish(p, w);
 }
 

@@ -14,7 +14,6 @@
  *   installs SET      waits a while for the moment at which it takes over another snapshot
  *   from-snapshot SET in this life they have taken one over
  *   wins SET          it is elected by whom it reaches, and then everybody is cut off: nobody hears its first words
- *   mute SET          what they send is lost
  *   copies            half of the messages are doubled, and half of them come late
  *   add, remove SET   a change of the members
  *
@@ -24,6 +23,7 @@
 #define DLAB_RAFT_STEPS_H
 
 #include "parts/raft.h"
+#include "phase.h"
 #include "scene.h"
 
 enum { LEADER_MS = 5000, COMMIT_MS = 5000, CAUGHT_UP_MS = 10000 };
@@ -82,6 +82,7 @@ void raft_figure_8(struct play *, lane_set, int64_t);
 void raft_figure_8_random(struct play *, lane_set, int64_t);
 void raft_churn(struct play *, lane_set, int64_t);
 void raft_storm(struct play *, lane_set, int64_t ms);
+void raft_bare_majority(struct play *);
 void raft_garbage(struct play *, lane_set, int64_t);
 void raft_torn_snapshots(struct play *, lane_set, int64_t times);
 void raft_torn_install(struct play *, lane_set, int64_t limit_ms);

@@ -30,7 +30,7 @@ static void next_addition(struct play *p, struct op *op, struct rng *rng, struct
 }
 
 /* A follower that is stuck goes unnoticed while the others commit, because the next snapshot may free it. */
-static void commit_with_bare_majority(struct play *p)
+void raft_bare_majority(struct play *p)
 {
 	play_calm(p);
 	lane_set leader = leader_now(p) < 0 ? 0 : lane_bit(leader_now(p));
@@ -51,8 +51,6 @@ void raft_storm(struct play *p, lane_set set, int64_t ms)
 	if (*spare) {
 		play_calm(p);
 		raft_add_all(p, *spare);
-	} else if (swarm_option(p, "bare majority")) {
-		commit_with_bare_majority(p);
 	}
 }
 
