@@ -18,6 +18,7 @@
 #include "kv_retries.h"
 #include "parts/kv_shortcuts.h"
 #include "parts/raft.h"
+#include "phase.h"
 #include "raft_kv_crowd.h"
 #include "situation.h"
 #include "swarm.h"
@@ -259,14 +260,6 @@ static void hurt_all(struct play *p, lane_set set, int64_t ms)
 		1200, ms);
 }
 
-static void lossy(struct play *p, lane_set set, int64_t percent)
-{
-	(void)set;
-	play_loss(p, (uint32_t)percent);
-	play_duplicate(p, (uint32_t)percent);
-	play_reorder(p, (uint32_t)percent);
-}
-
 static void garbage(struct play *p, lane_set set, int64_t n)
 {
 	static const char *const between_nodes[] = {
@@ -276,14 +269,10 @@ static void garbage(struct play *p, lane_set set, int64_t n)
 		"{\"type\":\"write\",\"key\":11,\"value\":2,\"session\":\"g2\",\"seq\":-1}",
 	};
 	(void)set, (void)n;
-	for (size_t i = 0;; i++) {
-		struct slice body = i < ARRAY_LEN(between_nodes) ? slice_of(between_nodes[i]) :
-			call_garbage(p, i - ARRAY_LEN(between_nodes));
-		if (!body.s)
-			return;
+	for (size_t i = 0; i < ARRAY_LEN(between_nodes); i++)
 		for (int node = 0; node < play_nodes(p); node++)
-			play_throw(p, node, body);
-	}
+			play_throw(p, node, slice_of(between_nodes[i]));
+	scene_garbage(p);
 }
 
 /* --- requests that come again --- */
@@ -558,27 +547,35 @@ static void await_reelection(struct play *p, lane_set set, int64_t limit_ms)
 
 /* A stale read after late acknowledgements needs three faults in a row, which random schedules rarely produce. So a
  * quarter of the seeds spend half of their time on that sequence, with the logs and terms that the storm has left. */
+static bool has_late_replies(struct play *p)
+{
+	return swarm_option(p, "late answers") && swarm_option(p, "short storm");
+}
+
 static void storm(struct play *p, lane_set set, int64_t ms)
 {
-	bool late = swarm_option(p, "late answers") && swarm_option(p, "short storm");
 	(void)set;
-	kv_storm(p, late ? ms / 2 : ms, leader_now);
-	if (!late && play_nodes(p) == 3 && swarm_option(p, "crash after a write"))
-		crash_holder(p, 0, swarm_option(p, "of the leader"));
-	if (!late)
-		return;
+	kv_storm(p, has_late_replies(p) ? ms / 2 : ms, leader_now);
+}
+
+static void deliver_late_replies(struct play *p)
+{
 	struct kv_client *writer = kv_client_new(p, kv_of(p), scene_all(p));
 	kv_need(p, writer, kv_write(p, writer, 0));
 	hear_late(p, leader(p), rng_between(play_rng(p), 600, 1000));
 }
 
-/* --- followers and snapshots --- */
-
-static void mute(struct play *p, lane_set set, int64_t n)
+static bool has_final_crash(struct play *p)
 {
-	(void)n;
-	play_cut_one_way(p, set, scene_all(p) & ~set);
+	return !has_late_replies(p) && play_nodes(p) == 3 && swarm_option(p, "crash after a write");
 }
+
+static void crash_after_write(struct play *p)
+{
+	crash_holder(p, 0, swarm_option(p, "of the leader"));
+}
+
+/* --- followers and snapshots --- */
 
 /* Writes until the node's data folder shrinks, if it ever does. */
 static void until_compacted(struct play *p, lane_set node, int64_t most)
@@ -597,8 +594,6 @@ static void until_compacted(struct play *p, lane_set node, int64_t most)
 static void crowd(struct play *p, lane_set set, int64_t n)
 {
 	(void)set, (void)n;
-	if (!play_time_is_exact(p))
-		return;
 	lane_set behind = lane_bit(play_one(p, scene_all(p) & ~leader(p)));
 	scene_alone(p, behind);
 	crowd_fill(p);
@@ -643,8 +638,10 @@ static void need_bounded(struct play *p, lane_set set, int64_t n)
 	const struct weight *a = &w->early, *b = &w->late;
 	int64_t bound = a->bytes + a->bytes / 2 + STORAGE_SLACK;
 	(void)set, (void)n;
-	if (!a->bytes || !b->bytes)
-		return; /* the fabric cannot tell */
+	if (!a->bytes || !b->bytes) {
+		play_skip(p, "the limit on disk usage", "the data folders are empty or cannot be measured");
+		return;
+	}
 	play_measure(p, "data folder", (double)b->bytes, "bytes", play_text(p, "<= %lld", (long long)bound));
 	if (b->bytes > bound)
 		FAIL_AS(p, &grows, .n = { SNAPSHOT_ENTRIES, (int64_t)b->ops, (int64_t)a->ops, bound, b->bytes, a->bytes },
@@ -702,7 +699,7 @@ static void play_check(struct play *p)
 
 static const struct scene_word words[] = {
 	{ .name = "leader", .set = leader }, { .name = "replace-leader", .act = replace_leader, .n = 4 },
-	{ .name = "cut-often", .act = cut_often }, { .name = "hurt-all", .act = hurt_all }, { .name = "lossy", .act = lossy },
+	{ .name = "cut-often", .act = cut_often }, { .name = "hurt-all", .act = hurt_all },
 	{ .name = "ask-twice", .act = ask_twice }, { .name = "refuse-again", .act = refuse_again },
 	{ .name = "refusals", .act = collect_refusals }, { .name = "retry-refusals", .act = retry_refusals },
 	{ .name = "go-on", .act = go_on }, { .name = "replace-waiting", .act = replace_waiting },
@@ -713,7 +710,7 @@ static const struct scene_word words[] = {
 	{ .name = "crash-follower", .act = crash_holder }, { .name = "fill-log", .act = fill_log },
 	{ .name = "reelected", .act = await_reelection, .n = SETTLE_MS },
 	{ .name = "isolate-winner", .act = isolate_winner, .n = SETTLE_MS },
-	{ .name = "mute", .act = mute }, { .name = "crowd", .act = crowd },
+	{ .name = "crowd", .act = crowd },
 	{ .name = "until-compacted", .act = until_compacted, .n = 2 * SNAPSHOT_ENTRIES },
 	{ .name = "ask-deposed", .act = ask_deposed }, { .name = "retry-unchanged", .act = retry_unchanged },
 	{ .name = "unrepeatable", .act = send_unrepeatable }, { .name = "applied-once", .act = applied_once },
@@ -733,7 +730,7 @@ static void play_script(struct play *p)
 	kv->restarted = play_test(p)->config ? "If it loaded a snapshot, were the map and sessions captured together, and "
 		"did the keys keep their types? " : NULL;
 	play_set_data(p, w);
-	scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
 	kv_end(p);
 	play_for(p, 0); /* what ended the play may stand in the midst of a handler's words */
 	raft_end(&w->raft, p);
@@ -765,42 +762,14 @@ static const struct part
 #define PART(name) .play = play_script, .part = &name
 #define WITH_SESSIONS(name) .play = play_with_sessions, .part = &name
 #define FOLD "{\"snapshot_entries\":20}"
-/* An operation happens, its answer gets lost, others write, and its client asks again. */
-#define ONCE(whom, how, then) "write; a = leader; " whom how " a; read; write; " then "again; read; heal; read; "
-/* b confirms the leader, starts again, and is asked for its vote at once: a lease of a has not ended yet. */
-#define SHORT_MEMORY "write; for 120; a = leader; b = 1 of all-a; c = all-ab; alone c; hold c; for 650; read; " \
-	"alone a; kill b; start b; release c; for 20; write; loyal a 1"
-/* A leader loses its majority with the longest log. Then only it can win an election, so it must stand again. */
-#define LONGEST_LOG "a = leader; b = 1 of all-a; alone all; ask a; for 1000; hear; split ab; read"
-/* Likewise, but the other node has reached a later term, which the old leader must learn from a refused vote. */
-#define LONGEST_LOG_OLD_TERM "heal; write; for 300; a = leader; alone a; ask a; isolate-winner all-a; c = leader; " \
-	"for 1000; hear; split all-c; read"
-/* b acknowledges entries that a then loses. When a leads again and reaches only d, it must count neither what b told it
- * then, nor the replies of that term that arrive now. */
-#define REELECTED "write; for 300; a = leader; b = 1 of all-a; c = all-ab; split c; fill-log a 12; for 50; hold b; " \
-	"for 110; pause b; write; alone b; write; for 300; e = leader; star a c-e; reelected a; d = 1 of c-e; " \
-	"star a bd; release b; for 10; star a d; minority a 1; heal; resume b; again"
-/* b misses the commit that makes a compact. If the next message that it gets has entries, and is no heartbeat, it
- * compacts eight entries after a from then on. */
-#define LATE_COMMIT(ms) "alone all-ab; until-compacted a; alone b; 8 x (write); for " #ms "; heal; for 200; "
-/* While b's replies are lost, it compacts entries that a sends again. Then it is needed for a majority. */
-#define AHEAD_OF_LEADER "a = leader; b = 1 of all-a; " LATE_COMMIT(0) LATE_COMMIT(50) LATE_COMMIT(100) \
-	"until-compacted a; for 100; mute b; 12 x (write); for 300; alone all-ab; write; heal; for 300"
-/* A write commits without its leader, which then gets a snapshot that covers it. The load leaves key 0 alone. */
-#define COVERED_BY_SNAPSHOT "write; a = leader; lose a; read; hear; load here 45; heal; for 500; read"
-/* Only a and b have a write. c replaces it on a, and then b wins and commits it (Figure 8 of the paper). */
-#define REPLACED_BUT_COMMITTED "write; for 300; a = leader; b = 1 of all-a; split ab; ask a; for 50; " \
-	"isolate-winner all-ab; c = leader; star c a; for 400; star b all-abc; for 1000; split all-ac; read; hear; heal"
-/* c installs a snapshot, and leads before it compacts its own log. It passes the snapshot on to d, which leads next. */
-#define RELAYED_SNAPSHOT "rate 0; write; for 300; a = leader; b = 2 of all-a; c = 1 of b; d = b-c; alone b; " \
-	"load here 60; until-compacted a; alone d; for 500; star c all-ab; reelected c; star c all-a; for 500; " \
-	"star d all-ab; reelected d; for 100; heal; for 300"
 
 static const struct test tests[] = {
 	{ .id = "map-check", .title = "incomplete requests are rejected", .points = 1, .nodes = 3,
 		.play = play_check, .part = &map },
-	{ .id = "map-basic", .title = "three nodes replicate one map", .points = 8, .nodes = 3, PART(map),
-		.script = "one-by-one; clients 5; load 60; plain" },
+	{ .id = "map-basic", .title = "three nodes replicate one map", .points = 8, .nodes = 3, PART(map), .phases = PHASES(
+		{ "operations", "every operation and error case is tried at each node", .script = "one-by-one" },
+		{ "concurrent", "five clients send 60 operations", .script = "clients 5; load 60" },
+		{ "no-session", "requests without a session use 0, negative and equal values", .script = "plain" }) },
 	{ .id = "map-five", .title = "ten concurrent clients, five nodes", .points = 4, .nodes = 5, PART(map),
 		.script = "clients 10; load 200" },
 	{ .id = "map-lossy", .title = "loss, duplication and reordering", .points = 8, .nodes = 5, PART(map),
@@ -809,57 +778,123 @@ static const struct test tests[] = {
 	{ .id = "map-garbage", .title = "malformed messages are harmless", .points = 3, .nodes = 3, PART(map),
 		.script = "3 x (load 20; garbage); load 20" },
 
-	{ .id = "read-leader-cut", .title = "an isolated leader serves no stale reads", .points = 12, .nodes = 3,
-		PART(reads), .needs = NEEDS_BITE,
-		.script = "clients 3; load 20; 2 x (a = leader; alone a; ask a; rate 15; run here 3000; loyal a 3000; wait; heal; "
-			"again; rate 0; load 10); write; a = leader; b = 1 of all-a; alone b; write; kill a; heal; a = leader; "
-			"loyal a 200; heal; start all; a = leader; replace-waiting a; "
-			"a = leader; hear-late a 900; read; " LONGEST_LOG "; " LONGEST_LOG_OLD_TERM
-			"; heal; write; for 300; a = leader; ask-deposed a; write; for 300; a = leader; replace-plain a" },
+	{ .id = "read-leader-cut", .title = "old and new leaders give no stale results", .points = 12, .nodes = 3,
+		PART(reads), .needs = NEEDS_BITE, .phases = PHASES(
+		{ "isolated", "clients keep using an isolated leader",
+			.script = "clients 3; load 20; 2 x (a = leader; alone a; ask a; rate 15; run here 3000; "
+				"loyal a 3000; wait; heal; again; rate 0; load 10)" },
+		{ "new-leader", "a leader crashes after a write, and its successor is read",
+			.script = "write; a = leader; b = 1 of all-a; alone b; write; kill a; heal; a = leader; loyal a 200; "
+				"heal; start all" },
+		{ "overwritten", "a leader's entries are overwritten while clients wait",
+			.script = "a = leader; replace-waiting a" },
+		{ "late-replies", "a deposed leader receives replies that are a second old",
+			.script = "a = leader; hear-late a 900; read" },
+		{ "longest-log", "a deposed leader is the only node that can win",
+			.script = "a = leader; b = 1 of all-a; alone all; ask a; for 1000; hear; split ab; read" },
+		{ "older-term", "the only node that can win is in an older term",
+			.script = "heal; write; for 300; a = leader; alone a; ask a; isolate-winner all-a; c = leader; "
+				"for 1000; hear; split all-c; read" },
+		{ "no-change", "an isolated leader gets requests that would change nothing",
+			.script = "heal; write; for 300; a = leader; ask-deposed a" },
+		{ "no-session", "writes without a session are overwritten by others",
+			.script = "write; for 300; a = leader; replace-plain a" }) },
 	{ .id = "read-partition", .title = "many kinds of network partition", .points = 10, .nodes = 5, PART(reads),
 		.needs = NEEDS_BITE,
 		.script = "clients 6; rate 20; cut-often 9000; run 9000; wait" },
-	{ .id = "read-crash", .title = "nodes crash and restart", .points = 10, .nodes = 3, PART(reads),
-		.script = "clients 6; rate 20; 2 x (run 2500; for 400; a = leader; kill a; for 600; start a; for 300; a = leader; "
-			"b = 1 of all-a; kill b; for 400; start b; for 400; kill all; heal; start all; wait); " SHORT_MEMORY
-			"; heal; read; 2 x (crash-leader; crash-follower)" },
+	{ .id = "read-crash", .title = "nodes crash and restart", .points = 10, .nodes = 3, PART(reads), .phases = PHASES(
+		{ "restarts", "the leader, a follower and then all nodes restart",
+			.script = "clients 6; rate 20; 2 x (run 2500; for 400; a = leader; kill a; for 600; start a; "
+				"for 300; a = leader; b = 1 of all-a; kill b; for 400; start b; for 400; kill all; heal; "
+				"start all; wait)" },
+		{ "lease", "a follower acknowledges, restarts and is asked to vote",
+			.script = "write; for 120; a = leader; b = 1 of all-a; c = all-ab; alone c; hold c; for 650; read; "
+				"alone a; restart b; release c; for 20; write; loyal a 1" },
+		{ "last-write", "one of the two nodes with a new write restarts",
+			.script = "heal; read; 2 x (crash-leader; crash-follower)" }) },
 	{ .id = "read-progress", .title = "only the majority makes progress", .points = 8, .kind = TEST_LIVENESS,
-		.nodes = 5, PART(reads), .needs = NEEDS_BITE,
-		.script = "clients 3; load 10; a = leader; b = 1 of all-a; split all-ab; rate 15; run here 3000; for 10; "
-			"minority ab 3000; wait; heal; again 1; " REELECTED },
+		.nodes = 5, PART(reads), .needs = NEEDS_BITE, .phases = PHASES(
+		{ "minority", "the leader and a follower are cut off from three nodes",
+			.script = "clients 3; load 10; a = leader; b = 1 of all-a; split all-ab; rate 15; run here 3000; "
+				"for 10; minority ab 3000; wait; heal; again 1" },
+		{ "old-acks", "a re-elected leader gets replies from its earlier term",
+			.script = "write; for 300; a = leader; b = 1 of all-a; c = all-ab; split c; fill-log a 12; for 50; "
+				"hold b; for 110; pause b; write; alone b; write; for 300; e = leader; star a c-e; reelected a; "
+				"d = 1 of c-e; star a bd; release b; for 10; star a d; minority a 1; heal; resume b; again" }) },
 
 	{ .id = "once", .title = "a retried operation runs once", .points = 12, .nodes = 3, WITH_SESSIONS(once),
-		.needs = NEEDS_BITE,
-		.script = ONCE("", "lose", "") ONCE("", "lose-cas", "") ONCE("a = 1 of all-a; ", "lose", "")
-			ONCE("", "lose-cas", "kill all; heal; start all; ") "ask-twice; refuse-again; "
-			"a = leader; lose a; read; heal; hear; read; late all; read; "
-			"a = leader; b = 1 of all-a; lose b; read; heal; hear; read; go-on; plain; mistyped-seq; "
-			"retry-unchanged all" },
+		.needs = NEEDS_BITE, .phases = PHASES(
+		{ "lost-reply", "a write and a cas are retried after lost replies",
+			.script = "write; a = leader; lose a; read; write; again; read; heal; read; write; a = leader; "
+				"lose-cas a; read; write; again; read; heal; read" },
+		{ "follower", "the first attempt goes to a follower",
+			.script = "write; a = leader; a = 1 of all-a; lose a; read; write; again; read; heal; read" },
+		{ "restart", "all nodes restart before the retry",
+			.script = "write; a = leader; lose-cas a; read; write; kill all; heal; start all; again; read; heal; "
+				"read" },
+		{ "early", "a duplicate arrives before the original commits", .script = "ask-twice" },
+		{ "failed-cas", "a failed cas is retried when it would succeed", .script = "refuse-again" },
+		{ "no-retry", "the client of a deposed leader does not retry",
+			.script = "a = leader; lose a; read; heal; hear; read" },
+		{ "late", "a duplicate arrives after newer operations", .script = "late all; read" },
+		{ "gap", "clients of followers give up, which leaves a gap in seq",
+			.script = "a = leader; b = 1 of all-a; lose b; read; heal; hear; read; go-on" },
+		{ "no-session", "requests have no session, or a seq of the wrong type", .script = "plain; mistyped-seq" },
+		{ "no-change", "updates that changed nothing are retried", .script = "retry-unchanged all" }) },
 
-	{ .id = "snap-bounded", .title = "disk usage stays bounded", .points = 8, .kind = TEST_EFFICIENCY, .nodes = 3,
-		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD, .limit_ms = 5 * LAB_LIMIT_MS,
-		.script = "2 x (load 25); 4 x (load 25; weigh); weigh-anew; load 75; 4 x (load 25; weigh); bounded; weigh-anew; "
-			"a = leader; b = 1 of all-a; alone b; load here 100; heal; rate 20; load 20; rate 0; a = leader; kill a-b; "
-			"load 25; start all; 4 x (load 25; weigh); kill all; start all; load 25; weigh; bounded; "
-			"2 x (" AHEAD_OF_LEADER ")" },
-	{ .id = "snap-sessions", .title = "sessions survive in snapshots", .points = 6, .nodes = 3,
-		WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD, .limit_ms = 5 * LAB_LIMIT_MS,
-		.script = "plain; keys 3; remember; refusals; write; load 60; write; kill all; heal; start all; read; repeat; "
-			"retry-refusals; read; still-zero; a = leader; b = 1 of all-a; alone b; remember; refusals; write; "
-			"load here 60; write; unrepeatable all; heal; rate 20; load 20; replace-leader b; read; repeat; "
-			"retry-refusals; read; still-zero; applied-once all; kill all; start all; read; repeat; retry-refusals; read; "
-			"crowd; rate 0; " COVERED_BY_SNAPSHOT },
+	{ .id = "snap-bounded", .title = "logs are compacted, and followers keep up", .points = 8, .kind = TEST_EFFICIENCY,
+		.nodes = 3, WITH_SESSIONS(snap), .needs = NEEDS_BITE, .config = FOLD, .limit_ms = 5 * LAB_LIMIT_MS,
+		.phases = PHASES(
+		{ "size", "the data folders are measured without faults",
+			.script = "2 x (load 25); 4 x (load 25; weigh); weigh-anew; load 75; 4 x (load 25; weigh); bounded; "
+				"weigh-anew" },
+		{ "catch-up", "they are measured after a catch-up and a restart",
+			.script = "a = leader; b = 1 of all-a; alone b; load here 100; heal; rate 20; load 20; rate 0; "
+				"a = leader; kill a-b; load 25; start all; 4 x (load 25; weigh); restart all; load 25; weigh; "
+				"bounded" },
+		/* b misses the commit that makes a compact. If its next message has entries, it compacts eight entries after a
+		 * from then on. The three delays try for that. */
+		{ "resent", "a follower compacts entries that the leader sends again",
+			.script = "2 x (a = leader; b = 1 of all-a; alone all-ab; until-compacted a; alone b; 8 x (write); "
+				"for 0; heal; for 200; alone all-ab; until-compacted a; alone b; 8 x (write); for 50; heal; "
+				"for 200; alone all-ab; until-compacted a; alone b; 8 x (write); for 100; heal; for 200; "
+				"until-compacted a; for 100; mute b; 12 x (write); for 300; alone all-ab; write; heal; for 300)" }) },
+	{ .id = "snap-sessions", .title = "sessions survive in snapshots", .points = 6, .nodes = 3, WITH_SESSIONS(snap),
+		.needs = NEEDS_BITE, .config = FOLD, .limit_ms = 5 * LAB_LIMIT_MS, .phases = PHASES(
+		{ "restart", "all nodes restart from their snapshots",
+			.script = "plain; keys 3; remember; refusals; write; load 60; write; kill all; heal; start all; "
+				"read; repeat; retry-refusals; read; still-zero" },
+		{ "install", "a follower installs a snapshot, leads and restarts",
+			.script = "a = leader; b = 1 of all-a; alone b; remember; refusals; write; load here 60; write; "
+				"unrepeatable all; heal; rate 20; load 20; replace-leader b; read; repeat; retry-refusals; read; "
+				"still-zero; applied-once all; restart all; read; repeat; retry-refusals; read" },
+		{ "crowd", "a follower misses 70 keys and sessions, for a minute", .needs = EXACT_TIME, .script = "crowd" },
+		{ "waiting-client", "a snapshot covers the entry of a deposed leader's client",
+			.script = "rate 0; write; a = leader; lose a; read; hear; load here 45; heal; for 500; read" }) },
 
-	{ .id = "everything", .title =
-		"all faults combined, five nodes", .points = 6, .nodes = 5, .play = play_with_sessions, .config = FOLD,
-		.script = "clients 6; rate 20; hurt-all 12000; run 12000; wait; heal; " REPLACED_BUT_COMMITTED "; "
-			RELAYED_SNAPSHOT },
+	{ .id = "everything", .title = "all faults combined, five nodes", .points = 6, .nodes = 5,
+		.play = play_with_sessions, .config = FOLD, .phases = PHASES(
+		{ "faults", "partitions, crashes, pauses, loss and delay for 12 s",
+			.script = "clients 6; rate 20; hurt-all 12000; run 12000; wait; heal" },
+		{ "overwritten", "an entry is overwritten on its leader, but commits later",
+			.script = "write; for 300; a = leader; b = 1 of all-a; split ab; ask a; for 50; "
+				"isolate-winner all-ab; c = leader; star c a; for 400; star b all-abc; for 1000; split all-ac; "
+				"read; hear; heal" },
+		{ "relayed", "a node installs a snapshot, leads and passes it on",
+			.script = "rate 0; write; for 300; a = leader; b = 2 of all-a; c = 1 of b; d = b-c; alone b; "
+				"load here 60; until-compacted a; alone d; for 500; star c all-ab; reelected c; star c all-a; "
+				"for 500; star d all-ab; reelected d; for 100; heal; for 300" }) },
 	{ STORMS, .points = 4, .nodes = 3, .play = play_with_sessions, .config = "{\"snapshot_entries\":10}",
-		.script = "storm 1500", .swarm.max_nodes = 5 },
+		.swarm.max_nodes = 5, .phases = PHASES(
+		{ "faults", "clients time out, switch nodes and resend completed requests", .script = "storm 1500" },
+		{ "last-write", "one of the two nodes with a new write restarts", .when = has_final_crash,
+			.play = crash_after_write },
+		{ "late-replies", "a deposed leader gets old replies while it serves reads", .when = has_late_replies,
+			.play = deliver_late_replies }) },
 	{ 0 },
 };
 
 const struct lab lab_raft_kv = {
 	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.watch = watch, .docker = true,
+	.watch = watch,
 };
