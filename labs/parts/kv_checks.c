@@ -1,6 +1,7 @@
 #include "kv_checks.h"
 
 #include "kit.h"
+#include "swarm.h"
 #include "wording.h"
 
 /* --- edge cases --- */
@@ -56,6 +57,11 @@ static void read_all_keys(struct play *p)
 {
 	for (int key = 0; key < KV_KEYS; key++)
 		kv_need_read(p, key);
+}
+
+bool kv_has_successor_phase(struct play *p)
+{
+	return swarm_option(p, "successor");
 }
 
 void kv_need_successor(struct play *p, lane_set voters, int (*leader)(struct play *))

@@ -15,5 +15,7 @@ const struct kv_op *kv_need_read(struct play *, int64_t key);
  * this reads every key, cuts off the leader and others until a bare majority of the voters is left, and reads every key
  * again. `leader` returns a node, or -1. */
 void kv_need_successor(struct play *, lane_set voters, int (*leader)(struct play *));
+/* Whether this seed of a storm ends so; for a phase's `when`. */
+bool kv_has_successor_phase(struct play *);
 
 #endif

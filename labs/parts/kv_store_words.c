@@ -1,6 +1,5 @@
 #include "kv_store_words.h"
 
-#include "calls.h"
 #include "kv_benchmark.h"
 #include "kv_checks.h"
 #include "kv_leaders.h"
@@ -19,11 +18,8 @@ static void benchmark_failover(struct play *p, lane_set leader, int64_t limit_ms
 
 static void send_malformed(struct play *p, lane_set set, int64_t n)
 {
-	struct slice body;
 	(void)set, (void)n;
-	for (size_t i = 0; (body = call_garbage(p, i)).s; i++)
-		for (int node = 0; node < play_nodes(p); node++)
-			play_throw(p, node, body);
+	scene_garbage(p);
 	need_validation_everywhere(p);
 }
 

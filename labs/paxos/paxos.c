@@ -8,20 +8,20 @@
 #include "kv_retries.h"
 #include "parts/kv_checks.h"
 #include "parts/kv_crowd.h"
-#include "parts/kv_leaders.h"
+#include "parts/kv_store_words.h"
 #include "paxos_rules.h"
 #include "paxos_takeover.h"
+#include "phase.h"
+#include "query.h"
 #include "situation.h"
 #include "storm.h"
 #include "suspects.h"
 #include "swarm.h"
-#include "validation.h"
 #include "wording.h"
 
 enum {
 	DECIDE_MS = 10000, /* a proposer that can reach a majority replies within this time */
 	REJECT_MS = 300,   /* an acceptor may reject a request by ignoring it */
-	FAILOVER_MS = 2000,
 	STORM_MS = 1500,
 	LONG_VALUE_DIGITS = 300
 };
@@ -36,11 +36,15 @@ static const struct call calls[] = {
 	{ 0 },
 };
 
+struct state {
+	struct paxos paxos;
+	lane_set proposer;        /* the one that crashes in both phases */
+	const struct op *waiting; /* a propose that outlasts the storm; or NULL */
+};
+
 static struct paxos *paxos_of(struct play *p)
 {
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct paxos)));
-	return play_data(p);
+	return &PLAY_STATE(p, struct state)->paxos;
 }
 
 static void watch(struct play *p, const struct event *e)
@@ -111,12 +115,6 @@ static void offer(struct play *p, int64_t ballot, const char *value)
 	ask_acceptor(p, 0, ballot, value, REJECT_MS);
 }
 
-static void restart(struct play *p, lane_set nodes)
-{
-	scene_kill(p, nodes);
-	scene_start(p, nodes);
-}
-
 static void play_promise(struct play *p)
 {
 	need_granted(p, 2000, NULL);
@@ -144,17 +142,17 @@ static void play_accept(struct play *p)
 static void play_acceptor_restart(struct play *p)
 {
 	need_granted(p, 2000, NULL);
-	restart(p, lane_bit(0));
+	scene_restart(p, lane_bit(0));
 	offer(p, 1000, "fig");
 	need_granted(p, 4000, "apple");
-	restart(p, lane_bit(0));
+	scene_restart(p, lane_bit(0));
 	offer(p, 3000, "pear");
 	need_granted(p, 5000, NULL);
-	restart(p, lane_bit(0)); /* the promise is now above the vote */
+	scene_restart(p, lane_bit(0)); /* the promise is now above the vote */
 	offer(p, 4500, "lime");
 	ask_acceptor(p, 0, 4600, NULL, REJECT_MS);
 	need_granted(p, 5000, "apple"); /* only the vote's ballot changes */
-	restart(p, lane_bit(0));
+	scene_restart(p, lane_bit(0));
 	need_granted(p, 6000, NULL);
 }
 
@@ -298,15 +296,16 @@ static void play_duel(struct play *p)
 }
 
 /* The proposer crashes in phase 1. The promises for that ballot reach it when it has just started another one. */
-static void deliver_old_promises(struct play *p, lane_set proposer)
+static void deliver_old_promises(struct play *p)
 {
+	lane_set proposer = PLAY_STATE(p, struct state)->proposer = play_some(p, scene_all(p), 1);
 	uint64_t since = trace_count(play_trace(p));
 	hold_messages(p, "prepare_ok", scene_all(p) & ~proposer, proposer);
 	propose(p, lane_first(proposer), REJECT_MS);
 	play_for(p, 30);
 	play_sometimes(p, message_since(p, since, EVENT_SEND, "prepare_ok", ~proposer, proposer),
 		"a proposer restarts while promises for it are in flight");
-	restart(p, proposer);
+	scene_restart(p, proposer);
 	play_cut_one_way(p, proposer, scene_all(p) & ~proposer);
 	propose(p, lane_first(proposer), DECIDE_MS);
 	play_for(p, 30);
@@ -323,15 +322,16 @@ static bool narrow_accept(struct play *p, lane_set proposer, lane_set reached)
 }
 
 /* The same in phase 2. An old vote and two new ones look like a majority of five. */
-static void deliver_old_vote(struct play *p, lane_set proposer)
+static void deliver_old_vote(struct play *p)
 {
+	lane_set proposer = PLAY_STATE(p, struct state)->proposer;
 	lane_set first = play_some(p, scene_all(p) & ~proposer, 1);
 	play_latency(p, scene_all(p), scene_all(p), 10, 0, DIST_CONSTANT);
 	hold_messages(p, "accept_ok", first, proposer);
 	uint64_t since = trace_count(play_trace(p));
 	narrow_accept(p, proposer, first);
 	bool voted = message_since(p, since, EVENT_SEND, "accept_ok", first, proposer);
-	restart(p, proposer);
+	scene_restart(p, proposer);
 	play_fault(p, (struct fault){ .kind = FAULT_UNCUT, .from = proposer, .to = scene_all(p) });
 	propose(p, lane_first(proposer), DECIDE_MS);
 	bool asked_again = narrow_accept(p, proposer, play_some(p, scene_all(p) & ~proposer & ~first, 1));
@@ -340,17 +340,11 @@ static void deliver_old_vote(struct play *p, lane_set proposer)
 	play_for(p, 5);
 }
 
-/* A proposer crashes in each phase, and then competes with the others on a lossy network. */
-static void play_proposer_crash(struct play *p)
+static void compete_with_loss(struct play *p)
 {
-	lane_set proposer = play_some(p, scene_all(p), 1);
-	deliver_old_promises(p, proposer);
-	deliver_old_vote(p, proposer);
 	play_loss(p, 20);
 	propose_concurrently(p, scene_all(p));
 	play_heal(p);
-	restart(p, scene_all(p));
-	propose_in_turn(p);
 }
 
 static void next_proposal(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *count)
@@ -375,17 +369,16 @@ static void propose_patiently(struct play *p, void *op)
 		*(const struct op **)op = propose(p, node, 3 * DECIDE_MS + swarm_recovery_ms(p));
 }
 
-static const struct op **propose_during_storm(struct play *p)
+static void propose_during_storm(struct play *p)
 {
-	const struct op **op = arena_zero(play_arena(p), sizeof(const struct op *));
-	play_at(p, rng_between(play_rng(p), 1, STORM_MS / 2), propose_patiently, op);
-	return op;
+	play_at(p, rng_between(play_rng(p), 1, STORM_MS / 2), propose_patiently, &PLAY_STATE(p, struct state)->waiting);
 }
 
 /* A new request could wake a proposer that has stalled, so the waiting one comes first. A node may forget a client
  * that has waited for long. */
-static void finish_decree(struct play *p, const struct op *waiting)
+static void finish_decree(struct play *p)
 {
+	const struct op *waiting = PLAY_STATE(p, struct state)->waiting;
 	if (waiting && play_now(p) - waiting->call_ns < DECIDE_MS / 3 * NS_PER_MS &&
 		!suspect_crash(p, lane_bit(waiting->node), waiting->call_seq, UINT64_MAX))
 		need_decision(p, waiting);
@@ -397,12 +390,12 @@ static void play_decree_storm(struct play *p)
 {
 	play_latency(p, scene_all(p), scene_all(p), rng_between(play_rng(p), 5, 60), 0, DIST_EXPONENTIAL);
 	storm_begin(p, STORM, STORM_MS, NULL);
-	const struct op **waiting = propose_during_storm(p);
+	propose_during_storm(p);
 	play_workload(p, &(struct workload){ .clients = 6, .rate = 40, .duration_ms = STORM_MS, .timeout_ms = 250,
 		.next = next_proposal, .done = check_proposal, .arg = arena_zero(play_arena(p), sizeof(size_t)) });
 	play_calm(p);
 	play_note(p, "quiet phase: no more faults");
-	finish_decree(p, *waiting);
+	finish_decree(p);
 }
 
 /* --- the log --- */
@@ -473,12 +466,6 @@ static void benchmark_commits(struct play *p, lane_set node, int64_t n)
 	kv_benchmark_commits(p, lane_first(node));
 	need_at_most(p, "prepare messages per commit", (double)(paxos_of(p)->prepares - before) / KV_BENCHMARK_WRITES, 1, "",
 		"does the leader run phase 1 once for all slots, and keep its ballot for later commands?");
-}
-
-static void benchmark_failover(struct play *p, lane_set node, int64_t n)
-{
-	(void)n;
-	kv_benchmark_failover(p, lane_first(node), FAILOVER_MS, paxos_takeover_hint);
 }
 
 /* The accepts for one write are lost, and those for the next one arrive. Neither client retries. */
@@ -567,7 +554,7 @@ static void outvote(struct play *p, lane_set old, int64_t n)
 	read_first_at(p, old, KEY);
 	scene_start(p, successor);
 	lane_set third = scene_all(p) & ~old & ~successor;
-	restart(p, third);
+	scene_restart(p, third);
 	read_first_at(p, third, KEY);
 }
 
@@ -577,8 +564,6 @@ static void build_long_log(struct play *p, lane_set old, int64_t n)
 {
 	enum { PAUSE_MS = 1000 };
 	(void)n;
-	if (!play_time_is_exact(p))
-		return;
 	int lagging = play_one(p, scene_all(p) & ~old);
 	scene_alone(p, lane_bit(lagging));
 	struct kv_crowd *crowd = kv_crowd_write(p);
@@ -588,80 +573,48 @@ static void build_long_log(struct play *p, lane_set old, int64_t n)
 	play_for(p, PAUSE_MS);
 	play_heal(p);
 	play_for(p, PAUSE_MS);
-	restart(p, scene_all(p));
+	scene_restart(p, scene_all(p));
 	struct kv_client *c = kv_client_new(p, kv_of(p), scene_all(p));
 	struct kv_op *o = kv_read(p, c, 0);
 	o->give_up_ns += KV_CROWD_CATCH_UP_MS * NS_PER_MS;
 	kv_need(p, c, o);
 }
 
-static void need_no_local_results(struct play *p, lane_set set, int64_t n)
+static bool has_decree(struct play *p)
 {
-	(void)set, (void)n;
-	kv_need_no_local_results(p, leader, scene_alone);
-}
-
-static void lead_again(struct play *p, lane_set set, int64_t n)
-{
-	(void)set, (void)n;
-	kv_lead_again(p, leader);
-}
-
-static void lossy(struct play *p, lane_set set, int64_t percent)
-{
-	(void)set;
-	play_loss(p, (uint32_t)percent);
-	play_duplicate(p, (uint32_t)percent);
-	play_reorder(p, (uint32_t)percent);
-}
-
-static void garbage(struct play *p, lane_set set, int64_t n)
-{
-	struct slice body;
-	(void)set, (void)n;
-	for (size_t i = 0; (body = call_garbage(p, i)).s; i++)
-		for (int node = 0; node < play_nodes(p); node++)
-			play_throw(p, node, body);
-	need_validation_everywhere(p);
+	return swarm_option(p, "decree");
 }
 
 static void storm(struct play *p, lane_set set, int64_t n)
 {
 	(void)set, (void)n;
-	const struct op **waiting = swarm_option(p, "decree") ? propose_during_storm(p) : NULL;
+	if (has_decree(p))
+		propose_during_storm(p);
 	kv_storm(p, STORM_MS, current_leader);
-	if (waiting)
-		finish_decree(p, *waiting);
-	if (swarm_option(p, "successor"))
-		kv_need_successor(p, scene_all(p), current_leader);
 }
 
-/* The decree shares the acceptors with the log, so its ballots can depose the leader. */
-static void choose_decree(struct play *p, lane_set set, int64_t n)
+static void need_successor(struct play *p)
 {
-	(void)set, (void)n;
-	propose_in_turn(p);
+	kv_need_successor(p, scene_all(p), current_leader);
 }
 
 static const struct scene_word words[] = {
 	{ .name = "leader", .set = leader }, { .name = "commits", .act = benchmark_commits },
-	{ .name = "failover", .act = benchmark_failover }, { .name = "gap", .act = make_gap },
-	{ .name = "lossy", .act = lossy }, { .name = "garbage", .act = garbage }, { .name = "storm", .act = storm },
-	{ .name = "decree", .act = choose_decree }, { .name = "twice", .act = choose_twice },
-	{ .name = "edges", .act = kv_edge_cases }, { .name = "outvote", .act = outvote },
-	{ .name = "shortcuts", .act = need_no_local_results }, { .name = "comeback", .act = lead_again },
-	{ .name = "crowd", .act = build_long_log }, { .more = kv_words },
+	{ .name = "gap", .act = make_gap }, { .name = "storm", .act = storm }, { .name = "twice", .act = choose_twice },
+	{ .name = "outvote", .act = outvote }, { .name = "crowd", .act = build_long_log }, { .more = kv_store_words },
 };
 
 static void play_store(struct play *p)
 {
 	struct kv *kv = kv_new(p);
+	kv->leader = leader;
+	kv->why_slow = paxos_takeover_hint;
 	kv->tell = describe;
 	kv->why_old = why_stale;
 	kv->why_stalled = why_stalled;
 	kv->sources = (struct kv_sources){ .progress = PAXOS_PAPER "3", .durability = PAXOS_PAPER "3",
 		.exactly_once = "the lab's guide, part 5", .fresh_reads = "the lab's guide, part 4" };
-	scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
 	kv_end(p);
 }
 
@@ -682,10 +635,12 @@ static const struct part
 	failover = { .id = "failover", .title = "a new leader" };
 
 #define PLAY(in, function) .part = &(in), .play = (function), .check = check
-#define STORE(in) PLAY(in, play_store), .script
+#define STORE(in) PLAY(in, play_store)
 
 static const struct test decree_storm[] = {
-	{ .nodes = 3, .play = play_decree_storm, .check = check, .swarm.max_nodes = 5 }, { 0 },
+	{ .id = "single-decree", .title = "six clients propose values for the single decree", .nodes = 3,
+		.play = play_decree_storm, .check = check, .swarm.max_nodes = 5 },
+	{ 0 },
 };
 
 static const struct test tests[] = {
@@ -704,33 +659,64 @@ static const struct test tests[] = {
 		PLAY(decree, play_quorum) },
 
 	{ .id = "duel-five", .title = "five concurrent proposers", .points = 7, .nodes = 5, PLAY(duel, play_duel) },
-	{ .id = "duel-crash", .title = "a proposer crashes in each phase", .points = 7, .nodes = 5,
-		PLAY(duel, play_proposer_crash) },
+	{ .id = "duel-crash", .title = "a proposer crashes in each phase", .points = 7, .nodes = 5, .part = &duel,
+		.check = check, .phases = PHASES(
+		{ "old-promises", "a proposer restarts in phase 1, and gets its old promises",
+			.play = deliver_old_promises },
+		{ "old-vote", "it restarts in phase 2, and gets an old vote", .play = deliver_old_vote },
+		{ "lossy", "five proposers compete while 20% of messages are lost", .play = compete_with_loss },
+		{ "restart", "all nodes restart, and each gets a proposal",
+			.script = "restart all", .play = propose_in_turn }) },
 
-	{ .id = "log-basic", .title = "three nodes replicate a key-value store", .points = 8, .nodes = 3,
-		STORE(multi) = "one-by-one; clients 5; load 40" },
+	{ .id = "log-basic", .title = "three nodes replicate a key-value store", .points = 8, .nodes = 3, STORE(multi),
+		.phases = PHASES(
+		{ "operations", "every operation and error case is tried at each node", .script = "one-by-one" },
+		{ "concurrent", "five clients send 40 operations", .script = "clients 5; load 40" }) },
 	{ .id = "log-cost", .title = "a stable leader skips phase 1", .points = 6, .nodes = 3, .kind = TEST_EFFICIENCY,
-		STORE(multi) = "write; commits leader" },
+		STORE(multi), .script = "write; commits leader" },
 	{ .id = "log-garbage", .title = "malformed requests are harmless", .points = 3, .nodes = 3, .day.garbage = true,
-		STORE(multi) = "load 10; garbage; load 10" },
+		STORE(multi), .script = "load 10; malformed; load 10" },
 
 	{ .id = "failover-time", .title = "the leader crashes", .points = 6, .nodes = 3, .kind = TEST_LIVENESS,
-		STORE(failover) = "write; failover leader; read" },
-	{ .id = "failover-gaps", .title = "the log has gaps", .points = 8, .nodes = 3,
-		STORE(failover) = "write; a = leader; gap a; kill a; read; start a; write; "
-			"a = leader; gap a; for 500; read; remember; kill all; start all; read; write; repeat; decree; "
-			"write; outvote leader; comeback; write; crowd leader" },
+		STORE(failover), .script = "write; failover leader; read" },
+	{ .id = "failover-gaps", .title = "leaders recover an incomplete log", .points = 8, .nodes = 3, STORE(failover),
+		.phases = PHASES(
+		{ "crash", "the leader leaves a gap, and crashes",
+			.script = "write; a = leader; gap a; kill a; read; start a; write" },
+		{ "survivor", "the leader leaves a gap, and survives", .script = "a = leader; gap a; for 500; read" },
+		{ "restart", "all nodes restart, and clients retry completed requests",
+			.script = "remember; restart all; read; write; repeat" },
+		{ "decree", "each node gets a propose, beside the log", .play = propose_in_turn },
+		{ "outvoted", "a leader whose vote has lost leads again", .script = "write; outvote leader" },
+		{ "comeback", "a replaced leader leads again, and a lost write is retried", .needs = EXACT_TIME,
+			.script = "comeback" },
+		{ "long-log", "a node misses 132 sessions, and all nodes restart", .needs = EXACT_TIME,
+			.script = "write; crowd leader" }) },
 	{ .id = "failover-partition", .title = "partitions, retries and lost messages", .points = 8, .nodes = 5,
-		STORE(failover) = "write; a = leader; alone a; write; loyal a 1; heal; "
-			"write; a = leader; lose a; read; write; loyal a 1; again; read; heal; late all; "
-			"remember; write; repeat; read; twice leader; edges; lossy 10; clients 4; load 30; heal; shortcuts" },
+		STORE(failover), .phases = PHASES(
+		{ "isolated", "clients read from an idle, isolated leader",
+			.script = "write; a = leader; alone a; write; loyal a 1; heal" },
+		{ "pending", "a leader is isolated with a write, which is retried",
+			.script = "write; a = leader; lose a; read; write; loyal a 1; again; read; heal" },
+		{ "duplicates", "completed requests arrive again", .script = "late all; remember; write; repeat; read" },
+		{ "two-slots", "one write is chosen in two slots", .script = "twice leader" },
+		{ "values", "values are 0, negative or large, and a failed cas is retried", .script = "edges" },
+		{ "lossy", "10% of messages are lost, duplicated or delayed",
+			.script = "lossy 10; clients 4; load 30; heal" },
+		{ "no-change", "replaced leaders get updates that would change nothing", .needs = EXACT_TIME,
+			.script = "shortcuts" }) },
 
-	{ STORMS, .points = 6, .nodes = 3, .play = play_store, .check = check, .script = "storm",
-		.swarm = { .max_nodes = 5, .variants = decree_storm } },
+	{ STORMS, .points = 6, .nodes = 3, .play = play_store, .check = check, .swarm = { .max_nodes = 5,
+		.variants = decree_storm }, .phases = PHASES(
+		{ "faults", "clients use the store during random faults", .script = "storm" },
+		{ "decree", "a decree that began during the faults must finish", .when = has_decree,
+			.play = finish_decree },
+		{ "successor", "a bare majority serves without the leader", .when = kv_has_successor_phase,
+			.play = need_successor }) },
 	{ 0 },
 };
 
 const struct lab lab_paxos = {
 	.id = "paxos", .title = "consensus with Paxos and Multi-Paxos", .stage = 4, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .watch = watch, .watches_startup = true, .docker = true,
+	.calls = calls, .watch = watch, .watches_startup = true,
 };

@@ -11,6 +11,7 @@
 #include "kit.h"
 #include "kv.h"
 #include "scene.h"
+#include "query.h"
 #include "wording.h"
 
 #define OWN_VOTE "A node's own vote counts only if it sends the messages to itself too"
@@ -119,11 +120,6 @@ struct message {
 	int64_t slot, ballot;
 	struct slice value;
 };
-
-static bool has_type(struct play *p, const struct event *e, const char *type)
-{
-	return slice_is(trace_type_name(play_trace(p), e->type), type);
-}
 
 static bool is_node(const struct play *p, int lane)
 {
@@ -322,7 +318,7 @@ static void record_promise(struct paxos *x, struct play *p, const struct message
 
 static void record_request(struct paxos *x, struct play *p, const struct message *m)
 {
-	struct slice input = has_type(p, m->e, "propose") ? json_member(m->e->text, "value") : SLICE_NONE;
+	struct slice input = event_is(p, m->e, "propose") ? json_member(m->e->text, "value") : SLICE_NONE;
 	if (input.s)
 		record_input(x, p, input);
 	if (m->kind == ACCEPT && !find_proposal(x, m->slot, m->ballot))
@@ -341,7 +337,7 @@ static void record_reply(struct paxos *x, struct play *p, const struct message *
 
 static void record_arrival(struct paxos *x, struct play *p, const struct event *e)
 {
-	struct paxos_promise *promise = has_type(p, e, "prepare_ok") ? find_promise(x, e->msg) : NULL;
+	struct paxos_promise *promise = event_is(p, e, "prepare_ok") ? find_promise(x, e->msg) : NULL;
 	if (promise)
 		promise->received = true;
 }
@@ -470,7 +466,7 @@ static bool may_be_earlier(struct play *p, const struct message *reply, uint64_t
 	for (uint64_t seq = 1; seq < since; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		if ((e->kind != EVENT_RECV && e->kind != EVENT_CALL) || e->dst != reply->e->src ||
-			!has_type(p, e, reply->kind == PREPARE_OK ? "prepare" : "accept"))
+			!event_is(p, e, reply->kind == PREPARE_OK ? "prepare" : "accept"))
 			continue;
 		struct slice request = trace_body(play_trace(p), e);
 		if (number(p, request, "ballot") == reply->ballot && number(p, request, "slot") == reply->slot)
@@ -520,7 +516,7 @@ static void check_lower_promise(struct paxos *x, struct play *p, const struct me
 		return;
 	const char *restart = say_restart(x, p, m, since);
 	FAIL_AS(p, &lower_promise, .at = { since, m->e->seq }, .n = { m->ballot, ballot },
-		.text = { has_type(p, trace_at(play_trace(p), since), "prepare_ok") ? "prepare_ok" : "accept_ok", restart },
+		.text = { event_is(p, trace_at(play_trace(p), since), "prepare_ok") ? "prepare_ok" : "accept_ok", restart },
 		.hint = *restart ? NOT_SAVED : NULL);
 }
 
@@ -607,9 +603,9 @@ static void check_client_reply(struct paxos *x, struct play *p, const struct eve
 	struct slice request = *request_of(x, p, e->dst);
 	if (!request.s || e->arg < 0 || number(p, request, "msg_id") != e->arg)
 		return;
-	bool decree = has_type(p, e, "propose_ok");
-	struct slice value = decree ? json_member(e->text, "value") : has_type(p, e, "write_ok") ?
-		json_member(request, "value") : has_type(p, e, "cas_ok") ? json_member(request, "to") : SLICE_NONE;
+	bool decree = event_is(p, e, "propose_ok");
+	struct slice value = decree ? json_member(e->text, "value") : event_is(p, e, "write_ok") ?
+		json_member(request, "value") : event_is(p, e, "cas_ok") ? json_member(request, "to") : SLICE_NONE;
 	if (value.s)
 		check_is_chosen(x, p, e, value, decree);
 }
