@@ -6,11 +6,12 @@
  * A crash erases a replica's state, so no test has more than a minority down or recovering. */
 #include "calls.h"
 #include "kit.h"
-#include "kv_benchmark.h"
 #include "kv_retries.h"
 #include "parts/kv_checks.h"
 #include "parts/kv_crowd.h"
-#include "parts/kv_leaders.h"
+#include "parts/kv_store_words.h"
+#include "phase.h"
+#include "query.h"
 #include "situation.h"
 #include "vr_rules.h"
 #include "storm_clock.h"
@@ -18,7 +19,7 @@
 #include "validation.h"
 #include "wording.h"
 
-enum { FAILOVER_MS = 2000, RECOVER_MS = 5000, DISK_BYTES = 256, STORM_MS = 2000, OUTAGE_MS = 10000 };
+enum { RECOVER_MS = 5000, DISK_BYTES = 256, STORM_MS = 2000, OUTAGE_MS = 10000 };
 
 static const struct call calls[] = {
 	{ "read {key:any session:text seq:int}", "read_ok {value:any}", "returns the value of a key", "20: no such key" },
@@ -36,9 +37,7 @@ struct state {
 
 static struct state *state_of(struct play *p)
 {
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct state)));
-	return play_data(p);
+	return PLAY_STATE(p, struct state);
 }
 
 static struct vr *vr_of(struct play *p)
@@ -169,23 +168,11 @@ static void idle(struct play *p, lane_set set, int64_t ms)
 	int64_t before = highest_view(p);
 	(void)set;
 	play_for(p, ms);
-	if (play_time_is_exact(p) && highest_view(p) > before)
+	if (play_supports(p, EXACT_TIME, "the check that the view stays the same") && highest_view(p) > before)
 		FAIL(p, .rule = "Stability: a healthy primary is not replaced", .source = VR_PAPER "4.1", .kind = FINDING_COST,
 			.expected = "no view change while the cluster is idle and nothing fails",
 			.seen = play_text(p, "the view rose from %lld to %lld", (long long)before, (long long)highest_view(p)),
 			.hint = "does an idle primary send commit as a heartbeat, and does each one reset the backup's timeout?");
-}
-
-static void benchmark_commits(struct play *p, lane_set node, int64_t n)
-{
-	(void)n;
-	kv_benchmark_commits(p, lane_first(node));
-}
-
-static void benchmark_failover(struct play *p, lane_set node, int64_t n)
-{
-	(void)n;
-	kv_benchmark_failover(p, lane_first(node), FAILOVER_MS, why_slow);
 }
 
 /* The old primary hears one heartbeat of the new view, but its state transfer never arrives. Then the new primary
@@ -237,18 +224,6 @@ static void deliver_old_acks(struct play *p, lane_set old, int64_t n)
 	play_calm(p);
 }
 
-static void need_no_local_results(struct play *p, lane_set set, int64_t n)
-{
-	(void)set, (void)n;
-	kv_need_no_local_results(p, primary, scene_alone);
-}
-
-static void lead_again(struct play *p, lane_set set, int64_t n)
-{
-	(void)set, (void)n;
-	kv_lead_again(p, primary);
-}
-
 static bool has_started_view(struct play *p, void *after)
 {
 	return vr_of(p)->view > *(const int64_t *)after;
@@ -271,7 +246,7 @@ static void retry_inherited_request(struct play *p, lane_set old, int64_t n)
 	const struct op *first = kv_try(p, o, lane_first(old));
 	play_for(p, PREPARE_MS);
 	scene_alone(p, old);
-	bool has_started = play_until(p, has_started_view, &view, FAILOVER_MS);
+	bool has_started = play_until(p, has_started_view, &view, KV_FAILOVER_MS);
 	play_sometimes(p, has_started && first->status != OP_OK, "a retry reaches a new primary that has not committed it");
 	o->perhaps = true;
 	o->give_up_ns = play_now(p) + KV_GIVE_UP_MS * NS_PER_MS;
@@ -315,7 +290,9 @@ static void need_small_disk(struct play *p, lane_set set, int64_t n)
 	(void)set, (void)n;
 	for (int node = 0; node < play_nodes(p); node++)
 		most = play_storage_bytes(p, node) > most ? play_storage_bytes(p, node) : most;
-	if (most >= 0)
+	if (most < 0)
+		play_skip(p, "the limit on stored data", "the data folders cannot be measured");
+	else
 		need_at_most(p, "data on a replica's disk", (double)most, DISK_BYTES, "bytes",
 			"VR keeps its log in memory, and recovers it from the other replicas. Save only that the node has run");
 }
@@ -371,8 +348,6 @@ static void meet_deposed_primary(struct play *p, lane_set old, int64_t n)
 static void transfer_long_log(struct play *p, lane_set set, int64_t n)
 {
 	(void)set, (void)n;
-	if (!play_time_is_exact(p))
-		return;
 	scene_alone(p, play_some(p, scene_all(p) & ~primary(p) & ~next_primary(p), 1));
 	struct kv_crowd *crowd = kv_crowd_write(p);
 	play_heal(p);
@@ -391,8 +366,6 @@ static void isolate_for_long(struct play *p, lane_set node, int64_t n)
 {
 	enum { ISOLATION_MS = 65000 };
 	(void)n;
-	if (!play_time_is_exact(p))
-		return;
 	scene_kill(p, node);
 	scene_alone(p, scene_all(p));
 	scene_start(p, node);
@@ -455,7 +428,7 @@ static void watch(struct play *p, const struct event *e)
 {
 	struct state *s = state_of(p);
 	vr_watch(&s->vr, p, e);
-	if (s->crash_after && e->kind == EVENT_SEND && slice_is(trace_type_name(play_trace(p), e->type), s->crash_after)) {
+	if (s->crash_after && e->kind == EVENT_SEND && event_is(p, e, s->crash_after)) {
 		s->crash_after = NULL;
 		crash_next(p, e->src);
 	}
@@ -472,36 +445,37 @@ static void storm(struct play *p, lane_set set, int64_t n)
 	kv_storm(p, STORM_MS, current_primary);
 	state_of(p)->storm_end_ns = 0;
 	await_recovery(p, scene_all(p), 0);
-	if (swarm_option(p, "successor"))
-		kv_need_successor(p, scene_all(p), current_primary);
-	need_small_disk(p, 0, 0);
+}
+
+static void need_successor(struct play *p)
+{
+	kv_need_successor(p, scene_all(p), current_primary);
 }
 
 static const struct scene_word words[] = {
 	{ .name = "primary", .set = primary }, { .name = "next", .set = next_primary },
 	{ .name = "lossy", .act = lossy }, { .name = "duplicate", .act = duplicate }, { .name = "garbage", .act = garbage },
-	{ .name = "burst", .act = burst }, { .name = "idle", .act = idle }, { .name = "commits", .act = benchmark_commits },
-	{ .name = "failover", .act = benchmark_failover }, { .name = "recovered", .act = await_recovery },
+	{ .name = "burst", .act = burst }, { .name = "idle", .act = idle }, { .name = "recovered", .act = await_recovery },
 	{ .name = "disk", .act = need_small_disk }, { .name = "replay", .act = replay_responses },
 	{ .name = "deposed", .act = meet_deposed_primary }, { .name = "interrupt", .act = interrupt_transfer },
 	{ .name = "old-acks", .act = deliver_old_acks }, { .name = "storm", .act = storm },
 	{ .name = "crowd", .act = transfer_long_log }, { .name = "outage", .act = isolate_for_long },
-	{ .name = "shortcuts", .act = need_no_local_results }, { .name = "comeback", .act = lead_again },
-	{ .name = "inherit", .act = retry_inherited_request },
-	{ .name = "edges", .act = kv_edge_cases }, { .more = kv_words },
+	{ .name = "inherit", .act = retry_inherited_request }, { .more = kv_store_words },
 };
 
 /* The quiet phase restarts every node, so a script that needs no recovery and leaves a node down has none. */
 static void play_store(struct play *p)
 {
 	struct kv *kv = kv_new(p);
+	kv->leader = primary;
+	kv->why_slow = why_slow;
 	kv->tell = describe;
 	kv->why_old = why_stale;
 	kv->why_twice = why_twice;
 	kv->why_stalled = why_stalled;
 	kv->sources = (struct kv_sources){ .progress = VR_PAPER "4", .durability = VR_PAPER "4.2",
 		.exactly_once = VR_PAPER "4.1", .fresh_reads = VR_PAPER "4.1" };
-	scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
 	for (int node = 0; node < play_nodes(p); node++)
 		if (!play_is_up(p, node))
 			return;
@@ -520,60 +494,109 @@ static const struct part
 	view = { .id = "view", .title = "view changes" },
 	recovery = { .id = "recovery", .title = "recovery without a disk" };
 
-#define SCRIPT .play = play_store, .check = check, .script
+#define STORE .play = play_store, .check = check
 /* For the tests that come before the lesson handles gaps. */
 #define IN_ORDER .network = { .mean_ns = NS_PER_MS, .dist = DIST_EXPONENTIAL, .in_order = true }
-#define STORM_SCRIPT .swarm.without = SWARM_CRASH, .swarm.longest_ms = OUTAGE_MS, .swarm.may_crash = may_crash, \
-	SCRIPT = "storm"
+#define RANDOM_FAULTS STORE, .phases = storm_phases, .swarm.without = SWARM_CRASH, .swarm.longest_ms = OUTAGE_MS, \
+	.swarm.may_crash = may_crash
 
-static const struct test five_replicas[] = { { .nodes = 5, STORM_SCRIPT }, { 0 } };
+static const struct test_phase storm_phases[] = {
+	{ "faults", "clients use the store, and restarted replicas recover", .script = "storm" },
+	{ "successor", "a bare majority serves without the primary", .play = need_successor,
+		.when = kv_has_successor_phase },
+	{ "disk", "the data folders are measured", .script = "disk" },
+	{ 0 },
+};
+
+static const struct test five_replicas[] = {
+	{ .id = "five", .title = "the group has five replicas", .nodes = 5, RANDOM_FAULTS }, { 0 },
+};
 
 static const struct test tests[] = {
-	{ .id = "normal-single", .title = "one replica executes each request once", .points = 4, .nodes = 1, .part = &normal,
-		SCRIPT = "one-by-one; remember; write; repeat; read; late all; read; edges" },
-	{ .id = "normal-basic", .title = "a primary and two backups", .points = 10, .nodes = 3, .part = &normal,
-		IN_ORDER, SCRIPT = "one-by-one; edges; clients 5; load 40" },
-	{ .id = "normal-quorum", .title = "a commit needs three of five replicas", .points = 8, .nodes = 5,
-		.part = &normal, IN_ORDER, SCRIPT = "write; a = primary; b = 2 of all-a; kill b; duplicate 100; write; "
-			"c = 1 of all-ab; pause c; ask a; for 1200; resume c; again; read" },
+	{ .id = "normal-single", .title = "one replica executes each request once", .points = 4, .nodes = 1,
+		.part = &normal, STORE, .phases = PHASES(
+		{ "operations", "every operation and error case is tried", .script = "one-by-one" },
+		{ "duplicates", "completed requests arrive again",
+			.script = "remember; write; repeat; read; late all; read" },
+		{ "values", "values are 0, negative or large, and a failed cas is retried", .script = "edges" }) },
+	{ .id = "normal-basic", .title = "a primary and two backups", .points = 10, .nodes = 3, .part = &normal, IN_ORDER,
+		STORE, .phases = PHASES(
+		{ "operations", "every operation and error case is tried at each replica", .script = "one-by-one" },
+		{ "values", "values are 0, negative or large, and a failed cas is retried", .script = "edges" },
+		{ "concurrent", "five clients send 40 operations", .script = "clients 5; load 40" }) },
+	{ .id = "normal-quorum", .title = "a commit needs three of five replicas", .points = 8, .nodes = 5, .part = &normal,
+		IN_ORDER, STORE, .phases = PHASES(
+		{ "three", "two backups crash",
+			.script = "write; a = primary; b = 2 of all-a; kill b; duplicate 100; write" },
+		{ "two", "a third is paused during a write",
+			.script = "c = 1 of all-ab; pause c; ask a; for 1200; resume c; again; read" }) },
 	{ .id = "normal-catch-up", .title = "a backup has missed operations", .points = 8, .nodes = 3, .part = &normal,
-		SCRIPT = "write; a = primary; b = 1 of all-a; alone b; 3 x (write); kill all-ab; heal; write; read; "
-			"lossy 10; load ab 20" },
+		STORE, .phases = PHASES(
+		{ "gap", "a backup misses three writes, and the other one crashes",
+			.script = "write; a = primary; b = 1 of all-a; alone b; 3 x (write); kill all-ab; heal; write; read" },
+		{ "lossy", "10% of messages are lost or delayed", .script = "lossy 10; load ab 20" }) },
 	{ .id = "normal-garbage", .title = "malformed requests are harmless", .points = 3, .nodes = 3, .part = &normal,
-		.day.garbage = true, SCRIPT = "load 10; garbage; load 10" },
+		.day.garbage = true, STORE, .script = "load 10; garbage; load 10" },
 
 	{ .id = "view-crash", .title = "the primary crashes", .points = 9, .nodes = 3, .kind = TEST_LIVENESS, .part = &view,
-		SCRIPT = "remember; write; failover primary; repeat; read" },
+		STORE, .script = "remember; write; failover primary; repeat; read" },
 	{ .id = "view-stable", .title = "a healthy primary stays", .points = 4, .nodes = 3, .kind = TEST_EFFICIENCY,
-		.part = &view, SCRIPT = "write; commits primary; idle 2000; a = primary; alone a; write; heal; for 2000; idle 2000" },
+		.part = &view, STORE, .phases = PHASES(
+		{ "first-view", "30 writes are followed by two idle seconds",
+			.script = "write; commits primary; idle 2000" },
+		{ "later-view", "a view change is followed by two idle seconds",
+			.script = "a = primary; alone a; write; heal; for 2000; idle 2000" }) },
 	{ .id = "view-next", .title = "the next primary is down too", .points = 7, .nodes = 5, .part = &view,
-		SCRIPT = "a = primary; b = next; duplicate 100; kill ab; write; read" },
-	{ .id = "view-logs", .title = "the replicas have different logs", .points = 10, .nodes = 3, .part = &view,
-		SCRIPT = "write; a = primary; alone next; write; write; alone a; read; heal; for 300; write; "
-			"a = primary; alone a; burst a 6; write; alone primary; read; heal; for 500; inherit primary; comeback" },
+		STORE, .script = "a = primary; b = next; duplicate 100; kill ab; write; read" },
+	{ .id = "view-logs", .title = "the replicas have different logs", .points = 10, .nodes = 3, .part = &view, STORE,
+		.phases = PHASES(
+		{ "behind", "the new primary has missed writes",
+			.script = "write; a = primary; alone next; write; write; alone a; read; heal; for 300; write" },
+		{ "longest", "the longest log is out of date",
+			.script = "a = primary; alone a; burst a 6; write; alone primary; read; heal; for 500" },
+		{ "inherited", "a retry reaches a primary that has inherited the request", .script = "inherit primary" },
+		{ "comeback", "a primary whose writes were discarded leads again", .needs = EXACT_TIME,
+			.script = "comeback" }) },
 	{ .id = "view-transfer", .title = "a state transfer is interrupted", .points = 4, .nodes = 3, .part = &view,
-		SCRIPT = "write; a = primary; write; lose a; read; interrupt a; read" },
-	{ .id = "view-partition", .title = "an isolated primary, and lost messages", .points = 6, .nodes = 5,
-		.part = &view, SCRIPT = "write; a = primary; alone a; write; loyal a 1; heal; for 300; "
-			"write; a = primary; lose a; read; write; loyal a 1; again; read; heal; late all; for 300; old-acks primary; "
-			"lossy 10; duplicate 10; clients 4; load 30; heal; shortcuts" },
+		STORE, .script = "write; a = primary; write; lose a; read; interrupt a; read" },
+	{ .id = "view-partition", .title = "an isolated primary, and lost messages", .points = 6, .nodes = 5, .part = &view,
+		STORE, .phases = PHASES(
+		{ "isolated", "clients read from an idle, isolated primary",
+			.script = "write; a = primary; alone a; write; loyal a 1; heal; for 300" },
+		{ "pending", "a primary is isolated with a write, which is retried",
+			.script = "write; a = primary; lose a; read; write; loyal a 1; again; read; heal" },
+		{ "late", "a duplicate arrives after newer operations", .script = "late all; for 300" },
+		{ "old-acks", "a primary gets prepare_ok from its previous view", .script = "old-acks primary" },
+		{ "lossy", "10% of messages are lost, duplicated or delayed",
+			.script = "lossy 10; duplicate 10; clients 4; load 30; heal" },
+		{ "no-change", "replaced primaries get updates that would change nothing", .needs = EXACT_TIME,
+			.script = "shortcuts" }) },
 
 	{ .id = "recovery-rolling", .title = "every replica restarts in turn", .points = 8, .nodes = 3, .part = &recovery,
-		.limit_ms = 600000,
-		SCRIPT = "remember; load 10; 3 x (write; a = primary; kill a; start a; recovered a; read); repeat; disk; "
-			"a = primary; b = 1 of all-a; outage b; read" },
-	{ .id = "recovery-silent", .title = "a recovering replica does not vote", .points = 7, .nodes = 3, .part = &recovery,
-		SCRIPT = "write; a = primary; b = next; c = all-ab; alone b; write; kill c; alone a; start c; for 1500; heal; "
-			"recovered c; read; crowd" },
-	{ .id = "recovery-stale", .title = "old responses and a deposed primary", .points = 6, .nodes = 5, .part = &recovery,
-		SCRIPT = "write; a = primary; b = 1 of all-a; replay b; write; heal; recovered b; "
-			"a = primary; alone a; write; deposed a; read" },
+		.limit_ms = 600000, STORE, .phases = PHASES(
+		{ "rolling", "three primaries restart in turn",
+			.script = "remember; load 10; 3 x (write; a = primary; restart a; recovered a; read); repeat; disk" },
+		{ "outage", "a backup restarts while all replicas are isolated for 65 s", .needs = EXACT_TIME,
+			.script = "a = primary; b = 1 of all-a; outage b; read" }) },
+	{ .id = "recovery-silent", .title = "a replica votes only after full recovery", .points = 7, .nodes = 3,
+		.part = &recovery, STORE, .phases = PHASES(
+		{ "no-quorum", "a recovering replica reaches only a backup that is behind",
+			.script = "write; a = primary; b = next; c = all-ab; alone b; write; kill c; alone a; start c; "
+				"for 1500; heal; recovered c; read" },
+		{ "long-log", "132 sessions pass a transfer, a recovery and a view change", .needs = EXACT_TIME,
+			.script = "crowd" }) },
+	{ .id = "recovery-stale", .title = "old responses and a deposed primary", .points = 6, .nodes = 5,
+		.part = &recovery, STORE, .phases = PHASES(
+		{ "old-responses", "a replica gets the responses to its earlier recovery",
+			.script = "write; a = primary; b = 1 of all-a; replay b; write; heal; recovered b" },
+		{ "deposed", "a recovering replica meets a deposed primary",
+			.script = "a = primary; alone a; write; deposed a; read" }) },
 
-	{ STORMS, .points = 6, .nodes = 3, STORM_SCRIPT, .swarm.variants = five_replicas },
+	{ STORMS, .points = 6, .nodes = 3, RANDOM_FAULTS, .swarm.variants = five_replicas },
 	{ 0 },
 };
 
 const struct lab lab_vr = {
 	.id = "vr", .title = "Viewstamped Replication", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.watch = watch, .watches_startup = true, .docker = true,
+	.watch = watch, .watches_startup = true,
 };
