@@ -9,6 +9,7 @@
 
 #include "kv_retries.h"
 #include "parts/kv_shortcuts.h"
+#include "phase.h"
 #include "swarm.h"
 
 static void watch(struct play *p, const struct event *e)
@@ -47,7 +48,7 @@ static struct shard_world *begin(struct play *p)
 static void play_script(struct play *p)
 {
 	struct shard_world *w = begin(p);
-	scene_play(p, play_test(p)->script, shard_kv_words);
+	play_phases(p, shard_kv_words);
 	play_calm(p);
 	play_note(p, "quiet phase: no more faults");
 	admin_audit(p, swarm_option(p, "audit all")); /* another replica may lead now */
@@ -100,8 +101,8 @@ enum { LIMIT_MS = 5 * LAB_LIMIT_MS };
 
 #define PART(name) .play = play_script, .part = &(name), .limit_ms = LIMIT_MS
 #define SNAPSHOTS "{\"snapshot_entries\":10}"
-/* Both groups have shards, and shard 0 is in group 1 and has a value. */
-#define TWO_GROUPS "join 2; move 1; settle; write; "
+#define TWO_GROUPS { "setup", "group 2 joins, and group 1 stores a value in shard 0", \
+	.script = "join 2; move 1; settle; write" }
 /* Shard 0 moves to group `to`. The leader a of `group` hears from group `from` only while its followers are down, so
  * a successor overwrites what it logs for that step. Then a is the only node that can win an election. */
 #define LEADS_AGAIN(group, from, to) "settle; for 300; ignore-group g" #group " " #from "; move " #to "; for 500; " \
@@ -109,57 +110,114 @@ enum { LIMIT_MS = 5 * LAB_LIMIT_MS };
 	"for 50; start b; for 600; write-others 1; heal; ignore-group g" #group " " #from "; for 300; " \
 	"c = lead" #group "; d = 1 of b-c; kill d; write-others 1; kill c; start d; write-others 1; start c; heal; " \
 	"settle; write; "
-/* Group 1's leader a is deposed while it sends shard 0. The shard returns and changes. When it leaves again, a is the
- * only node that can win an election. */
-#define SENDS_AGAIN "heal; start all; move 1; settle; write; for 300; ignore-group g2 1; move 2; for 500; a = lead1; " \
-	"b = g1-a; alone a; write-others 1; heal; settle; move 1; settle; write; for 300; ignore-group g2 1; move 2; " \
-	"for 500; c = lead1; d = 1 of b-c; kill d; write-others 1; kill c; start d; write-others 1; start c; heal; settle"
 #define STORM_OF(n, joins) .nodes = (n), .play = play_with_cleanup, .config = SNAPSHOTS, .script = joins "storm 1200", \
 	.swarm.longest_ms = 2000, .swarm.no_backoff = true
 
-static const struct test storm_variants[] = { { STORM_OF(12, "join 2; join 3; ") }, { 0 } };
+static const struct test storm_variants[] = {
+	{ .id = "three-groups", .title = "there are three data groups", STORM_OF(12, "join 2; join 3; ") }, { 0 },
+};
 
 static const struct test tests[] = {
 	{ .id = "config-first", .title = "the controller returns configuration 0", .points = 2, .nodes = 9, PART(config),
 		.script = "first-queries" },
 	{ .id = "config-balance", .title = "changes rebalance with few moves", .points = 10, .nodes = 15, PART(config),
-		.script = "invalid-changes; join 2; leave 3; join 3; join 4; leave 1; random-changes 12; many-changes; "
-			"kill lead0; audit" },
+		.phases = PHASES(
+		{ "invalid", "each kind of invalid change is tried", .script = "invalid-changes" },
+		{ "changes", "groups join and leave, between random moves",
+			.script = "join 2; leave 3; join 3; join 4; leave 1; random-changes 12" },
+		{ "many", "the history grows to about 70 configurations", .needs = EXACT_TIME,
+			.script = "random-changes 22" },
+		{ "new-leader", "the leader crashes, and every configuration is queried", .script = "kill lead0; audit" }) },
 	{ .id = "config-failover", .title = "the controller survives crashes", .points = 10, .nodes = 12, PART(config),
-		.config = SNAPSHOTS, .script = "join 2; join 3; retry-change; race 50; for 20; a = lead0; kill a; wait; "
-			"start a; stale-query; kill g0; start g0; audit; retry-after-restart; lead-after-snapshot; "
-			"stale-refusals" },
+		.config = SNAPSHOTS, .phases = PHASES(
+		{ "retry", "a change is retried at a new leader", .script = "join 2; join 3; retry-change" },
+		{ "race", "the leader crashes while three operators race",
+			.script = "race 50; for 20; a = lead0; kill a; wait; start a" },
+		{ "stale-query", "an isolated leader gets a query", .script = "stale-query" },
+		{ "restart", "the controller restarts, and changes are retried",
+			.script = "restart g0; audit; retry-after-restart" },
+		{ "snapshot", "a follower installs the leader's snapshot, and leads", .script = "lead-after-snapshot" },
+		{ "stale-refusals", "an isolated leader gets requests that have become valid", .script = "stale-refusals" }) },
 
 	{ .id = "serve-owner", .title = "only the owner serves a shard", .points = 8, .nodes = 9, PART(serve),
-		.script = "plain; a = lead1; ask-deposed a; retry-unchanged g1; "
-			"fill; census; drain; load 30; a = lead1; kill a; load 20; census" },
+		.phases = PHASES(
+		{ "no-session", "requests have no session", .script = "plain" },
+		{ "no-change", "an isolated leader gets requests that would change nothing",
+			.script = "a = lead1; ask-deposed a" },
+		{ "retries", "updates that changed nothing are retried", .script = "retry-unchanged g1" },
+		{ "owner", "every node is asked for every shard", .script = "fill; census; drain; load 30" },
+		{ "crash", "the owner's leader crashes", .script = "a = lead1; kill a; load 20; census" }) },
 	{ .id = "serve-garbage", .title = "malformed messages are harmless", .points = 3, .nodes = 9, PART(serve),
-		.day.garbage = true, .script = "load 10; garbage; misdirected; load 10" },
+		.day.garbage = true, .phases = PHASES(
+		{ "malformed", "every node gets malformed messages", .script = "load 10; garbage" },
+		{ "misdirected", "data nodes get the controller's requests", .script = "misdirected; load 10" }) },
 
 	{ .id = "move-basic", .title = "data follows the configuration", .points = 10, .nodes = 12, PART(move),
-		.script = "plain; fill; join 2; settle; census; fill; join 3; leave 1; settle; census; fill; join 1; settle; "
-			"6 x (move 2; move 3; move 1); settle" },
+		.phases = PHASES(
+		{ "groups", "groups join, leave and join again",
+			.script = "plain; fill; join 2; settle; census; fill; join 3; leave 1; settle; census; fill; join 1; "
+				"settle" },
+		{ "rapid", "one shard is moved 18 times in quick succession",
+			.script = "6 x (move 2; move 3; move 1); settle" }) },
 	{ .id = "move-load", .title = "shards move while clients write", .points = 9, .nodes = 9, PART(move),
-		.script = TWO_GROUPS "for 300; overtaken-requests; drain; "
-			"slow-groups 10; clients 6; rate 120; shuffle 1200; run 1200; wait" },
+		.phases = PHASES(
+		TWO_GROUPS,
+		{ "overtaken", "requests follow the entry that gives their shard away",
+			.script = "for 300; overtaken-requests; drain" },
+		{ "load", "shards move several times a second under load",
+			.script = "slow-groups 10; clients 6; rate 120; shuffle 1200; run 1200; wait" }) },
 	{ .id = "move-one-owner", .title = "a shard never has two owners", .points = 11, .nodes = 9, PART(move),
-		.needs = NEEDS_BITE,
-		.script = TWO_GROUPS "for 300; split g1; move 2; for 500; probe g2; probe g1; heal; settle; "
-			"lose-acks; probe g1; probe g2; heal; settle; "
-			"a = lead1; alone a; move 2; read; write; probe a" },
+		.needs = NEEDS_BITE, .phases = PHASES(
+		TWO_GROUPS,
+		{ "cut-off", "the old owner is cut off",
+			.script = "for 300; split g1; move 2; for 500; probe g2; probe g1; heal; settle" },
+		{ "lost-acks", "the new owner's messages to the old one are lost",
+			.script = "lose-acks; probe g1; probe g2; heal; settle" },
+		{ "deposed", "a deposed leader of the old owner is asked",
+			.script = "a = lead1; alone a; move 2; read; write; probe a" }) },
 	{ .id = "move-sessions", .title = "sessions move with their shard", .points = 11, .nodes = 9, PART(move),
-		.script = TWO_GROUPS "retry-in-empty-shard 7; retry-after-moves 2; retry-many-sessions 130" },
+		.phases = PHASES(
+		TWO_GROUPS,
+		{ "empty", "a shard has sessions but no keys", .script = "retry-in-empty-shard 7" },
+		{ "back", "a shard moves away and back", .script = "retry-after-moves 2" },
+		{ "many", "a shard has over 130 sessions", .needs = EXACT_TIME, .script = "retry-many-sessions 130" }) },
 
 	{ .id = "handoff-available", .title = "unaffected shards stay available", .points = 5, .nodes = 9,
-		.kind = TEST_LIVENESS, .play = play_with_cleanup, .part = &handoff, .limit_ms = LIMIT_MS,
-		.script = TWO_GROUPS "fill; kill g2; move 2; for 500; unaffected; kill g0; for 300; unaffected; "
-			"start all; settle; kill g2; move 1; for 500; unaffected; start all; settle; stall-handoff" },
+		.kind = TEST_LIVENESS, .play = play_with_cleanup, .part = &handoff, .limit_ms = LIMIT_MS, .phases = PHASES(
+		TWO_GROUPS,
+		{ "new-owner", "the new owner is down", .script = "fill; kill g2; move 2; for 500; unaffected" },
+		{ "controller", "the controller is down too, and then both restart",
+			.script = "kill g0; for 300; unaffected; start all; settle" },
+		{ "old-owner", "the old owner is down",
+			.script = "kill g2; move 1; for 500; unaffected; start all; settle" },
+		{ "stuck", "a handoff is stuck for 35 s", .needs = EXACT_TIME, .script = "stall-handoff" }) },
 	{ .id = "handoff-late", .title = "messages of an earlier move arrive late", .points = 7, .nodes = 9, PART(handoff),
-		.script = TWO_GROUPS "late-transfer; move 1; settle; write; late-ack; restart-awaiting; " SENDS_AGAIN },
+		.phases = PHASES(
+		TWO_GROUPS,
+		{ "transfer", "a transfer arrives two configurations late", .script = "late-transfer" },
+		{ "ack", "an acknowledgement arrives two configurations late",
+			.script = "move 1; settle; write; late-ack" },
+		{ "restart", "a group restarts while it awaits a shard, and gets requests", .script = "restart-awaiting" },
+		{ "leads-again", "a leader deposed in one handoff returns in a later one",
+			.script = "heal; start all; move 1; settle; write; for 300; ignore-group g2 1; move 2; for 500; "
+				"a = lead1; b = g1-a; alone a; write-others 1; heal; settle; move 1; settle; write; for 300; "
+				"ignore-group g2 1; move 2; for 500; c = lead1; d = 1 of b-c; kill d; write-others 1; kill c; "
+				"start d; write-others 1; start c; heal; settle" }) },
 	{ .id = "handoff-crash", .title = "groups crash during a handoff", .points = 7, .nodes = 9, PART(handoff),
-		.config = SNAPSHOTS, .script = TWO_GROUPS "uncommitted-transfer; crash-at-turn 1; crash-at-turn 2; "
-			LEADS_AGAIN(1, 2, 1) LEADS_AGAIN(2, 0, 2) LEADS_AGAIN(2, 1, 1)
-			"leave 2; settle; a = lead1; lose a; read; hear; write-others 3; heal; for 500; read; serve-after-snapshot" },
+		.config = SNAPSHOTS, .phases = PHASES(
+		TWO_GROUPS,
+		{ "uncommitted", "both groups restart, and a leader crashes with the transfer",
+			.script = "uncommitted-transfer" },
+		{ "exchange", "both groups crash as messages between them arrive",
+			.script = "crash-at-turn 1; crash-at-turn 2" },
+		{ "lost-transfer", "a leader returns after its transfer entry was overwritten",
+			.script = LEADS_AGAIN(1, 2, 1) },
+		{ "lost-config", "a leader returns after its configuration was overwritten",
+			.script = LEADS_AGAIN(2, 0, 2) },
+		{ "lost-ack", "a leader returns after its deletion entry was overwritten", .script = LEADS_AGAIN(2, 1, 1) },
+		{ "waiting-client", "a snapshot covers the entry of a deposed leader's client",
+			.script = "leave 2; settle; a = lead1; lose a; read; hear; write-others 3; heal; for 500; read" },
+		{ "snapshot", "a follower installs a snapshot, and leads", .script = "serve-after-snapshot" }) },
 
 	{ STORMS, .points = 7, STORM_OF(9, "join 2; "), .swarm.variants = storm_variants },
 	{ 0 },
@@ -167,5 +225,5 @@ static const struct test tests[] = {
 
 const struct lab lab_shard_kv = {
 	.id = "shard-kv", .title = "a sharded key-value store on Raft groups", .stage = 4, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .watch = watch, .docker = true,
+	.calls = calls, .watch = watch,
 };

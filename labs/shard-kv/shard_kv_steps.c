@@ -109,14 +109,6 @@ static void random_changes(struct play *p, lane_set set, int64_t n)
 	}
 }
 
-/* The number of configurations passes 64. */
-static void many_changes(struct play *p, lane_set set, int64_t n)
-{
-	(void)n;
-	if (play_time_is_exact(p))
-		random_changes(p, set, 22);
-}
-
 /* A change is retried at the next leader. */
 static void retry_change(struct play *p, lane_set set, int64_t n)
 {
@@ -143,8 +135,7 @@ static void retry_after_restart(struct play *p, lane_set set, int64_t n)
 	admin_repeat(p, refused);
 	for (int i = 0; i < 12; i++)
 		admin_change(p, ADMIN_MOVE, owner_now(w, 1), i % SHARD_COUNT);
-	scene_kill(p, group_nodes(0));
-	scene_start(p, group_nodes(0));
+	scene_restart(p, group_nodes(0));
 	admin_repeat(p, refused);
 	admin_repeat(p, done);
 	admin_change(p, ADMIN_JOIN, group, 0);
@@ -330,14 +321,10 @@ static void garbage(struct play *p, lane_set set, int64_t n)
 		"{\"type\":\"config\"}", "{\"type\":\"install_shard\",\"shard\":99}", "{\"type\":\"install_shard_ok\"}",
 	};
 	(void)set, (void)n;
-	for (size_t i = 0;; i++) {
-		struct slice body = i < ARRAY_LEN(between_nodes) ? slice_of(between_nodes[i]) :
-			call_garbage(p, i - ARRAY_LEN(between_nodes));
-		if (!body.s)
-			break;
+	for (size_t i = 0; i < ARRAY_LEN(between_nodes); i++)
 		for (int node = 0; node < play_nodes(p); node++)
-			play_throw(p, node, body);
-	}
+			play_throw(p, node, slice_of(between_nodes[i]));
+	scene_garbage(p);
 	for (int node = GROUP_SIZE; node < play_nodes(p); node++)
 		play_throw(p, node, SLICE("{\"type\":\"join\",\"group\":1}"));
 	need_odd_refused(p);
@@ -452,8 +439,6 @@ static void retry_many_sessions(struct play *p, lane_set set, int64_t sessions)
 	int from = owner_now(shard_world(p), 0);
 	struct kv_client *c = new_client(p);
 	(void)set;
-	if (!play_time_is_exact(p))
-		return;
 	struct kv_bulk bulk = { .nodes = group_nodes(from), .n = 1, .body = reset_body,
 		.rule = "correct replies: results match the stored data", .expected = "since the previous session stored that value",
 		.hint = "was the previous request executed, or taken for a retry of another session?" };
@@ -612,8 +597,6 @@ static void restart_awaiting(struct play *p, lane_set set, int64_t n)
 static void stall_handoff(struct play *p, lane_set set, int64_t n)
 {
 	(void)set, (void)n;
-	if (!play_time_is_exact(p))
-		return;
 	write_at_owner(p);
 	play_cut_one_way(p, group_nodes(1), group_nodes(2));
 	play_cut_one_way(p, group_nodes(2), group_nodes(1));
@@ -664,8 +647,7 @@ static void uncommitted_transfer(struct play *p, lane_set set, int64_t n)
 	move_shard(p, 0, 2);
 	play_for(p, NOTICE_MS);
 	write_other_shards(p, 4);
-	scene_kill(p, group_nodes(1) | group_nodes(2));
-	scene_start(p, group_nodes(1) | group_nodes(2));
+	scene_restart(p, group_nodes(1) | group_nodes(2));
 	write_other_shards(p, 1);
 	lane_set leader = leader_of(p, 2), followers = group_nodes(2) & ~leader;
 	play_heal(p);
@@ -685,8 +667,7 @@ static void crash_at_turn(struct play *p, lane_set set, int64_t turns)
 	(void)set;
 	move_shard(p, 0, 3 - owner_now(shard_world(p), 0));
 	await_turns(p, (int)turns);
-	scene_kill(p, both);
-	scene_start(p, both);
+	scene_restart(p, both);
 	write_at_owner(p);
 }
 
@@ -733,7 +714,7 @@ const struct scene_word shard_kv_words[] = {
 	{ .name = "retry-in-empty-shard", .act = retry_in_empty_shard },
 	{ .name = "retry-many-sessions", .act = retry_many_sessions },
 	{ .name = "restart-awaiting", .act = restart_awaiting }, { .name = "stall-handoff", .act = stall_handoff },
-	{ .name = "many-changes", .act = many_changes }, { .name = "stale-refusals", .act = stale_refusals },
+	{ .name = "stale-refusals", .act = stale_refusals },
 	{ .name = "ask-deposed", .act = ask_deposed }, { .name = "retry-unchanged", .act = retry_unchanged },
 	{ .name = "write-others", .act = write_others }, { .name = "serve-after-snapshot", .act = serve_after_snapshot },
 	{ .name = "ignore-group", .act = ignore_group },
