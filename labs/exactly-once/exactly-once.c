@@ -14,6 +14,7 @@
 #include "query.h"
 #include "round_trip.h"
 #include "scene.h"
+#include "stored_data.h"
 #include "validation.h"
 #include "weather.h"
 
@@ -152,8 +153,8 @@ static struct counter_story story(struct play *p, enum counter_wrong wrong, cons
 	"does n1 keep that key long enough?"
 #define ON_DISK "n1 crashed and restarted. Does it recover both the counter and the idempotency keys? " \
 	"Does it save both before replying?"
-#define BETWEEN "n1 crashed between two file writes for the same add. Do the two files still agree after the " \
-	"restart?"
+#define BETWEEN "n1 crashed between two file writes for the same add. Do the saved counter and keys agree after " \
+	"each write?"
 #define LIFE "a front end crashed and restarted. Does it reuse idempotency keys from before the crash? n1 would " \
 	"discard those adds as duplicates"
 #define EXPIRED "did n1 expire the key too early? The front end may still be retrying, or a copy may still be in flight"
@@ -349,6 +350,16 @@ static void play_incarnations(struct play *p)
 {
 	add_in_many_incarnations(p);
 	need_right_counter(p);
+}
+
+#define EVERY_STEP "kill n1 for 300ms at every step of add"
+
+/* A crash at every step then also hits n1 between two saves of the same file. */
+static void watch_server_saves(struct play *p)
+{
+	const char *faults = play_test(p)->day.weather;
+	if (faults && strstr(faults, EVERY_STEP) && play_supports(p, EXACT_STEPS, "a crash between two saves"))
+		play_watch_saves(p, lane_bit(SERVER));
 }
 
 /* The second restart finds only what the first has left on disk. */
@@ -551,7 +562,7 @@ static const struct call calls[] = {
 };
 
 #define PART(name, says, asks, rules) { .id = name, .title = says, .next = asks, .judge = rules, \
-	.last = "{\"type\":\"read\"}", .each = need_accepted, .unanswered = unanswered }
+	.begin = watch_server_saves, .last = "{\"type\":\"read\"}", .each = need_accepted, .unanswered = unanswered }
 static const struct part count = PART("count", "retries and deduplication", next, judge),
 	lives = PART("lives", "crash recovery", next, judge),
 	retries = PART("retries", "backoff and jitter", next_add, judge_retries),
@@ -593,7 +604,7 @@ static const struct test tests[] = {
 			{ "silence", "all messages from n1 are lost for 8 s", .play = day_play },
 			{ "overtaken", "270 adds overtake the retry of one add, twice",
 				.play = play_overtaking, .needs = EXACT_TIME }) },
-	{ .id = "away", .title = "a partition outlasts the retry deadline", .points = 5, .nodes = 3,
+	{ .id = "away", .title = "a partition lasts 32 s", .points = 5, .nodes = 3,
 		.part = &count, .needs = NEEDS_BITE, DAY(.clients = 18, .rate = 4, .ms = 33000,
 		.weather = "cut n1 | n2 for 32s; cut n1 > n3 for 32s") },
 	{ .id = "crash", .title = "n1 crashes and restarts", .points = 10, .nodes = 3, .part = &lives,
@@ -607,7 +618,7 @@ static const struct test tests[] = {
 				.play = play_pending_restart, .needs = EXACT_TIME },
 			{ "extremes", "n1 restarts after very large adds", .play = restart_after_extremes }) },
 	{ .id = "crash-steps", .title = "n1 crashes at every step of an add", .points = 5, .nodes = 3, .part = &lives,
-		DAY(.clients = 2, .rate = 20, .ms = 500000, .weather = "kill n1 for 300ms at every step of add") },
+		DAY(.clients = 2, .rate = 20, .ms = 500000, .weather = EVERY_STEP) },
 	{ .id = "fronts", .title = "a front end crashes and restarts", .points = 10, .nodes = 3, .part = &lives,
 		.needs = NEEDS_BITE, DAY(.clients = 20, .rate = 20, .ms = 5000, .answered = 100,
 		.weather = "500ms " LOSE_SOME "; 800ms kill n? for 100ms; 2s " LOSE_SOME "; 2300ms kill n? for 100ms; "

@@ -9,6 +9,7 @@
 // - Retries back off exponentially from 200 ms to 2 s. Half of each delay is random (jitter), so that front ends do
 //   not retry together.
 // - A front end gives up after 18 s, and a message is in flight for at most 3 s. So a key can expire after 25 s.
+// - A copy can wait longer than that while n1 is paused, so n1 ignores a request after its expiry time.
 package main
 
 import (
@@ -24,6 +25,7 @@ const (
 	firstPauseMs   = 200
 	longestPauseMs = 2000
 	tryMs          = 18000
+	flightMs       = 3000
 	keepMs         = 25000
 )
 
@@ -41,9 +43,10 @@ type node struct {
 }
 
 type apply struct {
-	Type  string `json:"type"`
-	Key   string `json:"key"`
-	Delta *int64 `json:"delta"`
+	Type    string `json:"type"`
+	Key     string `json:"key"`
+	Delta   *int64 `json:"delta"`
+	Expires int64  `json:"expires"`
 }
 
 func main() {
@@ -86,6 +89,7 @@ func (n *node) add(m dlab.Message) {
 	}
 	n.number++
 	request := apply{Type: "apply", Key: fmt.Sprintf("%s-%d-%d", n.ID, n.life, n.number), Delta: body.Delta}
+	request.Expires = n.Wall() + tryMs + flightMs
 	if n.ID == server {
 		n.count(request)
 		n.Reply(m, dlab.Body{"type": "add_ok"})
@@ -135,6 +139,9 @@ func (n *node) apply(m dlab.Message) {
 	if m.Decode(&request) != nil || request.Key == "" || request.Delta == nil {
 		n.ReplyError(m, 12, "apply needs a key and a delta")
 		return
+	}
+	if n.Wall() > request.Expires {
+		return // its key may have expired, and its front end has given up
 	}
 	if _, done := n.counter.Seen[request.Key]; !done {
 		n.count(request)
