@@ -8,8 +8,10 @@
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
+#include "stored_data.h"
 #include "swarm.h"
 #include "validation.h"
+#include "weather.h"
 
 enum {
 	DRIFT_PPM = 50000,
@@ -230,6 +232,23 @@ static void exchange(struct play *p, lane_set nodes, int64_t count)
 	}
 }
 
+/* The node crashes during a tick, after its first save if it makes several. That timestamp counts as never issued. */
+static void crash_in_tick(struct play *p, lane_set nodes, int64_t n)
+{
+	int node = lane_first(nodes);
+	(void)n;
+	bool can_tear = play_watch_saves(p, nodes);
+	if (!can_tear)
+		play_skip(p, "the crash between two saves", "dlab cannot watch the node's files here");
+	tick(p, nodes, 5);
+	play_for(p, 30); /* the next tick advances the physical part, and resets the counter */
+	need_answer(p, play_ask(p, node, "{\"type\":\"tick\"}"));
+	play_note(p, "%s crashes during this tick, so the client discards the reply", play_node_name(p, node));
+	play_kill(p, node);
+	if (can_tear && !play_is_up(p, node))
+		play_tear(p, node);
+}
+
 static const struct scene_word words[] = {
 	{ .name = "followers", .set = followers }, { .name = "skew", .act = skew }, { .name = "jump", .act = jump },
 	{ .name = "fast", .act = fast }, { .name = "slow", .act = slow }, { .name = "ahead", .act = ahead },
@@ -237,7 +256,7 @@ static const struct scene_word words[] = {
 	{ .name = "replies", .act = delay_replies }, { .name = "degraded", .act = degraded },
 	{ .name = "recovered", .act = recovered }, { .name = "synced", .act = synced },
 	{ .name = "watch", .act = watch }, { .name = "read", .act = read_times },
-	{ .name = "burst", .act = read_in_burst },
+	{ .name = "burst", .act = read_in_burst }, { .name = "tear", .act = crash_in_tick },
 	{ .name = "tick", .act = tick, .n = 1 }, { .name = "exchange", .act = exchange }, { 0 },
 };
 
@@ -417,7 +436,9 @@ static const struct test tests[] = {
 				.script = "ahead n1; tick n1; exchange n2 12; kill n2; start n2; tick n2; "
 					"6 x (for 30; ahead n1; tick n1; exchange n2 3; 2 x (kill n2; start n2); tick n2)" },
 			{ "large-counter", "n1 restarts after a burst of 270 events",
-				.script = "ahead n1; tick n1; behind all; tick n1 270; kill n1; start n1; exchange n1 3" }) },
+				.script = "ahead n1; tick n1; behind all; tick n1 270; kill n1; start n1; exchange n1 3" },
+			{ "between-saves", "n1 crashes in the middle of saving a timestamp", .needs = EXACT_STEPS,
+				.script = "for 30; ahead n1; tear n1; behind n1; start n1; tick n1" }) },
 	{ .id = "hlc-garbage", .title = "malformed requests get error 12", .points = 5, CLUSTER(hlc, 2),
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ STORMS, .points = 5, CLUSTER(storm, 3), STORM_DAY, .swarm = { SWARM, .variants = variants } },
