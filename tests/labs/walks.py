@@ -3,7 +3,7 @@
 
 A walk is one patch for each part, solutions/LAB/walk/N-PART.patch, starting from the Python starter. Each main-path lab
 has one. The node after a part must pass that part's tests and, with DLAB_SOAK=1 or --seeds, those of all earlier parts.
-Tests without a part count as the last part's.
+Tests without a part of the lesson count as the last part's.
 
 To change a walk, --unpack it into one file for each part, edit those, and --pack them again:
 
@@ -88,7 +88,7 @@ def play(lab, program, tests, seeds):
 def check_parts(lab, nodes, program, options):
     tests = []
     for number, (step, source) in enumerate(nodes.items(), 1):
-        parts = [step.split("-", 1)[1]] + ([None] if number == len(nodes) else [])
+        parts = [step.split("-", 1)[1]] + ([None, "storm"] if number == len(nodes) else [])
         tests = (tests if options.seeds else []) + [test["id"] for test in lab.tests if test["part"] in parts]
         chosen = [test for test in tests if not options.test or test in options.test]
         if chosen and (not options.part or number in options.part):
@@ -98,7 +98,8 @@ def check_parts(lab, nodes, program, options):
 
 def check(lab, nodes, program, options):
     """Yields (what, problem or None)."""
-    steps = [f"{number}-{part['id']}" for number, part in enumerate(lab.parts, 1)]
+    parts = [part["id"] for part in lab.parts if part["id"] != "storm"]
+    steps = [f"{number}-{part}" for number, part in enumerate(parts, 1)]
     if list(nodes)[:len(steps)] != steps:
         yield "the walk has every part", f"expected {steps}, found {list(nodes)}"
         return
