@@ -311,9 +311,10 @@ static const char *why_silent(struct play *p, const struct op *op)
 	if (op->code == ERROR_MALFORMED && op_is(op, "say"))
 		return "this request is valid, so check your input validation. An empty string is a valid chat message";
 	if (shown_on < 0 && arrival && is_overtaken(p, op))
-		return play_text(p, "%s received this message, most recently at %s, and later posts of %s were acknowledged. "
+		return hint_diagnosis(p, arrival->seq, 0,
+			play_text(p, "%s received this message, most recently at %s, and later posts of %s were acknowledged. "
 			"Is it mistaken for a duplicate of another post, or is its reply lost among those of the waiting clients?",
-			play_node_name(p, arrival->dst), say_time(p, arrival->t_ns), play_node_name(p, op->node));
+			play_node_name(p, arrival->dst), say_time(p, arrival->t_ns), play_node_name(p, op->node)));
 	if (last_event(p, EVENT_KILL, op->node, LANE_NONE, op->call_seq))
 		return "this node restarted earlier. Does it reuse message IDs that the other nodes remember from before the crash? "
 			"If not, follow this message in `dlab replay`: is it lost, held back, or mistaken for a duplicate?";
@@ -328,11 +329,13 @@ static const char *why_silent(struct play *p, const struct op *op)
 	if (times_said(p, op) > 1) /* a later copy would be mistaken for this one */
 		return what_for;
 	if (!arrival && !play_test(p)->day.weather && op_is(op, "say"))
-		return "the network lost nothing, yet no other node received this message. Does it share its ID with another "
-			"message, or is it stuck in a queue?";
+		return "the network lost nothing, yet no other node received this text verbatim. Does it share its ID with "
+			"another message, or is it stuck in a queue?";
 	if (arrival && !last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, trace_count(play_trace(p))))
-		return play_text(p, "%s received this message, most recently at %s, but never delivered it. Is it stuck in the "
-			"hold-back queue, or mistaken for a duplicate?", play_node_name(p, arrival->dst), say_time(p, arrival->t_ns));
+		return hint_diagnosis(p, arrival->seq, 0,
+			play_text(p, "%s received this message, most recently at %s, but no read returned it. Is it stuck in "
+			"the hold-back queue, or mistaken for a duplicate?", play_node_name(p, arrival->dst),
+			say_time(p, arrival->t_ns)));
 	return what_for;
 }
 

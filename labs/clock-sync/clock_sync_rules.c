@@ -136,9 +136,10 @@ static const char *hint_for_miss(struct play *p, const struct op *op, int64_t er
 	bool beyond_drift = -error * NS_PER_MS > op->return_ns / 10;
 	uint64_t late = beyond_drift ? late_reply(p, op) : 0;
 	if (late)
-		return play_text(p, "drift cannot explain this much. The server's reply at %s arrived after the node had sent a "
+		return hint_diagnosis(p, late, 0,
+			play_text(p, "drift cannot explain this much. The server's reply at %s arrived after the node had sent a "
 			"newer request. Is each reply paired with the send time of its own request? Does the interval cover that "
-			"whole round trip?", say_time(p, trace_at(play_trace(p), late)->t_ns));
+			"whole round trip?", say_time(p, trace_at(play_trace(p), late)->t_ns)));
 	if (has_drifted(p, op))
 		return "does the interval widen on both sides as its sample ages? This node's clock can drift by 5%, during "
 			"the round trip too. A slow clock needs 1 / 0.95, which is more than 1.05";
@@ -278,7 +279,8 @@ static const char *say_issued(struct play *p, const struct op *op)
 static const char *hint_for_order(struct play *p, const struct op *a, const struct op *b)
 {
 	if (restarted_between(p, a, b))
-		return "the node restarted in between. Does it save each timestamp before it replies, and load it in init?";
+		return hint_diagnosis(p, last_event(p, EVENT_START, a->node, a->node, b->return_seq), 0,
+			"the node restarted in between. Does it save each timestamp before it replies, and load it in init?");
 	return data(b)->issued.physical < data(a)->issued.physical ?
 		"the wall clock can be behind the last timestamp. Is physical the maximum of both?" :
 		"when physical stays the same, does logical exceed the node's last one, however large that is?";

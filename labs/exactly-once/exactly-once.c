@@ -149,11 +149,11 @@ static struct counter_story story(struct play *p, enum counter_wrong wrong, cons
 }
 
 #define ASK "check that the front end replies with n1's response to this read. An earlier response may be stale"
-#define KEY "n1 failed to detect a duplicate. Does every copy of a request carry the same idempotency key, and " \
+#define KEY "can n1 recognize a duplicate? Does every copy of a request carry the same idempotency key, and " \
 	"does n1 keep that key long enough?"
 #define ON_DISK "n1 crashed and restarted. Does it recover both the counter and the idempotency keys? " \
 	"Does it save both before replying?"
-#define BETWEEN "n1 crashed between two file writes for the same add. Do the saved counter and keys agree after " \
+#define BETWEEN "n1 crashed between two file writes. Do the saved counter and keys agree after " \
 	"each write?"
 #define LIFE "a front end crashed and restarted. Does it reuse idempotency keys from before the crash? n1 would " \
 	"discard those adds as duplicates"
@@ -178,8 +178,9 @@ static bool may_be_age(struct play *p, const struct op *read)
 static const char *hint_unasked(struct play *p, const struct op *read)
 {
 	bool sent = last_event(p, EVENT_SEND, read->node, SERVER, read->return_seq) > read->call_seq;
-	return play_text(p, "%s replied to the read %s, so its value may be stale", play_node_name(p, read->node),
-		sent ? "before n1's response could have arrived" : "without asking n1");
+	return hint_diagnosis(p, read->call_seq, read->return_seq,
+		play_text(p, "%s replied to the read %s, so its value may be stale", play_node_name(p, read->node),
+		sent ? "before n1's response could have arrived" : "without asking n1"));
 }
 
 static const char *hint_twice(struct play *p, const struct op *read, const struct op *add)
@@ -187,14 +188,15 @@ static const char *hint_twice(struct play *p, const struct op *read, const struc
 	struct way w = way_of(p, add, read->return_seq);
 	if (add->node == SERVER)
 		return "the client sent this add directly to n1, once. Look for two code paths that both update the counter";
-	if (weather_torn(p, SERVER, add->call_seq, read->return_seq))
-		return BETWEEN;
+	uint64_t torn = weather_torn(p, SERVER, add->call_seq, read->return_seq);
+	if (torn)
+		return hint_diagnosis(p, torn, 0, BETWEEN);
 	if (w.arrived > 1 && restarted(p, add->node, add->call_seq, w.last))
 		return play_text(p, "the last copy came from an earlier incarnation of %s, after that node had restarted (%s). Does "
 			"n1 still recognize the keys of that incarnation, or reject them?%s", play_node_name(p, add->node),
 			hint_cite(p, w.last), w.restarted ? " Also, " ON_DISK : "");
 	if (w.restarted)
-		return ON_DISK;
+		return hint_diagnosis(p, last_event(p, EVENT_START, SERVER, SERVER, w.last), w.last, ON_DISK);
 	if (w.arrived > 1 && w.last_ns - w.first_ns > 3 * NS_PER_S)
 		return EXPIRED;
 	return KEY;
@@ -204,17 +206,19 @@ static const char *hint_lost(struct play *p, const struct op *read, const struct
 {
 	struct way w = way_of(p, add, read->return_seq);
 	const char *front = play_node_name(p, add->node);
-	if (weather_torn(p, SERVER, add->call_seq, read->return_seq))
-		return BETWEEN;
+	uint64_t torn = weather_torn(p, SERVER, add->call_seq, read->return_seq);
+	if (torn)
+		return hint_diagnosis(p, torn, 0, BETWEEN);
 	if (add->node != SERVER && w.sent == 0)
 		return play_text(p, "%s never sent n1 a message containing %lld. Check that front ends forward every add", front,
 			(long long)add->value);
 	if (add->node != SERVER && w.before_answer == 0)
-		return "the client received add_ok before the add reached n1. Does the front end wait for n1's acknowledgement?";
+		return hint_diagnosis(p, add->return_seq, w.evidence[0],
+			"add_ok came before n1 had received this delta. Does the front end wait for n1's acknowledgement?");
 	if (w.restarted || restarted(p, SERVER, add->return_seq, read->return_seq))
 		return add->node != SERVER && had_a_life(p, add->node, add->call_seq) ? ON_DISK " Also, " LIFE : ON_DISK;
 	return had_a_life(p, add->node, add->call_seq) ? LIFE :
-		"n1 seems to have mistaken this add for a duplicate. Can two different adds have the same key? Does n1 keep only "
+		"does n1 mistake this add for a duplicate? Can two different adds have the same key? Does n1 keep only "
 		"the newest key per front end, although messages can be reordered?";
 }
 
@@ -232,9 +236,10 @@ static const char *hint_several(struct play *p, enum counter_wrong wrong, const 
 {
 	const struct op *lost = never_handed_on(p, read);
 	if (lost)
-		return play_text(p, "%s acknowledged the add of %lld at %s, before any message containing that number had reached "
+		return hint_diagnosis(p, lost->call_seq, lost->return_seq,
+			play_text(p, "%s acknowledged the add of %lld at %s, before any message containing that number had reached "
 			"n1. Does it wait for n1's acknowledgement?", play_node_name(p, lost->node),
-			(long long)lost->value, say_time(p, lost->return_ns));
+			(long long)lost->value, say_time(p, lost->return_ns)));
 	bool front_crashed = false;
 	for (int i = 1; i < play_nodes(p); i++)
 		front_crashed |= had_a_life(p, i, read->call_seq);
@@ -413,14 +418,15 @@ static const char *unanswered(struct play *p, const struct op *op)
 		return play_text(p, "%s never sent n1 a message containing %lld. Check that front ends forward every add", front,
 			(long long)op->value);
 	if (w.arrived > 1 && w.answered == 0 && had_a_life(p, op->node, op->call_seq))
-		return play_text(p, "n1 received the request %d times and never replied, not even to the first copy. %s had "
+		return play_text(p, "n1 received the request %d times and did not directly reply, not even to the first. %s had "
 			"restarted before it. Does n1 judge it by what it remembers of the earlier incarnation, such as old keys or a "
 			"low-water mark?", w.arrived, front);
 	if (w.arrived > 1 && w.answered < w.arrived)
-		return play_text(p, "n1 received the request %d times but replied to only %d of them. Does it reply to duplicates?",
-			w.arrived, w.answered);
+		return hint_diagnosis(p, w.evidence[0], w.last,
+			play_text(p, "n1 received the request %d times but directly replied to %d. Does it reply to duplicates?",
+			w.arrived, w.answered));
 	return w.sent > 1 ? again :
-		play_text(p, "%s sent the request to n1 only once, and the request or its reply was lost: %s", front, again);
+		play_text(p, "%s sent the request to n1 only once: %s", front, again);
 }
 
 /* --- asking --- */

@@ -267,9 +267,10 @@ static const char *why_silent(struct play *p, const struct op *op)
 	const struct event *a = next_telling(p, op, op->call_seq), *b = a ? next_telling(p, op, a->seq + 1) : NULL;
 	struct slice x = a ? json_member(a->text, "time") : SLICE_NONE, y = b ? json_member(b->text, "time") : SLICE_NONE;
 	if (b && a->dst != b->dst && !slice_eq(x, y))
-		return play_text(p, "%s sent %s a request with timestamp %.*s, but sent %s timestamp %.*s. The queues agree only if "
-			"all copies of a request have the same timestamp", play_node_name(p, op->node), play_node_name(p, a->dst),
-			SLICE_ARG(x), play_node_name(p, b->dst), SLICE_ARG(y));
+		return hint_diagnosis(p, a->seq, b->seq,
+			play_text(p, "%s sent %s a request with timestamp %.*s, but sent %s timestamp %.*s. The queues agree "
+			"only if all copies of a request have the same timestamp", play_node_name(p, op->node),
+			play_node_name(p, a->dst), SLICE_ARG(x), play_node_name(p, b->dst), SLICE_ARG(y)));
 	return "check both entry conditions. Is an old request still in the queue, or is a later message from some node "
 		"missing? Does the node recheck after every message, and avoid waiting for itself?";
 }

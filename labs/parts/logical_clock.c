@@ -45,7 +45,8 @@ void need_timestamped_messages(struct play *p)
 		FAIL(p, .rule = "protocol: every message between nodes carries its timestamp",
 			.expected = "a field \"time\" with the timestamp of the send event",
 			.seen = play_text(p, "%s: %s", say_event(p, seq), play_quote(p, e->text)),
-			.hint = "this message has no timestamp, so the receiver cannot update its clock. Check where it is sent",
+			.hint = hint_diagnosis(p, seq, 0,
+				"this message has no timestamp, so the receiver cannot update its clock. Check where it is sent"),
 			.nodes = lane_bit(e->src), .t_ns = e->t_ns, .evidence = { seq });
 	}
 }

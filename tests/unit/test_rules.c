@@ -179,7 +179,7 @@ static const struct story {
 	{ alike, "monotonic reads: a value never disappears from a node",
 		"ask 1 add 7; ask 1 read; ok 2 {\"values\":[7]}; ask 1 read; ok 3 {\"values\":[]}" },
 	{ counter, NULL, "ask 1 add 7; ok 1 {}; ask 1 add 2; ask 1 read; ok 3 {\"sum\":7}; ask 1 read; ok 4 {\"sum\":9}" },
-	{ counter, "no lost updates: a read includes every acknowledged add",
+	{ counter, "linearizability: a read includes every acknowledged add",
 		"ask 1 add 7; ok 1 {}; ask 1 read; ok 2 {\"sum\":-9223372036854775808}" },
 	{ counter, "exactly-once semantics: no add is applied twice",
 		"ask 1 add 7; ask 1 read; ok 2 {\"sum\":9223372036854775807}" },

@@ -106,7 +106,7 @@ const char *say_waits(struct play *p, const struct op *op, uint64_t until, uint6
 		const struct event *e = open_request(p, node, from, until);
 		if (!e)
 			break;
-		buf_printf(&b, "; %s is waiting for %s to answer %s (sent at %s)", lane_name(l, node), lane_name(l, e->dst),
+		buf_printf(&b, "; %s had no reply from %s to %s (sent at %s)", lane_name(l, node), lane_name(l, e->dst),
 			trace_type_name(play_trace(p), e->type).s, say_time(p, e->t_ns));
 		if (lane_is_node(l, e->dst) && was_down(p, e->dst, until))
 			buf_printf(&b, " while %s is down", lane_name(l, e->dst));
@@ -213,10 +213,11 @@ static const char *hint_for_silence(struct play *p, const struct op *op, bool he
 		return "which messages does this node need before it can answer? Compare them with those it received";
 	uint64_t sent = last_event(p, EVENT_SEND, op->node, LANE_NONE, place_of_end(p, op));
 	if (sent && sent < op->call_seq)
-		return play_text(p, "%s contacted other nodes earlier, but none since this request arrived. Which nodes does it "
-			"need, and what stops it from asking them?", play_node_name(p, op->node));
-	return play_text(p, "the request was %s. Send the client a one-line reply with in_reply_to set to the request's "
-		"msg_id, and flush stdout", play_quote(p, op->request));
+		return hint_diagnosis(p, sent, op->call_seq,
+			play_text(p, "%s contacted other nodes earlier, but none since this request arrived. Which nodes does it "
+			"need, and what stops it from asking them?", play_node_name(p, op->node)));
+	return play_text(p, "the request was %s. Does every path through its handler reply, with in_reply_to set to the "
+		"request's msg_id? Without an SDK, end the line and flush stdout", play_quote(p, op->request));
 }
 
 static _Noreturn void fail_silence(struct play *p, const struct op *op, const char *expected)
@@ -262,7 +263,8 @@ static _Noreturn void fail_refusal(struct play *p, const struct op *op, const ch
 		FAIL(p, .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
 			.kind = FINDING_LIVENESS,
 			.seen = play_text(p, "%s; %s", say_answer(p, op), say_event(p, lost)),
-			.hint = play_text(p, "what does %s do when that message is lost? Can it answer from its local state?",
+			.hint = play_text(p, "what does %s do when that message is lost? Should it retry, or ask another node? "
+				"Can it answer from its local state?",
 				play_node_name(p, op->node)),
 			.nodes = lane_bit(op->node), .t_ns = op->return_ns, .evidence = { op->call_seq, lost, op->return_seq });
 	if (op->code != ERROR_NOT_SUPPORTED && play_nodes(p) > 1)
@@ -276,8 +278,7 @@ static _Noreturn void fail_refusal(struct play *p, const struct op *op, const ch
 
 void need_answer(struct play *p, const struct op *op)
 {
-	const char *expected = op->status != OP_OK && suspect_any_fault(p, 1, op->call_seq) ?
-		"an answer, now that all faults have healed" : "an answer to this request";
+	const char *expected = "an answer to this request";
 	if (op->status != OP_OK && op->answer.n)
 		fail_refusal(p, op, expected);
 	if (op->status != OP_OK)
@@ -305,7 +306,7 @@ void need_answers(struct play *p, unsigned percent)
 	if (!first || 100 * answered >= percent * asked)
 		return;
 	const char *expected = percent == 100 ? "an answer to each request" :
-		play_text(p, "an answer to most of the %zu requests%s", asked,
+		play_text(p, "an answer to %u %% of the %zu requests%s", percent, asked,
 			suspect_any_fault(p, 1, UINT64_MAX) ? ", despite the faults" : "");
 	if (first->answer.n)
 		fail_refusal(p, first, expected);
@@ -320,7 +321,8 @@ void need_keys(struct play *p, const struct op *op)
 		FAIL_OPS(p, OPS(op), .rule = play_text(p, "%.*s has the required fields", SLICE_ARG(call_name(c->answer))),
 			.expected = c->answer, .seen = play_text(p, "%s, in %s", misfit, play_quote(p, op->answer)),
 			.hint = suspect_malformed(p, lane_bit(op->node), 1, op->return_seq) ?
-				"this node received malformed messages earlier. Which handler accepted one and stored its contents?" :
+				"this node received malformed messages earlier. Did a handler store one? Otherwise, check the code "
+				"that builds this reply" :
 				play_text(p, "check the code that builds the reply to %s", op->f));
 }
 

@@ -151,11 +151,14 @@ static uint64_t heard_between(struct play *p, const struct causes *rule, uint64_
 static const char *hint_for(struct play *p, const struct causes *rule, uint64_t heard, uint64_t restart)
 {
 	if (restart)
-		return "the node restarted between these events. Does it save every change to its clock, and reload it at startup?";
+		return hint_diagnosis(p, restart, 0,
+			"the node restarted between these events. Does it save every change to its clock, and reload it at "
+			"startup?");
 	if (!heard)
 		return "does the node advance its clock for the second event before it reads the timestamp?";
 	if (!is_written(p, rule, heard))
-		return "this message has no timestamp, so the receiver cannot update its clock. Check where it is sent";
+		return hint_diagnosis(p, heard, 0,
+			"this message has no timestamp, so the receiver cannot update its clock. Check where it is sent");
 	if (rule->vector)
 		return "check the receive rule. Does the node take the maximum of every entry, and then increment its own?";
 	return "check the receive rule by hand, with the local clock behind, ahead of and equal to the message's timestamp";
@@ -459,6 +462,7 @@ void need_causes(struct play *p, const struct causes *rule)
 	struct stamps s;
 	const uint64_t *request = requests(p);
 	const struct trace *t = play_trace(p);
+	bool checks_history = rule->vector && play_supports(p, EXACT_ORDER, "the check that no entry is too high");
 	begin_stamps(p, &s, rule);
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		struct stamp b = { .seq = seq, .since = request[seq] ? request[seq] : seq };
@@ -467,7 +471,7 @@ void need_causes(struct play *p, const struct causes *rule)
 		if (late || !is_stamped(p, trace_at(t, seq)) || !(b.entry = read_stamp(p, rule, seq)))
 			continue;
 		need_later(p, &s, &b);
-		if (rule->vector && play_order_is_exact(p))
+		if (checks_history)
 			need_heard(p, &s, &b);
 		add_stamp(p, &s, trace_at(t, seq)->src, b);
 	}

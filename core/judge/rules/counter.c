@@ -6,7 +6,7 @@
 #include "kit.h"
 
 static const char *const rules[] = {
-	[COUNTER_LOST] = "no lost updates: a read includes every acknowledged add",
+	[COUNTER_LOST] = "linearizability: a read includes every acknowledged add",
 	[COUNTER_TWICE] = "exactly-once semantics: no add is applied twice",
 	[COUNTER_REFUSED] = "definite failure: a rejected add has no effect",
 	[COUNTER_BACK] = "monotonic reads: the counter never goes backwards",
@@ -130,7 +130,7 @@ struct guess {
 static _Noreturn void fail_guess(struct play *p, const struct counter *c, const struct op *read, const struct sums *s,
 	const struct guess *g)
 {
-	static const char *const as_if[] = { [COUNTER_LOST] = "had been lost", [COUNTER_TWICE] = "had been applied twice",
+	static const char *const as_if[] = { [COUNTER_LOST] = "were missing", [COUNTER_TWICE] = "had been applied twice",
 		[COUNTER_REFUSED] = "had been applied despite its definite error" };
 	struct finding f = { .rule = rules[g->wrong], .expected = sum_text(p, s),
 		.seen = play_text(p, "%s, as if %s %s%s%s", read_text(p, read), add_text(p, g->add), as_if[g->wrong],
@@ -149,7 +149,7 @@ static _Noreturn void fail_several(struct play *p, const struct counter *c, cons
 	const char *how = ", which no combination of the adds produces";
 	if (off < 0) {
 		wrong = COUNTER_LOST;
-		how = play_text(p, ", which is %lld too low, so several adds are missing", (long long)-off);
+		how = play_text(p, ", which is %lld too low", (long long)-off);
 	} else if (more.open_n > s->open_n && reaches(&more, off)) {
 		wrong = COUNTER_REFUSED;
 		how = play_text(p, ", as if some of the %zu adds rejected with a definite error had been applied",
@@ -157,7 +157,9 @@ static _Noreturn void fail_several(struct play *p, const struct counter *c, cons
 	} else if (off > s->open) {
 		how = play_text(p, ", which is at least %lld too high", (long long)(off - s->open));
 	}
-	FAIL_OPS(p, OPS(read), .rule = rules[wrong], .expected = sum_text(p, s),
+	const char *rule = wrong == COUNTER_TWICE && off <= s->open ?
+		"exactly-once semantics: no add is applied twice, left out or altered" : rules[wrong];
+	FAIL_OPS(p, OPS(read), .rule = rule, .expected = sum_text(p, s),
 		.seen = play_text(p, "%s%s", read_text(p, read), how), .hint = c->hint(p, wrong, read, NULL));
 }
 

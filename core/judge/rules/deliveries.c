@@ -260,10 +260,11 @@ static const char *hint_for_reused_id(struct play *p, const struct room *r, int 
 	if (shown_by(r, value) || !last_event(p, EVENT_KILL, op->node, LANE_NONE, op->call_seq))
 		return NULL;
 	if (op->status == OP_OK && r->given[value].value.s[0] == '"' && !was_passed_on(p, &r->given[value]))
-		return play_text(p, "%s had restarted, and acknowledged %s before any message containing it had reached another "
+		return hint_diagnosis(p, op->return_seq, last_event(p, EVENT_KILL, op->node, LANE_NONE, op->call_seq),
+			play_text(p, "%s had restarted, and acknowledged %s before any message containing it had reached another "
 			"node. Does it reuse message IDs from before the crash, or match a waiting client to an older message by only a "
-			"part of its ID?", play_node_name(p, op->node), say_value(p, r, value));
-	return play_text(p, "no node ever delivered %s, and %s had restarted before it was posted. Does it reuse message IDs "
+			"part of its ID?", play_node_name(p, op->node), say_value(p, r, value)));
+	return play_text(p, "no read ever returned %s, and %s had restarted before it was posted. Does it reuse message IDs "
 		"from before the crash?", say_value(p, r, value), play_node_name(p, op->node));
 }
 
@@ -386,7 +387,9 @@ static void find_causes(struct room *r)
 static _Noreturn void fail_cause(struct play *p, const struct room *r, const struct told *t, int cause, int effect)
 {
 	const struct given *x = &r->given[cause], *y = &r->given[effect];
-	const struct told *proof = x->op->node == y->op->node && !x->again ? NULL : &r->told[y->told];
+	bool was_acknowledged = x->op->node == y->op->node && !x->again && x->op->status == OP_OK &&
+		x->op->return_seq < y->op->call_seq;
+	const struct told *proof = was_acknowledged ? NULL : &r->told[y->told];
 	const char *first = say_value(p, r, cause), *second = say_value(p, r, effect);
 	const char *reused = hint_for_reused_id(p, r, cause);
 	const char *when = say_time(p, proof ? proof->read->return_ns : x->op->return_ns);
@@ -477,8 +480,9 @@ static void need_own(struct play *p, const struct room *r, const struct told *t)
 			.rule = play_text(p, "read-your-writes: %s_ok means that the node has delivered the message", op->f),
 			.expected = play_text(p, "%s appears in every %s on %s after %s_ok", say_value(p, r, (int)i), t->read->f,
 				node_of(p, t), op->f),
-			.seen = play_text(p, "the node sent %s_ok at %s, but the message is missing from a %s that began at %s", op->f,
-				say_time(p, op->return_ns), t->read->f, say_time(p, t->read->call_ns)),
+			.seen = play_text(p, "the node sent %s_ok at %s, but %s is missing from a %s that began at %s", op->f,
+				say_time(p, op->return_ns), again ? "a copy of the message" : "the message",
+				t->read->f, say_time(p, t->read->call_ns)),
 			.hint = hint_for_unread(p, r, (int)i));
 	}
 }
@@ -503,7 +507,8 @@ static void need_as_often(struct play *p, const struct room *r, const struct tol
 				"%zu messages", play_node_name(p, r->given[value].op->node), say_time(p, r->given[value].op->call_ns),
 				play_node_name(p, last->node), say_time(p, last->call_ns), say_time(p, t->read->return_ns), node_of(p, t), shown,
 				given),
-			.hint = "these are separate messages with the same text. Do you detect duplicates by text instead of by ID?");
+			.hint = "these are separate messages with the same text. Do you detect duplicates by text instead of by ID?"
+				IF_LOSS(" Is each of them retransmitted after a loss?"));
 }
 
 static const char *hint_for_missing(struct play *p, const struct op *given, const struct told *t)

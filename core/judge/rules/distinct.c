@@ -86,7 +86,7 @@ static _Noreturn void fail_twice(struct play *p, const char *key, const struct g
 			play_quote(p, json_member(y->answer, key)), say_time(p, x->return_ns),
 			x->node == y->node ? "again" : play_text(p, "%s returned the same value", second), say_time(p, y->return_ns),
 			restart ? ", after a restart" : "", twice),
-		.hint = hint, .nodes = lane_bit(x->node), .evidence = { x->return_seq, restart });
+		.hint = hint, .nodes = lane_bit(x->node), .evidence = { x->call_seq, x->return_seq, restart });
 }
 
 void need_distinct(struct play *p, const struct distinct *d)

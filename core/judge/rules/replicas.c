@@ -313,14 +313,15 @@ static const char *lost_hint(struct play *p, const struct replica_run *run, cons
 	lane_set all = lanes_all_nodes(play_lanes(p));
 	if (v->lost_on & lane_bit(add->node) && add->status == OP_OK &&
 		!suspect_crash(p, lane_bit(add->node), add->call_seq, trace_count(play_trace(p))))
-		return play_text(p, "%s acknowledged this value, but does not return it itself. Is it never stored, or mistaken for "
-			"a duplicate?%s", play_node_name(p, add->node),
-			v->value != (int32_t)v->value ? " It needs more than 32 bits: is it truncated in a comparison?" : "");
+		return hint_diagnosis(p, add->return_seq, 0,
+			play_text(p, "%s acknowledged this value, but does not return it itself. Is it never stored, or "
+			"mistaken for a duplicate?%s", play_node_name(p, add->node),
+			v->value != (int32_t)v->value ? " It needs more than 32 bits: is it truncated in a comparison?" : ""));
 	if (next_carrier(p, EVENT_DROP, add->call_seq, v->value, v->lost_on))
 		return "the network drops messages without telling the sender. How does the sender detect a loss, and does it "
 			"retransmit?";
 	if (v->lost_on == (all & ~lane_bit(add->node)))
-		return "only the node that accepted this value has it. Does that node send it to the others?"
+		return "only the node that accepted this value returns it. Does that node send it to the others?"
 			IF_LOSS(" Does it retransmit soon enough after a loss?");
 	const struct event *forward = first_forward(p, add, v->value);
 	if (forward)
@@ -330,7 +331,7 @@ static const char *lost_hint(struct play *p, const struct replica_run *run, cons
 	if (nodes_forward(p, run))
 		return "nodes forwarded other values, but not this one. Was it mistaken for a duplicate, or cleared from the "
 			"pending values? Is the next round still waiting, for example because of a long backoff?";
-	return "the value reached only some nodes. Does a node forward values that it learns from other nodes?";
+	return "only some nodes return the value. Does a node forward values that it learns from other nodes?";
 }
 
 /* The last time that whoever lost the message sent the value again; NULL: it never did. */
@@ -350,14 +351,16 @@ static const char *say_again(struct play *p, const struct event *drop, int64_t v
 	const struct event *last = sent_again(p, drop, value, lane_bit(drop->dst));
 	const struct event *other = last ? NULL : sent_again(p, drop, value, ~lane_bit(drop->dst));
 	if (last) {
-		*hint = play_text(p, "why did %s stop retransmitting? Had %s acknowledged this particular value, or is there a "
-			"retry limit or a long backoff?", from, play_node_name(p, drop->dst));
+		*hint = hint_diagnosis(p, drop->seq, last->seq,
+			play_text(p, "why did %s stop retransmitting? Had %s acknowledged this particular value, or is there a "
+			"retry limit or a long backoff?", from, play_node_name(p, drop->dst)));
 		return play_text(p, ". %s last retransmitted it at %s", from, say_time(p, last->t_ns));
 	}
 	if (!other)
 		return "";
-	*hint = play_text(p, "%s retransmits, but to other nodes. How does it track which peer still needs which value?",
-		from);
+	*hint = hint_diagnosis(p, drop->seq, other->seq,
+		play_text(p, "%s retransmits, but to other nodes. How does it track which peer still needs which value?",
+		from));
 	return play_text(p, ". %s later resent it only to other nodes, such as %s at %s", from, play_node_name(p, other->dst),
 		say_time(p, other->t_ns));
 }
@@ -392,6 +395,9 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 	uint64_t crash = had ? suspect_crash(p, lane_bit(node), had, last->return_seq) : 0;
 	if (crash)
 		hint = play_text(p, "%s, after it had received this value. How does it get the value back?", say_event(p, crash));
+	else if (had && had < last->call_seq && node != add->node && v->value >= SMALLEST_TRACEABLE)
+		hint = play_text(p, "a message containing %lld did arrive (%s). Does %s store every value of a message, or was "
+			"this one mistaken for a duplicate?", (long long)v->value, hint_cite(p, had), to);
 	struct finding f = { .rule = "eventual consistency: every value reaches every node", .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "within %.3g s of the last %s and the last fault, a %s on any node returns every "
 			"acknowledged value", (double)day_settle_ms(p) / 1000, add->f, last->f),
@@ -424,7 +430,7 @@ static void need_there(struct play *p, const struct replica_run *run)
 				read->f, add->f),
 			.seen = play_text(p, "the node sent %s_ok at %s, but the value is missing from a %s that began at %s", add->f,
 				say_time(p, add->return_ns), read->f, say_time(p, read->call_ns)),
-			.hint = "does the node reply before it stores the value?");
+			.hint = "does the node reply before it stores the value? Can it skip, alter or remove a value?");
 	}
 }
 

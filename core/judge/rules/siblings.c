@@ -232,8 +232,9 @@ static void need_arrived(struct play *p, const struct siblings *v, size_t read, 
 			(long long)value_of(v, write), to),
 		.seen = play_text(p, "%s; every message that carried it to %s was lost, the last one from %s at %s; then %s",
 			say_write(p, v, write), to, play_node_name(p, drop->src), say_time(p, drop->t_ns), say_read(p, v, read)),
-		.hint = "this write never arrived. Is it retransmitted after a loss, until the receiver has this very version? An "
-			"acknowledgement of an older version can arrive late", .evidence = { drop->seq });
+		.hint = hint_diagnosis(p, drop->seq, 0, "this write never arrived. Is it retransmitted after a loss, until the "
+			"receiver has this very version? An acknowledgement of an older version can arrive late"),
+		.evidence = { drop->seq });
 }
 
 static void need_kept(struct play *p, const struct siblings *v, size_t read)
@@ -248,12 +249,13 @@ static void need_kept(struct play *p, const struct siblings *v, size_t read)
 		const struct op *other = came ? rival(v, read, old) : NULL;
 		const char *way = other ? play_text(p, "%s, and %s", say_write(p, v, old), say_write(p, v, other)) :
 			say_write(p, v, old);
-		struct finding f = { .rule = "no lost updates: only a causally later write replaces a value",
+		struct finding f = { .rule = came ? "no lost updates: only a causally later write replaces a value" :
+				"convergence: all replicas eventually return the same values",
 			.expected = play_text(p, "%lld is on %s%s, because no causally later write has replaced it",
 				(long long)value_of(v, old), play_node_name(p, op->node), op->final ? " in the final read" : ""),
 			.seen = play_text(p, "%s; then %s", way, say_read(p, v, read)),
 			.hint = other ? "compare the version vectors of these two writes. Does your node detect concurrent writes and keep "
-				"both?" :
+				"both? Did both reach this replica?" :
 				hint_for_stopped(p, old, op),
 			.kind = came ? FINDING_SAFETY : FINDING_LIVENESS };
 		if (other)
@@ -270,7 +272,7 @@ static void need_same(struct play *p, const struct siblings *v, size_t a, size_t
 				.rule = "convergence: all replicas eventually return the same values", .kind = FINDING_LIVENESS,
 				.expected = play_text(p, "%s, as on %s", play_quote(p, json_member(v->read[a]->answer, v->words->list)),
 					play_node_name(p, v->read[a]->node)), .seen = say_read(p, v, b),
-				.hint = "one replica discarded a value that the other kept. Compare the version vectors stored on both");
+				.hint = "did both replicas receive the same writes? If so, compare the version vectors stored on both");
 }
 
 void need_siblings(struct play *p, const struct replicas *words)

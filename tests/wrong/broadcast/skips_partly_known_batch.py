@@ -1,5 +1,5 @@
 # test: loss  a batch that begins with a known value is taken for a duplicate
-# next: -
+# next: store every value of a message
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/broadcast/python/broadcast.py"
