@@ -2,6 +2,7 @@
 
 #include "bank.h"
 #include "message_fault.h"
+#include "phase.h"
 #include "scene.h"
 
 enum {
@@ -49,8 +50,7 @@ static struct span finished_transfer(struct play *p, lane_set restarted)
 	struct span s = { .first = trace_count(play_trace(p)) + 1 };
 	finish(p, send_transfer(p, 0, 1, new_amount(p)));
 	s.last = trace_count(play_trace(p));
-	scene_kill(p, restarted);
-	scene_start(p, restarted);
+	scene_restart(p, restarted);
 	return s;
 }
 
@@ -98,10 +98,9 @@ static void repeat_after_orphan(struct play *p)
 	read_all(p);
 }
 
-void repeat_old_messages(struct play *p, lane_set restarted)
+void repeat_old_messages(struct play *p)
 {
-	if (!play_steps_are_exact(p))
-		return;
+	lane_set restarted = (lane_set)play_phase_number(p);
 	slow_links(p);
 	repeat_during(p, restarted, 1);
 	repeat_during(p, restarted, 2);
@@ -126,8 +125,7 @@ static void crash_and_idle(struct play *p, lane_set crashed, int step)
 	send_transfer(p, 0, 1, new_amount(p));
 	play_for(p, step * LINK_MS + LINK_MS / 2);
 	play_cut_off(p, lane_bit(PAYER));
-	scene_kill(p, crashed);
-	scene_start(p, crashed);
+	scene_restart(p, crashed);
 	play_for(p, IDLE_MS);
 	play_heal(p);
 	play_for(p, RESOLVE_MS);
@@ -140,8 +138,6 @@ static void crash_and_idle(struct play *p, lane_set crashed, int step)
 void recover_while_idle(struct play *p)
 {
 	enum { EARLIER_TRANSFERS = 12 }; /* so that a counter that starts again is far behind */
-	if (!play_steps_are_exact(p))
-		return;
 	for (int i = 0; i < EARLIER_TRANSFERS; i++)
 		bank_need_transfer(p, i % 2, 1 - i % 2, 1);
 	for (int step = 1; step <= 2; step++) {
@@ -202,8 +198,6 @@ static void resolve_under_load(struct play *p, bool crashes, const char *hint)
 
 void recover_while_busy(struct play *p)
 {
-	if (!play_steps_are_exact(p))
-		return;
 	resolve_under_load(p, true, "n1 crashed while it prepared a transfer on this account, and transfers between other "
 		"accounts kept coming. Can they postpone the timer that asks n1 for the decision?");
 	resolve_under_load(p, false, "n1's messages to n2 were lost for a moment after the votes, and transfers between other "
@@ -229,8 +223,6 @@ static void need_reply(struct play *p, const struct op *op)
 /* Error 11 is allowed: a participant may ignore the late prepare, if n1 then times out. */
 void overtake_prepare(struct play *p)
 {
-	if (!play_steps_are_exact(p))
-		return;
 	play_fault(p, (struct fault){ .kind = FAULT_HOLD, .from = lane_bit(COORDINATOR), .to = lane_bit(PAYER),
 		.mean_ns = SHORT_DELAY_MS * NS_PER_MS });
 	const struct op *first = send_transfer(p, 0, 1, new_amount(p));
@@ -248,8 +240,6 @@ void overtake_prepare(struct play *p)
 
 void read_between_decisions(struct play *p)
 {
-	if (!play_steps_are_exact(p))
-		return;
 	int64_t payer = bank_need_balance(p, 0), payee = bank_need_balance(p, 1);
 	play_latency(p, lane_bit(COORDINATOR), lane_bit(PAYEE), SHORT_DELAY_MS, 0, DIST_CONSTANT);
 	const struct op *op = send_transfer(p, 0, 1, new_amount(p));
@@ -287,8 +277,6 @@ static void stall(struct play *p, int step, int64_t ms, bool shuffled)
 
 void stall_each_step(struct play *p)
 {
-	if (!play_steps_are_exact(p))
-		return;
 	slow_links(p);
 	for (int step = 0; step < 4; step++) {
 		stall(p, step, 600, false);

@@ -1,15 +1,15 @@
 /* late_messages.h - schedules in which the messages of one transfer are lost, late, or repeated after it has ended.
  *
- * They need no knowledge of the nodes' message types. They do nothing unless the steps are exact. The caller checks the
- * resulting history with bank_judge. */
+ * They need no knowledge of the nodes' message types. Each is a phase that needs EXACT_STEPS. The caller checks
+ * the resulting history with bank_judge. */
 #ifndef DLAB_LATE_MESSAGES_H
 #define DLAB_LATE_MESSAGES_H
 
 #include "lab.h"
 
 /* Delivers the messages of a finished transfer again: while the bank is idle, and during each phase of another transfer
- * between the same accounts. The nodes in `restarted` crash and restart in between. */
-void repeat_old_messages(struct play *, lane_set restarted);
+ * between the same accounts. The phase's number is the set of nodes that restart in between. */
+void repeat_old_messages(struct play *);
 /* Crashes n1 at each step of a transfer, alone and with a participant. The nodes must then resolve it on their own,
  * without a new request to n1. */
 void recover_while_idle(struct play *);

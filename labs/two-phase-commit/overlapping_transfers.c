@@ -4,7 +4,7 @@
 #include "scene.h"
 
 enum {
-	COORDINATOR = 0, PARTICIPANTS = 3, ACCOUNTS = 6, TRANSFERS = ACCOUNTS / 2, OVERDRAFT = 70000,
+	COORDINATOR = 0, N3 = 2, PARTICIPANTS = 3, ACCOUNTS = 6, TRANSFERS = ACCOUNTS / 2, OVERDRAFT = 70000,
 	LINK_MS = 10, STEPS = 6, HOLD_MS = 90, IDLE_MS = 100,
 	VOTE_TIMEOUT_MS = 1200, RESOLVE_MS = 3000, OUTAGE_MS = 60000
 };
@@ -71,8 +71,7 @@ static void run_schedule(struct play *p, const struct schedule *s)
 		run_step(p, s, step);
 	play_for(p, s->wait_ms);
 	for (int i = 0; i < s->restarts; i++) {
-		scene_kill(p, s->crashed);
-		scene_start(p, s->crashed);
+		scene_restart(p, s->crashed);
 		if (s->sends_at_restart)
 			send_transfer(p, s->accounts[i], s->accounts[i + 2], false);
 		play_for(p, LINK_MS + LINK_MS / 2);
@@ -86,7 +85,7 @@ static void run_schedule(struct play *p, const struct schedule *s)
 }
 
 /* n1 crashes during the first transfer of an incarnation, so only its startup can have saved a new epoch. */
-static void crash_before_first_commit(struct play *p)
+void crash_before_first_commit(struct play *p)
 {
 	play_for(p, IDLE_MS);
 	int64_t before = bank_need_balance(p, 0);
@@ -181,9 +180,6 @@ void overlap_directed(struct play *p)
 	struct schedule s = { .accounts = { 0, 1, 3, 2, 5, 4 }, .start_step = { 0, 1, 1 }, .victim = 2, .fault_step = 1,
 		.fault = HOLD_ONE_REQUEST };
 	const lane_set crashes[] = { lane_bit(COORDINATOR), lane_bit(s.victim), scene_all(p) };
-	if (!play_steps_are_exact(p))
-		return;
-	crash_before_first_commit(p);
 	run_schedule(p, &s);
 	s.fault = LOSE_REQUESTS;
 	s.start_step[2] = 0;
@@ -193,10 +189,18 @@ void overlap_directed(struct play *p)
 		s.restarts = 2;
 		run_schedule(p, &s);
 	}
+}
+
+void restart_twice(struct play *p)
+{
 	save_between_restarts(p, COORDINATOR);
-	save_between_restarts(p, s.victim);
+	save_between_restarts(p, N3);
+}
+
+void interrupt_local_transfers(struct play *p)
+{
 	crash_during_local_transfer(p, COORDINATOR);
-	crash_during_local_transfer(p, s.victim);
+	crash_during_local_transfer(p, N3);
 }
 
 static struct schedule draw_schedule(struct play *p, struct rng *rng)
@@ -224,7 +228,7 @@ static struct schedule draw_schedule(struct play *p, struct rng *rng)
 void overlap_randomly(struct play *p)
 {
 	enum { SCHEDULES = 3 };
-	for (int i = 0; i < SCHEDULES && play_steps_are_exact(p); i++) {
+	for (int i = 0; i < SCHEDULES; i++) {
 		struct schedule s = draw_schedule(p, play_rng(p));
 		run_schedule(p, &s);
 	}
@@ -234,8 +238,6 @@ void overlap_randomly(struct play *p)
 void outlast_doubt(struct play *p)
 {
 	enum { PAYEE = 2 };
-	if (!play_steps_are_exact(p))
-		return;
 	play_latency(p, scene_all(p), scene_all(p), LINK_MS, 0, DIST_CONSTANT);
 	send_transfer(p, 0, 1, false);
 	play_for(p, LINK_MS);

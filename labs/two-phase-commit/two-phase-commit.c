@@ -3,6 +3,8 @@
 #include "bank.h"
 #include "late_messages.h"
 #include "overlapping_transfers.h"
+#include "phase.h"
+#include "query.h"
 #include "round_trip.h"
 #include "suspects.h"
 #include "swarm.h"
@@ -29,8 +31,6 @@ static void ask_too_soon(struct play *p)
 	static const char *const then[] = { "{\"type\":\"transfer\",\"from\":0,\"to\":3,\"amount\":8000}",
 		"{\"type\":\"read\"}", "{\"type\":\"transfer\",\"from\":4,\"to\":3,\"amount\":5}" };
 	const lane_set all = lanes_all_nodes(play_lanes(p));
-	if (play_test(p)->storms || !play_steps_are_exact(p)) /* by a real clock it would be luck */
-		return;
 	for (int i = 0; i < (int)ARRAY_LEN(then); i++) {
 		int from = 2 * i, payer = 1 + from % (play_nodes(p) - 1);
 		play_latency(p, all, all, 10, 0, DIST_CONSTANT);
@@ -55,8 +55,6 @@ enum { OUTAGE_MS = 60000 };
 static void outlast_retries(struct play *p)
 {
 	const lane_set all = lanes_all_nodes(play_lanes(p));
-	if (!play_steps_are_exact(p)) /* in real time this would take minutes */
-		return;
 	int participant = 1 + (int)(play_seed(p) % 2); /* of account 0 or 1 */
 	play_latency(p, all, all, 10, 0, DIST_CONSTANT);
 	play_send(p, 0, "{\"type\":\"transfer\",\"from\":0,\"to\":1,\"amount\":333}");
@@ -68,57 +66,18 @@ static void outlast_retries(struct play *p)
 	play_for(p, OUTAGE_MS + 3000);
 }
 
-static bool is_test(struct play *p, const char *id)
+static void restart_after_many(struct play *p)
 {
-	return strcmp(play_test(p)->id, id) == 0;
+	bank_many_transfers(p, LAB_LIMIT_MS / 2);
+	play_kill(p, 0);
+	play_start(p, 0);
+	play_for(p, 3000);
+	bank_need_transfer(p, 3, 4, 2);
 }
 
-static void begin_votes(struct play *p)
+static bool has_overlaps(struct play *p)
 {
-	if (is_test(p, "votes-loss"))
-		repeat_old_messages(p, 0);
-	if (is_test(p, "votes-many")) {
-		read_between_decisions(p);
-		overtake_prepare(p);
-		bank_need_queues(p);
-	}
-}
-
-static void begin_participant(struct play *p)
-{
-	repeat_old_messages(p, lanes_all_nodes(play_lanes(p)) & ~lane_bit(0));
-	outlast_retries(p);
-}
-
-static void begin_storm(struct play *p)
-{
-	if (bank_run_is_long(p)) {
-		bank_many_transfers(p, LAB_LIMIT_MS / 2);
-		play_kill(p, 0);
-		play_start(p, 0);
-		play_for(p, 3000);
-		bank_need_transfer(p, 3, 4, 2);
-	} else if (swarm_option(p, "overlapping transfers") && play_seed(p) % 3 == 0) {
-		overlap_randomly(p);
-	}
-}
-
-static void begin_coordinator(struct play *p)
-{
-	if (play_test(p)->storms)
-		begin_storm(p);
-	else
-		recover_while_idle(p);
-	ask_too_soon(p);
-	if (is_test(p, "coordinator-back")) {
-		repeat_old_messages(p, lane_bit(0));
-		overlap_directed(p);
-		recover_while_busy(p);
-	}
-	if (is_test(p, "coordinator-gone")) {
-		stall_each_step(p);
-		outlast_doubt(p);
-	}
+	return !bank_run_is_long(p) && swarm_option(p, "overlapping transfers") && play_seed(p) % 3 == 0;
 }
 
 static const char *unanswered(struct play *p, const struct op *op)
@@ -159,9 +118,8 @@ static void need_vote(struct play *p, const struct op *transfer, const char *fie
 
 static void need_votes(struct play *p)
 {
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
-		if (op->status != OP_OK || strcmp(op->f, "transfer") != 0)
+	FOR_OPS(op, p, "transfer") {
+		if (op->status != OP_OK)
 			continue;
 		need_vote(p, op, "from");
 		need_vote(p, op, "to");
@@ -178,12 +136,12 @@ static void judge(struct play *p)
 	need_rejected(p, 0, (const char *const[]){ "{\"type\":\"transfer\",\"from\":3,\"to\":3,\"amount\":77}", NULL });
 }
 
-#define PART(word, says, first) { .id = word, .title = says, .begin = first, .next = bank_next, .each = bank_each, \
+#define PART(word, says) { .id = word, .title = says, .begin = begin, .next = bank_next, .each = bank_each, \
 	.last = "{\"type\":\"read\"}", .settle_ms = 3000, .unanswered = unanswered, .judge = judge }
-static const struct part calm = PART("calm", "prepare, then commit", begin),
-	votes = PART("votes", "locks and retries", begin_votes),
-	participant = PART("participant", "participant recovery", begin_participant),
-	coordinator = PART("coordinator", "coordinator recovery", begin_coordinator);
+static const struct part calm = PART("calm", "prepare, then commit"),
+	votes = PART("votes", "locks and retries"),
+	participant = PART("participant", "participant recovery"),
+	coordinator = PART("coordinator", "coordinator recovery");
 
 /* Each has a part on two nodes. */
 static const char *const transfers[] = {
@@ -197,6 +155,8 @@ static const char *const transfers[] = {
 /* Until every step has had its turns: that is minutes, which cost nothing on sim. */
 #define KILL .limit_ms = 900000, .day.ms = 500000, .day.rate = 20, .day.clients = 4, .day.answer_ms = 1000, .day.weather
 
+enum { RESTART_N1 = 0x1, RESTART_PARTICIPANTS = 0xe }; /* for repeat_old_messages */
+
 static const struct test tests[] = {
 	{ .id = "calm-read", .title = "n1 collects the balances", .points = 2, BANK(calm), .play = look_only },
 	{ .id = "calm-one", .title = "one client makes transfers", .points = 8, BANK(calm),
@@ -206,21 +166,68 @@ static const struct test tests[] = {
 	{ .id = "calm-garbage", .title = "malformed requests are harmless", .points = 5, BANK(calm),
 		.day = { .clients = 1, .garbage = true, .answered = 100 } },
 	{ .id = "votes-many", .title = "twelve concurrent clients", .points = 15, BANK(votes),
-		.day = { .clients = 12, .rate = 300, .count = 600, .answered = 100, .weather = "latency nodes > n4 50ms" } },
+		.day = { .clients = 12, .rate = 300, .count = 600, .answered = 100, .weather = "latency nodes > n4 50ms" },
+		.phases = PHASES(
+		{ "half-decided", "a client reads when only one node has the decision", .play = read_between_decisions,
+			.needs = EXACT_STEPS },
+		{ "overtake", "a later transfer overtakes a prepare", .play = overtake_prepare, .needs = EXACT_STEPS },
+		{ "queues", "68 requests wait for a locked account, and 68 at n1", .play = bank_need_queues,
+			.needs = EXACT_STEPS },
+		{ "load", "twelve clients, with 50 ms of latency to n4", .play = day_play }) },
 	{ .id = "votes-loss", .title = "loss, duplication and reordering", .points = 15, BANK(votes), .needs = NEEDS_BITE,
-		.day = { .clients = 8, .rate = 60, .count = 400, .weather = BAD, .answered = 80 } },
+		.day = { .clients = 8, .rate = 60, .count = 400, .weather = BAD, .answered = 80 }, .phases = PHASES(
+		{ "old-messages", "the messages of finished transfers arrive again", .play = repeat_old_messages,
+			.needs = EXACT_STEPS },
+		{ "load", "20% of messages are lost, 80% duplicated, 50% delayed", .play = day_play }) },
 	{ .id = "participant", .title = "a participant crashes at each step", .points = 20, BANK(participant),
-		KILL = "kill n? for 3s at every step of transfer" },
+		KILL = "kill n? for 3s at every step of transfer", .phases = PHASES(
+		{ "old-messages", "old messages arrive again after the participants restart",
+			.play = repeat_old_messages, .n = RESTART_PARTICIPANTS, .needs = EXACT_STEPS },
+		{ "outage", "a participant is down for a minute after its vote", .play = outlast_retries,
+			.needs = EXACT_STEPS },
+		{ "each-step", "a participant crashes at each step, for 3 s", .play = day_play }) },
 	{ .id = "coordinator-back", .title = "the coordinator crashes at each step", .points = 15, BANK(coordinator),
-		KILL = "kill n1 for 300ms at every step of transfer" },
+		KILL = "kill n1 for 300ms at every step of transfer", .phases = PHASES(
+		{ "idle", "n1 restarts during a transfer, and gets no new request", .play = recover_while_idle,
+			.needs = EXACT_STEPS },
+		{ "locked", "a restarted n1 needs an account that is in doubt", .play = ask_too_soon,
+			.needs = EXACT_STEPS },
+		{ "old-messages", "old messages arrive again after n1 restarts", .play = repeat_old_messages,
+			.n = RESTART_N1, .needs = EXACT_STEPS },
+		{ "epoch", "n1 crashes twice without a commit in between", .play = crash_before_first_commit,
+			.needs = EXACT_STEPS },
+		{ "overlap", "nodes restart while three transfers are at different steps", .play = overlap_directed,
+			.needs = EXACT_STEPS },
+		{ "two-restarts", "a new transfer comes between two restarts of a node", .play = restart_twice,
+			.needs = EXACT_STEPS },
+		{ "one-participant", "a restart interrupts a transfer within one node",
+			.play = interrupt_local_transfers, .needs = EXACT_STEPS },
+		{ "busy", "a transfer is in doubt while other accounts stay busy", .play = recover_while_busy,
+			.needs = EXACT_STEPS },
+		{ "each-step", "n1 crashes at each step, for 300 ms", .play = day_play }) },
 	{ .id = "coordinator-gone", .title = "the coordinator is down for 10 s", .points = 10, BANK(coordinator),
-		KILL = "kill n1 for 10s at every step of transfer" },
+		KILL = "kill n1 for 10s at every step of transfer", .phases = PHASES(
+		{ "idle", "n1 restarts during a transfer, and gets no new request", .play = recover_while_idle,
+			.needs = EXACT_STEPS },
+		{ "locked", "a restarted n1 needs an account that is in doubt", .play = ask_too_soon,
+			.needs = EXACT_STEPS },
+		{ "delays", "each message of a transfer is delayed, for up to 1.5 s", .play = stall_each_step,
+			.needs = EXACT_STEPS },
+		{ "outage", "n1 is down for a minute while participants are in doubt", .play = outlast_doubt,
+			.needs = EXACT_STEPS },
+		{ "each-step", "n1 crashes at each step, for 10 s", .play = day_play }) },
 	{ STORMS, .points = 5, BANK(coordinator),
-		.day = { .clients = 6, .rate = 60, .ms = 1500, .answer_ms = 1000, .weather = "storm for 1500ms" } },
+		.day = { .clients = 6, .rate = 60, .ms = 1500, .answer_ms = 1000, .weather = "storm for 1500ms" },
+		.phases = PHASES(
+		{ "long-run", "n1 restarts after a thousand transfers", .play = restart_after_many, .slot = AFTER_BEGIN,
+			.when = bank_run_is_long },
+		{ "overlap", "random faults hit three overlapping transfers", .play = overlap_randomly,
+			.slot = AFTER_BEGIN, .when = has_overlaps, .needs = EXACT_STEPS },
+		{ "faults", "six clients, under random faults", .play = day_play }) },
 	{ 0 },
 };
 
 const struct lab lab_two_phase_commit = {
 	.id = "two-phase-commit", .title = "atomic commit across nodes", .stage = 5, .kind = LAB_LINES, .tests = tests,
-	.calls = bank_calls, .docker = true,
+	.calls = bank_calls,
 };
