@@ -6,6 +6,7 @@
 #include "counter_workload.h"
 #include "crdt.h"
 #include "parts/edge_values.h"
+#include "phase.h"
 #include "set_workload.h"
 #include "swarm.h"
 #include "validation.h"
@@ -60,7 +61,7 @@ static void need_own_add(struct play *p, struct crdt_history h, size_t index)
 	int64_t element = json_get_int(play_json(p, add->request), "element", 0);
 	for (size_t i = index + 1; i < h.n; i++) {
 		const struct op *read = h.op[i];
-		if (read->status != OP_OK || read->node != add->node || strcmp(read->f, "read") != 0 ||
+		if (read->status != OP_OK || read->node != add->node || !op_is(read, "read") ||
 			!crdt_certainly_saw(read, add))
 			continue;
 		if (!has_element(crdt_value(p, read), element))
@@ -79,7 +80,7 @@ static void judge_gset(struct play *p)
 	need_alike(p, &g_set_fields);
 	struct crdt_history h = crdt_history(p);
 	for (size_t i = 0; i < h.n; i++)
-		if (strcmp(h.op[i]->f, "add") == 0)
+		if (op_is(h.op[i], "add"))
 			need_own_add(p, h, i);
 	need_rejected(p, 0, malformed);
 }
@@ -119,9 +120,6 @@ static void outlast_retries(struct play *p)
 static void play_gset_backlog(struct play *p)
 {
 	enum { FIRST = 1000000 };
-	day_play(p);
-	if (play_time_is_exact(p))
-		outlast_retries(p);
 	play_cut(p, CUT_ALL_NODES);
 	for (int i = 0; i < BACKLOG; i++)
 		crdt_wait(p, play_send(p, play_nodes(p) - 1, "{\"type\":\"add\",\"element\":%d}", FIRST + i));
@@ -142,7 +140,7 @@ static void play_gset_backlog(struct play *p)
 
 static void each_set(struct play *p, const struct op *op)
 {
-	if (op->status == OP_OK && strcmp(op->f, "read") == 0 && !call_fits(SLICE("[int]"), crdt_value(p, op)))
+	if (op->status == OP_OK && op_is(op, "read") && !call_fits(SLICE("[int]"), crdt_value(p, op)))
 		crdt_fail_format(p, op, "a list of integers");
 }
 
@@ -178,8 +176,6 @@ static void judge_counter(struct play *p)
 {
 	need_local_sums(p);
 	need_final_sum(p);
-	if (!play_test(p)->storms && day_is_whole(p))
-		need_large_sums(p);
 }
 
 /* --- tests --- */
@@ -196,10 +192,10 @@ static const char *unanswered(struct play *p, const struct op *op)
 static const struct part gset = { PART("gset", "a grow-only set"), .begin = begin_gset, .next = next_gset,
 		.each = each_set, .judge = judge_gset },
 	counter = { PART("counter", "G-Counter and PN-Counter"), .next = next_counter, .judge = judge_counter },
-	lww = { PART("register", "a last-writer-wins register"), .begin = crdt_begin, .next = register_next,
+	lww = { PART("register", "a last-writer-wins register"), .next = register_next,
 		.judge = register_judge },
 	orset = { PART("orset", "an observed-remove set"), .next = orset_next, .each = each_set, .judge = orset_judge },
-	text = { PART("text", "collaborative text"), .begin = crdt_begin, .next = text_next_edit, .each = text_each,
+	text = { PART("text", "collaborative text"), .next = text_next_edit, .each = text_each,
 		.judge = text_judge },
 	/* Its variants need every type, so it belongs to none of their parts. */
 	storm = { PART("storm", "randomized faults"), .next = orset_next, .each = each_set, .judge = orset_judge };
@@ -223,38 +219,63 @@ static const struct part gset = { PART("gset", "a grow-only set"), .begin = begi
 #define GALE .nodes = 3, .day = { CLIENTS, .ms = 1500, .weather = "gale for 1500ms" }, .swarm.min_nodes = 2, \
 	.swarm.max_nodes = 5
 static const struct test variants[] = {
-	{ G_SET, GALE }, { G_COUNTER, GALE }, { PN_COUNTER, GALE }, { REGISTER, GALE, .clocks = { .skew_ms = 2000 } },
-	{ RGA, GALE }, { RGA, GALE }, { 0 },
+	{ .id = "g-set", .title = "a G-Set", G_SET, GALE },
+	{ .id = "g-counter", .title = "a G-Counter", G_COUNTER, GALE },
+	{ .id = "pn-counter", .title = "a PN-Counter", PN_COUNTER, GALE },
+	{ .id = "register", .title = "a register, with skewed clocks", REGISTER, GALE, .clocks = { .skew_ms = 2000 } },
+	{ .id = "text", .title = "a collaborative text", RGA, GALE },
+	{ .id = "more-text", .title = "a collaborative text, on further seeds", RGA, GALE },
+	{ 0 },
 };
 
 static const struct test tests[] = {
 	{ .id = "gset-local", .title = "one node keeps a set", .points = 5, G_SET, .nodes = 1, .day = { .answered = 100 } },
 	{ .id = "gset-partition", .title = "sets converge after partitions", .points = 10, G_SET, .nodes = 5,
-		.kind = TEST_LIVENESS, .needs = MAY_MISS, .day = { PARTITIONS }, .play = play_gset_backlog },
+		.kind = TEST_LIVENESS, .needs = MAY_MISS, .day = { PARTITIONS }, .phases = PHASES(
+		{ "partitions", "the cluster splits in two, and then all nodes are isolated", .play = day_play },
+		{ "outage", "one node is isolated for 15 to 30 s", .play = outlast_retries, .needs = EXACT_TIME },
+		{ "backlog", "an isolated node adds 280 elements", .play = play_gset_backlog }) },
 	{ .id = "gset-garbage", .title = "malformed requests change nothing", .points = 5, G_SET, .nodes = 3,
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "counter-grow", .title = "a G-Counter on a bad network", .points = 10, G_COUNTER, .nodes = 3,
-		.needs = MAY_MISS, .day = { LOAD, .weather = BAD_NETWORK OVERTAKING } },
+		.needs = MAY_MISS, .day = { LOAD, .weather = BAD_NETWORK OVERTAKING }, .phases = PHASES(
+		{ "network", "messages are lost, duplicated and reordered", .play = day_play },
+		{ "large", "each node adds a delta of more than 32 bits", .play = need_large_sums, .slot = AFTER_JUDGE }) },
 	{ .id = "counter-pn", .title = "a PN-Counter under partitions", .points = 10, PN_COUNTER, .nodes = 3,
-		.needs = MAY_MISS, .day = { PARTITIONS } },
+		.needs = MAY_MISS, .day = { PARTITIONS }, .phases = PHASES(
+		{ "partitions", "the cluster splits in two, and then all nodes are isolated", .play = day_play },
+		{ "large", "each node adds a delta of more than 32 bits", .play = need_large_sums, .slot = AFTER_JUDGE }) },
 	{ .id = "register-ties", .title = "simultaneous writes have one winner", .points = 8, REGISTER, .nodes = 3,
-		.needs = MAY_MISS, .play = register_play_ties },
+		.needs = MAY_MISS, .phases = PHASES(
+		{ "ties", "three isolated nodes write at the same instant", .play = register_play_ties },
+		{ "equal-values", "two of three concurrent writes have the same value", .play = register_play_equal,
+			.needs = EXACT_TIME }) },
 	{ .id = "register-skew", .title = "later writes win despite clock skew", .points = 7, REGISTER, .nodes = 3,
 		.needs = MAY_MISS, .clocks = { .skew_ms = 2000 }, .day = { PARTITIONS } },
 	{ .id = "orset-rounds", .title = "an add wins over a concurrent remove", .points = 12, OR_SET, .nodes = 3,
-		.needs = MAY_MISS, .play = orset_play_rounds },
+		.needs = MAY_MISS, .phases = PHASES(
+		{ "rounds", "isolated nodes add and remove, and then merge", .play = orset_play_rounds },
+		{ "relay", "nodes meet in pairs, so a remove can precede its add", .play = orset_play_relay,
+			.needs = EXACT_TIME },
+		{ "many-tags", "one remove cancels 70 adds", .play = orset_play_many_tags }) },
 	{ .id = "orset-network", .title = "removed elements stay removed", .points = 8, OR_SET, .nodes = 3, .needs = MAY_MISS,
 		.day = { LOAD, .weather = BAD_NETWORK OVERTAKING } },
 	{ .id = "text-local", .title = "one node edits a text", .points = 5, RGA, .nodes = 1, .day = { .answered = 100 } },
 	{ .id = "text-partition", .title = "concurrent edits converge", .points = 10, RGA, .nodes = 3, .needs = MAY_MISS,
-		.day = { PARTITIONS }, .play = text_play_partition },
+		.day = { PARTITIONS }, .phases = PHASES(
+		{ "partitions", "the cluster splits in two, and then all nodes are isolated", .play = day_play },
+		{ "relay", "nodes meet in pairs, so a word can precede its parent", .play = text_play_relay,
+			.needs = EXACT_TIME }) },
 	{ .id = "text-typing", .title = "concurrent phrases do not interleave", .points = 5, RGA, .nodes = 2,
-		.needs = MAY_MISS, .play = text_play_typing },
+		.needs = MAY_MISS, .phases = PHASES(
+		{ "phrases", "two isolated nodes type at the same place", .play = text_play_typing },
+		{ "strings", "the words are empty, long or have special characters", .play = text_play_unusual },
+		{ "long", "an isolated node inserts 140 words", .play = text_play_long }) },
 	{ STORMS, .points = 5, TYPE(storm, "or-set"), GALE, .swarm.variants = variants },
 	{ 0 },
 };
 
 const struct lab lab_crdt = {
 	.id = "crdt", .title = "conflict-free replicated data types", .stage = 7, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true,
+	.calls = calls,
 };

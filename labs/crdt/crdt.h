@@ -6,6 +6,7 @@
 #define DLAB_CRDT_H
 
 #include "kit.h"
+#include "query.h"
 
 #define CRDT_READ "{\"type\":\"read\"}"
 
@@ -19,7 +20,6 @@ struct crdt_run {
 	int64_t updates; /* writes or inserts so far, which numbers them */
 	size_t length;   /* of the text in the latest reply */
 };
-void crdt_begin(struct play *);
 
 /* The operations that were sent and may have taken effect, in the order of their calls. */
 struct crdt_history {
@@ -44,7 +44,7 @@ void crdt_sync(struct play *);
 /* Only these two nodes can exchange messages, for several gossip periods. Then all are isolated. */
 void crdt_meet(struct play *, int a, int b);
 /* Three nodes meet one pair at a time, in each of the six orders, so that updates arrive indirectly and before those
- * that they refer to. `update` is called three times in an order, for one isolated node each. Only in the simulator. */
+ * that they refer to. `update` is called three times in an order, for one isolated node each. */
 void crdt_relay(struct play *, void (*update)(struct play *, int node, int step), void (*judge)(struct play *));
 
 /* The "value" of a reply; borrowed until the run ends. */
@@ -59,19 +59,24 @@ void need_same_values(struct play *, bool as_sets, const char *hint);
 void register_next(struct play *, struct op *, struct rng *, struct buf *body, void *);
 void register_judge(struct play *);
 void register_play_ties(struct play *);
+void register_play_equal(struct play *);
 
 /* --- crdt_orset.c --- */
 void orset_next(struct play *, struct op *, struct rng *, struct buf *body, void *);
 void orset_judge(struct play *);
 void orset_play_rounds(struct play *);
+void orset_play_relay(struct play *);
+void orset_play_many_tags(struct play *);
 
 /* --- crdt_text.c --- */
 void text_next_edit(struct play *, struct op *, struct rng *, struct buf *body, void *);
 void text_each(struct play *, const struct op *);
 void text_judge(struct play *);
-void text_play_partition(struct play *);
+void text_play_relay(struct play *);
 
 /* --- crdt_typing.c --- */
 void text_play_typing(struct play *);
+void text_play_unusual(struct play *);
+void text_play_long(struct play *);
 
 #endif

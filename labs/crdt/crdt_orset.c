@@ -59,14 +59,14 @@ static struct crdt_history updates_of(struct play *p, const struct crdt_history 
 {
 	struct crdt_history some = { .op = arena_alloc(play_arena(p), (all->n + 1) * sizeof(struct op *)) };
 	for (size_t i = 0; i < all->n; i++)
-		if (all->op[i]->key == element && strcmp(all->op[i]->f, type) == 0)
+		if (all->op[i]->key == element && op_is(all->op[i], type))
 			some.op[some.n++] = all->op[i];
 	return some;
 }
 
 static const char *say_update(struct play *p, const struct op *op)
 {
-	return play_text(p, "%s %s %lld at %s", play_node_name(p, op->node), strcmp(op->f, "add") == 0 ? "added" : "removed",
+	return play_text(p, "%s %s %lld at %s", play_node_name(p, op->node), op_is(op, "add") ? "added" : "removed",
 		(long long)op->key, say_time(p, op->call_ns));
 }
 
@@ -114,13 +114,13 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 			.expected = play_text(p, "no %lld, because no add of it can have reached this node", (long long)element),
 			.seen = crdt_say_value(p, read),
 			.hint = "where does this element come from? Can a remove insert it? Do elements keep their sign and all 64 bits?");
-	if (strcmp(remove->f, "remove") == 0 && !crdt_possibly_saw(p, remove, add))
+	if (op_is(remove, "remove") && !crdt_possibly_saw(p, remove, add))
 		fail_undelivered(p, add, remove, read);
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "observed remove: a remove cancels the adds that its node has seen",
 		.expected = play_text(p, "no %lld, because every add of it was removed", (long long)element),
 		.seen = play_text(p, "%s. %s, %s, but then %s", say_update(p, add),
 			add->node == remove->node ? "Knowing that" : "When that add should have arrived",
-			strcmp(remove->f, "read") == 0 ? crdt_say_value(p, remove) : say_update(p, remove), crdt_say_value(p, read)),
+			op_is(remove, "read") ? crdt_say_value(p, remove) : say_update(p, remove), crdt_say_value(p, read)),
 		.kind = FINDING_SAFETY,
 		.hint = "does a remove cover all tags of the element, from every node, and what stops a merge from bringing "
 			"them back?");
@@ -259,7 +259,7 @@ void orset_judge(struct play *p)
 			.shown = arena_zero(play_arena(p), (adds.n * (size_t)play_nodes(p) + 1) * sizeof(struct shown)) };
 	}
 	for (size_t i = 0; i < h.n; i++)
-		if (h.op[i]->status == OP_OK && strcmp(h.op[i]->f, "read") == 0)
+		if (h.op[i]->status == OP_OK && op_is(h.op[i], "read"))
 			check_read(p, updates, present, h.op[i]);
 	for (size_t i = 1; i < room; i++)
 		need_same_membership(p, &h, &updates[i]);
@@ -282,7 +282,7 @@ static void relay_update(struct play *p, int node, int step)
 }
 
 /* One remove must cancel more tags than a small table holds. */
-static void remove_many_tags(struct play *p)
+void orset_play_many_tags(struct play *p)
 {
 	enum { ADDS = 70, ELEMENT = 2 };
 	for (int i = 0; i < ADDS; i++)
@@ -305,6 +305,9 @@ void orset_play_rounds(struct play *p)
 		crdt_sync(p);
 		orset_judge(p);
 	}
+}
+
+void orset_play_relay(struct play *p)
+{
 	crdt_relay(p, relay_update, orset_judge);
-	remove_many_tags(p);
 }

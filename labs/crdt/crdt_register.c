@@ -12,7 +12,7 @@ enum { TIE_ROUNDS = 3 };
 static void next_write(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)arg;
-	struct crdt_run *run = play_data(p);
+	struct crdt_run *run = PLAY_STATE(p, struct crdt_run);
 	op->value = ++run->updates + 10000 * rng_between(rng, 1, 9);
 	if (run->updates == 1 || (run->updates % 2 == 0 && swarm_option(p, "extreme values")))
 		op->value = edge_value(p, run->updates - 1);
@@ -29,7 +29,7 @@ void register_next(struct play *p, struct op *op, struct rng *rng, struct buf *b
 
 static bool is_write(const struct op *op)
 {
-	return strcmp(op->f, "write") == 0;
+	return op_is(op, "write");
 }
 
 /* What a write wrote, or what a read returned. The write must exist, and messages must have brought it. */
@@ -120,7 +120,6 @@ void register_play_ties(struct play *p)
 {
 	const struct op *writes[NODES_MAX];
 	int nodes = play_nodes(p);
-	crdt_begin(p);
 	crdt_wait(p, crdt_send(p, 0, next_write)); /* of 0, which must not be taken for none */
 	crdt_sync(p);
 	register_judge(p);
@@ -133,6 +132,10 @@ void register_play_ties(struct play *p)
 		crdt_sync(p);
 		register_judge(p);
 	}
-	for (int order = 0; order < 6 && play_time_is_exact(p); order++)
+}
+
+void register_play_equal(struct play *p)
+{
+	for (int order = 0; order < 6; order++)
 		write_equal_values(p, order);
 }

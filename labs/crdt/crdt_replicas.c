@@ -3,12 +3,8 @@
  * In a play, op->extra is the place in the trace of the last final read before the operation. Otherwise it is 0. */
 #include "crdt.h"
 
+#include "phase.h"
 #include "scene.h"
-
-void crdt_begin(struct play *p)
-{
-	play_set_data(p, arena_zero(play_arena(p), sizeof(struct crdt_run)));
-}
 
 struct crdt_history crdt_history(struct play *p)
 {
@@ -100,9 +96,11 @@ void crdt_meet(struct play *p, int a, int b)
 void crdt_relay(struct play *p, void (*update)(struct play *, int node, int step), void (*judge)(struct play *))
 {
 	enum { NODES = 3, ORDERS = 6 };
-	if (play_nodes(p) != NODES)
+	if (play_nodes(p) != NODES) {
+		play_skip(p, NULL, "the cluster does not have three nodes");
 		return;
-	for (int order = 0; order < ORDERS && play_time_is_exact(p); order++) {
+	}
+	for (int order = 0; order < ORDERS; order++) {
 		int a = order % NODES, b = (a + 1 + order / NODES) % NODES, c = NODES - a - b;
 		play_cut(p, CUT_ALL_NODES);
 		update(p, a, 0);

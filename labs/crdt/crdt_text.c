@@ -15,7 +15,7 @@ void text_next_edit(struct play *p, struct op *op, struct rng *rng, struct buf *
 	(void)arg;
 	enum { INSERT, DELETE, READ };
 	static const unsigned weights[] = { 5, 3, 2 };
-	struct crdt_run *run = play_data(p);
+	struct crdt_run *run = PLAY_STATE(p, struct crdt_run);
 	int type = swarm_operation(p, rng, weights, ARRAY_LEN(weights));
 	size_t span = swarm_option(p, "edits at the start") ? 2 : run->length + 2;
 	op->key = (int64_t)(rng_unit(rng) * (double)span);
@@ -35,7 +35,7 @@ void text_next_edit(struct play *p, struct op *op, struct rng *rng, struct buf *
 void text_each(struct play *p, const struct op *op)
 {
 	if (op->status == OP_OK)
-		((struct crdt_run *)play_data(p))->length = json_array_size(crdt_value(p, op));
+		PLAY_STATE(p, struct crdt_run)->length = json_array_size(crdt_value(p, op));
 }
 
 /* --- one reply --- */
@@ -106,10 +106,10 @@ static struct view view_of(struct text *t, const struct op *op)
 	for (size_t i = 0; i < v.n; i++)
 		v.words[i] = word_number(t, op, json_array_get(list, i));
 	size_t index = (size_t)op->key < v.n ? (size_t)op->key : v.n - 1;
-	if (strcmp(op->f, "insert") == 0 && (v.n == 0 || v.words[index] != (size_t)op->value))
+	if (op_is(op, "insert") && (v.n == 0 || v.words[index] != (size_t)op->value))
 		fail_position(p, op, play_text(p, "w%lld is at index %lld, or last if the text is shorter", (long long)op->value,
 			(long long)op->key));
-	if (strcmp(op->f, "delete") == 0)
+	if (op_is(op, "delete"))
 		restore_deleted(t, &v);
 	return v;
 }
@@ -279,13 +279,13 @@ void text_judge(struct play *p)
 {
 	struct arena *a = play_arena(p);
 	struct crdt_history h = crdt_history(p);
-	struct text t = { .play = p, .words = (size_t)((struct crdt_run *)play_data(p))->updates + 1 };
+	struct text t = { .play = p, .words = (size_t)PLAY_STATE(p, struct crdt_run)->updates + 1 };
 	t.insert = arena_zero(a, t.words * sizeof(struct op *));
 	t.before = arena_zero(a, t.words * t.words * sizeof(struct op *));
 	t.views = arena_alloc(a, (h.n + 1) * sizeof *t.views);
 	for (size_t i = 0; i < h.n; i++) {
 		t.insert[h.op[i]->value] = h.op[i];
-		t.unknown_deletes += h.op[i]->status != OP_OK && strcmp(h.op[i]->f, "delete") == 0;
+		t.unknown_deletes += h.op[i]->status != OP_OK && op_is(h.op[i], "delete");
 	}
 	for (size_t i = 0; i < h.n; i++)
 		if (h.op[i]->status == OP_OK)
@@ -302,7 +302,7 @@ void text_judge(struct play *p)
 
 static void send_edit(struct play *p, int node, bool inserts, int index)
 {
-	struct crdt_run *run = play_data(p);
+	struct crdt_run *run = PLAY_STATE(p, struct crdt_run);
 	int64_t word = inserts ? ++run->updates : 0;
 	struct op *op = crdt_send_body(p, node, inserts ?
 		play_text(p, "{\"type\":\"insert\",\"index\":%d,\"word\":\"w%lld\"}", index, (long long)word) :
@@ -321,8 +321,7 @@ static void relay_edit(struct play *p, int node, int step)
 		send_edit(p, node, false, 0);
 }
 
-void text_play_partition(struct play *p)
+void text_play_relay(struct play *p)
 {
-	day_play(p);
 	crdt_relay(p, relay_edit, text_judge);
 }

@@ -24,11 +24,13 @@ static const struct round rounds[] = {
 		.hint = "both nodes typed the same words at the same place. Does each insert get an ID of its own?" },
 	{ { { W(big), W(cat) }, { W(grey), W(owl), W(too) } }, .index = 2, .replaces = true,
 		.hint = "n1 deleted the word that n2 typed after. Does a tombstone keep its place and its children?" },
+};
+
+static const struct round unusual_words =
 	{ { { "\"\"", "\"two words\"", "\"\\\"quoted\\\", \\\\ and\\n\"", "\"null\"" },
 		{ "\"na\\u00efve \\ud83d\\ude00\"", "\"" TEN(TEN("long")) "\"", "\"1:n1\"" } }, .index = 3,
 		.hint = "a word can be any string. Does an empty or long one, or one with quotes or spaces, reach the other node "
-			"unchanged?" },
-};
+			"unchanged?" };
 
 /* The elements of a JSON array, each followed by a comma. */
 static const char *say_words(struct play *p, const json_t *list, size_t from, size_t to)
@@ -93,7 +95,7 @@ static void play_round(struct play *p, const struct round *round)
 
 /* More words than a small table or batch holds. Only the last ones are typed from left to right, because a design may
  * give each word an ID that grows with the length of its phrase. */
-static void type_long_phrase(struct play *p)
+void text_play_long(struct play *p)
 {
 	enum { WORDS = 140, PHRASE = 36 };
 	const char *words[WORDS + 1] = { NULL };
@@ -121,5 +123,9 @@ void text_play_typing(struct play *p)
 	crdt_sync(p);
 	for (size_t i = 0; i < ARRAY_LEN(rounds); i++)
 		play_round(p, &rounds[i]);
-	type_long_phrase(p);
+}
+
+void text_play_unusual(struct play *p)
+{
+	play_round(p, &unusual_words);
 }
