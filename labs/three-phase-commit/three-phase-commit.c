@@ -2,8 +2,10 @@
  *
  * The fault model is the protocol's own. Nodes crash and restart, and a crash may lose the node's messages in flight.
  * Every other message arrives within MAX_DELAY_MS. The generic storm would break that bound, so this lab has its own.
- * bank.h checks the clients' view, and parts/three_phase_rules.h the messages. */
+ * bank.h checks the clients' view, and three_phase_rules.h the messages. */
 #include "bank.h"
+#include "phase.h"
+#include "query.h"
 #include "situation.h"
 #include "three_phase_rules.h"
 #include "scene.h"
@@ -27,9 +29,7 @@ struct world {
 
 static struct world *world_of(struct play *p)
 {
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct world)));
-	return play_data(p);
+	return PLAY_STATE(p, struct world);
 }
 
 static void watch(struct play *p, const struct event *e)
@@ -57,7 +57,7 @@ static bool step_is_taken(struct play *p, void *arg)
 		const struct event *e = trace_at(play_trace(p), ++s->seen);
 		int node = e->kind == EVENT_SEND ? e->src : e->kind == EVENT_RECV && s->type ? e->dst : -1;
 		if (node >= 0 && lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst) &&
-			(s->nodes & lane_bit(node)) && (!s->type || slice_is(trace_type_name(play_trace(p), e->type), s->type)))
+			(s->nodes & lane_bit(node)) && (!s->type || event_is(p, e, s->type)))
 			s->node = node;
 	}
 	return s->node >= 0;
@@ -177,7 +177,9 @@ static void begin_transfer(struct play *p, lane_set nodes, int64_t amount)
 static void make_traffic(struct play *p, lane_set two, int64_t count)
 {
 	int x = account_of(lane_first(two)) + ACCOUNTS / 2, y = account_of(lane_first(two & (two - 1))) + ACCOUNTS / 2;
-	for (int i = 0; i < (play_time_is_exact(p) ? count : 1); i++) {
+	if (count > 1 && !play_supports(p, EXACT_TIME, "all but one of the transfers between a crash and its recovery"))
+		count = 1;
+	for (int i = 0; i < count; i++) {
 		const struct op *op = send_transfer(p, x, y, 1);
 		play_wait(p, op);
 		if (op->status != OP_OK)
@@ -194,12 +196,6 @@ static void need_outcome(struct play *p, lane_set set, int64_t n)
 		FAIL_OPS(p, OPS(op), .rule = "Liveness: the coordinator decides without a crashed participant",
 			.expected = "transfer_ok, or error 11 after an abort", .seen = say_answer(p, op), .kind = FINDING_LIVENESS,
 			.hint = "does each phase have a timeout? A missing vote means abort, but a missing reply to precommit does not");
-}
-
-static void begin_workload(struct play *p)
-{
-	if (strcmp(play_test(p)->id, "precommit-many") == 0)
-		bank_need_queues(p);
 }
 
 static void judge_workload(struct play *p)
@@ -240,7 +236,8 @@ static void tear(struct play *p, lane_set node, int64_t n)
 {
 	(void)n;
 	crash_node(p, lane_first(node), 0);
-	if (play_steps_are_exact(p) && !play_is_partial(p) && play_watch_writes(p, node))
+	if (play_supports(p, EXACT_STEPS, "the crashes between two saves") && !play_is_partial(p) &&
+		play_watch_writes(p, node))
 		play_tear(p, lane_first(node));
 }
 
@@ -248,8 +245,6 @@ static void tear(struct play *p, lane_set node, int64_t n)
 static void overtake_votes(struct play *p, lane_set participants, int64_t n)
 {
 	(void)n;
-	if (!play_steps_are_exact(p))
-		return;
 	int account = account_of(lane_first(participants));
 	int64_t before = bank_need_balance(p, account);
 	play_latency(p, scene_all(p), scene_all(p), 1, 0, DIST_CONSTANT);
@@ -274,17 +269,13 @@ static void overtake_prepare(struct play *p, lane_set two, int64_t n)
 {
 	lane_set late = two & (two - 1), early = two & ~late;
 	(void)n;
-	if (!play_steps_are_exact(p))
-		return;
 	play_latency(p, scene_all(p), scene_all(p), 1, 0, DIST_CONSTANT);
 	play_latency(p, lane_bit(COORDINATOR), late, MAX_DELAY_MS - 1, 0, DIST_CONSTANT);
 	begin_transfer(p, two, 0);
 	play_for(p, 3);
-	scene_kill(p, early);
-	scene_start(p, early);
+	scene_restart(p, early);
 	play_for(p, MAX_DELAY_MS / 2);
-	scene_kill(p, late);
-	scene_start(p, late);
+	scene_restart(p, late);
 	need_outcome(p, 0, 0);
 }
 
@@ -375,18 +366,14 @@ static const struct scene_word words[] = {
 };
 
 /* In a script, c is the coordinator, a and b are the participants, and d is the fourth node. */
-static void run_script(struct play *p, const char *script)
+static void play_script(struct play *p)
 {
 	play_watch_writes(p, scene_all(p));
-	scene_play(p, play_text(p, "c = n1; a = 1 of all-c; b = 1 of all-ca; d = all-cab; audit; %s", script), words);
+	scene_play(p, "c = n1; a = 1 of all-c; b = 1 of all-ca; d = all-cab; audit", words);
+	play_phases(p, words);
 	if (scene_here(p) == scene_all(p))
 		bank_audit(p);
 	bank_judge(p);
-}
-
-static void play_script(struct play *p)
-{
-	run_script(p, play_test(p)->script);
 }
 
 /* --- what a partition does: it is shown, and never graded --- */
@@ -453,12 +440,13 @@ static void play_long_run(struct play *p)
 	bank_judge(p);
 }
 
+static bool run_is_short(struct play *p)
+{
+	return !bank_run_is_long(p);
+}
+
 static void play_storm(struct play *p)
 {
-	if (bank_run_is_long(p)) {
-		play_long_run(p);
-		return;
-	}
 	lane_set spared = swarm_option(p, "a participant stays up") ? play_some(p, scene_all(p) & ~lane_bit(0), 1) : 0;
 	int64_t end_ms = play_elapsed_ms(p) + STORM_MS;
 	play_workload_start(p, &(struct workload){ .clients = 5, .rate = (double)swarm_range(p, "rate", 15, 30, 60),
@@ -488,7 +476,7 @@ static void play_explored(struct play *p)
 }
 
 static const struct part
-	precommit = { .id = "precommit", .title = "a third phase", .begin = begin_workload, .next = bank_next,
+	precommit = { .id = "precommit", .title = "a third phase", .next = bank_next,
 		.last = "{\"type\":\"read\"}", .judge = judge_workload },
 	terminate = { .id = "terminate", .title = "deciding without the coordinator" },
 	recover = { .id = "recover", .title = "restarts and total failure" },
@@ -502,8 +490,7 @@ static const char *const transfers[] = {
 #define UNIFORM(mean_ms, jitter_ms) .nodes = 4, \
 	.network = { .mean_ns = (mean_ms) * NS_PER_MS, .jitter_ns = (jitter_ms) * NS_PER_MS, .dist = DIST_UNIFORM }
 #define WORKLOAD .part = &precommit, UNIFORM(2, 1), .day
-#define PLAY(in) .part = &(in), UNIFORM(10, 2), .needs = MAY_MISS, .limit_ms = 1200000, .play
-#define SCRIPT(in) PLAY(in) = play_script, .script
+#define SCRIPT(in) .part = &(in), UNIFORM(10, 2), .needs = MAY_MISS, .limit_ms = 1200000, .play = play_script
 
 /* n1 crashes while it sends a message, which reaches only some participants. */
 #define N1_CRASHES(step, reached) "transfer ab; at-" step " c; reach " reached "; crash c; "
@@ -519,41 +506,10 @@ static const char *const transfers[] = {
 #define TWO_UNDECIDED(ms) N1_CRASHES("precommit", "a") "start c; other-transfer ab; for " ms "; reach ab; crash c; "
 #define A_WAITS_A_MINUTE "start a; for 60000; probe a 100; start bc; for 60000; audit; "
 
-/* In real time, these schedules would take minutes, and most would miss their step. */
-static const char simulated_recoveries[] =
-	/* While a is recovering, it saves another transaction, and crashes again. */
-	N1_CRASHES("precommit", "b") "crash a; unblocked b; crash b; start ca; traffic ad 1; crash a; start a; "
-	"probe a 500; audit; "
-	/* a restarts while b is still operational and undecided. */
-	N1_CRASHES("precommit", "b") "crash a; start ca; probe a 500; audit; "
-	N1_CRASHES("precommit", "a") "crash a; start ca; probe a 500; audit; "
-	BACKUP_CRASHES("a", "1", "ab") BACKUP_CRASHES("a", "2", "ab") BACKUP_CRASHES("b", "2", "ab")
-	BACKUP_CRASHES("a", "2", "c") BACKUP_CRASHES("b", "2", "c") BACKUP_CRASHES("c", "2", "c")
-	BACKUP_CRASHES("a", "3", "c") BACKUP_CRASHES("b", "3", "c")
-	"overtake-votes ab; audit; overtake-votes a; audit; overtake-prepare ab; audit; "
-	/* A restarted n1 asks for locked accounts. The funds suffice for only one of the two transfers. */
-	"transfer ad 6500; at-precommit c; reach ad; crash c; start c; transfer ad 6501; outcome; audit; "
-	"spend-locked ab; audit; "
-	/* Two transactions are undecided at the same participants. */
-	N1_CRASHES("precommit", "a") "start c; traffic ab 1; unblocked ab; audit; "
-	TWO_UNDECIDED("15") "unblocked ab; audit; " TWO_UNDECIDED("35") "unblocked ab; audit; "
-	TWO_UNDECIDED("35") "kill ab; audit; " TWO_UNDECIDED("35") "crash a; unblocked b; start a; unblocked a; audit; "
-	/* A restarted n1 keeps the participants busy with other transactions. */
-	N1_CRASHES("prepare", "ab") "start c; unblocked-under-load ab; audit; "
-	N1_CRASHES("precommit", "ab") "start c; unblocked-under-load ab; audit; "
-	/* a is alone for a minute, after a commit and after an abort. It may then have backed off. */
-	A_CRASHES("prepare", "c") "outcome; unblocked b; crash b; crash c; " A_WAITS_A_MINUTE
-	N1_CRASHES("precommit", "a") "crash a; unblocked b; crash b; " A_WAITS_A_MINUTE
-	/* The others must still know the outcome after a minute. */
-	A_CRASHES("precommit", "a") "outcome; for 65000; traffic bd 1; crash c; start a; unblocked a; audit";
-
-static void play_recover_all(struct play *p)
-{
-	run_script(p, play_text(p, "%s; %s", play_test(p)->script, play_time_is_exact(p) ? simulated_recoveries : "audit"));
-}
-
 static const struct test explored[] = {
-	{ UNIFORM(10, 9), .play = play_explored, .swarm.without = SWARM_ALL & ~SWARM_CRASH }, { 0 },
+	{ .id = "explored", .title = "a short workload, with crashes that the search chooses", UNIFORM(10, 9),
+		.play = play_explored, .swarm.without = SWARM_ALL & ~SWARM_CRASH },
+	{ 0 },
 };
 
 static const struct test tests[] = {
@@ -562,58 +518,105 @@ static const struct test tests[] = {
 	{ .id = "precommit-cost", .title = "twelve messages per transfer", .points = 5, .kind = TEST_EFFICIENCY,
 		WORKLOAD = { .clients = 1, .count = 20, .asks = transfers, .answered = 100, .per_request = 12 } },
 	{ .id = "precommit-many", .title = "eight concurrent clients", .points = 7,
-		WORKLOAD = { .clients = 8, .rate = 200, .count = 200, .answered = 100 } },
+		WORKLOAD = { .clients = 8, .rate = 200, .count = 200, .answered = 100 }, .phases = PHASES(
+		{ "queues", "68 requests wait for a locked account, and 68 at n1", .play = bank_need_queues,
+			.needs = EXACT_STEPS },
+		{ "load", "eight clients make transfers and read balances", .play = day_play }) },
 	{ .id = "precommit-garbage", .title = "malformed requests are harmless", .points = 3,
 		WORKLOAD = { .clients = 1, .garbage = true, .answered = 100 } },
 
 	{ .id = "terminate-abort", .title = "n1 crashes before any precommit arrives", .points = 12,
-		SCRIPT(terminate) = N1_IS_GONE("prepare", "ab") N1_IS_GONE("prepare", "a") N1_IS_GONE("prepare", "b")
-			N1_IS_GONE("precommit", "c")
-			/* One participant votes no. */
-			"transfer ab 20000; at-prepare c; reach ab; crash c; unblocked ab; audit; "
-			"transfer ab 20000; await-decide c; crash c; unblocked ab; audit; "
-			/* There is only one participant. */
-			"transfer a; for 15; crash c; unblocked a; audit; transfer b; for 35; crash c; unblocked b; audit" },
+		SCRIPT(terminate), .phases = PHASES(
+		{ "uncertain", "n1 crashes while no participant is precommitted",
+			.script = N1_IS_GONE("prepare", "ab") N1_IS_GONE("prepare", "a") N1_IS_GONE("prepare", "b")
+				N1_IS_GONE("precommit", "c") },
+		{ "no-vote", "n1 crashes, and one participant votes no",
+			.script = "transfer ab 20000; at-prepare c; reach ab; crash c; unblocked ab; audit; "
+				"transfer ab 20000; await-decide c; crash c; unblocked ab; audit; " },
+		{ "one-participant", "n1 crashes during a transfer within one node",
+			.script = "transfer a; for 15; crash c; unblocked a; audit; "
+				"transfer b; for 35; crash c; unblocked b; audit" }) },
 	{ .id = "terminate-commit", .title = "n1 crashes after a precommit arrives", .points = 15,
-		SCRIPT(terminate) = N1_IS_GONE("precommit", "a") N1_IS_GONE("precommit", "b") N1_IS_GONE("precommit", "ab")
-			N1_IS_GONE("decide", "c") N1_IS_GONE("decide", "a") N1_IS_GONE("decide", "b") },
+		SCRIPT(terminate), .phases = PHASES(
+		{ "precommit", "n1 crashes while it sends precommit",
+			.script = N1_IS_GONE("precommit", "a") N1_IS_GONE("precommit", "b") N1_IS_GONE("precommit", "ab") },
+		{ "decide", "n1 crashes while it sends decide",
+			.script = N1_IS_GONE("decide", "c") N1_IS_GONE("decide", "a") N1_IS_GONE("decide", "b") }) },
 	{ .id = "terminate-backup", .title = "the backup coordinator crashes too", .points = 10,
-		SCRIPT(terminate) = N1_CRASHES("precommit", "a") "crash-backup ab 2; unblocked here" },
+		SCRIPT(terminate), .script = N1_CRASHES("precommit", "a") "crash-backup ab 2; unblocked here" },
 
 	{ .id = "recover-participant", .title = "a participant crashes at each step", .points = 13,
-		SCRIPT(recover) = A_RECOVERS("prepare", "a") A_RECOVERS("prepare", "c") A_RECOVERS("precommit", "a")
-			A_RECOVERS("precommit", "c") A_RECOVERS("decide", "a")
-			/* Only b can tell the outcome, after its own restart and many later transactions. */
-			A_CRASHES("precommit", "a") "outcome; unblocked b; traffic bd 40; crash b; start b; crash c; start a; "
-			"unblocked a; audit; "
-			/* Only n1 can, likewise. */
-			A_CRASHES("precommit", "a") "outcome; unblocked b; traffic bd 40; crash b; start a; unblocked a; audit; "
-			/* n1 decides without a, but the decision does not reach b. */
-			A_CRASHES("precommit", "a") "await-decide c; crash c; unblocked b; audit; "
-			A_CRASHES("prepare", "a") "await-decide c; crash c; unblocked b; audit; "
-			"transfer ab; at-prepare a; tear a; outcome; audit; transfer ab; at-decide a; tear a; outcome; audit" },
+		SCRIPT(recover), .phases = PHASES(
+		{ "each-step", "a participant crashes, and restarts while n1 is down",
+			.script = A_RECOVERS("prepare", "a") A_RECOVERS("prepare", "c") A_RECOVERS("precommit", "a")
+				A_RECOVERS("precommit", "c") A_RECOVERS("decide", "a") },
+		{ "old-outcome", "only one node can tell the outcome, 40 transfers later",
+			.script = A_CRASHES("precommit", "a") "outcome; unblocked b; traffic bd 40; crash b; "
+				"start b; crash c; start a; unblocked a; audit; "
+				A_CRASHES("precommit", "a") "outcome; unblocked b; traffic bd 40; crash b; start a; unblocked a; audit; " },
+		{ "lost-decision", "n1 decides without a participant, and crashes too",
+			.script = A_CRASHES("precommit", "a") "await-decide c; crash c; unblocked b; audit; "
+				A_CRASHES("prepare", "a") "await-decide c; crash c; unblocked b; audit; " },
+		{ "between-saves", "a participant crashes between two saves",
+			.script = "transfer ab; at-prepare a; tear a; outcome; audit; "
+				"transfer ab; at-decide a; tear a; outcome; audit" }) },
 	{ .id = "recover-all", .title = "all nodes of a transfer crash", .points = 15,
-		PLAY(recover) = play_recover_all, .script =
-			/* a was precommitted, but b aborted. */
-			N1_CRASHES("precommit", "a") "crash a; unblocked b; crash b; start a; probe a 2500; audit; "
-			/* a was uncertain, but b committed. */
-			A_CRASHES("prepare", "c") "outcome; unblocked b; crash b; crash c; start a; probe a 2500; audit; "
-			/* Only n1 knows that it committed. */
-			"transfer ab; at-precommit c; kill ab; outcome; crash c; start ab; probe a 2500; audit; "
-			/* n1 has no record, but b committed without it. */
-			N1_CRASHES("precommit", "b") "crash a; unblocked b; crash b; start ca; probe a 2500; audit; "
-			/* No node has decided. */
-			N1_CRASHES("precommit", "a") "kill ab; audit" },
+		SCRIPT(recover), .phases = PHASES(
+		{ "stale-state", "a participant restarts alone, after the other has decided",
+			.script = N1_CRASHES("precommit", "a") "crash a; unblocked b; crash b; start a; probe a 2500; audit; "
+				A_CRASHES("prepare", "c") "outcome; unblocked b; crash b; crash c; start a; probe a 2500; audit; " },
+		{ "n1-decided", "only n1 knows of the commit, and restarts last",
+			.script = "transfer ab; at-precommit c; kill ab; outcome; crash c; start ab; probe a 2500; audit; " },
+		{ "backup-decided", "only the backup knows of the commit, and restarts last",
+			.script = N1_CRASHES("precommit", "b") "crash a; unblocked b; crash b; start ca; probe a 2500; audit; " },
+		{ "none-decided", "all nodes crash before any decision",
+			.script = N1_CRASHES("precommit", "a") "kill ab; audit" },
+		{ "second-crash", "a recovering participant saves, and crashes again",
+			.script = N1_CRASHES("precommit", "b") "crash a; unblocked b; crash b; start ca; "
+				"traffic ad 1; crash a; start a; probe a 500; audit; ", .needs = EXACT_TIME },
+		{ "undecided-peer", "a participant restarts while the other is undecided",
+			.script = N1_CRASHES("precommit", "b") "crash a; start ca; probe a 500; audit; "
+				N1_CRASHES("precommit", "a") "crash a; start ca; probe a 500; audit; ", .needs = EXACT_TIME },
+		{ "backup", "the backup coordinator crashes at each of its steps",
+			.script = BACKUP_CRASHES("a", "1", "ab") BACKUP_CRASHES("a", "2", "ab") BACKUP_CRASHES("b", "2", "ab")
+				BACKUP_CRASHES("a", "2", "c") BACKUP_CRASHES("b", "2", "c") BACKUP_CRASHES("c", "2", "c")
+				BACKUP_CRASHES("a", "3", "c") BACKUP_CRASHES("b", "3", "c"), .needs = EXACT_TIME },
+		{ "quick-restart", "nodes restart while a prepare or a vote is in flight",
+			.script = "overtake-votes ab; audit; overtake-votes a; audit; overtake-prepare ab; audit; ",
+			.needs = EXACT_STEPS },
+		{ "locked", "a restarted n1 needs money that is still locked",
+			.script = "transfer ad 6500; at-precommit c; reach ad; crash c; start c; transfer ad 6501; outcome; audit; "
+				"spend-locked ab; audit; ", .needs = EXACT_TIME },
+		{ "two-undecided", "two transactions are undecided at the same nodes",
+			.script = N1_CRASHES("precommit", "a") "start c; traffic ab 1; unblocked ab; audit; "
+				TWO_UNDECIDED("15") "unblocked ab; audit; " TWO_UNDECIDED("35") "unblocked ab; audit; "
+				TWO_UNDECIDED("35") "kill ab; audit; "
+				TWO_UNDECIDED("35") "crash a; unblocked b; start a; unblocked a; audit; ",
+			.needs = EXACT_TIME },
+		{ "busy", "a transaction is undecided while other accounts stay busy",
+			.script = N1_CRASHES("prepare", "ab") "start c; unblocked-under-load ab; audit; "
+				N1_CRASHES("precommit", "ab") "start c; unblocked-under-load ab; audit; ", .needs = EXACT_TIME },
+		{ "alone", "a restarted participant is alone for a minute",
+			.script = A_CRASHES("prepare", "c") "outcome; unblocked b; crash b; crash c; " A_WAITS_A_MINUTE
+				N1_CRASHES("precommit", "a") "crash a; unblocked b; crash b; " A_WAITS_A_MINUTE,
+			.needs = EXACT_TIME },
+		{ "outage", "a participant is down for a minute",
+			.script = A_CRASHES("precommit", "a") "outcome; for 65000; traffic bd 1; crash c; "
+				"start a; unblocked a; audit",
+			.needs = EXACT_TIME }) },
 
 	{ .id = "partition", .title = "a partition splits the decision (not graded)", .points = 0, .part = &partition,
 		UNIFORM(10, 2), .needs = MAY_MISS | NO_ANSWERS, .play = play_partition_demo },
 
-	{ STORMS, .points = 10, UNIFORM(10, 9), .limit_ms = 600000, .play = play_storm,
-		.swarm = { .without = SWARM_ALL & ~SWARM_CRASH, .explored = explored } },
+	{ STORMS, .points = 10, UNIFORM(10, 9), .limit_ms = 600000,
+		.swarm = { .without = SWARM_ALL & ~SWARM_CRASH, .explored = explored }, .phases = PHASES(
+		{ "long-run", "a participant is down for a thousand transfers", .play = play_long_run,
+			.when = bank_run_is_long },
+		{ "crashes", "up to three crashes hit one transaction", .play = play_storm, .when = run_is_short }) },
 	{ 0 },
 };
 
 const struct lab lab_three_phase_commit = {
 	.id = "three-phase-commit", .title = "atomic commit that survives its coordinator", .stage = 5, .kind = LAB_LINES,
-	.tests = tests, .calls = bank_calls, .watch = watch, .docker = true,
+	.tests = tests, .calls = bank_calls, .watch = watch,
 };

@@ -2,6 +2,7 @@
 
 #include "canon.h"
 #include "kit.h"
+#include "phase.h"
 #include "scene.h"
 #include "wording.h"
 
@@ -122,7 +123,9 @@ static lane_set informed_by(struct play *p, const struct event *sent)
 /* Votes have no fixed format, so any chain of messages from the participant counts as one. */
 static void check_votes(struct play *p, const struct three_phase_txn *t, const struct event *e)
 {
-	for (int node = 0; node < play_nodes(p) && play_order_is_exact(p); node++)
+	if (!play_supports(p, EXACT_ORDER, "the checks of votes and of reused IDs"))
+		return;
+	for (int node = 0; node < play_nodes(p); node++)
 		if ((t->participants & lane_bit(node)) && node != e->src &&
 			(!t->prepared[node] || !was_known(p, t->prepared[node], e->seq, PAST_POSSIBLE)))
 			FAIL_AS(p, &unvoted, .at = { t->prepare->seq, e->seq }, .nodes = lane_bit(node),
