@@ -4,6 +4,7 @@
  * and read committed must be totally available (Bailis et al. 2013); the stronger levels may use lin-kv, and abort. */
 #include "kit.h"
 #include "parts/txn_rules.h"
+#include "phase.h"
 #include "swarm.h"
 #include "txn_backlog.h"
 #include "txn_extremes.h"
@@ -44,6 +45,16 @@ static void race_updates(struct play *p)
 	wait_for(p, first, SEND(1, R(x), W(x, 2)));
 }
 
+static void race(struct play *p)
+{
+	if (play_nodes(p) == 1) {
+		play_skip(p, NULL, "there is only one node");
+		return;
+	}
+	race_updates(p);
+	race_writes(p);
+}
+
 /* Each transaction reads the key that the other one creates. */
 static void race_skew(struct play *p)
 {
@@ -67,16 +78,12 @@ static void read_after_write(struct play *p)
 
 /* --- workloads: few keys, soon replaced, because each key's final value reveals the order of its writes --- */
 
-static bool is_test(struct play *p, const char *id)
-{
-	return strcmp(play_test(p)->id, id) == 0;
-}
+/* The number of a workload's phase. Parts 2 and 3 always use registers. */
+enum { LISTS, REGISTERS };
 
-/* One test for each way of storing and replicating a value. */
-static bool has_extremes(struct play *p)
+static bool uses_registers(struct play *p)
 {
-	return is_test(p, "local-registers") || is_test(p, "local-lists") || is_test(p, "uncommitted-replicas") ||
-		is_test(p, "snapshot-registers");
+	return play_phase_number(p) == REGISTERS || swarm_option(p, "registers");
 }
 
 static void begin(struct play *p, const char *model, bool registers, unsigned abort_percent, int writes_per_key)
@@ -85,48 +92,31 @@ static void begin(struct play *p, const char *model, bool registers, unsigned ab
 		.uniform_keys = true, .key_count = (int)swarm_range(p, "keys", 1, 3, 8),
 		.max_txn_length = (int)swarm_range(p, "transaction length", 2, 5, 12),
 		.max_writes_per_key = (int)swarm_range(p, "writes per key", 2, writes_per_key, 40) });
-	if (play_nodes(p) > 1 && !play_test(p)->storms) {
-		race_updates(p);
-		race_writes(p);
-	}
-	if (has_extremes(p))
-		write_extremes(p);
 }
 
 static void begin_local(struct play *p)
 {
-	begin(p, "strict-serializable", !is_test(p, "local-lists"), 0, 12);
+	begin(p, "strict-serializable", uses_registers(p), 0, 12);
 }
 
 static void begin_uncommitted(struct play *p)
 {
 	begin(p, "read-uncommitted", true, 0, 4);
-	if (is_test(p, "uncommitted-partition"))
-		replicate_backlog(p);
 }
 
 static void begin_committed(struct play *p)
 {
 	begin(p, "read-committed", true, 15, 4);
-	if (is_test(p, "committed-partition"))
-		outlast_partition(p);
 }
 
 static void begin_snapshot(struct play *p)
 {
-	begin(p, "snapshot-isolation", is_test(p, "snapshot-registers") || swarm_option(p, "registers"), 5, 12);
+	begin(p, "snapshot-isolation", uses_registers(p), 5, 12);
 }
 
 static void begin_serializable(struct play *p)
 {
-	begin(p, "strict-serializable", swarm_option(p, "registers"), 5, 12);
-	if (is_test(p, "serializable-lists")) {
-		read_after_write(p);
-		race_skew(p);
-		catch_up_from_afar(p);
-	}
-	if (is_test(p, "serializable-network"))
-		lose_service_replies(p);
+	begin(p, "strict-serializable", uses_registers(p), 5, 12);
 }
 
 /* --- checks --- */
@@ -160,8 +150,7 @@ static void judge(struct play *p)
 		need_malformed_txns_rejected(p);
 	need_final_state(p);
 	need_writes_in_messages(p);
-	if (has_extremes(p))
-		need_extremes(p);
+	need_extremes(p);
 }
 
 static void judge_with_conflicts(struct play *p)
@@ -206,45 +195,96 @@ static const struct part local = { PART("local", "transactions on one node", beg
 
 /* Parts 2 and 4 have no randomized test of their own. They get only the faults that their other tests have. */
 static const struct test available_variants[] = {
-	{ UNCOMMITTED, RANDOM("gale"), .swarm.without = SWARM_ALL & ~(SWARM_LOSS | SWARM_DELAY | SWARM_PARTITION) },
-	{ COMMITTED, RANDOM("gale") },
+	{ .id = "uncommitted", .title = "read uncommitted, with loss, delays and partitions",
+		UNCOMMITTED, RANDOM("gale"), .swarm.without = SWARM_ALL & ~(SWARM_LOSS | SWARM_DELAY | SWARM_PARTITION) },
+	{ .id = "committed", .title = "read committed, with network faults and pauses",
+		COMMITTED, RANDOM("gale") },
 	{ 0 },
 };
 
 static const struct test coordinated_variants[] = {
-	{ SNAPSHOT, RANDOM("gale"), .swarm.without = SWARM_ALL & ~SWARM_DELAY },
-	{ SERIALIZABLE, RANDOM("storm") },
+	{ .id = "snapshot", .title = "snapshot isolation, with delays",
+		SNAPSHOT, RANDOM("gale"), .swarm.without = SWARM_ALL & ~SWARM_DELAY },
+	{ .id = "serializable", .title = "strict serializability, with all faults",
+		SERIALIZABLE, RANDOM("storm") },
 	{ 0 },
 };
 
+#define RACES { "races", "two nodes write the same keys at the same time", .play = race, .slot = AFTER_BEGIN }
+#define EXTREMES \
+	{ "extremes", "keys and values are 0, negative or beyond 32 bits", .play = write_extremes, .slot = AFTER_BEGIN }
+
 static const struct test tests[] = {
-	{ .id = "local-registers", .title = "reads and writes on one node", .points = 5, LOCAL, .day = { .answered = 100 } },
-	{ .id = "local-lists", .title = "reads and appends on one node", .points = 5, LOCAL, .day = { .answered = 100 } },
+	{ .id = "local-registers", .title = "reads and writes on one node", .points = 5, LOCAL, .day = { .answered = 100 },
+		.phases = PHASES(
+		EXTREMES,
+		{ "load", "random transactions on registers", .play = day_play, .n = REGISTERS }) },
+	{ .id = "local-lists", .title = "reads and appends on one node", .points = 5, LOCAL, .day = { .answered = 100 },
+		.phases = PHASES(
+		EXTREMES,
+		{ "load", "random transactions on lists", .play = day_play }) },
 	{ .id = "local-garbage", .title = "malformed transactions change nothing", .points = 5, LOCAL,
-		.day = { .garbage = true, .answered = 100 } },
+		.day = { .garbage = true, .answered = 100 }, .phases = PHASES(
+		{ "load", "malformed requests arrive among valid ones", .play = day_play, .n = REGISTERS }) },
 	{ .id = "uncommitted-replicas", .title = "three replicas converge", .points = 10, UNCOMMITTED,
-		.day = { CLIENTS, .rate = 300, .count = 400, .answered = 100, .weather = "latency nodes > nodes 20ms" } },
+		.day = { CLIENTS, .rate = 300, .count = 400, .answered = 100, .weather = "latency nodes > nodes 20ms" },
+		.phases = PHASES(
+		RACES,
+		EXTREMES,
+		{ "load", "random transactions on registers", .play = day_play }) },
 	{ .id = "uncommitted-partition", .title = "available during partitions", .points = 15, UNCOMMITTED,
-		.kind = TEST_LIVENESS, .needs = MAY_MISS, LONG, .day = { PARTITIONS } },
-	{ .id = "committed-abort", .title = "no aborted or intermediate reads", .points = 7, COMMITTED, .day = { BUSY } },
+		.kind = TEST_LIVENESS, .needs = MAY_MISS, LONG, .day = { PARTITIONS }, .phases = PHASES(
+		RACES,
+		{ "backlog", "an isolated node commits 271 transactions", .play = replicate_backlog, .slot = AFTER_BEGIN,
+			.needs = EXACT_TIME },
+		{ "partitions", "the cluster splits in two, and then all nodes are isolated", .play = day_play }) },
+	{ .id = "committed-abort", .title = "no aborted or intermediate reads", .points = 7, COMMITTED, .day = { BUSY },
+		.phases = PHASES(
+		RACES,
+		{ "load", "random transactions, of which 15% abort", .play = day_play }) },
 	{ .id = "committed-partition", .title = "no circular information flow", .points = 8, COMMITTED, .needs = MAY_MISS,
-		LONG, .day = { PARTITIONS } },
+		LONG, .day = { PARTITIONS }, .phases = PHASES(
+		RACES,
+		{ "outage", "every node commits in a partition of a minute", .play = outlast_partition,
+			.slot = AFTER_BEGIN, .needs = EXACT_TIME },
+		{ "partitions", "the cluster splits in two, and then all nodes are isolated", .play = day_play }) },
 	{ .id = "committed-storm", .title = "read committed under random faults", .points = 5, COMMITTED, .storms = 120,
 		.needs = MAY_MISS, RANDOM("gale"), .swarm.variants = available_variants },
-	{ .id = "snapshot-registers", .title = "no lost updates", .points = 8, SNAPSHOT, .day = { BUSY } },
-	{ .id = "snapshot-lists", .title = "appends have one order", .points = 7, SNAPSHOT, .day = { BUSY } },
+	{ .id = "snapshot-registers", .title = "no lost updates", .points = 8, SNAPSHOT, .day = { BUSY }, .phases = PHASES(
+		RACES,
+		EXTREMES,
+		{ "load", "random transactions on registers", .play = day_play, .n = REGISTERS }) },
+	{ .id = "snapshot-lists", .title = "appends have one order", .points = 7, SNAPSHOT, .day = { BUSY },
+		.phases = PHASES(
+		RACES,
+		{ "load", "random transactions on lists", .play = day_play }) },
 	{ .id = "serializable-lists", .title = "no write skew and no stale reads", .points = 10, SERIALIZABLE,
-		LONG, .day = { BUSY } },
+		LONG, .day = { BUSY }, .phases = PHASES(
+		RACES,
+		{ "fresh-read", "a read follows a commit at another node", .play = read_after_write, .slot = AFTER_BEGIN },
+		{ "write-skew", "two transactions each read what the other writes", .play = race_skew,
+			.slot = AFTER_BEGIN },
+		{ "catch-up", "the other nodes read after n1 has made 270 commits", .play = catch_up_from_afar,
+			.slot = AFTER_BEGIN, .needs = EXACT_TIME },
+		{ "load", "random transactions on lists", .play = day_play }) },
 	{ .id = "serializable-network", .title = "loss, duplication and reordering", .points = 5, SERIALIZABLE,
-		.needs = NEEDS_BITE, LONG, .day = { CLIENTS, .rate = 30, .count = 200, .answered = 80, .weather = BAD_NETWORK } },
+		.needs = NEEDS_BITE, LONG, .day = { CLIENTS, .rate = 30, .count = 200, .answered = 80, .weather = BAD_NETWORK },
+		.phases = PHASES(
+		RACES,
+		{ "lost-replies", "the replies of lin-kv are lost for 4 s, at each step", .play = lose_service_replies,
+			.slot = AFTER_BEGIN, .needs = EXACT_TIME },
+		{ "load", "5% of messages are lost, and 30% duplicated or reordered", .play = day_play }) },
 	{ .id = "serializable-crash", .title = "commits survive crashes", .points = 5, SERIALIZABLE,
 		.day = { CLIENTS, .rate = 50, .ms = 4000, .answered = 80,
-			.weather = "latency * > * 2ms; 1s kill n1 for 1s; 2500ms kill n? for 500ms; 3500ms kill nodes for 100ms" } },
+			.weather = "latency * > * 2ms; 1s kill n1 for 1s; 2500ms kill n? for 500ms; 3500ms kill nodes for 100ms" },
+		.phases = PHASES(
+		RACES,
+		{ "crashes", "single nodes crash, and then all of them", .play = day_play }) },
 	{ STORMS, .points = 5, SERIALIZABLE, RANDOM("storm"), .swarm.variants = coordinated_variants },
 	{ 0 },
 };
 
 const struct lab lab_txn = {
 	.id = "txn", .title = "transactions and isolation levels", .stage = 5, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true,
+	.calls = calls,
 };

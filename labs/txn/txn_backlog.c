@@ -62,8 +62,6 @@ static void heal_and_converge(struct play *p, const struct commits *c, int64_t l
 void replicate_backlog(struct play *p)
 {
 	struct commits c = { 0 };
-	if (!play_time_is_exact(p))
-		return;
 	int node = play_one(p, scene_all(p));
 	scene_alone(p, lane_bit(node));
 	for (int i = 0; i < BACKLOG; i++)
@@ -78,8 +76,6 @@ void replicate_backlog(struct play *p)
 void outlast_partition(struct play *p)
 {
 	struct commits c = { 0 };
-	if (!play_time_is_exact(p))
-		return;
 	scene_alone(p, scene_all(p));
 	for (int i = 0; i < 2 * play_nodes(p); i++)
 		commit_new_keys(p, &c, i % play_nodes(p), 1);
@@ -112,8 +108,6 @@ static void read_everywhere(struct play *p, int64_t key)
 
 void catch_up_from_afar(struct play *p)
 {
-	if (!play_time_is_exact(p))
-		return;
 	int64_t key = txn_reserve_key(p), last_key = txn_reserve_key(p);
 	for (int value = 1; value <= BACKLOG; value++) {
 		const struct op *op = append(p, 0, value < BACKLOG ? key : last_key, value);
@@ -129,7 +123,7 @@ void lose_service_replies(struct play *p)
 {
 	enum { LINK_MS = 10, STEPS = 3, LOSS_MS = 4000 }; /* shorter than the client waits */
 	lane_set service = lane_bit(lane_service(play_lanes(p), SERVICE_LIN_KV)), all = scene_all(p) | service;
-	for (int step = 0; step < STEPS && play_time_is_exact(p); step++) {
+	for (int step = 0; step < STEPS; step++) {
 		int64_t key = txn_reserve_key(p);
 		read_everywhere(p, key);
 		play_latency(p, all, all, LINK_MS, 0, DIST_CONSTANT);

@@ -1,6 +1,6 @@
 /* txn_backlog.h - phases before the workload, in which a node falls far behind or is cut off for long.
  *
- * They use keys of their own, and do nothing in real time. */
+ * They use keys of their own, and need EXACT_TIME. */
 #ifndef DLAB_TXN_BACKLOG_H
 #define DLAB_TXN_BACKLOG_H
 

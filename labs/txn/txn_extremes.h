@@ -8,7 +8,7 @@
 
 /* Before the workload: commits them at n1. */
 void write_extremes(struct play *);
-/* After the quiet phase: every node returns them. */
+/* After the quiet phase: every node returns them, if the test wrote them. */
 void need_extremes(struct play *);
 
 #endif
