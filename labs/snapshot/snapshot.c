@@ -1,11 +1,12 @@
 /* snapshot.c - Chandy-Lamport snapshots of a bank whose money is partly in flight.
  *
  * The fault model is the algorithm's own: channels are reliable and FIFO, with any delay. Nodes may pause. A crash is
- * always followed by a restore on all nodes, so this lab has its own storm. parts/snapshot_bank.h checks the clients'
- * view, and parts/snapshot_cut.h checks each snapshot against the trace. */
+ * always followed by a restore on all nodes, so this lab has its own storm. snapshot_bank.h checks the clients'
+ * view, and snapshot_cut.h checks each snapshot against the trace. */
 #include <stdlib.h>
 
 #include "kit.h"
+#include "phase.h"
 #include "snapshot_bank.h"
 #include "scene.h"
 #include "storm.h"
@@ -17,15 +18,10 @@ enum { HOLD_MS = 60000, STEP_MS = 40, ROUND_MS = 400 };
 /* transfer, balance, a new snapshot, another initiator, collect */
 static unsigned only_money[] = { 9, 1, 0, 0, 0 }, with_snapshots[] = { 36, 1, 3, 2, 3 };
 
-/* Three different nodes, chosen by the seed. */
-struct cast {
-	int a, b, c;
-};
-
 static struct cast draw_cast(struct play *p)
 {
 	int a = play_one(p, scene_all(p)), b = play_one(p, scene_all(p) & ~lane_bit(a));
-	return (struct cast){ a, b, play_one(p, scene_all(p) & ~lane_bit(a) & ~lane_bit(b)) };
+	return *branches_cast(p) = (struct cast){ a, b, play_one(p, scene_all(p) & ~lane_bit(a) & ~lane_bit(b)) };
 }
 
 static void delay(struct play *p, lane_set from, lane_set to, int64_t ms)
@@ -106,8 +102,10 @@ static void play_order(struct play *p)
 /* --- part 3: channel states --- */
 
 /* c records, and then receives one deposit behind a marker and one ahead of a marker. */
-static void spend_while_recording(struct play *p, struct cast n, int64_t id)
+static void spend_while_recording(struct play *p)
 {
+	const int64_t id = 2;
+	struct cast n = *branches_cast(p);
 	delay(p, lane_bit(n.a) | lane_bit(n.c), lane_bit(n.b), HOLD_MS);
 	branches_snapshot(p, n.c, id);
 	branches_snapshot(p, n.a, id);
@@ -136,7 +134,6 @@ static void play_held(struct play *p)
 	play_for(p, STEP_MS);
 	branches_collect(p, n.a, 1);
 	branches_audit(p);
-	spend_while_recording(p, n, 2);
 }
 
 /* Each initiator starts the snapshot in the middle of a stream of transfers. */
@@ -154,7 +151,8 @@ static void snapshot_with_backlog(struct play *p, int64_t id)
 {
 	struct cast n = draw_cast(p);
 	hold(p, n.b, n.a);
-	for (int i = 0; i < (play_time_is_exact(p) ? 270 : 3); i++)
+	int count = play_supports(p, EXACT_TIME, "the full length of a long channel state") ? 270 : 3;
+	for (int i = 0; i < count; i++)
 		branches_transfer(p, n.b, n.a, 1 + i % 3);
 	branches_snapshot(p, n.a, id);
 	branches_audit(p);
@@ -164,6 +162,10 @@ static void play_busy(struct play *p)
 {
 	for (int id = 1; id <= 3; id++)
 		snapshot_under_load(p, play_some(p, scene_all(p), 1), id);
+}
+
+static void play_backlog(struct play *p)
+{
 	snapshot_with_backlog(p, 4);
 }
 
@@ -173,7 +175,11 @@ static void play_initiators(struct play *p)
 {
 	snapshot_under_load(p, play_some(p, scene_all(p), 2), 1);
 	snapshot_under_load(p, scene_all(p), 2);
-	snapshot_under_load(p, play_some(p, scene_all(p), 1), 1); /* a late initiator, after the snapshot is complete */
+}
+
+static void play_late_initiator(struct play *p)
+{
+	snapshot_under_load(p, play_some(p, scene_all(p), 1), 1);
 }
 
 /* Dozens of snapshots wait for one channel, each with a different number of deposits. Some IDs begin with earlier
@@ -183,7 +189,8 @@ static void overlap_many(struct play *p)
 	enum { FIRST_ID = 7000 };
 	struct cast n = draw_cast(p);
 	delay(p, lane_bit(n.b), scene_all(p), HOLD_MS);
-	for (int i = 0; i < (play_time_is_exact(p) ? 68 : 2); i++) {
+	int count = play_supports(p, EXACT_TIME, "the full number of overlapping snapshots") ? 68 : 2;
+	for (int i = 0; i < count; i++) {
 		branches_transfer(p, n.b, n.a, 1 + i % 3);
 		branches_snapshot(p, i % 2 ? n.a : n.b, i == 1 ? 10 * FIRST_ID : FIRST_ID + i);
 	}
@@ -203,9 +210,12 @@ static void play_overlap(struct play *p)
 		play_for(p, STEP_MS);
 	}
 	branches_audit(p);
+}
+
+static void play_random_overlaps(struct play *p)
+{
 	load(p, with_snapshots, ROUND_MS);
 	branches_audit(p);
-	overlap_many(p);
 }
 
 /* --- part 5: restoring --- */
@@ -220,15 +230,17 @@ static void snapshot_with_money_in_flight(struct play *p, int64_t id)
 }
 
 /* The refused restores must change nothing: the deposit still counts, and the snapshot completes. */
-static void restore_too_early(struct play *p, int64_t id)
+static void restore_too_early(struct play *p)
 {
+	const int64_t id = 4;
 	struct cast n = draw_cast(p);
 	hold(p, n.b, n.a);
 	branches_transfer(p, n.b, n.a, 4);
 	branches_restore_incomplete(p, n.c, id);
 	branches_snapshot(p, n.a, id);
 	play_for(p, STEP_MS);
-	if (play_time_is_exact(p) && !play_is_partial(p)) /* without the delay, the snapshot is complete */
+	/* Without the delay, the snapshot is complete. */
+	if (play_supports(p, EXACT_TIME, "the restore of an incomplete snapshot") && !play_is_partial(p))
 		branches_restore_incomplete(p, n.a, id);
 	branches_audit(p);
 }
@@ -245,27 +257,37 @@ static void restore_extremes(struct play *p)
 		branches_audit(p);
 	}
 	overlap_many(p);
-	play_for(p, play_time_is_exact(p) ? HOLD_MS : 0); /* no snapshot may expire */
+	play_long_outage(p, HOLD_MS, 0); /* no snapshot may expire */
 	for (size_t i = 0; i < ARRAY_LEN(ids); i++)
 		branches_restore(p, i ? scene_all(p) : 0, branches_audited(p, ids[i]), false);
 }
 
 static void play_crash(struct play *p)
 {
-	enum { LATEST = 21 };
 	snapshot_with_money_in_flight(p, 1);
 	snapshot_with_money_in_flight(p, 2);
 	branches_restore(p, scene_all(p), branches_audited(p, 2), false);
-	restore_too_early(p, 4);
+}
+
+static void restore_older(struct play *p)
+{
 	snapshot_with_money_in_flight(p, 3);
 	branches_restore(p, scene_all(p), branches_audited(p, 1), false);
 	branches_restore(p, scene_all(p), branches_audited(p, 3), false);
+}
+
+static void restore_latest(struct play *p)
+{
+	enum { LATEST = 21 };
 	for (int id = 10; id <= LATEST; id++) { /* the crash follows the last collect_ok immediately */
 		branches_snapshot(p, id % play_nodes(p), id);
 		branches_audit(p);
 	}
 	branches_restore(p, scene_all(p), branches_audited(p, LATEST), false);
-	restore_extremes(p);
+}
+
+static void restore_oldest_twice(struct play *p)
+{
 	for (int again = 0; again < 2; again++) {
 		branches_restore(p, 0, branches_audited(p, 1), false);
 		load(p, only_money, STEP_MS);
@@ -289,9 +311,14 @@ static void play_rollback(struct play *p)
 		snapshot_with_money_in_flight(p, id);
 		roll_back(p, id == 2 ? many_snapshots : only_money, play_some(p, scene_all(p), 1), branches_audited(p, id), id == 3);
 	}
+}
+
+static void play_old_epochs(struct play *p)
+{
 	snapshot_with_money_in_flight(p, 4);
 	/* The delayed messages are from each of the last ten epochs, which pass 9. */
-	for (int i = 0; i < (play_time_is_exact(p) ? 9 : 1); i++) {
+	int count = play_supports(p, EXACT_TIME, "the full number of old epochs") ? 9 : 1;
+	for (int i = 0; i < count; i++) {
 		branches_abandon(p);
 		delay(p, scene_all(p), scene_all(p), HOLD_MS);
 		branches_transfer(p, i % play_nodes(p), (i + 1) % play_nodes(p), 1 + i);
@@ -329,7 +356,8 @@ static void outlast_timeouts(struct play *p)
 	hold(p, n.b, n.a);
 	branches_transfer(p, n.b, n.a, 1);
 	branches_snapshot(p, n.a, 5000);
-	play_for(p, (int64_t)log_uniform(play_rng(p), 100, play_time_is_exact(p) ? HOLD_MS / 2 : 500));
+	int longest_ms = play_supports(p, EXACT_TIME, "the full length of a long delay") ? HOLD_MS / 2 : 500;
+	play_for(p, (int64_t)log_uniform(play_rng(p), 100, longest_ms));
 	branches_collect(p, n.a, 5000);
 	branches_audit(p);
 }
@@ -354,12 +382,8 @@ static void play_scenario(struct play *p, const char *script)
 	branches_audit(p);
 }
 
-static void play_storm(struct play *p)
+static void play_rounds(struct play *p)
 {
-	if (play_test(p)->script) {
-		play_scenario(p, play_test(p)->script);
-		return;
-	}
 	play_note(p, "this lab's storm may also pause nodes, and crash them before a restore");
 	storm_round(p);
 	for (uint64_t more = rng_below(play_rng(p), 3); more > 0; more--) {
@@ -369,8 +393,20 @@ static void play_storm(struct play *p)
 				swarm_option(p, "a snapshot right after a restore"));
 		storm_round(p);
 	}
-	if (swarm_option(p, "a long delay"))
-		outlast_timeouts(p);
+}
+
+static bool has_long_delay(struct play *p)
+{
+	return swarm_option(p, "a long delay");
+}
+
+static void play_storm(struct play *p)
+{
+	if (play_test(p)->script) {
+		play_scenario(p, play_test(p)->script);
+		return;
+	}
+	play_phases(p, NULL);
 	struct cast n = draw_cast(p);
 	branches_spend_all(p, n.a, n.b);
 }
@@ -407,39 +443,61 @@ static const struct part
 
 #define FIFO(n) .nodes = (n), \
 	.network = { .mean_ns = 8 * NS_PER_MS, .jitter_ns = 7 * NS_PER_MS, .dist = DIST_UNIFORM, .in_order = true }
-#define PLAY(in, n, fn) .part = &(in), FIFO(n), .needs = MAY_MISS, .play = (fn)
+#define IN(in, n) .part = &(in), FIFO(n), .needs = MAY_MISS
 
 static const struct test explored[] = {
-	{ FIFO(3), .play = play_explored, .swarm.without = SWARM_ALL & ~SWARM_DELAY }, { 0 },
+	{ .id = "explored", .title = "a short workload, with delays that the search chooses", FIFO(3),
+		.play = play_explored, .swarm.without = SWARM_ALL & ~SWARM_DELAY },
+	{ 0 },
 };
 
 static const struct test tests[] = {
 	{ .id = "transfer-flow", .title = "three nodes send each other money", .points = 7,
-		PLAY(transfer, 3, play_transfers) },
+		IN(transfer, 3), .play = play_transfers },
 	{ .id = "transfer-garbage", .title = "malformed requests are harmless", .points = 3, .part = &transfer, FIFO(3),
 		.day = { .clients = 1, .garbage = true, .answered = 100 } },
 
-	{ .id = "marker-idle", .title = "a snapshot of an idle bank", .points = 8, PLAY(marker, 3, play_idle) },
-	{ .id = "marker-order", .title = "transfers follow the markers", .points = 12, PLAY(marker, 3, play_order) },
+	{ .id = "marker-idle", .title = "a snapshot of an idle bank", .points = 8, IN(marker, 3), .play = play_idle },
+	{ .id = "marker-order", .title = "transfers follow the markers", .points = 12, IN(marker, 3), .play = play_order },
 
-	{ .id = "channel-held", .title = "delayed deposits cross the cut", .points = 12, PLAY(channel, 3, play_held) },
-	{ .id = "channel-busy", .title = "snapshots of five busy nodes", .points = 12, PLAY(channel, 5, play_busy) },
+	{ .id = "channel-held", .title = "delayed deposits cross the cut", .points = 12, IN(channel, 3), .phases = PHASES(
+		{ "cross", "delayed deposits cross the cut, while transfers continue", .play = play_held },
+		{ "spend", "a node spends deposits that it is still recording", .play = spend_while_recording }) },
+	{ .id = "channel-busy", .title = "snapshots of five busy nodes", .points = 12, IN(channel, 5), .phases = PHASES(
+		{ "load", "three snapshots under a stream of transfers", .play = play_busy },
+		{ "backlog", "270 deposits cross the cut on one channel", .play = play_backlog }) },
 
 	{ .id = "concurrent-initiators", .title = "several nodes start the same snapshot", .points = 8,
-		PLAY(concurrent, 4, play_initiators) },
+		IN(concurrent, 4), .phases = PHASES(
+		{ "together", "two nodes start one snapshot, and then all four do", .play = play_initiators },
+		{ "late", "a node is asked to start a complete snapshot", .play = play_late_initiator }) },
 	{ .id = "concurrent-overlap", .title = "different snapshots overlap", .points = 10,
-		PLAY(concurrent, 4, play_overlap) },
+		IN(concurrent, 4), .phases = PHASES(
+		{ "three", "one deposit is in flight in three snapshots", .play = play_overlap },
+		{ "load", "random snapshots under a stream of transfers", .play = play_random_overlaps },
+		{ "many", "68 snapshots are in progress at once", .play = overlap_many }) },
 
-	{ .id = "restore-crash", .title = "all nodes crash and restore", .points = 10, PLAY(restore, 3, play_crash) },
+	{ .id = "restore-crash", .title = "all nodes crash and restore", .points = 10, IN(restore, 3), .phases = PHASES(
+		{ "crash", "all nodes crash, and restore the latest snapshot", .play = play_crash },
+		{ "incomplete", "a restore names an unknown or incomplete snapshot", .play = restore_too_early },
+		{ "older", "the nodes restore an old snapshot, and then a newer one", .play = restore_older },
+		{ "after-collect", "all nodes crash right after a collect", .play = restore_latest },
+		{ "extremes", "snapshots have a balance of 0, a long channel or a large ID", .play = restore_extremes },
+		{ "twice", "the oldest snapshot is restored twice, without a crash", .play = restore_oldest_twice }) },
 	{ .id = "restore-stale", .title = "old deposits arrive after a restore", .points = 8,
-		PLAY(restore, 3, play_rollback) },
+		IN(restore, 3), .phases = PHASES(
+		{ "delayed", "deposits and markers arrive after a restore", .play = play_rollback },
+		{ "epochs", "delayed messages come from nine earlier epochs", .play = play_old_epochs }) },
 
-	{ STORMS, .points = 10, FIFO(3), .play = play_storm,
-		.swarm = { .min_nodes = 3, .max_nodes = 5, .without = SWARM_ALL & ~SWARM_DELAY, .explored = explored } },
+	{ STORMS, .points = 10, FIFO(3),
+		.swarm = { .min_nodes = 3, .max_nodes = 5, .without = SWARM_ALL & ~SWARM_DELAY, .explored = explored },
+		.play = play_storm, .phases = PHASES(
+		{ "faults", "snapshots under delays, pauses, crashes and restores", .play = play_rounds },
+		{ "slow-marker", "a marker takes up to half a minute", .play = outlast_timeouts, .when = has_long_delay }) },
 	{ 0 },
 };
 
 const struct lab lab_snapshot = {
 	.id = "snapshot", .title = "consistent snapshots of a running system", .stage = 5, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .watch = branches_watch, .docker = true,
+	.tests = tests, .calls = calls, .watch = branches_watch,
 };

@@ -1,6 +1,7 @@
 #include "snapshot_bank.h"
 
 #include "kit.h"
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 #include "wording.h"
@@ -56,6 +57,7 @@ static const struct wording
 		"a delayed deposit has arrived, whose transfer was rolled back. Does {a} drop messages from every earlier epoch?" };
 
 struct branches {
+	struct cast cast;
 	struct epoch epoch;
 	bool abandoned;
 	size_t first_abandoned; /* the first request since branches_abandon, in the history */
@@ -78,6 +80,11 @@ static struct branches *branches_of(struct play *p)
 	return play_data(p);
 }
 
+struct cast *branches_cast(struct play *p)
+{
+	return &branches_of(p)->cast;
+}
+
 void branches_watch(struct play *p, const struct event *e)
 {
 	struct branches *b = branches_of(p);
@@ -95,7 +102,7 @@ void branches_watch(struct play *p, const struct event *e)
 
 static bool is_a(const struct op *op, const char *type)
 {
-	return op->status != OP_SKIPPED && strcmp(op->f, type) == 0;
+	return op->status != OP_SKIPPED && op_is(op, type);
 }
 
 static bool has_error(const struct op *op, int code)

@@ -11,6 +11,13 @@ enum { OPENING_BALANCE = 10000, NOT_COMPLETE = 11, NO_SUCH_SNAPSHOT = 20, INSUFF
 /* The lab's `watch`. It owns play_data. */
 void branches_watch(struct play *, const struct event *);
 
+/* Three different nodes, chosen by the seed. */
+struct cast {
+	int a, b, c;
+};
+/* The latest choice, for a phase that continues with the nodes of the one before. */
+struct cast *branches_cast(struct play *);
+
 /* These send one request, and require a valid reply within 5 s. */
 void branches_transfer(struct play *, int from, int to, int64_t amount);
 void branches_snapshot(struct play *, int node, int64_t id);

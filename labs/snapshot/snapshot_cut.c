@@ -2,6 +2,8 @@
 
 #include "canon.h"
 #include "kit.h"
+#include "phase.h"
+#include "query.h"
 #include "wording.h"
 
 #define PAPER "Chandy and Lamport: Distributed Snapshots (1985), section 3"
@@ -75,7 +77,7 @@ static uint64_t refused_restore(struct play *p, const struct snapshot *s, int no
 	for (size_t i = history_count(play_history(p)); s->trigger[node] && i-- > 0;) {
 		const struct op *op = history_at(play_history(p), i);
 		if (op->node == node && op->call_seq > s->trigger[node] && op->answer.n && op->status != OP_OK &&
-			strcmp(op->f, "restore") == 0)
+			op_is(op, "restore"))
 			return op->return_seq;
 	}
 	return 0;
@@ -196,7 +198,9 @@ void snapshot_fail_incomplete(struct play *p, const struct snapshot *s, const st
 
 void need_not_premature(struct play *p, const struct snapshot *s, const struct op *collect)
 {
-	for (int from = 0; from < play_nodes(p) && collect->status == OP_OK && play_order_is_exact(p); from++) {
+	if (collect->status != OP_OK || !play_supports(p, EXACT_ORDER, "the check that collect waits for all markers"))
+		return;
+	for (int from = 0; from < play_nodes(p); from++) {
 		uint64_t arrived = marker_of(p, s, from, collect->node)->arrived;
 		if (from != collect->node && (!arrived || arrived > collect->return_seq))
 			FAIL_AS(p, &premature, .at = { collect->return_seq }, .n = { s->id },
@@ -300,7 +304,8 @@ static int64_t check_channel(const struct local_state *c, int from, const json_t
 	int64_t sum = 0, amount;
 	for (size_t i = json_array_size(list); i > 0; i--, d = next_incoming(c, d->older, from)) {
 		if (!d || !json_whole(json_array_get(list, i - 1), &amount) || amount != d->amount ||
-			(play_steps_are_exact(p) && d->arrived < c->snapshot->trigger[c->node]))
+			(d->arrived < c->snapshot->trigger[c->node] &&
+				play_supports(p, EXACT_STEPS, "the check that a channel state has no deposit from before the cut")))
 			fail_not_in_flight(c, from);
 		sum += amount;
 	}
