@@ -1,7 +1,7 @@
 /* saga.c - books a trip at three services without locks: as a saga, and with try-confirm-cancel.
  *
  * Messages may be lost, duplicated and reordered, and any node may crash. The services' interface is prescribed, so the
- * grader can test a service alone (parts/saga_service.c) and follow each trip in the trace (parts/saga_trips.c). */
+ * grader can test a service alone (saga_service.c) and follow each trip in the trace (saga_trips.c). */
 #include "day.h"
 #include "saga.h"
 #include "scene.h"
@@ -33,16 +33,17 @@ static const struct call calls[] = {
 /* --- one service --- */
 
 static void play_buy(struct play *p) { service_exercise(p, 0, 60); }
-static void play_refund(struct play *p) { service_exercise(p, WITH_REFUNDS | WITH_IDLE_TIME, 200); }
-static void play_restart(struct play *p) { service_exercise(p, WITH_REFUNDS | WITH_CRASHES | WITH_MANY_TRIPS, 100); }
+static void play_refund(struct play *p) { service_exercise(p, WITH_REFUNDS, 200); }
+static void play_restart(struct play *p) { service_exercise(p, WITH_REFUNDS | WITH_CRASHES, 100); }
 static void play_reserve(struct play *p)
 {
-	service_exercise(p, WITH_REFUNDS | WITH_RESERVATIONS | WITH_IDLE_TIME, 250);
+	service_exercise(p, WITH_REFUNDS | WITH_RESERVATIONS, 250);
 }
 
 static void play_service_storm(struct play *p)
 {
 	service_exercise(p, WITH_REFUNDS | WITH_RESERVATIONS | WITH_CRASHES, 30);
+	service_repeat_all(p);
 }
 
 /* --- workloads --- */
@@ -84,7 +85,7 @@ static void next_mixed(struct play *p, struct op *op, struct rng *rng, struct bu
 
 static void check_counters(struct play *p, const struct op *op)
 {
-	if (op->status != OP_OK || strcmp(op->f, "stock") != 0)
+	if (op->status != OP_OK || !op_is(op, "stock"))
 		return;
 	struct stock s = stock_of(p, op);
 	if ((uint64_t)s.free > CAPACITY || (uint64_t)s.held > CAPACITY || (uint64_t)s.sold > CAPACITY ||
@@ -225,8 +226,7 @@ static void lose_request_under_load(struct play *p)
 /* One saga needs the crashed service for a refund, and another for a sale. A backoff may double the wait. */
 static void play_outage(struct play *p)
 {
-	int64_t outage_ms = play_time_is_exact(p) ? OUTAGE_MS : GIVE_UP_MS;
-	lose_request_under_load(p);
+	int64_t outage_ms = play_supports(p, EXACT_TIME, "the full length of a long outage") ? OUTAGE_MS : GIVE_UP_MS;
 	book(p, SAGA, CAR);
 	play_sometimes(p, await_replies(p, 2), "a service crashes after its step, before the saga needs a refund from it");
 	play_kill(p, 1 + FLIGHT);
@@ -244,16 +244,18 @@ static void crash_after(struct play *p, int replies, lane_set reached)
 	if (play_is_up(p, ORCHESTRATOR)) /* shrink has left out the crash */
 		return;
 	play_cut_one_way(p, lane_bit(ORCHESTRATOR), scene_all(p) & ~lane_bit(ORCHESTRATOR) & ~reached);
-	if (may_tear && play_steps_are_exact(p) && !play_is_partial(p) && play_watch_writes(p, lane_bit(ORCHESTRATOR)))
+	if (may_tear && play_supports(p, EXACT_STEPS, "the crashes between two saves") && !play_is_partial(p) &&
+		play_watch_writes(p, lane_bit(ORCHESTRATOR)))
 		play_tear(p, ORCHESTRATOR);
 	play_for(p, IN_FLIGHT_MS);
 	play_heal(p);
 }
 
 /* n1 crashes between two files while it accepts a trip. It has then sent nothing, so the client asks again. */
-static void crash_while_accepting(struct play *p, enum method method)
+static void crash_while_accepting(struct play *p)
 {
-	if (!play_steps_are_exact(p) || play_is_partial(p) || !play_watch_writes(p, lane_bit(ORCHESTRATOR)))
+	enum method method = (enum method)play_phase_number(p);
+	if (play_is_partial(p) || !play_watch_writes(p, lane_bit(ORCHESTRATOR)))
 		return;
 	struct trip *t = trip_new(p, method, (const int64_t[]){ 1, 1, 1 });
 	play_cut_one_way(p, lane_bit(ORCHESTRATOR), scene_all(p) & ~lane_bit(ORCHESTRATOR));
@@ -303,20 +305,21 @@ static void restart_with_backlog(struct play *p)
 	need_balanced_books(p, BACKLOG_MS + 2 * (play_elapsed_ms(p) - began_ms));
 }
 
+static int crash_rounds(struct play *p)
+{
+	return play_supports(p, EXACT_TIME, "all but the simplest crash at each step") ? 3 : 1;
+}
+
 static void play_saga_crashes(struct play *p)
 {
 	play_watch_writes(p, lane_bit(ORCHESTRATOR));
-	for (int round = 0; round < (play_time_is_exact(p) ? 3 : 1); round++)
+	for (int round = 0; round < crash_rounds(p); round++)
 		for (int replies = 0; replies <= (round == 1 ? 3 : 5); replies++) {
 			struct trip *t = book(p, SAGA, round == 1 ? NO_SERVICE : CAR);
 			crash_after(p, replies, round == 2 ? lane_bit(1 + FLIGHT) | lane_bit(1 + HOTEL) : 0);
 			play_start(p, ORCHESTRATOR);
 			need_finished(p, t, FINISH_MS);
 		}
-	crash_while_accepting(p, SAGA);
-	if (play_time_is_exact(p))
-		restart_with_backlog(p);
-	repeat_after_restart(p);
 }
 
 /* Of a trip that began at `since_ms`, no units are held 3 s later. Younger trips may hold up to `most`. */
@@ -338,7 +341,7 @@ static void release_after_restart(struct play *p)
 {
 	play_kill(p, 1 + CAR);
 	book(p, TCC, NO_SERVICE);
-	int more = play_time_is_exact(p) ? 70 : 0;
+	int more = play_supports(p, EXACT_TIME, "all but one of the undecided trips") ? 70 : 0;
 	book_small_trips(p, TCC, more);
 	play_for(p, GIVE_UP_MS / 2);
 	play_kill(p, ORCHESTRATOR);
@@ -355,7 +358,7 @@ static void release_after_restart(struct play *p)
 static void play_tcc_crashes(struct play *p)
 {
 	play_watch_writes(p, lane_bit(ORCHESTRATOR));
-	for (int round = 0; round < (play_time_is_exact(p) ? 3 : 1); round++)
+	for (int round = 0; round < crash_rounds(p); round++)
 		for (int replies = 0; replies <= 6; replies++) {
 			struct trip *t = book(p, TCC, round == 2 ? HOTEL : NO_SERVICE);
 			crash_after(p, replies, round == 0 ? lane_bit(1 + FLIGHT) : 0);
@@ -366,9 +369,6 @@ static void play_tcc_crashes(struct play *p)
 			play_heal(p);
 			need_finished(p, t, FINISH_MS + 2 * RELEASE_MS);
 		}
-	crash_while_accepting(p, TCC);
-	release_after_restart(p);
-	repeat_after_restart(p);
 }
 
 static void keep_reserving(struct play *p, void *stop)
@@ -425,23 +425,20 @@ static void decide_during_outage(struct play *p)
 	need_balanced_books(p, FINISH_MS + 2 * OUTAGE_MS);
 }
 
-static void play_timeout(struct play *p)
+static void play_decisions(struct play *p)
 {
 	need_booked(p, book(p, TCC, NO_SERVICE));
 	for (int refuser = FLIGHT; refuser <= CAR; refuser++)
 		need_prompt_cancel(p, book(p, TCC, refuser));
+}
 
+static void play_late_try(struct play *p)
+{
 	play_note(p, "try_reserve is delayed until the trip has failed");
 	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = lane_bit(ORCHESTRATOR), .to = lane_bit(1 + HOTEL),
 		.mean_ns = OUTAGE_MS * NS_PER_MS, .type = "try_reserve" });
 	need_finished(p, book(p, TCC, NO_SERVICE), FINISH_MS);
 	need_balanced_books(p, FINISH_MS);
-
-	release_under_load(p);
-	if (play_time_is_exact(p)) {
-		release_despite_repeats(p);
-		decide_during_outage(p);
-	}
 }
 
 #define PART(word, says, generator) { .id = (word), .title = (says), .begin = allow_slow_replies, \
@@ -453,8 +450,10 @@ static const struct part
 	tcc = PART("tcc", "try, confirm, cancel", next_mixed);
 
 static const struct test storm_variants[] = {
-	{ .nodes = 4, .play = play_service_storm, .swarm.without = SWARM_ALL & ~SWARM_CRASH },
-	{ .nodes = 4, .part = &tcc, .swarm.longest_ms = 3000,
+	{ .id = "service", .title = "one service gets random requests, and crashes",
+		.nodes = 4, .play = play_service_storm, .swarm.without = SWARM_ALL & ~SWARM_CRASH },
+	{ .id = "slow-links", .title = "random faults on links with a mean latency of 15 ms",
+		.nodes = 4, .part = &tcc, .swarm.longest_ms = 3000,
 		.network = { .mean_ns = 15 * NS_PER_MS, .dist = DIST_EXPONENTIAL },
 		.day = { .clients = 4, .rate = 25, .ms = 2000, .answered = 100, .weather = "storm for 2000ms" } },
 	{ 0 },
@@ -462,30 +461,61 @@ static const struct test storm_variants[] = {
 
 #define IN(which) .part = &(which), .nodes = 4
 #define SCRIPT(which) IN(which), .needs = MAY_MISS, .limit_ms = LIMIT_MS, \
-	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = 2 * NS_PER_MS, .dist = DIST_UNIFORM }, .play
+	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = 2 * NS_PER_MS, .dist = DIST_UNIFORM }
 
 static const struct test tests[] = {
 	{ .id = "service-buy", .title = "a service sells each trip's units once", .points = 5, IN(service), .play = play_buy },
 	{ .id = "service-refund", .title = "refunds are repeated, and arrive early", .points = 9, IN(service),
-		.play = play_refund, .limit_ms = LIMIT_MS },
-	{ .id = "service-restart", .title = "a service crashes", .points = 5, IN(service), .play = play_restart },
+		.limit_ms = LIMIT_MS, .phases = PHASES(
+		{ "requests", "refunds are duplicated, and arrive before their buy", .play = play_refund },
+		{ "idle", "no request arrives for a minute", .play = service_stay_idle, .needs = EXACT_TIME },
+		{ "repeat", "every trip is undone, and its first request arrives again", .play = service_repeat_all }) },
+	{ .id = "service-restart", .title = "a service crashes", .points = 5, IN(service), .phases = PHASES(
+		{ "crashes", "the service crashes after each change, or between two saves", .play = play_restart },
+		{ "many", "the service restarts after 270 further trips", .play = service_add_many_trips,
+			.needs = EXACT_TIME },
+		{ "repeat", "every trip is undone, and its first request arrives again", .play = service_repeat_all }) },
 
-	{ .id = "saga-forward", .title = "every step succeeds", .points = 6, SCRIPT(saga) = play_forward },
+	{ .id = "saga-forward", .title = "every step succeeds", .points = 6, SCRIPT(saga), .play = play_forward },
 	{ .id = "saga-compensate", .title = "concurrent sagas meet refusals", .points = 11, IN(saga),
 		.day = { .clients = 6, .rate = 300, .count = 200, .answered = 100 } },
-	{ .id = "saga-interleave", .title = "a stuck saga blocks no other", .points = 5, SCRIPT(saga) = play_interleave },
+	{ .id = "saga-interleave", .title = "a stuck saga blocks no other", .points = 5, SCRIPT(saga),
+		.play = play_interleave },
 
 	{ .id = "outbox-loss", .title = "loss, duplication and reordering", .points = 9, IN(outbox), .needs = NEEDS_BITE,
 		.day = { .clients = 4, .rate = 80, .count = 120, .answered = 100,
 			.weather = "loss nodes > nodes 20%; duplicate nodes > nodes 50%; reorder nodes > nodes 50%" } },
-	{ .id = "outbox-outage", .title = "a service is down for a minute", .points = 4, SCRIPT(outbox) = play_outage },
+	{ .id = "outbox-outage", .title = "a service is down for a minute", .points = 4, SCRIPT(outbox), .phases = PHASES(
+		{ "busy", "a request is lost while new trips keep coming", .play = lose_request_under_load },
+		{ "outage", "n2 is down for a minute, and owes a sale and a refund", .play = play_outage }) },
 	{ .id = "outbox-crash", .title = "n1 crashes at each step of a saga", .points = 12,
-		SCRIPT(outbox) = play_saga_crashes },
+		SCRIPT(outbox), .phases = PHASES(
+		{ "each-step", "n1 crashes after each step, and loses messages in flight", .play = play_saga_crashes },
+		{ "accepting", "n1 crashes between two saves while it accepts a trip", .play = crash_while_accepting,
+			.n = SAGA, .needs = EXACT_STEPS },
+		{ "backlog", "with 270 sagas stuck at n4, a request is lost and n1 restarts",
+			.play = restart_with_backlog, .needs = EXACT_TIME },
+		{ "repeat", "every trip is requested again after a restart", .play = repeat_after_restart }) },
 
-	{ .id = "tcc-service", .title = "a service holds, confirms and cancels", .points = 8, IN(tcc), .play = play_reserve,
-		.limit_ms = LIMIT_MS },
-	{ .id = "tcc-timeout", .title = "a cancel overtakes its try", .points = 7, SCRIPT(tcc) = play_timeout },
-	{ .id = "tcc-crash", .title = "n1 crashes at each step of TCC", .points = 6, SCRIPT(tcc) = play_tcc_crashes },
+	{ .id = "tcc-service", .title = "a service holds, confirms and cancels", .points = 8, IN(tcc),
+		.limit_ms = LIMIT_MS, .phases = PHASES(
+		{ "requests", "all five requests arrive duplicated and out of order", .play = play_reserve },
+		{ "idle", "no request arrives for a minute", .play = service_stay_idle, .needs = EXACT_TIME },
+		{ "repeat", "every trip is undone, and its first request arrives again", .play = service_repeat_all }) },
+	{ .id = "tcc-timeout", .title = "a cancel overtakes its try", .points = 7, SCRIPT(tcc), .phases = PHASES(
+		{ "decide", "all services grant a trip, and then each refuses one", .play = play_decisions },
+		{ "late-try", "a try_reserve arrives after its cancel", .play = play_late_try },
+		{ "busy", "n4 is down while new trips keep coming", .play = release_under_load },
+		{ "repeat", "n4 is down while a client repeats book_tcc", .play = release_despite_repeats,
+			.needs = EXACT_TIME },
+		{ "outage", "n3 is down for a minute, and owes a confirm and a cancel", .play = decide_during_outage,
+			.needs = EXACT_TIME }) },
+	{ .id = "tcc-crash", .title = "n1 crashes at each step of TCC", .points = 6, SCRIPT(tcc), .phases = PHASES(
+		{ "each-step", "n1 crashes after each step, and then cannot reach n4", .play = play_tcc_crashes },
+		{ "accepting", "n1 crashes between two saves while it accepts a trip", .play = crash_while_accepting,
+			.n = TCC, .needs = EXACT_STEPS },
+		{ "undecided", "n1 restarts with 71 undecided trips, while n4 is down", .play = release_after_restart },
+		{ "repeat", "every trip is requested again after a restart", .play = repeat_after_restart }) },
 	{ .id = "tcc-garbage", .title = "malformed requests are harmless", .points = 3, IN(tcc),
 		.day = { .garbage = true, .answered = 100 } },
 
@@ -496,5 +526,5 @@ static const struct test tests[] = {
 
 const struct lab lab_saga = {
 	.id = "saga", .title = "transactions with compensation instead of locks", .stage = 5, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .docker = true,
+	.tests = tests, .calls = calls,
 };

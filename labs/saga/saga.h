@@ -3,6 +3,8 @@
 #define DLAB_LAB_SAGA_H
 
 #include "kit.h"
+#include "phase.h"
+#include "query.h"
 
 enum {
 	ORCHESTRATOR = 0, LEGS = 3, /* of a trip; the service for leg i runs on node i + 1 */
@@ -26,10 +28,14 @@ struct stock stock_of(struct play *, const struct op *);
 bool stock_equals(struct stock, struct stock);
 const char *say_stock(struct play *, struct stock);
 
-enum { WITH_REFUNDS = 1, WITH_RESERVATIONS = 2, WITH_CRASHES = 4, WITH_IDLE_TIME = 8, WITH_MANY_TRIPS = 16 };
+enum { WITH_REFUNDS = 1, WITH_RESERVATIONS = 2, WITH_CRASHES = 4 };
 
 /* Sends one service random requests, and compares each reply and the stock after it with a sequential model. */
 void service_exercise(struct play *, unsigned features, int requests);
+/* Later phases, with the same service and model, which are kept in play_data. */
+void service_stay_idle(struct play *);
+void service_add_many_trips(struct play *);
+void service_repeat_all(struct play *);
 
 /* --- whole trips (saga_trips.c). They are kept in play_data --- */
 

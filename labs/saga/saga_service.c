@@ -179,7 +179,7 @@ enum crash { NO_CRASH, AFTER_REPLY, BETWEEN_FILES };
 /* A directed test crashes the service at the first two changes of each kind, and a randomized one at a few. */
 static enum crash choose_crash(struct play *p, struct exercise *x, enum record from, enum record to)
 {
-	if (from == to || !(x->features & WITH_CRASHES) || !play_time_is_exact(p))
+	if (from == to || !(x->features & WITH_CRASHES) || !play_supports(p, EXACT_TIME, "a crash at each kind of change"))
 		return NO_CRASH;
 	uint64_t turn = play_test(p)->storms ? rng_below(play_rng(p), 16) : x->changes[from][to]++;
 	return turn == 0 ? AFTER_REPLY : turn == 1 ? BETWEEN_FILES : NO_CRASH;
@@ -188,7 +188,7 @@ static enum crash choose_crash(struct play *p, struct exercise *x, enum record f
 /* The reply to this attempt is ignored, because a node that crashes between two files has not sent it. */
 static void crash_between_files(struct play *p, int node, const char *body)
 {
-	if (!play_steps_are_exact(p) || !play_watch_writes(p, lane_bit(node)))
+	if (!play_supports(p, EXACT_STEPS, "the crashes between two saves") || !play_watch_writes(p, lane_bit(node)))
 		return;
 	play_ask(p, node, "%s", body);
 	play_kill(p, node);
@@ -225,8 +225,9 @@ static void exchange(struct play *p, struct exercise *x, struct order *o, enum r
 }
 
 /* Nothing may expire. */
-static void stay_idle(struct play *p, struct exercise *x)
+void service_stay_idle(struct play *p)
 {
+	struct exercise *x = PLAY_STATE(p, struct exercise);
 	play_note(p, "no requests for a minute");
 	play_for(p, IDLE_MS);
 	const struct op *read = ask(p, x, "{\"type\":\"stock\"}");
@@ -238,8 +239,9 @@ static void stay_idle(struct play *p, struct exercise *x)
 }
 
 /* Hundreds of later trips, and a restart, must not displace a record. Some IDs begin with those of earlier trips. */
-static void add_many_trips(struct play *p, struct exercise *x)
+void service_add_many_trips(struct play *p)
 {
+	struct exercise *x = PLAY_STATE(p, struct exercise);
 	enum { TRIPS = 270, FIRST_ID = 10 * FIRST_TRIP };
 	x->features &= ~(unsigned)WITH_CRASHES;
 	for (int i = 0; i < TRIPS; i++)
@@ -249,8 +251,9 @@ static void add_many_trips(struct play *p, struct exercise *x)
 }
 
 /* The orders are undone first, so that a forgotten refusal would now be granted. */
-static void repeat_all(struct play *p, struct exercise *x)
+void service_repeat_all(struct play *p)
 {
+	struct exercise *x = PLAY_STATE(p, struct exercise);
 	x->features &= ~(unsigned)WITH_CRASHES;
 	for (struct order *o = x->orders; o < x->orders + x->count; o++)
 		if (o->record == (o->method == SAGA ? SOLD : HELD))
@@ -262,17 +265,12 @@ static void repeat_all(struct play *p, struct exercise *x)
 void service_exercise(struct play *p, unsigned features, int requests)
 {
 	struct rng *rng = play_rng(p);
-	struct exercise x = { .features = features, .node = 1 + (int)rng_below(rng, LEGS), .stock.free = CAPACITY,
-		.orders = arena_zero(play_arena(p), (size_t)requests * sizeof *x.orders) };
+	struct exercise *x = PLAY_STATE(p, struct exercise);
+	*x = (struct exercise){ .features = features, .node = 1 + (int)rng_below(rng, LEGS), .stock.free = CAPACITY,
+		.orders = arena_zero(play_arena(p), (size_t)requests * sizeof *x->orders) };
 	for (int i = 0; i < requests; i++) {
-		struct order *o = choose_order(&x, rng, (features & WITH_REFUNDS) || 2 * i > requests);
-		exchange(p, &x, o, choose_request(&x, o, rng));
+		struct order *o = choose_order(x, rng, (features & WITH_REFUNDS) || 2 * i > requests);
+		exchange(p, x, o, choose_request(x, o, rng));
 		play_for(p, 1);
 	}
-	if ((features & WITH_IDLE_TIME) && play_time_is_exact(p))
-		stay_idle(p, &x);
-	if ((features & WITH_MANY_TRIPS) && play_time_is_exact(p))
-		add_many_trips(p, &x);
-	if (features & (WITH_IDLE_TIME | WITH_CRASHES))
-		repeat_all(p, &x);
 }

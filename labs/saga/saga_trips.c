@@ -20,9 +20,7 @@ struct trips {
 
 static struct trips *trips_of(struct play *p)
 {
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct trips)));
-	return play_data(p);
+	return PLAY_STATE(p, struct trips);
 }
 
 enum { ZERO_TRIP = 2, LARGE_TRIP = 4 };
@@ -191,7 +189,7 @@ static void check_service(struct play *p, const struct trip *t, int i)
 			"{a} grants the {1} units of trip {0}, because at least {2} were free", "it refused at {@a}",
 			"does n1 send this service its own number of units? Has the service lost units in an earlier request?" };
 	const struct leg *leg = &t->legs[i];
-	if (!play_order_is_exact(p))
+	if (!play_supports(p, EXACT_ORDER, "the checks of the order of a trip's messages"))
 		return;
 	if (leg->granted && is_before(leg->undone, leg->arrived))
 		FAIL_AS(p, &late, .at = { leg->undone, leg->granted }, .n = { t->id },
@@ -281,7 +279,7 @@ static void read_history(struct play *p, bool statuses)
 {
 	for (size_t i = 0; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		struct trip *t = op_counts(op) && (strcmp(op->f, "status") == 0) == statuses ? trip_in(p, op->request) : NULL;
+		struct trip *t = op_counts(op) && (op_is(op, "status")) == statuses ? trip_in(p, op->request) : NULL;
 		if (t && statuses && op->status == OP_OK)
 			read_status(p, t, op);
 		if (!t || statuses)
@@ -368,7 +366,7 @@ void need_booked(struct play *p, struct trip *t)
 {
 	need_finished(p, t, FINISH_MS);
 	need_trip_rules(p);
-	if (t->outcome == TRIP_FAILED && play_time_is_exact(p))
+	if (t->outcome == TRIP_FAILED && play_supports(p, EXACT_TIME, "the check that no trip times out without a fault"))
 		FAIL_OPS(p, OPS(t->requested, t->finished), .rule = "Validity: without faults or refusals, a trip is booked",
 			.kind = FINDING_LIVENESS, .expected = play_text(p, "the state booked for trip %lld", (long long)t->id),
 			.seen = say_answer(p, t->finished),
@@ -388,7 +386,7 @@ void need_prompt_cancel(struct play *p, struct trip *t)
 		if (t->legs[i].undo)
 			note_first(&cancelled, t->legs[i].undo);
 	}
-	if (refused && cancelled && play_time_is_exact(p) &&
+	if (refused && cancelled && play_supports(p, EXACT_TIME, "the check that a refusal cancels a trip promptly") &&
 		trace_at(play_trace(p), cancelled)->t_ns - trace_at(play_trace(p), refused)->t_ns > GIVE_UP_MS * NS_PER_MS * 9 / 10)
 		FAIL_AS(p, &slow, .at = { refused, cancelled }, .n = { t->id });
 }
