@@ -3,7 +3,8 @@
  *
  * Messages may be lost, duplicated and reordered, any node may crash, and wall clocks are wrong by less than epsilon.
  * The shards' interface is prescribed, so the grader can test a shard alone, and leave locks behind as a dead
- * coordinator would (parts/spanner_shard.c). Histories must satisfy snapshot isolation in real-time order. */
+ * coordinator would (spanner_shard.c). Histories must satisfy snapshot isolation in real-time order. */
+#include "phase.h"
 #include "spanner_protocol.h"
 #include "spanner_shard.h"
 #include "parts/txn_rules.h"
@@ -32,7 +33,7 @@ static const struct call calls[] = {
 /* --- one shard --- */
 
 static void play_versions(struct play *p) { shard_exercise(p, 0, 40); }
-static void play_locks(struct play *p) { shard_exercise(p, SHARD_CONFLICTS, 300); }
+static void play_locks(struct play *p) { shard_exercise(p, SHARD_CONFLICTS, SHARD_REQUESTS_MAX); }
 static void play_restart(struct play *p) { shard_exercise(p, SHARD_CONFLICTS | SHARD_CRASHES, 120); }
 static void play_oracle(struct play *p) { shard_exercise(p, SHARD_TIMESTAMPS | SHARD_CRASHES, 45); }
 
@@ -79,7 +80,7 @@ static void judge(struct play *p)
 		return;
 	need_final_state(p);
 	need_writes_in_messages(p);
-	if (play_test(p)->day.answered == 100 && play_time_is_exact(p))
+	if (play_test(p)->day.answered == 100 && play_supports(p, EXACT_TIME, "the minimum share of commits"))
 		need_commits(p, 15);
 	need_commit_at_each_node(p);
 }
@@ -228,10 +229,6 @@ static void play_commit(struct play *p)
 		need_both(p, read_both(p, (node + 2) % 3, x, y), 1, "the appends were acknowledged before it began",
 			"does the coordinator commit the secondary keys too? Does each transaction get a new start_ts?");
 	}
-	if (play_time_is_exact(p)) {
-		commit_large(p);
-		commit_many(p);
-	}
 }
 
 /* --- locks of other transactions --- */
@@ -260,8 +257,10 @@ static void abort_on_conflict(struct play *p, bool first_is_taken)
 {
 	const int64_t keys[] = { fresh_key(p, N2), fresh_key(p, N3) };
 	int64_t taken = keys[!first_is_taken], other = keys[first_is_taken], now = shard_timestamp(p);
-	if (now <= 0 || now > INT64_MAX / 4 || !shard_prewrite(p, taken, PLANTED, 2 * now + 1000000, taken))
+	if (now <= 0 || now > INT64_MAX / 4 || !shard_prewrite(p, taken, PLANTED, 2 * now + 1000000, taken)) {
+		play_skip(p, NULL, "no lock could be placed in the future");
 		return;
+	}
 	play_latency(p, lane_bit(shard_of(p, other)), lane_bit(N1), 3 * LINK_MS, 0, DIST_CONSTANT);
 	const struct op *writer = send_appends(p, N1, keys[0], keys[1], 1);
 	play_wait(p, writer);
@@ -278,9 +277,8 @@ static void abort_on_conflict(struct play *p, bool first_is_taken)
 	shard_rollback(p, taken, 2 * now + 1000000);
 }
 
-static void begin_concurrent(struct play *p)
+static void play_conflicts(struct play *p)
 {
-	begin(p);
 	abort_on_conflict(p, true);
 	abort_on_conflict(p, false);
 }
@@ -291,7 +289,7 @@ static void play_lock_wait(struct play *p)
 	for (int node = N1; node <= N3; node++) {
 		struct planted t = plant_locks(p, N2);
 		const struct op *reader = send_reads(p, node, t.primary, t.secondary);
-		int wait_ms = node == N1 || !play_time_is_exact(p) ? 200 : 450;
+		int wait_ms = node == N1 || !play_supports(p, EXACT_TIME, "the minimum wait at a lock") ? 200 : 450;
 		play_for(p, wait_ms);
 		bool committed = shard_commit(p, t.primary, t.start_ts, t.commit_ts);
 		if (!committed && play_time_is_exact(p))
@@ -352,7 +350,7 @@ static void resolve_in_turn(struct play *p)
 			order[i] ? "the lock's primary had committed" : "the lock's primary was rolled back", hint);
 }
 
-static void play_abandoned(struct play *p)
+static void play_roll_forward(struct play *p)
 {
 	begin(p);
 	struct planted t = plant_locks(p, N2);
@@ -365,8 +363,11 @@ static void play_abandoned(struct play *p)
 		FAIL(p, .rule = "Atomicity: all writes of a transaction have one commit timestamp", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "key %lld gets its version at %lld", (long long)t.secondary, (long long)t.commit_ts),
 			.seen = "it has another timestamp", .hint = "does a roll forward use the commit_ts that the primary returned?");
+}
 
-	t = plant_locks(p, N3);
+static void play_roll_back(struct play *p)
+{
+	struct planted t = plant_locks(p, N3);
 	const struct op *reader = read_both(p, N2, t.secondary, t.secondary);
 	need_both(p, reader, 0, "the primary had not committed", "does the reader roll back, if the primary has no version?");
 	if (shard_commit(p, t.primary, t.start_ts, t.commit_ts))
@@ -374,8 +375,6 @@ static void play_abandoned(struct play *p)
 			.expected = "the primary refuses the late commit", .seen = "it committed, below the reader's snapshot",
 			.hint = "does the reader roll back the primary first, and only then the secondary?", .kind = FINDING_SAFETY);
 	need_commit(p, send_appends(p, N3, t.primary, t.secondary, 1), "does a rollback remove the lock?");
-	resolve_several(p);
-	resolve_in_turn(p);
 }
 
 static void lose_first_requests(struct play *p, int64_t ms, const char *hint)
@@ -459,16 +458,21 @@ static void delay_commit(struct play *p, const char *type, const char *situation
 	need_isolation(p);
 }
 
-/* The coordinator stops after each round trip. Another node reads both keys, and then the coordinator is back. */
-static void play_coordinator(struct play *p)
+static void lose_first_request(struct play *p)
 {
-	bool is_exact = play_time_is_exact(p), finished = false;
 	begin(p);
 	lose_first_requests(p, 100, "its first request was lost. Does the coordinator repeat a request after 250 ms?");
-	if (is_exact) {
-		lose_each_message(p);
-		lose_first_requests(p, 900, "its requests were lost for 0.9 s. Does the coordinator keep repeating them for 2 s?");
-	}
+}
+
+static void isolate_coordinator(struct play *p)
+{
+	lose_first_requests(p, 900, "its requests were lost for 0.9 s. Does the coordinator keep repeating them for 2 s?");
+}
+
+/* The coordinator stops after each round trip. Another node reads both keys, and then the coordinator is back. */
+static void stop_coordinator(struct play *p)
+{
+	bool is_exact = play_supports(p, EXACT_TIME, "all but two of the coordinator's steps"), finished = false;
 	for (int step = is_exact ? 0 : 3; step < (is_exact ? 16 : 5) && !finished; step++)
 		for (int crashes = 0; crashes <= 1; crashes++) {
 			int64_t x = fresh_key(p, N3), y = fresh_key(p, N1);
@@ -486,10 +490,12 @@ static void play_coordinator(struct play *p)
 					"a reader may have rolled the transaction back. Does the coordinator abort if its primary refuses the commit?");
 			need_isolation(p);
 		}
+}
+
+static void delay_commits(struct play *p)
+{
 	delay_commit(p, "commit_ok", "the primary commits, and the coordinator gets no reply");
 	delay_commit(p, "commit", "the primary's commit is delayed for seconds");
-	if (is_exact)
-		lose_each_resolution(p);
 }
 
 /* --- TrueTime --- */
@@ -556,7 +562,7 @@ static void play_commit_wait(struct play *p)
 				.seen = play_text(p, "%s. Its clock is %d ms behind the writer's", say_answer(p, reader), 2 * skew_ms),
 				.hint = hint_for(p, &(struct txn_anomaly){ .order = TXN_REAL_TIME }));
 		commit_locally(p, fast, slow, hint);
-		if (play_time_is_exact(p))
+		if (play_supports(p, EXACT_TIME, "the commit wait after a lost message"))
 			commit_after_loss(p, fast, slow, lost[down]);
 		need_isolation(p);
 		play_start(p, down);
@@ -569,6 +575,7 @@ static void begin_together(struct play *p)
 {
 	enum { ROUNDS = 3, JUMP_MS = 20 };
 	const struct op *writers[ROUNDS][N3 + 1];
+	begin(p);
 	for (int round = 0; round < ROUNDS; round++) {
 		if (round == ROUNDS - 1)
 			play_for(p, JUMP_MS);
@@ -642,8 +649,6 @@ static void read_during_commit_wait(struct play *p, int shard, int delay_ms)
 /* A fast clock puts a snapshot in the future. A slow one then commits below it. */
 static void play_future_snapshot(struct play *p)
 {
-	begin(p);
-	begin_together(p);
 	set_skew(p, N1, SKEW_MS);
 	set_skew(p, N2, -SKEW_MS);
 	play_latency(p, lane_bit(N1), lane_bit(N3), 180, 0, DIST_CONSTANT);
@@ -651,8 +656,16 @@ static void play_future_snapshot(struct play *p)
 		write_between_reads(p, delay_ms, false);
 		write_between_reads(p, delay_ms, true);
 	}
+}
+
+static void play_future_update(struct play *p)
+{
 	play_latency(p, lane_bit(N1), lane_bit(N2), 40, 0, DIST_CONSTANT);
 	write_before_prewrite(p, 50);
+}
+
+static void play_future_version(struct play *p)
+{
 	play_latency(p, lane_bit(N1), lane_bit(N2), 1, 0, DIST_CONSTANT);
 	for (int shard = N1; shard <= N2; shard++)
 		read_during_commit_wait(p, shard, 130);
@@ -675,12 +688,12 @@ static void play_garbage(struct play *p)
 	need_both(p, read_both(p, N1, 0, 1), 0, "every request was rejected", "validate a request before you act on it");
 }
 
-#define PART(word, says, first) { .id = (word), .title = (says), .begin = (first), .next = txn_next, .each = each, \
+#define PART(word, says) { .id = (word), .title = (says), .begin = begin, .next = txn_next, .each = each, \
 	.settle_ms = 300, .judge = judge }
 static const struct part mvcc = { .id = "mvcc", .title = "versions and locks on one shard" },
-	snapshot = PART("snapshot", "Percolator's transactions", begin_concurrent),
-	recovery = PART("recovery", "locks that a coordinator left behind", begin),
-	truetime = PART("truetime", "timestamps without an oracle", begin);
+	snapshot = PART("snapshot", "Percolator's transactions"),
+	recovery = PART("recovery", "locks that a coordinator left behind"),
+	truetime = PART("truetime", "timestamps without an oracle");
 
 #define ORACLE(which) .part = &(which), .nodes = 3, .config = "{}"
 #define TRUETIME .part = &truetime, .nodes = 3, .config = "{\"epsilon_ms\":50}"
@@ -690,35 +703,74 @@ static const struct part mvcc = { .id = "mvcc", .title = "versions and locks on 
 	.day = { CLIENTS, .rate = 40, .ms = 1500, .weather = "storm for 1500ms" }
 
 static const struct test storm_variants[] = {
-	{ ORACLE(recovery), STORM_DAY },
-	{ ORACLE(mvcc), .play = play_shard_storm, .swarm.without = SWARM_ALL & ~SWARM_CRASH },
+	{ .id = "oracle", .title = "transactions with timestamps from n1", ORACLE(recovery), STORM_DAY },
+	{ .id = "shard", .title = "one shard gets random requests, and crashes",
+		ORACLE(mvcc), .play = play_shard_storm, .swarm.without = SWARM_ALL & ~SWARM_CRASH },
 	{ 0 },
 };
 
 static const struct test tests[] = {
 	{ .id = "mvcc-versions", .title = "reads at old timestamps", .points = 6, ORACLE(mvcc), .play = play_versions },
-	{ .id = "mvcc-locks", .title = "conflicts, duplicates and rollbacks", .points = 10, ORACLE(mvcc), .play = play_locks,
-		.limit_ms = 300000 },
-	{ .id = "mvcc-restart", .title = "a shard crashes", .points = 5, ORACLE(mvcc), .play = play_restart,
-		.limit_ms = 300000 },
+	{ .id = "mvcc-locks", .title = "conflicts, duplicates and rollbacks", .points = 10, ORACLE(mvcc),
+		.limit_ms = 300000, .phases = PHASES(
+		{ "requests", "requests conflict, are duplicated and arrive late", .play = play_locks },
+		{ "rollbacks", "a prewrite arrives 140 rollbacks after its own", .play = shard_roll_back_many },
+		{ "under-lock", "requests arrive under another transaction's lock", .play = shard_arrive_under_lock },
+		{ "old-records", "records are needed after 140 versions and 65 s", .play = shard_keep_old_records,
+			.needs = EXACT_TIME }) },
+	{ .id = "mvcc-restart", .title = "a shard crashes", .points = 5, ORACLE(mvcc),
+		.limit_ms = 300000, .phases = PHASES(
+		{ "each-change", "the shard crashes after each change, or between two saves",
+			.play = shard_crash_at_each_change },
+		{ "requests", "the shard crashes among random requests", .play = play_restart },
+		{ "rollbacks", "a prewrite arrives 140 rollbacks after its own", .play = shard_roll_back_many },
+		{ "under-lock", "the shard restarts after a rollback under another lock",
+			.play = shard_arrive_under_lock, .n = SHARD_CRASHES },
+		{ "old-records", "the shard restarts after 140 versions and 65 s", .play = shard_keep_old_records,
+			.n = SHARD_CRASHES, .needs = EXACT_TIME }) },
 
-	{ .id = "snapshot-oracle", .title = "timestamps increase", .points = 4, ORACLE(snapshot), .play = play_oracle },
+	{ .id = "snapshot-oracle", .title = "timestamps increase", .points = 4, ORACLE(snapshot), .phases = PHASES(
+		{ "crashes", "n1 crashes among random requests", .play = play_oracle },
+		{ "long-runs", "n1 crashes after 1, 130 and 1,100 timestamps", .play = shard_outrun_saved_bound,
+			.needs = EXACT_TIME }) },
 	{ .id = "snapshot-commit", .title = "a transaction spans two shards", .points = 8, ORACLE(snapshot),
-		.play = play_commit, .check = need_protocol },
+		.check = need_protocol, .phases = PHASES(
+		{ "two-shards", "each node coordinates a transaction on two shards", .play = play_commit },
+		{ "large", "one transaction has 40 keys and 180 appends", .play = commit_large, .needs = EXACT_TIME },
+		{ "many", "one node coordinates 34 transactions at a time", .play = commit_many, .needs = EXACT_TIME }) },
 	{ .id = "snapshot-wait", .title = "a reader meets a lock", .points = 8, ORACLE(snapshot), .play = play_lock_wait },
 	{ .id = "snapshot-concurrent", .title = "concurrent transactions", .points = 10, ORACLE(snapshot),
-		.day = { CLIENTS, .rate = 80, .count = 200, .answered = 100, .weather = "latency nodes > nodes 3ms" } },
+		.day = { CLIENTS, .rate = 80, .count = 200, .answered = 100, .weather = "latency nodes > nodes 3ms" },
+		.phases = PHASES(
+		{ "refused", "one prewrite is refused before the other is granted", .play = play_conflicts,
+			.slot = AFTER_BEGIN },
+		{ "load", "six clients compete for a few keys", .play = day_play }) },
 
-	{ .id = "recovery-locks", .title = "roll forward, and roll back", .points = 10, ORACLE(recovery),
-		.play = play_abandoned },
+	{ .id = "recovery-locks", .title = "roll forward, and roll back", .points = 10, ORACLE(recovery), .phases = PHASES(
+		{ "forward", "a lock is abandoned after its primary's commit", .play = play_roll_forward },
+		{ "back", "locks are abandoned before their primary's commit", .play = play_roll_back },
+		{ "several", "one transaction meets the locks of four others", .play = resolve_several },
+		{ "same-primary", "three abandoned transactions share a primary key", .play = resolve_in_turn }) },
 	{ .id = "recovery-coordinator", .title = "the coordinator stops at each step", .points = 8, ORACLE(recovery),
-		.network = { .mean_ns = LINK_MS * NS_PER_MS, .dist = DIST_CONSTANT }, .limit_ms = 600000, .play = play_coordinator,
-		.check = need_protocol },
+		.network = { .mean_ns = LINK_MS * NS_PER_MS, .dist = DIST_CONSTANT }, .limit_ms = 600000,
+		.check = need_protocol, .phases = PHASES(
+		{ "first-lost", "the coordinator's first request is lost", .play = lose_first_request },
+		{ "each-lost", "each kind of request and reply is lost once", .play = lose_each_message,
+			.needs = EXACT_TIME },
+		{ "isolated", "the coordinator is isolated for 0.9 s", .play = isolate_coordinator, .needs = EXACT_TIME },
+		{ "each-step", "the coordinator pauses or crashes after each step", .play = stop_coordinator },
+		{ "late-commit", "the primary's commit, or its reply, is delayed for 4 s", .play = delay_commits },
+		{ "resolution", "each message that resolves a lock is lost once", .play = lose_each_resolution,
+			.needs = EXACT_TIME }) },
 
 	{ .id = "truetime-commit-wait", .title = "a slow clock reads after a fast one", .points = 12, TRUETIME,
 		.play = play_commit_wait },
-	{ .id = "truetime-snapshot", .title = "a snapshot lies in the future", .points = 6, TRUETIME,
-		.play = play_future_snapshot },
+	{ .id = "truetime-snapshot", .title = "a snapshot lies in the future", .points = 6, TRUETIME, .phases = PHASES(
+		{ "same-time", "transactions begin at the same reading of the clock", .play = begin_together },
+		{ "between-reads", "a slow clock writes between two reads of a fast one", .play = play_future_snapshot },
+		{ "before-prewrite", "a slow clock writes between a fast one's read and prewrite",
+			.play = play_future_update },
+		{ "during-wait", "both clocks read a key during its writer's commit wait", .play = play_future_version }) },
 	{ .id = "truetime-garbage", .title = "malformed requests change nothing", .points = 3, TRUETIME, .day.garbage = true,
 		.play = play_garbage },
 	{ STORMS, .points = 10, TRUETIME, SKEWED, STORM_DAY, .swarm.variants = storm_variants },
@@ -727,5 +779,5 @@ static const struct test tests[] = {
 
 const struct lab lab_spanner = {
 	.id = "spanner", .title = "transactions across shards, with TrueTime", .stage = 8, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .docker = true,
+	.tests = tests, .calls = calls,
 };

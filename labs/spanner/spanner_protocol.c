@@ -1,6 +1,7 @@
 #include "spanner_protocol.h"
 
 #include "canon.h"
+#include "phase.h"
 #include "spanner_shard.h"
 #include "wording.h"
 
@@ -86,7 +87,8 @@ static struct prewrite *find_prewrite(const struct transaction *t, const struct 
 
 static bool knows(struct play *p, uint64_t arrival, const struct event *e)
 {
-	return !play_order_is_exact(p) || (arrival && was_known(p, arrival, e->seq, PAST_POSSIBLE));
+	return !play_supports(p, EXACT_ORDER, "the checks of the order of a transaction's requests") ||
+		(arrival && was_known(p, arrival, e->seq, PAST_POSSIBLE));
 }
 
 static void on_prewrite(struct play *p, struct transaction *t, const struct event *e)

@@ -1,8 +1,11 @@
 #include "spanner_shard.h"
 
+#include "phase.h"
+#include "query.h"
 #include "weather.h"
 
 enum { ORACLE = 0, KEYS = 2, RECENT = 4, ROLLBACKS = 140, VERSIONS = 140, CRASH_EVERY = 15 };
+enum { WRITES_MAX = SHARD_REQUESTS_MAX + 12 + ROLLBACKS + VERSIONS };
 
 int shard_of(const struct play *p, int64_t key)
 {
@@ -101,7 +104,16 @@ struct model {
 	int64_t clock, last_timestamp;
 	bool crashes_next, has_crashed;
 	bool tears_next; /* the crash comes between two files of the next request, if it writes several */
+	struct write *rolled_back; /* the first of shard_roll_back_many */
 };
+
+static struct model *model_of(struct play *p)
+{
+	struct model *m = PLAY_STATE(p, struct model);
+	if (!m->play)
+		*m = (struct model){ .play = p, .writes = arena_zero(play_arena(p), WRITES_MAX * sizeof *m->writes) };
+	return m;
+}
 
 /* Every request is idempotent, so one that a crash may have interrupted is simply repeated. */
 static const struct op *exchange(struct model *m, const char *request)
@@ -304,22 +316,23 @@ static void repeat_requests(struct model *m, struct write *w)
 	check_rollback(m, w);
 }
 
-/* A record must outlast many later ones. A lock or a later version would hide its loss, so none remains. Returns the
- * first write. */
-static struct write *roll_back_many(struct model *m)
+/* A record must outlast many later ones. A lock or a later version would hide its loss, so none remains. */
+void shard_roll_back_many(struct play *p)
 {
+	struct model *m = model_of(p);
 	for (struct write *w = m->writes; w < m->writes + m->n; w++)
 		if (w->state == LOCKED)
 			check_rollback(m, w);
 	struct write *first = new_write(m);
 	check_rollback(m, first);
-	for (int i = 1; i < (play_time_is_exact(m->play) ? ROLLBACKS : 40); i++) {
+	int count = play_supports(p, EXACT_TIME, "the full number of rollbacks") ? ROLLBACKS : 40;
+	for (int i = 1; i < count; i++) {
 		struct write *w = new_write(m);
 		w->key = first->key;
 		check_rollback(m, w);
 	}
 	check_prewrite(m, first);
-	return first;
+	m->rolled_back = first;
 }
 
 static struct write *lock_value(struct model *m, int64_t key, const char *value)
@@ -339,12 +352,14 @@ static struct write *commit_value(struct model *m, int64_t key, const char *valu
 }
 
 /* While another transaction holds the lock, a rollback leaves its record, and a refused prewrite leaves none. */
-static void arrive_under_lock(struct model *m, int64_t key, bool restarts)
+void shard_arrive_under_lock(struct play *p)
 {
+	struct model *m = model_of(p);
+	int64_t key = m->rolled_back->key;
 	struct write *holder = lock_value(m, key, NULL), *refused = lock_value(m, key, NULL), *aborted = new_write(m);
 	aborted->key = key;
 	check_rollback(m, aborted);
-	m->crashes_next = restarts;
+	m->crashes_next = play_phase_number(p) == SHARD_CRASHES;
 	check_rollback(m, holder);
 	check_prewrite(m, aborted);
 	check_prewrite(m, refused);
@@ -353,10 +368,10 @@ static void arrive_under_lock(struct model *m, int64_t key, bool restarts)
 
 /* Versions, locks and rollback records outlast many later versions, a minute, and a restart if the test has them. The
  * two new keys equal key 0 modulo a power of two. */
-static void keep_old_records(struct model *m, struct write *rolled_back, bool restarts)
+void shard_keep_old_records(struct play *p)
 {
+	struct model *m = model_of(p);
 	enum { LONG_LIST = 600, IDLE_MS = 65000 };
-	struct play *p = m->play;
 	const int64_t key = play_nodes(p) * INT64_C(65536), locked_key = 10 * key;
 	const char *values[] = { NULL, "[]", "[0,-1,5000000000]", "[0,-1,5000000000]", list_of(p, 1234567, LONG_LIST) };
 	struct write *old[ARRAY_LEN(values)], *lock = lock_value(m, locked_key, NULL);
@@ -365,7 +380,7 @@ static void keep_old_records(struct model *m, struct write *rolled_back, bool re
 	for (int i = (int)ARRAY_LEN(values) + 1; i < VERSIONS; i++)
 		commit_value(m, key, NULL);
 	play_for(p, IDLE_MS);
-	m->crashes_next = restarts;
+	m->crashes_next = play_phase_number(p) == SHARD_CRASHES;
 	commit_value(m, key, NULL);
 	for (size_t i = 0; i < ARRAY_LEN(values); i++) {
 		check_read(m, key, old[i]->commit_ts);
@@ -373,18 +388,19 @@ static void keep_old_records(struct model *m, struct write *rolled_back, bool re
 	}
 	check_read(m, locked_key, m->clock);
 	check_commit(m, lock);
-	check_prewrite(m, rolled_back);
+	check_prewrite(m, m->rolled_back);
 	check_read(m, 0, m->clock);
 }
 
 typedef void request_check(struct model *, struct write *);
 
 /* Each change of a write's state is followed by a crash, and then interrupted by one. */
-static void crash_at_each_change(struct model *m)
+void shard_crash_at_each_change(struct play *p)
 {
+	struct model *m = model_of(p);
 	static request_check *const changes[][2] = { { NULL, check_prewrite }, { check_prewrite, check_commit },
 		{ NULL, check_rollback }, { check_prewrite, check_rollback } };
-	for (int torn = 0; torn <= play_steps_are_exact(m->play); torn++)
+	for (int torn = 0; torn <= play_supports(p, EXACT_STEPS, "the crashes between two saves"); torn++)
 		for (size_t i = 0; i < ARRAY_LEN(changes); i++) {
 			struct write *w = new_write(m);
 			if (changes[i][0])
@@ -398,8 +414,9 @@ static void crash_at_each_change(struct model *m)
 }
 
 /* An oracle may save only an upper bound. The crashes follow one timestamp, and runs that pass the usual bounds. */
-static void outrun_saved_bound(struct model *m)
+void shard_outrun_saved_bound(struct play *p)
 {
+	struct model *m = model_of(p);
 	static const int runs[] = { 1, 1, 130, 1100, 1 };
 	for (size_t i = 0; i < ARRAY_LEN(runs); i++) {
 		m->crashes_next = true;
@@ -410,31 +427,19 @@ static void outrun_saved_bound(struct model *m)
 
 void shard_exercise(struct play *p, unsigned features, int requests)
 {
-	enum { DIRECTED_WRITES = 12 + ROLLBACKS + VERSIONS };
-	struct model m = { .play = p,
-		.writes = arena_zero(play_arena(p), (size_t)(requests + DIRECTED_WRITES) * sizeof *m.writes) };
-	bool directed_crashes = (features & SHARD_CRASHES) && !play_test(p)->storms;
-	if (directed_crashes && (features & SHARD_CONFLICTS))
-		crash_at_each_change(&m);
+	struct model *m = model_of(p);
 	for (int i = 0; i < requests; i++) {
-		m.crashes_next |= (features & SHARD_CRASHES) && i % CRASH_EVERY == CRASH_EVERY - 1;
+		m->crashes_next |= (features & SHARD_CRASHES) && i % CRASH_EVERY == CRASH_EVERY - 1;
 		if ((features & SHARD_TIMESTAMPS) && rng_below(play_rng(p), 4) == 0)
-			check_timestamp(&m);
+			check_timestamp(m);
 		else if (features & SHARD_CONFLICTS)
-			write_concurrently(&m);
+			write_concurrently(m);
 		else
-			write_alone(&m);
+			write_alone(m);
 		if ((features & SHARD_CONFLICTS) && rng_below(play_rng(p), 20) == 0)
-			commit_unknown(&m);
-		read_somewhere(&m);
+			commit_unknown(m);
+		read_somewhere(m);
 	}
-	for (size_t i = 0; i < m.n && (features & SHARD_CONFLICTS); i += play_test(p)->storms ? 4 : 1)
-		repeat_requests(&m, &m.writes[i]);
-	struct write *rolled_back = (features & SHARD_CONFLICTS) && !play_test(p)->storms ? roll_back_many(&m) : NULL;
-	if (rolled_back)
-		arrive_under_lock(&m, rolled_back->key, directed_crashes);
-	if (rolled_back && play_time_is_exact(p))
-		keep_old_records(&m, rolled_back, directed_crashes);
-	if (directed_crashes && (features & SHARD_TIMESTAMPS) && play_time_is_exact(p))
-		outrun_saved_bound(&m);
+	for (size_t i = 0; i < m->n && (features & SHARD_CONFLICTS); i += play_test(p)->storms ? 4 : 1)
+		repeat_requests(m, &m->writes[i]);
 }

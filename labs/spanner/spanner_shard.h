@@ -5,9 +5,17 @@
 #include "kit.h"
 
 enum { SHARD_CONFLICTS = 1, SHARD_CRASHES = 2, SHARD_TIMESTAMPS = 4 };
+enum { SHARD_REQUESTS_MAX = 300 };
 
 /* Sends random requests to n1, and compares each reply with a model of the shard. */
 void shard_exercise(struct play *, unsigned features, int requests);
+/* Further phases with the same model, which is kept in play_data. */
+void shard_crash_at_each_change(struct play *);
+void shard_outrun_saved_bound(struct play *);
+void shard_roll_back_many(struct play *);
+/* These follow shard_roll_back_many. If the phase's number is SHARD_CRASHES, the shard also restarts. */
+void shard_arrive_under_lock(struct play *);
+void shard_keep_old_records(struct play *);
 
 /* Key k is stored on node k mod the cluster size. */
 int shard_of(const struct play *, int64_t key);
