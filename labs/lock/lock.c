@@ -1,6 +1,6 @@
 /* lock.c - a lock service in the style of Chubby and ZooKeeper. n1 is a durable server, and the other nodes take locks
  * through sessions. Learners design the messages between nodes; the grader compares the server's znodes with the locks
- * that the nodes report (parts/lock_safety.h). */
+ * that the nodes report (lock_safety.h). */
 #include "lock_limits.h"
 #include "parts/link_faults.h"
 #include "situation.h"
@@ -36,6 +36,12 @@ static struct znode take(struct play *p, int node, int lock)
 	struct znode z = lock_enqueue(p, node, lock);
 	need_lock_held(p, &z, NOT_FIRST);
 	return z;
+}
+
+static void play_and_check(struct play *p)
+{
+	play_phases(p, NULL);
+	need_lock_safety(p);
 }
 
 /* --- znodes and sessions --- */
@@ -92,8 +98,6 @@ static void create_and_delete(struct play *p)
 	need_znode(p, &other, "n2 released lock a. Does a release delete only the znode of that lock?");
 	release(p, &second);
 	create(p, N2, A);
-	create_concurrently(p);
-	need_lock_safety(p);
 }
 
 static void stay_idle(struct play *p)
@@ -114,6 +118,10 @@ static void lose_sessions(struct play *p)
 	need_znode_deleted(p, &b, LEASE_MS, NOT_EXPIRED);
 	need_znode_deleted(p, &cut, LOCK_PROGRESS_MS, NOT_EXPIRED);
 	need_znode(p, &alive, NOT_RENEWED);
+}
+
+static void open_new_sessions(struct play *p)
+{
 	play_calm(p);
 	play_for(p, LOCK_PROGRESS_MS);
 	struct znode again[N3 + 1];
@@ -162,7 +170,9 @@ static bool is_caused_by(const struct trace *t, uint64_t seq, uint64_t request)
 static void need_no_herd(struct play *p, uint64_t request, lane_set concerned)
 {
 	const struct trace *t = play_trace(p);
-	for (uint64_t s = request; play_steps_are_exact(p) && s <= trace_count(t); s++) {
+	if (!play_supports(p, EXACT_STEPS, "the check for a herd effect"))
+		return;
+	for (uint64_t s = request; s <= trace_count(t); s++) {
 		const struct event *e = trace_at(t, s);
 		if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->dst) && !(concerned & lane_bit(e->dst)) &&
 			is_caused_by(t, s, request))
@@ -180,7 +190,7 @@ static void need_handover(struct play *p, const struct znode *holder, const stru
 	struct op *request = lock_send(p, "release", holder->owner, holder->lock);
 	lock_await(p, request);
 	play_for(p, HANDOVER_MS);
-	if (!lock_is_held(p, next) && play_time_is_exact(p))
+	if (!lock_is_held(p, next) && play_supports(p, EXACT_TIME, "the time limit on a handover"))
 		lock_fail_liveness(p, (struct finding){ .rule = "a watch hands the lock over promptly",
 			.expected = play_text(p, "the next waiter holds the lock %d ms after a release", HANDOVER_MS),
 			.seen = play_text(p, "%s does not hold it yet", play_node_name(p, next->owner)), .hint = hint,
@@ -190,8 +200,9 @@ static void need_handover(struct play *p, const struct znode *holder, const stru
 }
 
 /* The next waiter has only just arrived, or its predecessor has just left: no periodic check has set its watch yet. */
-static void hand_over_to_newcomers(struct play *p, struct znode holder)
+static void hand_over_to_newcomers(struct play *p)
 {
+	struct znode holder = PLAY_STATE(p, struct lock_run)->znode;
 	for (int round = 0; round < 6; round++) {
 		int other = N2 + round % 2;
 		struct znode leaves = round < 2 ? (struct znode){ .token = NO_TOKEN } : create(p, N4, A);
@@ -223,8 +234,7 @@ static void hand_over(struct play *p)
 	for (int i = 1; i < WAITERS; i++)
 		need_handover(p, &queue[i - 1], &queue[i],
 			"does the server send an event when the watched znode is deleted, or does the waiter find out later?");
-	hand_over_to_newcomers(p, queue[WAITERS - 1]);
-	need_lock_safety(p);
+	PLAY_STATE(p, struct lock_run)->znode = queue[WAITERS - 1];
 }
 
 static void monitor(struct play *p)
@@ -256,8 +266,9 @@ static void release_early(struct play *p, int node)
 }
 
 /* The first delete is lost, and the application asks again. Whichever release is acknowledged, the znode is gone. */
-static void release_twice(struct play *p, int node)
+static void release_twice(struct play *p)
 {
+	const int node = N4;
 	struct znode z = take(p, node, A);
 	play_cut_one_way(p, lane_bit(node), lane_bit(N1));
 	struct op *first = lock_send(p, "release", node, A);
@@ -282,28 +293,34 @@ static void lose_event(struct play *p)
 	play_for(p, 150);
 	play_heal(p);
 	need_lock_held(p, &waiter, "the watch event was lost. What makes the server resend it, or the waiter check again?");
+	PLAY_STATE(p, struct lock_run)->znode = waiter;
+}
+
+static void lose_delete_reply(struct play *p)
+{
 	play_for(p, LEASE_MS);
-	play_cut_one_way(p, lane_bit(N1), lane_bit(N3)); /* now the reply to a delete is lost */
+	play_cut_one_way(p, lane_bit(N1), lane_bit(N3));
 	struct op *request = lock_send(p, "release", N3, A);
 	play_for(p, 50);
 	lock_list(p);
-	lock_is_held(p, &waiter);
+	lock_is_held(p, &PLAY_STATE(p, struct lock_run)->znode);
 	play_heal(p);
 	lock_await(p, request);
+}
+
+static void release_early_repeatedly(struct play *p)
+{
 	for (int round = 0; round < 4; round++) /* the order of messages varies */
 		release_early(p, N2);
-	release_twice(p, N4);
-	monitor(p);
 }
 
 /* --- leases --- */
 
 /* The node is cut off with requests open, and its session expires. It need not answer them, but an enqueue_ok must
  * name a znode of its new session. */
-static void expire_with_open_requests(struct play *p, int node)
+static void expire_with_open_requests(struct play *p)
 {
-	if (!play_time_is_exact(p))
-		return;
+	const int node = N4;
 	take(p, node, A);
 	isolate(p, node);
 	struct op *ops[] = { lock_send(p, "enqueue", node, B), lock_send(p, "enqueue", node, AB) };
@@ -337,8 +354,6 @@ static void delay_replies(struct play *p)
 		play_for(p, 700); /* the old holder learns of the expiry, and opens a new session */
 		lock_release(p, &waiter);
 	}
-	expire_with_open_requests(p, N4);
-	need_lock_safety(p);
 }
 
 static void set_clock(struct play *p, int node, int drift_percent, int64_t jump_ms)
@@ -388,7 +403,7 @@ static void pause_holder(struct play *p)
 	release(p, &next); /* the resource must remember the token of a lock that has no znodes */
 	lock_write(p, &old);
 	need_lock_safety(p);
-	lock_wait_long(p, &old);
+	PLAY_STATE(p, struct lock_run)->znode = old;
 }
 
 static void restart_server(struct play *p)
@@ -400,13 +415,12 @@ static void restart_server(struct play *p)
 
 /* A client restarts. Before its first message reaches the server, it gets copies of the first messages that the server
  * sent to its previous incarnation. Not every fabric can redeliver a message. */
-static void replay_to_client(struct play *p, int node)
+static void replay_to_client(struct play *p)
 {
+	const int node = N4;
 	enum { COPIES = 4 };
 	static const char MISLED[] = "it restarted, and then got copies of replies to its previous incarnation. Can it tell "
 		"the reply that opens its own session from an older one?";
-	if (!play_time_is_exact(p))
-		return;
 	play_kill(p, node);
 	play_cut_one_way(p, lane_bit(node), lane_bit(N1));
 	uint64_t restart = trace_count(play_trace(p));
@@ -431,8 +445,9 @@ static void replay_to_client(struct play *p, int node)
 
 /* The holder relies on its last lease, which only a full lease at the restarted server outlasts. Afterwards the queue
  * is empty, so that only a saved counter gives a greater token. */
-static void restart_behind_partition(struct play *p, const struct znode *holder)
+static void restart_behind_partition(struct play *p)
 {
+	const struct znode *holder = &PLAY_STATE(p, struct lock_run)->znode;
 	isolate(p, holder->owner);
 	play_kill(p, N1);
 	play_start(p, N1);
@@ -459,6 +474,7 @@ static void restart_between_sessions(struct play *p)
 	play_for(p, LEASE_MS + 500);
 	create(p, N2, A);
 	create(p, N3, A);
+	need_lock_safety(p);
 }
 
 /* Delivers the first few messages of each type again. */
@@ -490,14 +506,13 @@ static struct znode ask_amid_old_replies(struct play *p, const char *type, int n
 }
 
 /* A holder in its second session and the restarted server get copies of each other's old messages. */
-static void replay_old_session(struct play *p, int node)
+static void replay_old_session(struct play *p)
 {
+	const int node = N2;
 	static const char MISLED[] = "its owner and the restarted server got late copies of old messages. Does each side "
 		"ignore what belongs to an earlier session or request? Does the server save which requests it has executed?",
 		MISMATCHED[] = "the request was lost, and a late reply to an earlier one arrived. Does the node "
 		"check the session and the request number of each reply?";
-	if (!play_time_is_exact(p))
-		return;
 	play_for(p, LEASE_MS);
 	struct znode first = create(p, node, AB);
 	release(p, &first);
@@ -539,12 +554,7 @@ static void crash_server(struct play *p)
 	restart_server(p);
 	need_lock_held(p, &waiter, NOT_FIRST);
 	play_for(p, LEASE_MS / 2);
-	restart_behind_partition(p, &waiter);
-	replay_old_session(p, N2);
-	restart_between_sessions(p);
-	need_lock_safety(p);
-	replay_to_client(p, N4);
-	lock_use_many(p);
+	PLAY_STATE(p, struct lock_run)->znode = waiter;
 }
 
 /* --- the tables --- */
@@ -578,45 +588,80 @@ static void list_and_check(struct play *p)
 static const struct part znode = { .id = "znode", .title = "sequential znodes", .next = lock_next, .settle_ms = 1,
 		.judge = list_and_check },
 	session = { .id = "session", .title = "sessions and ephemeral znodes" },
-	watch = { .id = "watch", .title = "a fair lock with watches", .begin = lose_event, .next = lock_next, .settle_ms = 1,
+	watch = { .id = "watch", .title = "a fair lock with watches", .begin = monitor, .next = lock_next, .settle_ms = 1,
 		.judge = lock_judge },
 	lease = { .id = "lease", .title = "leases and clocks" },
 	fence = { .id = "fence", .title = "fencing tokens and restarts", .begin = begin_storm,
 		.next = lock_next_with_writes, .settle_ms = 1, .judge = lock_judge };
 
+static bool ends_idle(struct play *p)
+{
+	return swarm_option(p, "idle at the end");
+}
+
 #define FAULTY_CLOCKS .clocks = { .skew_ms = 2000, .drift_percent = 10 }
 
 static const struct test tests[] = {
 	{ .id = "znode-queue", .title = "znodes are created and deleted", .points = 8, .part = &znode, .nodes = 3,
-		.play = create_and_delete },
+		.play = play_and_check, .phases = PHASES(
+		{ "single", "nodes enqueue and release, one request at a time", .play = create_and_delete },
+		{ "concurrent", "each node has several requests open", .play = create_concurrently }) },
 	{ .id = "znode-garbage", .title = "malformed requests are harmless", .points = 4, .part = &znode, .nodes = 3,
 		.day = { .clients = 1, .garbage = true, .answered = 100 } },
 	{ .id = "session-expiry", .title = "a silent session expires", .points = 10, .part = &session, .nodes = 4,
-		.kind = TEST_LIVENESS, .play = lose_sessions },
+		.kind = TEST_LIVENESS, .phases = PHASES(
+		{ "expire", "one client crashes, and another is cut off", .play = lose_sessions },
+		{ "return", "both clients return, and enqueue again", .play = open_new_sessions }) },
 	{ .id = "session-idle", .title = "keep-alives preserve a session", .points = 5, .part = &session, .nodes = 3,
 		.kind = TEST_LIVENESS, .play = stay_idle },
 	{ .id = "watch-order", .title = "waiters get the lock in order", .points = 10, .part = &watch, .nodes = 5,
 		.play = take_turns },
 	{ .id = "watch-herd", .title = "a release wakes one waiter", .points = 8, .part = &watch, .nodes = 5,
-		.kind = TEST_EFFICIENCY, .play = hand_over },
+		.kind = TEST_EFFICIENCY, .play = play_and_check, .phases = PHASES(
+		{ "queue", "four nodes wait idly, and then release in turn", .play = hand_over },
+		{ "newcomers", "the next waiter has only just got its place", .play = hand_over_to_newcomers }) },
 	{ .id = "watch-loss", .title = "loss, duplication and reordering", .points = 10, .part = &watch, .nodes = 4,
 		.needs = NEEDS_BITE, .day = { .clients = 3, .rate = 60, .ms = 3000, .answered = 80,
-			.weather = "loss nodes > nodes 10%; duplicate nodes > nodes 50%; reorder nodes > nodes 50%" } },
+			.weather = "loss nodes > nodes 10%; duplicate nodes > nodes 50%; reorder nodes > nodes 50%" },
+		.phases = PHASES(
+		{ "lost-event", "a watch event is lost", .play = lose_event },
+		{ "lost-reply", "the reply to a delete is lost", .play = lose_delete_reply },
+		{ "early-release", "a release arrives while its enqueue is open", .play = release_early_repeatedly },
+		{ "second-release", "a delete is lost, and the application releases again", .play = release_twice },
+		{ "load", "10% of messages are lost, and half duplicated or reordered", .play = day_play }) },
 	{ .id = "lease-delay", .title = "keep-alive replies arrive late", .points = 10, .part = &lease, .nodes = 4,
-		.play = delay_replies },
+		.play = play_and_check, .phases = PHASES(
+		{ "late-replies", "a holder's last keep-alives are acknowledged late", .play = delay_replies },
+		{ "open-requests", "a session expires while two enqueues are open", .play = expire_with_open_requests,
+			.needs = EXACT_TIME }) },
 	{ .id = "lease-clocks", .title = "clocks drift and jump", .points = 10, .part = &lease, .nodes = 3, FAULTY_CLOCKS,
 		.play = isolate_slow_holder },
 	{ .id = "fence-pause", .title = "a paused holder writes too late", .points = 10, .part = &fence, .nodes = 4,
-		.limit_ms = LAB_LIMIT_MS + 3 * LOCK_OUTAGE_MS, .play = pause_holder },
+		.limit_ms = LAB_LIMIT_MS + 3 * LOCK_OUTAGE_MS, .phases = PHASES(
+		{ "pause", "a paused holder writes after its successor", .play = pause_holder },
+		{ "outage", "for 65 s, one node is cut off and two are idle", .play = lock_wait_long,
+			.needs = EXACT_TIME }) },
 	{ .id = "fence-restart", .title = "the server crashes and restarts", .points = 10, .part = &fence, .nodes = 4,
-		.play = crash_server },
+		.phases = PHASES(
+		{ "each-change", "the server crashes after each kind of change", .play = crash_server },
+		{ "partition", "the server restarts while the holder is cut off", .play = restart_behind_partition },
+		{ "old-messages", "the messages of an earlier session arrive again", .play = replay_old_session,
+			.needs = EXACT_TIME },
+		{ "new-session", "the server crashes right after it opens a session", .play = restart_between_sessions },
+		{ "client-restart", "a restarted client gets replies to its last incarnation", .play = replay_to_client,
+			.needs = EXACT_TIME },
+		{ "many", "the server restarts while two nodes queue for 70 locks", .play = lock_use_many,
+			.needs = EXACT_TIME }) },
 	{ STORMS, .points = 5, .part = &fence, .nodes = 3, FAULTY_CLOCKS,
 		.swarm = { .max_nodes = 5, .longest_ms = 4000 },
-		.day = { .clients = 3, .rate = 40, .ms = 1500, .answer_ms = 1000, .weather = "storm for 1500ms" } },
+		.day = { .clients = 3, .rate = 40, .ms = 1500, .answer_ms = 1000, .weather = "storm for 1500ms" },
+		.phases = PHASES(
+		{ "faults", "three clients, under random faults", .play = day_play },
+		{ "idle", "idle nodes keep their znodes after the faults", .play = lock_stay_idle, .slot = AFTER_JUDGE,
+			.when = ends_idle, .needs = EXACT_TIME }) },
 	{ 0 },
 };
 
 const struct lab lab_lock = {
 	.id = "lock", .title = "a lock service with leases", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.docker = true,
 };

@@ -14,7 +14,7 @@ static const struct op *finish(struct play *p, struct op *op, int lock, int64_t 
 	op->key = lock;
 	op->value = token;
 	play_wait(p, op);
-	if (op->status != OP_OK && !(op->code == 22 && strcmp(op->f, "write") == 0)) {
+	if (op->status != OP_OK && !(op->code == 22 && op_is(op, "write"))) {
 		need_lock_safety(p);
 		if (op->answer.n || !last_event(p, EVENT_SEND, op->node, LANE_NONE, op->call_seq))
 			play_need_answer(p, op);
@@ -119,13 +119,13 @@ void lock_monitor(struct play *p, int64_t period_ms)
 {
 	struct monitor *m = arena_zero(play_arena(p), sizeof *m);
 	m->period_ms = period_ms;
-	play_set_data(p, m);
+	PLAY_STATE(p, struct lock_run)->monitor = m;
 	poll_all(p, m);
 }
 
 void lock_monitor_stop(struct play *p)
 {
-	struct monitor *m = play_data(p);
+	struct monitor *m = PLAY_STATE(p, struct lock_run)->monitor;
 	if (m)
 		m->stopped = true;
 }
@@ -190,7 +190,7 @@ static const struct op *last_change(struct play *p, const struct znode *z)
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
 		if (op->status == OP_OK && op->node == z->owner && op->key == z->lock &&
-			(strcmp(op->f, "enqueue") == 0 || strcmp(op->f, "release") == 0) && (!last || op->return_seq > last->return_seq))
+			(op_is(op, "enqueue") || op_is(op, "release")) && (!last || op->return_seq > last->return_seq))
 			last = op;
 	}
 	return last;
@@ -300,8 +300,12 @@ void lock_judge(struct play *p)
 		return;
 	drain(p);
 	need_every_node_served(p, 0);
-	if (swarm_option(p, "idle at the end") && play_time_is_exact(p))
-		need_sessions_kept(p);
+	need_lock_safety(p);
+}
+
+void lock_stay_idle(struct play *p)
+{
+	need_sessions_kept(p);
 	need_lock_safety(p);
 }
 
@@ -314,7 +318,7 @@ static int64_t earlier_token(struct play *p, int lock, uint64_t holders_back)
 	int64_t token = NO_TOKEN;
 	for (size_t i = history_count(h), oldest = i > 400 ? i - 400 : 0; i-- > oldest;) {
 		const struct op *op = history_at(h, i);
-		if (op->status != OP_OK || strcmp(op->f, "held") != 0)
+		if (op->status != OP_OK || !op_is(op, "held"))
 			continue;
 		int64_t held = lock_held_token(p, op, lock);
 		if (held == NO_TOKEN || held == token)

@@ -5,9 +5,17 @@
 #define DLAB_LOCK_CLIENTS_H
 
 #include "lock_safety.h"
+#include "phase.h"
+#include "query.h"
 
 enum { LOCK_PROGRESS_MS = 3000 }; /* the lesson's bound on expiry and on handing over a lock */
 enum { LOCK_LEASE_MS = 1000 };
+
+/* In play_data. */
+struct lock_run {
+	struct monitor *monitor;
+	struct znode znode; /* the one that a phase leaves for the next */
+};
 
 /* Sends an enqueue or a release, and does not wait. */
 struct op *lock_send(struct play *, const char *type, int node, int lock);
@@ -45,5 +53,7 @@ void lock_next(struct play *, struct op *, struct rng *, struct buf *body, void 
 void lock_next_with_writes(struct play *, struct op *, struct rng *, struct buf *body, void *);
 /* A part's `judge`: safety; then every queue drains, and every node can take a lock again. */
 void lock_judge(struct play *);
+/* A phase after lock_judge: idle nodes keep their znodes. */
+void lock_stay_idle(struct play *);
 
 #endif

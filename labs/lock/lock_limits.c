@@ -46,8 +46,6 @@ static void restart_server_twice(struct play *p)
 void lock_use_many(struct play *p)
 {
 	struct znode first[MANY], second[MANY], none[MANY];
-	if (!play_time_is_exact(p))
-		return;
 	lock_monitor_stop(p);
 	send_burst(p, "enqueue", N2, first);
 	send_burst(p, "enqueue", N3, second);
@@ -84,12 +82,11 @@ static struct znode need_return(struct play *p, int node, int lock)
 	}
 }
 
-void lock_wait_long(struct play *p, const struct znode *stale)
+void lock_wait_long(struct play *p)
 {
+	const struct znode *stale = &PLAY_STATE(p, struct lock_run)->znode;
 	static const char IDLE[] = "its owner was connected and idle for a minute. Does a session, a lock or a watch end "
 		"after a fixed time, or after a number of keep-alives?";
-	if (!play_time_is_exact(p))
-		return;
 	struct znode queue[2];
 	queue[0] = lock_enqueue(p, N3, stale->lock);
 	queue[1] = lock_enqueue(p, N4, stale->lock);

@@ -1,4 +1,5 @@
 #include "lock_safety.h"
+#include "query.h"
 
 #include <stdlib.h>
 
@@ -31,7 +32,7 @@ struct checker {
 
 static bool is(const struct op *op, const char *type)
 {
-	return strcmp(op->f, type) == 0;
+	return op_is(op, type);
 }
 
 static bool precedes(const struct op *a, const struct op *b)
