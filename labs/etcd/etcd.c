@@ -1,8 +1,10 @@
 /* etcd.c - service discovery, a configuration cache and leader election on etcd. On sim a model answers, and in real
- * time three real members do (etcd_service.h). The grader reads and writes etcd too (parts/etcd_observer.h). */
+ * time three real members do (etcd_service.h). The grader reads and writes etcd too (etcd_observer.h). */
 #include "canon.h"
 #include "etcd_observer.h"
 #include "parts/link_faults.h"
+#include "phase.h"
+#include "query.h"
 #include "scene.h"
 #include "situation.h"
 #include "storm_clock.h"
@@ -163,7 +165,7 @@ static void need_instances(struct play *p, int node, const char *service, const 
 /* NULL unless the request is a discover for one of `services`. */
 static const struct known_service *service_of(struct play *p, const struct op *op)
 {
-	const char *name = strcmp(op->f, "discover") == 0 ? json_get_string(play_json(p, op->request), "service", "") : "";
+	const char *name = op_is(op, "discover") ? json_get_string(play_json(p, op->request), "service", "") : "";
 	for (size_t i = 0; i < ARRAY_LEN(services); i++)
 		if (strcmp(services[i].name, name) == 0)
 			return &services[i];
@@ -235,7 +237,7 @@ static void discover_concurrently(struct play *p, int node, size_t n)
 		ops[i] = send_patiently(p, node, discover_body(p, services[i % ARRAY_LEN(services)].name));
 	for (size_t i = 0; i < n; i++) {
 		play_wait(p, ops[i]);
-		if (!ops[i]->answer.n && play_time_is_exact(p))
+		if (!ops[i]->answer.n && play_supports(p, EXACT_TIME, "the time limit on concurrent requests"))
 			FAIL_OPS(p, OPS(ops[i]), .rule = "discover lists a service's instances", .kind = FINDING_LIVENESS,
 				.expected = play_text(p, "a reply to each of %zu concurrent requests", n), .seen = say_answer(p, ops[i]),
 				.hint = "does each request keep its own prefix and client until etcd replies, however many are open?");
@@ -260,6 +262,10 @@ static void discover(struct play *p)
 		need_instances(p, node, "db", databases);
 	discover_concurrently(p, N1, ARRAY_LEN(services));
 	need_instances(p, N1, "mail", (const char *const[]){ NULL });
+}
+
+static void discover_changes(struct play *p)
+{
 	etcd_ask(p, "kv/deleterange", play_text(p, "{\"key\":%s}", etcd_quote(p, "/services/db/db-east")));
 	play_note(p, "the operator deletes /services/db/db-east");
 	need_instances(p, N1, "db", databases + 1);
@@ -326,15 +332,21 @@ static void need_stable_registrations(struct play *p, const char *hint)
 				.hint = hint });
 }
 
+static void play_and_check(struct play *p)
+{
+	play_phases(p, NULL);
+	need_etcd_safety(p);
+}
+
 static void stay_registered(struct play *p)
 {
 	need_stable_registrations(p, "its lease expired. Does the node send lease/keepalive several times in each TTL?");
-	if (play_time_is_exact(p)) {
-		register_databases(p);
-		discover_concurrently(p, N3, 70);
-		discover_large_service(p);
-	}
-	need_etcd_safety(p);
+}
+
+static void discover_in_burst(struct play *p)
+{
+	register_databases(p);
+	discover_concurrently(p, N3, 70);
 }
 
 static void crash_worker(struct play *p)
@@ -344,6 +356,10 @@ static void crash_worker(struct play *p)
 	need_registration(p, N2, false, NEVER_REMOVED);
 	play_start(p, N2);
 	need_all_registered(p, NEVER_REGISTERED);
+}
+
+static void restart_worker(struct play *p)
+{
 	play_kill(p, N3);
 	play_start(p, N3);
 	play_for(p, TTL_MS + 1000);
@@ -369,8 +385,9 @@ static void isolate_worker_for_long(struct play *p)
 			.hint = "the node has run for over a minute without a fault. When did it last renew this lease?" });
 }
 
-static void discover_despite_error(struct play *p, int node)
+static void discover_despite_error(struct play *p)
 {
+	const int node = N3;
 	need_instances(p, node, "db", databases);
 	etcd_time_out(p, node, "kv/range");
 	const struct op *lookup = send_patiently(p, node, discover_body(p, "db"));
@@ -394,10 +411,6 @@ static void isolate_worker(struct play *p)
 	check_discover(p, lookup); /* it may have been refused, answered from a cache or after the partition, or not at all */
 	play_kill(p, N2);
 	need_registration(p, N2, false, "the node registered again after a partition. Is the new key attached to its lease?");
-	if (!play_time_is_exact(p))
-		return;
-	discover_despite_error(p, N3);
-	isolate_worker_for_long(p);
 }
 
 /* --- configuration --- */
@@ -435,7 +448,7 @@ static void need_prompt_change(struct play *p, int setting)
 	enum { PROMPT_MS = 50 };
 	config_put(p, setting);
 	play_for(p, PROMPT_MS);
-	for (int node = 0; node < play_nodes(p) && play_time_is_exact(p); node++) {
+	for (int node = 0; node < play_nodes(p) && play_supports(p, EXACT_TIME, "the time limit on an update"); node++) {
 		const struct op *op = ask_local(p, node, "config");
 		if (!config_is_latest(p, op))
 			fail_stale(p, op, PROMPT_MS, "is a watch always open? Send the next one as soon as the last has returned");
@@ -464,9 +477,17 @@ static void watch_config(struct play *p)
 	need_latest_config(p, NOT_RESUMED);
 	config_move(p, 4);
 	need_latest_config(p, "one revision changed two keys. Does the node apply all events of a reply?");
+}
+
+static void restart_cache(struct play *p)
+{
 	play_kill(p, N3);
 	play_start(p, N3);
 	need_latest_config(p, NOT_LOADED);
+}
+
+static void change_after_idling(struct play *p)
+{
 	need_no_polling(p, "nothing has changed. Does the node poll, or watch from a revision that it has already applied?");
 	for (int setting = 0; setting < SETTINGS; setting++) {
 		need_prompt_change(p, setting);
@@ -515,8 +536,6 @@ static void miss_changes(struct play *p)
 		play_for(p, 400);
 	}
 	need_latest_config(p, NOT_RESUMED);
-	if (play_time_is_exact(p))
-		miss_many_changes(p);
 }
 
 /* The range with which n2 reloads its cache gets an error. */
@@ -555,6 +574,10 @@ static void compact_history(struct play *p)
 		"the history was compacted. Does the node read the whole prefix again when its watch is canceled?");
 	config_delete(p, 4);
 	need_latest_config(p, "after the reload, does the node watch again?");
+}
+
+static void compact_to_nothing(struct play *p)
+{
 	play_pause(p, N2);
 	config_put(p, 0);
 	play_for(p, 200);
@@ -568,8 +591,6 @@ static void compact_history(struct play *p)
 		"after the revision in the reply's header?");
 	config_put(p, 1);
 	need_latest_config(p, "after the reload, does the node watch again?");
-	if (play_time_is_exact(p))
-		fail_reload(p);
 }
 
 /* --- election --- */
@@ -625,10 +646,18 @@ static struct leader need_leader(struct play *p, int former, const char *hint)
 static const char NO_LEADER[] = "does each node try to create the election key, and recognize the key as its own?",
 	NO_SUCCESSOR[] = "is the leader's key attached to its lease, and do the other nodes keep campaigning?";
 
+static void observe_and_check(struct play *p)
+{
+	play_for(p, 2 * OBSERVE_MS);
+	need_etcd_safety(p);
+}
+
 /* A poll waits for the leader when it resumes, before any reply can tell it that its lease is over. Polling stops
  * during most of the pause, so that none times out. */
-static void pause_leader(struct play *p, int leader)
+static void pause_leader(struct play *p)
 {
+	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
+	int leader = need_leader(p, LANE_NONE, NO_LEADER).node;
 	observe(p, 0, OBSERVE_MS);
 	play_for(p, OBSERVE_MS);
 	play_pause(p, leader);
@@ -636,8 +665,7 @@ static void pause_leader(struct play *p, int leader)
 	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
 	play_for(p, 3 * OBSERVE_MS);
 	play_resume(p, leader);
-	play_for(p, 2 * OBSERVE_MS);
-	need_etcd_safety(p);
+	observe_and_check(p);
 }
 
 static void elect(struct play *p)
@@ -662,8 +690,7 @@ static void elect(struct play *p)
 	play_start(p, second.node);
 	play_for(p, TTL_MS + 500);
 	need_leader(p, LANE_NONE, NO_SUCCESSOR);
-	play_for(p, 2 * OBSERVE_MS);
-	need_etcd_safety(p);
+	observe_and_check(p);
 }
 
 static void hold_reply(struct play *p, int node, const char *type, int64_t ms)
@@ -687,8 +714,11 @@ static bool answers_keepalive(struct play *p, void *since)
 
 /* The only node left gets late replies about leases that it has replaced. The first is a grant, after the node has won
  * the election with another lease. The second is a keep-alive, while the node is between two leases. */
-static void delay_lease_replies(struct play *p, int node)
+static void delay_lease_replies(struct play *p)
 {
+	int node = 0;
+	while (node < play_nodes(p) - 1 && !play_is_up(p, node))
+		node++;
 	static const char MISLED[] = "a reply about another lease arrived late. Does the node ignore it? "
 		"Is every election key attached to the node's current lease?";
 	play_kill(p, node);
@@ -710,6 +740,7 @@ static void delay_lease_replies(struct play *p, int node)
 	play_kill(p, node);
 	play_start(p, (node + 1) % play_nodes(p));
 	need_leader(p, node, MISLED);
+	observe_and_check(p);
 }
 
 /* The only node left gets its first lease late, wins the election with it, and is cut off before it can renew it. */
@@ -735,11 +766,9 @@ static bool leads(struct play *p, int node)
 	return leader_token(p, ask_local(p, node, "leader")) != 0;
 }
 
-/* A leader is paused. Its successor's last keep-alives are acknowledged late; then it loses its quorum. */
+/* The leader's last keep-alives are acknowledged late; then it loses its quorum. */
 static void isolate_leader(struct play *p)
 {
-	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
-	pause_leader(p, need_leader(p, LANE_NONE, NO_LEADER).node);
 	struct leader old = need_leader(p, LANE_NONE, NO_SUCCESSOR);
 	play_latency(p, lane_bit(etcd_lane(p)), lane_bit(old.node), 450, 0, DIST_CONSTANT);
 	play_for(p, 1000);
@@ -758,13 +787,12 @@ static void isolate_leader(struct play *p)
 		if (node != old.node)
 			play_kill(p, node);
 	need_leader(p, next.node, "the old leader is the only node left. Does it campaign again with a new lease?");
-	if (play_time_is_exact(p))
-		delay_lease_replies(p, old.node);
-	play_for(p, 2 * OBSERVE_MS);
-	need_etcd_safety(p);
-	if (!play_time_is_exact(p))
-		return;
-	isolate_new_leader(p);
+	if (!play_time_is_exact(p)) /* no further phase follows */
+		observe_and_check(p);
+}
+
+static void isolate_last_node(struct play *p)
+{
 	begin_outage(p, N1);
 	end_outage(p, N1, leads);
 	need_leader(p, LANE_NONE, "the only node left was cut off for a minute. Does it ever stop asking for a lease, or "
@@ -819,8 +847,9 @@ static void need_stored(struct play *p, int leader, const char *value, const cha
 }
 
 /* A node publishes a value, loses its lease, and publishes the same value when it leads again. */
-static void publish_after_successor(struct play *p, int node)
+static void publish_after_successor(struct play *p)
 {
+	int node = need_published(p, LANE_NONE).node;
 	static const char SKIPPED[] = "the node had published this value before, but another leader has written since. Does "
 		"it skip a write that it takes for a repetition?";
 	need_stored(p, node, "repeated", SKIPPED);
@@ -836,8 +865,9 @@ static void publish_after_successor(struct play *p, int node)
 }
 
 /* Without faults: many values at once, and then an empty one, a long one and one that was published before. */
-static void publish_variety(struct play *p, int leader)
+static void publish_variety(struct play *p)
 {
+	int leader = need_published(p, LANE_NONE).node;
 	const struct op *ops[70];
 	for (size_t i = 0; i < ARRAY_LEN(ops); i++)
 		ops[i] = send_patiently(p, leader, publish_body(p, leader));
@@ -858,14 +888,15 @@ static void need_refused(struct play *p, const struct op *op)
 
 static void need_not_leader(struct play *p, const struct op *op, const char *expected, const char *hint)
 {
-	if (op->code != ERROR_PRECONDITION && play_time_is_exact(p) && !play_is_partial(p))
+	if (op->code != ERROR_PRECONDITION && play_supports(p, EXACT_TIME, "the code of a refusal") && !play_is_partial(p))
 		FAIL_OPS(p, OPS(op), .rule = "a node that does not lead refuses to publish", .kind = FINDING_LIVENESS,
 			.expected = expected, .seen = say_answer(p, op), .hint = hint);
 }
 
 /* The write takes effect, but the leader never hears of it. It keeps its lease, since its keep-alives arrive. */
-static void lose_reply(struct play *p, int leader)
+static void lose_reply(struct play *p)
 {
+	int leader = need_published(p, LANE_NONE).node;
 	play_cut_one_way(p, lane_bit(etcd_lane(p)), lane_bit(leader));
 	const struct op *op = send_patiently(p, leader, publish_body(p, leader));
 	play_wait(p, op);
@@ -880,8 +911,9 @@ static void lose_reply(struct play *p, int leader)
 }
 
 /* The write takes effect, but etcd replies with an error. */
-static void fail_write(struct play *p, int leader)
+static void fail_write(struct play *p)
 {
+	int leader = need_published(p, LANE_NONE).node;
 	const char *body = publish_body(p, leader);
 	etcd_time_out(p, leader, etcd_quote(p, json_get_string(play_json(p, slice_of(body)), "value", "")));
 	need_refused(p, send_patiently(p, leader, body));
@@ -891,8 +923,9 @@ static void fail_write(struct play *p, int leader)
 
 /* A late write outlasts most timeouts, so here the comparison fails promptly. The leader cannot know that its key is
  * gone, so its replies to `leader` must not be checked afterwards. */
-static void depose(struct play *p, int leader)
+static void depose(struct play *p)
 {
+	int leader = need_leader(p, LANE_NONE, NO_LEADER).node;
 	need_etcd_safety(p);
 	play_note(p, "the operator deletes /election/");
 	etcd_ask(p, "kv/deleterange", play_text(p, "{%s}", etcd_prefix(p, "/election/")));
@@ -925,13 +958,6 @@ static void delay_write_past_reelection(struct play *p, struct leader old)
 static void delay_write(struct play *p)
 {
 	enum { DELAY_MS = 2 * TTL_MS };
-	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
-	if (play_time_is_exact(p)) {
-		publish_variety(p, need_published(p, LANE_NONE).node);
-		lose_reply(p, need_published(p, LANE_NONE).node);
-		fail_write(p, need_published(p, LANE_NONE).node);
-		publish_after_successor(p, need_published(p, LANE_NONE).node);
-	}
 	struct leader old = need_published(p, LANE_NONE);
 	int follower = (old.node + 1) % play_nodes(p);
 	play_for(p, 2 * OBSERVE_MS);
@@ -946,7 +972,12 @@ static void delay_write(struct play *p)
 	play_for(p, 300 + (arrival_ms > play_elapsed_ms(p) ? arrival_ms - play_elapsed_ms(p) : 0));
 	need_refused(p, late);
 	delay_write_past_reelection(p, need_leader(p, old.node, NO_SUCCESSOR));
-	depose(p, need_leader(p, LANE_NONE, NO_LEADER).node);
+}
+
+static void play_observed(struct play *p)
+{
+	observe(p, OBSERVE_ELECTION, OBSERVE_MS);
+	play_phases(p, NULL);
 }
 
 /* --- the randomized fault test --- */
@@ -1004,22 +1035,31 @@ static void next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 	buf_str(body, fixed ? fixed : publish_body(p, op->node));
 }
 
-/* A node that has stopped campaigning, or whose key has no lease or an old one, goes unnoticed until it is needed. */
-static void leave_one_node(struct play *p, int leader)
+static void publish_and_check(struct play *p)
 {
+	need_published(p, LANE_NONE);
+	need_etcd_safety(p);
+}
+
+/* A node that has stopped campaigning, or whose key has no lease or an old one, goes unnoticed until it is needed. */
+static void leave_one_node(struct play *p)
+{
+	int leader = need_published(p, LANE_NONE).node;
 	int survivor = play_one(p, scene_all(p) & ~lane_bit(leader));
 	observe(p, OBSERVE_ELECTION, 10 * OBSERVE_MS);
 	scene_kill(p, scene_all(p) & ~lane_bit(survivor));
 	for (int node = 0; node < play_nodes(p); node++)
-		if (node != survivor && play_is_up(p, node)) /* shrink has left out this crash */
+		if (node != survivor && play_is_up(p, node)) { /* shrink has left out this crash */
+			need_etcd_safety(p);
 			return;
+		}
 	need_leader(p, leader, "this is the only node left. Does it still campaign, with a valid lease? Is "
 		"the old leader's key attached to its lease?");
 	for (int node = 0; node < play_nodes(p); node++)
 		if (node != survivor)
 			need_registration(p, node, false, "is the key attached to a lease, also when the node registers again?");
 	need_registration(p, survivor, true, STALE_REGISTRATION);
-	need_published(p, LANE_NONE);
+	publish_and_check(p);
 }
 
 /* A node gets a lease over a slow link, and crashes while its registration is in flight. That request arrives after the
@@ -1050,13 +1090,11 @@ static void judge_storm(struct play *p)
 	config_put(p, 0);
 	need_latest_config(p, "the faults have ended. Does the node still have a watch open, whatever "
 		"became of the last one?");
-	if (play_time_is_exact(p) && swarm_option(p, "late registration"))
-		register_late(p);
-	int leader = need_published(p, LANE_NONE).node;
-	if (swarm_option(p, "one survivor"))
-		leave_one_node(p, leader);
-	need_etcd_safety(p);
 }
+
+static bool registers_late(struct play *p) { return swarm_option(p, "late registration"); }
+static bool has_one_survivor(struct play *p) { return swarm_option(p, "one survivor"); }
+static bool keeps_all_nodes(struct play *p) { return !has_one_survivor(p); }
 
 /* --- the tables --- */
 
@@ -1082,33 +1120,74 @@ static const char *const lookups[] = { "{\"type\":\"discover\",\"service\":\"db\
 
 static const struct test tests[] = {
 	{ .id = "discover-list", .title = "a range lists a service's instances", .points = 8, IN(discovery),
-		.play = discover },
+		.phases = PHASES(
+		{ "list", "the nodes list services with similar names", .play = discover },
+		{ "change", "one instance is deleted, and another is added", .play = discover_changes }) },
 	{ .id = "discover-garbage", .title = "malformed requests are harmless", .points = 4, IN(discovery),
 		.day = { .clients = 1, .asks = lookups, .garbage = true, .answered = 100 } },
 	{ .id = "lease-alive", .title = "live nodes stay registered", .points = 8, IN(lease), .kind = TEST_LIVENESS,
-		.play = stay_registered },
+		.play = play_and_check, .phases = PHASES(
+		{ "alive", "the nodes register, and stay idle for 4 s", .play = stay_registered },
+		{ "burst", "one node gets 70 discover requests at once", .play = discover_in_burst, .needs = EXACT_TIME },
+		{ "large", "a service has 140 instances", .play = discover_large_service, .needs = EXACT_TIME }) },
 	{ .id = "lease-crash", .title = "a crashed node is removed", .points = 8, IN(lease), .kind = TEST_LIVENESS,
-		.play = crash_worker },
+		.phases = PHASES(
+		{ "crash", "a node is down until its key is gone", .play = crash_worker },
+		{ "quick-restart", "a node restarts while its old key exists", .play = restart_worker }) },
 	{ .id = "lease-partition", .title = "a node returns after its lease expired", .points = 10, IN(lease),
-		.kind = TEST_LIVENESS, .needs = MAY_MISS, .play = isolate_worker },
-	{ .id = "config-watch", .title = "changes reach every cache", .points = 12, IN(config), .play = watch_config },
+		.kind = TEST_LIVENESS, .needs = MAY_MISS, .phases = PHASES(
+		{ "partition", "a node is cut off until its lease expires, and later crashes", .play = isolate_worker },
+		{ "range-error", "etcd answers the range of a discover with an error", .play = discover_despite_error,
+			.needs = EXACT_TIME },
+		{ "outage", "a node is cut off for 65 s", .play = isolate_worker_for_long, .needs = EXACT_TIME }) },
+	{ .id = "config-watch", .title = "changes reach every cache", .points = 12, IN(config), .phases = PHASES(
+		{ "changes", "settings are written, deleted and moved", .play = watch_config },
+		{ "restart", "a node restarts", .play = restart_cache },
+		{ "prompt", "single changes follow 1.5 s of idle time", .play = change_after_idling }) },
 	{ .id = "config-partition", .title = "a watch resumes after a partition", .points = 10, IN(config), .needs = MAY_MISS,
-		.play = miss_changes },
-	{ .id = "config-compact", .title = "missed changes are compacted", .points = 10, IN(config),
-		.play = compact_history },
+		.phases = PHASES(
+		{ "partition", "a node misses three changes in 1.5 s", .play = miss_changes },
+		{ "outage", "a node misses 132 changes in 65 s, and another restarts", .play = miss_many_changes,
+			.needs = EXACT_TIME }) },
+	{ .id = "config-compact", .title = "missed changes are compacted", .points = 10, IN(config), .phases = PHASES(
+		{ "compact", "a paused node misses changes that are then compacted", .play = compact_history },
+		{ "empty", "the compacted changes leave no settings", .play = compact_to_nothing },
+		{ "range-error", "etcd answers the reload with an error", .play = fail_reload, .needs = EXACT_TIME }) },
 	{ .id = "election-crash", .title = "one leader, and then its successor", .points = 8, IN(election), .play = elect },
 	{ .id = "election-partition", .title = "the leader loses its quorum", .points = 10, IN(election), .needs = MAY_MISS,
-		.play = isolate_leader },
+		.phases = PHASES(
+		{ "pause", "the leader is paused until another node leads", .play = pause_leader },
+		{ "partition", "the leader gets late replies, and is then cut off", .play = isolate_leader },
+		{ "old-leases", "replies about replaced leases arrive late", .play = delay_lease_replies,
+			.needs = EXACT_TIME },
+		{ "late-grant", "a node wins with a late grant, and is cut off", .play = isolate_new_leader,
+			.needs = EXACT_TIME },
+		{ "outage", "the only node left is cut off for 65 s", .play = isolate_last_node, .needs = EXACT_TIME }) },
 	{ .id = "election-fence", .title = "an old leader's write arrives late", .points = 7, IN(election),
-		.play = delay_write },
+		.play = play_observed, .phases = PHASES(
+		{ "values", "70 values at once, then empty, long and repeated ones", .play = publish_variety,
+			.needs = EXACT_TIME },
+		{ "lost-reply", "a write takes effect, but its reply is lost", .play = lose_reply, .needs = EXACT_TIME },
+		{ "error", "a write takes effect, but etcd replies with an error", .play = fail_write,
+			.needs = EXACT_TIME },
+		{ "same-value", "a node leads again, and publishes its earlier value", .play = publish_after_successor,
+			.needs = EXACT_TIME },
+		{ "late-write", "a follower publishes, and writes arrive after an election", .play = delay_write },
+		{ "deposed", "the operator deletes the leader's key", .play = depose }) },
 	{ STORMS, .points = 5, IN(election), .swarm = { .max_nodes = 5, .longest_ms = 5000 },
 		.day = { .clients = 3, .node = ANY_NODE, .rate = 20, .ms = STORM_MS, .answer_ms = 1000,
-			.weather = "storm for 3000ms" } },
+			.weather = "storm for 3000ms" }, .phases = PHASES(
+		{ "faults", "three clients and an operator, under random faults", .play = day_play },
+		{ "late-put", "a registration arrives after its node has restarted", .play = register_late,
+			.slot = AFTER_JUDGE, .when = registers_late, .needs = EXACT_TIME },
+		{ "publish", "the leader publishes after the faults", .play = publish_and_check, .slot = AFTER_JUDGE,
+			.when = keeps_all_nodes },
+		{ "survivor", "the leader publishes, and all nodes but one follower crash", .play = leave_one_node,
+			.slot = AFTER_JUDGE, .when = has_one_survivor }) },
 	{ 0 },
 };
 
 const struct lab lab_etcd = {
 	.id = "etcd", .title = "coordination with etcd", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.docker = true,
 	.sim_note = "A model of etcd answered. To test against three real members, add --fabric proc.",
 };

@@ -1,6 +1,8 @@
 #include "etcd_history.h"
 
 #include "etcd_observer.h"
+#include "phase.h"
+#include "query.h"
 
 struct election_key {
 	const char *key, *value;
@@ -133,14 +135,14 @@ static void check_publish(struct play *p, const struct etcd_history *h, const st
 
 void need_publish_history(struct play *p, struct etcd_history *h)
 {
-	if (!play_time_is_exact(p))
+	if (!play_supports(p, EXACT_TIME, "the check of each write in the history of /result"))
 		return;
 	const struct history *ops = play_history(p);
 	const uint64_t known = trace_count(play_trace(p));
 	record(p, etcd_ask(p, "watch", watch_request(p, h)), h);
 	for (size_t i = 0; i < history_count(ops) && !h->incomplete; i++) {
 		const struct op *op = history_at(ops, i);
-		if (op->call_seq && op->return_seq <= known && strcmp(op->f, "publish") == 0)
+		if (op->call_seq && op->return_seq <= known && op_is(op, "publish"))
 			check_publish(p, h, op);
 	}
 }

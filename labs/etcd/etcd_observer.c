@@ -2,6 +2,7 @@
 
 #include "base64.h"
 #include "etcd_history.h"
+#include "query.h"
 
 enum { FIRST_POLLER = CLIENTS_MAX - NODES_MAX, POLL_TIMEOUT_MS = 1000, QUESTIONS = 2 };
 
@@ -476,7 +477,7 @@ static void check_fence(struct play *p, const struct sample *samples, const stru
 
 void need_local_answer(struct play *p, const struct op *op)
 {
-	if (op->status == OP_OK || (strcmp(op->f, "config") != 0 && strcmp(op->f, "leader") != 0))
+	if (op->status == OP_OK || (!op_is(op, "config") && !op_is(op, "leader")))
 		return;
 	if (op->code == ERROR_NOT_SUPPORTED)
 		play_need_answer(p, op);
@@ -514,9 +515,9 @@ void need_etcd_safety(struct play *p)
 		if (op->status != OP_OK)
 			continue;
 		need_keys(p, op);
-		if (strcmp(op->f, "config") == 0)
+		if (op_is(op, "config"))
 			check_config(p, op, &configs[op->node]);
-		else if (strcmp(op->f, "leader") == 0)
+		else if (op_is(op, "leader"))
 			check_leader(p, op, &sample);
 	}
 	for (size_t i = 1; i < o->samples_n; i++) {
