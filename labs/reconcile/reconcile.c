@@ -5,6 +5,7 @@
 
 #include "kit.h"
 #include "parts/edge_values.h"
+#include "phase.h"
 #include "reconcile_cluster.h"
 #include "swarm.h"
 
@@ -98,8 +99,9 @@ static const char *random_api_request(struct play *p, enum api_request last)
 	}
 }
 
-static void exercise_api(struct play *p, enum api_request last)
+static void exercise_api(struct play *p)
 {
+	enum api_request last = (enum api_request)play_phase_number(p);
 	for (int i = 0; i < 300; i++)
 		need_api_reply(p, random_api_request(p, last));
 	need_api_reply(p, LIST);
@@ -131,8 +133,6 @@ static void play_objects(struct play *p)
 	}
 	for (int i = 0; i < 2 * HISTORY + 1; i++)
 		set_config(p, play_text(p, "config-%d", i));
-	exercise_api(p, API_LIST);
-	store_large_objects(p);
 }
 
 static void play_conflict(struct play *p)
@@ -148,7 +148,6 @@ static void play_conflict(struct play *p)
 	set_config(p, "b");
 	need_api_reply(p, update_body(p, "b", 2, config_spec(p)));
 	need_api_reply(p, update_body(p, "b", TWO_TO_THE_32 + cluster_now(p)->version, config_spec(p)));
-	exercise_api(p, API_UPDATE);
 }
 
 static void play_watch(struct play *p)
@@ -160,11 +159,14 @@ static void play_watch(struct play *p)
 	need_api_reply(p, delete_body(p, "b"));
 	for (int since = 4; since >= 0; since--)
 		need_api_reply(p, watch_body(p, since));
+}
+
+static void watch_old_events(struct play *p)
+{
 	for (int i = 0; i < HISTORY; i++)
 		set_config(p, i % 2 ? "a" : "b");
 	for (int since = 5; since >= 0; since--)
 		need_api_reply(p, watch_body(p, since));
-	exercise_api(p, API_WATCH);
 }
 
 static void next_config(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -242,6 +244,10 @@ static void play_scale(struct play *p)
 	need_reconciled(p, "a pod of db was deleted, and web was scaled down. Does the controller handle both?");
 	ask(p, delete_body(p, "db"));
 	need_reconciled(p, "does the controller look for pods whose deployment was deleted?");
+}
+
+static void play_lookalikes(struct play *p)
+{
 	scale(p, "web-admin", 2); /* not web-2, which may be the name of a pod */
 	scale(p, "db", 1);
 	ask(p, create_body(p, "like-a-pod", "config", "{\"owner\":\"web\",\"image\":\"v1\",\"ready\":true}"));
@@ -283,7 +289,7 @@ static void relist_after_long_partition(struct play *p)
 	scale(p, "db", 1);
 	need_reconciled(p, "does n2 return to watching after a list, from that list's version?");
 	play_cut_off(p, lane_bit(CONTROLLER));
-	int64_t ms = play_time_is_exact(p) ? PARTITION_MS : 200;
+	int64_t ms = play_supports(p, EXACT_TIME, "the full length of a long outage") ? PARTITION_MS : 200;
 	play_for(p, ms);
 	ask(p, delete_body(p, "db"));
 	scale(p, "web", 2);
@@ -321,8 +327,6 @@ static void play_relist(struct play *p)
 	play_heal(p);
 	need_stable(p, "a pod was deleted during the partition, and that event is gone. Does n2 repeat a watch that timed "
 		"out, list again after error 22, and replace its whole cache?");
-	relist_after_long_partition(p);
-	relist_nothing(p);
 }
 
 /* The controller must list again while its writes are held. The list's reply may arrive after theirs. */
@@ -339,7 +343,7 @@ static void relist_during_writes(struct play *p, const char *write, int replicas
 }
 
 /* The user deletes an orphan first, so the controller's delete fails. Its creates succeed, but its cache lags. */
-static void fail_one_write(struct play *p, int replicas)
+static void fail_one_write(struct play *p)
 {
 	static const char hint[] = "the user deleted a pod of db while n2's deletes were delayed. Does the controller "
 		"continue if its own delete gets error 20?";
@@ -348,7 +352,7 @@ static void fail_one_write(struct play *p, int replicas)
 	hold(p, CONTROLLER, API_SERVER, "create");
 	play_for(p, HOLD_MS / 8);
 	hold(p, CONTROLLER, API_SERVER, "delete");
-	scale(p, "web", replicas);
+	scale(p, "web", 5);
 	ask(p, delete_body(p, "db"));
 	play_for(p, HOLD_MS / 2);
 	hold(p, API_SERVER, CONTROLLER, "watch_ok");
@@ -377,11 +381,13 @@ static void play_stale(struct play *p)
 	hold(p, CONTROLLER, API_SERVER, "delete");
 	scale(p, "web", 2);
 	need_reconciled(p, hint);
+}
 
+static void play_relist_during_writes(struct play *p)
+{
 	relist_during_writes(p, "create", 4, false);
 	relist_during_writes(p, "create", 6, true);
 	relist_during_writes(p, "delete", 3, true);
-	fail_one_write(p, 5);
 }
 
 static void play_lost(struct play *p)
@@ -402,11 +408,19 @@ static void play_rollout(struct play *p)
 	begin_with(p, 3);
 	deploy(p, "web", 3, "v2", 1, 0);
 	need_reconciled(p, "with max_unavailable 0, does the controller begin by creating a pod of the new image?");
+}
+
+static void roll_without_surge(struct play *p)
+{
 	deploy(p, "web", 3, "v3", 0, 2);
 	need_reconciled(p, "with max_surge 0, does the controller begin by deleting an old pod?");
 	hold(p, CONTROLLER, API_SERVER, "delete");
 	deploy(p, "web", 3, "v4", 0, 1);
 	need_reconciled(p, "does the controller continue when its delayed deletes have been executed?");
+}
+
+static void roll_and_scale(struct play *p)
+{
 	deploy(p, "web", 5, "v5", 2, 2);
 	need_reconciled(p, "the image and replicas have changed together. Does each pass start from the current spec?");
 }
@@ -420,6 +434,10 @@ static void play_stuck(struct play *p)
 	deploy(p, "web", 4, "v2", 1, 1);
 	need_reconciled(p, "the pods of the image broken never become ready. Does the controller delete old pods that are not "
 		"ready, even when it can spare no ready one?");
+}
+
+static void roll_back(struct play *p)
+{
 	deploy(p, "web", 4, BROKEN_IMAGE, 2, 0);
 	cluster_now(p)->checks_bounds = await_stall(p);
 	deploy(p, "web", 4, "v2", 2, 0);
@@ -451,22 +469,27 @@ static void next_change(struct play *p, struct op *op, struct rng *rng, struct b
 		buf_str(body, apply_body(p, name, "deployment", deployment_spec(p, replicas, image, surge, 1 - surge)));
 }
 
+static const char AFTER_FAULTS[] = "compare n2's cache with n1's objects. Does the watch continue after a timeout? "
+	"Does the controller still wait for a write that failed?";
+
 /* The workload may have left nothing to do, so one more deployment follows. */
 static void judge_storm(struct play *p)
 {
-	static const char hint[] = "compare n2's cache with n1's objects. Does the watch continue after a timeout? Does the "
-		"controller still wait for a write that failed?";
 	if (!day_is_whole(p))
 		return;
 	scale(p, "last", 1);
-	need_reconciled(p, hint);
-	if (swarm_option(p, "a rollout after the faults")) {
-		deploy(p, "web", 2, "v3", 1, 1);
-		need_reconciled(p, hint);
-	} else if (swarm_option(p, "a long quiet phase")) {
-		need_stable(p, hint);
-	}
+	need_reconciled(p, AFTER_FAULTS);
 }
+
+static void roll_after_faults(struct play *p)
+{
+	deploy(p, "web", 2, "v3", 1, 1);
+	need_reconciled(p, AFTER_FAULTS);
+}
+
+static void stay_idle(struct play *p) { need_stable(p, AFTER_FAULTS); }
+static bool ends_with_rollout(struct play *p) { return swarm_option(p, "a rollout after the faults"); }
+static bool ends_idle(struct play *p) { return !ends_with_rollout(p) && swarm_option(p, "a long quiet phase"); }
 
 /* --- random rollouts, with delays that are shorter than any timeout --- */
 
@@ -517,15 +540,10 @@ static void play_large_cluster(struct play *p)
 /* A spec changes only while the controller is idle. Otherwise a write for the old spec could break the new bounds. */
 static void play_rollouts(struct play *p)
 {
-	enum { LARGE_EVERY = 25 };
 	static const char *const images[] = { "v1", "v1", "v2", "v10", BROKEN_IMAGE };
-	if (play_time_is_exact(p) && play_seed(p) % LARGE_EVERY == LARGE_EVERY - 1) {
-		play_large_cluster(p);
-		return;
-	}
 	struct rng *rng = play_rng(p);
 	struct cluster *c = cluster_now(p);
-	c->checks_bounds = play_time_is_exact(p);
+	c->checks_bounds = play_supports(p, EXACT_TIME, "the bounds of random rollouts");
 	scale(p, "db", 1);
 	int first_replicas = (int)rng_between(rng, 1, 4);
 	bool is_stalled = false;
@@ -552,6 +570,17 @@ static void play_rollouts(struct play *p)
 	}
 }
 
+static bool is_large(struct play *p)
+{
+	enum { LARGE_EVERY = 25 };
+	return play_seed(p) % LARGE_EVERY == LARGE_EVERY - 1;
+}
+
+static bool is_small(struct play *p)
+{
+	return !is_large(p) || !play_time_is_exact(p);
+}
+
 /* --- tables --- */
 
 static const struct call calls[] = {
@@ -574,38 +603,64 @@ static const struct part
 #define IN(group) .part = &(group), .nodes = 2
 
 static const struct test variants[] = {
-	{ IN(rollout), .play = play_rollouts, .limit_ms = 300000,
+	{ .id = "rollouts", .title = "rollouts without loss or crashes", IN(rollout), .limit_ms = 300000,
 		.network = { .mean_ns = NS_PER_MS, .dist = DIST_CONSTANT },
-		.swarm = { .without = SWARM_ALL & ~SWARM_DELAY, .longest_ms = HOLD_MS, .no_backoff = true } },
+		.swarm = { .without = SWARM_ALL & ~SWARM_DELAY, .longest_ms = HOLD_MS, .no_backoff = true }, .phases = PHASES(
+		{ "large", "70 pods are replaced, and 18 deployments follow", .play = play_large_cluster,
+			.when = is_large, .needs = EXACT_TIME },
+		{ "delays", "two random rollouts, with delays of up to 400 ms", .play = play_rollouts, .when = is_small }) },
 	{ 0 },
 };
 
 static const struct test tests[] = {
-	{ .id = "api-objects", .title = "objects are created, listed and deleted", .points = 8, IN(api),
-		.play = play_objects },
-	{ .id = "api-conflict", .title = "an update from a stale read is refused", .points = 7, IN(api),
-		.play = play_conflict },
-	{ .id = "api-watch", .title = "a watch skips no event", .points = 8, IN(api), .play = play_watch },
+	{ .id = "api-objects", .title = "objects are created, listed and deleted", .points = 8, IN(api), .phases = PHASES(
+		{ "objects", "creates and deletes are repeated, and 65 objects follow", .play = play_objects },
+		{ "random", "300 random requests, with any JSON value as the spec", .play = exercise_api, .n = API_LIST },
+		{ "large", "names and specs are long, or need escapes", .play = store_large_objects }) },
+	{ .id = "api-conflict", .title = "an update from a stale read is refused", .points = 7, IN(api), .phases = PHASES(
+		{ "versions", "updates name current, old and future versions", .play = play_conflict },
+		{ "random", "300 random requests, including updates", .play = exercise_api, .n = API_UPDATE }) },
+	{ .id = "api-watch", .title = "a watch skips no event", .points = 8, IN(api), .phases = PHASES(
+		{ "recent", "watches start at each version", .play = play_watch },
+		{ "gone", "watches start around the oldest event in the history", .play = watch_old_events },
+		{ "random", "300 random requests, including watches", .play = exercise_api, .n = API_WATCH }) },
 	{ .id = "api-garbage", .title = "malformed requests are harmless", .points = 4, IN(api),
 		.day = { .garbage = true, .answered = 100 } },
-	{ .id = "level-scale", .title = "the pods follow their deployments", .points = 12, IN(level), .play = play_scale },
+	{ .id = "level-scale", .title = "the pods follow their deployments", .points = 12, IN(level), .phases = PHASES(
+		{ "scale", "deployments are scaled and deleted", .play = play_scale },
+		{ "lookalikes", "other objects have similar names and specs", .play = play_lookalikes }) },
 	{ .id = "level-restart", .title = "changes happen while the controller is down", .points = 9, IN(level),
 		.play = play_restart },
 	{ .id = "level-relist", .title = "the controller misses events", .points = 9, IN(level), .needs = MAY_MISS,
-		.limit_ms = 300000, .play = play_relist },
+		.limit_ms = 300000, .phases = PHASES(
+		{ "partition", "a pod is deleted in a partition, and the event is gone", .play = play_relist },
+		{ "outage", "deployments change in a partition of 65 s", .play = relist_after_long_partition },
+		{ "empty", "all objects are deleted in a partition", .play = relist_nothing }) },
 	{ .id = "stale-cache", .title = "the controller's cache lags behind", .points = 12, IN(stale),
-		.needs = MAY_MISS, .play = play_stale },
+		.needs = MAY_MISS, .phases = PHASES(
+		{ "delays", "writes and watch replies are delayed", .play = play_stale },
+		{ "relist", "the controller must list while its writes are delayed", .play = play_relist_during_writes },
+		{ "failed-write", "one write fails while the others succeed", .play = fail_one_write }) },
 	{ .id = "stale-lost", .title = "creates are lost", .points = 6, IN(stale), .needs = MAY_MISS, .play = play_lost },
 	{ .id = "rollout-bounds", .title = "a new image replaces the old one gradually", .points = 10, IN(rollout),
-		.play = play_rollout },
-	{ .id = "rollout-stuck", .title = "a broken image never becomes ready", .points = 7, IN(rollout), .play = play_stuck },
+		.phases = PHASES(
+		{ "surge", "a rollout with max_unavailable 0", .play = play_rollout },
+		{ "no-surge", "rollouts with max_surge 0, one with delayed deletes", .play = roll_without_surge },
+		{ "scale", "the image and the replicas change together", .play = roll_and_scale }) },
+	{ .id = "rollout-stuck", .title = "a broken image never becomes ready", .points = 7, IN(rollout), .phases = PHASES(
+		{ "replace", "a new image follows a broken one", .play = play_stuck },
+		{ "rollback", "the previous image follows a broken one", .play = roll_back }) },
 	{ STORMS, .points = 8, IN(rollout),
 		.day = { .clients = 2, .rate = 30, .ms = 1500, .count = 100, .weather = "squall for 1500ms" },
-		.swarm = { .longest_ms = 3000, .no_backoff = true, .variants = variants } },
+		.swarm = { .longest_ms = 3000, .no_backoff = true, .variants = variants }, .phases = PHASES(
+		{ "faults", "random changes, under random faults", .play = day_play },
+		{ "rollout", "a rollout follows the faults", .play = roll_after_faults, .slot = AFTER_JUDGE,
+			.when = ends_with_rollout },
+		{ "idle", "nothing changes after the faults", .play = stay_idle, .slot = AFTER_JUDGE, .when = ends_idle }) },
 	{ 0 },
 };
 
 const struct lab lab_reconcile = {
 	.id = "reconcile", .title = "Kubernetes-style controllers", .stage = 7, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .docker = true,
+	.tests = tests, .calls = calls,
 };

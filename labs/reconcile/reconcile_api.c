@@ -1,5 +1,6 @@
 /* reconcile_api.c - checks one reply of the API server against the objects that the earlier writes have left. */
 #include "kit.h"
+#include "query.h"
 #include "reconcile_cluster.h"
 
 enum { NOT_FOUND = 20, ALREADY_EXISTS = 21, CONFLICT = 22, GONE = 22 };
@@ -37,7 +38,7 @@ static void check_write(struct play *p, const struct cluster *c, const struct op
 {
 	const char *name = json_get_string(request, "name", "");
 	const struct api_object *old = cluster_find(c, name);
-	bool creates = strcmp(op->f, "create") == 0, updates = !creates && strcmp(op->f, "update") == 0;
+	bool creates = op_is(op, "create"), updates = !creates && op_is(op, "update");
 	if (creates && old) {
 		need_error(p, op, ALREADY_EXISTS, "names are unique", "does create check whether the name is taken?");
 	} else if (!creates && !old) {
@@ -97,9 +98,9 @@ static void check_watch(struct play *p, const struct cluster *c, const struct op
 void check_api_reply(struct play *p, const struct cluster *c, const struct op *op)
 {
 	const json_t *json = play_json(p, op->request);
-	if (strcmp(op->f, "list") == 0)
+	if (op_is(op, "list"))
 		check_list(p, c, op);
-	else if (strcmp(op->f, "watch") == 0)
+	else if (op_is(op, "watch"))
 		check_watch(p, c, op, json_get_int(json, "since", 0));
 	else
 		check_write(p, c, op, json);

@@ -1,6 +1,8 @@
 #include "reconcile_cluster.h"
 
 #include "kit.h"
+#include "phase.h"
+#include "query.h"
 #include "swarm.h"
 
 enum {
@@ -154,7 +156,8 @@ static void replay(struct play *p, struct cluster *c, const struct api_object *w
 static void check_client_reply(struct play *p, const struct cluster *c, const struct event *e)
 {
 	const struct history *h = play_history(p);
-	if (!play_steps_are_exact(p) || (size_t)c->version < c->writes_n)
+	if (!play_supports(p, EXACT_STEPS, "the check of n1's replies while the controller writes") ||
+		(size_t)c->version < c->writes_n)
 		return;
 	for (size_t i = history_count(h); i-- > 0;)
 		if (history_at(h, i)->return_seq == e->seq) {
@@ -179,9 +182,7 @@ static void follow_reply(struct play *p, struct cluster *c, const struct event *
 struct cluster *cluster_now(struct play *p)
 {
 	const struct trace *t = play_trace(p);
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct cluster)));
-	struct cluster *c = play_data(p);
+	struct cluster *c = PLAY_STATE(p, struct cluster);
 	while (c->scanned < trace_count(t)) {
 		const struct event *e = trace_at(t, ++c->scanned);
 		if (e->src == API_SERVER && (e->kind == EVENT_SEND || e->kind == EVENT_REPLY))
