@@ -458,7 +458,10 @@ static const struct test tests[] = {
 		{ "torn", "a follower crashes while it saves a new history",
 			.script = "a = leader; b = 1 of all-a; kill b; write; kill a; start a; read; tear b; write; delivered" },
 		{ "outdated", "an old ping leads a node to an outdated candidate",
-			.script = "outdated leader", .needs = EXACT_STEPS }) },
+			.script = "outdated leader", .needs = EXACT_STEPS },
+		{ "torn-twice", "one follower crashes in two synchronizations in a row", .needs = EXACT_STEPS,
+			.script = "write; a = leader; b = 1 of all-a; "
+				"2 x (write; delivered; kill b; write; restart all-b; read; tear b; write; delivered)" }) },
 
 	{ .id = "observer-learn", .title = "observers deliver, and serve local reads", .points = 5, TWO_OBSERVERS,
 		.needs = MAY_MISS,

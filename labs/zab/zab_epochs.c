@@ -5,6 +5,7 @@
 #include "parts/kv_store_words.h"
 #include "phase.h"
 #include "situation.h"
+#include "stored_data.h"
 #include "swarm.h"
 #include "weather.h"
 #include "wording.h"
@@ -319,13 +320,13 @@ static bool has_received_history(struct play *p, void *node)
 		slice_is(trace_type_name(play_trace(p), e->type), "new_leader");
 }
 
-/* A follower that has missed a write crashes between the files that it saves for new_leader. Its reply is lost with
+/* A follower that has missed a write crashes between its saves for new_leader. Its reply is lost with
  * it, and so does not bind it. It has nothing to truncate, so saving the history first is safe. */
 static void tear_synchronization(struct play *p, lane_set follower, int64_t n)
 {
 	int node = lane_first(follower);
 	struct zab_node before = zab_of(p)->node[node];
-	bool can_tear = play_supports(p, EXACT_STEPS, "a crash between two saves") && play_watch_writes(p, follower);
+	bool can_tear = play_supports(p, EXACT_STEPS, "a crash between two saves") && play_watch_saves(p, follower);
 	(void)n;
 	scene_start(p, follower);
 	if (!can_tear || !play_until(p, has_received_history, &node, SETTLE_MS))
