@@ -58,7 +58,8 @@ static void judge_log(struct play *p)
 		longest = e->text.n;
 		at = s;
 	}
-	play_measure(p, "longest view_change", (double)longest, "bytes", "<= 10000");
+	if (longest)
+		play_measure(p, "longest view_change", (double)longest, "bytes", "<= 10000");
 	if (longest > 10000)
 		FAIL(p, .rule = "Garbage collection: checkpoints bound the log", .source = "Castro and Liskov (1999), section 4.3",
 			.expected = "every view_change is at most 10,000 bytes, regardless of the number of requests",
@@ -66,6 +67,8 @@ static void judge_log(struct play *p)
 			.hint = "does a replica discard old certificates once 2f + 1 matching checkpoints make a checkpoint "
 				"stable?", .evidence = { at },
 			.nodes = lane_bit(trace_at(t, at)->src));
+	if (day_is_whole(p))
+		need_sent(p, "checkpoint");
 	judge_views(p);
 }
 
@@ -106,7 +109,8 @@ static const char *why_no_new_view(struct play *p, const struct op *op)
 	.unanswered = why_silent }
 static const struct part
 	phases = PART("phases", "three-phase agreement", judge_phases),
-	checkpoint = PART("checkpoint", "checkpoints", judge_log),
+	checkpoint = { .id = "checkpoint", .title = "checkpoints", .begin = pbft_allow_no_view_change, .next = ledger_next,
+		.judge = judge_log, .unanswered = why_silent },
 	view = PART("view", "view changes", judge_views),
 	traitor = PART("traitor", "Byzantine replicas", pbft_judge_votes),
 	storm = { .id = "storm", .title = "randomized faults", .next = ledger_next, .last = "{\"type\":\"read\"}",
@@ -320,7 +324,7 @@ static const struct test tests[] = {
 	{ .id = "phases-garbage", .title =
 		"malformed requests are harmless", .points = 5, FOUR(phases), .day.garbage = true },
 
-	{ .id = "checkpoint-log", .title = "a view change after 100 requests", .points = 10, FOUR(checkpoint),
+	{ .id = "checkpoint-log", .title = "checkpoints bound a log of 140 requests", .points = 10, FOUR(checkpoint),
 		.day.count = 110, .day.weather = "pause n1 after 210 prepare", .phases = PHASES(
 		{ "burst", "30 requests arrive together", .play = pbft_play_burst, .slot = AFTER_BEGIN },
 		{ "log", "110 requests follow, and n1 is paused after 70 of them", .play = day_play }) },

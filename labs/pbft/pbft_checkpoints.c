@@ -2,6 +2,7 @@
 
 #include "canon.h"
 #include "kit.h"
+#include "parts/bft.h"
 #include "phase.h"
 #include "wording.h"
 
@@ -145,3 +146,23 @@ void pbft_play_burst(struct play *p)
 		need_keys(p, add[i]);
 	}
 }
+
+/* --- a node that has no view changes yet --- */
+
+enum { WATCH_MS = 100, VIEW_CHANGE_MS = 4000 }; /* a client waits 5 s */
+
+static void resume_unless_replaced(struct play *p, void *unused)
+{
+	(void)unused;
+	if (event_after(p, 0, EVENT_SEND, "view_change") || event_after(p, 0, EVENT_RESUME, NULL))
+		return;
+	const struct event *pause = event_after(p, 0, EVENT_PAUSE, NULL);
+	if (!pause || play_now(p) < pause->t_ns + VIEW_CHANGE_MS * NS_PER_MS) {
+		play_at(p, WATCH_MS, resume_unless_replaced, NULL);
+		return;
+	}
+	play_skip(p, "the size of the log", "no replica requested a view change (part 3)");
+	play_fault(p, (struct fault){ .kind = FAULT_RESUME, .from = lane_bit(N1) });
+}
+
+void pbft_allow_no_view_change(struct play *p) { resume_unless_replaced(p, NULL); }

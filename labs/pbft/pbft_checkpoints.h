@@ -15,5 +15,7 @@ void pbft_need_windows(struct play *);
 /* Sends more concurrent requests than the primary's window holds, and waits for the replies. The last one completes a
  * checkpoint interval, so the clients of the workload first appear while slower replicas have yet to take it. */
 void pbft_play_burst(struct play *);
+/* Part 2 does not need part 3: if no replica tries to replace the paused n1, it resumes before any client gives up. */
+void pbft_allow_no_view_change(struct play *);
 
 #endif
