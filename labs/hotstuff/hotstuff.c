@@ -96,7 +96,11 @@ static const struct test variants[] = {
 	{ .id = "timeouts", .title = "a script lets n4's timeouts expire",
 		BFT_TIMED_SCRIPT(storm, hotstuff_play_pacemaker) },
 	{ .id = "helper", .title = "only n4 can help n3 to catch up",
-		BFT_TIMED_SCRIPT(storm, hotstuff_play_catch_up) },
+		BFT_TIMED_SCRIPT(storm, hotstuff_play_catch_up), .phases = PHASES(
+		{ "missed-blocks", "n3 misses the blocks of two requests",
+			.play = hotstuff_play_missed_blocks, .needs = EXACT_TIME },
+		{ "missed-qc", "n3 has the blocks, but misses the QC that commits",
+			.play = hotstuff_play_missed_qc, .needs = EXACT_TIME }) },
 	{ .id = "backlog", .title = "random faults, or a long absence of n4",
 		BFT_STORM(storm), BFT_BACKLOG_PHASES(miss_request) },
 	/* The first two leaders are silent, so the TC for the second needs the new_view of every correct replica. */

@@ -50,6 +50,8 @@ const char *hotstuff_qc(struct play *, struct hotstuff_block);
 const char *hotstuff_tc(struct play *, int64_t view, int third);
 /* Signed by n1, n2 and, under `name`, by `third`. */
 const char *hotstuff_certificate(struct play *, const char *type, struct hotstuff_block, const char *name, int third);
+/* The members of a proposal. `tc` may be NULL. */
+const char *hotstuff_proposal(struct play *, struct hotstuff_block, const char *qc, const char *tc);
 /* Delivers the leader's proposal with these certificates. `tc` may be NULL. */
 void hotstuff_deliver(struct bft_script *, struct hotstuff_block, const char *qc, const char *tc);
 /* Delivers a well-formed proposal, and returns its block. */
@@ -58,6 +60,8 @@ struct hotstuff_block hotstuff_propose(struct bft_script *, struct hotstuff_bloc
 
 void hotstuff_play_pacemaker(struct play *);
 void hotstuff_play_catch_up(struct play *);
+void hotstuff_play_missed_blocks(struct play *);
+void hotstuff_play_missed_qc(struct play *);
 void hotstuff_play_vote(struct play *);
 void hotstuff_play_vote_once(struct play *);
 void hotstuff_play_late_request(struct play *);

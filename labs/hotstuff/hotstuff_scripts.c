@@ -149,7 +149,7 @@ static struct hotstuff_block empty_chain(struct play *p, struct hotstuff_block b
 	return b;
 }
 
-static const char *proposal(struct play *p, struct hotstuff_block b, const char *qc, const char *tc)
+const char *hotstuff_proposal(struct play *p, struct hotstuff_block b, const char *qc, const char *tc)
 {
 	return play_text(p, "%s,\"qc\":%s%s%s", hotstuff_members(p, "proposal", b), qc, tc ? ",\"tc\":" : "", tc ? tc : "");
 }
@@ -157,7 +157,7 @@ static const char *proposal(struct play *p, struct hotstuff_block b, const char 
 void hotstuff_deliver(struct bft_script *s, struct hotstuff_block b, const char *qc, const char *tc)
 {
 	int leader = hotstuff_leader(s->play, b.view);
-	bft_send(s, leader, proposal(s->play, b, qc, tc));
+	bft_send(s, leader, hotstuff_proposal(s->play, b, qc, tc));
 }
 
 struct hotstuff_block hotstuff_propose(struct bft_script *s, struct hotstuff_block parent, int64_t view,
@@ -227,7 +227,7 @@ static void send_malformed(struct bft_script *s, struct hotstuff_block certified
 	bft_send(s, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, qc, hotstuff_tc(p, 20, N1)));
 	bft_send(s, N3, play_text(p, "\"type\":\"sync\",\"qc\":%s", certificate(p, "vote", late, N1)));
 	bft_return_malformed(s);
-	bft_send_malformed_signed(s, N3, proposal(p, late, qc, tc));
+	bft_send_malformed_signed(s, N3, hotstuff_proposal(p, late, qc, tc));
 	bft_send_malformed_signed(s, N3, hotstuff_members(p, "vote", certified));
 	bft_send_malformed_signed(s, N3, play_text(p, "%s,\"qc\":%s,\"tc\":%s", new_view, qc, tc));
 	bft_send_malformed(s, play_text(p, "\"type\":\"sync\",\"qc\":%s", qc));
@@ -256,9 +256,9 @@ void hotstuff_play_forgery(struct play *p)
 	struct bft_script *s = bft_script_of(p);
 	const char *genesis_qc = hotstuff_qc(p, HOTSTUFF_GENESIS);
 	struct hotstuff_block rival = child_of(p, HOTSTUFF_GENESIS, 1, s->older);
-	bft_send(s, N2, proposal(p, rival, genesis_qc, NULL));
-	bft_deliver(s, N1, N2, proposal(p, rival, genesis_qc, NULL));
-	bft_send_near_misses(s, N1, proposal(p, rival, genesis_qc, NULL));
+	bft_send(s, N2, hotstuff_proposal(p, rival, genesis_qc, NULL));
+	bft_deliver(s, N1, N2, hotstuff_proposal(p, rival, genesis_qc, NULL));
+	bft_send_near_misses(s, N1, hotstuff_proposal(p, rival, genesis_qc, NULL));
 	bft_forbid(s, VOTE_IN(1, NULL), &wrong_leader);
 	hotstuff_propose(s, (struct hotstuff_block){ 0, s->older, BFT_NIL }, 1, BFT_NIL);
 	bft_forbid(s, VOTE_IN(1, NULL), &false_genesis);

@@ -53,6 +53,18 @@ void bft_need_all_replies(struct play *p, const char *hint)
 	ledger_need_all_replies(p, BFT_REPLY_MS + swarm_recovery_ms(p), hint);
 }
 
+/* A replica that resumes works off what arrived during its pause. The grader has caused those messages. */
+static uint64_t backlog_messages(struct play *p, int64_t until_ns)
+{
+	const struct event *resume = event_after(p, 0, EVENT_RESUME, NULL);
+	uint64_t messages = 0;
+	if (!resume)
+		return 0;
+	FOR_EVENTS(e, p, resume->seq, EVENT_SEND, NULL)
+		messages += e->t_ns < until_ns && (e->src == resume->src || e->dst == resume->src);
+	return messages;
+}
+
 void bft_need_cost(struct play *p, int most, const char *hint)
 {
 	if (!day_is_whole(p))
@@ -60,7 +72,8 @@ void bft_need_cost(struct play *p, int most, const char *hint)
 	play_for(p, DRAIN_MS);
 	int64_t idle_from = play_now(p);
 	play_for(p, IDLE_MS);
-	double busy = (double)measure_traffic(p, 0, idle_from).server_messages / (double)play_test(p)->day.count;
+	uint64_t counted = measure_traffic(p, 0, idle_from).server_messages - backlog_messages(p, idle_from);
+	double busy = (double)counted / (double)play_test(p)->day.count;
 	uint64_t idle = measure_traffic(p, idle_from, play_now(p)).server_messages;
 	/* On a loaded machine, timeouts expire without a fault, so the figures only inform. */
 	bool is_bounded = play_supports(p, EXACT_TIME, "the limits on messages");
@@ -69,7 +82,8 @@ void bft_need_cost(struct play *p, int most, const char *hint)
 		FAIL(p, .rule = "Quiescence: replicas are silent while no request waits", .source = "the lab's guide",
 			.expected = "no messages from 500 ms after the last reply", .kind = FINDING_COST,
 			.seen = play_text(p, "the replicas sent %llu messages in the next 1.5 s", (unsigned long long)idle),
-			.hint = "does a timer keep running after the last waiting request has been executed?",
+			.hint = "does a timer keep running after the last waiting request has been executed? Do two replicas "
+				"keep answering each other?",
 			.evidence = { last_event(p, EVENT_SEND, LANE_NONE, LANE_NONE, trace_count(play_trace(p))) });
 }
 

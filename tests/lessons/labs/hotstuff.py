@@ -3,8 +3,8 @@ from lesson_kit import Break, Figure, edit, wrong
 BREAKS = [
     Break("vote", wrong("counts_unverified_signatures"), "vote-forged", fails="only two signatures in the QC"),
     Break("chain", wrong("commits_on_a_broken_chain"), "chain-broken", fails="views 1, 2, 10 and 11"),
-    Break("pacemaker", wrong("broadcasts_new_view"), "pacemaker-cost", fails="90.0"),
-    Break("pacemaker", edit(), "pacemaker-cost", passes="messages per request 59 (<= 70) 1 of 1 tests passed"),
+    Break("pacemaker", wrong("broadcasts_new_view"), "pacemaker-cost", fails="80.0"),
+    Break("pacemaker", edit(), "pacemaker-cost", passes="messages per request 49 (<= 70) 1 of 1 tests passed"),
     Break("recover", wrong("never_catches_up"), "recover-excluded", fails="n1, n3, n4 did not answer"),
 ]
 
