@@ -1,5 +1,6 @@
 /* election.c - leader election with the bully algorithm (Garcia-Molina, 1982) and on a ring (Chang and Roberts, 1979).
  * election_rules.h has the fault model and the properties. */
+#include "costs.h"
 #include "election_rules.h"
 #include "phase.h"
 #include "scene.h"
@@ -217,6 +218,7 @@ static void count_messages(struct play *p, lane_set nodes, int64_t n)
 	double size = play_nodes(p), bounded = play_supports(p, EXACT_TIME, "the limit on messages");
 	uint64_t last;
 	(void)nodes, (void)n;
+	play_cost_begins(p);
 	const struct op *request = play_ask(p, 0, "{\"type\":\"elect\"}");
 	play_need_answer(p, request);
 	election_need_agreement(p);
@@ -232,7 +234,8 @@ static void count_messages(struct play *p, lane_set nodes, int64_t n)
 			"leftover timer start another election?");
 	else
 		need_at_most(p, "election messages", (double)elections, bounded * size * size, "",
-			"does a node start another election for every challenge, although it is already in one?");
+			"does a node start another election for every challenge, although it is already in one? Does a "
+			"leftover timer start one?");
 }
 
 static void play_script(struct play *p)

@@ -1,6 +1,7 @@
 #include "election_rules.h"
 
 #include "canon.h"
+#include "hint_conditions.h"
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
@@ -226,18 +227,20 @@ static const char *bully_hint(struct play *p, int top, const struct op *dissent)
 	election_count_sent(p, "coordinator", lane_bit(top), state(p)->agreed, &announcement);
 	int followed = named_leader(p, dissent);
 	if (announcement > challenge && followed > top && announcement < state(p)->disturbed)
-		return play_text(p, "%s still follows %s, which has crashed. Why does it take so long to detect that the leader "
-			"has crashed?", play_node_name(p, dissent->node), play_node_name(p, followed));
+		return hint_diagnosis(p, dissent->return_seq, state(p)->disturbed, play_text(p,
+			"%s still follows %s, which has crashed. Why does it take so long to detect that the leader "
+			"has crashed?", play_node_name(p, dissent->node), play_node_name(p, followed)));
 	if (announcement > challenge)
 		return play_text(p, "%s, but %s does not follow it. Which coordinator message did it receive last, and what would "
 			"make it notice that it has the wrong leader?", say_event(p, announcement), play_node_name(p, dissent->node));
 	for (int node = top + 1; challenge && node < play_nodes(p); node++)
 		if (last_event(p, EVENT_RECV, node, top, end) > challenge)
-			return play_text(p, "%s answered %s and then crashed. How long does %s wait for a coordinator message?",
-				play_node_name(p, node), name, name);
+			return hint_diagnosis(p, last_event(p, EVENT_RECV, node, top, end), challenge, play_text(p,
+				"%s sent %s a message, and is now down. How long does %s wait for a coordinator message?",
+				play_node_name(p, node), name, name));
 	if (challenge)
 		return play_text(p, "%s. What does it do when no higher node answers?", say_event(p, challenge));
-	return play_text(p, "%s never announced itself. What starts an election there, and what ends it?", name);
+	return play_text(p, "why has %s not announced itself? What starts an election there, and what ends it?", name);
 }
 
 /* The latest election token that skipped the node, if it has had none since; otherwise 0. `own`: one that it has sent
@@ -266,9 +269,10 @@ static const char *ring_hint(struct play *p, int top)
 	size_t passes = election_count_sent(p, "coordinator", scene_all(p), election ? election : state(p)->agreed,
 		&coordinator);
 	if (passes > 3 * (size_t)play_nodes(p))
-		return play_text(p, "a coordinator token keeps circling: it was sent %zu times since the last election message, "
+		return hint_diagnosis(p, coordinator, election, play_text(p,
+			"a coordinator token keeps circling: it was sent %zu times since the last election message, "
 			"most recently as %s. Which node takes it off the ring, and what if the winner that it names has crashed?",
-			passes, play_quote(p, trace_at(play_trace(p), coordinator)->text));
+			passes, play_quote(p, trace_at(play_trace(p), coordinator)->text)));
 	if (skip)
 		return play_text(p, "%s, and so skipped %s, which is up. Had the sender tried it, or does it remember an earlier "
 			"crash? What makes a skipped node take over?", say_event(p, skip), play_node_name(p, top));
@@ -308,12 +312,14 @@ static const char *endless_hint(struct play *p, int top)
 	size_t announcements = election_count_sent(p, "coordinator", lane_bit(top), since, &last);
 	bool keeps_winning = announcements > 1 && play_now(p) - trace_at(play_trace(p), last)->t_ns < LASTING_MS * NS_PER_MS;
 	if (keeps_winning && play_steps_are_exact(p) && !sends_heartbeats(p, top))
-		return play_text(p, "%s wins again and again, and sends no heartbeats in between. Which timer keeps starting "
+		return hint_diagnosis(p, last, 0, play_text(p,
+			"%s wins again and again, and sends no heartbeats in between. Which timer keeps starting "
 			"elections? If the followers expect heartbeats, does a node start them every time that it wins, and keep them "
-			"going?", name);
+			"going?", name));
 	if (keeps_winning)
-		return play_text(p, "%s wins again and again. Which timer or message keeps starting elections, and what should "
-			"reset or cancel it? Look at the first election message after one of its announcements", name);
+		return hint_diagnosis(p, last, 0, play_text(p,
+			"%s wins again and again. Which timer or message keeps starting elections, and what should "
+			"reset or cancel it? Look at the first election message after one of its announcements", name));
 	if (!announcements && !election_uses_ring(p) && !election_count_sent(p, "election", lane_bit(top), since, &last) &&
 		play_steps_are_exact(p) && sends_heartbeats(p, top))
 		return play_text(p, "%s sends heartbeats, but has not announced itself while the others keep sending election "
@@ -365,9 +371,9 @@ static const char *agreement_hint(struct play *p, int top, const struct op *diss
 	if (election_count_sent(p, "election", scene_all(p), state(p)->agreed, &last))
 		return election_uses_ring(p) ? ring_hint(p, top) : bully_hint(p, top, dissent);
 	if (state(p)->disturbed && trace_at(play_trace(p), state(p)->disturbed)->kind == EVENT_KILL)
-		return "no node has sent an election message. How do the followers detect that the leader has crashed? "
+		return "why did no new election begin? How do the followers detect that the leader has crashed? "
 			"Can anything but its heartbeat restart their timer?";
-	return "no node has sent an election message. Does a node start an election when it starts, and on `elect`?";
+	return "why did no new election begin? Does a node start an election when it starts, and on `elect`?";
 }
 
 static _Noreturn void fail_agreement(struct play *p, int top, const struct op *dissent)

@@ -13,6 +13,7 @@
 #include "pbft_script.h"
 #include "pbft_votes.h"
 #include "phase.h"
+#include "query.h"
 #include "situation.h"
 
 static void judge_phases(struct play *p)
@@ -75,6 +76,10 @@ static void judge_log(struct play *p)
 static const char *why_silent(struct play *p, const struct op *op)
 {
 	(void)op;
+	if (!(play_traitors(p) & lane_bit(0)) && event_after(p, 0, EVENT_SEND, "view_change"))
+		return "if votes stall, how many arrive, and how many does your replica require? If a view change stalls, is "
+			"view_change repeated until the view starts? Does the new primary order the waiting requests, and can a "
+			"replica that is behind catch up?";
 	return play_traitors(p) & lane_bit(0) ?
 		"the first primary, n1, is Byzantine. Do the backups start a view change when a request times out, and does it "
 		"complete with 2f + 1 replicas?" :
@@ -85,7 +90,7 @@ static const char *why_silent(struct play *p, const struct op *op)
 static const char *why_not_joined(struct play *p, const struct op *op)
 {
 	(void)p, (void)op;
-	return "the Byzantine primary n1 lets only n4 execute the first request, so n4 never times out. Does it join a "
+	return "the Byzantine primary n1 sends its commit only to n4. Even without a waiting request, does n4 join a "
 		"view change when f + 1 replicas request one, and vote again in the new view?";
 }
 
@@ -93,7 +98,7 @@ static const char *why_not_caught_up(struct play *p, const struct op *op)
 {
 	(void)op;
 	return !last_event(p, EVENT_PAUSE, 0, 0, trace_count(play_trace(p))) ? why_silent(p, op) :
-		"n4 has missed view 1 and several checkpoints, and is needed now that n1 is paused. Does it get the checkpointed "
+		"n4 was cut off during the first requests, and is needed now that n1 is paused. Does it get the checkpointed "
 		"state, verify it against its certificate, and go on from there, with every client's last msg_id? Does it ignore "
 		"a state that arrives again later?";
 }

@@ -71,6 +71,9 @@ void pbft_play_catch_up(struct play *p)
 	play_for(p, TRANSFER_MS);
 	play_pause(p, N1);
 	add_concurrently(p, 5, clients);
+	const struct event *state = event_after(p, 0, EVENT_SEND, "state");
+	if (!state || !*bft_string(p, state, "text"))
+		play_skip(p, "the rejection of a forged state", "the grader cannot forge this node's format of state transfer");
 }
 
 bool pbft_has_late_state(struct play *p) { return !is_long_absence(p) && swarm_option(p, "a late state"); }

@@ -1,5 +1,6 @@
 #include "pbft_causes.h"
 
+#include "hint_conditions.h"
 #include "parts/bft.h"
 
 static const struct wording other_sum = { "Correct replies: the sum reflects all earlier requests",
@@ -11,8 +12,7 @@ static const struct wording other_sum = { "Correct replies: the sum reflects all
 static const struct wording other_number = {
 	"Agreement: correct replicas execute the same request at each sequence number",
 	"Castro and Liskov (1999), section 4.3", "the sequence number {0} for this request, as {b} replied at {@b}",
-	"{a} replied with the sequence number {1} at {@a}. By {@c}, 2f + 1 others had announced checkpoint {2} to it, "
-	"before it had executed that far",
+	"{a} replied with the sequence number {1} at {@a}. By {@c}, 2f + 1 others had announced checkpoint {2} to it",
 	"did your replica make that checkpoint stable, and discard votes that it still needed? A checkpoint is stable "
 	"only once the replica has executed that far, or has received its state" };
 
@@ -109,12 +109,14 @@ static const char *hint_for(struct play *p, int node)
 	const struct trace *t = play_trace(p);
 	uint64_t replied = last_event(p, EVENT_REPLY, node, LANE_NONE, trace_count(t));
 	int64_t executed = replied ? bft_int(trace_at(t, replied), "number") : -1, checkpoint;
-	if (executed <= 0 || !early_checkpoint(p, node, executed, trace_count(t) + 1, &checkpoint))
+	const struct event *early = early_checkpoint(p, node, executed, trace_count(t) + 1, &checkpoint);
+	if (executed <= 0 || !early)
 		return NULL;
-	return play_text(p, "%s last replied with sequence number %lld, and 2f + 1 others announced checkpoint %lld to "
+	return hint_diagnosis(p, replied, early->seq, play_text(p,
+		"%s last replied with sequence number %lld, and 2f + 1 others announced checkpoint %lld to "
 		"it. Did it discard votes that it still needed? A checkpoint is stable only once the replica has executed "
 		"that far. Otherwise, does every replica execute each request and reply?", play_node_name(p, node),
-		(long long)executed, (long long)checkpoint);
+		(long long)executed, (long long)checkpoint));
 }
 
 const char *pbft_early_checkpoint_hint(struct play *p)

@@ -21,7 +21,7 @@ static const struct wording
 		"all correct replicas announce the same digest for sequence number {0}",
 		"{a} announced {x} at {@a}, but {b} announced {y} at {@b}",
 		"does the checkpointed state depend on anything but the executed requests, such as clients whose requests "
-		"have only arrived, or the order of a hash table?" },
+		"have only arrived, or the order of a hash table? Does a state transfer replace all of it?" },
 	beyond_watermark = { "Watermarks: sequence numbers stay within a window", PAPER,
 		"no vote for a sequence number more than 30 above the stable checkpoint",
 		"{a} sent prepare for sequence number {0} at {@a}, when its stable checkpoint was at most {1}",

@@ -6,6 +6,7 @@
 #include "pbft_checkpoints.h"
 #include "pbft_view_changes.h"
 #include "phase.h"
+#include "query.h"
 #include "scene.h"
 #include "wording.h"
 
@@ -23,12 +24,12 @@ static const struct wording
 		"signatures",
 		"does your replica verify every signature in a certificate, and require 2f + 1 valid ones?" },
 	no_state = { "Certificates: a stable checkpoint needs 2f + 1 valid signatures", GUIDE,
-	"a new view skips no sequence numbers", SAID,
-		"the Byzantine replica forged a checkpoint at sequence number 10, which was never assigned. Does your replica "
-		"verify the certificate in `stable`?" },
+	"a new view skips no sequence numbers",
+		SAID ". Number 10 had not been assigned, and a new_view has a forged checkpoint for it",
+		"does your replica verify the certificate in `stable`?" },
 	no_end = { "Watermarks: sequence numbers stay within a window", GUIDE,
 	"no vote for a sequence number more than 30 above the stable checkpoint", SAID,
-		"the Byzantine replica chose this number. Does your replica ignore messages above its high watermark?" },
+		"does your replica ignore messages above its high watermark?" },
 	no_order = { "Pre-prepare: backups vote only for the primary's proposals", GUIDE,
 	"every prepare matches an earlier pre_prepare from n1",
 		SAID ", but n1 had signed no matching pre_prepare",
@@ -44,16 +45,16 @@ static const struct wording
 		"does your replica ignore a second pre_prepare for the same view and sequence number?" },
 	below_window = { "Watermarks: sequence numbers stay within a window", GUIDE,
 		"no vote for a sequence number at or below the stable checkpoint",
-		SAID ", after voting for a different digest there and passing a later checkpoint",
+		SAID ", after voting for a different digest there. A later checkpoint may have been stable by then",
 		"once old votes are discarded, does your replica ignore a pre_prepare at or below its stable checkpoint?" },
 	altered_proof = { "View change: a replica verifies every view_change inside a new_view", GUIDE,
-		"no vote for another request at sequence number {1}, which was committed in an earlier view",
+		"no vote for another request at sequence number {1}, for which f + 1 correct replicas had sent commit",
 		SAID ". The Byzantine primary had altered `changes` in every new_view that it sent for this view",
 		"does your replica require 2f + 1 entries in `changes`, and check in each that the digest matches the "
 		"`prepared` list and that every certificate has valid signatures?" },
 	below_new_view = { "View change: a new view starts above the highest stable checkpoint", GUIDE,
 		"no vote for another request at sequence number {1}, which {a} has already executed",
-		SAID ". A view_change for this view had proved a later checkpoint",
+		SAID ". The new_view that {b} had sent it at {@b} has the checkpoint {2} in `changes`",
 		"does your replica reject a pre_prepare at or below the highest stable checkpoint in `changes`, even if its "
 		"own is older?" },
 	no_view = { "View change: a new view needs 2f + 1 view_change messages", GUIDE,
@@ -71,11 +72,11 @@ static const struct wording
 		"does your replica wait until f + 1 replicas request a later view, and then join the lowest of those views?" },
 	few_prepares = { "Quorum: commit requires 2f + 1 prepare votes", GUIDE,
 	"{2} matching votes before commit is sent, counting the primary's pre_prepare",
-		SAID ", but only {y} had voted for it", "how many prepare votes does your replica require before it sends "
-		"commit? Count distinct senders for one digest" },
+		SAID ", but at most {y} had voted for it", "how many prepare votes does your replica require before it sends "
+		"commit? Count distinct senders for one view and digest" },
 	few_commits = { "Quorum: execution requires 2f + 1 commit votes", GUIDE,
 	"commit votes from {2} replicas before the reply",
-		"{a} replied with sequence number {1} at {@a}, but only {y} had sent commit for it",
+		"{a} replied with sequence number {1} at {@a}, but at most {y} had sent commit for it",
 		"how many commit votes does your replica require before it executes a request? Count distinct senders for one "
 		"digest" };
 
@@ -188,14 +189,44 @@ static bool is_view_forged(struct play *p, int64_t view)
 	return sent;
 }
 
+static int64_t highest_checkpoint(struct play *p, const struct event *new_view)
+{
+	int64_t highest = 0;
+	for (int node = 0; node < play_nodes(p); node++) {
+		const json_t *change = json_get(json_get(play_json(p, new_view->text), "changes"), play_node_name(p, node));
+		int64_t number = json_get_int(change, "number", 0);
+		highest = number > highest ? number : highest;
+	}
+	return highest;
+}
+
+/* The last new_view for this vote, if all that were sent to the voter start above its number. Otherwise NULL. */
+static const struct event *new_view_above(struct play *p, const struct event *vote, struct word w)
+{
+	const struct event *last = NULL;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "new_view") {
+		if (e->seq > vote->seq || e->dst != vote->src || whole(e, "view") != w.view)
+			continue;
+		if (highest_checkpoint(p, e) < w.number)
+			return NULL;
+		last = e;
+	}
+	return last;
+}
+
 /* Fails a vote that contradicts a commit, if the trace shows its cause; other cases are left to the ledger. A lagging
  * replica may vote below the checkpoint, since no quorum forms without one that signed it. */
 static void explain_contradiction(struct play *p, const struct talk *t, const struct event *e, struct word w)
 {
 	if (is_view_forged(p, w.view))
 		fail_word(p, &altered_proof, e, 0);
-	if (who_reached(t, "view_change", w.view, w.number) && (who_reached(t, "checkpoint", 0, w.number) & w.by))
-		fail_word(p, &below_new_view, e, 0);
+	if (!who_reached(t, "view_change", w.view, w.number) || !(who_reached(t, "checkpoint", 0, w.number) & w.by))
+		return;
+	const struct event *proof = new_view_above(p, e, w);
+	if (proof)
+		FAIL_AS(p, &below_new_view, .at = { e->seq, proof->seq }, .text = { "prepare" },
+			.n = { w.view, w.number, highest_checkpoint(p, proof) });
+	pbft_need_view_changes(p);
 }
 
 static void need_right_prepare(struct play *p, const struct talk *t, const struct event *e, struct word w)

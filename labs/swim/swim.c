@@ -66,7 +66,7 @@ static void judge_gossip(struct play *p)
 		need_at_most(p,
 			"average bytes per message", (double)t.server_bytes / (double)t.server_messages, MESSAGE_BYTES, "",
 			"inspect the last messages in `dlab replay`. Do they still piggyback updates that every node received long "
-			"ago?");
+			"ago? Do they carry the whole table?");
 }
 
 static void judge_indirect(struct play *p)

@@ -9,6 +9,7 @@
 #include "parts/kv_crowd.h"
 #include "parts/kv_leaders.h"
 #include "phase.h"
+#include "query.h"
 #include "storm.h"
 #include "swarm.h"
 #include "wording.h"
@@ -69,10 +70,11 @@ static void need_delivered(struct play *p, lane_set set, int64_t n)
 {
 	static const struct wording
 		unreported = { "Reports: a node reports each delivery", "the lab's guide, part 3",
-			"an apply report with the zxid of each delivered transaction", "clients got replies, but no node has reported one",
+			"an apply report with the zxid of each delivered transaction",
+			"clients got replies, but no node has reported one since it started",
 			"report each transaction's zxid with the SDK's apply function, on every node" },
 		behind = { "Liveness: every connected node delivers every committed transaction", ZAB_PAPER "phase 3 (broadcast)",
-			"{x} delivers {y} within {0} s, without further requests", "its last delivery was {z}",
+			"{x} delivers {y} within {0} s, without further requests", "its last report since it started was for {z}",
 			"how does {x} learn that it has missed a transaction or a commit? Does the leader's ping tell it, and does "
 			"the leader then bring it up to date?" };
 	int64_t last = last_reported(p);
@@ -82,9 +84,12 @@ static void need_delivered(struct play *p, lane_set set, int64_t n)
 	if (play_until(p, has_caught_up, &last, SETTLE_MS + swarm_recovery_ms(p)) || !lagging(p, last))
 		return;
 	int node = lane_first(lagging(p, last));
-	bool is_ahead = zab_of(p)->node[node].proposed_epoch > zab_of(p)->established;
-	FAIL_AS(p, &behind, .hint = is_ahead ? "{x} has accepted a higher epoch than the leader's, so it cannot join. Does a "
-		"leader that learns of this start looking?" : NULL,
+	uint64_t ahead = 0;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "new_epoch")
+		if (e->src == node && json_get_int(play_json(p, e->text), "epoch", 0) > zab_of(p)->established)
+			ahead = e->seq;
+	FAIL_AS(p, &behind, .hint = hint_diagnosis(p, ahead, 0, "{x} has proposed a higher epoch than the leader's. If it has "
+		"accepted that, it cannot join. Does a leader that learns of this start looking?"),
 		.n = { (SETTLE_MS + swarm_recovery_ms(p)) / 1000 }, .nodes = lane_bit(node),
 		.text = { play_node_name(p, node), zab_say_zxid(p, last), zab_say_zxid(p, zab_of(p)->reported[node]) });
 }

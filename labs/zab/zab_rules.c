@@ -13,7 +13,8 @@
 #define DISCOVERY ZAB_PAPER "phase 1 (discovery)"
 #define SYNCHRONIZATION ZAB_PAPER "phase 2 (synchronization)"
 #define BROADCAST ZAB_PAPER "phase 3 (broadcast)"
-#define NOT_SAVED "does {a} save both epochs and its history before it sends a message, and load them at startup?"
+#define NOT_SAVED "does {a} save both epochs and its history before it sends a message, and load them at startup? " \
+	"Can a delayed new_leader shorten its history?"
 
 static const struct wording
 	malformed = { "Message format: Zab messages have the required fields", "the lab's guide",

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "phase.h"
 #include "scene.h"
 #include "swarm.h"
 #include "validation.h"
@@ -25,6 +26,11 @@ static const struct wording
 		"{a} executed it at sequence number {0} ({@a}), and {b} executed it at {1} ({@b})",
 		"a primary can order a request twice. Does your replica remember and skip requests that it has already "
 		"executed?" },
+	two_orders = { "Agreement: correct replicas execute the same request at each sequence number", PAPER "section 4.2",
+		"{x} has the same sequence number at every replica",
+		"{a} replied with sequence number {0} ({@a}), and {b} with {1} ({@b})",
+		"find the first number at which the replies of {a} and {b} differ. Did one execute without a quorum or out of "
+		"order, skip a number, or fail to skip a request that it had already executed?" },
 	two_sums = { "Correct replies: the sum reflects all earlier requests", PAPER "section 4.1",
 		"the sum is {1} at sequence number {0} ({x})", "{a} replied with the sum {2} at {@a}",
 		"did {a} skip a request, execute one twice, or execute requests out of order?" },
@@ -170,7 +176,7 @@ static void need_one_request(struct play *p, const struct ledger *l)
 	for (size_t i = 1; i < l->n; i++) {
 		const struct entry *a = &l->entry[i - 1], *b = &l->entry[i];
 		if (divides(a, b))
-			FAIL_AS(p, &two_requests, .at = { a->seq, b->seq }, .n = { a->number },
+			FAIL_AS(p, &two_requests, .at = { a->seq, b->seq, a->op->call_seq, b->op->call_seq }, .n = { a->number },
 				.text = { say_request(p, a->op), say_request(p, b->op) });
 	}
 }
@@ -181,6 +187,21 @@ static int by_request(const void *a, const void *b)
 	return x->op != y->op ? (x->op->call_seq < y->op->call_seq ? -1 : 1) : by_number(a, b);
 }
 
+/* One replica has answered this request with two sequence numbers. */
+static bool is_repeated(struct play *p, const struct ledger *l, const struct op *op)
+{
+	const struct entry *last[NODES_MAX] = { 0 };
+	for (const struct entry *e = l->entry; e < l->entry + l->n; e++) {
+		int node = trace_at(play_trace(p), e->seq)->src;
+		if (e->op != op)
+			continue;
+		if (last[node] && last[node]->number != e->number)
+			return true;
+		last[node] = e;
+	}
+	return false;
+}
+
 static void need_one_number(struct play *p, const struct ledger *l)
 {
 	struct entry *all = arena_alloc(play_arena(p), (l->n + 1) * sizeof *all);
@@ -189,7 +210,8 @@ static void need_one_number(struct play *p, const struct ledger *l)
 	qsort(all, l->n, sizeof *all, by_request);
 	for (size_t i = 1; i < l->n; i++)
 		if (all[i].op == all[i - 1].op && is_add(all[i].op) && all[i].number != all[i - 1].number)
-			FAIL_AS(p, &two_numbers, .at = { all[i - 1].seq, all[i].seq }, .n = { all[i - 1].number, all[i].number },
+			FAIL_AS(p, is_repeated(p, l, all[i].op) ? &two_numbers : &two_orders,
+				.at = { all[i - 1].seq, all[i].seq, all[i].op->call_seq }, .n = { all[i - 1].number, all[i].number },
 				.text = { say_request(p, all[i].op) });
 }
 
@@ -226,8 +248,9 @@ static void need_sums(struct play *p, const struct ledger *l)
 		if (has_gaps && follows_gap(l, i))
 			sum = e->sum;
 		if (e->sum != sum)
-			FAIL_AS(p, &two_sums, .at = { e->seq, before && before->seq != e->seq ? before->seq : 0 },
-				.n = { e->number, sum, e->sum }, .text = { !before ? "nothing had been added yet" : play_text(p,
+			FAIL_AS(p, &two_sums, .at = { e->seq, before && before->seq != e->seq ? before->seq : 0,
+				before ? before->op->call_seq : 0 },
+				.n = { e->number, sum, e->sum }, .text = { !before ? "no add has a lower number" : play_text(p,
 					"the latest addition was %s, at sequence number %lld",
 					say_request(p, before->op), (long long)before->number) });
 	}
@@ -265,8 +288,11 @@ static void need_fresh(struct play *p)
 				(!newest || key_of(ends[ended]->answer, "number") > key_of(newest->answer, "number")))
 				newest = ends[ended];
 		int64_t number = key_of(calls[i]->answer, "number"), least = newest ? key_of(newest->answer, "number") : 0;
-		if (number < least || (number == least && newest && is_add(calls[i])))
-			FAIL_AS(p, &stale, .at = { newest->return_seq, calls[i]->return_seq, calls[i]->call_seq },
+		if (!newest && number < 0)
+			FAIL_OPS(p, OPS(calls[i]), .rule = "Reply format: a sequence number is not negative",
+				.expected = "the request's sequence number in \"number\"", .seen = say_answer(p, calls[i]));
+		if (newest && (number < least || (number == least && is_add(calls[i]))))
+			FAIL_AS(p, &stale, .at = { newest->return_seq, calls[i]->return_seq, calls[i]->call_seq, newest->call_seq },
 				.n = { least, number }, .text = { say_request(p, calls[i]), say_voices(p, calls[i]) });
 	}
 }
@@ -293,7 +319,8 @@ void ledger_need_all_replies(struct play *p, int64_t limit_ms, const char *hint)
 {
 	size_t n = history_count(play_history(p));
 	const struct op *op = n ? history_at(play_history(p), n - 1) : NULL;
-	if (!op || op->status != OP_OK || !day_is_whole(p) || !play_time_is_exact(p))
+	if (!op || op->status != OP_OK || !day_is_whole(p) ||
+		!play_supports(p, EXACT_TIME, "a reply from every correct replica"))
 		return;
 	struct repliers r = { op, op->call_seq, scene_all(p) & ~play_traitors(p) };
 	if (!have_all_replied(p, &r) && !play_until(p, have_all_replied, &r, limit_ms))

@@ -2,7 +2,9 @@
  * Chandra and Toueg call it (1996), with times. */
 #include "canon.h"
 #include "fault.h"
+#include "hint_conditions.h"
 #include "kit.h"
+#include "phase.h"
 #include "scene.h"
 #include "sight.h"
 
@@ -144,7 +146,7 @@ static const char *say_first(struct views_run *r, int whom, const struct op *op)
 	if (!first || first >= op->return_seq)
 		return "";
 	const struct event *e = trace_at(play_trace(r->p), first);
-	return play_text(r->p, "; %s was the first to omit it, at %s", play_node_name(r->p, e->src),
+	return play_text(r->p, "; %s was the first seen to omit it, at %s", play_node_name(r->p, e->src),
 		say_time(r->p, e->t_ns));
 }
 
@@ -171,22 +173,22 @@ static const char *hint_for_late(struct views_run *r, int who, int whom)
 	const char *name = play_node_name(r->p, whom);
 	uint64_t turn = sights_turn(r->sights, whom);
 	if (r->talk[whom].dropped && suspects(r, who, whom) && last_event(r->p, EVENT_KILL, whom, LANE_NONE, turn))
-		return play_text(r->p, "%s has crashed before, and %s still suspects it. Does every suspicion start a timer, even "
+		return play_text(r->p, "after this repeated crash of %s, look at %s. Does every suspicion start a timer, even "
 			"of a member that was last known as dead? Does the right update win when two conflict?", name,
 			play_node_name(r->p, who));
 	if (r->talk[whom].dropped)
-		return play_text(r->p, "another node has removed it, but %s has not. Are updates piggybacked and forwarded "
+		return play_text(r->p, "why does %s differ from that earlier list? Are updates piggybacked and forwarded "
 			"often enough, and does the right one win when two conflict?", play_node_name(r->p, who));
 	if (turn && trace_at(play_trace(r->p), turn)->kind == EVENT_REPLY)
 		return play_text(r->p, "does %s announce that it is leaving before it goes silent? Does that update outrank "
 			"what the others know of it, even after a restart, and does it refrain from refuting it?", name);
 	if (suspects(r, who, whom))
-		return play_text(r->p, "%s suspects it but never declares it dead. Is the suspicion timer too long, canceled "
+		return play_text(r->p, "when should %s declare it dead? Is the suspicion timer too long, canceled "
 			"or repeatedly restarted, or does it run only on the node that raised the suspicion?",
 			play_node_name(r->p, who));
 	bool probed = last_event(r->p, EVENT_SEND, who, whom, trace_count(play_trace(r->p)) + 1) > turn;
 	return play_text(r->p, "which nodes probed %s after it failed, and what did they do when the probe timed out?%s", name,
-		probed ? "" : play_text(r->p, " %s has sent it nothing. Does a node keep probing every member, also after either "
+		probed ? "" : play_text(r->p, " Does %s keep probing every member, also after either "
 			"of them has joined or returned?", play_node_name(r->p, who)));
 }
 
@@ -201,7 +203,7 @@ static _Noreturn void fail_late(struct views_run *r, const struct op *op, int wh
 			name, (double)bound_ms / 1000),
 		.seen = play_text(p, "%s; %s still lists %s at %s%s%s", say_turns(r, op->node, whom),
 			play_node_name(p, op->node), name, say_time(p, op->return_ns), suspects(r, op->node, whom) ? ", as suspected" : "",
-			*first ? first : "; no node has removed it"),
+			*first ? first : "; no list that the grader checked has omitted it"),
 		.hint = hint_for_late(r, op->node, whom), .nodes = lane_bit(whom) }, proof, ARRAY_LEN(proof));
 }
 
@@ -221,7 +223,7 @@ static const char *hint_for_newcomer(struct views_run *r, int who)
 {
 	int turn = trace_at(play_trace(r->p), sights_turn(r->sights, who))->kind;
 	return play_text(r->p, turn == EVENT_PAUSE || turn == EVENT_RESUME ?
-		"%s was paused and received no replies. When it resumes, does it treat its expired timers as failures of other "
+		"when %s resumes from a pause, does it treat its expired timers as failures of other "
 		"nodes?" :
 		"%s has joined or returned. How does it obtain the full membership list?", play_node_name(r->p, who));
 }
@@ -231,9 +233,9 @@ static const char *hint_for_paused(struct views_run *r, int whom)
 	const struct trace *t = play_trace(r->p);
 	uint64_t pause = sights_turn(r->sights, whom), resume = last_event(r->p, EVENT_RESUME, whom, LANE_NONE, pause);
 	bool recent = resume && trace_at(t, pause)->t_ns - trace_at(t, resume)->t_ns < r->v->dead_ms * NS_PER_MS;
-	return play_text(r->p, "%s was declared dead during a short pause. %sIs a node suspected first, and is the "
+	return play_text(r->p, "why was %s omitted during a short pause? %sIs a node suspected first, and is the "
 		"suspicion timeout long enough?", play_node_name(r->p, whom), !recent ? "" :
-		play_text(r->p, "It had survived a pause that ended at %s. Was the old suspicion timer still running? Each "
+		play_text(r->p, "An earlier pause had ended at %s. Was the old suspicion timer still running? Each "
 			"suspicion needs the full timeout. ", say_time(r->p, trace_at(t, resume)->t_ns)));
 }
 
@@ -241,19 +243,20 @@ static const char *hint_for_returned(struct views_run *r, int by, int whom)
 {
 	const char *name = play_node_name(r->p, whom);
 	if (r->noted[by * r->nodes + whom].believed)
-		return play_text(r->p, "%s suspected %s and then accepted its refutation. Was the old suspicion timer still "
-			"running?", play_node_name(r->p, by), name);
+		return play_text(r->p, "did %s remove %s after a refutation? Was the old suspicion timer still "
+			"running, or did an older update win?", play_node_name(r->p, by), name);
 	switch (trace_at(play_trace(r->p), sights_turn(r->sights, whom))->kind) {
 	case EVENT_REPLY:
 		if (last_event(r->p, EVENT_RECV, whom, LANE_NONE, trace_count(play_trace(r->p)) + 1) == 0)
 			return play_text(r->p, "no node has received a message from %s. Does it keep sending its request to join until "
 				"one is answered?", name);
-		return play_text(r->p, "is the update that %s has joined gossiped to all members?", name);
+		return play_text(r->p, "is the update that %s has joined gossiped to all members? Do they accept it "
+			"for an unknown node, and does it outrank an earlier leave?", name);
 	case EVENT_FAULT:
 		return play_text(r->p, "%s is reachable again. Does any node still probe members that it has declared dead, each "
 			"of them, however long ago that was? Does the reply lead to a refutation?", name);
 	case EVENT_READY:
-		return play_text(r->p, "the others still consider %s dead. Does it learn this, and refute it with a higher "
+		return play_text(r->p, "if the others consider %s dead, does it learn this, and refute it with a higher "
 			"incarnation number?", name);
 	case EVENT_PAUSE:
 		return hint_for_paused(r, whom);
@@ -325,7 +328,8 @@ static _Noreturn void fail_false(struct views_run *r, const struct op *op, int w
 	int by = trace_at(play_trace(p), dropped)->src, turned = last_turned(r, op->node, whom);
 	uint64_t turn = sights_turn(r->sights, turned), loss = turn ? 0 : loss_before_doubt(r, by, whom);
 	f.source = accuracy;
-	f.expected = play_text(p, "%s, since it is alive and reachable", f.expected);
+	f.expected = play_text(p, "%s, since %s", f.expected, sights_of(r->sights, op->node, whom)->kind == SIGHT_HERE ?
+		"it is alive and reachable" : "it has been silent only briefly");
 	f.seen = play_text(p, "%s at %s%s; %s%s%s", f.seen, say_time(p, op->return_ns), say_first(r, whom, op),
 		say_turns(r, op->node, whom), loss ? "; " : "", loss ? say_event(p, loss) : "");
 	if (!f.hint)
@@ -347,7 +351,7 @@ static _Noreturn void fail_missing(struct views_run *r, const struct op *op, int
 /* By the machine's clock any answer may come late, and where a node may give up who is silent for a moment, it may. */
 static bool is_hasty(const struct views_run *r)
 {
-	return !play_time_is_exact(r->p) && !r->v->silent_ms;
+	return !r->v->silent_ms && !play_supports(r->p, EXACT_TIME, "the check that live nodes stay listed");
 }
 
 static void judge_here(struct views_run *r, const struct op *op, int whom, const struct sight *s, bool listed)
@@ -358,7 +362,8 @@ static void judge_here(struct views_run *r, const struct op *op, int whom, const
 		return;
 	if (!listed && (op->node == whom || !is_hasty(r)))
 		fail_missing(r, op, whom, "Accuracy: a live node stays on every membership list");
-	if (r->v->no_doubts && play_time_is_exact(r->p) && (r->talk[whom].doubters & lane_bit(op->node)))
+	if (r->v->no_doubts && play_supports(r->p, EXACT_TIME, "the check for false suspicions") &&
+		(r->talk[whom].doubters & lane_bit(op->node)))
 		fail_false(r, op, whom, (struct finding){ .rule = "Accuracy: an indirectly reachable node is not suspected",
 			.expected = play_text(r->p, "no node suspects %s", play_node_name(r->p, whom)),
 			.seen = play_text(r->p, "%s suspects %s", play_node_name(r->p, op->node), play_node_name(r->p, whom)) });

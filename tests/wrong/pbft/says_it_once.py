@@ -1,5 +1,5 @@
 # test: view-halves  who wants another primary says so once, and the message may be lost
-# next: In the phase where it stalls
+# next: repeated until the view starts
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))
 from pbft import Replica, main

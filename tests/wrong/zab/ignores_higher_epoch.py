@@ -1,5 +1,5 @@
 # test: sync-wait  a leader stays in office although a follower has accepted a higher epoch
-# next: accepted a higher epoch
+# next: proposed a higher epoch
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))
