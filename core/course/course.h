@@ -17,6 +17,7 @@ enum { COURSE_FORMAT = 1, COURSE_FILE_MAX = 1 << 20, ASSIGNMENTS_MAX = 64 };
 
 struct late_policy {
 	double percent_per_day; /* `late:`; 0: no deduction */
+	double percent_per_hour; /* likewise; at most one of the two is set */
 	int64_t grace_s;        /* `grace:` */
 	int64_t free_days;      /* `free days:` */
 	int64_t cutoff_s;       /* `cutoff:`, after the due date; -1: none */
@@ -26,6 +27,13 @@ struct extension {
 	const char *who; /* as written: a submission, name, ID, login or email */
 	struct course_time due;
 	int line;
+	bool standing; /* from a line before the first assignment */
+};
+
+/* A `manual:` line: points that the instructor awards, in addition to those of the tests. */
+struct manual_item {
+	const char *name;
+	double points;
 };
 
 /* A `test:` or `hidden:` line. */
@@ -51,6 +59,9 @@ struct assignment {
 	struct course_time due;     /* at_s is 0 without a due date */
 	struct late_policy late;    /* with the course's defaults applied */
 	bool challenge;             /* likewise */
+	bool best_attempt;          /* likewise: `attempt: best` */
+	struct manual_item *manual;
+	size_t manual_n;
 	struct course_scenario *scenarios;
 	size_t scenarios_n;
 	struct extension *extensions;
@@ -73,6 +84,7 @@ struct course {
 	const char *zone_name; /* as written; or NULL */
 	const char *zone;      /* for course_time.h: the same, but NULL in a copy on a machine without that zone */
 	enum course_audience { COURSE_ORIGINAL, COURSE_FOR_STUDENTS, COURSE_FOR_GRADERS } audience; /* `copy:` */
+	int64_t slip_days;     /* each student's allowance for the whole term */
 	struct assignment *assignments; /* in course order; at least one */
 	size_t n;
 };

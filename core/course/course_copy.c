@@ -25,6 +25,8 @@ static void print_late(struct buf *b, const struct late_policy *late)
 {
 	if (late->percent_per_day > 0)
 		buf_printf(b, "late: %.10g%% per day\n", late->percent_per_day);
+	if (late->percent_per_hour > 0)
+		buf_printf(b, "late: %.10g%% per hour\n", late->percent_per_hour);
 	if (late->grace_s)
 		print_duration(b, "grace", late->grace_s);
 	if (late->free_days)
@@ -69,6 +71,9 @@ static void print_assignment(struct buf *b, const struct assignment *a, enum cou
 		buf_char(b, '\n');
 	}
 	print_late(b, &a->late);
+	buf_str(b, a->best_attempt ? "attempt: best\n" : "");
+	for (size_t i = 0; i < a->manual_n; i++)
+		buf_printf(b, "manual: %s %.10g\n", a->manual[i].name, a->manual[i].points);
 	buf_str(b, a->challenge ? "challenge: yes\n" : "");
 	print_tests(b, a, audience);
 	for (size_t i = 0; audience == COURSE_FOR_GRADERS && i < a->extensions_n; i++) {
@@ -84,6 +89,8 @@ void course_print(struct buf *b, const struct course *c, enum course_audience au
 	print_key(b, "title", c->title, "\n");
 	if (c->zone_name)
 		print_key(b, "timezone", c->zone_name, "\n");
+	if (c->slip_days)
+		buf_printf(b, "slip days: %lld\n", (long long)c->slip_days);
 	for (size_t i = 0; i < c->n; i++)
 		print_assignment(b, &c->assignments[i], audience);
 }

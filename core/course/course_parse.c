@@ -3,22 +3,32 @@
 #include <strings.h>
 
 #include "course.h"
+#include "file_list.h"
 #include "scenario_syntax.h"
 #include "scenario_test.h"
 #include "text.h"
 
 enum { WORD_MAX_BYTES = 40, TEXT_MAX_BYTES = 200, POINTS_MAX = 100000, FREE_DAYS_MAX = 366, WITHHELD_MAX = 100000000,
-	EXTENSIONS_MAX = 5000, KEYS_MAX = 24 };
+	EXTENSIONS_MAX = 5000, MANUAL_MAX = 32, KEYS_MAX = 32 };
 
 #define DIGITS "0123456789"
 #define NAME_CHARACTERS "abcdefghijklmnopqrstuvwxyz" DIGITS "-"
+
+struct standing_extension {
+	const char *who;
+	int64_t seconds;
+	bool whole_days;
+	int line;
+};
 
 struct parser {
 	struct course *course;
 	struct assignment defaults, *at; /* `at` is the defaults until the first assignment */
 	int line;
 	int seen[KEYS_MAX]; /* for each key, its line in the current section; or 0 */
-	size_t assignments_cap, scenarios_cap, extensions_cap;
+	struct standing_extension *standing;
+	size_t standing_n;
+	size_t assignments_cap, scenarios_cap, extensions_cap, standing_cap, manual_cap;
 };
 
 int course_error(const struct course *c, int line, struct err *e, const char *fmt, ...)
@@ -148,13 +158,25 @@ static int set_zone(struct parser *p, char *value, struct err *e)
 
 static int set_late(struct parser *p, char *value, struct err *e)
 {
-	double *percent = &p->at->late.percent_per_day;
-	const char *rest = take_decimal(value, percent);
-	if (strcasecmp(value, "none") == 0)
-		*percent = 0;
-	else if (!rest || strcasecmp(rest + (*rest == ' '), "% per day") != 0 || *percent > 100)
-		return expected("a deduction of up to 100%, such as 10% per day, or none", value, e);
+	double percent = 0;
+	const char *rest = take_decimal(value, &percent), *unit = rest ? rest + (*rest == ' ') : "";
+	bool hourly = strcasecmp(unit, "% per hour") == 0;
+	if (strcasecmp(value, "none") != 0 && ((!hourly && strcasecmp(unit, "% per day") != 0) || percent > 100))
+		return expected("a deduction of up to 100%, such as 10% per day or 1% per hour, or none", value, e);
+	p->at->late.percent_per_day = hourly ? 0 : percent;
+	p->at->late.percent_per_hour = hourly ? percent : 0;
 	return 0;
+}
+
+static int set_slip_days(struct parser *p, char *value, struct err *e)
+{
+	return read_count(value, FREE_DAYS_MAX, &p->course->slip_days, e);
+}
+
+static int set_attempt(struct parser *p, char *value, struct err *e)
+{
+	p->at->best_attempt = strcasecmp(value, "best") == 0;
+	return p->at->best_attempt || strcasecmp(value, "latest") == 0 ? 0 : expected("latest or best", value, e);
 }
 
 static int set_grace(struct parser *p, char *value, struct err *e)
@@ -194,7 +216,7 @@ static int begin_assignment(struct parser *p, char *value, struct err *e)
 	*p->at = p->defaults;
 	p->at->line = p->at->lab_line = p->line;
 	p->at->lab_id = value;
-	p->scenarios_cap = p->extensions_cap = 0;
+	p->scenarios_cap = p->extensions_cap = p->manual_cap = 0;
 	memset(p->seen, 0, sizeof p->seen);
 	return read_name(value, &p->at->name, e);
 }
@@ -226,9 +248,46 @@ static int set_points(struct parser *p, char *value, struct err *e)
 		expected("a number from 0 to 100000, such as 10 or 12.5", value, e);
 }
 
+static int add_manual(struct parser *p, char *value, struct err *e)
+{
+	struct assignment *a = p->at;
+	struct manual_item item = { 0 };
+	char *blank = strchr(value, ' ');
+	const char *rest = blank ? take_decimal(blank + 1, &item.points) : NULL;
+	if (!rest || *rest || item.points > POINTS_MAX)
+		return expected("a name and its points, such as report 20", value, e);
+	*blank = '\0';
+	if (read_name(value, &item.name, e) != 0)
+		return -1;
+	bool taken = word_in(item.name, "adjustment score waiver attempt"); /* the other items of an adjustments file */
+	for (size_t i = 0; i < a->manual_n; i++)
+		taken |= strcmp(a->manual[i].name, item.name) == 0;
+	if (taken)
+		return err_set(e, "the name \"%s\" is already in use; choose another one", item.name);
+	if (a->manual_n == MANUAL_MAX)
+		return err_set(e, "an assignment has at most %d manually graded items", MANUAL_MAX);
+	a->manual = arena_room(&p->course->arena, a->manual, a->manual_n, &p->manual_cap, sizeof item);
+	a->manual[a->manual_n++] = item;
+	return 0;
+}
+
+static void append_extension(struct parser *p, struct extension x)
+{
+	struct assignment *a = p->at;
+	a->extensions = arena_room(&p->course->arena, a->extensions, a->extensions_n, &p->extensions_cap, sizeof x);
+	a->extensions[a->extensions_n++] = x;
+}
+
 static int set_due(struct parser *p, char *value, struct err *e)
 {
-	return course_time_parse(slice_of(value), p->course->zone, &p->at->due, e);
+	if (course_time_parse(slice_of(value), p->course->zone, &p->at->due, e) != 0)
+		return -1;
+	for (size_t i = 0; i < p->standing_n; i++) {
+		const struct standing_extension *x = &p->standing[i];
+		append_extension(p, (struct extension){ .who = x->who, .line = x->line, .standing = true,
+			.due = course_time_add(&p->at->due, x->seconds, x->whole_days, p->course->zone) });
+	}
+	return 0;
 }
 
 static int set_withheld(struct parser *p, char *value, struct err *e)
@@ -295,12 +354,32 @@ static int read_new_due(const struct parser *p, const char *when, struct course_
 	return 0;
 }
 
+static int add_standing_extension(struct parser *p, char *value, char *when, struct err *e)
+{
+	if (*when != '+')
+		return err_set(e, "an extension for all assignments needs a duration, such as student-a +2 days");
+	if (p->standing_n == EXTENSIONS_MAX)
+		return err_set(e, "a course has at most %d standing extensions", EXTENSIONS_MAX);
+	when[-1] = '\0';
+	struct standing_extension x = { .who = unquote(value), .line = p->line };
+	if (course_duration_parse(slice_of(when + 1 + (when[1] == ' ')), &x.seconds, &x.whole_days, e) != 0)
+		return -1;
+	for (size_t i = 0; i < p->standing_n; i++)
+		if (strcasecmp(p->standing[i].who, x.who) == 0)
+			return err_set(e, "line %d already has an extension for this student", p->standing[i].line);
+	p->standing = arena_room(&p->course->arena, p->standing, p->standing_n, &p->standing_cap, sizeof x);
+	p->standing[p->standing_n++] = x;
+	return 0;
+}
+
 static int add_extension(struct parser *p, char *value, struct err *e)
 {
 	struct assignment *a = p->at;
 	char *when = find_when(value);
 	if (!when)
 		return expected("a student and a time, such as student-a 2027-02-23 23:59 or student-a +3 days", value, e);
+	if (!p->course->n)
+		return add_standing_extension(p, value, when, e);
 	if (!a->due.at_s)
 		return err_set(e, "an extension needs the assignment's `due:` above it");
 	if (a->extensions_n == EXTENSIONS_MAX)
@@ -311,11 +390,16 @@ static int add_extension(struct parser *p, char *value, struct err *e)
 		return -1;
 	if (x.due.at_s < a->due.at_s)
 		return err_set(e, "the extension ends before the due date, %s", a->due.text);
-	for (size_t i = 0; i < a->extensions_n; i++)
-		if (strcasecmp(a->extensions[i].who, x.who) == 0)
-			return err_set(e, "line %d already has an extension for this student", a->extensions[i].line);
-	a->extensions = arena_room(&p->course->arena, a->extensions, a->extensions_n, &p->extensions_cap, sizeof x);
-	a->extensions[a->extensions_n++] = x;
+	for (struct extension *same = a->extensions; same < a->extensions + a->extensions_n; same++) {
+		if (strcasecmp(same->who, x.who) != 0)
+			continue;
+		if (!same->standing)
+			return err_set(e, "line %d already has an extension for this student", same->line);
+		x.due = x.due.last_s > same->due.last_s ? x.due : same->due;
+		*same = x;
+		return 0;
+	}
+	append_extension(p, x);
 	return 0;
 }
 
@@ -331,21 +415,24 @@ static const struct key {
 	{ "course", IN_HEAD, set_version },
 	{ "copy", IN_HEAD, set_copy },
 	{ "timezone", IN_HEAD, set_zone },
+	{ "slip days", IN_HEAD, set_slip_days },
 	{ "title", ANYWHERE, set_title },
 	{ "late", ANYWHERE, set_late },
 	{ "grace", ANYWHERE, set_grace },
 	{ "free days", ANYWHERE, set_free_days },
 	{ "cutoff", ANYWHERE, set_cutoff },
+	{ "attempt", ANYWHERE, set_attempt },
 	{ "challenge", ANYWHERE, set_challenge },
 	{ "assignment", ANYWHERE | REPEATS, begin_assignment },
 	{ "lab", IN_ASSIGNMENT, set_lab },
 	{ "parts", IN_ASSIGNMENT, set_parts },
 	{ "points", IN_ASSIGNMENT, set_points },
+	{ "manual", IN_ASSIGNMENT | REPEATS, add_manual },
 	{ "due", IN_ASSIGNMENT, set_due },
 	{ "test", IN_ASSIGNMENT | REPEATS, add_visible },
 	{ "hidden", IN_ASSIGNMENT | REPEATS, add_hidden },
 	{ "withheld", IN_ASSIGNMENT, set_withheld },
-	{ "extension", IN_ASSIGNMENT | REPEATS, add_extension },
+	{ "extension", ANYWHERE | REPEATS, add_extension },
 };
 _Static_assert(ARRAY_LEN(keys) <= KEYS_MAX, "struct parser has a line for each key");
 
@@ -358,8 +445,8 @@ static int set_key(struct parser *p, const char *name, char *value, struct err *
 		return err_set(e, "a course file begins with the line `course: %d`", COURSE_FORMAT);
 	if (i == ARRAY_LEN(keys))
 		return expected(p->course->n ? "assignment, lab, title, parts, points, due, late, grace, free days, cutoff, "
-			"challenge, test, hidden or extension" : "title, timezone, late, grace, free days, cutoff, challenge or "
-			"assignment", name, e);
+			"attempt, manual, challenge, test, hidden or extension" : "title, timezone, late, grace, free days, "
+			"cutoff, slip days, attempt, extension, challenge or assignment", name, e);
 	const struct key *k = &keys[i];
 	if (!(k->use & (p->course->n ? IN_ASSIGNMENT : IN_HEAD)))
 		return err_set(e, "`%s:` belongs %s", k->name, p->course->n ? "before the first assignment" :

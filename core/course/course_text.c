@@ -41,16 +41,19 @@ void assignment_print_scope(struct buf *b, const struct assignment *a)
 		buf_printf(b, "%s%s%s", i ? ", " : " (", a->parts[i], i + 1 < a->parts_n ? "" : ")");
 }
 
-static void print_hidden_points(struct buf *b, const struct assignment *a)
+static void print_point_details(struct buf *b, const struct assignment *a)
 {
 	if (a->hidden_points > 0)
 		buf_printf(b, " (%s for hidden tests)", points_text(a->hidden_points).s);
+	for (size_t i = 0; i < a->manual_n; i++)
+		buf_printf(b, " + %s for %s (graded manually)", points_text(a->manual[i].points).s, a->manual[i].name);
+	buf_str(b, a->best_attempt ? ", best attempt counts" : "");
 }
 
 void assignment_print_terms(struct buf *b, const struct assignment *a)
 {
 	buf_printf(b, "%s point%s", points_text(a->points).s, a->points == 1 ? "" : "s");
-	print_hidden_points(b, a);
+	print_point_details(b, a);
 	if (a->due.at_s)
 		buf_printf(b, ", due %s", a->due.text);
 	buf_str(b, a->challenge ? ", in challenge mode" : "");
@@ -59,10 +62,12 @@ void assignment_print_terms(struct buf *b, const struct assignment *a)
 void assignment_print_late(struct buf *b, const struct assignment *a)
 {
 	const struct late_policy *late = &a->late;
-	if (!a->due.at_s || (late->percent_per_day == 0 && late->cutoff_s < 0))
+	if (!a->due.at_s || (late->percent_per_day == 0 && late->percent_per_hour == 0 && late->cutoff_s < 0))
 		return;
 	if (late->percent_per_day > 0)
 		buf_printf(b, "%s%% off per day", points_text(late->percent_per_day).s);
+	else if (late->percent_per_hour > 0)
+		buf_printf(b, "%s%% off per hour", points_text(late->percent_per_hour).s);
 	else
 		buf_str(b, "no deduction");
 	if (late->grace_s) {
@@ -81,7 +86,7 @@ static bool same_policy(const struct assignment *a, const struct assignment *b)
 {
 	return a->due.at_s && b->due.at_s && a->late.percent_per_day == b->late.percent_per_day &&
 		a->late.grace_s == b->late.grace_s && a->late.free_days == b->late.free_days &&
-		a->late.cutoff_s == b->late.cutoff_s;
+		a->late.cutoff_s == b->late.cutoff_s && a->late.percent_per_hour == b->late.percent_per_hour;
 }
 
 /* Prints the policy of an assignment, unless an earlier one has the same. */
@@ -106,6 +111,8 @@ void course_print_late(struct buf *b, const struct course *c, const char *prefix
 {
 	for (size_t i = 0; i < c->n; i++)
 		print_policy(b, c, &c->assignments[i], prefix);
+	if (c->slip_days)
+		buf_printf(b, "%sSlip days for the term: %lld.\n", prefix, (long long)c->slip_days);
 }
 
 void course_print_table(struct buf *b, const struct course *c)
@@ -115,7 +122,7 @@ void course_print_table(struct buf *b, const struct course *c)
 		buf_printf(b, "| `%s` | ", a->name);
 		assignment_print_scope(b, a);
 		buf_printf(b, "%s | %s", a->challenge ? ", in challenge mode" : "", points_text(a->points).s);
-		print_hidden_points(b, a);
+		print_point_details(b, a);
 		buf_printf(b, " | %s |\n", a->due.text);
 	}
 	course_print_late(b, c, "\n");

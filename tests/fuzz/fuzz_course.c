@@ -12,6 +12,8 @@ static void need_same(const struct assignment *a, const struct assignment *copy)
 	need(a->due.at_s == copy->due.at_s && a->due.last_s == copy->due.last_s);
 	need(a->late.percent_per_day == copy->late.percent_per_day && a->late.grace_s == copy->late.grace_s);
 	need(a->late.free_days == copy->late.free_days && a->late.cutoff_s == copy->late.cutoff_s);
+	need(a->late.percent_per_hour == copy->late.percent_per_hour && a->best_attempt == copy->best_attempt);
+	need(a->manual_n == copy->manual_n);
 	need(copy->extensions_n == 0);
 	for (size_t i = 0; i < copy->scenarios_n; i++)
 		need(!copy->scenarios[i].hidden);

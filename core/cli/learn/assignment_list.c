@@ -65,9 +65,12 @@ static json_t *due_json(const struct assignment *a)
 
 static json_t *late_json(const struct late_policy *late)
 {
-	return json_pack("{s:f, s:I, s:I, s:o}", "percent_per_day", late->percent_per_day, "grace_seconds",
+	json_t *policy = json_pack("{s:f, s:I, s:I, s:o}", "percent_per_day", late->percent_per_day, "grace_seconds",
 		(json_int_t)late->grace_s, "free_days", (json_int_t)late->free_days, "cutoff_seconds",
 		late->cutoff_s < 0 ? json_null() : json_integer(late->cutoff_s));
+	if (late->percent_per_hour > 0)
+		json_object_set_new(policy, "percent_per_hour", json_real(late->percent_per_hour));
+	return policy;
 }
 
 static json_t *assignment_json(const struct assignment *a, const struct standing *s, struct progress *p)
