@@ -30,7 +30,10 @@ class Rosters(GradingTest):
         self.assertNotIn(">otter<", self.output("index.html"))
         self.assertEqual(dict(re.findall(r"hw2-(\S+) .*late: (\d+)", said)), {"blue-otter": "10", "k9000": "20"})
         self.assertEqual(said.count("Warning"), 1, said)
+        table = self.table("grades.csv")
         self.grade("--merge", "grades")
+        self.assertEqual(self.table("grades.csv"), table)
+        self.grade("--forget", "roster")
         self.assertEqual(self.table("grades.csv")[0], ["submission", "echo", "total", "of"])
 
     def test_groups_formulas_and_spreadsheet_errors(self):

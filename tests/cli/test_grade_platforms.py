@@ -102,7 +102,8 @@ class Downloads(GradingTest):
         said = self.grade("second", "--roster", "roster.csv", "--rubric", "late.json")
         self.assertIn('"a@example.org" replaces "sa"', said)
         self.assertEqual(self.table("moodle.csv")[1:], [["", "a@example.org", "28"]])
-        self.assertIn("from an earlier run", self.output("index.html"))
+        self.assertEqual(self.scores(), {"a@example.org": 28})
+        self.assertIn("attempt 2 counts", self.output("index.html"))
 
     def test_accents_and_grouped_digits_in_a_roster(self):
         names = ["Student U\u0308", "student \u00e9", "Student E\u0302\u0303x"]
@@ -194,7 +195,7 @@ class Services(GradingTest):
         self.put({"autograder/submission/lab": correct()})
         self.assertEqual(self.autograde()["score"], 28)
         (self.folder / "autograder/grades").rename(self.folder / "grades")
-        self.grade("autograder/submission")
+        self.grade("autograder/submission", "--forget", "rubric")
         self.assertEqual(json.loads(self.output("students/submission/results.json"))["score"], 100)
 
     def test_github_ignores_the_students_rubric(self):
@@ -215,7 +216,7 @@ class Services(GradingTest):
                          "--cpus-per-task=3 .* --jobs 3 --storms 7 --rubric late.json")
         self.put({"class": {"sa": {}, "sb": unbuildable(), "sc": correct()}})  # moves both to the other shard
         self.assertIn("sa: the submission contains no files", self.grade("class", "--slurm", "2", status=3))
-        self.assertEqual(self.scores(), {"sb": 0, "sc": 100})
+        self.assertEqual(self.scores(), {"sb": 0, "sc": 40})
         self.put_program("sbatch", "exit 1")
         self.assertIn("3 of 3 submissions could not be graded", self.grade("class", "--slurm", "2", status=3))
 
@@ -249,7 +250,7 @@ class Formats(GradingTest):
         self.assertIn("cstudent_12_34_echo.py: it is neither", self.grade("--merge", "old", status=3))
         for folder in "old", "grades":
             self.assertEqual([row[1:-1] for row in self.query(folder, rows)], before)
-            self.assertEqual(self.query(folder, "PRAGMA user_version"), [(2,)])
+            self.assertEqual(self.query(folder, "PRAGMA user_version"), [(3,)])
         self.assertEqual(self.output("grades.csv").splitlines(), [line for line in table if "cstudent" not in line])
 
     def test_grading_continues_in_an_old_gradebook(self):
@@ -259,7 +260,7 @@ class Formats(GradingTest):
         self.assertEqual(self.scores(), {"cstudent_12": 100, "student-a": 100, "student-b": 0})
         self.assertNotIn("Not graded", self.output("index.html"))
         self.assertIn(("seed", "7"), self.query("grades", "SELECT * FROM begun"))
-        self.query("grades", "PRAGMA user_version = 3")
+        self.query("grades", "PRAGMA user_version = 4")
         self.assertIn("upgrade dlab", self.grade("class", status=3))
 
     def test_rubric_versions_and_former_test_names(self):

@@ -8,19 +8,21 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include "attempts.h"
+#include "adjustments_file.h"
 #include "box.h"
 #include "class_page.h"
 #include "cmd.h"
 #include "cmd_grade_course.h"
+#include "cmd_grade_ledger.h"
 #include "cmd_grade_output.h"
 #include "course_grading.h"
 #include "docker_image.h"
 #include "download.h"
 #include "files.h"
 #include "forms.h"
+#include "given_times.h"
 #include "identity.h"
-#include "lateness.h"
+#include "ledger_migrate.h"
 #include "package.h"
 #include "parts.h"
 #include "push.h"
@@ -28,10 +30,16 @@
 #include "rubric.h"
 #include "scenario_grading.h"
 #include "scenario_trial.h"
+#include "score_changes.h"
 #include "score_tables.h"
 #include "starter_kit.h"
 #include "storm_count.h"
 #include "stranger.h"
+#include "student_history.h"
+#include "student_pages.h"
+#include "semester_scores.h"
+#include "semester_table.h"
+#include "semester_update.h"
 #include "times_file.h"
 #include "workspace_course.h"
 
@@ -48,7 +56,11 @@ struct options {
 	int named_n; /* of the labs, those that --labs names; the others have only scenarios */
 	struct buf lab_names; /* of all --labs options, resolved once it is known whether there is a course */
 	struct course *course; /* owned; or NULL */
-	const char *course_folder, *times;
+	const char *course_folder, *times, *adjust, *history;
+	struct buf forget; /* words */
+	bool recompute;    /* there are no submissions, only a gradebook */
+	bool total;        /* missing work is exported as 0 */
+	bool box_given;
 	struct scenario_set scenarios;
 	int64_t seed, seeds, jobs;
 	int64_t storm_time_s;
@@ -109,6 +121,8 @@ static int resolve_labs(struct options *o)
 		return cmd_usage(&cmd_grade, "`dlab course package %s` makes a course's autograders", o->course_folder);
 	struct err e = { "" };
 	o->course = course_load_source(o->course_folder, &e);
+	if (o->course && (o->merge || o->recompute) && !o->lab_names.n && !o->assignment && !o->push)
+		return 0; /* all that were graded */
 	o->labs_n = o->course ? grade_choose_assignments(o->course, buf_cstr(&o->lab_names), o->assignment, o->labs, &e) : -1;
 	return o->labs_n > 0 ? 0 : cmd_usage(&cmd_grade, "%s", e.text);
 }
@@ -130,6 +144,7 @@ static int take_box(struct options *o, const char *value)
 	for (size_t i = 0; i < ARRAY_LEN(box_names); i++)
 		if (strcmp(box_names[i], value) == 0) {
 			o->box = (enum grade_box)i;
+			o->box_given = true;
 			return 0;
 		}
 	return cmd_usage(&cmd_grade, "--box must be auto, docker or none, not \"%s\"", value);
@@ -158,6 +173,13 @@ static int take_regrade(struct options *o, const char *value)
 	return 0;
 }
 
+static int take_forget(struct options *o, const char *value)
+{
+	buf_printf(&o->forget, "%s ", value);
+	return word_in(value, SEMESTER_FORGETTABLE " assignment") ? 0 :
+		cmd_usage(&cmd_grade, "--forget takes roster, rubric, times, adjustments or assignment, not \"%s\"", value);
+}
+
 static int take_option(void *ctx, const struct cmd_option *option, const char *value)
 {
 	struct options *o = ctx;
@@ -167,6 +189,8 @@ static int take_option(void *ctx, const struct cmd_option *option, const char *v
 		return take_part(o, value);
 	if (strcmp(option->name, "regrade") == 0)
 		return take_regrade(o, value);
+	if (strcmp(option->name, "forget") == 0)
+		return take_forget(o, value);
 	o->merge |= strcmp(option->name, "merge") == 0;
 	o->dry_run |= strcmp(option->name, "dry-run") == 0;
 	o->single |= strcmp(option->name, "single") == 0;
@@ -204,6 +228,10 @@ static int take_option(void *ctx, const struct cmd_option *option, const char *v
 		o->course_folder = value;
 	else if (strcmp(option->name, "times") == 0)
 		o->times = value;
+	else if (strcmp(option->name, "adjust") == 0)
+		o->adjust = value;
+	else if (strcmp(option->name, "history") == 0)
+		o->history = value;
 	return 0;
 }
 
@@ -230,6 +258,18 @@ static char *labs_text(const struct options *o)
 
 /* --- the seed: drawn once, and kept until somebody who is to have the same grades asks for it --- */
 
+/* A lab that came from a merged folder keeps that folder's seeds. */
+static int keep_for_lab(struct gradebook *book, const struct grading *g, const char *key, struct buf *value,
+	struct err *e)
+{
+	struct arena a;
+	arena_init(&a);
+	const char *own_key = arena_printf(&a, "%s %s", key, g->labs[0]->id), *own = gradebook_get(book, own_key, &a, e);
+	int rc = own ? gradebook_keep(book, *own ? own_key : key, value, e) : -1;
+	arena_done(&a);
+	return rc;
+}
+
 static int draw_seed(struct gradebook *book, struct grading *g, int64_t asked, struct err *e)
 {
 	uint64_t drawn = 0;
@@ -237,12 +277,12 @@ static int draw_seed(struct gradebook *book, struct grading *g, int64_t asked, s
 		return err_errno(e, "cannot generate a random seed");
 	struct buf text = BUF_EMPTY;
 	buf_printf(&text, "%llu", (unsigned long long)(asked < 0 ? drawn >> 2 : (uint64_t)asked)); /* as --seed takes it */
-	int rc = gradebook_keep(book, "seed", &text, e);
+	int rc = keep_for_lab(book, g, "seed", &text, e);
 	g->seed = strtoull(buf_cstr(&text), NULL, 10);
 	text.n = 0;
 	buf_printf(&text, "%lld", (long long)g->seeds);
 	if (rc == 0)
-		rc = gradebook_keep(book, "seeds", &text, e);
+		rc = keep_for_lab(book, g, "seeds", &text, e);
 	g->seeds = strtoll(buf_cstr(&text), NULL, 10);
 	buf_done(&text);
 	return rc;
@@ -256,8 +296,12 @@ struct session {
 	struct class class;
 	struct grading grading;
 	struct gradebook *book;               /* owned */
-	json_t *rubric, *roster, *identities; /* owned */
-	json_t *times;                        /* owned; times_file.h */
+	struct ledger ledger;
+	struct semester_inputs in;                /* its documents are owned */
+	json_t *rubric;                       /* owned; of the course, or of a package */
+	json_t *interim_rubric, *identities;  /* owned; for what is shown while the tests run */
+	json_t *labs;                         /* owned; the names of o.labs, as keys */
+	json_t *kept;                         /* owned; cmd_grade_ledger.h */
 	const char *desk;                     /* scratch files */
 };
 
@@ -360,26 +404,40 @@ static int choose_box(struct grading *g, struct err *e)
 	return 0;
 }
 
-/* A shard matches names against the whole class, so that all shards agree. */
-static int match_names(struct session *s, struct err *e)
+static struct semester new_semester(const struct session *s)
 {
-	s->identities = gradebook_identities(s->book, e);
-	if (!s->identities)
-		return -1;
-	for (void *i = json_object_iter(s->identities); i && !s->o.merge; i = json_object_iter_next(s->identities, i))
-		json_object_set_new(json_object_iter_value(i), "earlier", json_true());
-	json_t *found = json_deep_copy(s->class.identities);
-	json_object_update(s->identities, found);
-	json_decref(found);
-	if (s->roster)
-		identities_apply_roster(s->identities, s->roster, s->class.warnings);
-	attempts_warn(s->identities, s->class.warnings);
-	if (s->o.course) {
-		const struct lateness_inputs in = { s->o.course, s->o.labs, s->identities, s->times, s->o.merge };
-		return lateness_resolve(&in, s->book, s->rubric, s->class.warnings, e);
+	return (struct semester){ .ledger = s->ledger, .course = s->o.course, .course_rubric = s->rubric, .named = s->labs,
+		.download = s->class.identities, .untested = s->o.dry_run && !s->o.recompute, .warnings = s->class.warnings };
+}
+
+static int store_inputs(struct session *s, struct err *e)
+{
+	struct semester t = new_semester(s);
+	int rc = semester_update(&t, &s->in, e);
+	semester_done(&t);
+	return rc == 0 ? grade_keep_options(&s->ledger, s->kept, e) : rc;
+}
+
+/* Finds what the workers and the progress lines need to know about this run's submissions. */
+static int prepare_tests(struct session *s, struct err *e)
+{
+	struct semester t = new_semester(s);
+	int rc = semester_compute(&t, e);
+	s->grading.rubric = s->interim_rubric = rc == 0 ? semester_interim_rubric(&t) : NULL;
+	gradebook_count_by(s->book, s->interim_rubric, s->o.labs);
+	s->identities = json_object();
+	for (size_t i = 0; i < t.attempts_n; i++)
+		if (t.attempt[i].current)
+			json_object_set_new_nocheck(s->identities, t.attempt[i].who, json_pack("{s:O}", "people", t.attempt[i].people));
+	for (size_t i = 0; i < s->o.regrade_n && rc == 0; i++) {
+		const char *name = s->o.regrade[i];
+		if (!(s->o.regrade[i] = grade_find_submission(&t, &s->class, name))) {
+			err_set(e, "--regrade: no submission is named \"%s\"; --dry-run lists the names", name);
+			rc = SEMESTER_BAD_INPUT;
+		}
 	}
-	identities_resolve_late(s->identities, s->rubric, s->class.warnings);
-	return 0;
+	semester_done(&t);
+	return rc;
 }
 
 static int forget_results(struct session *s, struct err *e)
@@ -391,6 +449,33 @@ static int forget_results(struct session *s, struct err *e)
 	return 0;
 }
 
+static int register_class(struct session *s, struct err *e)
+{
+	const struct options *o = &s->o;
+	struct grading *g = &s->grading;
+	int part = o->parts ? o->part : 1, parts = o->parts ? o->parts : 1, rc;
+	if (o->dry_run && gradebook_run(s->book, "DELETE FROM grades; DELETE FROM notes; DELETE FROM attempts; "
+	    "DELETE FROM begun WHERE key LIKE 'scenarios %'", NULL, 0, e) != 0) /* in the copy, so that all is examined */
+		return -1;
+	if (grade_name_submissions(&s->ledger, &s->class, s->labs, e) != 0 ||
+	    class_register(&s->class, part, parts, o->labs, s->book, e) != 0 ||
+	    grade_open_entries(&s->ledger, &s->class, s->labs, &s->words, o->roster, e) != 0)
+		return -1;
+	if ((rc = store_inputs(s, e)) != 0 || (rc = prepare_tests(s, e)) != 0)
+		return rc;
+	if (storm_count_begin(g, s->book, o->storms, e) != 0 || draw_seed(s->book, g, o->seed, e) != 0 ||
+	    scenario_grading_begin(g, s->book, e) != 0 || forget_results(s, e) != 0)
+		return -1;
+	return grade_cancel_other_shards(&s->ledger, &s->class, s->labs, part, parts, e);
+}
+
+/* A run whose input is refused stores none of it. */
+static int atomically(struct session *s, int (*step)(struct session *, struct err *), struct err *e)
+{
+	int rc = gradebook_begin(s->book, e) == 0 ? step(s, e) : -1;
+	return gradebook_end(s->book, rc, e) == 0 || rc != 0 ? rc : -1;
+}
+
 static int grade_class(struct session *s, struct err *e)
 {
 	const struct options *o = &s->o;
@@ -398,12 +483,11 @@ static int grade_class(struct session *s, struct err *e)
 	int part = o->parts ? o->part : 1, parts = o->parts ? o->parts : 1;
 	bool here = !o->slurm || o->dry_run;
 	if ((here && choose_box(g, e) != 0) || (o->course && grade_check_secrecy(o->course, g, e) != 0) ||
-	    grade_restrict_labs(o->course, e) != 0 ||
-	    storm_count_begin(g, s->book, o->storms, e) != 0 ||
-	    draw_seed(s->book, g, o->seed, e) != 0 || scenario_grading_begin(g, s->book, e) != 0 ||
-	    class_register(&s->class, part, parts, o->labs, s->book, e) != 0 || forget_results(s, e) != 0 ||
-	    match_names(s, e) != 0)
+	    grade_restrict_labs(o->course, e) != 0)
 		return -1;
+	int rc = atomically(s, register_class, e);
+	if (rc != 0)
+		return rc;
 	if (g->seeds != o->seeds)
 		printf("Continuing with --seeds %lld, as in the first run. To change it, use a new --out.\n", (long long)g->seeds);
 	storm_count_explain(g, o->storms);
@@ -431,42 +515,68 @@ static int push(const struct options *o, const struct class_results *r, struct e
 	return rc == 0 && lost ? err_set(e, "Canvas did not confirm %zu of %zu scores", lost, lost + report.sent) : rc;
 }
 
-static int write_results(struct session *s, const struct class_results *r, struct err *e)
+static int write_results(struct session *s, struct class_results *r, struct err *e)
 {
 	const char *folder = s->grading.folder;
-	json_t *similar = look_similar(s->book, e);
-	int rc = similar ? score_tables_write(r, folder, s->o.assignment, s->roster != NULL, s->class.warnings, e) : -1;
-	for (size_t i = 0; i < r->n && rc == 0; i++)
-		rc = forms_student(s->book, folder, r->student[i].who, e);
-	if (rc == 0)
-		rc = class_page_write(r, s->book, similar, s->class.warnings, folder, e);
-	if (rc == 0 && json_object_size(similar))
-		printf("%zu submissions share code with another one; see index.html.\n", json_object_size(similar));
-	if (rc == 0)
-		printf("%s/grades.csv, canvas.csv, moodle.csv, %sindex.html\n", s->o.out,
-			file_exists(path_join(&s->class.arena, folder, "moodle-worksheet.csv")) ? "moodle-worksheet.csv, " : "");
-	json_decref(similar);
-	return rc;
+	int similar = class_results_find_similar(r, e);
+	if (similar < 0 || score_tables_write(r, folder, s->o.assignment, s->class.warnings, e) != 0 ||
+	    semester_table_write(r, e) != 0 || student_pages_write(r, e) != 0 ||
+	    class_page_write(r, s->class.warnings, folder, e) != 0)
+		return -1;
+	if (similar)
+		printf("%d submissions share code with another one; see index.html.\n", similar);
+	printf("%s/grades.csv, canvas.csv, moodle.csv, %sindex.html, term.csv, changes.csv\n", s->o.out,
+		file_exists(path_join(&s->class.arena, folder, "moodle-worksheet.csv")) ? "moodle-worksheet.csv, " : "");
+	return 0;
 }
 
-static int publish(struct session *s, struct err *e)
+static int report_changes(const struct session *s, struct semester *t, struct err *e)
+{
+	const json_t *changes = score_changes_find(t, e);
+	if (!changes)
+		return -1;
+	grade_show_changes(changes, s->o.dry_run);
+	return s->o.dry_run ? 0 : score_changes_commit(t, changes, e);
+}
+
+static int publish(struct session *s, struct semester *t, struct err *e)
 {
 	struct class_results r;
-	if (s->o.course && course_grading_mark_stale(s->book, s->class.warnings, e) != 0)
-		return -1;
-	int rc = class_results_read(&r, s->book, s->identities, s->o.labs, e);
+	int rc = class_results_read(&r, t, s->o.total, e);
+	semester_scores_warn(t);
 	if (rc == 0)
 		class_results_check(&r, s->class.warnings);
+	warnings_remove_repeated(s->class.warnings);
 	if (rc == 0 && !s->o.dry_run)
 		rc = write_results(s, &r, e);
 	grade_show_warnings(s->class.warnings);
-	size_t missing = rc == 0 ? grade_show_problems(&r, s->o.merge ? s->identities : s->class.identities) : 0;
+	size_t missing = rc == 0 ? grade_show_problems(&r) : 0;
+	if (rc == 0 && !t->untested)
+		rc = report_changes(s, t, e);
 	if (rc == 0 && s->o.push && !s->o.dry_run)
 		rc = push(&s->o, &r, e);
 	if (rc == 0 && missing)
 		rc = err_set(e, "%zu of %zu submissions %s", missing, r.n, s->o.dry_run ? "cannot be graded" :
-			"could not be graded, and the tables omit them. Fix the causes and run the same command again");
+			"could not be graded, and the tables omit them. Fix the causes and grade them again, or set their scores "
+			"with --adjust");
 	class_results_done(&r);
+	return rc;
+}
+
+static int show_history(const struct session *s, struct semester *t, struct err *e)
+{
+	const json_t *lines = student_history(t, s->o.history, e);
+	grade_show_lines(lines);
+	return lines ? 0 : SEMESTER_BAD_INPUT;
+}
+
+static int finish(struct session *s, struct err *e)
+{
+	if (ledger_settle(&s->ledger, e) != 0)
+		return -1;
+	struct semester t = new_semester(s);
+	int rc = semester_compute(&t, e) != 0 ? -1 : s->o.history ? show_history(s, &t, e) : publish(s, &t, e);
+	semester_done(&t);
 	return rc;
 }
 
@@ -481,14 +591,19 @@ static int read_course_settings(struct session *s, struct err *e)
 			o->course_folder);
 	if (!o->rubric && file_exists(RUBRIC) && !path_same_file(".", o->course->folder))
 		warning_add(s->class.warnings, "ignored ./" RUBRIC "; a course's rubric is in its folder, or given with --rubric");
-	s->rubric = grade_course_rubric(o->course, &o->rubric, e);
+	if (!(s->in.rubric = grade_course_rubric(o->course, &o->rubric, e)))
+		return -1;
+	json_t *trial = json_deep_copy(s->in.rubric);
+	int rc = course_extend_rubric(o->course, trial, e);
+	json_decref(trial);
+	s->rubric = rc == 0 ? grade_course_rubric(o->course, &(const char *){ NULL }, e) : NULL;
 	if (!s->rubric || course_extend_rubric(o->course, s->rubric, e) != 0)
 		return -1;
 	if (o->rubric)
 		printf("Using the rubric %s.\n", o->rubric);
-	if (o->times && !(s->times = times_file_read(o->times, s->class.warnings, e)))
+	if (o->times && !(s->in.times = times_file_read(o->times, s->class.warnings, e)))
 		return -1;
-	return lateness_check_times(o->course, s->times, e) == 0 ? 0 : err_wrap(e, "%s", o->times);
+	return given_times_check(o->course, s->in.times, e) == 0 ? 0 : err_wrap(e, "%s", o->times);
 }
 
 /* ./grade.json is the default, unless the current folder is a student's. */
@@ -506,6 +621,7 @@ static int read_rubric(struct session *s, struct err *e)
 	if (!s->o.rubric)
 		return 0;
 	s->rubric = rubric_read(s->o.rubric, e);
+	s->in.rubric = json_incref(s->rubric);
 	if (s->rubric && s->o.package < 0)
 		printf("Using the rubric %s.\n", s->o.rubric);
 	return s->rubric ? 0 : -1;
@@ -519,8 +635,13 @@ static int open_gradebook(struct session *s, struct err *e)
 		return -1;
 	if (changed)
 		printf("The course has changed since the last run. All scores follow the new version.\n");
-	gradebook_count_by(s->book, s->rubric);
-	return 0;
+	gradebook_count_by(s->book, s->rubric, s->o.labs);
+	s->ledger = (struct ledger){ s->book, s->grading.folder };
+	int migrated = ledger_recover(&s->ledger, e);
+	if (migrated > 0)
+		printf("An older dlab wrote this gradebook, and did not store --roster and --rubric. If you used them, pass them "
+			"once more.\n");
+	return migrated < 0 ? -1 : 0;
 }
 
 static int merge(struct session *s, struct err *e)
@@ -528,7 +649,21 @@ static int merge(struct session *s, struct err *e)
 	if (parts_merge(s->book, s->grading.folder, s->words.word, s->words.n, e) != 0 ||
 	    course_grading_begin(s->o.course, s->book, s->o.out, e) < 0)
 		return -1;
-	return match_names(s, e);
+	return atomically(s, store_inputs, e);
+}
+
+static int read_inputs(struct session *s, const struct download_options *download, struct err *e)
+{
+	struct options *o = &s->o;
+	s->in = (struct semester_inputs){ .rubric_is_default = !o->rubric, .adjustments_path = o->adjust,
+		.forget = o->forget.s };
+	if ((o->roster && !(s->in.roster = roster_read(o->roster, s->class.warnings, e))) ||
+	    (o->adjust && !(s->in.adjustments = adjustments_file_read(o->adjust, s->class.warnings, e))) ||
+	    (!o->merge && !o->recompute && download_read(&s->class, s->words.word, s->words.n, download, e) != 0) ||
+	    read_rubric(s, e) != 0)
+		return -1;
+	s->in.rubric_path = o->rubric;
+	return 0;
 }
 
 static int grade_into(struct session *s, const char *folder)
@@ -539,20 +674,18 @@ static int grade_into(struct session *s, const char *folder)
 		labs[i] = o->course ? course_assignment(o->course, o->labs[i]->id)->lab : o->labs[i];
 	const struct download_options download = { .labs = labs, .out = o->out, .scratch = s->desk, .single = o->single };
 	struct err e = { "" };
-	if ((o->roster && !(s->roster = roster_read(o->roster, s->class.warnings, &e))) ||
-	    (!o->merge && download_read(&s->class, s->words.word, s->words.n, &download, &e) != 0) || read_rubric(s, &e) != 0)
+	if (read_inputs(s, &download, &e) != 0)
 		return disk_is_full(folder) ? cmd_world(grade_printable(&e)) : cmd_usage(&cmd_grade, "%s", grade_printable(&e)->text);
-	for (size_t i = 0; i < o->regrade_n; i++)
-		if (!json_get(s->class.identities, o->regrade[i]))
-			return cmd_usage(&cmd_grade, "--regrade: no submission is named \"%s\"; --dry-run lists the names", o->regrade[i]);
 	s->grading = (struct grading){ .folder = folder, .labs = o->labs, .seeds = o->seeds, .rubric = s->rubric,
 		.box = o->box, .image = o->image, .dry_run = o->dry_run, .storm_time_s = o->storm_time_s };
-	int rc = open_gradebook(s, &e) != 0 ? -1 : o->merge ? merge(s, &e) : grade_class(s, &e);
+	int rc = open_gradebook(s, &e) != 0 ? -1 : o->merge || o->recompute ? merge(s, &e) : grade_class(s, &e);
 	if (rc == 0)
-		rc = publish(s, &e);
+		rc = finish(s, &e);
 	gradebook_close(s->book);
 	json_decref(s->grading.storms);
 	fflush(stdout);
+	if (rc == SEMESTER_BAD_INPUT)
+		return cmd_usage(&cmd_grade, "%s", grade_printable(&e)->text);
 	return rc == 0 ? EXIT_PASSED : cmd_world(grade_printable(&e));
 }
 
@@ -589,7 +722,8 @@ static int grade_exclusively(struct session *s, const char *folder)
 	return status;
 }
 
-static int grade(struct session *s)
+/* A dry run works on a copy of the gradebook, unless that follows another course. */
+static int grade(struct session *s, bool continues)
 {
 	struct err e = { "" };
 	const char *tmp = getenv("TMPDIR");
@@ -601,7 +735,8 @@ static int grade(struct session *s)
 		err_errno(&e, "cannot create %s", out ? out : "a temporary folder");
 		return cmd_world(&e);
 	}
-	int status = grade_exclusively(s, folder);
+	bool copies = s->o.dry_run && (s->o.recompute || continues);
+	int status = copies && grade_copy_gradebook(s->o.out, folder, &e) != 0 ? cmd_world(&e) : grade_exclusively(s, folder);
 	if (s->o.dry_run)
 		tree_remove(folder, &e);
 	else if (!existed)
@@ -661,13 +796,20 @@ static int check_options(const struct options *o)
 {
 	if (o->push && check_push(o) != 0)
 		return EXIT_USAGE;
+	if (o->history && (!o->recompute || o->adjust || o->times || o->forget.n || o->push))
+		return cmd_usage(&cmd_grade, "--history only reads a gradebook: give its folder with --out, and no submissions "
+			"or changes");
+	if ((o->adjust || o->forget.n) && (o->parts || o->package >= 0))
+		return cmd_usage(&cmd_grade, "--adjust and --forget cannot be combined with --shard or --package");
+	if (o->recompute && (o->regrade_n || o->parts || o->slurm))
+		return cmd_usage(&cmd_grade, "name the submissions to grade; the gradebook keeps results, but no code");
 	if (o->dry_run && (o->merge || o->package >= 0))
 		return cmd_usage(&cmd_grade, "--dry-run cannot be combined with --merge or --package");
 	if (o->regrade_n && (o->merge || o->package >= 0))
 		return cmd_usage(&cmd_grade, "--regrade cannot be combined with --merge or --package");
 	if (o->times && !o->course)
 		return cmd_usage(&cmd_grade, "--times needs --course, which has the due dates; a rubric takes days in \"late\"");
-	if (o->merge)
+	if (o->merge || o->recompute)
 		return 0;
 	if (o->parts && o->slurm)
 		return cmd_usage(&cmd_grade, "--slurm creates its own shards, so it cannot be combined with --shard");
@@ -684,34 +826,99 @@ static int check_options(const struct options *o)
 	return rc == 0 ? 0 : cmd_usage(&cmd_grade, "%s", e.text);
 }
 
+/* --- options that the output folder keeps --- */
+
+static void recall_course_and_labs(struct session *s)
+{
+	struct options *o = &s->o;
+	struct arena *a = &s->class.arena;
+	s->kept = o->package >= 0 ? json_object() :
+		grade_recall_options(o->out, o->merge ? &(struct cmd_words){ 0 } : &s->words);
+	o->recompute = !s->words.n && !o->merge && o->package < 0 && file_exists(path_join(a, o->out, "grades.db"));
+	o->total = (o->merge || o->recompute) && strchr(buf_cstr(&o->lab_names), ',') != strrchr(buf_cstr(&o->lab_names), ',');
+	o->dry_run |= o->history != NULL;
+	if (o->recompute && !o->lab_names.n && !o->push) {
+		buf_str(&o->lab_names, json_get_string(s->kept, "labs", ""));
+		o->total = json_is_true(json_get(s->kept, "total"));
+		if (o->lab_names.n && !o->history)
+			printf("Continuing with --labs %s, as in the last run.\n", buf_cstr(&o->lab_names));
+	}
+	const char *folder = json_get_string(s->kept, "course", NULL);
+	if (!o->course_folder && folder && !o->scenarios.n && grade_course_may_have(folder, buf_cstr(&o->lab_names)))
+		o->course_folder = arena_printf(a, "%s", folder);
+}
+
+/* Completes the options from those of earlier runs, and updates these. Returns whether there were such runs, with the
+ * same course. */
+static bool exchange_options(struct session *s)
+{
+	struct options *o = &s->o;
+	const char *course = o->course ? o->course->folder : "";
+	bool continues = json_object_size(s->kept) && strcmp(json_get_string(s->kept, "course", ""), course) == 0;
+	char *labs = labs_text(o);
+	if (!json_get(s->kept, "by_labs"))
+		json_object_set_new(s->kept, "by_labs", json_object());
+	if (!json_get(json_get(s->kept, "by_labs"), labs))
+		json_object_set_new(json_get(s->kept, "by_labs"), labs, json_object());
+	json_t *own = json_get(json_get(s->kept, "by_labs"), labs);
+	if (o->forget.n && word_in("assignment", buf_cstr(&o->forget)))
+		json_object_del(own, "assignment");
+	person_set(own, "assignment", o->assignment);
+	person_set(own, "image", o->image);
+	if (o->box_given)
+		json_object_set_new(own, "docker", json_boolean(o->box == BOX_DOCKER));
+	o->assignment = json_get_string(own, "assignment", o->assignment);
+	o->box = json_is_true(json_get(own, "docker")) ? BOX_DOCKER : o->box;
+	o->image = o->box == BOX_DOCKER ? json_get_string(own, "image", NULL) : o->image;
+	o->total &= o->course != NULL;
+	person_set(s->kept, "course", course);
+	json_object_set_new(s->kept, "labs", json_string(labs));
+	json_object_set_new(s->kept, "total", json_boolean(o->total));
+	free(labs);
+	return continues;
+}
+
+static int run_with_options(struct session *s)
+{
+	recall_course_and_labs(s);
+	if (!s->words.n && !s->o.recompute && (s->o.history || s->o.adjust))
+		return cmd_usage(&cmd_grade, "there is no gradebook in %s; name its folder with --out", s->o.out);
+	const char *course = json_get_string(s->kept, "course", NULL);
+	if (!s->o.course_folder && course && !file_exists(course) && (s->o.recompute || !s->o.dry_run))
+		return cmd_usage(&cmd_grade, "%s follows the course in %s, which is gone; give its folder with --course", s->o.out,
+			course);
+	int rc = resolve_labs(&s->o);
+	if (rc != 0)
+		return rc;
+	add_scenarios_to_labs(&s->o);
+	s->labs = json_object();
+	for (int i = 0; i < s->o.labs_n; i++)
+		json_object_set_new(s->labs, s->o.labs[i]->id, json_true());
+	bool continues = exchange_options(s);
+	s->o.token = trimmed(&s->class.arena, getenv(TOKEN) ? getenv(TOKEN) : "");
+	s->o.push = s->o.push ? trimmed(&s->class.arena, s->o.push) : NULL;
+	unsetenv(TOKEN);
+	rc = check_options(&s->o);
+	return rc != 0 ? rc : s->o.package >= 0 ? package(s) : grade(s, continues);
+}
+
 static int run(int argc, char **argv)
 {
 	struct session s = { .o = { .seed = -1, .seeds = 3, .box = BOX_OWN, .out = "grades", .package = -1 } };
 	int rc = cmd_parse(&cmd_grade, argc, argv, &s.words, take_option, &s.o);
-	if (rc == 0)
-		rc = resolve_labs(&s.o);
-	buf_done(&s.o.lab_names);
-	if (rc != 0) {
-		scenario_set_done(&s.o.scenarios);
-		course_free(s.o.course);
-		return rc < 0 ? EXIT_PASSED : rc;
-	}
-	add_scenarios_to_labs(&s.o);
 	class_init(&s.class);
-	s.o.token = trimmed(&s.class.arena, getenv(TOKEN) ? getenv(TOKEN) : "");
-	s.o.push = s.o.push ? trimmed(&s.class.arena, s.o.push) : NULL;
-	unsetenv(TOKEN);
-	rc = check_options(&s.o);
 	if (rc == 0)
-		rc = s.o.package >= 0 ? package(&s) : grade(&s);
-	json_decref(s.rubric);
-	json_decref(s.roster);
-	json_decref(s.identities);
-	json_decref(s.times);
+		rc = run_with_options(&s);
+	json_t *owned[] = { s.rubric, s.interim_rubric, s.identities, s.labs, s.kept, s.in.roster, s.in.rubric, s.in.times,
+		s.in.adjustments };
+	for (size_t i = 0; i < ARRAY_LEN(owned); i++)
+		json_decref(owned[i]);
+	buf_done(&s.o.lab_names);
+	buf_done(&s.o.forget);
 	course_free(s.o.course);
 	class_done(&s.class);
 	scenario_set_done(&s.o.scenarios);
-	return rc;
+	return rc < 0 ? EXIT_PASSED : rc;
 }
 
 static const struct cmd_option options[] = {
@@ -721,6 +928,11 @@ static const struct cmd_option options[] = {
 	  .help = "take the assignments, tests, points and due dates from this course folder" },
 	{ .name = "times", .value = "FILE", .choices = "@files",
 	  .help = "with --course, times of submission or days late (CSV), where the download has none" },
+	{ .name = "adjust", .value = "FILE", .choices = "@files",
+	  .help = "record adjustments, manually graded points and waivers, each with a reason (CSV)" },
+	{ .name = "history", .value = "STUDENT", .help = "show a student's attempts, adjustments and changes of score" },
+	{ .name = "forget", .value = "KIND", .choices = SEMESTER_FORGETTABLE " assignment",
+	  .help = "drop the roster, rubric, times, adjustments or assignment that earlier runs gave for --labs" },
 	{ .name = "scenario", .value = "FILE", .choices = "@files",
 	  .help = "also grade with this test of your own (see `dlab guide scenarios`); can be repeated" },
 	{ .name = "out", .letter = 'o', .value = "DIR", .choices = "@folders", .help = "the output folder (default grades)" },
@@ -767,7 +979,9 @@ const struct command cmd_grade = {
 		"sandbox, with the same seeds. DIR gets CSV files to import, a class page, and a\n"
 		"page for each student. An unreadable submission is listed, and gets no score.\n"
 		"Run the same command again to continue, or to grade changed submissions.\n"
-		"See `dlab guide grading`.\n"
+		"DIR keeps every attempt, and each run lists the scores that changed. Without\n"
+		"submissions, dlab recomputes the scores in DIR.\n"
+		"See `dlab guide grading` and `dlab guide gradebook`.\n"
 		"Exit status: 0 all graded, 2 usage error, 3 some were not graded or not pushed.",
 	.completes = "@files",
 	.options = options,

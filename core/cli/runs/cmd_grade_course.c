@@ -37,6 +37,17 @@ int grade_choose_assignments(struct course *c, const char *names, const char *co
 	return n ? n : err_set(e, "name the assignments that this download is for: --labs takes any of %s", all_names(c));
 }
 
+bool grade_course_may_have(const char *folder, const char *names)
+{
+	struct course *c = course_read(folder, &(struct err){ "" });
+	if (!c)
+		return file_exists(folder); /* loading it will give the error */
+	const char *first = arena_printf(&c->arena, "%.*s", (int)strcspn(names, ","), names);
+	bool may = course_assignment(c, first) || !registry_find(first);
+	course_free(c);
+	return may;
+}
+
 json_t *grade_course_rubric(struct course *c, const char **path, struct err *e)
 {
 	const char *own = path_join(&c->arena, c->folder, "grade.json");

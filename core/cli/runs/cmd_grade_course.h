@@ -9,6 +9,8 @@
  * `column` (of --assignment; or NULL), or the course's only assignment. Returns their number; -1 and an error. */
 int grade_choose_assignments(struct course *, const char *names, const char *column, const struct lab **labs,
 	struct err *);
+/* False if the folder has no course, or if the first of the names is a lab that is not one of its assignments. */
+bool grade_course_may_have(const char *folder, const char *names);
 /* Reads the rubric at *path, or else the course's grade.json, to which it then sets *path. Returns an owned object,
  * which is empty without a file; NULL and an error. */
 json_t *grade_course_rubric(struct course *, const char **path, struct err *);

@@ -6,6 +6,7 @@
 #include "assignments.h"
 #include "identity.h"
 #include "rubric.h"
+#include "score_changes.h"
 #include "text.h"
 
 enum { BAR = 20, NAME_COLUMNS = 24 };
@@ -134,19 +135,49 @@ static void show_grader_error(const char *error)
 	free(lines);
 }
 
-size_t grade_show_problems(const struct class_results *r, const json_t *among)
+size_t grade_show_problems(const struct class_results *r)
 {
 	size_t n = 0;
 	fflush(stdout);
 	for (const struct student_result *s = r->student; s < r->student + r->n; s++)
-		if (*s->problem && json_get(among, s->who)) {
+		if (s->fails_run) {
 			show(stderr, n++ ? "  " : "Not graded:\n  ", s->who, ": ");
-			show(stderr, "", s->problem, "\n");
+			show(stderr, "", s->ungraded, "\n");
 		}
 	for (const struct student_result *s = r->student; s < r->student + r->n; s++)
-		if (json_get(among, s->who) && student_new_grader_error(r, s, among))
+		if (s->fails_run && student_new_grader_error(r, s, true))
 			show_grader_error(s->grader_error);
 	return n;
+}
+
+void grade_show_lines(const json_t *lines)
+{
+	for (size_t i = 0; i < json_array_size(lines); i++)
+		show(stdout, "", json_string_value(json_array_get(lines, i)), "\n");
+}
+
+void grade_show_changes(const json_t *changes, bool dry_run)
+{
+	size_t first = 0, shown = 0;
+	const json_t *change;
+	for (size_t i = 0; (change = json_array_get(changes, i)); i++)
+		first += json_get(change, "first") != NULL;
+	if (first)
+		printf("%zu new score%s.\n", first, first == 1 ? "" : "s");
+	for (size_t i = 0; (change = json_array_get(changes, i)); i++) {
+		struct buf text = BUF_EMPTY;
+		if (json_get(change, "first"))
+			continue;
+		if (!shown++)
+			puts(dry_run ? "Scores that would change:" : "Scores that changed:");
+		score_change_print(&text, change);
+		show(stdout, "  ", json_get_string(change, "student", ""), ": ");
+		show(stdout, "", buf_cstr(&text), "\n");
+		buf_done(&text);
+	}
+	if (!first && !shown)
+		puts(dry_run ? "No score would change." : "No score changed.");
+	fflush(stdout);
 }
 
 struct err *grade_printable(struct err *e)

@@ -21,8 +21,11 @@ void grade_progress_update(void *progress, const struct class *, const struct ha
 void grade_progress_clear(const struct grade_progress *);
 void grade_show_submission(struct grade_progress *, const char *who);
 void grade_show_warnings(const json_t *warnings);
-/* Lists the submissions in `among` that have no grade, and returns their number. */
-size_t grade_show_problems(const struct class_results *, const json_t *among);
+/* Lists the submissions of this run that have no grade, and returns their number. */
+size_t grade_show_problems(const struct class_results *);
+void grade_show_lines(const json_t *lines);
+/* See score_changes.h. */
+void grade_show_changes(const json_t *changes, bool dry_run);
 /* Replaces control characters in the error, and returns it. */
 struct err *grade_printable(struct err *);
 

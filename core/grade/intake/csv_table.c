@@ -120,3 +120,22 @@ void csv_table_warn_unused(const struct csv_table *t, const char *path, json_t *
 	buf_done(&names);
 	free(unused);
 }
+
+bool csv_table_has_extra_cells(const struct csv_table *t, size_t row)
+{
+	const json_t *cells = json_array_get(t->rows, row);
+	for (size_t i = json_array_size(json_array_get(t->rows, t->header_row)); i < json_array_size(cells); i++)
+		if (*csv_cell(cells, i))
+			return true;
+	return false;
+}
+
+json_t *csv_lowercase(const char *text)
+{
+	char *copy = xstrdup(text);
+	for (char *c = copy; *c; c++)
+		*c = (char)tolower((unsigned char)*c);
+	json_t *result = json_string_nocheck(copy);
+	free(copy);
+	return result;
+}

@@ -31,6 +31,9 @@ json_t *csv_unformat_number(const char *text, const char *separators);
 const char *csv_table_get(const struct csv_table *, size_t row, const char *field);
 /* False for an empty row, a rule, or a repetition of the header. */
 bool csv_table_is_data(const struct csv_table *, size_t row);
+bool csv_table_has_extra_cells(const struct csv_table *, size_t row);
+/* Owned. Assignments have lowercase names, but spreadsheets capitalize what is typed. */
+json_t *csv_lowercase(const char *text);
 /* Adds one warning that names the columns which have values but no field. `warnings` is an array of strings. */
 void csv_table_warn_unused(const struct csv_table *, const char *path, json_t *warnings);
 

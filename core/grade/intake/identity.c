@@ -54,6 +54,18 @@ void warning_add(json_t *warnings, const char *format, ...)
 	buf_done(&text);
 }
 
+void warnings_remove_repeated(json_t *warnings)
+{
+	json_t *seen = json_object(), *warning;
+	const char *text;
+	for (size_t i = 0; (warning = json_array_get(warnings, i)); i++)
+		json_object_set_nocheck(seen, json_string_value(warning), warning);
+	json_array_clear(warnings);
+	json_object_foreach(seen, text, warning)
+		json_array_append(warnings, warning);
+	json_decref(seen);
+}
+
 static int match_person(const json_t *person, const char *key)
 {
 	const char *email = person_get(person, "email");
@@ -77,6 +89,8 @@ struct matching {
 	struct key_index names;    /* to roster rows, or to submissions */
 	const json_t *roster;
 	const char **owner;        /* for each roster row: the submission that matched it */
+	const json_t **namesake;   /* for each roster row: a person who fits it */
+	bool *disputed;            /* for each roster row: different people do */
 };
 
 static struct matching matching_start(json_t *identities, json_t *warnings)
@@ -97,6 +111,8 @@ static void matching_done(struct matching *m)
 	key_index_done(&m->prefixes);
 	key_index_done(&m->names);
 	free(m->owner);
+	free((void *)m->namesake);
+	free(m->disputed);
 }
 
 static void index_name(struct key_index *x, const char *name, size_t position)
@@ -193,23 +209,16 @@ static void mark_duplicate(const struct matching *m, const char *who)
 	json_object_set_new(json_get(m->identities, who), "duplicate", json_true());
 }
 
-/* A submission that is graded now replaces one that an earlier run left in the gradebook. */
+/* Nothing says in which order two submissions of one download were made. */
 static void claim_row(const struct matching *m, size_t row, const char *who)
 {
 	const char *other = m->owner[row] ? m->owner[row] : who;
 	m->owner[row] = is_earlier(m, who) ? other : who;
-	if (strcmp(other, who) == 0)
+	if (strcmp(other, who) == 0 || is_earlier(m, who) != is_earlier(m, other) ||
+	    json_get(json_get(m->identities, who), "settled") || json_get(json_get(m->identities, other), "settled"))
 		return;
-	const char *loser = is_earlier(m, who) ? who : other;
-	mark_duplicate(m, loser);
-	if (is_earlier(m, who) != is_earlier(m, other)) {
-		warning_add(m->warnings, "\"%s\" replaces \"%s\", which an earlier run graded for the same student",
-			m->owner[row], loser);
-		return;
-	}
-	mark_duplicate(m, m->owner[row]);
-	warning_add(m->warnings, "\"%s\" and \"%s\" belong to the same student, so neither is exported to the platform",
-		other, who);
+	mark_duplicate(m, who);
+	mark_duplicate(m, other);
 }
 
 /* Appends the completed person to `people`, or all members if the name is that of a group. */
@@ -227,7 +236,7 @@ static void complete_person(const struct matching *m, const char *who, json_t *p
 		if (is_group_member(m, person, row)) {
 			json_array_append(people, row);
 			claim_row(m, i, who);
-		} else if (rank && rank >= best_rank) {
+		} else if (rank && rank >= best_rank && !(rank == BY_NAME && m->disputed[i])) {
 			ties = rank == best_rank ? ties + 1 : 1;
 			best_rank = rank;
 			best = i;
@@ -239,15 +248,18 @@ static void complete_person(const struct matching *m, const char *who, json_t *p
 	json_array_append(people, person);
 	if (ties == 1) {
 		json_object_update(person, json_array_get(m->roster, best));
+		person_set(person, "alias", person_get(person, "folder"));
 		json_object_del(person, "folder");
 		claim_row(m, best, who);
 		return;
 	}
 	json_object_set_new(person, "unmatched", json_true());
-	warning_add(m->warnings, "submission \"%s\" matches %s in the roster", who, ties ? "several students" : "no student");
+	if (!json_get(json_get(m->identities, who), "settled"))
+		warning_add(m->warnings, "submission \"%s\" matches %s in the roster", who,
+			ties ? "several students" : "no student");
 }
 
-static const char *label(const json_t *person)
+const char *person_label(const json_t *person)
 {
 	const char *text = person_display_name(person);
 	for (size_t i = ARRAY_LEN(id_fields); !*text && i-- > 0;)
@@ -255,14 +267,50 @@ static const char *label(const json_t *person)
 	return text;
 }
 
-void identities_apply_roster(json_t *identities, const json_t *roster, json_t *warnings)
+static bool ids_differ(const json_t *a, const json_t *b, const char *field)
+{
+	return json_get(a, field) && json_get(b, field) && strcasecmp(person_get(a, field), person_get(b, field)) != 0;
+}
+
+/* A name cannot decide between people whom the platform tells apart. Moodle's numbers differ between assignments. */
+static void note_namesake(const struct matching *m, const json_t *person, bool same_assignment)
+{
+	struct key_index keys = { 0 };
+	index_name(&keys, person_get(person, "name"), 0);
+	struct key_index rows = candidates(m, &keys);
+	for (size_t k = 0; k < rows.n; k++) {
+		size_t i = rows.entry[k].position;
+		const json_t *other = m->namesake[i];
+		if (match_row(m, person, json_array_get(m->roster, i)) < BY_NAME)
+			continue;
+		m->disputed[i] |= ids_differ(person, other, "email") || ids_differ(person, other, "canvas_id") ||
+			(same_assignment && ids_differ(person, other, "moodle_id"));
+		m->namesake[i] = other ? other : person;
+	}
+	key_index_done(&rows);
+}
+
+static void note_namesakes(const struct matching *m, json_t *identities)
+{
+	const char *who;
+	json_t *identity;
+	json_object_foreach(identities, who, identity)
+		for (size_t i = 0; identity_person(identity, i); i++)
+			note_namesake(m, identity_person(identity, i), identities == m->identities);
+}
+
+void identities_apply_roster(json_t *identities, json_t *everyone, const json_t *roster, json_t *warnings)
 {
 	struct matching m = matching_start(identities, warnings);
 	m.roster = roster;
 	m.owner = xcalloc(json_array_size(roster) + 1, sizeof *m.owner);
+	m.namesake = xcalloc(json_array_size(roster) + 1, sizeof *m.namesake);
+	m.disputed = xcalloc(json_array_size(roster) + 1, sizeof *m.disputed);
 	for (size_t i = 0; i < json_array_size(roster); i++)
 		index_person(&m.names, json_array_get(roster, i), i);
 	key_index_sort(&m.names);
+	note_namesakes(&m, identities);
+	note_namesakes(&m, everyone);
 	const char *who;
 	json_t *identity;
 	json_object_foreach(identities, who, identity) {
@@ -273,11 +321,12 @@ void identities_apply_roster(json_t *identities, const json_t *roster, json_t *w
 	}
 	for (size_t i = 0; i < json_array_size(roster); i++)
 		if (!m.owner[i])
-			warning_add(warnings, "\"%s\" is in the roster but matches no submission", label(json_array_get(roster, i)));
+			warning_add(warnings, "\"%s\" is in the roster but matches no submission",
+				person_label(json_array_get(roster, i)));
 	matching_done(&m);
 }
 
-/* --- rubrics --- */
+/* --- names that the instructor wrote --- */
 
 static int match_submission(const struct matching *m, const char *who, const char *key)
 {
@@ -292,11 +341,6 @@ static int match_submission(const struct matching *m, const char *who, const cha
 		rank = better(rank, match_suffix(m, person_get(person, "folder"), key));
 	}
 	return rank;
-}
-
-static bool is_replaced(const json_t *identity)
-{
-	return json_get(identity, "earlier") && json_get(identity, "duplicate");
 }
 
 /* Fills m->names. Returns the submissions' names by position; the array is owned. */
@@ -327,7 +371,7 @@ static const char *best_submission(const struct matching *m, const char *const *
 	for (size_t i = first; i < first + n; i++) {
 		const char *who = submissions[m->names.entry[i].position];
 		int rank = match_submission(m, who, key);
-		if (rank && rank >= best_rank && !is_replaced(json_get(m->identities, who))) {
+		if (rank && rank >= best_rank) {
 			ties = rank == best_rank ? ties + 1 : 1;
 			best_rank = rank;
 			best = who;
@@ -350,36 +394,4 @@ json_t *identities_find(json_t *identities, json_t *names)
 	free(submissions);
 	matching_done(&m);
 	return found;
-}
-
-static const char *find_submission(const struct matching *m, const char *const *submissions, const char *key)
-{
-	int ties;
-	const char *best = best_submission(m, submissions, key, &ties);
-	if (ties != 1)
-		warning_add(m->warnings, "the rubric lists \"%s\" as late, but that name matches %s; nothing was deducted", key,
-			ties ? "several submissions" : "no submission");
-	return ties == 1 ? best : NULL;
-}
-
-void identities_resolve_late(json_t *identities, json_t *rubric, json_t *warnings)
-{
-	json_t *late = json_get(rubric, "late"), *value;
-	if (!late)
-		return;
-	struct matching m = matching_start(identities, warnings);
-	const char **submissions = index_submissions(&m);
-	json_t *resolved = json_object();
-	const char *key;
-	json_object_foreach(json_get(late, "days"), key, value) {
-		const char *who = find_submission(&m, submissions, key);
-		if (who && json_number_value(value) >= json_number_value(json_get(resolved, who)))
-			json_object_set(resolved, who, value);
-	}
-	json_object_foreach(identities, key, value)
-		if (json_get(value, "late") && !json_get(resolved, key))
-			warning_add(warnings, "Canvas marks \"%s\" as late, but the rubric gives no days; nothing was deducted", key);
-	json_object_set_new(late, "days", resolved);
-	free(submissions);
-	matching_done(&m);
 }

@@ -10,7 +10,8 @@
  * column of that name) and profile (the name in a GitHub profile, which is matched but never exported). `folder` is set
  * instead when the submission's name is all that is known. `submitted` is the time in Moodle's worksheet.
  * "Identities" is an object that maps submission names to identities.
- * In memory, "earlier" marks a submission that is in the gradebook but not among the current arguments. */
+ * In memory, "earlier" marks a submission that is in the gradebook but not among the current arguments, and
+ * "settled" one of those that a roster has already matched. A roster match renames `folder` to `alias`. */
 #ifndef DLAB_IDENTITY_H
 #define DLAB_IDENTITY_H
 
@@ -26,18 +27,19 @@ const char *person_get(const json_t *person, const char *field);
 const char *person_login(const json_t *person);
 /* The name, or else the roster's identifier, or else the GitHub login; "" if there is none. */
 const char *person_display_name(const json_t *person);
+/* The display name, or else any ID. */
+const char *person_label(const json_t *person);
 /* An empty value is ignored. */
 void person_set(json_t *person, const char *field, const char *value);
 
 /* Completes identities from a roster (roster.h), and sets "unmatched" on people that it lacks and "duplicate" on
- * identities that share a student.
+ * identities that share a student. `everyone` has the identities of all assignments, to notice namesakes.
  * `warnings` is an array of strings. */
-void identities_apply_roster(json_t *identities, const json_t *roster, json_t *warnings);
-/* Replaces the names in the rubric's late.days with the submission names that they refer to. */
-void identities_resolve_late(json_t *identities, json_t *rubric, json_t *warnings);
+void identities_apply_roster(json_t *identities, json_t *everyone, const json_t *roster, json_t *warnings);
 /* Finds the submission that each key of `names` refers to. Returns an owned object that maps the key to the
  * submission's name, or else to the number of submissions that match it equally well. */
 json_t *identities_find(json_t *identities, json_t *names);
 void warning_add(json_t *warnings, const char *format, ...) PRINTF_LIKE(2, 3);
+void warnings_remove_repeated(json_t *warnings);
 
 #endif

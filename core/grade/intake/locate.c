@@ -138,6 +138,27 @@ static bool names_other_lab(const struct intake *in, const char *name)
 	return false;
 }
 
+/* The innermost name of a lab in the path decides, because a whole workspace may be in a folder such as raft/. But a
+ * folder of this lab keeps its files, such as raft-kv/raft.py. */
+static bool belongs_to_other_lab(struct intake *in, const char *path)
+{
+	if (locate_is_named(path_name(path_parent(&in->arena, path)), in->lab))
+		return false;
+	for (; *path && !locate_is_named(path_name(path), in->lab); path = path_parent(&in->arena, path))
+		if (names_other_lab(in, path_name(path)))
+			return true;
+	return false;
+}
+
+struct file_list locate_lab_files(struct intake *in)
+{
+	struct file_list all = file_list_tree(&in->arena, in->tree), own = { 0 };
+	for (size_t i = 0; i < all.n; i++)
+		if (path_is_own_source(all.path[i]) && !belongs_to_other_lab(in, all.path[i]))
+			file_list_add(&in->arena, &own, all.path[i]);
+	return own.n ? own : all;
+}
+
 /* The name of the folder that a file belongs to. For Rust, that is the package around src/. */
 static const char *owning_folder(struct intake *in, const char *path)
 {

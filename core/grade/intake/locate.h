@@ -11,5 +11,7 @@ enum { LOCATE_NOTHING = 1 };
 int locate_work(struct intake *, struct err *);
 /* True for names such as "raft-kv", "Raft_KV.py" and "raft-kv (1).py". */
 bool locate_is_named(const char *name, const char *lab);
+/* The source files in in->tree, except those that belong to another lab by their name or folder. */
+struct file_list locate_lab_files(struct intake *);
 
 #endif

@@ -1,7 +1,5 @@
 #include "times_file.h"
 
-#include <ctype.h>
-#include <stdlib.h>
 #include <strings.h>
 
 #include "csv_table.h"
@@ -29,17 +27,6 @@ static json_t *read_header(const json_t *row)
 	return header;
 }
 
-/* Assignments have lowercase names, but spreadsheets capitalize what is typed. */
-static json_t *lowercase(const char *text)
-{
-	char *copy = xstrdup(text);
-	for (char *c = copy; *c; c++)
-		*c = (char)tolower((unsigned char)*c);
-	json_t *result = json_string_nocheck(copy);
-	free(copy);
-	return result;
-}
-
 static json_t *read_days(const char *text, struct err *e)
 {
 	int64_t days = 0;
@@ -52,20 +39,12 @@ static json_t *read_days(const char *text, struct err *e)
 	return NULL;
 }
 
-static bool has_extra_cells(const struct csv_table *t, const json_t *row)
-{
-	for (size_t i = json_array_size(json_array_get(t->rows, t->header_row)); i < json_array_size(row); i++)
-		if (*csv_cell(row, i))
-			return true;
-	return false;
-}
-
 /* A row with neither a time nor days says nothing. Gradescope writes one for a student who did not submit. */
 static int read_row(const struct csv_table *t, size_t row, unsigned orders, json_t *entries, struct err *e)
 {
 	const char *student = csv_table_get(t, row, "student");
 	const char *time = csv_table_get(t, row, "submitted"), *days = csv_table_get(t, row, "days");
-	if (has_extra_cells(t, json_array_get(t->rows, row)))
+	if (csv_table_has_extra_cells(t, row))
 		return err_set(e, "it has more cells than the header; put a cell that contains a comma in straight quotes");
 	if (!*time && !*days)
 		return 0;
@@ -77,7 +56,7 @@ static int read_row(const struct csv_table *t, size_t row, unsigned orders, json
 	if (!value)
 		return -1;
 	json_array_append_new(entries, json_pack("{s:I, s:o, s:o, s:o}", "row", (json_int_t)row + 1,
-		"student", csv_unformat_number(student, ","), "assignment", lowercase(csv_table_get(t, row, "assignment")),
+		"student", csv_unformat_number(student, ","), "assignment", csv_lowercase(csv_table_get(t, row, "assignment")),
 		*time ? "submitted" : "days", value));
 	return 0;
 }

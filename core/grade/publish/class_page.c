@@ -2,12 +2,14 @@
 
 #include <stdlib.h>
 
+#include "adjustments.h"
 #include "assignments.h"
 #include "files.h"
 #include "forms.h"
 #include "grade_html.h"
 #include "identity.h"
-#include "rubric.h"
+#include "semester_attempts.h"
+#include "semester_scores.h"
 
 enum { BINS = 10, TESTS_SHOWN = 10 };
 
@@ -85,24 +87,24 @@ static void add_most_failed(struct buf *b, const struct class_results *r)
 	buf_str(b, "</section>\n");
 }
 
-static void add_notes(struct buf *b, struct gradebook *book, const char *who, int kinds)
+static void add_notes(struct buf *b, const struct class_results *r, const struct student_result *s, int kinds)
 {
 	struct arena a;
 	arena_init(&a);
-	for (const char *const *note = gradebook_notes(book, who, kinds, &a); *note; note++)
-		grade_html(b, "<div>%s</div>", *note);
+	struct file_list notes = student_notes(r, s, kinds, &a);
+	for (size_t i = 0; i < notes.n; i++)
+		grade_html(b, "<div>%s</div>", notes.path[i]);
 	arena_done(&a);
 }
 
-static void add_attention_row(struct buf *b, const struct student_result *s, struct gradebook *book,
-	const json_t *similar)
+static void add_attention_row(struct buf *b, const struct class_results *r, const struct student_result *s)
 {
 	struct buf reasons = BUF_EMPTY;
-	if (*s->problem)
-		grade_html(&reasons, "<div><strong class=\"failed\">Not graded:</strong> %s</div>", s->problem);
-	add_notes(&reasons, book, s->who, NOTE_ATTENTION | NOTE_COPY);
-	if (json_get(similar, s->who))
-		grade_html(&reasons, "<div>%s</div>", json_get_string(similar, s->who, ""));
+	if (*s->ungraded)
+		grade_html(&reasons, "<div><strong class=\"failed\">Not graded:</strong> %s</div>", s->ungraded);
+	add_notes(&reasons, r, s, NOTE_ATTENTION | NOTE_COPY);
+	if (s->similar)
+		grade_html(&reasons, "<div>%s</div>", s->similar);
 	if (*s->flaky)
 		grade_html(&reasons, "<div>passes with only some seeds: %s</div>", s->flaky);
 	if (!*s->problem && s->total == 0 && s->possible > 0)
@@ -114,43 +116,56 @@ static void add_attention_row(struct buf *b, const struct student_result *s, str
 	buf_done(&reasons);
 }
 
-static void add_attention(struct buf *b, const struct class_results *r, struct gradebook *book, const json_t *similar,
-	const json_t *warnings)
+static void add_attention(struct buf *b, const struct class_results *r, const json_t *warnings)
 {
 	buf_str(b, "<h2>Needs attention</h2>\n<table class=\"attention\">\n");
 	size_t empty = b->n;
 	for (size_t i = 0; i < r->n; i++)
 		if (*r->student[i].problem)
-			add_attention_row(b, &r->student[i], book, similar);
+			add_attention_row(b, r, &r->student[i]);
 	for (size_t i = 0; i < r->n; i++)
 		if (!*r->student[i].problem)
-			add_attention_row(b, &r->student[i], book, similar);
+			add_attention_row(b, r, &r->student[i]);
 	for (size_t i = 0; i < json_array_size(warnings); i++)
 		grade_html(b, "<tr><td class=\"unknown\">Warning</td><td>%s</td></tr>\n",
 			json_string_value(json_array_get(warnings, i)));
 	buf_str(b, b->n == empty ? "</table>\n<p>Nothing needs attention.</p>\n" : "</table>\n");
 	for (const struct student_result *s = r->student; s < r->student + r->n; s++)
-		if (student_new_grader_error(r, s, NULL))
+		if (student_new_grader_error(r, s, false))
 			grade_html(b, "<pre>%s</pre>\n", s->grader_error);
 }
 
-static void add_course_notes(struct buf *b, const json_t *rubric, const char *folder, const char *who)
+static void add_lab_notes(struct buf *b, const struct semester *t, const struct student_lab *s, const char *lab)
 {
-	struct buf lines = BUF_EMPTY;
-	char *save, *hidden = xasprintf("%s/" HIDDEN_FOLDER "/%s/index.html", folder, who);
-	assignments_print_lateness(&lines, rubric, who);
-	for (char *line = lines.n ? strtok_r(lines.s, "\n", &save) : NULL; line; line = strtok_r(NULL, "\n", &save))
-		grade_html(b, "<div>%s</div>", line);
+	const char *item;
+	json_t *rows;
+	if (t->course && *json_get_string(s->late, "summary", ""))
+		grade_html(b, "<div>%s: %s</div>", lab, json_get_string(s->late, "summary", ""));
+	else if (!t->course && late_share(s->late) < 1)
+		grade_html(b, "<div>%s: late: %p% deducted</div>", lab, 100 * (1 - late_share(s->late)));
+	else if (!t->course && s->counted && (s->late || json_get(s->counted->identity, "late")))
+		grade_html(b, "<div>%s: late, no deduction</div>", lab);
+	if (s->counted && s->attempts_n > 1)
+		grade_html(b, "<div>%s: attempt %d counts</div>", lab, attempt_number(s, s->counted));
+	json_object_foreach(s->adjustments, item, rows) {
+		struct buf text = BUF_EMPTY;
+		adjustment_print(&text, item, rows);
+		grade_html(b, "<div>%s: %s</div>", lab, buf_cstr(&text));
+		buf_done(&text);
+	}
+}
+
+static void add_hidden_link(struct buf *b, const char *folder, const char *who)
+{
+	char *hidden = xasprintf("%s/" HIDDEN_FOLDER "/%s/index.html", folder, who);
 	if (file_exists(hidden))
 		grade_html(b, "<div><a href=\"" HIDDEN_FOLDER "/%u/index.html\">failures of hidden tests</a></div>", who);
-	buf_done(&lines);
 	free(hidden);
 }
 
 static void add_score_row(struct buf *b, const struct class_results *r, const struct student_result *s,
-	struct gradebook *book, const char *folder)
+	const char *folder)
 {
-	double days, kept = rubric_late_factor(gradebook_rubric(book), s->who, &days);
 	grade_html(b, "<tr><td>" LINK, s->who, s->who);
 	for (size_t i = 0; identity_person(s->identity, i); i++) {
 		const json_t *person = identity_person(s->identity, i);
@@ -170,13 +185,10 @@ static void add_score_row(struct buf *b, const struct class_results *r, const st
 		grade_html(b, "<div>safety cap: %p points deducted</div>", s->capped);
 	if (json_get(s->identity, "earlier"))
 		buf_str(b, "<div>from an earlier run</div>");
-	if (rubric_has_course(gradebook_rubric(book)))
-		add_course_notes(b, gradebook_rubric(book), folder, s->who);
-	else if (kept < 1)
-		grade_html(b, "<div>late: %p% deducted</div>", 100 * (1 - kept));
-	else if (days > 0 || json_get(s->identity, "late"))
-		buf_str(b, "<div>late, no deduction</div>");
-	add_notes(b, book, s->who, NOTE_REPAIR);
+	for (size_t lab = 0; lab < r->term->labs_n; lab++)
+		add_lab_notes(b, r->term, &s->student->lab[lab], r->term->lab[lab].name);
+	add_hidden_link(b, folder, s->who);
+	add_notes(b, r, s, NOTE_REPAIR);
 	buf_str(b, "</td></tr>\n");
 }
 
@@ -184,13 +196,13 @@ static void add_files(struct buf *b, const char *folder)
 {
 	char *worksheet = xasprintf("%s/moodle-worksheet.csv", folder);
 	buf_printf(b, "<p class=\"about\">Import <a href=\"canvas.csv\">canvas.csv</a> into Canvas, or %s into Moodle. "
-		"Open <a href=\"grades.csv\">grades.csv</a> in a spreadsheet.</p>\n", file_exists(worksheet) ?
+		"Open <a href=\"grades.csv\">grades.csv</a>, <a href=\"term.csv\">term.csv</a> or "
+		"<a href=\"changes.csv\">changes.csv</a> in a spreadsheet.</p>\n", file_exists(worksheet) ?
 		"<a href=\"moodle-worksheet.csv\">moodle-worksheet.csv</a>" : "<a href=\"moodle.csv\">moodle.csv</a>");
 	free(worksheet);
 }
 
-int class_page_write(const struct class_results *r, struct gradebook *book, const json_t *similar,
-	const json_t *warnings, const char *folder, struct err *e)
+int class_page_write(const struct class_results *r, const json_t *warnings, const char *folder, struct err *e)
 {
 	struct buf b = BUF_EMPTY;
 	grade_html_begin(&b, "Grades");
@@ -202,13 +214,13 @@ int class_page_write(const struct class_results *r, struct gradebook *book, cons
 		add_most_failed(&b, r);
 		buf_str(&b, "</div>\n");
 	}
-	add_attention(&b, r, book, similar, warnings);
+	add_attention(&b, r, warnings);
 	buf_str(&b, "<h2>All submissions</h2>\n<table>\n<tr><th>Submission</th>");
 	for (size_t k = 0; k < r->labs_n; k++)
 		grade_html(&b, "<th class=\"n\">%s</th>", r->lab[k]);
 	buf_str(&b, "<th class=\"n\">Total</th><th>Notes and repairs</th></tr>\n");
 	for (size_t i = 0; i < r->n; i++)
-		add_score_row(&b, r, &r->student[i], book, folder);
+		add_score_row(&b, r, &r->student[i], folder);
 	buf_str(&b, "</table>\n</body>\n</html>\n");
 	return forms_write(folder, "index.html", &b, e);
 }

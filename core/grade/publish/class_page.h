@@ -4,8 +4,7 @@
 
 #include "class_results.h"
 
-/* `similar` comes from look_similar. */
-int class_page_write(const struct class_results *, struct gradebook *, const json_t *similar, const json_t *warnings,
-	const char *folder, struct err *);
+/* `warnings` is an array of strings. */
+int class_page_write(const struct class_results *, const json_t *warnings, const char *folder, struct err *);
 
 #endif

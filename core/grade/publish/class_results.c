@@ -2,15 +2,92 @@
 
 #include <stdlib.h>
 
+#include "adjustments.h"
+#include "class_rows.h"
 #include "identity.h"
 #include "lab_tests.h"
+#include "semester_scores.h"
+
+const struct attempt *student_shown_attempt(const struct student_lab *s)
+{
+	return s->counted && !(s->problem && s->ungraded) ? s->counted : s->ungraded;
+}
+
+const char *problem_summary(struct arena *a, const char *problem)
+{
+	return grader_error_summary(problem) ? arena_printf(a, "%.*s", grader_error_summary(problem), problem) : problem;
+}
+
+/* A row without a grade shows the tests that were run before grading stopped. */
+static int add_lab_grades(struct semester *t, const struct student_result *row, size_t lab, struct arena *a,
+	struct buf *grades, struct err *e)
+{
+	const struct student_lab *s = &row->student->lab[lab];
+	const struct attempt *shown = student_shown_attempt(s);
+	struct grade *g = NULL;
+	bool has_tests = shown && !shown->stale && (s->scored || *row->problem);
+	int n = has_tests ? semester_entry_results(t, lab, shown->entry, a, &g, e) : 0;
+	double points = 0;
+	for (int i = 0; i < n; i++) {
+		points += g[i].points *= late_share(s->late);
+		buf_add(grades, &g[i], sizeof *g);
+	}
+	if (s->scored || !s->attempts_n)
+		adjustments_apply(t, lab, s, has_tests ? &points : NULL, grades);
+	return n < 0 ? -1 : 0;
+}
+
+/* The lab whose name follows `name` in the alphabet; labs_n after the last one. */
+static size_t lab_after(const struct semester *t, const char *name)
+{
+	size_t next = t->labs_n;
+	for (size_t i = 0; i < t->labs_n; i++)
+		if (strcmp(t->lab[i].name, name) > 0 && (next == t->labs_n || strcmp(t->lab[i].name, t->lab[next].name) < 0))
+			next = i;
+	return next;
+}
+
+int student_grades(const struct class_results *r, const struct student_result *row, struct arena *a, struct grade **g,
+	struct err *e)
+{
+	struct semester *t = r->term;
+	struct buf grades = BUF_EMPTY;
+	int rc = 0;
+	for (size_t lab = lab_after(t, ""); lab < t->labs_n && rc == 0; lab = lab_after(t, t->lab[lab].name))
+		rc = add_lab_grades(t, row, lab, a, &grades, e);
+	int n = (int)(grades.n / sizeof **g);
+	*g = memcpy(arena_alloc(a, grades.n + sizeof **g), buf_cstr(&grades), grades.n);
+	for (int i = 0; i < n; i++)
+		(*g)[i].who = row->who;
+	buf_done(&grades);
+	return rc == 0 ? n : -1;
+}
+
+struct file_list student_notes(const struct class_results *r, const struct student_result *row, int kinds,
+	struct arena *a)
+{
+	struct file_list notes = { 0 };
+	json_t *seen = json_object(), *note;
+	for (size_t lab = 0; lab < r->term->labs_n; lab++) {
+		const struct attempt *shown = student_shown_attempt(&row->student->lab[lab]);
+		for (size_t i = 0; shown && (note = json_array_get(json_get(shown->entry, "notes"), i)); i++) {
+			const char *text = json_get_string(note, "text", "");
+			if ((json_get_int(note, "kind", 0) & kinds) && !json_get(seen, text) && !json_object_set(seen, text, note))
+				file_list_add(a, &notes, text);
+		}
+	}
+	json_decref(seen);
+	return notes;
+}
+
+/* --- totals --- */
 
 static size_t lab_column(struct class_results *r, const char *lab)
 {
 	size_t i = 0;
 	while (i < r->labs_n && strcmp(r->lab[i], lab) != 0)
 		i++;
-	if (i == r->labs_n && i < CLASS_LABS_MAX)
+	if (i == r->labs_n)
 		r->lab[r->labs_n++] = arena_printf(&r->arena, "%s", lab);
 	return i;
 }
@@ -25,20 +102,13 @@ static struct test_result *test_row(struct class_results *r, const char *lab, co
 	return &r->test[r->tests_n++];
 }
 
-static int add_grades(struct class_results *r, struct student_result *s, const struct grade *g, int n, struct err *e)
+static void add_grades(struct class_results *r, struct student_result *s, const struct grade *g, int n)
 {
 	struct buf flaky = BUF_EMPTY;
-	int rc = 0;
 	for (int i = 0; i < n; i++) {
-		size_t lab = lab_column(r, g[i].lab);
-		if (lab == CLASS_LABS_MAX) {
-			rc = err_set(e, "a gradebook can hold at most %d labs", CLASS_LABS_MAX);
-			break;
-		}
-		if (!s->has_lab[lab])
-			s->points[lab] = grades_sum(g, n, NULL, g[i].lab, &r->possible[lab]);
-		s->has_lab[lab] = true;
-		struct test_result *t = test_row(r, r->lab[lab], g[i].test);
+		if (g[i].manual)
+			continue;
+		struct test_result *t = test_row(r, r->lab[lab_column(r, g[i].lab)], g[i].test);
 		s->capped += g[i].capped;
 		t->graded++;
 		t->failed += !grade_passed(&g[i]);
@@ -46,32 +116,49 @@ static int add_grades(struct class_results *r, struct student_result *s, const s
 			buf_printf(&flaky, "%s%s/%s (%lld of %lld)", flaky.n ? ", " : "", g[i].lab, g[i].test, (long long)g[i].passed,
 				(long long)g[i].seeds);
 	}
-	s->total = grades_sum(g, n, NULL, NULL, &s->possible);
 	s->flaky = arena_printf(&r->arena, "%s", buf_cstr(&flaky));
 	buf_done(&flaky);
 	struct buf unsafe = BUF_EMPTY;
 	grades_print_unsafe(&unsafe, g, n);
 	s->unsafe = arena_printf(&r->arena, "%s", buf_cstr(&unsafe));
 	buf_done(&unsafe);
-	return rc;
 }
 
-static int read_student(struct class_results *r, struct gradebook *book, struct student_result *s, struct err *e)
+/* Work that is not graded takes the row out of the tables, unless that would hide the score of another assignment. */
+static void find_problems(struct class_results *r, struct student_result *row)
+{
+	const struct semester *t = r->term;
+	bool scored = false, scored_elsewhere = false;
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		const struct student_lab *s = &row->student->lab[lab];
+		const char *problem = s->problem ? s->problem : s->ungraded ? s->ungraded->problem : NULL;
+		bool of_run = json_object_size(t->download) ? s->ungraded && s->ungraded->current : t->lab[lab].named;
+		scored |= s->scored;
+		scored_elsewhere |= s->scored && !t->lab[lab].named;
+		row->incomplete |= s->problem && t->lab[lab].named;
+		if (problem && (!*row->ungraded || (of_run && !row->fails_run))) {
+			row->ungraded = problem_summary(&r->arena, problem);
+			row->grader_error = grader_error_summary(problem) ? problem : NULL;
+			row->fails_run = of_run;
+		}
+	}
+	if (!scored || (row->incomplete && !scored_elsewhere))
+		row->problem = row->ungraded;
+}
+
+static int read_student(struct class_results *r, struct student_result *s, struct err *e)
 {
 	struct arena scratch;
 	struct grade *g;
-	s->problem = gradebook_problem(book, s->who, &r->arena, e);
-	if (s->problem && grader_error_summary(s->problem)) {
-		s->grader_error = s->problem;
-		s->problem = arena_printf(&r->arena, "%.*s", grader_error_summary(s->problem), s->problem);
-	}
-	if (!s->problem || *s->problem)
-		return s->problem ? 0 : -1;
+	find_problems(r, s);
+	if (*s->problem)
+		return 0;
 	arena_init(&scratch);
-	int n = gradebook_list(book, s->who, &scratch, &g, e), rc = n < 0 ? -1 : add_grades(r, s, g, n, e);
+	int n = student_grades(r, s, &scratch, &g, e);
+	add_grades(r, s, g, n);
 	arena_done(&scratch);
 	r->graded++;
-	return rc;
+	return n < 0 ? -1 : 0;
 }
 
 static int most_failed_first(const void *a, const void *b)
@@ -81,58 +168,104 @@ static int most_failed_first(const void *a, const void *b)
 		strcmp(x->test, y->test);
 }
 
-static void mark_assignment(struct class_results *r, const struct lab *const *labs)
+/* Missing work counts towards the points possible. */
+static void fill_column(struct class_results *r, size_t lab)
 {
-	while (labs[r->assigned_n])
-		r->assigned_n++;
-	for (size_t k = 0; k < r->labs_n; k++) {
-		r->assigned[k] = !*labs;
-		for (const struct lab *const *lab = labs; *lab; lab++)
-			r->assigned[k] |= strcmp((*lab)->id, r->lab[k]) == 0;
-		for (size_t i = 0; i < r->n; i++)
-			r->student[i].assigned_n += r->assigned[k] && r->student[i].has_lab[k];
+	const struct semester_lab *of = &r->term->lab[lab];
+	bool used = of->possible > 0;
+	for (size_t i = 0; i < r->n; i++)
+		used |= r->student[i].student->lab[lab].scored;
+	r->assigned_n += of->named;
+	if (!used)
+		return;
+	size_t k = lab_column(r, of->name);
+	r->assigned[k] = of->named;
+	r->possible[k] = of->possible;
+	for (struct student_result *row = r->student; row < r->student + r->n; row++) {
+		const struct student_lab *s = &row->student->lab[lab];
+		if (*row->problem)
+			continue;
+		row->has_lab[k] = s->scored || (r->is_total && of->named && !s->problem);
+		row->lacks_grade[k] = s->problem;
+		row->assigned_n += of->named && row->has_lab[k];
+		row->total += row->points[k] = s->points;
+		row->possible += s->problem ? 0 : s->counted && !of->assignment ? s->counted->possible : of->possible;
 	}
-	if (!*labs)
-		r->assigned_n = r->labs_n;
 }
 
-int class_results_read(struct class_results *r, struct gradebook *book, json_t *identities,
-	const struct lab *const *labs, struct err *e)
+int class_results_read(struct class_results *r, struct semester *t, bool is_total, struct err *e)
 {
-	*r = (struct class_results){ 0 };
+	int rc = 0;
+	*r = (struct class_results){ .term = t, .is_total = is_total };
 	arena_init(&r->arena);
-	json_t *stored = gradebook_identities(book, e);
-	int rc = stored ? 0 : -1;
-	r->student = arena_zero(&r->arena, (json_object_size(stored) + 1) * sizeof *r->student);
-	for (void *i = json_object_iter(stored); i && rc == 0; i = json_object_iter_next(stored, i)) {
-		const char *who = arena_printf(&r->arena, "%s", json_object_iter_key(i));
-		r->student[r->n] = (struct student_result){ .who = who, .identity = json_get(identities, who), .flaky = "",
-			.unsafe = "" };
-		rc = read_student(r, book, &r->student[r->n++], e);
-	}
-	mark_assignment(r, labs);
+	class_rows_find(r);
+	for (size_t i = 0; i < r->n && rc == 0; i++)
+		rc = read_student(r, &r->student[i], e);
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		fill_column(r, lab);
 	if (r->tests_n)
 		qsort(r->test, r->tests_n, sizeof *r->test, most_failed_first);
-	json_decref(stored);
 	return rc;
+}
+
+static const char *shown_entry(const struct student_result *row, size_t lab)
+{
+	const struct attempt *a = student_shown_attempt(&row->student->lab[lab]);
+	return a ? json_get_string(a->entry, "id", "") : "";
+}
+
+/* As look_similar takes them. */
+static json_t *shown_entries(struct class_results *r, size_t lab)
+{
+	json_t *entries = semester_own(r->term, json_object());
+	for (const struct student_result *row = r->student; row < r->student + r->n; row++) {
+		const struct attempt *a = student_shown_attempt(&row->student->lab[lab]);
+		if (!a)
+			continue;
+		json_t *authors = json_object();
+		for (size_t i = 0; i < a->members_n; i++)
+			json_object_set_new(authors, arena_printf(&r->arena, "%zu", a->member[i]), json_true());
+		json_object_set_new(entries, shown_entry(row, lab),
+			json_pack("{s:O, s:o}", "who", json_get(a->entry, "who"), "authors", authors));
+	}
+	return entries;
+}
+
+int class_results_find_similar(struct class_results *r, struct err *e)
+{
+	struct semester *t = r->term;
+	int rows = 0;
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		const json_t *similar = semester_own(t, look_similar(t->ledger.book, t->lab[lab].name, shown_entries(r, lab), e));
+		if (!similar)
+			return -1;
+		for (struct student_result *row = r->student; row < r->student + r->n; row++) {
+			const char *sentence = json_get_string(similar, shown_entry(row, lab), NULL);
+			rows += sentence && !row->similar;
+			if (sentence)
+				row->similar = arena_printf(&r->arena, "%s%s%s: %s", row->similar ? row->similar : "",
+					row->similar ? "; " : "", t->lab[lab].name, sentence);
+		}
+	}
+	return rows;
 }
 
 void class_results_check(const struct class_results *r, json_t *warnings)
 {
 	for (size_t k = 0; k < r->labs_n; k++)
-		if (!r->assigned[k])
+		if (!r->assigned[k] && !r->term->course)
 			warning_add(warnings, "the output folder also has results for %s. The reports include them, but the totals "
-				"for the platform do not. Use a new --out for each assignment", r->lab[k]);
+				"for the platform do not", r->lab[k]);
 	for (const struct student_result *s = r->student; s < r->student + r->n; s++)
 		if (s->assigned_n && s->assigned_n < r->assigned_n)
 			warning_add(warnings, "\"%s\" was graded for only some of the labs, so it is not exported to the platform",
 				s->who);
 }
 
-const char *student_new_grader_error(const struct class_results *r, const struct student_result *s, const json_t *among)
+const char *student_new_grader_error(const struct class_results *r, const struct student_result *s, bool of_run)
 {
 	for (const struct student_result *other = r->student; s->grader_error && other < s; other++)
-		if (strcmp(other->problem, s->problem) == 0 && (!among || json_get(among, other->who)))
+		if (strcmp(other->ungraded, s->ungraded) == 0 && (!of_run || other->fails_run))
 			return NULL;
 	return s->grader_error;
 }

@@ -3,18 +3,23 @@
 #ifndef DLAB_CLASS_RESULTS_H
 #define DLAB_CLASS_RESULTS_H
 
-#include "gradebook.h"
-#include "lab.h"
+#include "semester.h"
 
-enum { CLASS_LABS_MAX = 64 };
+enum { CLASS_LABS_MAX = SEMESTER_LABS_MAX };
 
+/* A row: one student, or a team (class_rows.h). */
 struct student_result {
 	const char *who;
+	const struct student *student;
 	const json_t *identity;
 	const char *problem; /* why it has no grade; "" if it has one */
+	const char *ungraded; /* why some of its work is not graded, even if it has other grades; or "" */
+	bool fails_run;       /* the run was about that work */
+	bool incomplete;      /* a named lab has work without a score */
+	const char *similar;  /* sentences about code that it shares with others; or NULL */
 	const char *grader_error; /* if a lab's grader failed, its error in several lines; else NULL */
 	double points[CLASS_LABS_MAX], total, possible;
-	bool has_lab[CLASS_LABS_MAX];
+	bool has_lab[CLASS_LABS_MAX], lacks_grade[CLASS_LABS_MAX];
 	size_t assigned_n;   /* how many of the assignment's labs it has results for */
 	const char *flaky;   /* the tests that passed with only some seeds, or "" */
 	const char *unsafe;  /* the tests that show a safety violation, or "" */
@@ -28,6 +33,9 @@ struct test_result {
 
 struct class_results {
 	struct arena arena; /* holds the lists and strings */
+	struct semester *term;  /* borrowed */
+	bool is_total;      /* missing work in the named labs is exported as 0 */
+	const char **row_name; /* for each of the term's students; NULL for one without a row */
 	struct student_result *student;
 	size_t n, graded;
 	const char *lab[CLASS_LABS_MAX];
@@ -39,15 +47,24 @@ struct class_results {
 	size_t tests_n, tests_cap;
 };
 
-/* `identities` (identity.h) is borrowed until class_results_done, which is also needed after an error.
- * `labs` is the assignment, ended by NULL. If it is empty, all labs in the gradebook are. */
-int class_results_read(struct class_results *, struct gradebook *, json_t *identities, const struct lab *const *labs,
+/* The term is borrowed until class_results_done, which is also needed after an error. */
+int class_results_read(struct class_results *, struct semester *, bool is_total, struct err *);
+/* Compares the counted attempts of each lab. Returns how many rows resemble another; -1 and an error. */
+int class_results_find_similar(struct class_results *, struct err *);
+/* The attempt that the reports show: the counted one, or else the one that is not graded; or NULL. */
+const struct attempt *student_shown_attempt(const struct student_lab *);
+/* The results of a row's shown attempts by lab, with the instructor's points. Returns their number; -1 and an error. */
+int student_grades(const struct class_results *, const struct student_result *, struct arena *, struct grade **,
 	struct err *);
+/* Their notes of these kinds (gradebook.h). */
+struct file_list student_notes(const struct class_results *, const struct student_result *, int kinds, struct arena *);
+/* A problem without the details that are for the instructor only. */
+const char *problem_summary(struct arena *, const char *problem);
 /* Warns of labs and submissions that the platform's totals leave out. */
 void class_results_check(const struct class_results *, json_t *warnings);
 /* The submission's grader error, unless the grader failed in the same test for an earlier one; or NULL.
- * Only the submissions that are keys of `among` count as earlier (NULL: all). */
-const char *student_new_grader_error(const struct class_results *, const struct student_result *, const json_t *among);
+ * With `of_run`, only rows that fail the run count as earlier. */
+const char *student_new_grader_error(const struct class_results *, const struct student_result *, bool of_run);
 /* The sum over the assignment's labs. `points` has an entry for each lab. */
 double assignment_total(const struct class_results *, const double *points);
 void class_results_done(struct class_results *);

@@ -84,24 +84,33 @@ static int split_off_hidden(struct student_report r, struct grade *g, const char
 	return forms_write(r.folder, "index.html", &page, e);
 }
 
+int forms_report(struct student_report r, struct grade *g, const char *folder, struct err *e)
+{
+	struct arena a;
+	arena_init(&a);
+	r.folder = arena_printf(&a, "%s/students/%s", folder, r.who);
+	r.grades = g;
+	if (grader_error_summary(r.problem))
+		r.problem = arena_printf(&a, "%.*s. This is an error in the lab. Please tell your instructor.",
+			grader_error_summary(r.problem), r.problem);
+	int rc = split_off_hidden(r, g, folder, &a, e);
+	if (rc == 0)
+		rc = folder_make(r.folder, e) == 0 ? write_all(&r, folder, e) : -1;
+	arena_done(&a);
+	return rc;
+}
+
 int forms_student(struct gradebook *book, const char *folder, const char *who, struct err *e)
 {
 	struct arena a;
 	struct grade *g;
 	arena_init(&a);
-	struct student_report r = { .who = who, .folder = arena_printf(&a, "%s/students/%s", folder, who) };
+	struct student_report r = { .who = who, .rubric = gradebook_rubric(book) };
 	r.n = gradebook_list(book, who, &a, &g, e);
-	r.grades = g;
 	r.problem = gradebook_problem(book, who, &a, e);
-	if (r.problem && grader_error_summary(r.problem))
-		r.problem = arena_printf(&a, "%.*s. This is an error in the lab. Please tell your instructor.",
-			grader_error_summary(r.problem), r.problem);
 	r.notes = gradebook_notes(book, who, NOTE_REPAIR | NOTE_ATTENTION, &a);
-	r.late_factor = rubric_late_factor(gradebook_rubric(book), who, &r.late_days);
-	r.rubric = gradebook_rubric(book);
-	int rc = r.n >= 0 && r.problem ? split_off_hidden(r, g, folder, &a, e) : -1;
-	if (rc == 0)
-		rc = folder_make(r.folder, e) == 0 ? write_all(&r, folder, e) : -1;
+	r.late_factor = rubric_late_factor(r.rubric, who, &r.late_days);
+	int rc = r.n >= 0 && r.problem ? forms_report(r, g, folder, e) : -1;
 	arena_done(&a);
 	return rc;
 }

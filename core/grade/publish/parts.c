@@ -9,6 +9,7 @@
 #include "files.h"
 #include "forms.h"
 #include "identity.h"
+#include "ledger_migrate.h"
 
 extern char **environ;
 
@@ -25,6 +26,23 @@ static int take_replays(void *ctx, const char *who, const char *lab, struct err 
 	return forms_replace_replays(m->rubric, m->folder, m->part, who, lab, e);
 }
 
+/* Takes only what was tested last, unless `more_sql` takes the ledger too. */
+static int import(struct gradebook *book, const char *folder, const char *part, const char *more_sql, struct err *e)
+{
+	return gradebook_import(book, part, more_sql, take_replays,
+		&(struct merge){ gradebook_rubric(book), folder, part }, e);
+}
+
+static int import_ledger(struct gradebook *book, const char *folder, const char *part, struct err *e)
+{
+	const struct ledger from = { gradebook_open(part, e), part };
+	int rc = from.book ? ledger_recover(&from, e) : -1;
+	gradebook_close(from.book);
+	if (rc < 0 || ledger_import_replays(&(struct ledger){ book, folder }, part, e) != 0)
+		return -1;
+	return import(book, folder, part, LEDGER_IMPORT, e);
+}
+
 static int merge_one(struct gradebook *book, const char *folder, const char *part, struct err *e)
 {
 	char *file = xasprintf("%s/grades.db", part);
@@ -32,8 +50,7 @@ static int merge_one(struct gradebook *book, const char *folder, const char *par
 	free(file);
 	if (path_same_file(folder, part) || (file_exists(part) && word_in(path_extension(part), ".log .sh") && !found))
 		return 0; /* part.* also matches the files of a Slurm job */
-	return found ? gradebook_import(book, part, take_replays, &(struct merge){ gradebook_rubric(book), folder, part }, e) :
-		err_set(e, "there is no grades.db in %s", part);
+	return found ? import_ledger(book, folder, part, e) : err_set(e, "there is no grades.db in %s", part);
 }
 
 int parts_merge(struct gradebook *book, const char *folder, char *const *parts, int n, struct err *e)
@@ -86,12 +103,18 @@ static int submit(const char *folder, const char *part, const char *const *comma
 	return rc;
 }
 
-/* If a job never starts, its submissions are then reported as not graded. */
+/* If a job never starts, its submissions are then reported as not graded. A job only runs tests: the ledger that
+ * counts is the one in the output folder. */
 static int register_part(const struct class *c, const struct grading *g, const char *folder, int part, int parts,
 	struct err *e)
 {
 	struct gradebook *book = folder_make(folder, e) == 0 ? gradebook_open(folder, e) : NULL;
 	int rc = book ? class_register(c, part, parts, g->labs, book, e) : -1;
+	if (rc == 0)
+		rc = gradebook_run(book, "DELETE FROM ledger; DELETE FROM facts; DELETE FROM scores; "
+			"ATTACH ?1 || '/grades.db' AS whole; "
+			"INSERT OR REPLACE INTO begun SELECT * FROM whole.begun WHERE key LIKE 'storms %' OR key LIKE 'seed%'",
+			SQL_TEXTS(g->folder), e);
 	gradebook_close(book);
 	return rc;
 }
@@ -109,5 +132,7 @@ int parts_by_slurm(struct gradebook *book, struct class *c, const struct grading
 	int rc = submit(g->folder, part, command, n, cpus, e);
 	if (rc > 0)
 		warning_add(c->warnings, "not all Slurm jobs succeeded; their logs are %s*.log", part);
-	return rc < 0 ? -1 : parts_merge(book, g->folder, folders, n, e);
+	for (int i = 0; i < n && rc >= 0; i++)
+		rc = import(book, g->folder, folders[i], "", e);
+	return rc;
 }

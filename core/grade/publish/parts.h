@@ -4,7 +4,7 @@
 
 #include "class_grading.h"
 
-/* Takes the grades and pages of these folders over into the book that lies in `folder`; the newest result wins. */
+/* Adds the ledgers and replays of these folders to the gradebook in `folder`. */
 int parts_merge(struct gradebook *, const char *folder, char *const *parts, int n, struct err *);
 /* Lets Slurm run the command (as for exec, without its program: this one) for each of n parts, waits for all, and
  * merges them. To each are added: --shard I/N --out FOLDER/part.I */

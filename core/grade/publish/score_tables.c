@@ -89,7 +89,11 @@ static void make_plain(struct table *t)
 		if (*s->problem)
 			continue;
 		add_fields(t, &s->who, 1);
-		add_scores(t, s->points, "");
+		for (size_t i = 0; i < t->class->labs_n; i++)
+			if (s->lacks_grade[i])
+				buf_char(&t->text, ',');
+			else
+				add_number(t, s->points[i]);
 		add_number(t, s->total);
 		add_number(t, s->possible);
 		for (size_t i = 0; t->roster && i < ARRAY_LEN(roster_columns); i++)
@@ -191,7 +195,8 @@ static void check_maximum(const struct table *t, const char *text)
 	}
 	if (maximum > 0 && grade_round(maximum) != possible)
 		warning_add(t->warnings, "the Moodle assignment has a maximum grade of %g, but the scores are out of %g. Set the "
-			"points with \"labs\" in the rubric", maximum, possible);
+			"points with %s", maximum, possible,
+			t->class->term->course ? "`points:` in course.txt" : "\"labs\" in the rubric");
 }
 
 /* mod/assign/feedback/offline/importgradeslib.php requires Identifier, Grade and Last modified (grade). */
@@ -218,14 +223,17 @@ static void make_worksheet(struct table *t)
 			"fill moodle.csv, pass Moodle's grading worksheet with --roster");
 }
 
-int score_tables_write(const struct class_results *r, const char *folder, const char *assignment, bool roster,
-	json_t *warnings, struct err *e)
+int score_tables_write(const struct class_results *r, const char *folder, const char *assignment, json_t *warnings,
+	struct err *e)
 {
 	static const struct { const char *file; void (*make)(struct table *); } tables[] = {
 		{ "grades.csv", make_plain }, { "canvas.csv", make_canvas }, { "moodle.csv", make_moodle },
 		{ "moodle-worksheet.csv", make_worksheet },
 	};
 	int rc = 0;
+	bool roster = false;
+	for (size_t i = 0; i < r->term->labs_n; i++)
+		roster |= r->term->lab[i].roster != NULL;
 	for (size_t i = 0; i < ARRAY_LEN(tables) && rc == 0; i++) {
 		struct table t = { .class = r, .assignment = assignment, .roster = roster, .warnings = warnings };
 		choose_columns(&t);

@@ -6,8 +6,8 @@
 #include "class_results.h"
 
 /* With `assignment`, canvas.csv and moodle.csv have one column of that name for the total, not one for each lab.
- * With `roster`, grades.csv also says who made each submission. */
-int score_tables_write(const struct class_results *, const char *folder, const char *assignment, bool roster,
-	json_t *warnings, struct err *);
+ * With a roster, grades.csv also says who made each submission. */
+int score_tables_write(const struct class_results *, const char *folder, const char *assignment, json_t *warnings,
+	struct err *);
 
 #endif

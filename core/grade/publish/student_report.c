@@ -33,7 +33,8 @@ static void add_verdict(struct buf *b, const struct grade *g,
 		{ "Property", strcmp(g->rule, g->verdict) == 0 ? "" : g->rule, false },
 		{ "Source", json_get_string(details, "source", ""), false },
 		{ "Expected", json_get_string(details, "expected", ""), false },
-		{ build_output ? "Build output" : "Observed", g->seen, build_output || strchr(g->seen, '\n') },
+		{ build_output ? "Build output" : g->manual ? "Reason" : "Observed", g->seen,
+			build_output || strchr(g->seen, '\n') },
 		{ "Faults", json_get_string(details, "faults", ""), true },
 		{ "From the run", buf_cstr(&facts), true },
 		{ "Relevant events", json_get_string(details, "events_that_matter", ""), true },
@@ -77,9 +78,11 @@ static void add_safety_sentence(struct buf *b, const struct student_report *r, c
 
 static void add_late_sentence(struct buf *b, const struct student_report *r)
 {
-	double possible, total = grades_sum(r->grades, r->n, NULL, NULL, &possible), earned = 0;
-	for (int i = 0; i < r->n; i++)
-		earned += r->grades[i].earned - r->grades[i].capped;
+	double total = 0, earned = 0;
+	for (const struct grade *g = r->grades; g < r->grades + r->n; g++) {
+		earned += g->manual ? 0 : g->earned - g->capped;
+		total += g->manual ? 0 : g->points;
+	}
 	if (r->late_factor < 1)
 		grade_html(b, "Late deduction: %p of the %p points earned (%p% for %p day%s late).\n", earned - total, earned,
 			100 * (1 - r->late_factor), r->late_days, r->late_days == 1 ? "" : "s");
@@ -102,6 +105,8 @@ static void add_late_calculations(struct buf *b, const struct student_report *r,
 		struct buf text = BUF_EMPTY;
 		double earned = 0, points = 0;
 		for (; end < r->n && strcmp(r->grades[end].lab, name) == 0; end++) {
+			if (r->grades[end].manual)
+				continue;
 			earned += r->grades[end].earned - r->grades[end].capped;
 			points += r->grades[end].points;
 		}
@@ -130,6 +135,10 @@ static void add_table(struct buf *b, const struct student_report *r)
 		const char *rule = strcmp(g->rule, g->verdict) == 0 ? "" : g->rule;
 		section = repeats_previous(r, i) ? section : i;
 		grade_html(b, "<tr><td>%s/%s</td><td class=\"n\">%p of %p</td><td class=\"n\">", g->lab, g->test, g->earned, g->of);
+		if (g->manual) {
+			grade_html(b, "</td><td>%s</td></tr>\n", g->seen);
+			continue;
+		}
 		grade_html(b, g->seeds ? "%d of %d" : "not run", (int)g->passed, (int)g->seeds);
 		grade_html(b, grade_passed(g) ? "</td><td class=\"passed\">passed</td></tr>\n" :
 			"</td><td class=\"failed\"><a href=\"#test-%d\">%s%s%s</a></td></tr>\n", section,
@@ -162,7 +171,7 @@ static void add_failures(struct buf *b, const struct student_report *r)
 	const char *heading = "<h2>Failures</h2>\n";
 	for (int i = 0; i < r->n; i++) {
 		const struct grade *g = &r->grades[i];
-		if (grade_passed(g) || repeats_previous(r, i))
+		if (grade_passed(g) || g->manual || repeats_previous(r, i))
 			continue;
 		char *replay = xasprintf("%s/%s-%s.html", r->folder, g->lab, g->test);
 		buf_str(b, heading);

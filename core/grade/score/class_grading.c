@@ -18,10 +18,10 @@ int class_register(const struct class *c, int part, int parts, const struct lab 
 		if (!json_get(c->identities, c->old_names.path[i]))
 			for (const struct lab *const *l = labs; *l && rc == 0; l++)
 				rc = gradebook_drop_migrated(book, c->old_names.path[i], (*l)->id, e);
-	for (size_t i = (size_t)part - 1; i < c->n && rc == 0; i += (size_t)parts) {
+	for (size_t i = 0; i < c->n && rc == 0; i++) {
 		const char *who = c->one[i].work.who;
 		rc = gradebook_put_identity(book, who, json_get(c->identities, who), e);
-		for (const struct lab *const *l = labs; *l && rc == 0; l++)
+		for (const struct lab *const *l = labs; *l && rc == 0 && i % (size_t)parts == (size_t)part - 1; l++)
 			rc = gradebook_put_problem(book, who, (*l)->id, GRADING_UNFINISHED, e);
 	}
 	return gradebook_end(book, rc, e);
@@ -51,7 +51,7 @@ static void start(const struct grading *g, struct handed_in *x)
 	setenv("LC_ALL", "C.UTF-8", 1); /* a grade must not depend on the instructor's locale */
 	struct gradebook *book = getppid() == parent ? gradebook_open(g->folder, &e) : NULL;
 	if (book)
-		gradebook_count_by(book, g->rubric);
+		gradebook_count_by(book, g->rubric, g->labs);
 	int rc = book ? grade_submission(g, book, &x->work, &e) : -1;
 	if (rc != 0)
 		tell(x->work.who, e.text);

@@ -5,7 +5,6 @@
 #include "assignments.h"
 #include "course_copy.h"
 #include "files.h"
-#include "identity.h"
 #include "registry.h"
 
 enum { LAB_FILE_BYTES = 64 << 20 };
@@ -185,44 +184,5 @@ int course_grading_begin(const struct course *c, struct gradebook *book, const c
 	else if (before && *before)
 		rc = err_set(e, "%s has results that follow a course; give its folder with --course, or use a new --out", folder);
 	arena_done(&a);
-	return rc;
-}
-
-/* The first assignment whose results belong to other tests, or NULL. */
-static const char *stale_assignment(const json_t *rubric, json_t *labs)
-{
-	const char *name;
-	json_t *digest;
-	json_object_foreach(labs, name, digest)
-		if (json_string_length(digest) && !strstr(json_string_value(digest), assignment_digest(rubric, name)))
-			return name;
-	return NULL;
-}
-
-static int mark_if_stale(struct gradebook *book, const char *who, json_t *labs, json_t *warnings, struct arena *a,
-	struct err *e)
-{
-	const char *name = stale_assignment(gradebook_rubric(book), labs);
-	if (!name)
-		return 0;
-	const char *problem = gradebook_problem(book, who, a, e);
-	warning_add(warnings, "the tests of %s have changed, so the tables omit \"%s\" until it is graded again", name, who);
-	if (!problem || *problem)
-		return problem ? 0 : -1;
-	return gradebook_put_problem(book, who, name,
-		arena_printf(a, "its results for %s belong to other tests than the course now has", name), e);
-}
-
-int course_grading_mark_stale(struct gradebook *book, json_t *warnings, struct err *e)
-{
-	struct arena a;
-	const char *who;
-	json_t *digests = gradebook_digests(book, e), *labs;
-	int rc = digests ? 0 : -1;
-	arena_init(&a);
-	json_object_foreach(digests, who, labs)
-		rc = rc == 0 ? mark_if_stale(book, who, labs, warnings, &a, e) : rc;
-	arena_done(&a);
-	json_decref(digests);
 	return rc;
 }

@@ -19,7 +19,5 @@ int course_extend_rubric(const struct course *, json_t *rubric, struct err *);
 /* Fails unless the gradebook's results can go with this course, or with none if it is NULL. Returns 1 if an earlier
  * run had another version of the course. */
 int course_grading_begin(const struct course *, struct gradebook *, const char *folder, struct err *);
-/* Marks each submission as not graded whose results belong to other tests than the course now has. */
-int course_grading_mark_stale(struct gradebook *, json_t *warnings, struct err *);
 
 #endif

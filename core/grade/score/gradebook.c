@@ -5,9 +5,10 @@
 #include <stdlib.h>
 
 #include "identity.h"
+#include "lab.h"
 #include "rubric.h"
 
-enum { BUSY_MS = 20000, FORMAT_VERSION = 2 };
+enum { BUSY_MS = 20000, FORMAT_VERSION = 3 };
 
 /* Version 1, which dlab 0.2.0 wrote without a version number. */
 static const char CREATE[] =
@@ -28,10 +29,24 @@ static const char TO_VERSION_2[] =
 	"UPDATE marks SET who = '/starters-0.2.0' WHERE who = '';"
 	"PRAGMA user_version = 2;";
 
+/* The tables of grade_ledger.h and score_changes.h. ledger_migrate.h enters the older results. */
+static const char TO_VERSION_3[] =
+	"CREATE TABLE ledger(id TEXT PRIMARY KEY, who TEXT, lab TEXT, recorded REAL, revised REAL, source TEXT, "
+	"seed TEXT, facts TEXT, digest TEXT, problem TEXT, replays TEXT, notes TEXT, results TEXT, marks BLOB);"
+	"CREATE INDEX ledger_by_submission ON ledger(who, lab, recorded);"
+	"CREATE TABLE facts(kind TEXT, key TEXT, value TEXT, recorded REAL, PRIMARY KEY(kind, key));"
+	"CREATE TABLE scores(person TEXT, lab TEXT, points TEXT, basis TEXT, imported INTEGER);"
+	"CREATE TABLE changes(recorded TEXT, person TEXT, student TEXT, lab TEXT, old TEXT, new TEXT, reason TEXT, "
+	"UNIQUE(recorded, person, lab));"
+	"INSERT INTO facts SELECT 'local', 'migrating', 'true', 0 FROM attempts LIMIT 1;"
+	"PRAGMA user_version = 3;";
+
 struct gradebook {
 	sqlite3 *db;          /* owned */
 	char *path;           /* owned */
 	const json_t *rubric; /* borrowed; or NULL */
+	struct buf labs;      /* each between commas */
+	int depth;            /* of nested transactions */
 };
 
 static int failed(const struct gradebook *g, struct err *e)
@@ -46,11 +61,13 @@ static int execute(struct gradebook *g, const char *sql, struct err *e)
 
 int gradebook_begin(struct gradebook *g, struct err *e)
 {
-	return execute(g, "BEGIN IMMEDIATE", e);
+	return g->depth++ ? 0 : execute(g, "BEGIN IMMEDIATE", e);
 }
 
 int gradebook_end(struct gradebook *g, int rc, struct err *e)
 {
+	if (--g->depth)
+		return rc == 0 ? 0 : -1;
 	if (rc == 0 && execute(g, "COMMIT", e) == 0)
 		return 0;
 	sqlite3_exec(g->db, "ROLLBACK", NULL, NULL, NULL);
@@ -68,20 +85,35 @@ static int migrate(struct gradebook *g, struct err *e)
 			version, FORMAT_VERSION);
 	if (version == FORMAT_VERSION)
 		return 0;
-	return version >= 0 && execute(g, CREATE, e) == 0 ? execute(g, TO_VERSION_2, e) : -1;
+	if (version < 0 || (version < 2 && (execute(g, CREATE, e) != 0 || execute(g, TO_VERSION_2, e) != 0)))
+		return -1;
+	return execute(g, TO_VERSION_3, e);
+}
+
+static struct gradebook *open_file(const char *folder, int flags, struct err *e)
+{
+	struct gradebook *g = xcalloc(1, sizeof *g);
+	g->path = xasprintf("%s%s/grades.db", folder[0] == '/' ? "" : "./", folder);
+	if (sqlite3_open_v2(g->path, &g->db, flags, NULL) == SQLITE_OK && sqlite3_busy_timeout(g->db, BUSY_MS) == SQLITE_OK)
+		return g;
+	failed(g, e);
+	gradebook_close(g);
+	return NULL;
 }
 
 struct gradebook *gradebook_open(const char *folder, struct err *e)
 {
-	struct gradebook *g = xcalloc(1, sizeof *g);
-	g->path = xasprintf("%s%s/grades.db", folder[0] == '/' ? "" : "./", folder);
-	if (sqlite3_open(g->path, &g->db) != SQLITE_OK || sqlite3_busy_timeout(g->db, BUSY_MS) != SQLITE_OK)
-		failed(g, e);
-	else if (execute(g, "PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL", e) == 0 && gradebook_begin(g, e) == 0 &&
-		 gradebook_end(g, migrate(g, e), e) == 0)
+	struct gradebook *g = open_file(folder, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, e);
+	if (g && execute(g, "PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL", e) == 0 && gradebook_begin(g, e) == 0 &&
+	    gradebook_end(g, migrate(g, e), e) == 0)
 		return g;
 	gradebook_close(g);
 	return NULL;
+}
+
+struct gradebook *gradebook_open_unchanged(const char *folder, struct err *e)
+{
+	return open_file(folder, SQLITE_OPEN_READWRITE, e); /* a read-only connection would leave its WAL files behind */
 }
 
 void gradebook_close(struct gradebook *g)
@@ -90,13 +122,19 @@ void gradebook_close(struct gradebook *g)
 		return;
 	sqlite3_close(g->db);
 	free(g->path);
+	buf_done(&g->labs);
 	free(g);
 }
 
-void gradebook_count_by(struct gradebook *g, const json_t *rubric)
+void gradebook_count_by(struct gradebook *g, const json_t *rubric, const struct lab *const *labs)
 {
 	g->rubric = rubric;
+	g->labs.n = 0;
+	for (; *labs; labs++)
+		buf_printf(&g->labs, ",%s,", (*labs)->id);
 }
+
+#define OF_RUN " WHERE who = ?1 AND instr(?2, ',' || lab || ',')"
 
 const json_t *gradebook_rubric(const struct gradebook *g)
 {
@@ -175,14 +213,14 @@ static const char *column(sqlite3_stmt *q, int i, struct arena *a)
 int gradebook_list(struct gradebook *g, const char *who, struct arena *a, struct grade **out, struct err *e)
 {
 	sqlite3_stmt *q = ask(g, "SELECT who, lab, test, verdict, rule, seen, next, points, possible, seeds, passed, "
-		"seconds, details FROM grades WHERE who = ?1 ORDER BY lab, n", &who, 1);
+		"seconds, details FROM grades" OF_RUN " ORDER BY lab, n", SQL_TEXTS(who, buf_cstr(&g->labs)));
 	struct buf rows = BUF_EMPTY;
 	int n = 0, code = SQLITE_ERROR;
 	while (q && (code = sqlite3_step(q)) == SQLITE_ROW) {
 		struct grade x = { column(q, 0, a), column(q, 1, a), column(q, 2, a), sqlite3_column_double(q, 7),
 			sqlite3_column_double(q, 8), column(q, 3, a), column(q, 4, a), column(q, 5, a), column(q, 6, a),
 			sqlite3_column_int64(q, 9), sqlite3_column_int64(q, 10), sqlite3_column_double(q, 11), column(q, 12, a),
-			sqlite3_column_double(q, 7), 0 };
+			sqlite3_column_double(q, 7), 0, false };
 		buf_add(&rows, &x, sizeof x);
 		n++;
 	}
@@ -210,6 +248,41 @@ static int change(struct gradebook *g, const char *sql, const char *const *texts
 	return rc;
 }
 
+int gradebook_run(struct gradebook *g, const char *sql, const char *const *texts, int n, struct err *e)
+{
+	return change(g, sql, texts, n, e);
+}
+
+static json_t *row_as_json(sqlite3_stmt *q)
+{
+	json_t *row = json_object();
+	for (int i = 0; i < sqlite3_column_count(q); i++) {
+		int type = sqlite3_column_type(q, i);
+		if (type != SQLITE_NULL)
+			json_object_set_new(row, sqlite3_column_name(q, i),
+				type == SQLITE_INTEGER ? json_integer(sqlite3_column_int64(q, i)) :
+				type == SQLITE_FLOAT ? json_real(sqlite3_column_double(q, i)) :
+				json_string_nocheck((const char *)sqlite3_column_text(q, i)));
+	}
+	return row;
+}
+
+json_t *gradebook_select(struct gradebook *g, const char *sql, const char *const *texts, int n, struct err *e)
+{
+	sqlite3_stmt *q = ask(g, sql, texts, n);
+	json_t *rows = json_array();
+	int code = SQLITE_ERROR;
+	while (q && (code = sqlite3_step(q)) == SQLITE_ROW)
+		json_array_append_new(rows, row_as_json(q));
+	if (code != SQLITE_DONE) {
+		failed(g, e);
+		json_decref(rows);
+		rows = NULL;
+	}
+	sqlite3_finalize(q);
+	return rows;
+}
+
 /* Finalizes the query. "" if it has no row. */
 static const char *first_text(struct gradebook *g, sqlite3_stmt *q, struct arena *a, struct err *e)
 {
@@ -231,11 +304,6 @@ const char *gradebook_get(struct gradebook *g, const char *key, struct arena *a,
 	return first_text(g, ask(g, "SELECT value FROM begun WHERE key = ?1", &key, 1), a, e);
 }
 
-const char *gradebook_time_key(struct arena *a, const char *who, const char *lab)
-{
-	return arena_printf(a, "submitted %s %s", lab, who);
-}
-
 int gradebook_put_identity(struct gradebook *g, const char *who, const json_t *identity, struct err *e)
 {
 	struct buf text = BUF_EMPTY;
@@ -250,7 +318,7 @@ int gradebook_put_identity(struct gradebook *g, const char *who, const json_t *i
 json_t *gradebook_identities(struct gradebook *g, struct err *e)
 {
 	sqlite3_stmt *q = ask(g, "SELECT who, coalesce(identity, '') FROM (SELECT who FROM attempts UNION "
-		"SELECT who FROM grades) LEFT JOIN submissions USING(who) WHERE who NOT NULL ORDER BY who", NULL, 0);
+		"SELECT who FROM submissions) LEFT JOIN submissions USING(who) WHERE who NOT NULL ORDER BY who", NULL, 0);
 	json_t *all = json_object();
 	int code = SQLITE_ERROR;
 	while (q && (code = sqlite3_step(q)) == SQLITE_ROW) {
@@ -282,7 +350,8 @@ int gradebook_put_problem(struct gradebook *g, const char *who, const char *lab,
 
 const char *gradebook_problem(struct gradebook *g, const char *who, struct arena *a, struct err *e)
 {
-	return first_text(g, ask(g, "SELECT problem FROM attempts WHERE who = ?1 AND problem != ''", &who, 1), a, e);
+	return first_text(g, ask(g, "SELECT problem FROM attempts" OF_RUN " AND problem != ''",
+		SQL_TEXTS(who, buf_cstr(&g->labs))), a, e);
 }
 
 const char *gradebook_digest(struct gradebook *g, const char *who, const char *lab, struct arena *a, struct err *e)
@@ -321,6 +390,7 @@ int gradebook_drop_migrated(struct gradebook *g, const char *who, const char *la
 {
 	return change(g, "DELETE FROM attempts" OF_LAB " AND digest = '" DIGEST_UNKNOWN "';"
 		"DELETE FROM grades" OF_LAB " AND NOT EXISTS (SELECT 1 FROM attempts" OF_LAB ");"
+		"DELETE FROM ledger" OF_LAB " AND digest = '" DIGEST_UNKNOWN "';"
 		"DELETE FROM marks WHERE who = ?1 AND NOT EXISTS (SELECT 1 FROM attempts" OF_LAB ")",
 		(const char *[]){ who, lab }, 2, e);
 }
@@ -336,8 +406,8 @@ int gradebook_put_note(struct gradebook *g, const char *who, const char *lab, en
 
 const char *const *gradebook_notes(struct gradebook *g, const char *who, int kinds, struct arena *a)
 {
-	sqlite3_stmt *q = ask(g, "SELECT text FROM notes WHERE who = ?1 AND kind & ?2 GROUP BY text ORDER BY min(rowid)",
-		(const char *[]){ who, arena_printf(a, "%d", kinds) }, 2);
+	sqlite3_stmt *q = ask(g, "SELECT text FROM notes" OF_RUN " AND kind & ?3 GROUP BY text ORDER BY min(rowid)",
+		SQL_TEXTS(who, buf_cstr(&g->labs), arena_printf(a, "%d", kinds)));
 	const char **notes = NULL;
 	size_t n = 0, cap = 0;
 	do {
@@ -356,11 +426,10 @@ static const char IMPORT_LAB[] = DELETE_RESULTS
 	"INSERT INTO grades(" GRADE_COLUMNS ") SELECT " GRADE_COLUMNS " FROM part.grades" OF_LAB " ORDER BY n;"
 	"INSERT INTO notes SELECT * FROM part.notes" OF_LAB " ORDER BY rowid;"
 	"INSERT OR REPLACE INTO attempts SELECT * FROM part.attempts" OF_LAB ";"
-	"INSERT OR REPLACE INTO begun SELECT * FROM part.begun WHERE key = 'submitted ' || ?2 || ' ' || ?1;"
 	"INSERT OR REPLACE INTO submissions SELECT * FROM part.submissions WHERE who = ?1;"
-	"INSERT OR REPLACE INTO marks SELECT * FROM part.marks WHERE who = ?1";
+	"INSERT OR REPLACE INTO marks SELECT * FROM part.marks WHERE who IN (?1, ?1 || '/' || ?2)";
 
-int gradebook_import(struct gradebook *g, const char *folder,
+int gradebook_import(struct gradebook *g, const char *folder, const char *more_sql,
 	int (*imported)(void *ctx, const char *who, const char *lab, struct err *), void *ctx, struct err *e)
 {
 	struct gradebook *part = gradebook_open(folder, e);
@@ -368,7 +437,8 @@ int gradebook_import(struct gradebook *g, const char *folder,
 	gradebook_close(part);
 	if (rc != 0)
 		return -1;
-	rc = execute(g, "BEGIN; INSERT OR IGNORE INTO begun SELECT * FROM part.begun;"
+	rc = gradebook_begin(g, e) != 0 || execute(g, more_sql, e) != 0 ? -1 : execute(g,
+		"INSERT OR IGNORE INTO begun SELECT * FROM part.begun;"
 		"INSERT OR REPLACE INTO marks SELECT * FROM part.marks WHERE who LIKE '/%'", e);
 	sqlite3_stmt *q = ask(g, "SELECT who, lab FROM part.attempts p WHERE NOT EXISTS (SELECT 1 FROM main.attempts m "
 		"WHERE m.who = p.who AND m.lab = p.lab AND m.checked > p.checked)", NULL, 0);
@@ -394,9 +464,10 @@ int gradebook_put_marks(struct gradebook *g, const char *who, struct slice marks
 	return rc;
 }
 
-int gradebook_list_marks(struct gradebook *g, struct arena *a, struct marks **out, struct err *e)
+int gradebook_list_marks(struct gradebook *g, const char *lab, struct arena *a, struct marks **out, struct err *e)
 {
-	sqlite3_stmt *q = ask(g, "SELECT who, marks FROM marks ORDER BY who", NULL, 0);
+	sqlite3_stmt *q = ask(g, "SELECT who, marks FROM marks WHERE who LIKE '/%' UNION ALL "
+		"SELECT id, marks FROM ledger WHERE lab = ?1", &lab, 1);
 	struct buf rows = BUF_EMPTY;
 	int n = 0, code = SQLITE_ERROR;
 	while (q && (code = sqlite3_step(q)) == SQLITE_ROW) {

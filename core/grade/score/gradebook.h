@@ -1,5 +1,6 @@
 /* gradebook.h - what was graded so far: grades.db, a row for each submission, lab and test. A row is written when its
- * test has ended, so a grading that was stopped at any moment goes on behind the last one. */
+ * test has ended, so a grading that was stopped at any moment goes on behind the last one.
+ * These rows hold only what was tested last under each name. Scores come from the ledger (grade_ledger.h). */
 #ifndef DLAB_GRADEBOOK_H
 #define DLAB_GRADEBOOK_H
 
@@ -9,6 +10,7 @@
 #include "likeness.h"
 
 struct gradebook;
+struct lab;
 
 #define GRADING_UNFINISHED "grading did not finish; run the same command again to continue"
 
@@ -23,10 +25,13 @@ struct grade {
 	const char *details; /* a JSON object with the rest of the verdict, or "" */
 	double earned;       /* in a list: the points before any cap or late deduction */
 	double capped;       /* in a list: how many of them the rubric's safety cap took away */
+	bool manual;         /* not a test, but points from the instructor; `seen` has the reason */
 };
 
 /* Makes the file where it is missing, and migrates an older one. NULL and an error. */
 struct gradebook *gradebook_open(const char *folder, struct err *);
+/* Neither creates nor migrates the file. */
+struct gradebook *gradebook_open_unchanged(const char *folder, struct err *);
 void gradebook_close(struct gradebook *);
 /* What the grading was begun with: kept at the first call, and given back by the later ones. */
 int gradebook_keep(struct gradebook *, const char *key, struct buf *value, struct err *);
@@ -34,12 +39,17 @@ int gradebook_keep(struct gradebook *, const char *key, struct buf *value, struc
  * NULL and an error. */
 int gradebook_set(struct gradebook *, const char *key, const char *value, struct err *);
 const char *gradebook_get(struct gradebook *, const char *key, struct arena *, struct err *);
-/* The key of what is known about the time of a submission (lateness.h). A merge takes it along with the results. */
-const char *gradebook_time_key(struct arena *, const char *who, const char *lab);
-/* From now on the list below counts as this rubric says (rubric.h; borrowed; NULL: as the labs do). */
-void gradebook_count_by(struct gradebook *, const json_t *rubric);
+/* SQL with strings as its parameters. gradebook_run takes several statements, which share them. gradebook_select
+ * returns an owned array with an object for each row, without its NULL columns; NULL and an error. */
+#define SQL_TEXTS(...) (const char *[]){ __VA_ARGS__ }, (int)ARRAY_LEN(((const char *[]){ __VA_ARGS__ }))
+int gradebook_run(struct gradebook *, const char *sql, const char *const *texts, int n, struct err *);
+json_t *gradebook_select(struct gradebook *, const char *sql, const char *const *texts, int n, struct err *);
+/* From now on the list below counts as this rubric says (rubric.h; borrowed; NULL: as the labs do).
+ * Lists, problems and notes are those of these labs (ended by NULL). */
+void gradebook_count_by(struct gradebook *, const json_t *rubric, const struct lab *const *labs);
 const json_t *gradebook_rubric(const struct gradebook *);
-/* A transaction. gradebook_end commits it if `rc` is 0, and otherwise rolls it back and returns -1. */
+/* A transaction. gradebook_end commits it if `rc` is 0, and otherwise rolls it back and returns -1.
+ * A nested transaction is part of the outer one. */
 int gradebook_begin(struct gradebook *, struct err *);
 int gradebook_end(struct gradebook *, int rc, struct err *);
 /* In the place of what is there for the same test. */
@@ -80,13 +90,15 @@ int gradebook_put_note(struct gradebook *, const char *who, const char *lab, enu
 /* Ended by NULL. */
 const char *const *gradebook_notes(struct gradebook *, const char *who, int kinds, struct arena *);
 
-/* Imports each lab of a submission from another gradebook, unless ours is newer. Calls `imported` for each. */
-int gradebook_import(struct gradebook *, const char *folder,
+/* Imports each lab of a submission from another gradebook, unless ours is newer. Calls `imported` for each.
+ * `more_sql` runs in the same transaction, with the other gradebook attached as `part`. */
+int gradebook_import(struct gradebook *, const char *folder, const char *more_sql,
 	int (*imported)(void *ctx, const char *who, const char *lab, struct err *), void *ctx, struct err *);
 
-/* What a submission's code is like (likeness.h), in the place of what is there; and all of them, by who. */
+/* What a submission's code is like (likeness.h), in the place of what is there; and those of the starters
+ * and of a lab's ledger entries, by id. */
 int gradebook_put_marks(struct gradebook *, const char *who, struct slice marks, struct err *);
-int gradebook_list_marks(struct gradebook *, struct arena *, struct marks **, struct err *);
+int gradebook_list_marks(struct gradebook *, const char *lab, struct arena *, struct marks **, struct err *);
 
 /* The points of a list, and how many there could be: of one submission and one lab, or of all (NULL). */
 double grades_sum(const struct grade *, int n, const char *who, const char *lab, double *of);

@@ -120,7 +120,7 @@ static int grade_copy(const struct lab_job *job, struct intake *in, const struct
 		return -1;
 	if (lab_tests_complete(job))
 		return 0;
-	if (!job->grading->dry_run && look_at(job->book, job->grading->references, job->who, job->lab->id, in->tree, e) != 0)
+	if (!job->grading->dry_run && look_at(job->book, job->grading->references, job->who, job->lab->id, in, e) != 0)
 		return -1;
 	int rc = locate_work(in, e);
 	if (rc != 0)

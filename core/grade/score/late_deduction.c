@@ -8,11 +8,14 @@ struct calculation {
 	const char *zone;
 	struct buf text, summary;
 	double kept;
+	const struct late_terms *terms;
+	int64_t slip_days; /* spent */
+	bool past_cutoff;
 };
 
 bool late_policy_deducts(const struct late_policy *policy)
 {
-	return policy->percent_per_day > 0 || policy->cutoff_s >= 0;
+	return policy->percent_per_day > 0 || policy->percent_per_hour > 0 || policy->cutoff_s >= 0;
 }
 
 static const char *plural(int64_t n)
@@ -41,29 +44,69 @@ static int64_t days_begun(const struct calculation *c, int64_t at_s)
 	return days;
 }
 
-static void deduct(struct calculation *c, int64_t days, bool past_cutoff)
+static double charge_days(struct calculation *c, int64_t days, int64_t free_days)
+{
+	double rate = c->policy->percent_per_day, percent = (double)(days - free_days - c->slip_days) * rate;
+	bool reduced = free_days || c->slip_days;
+	buf_printf(&c->text, " Deduction: %s%lld day%s", reduced ? "(" : "", (long long)days, plural(days));
+	if (free_days)
+		buf_printf(&c->text, " - %lld free", (long long)free_days);
+	if (c->slip_days)
+		buf_printf(&c->text, " - %lld slip", (long long)c->slip_days);
+	buf_printf(&c->text, "%s x %g%% = %g%%.", reduced ? ")" : "", rate, percent);
+	return percent;
+}
+
+static int64_t hours_begun(const struct calculation *c, int64_t after_days, int64_t at_s)
+{
+	int64_t late_s = at_s - (after_days ? last_second_after(c, after_days * DAY_S) : c->due->last_s);
+	return late_s > 0 ? (late_s + HOUR_S - 1) / HOUR_S : 0;
+}
+
+static double charge_hours(struct calculation *c, int64_t free_days, int64_t at_s)
+{
+	int64_t excused = free_days + c->slip_days, hours = hours_begun(c, excused, at_s);
+	double rate = c->policy->percent_per_hour;
+	buf_str(&c->text, " Deduction");
+	if (excused)
+		buf_printf(&c->text, " after %lld free or slip day%s", (long long)excused, plural(excused));
+	buf_printf(&c->text, ": %lld hour%s x %g%% = %g%%.", (long long)hours, plural(hours), rate, (double)hours * rate);
+	return (double)hours * rate;
+}
+
+/* Free days are used first, and then slip days. Returns the percentage that the rest cost. */
+static double charge(struct calculation *c, int64_t days, int64_t at_s)
+{
+	int64_t free_days = days < c->policy->free_days ? days : c->policy->free_days, left = c->terms->slip_days;
+	c->slip_days = days - free_days < left ? days - free_days : left;
+	if (c->slip_days)
+		buf_printf(&c->text, " Slip days: %lld used, %lld left.", (long long)c->slip_days,
+			(long long)(left - c->slip_days));
+	return c->policy->percent_per_hour > 0 ? charge_hours(c, free_days, at_s) : charge_days(c, days, free_days);
+}
+
+static void deduct(struct calculation *c, int64_t days, int64_t at_s)
 {
 	const struct late_policy *p = c->policy;
-	int64_t charged = days > p->free_days ? days - p->free_days : 0;
-	double percent = (double)charged * p->percent_per_day;
-	if (past_cutoff) {
+	bool hourly = p->percent_per_hour > 0;
+	double percent = 0;
+	if (c->past_cutoff) {
 		buf_str(&c->text, " Work that is more than ");
 		course_duration_print(&c->text, p->cutoff_s);
 		buf_str(&c->text, " late earns no points.");
 		percent = PERCENT;
-	} else if (p->percent_per_day == 0) {
+	} else if (p->percent_per_day == 0 && !hourly) {
 		buf_str(&c->text, " Nothing is deducted.");
-	} else if (p->free_days) {
-		buf_printf(&c->text, " Deduction: (%lld day%s - %lld free) x %g%% = %g%%.", (long long)days, plural(days),
-			(long long)(days - charged), p->percent_per_day, percent);
 	} else {
-		buf_printf(&c->text, " Deduction: %lld day%s x %g%% = %g%%.", (long long)days, plural(days), p->percent_per_day,
-			percent);
+		percent = charge(c, days, at_s);
 	}
 	percent = percent < PERCENT ? percent : PERCENT;
 	c->kept = (PERCENT - percent) / PERCENT;
-	buf_printf(&c->summary, "%lld day%s late, %s%g%% deducted", (long long)days, plural(days),
-		past_cutoff ? "past the cutoff, " : "", percent);
+	int64_t units = hourly ? hours_begun(c, 0, at_s) : days;
+	buf_printf(&c->summary, "%lld %s%s late, ", (long long)units, hourly ? "hour" : "day", plural(units));
+	if (c->slip_days)
+		buf_printf(&c->summary, "%lld slip day%s used, ", (long long)c->slip_days, plural(c->slip_days));
+	buf_printf(&c->summary, "%s%g%% deducted", c->past_cutoff ? "past the cutoff, " : "", percent);
 }
 
 static void count_from_time(struct calculation *c, const struct submission_time *t)
@@ -85,10 +128,14 @@ static void count_from_time(struct calculation *c, const struct submission_time 
 		return;
 	}
 	int64_t days = days_begun(c, t->value);
-	buf_printf(&c->text, ", which counts as %lld day%s.", (long long)days, plural(days));
+	if (c->policy->percent_per_hour == 0)
+		buf_printf(&c->text, ", which counts as %lld day%s", (long long)days, plural(days));
+	buf_char(&c->text, '.');
 	if (course_time_at(t->value, c->zone).offset_s != course_time_at(c->due->at_s, c->zone).offset_s)
 		buf_str(&c->text, " The clocks changed in between, and each day still ends at the due date's time of day.");
-	deduct(c, days, c->policy->cutoff_s >= 0 && t->value > last_second_after(c, c->policy->cutoff_s));
+	c->past_cutoff = c->policy->cutoff_s >= 0 && t->value > last_second_after(c, c->policy->cutoff_s) &&
+		t->value > c->terms->accepted_until_s;
+	deduct(c, days, t->value);
 }
 
 /* A day that contains the cutoff counts as before it. */
@@ -99,7 +146,8 @@ static void count_from_days(struct calculation *c, const struct submission_time 
 		return;
 	}
 	buf_printf(&c->text, " %lld day%s late, according to %s.", (long long)t->value, plural(t->value), t->source);
-	deduct(c, t->value, c->policy->cutoff_s >= 0 && (t->value - 1) * DAY_S >= c->policy->cutoff_s);
+	c->past_cutoff = c->policy->cutoff_s >= 0 && (t->value - 1) * DAY_S >= c->policy->cutoff_s;
+	deduct(c, t->value, last_second_after(c, t->value * DAY_S));
 }
 
 static void explain_unknown(struct calculation *c, const struct submission_time *t)
@@ -114,21 +162,28 @@ static void explain_unknown(struct calculation *c, const struct submission_time 
 		buf_str(&c->summary, "time unknown, nothing deducted");
 }
 
-json_t *late_deduction(const struct course *course, const struct assignment *a, const struct course_time *extension,
+json_t *late_deduction(const struct course *course, const struct assignment *a, const struct late_terms *terms,
 	const struct submission_time *t)
 {
-	struct calculation c = { .policy = &a->late, .due = extension ? extension : &a->due, .zone = course->zone, .kept = 1 };
+	const struct course_time *extension = terms->extension;
+	struct calculation c = { .policy = &a->late, .due = extension ? extension : &a->due, .zone = course->zone,
+		.kept = 1, .terms = terms };
 	buf_printf(&c.text, "Due %s%s%s.", a->due.text, extension ? ", extended to " : "", extension ? extension->text : "");
-	if (t->kind == TIME_EXACT)
+	if (terms->waiver) {
+		buf_printf(&c.text, " Any lateness is waived (%s).", terms->waiver);
+		buf_str(&c.summary, "lateness waived");
+	} else if (t->kind == TIME_EXACT)
 		count_from_time(&c, t);
 	else if (t->kind == TIME_DAYS_LATE)
 		count_from_days(&c, t);
 	else
 		explain_unknown(&c, t);
+	if (c.slip_days && course->audience != COURSE_ORIGINAL)
+		buf_str(&c.text, " This assumes that no other assignment has used slip days, so the final score may be lower.");
 	if (extension)
 		buf_printf(&c.summary, "%sextension until %s", c.summary.n ? "; " : "", extension->text);
-	json_t *entry = json_pack("{s:f, s:s, s:s}", "kept", c.kept, "summary", buf_cstr(&c.summary), "calculation",
-		buf_cstr(&c.text));
+	json_t *entry = json_pack("{s:f, s:s, s:s, s:I, s:b}", "kept", c.kept, "summary", buf_cstr(&c.summary),
+		"calculation", buf_cstr(&c.text), "slip_days", (json_int_t)c.slip_days, "past_cutoff", c.past_cutoff);
 	buf_done(&c.text);
 	buf_done(&c.summary);
 	return entry;

@@ -1,34 +1,32 @@
-/* lateness.h - finds when each submission was made, and which extension it has.
+/* lateness.h - finds when each attempt was made, and which extension each student has.
  *
- * The first of these sources that has the submission counts:
+ * The first of these sources that has the attempt counts:
  *
- *     1. the instructor's times file, or else late.days in the rubric
+ *     1. the instructor's times file, or else late.days in the rubric (given_times.h)
  *     2. Gradescope's metadata
  *     3. Moodle's grading worksheet, given as the roster
  *
  * Canvas's download only says whether work is late. The times of files, archive entries and commits are never used:
- * they are either the student's to choose, or the time of the download.
- *
- * What was found is stored for each submission and assignment, so it stays with work that an earlier run graded. */
+ * they are either the student's to choose, or the time of the download. */
 #ifndef DLAB_LATENESS_H
 #define DLAB_LATENESS_H
 
-#include "course.h"
-#include "gradebook.h"
+#include "semester.h"
 
-/* All borrowed. */
-struct lateness_inputs {
-	const struct course *course;
-	const struct lab *const *assignments; /* those that are being graded; ended by NULL */
-	json_t *identities;                   /* identity.h, after the roster was applied */
-	const json_t *times;                  /* times_file.h; or NULL */
-	bool merging;                         /* there is no download, and the shards have stored its times */
-};
+/* These sources are stored. */
+#define TIME_INSTRUCTOR "the instructor"
+#define TIME_MOODLE "Moodle"
+#define TIME_GRADESCOPE "Gradescope"
 
-/* Fails, and names the row, if the times file does not fit the course. */
-int lateness_check_times(const struct course *, const json_t *times, struct err *);
-/* Sets "lateness" in the rubric (assignments.h) for all that the gradebook has. `warnings` is an array of strings. */
-int lateness_resolve(const struct lateness_inputs *, struct gradebook *, json_t *rubric, json_t *warnings,
-	struct err *);
+/* The fact "time" (grade_ledger.h) that a download gives; owned, or NULL. */
+json_t *lateness_platform_time(const json_t *identity);
+/* Sets each attempt's time, and each student's extensions. Without a course, it sets the rubric's late days. */
+int lateness_resolve(struct semester *, struct err *);
+/* Warns of counted attempts in the named labs whose time is missing or doubtful. */
+void lateness_warn(struct semester *);
+/* The deduction (late_deduction.h) for one member of an attempt; NULL if there is no due date. The term owns it. */
+json_t *lateness_of(struct semester *, const struct student_lab *, const struct attempt *);
+/* Warns unless the name (semester_names.h) means a student with an attempt in the lab. `where` begins the warning. */
+bool lateness_check_name(struct semester *, size_t lab, const json_t *found, const char *name, const char *where);
 
 #endif

@@ -136,12 +136,11 @@ static void keep_added_lines(struct buf *patch)
 	patch->n = n;
 }
 
-void marks_add(struct buf *to, const char *folder, enum marks_kind kind)
+void marks_add(struct buf *to, const char *folder, struct file_list files, enum marks_kind kind)
 {
 	struct arena a;
 	struct buf text = BUF_EMPTY;
 	arena_init(&a);
-	struct file_list files = file_list_tree(&a, folder);
 	for (size_t i = 0; i < files.n; i++) {
 		const char *path = files.path[i];
 		bool wanted = kind == MARKS_OWN_CODE ? path_is_own_source(path) : kind == MARKS_ALL_TEXT || path_is_source(path);

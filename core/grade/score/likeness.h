@@ -6,7 +6,7 @@
 #ifndef DLAB_LIKENESS_H
 #define DLAB_LIKENESS_H
 
-#include "base.h"
+#include "file_list.h"
 
 /* The marks of a text: numbers, in order, each once. */
 struct marks {
@@ -22,8 +22,8 @@ enum marks_kind {
 	MARKS_FILES       /* one mark for each source file, ignoring only white space */
 };
 
-/* Adds the marks of a folder to `to`, as uint32_t; marks_sort brings them into order when all are there. */
-void marks_add(struct buf *to, const char *folder, enum marks_kind);
+/* Adds the marks of a folder's files to `to`, as uint32_t; marks_sort brings them into order when all are there. */
+void marks_add(struct buf *to, const char *folder, struct file_list files, enum marks_kind);
 void marks_sort(struct buf *);
 struct marks marks_of(const char *who, const struct buf *);
 /* The marks of `one` that are in neither of the other two; owned. */

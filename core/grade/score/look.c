@@ -5,6 +5,7 @@
 #include "file_list.h"
 #include "lab_folder.h"
 #include "likeness.h"
+#include "locate.h"
 #include "registry.h"
 #include "workspace.h"
 
@@ -29,7 +30,7 @@ static struct marks keep(struct arena *a, struct buf *b)
 static struct marks read_marks(struct arena *a, const char *folder, enum marks_kind kind)
 {
 	struct buf b = BUF_EMPTY;
-	marks_add(&b, folder, kind);
+	marks_add(&b, folder, file_list_tree(a, folder), kind);
 	return keep(a, &b);
 }
 
@@ -64,13 +65,16 @@ int look_learn(struct gradebook *book, const char *starters, struct references *
 	return store(book, STARTERS, known, e);
 }
 
-int look_at(struct gradebook *book, const struct references *r, const char *who, const char *lab, const char *folder,
+int look_at(struct gradebook *book, const struct references *r, const char *who, const char *lab, struct intake *in,
 	struct err *e)
 {
+	const char *folder = in->tree;
+	struct buf own = BUF_EMPTY;
 	struct arena a;
 	arena_init(&a);
 	struct marks code = read_marks(&a, folder, MARKS_ALL_TEXT), files = read_marks(&a, folder, MARKS_FILES);
-	int rc = store(book, who, read_marks(&a, folder, MARKS_OWN_CODE), e);
+	marks_add(&own, folder, locate_lab_files(in), MARKS_OWN_CODE);
+	int rc = store(book, path_join(&a, who, lab), keep(&a, &own), e);
 	for (size_t i = 0; i < r->n && rc == 0; i++) {
 		const struct reference_marks *x = &r->one[i];
 		size_t common = in_common(&x->code, &code);
@@ -86,10 +90,12 @@ int look_at(struct gradebook *book, const struct references *r, const char *who,
 
 struct pairs {
 	json_t *sentences, *counts;
+	const json_t *entries;
 };
 
-static void add_partner(const struct pairs *p, const char *who, const char *other, int percent)
+static void add_partner(const struct pairs *p, const char *who, const char *partner, int percent)
 {
+	const char *other = json_get_string(json_get(p->entries, partner), "who", "");
 	int64_t n = json_get_int(p->counts, who, 0);
 	if (n > PARTNERS_SHOWN)
 		return;
@@ -101,23 +107,28 @@ static void add_partner(const struct pairs *p, const char *who, const char *othe
 
 static void add_pair(void *ctx, const char *a, const char *b, int percent)
 {
+	const struct pairs *p = ctx;
+	json_t *authors = json_get(json_get(p->entries, a), "authors");
+	for (void *i = json_object_iter(authors); i; i = json_object_iter_next(authors, i))
+		if (json_get(json_get(json_get(p->entries, b), "authors"), json_object_iter_key(i)))
+			return;
 	add_partner(ctx, a, b, percent);
 	add_partner(ctx, b, a, percent);
 }
 
-json_t *look_similar(struct gradebook *book, struct err *e)
+json_t *look_similar(struct gradebook *book, const char *lab, const json_t *entries, struct err *e)
 {
 	struct arena a;
 	struct marks *marks;
 	struct buf starters = BUF_EMPTY;
 	size_t students = 0;
 	arena_init(&a);
-	int n = gradebook_list_marks(book, &a, &marks, e);
-	struct pairs p = { n < 0 ? NULL : json_object(), json_object() };
+	int n = gradebook_list_marks(book, lab, &a, &marks, e);
+	struct pairs p = { n < 0 ? NULL : json_object(), json_object(), entries };
 	for (int i = 0; i < n; i++)
 		if (*marks[i].who == '/' || !*marks[i].who)
 			buf_add(&starters, marks[i].mark, marks[i].n * sizeof *marks->mark);
-		else
+		else if (json_get(entries, marks[i].who))
 			marks[students++] = marks[i];
 	struct marks known = keep(&a, &starters);
 	likeness_tell(marks, students, &known, add_pair, &p);

@@ -3,6 +3,7 @@
 #define DLAB_LOOK_H
 
 #include "gradebook.h"
+#include "intake.h"
 
 /* The fingerprints of the reference solutions. */
 struct references {
@@ -13,10 +14,11 @@ struct references {
 
 /* Stores the fingerprints of the starters in that folder, and reads the references. Free them with arena_done. */
 int look_learn(struct gradebook *, const char *starters, struct references *, struct err *);
-/* Stores a submission's fingerprints, and a note under `lab` for each reference solution that it contains. */
-int look_at(struct gradebook *, const struct references *, const char *who, const char *lab, const char *folder,
+/* Stores the fingerprints of a lab's code, and a note for each reference solution that the submission contains. */
+int look_at(struct gradebook *, const struct references *, const char *who, const char *lab, struct intake *,
 	struct err *);
-/* Maps each submission that resembles others to a sentence that names them; owned. NULL and an error. */
-json_t *look_similar(struct gradebook *, struct err *);
+/* Compares ledger entries of a lab that have no author in common. `entries` maps their ids to {"who": NAME, "authors":
+ * {KEY: true}}. Maps each id that resembles others to a sentence that names them; owned. NULL and an error. */
+json_t *look_similar(struct gradebook *, const char *lab, const json_t *entries, struct err *);
 
 #endif

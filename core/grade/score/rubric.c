@@ -246,13 +246,18 @@ int64_t rubric_storms(const json_t *rubric, const char *lab)
 	return (int64_t)json_number_value(json_is_number(storms) ? storms : json_get(storms, assignment_lab(rubric, lab)));
 }
 
-double rubric_late_factor(const json_t *rubric, const char *who, double *days_late)
+double rubric_late_share(const json_t *rubric, double days_late)
 {
 	const json_t *late = json_get(rubric, "late");
-	*days_late = number(json_get(late, "days"), who, 0);
-	double days = *days_late - number(late, "free_days", 0);
+	double days = days_late - number(late, "free_days", 0);
 	double kept = 1 - days * number(late, "off_a_day", 0) / PERCENT;
 	return days <= 0 ? 1 : kept < 0 ? 0 : kept;
+}
+
+double rubric_late_factor(const json_t *rubric, const char *who, double *days_late)
+{
+	*days_late = number(json_get(json_get(rubric, "late"), "days"), who, 0);
+	return rubric_late_share(rubric, *days_late);
 }
 
 /* The share of its earned points that a lab keeps. The grades are all of that lab. */

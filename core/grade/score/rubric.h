@@ -30,6 +30,7 @@ json_t *rubric_read(const char *path, struct err *);
 int64_t rubric_storms(const json_t *, const char *lab);
 /* The share of its points that a submission keeps. The rubric may be NULL. */
 double rubric_late_factor(const json_t *, const char *who, double *days_late);
+double rubric_late_share(const json_t *, double days_late);
 /* Changes the points of these grades, whosever they are. */
 void rubric_apply(const json_t *, struct grade *, int n);
 

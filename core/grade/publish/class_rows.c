@@ -1,0 +1,122 @@
+#include "class_rows.h"
+
+#include <stdlib.h>
+
+#include "identity.h"
+#include "semester_scores.h"
+
+enum { NAME_BYTES_MAX = 200 };
+
+static bool same_document(const json_t *a, const json_t *b)
+{
+	return (!json_object_size(a) && !json_object_size(b)) || json_equal(a, b);
+}
+
+static bool same_results(const struct semester *t, const struct student *a, const struct student *b)
+{
+	for (const struct student_lab *x = a->lab, *y = b->lab; x < a->lab + t->labs_n; x++, y++)
+		if (x->counted != y->counted || x->ungraded != y->ungraded || !same_document(x->late, y->late) ||
+		    !same_document(x->adjustments, y->adjustments) || semester_rival_attempt(x) != semester_rival_attempt(y))
+			return false;
+	return true;
+}
+
+static const struct attempt *naming_attempt(const struct semester *t, const struct student *s)
+{
+	const struct attempt *best = NULL;
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		const struct attempt *a = student_shown_attempt(&s->lab[lab]);
+		bool fits = a && (!best || a > best);
+		for (size_t i = 0; fits && i < a->members_n; i++)
+			fits = same_results(t, s, &t->student[a->member[i]]);
+		best = fits ? a : best;
+	}
+	return best;
+}
+
+/* The name is also that of a folder. */
+static const char *unique_name(struct semester *t, const struct student *s, const struct attempt *a, json_t *taken)
+{
+	char *label = arena_printf(&t->arena, "%s", semester_student_label(t, s));
+	for (char *slash; (slash = strchr(label, '/'));)
+		*slash = '-';
+	const char *base = a && !json_get(taken, a->who) ? a->who :
+		*label && *label != '.' && strlen(label) <= NAME_BYTES_MAX ? label : "student";
+	const char *name = base;
+	for (int n = 2; json_get(taken, name); n++)
+		name = arena_printf(&t->arena, "%s (%d)", base, n);
+	json_object_set_new_nocheck(taken, name, json_true());
+	return name;
+}
+
+/* What holds for only one assignment, such as Moodle's participant number, comes from the named labs. */
+static json_t *exported_person(struct semester *t, size_t position)
+{
+	const struct student *s = &t->student[position];
+	json_t *person = json_object();
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		const struct attempt *a = student_shown_attempt(&s->lab[lab]);
+		if (!t->lab[lab].named)
+			continue;
+		for (size_t i = 0; a && i < a->members_n; i++)
+			if (a->member[i] == position)
+				json_object_update(person, json_array_get(a->people, i));
+		json_object_update(person, s->lab[lab].roster_row);
+	}
+	json_object_update_missing(person, semester_own(t, person_general(s->person)));
+	if (!json_object_size(person))
+		person_set(person, "folder", person_get(s->person, "folder"));
+	return person;
+}
+
+static json_t *row_identity(struct semester *t, const size_t *member, size_t n)
+{
+	json_t *identity = semester_own(t, json_pack("{s:[], s:b}", "people", "earlier", true));
+	for (size_t i = 0; i < n; i++)
+		json_array_append_new(json_get(identity, "people"), exported_person(t, member[i]));
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		const struct student_lab *s = &t->student[*member].lab[lab];
+		if (t->lab[lab].named && semester_rival_attempt(s))
+			json_object_set_new(identity, "duplicate", json_true());
+		for (size_t i = 0; i < s->attempts_n; i++)
+			if (s->attempt[i]->current)
+				json_object_del(identity, "earlier");
+	}
+	if (!json_object_size(t->download))
+		json_object_del(identity, "earlier");
+	return identity;
+}
+
+static bool has_results(const struct semester *t, const struct student *s)
+{
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		if (s->lab[lab].scored || s->lab[lab].problem)
+			return true;
+	return false;
+}
+
+static int by_name(const void *a, const void *b)
+{
+	return strcmp(((const struct student_result *)a)->who, ((const struct student_result *)b)->who);
+}
+
+void class_rows_find(struct class_results *r)
+{
+	struct semester *t = r->term;
+	json_t *taken = semester_own(t, json_object());
+	r->student = arena_alloc(&r->arena, (t->students_n + 1) * sizeof *r->student);
+	r->row_name = (const char **)arena_zero(&r->arena, (t->students_n + 1) * sizeof *r->row_name);
+	for (size_t i = 0; i < t->students_n; i++) {
+		const struct student *s = &t->student[i];
+		if (r->row_name[i] || !has_results(t, s))
+			continue;
+		const struct attempt *a = naming_attempt(t, s);
+		const char *name = unique_name(t, s, a, taken);
+		const size_t *member = a ? a->member : &i, n = a ? a->members_n : 1;
+		for (size_t k = 0; k < n; k++)
+			r->row_name[member[k]] = name;
+		r->student[r->n++] = (struct student_result){ .who = name, .student = s, .problem = "", .ungraded = "",
+			.identity = row_identity(t, member, n), .flaky = "", .unsafe = "" };
+	}
+	qsort(r->student, r->n, sizeof *r->student, by_name);
+}

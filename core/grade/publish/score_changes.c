@@ -1,0 +1,245 @@
+#include "score_changes.h"
+
+#include "adjustments.h"
+#include "csv.h"
+#include "forms.h"
+#include "identity.h"
+#include "semester_attempts.h"
+#include "semester_scores.h"
+
+static const char *text_of(const json_t *object, const char *key)
+{
+	return json_get_string(object, key, "");
+}
+
+static const char *number_text(struct semester *t, double points)
+{
+	return arena_printf(&t->arena, "%.9g", grade_round(points));
+}
+
+static const char *score_text(struct semester *t, const struct student_lab *s)
+{
+	return s->scored ? number_text(t, s->points) : "";
+}
+
+/* Owned. All values are strings, so that they compare equal after they were stored. */
+static json_t *basis_of(struct semester *t, const struct student_lab *s)
+{
+	json_t *basis = json_pack("{s:{}}", "items"), *rows;
+	const char *item;
+	if (s->counted) {
+		person_set(basis, "attempt", attempt_id(s->counted));
+		person_set(basis, "digest", text_of(s->counted->entry, "digest"));
+		person_set(basis, "results", text_of(s->counted->entry, "replays"));
+		person_set(basis, "earned", number_text(t, s->counted->earned));
+		person_set(basis, "possible", number_text(t, s->counted->possible));
+		person_set(basis, "late", text_of(s->late, "summary"));
+	}
+	json_object_foreach(s->adjustments, item, rows) {
+		struct buf text = BUF_EMPTY;
+		adjustment_print(&text, item, rows);
+		person_set(json_get(basis, "items"), item, buf_cstr(&text));
+		buf_done(&text);
+	}
+	return basis;
+}
+
+/* --- reasons --- */
+
+static bool differs(const json_t *before, const json_t *now, const char *key)
+{
+	return strcmp(text_of(before, key), text_of(now, key)) != 0;
+}
+
+static struct buf *next_reason(struct buf *b)
+{
+	buf_str(b, b->n ? "; " : "");
+	return b;
+}
+
+static void explain_attempt(struct buf *b, const struct student_lab *s, const json_t *before, const json_t *now)
+{
+	if (differs(before, now, "attempt") && !s->counted) {
+		buf_str(b, "no submission belongs to this student any more");
+	} else if (differs(before, now, "attempt")) {
+		buf_printf(b, "attempt %d counts%s, with %s points from the tests", attempt_number(s, s->counted),
+			json_get(before, "attempt") ? " in place of the previous one" : "", text_of(now, "earned"));
+		if (json_get(now, "late"))
+			buf_str(next_reason(b), text_of(now, "late"));
+		return;
+	} else if (differs(before, now, "earned")) {
+		buf_str(b, differs(before, now, "digest") ? "graded again with changed tests" :
+			differs(before, now, "results") ? "graded again" : "");
+		if (!b->n || differs(before, now, "possible"))
+			buf_str(next_reason(b), "the points or the rubric changed");
+	}
+	if (s->counted && differs(before, now, "late"))
+		buf_printf(next_reason(b), "%s (before: %s)", json_get_string(now, "late", "on time"),
+			json_get_string(before, "late", "on time"));
+}
+
+static void explain_items(struct buf *b, const struct student_lab *s, json_t *before, json_t *now)
+{
+	const char *item;
+	json_t *text;
+	json_object_foreach(now, item, text)
+		if (differs(before, now, item))
+			buf_printf(next_reason(b), "%s%s%s", json_string_value(text), json_get(before, item) ? " replaces " : "",
+				text_of(before, item));
+	json_object_foreach(before, item, text)
+		if (!json_get(now, item))
+			buf_printf(next_reason(b), "%s was withdrawn%s%s", json_string_value(text),
+				json_get(s->withdrawals, item) ? ": " : "", text_of(s->withdrawals, item));
+}
+
+static void explain(struct buf *b, struct semester *t, const struct student_lab *s, const json_t *reported)
+{
+	json_t *now = basis_of(t, s), *before = json_get(reported, "basis");
+	if (s->problem) {
+		buf_printf(b, "%.*s", (int)strcspn(s->problem, "\n"), s->problem);
+	} else {
+		explain_attempt(b, s, before, now);
+		explain_items(b, s, json_get(before, "items"), json_get(now, "items"));
+	}
+	if (reported && !before)
+		buf_str(next_reason(b), "the previous score is from an older dlab, which did not store --roster and --rubric");
+	buf_str(b, b->n ? "" : "the points or the rubric changed");
+	json_decref(now);
+}
+
+/* --- comparing --- */
+
+static json_t *add_change(json_t *changes, const char *student, json_t *person, const char *lab, const char *old,
+	const char *new, const char *reason)
+{
+	json_t *change = json_pack("{s:o, s:O*, s:s, s:s, s:s, s:o}", "student", json_string_nocheck(student), "person",
+		person, "lab", lab, "old", old, "new", new, "reason", json_string_nocheck(reason));
+	json_array_append_new(changes, change);
+	return change;
+}
+
+/* A score from an older format names its submission. */
+static void place_migrated(const struct semester *t, size_t lab, json_t *row, json_t **reported)
+{
+	const struct attempt *a = semester_last_attempt(t, lab, text_of(row, "person"));
+	for (size_t i = 0; a && i < a->members_n; i++) {
+		json_t **slot = &reported[a->member[i] * t->labs_n + lab];
+		if (!*slot || t->student[a->member[i]].lab[lab].counted == a)
+			*slot = row;
+	}
+}
+
+/* If a roster shows that two rows were one student, the score that no longer holds is the one to report. */
+static void place_score(struct semester *t, json_t *row, json_t **reported, json_t *changes)
+{
+	size_t lab = semester_lab_named(t, text_of(row, "lab"));
+	if (!ledger_parse_member(row, "basis")) {
+		if (lab < t->labs_n)
+			place_migrated(t, lab, row, reported);
+		return;
+	}
+	json_t *person = ledger_parse_member(row, "person") ? json_get(row, "person") : NULL;
+	size_t at = person_index_find(&t->index, person);
+	if (at == PERSON_NONE || lab == t->labs_n) {
+		add_change(changes, semester_student_label(t, &(struct student){ .person = person }), person, text_of(row, "lab"),
+			text_of(row, "points"), "", "no submission or adjustment belongs to this name any more");
+		return;
+	}
+	json_t **slot = &reported[at * t->labs_n + lab];
+	if (!*slot || strcmp(text_of(*slot, "points"), score_text(t, &t->student[at].lab[lab])) == 0)
+		*slot = row;
+}
+
+static void compare_lab(struct semester *t, size_t lab, json_t *const *reported, json_t *changes)
+{
+	bool first = true;
+	for (size_t i = 0; i < t->students_n; i++)
+		first &= !reported[i * t->labs_n + lab];
+	for (size_t i = 0; i < t->students_n; i++) {
+		const struct student *s = &t->student[i];
+		const json_t *before = reported[i * t->labs_n + lab];
+		const char *old = text_of(before, "points"), *new = score_text(t, &s->lab[lab]);
+		struct buf reason = BUF_EMPTY;
+		if (strcmp(old, new) == 0)
+			continue;
+		explain(&reason, t, &s->lab[lab], before);
+		json_t *change = add_change(changes, semester_student_label(t, s), s->person, t->lab[lab].name, old, new,
+			buf_cstr(&reason));
+		if (first && !json_object_size(s->lab[lab].adjustments))
+			json_object_set_new(change, "first", json_true());
+		buf_done(&reason);
+	}
+}
+
+json_t *score_changes_find(struct semester *t, struct err *e)
+{
+	json_t *rows = gradebook_select(t->ledger.book, "SELECT * FROM scores", NULL, 0, e);
+	json_t **reported = (json_t **)arena_zero(&t->arena, (t->students_n * t->labs_n + 1) * sizeof *reported);
+	json_t *changes = rows ? semester_own(t, json_array()) : NULL;
+	for (size_t i = 0; i < json_array_size(rows); i++)
+		place_score(t, json_array_get(rows, i), reported, changes);
+	for (size_t lab = 0; rows && lab < t->labs_n; lab++)
+		compare_lab(t, lab, reported, changes);
+	json_decref(rows);
+	return changes;
+}
+
+/* --- the log --- */
+
+static int store_scores(struct semester *t, const struct student *s, struct err *e)
+{
+	const char *person = ledger_json_text(&t->arena, s->person);
+	int rc = 0;
+	for (size_t lab = 0; lab < t->labs_n && rc == 0; lab++) {
+		if (!s->lab[lab].scored)
+			continue;
+		json_t *basis = basis_of(t, &s->lab[lab]);
+		rc = gradebook_run(t->ledger.book, "INSERT INTO scores VALUES(?, ?, ?, ?, 0)",
+			SQL_TEXTS(person, t->lab[lab].name, score_text(t, &s->lab[lab]), ledger_json_text(&t->arena, basis)), e);
+		json_decref(basis);
+	}
+	return rc;
+}
+
+json_t *score_changes_log(struct semester *t, struct err *e)
+{
+	return semester_own(t, gradebook_select(t->ledger.book, "SELECT datetime(recorded) AS recorded, person, student, lab, "
+		"old, new, reason FROM changes ORDER BY changes.recorded, rowid", NULL, 0, e));
+}
+
+static int write_log(struct semester *t, struct err *e)
+{
+	static const char *const columns[] = { "recorded", "student", "lab", "old", "new", "reason" };
+	const json_t *log = score_changes_log(t, e);
+	struct buf b = BUF_EMPTY;
+	if (!log)
+		return -1;
+	buf_str(&b, "time_utc,student,assignment,from,to,reason\n");
+	for (size_t i = 0; i < json_array_size(log); i++)
+		for (size_t k = 0; k < ARRAY_LEN(columns); k++) {
+			csv_add_field(&b, text_of(json_array_get(log, i), columns[k]));
+			buf_char(&b, k + 1 < ARRAY_LEN(columns) ? ',' : '\n');
+		}
+	return forms_write(t->ledger.folder, "changes.csv", &b, e);
+}
+
+int score_changes_commit(struct semester *t, const json_t *changes, struct err *e)
+{
+	struct gradebook *book = t->ledger.book;
+	const json_t *c;
+	int rc = gradebook_begin(book, e) == 0 ? gradebook_run(book, "DELETE FROM scores", NULL, 0, e) : -1;
+	for (size_t i = 0; i < t->students_n && rc == 0; i++)
+		rc = store_scores(t, &t->student[i], e);
+	for (size_t i = 0; rc == 0 && (c = json_array_get(changes, i)); i++)
+		rc = gradebook_run(book, "INSERT OR IGNORE INTO changes VALUES(strftime('%Y-%m-%d %H:%M:%f'), ?, ?, ?, ?, ?, ?)",
+			SQL_TEXTS(ledger_json_text(&t->arena, json_get(c, "person")), text_of(c, "student"), text_of(c, "lab"),
+			text_of(c, "old"), text_of(c, "new"), text_of(c, "reason")), e);
+	return gradebook_end(book, rc, e) == 0 ? write_log(t, e) : -1;
+}
+
+void score_change_print(struct buf *b, const json_t *change)
+{
+	const char *old = text_of(change, "old"), *new = text_of(change, "new");
+	buf_printf(b, "%s from %s to %s: %s", text_of(change, "lab"), *old ? old : "no score", *new ? new : "no score",
+		text_of(change, "reason"));
+}

@@ -1,0 +1,21 @@
+/* score_changes.h - compares the scores with those that were last reported, and keeps a log of the differences.
+ *
+ * The table `scores` has each reported score with its basis: the attempt, its results, its lateness and the
+ * adjustments. The reason for a change is what differs between two bases. */
+#ifndef DLAB_SCORE_CHANGES_H
+#define DLAB_SCORE_CHANGES_H
+
+#include "semester.h"
+
+/* An array of {student, person, lab, old, new, reason}, which the term owns. A score is a string, and empty if there is
+ * none. "first" marks the first scores of a lab. NULL and an error. */
+json_t *score_changes_find(struct semester *, struct err *);
+/* Makes the current scores the reported ones, and writes changes.csv. Call it only after the changes were shown, so
+ * that an interrupted run reports them again. */
+int score_changes_commit(struct semester *, const json_t *changes, struct err *);
+/* All committed changes, oldest first, each also with "recorded"; owned by the term. NULL and an error. */
+json_t *score_changes_log(struct semester *, struct err *);
+/* Appends "echo from 10 to 8: REASON". */
+void score_change_print(struct buf *, const json_t *change);
+
+#endif

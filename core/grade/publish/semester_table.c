@@ -1,0 +1,61 @@
+#include "semester_table.h"
+
+#include "csv.h"
+#include "forms.h"
+#include "identity.h"
+
+static const char *const person_columns[][2] = { { "name", "name" }, { "student_number", "number" },
+	{ "login", "login" }, { "email", "email" }, { "section", "section" } };
+
+static void add_number(struct buf *b, double number, bool known)
+{
+	buf_char(b, ',');
+	if (known)
+		grade_print(b, number);
+}
+
+/* Missing work counts as 0. Work that is not graded leaves the total open. */
+static void add_row(struct buf *b, const struct semester *t, const struct student *s, const char *page)
+{
+	double total = 0, possible = 0;
+	bool complete = true;
+	csv_add_field(b, student_id(s));
+	for (size_t i = 0; i < ARRAY_LEN(person_columns); i++) {
+		buf_char(b, ',');
+		csv_add_field(b, person_get(s->person, person_columns[i][1]));
+	}
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		const struct student_lab *in = &s->lab[lab];
+		add_number(b, in->points, in->scored);
+		buf_str(b, in->scored ? "" : in->problem ? "not graded" : "missing");
+		complete &= !in->problem;
+		total += in->points;
+		possible += t->lab[lab].possible;
+	}
+	add_number(b, total, complete);
+	add_number(b, possible, true);
+	add_number(b, possible > 0 ? 100 * total / possible : 0, complete && possible > 0);
+	buf_printf(b, ",%lld,", (long long)s->slip_days_used);
+	csv_add_field(b, page ? page : "");
+	buf_char(b, '\n');
+}
+
+int semester_table_write(const struct class_results *r, struct err *e)
+{
+	const struct semester *t = r->term;
+	struct buf b = BUF_EMPTY;
+	buf_str(&b, "student");
+	for (size_t i = 0; i < ARRAY_LEN(person_columns); i++)
+		buf_printf(&b, ",%s", person_columns[i][0]);
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		buf_printf(&b, ",%s", t->lab[lab].name);
+	buf_str(&b, ",total,of,percent,slip_days_used,folder\n");
+	for (size_t i = 0; i < t->students_n; i++) {
+		bool listed = r->row_name[i];
+		for (size_t lab = 0; lab < t->labs_n; lab++)
+			listed |= t->student[i].lab[lab].roster_row != NULL;
+		if (listed)
+			add_row(&b, t, &t->student[i], r->row_name[i]);
+	}
+	return forms_write(t->ledger.folder, "term.csv", &b, e);
+}

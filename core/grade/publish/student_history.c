@@ -1,0 +1,133 @@
+#include "student_history.h"
+
+#include "adjustments.h"
+#include "assignments.h"
+#include "class_results.h"
+#include "identity.h"
+#include "lateness.h"
+#include "person_name.h"
+#include "score_changes.h"
+#include "semester_attempts.h"
+#include "semester_names.h"
+#include "semester_scores.h"
+
+#define add_line warning_add
+
+/* Entries that differ only in their facts share their results. */
+static int add_gradings(struct semester *t, const struct attempt *a, json_t *lines, struct err *e)
+{
+	const struct semester_lab *lab = &t->lab[a->lab];
+	const json_t *entry, *previous = NULL;
+	for (size_t i = 0; (entry = json_array_get(a->entries, i)); i++, previous = entry) {
+		if (json_equal(json_get(entry, "replays"), json_get(previous, "replays")))
+			continue;
+		struct grade *g;
+		int n = semester_entry_results(t, a->lab, entry, &t->arena, &g, e), passed = 0;
+		if (n < 0)
+			return -1;
+		for (int k = 0; k < n; k++)
+			passed += grade_passed(&g[k]);
+		double possible, points = grades_sum(g, n, NULL, NULL, &possible);
+		const char *when = json_get_string(entry, "graded", "-");
+		bool fresh = strstr(json_get_string(entry, "digest", ""), assignment_digest(lab->rubric, lab->name));
+		add_line(lines, "    Graded%s with seed %s: %d of %d tests passed, %s",
+			*when == '-' ? "" : arena_printf(&t->arena, " %s UTC", when), json_get_string(entry, "seed", "unknown"),
+			passed, n, !fresh ? "but the tests have changed since" :
+			arena_printf(&t->arena, "%.9g of %.9g points", grade_round(points), grade_round(possible)));
+	}
+	return 0;
+}
+
+static int add_attempt(struct semester *t, const struct student *student, const struct attempt *a, json_t *lines,
+	struct err *e)
+{
+	const struct student_lab *s = &student->lab[a->lab];
+	const json_t *late = lateness_of(t, s, a);
+	const char *source = json_get_string(json_array_get(a->entries, 0), "source", "");
+	if (*a->problem)
+		add_line(lines, "  \"%s\" is not graded: %s", a->who, problem_summary(&t->arena, a->problem));
+	else if (a == s->counted)
+		add_line(lines, "  Attempt %d, \"%s\", counts", attempt_number(s, a), a->who);
+	else
+		add_line(lines, "  Attempt %d, \"%s\", does not count, because %s", attempt_number(s, a), a->who,
+			semester_why_not_counted(t, s, a));
+	for (size_t i = 0; i < a->members_n; i++)
+		if (&t->student[a->member[i]] != student)
+			add_line(lines, "    With %s", semester_student_label(t, &t->student[a->member[i]]));
+	if (*source)
+		add_line(lines, "    From %s", source);
+	if (late)
+		add_line(lines, "    %s", json_get_string(late, "calculation", json_get_string(late, "summary", "")));
+	return *a->problem ? 0 : add_gradings(t, a, lines, e);
+}
+
+static int add_lab(struct semester *t, const struct student *student, size_t lab, json_t *lines, struct err *e)
+{
+	const struct student_lab *s = &student->lab[lab];
+	const char *item;
+	json_t *rows;
+	add_line(lines, "%s: %s", t->lab[lab].name, s->problem ? "not graded" : !s->scored ? "missing" :
+		arena_printf(&t->arena, "%.9g of %.9g points", grade_round(s->points), grade_round(t->lab[lab].possible)));
+	for (size_t i = 0; i < s->attempts_n; i++)
+		if (add_attempt(t, student, s->attempt[i], lines, e) != 0)
+			return -1;
+	json_object_foreach(s->adjustments, item, rows) {
+		struct buf text = BUF_EMPTY;
+		adjustment_print(&text, item, rows);
+		add_line(lines, "  By the instructor: %s", buf_cstr(&text));
+		buf_done(&text);
+	}
+	return 0;
+}
+
+static int add_student(struct semester *t, const struct student *s, json_t *lines, struct err *e)
+{
+	json_t *log = score_changes_log(t, e), *change;
+	if (json_array_size(lines))
+		json_array_append_new(lines, json_string(""));
+	add_line(lines, "%s", semester_student_label(t, s));
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		if (add_lab(t, s, lab, lines, e) != 0)
+			return -1;
+	if (t->course && t->course->slip_days)
+		add_line(lines, "Slip days: %lld of %lld used", (long long)s->slip_days_used, (long long)t->course->slip_days);
+	for (size_t i = 0, shown = 0; (change = json_array_get(log, i)); i++) {
+		if (!ledger_parse_member(change, "person") ||
+		    person_index_find(&t->index, json_get(change, "person")) != (size_t)(s - t->student))
+			continue;
+		struct buf text = BUF_EMPTY;
+		if (!shown++)
+			add_line(lines, "Changes:");
+		score_change_print(&text, change);
+		add_line(lines, "  %s UTC  %s", json_get_string(change, "recorded", ""), buf_cstr(&text));
+		buf_done(&text);
+	}
+	return log ? 0 : -1;
+}
+
+static void refuse_ambiguous(struct semester *t, const char *name, struct err *e)
+{
+	struct buf ids = BUF_EMPTY;
+	for (size_t i = 0; i < t->students_n; i++)
+		if (same_name(person_get(t->student[i].person, "name"), name))
+			buf_printf(&ids, "%s%s", ids.n ? ", " : ": ", student_id(&t->student[i]));
+	err_set(e, "\"%s\" matches several students; give an ID or email address%s", name, buf_cstr(&ids));
+	buf_done(&ids);
+}
+
+json_t *student_history(struct semester *t, const char *name, struct err *e)
+{
+	json_t *names = semester_own(t, json_object()), *lines = semester_own(t, json_array());
+	const json_t *found = NULL;
+	json_object_set_new_nocheck(names, name, json_true());
+	for (size_t lab = t->labs_n; lab-- > 0 && !json_array_size(found) && !json_is_null(found);)
+		found = json_get(semester_find_students(t, lab, names), name);
+	if (json_is_null(found))
+		refuse_ambiguous(t, name, e);
+	else if (!json_array_size(found))
+		err_set(e, "\"%s\" matches no student; term.csv lists them", name);
+	for (size_t i = 0; i < json_array_size(found); i++)
+		if (add_student(t, semester_found_student(t, found, i), lines, e) != 0)
+			return NULL;
+	return json_array_size(lines) ? lines : NULL;
+}

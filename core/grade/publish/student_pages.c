@@ -1,0 +1,117 @@
+#include "student_pages.h"
+
+#include <unistd.h>
+
+#include "assignments.h"
+#include "forms.h"
+#include "semester_attempts.h"
+#include "semester_scores.h"
+
+static void note_attempts(struct semester *t, const struct student_result *row, size_t lab, struct arena *a,
+	struct file_list *notes)
+{
+	const struct student_lab *s = &row->student->lab[lab];
+	const char *name = t->lab[lab].name;
+	if (!*row->problem && (s->problem || s->ungraded))
+		file_list_add(a, notes, arena_printf(a, "%s: %s not graded: %s", name, s->problem ? "is" : "a later attempt is",
+			problem_summary(a, s->problem ? s->problem : s->ungraded->problem)));
+	for (size_t i = 0; s->scored && s->counted && i < s->attempts_n; i++)
+		if (!*s->attempt[i]->problem && attempt_is_later(s->attempt[i], s->counted))
+			file_list_add(a, notes, arena_printf(a, "%s: this is attempt %d. Attempt %d does not count, because %s", name,
+				attempt_number(s, s->counted), attempt_number(s, s->attempt[i]),
+				semester_why_not_counted(t, s, s->attempt[i])));
+}
+
+static int show_replays(struct semester *t, const struct student_result *row, const struct grade *g, int n,
+	struct err *e)
+{
+	for (int i = 0; i < n; i++) {
+		const struct attempt *a = student_shown_attempt(&row->student->lab[semester_lab_named(t, g[i].lab)]);
+		if (a && !g[i].manual && !grade_passed(&g[i]) &&
+		    ledger_show_replay(&t->ledger, a->entry, g[i].test, row->who, e) != 0)
+			return -1;
+	}
+	return 0;
+}
+
+static bool is_replay(const struct semester *t, const char *file)
+{
+	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++)
+		if (strncmp(file, lab->name, strlen(lab->name)) == 0 && file[strlen(lab->name)] == '-')
+			return word_in(path_extension(file), ".html");
+	return false;
+}
+
+/* The ledger has the replays. Files that the instructor added stay. */
+static void remove_files(const struct semester *t, const char *name, const char *reports, struct arena *a)
+{
+	static const char *const places[] = { "students", HIDDEN_FOLDER };
+	for (size_t k = 0; k < ARRAY_LEN(places); k++) {
+		const char *folder = arena_printf(a, "%s/%s/%s", t->ledger.folder, places[k], name);
+		struct file_list files = file_list_entries(a, folder);
+		for (size_t i = 0; i < files.n; i++)
+			if (is_replay(t, files.path[i]) || word_in(files.path[i], reports))
+				unlink(path_join(a, folder, files.path[i]));
+		rmdir(folder);
+	}
+}
+
+static int write_row(const struct class_results *r, const struct student_result *row, struct arena *a, struct err *e)
+{
+	struct semester *t = r->term;
+	struct grade *g;
+	struct file_list notes = student_notes(r, row, NOTE_REPAIR | NOTE_ATTENTION, a);
+	json_t *rubric = json_copy(semester_rubric(t)), *lateness = json_object(), *by_row = json_object();
+	struct student_report report = { .who = row->who, .problem = row->grader_error && *row->problem ?
+		row->grader_error : row->problem, .late_factor = 1, .rubric = rubric, .n = student_grades(r, row, a, &g, e) };
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		json_t *late = row->student->lab[lab].late;
+		note_attempts(t, row, lab, a, &notes);
+		if (t->course) {
+			json_object_set(lateness, t->lab[lab].name, late);
+		} else if (late_share(late) < report.late_factor) {
+			report.late_factor = late_share(late);
+			report.late_days = json_number_value(json_get(late, "days"));
+		}
+	}
+	json_object_set_new_nocheck(by_row, row->who, lateness);
+	json_object_set_new(rubric, "lateness", by_row);
+	const char **listed = (const char **)arena_zero(a, (notes.n + 1) * sizeof *listed);
+	for (size_t i = 0; i < notes.n; i++)
+		listed[i] = notes.path[i];
+	report.notes = listed;
+	remove_files(t, row->who, "", a);
+	int rc = report.n < 0 || show_replays(t, row, g, report.n, e) != 0 ? -1 :
+		forms_report(report, g, t->ledger.folder, e);
+	json_decref(rubric);
+	return rc;
+}
+
+static int remove_outdated(struct semester *t, json_t *names, struct err *e)
+{
+	json_t *local = semester_own(t, ledger_facts(&t->ledger, FACT_LOCAL, e));
+	json_t *former = semester_own(t, json_object()), *value;
+	const char *name;
+	json_object_update(former, json_get(local, "pages"));
+	for (size_t i = 0; (value = json_array_get(t->entries, i)); i++)
+		json_object_set_new_nocheck(former, json_get_string(value, "who", ""), json_true());
+	json_object_foreach(former, name, value)
+		if (!json_get(names, name) && *name && *name != '.' && !strchr(name, '/'))
+			remove_files(t, name, "index.html results.json junit.xml autolab.json result.json", &t->arena);
+	return local ? ledger_put_fact(&t->ledger, FACT_LOCAL, "pages", json_incref(names), e) : -1;
+}
+
+int student_pages_write(const struct class_results *r, struct err *e)
+{
+	json_t *names = semester_own(r->term, json_object());
+	for (size_t i = 0; i < r->n; i++)
+		json_object_set_new_nocheck(names, r->student[i].who, json_true());
+	int rc = remove_outdated(r->term, names, e);
+	for (size_t i = 0; i < r->n && rc == 0; i++) {
+		struct arena a;
+		arena_init(&a);
+		rc = write_row(r, &r->student[i], &a, e);
+		arena_done(&a);
+	}
+	return rc;
+}

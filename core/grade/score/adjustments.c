@@ -1,0 +1,206 @@
+#include "adjustments.h"
+
+#include "file_list.h"
+#include "identity.h"
+#include "semester_attempts.h"
+#include "semester_names.h"
+
+#define KIND "adjustments"
+#define BUILT_IN_ITEMS "adjustment score waiver attempt"
+
+static double points_of(const json_t *row)
+{
+	return json_number_value(json_get(row, "points"));
+}
+
+static const struct manual_item *manual_item(const struct semester_lab *lab, const char *name)
+{
+	for (size_t i = 0; lab->assignment && i < lab->assignment->manual_n; i++)
+		if (strcmp(lab->assignment->manual[i].name, name) == 0)
+			return &lab->assignment->manual[i];
+	return NULL;
+}
+
+/* --- storing --- */
+
+static int find_lab(const struct semester *t, const json_t *row, size_t *lab, struct err *e)
+{
+	const char *name = json_get_string(row, "assignment", "");
+	size_t n = 0;
+	for (size_t i = 0; i < t->labs_n; i++)
+		if (*name ? strcmp(t->lab[i].name, name) == 0 : t->lab[i].named) {
+			*lab = i;
+			n++;
+		}
+	return n == 1 ? 0 : *name ? err_set(e, "nothing was graded for \"%s\" in this folder, and --labs does not name it",
+		name) : err_set(e, "name the assignment in a column \"assignment\", or give only one with --labs");
+}
+
+static int check_item(const struct semester_lab *lab, const json_t *row, struct err *e)
+{
+	const char *item = json_get_string(row, "item", "");
+	const struct manual_item *manual = manual_item(lab, item);
+	if (!manual && !word_in(item, BUILT_IN_ITEMS) && !json_get(row, "withdrawn"))
+		return err_set(e, "%s has no item \"%s\"; use adjustment, score, waiver, attempt N, or a name from the "
+			"course's `manual:` lines", lab->name, item);
+	if (manual && (points_of(row) < 0 || points_of(row) > manual->points))
+		return err_set(e, "%s takes 0 to %g points; give extra credit as an adjustment", item, manual->points);
+	return word_in(item, "score") && points_of(row) < 0 ? err_set(e, "a score cannot be negative") : 0;
+}
+
+static const char *numbered_attempt(const struct student_lab *s, int64_t number)
+{
+	for (size_t i = 0; number && i < s->attempts_n; i++)
+		if (attempt_number(s, s->attempt[i]) == number)
+			return attempt_id(s->attempt[i]);
+	return NULL;
+}
+
+/* Only adjustments add up, and only with different reasons: a row that was pasted twice must not count twice. */
+static bool conflicts(const json_t *fact, const json_t *row)
+{
+	const json_t *rows = json_get(fact, "rows");
+	bool conflict = !word_in(json_get_string(row, "item", ""), "adjustment") || json_get(row, "withdrawn") ||
+		!json_array_size(rows);
+	for (size_t i = 0; i < json_array_size(rows); i++)
+		conflict |= json_equal(json_get(json_array_get(rows, i), "reason"), json_get(row, "reason"));
+	return fact && conflict;
+}
+
+static int add_to_fact(struct semester *t, size_t lab, const struct student *s, const json_t *row, json_t *facts,
+	struct err *e)
+{
+	const char *item = json_get_string(row, "item", ""), *label = semester_student_label(t, s);
+	const char *key = arena_printf(&t->arena, "%s %s %s", t->lab[lab].name, item, label);
+	const char *attempt = numbered_attempt(&s->lab[lab], json_get_int(row, "attempt", 0));
+	if (json_get(row, "attempt") && !attempt)
+		return err_set(e, "%s has no such attempt; --history lists them", label);
+	if (conflicts(json_get(facts, key), row))
+		return err_set(e, "an earlier row already has this %s for %s; remove one of them", item, label);
+	if (!json_get(facts, key))
+		json_object_set_new_nocheck(facts, key, json_pack("{s:s, s:s, s:O, s:[], s:O}", "lab", t->lab[lab].name, "item",
+			item, "person", s->person, "rows", "reason", json_get(row, "reason")));
+	if (!json_get(row, "withdrawn"))
+		json_array_append_new(json_get(json_get(facts, key), "rows"), json_pack("{s:O, s:O*, s:s*}", "reason",
+			json_get(row, "reason"), "points", json_get(row, "points"), "attempt", attempt));
+	return 0;
+}
+
+static int take_row(struct semester *t, const json_t *row, json_t *const *found, json_t *facts, struct err *e)
+{
+	size_t lab = 0;
+	if (find_lab(t, row, &lab, e) != 0 || check_item(&t->lab[lab], row, e) != 0)
+		return -1;
+	const char *name = json_get_string(row, "student", "");
+	const json_t *students = json_get(found[lab], name);
+	if (!json_array_size(students))
+		return err_set(e, "\"%s\" matches %s", name, json_is_null(students) ?
+			"several students; write an ID or email address" : "no student in the submissions or the roster");
+	for (size_t i = 0; i < json_array_size(students); i++)
+		if (add_to_fact(t, lab, semester_found_student(t, students, i), row, facts, e) != 0)
+			return -1;
+	return 0;
+}
+
+int adjustments_store(struct semester *t, const json_t *rows, struct err *e)
+{
+	json_t *names = semester_own(t, json_object()), *facts = semester_own(t, json_object()), *row;
+	json_t *found[SEMESTER_LABS_MAX] = { NULL };
+	const char *key;
+	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+		json_object_set(names, json_get_string(row, "student", ""), row);
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		found[lab] = semester_find_students(t, lab, names);
+	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+		if (take_row(t, row, found, facts, e) != 0)
+			return err_wrap(e, "row %lld", (long long)json_get_int(row, "row", 0));
+	json_object_foreach(facts, key, row)
+		if (ledger_put_fact(&t->ledger, KIND, key, json_incref(row), e) != 0)
+			return -1;
+	return 0;
+}
+
+/* --- applying --- */
+
+static void load_fact(struct semester *t, size_t lab, const json_t *fact)
+{
+	const char *item = json_get_string(fact, "item", "");
+	json_t *person = json_get(fact, "person"), *rows = json_get(fact, "rows");
+	size_t at = person_index_find(&t->index, person);
+	at = at == PERSON_NONE ? semester_add_student(t, person) : at;
+	struct student_lab *s = &t->student[at].lab[lab];
+	s->adjustments = s->adjustments ? s->adjustments : semester_own(t, json_object());
+	s->withdrawals = s->withdrawals ? s->withdrawals : semester_own(t, json_object());
+	if (!json_array_size(rows)) {
+		json_object_del(s->adjustments, item);
+		json_object_set(s->withdrawals, item, json_get(fact, "reason"));
+	} else if (manual_item(&t->lab[lab], item) || word_in(item, BUILT_IN_ITEMS)) {
+		json_object_set(s->adjustments, item, rows);
+	} else {
+		warning_add(t->warnings, "%s no longer has `manual: %s`, so its points do not count", t->lab[lab].name, item);
+	}
+}
+
+int adjustments_load(struct semester *t, struct err *e)
+{
+	json_t *facts = semester_own(t, ledger_facts(&t->ledger, KIND, e)), *fact;
+	const char *key;
+	json_object_foreach(facts, key, fact) {
+		size_t lab = semester_lab_named(t, json_get_string(fact, "lab", ""));
+		if (lab < t->labs_n)
+			load_fact(t, lab, fact);
+	}
+	return facts ? 0 : -1;
+}
+
+const json_t *adjustment_of(const struct student_lab *s, const char *item)
+{
+	return json_array_get(json_get(s->adjustments, item), 0);
+}
+
+static double add_grade(struct buf *grades, const char *lab, const char *item, double points, double of,
+	const char *reason)
+{
+	const struct grade g = { .who = "", .lab = lab, .test = item, .points = points, .earned = points, .of = of,
+		.verdict = points > 0 || of == 0 ? "passed" : "failed", .rule = "", .seen = reason, .next = "", .details = "",
+		.manual = true };
+	buf_add(grades, &g, sizeof g);
+	return points;
+}
+
+double adjustments_apply(struct semester *t, size_t lab, const struct student_lab *s, const double *tested,
+	struct buf *grades)
+{
+	const struct assignment *a = t->lab[lab].assignment;
+	const char *name = t->lab[lab].name;
+	const json_t *row;
+	double points = tested ? *tested : 0;
+	if (!tested && t->lab[lab].possible > 0)
+		add_grade(grades, name, "tests", 0, a ? a->points : t->lab[lab].possible,
+			s->attempts_n ? "not run" : "nothing was submitted");
+	for (size_t i = 0; a && t->course->audience == COURSE_ORIGINAL && i < a->manual_n; i++) {
+		row = adjustment_of(s, a->manual[i].name);
+		points += add_grade(grades, name, a->manual[i].name, points_of(row), a->manual[i].points,
+			json_get_string(row, "reason", "not graded yet"));
+	}
+	for (size_t i = 0; (row = json_array_get(json_get(s->adjustments, "adjustment"), i)); i++)
+		points += add_grade(grades, name, "adjustment", points_of(row), 0, json_get_string(row, "reason", ""));
+	row = adjustment_of(s, "score");
+	if (row)
+		add_grade(grades, name, "score", points_of(row) - points, 0, arena_printf(&t->arena,
+			"the score is set to %g: %s", points_of(row), json_get_string(row, "reason", "")));
+	else if (points < 0)
+		add_grade(grades, name, "score", -points, 0, "a score is never below 0");
+	return row ? points_of(row) : points < 0 ? 0 : points;
+}
+
+void adjustment_print(struct buf *b, const char *item, const json_t *rows)
+{
+	const json_t *row;
+	for (size_t i = 0; (row = json_array_get(rows, i)); i++) {
+		buf_printf(b, "%s%s", i ? ", " : "", word_in(item, "attempt") ? "choice of attempt" : item);
+		if (json_get(row, "points"))
+			buf_printf(b, word_in(item, "adjustment") ? " %+.9g" : " %.9g", points_of(row));
+		buf_printf(b, " (%s)", json_get_string(row, "reason", ""));
+	}
+}

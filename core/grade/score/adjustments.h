@@ -1,0 +1,22 @@
+/* adjustments.h - the instructor's decisions about one student in one lab (adjustments_file.h).
+ *
+ * They belong to the student, not to an attempt, so they survive a regrade. A student's "adjustments" map each item to
+ * an array of {reason, points or attempt}. A file replaces the items that it names, and leaves the others. */
+#ifndef DLAB_ADJUSTMENTS_H
+#define DLAB_ADJUSTMENTS_H
+
+#include "semester.h"
+
+/* Fails, and names the row, unless each row has one lab, one student or team, and a valid item. */
+int adjustments_store(struct semester *, const json_t *rows, struct err *);
+int adjustments_load(struct semester *, struct err *);
+/* The item's first row, or NULL. */
+const json_t *adjustment_of(const struct student_lab *, const char *item);
+/* Appends a struct grade for each manual item and adjustment, so that all add up to the score, which it returns.
+ * `tested` is what the tests earned after lateness; NULL if there are no results. */
+double adjustments_apply(struct semester *, size_t lab, const struct student_lab *, const double *tested,
+	struct buf *grades);
+/* Appends "report 17.5 (REASON)" for one item's rows. */
+void adjustment_print(struct buf *, const char *item, const json_t *rows);
+
+#endif

@@ -1,0 +1,148 @@
+#include "given_times.h"
+
+#include <math.h>
+
+#include "identity.h"
+#include "lateness.h"
+#include "semester_attempts.h"
+#include "semester_names.h"
+#include "timestamp.h"
+
+enum { DAYS_MAX = 10000 };
+
+int given_times_check(const struct course *c, const json_t *times, struct err *e)
+{
+	for (size_t i = 0; i < json_array_size(times); i++) {
+		const json_t *entry = json_array_get(times, i);
+		const char *name = json_get_string(entry, "assignment", "");
+		long long row = json_get_int(entry, "row", 0);
+		struct timestamp t;
+		if (*name && !course_assignment(c, name))
+			return err_set(e, "row %lld: the course has no assignment \"%s\"", row, name);
+		if (timestamp_parse(json_get_string(entry, "submitted", ""), &t) && !t.has_zone && !c->zone)
+			return err_set(e, "row %lld: the time needs an offset such as -05:00, as the course has no `timezone:`",
+				row);
+	}
+	return 0;
+}
+
+/* NULL if the student has no attempt. */
+static struct attempt *described_attempt(const struct student *s, size_t lab)
+{
+	struct attempt *best = NULL;
+	for (size_t i = 0; s && i < s->lab[lab].attempts_n; i++) {
+		struct attempt *a = s->lab[lab].attempt[i];
+		if (!best || (a->current != best->current ? a->current : attempt_is_later(a, best)))
+			best = a;
+	}
+	return best;
+}
+
+/* Takes ownership of the record. */
+static int give(struct semester *t, struct attempt *a, json_t *record, struct err *e)
+{
+	if (!t->lab[a->lab].assignment->due.at_s)
+		warning_add(t->warnings, "%s has no due date, so its times and late days have no effect", t->lab[a->lab].name);
+	semester_own(t, json_incref(a->given)); /* a later attempt may have borrowed it */
+	a->given = semester_own(t, record);
+	json_object_set(json_get(a->entry, "facts"), "given", record);
+	return ledger_revise(&t->ledger, a->entry, e);
+}
+
+/* The rubric is complete: days that it no longer lists are withdrawn. A team has its members' highest number. */
+static int take_rubric_days(struct semester *t, size_t lab, struct err *e)
+{
+	json_t *found = semester_find_students_again(t, lab, t->lab[lab].late_days, e), *students;
+	const char *name;
+	int rc = found ? 0 : -1;
+	for (size_t i = 0; i < t->students_n && rc == 0; i++) {
+		struct attempt *a = described_attempt(&t->student[i], lab);
+		if (a && json_get(a->given, "rubric"))
+			rc = give(t, a, json_object(), e);
+	}
+	json_object_foreach(found, name, students) {
+		if (rc != 0 || !lateness_check_name(t, lab, found, name, "the rubric's late.days"))
+			continue;
+		struct attempt *a = described_attempt(semester_found_student(t, students, 0), lab);
+		json_int_t n = (json_int_t)fmin(ceil(json_number_value(json_get(t->lab[lab].late_days, name))), DAYS_MAX);
+		if (a && (!json_object_size(a->given) ||
+		    (json_get(a->given, "rubric") && n > json_get_int(a->given, "days", 0))))
+			rc = give(t, a, json_pack("{s:s, s:I, s:b}", "source", TIME_INSTRUCTOR, "days", n, "rubric", true), e);
+	}
+	return rc;
+}
+
+static json_t *record_of(const json_t *row)
+{
+	return json_pack("{s:s, s:O*, s:O*}", "source", TIME_INSTRUCTOR, "submitted", json_get(row, "submitted"), "days",
+		json_get(row, "days"));
+}
+
+/* `taken` maps attempts to the rows that describe them; NULL for rows of earlier runs, of which the last counts. */
+static int take_row(struct semester *t, struct attempt *a, json_t *row, json_t *taken, struct err *e)
+{
+	const json_t *other = json_get(taken, attempt_id(a));
+	if (other && !json_equal(a->given, semester_own(t, record_of(row))))
+		return err_set(e, "--times: rows %lld and %lld disagree about the submission \"%s\"",
+			(long long)json_get_int(other, "row", 0), (long long)json_get_int(row, "row", 0), a->who);
+	json_object_set(taken, attempt_id(a), row);
+	return give(t, a, record_of(row), e);
+}
+
+/* Rows that match no attempt go into `waiting`, by student. The lab is labs_n if nothing of it was graded yet. */
+static int take_rows(struct semester *t, size_t lab, const json_t *rows, bool are_new, json_t *waiting, struct err *e)
+{
+	json_t *names = semester_own(t, json_object()), *taken = are_new ? semester_own(t, json_object()) : NULL, *row;
+	for (size_t i = 0; lab < t->labs_n && (row = json_array_get(rows, i)); i++)
+		json_object_set(names, json_get_string(row, "student", ""), row);
+	const json_t *found = semester_find_students_again(t, lab, names, e);
+	int rc = found ? 0 : -1;
+	for (size_t i = 0; rc == 0 && (row = json_array_get(rows, i)); i++) {
+		const char *name = json_get_string(row, "student", "");
+		struct attempt *a = described_attempt(semester_found_student(t, json_get(found, name), 0), lab);
+		if (are_new && lab < t->labs_n)
+			lateness_check_name(t, lab, found, name,
+				arena_printf(&t->arena, "--times, row %lld", (long long)json_get_int(row, "row", 0)));
+		if (a)
+			rc = take_row(t, a, row, taken, e);
+		else
+			json_object_set(waiting, name, row);
+	}
+	return rc;
+}
+
+static json_t *rows_for(struct semester *t, const json_t *times, const char *assignment)
+{
+	json_t *rows = semester_own(t, json_array()), *row;
+	for (size_t i = 0; (row = json_array_get(times, i)); i++)
+		if (strcmp(json_get_string(row, "assignment", ""), assignment) == 0)
+			json_array_append(rows, row);
+	return rows;
+}
+
+/* Each step overrides the one before it. */
+static int store_for(struct semester *t, const char *name, const json_t *times, json_t *before, struct err *e)
+{
+	size_t lab = semester_lab_named(t, name);
+	bool named = lab < t->labs_n && t->lab[lab].named;
+	json_t *waiting = semester_own(t, json_object()), *earlier = semester_own(t, json_array()), *row;
+	const char *student;
+	json_object_foreach(before, student, row)
+		json_array_append(earlier, row);
+	if ((named && take_rubric_days(t, lab, e) != 0) || take_rows(t, lab, earlier, false, waiting, e) != 0 ||
+	    (named && take_rows(t, lab, rows_for(t, times, ""), true, waiting, e) != 0) ||
+	    take_rows(t, lab, rows_for(t, times, name), true, waiting, e) != 0)
+		return -1;
+	return before || json_object_size(waiting) ? ledger_put_fact(&t->ledger, "times", name, json_incref(waiting), e) : 0;
+}
+
+int given_times_store(struct semester *t, const json_t *times, struct err *e)
+{
+	const json_t *waiting = semester_own(t, ledger_facts(&t->ledger, "times", e));
+	int rc = waiting ? 0 : -1;
+	for (size_t i = 0; t->course && i < t->course->n && rc == 0; i++) {
+		const char *name = t->course->assignments[i].name;
+		rc = store_for(t, name, times, json_get(waiting, name), e);
+	}
+	return rc;
+}

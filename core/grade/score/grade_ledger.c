@@ -1,0 +1,255 @@
+#include "grade_ledger.h"
+
+#include <errno.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "assignments.h"
+#include "file_list.h"
+#include "files.h"
+
+#define OF_LAB " WHERE who = ?1 AND lab = ?2"
+#define LAST_ENTRY "(SELECT id FROM ledger" OF_LAB " ORDER BY recorded DESC LIMIT 1)"
+#define REPLAYS "attempts"
+
+static const char *const replay_places[] = { "students", HIDDEN_FOLDER };
+
+const char *ledger_json_text(struct arena *a, const json_t *doc)
+{
+	struct buf b = BUF_EMPTY;
+	json_print(&b, doc);
+	const char *text = arena_copy(a, buf_as_slice(&b)).s;
+	buf_done(&b);
+	return text;
+}
+
+static const char *text_of(const json_t *row, const char *key)
+{
+	return json_get_string(row, key, "");
+}
+
+bool ledger_parse_member(json_t *row, const char *key)
+{
+	return json_object_set_new(row, key, json_loads(text_of(row, key), JSON_DECODE_ANY | JSON_ALLOW_NUL, NULL)) == 0;
+}
+
+/* Takes ownership of the rows, and returns them; NULL and an error. */
+static json_t *parse_column(const struct ledger *l, json_t *rows, const char *column, struct err *e)
+{
+	for (size_t i = 0; i < json_array_size(rows); i++)
+		if (!ledger_parse_member(json_array_get(rows, i), column)) {
+			err_set(e, "%s/grades.db is damaged: the column \"%s\" is not JSON; restore a backup", l->folder, column);
+			json_decref(rows);
+			return NULL;
+		}
+	return rows;
+}
+
+/* --- facts --- */
+
+json_t *ledger_facts(const struct ledger *l, const char *kind, struct err *e)
+{
+	json_t *rows = parse_column(l, gradebook_select(l->book, "SELECT key, value FROM facts WHERE kind = ?1 AND "
+		"value NOT NULL ORDER BY recorded, rowid", SQL_TEXTS(kind), e), "value", e);
+	json_t *facts = rows ? json_object() : NULL, *row;
+	for (size_t i = 0; (row = json_array_get(rows, i)); i++)
+		json_object_set_nocheck(facts, text_of(row, "key"), json_get(row, "value"));
+	json_decref(rows);
+	return facts;
+}
+
+/* A removed fact keeps its row, so that a merge does not bring it back. */
+int ledger_put_fact(const struct ledger *l, const char *kind, const char *key, json_t *value, struct err *e)
+{
+	struct arena a;
+	arena_init(&a);
+	const char *text = value ? ledger_json_text(&a, value) : NULL;
+	int rc = gradebook_run(l->book, "INSERT OR REPLACE INTO facts VALUES(?1, ?2, ?3, julianday('now'))",
+		SQL_TEXTS(kind, key, text), e);
+	json_decref(value);
+	arena_done(&a);
+	return rc;
+}
+
+/* --- replays: attempts/HASH/{students,hidden}/LAB-TEST.html --- */
+
+static int link_file(struct arena *a, const char *from, const char *to, struct err *e)
+{
+	if (!file_exists(from) || file_exists(to))
+		return 0;
+	if (folder_make(path_parent(a, to), e) != 0)
+		return -1;
+	return link(from, to) == 0 ? 0 : file_copy_new(from, to, e);
+}
+
+/* Nodes that run as other users must not read the replays of hidden tests. */
+static int keep_replay(const struct ledger *l, struct arena *a, const char *from, const char *name, struct err *e)
+{
+	const char *top = path_join(a, l->folder, REPLAYS);
+	if (file_exists(from) && mkdir(top, 0700) != 0 && errno != EEXIST)
+		return err_errno(e, "cannot create %s", top);
+	return link_file(a, from, path_join(a, top, name), e);
+}
+
+static int keep_replays(const struct ledger *l, struct arena *a, const json_t *entry, const json_t *results,
+	const char *hash, struct err *e)
+{
+	const json_t *result;
+	for (size_t i = 0; (result = json_array_get(results, i)); i++)
+		for (size_t k = 0; k < ARRAY_LEN(replay_places) && strcmp(text_of(result, "verdict"), "passed") != 0; k++) {
+			const char *file = arena_printf(a, "%s-%s.html", text_of(entry, "lab"), text_of(result, "test"));
+			const char *from = arena_printf(a, "%s/%s/%s/%s", l->folder, replay_places[k], text_of(entry, "who"), file);
+			if (keep_replay(l, a, from, arena_printf(a, "%s/%s/%s", hash, replay_places[k], file), e) != 0)
+				return -1;
+		}
+	return 0;
+}
+
+int ledger_show_replay(const struct ledger *l, const json_t *entry, const char *test, const char *name, struct err *e)
+{
+	struct arena a;
+	int rc = 0;
+	arena_init(&a);
+	const char *file = arena_printf(&a, "%s-%s.html", text_of(entry, "lab"), test), *hash = text_of(entry, "replays");
+	for (size_t k = 0; k < ARRAY_LEN(replay_places) && rc == 0; k++)
+		rc = link_file(&a, arena_printf(&a, "%s/" REPLAYS "/%s/%s/%s", l->folder, hash, replay_places[k], file),
+			arena_printf(&a, "%s/%s/%s/%s", l->folder, replay_places[k], name, file), e);
+	arena_done(&a);
+	return rc;
+}
+
+int ledger_import_replays(const struct ledger *l, const char *from, struct err *e)
+{
+	struct arena a;
+	int rc = 0;
+	arena_init(&a);
+	const char *top = path_join(&a, from, REPLAYS);
+	struct file_list files = file_list_tree(&a, top);
+	for (size_t i = 0; i < files.n && rc == 0; i++)
+		rc = keep_replay(l, &a, path_join(&a, top, files.path[i]), files.path[i], e);
+	arena_done(&a);
+	return rc;
+}
+
+/* --- entries --- */
+
+/* The entries of a submission stay in order even if the clock is set back. */
+int ledger_open_entry(const struct ledger *l, const char *who, const char *lab, const char *source, const json_t *facts,
+	struct err *e)
+{
+	struct arena a;
+	arena_init(&a);
+	const char *text = ledger_json_text(&a, facts);
+	int rc = gradebook_run(l->book, "INSERT INTO ledger VALUES(lower(hex(randomblob(12))), ?1, ?2, "
+		"max(julianday('now'), (SELECT coalesce(max(recorded), 0) + 1e-8 FROM ledger" OF_LAB ")), julianday('now'), ?3, "
+		"NULL, ?4, '', ?5, '', '[]', '[]', NULL)", SQL_TEXTS(who, lab, source, text, GRADING_UNFINISHED), e);
+	arena_done(&a);
+	return rc;
+}
+
+int ledger_cancel(const struct ledger *l, const char *who, const char *lab, struct err *e)
+{
+	return gradebook_run(l->book, "DELETE FROM ledger WHERE id = " LAST_ENTRY, SQL_TEXTS(who, lab), e);
+}
+
+int ledger_revise(const struct ledger *l, const json_t *entry, struct err *e)
+{
+	struct arena a;
+	arena_init(&a);
+	const char *text = ledger_json_text(&a, json_get(entry, "facts"));
+	int rc = gradebook_run(l->book, "UPDATE ledger SET facts = ?2, revised = julianday('now') WHERE id = ?1 AND "
+		"facts != ?2", SQL_TEXTS(text_of(entry, "id"), text), e);
+	arena_done(&a);
+	return rc;
+}
+
+#define CONTENTS "facts, source, digest, problem, results"
+
+static const char SETTLE[] =
+	"UPDATE ledger SET (digest, problem) = (SELECT digest, problem FROM attempts" OF_LAB "), results = ?4, notes = ?5, "
+	"replays = ?6, revised = julianday('now'), "
+	"seed = (SELECT value FROM begun WHERE key IN ('seed', 'seed ' || ?2) ORDER BY key DESC), "
+	"marks = (SELECT marks FROM marks WHERE who IN (?1, ?1 || '/' || ?2) ORDER BY who DESC) WHERE id = ?3;"
+	"DELETE FROM ledger WHERE id = ?3 AND (" CONTENTS ") = "
+	"(SELECT " CONTENTS " FROM ledger" OF_LAB " AND id != ?3 ORDER BY recorded DESC LIMIT 1)";
+
+static int settle_entry(const struct ledger *l, const json_t *entry, struct err *e)
+{
+	const char *who = text_of(entry, "who"), *lab = text_of(entry, "lab");
+	json_t *results = gradebook_select(l->book, "SELECT test, points, possible, verdict, rule, seen, next, seeds, "
+		"passed, seconds, details FROM grades" OF_LAB " ORDER BY n", SQL_TEXTS(who, lab), e);
+	json_t *notes = gradebook_select(l->book, "SELECT kind, text FROM notes" OF_LAB " ORDER BY rowid",
+		SQL_TEXTS(who, lab), e);
+	struct arena a;
+	int rc = -1;
+	arena_init(&a);
+	if (results && notes) {
+		const char *text = ledger_json_text(&a, results), *noted = ledger_json_text(&a, notes);
+		const char *hash = arena_printf(&a, "%016llx",
+			(unsigned long long)hash_bytes(hash_bytes(0, who, strlen(who)), text, strlen(text)));
+		if (keep_replays(l, &a, entry, results, hash, e) == 0)
+			rc = gradebook_run(l->book, SETTLE, SQL_TEXTS(who, lab, text_of(entry, "id"), text, noted, hash), e);
+	}
+	arena_done(&a);
+	json_decref(results);
+	json_decref(notes);
+	return rc;
+}
+
+int ledger_settle(const struct ledger *l, struct err *e)
+{
+	json_t *open = gradebook_begin(l->book, e) != 0 ? NULL : gradebook_select(l->book, "SELECT id, who, lab FROM "
+		"ledger x JOIN attempts USING(who, lab) WHERE x.problem = ?1 AND NOT EXISTS (SELECT 1 FROM ledger WHERE "
+		"who = x.who AND lab = x.lab AND recorded > x.recorded)", SQL_TEXTS(GRADING_UNFINISHED), e);
+	int rc = open ? 0 : -1;
+	for (size_t i = 0; i < json_array_size(open) && rc == 0; i++)
+		rc = settle_entry(l, json_array_get(open, i), e);
+	json_decref(open);
+	return gradebook_end(l->book, rc, e);
+}
+
+json_t *ledger_entries(const struct ledger *l, struct err *e)
+{
+	json_t *rows = gradebook_select(l->book, "SELECT id, who, lab, datetime(recorded) AS graded, source, seed, facts, "
+		"digest, problem, replays, notes FROM ledger ORDER BY recorded, rowid", NULL, 0, e);
+	return parse_column(l, parse_column(l, rows, "facts", e), "notes", e);
+}
+
+static const char *copy_of(struct arena *a, const json_t *row, const char *key)
+{
+	return arena_copy(a, slice_of(text_of(row, key))).s;
+}
+
+int ledger_results(const struct ledger *l, const json_t *entry, struct arena *a, struct grade **out, struct err *e)
+{
+	json_t *rows = parse_column(l, gradebook_select(l->book, "SELECT results FROM ledger WHERE id = ?1",
+		SQL_TEXTS(text_of(entry, "id")), e), "results", e);
+	const json_t *results = json_get(json_array_get(rows, 0), "results"), *r;
+	int n = rows ? (int)json_array_size(results) : -1;
+	*out = arena_alloc(a, (json_array_size(results) + 1) * sizeof **out);
+	for (size_t i = 0; (r = json_array_get(results, i)); i++) {
+		double points = json_number_value(json_get(r, "points"));
+		(*out)[i] = (struct grade){ .who = text_of(entry, "who"), .lab = text_of(entry, "lab"),
+			.test = copy_of(a, r, "test"), .points = points, .earned = points,
+			.of = json_number_value(json_get(r, "possible")), .verdict = copy_of(a, r, "verdict"),
+			.rule = copy_of(a, r, "rule"), .seen = copy_of(a, r, "seen"), .next = copy_of(a, r, "next"),
+			.seeds = json_get_int(r, "seeds", 0), .passed = json_get_int(r, "passed", 0),
+			.seconds = json_number_value(json_get(r, "seconds")), .details = copy_of(a, r, "details") };
+	}
+	json_decref(rows);
+	return n;
+}
+
+/* The other folder's scores are the baseline for a lab that has none here. Each lab keeps its own seeds. */
+const char LEDGER_IMPORT[] =
+	"INSERT OR IGNORE INTO begun SELECT DISTINCT key || ' ' || lab, value FROM part.begun, part.ledger "
+	"WHERE key IN ('seed', 'seeds') AND lab NOT IN (SELECT lab FROM main.ledger) AND "
+	"key || ' ' || lab NOT IN (SELECT key FROM part.begun);"
+	"INSERT OR REPLACE INTO ledger SELECT * FROM part.ledger p WHERE NOT EXISTS "
+	"(SELECT 1 FROM main.ledger WHERE id = p.id AND revised >= p.revised AND "
+	"(problem != '" GRADING_UNFINISHED "' OR problem = p.problem));"
+	"INSERT OR REPLACE INTO facts SELECT * FROM part.facts p WHERE kind != '" FACT_LOCAL "' AND NOT EXISTS "
+	"(SELECT 1 FROM main.facts WHERE kind = p.kind AND key = p.key AND recorded >= p.recorded);"
+	"INSERT INTO scores SELECT person, lab, points, basis, 1 FROM part.scores "
+	"WHERE lab NOT IN (SELECT lab FROM main.scores WHERE NOT imported);"
+	"INSERT OR IGNORE INTO changes SELECT * FROM part.changes";

@@ -1,0 +1,56 @@
+/* grade_ledger.h - the permanent part of grades.db: an entry for each grading, and the instructor's facts.
+ *
+ * An entry is opened before its tests run, with the problem GRADING_UNFINISHED. ledger_settle then copies the results
+ * into it, and they never change again. So neither a regrade nor an interruption can lose an earlier result.
+ *
+ * An entry's "facts" are a JSON object:
+ *
+ *     identity      as the download gives it (identity.h)
+ *     people        the submitters, as a roster completed them
+ *     duplicate     one of them has another submission in the same download
+ *     time          the platform's: {"source": TEXT, "submitted": TEXT} or {"canvas_late": BOOL}
+ *     given         the instructor's: {"source": TEXT} with "submitted": TEXT or "days": N; {} if withdrawn
+ *     remembered    the roster came from an earlier run, so it may not describe these files */
+#ifndef DLAB_GRADE_LEDGER_H
+#define DLAB_GRADE_LEDGER_H
+
+#include "gradebook.h"
+
+/* The kind of fact that a merge leaves behind, such as a path on this machine. */
+#define FACT_LOCAL "local"
+
+struct ledger {
+	struct gradebook *book; /* borrowed */
+	const char *folder;     /* borrowed */
+};
+
+/* `source` names the download. */
+int ledger_open_entry(const struct ledger *, const char *who, const char *lab, const char *source, const json_t *facts,
+	struct err *);
+/* Copies the results into each open entry. An entry that only repeats the one before it is removed. */
+int ledger_settle(const struct ledger *, struct err *);
+/* All entries, oldest first: {id, who, lab, graded, source, seed, facts, digest, problem, replays, notes}.
+ * Owned; NULL and an error. */
+json_t *ledger_entries(const struct ledger *, struct err *);
+/* Stores the facts of such an entry. */
+int ledger_revise(const struct ledger *, const json_t *entry, struct err *);
+/* Removes the entries that were just opened for a submission. */
+int ledger_cancel(const struct ledger *, const char *who, const char *lab, struct err *);
+/* An entry's results, with the points of the lab's own tests. Returns their number; -1 and an error. */
+int ledger_results(const struct ledger *, const json_t *entry, struct arena *, struct grade **, struct err *);
+/* Puts the replay of a failed test, if there is one, next to the page `name`. */
+int ledger_show_replay(const struct ledger *, const json_t *entry, const char *test, const char *name, struct err *);
+/* For gradebook_import: takes over the entries, the facts and the changes. Copy the replays first. */
+extern const char LEDGER_IMPORT[];
+int ledger_import_replays(const struct ledger *, const char *from, struct err *);
+
+/* Maps the keys of one kind of fact to their values, oldest first; owned. NULL and an error. */
+json_t *ledger_facts(const struct ledger *, const char *kind, struct err *);
+/* Takes ownership of the value. NULL removes the fact. */
+int ledger_put_fact(const struct ledger *, const char *kind, const char *key, json_t *value, struct err *);
+/* The document as a string in the arena. */
+const char *ledger_json_text(struct arena *, const json_t *);
+/* Replaces a string member by the document in it. False if it is not JSON. */
+bool ledger_parse_member(json_t *row, const char *key);
+
+#endif

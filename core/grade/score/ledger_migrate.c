@@ -1,0 +1,129 @@
+#include "ledger_migrate.h"
+
+#include <stdlib.h>
+
+#include "csv.h"
+#include "files.h"
+#include "identity.h"
+#include "lateness.h"
+#include "moodle_worksheet.h"
+
+enum { TABLE_BYTES = 64 << 20 };
+
+/* Without the apostrophe that keeps a spreadsheet from evaluating it. */
+static const char *cell_at(const json_t *rows, size_t row, size_t column)
+{
+	const char *text = json_string_value(json_array_get(json_array_get(rows, row), column));
+	return text ? text + (*text == '\'') : "";
+}
+
+/* Maps each submission in grades.csv to its cells by heading; owned. Empty if there is no such table. */
+static json_t *read_table(const struct ledger *l)
+{
+	struct buf text = BUF_EMPTY;
+	struct err ignored;
+	char *path = xasprintf("%s/grades.csv", l->folder);
+	bool found = file_read(path, TABLE_BYTES, &text, &ignored) == 0 && slice_utf8(buf_as_slice(&text));
+	json_t *rows = found ? csv_parse(buf_cstr(&text), ',', &ignored) : NULL, *table = json_object();
+	for (size_t i = 1; i < json_array_size(rows); i++) {
+		json_t *row = json_object();
+		for (size_t k = 1; *cell_at(rows, 0, k); k++)
+			json_object_set_new(row, cell_at(rows, 0, k), json_string(cell_at(rows, i, k)));
+		json_object_set_new(table, cell_at(rows, i, 0), row);
+	}
+	json_decref(rows);
+	buf_done(&text);
+	free(path);
+	return table;
+}
+
+static void split_cell(json_t *people, const char *field, const char *cell)
+{
+	for (size_t i = 0; *cell; i++) {
+		size_t n = strcspn(cell, ";");
+		if (i == json_array_size(people))
+			json_array_append_new(people, json_object());
+		if (n)
+			json_object_set_new(json_array_get(people, i), field, json_stringn(cell, n));
+		cell += n + (cell[n] == ';');
+		cell += *cell == ' ';
+	}
+}
+
+/* The roster was not stored, but the table has what it said about each submitter. Owned; NULL if it has no IDs. */
+static json_t *people_in_row(const json_t *row, const json_t *identity)
+{
+	static const char *const columns[][2] = { { "identifier", "identifier" }, { "name", "name" },
+		{ "student_number", "number" }, { "login", "login" }, { "email", "email" } };
+	json_t *people = json_array(), *person;
+	for (size_t k = 0; k < ARRAY_LEN(columns); k++)
+		split_cell(people, columns[k][1], person_get(row, columns[k][0]));
+	bool complete = json_array_size(people) >= json_array_size(json_get(identity, "people"));
+	for (size_t i = 0; (person = json_array_get(people, i)); i++) {
+		complete &= json_get(person, "number") || json_get(person, "login") || json_get(person, "email");
+		person_set(person, "moodle_id", moodle_participant(person_get(person, "identifier")));
+		if (json_array_size(people) == json_array_size(json_get(identity, "people")))
+			json_object_update_missing(person, identity_person(identity, i));
+		person_set(person, "alias", person_get(person, "folder"));
+		json_object_del(person, "folder");
+	}
+	if (complete)
+		return people;
+	json_decref(people);
+	return NULL;
+}
+
+/* Format 2 stored the one time that counted, and only with a course. */
+static int enter_attempt(const struct ledger *l, json_t *row, const json_t *identities, const json_t *table,
+	struct err *e)
+{
+	const char *who = json_get_string(row, "who", ""), *lab = json_get_string(row, "lab", "");
+	json_t *facts = json_pack("{s:O*, s:o*}", "identity", json_get(identities, who), "people",
+		people_in_row(json_get(table, who), json_get(identities, who)));
+	if (ledger_parse_member(row, "time")) {
+		json_t *time = json_get(row, "time");
+		json_object_set(facts, strcmp(json_get_string(time, "source", ""), TIME_INSTRUCTOR) == 0 ? "given" : "time", time);
+	}
+	int rc = ledger_open_entry(l, who, lab, "", facts, e);
+	json_decref(facts);
+	return rc;
+}
+
+static int enter_attempts(const struct ledger *l, const json_t *table, struct err *e)
+{
+	json_t *identities = gradebook_identities(l->book, e);
+	json_t *rows = gradebook_select(l->book, "SELECT who, lab, value AS time FROM attempts LEFT JOIN begun ON "
+		"key = 'submitted ' || lab || ' ' || who WHERE who NOT NULL AND lab NOT NULL", NULL, 0, e);
+	int rc = identities && rows ? 0 : -1;
+	for (size_t i = 0; i < json_array_size(rows) && rc == 0; i++)
+		rc = enter_attempt(l, json_array_get(rows, i), identities, table, e);
+	json_decref(rows);
+	json_decref(identities);
+	return rc != 0 ? -1 : gradebook_run(l->book, "UPDATE ledger SET recorded = (SELECT checked FROM attempts "
+		"WHERE who = ledger.who AND lab = ledger.lab)", NULL, 0, e);
+}
+
+/* A score that has no basis names a submission instead of a person. Columns that are not labs match no entry. */
+static int enter_scores(const struct ledger *l, json_t *table, struct err *e)
+{
+	const char *who, *column;
+	json_t *row, *cell;
+	json_object_foreach(table, who, row)
+		json_object_foreach(row, column, cell)
+			if (gradebook_run(l->book, "INSERT INTO scores SELECT who, lab, ?3, NULL, 0 FROM ledger WHERE who = ?1 AND "
+			    "lab = ?2", SQL_TEXTS(who, column, json_string_value(cell)), e) != 0)
+				return -1;
+	return 0;
+}
+
+int ledger_recover(const struct ledger *l, struct err *e)
+{
+	json_t *local = gradebook_begin(l->book, e) == 0 ? ledger_facts(l, FACT_LOCAL, e) : NULL;
+	bool old = json_get(local, "migrating");
+	json_t *table = old ? read_table(l) : NULL;
+	bool failed = !local || (old && (enter_attempts(l, table, e) != 0 || enter_scores(l, table, e) != 0 ||
+		ledger_put_fact(l, FACT_LOCAL, "migrating", NULL, e) != 0));
+	json_decref(table);
+	json_decref(local);
+	return gradebook_end(l->book, failed ? -1 : ledger_settle(l, e), e) == 0 ? old : -1;
+}

@@ -1,0 +1,114 @@
+/* semester.h - the students, attempts and scores that follow from the ledger. It is computed anew in each run:
+ *
+ *     semester_open        the entries, and each lab's rubric
+ *     semester_rosters.h   completes the entries from the rosters
+ *     semester_attempts.h  groups people into students, and entries into attempts
+ *     lateness.h           times and extensions
+ *     adjustments.h        the instructor's points
+ *     semester_scores.h    chooses the attempt that counts, and spends slip days
+ *
+ * "Lab" means an assignment if there is a course. Lists and strings are in the term's arena. */
+#ifndef DLAB_SEMESTER_H
+#define DLAB_SEMESTER_H
+
+#include "late_deduction.h"
+#include "grade_ledger.h"
+#include "person_index.h"
+
+enum { SEMESTER_LABS_MAX = 64 };
+
+struct semester_lab {
+	const char *name;
+	const struct assignment *assignment; /* NULL without a course */
+	bool named;                          /* the run is about this lab */
+	json_t *rubric;                      /* without late.days */
+	json_t *late_days;                   /* the rubric's late.days; or NULL */
+	json_t *roster;                      /* or NULL */
+	json_t *latest;                      /* maps a submission's name to the position of its last attempt */
+	double possible;
+};
+
+/* One version of the work: the same files, submitted at the same time. A regrade adds an entry to it. */
+struct attempt {
+	size_t lab;
+	json_t *entries, *entry; /* all of its ledger entries, and the last one */
+	const char *who, *problem;
+	json_t *identity, *people, *time, *given; /* facts (grade_ledger.h), from whichever entry has them */
+	size_t *member, members_n;                /* positions of students, in the order of `people` */
+	bool current;                             /* it is in this run's download */
+	bool dropped;                             /* it could not be graded, and a later entry has taken its place */
+	bool borrowed_time;                       /* its time was given for an earlier attempt */
+	bool stale;                               /* the course has other tests now */
+	struct submission_time submitted;
+	double earned, possible; /* after the safety cap, before lateness */
+};
+
+/* One student in one lab. */
+struct student_lab {
+	struct attempt **attempt; /* in the order of their first grading */
+	size_t attempts_n, attempts_cap;
+	json_t *roster_row;
+	struct course_time extension; /* at_s is 0 if there is none */
+	int64_t accepted_until_s;
+	double late_days;    /* without a course */
+	json_t *adjustments; /* adjustments.h; or NULL */
+	json_t *withdrawals; /* maps each withdrawn item to the reason; or NULL */
+
+	int64_t slip_days;                 /* available for this lab */
+	struct attempt *counted, *ungraded; /* each may be NULL */
+	json_t *late;                      /* of the counted attempt (late_deduction.h); or NULL */
+	const char *problem;               /* why work has no score; NULL if it has one, or is missing */
+	bool scored;
+	double points;
+};
+
+struct student {
+	json_t *person;  /* all that is known */
+	json_t *records; /* each roster row and submitter that is this student */
+	struct student_lab *lab;
+	int64_t slip_days_used;
+};
+
+struct semester {
+	/* Set by the caller; borrowed. */
+	struct ledger ledger;
+	const struct course *course; /* or NULL */
+	const json_t *course_rubric; /* with a course: for assignments without a rubric of their own */
+	const json_t *named;         /* the names of the labs that the run is about, as keys; empty for all */
+	const json_t *download;      /* the identities of this run's submissions */
+	bool untested;               /* a dry run has not tested them */
+	json_t *warnings;
+
+	struct arena arena;
+	json_t *owned; /* every document that the term points to */
+	json_t *entries;
+	struct semester_lab lab[SEMESTER_LABS_MAX];
+	size_t labs_n;
+	struct person_index index;
+	struct student *student;
+	size_t students_n, students_cap;
+	struct attempt *attempt;
+	size_t attempts_n;
+};
+
+/* semester_done is needed after an error too. */
+int semester_open(struct semester *, struct err *);
+void semester_done(struct semester *);
+/* Frees the document with the term, and returns it. */
+json_t *semester_own(struct semester *, json_t *);
+/* labs_n if the term has no such lab. */
+size_t semester_lab_named(const struct semester *, const char *name);
+/* Of the first named lab, for what a rubric says about all labs. */
+json_t *semester_rubric(struct semester *);
+/* The run has no download and is about several labs, so it must not spread one lab's teams or late days to the rest. */
+bool semester_is_summary(const struct semester *);
+/* The position of the student that the record describes, who is added if necessary. */
+size_t semester_add_student(struct semester *, json_t *person);
+/* "Student A (a@example.org)" */
+const char *semester_student_label(struct semester *, const struct student *);
+/* The best ID for people to read, or "". */
+const char *student_id(const struct student *);
+/* Keeps the rubric file of this run for the named labs. A default file does not replace one that --rubric gave. */
+int semester_store_rubric(struct semester *, json_t *rubric, const char *path, bool is_default, struct err *);
+
+#endif

@@ -1,0 +1,248 @@
+#include "semester_attempts.h"
+
+#include "assignments.h"
+#include "identity.h"
+#include "lateness.h"
+#include "submission_names.h"
+#include "timestamp.h"
+
+static const char *entry_text(const struct attempt *a, const char *key)
+{
+	return json_get_string(a->entry, key, "");
+}
+
+static const json_t *fact(const struct attempt *a, const char *key)
+{
+	return json_get(json_get(a->entry, "facts"), key);
+}
+
+/* 0 if the record has no time. */
+static int64_t seconds_of(const json_t *record)
+{
+	struct timestamp t;
+	return timestamp_parse(json_get_string(record, "submitted", ""), &t) ? t.seconds : 0;
+}
+
+bool attempt_is_later(const struct attempt *a, const struct attempt *than)
+{
+	int64_t x = seconds_of(a->time), y = seconds_of(than->time);
+	if (!x || !y) {
+		x = a->submitted.kind == TIME_EXACT ? a->submitted.value : 0;
+		y = than->submitted.kind == TIME_EXACT ? than->submitted.value : 0;
+	}
+	return x && y && x != y ? x > y : a > than;
+}
+
+const char *attempt_id(const struct attempt *a)
+{
+	return json_get_string(json_array_get(a->entries, 0), "id", "");
+}
+
+int attempt_number(const struct student_lab *s, const struct attempt *a)
+{
+	int number = 0;
+	for (size_t i = 0; i < s->attempts_n && s->attempt[i] <= a; i++)
+		number += !*s->attempt[i]->problem;
+	return *a->problem ? 0 : number;
+}
+
+struct attempt *semester_last_attempt(const struct semester *t, size_t lab, const char *who)
+{
+	int64_t at = json_get_int(t->lab[lab].latest, who, -1);
+	return at < 0 ? NULL : &t->attempt[at];
+}
+
+/* --- students --- */
+
+static size_t add_person(struct semester *t, json_t *person, size_t lab, const char *fallback_id)
+{
+	json_t *record = json_copy(person);
+	if (json_object_size(person) == (size_t)(!!json_get(person, "name") + !!json_get(person, "unmatched")))
+		person_set(record, "submission", fallback_id);
+	person_set(record, "scope", t->lab[lab].name);
+	size_t at = semester_add_student(t, record);
+	json_decref(record);
+	return at;
+}
+
+static void add_rosters(struct semester *t)
+{
+	json_t *row;
+	for (size_t lab = 0; lab < t->labs_n; lab++)
+		for (size_t i = 0; (row = json_array_get(t->lab[lab].roster, i)); i++) {
+			size_t at = add_person(t, row, lab, "");
+			t->student[at].lab[lab].roster_row = row;
+		}
+}
+
+static struct attempt attempt_of(struct semester *t, json_t *entry, size_t lab)
+{
+	json_t *facts = json_get(entry, "facts"), *identity = json_get(facts, "identity");
+	struct attempt a = { .lab = lab, .entry = entry, .who = json_get_string(entry, "who", ""),
+		.problem = json_get_string(entry, "problem", ""), .identity = identity, .time = json_get(facts, "time"),
+		.people = json_get(json_get(facts, "people") ? facts : identity, "people"), .given = json_get(facts, "given"),
+		.current = json_get(entry, "current") };
+	a.stale = !*a.problem && !strstr(entry_text(&a, "digest"), assignment_digest(t->lab[lab].rubric, t->lab[lab].name));
+	a.members_n = json_array_size(a.people);
+	a.member = arena_alloc(&t->arena, (a.members_n + 1) * sizeof *a.member);
+	for (size_t i = 0; i < a.members_n; i++)
+		a.member[i] = add_person(t, json_array_get(a.people, i), lab,
+			i ? arena_printf(&t->arena, "%s %zu", a.who, i + 1) : a.who);
+	return a;
+}
+
+/* --- telling a regrade from a new attempt --- */
+
+/* A worksheet from an earlier run says nothing about the files of this one. */
+static bool has_own_time(const struct attempt *a)
+{
+	return seconds_of(a->time) &&
+		!(fact(a, "remembered") && strcmp(json_get_string(a->time, "source", ""), TIME_MOODLE) == 0);
+}
+
+static bool times_agree(const struct attempt *old, const struct attempt *next)
+{
+	return !has_own_time(next) || !seconds_of(old->time) || (old->borrowed_time && !has_own_time(old)) ||
+		seconds_of(old->time) == seconds_of(next->time);
+}
+
+static bool same_submitters(const struct attempt *a, const struct attempt *b)
+{
+	return strcmp(a->who, b->who) == 0 && identity_signature(a->identity) == identity_signature(b->identity);
+}
+
+/* The digest of the tests follows a "+". Canvas numbers each upload. */
+static bool same_files(const struct attempt *a, const struct attempt *b)
+{
+	const char *x = entry_text(a, "digest"), *y = entry_text(b, "digest");
+	return strncmp(x, y, strcspn(x, "+")) == 0 && (!json_get(a->identity, "canvas") ||
+		json_equal(json_get(a->identity, "files"), json_get(b->identity, "files")));
+}
+
+/* Under another name, it is the same attempt only if the platform's time says so: a team was edited. */
+static bool is_regrade(const struct attempt *old, const struct attempt *next)
+{
+	return !*old->problem && !*next->problem && same_files(old, next) && times_agree(old, next) &&
+		(same_submitters(old, next) || (seconds_of(old->time) && has_own_time(next) &&
+		json_equal(json_get(old->identity, "files"), json_get(next->identity, "files"))));
+}
+
+/* `related` maps each submission's name and each student to the positions of their attempts in a lab. Returns the list
+ * of the attempt's name for index 0, and then those of its members. */
+static json_t *related_list(struct semester *t, json_t *related, const struct attempt *a, size_t index)
+{
+	const char *key = index ? arena_printf(&t->arena, "%zu %zu", a->lab, a->member[index - 1]) :
+		arena_printf(&t->arena, "%zu/%s", a->lab, a->who);
+	if (!json_get(related, key))
+		json_object_set_new_nocheck(related, key, json_array());
+	return json_get(related, key);
+}
+
+static bool is_retried(const struct attempt *old, const struct attempt *next)
+{
+	return *old->problem && same_submitters(old, next) && times_agree(old, next);
+}
+
+static bool shares_time(const struct attempt *old, const struct attempt *next)
+{
+	return same_submitters(old, next) && times_agree(old, next);
+}
+
+/* The last related attempt that fits, or NULL. */
+static struct attempt *find_related(struct semester *t, json_t *related, const struct attempt *next,
+	bool (*fits)(const struct attempt *old, const struct attempt *next))
+{
+	struct attempt *found = NULL;
+	for (size_t k = 0; k <= next->members_n; k++) {
+		const json_t *list = related_list(t, related, next, k);
+		for (size_t i = 0; i < json_array_size(list); i++) {
+			struct attempt *old = &t->attempt[json_integer_value(json_array_get(list, i))];
+			if (!old->dropped && (!found || old > found) && fits(old, next))
+				found = old;
+		}
+	}
+	return found;
+}
+
+/* A regrade keeps whatever its run left out. A times file that has moved on to a later attempt does not apply. */
+static void inherit_from_same(struct attempt *next, const struct attempt *old, const struct attempt *last)
+{
+	next->entries = old->entries;
+	next->current |= old->current;
+	next->borrowed_time = old->borrowed_time && !next->given && !has_own_time(next);
+	if (!next->given || (last && last != old && json_equal(next->given, last->given)))
+		next->given = old->given;
+	if (!has_own_time(next) && seconds_of(old->time))
+		next->time = old->time;
+	if (fact(next, "remembered") && old->people != json_get(old->identity, "people") &&
+	    same_submitters(old, next)) {
+		next->people = old->people;
+		next->member = old->member;
+		next->members_n = old->members_n;
+	}
+}
+
+/* New files without a new time are a repair by the instructor, or come without the times file. */
+static void inherit_from_previous(struct attempt *next, const struct attempt *last)
+{
+	if (next->given || !last)
+		return;
+	next->given = last->given;
+	next->borrowed_time = !has_own_time(next) &&
+		(json_object_size(last->given) || (seconds_of(next->time) && seconds_of(next->time) == seconds_of(last->time)));
+}
+
+static void add_entry(struct semester *t, json_t *related, json_t *entry, size_t lab)
+{
+	struct attempt next = attempt_of(t, entry, lab), *retried = find_related(t, related, &next, is_retried);
+	if (retried) {
+		retried->dropped = true;
+		next.given = next.given || retried->borrowed_time ? next.given : retried->given;
+	}
+	struct attempt *same = find_related(t, related, &next, is_regrade);
+	const struct attempt *last = find_related(t, related, &next, shares_time);
+	if (same && last && last > same && strcmp(entry_text(last, "source"), entry_text(&next, "source")) == 0)
+		same = NULL; /* not an old download: the files were changed back */
+	if (same) {
+		inherit_from_same(&next, same, last);
+	} else {
+		inherit_from_previous(&next, last);
+		next.entries = semester_own(t, json_array());
+		same = &t->attempt[t->attempts_n++];
+	}
+	json_array_append(next.entries, entry);
+	*same = next;
+	for (size_t k = 0; k <= next.members_n; k++)
+		json_array_append_new(related_list(t, related, &next, k), json_integer(same - t->attempt));
+}
+
+static void give_to_members(struct semester *t, struct attempt *a)
+{
+	json_object_set_new_nocheck(t->lab[a->lab].latest, a->who, json_integer(a - t->attempt));
+	for (size_t i = 0; i < a->members_n; i++) {
+		struct student_lab *s = &t->student[a->member[i]].lab[a->lab];
+		s->attempt = (struct attempt **)arena_room(&t->arena, (void *)s->attempt, s->attempts_n, &s->attempts_cap,
+			sizeof *s->attempt);
+		if (!s->attempts_n || s->attempt[s->attempts_n - 1] != a)
+			s->attempt[s->attempts_n++] = a;
+	}
+}
+
+void semester_attempts_find(struct semester *t)
+{
+	json_t *related = json_object(), *entry;
+	t->attempt = arena_alloc(&t->arena, (json_array_size(t->entries) + 1) * sizeof *t->attempt);
+	add_rosters(t); /* first, because a row links IDs that no submission has together */
+	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
+		size_t lab = semester_lab_named(t, json_get_string(entry, "lab", ""));
+		if (lab < t->labs_n)
+			add_entry(t, related, entry, lab);
+	}
+	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
+		if (!a->dropped)
+			give_to_members(t, a);
+	for (struct student *s = t->student; s < t->student + t->students_n; s++)
+		for (size_t lab = 0; lab < t->labs_n; lab++)
+			json_object_update(s->person, s->lab[lab].roster_row);
+	json_decref(related);
+}

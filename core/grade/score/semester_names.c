@@ -1,0 +1,118 @@
+#include "semester_names.h"
+
+#include <stdlib.h>
+
+#include "identity.h"
+#include "person_name.h"
+#include "semester_attempts.h"
+
+struct student *semester_found_student(const struct semester *t, const json_t *found, size_t index)
+{
+	return index < json_array_size(found) ? &t->student[json_integer_value(json_array_get(found, index))] : NULL;
+}
+
+/* A submission that is named after its student must not hide a namesake. */
+static json_t *own_submissions(const struct semester *t, const struct student *s)
+{
+	json_t *names = json_array();
+	for (const struct student_lab *in = s->lab; in < s->lab + t->labs_n; in++)
+		for (size_t i = 0; i < in->attempts_n; i++)
+			if (in->attempt[i]->members_n == 1 && !same_name(in->attempt[i]->who, person_get(s->person, "name")))
+				json_array_append_new(names, json_string_nocheck(in->attempt[i]->who));
+	return names;
+}
+
+/* identities_find, in which "/N" stands for the student at position N. */
+static json_t *among_students(struct semester *t, json_t *names)
+{
+	json_t *identities = json_object();
+	for (size_t i = 0; json_object_size(names) && i < t->students_n; i++) {
+		const struct student *s = &t->student[i];
+		json_t *own = own_submissions(t, s);
+		if (json_get(s->person, "name") && strcmp(person_get(s->person, "name"), student_id(s)) != 0)
+			json_array_append_new(own, json_string_nocheck(semester_student_label(t, s)));
+		json_object_set_new(identities, arena_printf(&t->arena, "/%zu", i),
+			json_pack("{s:O, s:o}", "people", s->records, "files", own));
+	}
+	json_t *found = semester_own(t, identities_find(identities, names));
+	json_decref(identities);
+	return found;
+}
+
+static json_t *among_submissions(struct semester *t, size_t lab, json_t *names)
+{
+	json_t *identities = json_object();
+	for (const struct attempt *a = t->attempt; json_object_size(names) && a < t->attempt + t->attempts_n; a++) {
+		if (a->lab != lab || a->dropped)
+			continue;
+		json_t *files = json_array();
+		json_array_extend(files, json_get(json_get(identities, a->who), "files"));
+		json_array_extend(files, json_get(a->identity, "files"));
+		json_object_set_new_nocheck(identities, a->who, json_pack("{s:O*, s:o}", "people", a->people, "files", files));
+	}
+	json_t *found = semester_own(t, identities_find(identities, names));
+	json_decref(identities);
+	return found;
+}
+
+static json_t *members_of(const struct semester *t, size_t lab, const json_t *submission)
+{
+	const struct attempt *a = semester_last_attempt(t, lab, json_string_value(submission));
+	json_t *members = json_array();
+	for (size_t i = 0; a && i < a->members_n; i++)
+		json_array_append_new(members, json_integer((json_int_t)a->member[i]));
+	return members;
+}
+
+static json_t *meaning_of(const struct semester *t, size_t lab, const char *name, const json_t *student,
+	const json_t *submission)
+{
+	if (json_integer_value(student))
+		return json_null();
+	if (json_is_string(submission) && (!json_is_string(student) || strcmp(json_string_value(submission), name) == 0))
+		return members_of(t, lab, submission);
+	if (json_is_string(student))
+		return json_pack("[I]", (json_int_t)strtoll(json_string_value(student) + 1, NULL, 10));
+	return json_integer_value(submission) ? json_null() : json_array();
+}
+
+json_t *semester_find_students(struct semester *t, size_t lab, json_t *names)
+{
+	const json_t *students = among_students(t, names), *submissions = among_submissions(t, lab, names);
+	json_t *found = semester_own(t, json_object()), *value;
+	const char *name;
+	json_object_foreach(names, name, value)
+		json_object_set_new_nocheck(found, name,
+			meaning_of(t, lab, name, json_get(students, name), json_get(submissions, name)));
+	return found;
+}
+
+static void settle_ambiguity(struct semester *t, size_t lab, json_t *found, const char *name, size_t earlier,
+	const json_t *submission)
+{
+	json_t *meant = earlier != PERSON_NONE ? json_pack("[I]", (json_int_t)earlier) :
+		json_is_string(submission) ? members_of(t, lab, submission) : json_null();
+	json_object_set_new_nocheck(found, name, meant);
+	if (json_array_size(meant))
+		warning_add(t->warnings, "\"%s\" fits several students, and was taken to mean %s; write an ID or email address "
+			"instead", name, semester_student_label(t, semester_found_student(t, meant, 0)));
+}
+
+json_t *semester_find_students_again(struct semester *t, size_t lab, json_t *names, struct err *e)
+{
+	const json_t *before = semester_own(t, ledger_facts(&t->ledger, "name", e));
+	const json_t *submissions = among_submissions(t, lab, names);
+	json_t *found = semester_find_students(t, lab, names), *value;
+	const char *name;
+	int rc = before ? 0 : -1;
+	json_object_foreach(names, name, value) {
+		size_t earlier = person_index_find(&t->index, json_get(before, name));
+		if (json_is_null(json_get(found, name)))
+			settle_ambiguity(t, lab, found, name, earlier, json_get(submissions, name));
+		const struct student *s = semester_found_student(t, json_get(found, name), 0);
+		if (rc == 0 && json_array_size(json_get(found, name)) == 1 && (size_t)(s - t->student) != earlier &&
+		    strcmp(name, student_id(s)) != 0)
+			rc = ledger_put_fact(&t->ledger, "name", name, json_incref(s->person), e);
+	}
+	return rc == 0 ? found : NULL;
+}

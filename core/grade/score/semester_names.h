@@ -1,0 +1,16 @@
+/* semester_names.h - finds the students whom the instructor means by a submission, name, ID, login or email address. */
+#ifndef DLAB_SEMESTER_NAMES_H
+#define DLAB_SEMESTER_NAMES_H
+
+#include "semester.h"
+
+/* Maps each key of `names` to an array of positions of students: one, a team, or none. It maps an ambiguous name to
+ * null. The term owns the result. */
+json_t *semester_find_students(struct semester *, size_t lab, json_t *names);
+/* The same, for names that are read again in each run. When a namesake appears, a name keeps its earlier meaning, with
+ * a warning. NULL and an error. */
+json_t *semester_find_students_again(struct semester *, size_t lab, json_t *names, struct err *);
+/* The student at an index of such an array; NULL after the last one. */
+struct student *semester_found_student(const struct semester *, const json_t *found, size_t index);
+
+#endif

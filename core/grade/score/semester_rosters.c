@@ -1,0 +1,182 @@
+#include "semester_rosters.h"
+
+#include "attempts.h"
+#include "identity.h"
+#include "lateness.h"
+#include "submission_names.h"
+
+/* A row keeps the older values of columns that its file lacks. But a worksheet is complete: an extension that it no
+ * longer has was withdrawn. */
+static void inherit_fields(json_t *row, json_t *older, const json_t *columns)
+{
+	json_t *source = json_get(row, "moodle_id") ? person_general(older) : json_incref(older), *value;
+	const char *field;
+	json_object_foreach(source, field, value)
+		if (!json_get(columns, field) && !(json_get(row, "moodle_id") && strcmp(field, "group") == 0))
+			json_object_set(row, field, value);
+	json_decref(source);
+}
+
+/* Copies the rows of `first`, and appends those of other people in `second`. A lab's teams are its own. */
+static json_t *combine(struct semester *t, const json_t *first, const json_t *second, bool own_teams)
+{
+	json_t *rows = semester_own(t, json_array()), *columns = json_object(), *row;
+	struct person_index index = person_index_new();
+	for (size_t i = 0; (row = json_array_get(first, i)); i++) {
+		json_array_append_new(rows, json_copy(row));
+		json_object_update(columns, row);
+		person_index_put(&index, PERSON_NONE, row);
+	}
+	for (size_t i = 0; json_array_get(second, i); i++) {
+		row = json_copy(json_array_get(second, i));
+		if (own_teams)
+			json_object_del(row, "group");
+		size_t at = person_index_find(&index, row);
+		if (at == PERSON_NONE)
+			json_array_append(rows, row);
+		else
+			inherit_fields(json_array_get(rows, at), row, columns);
+		json_decref(row);
+	}
+	person_index_done(&index);
+	json_decref(columns);
+	return rows;
+}
+
+/* The rows that have an ID which holds for the whole term. */
+static json_t *general_rows(struct semester *t, const json_t *roster)
+{
+	static const char *const ids[] = { "canvas_id", "email", "number", "login", "github", "identifier" };
+	json_t *rows = semester_own(t, json_array());
+	for (size_t i = 0; i < json_array_size(roster); i++) {
+		json_t *row = person_general(json_array_get(roster, i));
+		bool has_id = false;
+		for (size_t k = 0; k < ARRAY_LEN(ids); k++)
+			has_id |= json_get(row, ids[k]) != NULL;
+		if (has_id)
+			json_array_append(rows, row);
+		json_decref(row);
+	}
+	return rows;
+}
+
+static json_t *whole_class(struct semester *t, json_t *stored)
+{
+	json_t *class = NULL, *roster;
+	const char *lab;
+	json_object_foreach(stored, lab, roster)
+		class = combine(t, general_rows(t, roster), class, false);
+	return class;
+}
+
+static json_t *without_assignment(struct semester *t, const json_t *roster)
+{
+	json_t *rows = general_rows(t, roster);
+	for (size_t i = 0; i < json_array_size(rows); i++)
+		json_object_del(json_array_get(rows, i), "group");
+	return rows;
+}
+
+/* A lab that is first graded without a roster keeps the teams as they are at that time. */
+static int store_roster(struct semester *t, const json_t *roster, struct err *e)
+{
+	json_t *stored = semester_own(t, ledger_facts(&t->ledger, "roster", e));
+	int rc = stored ? 0 : -1;
+	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n && rc == 0; lab++) {
+		const json_t *before = json_get(stored, lab->name);
+		json_t *rows = !lab->named ? NULL : !roster ? (before ? NULL : whole_class(t, stored)) :
+			combine(t, before && semester_is_summary(t) ? without_assignment(t, roster) : roster, before, false);
+		if (json_array_size(rows) && !json_equal(rows, before))
+			rc = ledger_put_fact(&t->ledger, "roster", lab->name, json_incref(rows), e);
+	}
+	return rc;
+}
+
+int semester_rosters_load(struct semester *t, json_t *roster, struct err *e)
+{
+	if ((roster || json_object_size(t->download)) && store_roster(t, roster, e) != 0)
+		return -1;
+	json_t *stored = semester_own(t, ledger_facts(&t->ledger, "roster", e)), *class = whole_class(t, stored);
+	for (struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++) {
+		json_t *rows = combine(t, json_get(stored, lab->name), class, true);
+		lab->roster = json_array_size(rows) ? rows : NULL;
+	}
+	return stored ? 0 : -1;
+}
+
+/* --- entries --- */
+
+static bool is_settled(const json_t *entry)
+{
+	const json_t *facts = json_get(entry, "facts");
+	bool settled = json_get(facts, "people");
+	for (size_t i = 0; identity_person(facts, i); i++)
+		settled &= !json_get(identity_person(facts, i), "unmatched");
+	return settled;
+}
+
+static bool is_of(const json_t *entry, const struct semester_lab *lab)
+{
+	return strcmp(json_get_string(entry, "lab", ""), lab->name) == 0;
+}
+
+/* Copies the identities of the lab's submissions, as their downloads gave them. */
+static json_t *identities_of(const struct semester *t, const struct semester_lab *lab)
+{
+	json_t *identities = json_object(), *entry;
+	for (size_t i = 0; (entry = json_array_get(t->entries, i)); i++) {
+		if (!is_of(entry, lab) || !json_get(entry, "last"))
+			continue;
+		json_t *identity = json_deep_copy(json_get(json_get(entry, "facts"), "identity"));
+		json_object_set_new(identity, "signature", json_integer((json_int_t)identity_signature(identity)));
+		if (!json_get(entry, "current"))
+			json_object_set_new(identity, "earlier", json_true());
+		if (is_settled(entry))
+			json_object_set_new(identity, "settled", json_true());
+		json_object_set_new_nocheck(identities, json_get_string(entry, "who", ""), identity);
+	}
+	return identities;
+}
+
+/* The members of a Moodle group share one time, which the worksheet repeats in each row. */
+static int complete_entry(struct semester *t, json_t *entry, const json_t *matched, struct err *e)
+{
+	json_t *facts = json_get(entry, "facts");
+	if ((json_int_t)identity_signature(json_get(facts, "identity")) != json_get_int(matched, "signature", 0))
+		return 0; /* a namesake's, from a merged folder */
+	if (!is_settled(entry)) {
+		json_object_set(facts, "people", json_get(matched, "people"));
+		json_object_set(facts, "duplicate", json_get(matched, "duplicate"));
+	}
+	for (size_t i = 0; json_get(entry, "last") && identity_person(matched, i); i++) {
+		json_t *time = json_get(identity_person(matched, i), "submitted");
+		if (time && !json_get(json_get(facts, "time"), "submitted"))
+			json_object_set_new(facts, "time", json_pack("{s:s, s:O}", "source", TIME_MOODLE, "submitted", time));
+	}
+	return ledger_revise(&t->ledger, entry, e);
+}
+
+static int apply_to_lab(struct semester *t, const struct semester_lab *lab, json_t *everyone, struct err *e)
+{
+	json_t *identities = identities_of(t, lab), *entry;
+	json_t *warnings = lab->named ? t->warnings : semester_own(t, json_array());
+	int rc = 0;
+	if (lab->roster)
+		identities_apply_roster(identities, everyone, lab->roster, warnings);
+	attempts_warn(identities, warnings);
+	for (size_t i = 0; lab->roster && rc == 0 && (entry = json_array_get(t->entries, i)); i++)
+		if (is_of(entry, lab))
+			rc = complete_entry(t, entry, json_get(identities, json_get_string(entry, "who", "")), e);
+	json_decref(identities);
+	return rc;
+}
+
+int semester_rosters_apply(struct semester *t, struct err *e)
+{
+	json_t *everyone = gradebook_identities(t->ledger.book, e);
+	int rc = everyone ? 0 : -1;
+	for (size_t i = 0; i < t->labs_n && rc == 0; i++)
+		rc = apply_to_lab(t, &t->lab[i], everyone, e);
+	json_decref(everyone);
+	return rc;
+}

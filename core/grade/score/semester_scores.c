@@ -1,0 +1,254 @@
+#include "semester_scores.h"
+
+#include <math.h>
+
+#include "adjustments.h"
+#include "identity.h"
+#include "lateness.h"
+#include "rubric.h"
+#include "semester_attempts.h"
+
+double late_share(const json_t *late)
+{
+	return late ? json_number_value(json_get(late, "kept")) : 1;
+}
+
+int semester_entry_results(struct semester *t, size_t lab, const json_t *entry, struct arena *a, struct grade **g,
+	struct err *e)
+{
+	int n = ledger_results(&t->ledger, entry, a, g, e);
+	rubric_apply(t->lab[lab].rubric, *g, n);
+	return n;
+}
+
+static int sum_attempt(struct semester *t, struct attempt *a, struct err *e)
+{
+	struct arena scratch;
+	struct grade *g;
+	arena_init(&scratch);
+	int n = semester_entry_results(t, a->lab, a->entry, &scratch, &g, e);
+	a->earned = grades_sum(g, n, NULL, NULL, &a->possible);
+	t->lab[a->lab].possible = fmax(t->lab[a->lab].possible, a->possible);
+	arena_done(&scratch);
+	return n < 0 ? -1 : 0;
+}
+
+static void set_possible(const struct semester *t, struct semester_lab *lab)
+{
+	if (!t->course || t->course->audience != COURSE_ORIGINAL)
+		return; /* an autograder shows only what it can award */
+	lab->possible = lab->assignment->points;
+	for (size_t i = 0; i < lab->assignment->manual_n; i++)
+		lab->possible += lab->assignment->manual[i].points;
+}
+
+/* --- one student in one lab --- */
+
+static bool is_chosen(const struct student_lab *s, const struct attempt *a)
+{
+	return strcmp(json_get_string(adjustment_of(s, "attempt"), "attempt", ""), attempt_id(a)) == 0;
+}
+
+static bool is_past_cutoff(const json_t *late)
+{
+	return json_is_true(json_get(late, "past_cutoff"));
+}
+
+static bool best_counts(const struct semester *t, size_t lab)
+{
+	return t->course && t->lab[lab].assignment->best_attempt;
+}
+
+static bool is_duplicate(const struct attempt *a)
+{
+	return json_get(json_get(a->entry, "facts"), "duplicate") && !json_get(a->identity, "submitted");
+}
+
+static bool was_graded_after(const struct attempt *a, const struct attempt *other)
+{
+	return json_get_int(a->entry, "position", 0) > json_get_int(other->entry, "position", 0);
+}
+
+static bool replaces_counted(const struct semester *t, const struct student_lab *s, const struct attempt *a,
+	const json_t *late)
+{
+	const struct attempt *old = s->counted;
+	if (!old || is_chosen(s, a) || is_chosen(s, old))
+		return !old || is_chosen(s, a);
+	if (is_past_cutoff(late) != is_past_cutoff(s->late))
+		return !is_past_cutoff(late);
+	if (is_duplicate(a) && !is_duplicate(old) && strcmp(a->who, old->who) != 0 && was_graded_after(old, a))
+		return false; /* of two submissions in one download, the instructor then passed only `old` */
+	if (!best_counts(t, a->lab))
+		return attempt_is_later(a, old);
+	double gain = grade_round(a->earned * late_share(late)) - grade_round(old->earned * late_share(s->late));
+	int64_t cost = json_get_int(late, "slip_days", 0) - json_get_int(s->late, "slip_days", 0);
+	return a->stale != old->stale ? old->stale : gain != 0 ? gain > 0 : cost ? cost < 0 : attempt_is_later(a, old);
+}
+
+static void choose_attempt(struct semester *t, struct student_lab *s)
+{
+	for (size_t i = 0; i < s->attempts_n; i++) {
+		struct attempt *a = s->attempt[i];
+		json_t *late = *a->problem ? NULL : lateness_of(t, s, a);
+		if (!*a->problem && replaces_counted(t, s, a, late)) {
+			s->counted = a;
+			s->late = late;
+		}
+	}
+	for (size_t i = 0; i < s->attempts_n; i++) {
+		struct attempt *a = s->attempt[i];
+		if (*a->problem && (!s->counted || a->current || attempt_is_later(a, s->counted)))
+			s->ungraded = a;
+	}
+}
+
+static bool has_points(const struct student_lab *s)
+{
+	const char *item;
+	json_t *rows;
+	json_object_foreach(s->adjustments, item, rows)
+		if (json_get(json_array_get(rows, 0), "points"))
+			return true;
+	return false;
+}
+
+static void score_lab(struct semester *t, struct student *student, size_t lab)
+{
+	struct student_lab *s = &student->lab[lab];
+	struct buf unused = BUF_EMPTY;
+	s->slip_days = t->course ? t->course->slip_days - student->slip_days_used : 0;
+	choose_attempt(t, s);
+	student->slip_days_used += json_get_int(s->late, "slip_days", 0);
+	bool valid = s->counted && !s->counted->stale;
+	if (adjustment_of(s, "score"))
+		s->ungraded = NULL;
+	else if (!valid && s->attempts_n)
+		s->problem = s->ungraded ? s->ungraded->problem : arena_printf(&t->arena,
+			"its results for %s belong to other tests than the course now has", t->lab[lab].name);
+	s->scored = !s->problem && (valid || has_points(s));
+	double tested = valid ? s->counted->earned * late_share(s->late) : 0;
+	if (s->scored)
+		s->points = adjustments_apply(t, lab, s, &tested, &unused);
+	buf_done(&unused);
+}
+
+static int64_t due_s(const struct semester *t, size_t lab)
+{
+	return t->course ? t->lab[lab].assignment->due.at_s : 0;
+}
+
+int semester_scores_compute(struct semester *t, struct err *e)
+{
+	size_t by_due[SEMESTER_LABS_MAX] = { 0 };
+	for (struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++)
+		if (!*a->problem && !a->stale && sum_attempt(t, a, e) != 0)
+			return -1;
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		size_t at = lab;
+		for (; at > 0 && due_s(t, by_due[at - 1]) > due_s(t, lab); at--)
+			by_due[at] = by_due[at - 1];
+		by_due[at] = lab;
+		set_possible(t, &t->lab[lab]);
+	}
+	for (size_t i = 0; i < t->students_n; i++)
+		for (size_t k = 0; k < t->labs_n; k++)
+			score_lab(t, &t->student[i], by_due[k]);
+	return 0;
+}
+
+/* --- warnings --- */
+
+const char *semester_why_not_counted(struct semester *t, const struct student_lab *s, const struct attempt *a)
+{
+	if (*a->problem || !s->counted)
+		return "it was not graded";
+	if (is_chosen(s, s->counted))
+		return "the instructor chose another attempt";
+	if (is_past_cutoff(lateness_of(t, s, a)))
+		return "it is past the cutoff";
+	if (!best_counts(t, a->lab))
+		return "there is a later attempt";
+	return a->stale ? "the tests have changed since it was graded" : "another attempt is at least as good";
+}
+
+const struct attempt *semester_rival_attempt(const struct student_lab *s)
+{
+	if (!s->counted || !is_duplicate(s->counted) || is_chosen(s, s->counted) || adjustment_of(s, "score"))
+		return NULL;
+	for (size_t i = 0; i < s->attempts_n; i++)
+		if (is_duplicate(s->attempt[i]) && strcmp(s->attempt[i]->who, s->counted->who) != 0)
+			return s->attempt[i];
+	return NULL;
+}
+
+static void warn_of_attempt(struct semester *t, const struct student *student, const struct attempt *a)
+{
+	const struct student_lab *s = &student->lab[a->lab];
+	const char *lab = t->lab[a->lab].name;
+	if (a == s->counted && a->stale && !s->scored)
+		warning_add(t->warnings, "the tests of %s have changed, so the tables omit \"%s\" until it is graded again", lab,
+			a->who);
+	if (a == s->counted || !s->counted || !s->scored)
+		return;
+	if (a == semester_rival_attempt(s))
+		warning_add(t->warnings, "\"%s\" and \"%s\" belong to the same student, so neither is exported to the platform. "
+			"Grade the right one alone, or choose it with --adjust", a->who, s->counted->who);
+	else if (!t->untested && (a->current || a == s->ungraded || (a->stale && best_counts(t, a->lab))))
+		warning_add(t->warnings, "%s: an attempt of %s does not count, because %s. The score is %.9g, from attempt %d",
+			lab, semester_student_label(t, student), semester_why_not_counted(t, s, a), grade_round(s->points),
+			attempt_number(s, s->counted));
+	else if (s->counted->current && strcmp(a->who, s->counted->who) != 0)
+		warning_add(t->warnings, "\"%s\" replaces \"%s\", which an earlier run graded for the same student",
+			s->counted->who, a->who);
+}
+
+static void warn_of_manual_items(struct semester *t, size_t lab)
+{
+	const struct assignment *a = t->lab[lab].assignment;
+	for (size_t k = 0; k < a->manual_n; k++) {
+		size_t n = 0;
+		for (size_t i = 0; i < t->students_n; i++) {
+			const struct student_lab *s = &t->student[i].lab[lab];
+			n += s->scored && !adjustment_of(s, a->manual[k].name) && !adjustment_of(s, "score");
+		}
+		if (n)
+			warning_add(t->warnings, "%s: %zu student%s no points for %s yet, which counts as 0; enter them with --adjust",
+				a->name, n, n == 1 ? " has" : "s have", a->manual[k].name);
+	}
+}
+
+static void warn_of_unknown_slip_days(struct semester *t, size_t lab)
+{
+	for (const struct assignment *a = t->course->assignments; a < t->course->assignments + t->course->n; a++)
+		if (t->course->slip_days && a->due.at_s && a->due.at_s < due_s(t, lab) && semester_lab_named(t, a->name) == t->labs_n)
+			warning_add(t->warnings, "this folder has no results for %s, so slip days that were used there are not "
+				"counted. Use one --out for the term, or --merge the folders", a->name);
+}
+
+static void warn_of_student(struct semester *t, const struct student *student, size_t lab)
+{
+	const struct student_lab *s = &student->lab[lab];
+	for (size_t i = 0; i < s->attempts_n; i++)
+		warn_of_attempt(t, student, s->attempt[i]);
+	if (s->counted && t->lab[lab].named && json_get(s->roster_row, "draft"))
+		warning_add(t->warnings, "%s: the work of %s is a draft in Moodle, and was never submitted. It was graded all "
+			"the same", t->lab[lab].name, semester_student_label(t, student));
+	if (t->labs_n > 1 && !s->attempts_n && json_get(student->person, "moodle_id") &&
+	    strcmp(student_id(student), person_get(student->person, "moodle_id")) == 0)
+		warning_add(t->warnings, "Moodle numbers its participants anew for each assignment, so a student may have "
+			"several rows. Pass each assignment's worksheet, with email addresses, as --roster");
+}
+
+void semester_scores_warn(struct semester *t)
+{
+	lateness_warn(t);
+	for (size_t lab = 0; lab < t->labs_n; lab++) {
+		for (size_t i = 0; i < t->students_n; i++)
+			warn_of_student(t, &t->student[i], lab);
+		if (t->course && t->course->audience == COURSE_ORIGINAL) {
+			warn_of_manual_items(t, lab);
+			warn_of_unknown_slip_days(t, lab);
+		}
+	}
+}

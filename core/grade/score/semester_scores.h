@@ -1,0 +1,24 @@
+/* semester_scores.h - each student's score in each lab.
+ *
+ * The attempt that counts is the one that the instructor chose, or else the latest or best, as the course says. One
+ * that is past the cutoff, or could not be graded, replaces no other. Slip days are spent in the order of the due
+ * dates, on the attempts that count. */
+#ifndef DLAB_SEMESTER_SCORES_H
+#define DLAB_SEMESTER_SCORES_H
+
+#include "semester.h"
+
+int semester_scores_compute(struct semester *, struct err *);
+/* An entry's results as its lab's rubric weighs them, before lateness. Returns their number; -1 and an error. */
+int semester_entry_results(struct semester *, size_t lab, const json_t *entry, struct arena *, struct grade **,
+	struct err *);
+/* The share of its points that work keeps under a deduction, which may be NULL. */
+double late_share(const json_t *late);
+/* Why an attempt is not the student's counted one: "it is past the cutoff". */
+const char *semester_why_not_counted(struct semester *, const struct student_lab *, const struct attempt *);
+/* Another submission of the student from the same download, if nothing says which of them counts; or NULL. */
+const struct attempt *semester_rival_attempt(const struct student_lab *);
+/* Warns of attempts that do not count, and of scores that are incomplete. */
+void semester_scores_warn(struct semester *);
+
+#endif

@@ -1,0 +1,96 @@
+#include "semester_update.h"
+
+#include "adjustments.h"
+#include "file_list.h"
+#include "given_times.h"
+#include "lateness.h"
+#include "semester_attempts.h"
+#include "semester_rosters.h"
+#include "semester_scores.h"
+
+static int forget_in_entry(struct semester *t, json_t *entry, const char *kinds, struct err *e)
+{
+	json_t *facts = json_get(entry, "facts");
+	if (word_in("times", kinds))
+		json_object_del(facts, "given");
+	if (word_in("roster", kinds)) {
+		json_object_del(facts, "people");
+		json_object_del(facts, "duplicate");
+		if (strcmp(json_get_string(json_get(facts, "time"), "source", ""), TIME_MOODLE) == 0)
+			json_object_del(facts, "time");
+	}
+	return ledger_revise(&t->ledger, entry, e);
+}
+
+/* The key of a fact begins with its lab. */
+static int forget(struct semester *t, const char *lab, const char *kinds, struct err *e)
+{
+	int rc = gradebook_run(t->ledger.book, "UPDATE facts SET value = NULL, recorded = julianday('now') "
+		"WHERE instr(lower(?2), kind) AND instr(key || ' ', ?1 || ' ') = 1", SQL_TEXTS(lab, kinds), e);
+	json_t *entry;
+	for (size_t i = 0; rc == 0 && (entry = json_array_get(t->entries, i)); i++)
+		if (strcmp(json_get_string(entry, "lab", ""), lab) == 0)
+			rc = forget_in_entry(t, entry, kinds, e);
+	return rc;
+}
+
+int semester_update(struct semester *t, const struct semester_inputs *in, struct err *e)
+{
+	int rc = semester_open(t, e);
+	for (size_t i = 0; in->forget && i < t->labs_n && rc == 0; i++)
+		if (t->lab[i].named)
+			rc = forget(t, t->lab[i].name, in->forget, e);
+	if (rc != 0 || semester_store_rubric(t, in->rubric, in->rubric_path, in->rubric_is_default, e) != 0 ||
+	    semester_rosters_load(t, in->roster, e) != 0 || semester_rosters_apply(t, e) != 0)
+		return -1;
+	semester_attempts_find(t);
+	if (adjustments_load(t, e) != 0 || lateness_resolve(t, e) != 0 || given_times_store(t, in->times, e) != 0)
+		return -1;
+	if (adjustments_store(t, in->adjustments, e) == 0)
+		return 0;
+	err_wrap(e, "%s", in->adjustments_path);
+	return SEMESTER_BAD_INPUT;
+}
+
+int semester_compute(struct semester *t, struct err *e)
+{
+	if (semester_open(t, e) != 0 || semester_rosters_load(t, NULL, e) != 0)
+		return -1;
+	json_t *warnings = t->warnings;
+	t->warnings = semester_own(t, json_array()); /* semester_update has given these, and has seen the other shards too */
+	semester_attempts_find(t);
+	int rc = adjustments_load(t, e) == 0 && lateness_resolve(t, e) == 0 ? semester_scores_compute(t, e) : -1;
+	t->warnings = warnings;
+	return rc;
+}
+
+/* Assignments that are graded together share the slip days. */
+static json_t *interim_lateness(struct semester *t, const struct attempt *a, json_t *of_submission)
+{
+	struct student_lab s = t->student[a->member[0]].lab[a->lab];
+	const char *name;
+	json_t *late;
+	json_object_foreach(of_submission, name, late)
+		if (!t->student[a->member[0]].lab[semester_lab_named(t, name)].counted)
+			s.slip_days -= json_get_int(late, "slip_days", 0);
+	s.slip_days = s.slip_days > 0 ? s.slip_days : 0;
+	return lateness_of(t, &s, a);
+}
+
+json_t *semester_interim_rubric(struct semester *t)
+{
+	json_t *rubric = json_deep_copy(semester_rubric(t)), *all = json_object();
+	for (const struct attempt *a = t->attempt; a < t->attempt + t->attempts_n; a++) {
+		if (!a->current || !a->members_n)
+			continue;
+		if (t->course && !json_get(all, a->who))
+			json_object_set_new_nocheck(all, a->who, json_object());
+		json_t *late = interim_lateness(t, a, json_get(all, a->who));
+		if (t->course)
+			json_object_set(json_get(all, a->who), t->lab[a->lab].name, late);
+		else if (late_share(late) < 1)
+			json_object_set_nocheck(all, a->who, json_get(late, "days"));
+	}
+	json_object_set_new(t->course ? rubric : json_get(rubric, "late"), t->course ? "lateness" : "days", all);
+	return rubric;
+}

@@ -1,0 +1,63 @@
+"""A course of three small assignments, and Gradescope exports for it."""
+import csv
+import datetime
+import io
+import json
+import subprocess
+
+from class_fixtures import DLAB, GradingTest
+
+ECHO = """import json, sys
+for line in sys.stdin:
+    m = json.loads(line)
+    body = {"type": m["body"]["type"] + "_ok", "in_reply_to": m["body"].get("msg_id"), "echo": m["body"].get("echo")}
+    print(json.dumps({"src": m["dest"], "dest": m["src"], "body": body}), flush=True)
+"""
+DUE = {name: datetime.datetime(2027, month, 12, 23, 59) for month, name in enumerate(["one", "two", "three"], 3)}
+POLICY = "late: 10% per day\ncutoff: 5 days\n"
+UNREADABLE = {"notes.txt": "no code"}
+
+
+def built_by(script):
+    return {"echo.py": ECHO, "dlab.json": json.dumps(
+        {"labs": {"echo": {"run": ["python3", "-S", "echo.py"], "build": ["sh", "-c", script]}}})}
+
+
+GOOD, BROKEN = built_by("true"), built_by("false")
+
+
+def course(head=POLICY, **more):
+    """Each assignment has 10 points. `more` adds lines to assignments."""
+    return {"course/course.txt": "course: 1\ntimezone: UTC\n" + head + "".join(
+        f"assignment: {name}\nlab: echo\nparts: one\npoints: 10\ndue: {due:%Y-%m-%d %H:%M}\n{more.get(name, '')}\n"
+        for name, due in DUE.items())}
+
+
+def export(assignment, *submissions, first=1):
+    """Each submission is (logins, hours late, files). The logins a1 and a2 are both named Pupil A."""
+    files = {"submission_metadata.yml": "---\n"}
+    for number, (team, hours, work) in enumerate(submissions, first):
+        files[f"submission_{number}"] = work
+        files["submission_metadata.yml"] += f"submission_{number}:\n  :submitters:\n" + "".join(
+            f"  - :name: Pupil {login[0].upper()}\n    :email: {login}@example.org\n" for login in team.split())
+        files["submission_metadata.yml"] += f"  :created_at: {DUE[assignment] + datetime.timedelta(hours=hours)} Z\n"
+    return files
+
+
+class TermTest(GradingTest):
+    def dlab(self, *words, status=0):
+        """Runs in a process group of its own, whose number is in the file `pid`."""
+        done = subprocess.run(["sh", "-c", 'echo $$ > pid; exec "$@"', "sh", DLAB, "grade", "-j", "1", "-n", "1",
+                               "--box", "none", *words], env=self.env, cwd=self.folder, start_new_session=True,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8")
+        self.assertIn(done.returncode, status if isinstance(status, tuple) else (status,), done.stdout)
+        return done.stdout
+
+    def rows(self, name):
+        return list(csv.DictReader(io.StringIO(self.output(name))))
+
+    def term(self, column):
+        rows = self.rows("term.csv")
+        cells = {row["student"].split("@")[0]: row[column] for row in rows}
+        self.assertEqual(len(cells), len(rows))
+        return cells

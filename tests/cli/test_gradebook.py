@@ -1,0 +1,176 @@
+#!/usr/bin/env python3
+"""The gradebook over a term: attempts, identities, kept options, late policies, adjustments and older formats."""
+import json
+import random
+import tarfile
+
+from class_fixtures import ROOT, SBATCH, main
+from term_fixtures import BROKEN, ECHO, GOOD, POLICY, UNREADABLE, TermTest, course, export
+
+ONE, TWO = ("--course", "course", "--labs", "one"), ("--course", "course", "--labs", "two")
+COLUMNS = "student,assignment,item,points,reason\n"
+
+
+def worksheet(*rows):
+    return "Identifier,Full name,Email address,Last modified (submission)\n" + "".join(
+        f"Participant {number},Pupil {login.upper()},{login}@example.org,{time}\n" for number, login, time in rows)
+
+
+class Identities(TermTest):
+    def test_gradescope_namesake(self):
+        self.put({**course(one="extension: Pupil A +1 day"), "first": export("one", ("a1", 5, GOOD)),
+                  "late": export("one", ("a2", 30, GOOD), first=2)})
+        self.put_program("sbatch", SBATCH)
+        self.dlab("first", *ONE)
+        self.assertIn("was taken to mean Pupil A (a1@example.org)", self.dlab("late", *ONE, "--slurm", "1"))
+        self.assertEqual([(row[3], row[-1]) for row in self.table("canvas.csv")[2:]],
+                         [("a1@example.org", "10"), ("a2@example.org", "8")])
+        self.assertIn("a1@example.org, a2@example.org", self.dlab("--history", "Pupil A", status=2))
+        self.assertIn("No score changed", self.dlab("late/submission_2", *ONE, "--regrade", "a2@example.org"))
+
+    def test_a_roster_does_not_join_namesakes(self):
+        self.put({**course(), "class": export("one", ("a1", 0, BROKEN), ("a2", 0, BROKEN)),
+                  "roster.csv": "Student,ID,SIS User ID\nPupil A,7,1\n"})
+        self.dlab("class", *ONE, "--roster", "roster.csv")
+        self.assertEqual([row[1] for row in self.table("canvas.csv")[2:]], ["", ""])
+
+    def test_regrade_drops_extension(self):
+        self.put({**course(one="extension: b@example.org +7 days"),
+                  "m": {"Pupil A_11_assignsubmission_file": BROKEN, "Pupil B_12_assignsubmission_file": GOOD},
+                  "n/Pupil B_11_assignsubmission_file": BROKEN, "n.csv": worksheet((11, "b", "2027-04-01 09:05")),
+                  "m.csv": worksheet((11, "a", "2027-03-12 09:05"), (12, "b", "2027-03-19 09:05"))})
+        self.dlab("m", *ONE, "--roster", "m.csv", "--assignment", "Lab 1")
+        tables = [self.output(name) for name in ("grades.csv", "moodle.csv", "moodle-worksheet.csv")]
+        self.dlab("m/Pupil A_11_assignsubmission_file", "--labs", "one", "--regrade", "Pupil A_11")
+        self.assertEqual(self.scores(), {"Pupil A_11": 0, "Pupil B_12": 10})
+        self.assertEqual([self.output(name) for name in ("grades.csv", "moodle.csv", "moodle-worksheet.csv")], tables)
+        self.dlab("n", *TWO, "--roster", "n.csv")
+        self.assertEqual(self.term("total"), {"a": "0", "b": "10"})
+        self.assertEqual(self.table("moodle-worksheet.csv")[1:], [["Participant 11", "Pupil B", "", "0"]])
+        self.dlab("--labs", "one")
+        self.assertEqual(self.output("moodle-worksheet.csv"), tables[2])
+
+    def test_teams_in_a_roster_change(self):
+        self.put({**course(), "first": {"Red": GOOD, "Blue": BROKEN}, "second": {"Red": BROKEN, "Blue": GOOD},
+                  "1.csv": "Username,Group\na,Red\nb,Red\nc,Blue\nd,\n", "2.csv": "Username,Group\na,Red\nb,Blue\n"})
+        self.dlab("first", *ONE, "--roster", "1.csv")
+        self.dlab("second", *TWO, "--roster", "2.csv")
+        self.assertIn("No score changed", self.dlab("first", *ONE, "--regrade", "c"))
+        self.assertEqual(self.term("one"), {"a": "10", "b": "10", "c": "0", "d": "missing"})
+        self.assertEqual(self.term("two"), {"a": "0", "b": "10", "c": "missing", "d": "missing"})
+        self.assertCountEqual([row["login"] for row in self.rows("grades.csv")], "abc")
+        self.assertCountEqual([p.name for p in (self.folder / "grades/students").iterdir()], self.scores())
+
+    def test_two_submissions_in_one_download(self):
+        self.put({**course(), "class": {"a@example.org": GOOD, "sa": BROKEN},
+                  "roster.csv": "Username,Email\nsa,a@example.org\n"})
+        self.assertIn("neither is exported", self.dlab("class", *ONE, "--roster", "roster.csv"))
+        self.dlab("class/a@example.org", *ONE)
+        self.assertEqual(self.table("moodle.csv")[1:], [["", "a@example.org", "10"]])
+
+
+class Attempts(TermTest):
+    def test_resubmit_past_cutoff(self):
+        self.put({**course(), "first": export("one", ("a", -5, GOOD)), "late": export("one", ("a", 300, GOOD), first=2),
+                  "damaged": export("one", ("a", 1, UNREADABLE), first=3)})
+        self.dlab("first", *ONE)
+        self.assertIn("because it is past the cutoff. The score is 10", self.dlab("late", *ONE))
+        self.dlab("damaged", *ONE, status=3)
+        self.assertEqual(self.scores(), {"Pupil A": 10})
+        self.assertRegex(self.output("students/Pupil A/index.html"), "(?s)10 of 10 points.*Attempt 2 does not count")
+
+    def test_an_old_download_without_times_replaces_nothing(self):
+        wrong = {**GOOD, "echo.py": ECHO.replace('.get("echo")', '.get("other")')}
+        self.put({**course(), "first/a": wrong, "second/a": GOOD, "1.csv": "student,days\na,1\nb,3\n",
+                  "2.csv": "student,days\na,2\n", "late/b": GOOD, "pick.csv": COLUMNS + "a,one,attempt 1,,agreed\n"})
+        replay = self.folder / "grades/students/a/one-one.html"
+        self.dlab("first", *ONE, "--times", "1.csv")
+        self.assertIn("a: one from 0 to 8: attempt 2 counts", self.dlab("second", *ONE, "--times", "2.csv"))
+        self.dlab("first", "late", *ONE)
+        self.assertEqual((self.scores(), replay.exists()), ({"a": 8, "b": 7}, False))
+        self.dlab("--adjust", "pick.csv", "--forget", "times")
+        self.assertEqual((self.scores(), replay.exists()), ({"a": 0, "b": 10}, True))
+
+
+class Terms(TermTest):
+    def test_term_total(self):
+        self.put({**course(POLICY + "slip days: 2\n"), "first": export("one", ("a", 30, GOOD), ("b", 0, GOOD)),
+                  "second": export("two", ("a", 5, GOOD))})
+        self.dlab("first", *ONE, "--out", "g", "--seed", "1")
+        self.assertIn("no results for one, so slip days", self.dlab("second", *TWO, "--out", "h", "--seed", "2"))
+        self.assertIn("two from 10 to 9", self.dlab("--merge", "g", "h", "--course", "course", "--labs", "one,two"))
+        self.assertEqual(self.table("grades.csv")[1:], [["Pupil A", "10", "9", "19", "20"],
+                                                        ["Pupil B", "10", "0", "10", "20"]])
+        self.assertEqual(self.table("moodle.csv")[2][2:], ["10", "0"])
+        self.assertEqual(self.term("two"), {"a": "9", "b": "missing"})
+        self.assertIn("10 of 20 points", self.output("students/Pupil B/index.html"))
+        self.assertNotIn("--seed is ignored", self.dlab("second", *TWO, "--seed", "2"))
+
+    def test_adjustments_and_manual_points(self):
+        self.put({**course("late: 2% per hour\n", one="manual: report 5"),
+                  "class": export("one", ("a b", 4.5, GOOD), ("c", 0, UNREADABLE)),
+                  "1.csv": COLUMNS + '"Pupil A, Pupil B",one,report,"3,5",<b>thin\nb,,,-20,copied\nc,,score,7,oral\n',
+                  "2.csv": COLUMNS + "b,one,,withdrawn,appeal\na,one,waiver,,illness\n"})
+        self.assertIn("2 students have no points for report", self.dlab("class", *ONE, status=3))
+        self.assertEqual(self.term("total"), {"a": "9", "b": "9", "c": ""})
+        self.assertIn("from 9 to 12.5: report 3.5 (<b>thin)", self.dlab("--adjust", "1.csv", "--dry-run"))
+        self.assertIn("from 9 to 12.5", self.dlab("--adjust", "1.csv"))
+        self.assertIn("No score changed", self.dlab("class", *ONE, "--regrade", "a"))
+        self.assertEqual(self.term("one"), {"a": "12.5", "b": "0", "c": "7"})
+        page = self.output(f"students/{self.term('folder')['a']}/index.html")
+        self.assertRegex(page, "(?s)12.5 of 15 points.*5 hours x 2% = 10%.*&lt;b&gt;thin")
+        self.assertNotIn("copied", page)
+        for row in self.rows("term.csv"):
+            results = json.loads(self.output(f"students/{row['folder']}/results.json"))
+            self.assertEqual(results["score"], float(row["total"]))
+        for row, error in {"z,one,,1,r": "matches no student", "a,one,,1,": "reason is missing",
+                           "a,one,report,6,r": "0 to 5 points", "a,one,essay,1,r": 'no item "essay"',
+                           "a,one,,1.000,r": "two decimals", "a,one,attempt 2,,r": "no such attempt",
+                           "c,one,score,2,r": "an earlier row", "a,four,,1,r": 'graded for "four"'}.items():
+            self.put({"bad.csv": f"{COLUMNS}c,one,score,1,valid\n{row}\n"})
+            self.assertRegex(self.dlab("--adjust", "bad.csv", status=2), f"bad.csv: row 3: .*{error}")
+        self.assertIn("adjustment -20 (copied) was withdrawn: appeal", self.dlab("--adjust", "2.csv"))
+        self.assertEqual(self.term("one"), {"a": "13.5", "b": "12.5", "c": "7"})
+        self.assertRegex(self.dlab("--history", "b@example.org"),
+                         "(?s)With Pupil A.*Graded .*Graded .*no score to 9.*9 to 0.*0 to 12.5")
+
+    def test_similarity_diluted(self):
+        def code(seed, lines):
+            rng = random.Random(seed)
+            return "".join("x = x" + "".join(rng.choice("+-*%&|^<>") + rng.choice("x1") for _ in range(5)) + "\n"
+                           for _ in range(lines))
+        self.put({**course(), "class": {
+            name: {**BROKEN, "echo.py": code(echo, 60), "lamport/node.py": code(other, 200)}
+            for name, echo, other in (("a", 1, 2), ("b", 1, 3), ("c", 4, 3))}, "next/a": BROKEN})
+        self.dlab("class", *ONE)
+        self.dlab("next", *TWO)
+        self.assertIn("one: shares code with b (100%)", self.output("index.html"))
+        self.assertEqual(self.output("index.html").count("shares code"), 2)
+
+
+class Releases(TermTest):
+    """test_grade_platforms.py opens a gradebook of 9864480, and test_stored_course.py one of e03e90db."""
+
+    def setUp(self):
+        super().setUp()
+        with tarfile.open(ROOT / "tests/compat/releases/c79551a6-gradebook.tar.xz") as archive:
+            self.put({entry.name: archive.extractfile(entry).read() for entry in archive if entry.isfile()})
+
+    def test_equal_grades(self):
+        tables = {name: self.output(name) for name in ("grades.csv", "canvas.csv", "moodle.csv")}
+        for words in (*TWO, "--roster", "roster.csv"), ("second", "--labs", "two"):
+            self.assertIn("No score changed", self.dlab(*words))
+            self.assertEqual({name: self.output(name) for name in tables}, tables)
+        self.assertNotIn("Attempt 2", self.dlab("--history", "b"))
+
+    def test_a_roster_that_was_not_stored(self):
+        self.assertIn("No score changed", self.dlab(*TWO))
+        self.assertEqual(self.term("one"), {"a": "10", "b": "0", "c": "7", "d": "7"})
+
+    def test_a_difference_from_the_old_table_is_reported(self):
+        self.put(course())
+        self.assertRegex(self.dlab(*TWO), "one from 10 to 8: .*from an older dlab")
+
+
+if __name__ == "__main__":
+    main()
