@@ -36,7 +36,7 @@ static bool read_fault(const struct trace *t, const struct event *e, struct faul
 static void add_line(struct fault_summary *s, struct buf *b, bool is_crash)
 {
 	s->line = xrealloc(s->line, (s->n + 1) * sizeof *s->line);
-	s->line[s->n++] = (struct fault_line){ xstrdup(buf_cstr(b)), is_crash, 0 };
+	s->line[s->n++] = (struct fault_line){ xstrdup(buf_cstr(b)), is_crash, 0, 0 };
 	buf_done(b);
 }
 
@@ -245,8 +245,10 @@ void fault_summary_read(struct fault_summary *s, const struct trace *t, const st
 		} else {
 			add_other(s, t, e, &f);
 		}
-		if (s->n > lines)
+		if (s->n > lines) {
 			s->line[lines].seq = e->seq;
+			s->line[lines].t_ns = e->t_ns;
+		}
 	}
 }
 

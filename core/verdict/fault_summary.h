@@ -9,6 +9,7 @@ struct fault_line {
 	char *text; /* owned */
 	bool is_crash;
 	uint64_t seq; /* its first event */
+	int64_t t_ns; /* of that event */
 };
 
 struct fault_summary {

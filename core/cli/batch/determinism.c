@@ -77,6 +77,40 @@ bool trace_lines_differ(const struct buf *a, const struct buf *b, struct differe
 	return true;
 }
 
+static void lines_without_logs(struct buf *b, const struct trace *t)
+{
+	for (uint64_t s = 1; s <= trace_count(t); s++) {
+		struct event e = *trace_at(t, s);
+		e.text = e.kind == EVENT_LOG ? SLICE("") : e.text;
+		trace_print_event(b, t, &e);
+		buf_char(b, '\n');
+	}
+}
+
+char *difference_from_file(const char *path, const struct trace *rerun)
+{
+	struct err ignored;
+	struct store_loaded stored;
+	struct store_run *file = path ? store_open(path, &ignored) : NULL;
+	char *text = NULL;
+	if (file && store_load(file, &stored, &ignored) == 0) {
+		struct buf then = BUF_EMPTY, now = BUF_EMPTY;
+		struct difference d;
+		lines_without_logs(&then, stored.trace);
+		lines_without_logs(&now, rerun);
+		if (trace_lines_differ(&then, &now, &d))
+			text = xasprintf("this run does not repeat: a rerun with the same seed first differs at event %llu\n"
+				"this run:  %.*s\nthe rerun: %.*s\nCommon causes: iterating over a hash table (sort its keys first), "
+				"the system clock, or a random generator that DLAB_SEED does not seed", (unsigned long long)d.seq,
+				SLICE_ARG(d.one), SLICE_ARG(d.two));
+		buf_done(&then);
+		buf_done(&now);
+		store_loaded_done(&stored);
+	}
+	store_close(file);
+	return text;
+}
+
 static void say_difference(struct result *r, const struct difference *d)
 {
 	struct result old = *r;

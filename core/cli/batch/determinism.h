@@ -20,5 +20,8 @@ bool trace_lines_differ(const struct buf *one, const struct buf *two, struct dif
 
 /* As run_test. When both runs have a verdict and their traces differ, the result is a FAIL that says where. */
 int determinism_run(const struct run_spec *, struct result *, struct err *);
+/* Where a rerun first differs from a run file, in several lines; the text of logs does not count. Owned by the caller;
+ * NULL if it does not differ, or the file cannot be read. */
+char *difference_from_file(const char *path, const struct trace *rerun);
 
 #endif

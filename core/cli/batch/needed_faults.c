@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "determinism.h"
 #include "phase.h"
 #include "shrink.h"
 
@@ -57,6 +58,8 @@ struct rerun_job {
 	struct fault_summary *summary;
 	int64_t until_ns; /* later faults are not listed */
 	struct result result;
+	const struct job *original; /* to compare with; or NULL */
+	char **difference;
 };
 
 static void summarize(void *ctx, const struct trace *t, const struct history *h)
@@ -66,6 +69,8 @@ static void summarize(void *ctx, const struct trace *t, const struct history *h)
 	bool is_set = n->mean_ns || n->jitter_ns || n->dist || n->loss_million || n->dup_million || n->reorder_million ||
 		n->rate_bps || n->in_order;
 	(void)h;
+	if (r->original && trace_hash(t) != r->original->result.hash)
+		*r->difference = difference_from_file(r->original->store_path, t);
 	fault_summary_read(r->summary, t, is_set ? n : &LAB_NETWORK, r->until_ns);
 }
 
@@ -93,19 +98,54 @@ static bool rerun(struct rerun_job *r)
 	return jobs_run(&(struct job_list){ .n = 1, .ctx = r, .make = make_rerun, .ended = rerun_ended }, 1, &ignored) == 0;
 }
 
-static bool repeats(struct rerun_job *r, const struct result *failed)
+/* Compares two lines without their times, which are the only numbers with a decimal point. */
+static bool read_alike(const char *a, const char *b)
 {
-	return rerun(r) && r->result.verdict == VERDICT_FAIL && strcmp(r->result.rule, failed->rule) == 0 &&
-		r->result.t_ns == failed->t_ns;
+	for (; *a && *b; a++, b++) {
+		size_t x = strspn(a, "0123456789."), y = strspn(b, "0123456789.");
+		if (memchr(a, '.', x) && memchr(b, '.', y)) {
+			a += x - 1;
+			b += y - 1;
+		} else if (*a != *b) {
+			return false;
+		}
+	}
+	return *a == *b;
 }
 
-/* Runs the smallest schedule once more, for its summary. */
-static bool confirm(struct rerun_job *r, const struct shrink *s)
+/* A line's time says which of the run's faults it is. If several began at that time, or the test always has this one,
+ * the smallest run decides. */
+static bool is_kept(const struct fault_line *line, const struct result *whole, const struct rerun_job *smallest)
 {
-	r->until_ns = s->failure_ns && s->failure_ns < r->until_ns ? s->failure_ns : r->until_ns;
-	shrink_skip(s, s->kept, s->kept_n, &r->spec.skip);
-	bool reproduces = rerun(r) && shrink_reproduces(s, &r->result);
-	skip_done(&r->spec.skip);
+	size_t kept = 0, removed = 0;
+	for (size_t i = 0; i < whole->parts_n; i++)
+		if (whole->parts_ns[i] == line->t_ns && whole->parts[i] % SKIP_STREAMS < STREAM_CLIENT)
+			*(skip_has(&smallest->spec.skip, whole->parts[i]) ? &removed : &kept) += 1;
+	if (!kept != !removed)
+		return kept;
+	for (size_t i = 0; i < smallest->summary->n; i++)
+		if (read_alike(line->text, smallest->summary->line[i].text))
+			return true;
+	return false;
+}
+
+/* Runs the smallest schedule once more, and removes the other faults from the summary of the whole run. */
+static bool confirm(struct rerun_job *whole, const struct shrink *s)
+{
+	struct fault_summary *all = whole->summary, few = { 0 };
+	struct rerun_job r = { .spec = whole->spec, .summary = &few, .until_ns = INT64_MAX };
+	size_t n = 0;
+	shrink_skip(s, s->kept, s->kept_n, &r.spec.skip);
+	bool reproduces = rerun(&r) && shrink_reproduces(s, &r.result);
+	for (size_t i = 0; i < all->n; i++)
+		if (is_kept(&all->line[i], &whole->result, &r))
+			all->line[n++] = all->line[i];
+		else
+			free(all->line[i].text);
+	*all = (struct fault_summary){ all->line, n, few.has_lies, few.has_loss };
+	fault_summary_done(&few);
+	result_done(&r.result);
+	skip_done(&r.spec.skip);
 	return reproduces;
 }
 
@@ -130,27 +170,29 @@ static bool search(struct needed_faults *f, struct rerun_job *r, const struct re
 	return rc >= 0 && (f->summary.n || !f->kept);
 }
 
-/* A result from a worker process has no ordinals, so only a rerun can tell. */
-static bool may_have_faults(const struct result *r)
-{
-	return r->ordinals && (count_faults(r) || !r->parts_n);
-}
-
-struct needed_faults *needed_faults_find(const struct job *failed)
+struct needed_faults *needed_faults_find(const struct job *failed, char **difference)
 {
 	const struct result *first = &failed->result;
-	if (first->verdict != VERDICT_FAIL || !failed->spec.fabric->deterministic || has_hung(first) ||
-		!budget_for(first) || !may_have_faults(first))
+	if (first->verdict != VERDICT_FAIL || !failed->spec.fabric->deterministic || has_hung(first) || !budget_for(first))
+		return NULL;
+	if (!first->explanation) /* it failed --check-determinism */
 		return NULL;
 	struct needed_faults *f = xcalloc(1, sizeof *f);
-	struct rerun_job r = { .spec = failed->spec, .summary = &f->summary, .until_ns = first->t_ns };
+	struct rerun_job r = { .spec = failed->spec, .summary = &f->summary, .until_ns = first->t_ns,
+		.original = failed, .difference = difference };
 	r.spec.try_first_zero = false;
 	r.spec.real_limit_ns = SLOWER * first->real_ns + REAL_LIMIT_MIN_S * NS_PER_S;
-	bool found = repeats(&r, first) && search(f, &r, first);
+	bool found = rerun(&r) && !*difference && r.result.verdict == VERDICT_FAIL && r.result.t_ns == first->t_ns &&
+		search(f, &r, first);
+	if (r.result.timed_out) { /* the machine was busy */
+		free(*difference);
+		*difference = NULL;
+	}
 	result_done(&r.result);
 	/* A script may wait for the effect of its own fault, and then even a correct node fails without that fault. */
 	bool is_script = test_is_scripted(failed->spec.test) && !failed->spec.test->storms;
 	bool is_conclusive = !is_script || first->kind == FINDING_SAFETY;
+	found &= !is_script || first->kind != FINDING_COST; /* its faults only set up what is measured */
 	f->bare_ns = is_conclusive ? f->bare_ns : 0;
 	if (found && (f->kept || is_conclusive))
 		return f;
@@ -192,7 +234,8 @@ static void add_sentence(struct buf *b, const struct needed_faults *f)
 		buf_printf(b, "the search stopped after %zu rerun%s, so some of these may not be needed", f->reruns,
 			f->reruns == 1 ? "" : "s");
 	if (removed)
-		buf_printf(b, "%s (in a rerun without %zu other fault%s)", !f->minimal ? "" : f->summary.n == 1 ? " this" : " these",
+		buf_printf(b, "%s (a rerun without %zu other fault%s fails too)",
+			!f->minimal ? "" : f->summary.n == 1 ? " this" : " these",
 			removed, removed == 1 ? "" : "s");
 	buf_char(b, ':');
 }
@@ -223,8 +266,7 @@ char *needed_faults_text(const struct needed_faults *f)
 	add_sentence(&b, f);
 	add_lines(&b, &f->summary);
 	if (f->kept && f->bare_ns)
-		buf_printf(&b, "\nwithout these faults, the same rule is broken in another failure, at %.3f s",
-			(double)f->bare_ns / (double)NS_PER_S);
+		buf_str(&b, "\nwithout these faults, the same rule is broken in another failure");
 	char *text = xstrdup(buf_cstr(&b));
 	buf_done(&b);
 	return text;

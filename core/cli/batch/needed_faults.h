@@ -14,13 +14,14 @@ struct needed_faults {
 	size_t reruns;                /* spent on the search */
 	bool minimal;                 /* removing any one more fault avoids the failure */
 	int64_t bare_ns;              /* when a run without the faults breaks the rule in another failure; 0: it does not */
-	struct fault_summary summary; /* of the smallest run, up to its failure */
+	struct fault_summary summary; /* the kept faults, as they occurred in the failed run */
 };
 
 /* False if the environment variable DLAB_NO_SHRINK turns the search off. */
 bool needed_faults_enabled(void);
-/* Owned by the caller. NULL if the run had no faults, hung, is too long, or does not repeat. */
-struct needed_faults *needed_faults_find(const struct job *failed);
+/* Owned by the caller. NULL if the run had no faults, hung, is too long, or does not repeat. In the last case,
+ * *difference is set to a text about the first event that differs, which the caller owns. */
+struct needed_faults *needed_faults_find(const struct job *failed, char **difference);
 void needed_faults_free(struct needed_faults *);
 /* One sentence, then the faults, one a line. Owned by the caller. */
 char *needed_faults_text(const struct needed_faults *);

@@ -7,7 +7,9 @@
 #include "relevance.h"
 #include "workspace.h"
 
+#include <fcntl.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <time.h>
 
 #include "catalogue.h"
@@ -93,6 +95,7 @@ void test_report_done(struct test_report *t)
 	json_decref(t->runs);
 	json_decref(t->skipped);
 	needed_faults_free(t->faults);
+	free(t->difference);
 }
 
 static double seconds(int64_t ns)
@@ -361,14 +364,6 @@ static void print_notices(FILE *f, const struct style *s, const struct result *r
 			print_prose(f, s, shown++ ? "" : "warning", r->notices[i]);
 }
 
-static void print_faults(FILE *f, const struct style *s, const struct needed_faults *faults)
-{
-	char *text = faults ? needed_faults_text(faults) : NULL, *rest = text;
-	for (const char *label = "faults"; rest; label = "")
-		print_prose(f, s, label, strsep(&rest, "\n"));
-	free(text);
-}
-
 /* Only the current Python SDK catches breakpoint(). Otherwise pdb prints its prompt, and the node hangs. */
 static const char *advice(const struct result *r)
 {
@@ -391,6 +386,14 @@ static void print_subject(void *ctx, const char *about, const char *text)
 	for (const char *label = about; rest; label = "")
 		print_prose(out->file, out->style, label, strsep(&rest, "\n"));
 	free(lines);
+}
+
+static void print_reruns(FILE *f, const struct style *s, const struct test_report *t)
+{
+	char *faults = t->faults ? needed_faults_text(t->faults) : NULL;
+	if (faults || t->difference)
+		print_subject(&(struct field_output){ f, s }, faults ? "faults" : "rerun", faults ? faults : t->difference);
+	free(faults);
 }
 
 void report_facts(FILE *f, const struct style *s, const json_t *explanation)
@@ -421,7 +424,7 @@ void report_failure(FILE *f, const struct style *s, const struct lab_report *l, 
 	print_rule(f, s, r);
 	print_prose(f, s, "expected", r->expected);
 	print_prose(f, s, "seen", r->seen);
-	print_faults(f, s, t->faults);
+	print_reruns(f, s, t);
 	if (l->brief) {
 		print_block(f, s, "the last lines of its stderr", r->stderr_tail);
 		report_hint(f, s, r->explanation, advice(r));
@@ -449,16 +452,23 @@ static const struct test_report *same_rule_before(const struct lab_report *l, co
 
 void report_find_faults(FILE *f, const struct style *s, const struct lab_report *l)
 {
-	int found = 0;
+	int found = 0, failures = 0;
+	for (size_t i = 0; i < l->n; i++)
+		failures += l->tests[i].worst != NULL;
 	for (struct test_report *t = l->tests; t < l->tests + l->n && found < FAULT_SEARCHES_MAX; t++) {
 		if (!t->worst || same_rule_before(l, t) || !needed_faults_enabled())
 			continue;
 		if (s->terminal)
 			fprintf(f, "  %sfinding the faults behind %s...%s", s->dim, t->test->id, s->off);
 		fflush(f);
-		t->faults = needed_faults_find(t->worst);
-		found += t->faults != NULL;
+		t->faults = needed_faults_find(t->worst, &t->difference);
 		clear_line(f, s);
+		if (!t->faults && !t->difference)
+			continue;
+		found++;
+		if (failures > 1)
+			fprintf(f, "\n  %s/%s\n", l->lab->id, t->test->id);
+		print_reruns(f, s, t);
 	}
 }
 
@@ -470,8 +480,21 @@ const struct test_report *report_violation(const struct lab_report *l)
 	return NULL;
 }
 
+/* Commands take the latest run file by default, and a later seed may have failed too. File times are coarse. */
+static void make_latest(const struct test_report *t)
+{
+	struct timespec now[2];
+	clock_gettime(CLOCK_REALTIME, &now[0]);
+	now[1] = now[0];
+	if (t->worst->store_path)
+		utimensat(AT_FDCWD, t->worst->store_path, now, 0);
+}
+
 void report_failures(FILE *f, const struct style *s, const struct lab_report *l)
 {
+	for (size_t i = l->n; i-- > 0;)
+		if (l->tests[i].worst)
+			make_latest(&l->tests[i]);
 	for (size_t i = 0; i < l->n; i++) {
 		const struct test_report *t = &l->tests[i];
 		if (!t->worst)
@@ -518,12 +541,13 @@ json_t *report_json(const struct lab_report *l)
 	json_t *tests = json_array();
 	for (size_t i = 0; i < l->n; i++) {
 		const struct test_report *t = &l->tests[i];
-		json_array_append_new(tests, json_pack("{s:s, s:s, s:i, s:b, s:i, s:i, s:O, s:b, s:o, s:o, s:o*}",
+		json_array_append_new(tests, json_pack("{s:s, s:s, s:i, s:b, s:i, s:i, s:O, s:b, s:o, s:o, s:o*, s:o*}",
 			"id", t->test->id,
 			"title", t->test->title, "points", (int)t->test->points, "passed", test_report_passed(t), "seeds", (int)t->n,
 			"seeds_passed", (int)t->passed, "runs", t->runs, "safety_violation", *t->violated != '\0',
 			"situations", situations_to_json(&t->situations), "skipped", t->skipped ? json_incref(t->skipped) : json_array(),
-			"depends_on", t->faults ? needed_faults_json(t->faults) : NULL));
+			"depends_on", t->faults ? needed_faults_json(t->faults) : NULL,
+			"rerun_differs", json_string(t->difference)));
 	}
 	return json_pack("{s:s, s:s, s:s, s:s*, s:b, s:o}", "lab", l->lab->id, "title", l->lab->title, "fabric", l->fabric,
 		"notice", l->notice, "safety_violation", report_violation(l) != NULL, "tests", tests);

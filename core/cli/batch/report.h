@@ -22,6 +22,7 @@ struct test_report {
 	struct job *last; /* owned; the last one that passed; or NULL */
 	json_t *runs;     /* owned; all of them, by seed; NULL: nobody will read them */
 	struct needed_faults *faults; /* owned; what the failure of `worst` depends on; or NULL */
+	char *difference; /* owned; how a rerun of `worst` differed from it; or NULL */
 	uint64_t first_seed, last_seed; /* the lowest and the highest seed that ran */
 	char violated[160];             /* the safety property that the lowest such seed violated; "": none did */
 	uint64_t violated_seed;
@@ -54,7 +55,8 @@ void report_test_line(FILE *, const struct style *, const struct lab_report *, c
 void report_progress(FILE *, const struct style *, const struct lab_report *, const struct test_report *);
 /* Expected, seen, nodes, time, the events that matter, how to replay. */
 void report_failure(FILE *, const struct style *, const struct lab_report *, const struct test_report *);
-/* Finds the faults behind the first few failures that report_failures prints in full. Repeats their runs. */
+/* After report_failures: repeats the first few runs that it printed in full, and prints the faults behind each, or that
+ * it does not repeat. */
 void report_find_faults(FILE *, const struct style *, const struct lab_report *);
 /* The first test with a safety violation; NULL: none. */
 const struct test_report *report_violation(const struct lab_report *);

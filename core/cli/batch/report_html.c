@@ -126,6 +126,7 @@ static void add_failure(struct buf *b, const struct lab_report *l, const struct 
 	add_term(b, "expected", r->expected);
 	add_term(b, "seen", r->seen);
 	add_faults(b, t->faults);
+	add_term(b, "rerun", t->difference);
 	add_term(b, "nodes", r->nodes);
 	add_explanation(b, r);
 	add_term(b, "stderr", r->stderr_tail);

@@ -4,6 +4,7 @@
 
 #include "ddmin.h"
 #include "jobs.h"
+#include "shrink_search.h"
 
 /* Without some of its faults a run may last longer and inject new ones. So many more are left out of each stream. */
 enum { EXTRA_FAULTS = 4096 };
@@ -77,8 +78,9 @@ bool shrink_reproduces(const struct shrink *s, const struct result *rerun)
 	bool same_words = first->seen && rerun->seen && strcmp(first->seen, rerun->seen) == 0;
 	if (!same_words && !is_on_time(s, rerun))
 		return false;
-	return !s->faults_only ||
-		(share_a_node(first->nodes, rerun->nodes) && !has_fault_between(rerun, first->t_ns, rerun->t_ns));
+	if (!s->faults_only)
+		return rerun->events_n <= first->events_n;
+	return share_a_node(first->nodes, rerun->nodes) && !has_fault_between(rerun, first->t_ns, rerun->t_ns);
 }
 
 static bool fails_so(const struct shrink *s, const struct job *j)
@@ -86,15 +88,21 @@ static bool fails_so(const struct shrink *s, const struct job *j)
 	return j->done && shrink_reproduces(s, &j->result);
 }
 
+static bool is_stopped(const struct shrink *s)
+{
+	return s->stop && *s->stop;
+}
+
 /* What has not begun need not be tried once one fails: those before it have begun. */
 static bool job_ended(void *ctx, size_t i, struct job *j)
 {
 	struct round *r = ctx;
-	if (!j->done || (r->s->budget && j->result.timed_out)) {
+	if (!j->done || is_stopped(r->s) || (r->s->budget && j->result.timed_out)) {
 		r->s->gave_up = true;
 		return false;
 	}
 	r->s->runs++;
+	r->s->cpu_ns += j->result.cpu_ns;
 	r->jobs[i] = *j;
 	*j = (struct job){ 0 };
 	return !fails_so(r->s, &r->jobs[i]) && r->jobs[i].result.verdict != VERDICT_WORLD;
@@ -104,7 +112,7 @@ static bool is_affordable(const void *ctx, size_t i)
 {
 	const struct shrink *s = ((const struct round *)ctx)->s;
 	(void)i;
-	return !s->budget || s->runs < s->budget;
+	return (!s->budget || s->runs < s->budget) && (!s->cpu_budget_ns || s->cpu_ns < s->cpu_budget_ns) && !is_stopped(s);
 }
 
 static void make_job(const void *ctx, size_t i, struct job *j)
@@ -210,7 +218,7 @@ int shrink_run(struct shrink *s, const uint32_t *parts, size_t n, struct err *e)
 	e->text[0] = '\0';
 	memcpy(items, parts, n * sizeof *items);
 	memcpy(s->kept, parts, n * sizeof *items);
-	int rc = ddmin(items, &n, try_candidates, s);
+	int rc = !s->faults_only ? shrink_search(s, try_candidates) : ddmin(items, &n, try_candidates, s);
 	qsort(s->kept, s->kept_n, sizeof *s->kept, by_number);
 	s->err = NULL;
 	free(items);

@@ -2,6 +2,8 @@
 #ifndef DLAB_SHRINK_H
 #define DLAB_SHRINK_H
 
+#include <signal.h>
+
 #include "run.h"
 
 struct shrink {
@@ -11,6 +13,8 @@ struct shrink {
 	int workers;            /* candidates that are tried at once; the outcome is the same for any number */
 	bool faults_only;       /* the list names faults, and every operation stays in */
 	size_t budget;          /* with one worker: stop after so many runs, or at one that times out; 0: no limit */
+	int64_t cpu_budget_ns;  /* stop when the runs have used so much processor time; 0: no limit */
+	const volatile sig_atomic_t *stop; /* stop when it is set; or NULL */
 	/* Called after every round; may be NULL. False stops it. */
 	bool (*progress)(void *ctx, const struct shrink *);
 	void *ctx;
@@ -19,6 +23,7 @@ struct shrink {
 	size_t kept_n;
 	uint64_t events;        /* of the smallest run so far */
 	int64_t failure_ns;     /* when that run fails; 0: none was found yet */
+	int64_t cpu_ns;         /* used so far */
 	size_t runs;            /* tried so far */
 	int64_t bare_ns;        /* when the run without any item breaks the rule in another failure; 0: it does not */
 	bool gave_up;           /* a candidate was left untried or undecided because of the budget */
@@ -31,8 +36,9 @@ struct shrink {
  * found holds); -1 and an error when the world failed. Freed with shrink_done in any case. */
 int shrink_run(struct shrink *, const uint32_t *parts, size_t n, struct err *);
 /* Whether the rerun has the same failure, and not another violation of the same rule: its `seen` is the same, or it
- * comes at about the same time. Without faults_only, a shorter workload may also fail earlier. With faults_only, the
- * two must have a node in common, and the rerun may have no fault between the original failure and its own. */
+ * comes at about the same time. Without faults_only, it may also come earlier, and the run may not have more events.
+ * With faults_only, the two must have a node in common, and the rerun may have no fault between the original
+ * failure and its own. */
 bool shrink_reproduces(const struct shrink *, const struct result *rerun);
 /* What a run leaves out when only these ordinals stay in. The caller owns the set. */
 void shrink_skip(const struct shrink *, const uint32_t *kept, size_t n, struct skip_set *);

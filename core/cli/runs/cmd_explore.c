@@ -176,9 +176,9 @@ static int print_verdict(struct exploration *x)
 {
 	if (!x->result.worst)
 		return EXIT_PASSED;
+	report_failure(x->out, &x->style, &x->report, &x->result);
 	if (!x->options->no_shrink)
 		report_find_faults(x->out, &x->style, &x->report);
-	report_failure(x->out, &x->style, &x->report, &x->result);
 	return x->result.worst->result.verdict == VERDICT_WORLD ? EXIT_WORLD : EXIT_FAILED;
 }
 

@@ -21,9 +21,12 @@
 extern const struct command cmd_shrink;
 
 enum { WORKERS_MAX = 64, SLOWER = 10, LINE_COLUMNS = 100, SEEDS_SUGGESTED = 100 };
+enum { BUDGET_S = 20, BUDGET_MAX_S = 86400 };
+
+static volatile sig_atomic_t interrupted;
 
 struct options {
-	int64_t workers;
+	int64_t workers, budget_s;
 };
 
 struct shrinking {
@@ -35,7 +38,7 @@ struct shrinking {
 	struct result small;
 	struct shrink shrink;
 	size_t shown_n;        /* kept at the last progress line */
-	int64_t began_ns;
+	int64_t began_ns, budget_s;
 	char *small_path;      /* owned */
 	struct buf list;       /* what remains, one a line */
 	size_t faults, ops;    /* in the list */
@@ -45,6 +48,8 @@ struct shrinking {
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
+	if (strcmp(o->name, "budget") == 0)
+		return cmd_number(&cmd_shrink, o->name, value, 0, BUDGET_MAX_S, &x->budget_s);
 	return cmd_number(&cmd_shrink, o->name, value, 1, WORKERS_MAX, &x->workers);
 }
 
@@ -126,6 +131,19 @@ static int run_first(struct shrinking *s, struct store_run *r)
 }
 
 /* --- while it goes on --- */
+
+static void note_interrupt(int number)
+{
+	(void)number;
+	interrupted = 1;
+}
+
+/* A second Ctrl-C ends the process. */
+static void catch_interrupt(void)
+{
+	sigaction(SIGINT, &(struct sigaction){ .sa_handler = note_interrupt, .sa_flags = (int)(SA_RESETHAND | SA_RESTART) },
+		NULL);
+}
 
 static bool progress(void *ctx, const struct shrink *k)
 {
@@ -300,14 +318,18 @@ static void print_small(struct shrinking *s)
 		y->terminal ? "\r\033[K" : "", s->shrink.kept_n, s->first.parts_n, (unsigned long long)s->small.events_n,
 		(unsigned long long)s->first.events_n, y->dim, s->shrink.runs, (double)(clock_ns() - s->began_ns) / (double)NS_PER_S,
 		y->off);
-	if (s->list.n)
-		printf("%sThe failure needs each of these:%s\n%s\n", y->bold, y->off, s->list.s);
+	if (s->shrink.gave_up)
+		printf("%sThe search %s, so some of these may not be needed:%s\n%s\n", y->bold,
+			interrupted ? "was interrupted" : "used up its --budget", y->off, buf_cstr(&s->list));
+	else if (s->list.n)
+		printf("%sLeaving out any one of these gives no shorter run with this failure:%s\n%s\n", y->bold, y->off, s->list.s);
 	else
 		printf("The test fails even without any faults or client operations.\n\n");
 	printf("  %s%s%s%s\n", y->red, y->bold, verdict_name(s->small.verdict), y->off);
 	report_field(stdout, y, "rule", s->small.rule);
 	report_field(stdout, y, "expected", s->small.expected);
 	report_field(stdout, y, "seen", s->small.seen);
+	report_facts(stdout, y, s->small.explanation);
 	print_repeat(s);
 }
 
@@ -347,7 +369,9 @@ static int shrink_it(struct shrinking *s, int workers)
 	int64_t limit = SLOWER * s->first.real_ns;
 	s->rerun.spec.real_limit_ns = limit > 10 * NS_PER_S ? limit : 10 * NS_PER_S;
 	s->shrink = (struct shrink){ .spec = s->rerun.spec, .rule = s->first.rule, .failure = &s->first, .workers = workers,
-		.progress = progress, .ctx = s, .events = s->first.events_n };
+		.progress = progress, .ctx = s, .events = s->first.events_n, .cpu_budget_ns = s->budget_s * NS_PER_S,
+		.stop = &interrupted };
+	catch_interrupt();
 	printf("%s%s/%s%s, seed %llu: %s\n", s->style.bold, s->rerun.spec.lab->id, s->rerun.spec.test->id, s->style.off,
 		(unsigned long long)s->rerun.spec.seed, s->first.rule);
 	progress(s, &(struct shrink){ .kept_n = s->first.parts_n, .events = s->first.events_n, .runs = 1 });
@@ -358,7 +382,8 @@ static int shrink_it(struct shrinking *s, int workers)
 	int rc = run_small(s, &skip);
 	if (rc == 0) {
 		print_small(s);
-		print_turns(s, &skip);
+		if (!interrupted)
+			print_turns(s, &skip);
 	}
 	skip_done(&skip);
 	return rc;
@@ -382,7 +407,7 @@ static int shrink_file(struct shrinking *s, const struct workspace *w, char **af
 
 static int run(int argc, char **argv)
 {
-	struct options o = { .workers = 1 };
+	struct options o = { .workers = 1, .budget_s = BUDGET_S };
 	struct cmd_words words;
 	struct workspace w;
 	struct err e = { "" };
@@ -396,7 +421,7 @@ static int run(int argc, char **argv)
 	char *path = runfile_find(&w, words.n ? words.word[0] : NULL, &e);
 	if (path) {
 		struct shrinking s = { .style = style_of(stdout), .path = path, .began_ns = clock_ns(),
-			.small_path = small_name(path) };
+			.small_path = small_name(path), .budget_s = o.budget_s };
 		rc = shrink_file(&s, &w, words.after, (int)o.workers);
 		shrink_done(&s.shrink);
 		result_done(&s.first);
@@ -414,7 +439,8 @@ static int run(int argc, char **argv)
 
 static const struct cmd_option options[] = {
 	{ .name = "jobs", .letter = 'j', .value = "N",
-	  .help = "number of parallel runs, one per core (default 1); does not affect the result" },
+	  .help = "number of parallel runs, one per core (default 1)" },
+	{ .name = "budget", .value = "SECONDS", .help = "processor time for the search (default 20; 0: no limit)" },
 	{ 0 },
 };
 
@@ -423,9 +449,9 @@ const struct command cmd_shrink = {
 	.arguments = "[RUN] [OPTIONS] [-- COMMAND...]",
 	.summary = "Reduce a failing run to the faults and operations it needs",
 	.help = "Repeats a failed sim run with fewer and fewer operations and faults, as long as it still breaks\n"
-		"the same rule, at about the same time or earlier. This is delta debugging (Zeller and Hildebrandt\n"
-		"2002): it removes halves first and single items last.\n"
-		"RUN is a run file, LAB or LAB/TEST; the default is the latest run.\n"
+		"the same rule, at about the same time or earlier, and the run is no longer. This is delta debugging\n"
+		"(Zeller and Hildebrandt 2002). Ctrl-C ends the search and keeps the best result.\n"
+		"RUN is a run file, LAB or LAB/TEST; the default is the run of the latest verdict.\n"
 		"Prints the remaining items in time order, and a command that repeats the shrunk run.\n"
 		"That run is stored next to the original as NAME.small.db.\n"
 		"Without a command after --, RUN must be a file in this workspace's .dlab/runs.\n"

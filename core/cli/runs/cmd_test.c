@@ -423,9 +423,9 @@ static void print_rest(struct plan *p)
 			continue;
 		report_test_line(stdout, &p->style, &p->report, &p->tests[p->line]);
 	}
+	report_failures(stdout, &p->style, &p->report);
 	if (!p->options->no_shrink)
 		report_find_faults(stdout, &p->style, &p->report);
-	report_failures(stdout, &p->style, &p->report);
 	if (!p->options->brief) {
 		report_lab_tail(stdout, &p->style, &p->report);
 		print_assignments(p);
