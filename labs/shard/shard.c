@@ -2,6 +2,8 @@
  *
  * How a node finds out who keeps a key is the `strategy` in its config. What the judge knows of it are answers, and the
  * lists of what each node keeps (shares.h). */
+#include "phase.h"
+#include "query.h"
 #include "shard.h"
 
 /* A request that the nodes pass around without end: they disagree about the key's owner. */
@@ -22,7 +24,7 @@ static const char *why_circulating(struct play *p, const struct op *op)
 static const char *why_refused(struct play *p, const struct op *op)
 {
 	(void)p;
-	return op->answer.n && (strcmp(op->f, "join") == 0 || strcmp(op->f, "leave") == 0) ?
+	return op->answer.n && (op_is(op, "join") || op_is(op, "leave")) ?
 		"does a join or leave succeed even if it has already taken effect?" : NULL;
 }
 
@@ -42,7 +44,7 @@ static const struct call calls[] = {
 static const struct part
 	hash = { DAY("hash", "hash partitioning", shard_next_known, shard_judge_hash), .unanswered = why_circulating },
 	moving = { DAY("moving", "live migration", shard_next_moving, shard_judge_day), .again = shard_repeat_change },
-	disturbed = { DAY("moving", "live migration", shard_next_disturbed, shard_judge_disturbed),
+	disturbed = { DAY("moving", "live migration", shard_next_disturbed, shard_judge_day),
 		.again = shard_repeat_change,
 		.unanswered = why_refused },
 	ring = { .id = "ring", .title = "consistent hashing" }, range = { .id = "range", .title = "range partitioning" },
@@ -58,18 +60,23 @@ static const struct part growing = { .id = "range", .begin = shard_begin_day, .n
 	.judge = shard_judge_scans },
 	placing = { .id = "directory", .begin = shard_begin_day, .next = shard_next_placing, .judge = shard_judge_placements };
 /* No storm: the workload brings its own faults (shard_faults.h). */
-#define DISTURBED .part = &disturbed, .nodes = 5, RING_WITH_SPARE, .swarm = { .min_nodes = 4, .without = SWARM_ALL }, \
+#define DISTURBED .id = "changes", .title = "each join and leave meets a fault", .phases = shard_change_phases, \
+	.part = &disturbed, .nodes = 5, RING_WITH_SPARE, .swarm = { .min_nodes = 4, .without = SWARM_ALL }, \
 	.day = { .clients = 8, .node = ANY_NODE, .rate = 160, .ms = 1500, .answer_ms = 60 }
 static const struct test variants[] = {
-	{ .part = &growing, .nodes = 4, .config = "{\"strategy\":\"range\"}", STORM_DAY, SLOW_ONLY },
-	{ .part = &placing, .nodes = 4, .config = "{\"strategy\":\"directory\"}", STORM_DAY, SLOW_ONLY },
+	{ .id = "ranges", .title = "clients scan while ranges split",
+		.part = &growing, .nodes = 4, .config = "{\"strategy\":\"range\"}", STORM_DAY, SLOW_ONLY },
+	{ .id = "placements", .title = "keys are placed while clients use them",
+		.part = &placing, .nodes = 4, .config = "{\"strategy\":\"directory\"}", STORM_DAY, SLOW_ONLY },
 	{ DISTURBED }, { DISTURBED },
-	{ MOVING, .play = shard_play_sparse, .swarm = { .min_nodes = 4, .without = SWARM_ALL } },
+	{ .id = "sparse", .title = "the table is nearly empty", .phases = shard_sparse_phases,
+		MOVING, .play = shard_play_script, .swarm = { .min_nodes = 4, .without = SWARM_ALL } },
 	{ 0 },
 };
 
 static const struct test explored[] = {
-	{ .part = &hash, .nodes = 3, .config = "{\"strategy\":\"hash\"}", STORM_DAY, SLOW_ONLY }, { 0 },
+	{ .id = "hash", .title = "gets and puts under hash partitioning",
+		.part = &hash, .nodes = 3, .config = "{\"strategy\":\"hash\"}", STORM_DAY, SLOW_ONLY }, { 0 },
 };
 
 static const struct test tests[] = {
@@ -86,26 +93,47 @@ static const struct test tests[] = {
 		SCRIPT(ring, 5, "ring\",\"spare\":1"),
 		.script = "fill 50; look; join spare; look; few-moves 20; get 50; share 300; prove" },
 	{ .id = "ring-even", .title = "keys are balanced across five nodes", .points = 10, SCRIPT(ring, 5, "ring\""),
-		.script = "fill 300; look; even 125; drain" },
+		.phases = PHASES(
+		{ "balance", "five nodes share 1,500 keys", .script = "fill 300; look; even 125" },
+		{ "drain", "three nodes leave, and hundreds of keys move at a time", .script = "drain",
+			.needs = EXACT_TIME }) },
 	{ .id = "ring-leave", .title = "a leaving node hands over its keys", .points = 5, SCRIPT(ring, 5, "ring\""),
-		.script = "fill 40; look; leave n2; look; few-moves 20; get 50; unknown; prove; "
-			"leave n5; look; join n2; look; get-all" },
+		.phases = PHASES(
+		{ "leave", "one of five nodes leaves",
+			.script = "fill 40; look; leave n2; look; few-moves 20; get 50; unknown; prove" },
+		{ "rejoin", "another node leaves, and the first joins again",
+			.script = "leave n5; look; join n2; look; get-all" }) },
 	{ .id = "range-scan", .title = "a scan queries only the nodes it needs", .points = 10, SCRIPT(range, 4, "range\""),
-		.script = "fill-and-scan 75; for 1000; look; get 50; scan 40; scan-edges 100; live-scans; prove" },
+		.phases = PHASES(
+		{ "splits", "clients scan while 300 keys are written",
+			.script = "fill-and-scan 75; for 1000; look; get 50" },
+		{ "cost", "40 scans of about ten keys", .script = "scan 40" },
+		{ "edges", "scans of one key, of none and of all", .script = "scan-edges 100; live-scans" },
+		{ "isolation", "each node is isolated, and asked for keys", .script = "prove" }) },
 	{ .id = "range-grow", .title = "ranges split under sequential inserts", .points = 5, SCRIPT(range, 4, "range\""),
 		.script = "fill-in-order 100; for 1000; look; even 200; get 50" },
 	{ .id = "directory", .title = "placements survive a restart", .points = 10,
-		SCRIPT(directory, 4, "directory\""),
-		.script = "fill 25; place 12; look; placed; place 12; look; placed; get 50; extremes 16; kill all; start all; "
-			"get-all; look; placed; place 70; look; placed; kill all; start all; look; placed; place-unwritten; look; "
-			"placed; kill all; start all; look; placed; new-zero; kill all; start all; get-all; prove" },
+		SCRIPT(directory, 4, "directory\""), .phases = PHASES(
+		{ "place", "twelve keys are placed, and then placed again",
+			.script = "fill 25; place 12; look; placed; place 12; look; placed; get 50" },
+		{ "restart", "all nodes restart, with 12 and with 70 placed keys",
+			.script = "extremes 16; restart all; get-all; look; placed; place 70; look; placed; restart all; "
+				"look; placed" },
+		{ "unwritten", "keys are placed before they have a value",
+			.script = "place-unwritten; look; placed; restart all; look; placed" },
+		{ "zero", "a restart follows a put of 0 to a new key", .script = "new-zero; restart all; get-all; prove" }) },
 	{ .id = "moving-keys", .title = "a node joins and leaves under load", .points = 10, MOVING,
 		.day = { .clients = 12, .node = ANY_NODE, .rate = 500, .ms = 2000, .answer_ms = 1000, .answered = 100,
 			/* At first n5 confirms so late that its keys are sent again: by then it has newer values. */
 			.weather = "latency n2,n3,n4 > n5 40ms; 1ms latency n5 > n2,n3,n4 120ms for 250ms" } },
 	{ .id = "moving-crash", .title = "nodes crash during migration", .points = 5, MOVING, .needs = MAY_MISS,
 		.day = { .clients = 6, .node = ANY_NODE, .rate = 120, .ms = 3300, .answer_ms = 1000, .answered = 50,
-			.weather = "200ms kill n2 for 300ms; 1100ms kill n5 for 300ms; 2s kill n3 for 300ms; 2900ms kill n5 for 300ms" } },
+			.weather = "200ms kill n2 for 300ms; 1100ms kill n5 for 300ms; 2s kill n3 for 300ms; "
+				"2900ms kill n5 for 300ms" },
+		.phases = PHASES(
+		{ "resend", "senders crash before their transfers are acknowledged", .play = shard_hand_over_twice,
+			.slot = AFTER_BEGIN },
+		{ "load", "nodes crash for 300 ms during joins and leaves", .play = day_play }) },
 	/* Nothing comes twice: who passes on a put would have to know that it is the same one, as in the lab exactly-once. */
 	{ STORMS, .points = 5, MOVING, STORM_DAY,
 		.swarm = { .min_nodes = 4, .without = SWARM_DUPLICATE, .variants = variants, .explored = explored } },
@@ -114,5 +142,4 @@ static const struct test tests[] = {
 
 const struct lab lab_shard = {
 	.id = "shard", .title = "partitioning and rebalancing", .stage = 3, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.docker = true,
 };

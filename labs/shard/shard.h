@@ -2,7 +2,7 @@
 #ifndef DLAB_SHARD_H
 #define DLAB_SHARD_H
 
-#include "lab.h"
+#include "phase.h"
 #include "shard_faults.h"
 #include "shares.h"
 
@@ -21,6 +21,7 @@ struct table {
 	int *place;
 	size_t placed_n;
 	bool silence;         /* a request had no answer: nothing more is asked */
+	lane_set changing;    /* shard_sequences.c: the node that joins or leaves next */
 	struct shard_faults faults;
 };
 
@@ -75,7 +76,7 @@ int64_t shard_repeat_change(struct play *p, struct op *op, void *arg);
 void shard_next_disturbed(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg);
 void shard_judge_day(struct play *p);
 void shard_judge_hash(struct play *p);
-void shard_judge_disturbed(struct play *p);
+void shard_hand_over_twice(struct play *p);
 
 /* --- steps for shard_changes.c --- */
 /* Sends a join or leave for this node, and updates the expected members. The caller waits for the reply. */
@@ -90,10 +91,9 @@ void shard_need_owners(struct play *);
 void shard_need_readable(struct play *);
 
 /* --- shard_sequences.c: a variant of storm --- */
-void shard_play_sparse(struct play *);
+extern const struct test_phase shard_sparse_phases[];
 
-/* --- shard_changes.c --- */
-/* Runs some of the directed joins and leaves, as the seed chooses. All nodes are up, and are members. */
-void shard_play_changes(struct play *);
+/* --- shard_changes.c: another variant --- */
+extern const struct test_phase shard_change_phases[];
 
 #endif

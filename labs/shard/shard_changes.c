@@ -31,12 +31,6 @@ static void change_during_faults(struct play *p, bool joins, lane_set node)
 	shard_need_owners(p);
 }
 
-static void restart(struct play *p, lane_set node)
-{
-	scene_kill(p, node);
-	scene_start(p, node);
-}
-
 /* Each change is requested twice. */
 static void repeat_changes(struct play *p)
 {
@@ -84,7 +78,7 @@ static void crash_after_transfer(struct play *p)
 	shard_change(p, LEAVE, last);
 	shard_change(p, JOIN, last);
 	play_cut_one_way(p, last, giver);
-	restart(p, giver);
+	scene_restart(p, giver);
 	change_during_faults(p, JOIN, last);
 }
 
@@ -96,7 +90,7 @@ static void acknowledge_late(struct play *p)
 	shard_change(p, LEAVE, last);
 	shard_change(p, JOIN, last);
 	play_latency(p, last, giver, SLOW_MS, 0, DIST_CONSTANT);
-	restart(p, giver);
+	scene_restart(p, giver);
 	play_for(p, SLOW_MS / 4);
 	play_cut_one_way(p, giver, last);
 	change_during_faults(p, LEAVE, giver);
@@ -132,7 +126,7 @@ static void transfer_late(struct play *p)
 static void change_after_restart(struct play *p)
 {
 	play_latency(p, givers(p), lane_bit(COORDINATOR), SLOW_MS, 0, DIST_CONSTANT);
-	restart(p, lane_bit(COORDINATOR));
+	scene_restart(p, lane_bit(COORDINATOR));
 	change_during_faults(p, LEAVE, last_node(p));
 	shard_change(p, JOIN, last_node(p));
 }
@@ -164,22 +158,48 @@ static void leave_right_after_join(struct play *p)
 	shard_change(p, JOIN, last);
 }
 
-void shard_play_changes(struct play *p)
+enum { REPEATED, CRASH, LATE_ACK, LATE_TRANSFER, RESTART, UNFINISHED, JOIN_LEAVE };
+
+static const struct {
+	const char *option;
+	void (*play)(struct play *);
+} schedules[] = {
+	[REPEATED] = { "repeated changes", repeat_changes },
+	[CRASH] = { "crash after a transfer", crash_after_transfer },
+	[LATE_ACK] = { "late acknowledgement", acknowledge_late },
+	[LATE_TRANSFER] = { "late transfer", transfer_late },
+	[RESTART] = { "change after a restart", change_after_restart },
+	[UNFINISHED] = { "repeated unfinished leave", repeat_unfinished_leave },
+	[JOIN_LEAVE] = { "leave right after a join", leave_right_after_join },
+};
+
+static bool is_chosen(struct play *p)
 {
-	static const struct {
-		const char *name;
-		void (*play)(struct play *);
-	} schedules[] = {
-		{ "repeated changes", repeat_changes }, { "crash after a transfer", crash_after_transfer },
-		{ "late acknowledgement", acknowledge_late }, { "late transfer", transfer_late },
-		{ "change after a restart", change_after_restart }, { "repeated unfinished leave", repeat_unfinished_leave },
-		{ "leave right after a join", leave_right_after_join },
-	};
-	play_for(p, SHARD_SETTLE_MS);
-	for (size_t i = 0; i < ARRAY_LEN(schedules); i++) {
-		if (!swarm_option(p, schedules[i].name))
-			continue;
-		schedules[i].play(p);
-		shard_need_readable(p);
-	}
+	return swarm_option(p, schedules[play_phase_number(p)].option);
 }
+
+static void play_schedule(struct play *p)
+{
+	schedules[play_phase_number(p)].play(p);
+	shard_need_readable(p);
+}
+
+static void settle(struct play *p)
+{
+	play_for(p, SHARD_SETTLE_MS);
+}
+
+#define SCHEDULE(index) .play = play_schedule, .when = is_chosen, .n = (index), .slot = AFTER_JUDGE
+
+const struct test_phase shard_change_phases[] = {
+	{ "load", "clients contend for one key during the changes", .play = day_play },
+	{ "quiet", "2 s pass without requests", .play = settle, .slot = AFTER_JUDGE },
+	{ "repeated", "each change is requested twice", SCHEDULE(REPEATED) },
+	{ "sender-crash", "a node restarts right after it has given keys away", SCHEDULE(CRASH) },
+	{ "late-ack", "an acknowledgement arrives in the next epoch", SCHEDULE(LATE_ACK) },
+	{ "late-transfer", "a transfer arrives two epochs later", SCHEDULE(LATE_TRANSFER) },
+	{ "n1-restart", "a change reaches n1 right after its restart", SCHEDULE(RESTART) },
+	{ "unfinished", "a leave is repeated while its node is isolated", SCHEDULE(UNFINISHED) },
+	{ "join-leave", "a leave follows a join while puts are waiting", SCHEDULE(JOIN_LEAVE) },
+	{ 0 },
+};

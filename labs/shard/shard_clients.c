@@ -2,6 +2,7 @@
 #include "shard.h"
 
 #include "kit.h"
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 
@@ -81,9 +82,8 @@ const char **shard_written_keys(struct play *p, size_t *n)
 {
 	const struct table *t = shard_table(p);
 	const char **key = arena_zero(play_arena(p), (t->n + 1) * sizeof *key);
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
-		if (!op_counts(op) || strcmp(op->f, "put") != 0)
+	FOR_OPS(op, p, NULL) {
+		if (!op_counts(op) || !op_is(op, "put"))
 			continue;
 		int64_t k = shard_key_number(json_get_string(play_json(p, op->request), "key", NULL));
 		if (k >= 0 && (size_t)k < t->n)

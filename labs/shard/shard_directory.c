@@ -2,6 +2,7 @@
 #include "shard.h"
 
 #include "kit.h"
+#include "query.h"
 #include "scene.h"
 
 static const struct op *send_place(struct play *p, const char *key, int node)
@@ -93,9 +94,8 @@ void shard_next_placing(struct play *p, struct op *op, struct rng *rng, struct b
 /* A `place` whose outcome is unknown may take effect even after a later one. */
 static bool may_still_move(struct play *p, const char *key)
 {
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
-		if (op->status == OP_MAYBE && strcmp(op->f, "place") == 0 &&
+	FOR_OPS(op, p, NULL) {
+		if (op->status == OP_MAYBE && op_is(op, "place") &&
 			strcmp(json_get_string(play_json(p, op->request), "key", ""), key) == 0)
 			return true;
 	}

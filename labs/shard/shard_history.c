@@ -4,6 +4,7 @@
 #include "canon.h"
 #include "carried.h"
 #include "kit.h"
+#include "query.h"
 #include "scene.h"
 
 /* --- the answers are those of one table ---
@@ -21,21 +22,20 @@ int64_t shard_key_number(const char *key)
 static bool take(struct play *p, const struct op *op, struct lin_op *out)
 {
 	const json_t *asked = play_json(p, op->request);
-	bool get = strcmp(op->f, "get") == 0;
+	bool get = op_is(op, "get");
 	out->f = get ? LIN_READ : LIN_WRITE;
 	out->key = shard_key_number(json_get_string(asked, "key", NULL));
 	out->value = json_get_int(asked, "value", 0);
 	out->result = op->status == OP_OK ? json_get_int(play_answer(p, op), "value", 0) : LIN_NIL;
-	return out->key >= 0 && (get ? !lin_is_maybe(out) : strcmp(op->f, "put") == 0);
+	return out->key >= 0 && (get ? !lin_is_maybe(out) : op_is(op, "put"));
 }
 
 /* The last request about membership that began before a place; NULL: none. */
 const struct op *shard_last_change(struct play *p, uint64_t before)
 {
 	const struct op *last = NULL;
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
-		if (op->call_seq && op->call_seq < before && (strcmp(op->f, "join") == 0 || strcmp(op->f, "leave") == 0))
+	FOR_OPS(op, p, NULL) {
+		if (op->call_seq && op->call_seq < before && (op_is(op, "join") || op_is(op, "leave")))
 			last = op;
 	}
 	return last;
@@ -90,9 +90,9 @@ void shard_need_found(struct play *p)
 		int64_t key = shard_key_number(json_get_string(play_json(p, op->request), "key", NULL));
 		if (key < 0 || (size_t)key >= shard_table(p)->n)
 			continue;
-		if (strcmp(op->f, "put") == 0 && op->status == OP_OK && (!put[key] || op->return_seq < put[key]->return_seq))
+		if (op_is(op, "put") && op->status == OP_OK && (!put[key] || op->return_seq < put[key]->return_seq))
 			put[key] = op;
-		if (strcmp(op->f, "get") == 0 && op->status == OP_FAILED && op->code == ERROR_NO_KEY && put[key] &&
+		if (op_is(op, "get") && op->status == OP_FAILED && op->code == ERROR_NO_KEY && put[key] &&
 			put[key]->return_seq < op->call_seq)
 			fail_lost(p, put[key], op);
 	}
@@ -104,7 +104,7 @@ static bool read_other_key(struct play *p, const struct op *get)
 	bool written = false;
 	for (size_t i = 0; value.s && i < history_count(play_history(p)); i++) {
 		const struct op *put = history_at(play_history(p), i);
-		if (strcmp(put->f, "put") != 0 || !slice_eq(json_member(put->request, "value"), value))
+		if (!op_is(put, "put") || !slice_eq(json_member(put->request, "value"), value))
 			continue;
 		if (slice_eq(json_member(put->request, "key"), json_member(get->request, "key")))
 			return false;

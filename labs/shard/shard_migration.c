@@ -3,6 +3,7 @@
 
 #include "carried.h"
 #include "kit.h"
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 #include "validation.h"
@@ -56,7 +57,7 @@ static void need_newer(struct play *p, const struct op *put)
 
 /* The last node joins, and its keys get new values. Those who gave them die before they hear that the keys have
  * arrived: so they send the old values again, however patient they are. */
-static void hand_over_twice(struct play *p)
+void shard_hand_over_twice(struct play *p)
 {
 	int last = play_nodes(p) - 1;
 	lane_set givers = shard_table(p)->members & ~lane_bit(0);
@@ -79,8 +80,6 @@ void shard_begin_day(struct play *p)
 {
 	shard_begin(p);
 	shard_ask_many(p, shard_next_new, FEW, NULL);
-	if (strcmp(play_test(p)->id, "moving-crash") == 0)
-		hand_over_twice(p);
 }
 
 void shard_next_known(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -138,7 +137,7 @@ static void measure_waits(struct play *p)
 	size_t asked = 0, answered = 0;
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
-		bool client = strcmp(op->f, "get") == 0 || strcmp(op->f, "put") == 0;
+		bool client = op_is(op, "get") || op_is(op, "put");
 		if (client && op->status == OP_OK && op->return_ns - op->call_ns > longest)
 			longest = op->return_ns - op->call_ns;
 		asked += client;
@@ -192,9 +191,8 @@ static void ask_last(struct play *p)
 /* A `leave` whose outcome is unknown may take effect even after the final `join`. */
 static bool may_still_leave(struct play *p)
 {
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
-		if (op->status == OP_MAYBE && strcmp(op->f, "leave") == 0)
+	FOR_OPS(op, p, NULL) {
+		if (op->status == OP_MAYBE && op_is(op, "leave"))
 			return true;
 	}
 	return false;
@@ -231,10 +229,4 @@ void shard_judge_hash(struct play *p)
 	static const char *const keyless[] = { "{\"type\":\"get\"}", "{\"type\":\"put\",\"value\":1}", NULL };
 	shard_judge_day(p);
 	need_rejected(p, 0, keyless);
-}
-
-void shard_judge_disturbed(struct play *p)
-{
-	shard_judge_day(p);
-	shard_play_changes(p);
 }

@@ -3,6 +3,7 @@
 
 #include "canon.h"
 #include "kit.h"
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 
@@ -99,7 +100,7 @@ static const struct op **puts_by_key(struct play *p)
 	const struct op **put = arena_zero(play_arena(p), (shard_table(p)->n + 1) * sizeof *put);
 	for (size_t i = history_count(play_history(p)); i-- > 0;) {
 		const struct op *op = history_at(play_history(p), i);
-		if (op_counts(op) && strcmp(op->f, "put") == 0)
+		if (op_counts(op) && op_is(op, "put"))
 			put[shard_key_number(json_get_string(play_json(p, op->request), "key", NULL))] = op;
 	}
 	return put;
@@ -193,9 +194,8 @@ void shard_need_live_scans(struct play *p, lane_set set, int64_t n)
 	const struct op **put = puts_by_key(p);
 	size_t checked = 0;
 	(void)set, (void)n;
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
-		if (strcmp(op->f, "scan") != 0 || op->status != OP_OK || op->call_seq > shard_table(p)->now->list[0]->call_seq)
+	FOR_OPS(op, p, NULL) {
+		if (!op_is(op, "scan") || op->status != OP_OK || op->call_seq > shard_table(p)->now->list[0]->call_seq)
 			continue;
 		need_keys(p, op);
 		need_stored_keys(p, op, put);
@@ -226,9 +226,8 @@ void shard_next_growing(struct play *p, struct op *op, struct rng *rng, struct b
 void shard_judge_scans(struct play *p)
 {
 	const struct op **put = puts_by_key(p);
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
-		if (op->status == OP_OK && strcmp(op->f, "scan") == 0)
+	FOR_OPS(op, p, NULL) {
+		if (op->status == OP_OK && op_is(op, "scan"))
 			need_stored_keys(p, op, put);
 	}
 	shard_need_one_table(p);

@@ -143,13 +143,11 @@ static void leave(struct play *p, lane_set set, int64_t n)
 	shard_change(p, false, set);
 }
 
-/* Members leave until two remain, so that hundreds of keys move from one node to another. Too slow for real time. */
+/* Members leave until two remain, so that hundreds of keys move from one node to another. */
 static void drain(struct play *p, lane_set set, int64_t n)
 {
 	enum { REMAINING = 2, GETS = 100 };
 	(void)n;
-	if (!play_time_is_exact(p))
-		return;
 	for (int node = play_nodes(p) - 1; node >= REMAINING; node--)
 		shard_change(p, false, lane_bit(node));
 	shard_look(p, set, 0);
@@ -229,6 +227,6 @@ static const struct scene_word words[] = {
 void shard_play_script(struct play *p)
 {
 	shard_begin(p);
-	scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
 	shard_need_one_table(p);
 }

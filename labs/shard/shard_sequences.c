@@ -8,8 +8,7 @@ enum { COORDINATOR = 0, SLOW_MS = 40 };
 
 static void restart(struct play *p, lane_set nodes)
 {
-	scene_kill(p, nodes);
-	scene_start(p, nodes);
+	scene_restart(p, nodes);
 	play_for(p, SHARD_SETTLE_MS);
 }
 
@@ -33,8 +32,9 @@ static void need_all_ranges_served(struct play *p, const char *change, const cha
 }
 
 /* The transfers of a change are lost, except those to and from n1, and their senders restart. */
-static void lose_transfers(struct play *p, lane_set node)
+static void lose_transfers(struct play *p)
 {
+	lane_set node = shard_table(p)->changing;
 	lane_set members = shard_table(p)->members, peers = members & ~node & ~lane_bit(COORDINATOR);
 	bool joins = !(members & node);
 	lane_set senders = joins ? peers : node;
@@ -55,9 +55,10 @@ static void lose_transfers(struct play *p, lane_set node)
 }
 
 /* More clients than in any workload wait at one node for a slow transfer. */
-static void burst_during_change(struct play *p, lane_set node)
+static void burst_during_change(struct play *p)
 {
 	enum { BURST = 70 };
+	lane_set node = shard_table(p)->changing;
 	struct table *t = shard_table(p);
 	const struct op *puts[BURST];
 	int router = play_one(p, scene_all(p));
@@ -72,13 +73,14 @@ static void burst_during_change(struct play *p, lane_set node)
 		need_answer(p, op);
 	}
 	play_heal(p);
+	shard_need_owners(p);
+	shard_get_all(p, 0, 0);
 }
 
 /* Any node but n1 joins or leaves, and some nodes restart before anything else can make them save. */
-void shard_play_sparse(struct play *p)
+static void restart_after_changes(struct play *p)
 {
 	enum { CHANGES = 4 };
-	shard_begin(p);
 	struct table *t = shard_table(p);
 	lane_set others = scene_all(p) & ~lane_bit(COORDINATOR), node = others & ~t->members;
 	for (int i = 0; i < CHANGES; i++) {
@@ -91,9 +93,12 @@ void shard_play_sparse(struct play *p)
 		shard_need_owners(p);
 		node = play_some(p, lane_set_count(t->members) > 2 ? others : others & ~t->members, 1);
 	}
-	lose_transfers(p, node);
-	burst_during_change(p, node);
-	shard_need_owners(p);
-	shard_get_all(p, 0, 0);
-	shard_need_one_table(p);
+	t->changing = node;
 }
+
+const struct test_phase shard_sparse_phases[] = {
+	{ "restarts", "nodes restart right after each change", .play = restart_after_changes },
+	{ "lost-transfers", "transfers are lost, and their senders restart", .play = lose_transfers },
+	{ "burst", "70 puts wait at one node for a slow transfer", .play = burst_during_change },
+	{ 0 },
+};
