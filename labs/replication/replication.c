@@ -5,6 +5,7 @@
 #include "replication.h"
 
 #include "kit.h"
+#include "phase.h"
 
 static const struct call calls[] = {
 	{ "write {key:int value:int token?:any}", "write_ok {token?:any}",
@@ -30,15 +31,8 @@ static const char *why_no_async_reply(struct play *p, const struct op *op)
 		IF_RESTART(", even right after a restart") "?";
 }
 
-static void play_chain_reads(struct play *p)
-{
-	day_play(p);
-	repl_burst(p, lane_bit(0), 0);
-	repl_check_safety(p);
-}
-
 #define WITH_FAILOVERS .next = repl_next_with_failovers, .each = repl_follow_failover, \
-	.last = "{\"type\":\"failover\",\"epoch\":1000000}", .judge = repl_judge_failovers
+	.last = "{\"type\":\"failover\",\"epoch\":1000000}", .judge = repl_check_safety
 static const struct part
 	async = { .id = "async", .title = "asynchronous replication", .next = repl_next_sticky, .settle_ms = 1,
 		.judge = repl_judge_async },
@@ -62,10 +56,14 @@ static const struct part
 #define STORM_BOUNDS .max_nodes = 5, .no_backoff = true
 
 static const struct test other_modes[] = {
-	{ IN(session, "async", 3), .day = { STORM_DAY }, .swarm = { STORM_BOUNDS } },
-	{ IN(chain, "chain", 3), .day = { STORM_DAY }, .swarm = { STORM_BOUNDS } },
-	{ IN(available, "async", 3), .day = { STORM_DAY, .answered = 100 }, .swarm = { STORM_BOUNDS } },
-	{ IN(chain, "chain", 4), .play = repl_play_chain_storm,
+	{ .id = "sessions", .title = "clients move between nodes in mode async",
+		IN(session, "async", 3), .day = { STORM_DAY }, .swarm = { STORM_BOUNDS } },
+	{ .id = "chain", .title = "a chain whose nodes restart",
+		IN(chain, "chain", 3), .day = { STORM_DAY }, .swarm = { STORM_BOUNDS } },
+	{ .id = "available", .title = "every request in mode async needs a reply",
+		IN(available, "async", 3), .day = { STORM_DAY, .answered = 100 }, .swarm = { STORM_BOUNDS } },
+	{ .id = "shrinking-chain", .title = "a chain loses nodes, sometimes all but one",
+		IN(chain, "chain", 4), .play = repl_play_chain_storm,
 		.swarm = { STORM_BOUNDS, .min_nodes = 3, .without = SWARM_PAUSE, .longest_ms = 1000 } },
 	{ 0 },
 };
@@ -77,58 +75,91 @@ static const struct test tests[] = {
 		.needs = NEEDS_BITE, .day = { .clients = 6, .rate = 300, .count = 200, .answered = 100, .linger_ms = 100,
 		.weather = "loss nodes > nodes 30%; duplicate nodes > nodes 30%; reorder nodes > nodes 50%" } },
 	{ .id = "async-partition", .title = "no request waits for another node", .points = 6, IN(async, "async", 3),
-		SCRIPT = "write n1 4; converge; alone all; write n1 6; read all; for 20000; heal; converge; backlog n3",
-		.limit_ms = 240000 },
+		.play = repl_play_script,
+		.limit_ms = 240000, .phases = PHASES(
+		{ "isolated", "every node is isolated for 20 s, and must still answer",
+			.script = "write n1 4; converge; alone all; write n1 6; read all; for 20000; heal; converge" },
+		{ "long-outage", "n3 misses one write for over a minute", .script = "long-outage n3", .needs = EXACT_TIME },
+		{ "backlog", "n3 misses 270 writes, gets 9 s to catch up, and restarts", .script = "backlog n3",
+			.needs = EXACT_TIME }) },
 	{ .id = "async-restart", .title = "the leader and the followers restart", .points = 6, IN(async, "async", 3),
 		SCRIPT = "write n1 4; converge; kill n2; write n1 4; kill n1; start n1 n2; converge; write n1 2; converge; "
 			"kill n1 n3; start n3; unchanged n3; start n1; write n1 3; converge" },
 	{ .id = "session-lag", .title = "clients move between lagging followers", .points = 10, IN(session, "async", 3),
 		.day = { .clients = 6, .rate = 200, .count = 300, .answered = 100,
-		.weather = "latency n1 > n2 20ms; latency n1 > n3 100ms" }, .play = repl_play_session_lag },
+		.weather = "latency n1 > n2 20ms; latency n1 > n3 100ms" }, .phases = PHASES(
+		{ "roam", "clients read from random nodes with different lags", .play = day_play },
+		{ "burst", "65 clients move to one lagging follower", .play = repl_move_to_lagging }) },
 	{ .id = "session-faults", .title = "sessions survive partitions and restarts", .points = 7, IN(session, "async", 3),
 		.day = { .clients = 6, .rate = 80, .ms = 3000, .answered = 90, .weather = "latency nodes > nodes 20ms; "
 		"duplicate nodes > nodes 20%; 500ms cut n1 > n2 for 400ms; 1300ms kill n3 for 200ms; 2s kill n1 for 200ms" },
-		.play = repl_play_session_faults },
+		.phases = PHASES(
+		{ "roam", "clients move during a partition and restarts", .play = day_play },
+		{ "isolated", "reads with and without tokens reach an isolated node", .play = repl_move_to_isolated }) },
 	{ .id = "sync-majority", .title = "a write needs a majority, and no more", .points = 10, IN(synchronous, "sync", 5),
-		UNRELIABLE(2), SCRIPT = "l = n1; write l 6; refuse all-l; read l; a = 2 of all-l; kill a; write l 6; read l; "
-			"b = 1 of here-l; kill b; attempt l 3; start a; refuse a; write l 3; read l; kill l; start l; read l; "
-			"write l 1; burst l; repeat l" },
+		UNRELIABLE(2), .play = repl_play_script, .phases = PHASES(
+		{ "majority", "followers refuse requests, and two of them crash",
+			.script = "l = n1; write l 6; refuse all-l; read l; a = 2 of all-l; kill a; write l 6; read l" },
+		{ "minority", "a third follower crashes, and the first two return",
+			.script = "b = 1 of here-l; kill b; attempt l 3; start a; refuse a; write l 3; read l" },
+		{ "restart", "the leader restarts", .script = "restart l; read l; write l 1" },
+		{ "burst", "70 requests arrive together", .script = "burst l" },
+		{ "repeat", "a client repeats a write at the isolated leader", .script = "repeat l" }) },
 	{ .id = "failover-stale", .title = "a follower that lags is promoted", .points = 10, IN(failover, "sync", 3),
-		UNRELIABLE(2), SCRIPT = "write n1 3; a = n1; 3 x (b = 1 of all-a; c = all-ab; alone b; write a 4; kill a c; "
-			"start c; heal; promote b; read b; write b 2; start a; a = b); far-behind a",
-		.limit_ms = 360000 },
+		UNRELIABLE(2), .play = repl_play_script,
+		.limit_ms = 360000, .phases = PHASES(
+		{ "lagging", "three times, a follower that missed writes takes over",
+			.script = "write n1 3; a = n1; 3 x (b = 1 of all-a; c = all-ab; alone b; write a 4; kill a c; start "
+				"c; heal; promote b; read b; write b 2; start a; a = b)" },
+		{ "backlog", "a follower that missed 270 writes takes over", .script = "far-behind a",
+			.needs = EXACT_TIME }) },
 	{ .id = "failover-fence", .title = "the old leader is still running", .points = 10, IN(failover, "sync", 3),
-		SCRIPT = "l = n1; write l 3; a = 1 of all-l; b = all-la; alone l; promote a; write a 3; attempt l 12; "
-			"kill a b; start b; heal; attempt l 3; promote l; read l; start a; write l 3; "
-			"overtaken b; read l; write l 1; alone b; promote l; for 30; heal; overtaken b; write l 1; "
-			"twice a 3; read a; "
-			/* a follower crashes while it saves a new leader's log */
-			"alone b; write a 4; alone a; promote l; tear b; alone l; promote b; read b; "
-			/* a follower restarts when it has been fenced, but has no entry of the new epoch */
-			"heal; write b 1; for 30; alone b; promote a; alone all; kill l; start l; alone a; attempt b 3; heal; read a; "
-			/* a follower restarts when a shorter log has replaced its own, and it alone has a committed write */
-			"for 30; alone a; attempt a 12; promote l; for 30; alone b; write l 1; kill l a; start a; heal; promote b; "
-			"read b; start l; write b 1; for 500; late-acks b" },
+		.play = repl_play_script, .phases = PHASES(
+		{ "old-leader", "a replaced leader gets requests, and is promoted again",
+			.script = "l = n1; write l 3; a = 1 of all-l; b = all-la; alone l; promote a; write a 3; attempt l "
+				"12; kill a b; start b; heal; attempt l 3; promote l; read l; start a; write l 3" },
+		{ "old-epoch", "a failover arrives with an old epoch",
+			.script = "overtaken b; read l; write l 1; alone b; promote l; for 30; heal; overtaken b; write l 1" },
+		{ "old-reply", "a reply from an earlier failover arrives during a new one", .script = "twice a 3; read a" },
+		{ "torn-save", "a follower crashes while it saves a new leader's log",
+			.script = "alone b; write a 4; alone a; promote l; tear b; alone l; promote b; read b" },
+		{ "fenced-restart", "a follower restarts right after it is fenced",
+			.script = "heal; write b 1; for 30; alone b; promote a; alone all; restart l; alone a; attempt b 3; "
+				"heal; read a" },
+		{ "shorter-log", "a follower restarts after a shorter log replaced its own",
+			.script = "for 30; alone a; attempt a 12; promote l; for 30; alone b; write l 1; kill l a; start a; "
+				"heal; promote b; read b; start l; write b 1" },
+		{ "late-acks", "old acknowledgements reach a replaced leader during a read",
+			.script = "for 500; late-acks b" }) },
 	{ .id = "chain-path", .title = "writes travel along the chain", .points = 6, IN(chain, "chain", 4), UNRELIABLE(2),
-		.needs = MAY_MISS, SCRIPT = "shortcuts; 3 x (write n1 3; read n4); alone n4; attempt n1 3; await n2 1; read n4; "
-			"kill n4; start n4; read n4; heal; write n1 1; "
-			/* the tail has committed a write, and no other node knows it */
-			"cut-outgoing n4; attempt n1 1; read n4; await n3 0; await n1 0; heal; write n1 1; repeat n1; "
-			"h = n1; lose-acks all-h" },
+		.needs = MAY_MISS, .play = repl_play_script, .phases = PHASES(
+		{ "path", "no node can send beyond its successor", .script = "shortcuts; 3 x (write n1 3; read n4)" },
+		{ "isolated-tail", "the tail is isolated, and restarts",
+			.script = "alone n4; attempt n1 3; await n2 1; read n4; restart n4; read n4; heal; write n1 1" },
+		{ "mute-tail", "the tail commits a write, but cannot send",
+			.script = "mute n4; attempt n1 1; read n4; await n3 0; await n1 0; heal; write n1 1" },
+		{ "repeat", "a client repeats a write at the isolated head", .script = "repeat n1" },
+		{ "lost-acks", "each node's acknowledgement of a single write is lost",
+			.script = "h = n1; lose-acks all-h" }) },
 	{ .id = "chain-reads", .title = "reads at every node are linearizable", .points = 6, IN(chain, "chain", 4),
 		.day = { .clients = 8, .count = 250, .answered = 100,
 		.weather = "latency nodes > nodes 10ms; duplicate nodes > nodes 20%; reorder nodes > nodes 20%" },
-		.play = play_chain_reads },
+		.play = repl_play_script, .phases = PHASES(
+		{ "load", "eight clients read everywhere while writes are in flight", .play = day_play },
+		{ "burst", "70 requests arrive together", .script = "burst n1" }) },
 	{ .id = "chain-crash", .title = "the middle, the head and the tail fail", .points = 8, IN(chain, "chain", 5),
 		.network = { .mean_ns = 8 * NS_PER_MS, .dist = DIST_EXPONENTIAL }, .play = repl_play_chain_crashes },
 	{ .id = "chain-garbage", .title = "malformed requests are harmless", .points = 3, IN(chain, "chain", 3),
 		.day = { .garbage = true, .answered = 100 } },
 	{ STORMS, .points = 7, IN(storm, "sync", 3), .day = { STORM_DAY, .node = CHOSEN_BY_LAB },
-		.swarm = { STORM_BOUNDS, .variants = other_modes } },
+		.swarm = { STORM_BOUNDS, .variants = other_modes }, .phases = PHASES(
+		{ "faults", "concurrent failovers in mode sync, under random faults", .play = day_play },
+		{ "takeover", "the leader still serves, and two more failovers follow", .play = repl_fail_over_twice,
+			.slot = BEFORE_JUDGE }) },
 	{ 0 },
 };
 
 const struct lab lab_replication = {
 	.id = "replication", .title = "leader-follower and chain replication", .stage = 3, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .docker = true,
+	.tests = tests, .calls = calls,
 };

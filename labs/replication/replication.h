@@ -11,7 +11,7 @@ enum {
 	CONVERGE_MS = 3000,
 	DETECT_MS = 150,     /* from a crash in the chain to the operator's failover */
 };
-/* As a workload's node: the clients choose their own, and the part's `judge` sends its `last` request. */
+/* As a workload's node: the clients choose their own, and a phase sends the part's `last` request. */
 enum { CHOSEN_BY_LAB = NODES_MAX };
 enum request { WRITE, READ, FAILOVER, REQUESTS };
 
@@ -55,10 +55,12 @@ void repl_judge_chain(struct play *p);
 void repl_need_old_epoch_rejected(struct play *p, int node, const char *more);
 void repl_promote(struct play *p, lane_set at, int64_t unused);
 void repl_play_script(struct play *p);
-void repl_judge_failovers(struct play *p);
+void repl_fail_over_twice(struct play *p);
 
-/* --- replication_load.c; the first four are words of scripts --- */
-/* Mode async: this follower misses a long log during a long partition. Only it is up afterwards. */
+/* --- replication_load.c; the first five are words of scripts --- */
+/* Mode async: this follower misses a write for over a minute. */
+void repl_miss_one_write(struct play *, lane_set follower, int64_t unused);
+/* Mode async: this follower misses a long log during a partition. Only it is up afterwards. */
 void repl_catch_up(struct play *, lane_set follower, int64_t unused);
 /* Mode sync: the leader crashes, and a follower that has missed a long log takes over. */
 void repl_promote_far_behind(struct play *, lane_set leader, int64_t unused);
@@ -66,9 +68,9 @@ void repl_promote_far_behind(struct play *, lane_set leader, int64_t unused);
 void repl_burst(struct play *, lane_set at, int64_t unused);
 /* Isolates the leader or the head, and sends it the same write twice. */
 void repl_repeat_write(struct play *, lane_set at, int64_t unused);
-/* The test's workload, and then many reads that wait for their tokens at one follower. */
-void repl_play_session_lag(struct play *);
-void repl_play_session_faults(struct play *);
+/* Many reads wait for their tokens at one follower. */
+void repl_move_to_lagging(struct play *);
+void repl_move_to_isolated(struct play *);
 
 /* --- replication_chain.c --- */
 void repl_play_chain_crashes(struct play *p);

@@ -78,8 +78,7 @@ void repl_play_chain_storm(struct play *p)
 		if (!play_is_up(p, failed))
 			remove_from_chain(p, failed);
 		lane_set restarted = play_some(p, s->chain, (int)rng_below(rng, 3));
-		scene_kill(p, restarted);
-		scene_start(p, restarted);
+		scene_restart(p, restarted);
 	}
 	play_workload_wait(p);
 	storm_end(p);

@@ -4,13 +4,13 @@
 #include "replication.h"
 
 #include "kit.h"
+#include "phase.h"
 #include "scene.h"
 
 enum {
 	BACKLOG = 270,     /* writes, each to a key of its own */
 	BACKLOG_MS = 3 * CONVERGE_MS,
 	BURST = 70,        /* concurrent requests */
-	OUTAGE_MS = 65000,
 	FIRST_CLIENT = 7,  /* the clients from here on have taken no part in a workload */
 	SESSIONS = 65,
 };
@@ -40,11 +40,12 @@ static void need_backlog(struct play *p, int node, const struct op **writes, int
 }
 
 /* The follower misses only one write, so that a minute of retransmissions stays cheap. */
-static void outlast_retries(struct play *p, lane_set at)
+void repl_miss_one_write(struct play *p, lane_set at, int64_t unused)
 {
+	(void)unused;
 	scene_alone(p, at);
 	const struct op *write = repl_demand_access(p, 0, WRITE, 0);
-	play_for(p, OUTAGE_MS);
+	play_for(p, LONG_OUTAGE_MS);
 	play_heal(p);
 	play_for(p, CONVERGE_MS);
 	const struct op *read = repl_demand_access(p, lane_first(at), READ, 0);
@@ -60,9 +61,6 @@ void repl_catch_up(struct play *p, lane_set at, int64_t unused)
 {
 	enum { SAMPLE = 8 };
 	(void)unused;
-	if (!play_time_is_exact(p))
-		return;
-	outlast_retries(p, at);
 	scene_alone(p, at);
 	const struct op **writes = write_backlog(p, 0);
 	play_heal(p);
@@ -81,8 +79,6 @@ void repl_catch_up(struct play *p, lane_set at, int64_t unused)
 void repl_promote_far_behind(struct play *p, lane_set leader, int64_t unused)
 {
 	(void)unused;
-	if (!play_time_is_exact(p))
-		return;
 	lane_set next = play_some(p, scene_all(p) & ~leader, 1);
 	scene_alone(p, next);
 	const struct op **writes = write_backlog(p, lane_first(leader));
@@ -152,11 +148,10 @@ static void move_to_follower(struct play *p, const struct op *reads[SESSIONS])
 	}
 }
 
-void repl_play_session_lag(struct play *p)
+void repl_move_to_lagging(struct play *p)
 {
 	enum { LAG_MS = 100 }; /* any more, and a read that is forwarded to the leader may time out */
 	const struct op *reads[SESSIONS];
-	day_play(p);
 	play_latency(p, lane_bit(0), lane_bit(play_nodes(p) - 1), LAG_MS, 0, DIST_CONSTANT);
 	move_to_follower(p, reads);
 	for (int i = 0; i < SESSIONS; i++)
@@ -166,11 +161,10 @@ void repl_play_session_lag(struct play *p)
 }
 
 /* The reads may fail or time out, but must neither be stale nor delay a read that has no token. */
-void repl_play_session_faults(struct play *p)
+void repl_move_to_isolated(struct play *p)
 {
 	const struct op *reads[SESSIONS];
 	int last = play_nodes(p) - 1;
-	day_play(p);
 	scene_alone(p, lane_bit(last));
 	move_to_follower(p, reads);
 	repl_demand(p, send_in_session(p, 0, last, READ, 0), "a read without a token never waits",

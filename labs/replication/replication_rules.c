@@ -3,13 +3,14 @@
 #include "canon.h"
 #include "copies.h"
 #include "kit.h"
+#include "query.h"
 #include "scene.h"
 
 enum { NOT_THE_LEADER = 11 };
 
 static bool succeeded(const struct op *op, const char *type)
 {
-	return op->status == OP_OK && strcmp(op->f, type) == 0;
+	return op->status == OP_OK && op_is(op, type);
 }
 
 /* --- mode async --- */
@@ -30,7 +31,7 @@ static const struct op *source_of(const struct history *h, const struct op *read
 	struct slice value = json_member(read->answer, "value");
 	for (size_t i = 0; value.s && i < history_count(h); i++) {
 		const struct op *write = history_at(h, i);
-		if (strcmp(write->f, "write") == 0 && same_key(write, read) && json_same(json_member(write->request, "value"), value))
+		if (op_is(write, "write") && same_key(write, read) && json_same(json_member(write->request, "value"), value))
 			return write;
 	}
 	return NULL;
@@ -91,7 +92,7 @@ static bool may_have_led(const struct history *h, const struct op *request)
 {
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
-		if (op->node == request->node && strcmp(op->f, "failover") == 0 && op->call_seq < request->return_seq)
+		if (op->node == request->node && op_is(op, "failover") && op->call_seq < request->return_seq)
 			return true;
 	}
 	return request->node == 0;
@@ -130,8 +131,7 @@ static void need_newest_epoch(struct play *p, const struct op *failover)
 void need_fenced_failovers(struct play *p)
 {
 	int least = (play_nodes(p) + 1) / 2;
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
+	FOR_OPS(op, p, NULL) {
 		if (!succeeded(op, "failover"))
 			continue;
 		need_newest_epoch(p, op);

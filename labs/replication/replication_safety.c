@@ -4,13 +4,14 @@
 #include "canon.h"
 #include "copies.h"
 #include "kit.h"
+#include "query.h"
 #include "replication_rules.h"
 #include "scene.h"
 #include "sessions.h"
 
 bool repl_is_write(const struct op *op)
 {
-	return strcmp(op->f, "write") == 0;
+	return op_is(op, "write");
 }
 
 int64_t repl_value_in(struct play *p, struct slice body)
@@ -47,7 +48,7 @@ static bool take(struct play *p, const struct op *op, struct lin_op *out)
 		out->value = repl_value_in(p, op->request);
 		return op->status == OP_OK || was_read(p, op);
 	}
-	if (op->status != OP_OK || strcmp(op->f, "read") != 0)
+	if (op->status != OP_OK || !op_is(op, "read"))
 		return false;
 	out->result = repl_value_in(p, op->answer);
 	return true;
@@ -114,7 +115,7 @@ static const struct op *failover_before(struct play *p, const struct op *request
 {
 	const struct op *failover = NULL, *op;
 	for (size_t i = 0; (op = history_at(play_history(p), i)) != request; i++)
-		if (strcmp(op->f, "failover") == 0 && op->status == OP_OK && op->return_seq < request->call_seq)
+		if (op_is(op, "failover") && op->status == OP_OK && op->return_seq < request->call_seq)
 			failover = op;
 	return failover;
 }
@@ -125,7 +126,7 @@ static bool went_to_old_leader(struct play *p, const struct op *request)
 	const struct op *failover = failover_before(p, request);
 	for (size_t i = 0; failover && i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		if (strcmp(op->f, "failover") == 0 && op->node == request->node && op->call_seq >= failover->call_seq &&
+		if (op_is(op, "failover") && op->node == request->node && op->call_seq >= failover->call_seq &&
 			op->call_seq < request->return_seq)
 			return false;
 	}
@@ -163,7 +164,7 @@ static void check_failovers(struct play *p)
 	const struct history *h = play_history(p);
 	for (size_t r = 0; r < history_count(h); r++) {
 		const struct op *read = history_at(h, r), *source = NULL;
-		if (read->status != OP_OK || strcmp(read->f, "read") != 0)
+		if (read->status != OP_OK || !op_is(read, "read"))
 			continue;
 		struct slice key = json_member(read->request, "key"), value = json_member(read->answer, "value");
 		bool is_empty = !value.s || slice_is(value, "null");

@@ -2,6 +2,7 @@
 #include "replication.h"
 
 #include "kit.h"
+#include "phase.h"
 #include "replication_rules.h"
 #include "scene.h"
 #include "weather.h"
@@ -117,7 +118,8 @@ static void crash_while_saving(struct play *p, lane_set at, int64_t unused)
 {
 	int follower = lane_first(at);
 	(void)unused;
-	if (!play_steps_are_exact(p) || !play_watch_writes(p, at) || !play_until(p, has_sent, &follower, ATTEMPT_MS))
+	if (!play_supports(p, EXACT_STEPS, "a crash between two saves") || !play_watch_writes(p, at) ||
+		!play_until(p, has_sent, &follower, ATTEMPT_MS))
 		return;
 	scene_alone(p, scene_all(p));
 	play_kill(p, follower);
@@ -167,13 +169,6 @@ static void cut_shortcuts(struct play *p, lane_set unused, int64_t none)
 		play_cut_one_way(p, lane_bit(node), scene_all(p) & ~(lane_bit(node + 2) - 1));
 }
 
-/* These nodes still receive messages, but none of theirs reaches another node. */
-static void cut_outgoing(struct play *p, lane_set from, int64_t unused)
-{
-	(void)unused;
-	play_cut_one_way(p, from, scene_all(p) & ~from);
-}
-
 /* For each of these nodes in turn, what it sends up the chain is lost for a moment. No other request follows the write,
  * so no later acknowledgement covers it. */
 static void lose_acknowledgements(struct play *p, lane_set from, int64_t key)
@@ -201,12 +196,12 @@ static const struct scene_word words[] = {
 	{ .name = "await", .act = attempt_patiently }, { .name = "backlog", .act = repl_catch_up },
 	{ .name = "far-behind", .act = repl_promote_far_behind }, { .name = "burst", .act = repl_burst },
 	{ .name = "repeat", .act = repl_repeat_write }, { .name = "late-acks", .act = acknowledge_late },
-	{ .name = "cut-outgoing", .act = cut_outgoing }, { .name = "lose-acks", .act = lose_acknowledgements }, { 0 },
+	{ .name = "long-outage", .act = repl_miss_one_write }, { .name = "lose-acks", .act = lose_acknowledgements }, { 0 },
 };
 
 void repl_play_script(struct play *p)
 {
-	scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
 	repl_check_safety(p);
 }
 
@@ -214,22 +209,19 @@ void repl_play_script(struct play *p)
 
 /* The leader of the highest epoch must still serve, without a further failover. Then any node takes over, and crashes
  * together with as many others as the next leader can do without. */
-void repl_judge_failovers(struct play *p)
+void repl_fail_over_twice(struct play *p)
 {
 	struct store *s = repl_store(p);
-	if (day_is_whole(p)) {
-		if (s->epoch == 1 || s->epoch == s->leader_epoch)
-			repl_read_at(p, lane_bit(s->leader), 0);
-		lane_set leader = play_some(p, scene_all(p), 1);
-		const struct op *last = play_send(p, lane_first(leader), "%s", play_test(p)->part->last);
-		s->epoch = json_get_int(play_json(p, last->request), "epoch", 0);
-		demand_failover(p, last);
-		repl_read_at(p, leader, 0);
-		repl_write_at(p, leader, 1);
-		scene_kill(p, leader | play_some(p, scene_all(p) & ~leader, (play_nodes(p) - 1) / 2 - 1));
-		leader = play_some(p, scene_here(p), 1);
-		repl_promote(p, leader, 0);
-		repl_read_at(p, leader, 0);
-	}
-	repl_check_safety(p);
+	if (s->epoch == 1 || s->epoch == s->leader_epoch)
+		repl_read_at(p, lane_bit(s->leader), 0);
+	lane_set leader = play_some(p, scene_all(p), 1);
+	const struct op *last = play_send(p, lane_first(leader), "%s", play_test(p)->part->last);
+	s->epoch = json_get_int(play_json(p, last->request), "epoch", 0);
+	demand_failover(p, last);
+	repl_read_at(p, leader, 0);
+	repl_write_at(p, leader, 1);
+	scene_kill(p, leader | play_some(p, scene_all(p) & ~leader, (play_nodes(p) - 1) / 2 - 1));
+	leader = play_some(p, scene_here(p), 1);
+	repl_promote(p, leader, 0);
+	repl_read_at(p, leader, 0);
 }
