@@ -4,7 +4,9 @@
  * itself has written; or all in the end. */
 #include "copies.h"
 #include "parts/edge_values.h"
+#include "phase.h"
 #include "proto.h"
+#include "query.h"
 #include "quorum.h"
 #include "scene.h"
 #include "situation.h"
@@ -170,7 +172,7 @@ static void measure_answered(struct play *p, const char *what, const char *f)
 	size_t asked = 0, answered = 0;
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
-		bool counts = op_is_request(op) && strcmp(op->f, f) == 0;
+		bool counts = op_is_request(op) && op_is(op, f);
 		asked += counts;
 		answered += counts && op->status == OP_OK;
 	}
@@ -209,10 +211,9 @@ static void need_validation(struct play *p)
 static void need_quorums(struct play *p)
 {
 	int64_t r = config_of(p, "r"), w = config_of(p, "w");
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
-		bool is_put = strcmp(op->f, "put") == 0;
-		if (op->status != OP_OK || (!is_put && strcmp(op->f, "get") != 0))
+	FOR_OPS(op, p, NULL) {
+		bool is_put = op_is(op, "put");
+		if (op->status != OP_OK || (!is_put && !op_is(op, "get")))
 			continue;
 		lane_set quorum = possible_copies(p, op);
 		if (lane_set_count(quorum) < (is_put ? w : r))
@@ -324,7 +325,7 @@ static void pile_up(struct play *p, lane_set at, int64_t n)
 /* More keys than a small table or batch holds. In real time, saving them would take too long. */
 static void put_many(struct play *p, lane_set at, int64_t n)
 {
-	put_new(p, at, play_time_is_exact(p) ? n : CLIENTS);
+	put_new(p, at, play_supports(p, EXACT_TIME, "the full size of a backlog") ? n : CLIENTS);
 }
 
 /* The usual time to hand off hints, in proportion to the keys of put_many. */
@@ -333,14 +334,6 @@ static void await_many(struct play *p, lane_set set, int64_t ms)
 	enum { FACTOR = 6 };
 	(void)set;
 	play_for(p, play_time_is_exact(p) ? FACTOR * ms : ms);
-}
-
-/* Longer than a node is likely to keep what it considers temporary. In real time, only `ms`. */
-static void outlast(struct play *p, lane_set set, int64_t ms)
-{
-	enum { OUTAGE_MS = 65000 };
-	(void)set;
-	play_for(p, play_time_is_exact(p) ? OUTAGE_MS : ms);
 }
 
 /* The fallback nodes cannot reach these replicas, and so keep their hints. */
@@ -421,21 +414,18 @@ struct op *quorum_get(struct play *p, int node, int64_t key) { return ask_once(p
 struct op *quorum_put(struct play *p, int node, int64_t key) { return ask_once(p, node, NEW, key); }
 struct op *quorum_send_put(struct play *p, int node, int64_t key) { return send_once(p, node, NEW, key); }
 
-/* An instructor's scenario uses this part too, and may come before the later parts of the lesson. */
+/* An instructor's scenario has the phases of `storm` too, and may come before the later parts of the lesson. */
+static void recover(struct play *p)
+{
+	if (test_is_swarm(play_test(p)))
+		quorum_recover(p, store_of(p)->replicas, swarm_keys(p));
+}
+
 static void judge_siblings(struct play *p)
 {
-	if (test_is_swarm(play_test(p)) && day_is_whole(p))
-		quorum_recover(p, store_of(p)->replicas, swarm_keys(p));
 	judge(p);
 	if (test_is_swarm(play_test(p)))
 		need_equal(p, &versions);
-}
-
-static void play_two_writers(struct play *p)
-{
-	day_play(p);
-	if (day_is_whole(p))
-		quorum_need_repeated_value_kept(p);
 }
 
 /* --- a write quorum consists of distinct nodes --- */
@@ -447,7 +437,7 @@ static void need_w_nodes(struct play *p, struct op *put, void *arg)
 {
 	(void)arg;
 	need_keys(p, put);
-	if (put->status != OP_OK || !play_order_is_exact(p))
+	if (put->status != OP_OK || !play_supports(p, EXACT_ORDER, "the count of nodes that a put has reached"))
 		return;
 	lane_set reached = lane_bit(put->node);
 	for (uint64_t seq = put->call_seq; seq < put->return_seq; seq++) {
@@ -535,8 +525,6 @@ static void need_both(struct play *p, int node, const struct op *first, const st
 static void overtake(struct play *p, lane_set away, int64_t value)
 {
 	lane_set others = replicas(p) & ~away;
-	if (!play_time_is_exact(p)) /* by a real clock it would be luck */
-		return;
 	scene_alone(p, away);
 	const struct op *first = put_late(p, value);
 	int64_t period_ms = offer_period_ms(p, away, value);
@@ -559,18 +547,15 @@ static const struct scene_word words[] = {
 	{ .name = "known", .act = need_known }, { .name = "equal", .act = need_equal_replicas },
 	{ .name = "weigh", .act = weigh }, { .name = "overtake", .act = overtake, .n = 70001 },
 	{ .name = "counted", .act = put_counting_nodes }, { .name = "delete-newest", .act = delete_newest },
-	{ .name = "pile", .act = pile_up }, { .name = "many", .act = put_many }, { .name = "outlast", .act = outlast },
+	{ .name = "pile", .act = pile_up }, { .name = "many", .act = put_many },
 	{ .name = "block-handoff", .act = block_handoff }, { .name = "await-many", .act = await_many },
-	{ .name = "under-load", .act = quorum_handoff_under_load }, { .name = "hinted-delete", .act = quorum_handoff_delete },
-	{ .name = "equal-values", .act = quorum_repair_equal_values }, { .name = "get-newest", .act = get_newest }, { 0 },
+	{ .name = "get-newest", .act = get_newest }, { 0 },
 };
 
-/* A day may have one, too: it comes before the first request. */
 static void play_script(struct play *p)
 {
 	begin(p);
-	if (play_test(p)->script)
-		scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
 }
 
 static const struct call calls[] = {
@@ -592,7 +577,7 @@ static const char *why_refused(struct play *p, const struct op *op)
 		NULL;
 }
 
-#define PART(word, says, ask, rules) { .id = word, .title = says, .begin = play_script, .next = ask, \
+#define PART(word, says, ask, rules) { .id = word, .title = says, .begin = begin, .next = ask, \
 	.again = then_write, .judge = rules, .unanswered = why_refused }
 static const struct part enough = PART("enough", "read and write quorums", next_own, judge),
 	siblings = PART("siblings", "concurrent writes", next_siblings, judge_siblings),
@@ -611,18 +596,28 @@ static const struct part enough = PART("enough", "read and write quorums", next_
 /* A fallback node may get hints of one key for two replicas, of which it can reach only the second. */
 #define TWO_OWNERS(first, second, third) "kill " first "; replace 6; block-handoff " first "; start " first "; " \
 	"kill " second "; replace " third " 6; kill " first " " third "; heal; start " second "; for 3000; equal; " \
-	"start " first " " third "; for 3000; "
+	"start " first " " third "; for 3000"
 
 /* n3 misses a delete, and then the key is read. */
 #define MISSED_DELETE(reader) "new 1; for 50; alone n3; delete-newest n1 1; for 50; heal; get-newest " reader " 1; " \
 	"for 500; equal"
 
-#define STORM_AT(where) .day = { .clients = 8, .node = where, .rate = 100, .ms = 1500, .weather = "storm for 1500ms" }
+static const struct test_phase storm_phases[] = {
+	{ "faults", "clients write and read under random faults", .play = day_play },
+	{ "recovery", "the replicas are compared, and must serve again", .play = recover, .slot = BEFORE_JUDGE },
+	{ 0 },
+};
+
+#define STORM_AT(where) .phases = storm_phases, \
+	.day = { .clients = 8, .node = where, .rate = 100, .ms = 1500, .weather = "storm for 1500ms" }
 #define STORM_DAY STORM_AT(ANY_NODE)
 static const struct test variants[] = {
-	{ DAY(siblings), NRW(3, 1, 3), STORM_DAY }, { DAY(siblings), NRW(3, 3, 1), STORM_DAY },
-	{ DAY(siblings), NRW(3, 1, 1), STORM_DAY }, { .part = &siblings, .nodes = 5, SLOW, NRW(5, 3, 3), STORM_DAY },
-	{ .part = &siblings, .nodes = 5, SLOW, NRW(3, 2, 3), STORM_AT(OWN_NODE) },
+	{ .id = "write-all", .title = "r = 1 and w = 3", DAY(siblings), NRW(3, 1, 3), STORM_DAY },
+	{ .id = "read-all", .title = "r = 3 and w = 1", DAY(siblings), NRW(3, 3, 1), STORM_DAY },
+	{ .id = "no-overlap", .title = "r = w = 1", DAY(siblings), NRW(3, 1, 1), STORM_DAY },
+	{ .id = "five", .title = "n = 5 and r = w = 3", .part = &siblings, .nodes = 5, SLOW, NRW(5, 3, 3), STORM_DAY },
+	{ .id = "fallbacks", .title = "w = 3, with two fallback nodes", .part = &siblings, .nodes = 5, SLOW, NRW(3, 2, 3),
+		STORM_AT(OWN_NODE) },
 	{ 0 },
 };
 
@@ -634,51 +629,82 @@ static const struct test tests[] = {
 	{ .id = "enough-garbage", .title = "survives malformed messages", .points = 5, DAY(enough), NRW(3, 2, 2),
 		.day = { .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "siblings-two", .title = "two clients write one key concurrently", .points = 10, DAY(siblings), NRW(3, 2, 2),
-		.day = { .clients = 2, .node = ANY_NODE, .count = 100, .answered = 100 }, .play = play_two_writers },
+		.day = { .clients = 2, .node = ANY_NODE, .count = 100, .answered = 100 }, .phases = PHASES(
+		{ "concurrent", "two clients write, with and without a context", .play = day_play },
+		{ "equal-value", "a value is put twice, and a context covers only the first",
+			.play = quorum_need_repeated_value_kept }) },
 	{ .id = "siblings-many", .title = "eight clients write three keys", .points = 10, DAY(siblings), NRW(3, 2, 2),
-		.script = "pile 70", .day = { .clients = 8, .node = ANY_NODE, .count = 300, .answered = 100 } },
+		.day = { .clients = 8, .node = ANY_NODE, .count = 300, .answered = 100 },
+		.play = play_script, .phases = PHASES(
+		{ "pile", "one key gets 70 siblings, which one put replaces", .script = "pile 70", .slot = AFTER_BEGIN },
+		{ "load", "eight clients write three keys", .play = day_play }) },
 	{ .id = "siblings-crash", .title = "siblings survive crashes", .points = 5, DAY(siblings), NRW(3, 2, 2),
-		.script = "kill n3; new n1 10; kill n1 n2; start n2 n3; get 10; start n1",
 		.day = { .clients = 8, .node = ANY_NODE, .rate = 100, .ms = 3000, .answer_ms = 1000, .answered = 50,
-			.weather = "300ms kill n1 for 200ms; 1s kill n2 for 200ms; 1700ms kill n3 for 200ms; 2400ms kill n1 for 200ms" } },
+			.weather = "300ms kill n1 for 200ms; 1s kill n2 for 200ms; 1700ms kill n3 for 200ms; 2400ms kill n1 for 200ms" },
+		.play = play_script, .phases = PHASES(
+		{ "quorum-crash", "both nodes that have acknowledged ten puts crash",
+			.script = "kill n3; new n1 10; kill n1 n2; start n2 n3; get 10; start n1", .slot = AFTER_BEGIN },
+		{ "load", "replicas crash in turn under load", .play = day_play }) },
 	{ .id = "handoff-down", .title = "writes succeed while a replica is down", .points = 10,
-		SCRIPT(handoff, 5), NRW(3, 2, 3), .limit_ms = 240000,
-		.script = "new 18; kill n4 n5; new 2; start n4 n5; for 1000; "
-			"kill n3; replace 10; new 10; beside 5; outlast 20000; kill n1 n2; start n3; for 3000; equal; "
-			/* the first attempts to hand off are lost, and then their acknowledgements */
-			"start n1 n2; kill n3; replace 10; new 5; kill n1 n2; alone n3; start n3; for 1000; heal; hold n3; for 1000; "
-			"heal; for 3000; equal; start n1 n2; "
-			TWO_OWNERS("n2", "n1", "n3") TWO_OWNERS("n1", "n3", "n2") TWO_OWNERS("n2", "n3", "n1")
-			"kill n3; many 140; kill n1 n2; start n3; await-many 3000; equal; start n1 n2; overtake n3; "
-			"under-load; hinted-delete" },
+		SCRIPT(handoff, 5), NRW(3, 2, 3), .limit_ms = 240000, .phases = PHASES(
+		{ "no-fallbacks", "both fallback nodes are down",
+			.script = "new 18; kill n4 n5; new 2; start n4 n5; for 1000" },
+		{ "outage", "n3 is down for over a minute (20 s in real time)",
+			.script = "kill n3; replace 10; new 10; beside 5; outlast 20000; kill n1 n2; start n3; for 3000; "
+				"equal" },
+		{ "lost", "handoffs are lost, and then their acknowledgements wait",
+			.script = "start n1 n2; kill n3; replace 10; new 5; kill n1 n2; alone n3; start n3; for 1000; heal; "
+				"hold n3; for 1000; heal; for 3000; equal; start n1 n2" },
+		{ "two-owners", "the same keys need hints for different replicas",
+			.script = TWO_OWNERS("n2", "n1", "n3") "; " TWO_OWNERS("n1", "n3", "n2") "; " TWO_OWNERS("n2", "n3", "n1") },
+		{ "backlog", "n3 misses 140 keys, and gets 18 s to catch up",
+			.script = "kill n3; many 140; kill n1 n2; start n3; await-many 3000; equal; start n1 n2" },
+		{ "newer-hint", "a new hint arrives during a handoff", .script = "overtake n3", .needs = EXACT_TIME },
+		{ "under-load", "n2 returns while puts continue", .play = quorum_handoff_under_load, .needs = EXACT_TIME },
+		{ "delete", "n3 misses a delete, once the node has deletes", .play = quorum_handoff_delete,
+			.needs = EXACT_TIME }) },
 	{ .id = "handoff-alone", .title = "hints survive crashes of fallback nodes",
-		.points = 5, SCRIPT(handoff, 5), NRW(3, 2, 3),
-		.script = "kill n2 n3; new 20; kill n1 n4 n5; start n4 n5 n2 n3; for 3000; equal; "
-			/* a fallback node has hints for two replicas, which return one after the other */
-			"start n1; kill n2 n3; new 5; kill n1; start n3; new 5; kill n3; start n1; for 3000; kill n1; start n2; "
-			"for 3000; equal; start n1; kill n2; new 10; kill n1 n4; start n2 n3; for 3000; known 40; "
-			"start n4; kill n3; counted 4; start n3; kill n2; counted 4; "
-			"b = replicas; a = 1 of all-b; kill a; counted 1" },
+		.points = 5, SCRIPT(handoff, 5), NRW(3, 2, 3), .phases = PHASES(
+		{ "restart", "the only three nodes that have the values crash",
+			.script = "kill n2 n3; new 20; kill n1 n4 n5; start n4 n5 n2 n3; for 3000; equal" },
+		{ "two-owners", "two replicas with hints return at different times",
+			.script = "start n1; kill n2 n3; new 5; kill n1; start n3; new 5; kill n3; start n1; for 3000; kill "
+				"n1; start n2; for 3000; equal" },
+		{ "one-survivor", "only one fallback node survives",
+			.script = "start n1; kill n2; new 10; kill n1 n4; start n2 n3; for 3000; known 40" },
+		{ "distinct", "other pairs of replicas go down, and then a fallback node",
+			.script = "start n4; kill n3; counted 4; start n3; kill n2; counted 4; b = replicas; a = 1 of all-b; "
+				"kill a; counted 1" }) },
 	{ .id = "repair-read", .title = "a read repairs stale replicas", .points = 5, SCRIPT(repair, 3), NRW(3, 2, 2),
+		.phases = PHASES(
 		/* Anti-entropy hides a missing repair in most rounds, but rarely in all. */
-		.script = "new 2; 8 x (alone n3; replace n1 2; for 50; heal; get n1 2; for 500; equal; "
-			"alone n3; replace n2 2; for 50; heal; get n3 2; for 500; equal); "
-			"new 18; kill n3; new 10; start n3; get 30; for 500; equal" },
+		{ "partitions", "n3 misses writes in 16 short partitions",
+			.script = "new 2; 8 x (alone n3; replace n1 2; for 50; heal; get n1 2; for 500; equal; alone n3; "
+				"replace n2 2; for 50; heal; get n3 2; for 500; equal)" },
+		{ "crash", "n3 misses ten new keys while it is down",
+			.script = "new 18; kill n3; new 10; start n3; get 30; for 500; equal" }) },
 	{ .id = "repair-delete", .title = "deleted values do not reappear", .points = 10, SCRIPT(repair, 3), NRW(3, 2, 2),
-		.script = "new 20; kill n3; delete 10; outlast 0; start n3; for 3000; get 20; for 500; equal; "
-			/* only n3 remembers a delete, of values that it never had */
-			"3 x (kill n3; new n1 2; kill n2; start n3; delete-newest n1 2; kill n1 n3; start n2 n3; known 26; start n1); "
-			/* only the coordinator remembers one */
-			"new 2; kill n2; delete-newest n1 2; kill n1 n3; start n1 n2; known 28; "
-			/* a read must repair a replica that lacks no value, but has a deleted one */
-			"start n3; get 28; 5 x (" MISSED_DELETE("n1") "; " MISSED_DELETE("n3") ")" },
+		.phases = PHASES(
+		{ "outage", "n3 misses deletes, and is down for over a minute",
+			.script = "new 20; kill n3; delete 10; outlast 0; start n3; for 3000; get 20; for 500; equal" },
+		{ "replica-crash", "only n3 has a delete, of values that it never had",
+			.script = "3 x (kill n3; new n1 2; kill n2; start n3; delete-newest n1 2; kill n1 n3; start n2 n3; "
+				"known 26; start n1)" },
+		{ "coordinator-crash", "only the restarted coordinator has a delete",
+			.script = "new 2; kill n2; delete-newest n1 2; kill n1 n3; start n1 n2; known 28" },
+		{ "read-repair", "clients read keys whose deletes n3 has missed",
+			.script = "start n3; get 28; 5 x (" MISSED_DELETE("n1") "; " MISSED_DELETE("n3") ")" }) },
 	{ .id = "trees-heal", .title = "replicas converge after a partition", .points = 5, SCRIPT(trees, 3),
-		NRW(3, 1, 1), .limit_ms = 240000,
-		.script = "new 30; for 100; alone n3; replace 20; new 20; delete 5; for 1500; heal; for 10000; equal; "
-			/* both sides change the same keys, and restart before they meet */
-			"alone n3; replace n3 8; delete n1 4; replace n2 2; new n3 5; kill all; start all; heal; for 10000; equal; "
-			/* only deletes differ, and no request follows a long partition */
-			"alone n1; delete-newest n1 3; outlast 0; heal; for 10000; equal; equal-values" },
+		NRW(3, 1, 1), .limit_ms = 240000, .phases = PHASES(
+		{ "partition", "puts and deletes continue while n3 is isolated",
+			.script = "new 30; for 100; alone n3; replace 20; new 20; delete 5; for 1500; heal; for 10000; equal" },
+		{ "restart", "both sides change the same keys, and restart",
+			.script = "alone n3; replace n3 8; delete n1 4; replace n2 2; new n3 5; restart all; heal; for 10000; "
+				"equal" },
+		{ "deletes", "only deletes differ, after a partition of over a minute",
+			.script = "alone n1; delete-newest n1 3; outlast 0; heal; for 10000; equal" },
+		{ "equal-values", "n3 misses puts of one value to 24 keys", .play = quorum_repair_equal_values,
+			.needs = EXACT_TIME }) },
 	{ .id = "trees-cost", .title = "anti-entropy sends little data", .points = 5, SCRIPT(trees, 3),
 		.kind = TEST_EFFICIENCY, NRW(3, 2, 2),
 		.script = "new 200; for 3000; kill n3; replace 5; start n3; weigh 0; for 10000; weigh 40000; equal" },
@@ -698,5 +724,5 @@ static const struct test tests[] = {
 
 const struct lab lab_quorum = {
 	.id = "quorum", .title = "leaderless replication", .stage = 3, .kind = LAB_LINES, .tests = tests,
-	.calls = calls, .docker = true,
+	.calls = calls,
 };

@@ -14,13 +14,13 @@ struct op *quorum_read_replica(struct play *, int node, int64_t key);
 /* As quorum_put, but does not wait. */
 struct op *quorum_send_put(struct play *, int node, int64_t key);
 
-/* --- quorum_delivery.c: words that end a script, with n = 3 and all nodes up. They act only in the simulator --- */
+/* --- quorum_delivery.c: last phases, with n = 3 and all nodes up --- */
 /* n2 returns while n3 stays down, and puts keep sending hints to the fallback nodes. */
-void quorum_handoff_under_load(struct play *, lane_set unused, int64_t none);
+void quorum_handoff_under_load(struct play *);
 /* n3 misses a delete, and returns when only the fallback nodes are up. */
-void quorum_handoff_delete(struct play *, lane_set unused, int64_t none);
+void quorum_handoff_delete(struct play *);
 /* n3 misses puts of one value to many keys. */
-void quorum_repair_equal_values(struct play *, lane_set unused, int64_t none);
+void quorum_repair_equal_values(struct play *);
 
 /* --- quorum_siblings.c --- */
 /* Needs r + w > n and no faults. It repeats values, so need_versions must not run afterwards. */

@@ -4,6 +4,7 @@
 
 #include "canon.h"
 #include "kit.h"
+#include "phase.h"
 #include "scene.h"
 
 enum { N1, N2, N3 };
@@ -23,13 +24,10 @@ static bool has_heard_fallback(struct play *p, int node, uint64_t since)
 	return false;
 }
 
-void quorum_handoff_under_load(struct play *p, lane_set unused, int64_t none)
+void quorum_handoff_under_load(struct play *p)
 {
 	enum { EVERY_MS = 80, PUTS = HANDOFF_MS / EVERY_MS + 1 };
 	const struct op *stream[PUTS];
-	(void)unused, (void)none;
-	if (!play_time_is_exact(p))
-		return;
 	play_heal(p);
 	scene_kill(p, lane_bit(N2) | lane_bit(N3));
 	const struct op *missed = quorum_put(p, N1, MISSED_KEY);
@@ -61,24 +59,25 @@ void quorum_handoff_under_load(struct play *p, lane_set unused, int64_t none)
 }
 
 /* Deletes come later in the lesson, so only one that was acknowledged and took effect has to be handed off. */
-void quorum_handoff_delete(struct play *p, lane_set unused, int64_t none)
+void quorum_handoff_delete(struct play *p)
 {
 	enum { SPREAD_MS = 500 };
-	(void)unused, (void)none;
-	if (!play_time_is_exact(p))
-		return;
 	need_answer(p, quorum_put(p, N1, DELETED_KEY));
 	play_for(p, SPREAD_MS);
 	const struct op *get = quorum_get(p, N1, DELETED_KEY);
 	need_answer(p, get);
 	struct slice context = json_member(get->answer, "context");
-	if (!context.s)
+	if (!context.s) {
+		play_skip(p, NULL, "a get returned no context");
 		return;
+	}
 	scene_kill(p, lane_bit(N3));
 	const struct op *delete = play_ask(p, N1, "{\"type\":\"delete\",\"key\":\"k%d\",\"context\":%.*s}", DELETED_KEY,
 		SLICE_ARG(context));
-	if (delete->status != OP_OK || has_values(p, quorum_read_replica(p, N2, DELETED_KEY)))
+	if (delete->status != OP_OK || has_values(p, quorum_read_replica(p, N2, DELETED_KEY))) {
+		play_skip(p, NULL, "the node has no deletes yet");
 		return;
+	}
 	scene_kill(p, lane_bit(N1) | lane_bit(N2));
 	scene_start(p, lane_bit(N3));
 	play_for(p, HANDOFF_MS);
@@ -93,13 +92,10 @@ void quorum_handoff_delete(struct play *p, lane_set unused, int64_t none)
 				"values?");
 }
 
-void quorum_repair_equal_values(struct play *p, lane_set unused, int64_t none)
+void quorum_repair_equal_values(struct play *p)
 {
 	enum { KEYS = 24, VALUE = 7 };
 	const struct op *puts[KEYS];
-	(void)unused, (void)none;
-	if (!play_time_is_exact(p))
-		return;
 	scene_alone(p, lane_bit(N3));
 	for (int i = 0; i < KEYS; i++) {
 		puts[i] = play_ask(p, N1, "{\"type\":\"put\",\"key\":\"k%d\",\"value\":%d}", FIRST_EQUAL_KEY + i, VALUE);

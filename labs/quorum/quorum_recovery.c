@@ -5,6 +5,7 @@
 #include "quorum.h"
 
 #include "kit.h"
+#include "phase.h"
 #include "scene.h"
 #include "swarm.h"
 
@@ -71,7 +72,10 @@ void quorum_recover(struct play *p, int replicas, int64_t keys)
 		need_answer(p, quorum_get(p, i, keys));
 		need_answer(p, quorum_put(p, i, keys));
 	}
-	if (agree || has_anti_entropy(p, replicas, keys + 1))
-		for (size_t i = 0; i < reads; i++)
-			read[i]->final = true;
+	if (!agree && !has_anti_entropy(p, replicas, keys + 1)) {
+		play_skip(p, "convergence without reads", "the node has no anti-entropy yet");
+		return;
+	}
+	for (size_t i = 0; i < reads; i++)
+		read[i]->final = true;
 }
