@@ -2,6 +2,7 @@
  * The grader assigns the IDs, so a node can learn another's only from messages. */
 #include "canon.h"
 #include "kademlia_overlay.h"
+#include "phase.h"
 #include "scene.h"
 #include "situation.h"
 #include "storm.h"
@@ -140,7 +141,8 @@ static void need_full_bucket(struct play *p, int newcomer)
 {
 	const struct trace *t = play_trace(p);
 	const struct op *op;
-	if (lane_set_count(contacts_of(p, 0, &op)) >= KAD_K || !play_time_is_exact(p))
+	if (lane_set_count(contacts_of(p, 0, &op)) >= KAD_K ||
+		!play_supports(p, EXACT_TIME, "the check that a bucket stays full"))
 		return;
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
@@ -180,7 +182,7 @@ static const char *eviction_hint(struct play *p, int victim, const char *usual)
 			continue;
 		if (seq > crash)
 			asked |= lane_bit(e->dst);
-		else if (kad_has_type(p, e, "ping"))
+		else if (event_is(p, e, "ping"))
 			earlier = seq;
 	}
 	if (asked)
@@ -200,8 +202,10 @@ static void need_eviction(struct play *p, int victim, const char *hint)
 {
 	const struct overlay *o = kad_overlay(p);
 	const struct op *op;
-	if (lane_set_count(scene_all(p) & ~o->ever_joined) < KAD_K)
+	if (lane_set_count(scene_all(p) & ~o->ever_joined) < KAD_K) {
+		play_skip(p, NULL, "the cluster is too small");
 		return;
+	}
 	crash_node(p, victim);
 	crowd_bucket(p, KAD_K);
 	lane_set contacts = contacts_of(p, 0, &op);
@@ -213,8 +217,7 @@ static void need_eviction(struct play *p, int victim, const char *hint)
 			.seen = say_answer(p, op), .hint = eviction_hint(p, victim, hint));
 }
 
-/* All nodes but n1 fall into its farthest bucket. k of them fill it, and two more find it full. Then the newest contact
- * crashes, and later the oldest. */
+/* All nodes but n1 fall into its farthest bucket. k of them fill it, and two more find it full. */
 static void play_full_bucket(struct play *p)
 {
 	struct overlay *o = kad_overlay(p);
@@ -222,8 +225,16 @@ static void play_full_bucket(struct play *p)
 		o->id[node] = KAD_IDS / 2 + (o->id[node] & (KAD_IDS / 2 - 16)) + node;
 	play_first_contacts(p);
 	crowd_bucket(p, 2);
+}
+
+static void evict_newest(struct play *p)
+{
 	need_eviction(p, KAD_K, "which contact does a full bucket ping? One that replies must move to the tail, so that the "
 		"next is pinged next time. One that times out must make room.");
+}
+
+static void evict_oldest(struct play *p)
+{
 	need_eviction(p, 1, "the bucket's first eviction worked. Does it still ping its oldest contact after a ping has timed "
 		"out? Which state does that timeout leave behind?");
 }
@@ -283,7 +294,7 @@ static void concurrent_lookups(struct play *p, lane_set nodes, int64_t count)
 static void idle(struct play *p, lane_set nodes, int64_t ms)
 {
 	(void)nodes;
-	if (play_time_is_exact(p))
+	if (play_supports(p, EXACT_TIME, "a long wait without requests"))
 		play_for(p, ms);
 }
 
@@ -312,7 +323,7 @@ static void await_repair(struct play *p, lane_set nodes, int64_t busy)
 	int weak = 0, limit_ms = REPAIR_MS + o->bulk_keys * BULK_REPAIR_MS;
 	(void)nodes;
 	for (int waited_ms = 0; waited_ms < limit_ms; waited_ms += POLL_MS) {
-		if (busy && play_time_is_exact(p))
+		if (busy && play_supports(p, EXACT_TIME, "reads during a repair"))
 			kad_get_everywhere(p);
 		play_for(p, POLL_MS);
 		kad_find_holders(p, holders);
@@ -321,7 +332,7 @@ static void await_repair(struct play *p, lane_set nodes, int64_t busy)
 		if (weak == o->keys_n)
 			return;
 	}
-	if (play_time_is_exact(p))
+	if (play_supports(p, EXACT_TIME, "the time limit on restoring k copies"))
 		FAIL(p, .rule = "durability: republishing restores k copies", .source = "Kademlia, section 2.5",
 			.kind = FINDING_LIVENESS, .nodes = holders[weak],
 			.expected = play_text(p, "%d live nodes store key %d within %d s of the last crash or join", KAD_K, o->key[weak],
@@ -372,7 +383,13 @@ static void play_script(struct play *p)
 		{ .name = "concurrent_lookups", .act = concurrent_lookups },
 		{ .name = "get_after_miss", .act = get_after_miss }, { .name = "busy_repair", .act = await_repair, .n = 1 }, { 0 },
 	};
-	scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
+}
+
+static void play_with_strict_replies(struct play *p)
+{
+	kad_overlay(p)->forbids_naming_asker = true;
+	play_script(p);
 }
 
 /* --- random workloads --- */
@@ -393,7 +410,8 @@ static void repeat_get(struct play *p, struct op *op, struct buf *body)
 static int64_t retry_get(struct play *p, struct op *op, void *arg)
 {
 	(void)arg;
-	if (!op->extra || op->status != OP_FAILED || op->code != ERROR_NO_KEY || !play_time_is_exact(p))
+	if (!op->extra || op->status != OP_FAILED || op->code != ERROR_NO_KEY ||
+		!play_supports(p, EXACT_TIME, "the check that gets succeed during churn"))
 		return -1;
 	if (op->extra == 1)
 		FAIL_OPS(p, OPS(op->before->before, op->before, op), .rule = "get finds a stored value", .kind = FINDING_LIVENESS,
@@ -437,9 +455,9 @@ static void check_reply(struct play *p, const struct op *op)
 	if (op->status != OP_OK)
 		return;
 	need_keys(p, op);
-	if (strcmp(op->f, "lookup") == 0)
+	if (op_is(op, "lookup"))
 		kad_check_lookup(p, op);
-	else if (strcmp(op->f, "inspect") == 0)
+	else if (op_is(op, "inspect"))
 		kad_check_table(p, op);
 	else
 		kad_check_access(p, op);
@@ -532,10 +550,9 @@ static const struct part table = { .id = "table", .title = "k-buckets" },
 	.network = { .mean_ns = 5 * NS_PER_MS, .jitter_ns = 4 * NS_PER_MS, .dist = DIST_UNIFORM }, .limit_ms = 600000
 #define STATIC(in, n) CLUSTER(in, n, 3600000)
 #define CHURN(n) CLUSTER(republish, n, 2000)
-#define SCRIPT .play = play_script, .script
 
 static const struct test explored[] = {
-	{ CHURN(9), .play = play_explored,
+	{ .id = "crashes", .title = "up to two nodes crash during requests", CHURN(9), .play = play_explored,
 		.swarm = { .without = SWARM_ALL & ~SWARM_CRASH, .may_crash = may_crash, .crash = crash_node } },
 	{ 0 },
 };
@@ -544,24 +561,44 @@ static const struct test tests[] = {
 	{ .id = "table-join", .title = "nodes learn their first contacts", .points = 5, STATIC(table, 1 + KAD_K),
 		.play = play_first_contacts },
 	{ .id = "table-full", .title = "a full bucket prefers old contacts", .points = 10, STATIC(table, 3 + 3 * KAD_K),
-		.play = play_full_bucket },
+		.phases = PHASES(
+		{ "full", "four nodes fill a bucket of n1, and two more arrive", .play = play_full_bucket },
+		{ "evict", "the newest contact crashes, and four nodes arrive", .play = evict_newest },
+		{ "evict-again", "the oldest contact crashes, and four more arrive", .play = evict_oldest }) },
 	{ .id = "lookup-16", .title = "lookups among 16 nodes", .points = 15, STATIC(lookup, 16),
-		SCRIPT = "start_small; join all; lookups 60; tables" },
+		.play = play_with_strict_replies, .phases = PHASES(
+		{ "small", "lookups among one to three nodes", .script = "start_small" },
+		{ "sixteen", "60 lookups among 16 nodes", .script = "join all; lookups 60; tables" }) },
 	{ .id = "lookup-crash", .title = "lookups pass crashed contacts", .points = 10, STATIC(lookup, 16),
-		SCRIPT = "join all; crash 3; lookups 60; concurrent_lookups 20" },
+		.play = play_script, .phases = PHASES(
+		{ "crash", "60 lookups after three of 16 nodes have crashed", .script = "join all; crash 3; lookups 60" },
+		{ "concurrent", "one node runs 20 lookups concurrently, twice", .script = "concurrent_lookups 20",
+			.needs = EXACT_TIME }) },
 	{ .id = "lookup-64", .title = "O(log n) hops and contacts", .points = 15, STATIC(lookup, 64),
-		SCRIPT = "join all; lookups 100; tables" },
+		.play = play_script, .script = "join all; lookups 100; tables" },
 	{ .id = "store-get", .title = "values are stored at k nodes", .points = 10, STATIC(store, 16),
-		SCRIPT = "join all; put 12; idle 130000; get; get_after_miss; crash_holders 2; get; put_again; put 8; "
-			"put_bulk 270; get" },
+		.play = play_script, .phases = PHASES(
+		{ "put", "twelve values are put, and read two minutes later",
+			.script = "join all; put 12; idle 130000; get" },
+		{ "miss", "a key is read before and after its put", .script = "get_after_miss" },
+		{ "crash", "two holders crash, and the values are read again", .script = "crash_holders 2; get" },
+		{ "put-again", "two values are put again, and eight new ones", .script = "put_again; put 8" },
+		{ "bulk", "270 neighbouring keys are put, 40 at a time", .script = "put_bulk 270", .needs = EXACT_TIME },
+		{ "read-back", "the stored values are read once more", .script = "get" }) },
 	{ .id = "store-garbage", .title = "malformed requests are harmless", .points = 5, STATIC(store, 5),
 		.day = { .clients = 2, .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "churn-crash", .title = "a value outlives its first holders", .points = 15, CHURN(12),
-		SCRIPT = "join all; put 3; crash_holders 2; repair; crash_holders 2; busy_repair; idle 65000; crash_holders 2; "
-			"repair; get" },
+		.play = play_script, .phases = PHASES(
+		{ "crash", "two holders of a key crash", .script = "join all; put 3; crash_holders 2; repair" },
+		{ "busy", "two more crash, while clients keep reading", .script = "crash_holders 2; busy_repair" },
+		{ "idle", "two more crash after a quiet minute", .script = "idle 65000; crash_holders 2; repair; get" }) },
 	{ .id = "churn-join", .title = "a value moves to closer nodes", .points = 5, CHURN(12),
-		SCRIPT = "join all 2; put 1; get; join all 6; repair; join_near_key; get; put_bulk 70; crash_holders 2; "
-			"repair" },
+		.play = play_script, .phases = PHASES(
+		{ "grow", "a value is put among two nodes, and six more join",
+			.script = "join all 2; put 1; get; join all 6; repair" },
+		{ "closer", "four nodes join next to its key", .script = "join_near_key; get" },
+		{ "bulk", "they get 70 more keys", .script = "put_bulk 70", .needs = EXACT_TIME },
+		{ "crash", "two holders crash", .script = "crash_holders 2; repair" }) },
 	{ STORMS, .points = 10, CHURN(10), .play = play_storm, .day = { .clients = 6, .rate = 30 },
 		.swarm = { .min_nodes = 8, .max_nodes = 14, .without = SWARM_ALL & ~SWARM_CRASH, .explored = explored } },
 	{ 0 },
@@ -569,5 +606,5 @@ static const struct test tests[] = {
 
 const struct lab lab_kademlia = {
 	.id = "kademlia", .title = "a distributed hash table", .stage = 9, .kind = LAB_LINES, .tests = tests, .calls = calls,
-	.watch = kad_watch, .docker = true,
+	.watch = kad_watch,
 };

@@ -13,7 +13,7 @@ static const struct op *send_request(struct play *p, int node, const char *body)
 static void need_reply(struct play *p, const struct op *op, int concurrent)
 {
 	play_wait(p, op);
-	if (op->status == OP_FAILED && op->code == ERROR_NO_KEY && strcmp(op->f, "get") == 0)
+	if (op->status == OP_FAILED && op->code == ERROR_NO_KEY && op_is(op, "get"))
 		return;
 	if (op->status != OP_OK)
 		FAIL_OPS(p, OPS(op), .rule = "every request gets its result", .kind = FINDING_LIVENESS,
@@ -28,7 +28,7 @@ void kad_need_concurrent_lookups(struct play *p, int count)
 	const struct op *ops[WAVE];
 	int node = play_one(p, kad_overlay(p)->members), first = (int)rng_below(play_rng(p), KAD_IDS);
 	assert(count <= WAVE);
-	for (int round = 0; round < 2 && play_time_is_exact(p); round++) {
+	for (int round = 0; round < 2; round++) {
 		play_for(p, LATE_REPLIES_MS);
 		for (int i = 0; i < count; i++)
 			ops[i] = send_request(p, node,
@@ -66,8 +66,10 @@ void kad_need_bulk_puts(struct play *p, int count)
 	struct overlay *o = kad_overlay(p);
 	lane_set holders[KAD_MAX_KEYS];
 	int node = play_one(p, o->members), first = o->keys_n;
-	if (!play_time_is_exact(p) || lane_set_count(o->members) < KAD_K)
+	if (lane_set_count(o->members) < KAD_K) {
+		play_skip(p, NULL, "the cluster is too small");
 		return;
+	}
 	o->bulk_keys = count;
 	for (int done = 0; done < count; done += WAVE)
 		put_wave(p, node, 1 + done, 1 + (done + WAVE < count ? done + WAVE : count));

@@ -19,7 +19,7 @@ struct transcript {
 static bool is_query(struct play *p, const struct op *op, const struct event *e, int target)
 {
 	return e->kind == EVENT_SEND && e->src == op->node && lane_is_node(play_lanes(p), e->dst) &&
-		kad_has_type(p, e, "find_node") && json_get_int(play_json(p, e->text), "target", -1) == target;
+		event_is(p, e, "find_node") && json_get_int(play_json(p, e->text), "target", -1) == target;
 }
 
 static bool answers_query(struct play *p, const struct op *op, const struct event *reply, int target)
@@ -59,7 +59,7 @@ static void read_reply(struct play *p, struct transcript *t, const struct event 
 /* Reads the events from the request up to `end`. */
 static struct transcript read_transcript(struct play *p, const struct op *op, uint64_t end)
 {
-	const char *field = strcmp(op->f, "put") == 0 ? "key" : "target";
+	const char *field = op_is(op, "put") ? "key" : "target";
 	struct transcript t = { .target = (int)json_get_int(play_json(p, op->request), field, 0) };
 	for (uint64_t seq = op->call_seq; seq < end; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
@@ -69,7 +69,7 @@ static struct transcript read_transcript(struct play *p, const struct op *op, ui
 			t.asked |= lane_bit(e->dst);
 			t.depth[e->dst] += !t.depth[e->dst];
 			t.hops = t.depth[e->dst] > t.hops ? t.depth[e->dst] : t.hops;
-		} else if (kad_has_type(p, reply, "find_node_ok") && answers_query(p, op, reply, t.target)) {
+		} else if (event_is(p, reply, "find_node_ok") && answers_query(p, op, reply, t.target)) {
 			read_reply(p, &t, reply, seq);
 		}
 	}
@@ -125,7 +125,7 @@ static void need_replies(struct play *p, const struct op *op, const struct trans
 /* False if a node crashed or joined meanwhile, or another lookup of this target may be mixed into the transcript. */
 static bool is_undisturbed(struct play *p, const struct op *op, const struct transcript *t)
 {
-	if (!play_time_is_exact(p) || kad_overlay(p)->changed > op->call_seq)
+	if (!play_supports(p, EXACT_TIME, "the check for closer candidates") || kad_overlay(p)->changed > op->call_seq)
 		return false;
 	if (!play_test(p)->storms)
 		return true;
@@ -157,7 +157,7 @@ static uint64_t first_store(struct play *p, const struct op *put)
 {
 	for (uint64_t seq = put->call_seq; seq < put->return_seq; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
-		if (e->kind == EVENT_SEND && e->src == put->node && !kad_has_type(p, e, "find_node") && !kad_has_type(p, e, "ping"))
+		if (e->kind == EVENT_SEND && e->src == put->node && !event_is(p, e, "find_node") && !event_is(p, e, "ping"))
 			return seq;
 	}
 	return put->return_seq;
@@ -168,7 +168,8 @@ int kad_skipped_candidate(struct play *p, const struct op *put, lane_set holders
 	const struct overlay *o = kad_overlay(p);
 	struct transcript t = read_transcript(p, put, first_store(p, put));
 	lane_set skipped = (live_candidates(p, put, &t) | (t.replied & o->members & ~o->crashed)) & ~holders;
-	if (!skipped || !play_steps_are_exact(p) || !is_undisturbed(p, put, &t))
+	if (!skipped || !play_supports(p, EXACT_STEPS, "the check that a put uses its closest candidates") ||
+		!is_undisturbed(p, put, &t))
 		return -1;
 	int node = kad_closest(p, skipped, t.target);
 	return kad_count_closer(p, holders, node, t.target) < KAD_K ? node : -1;
@@ -201,7 +202,7 @@ struct lookup_summary kad_check_lookup(struct play *p, const struct op *op)
 	lane_set result = read_result(p, op, t.target, &farthest);
 	if (is_undisturbed(p, op, &t))
 		need_no_closer_candidate(p, op, &t, result, farthest);
-	if (play_order_is_exact(p))
+	if (play_supports(p, EXACT_ORDER, "the check that each node in a result has replied"))
 		need_replies(p, op, &t, result);
 	for (lane_set heard = result & t.replied & ~lane_bit(op->node); heard; heard &= heard - 1)
 		kad_note_heard(p, op->node, lane_first(heard), t.replied_at[lane_first(heard)]);

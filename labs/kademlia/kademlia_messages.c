@@ -8,11 +8,6 @@
 
 enum { LEARN_MS = 500 };
 
-bool kad_has_type(struct play *p, const struct event *e, const char *type)
-{
-	return e && slice_is(trace_type_name(play_trace(p), e->type), type);
-}
-
 /* -1 unless the value is an ID in plain digits. */
 static int read_id(struct slice value)
 {
@@ -69,7 +64,7 @@ static uint64_t failed_ping(struct play *p, int node)
 	const struct trace *t = play_trace(p);
 	for (uint64_t seq = trace_count(t); seq > kad_overlay(p)->table[node].inspect->call_seq; seq--) {
 		const struct event *e = trace_at(t, seq);
-		const struct event *end = e->kind == EVENT_SEND && e->src == node && kad_has_type(p, e, "ping") ?
+		const struct event *end = e->kind == EVENT_SEND && e->src == node && event_is(p, e, "ping") ?
 			message_end(p, seq) : NULL;
 		if (end && end->kind == EVENT_DROP)
 			return seq;
@@ -92,7 +87,8 @@ static void need_closest_contacts(struct play *p, const struct event *reply, lan
 {
 	const struct overlay *o = kad_overlay(p);
 	lane_set omitted = o->table[reply->src].kept & ~o->crashed & ~named & ~lane_bit(reply->dst);
-	int target = omitted && play_steps_are_exact(p) ? target_of(p, reply) : -1;
+	int target = omitted && play_supports(p, EXACT_STEPS, "the check that a reply has the closest contacts") ?
+		target_of(p, reply) : -1;
 	if (target < 0)
 		return;
 	int node = kad_closest(p, omitted, target);
@@ -113,7 +109,7 @@ static void check_reply(struct play *p, const struct event *reply)
 			play_text(p, "the `id` of %s", kad_say_node(p, reply->src)),
 			"the receiver records this `id`. Is it the node's own? What does the node reply before it has an ID?");
 	/* This only wastes an entry, so it should not cost every test. */
-	if ((named & lane_bit(reply->dst)) && strcmp(play_test(p)->id, "lookup-16") == 0)
+	if ((named & lane_bit(reply->dst)) && kad_overlay(p)->forbids_naming_asker)
 		fail_reply(p, reply, "find_node_ok leaves out the node that asks",
 			play_text(p, "contacts other than %s", play_node_name(p, reply->dst)),
 			"the node that asks would take the place of a useful contact. Do you remove it before you take the first k?");
@@ -134,18 +130,19 @@ static void on_arrival(struct play *p, const struct event *e)
 {
 	struct overlay *o = kad_overlay(p);
 	const struct event *sent = trace_message(play_trace(p), e->msg);
-	bool is_query = kad_has_type(p, sent, "find_node");
+	bool is_query = event_is(p, sent, "find_node");
 	if (is_query && (o->ever_joined & lane_bit(e->dst)) && e->src != e->dst)
 		kad_note_heard(p, e->dst, e->src, e->seq);
 	if (!(o->members & lane_bit(e->dst)))
 		o->table[e->dst].named |= lane_bit(e->src) |
-			(is_query ? 0 : kad_has_type(p, sent, "find_node_ok") ? read_contacts(p, sent) : scene_all(p));
+			(is_query ? 0 : event_is(p, sent, "find_node_ok") ? read_contacts(p, sent) : scene_all(p));
 }
 
 static void need_introduction(struct play *p, const struct event *e)
 {
 	const struct overlay *o = kad_overlay(p);
-	if (!((o->members | o->crashed) & lane_bit(e->src)) && e->src != e->dst && play_order_is_exact(p) &&
+	if (!((o->members | o->crashed) & lane_bit(e->src)) && e->src != e->dst &&
+		play_supports(p, EXACT_ORDER, "the check of overlay routing") &&
 		!(o->table[e->src].named & lane_bit(e->dst)))
 		FAIL(p, .rule = "overlay routing: a node contacts only nodes that it has learned of",
 			.expected = play_text(p, "%s sends only to its `via` and to nodes that a message has named",
@@ -167,7 +164,7 @@ void kad_watch(struct play *p, const struct event *e)
 		on_arrival(p, e);
 	} else if (e->kind == EVENT_SEND) {
 		need_introduction(p, e);
-		if (kad_has_type(p, e, "find_node_ok"))
+		if (event_is(p, e, "find_node_ok"))
 			check_reply(p, e);
 	}
 }
@@ -197,8 +194,8 @@ void kad_track_table(struct play *p, const struct op *inspect, lane_set contacts
 {
 	struct overlay *o = kad_overlay(p);
 	struct table *t = &o->table[inspect->node];
-	if (!play_time_is_exact(p) || last_event(p, EVENT_KILL, inspect->node, LANE_NONE, trace_count(play_trace(p)) + 1) >
-		inspect->call_seq)
+	if (!play_supports(p, EXACT_TIME, "the check that live contacts stay") ||
+		last_event(p, EVENT_KILL, inspect->node, LANE_NONE, trace_count(play_trace(p)) + 1) > inspect->call_seq)
 		return;
 	lane_set lost = t->inspect && t->inspect->return_seq < inspect->call_seq ? t->kept & ~o->crashed & ~contacts : 0;
 	if (lost)

@@ -6,6 +6,8 @@
 #define DLAB_KADEMLIA_OVERLAY_H
 
 #include "kit.h"
+#include "phase.h"
+#include "query.h"
 
 enum { KAD_BITS = 16, KAD_IDS = 1 << KAD_BITS, KAD_K = 4, KAD_MAX_KEYS = 512, KAD_GET_ATTEMPTS = 3 };
 
@@ -27,6 +29,7 @@ struct overlay {
 	int key[KAD_MAX_KEYS]; /* of the acknowledged puts */
 	int keys_n;
 	int bulk_keys;         /* how many of them kad_need_bulk_puts has put */
+	bool forbids_naming_asker; /* in find_node_ok */
 };
 
 /* --- the network (kademlia_overlay.c) --- */
@@ -47,8 +50,6 @@ const struct op *kad_ask(struct play *, int node, const char *body);
 lane_set kad_check_table(struct play *, const struct op *inspect);
 
 /* --- messages (kademlia_messages.c) --- */
-/* False for NULL. */
-bool kad_has_type(struct play *, const struct event *, const char *type);
 /* The lab's `watch`. */
 void kad_watch(struct play *, const struct event *);
 /* A message of `from` that the node has certainly handled arrived at that place. */

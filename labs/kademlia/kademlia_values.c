@@ -22,7 +22,7 @@ static const struct op *first_put(struct play *p, int key)
 	const struct history *h = play_history(p);
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
-		if (op_counts(op) && strcmp(op->f, "put") == 0 && key_of(p, op) == key)
+		if (op_counts(op) && op_is(op, "put") && key_of(p, op) == key)
 			return op;
 	}
 	return NULL;
@@ -42,7 +42,7 @@ void kad_check_access(struct play *p, const struct op *op)
 	if (op->status != OP_OK)
 		return;
 	int key = key_of(p, op);
-	if (strcmp(op->f, "put") == 0) {
+	if (op_is(op, "put")) {
 		if (kad_key_index(o, key) < 0 && o->keys_n < KAD_MAX_KEYS)
 			o->key[o->keys_n++] = key;
 		return;
