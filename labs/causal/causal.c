@@ -1,12 +1,14 @@
 /* causal.c - a multi-leader key-value store with causal+ consistency, after COPS (Lloyd et al., 2011).
  *
  * Each node stands for one data centre. The messages between nodes and the clients' contexts are the learner's own, so
- * the checks use only what clients see (parts/causal_rules.h). */
+ * the checks use only what clients see (causal_rules.h). */
 #include "canon.h"
 #include "day.h"
 #include "kit.h"
 #include "causal_rules.h"
 #include "parts/edge_values.h"
+#include "phase.h"
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 
@@ -31,9 +33,7 @@ static const struct part leaders, conflict;
 
 static struct clients *clients_of(struct play *p)
 {
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct clients)));
-	return play_data(p);
+	return PLAY_STATE(p, struct clients);
 }
 
 static void check_safety(struct play *p)
@@ -159,7 +159,7 @@ static const char *why_undelivered(struct play *p, int node)
 {
 	for (size_t i = history_count(play_history(p)); i-- > 0;) {
 		const struct op *write = history_at(play_history(p), i);
-		if (write->status != OP_OK || strcmp(write->f, "write") != 0 || write->node == node ||
+		if (write->status != OP_OK || !op_is(write, "write") || write->node == node ||
 			next_carrier(p, EVENT_RECV, write->call_seq, write->value, lane_bit(node)))
 			continue;
 		uint64_t restart = last_event(p, EVENT_START, write->node, write->node, trace_count(play_trace(p)));
@@ -220,13 +220,12 @@ static void need_small_contexts(struct play *p)
 {
 	int others_in_a_row[CLIENTS_MAX] = { 0 };
 	size_t most = 0;
-	for (size_t i = 0; i < history_count(play_history(p)); i++) {
-		const struct op *op = history_at(play_history(p), i);
+	FOR_OPS(op, p, NULL) {
 		if (!op_counts(op) || others_in_a_row[op->client] > 3)
 			continue;
 		size_t bytes = json_member(op->request, "context").n;
 		most = bytes > most ? bytes : most;
-		bool wrote = op->status == OP_OK && strcmp(op->f, "write") == 0;
+		bool wrote = op->status == OP_OK && op_is(op, "write");
 		others_in_a_row[op->client] = wrote ? 0 : others_in_a_row[op->client] + 1;
 	}
 	need_at_most(p, "largest context", (double)most, CONTEXT_BYTES, "bytes",
@@ -249,10 +248,13 @@ static void resume_session(struct play *p, int client, int node)
 		"was overwritten?"));
 }
 
-/* The nodes have converged, so each must accept every context, however old it is. The clients' last writes show that
+/* Once the nodes have converged, each must accept every context, however old it is. The clients' last writes show that
  * every node still replicates, and that its versions still increase. */
 static void resume_sessions(struct play *p)
 {
+	if (play_test(p)->day.clients <= 0)
+		return;
+	need_convergence(p);
 	check_safety(p);
 	for (size_t i = 0; i < history_count(play_history(p)); i++)
 		history_at(play_history(p), i)->final = false; /* a write that timed out may still be waiting for its context */
@@ -261,15 +263,6 @@ static void resume_sessions(struct play *p)
 			resume_session(p, client, node);
 	for (int node = 0; node < play_nodes(p); node++)
 		ask(p, 1 + node % play_test(p)->day.clients, node, WRITE, node % clients_of(p)->keys);
-}
-
-static void judge_sessions(struct play *p)
-{
-	if (day_is_whole(p) && play_test(p)->storms && play_test(p)->day.clients > 0) {
-		need_convergence(p);
-		resume_sessions(p);
-	}
-	judge_context_size(p);
 }
 
 static void owe_replies_during_faults(struct play *p)
@@ -307,25 +300,14 @@ static void converge(struct play *p, lane_set unused, int64_t none)
 	need_convergence(p);
 }
 
-/* Longer than a node that gives up is likely to retry. Only in the simulator. */
-static void outlast(struct play *p, lane_set unused, int64_t none)
-{
-	enum { OUTAGE_MS = 65000 };
-	(void)unused, (void)none;
-	play_for(p, play_time_is_exact(p) ? OUTAGE_MS : 0);
-}
-
-/* An isolated node writes n keys and restarts. It gets the usual time for each 100 of them. Only in the simulator. */
+/* An isolated node writes n keys and restarts. It gets the usual time for each 100 of them. */
 static void clear_backlog(struct play *p, lane_set at, int64_t n)
 {
-	if (!play_time_is_exact(p))
-		return;
 	check_safety(p);
 	scene_alone(p, at);
 	for (int64_t i = 0; i < n; i++)
 		ask(p, lane_first(at) + 1, lane_first(at), WRITE, KEYS + i);
-	scene_kill(p, at);
-	scene_start(p, at);
+	scene_restart(p, at);
 	play_heal(p);
 	play_for(p, n / 100 * VISIBLE_MS);
 	need_convergence(p);
@@ -336,9 +318,9 @@ static void play_script(struct play *p)
 	static const struct scene_word words[] = {
 		{ .name = "write", .act = write_own_keys }, { .name = "clash", .act = write_same_key },
 		{ .name = "read", .act = read_all_keys }, { .name = "converge", .act = converge },
-		{ .name = "outlast", .act = outlast }, { .name = "backlog", .act = clear_backlog }, { 0 },
+		{ .name = "backlog", .act = clear_backlog }, { 0 },
 	};
-	scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
 	check_safety(p);
 }
 
@@ -404,6 +386,12 @@ static void heal_and_judge(struct play *p)
 	judge(p);
 }
 
+static void play_and_heal(struct play *p)
+{
+	play_phases(p, NULL);
+	heal_and_judge(p);
+}
+
 /* Bob reads many other keys before and after the photo, and one that has no value. None of them may displace the photo
  * from his context. */
 static void browse_before_album(struct play *p)
@@ -449,9 +437,6 @@ static void play_album(struct play *p)
 		need_convergence(p);
 	}
 	check_safety(p);
-	browse_before_album(p);
-	repeat_value_before_comment(p);
-	heal_and_judge(p);
 }
 
 /* n3 has a higher version of the album, which says nothing about the photo that Bob's version depends on. */
@@ -484,16 +469,19 @@ static void resend_while_busy(struct play *p)
 		"each of them restart the timer for resending? A timer replaces an earlier one of the same name");
 }
 
-/* In the second round, n2 must resend Dave's write after a restart, behind many that n3 holds back, and while n1 is
- * unreachable. */
 static void play_independent(struct play *p)
 {
-	enum { BACKLOG = 30 };
 	separate_n1_from_n3(p);
 	add_photo_to_album(p);
 	await_write(p, CAROL, N3, ask(p, DAVE, N2, WRITE, COMMENT),
 		"this client had read nothing. Does its write depend on everything that its node had seen, or queue behind another "
 		"write that is held back?");
+}
+
+/* n2 must resend Dave's write behind many that n3 holds back, and while n1 is unreachable. */
+static void resend_after_restart(struct play *p)
+{
+	enum { BACKLOG = 30 };
 	scene_alone(p, scene_all(p));
 	for (int i = 0; i < BACKLOG; i++)
 		ask(p, BOB, N2, WRITE, ALBUM);
@@ -504,26 +492,29 @@ static void play_independent(struct play *p)
 	scene_alone(p, lane_bit(N1));
 	await_write(p, CAROL, N3, comment, "this client had seen only its own writes. Does a write that is sent again keep "
 		"its own dependencies? Does resending wait for an unreachable node, or for writes that are held back?");
-	resend_while_busy(p);
-	heal_and_judge(p);
 }
 
-/* In the second round, n3 holds a long chain of writes, and has saved its state once more. */
-static void play_restart(struct play *p)
+static void restart_n3(struct play *p)
 {
-	enum { CHAIN = 140 };
+	watch(p);
+	scene_restart(p, lane_bit(N3));
+	watch(p);
+	check_safety(p);
+}
+
+static void hold_one_write(struct play *p)
+{
 	separate_n1_from_n3(p);
 	add_photo_to_album(p);
-	for (int round = 0; round < 2; round++) {
-		for (int i = 0; i < round * CHAIN; i++)
-			ask(p, BOB, N2, WRITE, COMMENT);
-		watch(p);
-		scene_kill(p, lane_bit(N3));
-		scene_start(p, lane_bit(N3));
-		watch(p);
-		check_safety(p);
-	}
-	heal_and_judge(p);
+	restart_n3(p);
+}
+
+static void hold_chain(struct play *p)
+{
+	enum { CHAIN = 140 };
+	for (int i = 0; i < CHAIN; i++)
+		ask(p, BOB, N2, WRITE, COMMENT);
+	restart_n3(p);
 }
 
 #define NOT_WOKEN "a request must be answered once its context is visible on this node. What wakes it up?"
@@ -562,6 +553,7 @@ static void wait_for_two_origins(struct play *p)
 			demand(p, ops[i], "this request waited 3.5 s for its context. Does the node keep it that long, and check it "
 				"whenever writes become visible?");
 	}
+	judge(p);
 }
 
 /* Alice and Bob move to n3. No other request arrives while theirs wait, so only replication can release them. */
@@ -574,8 +566,6 @@ static void play_move(struct play *p)
 	play_heal(p);
 	demand(p, read, NOT_WOKEN);
 	demand(p, write, NOT_WOKEN);
-	judge(p);
-	wait_for_two_origins(p);
 	judge(p);
 }
 
@@ -606,21 +596,27 @@ static const struct part
 	leaders = { .id = "leaders", .title = "multi-leader replication", CLIENTS(next_own_key), .judge = judge },
 	conflict = { .id = "conflict", .title = "last writer wins", CLIENTS(next_any_key), .judge = judge },
 	deps = { .id = "deps", .title = "explicit dependencies", CLIENTS(next_any_key), .judge = judge_context_size },
-	roam = { .id = "roam", .title = "clients that move", CLIENTS(next_roaming), .judge = judge_sessions,
+	roam = { .id = "roam", .title = "clients that move", CLIENTS(next_roaming), .judge = judge_context_size,
 		.unanswered = why_no_roaming_reply },
-	sticky = { .id = "deps", .title = "explicit dependencies", CLIENTS(next_any_key), .judge = judge_sessions,
+	sticky = { .id = "deps", .title = "explicit dependencies", CLIENTS(next_any_key), .judge = judge_context_size,
 		.begin = owe_replies_during_faults, .unanswered = why_no_sticky_reply };
 
-#define SCRIPT .play = play_script, .script
 #define BAD_NETWORK "loss nodes > nodes 30%; duplicate nodes > nodes 30%; reorder nodes > nodes 50%"
+
+static const struct test_phase storm_phases[] = {
+	{ "faults", "clients read and write under random faults", .play = day_play },
+	{ "resume", "each client takes its context to every node", .play = resume_sessions, .slot = BEFORE_JUDGE },
+	{ 0 },
+};
 
 #define STORM_DAY .clients = 6, .rate = 60, .ms = 1500, .count = 250, .weather = "storm for 1500ms"
 #define STORM_CLUSTER .nodes = 3, .clocks = { .skew_ms = 5000 }, .swarm.min_nodes = 2, .swarm.max_nodes = 4, \
-	.swarm.no_backoff = true
+	.swarm.no_backoff = true, .phases = storm_phases
 
 static const struct test variants[] = {
-	{ .part = &sticky, STORM_CLUSTER, .day = { STORM_DAY, .node = OWN_NODE, .answered = 100 } },
-	{ .part = &roam, STORM_CLUSTER, .day = { STORM_DAY } },
+	{ .id = "sticky", .title = "clients stay, and every request needs a reply",
+		.part = &sticky, STORM_CLUSTER, .day = { STORM_DAY, .node = OWN_NODE, .answered = 100 } },
+	{ .id = "roaming", .title = "clients may move between nodes", .part = &roam, STORM_CLUSTER, .day = { STORM_DAY } },
 	{ 0 },
 };
 
@@ -631,31 +627,54 @@ static const struct test tests[] = {
 		.part = &leaders, .needs = NEEDS_BITE, .day = { .clients = 6, .node = OWN_NODE, .rate = 300, .count = 200,
 		.answered = 100, .linger_ms = 100, .weather = BAD_NETWORK } },
 	{ .id = "leaders-partition", .title = "no request waits for another node", .points = 6, .nodes = 3, .part = &leaders,
-		SCRIPT = "write all 2; converge; alone all; write all 30; read all; for 2000; heal; converge; "
-			"alone all; write n2 100; for 10000; heal; converge; alone all; write all 1; outlast; heal; converge" },
+		.play = play_script, .phases = PHASES(
+		{ "isolated", "every node is isolated, and accepts 30 writes",
+			.script = "write all 2; converge; alone all; write all 30; read all; for 2000; heal; converge" },
+		{ "backlog", "one isolated node accepts 100 writes",
+			.script = "alone all; write n2 100; for 10000; heal; converge" },
+		{ "long-outage", "a partition lasts over a minute",
+			.script = "alone all; write all 1; outlast 0; heal; converge" }) },
 	{ .id = "leaders-restart", .title = "nodes restart before they have replicated", .points = 7, .nodes = 3,
-		.part = &leaders, .needs = MAY_MISS, SCRIPT = "write all 3; converge; read all; alone all; kill all; start all; "
-			"read all; write all 2; kill all; start all; read all; for 1000; heal; converge; "
-			"kill n2; write n1 2; start n2; write n2 1; converge; backlog n3 280" },
+		.part = &leaders, .needs = MAY_MISS, .play = play_script, .phases = PHASES(
+		{ "all", "all nodes restart twice while they are isolated",
+			.script = "write all 3; converge; read all; alone all; restart all; read all; write all 2; restart "
+				"all; read all; for 1000; heal; converge" },
+		{ "one", "a node misses writes while it is down",
+			.script = "kill n2; write n1 2; start n2; write n2 1; converge" },
+		{ "backlog", "a node restarts with 280 writes, and has 9 s to send them", .script = "backlog n3 280",
+			.needs = EXACT_TIME }) },
 	{ .id = "conflict-concurrent", .title = "partitioned nodes write the same key", .points = 10, .nodes = 3,
-		.part = &conflict, .needs = MAY_MISS, SCRIPT = "2 x (alone all; clash all 1; heal; converge); "
-			"a = 1 of all; clash a 6; converge; read all; b = 1 of all-a; clash b 1; converge" },
+		.part = &conflict, .needs = MAY_MISS, .play = play_script, .phases = PHASES(
+		{ "concurrent", "isolated nodes write the same key",
+			.script = "2 x (alone all; clash all 1; heal; converge)" },
+		{ "overwrite", "a client overwrites a value from another node",
+			.script = "a = 1 of all; clash a 6; converge; read all; b = 1 of all-a; clash b 1; converge" }) },
 	{ .id = "conflict-clocks", .title = "wall clocks disagree and jump", .points = 10, .nodes = 3, .part = &conflict,
 		.clocks = { .skew_ms = 5000 }, .day = { .clients = 6, .node = OWN_NODE, .rate = 150, .count = 250, .answered = 100,
 		.weather = "latency nodes > nodes 20ms" } },
 	{ .id = "deps-album", .title = "an effect arrives before its cause", .points = 10, .nodes = 3, .part = &deps,
-		.needs = MAY_MISS, .play = play_album },
+		.needs = MAY_MISS, .play = play_and_heal, .phases = PHASES(
+		{ "album", "n3 gets an album, but not the photo in it", .play = play_album },
+		{ "long-context", "the writer has also read 140 other keys", .play = browse_before_album },
+		{ "equal-value", "a client writes a value that its key already has", .play = repeat_value_before_comment }) },
 	{ .id = "deps-overwritten", .title = "a dependency loses a conflict", .points = 6, .nodes = 3, .part = &deps,
 		.needs = MAY_MISS, .play = play_overwritten },
 	{ .id = "deps-independent", .title = "an unrelated write is not held back", .points = 6, .nodes = 3, .part = &deps,
-		.needs = MAY_MISS, .play = play_independent },
+		.needs = MAY_MISS, .play = play_and_heal, .phases = PHASES(
+		{ "pass", "an unrelated write follows one that is held back", .play = play_independent },
+		{ "restart", "it is resent after a restart, behind 30 held writes", .play = resend_after_restart },
+		{ "busy", "a write is lost while other writes keep arriving", .play = resend_while_busy }) },
 	{ .id = "deps-restart", .title = "a node restarts while it holds a write", .points = 5, .nodes = 3, .part = &deps,
-		.needs = MAY_MISS, .play = play_restart },
+		.needs = MAY_MISS, .play = play_and_heal, .phases = PHASES(
+		{ "one", "n3 restarts while it holds a write", .play = hold_one_write },
+		{ "chain", "n3 restarts while it holds 140 more", .play = hold_chain }) },
 	{ .id = "deps-nearest", .title = "contexts stay small in long sessions", .points = 6, .nodes = 3, .part = &deps,
 		.day = { .clients = 3, .node = OWN_NODE, .rate = 400, .count = 450, .answered = 100,
 		.weather = "latency nodes > nodes 10ms; latency n1 > n3 80ms; reorder nodes > nodes 30%" } },
 	{ .id = "roam-partition", .title = "clients move to a node that lacks their writes", .points = 4, .nodes = 3,
-		.part = &roam, .needs = MAY_MISS, .play = play_move },
+		.part = &roam, .needs = MAY_MISS, .phases = PHASES(
+		{ "move", "two clients wait at n3 until a partition heals", .play = play_move },
+		{ "two-origins", "66 requests wait for two writes, 3.5 s apart", .play = wait_for_two_origins }) },
 	{ .id = "roam-lag", .title = "clients move between lagging nodes", .points = 6, .nodes = 3, .part = &roam,
 		.day = { .clients = 8, .rate = 300, .count = 400, .answered = 100,
 		.weather = "latency nodes > nodes 10ms; latency n1 > n3 150ms; 300ms cut n2 > n1 for 400ms" } },
@@ -667,5 +686,5 @@ static const struct test tests[] = {
 
 const struct lab lab_causal = {
 	.id = "causal", .title = "multi-leader replication and causal consistency", .stage = 3, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .docker = true,
+	.tests = tests, .calls = calls,
 };

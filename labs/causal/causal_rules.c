@@ -4,6 +4,7 @@
 
 #include "canon.h"
 #include "kit.h"
+#include "query.h"
 #include "sessions.h"
 
 enum { LINKS_SHOWN = 6 };
@@ -52,7 +53,7 @@ static struct accesses collect(struct play *p)
 	struct accesses all = { arena_zero(play_arena(p), (history_count(h) + 1) * sizeof *all.at), 0 };
 	for (size_t i = 0; i < history_count(h); i++) {
 		struct op *op = history_at(h, i);
-		bool is_write = strcmp(op->f, "write") == 0;
+		bool is_write = op_is(op, "write");
 		if (op_counts(op) && (is_write || op->status == OP_OK))
 			all.at[all.n++] = (struct access){ .op = op, .is_write = is_write, .took_effect = op->status == OP_OK };
 	}
