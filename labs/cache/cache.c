@@ -7,6 +7,8 @@
 #include "kit.h"
 #include "cache_rules.h"
 #include "parts/edge_values.h"
+#include "phase.h"
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 #include "validation.h"
@@ -26,14 +28,13 @@ enum request { GET, PUT, REQUESTS };
 struct state {
 	int64_t puts, keys; /* how many were used so far */
 	int64_t stale_ms;
+	size_t outage_reads;      /* the most while one cache server was down */
 	const struct op *gave_up; /* it failed while the store's reply was held */
 };
 
 static struct state *state_of(struct play *p)
 {
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct state)));
-	return play_data(p);
+	return PLAY_STATE(p, struct state);
 }
 
 static void check_safety(struct play *p)
@@ -191,6 +192,12 @@ static void need_store_reads(struct play *p, size_t reads, int most, const char 
 			.seen = play_text(p, "%zu reads", reads), .hint = hint, .nodes = lane_bit(N1) | lane_bit(N2));
 }
 
+static void play_and_check(struct play *p)
+{
+	play_phases(p, NULL);
+	check_safety(p);
+}
+
 /* --- cache-aside, with one request at a time --- */
 
 static void play_store(struct play *p)
@@ -244,7 +251,7 @@ static void ask_burst(struct play *p, int node, enum request type, int64_t first
 static void use_many_keys(struct play *p)
 {
 	static const enum request steps[] = { PUT, GET, GET, PUT, GET };
-	int64_t bursts = play_time_is_exact(p) ? 4 : 1;
+	int64_t bursts = play_supports(p, EXACT_TIME, "three of the four bursts of keys") ? 4 : 1;
 	for (size_t step = 0; step < ARRAY_LEN(steps); step++)
 		for (int64_t i = 0; i < bursts; i++)
 			ask_burst(p, (int)step % WEB_SERVERS, steps[step], KEYS + i * BURST);
@@ -261,7 +268,6 @@ static void play_invalidate(struct play *p)
 		ask(p, WEB_SERVERS - 1 - writer, GET, i % KEYS);
 	}
 	check_safety(p);
-	use_many_keys(p);
 }
 
 /* --- races --- */
@@ -319,18 +325,27 @@ static void play_stale_fill(struct play *p)
 	ask(p, N2, PUT, 0);
 	finish_slow_request(p, slow);
 	ask(p, N2, GET, 0);
+}
 
+static void miss_twice(struct play *p)
+{
 	overtake_with_second_miss(p, begin_slow_request(p, GET, 1));
+}
 
-	/* A get that comes after the put must not share the store read that began before it. */
-	slow = begin_slow_request(p, GET, 2);
+/* A get that comes after the put must not share the store read that began before it. */
+static void get_after_put(struct play *p)
+{
+	const struct op *slow = begin_slow_request(p, GET, 2);
 	ask(p, N2, PUT, 2);
 	const struct op *later = send_request(p, N1, GET, 2);
 	play_for(p, GAP_MS);
 	finish_slow_request(p, slow);
 	demand(p, later);
 	check_safety(p);
+}
 
+static void overtake_old_leases(struct play *p)
+{
 	overtake_old_lease(p, 3, 600);
 	overtake_old_lease(p, 4, 1100);
 	check_safety(p);
@@ -338,9 +353,10 @@ static void play_stale_fill(struct play *p)
 
 /* The acknowledgement of a put's invalidation is slow. Meanwhile a get caches that put's value, and a second put at the
  * same web server replaces it in the store. */
-static void put_during_invalidation(struct play *p, int64_t key)
+static void put_during_invalidation(struct play *p)
 {
 	enum { ACK_MS = 200 }; /* below the shortest timeout that the lesson suggests */
+	const int64_t key = 3;
 	play_heal(p);
 	begin(p);
 	play_latency(p, cache_servers(p), lane_bit(N1), ACK_MS, 0, DIST_CONSTANT);
@@ -367,23 +383,26 @@ static void play_order(struct play *p)
 	demand(p, get);
 	demand(p, put);
 	ask(p, N2, GET, 0);
+}
 
-	/* The put that the store executes first finishes last. */
-	put = begin_slow_request(p, PUT, 1);
+/* The put that the store executes first finishes last. */
+static void overlap_puts(struct play *p)
+{
+	const struct op *put = begin_slow_request(p, PUT, 1);
 	const struct op *second = send_request(p, N2, PUT, 1);
 	play_for(p, 3 * STORE_MS);
 	finish_slow_request(p, put);
 	demand(p, second);
 	ask(p, N2, GET, 1);
+}
 
-	/* The invalidation is slower than the client's next get. */
+/* The invalidation is slower than the client's next get. */
+static void invalidate_slowly(struct play *p)
+{
 	ask(p, N2, GET, 2);
 	play_latency(p, lane_bit(N1), scene_all(p) & ~lane_bit(N1), 30, 0, DIST_CONSTANT);
 	ask(p, N1, PUT, 2);
 	ask(p, N2, GET, 2);
-	check_safety(p);
-
-	put_during_invalidation(p, 3);
 	check_safety(p);
 }
 
@@ -408,8 +427,9 @@ static void miss_continuously(struct play *p)
 }
 
 /* A put invalidates the lease of a get. That get's fill arrives while one of a herd holds the next lease. */
-static void stampede_after_rejected_fill(struct play *p, int64_t key)
+static void stampede_after_rejected_fill(struct play *p)
 {
+	const int64_t key = 2;
 	size_t before = store_reads(p);
 	const struct op *put = send_request(p, N2, PUT, key);
 	play_for(p, STORE_MS - GAP_MS);
@@ -447,11 +467,12 @@ static void play_stampede(struct play *p)
 	need_store_reads(p, most, WEB_SERVERS, play_text(p, "%d concurrent gets of one key", HERD),
 		"does every miss reach the store? While one web server holds the key's lease, the others should wait and ask "
 		"again. That also applies to a key that was invalidated or has expired");
+}
+
+static void stampede_at_one_server(struct play *p)
+{
 	ask(p, N1, PUT, 1);
 	get_concurrently(p, N2, 1, BURST);
-	stampede_after_rejected_fill(p, 2);
-	miss_continuously(p);
-	check_safety(p);
 }
 
 static void play_holder_crash(struct play *p)
@@ -487,10 +508,9 @@ static void need_cold_start(struct play *p)
 			.hint = "where did this value survive? Does a cache server save its entries, or does the web server keep a copy?");
 }
 
-/* Each cache server is down in turn. Then the gutter is, and at the end all are. */
-static void play_gutter(struct play *p)
+static void crash_in_turn(struct play *p)
 {
-	enum { OUTAGE_MS = 1000, MOST = 3 * WEB_SERVERS * KEYS };
+	enum { OUTAGE_MS = 1000 };
 	size_t most = 0;
 	begin_with_outages(p);
 	for (int64_t key = 0; key < KEYS; key++)
@@ -505,14 +525,24 @@ static void play_gutter(struct play *p)
 	for (size_t i = 0; i < history_count(play_history(p)); i++)
 		if (op_is_request(history_at(play_history(p), i)))
 			demand(p, history_at(play_history(p), i));
-	need_cold_start(p);
+	state_of(p)->outage_reads = most;
+}
+
+static void crash_all_caches(struct play *p)
+{
 	scene_kill(p, lane_bit(play_nodes(p) - 1));
 	put_all_keys(p);
 	get_all_keys(p);
 	scene_kill(p, cache_servers(p));
 	get_all_keys(p);
 	put_all_keys(p);
-	need_store_reads(p, most, MOST, play_text(p, "a second of gets of %d keys while a cache server is down", KEYS),
+}
+
+static void play_gutter(struct play *p)
+{
+	play_phases(p, NULL);
+	need_store_reads(p, state_of(p)->outage_reads, 3 * WEB_SERVERS * KEYS,
+		play_text(p, "a second of gets of %d keys while a cache server is down", KEYS),
 		"where does a get go when its cache server does not answer? The gutter should cache those keys, with leases");
 }
 
@@ -552,8 +582,9 @@ static void fill_late(struct play *p, int64_t key, bool renewed)
 }
 
 /* n1 cannot reach the store. Its requests may fail, but a timeout is neither a missing key nor a stored value. */
-static void lose_store(struct play *p, int64_t key)
+static void lose_store(struct play *p)
 {
+	const int64_t key = 2;
 	play_heal(p);
 	begin(p);
 	ask(p, N2, PUT, key);
@@ -589,9 +620,10 @@ static void overtake_bypassing_get(struct play *p, lane_set unreachable, int64_t
 }
 
 /* The store's replies take nearly as long as the lesson allows, while gets wait for one another's leases. */
-static void wait_for_slow_store(struct play *p, int64_t key)
+static void wait_for_slow_store(struct play *p)
 {
 	enum { GETS = 8 };
+	const int64_t key = 6;
 	const struct op *ops[GETS + 1];
 	play_heal(p);
 	begin(p);
@@ -612,10 +644,12 @@ static void play_late_fill(struct play *p)
 	play_cut_one_way(p, lane_bit(N2), cache_servers(p));
 	fill_late(p, 0, false);
 	fill_late(p, 1, true);
-	lose_store(p, 2);
+}
+
+static void overtake_bypassing_gets(struct play *p)
+{
 	overtake_bypassing_get(p, cache_servers(p), 4);
 	overtake_bypassing_get(p, cache_servers(p) | lane_bit(play_nodes(p) - 1), 5);
-	wait_for_slow_store(p, 6);
 }
 
 /* The cache servers are up whenever a web server needs them, so no get may be stale. */
@@ -623,8 +657,7 @@ static void play_restart(struct play *p)
 {
 	begin(p);
 	const struct op *slow = begin_slow_request(p, GET, 0);
-	scene_kill(p, cache_servers(p));
-	scene_start(p, cache_servers(p));
+	scene_restart(p, cache_servers(p));
 	overtake_with_second_miss(p, slow);
 	check_safety(p);
 }
@@ -687,11 +720,12 @@ static const struct part
 #define STORM_BOUNDS .min_nodes = 4, .max_nodes = 5, .no_backoff = true
 
 static const struct test variants[] = {
-	/* Nothing is lost and no node fails, so every get must be fresh. */
-	{ IN(slow_links), .day = { .clients = 8, .rate = 100, .count = 100, .answered = 100 },
+	{ .id = "slow-links", .title = "links are only slow, so every get must be fresh",
+		IN(slow_links), .day = { .clients = 8, .rate = 100, .count = 100, .answered = 100 },
 		.swarm = { STORM_BOUNDS, .without = SWARM_ALL } },
 	/* Long enough for entries to become stale, with clients that wait for a web server's timeouts. */
-	{ IN(outage), .day = { .clients = 16, .rate = 25, .ms = 5000, .count = 150, .answer_ms = 5000,
+	{ .id = "long", .title = "the faults last 5 s, so that entries become stale",
+		IN(outage), .day = { .clients = 16, .rate = 25, .ms = 5000, .count = 150, .answer_ms = 5000,
 		.weather = "storm for 5s" }, .swarm = { STORM_BOUNDS, .longest_ms = 5000 } },
 	{ 0 },
 };
@@ -701,19 +735,42 @@ static const struct test tests[] = {
 	{ .id = "aside-hit", .title = "repeated gets hit the cache", .points = 8, IN(aside), .play = play_hit },
 	{ .id = "aside-missing", .title = "a missing key is cached too", .points = 4, IN(aside), .play = play_missing },
 	{ .id = "aside-invalidate", .title = "a put invalidates the cached value", .points = 8, IN(aside),
-		.play = play_invalidate },
+		.phases = PHASES(
+		{ "invalidate", "a get follows a put, on either web server", .play = play_invalidate },
+		{ "many-keys", "requests for 280 keys arrive 70 at a time", .play = use_many_keys }) },
 	{ .id = "race-order", .title = "the steps of a put overlap other requests", .points = 8, IN(race),
-		.play = play_order },
-	{ .id = "race-fill", .title = "a slow get is overtaken by a put", .points = 12, IN(race), .play = play_stale_fill },
+		.play = play_and_check, .phases = PHASES(
+		{ "get", "a get runs before a put reaches the store", .play = play_order },
+		{ "puts", "the put that the store executes first finishes last", .play = overlap_puts },
+		{ "slow-invalidation", "an invalidation is slower than the next get", .play = invalidate_slowly },
+		{ "second-put", "a put arrives before an invalidation is acknowledged", .play = put_during_invalidation }) },
+	{ .id = "race-fill", .title = "a slow get is overtaken by a put", .points = 12, IN(race), .phases = PHASES(
+		{ "overtake", "a put overtakes a get that has read the store", .play = play_stale_fill },
+		{ "second-miss", "the stale fill arrives while another get has a lease", .play = miss_twice },
+		{ "later-get", "a later get reaches the web server that still waits", .play = get_after_put },
+		{ "old-lease", "the slow get has waited 600 ms, and then 1.1 s", .play = overtake_old_leases }) },
 	{ .id = "race-random", .title = "eight clients share two keys", .points = 6, IN(race),
 		.day = { .clients = 8, .rate = 200, .count = 200, .answered = 100 } },
-	{ .id = "herd-miss", .title = "twenty clients miss at once", .points = 10, IN(herd), .play = play_stampede },
+	{ .id = "herd-miss", .title = "twenty clients miss at once", .points = 10, IN(herd), .play = play_and_check,
+		.phases = PHASES(
+		{ "herd", "20 gets arrive at first, after puts and after 2 idle seconds", .play = play_stampede },
+		{ "burst", "70 gets arrive at one web server", .play = stampede_at_one_server },
+		{ "rejected-fill", "20 gets arrive just before a rejected fill", .play = stampede_after_rejected_fill },
+		{ "stream", "pairs of gets miss on new keys for 5 s", .play = miss_continuously }) },
 	{ .id = "herd-holder", .title = "the lease holder crashes", .points = 7, IN(herd), .play = play_holder_crash },
-	{ .id = "outage-gutter", .title = "a cache server crashes under load", .points = 8, IN(outage), .play = play_gutter },
+	{ .id = "outage-gutter", .title = "a cache server crashes under load", .points = 8, IN(outage), .play = play_gutter,
+		.phases = PHASES(
+		{ "crash", "each cache server in turn is down for a second", .play = crash_in_turn },
+		{ "cold-start", "all caches restart, and a get must reach the store", .play = need_cold_start },
+		{ "no-cache", "the gutter is down, and then all cache servers too", .play = crash_all_caches }) },
 	{ .id = "outage-partition", .title = "invalidations cannot reach the cache", .points = 6, IN(outage),
 		.needs = MAY_MISS, .play = play_partition_from_cache },
 	{ .id = "outage-late", .title = "a late fill follows a lost invalidation", .points = 2, IN(outage),
-		.needs = MAY_MISS, .play = play_late_fill },
+		.needs = MAY_MISS, .phases = PHASES(
+		{ "late-fill", "an invalidation is lost, and a stale fill is 1.2 s late", .play = play_late_fill },
+		{ "no-store", "n1 cannot reach the store", .play = lose_store },
+		{ "bypass", "a put overtakes a get that cannot reach its cache server", .play = overtake_bypassing_gets },
+		{ "slow-store", "the store takes almost 3 s to reply", .play = wait_for_slow_store }) },
 	{ .id = "outage-restart", .title = "a lease outlives its cache server", .points = 3, IN(outage),
 		.play = play_restart },
 	{ .id = "outage-garbage", .title = "malformed requests are harmless", .points = 4, IN(outage),
@@ -726,5 +783,5 @@ static const struct test tests[] = {
 
 const struct lab lab_cache = {
 	.id = "cache", .title = "cache-aside, leases and stampedes", .stage = 3, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .docker = true,
+	.tests = tests, .calls = calls,
 };

@@ -2,6 +2,8 @@
 
 #include "canon.h"
 #include "kit.h"
+#include "phase.h"
+#include "query.h"
 
 #define PAPER "Nishtala et al.: Scaling Memcache at Facebook (2013), "
 
@@ -56,7 +58,7 @@ size_t store_reads(struct play *p)
 
 static bool succeeded(const struct op *op, const char *type)
 {
-	return op_counts(op) && op->status == OP_OK && strcmp(op->f, type) == 0;
+	return op_counts(op) && op->status == OP_OK && op_is(op, type);
 }
 
 /* --- puts --- */
@@ -269,7 +271,7 @@ void need_fresh_gets(struct play *p, int64_t stale_ms)
 		const struct op *required = latest_put(p, get, stale_ms), *latest = latest_put(p, get, 0);
 		if (required && (!source || source < required->data))
 			fail_stale(p, &log, required, get, stale_ms);
-		if (play_order_is_exact(p))
+		if (play_supports(p, EXACT_ORDER, "the check that web servers keep no values"))
 			need_lookup(p, get);
 		gets++;
 		stale += latest && (!source || source < latest->data);
