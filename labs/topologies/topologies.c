@@ -1,5 +1,6 @@
 /* topologies.c - routing and broadcast on four overlays: a full mesh, a ring, a binary tree and a gossip graph.
  * topologies_rules.h has the fault model and the properties. */
+#include "phase.h"
 #include "topologies_joins.h"
 #include "topologies_rules.h"
 #include "scene.h"
@@ -57,8 +58,7 @@ static void route(struct play *p, lane_set nodes, int64_t n)
 static void burst(struct play *p, lane_set nodes, int64_t count)
 {
 	(void)nodes;
-	if (play_time_is_exact(p))
-		topologies_burst(p, overlay_of_part(p), (int)count);
+	topologies_burst(p, overlay_of_part(p), (int)count);
 }
 
 /* Only two adjacent nodes stay up, so a bypass must cross all the others. The restart gives them new views. */
@@ -86,7 +86,7 @@ static void play_script(struct play *p)
 		{ .name = "broadcast", .act = broadcast }, { .name = "route", .act = route }, { .name = "measure", .act = measure },
 		{ .name = "burst", .act = burst }, { .name = "long_gap", .act = open_long_gap }, { 0 },
 	};
-	scene_play(p, play_test(p)->script, words);
+	play_phases(p, words);
 	topologies_need_end(p);
 }
 
@@ -211,7 +211,7 @@ static const struct part
 #define SCRIPT .play = play_script, .script
 
 static const struct test explored[] = {
-	{ CLUSTER(storm, 7, 4), .play = play_explored,
+	{ .id = "crashes", .title = "nodes crash while values travel", CLUSTER(storm, 7, 4), .play = play_explored,
 		.swarm = { .without = SWARM_ALL & ~SWARM_CRASH, .no_backoff = true, .may_crash = may_crash, .crash = play_kill } },
 	{ 0 },
 };
@@ -220,22 +220,40 @@ static const struct test tests[] = {
 	{ .id = "mesh-broadcast", .title = "one hop to every node", .points = 5, CLUSTER(mesh, 5, 0),
 		SCRIPT = "broadcast; measure" },
 	{ .id = "mesh-route", .title = "a value goes only to its destination", .points = 5, CLUSTER(mesh, 4, 0),
-		SCRIPT = "route; kill n2; route; broadcast" },
+		.play = play_script, .phases = PHASES(
+		{ "pairs", "routes between all pairs", .script = "route" },
+		{ "crash", "routes and broadcasts while n2 is down", .script = "kill n2; route; broadcast" }) },
 	{ .id = "mesh-garbage", .title = "malformed messages are harmless", .points = 5, CLUSTER(mesh, 3, 0),
 		.day = { .clients = 1, .node = ANY_NODE, .garbage = true, .answered = 100 } },
 	{ .id = "ring-paths", .title = "the shorter way around the ring", .points = 15, CLUSTER(ring, 8, 0),
-		SCRIPT = "broadcast; measure; route; burst 300" },
+		.play = play_script, .phases = PHASES(
+		{ "paths", "each node broadcasts, and routes to every node", .script = "broadcast; measure; route" },
+		{ "burst", "a burst of 300 broadcasts", .script = "burst 300", .needs = EXACT_TIME }) },
 	{ .id = "ring-repair", .title = "packets bypass crashed nodes", .points = 15, CLUSTER(ring, 7, 4),
-		SCRIPT = "kill n2; route; kill n3; kill n6; broadcast; route; burst 150; start all; broadcast; route" },
+		.play = play_script, .phases = PHASES(
+		{ "crash", "three nodes crash, two of them adjacent",
+			.script = "kill n2; route; kill n3; kill n6; broadcast; route" },
+		{ "burst", "a burst of 150 values", .script = "burst 150", .needs = EXACT_TIME },
+		{ "restart", "the crashed nodes restart", .script = "start all; broadcast; route" }) },
 	{ .id = "tree-paths", .title = "up and down a binary tree", .points = 10, CLUSTER(tree, 10, 0),
 		SCRIPT = "broadcast; measure; route" },
 	{ .id = "tree-repair", .title = "no subtree is orphaned", .points = 15, CLUSTER(tree, 9, 4),
-		SCRIPT = "kill n2; broadcast; route; kill n1; kill n4; broadcast; route; burst 150; start all; broadcast; route" },
+		.play = play_script, .phases = PHASES(
+		{ "crash", "an inner node crashes, then the root and a child",
+			.script = "kill n2; broadcast; route; kill n1; kill n4; broadcast; route" },
+		{ "burst", "a burst of 150 values", .script = "burst 150", .needs = EXACT_TIME },
+		{ "restart", "the crashed nodes restart", .script = "start all; broadcast; route" }) },
 	{ .id = "gossip-paths", .title = "few hops with three peers each", .points = 10, CLUSTER(gossip, 12, 0),
-		SCRIPT = "broadcast; measure; burst 70" },
+		.play = play_script, .phases = PHASES(
+		{ "paths", "each node broadcasts", .script = "broadcast; measure" },
+		{ "burst", "a burst of 70 broadcasts", .script = "burst 70", .needs = EXACT_TIME }) },
 	{ .id = "gossip-repair", .title = "most of the nodes crash", .points = 10, CLUSTER(gossip, 12, 4),
-		SCRIPT = "kill n2; kill n3; kill n6; kill n7; kill n9; kill n10; kill n12; broadcast; kill n4; kill n8; "
-			"kill n11; broadcast; start n3; broadcast; 3 x (long_gap; broadcast)" },
+		.play = play_script, .phases = PHASES(
+		{ "crash", "seven of twelve nodes crash, and then three more",
+			.script = "kill n2; kill n3; kill n6; kill n7; kill n9; kill n10; kill n12; broadcast; kill n4; kill "
+				"n8; kill n11; broadcast" },
+		{ "restart", "one of them restarts", .script = "start n3; broadcast" },
+		{ "long-gap", "only two adjacent nodes are up", .script = "3 x (long_gap; broadcast)" }) },
 	{ STORMS, .points = 10, CLUSTER(storm, 7, 4), .play = play_storm,
 		.swarm = { .min_nodes = 2, .max_nodes = 9, .without = SWARM_ALL & ~SWARM_CRASH, .no_backoff = true,
 			.explored = explored } },
@@ -244,5 +262,5 @@ static const struct test tests[] = {
 
 const struct lab lab_topologies = {
 	.id = "topologies", .title = "mesh, ring, tree and gossip overlays", .stage = 9, .kind = LAB_LINES, .tests = tests,
-	.optional = topologies_join_tests, .calls = calls, .watch = topologies_watch, .docker = true,
+	.optional = topologies_join_tests, .calls = calls, .watch = topologies_watch,
 };

@@ -2,6 +2,7 @@
 #include "topologies_joins.h"
 
 #include "kit.h"
+#include "phase.h"
 #include "scene.h"
 
 enum { JOIN_MS = 30000, DEADLINE_MS = 10000, QUIET_MS = 1000, POLL_MS = 10, FAN_OUT = 3, VALUES_MAX = 3 * NODES_MAX };
@@ -45,7 +46,8 @@ static void learn_names(struct play *p, struct group *g, const struct event *sen
 
 static void check_send(struct play *p, struct group *g, const struct event *e)
 {
-	if (e->dst != e->src && !(g->known[e->src] & lane_bit(e->dst)) && play_order_is_exact(p))
+	if (e->dst != e->src && !(g->known[e->src] & lane_bit(e->dst)) &&
+		play_supports(p, EXACT_ORDER, "the check of learned names"))
 		FAIL(p, .rule = "a node uses only names that it has learned", .nodes = lane_bit(e->src), .evidence = { e->seq },
 			.expected = play_text(p, "%s sends only to its contact, or to a node that a message has named",
 				play_node_name(p, e->src)),

@@ -1,6 +1,7 @@
 #include "topologies_rules.h"
 
 #include "parts/edge_values.h"
+#include "phase.h"
 #include "scene.h"
 
 enum {
@@ -87,7 +88,8 @@ void topologies_send(struct play *p, enum overlay overlay, int origin, int to)
 	t->request = play_ask(p, origin, "{\"type\":%s,\"overlay\":\"%s\",\"value\":%lld}", type, overlay_name(overlay),
 		(long long)t->value);
 	play_need_answer(p, t->request);
-	if (play_time_is_exact(p) && t->request->return_ns - t->request->call_ns >= ACK_TIMEOUT_MS * NS_PER_MS)
+	if (play_supports(p, EXACT_TIME, "the check that the origin replies immediately") &&
+		t->request->return_ns - t->request->call_ns >= ACK_TIMEOUT_MS * NS_PER_MS)
 		FAIL_OPS(p, OPS(t->request), .rule = "the origin replies immediately", .seen = say_answer(p, t->request),
 			.expected = play_text(p, "a reply that does not wait for the delivery of %s", describe(p, t)),
 			.hint = "does the origin wait for an acknowledgement or a timeout before it replies?");
@@ -205,7 +207,7 @@ void topologies_watch(struct play *p, const struct event *e)
 	struct transfer *t = transfer_of(p, e);
 	if (!t)
 		return;
-	if (play_time_is_exact(p))
+	if (play_supports(p, EXACT_TIME, "the checks of links, hops and packet counts"))
 		check_link(p, t, e);
 	if (play_time_is_exact(p) && t->overlay == OVERLAY_GOSSIP && !c->crashed)
 		check_view(p, e);
@@ -386,7 +388,7 @@ void topologies_need_delivery(struct play *p)
 
 void topologies_need_end(struct play *p)
 {
-	if (!play_time_is_exact(p))
+	if (!play_supports(p, EXACT_TIME, "the wait for late packets"))
 		return;
 	int64_t deadline_ns = play_now(p) + DEADLINE_MS * NS_PER_MS;
 	play_for(p, 2 * (int64_t)DEADLINE_MS);
