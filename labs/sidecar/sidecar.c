@@ -4,6 +4,7 @@
  * plane. In a call's op, `value` says whether it is idempotent. */
 #include <math.h>
 
+#include "phase.h"
 #include "scene.h"
 #include "sidecar_control.h"
 #include "swarm.h"
@@ -249,7 +250,8 @@ static void avoid_slow_host(struct play *p, int slow_host)
 			need_forwarded(p, c.op);
 			continue;
 		}
-		if (busy && busy->status == OP_PENDING && play_order_is_exact(p)) {
+		if (busy && busy->status == OP_PENDING &&
+			play_supports(p, EXACT_ORDER, "the check that a busy host is avoided")) {
 			check(p);
 			FAIL_OPS(p, OPS(busy, c.op), .rule = "least connections: a call goes to a host with the fewest attempts in flight",
 				.expected = "an idle host",
@@ -264,9 +266,10 @@ static void avoid_slow_host(struct play *p, int slow_host)
 
 /* Dozens of attempts are in flight at one host during an update. Once they have ended, it counts as idle: no more and
  * no less. */
-static void update_while_busy(struct play *p, int host)
+static void update_while_busy(struct play *p)
 {
 	enum { CALLS = 68 };
+	int host = any_host(p);
 	struct config only = { .policy = ROUND_ROBIN };
 	only.weights[host] = 1;
 	configure_sidecar(p, only);
@@ -289,7 +292,7 @@ static void update_while_busy(struct play *p, int host)
 	play_heal(p);
 }
 
-static void play_least_conn(struct play *p)
+static void slow_down_in_turn(struct play *p)
 {
 	configure_sidecar(p, all_hosts(p, LEAST_CONN));
 	for (int host = 1; host <= HOSTS; host++) {
@@ -297,8 +300,11 @@ static void play_least_conn(struct play *p)
 		avoid_slow_host(p, host);
 		play_heal(p);
 	}
-	if (play_time_is_exact(p))
-		update_while_busy(p, any_host(p));
+}
+
+static void play_least_conn(struct play *p)
+{
+	play_phases(p, NULL);
 	route_many(p, 1);
 }
 
@@ -370,8 +376,10 @@ static void retry_under(struct play *p, enum policy policy)
 }
 
 /* The attempt fails when there is no host left to retry on. */
-static void retry_without_hosts(struct play *p, int64_t key, int host)
+static void retry_without_hosts(struct play *p)
 {
+	int64_t key = sidecar_subject(p)->key;
+	int host = sidecar_subject(p)->host;
 	struct config c = { .policy = ROUND_ROBIN };
 	c.weights[host] = 1;
 	configure_sidecar(p, c);
@@ -393,12 +401,20 @@ static void play_idempotent(struct play *p)
 	play_kill(p, host);
 	route(p, key, "is an idempotent call retried after a timeout, on another host?");
 	play_start(p, host);
+	*sidecar_subject(p) = (struct subject){ host, key };
+}
+
+static void retry_under_other_policies(struct play *p)
+{
 	retry_under(p, ROUND_ROBIN);
 	retry_under(p, WEIGHTED);
 	retry_under(p, LEAST_CONN);
+}
+
+static void fail_both_attempts(struct play *p)
+{
 	tune_all(p, FAIL_ALL);
-	need_forwarded(p, start_call(p, key, true));
-	retry_without_hosts(p, key, host);
+	need_forwarded(p, start_call(p, sidecar_subject(p)->key, true));
 }
 
 static void play_at_most_once(struct play *p)
@@ -409,6 +425,10 @@ static void play_at_most_once(struct play *p)
 	tune_all(p, 1);
 	call_once(p);
 	tune_all(p, 0);
+}
+
+static void lose_replies(struct play *p)
+{
 	play_cut_one_way(p, lanes_all_nodes(play_lanes(p)) & ~lane_bit(PROXY), lane_bit(PROXY));
 	call_once(p);
 	need_forwarded(p, start_call(p, random_key(p), true));
@@ -476,8 +496,9 @@ static void need_fair_shares(struct play *p, int ejected)
 }
 
 /* The host never recovers, and is ejected again after its return. need_sidecar_rules checks each call. */
-static void eject_repeatedly(struct play *p, int host)
+static void eject_repeatedly(struct play *p)
 {
+	int host = sidecar_subject(p)->host;
 	tune_backend(p, host, 0, FAIL_ALL);
 	need_fair_shares(p, host);
 	for (enum policy policy = ROUND_ROBIN; policy < POLICIES; policy++) {
@@ -489,8 +510,9 @@ static void eject_repeatedly(struct play *p, int host)
 }
 
 /* Each ejection lasts a second, however many came before it. */
-static void return_repeatedly(struct play *p, int host)
+static void return_repeatedly(struct play *p)
 {
+	int host = sidecar_subject(p)->host;
 	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
 	for (int round = 0; round < 4; round++) {
 		play_for(p, EJECT_MS + MARGIN_MS);
@@ -502,9 +524,10 @@ static void return_repeatedly(struct play *p, int host)
 }
 
 /* Failures count as consecutive, however far apart they are, and whatever stale updates arrive in between. */
-static void fail_rarely(struct play *p, int host)
+static void fail_rarely(struct play *p)
 {
 	enum { PAUSE_MS = 11000 };
+	int host = sidecar_subject(p)->host;
 	struct config stale = all_hosts(p, WEIGHTED);
 	const struct op *op = NULL;
 	stale.epoch = latest_config(p)->epoch - 1;
@@ -523,9 +546,10 @@ static void fail_rarely(struct play *p, int host)
 }
 
 /* The host's work_ok for an earlier attempt is delayed, and arrives during its ejection. */
-static void succeed_late(struct play *p, int host)
+static void succeed_late(struct play *p)
 {
 	enum { HOLD_MS = 300, STEP_MS = 5 };
+	int host = sidecar_subject(p)->host;
 	size_t mark = proxy_mark(p);
 	const struct op *late = NULL;
 	play_fault(p, (struct fault){ .kind = FAULT_HOLD, .from = lane_bit(host), .to = lane_bit(PROXY),
@@ -559,12 +583,7 @@ static void play_errors(struct play *p)
 	if (third)
 		need_ejection(p, host, third, ejection_hint);
 	need_return(p, host, third);
-	if (!play_steps_are_exact(p))
-		return;
-	fail_rarely(p, host);
-	succeed_late(p, host);
-	eject_repeatedly(p, host);
-	return_repeatedly(p, host);
+	sidecar_subject(p)->host = host;
 }
 
 static void play_timeouts(struct play *p)
@@ -580,8 +599,10 @@ static void play_timeouts(struct play *p)
 }
 
 /* Two of three hosts fail, so one of the two stays in use. A canary is not a fourth host. */
-static void fail_majority(struct play *p, int healthy, bool has_canary)
+static void fail_majority(struct play *p)
 {
+	int healthy = any_host(p);
+	bool has_canary = play_phase_number(p) != 0;
 	struct config c = all_hosts(p, ROUND_ROBIN);
 	c.canary = has_canary ? next_host(healthy) : 0;
 	c.weights[next_host(healthy)] = 0;
@@ -600,8 +621,9 @@ static void fail_majority(struct play *p, int healthy, bool has_canary)
 }
 
 /* A node fails, and is then removed or becomes the canary. One of the two remaining hosts must still be ejected. */
-static void fail_beside_unlisted(struct play *p, int unlisted, int percent)
+static void fail_beside_unlisted(struct play *p)
 {
+	int unlisted = any_host(p), percent = (int)play_phase_number(p);
 	struct config c = { .policy = ROUND_ROBIN, .canary = percent ? unlisted : 0, .percent = percent };
 	int failing = next_host(unlisted);
 	tune_all(p, 0);
@@ -619,8 +641,9 @@ static void fail_beside_unlisted(struct play *p, int unlisted, int percent)
 }
 
 /* Half of the hosts are ejected, also for retries. Then an update leaves only those. */
-static void fail_half(struct play *p, int first)
+static void fail_half(struct play *p)
 {
+	int first = any_host(p);
 	struct config c = { .policy = ROUND_ROBIN };
 	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
 	for (int i = 0, host = first; i < HOSTS / 2; i++, host = next_host(host)) {
@@ -637,7 +660,6 @@ static void fail_half(struct play *p, int first)
 
 static void play_all_fail(struct play *p)
 {
-	fail_half(p, any_host(p));
 	configure_sidecar(p, all_hosts(p, ROUND_ROBIN));
 	tune_all(p, FAIL_ALL);
 	for (int i = 0; i < 2 * HOSTS * EJECT_AFTER; i++)
@@ -651,15 +673,13 @@ static void play_all_fail(struct play *p)
 		"can n1 eject more than half of the hosts? The few that remain would be overloaded");
 	play_for(p, EJECT_MS + MARGIN_MS);
 	route_many(p, 2 * HOSTS);
-	fail_majority(p, any_host(p), false);
-	if (play_steps_are_exact(p))
-		fail_beside_unlisted(p, any_host(p), 0);
 }
 
 /* --- canaries --- */
 
-static void weigh_beside_canary(struct play *p, int canary)
+static void weigh_beside_canary(struct play *p)
 {
+	int canary = any_host(p);
 	struct config c = { .policy = WEIGHTED, .canary = canary, .percent = 50 };
 	for (int host = next_host(canary), i = 0; host != canary; host = next_host(host), i++)
 		c.weights[host] = i == 1 ? 4 : 3;
@@ -698,11 +718,6 @@ static void play_canary(struct play *p)
 	c.canary = c.percent = 0;
 	configure_sidecar(p, c);
 	need_turns(p, &c);
-	if (!play_steps_are_exact(p))
-		return;
-	weigh_beside_canary(p, any_host(p));
-	fail_majority(p, any_host(p), true);
-	fail_beside_unlisted(p, any_host(p), 30);
 }
 
 /* --- random workloads --- */
@@ -766,7 +781,12 @@ static void compare_counts(struct play *p)
 	check(p);
 }
 
-static void judge(struct play *p)
+static bool compares_counts(struct play *p)
+{
+	return swarm_option(p, "pairs of hosts") && play_seed(p) % 2;
+}
+
+static void recover(struct play *p)
 {
 	for (size_t i = 0; i < proxy_mark(p); i++) {
 		const struct op *op = history_at(play_history(p), i);
@@ -775,10 +795,12 @@ static void judge(struct play *p)
 	}
 	check(p);
 	need_service_restored(p, probe, 0, 3 * EJECT_MS, forwarding_hint);
-	if (play_steps_are_exact(p) && swarm_option(p, "pairs of hosts") && play_seed(p) % 2)
-		compare_counts(p);
-	if (play_test(p)->day.garbage)
-		reject_updates(p);
+}
+
+static void judge(struct play *p)
+{
+	if (!day_is_whole(p)) /* the phase has been left out */
+		recover(p);
 	need_backends_validate(p);
 	need_odd_refused(p);
 }
@@ -803,29 +825,71 @@ static const struct part
 		.judge = judge };
 
 #define IN(group) .part = &(group), .nodes = HOSTS + 1
-#define PLAY(function) .play = (function), .check = check, .needs = MAY_MISS, STEADY_NETWORK
+#define DIRECTED .check = check, .needs = MAY_MISS, STEADY_NETWORK
+#define PLAY(function) .play = (function), DIRECTED
 
 static const struct test tests[] = {
 	{ .id = "discover-turns", .title = "four hosts take turns", .points = 8, IN(discover), PLAY(play_round_robin) },
 	{ .id = "discover-updates", .title = "hosts come and go", .points = 8, IN(discover), PLAY(play_updates) },
 	{ .id = "balance-weighted", .title = "shares follow the weights", .points = 8, IN(balance), PLAY(play_weighted) },
-	{ .id = "balance-least", .title = "a slow host gets fewer calls", .points = 8, IN(balance), PLAY(play_least_conn) },
+	{ .id = "balance-least", .title = "a slow host gets fewer calls", .points = 8, IN(balance), PLAY(play_least_conn),
+		.phases = PHASES(
+		{ "slow", "each host in turn is slow", .play = slow_down_in_turn },
+		{ "update", "68 attempts are in flight during an update", .play = update_while_busy, .needs = EXACT_TIME }) },
 	{ .id = "balance-ring", .title = "keys stay with their hosts", .points = 10, IN(balance), PLAY(play_ring_hash) },
-	{ .id = "retry-idempotent", .title = "a retry goes to another host", .points = 8, IN(retry), PLAY(play_idempotent) },
-	{ .id = "retry-unsafe", .title = "other calls run at most once", .points = 10, IN(retry), PLAY(play_at_most_once) },
-	{ .id = "eject-errors", .title = "a host keeps returning errors", .points = 8, IN(eject), PLAY(play_errors) },
+	{ .id = "retry-idempotent", .title = "a retry goes to another host", .points = 8, IN(retry), DIRECTED,
+		.phases = PHASES(
+		{ "ring", "a key's host returns errors, and then crashes", .play = play_idempotent },
+		{ "policies", "a host fails under each other policy", .play = retry_under_other_policies },
+		{ "all-fail", "the retry fails too", .play = fail_both_attempts },
+		{ "no-hosts", "an update removes all hosts during an attempt", .play = retry_without_hosts }) },
+	{ .id = "retry-unsafe", .title = "other calls run at most once", .points = 10, IN(retry), DIRECTED,
+		.phases = PHASES(
+		{ "error", "a call that is not idempotent gets an error", .play = play_at_most_once },
+		{ "lost-replies", "replies are lost, for both kinds of call", .play = lose_replies }) },
+	{ .id = "eject-errors", .title = "a host keeps returning errors", .points = 8, IN(eject), DIRECTED,
+		.phases = PHASES(
+		{ "eject", "a host stays after two errors, but not after three", .play = play_errors },
+		{ "rare-failures", "failures come 11 s apart, between stale updates", .play = fail_rarely,
+			.needs = EXACT_STEPS },
+		{ "late-success", "a late work_ok arrives during an ejection", .play = succeed_late, .needs = EXACT_STEPS },
+		{ "policies", "the host keeps failing under each policy", .play = eject_repeatedly, .needs = EXACT_STEPS },
+		{ "return", "it must return from four more ejections", .play = return_repeatedly, .needs = EXACT_STEPS }) },
 	{ .id = "eject-timeouts", .title = "a host crashes and restarts", .points = 6, IN(eject), PLAY(play_timeouts) },
-	{ .id = "eject-all", .title = "every host fails at once", .points = 8, IN(eject), PLAY(play_all_fail) },
-	{ .id = "canary-split", .title = "a release goes from 0 to 100 %", .points = 8, IN(canary), PLAY(play_canary) },
+	{ .id = "eject-all", .title = "every host fails at once", .points = 8, IN(eject), DIRECTED,
+		.phases = PHASES(
+		{ "half", "half of the hosts fail, and an update leaves only those", .play = fail_half },
+		{ "all", "all hosts fail", .play = play_all_fail },
+		{ "majority", "two of three hosts fail", .play = fail_majority },
+		{ "removed", "a host fails after an ejected one was removed", .play = fail_beside_unlisted,
+			.needs = EXACT_STEPS }) },
+	{ .id = "canary-split", .title = "a release goes from 0 to 100 %", .points = 8, IN(canary), DIRECTED,
+		.phases = PHASES(
+		{ "shares", "the canary gets 0, 5, 50 and 100 %, fails and is removed", .play = play_canary },
+		{ "weighted", "the hosts share the other calls by weight", .play = weigh_beside_canary,
+			.needs = EXACT_STEPS },
+		{ "majority", "two of three hosts fail beside a canary", .play = fail_majority, .needs = EXACT_STEPS,
+			.n = true },
+		{ "former-host", "an ejected host becomes the canary, and another fails", .play = fail_beside_unlisted,
+			.needs = EXACT_STEPS, .n = 30 }) },
 	{ .id = "canary-garbage", .title = "malformed requests are harmless", .points = 4, IN(canary),
-		.day = { .garbage = true } },
+		.day = { .garbage = true }, .phases = PHASES(
+		{ "garbage", "malformed requests arrive among valid ones", .play = day_play },
+		{ "recovery", "calls must succeed again", .play = recover, .slot = BEFORE_JUDGE },
+		{ "updates", "a valid update follows malformed ones with a higher epoch", .play = reject_updates,
+			.slot = BEFORE_JUDGE }) },
 	{ STORMS, .points = 6, IN(canary),
 		.day = { .clients = 10, .rate = 80, .ms = 1500, .count = 150, .answer_ms = 5000, .weather = "squall for 1500ms" },
-		.swarm = { .min_nodes = 2, .max_nodes = HOSTS + 1, .without = SWARM_DUPLICATE, .no_backoff = true } },
+		.swarm = { .min_nodes = 2, .max_nodes = HOSTS + 1, .without = SWARM_DUPLICATE, .no_backoff = true },
+		.phases = PHASES(
+		{ "faults", "calls and updates arrive under random faults", .play = day_play },
+		{ "recovery", "calls must succeed again", .play = recover, .slot = BEFORE_JUDGE },
+		{ "counts", "pairs of hosts compete under least_conn", .play = compare_counts, .slot = BEFORE_JUDGE,
+			.needs = EXACT_STEPS, .when = compares_counts }) },
 	{ 0 },
 };
 
 const struct lab lab_sidecar = {
 	.id = "sidecar", .title = "a load-balancing service mesh proxy", .stage = 9, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .watch = sidecar_watch, .docker = true,
+	.tests = tests, .calls = calls, .watch = sidecar_watch,
 };

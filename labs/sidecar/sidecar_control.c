@@ -1,5 +1,6 @@
 #include "sidecar_control.h"
 
+#include "query.h"
 #include "scene.h"
 #include "swarm.h"
 
@@ -10,13 +11,17 @@ static const char *const policy_names[] = { "round_robin", "weighted", "least_co
 struct state {
 	const struct config *latest; /* in the order of sending */
 	int64_t updates;
+	struct subject subject;
 };
 
 static struct state *state_of(struct play *p)
 {
-	if (!play_data(p))
-		play_set_data(p, arena_zero(play_arena(p), sizeof(struct state)));
-	return play_data(p);
+	return PLAY_STATE(p, struct state);
+}
+
+struct subject *sidecar_subject(struct play *p)
+{
+	return &state_of(p)->subject;
 }
 
 const struct config *latest_config(struct play *p)

@@ -14,6 +14,10 @@ void write_update(struct play *, struct op *, struct rng *, struct buf *body);
 /* The last one that was sent; or NULL. In the run's arena. */
 const struct config *latest_config(struct play *);
 
+/* The host and the key that a test's first phase has chosen for the later ones. In the run's arena. */
+struct subject { int host; int64_t key; };
+struct subject *sidecar_subject(struct play *);
+
 /* The lab's `watch`. Its rules hold on every fabric. */
 void sidecar_watch(struct play *, const struct event *);
 

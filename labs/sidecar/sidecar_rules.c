@@ -1,6 +1,7 @@
 /* sidecar_rules.c - checks each attempt of a run: how it ends, and whether the policy allows its host. */
 #include "sidecar_attempts.h"
 
+#include "phase.h"
 #include "scene.h"
 #include "wording.h"
 
@@ -243,7 +244,7 @@ static void check_host(const struct attempts *as, const struct attempt *a, enum 
 void need_sidecar_rules(struct play *p, const struct config *latest)
 {
 	struct attempts as;
-	if (!play_steps_are_exact(p) || play_test(p)->day.garbage)
+	if (play_test(p)->day.garbage || !play_supports(p, EXACT_STEPS, "the check of each attempt against the contract"))
 		return;
 	attempts_read(&as, p, latest);
 	for (const struct attempt *a = as.all; a < as.all + as.n; a++) {
