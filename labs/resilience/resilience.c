@@ -3,11 +3,12 @@
  *
  * n1 is the gateway, and each other node is a different service. In a call's op, `key` is the backend and `value` the
  * timeout. A bound that a stalled machine could break is relaxed, or only reported, in real time. */
+#include "phase.h"
 #include "resilience.h"
 #include "situation.h"
 #include "swarm.h"
 
-enum { N2 = 1, N3 = 2, PATIENT_MS = 2000, MARGIN_MS = 100 };
+enum { N2 = 1, N3 = 2, PATIENT_MS = 2000, MARGIN_MS = 100, JOB_MS = 50 };
 
 static int64_t slack_ms(const struct play *p)
 {
@@ -137,38 +138,37 @@ static int burst(struct play *p, int count, int64_t timeout_ms)
 /* --- deadlines --- */
 
 /* A `tune` that repeats the current settings arrives between two jobs. */
-static void tune_while_busy(struct play *p, int64_t service_ms)
+static void tune_while_busy(struct play *p)
 {
 	const struct op *first = send_work(p, N2, PATIENT_MS);
-	tune_backend(p, N2, (int)service_ms, 0);
+	tune_backend(p, N2, JOB_MS, 0);
 	const struct op *second = send_work(p, N2, PATIENT_MS);
 	need_success(p, first, "no job was to fail", "a tune arrived while this job ran. Does it leave the queue unchanged?");
 	need_success(p, second, "no job was to fail", "does tune only set its two variables?");
 	int64_t gap_ms = (second->return_ns - first->return_ns) / NS_PER_MS;
-	if (play_time_is_exact(p) && gap_ms < service_ms - TOLERANCE_MS)
+	if (play_time_is_exact(p) && gap_ms < JOB_MS - TOLERANCE_MS)
 		FAIL_OPS(p, OPS(first, second), .rule = "a backend runs one job at a time, in order",
-			.expected = play_text(p, "the second job ends at least %lld ms after the first", (long long)service_ms),
+			.expected = play_text(p, "the second job ends at least %lld ms after the first", (long long)JOB_MS),
 			.seen = play_text(p, "%s, %lld ms after the first", say_answer(p, second), (long long)gap_ms),
 			.hint = "a tune with the same values arrived between the two jobs. Does it leave the queue unchanged?");
 }
 
 static void play_backend(struct play *p)
 {
-	enum { JOBS = 4, SERVICE_MS = 50 };
+	enum { JOBS = 4 };
 	const struct op *jobs[JOBS];
-	need_injected_failure(p, N2, SERVICE_MS);
+	need_injected_failure(p, N2, JOB_MS);
 	for (int i = 0; i < JOBS; i++)
 		jobs[i] = send_work(p, N2, PATIENT_MS);
 	for (int i = 0; i < JOBS; i++) {
 		need_success(p, jobs[i], "only one job was to fail", "does each failure count fail_next down?");
-		int64_t took_ms = ms_since_call(jobs[0], jobs[i]->return_ns), due_ms = (int64_t)(i + 1) * SERVICE_MS;
+		int64_t took_ms = ms_since_call(jobs[0], jobs[i]->return_ns), due_ms = (int64_t)(i + 1) * JOB_MS;
 		if (play_time_is_exact(p) ? took_ms < due_ms - 10 || took_ms > due_ms + 20 : took_ms < due_ms / 2)
 			FAIL_OPS(p, OPS(jobs[0], jobs[i]), .rule = "a backend runs one job at a time, in order",
 				.expected = play_text(p, "job %d ends after %lld ms", i + 1, (long long)due_ms),
 				.seen = play_text(p, "it ended after %lld ms", (long long)took_ms),
 				.hint = "does a job begin when the one before it ends, and take service_ms?");
 	}
-	tune_while_busy(p, SERVICE_MS);
 }
 
 static void play_forward(struct play *p)
@@ -199,11 +199,19 @@ static void play_transient(struct play *p)
 {
 	tune_backend(p, N2, 0, MAX_ATTEMPTS - 1);
 	need_success(p, call(p, N2, PATIENT_MS), "the third attempt would succeed", "does n1 retry after an error, twice?");
+}
+
+static void lose_attempt(struct play *p)
+{
 	play_cut_one_way(p, lane_bit(PROXY), lane_bit(N3));
 	const struct op *op = call(p, N3, PATIENT_MS);
 	play_for(p, MARGIN_MS);
 	play_heal(p);
 	need_success(p, op, "only the first attempt was lost", "does one attempt use up the call's whole timeout?");
+}
+
+static void fail_every_attempt(struct play *p)
+{
 	tune_backend(p, N2, 0, FAIL_ALL);
 	burst(p, 1, PATIENT_MS);
 	play_for(p, MARGIN_MS);
@@ -243,7 +251,6 @@ static void compete_for_tokens(struct play *p)
 	}
 }
 
-/* need_gateway_rules checks the budget from both sides, and needs many calls to see an error of a tenth. */
 static void play_budget(struct play *p)
 {
 	enum { ROUNDS = 20 };
@@ -254,10 +261,16 @@ static void play_budget(struct play *p)
 		"does each retry take a token from the budget? Is the budget capped at 10 tokens?");
 	tune_backend(p, N3, 0, MAX_ATTEMPTS - 1);
 	need_success(p, call(p, N3, PATIENT_MS), "only n2's budget is used up", "does each backend have its own budget?");
-	if (play_time_is_exact(p)) {
-		fail_every_other(p, 5 * ROUNDS, MAX_ATTEMPTS);
-		compete_for_tokens(p);
-	}
+}
+
+/* need_gateway_rules checks the budget from both sides, and needs many calls to see an error of a tenth. */
+static void fail_for_long(struct play *p)
+{
+	fail_every_other(p, 100, MAX_ATTEMPTS);
+}
+
+static void refill_budget(struct play *p)
+{
 	call_healthy(p, N2, 3 * CALLS_PER_TOKEN, budget_hint);
 	tune_backend(p, N2, 0, MAX_ATTEMPTS - 1);
 	need_success(p, call(p, N2, PATIENT_MS), "30 calls have earned three retries", "does each call refill the budget?");
@@ -374,7 +387,7 @@ static void play_recover(struct play *p)
 	play_for(p, MOST_OPEN_MS + MARGIN_MS);
 	int probes = burst(p, CALLS, HASTY_MS);
 	probes += burst(p, CALLS, HASTY_MS);
-	if (play_time_is_exact(p))
+	if (play_supports(p, EXACT_TIME, "the limit of one probe"))
 		need_few(p, "probes of a dead backend", probes, 1, "circuit breaker: a half-open breaker sends one probe",
 			"are other calls refused while the probe is in flight? Does a timeout count as a failure, and open the "
 			"breaker again?");
@@ -386,12 +399,6 @@ static void play_recover(struct play *p)
 	for (size_t i = mark; i < mark + CALLS; i++)
 		need_success(p, history_at(play_history(p), i), "the probe has succeeded",
 			"does a successful probe close the breaker?");
-	succeed_late(p);
-	if (!play_time_is_exact(p))
-		return;
-	fail_both(p);
-	fail_rarely(p);
-	retry_after_closing(p);
 }
 
 /* --- limits --- */
@@ -409,14 +416,16 @@ static void play_bulkhead(struct play *p)
 		need_replies(p, mark);
 		int admitted = successes_since(p, mark) - 1;
 		const char *what = round ? "admitted of 24 more calls" : "admitted of 24 concurrent calls";
-		if (play_time_is_exact(p))
+		if (play_supports(p, EXACT_TIME, "the exact number of slots"))
 			need_few(p, what, admitted, SLOTS, rule,
 				"does n1 count the calls in progress, and refuse a call when the backend's slots are taken?");
 		need_many(p, what, admitted, play_time_is_exact(p) ? SLOTS : 1, rule,
 			"does every call release its slot, also when it fails?");
 	}
-	if (!play_time_is_exact(p))
-		return;
+}
+
+static void refuse_without_budget(struct play *p)
+{
 	fail_every_other(p, RETRY_TOKENS / 2, MAX_ATTEMPTS - 1);
 	burst(p, 6 * SLOTS, PATIENT_MS); /* the refused calls earn no retries */
 	fail_every_other(p, RETRY_TOKENS / 2, MAX_ATTEMPTS - 1);
@@ -479,10 +488,6 @@ static void play_rate(struct play *p)
 		"does each call take a token? Does the bucket stop filling at 10 tokens while the tenant is idle?");
 	need_many(p, "admitted of 100 calls", admitted, TENANT_BURST + TENANT_RATE - 3, rule,
 		"does the bucket refill continuously? Are fractions of a token lost when calls come every 10 ms?");
-	if (!play_time_is_exact(p))
-		return;
-	call_as_many_tenants(p);
-	refuse_probe(p);
 }
 
 /* --- overload --- */
@@ -512,14 +517,12 @@ static void play_shed(struct play *p)
 			need_success(p, jobs[i], "this job can end in time", "how does the backend compute when a job would end?");
 		need_reply(p, jobs[i]);
 		bool is_shed = jobs[i]->status != OP_OK && ms_since_call(jobs[i], jobs[i]->return_ns) <= slack_ms(p);
-		if (i >= FITTING && !is_shed && play_time_is_exact(p))
+		if (i >= FITTING && !is_shed && play_supports(p, EXACT_TIME, "the check that late jobs are refused"))
 			FAIL_OPS(p, OPS(jobs[i]), .kind = FINDING_COST, .rule = "load shedding: a job that would end late is refused",
 				.expected = play_text(p, "error 11 immediately: job %d would end after its timeout of 350 ms", i + 1),
 				.seen = say_answer(p, jobs[i]), .hint = "does the backend compare its backlog with the job's timeout_ms?");
 	}
 	need_success(p, send_work(p, N2, TIMEOUT_MS), "the backend is idle", "does a refused job add to the backlog?");
-	if (play_time_is_exact(p))
-		queue_many_jobs(p);
 }
 
 enum { LOADED_SERVICE_MS = 20, LOADED_TIMEOUT_MS = 1000 };
@@ -527,7 +530,7 @@ enum { LOADED_SERVICE_MS = 20, LOADED_TIMEOUT_MS = 1000 };
 static void need_goodput(struct play *p, size_t mark, const char *what, int least, const char *hint)
 {
 	need_replies(p, mark);
-	need_many(p, what, successes_since(p, mark), play_time_is_exact(p) ? least : 0,
+	need_many(p, what, successes_since(p, mark), play_supports(p, EXACT_TIME, "the bound on goodput") ? least : 0,
 		"goodput: a backend's capacity goes to calls that succeed", hint);
 }
 
@@ -589,13 +592,22 @@ static void fill_bulkheads(struct play *p)
 	check(p);
 }
 
-static void judge(struct play *p)
+static bool fills_bulkheads(struct play *p)
+{
+	return swarm_option(p, "full bulkheads") && play_seed(p) % 2;
+}
+
+static void recover(struct play *p)
 {
 	need_replies(p, 0);
 	check(p);
 	close_breakers(p, stuck_hint);
-	if (play_time_is_exact(p) && swarm_option(p, "full bulkheads") && play_seed(p) % 2)
-		fill_bulkheads(p);
+}
+
+static void judge(struct play *p)
+{
+	if (!day_is_whole(p)) /* the phase has been left out */
+		recover(p);
 	need_backends_validate(p);
 	need_odd_refused(p);
 }
@@ -617,32 +629,70 @@ static const struct part
 	overload = { .id = "overload", .title = "overload", .next = next_request, .settle_ms = 1, .judge = judge };
 
 #define IN(group) .part = &(group), .nodes = 3
-#define PLAY(function) .play = (function), .check = check, .needs = MAY_MISS, STEADY_NETWORK
+#define DIRECTED .check = check, .needs = MAY_MISS, STEADY_NETWORK
+#define PLAY(function) .play = (function), DIRECTED
 
 static const struct test tests[] = {
-	{ .id = "deadline-backend", .title = "a backend runs jobs in order", .points = 6, IN(deadline), PLAY(play_backend) },
+	{ .id = "deadline-backend", .title = "a backend runs jobs in order", .points = 6, IN(deadline), DIRECTED,
+		.phases = PHASES(
+		{ "queue", "one job fails, and four run in order", .play = play_backend },
+		{ "tune", "a tune with the same values arrives between two jobs", .play = tune_while_busy }) },
 	{ .id = "deadline-forward", .title = "the gateway forwards calls", .points = 6, IN(deadline), PLAY(play_forward) },
 	{ .id = "deadline-expire", .title = "calls to a dead backend end in time", .points = 8, IN(deadline),
 		PLAY(play_expire) },
-	{ .id = "retry-transient", .title = "retries hide brief failures", .points = 8, IN(retry), PLAY(play_transient) },
-	{ .id = "retry-budget", .title = "half of the calls fail", .points = 12, IN(retry), PLAY(play_budget) },
+	{ .id = "retry-transient", .title = "retries hide brief failures", .points = 8, IN(retry), DIRECTED,
+		.phases = PHASES(
+		{ "errors", "two attempts get errors", .play = play_transient },
+		{ "loss", "an attempt is lost", .play = lose_attempt },
+		{ "give-up", "every attempt fails", .play = fail_every_attempt }) },
+	{ .id = "retry-budget", .title = "half of the calls fail", .points = 12, IN(retry), DIRECTED,
+		.phases = PHASES(
+		{ "drain", "40 calls may cause 15 retries; n3 keeps its own budget", .play = play_budget },
+		{ "long", "200 more calls live on the tokens that they earn", .play = fail_for_long, .needs = EXACT_TIME },
+		{ "compete", "concurrent calls compete for the last token", .play = compete_for_tokens,
+			.needs = EXACT_TIME },
+		{ "refill", "30 successful calls refill the budget", .play = refill_budget }) },
 	{ .id = "breaker-open", .title = "a failing backend is left alone", .points = 8, IN(breaker), PLAY(play_open) },
-	{ .id = "breaker-recover", .title = "a dead backend comes back", .points = 12, IN(breaker), PLAY(play_recover) },
-	{ .id = "limit-bulkhead", .title = "a slow backend gets eight slots", .points = 8, IN(limit), PLAY(play_bulkhead) },
-	{ .id = "limit-rate", .title = "one tenant sends too much", .points = 8, IN(limit), PLAY(play_rate) },
-	{ .id = "overload-shed", .title = "a backend refuses hopeless jobs", .points = 6, IN(overload), PLAY(play_shed) },
+	{ .id = "breaker-recover", .title = "a dead backend comes back", .points = 12, IN(breaker), DIRECTED,
+		.phases = PHASES(
+		{ "probe", "a dead backend gets one probe, and then restarts", .play = play_recover },
+		{ "late-success", "an earlier attempt succeeds while the breaker is open", .play = succeed_late },
+		{ "both", "both backends fail for 5 s", .play = fail_both, .needs = EXACT_TIME },
+		{ "rare-failures", "failures come 11 s apart", .play = fail_rarely, .needs = EXACT_TIME },
+		{ "budget", "the breaker closes while the retry budget is empty", .play = retry_after_closing,
+			.needs = EXACT_TIME }) },
+	{ .id = "limit-bulkhead", .title = "a slow backend gets eight slots", .points = 8, IN(limit), DIRECTED,
+		.phases = PHASES(
+		{ "slots", "eight of 24 concurrent calls are admitted, twice", .play = play_bulkhead },
+		{ "budget", "calls are refused while the retry budget is empty", .play = refuse_without_budget,
+			.needs = EXACT_TIME }) },
+	{ .id = "limit-rate", .title = "one tenant sends too much", .points = 8, IN(limit), DIRECTED,
+		.phases = PHASES(
+		{ "greedy", "one tenant sends 100 calls per second, and another five", .play = play_rate },
+		{ "tenants", "270 more tenants call once each", .play = call_as_many_tenants, .needs = EXACT_TIME },
+		{ "probe", "calls are refused when a probe is due", .play = refuse_probe, .needs = EXACT_TIME }) },
+	{ .id = "overload-shed", .title = "a backend refuses hopeless jobs", .points = 6, IN(overload), DIRECTED,
+		.phases = PHASES(
+		{ "shed", "ten jobs arrive, and three fit into their timeout", .play = play_shed },
+		{ "long-queue", "68 jobs arrive, and all fit", .play = queue_many_jobs, .needs = EXACT_TIME }) },
 	{ .id = "overload-goodput", .title = "three times the capacity", .points = 4, IN(overload), PLAY(play_goodput) },
 	{ .id = "overload-recovery", .title = "goodput returns after a pause", .points = 6, IN(overload),
 		PLAY(play_metastable) },
 	{ .id = "overload-garbage", .title = "malformed requests are harmless", .points = 3, IN(overload),
-		.day = { .garbage = true, .answered = 100 } },
+		.day = { .garbage = true, .answered = 100 }, .phases = PHASES(
+		{ "garbage", "malformed requests arrive among valid ones", .play = day_play },
+		{ "recovery", "calls must succeed again", .play = recover, .slot = BEFORE_JUDGE }) },
 	{ STORMS, .points = 5, IN(overload),
 		.day = { .clients = 12, .rate = 80, .ms = 1500, .count = 150, .answer_ms = 5000, .weather = "squall for 1500ms" },
-		.swarm = { .min_nodes = 2, .max_nodes = 3, .no_backoff = true } },
+		.swarm = { .min_nodes = 2, .max_nodes = 3, .no_backoff = true }, .phases = PHASES(
+		{ "faults", "calls arrive under random faults", .play = day_play },
+		{ "recovery", "calls must succeed again", .play = recover, .slot = BEFORE_JUDGE },
+		{ "bulkheads", "nine concurrent calls go to each backend", .play = fill_bulkheads, .slot = BEFORE_JUDGE,
+			.needs = EXACT_TIME, .when = fills_bulkheads }) },
 	{ 0 },
 };
 
 const struct lab lab_resilience = {
 	.id = "resilience", .title = "deadlines, circuit breakers and overload", .stage = 8, .kind = LAB_LINES,
-	.tests = tests, .calls = calls, .watch = watch, .docker = true,
+	.tests = tests, .calls = calls, .watch = watch,
 };

@@ -3,6 +3,7 @@
  * The lesson does not say what new settings or a pause do to the jobs in the queue. After either, their times are not
  * checked until the queue is empty. The same holds after a `work` with a repeated id, which a backend may deduplicate.
  * A restarted backend may remember its last `tune`, so its jobs are not checked until the next one. */
+#include "phase.h"
 #include "resilience.h"
 
 struct job {
@@ -190,6 +191,8 @@ static void check_backend(struct play *p, enum lesson_part part, int node)
 /* The model needs the order in which a backend handled its requests. */
 void need_backend_rules(struct play *p, enum lesson_part part)
 {
-	for (int node = 1; node < play_nodes(p) && play_steps_are_exact(p); node++)
+	if (!play_supports(p, EXACT_STEPS, "the check of each job against the contract"))
+		return;
+	for (int node = 1; node < play_nodes(p); node++)
 		check_backend(p, part, node);
 }

@@ -1,4 +1,5 @@
 /* resilience_calls.c - see resilience_calls.h. */
+#include "query.h"
 #include "resilience_calls.h"
 
 /* --- reading the trace --- */
@@ -54,19 +55,14 @@ static void add_attempt(struct gateway *g, struct gateway_call *call, const stru
 	add_event(g, (struct gateway_event){ GATEWAY_ATTEMPT, e, call });
 }
 
-static bool has_type(const struct gateway *g, const struct event *e, const char *type)
-{
-	return slice_is(trace_type_name(play_trace(g->p), e->type), type);
-}
-
 static bool read_event(struct gateway *g, const struct event *e)
 {
-	if (e->kind == EVENT_SEND && e->src == PROXY && has_type(g, e, "work")) {
+	if (e->kind == EVENT_SEND && e->src == PROXY && event_is(g->p, e, "work")) {
 		struct gateway_call *call = call_named_in(g, e);
 		if (!call)
 			return false;
 		add_attempt(g, call, e);
-	} else if (e->kind == EVENT_RECV && e->dst == PROXY && has_type(g, e, "work_ok")) {
+	} else if (e->kind == EVENT_RECV && e->dst == PROXY && event_is(g->p, e, "work_ok")) {
 		struct gateway_call *call = call_named_in(g, e);
 		if (!call)
 			return !lane_is_node(play_lanes(g->p), e->src);

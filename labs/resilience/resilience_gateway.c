@@ -1,4 +1,5 @@
 /* resilience_gateway.c - the gateway's limits, from both sides: it exceeds none, and refuses nothing without one. */
+#include "phase.h"
 #include "resilience_calls.h"
 
 /* --- no limit is exceeded --- */
@@ -136,7 +137,7 @@ static bool has_retry_token(const struct gateway *g, const struct gateway_call *
 		tenths -= CALLS_PER_TOKEN * (other == call ? call->attempts - 1 : possible_tokens(g, other));
 		if (tenths < CALLS_PER_TOKEN)
 			return false;
-		tenths += play_test(g->p)->play && other->op->return_ns < call->last->t_ns;
+		tenths += (play_test(g->p)->play || play_test(g->p)->check) && other->op->return_ns < call->last->t_ns;
 	}
 	return true;
 }
@@ -173,7 +174,7 @@ static void check_call(const struct gateway *g, const struct gateway_call *call,
 void need_gateway_rules(struct play *p, enum lesson_part part)
 {
 	struct gateway g;
-	if (!play_time_is_exact(p) || !gateway_read(&g, p))
+	if (!play_supports(p, EXACT_TIME, "the check of each attempt against the contract") || !gateway_read(&g, p))
 		return;
 	need_timing(&g, part);
 	for (struct gateway_call *call = g.calls; call < g.calls + g.calls_n; call++) {
