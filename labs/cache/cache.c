@@ -270,6 +270,27 @@ static void play_invalidate(struct play *p)
 	check_safety(p);
 }
 
+/* n1 gets the same put twice, and n2 overwrites the key in between. check_safety cannot tell those two puts apart. */
+static void restore_value(struct play *p)
+{
+	int64_t first = state_of(p)->puts;
+	ask(p, N1, PUT, 0);
+	ask(p, N2, PUT, 0);
+	ask(p, N2, GET, 0);
+	play_for(p, STORE_MS); /* the fill must not race with the next put: leases come in part 2 */
+	state_of(p)->puts = first;
+	const struct op *again = send_request(p, N1, PUT, 0);
+	demand(p, again);
+	const struct op *get = send_request(p, N2, GET, 0);
+	demand(p, get);
+	if (json_get_int(play_answer(p, get), "value", again->value - 1) != again->value)
+		FAIL_OPS(p, OPS(again, get), .kind = FINDING_SAFETY, .rule = "freshness: a get reflects every acknowledged put",
+			.expected = play_text(p, "%lld, the value of the last put", (long long)again->value),
+			.seen = say_answer(p, get),
+			.hint = "this web server had put the same value before, and the other one had replaced it. Does every put "
+				"write to the store and invalidate the key?");
+}
+
 /* --- races --- */
 
 /* The store executes a request of n1, and its reply is held. */
@@ -737,7 +758,8 @@ static const struct test tests[] = {
 	{ .id = "aside-invalidate", .title = "a put invalidates the cached value", .points = 8, IN(aside),
 		.phases = PHASES(
 		{ "invalidate", "a get follows a put, on either web server", .play = play_invalidate },
-		{ "many-keys", "requests for 280 keys arrive 70 at a time", .play = use_many_keys }) },
+		{ "many-keys", "requests for 280 keys arrive 70 at a time", .play = use_many_keys },
+		{ "equal-value", "a key gets an earlier value again", .play = restore_value }) },
 	{ .id = "race-order", .title = "the steps of a put overlap other requests", .points = 8, IN(race),
 		.play = play_and_check, .phases = PHASES(
 		{ "get", "a get runs before a put reaches the store", .play = play_order },

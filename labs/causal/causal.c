@@ -7,6 +7,7 @@
 #include "kit.h"
 #include "causal_rules.h"
 #include "parts/edge_values.h"
+#include "parts/torn_save.h"
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
@@ -313,12 +314,23 @@ static void clear_backlog(struct play *p, lane_set at, int64_t n)
 	need_convergence(p);
 }
 
+/* n times, this node crashes while it saves a write from n1. */
+static void tear_saves(struct play *p, lane_set at, int64_t n)
+{
+	for (int64_t i = 0; i < n; i++) {
+		write_own_keys(p, lane_bit(0), 1);
+		crash_between_saves(p, lane_first(at), 1);
+		play_heal(p);
+		need_convergence(p);
+	}
+}
+
 static void play_script(struct play *p)
 {
 	static const struct scene_word words[] = {
 		{ .name = "write", .act = write_own_keys }, { .name = "clash", .act = write_same_key },
 		{ .name = "read", .act = read_all_keys }, { .name = "converge", .act = converge },
-		{ .name = "backlog", .act = clear_backlog }, { 0 },
+		{ .name = "backlog", .act = clear_backlog }, { .name = "tear", .act = tear_saves }, { 0 },
 	};
 	play_phases(p, words);
 	check_safety(p);
@@ -641,6 +653,8 @@ static const struct test tests[] = {
 				"all; read all; for 1000; heal; converge" },
 		{ "one", "a node misses writes while it is down",
 			.script = "kill n2; write n1 2; start n2; write n2 1; converge" },
+		{ "torn-saves", "a node crashes between two saves of a replicated write", .script = "tear n2 2",
+			.needs = EXACT_STEPS },
 		{ "backlog", "a node restarts with 280 writes, and has 9 s to send them", .script = "backlog n3 280",
 			.needs = EXACT_TIME }) },
 	{ .id = "conflict-concurrent", .title = "partitioned nodes write the same key", .points = 10, .nodes = 3,

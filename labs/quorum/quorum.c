@@ -4,6 +4,7 @@
  * itself has written; or all in the end. */
 #include "copies.h"
 #include "parts/edge_values.h"
+#include "parts/torn_save.h"
 #include "phase.h"
 #include "proto.h"
 #include "query.h"
@@ -25,6 +26,7 @@ enum act { GET, REPLACE, NEW, DELETE };
 struct store {
 	int64_t values, fresh; /* so many were given */
 	int replicas;
+	bool lacks_deletes;    /* quorum_lacks_deletes */
 	int64_t began_ns, from_ns;
 	int64_t next;          /* of the scripts: the key whose turn it is */
 };
@@ -230,7 +232,10 @@ static void need_quorums(struct play *p)
 
 static void judge(struct play *p)
 {
-	need_versions(p, &versions, promised(p));
+	struct versions supported = versions;
+	if (store_of(p)->lacks_deletes)
+		supported.remove = NULL;
+	need_versions(p, &supported, promised(p));
 	need_quorums(p);
 	if (play_test(p)->day.garbage && day_is_whole(p))
 		need_validation(p);
@@ -419,6 +424,7 @@ static void recover(struct play *p)
 {
 	if (test_is_swarm(play_test(p)))
 		quorum_recover(p, store_of(p)->replicas, swarm_keys(p));
+	store_of(p)->lacks_deletes = quorum_lacks_deletes(p, FRESH);
 }
 
 static void judge_siblings(struct play *p)
@@ -426,6 +432,22 @@ static void judge_siblings(struct play *p)
 	judge(p);
 	if (test_is_swarm(play_test(p)))
 		need_equal(p, &versions);
+}
+
+/* First n2 and then the coordinator n1 crash during a put. n3 lets some of these puts succeed. */
+static void tear_saves(struct play *p)
+{
+	enum { ROUNDS = 4 };
+	for (int round = 0; round < ROUNDS; round++) {
+		int victim = round < ROUNDS / 2 ? 1 : 0;
+		int64_t key = FRESH + store_of(p)->fresh++;
+		const struct op *put = quorum_send_put(p, 0, key);
+		crash_between_saves(p, victim, 1);
+		play_heal(p);
+		play_wait(p, put);
+		quorum_put(p, victim, key);
+		quorum_get(p, victim, key);
+	}
 }
 
 /* --- a write quorum consists of distinct nodes --- */
@@ -644,7 +666,9 @@ static const struct test tests[] = {
 		.play = play_script, .phases = PHASES(
 		{ "quorum-crash", "both nodes that have acknowledged ten puts crash",
 			.script = "kill n3; new n1 10; kill n1 n2; start n2 n3; get 10; start n1", .slot = AFTER_BEGIN },
-		{ "load", "replicas crash in turn under load", .play = day_play }) },
+		{ "load", "replicas crash in turn under load", .play = day_play },
+		{ "torn-saves", "a replica or the coordinator crashes between two saves", .play = tear_saves,
+			.slot = BEFORE_JUDGE, .needs = EXACT_STEPS }) },
 	{ .id = "handoff-down", .title = "writes succeed while a replica is down", .points = 10,
 		SCRIPT(handoff, 5), NRW(3, 2, 3), .limit_ms = 240000, .phases = PHASES(
 		{ "no-fallbacks", "both fallback nodes are down",

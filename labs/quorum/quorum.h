@@ -30,5 +30,7 @@ void quorum_need_repeated_value_kept(struct play *);
 /* After a storm that used the keys below `keys`: the first `replicas` nodes serve requests again. Reads their local
  * values, and marks as final those reads that must agree. The caller checks them (versions.h). */
 void quorum_recover(struct play *, int replicas, int64_t keys);
+/* True if a delete of this unused key has no effect, as in the starter. Reports deletes as skipped then. */
+bool quorum_lacks_deletes(struct play *, int64_t key);
 
 #endif

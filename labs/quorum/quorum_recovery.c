@@ -1,9 +1,10 @@
 /* quorum_recovery.c - after random faults, the replicas serve requests again, and converge without reads.
  *
- * `storm` belongs to part 2 of the lesson, and anti-entropy to part 5. So replicas may disagree if the node has no
- * anti-entropy yet; `trees-heal` fails such a node. */
+ * `storm` belongs to part 2 of the lesson, deletes to part 4 and anti-entropy to part 5. So it checks those two only if
+ * the node has them. Otherwise `repair-delete` and `trees-heal` fail. */
 #include "quorum.h"
 
+#include "canon.h"
 #include "kit.h"
 #include "phase.h"
 #include "scene.h"
@@ -78,4 +79,28 @@ void quorum_recover(struct play *p, int replicas, int64_t keys)
 	}
 	for (size_t i = 0; i < reads; i++)
 		read[i]->final = true;
+}
+
+static bool holds_values(struct play *p, int64_t key)
+{
+	return json_array_size(values_of(p, quorum_read_replica(p, 0, key))) > 0;
+}
+
+/* If the probe itself fails, deletes are checked as usual. */
+bool quorum_lacks_deletes(struct play *p, int64_t key)
+{
+	quorum_put(p, 0, key);
+	const struct op *get = quorum_get(p, 0, key);
+	struct slice context = json_member(get->answer, "context");
+	if (!context.s || json_array_size(values_of(p, get)) == 0)
+		return false;
+	const struct op *delete = play_ask(p, 0, "{\"type\":\"delete\",\"key\":\"k%lld\",\"context\":%.*s}",
+		(long long)key, SLICE_ARG(context));
+	if ((delete->status != OP_OK && delete->code != ERROR_NOT_SUPPORTED) || !holds_values(p, key))
+		return false;
+	play_for(p, COMPARE_MS);
+	if (!holds_values(p, key))
+		return false;
+	play_skip(p, "the checks of deletes", "the node has no deletes yet");
+	return true;
 }

@@ -73,7 +73,10 @@ static const struct test tests[] = {
 		.day = { .count = 40, .answered = 100 } },
 	{ .id = "async-copy", .title = "followers copy the log over a bad network", .points = 8, IN(async, "async", 3),
 		.needs = NEEDS_BITE, .day = { .clients = 6, .rate = 300, .count = 200, .answered = 100, .linger_ms = 100,
-		.weather = "loss nodes > nodes 30%; duplicate nodes > nodes 30%; reorder nodes > nodes 50%" } },
+		.weather = "loss nodes > nodes 30%; duplicate nodes > nodes 30%; reorder nodes > nodes 50%" },
+		.phases = PHASES(
+		{ "copy", "each client reads from one node while writes continue", .play = day_play },
+		{ "equal-value", "a key gets an earlier value again", .play = repl_restore_value }) },
 	{ .id = "async-partition", .title = "no request waits for another node", .points = 6, IN(async, "async", 3),
 		.play = repl_play_script,
 		.limit_ms = 240000, .phases = PHASES(
@@ -116,7 +119,8 @@ static const struct test tests[] = {
 	{ .id = "failover-fence", .title = "the old leader is still running", .points = 10, IN(failover, "sync", 3),
 		.play = repl_play_script, .phases = PHASES(
 		{ "old-leader", "a replaced leader gets requests, and is promoted again",
-			.script = "l = n1; write l 3; a = 1 of all-l; b = all-la; alone l; promote a; write a 3; attempt l "
+			.script = "watch-saves all; "
+				"l = n1; write l 3; a = 1 of all-l; b = all-la; alone l; promote a; write a 3; attempt l "
 				"12; kill a b; start b; heal; attempt l 3; promote l; read l; start a; write l 3" },
 		{ "old-epoch", "a failover arrives with an old epoch",
 			.script = "overtaken b; read l; write l 1; alone b; promote l; for 30; heal; overtaken b; write l 1" },

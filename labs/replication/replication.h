@@ -68,6 +68,8 @@ void repl_promote_far_behind(struct play *, lane_set leader, int64_t unused);
 void repl_burst(struct play *, lane_set at, int64_t unused);
 /* Isolates the leader or the head, and sends it the same write twice. */
 void repl_repeat_write(struct play *, lane_set at, int64_t unused);
+/* Mode async: a key gets an earlier value again. repl_check_safety must not run afterwards. */
+void repl_restore_value(struct play *);
 /* Many reads wait for their tokens at one follower. */
 void repl_move_to_lagging(struct play *);
 void repl_move_to_isolated(struct play *);

@@ -121,6 +121,27 @@ void repl_repeat_write(struct play *p, lane_set at, int64_t unused)
 				"its log for a committed one? What does it reply when it stops waiting?");
 }
 
+void repl_restore_value(struct play *p)
+{
+	const char *body = repl_request_body(p, WRITE, 0, SLICE_NONE);
+	need_answer(p, play_ask(p, 0, "%s", body));
+	repl_demand_access(p, 0, WRITE, 0);
+	const struct op *again = play_ask(p, 0, "%s", body);
+	need_answer(p, again);
+	int64_t value = repl_value_in(p, again->request);
+	play_for(p, CONVERGE_MS);
+	for (int node = 0; node < play_nodes(p); node++) {
+		const struct op *read = play_ask(p, node, "%s", repl_request_body(p, READ, 0, SLICE_NONE));
+		need_answer(p, read);
+		if (repl_value_in(p, read->answer) != value)
+			FAIL_OPS(p, OPS(again, read), .kind = FINDING_LIVENESS, .seen = say_answer(p, read),
+				.rule = "convergence: every node returns the last write",
+				.expected = play_text(p, "%lld, 3 s after that write", (long long)value),
+				.hint = "the log already had an entry with this key and value. Does a node recognize a duplicate by "
+					"its position, or by its content?");
+	}
+}
+
 /* --- sessions --- */
 
 static struct op *send_in_session(struct play *p, int client, int node, enum request type, int64_t key)

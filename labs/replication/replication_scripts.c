@@ -2,10 +2,11 @@
 #include "replication.h"
 
 #include "kit.h"
+#include "parts/torn_save.h"
 #include "phase.h"
 #include "replication_rules.h"
 #include "scene.h"
-#include "weather.h"
+#include "stored_data.h"
 
 /* Writes without a reply may take effect at any time. They all use key 0, so that they hide no loss on other keys. */
 static void attempt_all(struct play *p, int node, enum request type, int64_t n)
@@ -106,27 +107,20 @@ static void acknowledge_late(struct play *p, lane_set leader, int64_t key)
 	play_wait(p, second);
 }
 
-static bool has_sent(struct play *p, void *node)
+/* Long before `tear`, so that two saves of one file can be separated there. */
+static void watch_saves(struct play *p, lane_set nodes, int64_t unused)
 {
-	const struct event *e = trace_at(play_trace(p), trace_count(play_trace(p)));
-	return e->kind == EVENT_SEND && e->src == *(const int *)node;
+	(void)unused;
+	if (play_steps_are_exact(p))
+		play_watch_saves(p, nodes);
 }
 
-/* The leader has just been promoted, and only `at` can hear it. That follower crashes while it saves the leader's log.
- * If it writes several files, only the first survives, and its acknowledgement is lost. */
+/* The leader has just been promoted, and only `at` can hear it. That follower crashes while it saves the new log. */
 static void crash_while_saving(struct play *p, lane_set at, int64_t unused)
 {
-	int follower = lane_first(at);
 	(void)unused;
-	if (!play_supports(p, EXACT_STEPS, "a crash between two saves") || !play_watch_writes(p, at) ||
-		!play_until(p, has_sent, &follower, ATTEMPT_MS))
-		return;
-	scene_alone(p, scene_all(p));
-	play_kill(p, follower);
-	if (!play_is_partial(p))
-		play_tear(p, follower);
-	play_for(p, ATTEMPT_MS);
-	scene_start(p, at);
+	if (play_supports(p, EXACT_STEPS, "a crash between two saves"))
+		crash_between_saves(p, lane_first(at), 1);
 }
 
 static void need_refusals(struct play *p, lane_set at, int64_t unused)
@@ -196,7 +190,8 @@ static const struct scene_word words[] = {
 	{ .name = "await", .act = attempt_patiently }, { .name = "backlog", .act = repl_catch_up },
 	{ .name = "far-behind", .act = repl_promote_far_behind }, { .name = "burst", .act = repl_burst },
 	{ .name = "repeat", .act = repl_repeat_write }, { .name = "late-acks", .act = acknowledge_late },
-	{ .name = "long-outage", .act = repl_miss_one_write }, { .name = "lose-acks", .act = lose_acknowledgements }, { 0 },
+	{ .name = "long-outage", .act = repl_miss_one_write }, { .name = "lose-acks", .act = lose_acknowledgements },
+	{ .name = "watch-saves", .act = watch_saves }, { 0 },
 };
 
 void repl_play_script(struct play *p)

@@ -131,13 +131,14 @@ static int possible_tokens(const struct gateway *g, const struct gateway_call *c
 static bool has_retry_token(const struct gateway *g, const struct gateway_call *call)
 {
 	int tenths = (RETRY_TOKENS - 1) * CALLS_PER_TOKEN;
+	bool is_directed = !play_test(g->p)->storms && !play_test(g->p)->day.garbage;
 	for (const struct gateway_call *other = g->calls + g->calls_n; other-- > g->calls;) {
 		if (!other->attempts || backend_of(other) != backend_of(call) || other->op->call_ns > call->op->return_ns)
 			continue;
 		tenths -= CALLS_PER_TOKEN * (other == call ? call->attempts - 1 : possible_tokens(g, other));
 		if (tenths < CALLS_PER_TOKEN)
 			return false;
-		tenths += (play_test(g->p)->play || play_test(g->p)->check) && other->op->return_ns < call->last->t_ns;
+		tenths += is_directed && other->op->return_ns < call->last->t_ns;
 	}
 	return true;
 }

@@ -83,7 +83,10 @@ static const struct test tests[] = {
 	{ .id = "hash-one", .title = "one node stores the whole table", .points = 2, SCRIPT(hash, 1, "hash\""),
 		.script = "fill 8; read-back; unknown; look; extremes 8; get-all" },
 	{ .id = "hash-four", .title = "four nodes share one table", .points = 13, SCRIPT(hash, 4, "hash\""),
-		.script = "fill 100; extremes 16; get-all; unknown; look; even 125; prove" },
+		.phases = PHASES(
+		{ "share", "four nodes share 400 keys",
+			.script = "fill 100; extremes 16; get-all; unknown; look; even 125; prove" },
+		{ "equal-value", "a key gets an earlier value again", .script = "restore 4" }) },
 	{ .id = "hash-join", .title = "no key is lost when a fifth node joins", .points = 10,
 		SCRIPT(hash, 5, "hash\",\"spare\":1"),
 		.script = "fill 50; extremes 16; look; slow; join spare; look; few-moves 0; get-all; unknown; share 0; prove" },
@@ -133,7 +136,9 @@ static const struct test tests[] = {
 		.phases = PHASES(
 		{ "resend", "senders crash before their transfers are acknowledged", .play = shard_hand_over_twice,
 			.slot = AFTER_BEGIN },
-		{ "load", "nodes crash for 300 ms during joins and leaves", .play = day_play }) },
+		{ "load", "nodes crash for 300 ms during joins and leaves", .play = day_play },
+		{ "torn-saves", "n5 crashes between two saves, in three leaves and joins", .play = shard_tear_saves,
+			.slot = AFTER_JUDGE, .needs = EXACT_STEPS }) },
 	/* Nothing comes twice: who passes on a put would have to know that it is the same one, as in the lab exactly-once. */
 	{ STORMS, .points = 5, MOVING, STORM_DAY,
 		.swarm = { .min_nodes = 4, .without = SWARM_DUPLICATE, .variants = variants, .explored = explored } },

@@ -93,7 +93,8 @@ void shard_need_readable(struct play *);
 /* --- shard_sequences.c: a variant of storm --- */
 extern const struct test_phase shard_sparse_phases[];
 
-/* --- shard_changes.c: another variant --- */
+/* --- shard_changes.c --- */
+void shard_tear_saves(struct play *);
 extern const struct test_phase shard_change_phases[];
 
 #endif

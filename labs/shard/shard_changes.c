@@ -1,9 +1,10 @@
 /* shard_changes.c - joins and leaves that follow one another, in schedules that random faults rarely produce.
  *
- * They run at the end of a storm. Each begins and ends with all nodes as members, and without faults. */
+ * They run at the end of a workload. Each begins and ends with all nodes as members, and without faults. */
 #include "shard.h"
 
 #include "kit.h"
+#include "parts/torn_save.h"
 #include "scene.h"
 #include "swarm.h"
 
@@ -18,17 +19,22 @@ static const bool JOIN = true, LEAVE = false;
 static lane_set last_node(struct play *p) { return lane_bit(play_nodes(p) - 1); }
 static lane_set givers(struct play *p) { return scene_all(p) & ~last_node(p) & ~lane_bit(COORDINATOR); }
 
-/* Ends the faults soon after the request. n1 may refuse it while it is busy, and the operator then repeats it. */
-static void change_during_faults(struct play *p, bool joins, lane_set node)
+/* Ends the faults. n1 may have refused the change while it was busy, and the operator then repeats it. */
+static void complete_change(struct play *p, const struct op *op, bool joins, lane_set node)
 {
-	const struct op *op = shard_send_change(p, joins, node);
-	play_for(p, FAULT_MS);
 	play_calm(p);
 	play_wait(p, op);
 	play_for(p, SHARD_SETTLE_MS);
 	if (op->status != OP_OK)
 		shard_change(p, joins, node);
 	shard_need_owners(p);
+}
+
+static void change_during_faults(struct play *p, bool joins, lane_set node)
+{
+	const struct op *op = shard_send_change(p, joins, node);
+	play_for(p, FAULT_MS);
+	complete_change(p, op, joins, node);
 }
 
 /* Each change is requested twice. */
@@ -156,6 +162,20 @@ static void leave_right_after_join(struct play *p)
 		play_wait(p, puts[i]);
 	play_for(p, SHARD_SETTLE_MS);
 	shard_change(p, JOIN, last);
+}
+
+/* The last node crashes while it saves a new epoch, an arrived transfer or an acknowledged one. */
+void shard_tear_saves(struct play *p)
+{
+	enum { STEPS = 3 };
+	play_for(p, SHARD_SETTLE_MS);
+	for (int i = 0; i < 2 * STEPS; i++) {
+		bool joins = i % 2;
+		const struct op *op = shard_send_change(p, joins, last_node(p));
+		crash_between_saves(p, play_nodes(p) - 1, 1 + i / 2);
+		complete_change(p, op, joins, last_node(p));
+	}
+	shard_need_readable(p);
 }
 
 enum { REPEATED, CRASH, LATE_ACK, LATE_TRANSFER, RESTART, UNFINISHED, JOIN_LEAVE };

@@ -64,6 +64,20 @@ static void put_new_zero(struct play *p, lane_set set, int64_t n)
 	shard_put_value(p, shard_new_key(p, shard_table(p), false), 0);
 }
 
+/* For each of n keys, n1 gets the same put twice, and another node overwrites the key in between. */
+static void restore_values(struct play *p, lane_set set, int64_t n)
+{
+	int last = play_nodes(p) - 1;
+	(void)set;
+	for (int64_t i = 0; i < n; i++) {
+		const char *key = shard_table(p)->key[i], *put = shard_ask_put(p, key);
+		need_answer(p, play_ask(p, 0, "%s", put));
+		need_answer(p, play_ask(p, last, "%s", shard_ask_put(p, key)));
+		need_answer(p, play_ask(p, 0, "%s", put));
+		need_answer(p, play_ask(p, last, "%s", shard_ask_get(p, key)));
+	}
+}
+
 static void next_in_turn(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *asked)
 {
 	op->node = (int)rng_below(rng, (uint64_t)play_nodes(p));
@@ -221,7 +235,7 @@ static const struct scene_word words[] = {
 	{ .name = "share", .act = shard_need_share }, { .name = "extremes", .act = put_extremes },
 	{ .name = "get-all", .act = shard_get_all }, { .name = "place-unwritten", .act = shard_place_unwritten },
 	{ .name = "scan-edges", .act = shard_scan_edges }, { .name = "drain", .act = drain },
-	{ .name = "new-zero", .act = put_new_zero }, { 0 },
+	{ .name = "new-zero", .act = put_new_zero }, { .name = "restore", .act = restore_values }, { 0 },
 };
 
 void shard_play_script(struct play *p)
