@@ -465,7 +465,7 @@ static void stampede_after_rejected_fill(struct play *p)
 			.expected = play_text(p, "at most %d reads of lin-kv: %d for a get during a put, and %d for %d concurrent gets "
 				"after it", 2 * WEB_SERVERS, WEB_SERVERS, WEB_SERVERS, HERD),
 			.seen = play_text(p, "%zu reads", reads),
-			.hint = "the first get missed before the put's invalidation, so its fill had an old token. Does a rejected fill "
+			.hint = "the first get was timed to miss just before the put's invalidation. Does a rejected fill "
 				"leave the current lease in place?");
 }
 

@@ -244,7 +244,7 @@ static void resume_session(struct play *p, int client, int node)
 	struct op *read = send_request(p, client, node, READ, 0);
 	play_wait(p, read);
 	const char *undelivered = read->status == OP_OK ? NULL : why_undelivered(p, node);
-	demand(p, read, undelivered ? undelivered : "all writes have been delivered. Which version in the context is this "
+	demand(p, read, undelivered ? undelivered : "the nodes return equal values. Which version in the context is this "
 		"node waiting for?" IF_RESTART(" After a restart, does it still know every version that was visible, even one that "
 		"was overwritten?"));
 }

@@ -189,7 +189,7 @@ static const char *eviction_hint(struct play *p, int victim, const char *usual)
 		return play_text(p, "%s Since %s crashed, n1 has sent requests to %s", usual, play_node_name(p, victim),
 			say_nodes(p, asked));
 	if (!earlier)
-		return "n1 has sent no ping. Does a newcomer to a full bucket cause one?";
+		return "n1 has sent no request since the crash. Does a newcomer to a full bucket cause a ping?";
 	const struct event *end = message_end(p, earlier);
 	return play_text(p, "%s n1 has sent no ping for the last %d newcomers. Its last one: %s",
 		end && end->kind == EVENT_DROP ? usual :

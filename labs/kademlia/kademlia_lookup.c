@@ -114,7 +114,7 @@ static void need_replies(struct play *p, const struct op *op, const struct trans
 		.expected = play_text(p, "%s sends find_node with target %d to each node that it returns, and gets find_node_ok",
 			play_node_name(p, op->node), t->target),
 		.seen = play_text(p, "%s, but %s %s", say_answer(p, op), play_node_name(p, node),
-			t->asked & lane_bit(node) ? "had not replied" : "was never asked"),
+			t->asked & lane_bit(node) ? "had not replied" : "got no such query from it"),
 		.hint = play_is_up(p, node) && (kad_overlay(p)->crashed & t->asked & lane_bit(node)) ?
 			"this node has restarted. Is an error or a timeout from it taken for a reply? Otherwise, does the lookup go on "
 			"until the k closest candidates have all replied?" : play_is_up(p, node) ?

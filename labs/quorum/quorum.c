@@ -3,6 +3,7 @@
  * What a get must show is stated for each test (versions.h): all that was confirmed, where r + w > n; what the client
  * itself has written; or all in the end. */
 #include "copies.h"
+#include "costs.h"
 #include "parts/edge_values.h"
 #include "parts/torn_save.h"
 #include "phase.h"
@@ -224,7 +225,8 @@ static void need_quorums(struct play *p)
 					"read quorum: a get has responses from r distinct nodes",
 				.expected = play_text(p, "%lld nodes respond before %s_ok", (long long)(is_put ? w : r), op->f),
 				.seen = play_text(p, "%s, when only %s can have responded", say_answer(p, op), say_nodes(p, quorum)),
-				.hint = is_put && play_nodes(p) > config_of(p, "n") ? HINT_FALLBACK_TWICE :
+				.hint = is_put && play_nodes(p) > config_of(p, "n") ?
+					"does the coordinator wait for w acknowledgements? If so, " HINT_FALLBACK_TWICE :
 					"which responses does the coordinator count? Each node counts once, and neither a timeout nor a reply to "
 					"another request counts");
 	}
@@ -390,7 +392,9 @@ static void weigh(struct play *p, lane_set set, int64_t most)
 	(void)set;
 	if (most)
 		need_at_most(p, "bytes sent to repair five differences", (double)measure_traffic(p, from, now).server_bytes,
-			(double)most, "", "how much data do two replicas exchange about keys on which they already agree?");
+			(double)most, "", "how much data do two replicas exchange about keys on which they already agree? How long "
+			"is each hash, and how often do they compare?");
+	play_cost_begins(p);
 }
 
 /* --- after random faults --- */
@@ -538,8 +542,8 @@ static void need_both(struct play *p, int node, const struct op *first, const st
 		.expected = play_text(p, "both values reach %s, which can receive messages only from the fallback nodes",
 			play_node_name(p, node)),
 		.seen = say_answer(p, own),
-		.hint = "the second hint arrived while the first was being handed off. When the replica acknowledges, does the "
-			"fallback node delete more than it sent?");
+		.hint = "the second put was timed to arrive during the first one's handoff. When the replica acknowledges, "
+			"does the fallback node delete more than it sent?");
 }
 
 /* The first put shows how long a hint takes, and how often it is offered. So the second one reaches the stand-in 20 ms

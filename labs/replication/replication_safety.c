@@ -142,14 +142,14 @@ static void blame_failover(struct play *p, const struct op *write, const struct 
 		return;
 	FAIL_OPS(p, OPS(write, failover, read),
 		.rule = old_writer || old_reader ? "fencing: a replaced leader completes no requests" :
-			"durability: an acknowledged write survives a failover",
+			"linearizability: a read after a failover reflects every acknowledged write",
 		.expected = play_text(p, "a read of key %s returns %lld or a newer value, because %s acknowledged that write at %s",
 			play_quote(p, json_member(write->request, "key")), (long long)repl_value_in(p, write->request),
 			play_node_name(p, write->node), say_time(p, write->return_ns)),
 		.seen = play_text(p, "%s became the leader at %s; %s", play_node_name(p, failover->node),
 			say_time(p, failover->return_ns), say_answer(p, read)),
 		.hint = old_writer ?
-			"the old leader committed this write after the failover. Does every follower reject its old epoch"
+			"the old leader acknowledged this write after the failover. Does every follower reject its old epoch"
 			IF_CRASH(", even after a restart") "?" :
 			old_reader ? "does a leader confirm that it still leads before it answers a read? Does every follower reject its "
 			"old epoch?" :

@@ -142,7 +142,7 @@ void repl_need_old_epoch_rejected(struct play *p, int node, const char *more)
 	play_wait(p, op);
 	if (op->status == OP_OK)
 		FAIL_OPS(p, OPS(op), .rule = "fencing: an old epoch never replaces a newer one",
-			.expected = play_text(p, "error 22 or no reply, because a majority is in epoch %lld",
+			.expected = play_text(p, "error 22 or no reply, because the failover to epoch %lld has succeeded",
 				(long long)repl_store(p)->epoch),
 			.seen = play_text(p, "%s, to %s", say_answer(p, op), body),
 			.hint = "does every node compare a request's epoch with the highest that it has seen"

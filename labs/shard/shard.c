@@ -3,22 +3,35 @@
  * How a node finds out who keeps a key is the `strategy` in its config. What the judge knows of it are answers, and the
  * lists of what each node keeps (shares.h). */
 #include "phase.h"
-#include "query.h"
 #include "shard.h"
 
-/* A request that the nodes pass around without end: they disagree about the key's owner. */
+#include "kit.h"
+#include "query.h"
+
+static bool sends_key(struct play *p, const struct event *e, const char *key)
+{
+	return lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst) && e->text.n &&
+		memmem(e->text.s, e->text.n, key, strlen(key));
+}
+
+/* Many messages about one key while its request waits suggest that the nodes disagree about its owner. */
 static const char *why_circulating(struct play *p, const struct op *op)
 {
 	const char *key = json_get_string(play_json(p, op->request), "key", NULL);
-	int forwarded = 0;
-	for (uint64_t seq = op->call_seq; key && seq <= trace_count(play_trace(p)); seq++) {
-		const struct event *e = trace_at(play_trace(p), seq);
-		forwarded += e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) &&
-			lane_is_node(play_lanes(p), e->dst) && e->text.n && memmem(e->text.s, e->text.n, key, strlen(key));
+	const struct event *previous = NULL, *last = NULL;
+	int count = 0;
+	FOR_EVENTS(e, p, op->call_seq, EVENT_SEND, NULL) {
+		if (!key || e->t_ns > op->return_ns || !sends_key(p, e, key))
+			continue;
+		previous = last;
+		last = e;
+		count++;
 	}
-	return forwarded <= 4 * play_nodes(p) ? NULL : play_text(p, "%d messages between nodes named %s. Do all nodes "
-		"compute the same owner for it? They need the same member list, and a hash that gives the same result in every "
-		"process", forwarded, key);
+	if (!previous || count <= 4 * play_nodes(p))
+		return NULL;
+	return play_text(p, "while this request waited, %d messages between nodes named %s. The last two: %s, and %s. Is "
+		"that a forwarding loop? To compute the same owner, nodes need the same member list or boundaries, and a hash "
+		"that gives the same result in every process", count, key, hint_cite(p, previous->seq), hint_cite(p, last->seq));
 }
 
 static const char *why_refused(struct play *p, const struct op *op)
@@ -47,8 +60,9 @@ static const struct part
 	disturbed = { DAY("moving", "live migration", shard_next_disturbed, shard_judge_day),
 		.again = shard_repeat_change,
 		.unanswered = why_refused },
-	ring = { .id = "ring", .title = "consistent hashing" }, range = { .id = "range", .title = "range partitioning" },
-	directory = { .id = "directory", .title = "directory-based placement" };
+	ring = { .id = "ring", .title = "consistent hashing", .unanswered = why_circulating },
+	range = { .id = "range", .title = "range partitioning", .unanswered = why_circulating },
+	directory = { .id = "directory", .title = "directory-based placement", .unanswered = why_circulating };
 
 #define SCRIPT(in, n, how) .part = &in, .nodes = n, .play = shard_play_script, .config = "{\"strategy\":\"" how "}"
 #define RING_WITH_SPARE .config = "{\"strategy\":\"ring\",\"spare\":1}"

@@ -113,7 +113,29 @@ static bool read_other_key(struct play *p, const struct op *get)
 	return written;
 }
 
-static const char *why_extreme(struct play *p, const struct op *const *ops, size_t n)
+/* A request between nodes that carried the get's result, and was in flight during a whole put of that key. */
+static const char *why_outdated(struct play *p, const struct op *get)
+{
+	int64_t value = op_is(get, "get") ? json_get_int(play_answer(p, get), "value", 0) : 0;
+	lane_set all = scene_all(p);
+	const struct event *e = NULL;
+	while (value > 0 && (e = next_carrying(p, EVENT_RECV, value, e ? e->seq + 1 : 1, get->return_seq, all, all))) {
+		const struct event *sent = trace_message(play_trace(p), e->msg);
+		struct slice key = json_member(get->request, "key");
+		if (!sent || sent->arg >= 0 || !memmem(sent->text.s, sent->text.n, key.s, key.n))
+			continue;
+		FOR_OPS(put, p, "put")
+			if (put->status == OP_OK && put->call_seq > sent->seq && put->return_seq < e->seq &&
+				slice_eq(json_member(put->request, "key"), key))
+				return play_text(p, "%s, with the value %lld that a get returned later. It arrived only at %s, after "
+					"another put of that key (%s). Does its receiver recognize a transfer from an earlier epoch, or a "
+					"repeated put?", hint_cite(p, sent->seq), (long long)value, say_time(p, e->t_ns),
+					hint_cite(p, put->return_seq));
+	}
+	return NULL;
+}
+
+static const char *diagnose(struct play *p, const struct op *const *ops, size_t n)
 {
 	for (size_t i = 0; i < n; i++)
 		if (read_other_key(p, ops[i]))
@@ -125,13 +147,17 @@ static const char *why_extreme(struct play *p, const struct op *const *ops, size
 			return "one of these values is 0, negative or large. Does it keep its sign and all 64 bits when it is "
 				"forwarded, saved and transferred?";
 	}
-	return NULL;
+	const char *outdated = NULL;
+	for (size_t i = n; !outdated && i-- > 0;)
+		outdated = why_outdated(p, ops[i]);
+	return outdated;
 }
 
 void shard_need_one_table(struct play *p)
 {
 	shard_need_found(p);
 	need_order(p, &(struct object){ .take = take, .model = &lin_map, .key = "key", .refusal = ERROR_NO_KEY,
-		.hint = "could two nodes have served this key at the same time? The old owner must stop before the new owner "
-			"starts", .diagnose = why_extreme });
+		.hint = "which node owned this key at each step? Can two nodes serve it concurrently, an old transfer or a "
+			"repeated put overwrite it" IF_CRASH(", or a restart lose a put") "?",
+		.diagnose = diagnose });
 }

@@ -51,8 +51,9 @@ static void need_newer(struct play *p, const struct op *put)
 			.expected = play_text(p, "%lld for %s, which %s acknowledged at %s", (long long)value, key,
 				play_node_name(p, put->node), say_time(p, put->return_ns)),
 			.seen = play_text(p, "%s, carrying the old value; then %s", say_event(p, e->seq), say_answer(p, get)),
-			.hint = "the sender got no acknowledgement and retransmitted its keys. How does the receiver detect a transfer "
-				"that it has already applied?", .evidence = { e->seq });
+			.hint = hint_diagnosis(p, e->seq, put->return_seq, "the old value arrived after this put. How does the "
+				"receiver detect a transfer that it has already applied?"),
+			.evidence = { e->seq });
 }
 
 /* The last node joins, and its keys get new values. Those who gave them die before they hear that the keys have

@@ -2,6 +2,7 @@
 #include "shard.h"
 
 #include "canon.h"
+#include "costs.h"
 #include "kit.h"
 #include "query.h"
 #include "scene.h"
@@ -81,6 +82,7 @@ void shard_scan(struct play *p, lane_set set, int64_t n)
 	const struct table *t = shard_table(p);
 	int64_t began = play_now(p);
 	(void)set;
+	play_cost_begins(p);
 	for (int64_t i = 0; i < n && t->now->n; i++) {
 		size_t first = rng_below(play_rng(p), t->now->n), end = first + 5 + rng_below(play_rng(p), 10);
 		const char *from = t->now->item[first].key, *to = end < t->now->n ? t->now->item[end].key : "~";
@@ -128,8 +130,8 @@ static _Noreturn void fail_live_scan(struct play *p, const struct op *scan, cons
 		.expected = "every key that was acknowledged before the scan began, once and in order, and only written keys",
 		.seen = play_text(p, "%s: %s", what, say_answer(p, scan)),
 		.hint = silent ? silent :
-			"scans are correct once the puts have ended, so a range was probably moving. Does a scan retry when a "
-			"node has a different list of boundaries, or is still waiting for keys?");
+			"if a range was moving: does a scan retry when a node is in another epoch, or still waits for keys? "
+			"Does it query every overlapping range, and sort the result?");
 }
 
 static bool is_in_range(const struct op *scan, const char *key)

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "query.h"
 #include "scene.h"
 #include "suspects.h"
 
@@ -78,16 +79,32 @@ int shares_keeper(const struct shares *s, const char *key)
 
 /* --- each key has one keeper --- */
 
+/* The last acknowledged request that gave this key a value; or NULL. */
+static const struct op *last_write(struct play *p, const char *key)
+{
+	const struct op *last = NULL;
+	FOR_OPS(op, p, NULL) {
+		const json_t *request = op->status == OP_OK ? play_json(p, op->request) : NULL;
+		if (json_get(request, "value") && strcmp(json_get_string(request, "key", ""), key) == 0)
+			last = op;
+	}
+	return last;
+}
+
 static _Noreturn void fail_missing(struct play *p, const struct shares *s, const char *const *keys, size_t n,
 	const char *first)
 {
 	size_t missing = 0;
 	for (size_t i = 0; i < n; i++)
 		missing += shares_keeper(s, keys[i]) < 0;
-	FAIL_OPS(p, OPS(s->list[0]), .rule = "single ownership: each key is stored on exactly one node",
+	const struct op *write = last_write(p, first);
+	FAIL_OPS(p, OPS(write ? write : s->list[0], s->list[0]),
+		.rule = "single ownership: each key is stored on exactly one node",
 		.expected = play_text(p, "each of the %zu keys is listed by one node", n),
-		.seen = play_text(p, "no node lists %zu of them, for example %s", missing, first),
-		.hint = "trace this key. Which node stored it last, and did its transfer to the new owner complete?",
+		.seen = play_text(p, "no node lists %zu of them, for example %s%s", missing, first,
+			write ? play_text(p, ", after %s was acknowledged", play_quote(p, write->request)) : ""),
+		.hint = "trace this key. Which node stored it last, and did its transfer to the new owner complete?"
+			IF_CRASH(" Was it saved no later than the record of that transfer?"),
 		.nodes = lanes_all_nodes(play_lanes(p)));
 }
 

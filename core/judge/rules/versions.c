@@ -100,8 +100,8 @@ static const struct op *missing(struct story *s, const struct op *read, const st
 
 /* --- words --- */
 
-#define HINT_MISSED "this replica missed the write. Should hinted handoff, read repair or anti-entropy have " \
-	"delivered it?"
+#define HINT_MISSED "if this replica missed the write, should hinted handoff, read repair or anti-entropy have " \
+	"delivered it? If it received the write, what did its merge keep?"
 
 static const char *promise(const struct story *s, const struct op *read)
 {
@@ -156,8 +156,9 @@ static const char *hint_for_lost_sibling(struct story *s, const struct op *read,
 	if (n >= MANY)
 		return play_text(s->p, "this read has %zu other siblings. Is there a limit on their number? If not, how does a "
 			"node compare versions, and can it detect concurrent writes?", n);
-	return play_text(s->p, "only one of these two values is left. How does a node compare versions, and can it detect "
-		"concurrent writes?%s", crashed ? " Did a crash lose the value, or make a node use a version twice?" : "");
+	return play_text(s->p, "the read has only one of these two values. Did it reach a replica with the other? How does a "
+		"node compare versions, and can it detect concurrent writes?%s",
+		crashed ? " Did a crash lose the value, or make a node use a version twice?" : "");
 }
 
 static const char *hint_for_missing(struct story *s, const struct op *read, const struct op *write)
@@ -166,7 +167,7 @@ static const char *hint_for_missing(struct story *s, const struct op *read, cons
 	uint64_t crash = suspect_informed_crash(p, write->call_seq, read->return_seq);
 	uint64_t own_crash = suspect_crash(p, lane_bit(read->node), write->call_seq, read->return_seq);
 	if (read->final && own_crash && was_known(p, write->call_seq, own_crash, PAST_POSSIBLE))
-		return play_text(p, "%s. Had it saved the write? If not: " HINT_MISSED, say_event(p, own_crash));
+		return play_text(p, "%s. Had it saved the write? Or, " HINT_MISSED, say_event(p, own_crash));
 	if (read->final)
 		return play_text(p, HINT_MISSED "%s", say_holder(s, read, write));
 	if (s->promised == SEES_OWN && read->node == write->node)
@@ -200,7 +201,7 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 	if (read->final && !was_known(s->p, by->call_seq, read->return_seq, PAST_POSSIBLE))
 		FAIL_OPS(s->p, OPS(by, read), .rule = promise(s, read), .expected = say_write(s, by), .seen = say_answer(s->p, read),
 			.hint = HINT_MISSED, .kind = FINDING_LIVENESS);
-	FAIL_OPS(s->p, OPS(by->before, by, read),
+	FAIL_OPS(s->p, OPS(writer_of(s, read, value), by->before, by, read),
 		.rule = removed ? "no resurrection: a deleted value does not reappear" :
 			"no resurrection: an overwritten value does not reappear", .kind = FINDING_SAFETY,
 		.expected = play_text(s->p, "%lld is absent, because it was superseded by %s", (long long)value, say_write(s, by)),
@@ -208,8 +209,9 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 		.hint = play_text(s->p, "%s%s", removed && read->final ?
 			"this replica's own copy still has the value. Do the others keep a tombstone, and does read repair send it "
 			"to a replica that lacks no value?" : removed ?
-			"a replica still had the old value. Do the others keep a tombstone that shows it was deleted?" :
-			"the write's context covered the old value. Do both put and merge discard the versions that it covers?",
+			"did the delete remove the value from w nodes? Do they keep a tombstone, and does the read merge it?" :
+			"the writer had read the old value. Does its context cover that value? Do both put and merge discard the "
+			"versions that it covers?",
 			suspect_informed_crash(s->p, by->call_seq, read->return_seq) ? " A node has crashed since. Does it save every "
 			"change before it acknowledges it, even one that changes only the version vector?" : ""));
 }
@@ -244,7 +246,7 @@ static void need_known(struct story *s, const struct op *read, const struct show
 				FAIL_OPS(p, OPS(write, read), .rule = "no duplication: a read returns each value once",
 					.expected = say_write(s, write),
 					.seen = say_answer(p, read),
-					.hint = "the same write arrived over two paths. How does your merge recognize identical versions?");
+					.hint = "a write can arrive over two paths. How does your merge recognize identical versions?");
 		need_way(p, write->call_seq, read->return_seq, play_text(p, "the value %lld", (long long)shown->value[i]));
 	}
 }

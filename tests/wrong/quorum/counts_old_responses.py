@@ -1,5 +1,5 @@
 # test: enough-two  a late response to an earlier get counts towards the key's next one
-# next: -
+# next: another request
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

@@ -1,5 +1,5 @@
 # test: range-grow  n1 takes 50 ms to begin a split, and only a put repeats the requests that it drops
-# next: -
+# next: the range splits
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
