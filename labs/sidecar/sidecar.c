@@ -7,6 +7,7 @@
 #include "phase.h"
 #include "scene.h"
 #include "sidecar_control.h"
+#include "situation.h"
 #include "swarm.h"
 #include "validation.h"
 
@@ -560,7 +561,9 @@ static void succeed_late(struct play *p)
 	}
 	tune_backend(p, host, 0, EJECT_AFTER);
 	const struct op *third = fail_until_ejected(p, host);
-	if (third && late->status == OP_PENDING)
+	bool is_late = third && late && late->status == OP_PENDING;
+	play_sometimes(p, is_late, "a work_ok arrives during an ejection");
+	if (is_late)
 		need_ejection(p, host, third, "the work_ok for an earlier attempt was delayed until after that failure. Does a "
 			"success only reset the count, and leave the ejection in place?");
 	need_return(p, host, third);
