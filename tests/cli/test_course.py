@@ -180,7 +180,8 @@ class Instructor(CourseTest):
         self.write({"course.txt": "course: 1\nassignment: echo\n"})
         text = self.says("course package course")
         self.assertEqual({p.name for p in out.glob("*/*")},
-                         {"dlab-course.tar.gz", "echo.yml", "echo.zip", "edited.yml", "mine.yml", "notes.txt"})
+                         {"dlab-course.tar.gz", "echo.yml", "echo.zip", "edited.yml", "mine.yml", "notes.txt",
+                          "autograder.py"})
         for line in ("Removed packages/gradescope/cap.zip", "edited.yml: warning", "mine.yml: warning"):
             self.assertIn(line, text)
 

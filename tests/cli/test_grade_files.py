@@ -55,6 +55,26 @@ class Moodle(FileTest):
                                  ["Participant 1", "Student 1", "2027-03-22 13:05", "64"])
                 self.assertEqual(self.table("moodle.csv")[1][1], email)
 
+    def test_extensions_overrides_and_drafts(self):
+        due, later, cutoff = (f"Friday, {day} March 2027, 11:59 PM" for day in (12, 19, 26))
+        done, last = "Submitted for grading", "Friday, 19 March 2027, 9:05 AM"
+        rows = [(f"{done} - 6 days 8 hours late", due, later, last),
+                (f"{done} - Graded - Extension granted until: {later}", due, later, last),
+                (done, later, "", last),
+                (done, due, cutoff, last),
+                ("Draft (not submitted)", due, later, "3/12/2027 9:05"),
+                ("Zur Bewertung abgegeben - Verlängertes Abgabeende bis: Mittwoch, 17. März 2027, 23:59", due, later,
+                 "3/19/2027 9:05")]
+        said = self.with_sheet("Identifier|Full name|Status|Due date|Cut-off date|Last modified (submission)",
+                               *([f"Participant {n}", f"Student {n}", *row] for n, row in enumerate(rows, 1)))
+        self.assertEqual(self.uploaded(), ["0", "80", "80", "32", "80", "72"])
+        self.assertEqual(["Student 5" in line for line in said.splitlines() if "draft" in line], [True])
+        self.assertNotIn("ignored", said)
+
+    def test_the_advice_on_the_maximum_fits_a_course(self):
+        said = self.with_sheet("Identifier|Full name|Maximum grade", ["Participant 1", "Student 1", "100.00"])
+        self.assertRegex(said, "maximum grade of 100, .* `points:` in course.txt")
+
     def test_nothing_is_ignored_silently(self):
         said = self.with_sheet("Identifier|Full name|Status|Grade|Deadline",
                                ["Participant 1", "Student 1", "Extension granted until: soon", "", "x", "y"])
