@@ -33,7 +33,8 @@ static bool follows_id_key(struct slice before)
 static bool is_whole_word(struct slice text, size_t at, size_t end)
 {
 	const unsigned char *s = (const unsigned char *)text.s;
-	if (at && (isalnum(s[at - 1]) || s[at - 1] == '_' || s[at - 1] == '.' || s[at - 1] == '-'))
+	if (at && (isalnum(s[at - 1]) || s[at - 1] == '_' || s[at - 1] == '.' ||
+		(s[at - 1] == '-' && at > 1 && isalnum(s[at - 2]))))
 		return false;
 	return end == text.n || !(isalnum(s[end]) || s[end] == '_' || (s[end] == '.' && end + 1 < text.n &&
 		isdigit(s[end + 1])));
@@ -73,7 +74,7 @@ static void add_from(struct buf *b, struct slice text, size_t at, size_t columns
 	text_add(b, (struct slice){ text.s + at, text.n - at }, columns, false);
 }
 
-/* A list keeps both ends, because the newest entries of a log are the last. */
+/* Both ends are kept, because the newest entries of a log are the last. */
 static void add_cut(struct buf *b, struct slice text, struct slice focus, size_t columns)
 {
 	const char *found = text.n > columns ? body_find(text, focus) : NULL;
@@ -81,7 +82,7 @@ static void add_cut(struct buf *b, struct slice text, struct slice focus, size_t
 	if (at > half) {
 		buf_str(b, "...");
 		add_from(b, text, at - half + ELLIPSIS, columns + focus.n);
-	} else if (!found && text.n > columns && text.s[0] == '[' && half >= VALUE_COLUMNS_MIN) {
+	} else if (!found && text.n > columns && half >= VALUE_COLUMNS_MIN) {
 		text_add(b, text, half, false);
 		add_from(b, text, text.n - half, half);
 	} else {
@@ -129,7 +130,10 @@ void body_abridge(struct buf *out, struct slice body, struct slice focus, size_t
 {
 	struct buf b = BUF_EMPTY;
 	if (!body_is_object(body)) {
-		add_cut(out, body, focus, columns);
+		for (size_t i = 0; i < body.n; i++)
+			buf_add(&b, body.s[i] == '\n' ? " " : &body.s[i], 1);
+		add_cut(out, buf_as_slice(&b), focus, columns);
+		buf_done(&b);
 		return;
 	}
 	for (size_t each = columns; each >= VALUE_COLUMNS_MIN && (!b.n || b.n > columns); each -= each / 6) {

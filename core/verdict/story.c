@@ -165,7 +165,7 @@ static void add_fate(struct inquiry *q, struct buf *b, const struct event *e)
 {
 	const struct event *sent = e->kind == EVENT_SEND ? e : inquiry_cause(q, e);
 	const struct event *end = e->kind == EVENT_SEND ? inquiry_fate(q, e) : e;
-	if (!end)
+	if (!end || (end != e && inquiry_is_evidence(q, end->seq)))
 		buf_str(b, "sent");
 	else if (end->kind == EVENT_DROP)
 		buf_printf(b, end->why == DROP_LOSS ? "%s" : "lost: %s", drop_text(end->why));

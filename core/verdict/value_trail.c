@@ -150,7 +150,7 @@ static void add_arrivals(struct inquiry *q, struct buf *b, const struct holder *
 	if (h->arrivals > 1)
 		buf_printf(b, " (and in %u more, until %s)", h->arrivals - 1, inquiry_time(q, h->last_in));
 	if (!h->first_in && h->losses)
-		buf_printf(b, "; %u %s lost, the last (%s from %s) at %s", h->losses, h->losses > 1 ? "were" : "was",
+		buf_printf(b, "; %u %s (%s from %s) at %s", h->losses, h->losses > 1 ? "were lost, the last" : "was lost",
 			inquiry_type(q, h->last_lost), inquiry_name(q, h->last_lost->src), inquiry_time(q, h->last_lost));
 }
 

@@ -1,0 +1,75 @@
+#!/usr/bin/env python3
+"""Verdicts, hints, lists and JSON name a test's phases, and report those that could not run."""
+import json
+import subprocess
+
+from class_fixtures import ROOT, main
+from learner_fixtures import WorkspaceTest
+
+WRONG = f"-- python3 {ROOT}/tests/wrong/vector/eight_bit_versions.py"
+
+
+class Phases(WorkspaceTest):
+    def result(self):
+        return json.loads((self.work / "out.json").read_text())["tests"][0]
+
+    def test_a_failure_names_its_phase(self):
+        label = "all-isolated: each replica"
+        self.assertIn(f"phase {label}", self.says(f"test vector -t use-five --json out.json {WRONG}", 1))
+        run = self.result()["runs"][0]
+        self.assertEqual(run["phase"]["id"], "all-isolated")
+        self.assertEqual([phase["id"] for phase in run["phases"]], ["unreliable", "all-isolated"])
+        self.assertEqual(run["measures"][0]["phase"], "unreliable")
+        for command in "list vector", "replay --evidence", "export --as html":
+            self.assertIn(label, self.says(command))
+        self.assertIn("use-five/all-isolated, hint 1", self.says("hint vector use-five --level 1"))
+        self.assertIn("dlab hint vector use-five/missed-write", self.says("hint vector use-five --level 3"))
+
+    def test_hints_of_a_named_phase(self):
+        self.assertIn("storm/notes, hint 1", self.says("hint vector storm/notes"))
+        self.assertIn("storm/notes, hint 2", self.says("hint vector storm/notes"))
+        self.assertIn('no phase "nothing"', self.says("hint vector storm/nothing", 2))
+
+    def test_real_time_reports_what_it_skips(self):
+        said = self.says(f"test vector -t use-five -f proc --json out.json --junit out.xml {WRONG}")
+        for text in said, (self.work / "out.xml").read_text():
+            self.assertRegex(text, "Skipped, because this fabric runs in real time: .*phase all-isolated")
+        self.assertIn("skipped in 1 passing test", said)
+        self.assertIn("missed-write", [one.get("phase") for one in self.result()["skipped"]])
+
+    def test_storms_name_their_variants_in_every_worker(self):
+        self.dlab(f"test vector -t storm -n 12 -j 2 --json out.json -- python3 {ROOT}/solutions/vector/python/vector.py")
+        drawn = {run["variant"]["id"] for run in self.result()["runs"] if "variant" in run}
+        listed = {phase["id"] for phase in self.labs()["vector"]["tests"][-1]["phases"]}
+        self.assertTrue(len(drawn) > 1 and drawn <= listed, drawn)
+        self.assertEqual(self.result()["skipped"], [])
+
+    def test_every_phase_has_its_own_id(self):
+        for lab in self.labs().values():
+            for test in lab["tests"]:
+                ids = [(phase["kind"], phase.get("variant"), phase["id"]) for phase in test["phases"]]
+                self.assertEqual(len(ids), len(set(ids)), (lab["id"], ids))
+                for *_, name in ids:
+                    self.assertRegex(name, r"^(?!final$)[a-z0-9-]{1,31}$", lab["id"])
+
+
+class SolutionOfOnePart(WorkspaceTest):
+    def test_it_is_locked(self):
+        self.assertIn("`dlab solution broadcast through --anyway`", self.says("solution broadcast through", 1))
+        self.assertIn("spread --anyway` shows only that part", self.says("solution broadcast", 1))
+
+    def test_each_patch_solves_its_part_alone(self):
+        for part, status in ("spread", 1), ("through", 0):
+            patch = self.dlab(f"solution broadcast {part} --anyway --raw")
+            subprocess.run(["patch", "-s", "-p1"], input=patch, text=True, cwd=self.work, check=True)
+            self.dlab("test broadcast -t five-nodes")
+            self.dlab("test broadcast -t loss -n 10", status)
+
+    def test_refusals(self):
+        self.assertIn("Its parts: spread", self.says("solution broadcast nothing", 2))
+        self.assertIn("only in Python", self.says("solution broadcast spread --lang go", 2))
+        self.assertIn("no separate solution", self.says("solution election bully --anyway", 2))
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,82 @@
+"""Checks the events, faults and times that a verdict cites against its run file, without using dlab to read it."""
+import collections
+import contextlib
+import re
+import sqlite3
+
+Event = collections.namedtuple("Event", "seq time kind src dst type text")
+STORY_LINES = 22
+TIME = r"(?P<time>\d+\.\d{3}) s"
+SRC, DST, TYPE = r"\b(?P<src>n\d+)", r"\b(?P<dst>n\d+)", r"(?P<type>[a-z_]+)"
+# A sentence, and the kinds of event that make it true.
+CLAIMS = [(re.compile(pattern), kinds.split()) for pattern, kinds in [
+    (rf"{SRC} sent {TYPE} to {DST} at {TIME}", "send"),
+    (rf"{DST} (?:received|got it in) {TYPE} from (?P<src>[nc]\d+) at {TIME}", "recv call"),
+    (rf"{DST} received the {TYPE} request at {TIME}", "call"),
+    (rf"{SRC} (?:answered \S+|acknowledged it) at {TIME}", "reply send"),
+    (rf"from {SRC} to {DST} was lost at {TIME}", "drop"),
+    (rf"{SRC} (?:was killed|crashed) at {TIME}", "kill exit"),
+    (rf"{SRC} (?:was started|restarted|crashed at \S+ s and restarted) at {TIME}", "start"),
+    (rf"{SRC} was paused (?:at|from) {TIME}", "pause"),
+    (rf"{SRC} (?:last reported|last applied|reported its state) at {TIME}", "state apply show"),
+    (rf"{SRC} last logged at {TIME}", "log"),
+    (rf"^- {SRC} .*; last sent it at {TIME}", "send"),
+    (rf"^- {SRC} .*; last returned it at {TIME}", "reply"),
+    (rf"^- {SRC} .*; crashed at {TIME}", "kill"),
+    (rf"(?:a network partition|message \w+ing|message loss|message duplication|changed latency) from {TIME}", "fault"),
+    (rf"(?:a network partition|message loss) from \S+ s to {TIME}", "fault"),
+    (rf"\(sent; arrived at {TIME}", "recv"),
+]]
+PRONOUNS = ("it", "one", "them", "that", "this", "nothing")
+# The grader computes these times, so no event need have them.
+DEADLINE = re.compile(r"(expir\w+|due|deadline|ends?|ended|r[au]n out|timed out)\b[^.;]{0,30}$")
+
+
+def read_events(path):
+    with contextlib.closing(sqlite3.connect(path)) as db:
+        db.text_factory = lambda data: data.decode(errors="replace")
+        rows = db.execute("SELECT r.seq, e.t, r.kind, r.src, r.dst, r.type, substr(r.text, 1, 200) "
+                          "FROM readable r JOIN events e USING (seq) ORDER BY seq")
+        return [Event(seq, f"{t / 1e9:.3f}", *rest) for seq, t, *rest in rows]
+
+
+def false_claims(text, events, by_time):
+    for pattern, kinds in CLAIMS:
+        for claim in pattern.finditer(text):
+            fields = [(key, value) for key, value in claim.groupdict().items() if value not in PRONOUNS]
+            if not any(e.kind in kinds and all(getattr(e, key) == value for key, value in fields)
+                       for e in by_time[claim["time"]]):
+                yield f"no such event: {claim[0]}"
+    for claim in re.finditer(rf"\bat {TIME}", text):
+        if not by_time[claim["time"]] and not DEADLINE.search(text[:claim.start()]):
+            yield f"nothing happened then: {text[max(0, claim.start() - 60):claim.end()]}"
+    for claim in re.finditer(rf"\bevent (\d+) \({TIME}\)", text):
+        if int(claim[1]) > len(events) or events[int(claim[1]) - 1].time != claim["time"]:
+            yield f"no such event: {claim[0]}"
+
+
+def false_story(run, events):
+    story = run["explanation"]["story"]
+    numbers = [line["seq"] for line in story]
+    if len(story) > STORY_LINES or numbers != sorted(set(numbers)):
+        yield f"the story is too long or out of order: {numbers}"
+    if missing := {*run["evidence"], *run["explanation"]["hint_events"]} - set(numbers):
+        yield f"the story lacks the cited events {missing}"
+    for line in story:
+        event, link = events[line["seq"] - 1], re.match(r"(\S+) -> (\S+)  ", line["text"])
+        if event.time != f"{line['t_ns'] / 1e9:.3f}" or (link and link.groups() != (event.src, event.dst)):
+            yield f"{line} is not {event}"
+
+
+def problems(run, path, faults=()):
+    """`run` is a failed run of `dlab test --json`, and `faults` the sentences of its test's `depends_on`."""
+    events, by_time = read_events(path), collections.defaultdict(list)
+    for event in events:
+        by_time[event.time].append(event)
+    explanation = run["explanation"]
+    if (explanation["hint_kind"] == "diagnosis") != bool(explanation["hint_events"]):
+        yield "a diagnosis, and only a diagnosis, cites events"
+    yield from false_story(run, events)
+    lines = [one["text"] for one in explanation["facts"] + explanation["story"]]
+    for text in [*(run.get(key, "") for key in ("expected", "seen", "hint")), *run["notices"], *lines, *faults]:
+        yield from false_claims(text, events, by_time)
