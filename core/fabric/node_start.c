@@ -14,6 +14,7 @@
 #include "node_pool.h"
 #include "python_command.h"
 #include "rough_clock.h"
+#include "rust_program.h"
 #include "stranger.h"
 #include "warm_start.h"
 #include "workspace.h"
@@ -74,11 +75,15 @@ static bool is_passed_on(const struct cluster *c, const char *entry)
 	return !is_ours(entry) && ((!c->boxes && !c->strangers) || known);
 }
 
-/* Its entries for the rough clock. */
+static bool needs_hash_keys(const struct router *r)
+{
+	const struct cluster *c = r->cluster;
+	return r->lockstep && c->data_root && c->argv && is_rust_program(c->argv[0], c->cwd);
+}
+
+/* Its entries for the library with the rough clock and the hash keys. */
 static int clock_env(const struct cluster *c, int64_t begin_ns, char **entries)
 {
-	if (!c->clock_ns)
-		return 0;
 	if (c->boxes)
 		return rough_clock_env(BOX_CLOCK, begin_ns, entries);
 	char *path = xasprintf("%s/clock.so", c->data_root);
@@ -114,7 +119,7 @@ static bool may_reuse(const struct router *r)
 {
 	const struct cluster *c = r->cluster;
 	return c->pool && r->lockstep && c->manner && *c->manner == MANNER_LOCKSTEP && !c->boxes && !c->strangers &&
-		!c->clock_ns;
+		!c->clock_ns && !needs_hash_keys(r);
 }
 
 /* The environment of a node that is about to start. `keeps_time`: it has a clock of its own. */
@@ -125,7 +130,8 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 	while (environ[n])
 		n++;
 	char **env = xcalloc(n + 15 + ROUGH_CLOCK_ENTRIES, sizeof *env), **at = env;
-	int ours = clock_env(c, keeps_time ? VTIME_EPOCH_S * NS_PER_S : c->clock_ns, at);
+	bool preloads = c->clock_ns || (!keeps_time && needs_hash_keys(r));
+	int ours = preloads ? clock_env(c, keeps_time ? VTIME_EPOCH_S * NS_PER_S : c->clock_ns, at) : 0;
 	at += ours;
 	for (size_t i = 0; i < n; i++)
 		if (is_passed_on(c, environ[i]) && !is_said(env, ours, environ[i]))

@@ -35,6 +35,11 @@ static int64_t day_ns(void)
 		first_ns = text ? strtoll(text, NULL, 10) : 0;
 		begun_ns = monotonic_ns();
 	}
+	if (!first_ns) { /* the library was loaded only for hash_keys.c */
+		struct timespec t = { 0 };
+		syscall(SYS_clock_gettime, CLOCK_REALTIME, &t);
+		return (int64_t)t.tv_sec * NS_PER_S + t.tv_nsec;
+	}
 	int64_t gone = monotonic_ns() - begun_ns - START_NS, now = first_ns + (gone > 0 ? gone : 0);
 	return now - now % TICK_NS;
 }

@@ -1,0 +1,71 @@
+#!/usr/bin/env python3
+"""A node that sends in the order of a hash table repeats from its seed, or its verdict says that it does not."""
+import json
+import os
+import re
+
+from class_fixtures import main
+from learner_fixtures import LearnerTest
+
+SEARCH = ("env", "DLAB_NO_SHRINK=0")
+# Each replaces the 0 that the starter of `echo` replies with.
+ORDERS = {
+    "python": "list({str(i) for i in range(50)})",
+    "javascript": "[...new Set(Array.from({ length: 50 }, (_, i) => String(i * 7919 % 50)))]",
+    "java": "java.util.stream.IntStream.range(0, 50).mapToObj(i -> \"k\" + i)"
+            ".collect(java.util.stream.Collectors.toSet()).toString()",
+    "rust": "(0..50).collect::<std::collections::HashSet<i64>>().into_iter().collect::<Vec<_>>()",
+    "go": "func() (keys []int) { set := map[int]bool{}; for i := 0; i < 50; i++ { set[i] = true }; "
+          "for i := range set { keys = append(keys, i) }; return }()",
+    "c": "(int64_t)((uintptr_t)&echo / 16 % 1000003)",  # a bucket of a table that hashes addresses
+}
+
+
+class HashOrder(LearnerTest):
+    def write_node(self, language):
+        self.dlab(f"new . --main-path --lang {language}")
+        for path in self.work.rglob("echo/**/*.*"):
+            path.write_text(re.sub(r'(echo"?[:,] )0', lambda start: start[1] + ORDERS[language], path.read_text()))
+
+    def fail_echo(self, options=""):
+        said = self.says(f"test echo -t one --json out.json {options}", 1, prefix=SEARCH)
+        run = json.loads((self.work / "out.json").read_text())["tests"][0]["runs"][0]
+        self.assertFalse(run["start_failed"], said)
+        self.assertNotIn("echo_ok echo=0\n", run["events_that_matter"])
+        return said, run
+
+    def check_repeats(self, language):
+        self.write_node(language)
+        (said, first), (_, second) = self.fail_echo(), self.fail_echo()
+        self.assertEqual(first["hash"], second["hash"])
+        self.assertNotIn("does not repeat", said)
+        return first
+
+    def test_python(self):
+        self.check_repeats("python")
+
+    def test_javascript(self):
+        self.check_repeats("javascript")
+
+    def test_java(self):
+        self.check_repeats("java")
+
+    def test_rust(self):
+        first = self.check_repeats("rust")
+        orders = [re.search(r"\[[\d,]{40}", run["seen"])[0] for run in (first, self.fail_echo("--seed 2")[1])]
+        self.assertNotEqual(*orders)
+        if os.geteuid() == 0:
+            self.assertIn(orders[0], self.fail_echo("--box")[1]["seen"])
+
+    def test_go(self):
+        self.write_node("go")
+        self.assertRegex(self.fail_echo()[0], r"does not repeat: .* at event \d+ this run: .*echo_ok.* a hash table")
+
+    def test_c(self):
+        self.write_node("c")
+        (said, first), (_, second) = self.fail_echo(), self.fail_echo()
+        self.assertEqual("does not repeat" in said, first["hash"] != second["hash"], said)
+
+
+if __name__ == "__main__":
+    main()
