@@ -5,7 +5,8 @@
 
 #define SIGNED_FIELDS "type view value parent"
 
-static const char why_behind[] = "does a replica that is behind repeat its new_view to all? Does an idle one answer with "
+static const char why_behind[] =
+	"does a replica that is behind repeat its new_view to all? Does an idle one answer with "
 	"the QC of its latest commit, and is a missing block fetched again after each timeout?";
 
 static void miss_request(struct play *p) { bft_play_missed_request(p, why_behind); }

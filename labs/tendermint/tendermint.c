@@ -5,7 +5,8 @@
 
 #define SIGNED_FIELDS "type height round value"
 
-static const char why_behind[] = "does a validator that is behind keep gossiping? Do the others answer with the precommits "
+static const char why_behind[] =
+	"does a validator that is behind keep gossiping? Do the others answer with the precommits "
 	"that decided its height, even when they are idle?";
 
 static void miss_request(struct play *p) { bft_play_missed_request(p, why_behind); }
