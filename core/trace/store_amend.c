@@ -14,8 +14,10 @@ static bool run_and_free(sqlite3 *db, char *sql)
 static bool amend(sqlite3 *db, const struct store_pair *pairs, size_t n, uint64_t evidence)
 {
 	sqlite3_busy_timeout(db, STORE_BUSY_MS);
-	bool ok = run_and_free(db, sqlite3_mprintf("BEGIN IMMEDIATE; DELETE FROM evidence; "
-		"INSERT INTO evidence SELECT 0, seq FROM events WHERE seq = %llu", (unsigned long long)evidence));
+	bool ok = sqlite3_exec(db, "BEGIN IMMEDIATE", NULL, NULL, NULL) == SQLITE_OK;
+	if (ok && evidence != STORE_SAME_EVIDENCE)
+		ok = run_and_free(db, sqlite3_mprintf("DELETE FROM evidence; "
+			"INSERT INTO evidence SELECT 0, seq FROM events WHERE seq = %llu", (unsigned long long)evidence));
 	for (size_t i = 0; i < n && ok; i++)
 		ok = run_and_free(db, sqlite3_mprintf("INSERT OR REPLACE INTO meta VALUES(%Q, '%.*q')", pairs[i].key,
 			(int)pairs[i].value.n, pairs[i].value.s ? pairs[i].value.s : ""));

@@ -4,6 +4,8 @@
 
 #include "store.h"
 
+#define STORE_SAME_EVIDENCE UINT64_MAX
+
 /* Sets the pairs, and makes `evidence` the only cited event (0: none). All or nothing. Only for a file that this
  * process wrote. */
 int store_amend(const char *path, const struct store_pair *, size_t n, uint64_t evidence, struct err *);

@@ -18,7 +18,7 @@ json_t *explanation_make(const struct failed_run *run)
 
 void explanation_each_subject(const json_t *x, void (*add)(void *ctx, const char *about, const char *text), void *ctx)
 {
-	static const char *const subjects[] = { "value", "request", "traffic", "state" };
+	static const char *const subjects[] = { "value", "request", "traffic", "state", "faults", "rerun" };
 	const json_t *facts = json_get(x, "facts");
 	for (size_t k = 0; k < ARRAY_LEN(subjects); k++) {
 		struct buf text = BUF_EMPTY;

@@ -3,7 +3,8 @@
  * Everything here is read from the one run, so it is a fact and not a guess. An explanation is a JSON object, the same
  * in a run file (STORE_EXPLANATION) and in `dlab test --json`:
  *
- *   "facts"       [{about, text}]; `about` is "value", "request", "traffic" or "state"
+ *   "facts"       [{about, text}]; `about` is "value", "request", "traffic" or "state"; a run file may also have the
+ *                 results of reruns, "faults" or "rerun"
  *   "story"       [{seq, t_ns, text, evidence}]: the events that matter, in order, at most STORY_LINES
  *   "hint_kind"   "diagnosis", "common cause" or "next step"
  *   "hint_events" [seq]: the events that support a diagnosis */

@@ -94,6 +94,7 @@ class Explanations(WorkspaceTest):
     def test_faults_follow_the_verdict_and_shrink_takes_its_run(self):
         said = self.fail_with("storm -n 12", SEND_ONCE, "values.add(value)", prefix=("env", "DLAB_NO_SHRINK=0"))
         self.assertLess(said.index(" repeat "), said.index(" faults the "))
+        self.assertIn(" faults the ", self.says("replay --evidence"))
         self.assertGreater(len(list(self.work.glob(".dlab/runs/*.db"))), 1)
         shrunk = self.says("shrink --budget 1")
         self.assertIn(f"seed {self.failed['seed']}:", shrunk)

@@ -3,7 +3,7 @@
 import json
 import subprocess
 
-from class_fixtures import ROOT, main
+from class_fixtures import ROOT, GradingTest, main, starter
 from learner_fixtures import WorkspaceTest
 
 WRONG = f"-- python3 {ROOT}/tests/wrong/vector/eight_bit_versions.py"
@@ -51,6 +51,19 @@ class Phases(WorkspaceTest):
                 self.assertEqual(len(ids), len(set(ids)), (lab["id"], ids))
                 for *_, name in ids:
                     self.assertRegex(name, r"^(?!final$)[a-z0-9-]{1,31}$", lab["id"])
+
+
+class Grading(GradingTest):
+    def test_a_student_sees_what_was_skipped(self):
+        node = ("import os, runpy, sys\n"
+                "os.environ.pop('DLAB_LOCKSTEP', None)\n"
+                "if os.environ['DLAB_NODE'] != 'n1':  # ends the grading early\n"
+                "    sys.exit(1)\n"
+                f"runpy.run_path('{ROOT}/solutions/lamport/python/lamport.py', run_name='__main__')\n")
+        self.put({"class/ada": {**starter("python"), "lamport/lamport.py": node}})
+        self.grade("class", labs="lamport")
+        for name in "index.html", "results.json":
+            self.assertIn("Skipped, because the node does not run in lockstep", self.output(f"students/ada/{name}"))
 
 
 class SolutionOfOnePart(WorkspaceTest):

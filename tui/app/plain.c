@@ -4,25 +4,33 @@
 
 #include "app.h"
 #include "cmd.h"
+#include "explanation.h"
 #include "rows.h"
 #include "text.h"
 
 enum { LOOK_MS = 100 };
 
+static void print_field(const char *name, const char *text)
+{
+	struct buf b = BUF_EMPTY;
+	text_add(&b, slice_of(text), SIZE_MAX, rows_ascii());
+	if (*text)
+		printf("%s: %s\n", name, buf_cstr(&b));
+	buf_done(&b);
+}
+
 static void print_verdict(struct source *s)
 {
-	static const struct { const char *name, *key; } fields[] = { { "verdict", STORE_VERDICT }, { "rule", STORE_RULE },
-		{ "variant", STORE_VARIANT }, { "phase", STORE_PHASE },
-		{ "expected", STORE_EXPECTED }, { "seen", STORE_SEEN }, { "next", STORE_HINT } };
-	struct buf b = BUF_EMPTY;
-	for (size_t i = 0; i < ARRAY_LEN(fields); i++) {
-		const char *v = source_meta(s, fields[i].key);
-		b.n = 0;
-		text_add(&b, slice_of(v), SIZE_MAX, rows_ascii());
-		if (*v)
-			printf("%s: %s\n", fields[i].name, buf_cstr(&b));
-	}
-	buf_done(&b);
+	static const char *const keys[] = { STORE_VERDICT, STORE_VARIANT, STORE_PHASE, STORE_RULE, STORE_EXPECTED,
+		STORE_SEEN };
+	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
+		print_field(keys[i], source_meta(s, keys[i]));
+	struct buf hint = BUF_EMPTY;
+	json_t *explanation = json_loads(source_meta(s, STORE_EXPLANATION), 0, NULL);
+	const char *label = explanation_print_hint(&hint, explanation, source_meta(s, STORE_HINT));
+	print_field(label, buf_cstr(&hint));
+	json_decref(explanation);
+	buf_done(&hint);
 }
 
 int plain_run(const char *path, struct err *e)

@@ -39,9 +39,11 @@ int still_write(const struct still *s, struct err *e)
 	struct buf b = BUF_EMPTY;
 	dash_init(&d, rows_ascii() && !still_is_picture(s->file));
 	int rc = s->run ? dash_open(&d, s->run, e) : 0;
+	if (s->run && s->keys) /* a script's keys must not depend on the verdict */
+		d.view = VIEW_FLOW;
 	if (rc == 0) {
 		char *title = !s->run ? xstrdup("The roadmap") :
-			xasprintf("%s of a run of %s/%s", s->view >= 0 ? view_name((enum view)s->view) : "Flow",
+			xasprintf("%s of a run of %s/%s", view_name(s->view >= 0 ? (enum view)s->view : d.view),
 				source_meta(d.source, STORE_LAB), source_meta(d.source, STORE_TEST));
 		while (dash_tick(&d, 0))
 			;

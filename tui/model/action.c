@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "failure_story.h"
 #include "guide_find.h"
 #include "overflow.h"
 #include "run_command.h"
@@ -172,8 +173,7 @@ static void step_time(struct dash *d, int by)
 
 static void step_evidence(struct dash *d, int by)
 {
-	const uint64_t *evidence;
-	int n = (int)source_evidence(d->source, &evidence), to = d->evidence + by;
+	int n = failure_story_count(d->source), to = d->evidence + by;
 	d->evidence = to < 0 || n == 0 ? 0 : to >= n ? n - 1 : to;
 }
 
@@ -306,7 +306,6 @@ static void do_goto(struct dash *d, const char *arg)
 static void do_enter(struct dash *d, const char *arg)
 {
 	struct err e;
-	const uint64_t *evidence;
 	(void)arg;
 	if (d->view == VIEW_HOME && d->home.n > 0) {
 		snprintf(d->guide_lab, sizeof d->guide_lab, "%s", d->home.lab[d->home.at].lab->id);
@@ -316,8 +315,8 @@ static void do_enter(struct dash *d, const char *arg)
 			go_view(d, VIEW_GUIDE);
 		const struct part *part = home_part(&d->home);
 		snprintf(d->guide_part, sizeof d->guide_part, "%s", part ? part->id : "");
-	} else if (d->view == VIEW_SCORE && source_evidence(d->source, &evidence) > (size_t)d->evidence) {
-		dash_goto(d, evidence[d->evidence]);
+	} else if (d->view == VIEW_SCORE && failure_story_event(d->source, d->evidence)) {
+		dash_goto(d, failure_story_event(d->source, d->evidence));
 		go_view(d, VIEW_FLOW);
 	} else if (d->source) {
 		const struct event *event = d->inspector ? source_at(d->source, d->at) : NULL;

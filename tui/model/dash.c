@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "failure_story.h"
 #include "files.h"
 #include "lesson_view.h"
 #include "markdown.h"
@@ -94,6 +95,11 @@ int dash_open(struct dash *d, const char *path, struct err *e)
 		d->view = VIEW_FLOW;
 	if (n > 0) /* a failing run opens where it is proved */
 		dash_goto(d, evidence[n - 1]);
+	int start = failure_story_start(s);
+	if (start >= 0) {
+		d->view = VIEW_SCORE;
+		d->evidence = start;
+	}
 	return 0;
 }
 

@@ -5,6 +5,7 @@
 #include "overflow.h"
 #include "phase_log.h"
 #include "rows.h"
+#include "view_story.h"
 
 /* A field with its name before it, wrapped at spaces. Returns the next line, which may be below the window. */
 static int field(struct grid *g, struct rect r, int y, const char *name, const char *text, int look)
@@ -97,6 +98,8 @@ static int first_line(const struct dash *d, int lines, int h)
 void view_score(struct dash *d, struct grid *g, struct rect r)
 {
 	const struct home *h = &d->home;
+	if (view_story(d, g, (struct rect){ r.x + 1, r.y, r.w - 3, r.h }))
+		return;
 	bool known = !d->tested.n && h->n > 0 && home_find(h, source_meta(d->source, STORE_LAB)) == h->at;
 	int tests = known && r.w >= 100 ? 34 : 0;
 	struct rect text = { r.x + 1, r.y, r.w - 3 - tests, r.h }, clip = grid_clip(g, (struct rect){ 0 });

@@ -8,6 +8,7 @@
 #include "shorten.h"
 
 enum { NAME_W = 9, FAULT_ROWS = 3, REIGN_ROWS = 2, CUT_ROWS = 2, WORDS_MAX = 120, SIDES_LEAST = 7 /* "n1 | n2" */ };
+enum { FAULT_ROWS_MAX = 24 };
 
 struct axis {
 	struct rect r; /* of the plot */
@@ -165,7 +166,7 @@ static void draw_spans(struct dash *d, struct grid *g, const struct axis *a, int
 /* One mark each, and the words of those that have room up to the next one. */
 static void draw_marks(struct dash *d, struct grid *g, const struct axis *a, int y, int rows)
 {
-	int free_from[FAULT_ROWS] = { 0 };
+	int free_from[FAULT_ROWS_MAX] = { 0 };
 	grid_str(g, a->r.x - NAME_W, y, NAME_W - 1, LOOK_YELLOW, "faults");
 	for (size_t i = 0; i < d->survey.marks_n; i++) {
 		const struct mark *m = &d->survey.marks[i];
@@ -246,6 +247,8 @@ static struct heights share_rows(const struct dash *d, int rows)
 	h.reigns += rows > 0;
 	h.faults += (rows > 1) + (rows > 3);
 	h.cuts += rows > 2;
+	for (rows -= 4; rows > 0 && h.faults < FAULT_ROWS_MAX; rows--)
+		h.faults++;
 	return h;
 }
 

@@ -5,6 +5,7 @@
 #include "explanation.h"
 #include "phase_log.h"
 #include "relevance.h"
+#include "store_amend.h"
 #include "workspace.h"
 
 #include <fcntl.h>
@@ -450,6 +451,35 @@ static const struct test_report *same_rule_before(const struct lab_report *l, co
 	return NULL;
 }
 
+/* Commands take the latest run file by default. That should be the first verdict's, even if later seeds failed too. */
+static void make_latest(const struct lab_report *l)
+{
+	for (size_t i = l->n; i-- > 0;) {
+		struct timespec now[2];
+		clock_gettime(CLOCK_REALTIME, &now[0]);
+		now[1] = now[0];
+		if (l->tests[i].worst && l->tests[i].worst->store_path)
+			utimensat(AT_FDCWD, l->tests[i].worst->store_path, now, 0);
+	}
+}
+
+/* For `dlab replay` and the dashboard. If this fails, they only lack one field. */
+static void store_reruns(const struct test_report *t)
+{
+	char *faults = t->faults ? needed_faults_text(t->faults) : NULL;
+	json_t *explanation = json_deep_copy(t->worst->result.explanation);
+	struct buf text = BUF_EMPTY;
+	json_array_append_new(json_get(explanation, "facts"),
+		json_pack("{s:s, s:s}", "about", faults ? "faults" : "rerun", "text", faults ? faults : t->difference));
+	json_print(&text, explanation);
+	if (t->worst->store_path)
+		store_amend(t->worst->store_path, &(struct store_pair){ STORE_EXPLANATION, buf_as_slice(&text) }, 1,
+			STORE_SAME_EVIDENCE, &(struct err){ "" });
+	json_decref(explanation);
+	buf_done(&text);
+	free(faults);
+}
+
 void report_find_faults(FILE *f, const struct style *s, const struct lab_report *l)
 {
 	int found = 0, failures = 0;
@@ -469,7 +499,9 @@ void report_find_faults(FILE *f, const struct style *s, const struct lab_report 
 		if (failures > 1)
 			fprintf(f, "\n  %s/%s\n", l->lab->id, t->test->id);
 		print_reruns(f, s, t);
+		store_reruns(t);
 	}
+	make_latest(l);
 }
 
 const struct test_report *report_violation(const struct lab_report *l)
@@ -480,21 +512,9 @@ const struct test_report *report_violation(const struct lab_report *l)
 	return NULL;
 }
 
-/* Commands take the latest run file by default, and a later seed may have failed too. File times are coarse. */
-static void make_latest(const struct test_report *t)
-{
-	struct timespec now[2];
-	clock_gettime(CLOCK_REALTIME, &now[0]);
-	now[1] = now[0];
-	if (t->worst->store_path)
-		utimensat(AT_FDCWD, t->worst->store_path, now, 0);
-}
-
 void report_failures(FILE *f, const struct style *s, const struct lab_report *l)
 {
-	for (size_t i = l->n; i-- > 0;)
-		if (l->tests[i].worst)
-			make_latest(&l->tests[i]);
+	make_latest(l);
 	for (size_t i = 0; i < l->n; i++) {
 		const struct test_report *t = &l->tests[i];
 		if (!t->worst)

@@ -382,6 +382,9 @@ static int prepare_docker(const char *image, struct err *e)
 	struct docker *d = docker_open(e);
 	int rc = d ? docker_prepare_images(d, image, e) : -1;
 	docker_close(d);
+	if (rc == 0)
+		fputs("Containers run in real time, so the phases and checks that need the simulator are skipped and cost no "
+			"points. Each student's page lists them.\n", stderr);
 	return rc;
 }
 
