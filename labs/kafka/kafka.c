@@ -1,12 +1,15 @@
 /* kafka.c - a replicated log. The first part is Maelstrom's `kafka` workload and accepts any design. The others check
  * Kafka's own: in-sync replicas (kafka_isr.c), idempotent producers, consumer groups (kafka_groups.c). */
 #include "kafka.h"
+#include "parts/late_requests.h"
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
 #include "situation.h"
+#include "stored_data.h"
 #include "swarm.h"
 #include "validation.h"
+#include "weather.h"
 
 static const struct call calls[] = {
 	{ "send {key:text msg:any producer?:text seq?:int}", "send_ok {offset:int}", "appends a message to a key's log",
@@ -69,7 +72,8 @@ static void begin(struct play *p)
 {
 	static const char divergent[] = "did a broker keep entries from an old epoch that the new leader does not have, or "
 		"did the new leader lose entries in " IF_CRASH("a restart or ") "a truncation?"
-		IF_CRASH(" Is a truncation saved to disk?") " Was an entry committed before every member of the ISR had stored it?";
+		IF_CRASH(" Is a truncation saved to disk, and is the log whole after each save?")
+		" Was an entry committed before every member of the ISR had stored it?";
 	const bool has_producers = in_part(p, "producer") || in_part(p, "group");
 	struct kafka_options options = { .keys = (int)swarm_range(p, "keys", 1, 4, 7), .writes_per_key = -1,
 		.first_value = KAFKA_FIRST_VALUE, .strict = true, .data = arena_zero(play_arena(p), sizeof(struct clients)) };
@@ -395,6 +399,54 @@ static void pause_follower(struct play *p)
 	finish(p);
 }
 
+/* Clients keep asking while the leader's cas is held, and then it arrives. */
+static void probe_until_release(struct play *p, const struct op *acknowledged, struct late_requests held)
+{
+	for (int64_t end_ms = play_elapsed_ms(p) + LATE_REQUEST_MS; play_elapsed_ms(p) < end_ms; play_for(p, 500))
+		probe(p, acknowledged->node, acknowledged);
+	late_requests_release(p, held);
+	need_isr_rules(p);
+}
+
+/* A broker that backs off gets as long again as the hold lasted. */
+static void recover_from_hold(struct play *p)
+{
+	play_calm(p);
+	play_for(p, LATE_REQUEST_MS);
+	need_recovery(p);
+	judge(p);
+}
+
+static void delay_removal(struct play *p)
+{
+	int leader = isr_await_all(p).leader;
+	const struct op *last = need_send(p, leader, NULL, if_healthy);
+	struct late_requests held = late_requests_hold(p, leader, "lin-kv", "cas");
+	play_pause(p, other(p, leader, 0));
+	probe_until_release(p, last, held);
+	recover_from_hold(p);
+}
+
+enum { LEADER_RESTARTS = 1 };
+
+/* A follower stalls again as soon as the leader has proposed to add it. If the leader stops waiting for it, the late
+ * cas puts a broker into the ISR that lacks committed messages. */
+static void delay_join(struct play *p)
+{
+	int leader = isr_await_all(p).leader, follower = other(p, leader, 0);
+	play_pause(p, follower);
+	const struct op *last = need_send(p, leader, NULL, if_follower_gone);
+	struct late_requests held = late_requests_hold(p, leader, "lin-kv", "cas");
+	play_resume(p, follower);
+	if (play_sometimes(p, late_requests_await(p, held, KAFKA_RECOVERY_MS), "the cas that adds a follower is delayed")) {
+		play_pause(p, follower);
+		if (play_phase_number(p) == LEADER_RESTARTS)
+			scene_restart(p, lane_bit(leader));
+		probe_until_release(p, last, held);
+	}
+	recover_from_hold(p);
+}
+
 static void lose_followers(struct play *p)
 {
 	int leader = start(p);
@@ -447,6 +499,26 @@ static void restart_all(struct play *p)
 static void cut_from_services(struct play *p, int node)
 {
 	play_cut_one_way(p, lane_bit(node), lane_bit(lane_service(play_lanes(p), 0)));
+}
+
+/* The leader crashes after the first save for a new message. Nothing that it sent in that step arrives. */
+static void crash_between_saves(struct play *p)
+{
+	int leader = isr_await_all(p).leader;
+	if (play_is_partial(p) || !play_watch_saves(p, lane_bit(leader)))
+		return;
+	need_send(p, leader, NULL, if_healthy);
+	play_cut_off(p, lane_bit(leader));
+	cut_from_services(p, leader);
+	send_as(p, leader, new_message(p), 1);
+	play_kill(p, leader);
+	if (!play_is_partial(p))
+		play_tear(p, leader);
+	play_for(p, 100);
+	play_calm(p);
+	need_send(p, leader, NULL, if_restarted);
+	need_recovery(p);
+	judge(p);
 }
 
 /* Once the broker is back in the ISR, it becomes the only one that can replace the leader. */
@@ -570,7 +642,7 @@ static void send_equal_messages(struct play *p)
 		need_keys(p, op[i]);
 	}
 	if (json_get_int(play_answer(p, op[0]), "offset", 0) == json_get_int(play_answer(p, op[1]), "offset", 0))
-		FAIL_OPS(p, OPS(op[0], op[1]), .rule = "no lost writes", .kind = FINDING_SAFETY,
+		FAIL_OPS(p, OPS(op[0], op[1]), .rule = "equal messages are not duplicates", .kind = FINDING_SAFETY,
 			.expected = "a new offset for an equal message with a new seq", .seen = say_answer(p, op[1]),
 			.hint = "do you recognize a retry by its producer and seq, or by its contents?");
 }
@@ -662,7 +734,7 @@ static const struct part isr = PART("isr", "in-sync replicas and the high waterm
 	epoch = PART("epoch", "leader epochs"), producer = PART("producer", "the idempotent producer"),
 	group = PART("group", "consumer groups");
 
-#define IN(in) .part = &(in), .nodes = 3, .needs = MAY_MISS
+#define IN(in) .part = &(in), .nodes = 3, .needs = MAY_MISS, .limit_ms = 300000
 #define SCRIPTED(in, by) IN(in), .play = (by)
 #define EVERY_BROKER \
 	{ "each-broker", "each broker is in the ISR and acknowledges a send", .play = need_recovery, .slot = BEFORE_JUDGE }
@@ -682,15 +754,24 @@ static const struct test tests[] = {
 	{ .id = "isr-shrink", .title = "followers leave and rejoin the ISR", .points = 10, IN(isr),
 		.phases = PHASES(
 			{ "crash", "a follower crashes, and returns over a slow link", .play = crash_follower },
-			{ "late-reply", "a paused follower rejoins, and lin-kv replies late", .play = pause_follower }) },
+			{ "late-reply", "a paused follower rejoins, and lin-kv replies late", .play = pause_follower },
+			{ "late-removal", "the cas that removes a follower is 7 s late", .play = delay_removal,
+				.needs = EXACT_TIME },
+			{ "late-join", "a follower stalls, and the cas that adds it is 7 s late", .play = delay_join,
+				.needs = EXACT_TIME }) },
 	{ .id = "isr-watermark", .title = "both followers crash", .points = 10, SCRIPTED(isr, lose_followers) },
 	{ .id = "epoch-failover", .title = "the leader crashes or freezes", .points = 8, IN(epoch),
 		.phases = PHASES(
 			{ "crash", "the leader crashes and returns", .play = crash_leader },
 			{ "pause", "its successor is paused", .play = pause_leader }) },
-	{ .id = "epoch-restart", .title = "all brokers crash", .points = 6, SCRIPTED(epoch, restart_all) },
+	{ .id = "epoch-restart", .title = "brokers crash and restart", .points = 6, IN(epoch),
+		.phases = PHASES(
+			{ "all", "all crash after an acknowledgement; followers return", .play = restart_all },
+			{ "late-join", "a cas arrives 7 s after its leader has restarted",
+				.play = delay_join, .n = LEADER_RESTARTS, .needs = EXACT_TIME },
+			{ "two-saves", "the leader crashes while it saves a message",
+				.play = crash_between_saves, .needs = EXACT_STEPS }) },
 	{ .id = "epoch-diverge", .title = "an isolated leader returns", .points = 8, IN(epoch),
-		.limit_ms = 300000,
 		.phases = PHASES(
 			{ "isolated", "an isolated leader appends, leads again and restarts", .play = diverge },
 			{ "shorter-log", "a leader returns to a follower that has truncated",
@@ -699,14 +780,12 @@ static const struct test tests[] = {
 				.play = regrow_truncated_log, .needs = EXACT_TIME }) },
 	{ .id = "epoch-unclean", .title = "only a stale broker is up", .points = 8, SCRIPTED(epoch, tempt_unclean_election) },
 	{ .id = "producer-retry", .title = "retries add no duplicates", .points = 8, IN(producer),
-		.limit_ms = 300000,
 		.phases = PHASES(
 			{ "retries", "sends are repeated, also after all brokers crash", .play = retry },
 			{ "many", "264 producers; some retry after a crash and 65 s",
 				.play = need_many_producers, .needs = EXACT_TIME }) },
 	{ .id = "group-rebalance", .title = "groups survive joins, crashes and silence", .points = 9,
 		SCRIPTED(group, play_groups),
-		.limit_ms = 300000,
 		.phases = PHASES(
 			{ "stable", "two members call only every 700 ms", .play = keep_members },
 			{ "fencing", "commits name a wrong generation or an unknown group", .play = fence_commits },

@@ -145,7 +145,8 @@ static void check_consumes(struct play *p, const struct op *a, const struct op *
 	if (a->return_seq < b->call_seq && second < first)
 		FAIL_OPS(p, OPS(a, b), .rule = "a group's generation never decreases", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "generation %lld or later", (long long)first), .seen = say_answer(p, b),
-			.hint = "is the group's state replicated like the messages, and kept when its last member leaves?");
+			.hint = "is the group's state replicated like the messages, and kept when its last member leaves? Do "
+				"all brokers apply the same entries, each once?");
 	uint64_t shared = first == second && a->value != b->value ? assigned(p, a) & assigned(p, b) : 0;
 	if (shared)
 		FAIL_OPS(p, OPS(a, b), .rule = "exclusive assignment", .kind = FINDING_SAFETY,
@@ -331,16 +332,17 @@ struct round {
 	const char *problem, *hint; /* NULL: the group is stable, balanced and has nothing left to read */
 	const struct op *op;
 	bool committed;
+	const struct op *unread;    /* the send of a message that the group does not receive; or NULL */
 };
 
 static void note_problem(struct round *r, const struct op *op, const char *problem, const char *hint)
 {
 	if (!r->problem)
-		*r = (struct round){ problem, hint, op, r->committed };
+		*r = (struct round){ problem, hint, op, r->committed, NULL };
 }
 
 /* An acknowledged message in one of these keys that lies beyond everything the group may have committed, or NULL. */
-static const struct kafka_entry *find_unread(struct play *p, const struct op *consume, uint64_t keys)
+static const struct kafka_op *find_unread(struct play *p, const struct op *consume, uint64_t keys)
 {
 	struct kafka_op *ops;
 	int64_t committed[KEYS_MAX];
@@ -350,7 +352,7 @@ static const struct kafka_entry *find_unread(struct play *p, const struct op *co
 	for (size_t n = kafka_history(p, &ops); n-- > 0;) {
 		const struct kafka_entry *e = ops[n].f == KAFKA_SEND && ops[n].got.n ? ops[n].got.at : NULL;
 		if (e && (keys >> e->key & 1) && e->offset > committed[e->key])
-			return e;
+			return &ops[n];
 	}
 	return NULL;
 }
@@ -375,7 +377,9 @@ static struct round play_round(struct play *p, int group, int first_member, int 
 		int share = __builtin_popcountll(assigned(p, op));
 		covered |= assigned(p, op);
 		if (generation_of(p, op) != generation_of(p, first))
-			note_problem(&r, op, "the generation keeps changing", "does it change only when a member joins or leaves?");
+			note_problem(&r, op, play_text(p, "consecutive replies have the generations %lld and %lld",
+				(long long)generation_of(p, first), (long long)generation_of(p, op)),
+				"does it change only when a member joins or leaves?");
 		else if (share < keys / members || share > (keys + members - 1) / members)
 			note_problem(&r, op, play_text(p, "m%d has %d of %d keys", first_member + i, share, keys), sessions);
 		else if (committed)
@@ -383,12 +387,25 @@ static struct round play_round(struct play *p, int group, int first_member, int 
 	}
 	if (__builtin_popcountll(covered) < keys)
 		note_problem(&r, op, play_text(p, "no live member has key %d", __builtin_ctzll(~covered)), sessions);
-	const struct kafka_entry *unread = r.problem ? NULL : find_unread(p, op, covered);
-	if (unread)
-		note_problem(&r, op, play_text(p, "consume returns nothing, but the group has not committed offset %lld of "
-			"key %lld", (long long)unread->offset, (long long)unread->key),
-			"is an offset committed before the message is processed? Only commit_group may move the group's position");
+	const struct kafka_op *unread = r.problem ? NULL : find_unread(p, op, covered);
+	if (!unread)
+		return r;
+	const struct kafka_entry *e = unread->got.at;
+	note_problem(&r, op, play_text(p, "consume returns nothing, but the group has not committed %lld, at offset %lld "
+		"of key %lld", (long long)e->value, (long long)e->offset, (long long)e->key), "is the message still in the "
+		"log? If so, is an offset committed before the message is processed? Only commit_group may move the group's "
+		"position");
+	r.unread = history_at(play_history(p), unread->index);
 	return r;
+}
+
+/* A message that polls do not return either is not the group's fault. The polls need every broker. */
+static void need_pollable(struct play *p)
+{
+	for (int node = 0; node < play_nodes(p); node++)
+		if (!play_is_up(p, node))
+			return;
+	kafka_judge(p);
 }
 
 void need_group_drained(struct play *p, int group, int first_member, int members)
@@ -406,7 +423,10 @@ void need_group_drained(struct play *p, int group, int first_member, int members
 		}
 		if (play_now(p) > deadline_ns) {
 			need_group_rules(p);
-			FAIL_OPS(p, OPS(r.op), .rule = "a group processes every message", .kind = FINDING_LIVENESS,
+			if (r.unread)
+				need_pollable(p);
+			FAIL_OPS(p, OPS(r.unread ? r.unread : r.op, r.op), .rule = "a group processes every message",
+				.kind = FINDING_LIVENESS,
 				.expected = play_text(p, "within 5 s, the keys of g%d are shared evenly by its %d live member%s, "
 					"and read to their ends", group, members, members == 1 ? "" : "s"),
 				.seen = r.problem, .hint = r.hint);

@@ -7,6 +7,7 @@
 #include "kafka.h"
 #include "query.h"
 #include "scene.h"
+#include "suspects.h"
 #include "swarm.h"
 
 enum { VALUE_BYTES_MAX = 256, MIN_ISR = 2, LOOK_MS = 100 };
@@ -234,8 +235,8 @@ static const char *say_shown(struct play *p, const struct replication *r, const 
 static void check_shown(struct play *p, const struct replication *r, const struct copies *c)
 {
 	const struct isr_metadata *m = &r->store.metadata;
-	const char *hint = !op_is(c->shown, "send") ? "does a read stop at the high watermark, or at the end of the "
-		"log?" : "does the leader wait for every broker that lin-kv may list, including one that it is adding or has "
+	const char *hint = !op_is(c->shown, "send") ? "does a read stop at the high watermark, and does that wait for "
+		"the whole ISR?" : "does the leader wait for every broker that lin-kv may list, including one that it is adding or has "
 		"not yet removed?";
 	if (c->shown->node != m->leader && (r->former_leaders & lane_bit(c->shown->node)))
 		hint = play_text(p, "%s is a former leader. Did it keep entries from an old epoch that the new leader does "
@@ -254,6 +255,21 @@ static void check_shown(struct play *p, const struct replication *r, const struc
 			.expected = "a message is acknowledged or returned only after it has reached two brokers",
 			.seen = play_text(p, "%s, when no other broker had received it", say_shown(p, r, c)),
 			.hint = "does the high watermark advance while the leader is alone in the ISR?", .kind = FINDING_SAFETY);
+}
+
+/* The message was acknowledged or returned while the request that changed the ISR was in flight. */
+static void explain_late_cas(struct play *p, const struct event *arrival, const struct op *shown, struct finding *f)
+{
+	const struct event *sent = trace_message(play_trace(p), arrival->msg);
+	finding_add_evidence(f, shown->return_seq);
+	if (!sent || sent->seq > shown->call_seq)
+		return;
+	f->hint = hint_diagnosis(p, sent->seq, shown->return_seq, play_text(p, "%s sent this change at %s, so it was in "
+		"flight during that %s. %s", play_node_name(p, sent->src), say_time(p, sent->t_ns), shown->f,
+		suspect_crash(p, lane_bit(sent->src), sent->seq, shown->return_seq) ?
+		"It crashed in between. Does a restarted leader claim a new epoch before it commits anything?" :
+		"Does the leader wait for a joining follower from the moment it sends the cas, until it sees a newer version? "
+		"A timeout or a read of the old version settles nothing"));
 }
 
 static void check_change(struct play *p, const struct replication *r, struct isr_metadata old, const struct event *e)
@@ -283,6 +299,7 @@ static void check_change(struct play *p, const struct replication *r, struct isr
 			say_brokers(p, m->isr & ~c->brokers), say_shown(p, r, c));
 		f.hint = "how far must a follower have fetched before it is added? Does the leader wait for it from the "
 			"moment it sends the cas?";
+		explain_late_cas(p, e, c->shown, &f);
 	}
 	if (f.rule)
 		play_fail(p, &f);

@@ -66,7 +66,7 @@ static void need_wide_seq(struct play *p, const struct op *first, int producer)
 {
 	const struct op *next = send_and_wait(p, producer, (INT64_C(1) << 32) + 1);
 	if (offset_of(p, next) <= offset_of(p, first))
-		FAIL_OPS(p, OPS(first, next), .rule = "no lost writes", .kind = FINDING_SAFETY,
+		FAIL_OPS(p, OPS(first, next), .rule = "monotonic offsets", .kind = FINDING_SAFETY,
 			.expected = "a new offset for a higher seq", .seen = say_answer(p, next),
 			.hint = "this seq exceeds 32 bits. Is it stored and compared whole?");
 }
