@@ -12,6 +12,7 @@
 #include "stored_data.h"
 #include "swarm.h"
 #include "validation.h"
+#include "weather.h"
 
 enum {
 	LIMIT_MS = 900000,   /* enough for a node that lets every attempt time out */
@@ -134,6 +135,24 @@ static void play_namespace(struct play *p)
 		scene_restart(p, lane_bit(0));
 		dfs_allocate(p, 0, 0, false, DFS_DIGITS);
 		dfs_allocate(p, 2, 0, false, DFS_DIGITS);
+		locate_all(p);
+	}
+}
+
+/* n1 crashes after the first save of a commit. The client discards the reply, so either version may remain. */
+static void crash_between_saves(struct play *p)
+{
+	if (!play_watch_saves(p, lane_bit(0)))
+		return;
+	for (int round = 0; round < 2; round++) {
+		struct dfs_version *v = dfs_allocate(p, 0, round, false, DFS_DIGITS);
+		dfs_commit(p, v);
+		play_kill(p, 0);
+		if (!play_is_up(p, 0) && play_tear(p, 0)) {
+			v->is_torn = true;
+			play_note(p, "the crash came before the reply to that commit");
+		}
+		scene_start(p, lane_bit(0));
 		locate_all(p);
 	}
 }
@@ -292,8 +311,6 @@ static void need_no_allocation(struct play *p)
 static void play_rack_failure(struct play *p)
 {
 	lane_set rack = dfs_rack(p, play_one(p, dfs_data_nodes(p)));
-	if (play_supports(p, EXACT_TIME, "a crash during a repair"))
-		dfs_interrupt_repair(p);
 	dfs_write_blocks(p, 4, false, DFS_DIGITS);
 	scene_kill(p, rack);
 	dfs_need_soon_for_all(p, dfs_is_readable);
@@ -355,6 +372,22 @@ static void need_lasting_deletion(struct play *p)
 			play_fail(p, &f);
 		}
 	play_heal(p);
+}
+
+/* Two files get the same data, again and again. Only the earlier versions become stale. */
+static void write_equal_data(struct play *p)
+{
+	enum { FIRST_FILE = 6, WRITES = 8 };
+	const char *data = dfs_versions(p)->data;
+	play_for(p, DFS_REPAIR_MS); /* until n1 has heard from all nodes again */
+	for (int i = 0; i < WRITES; i++) {
+		struct dfs_version *v = dfs_allocate(p, FIRST_FILE + i % 2, 0, false, DFS_DIGITS);
+		v->data = data;
+		dfs_store(p, v);
+		dfs_commit(p, v);
+	}
+	dfs_need_soon_for_all(p, dfs_has_no_stale_replicas);
+	dfs_need_repair(p);
 }
 
 /* The returning node cannot reach n1 at first, so it has to refuse the new versions by itself. */
@@ -643,7 +676,8 @@ static const struct test tests[] = {
 		IN(meta),
 		.phases = PHASES(
 			{ "restarts", "n1 restarts after allocations and commits", .play = play_namespace },
-			{ "long-file", "a file has 140 blocks, and a commit is repeated", .play = write_long_file }) },
+			{ "long-file", "a file has 140 blocks, and a commit is repeated", .play = write_long_file },
+			{ "two-saves", "n1 crashes while it saves a commit", .play = crash_between_saves, .needs = EXACT_STEPS }) },
 	{ .id = "pipeline-write", .title = "a block passes through three nodes", .points = 10, TWO_RACKS,
 		IN(pipeline),
 		.phases = PHASES(
@@ -667,8 +701,12 @@ static const struct test tests[] = {
 			{ "restart", "another crashes, n1 restarts, and messages are lost", .play = repair_after_restart },
 			{ "many", "136 more blocks; three nodes crash, and then all",
 				.play = repair_many, .needs = EXACT_TIME }) },
-	{ .id = "repair-rack", .title = "a whole rack fails and returns", .points = 8, TWO_RACKS,
-		PLAY(repair, play_rack_failure) },
+	{ .id = "repair-rack", .title = "several nodes fail together", .points = 8, TWO_RACKS,
+		IN(repair),
+		.phases = PHASES(
+			{ "interrupted", "a repair's source and target crash during the copy",
+				.play = dfs_interrupt_repair, .needs = EXACT_TIME },
+			{ "rack", "a rack fails, then one more node, and all return", .play = play_rack_failure }) },
 	{ .id = "stale-return", .title = "only stale versions are deleted", .points = 10, TWO_RACKS,
 		IN(stale),
 		.phases = PHASES(
@@ -679,7 +717,8 @@ static const struct test tests[] = {
 				.play = commit_after_restart, .needs = EXACT_TIME },
 			{ "return", "a node returns with old versions after 65 s", .play = play_stale },
 			{ "deleted", "the data nodes restart, and cannot reach n1",
-				.play = need_lasting_deletion, .needs = EXACT_TIME }) },
+				.play = need_lasting_deletion, .needs = EXACT_TIME },
+			{ "equal", "blocks and versions have equal data", .play = write_equal_data, .needs = EXACT_TIME }) },
 	{ .id = "checksum-read", .title = "a corrupt replica is not served", .points = 8, TWO_RACKS,
 		IN(checksum),
 		.phases = PHASES(

@@ -39,7 +39,7 @@ struct dfs_version *dfs_versions(struct play *p)
 
 bool dfs_is_committed(const struct dfs_version *v)
 {
-	return v->commit && v->commit->status == OP_OK;
+	return v->commit && v->commit->status == OP_OK && !v->is_torn;
 }
 
 int dfs_length(struct play *p, int file)
@@ -233,7 +233,7 @@ static struct dfs_version *check_entry(struct play *p, const struct op *op, int 
 					"are the blocks listed in the numeric order of their indexes?" : !entry && index > 10 ?
 					"the list ends early. Can a file have any number of blocks" IF_RESTART(", and are all saved and loaded") "?" :
 					"does only commit change a file, and only at its own path and index"
-					IF_RESTART(", and is the file table saved before commit_ok") "?");
+					IF_RESTART(", and is the file table saved before commit_ok, with a single save") "?");
 		}
 	}
 	check_not_misplaced(p, op, file, index, entry);
@@ -297,7 +297,7 @@ static _Noreturn void fail_read(struct play *p, const struct op *op, const struc
 			"reads, fetches and repairs" : (v->corrupted & lane_bit(op->node)) ?
 			"does this node verify the checksum that it saved when it received the block, on every read and over all digits? "
 			"Does a repaired replica have one too?" :
-			"this node's disk is sound, so it got the data from another. Is the checksum verified before a block is copied?";
+			"the test did not damage this node's disk. Is the checksum verified before a block is copied?";
 	}
 	play_fail_ops(p, OPS(op), f);
 }

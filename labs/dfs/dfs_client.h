@@ -14,6 +14,7 @@ struct dfs_version {
 	struct dfs_version *older; /* the previous allocation, of any block */
 	int file, index;
 	bool parity;
+	bool is_torn;              /* n1 crashed inside its commit, whose reply therefore does not count */
 	int64_t block, number;
 	int pipeline[DFS_COPIES];
 	const char *data;

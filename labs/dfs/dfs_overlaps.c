@@ -3,6 +3,7 @@
 #include "kit.h"
 #include "dfs_steps.h"
 #include "scene.h"
+#include "situation.h"
 
 enum { SETTLE_MS = 3000 };
 
@@ -65,7 +66,7 @@ void dfs_interrupt_repair(struct play *p)
 	const struct dfs_version *v = dfs_write_block(p, 0, 0, false, DFS_DIGITS);
 	struct copy_search search = { .version = v, .seq = trace_count(play_trace(p)) };
 	play_kill(p, play_one(p, dfs_pipeline(v)));
-	if (play_until(p, is_copy_sent, &search, DFS_REPAIR_MS))
+	if (play_sometimes(p, play_until(p, is_copy_sent, &search, DFS_REPAIR_MS), "two nodes crash during a copy"))
 		crash_source_and_target(p, v, search.seq);
 	scene_start(p, dfs_data_nodes(p) & ~dfs_live_nodes(p));
 	play_for(p, SETTLE_MS);

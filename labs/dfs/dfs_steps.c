@@ -167,6 +167,8 @@ static bool holds_for_all(struct play *p, dfs_block_check *check, struct finding
 			*f = found;
 			f->evidence[0] = op->return_seq;
 			f->evidence[1] = found.evidence[0];
+			f->evidence[2] = v->write ? v->write->call_seq : 0;
+			f->evidence[3] = v->commit->return_seq;
 		}
 	}
 	return holds;
@@ -226,7 +228,8 @@ bool dfs_is_placed(struct play *p, struct dfs_version *v, lane_set listed, struc
 		.expected = "at least three nodes, all of them up",
 		.seen = play_text(p, "%s%s", say_listed(p, v, listed), dead ? play_text(p, "; down: %s", say_nodes(p, dead)) : ""),
 		.hint = dead ? "when does n1 declare a data node dead, and stop counting its replicas?" :
-			!listed ? "do the nodes that stored this version still have it, and report it? Does n1 accept their reports?" :
+			!listed ? "did each node of the pipeline store this version, keep it and report it? "
+			"Does n1 accept their reports?" :
 			"does n1 keep looking for blocks with too few copies, and repeat an order that had no effect? Can the node that "
 			"gets the order fetch, store and report the block?" };
 	if (dead || lane_set_count(listed) < DFS_COPIES)

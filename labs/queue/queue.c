@@ -335,7 +335,7 @@ static void deliver_any_values(struct play *p)
 		play_need_answer(p, op);
 		struct slice got = json_member(op->answer, "msg");
 		if (!got.s || !json_same(got, slice_of(values[i])))
-			FAIL_OPS(p, OPS(op), .rule = "messages are delivered unchanged", .kind = FINDING_SAFETY,
+			FAIL_OPS(p, OPS(op), .rule = "each message is delivered unchanged, in order", .kind = FINDING_SAFETY,
 				.expected = play_text(p, "message %zu of \"votes\", which is %s", i + 1, values[i]),
 				.seen = say_answer(p, op), .hint = "do you keep equal messages apart, and deliver 0 and false too?");
 	}
@@ -364,7 +364,8 @@ static void keep_long_backlog(struct play *p)
 	for (int i = 1; i <= LONG_BACKLOG; i++) {
 		const struct op *op = demand(p, "{\"type\":\"receive\",\"name\":\"archive\",\"consumer\":\"w1\"}");
 		if (json_get_int(play_answer(p, op), "msg", 0) != i)
-			FAIL_OPS(p, OPS(op), .rule = "no lost messages", .kind = FINDING_SAFETY, .seen = say_answer(p, op),
+			FAIL_OPS(p, OPS(op), .rule = "each message is delivered unchanged, in order", .kind = FINDING_SAFETY,
+				.seen = say_answer(p, op),
 				.expected = play_text(p, "message %d of the %d that were published for \"archive\"", i, LONG_BACKLOG),
 				.hint = "does a queue have a fixed capacity? A backlog must grow as far as it has to");
 	}

@@ -55,7 +55,7 @@ void model_answer(struct model *, struct model_subscription *, struct model_mess
 
 /* Waits until no deadline is near. Returns whether any has passed. Call it before each request. */
 bool model_pass_deadlines(struct model *);
-/* Crashes and restarts the broker, and waits for all deadlines. `torn`: only the first file of its last step stays. */
+/* Crashes and restarts the broker, and waits for all deadlines. `torn`: only the first save of its last step stays. */
 void model_crash(struct model *, bool torn);
 
 /* What a part of the lesson adds. Each includes those before it. */

@@ -1,7 +1,7 @@
 /* queue_session.c - one client draws subscriptions, patterns, options and messages, and the model checks each reply. */
 #include "queue_model.h"
 #include "phase.h"
-#include "weather.h"
+#include "stored_data.h"
 
 enum { SUBJECTS = 4 };
 
@@ -192,7 +192,7 @@ void queue_play_session(struct play *p, int requests)
 	for (size_t i = 0; i < MODEL_SUBSCRIPTIONS; i++)
 		s.model.subscription[i].is.name = names[i];
 	if (s.features == QUEUE_DURABILITY && play_supports(p, EXACT_STEPS, "a crash between two saves"))
-		play_watch_writes(p, lane_bit(0));
+		play_watch_saves(p, lane_bit(0));
 	if (s.features > QUEUE_ONCE && !play_supports(p, EXACT_TIME, "random subscriptions with options or wildcards"))
 		s.features = QUEUE_ONCE; /* in real time, the waits for deadlines would take too long */
 	draw_subjects(&s);

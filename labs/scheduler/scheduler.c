@@ -5,6 +5,7 @@
 #include "phase.h"
 #include "scheduler_client.h"
 #include "scheduler_expiry.h"
+#include "stored_data.h"
 #include "storm.h"
 #include "storm_clock.h"
 #include "swarm.h"
@@ -244,6 +245,7 @@ static void grow_cluster(struct play *p)
 
 static void play_restart(struct play *p)
 {
+	play_watch_saves(p, lane_bit(0)); /* for the next phase */
 	yarn_add_machines(p, 2, 2);
 	yarn_client(p)->restarts = true;
 	JOB(.queue = QUEUE("default", .guarantee = 4), .tasks = 3, .memory = 1);

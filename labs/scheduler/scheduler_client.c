@@ -3,6 +3,7 @@
 #include "kit.h"
 #include "phase.h"
 #include "query.h"
+#include "stored_data.h"
 #include "storm_clock.h"
 #include "swarm.h"
 #include "weather.h"
@@ -64,17 +65,17 @@ static void restart_if_due(struct play *p)
 	play_start(p, 0);
 }
 
-/* n1 crashes before its reply leaves. If it wrote several files for the request, only the first survives. */
+/* n1 crashes before its reply leaves. If it made several saves for the request, only the first survives. */
 static bool tear_if_due(struct play *p, const char *body)
 {
 	if (!yarn_client(p)->tears || !play_supports(p, EXACT_STEPS, "a crash between two saves") ||
-		!play_watch_writes(p, lane_bit(0)))
+		!play_watch_saves(p, lane_bit(0)))
 		return false;
 	need_answer(p, play_ask(p, 0, "%s", body));
 	play_note(p, "n1 crashes while it handles this request, so the client discards the reply");
 	play_kill(p, 0);
 	if (!play_is_up(p, 0) && play_tear(p, 0))
-		yarn_of(p)->suspect = "n1 crashed between two files. Is its saved state consistent after each of them?";
+		yarn_of(p)->suspect = "n1 crashed between two saves. Is its saved state consistent after each of them?";
 	play_start(p, 0);
 	return true;
 }

@@ -266,7 +266,8 @@ static void launch(const struct decision *d, struct yarn_job *j)
 static const char *why_idle(const struct decision *d, const struct yarn_job *next)
 {
 	const char *hint = !is_local(next, d->machine) ? play_text(d->p, "this job's delay is over, after %d heartbeats. "
-		"Does it ever accept a remote machine, and keep doing so until its next local launch?", next->least_wait) :
+		"Does it ever accept a remote machine, and keep doing so until its next local launch? Is a task pending "
+		"again if its launch was lost?", next->least_wait) :
 		"does the scheduler fill the machine, even beyond a queue's guarantee? Is a task pending again if it was killed, "
 		"or if its launch was lost?";
 	for (const struct yarn_job *j = d->y->jobs; j < d->y->jobs + d->y->job_count; j++)

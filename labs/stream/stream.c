@@ -71,6 +71,14 @@ static void sum_any_numbers(struct play *p)
 	flow(j, 15);
 }
 
+static void sum_equal_events(struct play *p)
+{
+	struct stream_job *j = play_data(p);
+	j->features |= WITH_EQUAL_EVENTS;
+	flow(j, 4);
+	j->features &= ~(unsigned)WITH_EQUAL_EVENTS;
+}
+
 static void send_invalid_events(struct play *p)
 {
 	need_rejected(p, 1, (const char *const[]){ "{\"type\":\"event\",\"key\":1,\"time\":-1,\"value\":1}",
@@ -520,6 +528,7 @@ static const struct test tests[] = {
 	{ .id = "window-sums", .title = "events arrive out of order", .points = 7, IN(window, 3),
 		.phases = PHASES(
 			{ "order", "two sources receive events out of order", .play = play_sums },
+			{ "equal", "two events have the same key, time and value", .play = sum_equal_events },
 			{ "numbers", "values are zero, negative or large", .play = sum_any_numbers }) },
 	{ .id = "window-garbage", .title = "malformed requests are harmless", .points = 3, .part = &window, FIFO(2),
 		.day = { .clients = 1, .garbage = true, .answered = 100,

@@ -20,6 +20,8 @@ enum { WITH_WATERMARKS = 1, WITH_LATE_EVENTS = 2, WITH_SINK = 4, WITH_CREDITS = 
 enum { WITH_ANY_NUMBERS = 16, WITH_GAPS = 32 };
 /* There are MANY_KEYS keys, and event time advances slowly. */
 enum { WITH_MANY_KEYS = 64 };
+/* Every second event equals the one before it. */
+enum { WITH_EQUAL_EVENTS = 128 };
 
 struct input_event {
 	int key;           /* an index into the job's keys */

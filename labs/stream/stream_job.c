@@ -4,6 +4,7 @@
 
 #include "phase.h"
 #include "scene.h"
+#include "stored_data.h"
 #include "weather.h"
 
 enum { NO_CREDIT = 11, RETRY_MS = 10 };
@@ -18,7 +19,8 @@ struct stream_job *stream_new(struct play *p, unsigned features)
 	j->key_count = features & WITH_MANY_KEYS ? MANY_KEYS : KEYS;
 	for (int i = 0; i < j->key_count; i++)
 		j->keys[i] = i >= KEYS ? i + 1 : features & WITH_ANY_NUMBERS ? unusual[i] : usual[i];
-	j->can_tear = (features & WITH_SINK) && play_watch_writes(p, lane_bit(OPERATOR));
+	j->can_tear = (features & WITH_SINK) &&
+		(play_watch_saves(p, lane_bit(OPERATOR)) || play_watch_writes(p, lane_bit(OPERATOR)));
 	return j;
 }
 
@@ -68,6 +70,8 @@ static void generate(struct stream_job *j, struct input *in)
 	e->time = e->time < 0 ? 0 : e->time > in->clock ? in->clock : e->time;
 	e->key = (int)rng_below(rng, (uint64_t)j->key_count);
 	e->value = random_value(j);
+	if ((j->features & WITH_EQUAL_EVENTS) && in->count % 2 == 0)
+		*e = e[-1];
 	e->late = e->time < watermark;
 	e->watermark = e->time - DISORDER > watermark ? e->time - DISORDER : watermark;
 }
@@ -324,7 +328,7 @@ void stream_recover(struct stream_job *j, lane_set crashed)
 static void tear_and_recover(struct stream_job *j)
 {
 	play_kill(j->p, OPERATOR);
-	if (j->can_tear && !play_is_up(j->p, OPERATOR))
+	if (play_supports(j->p, EXACT_TIME, "a crash between two saves") && j->can_tear && !play_is_up(j->p, OPERATOR))
 		j->torn |= play_tear(j->p, OPERATOR);
 	stream_recover(j, lane_bit(OPERATOR));
 }

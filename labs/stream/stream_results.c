@@ -162,7 +162,8 @@ static const char *why_not_fired(const struct comparison *c)
 				play_node_name(j->p, source), (long long)resumed, (long long)stream_watermark(j, &j->now, source),
 				hint_cite(j->p, sent));
 	}
-	return "does n1 save and restore the watermark of each channel, and process those that it held back?";
+	return "does n1 save and restore the watermark of each channel, and process those that it held back? Does it "
+		"drop a barrier of an earlier epoch?";
 }
 
 static void read_list(struct stream_job *j, const struct op *op, enum list list, struct table *t)
@@ -204,7 +205,7 @@ static const char *why_too_little(const struct stream_job *j)
 {
 	return j->restored ? "does the checkpoint have the open windows and all uncommitted rows? Are the records that were "
 		"held back processed after it?" : "does every record reach n1, ahead of any later watermark, and get added to the "
-		"window of its own time?";
+		"window of its own time, even if it equals an earlier one?";
 }
 
 static const char *why_wrong(const struct comparison *c)
