@@ -102,10 +102,11 @@ static const char *why_wrong(struct play *p, const struct op *op, const struct r
 	uint64_t crash = suspect_crash(p, ANY_LANE, 1, op->return_seq);
 	uint64_t timeout = suspect_timeout(p, ~lane_bit(DRIVER), FETCH_MS, op->return_seq);
 	if (crash)
-		return play_text(p, "%sdoes a lost shuffle output fail the task, or does it look like an empty bucket? %s.%s",
+		return play_text(p, "%sdoes a lost shuffle output fail the task, or does it look like an empty bucket? Does a "
+			"repeated task count once? %s.%s",
 			ask_about_skipped_stages(p, op, r, crash), hint_cite(p, crash), ask_about_cache(p, r));
 	if (timeout)
-		return play_text(p, "a fetch has timed out: %s, and it did not arrive within %d ms. Does a task stop when one "
+		return play_text(p, "%s, and it did not arrive within %d ms. Does a task stop when one "
 			"of its fetches fails?%s", hint_cite(p, timeout), FETCH_MS, ask_about_cache(p, r));
 	if (lacks_pairs && wide_join(r))
 		return play_text(p, "pairs are missing, and the job includes %s. Was a task sent before the map tasks of both "

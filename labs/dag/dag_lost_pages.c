@@ -57,10 +57,11 @@ const char *ask_about_lost_pages(struct play *p, const struct op *job, const str
 				pages[n++] = page_of(p, read = reads[i]);
 		const struct rdd *partial = rdd_without_pages(p, r, pages, n);
 		if (read && partial->count == count && memcmp(partial->pairs, seen, count * sizeof *seen) == 0)
-			return play_text(p, "this is the result without page %lld%s. %s asked for that page at %s, and got no reply "
+			return hint_diagnosis(p, read->seq, job->return_seq, play_text(p,
+				"this is the result without page %lld%s. %s asked for that page at %s, and got no reply "
 				"within %d ms. Does a read that times out stop its task, or does it look like an empty page? If it stops: ",
 				(long long)page_of(p, read), n > 1 ? play_text(p, " and %zu more", n - 1) : "",
-				play_node_name(p, read->src), say_time(p, read->t_ns), PATIENCE_MS);
+				play_node_name(p, read->src), say_time(p, read->t_ns), PATIENCE_MS));
 	}
 	return NULL;
 }

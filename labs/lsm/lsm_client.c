@@ -166,14 +166,17 @@ static struct interval interval_since(struct play *p, const struct op *write)
 
 static const char *hint_for(struct play *p, const struct op *write, struct interval since)
 {
-	if (since.interrupted && op_is(since.interrupted, "flush"))
-		return "a crash interrupted a flush. Are the SSTable and then the manifest durable before the log is emptied?";
-	if (since.interrupted && op_is(since.interrupted, "compact"))
-		return "a crash interrupted a compaction. Are its output and then the manifest durable before an input is deleted?";
+	if (since.interrupted && since.interrupted->call_seq && op_is(since.interrupted, "flush"))
+		return hint_diagnosis(p, since.interrupted->call_seq, 0,
+			"a crash interrupted a flush. Are the SSTable and then the manifest durable before the log is emptied?");
+	if (since.interrupted && since.interrupted->call_seq && op_is(since.interrupted, "compact"))
+		return hint_diagnosis(p, since.interrupted->call_seq, 0, "a crash interrupted a compaction. Are its output and "
+			"then the manifest durable before an input is deleted?");
 	if (since.split && since.compacted)
 		return "do both halves of a split keep the parent's SSTables? Was a file deleted that another tablet still uses?";
 	if (since.compacted && op_is(write, "delete"))
-		return "was the tombstone dropped while an older SSTable still held the key?";
+		return "was the tombstone dropped while an older SSTable still held the key? Does the newest entry win in a "
+			"merge" IF_CRASH(", and is a delete logged") "?";
 	if (since.crashed && since.flushed)
 		return "is each SSTable synced before the manifest names it? Does recovery load the manifest, and then the log?";
 	if (since.crashed && play_test(p)->disk)
@@ -237,7 +240,8 @@ static _Noreturn void fail_stale(struct play *p, const struct op *read, const st
 			(long long)large->key, hint_for(p, write, since));
 	}
 	FAIL_OPS(p, OPS(write, read), .kind = FINDING_SAFETY, .hint = lsm_hint(p, hint), .seen = seen,
-		.rule = since.crashed ? "Durability: an acknowledged write survives a crash" : "A read returns the latest write",
+		.rule = since.crashed ? "Durability: a read after a crash returns the latest write" :
+			"A read returns the latest write",
 		.expected = play_text(p, "%s, because the %s of key %lld was acknowledged at %s",
 			say_value(p, text, text ? strlen(text) : 0), write->f, (long long)write->key, say_time(p, write->return_ns)));
 }

@@ -118,12 +118,13 @@ static _Noreturn void fail_page(struct play *p, const struct op *op, int64_t pag
 	FAIL_OPS(p, OPS(op), .rule = "Exactly-once processing: each page is counted once",
 		.expected = play_text(p,
 			"each of the %lld pages contributes once to the result of %s", (long long)pages_of(p, op), op->f),
-		.seen = play_text(p, "page %lld %s%s%s%s", (long long)page, !times ? "is missing" :
+		.seen = play_text(p, "judging by the counts of its words, page %lld %s%s%s%s", (long long)page,
+			!times ? "is missing" :
 			times == 2 ? "is counted twice" : play_text(p, "is counted %lld times", (long long)times), all, readers, crash),
 		.hint = times && !at[1] ?
-			"the page was read only once. Is its output merged twice, or added to data left over from an earlier job?" :
-			times ? "the page was mapped more than once, which is allowed. Do reducers use the output of only one "
-				"attempt?" :
+			"is the page's output merged twice, or added to data left over from an earlier job?" :
+			times ? hint_diagnosis(p, at[0], at[1], "the page was requested more than once, which is allowed. Do "
+				"reducers use the output of only one attempt?") :
 			kill ? "a worker crashed during this job. If it held this page's pairs, does a reducer report them as missing, "
 				"also its own? Which worker had them last, and were they fetched before n1 replied?" :
 			"trace this page. Which worker held its intermediate pairs, and were they fetched before n1 replied?",
@@ -147,10 +148,11 @@ static void need_no_lost_output(struct play *p, const struct op *op, const json_
 	FAIL_OPS(p, OPS(op), .rule = "Correct output: the result matches a sequential run",
 		.expected = play_text(p, "%zu different words", json_object_size(right)),
 		.seen = play_text(p, "the result has %zu", json_object_size(seen)),
-		.hint = play_text(p, "%s asked for %.*s at %s, and lost its map output in a crash at %s. Does a reducer report "
-			"missing pairs, also its own? Were those pages mapped again, and were they fetched before n1 replied?",
+		.hint = hint_diagnosis(p, read, crash, play_text(p, "%s asked for %.*s at %s, and crashed at %s. Does a "
+			"reducer report missing pairs, also its own? Were those pages mapped again, and "
+			"were they fetched before n1 replied?",
 			play_node_name(p, lost->src), SLICE_ARG(json_member(lost->text, "key")), say_time(p, lost->t_ns),
-			say_time(p, trace_at(play_trace(p), crash)->t_ns)),
+			say_time(p, trace_at(play_trace(p), crash)->t_ns))),
 		.evidence = { read, crash });
 }
 
@@ -163,7 +165,7 @@ static void need_no_others(struct play *p, const struct op *op, const json_t *se
 		if (slice_int(slice_of(json_object_iter_key(at)), &page) && page >= n)
 			FAIL_OPS(p, OPS(op), .rule = "Correct output: only the requested pages are counted",
 				.expected = play_text(p, "no page after page %lld", (long long)n - 1),
-				.seen = play_text(p, "the result includes words from page %lld", (long long)page),
+				.seen = play_text(p, "the result has the word %lld, which ends that page", (long long)page),
 				.hint =
 					"check the range of pages that this job reads. Could the data be left over from an earlier job?");
 }
@@ -383,7 +385,7 @@ static void need_help(struct play *p, const struct op *op)
 				SLICE_ARG(json_member(a->text, "key")), say_time(p, a->t_ns), play_node_name(p, b->src), say_time(p, b->t_ns)),
 			.hint = is_first ?
 				"does n1 wait for the task to time out? It should start a backup task earlier when a worker is idle" :
-				"the first job got its backup task in time. Which timer, count or time limit is left over from it?",
+				"this is not the first job. Which timer, count or time limit is left over from it?",
 			.evidence = { a->seq, b->seq });
 }
 
@@ -446,8 +448,8 @@ static const char *why_late(struct play *p, const struct op *op)
 		like.type = asked ? asked->type : 0;
 		const struct event *again = asked ? last_request(p, &like, -1, asked->seq, seq) : NULL;
 		if (again)
-			return play_text(p, "%s, and again at %s, but the first reply was only sent at %s. A worker's own timeouts "
-				"must be shorter than the coordinator's task timeout",
+			return play_text(p, "%s, and another of that type at %s, before the reply at %s. Was it still waiting for "
+				"that reply? Are a worker's own timeouts shorter than the coordinator's task timeout?",
 				say_event(p, asked->seq), say_time(p, again->t_ns),
 				say_time(p, answer->t_ns));
 	}
@@ -474,8 +476,9 @@ static const char *why_silent(struct play *p, const struct op *op)
 		const struct op *other = history_at(play_history(p), i);
 		if (other->status == OP_OK && other->node == op->node && other->client != op->client &&
 			other->call_seq > op->call_seq && other->call_ns < op->call_ns + NS_PER_S)
-			return play_text(p, "another client requested `%s` at %s and got a reply. Did that job overwrite the first "
-				"one? Is there room for any number of waiting jobs?", other->f, say_time(p, other->call_ns));
+			return hint_diagnosis(p, other->call_seq, other->return_seq, play_text(p, "another client requested `%s` "
+				"at %s and got a reply. Did that job overwrite the first one? Is there room for any number of waiting "
+				"jobs, even equal ones?", other->f, say_time(p, other->call_ns)));
 	}
 	const char *late = why_late(p, op);
 	return late ? late : why_unused(p, op);
@@ -495,6 +498,33 @@ static const struct part one = PART("one", "map and reduce", judge), crash = PAR
 #define EACH(n, how) .nodes = n, .part = &how
 /* Messages take equally long: then a worker's steps come in few orders, and each has its turn. */
 #define STEPS .limit_ms = 900000, .network = { .mean_ns = NS_PER_MS, .dist = DIST_CONSTANT }
+
+/* The last arrival, during the job, of a message that n1 had sent before it; or NULL. */
+static const struct event *stale_arrival(struct play *p, const struct op *job)
+{
+	const struct event *last = NULL;
+	FOR_EVENTS(e, p, job->call_seq, EVENT_RECV, NULL) {
+		const struct event *sent = e->src == job->node ? trace_message(play_trace(p), e->msg) : NULL;
+		if (sent && sent->seq < job->call_seq && e->seq < job->return_seq)
+			last = e;
+	}
+	return last;
+}
+
+/* Earlier counts had the right form, so a list in this one is a wrong result and not a wrong reply format. */
+static void need_no_page_lists(struct play *p, const struct op *count)
+{
+	const struct event *stale = stale_arrival(p, count);
+	const char *word;
+	json_t *value, *words = json_get(play_answer(p, count), "words");
+	json_object_foreach(words, word, value)
+		if (stale && json_is_array(value))
+			FAIL_OPS(p, OPS(count), .rule = "Correct output: the result matches a sequential run",
+				.expected = "a count for each word",
+				.seen = play_text(p, "\"%s\" has a list, as in an index", play_quote(p, slice_of(word))),
+				.hint = play_text(p, "%s, which n1 had sent before this job. Does a worker return map output only for "
+					"the job that it belongs to?", hint_cite(p, stale->seq)));
+}
 
 /* The workers restart between map and reduce, and then receive delayed map tasks of the previous job. So they hold the
  * right pages, mapped by the wrong program. Random faults almost never produce this order. */
@@ -522,8 +552,8 @@ static void deliver_stale_tasks(struct play *p)
 	for (size_t i = 0; i < ARRAY_LEN(jobs); i++) {
 		play_wait(p, jobs[i]);
 		need_answer(p, jobs[i]);
-		need_keys(p, jobs[i]);
 	}
+	need_no_page_lists(p, count);
 	judge(p);
 }
 

@@ -61,7 +61,7 @@ void need_spread(struct play *p, unsigned most, const char *what)
 	if (w.at_once < 2)
 		FAIL(p, .rule = "Parallelism: workers run concurrently", .kind = FINDING_COST, .expected =
 			"at least two workers are busy at the same time",
-			.seen = play_text(p, "only one worker was busy at a time%s", w.second ? play_text(p,
+			.seen = play_text(p, "no two nodes waited for their input at the same time%s", w.second ? play_text(p,
 				": %s, and only after the reply, %s",
 				say_event(p, w.first), say_event(p, w.second)) : ""),
 			.hint = "does the coordinator wait for one task to finish before it assigns the next?",

@@ -7,7 +7,7 @@ FILTER_WITHOUT_TOMBSTONES = edit(
 
 BREAKS = [
     Break("wal", wrong("no_fsync"), "wal-replay", passes="wal-replay"),
-    Break("wal", wrong("no_fsync"), "wal-power", fails="an acknowledged write survives a crash"),
+    Break("wal", wrong("no_fsync"), "wal-power", fails="a read after a crash returns the latest write"),
     Break("sstable", FILTER_WITHOUT_TOMBSTONES, "sstable-flush",
           fails="no value, because the delete of key 1 was acknowledged"),
     Break("compaction", wrong("deletes_inputs_first"), "compaction-power",
