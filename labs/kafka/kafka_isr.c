@@ -236,7 +236,8 @@ static void check_shown(struct play *p, const struct replication *r, const struc
 {
 	const struct isr_metadata *m = &r->store.metadata;
 	const char *hint = !op_is(c->shown, "send") ? "does a read stop at the high watermark, and does that wait for "
-		"the whole ISR?" : "does the leader wait for every broker that lin-kv may list, including one that it is adding or has "
+		"the whole ISR?" :
+		"does the leader wait for every broker that lin-kv may list, including one that it is adding or has "
 		"not yet removed?";
 	if (c->shown->node != m->leader && (r->former_leaders & lane_bit(c->shown->node)))
 		hint = play_text(p, "%s is a former leader. Did it keep entries from an old epoch that the new leader does "
