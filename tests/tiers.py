@@ -75,6 +75,7 @@ def quick():
 def slower():
     """`make test-all`, which CI runs after `make test`."""
     yield script("labs/check-labs.py", "--ci", name="labs, every wrong node", minutes=40, alone=True)
+    yield script("labs/walks.py", minutes=20)
     yield script("cli/run.sh")
     elsewhere = [f"cli/{name}" for name in (*MAIN_PATHS, *SOAK_ONLY, "run.sh")]
     yield from (script(path) for path in scripts_in("cli") if path not in elsewhere)
@@ -106,7 +107,8 @@ def soak():
     for folder in ("faults", "debug", "package"):
         yield from map(script, scripts_in(folder))
     yield from (script(f"cli/{name}", minutes=60) for name in SOAK_ONLY)
-    yield from (suite._replace(minutes=60) for suite in (*quick(), *slower()) if not suite.name.startswith("labs, "))
+    yield from (suite._replace(minutes=6 * suite.minutes) for suite in (*quick(), *slower())
+                if not suite.name.startswith("labs, "))
     yield from memory_checks()
     yield script("sdk/languages.py", minutes=60)
     yield script("lessons/breaks.py", minutes=60)

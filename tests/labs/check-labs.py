@@ -8,6 +8,7 @@
   every wrong solution (tests/wrong/LAB) fails the test that its first line names: `# test: NAME`, and the first thing that
   its verdict suspects is what is wrong: its second line, `# next: WORDS`, quotes it. `# next: -` says that the verdict suspects
   something else; that may be so for one in ten;
+  every event, fault and time that such a verdict cites is in its run file (citations.py);
   what is right in another way than the solutions (tests/right/LAB) passes: all, or the part or test of `# part: NAME`;
   the guide names the same messages, tests and points as the judge, and the hints have three levels for each;
   links, commands and names in all texts lead to what there is, and 80 columns cut nothing (texts.py).
@@ -34,6 +35,7 @@ import traceback
 from typing import NamedTuple
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+import citations
 import messages
 import recorded_seeds
 import storm_coverage
@@ -170,6 +172,9 @@ def check_all_storms(tally, lab, who, what, command, part=None):
     """As a learner runs it: without --seeds, each randomized test has its full number of runs."""
     job = lab.grade(what, command, *(word for test in (lab.tests_of(part) if part else []) for word in ("-t", test)))
     tally.say(job.status == 0, f"{lab.id}: {who} passes a plain `dlab test`, {len(job.runs)} runs", job.text[-6000:])
+    if what != "right":
+        warnings = re.findall(r"^  warning in .*", job.text, re.M)
+        tally.say(not warnings, f"{lab.id}: {who} gets no warning", "\n".join(warnings))
 
 
 def check_by_wall_clock(tally, lab, language, command, load):
@@ -249,8 +254,13 @@ def check_wrong(tally, lab, path, fabric, options):
     if options.depth.recorded:
         first, seeds = recorded_seeds.seed_of(path), 1
         advice = f"\n    If a change has moved the seeds, run: tests/labs/check-labs.py --record {lab.id}"
-    job = lab.grade("wrong", command, "-t", test, "--fabric", fabric, "--seed", str(first), "--seeds", str(seeds), "-x")
-    failed = not error and job.status == 1 and helpful(first_failure(job))
+    with tempfile.TemporaryDirectory() as folder:  # wrong solutions of one test would overwrite each other's run files
+        job = lab.grade("wrong", command, "-t", test, "--fabric", fabric, "--seed", str(first), "--seeds", str(seeds), "-x",
+                        cwd=folder)
+        failed = not error and job.status == 1 and helpful(first_failure(job))
+        if failed:
+            untrue = list(citations.problems(first_failure(job), pathlib.Path(folder, first_failure(job)["file"])))
+            tally.say(not untrue, f"{lab.id}: {path.name}: what the verdict cites is in the run", "\n".join(untrue))
     tally.say(failed, what, error or job.text[-3000:] + advice)
     if failed and fabric == "sim":
         tally.failing_seeds[path] = first_failure(job)["seed"]

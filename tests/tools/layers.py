@@ -89,6 +89,9 @@ def broken_in_labs():
         if not (folder / f"{folder.name}.c").exists():
             yield folder, 1, f"a lab's folder needs {folder.name}.c"
     for path in sources("labs"):
+        for number, line in enumerate(path.read_text().splitlines(), 1):
+            if re.search(r"play_test\(\S+\)->id\b", line):
+                yield path, number, "a lab may not ask which test is running; give the test a phase (phase.h)"
         for number, name in includes(path):
             if "/" in name and not is_shared_by_labs(name):
                 yield path, number, f"a lab may not include {name}.h; code that labs share belongs in labs/parts"
