@@ -26,12 +26,13 @@ enum { BACKLOG = 280, BACKLOG_SYNC_MS = 2 * CRDT_SYNC_MS };
 
 /* --- G-Set --- */
 
-/* One malformed message has a valid element 1 beside a bad delta, so a node may accept it. */
+/* One malformed message has a valid element 1 beside a bad delta, so a node may accept it. Every node gets
+ * that message, so every node also gets a valid add of 1. */
 static void begin_gset(struct play *p)
 {
 	g_set_begin(p);
-	if (play_test(p)->day.garbage)
-		need_answer(p, play_ask(p, 0, "{\"type\":\"add\",\"element\":1}"));
+	for (int node = 0; node < play_nodes(p) && play_test(p)->day.garbage; node++)
+		need_answer(p, play_ask(p, node, "{\"type\":\"add\",\"element\":1}"));
 }
 
 /* Maelstrom never adds an element twice, but some of these tests do. */
@@ -151,25 +152,51 @@ static void next_counter(struct play *p, struct op *op, struct rng *rng, struct 
 	(strstr(play_test(p)->config, "pn-counter") ? pn_counter_next : g_counter_next)(p, op, rng, body, arg);
 }
 
-/* Each node adds a delta that needs more than 32 bits. The sums are too far apart for the checks above. */
-static void need_large_sums(struct play *p)
+static int64_t read_sum(struct play *p)
 {
-	bool decrements = strstr(play_test(p)->config, "pn-counter") != NULL;
-	int64_t sum = json_get_int(play_answer(p, crdt_wait(p, play_send(p, 0, CRDT_READ))), "value", 0), value;
-	for (int node = 0; node < play_nodes(p); node++) {
-		int64_t delta = (decrements && node % 2 ? -10 : 1) * ((INT64_C(1) << 40) + node);
-		crdt_wait(p, play_send(p, node, "{\"type\":\"add\",\"delta\":%lld}", (long long)delta));
-		sum += delta;
-	}
+	return json_get_int(play_answer(p, crdt_wait(p, play_send(p, 0, CRDT_READ))), "value", 0);
+}
+
+static int64_t add_delta(struct play *p, int node, int64_t delta)
+{
+	crdt_wait(p, play_send(p, node, "{\"type\":\"add\",\"delta\":%lld}", (long long)delta));
+	return delta;
+}
+
+static void need_sum(struct play *p, int64_t sum, const char *after, const char *hint)
+{
+	int64_t value;
 	play_for(p, CRDT_SYNC_MS);
 	for (int node = 0; node < play_nodes(p); node++) {
 		const struct op *read = crdt_wait(p, play_send(p, node, CRDT_READ));
 		if (!json_whole(crdt_value(p, read), &value) || value != sum)
 			FAIL_OPS(p, OPS(read), .rule = "eventual consistency: every node converges to the sum of the adds",
-				.expected = play_text(p, "%lld, 3 s after each node added one large delta", (long long)sum),
-				.seen = crdt_say_value(p, read), .kind = FINDING_LIVENESS,
-				.hint = "do deltas, counts and their sum keep all 64 bits? Is an update sent after a long pause in updates?");
+				.expected = play_text(p, "%lld, 3 s after %s", (long long)sum, after),
+				.seen = crdt_say_value(p, read), .kind = FINDING_LIVENESS, .hint = hint);
 	}
+}
+
+/* Each node adds a delta that needs more than 32 bits. The sums are too far apart for judge_counter. */
+static void need_large_sums(struct play *p)
+{
+	bool decrements = strstr(play_test(p)->config, "pn-counter") != NULL;
+	int64_t sum = read_sum(p);
+	for (int node = 0; node < play_nodes(p); node++)
+		sum += add_delta(p, node, (decrements && node % 2 ? -10 : 1) * ((INT64_C(1) << 40) + node));
+	need_sum(p, sum, "each node added one large delta",
+		"do deltas, counts and their sum keep all 64 bits? Is an update sent after a long pause in updates?");
+}
+
+/* The replicas have different states with the same value. The phase's number is the delta. */
+static void add_equal_deltas(struct play *p)
+{
+	int64_t sum = read_sum(p);
+	play_cut(p, CUT_ALL_NODES);
+	for (int node = 0; node < play_nodes(p); node++)
+		sum += add_delta(p, node, play_phase_number(p));
+	play_heal(p);
+	need_sum(p, sum, "a partition in which each node added the same delta",
+		"all replicas had the same value. Does a node merge a state, and send its own, even if the sums are equal?");
 }
 
 static void judge_counter(struct play *p)
@@ -240,11 +267,15 @@ static const struct test tests[] = {
 	{ .id = "counter-grow", .title = "a G-Counter on a bad network", .points = 10, G_COUNTER, .nodes = 3,
 		.needs = MAY_MISS, .day = { LOAD, .weather = BAD_NETWORK OVERTAKING }, .phases = PHASES(
 		{ "network", "messages are lost, duplicated and reordered", .play = day_play },
-		{ "large", "each node adds a delta of more than 32 bits", .play = need_large_sums, .slot = AFTER_JUDGE }) },
+		{ "large", "each node adds a delta of more than 32 bits", .play = need_large_sums, .slot = AFTER_JUDGE },
+		{ "equal-sums", "isolated nodes each add the same delta", .play = add_equal_deltas, .n = 7,
+			.slot = AFTER_JUDGE }) },
 	{ .id = "counter-pn", .title = "a PN-Counter under partitions", .points = 10, PN_COUNTER, .nodes = 3,
 		.needs = MAY_MISS, .day = { PARTITIONS }, .phases = PHASES(
 		{ "partitions", "the cluster splits in two, and then all nodes are isolated", .play = day_play },
-		{ "large", "each node adds a delta of more than 32 bits", .play = need_large_sums, .slot = AFTER_JUDGE }) },
+		{ "large", "each node adds a delta of more than 32 bits", .play = need_large_sums, .slot = AFTER_JUDGE },
+		{ "equal-sums", "isolated nodes each add the same delta", .play = add_equal_deltas, .n = -7,
+			.slot = AFTER_JUDGE }) },
 	{ .id = "register-ties", .title = "simultaneous writes have one winner", .points = 8, REGISTER, .nodes = 3,
 		.needs = MAY_MISS, .phases = PHASES(
 		{ "ties", "three isolated nodes write at the same instant", .play = register_play_ties },

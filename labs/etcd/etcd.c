@@ -496,6 +496,13 @@ static void change_after_idling(struct play *p)
 	need_latest_config(p, NOT_RESUMED);
 }
 
+static void put_same_value(struct play *p)
+{
+	config_put_again(p, 0);
+	need_latest_config(p, NOT_RESUMED);
+	need_no_polling(p, "the last put did not change its value. Does every event advance the revision to watch from?");
+}
+
 static bool has_latest_config(struct play *p, int node)
 {
 	return config_is_latest(p, ask_local(p, node, "config"));
@@ -921,6 +928,19 @@ static void fail_write(struct play *p)
 	play_for(p, 2 * TTL_MS);
 }
 
+/* Only the write is slow, so the leader keeps its lease, and its reads do not show the value yet. */
+static void overtake_write(struct play *p)
+{
+	enum { DELAY_MS = 3 * TTL_MS };
+	int leader = need_published(p, LANE_NONE).node;
+	play_latency(p, lane_bit(leader), lane_bit(etcd_lane(p)), DELAY_MS, 0, DIST_CONSTANT);
+	const struct op *op = send_patiently(p, leader, publish_body(p, leader));
+	play_for(p, 1);
+	play_heal(p);
+	play_for(p, DELAY_MS + TTL_MS);
+	need_refused(p, op);
+}
+
 /* A late write outlasts most timeouts, so here the comparison fails promptly. The leader cannot know that its key is
  * gone, so its replies to `leader` must not be checked afterwards. */
 static void depose(struct play *p)
@@ -1143,7 +1163,8 @@ static const struct test tests[] = {
 	{ .id = "config-watch", .title = "changes reach every cache", .points = 12, IN(config), .phases = PHASES(
 		{ "changes", "settings are written, deleted and moved", .play = watch_config },
 		{ "restart", "a node restarts", .play = restart_cache },
-		{ "prompt", "single changes follow 1.5 s of idle time", .play = change_after_idling }) },
+		{ "prompt", "single changes follow 1.5 s of idle time", .play = change_after_idling },
+		{ "same-value", "a setting is written again with the same value", .play = put_same_value }) },
 	{ .id = "config-partition", .title = "a watch resumes after a partition", .points = 10, IN(config), .needs = MAY_MISS,
 		.phases = PHASES(
 		{ "partition", "a node misses three changes in 1.5 s", .play = miss_changes },
@@ -1169,6 +1190,8 @@ static const struct test tests[] = {
 			.needs = EXACT_TIME },
 		{ "lost-reply", "a write takes effect, but its reply is lost", .play = lose_reply, .needs = EXACT_TIME },
 		{ "error", "a write takes effect, but etcd replies with an error", .play = fail_write,
+			.needs = EXACT_TIME },
+		{ "slow-write", "a write takes effect 6 s late, under the same leader", .play = overtake_write,
 			.needs = EXACT_TIME },
 		{ "same-value", "a node leads again, and publishes its earlier value", .play = publish_after_successor,
 			.needs = EXACT_TIME },

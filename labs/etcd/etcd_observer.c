@@ -126,12 +126,17 @@ static const char *value_of_change(struct play *p, size_t n)
 	return play_text(p, "v%zu%s", n, n % 7 == 6 ? " é???~~~" : "");
 }
 
-static const char *put_request(struct play *p, struct config *next, int setting)
+static const char *put_value(struct play *p, struct config *next, int setting, const char *value)
 {
 	const char *key = play_text(p, "/config/%s", setting_names[setting]);
-	const char *value = next->value[setting] = value_of_change(p, observer_of(p)->configs_n - 1);
+	next->value[setting] = value;
 	play_note(p, "the operator sets %s to %s", key, *value ? play_quote(p, slice_of(value)) : "an empty value");
 	return play_text(p, "{\"key\":%s,\"value\":%s}", etcd_quote(p, key), etcd_quote(p, value));
+}
+
+static const char *put_request(struct play *p, struct config *next, int setting)
+{
+	return put_value(p, next, setting, value_of_change(p, observer_of(p)->configs_n - 1));
 }
 
 static const char *delete_request(struct play *p, struct config *next, int setting)
@@ -145,6 +150,12 @@ static const char *delete_request(struct play *p, struct config *next, int setti
 void config_put(struct play *p, int setting)
 {
 	send_change(p, "kv/put", put_request(p, begin_change(p, false), setting));
+}
+
+void config_put_again(struct play *p, int setting)
+{
+	struct config *next = begin_change(p, false);
+	send_change(p, "kv/put", put_value(p, next, setting, next->value[setting]));
 }
 
 void config_delete(struct play *p, int setting)

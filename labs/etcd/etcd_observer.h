@@ -18,6 +18,7 @@ int64_t etcd_number(struct play *, const json_t *object, const char *name);
 /* These begin a change of /config/, after the last one has ended. A setting gets a value that none has had,
  * or sometimes an empty one. */
 void config_put(struct play *, int setting);
+void config_put_again(struct play *, int setting); /* an existing one, with the value that it has */
 void config_delete(struct play *, int setting);
 /* One transaction puts the setting and deletes the next one. */
 void config_move(struct play *, int setting);

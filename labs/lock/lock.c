@@ -3,8 +3,11 @@
  * that the nodes report (lock_safety.h). */
 #include "lock_limits.h"
 #include "parts/link_faults.h"
+#include "scene.h"
 #include "situation.h"
+#include "stored_data.h"
 #include "swarm.h"
+#include "weather.h"
 
 static const struct call calls[] = {
 	{ "enqueue {lock:text}", "enqueue_ok {token:int}",
@@ -535,6 +538,7 @@ static void crash_server(struct play *p)
 {
 	static const char LOST[] =
 		"the server restarted. Does it save its sessions and znodes, and restore them with a full lease?";
+	play_watch_saves(p, lane_bit(N1)); /* for crash_between_saves */
 	struct znode old = take(p, N2, A), holder = create(p, N3, A), waiter = create(p, N4, A);
 	lock_monitor(p, 2 * MONITOR_MS);
 	restart_server(p);
@@ -555,6 +559,52 @@ static void crash_server(struct play *p)
 	need_lock_held(p, &waiter, NOT_FIRST);
 	play_for(p, LEASE_MS / 2);
 	PLAY_STATE(p, struct lock_run)->znode = waiter;
+}
+
+static bool server_has_heard(struct play *p, void *request)
+{
+	const struct op *op = request;
+	return message_since(p, op->call_seq, EVENT_RECV, NULL, lane_bit(op->node), lane_bit(N1));
+}
+
+/* The server crashes between two saves while it executes the request, so nothing that it sent then may arrive. The
+ * request need not succeed. */
+static struct op *interrupt_saves(struct play *p, const char *type, int node, int lock)
+{
+	play_for(p, LEASE_MS / 2); /* every session is renewed between two crashes */
+	play_cut_one_way(p, lane_bit(N1), scene_all(p) & ~lane_bit(N1));
+	struct op *op = lock_send(p, type, node, lock);
+	play_until(p, server_has_heard, op, 5 * MONITOR_MS);
+	play_for(p, 0);
+	play_kill(p, N1);
+	if (play_sometimes(p, server_has_heard(p, op), "the server crashes while it executes a request") &&
+		!play_is_partial(p))
+		play_tear(p, N1);
+	play_for(p, MONITOR_MS);
+	play_heal(p);
+	play_start(p, N1);
+	play_wait(p, op);
+	return op;
+}
+
+static void crash_between_saves(struct play *p)
+{
+	static const char TORN[] = "the server crashed while it executed this request. Does it save the znodes, the "
+		"counter and the session's request number in one write?";
+	lock_monitor_stop(p); /* a poll could show a change that the crash takes back */
+	if (!play_watch_writes(p, lane_bit(N1))) {
+		play_skip(p, NULL, "the server's writes cannot be observed");
+		return;
+	}
+	struct op *op = interrupt_saves(p, "enqueue", N3, B);
+	struct znode z = op->status == OP_OK ? lock_await(p, op) : lock_enqueue(p, N3, B);
+	need_znode(p, &z, TORN);
+	create(p, N2, B);
+	need_lock_safety(p);
+	if (interrupt_saves(p, "release", N3, B)->status != OP_OK)
+		lock_release(p, &z);
+	need_znode_deleted(p, &z, 0, TORN);
+	play_for(p, LEASE_MS / 2);
 }
 
 /* --- the tables --- */
@@ -650,6 +700,8 @@ static const struct test tests[] = {
 		{ "new-session", "the server crashes right after it opens a session", .play = restart_between_sessions },
 		{ "client-restart", "a restarted client gets replies to its last incarnation", .play = replay_to_client,
 			.needs = EXACT_TIME },
+		{ "between-saves", "the server crashes between two saves of one request", .play = crash_between_saves,
+			.needs = EXACT_STEPS },
 		{ "many", "the server restarts while two nodes queue for 70 locks", .play = lock_use_many,
 			.needs = EXACT_TIME }) },
 	{ STORMS, .points = 5, .part = &fence, .nodes = 3, FAULTY_CLOCKS,

@@ -487,9 +487,28 @@ static void roll_after_faults(struct play *p)
 	need_reconciled(p, AFTER_FAULTS);
 }
 
+/* The controller has replaced the pod by the time that its create takes effect. */
+static void create_after_timeout(struct play *p)
+{
+	enum { DELAY_MS = 3000 };
+	play_fault(p, (struct fault){ .kind = FAULT_HOLD, .from = lane_bit(CONTROLLER), .to = lane_bit(API_SERVER),
+		.mean_ns = DELAY_MS * NS_PER_MS, .type = "create" });
+	scale(p, "last", 2);
+	play_for(p, DELAY_MS);
+	play_heal(p);
+	play_for(p, HOLD_MS);
+	need_reconciled(p, "a create took effect about 3 s late. Does each pass count all pods in the cache, and delete "
+		"the surplus?");
+}
+
 static void stay_idle(struct play *p) { need_stable(p, AFTER_FAULTS); }
 static bool ends_with_rollout(struct play *p) { return swarm_option(p, "a rollout after the faults"); }
 static bool ends_idle(struct play *p) { return !ends_with_rollout(p) && swarm_option(p, "a long quiet phase"); }
+
+static bool ends_with_late_create(struct play *p)
+{
+	return !ends_with_rollout(p) && !ends_idle(p) && swarm_option(p, "a late create");
+}
 
 /* --- random rollouts, with delays that are shorter than any timeout --- */
 
@@ -656,7 +675,9 @@ static const struct test tests[] = {
 		{ "faults", "random changes, under random faults", .play = day_play },
 		{ "rollout", "a rollout follows the faults", .play = roll_after_faults, .slot = AFTER_JUDGE,
 			.when = ends_with_rollout },
-		{ "idle", "nothing changes after the faults", .play = stay_idle, .slot = AFTER_JUDGE, .when = ends_idle }) },
+		{ "idle", "nothing changes after the faults", .play = stay_idle, .slot = AFTER_JUDGE, .when = ends_idle },
+		{ "late-create", "a create takes effect after its timeout", .play = create_after_timeout,
+			.slot = AFTER_JUDGE, .when = ends_with_late_create, .needs = EXACT_TIME }) },
 	{ 0 },
 };
 

@@ -6,6 +6,7 @@
 #include "saga.h"
 #include "scene.h"
 #include "situation.h"
+#include "stored_data.h"
 #include "swarm.h"
 #include "validation.h"
 #include "weather.h"
@@ -312,7 +313,7 @@ static int crash_rounds(struct play *p)
 
 static void play_saga_crashes(struct play *p)
 {
-	play_watch_writes(p, lane_bit(ORCHESTRATOR));
+	play_watch_saves(p, lane_bit(ORCHESTRATOR));
 	for (int round = 0; round < crash_rounds(p); round++)
 		for (int replies = 0; replies <= (round == 1 ? 3 : 5); replies++) {
 			struct trip *t = book(p, SAGA, round == 1 ? NO_SERVICE : CAR);
@@ -357,7 +358,7 @@ static void release_after_restart(struct play *p)
 /* After each restart one service is unreachable for longer than the timeout, which tempts n1 to change its decision. */
 static void play_tcc_crashes(struct play *p)
 {
-	play_watch_writes(p, lane_bit(ORCHESTRATOR));
+	play_watch_saves(p, lane_bit(ORCHESTRATOR));
 	for (int round = 0; round < crash_rounds(p); round++)
 		for (int replies = 0; replies <= 6; replies++) {
 			struct trip *t = book(p, TCC, round == 2 ? HOTEL : NO_SERVICE);
@@ -441,6 +442,30 @@ static void play_late_try(struct play *p)
 	need_balanced_books(p, FINISH_MS);
 }
 
+/* The fault holds messages for longer than n1 must wait. It may give up the step, or keep trying. */
+static void deliver_after_timeout(struct play *p, enum method method, struct fault late)
+{
+	enum { DELAY_MS = 10000 };
+	late.kind = FAULT_LATE;
+	late.mean_ns = DELAY_MS * NS_PER_MS;
+	play_fault(p, late);
+	book(p, method, NO_SERVICE);
+	play_for(p, DELAY_MS + GIVE_UP_MS);
+	need_balanced_books(p, FINISH_MS + 2 * DELAY_MS);
+}
+
+static void play_late_buy(struct play *p)
+{
+	deliver_after_timeout(p, SAGA,
+		(struct fault){ .from = lane_bit(ORCHESTRATOR), .to = lane_bit(1 + HOTEL), .type = "buy" });
+}
+
+static void play_late_grant(struct play *p)
+{
+	deliver_after_timeout(p, TCC,
+		(struct fault){ .from = lane_bit(1 + HOTEL), .to = lane_bit(ORCHESTRATOR), .type = "try_reserve_ok" });
+}
+
 #define PART(word, says, generator) { .id = (word), .title = (says), .begin = allow_slow_replies, \
 	.next = (generator), .each = check_counters, .settle_ms = 100, .judge = judge_workload }
 static const struct part
@@ -487,7 +512,8 @@ static const struct test tests[] = {
 			.weather = "loss nodes > nodes 20%; duplicate nodes > nodes 50%; reorder nodes > nodes 50%" } },
 	{ .id = "outbox-outage", .title = "a service is down for a minute", .points = 4, SCRIPT(outbox), .phases = PHASES(
 		{ "busy", "a request is lost while new trips keep coming", .play = lose_request_under_load },
-		{ "outage", "n2 is down for a minute, and owes a sale and a refund", .play = play_outage }) },
+		{ "outage", "n2 is down for a minute, and owes a sale and a refund", .play = play_outage },
+		{ "late-buy", "a buy arrives 10 s late", .play = play_late_buy, .needs = EXACT_TIME }) },
 	{ .id = "outbox-crash", .title = "n1 crashes at each step of a saga", .points = 12,
 		SCRIPT(outbox), .phases = PHASES(
 		{ "each-step", "n1 crashes after each step, and loses messages in flight", .play = play_saga_crashes },
@@ -509,7 +535,8 @@ static const struct test tests[] = {
 		{ "repeat", "n4 is down while a client repeats book_tcc", .play = release_despite_repeats,
 			.needs = EXACT_TIME },
 		{ "outage", "n3 is down for a minute, and owes a confirm and a cancel", .play = decide_during_outage,
-			.needs = EXACT_TIME }) },
+			.needs = EXACT_TIME },
+		{ "late-grant", "the last grant arrives after the timeout", .play = play_late_grant, .needs = EXACT_TIME }) },
 	{ .id = "tcc-crash", .title = "n1 crashes at each step of TCC", .points = 6, SCRIPT(tcc), .phases = PHASES(
 		{ "each-step", "n1 crashes after each step, and then cannot reach n4", .play = play_tcc_crashes },
 		{ "accepting", "n1 crashes between two saves while it accepts a trip", .play = crash_while_accepting,

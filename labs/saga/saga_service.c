@@ -1,6 +1,7 @@
 /* saga_service.c - tests one service alone. The grader sends what an orchestrator and a faulty network could deliver:
  * duplicates, and a compensation before the request that it undoes. */
 #include "saga.h"
+#include "stored_data.h"
 #include "weather.h"
 
 enum { SMALL = 30, RECENT = 5, DOWN_MS = 5, IDLE_MS = 60000, MANY_EVENTS = 1500 };
@@ -268,6 +269,8 @@ void service_exercise(struct play *p, unsigned features, int requests)
 	struct exercise *x = PLAY_STATE(p, struct exercise);
 	*x = (struct exercise){ .features = features, .node = 1 + (int)rng_below(rng, LEGS), .stock.free = CAPACITY,
 		.orders = arena_zero(play_arena(p), (size_t)requests * sizeof *x->orders) };
+	if (features & WITH_CRASHES)
+		play_watch_saves(p, lane_bit(x->node));
 	for (int i = 0; i < requests; i++) {
 		struct order *o = choose_order(x, rng, (features & WITH_REFUNDS) || 2 * i > requests);
 		exchange(p, x, o, choose_request(x, o, rng));

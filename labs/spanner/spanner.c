@@ -4,6 +4,7 @@
  * Messages may be lost, duplicated and reordered, any node may crash, and wall clocks are wrong by less than epsilon.
  * The shards' interface is prescribed, so the grader can test a shard alone, and leave locks behind as a dead
  * coordinator would (spanner_shard.c). Histories must satisfy snapshot isolation in real-time order. */
+#include "message_fault.h"
 #include "phase.h"
 #include "spanner_protocol.h"
 #include "spanner_shard.h"
@@ -425,6 +426,29 @@ static void lose_each_resolution(struct play *p)
 	}
 }
 
+static bool has_prewritten(struct play *p, void *since)
+{
+	return message_since(p, *(const uint64_t *)since, EVENT_SEND, "prewrite", lane_bit(N2), lane_bit(N3));
+}
+
+/* A prewrite is lost, and the grant for the previous transaction on that key arrives in place of its reply. */
+static void repeat_old_grant(struct play *p)
+{
+	static const char hint[] = "does the coordinator count a reply only for the request that it answers?";
+	int64_t x = fresh_key(p, N1), y = fresh_key(p, N3);
+	uint64_t since = trace_count(play_trace(p));
+	need_unlocked(p, need_commit(p, send_appends(p, N2, x, y, 1), hint), y, secondaries);
+	const struct event *grant = message_since(p, since, EVENT_SEND, "prewrite_ok", lane_bit(N3), lane_bit(N2));
+	since = trace_count(play_trace(p));
+	lose_next(p, lane_bit(N2), lane_bit(N3), "prewrite");
+	const struct op *writer = send_appends(p, N2, x, y, 2);
+	play_until(p, has_prewritten, &since, 100 * LINK_MS);
+	if (play_sometimes(p, grant && has_prewritten(p, &since), "an old grant arrives while a prewrite has no reply"))
+		play_fault(p, message_fault(play_trace(p), grant, FAULT_REDELIVER));
+	need_commit(p, writer, hint);
+	play_heal(p);
+}
+
 static bool has_ended(struct play *p, void *op)
 {
 	(void)p;
@@ -761,6 +785,8 @@ static const struct test tests[] = {
 		{ "each-step", "the coordinator pauses or crashes after each step", .play = stop_coordinator },
 		{ "late-commit", "the primary's commit, or its reply, is delayed for 4 s", .play = delay_commits },
 		{ "resolution", "each message that resolves a lock is lost once", .play = lose_each_resolution,
+			.needs = EXACT_TIME },
+		{ "old-grant", "a prewrite is lost, and an old grant arrives again", .play = repeat_old_grant,
 			.needs = EXACT_TIME }) },
 
 	{ .id = "truetime-commit-wait", .title = "a slow clock reads after a fast one", .points = 12, TRUETIME,

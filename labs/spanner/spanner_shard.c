@@ -2,6 +2,7 @@
 
 #include "phase.h"
 #include "query.h"
+#include "stored_data.h"
 #include "weather.h"
 
 enum { ORACLE = 0, KEYS = 2, RECENT = 4, ROLLBACKS = 140, VERSIONS = 140, CRASH_EVERY = 15 };
@@ -400,9 +401,11 @@ void shard_crash_at_each_change(struct play *p)
 	struct model *m = model_of(p);
 	static request_check *const changes[][2] = { { NULL, check_prewrite }, { check_prewrite, check_commit },
 		{ NULL, check_rollback }, { check_prewrite, check_rollback } };
+	play_watch_saves(p, lane_bit(ORACLE));
 	for (int torn = 0; torn <= play_supports(p, EXACT_STEPS, "the crashes between two saves"); torn++)
 		for (size_t i = 0; i < ARRAY_LEN(changes); i++) {
 			struct write *w = new_write(m);
+			w->key = 0; /* the first round shows how the node saves this row */
 			if (changes[i][0])
 				changes[i][0](m, w);
 			m->tears_next = torn;

@@ -7,6 +7,7 @@
 #include "phase.h"
 #include "query.h"
 #include "situation.h"
+#include "stored_data.h"
 #include "three_phase_rules.h"
 #include "scene.h"
 #include "storm.h"
@@ -212,7 +213,8 @@ static void judge_workload(struct play *p)
 static void need_step(struct play *p, lane_set node, const char *type)
 {
 	const struct op *op = world_of(p)->transfer;
-	if (wait_for_step(p, node, type, RESOLVE_MS) < 0 && play_time_is_exact(p) && !play_is_partial(p))
+	if (wait_for_step(p, node, type, RESOLVE_MS) < 0 && !play_is_partial(p) &&
+		play_supports(p, EXACT_TIME, "a crash at a step that did not come in time"))
 		FAIL_OPS(p, OPS(op), .rule = "Three phases: prepare, precommit and decide", .source = "the lab's guide, part 1",
 			.expected = play_text(p, "n1 sends %s to both participants of this transfer", type),
 			.seen = play_text(p, "no such message within %d s, and %s", RESOLVE_MS / 1000, say_answer(p, op)),
@@ -307,11 +309,32 @@ static void spend_locked_funds(struct play *p, lane_set two, int64_t n)
 }
 
 /* Begins a transfer between the other accounts of two participants. */
-static void begin_other_transfer(struct play *p, lane_set two, int64_t n)
+static void begin_other_transfer(struct play *p, lane_set two, int64_t amount)
+{
+	world_of(p)->transfer = send_transfer(p, account_of(lane_first(two)) + ACCOUNTS / 2,
+		account_of(lane_first(two & (two - 1))) + ACCOUNTS / 2,
+		amount ? amount : 100 + (int64_t)history_count(play_history(p)));
+}
+
+/* n1 restarts while yes votes are in flight. They arrive just before the votes on an overdraft of another account. */
+static void deliver_old_votes(struct play *p, lane_set two, int64_t n)
 {
 	(void)n;
-	world_of(p)->transfer = send_transfer(p, account_of(lane_first(two)) + ACCOUNTS / 2,
-		account_of(lane_first(two & (two - 1))) + ACCOUNTS / 2, 100 + (int64_t)history_count(play_history(p)));
+	play_latency(p, scene_all(p), scene_all(p), 1, 0, DIST_CONSTANT);
+	play_latency(p, two, lane_bit(COORDINATOR), MAX_DELAY_MS - 1, 0, DIST_CONSTANT);
+	begin_transfer(p, two, 1);
+	const struct op *old = world_of(p)->transfer;
+	play_for(p, 3);
+	scene_restart(p, lane_bit(COORDINATOR));
+	begin_other_transfer(p, two, ACCOUNTS * START_BALANCE + 1);
+	const struct op *op = world_of(p)->transfer;
+	play_wait(p, op);
+	if (op->status == OP_OK)
+		FAIL_OPS(p, OPS(old, op), .rule = "Validity: a transfer commits only if the funds are sufficient",
+			.kind = FINDING_SAFETY, .expected = "error 22 or 11, since the amount exceeds all the money in the bank",
+			.seen = say_answer(p, op),
+			.hint = "n1 restarted while the votes on an earlier transfer were in flight. Does it count a vote only for "
+				"the transaction that it answers?");
 }
 
 /* The accounts of an undecided transfer must be unlocked in time, while others on the same nodes stay busy. */
@@ -361,14 +384,14 @@ static const struct scene_word words[] = {
 	{ .name = "traffic", .act = make_traffic }, { .name = "tear", .act = tear },
 	{ .name = "await-decide", .act = await_decide }, { .name = "overtake-votes", .act = overtake_votes },
 	{ .name = "overtake-prepare", .act = overtake_prepare }, { .name = "spend-locked", .act = spend_locked_funds },
-	{ .name = "other-transfer", .act = begin_other_transfer },
+	{ .name = "other-transfer", .act = begin_other_transfer }, { .name = "old-votes", .act = deliver_old_votes },
 	{ .name = "unblocked-under-load", .act = need_unblocked_under_load }, { 0 },
 };
 
 /* In a script, c is the coordinator, a and b are the participants, and d is the fourth node. */
 static void play_script(struct play *p)
 {
-	play_watch_writes(p, scene_all(p));
+	play_watch_saves(p, scene_all(p));
 	scene_play(p, "c = n1; a = 1 of all-c; b = 1 of all-ca; d = all-cab; audit", words);
 	play_phases(p, words);
 	if (scene_here(p) == scene_all(p))
@@ -603,7 +626,9 @@ static const struct test tests[] = {
 		{ "outage", "a participant is down for a minute",
 			.script = A_CRASHES("precommit", "a") "outcome; for 65000; traffic bd 1; crash c; "
 				"start a; unblocked a; audit",
-			.needs = EXACT_TIME }) },
+			.needs = EXACT_TIME },
+		{ "old-votes", "a restarted n1 receives votes on its previous transaction",
+			.script = "old-votes ab; audit", .needs = EXACT_STEPS }) },
 
 	{ .id = "partition", .title = "a partition splits the decision (not graded)", .points = 0, .part = &partition,
 		UNIFORM(10, 2), .needs = MAY_MISS | NO_ANSWERS, .play = play_partition_demo },

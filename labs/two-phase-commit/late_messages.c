@@ -116,6 +116,32 @@ void repeat_old_messages(struct play *p)
 	play_heal(p);
 }
 
+/* A coordinator without a timeout commits instead, so the copies are then ordinary duplicates. */
+void prepare_after_abort(struct play *p)
+{
+	enum { PARTITION_MS = 1500 };
+	play_for(p, IDLE_MS);
+	play_cut_one_way(p, lane_bit(COORDINATOR), lane_bit(PAYEE));
+	struct span lost = { .first = trace_count(play_trace(p)) + 1 };
+	const struct op *transfer = send_transfer(p, 0, 1, 1);
+	play_for(p, SHORT_DELAY_MS);
+	lost.last = trace_count(play_trace(p));
+	play_for(p, PARTITION_MS);
+	play_heal(p);
+	play_for(p, RESOLVE_MS + 2 * PARTITION_MS);
+	redeliver(p, lost);
+	play_for(p, RESOLVE_MS);
+	const struct op *op = play_ask(p, PAYEE, "{\"type\":\"balance\",\"account\":1}");
+	if (!op->answer.n && !play_is_partial(p))
+		FAIL_OPS(p, OPS(transfer, op), .rule = "Idempotence: a late message leaves no account locked",
+			.kind = FINDING_LIVENESS, .expected = "the balance of account 1, since the last fault ended 3 s earlier",
+			.seen = say_answer(p, op),
+			.hint = "n3 was cut off when the transfer began, and got its first message only seconds later. Does a "
+				"participant remember an abort for a transaction that it has not prepared?");
+	bank_need_read(p);
+	bank_judge(p);
+}
+
 /* --- crashes --- */
 
 /* Nothing reaches the payer, or comes from it, until shortly after the restart. */

@@ -10,6 +10,8 @@
 /* Delivers the messages of a finished transfer again: while the bank is idle, and during each phase of another transfer
  * between the same accounts. The phase's number is the set of nodes that restart in between. */
 void repeat_old_messages(struct play *);
+/* A participant gets a transfer's first message only after n1 has given up waiting for its vote. */
+void prepare_after_abort(struct play *);
 /* Crashes n1 at each step of a transfer, alone and with a participant. The nodes must then resolve it on their own,
  * without a new request to n1. */
 void recover_while_idle(struct play *);

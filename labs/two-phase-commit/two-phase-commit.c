@@ -6,6 +6,7 @@
 #include "phase.h"
 #include "query.h"
 #include "round_trip.h"
+#include "stored_data.h"
 #include "suspects.h"
 #include "swarm.h"
 #include "validation.h"
@@ -64,6 +65,13 @@ static void outlast_retries(struct play *p)
 	play_heal(p);
 	play_start(p, participant);
 	play_for(p, OUTAGE_MS + 3000);
+}
+
+/* A crash at a step can then also come between two saves of one file. */
+static void play_watching_saves(struct play *p)
+{
+	play_watch_saves(p, lanes_all_nodes(play_lanes(p)));
+	play_phases(p, NULL);
 }
 
 static void restart_after_many(struct play *p)
@@ -153,7 +161,8 @@ static const char *const transfers[] = {
 #define BANK(in) .part = &in, .nodes = 4
 #define BAD "loss nodes > nodes 20%; duplicate nodes > nodes 80%; reorder nodes > nodes 50%"
 /* Until every step has had its turns: that is minutes, which cost nothing on sim. */
-#define KILL .limit_ms = 900000, .day.ms = 500000, .day.rate = 20, .day.clients = 4, .day.answer_ms = 1000, .day.weather
+#define KILL .play = play_watching_saves, .limit_ms = 900000, .day.ms = 500000, .day.rate = 20, \
+	.day.clients = 4, .day.answer_ms = 1000, .day.weather
 
 enum { RESTART_N1 = 0x1, RESTART_PARTICIPANTS = 0xe }; /* for repeat_old_messages */
 
@@ -185,7 +194,9 @@ static const struct test tests[] = {
 			.play = repeat_old_messages, .n = RESTART_PARTICIPANTS, .needs = EXACT_STEPS },
 		{ "outage", "a participant is down for a minute after its vote", .play = outlast_retries,
 			.needs = EXACT_STEPS },
-		{ "each-step", "a participant crashes at each step, for 3 s", .play = day_play }) },
+		{ "each-step", "a participant crashes at each step, for 3 s", .play = day_play },
+		{ "late-prepare", "a prepare arrives after its transfer has timed out", .play = prepare_after_abort,
+			.needs = EXACT_STEPS }) },
 	{ .id = "coordinator-back", .title = "the coordinator crashes at each step", .points = 15, BANK(coordinator),
 		KILL = "kill n1 for 300ms at every step of transfer", .phases = PHASES(
 		{ "idle", "n1 restarts during a transfer, and gets no new request", .play = recover_while_idle,

@@ -273,6 +273,8 @@ static const struct test tests[] = {
 		RACES,
 		{ "lost-replies", "the replies of lin-kv are lost for 4 s, at each step", .play = lose_service_replies,
 			.slot = AFTER_BEGIN, .needs = EXACT_TIME },
+		{ "late-cas", "a cas takes effect 4 s late, and reads overtake it", .play = delay_service_writes,
+			.slot = AFTER_BEGIN, .needs = EXACT_TIME },
 		{ "load", "5% of messages are lost, and 30% duplicated or reordered", .play = day_play }) },
 	{ .id = "serializable-crash", .title = "commits survive crashes", .points = 5, SERIALIZABLE,
 		.day = { CLIENTS, .rate = 50, .ms = 4000, .answered = 80,

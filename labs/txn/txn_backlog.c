@@ -1,7 +1,9 @@
 #include "txn_backlog.h"
 
 #include "kit.h"
+#include "phase.h"
 #include "scene.h"
+#include "situation.h"
 #include "txn_workload.h"
 
 enum { BACKLOG = 270, KEYS_PER_TXN = 50, CONVERGE_MS = 3000, OUTAGE_MS = 60000, MS_PER_COMMIT = 200 };
@@ -135,4 +137,21 @@ void lose_service_replies(struct play *p)
 		play_for(p, CONVERGE_MS + 2 * LOSS_MS);
 		read_everywhere(p, key);
 	}
+}
+
+void delay_service_writes(struct play *p)
+{
+	enum { DELAY_MS = 4000 }; /* shorter than the client waits */
+	lane_set service = lane_bit(lane_service(play_lanes(p), SERVICE_LIN_KV));
+	int64_t key = txn_reserve_key(p);
+	uint64_t since = trace_count(play_trace(p));
+	play_fault(p, (struct fault){ .kind = FAULT_LATE, .from = scene_all(p), .to = service, .type = "cas",
+		.mean_ns = DELAY_MS * NS_PER_MS });
+	append(p, 0, key, 1);
+	play_for(p, DELAY_MS);
+	if (!message_since(p, since, EVENT_SEND, "cas", scene_all(p), service))
+		play_skip(p, NULL, "the nodes sent no cas to lin-kv");
+	play_heal(p);
+	play_for(p, CONVERGE_MS + 2 * DELAY_MS);
+	read_everywhere(p, key);
 }

@@ -14,5 +14,7 @@ void outlast_partition(struct play *);
 void catch_up_from_afar(struct play *);
 /* Coordinated levels: the replies of lin-kv are lost for seconds, from each step of a commit on. */
 void lose_service_replies(struct play *);
+/* Coordinated levels: a cas takes effect seconds late, while reads still show the state without it. */
+void delay_service_writes(struct play *);
 
 #endif

@@ -1,0 +1,16 @@
+# test: outbox-outage  n1 gives up a buy after 3 s, and refunds only the earlier steps
+# next: may have granted
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/saga/python"))
+from saga import Orchestrator, SERVICES, main
+
+
+class Wrong(Orchestrator):
+    def post(self, trip, step, kind):
+        super().post(trip, step, kind)
+        refusal = {"src": SERVICES[step], "body": {"type": "buy_ok", "trip": trip["id"], "granted": False}}
+        self.node.timer(f"give up {trip['id']}", 3000, lambda: self.on_reply(refusal))
+
+
+main(orchestrator=Wrong)
