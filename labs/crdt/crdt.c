@@ -103,17 +103,15 @@ static void outlast_retries(struct play *p)
 	play_until(p, has_sent, &last, PARTITION_MS);
 	play_for(p, DRAIN_MS);
 	play_heal(p);
-	uint64_t healed = trace_count(play_trace(p));
 	play_for(p, CRDT_SYNC_MS);
-	bool is_silent = last_event(p, EVENT_SEND, last, LANE_NONE, trace_count(play_trace(p)) + 1) <= healed;
 	for (int node = 0; node < last; node++) {
 		const struct op *read = crdt_wait(p, play_send(p, node, CRDT_READ));
 		if (!has_element(crdt_value(p, read), ELEMENT))
 			FAIL_OPS(p, OPS(add, read), .rule = "convergence: every node gets every element", .kind = FINDING_LIVENESS,
 				.expected = play_text(p, "%d, 3 s after a long partition of %s healed", ELEMENT, play_node_name(p, last)),
 				.seen = crdt_say_value(p, read),
-				.hint = is_silent ? "the node that took this add sent nothing in the 3 s after the partition. Do its retries "
-					"stop, or back off for that long?" : "is an update resent until every node has it, however long that takes?");
+				.hint = crdt_why_missing(p, add, read, "is an update resent until every node has it, however long that "
+					"takes? Does the merge keep it?"));
 	}
 }
 
@@ -121,9 +119,10 @@ static void outlast_retries(struct play *p)
 static void play_gset_backlog(struct play *p)
 {
 	enum { FIRST = 1000000 };
+	const struct op *adds[BACKLOG];
 	play_cut(p, CUT_ALL_NODES);
 	for (int i = 0; i < BACKLOG; i++)
-		crdt_wait(p, play_send(p, play_nodes(p) - 1, "{\"type\":\"add\",\"element\":%d}", FIRST + i));
+		adds[i] = crdt_wait(p, play_send(p, play_nodes(p) - 1, "{\"type\":\"add\",\"element\":%d}", FIRST + i));
 	play_heal(p);
 	play_for(p, BACKLOG_SYNC_MS);
 	for (int node = 0; node < play_nodes(p); node++) {
@@ -131,11 +130,13 @@ static void play_gset_backlog(struct play *p)
 		const json_t *set = crdt_value(p, read);
 		for (int i = 0; i < BACKLOG; i++)
 			if (!has_element(set, FIRST + i))
-				FAIL_OPS(p, OPS(read), .rule = "convergence: every node gets every element", .kind = FINDING_LIVENESS,
+				FAIL_OPS(p, OPS(adds[i], read), .rule = "convergence: every node gets every element",
+					.kind = FINDING_LIVENESS,
 					.expected = play_text(p, "%d, from add %d of the %d that the last node acknowledged while it was isolated",
 						FIRST + i, i + 1, BACKLOG),
 					.seen = play_text(p, "a set of %zu elements without it: %s", json_array_size(set), crdt_say_value(p, read)),
-					.hint = "is there a limit on the elements in the set, or on the updates that a node keeps or sends?");
+					.hint = crdt_why_missing(p, adds[i], read,
+						"is there a limit on the elements in the set, or on the updates that a node keeps or sends?"));
 	}
 }
 
@@ -196,7 +197,7 @@ static void add_equal_deltas(struct play *p)
 		sum += add_delta(p, node, play_phase_number(p));
 	play_heal(p);
 	need_sum(p, sum, "a partition in which each node added the same delta",
-		"all replicas had the same value. Does a node merge a state, and send its own, even if the sums are equal?");
+		"does a node merge a state, and send its own, even if the sums are equal?");
 }
 
 static void judge_counter(struct play *p)

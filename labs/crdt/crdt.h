@@ -32,6 +32,8 @@ struct crdt_history crdt_history(struct play *);
 bool crdt_certainly_saw(const struct op *later, const struct op *earlier);
 /* A chain of messages leads from the start of `earlier` to `later`. If `later` has no reply, it may run at any time. */
 bool crdt_possibly_saw(struct play *, const struct op *later, const struct op *earlier);
+/* The hint for a reply that lacks an update: a diagnosis if no message can have brought it. */
+const char *crdt_why_missing(struct play *, const struct op *update, const struct op *read, const char *otherwise);
 
 /* For plays: sends a request, or the generator's next one, to a node without waiting. */
 struct op *crdt_send_body(struct play *, int node, const char *body);

@@ -122,8 +122,8 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 			add->node == remove->node ? "Knowing that" : "When that add should have arrived",
 			op_is(remove, "read") ? crdt_say_value(p, remove) : say_update(p, remove), crdt_say_value(p, read)),
 		.kind = FINDING_SAFETY,
-		.hint = "does a remove cover all tags of the element, from every node, and what stops a merge from bringing "
-			"them back?");
+		.hint = crdt_why_missing(p, remove, read, "does a remove cover all tags of the element, from every node, and "
+			"what stops a merge from bringing them back? Does a node merge every state that it receives?"));
 }
 
 /* The read lacks the added element. It may list another one in its place. */
@@ -148,13 +148,14 @@ static _Noreturn void fail_missing(struct play *p, const struct op *add, const s
 		FAIL_OPS(p, OPS(add, read), .rule = "no lost updates: an element stays until it is removed",
 			.expected = play_text(p, "%lld is present", (long long)add->key),
 			.seen = play_text(p, "%s, but %s", say_update(p, add), crdt_say_value(p, read)),
-			.hint = "does every add reach every node? Is its tag unique across elements and nodes? Can a merge with an "
-				"older state drop it?");
+			.hint = crdt_why_missing(p, add, read, "does every add reach every node? Is its tag unique across elements "
+				"and nodes? Can a merge with an older state drop it?"));
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "add wins: a remove cancels only the adds that its node has seen",
 		.expected = play_text(p, "%lld is present", (long long)add->key), .kind = FINDING_SAFETY,
 		.seen = play_text(p, "%s. Without knowing of that add, %s. Then %s", say_update(p, add), say_update(p, remove),
 			crdt_say_value(p, read)),
-		.hint = "does every add get a new tag, even if the element is present? Does a remove affect only known tags?");
+		.hint = crdt_why_missing(p, add, read,
+			"does every add get a new tag, even if the element is present? Does a remove affect only known tags?"));
 }
 
 static void need_removed(struct play *p, const struct updates *u, const struct op *add, const struct op *read)

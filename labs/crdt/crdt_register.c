@@ -69,8 +69,9 @@ static _Noreturn void fail_replaced(struct play *p, const struct op *old, const 
 			"is the write stored, even if its value is 0, and does it reach every node?";
 	FAIL_OPS(p, OPS(old ? old : newer, newer, read), .kind = FINDING_SAFETY,
 		.rule = "last writer wins: a replaced value never returns",
-		.expected = "the newer value, or one that is concurrent with it or later", .hint = hint,
-		.seen = play_text(p, "%s%s%s, but then %s", old ? say_step(p, old) : "", old ? ". Knowing that, " : "",
+		.expected = "the newer value, or one that is concurrent with it or later",
+		.hint = is_write(newer) ? crdt_why_missing(p, newer, read, hint) : hint,
+		.seen = play_text(p, "%s%s%s, but then %s", old ? say_step(p, old) : "", old ? ". After that, " : "",
 			say_step(p, newer), say_step(p, read)));
 }
 

@@ -30,6 +30,15 @@ bool crdt_possibly_saw(struct play *p, const struct op *later, const struct op *
 	return later->status != OP_OK || was_known(p, earlier->call_seq, later->return_seq, PAST_POSSIBLE);
 }
 
+const char *crdt_why_missing(struct play *p, const struct op *update, const struct op *read, const char *otherwise)
+{
+	if (crdt_possibly_saw(p, read, update))
+		return otherwise;
+	return hint_diagnosis(p, update->call_seq, read->return_seq, play_text(p, "no chain of messages leads from this "
+		"%s at %s to the reply of %s. Is every update sent? Do its retries stop, or back off for too long?",
+		update->f, play_node_name(p, update->node), play_node_name(p, read->node)));
+}
+
 /* --- plays --- */
 
 static uint64_t last_sync(struct play *p)

@@ -128,15 +128,8 @@ static bool knew_of_delete(const struct text *t, const struct view *v, size_t wo
 static _Noreturn void fail_unapplied_delete(struct play *p, const struct op *gone, const struct op *read, size_t word)
 {
 	const char *from = play_node_name(p, gone->node), *to = play_node_name(p, read->node);
-	uint64_t sent = last_event(p, EVENT_SEND, gone->node, read->node, read->call_seq);
-	bool stopped = !sent || read->call_ns - trace_at(play_trace(p), sent)->t_ns > CRDT_SYNC_MS / 2 * NS_PER_MS;
-	bool heard = last_event(p, EVENT_RECV, gone->node, read->node, read->call_seq) > gone->call_seq;
-	const char *hint = "does a delete leave a tombstone that reaches every node and survives every merge?";
-	if (stopped)
-		hint = play_text(p, "%s sent nothing to %s after %s. Is an update resent until an acknowledgement covers that very "
-			"update? A delayed one may be for an older state.%s", from, to,
-			say_time(p, sent ? trace_at(play_trace(p), sent)->t_ns : 0),
-			heard ? " If it did arrive, does its tombstone survive every merge?" : "");
+	const char *hint = crdt_why_missing(p, gone, read, "is a tombstone resent until an acknowledgement covers that "
+		"very update? Does it survive every merge, also where its word is already known?");
 	FAIL_OPS(p, OPS(gone, read), .rule = "convergence: every node applies every delete", .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "no w%zu, once the replicas have had time to synchronize", word), .hint = hint,
 		.seen = play_text(p, "w%zu was gone from %s at %s, but %s still had it at %s", word, from,
@@ -176,7 +169,8 @@ static _Noreturn void fail_lost(struct text *t, const struct view *v, size_t wor
 		.expected = play_text(p, "the text has w%zu", word),
 		.seen = play_text(p, "%s inserted w%zu at %s, and no delete explains its absence: %s",
 			play_node_name(p, insert->node), word, say_time(p, insert->call_ns), crdt_say_value(p, v->op)),
-		.hint = "does it reach every node, with a unique ID? What becomes of it when the word before it is deleted?");
+		.hint = crdt_why_missing(p, insert, v->op,
+			"does it reach every node, with a unique ID? What becomes of it when the word before it is deleted?"));
 }
 
 /* Also completes the view's `fate`. `present` is scratch space. */

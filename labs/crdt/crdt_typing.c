@@ -86,7 +86,8 @@ static void play_round(struct play *p, const struct round *round)
 	const char *text = text_of(p, read, 0, SIZE_MAX), *one = play_text(p, "%s%s%s%s", start, first, second, end),
 		*other = play_text(p, "%s%s%s%s", start, second, first, end);
 	if (!play_is_partial(p) && strcmp(text, one) != 0 && strcmp(text, other) != 0)
-		FAIL_OPS(p, OPS(read), .rule = "no interleaving: concurrently typed phrases stay in one piece",
+		FAIL_OPS(p, OPS(read), .rule = strlen(text) != strlen(one) ? "text contents: each word is there once" :
+			"no interleaving: concurrently typed phrases stay in one piece",
 			.expected = play_text(p, "the phrases %s and %s from index %zu on, in either order, and no other change",
 				play_quote(p, slice_of(as_list(p, first))), play_quote(p, slice_of(as_list(p, second))), kept),
 			.seen = crdt_say_value(p, read), .hint = round->hint ? round->hint :

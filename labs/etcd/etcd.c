@@ -1,6 +1,7 @@
 /* etcd.c - service discovery, a configuration cache and leader election on etcd. On sim a model answers, and in real
  * time three real members do (etcd_service.h). The grader reads and writes etcd too (etcd_observer.h). */
 #include "canon.h"
+#include "costs.h"
 #include "etcd_observer.h"
 #include "parts/link_faults.h"
 #include "phase.h"
@@ -340,7 +341,7 @@ static void play_and_check(struct play *p)
 
 static void stay_registered(struct play *p)
 {
-	need_stable_registrations(p, "its lease expired. Does the node send lease/keepalive several times in each TTL?");
+	need_stable_registrations(p, "did its lease expire? Does the node send lease/keepalive several times in each TTL?");
 }
 
 static void discover_in_burst(struct play *p)
@@ -458,6 +459,7 @@ static void need_prompt_change(struct play *p, int setting)
 static void need_no_polling(struct play *p, const char *hint)
 {
 	enum { REQUESTS_PER_S = 20 };
+	play_cost_begins(p);
 	int64_t idle_ns = play_now(p);
 	play_for(p, 1500);
 	need_at_most(p, "requests to etcd per node and second",
@@ -578,7 +580,8 @@ static void compact_history(struct play *p)
 	play_for(p, 200);
 	play_resume(p, N2);
 	need_latest_config(p,
-		"the history was compacted. Does the node read the whole prefix again when its watch is canceled?");
+		"the history was compacted. Does the node read the whole prefix again when its watch is canceled, and replace "
+		"its whole cache?");
 	config_delete(p, 4);
 	need_latest_config(p, "after the reload, does the node watch again?");
 }

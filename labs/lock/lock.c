@@ -1,6 +1,7 @@
 /* lock.c - a lock service in the style of Chubby and ZooKeeper. n1 is a durable server, and the other nodes take locks
  * through sessions. Learners design the messages between nodes; the grader compares the server's znodes with the locks
  * that the nodes report (lock_safety.h). */
+#include "costs.h"
 #include "lock_limits.h"
 #include "parts/link_faults.h"
 #include "scene.h"
@@ -229,6 +230,7 @@ static void hand_over(struct play *p)
 		queue[i] = create(p, N2 + i, A);
 	need_lock_held(p, &queue[0], NOT_FIRST);
 	play_for(p, 200);
+	play_cost_begins(p);
 	int64_t idle_ns = play_now(p);
 	play_for(p, 1000);
 	need_at_most(p, "messages per second for an idle node",

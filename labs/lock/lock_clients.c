@@ -206,7 +206,7 @@ static _Noreturn void fail_not_held(struct play *p, const struct znode *z, int64
 			hint);
 	lock_fail_liveness(p, (struct finding){ .rule = "the first znode gets the lock",
 		.expected = play_text(p, "its owner holds the lock within %lld ms", (long long)ms),
-		.seen = play_text(p, "%s is first, but %s does not report it as held%s", say_znode(p, z),
+		.seen = play_text(p, "%s should be first, but %s does not report it as held%s", say_znode(p, z),
 			play_node_name(p, z->owner), !last ? "" : play_text(p, ". Its last acknowledged request for this lock was the "
 				"%s at %s", last->f, say_time(p, last->call_ns))),
 		.hint = hint, .nodes = lane_bit(z->owner) | lane_bit(LOCK_SERVER),

@@ -30,11 +30,6 @@ struct checker {
 
 #define EACH_RECORD(c, r) for (struct record *(r) = (c)->records; (r) && (r) < (c)->records + (c)->n; (r)++)
 
-static bool is(const struct op *op, const char *type)
-{
-	return op_is(op, type);
-}
-
 static bool precedes(const struct op *a, const struct op *b)
 {
 	return a && a->return_seq < b->call_seq;
@@ -129,7 +124,7 @@ static void need_not_released(struct checker *c, const struct record *r, const s
 			.expected = "after release_ok, the node never reports that token again",
 			.seen = play_text(p, "%s was released at %s, but then %s", say_znode(p, &r->znode),
 				say_time(p, r->released->return_ns), say_answer(p, op)),
-			.hint = is(op, "held") ? "does the node stop holding a lock before it sends the delete, and forget its znode?"
+			.hint = op_is(op, "held") ? "does the node stop holding a lock before it sends the delete, and forget its znode?"
 					IF_RETRY(" Can a late event make it hold the lock again?") :
 				"where does the next token come from? A token must not be reused, even after its znode is deleted. Did the "
 				"server delete the znode, and did the node forget it?"
@@ -177,7 +172,7 @@ static bool may_be_recreated(struct checker *c, const struct record *r, const st
 	const struct history *h = play_history(c->play);
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
-		if (op->node == r->znode.owner && is(op, "enqueue") && op->key == r->znode.lock &&
+		if (op->node == r->znode.owner && op_is(op, "enqueue") && op->key == r->znode.lock &&
 			op->call_seq > r->seen->call_seq && op->call_seq < listing->return_seq)
 			return true;
 	}
@@ -242,7 +237,7 @@ static const struct op *last_release(struct checker *c, const struct record *r)
 	const struct op *last = NULL;
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
-		if (op->node == r->znode.owner && is(op, "release") && op->key == r->znode.lock &&
+		if (op->node == r->znode.owner && op_is(op, "release") && op->key == r->znode.lock &&
 			op->call_seq < r->deleted->return_seq && op->call_seq > (last ? last->call_seq : 0))
 			last = op;
 	}
@@ -384,15 +379,15 @@ static int by_reply(const void *a, const void *b)
 static void check_reply(struct checker *c, const struct op *op)
 {
 	need_keys(c->play, op);
-	if (is(op, "znodes"))
+	if (op_is(op, "znodes"))
 		check_znodes(c, op);
-	else if (is(op, "held"))
+	else if (op_is(op, "held"))
 		check_held(c, op);
-	else if (is(op, "write"))
+	else if (op_is(op, "write"))
 		check_write(c, op);
-	else if (is(op, "enqueue"))
+	else if (op_is(op, "enqueue"))
 		check_enqueue(c, op);
-	else if (is(op, "release"))
+	else if (op_is(op, "release"))
 		record_release(c, op);
 }
 
@@ -404,9 +399,9 @@ void need_lock_safety(struct play *p)
 	size_t n = 0;
 	for (size_t i = 0; i < history_count(h); i++) {
 		const struct op *op = history_at(h, i);
-		if (is(op, "enqueue") && !c.enqueued[op->node][op->key])
+		if (op_is(op, "enqueue") && !c.enqueued[op->node][op->key])
 			c.enqueued[op->node][op->key] = op;
-		if (op->status == OP_OK || (op->status == OP_FAILED && op->code == 22 && is(op, "write")))
+		if (op->status == OP_OK || (op->status == OP_FAILED && op->code == 22 && op_is(op, "write")))
 			replied[n++] = op;
 	}
 	qsort(replied, n, sizeof(struct op *), by_reply);

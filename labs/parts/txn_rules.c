@@ -150,10 +150,11 @@ static const char *hint_for_missing(struct play *p, const struct op *writer, int
 	if (writer->node == node)
 		return "this node committed the write itself. Where did it store it, and what could have removed it?";
 	if (!last_event(p, EVENT_SEND, writer->node, LANE_NONE, end))
-		return play_text(p, "%s never sent a message. How do its writes reach the other nodes?",
-			play_node_name(p, writer->node));
+		return hint_diagnosis(p, writer->call_seq, writer->return_seq, play_text(p, "%s never sent a message. How do "
+			"its writes reach the other nodes?", play_node_name(p, writer->node)));
 	if (last_event(p, EVENT_DROP, writer->node, node, end) > writer->call_seq)
-		return "messages between these nodes were lost. Is each write resent until that node has acknowledged it?";
+		return "messages between these nodes were lost. Is each write resent until that node has acknowledged it? "
+			"Does that node apply every write that it receives?";
 	return "follow this write: is it sent to that node, and does that node apply it before it reads?";
 }
 

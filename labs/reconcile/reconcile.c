@@ -399,7 +399,7 @@ static void play_lost(struct play *p)
 	play_cut_one_way(p, lane_bit(CONTROLLER), lane_bit(API_SERVER));
 	play_for(p, 100);
 	play_heal(p);
-	need_reconciled(p, "the creates were lost. Does the controller stop waiting for a write that has timed out?");
+	need_reconciled(p, "n2 was briefly cut off. Does the controller stop waiting for a write that has timed out?");
 }
 
 static void play_rollout(struct play *p)

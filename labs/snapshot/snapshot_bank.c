@@ -43,7 +43,7 @@ static const struct wording
 		"{a} has {0} once all deposits have arrived", "{x}",
 		"does {a} subtract each transfer and add each deposit exactly once, even while it records a snapshot? After "
 		"a restore, do deposits carry the new epoch?" },
-	lost_snapshot = { "Durability: a complete snapshot survives a crash", "the lab's guide, part 5",
+	lost_snapshot = { "Durability: a complete snapshot can be restored", "the lab's guide, part 5",
 		"restore_ok for snapshot {0}, which was collected earlier", "{x}",
 		"does {a} save each snapshot to disk when it completes, and keep all the older ones, however many and however old?" },
 	wrong_restore = { "Conservation: a restore recovers the recorded state", "the lab's guide, part 5",
@@ -100,11 +100,6 @@ void branches_watch(struct play *p, const struct event *e)
 
 /* --- requests --- */
 
-static bool is_a(const struct op *op, const char *type)
-{
-	return op->status != OP_SKIPPED && op_is(op, type);
-}
-
 static bool has_error(const struct op *op, int code)
 {
 	return op->answer.n && op->status != OP_OK && op->code == code;
@@ -114,9 +109,9 @@ static void need_reply(struct play *p, const struct op *op)
 {
 	if (!op->answer.n && branches_of(p)->epoch.snapshots)
 		FAIL_AS(p, &stalled, .at = { op->call_seq }, .text = { op->f, say_answer(p, op) });
-	if (!(is_a(op, "transfer") && has_error(op, INSUFFICIENT_FUNDS)) &&
-		!(is_a(op, "collect") && has_error(op, NOT_COMPLETE)) &&
-		!(is_a(op, "restore") && has_error(op, NO_SUCH_SNAPSHOT)))
+	if (!(op_is(op, "transfer") && has_error(op, INSUFFICIENT_FUNDS)) &&
+		!(op_is(op, "collect") && has_error(op, NOT_COMPLETE)) &&
+		!(op_is(op, "restore") && has_error(op, NO_SUCH_SNAPSHOT)))
 		play_need_answer(p, op);
 	need_keys(p, op);
 }
@@ -212,7 +207,7 @@ static int64_t transferred(struct play *p, int from, int to, uint64_t before)
 	for (size_t i = branches_of(p)->first_op; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
 		if (op->status == OP_OK && (from == ANY_NODE || op->node == from) && (to == ANY_NODE || op->key == to) &&
-			op->call_seq < before && is_a(op, "transfer"))
+			op->call_seq < before && op_is(op, "transfer"))
 			sum += op->value;
 	}
 	return sum;
@@ -231,7 +226,7 @@ static void check_funds(struct play *p, const struct op *op)
 	for (size_t i = b->first_op; i < history_count(play_history(p)); i++) {
 		const struct op *other = history_at(play_history(p), i);
 		if (other->status == OP_OK && other->node == op->node && other->return_seq < op->call_seq)
-			most -= is_a(other, "transfer") ? other->value : 0;
+			most -= op_is(other, "transfer") ? other->value : 0;
 	}
 	if (most < op->value)
 		FAIL_AS(p, &overdrawn, .at = { op->return_seq }, .n = { op->value, most }, .text = { say_answer(p, op) });
@@ -252,7 +247,7 @@ static void need_one_deposit_each(struct play *p, int from, int to)
 	int64_t transfers = 0, deposits = 0;
 	for (size_t i = branches_of(p)->first_op; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		transfers += op->status == OP_OK && op->node == from && op->key == to && is_a(op, "transfer");
+		transfers += op->status == OP_OK && op->node == from && op->key == to && op_is(op, "transfer");
 	}
 	for (const struct deposit *d = branches_of(p)->epoch.deposits; d; d = d->older)
 		deposits += d->sent->src == from && d->sent->dst == to;
@@ -337,7 +332,7 @@ static void audit_money(struct play *p)
 			need_reply(p, op);
 	}
 	for (size_t i = b->first_op; i < history_count(play_history(p)); i++)
-		if (is_a(history_at(play_history(p), i), "transfer"))
+		if (op_is(history_at(play_history(p), i), "transfer"))
 			check_funds(p, history_at(play_history(p), i));
 	for (int from = 0; from < play_nodes(p); from++)
 		for (int to = 0; to < play_nodes(p); to++)
@@ -347,7 +342,7 @@ static void audit_money(struct play *p)
 		need_balance(p, i, b->epoch.opening[i] - transferred(p, i, ANY_NODE, UINT64_MAX) +
 			transferred(p, ANY_NODE, i, UINT64_MAX), &wrong_balance, 0);
 	for (size_t i = b->first_op; i < history_count(play_history(p)); i++)
-		if (is_a(history_at(play_history(p), i), "balance"))
+		if (op_is(history_at(play_history(p), i), "balance"))
 			check_balance(p, history_at(play_history(p), i));
 }
 
@@ -380,7 +375,7 @@ void branches_audit(struct play *p)
 	branches_drain(p);
 	for (size_t i = b->first_op; i < history_count(play_history(p)); i++) {
 		const struct op *op = history_at(play_history(p), i);
-		struct snapshot *s = op->status == OP_OK && is_a(op, "collect") ? snapshot_find(&b->epoch, op->key) : NULL;
+		struct snapshot *s = op->status == OP_OK && op_is(op, "collect") ? snapshot_find(&b->epoch, op->key) : NULL;
 		if (s)
 			need_consistent_cut(&b->epoch, p, s, op);
 	}
@@ -430,7 +425,7 @@ static void need_discarded(struct play *p, size_t end, uint64_t restored)
 {
 	for (size_t i = branches_of(p)->first_abandoned; i < end; i++) {
 		const struct op *snapshot = history_at(play_history(p), i);
-		for (int node = 0; node < play_nodes(p) && is_a(snapshot, "snapshot"); node++) {
+		for (int node = 0; node < play_nodes(p) && op_is(snapshot, "snapshot"); node++) {
 			const struct op *op = ask(p, node, body_with_id(p, "collect", snapshot->key), snapshot->key, 0);
 			if (op->status == OP_OK && markers_received(p, snapshot, node, restored) < play_nodes(p) - 1)
 				FAIL_AS(p, &stale_marker, .at = { op->return_seq }, .n = { snapshot->key }, .text = { say_answer(p, op) });

@@ -158,7 +158,7 @@ static void need_unlocked(struct play *p, const struct op *writer, int64_t key, 
 	}
 	FAIL_OPS(p, OPS(writer), .rule = "Progress: a finished transaction releases its locks", .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "no lock on key %lld, 1 s after the reply", (long long)key), .hint = hint,
-		.seen = play_text(p, "%s, but %s still has the lock", say_answer(p, writer), play_node_name(p, shard_of(p, key))));
+		.seen = play_text(p, "%s, but %s still has a lock", say_answer(p, writer), play_node_name(p, shard_of(p, key))));
 }
 
 static const char secondaries[] = "does the coordinator commit all secondary keys too, after the primary?";
@@ -363,7 +363,9 @@ static void play_roll_forward(struct play *p)
 		(!json_object_get(version, "lock") && !json_array_size(json_object_get(version, "value"))))
 		FAIL(p, .rule = "Atomicity: all writes of a transaction have one commit timestamp", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "key %lld gets its version at %lld", (long long)t.secondary, (long long)t.commit_ts),
-			.seen = "it has another timestamp", .hint = "does a roll forward use the commit_ts that the primary returned?");
+			.seen = json_array_size(json_object_get(before, "value")) ? "a read below that timestamp finds a value" :
+				"a read at that timestamp finds neither a value nor a lock",
+			.hint = "does a roll forward use the commit_ts that the primary returned?");
 }
 
 static void play_roll_back(struct play *p)
@@ -644,7 +646,7 @@ static void write_before_prewrite(struct play *p, int delay_ms)
 	play_wait(p, slow);
 	const struct op *reader = read_both(p, N1, key, key);
 	if (fast->status == OP_OK && slow->status == OP_OK)
-		need_length(p, reader, 0, 2, "two appends were acknowledged", "one of them was lost. Does every transaction wait "
+		need_length(p, reader, 0, 2, "two appends were acknowledged", "does every transaction wait "
 			"until earliest > start_ts before it reads, even with a single key? A slower clock can otherwise commit below it");
 	need_isolation(p);
 }

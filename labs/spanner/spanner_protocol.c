@@ -10,7 +10,7 @@
 static const struct wording
 	shared_start = { "Uniqueness: no two transactions have the same start_ts", "the lab's guide, parts 2 and 4",
 		"each transaction has its own start_ts, because shards identify it by that",
-		"{a} sent prewrite with start_ts {0} at {@a}. At {@b}, {b} sent one for another transaction",
+		"{a} sent prewrite with start_ts {0} at {@a}. At {@b}, {b} sent one that differs in sender, primary or value",
 		"can two nodes, or two transactions on one node, get the same timestamp? Does every lock of a transaction name "
 		"the same primary?" },
 	two_commits = { "Atomicity: all writes of a transaction have one commit timestamp", PAPER,

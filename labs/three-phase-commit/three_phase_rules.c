@@ -3,6 +3,7 @@
 #include "canon.h"
 #include "kit.h"
 #include "phase.h"
+#include "query.h"
 #include "scene.h"
 #include "wording.h"
 
@@ -49,11 +50,6 @@ struct three_phase_txn {
 	lane_set decided;      /* have received the first decision, or sent it */
 };
 
-static bool has_type(struct play *p, const struct event *e, const char *type)
-{
-	return slice_is(trace_type_name(play_trace(p), e->type), type);
-}
-
 static bool is_commit(const struct event *decide)
 {
 	return slice_is(json_member(decide->text, "commit"), "true");
@@ -94,7 +90,7 @@ static void track_replies(struct three_phase *x, struct play *p, const struct ev
 	if (x->owes_reply_ns[e->src])
 		note_delay(x, p, x->owes_reply_ns[e->src], e);
 	x->owes_reply_ns[e->src] = 0;
-	if ((has_type(p, e, "prepare") || has_type(p, e, "precommit")) && !(x->down & lane_bit(e->dst)))
+	if ((event_is(p, e, "prepare") || event_is(p, e, "precommit")) && !(x->down & lane_bit(e->dst)))
 		x->owes_reply_ns[e->dst] = e->t_ns;
 }
 
@@ -195,11 +191,11 @@ static void on_decide(struct three_phase *x, struct play *p, const struct event 
 
 static void on_arrival(struct three_phase *x, struct play *p, const struct event *sent, uint64_t arrival)
 {
-	struct three_phase_txn *prepared = has_type(p, sent, "prepare") ? find_txn(x, p, sent) : NULL;
+	struct three_phase_txn *prepared = event_is(p, sent, "prepare") ? find_txn(x, p, sent) : NULL;
 	if (prepared && !prepared->prepared[sent->dst])
 		prepared->prepared[sent->dst] = arrival;
-	bool precommit = has_type(p, sent, "precommit");
-	struct three_phase_txn *t = precommit || has_type(p, sent, "decide") ? find_txn(x, p, sent) : NULL;
+	bool precommit = event_is(p, sent, "precommit");
+	struct three_phase_txn *t = precommit || event_is(p, sent, "decide") ? find_txn(x, p, sent) : NULL;
 	if (t)
 		*(precommit ? &t->precommitted : &t->decided) |= lane_bit(sent->dst);
 }
@@ -220,7 +216,7 @@ static void on_client_message(struct three_phase *x, struct play *p, const struc
 	const struct lanes *l = play_lanes(p);
 	if (lane_is_client(l, e->src))
 		x->asked[e->src - lane_client(l, 0)] = e->seq;
-	else if (has_type(p, e, "transfer_ok") && x->asked[e->dst - lane_client(l, 0)])
+	else if (event_is(p, e, "transfer_ok") && x->asked[e->dst - lane_client(l, 0)])
 		check_three_phases(x, p, e, x->asked[e->dst - lane_client(l, 0)]);
 }
 
@@ -255,10 +251,10 @@ void three_phase_watch(struct three_phase *x, struct play *p, const struct event
 		return;
 	x->down &= ~lane_bit(e->src); /* a node may send before it has answered init */
 	track_replies(x, p, e);
-	if (has_type(p, e, "prepare"))
+	if (event_is(p, e, "prepare"))
 		on_prepare(x, p, e);
-	if (has_type(p, e, "precommit"))
+	if (event_is(p, e, "precommit"))
 		on_precommit(x, p, e);
-	if (has_type(p, e, "decide"))
+	if (event_is(p, e, "decide"))
 		on_decide(x, p, e);
 }

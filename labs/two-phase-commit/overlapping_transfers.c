@@ -106,7 +106,7 @@ void crash_before_first_commit(struct play *p)
 	if (op->status == OP_OK && moved == json_get_int(play_json(p, old->request), "amount", 0))
 		FAIL_OPS(p, OPS(old, op), .rule = "Durability: an acknowledged transfer takes effect", .nodes = lane_bit(COORDINATOR),
 			.expected = play_text(p, "account 0 pays for %s", play_quote(p, op->request)),
-			.seen = play_text(p, "%s, but the account has lost %lld, the amount of the transfer that n1 was preparing when it "
+			.seen = play_text(p, "%s, but the account has lost %lld, the amount of the transfer that n1 had received before it "
 				"crashed", say_answer(p, op), (long long)moved),
 			.hint = "did the restarted n1 reuse that transaction's ID? Does it save its new epoch at startup, before the "
 				"first prepare?");
@@ -140,9 +140,10 @@ static void save_between_restarts(struct play *p, int node)
 	if (lost == json_get_int(play_json(p, first->request), "amount", 0))
 		FAIL_OPS(p, OPS(first, second), .rule = "Atomicity: a transfer commits on all participants or on none",
 			.nodes = lane_bit(node),
-			.expected = play_text(p, "account 1 receives the %lld that account 0 paid", (long long)lost),
-			.seen = play_text(p, "it never did. n3 had missed the decision. Then %s restarted, was sent another transfer, and "
-				"restarted again", play_node_name(p, node)),
+			.expected = play_text(p, "a transfer of %lld from account 0 to 1 leaves their sum unchanged", (long long)lost),
+			.seen = play_text(p, "accounts 0 and 1 together have %lld less than before. n3 was cut off from n1 during "
+				"the transfer. Then %s restarted twice, with another transfer in between", (long long)lost,
+				play_node_name(p, node)),
 			.hint = play_text(p, "were the %s of %s saved before they were sent? Does it recover its record of the first "
 				"transfer, and keep it in each later save?", node == COORDINATOR ? "decisions" : "votes",
 				play_node_name(p, node)));

@@ -186,8 +186,8 @@ static void need_funds(struct play *p, const struct lin_op *ops, size_t n)
 					(long long)now[o->from], (int)o->from),
 				.seen = say_answer(p, op),
 				.hint = play_text(p, "does the paying account's node compare its balance with the whole amount%s? Does n1 "
-					"abort after a no vote?", (o->from - o->key) % (play_nodes(p) - 1) ? "" :
-					", also when it stores both accounts, as it does here"));
+					"abort after a no vote, and count only the votes on this transfer?",
+					(o->from - o->key) % (play_nodes(p) - 1) ? "" : ", also when it stores both accounts, as it does here"));
 		return;
 	}
 }
@@ -244,7 +244,8 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 			later ? "are both accounts locked against reads and other transfers from the yes vote until the decision?" :
 			play_text(p, "trace this transfer on each node. Did all participants act on the same decision, exactly once?%s",
 				suspect_crash(p, ANY_LANE, half ? half->call : good, bad->ret) ?
-				" Were the votes and the decision saved before they were sent, and are all of them recovered unchanged?" : ""));
+				" Were the votes and the decision saved before they were sent, each in one write, and are all of them "
+				"recovered unchanged?" : ""));
 }
 
 static void rules(struct play *p, const struct lin_op *ops, size_t n)
@@ -343,8 +344,9 @@ static void need_bank_order(struct play *p)
 	need_order(p, &(struct object){ .take = take, .model = &bank, .rules = rules, .refusal = ERROR_PRECONDITION,
 		.hint = play_test(p)->day.clients == 1 && !play_test(p)->day.garbage ? ALONE :
 			"is a transfer visible on one participant before the other? A request for a locked account must wait for "
-			"the decision, instead of seeing the old balance or failing"
-			IF_CRASH(". If these requests follow a crash: does every node recover all its open transactions, each with "
+			"the decision, instead of seeing the old balance or failing. Does each acknowledged transfer take effect "
+			"exactly once, and a refused one never?"
+			IF_CRASH(" If these requests follow a crash: does every node recover all its open transactions, each with "
 				"its locks and its own ID?") });
 }
 
@@ -371,7 +373,7 @@ static _Noreturn void fail_unserved(struct play *p, const struct op *op)
 {
 	FAIL_OPS(p, OPS(op), .rule = "Liveness: every account is available once its transactions have ended",
 		.kind = FINDING_LIVENESS, .expected = play_text(p, "a result for %s", play_quote(p, op->request)),
-		.seen = play_text(p, "%s, while no other request was in progress", say_answer(p, op)),
+		.seen = say_answer(p, op),
 		.hint = bank_lock_hint(p, op));
 }
 
