@@ -29,7 +29,8 @@ class Rosters(GradingTest):
         self.assertRegex(self.output("index.html"), "(?s)>Student One<.*>Student Two<.*>s3<")
         self.assertNotIn(">otter<", self.output("index.html"))
         self.assertEqual(dict(re.findall(r"hw2-(\S+) .*late: (\d+)", said)), {"blue-otter": "10", "k9000": "20"})
-        self.assertEqual(said.count("Warning"), 1, said)
+        self.assertEqual(re.findall("Warning: (.*)", said), [
+            'roster.csv: ignored the column "github_id"', 'submission "hw2-unknown" matches no student in the roster'])
         table = self.table("grades.csv")
         self.grade("--merge", "grades")
         self.assertEqual(self.table("grades.csv"), table)

@@ -78,6 +78,8 @@ class Attempts(TermTest):
         self.dlab("damaged", *ONE, status=3)
         self.assertEqual(self.scores(), {"Pupil A": 10})
         self.assertRegex(self.output("students/Pupil A/index.html"), "(?s)10 of 10 points.*Attempt 2 does not count")
+        self.put({"pick.csv": COLUMNS + "a,one,attempt 1,,the last upload has no code\n"})
+        self.assertNotIn("Not graded", self.dlab("--adjust", "pick.csv"))
 
     def test_an_old_download_without_times_replaces_nothing(self):
         wrong = {**GOOD, "echo.py": ECHO.replace('.get("echo")', '.get("other")')}

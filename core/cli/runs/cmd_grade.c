@@ -413,10 +413,25 @@ static struct semester new_semester(const struct session *s)
 		.download = s->class.identities, .untested = s->o.dry_run && !s->o.recompute, .warnings = s->class.warnings };
 }
 
+static int show_kept_rubrics(const struct session *s, struct semester *t, struct err *e)
+{
+	const json_t *rubrics = semester_own(t, ledger_facts(&s->ledger, "rubric", e));
+	json_t *lines = semester_own(t, json_array());
+	for (size_t i = 0; i < t->labs_n && !s->o.rubric; i++) {
+		const char *path = json_get_string(json_get(rubrics, t->lab[i].name), "path", "");
+		if (*path && t->lab[i].named)
+			warning_add(lines, "Using the stored copy of the rubric %s for %s.", path, t->lab[i].name);
+	}
+	grade_show_lines(lines);
+	return rubrics ? 0 : -1;
+}
+
 static int store_inputs(struct session *s, struct err *e)
 {
 	struct semester t = new_semester(s);
 	int rc = semester_update(&t, &s->in, e);
+	if (rc == 0)
+		rc = show_kept_rubrics(s, &t, e);
 	semester_done(&t);
 	return rc == 0 ? grade_keep_options(&s->ledger, s->kept, e) : rc;
 }
@@ -539,6 +554,13 @@ static int report_changes(const struct session *s, struct semester *t, struct er
 	if (!changes)
 		return -1;
 	grade_show_changes(changes, s->o.dry_run);
+	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n && !s->o.dry_run; lab++) {
+		bool changed = false;
+		for (size_t i = 0; i < json_array_size(changes) && !lab->named; i++)
+			changed |= strcmp(json_get_string(json_array_get(changes, i), "lab", ""), lab->name) == 0;
+		if (changed)
+			printf("To export the new scores of %s: dlab grade --out %s --labs %s\n", lab->name, s->o.out, lab->name);
+	}
 	return s->o.dry_run ? 0 : score_changes_commit(t, changes, e);
 }
 

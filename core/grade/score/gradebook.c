@@ -38,6 +38,11 @@ static const char TO_VERSION_3[] =
 	"CREATE TABLE scores(person TEXT, lab TEXT, points TEXT, basis TEXT, imported INTEGER);"
 	"CREATE TABLE changes(recorded TEXT, person TEXT, student TEXT, lab TEXT, old TEXT, new TEXT, reason TEXT, "
 	"UNIQUE(recorded, person, lab));"
+	/* dlab never updates a result. If the instructor does so in SQL, that counts as a regrade. */
+	"CREATE TRIGGER edited AFTER UPDATE ON grades BEGIN INSERT INTO ledger SELECT lower(hex(randomblob(12))), who, lab, "
+	"max(julianday('now'), recorded + 1e-8), julianday('now'), source, seed, facts, '', '" GRADING_UNFINISHED "', '', "
+	"'[]', '[]', NULL FROM (SELECT * FROM ledger WHERE who = new.who AND lab = new.lab ORDER BY recorded DESC LIMIT 1) "
+	"WHERE problem = ''; END;"
 	"INSERT INTO facts SELECT 'local', 'migrating', 'true', 0 FROM attempts LIMIT 1;"
 	"PRAGMA user_version = 3;";
 

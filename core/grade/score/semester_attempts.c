@@ -57,7 +57,8 @@ struct attempt *semester_last_attempt(const struct semester *t, size_t lab, cons
 static size_t add_person(struct semester *t, json_t *person, size_t lab, const char *fallback_id)
 {
 	json_t *record = json_copy(person);
-	if (json_object_size(person) == (size_t)(!!json_get(person, "name") + !!json_get(person, "unmatched")))
+	size_t not_ids = (json_get(person, "name") ? 1U : 0U) + (json_get(person, "unmatched") ? 1U : 0U);
+	if (json_object_size(person) == not_ids)
 		person_set(record, "submission", fallback_id);
 	person_set(record, "scope", t->lab[lab].name);
 	size_t at = semester_add_student(t, record);

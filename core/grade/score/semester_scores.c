@@ -121,7 +121,7 @@ static void score_lab(struct semester *t, struct student *student, size_t lab)
 	choose_attempt(t, s);
 	student->slip_days_used += json_get_int(s->late, "slip_days", 0);
 	bool valid = s->counted && !s->counted->stale;
-	if (adjustment_of(s, "score"))
+	if (adjustment_of(s, "score") || (valid && is_chosen(s, s->counted)))
 		s->ungraded = NULL;
 	else if (!valid && s->attempts_n)
 		s->problem = s->ungraded ? s->ungraded->problem : arena_printf(&t->arena,

@@ -74,7 +74,11 @@ static json_t *interim_lateness(struct semester *t, const struct attempt *a, jso
 		if (!t->student[a->member[0]].lab[semester_lab_named(t, name)].counted)
 			s.slip_days -= json_get_int(late, "slip_days", 0);
 	s.slip_days = s.slip_days > 0 ? s.slip_days : 0;
-	return lateness_of(t, &s, a);
+	late = lateness_of(t, &s, a);
+	const char *summary = json_get_string(late, "summary", "");
+	if (*summary && a->members_n > 1 && t->course && t->course->slip_days)
+		json_object_set_new(late, "summary", json_sprintf("%s (by the first member's slip days)", summary));
+	return late;
 }
 
 json_t *semester_interim_rubric(struct semester *t)
