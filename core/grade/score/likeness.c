@@ -186,21 +186,36 @@ static bool has(const struct marks *m, uint32_t mark)
 	return m->n && bsearch(&mark, m->mark, m->n, sizeof mark, by_number);
 }
 
-/* What half of the class has. */
-static struct buf usual(const struct marks *all, size_t n)
+/* A radix sort, whose time is proportional to the size of the class. */
+static void sort_many(uint32_t *m, size_t n)
+{
+	uint32_t *sorted = xmalloc((n + 1) * sizeof *sorted);
+	for (unsigned shift = 0; n && shift < 32; shift += 8) {
+		size_t start[256 + 1] = { 0 };
+		for (size_t i = 0; i < n; i++)
+			start[(m[i] >> shift & 0xff) + 1]++;
+		for (size_t digit = 1; digit < ARRAY_LEN(start); digit++)
+			start[digit] += start[digit - 1];
+		for (size_t i = 0; i < n; i++)
+			sorted[start[m[i] >> shift & 0xff]++] = m[i];
+		memcpy(m, sorted, n * sizeof *m);
+	}
+	free(sorted);
+}
+
+/* The marks that at least `least` submissions have. */
+static struct buf held_by(const struct marks *all, size_t n, size_t least)
 {
 	struct buf every = BUF_EMPTY, often = BUF_EMPTY;
-	for (size_t i = 0; n >= CLASS_LEAST && i < n; i++)
+	for (size_t i = 0; i < n; i++)
 		buf_add(&every, all[i].mark, all[i].n * sizeof *all->mark);
 	uint32_t *m = (uint32_t *)(void *)every.s;
 	size_t count = every.n / sizeof *m;
-	if (count)
-		qsort(m, count, sizeof *m, by_number);
-	for (size_t i = 0; i + n / 2 < count; i++)
-		if (m[i] == m[i + n / 2])
+	sort_many(m, count);
+	for (size_t i = 0; i + least <= count; i++)
+		if (m[i] == m[i + least - 1] && (i == 0 || m[i] != m[i - 1]))
 			buf_add(&often, &m[i], sizeof *m);
 	buf_done(&every);
-	marks_sort(&often);
 	return often;
 }
 
@@ -243,7 +258,8 @@ static void count_shared(const struct key_index *holders, const struct marks *m,
 	partners->n = 0;
 	for (size_t j = 0; j < m->n; j++) {
 		size_t first;
-		key_index_find(holders, m->mark[j], &first);
+		if (!key_index_find(holders, m->mark[j], &first))
+			continue;
 		for (const struct key_entry *holder = &holders->entry[first]; holder->position < i; holder++)
 			if (shared[holder->position]++ == 0)
 				key_index_add(partners, 0, holder->position);
@@ -254,15 +270,17 @@ static void count_shared(const struct key_index *holders, const struct marks *m,
 void likeness_tell(const struct marks *all, size_t n, const struct marks *known,
 	void (*tell)(void *ctx, const char *a, const char *b, int percent), void *ctx)
 {
-	struct buf often = usual(all, n), *own = xcalloc(n + 1, sizeof *own);
-	struct marks frequent = marks_of(NULL, &often);
+	struct buf often = n >= CLASS_LEAST ? held_by(all, n, n / 2 + 1) : BUF_EMPTY, twice = held_by(all, n, 2);
+	struct buf *own = xcalloc(n + 1, sizeof *own);
+	struct marks frequent = marks_of(NULL, &often), repeated = marks_of(NULL, &twice);
 	struct key_index holders = { 0 }, partners = { 0 };
 	size_t *shared = xcalloc(n + 1, sizeof *shared);
 	for (size_t i = 0; i < n; i++) {
 		own[i] = own_marks(&all[i], known, &frequent);
 		struct marks m = marks_of(NULL, &own[i]);
 		for (size_t j = 0; j < m.n; j++)
-			key_index_add(&holders, m.mark[j], i);
+			if (has(&repeated, m.mark[j]))
+				key_index_add(&holders, m.mark[j], i);
 	}
 	key_index_sort(&holders);
 	for (size_t i = 0; i < n; i++) {
@@ -284,4 +302,5 @@ void likeness_tell(const struct marks *all, size_t n, const struct marks *known,
 	key_index_done(&holders);
 	key_index_done(&partners);
 	buf_done(&often);
+	buf_done(&twice);
 }
