@@ -2,6 +2,19 @@
 
 #include "inquiry.h"
 
+enum { WAIT_MS = 1000 };
+
+/* If the evidence spans a long time, something failed to happen in it. The traffic shows what happened instead. */
+static void explain_wait(struct inquiry *q)
+{
+	uint64_t first = 1;
+	while (first <= q->until && !inquiry_is_evidence(q, first))
+		first++;
+	int64_t since_ns = first <= q->until ? trace_at(q->trace, first)->t_ns : q->run->cost_since_ns;
+	if (q->run->t_ns - since_ns >= WAIT_MS * NS_PER_MS)
+		traffic_table(q, since_ns, false);
+}
+
 json_t *explanation_make(const struct failed_run *run)
 {
 	struct inquiry q;
@@ -9,6 +22,8 @@ json_t *explanation_make(const struct failed_run *run)
 	if (!explain_traffic(&q)) {
 		if (run->is_safety || !explain_request(&q))
 			explain_values(&q);
+		if (!run->is_safety && !json_array_size(q.facts))
+			explain_wait(&q);
 		explain_state(&q);
 	}
 	json_t *explanation = json_pack("{s:O, s:o}", "facts", q.facts, "story", story_make(&q));

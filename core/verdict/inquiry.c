@@ -17,6 +17,32 @@ static void index_fates(struct inquiry *q)
 	}
 }
 
+/* A node that only passed on a wrong reply got it from another. */
+static void accuse_informant(struct inquiry *q)
+{
+	uint64_t seq = q->until;
+	while (seq && !inquiry_is_evidence(q, seq))
+		seq--;
+	const struct event *reply = seq ? trace_at(q->trace, seq) : NULL;
+	const struct event *input = reply && reply->kind == EVENT_REPLY ? inquiry_cause(q, reply) : NULL;
+	if (input && input->kind == EVENT_RECV && lane_is_node(q->lanes, input->src))
+		q->accused |= lane_bit(input->src);
+}
+
+/* In virtual time, many further requests can share the instant of a wrong reply. */
+static void find_end(struct inquiry *q)
+{
+	while (q->until && trace_at(q->trace, q->until)->t_ns > q->run->t_ns && !inquiry_is_evidence(q, q->until))
+		q->until--;
+	for (uint64_t seq = q->until, end = seq; seq && trace_at(q->trace, seq)->t_ns == q->run->t_ns; seq--) {
+		if (inquiry_is_evidence(q, seq)) {
+			q->until = end;
+			return;
+		}
+		end = trace_at(q->trace, seq)->kind == EVENT_CALL ? seq - 1 : end;
+	}
+}
+
 void inquiry_init(struct inquiry *q, const struct failed_run *run)
 {
 	uint64_t count = trace_count(run->trace);
@@ -25,13 +51,13 @@ void inquiry_init(struct inquiry *q, const struct failed_run *run)
 	arena_init(&q->arena);
 	q->rank = arena_zero(&q->arena, count + 1);
 	q->fate = arena_zero(&q->arena, (count + 1) * sizeof *q->fate);
-	while (q->until && trace_at(q->trace, q->until)->t_ns > run->t_ns && !inquiry_is_evidence(q, q->until))
-		q->until--;
+	find_end(q);
 	for (size_t i = 0; i < run->evidence_n && !run->nodes; i++) {
 		int lane = run->evidence[i] - 1 < count ? event_lane(trace_at(q->trace, run->evidence[i])) : LANE_NONE;
 		q->accused |= lane_is_node(q->lanes, lane) ? lane_bit(lane) : 0;
 	}
 	q->accused &= lanes_all_nodes(q->lanes);
+	accuse_informant(q);
 	index_fates(q);
 }
 

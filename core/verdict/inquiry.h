@@ -49,6 +49,9 @@ void explain_values(struct inquiry *);
 void explain_state(struct inquiry *);
 /* The table of the messages from a time on. */
 void traffic_table(struct inquiry *, int64_t since_ns, bool by_bytes);
+void story_nominate_sequels(struct inquiry *);
+/* If this message, which may be NULL, introduces an identifier such as that of a transaction: the others with it. */
+void story_nominate_related(struct inquiry *, const struct event *first);
 json_t *story_make(struct inquiry *);
 
 #endif

@@ -1,5 +1,6 @@
 /* node_state.c - what the accused nodes last reported, logged and saved. */
 #include "inquiry.h"
+#include "body_text.h"
 
 enum { NODES_SHOWN = 5, NODES_IN_DETAIL = 2, FILES_SHOWN = 3, COLUMNS = 130 };
 
@@ -32,18 +33,22 @@ static void tell_crash(struct inquiry *q, int node, bool in_detail)
 	}
 }
 
+/* Of many numbered files, such as the segments of a log, only those with the followed value are shown. */
 static void tell_files(struct inquiry *q, int node)
 {
 	const char *name = inquiry_name(q, node);
-	size_t files = 0;
+	size_t files = 0, all = 0;
+	for (size_t i = 0; i < q->run->files_n; i++)
+		all += q->run->files[i].node == node;
 	for (size_t i = 0; i < q->run->files_n; i++) {
 		const struct saved_file *f = &q->run->files[i];
-		if (f->node == node && files++ < FILES_SHOWN)
+		bool is_relevant = all <= FILES_SHOWN || !strpbrk(f->name, "0123456789") || body_find(f->text, q->focus);
+		if (f->node == node && is_relevant && files++ < FILES_SHOWN)
 			inquiry_fact(q, "state", "%s's file %s when the run ended (%zu bytes): %s", name, f->name, f->text.n,
 				memchr(f->text.s, '\0', f->text.n) ? "binary data" : inquiry_abridge(q, f->text, COLUMNS));
 	}
-	if (files > FILES_SHOWN)
-		inquiry_fact(q, "state", "%s had further files", name);
+	if (all > FILES_SHOWN)
+		inquiry_fact(q, "state", "%s had %zu files with data", name, all);
 }
 
 static void tell_node(struct inquiry *q, int node, bool in_detail)

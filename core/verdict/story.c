@@ -85,13 +85,18 @@ static void nominate_faults(struct story *s, int64_t since_ns)
 		}
 		int earlier = counts[f->is_crash]++;
 		if (earlier < FAULTS_MAX && (!earlier || e->t_ns >= since_ns))
-			inquiry_nominate(s->q, e, earlier < FAULTS_MAX / 2 ? RANK_CAUSE : RANK_CONTEXT);
+			inquiry_nominate(s->q, e, !earlier ? RANK_CAUSE : earlier < FAULTS_MAX / 2 ? RANK_CHANGE : RANK_CONTEXT);
 	}
 }
 
 static bool is_late(const struct inquiry *q, const struct event *sent, const struct event *arrival)
 {
 	return arrival->t_ns - sent->t_ns > LATE_MS * NS_PER_MS + 2 * q->run->network->mean_ns;
+}
+
+static bool is_accused(const struct inquiry *q, int lane)
+{
+	return lane_is_node(q->lanes, lane) && (q->accused & lane_bit(lane));
 }
 
 /* What the accused nodes last received late, and their last message of each type. */
@@ -101,15 +106,15 @@ static void nominate_messages(struct inquiry *q, int64_t since_ns)
 	size_t types_n = 0, late = 0;
 	for (uint64_t seq = q->until; seq && trace_at(q->trace, seq)->t_ns >= since_ns; seq--) {
 		const struct event *e = trace_at(q->trace, seq), *sent = e->kind == EVENT_RECV ? inquiry_cause(q, e) : NULL;
-		if (!sent || lane_is_client(q->lanes, e->src) || lane_is_client(q->lanes, e->dst) ||
-			!(q->accused & (lane_bit(e->src) | lane_bit(e->dst))))
+		bool is_alone = q->lanes->nodes == 1 && (e->kind == EVENT_CALL || e->kind == EVENT_REPLY);
+		if (!(sent || is_alone) || is_startup(q, e) || !(is_accused(q, e->src) || is_accused(q, e->dst)))
 			continue;
-		if ((q->accused & lane_bit(e->dst)) && is_late(q, sent, e) && late++ < LATE_MAX)
+		if (sent && is_accused(q, e->dst) && is_late(q, sent, e) && late++ < LATE_MAX)
 			inquiry_nominate(q, e, RANK_CHANGE);
 		size_t at = 0;
 		while (at < types_n && types[at] != e->type)
 			at++;
-		if (at == types_n && types_n < TYPES_SHOWN) {
+		if (at == types_n && !q->rank[seq] && types_n < TYPES_SHOWN) {
 			types[types_n++] = e->type;
 			inquiry_nominate(q, e, RANK_CONTEXT);
 		}
@@ -248,6 +253,7 @@ json_t *story_make(struct inquiry *q)
 	fault_summary_read(&s.faults, q->trace, q->run->network, q->run->t_ns);
 	nominate_evidence(q);
 	int64_t since_ns = context_begins_ns(q);
+	story_nominate_sequels(q);
 	nominate_faults(&s, since_ns);
 	nominate_messages(q, since_ns);
 	choose(&s);

@@ -51,6 +51,8 @@ static void offer_scalar(const struct inquiry *q, struct candidates *all, const 
 		return;
 	if (value.n < LENGTH_MIN || value.n > LENGTH_MAX || lane_find(q->lanes, value) >= 0)
 		return;
+	if (value.n > strlen("0000") && memcmp(value.s + value.n - 4, "0000", 4) == 0) /* it may be an initial value */
+		return;
 	bool is_seen = body_find(slice_of(q->run->seen), value), is_expected = body_find(slice_of(q->run->expected), value);
 	int score = is_cited(q, op) * IN_EVIDENCE + (is_seen || is_expected) * IN_VERDICT +
 		(is_seen != is_expected) * IN_ONE_SIDE;
@@ -79,6 +81,20 @@ static bool was_sent(const struct inquiry *q, const struct op *op)
 	return op->status != OP_SKIPPED && op->call_seq && op->call_seq <= q->until;
 }
 
+/* Two different requests of one type have it in the same field, so it is a key or a name, and not one write's value. */
+static bool is_shared(const struct op *a, const struct op *b, struct slice value)
+{
+	struct slice key, field, other_key, other;
+	if (strcmp(a->f, b->f) != 0 || !body_is_object(a->request) || !body_is_object(b->request) ||
+		body_hash(a->request) == body_hash(b->request))
+		return false;
+	for (size_t pos = 0; json_member_next(a->request, &pos, &key, &field);)
+		for (size_t at = 0; body_find(field, value) && json_member_next(b->request, &at, &other_key, &other);)
+			if (slice_eq(key, other_key) && !body_key_is_id(key) && body_find(other, value))
+				return true;
+	return false;
+}
+
 /* The first request with the value, if the value is distinctive; otherwise NULL. */
 static const struct op *origin_of(const struct inquiry *q, struct slice value)
 {
@@ -93,14 +109,14 @@ static const struct op *origin_of(const struct inquiry *q, struct slice value)
 		while (at < n && bodies[at] != body_hash(op->request))
 			at++;
 		successes += op->status == OP_OK;
-		if (at == REQUESTS_MAX || successes > SUCCESSES_MAX)
+		if (at == REQUESTS_MAX || successes > SUCCESSES_MAX || (first && is_shared(first, op, value)))
 			return NULL;
 		bodies[at] = body_hash(op->request);
 		n += at == n;
 		first = !first || op->call_seq < first->call_seq ? op : first;
 	}
 	for (uint64_t seq = 1; first && trace_at(q->trace, seq)->t_ns < first->call_ns && seq < q->until; seq++)
-		if (trace_at(q->trace, seq)->kind == EVENT_SEND && body_find(trace_at(q->trace, seq)->text, value))
+		if (trace_at(q->trace, seq)->msg && body_find(trace_at(q->trace, seq)->text, value))
 			return NULL;
 	return first;
 }
@@ -185,6 +201,7 @@ static void tell_holder(struct inquiry *q, int node, const struct holder *h, str
 	bool is_accused = q->accused & lane_bit(node);
 	inquiry_nominate(q, h->first_in ? h->first_in : h->last_lost, is_accused ? RANK_TRAIL : RANK_CAUSE);
 	inquiry_nominate(q, h->crash, RANK_TRAIL);
+	inquiry_nominate(q, h->last_reply, is_accused ? RANK_CHANGE : RANK_NONE);
 	inquiry_nominate(q, h->last_in, is_accused ? RANK_CAUSE : RANK_NONE);
 	inquiry_nominate(q, h->last_out, is_accused ? RANK_CHANGE : RANK_NONE);
 }
@@ -208,9 +225,9 @@ static void tell_origin(struct inquiry *q, const struct op *first, struct slice 
 		buf_printf(&b, "; %s acknowledged it at %s", inquiry_name(q, reply->src), inquiry_time(q, reply));
 	else
 		buf_str(&b, "; no client had accepted a successful reply");
-	inquiry_fact(q, "value", "%.*s comes from the request `%s` to %s at %s%s. Up to the failure:", SLICE_ARG(value),
-		inquiry_abridge(q, first->request, COLUMNS), inquiry_name(q, first->node), inquiry_time(q, call),
-		inquiry_take(q, &b));
+	inquiry_fact(q, "value", "%.*s first appears in the request `%s` to %s at %s%s. That text, up to the failure:",
+		SLICE_ARG(value), inquiry_abridge(q, first->request, COLUMNS), inquiry_name(q, first->node),
+		inquiry_time(q, call), inquiry_take(q, &b));
 	inquiry_nominate(q, call, RANK_TRAIL);
 	inquiry_nominate(q, reply, RANK_TRAIL);
 }
@@ -219,6 +236,20 @@ static void tell_origin(struct inquiry *q, const struct op *first, struct slice 
 static int turn_of(const struct inquiry *q, int node, const struct holder *h)
 {
 	return q->accused & lane_bit(node) ? 0 : h->arrivals || h->losses ? 1 : 2;
+}
+
+/* The first message that brings the value back after a later operation was acknowledged. */
+static void nominate_return(struct inquiry *q, const struct op *origin, struct slice value)
+{
+	bool is_superseded = false;
+	for (uint64_t seq = origin->return_seq + 1; origin->return_seq && seq <= q->until; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		is_superseded |= e->kind == EVENT_REPLY && inquiry_is_evidence(q, seq);
+		if (is_superseded && e->kind == EVENT_RECV && body_find(trace_body(q->trace, e), value)) {
+			inquiry_nominate(q, e, RANK_TRIGGER);
+			return;
+		}
+	}
 }
 
 static void follow(struct inquiry *q, const struct op *origin, struct slice value)
@@ -231,6 +262,8 @@ static void follow(struct inquiry *q, const struct op *origin, struct slice valu
 	for (int node = 0; node < q->lanes->nodes; node++)
 		sends += all[node].sends;
 	tell_origin(q, origin, value);
+	story_nominate_related(q, lane_is_node(q->lanes, origin->node) ? all[origin->node].first_out : NULL);
+	nominate_return(q, origin, value);
 	for (int turn = 0; turn < (sends ? 3 : 2); turn++)
 		for (int node = 0; node < q->lanes->nodes; node++) {
 			if (turn_of(q, node, &all[node]) != turn)
@@ -244,6 +277,22 @@ static void follow(struct inquiry *q, const struct op *origin, struct slice valu
 		inquiry_fact(q, "value", "- of the %d other nodes, %d got it", others, others_reached);
 	if (!sends && q->lanes->nodes > 1)
 		inquiry_fact(q, "value", "- no message between nodes has it as text. If yours encode it, the trail ends here");
+}
+
+/* Without a value to follow, the story has the messages about the first cited request. */
+static void nominate_first_request(struct inquiry *q)
+{
+	uint64_t seq = 1;
+	while (seq < q->until && !(inquiry_is_evidence(q, seq) && trace_at(q->trace, seq)->kind == EVENT_CALL))
+		seq++;
+	for (uint64_t call = seq++; seq <= q->until; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (e->kind == EVENT_SEND && e->src == trace_at(q->trace, call)->dst) {
+			inquiry_nominate(q, e, RANK_CHANGE);
+			story_nominate_related(q, e);
+			return;
+		}
+	}
 }
 
 void explain_values(struct inquiry *q)
@@ -266,4 +315,6 @@ void explain_values(struct inquiry *q)
 		followed = origin;
 		follow(q, origin, c->value);
 	}
+	if (!shown)
+		nominate_first_request(q);
 }

@@ -54,7 +54,7 @@ class Explanations(WorkspaceTest):
 
     def test_a_lost_value(self):
         said = self.fail_with("loss", SEND_ONCE, "values.add(value)")
-        self.assertRegex(said, r"value (\d+) comes from the request `broadcast message=\1`")
+        self.assertRegex(said, r"value (\d+) first appears in the request `broadcast message=\1`")
         self.assertRegex(said, r"n\d got no message with it; 1 was lost \(tell from n\d\)")
         story = self.dlab("replay --story").splitlines()
         self.assertEqual(story[1:], self.failed["events_that_matter"].splitlines())

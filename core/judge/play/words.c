@@ -1,6 +1,8 @@
 /* words.c - sentences about events and operations, and findings that are made of them. */
 #include "kit.h"
 
+enum { JUST_MS = 100 };
+
 static double seconds(int64_t ns)
 {
 	return (double)ns / (double)NS_PER_S;
@@ -153,11 +155,13 @@ static void say_last_step(struct play *p, struct buf *b, int node, uint64_t befo
 		last--;
 	for (first = last; first > 1 && trace_at(t, first - 1)->t_ns == trace_at(t, last)->t_ns;)
 		first--;
-	const char *verb = NULL;
+	const char *verb = NULL, *opening = ": it had just ";
+	if (trace_at(t, before)->t_ns - trace_at(t, last)->t_ns > JUST_MS * NS_PER_MS)
+		opening = play_text(p, ": before that, at %s, it had ", say_time(p, trace_at(t, last)->t_ns));
 	for (uint64_t seq = first; seq <= last; seq++) {
 		const struct event *e = trace_at(t, seq), *end = e->kind == EVENT_SEND ? message_end(p, seq) : NULL;
 		bool in = e->kind == EVENT_RECV;
-		const char *now = in ? "received " : "sent ", *joint = !verb ? ": it had just " : now == verb ? ", " : " and ";
+		const char *now = in ? "received " : "sent ", *joint = !verb ? opening : now == verb ? ", " : " and ";
 		if (!is_act(e, node))
 			continue;
 		buf_printf(b, "%s%s%s %s %s%s", joint, now == verb ? "" : now, trace_type_name(t, e->type).s, in ? "from" : "to",

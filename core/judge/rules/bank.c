@@ -214,13 +214,16 @@ static void explain_by_lost_request(struct play *p, const struct lin_op *half, c
 	}
 }
 
-/* The sum is wrong: one half of a transfer is seen, of the last one of that amount if there is one. */
+/* The sum is wrong: one half of a transfer is seen, probably of the last acknowledged one of that amount. */
 static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t n, const struct lin_op *bad)
 {
 	const struct lin_op *half = NULL, *later = NULL;
-	uint64_t good = 1, kill = 0;
+	uint64_t good = 1, kill = 0, matches = 0;
 	for (const struct lin_op *o = ops; o < ops + n; o++) {
-		half = o->f == TRANSFER && o->call < bad->ret && o->value == llabs(missing(bad)) ? o : half;
+		if (o->f == TRANSFER && o->call < bad->ret && o->value == llabs(missing(bad))) {
+			matches++;
+			half = half && history_at(play_history(p), o->index)->status != OP_OK ? half : o;
+		}
 		good = is_whole(o) && o->ret < bad->call && missing(o) == 0 ? o->ret : good;
 		later = is_whole(o) && o->call > bad->ret && missing(o) == 0 ? o : later;
 	}
@@ -230,7 +233,8 @@ static _Noreturn void fail_half(struct play *p, const struct lin_op *ops, size_t
 	const struct op *read = history_at(h, bad->index), *of = half ? history_at(h, half->index) : read;
 	const char *crash = say_crash(p, half ? half->call : good, bad->ret, &kill);
 	const char *who = !half ? crash : play_text(p,
-		". The difference matches the transfer from account %d to account %d at %s%s%s",
+		". The difference matches %sthe transfer from account %d to account %d at %s%s%s",
+		matches > 1 ? "the amount of several, such as " : "",
 		(int)half->from, (int)half->key, say_time(p, of->call_ns), of->status == OP_FAILED ? ", which n1 had refused" : "",
 		crash);
 	FAIL_OPS(p, OPS(of, read), .evidence = { kill },
