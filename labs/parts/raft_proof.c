@@ -9,6 +9,7 @@
 #include "kit.h"
 #include "past.h"
 #include "hint_conditions.h"
+#include "scene.h"
 #include "wording.h"
 
 enum word { WORD_NEW, WORD_OTHER, WORD_NEUTRAL, WORD_VOTE, WORD_VOTE_OK, WORD_APPEND, WORD_APPEND_OK,
@@ -265,7 +266,8 @@ void raft_proof_elected(const struct raft_proof *proof, struct play *p, const st
 	const struct raft_configs *c = l->term > proof->settled ? &proof->present : &proof->config;
 	bool changed = c->set[0] != proof->config.set[0];
 	if (!is_majority(c, voters))
-		FAIL_AS(p, &no_majority, .at = { l->seq }, .text = { votes_text(p, proof, l) },
+		FAIL_AS(p, &no_majority, .at = { l->seq },
+			.text = { play_text(p, "%s. The members are %s", votes_text(p, proof, l), say_nodes(p, c->set[0])) },
 			.n = { l->term, lane_set_count(voters & c->set[0]), lane_set_count(c->set[0]) },
 			.hint = changed ? "the membership has changed. Does {a} use the latest configuration, even "
 				IF_RESTART("after a restart and ") "from a snapshot?" : NULL);
