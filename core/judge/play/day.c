@@ -276,11 +276,16 @@ static bool any_succeeded(const struct play *p)
 
 /* --- the day --- */
 
+/* A correct node may never take the step that triggers a fault, or may finish before it is due. */
 static void need_weather(struct play *p)
 {
 	const char *missed = p->spec->skip.n ? NULL : weather_missed(p);
-	if (missed)
-		play_unknown(p, missed);
+	const char *schedule = p->test->day.weather;
+	bool has_trigger = schedule && (strstr(schedule, " after ") || strstr(schedule, " every step"));
+	if (has_trigger && !p->test->storms && p->result->situations.n < SITUATIONS_MAX)
+		play_sometimes(p, !missed, "the nodes send the messages that trigger each fault");
+	else if (missed)
+		play_skip(p, "a part of the fault schedule", missed);
 }
 
 static void happened(struct play *p, const struct event *e)
