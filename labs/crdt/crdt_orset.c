@@ -109,7 +109,7 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 		live->present = live->present ? live->present : read;
 		return;
 	}
-	if (!add)
+	if (!add || !remove)
 		FAIL_OPS(p, OPS(read), .rule = "integrity: a read returns only elements that were added",
 			.expected = play_text(p, "no %lld, because no add of it can have reached this node", (long long)element),
 			.seen = crdt_say_value(p, read),
