@@ -53,6 +53,7 @@ struct raft_node {
 	int64_t kept, kept_alone; /* what it had applied before the handler that runs, and what of it was no snapshot */
 	uint64_t kept_seq;
 	struct raft_acknowledged acknowledged; /* also in earlier lives */
+	uint64_t newest_message; /* the latest SEND among the messages that it has received from nodes */
 	unsigned candidacies, victories; /* terms in which it was candidate, leader */
 	int64_t first_candidate, last_candidate; /* terms */
 	/* Of the handler that runs, or ran last: to be judged when the next one begins. */
@@ -138,8 +139,18 @@ void raft_tear(struct raft *, struct play *, int node);
 void raft_logs_message(struct raft *, struct play *, const struct event *);
 void raft_logs_report(const struct raft *, struct play *, const struct event *, int64_t last_index, int64_t last_term);
 void raft_logs_votes(const struct raft *, struct play *, const struct raft_vote *given);
+/* A vote that is known only from this report. */
+void raft_logs_reported_vote(const struct raft *, struct play *, const struct event *);
+
+/* --- raft_reports.c --- */
+/* An entry that no node had applied before. */
+void raft_reports_applied(const struct raft *, struct play *, const struct event *, int64_t index);
+/* Reports the checks that this fabric or these messages did not allow. */
+void raft_reports_skipped(const struct raft *, struct play *);
 
 /* --- raft_proof.c --- */
+/* In any configuration that clients have asked for. */
+bool raft_proof_is_majority(const struct raft_proof *, lane_set);
 bool raft_is_answer_to(const struct play *, const struct event *answer, const struct event *asked);
 void raft_proof_begin(struct raft_proof *, struct play *, lane_set members);
 void raft_proof_reconfigure(struct raft_proof *, struct play *, const struct event *);

@@ -1,7 +1,7 @@
 /* raft_logs.c - rules on the nodes' logs that need only the mistake, and not the lost entry that may follow from it.
  *
  * They apply to messages with the paper's names and fields, and only where the trace shows which message a handler ran
- * for. Whatever has another form is not checked. */
+ * for. Of other messages, only the votes are checked, from their reports. */
 #include "raft.h"
 
 #include "canon.h"
@@ -152,21 +152,38 @@ void raft_logs_report(const struct raft *r, struct play *p, const struct event *
 
 /* --- votes --- */
 
+/* Compares the logs in the candidate's and the voter's reports of their votes. */
+static void need_up_to_date(const struct raft *r, struct play *p, int64_t election, int node, uint64_t voted)
+{
+	uint64_t stood = raft_proof_voted(&r->proof, election, node, node);
+	if (!stood || !play_steps_are_exact(p) || r->allows_any_vote)
+		return;
+	struct slice candidate = trace_at(play_trace(p), stood)->text, voter = trace_at(play_trace(p), voted)->text;
+	int64_t index = report_number(candidate, "last_index"), term = report_number(candidate, "last_term");
+	int64_t own_index = report_number(voter, "last_index"), own_term = report_number(voter, "last_term");
+	if (own_term >= election) /* it follows this candidate already, which has won without it */
+		return;
+	if (index >= 0 && term >= 0 && (term < own_term || (term == own_term && index < own_index)))
+		FAIL_AS(p, &outdated_candidate, .at = { stood, voted }, .n = { election, index, term, own_index, own_term });
+}
+
 void raft_logs_votes(const struct raft *r, struct play *p, const struct raft_vote *given)
 {
 	const struct trace *t = play_trace(p);
-	for (; given && play_steps_are_exact(p) && !r->allows_any_vote; given = given->untold) {
-		uint64_t stood = raft_proof_voted(&r->proof, given->term, given->candidate, given->candidate);
-		if (!stood || !given->seq || trace_at(t, given->seq)->cause != trace_at(t, given->granted)->cause)
-			continue;
-		struct slice candidate = trace_at(t, stood)->text, voter = trace_at(t, given->seq)->text;
-		int64_t index = report_number(candidate, "last_index"), term = report_number(candidate, "last_term");
-		int64_t own_index = report_number(voter, "last_index"), own_term = report_number(voter, "last_term");
-		if (own_term >= given->term) /* it follows this candidate already, which has won without it */
-			continue;
-		if (index >= 0 && term >= 0 && (term < own_term || (term == own_term && index < own_index)))
-			FAIL_AS(p, &outdated_candidate, .at = { stood, given->seq }, .n = { given->term, index, term, own_index, own_term });
-	}
+	for (; given; given = given->untold)
+		if (given->seq && trace_at(t, given->seq)->cause == trace_at(t, given->granted)->cause)
+			need_up_to_date(r, p, given->term, given->candidate, given->seq);
+}
+
+/* A follower may record the winner as its vote without having granted one, so only open elections count. */
+void raft_logs_reported_vote(const struct raft *r, struct play *p, const struct event *e)
+{
+	const struct raft_node *n = &r->node[e->src];
+	for (const struct raft_leader *l = r->leader; l; l = l->next)
+		if (l->term == n->term)
+			return;
+	if (r->reports == RAFT_WHOLE)
+		need_up_to_date(r, p, n->term, n->vote, e->seq);
 }
 
 /* --- the commit index of a node that does not report what it applies --- */

@@ -46,6 +46,11 @@ static bool is_majority(const struct raft_configs *c, lane_set set)
 	return c->n == ARRAY_LEN(c->set); /* too many to tell */
 }
 
+bool raft_proof_is_majority(const struct raft_proof *proof, lane_set set)
+{
+	return is_majority(&proof->config, set);
+}
+
 static void add_config(struct raft_configs *c, lane_set members)
 {
 	for (size_t i = 0; i < c->n; i++)

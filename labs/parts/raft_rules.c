@@ -158,6 +158,8 @@ static void take_vote(struct play *p, struct raft *r, struct raft_node *n, const
 	n->vote = vote;
 	n->vote_seq = e->seq;
 	raft_proof_vote(&r->proof, p, e, n->term, vote);
+	if (r->proof.foreign)
+		raft_logs_reported_vote(r, p, e);
 }
 
 struct raft_reach { struct raft_reach *next; int64_t term, index; uint64_t seq; };
@@ -347,6 +349,8 @@ static void take_apply(struct play *p, struct raft *r, const struct event *e)
 	int64_t known = r->log.entries, index = applied_take(&r->log, p, e, &n->fresh_term);
 	if (r->log.entries > known)
 		raft_proof_applied(&r->proof, p, e, index, n->fresh_term);
+	if (r->log.entries > known && r->proof.foreign)
+		raft_reports_applied(r, p, e, index);
 	note_length(n, index, e->seq);
 	n->fresh_index = index;
 	n->fresh_seq = e->seq;
@@ -454,6 +458,9 @@ static void need_role(struct play *p, const struct raft *r, const struct event *
 static void take_message(struct play *p, struct raft *r, const struct event *e)
 {
 	struct raft_node *sender = &r->node[e->src];
+	const struct event *sent = e->kind == EVENT_RECV ? trace_message(play_trace(p), e->msg) : NULL;
+	if (sent && sent->seq > r->node[e->dst].newest_message)
+		r->node[e->dst].newest_message = sent->seq;
 	if (e->kind == EVENT_RECV && play_steps_are_exact(p)) {
 		settle(p, r, sender, true); /* what it sent arrives when its handler is over */
 		need_role(p, r, e);
@@ -537,6 +544,7 @@ void raft_end(struct raft *r, struct play *p)
 {
 	for (int i = 0; i < play_nodes(p); i++)
 		settle(p, r, &r->node[i], play_steps_are_exact(p));
+	raft_reports_skipped(r, p);
 }
 
 int raft_leader(const struct raft *r, const struct play *p)

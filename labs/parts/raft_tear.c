@@ -3,6 +3,7 @@
 
 #include "phase.h"
 #include "scene.h"
+#include "stored_data.h"
 #include "weather.h"
 
 bool raft_can_tear(struct play *p)
@@ -10,7 +11,7 @@ bool raft_can_tear(struct play *p)
 	static const char what[] = "the crash between two file writes";
 	if (!play_supports(p, EXACT_STEPS, what))
 		return false;
-	bool watches = play_watch_writes(p, scene_all(p));
+	bool watches = play_watch_saves(p, scene_all(p));
 	if (!watches)
 		play_skip(p, what, RAFT_CANNOT_TEAR);
 	return watches;

@@ -9,6 +9,7 @@
 #include "parts/kv_checks.h"
 #include "parts/kv_crowd.h"
 #include "parts/kv_store_words.h"
+#include "paxos_old_votes.h"
 #include "paxos_rules.h"
 #include "paxos_takeover.h"
 #include "phase.h"
@@ -17,6 +18,8 @@
 #include "storm.h"
 #include "suspects.h"
 #include "swarm.h"
+#include "stored_data.h"
+#include "weather.h"
 #include "wording.h"
 
 enum {
@@ -154,6 +157,22 @@ static void play_acceptor_restart(struct play *p)
 	need_granted(p, 5000, "apple"); /* only the vote's ballot changes */
 	scene_restart(p, lane_bit(0));
 	need_granted(p, 6000, NULL);
+}
+
+/* The reply counts as unsent, so the acceptor may report its old vote or the new one, but no mixture of them. */
+static void tear_vote(struct play *p)
+{
+	if (!play_watch_saves(p, lane_bit(0))) {
+		play_skip(p, NULL, "file writes cannot be watched here");
+		return;
+	}
+	need_granted(p, 7000, "plum");
+	bool voted = ask_acceptor(p, 0, 8000, "pear", REJECT_MS)->status == OP_OK;
+	scene_kill(p, lane_bit(0));
+	if (voted && !play_is_partial(p) && play_tear(p, 0))
+		paxos_retract_vote(paxos_of(p), 0, 8000);
+	scene_start(p, lane_bit(0));
+	need_granted(p, 9000, NULL);
 }
 
 /* --- one decree --- */
@@ -580,6 +599,11 @@ static void build_long_log(struct play *p, lane_set old, int64_t n)
 	kv_need(p, c, o);
 }
 
+static void deliver_old_log_votes(struct play *p)
+{
+	paxos_deliver_old_votes(paxos_of(p), p, leader(p));
+}
+
 static bool has_decree(struct play *p)
 {
 	return swarm_option(p, "decree");
@@ -649,7 +673,10 @@ static const struct test tests[] = {
 	{ .id = "acceptor-accept", .title = "votes respect promises, and are reported", .points = 7, .nodes = 3,
 		PLAY(acceptor, play_accept) },
 	{ .id = "acceptor-restart", .title = "promises and votes survive a crash", .points = 7, .nodes = 3,
-		PLAY(acceptor, play_acceptor_restart) },
+		.part = &acceptor, .check = check, .phases = PHASES(
+		{ "replies", "n1 crashes after each promise and vote", .play = play_acceptor_restart },
+		{ "torn-write", "n1 crashes after the first file write of a vote", .needs = EXACT_STEPS,
+			.play = tear_vote }) },
 
 	{ .id = "decree-one", .title = "all clients learn the same value", .points = 7, .nodes = 3,
 		PLAY(decree, play_one_proposer) },
@@ -704,7 +731,9 @@ static const struct test tests[] = {
 		{ "lossy", "10% of messages are lost, duplicated or delayed",
 			.script = "lossy 10; clients 4; load 30; heal" },
 		{ "no-change", "replaced leaders get updates that would change nothing", .needs = EXACT_TIME,
-			.script = "shortcuts" }) },
+			.script = "shortcuts" },
+		{ "old-votes", "a leader leads again, and gets votes of its earlier ballot",
+			.script = "write", .play = deliver_old_log_votes }) },
 
 	{ STORMS, .points = 6, .nodes = 3, .play = play_store, .check = check, .swarm = { .max_nodes = 5,
 		.variants = decree_storm }, .phases = PHASES(

@@ -649,6 +649,13 @@ void paxos_watch(struct paxos *x, struct play *p, const struct event *e)
 	}
 }
 
+void paxos_retract_vote(struct paxos *x, int acceptor, int64_t ballot)
+{
+	struct paxos_proposal *q = find_proposal(x, PAXOS_DECREE_SLOT, ballot);
+	if (q)
+		q->acked[acceptor] = 0;
+}
+
 static void each_message(struct paxos *x, struct play *p,
 	void (*visit)(struct paxos *, struct play *, const struct message *))
 {

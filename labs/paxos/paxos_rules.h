@@ -37,6 +37,8 @@ struct paxos {
 void paxos_watch(struct paxos *, struct play *, const struct event *);
 /* Call once at the end. Where the trace's order across nodes is not exact, the rules are checked only here. */
 void paxos_finish(struct paxos *, struct play *);
+/* The acceptor crashed before its accept_ok for the decree could leave, so it need not remember that vote. */
+void paxos_retract_vote(struct paxos *, int acceptor, int64_t ballot);
 /* The first log slot that has no chosen value although a later slot has one; 0: there is no gap. */
 int64_t paxos_first_gap(const struct paxos *);
 /* Whether the chosen values of two slots contain this number. */

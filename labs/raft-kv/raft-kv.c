@@ -16,6 +16,7 @@
 #include "kit.h"
 #include "kv.h"
 #include "kv_retries.h"
+#include "parts/kv_compaction.h"
 #include "parts/kv_shortcuts.h"
 #include "parts/raft.h"
 #include "phase.h"
@@ -577,16 +578,10 @@ static void crash_after_write(struct play *p)
 
 /* --- followers and snapshots --- */
 
-/* Writes until the node's data folder shrinks, if it ever does. */
-static void until_compacted(struct play *p, lane_set node, int64_t most)
+static void tear_compaction(struct play *p, lane_set node, int64_t most)
 {
-	struct kv_client *c = kv_client_new(p, kv_of(p), scene_here(p));
-	for (int64_t before = 0, bytes; most > 0 && (bytes = play_storage_bytes(p, lane_first(node))) >= before; most--) {
-		struct kv_op *o = kv_write(p, c, 0);
-		kv_try(p, o, lane_first(node));
-		kv_need(p, c, o);
-		before = bytes;
-	}
+	struct world *w = play_data(p);
+	kv_tear_compaction(&w->raft, p, node, most);
 }
 
 /* A follower misses dozens of keys and sessions, and stays cut off for a minute. It catches up, and then leads.
@@ -711,7 +706,8 @@ static const struct scene_word words[] = {
 	{ .name = "reelected", .act = await_reelection, .n = SETTLE_MS },
 	{ .name = "isolate-winner", .act = isolate_winner, .n = SETTLE_MS },
 	{ .name = "crowd", .act = crowd },
-	{ .name = "until-compacted", .act = until_compacted, .n = 2 * SNAPSHOT_ENTRIES },
+	{ .name = "until-compacted", .act = kv_until_compacted, .n = 2 * SNAPSHOT_ENTRIES },
+	{ .name = "tear-compaction", .act = tear_compaction, .n = 2 * SNAPSHOT_ENTRIES },
 	{ .name = "ask-deposed", .act = ask_deposed }, { .name = "retry-unchanged", .act = retry_unchanged },
 	{ .name = "unrepeatable", .act = send_unrepeatable }, { .name = "applied-once", .act = applied_once },
 	{ .name = "replace-plain", .act = replace_plain }, { .name = "bounded", .act = need_bounded }, { .more = kv_words },
@@ -870,7 +866,13 @@ static const struct test tests[] = {
 				"still-zero; applied-once all; restart all; read; repeat; retry-refusals; read" },
 		{ "crowd", "a follower misses 70 keys and sessions, for a minute", .needs = EXACT_TIME, .script = "crowd" },
 		{ "waiting-client", "a snapshot covers the entry of a deposed leader's client",
-			.script = "rate 0; write; a = leader; lose a; read; hear; load here 45; heal; for 500; read" }) },
+			.script = "rate 0; write; a = leader; lose a; read; hear; load here 45; heal; for 500; read" },
+		{ "known-sessions", "a snapshot updates sessions that the follower knows",
+			.script = "remember; for 300; a = leader; b = 1 of all-a; alone b; remember-next; write; "
+				"load here 45; alone all-ab; write; kill a; heal; read; repeat; read; start a" },
+		{ "torn-write", "a leader crashes after the first file write of a compaction", .needs = EXACT_STEPS,
+			.script = "for 500; a = leader; b = 1 of all-a; kill b; until-compacted a; remember; "
+				"tear-compaction a; kill all-ab; start b; write; repeat; read" }) },
 
 	{ .id = "everything", .title = "all faults combined, five nodes", .points = 6, .nodes = 5,
 		.play = play_with_sessions, .config = FOLD, .phases = PHASES(

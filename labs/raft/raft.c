@@ -76,7 +76,7 @@ static const struct test tests[] = {
 		{ "no-majority", "all nodes are isolated, and then two are connected",
 			.script = "alone all; no-leader 2000; b = 1 of all; alone b; leader; heal" },
 		{ "term-in-reply", "an old leader learns the new term only from a reply",
-			.script = "a = leader; alone a; b = leader; c = 1 of all-ab; star c ab; one-leader; heal" },
+			.script = "a = leader; alone a; b = leader; c = 1 of all-ab; star c ab; yields a; heal" },
 		{ "late-votes", "votes arrive after the candidate's next election began",
 			.script = "a = leader; b = 1 of all-a; slow all-b 400; star b all-a; for 3000; heal; leader" }) },
 	{ .id = "elect-many", .title = "ten partitions of seven nodes", .points = 2, .kind = TEST_LIVENESS,

@@ -2,6 +2,7 @@
 #include "kit.h"
 #include "raft_steps.h"
 #include "situation.h"
+#include "stored_data.h"
 #include "weather.h"
 #include "wording.h"
 
@@ -32,7 +33,7 @@ static const struct wording
 		"at most {0} kB of traffic between nodes for {x}",
 		"{1} kB in {y} s",
 		"when commands arrive while an append_entries is in flight, does the leader resend the entries in that "
-		"message?" },
+		"message? With several batches in flight, reordering causes rejections: how much is resent after one?" },
 	large_folder = { "Log compaction: disk usage stays bounded", PAPER "7",
 		"at most {0} bytes in each data folder, because a node takes a snapshot once its log holds more than 20 "
 			"applied entries (snapshot_entries)",
@@ -238,6 +239,7 @@ void raft_forgotten_vote(struct play *p, lane_set set, int64_t own)
 {
 	struct voting v = { .leader = raft_need_leader(p), .voter = -1, .own = own };
 	(void)set;
+	play_watch_saves(p, scene_all(p)); /* raft_torn_vote can separate two saves only if it has seen them before */
 	v.rival = play_one(p, scene_all(p) & ~lane_bit(v.leader));
 	leave_voting(p, &v);
 	play_latency(p, lane_bit(v.rival), scene_all(p), SLOW_MS, 0, DIST_CONSTANT);
@@ -342,7 +344,7 @@ void raft_torn_vote(struct play *p, lane_set set, int64_t lost_ms)
 {
 	struct raft_world *w = raft_world(p);
 	set = scene_all(p) & ~lane_bit(raft_need_leader(p));
-	if (!play_watch_writes(p, set)) {
+	if (!play_watch_saves(p, set)) {
 		play_skip(p, NULL, RAFT_CANNOT_TEAR);
 		return;
 	}

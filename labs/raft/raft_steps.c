@@ -291,6 +291,17 @@ static void need_one_leader(struct play *p, lane_set set, int64_t limit_ms)
 		FAIL_ALL(p, set, &two_lead, .n = { limit_ms / 1000 });
 }
 
+/* The old leader reaches only a follower, which may ignore its heartbeats instead of rejecting them. */
+static void need_yield(struct play *p, lane_set old, int64_t limit_ms)
+{
+	lane_set set = raft_company(p);
+	uint64_t since = trace_count(play_trace(p));
+	bool yielded = play_until(p, has_one_leader, &set, limit_ms);
+	bool told = yielded || message_since(p, since, EVENT_RECV, NULL, set & ~old, old);
+	if (play_sometimes(p, told, "a follower replies to the heartbeat of an old leader") && !yielded)
+		FAIL_ALL(p, set, &two_lead, .n = { limit_ms / 1000 });
+}
+
 /* What a node did before a cut may be heard after it. */
 static void let_settle(struct play *p)
 {
@@ -532,25 +543,10 @@ static void need_refusal(struct play *p, lane_set set, int64_t timeout_ms)
 
 /* --- snapshots --- */
 
-static const struct wording no_snapshot = { "Log compaction: a lagging follower receives a snapshot", PAPER "7",
-	"{a} installs a snapshot and reports apply with \"snapshot\":true. It stopped at entry {0}, and the others should "
-		"have discarded the entries it missed (snapshot_entries is 10)",
-	"{a} had applied entry {1} by {@a}, but reported no snapshot beyond index {0}",
-	"what does the leader send when the next entry that {a} needs has been compacted away?" };
-
 static void remember_applied(struct play *p, lane_set set, int64_t n)
 {
 	(void)n;
 	raft_world(p)->before = raft_applied(p, lane_first(set))->index;
-}
-
-static void need_snapshot(struct play *p, lane_set set, int64_t unused)
-{
-	const struct applied_node *n = raft_applied(p, lane_first(set));
-	int64_t before = raft_world(p)->before;
-	(void)unused;
-	if (n->snapshot <= before && !play_is_partial(p))
-		FAIL_AS(p, &no_snapshot, .at = { n->seq }, .n = { before, n->index });
 }
 
 /* It misses more than a log holds, so whatever it applies next is the snapshot. */
@@ -592,6 +588,28 @@ static void need_from_snapshot(struct play *p, lane_set set, int64_t limit_ms)
 		.text = { say_nodes(p, set), play_node_name(p, node) });
 }
 
+/* A node may keep entries that its snapshot covers, to spare a slow follower the snapshot. If the follower has caught
+ * up without one, it misses more than a data folder may hold, and the others restart from their snapshots. */
+static void force_snapshot(struct play *p, lane_set set, int64_t unused)
+{
+	enum { BATCHES = 8, BATCH = 25, PAD = 80 };
+	const struct applied_node *n = raft_applied(p, lane_first(set));
+	(void)unused;
+	if (n->snapshot <= raft_world(p)->before && !play_is_partial(p)) {
+		remember_applied(p, set, 0);
+		scene_alone(p, set);
+		for (int i = 0; i < BATCHES; i++)
+			raft_need_commits(p, BATCH, PAD);
+		raft_need_applied(p, COMMIT_MS);
+		scene_restart(p, scene_all(p) & ~set);
+		raft_need_commits(p, 1, 0);
+		need_from_snapshot(p, scene_all(p) & ~set, COMMIT_MS);
+		play_heal(p);
+		raft_need_applied(p, CAUGHT_UP_MS);
+	}
+	play_sometimes(p, n->snapshot > raft_world(p)->before, "a follower needs entries that the leader has discarded");
+}
+
 static void copy_and_reorder(struct play *p, lane_set set, int64_t percent)
 {
 	(void)set;
@@ -607,10 +625,11 @@ static const struct scene_word words[] = {
 	{ .name = "leader", .set = leader_word }, { .name = "members", .set = members_word },
 	{ .name = "one-leader", .act = need_one_leader, .n = LEADER_MS }, { .name = "no-leader", .act = need_no_leader },
 	{ .name = "undisturbed", .act = need_undisturbed }, { .name = "slow", .act = slow },
+	{ .name = "yields", .act = need_yield, .n = LEADER_MS },
 	{ .name = "commit", .act = commit, .n = 1 }, { .name = "propose", .act = propose, .n = 30000 },
 	{ .name = "applied", .act = applied, .n = COMMIT_MS }, { .name = "caught-up", .act = applied, .n = CAUGHT_UP_MS },
 	{ .name = "stuck", .act = need_stuck }, { .name = "refuses", .act = need_refusal, .n = 5000 },
-	{ .name = "before", .act = remember_applied }, { .name = "snapshot", .act = need_snapshot },
+	{ .name = "before", .act = remember_applied }, { .name = "snapshot", .act = force_snapshot },
 	{ .name = "from-snapshot", .act = need_from_snapshot, .n = 1000 },
 	{ .name = "installs", .act = await_snapshot, .n = 1000 },
 	{ .name = "copies", .act = copy_and_reorder, .n = 50 },

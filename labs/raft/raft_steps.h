@@ -3,6 +3,7 @@
  *   leader            the leader of the company: the members that are up and in reach of one another
  *   members           who is one now
  *   one-leader        nobody else says that it leads
+ *   yields SET        likewise, if any node replies to this old leader
  *   no-leader MS      nobody begins to lead, as nobody can win
  *   undisturbed MS    the leader stays the leader
  *   commit N          N commands at once, each with an answer
@@ -10,7 +11,7 @@
  *   applied           the company applies what was committed; caught-up: after somebody was away
  *   stuck MS          nothing is applied, as there is no majority
  *   refuses SET       a follower says that it does not lead
- *   before SET        remembers how far it is; snapshot SET: since then it has got one
+ *   before SET        remembers how far it is; snapshot SET: it falls behind again, unless it has got one since
  *   installs SET      waits a while for the moment at which it takes over another snapshot
  *   from-snapshot SET in this life they have taken one over
  *   wins SET          it is elected by whom it reaches, and then everybody is cut off: nobody hears its first words

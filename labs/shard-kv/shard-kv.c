@@ -137,7 +137,8 @@ static const struct test tests[] = {
 		{ "restart", "the controller restarts, and changes are retried",
 			.script = "restart g0; audit; retry-after-restart" },
 		{ "snapshot", "a follower installs the leader's snapshot, and leads", .script = "lead-after-snapshot" },
-		{ "stale-refusals", "an isolated leader gets requests that have become valid", .script = "stale-refusals" }) },
+		{ "stale-refusals", "an isolated leader gets requests that have become valid", .script = "stale-refusals" },
+		{ "known-session", "a snapshot updates a session that the follower knows", .script = "retry-known" }) },
 
 	{ .id = "serve-owner", .title = "only the owner serves a shard", .points = 8, .nodes = 9, PART(serve),
 		.phases = PHASES(
@@ -217,7 +218,13 @@ static const struct test tests[] = {
 		{ "lost-ack", "a leader returns after its deletion entry was overwritten", .script = LEADS_AGAIN(2, 1, 1) },
 		{ "waiting-client", "a snapshot covers the entry of a deposed leader's client",
 			.script = "leave 2; settle; a = lead1; lose a; read; hear; write-others 3; heal; for 500; read" },
-		{ "snapshot", "a follower installs a snapshot, and leads", .script = "serve-after-snapshot" }) },
+		{ "snapshot", "a follower installs a snapshot, and leads", .script = "serve-after-snapshot" },
+		{ "known-sessions", "a snapshot updates sessions that the follower knows",
+			.script = "remember; for 300; a = lead1; b = 1 of g1-a; alone b; remember-next; write; "
+				"write-others 3; alone g1-ab; write; kill a; heal; read; repeat; read; start a" },
+		{ "torn-write", "a leader crashes after the first file write of a compaction", .needs = EXACT_STEPS,
+			.script = "for 500; a = lead1; b = 1 of g1-a; kill b; until-compacted a 25; remember; "
+				"tear-compaction a 25; kill g1-ab; start b; write; repeat; read" }) },
 
 	{ STORMS, .points = 7, STORM_OF(9, "join 2; "), .swarm.variants = storm_variants },
 	{ 0 },

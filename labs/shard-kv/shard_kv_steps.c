@@ -14,6 +14,7 @@
 #include "calls.h"
 #include "kv_retries.h"
 #include "parts/kv_bulk.h"
+#include "parts/kv_compaction.h"
 #include "parts/kv_shortcuts.h"
 #include "situation.h"
 #include "storm_clock.h"
@@ -161,6 +162,26 @@ static void lead_after_snapshot(struct play *p, lane_set set, int64_t n)
 	}
 	admin_repeat(p, done);
 	admin_audit(p, true);
+}
+
+/* A follower knows an operator's session, and gets its next change in a snapshot. Then only it can win an election. */
+static void retry_known_session(struct play *p, lane_set set, int64_t n)
+{
+	enum { OPERATOR = 3, MISSED = 12 };
+	int group = owner_now(shard_world(p), 1);
+	(void)set, (void)n;
+	admin_change_by(p, OPERATOR, ADMIN_MOVE, group, 0);
+	play_for(p, PROBE_MS);
+	lane_set leader = leader_of(p, 0), behind = play_some(p, group_nodes(0) & ~leader, 1);
+	scene_alone(p, behind);
+	const struct admin_op *done = admin_change_by(p, OPERATOR, ADMIN_MOVE, group, 0);
+	for (int i = 0; i < MISSED; i++)
+		admin_change(p, ADMIN_MOVE, group, 0);
+	scene_alone(p, group_nodes(0) & ~leader & ~behind);
+	admin_change(p, ADMIN_MOVE, group, 0);
+	scene_alone(p, leader);
+	admin_repeat(p, done);
+	play_heal(p);
 }
 
 /* The isolated leader gets a query after the others have created a newer configuration. */
@@ -671,6 +692,11 @@ static void crash_at_turn(struct play *p, lane_set set, int64_t turns)
 	write_at_owner(p);
 }
 
+static void tear_compaction(struct play *p, lane_set leader, int64_t most)
+{
+	kv_tear_compaction(shard_world(p)->raft[group_of(lane_first(leader))], p, leader, most);
+}
+
 /* --- the randomized test --- */
 
 /* The faults that aim at a leader take the groups in turn. */
@@ -717,6 +743,7 @@ const struct scene_word shard_kv_words[] = {
 	{ .name = "stale-refusals", .act = stale_refusals },
 	{ .name = "ask-deposed", .act = ask_deposed }, { .name = "retry-unchanged", .act = retry_unchanged },
 	{ .name = "write-others", .act = write_others }, { .name = "serve-after-snapshot", .act = serve_after_snapshot },
-	{ .name = "ignore-group", .act = ignore_group },
+	{ .name = "ignore-group", .act = ignore_group }, { .name = "retry-known", .act = retry_known_session },
+	{ .name = "until-compacted", .act = kv_until_compacted }, { .name = "tear-compaction", .act = tear_compaction },
 	{ .name = "drain", .act = drain }, { .name = "storm", .act = storm }, { .more = kv_words },
 };

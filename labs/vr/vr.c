@@ -309,8 +309,10 @@ static void replay_responses(struct play *p, lane_set node, int64_t n)
 	(void)n;
 	scene_kill(p, node);
 	hold_responses(p, node, RECOVER_MS);
+	uint64_t first = trace_count(play_trace(p));
 	scene_start(p, node);
-	play_for(p, 50);
+	for (int i = 0; i == 0 || (i < 20 && !message_since(p, first, EVENT_SEND, "recovery_response", ~node, node)); i++)
+		play_for(p, 50); /* it may ask only when a timer fires */
 	scene_kill(p, node);
 	play_cut_one_way(p, node, scene_all(p) & ~node);
 	uint64_t restart = trace_count(play_trace(p));

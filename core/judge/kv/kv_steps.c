@@ -15,6 +15,7 @@
  *   hear          it waits for the answer to the first request, and is content with it
  *   late          it has two answers, and then the first of the two requests comes again
  *   remember      it has answers to a write and a compare-and-set;   repeat: and asks for the same once more
+ *   remember-next the same two sessions complete their next operations
  * And others:
  *   loyal SET MS     ask one node only, again and again
  *   minority SET MS  likewise, a write, and must not be told that it is done */
@@ -32,7 +33,7 @@ enum { LOAD_MS = 6000, LOYAL_MS = 60 };
 struct kv_steps {
 	struct kv_load load;
 	struct workload plan;
-	struct kv_client *witness, *unlucky;
+	struct kv_client *witness, *unlucky, *keeper[2];
 	struct kv_op *lost, *kept[2];
 	int64_t written, seen; /* by the witness */
 	const char *situation; /* that the next read shows if it returns the value of `lost`; or NULL */
@@ -296,15 +297,24 @@ static void come_late(struct play *p, lane_set set, int64_t n)
 
 /* --- one who dies with the answer in its hand: its successor knows only that it asked --- */
 
-static void remember(struct play *p, lane_set set, int64_t n)
+static void remember_next(struct play *p, lane_set set, int64_t n)
 {
 	struct kv_steps *s = steps_of(p);
-	struct kv_client *a = kv_client_new(p, p->kv, scene_here(p)), *b = kv_client_new(p, p->kv, scene_here(p));
+	struct kv_client *a = s->keeper[0], *b = s->keeper[1];
 	(void)set, (void)n;
+	a->nodes = b->nodes = scene_here(p);
 	s->kept[1] = kv_write(p, a, 0);
 	kv_need(p, a, s->kept[1]);
 	s->kept[0] = kv_cas(p, b, 0, s->kept[1]->value);
 	kv_need(p, b, s->kept[0]);
+}
+
+static void remember(struct play *p, lane_set set, int64_t n)
+{
+	struct kv_steps *s = steps_of(p);
+	for (size_t i = 0; i < ARRAY_LEN(s->keeper); i++)
+		s->keeper[i] = kv_client_new(p, p->kv, scene_here(p));
+	remember_next(p, set, n);
 }
 
 static void ask_once_more(struct play *p, struct kv_op *o)
@@ -391,7 +401,7 @@ const struct scene_word kv_words[] = {
 	{ .name = "ask", .act = ask_write }, { .name = "lose", .act = lose_write }, { .name = "lose-cas", .act = lose_cas },
 	{ .name = "again", .act = ask_again }, { .name = "hear", .act = hear }, { .name = "late", .act = come_late },
 	{ .name = "remember", .act = remember }, { .name = "repeat", .act = repeat }, { .name = "loyal", .act = ask_loyally },
-	{ .name = "minority", .act = ask_minority }, { 0 },
+	{ .name = "minority", .act = ask_minority }, { .name = "remember-next", .act = remember_next }, { 0 },
 };
 
 /* --- the end --- */

@@ -1,0 +1,14 @@
+# test: storm  a leader counts a late promise from its earlier ballot
+# next: ballot
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))
+import paxos
+
+
+class Wrong(paxos.Leader):
+    def is_current(self, msg):
+        return self.ballot != 0 if msg["body"]["type"] == "prepare_ok" else super().is_current(msg)
+
+
+paxos.main(leader=Wrong)

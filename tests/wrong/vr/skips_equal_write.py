@@ -1,0 +1,18 @@
+# test: view-partition  an idle primary acknowledges a write of the current value without logging it
+# next: without replicating it
+import pathlib
+import sys
+sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))
+import vr
+
+
+class Wrong(vr.Replica):
+    def prepare(self, request):
+        if request["type"] == "write" and self.commit == len(self.log) and \
+                self.store.data.get(str(request["key"])) == request["value"]:
+            self.node.reply(self.waiting.pop((request["session"], request["seq"])), self.store.apply(request))
+        else:
+            super().prepare(request)
+
+
+vr.main(Wrong)
