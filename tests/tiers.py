@@ -110,6 +110,7 @@ def soak():
     yield from (suite._replace(minutes=6 * suite.minutes) for suite in (*quick(), *slower())
                 if not suite.name.startswith("labs, "))
     yield from memory_checks()
+    yield script("labs/etcd_raft.py", name="etcd's Raft library", minutes=60)
     yield script("sdk/languages.py", minutes=60)
     yield script("lessons/breaks.py", minutes=60)
     yield script("lessons/figures.py", "--check", minutes=60)

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what is missing on Debian or Ubuntu, and says what. usage: install.sh build|try|test|all|deb|docker|netem|arm64|lint
+# Installs what is missing on Debian or Ubuntu, and says what. usage: install.sh build|try|test|all|deb|docker|netem|arm64|lint|etcd-raft
 # As root it calls apt-get; elsewhere it calls it through sudo. With nothing missing it installs nothing.
 set -u
 need=""
@@ -52,6 +52,11 @@ if [ "$1 $(id -u)" = "arm64 0" ]; then
 	want mmdebstrap command -v mmdebstrap
 	want e2fsprogs command -v mke2fs
 fi
+case $1 in etcd-raft)
+	want golang-go command -v go
+	want golang-etcd-server-dev test -d /usr/share/gocode/src/go.etcd.io/etcd
+	;;
+esac
 case $1 in docker)
 	want tmux command -v tmux
 	want libcmocka-dev library cmocka

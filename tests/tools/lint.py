@@ -132,7 +132,8 @@ def rust_check(work: Path, programs: list[Path]) -> Check:
 def checks(paths: list[Path], scratch: Path) -> Iterator[Check]:
     files = {name: [path for path in paths if language(path) == name] for name in set(LANGUAGES.values())}
     yield from map(c_check, files["c"])
-    yield from map(go_check, files["go"])
+    # Only `make soak` installs the library that etcd_raft imports, so its suite vets it.
+    yield from (go_check(path) for path in files["go"] if path.parent.name != "etcd_raft")
     in_browser = [path for path in files["javascript"]
                   if {ROOT / "tui", ROOT / "core/export"} & set(path.resolve().parents)]
     files["javascript"] = [path for path in files["javascript"] if path not in in_browser]
