@@ -126,7 +126,8 @@ static const char *lost_entry_hint(struct play *p, const struct raft_node *n, in
 	bool compacts = play_test(p)->config && strstr(play_test(p)->config, "snapshot_entries");
 	bool restarted = n->start_seq > n->acknowledged.seq && !n->state_seq;
 	if (restarted && last_index > n->acknowledged.index)
-		return "{a} restarted with entries that it had replaced. When it truncates its log, are they deleted from disk too?";
+		return "did {a} restart with entries that it had replaced? When it truncates its log, are they deleted from "
+			"disk too?";
 	if (compacts && last_index == n->acknowledged.index)
 		return "if the log of {a} is empty, last_term must come from the snapshot. Does the snapshot keep the term of its "
 			"last entry? Otherwise, is an entry saved when it replaces another?";

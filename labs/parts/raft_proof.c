@@ -10,6 +10,7 @@
 #include "past.h"
 #include "hint_conditions.h"
 #include "scene.h"
+#include "situation.h"
 #include "wording.h"
 
 enum word { WORD_NEW, WORD_OTHER, WORD_NEUTRAL, WORD_VOTE, WORD_VOTE_OK, WORD_APPEND, WORD_APPEND_OK,
@@ -257,6 +258,18 @@ static const char *votes_text(struct play *p, const struct raft_proof *proof, co
 	return text;
 }
 
+/* Where votes need not be reported, a node may have voted unless it has received nothing since the election began. */
+static bool may_have_voted(const struct raft_proof *proof, struct play *p, const struct raft_leader *l, int node)
+{
+	uint64_t stood = raft_proof_voted(proof, l->term, l->node, l->node);
+	uint64_t began = stood ? trace_at(play_trace(p), stood)->cause : 0;
+	lane_set all = lanes_all_nodes(play_lanes(p));
+	if (!began || !play_steps_are_exact(p))
+		return true;
+	const struct event *request = message_since(p, began, EVENT_SEND, "request_vote", lane_bit(l->node), all);
+	return !request || request->cause != began || message_since(p, began, EVENT_RECV, NULL, all, lane_bit(node));
+}
+
 void raft_proof_elected(const struct raft_proof *proof, struct play *p, const struct raft_leader *l,
 	enum raft_reports reports)
 {
@@ -265,7 +278,8 @@ void raft_proof_elected(const struct raft_proof *proof, struct play *p, const st
 	lane_set voters = 0;
 	for (int i = 0; i < play_nodes(p); i++) {
 		const struct raft_vote *v = vote_find(proof, l->term, i, LANE_NONE);
-		if (v ? v->candidate == l->node && vote_arrived(p, v, l->seq) : reports == RAFT_ANY)
+		if (v ? v->candidate == l->node && vote_arrived(p, v, l->seq) :
+			reports == RAFT_ANY && may_have_voted(proof, p, l, i))
 			voters |= lane_bit(i);
 	}
 	const struct raft_configs *c = l->term > proof->settled ? &proof->present : &proof->config;
@@ -444,11 +458,12 @@ static const char *void_answer_hint(struct play *p, const struct event *applied,
 			continue;
 		int64_t of = report_number(trace_body(t, e), "term");
 		if (of >= 0 && of < term)
-			return play_text(p, "the leader received a stale append_entries_ok from term %lld at %s. Does it ignore "
-				"replies to requests from earlier terms?", (long long)of, say_time(p, e->t_ns));
+			return hint_diagnosis(p, seq, applied->seq, play_text(p,
+				"{a} received a stale append_entries_ok from term %lld at %s. Does it ignore "
+				"replies to requests from earlier terms?", (long long)of, say_time(p, e->t_ns)));
 		if (seq == applied->cause && slice_is(json_member(trace_body(t, e), "success"), "false"))
-			return "{a} applied the entry on receiving a rejection (success: false). A rejection may lower next_index, "
-				"but must not change match_index";
+			return hint_diagnosis(p, seq, applied->seq, "{a} applied the entry on receiving a rejection (success: "
+				"false). A rejection may lower next_index, but must not change match_index");
 	}
 	return NULL;
 }
@@ -464,7 +479,7 @@ void raft_proof_applied(const struct raft_proof *proof, struct play *p, const st
 	if (!proof->spoken || proof->foreign || alone || index <= proof->confirmed)
 		return;
 	const char *by_itself = has_heard_nobody(p, e->src, e->seq) ?
-		"{a} had just restarted and had received no messages. Why did it treat entry {0} as committed? A saved entry "
+		"{a} had received nothing from a node since it started. Why did it treat entry {0} as committed? A saved entry "
 		"may be uncommitted" : NULL;
 	if (index <= proof->counted.index)
 		FAIL_AS(p, &old_by_count, .at = { e->seq }, .n = { index, term, proof->counted.term },

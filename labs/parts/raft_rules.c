@@ -64,7 +64,7 @@ static const struct wording
 	log_stale = { "Log order: terms never decrease along the log", PAPER "7, Figure 13",
 		"every entry after index {0} in the log of {a} has term {1} or higher",
 		"{a} applied entry {0} (term {1}) at {@a}, then reported last_index {2}, last_term {3}, commit {4} at {@b}",
-		"entry {0}, or a snapshot ending there, conflicted with the log of {a}. Did {a} discard all entries after the "
+		"did entry {0}, or a snapshot ending there, conflict with the log of {a}? Did {a} discard all entries after the "
 			"conflict?" },
 	uncommitted = { "Commit rule: only committed entries are applied", FIGURE_2 " (commitIndex, lastApplied)",
 		"the commit index of {a} is at least {5}, since it has applied that entry",
@@ -215,22 +215,26 @@ static const char *completeness_hint(struct play *p, const struct raft *r, int l
 	int forgot = forgetful_node(p, r, most->index), voter = careless_voter(p, r, leader, s, most->index);
 	int folded = overfolded_node(p, r, most->index);
 	if (folded >= 0)
-		return play_text(p, "%s acknowledged entry {1}, but its log now ends at its last applied entry. Does it keep "
+		return play_text(p, "%s acknowledged entry {1}, but its last report ends at its last applied entry. Does it keep "
 			"the entries after the snapshot when it %s?", play_node_name(p, folded),
 			r->log.node[folded].snapshot == r->log.node[folded].index ? "installs the leader's snapshot" :
 			"compacts its log");
 	if (forgot >= 0 && r->folds && r->node[forgot].torn_seq > r->log.entry[most->index].seq)
-		return play_text(p, "%s had entry {1}, crashed between two file writes, and restarted with a log ending at index "
+		return hint_diagnosis(p, r->node[forgot].torn_seq, r->node[forgot].start_seq, play_text(p,
+			"%s had an entry {1}, crashed between two file writes, and restarted with a log ending at index "
 			"%lld. Is a snapshot saved no later than the shorter log?", play_node_name(p, forgot),
-			(long long)r->node[forgot].woke);
+			(long long)r->node[forgot].woke));
 	if (forgot >= 0 && forgot != leader)
-		return play_text(p, "%s had entry {1} before it crashed, but restarted with a log ending at index %lld. Are "
+		return hint_diagnosis(p, r->node[forgot].longest_seq, r->node[forgot].start_seq, play_text(p,
+			"%s had an entry {1} before it crashed, but restarted with a log ending at index %lld. Are "
 			"entries saved before a follower acknowledges them, and before a leader counts its own copy?",
 			play_node_name(p, forgot),
-			(long long)r->node[forgot].woke);
+			(long long)r->node[forgot].woke));
 	if (voter >= 0)
-		return play_text(p, "%s had applied entry {1}, yet voted for {b}. Check how a voter compares the candidate's "
-			"log with its own (section 5.4.1)", play_node_name(p, voter));
+		return hint_diagnosis(p, r->log.node[voter].seq,
+			raft_proof_voted(&r->proof, s->term, voter, leader), play_text(p,
+			"%s had applied entry {1}, yet voted for {b}. Check how a voter compares the candidate's "
+			"log with its own (section 5.4.1)", play_node_name(p, voter)));
 	if (n->longest >= most->index && s->last_index < n->longest && restart_after(n, n->longest_seq))
 		return "the log of {b} was longer before it crashed. Does it save every entry, and load them all in init?";
 	if (s->last_term > term && term < most->term)

@@ -3,6 +3,7 @@
  * paxos_rules.h checks the protocol's rules on every message, so the tests only have to create the situations
  * in which a rule matters. The store has the interface of raft-kv, and the same clients and checker (kv.h). */
 #include "calls.h"
+#include "costs.h"
 #include "kit.h"
 #include "kv_benchmark.h"
 #include "kv_retries.h"
@@ -211,7 +212,7 @@ static void need_decision(struct play *p, const struct op *op)
 	bool livelock = x->prepares > MANY_PREPARES * (uint64_t)play_nodes(p) && x->accepts > (uint64_t)play_nodes(p) * 10;
 	FAIL_AS(p, &undecided, .at = { op->call_seq },
 		.n = { (play_now(p) - op->call_ns) / NS_PER_S, (int64_t)x->prepares, (int64_t)x->accepts, x->top_ballot },
-		.hint = livelock ? "this looks like a livelock, in which proposers keep preempting each other. Does a rejected "
+		.hint = livelock ? "is this a livelock, in which proposers keep preempting each other? Does a rejected "
 			"proposer back off for a random time that grows with each attempt?" : NULL);
 }
 
@@ -482,6 +483,7 @@ static void benchmark_commits(struct play *p, lane_set node, int64_t n)
 {
 	uint64_t before = paxos_of(p)->prepares;
 	(void)n;
+	play_cost_begins(p);
 	kv_benchmark_commits(p, lane_first(node));
 	need_at_most(p, "prepare messages per commit", (double)(paxos_of(p)->prepares - before) / KV_BENCHMARK_WRITES, 1, "",
 		"does the leader run phase 1 once for all slots, and keep its ballot for later commands?");

@@ -45,7 +45,7 @@ static const struct wording
 	unknown_proposal = { "Integrity: an acceptor reports only real proposals", PAXOS_PAPER "2.2",
 		"a slot, ballot and value that some proposer sent in an accept", "{a} reported {x} at {@a}",
 		"does {a} report the ballot in which it accepted the value, rather than the ballot that it promised? "
-		"If it has accepted nothing, the list is empty" },
+		"If it has accepted nothing, the list is empty" IF_RESTART(". Are a vote's ballot and value saved in one write?") },
 	broken_promise = { "Safety: an acceptor accepts nothing below its promised ballot (P1a)", PAXOS_PAPER "2.2",
 		"{a} rejects ballot {0} in slot {1}, because it promised ballot {2} at {@a}", "{a} sent accept_ok at {@b}{x}",
 		"does the accept handler compare the ballot with the promised one? Can the promised ballot ever decrease?" },

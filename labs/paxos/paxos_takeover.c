@@ -54,10 +54,12 @@ static const char *detection_hint(struct play *p, const struct takeover *t, cons
 {
 	const char *crashed = play_text(p, "%s crashed at %s", play_node_name(p, crash->src), say_time(p, crash->t_ns));
 	if (t->prepare)
-		return play_text(p, "%s, and the first prepare came only at %s. How long does a node wait before it suspects the "
-			"leader? Do a client's retries restart that timer?", crashed, say_time(p, t->prepare->t_ns));
-	return play_text(p, "%s, and no node has sent prepare since. What makes a node suspect the leader, even if it only "
-		"forwards or redirects requests? Do a client's retries restart that timer?", crashed);
+		return hint_diagnosis(p, crash->seq, t->prepare->seq, play_text(p,
+			"%s, and the first prepare came only at %s. How long does a node wait before it suspects the "
+			"leader? Do a client's retries restart that timer?", crashed, say_time(p, t->prepare->t_ns)));
+	return hint_diagnosis(p, crash->seq, 0, play_text(p,
+		"%s, and no node has sent prepare since. What makes a node suspect the leader, even if it only "
+		"forwards or redirects requests? Do a client's retries restart that timer?", crashed));
 }
 
 static const char *phase_one_hint(struct play *p, const struct takeover *t)
@@ -65,11 +67,13 @@ static const char *phase_one_hint(struct play *p, const struct takeover *t)
 	const char *began = play_text(p, "%s began phase 1 at %s", play_node_name(p, t->prepare->src),
 		say_time(p, t->prepare->t_ns));
 	if (t->accept && t->ballots >= DUEL_BALLOTS)
-		return play_text(p, "%s, and the nodes then used %d ballots. Do proposers keep preempting each other? Does a node "
-			"give a new leader time to commit?", began, t->ballots);
-	return play_text(p, "%s, but %s. Are promises from a majority enough? Does a node give its ballot time to collect "
+		return hint_diagnosis(p, t->prepare->seq, t->accept->seq, play_text(p,
+			"%s, and the nodes then used %d ballots. Do proposers keep preempting each other? Does a node "
+			"give a new leader time to commit?", began, t->ballots));
+	return hint_diagnosis(p, t->prepare->seq, 0, play_text(p,
+		"%s, but %s. Are promises from a majority enough? Does a node give its ballot time to collect "
 		"them, and then propose the waiting commands?", began, !t->accept ? "no node has sent accept since" :
-		play_text(p, "the new leader sent accept only at %s", say_time(p, t->accept->t_ns)));
+		play_text(p, "the new leader sent accept only at %s", say_time(p, t->accept->t_ns))));
 }
 
 const char *paxos_takeover_hint(struct play *p, uint64_t crash, uint64_t end)
@@ -83,7 +87,8 @@ const char *paxos_takeover_hint(struct play *p, uint64_t crash, uint64_t end)
 		return detection_hint(p, &t, crashed);
 	if (!t.accept || phase_one >= commit)
 		return phase_one_hint(p, &t);
-	return play_text(p, "%s took over at %s, so the delay comes after phase 1. Does the waiting command reach it, and "
+	return hint_diagnosis(p, t.accept->seq, 0, play_text(p,
+		"%s took over at %s, so the delay comes after phase 1. Does the waiting command reach it, and "
 		"are votes from a majority enough? Is every earlier slot chosen and applied, so that a node can reply?",
-		play_node_name(p, t.accept->src), say_time(p, t.accept->t_ns));
+		play_node_name(p, t.accept->src), say_time(p, t.accept->t_ns)));
 }

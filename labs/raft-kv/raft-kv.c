@@ -20,6 +20,7 @@
 #include "parts/kv_shortcuts.h"
 #include "parts/raft.h"
 #include "phase.h"
+#include "query.h"
 #include "raft_kv_crowd.h"
 #include "situation.h"
 #include "swarm.h"
@@ -90,7 +91,7 @@ static lane_set leader(struct play *p)
 static const char *why_stalled(struct play *p, const struct kv_op *o)
 {
 	(void)o;
-	return play_test(p)->config && leader_now(p) >= 0 ? "there is a leader. Does it commit and apply the request? Does "
+	return play_test(p)->config && leader_now(p) >= 0 ? "does the leader commit and apply the request? Does "
 		"the reply go to the right client? If a follower keeps rejecting entries, compare prev_log_index with the end of "
 		"that follower's snapshot" : NULL;
 }
@@ -128,9 +129,10 @@ static const char *why_lost(struct play *p, const struct op *write)
 	const char *name = play_node_name(p, write->node);
 	if (!of.own || of.last->term == of.own->term)
 		return NULL;
-	return play_text(p, "%s was leader of term %lld, but %s had won term %lld by the time %s sent write_ok. Does it "
+	return hint_diagnosis(p, of.last->seq, write->return_seq, play_text(p,
+		"%s was leader of term %lld, but %s had won term %lld by the time %s sent write_ok. Does it "
 		"check that the applied entry is the one this client submitted?", name, (long long)of.own->term,
-		play_node_name(p, of.last->node), (long long)of.last->term, name);
+		play_node_name(p, of.last->node), (long long)of.last->term, name));
 }
 
 static bool led_alone(struct play *p, const struct op *answer, uint64_t since)
@@ -204,10 +206,29 @@ static const char *relayed_snapshot_hint(struct play *p, const struct op *answer
 {
 	const struct event *second = last_snapshot(p, answer->node, write->return_seq, answer->call_seq);
 	const struct event *first = second ? last_snapshot(p, second->src, write->return_seq, second->seq) : NULL;
-	return !first ? NULL : play_text(p, "after that write, %s received install_snapshot at %s, and sent one to %s at %s. "
+	return !first ? NULL : hint_diagnosis(p, first->seq, second->seq, play_text(p,
+		"after that write, %s received install_snapshot at %s, and sent one to %s at %s. "
 		"Does installing a snapshot replace the map, and also the snapshot that the node sends when it leads?",
 		play_node_name(p, second->src), say_time(p, first->t_ns), play_node_name(p, answer->node),
-		say_time(p, second->t_ns));
+		say_time(p, second->t_ns)));
+}
+
+/* The leader's last report before the reply, if it shows that its inherited entries were not committed yet; or 0.
+ * A leader that reports only its election shows nothing. */
+static uint64_t uncommitted_report(struct play *p, const struct raft_leader *l, const struct op *answer)
+{
+	const struct event *elected = trace_at(play_trace(p), l->seq), *last = elected;
+	uint64_t handler = trace_at(play_trace(p), answer->return_seq)->cause;
+	bool reports_progress = false;
+	FOR_EVENTS(e, p, l->seq, EVENT_STATE, NULL) {
+		if (e->src != l->node || report_number(e->text, "term") != l->term ||
+			!slice_is(report_text(p, e->text, "role"), "leader"))
+			continue;
+		reports_progress = true;
+		last = e->cause <= handler ? e : last;
+	}
+	int64_t commit = report_number(last->text, "commit");
+	return reports_progress && commit >= 0 && commit < report_number(elected->text, "last_index") ? last->seq : 0;
 }
 
 /* lost: nobody has seen that write since. Then it may be in no log at all. */
@@ -217,14 +238,22 @@ static const char *why_old(struct play *p, const struct op *answer, const struct
 	const struct raft_leader *last = of.last, *own = of.own;
 	const char *name = play_node_name(p, answer->node);
 	if (own && last->term > own->term)
-		return play_text(p, "%s was leader of term %lld, but %s had already won term %lld. Does %s confirm its "
+		return hint_diagnosis(p, last->seq, answer->return_seq, play_text(p,
+			"%s was leader of term %lld, but %s had already won term %lld. Does %s confirm its "
 			"leadership with a majority before replying?%s",
 			name, (long long)own->term, play_node_name(p, last->node), (long long)last->term, name,
-			answered_alone(p, answer) ? lease_hint(p, answer) : earlier_round_hint(p, answer));
+			answered_alone(p, answer) ? lease_hint(p, answer) : earlier_round_hint(p, answer)));
+	uint64_t report = own && own->seq > write->return_seq ? uncommitted_report(p, own, answer) : 0;
+	if (report)
+		return hint_diagnosis(p, report, answer->return_seq, play_text(p,
+			"%s became leader after that write, and replied when its reported commit index, %lld, was still below the end "
+			"of the log that it had inherited. Does a new leader commit an entry from its own term before serving reads?",
+			name, (long long)report_number(trace_at(play_trace(p), report)->text, "commit")));
 	if (own && own->seq > write->return_seq && (!lost || answered_alone(p, answer)))
-		return play_text(p, "%s became leader at %s, after the write was acknowledged. Does a new leader commit an "
+		return hint_diagnosis(p, own->seq, answer->return_seq, play_text(p,
+			"%s became leader at %s, after the write was acknowledged. Does a new leader commit an "
 			"entry from its own term before serving reads?",
-			name, say_time(p, trace_at(play_trace(p), own->seq)->t_ns));
+			name, say_time(p, trace_at(play_trace(p), own->seq)->t_ns)));
 	if (own && own->seq > write->return_seq && had_got(p, answer, write))
 		return play_text(p, "%s received that write as a follower. Do followers apply committed entries to their map? "
 			"If so, check whether a majority stored the entry", name);
@@ -259,6 +288,11 @@ static void hurt_all(struct play *p, lane_set set, int64_t ms)
 	(void)set;
 	bad_days(p, NEMESIS_KILL | NEMESIS_PAUSE | NEMESIS_LOSS | NEMESIS_LATENCY | NEMESIS_SWIZZLE | NEMESIS_KILL_ROLE, 400,
 		1200, ms);
+}
+
+static void slow(struct play *p, lane_set senders, int64_t ms)
+{
+	play_latency(p, senders, scene_all(p), ms, 0, DIST_CONSTANT);
 }
 
 static void garbage(struct play *p, lane_set set, int64_t n)
@@ -694,7 +728,7 @@ static void play_check(struct play *p)
 
 static const struct scene_word words[] = {
 	{ .name = "leader", .set = leader }, { .name = "replace-leader", .act = replace_leader, .n = 4 },
-	{ .name = "cut-often", .act = cut_often }, { .name = "hurt-all", .act = hurt_all },
+	{ .name = "cut-often", .act = cut_often }, { .name = "hurt-all", .act = hurt_all }, { .name = "slow", .act = slow },
 	{ .name = "ask-twice", .act = ask_twice }, { .name = "refuse-again", .act = refuse_again },
 	{ .name = "refusals", .act = collect_refusals }, { .name = "retry-refusals", .act = retry_refusals },
 	{ .name = "go-on", .act = go_on }, { .name = "replace-waiting", .act = replace_waiting },
@@ -794,7 +828,10 @@ static const struct test tests[] = {
 		{ "no-change", "an isolated leader gets requests that would change nothing",
 			.script = "heal; write; for 300; a = leader; ask-deposed a" },
 		{ "no-session", "writes without a session are overwritten by others",
-			.script = "write; for 300; a = leader; replace-plain a" }) },
+			.script = "write; for 300; a = leader; replace-plain a" },
+		{ "late-votes", "votes arrive after the candidate's next election began",
+			.script = "write; for 300; a = leader; b = 1 of all-a; c = all-ab; pause c; slow c 400; star b c; "
+				"for 1000; resume c; for 1500; heal; read" }) },
 	{ .id = "read-partition", .title = "many kinds of network partition", .points = 10, .nodes = 5, PART(reads),
 		.needs = NEEDS_BITE,
 		.script = "clients 6; rate 20; cut-often 9000; run 9000; wait" },

@@ -1,4 +1,5 @@
 /* raft_hard.c - steps that a single test of raft needs: what a Raft costs, and days on which it is hard to be right. */
+#include "costs.h"
 #include "kit.h"
 #include "raft_steps.h"
 #include "situation.h"
@@ -48,6 +49,7 @@ static int followers(const struct play *p)
 static void need_quiet(struct play *p)
 {
 	int64_t from = play_now(p);
+	play_cost_begins(p);
 	play_for(p, 2000);
 	double each = (double)measure_traffic(p, from, play_now(p)).server_messages / 2 / followers(p);
 	play_measure(p, "idle messages per second per follower", each, "", play_text(p, "<= %d", IDLE_PER_S));
@@ -60,6 +62,7 @@ void raft_cost(struct play *p, lane_set set, int64_t commands)
 	(void)set;
 	need_quiet(p);
 	int64_t from = play_now(p);
+	play_cost_begins(p);
 	for (int i = 0; i < commands; i++)
 		raft_need_commits(p, 1, 0);
 	double took = seconds_since(p, from), n = (double)commands;
@@ -86,11 +89,13 @@ void raft_bytes(struct play *p, lane_set set, int64_t n)
 {
 	enum { LARGE = 8, LARGE_BYTES = 5000, SMALL = 100, SMALL_BYTES = 500, BURSTS = 2 };
 	int64_t from = play_now(p);
+	play_cost_begins(p);
 	(void)set, (void)n;
 	for (int i = 0; i < LARGE; i++)
 		raft_need_commits(p, 1, LARGE_BYTES);
 	need_bytes_since(p, "8 commands of 5,000 bytes", from, 1.5 * LARGE * LARGE_BYTES);
 	from = play_now(p);
+	play_cost_begins(p);
 	for (int i = 0; i < BURSTS; i++)
 		raft_need_commits(p, SMALL, 0);
 	need_bytes_since(p, "200 small commands in bursts of 100", from, SMALL * BURSTS * SMALL_BYTES);
@@ -529,8 +534,8 @@ void raft_garbage(struct play *p, lane_set set, int64_t gap_ms)
 		"the lab's guide, Tests",
 		"the term is still {0}, and the next command gets index {1}",
 		"the term is {2}, and the next command got index {3}",
-		"find the malformed message that caused the change. Validate the sender and every field before changing any "
-		"state" };
+		"did a malformed message cause the change, or an election timeout? Validate the sender and every field "
+		"before changing any state" };
 	const struct raft_world *w = raft_world(p);
 	int64_t term = w->raft.top_term, next = w->index + 1;
 	(void)set;

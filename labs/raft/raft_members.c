@@ -55,7 +55,7 @@ static struct op *send_change(struct play *p, int leader, const char *what, int 
 static void need_reply(struct play *p, const struct op *op, const char *because)
 {
 	static const struct wording silent = { "Error codes: a change that is not allowed gets error 11",
-		"the lab's guide, part 5", "error 11, because {x}", "{a} received {y}, and did not reply",
+		"the lab's guide, part 5", "error 11, because {x}", "{a} received {y}, and did not reply in time",
 		"does {a} reply when it refuses a change? Has it accepted this one?" };
 	if (!op->answer.n && !play_is_partial(p) && play_supports(p, EXACT_TIME, "the check that a refusal is sent"))
 		FAIL_AS(p, &silent, .at = { op->call_seq }, .text = { because, play_quote(p, op->request) });

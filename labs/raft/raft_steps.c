@@ -38,7 +38,7 @@ static const struct wording
 	uncommitted = { "Liveness: a connected majority commits commands", PAPER "5.3",
 		"{x} are up and connected, so their leader applies a proposed command and replies propose_ok within {0} s of "
 			"its election",
-		"no propose_ok. {z}. Final state: {y}",
+		"{z}. Final state: {y}",
 		"trace the command through the leader: append, replicate, count acknowledgements, commit, apply, reply. Which "
 			"step is missing?" },
 	unapplied = { "Liveness: every connected member applies every committed entry", PAPER "5.3",
@@ -123,9 +123,10 @@ static const char *unclaimed_hint(struct play *p, lane_set set)
 		while (l && l->term != own->term)
 			l = l->next;
 		if (!l && (set & lane_bit(own->voter)) && 2 * lane_set_count(voters & w->members) > lane_set_count(w->members))
-			return play_text(p, "in term %lld, %s voted for %s, but it did not become leader. Did the replies arrive "
+			return hint_diagnosis(p, own->seq ? own->seq : own->granted, 0, play_text(p,
+				"in term %lld, %s voted for %s, but it did not become leader. Did the replies arrive "
 				"too late, or does it miscount the votes or the members?", (long long)own->term, say_nodes(p, voters),
-				play_node_name(p, own->voter));
+				play_node_name(p, own->voter)));
 	}
 	return NULL;
 }
@@ -154,8 +155,9 @@ static const char *pretender_hint(struct play *p, lane_set set)
 		if (e->kind == EVENT_SEND && lane_is_node(play_lanes(p), e->src) && (set & lane_bit(e->src)) &&
 			raft_node(p, e->src)->role != RAFT_LEADER && raft_node(p, e->src)->state_seq < seq &&
 			slice_is(trace_type_name(t, e->type), "append_entries"))
-			return play_text(p, "%s is not the leader but keeps sending append_entries. On stepping down, does it stop "
-				"its heartbeats and restart its election timer?", play_node_name(p, e->src));
+			return hint_diagnosis(p, raft_node(p, e->src)->state_seq, seq, play_text(p,
+				"%s is not the leader but sent append_entries. On stepping down, does it stop "
+				"its heartbeats and restart its election timer?", play_node_name(p, e->src)));
 	}
 	return NULL;
 }
@@ -180,8 +182,9 @@ static const char *old_vote_hint(struct play *p, lane_set set)
 	for (const struct raft_vote *v = raft_world(p)->raft.proof.votes; v; v = v->next)
 		if (v->seq && v->voter == v->candidate && (set & lane_bit(v->voter)) &&
 			slice_is(report_text(p, trace_at(play_trace(p), v->seq)->text, "role"), "follower"))
-			return play_text(p, "%s entered term %lld as a follower with a vote for itself. Does it clear its vote "
-				"when it sees a higher term?", play_node_name(p, v->voter), (long long)v->term);
+			return hint_diagnosis(p, v->seq, 0, play_text(p,
+				"%s entered term %lld as a follower with a vote for itself. Does it clear its vote "
+				"when it sees a higher term?", play_node_name(p, v->voter), (long long)v->term));
 	return NULL;
 }
 
@@ -213,10 +216,11 @@ static const char *silent_voter_hint(struct play *p, lane_set set)
 			int64_t term = raft_node(p, voter)->term, behind = raft_node(p, candidate)->term;
 			int n = behind < term ? unanswered_requests(p, voter, candidate) : 0;
 			if (n >= OFTEN)
-				return play_text(p, "%s, in term %lld, has not replied to the last %d request_vote messages of %s, which is "
+				return hint_diagnosis(p, raft_node(p, voter)->term_seq, 0, play_text(p,
+					"%s, in term %lld, has not replied to the last %d request_vote messages of %s, which is "
 					"still in term %lld. Does a node reply to a vote or pre-vote request from an earlier term? The sender "
 					"learns the current term from that refusal", play_node_name(p, voter), (long long)term, n,
-					play_node_name(p, candidate), (long long)behind);
+					play_node_name(p, candidate), (long long)behind));
 		}
 	return NULL;
 }
@@ -239,8 +243,8 @@ static const char *leaderless_hint(struct play *p, lane_set set)
 		"report() after each change" :
 		pretender ? pretender :
 		old_vote ? old_vote :
-		folded ? play_text(p, "%s took a snapshot while the entry adding n4 was uncommitted, and that entry was later "
-			"overwritten. Does the snapshot hold the configuration as of its last included entry?",
+		folded ? play_text(p, "%s was asked to add n4 while it was cut off, just before a snapshot was due. "
+			"Does the snapshot hold the configuration as of its last included entry?",
 			say_nodes(p, folded)) :
 		unclaimed ? unclaimed :
 		members_may_differ(p) ? "check which configuration each node uses for its majority. A change takes effect when "
@@ -248,12 +252,12 @@ static const char *leaderless_hint(struct play *p, lane_set set)
 		term_rose_by_itself(p, term) ? play_text(p, "the term rose to %lld, although some terms had no candidate. Do "
 			"nodes adopt the term of a pre-vote request? That term has not started yet", (long long)term) :
 		silent_voter ? silent_voter :
-		!candidacies ? "no node started an election. Check which messages reset the election timer, and what happens "
+		!candidacies ? "no node reported a candidacy. Check which messages reset the election timer, and what happens "
 			"when it fires" :
 		asleep ? asleep :
-		!victories ? "elections start, but no candidate wins. Check the replies to request_vote, and whether each "
+		!victories ? "elections start, but no node reports winning. Check the replies to request_vote, and whether each "
 			"election timeout is chosen at random" :
-		"find the rejected vote requests and the check that rejected them. Does a node always adopt a higher term?";
+		"follow the last vote requests. Are they sent, granted and counted? Does a node always adopt a higher term?";
 }
 
 /* A network that loses messages takes longer. */
@@ -485,9 +489,10 @@ static const char *unapplied_hint(struct play *p, lane_set late)
 	uint64_t cause = n->seq ? trace_at(t, n->seq)->cause : 0;
 	if (unsent || !cause || !slice_is(trace_type_name(t, trace_at(t, cause)->type), "install_snapshot"))
 		return unsent;
-	return play_text(p, "%s installed a snapshot up to index %lld and then stalled. Does the leader set match_index "
+	return hint_diagnosis(p, cause, n->seq, play_text(p,
+		"%s installed a snapshot up to index %lld and then stalled. Does the leader set match_index "
 		"from the snapshot it actually sent? Check its next message and the reply", play_node_name(p, lane_first(late)),
-		(long long)n->snapshot);
+		(long long)n->snapshot));
 }
 
 /* A new leader may know what is committed only by an entry of its own term (5.4.2): so one more is sent. */

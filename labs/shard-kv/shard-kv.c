@@ -221,10 +221,10 @@ static const struct test tests[] = {
 		{ "snapshot", "a follower installs a snapshot, and leads", .script = "serve-after-snapshot" },
 		{ "known-sessions", "a snapshot updates sessions that the follower knows",
 			.script = "remember; for 300; a = lead1; b = 1 of g1-a; alone b; remember-next; write; "
-				"write-others 3; alone g1-ab; write; kill a; heal; read; repeat; read; start a" },
+				"write-others 3; alone g1-ab; write; kill a; heal; read; repeat g1; read; start a" },
 		{ "torn-write", "a leader crashes after the first file write of a compaction", .needs = EXACT_STEPS,
 			.script = "for 500; a = lead1; b = 1 of g1-a; kill b; until-compacted a 25; remember; "
-				"tear-compaction a 25; kill g1-ab; start b; write; repeat; read" }) },
+				"tear-compaction a 25; kill g1-ab; start b; write; repeat g1; read" }) },
 
 	{ STORMS, .points = 7, STORM_OF(9, "join 2; "), .swarm.variants = storm_variants },
 	{ 0 },

@@ -100,11 +100,11 @@ static const char *why_no_primary(struct play *p)
 	const char *name = play_node_name(p, node);
 	bool is_absent = (vr_of(p)->failed & lane_bit(node)) || !(scene_here(p) & lane_bit(node));
 	if (view == vr_of(p)->view)
-		return !is_absent ? NULL : play_text(p, "%s, the primary of view %lld, has failed. Does a backup start a view "
-			"change when it hears nothing from the primary, even if it has heard nothing since `init`? Can another message "
+		return !is_absent ? NULL : play_text(p, "%s, the primary of view %lld, is unavailable. Does a backup start a "
+			"view change when it hears nothing from the primary, even if it has heard nothing since `init`? Can another message "
 			"restart its timeout, such as a request, a recovery or one from a lower view?", name, (long long)view);
 	if (is_absent)
-		return play_text(p, "view %lld cannot start, because its primary, %s, has failed too. Does a view change that "
+		return play_text(p, "view %lld cannot start, because its primary, %s, is unavailable too. Does a view change that "
 			"does not finish time out, and move on to the next view? Does a repeated message restart that timeout?",
 			(long long)view, name);
 	return play_text(p, "view %lld has not started. Do the replicas resend their messages, and does %s receive "

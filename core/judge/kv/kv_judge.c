@@ -1,7 +1,9 @@
 /* kv_judge.c - from operations to a verdict on linearizability, and from the smallest contradiction to words. */
 #include "kv.h"
 
+#include "canon.h"
 #include "kit.h"
+#include "query.h"
 
 #define LINEARIZABLE "Herlihy and Wing: Linearizability (1990)"
 
@@ -158,11 +160,13 @@ static _Noreturn void fail_shape(const struct account *a, const struct shape *s)
 /* Where to look; what to do there stands in a lab's hints. */
 #define HINT_ONCE "check session and seq when an entry is applied, and skip any seq that is not new. A check on " \
 	"arrival misses an original that is still in flight"
-#define HINT_READ "did the node confirm with a majority that it was still the leader before replying?"
+#define HINT_READ "did the node confirm with a majority that it was still the leader before replying? " \
+	"Had it applied everything that earlier leaders committed?"
 #define HINT_CAS "is `from` compared when the request arrives? The comparison must happen when the entry is applied"
 #define HINT_KILLED "a node crashed in between. Had it saved everything that it acknowledged? "
 #define HINT_LOST \
-"did a majority store the write before it was acknowledged? If so, how was a leader elected without it?"
+"did a majority store the write before it was acknowledged? If so, how was a leader elected without it? " \
+	"If the leader has it, did it reply before applying it?"
 #define HINT_KEPT \
 	"there was no crash or leader change. Did the leader apply the write to its map before acknowledging it?"
 
@@ -222,8 +226,9 @@ static void look_for_invented(const struct account *a)
 			s.hint = "had the node already appended or forwarded the request when it returned error 11? If so, it "
 				"could still be committed";
 		} else if (is_refused_cas(w)) {
-			s.rule = "Exactly-once semantics: an operation takes effect once";
-			s.source = a->kv->sources.exactly_once;
+			s.rule = may_be_repeated(w, 0) ? "Exactly-once semantics: an operation takes effect once" :
+				"Linearizability: compare-and-set is atomic";
+			s.source = may_be_repeated(w, 0) ? a->kv->sources.exactly_once : LINEARIZABLE;
 			s.expected = play_text(a->p, "%s failed with error %d, so it has no effect", kv_name(a->p, w),
 				w->no_key ? ERROR_NO_KEY : ERROR_PRECONDITION);
 			s.seen = play_text(a->p, "%s. The compare-and-set took %s", seen, kv_story(a->p, w));
@@ -239,6 +244,16 @@ static void look_for_invented(const struct account *a)
 	}
 }
 
+/* Also counts the replies that no client waited for any more. */
+static bool was_read_after(const struct account *a, int64_t value, uint64_t since)
+{
+	int64_t read;
+	FOR_EVENTS(e, a->p, since, EVENT_REPLY, "read_ok")
+		if (slice_int(json_member(e->text, "value"), &read) && read == value)
+			return true;
+	return false;
+}
+
 /* Did any answer after the operation show its value? */
 static bool ever_shown(const struct account *a, const struct kv_op *w, int64_t value)
 {
@@ -248,7 +263,7 @@ static bool ever_shown(const struct account *a, const struct kv_op *w, int64_t v
 		if (o != w && o->key == w->key && found(o, &v) && v == value)
 			return true;
 	}
-	return false;
+	return was_read_after(a, value, 0);
 }
 
 /* Was it there again after that? Then it was not lost. */
@@ -339,16 +354,16 @@ static void blame(const struct account *a, const struct old_again *o, struct sha
 	bool killed = was_killed_between(a, kv_call(o->x), returned(o->r)), kept = shown_after(a, o->put, o->r);
 	bool lost = o->x->f != LIN_READ && !o->x->no_key && !ever_shown(a, o->x, o->put);
 	const char *why_old = a->kv->why_old && o->x->answered ?
-		a->kv->why_old(a->p, o->r->answered, o->x->answered, lost || !kept) : NULL;
-	if (o->w && may_be_repeated(o->w, kv_call(o->x))) {
+		a->kv->why_old(a->p, o->r->answered, o->x->answered, !kept && !was_read_after(a, o->put, returned(o->r))) : NULL;
+	if (o->w && !kept && may_be_repeated(o->w, kv_call(o->x))) {
 		s->rule = "Exactly-once semantics: an operation takes effect once";
 		s->source = a->kv->sources.exactly_once;
 		s->expected = play_text(a->p,
 			"%lld never reappears after being overwritten, since it was written only once (session s%lld, seq %lld)",
 			(long long)o->value, (long long)o->w->session, (long long)o->w->seq);
-		s->seen = play_text(a->p, "%s. A retry was executed again: %s took %s", s->seen, kv_name(a->p, o->w),
+		s->seen = play_text(a->p, "%s. It was sent more than once: %s took %s", s->seen, kv_name(a->p, o->w),
 			kv_story(a->p, o->w));
-		s->hint = hint_twice(a, o->w);
+		s->hint = play_text(a->p, "%s (A stale read has the same symptom.)", hint_twice(a, o->w));
 		if (o->x->f == LIN_READ && !s->op[3]) /* what had replaced it: perhaps the session's next operation */
 			s->op[3] = writer_of(a, a->key, o->put);
 		return;
@@ -364,9 +379,9 @@ static void blame(const struct account *a, const struct old_again *o, struct sha
 		s->source = LINEARIZABLE;
 		s->hint = cas_hint(a);
 	} else if (lost && !why_old) {
-		s->rule = "Durability: an acknowledged write is never lost";
+		s->rule = "Linearizability: later reads see an acknowledged write";
 		s->source = a->kv->sources.durability;
-		s->seen = play_text(a->p, "%s. No reply ever contained %lld", s->seen, (long long)o->put);
+		s->seen = play_text(a->p, "%s. No read in this run returned %lld", s->seen, (long long)o->put);
 		const char *why = a->kv->why_lost && o->x->answered ? a->kv->why_lost(a->p, o->x->answered) : NULL;
 		s->hint = why ? why : killed ? hint_killed(a, HINT_LOST) : calm ? HINT_KEPT : HINT_LOST;
 	} else {
@@ -435,9 +450,10 @@ static void look_for_refused_by_itself(const struct account *a)
 		struct shape s = { .rule = "Exactly-once semantics: an operation takes effect once",
 			.source = a->kv->sources.exactly_once,
 			.expected = play_text(a->p,
-				"cas_ok for %s, since the value was %lld and no other operation could have changed it",
+				"cas_ok for %s, unless another operation replaced %lld first",
 				kv_name(a->p, o), (long long)o->from),
-			.seen = play_text(a->p, "key %lld: %s, after %s", (long long)a->key, told(a, o), kv_story(a->p, o)),
+			.seen = play_text(a->p, "key %lld: %s, after %s. No order of the operations explains all replies",
+				(long long)a->key, told(a, o), kv_story(a->p, o)),
 			.hint = hint_twice(a, o), .op = { writer_of(a, a->key, o->from), o } };
 		for (size_t k = 0, n = 2; k < a->core_n && n < ARRAY_LEN(s.op); k++)
 			if (a->core[k] != s.op[0] && a->core[k] != o)
@@ -488,7 +504,7 @@ static _Noreturn void fail_plainly(const struct account *a)
 			"request and its reply",
 		.seen = play_text(a->p, "key %lld: no such order exists for these %zu operations: %s", (long long)a->key,
 			a->core_n, list_text(a)),
-		.hint = has_cas(a) ? cas_hint(a) : HINT_READ };
+		.hint = has_cas(a) ? play_text(a->p, "%s. Also: " HINT_READ, cas_hint(a)) : HINT_READ };
 	s.op[0] = a->core_n ? a->core[last_answered(a)] : NULL;
 	for (size_t i = a->core_n, n = 1; i-- > 0 && n < ARRAY_LEN(s.op);)
 		if (a->core[i] != s.op[0])

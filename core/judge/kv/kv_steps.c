@@ -14,7 +14,7 @@
  *   again         it asks again, whom it can reach, and is answered. `again 1` shows how long that took
  *   hear          it waits for the answer to the first request, and is content with it
  *   late          it has two answers, and then the first of the two requests comes again
- *   remember      it has answers to a write and a compare-and-set;   repeat: and asks for the same once more
+ *   remember      it has answers to a write and a compare-and-set;   repeat [SET]: and asks for the same once more
  *   remember-next the same two sessions complete their next operations
  * And others:
  *   loyal SET MS     ask one node only, again and again
@@ -50,7 +50,7 @@ static const struct wording
 		"a retry of {x} (session s{0}, seq {1}) gets the same reply as at {@b}: {y}", "{d} replied {z}",
 		"does {d} restore the session table, including the stored replies, after a restart and from a snapshot?" },
 	minority_done = { "Quorum: a minority acknowledges no writes", "Raft (extended version), sections 5.3 and 8",
-		"no write_ok from two nodes that are partitioned from the other three",
+		"no write_ok from a node that reaches only a minority",
 		"{b} received {x} and replied {y}",
 		"how many nodes stored this write when {b} replied? A majority of five is three" };
 
@@ -317,11 +317,11 @@ static void remember(struct play *p, lane_set set, int64_t n)
 	remember_next(p, set, n);
 }
 
-static void ask_once_more(struct play *p, struct kv_op *o)
+static void ask_once_more(struct play *p, struct kv_op *o, lane_set nodes)
 {
 	const struct kv_op had = *o;
 	o->status = OP_PENDING;
-	o->nodes = scene_all(p);
+	o->nodes = nodes;
 	o->give_up_ns = play_now(p) + KV_GIVE_UP_MS * NS_PER_MS;
 	int node = play_one(p, o->nodes);
 	for (int64_t pause_ms = 0; pause_ms >= 0; node = o->next) {
@@ -343,9 +343,9 @@ static void ask_once_more(struct play *p, struct kv_op *o)
 
 static void repeat(struct play *p, lane_set set, int64_t n)
 {
-	(void)set, (void)n;
+	(void)n;
 	for (size_t i = 0; i < ARRAY_LEN(steps_of(p)->kept); i++)
-		ask_once_more(p, p->kv->steps->kept[i]);
+		ask_once_more(p, p->kv->steps->kept[i], set ? set : scene_all(p));
 }
 
 /* --- clients of nodes that are cut off --- */

@@ -1,5 +1,5 @@
 # test: storm  a leader counts a late promise from its earlier ballot
-# next: ballot
+# next: only for the current ballot
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

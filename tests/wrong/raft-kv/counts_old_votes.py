@@ -1,4 +1,4 @@
-# test: storm  a candidate counts votes from its earlier elections
+# test: read-leader-cut  a candidate counts votes from its earlier elections
 # next: only granted votes from the current term
 import pathlib
 import sys

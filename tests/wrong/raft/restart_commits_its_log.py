@@ -1,5 +1,5 @@
 # test: persist-figure-8  after a restart all that is in its log counts as committed
-# next: had just restarted
+# next: received nothing from a node since it started
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft
