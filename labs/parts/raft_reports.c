@@ -9,11 +9,11 @@
 /* The request that proposed a command; 0 for an entry without one. */
 static uint64_t proposed_at(struct play *p, struct slice command)
 {
-	for (size_t i = history_count(play_history(p)); command.n && i > 0; i--) {
-		const struct op *op = history_at(play_history(p), i - 1);
-		struct slice proposed = report_text(p, op->request, "command");
+	for (uint64_t seq = trace_count(play_trace(p)); command.n && seq > 0; seq--) {
+		const struct event *e = trace_at(play_trace(p), seq);
+		struct slice proposed = e->kind == EVENT_CALL ? report_text(p, e->text, "command") : SLICE_NONE;
 		if (proposed.n == command.n && memcmp(proposed.s, command.s, command.n) == 0)
-			return op->call_seq;
+			return seq;
 	}
 	return 0;
 }

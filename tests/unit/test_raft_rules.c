@@ -331,16 +331,18 @@ static const struct story stories[] = {
 	{ NULL, LEADER WINS("n3", "2") "state n3 l 2 n3 0 0 0; next n3" },
 	{ "Quorum: a leader", LEADER "drop n5; drop n4;" WINS("n3", "2") "state n3 l 2 n3 0 0 0; next n3" },
 	/* words of its own */
-	{ NULL, LEADER "ask a; msg n2 n1 {\"type\":\"have\"};" APPENDS("n2", A) CONFIRMS("n2") "apply n1 1 1 a" },
+	{ "Commit rule: a majority",
+		LEADER "ask a; msg n2 n1 {\"type\":\"have\"};" APPENDS("n2", A) CONFIRMS("n2") "apply n1 1 1 a" },
+	{ NULL, LEADER "ask a; msg n2 n1 {\"type\":\"have\"};" APPENDS("n2", A) CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a" },
 	/* or keys of its own */
 	{ NULL, LEADER "ask a; msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"from\":0,\"log\":[{}]};" CONFIRMS("n2")
-		"apply n1 1 1 a" },
+		"msg n1 n3; apply n1 1 1 a" },
 	{ NULL, LEADER "ask a; msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"prev_log_index\":0,\"log\":[{}]};"
-		CONFIRMS("n2") "apply n1 1 1 a" },
+		CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a" },
 	{ NULL, LEADER "ask a; ask b; msg n1 n2 {\"type\":\"append_entries\",\"term\":1,\"prev_log_index\":0,"
-		"\"entries\":\"1 a 1 b\"};" CONFIRMS("n2") "apply n1 1 1 a; apply n1 2 1 b" },
+		"\"entries\":\"1 a 1 b\"};" CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a; apply n1 2 1 b" },
 	{ NULL, LEADER "ask a; msg n1 n2 {\"type\":\"append_entries\",\"prev_log_index\":0,\"entries\":[{}]};"
-		CONFIRMS("n2") "apply n1 1 1 a" },
+		CONFIRMS("n2") "msg n1 n3; apply n1 1 1 a" },
 	{ "Commit rule: a",
 		LEADER "ask a;" NOTHING("n2") NOTHING("n3") CONFIRMS("n2") CONFIRMS("n3") "apply n1 1 1 a" },
 	{ NULL, LEADER "ask a;" APPENDS("n2", A ",{}") APPENDS("n3", A) CONFIRMS("n3") CONFIRMS("n2") "apply n1 1 1 a" },
