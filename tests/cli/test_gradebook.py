@@ -49,6 +49,12 @@ class Identities(TermTest):
         self.assertEqual(self.table("moodle-worksheet.csv")[1:], [["Participant 11", "Pupil B", "", "0"]])
         self.dlab("--labs", "one")
         self.assertEqual(self.output("moodle-worksheet.csv"), tables[2])
+        self.dlab("--labs", "one,two")
+        self.assertFalse((self.folder / "grades/moodle-worksheet.csv").exists())
+
+    def test_a_team_submits_under_a_members_name(self):
+        self.put({**course(), "class/a": BROKEN, "roster.csv": "Username,Group\na,Red\nb,Red\n"})
+        self.assertRegex(self.dlab("class", *ONE, "--roster", "roster.csv"), '"b" is in .* named after the group "Red"')
 
     def test_teams_in_a_roster_change(self):
         self.put({**course(), "first": {"Red": GOOD, "Blue": BROKEN}, "second": {"Red": BROKEN, "Blue": GOOD},
@@ -94,7 +100,66 @@ class Attempts(TermTest):
         self.assertEqual((self.scores(), replay.exists()), ({"a": 0, "b": 10}, True))
 
 
+class MismatchedFiles(TermTest):
+    """A download is passed with the worksheet or times of an earlier or later one."""
+
+    def put_resubmission(self, time):
+        entry = "Pupil A_11_assignsubmission_file"
+        self.put({**course(), f"first/{entry}": BROKEN, f"second/{entry}": GOOD,
+                  "1.csv": worksheet((11, "a", "2027-03-12 09:05")), "2.csv": worksheet((11, "a", time))})
+        self.dlab("first", *ONE, "--roster", "1.csv")
+
+    def test_an_old_download_with_a_new_worksheet(self):
+        self.put_resubmission("2027-03-13 09:05")
+        self.dlab("second", *ONE, "--roster", "2.csv")
+        self.dlab("first", *ONE, "--roster", "2.csv")
+        self.assertEqual(self.term("one"), {"a": "9"})
+
+    def test_a_new_download_with_an_old_worksheet(self):
+        self.put_resubmission("2027-03-25 09:05")
+        said = self.dlab("second", *ONE, "--roster", "1.csv")
+        for roster in ("2.csv", "1.csv"):
+            self.dlab("second", *ONE, "--roster", roster)
+            self.assertEqual(self.term("one"), {"a": "0"})
+        self.assertIn("still the time of its earlier attempt", said)
+
+    def test_a_regrade_shows_its_own_lateness(self):
+        self.put_resubmission("2027-03-25 09:05")
+        self.assertIn("100% deducted", self.dlab("second", *ONE, "--roster", "2.csv"))
+        self.assertNotIn("deducted", self.dlab("first", *ONE, "--regrade", "a"))
+
+    def test_an_old_worksheet_withdraws_no_extension(self):
+        head = ("Identifier,Full name,Email address,Last modified (submission),Status\n"
+                "Participant 11,Pupil A,a@example.org,2027-03-12 09:05,Submitted for grading\n"
+                "Participant 12,Pupil B,b@example.org,")
+        late = head + "2027-03-19 09:05,Submitted for grading"
+        self.put({**course(), "first/Pupil A_11_assignsubmission_file": BROKEN,
+                  "late/Pupil B_12_assignsubmission_file": GOOD, "1.csv": head + "-,No submission\n",
+                  "2.csv": late + " - Extension granted until: 2027-03-20 23:59\n", "withdrawn.csv": late + "\n"})
+        self.dlab("first", "late", *ONE, "--roster", "2.csv")
+        for _ in range(2):
+            self.dlab("first", *ONE, "--roster", "1.csv", "--regrade", "a")
+            self.assertEqual(self.term("one"), {"a": "0", "b": "10"})
+        self.assertIn("one from 10 to 0", self.dlab("--roster", "withdrawn.csv"))
+
+    def test_old_times_backdate_no_resubmission(self):
+        self.put({**course(), "first": {"a": BROKEN, "b": BROKEN}, "second/b": GOOD,
+                  "1.csv": "student,days\na,0\nb,0\n", "2.csv": "student,days\nb,3\n"})
+        self.dlab("first", *ONE, "--times", "1.csv")
+        self.dlab("second", *ONE, "--times", "2.csv")
+        self.dlab("first/a", *ONE, "--times", "1.csv", "--regrade", "a")
+        self.assertEqual(self.scores(), {"a": 0, "b": 7})
+        self.assertIn("b: one from 7 to 10", self.dlab("--times", "1.csv"))
+
+
 class Terms(TermTest):
+    def test_members_with_different_slip_days(self):
+        self.put({**course(POLICY + "slip days: 1\n"), "first": export("one", ("b", 5, GOOD)),
+                  "second": export("two", ("a b", 5, GOOD))})
+        self.dlab("first", *ONE)
+        self.assertIn("0% deducted; 10% deducted for Pupil B", self.dlab("second", *TWO))
+        self.assertEqual(self.term("two"), {"a": "10", "b": "9"})
+
     def test_term_total(self):
         self.put({**course(POLICY + "slip days: 2\n"), "first": export("one", ("a", 30, GOOD), ("b", 0, GOOD)),
                   "second": export("two", ("a", 5, GOOD))})

@@ -299,6 +299,18 @@ static void note_namesakes(const struct matching *m, json_t *identities)
 			note_namesake(m, identity_person(identity, i), identities == m->identities);
 }
 
+static void warn_of_absence(const json_t *row, json_t *warnings)
+{
+	const char *email = person_get(row, "email"), *group = person_get(row, "group");
+	struct buf more = BUF_EMPTY;
+	if (*email && strcmp(email, person_label(row)) != 0)
+		buf_printf(&more, " (%s)", email);
+	if (*group)
+		buf_printf(&more, ", and none is named after the group \"%s\"", group);
+	warning_add(warnings, "\"%s\" is in the roster but matches no submission%s", person_label(row), buf_cstr(&more));
+	buf_done(&more);
+}
+
 void identities_apply_roster(json_t *identities, json_t *everyone, const json_t *roster, json_t *warnings)
 {
 	struct matching m = matching_start(identities, warnings);
@@ -321,8 +333,7 @@ void identities_apply_roster(json_t *identities, json_t *everyone, const json_t 
 	}
 	for (size_t i = 0; i < json_array_size(roster); i++)
 		if (!m.owner[i])
-			warning_add(warnings, "\"%s\" is in the roster but matches no submission",
-				person_label(json_array_get(roster, i)));
+			warn_of_absence(json_array_get(roster, i), warnings);
 	matching_done(&m);
 }
 

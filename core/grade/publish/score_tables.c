@@ -199,11 +199,30 @@ static void check_maximum(const struct table *t, const char *text)
 			t->class->term->course ? "`points:` in course.txt" : "\"labs\" in the rubric");
 }
 
+/* Participant numbers are valid in only one Moodle assignment. */
+static bool spans_worksheets(const struct semester *term)
+{
+	for (const struct student *s = term->student; s < term->student + term->students_n; s++) {
+		const char *previous = NULL;
+		for (size_t lab = 0; lab < term->labs_n; lab++) {
+			const char *id = person_get(s->lab[lab].roster_row, "moodle_id");
+			if (!term->lab[lab].named || !s->lab[lab].attempts_n)
+				continue;
+			if (previous && strcmp(previous, id) != 0)
+				return true;
+			previous = id;
+		}
+	}
+	return false;
+}
+
 /* mod/assign/feedback/offline/importgradeslib.php requires Identifier, Grade and Last modified (grade). */
 static void make_worksheet(struct table *t)
 {
 	const char *maximum = "";
 	bool unconfirmed = false;
+	if (t->class->is_total && spans_worksheets(t->class->term))
+		return;
 	for (struct cursor c = { 0 }; next_person(t, &c);) {
 		if (!json_get(c.person, "moodle_id") || json_get(c.person, "unmatched"))
 			continue;

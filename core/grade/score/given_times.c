@@ -89,6 +89,19 @@ static int take_row(struct semester *t, struct attempt *a, json_t *row, json_t *
 	return give(t, a, record_of(row), e);
 }
 
+/* An old times file must not backdate a resubmission. Days that are given without a download are a correction. */
+static bool is_outdated(struct semester *t, const struct student *s, const struct attempt *a, const json_t *row)
+{
+	const struct student_lab *in = &s->lab[a->lab];
+	const json_t *record = semester_own(t, record_of(row));
+	if (a->current || json_equal(a->given, record) || (json_get(row, "days") && !json_object_size(t->download)))
+		return false;
+	for (size_t i = 0; i < in->attempts_n; i++)
+		if (json_equal(in->attempt[i]->given, record))
+			return true;
+	return false;
+}
+
 /* Rows that match no attempt go into `waiting`, by student. The lab is labs_n if nothing of it was graded yet. */
 static int take_rows(struct semester *t, size_t lab, const json_t *rows, bool are_new, json_t *waiting, struct err *e)
 {
@@ -99,11 +112,15 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, bool ar
 	int rc = found ? 0 : -1;
 	for (size_t i = 0; rc == 0 && (row = json_array_get(rows, i)); i++) {
 		const char *name = json_get_string(row, "student", "");
-		struct attempt *a = described_attempt(semester_found_student(t, json_get(found, name), 0), lab);
+		const struct student *s = semester_found_student(t, json_get(found, name), 0);
+		struct attempt *a = described_attempt(s, lab);
 		if (are_new && lab < t->labs_n)
 			lateness_check_name(t, lab, found, name,
 				arena_printf(&t->arena, "--times, row %lld", (long long)json_get_int(row, "row", 0)));
-		if (a)
+		if (a && is_outdated(t, s, a, row))
+			warning_add(t->warnings, "%s: --times repeats the time of an earlier attempt of %s, so the latest attempt "
+				"keeps its own", t->lab[lab].name, semester_student_label(t, s));
+		else if (a)
 			rc = take_row(t, a, row, taken, e);
 		else
 			json_object_set(waiting, name, row);

@@ -38,6 +38,7 @@ struct attempt {
 	bool current;                             /* it is in this run's download */
 	bool dropped;                             /* it could not be graded, and a later entry has taken its place */
 	bool borrowed_time;                       /* its time was given for an earlier attempt */
+	bool other_worksheet;                     /* its last entry came with the worksheet of another attempt */
 	bool stale;                               /* the course has other tests now */
 	struct submission_time submitted;
 	double earned, possible; /* after the safety cap, before lateness */

@@ -94,11 +94,15 @@ static struct attempt attempt_of(struct semester *t, json_t *entry, size_t lab)
 
 /* --- telling a regrade from a new attempt --- */
 
-/* A worksheet from an earlier run says nothing about the files of this one. */
+static bool has_worksheet_time(const struct attempt *a)
+{
+	return seconds_of(a->time) && strcmp(json_get_string(a->time, "source", ""), TIME_MOODLE) == 0;
+}
+
+/* A worksheet from an earlier run, or from another download, says nothing about these files. */
 static bool has_own_time(const struct attempt *a)
 {
-	return seconds_of(a->time) &&
-		!(fact(a, "remembered") && strcmp(json_get_string(a->time, "source", ""), TIME_MOODLE) == 0);
+	return has_worksheet_time(a) ? !fact(a, "remembered") && !a->other_worksheet : seconds_of(a->time) != 0;
 }
 
 static bool times_agree(const struct attempt *old, const struct attempt *next)
@@ -147,6 +151,13 @@ static bool is_retried(const struct attempt *old, const struct attempt *next)
 static bool shares_time(const struct attempt *old, const struct attempt *next)
 {
 	return same_submitters(old, next) && times_agree(old, next);
+}
+
+/* The worksheet that came with `next` has the time at which other files were submitted. */
+static bool owns_time_of(const struct attempt *old, const struct attempt *next)
+{
+	return !*old->problem && !*next->problem && !old->borrowed_time && has_worksheet_time(next) && has_own_time(next) &&
+		seconds_of(old->time) == seconds_of(next->time) && same_submitters(old, next) && !same_files(old, next);
 }
 
 /* The last related attempt that fits, or NULL. */
@@ -200,8 +211,9 @@ static void add_entry(struct semester *t, json_t *related, json_t *entry, size_t
 		retried->dropped = true;
 		next.given = next.given || retried->borrowed_time ? next.given : retried->given;
 	}
-	struct attempt *same = find_related(t, related, &next, is_regrade);
 	const struct attempt *last = find_related(t, related, &next, shares_time);
+	next.other_worksheet = find_related(t, related, &next, owns_time_of);
+	struct attempt *same = find_related(t, related, &next, is_regrade);
 	if (same && last && last > same && strcmp(entry_text(last, "source"), entry_text(&next, "source")) == 0)
 		same = NULL; /* not an old download: the files were changed back */
 	if (same) {
@@ -215,6 +227,19 @@ static void add_entry(struct semester *t, json_t *related, json_t *entry, size_t
 	*same = next;
 	for (size_t k = 0; k <= next.members_n; k++)
 		json_array_append_new(related_list(t, related, &next, k), json_integer(same - t->attempt));
+}
+
+const struct attempt *attempt_expected(const struct student_lab *s, const struct attempt *a)
+{
+	const struct attempt *last = NULL, *repeated = NULL;
+	for (size_t i = 0; i < s->attempts_n; i++) {
+		if (*s->attempt[i]->problem || !same_submitters(s->attempt[i], a))
+			continue;
+		last = s->attempt[i];
+		if (strcmp(entry_text(last, "source"), entry_text(a, "source")) == 0)
+			repeated = last;
+	}
+	return repeated && repeated != last && times_agree(last, a) && !fact(a, "given") ? repeated : a;
 }
 
 static void give_to_members(struct semester *t, struct attempt *a)

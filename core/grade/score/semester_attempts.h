@@ -13,5 +13,7 @@ const char *attempt_id(const struct attempt *);
 int attempt_number(const struct student_lab *, const struct attempt *);
 /* NULL if the lab has no submission of that name. */
 struct attempt *semester_last_attempt(const struct semester *, size_t lab, const char *who);
+/* The files of `a` have not been read yet. Returns the earlier attempt whose download it repeats, or else `a`. */
+const struct attempt *attempt_expected(const struct student_lab *, const struct attempt *a);
 
 #endif

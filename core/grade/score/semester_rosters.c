@@ -4,6 +4,7 @@
 #include "identity.h"
 #include "lateness.h"
 #include "submission_names.h"
+#include "timestamp.h"
 
 /* A row keeps the older values of columns that its file lacks. But a worksheet is complete: an extension that it no
  * longer has was withdrawn. */
@@ -77,6 +78,30 @@ static json_t *without_assignment(struct semester *t, const json_t *roster)
 	return rows;
 }
 
+/* 0 if the row has no time. */
+static int64_t submitted_s(const json_t *row)
+{
+	struct timestamp time;
+	return timestamp_parse(person_get(row, "submitted"), &time) ? time.seconds : 0;
+}
+
+/* A worksheet is older than the stored one if it lacks a submission that this has, and adds none. */
+static bool is_older_worksheet(struct semester *t, const json_t *roster, const json_t *stored)
+{
+	json_t *by_participant = semester_own(t, json_object()), *row;
+	bool lacks = false;
+	for (size_t i = 0; (row = json_array_get(stored, i)); i++)
+		if (json_get(row, "moodle_id"))
+			json_object_set(by_participant, person_get(row, "moodle_id"), row);
+	for (size_t i = 0; (row = json_array_get(roster, i)); i++) {
+		int64_t known_s = submitted_s(json_get(by_participant, person_get(row, "moodle_id")));
+		if (submitted_s(row) > known_s)
+			return false;
+		lacks |= submitted_s(row) < known_s;
+	}
+	return lacks;
+}
+
 /* A lab that is first graded without a roster keeps the teams as they are at that time. */
 static int store_roster(struct semester *t, const json_t *roster, struct err *e)
 {
@@ -84,6 +109,11 @@ static int store_roster(struct semester *t, const json_t *roster, struct err *e)
 	int rc = stored ? 0 : -1;
 	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n && rc == 0; lab++) {
 		const json_t *before = json_get(stored, lab->name);
+		if (lab->named && is_older_worksheet(t, roster, before)) {
+			warning_add(t->warnings, "%s: an earlier run had a newer worksheet, whose extensions and due dates still "
+				"count. If that one was wrong, add --forget roster", lab->name);
+			continue;
+		}
 		json_t *rows = !lab->named ? NULL : !roster ? (before ? NULL : whole_class(t, stored)) :
 			combine(t, before && semester_is_summary(t) ? without_assignment(t, roster) : roster, before, false);
 		if (json_array_size(rows) && !json_equal(rows, before))
@@ -98,7 +128,10 @@ int semester_rosters_load(struct semester *t, json_t *roster, struct err *e)
 		return -1;
 	json_t *stored = semester_own(t, ledger_facts(&t->ledger, "roster", e)), *class = whole_class(t, stored);
 	for (struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++) {
-		json_t *rows = combine(t, json_get(stored, lab->name), class, true);
+		const json_t *own = json_get(stored, lab->name);
+		if (lab->named && is_older_worksheet(t, roster, own))
+			own = combine(t, roster, own, false); /* it still has the times of this run's download */
+		json_t *rows = combine(t, own, class, true);
 		lab->roster = json_array_size(rows) ? rows : NULL;
 	}
 	return stored ? 0 : -1;

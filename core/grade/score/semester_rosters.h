@@ -7,7 +7,7 @@
 
 #include "semester.h"
 
-/* Sets each lab's roster. `roster` (roster.h; or NULL) is stored first. */
+/* Sets each lab's roster. `roster` (roster.h; or NULL) is stored first, unless it is an outdated worksheet. */
 int semester_rosters_load(struct semester *, json_t *roster, struct err *);
 /* Completes this run's entries, and those that no roster has matched yet. */
 int semester_rosters_apply(struct semester *, struct err *);

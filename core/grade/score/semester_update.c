@@ -65,19 +65,30 @@ int semester_compute(struct semester *t, struct err *e)
 }
 
 /* Assignments that are graded together share the slip days. */
-static json_t *interim_lateness(struct semester *t, const struct attempt *a, json_t *of_submission)
+static json_t *member_lateness(struct semester *t, const struct attempt *a, size_t member, json_t *of_submission)
 {
-	struct student_lab s = t->student[a->member[0]].lab[a->lab];
+	const struct student *student = &t->student[a->member[member]];
+	struct student_lab s = student->lab[a->lab];
 	const char *name;
 	json_t *late;
 	json_object_foreach(of_submission, name, late)
-		if (!t->student[a->member[0]].lab[semester_lab_named(t, name)].counted)
+		if (!student->lab[semester_lab_named(t, name)].counted)
 			s.slip_days -= json_get_int(late, "slip_days", 0);
 	s.slip_days = s.slip_days > 0 ? s.slip_days : 0;
-	late = lateness_of(t, &s, a);
-	const char *summary = json_get_string(late, "summary", "");
-	if (*summary && a->members_n > 1 && t->course && t->course->slip_days)
-		json_object_set_new(late, "summary", json_sprintf("%s (by the first member's slip days)", summary));
+	return lateness_of(t, &s, attempt_expected(&s, a));
+}
+
+/* That of the first member. Slip days and waivers can give the others another deduction. */
+static json_t *interim_lateness(struct semester *t, const struct attempt *a, json_t *of_submission)
+{
+	json_t *late = member_lateness(t, a, 0, of_submission);
+	for (size_t i = 1; late && i < a->members_n; i++) {
+		double kept = late_share(member_lateness(t, a, i, of_submission));
+		if (kept != late_share(late))
+			json_object_set_new(late, "summary", json_sprintf("%s; %g%% deducted for %s",
+				json_get_string(late, "summary", ""), grade_round(100 * (1 - kept)),
+				semester_student_label(t, &t->student[a->member[i]])));
+	}
 	return late;
 }
 
