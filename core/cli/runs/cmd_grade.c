@@ -582,7 +582,7 @@ static int publish(struct session *s, struct semester *t, struct err *e)
 		rc = push(&s->o, &r, e);
 	if (rc == 0 && missing)
 		rc = err_set(e, "%zu of %zu submissions %s", missing, r.n, s->o.dry_run ? "cannot be graded" :
-			"could not be graded, and the tables omit them. Fix the causes and grade them again, or set their scores "
+			"could not be graded, and have no new score. Fix the causes and grade them again, or set their scores "
 			"with --adjust");
 	class_results_done(&r);
 	return rc;
