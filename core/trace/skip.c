@@ -12,7 +12,7 @@ bool skip_is_empty(const struct skip_set *s)
 	for (size_t i = 0; i < s->n; i++)
 		if (s->words[i])
 			return false;
-	return !s->rest;
+	return !s->rest && !s->times_n;
 }
 
 bool skip_keeps_later(const struct skip_set *s, uint32_t ordinal)
@@ -23,9 +23,27 @@ bool skip_keeps_later(const struct skip_set *s, uint32_t ordinal)
 	return !s->rest;
 }
 
+void skip_add_time(struct skip_set *s, struct skip_time time)
+{
+	if ((s->times_n & (s->times_n - 1)) == 0) /* full: the size is a power of two */
+		s->times = xrealloc(s->times, (s->times_n ? 2 * s->times_n : 1) * sizeof *s->times);
+	s->times[s->times_n++] = time;
+}
+
+int64_t skip_next_time(const struct skip_set *s, uint32_t ordinal)
+{
+	while (s->times_n && ordinal / 64 < s->n && skip_has(s, ordinal))
+		ordinal += SKIP_STREAMS;
+	for (size_t i = 0; i < s->times_n; i++)
+		if (s->times[i].ordinal == ordinal && !skip_has(s, ordinal))
+			return s->times[i].t_ns;
+	return -1;
+}
+
 void skip_done(struct skip_set *s)
 {
 	free(s->words);
+	free(s->times);
 	*s = (struct skip_set){ 0 };
 }
 
@@ -60,12 +78,12 @@ void skip_all_but(struct skip_set *s, const uint32_t *kept, size_t n)
 /* --- as text --- */
 
 /* Takes digits off the front; -1 when there are none, or too many. */
-static int64_t take_number(struct slice *s)
+static int64_t take_number(struct slice *s, int64_t limit)
 {
 	int64_t v = -1;
 	for (; s->n && *s->s >= '0' && *s->s <= '9'; s->s++, s->n--) {
 		v = (v < 0 ? 0 : v) * 10 + (*s->s - '0');
-		if (v >= SKIP_MAX)
+		if (v >= limit)
 			return -1;
 	}
 	return v;
@@ -80,12 +98,23 @@ static bool take_char(struct slice *s, char c)
 	return true;
 }
 
-/* "9", "0-7", or "9-", which ends the list. */
+static int take_time(struct skip_set *s, uint32_t ordinal, struct slice *text)
+{
+	int64_t t_ns = take_number(text, INT64_MAX / 100);
+	if (t_ns < 0)
+		return -1;
+	skip_add_time(s, (struct skip_time){ ordinal, t_ns });
+	return 0;
+}
+
+/* "9", "0-7", "8@1500", or "9-", which ends the list. */
 static int take_range(struct skip_set *s, struct slice *text)
 {
-	int64_t first = take_number(text), last = first;
+	int64_t first = take_number(text, SKIP_MAX), last = first;
 	if (first < 0)
 		return -1;
+	if (take_char(text, '@'))
+		return take_time(s, (uint32_t)first, text);
 	if (take_char(text, '-')) {
 		if (text->n == 0) {
 			make_room(s, (uint32_t)first);
@@ -93,7 +122,7 @@ static int take_range(struct skip_set *s, struct slice *text)
 			s->rest = true;
 			return 0;
 		}
-		last = take_number(text);
+		last = take_number(text, SKIP_MAX);
 	}
 	if (last < first)
 		return -1;
@@ -116,6 +145,10 @@ int skip_parse(struct skip_set *s, struct slice text, struct err *e)
 void skip_print(struct buf *b, const struct skip_set *s)
 {
 	const char *comma = "";
+	for (size_t i = 0; i < s->times_n; i++) {
+		buf_printf(b, "%s%u@%lld", comma, s->times[i].ordinal, (long long)s->times[i].t_ns);
+		comma = ",";
+	}
 	size_t all = s->n * 64;
 	for (size_t i = 0; i <= all; i++) {
 		size_t first = i;

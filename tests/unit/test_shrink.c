@@ -134,7 +134,8 @@ static void it_can_be_stopped(void **state)
 static void sets_are_read_and_written(void **state)
 {
 	(void)state;
-	static const char *const texts[] = { "", "0", "0-7,9", "9", "0-", "63-64", "0-62,64-", "5,7,9-70,100-", "128-" };
+	static const char *const texts[] = { "", "0", "0-7,9", "9", "0-", "63-64", "0-62,64-", "5,7,9-70,100-", "128-",
+		"3@0", "8@58198123457,3@1500,0-2,9-" };
 	for (size_t i = 0; i < ARRAY_LEN(texts); i++) {
 		struct skip_set s;
 		struct err e;
@@ -147,7 +148,7 @@ static void sets_are_read_and_written(void **state)
 		skip_done(&s);
 	}
 	static const char *const wrong[] = { "x", "1,", ",1", "7-5", "1--2", "-1", "1-,2", "1 2", "99999999999", "67108864",
-		"1-x", "0x1" };
+		"1-x", "0x1", "3@", "@3", "1-3@5", "3@-1", "3@5,x", "3@99999999999999999999" };
 	for (size_t i = 0; i < ARRAY_LEN(wrong); i++) {
 		struct skip_set s;
 		struct err e;
@@ -245,7 +246,7 @@ static void an_empty_set_changes_nothing(void **state)
 	struct result ra, rb;
 	static struct kept ka, kb;
 	struct difference d;
-	b.skip = (struct skip_set){ none, 2, false };
+	b.skip = (struct skip_set){ .words = none, .n = 2 };
 	run_kept(&a, &ra, &ka);
 	run_kept(&b, &rb, &kb);
 	assert_false(trace_lines_differ(&ka.lines, &kb.lines, &d));
@@ -287,6 +288,32 @@ static void leaving_one_out_leaves_the_others(void **state)
 	}
 	kept_done(&ka);
 	result_done(&ra);
+	command_free(argv);
+}
+
+static void a_kept_operation_keeps_its_time(void **state)
+{
+	(void)state;
+	char **argv = node("retry");
+	struct run_spec s = spec_of(2, argv);
+	struct result whole, small;
+	static struct kept all, one;
+	run_kept(&s, &whole, &all);
+	const struct op *before = &all.ops[all.n / 2];
+	shrink_skip(&(struct shrink){ .failure = &whole, .fixes_times = true }, &before->ordinal, 1, &s.skip);
+	for (int64_t shift_ns = 0; shift_ns <= NS_PER_MS; shift_ns += NS_PER_MS) {
+		s.skip.times[0].t_ns += shift_ns;
+		run_kept(&s, &small, &one);
+		const struct op *after = op_of(&one, before->ordinal);
+		assert_int_equal(small.parts_n, 1);
+		assert_true(after && after->node == before->node && after->value == before->value);
+		assert_in_range(small.parts_ns[0] - shift_ns, before->call_ns, before->call_ns + SKIP_CLIENTS);
+		kept_done(&one);
+		result_done(&small);
+	}
+	kept_done(&all);
+	result_done(&whole);
+	skip_done(&s.skip);
 	command_free(argv);
 }
 
@@ -380,6 +407,7 @@ int main(void)
 		cmocka_unit_test(all_but_some),
 		cmocka_unit_test(an_empty_set_changes_nothing),
 		cmocka_unit_test(leaving_one_out_leaves_the_others),
+		cmocka_unit_test(a_kept_operation_keeps_its_time),
 		cmocka_unit_test(what_is_kept_is_run),
 		cmocka_unit_test(an_operation_may_be_several_requests),
 		cmocka_unit_test(a_failure_becomes_small),

@@ -1,6 +1,7 @@
 #include "shrink.h"
 
 #include <stdlib.h>
+#include <sys/resource.h>
 
 #include "ddmin.h"
 #include "jobs.h"
@@ -20,14 +21,14 @@ struct round {
 	size_t n;
 };
 
-static uint64_t fingerprint(const struct candidate *c)
+static uint64_t fingerprint(const struct shrink *s, const struct candidate *c)
 {
-	return hash_bytes(c->n + 1, c->items, c->n * sizeof *c->items);
+	return hash_bytes(2 * c->n + 1 + s->fixes_times, c->items, c->n * sizeof *c->items);
 }
 
 static bool is_refuted(const struct shrink *s, const struct candidate *c)
 {
-	uint64_t f = fingerprint(c);
+	uint64_t f = fingerprint(s, c);
 	for (size_t i = 0; i < s->refuted_n; i++)
 		if (s->refuted[i] == f)
 			return true;
@@ -38,7 +39,7 @@ static void refute(struct shrink *s, const struct candidate *c)
 {
 	if ((s->refuted_n & (s->refuted_n - 1)) == 0) /* full: the size is a power of two */
 		s->refuted = xrealloc(s->refuted, (s->refuted_n ? 2 * s->refuted_n : 1) * sizeof *s->refuted);
-	s->refuted[s->refuted_n++] = fingerprint(c);
+	s->refuted[s->refuted_n++] = fingerprint(s, c);
 }
 
 static bool breaks_rule(const struct shrink *s, const struct result *r)
@@ -130,6 +131,7 @@ static int64_t first_failure(struct round *r, size_t all)
 		if (fails_so(r->s, j)) {
 			r->s->events = j->result.events_n;
 			r->s->failure_ns = j->result.t_ns;
+			r->s->kept_fixes_times = r->s->fixes_times;
 			r->s->kept_n = c->n;
 			memcpy(r->s->kept, c->items, c->n * sizeof *c->items);
 			return (int64_t)r->number[i];
@@ -167,6 +169,36 @@ static void skip_other_faults(struct skip_set *skip, const struct skip_set *base
 		skip->words[kept[i] / 64] &= ~((uint64_t)1 << (kept[i] % 64));
 }
 
+/* A few nanoseconds more keep the order of what happened at one instant, such as a restart and the requests that
+ * waited for it. An operation that came before a fault keeps its exact time. */
+static int64_t start_ns(const struct result *r, size_t part)
+{
+	int64_t t_ns = r->parts_ns[part];
+	for (size_t i = part + 1; i < r->parts_n && r->parts_ns[i] == t_ns; i++)
+		if (r->parts[i] % SKIP_STREAMS < STREAM_CLIENT)
+			return t_ns;
+	size_t first = part;
+	while (first && r->parts_ns[first - 1] == t_ns)
+		first--;
+	return t_ns + 1 + (int64_t)(part - first);
+}
+
+/* A run that was shrunk before keeps the times that it has. */
+static void fix_times(const struct shrink *s, struct skip_set *skip)
+{
+	const struct skip_set *base = &s->spec.skip;
+	for (size_t i = 0; i < base->times_n; i++)
+		if (!skip_has(skip, base->times[i].ordinal))
+			skip_add_time(skip, base->times[i]);
+	if (base->times_n || s->faults_only)
+		return;
+	for (size_t i = 0; i < s->failure->parts_n; i++) {
+		uint32_t ordinal = s->failure->parts[i];
+		if (ordinal % SKIP_STREAMS >= STREAM_CLIENT && !skip_has(skip, ordinal))
+			skip_add_time(skip, (struct skip_time){ ordinal, start_ns(s->failure, i) });
+	}
+}
+
 void shrink_skip(const struct shrink *s, const uint32_t *kept, size_t n, struct skip_set *skip)
 {
 	uint32_t *sorted = xmalloc((n + 1) * sizeof *sorted);
@@ -176,7 +208,27 @@ void shrink_skip(const struct shrink *s, const uint32_t *kept, size_t n, struct 
 		skip_other_faults(skip, &s->spec.skip, sorted, n);
 	else
 		skip_all_but(skip, sorted, n);
+	if (s->fixes_times || s->faults_only)
+		fix_times(s, skip);
 	free(sorted);
+}
+
+static int64_t used_ns(int who)
+{
+	struct rusage u = { 0 };
+	getrusage(who, &u);
+	return (u.ru_utime.tv_sec + u.ru_stime.tv_sec) * NS_PER_S + (u.ru_utime.tv_usec + u.ru_stime.tv_usec) * 1000;
+}
+
+/* Charges the budget with all that the round costs, including the start of workers and the runs that are discarded. */
+static int run_round(struct round *r)
+{
+	const struct job_list all = { .n = r->n, .ctx = r, .make = make_job, .needed = is_affordable, .ended = job_ended };
+	int64_t origin_ns = used_ns(RUSAGE_SELF) + used_ns(RUSAGE_CHILDREN) - r->s->cpu_ns;
+	int rc = jobs_run(&all, r->s->workers, r->s->err);
+	int64_t total_ns = used_ns(RUSAGE_SELF) + used_ns(RUSAGE_CHILDREN) - origin_ns;
+	r->s->cpu_ns = total_ns > r->s->cpu_ns ? total_ns : r->s->cpu_ns;
+	return rc;
 }
 
 static int64_t try_candidates(void *ctx, const struct candidate *candidates, size_t n)
@@ -192,9 +244,7 @@ static int64_t try_candidates(void *ctx, const struct candidate *candidates, siz
 		shrink_skip(s, candidates[i].items, candidates[i].n, &j->spec.skip);
 		r.number[r.n++] = i;
 	}
-	const struct job_list all = { .n = r.n, .ctx = &r, .make = make_job, .needed = is_affordable,
-		.ended = job_ended };
-	int64_t hit = r.n ? jobs_run(&all, s->workers, s->err) : 0;
+	int64_t hit = r.n ? run_round(&r) : 0;
 	if (hit == 0)
 		hit = first_failure(&r, n);
 	for (size_t i = 0; i < r.n; i++) {
@@ -218,7 +268,10 @@ int shrink_run(struct shrink *s, const uint32_t *parts, size_t n, struct err *e)
 	e->text[0] = '\0';
 	memcpy(items, parts, n * sizeof *items);
 	memcpy(s->kept, parts, n * sizeof *items);
+	s->kept_fixes_times = s->spec.skip.times_n > 0;
+	s->fixes_times = s->kept_fixes_times || s->failure;
 	int rc = !s->faults_only ? shrink_search(s, try_candidates) : ddmin(items, &n, try_candidates, s);
+	s->fixes_times = s->kept_fixes_times;
 	qsort(s->kept, s->kept_n, sizeof *s->kept, by_number);
 	s->err = NULL;
 	free(items);

@@ -21,6 +21,8 @@ struct shrink {
 
 	uint32_t *kept;         /* owned; the smallest list so far: ordinals of what stays in; sorted at the end */
 	size_t kept_n;
+	bool fixes_times;       /* kept operations start when they did in `failure`; at the end: in the smallest run */
+	bool kept_fixes_times;  /* so they do in the smallest run so far */
 	uint64_t events;        /* of the smallest run so far */
 	int64_t failure_ns;     /* when that run fails; 0: none was found yet */
 	int64_t cpu_ns;         /* used so far */

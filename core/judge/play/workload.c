@@ -3,7 +3,7 @@
  * Every client draws from a stream of its own, in the order of its operations, and draws also for an operation
  * that is left out: so shrink can leave one out and the contents of the rest stay what they were. An operation has
  * its ordinal before `next` is asked to fill it in. Its time moves a little: one that is left out takes the
- * client's pause and, where there is no pause, about a round trip.
+ * client's pause and, where there is no pause, about a round trip. The skip set can fix its time instead.
  *
  * An operation may be several requests (`again`): each is an op of its own in the history, and the client stays
  * busy. */
@@ -64,8 +64,22 @@ static int64_t gap_ns(struct worker *k)
 	return (int64_t)(-log(1.0 - rng_unit(&k->rng)) * mean);
 }
 
+static uint32_t next_ordinal(const struct play *p, const struct worker *k)
+{
+	return p->streams[STREAM_CLIENT + k->client] * SKIP_STREAMS + (uint32_t)(STREAM_CLIENT + k->client);
+}
+
+/* When the client's next kept operation starts; -1 if the skip set does not fix that. */
+static int64_t fixed_start_ns(const struct play *p, const struct worker *k)
+{
+	return k->run->is_short ? -1 : skip_next_time(&p->spec->skip, next_ordinal(p, k));
+}
+
 static void worker_wake_in(struct play *p, struct worker *k, int64_t ns)
 {
+	int64_t fixed_ns = fixed_start_ns(p, k);
+	if (fixed_ns >= 0 && !p->client[k->client].op)
+		ns = fixed_ns > play_now(p) ? fixed_ns - play_now(p) : 0;
 	k->run->sleeping += !k->asleep;
 	k->asleep = true;
 	k->wake_ns = play_now(p) + ns;
@@ -93,7 +107,7 @@ static void worker_sleep(struct play *p, struct worker *k)
 		k->scheduled_ns = (behind > CATCH_UP_NS ? play_now(p) - CATCH_UP_NS : k->scheduled_ns) + gap;
 		gap = k->scheduled_ns > play_now(p) ? k->scheduled_ns - play_now(p) : 0;
 	}
-	if (storm_now(p) + gap < k->run->end_ns && !workload_is_over(k->run))
+	if ((storm_now(p) + gap < k->run->end_ns || fixed_start_ns(p, k) >= 0) && !workload_is_over(k->run))
 		worker_wake_in(p, k, gap);
 }
 
@@ -141,6 +155,16 @@ static void worker_skip(struct play *p, struct worker *k, const struct op *op)
 	worker_wake_in(p, k, took + gap_ns(k));
 }
 
+/* The operations that are left out before one with a fixed start make their draws, but take no time. */
+static void worker_skip_to_kept(struct play *p, struct worker *k)
+{
+	while (skip_has(&p->spec->skip, next_ordinal(p, k))) {
+		p->body.n = 0;
+		worker_next(p, k, &p->body);
+		gap_ns(k);
+	}
+}
+
 static void worker_call(struct play *p, struct worker *k, struct op *op)
 {
 	int64_t timeout_ms = k->run->plan.timeout_ms;
@@ -168,7 +192,10 @@ static void worker_ask(struct play *p, void *arg)
 {
 	struct worker *k = arg;
 	struct workload_run *w = k->run;
-	if (!k->asleep || play_now(p) < k->wake_ns || storm_defers_client(p, worker_ask, k)) /* it was woken early */
+	if (!k->asleep || play_now(p) < k->wake_ns) /* it was woken early */
+		return;
+	bool is_fixed = fixed_start_ns(p, k) >= 0;
+	if (!is_fixed && storm_defers_client(p, worker_ask, k))
 		return;
 	k->asleep = false;
 	w->sleeping--;
@@ -178,6 +205,8 @@ static void worker_ask(struct play *p, void *arg)
 		worker_wake_in(p, k, NS_PER_MS);
 		return;
 	}
+	if (is_fixed)
+		worker_skip_to_kept(p, k);
 	p->body.n = 0;
 	struct op *op = worker_next(p, k, &p->body);
 	if (op->status == OP_SKIPPED) {
