@@ -30,7 +30,7 @@ class SecondRelease(LearnerTest):
             self.skipTest("the same path as for the second release; runs with DLAB_SOAK=1")
         output = self.says(f"shrink {RUN} {SAME_NODE}")
         self.assert_names_origin(output)
-        self.assertIn("The failure needs each of these", output)
+        self.assertIn("Leaving out any one of these", output)
 
     def test_a_seed_that_passes_now(self):
         self.assert_names_origin(self.says(f"shrink {RUN} {CORRECT_NODE}", status=1))

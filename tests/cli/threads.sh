@@ -34,7 +34,7 @@ ok "and that is something" [ "$(wc -l <original)" -gt 30 ]
 ok "a wrong node fails" has 'rule      every node has every number'
 ok "its threads are not to blame" hasnt 'different thread schedule'
 ./dlab shrink tally/cut >out 2>&1
-ok "its run is made smaller" has 'The failure needs each'
+ok "its run is made smaller" has 'Leaving out any one of these'
 
 finds() { # MISTAKE SEEDS COMMAND...
 	./dlab test tally -t calm --seeds "$2" -- "${@:3}" >out 2>&1
