@@ -150,7 +150,7 @@ static void check_ring_message(struct play *p, const struct event *e)
 
 void election_begin_probes(struct play *p)
 {
-	state(p)->probing = play_steps_are_exact(p);
+	state(p)->probing = play_supports(p, EXACT_STEPS, "the probes for a short-lived wrong leader");
 }
 
 static void send_probe(struct play *p, void *slot)

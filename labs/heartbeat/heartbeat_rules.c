@@ -285,7 +285,8 @@ static void check_threshold(const struct query *q, bool suspected)
 {
 	struct play *p = q->r->p;
 	const struct op *phi = q->link->phi_op;
-	if (!phi || !play_steps_are_exact(p) || phi->call_ns != q->op->return_ns || phi->call_seq < q->since->seq ||
+	if (!phi || !play_supports(p, EXACT_STEPS, "the check that suspicion agrees with phi") ||
+		phi->call_ns != q->op->return_ns || phi->call_seq < q->since->seq ||
 		(suspected ? q->link->phi > q->threshold - PHI_ROUNDING : q->link->phi < q->threshold + PHI_ROUNDING))
 		return;
 	FAIL_AS(p, &inconsistent, .at = { phi->return_seq, q->op->return_seq }, .n = { q->threshold },

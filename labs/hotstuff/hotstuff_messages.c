@@ -2,6 +2,7 @@
 #include "hotstuff.h"
 
 #include "canon.h"
+#include "phase.h"
 
 #define GUIDE "the lab's guide, Contract"
 #define SENT "{a} sent a {x} for view {0} at {@a}"
@@ -61,7 +62,7 @@ static void check_qc(struct play *p, struct sender *s, const struct event *e)
 	int valid = view > 0 ? hotstuff_valid_signatures(p, qc, "vote") : bft_quorum(p);
 	if (valid < bft_quorum(p))
 		FAIL_MESSAGE(p, &invalid_qc, e, .n = { 0, view, valid }, .hint = hotstuff_forgery_hint(p));
-	if (view < s->qc_view && play_steps_are_exact(p))
+	if (view < s->qc_view && play_supports(p, EXACT_STEPS, "the check that a replica sends its highest QC"))
 		FAIL_MESSAGE(p, &older_qc, e, .at[1] = s->highest_qc->seq, .n = { 0, view, s->qc_view });
 	if (view > s->qc_view) {
 		s->qc_view = view;
@@ -116,7 +117,7 @@ static void check_receiver(struct play *p, const struct event *vote)
 {
 	int64_t next = (int64_t)((uint64_t)bft_int(vote, "view") + 1);
 	int leader = hotstuff_leader(p, next);
-	if (vote->dst == leader || vote->src == leader || !play_steps_are_exact(p))
+	if (vote->dst == leader || vote->src == leader || !play_supports(p, EXACT_STEPS, "the check of a vote's receiver"))
 		return;
 	for (uint64_t seq = 1; seq <= trace_count(play_trace(p)); seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);

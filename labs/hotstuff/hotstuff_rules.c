@@ -150,7 +150,7 @@ static void check_vote(struct play *p, struct tree *t, const struct event *e, co
 	struct voter *v = &t->voters[e->src];
 	const struct tree_block *parent = parent_of(t, b), *grandparent = parent_of(t, parent);
 	/* A node with threads may send its votes in another order than it has decided them. */
-	bool in_order = play_steps_are_exact(p);
+	bool in_order = play_supports(p, EXACT_STEPS, "the checks of the lock and the order of votes");
 	if (v->voted_at && (b->header.view == v->voted_view || (in_order && b->header.view < v->voted_view)))
 		fail_vote(p, t, &two_votes, e, b, v->voted_view, v->voted_at);
 	if (!((b->proposers | play_traitors(p) | lane_bit(e->src)) & lane_bit(hotstuff_leader(p, b->header.view))))

@@ -10,6 +10,7 @@
 #include "canon.h"
 #include "kit.h"
 #include "kv.h"
+#include "phase.h"
 #include "scene.h"
 #include "query.h"
 #include "wording.h"
@@ -461,7 +462,7 @@ static const char *say_restart(const struct paxos *x, struct play *p, const stru
  * granted it in time, and only sent its replies in another order. */
 static bool may_be_earlier(struct play *p, const struct message *reply, uint64_t since)
 {
-	if (!play_order_is_exact(p) && is_node(p, reply->e->dst))
+	if (is_node(p, reply->e->dst) && !play_supports(p, EXACT_ORDER, "the check that an acceptor keeps its promises"))
 		return true;
 	for (uint64_t seq = 1; seq < since; seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);

@@ -146,7 +146,7 @@ static void tune_while_busy(struct play *p)
 	need_success(p, first, "no job was to fail", "a tune arrived while this job ran. Does it leave the queue unchanged?");
 	need_success(p, second, "no job was to fail", "does tune only set its two variables?");
 	int64_t gap_ms = (second->return_ns - first->return_ns) / NS_PER_MS;
-	if (play_time_is_exact(p) && gap_ms < JOB_MS - TOLERANCE_MS)
+	if (play_supports(p, EXACT_TIME, "the check that a tune keeps the queue") && gap_ms < JOB_MS - TOLERANCE_MS)
 		FAIL_OPS(p, OPS(first, second), .rule = "a backend runs one job at a time, in order",
 			.expected = play_text(p, "the second job ends at least %lld ms after the first", (long long)JOB_MS),
 			.seen = play_text(p, "%s, %lld ms after the first", say_answer(p, second), (long long)gap_ms),

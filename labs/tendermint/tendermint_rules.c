@@ -308,6 +308,7 @@ static void check_vote(struct play *p, const struct tallies *ts, const struct ev
 		fail_vote(p, ts, vote->kind == PROPOSAL ? &two_proposals : &two_votes, e, vote, other->sent[e->src], NULL);
 	if (!play_supports(p, EXACT_ORDER, "the evidence for each vote"))
 		return;
+	play_supports(p, EXACT_STEPS, "the checks of early nil prevotes, and of the order of rounds and requests");
 	if (vote->kind == PROPOSAL)
 		check_proposal(p, ts, e, vote);
 	else if (vote->kind == PREVOTE)

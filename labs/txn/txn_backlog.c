@@ -2,8 +2,8 @@
 
 #include "kit.h"
 #include "phase.h"
+#include "query.h"
 #include "scene.h"
-#include "situation.h"
 #include "txn_workload.h"
 
 enum { BACKLOG = 270, KEYS_PER_TXN = 50, CONVERGE_MS = 3000, OUTAGE_MS = 60000, MS_PER_COMMIT = 200 };
@@ -149,7 +149,7 @@ void delay_service_writes(struct play *p)
 		.mean_ns = DELAY_MS * NS_PER_MS });
 	append(p, 0, key, 1);
 	play_for(p, DELAY_MS);
-	if (!message_since(p, since, EVENT_SEND, "cas", scene_all(p), service))
+	if (!event_after(p, since, EVENT_SEND, "cas"))
 		play_skip(p, NULL, "the nodes sent no cas to lin-kv");
 	play_heal(p);
 	play_for(p, CONVERGE_MS + 2 * DELAY_MS);

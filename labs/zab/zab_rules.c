@@ -8,6 +8,7 @@
 #include "canon.h"
 #include "kit.h"
 #include "kv.h"
+#include "phase.h"
 #include "wording.h"
 
 #define DISCOVERY ZAB_PAPER "phase 1 (discovery)"
@@ -435,7 +436,8 @@ static void check_is_voter(struct zab *z, struct play *p, const struct message *
 static void check_history_fits(struct play *p, const struct message *m, int node, struct zab_position at)
 {
 	const struct zab_epoch *epoch = epoch_at(p, at.epoch);
-	if (play_steps_are_exact(p) && epoch->first && epoch_of(at.zxid) < at.epoch && at.zxid != epoch->base)
+	if (epoch->first && epoch_of(at.zxid) < at.epoch && at.zxid != epoch->base &&
+		play_supports(p, EXACT_STEPS, "the check that a history matches its epoch"))
 		FAIL_AS(p, &mixed_history, .at = { m->e->seq, epoch->first->seq }, .n = { at.epoch },
 			.text = { zab_say_zxid(p, epoch->base), play_quote(p, m->e->text), play_node_name(p, node) });
 }
