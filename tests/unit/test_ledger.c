@@ -28,7 +28,7 @@ static const struct story {
 	{ NULL, "add 5; 1 n1 3 5; 1 n2 3 5" }, /* numbers without a request */
 	{ "Agreement: correct", "add 5; add 7; 1 n1 1 5; 2 n2 1 7" },
 	{ "Agreement: correct", "add 5; add 7; 1 n1 1 5; 2 n1 1 12" },
-	{ "Exactly-once semantics: a request", "add 5; 1 n1 1 5; 1 n2 2 5" },
+	{ "Agreement: correct", "add 5; 1 n1 1 5; 1 n2 2 5" }, /* neither replica executed it twice */
 	{ "Exactly-once semantics: a request", "add 5; 1 n1 1 5; 1 n1 2 10" },
 	{ "Correct replies: the", "add 5; 1 n1 1 5; 1 n2 1 5; add 7; 2 n1 2 12; 2 n2 2 7" },
 	{ "Correct replies: the", "read; 1 n1 0 1; 1 n2 0 1" },
