@@ -115,7 +115,8 @@ static const char *finding_text(const struct account *a, const struct kv_op *o, 
 	const char *asked = o->f == LIN_READ ? "a read" : play_text(a->p, "%s", kv_name(a->p, o));
 	if (o->f == LIN_CAS && !o->no_key)
 		return play_text(a->p,
-			"%s (sent at %.3f s) matched %s, and %s acknowledged it at %.3f s", asked, seconds(kv_call_ns(o)),
+			"%s (sent at %.3f s) can succeed only on %s, and %s acknowledged it at %.3f s", asked,
+			seconds(kv_call_ns(o)),
 			value_text(a->p, value), node_of(a, o->answered), seconds(o->answered->return_ns));
 	return play_text(a->p, "%s returned %s at %.3f s for %s sent at %.3f s", node_of(a, o->answered),
 		value == LIN_NIL ? "error 20 (no such key)" : value_text(a->p, value), seconds(o->answered->return_ns), asked,

@@ -1,6 +1,7 @@
 /* carried.c - looks for numbers in the messages between nodes. */
 #include "carried.h"
 
+#include <ctype.h>
 #include <stdio.h>
 
 #include "kit.h"
@@ -24,12 +25,20 @@ static bool is_envelope_number(struct slice text, size_t at)
 	return false;
 }
 
+/* A hyphen inside a name, as in "n1-5", is no minus sign. */
+static bool begins_number(struct slice text, size_t at)
+{
+	if (at > 0 && text.s[at - 1] == '-')
+		return at > 1 && isalnum((unsigned char)text.s[at - 2]);
+	return at == 0 || !is_digit(text.s[at - 1]);
+}
+
 bool text_holds_number(struct slice text, int64_t number)
 {
 	char digits[24];
 	size_t n = (size_t)snprintf(digits, sizeof digits, "%lld", (long long)number);
 	for (size_t i = 0; i + n <= text.n; i++)
-		if (text.s[i] == digits[0] && memcmp(text.s + i, digits, n) == 0 && (i == 0 || !is_digit(text.s[i - 1])) &&
+		if (text.s[i] == digits[0] && memcmp(text.s + i, digits, n) == 0 && begins_number(text, i) &&
 			(i + n == text.n || !is_digit(text.s[i + n])) && !is_envelope_number(text, i))
 			return true;
 	return false;
