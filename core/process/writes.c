@@ -48,6 +48,26 @@ static _Thread_local struct {
 	struct writes *watched;
 } inotify;
 
+static _Thread_local struct {
+	bool are_forbidden, were_created, were_needed;
+} placeholders;
+
+void writes_allow_placeholders(bool allowed)
+{
+	placeholders.are_forbidden = !allowed;
+	placeholders.were_created = placeholders.were_needed = false;
+}
+
+bool writes_has_placeholders(void)
+{
+	return !placeholders.are_forbidden;
+}
+
+bool writes_placeholders_are_suspect(void)
+{
+	return placeholders.were_created && !placeholders.were_needed;
+}
+
 static bool inotify_open(void)
 {
 	if (inotify.owner == getpid())
@@ -162,6 +182,7 @@ void writes_watch_saves(const char *folder)
 static void create_placeholder(const struct writes *w, struct file *f)
 {
 	struct stat folder;
+	placeholders.were_created = true;
 	char *path = path_of(w, f);
 	f->held = stat(w->folder, &folder) == 0 ? open(path, O_RDONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666) : -1;
 	if (f->held >= 0 && (fchmod(f->held, 0666) != 0 || fchown(f->held, folder.st_uid, (gid_t)-1) != 0)) {
@@ -323,6 +344,7 @@ void writes_tear(struct writes *w, struct buf *what)
 	const char *between = " but not ";
 	buf_printf(what, "`%s`", first->name);
 	if (written_after(w, first, first->last) <= 0) {
+		placeholders.were_needed = true;
 		restore_first_save(w, first);
 		buf_str(what, " once, but not a second time");
 		between = ", nor ";

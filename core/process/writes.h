@@ -20,6 +20,11 @@ void writes_free(struct writes *);
  * saved twice through one temporary name, each later step finds an empty placeholder under that name. The watcher holds
  * it open, and can thus read the first save afterwards. Appends and random temporary names are not separated. */
 void writes_watch_saves(const char *folder);
+/* A node can notice a placeholder, for example with O_EXCL. So a run that fails after one was created, and before any
+ * two saves were separated, must be repeated without them. The first function begins a run. */
+void writes_allow_placeholders(bool);
+bool writes_has_placeholders(void);
+bool writes_placeholders_are_suspect(void);
 /* The node is about to start. Like writes_step, but without placeholders, since it may list its folder. */
 void writes_start(struct writes *);
 /* A step begins: what is there now was there before it. */

@@ -44,6 +44,10 @@ class Phases(WorkspaceTest):
         self.assertTrue(len(drawn) > 1 and drawn <= listed, drawn)
         self.assertEqual(self.result()["skipped"], [])
 
+    def test_a_node_that_refuses_an_existing_temporary_file_passes(self):
+        node = ROOT / "tests/right/exactly-once/exclusive_temporary.py"
+        self.assertRegex(self.says(f"test exactly-once -t crash-steps -- python3 {node}"), "Skipped, .* two saves")
+
     def test_every_phase_has_its_own_id(self):
         for lab in self.labs().values():
             for test in lab["tests"]:

@@ -31,6 +31,7 @@
 #include "scratch.h"
 #include "sock.h"
 #include "swarm.h"
+#include "writes.h"
 
 enum { INIT_LIMIT_S = 10, STEP_LIMIT_S = 10, DATA_ROOT_TRIES = 5, LIVE_LATENCY_MS = 30 };
 
@@ -493,6 +494,8 @@ static void fill_result(struct play *p)
 
 typedef void (*keep_fn)(void *ctx, const struct trace *, const struct history *);
 
+enum { RUN_AGAIN = 1 };
+
 static int run_open(struct play *p, keep_fn keep, void *ctx, struct err *e)
 {
 	/* Before the fabric keeps this thread on one core: the writer's thread is to use the others. */
@@ -518,6 +521,11 @@ static int run_open(struct play *p, keep_fn keep, void *ctx, struct err *e)
 		store_abandon(p->store);
 		p->store = NULL;
 		return -1;
+	}
+	if (p->result->verdict == VERDICT_FAIL && writes_placeholders_are_suspect() && !p->spec->watch) {
+		store_abandon(p->store);
+		p->store = NULL;
+		return RUN_AGAIN;
 	}
 	if (keep)
 		keep(ctx, p->trace, p->history);
@@ -574,7 +582,7 @@ static void try_first_zero(const struct run_spec *spec, struct result *r)
 	result_done(&second);
 }
 
-int run_test_with(const struct run_spec *spec, struct result *r, struct err *e, keep_fn keep, void *ctx)
+static int run_once(const struct run_spec *spec, struct result *r, struct err *e, keep_fn keep, void *ctx)
 {
 	int64_t began_ns = processor_ns() + node_pool_cpu_ns(spec->pool);
 	*r = (struct result){ 0 };
@@ -609,6 +617,17 @@ int run_test_with(const struct run_spec *spec, struct result *r, struct err *e, 
 	if (r->verdict == VERDICT_FAIL && had_turns)
 		try_plain_order(spec, r);
 	return rc;
+}
+
+int run_test_with(const struct run_spec *spec, struct result *r, struct err *e, keep_fn keep, void *ctx)
+{
+	writes_allow_placeholders(true);
+	int rc = run_once(spec, r, e, keep, ctx);
+	if (rc != RUN_AGAIN)
+		return rc;
+	result_done(r);
+	writes_allow_placeholders(false);
+	return run_once(spec, r, e, keep, ctx);
 }
 
 int run_test(const struct run_spec *spec, struct result *r, struct err *e)

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "explanation.h"
+#include "phase.h"
 #include "play.h"
 #include "weather.h"
 #include "writes.h"
@@ -138,7 +139,9 @@ bool play_watch_saves(struct play *p, lane_set nodes)
 {
 	if (!play_steps_are_exact(p) || !play_watch_writes(p, nodes))
 		return false;
-	for (int node = 0; node < play_nodes(p); node++)
+	if (!writes_has_placeholders())
+		play_skip(p, "a crash between two saves of one file", "dlab could not observe the node's temporary files");
+	for (int node = 0; writes_has_placeholders() && node < play_nodes(p); node++)
 		if (nodes & lane_bit(node))
 			writes_watch_saves(play_text(p, "%s/%s", p->cluster.data_root, play_node_name(p, node)));
 	return true;
