@@ -67,7 +67,7 @@ def test_a_failure_names_the_message_and_shrinks():
     node = ["--", sys.executable, ROOT / "tests/wrong/exactly-once/retry_without_key.py"]
     script = "hold n1 > n3 get_ok for 5ms; go 600ms; redeliver nodes > n1 apply number 1"
     verdict = " ".join(dlab(1, *scenario("exactly-once", 3, script, node)).split())
-    assert re.search(r"depends on this \(in a rerun without 1 other fault\): - the apply message "
+    assert re.search(r"depends on this \(a rerun without 1 other fault fails too\): - the apply message "
                      r"that n\d sent to n1 "
                      r"at 0\.\d+ s was redelivered at 0\.600 s", verdict), verdict
     small = dlab(0, "shrink", "-j", 1, next(pathlib.Path(".dlab/runs").glob("*.db")))

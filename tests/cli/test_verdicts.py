@@ -66,17 +66,18 @@ class Verdicts(GradingTest):
         found = report["tests"][0]["depends_on"]
         self.assertEqual((found["kept"], len(found["faults"])), (1, 1), text)
         self.assertRegex(found["faults"][0], r"^n2 crashed at 0\.2")
-        self.assertRegex(found["text"], r"the same rule is broken in another failure, at 1\.\d+ s$")
+        self.assertRegex(found["text"], r"the same rule is broken in another failure$")
         shrunk = self.dlab("shrink", report["tests"][0]["runs"][0]["file"])
         self.assertRegex(shrunk, r"0\.2\d+ s  n2 was killed")
         self.assertNotIn("n1 was killed", shrunk)
 
     def test_warnings_tell_duplicate_from_late_replies(self):
         self.put({"twice": ""})
-        text = self.dlab("test", "--scenario", "calm.scenario", "--", sys.executable, "-S", "node.py")
+        text = self.dlab("test", "--scenario", "calm.scenario", "-v", "--", sys.executable, "-S", "node.py")
         self.assertRegex(text, r"n1 answered generate again at \S+ s: c\d already had a reply to msg_id 1 from \S+ s "
                                r"\(the first of \d\d+ duplicate replies\)")
-        text = self.dlab("test", "vr", "-t", "view-partition", "--", sys.executable, ROOT / "solutions/vr/python/vr.py")
+        text = self.dlab("test", "vr", "-t", "view-partition", "-v",
+                         "--", sys.executable, ROOT / "solutions/vr/python/vr.py")
         self.assertRegex(text, r"after the client's deadline: c\d+ sent it at \S+ s and waited for \d+ ms")
         self.assertNotIn("duplicate", text)
 
@@ -116,7 +117,7 @@ class Verdicts(GradingTest):
         self.assertIn("did not answer work within 10.0 s", text)
 
     def test_a_repeated_measure_has_one_line(self):
-        text = self.dlab("test", "cap", "-t", "primary-partition", "--seed", "1", "--json", "out.json",
+        text = self.dlab("test", "cap", "-t", "primary-partition", "-v", "--seed", "1", "--json", "out.json",
                          "--", sys.executable, ROOT / "solutions/cap/python/cap.py")
         measures = json.loads((self.folder / "out.json").read_text())["tests"][0]["runs"][0]["measures"]
         values = [f"{m['value']:g}" for m in measures if m["what"] == "requests judged"]
