@@ -39,12 +39,6 @@ enum manner { MANNER_UNKNOWN, MANNER_LOCKSTEP, MANNER_OWN_TIME };
 struct interceptor;
 
 /* What to start. Everything is borrowed until close(). */
-/* A continuation of a run: after `t_ns`, the network draws from another seed and no new fault is injected. */
-struct continuation {
-	int64_t t_ns;
-	uint64_t seed; /* 0: the run is not a continuation */
-};
-
 struct cluster {
 	const struct lanes *lanes;
 	struct arena *arena;      /* the run's; event texts and bodies go here */
@@ -61,7 +55,6 @@ struct cluster {
 	bool large_lines;         /* sim, proc: a line may have LARGE_LINE_MAX_BYTES */
 	bool has_disks;           /* sim: disk faults are possible, and all nodes run in virtual time (disk.h) */
 	uint64_t seed;
-	struct continuation continuation;
 	enum manner *manner;      /* sim: of this command, as an earlier run has found out; or NULL */
 	struct turns *turns;      /* sim: of nodes that have threads (turns.h); or NULL */
 	int core;                 /* processor to stay on; -1: any */

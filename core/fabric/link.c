@@ -70,8 +70,6 @@ struct link {
 	struct arena names;
 	struct late *late; /* owned */
 	int lates, late_cap;
-	int64_t reseed_ns;
-	uint64_t next_seed; /* for messages after reseed_ns; 0: none */
 	struct rng late_rng;
 };
 
@@ -411,21 +409,6 @@ static uint64_t pair_purpose(int src, int dst)
 	return (uint64_t)(src * 64 + dst % 64) + ((uint64_t)(dst / 64) << 32);
 }
 
-static void seed_generators(struct link *k, uint64_t seed)
-{
-	for (int src = 0; src < k->linked; src++)
-		for (int dst = 0; dst < k->linked; dst++)
-			rng_seed(&pair_at(k, src, dst)->rng, rng_derive(seed, pair_purpose(src, dst)));
-	rng_seed(&k->late_rng, rng_derive(seed, UINT64_MAX));
-	k->next_seed = 0;
-}
-
-void link_reseed_after(struct link *k, int64_t t_ns, uint64_t seed)
-{
-	k->reseed_ns = t_ns;
-	k->next_seed = seed;
-}
-
 struct link *link_new(const struct lanes *l, const struct network *network, uint64_t seed)
 {
 	struct link *k = xcalloc(1, sizeof *k);
@@ -435,7 +418,10 @@ struct link *link_new(const struct lanes *l, const struct network *network, uint
 	k->network = *network;
 	k->free = NO_ITEM;
 	k->pair = xcalloc((size_t)(k->linked * k->linked), sizeof *k->pair);
-	seed_generators(k, seed);
+	for (int src = 0; src < k->linked; src++)
+		for (int dst = 0; dst < k->linked; dst++)
+			rng_seed(&pair_at(k, src, dst)->rng, rng_derive(seed, pair_purpose(src, dst)));
+	rng_seed(&k->late_rng, rng_derive(seed, UINT64_MAX));
 	heal(k);
 	arena_init(&k->names);
 	return k;
@@ -487,8 +473,6 @@ int link_send(struct link *k, int64_t now_ns, const struct link_item *given)
 		heap_add(k, &item);
 		return 1;
 	}
-	if (k->next_seed && now_ns > k->reseed_ns)
-		seed_generators(k, k->next_seed);
 	struct pair *p = pair_at(k, item.src, item.dst);
 	struct draws d;
 	draws_take(&d, &p->rng);

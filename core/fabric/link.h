@@ -40,8 +40,6 @@ struct link;
 /* The network is copied; chance comes from seed alone. */
 struct link *link_new(const struct lanes *, const struct network *, uint64_t seed);
 void link_free(struct link *);
-/* Messages that are sent after this time draw from the new seed, unless it is 0. */
-void link_reseed_after(struct link *, int64_t t_ns, uint64_t seed);
 
 /* Takes a message at time now. Returns how many copies are under way: 0 (lost), 1 or 2. A message to itself
  * and one from or to a client is never touched by faults and is due at once. */

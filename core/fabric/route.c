@@ -23,7 +23,6 @@ void router_init(struct router *r, const struct cluster *c, bool lockstep, bool 
 	*r = (struct router){ .cluster = c, .lockstep = lockstep, .live = live };
 	r->protocol = node_protocol(c->cwd, c->argv);
 	r->link = link_new(c->lanes, &c->network, rng_derive(c->seed, 1));
-	link_reseed_after(r->link, c->continuation.t_ns, c->continuation.seed);
 }
 
 void router_done(struct router *r)

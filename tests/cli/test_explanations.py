@@ -101,16 +101,6 @@ class Explanations(WorkspaceTest):
         after, before = re.search(r"(\d+) of (\d+) events", shrunk).groups()
         self.assertLessEqual(int(after), int(before))
 
-    def test_the_point_of_no_return_is_the_crash_that_loses_a_counter(self):
-        source = (ROOT / "solutions/unique-ids/c/unique-ids.c").read_text()
-        (self.work / "ids.c").write_text(source.replace('dlab_load(d, "life")', 'dlab_load(d, "other")'))
-        subprocess.run(["cc", "-I", ROOT / "core/sdk/c", "-o", "ids", "ids.c"], cwd=self.work, check=True)
-        self.dlab("test unique-ids -t storm -x -j 1 -- ./ids", 1)
-        crash = re.search(r"(\d+\.\d{3}).* was killed", self.dlab("replay"))[1]
-        point = self.dlab("shrink --budget 0").split("Point of no return: ")[1]
-        self.assertRegex(point, rf"(?s)^{crash} s .* was killed")
-        self.assertIn("was killed", self.dlab(re.search(r"dlab (replay .*)", point)[1]))
-
     def test_an_interrupted_shrink_keeps_its_best_run(self):
         self.fail_with("loss", SEND_ONCE, "values.add(value)")
         with subprocess.Popen([DLAB, "shrink"], cwd=self.work, env=ENV, stdout=subprocess.PIPE, text=True) as search:

@@ -8,7 +8,6 @@
 #include "cmd.h"
 #include "inject.h"
 #include "jobs.h"
-#include "point_of_no_return.h"
 #include "repeat_command.h"
 #include "report.h"
 #include "rows.h"
@@ -36,7 +35,6 @@ struct shrinking {
 	const char *tester;    /* static: the command that made the run */
 	struct rerun rerun;
 	struct result first;   /* the run as it is stored, once more */
-	bool is_as_stored;     /* `first` has the events of the file */
 	struct result small;
 	struct shrink shrink;
 	size_t shown_n;        /* kept at the last progress line */
@@ -123,8 +121,6 @@ static int run_first(struct shrinking *s, struct store_run *r)
 	struct err e = { "" };
 	if (jobs_run_one(&s->rerun.spec, &s->first, &e, NULL, NULL) != 0)
 		return cmd_world(&e);
-	const char *hash = store_meta_get(r, STORE_TRACE_HASH).s;
-	s->is_as_stored = hash && strtoull(hash, NULL, 16) == s->first.hash;
 	if (!store_is_from_this_build(r))
 		return check_foreign(s, r);
 	if (s->first.verdict != VERDICT_FAIL)
@@ -337,21 +333,6 @@ static void print_small(struct shrinking *s)
 	print_repeat(s);
 }
 
-static void print_point_of_no_return(struct shrinking *s)
-{
-	struct point_of_no_return point;
-	struct buf path = BUF_EMPTY;
-	fflush(stdout);
-	command_print_word(&path, s->path);
-	if (point_of_no_return_find(&point, &s->shrink, &s->style))
-		printf("\n%sPoint of no return: %.3f s in the original run.%s With other network randomness and no new faults,\n"
-			"all %d continuations from just after these events break the rule, and one from just before does not:\n"
-			"%s  dlab replay %s --all --around %llu\n", s->style.bold, (double)point.t_ns / (double)NS_PER_S,
-			s->style.off, CONTINUATIONS, buf_cstr(&point.events), buf_cstr(&path), (unsigned long long)point.seq);
-	buf_done(&point.events);
-	buf_done(&path);
-}
-
 /* --- the order of threads --- */
 
 static bool fails_with(void *ctx, uint64_t most)
@@ -403,8 +384,6 @@ static int shrink_it(struct shrinking *s, int workers)
 		print_small(s);
 		if (!interrupted)
 			print_turns(s, &skip);
-		if (s->is_as_stored && s->rerun.spec.test->storms)
-			print_point_of_no_return(s);
 	}
 	skip_done(&skip);
 	return rc;
@@ -475,7 +454,6 @@ const struct command cmd_shrink = {
 		"RUN is a run file, LAB or LAB/TEST; the default is the run of the latest verdict.\n"
 		"Prints the remaining items in time order, and a command that repeats the shrunk run.\n"
 		"That run is stored next to the original as NAME.small.db.\n"
-		"For a storm, up to a quarter of the budget more goes to finding its point of no return.\n"
 		"Without a command after --, RUN must be a file in this workspace's .dlab/runs.\n"
 		"Exit status: 0 the run was shrunk, 1 nothing to shrink, 2 usage error, 3 system error.",
 	.completes = "@runs",

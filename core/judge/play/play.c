@@ -927,8 +927,7 @@ bool play_skips(struct play *p, int stream, uint32_t *ordinal)
 	struct result *r = p->result;
 	*ordinal = p->streams[stream]++ * SKIP_STREAMS + (uint32_t)stream;
 	p->ordinals++;
-	const struct continuation *c = &p->spec->continuation;
-	if (skip_has(&p->spec->skip, *ordinal) || (c->seed && stream < STREAM_CLIENT && play_now(p) > c->t_ns))
+	if (skip_has(&p->spec->skip, *ordinal))
 		return true;
 	if ((r->parts_n & (r->parts_n - 1)) == 0) { /* full: the size is a power of two */
 		size_t room = r->parts_n ? 2 * r->parts_n : 1;

@@ -321,7 +321,7 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 	p->turns.most = UINT64_MAX;
 	p->cluster = (struct cluster){
 		.lanes = &p->lanes, .arena = &p->arena, .argv = spec->argv, .cwd = spec->cwd, .seed = spec->seed,
-		.kind = spec->lab->kind == LAB_SOCKETS ? CLUSTER_SOCKETS : CLUSTER_LINES, .continuation = spec->continuation,
+		.kind = spec->lab->kind == LAB_SOCKETS ? CLUSTER_SOCKETS : CLUSTER_LINES,
 		.config = slice_of(p->test->config), .core = spec->core, .prompt = !spec->watch,
 		.manner = spec->manner ? spec->manner : &p->manner, .turns = spec->turns ? spec->turns : &p->turns,
 		.boxes = spec->box ? spec->boxes : NULL, .strangers = spec->strangers, .image = spec->image,

@@ -36,7 +36,6 @@ struct run_spec {
 	bool store_failed_only; /* the file is written only when the test did not pass */
 	bool store_live;        /* somebody looks on: the file is at its place from the start, and events come soon */
 	struct skip_set skip;   /* borrowed: what this run leaves out */
-	struct continuation continuation; /* sim; a run file does not record it */
 	const char *schedule;   /* borrowed; the workload and faults of `dlab explore` (fault_schedule.h); or NULL */
 	bool lists_faults;      /* with a schedule: the result lists the faults that can follow its last one */
 	int64_t real_limit_ns;  /* 0: 120 s */
