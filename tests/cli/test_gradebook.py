@@ -2,6 +2,7 @@
 """The gradebook over a term: attempts, identities, kept options, late policies, adjustments and older formats."""
 import json
 import random
+import shutil
 import tarfile
 
 from class_fixtures import ROOT, SBATCH, main
@@ -128,7 +129,7 @@ class MismatchedFiles(TermTest):
         self.assertIn("100% deducted", self.dlab("second", *ONE, "--roster", "2.csv"))
         self.assertNotIn("deducted", self.dlab("first", *ONE, "--regrade", "a"))
 
-    def test_an_old_worksheet_withdraws_no_extension(self):
+    def put_extension(self):
         head = ("Identifier,Full name,Email address,Last modified (submission),Status\n"
                 "Participant 11,Pupil A,a@example.org,2027-03-12 09:05,Submitted for grading\n"
                 "Participant 12,Pupil B,b@example.org,")
@@ -136,9 +137,30 @@ class MismatchedFiles(TermTest):
         self.put({**course(), "first/Pupil A_11_assignsubmission_file": BROKEN,
                   "late/Pupil B_12_assignsubmission_file": GOOD, "1.csv": head + "-,No submission\n",
                   "2.csv": late + " - Extension granted until: 2027-03-20 23:59\n", "withdrawn.csv": late + "\n"})
+
+    def test_a_merged_old_worksheet_withdraws_no_extension(self):
+        self.put_extension()
+        self.dlab("first", "late", *ONE, "--roster", "2.csv", "--out", "new")
+        self.dlab("first", *ONE, "--roster", "1.csv", "--out", "old")
+        self.put({"plain.csv": "Full name,Email\nPupil A,a@example.org\n"})
+        self.dlab("first", *ONE, "--roster", "plain.csv", "--out", "plain")
+        for folders in (("new", "old"), ("new", "plain"), ("old", "new")):
+            with self.subTest(folders):
+                shutil.rmtree(self.folder / "grades", ignore_errors=True)
+                said = self.dlab("--merge", *folders, *ONE)
+                self.assertEqual(self.term("one"), {"a": "0", "b": "10"})
+                self.assertEqual("had a newer worksheet" in said, "old" in folders)
+        self.dlab("--roster", "withdrawn.csv", "--out", "new")
+        self.assertIn("one from 10 to 0", self.dlab("--merge", "new", *ONE))
+        self.dlab("--forget", "roster", "--roster", "1.csv")
+        self.assertNotIn("had a newer worksheet", self.dlab("--merge", "new", *ONE))
+
+    def test_an_old_worksheet_withdraws_no_extension(self):
+        self.put_extension()
+        self.put_program("sbatch", SBATCH)
         self.dlab("first", "late", *ONE, "--roster", "2.csv")
-        for _ in range(2):
-            self.dlab("first", *ONE, "--roster", "1.csv", "--regrade", "a")
+        for how in ((), ("--slurm", "1")):
+            self.dlab("first", *ONE, "--roster", "1.csv", "--regrade", "a", *how)
             self.assertEqual(self.term("one"), {"a": "0", "b": "10"})
         self.assertIn("one from 10 to 0", self.dlab("--roster", "withdrawn.csv"))
 
@@ -148,6 +170,9 @@ class MismatchedFiles(TermTest):
         self.dlab("first", *ONE, "--times", "1.csv")
         self.dlab("second", *ONE, "--times", "2.csv")
         self.dlab("first/a", *ONE, "--times", "1.csv", "--regrade", "a")
+        self.assertEqual(self.scores(), {"a": 0, "b": 7})
+        self.dlab("first/a", *ONE, "--times", "1.csv", "--out", "old")
+        self.dlab("--merge", "old", *ONE)
         self.assertEqual(self.scores(), {"a": 0, "b": 7})
         self.assertIn("b: one from 7 to 10", self.dlab("--times", "1.csv"))
 
@@ -187,6 +212,8 @@ class Terms(TermTest):
         page = self.output(f"students/{self.term('folder')['a']}/index.html")
         self.assertRegex(page, "(?s)12.5 of 15 points.*5 hours x 2% = 10%.*&lt;b&gt;thin")
         self.assertNotIn("copied", page)
+        self.assertRegex(self.output(f"students/{self.term('folder')['b']}/index.html"),
+                         r"(?s)>3.5 of 5<.*>-20<.*copied.*>\+7.5<.*never below 0")
         for row in self.rows("term.csv"):
             results = json.loads(self.output(f"students/{row['folder']}/results.json"))
             self.assertEqual(results["score"], float(row["total"]))

@@ -671,7 +671,7 @@ static int open_gradebook(struct session *s, struct err *e)
 
 static int merge(struct session *s, struct err *e)
 {
-	if (parts_merge(s->book, s->grading.folder, s->words.word, s->words.n, e) != 0 ||
+	if (parts_merge(s->book, s->grading.folder, s->words.word, s->words.n, s->class.warnings, e) != 0 ||
 	    course_grading_begin(s->o.course, s->book, s->o.out, e) < 0)
 		return -1;
 	return atomically(s, store_inputs, e);

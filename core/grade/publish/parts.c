@@ -10,6 +10,7 @@
 #include "forms.h"
 #include "identity.h"
 #include "ledger_migrate.h"
+#include "semester_rosters.h"
 
 extern char **environ;
 
@@ -33,31 +34,33 @@ static int import(struct gradebook *book, const char *folder, const char *part, 
 		&(struct merge){ gradebook_rubric(book), folder, part }, e);
 }
 
-static int import_ledger(struct gradebook *book, const char *folder, const char *part, struct err *e)
+static int import_ledger(struct gradebook *book, const char *folder, const char *part, json_t *warnings, struct err *e)
 {
-	const struct ledger from = { gradebook_open(part, e), part };
+	const struct ledger into = { book, folder }, from = { gradebook_open(part, e), part };
 	int rc = from.book ? ledger_recover(&from, e) : -1;
+	if (rc >= 0)
+		rc = semester_rosters_merge(&into, &from, warnings, e);
 	gradebook_close(from.book);
-	if (rc < 0 || ledger_import_replays(&(struct ledger){ book, folder }, part, e) != 0)
+	if (rc < 0 || ledger_import_replays(&into, part, e) != 0)
 		return -1;
 	return import(book, folder, part, LEDGER_IMPORT, e);
 }
 
-static int merge_one(struct gradebook *book, const char *folder, const char *part, struct err *e)
+static int merge_one(struct gradebook *book, const char *folder, const char *part, json_t *warnings, struct err *e)
 {
 	char *file = xasprintf("%s/grades.db", part);
 	bool found = file_exists(file);
 	free(file);
 	if (path_same_file(folder, part) || (file_exists(part) && word_in(path_extension(part), ".log .sh") && !found))
 		return 0; /* part.* also matches the files of a Slurm job */
-	return found ? import_ledger(book, folder, part, e) : err_set(e, "there is no grades.db in %s", part);
+	return found ? import_ledger(book, folder, part, warnings, e) : err_set(e, "there is no grades.db in %s", part);
 }
 
-int parts_merge(struct gradebook *book, const char *folder, char *const *parts, int n, struct err *e)
+int parts_merge(struct gradebook *book, const char *folder, char *const *parts, int n, json_t *warnings, struct err *e)
 {
 	int rc = 0;
 	for (int i = 0; i < n && rc == 0; i++)
-		rc = merge_one(book, folder, parts[i], e);
+		rc = merge_one(book, folder, parts[i], warnings, e);
 	return rc;
 }
 

@@ -134,7 +134,12 @@ static void add_table(struct buf *b, const struct student_report *r)
 		const struct grade *g = &r->grades[i];
 		const char *rule = strcmp(g->rule, g->verdict) == 0 ? "" : g->rule;
 		section = repeats_previous(r, i) ? section : i;
-		grade_html(b, "<tr><td>%s/%s</td><td class=\"n\">%p of %p</td><td class=\"n\">", g->lab, g->test, g->earned, g->of);
+		grade_html(b, "<tr><td>%s/%s</td><td class=\"n\">", g->lab, g->test);
+		if (g->manual && g->of == 0)
+			grade_html(b, g->earned > 0 ? "+%p" : "%p", g->earned);
+		else
+			grade_html(b, "%p of %p", g->earned, g->of);
+		buf_str(b, "</td><td class=\"n\">");
 		if (g->manual) {
 			grade_html(b, "</td><td>%s</td></tr>\n", g->seen);
 			continue;

@@ -90,11 +90,13 @@ static int take_row(struct semester *t, struct attempt *a, json_t *row, json_t *
 }
 
 /* An old times file must not backdate a resubmission. Days that are given without a download are a correction. */
-static bool is_outdated(struct semester *t, const struct student *s, const struct attempt *a, const json_t *row)
+static bool is_outdated(struct semester *t, const struct student *s, const struct attempt *a, const json_t *row,
+	bool is_new)
 {
 	const struct student_lab *in = &s->lab[a->lab];
 	const json_t *record = semester_own(t, record_of(row));
-	if (a->current || json_equal(a->given, record) || (json_get(row, "days") && !json_object_size(t->download)))
+	bool is_correction = is_new && json_get(row, "days") && !json_object_size(t->download);
+	if (a->current || json_equal(a->given, record) || is_correction)
 		return false;
 	for (size_t i = 0; i < in->attempts_n; i++)
 		if (json_equal(in->attempt[i]->given, record))
@@ -117,7 +119,7 @@ static int take_rows(struct semester *t, size_t lab, const json_t *rows, bool ar
 		if (are_new && lab < t->labs_n)
 			lateness_check_name(t, lab, found, name,
 				arena_printf(&t->arena, "--times, row %lld", (long long)json_get_int(row, "row", 0)));
-		if (a && is_outdated(t, s, a, row))
+		if (a && is_outdated(t, s, a, row, are_new))
 			warning_add(t->warnings, "%s: --times repeats the time of an earlier attempt of %s, so the latest attempt "
 				"keeps its own", t->lab[lab].name, semester_student_label(t, s));
 		else if (a)

@@ -249,7 +249,8 @@ const char LEDGER_IMPORT[] =
 	"(SELECT 1 FROM main.ledger WHERE id = p.id AND revised >= p.revised AND "
 	"(problem != '" GRADING_UNFINISHED "' OR problem = p.problem));"
 	"INSERT OR REPLACE INTO facts SELECT * FROM part.facts p WHERE kind != '" FACT_LOCAL "' AND NOT EXISTS "
-	"(SELECT 1 FROM main.facts WHERE kind = p.kind AND key = p.key AND recorded >= p.recorded);"
+	"(SELECT 1 FROM main.facts WHERE kind = p.kind AND key = p.key AND "
+	"(recorded >= p.recorded OR (kind = 'roster' AND value NOT NULL AND p.value NOT NULL)));"
 	"INSERT INTO scores SELECT person, lab, points, basis, 1 FROM part.scores "
 	"WHERE lab NOT IN (SELECT lab FROM main.scores WHERE NOT imported);"
 	"INSERT OR IGNORE INTO changes SELECT * FROM part.changes";

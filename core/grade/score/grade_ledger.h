@@ -40,7 +40,8 @@ int ledger_cancel(const struct ledger *, const char *who, const char *lab, struc
 int ledger_results(const struct ledger *, const json_t *entry, struct arena *, struct grade **, struct err *);
 /* Puts the replay of a failed test, if there is one, next to the page `name`. */
 int ledger_show_replay(const struct ledger *, const json_t *entry, const char *test, const char *name, struct err *);
-/* For gradebook_import: takes over the entries, the facts and the changes. Copy the replays first. */
+/* For gradebook_import: takes over the entries, the facts and the changes. First copy the replays, and
+ * combine the rosters that both ledgers have (semester_rosters.h). */
 extern const char LEDGER_IMPORT[];
 int ledger_import_replays(const struct ledger *, const char *from, struct err *);
 

@@ -19,9 +19,9 @@ static void inherit_fields(json_t *row, json_t *older, const json_t *columns)
 }
 
 /* Copies the rows of `first`, and appends those of other people in `second`. A lab's teams are its own. */
-static json_t *combine(struct semester *t, const json_t *first, const json_t *second, bool own_teams)
+static json_t *combined_copy(const json_t *first, const json_t *second, bool own_teams)
 {
-	json_t *rows = semester_own(t, json_array()), *columns = json_object(), *row;
+	json_t *rows = json_array(), *columns = json_object(), *row;
 	struct person_index index = person_index_new();
 	for (size_t i = 0; (row = json_array_get(first, i)); i++) {
 		json_array_append_new(rows, json_copy(row));
@@ -42,6 +42,11 @@ static json_t *combine(struct semester *t, const json_t *first, const json_t *se
 	person_index_done(&index);
 	json_decref(columns);
 	return rows;
+}
+
+static json_t *combine(struct semester *t, const json_t *first, const json_t *second, bool own_teams)
+{
+	return semester_own(t, combined_copy(first, second, own_teams));
 }
 
 /* The rows that have an ID which holds for the whole term. */
@@ -86,20 +91,26 @@ static int64_t submitted_s(const json_t *row)
 }
 
 /* A worksheet is older than the stored one if it lacks a submission that this has, and adds none. */
-static bool is_older_worksheet(struct semester *t, const json_t *roster, const json_t *stored)
+static bool is_older_worksheet(const json_t *roster, const json_t *stored)
 {
-	json_t *by_participant = semester_own(t, json_object()), *row;
-	bool lacks = false;
+	json_t *by_participant = json_object(), *row;
+	bool lacks = false, adds = false;
 	for (size_t i = 0; (row = json_array_get(stored, i)); i++)
 		if (json_get(row, "moodle_id"))
 			json_object_set(by_participant, person_get(row, "moodle_id"), row);
 	for (size_t i = 0; (row = json_array_get(roster, i)); i++) {
 		int64_t known_s = submitted_s(json_get(by_participant, person_get(row, "moodle_id")));
-		if (submitted_s(row) > known_s)
-			return false;
+		adds |= submitted_s(row) > known_s;
 		lacks |= submitted_s(row) < known_s;
 	}
-	return lacks;
+	json_decref(by_participant);
+	return lacks && !adds;
+}
+
+static void warn_of_older_worksheet(json_t *warnings, const char *lab)
+{
+	warning_add(warnings, "%s: an earlier run had a newer worksheet, whose extensions and due dates still count. "
+		"If that one was wrong, add --forget roster", lab);
 }
 
 /* A lab that is first graded without a roster keeps the teams as they are at that time. */
@@ -109,9 +120,8 @@ static int store_roster(struct semester *t, const json_t *roster, struct err *e)
 	int rc = stored ? 0 : -1;
 	for (const struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n && rc == 0; lab++) {
 		const json_t *before = json_get(stored, lab->name);
-		if (lab->named && is_older_worksheet(t, roster, before)) {
-			warning_add(t->warnings, "%s: an earlier run had a newer worksheet, whose extensions and due dates still "
-				"count. If that one was wrong, add --forget roster", lab->name);
+		if (lab->named && is_older_worksheet(roster, before)) {
+			warn_of_older_worksheet(t->warnings, lab->name);
 			continue;
 		}
 		json_t *rows = !lab->named ? NULL : !roster ? (before ? NULL : whole_class(t, stored)) :
@@ -129,12 +139,66 @@ int semester_rosters_load(struct semester *t, json_t *roster, struct err *e)
 	json_t *stored = semester_own(t, ledger_facts(&t->ledger, "roster", e)), *class = whole_class(t, stored);
 	for (struct semester_lab *lab = t->lab; lab < t->lab + t->labs_n; lab++) {
 		const json_t *own = json_get(stored, lab->name);
-		if (lab->named && is_older_worksheet(t, roster, own))
+		if (lab->named && is_older_worksheet(roster, own))
 			own = combine(t, roster, own, false); /* it still has the times of this run's download */
 		json_t *rows = combine(t, own, class, true);
 		lab->roster = json_array_size(rows) ? rows : NULL;
 	}
 	return stored ? 0 : -1;
+}
+
+/* --- merging --- */
+
+/* Each is {lab, value, recorded}. The result has the date of the roster that takes precedence. */
+static int merge_in_order(const struct ledger *l, const json_t *earlier, const json_t *later, json_t *warnings,
+	struct err *e)
+{
+	const char *lab = json_get_string(later, "lab", "");
+	bool outdated = is_older_worksheet(json_get(later, "value"), json_get(earlier, "value"));
+	const json_t *first = outdated ? earlier : later, *second = outdated ? later : earlier;
+	if (outdated)
+		warn_of_older_worksheet(warnings, lab);
+	json_t *rows = combined_copy(json_get(first, "value"), json_get(second, "value"), false);
+	struct arena a;
+	arena_init(&a);
+	const char *text = ledger_json_text(&a, rows), *recorded = json_get_string(first, "recorded", "");
+	int rc = gradebook_run(l->book, "UPDATE facts SET value = ?2, recorded = julianday(?3) "
+		"WHERE kind = 'roster' AND key = ?1", SQL_TEXTS(lab, text, recorded), e);
+	arena_done(&a);
+	json_decref(rows);
+	return rc;
+}
+
+#define ROSTER_COLUMNS "key AS lab, value, strftime('%Y-%m-%d %H:%M:%f', recorded) AS recorded"
+#define FROM_ROSTERS " FROM facts WHERE kind = 'roster' AND value NOT NULL"
+
+/* Merging a folder again must not bring back rows that were forgotten since. */
+static int merge_roster(const struct ledger *l, json_t *theirs, json_t *warnings, struct err *e)
+{
+	const char *lab = json_get_string(theirs, "lab", ""), *last_entry = json_get_string(theirs, "last_entry", "");
+	json_t *found = gradebook_select(l->book, "SELECT " ROSTER_COLUMNS ", (SELECT id FROM ledger WHERE id = ?2) AS "
+		"merged_before" FROM_ROSTERS " AND key = ?1", SQL_TEXTS(lab, last_entry), e);
+	json_t *ours = json_array_get(found, 0);
+	int rc = found ? 0 : -1;
+	if (ours && !(ledger_parse_member(ours, "value") && ledger_parse_member(theirs, "value")))
+		rc = err_set(e, "a stored roster of %s is damaged; restore a backup of grades.db", lab);
+	else if (ours && strcmp(json_get_string(theirs, "recorded", ""), json_get_string(ours, "recorded", "")) > 0)
+		rc = merge_in_order(l, ours, theirs, warnings, e);
+	else if (ours && !json_get(ours, "merged_before"))
+		rc = merge_in_order(l, theirs, ours, warnings, e);
+	json_decref(found);
+	return rc;
+}
+
+int semester_rosters_merge(const struct ledger *l, const struct ledger *from, json_t *warnings, struct err *e)
+{
+	json_t *rosters = gradebook_select(from->book, "SELECT " ROSTER_COLUMNS ", (SELECT id FROM ledger x WHERE "
+		"x.lab = key ORDER BY x.recorded DESC) AS last_entry" FROM_ROSTERS, NULL, 0, e);
+	int rc = rosters ? 0 : -1;
+	for (size_t i = 0; i < json_array_size(rosters) && rc == 0; i++)
+		rc = merge_roster(l, json_array_get(rosters, i), warnings, e);
+	json_decref(rosters);
+	return rc;
 }
 
 /* --- entries --- */
