@@ -117,13 +117,15 @@ class Verdicts(GradingTest):
         self.assertIn("did not answer work within 10.0 s", text)
 
     def test_a_repeated_measure_has_one_line(self):
-        text = self.dlab("test", "cap", "-t", "primary-partition", "-v", "--seed", "1", "--json", "out.json",
+        text = self.dlab("test", "cap", "-t", "quorum-slow", "-v", "--seed", "1", "--json", "out.json",
                          "--", sys.executable, ROOT / "solutions/cap/python/cap.py")
         measures = json.loads((self.folder / "out.json").read_text())["tests"][0]["runs"][0]["measures"]
-        values = [f"{m['value']:g}" for m in measures if m["what"] == "requests judged"]
+        values = [f"{m['value']:g}" for m in measures
+                  if m["what"] == "requests judged" and m.get("phase") == "partial-write"]
         self.assertGreater(len(values), 1)
-        self.assertEqual([line.strip() for line in text.splitlines() if "requests checked" in line],
-                         ["requests checked " + ", then ".join(values)])
+        self.assertEqual([line.strip() for line in text.splitlines()
+                          if "requests checked" in line and "partial-write" in line],
+                         ["requests checked " + ", then ".join(values) + ", in phase partial-write"])
 
     def test_a_rubric_caps_the_score(self):
         def score(**rubric):
