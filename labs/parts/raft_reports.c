@@ -6,10 +6,10 @@
 #include "scene.h"
 #include "wording.h"
 
-/* The request that proposed a command; 0 for an entry without one. */
+/* The first request that proposed a command; 0 for an entry without one. */
 static uint64_t proposed_at(struct play *p, struct slice command)
 {
-	for (uint64_t seq = trace_count(play_trace(p)); command.n && seq > 0; seq--) {
+	for (uint64_t seq = 1; command.n && seq <= trace_count(play_trace(p)); seq++) {
 		const struct event *e = trace_at(play_trace(p), seq);
 		struct slice proposed = e->kind == EVENT_CALL ? report_text(p, e->text, "command") : SLICE_NONE;
 		if (proposed.n == command.n && memcmp(proposed.s, command.s, command.n) == 0)
