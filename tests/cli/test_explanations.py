@@ -70,7 +70,8 @@ class Explanations(WorkspaceTest):
         self.assertIn("the trail ends here", said)
 
     def test_what_the_node_logged_and_saved(self):
-        said = self.fail_with("five-nodes", SEND_ONCE, 'node.save("last", value); print("<b>\\x1b[2J", file=sys.stderr)')
+        said = self.fail_with("five-nodes", SEND_ONCE,
+                              'node.save("last", value); print("<b>\\x1b[2J", file=sys.stderr)')
         self.assertRegex(said, r"n\d got it in tell from")
         self.assertRegex(said, r"last logged at \S+ s: <b>\?\[2J")
         self.assertRegex(said, r"file last when the run ended \(\d+ bytes\): -?\d+")

@@ -38,7 +38,8 @@ class Phases(WorkspaceTest):
         self.assertIn("missed-write", [one.get("phase") for one in self.result()["skipped"]])
 
     def test_storms_name_their_variants_in_every_worker(self):
-        self.dlab(f"test vector -t storm -n 12 -j 2 --json out.json -- python3 {ROOT}/solutions/vector/python/vector.py")
+        node = ROOT / "solutions/vector/python/vector.py"
+        self.dlab(f"test vector -t storm -n 12 -j 2 --json out.json -- python3 {node}")
         drawn = {run["variant"]["id"] for run in self.result()["runs"] if "variant" in run}
         listed = {phase["id"] for phase in self.labs()["vector"]["tests"][-1]["phases"]}
         self.assertTrue(len(drawn) > 1 and drawn <= listed, drawn)

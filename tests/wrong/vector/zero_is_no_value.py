@@ -1,5 +1,5 @@
 # test: storm  ignores the value 0 from another replica
-# next: discarded a value that the other kept
+# next: did both replicas receive the same writes
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
