@@ -33,6 +33,7 @@ class Lab:
     def __init__(self, row, optimization="-O2"):
         self.optimization = optimization  # of C nodes
         self.id, self.parts, self.calls = row["id"], row.get("parts", []), row["calls"]
+        self.is_elective = row["elective"]
         self.tests = row["tests"] + row["optional_tests"]
         self.waits = row["kind"] == "sockets"  # learners run it on proc: there its tests wait, and take little of the processor
         self.lock, self.cost = threading.Lock(), collections.Counter()

@@ -3,7 +3,8 @@
 
 A walk is one patch for each part, solutions/LAB/walk/N-PART.patch, starting from the Python starter. Each main-path lab
 has one. The node after a part must pass that part's tests and, with DLAB_SOAK=1 or --seeds, those of all earlier parts.
-Tests without a part of the lesson count as the last part's.
+Tests without a part of the lesson count as the last part's. The electives' walks are in tests/walks. They are not written for
+learners, and run only when they are named.
 
 To change a walk, --unpack it into one file for each part, edit those, and --pack them again:
 
@@ -28,8 +29,12 @@ from lab import DLAB, ROOT, Lab
 SOAK_SEEDS, QUICK_STORMS = 10, 3
 
 
+def folder_of(lab):
+    return ROOT / "tests/walks" / lab.id if lab.is_elective else ROOT / "solutions" / lab.id / "walk"
+
+
 def patches_of(lab):
-    return sorted((ROOT / "solutions" / lab.id / "walk").glob("*.patch"))
+    return sorted(folder_of(lab).glob("*.patch"))
 
 
 def side(hunk, sign):
@@ -60,9 +65,9 @@ def unpack(lab):
 
 
 def pack(lab, nodes, starter):
-    folder, name = ROOT / "solutions" / lab.id / "walk", f"{lab.id}/{starter.name}"
+    folder, name = folder_of(lab), f"{lab.id}/{starter.name}"
     shutil.rmtree(folder, ignore_errors=True)
-    folder.mkdir()
+    folder.mkdir(parents=True)
     before = starter.read_text().splitlines(True)
     context = len(before)
     for step, source in nodes.items():
