@@ -21,6 +21,7 @@ ROWS = {
     "pending timers per node": ["TIMERS_MAX"],
     "a timer's delay": ["TIMER_MS_MAX"],
     "messages from a node to nodes and services": ["SENDS_A_SECOND", "LINES_PER_STEP"],
+    "messages between nodes in a workload": ["STORM"],
     "output in reply to one input, on `sim`": ["LINES_PER_STEP", "BYTES_PER_STEP"],
     "events in a run": ["EVENTS_LIMIT"],
     "memory for a run's trace": ["MEMORY_LIMIT_MB"],
