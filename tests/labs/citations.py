@@ -8,6 +8,7 @@ Event = collections.namedtuple("Event", "seq time kind src dst type text")
 STORY_LINES = 22
 TIME = r"(?P<time>\d+\.\d{3}) s"
 SRC, DST, TYPE = r"\b(?P<src>n\d+)", r"\b(?P<dst>n\d+)", r"(?P<type>[a-z_]+)"
+LINK = r"(\S+) -> (\S+)  "
 # A sentence, and the kinds of event that make it true.
 CLAIMS = [(re.compile(pattern), kinds.split()) for pattern, kinds in [
     (rf"{SRC} sent {TYPE} to {DST} at {TIME}", "send"),
@@ -55,6 +56,12 @@ def false_claims(text, events, by_time):
             yield f"no such event: {claim[0]}"
 
 
+def link_of(event):
+    """A message of a generated history is stored as a note, whose text starts with the sender and the receiver."""
+    noted = event.kind == "note" and re.match(LINK, event.text)
+    return noted.groups() if noted else (event.src, event.dst)
+
+
 def false_story(run, events):
     story = run["explanation"]["story"]
     numbers = [line["seq"] for line in story]
@@ -63,8 +70,8 @@ def false_story(run, events):
     if missing := {*run["evidence"], *run["explanation"]["hint_events"]} - set(numbers):
         yield f"the story lacks the cited events {missing}"
     for line in story:
-        event, link = events[line["seq"] - 1], re.match(r"(\S+) -> (\S+)  ", line["text"])
-        if event.time != f"{line['t_ns'] / 1e9:.3f}" or (link and link.groups() != (event.src, event.dst)):
+        event, link = events[line["seq"] - 1], re.match(LINK, line["text"])
+        if event.time != f"{line['t_ns'] / 1e9:.3f}" or (link and link.groups() != link_of(event)):
             yield f"{line} is not {event}"
 
 

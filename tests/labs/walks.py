@@ -3,8 +3,8 @@
 
 A walk is one patch for each part, solutions/LAB/walk/N-PART.patch, starting from the Python starter. Each main-path lab
 has one. The node after a part must pass that part's tests and, with DLAB_SOAK=1 or --seeds, those of all earlier parts.
-Tests without a part of the lesson count as the last part's. The electives' walks are in tests/walks. They are not written for
-learners, and run only when they are named.
+Tests without a part of the lesson count as the last part's. The electives' walks are in tests/walks. They are not
+written for learners, and run only when they are named.
 
 To change a walk, --unpack it into one file for each part, edit those, and --pack them again:
 
