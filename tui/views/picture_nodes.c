@@ -1,6 +1,7 @@
 /* picture_nodes.c - the line of nodes above the pictures: who is down, paused or leading, and on which side. */
 #include <stdio.h>
 
+#include "node_summary.h"
 #include "overflow.h"
 #include "text.h"
 #include "view_picture.h"

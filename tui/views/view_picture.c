@@ -1,6 +1,7 @@
 /* view_picture.c - the frame around the pictures: the nodes, the titles, and the clients' latest requests. */
 #include "view_picture.h"
 
+#include "node_summary.h"
 #include "overflow.h"
 #include "text.h"
 

@@ -7,7 +7,8 @@
 
 #include "dash.h"
 #include "drawing.h"
-#include "node_summary.h"
+
+struct cluster_state;
 
 /* All borrowed. */
 struct picture_view {

@@ -105,7 +105,7 @@ static void draw_rule(const struct picture_view *v, const struct drawing_item *a
 		grid_fill(g, r, LOOK_DIM, grid_glyph(g, GLYPH_LIGHT));
 		return;
 	}
-	const char *label = utf8_or(g, " \xe2\x9c\x97 PARTITION ", " x PARTITION ");
+	const char *label = g->ascii ? " x PARTITION " : " \xe2\x9c\x97 PARTITION ";
 	int w = (int)text_columns(slice_of(label));
 	grid_fill(g, r, LOOK_RED, g->ascii ? '=' : 0x2501);
 	if (w <= r.w)
