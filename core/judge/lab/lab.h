@@ -21,6 +21,7 @@
 #include "proto.h"
 #include "trace.h"
 
+struct lab_picture;
 struct play;
 
 enum test_kind { TEST_SAFETY, TEST_LIVENESS, TEST_EFFICIENCY, TEST_TIMING };
@@ -175,6 +176,7 @@ struct lab {
 	bool docker; /* ignored: every lab runs on Docker */
 	bool pages;  /* lin-kv holds a long text (services.h), the same for the judge: play_page */
 	bool watches_startup; /* `watch` also gets the events from before all nodes were ready */
+	const struct lab_picture *picture; /* how its runs are drawn (lab_picture.h); NULL: the default */
 };
 
 /* 1 ms, exponential: what a test gets when it says nothing. */
