@@ -179,6 +179,19 @@ static bool number(struct edn_table *t, struct slice s, int64_t *value)
 	return valid;
 }
 
+/* Clojure prints a ratio in lowest terms, so its text is canonical. As in Clojure, it equals no decimal number. */
+static bool is_ratio(struct slice s)
+{
+	size_t first = *s.s == '-', slashes = 0;
+	for (size_t i = first; i < s.n; i++) {
+		if (s.s[i] == '/' && i > first && i + 1 < s.n)
+			slashes++;
+		else if (!isdigit((unsigned char)s.s[i]))
+			return false;
+	}
+	return slashes == 1;
+}
+
 static int symbol(struct edn_reader *x, int64_t *value)
 {
 	struct slice s = word(x);
@@ -190,7 +203,7 @@ static int symbol(struct edn_reader *x, int64_t *value)
 	if (slice_is(s, x->json ? "null" : "nil"))
 		*value = EDN_NIL;
 	else if (*s.s == '#' || slice_is(s, "true") || slice_is(s, "false") || slice_is(s, "NaN") ||
-		slice_is(s, "Infinity") || slice_is(s, "-Infinity"))
+		slice_is(s, "Infinity") || slice_is(s, "-Infinity") || (!x->json && is_ratio(s)))
 		*value = edn_intern(x->table, EDN_LITERAL, s);
 	else if (x->json)
 		return unexpected(x, "a JSON value", s);

@@ -36,6 +36,8 @@ enum edn_kind edn_kind(const struct edn_table *, int64_t value);
 struct edn_items edn_items(const struct edn_table *, int64_t value);
 /* Empty unless the value is a string or a literal. NUL-terminated. */
 struct slice edn_text(const struct edn_table *, int64_t value);
+/* For arithmetic. False unless the value is an integer that fits in 64 bits. */
+bool edn_int64(const struct edn_table *, int64_t value, int64_t *integer);
 /* `bytes` is the text, or the items in canonical order. */
 int64_t edn_intern(struct edn_table *, enum edn_kind, struct slice bytes);
 /* Appends the value for display; long collections are abbreviated. The text is not yet safe for a terminal. */

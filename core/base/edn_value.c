@@ -1,6 +1,9 @@
 /* edn_value.c - the table of interned values. */
 #include "edn.h"
 
+#include <errno.h>
+#include <stdlib.h>
+
 #define INTERNED (INT64_C(1) << 60) /* the first entry's value; above every 18-digit integer */
 enum { ITEMS_SHOWN = 20 };
 
@@ -33,6 +36,17 @@ struct slice edn_text(const struct edn_table *t, int64_t value)
 	if (kind != EDN_STRING && kind != EDN_LITERAL)
 		return SLICE("");
 	return (struct slice){ t->entry[value - INTERNED].bytes, t->entry[value - INTERNED].n };
+}
+
+bool edn_int64(const struct edn_table *t, int64_t value, int64_t *integer)
+{
+	char *end;
+	*integer = value;
+	if (edn_kind(t, value) != EDN_LITERAL)
+		return edn_kind(t, value) == EDN_INT;
+	errno = 0;
+	*integer = strtoll(edn_text(t, value).s, &end, 10);
+	return !*end && errno == 0;
 }
 
 static uint32_t *find_slot(const struct edn_table *t, const struct edn_entry *wanted)
@@ -140,7 +154,7 @@ void edn_print_json(struct buf *b, const struct edn_table *t, int64_t value)
 		buf_str(b, "null");
 	else if (kind >= EDN_LIST)
 		print_json_items(b, t, kind == EDN_MAP, edn_items(t, value));
-	else if (kind == EDN_STRING || strpbrk(text.s, "#NI"))
+	else if (kind == EDN_STRING || strpbrk(text.s, "#NI/"))
 		buf_json_string(b, text);
 	else
 		edn_print(b, t, value);

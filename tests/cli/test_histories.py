@@ -55,6 +55,31 @@ class Histories(unittest.TestCase):
         self.assertEqual(status, 2, out)
         self.assertIn(says, " ".join(out.split()))
 
+    def test_offsets_have_64_bits(self):
+        def log(sent, polled):
+            return (event(0, "invoke", "send", "[[:send 1 7]]") + event(0, "ok", "send", f"[[:send 1 [{sent} 7]]]") +
+                    event(1, "invoke", "poll", "[[:poll]]") + event(1, "ok", "poll", f"[[:poll {{1 [[{polled} 7]]}}]]"))
+        for offset in (10**18, 2**63 - 1, 2 - 2**63):
+            self.check(log(offset, f"{offset}N"), "✓", "-c", "complete")
+            self.check(log(offset, offset - 1), "✗", "-c", "consistent", says=str(offset - 1))
+        for offset in (2**63, "1.5", "1/2", "##Inf"):
+            self.refused(log(offset, 1), "offsets that are integers")
+            self.refused(log(1, offset), str(offset))
+
+    def test_sums_beyond_18_digits(self):
+        bank = "-m", "bank", "-c", "constant-total"
+        self.check(read(0, f"[{2**62} 1]") + read(0, f"[{2**62 + 1} 0]"), "✓", *bank)
+        self.check(read(0, f"[{2**62} 1]") + read(0, f"[{2**62} 0]"), "✗", *bank)
+        self.refused(read(0, f"[{2**62} {2**62}]"), "64 bits", *bank)
+        counter = "-m", "counter", "-c", "linearizable", "--initial", str(10**18 - 1)
+        self.check(op(0, "add", 1) + read(0, 10**18), "✓", *counter)
+        self.check(op(0, "add", 1) + read(0, 9 * 10**18), "✗", *counter)
+
+    def test_no_number_equals_a_string(self):
+        for number in ("-1/3", "1.0E-5", "1E+30M", "##-Inf", f"{2**70}N"):
+            self.check(op(0, "write", number) + read(0, number), PASS)
+            self.check(op(0, "write", number) + read(0, f'"{number}"'), "✗", "-c", "linearizable")
+
     def test_unknown_write_may_take_effect_late(self):
         writes = op(0, "write", 1) + op(0, "write", 2, "info")
         self.check(writes + read(1, 1) + read(2, 2), PASS)

@@ -26,10 +26,11 @@ static struct balances add_up(const struct edn_table *t, int64_t read)
 	size_t stride = edn_kind(t, read) == EDN_MAP ? 2 : 1;
 	struct balances b = { .valid = stride == 2 || edn_kind(t, read) == EDN_LIST };
 	for (size_t i = stride - 1; i < items.n; i += stride) {
-		int64_t balance = items.at[i] == EDN_NIL ? 0 : items.at[i];
+		int64_t balance = 0;
+		b.valid &= items.at[i] == EDN_NIL || edn_int64(t, items.at[i], &balance);
 		b.missing |= items.at[i] == EDN_NIL;
 		b.negative |= balance < 0;
-		b.valid &= edn_kind(t, balance) == EDN_INT && !__builtin_add_overflow(b.total, balance, &b.total);
+		b.valid &= !__builtin_add_overflow(b.total, balance, &b.total);
 	}
 	return b;
 }
@@ -40,7 +41,8 @@ int bank_history_prepare(struct arena *a, struct ops_file *f, struct err *e)
 	(void)a;
 	for (const struct lin_op *op = f->op; op < f->op + f->n; op++)
 		if (is_completed_read(op) && !add_up(&h->values, op->result).valid)
-			return history_file_error(h, h->op[op->index].ret_line, "a map or list of integer balances", op->result, e);
+			return history_file_error(h, h->op[op->index].ret_line,
+				"a map or list of integer balances whose sum fits in 64 bits", op->result, e);
 	if (f->initial == EDN_NIL)
 		f->note = "The expected total is that of the first read; --initial N sets it.";
 	return 0;

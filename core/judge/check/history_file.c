@@ -119,7 +119,10 @@ static void watch_time(struct reader *x, const struct history_event *event)
 	enum edn_kind kind = edn_kind(&h->values, time);
 	if (kind != EDN_INT && kind != EDN_LITERAL)
 		return;
-	double now = kind == EDN_INT ? (double)time : strtod(edn_text(&h->values, time).s, NULL);
+	char *rest = NULL;
+	double now = kind == EDN_INT ? (double)time : strtod(edn_text(&h->values, time).s, &rest);
+	if (rest && *rest == '/')
+		now /= strtod(rest + 1, NULL);
 	if (now < x->latest_time && !h->unsorted_line)
 		h->unsorted_line = event->line;
 	x->latest_time = now;

@@ -19,6 +19,7 @@ struct reader {
 	const struct edn_table *values;
 	struct kafka_entry *entry;
 	size_t n, cap;
+	bool bad_offset;
 };
 
 static bool is_named(const struct edn_table *t, int64_t value, const char *name)
@@ -57,10 +58,12 @@ static struct kafka_entries take(struct reader *r)
 static bool add_pair(struct reader *r, int64_t key, int64_t value)
 {
 	struct edn_items pair = edn_items(r->values, value);
-	if (edn_kind(r->values, value) != EDN_LIST || pair.n != 2 || edn_kind(r->values, pair.at[0]) != EDN_INT)
+	int64_t offset;
+	if (edn_kind(r->values, value) != EDN_LIST || pair.n != 2)
 		return false;
-	add(r, key, pair.at[0], pair.at[1]);
-	return true;
+	r->bad_offset = !edn_int64(r->values, pair.at[0], &offset) || offset == KAFKA_NONE;
+	add(r, key, offset, pair.at[1]);
+	return !r->bad_offset;
 }
 
 static bool read_send(struct reader *r, const struct recorded_op *from, struct kafka_op *op)
@@ -95,17 +98,22 @@ static bool read_poll(struct reader *r, const struct recorded_op *from, struct k
 	return true;
 }
 
+static const char *expectation(const struct reader *r, const char *form)
+{
+	return r->bad_offset ? "offsets that are integers of magnitude below 2^63" : form;
+}
+
 /* Returns what was expected, or NULL if the operation is well-formed. A crash is an assignment of no keys. */
 static const char *read_op(const struct edn_table *t, const struct recorded_op *from, struct kafka_op *op)
 {
 	struct reader r = { .values = t };
 	if (is_named(t, from->f, "send")) {
 		op->f = KAFKA_SEND;
-		return read_send(&r, from, op) ? NULL : "[[:send key message]], completed with [offset message]";
+		return read_send(&r, from, op) ? NULL : expectation(&r, "[[:send key message]], completed with [offset message]");
 	}
 	if (is_named(t, from->f, "poll")) {
 		op->f = KAFKA_POLL;
-		return read_poll(&r, from, op) ? NULL : "[[:poll {key [[offset message] ...]}]]";
+		return read_poll(&r, from, op) ? NULL : expectation(&r, "[[:poll {key [[offset message] ...]}]]");
 	}
 	struct edn_items keys = edn_items(t, from->input);
 	for (size_t i = 0; i < keys.n; i++)

@@ -74,8 +74,10 @@ static int prepare_counter(struct arena *a, struct ops_file *f, struct err *e)
 		if (edn_kind(&h->values, op->value) != EDN_INT || (room -= op->value < 0 ? -op->value : op->value) < 0)
 			return history_file_error(h, h->op[op->index].call_line, "integers that add up to at most 18 digits",
 				op->value, e);
-		if (op->f == LIN_READ && f->initial != EDN_NIL && edn_kind(&h->values, op->result) == EDN_INT)
-			op->result -= f->initial;
+		int64_t read, sum;
+		if (op->f == LIN_READ && f->initial != EDN_NIL && edn_int64(&h->values, op->result, &read) &&
+			!__builtin_sub_overflow(read, f->initial, &sum))
+			op->result = sum;
 	}
 	return 0;
 }
@@ -318,7 +320,7 @@ static int read_initial(struct ops_file *f, const char *text, struct err *e)
 	if (edn_read(&in, &f->initial) != 0 || in.at != in.end)
 		return err_set(e, "--initial takes one EDN value, such as 0");
 	if (has_word("counter bank", model) && edn_kind(in.table, f->initial) != EDN_INT)
-		return err_set(e, "--initial takes an integer for the %s model", f->object->name);
+		return err_set(e, "--initial takes an integer for the %s model, of at most 18 digits", f->object->name);
 	return 0;
 }
 
