@@ -10,11 +10,12 @@ import tempfile
 from pathlib import Path
 from types import SimpleNamespace
 
+from diagram_svg import as_svg
+from diagram_text import as_text
 from lesson_kit import Mistake, declarations, declared_labs, lesson_folder, run_figure
-from sequence_diagram import Row, as_svg, as_text
+from sequence_diagram import Diagram, choose_rows
 
-MESSAGES = ("send", "recv", "drop", "call", "reply")
-ROWS_MAX = 24
+ROWS_MAX = 26
 
 
 def events_of(lab, figure):
@@ -24,34 +25,21 @@ def events_of(lab, figure):
     for line in lines:
         if "msg" in line:
             line["body"] = bodies.setdefault(line["msg"], line.get("body", {})) | line.get("body", {})
-        defaults = {"src": None, "dst": None, "type": None, "body": {}, "text": "", "why": "", "copy": False}
+        defaults = {"src": None, "dst": None, "type": None, "body": {}, "text": "", "why": "", "copy": False,
+                    "msg": None}
         yield SimpleNamespace(**{**defaults, **line, "t": line["t_ns"] / 1e9})
 
 
-def row_of(event, label):
-    dst = event.dst if event.kind in MESSAGES else None
-    up = {"kill": False, "exit": False, "start": True}.get(event.kind)
-    return Row(event.t * 1000, label.lstrip("!"), event.src, dst, event.kind == "drop", label.startswith("!"), up)
-
-
 def draw(lab, figure):
-    rows, down, down_at_first = [], set(), set()
-    for event in events_of(lab, figure):
-        label = figure.start <= event.t <= figure.end and figure.label(event)
-        if label:
-            down_at_first = down_at_first if rows else set(down)
-            rows.append(row_of(event, label))
-        if event.kind in ("kill", "exit", "start"):
-            (down.discard if event.kind == "start" else down.add)(event.src)
+    rows, down = choose_rows(list(events_of(lab, figure)), figure)
     if not 2 <= len(rows) <= ROWS_MAX:
         raise Mistake(f"{figure.name} has {len(rows)} rows, and needs 2 to {ROWS_MAX}")
-    used = {lane for row in rows for lane in (row.src, row.dst) if lane}
+    used = {lane for row in rows for lane in (row.src, row.dst, *row.cells) if lane}
     lanes = figure.lanes or sorted(used, key=lambda lane: (lane[0] != "c", lane[0] != "n", len(lane), lane))
     if used - set(lanes):
         raise Mistake(f"{figure.name} has rows for {', '.join(sorted(used - set(lanes)))}, but no lane")
-    names = figure.names or {}
-    return {".txt": as_text(rows, lanes, names, down_at_first),
-            ".svg": as_svg(rows, lanes, names, f"{lab}: {figure.name.replace('-', ' ')}", down_at_first)}
+    diagram = Diagram(rows, {lane: (figure.names or {}).get(lane, lane) for lane in lanes}, down, figure.legend)
+    return {".txt": as_text(diagram), ".svg": as_svg(diagram, f"{lab}: {figure.name.replace('-', ' ')}")}
 
 
 def update(lab, figure, check):

@@ -13,6 +13,8 @@ PART = re.compile(r"^## Part \d+, ([\w-]+):.*?\n(.*?)(?=^## |\Z)", re.M | re.S)
 ANSWER = re.compile(r"^<details>\n<summary>Answer</summary>\n\n(?:(?!<details>|^#).)+?\n\n</details>\n", re.M | re.S)
 IMAGE = re.compile(r"(?<=\n\n)!\[[^\]\n]+\]\(figures/([\w-]+)\.svg\)(?=\n\n)")
 ARGUED_STAGES = ("03", "04", "05", "08")
+ILLUSTRATED = ("echo", "sockets", "exactly-once", "cap", "unique-ids", "lamport", "vector", "broadcast", "mapreduce",
+               "kademlia")  # the main path of stages 1, 2, 6 and 9
 BYZANTINE = ("generals", "pbft", "hotstuff", "tendermint")
 
 
@@ -59,6 +61,8 @@ def problems(lab):
     argued = folder.parent.name.startswith(ARGUED_STAGES) or lab in BYZANTINE
     if argued and not any("![" in section(part, "### Why it works") for part in parts.values()):
         yield "no part has \"### Why it works\" with a figure"
+    if lab in ILLUSTRATED and not IMAGE.search(text):
+        yield "a lesson on the main path needs a figure"
     try:
         yield from problems_of_runs(lab, text, parts)
     except Mistake as mistake:

@@ -4,7 +4,7 @@ import json
 import os
 import shutil
 import subprocess
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Callable, Optional
 
@@ -76,6 +76,19 @@ class Break:
 
 
 @dataclass
+class Label:
+    """A row's words, and what else it shows. README.md describes the fields."""
+    words: str
+    cells: dict = field(default_factory=dict)
+    bars: dict = field(default_factory=dict)
+    gauge: Optional[int] = None
+
+
+def share_client_lane(e):
+    e.src, e.dst = ("client" if lane and lane[0] == "c" else lane for lane in (e.src, e.dst))
+
+
+@dataclass
 class Figure:
     """`test` is a test's id, or the text of a scenario file. `start` and `end` are seconds."""
     name: str
@@ -87,6 +100,8 @@ class Figure:
     end: float = float("inf")
     lanes: Optional[list] = None
     names: Optional[dict] = None
+    legend: str = ""
+    level: bool = False
 
 
 def declared_labs():
@@ -132,6 +147,6 @@ def run_figure(folder, lab, figure):
             raise Mistake(f"the scenario did not reach its end: {done.stdout}{done.stderr}")
         run = "run.db"
     else:
-        run_test(folder, lab, figure.node, figure.test, figure.seed, 1, "--keep")
+        run_test(folder, lab, figure.node, figure.test, figure.seed, 1, "--keep", "--fabric", "sim")
         run = f"{lab}/{figure.test}"
     return [json.loads(line) for line in dlab(folder, "export", run, "--as", "json").stdout.splitlines()]

@@ -1,6 +1,6 @@
 from base64 import b64decode
 
-from lesson_kit import Break, Figure, edit, wrong
+from lesson_kit import Break, Figure, edit, share_client_lane, wrong
 
 BREAKS = [
     Break("discover", wrong("prefix_without_slash"), "discover-list", fails='"/other"'),
@@ -22,10 +22,6 @@ go 2500
 n2 publish value=new
 go 600
 """
-
-
-def share_client_lane(e):
-    e.src, e.dst = ("client" if lane and lane[0] == "c" else lane for lane in (e.src, e.dst))
 
 
 tokens = set()  # each is shown once

@@ -29,6 +29,7 @@ def campaign(number, byzantine, receivers):
 
 
 FIGURES = [
-    Figure("split-order", OBEYS, "majority-liar", campaign(2, ["n3"], ["n1", "n2", "n4"])),
-    Figure("two-rounds", wrong("one_round_too_few"), "recursion-seven", campaign(1, ["n1", "n3"], ["n2", "n5"])),
+    Figure("split-order", OBEYS, "majority-liar", campaign(2, ["n3"], ["n1", "n2", "n4"]), level=True),
+    Figure("two-rounds", wrong("one_round_too_few"), "recursion-seven", campaign(1, ["n1", "n3"], ["n2", "n5"]),
+           level=True),
 ]

@@ -34,7 +34,8 @@ def label(e):
     if e.kind == "kill":
         return f"{e.src} crashes"
     if e.kind == "reply" and e.type == "suspects_ok":
-        return "!suspected: " + ", ".join(e.body["suspected"])
+        e.dst = None
+        return "!n1 suspects " + " and ".join(e.body["suspected"])
 
 
-FIGURES = [Figure("slow-or-crashed", fixed_timeout(300), SLOW_AND_CRASHED, label, start=0.1)]
+FIGURES = [Figure("slow-or-crashed", fixed_timeout(300), SLOW_AND_CRASHED, label, start=0.1, lanes=["n2", "n1", "n3"])]

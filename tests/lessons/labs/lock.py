@@ -1,4 +1,4 @@
-from lesson_kit import Break, Figure, edit, wrong
+from lesson_kit import Break, Figure, Label, edit, share_client_lane, wrong
 
 QUEUE_LENGTH = edit(("        return self.next_number()\n",
                      '        return sum(znode["lock"] == lock for znode in self.znodes)\n'))
@@ -45,10 +45,6 @@ n1 write lock=a token=3
 """
 
 
-def share_client_lane(e):
-    e.src, e.dst = ("client" if lane and lane[0] == "c" else lane for lane in (e.src, e.dst))
-
-
 def label(e):
     share_client_lane(e)
     if e.kind == "recv" and e.type in ("keepalive", "keepalive_ok") and "n2" in (e.src, e.dst):
@@ -71,7 +67,24 @@ def label(e):
         return "n2 can no longer reach n1"
 
 
+def leases(e):
+    if e.kind == "recv" and (e.type, e.src) == ("keepalive", "n2"):
+        return Label("keep-alive: n1 extends the session", bars={"n1": True})
+    if e.kind == "send" and (e.type, e.dst) == ("keepalive_ok", "n2"):
+        e.dst = None
+        return "n1 replies"
+    if e.kind == "recv" and (e.type, e.dst) == ("keepalive_ok", "n2"):
+        return Label("n2 counts its lease from this reply", bars={"n2": True})
+    if e.kind == "timer" and e.text.startswith("session"):
+        return Label(label(e), bars={"n1": False})
+    if e.kind == "reply" and e.type == "held_ok":
+        e.dst = None
+        return Label(f"!{e.src} holds the lock, with token {e.body['tokens']['a']}", bars={e.src: True})
+    return label(e)
+
+
 FIGURES = [
-    Figure("late-reply", wrong("lease_from_reply"), LATE_REPLY, label, start=0.1),
+    Figure("late-reply", wrong("lease_from_reply"), LATE_REPLY, leases, start=0.1,
+           legend="A thick line is a lease, as that node sees it. n1 is the server."),
     Figure("paused-holder", wrong("no_fence"), PAUSED_HOLDER, label, start=0.25, end=1.345),
 ]

@@ -1,4 +1,4 @@
-from lesson_kit import Break, Figure, edit, wrong
+from lesson_kit import Break, Figure, edit, share_client_lane, wrong
 
 RANDOM_WAIT = "return self.node.random(self.backoff_ms)"
 
@@ -45,10 +45,6 @@ def say(value):
     if isinstance(value, dict):
         return f"write x = {value['value']}" if value["type"] == "write" else "read x"
     return value
-
-
-def share_client_lane(e):
-    e.src, e.dst = ("client" if lane and lane[0] == "c" else lane for lane in (e.src, e.dst))
 
 
 def label(e):

@@ -53,7 +53,7 @@ def too_many(e):
 
 
 FIGURES = [
-    Figure("two-orders", wrong("trusts_the_primary"), "traitor-two-faced", two_orders),
+    Figure("two-orders", wrong("trusts_the_primary"), "traitor-two-faced", two_orders, level=True),
     Figure("prepared-alone", wrong("executes_when_prepared"), "view-alone", prepared_alone, end=0.52),
-    Figure("too-many", edit(), "traitor-too-many", too_many),
+    Figure("too-many", edit(), "traitor-too-many", too_many, level=True),
 ]

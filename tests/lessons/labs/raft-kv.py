@@ -1,4 +1,4 @@
-from lesson_kit import Break, Figure, wrong
+from lesson_kit import Break, Figure, share_client_lane, wrong
 
 BREAKS = [
     Break("map", wrong("cas_compares_early"), "map-five", fails="compare-and-set is atomic"),
@@ -18,10 +18,6 @@ wait new leader
 $N write key=x value=2
 $A read key=x
 """
-
-
-def share_client_lane(e):
-    e.src, e.dst = ("client" if lane and lane[0] == "c" else lane for lane in (e.src, e.dst))
 
 
 def label(e):

@@ -1,4 +1,4 @@
-from lesson_kit import Break, Figure, edit, wrong
+from lesson_kit import Break, Figure, Label, edit, share_client_lane, wrong
 
 BREAKS = [
     Break("elect", wrong("fixed_election_timeout"), "elect-one", fails="no leader after 5 s"),
@@ -76,10 +76,6 @@ def faults(e):
         return "the network heals" if e.text == "heal" else sides == sorted(sides) and "partition: " + " | ".join(sides)
 
 
-def share_client_lane(e):
-    e.src, e.dst = ("client" if lane and lane[0] == "c" else lane for lane in (e.src, e.dst))
-
-
 def label(e):
     share_client_lane(e)
     if e.kind == "call" and e.type == "propose":
@@ -96,6 +92,32 @@ def label(e):
     return faults(e)
 
 
+def with_logs():
+    logs, terms = {node: {} for node in ("n1", "n2", "n3")}, set()
+
+    def all_logs(words):
+        return Label(words, cells={node: list(log.values()) for node, log in logs.items()})
+
+    def store(e):
+        log, index, entry = logs[e.src], e.body["at"], (f"{e.body['text']}{e.body['tone']}", e.body["tone"])
+        old = log.get(index)
+        if old == entry:  # loaded after a restart
+            return None
+        logs[e.src] = {i: log[i] for i in log if i < index} | {index: entry}
+        return all_logs(f"!{entry[0]} overwrites {old[0]}" if old else f"{e.src} stores {entry[0]}")
+
+    def row(e):
+        if e.kind == "show" and "text" in e.body:
+            return store(e)
+        if e.kind == "state" and e.body["role"] == "leader" and e.body["term"] not in terms:
+            terms.add(e.body["term"])
+            return f"{e.src} leads term {e.body['term']}"
+        if e.type == "request_vote":
+            return label(e) and f"vote request: last index {e.body['last_log_index']}, term {e.body['last_log_term']}"
+        return e.kind != "call" and label(e)
+    return row
+
+
 def changes(e):
     if e.kind == "apply" and e.body["index"] == 1 and e.src in ("n3", "n5"):
         return "!index 1 is " + (e.body["command"] or "the removal")
@@ -106,8 +128,9 @@ def changes(e):
     return e.kind != "apply" and label(e)
 
 
+LOGS = "The boxes are the logs. Each entry is a command and its term."
 FIGURES = [
-    Figure("longest-log", edit(NO_EMPTY_ENTRY, LENGTH_ONLY), LONGEST_LOG, label, start=0.25),
-    Figure("old-term", edit(NO_EMPTY_ENTRY, ANY_TERM), FIGURE_8, label, start=0.25),
+    Figure("longest-log", edit(NO_EMPTY_ENTRY, LENGTH_ONLY), LONGEST_LOG, with_logs(), legend=LOGS, start=0.25),
+    Figure("old-term", edit(NO_EMPTY_ENTRY, ANY_TERM), FIGURE_8, with_logs(), legend=LOGS, start=0.25),
     Figure("two-changes", edit(NO_EMPTY_ENTRY, ANY_TIME), TWO_CHANGES, changes, start=0.25),
 ]

@@ -1,4 +1,4 @@
-from lesson_kit import Break, Figure, edit, wrong
+from lesson_kit import Break, Figure, Label, edit, share_client_lane, wrong
 
 NO_CAP = edit(("upstream.budget.add(1)", "upstream.budget.units += 1"))
 STAYS_HALF_OPEN = edit(("elif self.failures >= FAILURE_THRESHOLD:",
@@ -24,20 +24,34 @@ CALL = 1050  # arrives after the pause has ended
 
 
 def one_call():
-    requests = set()
+    requests, attempts, backlog = set(), [], set()
+
+    def with_queue(words):
+        return Label(f"{words}; queue\N{NO-BREAK SPACE}{len(backlog)}", gauge=len(backlog))
 
     def label(e):
+        client = e.src if e.kind == "call" else e.dst
+        share_client_lane(e)
+        if e.kind == "send" and e.type == "work":
+            backlog.add(e.body["msg_id"])
+        if e.kind == "send" and e.src == "n2":
+            backlog.discard(e.body.get("in_reply_to"))
         if e.kind in ("pause", "resume"):
-            return f"{e.src} {e.kind}s"
+            return with_queue(f"{e.src} {e.kind}s")
         if e.kind == "call" and e.body.get("id") == CALL:
-            requests.add((e.src, e.body["msg_id"]))
-            return f"call, {e.body['timeout_ms']} ms"
+            requests.add((client, e.body["msg_id"]))
+            return "one of many calls"
+        if e.kind == "recv" and e.body.get("id") == CALL and e.type == "work":
+            attempts.append(e.body["msg_id"])
+            return with_queue(f"attempt {len(attempts)}")
         if e.kind == "recv" and e.body.get("id") == CALL:
-            return f"work, {e.body['timeout_ms']} ms" if e.type == "work" else "!work_ok, too late"
-        if e.kind == "reply" and (e.dst, e.body["in_reply_to"]) in requests:
-            return f"!error {e.body['code']}"
+            return with_queue(f"!attempt {attempts.index(e.body['in_reply_to']) + 1} is done, too late")
+        if e.kind == "reply" and (client, e.body["in_reply_to"]) in requests:
+            return with_queue("!the call fails")
         return None
     return label
 
 
-FIGURES = [Figure("retry-storm", wrong("retry_storm"), "overload-recovery", one_call())]
+FIGURES = [Figure("retry-storm", wrong("retry_storm"), "overload-recovery", one_call(),
+                  legend="The bars show n2's queue: the attempts of all calls that it has yet to answer. "
+                         "Retries keep it growing after the pause.")]

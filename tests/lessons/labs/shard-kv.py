@@ -1,4 +1,4 @@
-from lesson_kit import Break, Figure, wrong
+from lesson_kit import Break, Figure, share_client_lane, wrong
 
 BREAKS = [
     Break("config", wrong("round_robin"), "config-balance", fails="so 4 moved"),
@@ -19,10 +19,6 @@ wait sent n7 install_shard_ok
 n7 write key=7 value=2
 n4 read key=7
 """
-
-
-def share_client_lane(e):
-    e.src, e.dst = ("client" if lane and lane[0] == "c" else lane for lane in (e.src, e.dst))
 
 
 def label(e):

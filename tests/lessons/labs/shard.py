@@ -51,9 +51,9 @@ def label(e):
         return f"!get_ok {e.body['value']}" if e.type == "get_ok" else e.type
     if e.kind == "recv" and e.type == "new_map" and e.dst in ("n2", "n3"):
         return f"epoch {e.body['map']['number']}: {', '.join(e.body['map']['now']['nodes'])}"
-    if e.kind in ("send", "recv") and e.type == "take" and e.body["part"]:
+    if e.kind == "recv" and e.type == "take" and e.body["part"]:
         (key, value), = e.body["part"].items()
-        return f"take {key} = {value} {'is sent' if e.kind == 'send' else 'arrives'}"
+        return f"take {key} = {value}"
     if e.kind == "recv" and e.type == "take_ok" and e.src == "n2":
         return "take_ok"
 

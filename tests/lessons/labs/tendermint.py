@@ -1,4 +1,4 @@
-from lesson_kit import Break, Figure, edit, wrong
+from lesson_kit import Break, Figure, Label, edit, wrong
 
 FOLLOWS_ONE = edit(("round) > self.faulty:", "round) > 0:"))
 OWN_VOTES_ONLY = edit(('"messages": self.messages()}', '"messages": self.own(self.messages())}'),
@@ -30,6 +30,24 @@ def scripted(e):
         return f"{'!' if e.type == 'precommit' else ''}to all: {words}"
 
 
+def polkas():
+    """Values are named A and B, in order of appearance. n4's boxes are the prevotes that it has in this round."""
+    values, prevotes = {}, {}
+
+    def label(e):
+        if not scripted(e):
+            return None
+        tone = values.setdefault(e.body["value"], len(values) + 1)
+        name, votes = "AB"[tone - 1], prevotes.setdefault(e.body["round"], [])
+        if e.type == "proposal":
+            return f"round {e.body['round']}: {e.src} proposes {name}"
+        if e.type == "precommit":
+            return f"!polka for {name}: n4 precommits {name}" + (" too" if tone > 1 else "")
+        votes.append((name, tone))
+        return Label(f"{e.src} prevotes {name}", cells={"n4": list(votes)})
+    return label
+
+
 def left_behind(e):
     if e.kind == "reply" and e.type == "add_ok" and e.src != "n1":
         return f"decided {e.dst}-{e.body['in_reply_to']}"
@@ -46,6 +64,7 @@ def left_behind(e):
 
 FIGURES = [
     Figure("repeated-vote", wrong("counts_a_sender_twice"), "vote-quorum", scripted),
-    Figure("two-polkas", wrong("forgets_lock"), "lock-keep", scripted),
-    Figure("left-behind", wrong("never_gossips"), "gossip-equivocate", left_behind, end=0.6),
+    Figure("two-polkas", wrong("forgets_lock"), "lock-keep", polkas(),
+           legend="The boxes are the prevotes that n4 has in the round. Three for one value are a polka."),
+    Figure("left-behind", wrong("never_gossips"), "gossip-equivocate", left_behind, end=0.6, level=True),
 ]

@@ -1,4 +1,4 @@
-from lesson_kit import Break, Figure, edit, wrong
+from lesson_kit import Break, Figure, Label, edit, wrong
 
 TIMEOUT_IS_CONFLICT = ("            else:\n                self.call(request, on_result)\n",
                        "            elif request['type'] == 'cas':\n"
@@ -52,7 +52,8 @@ def writes(pairs):
 
 def label(e):
     if e.kind == "reply" and e.type == "txn_ok":
-        return "ok: " + ", ".join(f"{'read' if f == 'r' else 'wrote'} {KEYS[k]} = {v}" for f, k, v in e.body["txn"])
+        steps = (f"{'read' if f == 'r' else 'wrote'} {writes([(k, v)])}" for f, k, v in e.body["txn"])
+        return "!commits: " + ", ".join(steps)
     if e.kind != "recv":
         return None
     if e.type == "replicate":
@@ -63,12 +64,32 @@ def label(e):
     if e.type == "read_ok":
         return f"the slot holds {writes(e.body['value']['writes'])}"
     if e.type == "error":
-        return {20: "end of the log", 22: "!the slot is taken"}[e.body["code"]]
+        return {20: "end of the log", 22: "the slot is taken"}[e.body["code"]]
     return {"cas_ok": "claimed"}.get(e.type)
+
+
+def doctors():
+    store = {}
+
+    def with_values(e):
+        if e.kind == "reply" and e.type == "txn_ok":
+            store.update((key, value) for f, key, value in e.body["txn"] if f == "w")
+            e.dst = None
+        cells = {"lin-kv": [(f"{KEYS[key]}={value}", 3 if value else 2) for key, value in store.items()]}
+        if e.kind == "call" and len(e.body.get("txn", ())) == 2 and store:
+            (_, other, _), (_, own, _) = e.body["txn"]
+            e.src, e.dst = e.dst, None
+            return Label(f"begins: {KEYS[own]} goes off call if {KEYS[other]} is on call", cells=cells)
+        if e.t < 0.15:
+            return None
+        return Label(label(e), cells=cells) if e.kind == "reply" else label(e)
+    return with_values
 
 
 FIGURES = [
     Figure("circular-flow", edit(LOCAL_COUNTER), READ_THEN_WRITE, label, start=0.045),
     Figure("lost-update", edit(SNAPSHOT_ISOLATION, NO_VALIDATION), TWO_DEPOSITS, label, start=0.13),
-    Figure("write-skew", edit(SNAPSHOT_ISOLATION), TWO_DOCTORS, label, start=0.13),
+    Figure("write-skew", edit(SNAPSHOT_ISOLATION), TWO_DOCTORS, doctors(), lanes=["n1", "lin-kv", "n2"],
+           legend="The boxes are the committed values; 1 is on call. Each transaction alone leaves one doctor on call. "
+                  "Together they leave none."),
 ]

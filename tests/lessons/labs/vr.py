@@ -1,4 +1,4 @@
-from lesson_kit import Break, Figure, wrong
+from lesson_kit import Break, Figure, share_client_lane, wrong
 
 BREAKS = [
     Break("normal", wrong("ignores_gap"), "normal-catch-up", fails="prepare_ok covers all earlier operations"),
@@ -34,10 +34,6 @@ n2 read key=x session=a seq=2
 
 def values(log):
     return "[" + ", ".join(request["value"] for request in log) + "]"
-
-
-def share_client_lane(e):
-    e.src, e.dst = ("client" if lane and lane[0] == "c" else lane for lane in (e.src, e.dst))
 
 
 def label(e):

@@ -1,4 +1,4 @@
-from lesson_kit import Break, Figure, edit, wrong
+from lesson_kit import Break, Figure, edit, share_client_lane, wrong
 
 BREAKS = [
     Break("elect", edit(("        elif self.better(self.vote, vote) != self.vote:\n            self.cast(vote)\n", "")),
@@ -66,10 +66,6 @@ BY_ZXID = edit(("return max(a, b)", "return max(a, b, key=lambda vote: vote[1:])
 
 def zxid(number):
     return f"{number // 1000000}:{number % 1000000}"
-
-
-def share_client_lane(e):
-    e.src, e.dst = ("client" if lane and lane[0] == "c" else lane for lane in (e.src, e.dst))
 
 
 def client_or_crash(e):
