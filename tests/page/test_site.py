@@ -65,7 +65,7 @@ class Page(HTMLParser):
             if name == "id":
                 self.ids.append(value)
             elif name == "src" or (tag, name) == ("link", "href"):
-                self.loads.append(value)
+                self.loads.append(value.removesuffix("#play"))
             elif name in ("href", "action"):
                 self.links.append(value)
 
@@ -101,6 +101,9 @@ class Files(unittest.TestCase):
             lines = {line.strip() for line in path.read_text(errors="replace").splitlines() if len(line.strip()) > 30}
             self.assertLessEqual(len(lines & published), max(3, len(lines) // 5), path)
 
+    def test_a_demo_links_back(self):
+        self.assertEqual(Page(site / "demo-three-chain.html").links, ["index.html", "demos.html", "lab-hotstuff.html"])
+
     def test_demos_leave_no_run_behind(self):
         self.assertFalse((folder / ".dlab").exists())
 
@@ -110,6 +113,7 @@ class Files(unittest.TestCase):
         (again / "CNAME").write_text("mine")
         dlab("site", "again", "--no-demos", "--challenge").check_returncode()
         self.assertEqual([path.name for path in again.glob("demo-*")], [])
+        self.assertNotIn("<iframe", (again / "index.html").read_text())
         self.assertEqual((again / "CNAME").read_text(), "mine")
         self.assertNotIn("one-way-to-build-it", (again / "lab-paxos.html").read_text())
         self.assertNotIn("#one-way-to-build-it", (again / "search-index.js").read_text())
@@ -151,6 +155,22 @@ class InBrowser(unittest.TestCase):
         action(*arguments)
         self.browser.wait("Page.loadEventFired")
 
+    def frame(self):
+        """A function that evaluates a script in the page's frame, once that has loaded."""
+        self.browser.wait("Page.frameAttached")
+        frame = next(e for e in self.browser.events if e["method"] == "Page.frameAttached")["params"]["frameId"]
+        while not any(e["method"] == "Page.frameStoppedLoading" and e["params"]["frameId"] == frame
+                      for e in self.browser.events):
+            self.browser.events.append(self.browser.read())
+        world = self.browser.page("Page.createIsolatedWorld", frameId=frame)["executionContextId"]
+
+        def inside(script):
+            answer = self.browser.page("Runtime.evaluate", expression=script, contextId=world, awaitPromise=True)
+            self.assertNotIn("exceptionDetails", answer)
+            return answer["result"].get("value")
+
+        return inside
+
     def shot(self, name):
         if os.environ.get("SHOTS"):
             picture = self.browser.page("Page.captureScreenshot")["data"]
@@ -186,26 +206,15 @@ class InBrowser(unittest.TestCase):
         self.browser.run(choose % "go")
         self.assertNotIn("@node.on", self.text())
         self.assertIn("func(", self.text())
-        self.open("lab-hotstuff.html")
+        self.open("lab-hotstuff.html#all")
         self.assertNotIn("def signature", self.text())
 
     def test_a_demo_plays_in_its_lesson(self):
         for size in LAPTOP, PHONE:
-            self.open("lab-paxos.html", size)
+            self.open(f"lab-paxos.html?{size[0]}#all", size)
             self.browser.click(".demo summary")
             self.browser.run(UNTIL % "document.querySelector('iframe')")
-            self.browser.wait("Page.frameAttached")
-            frame = next(e for e in self.browser.events if e["method"] == "Page.frameAttached")["params"]["frameId"]
-            while not any(e["method"] == "Page.frameStoppedLoading" and e["params"]["frameId"] == frame
-                          for e in self.browser.events):
-                self.browser.events.append(self.browser.read())
-            world = self.browser.page("Page.createIsolatedWorld", frameId=frame)["executionContextId"]
-
-            def inside(script):
-                answer = self.browser.page("Runtime.evaluate", expression=script, contextId=world, awaitPromise=True)
-                self.assertNotIn("exceptionDetails", answer)
-                return answer["result"].get("value")
-
+            inside = self.frame()
             self.assertIn("Step 1 of", inside("document.body.innerText"))
             inside("document.getElementById('next').click()")
             inside(UNTIL % "document.body.innerText.includes('Step 2 of')")
@@ -213,11 +222,46 @@ class InBrowser(unittest.TestCase):
             self.browser.box("iframe")
             self.shot(f"demo-{size[0]}")
 
+    def test_the_front_page_plays_until_the_reader_takes_over(self):
+        self.open("index.html")
+        inside = self.frame()
+        inside(UNTIL % "!document.body.innerText.includes('Step 1 of')")
+        self.assertEqual(inside("document.getElementById('play').textContent"), "Pause")
+        self.assertNotIn("All demos", inside("document.body.innerText"))
+        inside("document.getElementById('back').click()")
+        self.assertEqual(inside("document.getElementById('play').textContent"), "Play")
+
+    def test_a_lesson_shows_one_part_at_a_time(self):
+        def parts_shown(name):
+            self.browser.run(UNTIL % f"document.querySelector('.parts [aria-current=true]').textContent == '{name}'")
+            return "".join(re.findall(r"^Part (\d), \w+:", self.text(), re.M))
+
+        self.open("lab-raft.html#contract-2", PHONE)
+        self.assertEqual(parts_shown("3 persist"), "3")
+        bar, heading = (self.browser.run(f"document.querySelector('{name}').getBoundingClientRect().toJSON()")
+                        for name in (".parts", "#contract-2"))
+        self.assertEqual(bar["top"], 0)
+        self.assertTrue(bar["bottom"] <= heading["top"] < PHONE[1] / 2, heading)
+        self.browser.click("section:not([hidden]) .next-part")
+        self.assertEqual(parts_shown("4 snap"), "4")
+        self.browser.run("history.back()")
+        self.assertEqual(parts_shown("3 persist"), "3")
+        self.browser.click(".parts a:last-child")
+        self.assertEqual(parts_shown("All"), "12345")
+
+    def test_figures_are_legible_on_a_phone(self):
+        self.open("lab-raft.html?figures#all", (390, 720))
+        width = self.browser.box(".figure img")[2]
+        for figure in site.glob("*-figures-*.svg"):
+            source = figure.read_text()
+            smallest = min(map(int, re.findall(r"font(?:-size)?:(\d+)px", source)))
+            self.assertGreaterEqual(smallest * width / int(re.search(r'viewBox="0 0 (\d+)', source)[1]), 12, figure)
+
     def test_no_page_is_wider_than_the_screen(self):
         everything = sorted(path.name for path in site.glob("*.html")) if os.environ.get("DLAB_SOAK") else []
         for size in PHONE, LAPTOP:
             for name in ("index.html", "lab-hotstuff.html", "manual-commands.html", *everything):
-                self.open(name, size)
+                self.open(f"{name}?{self.browser.number}#all", size)  # a new URL forces a load
                 self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), size[0], name)
                 if name not in everything:
                     self.browser.run("document.querySelector('.figure')?.scrollIntoView({block: 'center'})")

@@ -11,6 +11,11 @@ enum { NARROW_COLUMNS = MIN_W, NARROW_ROWS = 26 };
 
 extern const struct export_format export_demo_page;
 
+struct page_options {
+	int columns, rows;
+	const char *links; /* HTML, or NULL */
+};
+
 /* Nothing for an empty text. */
 static void add_paragraph(struct buf *b, const char *role, const char *text)
 {
@@ -21,7 +26,7 @@ static void add_paragraph(struct buf *b, const char *role, const char *text)
 	buf_str(b, "</p>\n");
 }
 
-static void add_head(struct buf *b, const struct demo_script *s, const char *key)
+static void add_head(struct buf *b, const struct demo_script *s, const char *links, const char *key)
 {
 	export_html_head(b, key);
 	export_add_text(b, s->title);
@@ -29,6 +34,8 @@ static void add_head(struct buf *b, const struct demo_script *s, const char *key
 	export_add_text(b, s->title);
 	buf_str(b, "</h1>\n");
 	add_paragraph(b, "about", s->summary);
+	if (links)
+		buf_printf(b, "<p id=\"links\" role=\"navigation\" aria-label=\"Site\">%s</p>\n", links);
 	buf_str(b, "</header>\n");
 }
 
@@ -48,12 +55,12 @@ static void add_steps(struct buf *b, const struct demo_script *s, const struct f
 	buf_str(b, "</div>\n");
 }
 
-static void add_page(struct buf *b, struct dash *d, const struct demo_script *s, int columns, int rows, const char *key)
+static void add_page(struct buf *b, struct dash *d, const struct demo_script *s, struct page_options o, const char *key)
 {
 	struct film_step *plan = film_plan(s);
-	add_head(b, s, key);
+	add_head(b, s, o.links, key);
 	buf_str(b, "<main>\n<div id=\"stage\">\n<div id=\"wide\">");
-	film_print(b, d, s, plan, columns, rows);
+	film_print(b, d, s, plan, o.columns, o.rows);
 	buf_str(b, "</div>\n<div id=\"narrow\">");
 	film_print(b, d, s, plan, NARROW_COLUMNS, NARROW_ROWS);
 	buf_str(b, "</div>\n</div>\n");
@@ -62,7 +69,7 @@ static void add_page(struct buf *b, struct dash *d, const struct demo_script *s,
 	free(plan);
 }
 
-int demo_page_print(struct buf *b, const char *run_path, int columns, int rows, struct err *e)
+static int print_page(struct buf *b, const char *run_path, struct page_options options, struct err *e)
 {
 	struct dash d;
 	struct demo_script script;
@@ -70,10 +77,20 @@ int demo_page_print(struct buf *b, const char *run_path, int columns, int rows, 
 	dash_init(&d, false);
 	int rc = demo_open_recording(&d, &script, run_path, e) == 0 ? player_key(key, sizeof key, e) : -1;
 	if (rc == 0)
-		add_page(b, &d, &script, columns, rows, key);
+		add_page(b, &d, &script, options, key);
 	dash_done(&d);
 	script_done(&script);
 	return rc;
+}
+
+int demo_page_print(struct buf *b, const char *run_path, int columns, int rows, struct err *e)
+{
+	return print_page(b, run_path, (struct page_options){ columns, rows, NULL }, e);
+}
+
+int demo_page_print_linked(struct buf *b, const char *run_path, const char *links, struct err *e)
+{
+	return print_page(b, run_path, (struct page_options){ DEMO_PAGE_COLUMNS, DEMO_PAGE_ROWS, links }, e);
 }
 
 static int write_page(struct export *x, struct err *e)

@@ -11,5 +11,7 @@ enum { DEMO_PAGE_COLUMNS = 100, DEMO_PAGE_ROWS = 26 }; /* the default size of th
 /* Appends the page of a run file that has a demo's script. A narrow screen gets a second picture, with fewer columns.
  * 0, or -1 and an error. */
 int demo_page_print(struct buf *, const char *run_path, int columns, int rows, struct err *);
+/* The same in the default size, for a site. `links` is HTML that leads to its other pages. */
+int demo_page_print_linked(struct buf *, const char *run_path, const char *links, struct err *);
 
 #endif

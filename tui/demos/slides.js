@@ -3,7 +3,10 @@
 //
 // A stop is where the page waits: at each caption, and at the end of the last step if that changes the picture.
 // While a step plays, its caption stays. The next caption appears together with the frame that it describes.
+// With Play, or the fragment #play, the page continues by itself until the reader takes over.
 "use strict";
+
+const READING_MS = 1000, READING_MS_PER_CHARACTER = 45;
 
 const element = (/** @type {string} */ id) => /** @type {HTMLElement} */ (document.getElementById(id));
 const reducedMotion = matchMedia("(prefers-reduced-motion: reduce)");
@@ -23,6 +26,8 @@ const lastStop = changesPicture(lastStep) ? steps.length : lastStep;
 let currentStop = 0;
 let shownFrame = -1;
 let animation = 0; // the pending animation frame, while the step before currentStop plays
+let automatic = false;
+let readingTimer = 0; // ends the wait at a stop, while automatic
 
 /** @param {number} index */
 function changesPicture(index) {
@@ -70,6 +75,7 @@ function jump(stop) {
   const index = Math.min(currentStop, lastStep);
   showCaption(index);
   draw(index, currentStop - index);
+  scheduleNext();
   try {
     if (stopOfFragment() !== currentStop) history.replaceState(null, "", fragmentOf(currentStop));
   } catch {
@@ -90,6 +96,37 @@ function playTo(stop) {
   jump(stop);
   tick();
   if (animation) showCaption(index);
+  scheduleNext();
+}
+
+function scheduleNext() {
+  clearTimeout(readingTimer);
+  if (!automatic || animation) return;
+  const characters = steps[currentStop]?.section.innerText.length ?? 0;
+  readingTimer = setTimeout(() => currentStop === lastStop ? setAutomatic(false) : next(),
+    READING_MS + characters * READING_MS_PER_CHARACTER);
+}
+
+/** @param {boolean} on */
+function setAutomatic(on) {
+  automatic = on;
+  element("play").textContent = on ? "Pause" : "Play";
+  element("steps").setAttribute("aria-live", on ? "off" : "polite");
+  scheduleNext();
+}
+
+function play() {
+  setAutomatic(!automatic);
+  if (!automatic) jump(currentStop);
+  else if (currentStop === lastStop) jump(0);
+  else if (!animation) next();
+}
+
+/** Does what the reader asks for. A move to another step ends automatic play.
+ * @param {() => void} action */
+function perform(action) {
+  if (action !== play && action !== notes) setAutomatic(false);
+  action();
 }
 
 function next() {
@@ -115,7 +152,7 @@ const keys = new Map([
   ["ArrowRight", next], ["ArrowDown", next], ["PageDown", next], [" ", next],
   ["ArrowLeft", back], ["ArrowUp", back], ["PageUp", back],
   ["Home", () => jump(0)], ["End", () => jump(lastStop)],
-  ["r", replay], ["R", replay], ["n", notes], ["N", notes],
+  ["r", replay], ["R", replay], ["n", notes], ["N", notes], ["p", play], ["P", play],
 ]);
 
 document.addEventListener("keydown", event => {
@@ -123,24 +160,25 @@ document.addEventListener("keydown", event => {
   const pressesButton = event.key === " " && event.target instanceof HTMLButtonElement;
   if (!action || pressesButton || event.ctrlKey || event.altKey || event.metaKey) return;
   event.preventDefault();
-  action();
+  perform(action);
 });
 
-for (const [id, action] of Object.entries({ back, next, replay, notes })) {
+for (const [id, action] of Object.entries({ back, next, play, replay, notes })) {
   element(id).addEventListener("click", event => {
     if (event.detail > 0) element(id).blur(); // after a mouse click, Space still means "next"
-    action();
+    perform(action);
   });
 }
 
 element("stage").addEventListener("click", event => {
   const box = element("stage").getBoundingClientRect();
-  if (event.clientX < box.left + box.width / 4) back();
-  else next();
+  perform(event.clientX < box.left + box.width / 4 ? back : next);
 });
 
 addEventListener("hashchange", () => jump(stopOfFragment()));
 document.body.classList.add("slides");
+document.body.classList.toggle("embedded", parent !== window);
 document.querySelector("nav")?.removeAttribute("hidden");
 element("notes").hidden = !document.querySelector(".note");
 jump(stopOfFragment());
+if (location.hash === "#play" && !reducedMotion.matches) play();

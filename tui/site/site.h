@@ -66,6 +66,8 @@ void site_markup(struct site *, const struct site_page *, struct slice markdown,
 
 /* Adds the file of every page, the roadmap, the lists of demos and manual pages, and the search. */
 int site_build_pages(struct site *, struct err *);
+/* The HTML that leads from a demo's page to its lesson and to the rest of the site, in the arena. */
+const char *site_demo_links(struct site *, const struct scenario *);
 
 /* --- site_demos.c --- */
 

@@ -9,7 +9,7 @@
 #include "scratch.h"
 #include "site.h"
 
-static int play(const struct scenario *demo, struct buf *page, struct err *e)
+static int play(const struct scenario *demo, const char *links, struct buf *page, struct err *e)
 {
 	struct demo_cluster cluster;
 	struct demo_session session;
@@ -19,7 +19,7 @@ static int play(const struct scenario *demo, struct buf *page, struct err *e)
 		if (rc == 0)
 			rc = session_play_all(&session, false, e) == EXIT_PASSED ? 0 : -1;
 		if (rc == 0)
-			rc = demo_page_print(page, session.path, DEMO_PAGE_COLUMNS, DEMO_PAGE_ROWS, e);
+			rc = demo_page_print_linked(page, session.path, links, e);
 		session_close(&session);
 	}
 	demo_cluster_done(&cluster);
@@ -29,8 +29,9 @@ static int play(const struct scenario *demo, struct buf *page, struct err *e)
 static int add_demo(struct site *s, const struct scenario *demo, struct err *e)
 {
 	struct buf page = BUF_EMPTY;
+	const char *links = site_demo_links(s, demo);
 	char *recording = demo_recording(demo);
-	int rc = recording ? demo_page_print(&page, recording, DEMO_PAGE_COLUMNS, DEMO_PAGE_ROWS, e) : play(demo, &page, e);
+	int rc = recording ? demo_page_print_linked(&page, recording, links, e) : play(demo, links, &page, e);
 	if (rc == 0)
 		site_add_file(s, site_demo_file(s, demo), &page);
 	buf_done(&page);

@@ -11,6 +11,8 @@
 #include "site.h"
 #include "website.h"
 
+#define FRONT_DEMO "split-brain"
+
 enum { MARKDOWN_MAX = 1 << 20 };
 
 static void begin_page(struct buf *b, const char *title)
@@ -33,6 +35,19 @@ static void add_link(struct buf *b, const char *file, const char *text)
 	buf_printf(b, "<a href=\"%s\">", file);
 	export_add_text(b, text);
 	buf_str(b, "</a>");
+}
+
+const char *site_demo_links(struct site *s, const struct scenario *demo)
+{
+	const struct site_page *lesson = demo->lab ? site_page_named(s, slice_of(demo->lab)) : NULL;
+	struct buf b = BUF_EMPTY;
+	add_link(&b, "index.html", "Roadmap");
+	add_link(&b, "demos.html", "All demos");
+	if (lesson)
+		add_link(&b, lesson->file, arena_printf(&s->arena, "Lesson: %s", lesson->word));
+	const char *links = arena_printf(&s->arena, "%s", buf_cstr(&b));
+	buf_done(&b);
+	return links;
 }
 
 /* --- pages from Markdown --- */
@@ -114,13 +129,28 @@ static void add_lab_item(struct buf *b, const struct site_page *p)
 	buf_str(b, "</span></li>\n");
 }
 
+/* A course without FRONT_DEMO shows its first demo. */
+static void add_front_demo(struct site *s, struct buf *b)
+{
+	if (!s->demos.n)
+		return;
+	const struct scenario *usual = demo_list_find(&s->demos, FRONT_DEMO), *demo = usual ? usual : s->demos.demo[0];
+	const char *file = site_demo_file(s, demo);
+	buf_printf(b, "<iframe class=\"front\" src=\"%s#play\" title=\"", file);
+	export_add_text(b, demo->title);
+	buf_printf(b, "\"></iframe>\n<p class=\"dim\">This is a recorded run. <a href=\"%s\">Open it on its own page</a>, "
+		"or see <a href=\"demos.html\">all demos</a>.</p>\n", file);
+}
+
 static void build_roadmap(struct site *s)
 {
 	struct buf b = BUF_EMPTY;
 	begin_page(&b, "Roadmap");
-	buf_printf(&b, "<main class=\"wide\">\n<h1>A course in distributed systems</h1>\n"
+	buf_str(&b, "<main class=\"wide\">\n<h1>A course in distributed systems</h1>\n"
 		"<p>In each lab you write a node, a program that exchanges messages with copies of itself. dlab runs a cluster "
-		"of them, injects faults, and tells you which property was violated. <a href=\"manual-install.html\">Install "
+		"of them, injects faults, and tells you which property was violated.</p>\n");
+	add_front_demo(s, &b);
+	buf_printf(&b, "<p><a href=\"manual-install.html\">Install "
 		"dlab</a> or use its <a href=\"manual-container.html\">container</a>, and then begin:</p>\n"
 		"<pre><code>dlab new my-labs --lang python%s\ncd my-labs\ndlab next</code></pre>\n"
 		"<p>The labs that are not electives form the main path.</p>\n", s->challenge ? " --challenge" : "");
@@ -167,7 +197,9 @@ static void build_course_roadmap(struct site *s, const struct course *c)
 		add_assignment_item(s, &b, &c->assignments[i]);
 	buf_printf(&b, "</ul>\n<p>%s points in all.\n", points_text(course_points(c)).s);
 	course_print_late(&b, c, "<br>");
-	buf_str(&b, "</p>\n<h2>Background</h2>\n<ul class=\"cards\">\n");
+	buf_str(&b, "</p>\n");
+	add_front_demo(s, &b);
+	buf_str(&b, "<h2>Background</h2>\n<ul class=\"cards\">\n");
 	for (const struct site_page *p = s->pages; p < s->pages + s->pages_n; p++)
 		if (p->kind == SITE_STAGE) {
 			buf_str(&b, "<li>");

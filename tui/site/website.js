@@ -1,10 +1,11 @@
-// The script of every page of `dlab site`: the language switch, the demo players and the search.
-// Without it, the pages show Python and link to their demos.
+// The script of every page of `dlab site`: the language switch, a lesson's parts, the demo players and the search.
+// Without it, the pages show Python and whole lessons, and link to their demos.
 "use strict";
 
 /** @typedef {[address: string, page: string, heading: string, text: string]} Section */
 
 const RESULTS_MAX = 50, EXCERPT = 90;
+const PART_HEADING = /^Part (\d+), ([\w-]+):/;
 
 function setUpLanguages() {
   const select = /** @type {HTMLSelectElement} */ (document.getElementById("language"));
@@ -28,6 +29,54 @@ function setUpDemos() {
     frame.title = details.querySelector("summary")?.textContent ?? "";
     details.append(frame);
   }, { once: true }));
+}
+
+/** @typedef {{ name: string, title: string, id: string, element: HTMLElement }} Part */
+
+/** Wraps each part of a lesson in an element. The first includes the introduction; the closing sections are the last.
+ * @param {HTMLElement} main @returns {Part[]} */
+function splitIntoParts(main) {
+  const headings = Array.from(main.querySelectorAll(":scope > h2"));
+  const starts = headings.filter(heading => PART_HEADING.test(heading.textContent ?? ""));
+  if (starts.length < 2) return [];
+  const closing = headings[headings.indexOf(starts[starts.length - 1]) + 1];
+  if (closing) starts.push(closing);
+  const parts = starts.map(({ id, textContent }) => {
+    const title = textContent ?? "", name = PART_HEADING.exec(title)?.slice(1).join(" ") ?? "Wrap-up";
+    return { name, title, id, element: document.createElement("section") };
+  });
+  let current = 0;
+  for (const child of Array.from(main.children)) {
+    current = Math.max(current, starts.indexOf(child));
+    if (child.tagName !== "H1") parts[current].element.append(child);
+  }
+  main.append(...parts.map(part => part.element));
+  return parts;
+}
+
+/** @param {string} id @param {string} textContent @param {string} [className] */
+function linkTo(id, textContent, className = "") {
+  return Object.assign(document.createElement("a"), { href: `#${id}`, textContent, className });
+}
+
+/** Shows the part that contains the fragment's target, below a bar that leads to the others. */
+function setUpParts() {
+  const main = /** @type {HTMLElement} */ (document.querySelector("main")), parts = splitIntoParts(main);
+  if (!parts.length) return;
+  const bar = Object.assign(document.createElement("nav"), { className: "parts", ariaLabel: "Parts" });
+  const links = [...parts.map(part => linkTo(part.id, part.name)), linkTo("all", "All")];
+  bar.append(...links);
+  parts[0].element.before(bar);
+  parts.slice(1).forEach((part, i) => parts[i].element.append(linkTo(part.id, `Next: ${part.title}`, "next-part")));
+  const show = () => {
+    const target = document.getElementById(location.hash.slice(1)), all = location.hash === "#all";
+    const current = all ? parts.length : Math.max(0, parts.findIndex(part => part.element.contains(target)));
+    parts.forEach((part, i) => { part.element.hidden = !all && i !== current; });
+    links.forEach((link, i) => link.setAttribute("aria-current", String(i === current)));
+    target?.scrollIntoView();
+  };
+  addEventListener("hashchange", show);
+  show();
 }
 
 /** Every word must occur. A match in a title counts most, and the whole phrase more than its words.
@@ -80,6 +129,7 @@ function setUpSearch(sections) {
 
 setUpLanguages();
 setUpDemos();
+setUpParts();
 document.querySelector(".side details")?.toggleAttribute("open", matchMedia("(min-width: 68rem)").matches);
 const { searchIndex } = /** @type {{ searchIndex?: Section[] }} */ (window);
 if (searchIndex) setUpSearch(searchIndex);
