@@ -49,10 +49,47 @@ static bool is_read_back(struct slice command)
 	return whole;
 }
 
+static void add_text(struct recording *r, const char *key, const char *text)
+{
+	if (!*text)
+		return;
+	buf_printf(&r->steps, "%s: ", key);
+	add_escaped(&r->steps, slice_of(text));
+}
+
+/* For a key that lasts until a later step changes it. */
+static void add_change(struct recording *r, const char *key, const char *before, const char *value)
+{
+	if (strcmp(before ? before : "", value) != 0)
+		buf_printf(&r->steps, "%s: %s\n", key, value);
+}
+
+/* The script's steps that begin before event `seq`. */
+static void add_script_steps(struct recording *r, uint64_t seq)
+{
+	for (; r->script && r->captions < r->script->steps_n; r->captions++) {
+		const struct script_step *step = &r->script->steps[r->captions], none = { 0 };
+		const struct script_step *before = r->captions ? step - 1 : &none;
+		if (step->begin.seq >= seq)
+			return;
+		if (r->captions)
+			advance_to(r, step->begin.t_ns);
+		buf_char(&r->steps, '\n');
+		add_text(r, "caption", step->caption);
+		add_text(r, "question", step->question);
+		add_text(r, "note", step->note);
+		add_change(r, "view", before->view, step->view);
+		add_change(r, "messages", before->messages, step->messages);
+		add_change(r, "cells", before->cells, step->cells);
+		add_change(r, "timers", before->timers, step->timers);
+	}
+}
+
 void recording_add(struct recording *r, const struct event *event)
 {
 	struct slice command = run_command_of(event), rest = command;
 	struct err ignored;
+	add_script_steps(r, event->seq);
 	if (!command.s || run_command_check(r->lanes, command, r->sockets, &ignored) != 0)
 		return; /* a mistyped command had no effect */
 	struct slice word = line_take_word(&rest);
@@ -60,7 +97,7 @@ void recording_add(struct recording *r, const struct event *event)
 		return; /* the run refused it */
 	if (!is_read_back(command))
 		err_set(&r->problem, "a scenario file cannot hold the command \"%.*s\"; send its text as JSON", QUOTED(command));
-	if (advance_to(r, event->t_ns) || !r->steps.n)
+	if ((advance_to(r, event->t_ns) || !r->steps.n) && !r->script)
 		add_caption(r, command);
 	if (!r->sockets && !run_is_fault(word) && !run_is_send(word))
 		buf_str(&r->steps, "send "); /* the next `go` covers the time until the reply */
@@ -83,6 +120,10 @@ static void add_command(struct buf *out, const struct recording *r, const char *
 static void add_settings(struct buf *out, const struct recording *r, const char *path)
 {
 	buf_printf(out, "scenario: %d\n", SCENARIO_FORMAT);
+	if (r->script)
+		buf_printf(out, "title: %s\nspeed: %g\n", r->script->title, r->script->speed);
+	if (r->lab)
+		buf_printf(out, "lab: %s\n", r->lab);
 	add_command(out, r, path);
 	buf_printf(out, "nodes: %d\nseed: %llu\n", r->lanes->nodes, (unsigned long long)r->seed);
 	if (r->latency_ns)

@@ -2,6 +2,7 @@
 #ifndef DLAB_SCENARIO_SAVE_H
 #define DLAB_SCENARIO_SAVE_H
 
+#include "demo_script.h"
 #include "event.h"
 #include "lanes.h"
 
@@ -14,9 +15,12 @@ struct recording {
 	int64_t latency_ns; /* 0: the default network */
 	bool sockets, disk;
 	bool is_test;       /* the run is a test or a fork of one, which cannot be saved */
+	const char *lab;    /* or NULL */
+	const struct demo_script *script; /* its captions; NULL: the commands are the captions */
 
 	struct buf steps;   /* owned until recording_save */
 	int64_t written_ms; /* the time that the steps cover */
+	size_t captions;    /* of the script, written so far */
 	struct err problem;
 };
 

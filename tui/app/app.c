@@ -18,15 +18,12 @@
 #include "cmd.h"
 #include "debugger.h"
 #include "demo_cluster.h"
-#include "demo_place.h"
-#include "demo_session.h"
-#include "live.h"
+#include "live_control.h"
 #include "out_of_memory.h"
 #include "presenter.h"
 #include "rows.h"
 #include "runfile.h"
 #include "scenario_files.h"
-#include "source_save.h"
 #include "term.h"
 
 enum { FRAME_MS = 34, WAITING_MS = 100, RUN_EVERY_MS = 500 };
@@ -39,10 +36,7 @@ struct app {
 	int64_t drawn_ns, ticked_ns;
 	bool dirty;
 	bool was_idle; /* nothing moved while the loop waited, so that time is not played */
-	struct live *live; /* owned; NULL: none */
-	char *store;       /* owned; the file of that run */
-	int stores;        /* live runs so far */
-	struct locked_folder fallback; /* for their files, in a read-only workspace */
+	struct live_control control;
 	struct presenter presenter;
 	struct demo_list demos; /* read when the first one is asked for */
 	pid_t test;        /* `dlab test`, while it runs */
@@ -55,106 +49,33 @@ struct app {
 
 /* --- live runs --- */
 
-/* A file of its own for each: a fork may be forked. In the workspace's runs, from where a run can be repeated. */
-static char *new_store(struct app *a, struct err *e)
-{
-	char *runs = demo_runs(&a->fallback, e);
-	char *path = runs ? xasprintf("%s/free.live-%ld-%d.db", runs, (long)getpid(), ++a->stores) : NULL;
-	free(runs);
-	return path;
-}
-
-/* Of the arguments of `dlab run`: whether it will be on sim. */
-static bool is_sim(char *const *words)
-{
-	for (; *words && strcmp(*words, "--") != 0; words++)
-		if (strcmp(*words, "--fabric=sim") == 0 || strcmp(*words, "--from") == 0 ||
-			((strcmp(*words, "--fabric") == 0 || strcmp(*words, "-f") == 0) && words[1] && strcmp(words[1], "sim") == 0))
-			return true;
-	return false;
-}
-
-/* The file of a demo's run keeps its captions. Without them it is still a run, so a failure is not reported. */
-static void stop_live(struct app *a)
-{
-	struct err ignored;
-	bool was_live = a->live;
-	live_stop(a->live);
-	a->live = a->presenter.live = NULL;
-	if (was_live && a->presenter.run.demo)
-		demo_store_script(&a->presenter.run, a->store, &ignored);
-}
-
-/* words: the arguments of `dlab run`, without its name. */
-static int go_live(struct app *a, struct dash *d, char *const *words, const char *cwd, int64_t t_ns, struct err *e)
-{
-	static char dlab[] = "dlab", run[] = "run", store[] = "--store";
-	size_t n = 0;
-	bool sim = is_sim(words);
-	char *path = new_store(a, e);
-	if (!path)
-		return -1;
-	while (words[n])
-		n++;
-	char **argv = xcalloc(n + 5, sizeof *argv);
-	argv[0] = dlab;
-	argv[1] = run;
-	argv[2] = store;
-	argv[3] = path;
-	memcpy(argv + 4, words, n * sizeof *argv);
-	struct live *l = live_start(&(struct live_spec){ .argv = argv, .cwd = cwd, .store = path, .sim = sim }, e);
-	int rc = l ? dash_open(d, path, e) : -1;
-	if (rc == 0) {
-		stop_live(a);
-		a->live = l;
-		free(a->store);
-		a->store = xstrdup(path);
-		live_set_granted(l, t_ns);
-		d->live = true;
-		d->live_sim = sim;
-		d->follow = true;
-	} else {
-		live_stop(l);
-	}
-	free(argv);
-	free(path);
-	return rc;
-}
-
 static int send_line(void *ctx, const char *line, struct err *e)
 {
-	struct app *a = ctx;
-	if (!a->live)
-		return err_set(e, "there is no live run");
-	return presenter_allows(&a->presenter, line) ? live_send(a->live, line, e) : 0;
+	return control_send(&((struct app *)ctx)->control, line, e);
+}
+
+static int fork_run(void *ctx, struct dash *d, int64_t t_ns, struct err *e)
+{
+	d->t_ns = t_ns;
+	return control_fork(&((struct app *)ctx)->control, e);
+}
+
+static int undo(void *ctx, struct err *e)
+{
+	return control_undo(&((struct app *)ctx)->control, e);
 }
 
 /* --- demos --- */
 
-static int fork_run(void *ctx, struct dash *d, int64_t t_ns, struct err *e)
+static int rejoin(void *ctx, struct err *e)
 {
-	static char from[] = "--from", at[] = "--at";
-	char *path = xstrdup(source_path(d->source)), seconds[40];
-	snprintf(seconds, sizeof seconds, "%.9f", (double)t_ns / 1e9);
-	char *words[] = { from, path, at, seconds, NULL };
-	enum view view = d->view;
-	struct app *a = ctx;
-	uint64_t seq = d->at;
-	int rc = presenter_replays(&a->presenter) ? err_set(e, "a recorded demo cannot be changed") :
-		go_live(a, d, words, NULL, t_ns, e);
-	if (rc == 0) {
-		presenter_forked(&a->presenter, a->live, seq);
-		d->view = view;
-		d->row = GRID_MAX;
-	}
-	free(path);
-	return rc;
+	return control_return(&((struct app *)ctx)->control, e);
 }
 
 /* What is live here is not lost for a stored run. */
 static int need_room(const struct app *a, struct err *e)
 {
-	return a->live ? err_set(e, "a live run is in progress; stop it with q first") : 0;
+	return a->control.live || a->control.parked ? err_set(e, "a live run is in progress; quit it first") : 0;
 }
 
 static int play_scene(void *ctx, const char *lab, struct err *e)
@@ -174,40 +95,24 @@ static int play_scene(void *ctx, const char *lab, struct err *e)
 	}
 	int rc = demo_cluster_init(&cluster, scene, "sim", (uint64_t)scene->seed, NULL, e);
 	if (rc == 0)
-		rc = go_live(a, &a->dash, cluster.words, cluster.cwd, 0, e);
+		rc = control_start(&a->control, cluster.words, cluster.cwd, e);
 	if (rc == 0) {
 		a->dash.view = VIEW_CLUSTER;
-		presenter_begin(&a->presenter, scene, a->live);
+		presenter_begin(&a->presenter, scene, a->control.live);
 	}
 	demo_cluster_done(&cluster);
 	return rc;
 }
 
+/* A clicker has no other keys, so in a branch these return to the script. */
 static void demo_key(void *ctx, int step)
 {
-	presenter_key(&((struct app *)ctx)->presenter, step);
-}
-
-/* On sim the run is let go a little further than the playhead, so that it is never waited for. */
-static void drive(struct app *a, int64_t dt_ns)
-{
-	struct dash *d = &a->dash;
-	if (!a->live)
-		return;
-	if (live_over(a->live)) {
-		const char *words = live_words(a->live);
-		dash_say(d, *words, "%s", *words ? words : "the live run has ended");
-		stop_live(a);
-		d->live = false;
-		a->dirty = true;
-		return;
-	}
-	if (!d->live_sim || presenter_sets_time(&a->presenter))
-		return;
-	if (source_reached_ns(d->source) > live_granted_ns(a->live)) /* it has begun, or was stepped */
-		live_set_granted(a->live, source_reached_ns(d->source));
-	if (d->playing)
-		live_time(a->live, d->t_ns + 2 * (int64_t)((double)dt_ns * d->speed));
+	struct app *a = ctx;
+	struct err e = { "" };
+	if (!a->dash.narration.branch)
+		presenter_key(&a->presenter, step);
+	else if (rejoin(a, &e) != 0)
+		dash_say(&a->dash, true, "%s", e.text);
 }
 
 /* --- what the dashboard may ask of the world --- */
@@ -217,6 +122,7 @@ static int show_stored(struct app *a, const char *path, struct err *e)
 {
 	if (need_room(a, e) != 0 || dash_open(&a->dash, path, e) != 0)
 		return -1;
+	control_stop(&a->control);
 	presenter_end(&a->presenter);
 	return 0;
 }
@@ -249,8 +155,8 @@ static int write_screen(void *ctx, const struct dash *d, const char *path, struc
 
 static int save_scenario(void *ctx, const struct dash *d, const char *path, struct err *e)
 {
-	(void)ctx;
-	return source_save(d->source, path, e);
+	(void)d;
+	return control_save(&((struct app *)ctx)->control, path, e);
 }
 
 static int debug_event(void *ctx, struct dash *d, struct err *e)
@@ -435,6 +341,13 @@ static void draw(struct app *a)
 	a->dirty = false;
 }
 
+static void draw_before_wait(void *ctx)
+{
+	struct app *a = ctx;
+	draw(a);
+	a->was_idle = true;
+}
+
 static bool click(struct app *a)
 {
 	int x, y;
@@ -474,8 +387,7 @@ static int wait_ms(const struct app *a)
 static void tick(struct app *a)
 {
 	int64_t now = clock_ns(), dt_ns = a->was_idle ? 0 : now - a->ticked_ns;
-	drive(a, dt_ns);
-	a->dirty |= presenter_tick(&a->presenter, dt_ns);
+	a->dirty |= control_tick(&a->control, dt_ns);
 	look_at_test(a);
 	a->ticked_ns = now;
 }
@@ -519,13 +431,14 @@ static int show(const struct app_spec *spec, struct err *e)
 		return -1;
 	dash_init(&a.dash, rows_ascii());
 	a.presenter.dash = &a.dash;
+	a.control = (struct live_control){ .dash = &a.dash, .presenter = &a.presenter, .redraw = draw_before_wait, .ctx = &a };
 	a.dash.automatic = spec->automatic;
 	a.dash.verbs = (struct verbs){ .ctx = &a, .open = open_run, .write = write_screen, .copy = copy,
-		.save = save_scenario, .debug = debug_event,
+		.save = save_scenario, .debug = debug_event, .undo = undo, .rejoin = rejoin,
 		.send = send_line, .fork = fork_run, .demo = demo_key, .test = test_lab, .scene = play_scene };
 	int rc = spec->run ? dash_open(&a.dash, spec->run, e) : 0;
 	if (rc == 0 && spec->live)
-		rc = go_live(&a, &a.dash, spec->live, spec->cwd, 0, e);
+		rc = control_start(&a.control, spec->live, spec->cwd, e);
 	if (rc == 0 && spec->view >= 0)
 		a.dash.view = (enum view)spec->view;
 	if (rc == 0 && a.dash.source) {
@@ -534,7 +447,7 @@ static int show(const struct app_spec *spec, struct err *e)
 			home_choose(&a.dash.home, lab);
 	}
 	if (rc == 0 && spec->demo)
-		presenter_begin(&a.presenter, spec->demo, a.live);
+		presenter_begin(&a.presenter, spec->demo, a.control.live);
 	if (rc == 0 && spec->recording)
 		rc = presenter_replay(&a.presenter, spec->recording, e);
 	if (rc == 0 && spec->test)
@@ -544,15 +457,14 @@ static int show(const struct app_spec *spec, struct err *e)
 		loop(&a);
 		term_close(a.term);
 	}
-	stop_live(&a);
+	control_stop(&a.control);
 	presenter_end(&a.presenter);
-	free(a.store);
 	demo_list_close(&a.demos);
 	end_test(&a);
 	rc = a.term ? a.test_status : -1;
 	grid_done(&a.grid);
 	dash_done(&a.dash);
-	locked_folder_close(&a.fallback);
+	control_done(&a.control);
 	close(a.signals);
 	return rc;
 }

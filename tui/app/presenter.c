@@ -1,5 +1,7 @@
 #include "presenter.h"
 
+#include <stdio.h>
+
 #include "demo_clock.h"
 #include "demo_frames.h"
 #include "demo_place.h"
@@ -21,12 +23,14 @@ static void narrate(struct presenter *p)
 	demo_show_step(d, &r->script, (size_t)r->step);
 	d->narration.steps = (int)r->demo->steps_n;
 	d->narration.gate = demo_gate(r);
-	if (r->phase != DEMO_SAYING)
+	if (r->phase != DEMO_SAYING || p->starting)
 		d->narration.keys = NULL;
 	if (new_step)
 		demo_place_write(&d->narration, r->notes);
 	d->playing = demo_plays(r);
-	d->follow = d->playing && !d->live_sim;
+	d->follow &= d->playing && !d->live_sim;
+	if (!d->playing)
+		p->slow.state = SLOW_OFF;
 }
 
 void presenter_end(struct presenter *p)
@@ -44,13 +48,11 @@ void presenter_begin(struct presenter *p, const struct scenario *demo, struct li
 	struct dash *d = p->dash;
 	presenter_end(p);
 	p->live = live;
-	p->began_ns = clock_ns();
-	p->starting = d->live_sim;
+	p->starting = true;
 	demo_begin(&p->run, demo, queue_line, p);
 	d->speed = d->live_sim ? demo->speed : 1;
 	d->single = true;
 	narrate(p);
-	d->follow = !d->live_sim;
 }
 
 int presenter_replay(struct presenter *p, const char *recording, struct err *e)
@@ -64,16 +66,69 @@ bool presenter_replays(const struct presenter *p)
 	return p->replayer.script.steps_n > 0;
 }
 
-void presenter_forked(struct presenter *p, struct live *live, uint64_t seq)
+/* --- branches --- */
+
+void presenter_leave(struct presenter *p)
 {
-	if (!p->run.demo)
+	struct dash *d = p->dash;
+	p->left = (struct departure){ d->narration, { d->at, d->t_ns }, d->view, d->playing };
+	d->narration.branch = true;
+	d->narration.keys = NULL;
+	if (!d->live_sim)
+		d->narration.step = p->run.step + 1; /* also from an earlier step, commands act on the present */
+}
+
+void presenter_show_branch(struct presenter *p, const struct branch *b)
+{
+	struct narration *n = &p->dash->narration;
+	struct buf caption = BUF_EMPTY;
+	branch_print(&caption, b, b->n);
+	snprintf(p->what_if, sizeof p->what_if, "%s", buf_cstr(&caption));
+	buf_done(&caption);
+	n->say = p->what_if;
+	n->gate = p->dash->live_sim ? "u undoes the last action. r returns to the script." :
+		"Real time cannot be rewound. r takes back these faults and returns to the script.";
+}
+
+void presenter_return(struct presenter *p)
+{
+	struct dash *d = p->dash;
+	d->narration = p->left.narration;
+	d->view = p->left.view;
+	if (d->live_sim) {
+		demo_goto(d, p->left.place);
+		d->playing = p->left.playing;
 		return;
-	if (p->run.seen > seq)
-		presenter_begin(p, p->run.demo, live);
-	p->live = live;
-	p->starting = p->review.active = p->run.exact = p->run.granted = false;
+	}
+	p->review.active = false;
+	demo_doubt(&p->run);
 	narrate(p);
-	p->dash->follow = true; /* to the place of the fork */
+	slow_motion_end(&p->slow, d);
+}
+
+/* --- keys --- */
+
+static void go_in_real_time(struct presenter *p)
+{
+	struct dash *d = p->dash;
+	struct demo_run *r = &p->run;
+	if (r->phase != DEMO_SAYING) {
+		if (d->follow || r->late)
+			demo_go(r);
+		slow_motion_end(&p->slow, d);
+		return;
+	}
+	enum demo_commands commands = demo_commands(r);
+	if (commands == COMMANDS_NONE) {
+		slow_motion_play(&p->slow, d, r->demo->speed);
+	} else {
+		source_refresh(d->source);
+		slow_motion_end(&p->slow, d);
+		demo_see(r, d->source, d->at, d->t_ns);
+	}
+	if (commands == COMMANDS_FIRST)
+		slow_motion_await(&p->slow, d, r->demo->speed);
+	demo_go(r);
 }
 
 void presenter_key(struct presenter *p, int by)
@@ -90,6 +145,8 @@ void presenter_key(struct presenter *p, int by)
 	}
 	if (by < 0 || reviewed)
 		review_move(&p->review, &p->run, p->dash, by);
+	else if (p->live && !p->dash->live_sim)
+		go_in_real_time(p);
 	else if (p->live)
 		demo_go(&p->run);
 	if (presenter_sets_time(p) && demo_plays(&p->run) && p->live)
@@ -99,20 +156,18 @@ void presenter_key(struct presenter *p, int by)
 }
 
 /* Stepping past the last event would give the run time that the demo has not planned. */
-bool presenter_allows(struct presenter *p, const char *line)
+bool presenter_allows_step(struct presenter *p)
 {
-	if (p->run.demo && p->run.phase != DEMO_OVER && strcmp(line, "step") == 0 && presenter_sets_time(p)) {
-		presenter_key(p, 1);
-		return false;
-	}
-	p->run.exact = p->starting = false;
-	return true;
+	if (p->run.phase == DEMO_OVER || !presenter_sets_time(p))
+		return true;
+	presenter_key(p, 1);
+	return false;
 }
 
 bool presenter_sets_time(const struct presenter *p)
 {
-	return p->run.demo && p->dash->live_sim &&
-		(p->starting || p->review.active || demo_plays(&p->run) || (p->run.exact && p->run.phase == DEMO_SAYING));
+	return p->run.demo && p->dash->live_sim && !p->dash->narration.branch &&
+		(p->starting || p->review.active || p->run.phase != DEMO_OVER);
 }
 
 /* --- time --- */
@@ -129,6 +184,7 @@ static void await_start(struct presenter *p)
 		return;
 	p->starting = false;
 	demo_begin_at(&p->run, p->dash->source);
+	p->run.exact = p->dash->live_sim;
 	narrate(p);
 	demo_goto(p->dash, last_look(p));
 	if (p->key_waits)
@@ -166,14 +222,25 @@ static void play_at_caption(struct presenter *p, int64_t dt_ns)
 		presenter_key(p, 1);
 }
 
-/* Where the presenter or real time moves the run, the demo sees what the audience has seen. */
+/* In real time, the demo sees what the audience has seen. */
 static bool observe(struct presenter *p)
 {
 	struct dash *d = p->dash;
-	bool changed = d->live_sim ? demo_see(&p->run, d->source, d->at, d->t_ns) :
-		demo_see(&p->run, d->source, source_count(d->source), clock_ns() - p->began_ns);
-	if (changed)
-		narrate(p);
+	bool at_caption = !demo_plays(&p->run), playing = d->playing, follow = d->follow;
+	if (!demo_see(&p->run, d->source, d->at, d->t_ns))
+		return false;
+	narrate(p);
+	if (at_caption) { /* only its words have changed */
+		d->playing = playing;
+		d->follow = follow;
+	}
+	return true;
+}
+
+static bool tick_playhead(struct presenter *p, int64_t dt_ns)
+{
+	bool changed = dash_tick(p->dash, dt_ns);
+	slow_motion_tick(&p->slow, p->dash, dt_ns);
 	return changed;
 }
 
@@ -185,12 +252,12 @@ static bool tick_live(struct presenter *p, int64_t dt_ns)
 		await_start(p);
 	else if (d->playing && presenter_sets_time(p) && !p->review.active)
 		(demo_plays(&p->run) ? advance_run : play_at_caption)(p, dt_ns);
-	changed |= dash_tick(d, dt_ns);
+	changed |= tick_playhead(p, dt_ns);
 	if (p->review.active) {
 		review_follow(&p->review, &p->run, d);
 		if (!p->review.active)
 			narrate(p);
-	} else if (!presenter_sets_time(p)) {
+	} else if (!d->live_sim && !p->starting) {
 		changed |= observe(p);
 	}
 	return changed;
@@ -201,7 +268,7 @@ static bool continue_after_reading(struct presenter *p, int64_t dt_ns)
 	const struct dash *d = p->dash;
 	const struct narration *n = &d->narration;
 	bool covered = d->blank || d->help || d->prompt != PROMPT_NONE || d->view == VIEW_HOME || d->view == VIEW_GUIDE;
-	if (!d->automatic || !n->keys || p->starting || covered || d->playing) {
+	if (!d->automatic || !n->keys || p->starting || covered || (d->playing && !d->follow)) {
 		p->read_ns = 0;
 		return false;
 	}
@@ -217,5 +284,6 @@ bool presenter_tick(struct presenter *p, int64_t dt_ns)
 	bool continued = continue_after_reading(p, dt_ns);
 	if (presenter_replays(p))
 		return replayer_tick(&p->replayer, p->dash, dt_ns) || continued;
-	return (p->run.demo && p->live ? tick_live(p, dt_ns) : dash_tick(p->dash, dt_ns)) || continued;
+	bool scripted = p->run.demo && p->live && !p->dash->narration.branch;
+	return (scripted ? tick_live : tick_playhead)(p, dt_ns) || continued;
 }

@@ -1,13 +1,24 @@
 /* presenter.h - plays a demo in the dashboard, live or from a recording, at the presenter's pace.
  *
  * The playhead follows the screen's clock. On sim, the run follows the playhead in the fixed steps of demo_clock.h, so
- * keys change only when things are shown, never what happens. */
+ * keys change only when things are shown, never what happens. In real time, the demo sees the events up to the playhead,
+ * which goes to the present whenever a step has commands. */
 #ifndef DLAB_PRESENTER_H
 #define DLAB_PRESENTER_H
 
+#include "branch.h"
 #include "demo_review.h"
 #include "live.h"
 #include "replayer.h"
+#include "slow_motion.h"
+
+/* What the screen showed when a branch began. */
+struct departure {
+	struct narration narration;
+	struct script_place place;
+	enum view view;
+	bool playing;
+};
 
 /* All zero but `dash`: no demo. */
 struct presenter {
@@ -18,7 +29,9 @@ struct presenter {
 	struct replayer replayer;  /* a recording, instead of `run` */
 	bool starting;             /* the nodes have not started yet */
 	bool key_waits;            /* and the presenter has already asked for the first step */
-	int64_t began_ns;
+	struct slow_motion slow;   /* in real time */
+	struct departure left;     /* during a branch */
+	char what_if[DEMO_TEXT_MAX]; /* its caption */
 	int64_t read_ns;           /* how long the caption has waited on the screen */
 };
 
@@ -27,13 +40,14 @@ void presenter_begin(struct presenter *, const struct scenario *, struct live *)
 int presenter_replay(struct presenter *, const char *recording, struct err *);
 void presenter_end(struct presenter *);
 bool presenter_replays(const struct presenter *);
-/* The run has been replaced by its fork after event `seq`. The demo continues there, or begins again if it
- * had seen more. */
-void presenter_forked(struct presenter *, struct live *, uint64_t seq);
+/* Between presenter_leave and presenter_return, the script waits, and the dashboard shows a branch. */
+void presenter_leave(struct presenter *);
+void presenter_show_branch(struct presenter *, const struct branch *);
+void presenter_return(struct presenter *);
 /* The key for the next step (by > 0) or the previous one. */
 void presenter_key(struct presenter *, int by);
-/* Announces a line for the run from the keyboard. False if it must not be sent. */
-bool presenter_allows(struct presenter *, const char *line);
+/* The user steps past the last event. False if the demo takes that as its key instead. */
+bool presenter_allows_step(struct presenter *);
 /* True while only the demo may give the run time. */
 bool presenter_sets_time(const struct presenter *);
 /* Does the dashboard's dash_tick, with or without a demo. True when the screen may have changed. */

@@ -1,7 +1,6 @@
 #include "source_save.h"
 
 #include "runfile.h"
-#include "scenario_save.h"
 
 static int save_events(struct source *s, struct recording *r, const char *path, struct err *e)
 {
@@ -13,7 +12,8 @@ static int save_events(struct source *s, struct recording *r, const char *path, 
 }
 
 /* The file will name the run's command, so this applies the same trust rule as repeating the run. */
-static int save_run(struct source *s, struct store_run *run, const char *path, struct err *e)
+static int save_run(struct source *s, struct store_run *run, const struct recording *demo, const char *path,
+	struct err *e)
 {
 	struct workspace w;
 	struct rerun start;
@@ -25,17 +25,17 @@ static int save_run(struct source *s, struct store_run *run, const char *path, s
 		return -1;
 	struct recording r = { .lanes = source_lanes(s), .argv = start.argv, .cwd = start.cwd, .seed = start.spec.seed,
 		.sockets = slice_is(store_meta_get(run, STORE_TEST), "sockets"), .is_test = !runfile_is_free(run),
-		.disk = store_meta_get(run, STORE_DISK).s };
+		.disk = store_meta_get(run, STORE_DISK).s, .lab = demo->lab, .script = demo->script };
 	slice_int(store_meta_get(run, STORE_LATENCY), &r.latency_ns);
 	rc = save_events(s, &r, path, e);
 	rerun_close(&start);
 	return rc;
 }
 
-int source_save(struct source *s, const char *path, struct err *e)
+int source_save(struct source *s, const struct recording *demo, const char *path, struct err *e)
 {
 	struct store_run *run = store_open(source_path(s), e);
-	int rc = run ? save_run(s, run, path, e) : -1;
+	int rc = run ? save_run(s, run, demo, path, e) : -1;
 	store_close(run);
 	return rc;
 }

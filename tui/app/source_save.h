@@ -2,8 +2,10 @@
 #ifndef DLAB_SOURCE_SAVE_H
 #define DLAB_SOURCE_SAVE_H
 
+#include "scenario_save.h"
 #include "source.h"
 
-int source_save(struct source *, const char *path, struct err *);
+/* Of `demo`, only `lab` and `script` are used. */
+int source_save(struct source *, const struct recording *demo, const char *path, struct err *);
 
 #endif

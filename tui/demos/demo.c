@@ -221,6 +221,27 @@ bool demo_go(struct demo_run *r)
 	return true;
 }
 
+void demo_doubt(struct demo_run *r)
+{
+	r->astray = true;
+	say(r, false);
+	if (r->phase == DEMO_PLAYING && r->late)
+		say_awaited(r);
+}
+
+enum demo_commands demo_commands(const struct demo_run *r)
+{
+	enum demo_commands found = COMMANDS_NONE;
+	bool waited = false;
+	for (size_t i = step_of(r)->first; i < step_of(r)->end; i++) {
+		enum scenario_action_kind kind = r->demo->actions[i].kind;
+		if (kind == ACTION_FAULT || kind == ACTION_SEND || kind == ACTION_REQUEST)
+			found = waited ? COMMANDS_LATER : COMMANDS_FIRST;
+		waited |= kind != ACTION_FAULT && kind != ACTION_SEND && kind != ACTION_EXPECT;
+	}
+	return found;
+}
+
 const char *demo_gate(const struct demo_run *r)
 {
 	switch (r->phase) {
@@ -307,6 +328,7 @@ static bool follow_leader(struct demo_run *r)
 	if (n < 0 || (variable_get(&r->variables, 'A') & lane_bit(n)))
 		return false;
 	variables_bind_leader(&r->variables, &r->demo->lanes, n);
+	r->astray |= r->facts.oks + r->facts.errors > 0; /* the caption would credit it with the old leader's reply */
 	say(r, false);
 	return true;
 }

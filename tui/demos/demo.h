@@ -42,7 +42,7 @@ struct demo_run {
 };
 
 void demo_begin(struct demo_run *, const struct scenario *, int (*send)(void *, const char *), void *ctx);
-/* On sim, once the nodes have started: the first caption is about that state, and the run is exact. */
+/* Once the nodes have started: the first caption is about that state. The run counts as exact. */
 void demo_begin_at(struct demo_run *, struct source *);
 /* Gives back what it owns. One without a demo owns nothing. */
 void demo_end(struct demo_run *);
@@ -52,6 +52,11 @@ bool demo_go(struct demo_run *);
 /* Takes in the events up to `seq`, then looks at the step: what it does next meets the nodes as they are now.
  * True when the demo has moved on, or its words have changed. */
 bool demo_see(struct demo_run *, struct source *, uint64_t seq, int64_t now_ns);
+/* Someone else has changed the run: this caption and all later ones only say what normally happens. */
+void demo_doubt(struct demo_run *);
+/* Whether the current step has faults or requests, and if so, whether all come before it first waits. */
+enum demo_commands { COMMANDS_NONE, COMMANDS_FIRST, COMMANDS_LATER };
+enum demo_commands demo_commands(const struct demo_run *);
 /* The question ("" for none), a warning or the closing words; NULL while a step plays as planned. */
 const char *demo_gate(const struct demo_run *);
 /* An expectation has failed, or a wait has timed out. */

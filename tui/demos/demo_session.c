@@ -43,7 +43,6 @@ int session_open(struct demo_session *s, const struct scenario *demo, const stru
 	s->source = s->live ? source_open(s->path, e) : NULL;
 	if (!s->source)
 		return -1;
-	s->began_ns = clock_ns();
 	demo_begin(&s->run, demo, queue_line, s);
 	s->ended = sim && !demo_catch_up(s->live, s->source, INT64_MAX);
 	if (sim && !s->ended)
@@ -69,7 +68,7 @@ bool session_advance(struct demo_session *s)
 	s->ended = live_over(s->live);
 	poll(NULL, 0, REAL_TIME_LOOK_MS);
 	source_refresh(s->source);
-	return demo_see(&s->run, s->source, source_count(s->source), clock_ns() - s->began_ns);
+	return demo_see(&s->run, s->source, source_count(s->source), source_reached_ns(s->source));
 }
 
 bool session_continues(const struct demo_session *s)
@@ -77,15 +76,20 @@ bool session_continues(const struct demo_session *s)
 	return s->run.phase != DEMO_OVER && !demo_has_failed(&s->run) && !s->ended;
 }
 
+int script_store(const struct demo_script *script, const char *path, struct err *e)
+{
+	char *json = script_to_json(script);
+	int rc = store_amend(path, &(struct store_pair){ DEMO_SCRIPT_KEY, slice_of(json) }, 1, 0, e);
+	free(json);
+	return rc;
+}
+
 int demo_store_script(const struct demo_run *r, const char *path, struct err *e)
 {
 	struct demo_script script = r->script;
 	if (r->phase == DEMO_PLAYING)
 		script.end = (struct script_place){ r->seen, r->facts.now_ns };
-	char *json = script_to_json(&script);
-	int rc = store_amend(path, &(struct store_pair){ DEMO_SCRIPT_KEY, slice_of(json) }, 1, 0, e);
-	free(json);
-	return rc;
+	return script_store(&script, path, e);
 }
 
 static int outcome(struct demo_session *s, struct err *e)

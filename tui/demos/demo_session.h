@@ -15,7 +15,6 @@ struct demo_session {
 	bool sim;
 	bool ended;            /* the run has ended by itself */
 	bool echo;             /* print each command */
-	int64_t began_ns;
 	struct locked_folder fallback;
 };
 
@@ -34,6 +33,8 @@ int session_play_all(struct demo_session *, bool check, struct err *);
 void session_close(struct demo_session *);
 
 /* Stores the script in the file of a run that has ended. */
+int script_store(const struct demo_script *, const char *path, struct err *);
+/* The same for a demo, as far as it has played. */
 int demo_store_script(const struct demo_run *, const char *path, struct err *);
 
 #endif

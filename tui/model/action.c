@@ -109,8 +109,8 @@ static void stand(struct dash *d)
 static void do_play(struct dash *d, const char *arg)
 {
 	(void)arg;
-	d->playing = d->follow && d->live_sim ? true : !d->playing;
-	d->follow = d->live && !d->live_sim && d->playing; /* real time is at the end always */
+	d->playing = !d->playing;
+	d->follow = false;
 	if (d->playing && !d->live && d->at >= source_count(d->source)) /* from the end it begins again */
 		dash_goto(d, 0);
 }
@@ -231,7 +231,7 @@ STEP(do_page_up, -PAGE)
 static void do_next(struct dash *d, const char *arg)
 {
 	(void)arg;
-	bool in_demo = d->narration.gate || (d->narration.say && d->playing);
+	bool in_demo = !d->narration.branch && (d->narration.gate || (d->narration.say && d->playing));
 	if (in_demo && d->verbs.demo && !d->help && !d->inspector && d->view != VIEW_HOME && d->view != VIEW_GUIDE)
 		d->verbs.demo(d->verbs.ctx, 1);
 	else
@@ -562,7 +562,9 @@ static void do_debug(struct dash *d, const char *arg)
 static void do_save(struct dash *d, const char *arg)
 {
 	struct err e = { "" };
-	if (!d->verbs.save || d->verbs.save(d->verbs.ctx, d, arg, &e) != 0)
+	if (!*arg)
+		ask(d, PROMPT_COMMAND, "save what-if.scenario");
+	else if (!d->verbs.save || d->verbs.save(d->verbs.ctx, d, arg, &e) != 0)
 		dash_say(d, true, "%s", *e.text ? e.text : "files cannot be written in this mode");
 	else
 		dash_say(d, false, "saved the scenario %s", arg);
@@ -597,10 +599,9 @@ static void verb(struct dash *d, const char *line)
 	bool past = d->source && d->at < source_count(d->source) && !d->follow && !d->playing;
 	if (!d->source)
 		dash_say(d, true, "no run is open");
-	else if (d->live && !(sim && past && d->verbs.fork)) {
-		d->follow |= !past && !d->playing; /* who stands at the end wants to see what comes of it */
+	else if (d->narration.say || (d->live && !(sim && past && d->verbs.fork)))
 		send(d, line);
-	} else if (!sim || !d->verbs.fork)
+	else if (!sim || !d->verbs.fork)
 		dash_say(d, true, "this run has ended, and only sim runs can be forked");
 	else {
 		snprintf(d->pending, sizeof d->pending, "%s", line);
@@ -754,6 +755,25 @@ static void do_fork(struct dash *d, const char *arg)
 	verb(d, "state");
 }
 
+static void take_back(struct dash *d, int (*how)(void *, struct err *))
+{
+	struct err e = { "there is no live run" };
+	if (!how || how(d->verbs.ctx, &e) != 0)
+		dash_say(d, true, "%s", e.text);
+}
+
+static void do_undo(struct dash *d, const char *arg)
+{
+	(void)arg;
+	take_back(d, d->verbs.undo);
+}
+
+static void do_return(struct dash *d, const char *arg)
+{
+	(void)arg;
+	take_back(d, d->verbs.rejoin);
+}
+
 /* --- the table: what breaks something at once has a capital letter, what asks first a small one --- */
 
 const struct action all_actions[] = {
@@ -818,11 +838,13 @@ const struct action all_actions[] = {
 	{ "powerloss", { 0 }, "", RUN_VIEWS, NULL, "crash and lose unsynced data (--disk)", do_power_loss },
 	{ "corrupt", { 0 }, "", RUN_VIEWS, NULL, "flip a bit in a stored file (--disk)", do_corrupt },
 	{ "request", { 'm' }, "m", RUN_VIEWS, NULL, "send a client request: n1 add value=3", do_request },
+	{ "undo", { 'u' }, "u", RUN_VIEWS, NULL, "take back the last fault or request (sim)", do_undo },
+	{ "return", { 'r' }, "r", RUN_VIEWS, NULL, "leave a branch for the demo's script", do_return },
 	{ "fork", { 0 }, "", RUN_VIEWS, NULL, "continue live from the selected event (sim)", do_fork },
 	{ "debug", { 'D' }, "D", RUN_VIEWS, NULL, "stop a debugger in the event's handler", do_debug },
 	{ "open", { 'o' }, "o", ANYWHERE, "open", "open a run: FILE, LAB or LAB/TEST", do_open },
 	{ "write", { 'w' }, "w", ANYWHERE, NULL, "save this screen to a file", do_write },
-	{ "save", { 0 }, "", RUN_VIEWS, NULL, "save a live run as a scenario: FILE", do_save },
+	{ "save", { 'S' }, "S", RUN_VIEWS, NULL, "save a live run as a scenario: FILE", do_save },
 	{ "copy", { 'y' }, "y", RUN_VIEWS, NULL, "copy the selected event's text", do_copy },
 	{ "presenter", { 'B' }, "B", IN(CLUSTER), NULL, "large layout for a projector", do_presenter },
 	{ "table", { 0 }, "", IN(CLUSTER), NULL, "the table, or the nodes' pictures", do_table },

@@ -166,6 +166,18 @@ void dash_goto(struct dash *d, uint64_t seq)
 	d->moment_known = false;
 }
 
+int64_t dash_present_ns(const struct dash *d)
+{
+	int64_t end_ns = dash_end_ns(d), reached_ns = d->live ? source_reached_ns(d->source) : 0;
+	return reached_ns > end_ns ? reached_ns : end_ns;
+}
+
+void dash_goto_present(struct dash *d)
+{
+	dash_goto(d, source_count(d->source));
+	d->t_ns = dash_present_ns(d);
+}
+
 bool dash_step(struct dash *d, int by)
 {
 	if (!d->source)
@@ -192,7 +204,7 @@ const struct moment *dash_moment(struct dash *d)
 static void play_on(struct dash *d, int64_t dt_ns)
 {
 	int64_t to = d->t_ns + (int64_t)((double)dt_ns * d->speed), reached = source_reached_ns(d->source);
-	if (d->live && d->live_sim && to > reached) /* a run that is held up is waited for */
+	if (d->live && to > reached) /* a run that is held up is waited for */
 		to = reached > d->t_ns ? reached : d->t_ns;
 	d->t_ns = to;
 	const struct event *e;
@@ -208,8 +220,9 @@ static void play_on(struct dash *d, int64_t dt_ns)
 static bool refresh(struct dash *d)
 {
 	bool more = source_refresh(d->source);
+	more |= d->follow && d->live && (d->at < source_count(d->source) || d->t_ns < dash_present_ns(d));
 	if (more && d->follow)
-		dash_goto(d, source_count(d->source));
+		dash_goto_present(d);
 	return more;
 }
 

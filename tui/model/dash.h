@@ -43,6 +43,9 @@ struct verbs {
 	int (*send)(void *ctx, const char *line, struct err *);
 	/* Starts a live run that repeats this one up to t, and opens it. */
 	int (*fork)(void *ctx, struct dash *, int64_t t_ns, struct err *);
+	/* Takes back the last command; leaves a branch for the demo's script. Both report success themselves. */
+	int (*undo)(void *ctx, struct err *);
+	int (*rejoin)(void *ctx, struct err *);
 	/* Opens another run's file: the newest of a lab. */
 	int (*open)(void *ctx, struct dash *, const char *run, struct err *);
 	/* Writes the screen into a file. */
@@ -67,6 +70,7 @@ struct narration {
 	int step, steps;
 	const char *keys; /* how to continue; NULL while the step plays */
 	struct label_lists labels; /* what Network and Flow show */
+	bool branch;      /* the presenter has left the script at `step` */
 };
 
 /* Which columns of the board are shown when they do not all fit. The view notes what it has drawn. */
@@ -136,6 +140,9 @@ int dash_open(struct dash *, const char *path, struct err *);
 bool dash_tick(struct dash *, int64_t dt_ns);
 /* Chooses an event; 0 is before the first. */
 void dash_goto(struct dash *, uint64_t seq);
+/* How far the run has come, which in a live run may be after its last event. */
+int64_t dash_present_ns(const struct dash *);
+void dash_goto_present(struct dash *);
 /* The next (or the last) event that Flow shows; false when there is none. */
 bool dash_step(struct dash *, int by);
 /* True for an event that has a row in Flow. */

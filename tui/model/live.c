@@ -160,6 +160,11 @@ int live_send(struct live *l, const char *line, struct err *e)
 	return rc;
 }
 
+const char *live_path(const struct live *l)
+{
+	return l->path;
+}
+
 int64_t live_granted_ns(const struct live *l)
 {
 	return l->granted_ns;
@@ -183,7 +188,8 @@ void live_time_exactly(struct live *l, int64_t t_ns)
 
 void live_time(struct live *l, int64_t t_ns)
 {
-	live_time_exactly(l, l->granted_ns + (t_ns - l->granted_ns) / NS_PER_MS * NS_PER_MS);
+	if (t_ns > l->granted_ns)
+		live_time_exactly(l, (t_ns + NS_PER_MS - 1) / NS_PER_MS * NS_PER_MS);
 }
 
 const char *live_words(struct live *l)

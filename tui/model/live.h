@@ -22,10 +22,12 @@ struct live *live_start(const struct live_spec *, struct err *);
 int live_send(struct live *, const char *line, struct err *);
 /* The same, but the line is written together with the next one, or by live_over. */
 int live_queue(struct live *, const char *line, struct err *);
-/* On sim: lets time pass up to that moment of the run. */
+/* On sim: lets time pass up to that moment of the run, rounded up to a whole millisecond. */
 void live_time(struct live *, int64_t t_ns);
-/* The same without rounding down to whole milliseconds. */
+/* The same without rounding. */
 void live_time_exactly(struct live *, int64_t t_ns);
+/* Its run file; borrowed until live_stop. */
+const char *live_path(const struct live *);
 /* The moment up to which it was let go. */
 int64_t live_granted_ns(const struct live *);
 void live_set_granted(struct live *, int64_t t_ns);

@@ -27,7 +27,7 @@ uint64_t source_count(const struct source *);
 bool source_finished(const struct source *); /* it has ended, or was cut off */
 bool source_cut_off(const struct source *);  /* the harness was killed: there is no verdict, and no more will come */
 int64_t source_end_ns(struct source *); /* time of the last event */
-/* Of a live run on sim: where its time stood when it last waited for a line,
+/* Of a live run: where its time stood when it last waited for a line,
  * all events up to then are here; -1: it never did. */
 int64_t source_reached_ns(const struct source *);
 /* NULL when it is outside, or the file cannot be read there. */

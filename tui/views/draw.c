@@ -13,6 +13,14 @@
 
 enum { BOX_H = 6, BOX_MOST = 8, TESTS_W = 30 };
 
+static void print_live(struct buf *b, const struct dash *d)
+{
+	int64_t behind_s = d->live_sim ? 0 : (dash_present_ns(d) - d->t_ns) / NS_PER_S;
+	buf_str(b, d->narration.branch ? "BRANCH" : "LIVE");
+	if (behind_s > 0)
+		buf_printf(b, ", %lld s behind (F)", (long long)behind_s);
+}
+
 static void print_status(struct buf *b, struct dash *d)
 {
 	struct source *s = d->source;
@@ -20,7 +28,7 @@ static void print_status(struct buf *b, struct dash *d)
 	if (d->survey.seen < source_count(s))
 		buf_printf(b, "loading %d %%", (int)(100 * d->survey.seen / source_count(s)));
 	else if (d->live)
-		buf_str(b, "LIVE");
+		print_live(b, d);
 	else if (d->narration.say)
 		buf_str(b, "recorded");
 	else if (*verdict)
@@ -47,8 +55,9 @@ static void title_of_run(struct dash *d, struct grid *g)
 	struct source *s = d->source;
 	struct buf time = BUF_EMPTY, speed = BUF_EMPTY, status = BUF_EMPTY, test = BUF_EMPTY;
 	const char *lab = source_meta(s, STORE_LAB), *demo = d->narration.title;
+	bool follows = d->follow && !(d->live && d->live_sim); /* virtual time passes only while it plays */
 	buf_printf(&time, "  %.3f s", (double)d->t_ns / (double)NS_PER_S);
-	buf_printf(&speed, " x%g  %s  ", d->speed, d->follow ? "FOLLOWING" : d->playing ? "playing" : "PAUSED");
+	buf_printf(&speed, " x%g  %s  ", d->speed, follows ? "FOLLOWING" : d->playing ? "playing" : "PAUSED");
 	print_status(&status, d);
 	print_test(&test, d);
 	int end = g->w - (int)(time.n + speed.n + status.n);
@@ -117,9 +126,10 @@ static int narration_height(const struct narration *n, int w)
 
 static void narration(const struct narration *n, struct grid *g, struct rect r)
 {
-	char *head = xasprintf("%s  %d of %d", n->title, n->step, n->steps);
+	char *head = xasprintf("%s%s %d of %d", n->branch ? "Branch from step" : n->title, n->branch ? "" : " ", n->step,
+		n->steps);
 	grid_fill(g, r, LOOK_PLAIN, ' ');
-	grid_frame(g, r, LOOK_BOLD, head);
+	grid_frame(g, r, n->branch ? LOOK_BOLD | LOOK_YELLOW : LOOK_BOLD, head);
 	if (n->keys)
 		grid_printf(g, r.x + r.w - 4 - (int)strlen(n->keys), r.y + r.h - 1, -1, LOOK_PLAIN, " %s ", n->keys);
 	int look = n->gate ? LOOK_BOLD : LOOK_DIM; /* while a step plays, the picture moves on from its caption */

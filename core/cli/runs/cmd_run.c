@@ -30,7 +30,7 @@ enum { NODES_DEFAULT = 3, LATENCY_MAX_MS = 600000 };
 #define FOREVER_MS INT64_C(300000000000) /* nine years */
 
 struct options {
-	int64_t nodes, first, latency_ms, seed;
+	int64_t nodes, first, latency_ms, seed, event;
 	const char *fabric, *image, *store, *from;
 	double at_s;
 	bool timers, sockets, disk, etcd;
@@ -56,6 +56,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		return cmd_number(&cmd_run, o->name, value, 0, LATENCY_MAX_MS, &x->latency_ms);
 	if (strcmp(o->name, "seed") == 0)
 		return cmd_number(&cmd_run, o->name, value, 0, INT64_MAX, &x->seed);
+	if (strcmp(o->name, "event") == 0)
+		return cmd_number(&cmd_run, o->name, value, 0, INT64_MAX, &x->event);
 	if (strcmp(o->name, "at") == 0)
 		return take_seconds(x, value);
 	x->timers |= strcmp(o->name, "timers") == 0;
@@ -243,9 +245,9 @@ static int play_fork(struct rerun *a, struct store_run *r, const struct options 
 	struct session_script script;
 	const struct lab *lab = slice_is(store_meta_get(r, STORE_TEST), lab_raw.tests[0].id) ? &lab_raw : &lab_lines;
 	struct test test = lab->tests[0];
-	int64_t at_ns = o->at_s < 0 ? INT64_MAX : (int64_t)(o->at_s * 1e9), forked_ns = meta_int(r, STORE_FORKED, INT64_MAX);
+	int64_t at_ns = o->at_s < 0 ? INT64_MAX : llround(o->at_s * 1e9), forked_ns = meta_int(r, STORE_FORKED, INT64_MAX);
 	bool free_play = runfile_is_free(r), typed = free_play || store_meta_get(r, STORE_FORKED).s;
-	if (session_script_read(&script, r, typed ? at_ns : -1, &e) != 0) {
+	if (session_script_read(&script, r, typed ? at_ns : -1, o->event, &e) != 0) {
 		session_script_done(&script);
 		return cmd_world(&e);
 	}
@@ -297,7 +299,8 @@ static int play_from(const struct options *o, const struct workspace *w, const s
 
 static int run(int argc, char **argv)
 {
-	struct options o = { .nodes = NODES_DEFAULT, .first = 1, .latency_ms = -1, .fabric = "proc", .seed = 1, .at_s = -1 };
+	struct options o = { .nodes = NODES_DEFAULT, .first = 1, .latency_ms = -1, .fabric = "proc", .seed = 1, .at_s = -1,
+		.event = -1 };
 	struct cmd_words words;
 	struct workspace w;
 	struct err e = { "" };
@@ -310,6 +313,8 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_run, "unexpected argument \"%s\": name only one lab, or use --from", words.word[words.n - 1]);
 	if (o.at_s >= 0 && !o.from)
 		return cmd_usage(&cmd_run, "--at requires --from");
+	if (o.event >= 0 && o.at_s < 0)
+		return cmd_usage(&cmd_run, "--event requires --at");
 	if (workspace_open(&w, &e) != 0)
 		return cmd_usage(&cmd_run, "%s", e.text);
 	const struct lab *named = words.n && !words.after ? course_whole_lab(catalogue_lab(words.word[0])) : NULL;
@@ -339,6 +344,7 @@ static const struct cmd_option options[] = {
 	{ .name = "from", .value = "RUN", .choices = "@runs",
 	  .help = "replay this sim run, then continue interactively" },
 	{ .name = "at", .value = "S", .help = "with --from: replay up to second S (default: to the end)" },
+	{ .name = "event", .value = "N", .help = "with --at: leave out the commands that were typed after event N" },
 	{ .name = "sockets",
 	  .help = "the nodes are socket servers: each listens on $DLAB_LISTEN and finds its peers in $DLAB_PEERS" },
 	{ .name = "disk", .help = "sim: give each node a simulated disk, for powerloss and corrupt" },

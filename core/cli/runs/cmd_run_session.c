@@ -376,7 +376,7 @@ static void obey(struct session *s, struct slice line)
 static void tell_reached(struct session *s)
 {
 	struct play *p = s->play;
-	if (p->spec->store_live && p->ops->deterministic && !store_reached(p->store, play_now(p)))
+	if (p->spec->store_live && !store_reached(p->store, play_now(p)))
 		s->quit = true;
 }
 
@@ -431,18 +431,19 @@ static void script_add(struct session_script *s, const struct event *e)
 		.text = xasprintf("%.*s", SLICE_ARG(line)) };
 }
 
-int session_script_read(struct session_script *s, struct store_run *r, int64_t until_ns, struct err *e)
+int session_script_read(struct session_script *s, struct store_run *r, int64_t until_ns, int64_t until_seq,
+	struct err *e)
 {
 	enum { PAGE = 256 };
 	struct event page[PAGE];
 	int n = 0;
-	*s = (struct session_script){ .until_ns = until_ns };
+	*s = (struct session_script){ .until_ns = until_ns, .until_seq = until_seq };
 	for (uint64_t from = 1; ; from += (uint64_t)n) {
 		struct arena texts;
 		arena_init(&texts);
 		n = store_page(r, from, page, PAGE, &texts, e);
 		for (int i = 0; i < n && page[i].t_ns <= until_ns; i++)
-			if (run_command_of(&page[i]).s)
+			if (run_command_of(&page[i]).s && (until_seq < 0 || page[i].seq <= (uint64_t)until_seq))
 				script_add(s, &page[i]);
 		bool more = n == PAGE && page[n - 1].t_ns <= until_ns;
 		arena_done(&texts);
@@ -471,6 +472,8 @@ static void repeat(struct session *s)
 			play_pump(p, l->t_ns);
 		obey(s, slice_of(l->text));
 	}
+	while ((int64_t)trace_count(p->trace) < s->script->until_seq && play_pump_one(p, s->script->until_ns))
+		;
 	if (play_now(p) < s->script->until_ns)
 		go_on(s, s->script->until_ns, NULL);
 }

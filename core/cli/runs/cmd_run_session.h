@@ -19,6 +19,7 @@ struct session_script {
 	struct session_line *line; /* owned */
 	size_t n, cap;
 	int64_t until_ns;          /* after the last line, so far goes the repetition */
+	int64_t until_seq;         /* and among the events of that instant, up to this one; -1: not given */
 };
 
 enum { SESSION_PENDING = 100 };
@@ -49,7 +50,7 @@ void session_play(struct session *, struct play *);
 /* For run_spec.watch, with the session: a row on stdout. */
 void session_show(void *session, const struct trace *, const struct event *);
 /* What was typed in a stored run of free play, up to a time. 0, or -1 and an error. */
-int session_script_read(struct session_script *, struct store_run *, int64_t until_ns, struct err *);
+int session_script_read(struct session_script *, struct store_run *, int64_t until_ns, int64_t until_seq, struct err *);
 void session_script_done(struct session_script *);
 
 #endif

@@ -1,0 +1,395 @@
+#include "live_control.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "demo_clock.h"
+#include "demo_frames.h"
+#include "demo_place.h"
+#include "demo_session.h"
+#include "fault_restore.h"
+#include "source_save.h"
+#include "workspace.h"
+
+enum { FORK_LIMIT_MS = 120000, COMMAND_LIMIT_MS = 5000, FRAME_WAIT_MS = 10, QUIET_START_MS = 500 };
+
+static struct script_place playhead(const struct dash *d)
+{
+	return (struct script_place){ d->at, d->t_ns };
+}
+
+static bool in_branch(const struct live_control *c)
+{
+	return c->dash->narration.branch;
+}
+
+/* --- starting and stopping --- */
+
+static bool is_sim(char *const *words)
+{
+	for (; *words && strcmp(*words, "--") != 0; words++) {
+		bool names_fabric = strcmp(*words, "--fabric") == 0 || strcmp(*words, "-f") == 0;
+		if (strcmp(*words, "--fabric=sim") == 0 || strcmp(*words, "--from") == 0 ||
+		    (names_fabric && words[1] && strcmp(words[1], "sim") == 0))
+			return true;
+	}
+	return false;
+}
+
+/* Appends copies to a list that ends with NULL. Either may be NULL. */
+static char **add_words(char **list, char *const *words)
+{
+	size_t n = 0;
+	while (list && list[n])
+		n++;
+	for (; words && *words; words++) {
+		list = xrealloc(list, (n + 2) * sizeof *list);
+		list[n++] = xstrdup(*words);
+		list[n] = NULL;
+	}
+	return list;
+}
+
+/* Each run has a file of its own, in the workspace's runs, from where it can be repeated. */
+static struct live *start_run(struct live_control *c, char *const *words, const char *cwd, struct err *e)
+{
+	static char dlab[] = "dlab", run[] = "run", store[] = "--store";
+	char *runs = demo_runs(&c->fallback, e);
+	if (!runs)
+		return NULL;
+	char *path = xasprintf("%s/free.live-%ld-%d.db", runs, (long)getpid(), ++c->stores);
+	char **argv = add_words(add_words(NULL, (char *[]){ dlab, run, store, path, NULL }), words);
+	struct live *l = live_start(&(struct live_spec){ .argv = argv, .cwd = cwd, .store = path, .sim = is_sim(words) }, e);
+	command_free(argv);
+	free(path);
+	free(runs);
+	return l;
+}
+
+/* The captions of the branch on the screen. Call script_done. */
+static void script_of_branch(const struct live_control *c, struct demo_script *out)
+{
+	struct script_place end = { source_count(c->dash->source), dash_present_ns(c->dash) };
+	branch_script(out, &c->branch, &c->presenter->run.script, end);
+}
+
+/* Without its captions the file is still a run, so a failure to store them is not reported. */
+static void stop_run(struct live_control *c, struct live **run, bool is_branch)
+{
+	struct err ignored;
+	struct demo_script script;
+	if (!*run)
+		return;
+	char *path = xstrdup(live_path(*run));
+	if (c->presenter->live == *run)
+		c->presenter->live = NULL;
+	live_stop(*run);
+	*run = NULL;
+	if (is_branch && c->branch.n) {
+		script_of_branch(c, &script);
+		script_store(&script, path, &ignored);
+		script_done(&script);
+	} else if (!is_branch && c->presenter->run.demo) {
+		demo_store_script(&c->presenter->run, path, &ignored);
+	}
+	free(path);
+}
+
+void control_stop(struct live_control *c)
+{
+	stop_run(c, &c->parked, false);
+	stop_run(c, &c->live, in_branch(c)); /* last, so that it is the latest run */
+	branch_done(&c->branch);
+	command_free(c->command);
+	free(c->cwd);
+	c->command = NULL;
+	c->cwd = NULL;
+	c->dash->live = false;
+}
+
+void control_done(struct live_control *c)
+{
+	locked_folder_close(&c->fallback);
+}
+
+int control_start(struct live_control *c, char *const *words, const char *cwd, struct err *e)
+{
+	struct dash *d = c->dash;
+	struct live *l = start_run(c, words, cwd, e);
+	if (l)
+		control_stop(c);
+	if (!l || dash_open(d, live_path(l), e) != 0) {
+		live_stop(l);
+		return -1;
+	}
+	c->live = l;
+	c->starting_since_ns = clock_ns();
+	d->live = d->follow = true;
+	d->live_sim = is_sim(words);
+	d->playing = !d->live_sim;
+	while (*words && strcmp(*words, "--") != 0)
+		words++;
+	c->command = cwd ? add_words(NULL, words) : NULL;
+	c->cwd = cwd ? xstrdup(cwd) : NULL;
+	return 0;
+}
+
+/* --- forks --- */
+
+/* Shows another run of the same cluster, and keeps how the user looks at it. */
+static int show_run(struct dash *d, const struct live *l, struct err *e)
+{
+	const struct filter filter = d->filter;
+	const struct board_window board = d->board;
+	enum view view = d->view;
+	int pane = d->pane;
+	if (dash_open(d, live_path(l), e) != 0)
+		return -1;
+	while (survey_go(&d->survey, d->source, NS_PER_S))
+		;
+	d->filter = filter;
+	d->board = board;
+	d->view = view;
+	d->pane = pane;
+	d->row = GRID_MAX;
+	d->live = d->live_sim = true;
+	dash_goto_present(d);
+	return 0;
+}
+
+static int await_replay(struct live *l, struct err *e)
+{
+	struct source *s = source_open(live_path(l), e);
+	if (!s)
+		return -1;
+	bool arrived = demo_catch_up(l, s, clock_ns() + FORK_LIMIT_MS * NS_PER_MS);
+	const char *words = *live_words(l) ? live_words(l) : "it did not reach this point";
+	source_close(s);
+	return arrived ? 0 : err_set(e, "cannot repeat the run: %.*s", (int)strcspn(words, "\n"), words);
+}
+
+static struct live *start_fork(struct live_control *c, struct script_place place, struct err *e)
+{
+	static char from[] = "--from";
+	char *path = xstrdup(source_path(c->dash->source)), at[48], event[48];
+	snprintf(at, sizeof at, "--at=%.9f", (double)place.t_ns / (double)NS_PER_S);
+	snprintf(event, sizeof event, "--event=%llu", (unsigned long long)place.seq);
+	char **words = add_words(add_words(NULL, (char *[]){ from, path, at, event, NULL }), c->command);
+	dash_say(c->dash, false, "Replaying the run up to %.3f s...", (double)place.t_ns / (double)NS_PER_S);
+	c->redraw(c->ctx);
+	c->dash->message[0] = '\0';
+	struct live *l = start_run(c, words, c->cwd, e);
+	command_free(words);
+	free(path);
+	if (!l || await_replay(l, e) == 0)
+		return l;
+	live_stop(l);
+	return NULL;
+}
+
+/* If the fork does not start, everything stays as it was. */
+static int fork_at(struct live_control *c, struct script_place place, struct err *e)
+{
+	if (presenter_replays(c->presenter))
+		return err_set(e, "a recorded demo cannot be changed");
+	struct live *fork = start_fork(c, place, e);
+	if (!fork)
+		return -1;
+	if (c->presenter->run.demo && !in_branch(c)) {
+		presenter_leave(c->presenter);
+		c->parked = c->live;
+	} else {
+		stop_run(c, &c->live, in_branch(c));
+	}
+	c->live = fork;
+	branch_truncate(&c->branch, place);
+	return show_run(c->dash, fork, e);
+}
+
+int control_fork(struct live_control *c, struct err *e)
+{
+	return fork_at(c, playhead(c->dash), e);
+}
+
+/* --- commands --- */
+
+static void catch_up(struct live_control *c, int64_t limit_ms)
+{
+	demo_catch_up(c->live, c->dash->source, clock_ns() + limit_ms * NS_PER_MS);
+}
+
+static int send_now(struct live_control *c, const char *line, struct err *e)
+{
+	if (live_queue(c->live, line, e) != 0)
+		return -1;
+	dash_goto_present(c->dash);
+	branch_add(&c->branch, playhead(c->dash), line);
+	if (in_branch(c))
+		presenter_show_branch(c->presenter, &c->branch);
+	return 0;
+}
+
+/* A millisecond passes with each command: a later time shows that it has been carried out. */
+static int send_on_sim(struct live_control *c, const char *line, struct err *e)
+{
+	struct dash *d = c->dash;
+	bool at_present = d->follow || d->at == source_count(d->source) ||
+		(d->playing && d->t_ns + (int64_t)(d->speed * (double)NS_PER_S / 4) >= dash_present_ns(d));
+	bool forks = c->presenter->run.demo && (!in_branch(c) || !c->live || !at_present);
+	if (forks && control_fork(c, e) != 0)
+		return -1;
+	catch_up(c, COMMAND_LIMIT_MS);
+	if (send_now(c, line, e) != 0)
+		return -1;
+	live_time(c->live, live_granted_ns(c->live) + 1);
+	catch_up(c, COMMAND_LIMIT_MS);
+	dash_goto_present(d);
+	d->playing |= in_branch(c);
+	d->follow = !d->playing;
+	return 0;
+}
+
+static int send_in_real_time(struct live_control *c, const char *line, struct err *e)
+{
+	const struct scenario *demo = c->presenter->run.demo;
+	source_refresh(c->dash->source);
+	if (send_now(c, line, e) != 0)
+		return -1;
+	if (demo && !in_branch(c)) {
+		presenter_leave(c->presenter);
+		presenter_show_branch(c->presenter, &c->branch);
+	}
+	slow_motion_await(&c->presenter->slow, c->dash, demo ? demo->speed : 1);
+	return 0;
+}
+
+int control_send(struct live_control *c, const char *line, struct err *e)
+{
+	bool is_step = strcmp(line, "step") == 0;
+	if (presenter_replays(c->presenter))
+		return err_set(e, "a recorded demo cannot be changed");
+	if (!c->live && (!c->parked || is_step))
+		return err_set(e, "the live run has ended");
+	if (is_step)
+		return presenter_allows_step(c->presenter) ? live_send(c->live, line, e) : 0;
+	if (c->presenter->starting)
+		return err_set(e, "the nodes are still starting");
+	return c->dash->live_sim ? send_on_sim(c, line, e) : send_in_real_time(c, line, e);
+}
+
+/* --- going back --- */
+
+static int return_in_real_time(struct live_control *c, struct err *e)
+{
+	struct buf lines = BUF_EMPTY;
+	fault_restore(&lines, c->dash->source, &c->branch);
+	int rc = live_send(c->live, buf_cstr(&lines), e);
+	buf_done(&lines);
+	return rc;
+}
+
+static int return_on_sim(struct live_control *c, struct err *e)
+{
+	stop_run(c, &c->live, true);
+	if (show_run(c->dash, c->parked, e) != 0)
+		return -1;
+	c->live = c->parked;
+	c->parked = NULL;
+	return 0;
+}
+
+int control_return(struct live_control *c, struct err *e)
+{
+	struct dash *d = c->dash;
+	if (!in_branch(c))
+		return err_set(e, "%s", d->narration.say ? "the demo has not left its script" : "no demo is running");
+	if (!c->presenter->live)
+		return err_set(e, "the demo's run has ended");
+	if ((d->live_sim ? return_on_sim : return_in_real_time)(c, e) != 0)
+		return -1;
+	branch_done(&c->branch);
+	presenter_return(c->presenter);
+	dash_say(d, false, "Back at step %d.%s", d->narration.step,
+		d->live_sim ? "" : " Nodes and links are as before, but their data may differ.");
+	return 0;
+}
+
+int control_undo(struct live_control *c, struct err *e)
+{
+	if (c->branch.n == 0)
+		return err_set(e, "there is nothing to undo");
+	if (!c->dash->live_sim)
+		return err_set(e, "only sim can undo, because real time cannot be rewound");
+	const struct branch_action last = c->branch.action[c->branch.n - 1];
+	bool returns = in_branch(c) && last.place.seq == c->branch.action[0].place.seq;
+	char *line = xstrdup(last.line);
+	int rc = returns ? control_return(c, e) : fork_at(c, last.place, e);
+	if (rc == 0 && in_branch(c))
+		presenter_show_branch(c->presenter, &c->branch);
+	if (rc == 0)
+		dash_say(c->dash, false, "Undone: %s", line);
+	free(line);
+	return rc;
+}
+
+/* Captions hold only on sim, where the saved file gives the same run. */
+int control_save(struct live_control *c, const char *path, struct err *e)
+{
+	const struct scenario *demo = c->presenter->run.demo;
+	struct recording r = { .lab = demo ? demo->lab : NULL };
+	struct demo_script script = { 0 };
+	if (in_branch(c) && c->branch.n && c->dash->live_sim) {
+		script_of_branch(c, &script);
+		r.script = &script;
+	}
+	int rc = source_save(c->dash->source, &r, path, e);
+	script_done(&script);
+	return rc;
+}
+
+/* --- time --- */
+
+static void report_start(struct live_control *c)
+{
+	struct dash *d = c->dash;
+	int64_t ms = (clock_ns() - c->starting_since_ns) / NS_PER_MS;
+	bool containers = strcmp(source_meta(d->source, STORE_FABRIC), "docker") == 0 && source_count(d->source) == 0;
+	bool line_is_free = d->prompt == PROMPT_NONE && (!*d->message || strncmp(d->message, "Starting ", 9) == 0);
+	if (source_reached_ns(d->source) >= 0)
+		c->starting_since_ns = 0;
+	if (line_is_free && !c->starting_since_ns)
+		dash_say(d, false, "%s", d->live_sim && !d->narration.say ? "Virtual time is paused. Space runs it." : "");
+	else if (line_is_free && ms >= QUIET_START_MS)
+		dash_say(d, false, "Starting the %s: %lld s", containers ? "containers" : "nodes", (long long)ms / 1000);
+}
+
+static void grant_time(struct live_control *c, int64_t dt_ns)
+{
+	struct dash *d = c->dash;
+	if (source_reached_ns(d->source) > live_granted_ns(c->live)) /* it has begun, or was stepped */
+		live_set_granted(c->live, source_reached_ns(d->source));
+	if (!d->playing)
+		return;
+	live_time(c->live, d->t_ns + (int64_t)((double)dt_ns * d->speed));
+	catch_up(c, FRAME_WAIT_MS);
+}
+
+bool control_tick(struct live_control *c, int64_t dt_ns)
+{
+	struct dash *d = c->dash;
+	bool ended = c->live && live_over(c->live), starting = c->live && !ended && c->starting_since_ns;
+	if (in_branch(c) && d->live_sim && d->prompt != PROMPT_NONE)
+		dt_ns = 0; /* the next command meets the state on the screen */
+	if (ended) {
+		const char *words = live_words(c->live);
+		dash_say(d, *words, "%s", *words ? words : "the live run has ended");
+		stop_run(c, &c->live, in_branch(c));
+		d->live = false;
+	}
+	if (starting)
+		report_start(c);
+	if (c->live && d->live_sim && !presenter_sets_time(c->presenter))
+		grant_time(c, dt_ns);
+	return presenter_tick(c->presenter, dt_ns) || ended || starting;
+}

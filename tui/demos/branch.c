@@ -1,0 +1,74 @@
+#include "branch.h"
+
+#include <stdlib.h>
+
+#include "text.h"
+
+enum { NAMED_COLUMNS = 90 };
+
+static bool is_before(struct script_place a, struct script_place b)
+{
+	return a.seq < b.seq || (a.seq == b.seq && a.t_ns < b.t_ns);
+}
+
+void branch_add(struct branch *b, struct script_place place, const char *line)
+{
+	b->action = xrealloc(b->action, (b->n + 1) * sizeof *b->action);
+	b->action[b->n++] = (struct branch_action){ place, xstrdup(line) };
+}
+
+void branch_truncate(struct branch *b, struct script_place place)
+{
+	while (b->n > 0 && b->action[b->n - 1].place.seq >= place.seq)
+		free(b->action[--b->n].line);
+}
+
+void branch_done(struct branch *b)
+{
+	branch_truncate(b, (struct script_place){ 0 });
+	free(b->action);
+	b->action = NULL;
+}
+
+/* `:fork` sends "state", which changes nothing. */
+static const char *describe(const struct branch_action *a)
+{
+	return strcmp(a->line, "state") == 0 ? "only time passes" : a->line;
+}
+
+void branch_print(struct buf *out, const struct branch *b, size_t n)
+{
+	size_t first = n - 1, columns = strlen(describe(&b->action[first]));
+	while (first > 0 && (columns += 2 + strlen(describe(&b->action[first - 1]))) <= NAMED_COLUMNS)
+		first--;
+	buf_str(out, "What if: ");
+	if (first > 0)
+		buf_printf(out, "(%zu earlier) ", first);
+	for (size_t i = first; i < n; i++) {
+		buf_str(out, i > first ? "; " : "");
+		text_add(out, slice_of(describe(&b->action[i])), NAMED_COLUMNS, true);
+	}
+}
+
+void branch_script(struct demo_script *out, const struct branch *b, const struct demo_script *demo,
+	struct script_place end)
+{
+	struct script_step step = demo->steps[0];
+	struct buf caption = BUF_EMPTY;
+	script_init(out, demo->title, "", demo->speed);
+	for (size_t i = 0; i < demo->steps_n && !is_before(b->action[0].place, demo->steps[i].begin); i++) {
+		step = demo->steps[i];
+		if (is_before(step.begin, b->action[0].place))
+			script_set_step(out, i, &step);
+	}
+	for (size_t i = 0; i < b->n; i++) {
+		caption.n = 0;
+		branch_print(&caption, b, i + 1);
+		step.caption = buf_cstr(&caption);
+		step.question = step.note = "";
+		step.begin = b->action[i].place;
+		script_set_step(out, out->steps_n, &step);
+	}
+	out->end = is_before(out->end, end) ? end : out->end;
+	buf_done(&caption);
+}
