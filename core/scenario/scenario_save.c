@@ -61,7 +61,7 @@ static void add_text(struct recording *r, const char *key, const char *text)
 static void add_change(struct recording *r, const char *key, const char *before, const char *value)
 {
 	if (strcmp(before ? before : "", value) != 0)
-		buf_printf(&r->steps, "%s: %s\n", key, value);
+		buf_printf(&r->steps, "%s: %s\n", key, *value ? value : "off");
 }
 
 /* The script's steps that begin before event `seq`. */
@@ -80,6 +80,8 @@ static void add_script_steps(struct recording *r, uint64_t seq)
 		add_text(r, "note", step->note);
 		add_change(r, "view", before->view, step->view);
 		add_change(r, "messages", before->messages, step->messages);
+		if (!*step->messages)
+			continue;
 		add_change(r, "cells", before->cells, step->cells);
 		add_change(r, "timers", before->timers, step->timers);
 	}

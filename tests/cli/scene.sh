@@ -57,16 +57,15 @@ if [ "$fabric" = sim ]; then
 	keys 2 H t; ok "nor does a test" shows 'a live run is in progress'
 	keys 1; ok "and it is still there" shows 'When may n'
 	keys ':' 'kill n1,n2,n3' Enter
-	ok "it asks, where the run is ahead of the screen" looks grep -qE 'Enter forks|n2 ✗ down' shown
-	grep -q 'Enter forks' shown && keys Enter
 	ok "they are dead" shows 'n2 ✗ down'
-	ok "and the scene goes on" shows 'When may n'
-	keys NPage; ok "it says what it waits for" shows 'Waiting for a reply to the client.'
-	keys NPage; ok "and goes on without it" shows 'Not this time. Normally: A majority has'
+	ok "in a branch" shows 'Branch from step 2 of 7'
+	ok "without the script's caption" hasnt_now 'When may n'
 	keys ':' 'save improvised.scenario' Enter; ok "the run is saved as a scenario" shows 'saved the scenario'
 	ok "with the presenter's faults" has 'kill n1,n2,n3' improvised.scenario
+	keys r; ok "r returns to the step" shows 'When may n'
+	ok "where they are alive" hasnt_now 'n2 ✗ down'
 	keys Q Enter; ok "and ends" shows 'prompt>'
-	keys "$build/dlab demo improvised.scenario" Enter; ok "the saved file plays" shows 'improvised'
+	keys "$build/dlab demo improvised.scenario" Enter; ok "the saved file plays" shows 'Five Raft nodes start'
 	keys '>' '>' '>' '>' '>' '>' NPage; ok "its second step" shows '2 of 2'
 	keys NPage; ok "to its end" shows 'The end.'
 	ok "and crashes the same nodes" grep -q 'n2 ✗ down' shown
