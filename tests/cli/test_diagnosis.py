@@ -73,6 +73,18 @@ def verdict(folder, test, modes, fabric, wanted):
     assert run["timed_out"] == (modes in ("no-newline", "no-newline-later lockstep")), run
 
 
+def luck_is_not_blamed_on_names(folder):
+    def run(seed, first):
+        return subprocess.run([DLAB, "test", "unique-ids", "-t", "one-node", "-s", str(seed), "--first", first,
+                               "--no-shrink", *NODE, "lucky"], cwd=folder, capture_output=True, text=True)
+    for seed in range(1, 30):
+        done = run(seed, "1")
+        assert FIRST not in done.stdout, done
+        if done.returncode == 1 and run(seed, "0").returncode == 0:
+            return
+    raise AssertionError("no run passed by luck")
+
+
 def usage(folder, args, wanted):
     text = dlab(folder, 2, "test", *args.split()).stderr
     assert wanted in text, text
@@ -123,7 +135,7 @@ def main():
              for test, modes, fabrics, wanted in VERDICTS for fabric in fabrics.split()]
     cases += [(usage, *row) for row in USAGE] + [(fallback, call, "plain", "proc") for call in SYSCALLS]
     cases += [(fallback, "ptrace", "lockstep", "sim"), (fallback_in_free_play,), (no_fallback_for_determinism,),
-              (older_wording,)]
+              (older_wording,), (luck_is_not_blamed_on_names,)]
     with concurrent.futures.ThreadPoolExecutor(6) as pool:  # the slow cases wait for a timeout
         results = list(pool.map(passes, cases))
     print(f"{sum(results)} passed, {results.count(False)} failed")

@@ -1,5 +1,6 @@
 """A Maelstrom-style node for echo, unique-ids and broadcast. Its arguments select the mistakes that it makes."""
 import json
+import os
 import sys
 
 MODES = sys.argv[1:]
@@ -32,6 +33,8 @@ def handle(body):
     elif kind == "generate":
         values.append(0)
         number = int(me[1:])
+        if "lucky" in MODES:  # half of the seeds fail, whatever the first name is
+            return {"id": len(values) * (hash((number, int(os.environ["DLAB_SEED"]))) >> 9 & 1)}
         return {"id": [nodes[min(number, len(nodes) - 1) if "clamp" in MODES else number], len(values)]}
     elif kind == "read":
         return {"messages": values}

@@ -562,24 +562,36 @@ static void try_plain_order(const struct run_spec *spec, struct result *r)
 	result_done(&second);
 }
 
-/* Suggests --first 0 only if the same run passes with it. */
-static void try_first_zero(const struct run_spec *spec, struct result *r)
+static bool rerun_ends_in(const struct run_spec *spec, int first, uint64_t seed, enum verdict verdict)
 {
 	struct run_spec again = *spec;
 	struct result second;
 	struct err ignored;
 	struct turns turns = { .most = UINT64_MAX };
-	again.first = 0;
+	again.first = first;
+	again.seed = seed;
 	again.turns = &turns; /* so that a failure does not try another thread order */
+	again.try_first_zero = false;
 	again.store_path = NULL;
-	if (run_test(&again, &second, &ignored) == 0 && second.verdict == VERDICT_PASS) {
-		char *hint = xasprintf("this run passes when the first node is n0, as in Maelstrom. If your node expects those "
-			"names, add --first 0%s%s", r->hint ? ". Otherwise: " : "", r->hint ? r->hint : "");
-		free(r->hint);
-		r->hint = hint;
-		json_object_set_new(r->explanation, "hint_kind", json_string("next step"));
-	}
+	bool same = run_test(&again, &second, &ignored) == 0 && second.verdict == verdict;
 	result_done(&second);
+	return same;
+}
+
+/* Other names give another run, which may pass by luck. So they must decide the verdict with several seeds. */
+static void try_first_zero(const struct run_spec *spec, struct result *r)
+{
+	enum { SIM_SEEDS = 5, REAL_TIME_SEEDS = 3 };
+	uint64_t seeds = spec->fabric == &fabric_sim ? SIM_SEEDS : REAL_TIME_SEEDS;
+	for (uint64_t i = 0; i < seeds; i++)
+		if ((i > 0 && !rerun_ends_in(spec, spec->first, spec->seed + i, VERDICT_FAIL)) ||
+			!rerun_ends_in(spec, 0, spec->seed + i, VERDICT_PASS))
+			return;
+	char *hint = xasprintf("this run passes when the first node is n0, as in Maelstrom. If your node expects those "
+		"names, add --first 0%s%s", r->hint ? ". Otherwise: " : "", r->hint ? r->hint : "");
+	free(r->hint);
+	r->hint = hint;
+	json_object_set_new(r->explanation, "hint_kind", json_string("next step"));
 }
 
 static int run_once(const struct run_spec *spec, struct result *r, struct err *e, keep_fn keep, void *ctx)
