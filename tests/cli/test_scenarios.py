@@ -73,6 +73,15 @@ class Scenarios(unittest.TestCase):
                                    ("kill n9", 2, "7: n9 is not a node")):
             self.assertIn(f"a.scenario:{error}", self.dlab(status, "demo", self.write("a.scenario", start + end)))
 
+    def test_conditions_see_a_socket_server_s_replies(self):
+        self.write("server.py", "import os, socket\nhost, port = os.environ['DLAB_LISTEN'].split(':')\n"
+                   "server = socket.create_server((host, int(port)))\nwhile True:\n"
+                   "    with server.accept()[0] as client:\n        client.sendall(client.recv(999).upper())\n")
+        start = ("scenario: 1\nsockets: yes\nnodes: 1\ncommand: python3 server.py\ncaption: a\nexpect silence\n"
+                 f'n1 a"é"b\nexpect reply A"é"B\nn1 {"x" * 60}end\nexpect reply XEND\nexpect not replies 2\n')
+        for end, status in (("expect replies 1", 0), ("expect reply end", 1), ("expect silence", 1)):
+            self.dlab(status, "demo", self.write("a.scenario", start + end))
+
     def test_a_request_that_cannot_be_sent_is_reported(self):
         start = "scenario: 1\nlab: echo\n"
         request = "n1 echo echo=" + "x" * 62000

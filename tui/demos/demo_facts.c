@@ -5,6 +5,7 @@
 
 #include "canon.h"
 #include "proto.h"
+#include "socket_reply.h"
 
 void facts_init(struct demo_facts *f, const struct lanes *lanes)
 {
@@ -88,6 +89,8 @@ void facts_add(struct demo_facts *f, struct source *s, const struct event *e)
 	demo_messages_add(&f->messages, f->lanes, e, e->type ? source_type(s, e->type) : SLICE_NONE);
 	if (e->kind == EVENT_REPLY)
 		add_reply(f, s, e);
+	if (e->kind == EVENT_SOCK)
+		f->oks += socket_reply_read(e->text, &f->answer);
 	if ((e->kind == EVENT_CALL || e->kind == EVENT_SEND) && lane_is_client(f->lanes, e->src)) {
 		f->client = e->src;
 		f->client_answered = false;

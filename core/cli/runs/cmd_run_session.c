@@ -11,6 +11,7 @@
 #include "scenario_save.h"
 #include "scenario_syntax.h"
 #include "sock.h"
+#include "socket_reply.h"
 #include "text.h"
 
 enum { SLICE_MS = 20, STEP_LIMIT_MS = 10000, STEPS_MAX = 1000000, ASK_MS = RUN_REQUEST_MS,
@@ -163,8 +164,10 @@ static void request_raw(struct session *s, int node, struct slice line, bool wai
 	if (sock_state(client) == SOCK_OPEN && wait)
 		play_sock_recv_line(p, client, ASK_MS);
 	struct slice got = sock_got(client);
-	if (got.n > SOCK_QUOTE_MAX) /* its row has cut it */
+	if (got.n > SOCK_QUOTE_MAX) { /* its row has cut it */
 		say(s, "%.*s", got.n < WHOLE ? (int)got.n : WHOLE, got.s);
+		play_sock_note(p, node, SOCKET_WHOLE_REPLY "%.*s", got.n < WHOLE ? (int)got.n : WHOLE, got.s);
+	}
 	play_sock_close(p, client);
 }
 
