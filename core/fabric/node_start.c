@@ -129,7 +129,7 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 	size_t n = 0;
 	while (environ[n])
 		n++;
-	char **env = xcalloc(n + 15 + ROUGH_CLOCK_ENTRIES, sizeof *env), **at = env;
+	char **env = xcalloc(n + 16 + ROUGH_CLOCK_ENTRIES, sizeof *env), **at = env;
 	bool preloads = c->clock_ns || (!keeps_time && needs_hash_keys(r));
 	int ours = preloads ? clock_env(c, keeps_time ? VTIME_EPOCH_S * NS_PER_S : c->clock_ns, at) : 0;
 	at += ours;
@@ -157,6 +157,8 @@ static char **node_env(const struct router *r, int64_t now, int node, const stru
 	*at++ = xasprintf("DLAB_SEED=%llu", (unsigned long long)seed);
 	const struct local_clock *clock = &r->node[node].clock.local;
 	if (r->lockstep) {
+		if (!is_said(env, (int)(at - env), VTIME_DOTNET "="))
+			*at++ = xstrdup(VTIME_DOTNET "=0");
 		if (keeps_time) {
 			*at++ = xstrdup(VTIME_NO_LEAKS);
 			if (!is_said(env, (int)(at - env), VTIME_JAVA "="))

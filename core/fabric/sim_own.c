@@ -194,6 +194,12 @@ static int64_t init_limit(const struct fabric *f, int node)
 	return n->phase == NODE_INIT && !f->net ? n->init_sent_ns + f->cluster.init_limit_ns : INT64_MAX;
 }
 
+/* Such a start may take its whole limit in real time. It runs ahead, so that only one node has to prove that. */
+static bool starts_in_real_time(const struct fabric *f, int node)
+{
+	return f->own[node].doubted && init_limit(f, node) != INT64_MAX;
+}
+
 /* Nodes whose tickers fire together would otherwise take turns every microsecond, with a ptrace stop at each clock
  * read. Running ahead delays a node's input by at most RUN_AHEAD_NS. Its output is held until the others catch up. */
 static enum vtime_state run_ahead(struct fabric *f, int node, int64_t horizon)
@@ -205,6 +211,8 @@ static enum vtime_state run_ahead(struct fabric *f, int node, int64_t horizon)
 	}
 	bool is_slow = !f->net && f->cluster.network.mean_ns >= SLOW_NETWORK_NS;
 	int64_t limit = is_slow && horizon < f->now + RUN_AHEAD_NS ? f->now + RUN_AHEAD_NS : horizon;
+	if (starts_in_real_time(f, node) && limit < init_limit(f, node))
+		limit = init_limit(f, node);
 	enum vtime_state state = vtime_run(own->vtime, f->now, limit);
 	own->holds_output = limit > horizon && state == VTIME_SPOKE && vtime_said(own->vtime) > horizon;
 	return state;
@@ -234,6 +242,8 @@ static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns)
 		sim_take_log(f, node, false);
 	else if (state == VTIME_SPOKE)
 		hear(f, node);
+	else if (starts_in_real_time(f, node) && own->wake >= init_limit(f, node))
+		sim_end_node(f, node, "did not answer init in virtual time and was terminated");
 	else if (f->now >= init_limit(f, node))
 		sim_end_node(f, node, "did not answer init and was terminated");
 	if (own->vtime && ++f->steps % HOARD_CHECK == 0)

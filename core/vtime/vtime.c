@@ -361,7 +361,10 @@ static void leave_in_kernel(struct vtime *v, struct thread *t)
 {
 	char name[32];
 	name_call(t->tid, name, sizeof name);
-	vtime_doubts(v, "blocked in %s, which virtual time does not support", name);
+	/* A background thread may wait for ever to open a FIFO, as .NET's does for a debugger. Only its return would
+	 * happen at an unpredictable time. */
+	if (t->tid == t->of->pid || strncmp(name, "open", 4) != 0)
+		vtime_doubts(v, "blocked in %s, which virtual time does not support", name);
 	t->state = KERNEL;
 	t->patience = PATIENCE_MS;
 }
@@ -378,6 +381,8 @@ static bool kernel_look(struct vtime *v, bool patient)
 		if (t->state != KERNEL)
 			continue;
 		if (waitpid(t->tid, &status, __WALL | WNOHANG) == t->tid) {
+			if (WIFSTOPPED(status) && status >> 16 != PTRACE_EVENT_EXIT)
+				vtime_doubts(v, "blocked in open, which virtual time does not support");
 			t->state = READY;
 			take_stop(v, t, status);
 			any = true;
@@ -848,6 +853,11 @@ void vtime_print_waits(const struct vtime *v, struct buf *b)
 	for (size_t i = 0; i < v->threads; i++) {
 		const struct thread *t = v->thread[i];
 		const struct system_call *c = call_find(t->nr);
+		if (t->state == KERNEL) {
+			char name[32];
+			name_call(t->tid, name, sizeof name);
+			buf_printf(b, "thread %d is blocked in %s\n", t->id - v->first->id + 1, name);
+		}
 		if (t->state != FUTEX && t->state != SLEEP && t->state != SIGNAL && t->state != LOOK)
 			continue;
 		buf_printf(b, "thread %d is blocked in %s%s\n", t->id - v->first->id + 1, c->name,

@@ -30,6 +30,8 @@
 /* Likewise, unless it is set: Java looks how much memory the machine has in use, and what others have left in /tmp. */
 #define VTIME_JAVA "JAVA_TOOL_OPTIONS"
 #define VTIME_JAVA_OPTIONS "-XX:-UseContainerSupport -XX:-UsePerfData"
+/* Likewise, with the value 0: .NET leaves pipes for its debugger in /tmp, which the next run with that seed finds. */
+#define VTIME_DOTNET "DOTNET_EnableDiagnostics"
 #define VTIME_EPOCH_S INT64_C(1767225600) /* time 0 by the clock that tells the date: 2026 begins */
 
 struct disk;

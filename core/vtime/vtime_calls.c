@@ -136,7 +136,7 @@ static enum fate begin_clock(struct vtime *v, struct thread *t)
 	int clock = t->nr == SYS_clock_gettime ? (int)t->arg[0] : CLOCK_REALTIME;
 	if (clock > CLOCK_TAI)
 		return call_goes(v, t); /* there is none */
-	v->now += read_cost(t->of->image->page->reads++);
+	v->now += charge_read(t->of->image->page);
 	polling_note_clock_call(v, t);
 	int64_t now = clock_of(v, clock);
 	if (t->nr == SYS_clock_gettime)
@@ -666,6 +666,8 @@ static void charge(struct vtime *v, struct thread *t, const struct system_call *
 	t->free_calls = cost_ns || c->begin == begin_clock ? 0 : t->free_calls + 1;
 	v->now += t->free_calls > FREE_MOST ? THEN_NS : cost_ns;
 	v->gives_way |= t->free_calls > FREE_MOST;
+	if (c->begin != begin_clock && c->begin != begin_getcpu)
+		t->of->image->page->streak = 0;
 }
 
 enum fate call_try(struct vtime *v, struct thread *t)

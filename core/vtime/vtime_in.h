@@ -66,6 +66,7 @@ struct vtime_page {
 	int64_t now;         /* CLOCK_MONOTONIC */
 	int64_t stop_at;     /* a read of the clock that would reach it asks us */
 	int64_t reads;       /* of the clock, since the thread was let go */
+	int64_t streak;      /* clock reads since the last other system call */
 	int64_t free_reads;  /* so many more take no time (starts_instantly) */
 	int64_t functions;   /* so many more of Go's may begin before the meter traps */
 	int64_t pass, said;  /* 1: it may write once to its stdout without a stop; when it did */
@@ -85,6 +86,14 @@ enum { SPEECH_SURE = 32768 }; /* bytes that its stdout takes at once */
 static inline __attribute__((always_inline)) int64_t read_cost(int64_t reads)
 {
 	return reads < 4096 ? 1000 : 20000;
+}
+
+/* Counts a clock read and returns its cost. Runtimes such as .NET calibrate by doubling a batch of work until it takes
+ * more than a microsecond. Work takes no virtual time, so consecutive reads cost slightly more than that. */
+static inline __attribute__((always_inline)) int64_t charge_read(volatile struct vtime_page *page)
+{
+	enum { PLAIN_READS = 8, EXTRA_NS = 10 };
+	return read_cost(page->reads++) + (page->streak++ < PLAIN_READS ? 0 : EXTRA_NS);
 }
 
 /* The code of vtime_stub.c, which is copied to CODE_AT; it begins with the gate: `syscall`, and a trap. Then comes

@@ -27,8 +27,7 @@ static inline __attribute__((always_inline)) bool tick(int64_t *now)
 		*now = PAGE->now;
 		return true;
 	}
-	*now = PAGE->now + read_cost(PAGE->reads);
-	PAGE->reads = PAGE->reads + 1;
+	*now = PAGE->now + charge_read(PAGE);
 	if (*now >= PAGE->stop_at)
 		return false;
 	PAGE->now = *now;

@@ -37,6 +37,32 @@ class Warp(unittest.TestCase):
         return done
 
 
+class RuntimeStart(Warp):
+    program = "runtime_start"
+
+    def run_dlab(self, *words):
+        return subprocess.run([DLAB, *words], cwd=self.folder, env=self.env, text=True, stdin=subprocess.DEVNULL,
+                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=600).stdout
+
+    def grade(self, start):
+        return self.run_dlab("test", "echo", "-t", "one", "--no-shrink", "--", "./runtime_start", start,
+                             sys.executable, ROOT / "tests/nodes/protocol_mistakes.py")
+
+    def test_calibration_and_an_unused_fifo_are_reproducible(self):
+        self.warp("--", "./runtime_start", 1000)
+        self.warp("--", "./runtime_start", "fifo")
+
+    def test_a_fifo_that_opens_is_not(self):
+        self.assertIn("blocked in open", self.run_dlab("warp", "--", "./runtime_start", "used-fifo"))
+
+    def test_a_slow_start_is_reported_before_the_result(self):
+        self.assertRegex(self.grade("1000000"), r"(?s)warning.*--fabric proc.* one .*1 of 1 tests passed")
+
+    @unittest.skipUnless(SOAK, "takes the 10 s that a node has to start")
+    def test_a_start_that_never_ends_names_proc(self):
+        self.assertIn("try --fabric proc", self.grade("often"))
+
+
 class Preemption(Warp):
     program = "clock_spin"
 

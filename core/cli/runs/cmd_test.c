@@ -147,6 +147,7 @@ struct plan {
 	struct progress *progress;
 	const struct options *options;
 	bool start_failed, started; /* of some run */
+	bool warned_of_time; /* that virtual time does not suit the node */
 	size_t line;           /* the test whose line comes next */
 };
 
@@ -352,6 +353,23 @@ static void print_ready_lines(struct plan *p)
 	}
 }
 
+static bool is_about_virtual_time(const char *warning)
+{
+	return strstr(warning, "; --fabric proc uses real time");
+}
+
+/* Such runs are slow, so this warning does not wait for the last test. */
+static void warn_of_virtual_time(struct plan *p, const struct result *r)
+{
+	for (int k = 0; k < r->notices_n && !p->warned_of_time && !p->options->brief; k++) {
+		if (r->verdict != VERDICT_PASS || !is_about_virtual_time(r->notices[k]))
+			continue;
+		printf("%s  %swarning%s: %s\n", p->style.terminal ? "\r\033[K" : "", p->style.dim, p->style.off, r->notices[k]);
+		fflush(stdout);
+		p->warned_of_time = true;
+	}
+}
+
 static bool job_ended(void *ctx, size_t i, struct job *j)
 {
 	struct plan *p = ctx;
@@ -369,6 +387,7 @@ static bool job_ended(void *ctx, size_t i, struct job *j)
 	}
 	p->start_failed |= j->result.start_failed;
 	p->started |= !j->result.start_failed && verdict != VERDICT_WORLD;
+	warn_of_virtual_time(p, &j->result);
 	test_report_add(t, j);
 	t->enough = has_enough(p, t);
 	print_ready_lines(p);
@@ -448,7 +467,7 @@ static void print_passing_notices(const struct plan *p)
 			continue;
 		const struct result *r = &t->last->result;
 		for (int k = 0; k < r->notices_n; k++)
-			if (p->options->verbose || warning_is_relevant(r, r->notices[k]))
+			if (p->options->verbose || (warning_is_relevant(r, r->notices[k]) && !is_about_virtual_time(r->notices[k])))
 				printf("  %swarning%s in %s: %s\n", p->style.dim, p->style.off, t->test->id, r->notices[k]);
 	}
 }

@@ -108,6 +108,7 @@ static char **program_environment(struct arena *a, const struct temp_folder *tem
 	size_t n = 0;
 	putenv(no_leaks);
 	setenv(VTIME_JAVA, VTIME_JAVA_OPTIONS, 0);
+	setenv(VTIME_DOTNET, "0", 0);
 	if (!temp)
 		return environ;
 	while (environ[n])

@@ -482,6 +482,8 @@ static const char *start_hint(struct play *p, const char *seen, const struct eve
 {
 	if (!by_itself && strstr(seen, " more than "))
 		return ended_by_dlab;
+	if (!by_itself && strstr(seen, " in virtual time "))
+		return "virtual time may not support what this program or its runtime does at startup: try --fabric proc";
 	if (by_itself && p->result->stderr_tail)
 		return "the node exited during startup: check the last lines of its stderr";
 	if (p->lab->kind == LAB_SOCKETS)
