@@ -32,6 +32,10 @@ class Counting(WorkspaceTest):
         self.dlab(f"{self.STORM} --seeds 500 --skip 0")
         self.assertEqual(self.points(), 0)
 
+    def test_a_shortened_storm_of_a_given_command_shows_no_points(self):
+        output = self.dlab(f"{self.STORM} --seeds 2 -- ./election-node")
+        self.assertRegex(output, r"0 of 5 points.*\n.* 2 of its 500 runs, too few for points")
+
     def test_one_storm_in_real_time_earns_nothing(self):
         self.solve("echo")
         self.assertIn("does not count yet", self.dlab("test echo -t storm --fabric proc"))

@@ -16,7 +16,7 @@ struct test_report {
 	struct situations situations; /* of all runs */
 	json_t *skipped;  /* owned; what any run skipped (phase_log.h); or NULL */
 	bool enough;      /* no more of its runs are needed: n becomes what there were */
-	bool shortened;   /* it passed in a workspace, but with too few runs to earn its points */
+	bool shortened;   /* it passed, but with too few runs to earn its points */
 	int64_t real_ns, cpu_ns; /* of all runs */
 	struct job *worst;/* owned; the first that did not pass, by seed; or NULL */
 	struct job *last; /* owned; the last one that passed; or NULL */

@@ -327,9 +327,9 @@ static void record_test(struct plan *p, struct test_report *t)
 {
 	const struct job *last = t->worst ? t->worst : t->last;
 	static const char *const names[] = { "PASS", "FAIL", "UNKNOWN" };
+	t->shortened = test_report_passed(t) && is_partial(p, t);
 	if (!p->progress || last->result.verdict == VERDICT_WORLD)
 		return;
-	t->shortened = test_report_passed(t) && is_partial(p, t);
 	struct progress_result r = { .lab = p->lab->id, .test = t->test->id, .verdict = names[last->result.verdict],
 		.rule = last->result.rule, .passed = test_report_passed(t), .seed = last->spec.seed, .time_s = time(NULL),
 		.fabric = p->fabric->name, .first_seed = t->first_seed, .last_seed = t->last_seed, .violated = t->violated,
@@ -405,7 +405,12 @@ static void explain_uncounted(const struct plan *p)
 	struct arena arena;
 	struct err ignored;
 	arena_init(&arena);
-	for (const struct test_report *t = p->tests; p->progress && t < p->tests + p->tests_n; t++) {
+	for (const struct test_report *t = p->tests; t < p->tests + p->tests_n; t++) {
+		if (!p->progress) {
+			if (t->shortened)
+				printf("%s had %zu of its %zu runs, too few for points.\n", t->test->id, t->done, runs_to_count(p, t->test));
+			continue;
+		}
 		struct progress_row row = { .passes = 0 };
 		progress_find(p->progress, p->lab->id, t->test->id, &arena, &row, &ignored);
 		if (t->shortened && row.passes == 0)
@@ -741,7 +746,7 @@ static const struct cmd_option options[] = {
 const struct command cmd_test = {
 	.name = "test",
 	.arguments = "[LAB] [OPTIONS] [-- COMMAND...]",
-	.summary = "Grade a node: run a lab's tests against it",
+	.summary = "Run a lab's tests against a node",
 	.help = "Starts a cluster of your node for each test, runs the scenario, and explains any failure.\n"
 		"In a workspace (`dlab new`), the command comes from dlab.json. LAB defaults to the lab of the\n"
 		"current folder, or else the first lab you have not passed. Elsewhere, give the command after --.\n"
