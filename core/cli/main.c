@@ -17,43 +17,17 @@
 
 /* Those of the screen are there when tui/ is (the Makefile says so): without it, the rest works. */
 #ifdef DLAB_TUI
-#define SCREEN_COMMANDS(X) X(open) X(demo) X(site)
+#define ON_SCREEN(commands) commands
 #else
-#define SCREEN_COMMANDS(X)
+#define ON_SCREEN(commands)
 #endif
 
-/* One name a line, in the order in which `dlab help` shows them. */
+/* In the order of `dlab help`. A line is a group, whose title is in cmd.c. */
 #define COMMANDS(X) \
-	X(new) \
-	X(next) \
-	X(list) \
-	X(plan) \
-	X(guide) \
-	X(test) \
-	X(explore) \
-	X(watch) \
-	SCREEN_COMMANDS(X) \
-	X(replay) \
-	X(debug) \
-	X(export) \
-	X(shrink) \
-	X(course) \
-	X(grade) \
-	X(check) \
-	X(run) \
-	X(warp) \
-	X(hint) \
-	X(compare) \
-	X(solution) \
-	X(reset) \
-	X(maelstrom) \
-	X(doctor) \
-	X(clean) \
-	X(new_lab) \
-	X(check_lab) \
-	X(completion) \
-	X(man) \
-	X(help)
+	X(new) X(next) X(guide) X(test) X(hint) X(watch) X(list) X(plan) X(compare) X(solution) X(reset) \
+	X(replay) ON_SCREEN(X(open)) X(debug) X(shrink) X(explore) X(run) X(export) \
+	X(course) ON_SCREEN(X(demo) X(site)) X(grade) X(new_lab) X(check_lab) \
+	X(maelstrom) X(check) X(warp) X(doctor) X(clean) X(completion) X(man) X(help)
 
 #define X(name) extern const struct command cmd_##name;
 COMMANDS(X)

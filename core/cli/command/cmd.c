@@ -66,11 +66,23 @@ void cmd_print_help(const struct command *c)
 		printf("  %-14s :%-14s %s\n", keys[i].keys, keys[i].name, keys[i].help);
 }
 
+static void print_group_title(FILE *f, const struct command *c)
+{
+	static const struct { const char *first, *title; } groups[] = {
+		{ "new", "Learn" }, { "replay", "Debug" }, { "course", "Teach" }, { "maelstrom", "Other tools" },
+	};
+	for (size_t i = 0; i < ARRAY_LEN(groups); i++)
+		if (strcmp(c->name, groups[i].first) == 0)
+			fprintf(f, "\n%s\n", groups[i].title);
+}
+
 void cmd_print_all(FILE *f)
 {
-	fprintf(f, "dlab %s, a learning lab for distributed systems\n\nUsage: dlab COMMAND [ARGUMENTS]\n\n", DLAB_VERSION);
-	for (const struct command *const *c = all_commands; *c; c++)
+	fprintf(f, "dlab %s, a learning lab for distributed systems\n\nUsage: dlab COMMAND [ARGUMENTS]\n", DLAB_VERSION);
+	for (const struct command *const *c = all_commands; *c; c++) {
+		print_group_title(f, *c);
 		fprintf(f, "  %-10s  %s\n", (*c)->name, (*c)->summary);
+	}
 	fprintf(f, "\n`dlab help COMMAND` shows details. To get started: `dlab new DIR`.\n"
 		"If something does not work: `dlab doctor`, `dlab guide troubleshooting`.\n");
 }
