@@ -24,8 +24,7 @@ struct slice line_take_word(struct slice *line)
 	return word;
 }
 
-/* A JSON value at the front when there is one that ends at a space, else the word as a string. */
-static json_t *take_value(struct slice *line)
+json_t *run_take_value(struct slice *line)
 {
 	json_error_t e;
 	json_t *value = json_loadb(line->s, line->n, JSON_DECODE_ANY | JSON_DISABLE_EOF_CHECK | JSON_REJECT_DUPLICATES, &e);
@@ -56,7 +55,7 @@ static json_t *short_body(struct slice line, struct err *e)
 		}
 		char *key = xasprintf("%.*s", (int)n, line.s);
 		line = (struct slice){ line.s + n + 1, line.n - n - 1 };
-		if (json_object_set_new(body, key, take_value(&line)) != 0)
+		if (json_object_set_new(body, key, run_take_value(&line)) != 0)
 			err_set(e, "the request is not valid UTF-8");
 		free(key);
 	}
@@ -125,11 +124,50 @@ bool run_is_disk_fault(struct slice word)
 	return false;
 }
 
+static int count_sides(struct slice line)
+{
+	int sides = 1;
+	for (size_t i = 0; i < line.n; i++)
+		sides += line.s[i] == '|';
+	return sides;
+}
+
+/* "n1 | n2 n3 | n4": each side is cut off from the others. */
+static int parse_sides(const struct lanes *l, struct slice rest, struct fault out[RUN_FAULTS_MAX], struct err *e)
+{
+	int sides = count_sides(rest);
+	lane_set all = 0;
+	if (sides > l->nodes)
+		return err_set(e, "cut: there are more sides than nodes");
+	for (int i = 0; i < sides; i++) {
+		const char *bar = memchr(rest.s, '|', rest.n);
+		size_t n = bar ? (size_t)(bar - rest.s) : rest.n, skip = n + (bar != NULL);
+		struct buf text = BUF_EMPTY;
+		struct fault side[2];
+		buf_str(&text, "cut nobody >");
+		add_commas(&text, l, (struct slice){ rest.s, n });
+		int rc = fault_parse(l, buf_as_slice(&text), side, e);
+		buf_done(&text);
+		if (rc < 0)
+			return -1;
+		out[i] = (struct fault){ .kind = FAULT_CUT, .from = side->to & ~all };
+		if (!out[i].from)
+			return err_set(e, "cut: side %d has no node of its own", i + 1);
+		all |= side->to;
+		rest = (struct slice){ rest.s + skip, rest.n - skip };
+	}
+	for (int i = 0; i < sides; i++)
+		out[i].to = all & ~out[i].from;
+	return sides;
+}
+
 int run_fault_parse(const struct lanes *l, struct slice line, struct fault out[RUN_FAULTS_MAX], struct err *e)
 {
 	struct slice rest = line, word = line_take_word(&rest);
 	if (named_partition_exists(word))
 		return named_partition_cuts(l, word, rest, out, e);
+	if (slice_is(word, "cut") && count_sides(rest) > 2)
+		return parse_sides(l, rest, out, e);
 	struct buf text = BUF_EMPTY;
 	add_commas(&text, l, line);
 	int n = fault_parse(l, buf_as_slice(&text), out, e);

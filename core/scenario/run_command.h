@@ -22,6 +22,8 @@ struct slice line_trim(struct slice);
 /* Removes the first word, and the blanks around it. */
 struct slice line_take_word(struct slice *line);
 
+/* Removes a JSON value that ends at a space, or else a word as a string. Owned; NULL if it is not UTF-8. */
+json_t *run_take_value(struct slice *line);
 /* A JSON object, or the short form "echo echo=hi". `node` is for the example in an error. The caller owns the result;
  * NULL and an error. */
 json_t *run_request_parse(struct slice, const char *node, struct err *);
@@ -29,7 +31,8 @@ json_t *run_request_parse(struct slice, const char *node, struct err *);
 bool run_is_send(struct slice first_word);
 bool run_is_fault(struct slice first_word);
 bool run_is_disk_fault(struct slice first_word);
-/* As fault_parse, but commas between names are optional, and there are named partitions. */
+/* As fault_parse, but commas between names are optional, a cut may have more than two sides, and there are named
+ * partitions. */
 int run_fault_parse(const struct lanes *, struct slice, struct fault out[RUN_FAULTS_MAX], struct err *);
 /* Checks a whole line: a fault, or a request with or without "send". With `sockets`, a request is any text. */
 int run_command_check(const struct lanes *, struct slice, bool sockets, struct err *);

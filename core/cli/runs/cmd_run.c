@@ -371,6 +371,7 @@ const struct command cmd_run = {
 		"  lose n1 > n2 vote, hold n1 > n2 vote for 1s, release n1 > n2, redeliver n1 > n2 vote,\n"
 		"  isolate n1, halves, bridge, ring, kill n2, start n2, pause n2, resume n2,\n"
 		"  skew n2 +5s, jump n2 -1s, drift n2 +10%, powerloss n2, corrupt n2 (see `dlab guide faults`)\n"
+		"  crash leader, restart all, partition n1 n2, delay 100ms, loss 30% (see `dlab guide dashboard`)\n"
 		"  go MS (or go 1.5s, go 200us), step [N] (sim), state, help, quit\n\n"
 		"On proc, time keeps running. On sim, it advances only during a request, go or step.\n"
 		"In a script, each request waits up to 5 s for its answer.\n"

@@ -13,6 +13,7 @@
 #include "sock.h"
 #include "socket_reply.h"
 #include "text.h"
+#include "typed_command.h"
 
 enum { SLICE_MS = 20, STEP_LIMIT_MS = 10000, STEPS_MAX = 1000000, ASK_MS = RUN_REQUEST_MS,
        LINE_LIMIT = 2 * LINE_MAX_BYTES,
@@ -189,6 +190,9 @@ static const char help[] =
 	"  hold n1 > n2 vote for 1s         delay only the next vote; or \"until released\", then release n1 > n2\n"
 	"  redeliver n1 > n2 vote           deliver the last vote again; add \"number 3\" for the third of the run\n"
 	"  kill n2   start n2   pause n2   resume n2\n"
+	"  crash leader   restart all       other words for kill and start; a role can replace a name\n"
+	"  partition n1 n2   cut n1 n2      separate these nodes from the rest; cut the link between them\n"
+	"  delay 100ms   loss n1 30%        without sides: on all links, or on those of one node\n"
 	"  skew n2 +5s   jump n2 -1s        set the wall clock's offset; step the wall clock\n"
 	"  drift n2 +10%                    make both clocks run fast or slow\n"
 	"  powerloss n2   corrupt n2        with --disk: crash and lose unsynced data; flip a stored bit\n"
@@ -271,23 +275,29 @@ static void say_pending(struct session *s)
 			say(s, "  %.*s", SLICE_ARG(trace_at(t, seq)->text));
 }
 
+static const struct moment *current_moment(struct session *s)
+{
+	const struct play *p = s->play;
+	for (uint64_t seq = s->now.seq + 1; seq <= trace_count(p->trace); seq++)
+		moment_apply(&s->now, &p->lanes, trace_at(p->trace, seq));
+	s->now.t_ns = play_now(p);
+	return &s->now;
+}
+
 static void do_state(struct session *s, struct slice rest)
 {
 	static const char *const words[] = { [LIFE_DOWN] = "down", [LIFE_UP] = "up", [LIFE_PAUSED] = "paused" };
 	const struct play *p = s->play;
 	uint64_t heal = 0, count = trace_count(p->trace);
-	struct moment now = { 0 };
+	const struct moment *now = current_moment(s);
 	(void)rest;
-	for (uint64_t q = 1; q <= count; q++)
-		moment_apply(&now, &p->lanes, trace_at(p->trace, q));
-	now.t_ns = play_now(p);
 	say(s, "%.3f s", (double)play_now(p) / (double)NS_PER_S);
 	for (int i = 0; i < play_nodes(p); i++) {
-		const struct node_moment *n = &now.node[i];
+		const struct node_moment *n = &now->node[i];
 		struct buf b = BUF_EMPTY;
 		if (n->report)
 			rows_print_body(&b, trace_at(p->trace, n->report)->text);
-		moment_print_clock(&b, &now, i);
+		moment_print_clock(&b, now, i);
 		say(s, "  %-4s %-7s %.*s", play_node_name(p, i), words[n->life], SLICE_ARG(b));
 		buf_done(&b);
 	}
@@ -295,7 +305,7 @@ static void do_state(struct session *s, struct slice rest)
 		if (trace_at(p->trace, q)->kind == EVENT_FAULT && trace_at(p->trace, q)->arg == FAULT_HEAL)
 			heal = q;
 	for (uint64_t q = heal + 1; q <= count; q++)
-		if (trace_at(p->trace, q)->kind == EVENT_FAULT && !is_over(p, &now, trace_at(p->trace, q)))
+		if (trace_at(p->trace, q)->kind == EVENT_FAULT && !is_over(p, now, trace_at(p->trace, q)))
 			say(s, "  %.*s", SLICE_ARG(trace_at(p->trace, q)->text));
 	say_pending(s);
 }
@@ -339,6 +349,47 @@ static void remark(struct session *s, struct slice line)
 		.text = slice_of(arena_printf(&p->arena, RUN_COMMAND_MARK "%.*s", SLICE_ARG(line))) });
 }
 
+/* A fault or a request in the form that the trace records. */
+static void execute(struct session *s, struct slice line)
+{
+	struct slice rest = line, word = line_take_word(&rest);
+	bool wait = !run_is_send(word);
+	if (!wait)
+		word = line_take_word(&rest);
+	bool all = slice_is(word, "all");
+	int lane = all ? ALL_NODES : lane_find(&s->play->lanes, word);
+	remark(s, line);
+	if (all || lane_is_node(&s->play->lanes, lane))
+		(s->play->lab->kind == LAB_SOCKETS ? request_raw : request)(s, lane, rest, wait);
+	else
+		do_fault(s, line);
+}
+
+static const struct event *event_at(void *trace, uint64_t seq)
+{
+	return trace_at(trace, seq);
+}
+
+static void translate_and_execute(struct session *s, struct slice typed)
+{
+	struct play *p = s->play;
+	struct run_state state = { .lanes = &p->lanes, .now = current_moment(s), .fabric = p->ops,
+		.lab = run_state_lab(p->lab->id, p->spec->options), .sockets = p->lab->kind == LAB_SOCKETS,
+		.disks = p->cluster.has_disks, .event = event_at, .ctx = p->trace };
+	struct buf text = BUF_EMPTY;
+	struct err why = { "" };
+	enum typed_result result = typed_command_translate(&state, typed, &text, &why);
+	struct slice line = arena_copy(&p->arena, buf_as_slice(&text)), rest = line;
+	buf_done(&text);
+	if (result == TYPED_INVALID) {
+		complain(s, why.text);
+		return;
+	}
+	if (result == TYPED_NO_EFFECT && run_is_fault(line_take_word(&rest))) /* `ask` reports a request's */
+		say(s, "no change: %s", why.text);
+	execute(s, line);
+}
+
 static void obey(struct session *s, struct slice line)
 {
 	static const struct { const char *word; void (*fn)(struct session *, struct slice rest); } verbs[] = {
@@ -354,24 +405,7 @@ static void obey(struct session *s, struct slice line)
 			verbs[i].fn(s, rest);
 			return;
 		}
-	bool wait = !run_is_send(word);
-	if (!wait)
-		word = line_take_word(&rest);
-	bool all = slice_is(word, "all");
-	int lane = all ? ALL_NODES : lane_find(&s->play->lanes, word);
-	if (all || lane_is_node(&s->play->lanes, lane)) {
-		remark(s, whole);
-		(s->play->lab->kind == LAB_SOCKETS ? request_raw : request)(s, lane, rest, wait);
-	} else if (run_is_fault(word)) {
-		remark(s, whole);
-		do_fault(s, whole);
-	} else {
-		char *text = xasprintf("\"%.*s\" is neither a node (%s to %s) nor a command; `help` lists them",
-			word.n > 40 ? 40 : (int)word.n, word.s, play_node_name(s->play, 0),
-			play_node_name(s->play, play_nodes(s->play) - 1));
-		complain(s, text);
-		free(text);
-	}
+	translate_and_execute(s, whole);
 }
 
 /* Tells who looks on how far the run is. A file that cannot be written shows nobody anything:
@@ -473,7 +507,7 @@ static void repeat(struct session *s)
 			;
 		if (trace_count(p->trace) + 1 == l->seq && play_now(p) < l->t_ns)
 			play_pump(p, l->t_ns);
-		obey(s, slice_of(l->text));
+		execute(s, slice_of(l->text));
 	}
 	while ((int64_t)trace_count(p->trace) < s->script->until_seq && play_pump_one(p, s->script->until_ns))
 		;

@@ -5,6 +5,7 @@
 #ifndef DLAB_CMD_RUN_SESSION_H
 #define DLAB_CMD_RUN_SESSION_H
 
+#include "moment.h"
 #include "play.h"
 #include "rows.h"
 
@@ -34,6 +35,7 @@ struct session {
 	struct buf out;
 	struct buf in;            /* what was read of stdin and not used yet */
 	struct buf line;          /* the one that is obeyed; here, because the play may be left in its midst */
+	struct moment now;        /* at the latest command */
 	bool in_ended, quit;
 	bool terminal;            /* stdin is one */
 	bool timers;              /* show also those that go off */

@@ -1,0 +1,131 @@
+#include "fault_effect.h"
+
+static bool changes_node(const struct run_state *s, const struct fault *f, int node, struct err *why)
+{
+	enum life life = run_state_life(s, node);
+	const struct local_clock *clock = &s->now->clock[node];
+	const char *name = lane_name(s->lanes, node);
+	if (life == LIFE_DOWN && (f->kind == FAULT_KILL || f->kind == FAULT_PAUSE || f->kind == FAULT_RESUME))
+		err_set(why, "%s is already down; `restart %s` starts it", name, name);
+	else if (life == LIFE_PAUSED && (f->kind == FAULT_PAUSE || f->kind == FAULT_START))
+		err_set(why, "%s is paused; `resume %s` continues it", name, name);
+	else if (life == LIFE_UP && (f->kind == FAULT_START || f->kind == FAULT_RESUME))
+		err_set(why, "%s is already running; `%s %s` stops it", name, f->kind == FAULT_START ? "crash" : "pause", name);
+	else if ((f->kind == FAULT_JUMP && !f->offset_ns) || (f->kind == FAULT_DRIFT && f->drift_ppm == clock->drift_ppm) ||
+		(f->kind == FAULT_SKEW && !clock->drift_ppm && f->offset_ns == local_clock_skew(clock, s->now->t_ns)))
+		err_set(why, "%s's clock already has this setting", name);
+	else
+		return true;
+	return false;
+}
+
+/* Whether one of the fault's links has, or lacks, a fault of this kind. */
+static bool any_link(const struct run_state *s, const struct fault *f, int kind, bool has)
+{
+	for (int to = 0; to < s->lanes->nodes + SERVICES; to++) {
+		lane_set senders = has ? s->now->links[kind][to] : ~s->now->links[kind][to];
+		if ((f->to & lane_bit(to)) && (f->from & senders & ~lane_bit(to)))
+			return true;
+	}
+	return false;
+}
+
+/* As run_state_previous. */
+static bool previous_fault(const struct run_state *s, uint64_t *seq, struct fault out[2])
+{
+	struct err ignored;
+	const struct event *e = run_state_previous(s, EVENT_FAULT, seq);
+	return e && fault_parse(s->lanes, e->text, out, &ignored) > 0;
+}
+
+static bool overlaps(const struct fault *a, const struct fault *b)
+{
+	lane_set from = a->from & b->from, to = a->to & b->to;
+	return from && to && lane_set_count(from | to) > 1;
+}
+
+static bool covers(const struct fault *a, const struct fault *b)
+{
+	return !(b->from & ~a->from) && !(b->to & ~a->to);
+}
+
+static bool repeats_setting(const struct run_state *s, const struct fault *f)
+{
+	struct fault old[2];
+	for (uint64_t seq = 0; previous_fault(s, &seq, old) && old->kind != FAULT_HEAL;)
+		if (old->kind == f->kind && overlaps(old, f))
+			return covers(old, f) && old->p_million == f->p_million && old->mean_ns == f->mean_ns &&
+				old->jitter_ns == f->jitter_ns && old->dist == f->dist && old->rate_bps == f->rate_bps;
+	return false;
+}
+
+static bool may_need_healing(const struct run_state *s)
+{
+	struct fault old[2];
+	uint64_t seq = 0;
+	while (previous_fault(s, &seq, old)) {
+		if (old->kind == FAULT_HEAL)
+			return false;
+		if (fault_is_of_links(old->kind) && old->kind != FAULT_CUT && old->kind != FAULT_UNCUT)
+			return true;
+	}
+	return seq != 0;
+}
+
+static bool may_be_held(const struct run_state *s, const struct fault *release)
+{
+	struct fault old[2];
+	uint64_t seq = 0;
+	while (previous_fault(s, &seq, old)) {
+		if (old->kind == FAULT_RELEASE && covers(old, release) && !*old->type && !old->number)
+			return false;
+		if (old->kind == FAULT_HOLD && overlaps(old, release))
+			return true;
+	}
+	return seq != 0;
+}
+
+static bool may_have_been_sent(const struct run_state *s, const struct fault *f)
+{
+	uint64_t seq = 0;
+	int lanes = s->lanes->nodes + SERVICES;
+	for (const struct event *e; (e = run_state_previous(s, EVENT_SEND, &seq));)
+		if (e->src >= 0 && e->src < lanes && e->dst >= 0 && e->dst < lanes &&
+			fault_matches_message(f, e->src, e->dst, e->text))
+			return true;
+	return seq != 0;
+}
+
+/* NULL if the fault may have an effect. */
+static const char *why_links_stay(const struct run_state *s, const struct fault *f)
+{
+	if (f->kind != FAULT_HEAL && !overlaps(f, f))
+		return "a link needs two different nodes, one on each side";
+	switch (f->kind) {
+	case FAULT_HEAL:
+		return !moment_links_are_whole(s->now) || may_need_healing(s) ? NULL :
+			"the network has no faults; `restart` and `resume` bring back a node";
+	case FAULT_CUT: return any_link(s, f, FAULT_CUT, false) ? NULL : "these links are already cut; `heal` restores them";
+	case FAULT_UNCUT: return any_link(s, f, FAULT_CUT, true) ? NULL : "these links are not cut";
+	case FAULT_RELEASE: return may_be_held(s, f) ? NULL : "no message is held on these links";
+	case FAULT_REDELIVER: return may_have_been_sent(s, f) ? NULL : "no such message has been sent on these links";
+	case FAULT_LATE:
+	case FAULT_LOSE:
+	case FAULT_HOLD: return NULL;
+	default: return repeats_setting(s, f) ? "these links already have this setting; `heal` removes it" : NULL;
+	}
+}
+
+bool faults_have_effect(const struct run_state *s, const struct fault *faults, int n, struct err *why)
+{
+	for (const struct fault *f = faults; f < faults + n; f++) {
+		const char *reason = fault_is_of_links(f->kind) ? why_links_stay(s, f) : "the command names no node";
+		if (!reason)
+			return true;
+		err_set(why, "%s", reason);
+		for (int node = 0; !fault_is_of_links(f->kind) && node < s->lanes->nodes; node++)
+			if ((f->from & lane_bit(node)) && changes_node(s, f, node, why))
+				return true;
+	}
+	return false;
+}

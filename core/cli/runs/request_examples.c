@@ -1,0 +1,247 @@
+#include "request_examples.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#include "calls.h"
+#include "run_command.h"
+#include "scenario_files.h"
+#include "scenario_variables.h"
+
+enum { EXAMPLE_BYTES = 160, RECENT_REQUESTS = 500 };
+
+struct collector {
+	const struct run_state *run;
+	json_t *examples;
+	json_t *used; /* for each field name, a list of its values */
+};
+
+json_t *member_get(const json_t *object, struct slice name)
+{
+	char *key = xasprintf("%.*s", SLICE_ARG(name));
+	json_t *value = json_get(object, key);
+	free(key);
+	return value;
+}
+
+int member_set(json_t *object, struct slice name, json_t *value)
+{
+	char *key = xasprintf("%.*s", SLICE_ARG(name));
+	int rc = json_object_set_new(object, key, value);
+	free(key);
+	return rc;
+}
+
+static bool is_plain_word(const char *s)
+{
+	if (!s || !isalpha((unsigned char)*s) || !strcmp(s, "true") || !strcmp(s, "false") || !strcmp(s, "null"))
+		return false;
+	while (isalnum((unsigned char)*s) || *s == '_' || *s == '-')
+		s++;
+	return !*s;
+}
+
+void request_fields_print(struct buf *b, json_t *fields)
+{
+	const char *name;
+	json_t *value;
+	json_object_foreach(fields, name, value) {
+		buf_printf(b, " %s=", name);
+		if (is_plain_word(json_string_value(value)))
+			buf_str(b, json_string_value(value));
+		else
+			json_print(b, value);
+	}
+}
+
+/* --- requests that were sent --- */
+
+static void note_values(struct collector *c, json_t *fields)
+{
+	const char *name;
+	json_t *value;
+	json_object_foreach(fields, name, value) {
+		if (!json_get(c->used, name))
+			json_object_set_new(c->used, name, json_array());
+		json_array_append(json_get(c->used, name), value);
+	}
+}
+
+/* Tests also send malformed requests. */
+static bool is_well_formed(const struct lab *lab, const char *type, const json_t *fields)
+{
+	const struct call *call = lab ? call_asked(lab, slice_of(type)) : NULL;
+	struct call_key key;
+	for (const char *at = call ? call->ask : ""; call && strchr(call->ask, '{') && call_key_next(&at, &key);) {
+		const json_t *value = member_get(fields, key.name);
+		if (value ? !call_fits(key.type, value) : !key.may_lack)
+			return false;
+	}
+	return true;
+}
+
+static void add_request(struct collector *c, json_t *body, bool to_all, bool replace)
+{
+	const char *type = json_get_string(body, "type", "");
+	if (!is_plain_word(type) || strcmp(type, "init") == 0)
+		return;
+	json_t *fields = json_copy(body), *known = json_get(c->examples, type);
+	json_object_del(fields, "type");
+	json_object_del(fields, "msg_id");
+	note_values(c, fields);
+	bool usable = json_dumpb(fields, NULL, 0, JSON_COMPACT) <= EXAMPLE_BYTES && is_well_formed(c->run->lab, type, fields);
+	if (usable && !known)
+		json_object_set_new(c->examples, type, json_pack("{sOsb}", "fields", fields, "all", to_all));
+	else if (usable && replace)
+		json_object_set(known, "fields", fields);
+	json_decref(fields);
+}
+
+static bool is_declared(const struct lab *lab, const json_t *body)
+{
+	return lab && call_asked(lab, slice_of(json_get_string(body, "type", "")));
+}
+
+/* Another demo may use a node of its own, with requests that the lab does not have. */
+static void add_demo(struct collector *c, const struct scenario *demo)
+{
+	struct variables variables = { 0 };
+	struct buf text = BUF_EMPTY;
+	variables_bind_missing(&variables, &demo->lanes);
+	for (const struct scenario_action *a = demo->actions; a < demo->actions + demo->actions_n; a++) {
+		if (a->kind != ACTION_SEND && a->kind != ACTION_REQUEST)
+			continue;
+		struct err ignored;
+		text.n = 0;
+		variables_expand(&text, &variables, &demo->lanes, a->text);
+		struct slice rest = buf_as_slice(&text), target = line_take_word(&rest);
+		if (a->kind == ACTION_SEND)
+			target = line_take_word(&rest);
+		json_t *body = run_request_parse(rest, "", &ignored);
+		if (demo == c->run->demo || is_declared(c->run->lab, body))
+			add_request(c, body, slice_is(target, "all"), false);
+		json_decref(body);
+	}
+	buf_done(&text);
+}
+
+static void add_demos_of_lab(struct collector *c)
+{
+	struct demo_list list;
+	demo_list_open(&list);
+	for (size_t i = 0; i < list.n; i++)
+		if (list.demo[i]->lab && strcmp(list.demo[i]->lab, c->run->lab->id) == 0)
+			add_demo(c, list.demo[i]);
+	demo_list_close(&list);
+}
+
+static void add_run(struct collector *c)
+{
+	json_t *recent[RECENT_REQUESTS];
+	int n = 0;
+	uint64_t seq = 0;
+	for (const struct event *e; n < RECENT_REQUESTS && (e = run_state_previous(c->run, EVENT_CALL, &seq));)
+		recent[n++] = json_loadb(e->text.s, e->text.n, 0, NULL);
+	while (n-- > 0) {
+		const char *type = json_get_string(recent[n], "type", "");
+		if (!c->run->lab || is_declared(c->run->lab, recent[n]) || json_get(c->examples, type))
+			add_request(c, recent[n], false, true);
+		json_decref(recent[n]);
+	}
+}
+
+/* --- requests that are only declared --- */
+
+static bool is_one_of(struct slice name, const char *words)
+{
+	for (struct slice rest = slice_of(words); rest.n;)
+		if (slice_eq(line_take_word(&rest), name))
+			return true;
+	return false;
+}
+
+/* Prefers what another request had in a field of that name, so that a read finds the key of a write. */
+static json_t *value_for(const struct collector *c, const struct call_key *key)
+{
+	const struct lanes *l = c->run->lanes;
+	json_t *used = member_get(c->used, key->name);
+	for (size_t i = json_array_size(used); i-- > 0;)
+		if (call_fits(key->type, json_array_get(used, i)))
+			return json_incref(json_array_get(used, i));
+	if (slice_is(key->type, "text"))
+		return json_string(is_one_of(key->name, "to node") ? lane_name(l, l->nodes - 1) : "a");
+	if (slice_is(key->type, "bool"))
+		return json_false();
+	return key->type.s[0] == '[' ? json_array() : key->type.s[0] == '{' ? json_object() : json_integer(1);
+}
+
+static void add_declared(struct collector *c, const struct call *call)
+{
+	struct slice type = call_name(call->ask);
+	struct call_key key;
+	if (member_get(c->examples, type))
+		return;
+	json_t *fields = json_object();
+	for (const char *at = call->ask; strchr(call->ask, '{') && call_key_next(&at, &key);)
+		if (!key.may_lack)
+			member_set(fields, key.name, value_for(c, &key));
+	member_set(c->examples, type, json_pack("{sosb}", "fields", fields, "all", false));
+}
+
+/* --- unused values --- */
+
+static bool contains(const json_t *list, const json_t *value)
+{
+	for (size_t i = 0; i < json_array_size(list); i++)
+		if (json_equal(json_array_get(list, i), value))
+			return true;
+	return false;
+}
+
+static json_t *unused_value(const json_t *used, const char *name, const json_t *like)
+{
+	static const char *const words[] = { "fig", "kiwi", "lime", "mango", "pear", "plum" };
+	for (size_t i = 0;; i++) {
+		bool word = i < ARRAY_LEN(words) && strcmp(name, "session") != 0;
+		json_t *value = json_is_integer(like) ? json_integer(json_integer_value(like) % 1000000 + (json_int_t)i) :
+			word ? json_string(words[i]) : json_sprintf("%c%zu", name[0], i + 1);
+		if (!contains(used, value))
+			return value;
+		json_decref(value);
+	}
+}
+
+/* An ID that is a request's only field refers to an earlier request, as in `status trip=1`. */
+static void renew_values(const struct collector *c, json_t *fields)
+{
+	const char *name;
+	json_t *value;
+	json_object_foreach(fields, name, value) {
+		bool renew = is_one_of(slice_of(name), "value command message msg text session") ||
+			(is_one_of(slice_of(name), "id trip") && json_object_size(fields) > 1);
+		if (renew && (json_is_integer(value) || json_is_string(value)))
+			json_object_set_new(fields, name, unused_value(json_get(c->used, name), name, value));
+		else if (strcmp(name, "seq") == 0 && json_get(fields, "session"))
+			json_object_set_new(fields, name, json_integer(1));
+	}
+}
+
+json_t *request_examples(const struct run_state *run)
+{
+	if (run->sockets)
+		return json_object();
+	struct collector c = { .run = run, .examples = json_object(), .used = json_object() };
+	if (run->demo)
+		add_demo(&c, run->demo);
+	if (run->lab)
+		add_demos_of_lab(&c);
+	add_run(&c);
+	for (const struct call *call = run->lab ? run->lab->calls : NULL; call && call->ask; call++)
+		add_declared(&c, call);
+	const char *type;
+	json_t *example;
+	json_object_foreach(c.examples, type, example)
+		renew_values(&c, json_get(example, "fields"));
+	json_decref(c.used);
+	return c.examples;
+}

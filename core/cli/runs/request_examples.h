@@ -1,0 +1,20 @@
+/* request_examples.h - the requests that a run's nodes understand, each with example values.
+ *
+ * An example is the latest such request of the run, or else one from the lab's demos, or else it is generated from the
+ * lab's declaration (struct call). Payloads and IDs get unused values, so that a node does not take it for a retry. */
+#ifndef DLAB_REQUEST_EXAMPLES_H
+#define DLAB_REQUEST_EXAMPLES_H
+
+#include "json.h"
+#include "run_state.h"
+
+/* An object with a member for each type: {"fields": {NAME: VALUE}, "all": whether clients send it to all nodes}.
+ * The types that the demo and the run use come first. The caller owns it. */
+json_t *request_examples(const struct run_state *);
+/* Appends " key=x value=3", as run_request_parse reads it. */
+void request_fields_print(struct buf *, json_t *fields);
+/* json_object_get and json_object_set_new, for a name that is a slice. */
+json_t *member_get(const json_t *object, struct slice name);
+int member_set(json_t *object, struct slice name, json_t *value);
+
+#endif
