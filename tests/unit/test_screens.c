@@ -581,10 +581,10 @@ static void test_mouse(void **state)
 static void test_verbs(void **state)
 {
 	static const struct { const char *keys, *line; } cases[] = {
-		{ "0", "heal" }, { "K", "kill n1" }, { "s", "start n1" }, { "I", "cut n1 | n2,n3" }, { "\tI", "cut n2 | n1,n3" },
-		{ "V", "cut n2 | n1,n3" }, { ":bridge\n", "cut n3 | n1" }, { "c\b\b\b\bcut n1 > n2\n", "cut n1 > n2" },
+		{ "s", "start n1" }, { "I", "isolate n1" }, { "\tI", "isolate n2" }, { "K", "kill n2" },
+		{ "V", "halves n2" }, { ":bridge\n", "bridge n2" }, { "c\b\b\b\bcut n1 > n2\n", "cut n1 > n2" },
 		{ "d\n", "latency * > * 80ms" }, { "L\n", "loss * > * 30%" }, { "mwrite key=1\n", "send n2 write key=1" },
-		{ ":halves n3\n", "cut n3 | n1,n2" }, { "R", "ring" }, { ":duplicate * > * 5%\n", "duplicate * > * 5%" },
+		{ ":halves n3\n", "halves n3" }, { "R", "ring" }, { ":duplicate * > * 5%\n", "duplicate * > * 5%" },
 	};
 	struct sent sent = { "", 0, -1 };
 	(void)state;

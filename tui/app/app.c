@@ -433,6 +433,7 @@ static int show(const struct app_spec *spec, struct err *e)
 	a.presenter.dash = &a.dash;
 	a.control = (struct live_control){ .dash = &a.dash, .presenter = &a.presenter, .redraw = draw_before_wait, .ctx = &a };
 	a.dash.automatic = spec->automatic;
+	a.dash.mouse = spec->live;
 	a.dash.verbs = (struct verbs){ .ctx = &a, .open = open_run, .write = write_screen, .copy = copy,
 		.save = save_scenario, .debug = debug_event, .undo = undo, .rejoin = rejoin,
 		.send = send_line, .fork = fork_run, .demo = demo_key, .test = test_lab, .scene = play_scene };

@@ -40,6 +40,7 @@ void presenter_end(struct presenter *p)
 	demo_end(&p->run);
 	script_done(&p->replayer.script);
 	p->dash->narration = (struct narration){ 0 };
+	p->dash->demo = NULL;
 	*p = (struct presenter){ .dash = p->dash };
 }
 
@@ -51,7 +52,8 @@ void presenter_begin(struct presenter *p, const struct scenario *demo, struct li
 	p->starting = true;
 	demo_begin(&p->run, demo, queue_line, p);
 	d->speed = d->live_sim ? demo->speed : 1;
-	d->single = true;
+	d->single = d->mouse = true;
+	d->demo = demo;
 	narrate(p);
 }
 
@@ -267,7 +269,8 @@ static bool continue_after_reading(struct presenter *p, int64_t dt_ns)
 {
 	const struct dash *d = p->dash;
 	const struct narration *n = &d->narration;
-	bool covered = d->blank || d->help || d->prompt != PROMPT_NONE || d->view == VIEW_HOME || d->view == VIEW_GUIDE;
+	bool covered = d->blank || d->help || d->prompt != PROMPT_NONE || d->menu.items ||
+		d->view == VIEW_HOME || d->view == VIEW_GUIDE;
 	if (!d->automatic || !n->keys || p->starting || covered || (d->playing && !d->follow)) {
 		p->read_ns = 0;
 		return false;

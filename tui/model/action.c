@@ -4,10 +4,15 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "catalogue.h"
 #include "failure_story.h"
 #include "guide_find.h"
-#include "overflow.h"
+#include "inject.h"
+#include "menu.h"
+#include "prompt.h"
+#include "request_examples.h"
 #include "run_command.h"
+#include "typed_command.h"
 
 enum { SPEED_STEPS = 10, PAGE = 15, ZOOM_LEAST_NS = 1000000 };
 
@@ -53,13 +58,6 @@ static void do_network(struct dash *d, const char *arg)
 	d->pane = other_picture;
 }
 
-static void ask(struct dash *d, enum prompt_kind kind, const char *begin)
-{
-	d->prompt = kind;
-	d->typed_n = (size_t)snprintf(d->typed, sizeof d->typed, "%s", begin);
-	d->message[0] = '\0';
-}
-
 static void do_quit(struct dash *d, const char *arg)
 {
 	(void)arg;
@@ -78,6 +76,11 @@ static void do_quit_now(struct dash *d, const char *arg)
 	d->quit = true;
 }
 
+static bool demo_is_over(const struct narration *n)
+{
+	return n->say && n->step == n->steps && n->gate && !n->keys && !n->branch;
+}
+
 static void do_back(struct dash *d, const char *arg)
 {
 	if (d->help || d->inspector) {
@@ -85,7 +88,9 @@ static void do_back(struct dash *d, const char *arg)
 		d->scroll = 0;
 	} else if (d->view == VIEW_GUIDE) {
 		go_view(d, d->before == VIEW_GUIDE ? VIEW_HOME : d->before);
-	} else if (d->view == VIEW_HOME || !d->home.n) {
+	} else if (demo_is_over(&d->narration)) {
+		d->quit = true;
+	} else if (d->view == VIEW_HOME || !d->home.n || d->narration.say) {
 		do_quit(d, arg);
 	} else {
 		go_view(d, VIEW_HOME);
@@ -248,7 +253,7 @@ static void narrate(struct dash *d, int by)
 
 static void do_narrate_next(struct dash *d, const char *arg)
 {
-	if (d->narration.say && d->verbs.demo)
+	if (d->narration.say && d->verbs.demo && !d->help && !d->inspector)
 		narrate(d, 1);
 	else
 		do_page_down(d, arg);
@@ -256,7 +261,7 @@ static void do_narrate_next(struct dash *d, const char *arg)
 
 static void do_narrate_back(struct dash *d, const char *arg)
 {
-	if (d->narration.say && d->verbs.demo)
+	if (d->narration.say && d->verbs.demo && !d->help && !d->inspector)
 		narrate(d, -1);
 	else
 		do_page_up(d, arg);
@@ -265,7 +270,7 @@ static void do_narrate_back(struct dash *d, const char *arg)
 static void do_start(struct dash *d, const char *arg)
 {
 	(void)arg;
-	if (d->view == VIEW_GUIDE || d->view == VIEW_HOME) {
+	if (d->help || d->view == VIEW_GUIDE || d->view == VIEW_HOME) {
 		step(d, -100000);
 		return;
 	}
@@ -277,7 +282,7 @@ static void do_start(struct dash *d, const char *arg)
 static void do_end(struct dash *d, const char *arg)
 {
 	(void)arg;
-	if (d->view == VIEW_GUIDE || d->view == VIEW_HOME) {
+	if (d->help || d->view == VIEW_GUIDE || d->view == VIEW_HOME) {
 		step(d, 100000);
 		return;
 	}
@@ -415,7 +420,7 @@ static void do_mouse(struct dash *d, const char *arg)
 {
 	(void)arg;
 	d->mouse = !d->mouse;
-	dash_say(d, false, d->mouse ? "mouse on; press M again to select text in the terminal" : "");
+	dash_say(d, false, d->mouse ? "mouse on; press M again to select text in the terminal" : "mouse off");
 }
 
 static void do_blank(struct dash *d, const char *arg)
@@ -427,7 +432,7 @@ static void do_blank(struct dash *d, const char *arg)
 static void do_find(struct dash *d, const char *arg)
 {
 	(void)arg;
-	ask(d, PROMPT_FIND, "");
+	prompt_open(d, PROMPT_FIND, "");
 }
 
 static void find(struct dash *d, int by)
@@ -473,7 +478,9 @@ static void do_filter(struct dash *d, const char *arg)
 	if (*arg)
 		filter_set(&d->filter, source_lanes(d->source), arg);
 	else
-		ask(d, PROMPT_FILTER, d->filter.text);
+		prompt_open(d, PROMPT_FILTER, d->filter.text);
+	if (*arg && *d->filter.wrong)
+		dash_say(d, true, "%s", d->filter.wrong);
 }
 
 static void zoom(struct dash *d, double by)
@@ -563,7 +570,7 @@ static void do_save(struct dash *d, const char *arg)
 {
 	struct err e = { "" };
 	if (!*arg)
-		ask(d, PROMPT_COMMAND, "save what-if.scenario");
+		prompt_open(d, PROMPT_COMMAND, "save what-if.scenario");
 	else if (!d->verbs.save || d->verbs.save(d->verbs.ctx, d, arg, &e) != 0)
 		dash_say(d, true, "%s", *e.text ? e.text : "files cannot be written in this mode");
 	else
@@ -582,114 +589,21 @@ static void do_copy(struct dash *d, const char *arg)
 
 /* --- verbs: lines for `dlab run` --- */
 
-static void send(struct dash *d, const char *line)
-{
-	struct err e = { "" };
-	if (!d->verbs.send || d->verbs.send(d->verbs.ctx, line, &e) != 0)
-		dash_say(d, true, "%s", *e.text ? e.text : "this run does not accept commands");
-	else
-		dash_say(d, false, "%s", line);
-}
-
-/* On a live run it happens now. On a stored one of sim the run can be forked: repeated up to here,
- * and then go on otherwise. */
-static void verb(struct dash *d, const char *line)
-{
-	bool sim = d->source && strcmp(source_meta(d->source, STORE_FABRIC), "sim") == 0;
-	bool past = d->source && d->at < source_count(d->source) && !d->follow && !d->playing;
-	if (!d->source)
-		dash_say(d, true, "no run is open");
-	else if (d->narration.say || (d->live && !(sim && past && d->verbs.fork)))
-		send(d, line);
-	else if (!sim || !d->verbs.fork)
-		dash_say(d, true, "this run has ended, and only sim runs can be forked");
-	else {
-		snprintf(d->pending, sizeof d->pending, "%s", line);
-		dash_say(d, false, "Fork the run at %.3f s and run \"%s\"? Enter forks, Esc cancels.", (double)d->t_ns / 1e9, line);
-		d->prompt = PROMPT_SURE;
-	}
-}
-
-static void fork_here(struct dash *d, const char *line)
-{
-	struct err e = { "" };
-	char then[PROMPT_MAX];
-	snprintf(then, sizeof then, "%s", line);
-	if (d->verbs.fork(d->verbs.ctx, d, d->t_ns, &e) != 0)
-		dash_say(d, true, "%s", e.text);
-	else
-		send(d, then);
-}
-
 static const char *name_of(const struct dash *d, int node)
 {
 	return d->source ? lane_name(source_lanes(d->source), node) : "";
 }
 
-/* "n1,n2" of a set. */
-static void print_nodes(struct buf *b, const struct dash *d, lane_set nodes)
+static void verb(struct dash *d, const char *what, const char *arg)
 {
-	for (int i = 0; i < source_lanes(d->source)->nodes; i++)
-		if (nodes >> i & 1)
-			buf_printf(b, "%s%s", b->n && b->s[b->n - 1] != ' ' ? "," : "", name_of(d, i));
-}
-
-static void cut_parts(struct dash *d, lane_set one, lane_set other)
-{
-	struct buf b = BUF_EMPTY;
-	buf_str(&b, "cut ");
-	print_nodes(&b, d, one);
-	buf_str(&b, " | ");
-	print_nodes(&b, d, other);
-	verb(d, buf_cstr(&b));
-	buf_done(&b);
-}
-
-static void do_cut(struct dash *d, const char *arg)
-{
-	char line[PROMPT_MAX];
-	if (!*arg) {
-		ask(d, PROMPT_COMMAND, "cut ");
-		return;
-	}
-	snprintf(line, sizeof line, "cut %s", arg);
-	verb(d, line);
-}
-
-/* Sends it as a cut, so that the status line shows both sides. */
-static void split_nodes(struct dash *d, const char *partition, const char *arg)
-{
-	struct fault cuts[NAMED_PARTITION_CUTS_MAX];
-	struct err e = { "" };
-	if (!d->source)
-		return;
-	struct slice node = line_trim(slice_of(*arg ? arg : name_of(d, d->node)));
-	if (named_partition_cuts(source_lanes(d->source), slice_of(partition), node, cuts, &e) < 0)
-		dash_say(d, true, "%s", e.text);
-	else
-		cut_parts(d, cuts[0].from, cuts[0].to);
-}
-
-static void do_isolate(struct dash *d, const char *arg)
-{
-	split_nodes(d, "isolate", arg);
-}
-
-static void do_halves(struct dash *d, const char *arg)
-{
-	split_nodes(d, "halves", arg);
-}
-
-static void do_bridge(struct dash *d, const char *arg)
-{
-	split_nodes(d, "bridge", arg);
+	char *line = xasprintf("%s %s", what, arg);
+	inject(d, line);
+	free(line);
 }
 
 static void node_verb(struct dash *d, const char *what, const char *arg)
 {
-	char line[PROMPT_MAX];
-	snprintf(line, sizeof line, "%s %s", what, *arg ? arg : name_of(d, d->node));
-	verb(d, line);
+	verb(d, what, *arg ? arg : name_of(d, d->node));
 }
 
 #define NODE_VERB(fn, what) \
@@ -697,6 +611,9 @@ static void node_verb(struct dash *d, const char *what, const char *arg)
 	{ \
 		node_verb(d, what, arg); \
 	}
+NODE_VERB(do_isolate, "isolate")
+NODE_VERB(do_halves, "halves")
+NODE_VERB(do_bridge, "bridge")
 NODE_VERB(do_kill, "kill")
 NODE_VERB(do_start_node, "start")
 NODE_VERB(do_power_loss, "powerloss")
@@ -704,26 +621,19 @@ NODE_VERB(do_corrupt, "corrupt")
 
 static void do_pause(struct dash *d, const char *arg)
 {
-	bool paused = d->source && !*arg && dash_moment(d)->node[d->node].life == LIFE_PAUSED;
+	bool paused = !*arg && inject_state(d).now->node[d->node].life == LIFE_PAUSED;
 	node_verb(d, paused ? "resume" : "pause", arg);
-}
-
-static void do_ring(struct dash *d, const char *arg)
-{
-	(void)arg;
-	verb(d, "ring");
 }
 
 #define ASKING_VERB(fn, what, begin) \
 	static void fn(struct dash *d, const char *arg) \
 	{ \
-		char line[PROMPT_MAX]; \
-		snprintf(line, sizeof line, "%s %s", what, arg); \
 		if (*arg) \
-			verb(d, line); \
+			verb(d, what, arg); \
 		else \
-			ask(d, PROMPT_COMMAND, begin); \
+			prompt_open(d, PROMPT_COMMAND, begin); \
 	}
+ASKING_VERB(do_cut, "cut", "cut ")
 ASKING_VERB(do_delay, "latency", "latency * > * 80ms")
 ASKING_VERB(do_late, "late", "late * > * 300ms")
 ASKING_VERB(do_loss, "loss", "loss * > * 30%")
@@ -731,28 +641,31 @@ ASKING_VERB(do_skew, "skew", "skew n1 +5s")
 ASKING_VERB(do_clock_jump, "jump", "jump n1 -1s")
 ASKING_VERB(do_drift, "drift", "drift n1 +10%")
 
+static void do_ring(struct dash *d, const char *arg)
+{
+	verb(d, "ring", arg);
+}
+
 static void do_heal(struct dash *d, const char *arg)
 {
-	(void)arg;
-	verb(d, "heal");
+	verb(d, "heal", arg);
 }
 
 static void do_request(struct dash *d, const char *arg)
 {
 	char begin[PROMPT_MAX];
 	if (*arg) {
-		snprintf(begin, sizeof begin, "send %s", arg);
-		verb(d, begin);
+		verb(d, "send", arg);
 		return;
 	}
 	snprintf(begin, sizeof begin, "request %s ", name_of(d, d->node));
-	ask(d, PROMPT_COMMAND, begin);
+	prompt_open(d, PROMPT_COMMAND, begin);
 }
 
 static void do_fork(struct dash *d, const char *arg)
 {
 	(void)arg;
-	verb(d, "state");
+	inject_unchecked(d, "state");
 }
 
 static void take_back(struct dash *d, int (*how)(void *, struct err *))
@@ -772,6 +685,44 @@ static void do_return(struct dash *d, const char *arg)
 {
 	(void)arg;
 	take_back(d, d->verbs.rejoin);
+}
+
+/* --- the selection --- */
+
+static void do_previous_node(struct dash *d, const char *arg)
+{
+	(void)arg;
+	d->node = (d->node ? d->node : source_lanes(d->source)->nodes) - 1;
+}
+
+/* By name or role; LANE_NONE and a message if there is none. */
+static int find_node(struct dash *d, const char *word)
+{
+	struct run_state s = inject_state(d);
+	struct err e;
+	err_set(&e, "expected one node (%s to %s), not \"%.40s\"", name_of(d, 0), name_of(d, s.lanes->nodes - 1), word);
+	lane_set in_role = run_state_is_role(&s, slice_of(word)) ? run_state_find_role(&s, slice_of(word), &e) : 0;
+	for (int node = 0; node < s.lanes->nodes; node++)
+		if ((in_role & lane_bit(node)) || strcmp(word, name_of(d, node)) == 0)
+			return node;
+	dash_say(d, true, "%s", e.text);
+	return LANE_NONE;
+}
+
+static void do_menu(struct dash *d, const char *arg)
+{
+	int node = *arg ? find_node(d, arg) : d->node;
+	if (node == LANE_NONE)
+		return;
+	d->node = node;
+	menu_open_node(d);
+}
+
+static void do_link(struct dash *d, const char *arg)
+{
+	int peer = *arg ? find_node(d, arg) : LANE_NONE;
+	if (!*arg || peer != LANE_NONE)
+		menu_open_link(d, peer);
 }
 
 /* --- the table: what breaks something at once has a capital letter, what asks first a small one --- */
@@ -820,18 +771,21 @@ const struct action all_actions[] = {
 	{ "columns-left", { '[' }, "[", IN(CLUSTER), NULL, "scroll the columns left", do_columns_left },
 	{ "columns-right", { ']' }, "]", IN(CLUSTER), NULL, "scroll right; at the end, follow the newest", do_columns_right },
 	{ "pane", { KEYS_TAB }, "Tab", RUN_VIEWS, NULL, "next node; in Logs, one column per node", do_pane },
-	{ "cut", { 'c' }, "c", RUN_VIEWS, "cut", "partition: n1,n2 | n3, or one-way: n1 > n2", do_cut },
-	{ "isolate", { 'I' }, "I", RUN_VIEWS, "isolate", "disconnect the selected node", do_isolate },
+	{ "previous-node", { KEYS_BACK_TAB }, "Shift-Tab", RUN_VIEWS, NULL, "select the previous node", do_previous_node },
+	{ "menu", { 'e' }, "e", RUN_VIEWS, NULL, "the selected node's faults and requests", do_menu },
+	{ "link", { 'E' }, "E", RUN_VIEWS, NULL, "the faults of its link to a node: n2", do_link },
+	{ "cut", { 'c' }, "c", RUN_VIEWS, NULL, "partition: n1,n2 | n3, or one-way: n1 > n2", do_cut },
+	{ "isolate", { 'I' }, "I", RUN_VIEWS, NULL, "disconnect the selected node", do_isolate },
 	{ "halves", { 'V' }, "V", RUN_VIEWS, NULL, "put the selected node in a minority", do_halves },
 	{ "bridge", { 0 }, "", RUN_VIEWS, NULL, "two halves joined by the selected node", do_bridge },
 	{ "ring", { 'R' }, "R", RUN_VIEWS, NULL, "each node reaches a different majority", do_ring },
-	{ "kill", { 'K' }, "K", RUN_VIEWS, "kill", "crash the selected node (SIGKILL)", do_kill },
+	{ "kill", { 'K' }, "K", RUN_VIEWS, NULL, "crash the selected node (SIGKILL)", do_kill },
 	{ "start", { 's' }, "s", RUN_VIEWS, NULL, "restart the selected node", do_start_node },
-	{ "pause", { 'p' }, "p", RUN_VIEWS, "pause", "pause or resume the selected node", do_pause },
+	{ "pause", { 'p' }, "p", RUN_VIEWS, NULL, "pause or resume the selected node", do_pause },
 	{ "latency", { 'd' }, "d", RUN_VIEWS, NULL, "delay messages: n1 > * 80ms", do_delay },
 	{ "late", { 0 }, "", RUN_VIEWS, NULL, "hold, then deliver a burst: * > n1 300ms", do_late },
 	{ "loss", { 'L' }, "L", RUN_VIEWS, NULL, "drop messages: * > * 30%", do_loss },
-	{ "heal", { '0' }, "0", RUN_VIEWS, "heal", "remove all network faults", do_heal },
+	{ "heal", { '0' }, "0", RUN_VIEWS, NULL, "remove all network faults", do_heal },
 	{ "skew", { 0 }, "", RUN_VIEWS, NULL, "set a wall clock's offset: n1 +5s", do_skew },
 	{ "jump", { 0 }, "", RUN_VIEWS, NULL, "step a wall clock: n1 -1s", do_clock_jump },
 	{ "drift", { 0 }, "", RUN_VIEWS, NULL, "speed up or slow down a clock: n1 +10%", do_drift },
@@ -852,8 +806,8 @@ const struct action all_actions[] = {
 	{ "mouse", { 'M' }, "M", ANYWHERE, NULL, "turn mouse control on or off", do_mouse },
 	/* as clickers send it */
 	{ "blank", { 'b' }, "b", ANYWHERE, NULL, "blank the screen", do_blank },
-	{ "help", { '?' }, "?", ANYWHERE, "keys", "list the keys for this view", do_help },
-	{ "back", { 'q', KEYS_ESC }, "q Esc", ANYWHERE, "back", "go back; on the roadmap, quit", do_back },
+	{ "help", { '?' }, "?", ANYWHERE, NULL, "list the keys for this view", do_help },
+	{ "back", { 'q', KEYS_ESC }, "q Esc", ANYWHERE, NULL, "go back; on the roadmap or in a demo, quit", do_back },
 	{ "quit", { 'Q', KEYS_CTRL_C }, "Q ctrl-c", ANYWHERE, NULL, "quit", do_quit },
 	{ "quit!", { 0 }, "", ANYWHERE, NULL, "quit without confirmation", do_quit_now },
 	{ 0 },
@@ -873,43 +827,100 @@ static const struct action *action_of_key(const struct dash *d, int key)
 	return NULL;
 }
 
+const struct action *action_named(struct slice name)
+{
+	for (const struct action *a = all_actions; a->name; a++)
+		if (slice_is(name, a->name))
+			return a;
+	return NULL;
+}
+
+static void perform(struct dash *d, const struct action *a, const char *arg)
+{
+	if ((a->views & RUN_VIEWS) == a->views && !d->source)
+		dash_say(d, true, "no run is open");
+	else
+		a->fn(d, arg);
+}
+
+/* Without arguments, "crash" does what :kill does. */
+static void bare_fault(struct dash *d, const struct typed_verb *v)
+{
+	const struct action *a = action_named(slice_of(v->means));
+	if (a && a->fn == do_cut)
+		prompt_open(d, PROMPT_COMMAND, "partition ");
+	else if (a)
+		a->fn(d, "");
+	else if (strcmp(v->word, "resume") == 0 || strcmp(v->word, "reconnect") == 0)
+		node_verb(d, v->word, "");
+	else
+		inject(d, v->word);
+}
+
+/* A line that begins with a request's type goes to the selected node. False if it is neither a fault nor a request. */
+static bool try_injecting(struct dash *d, const char *line, struct slice word, const char *arg)
+{
+	struct run_state state = inject_state(d);
+	const struct typed_verb *v = typed_verb_find(word);
+	if (v && *arg)
+		inject(d, line);
+	else if (v)
+		bare_fault(d, v);
+	else if (typed_command_begins(&state, word))
+		(*arg ? do_request : do_menu)(d, line);
+	else {
+		json_t *examples = request_examples(&state);
+		char *request = xasprintf("%s %s", name_of(d, d->node), line);
+		bool known = member_get(examples, word);
+		if (known)
+			do_request(d, request);
+		free(request);
+		json_decref(examples);
+		return known;
+	}
+	return true;
+}
+
+static void unknown_command(struct dash *d, struct slice word)
+{
+	char *typed = xasprintf("%.*s", SLICE_ARG(word));
+	struct nearest near = { .word = typed };
+	for (const struct typed_verb *v = typed_verbs; v->word; v++)
+		nearest_offer(&near, v->word);
+	for (const struct action *a = all_actions; a->name; a++)
+		nearest_offer(&near, a->name);
+	if (typed_verb_find(word))
+		dash_say(d, true, "no run is open");
+	else if (near.best)
+		dash_say(d, true, "there is no command \"%.40s\"; did you mean :%s?", typed, near.best);
+	else
+		dash_say(d, true, "there is no command \"%.40s\"; ? lists the keys and commands", typed);
+	free(typed);
+}
+
+/* Commands that would otherwise ignore an argument that was meant for the run, as in `:all read`. */
+static bool misreads_argument(const struct action *a, const char *arg)
+{
+	return *arg && (a->fn == do_all || a->fn == do_split || (a->fn == do_write && strchr(arg, '=')));
+}
+
 void action_command(struct dash *d, const char *line)
 {
-	size_t n = strcspn(line, " ");
-	const char *arg = line + n + strspn(line + n, " ");
-	if (!n)
+	line += strspn(line, " :");
+	struct slice word = { line, strcspn(line, " ") };
+	const char *arg = line + word.n + strspn(line + word.n, " ");
+	const struct action *a = action_named(word);
+	if (!word.n || (d->source && (!a || misreads_argument(a, arg)) && try_injecting(d, line, word, arg)))
 		return;
-	for (const struct action *a = all_actions; a->name; a++)
-		if (strlen(a->name) == n && memcmp(a->name, line, n) == 0) {
-			if ((a->views & RUN_VIEWS) == a->views && !d->source)
-				dash_say(d, true, "no run is open");
-			else
-				a->fn(d, arg);
-			return;
-		}
-	if (d->source && lane_is_node(source_lanes(d->source), lane_find(source_lanes(d->source), (struct slice){ line, n })))
-		do_request(d, line);
-	else if (run_is_fault((struct slice){ line, n }) || run_is_send((struct slice){ line, n }))
-		verb(d, line);
+	if (a && a->fn == do_split && *arg)
+		dash_say(d, true, ":split arranges the views; did you mean :partition %s?", arg);
+	else if (a)
+		perform(d, a, arg);
 	else
-		dash_say(d, true, "there is no command \"%.*s\"; ? lists the keys and commands", n > 40 ? 40 : (int)n, line);
+		unknown_command(d, word);
 }
 
 /* --- the prompt --- */
-
-/* Tab: the rest of the only command that begins so. */
-static void complete(struct dash *d)
-{
-	const char *found = NULL;
-	for (const struct action *a = all_actions; a->name; a++)
-		if (strncmp(a->name, d->typed, d->typed_n) == 0) {
-			if (found && strcmp(found, a->name) != 0)
-				return;
-			found = a->name;
-		}
-	if (found)
-		d->typed_n = (size_t)snprintf(d->typed, sizeof d->typed, "%s ", found);
-}
 
 static void accept(struct dash *d)
 {
@@ -921,6 +932,8 @@ static void accept(struct dash *d)
 		line[strlen(line) - 1] = '\0';
 	d->message[0] = '\0';
 	if (kind == PROMPT_COMMAND) {
+		if (*line)
+			memcpy(d->editor.last, line, strlen(line) + 1);
 		action_command(d, line);
 	} else if (kind == PROMPT_FIND && *line) {
 		snprintf(d->find, sizeof d->find, "%s", line);
@@ -928,7 +941,7 @@ static void accept(struct dash *d)
 	} else if (kind == PROMPT_SURE && strcmp(line, "quit!") == 0) {
 		d->quit = true;
 	} else if (kind == PROMPT_SURE) {
-		fork_here(d, line);
+		inject_into_fork(d, line);
 	}
 }
 
@@ -938,25 +951,6 @@ static void cancel(struct dash *d)
 		filter_set(&d->filter, source_lanes(d->source), "");
 	d->prompt = PROMPT_NONE;
 	d->message[0] = '\0';
-}
-
-static void rub_out(struct dash *d)
-{
-	while (d->typed_n > 0 && ((unsigned char)d->typed[--d->typed_n] & 0xc0) == 0x80)
-		;
-	d->typed[d->typed_n] = '\0';
-}
-
-static void type(struct dash *d, int key)
-{
-	struct buf b = BUF_EMPTY;
-	cell_print(&b, &(struct cell){ .c = key });
-	if (d->typed_n + b.n + 1 < sizeof d->typed) {
-		memcpy(d->typed + d->typed_n, b.s, b.n);
-		d->typed_n += b.n;
-		d->typed[d->typed_n] = '\0';
-	}
-	buf_done(&b);
 }
 
 static void prompt_key(struct dash *d, int key)
@@ -971,14 +965,23 @@ static void prompt_key(struct dash *d, int key)
 	}
 	if (d->prompt == PROMPT_SURE)
 		return;
-	if (key == KEYS_DELETE || key == 8)
-		rub_out(d);
-	else if (key == KEYS_TAB && d->prompt == PROMPT_COMMAND)
-		complete(d);
-	else if (key >= ' ' && key < KEYS_UP)
-		type(d, key);
+	prompt_edit(d, key);
 	if (d->prompt == PROMPT_FILTER)
 		filter_set(&d->filter, source_lanes(d->source), d->typed);
+}
+
+/* Any other key closes the help, so that its effect is seen. */
+static bool acts_on_help(const struct action *a)
+{
+	return a->fn == do_next || a->fn == do_previous || a->fn == do_narrate_next || a->fn == do_narrate_back ||
+		a->fn == do_start || a->fn == do_end || a->fn == do_help || a->fn == do_back;
+}
+
+/* One Esc too many must not end a demo, or leave the run whose error it was to clear. */
+static bool escape_only_clears(const struct dash *d)
+{
+	return !d->help && !d->inspector && (RUN_VIEWS >> d->view & 1) &&
+		(d->narration.say || (d->live && *d->message));
 }
 
 bool action_key(struct dash *d, int key)
@@ -991,15 +994,23 @@ bool action_key(struct dash *d, int key)
 		prompt_key(d, key);
 		return true;
 	}
+	bool had_menu = d->menu.items;
+	if (had_menu && (key < 0 || menu_key(d, key)))
+		return true;
+	if (key == KEYS_ESC && escape_only_clears(d)) {
+		d->message[0] = '\0';
+		return true;
+	}
 	if (key == ':') {
-		ask(d, PROMPT_COMMAND, "");
+		prompt_open(d, PROMPT_COMMAND, "");
 		return true;
 	}
 	const struct action *a = action_of_key(d, key);
 	if (!a)
-		return false;
+		return had_menu;
 	d->message[0] = '\0';
-	a->fn(d, "");
+	d->help &= acts_on_help(a);
+	perform(d, a, "");
 	return true;
 }
 
@@ -1035,99 +1046,44 @@ static void click_lab(struct dash *d, int lab)
 		home_choose(&d->home, lab);
 }
 
+static void click_node(struct dash *d, int node)
+{
+	d->node = node;
+	if (inject_is_possible(d))
+		menu_open_node(d);
+}
+
+/* `b` may be a service. */
+static void click_link(struct dash *d, int a, int b)
+{
+	int peer = d->node == b ? a : b;
+	d->node = peer == b ? a : b;
+	menu_open_link(d, peer);
+}
+
+static bool names_missing_node(const struct dash *d, const struct spot *s)
+{
+	return (s->kind == SPOT_NODE || s->kind == SPOT_LINK) && !lane_is_node(source_lanes(d->source), (int)s->value);
+}
+
 bool action_click(struct dash *d, const struct grid *g, int x, int y)
 {
 	const struct spot *s = grid_spot_at(g, x, y);
-	if (d->blank || d->help || d->prompt != PROMPT_NONE || !s)
+	bool in_footer = y == g->h - 1;
+	if (d->menu.items && !in_footer && (!s || (s->kind != SPOT_ITEM && s->kind != SPOT_NODE && s->kind != SPOT_LINK))) {
+		d->menu.items = 0;
+		return true;
+	}
+	if (d->blank || (d->help && !in_footer) || d->prompt != PROMPT_NONE || !s || names_missing_node(d, s))
 		return false;
 	switch (s->kind) {
 	case SPOT_EVENT: click_event(d, (uint64_t)s->value, (int)s->more); break;
-	case SPOT_NODE: d->node = (int)s->value; break;
+	case SPOT_NODE: click_node(d, (int)s->value); break;
+	case SPOT_LINK: click_link(d, (int)s->value, (int)s->more); break;
+	case SPOT_ITEM: menu_choose(d, (int)s->value); break;
 	case SPOT_TIME: click_time(d, s, x); break;
 	case SPOT_LAB: click_lab(d, (int)s->value); break;
 	case SPOT_KEY: return action_key(d, (int)s->value);
 	}
 	return true;
-}
-
-/* --- shown --- */
-
-/* Returns the column behind it; where it does not fit, nothing is written. */
-static int footer_key(struct grid *g, int x, int y, int end, const struct action *a)
-{
-	size_t key = strcspn(a->keys, " ");
-	if (x + (int)(key + strlen(a->label)) + 1 > end)
-		return x;
-	int after = grid_text(g, x, y, -1, LOOK_BOLD, (struct slice){ a->keys, key });
-	after = grid_printf(g, after, y, -1, LOOK_DIM, " %s", a->label);
-	grid_spot(g, (struct spot){ .r = { x, y, after - x, 1 }, .kind = SPOT_KEY, .value = a->key[0] });
-	return after + 2;
-}
-
-static bool acts(const struct action *a)
-{
-	return a->fn == do_cut || a->fn == do_isolate || a->fn == do_kill || a->fn == do_pause || a->fn == do_heal;
-}
-
-/* Help and the way back are always there, at the right. */
-/* A demo's keys come first. Returns the column after them. */
-static int footer_of_demo(struct grid *g, int x, int y, int end)
-{
-	static const struct action keys[] = {
-		{ .key = { KEYS_PAGE_DOWN }, .keys = "PgDn", .label = "next step" },
-		{ .key = { KEYS_PAGE_UP }, .keys = "PgUp", .label = "previous" },
-		{ .key = { 'A' }, .keys = "A", .label = "auto" },
-	};
-	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
-		x = footer_key(g, x, y, end, &keys[i]);
-	return x;
-}
-
-void action_footer(struct dash *d, struct grid *g, int y)
-{
-	enum { ALWAYS_W = 17 };
-	int x = 1, always = g->w - ALWAYS_W;
-	bool omitted = false;
-	bool can_act = d->live || (d->source && d->verbs.fork);
-	bool demo = d->narration.say && d->view != VIEW_HOME && d->view != VIEW_GUIDE;
-	if (demo)
-		x = footer_of_demo(g, x, y, g->w - ALWAYS_W - 2);
-	for (const struct action *a = all_actions; a->name; a++) {
-		if (!a->label || !action_is_here(d, a) || (acts(a) && !can_act) || (demo && a->fn == do_next))
-			continue;
-		if (a->fn == do_help || a->fn == do_back) {
-			always = footer_key(g, always, y, g->w, a);
-			continue;
-		}
-		int next = footer_key(g, x, y, g->w - ALWAYS_W - 2, a);
-		omitted |= next == x;
-		x = next;
-	}
-	if (omitted)
-		grid_put(g, x - 1, y, LOOK_DIM, grid_glyph(g, GLYPH_ELLIPSIS));
-}
-
-void view_help(struct dash *d, struct grid *g, struct rect r)
-{
-	char title[80];
-	snprintf(title, sizeof title, "%s: %s", view_name(d->view), view_meaning(d->view));
-	grid_fill(g, r, LOOK_PLAIN, ' ');
-	grid_frame(g, r, LOOK_BOLD, title);
-	int lines = 0, y = r.y + 1 - d->scroll;
-	for (const struct action *a = all_actions; a->name; a++)
-		lines += action_is_here(d, a);
-	if (d->scroll > lines - (r.h - 2))
-		d->scroll = lines > r.h - 2 ? lines - (r.h - 2) : 0;
-	y = r.y + 1 - d->scroll;
-	overflow_scroll(g, (struct rect){ r.x, r.y + 1, r.w, r.h - 2 }, d->scroll > 0, lines - d->scroll > r.h - 2);
-	for (const struct action *a = all_actions; a->name; a++) {
-		if (!action_is_here(d, a))
-			continue;
-		if (y > r.y && y < r.y + r.h - 1) {
-			grid_printf(g, r.x + 2, y, 14, LOOK_BOLD, "%s", a->keys);
-			grid_printf(g, r.x + 16, y, 15, LOOK_DIM, ":%s", a->name);
-			grid_printf(g, r.x + 31, y, r.w - 33, LOOK_PLAIN, "%s", a->help);
-		}
-		y++;
-	}
 }

@@ -25,8 +25,8 @@ bool action_key(struct dash *, int key);
 bool action_click(struct dash *, const struct grid *, int x, int y);
 /* A :command. */
 void action_command(struct dash *, const char *line);
-/* The keys that work now, in one line. */
-void action_footer(struct dash *, struct grid *, int y);
+/* NULL if there is no such :command. */
+const struct action *action_named(struct slice name);
 /* True when the action is for the view that is shown. */
 bool action_is_here(const struct dash *, const struct action *);
 

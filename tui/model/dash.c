@@ -89,6 +89,8 @@ int dash_open(struct dash *d, const char *path, struct err *e)
 	d->source = s;
 	survey_init(&d->survey, source_lanes(s));
 	forget_place(d);
+	d->node = d->node < source_lanes(s)->nodes ? d->node : 0;
+	d->menu.items = 0;
 	const uint64_t *evidence;
 	size_t n = source_evidence(s, &evidence);
 	if (d->view == VIEW_HOME || d->view == VIEW_GUIDE)

@@ -8,6 +8,7 @@
 #ifndef DLAB_DASH_H
 #define DLAB_DASH_H
 
+#include "controls.h"
 #include "filter.h"
 #include "grid.h"
 #include "home.h"
@@ -32,7 +33,7 @@ enum view {
 };
 
 enum prompt_kind { PROMPT_NONE, PROMPT_COMMAND, PROMPT_FIND, PROMPT_FILTER, PROMPT_SURE };
-enum { PROMPT_MAX = 240, MIN_W = 60, MIN_H = 20 };
+enum { MIN_W = 60, MIN_H = 20 };
 
 struct dash;
 
@@ -89,6 +90,7 @@ struct dash {
 	bool mouse;                 /* clicks are ours; else the terminal marks text with them */
 	struct verbs verbs;
 	struct narration narration;
+	const struct scenario *demo; /* borrowed; of a live demo, or NULL */
 
 	struct source *source;      /* owned; NULL: no run */
 	struct survey survey;
@@ -126,6 +128,9 @@ struct dash {
 	enum prompt_kind prompt;
 	char typed[PROMPT_MAX];
 	size_t typed_n;
+	struct line_editor editor;
+	struct menu menu;
+	int64_t injected_ns;        /* the real time of the last fault or request */
 	char pending[PROMPT_MAX];   /* what is done when the person is sure */
 	char message[PROMPT_MAX];
 	bool message_bad, quit;

@@ -28,12 +28,12 @@ struct rect {
 };
 
 /* What a click at a place means. */
-enum spot_kind { SPOT_EVENT, SPOT_NODE, SPOT_TIME, SPOT_LAB, SPOT_KEY };
+enum spot_kind { SPOT_EVENT, SPOT_NODE, SPOT_TIME, SPOT_LAB, SPOT_KEY, SPOT_LINK, SPOT_ITEM };
 struct spot {
 	struct rect r;
 	enum spot_kind kind;
-	int64_t value; /* a seq, a node, a time at the left edge, an index of home, a key */
-	int64_t more;  /* SPOT_TIME: the time at the right edge; SPOT_EVENT: the line of the list */
+	int64_t value; /* a seq, a node, a time at the left edge, an index of home, a key, a lane, a menu's item */
+	int64_t more;  /* SPOT_TIME: the time at the right edge; SPOT_EVENT: the line of the list; SPOT_LINK: a lane */
 };
 
 struct grid {

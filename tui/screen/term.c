@@ -143,7 +143,7 @@ void term_mouse(struct terminal *t, bool on)
 	if (on == t->mouse)
 		return;
 	t->mouse = on;
-	mousemask(on ? BUTTON1_PRESSED | BUTTON4_PRESSED | BUTTON5_PRESSED : 0, NULL);
+	mousemask(on ? BUTTON1_PRESSED | BUTTON3_PRESSED | BUTTON4_PRESSED | BUTTON5_PRESSED : 0, NULL);
 	mouseinterval(0); /* a press is a click at once */
 }
 

@@ -5,10 +5,11 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "action.h"
 #include "dash.h"
+#include "inject.h"
 #include "overflow.h"
 #include "phase_log.h"
+#include "view_controls.h"
 #include "view_wide.h"
 
 enum { BOX_H = 6, BOX_MOST = 8, TESTS_W = 30 };
@@ -180,24 +181,10 @@ static void network(struct dash *d, struct grid *g, int y)
 
 static void prompt(struct dash *d, struct grid *g, int y)
 {
-	static const char *const ask[] = { [PROMPT_COMMAND] = ":", [PROMPT_FIND] = "/", [PROMPT_FILTER] = "filter: ",
-		[PROMPT_SURE] = "" };
-	if (d->prompt == PROMPT_NONE && !*d->message && d->source && d->view != VIEW_HOME && d->view != VIEW_GUIDE) {
+	if (d->prompt == PROMPT_NONE && !*d->message && d->source && d->view != VIEW_HOME && d->view != VIEW_GUIDE)
 		network(d, g, y);
-		return;
-	}
-	if (d->prompt == PROMPT_NONE) {
-		grid_printf(g, 1, y, g->w - 2, d->message_bad ? LOOK_RED : LOOK_PLAIN, "%s", d->message);
-		return;
-	}
-	bool wrong = d->prompt == PROMPT_FILTER && *d->filter.wrong;
-	int x = grid_str(g, 1, y, -1, LOOK_BOLD, ask[d->prompt]);
-	x = grid_printf(g, x, y, g->w - 2 - x, wrong ? LOOK_RED | LOOK_REVERSE : LOOK_PLAIN, "%s",
-		d->prompt == PROMPT_SURE ? d->message : d->typed);
-	g->cursor_x = x;
-	g->cursor_y = y;
-	if (wrong)
-		grid_printf(g, x + 2, y, -1, LOOK_RED, "%s", d->filter.wrong);
+	else
+		view_prompt(d, g, y);
 }
 
 static void too_small(struct grid *g)
@@ -267,11 +254,15 @@ void dash_draw(struct dash *d, struct grid *g)
 	tabs(d, g);
 	struct rect r = tests_beside(d, g, (struct rect){ 0, 2, g->w, g->h - 4 - box }), screen = grid_clip(g, r);
 	body(d, g, r);
+	if (inject_is_possible(d))
+		selection_mark(d, g);
 	g->clip = screen;
 	if (box)
 		narration(&d->narration, g, (struct rect){ 0, g->h - 2 - box, g->w, box });
-	action_footer(d, g, g->h - 1);
+	view_footer(d, g, g->h - 1);
 	prompt(d, g, g->h - 2);
+	if (d->menu.items)
+		view_menu(d, g, (struct rect){ 0, 2, g->w, g->h - 4 });
 	if (d->help)
 		view_help(d, g, (struct rect){ 0, 1, g->w, g->h - 2 });
 }

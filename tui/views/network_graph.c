@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "network.h"
+#include "view_controls.h"
 
 enum { LINKS_MAX = 36, MARKERS_MAX = 200, LOOK_AHEAD = 1024, PATH_STEPS = 64 };
 
@@ -104,6 +105,7 @@ static void draw_links(const struct cluster_state *s, const struct network_layou
 				continue;
 			struct path p = network_path(l, a, b);
 			dots_line(s->g, p.from, p.to, link_look(s, a, b));
+			selection_add_link(s->g, p.from, p.to, a, b);
 			mark_cut(s, l, a, b);
 			mark_cut(s, l, b, a);
 			omitted->links--;

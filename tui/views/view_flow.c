@@ -4,6 +4,7 @@
 #include "diagram.h"
 #include "overflow.h"
 #include "rows.h"
+#include "view_controls.h"
 
 enum { ROWS_MAX = GRID_MAX, GAP_NS = 1000000000, PEEK = 32, NARROW_CELL = 4, PANE_TEXT_W = 40 };
 
@@ -134,6 +135,7 @@ static void draw_rows(struct dash *d, struct grid *g, struct rect r, struct wind
 	rows_head(&text, &rows);
 	text.n -= text.n > 0;
 	grid_styled(g, r.x + 1, r.y, r.w - 1, LOOK_PLAIN, buf_as_slice(&text));
+	selection_add_names(d, g, (struct rect){ r.x, r.y, r.w, 1 });
 	uint64_t before = w->n ? w->seq[0] : 0;
 	for (int i = 0; i < w->n; i++) {
 		for (uint64_t q = before; q < w->seq[i]; q++) { /* those without a row change who is up, too */

@@ -6,6 +6,7 @@
 #include "dash.h"
 #include "overflow.h"
 #include "shorten.h"
+#include "view_controls.h"
 
 enum { NAME_W = 9, FAULT_ROWS = 3, REIGN_ROWS = 2, CUT_ROWS = 2, WORDS_MAX = 120, SIDES_LEAST = 7 /* "n1 | n2" */ };
 enum { FAULT_ROWS_MAX = 24 };
@@ -62,6 +63,8 @@ static void draw_density(struct dash *d, struct grid *g, const struct axis *a, i
 		overflow_count(g, a->r.x - NAME_W - 1, y, NAME_W + 1, n, "");
 	else
 		grid_printf(g, a->r.x - NAME_W, y, NAME_W - 1, LOOK_PLAIN, "%s", lane_name(source_lanes(d->source), node));
+	if (node >= 0)
+		grid_spot(g, (struct spot){ .r = { a->r.x - NAME_W, y, NAME_W - 1, 1 }, .kind = SPOT_NODE, .value = node });
 	for (int c = 0; c < a->r.w; c++) {
 		uint64_t v = 0;
 		for (int i = node; i < node + n; i++) {

@@ -373,7 +373,7 @@ static const struct event *event_at(void *trace, uint64_t seq)
 static void translate_and_execute(struct session *s, struct slice typed)
 {
 	struct play *p = s->play;
-	struct run_state state = { .lanes = &p->lanes, .now = current_moment(s), .fabric = p->ops,
+	struct run_state state = { .lanes = &p->lanes, .now = current_moment(s), .fabric = p->ops->name,
 		.lab = run_state_lab(p->lab->id, p->spec->options), .sockets = p->lab->kind == LAB_SOCKETS,
 		.disks = p->cluster.has_disks, .event = event_at, .ctx = p->trace };
 	struct buf text = BUF_EMPTY;

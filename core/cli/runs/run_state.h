@@ -14,7 +14,7 @@ struct run_state {
 	const struct moment *now;
 	const struct lab *lab;           /* or NULL */
 	const struct scenario *demo;     /* the one that is playing, or NULL */
-	const struct fabric_ops *fabric; /* or NULL */
+	const char *fabric;              /* its name */
 	bool sockets, disks;
 	const struct event *(*event)(void *ctx, uint64_t seq); /* NULL if it cannot be read */
 	void *ctx;

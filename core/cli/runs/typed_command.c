@@ -178,7 +178,8 @@ static enum typed_result translate_fault(const struct run_state *s, const struct
 		return TYPED_INVALID;
 	}
 	struct cluster cluster = { .kind = s->sockets ? CLUSTER_SOCKETS : CLUSTER_LINES, .has_disks = s->disks };
-	if (s->fabric && fabric_check_fault(s->fabric, &cluster, faults[0].kind, why) != 0)
+	const struct fabric_ops *fabric = fabric_find(s->fabric);
+	if (fabric && fabric_check_fault(fabric, &cluster, faults[0].kind, why) != 0)
 		return TYPED_INVALID;
 	return faults_have_effect(s, faults, n, why) ? TYPED_OK : TYPED_NO_EFFECT;
 }

@@ -1,0 +1,305 @@
+/* The dashboard's menus, command line and help, with five Raft nodes: n3 leads, n5 is down, and n1 > n4 is cut. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include <cmocka.h>
+
+#include "action.h"
+#include "calls.h"
+#include "inject.h"
+#include "menu.h"
+#include "registry.h"
+#include "request_examples.h"
+#include "run_command.h"
+#include "scenario.h"
+
+static struct dash dash;
+static struct grid grid;
+static char sent[PROMPT_MAX];
+static int demo_steps;
+
+static void add(struct trace *t, int kind, int src, int dst, const char *text)
+{
+	trace_append(t, &(struct event){ .t_ns = (int64_t)trace_count(t) * NS_PER_MS, .kind = (uint8_t)kind,
+		.src = (int16_t)src, .dst = (int16_t)dst, .text = slice_of(text), .arg = 1,
+		.msg = kind == EVENT_SEND ? 1 : kind == EVENT_CALL ? 2 : 0,
+		.type = kind == EVENT_SEND ? trace_type(t, SLICE("vote")) : 0 });
+}
+
+static void write_run(const char *path)
+{
+	struct arena arena;
+	struct lanes lanes;
+	struct err e;
+	arena_init(&arena);
+	lanes_init(&lanes, 5, 1);
+	struct trace *t = trace_new(&arena, &lanes);
+	struct history *history = history_new(&arena);
+	struct store *store = store_create(path, t, &e);
+	for (int n = 0; n < 5; n++) {
+		add(t, EVENT_START, n, n, "started");
+		add(t, EVENT_STATE, n, n, n == 0 ? "{\"role\":\"leader\",\"term\":1}" :
+			n == 2 ? "{\"role\":\"leader\",\"term\":2}" : "{\"role\":\"follower\",\"term\":2}");
+	}
+	add(t, EVENT_SEND, 1, 2, "{\"type\":\"vote\"}");
+	add(t, EVENT_CALL, lane_client(&lanes, 1), 2, "{\"type\":\"propose\",\"command\":\"fig\"}");
+	add(t, EVENT_EXIT, 4, 4, "killed");
+	add(t, EVENT_FAULT, LANE_NONE, LANE_NONE, "cut n1 > n4");
+	add(t, EVENT_FAULT, LANE_NONE, LANE_NONE, "loss n1 > n2 5%");
+	struct store_pair pairs[] = { { STORE_LAB, SLICE("raft") }, { STORE_FABRIC, SLICE("sim") } };
+	assert_int_equal(store_finish(store, &(struct store_meta){ .pairs = pairs, .pairs_n = 2, .history = history }, &e), 0);
+	trace_free(t);
+	history_free(history);
+	arena_done(&arena);
+}
+
+static int keep_line(void *ctx, const char *line, struct err *e)
+{
+	(void)ctx;
+	(void)e;
+	snprintf(sent, sizeof sent, "%s", line);
+	return 0;
+}
+
+static void count_step(void *ctx, int by)
+{
+	(void)ctx;
+	demo_steps += by;
+}
+
+static int set_up(void **state)
+{
+	struct err e;
+	(void)state;
+	write_run("controls.db");
+	dash_init(&dash, true);
+	assert_int_equal(dash_open(&dash, "controls.db", &e), 0);
+	while (dash_tick(&dash, 0))
+		;
+	dash_goto(&dash, source_count(dash.source));
+	dash.verbs = (struct verbs){ .send = keep_line, .demo = count_step };
+	dash.live = dash.live_sim = true;
+	grid_init(&grid, 80, 24, true);
+	return 0;
+}
+
+static int tear_down(void **state)
+{
+	(void)state;
+	grid_done(&grid);
+	dash_done(&dash);
+	return unlink("controls.db");
+}
+
+static void press(const char *keys)
+{
+	for (sent[0] = '\0'; *keys; keys++)
+		action_key(&dash, *keys);
+}
+
+static int times_shown(const char *text)
+{
+	struct buf screen = BUF_EMPTY;
+	int n = 0;
+	dash_draw(&dash, &grid);
+	grid_print(&screen, &grid, false);
+	for (const char *at = buf_cstr(&screen); (at = strstr(at, text)); at++)
+		n++;
+	buf_done(&screen);
+	return n;
+}
+
+static void test_accepted(void **state)
+{
+	static const char *const cases[][2] = {
+		{ ":crash leader\n", "kill n3" }, { ":kill leaders\n", "kill n1,n3" }, { ":pause follower\n", "pause n2" },
+		{ ":crash\n", "kill n1" }, { ":restart all\n", "start *" }, { ":isolate primary\n", "isolate n3" },
+		{ ":cut n1 n2\n", "cut n1 | n2" }, { ":partition n1 n2\n", "cut n1,n2 | rest" }, { "0", "heal" },
+		{ ":partition n1 n3 | n2 | n4 n5\n", "cut n1,n3 | n2 | n4,n5" }, { ":cut leader>followers\n", "cut n3 > n2,n4" },
+		{ ":latency 100ms\n", "latency * > * 100ms" }, { ":delay n2 1s\n", "latency n2 | * 1s" },
+		{ ":loss 30%\n", "loss * > * 30%" }, { ":loss n1 > n2 6%\n", "loss n1 > n2 6%" },
+		{ ":reconnect n4\n", "uncut n4 | *" }, { ":redeliver n2 n3 vote\n", "redeliver n2 > n3 vote" },
+		{ ":request n3 propose fig\n", "send n3 propose command=fig" }, { ":propose 7\n", "send n1 propose command=\"7\"" },
+		{ ":leader propose \"a b\"\n", "send n3 propose command=\"a b\"" },
+		{ ":all propose a\n", "send all propose command=a" },
+		{ ":cra\tl\t\n", "kill n3" }, { ":crash \t\t\n", "kill n2" }, { "mpro\t\n", "send n1 propose command=kiwi" },
+		{ ":lose n2 > n3 v\t\n", "lose n2 > n3 vote" }, { "e\n", "kill n1" }, { "e1\027x\n", "send n1 propose command=x" },
+		{ "E\t<", "cut n3 > n1" }, { ":n5\n\n", "start n5" },
+	};
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		press(cases[i][0]);
+		assert_string_equal(sent, cases[i][1]);
+		assert_false(dash.message_bad);
+	}
+}
+
+static void test_rejected(void **state)
+{
+	static const char *const cases[][2] = {
+		{ ":kill n9\n", "n9 is not a node" }, { ":crahs n1\n", "did you mean :crash?" }, { ":delay 100\n", "needs a unit" },
+		{ ":loss n9 5%\n", "n9 is not a node" }, { ":crash candidate\n", "no running node reports" },
+		{ ":n3 propose a b\n", "command=kiwi" }, { ":n3 propse a\n", "one of: propose" }, { ":heal n1\n", "reconnect" },
+		{ ":request followers propose a\n", "one node" }, { ":powerloss\n", "disk" }, { ":n1 {\n", "JSON" },
+		{ ":cut n1 | n1 | n2\n", "side 2" }, { ":split n1 n2\n", ":partition n1 n2?" }, { ":send\n", "one node" },
+		{ ":crash n5\n", "no change: n5 is already down" }, { "s", "no change: n1 is already running" },
+		{ ":cut n1 > n4\n", "already cut" }, { ":cut n1 n1\n", "two different" }, { ":uncut n2 n3\n", "not cut" },
+		{ ":loss n1 > n2 5%\n", "no change" }, { ":release\n", "no message is held" }, { ":skew n1 0s\n", "no change" },
+		{ ":redeliver n3 > n2\n", "no such message" }, { ":n5 propose a\n", "n5 is down" },
+		{ ":goto 12\n0", "the network has no faults" },
+	};
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		press(cases[i][0]);
+		if (*sent || !dash.message_bad || !times_shown(cases[i][1]))
+			fail_msg("%s: sent \"%s\", said \"%s\"", cases[i][0], sent, dash.message);
+	}
+}
+
+static void test_correcting_a_command(void **state)
+{
+	(void)state;
+	press(":loss n9 5%\n:");
+	action_key(&dash, KEYS_UP);
+	for (int i = 0; i < 3; i++)
+		action_key(&dash, KEYS_LEFT);
+	press("\b2\n");
+	assert_string_equal(sent, "loss n2 | * 5%");
+	press(":n1 propse command=a\n");
+	assert_true(*sent && times_shown("did you mean propose?"));
+}
+
+static void test_every_menu_item_works(void **state)
+{
+	(void)state;
+	for (int menu = 0; menu < 10; menu++)
+		for (int item = 0, items = 1; item < items; item++) {
+			dash.node = menu / 2;
+			press(menu % 2 ? "E" : "e");
+			items = dash.menu.items;
+			dash.menu.at = item;
+			assert_true(times_shown(dash.menu.item[item].label));
+			press("\n");
+			if (!*sent)
+				press("\n");
+			assert_true(*sent && !dash.message_bad);
+		}
+}
+
+static void check_examples(const struct run_state *run)
+{
+	json_t *examples = request_examples(run);
+	for (const struct call *call = run->lab->calls; call && call->ask; call++) {
+		struct buf line = BUF_EMPTY;
+		struct call_key key;
+		struct err e;
+		json_t *example = member_get(examples, call_name(call->ask));
+		buf_slice(&line, call_name(call->ask));
+		request_fields_print(&line, json_get(example, "fields"));
+		json_t *body = run_request_parse(buf_as_slice(&line), "n1", &e);
+		assert_true(example && body && line.n < PROMPT_MAX - 20);
+		for (const char *at = call->ask; strchr(call->ask, '{') && call_key_next(&at, &key);)
+			if (!key.may_lack && !call_fits(key.type, member_get(body, key.name)))
+				fail_msg("%s: %s does not fit %s", run->lab->id, buf_cstr(&line), call->ask);
+		json_decref(body);
+		buf_done(&line);
+	}
+	json_decref(examples);
+}
+
+static void test_every_lab_has_examples(void **state)
+{
+	(void)state;
+	struct run_state run = inject_state(&dash);
+	for (const struct lab *const *lab = all_labs; (run.lab = *lab); lab++)
+		check_examples(&run);
+}
+
+static void test_examples_of_a_demo_without_a_lab(void **state)
+{
+	struct err e;
+	(void)state;
+	struct scenario *demo = scenario_parse("a.scenario",
+		SLICE("scenario: 1\ncaption: A sale.\nall sell seat=4 session=s1 seq=3\n"), &e);
+	assert_non_null(dash.demo = demo);
+	press("e1\n");
+	assert_string_equal(sent, "send all sell seat=4 session=s2 seq=1");
+	scenario_free(demo);
+}
+
+static void test_selection_is_visible(void **state)
+{
+	(void)state;
+	press("\t");
+	for (const char *view = "12345678"; *view; view++) {
+		action_key(&dash, *view);
+		assert_int_equal(times_shown(">n2") + times_shown("n2<"), strchr("1238", *view) ? 2 : 1);
+		assert_int_equal(times_shown(">n1") + times_shown("n1<"), 0);
+	}
+}
+
+static void click(enum spot_kind kind, int value)
+{
+	dash_draw(&dash, &grid);
+	for (int i = 0; i < grid.w * grid.h; i++) {
+		const struct spot *s = grid_spot_at(&grid, i % grid.w, i / grid.w);
+		if (s && s->kind == kind && s->value == value && action_click(&dash, &grid, i % grid.w, i / grid.w))
+			return;
+	}
+	fail_msg("no spot of kind %d has the value %d", kind, value);
+}
+
+static void test_clicks(void **state)
+{
+	(void)state;
+	press("8");
+	click(SPOT_NODE, 3);
+	click(SPOT_ITEM, 0);
+	assert_string_equal(sent, "kill n4");
+	click(SPOT_LINK, 1);
+	click(SPOT_ITEM, 0);
+	assert_string_equal(sent, "cut n2 | n3");
+	press("e");
+	assert_true(action_click(&dash, &grid, 0, 0));
+	assert_false(dash.menu.items || *sent);
+}
+
+static void test_help_in_a_demo(void **state)
+{
+	(void)state;
+	dash.narration = (struct narration){ .title = "Demo", .say = "A caption.", .gate = "", .step = 1, .steps = 2 };
+	press("?");
+	assert_true(times_shown(":crash leader") && times_shown(":request") && times_shown("undo"));
+	for (int i = 0; i < 10; i++)
+		action_key(&dash, KEYS_PAGE_DOWN);
+	assert_true(times_shown(":quit!"));
+	assert_int_equal(demo_steps, 0);
+	dash.narration.step = 2;
+	press("\033\033");
+	assert_false(dash.help || dash.quit);
+	press("q");
+	assert_true(dash.quit);
+}
+
+#define TEST(fn) cmocka_unit_test_setup_teardown(fn, set_up, tear_down)
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		TEST(test_accepted), TEST(test_rejected), TEST(test_correcting_a_command), TEST(test_every_menu_item_works),
+		TEST(test_every_lab_has_examples), TEST(test_examples_of_a_demo_without_a_lab), TEST(test_selection_is_visible),
+		TEST(test_clicks), TEST(test_help_in_a_demo),
+	};
+	char folder[] = "/tmp/dlab-controls-XXXXXX";
+	if (!mkdtemp(folder) || chdir(folder) != 0) {
+		perror(folder);
+		return 1;
+	}
+	setenv("DLAB_HOME", DLAB_TESTS "/..", 1);
+	int failed = cmocka_run_group_tests(tests, NULL, NULL);
+	rmdir(folder);
+	return failed;
+}

@@ -1,0 +1,33 @@
+/* controls.h - the state of the menus (menu.h) and of the line editor (prompt.h), which is part of struct dash. */
+#ifndef DLAB_CONTROLS_H
+#define DLAB_CONTROLS_H
+
+#include "base.h"
+
+enum { PROMPT_MAX = 240, MENU_ITEMS = 48, MENU_LABEL = 40 };
+
+struct menu_item {
+	int key; /* 0: none */
+	char label[MENU_LABEL], command[PROMPT_MAX];
+	const char *about; /* static; or NULL */
+	bool edit;         /* the command goes to the prompt, where its values can be changed */
+};
+
+/* Of the selected node, or of its link to `peer`. */
+struct menu {
+	int items; /* 0: closed */
+	int at;
+	int peer;  /* a lane; LANE_NONE in a node's menu */
+	char title[2 * MENU_LABEL];
+	struct menu_item item[MENU_ITEMS];
+};
+
+struct line_editor {
+	size_t tail;            /* bytes after the cursor */
+	char last[PROMPT_MAX];  /* the previous command */
+	char stem[PROMPT_MAX];  /* the line before the first of consecutive Tabs */
+	int tabs;
+	char hint[PROMPT_MAX];  /* completions or examples */
+};
+
+#endif

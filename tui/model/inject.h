@@ -1,0 +1,19 @@
+/* inject.h - faults and requests from the dashboard: checked against the run, then sent to it or to a fork of it. */
+#ifndef DLAB_INJECT_H
+#define DLAB_INJECT_H
+
+#include "dash.h"
+#include "run_state.h"
+
+/* Whether the open run is live, or can be forked. */
+bool inject_is_possible(struct dash *);
+/* The state in which a command would find the open run. It is valid until the dashboard moves. */
+struct run_state inject_state(struct dash *);
+/* Takes a line of typed_command.h. The message shows what was sent, or why nothing was. */
+void inject(struct dash *, const char *line);
+/* Takes any line of `dlab run`. */
+void inject_unchecked(struct dash *, const char *line);
+/* Forks the run at the playhead and sends the line, after the user has agreed. */
+void inject_into_fork(struct dash *, const char *line);
+
+#endif

@@ -1,0 +1,219 @@
+#include "menu.h"
+
+#include <stdio.h>
+
+#include "action.h"
+#include "calls.h"
+#include "inject.h"
+#include "prompt.h"
+#include "request_examples.h"
+#include "shorten.h"
+#include "typed_command.h"
+
+/* In the texts, @ is the selected node and # its peer. A key means the same as outside the menu, if it can. */
+struct entry {
+	int key;
+	const char *label, *command;
+	bool edit;
+};
+
+static const struct entry before_requests[] = {
+	{ 'K', "crash", "crash @", false },
+	{ 's', "restart", "restart @", false },
+	{ 'p', "pause", "pause @", false },
+	{ 'p', "resume", "resume @", false },
+	{ 'I', "isolate", "isolate @", false },
+	{ 'C', "reconnect", "reconnect @", false },
+	{ '0', "heal the whole network", "heal", false },
+	{ 0 },
+};
+
+static const struct entry after_requests[] = {
+	{ 'c', "split off with others", "partition @ ", true },
+	{ 'o', "drop all it sends", "cut @ > *", false },
+	{ 'i', "drop all it receives", "cut * > @", false },
+	{ 'd', "delay its messages", "delay @ 100ms", true },
+	{ 'L', "lose some messages", "loss @ 30%", true },
+	{ 't', "set its clock", "skew @ +5s", true },
+	{ 'f', "speed up its clock", "drift @ +10%", true },
+	{ 'P', "cut its power", "powerloss @", false },
+	{ 'X', "corrupt its disk", "corrupt @", false },
+	{ 0 },
+};
+
+static const struct entry of_link[] = {
+	{ 'c', "cut both ways", "cut @ #", false },
+	{ '>', "cut from @ to #", "cut @ > #", false },
+	{ '<', "cut from # to @", "cut # > @", false },
+	{ 'C', "reconnect", "reconnect @ #", false },
+	{ 'd', "delay messages", "delay @ # 100ms", true },
+	{ 'L', "lose some messages", "loss @ # 30%", true },
+	{ 'D', "duplicate messages", "duplicate @ # 100%", true },
+	{ 'o', "reorder messages", "reorder @ # 50%", true },
+	{ 'x', "lose @'s next message", "lose @ > #", false },
+	{ 'h', "hold @'s next message", "hold @ > # for 1s", true },
+	{ 'a', "repeat @'s last message", "redeliver @ > #", false },
+	{ '0', "heal the whole network", "heal", false },
+	{ 0 },
+};
+
+static void expand(char *out, size_t size, const struct dash *d, const char *text)
+{
+	struct buf b = BUF_EMPTY;
+	for (; *text; text++)
+		if (*text == '@' || *text == '#')
+			buf_str(&b, lane_name(source_lanes(d->source), *text == '@' ? d->node : d->menu.peer));
+		else
+			buf_char(&b, *text);
+	shorten_copy(out, size, buf_as_slice(&b));
+	buf_done(&b);
+}
+
+static struct menu_item *add(struct dash *d, const struct entry *entry)
+{
+	struct menu_item *item = &d->menu.item[d->menu.items++];
+	*item = (struct menu_item){ .key = entry->key, .edit = entry->edit };
+	expand(item->label, sizeof item->label, d, entry->label);
+	expand(item->command, sizeof item->command, d, entry->command);
+	return item;
+}
+
+static void add_faults(struct dash *d, const struct run_state *s, const struct entry *entry)
+{
+	for (; entry->label; entry++) {
+		struct buf text = BUF_EMPTY;
+		struct err ignored;
+		enum typed_result result = typed_command_translate(s, slice_of(add(d, entry)->command), &text, &ignored);
+		if (result == TYPED_INVALID || (result == TYPED_NO_EFFECT && !entry->edit))
+			d->menu.items--;
+		buf_done(&text);
+	}
+}
+
+static void add_request(struct dash *d, const struct run_state *s, const char *type, const json_t *example, int key)
+{
+	const struct call *call = s->lab ? call_asked(s->lab, slice_of(type)) : NULL;
+	json_t *fields = json_get(example, "fields");
+	struct menu_item *item = &d->menu.item[d->menu.items++];
+	struct buf line = BUF_EMPTY;
+	buf_printf(&line, "%s %s", json_is_true(json_get(example, "all")) ? "all" : lane_name(s->lanes, d->node), type);
+	request_fields_print(&line, fields);
+	*item = (struct menu_item){ .key = key, .about = call ? call->says : NULL,
+		.edit = json_object_size(fields) > 0 || (call && strchr(call->ask, '{')) };
+	snprintf(item->label, sizeof item->label, "request: %.30s", type);
+	shorten_copy(item->command, sizeof item->command, buf_as_slice(&line));
+	buf_done(&line);
+}
+
+static void add_requests(struct dash *d, const struct run_state *s)
+{
+	const size_t room = MENU_ITEMS - ARRAY_LEN(before_requests) - ARRAY_LEN(after_requests);
+	json_t *examples = request_examples(s), *example;
+	const char *type;
+	size_t n = 0;
+	json_object_foreach(examples, type, example)
+		if (n++ < room)
+			add_request(d, s, type, example, n <= 9 ? '0' + (int)n : 0);
+	json_decref(examples);
+	if (n == 0 || n > room)
+		add(d, &(struct entry){ 'm', "send a request", s->sockets ? "@ hello" : "request @ ", true });
+}
+
+static bool begin(struct dash *d, int peer)
+{
+	d->menu.items = d->menu.at = 0;
+	d->menu.peer = peer;
+	d->message[0] = '\0';
+	d->help = false;
+	if (!inject_is_possible(d))
+		dash_say(d, true, "this run cannot be changed: faults and requests need a live run, or a stored sim run");
+	return !*d->message;
+}
+
+void menu_open_node(struct dash *d)
+{
+	if (!begin(d, LANE_NONE))
+		return;
+	struct run_state s = inject_state(d);
+	enum life life = run_state_life(&s, d->node);
+	struct buf role = BUF_EMPTY;
+	if (life == LIFE_UP)
+		run_state_role(&s, d->node, &role);
+	else
+		buf_str(&role, life == LIFE_DOWN ? "down" : "paused");
+	snprintf(d->menu.title, sizeof d->menu.title, "Node %s%s%.40s", lane_name(s.lanes, d->node), role.n ? ": " : "",
+		buf_cstr(&role));
+	buf_done(&role);
+	add_faults(d, &s, before_requests);
+	if (life != LIFE_DOWN)
+		add_requests(d, &s);
+	if (s.lanes->nodes > 1 || d->survey.services)
+		add(d, &(struct entry){ 'E', "one of its links", "link", false });
+	add_faults(d, &s, after_requests);
+}
+
+/* The selected node itself if there is no other. */
+static int next_peer(const struct dash *d, int peer, int by)
+{
+	int lanes = source_lanes(d->source)->nodes + (d->survey.services ? SERVICES : 0);
+	peer = (peer + by + lanes) % lanes;
+	return peer == d->node ? (peer + by + lanes) % lanes : peer;
+}
+
+void menu_open_link(struct dash *d, int peer)
+{
+	if (!begin(d, peer == LANE_NONE ? next_peer(d, d->node, 1) : peer))
+		return;
+	struct run_state s = inject_state(d);
+	expand(d->menu.title, sizeof d->menu.title, d, "Link between @ and #");
+	if (d->menu.peer == d->node)
+		dash_say(d, true, "a link needs two different nodes");
+	else
+		add_faults(d, &s, of_link);
+}
+
+void menu_choose(struct dash *d, int index)
+{
+	if (index >= d->menu.items)
+		return;
+	const struct menu_item item = d->menu.item[index];
+	d->menu.items = 0;
+	if (item.edit)
+		prompt_open(d, PROMPT_COMMAND, item.command);
+	else
+		action_command(d, item.command);
+}
+
+static void change_target(struct dash *d, int by)
+{
+	int nodes = source_lanes(d->source)->nodes;
+	if (d->menu.peer != LANE_NONE) {
+		menu_open_link(d, next_peer(d, d->menu.peer, by));
+		return;
+	}
+	d->node = (d->node + by + nodes) % nodes;
+	menu_open_node(d);
+}
+
+bool menu_key(struct dash *d, int key)
+{
+	struct menu *m = &d->menu;
+	for (int i = 0; i < m->items; i++)
+		if (m->item[i].key == key) {
+			menu_choose(d, i);
+			return true;
+		}
+	switch (key) {
+	case KEYS_DOWN: case 'j': m->at = (m->at + 1) % m->items; break;
+	case KEYS_UP: case 'k': m->at = (m->at + m->items - 1) % m->items; break;
+	case KEYS_PAGE_DOWN: case KEYS_END: m->at = m->items - 1; break;
+	case KEYS_PAGE_UP: case KEYS_HOME: m->at = 0; break;
+	case KEYS_TAB: case KEYS_RIGHT: change_target(d, 1); break;
+	case KEYS_BACK_TAB: case KEYS_LEFT: change_target(d, -1); break;
+	case KEYS_ENTER: case '\r': menu_choose(d, m->at); break;
+	default:
+		m->items = 0;
+		return key == KEYS_ESC || key == KEYS_CTRL_C || key == 'q' || (key == 'e' && m->peer == LANE_NONE);
+	}
+	return true;
+}

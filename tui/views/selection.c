@@ -1,0 +1,75 @@
+/* selection.c - the places at which nodes and links can be clicked, and the mark of the selected node. */
+#include <ctype.h>
+#include <math.h>
+
+#include "view_controls.h"
+
+static int32_t character_at(const struct grid *g, int x, int y)
+{
+	return x >= 0 && x < g->w && y >= 0 && y < g->h ? g->cells[y * g->w + x].c : 0;
+}
+
+static bool is_alphanumeric(int32_t c)
+{
+	return c > 0 && c < 128 && isalnum(c);
+}
+
+static bool has_word_at(const struct grid *g, int x, int y, const char *word)
+{
+	int n = 0;
+	while (word[n] && character_at(g, x + n, y) == word[n])
+		n++;
+	return !word[n] && !is_alphanumeric(character_at(g, x - 1, y)) && !is_alphanumeric(character_at(g, x + n, y));
+}
+
+/* Its first occurrence in `r`; without width if there is none. */
+static struct rect find_word(const struct grid *g, struct rect r, const char *word)
+{
+	for (int y = r.y; y < r.y + r.h; y++)
+		for (int x = r.x; x < r.x + r.w; x++)
+			if (has_word_at(g, x, y, word))
+				return (struct rect){ x, y, (int)strlen(word), 1 };
+	return (struct rect){ 0 };
+}
+
+void selection_add_names(const struct dash *d, struct grid *g, struct rect r)
+{
+	const struct lanes *l = source_lanes(d->source);
+	for (int node = 0; node < l->nodes; node++) {
+		struct rect name = find_word(g, r, lane_name(l, node));
+		if (name.w)
+			grid_spot(g, (struct spot){ .r = name, .kind = SPOT_NODE, .value = node });
+	}
+}
+
+void selection_add_link(struct grid *g, struct xy from, struct xy to, int a, int b)
+{
+	int steps = 1 + (int)fmax(fabs(to.x - from.x), 2 * fabs(to.y - from.y));
+	for (int i = 0; i <= steps; i++) {
+		struct rect cell = xy_cell(xy_between(from, to, (double)i / steps));
+		grid_spot(g, (struct spot){ .r = { cell.x - 1, cell.y, 3, 1 }, .kind = SPOT_LINK, .value = a < b ? a : b,
+			.more = a < b ? b : a });
+	}
+}
+
+static bool put_if_free(struct grid *g, int x, int y, int32_t mark)
+{
+	int32_t c = character_at(g, x, y);
+	if (c != ' ' && c != mark && c != grid_glyph(g, GLYPH_DASH) && !is_dots(c))
+		return false;
+	int look = g->cells[y * g->w + x].look;
+	grid_put(g, x, y, look & LOOK_REVERSE ? look : LOOK_BOLD, mark);
+	return true;
+}
+
+void selection_mark(const struct dash *d, struct grid *g)
+{
+	for (size_t i = 0; i < g->spots_n; i++) {
+		const struct spot *s = &g->spots[i];
+		if (s->kind != SPOT_NODE || s->value != d->node)
+			continue;
+		struct rect name = find_word(g, s->r, lane_name(source_lanes(d->source), d->node));
+		if (name.w && !put_if_free(g, name.x - 1, name.y, grid_glyph(g, GLYPH_CURSOR)))
+			put_if_free(g, name.x + name.w, name.y, g->ascii ? '<' : 0x25c0);
+	}
+}

@@ -1,0 +1,171 @@
+#include "view_controls.h"
+
+#include "action.h"
+#include "inject.h"
+#include "overflow.h"
+#include "text.h"
+
+enum { MENU_W = 60, LABEL_W = 25, MESSAGE_LINES = 4 };
+
+/* --- the menu --- */
+
+static void draw_item(const struct menu *m, int index, struct grid *g, struct rect r)
+{
+	const struct menu_item *item = &m->item[index];
+	if (item->key)
+		grid_put(g, r.x + 2, r.y, LOOK_BOLD, item->key);
+	overflow_text(g, r.x + 5, r.y, LABEL_W - 1, LOOK_PLAIN, item->label);
+	grid_printf(g, r.x + 5 + LABEL_W, r.y, r.w - 5 - LABEL_W, LOOK_DIM, ":%s", item->command);
+	if (index == m->at) {
+		grid_put(g, r.x, r.y, LOOK_BOLD, grid_glyph(g, GLYPH_CURSOR));
+		grid_look(g, r, LOOK_BOLD | LOOK_REVERSE);
+		g->cursor_x = r.x;
+		g->cursor_y = r.y;
+	}
+	grid_spot(g, (struct spot){ .r = r, .kind = SPOT_ITEM, .value = index });
+}
+
+/* At the bottom right, where it hides the least of the nodes. */
+void view_menu(const struct dash *d, struct grid *g, struct rect room)
+{
+	const struct menu *m = &d->menu;
+	int shown = m->items < room.h - 2 ? m->items : room.h - 2, first = m->at < shown ? 0 : m->at - shown + 1;
+	struct rect r = { room.x + room.w - MENU_W, room.y + room.h - shown - 2, MENU_W, shown + 2 };
+	overflow_cover(g, r);
+	grid_frame(g, r, LOOK_BOLD, m->title);
+	grid_spot(g, (struct spot){ .r = r, .kind = SPOT_ITEM, .value = m->items });
+	overflow_scroll(g, (struct rect){ r.x, r.y + 1, r.w, shown }, first > 0, first + shown < m->items);
+	for (int i = 0; i < shown; i++)
+		draw_item(m, first + i, g, (struct rect){ r.x + 1, r.y + 1 + i, r.w - 2, 1 });
+	if (m->item[m->at].about) {
+		grid_fill(g, (struct rect){ 0, r.y + r.h, g->w, 1 }, LOOK_PLAIN, ' ');
+		grid_str(g, 1, r.y + r.h, g->w - 2, LOOK_PLAIN, m->item[m->at].about);
+	}
+}
+
+/* --- the prompt --- */
+
+static void draw_message(const struct dash *d, struct grid *g, int y)
+{
+	int x = d->message_bad ? 3 : 1, lines = grid_count_lines(slice_of(d->message), g->w - 1 - x);
+	lines = lines < MESSAGE_LINES ? lines : MESSAGE_LINES;
+	struct rect r = { x, y - lines + 1, g->w - 1 - x, lines };
+	grid_fill(g, (struct rect){ 0, r.y, g->w, r.h }, LOOK_PLAIN, ' ');
+	if (d->message_bad)
+		grid_put(g, 1, r.y, LOOK_RED | LOOK_STRONG, grid_glyph(g, GLYPH_GONE));
+	grid_wrapped(g, r, d->message_bad ? LOOK_RED : LOOK_PLAIN, slice_of(d->message));
+}
+
+static void draw_typed(const struct dash *d, struct grid *g, int y)
+{
+	static const char *const ask[] = { [PROMPT_COMMAND] = ":", [PROMPT_FIND] = "/", [PROMPT_FILTER] = "filter: " };
+	bool wrong = d->prompt == PROMPT_FILTER && *d->filter.wrong;
+	int x = grid_str(g, 1, y, -1, LOOK_BOLD, ask[d->prompt]), look = wrong ? LOOK_RED | LOOK_REVERSE : LOOK_PLAIN;
+	struct slice head = { d->typed, d->typed_n - d->editor.tail };
+	while ((int)text_columns(head) > g->w - x - 6)
+		text_next(&head);
+	if (head.s != d->typed)
+		grid_put(g, x++, y, LOOK_DIM, grid_glyph(g, GLYPH_ELLIPSIS));
+	g->cursor_x = grid_text(g, x, y, -1, look, head);
+	g->cursor_y = y;
+	x = grid_str(g, g->cursor_x, y, -1, look, head.s + head.n);
+	if (wrong)
+		grid_str(g, x + 2, y, -1, LOOK_RED, d->filter.wrong);
+}
+
+void view_prompt(const struct dash *d, struct grid *g, int y)
+{
+	if (d->prompt != PROMPT_NONE && d->prompt != PROMPT_SURE)
+		draw_typed(d, g, y);
+	else if (*d->message)
+		draw_message(d, g, y);
+}
+
+/* --- the footer --- */
+
+struct footer {
+	struct grid *g;
+	int x, y, end;
+	bool omitted;
+};
+
+static void add_key(struct footer *f, int key, const char *keys, const char *label)
+{
+	struct slice first = { keys, strcspn(keys, " ") };
+	f->omitted |= f->x + (int)(first.n + strlen(label)) + 1 > f->end;
+	if (f->omitted)
+		return;
+	int after = grid_text(f->g, f->x, f->y, -1, LOOK_BOLD, first);
+	after = grid_printf(f->g, after, f->y, -1, LOOK_DIM, " %s", label);
+	grid_spot(f->g, (struct spot){ .r = { f->x, f->y, after - f->x, 1 }, .kind = SPOT_KEY, .value = key });
+	f->x = after + 2;
+}
+
+static void add_selection(struct footer *f, struct dash *d)
+{
+	int x = f->x;
+	grid_put(f->g, x, f->y, LOOK_BOLD | LOOK_REVERSE, grid_glyph(f->g, GLYPH_CURSOR));
+	f->x = grid_str(f->g, x + 1, f->y, -1, LOOK_BOLD | LOOK_REVERSE, lane_name(source_lanes(d->source), d->node)) + 1;
+	grid_spot(f->g, (struct spot){ .r = { x, f->y, f->x - x, 1 }, .kind = SPOT_NODE, .value = d->node });
+	add_key(f, 'e', "e", "menu");
+}
+
+static void add_demo_keys(struct footer *f, const struct dash *d)
+{
+	if (!d->narration.branch) {
+		add_key(f, KEYS_PAGE_DOWN, "PgDn", "next step");
+		add_key(f, KEYS_PAGE_UP, "PgUp", "previous");
+		return;
+	}
+	add_key(f, ' ', "space", d->playing ? "pause" : "play");
+	if (d->live_sim)
+		add_key(f, 'u', "u", "undo");
+	add_key(f, 'r', "r", "return");
+	add_key(f, 'S', "S", "save");
+}
+
+/* The most useful keys come first, because a narrow window omits the last. */
+static void add_view_keys(struct footer *f, struct dash *d)
+{
+	bool shows_run = d->source && action_is_here(d, action_named(SLICE("menu")));
+	bool can_inject = shows_run && inject_is_possible(d), demo = shows_run && d->narration.say;
+	if (can_inject)
+		add_selection(f, d);
+	if (demo)
+		add_demo_keys(f, d);
+	if (can_inject && d->live && d->view != VIEW_LOGS && d->view != VIEW_SCORE)
+		add_key(f, KEYS_TAB, "Tab", "node");
+	if (can_inject && d->live)
+		add_key(f, ':', ":", "command");
+	if (demo && !d->narration.branch)
+		add_key(f, 'A', "A", "auto");
+	for (const struct action *a = all_actions; a->name; a++) {
+		bool replaced = demo && (a->key[0] == '.' || (a->key[0] == ' ' && d->narration.branch));
+		if (a->label && action_is_here(d, a) && !replaced)
+			add_key(f, a->key[0], a->keys, a->label);
+	}
+}
+
+void view_footer(struct dash *d, struct grid *g, int y)
+{
+	enum { ALWAYS_W = 17 };
+	struct footer f = { g, 1, y, g->w - ALWAYS_W - 2, false }, always = { g, g->w - ALWAYS_W, y, g->w, false };
+	if (d->prompt == PROMPT_COMMAND) {
+		grid_str(g, 1, y, g->w - 2, LOOK_DIM, d->editor.hint);
+		return;
+	}
+	if (d->help) {
+		add_key(&f, KEYS_PAGE_DOWN, "PgDn", "more");
+		add_key(&f, KEYS_PAGE_UP, "PgUp", "previous");
+	} else if (d->menu.items) {
+		add_key(&f, KEYS_ENTER, "Enter", "choose");
+		add_key(&f, KEYS_TAB, "Tab", d->menu.peer == LANE_NONE ? "next node" : "next link");
+		add_key(&f, KEYS_DOWN, "up/down", "move");
+	} else {
+		add_view_keys(&f, d);
+	}
+	if (f.omitted)
+		grid_put(g, f.x - 1, y, LOOK_DIM, grid_glyph(g, GLYPH_ELLIPSIS));
+	add_key(&always, '?', "?", "keys");
+	add_key(&always, 'q', "q", "back");
+}

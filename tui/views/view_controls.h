@@ -1,0 +1,20 @@
+/* view_controls.h - what is drawn over and under every view: the selection, the menu, the prompt and the footer. */
+#ifndef DLAB_VIEW_CONTROLS_H
+#define DLAB_VIEW_CONTROLS_H
+
+#include "dash.h"
+#include "dots.h"
+
+/* Makes each node's name in `r` a SPOT_NODE. */
+void selection_add_names(const struct dash *, struct grid *, struct rect r);
+/* Makes the cells along a line a SPOT_LINK of two lanes. */
+void selection_add_link(struct grid *, struct xy from, struct xy to, int a, int b);
+/* Puts a pointer beside the selected node's name in each of its spots. */
+void selection_mark(const struct dash *, struct grid *);
+
+void view_menu(const struct dash *, struct grid *, struct rect);
+/* The line that is being typed, or else the message. A long message grows upwards. */
+void view_prompt(const struct dash *, struct grid *, int y);
+void view_footer(struct dash *, struct grid *, int y);
+
+#endif

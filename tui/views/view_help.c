@@ -1,0 +1,97 @@
+/* view_help.c - the help screen: how to change a run, then every key of the view. */
+#include <stdio.h>
+
+#include "action.h"
+#include "inject.h"
+#include "overflow.h"
+
+enum { KEYS_W = 14, NAME_W = 15, EXAMPLE_W = 22 };
+
+struct page {
+	struct grid *g; /* NULL: only count the lines */
+	struct rect r;
+	int scroll, lines;
+};
+
+static void put(const struct page *p, int x, int look, struct slice text)
+{
+	int y = p->lines - p->scroll;
+	if (p->g && y >= 0 && y < p->r.h)
+		grid_text(p->g, p->r.x + x, p->r.y + y, p->r.w - x, look, text);
+}
+
+static void add_row(struct page *p, const char *keys, int x, const char *text)
+{
+	put(p, 0, LOOK_BOLD, slice_of(keys));
+	for (struct slice rest = slice_of(text); rest.n; p->lines++)
+		put(p, x, LOOK_PLAIN, grid_next_line(&rest, p->r.w - x));
+}
+
+static void add_heading(struct page *p, const char *text)
+{
+	p->lines += p->lines > 0;
+	put(p, 0, LOOK_BOLD | LOOK_REVERSE, slice_of(text));
+	p->lines++;
+}
+
+static void add_essentials(struct page *p, const struct dash *d)
+{
+	add_heading(p, " What if? ");
+	add_row(p, "Tab, Shift-Tab", EXAMPLE_W, "select a node");
+	add_row(p, d->mouse ? "e, or click a node" : "e", EXAMPLE_W, "its menu: crash, restart, pause, isolate, requests");
+	add_row(p, d->mouse ? "E, or click a link" : "E", EXAMPLE_W, "a link's menu: cut, delay, lose, duplicate");
+	add_row(p, "space  <  >", EXAMPLE_W, "play or pause; slower; faster");
+	if (d->live && d->live_sim)
+		add_row(p, "u", EXAMPLE_W, "undo the last fault or request");
+	if (d->narration.say) {
+		add_row(p, "r  S", EXAMPLE_W, "return to the demo's script; save the branch");
+		add_row(p, "PgDn  PgUp", EXAMPLE_W, "the demo's next or previous step");
+	}
+	add_row(p, "1  2  5  8", EXAMPLE_W, "see node states; messages; replies; links");
+}
+
+static void add_examples(struct page *p)
+{
+	static const char *const examples[][2] = {
+		{ ":crash leader", "also restart, pause, resume; n2, followers, all" },
+		{ ":partition n1 n2", "separate these nodes from the rest" },
+		{ ":cut n1 n2", "cut one link; :cut n1 > n2 cuts one direction" },
+		{ ":delay 100ms", "slow every link; :delay n1 100ms only n1's" },
+		{ ":loss 30%", "drop messages at random; also duplicate, reorder" },
+		{ ":lose n1 > n2 TYPE", "drop the next such message; also hold, redeliver" },
+		{ ":heal", "remove all network faults" },
+		{ ":request n1 TYPE", "send a request; Tab fills in an example" },
+	};
+	add_heading(p, " Commands: Tab completes, Up recalls the last one ");
+	for (size_t i = 0; i < ARRAY_LEN(examples); i++)
+		add_row(p, examples[i][0], EXAMPLE_W, examples[i][1]);
+}
+
+static void add_all(struct page *p, struct dash *d)
+{
+	if (inject_is_possible(d) && action_is_here(d, action_named(SLICE("menu")))) {
+		add_essentials(p, d);
+		add_examples(p);
+		add_heading(p, " All keys of this view ");
+	}
+	for (const struct action *a = all_actions; a->name; a++)
+		if (action_is_here(d, a)) {
+			put(p, KEYS_W, LOOK_DIM, SLICE(":"));
+			put(p, KEYS_W + 1, LOOK_DIM, slice_of(a->name));
+			add_row(p, a->keys, KEYS_W + NAME_W, a->help);
+		}
+}
+
+void view_help(struct dash *d, struct grid *g, struct rect r)
+{
+	char title[80];
+	struct page count = { .r = { r.x + 2, r.y + 1, r.w - 4, r.h - 2 } };
+	snprintf(title, sizeof title, "%s: %s", view_name(d->view), view_meaning(d->view));
+	grid_fill(g, r, LOOK_PLAIN, ' ');
+	grid_frame(g, r, LOOK_BOLD, title);
+	add_all(&count, d);
+	int last = count.lines > count.r.h ? count.lines - count.r.h : 0;
+	d->scroll = d->scroll < last ? d->scroll : last;
+	overflow_scroll(g, (struct rect){ r.x, r.y + 1, r.w, r.h - 2 }, d->scroll > 0, d->scroll < last);
+	add_all(&(struct page){ g, count.r, d->scroll, 0 }, d);
+}
