@@ -77,6 +77,8 @@ json_t *run_request_parse(struct slice line, const char *node, struct err *e)
 	json_t *body = line.n && line.s[0] == '{' ? json_read(line, e) : line.n ? short_body(line, e) : NULL;
 	if (!line.n)
 		err_set(e, "expected a request, as in `%s echo echo=hi`", node);
+	else if (!body)
+		err_wrap(e, "the request is not valid JSON");
 	else if (!e->text[0] && !json_is_string(json_get(body, "type")))
 		err_set(e, "a request needs a \"type\" string");
 	else if (!e->text[0])

@@ -23,7 +23,8 @@ keys 2; ok "back in Flow" shows 'seq'
 keys g; ok "g is the start" shows '0.000 s x1'
 keys G
 keys '/' 't' 'e' 'l' 'l' Enter
-keys '?'; ok "? shows keys" shows ':find-next'
+keys '?'; ok "? starts with faults" shows ':crash leader'
+keys NPage NPage; ok "and scrolls to the other keys" shows ':find-next'
 keys Escape; ok "Esc closes it" shows 'space play'
 keys Enter; ok "Enter looks closer" shows 'event (Enter'
 keys q; keys ':' g o t o ' ' 1 Enter; ok ":goto" shows '▶    1 '

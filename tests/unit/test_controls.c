@@ -236,7 +236,7 @@ static void test_selection_is_visible(void **state)
 	press("\t");
 	for (const char *view = "12345678"; *view; view++) {
 		action_key(&dash, *view);
-		assert_int_equal(times_shown(">n2") + times_shown("n2<"), strchr("1238", *view) ? 2 : 1);
+		assert_int_equal(times_shown(" >n2") + times_shown("\n>n2") + times_shown("n2<"), strchr("1238", *view) ? 2 : 1);
 		assert_int_equal(times_shown(">n1") + times_shown("n1<"), 0);
 	}
 }

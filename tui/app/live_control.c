@@ -379,7 +379,7 @@ bool control_tick(struct live_control *c, int64_t dt_ns)
 {
 	struct dash *d = c->dash;
 	bool ended = c->live && live_over(c->live), starting = c->live && !ended && c->starting_since_ns;
-	if (in_branch(c) && d->live_sim && d->prompt != PROMPT_NONE)
+	if (d->live && d->live_sim && (d->prompt != PROMPT_NONE || d->menu.items || d->help))
 		dt_ns = 0; /* the next command meets the state on the screen */
 	if (ended) {
 		const char *words = live_words(c->live);

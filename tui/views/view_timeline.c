@@ -63,7 +63,7 @@ static void draw_density(struct dash *d, struct grid *g, const struct axis *a, i
 		overflow_count(g, a->r.x - NAME_W - 1, y, NAME_W + 1, n, "");
 	else
 		grid_printf(g, a->r.x - NAME_W, y, NAME_W - 1, LOOK_PLAIN, "%s", lane_name(source_lanes(d->source), node));
-	if (node >= 0)
+	if (n == 1)
 		grid_spot(g, (struct spot){ .r = { a->r.x - NAME_W, y, NAME_W - 1, 1 }, .kind = SPOT_NODE, .value = node });
 	for (int c = 0; c < a->r.w; c++) {
 		uint64_t v = 0;
