@@ -12,6 +12,7 @@
 #include "guard.h"
 #include "own_container.h"
 #include "proto.h"
+#include "status_line.h"
 #include "workspace.h"
 
 #define HARNESS_FOLDER "/dlab-harness" /* docker/pod.h */
@@ -549,9 +550,11 @@ static int make_all(struct pods *p, struct err *e)
 	struct calls *c = xcalloc(1, sizeof *c);
 	docker_sweep_or_warn(p->docker);
 	p->made = true;
+	status_line_activity("creating the containers");
 	int rc = make_network(p, e);
 	if (rc == 0)
 		rc = make_agents(p, c, e);
+	status_line_activity("starting the containers");
 	if (rc == 0)
 		rc = start_pods(p, e);
 	free(c);
@@ -581,6 +584,7 @@ void pods_close(struct pods *p)
 	for (int i = 0; i < p->count; i++)
 		if (p->pod[i].control >= 0)
 			close(p->pod[i].control);
+	status_line_activity("removing the containers");
 	if (p->made)
 		docker_sweep_label(p->docker, DOCKER_LABEL_RUN, p->run, CLOSE_LIMIT_MS, &ignored);
 	docker_close(p->docker);

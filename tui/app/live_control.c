@@ -71,7 +71,7 @@ static struct live *start_run(struct live_control *c, char *const *words, const 
 static void script_of_branch(const struct live_control *c, struct demo_script *out)
 {
 	struct script_place end = { source_count(c->dash->source), dash_present_ns(c->dash) };
-	branch_script(out, &c->branch, &c->presenter->run.script, end);
+	branch_script(out, &c->branch, &c->presenter->run.script, c->presenter->labels.messages, end);
 }
 
 /* Without its captions the file is still a run, so a failure to store them is not reported. */
@@ -253,6 +253,7 @@ static int send_on_sim(struct live_control *c, const char *line, struct err *e)
 static int send_in_real_time(struct live_control *c, const char *line, struct err *e)
 {
 	const struct scenario *demo = c->presenter->run.demo;
+	source_reveal(c->dash->source, UINT64_MAX); /* an earlier step hides the present */
 	source_refresh(c->dash->source);
 	if (send_now(c, line, e) != 0)
 		return -1;
@@ -343,6 +344,7 @@ int control_save(struct live_control *c, const char *path, struct err *e)
 		script_of_branch(c, &script);
 		r.script = &script;
 	}
+	source_reveal(c->dash->source, UINT64_MAX);
 	int rc = source_save(c->dash->source, &r, path, e);
 	script_done(&script);
 	return rc;

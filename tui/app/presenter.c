@@ -87,6 +87,8 @@ void presenter_show_branch(struct presenter *p, const struct branch *b)
 	branch_print(&caption, b, b->n);
 	snprintf(p->what_if, sizeof p->what_if, "%s", buf_cstr(&caption));
 	buf_done(&caption);
+	branch_labels_init(&p->labels, p->left.narration.labels.messages, b->action[0].place.seq);
+	n->labels.messages = p->labels.messages;
 	n->say = p->what_if;
 	n->gate = p->dash->live_sim ? "u undoes the last action. r returns to the script." :
 		"Real time cannot be rewound. r takes back these faults and returns to the script.";
@@ -98,6 +100,8 @@ void presenter_return(struct presenter *p)
 	d->narration = p->left.narration;
 	d->view = p->left.view;
 	if (d->live_sim) {
+		if (p->review.active)
+			demo_show_until(d, p->left.place.seq);
 		demo_goto(d, p->left.place);
 		d->playing = p->left.playing;
 		return;
@@ -242,6 +246,8 @@ static bool observe(struct presenter *p)
 static bool tick_playhead(struct presenter *p, int64_t dt_ns)
 {
 	bool changed = dash_tick(p->dash, dt_ns);
+	if (p->dash->narration.branch)
+		branch_labels_update(&p->labels, p->dash->source);
 	slow_motion_tick(&p->slow, p->dash, dt_ns);
 	return changed;
 }

@@ -7,6 +7,7 @@
 #define DLAB_PRESENTER_H
 
 #include "branch.h"
+#include "branch_labels.h"
 #include "demo_review.h"
 #include "live.h"
 #include "replayer.h"
@@ -32,6 +33,7 @@ struct presenter {
 	struct slow_motion slow;   /* in real time */
 	struct departure left;     /* during a branch */
 	char what_if[DEMO_TEXT_MAX]; /* its caption */
+	struct branch_labels labels;
 	int64_t read_ns;           /* how long the caption has waited on the screen */
 };
 

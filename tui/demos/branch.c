@@ -51,7 +51,7 @@ void branch_print(struct buf *out, const struct branch *b, size_t n)
 }
 
 void branch_script(struct demo_script *out, const struct branch *b, const struct demo_script *demo,
-	struct script_place end)
+	const char *messages, struct script_place end)
 {
 	struct script_step step = demo->steps[0];
 	struct buf caption = BUF_EMPTY;
@@ -66,6 +66,7 @@ void branch_script(struct demo_script *out, const struct branch *b, const struct
 		branch_print(&caption, b, i + 1);
 		step.caption = buf_cstr(&caption);
 		step.question = step.note = "";
+		step.messages = messages;
 		step.begin = b->action[i].place;
 		script_set_step(out, out->steps_n, &step);
 	}

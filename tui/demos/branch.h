@@ -24,6 +24,6 @@ void branch_done(struct branch *);
 void branch_print(struct buf *, const struct branch *, size_t n);
 /* The steps of `demo` before the branch, which is not empty, and then a step for each action. Call script_done. */
 void branch_script(struct demo_script *out, const struct branch *, const struct demo_script *demo,
-	struct script_place end);
+	const char *messages, struct script_place end);
 
 #endif

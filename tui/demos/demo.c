@@ -41,6 +41,15 @@ static void say(struct demo_run *r, bool missed)
 		.timers = step->labels.timers, .begin = { r->seen, r->facts.now_ns } });
 }
 
+/* Why the current waits will not be met; NULL: they may be. */
+static const char *happened_instead(const struct demo_run *r)
+{
+	const char *instead = NULL;
+	for (const struct scenario_action *a = action_of(r); a < r->demo->actions + r->group_end && !instead; a++)
+		instead = a->kind == ACTION_WAIT ? facts_instead(&r->facts, &a->condition, &r->variables) : NULL;
+	return instead;
+}
+
 /* "n2 to follow" */
 static void say_awaited(struct demo_run *r)
 {
@@ -62,6 +71,10 @@ static void say_awaited(struct demo_run *r)
 	if (a->kind == ACTION_EXPECT) {
 		snprintf(after, sizeof after, "` failed (line %d).  PgDn skips this step.", a->line);
 		fill_in(r, r->gate, "`", a->text, after);
+		return;
+	}
+	if (happened_instead(r)) {
+		fill_in(r, r->gate, "", happened_instead(r), ", unlike in the script.  PgDn skips this step.");
 		return;
 	}
 	snprintf(after, sizeof after, "%s.  PgDn skips this step.", what);
@@ -208,7 +221,7 @@ bool demo_go(struct demo_run *r)
 {
 	if (r->phase == DEMO_SAYING) {
 		play(r);
-	} else if (r->phase == DEMO_PLAYING && r->exact && !demo_has_failed(r)) {
+	} else if (r->phase == DEMO_PLAYING && r->exact && !demo_has_failed(r) && !(r->late && happened_instead(r))) {
 		r->hurry = true;
 		r->skip |= r->late;
 	} else if (r->phase == DEMO_PLAYING && r->late) {
@@ -351,9 +364,10 @@ static bool look(struct demo_run *r)
 			skip_step(r);
 		return r->phase != DEMO_PLAYING;
 	}
-	if (r->late || !(is_overdue(r, LATE_MS) || is_overdue(r, step_of(r)->timeout_ms)))
+	if (r->late || !(happened_instead(r) || is_overdue(r, LATE_MS) || is_overdue(r, step_of(r)->timeout_ms)))
 		return false;
 	say_awaited(r);
+	r->hurry &= !happened_instead(r);
 	return true;
 }
 

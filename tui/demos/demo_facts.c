@@ -240,3 +240,14 @@ bool facts_satisfy(const struct demo_facts *f, const struct condition *c, struct
 		variables_bind_new_leader(v, f->lanes, facts_leader(f));
 	return true;
 }
+
+const char *facts_instead(const struct demo_facts *f, const struct condition *c, const struct variables *v)
+{
+	if (c->negated)
+		return NULL;
+	if (c->kind == CONDITION_TWO_LEADERS && has_new_leader(f, v, false) && !has_new_leader(f, v, true))
+		return "There is a new leader, but $A no longer claims to lead";
+	if (c->kind == CONDITION_REPLY && f->errors > 0)
+		return "A client got an error reply";
+	return c->kind == CONDITION_SILENCE && f->oks + f->errors > 0 ? "The client got a reply" : NULL;
+}

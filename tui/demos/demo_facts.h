@@ -31,5 +31,8 @@ void facts_forget_replies(struct demo_facts *);
 int facts_leader(const struct demo_facts *);
 /* A condition about leaders binds variables when it holds. */
 bool facts_satisfy(const struct demo_facts *, const struct condition *, struct variables *);
+/* What has happened instead, if more waiting will hardly make the condition hold; otherwise NULL. Static, and may
+ * name $A. */
+const char *facts_instead(const struct demo_facts *, const struct condition *, const struct variables *);
 
 #endif

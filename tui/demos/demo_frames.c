@@ -29,12 +29,22 @@ void demo_goto(struct dash *d, struct script_place place)
 	d->t_ns = place.t_ns;
 }
 
+void demo_show_until(struct dash *d, uint64_t seq)
+{
+	if (seq < source_count(d->source)) {
+		source_hide_all(d->source);
+		survey_done(&d->survey);
+		survey_init(&d->survey, source_lanes(d->source));
+	}
+	source_reveal(d->source, seq);
+	while (survey_go(&d->survey, d->source, NS_PER_S))
+		;
+}
+
 void demo_show_place(struct dash *d, const struct demo_script *s, size_t step, struct script_place place)
 {
 	const struct script_place begin = s->steps[step].begin;
-	source_reveal(d->source, place.seq);
-	while (survey_go(&d->survey, d->source, NS_PER_S))
-		;
+	demo_show_until(d, place.seq);
 	demo_show_step(d, s, step);
 	demo_goto(d, place);
 	d->follow = false;

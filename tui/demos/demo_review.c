@@ -21,6 +21,7 @@ static void return_to_present(struct demo_review *v, struct dash *d)
 {
 	v->active = false;
 	d->message[0] = '\0';
+	demo_show_until(d, UINT64_MAX);
 	move_playhead(d, v->present);
 }
 
@@ -39,14 +40,16 @@ void review_move(struct demo_review *v, const struct demo_run *r, struct dash *d
 	}
 	v->active = true;
 	show_step(v, r, d, step);
+	demo_show_until(d, r->script.steps[step].begin.seq);
 	move_playhead(d, r->script.steps[step].begin);
 	dash_say(d, false, "An earlier step. Space replays from here.");
 }
 
 void review_follow(struct demo_review *v, const struct demo_run *r, struct dash *d)
 {
-	if (!d->playing)
+	if (!d->playing && !d->follow)
 		return;
+	source_reveal(d->source, UINT64_MAX);
 	if (d->t_ns >= r->script.steps[r->step].begin.t_ns)
 		return_to_present(v, d);
 	else if (d->t_ns >= r->script.steps[v->shown + 1].begin.t_ns)

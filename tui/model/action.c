@@ -325,6 +325,9 @@ static void do_enter(struct dash *d, const char *arg)
 		go_view(d, VIEW_FLOW);
 	} else if (d->source) {
 		const struct event *event = d->inspector ? source_at(d->source, d->at) : NULL;
+		if (!d->inspector && (d->view == VIEW_LOGS || d->view == VIEW_COMMANDS || d->view == VIEW_OPS))
+			step(d, 0); /* to the highlighted row, which the playhead may have passed */
+		stand(d);
 		if (event && event->cause && event->cause < event->seq)
 			dash_goto(d, event->cause);
 		else

@@ -94,7 +94,7 @@ static void reopen(struct source *s)
 
 bool source_refresh(struct source *s)
 {
-	if (s->finished || s->cut_off)
+	if (s->finished || s->cut_off || s->hidden)
 		return false;
 	s->reached_ns = store_reached_ns(s->run); /* before the events, which then are all there */
 	uint64_t before = s->count, count = store_events(s->run);
@@ -223,9 +223,7 @@ uint64_t source_seek(struct source *s, int64_t t_ns)
 
 void source_hide_all(struct source *s)
 {
-	if (!source_finished(s))
-		return;
-	s->hidden = s->count;
+	s->hidden += s->count;
 	s->count = 0;
 }
 
@@ -332,5 +330,7 @@ void source_each(struct source *s, struct event_selection all, event_visitor *fn
 int source_page(struct source *s, uint64_t from, struct event *out, int n, struct arena *arena)
 {
 	struct err ignored;
+	if (s->hidden && from + (uint64_t)n > s->count + 1)
+		n = from <= s->count ? (int)(s->count + 1 - from) : 0;
 	return store_page(s->run, from, out, n, arena, &ignored);
 }

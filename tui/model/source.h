@@ -40,7 +40,7 @@ const struct event *source_sent_of(void *source, const struct event *);
 struct slice source_body(struct source *, const struct event *);
 /* The last event that is not later than t; 0 when none is. */
 uint64_t source_seek(struct source *, int64_t t_ns);
-/* Makes a finished run look like a live one that has no events yet. Call it before anything has read the run. */
+/* Makes a run look like a live one that has no events yet. While any is hidden, source_refresh finds no more. */
 void source_hide_all(struct source *);
 /* Makes the events up to `seq` visible. */
 void source_reveal(struct source *, uint64_t seq);

@@ -265,7 +265,7 @@ static void draw_messages(const struct cluster_state *s, const struct network_la
 	int n = 0;
 	for (size_t i = 0; i < s->traffic->flights; i++) {
 		const struct flight *f = &s->traffic->flight[i];
-		if (!flight_is_active(f, s->d->t_ns))
+		if (!flight_is_shown(s, f))
 			continue;
 		omitted->messages++;
 		if (l->circle && n < MARKERS_MAX && f->src != f->dst && is_placed(l, f->src) && is_placed(l, f->dst))

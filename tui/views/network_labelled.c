@@ -253,7 +253,7 @@ static int count_earlier(const struct cluster_state *s, const struct excerpt *x)
 	const char *chosen = s->d->narration.labels.messages;
 	int n = 0;
 	for (const struct flight *f = s->traffic->flight; f < s->traffic->flight + s->traffic->flights; f++)
-		n += f->sent_ns < first_ns && flight_is_active(f, s->d->t_ns) && f->type < s->traffic->types &&
+		n += f->sent_ns < first_ns && flight_is_shown(s, f) && f->type < s->traffic->types &&
 			label_list_find(chosen, source_type(s->d->source, s->traffic->type[f->type].id), "").s;
 	return n;
 }

@@ -75,7 +75,7 @@ static struct section *add_messages(struct panel *p)
 	struct section *section = add_section(p, draw_type, false);
 	int all = 0;
 	for (size_t i = 0; i < t->flights; i++)
-		if (flight_is_active(&t->flight[i], p->s->d->t_ns)) {
+		if (flight_is_shown(p->s, &t->flight[i])) {
 			p->in_flight[t->flight[i].type]++;
 			all++;
 		}

@@ -83,3 +83,17 @@ void draw_client_requests(const struct cluster_state *s, struct rect r)
 	if (a.p.asks > 0)
 		board_draw_asks(&a, r.y + 1);
 }
+
+/* A kernel drops silently, so on docker the trace records a loss only after a grace period. */
+bool flight_is_shown(const struct cluster_state *s, const struct flight *f)
+{
+	const struct moment *m = s->moment;
+	if (!flight_is_active(f, s->d->t_ns))
+		return false;
+	if (!lane_is_node(s->lanes, f->src) || !lane_is_node(s->lanes, f->dst))
+		return true;
+	bool slow = moment_slow(m, f->dst) & lane_bit(f->src);
+	bool drops = moment_link(m, FAULT_CUT, f->src, f->dst) || (moment_link(m, FAULT_LOSS, f->src, f->dst) && !slow);
+	return !drops || s->d->t_ns - f->sent_ns <= s->traffic->latency_ns ||
+		strcmp(source_meta(s->d->source, STORE_FABRIC), "docker") != 0;
+}

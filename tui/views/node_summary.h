@@ -38,5 +38,7 @@ struct node_status node_status(const struct cluster_state *, int node);
 void print_span(struct buf *, int64_t ns);
 /* The latest requests of clients, below a line that counts the earlier ones. */
 void draw_client_requests(const struct cluster_state *, struct rect r);
+/* Whether to draw and count a message as in flight. */
+bool flight_is_shown(const struct cluster_state *, const struct flight *);
 
 #endif

@@ -1,4 +1,5 @@
 /* view_list.c - Logs and Commands: places of a run as lines, the chosen one at the playhead. */
+#include "command_log.h"
 #include "dash.h"
 #include "overflow.h"
 
@@ -9,7 +10,12 @@ static void draw_line(struct dash *d, struct grid *g, struct rect r, const struc
 	grid_fill(g, r, look, ' ');
 	int x = grid_printf(g, r.x + 1, r.y, -1, look | LOOK_DIM, "%*.3f ", r.w < MIN_W ? 6 : 10, (double)e->t_ns / 1e9);
 	x = grid_printf(g, x + 1, r.y, -1, look | LOOK_BOLD, "%-*s ", r.w < MIN_W ? 3 : 6, who);
-	grid_text(g, x, r.y, r.x + r.w - x - 1, e->seq > d->at ? LOOK_DIM : look, e->text);
+	struct buf summary = BUF_EMPTY;
+	if (e->kind == EVENT_NOTE)
+		command_log_summary(&summary, e->text);
+	grid_text(g, x, r.y, r.x + r.w - x - 1, e->seq > d->at ? LOOK_DIM : look,
+		summary.n ? buf_as_slice(&summary) : e->text);
+	buf_done(&summary);
 	grid_spot(g, (struct spot){ .r = r, .kind = SPOT_EVENT, .value = (int64_t)e->seq });
 	if (chosen) {
 		g->cursor_x = r.x;
@@ -65,8 +71,39 @@ void view_logs(struct dash *d, struct grid *g, struct rect r)
 	draw_places(d, g, r, &d->survey.logs, "No node has logged anything yet.", d->view == VIEW_LOGS && d->pane == 1);
 }
 
+/* Wrapped, and one line of its script after another. Returns how many lines it needs. */
+static int draw_script(struct grid *g, struct rect r, struct slice command)
+{
+	int lines = 0;
+	while (command.n)
+		for (struct slice rest = command_log_next_line(&command); rest.n; lines++) {
+			struct slice line = grid_next_line(&rest, r.w);
+			if (lines < r.h)
+				grid_text(g, r.x, r.y + lines, r.w, lines ? LOOK_PLAIN : LOOK_BOLD, line);
+		}
+	return lines;
+}
+
+/* The selected command, below the list. Returns its height. */
+static int draw_selected_command(struct dash *d, struct grid *g, struct rect r)
+{
+	int64_t here = places_find(&d->survey.commands, d->at);
+	const struct event *e = here >= 0 ? source_at(d->source, d->survey.commands.seq[here]) : NULL;
+	if (!e)
+		return 0;
+	int lines = draw_script(g, (struct rect){ .w = r.w - 4 }, e->text), most = r.h * 2 / 3 - 2;
+	if (lines <= 1 && (int)e->text.n < r.w - 24)
+		return 0;
+	int shown = lines < most ? lines : most;
+	struct rect box = { r.x, r.y + r.h - shown - 2, r.w, shown + 2 };
+	grid_frame(g, box, LOOK_DIM, shown < lines ? "the selected command (Enter shows the rest)" : "the selected command");
+	draw_script(g, (struct rect){ box.x + 2, box.y + 1, box.w - 4, shown }, e->text);
+	return box.h;
+}
+
 void view_commands(struct dash *d, struct grid *g, struct rect r)
 {
+	r.h -= draw_selected_command(d, g, r);
 	draw_places(d, g, r, &d->survey.commands,
 		"No tc, nft or docker commands were run. Only --fabric docker uses them.", false);
 }

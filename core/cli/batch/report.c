@@ -5,6 +5,7 @@
 #include "explanation.h"
 #include "phase_log.h"
 #include "relevance.h"
+#include "status_line.h"
 #include "store_amend.h"
 #include "workspace.h"
 
@@ -122,6 +123,7 @@ static const char *mark(const struct style *s, const struct test_report *t, cons
 
 static void clear_line(FILE *f, const struct style *s)
 {
+	status_line_hide();
 	if (s->terminal)
 		fputs("\r\033[K", f);
 }
@@ -236,6 +238,24 @@ void report_test_line(FILE *f, const struct style *s, const struct lab_report *l
 	fflush(f);
 }
 
+static void show_status(const struct style *s, const struct lab_report *l, const struct test_report *t)
+{
+	struct buf subject = BUF_EMPTY, interrupted = BUF_EMPTY;
+	size_t finished = (size_t)(t - l->tests), passed = 0;
+	for (size_t i = 0; i < finished; i++)
+		passed += test_report_passed(&l->tests[i]);
+	buf_printf(&subject, "  %s %-*s  test %zu of %zu", s->skip, id_width(l), t->test->id, finished + 1, l->n);
+	if (t->n > 1)
+		buf_printf(&subject, ", %zu/%zu runs", t->done, t->n);
+	if (t->passed < t->done)
+		buf_printf(&subject, ", %zu failed", t->done - t->passed);
+	buf_printf(&interrupted, "Interrupted during %s: %zu passed, %zu failed, %zu not finished.", t->test->id, passed,
+		finished - passed, l->n - finished);
+	status_line_show(buf_cstr(&subject), buf_cstr(&interrupted));
+	buf_done(&subject);
+	buf_done(&interrupted);
+}
+
 void report_progress(FILE *f, const struct style *s, const struct lab_report *l, const struct test_report *t)
 {
 	if (!s->terminal)
@@ -253,6 +273,7 @@ void report_progress(FILE *f, const struct style *s, const struct lab_report *l,
 		fprintf(f, "%s", t->test->title);
 	}
 	fflush(f);
+	show_status(s, l, t);
 }
 
 /* --- a failure, in full --- */

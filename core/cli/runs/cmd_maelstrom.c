@@ -7,6 +7,7 @@
 #include "maelstrom_settings.h"
 #include "maelstrom_store.h"
 #include "report.h"
+#include "status_line.h"
 #include "text.h"
 #include "workspace.h"
 
@@ -206,8 +207,12 @@ static int run_seeds(struct session *s, struct err *e)
 		.seed = s->spec.seed, .tests = &s->runs_report, .n = 1, .own_command = s->repeat,
 		.command_words = buf_cstr(&arguments) };
 	report_lab_head(stdout, &s->style, &s->report);
+	if (s->style.terminal)
+		status_line_begin(s->style.width, !s->spec.fabric->deterministic);
 	report_progress(stdout, &s->style, &s->report, &s->runs_report);
-	int status = jobs_run(&jobs, 1, e) == 0 ? finish(s, e) : cmd_world(e);
+	int rc = jobs_run(&jobs, 1, e);
+	status_line_end();
+	int status = rc == 0 ? finish(s, e) : cmd_world(e);
 	test_report_done(&s->runs_report);
 	buf_done(&arguments);
 	return status;

@@ -20,6 +20,7 @@
 #include "road.h"
 #include "scenario_set.h"
 #include "standing.h"
+#include "status_line.h"
 #include "stranger.h"
 #include "text.h"
 #include "vtime.h"
@@ -382,7 +383,10 @@ static bool job_ended(void *ctx, size_t i, struct job *j)
 		t->n--;
 	}
 	if (!j->done) {
+		size_t line = p->line;
 		print_ready_lines(p);
+		if (line < p->line && p->line < p->tests_n)
+			report_progress(stdout, &p->style, &p->report, &p->tests[p->line]);
 		return true;
 	}
 	p->start_failed |= j->result.start_failed;
@@ -556,10 +560,14 @@ static int run_plan(struct plan *p, struct err *e)
 	}
 	if (!o->brief)
 		report_lab_head(stdout, &p->style, &p->report);
+	if (p->style.terminal)
+		status_line_begin(p->style.width, !p->fabric->deterministic);
 	report_progress(stdout, &p->style, &p->report, &p->tests[0]);
 	const struct job_list all = { .n = p->runs_n, .ctx = p, .make = make_job, .needed = is_needed,
 		.conditional = is_further, .ended = job_ended };
-	if (jobs_run(&all, workers_of(p), e) != 0)
+	int rc = jobs_run(&all, workers_of(p), e);
+	status_line_end();
+	if (rc != 0)
 		return cmd_world(e);
 	p->report.real_ns = clock_ns() - began;
 	print_rest(p);

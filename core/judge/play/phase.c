@@ -4,6 +4,7 @@
 #include "phase_log.h"
 #include "play.h"
 #include "scene.h"
+#include "status_line.h"
 
 static const struct test_phase final_checks = { .id = "final", .title = "the checks that follow the last phase" };
 
@@ -124,6 +125,7 @@ static bool run_phase(struct play *p, const struct test_phase *phase)
 	if ((phase->when && !phase->when(p)) || !play_supports(p, phase->needs, NULL))
 		return false;
 	log_beginning(p, phase);
+	status_line_activity("phase %s: %s", phase->id, phase->title);
 	if (phase->slot == IN_SEQUENCE)
 		p->cost_since_ns = play_now(p);
 	if (phase->script)

@@ -30,6 +30,7 @@
 #include "scene.h"
 #include "scratch.h"
 #include "sock.h"
+#include "status_line.h"
 #include "swarm.h"
 #include "writes.h"
 
@@ -428,7 +429,9 @@ static void play_all(struct play *p)
 	machine_faults_check(p);
 	if (p->test->etcd)
 		etcd_service_begin(p);
+	status_line_activity("starting the nodes");
 	start_all(p);
+	status_line_activity("%s", p->test->title ? p->test->title : "");
 	p->phase = PLAY_PLAYING;
 	clock_faults_begin(p);
 	if (p->test->play)
@@ -444,6 +447,7 @@ static void play_all(struct play *p)
 		play_pump(p, play_now(p));
 	}
 	p->phase = PLAY_CHECKING;
+	status_line_activity("checking the run");
 	if (p->unjudged)
 		return;
 	if (p->test->check)
