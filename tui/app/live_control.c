@@ -253,7 +253,6 @@ static int send_on_sim(struct live_control *c, const char *line, struct err *e)
 static int send_in_real_time(struct live_control *c, const char *line, struct err *e)
 {
 	const struct scenario *demo = c->presenter->run.demo;
-	source_reveal(c->dash->source, UINT64_MAX); /* an earlier step hides the present */
 	source_refresh(c->dash->source);
 	if (send_now(c, line, e) != 0)
 		return -1;

@@ -40,7 +40,8 @@ void review_move(struct demo_review *v, const struct demo_run *r, struct dash *d
 	}
 	v->active = true;
 	show_step(v, r, d, step);
-	demo_show_until(d, r->script.steps[step].begin.seq);
+	if (d->live_sim) /* in real time, the run was ahead of the caption the first time too */
+		demo_show_until(d, r->script.steps[step].begin.seq);
 	move_playhead(d, r->script.steps[step].begin);
 	dash_say(d, false, "An earlier step. Space replays from here.");
 }

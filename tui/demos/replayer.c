@@ -12,6 +12,7 @@ static void show_step(struct replayer *r, struct dash *d, size_t step)
 {
 	const struct demo_script *s = &r->script;
 	r->step = step;
+	r->furthest = step > r->furthest ? step : r->furthest;
 	r->begun = false;
 	if (is_over(r))
 		demo_show_end(d, s);
@@ -42,7 +43,7 @@ void replayer_key(struct replayer *r, struct dash *d, int by)
 		dash_say(d, false, "This is the first step.");
 	else if (by < 0)
 		show_step(r, d, r->begun ? r->step : r->step - 1);
-	else if (r->begun && d->playing)
+	else if ((r->begun && d->playing) || r->step < r->furthest)
 		show_step(r, d, r->step + 1);
 	else if (!is_over(r))
 		begin_step(r, d);

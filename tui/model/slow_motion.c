@@ -24,10 +24,13 @@ void slow_motion_await(struct slow_motion *s, struct dash *d, double speed)
 	*s = (struct slow_motion){ SLOW_AWAITING, d->at, AWAIT_MS * NS_PER_MS, speed };
 }
 
+/* Not KILL or START, after which a container still takes its time. */
 static bool is_effect(const struct event *e)
 {
 	switch (e->kind) {
-	case EVENT_FAULT: return e->arg != FAULT_KILL && e->arg != FAULT_START; /* a container takes its time */
+	case EVENT_FAULT:
+	case EVENT_PAUSE:
+	case EVENT_RESUME:
 	case EVENT_EXIT:
 	case EVENT_READY:
 	case EVENT_CALL: return true;
