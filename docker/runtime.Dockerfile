@@ -1,11 +1,11 @@
-# The images for Java and JavaScript nodes. dlab builds them on first use (core/docker/runtime_image.c).
-# The build needs no network if BASE (DLAB_BASE_IMAGE) already has PROGRAM.
+# The images for Java and JavaScript nodes, and for servers. dlab builds them on first use (runtime_image.c).
+# The build needs no network if BASE (DLAB_BASE_IMAGE) already has PROGRAM, or each package in PACKAGE.
 ARG BASE=debian:bookworm-slim
 FROM ${BASE}
 ARG PROGRAM
 ARG PACKAGE
-RUN command -v "${PROGRAM}" >/dev/null || { \
+RUN { [ -n "${PROGRAM}" ] && command -v "${PROGRAM}" || dpkg -s ${PACKAGE}; } >/dev/null 2>&1 || { \
 	mkdir -p /usr/share/man/man1 && apt-get update -qq && \
-	DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${PACKAGE}" && \
+	DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends ${PACKAGE} && \
 	rm -rf /var/lib/apt/lists/*; }
 LABEL org.dlab.image=runtime

@@ -9,6 +9,7 @@
 #include "lab_folder.h"
 #include "registry.h"
 #include "scenario_test.h"
+#include "server_lab.h"
 #include "test_alias.h"
 
 int course_file(const struct course *c, const char *relative, struct buf *path, struct err *e)
@@ -77,6 +78,8 @@ static int load_own_lab(struct course *c, struct assignment *a, const char *fold
 	a->lab = rc == 0 ? lab_folder_load(folder, &why) : NULL;
 	if (!a->lab)
 		return course_error(c, a->lab_line, e, "%s", why.text);
+	if (lab_has_servers(a->lab))
+		return course_error(c, a->lab_line, e, "labs/%s tests its own servers, so it cannot be graded", a->lab_id);
 	return strcmp(a->lab->id, a->lab_id) == 0 ? 0 :
 		course_error(c, a->lab_line, e, "labs/%s has the lab %s; give both the same name", a->lab_id, a->lab->id);
 }

@@ -125,7 +125,7 @@ static int build_image(struct docker *d, const struct runtime_image *runtime, co
 	if (rc != 0 && runtime)
 		return err_set(e, "cannot build the Docker image %s: %.500s. The build installs the Debian package %s. "
 			"Without internet access, use --image with a local image that has `%s`",
-			runtime->name, cause.text, runtime->package, runtime->program);
+			runtime->name, cause.text, runtime->package, *runtime->program ? runtime->program : runtime->package);
 	if (rc != 0)
 		return err_set(e, "cannot build the Docker image " AGENT_IMAGE ": %.500s. If this machine cannot pull images, "
 			"set DLAB_BASE_IMAGE to a local Debian or Ubuntu image. For the full log, run `docker build -t "

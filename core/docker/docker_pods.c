@@ -13,6 +13,7 @@
 #include "own_container.h"
 #include "proto.h"
 #include "status_line.h"
+#include "server_node.h"
 #include "workspace.h"
 
 #define HARNESS_FOLDER "/dlab-harness" /* docker/pod.h */
@@ -412,7 +413,7 @@ static int find_own_container(struct pods *p, struct err *e)
 {
 	struct folders f = { .n = 0 };
 	p->own_container = own_container_inspect(p->docker);
-	int rc = p->port ? check_shared(p, p->dial.folder, e) : 0;
+	int rc = p->cluster->kind == CLUSTER_SOCKETS ? check_shared(p, p->dial.folder, e) : 0;
 	folders_find(&f, p->cluster);
 	for (int i = 0; i < f.n && rc == 0; i++)
 		rc = check_shared(p, f.path[i], e);
@@ -423,7 +424,8 @@ static int find_own_container(struct pods *p, struct err *e)
 static int prepare_images(struct pods *p, struct err *e)
 {
 	const struct cluster *c = p->cluster;
-	const struct runtime_image *runtime = c->image ? NULL : runtime_image_for(c->argv, c->cwd);
+	const struct runtime_image *runtime = c->image ? NULL :
+		is_server_node(c->argv) ? runtime_image_for_servers(c->argv, c->arena) : runtime_image_for(c->argv, c->cwd);
 	p->image = c->image ? c->image : runtime ? runtime->name : AGENT_IMAGE;
 	if (runtime && (runtime_image_check(runtime, c->argv, c->cwd, e) != 0 ||
 	    docker_prepare_runtime_image(p->docker, runtime, e) != 0))
@@ -537,6 +539,8 @@ static void name_all(struct pods *p)
 	p->token = rng_derive(id, 1);
 	if (p->cluster->kind == CLUSTER_SOCKETS)
 		p->port = FIRST_PORT + (int)(p->token % PORTS);
+	else if (is_server_node(p->cluster->argv))
+		p->port = SERVER_NODE_PORT;
 	for (int i = 0; i < p->count; i++) {
 		const char *node = is_clients(p, i) ? "clients" : lane_name(p->cluster->lanes, i);
 		snprintf(p->pod[i].name, sizeof p->pod[i].name, "%.40s-%.12s", p->run, node);
@@ -566,7 +570,7 @@ int pods_open(struct pods *p, const struct cluster *cluster, struct err *e)
 	*p = (struct pods){ .cluster = cluster, .count = cluster->lanes->nodes + (cluster->kind == CLUSTER_SOCKETS) };
 	name_all(p);
 	p->docker = docker_open(e);
-	bool can_dial = p->docker && (!p->port || dial_open(&p->dial, cluster->data_root, e) == 0);
+	bool can_dial = p->docker && (cluster->kind != CLUSTER_SOCKETS || dial_open(&p->dial, cluster->data_root, e) == 0);
 	if (can_dial && check_folders(p, e) == 0 && docker_features(p->docker, &p->engine, e) == 0 &&
 	    find_own_container(p, e) == 0 && prepare_images(p, e) == 0) {
 		if (cluster->guard)

@@ -982,7 +982,7 @@ static int start_nodes(struct fabric *f, lane_set nodes, struct err *e)
 static int link_fault_everywhere(struct fabric *f, const struct fault *fault, struct err *e)
 {
 	unsigned own = shaping_agent_kinds(&f->shaping);
-	if (of_sockets(f) && own & FAULT_BIT(fault->kind))
+	if (f->pods.port && own & FAULT_BIT(fault->kind))
 		return err_set(e, "the \"%s\" fault is unavailable for raw sockets on this kernel (see `dlab doctor`)",
 			fault_kind_name(fault->kind));
 	link_fault(f->router.link, f->now, fault);

@@ -3,6 +3,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "server_node.h"
+
 /* A class file starts with a magic number, a minor and a major version (JVM Specification, section 4.1). */
 enum { IMAGE_JAVA_RELEASE = 17, MAJOR_MINUS_RELEASE = 44, CLASS_HEADER_BYTES = 8, SHEBANG_MAX_BYTES = 256 };
 
@@ -52,6 +54,19 @@ const struct runtime_image *runtime_image_for(char *const *argv, const char *cwd
 	const struct runtime_image *image = strncmp(start, "#!", 2) == 0 ? image_of_shebang(start + 2) : NULL;
 	/* A learner's own program may be called "node" too, but it is not given a script. */
 	return image || !argv[1] ? image : image_of_interpreter(argv[0]);
+}
+
+const struct runtime_image *runtime_image_for_servers(char *const *argv, struct arena *a)
+{
+	struct buf packages = BUF_EMPTY;
+	server_node_print_packages(&packages, argv);
+	if (!packages.n)
+		return NULL;
+	struct runtime_image *image = arena_alloc(a, sizeof *image);
+	*image = (struct runtime_image){ .program = "", .package = arena_printf(a, "python3%s", buf_cstr(&packages)),
+		.name = arena_printf(a, "dlab-servers-%08x:" DLAB_VERSION, (unsigned)hash_bytes(0, packages.s, packages.n)) };
+	buf_done(&packages);
+	return image;
 }
 
 /* The release that a class in a folder was compiled for; 0 if there is no such class. */

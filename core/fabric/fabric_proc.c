@@ -19,6 +19,7 @@
 #include "child.h"
 #include "guard.h"
 #include "node_start.h"
+#include "server_node.h"
 
 enum { BACKLOG_MAX = 16 << 20, CONNECT_EVERY_MS = 10, REAP_EVERY_MS = 100, EXIT_WAIT_MS = 1000, DRAIN_ROUNDS = 64 };
 
@@ -121,6 +122,10 @@ static int64_t real_now(const struct fabric *f)
 
 static struct fabric *proc_open(const struct cluster *c, struct err *e)
 {
+	if (is_server_node(c->argv)) {
+		err_set(e, "a lab's servers need --fabric sim or docker: on proc, they would use this machine's network");
+		return NULL;
+	}
 	struct fabric *f = xcalloc(1, sizeof *f);
 	f->cluster = *c;
 	router_init(&f->router, &f->cluster, false, true);

@@ -25,6 +25,7 @@
 #include "fabric_sim.h"
 #include "guard.h"
 #include "node_pool.h"
+#include "server_node.h"
 
 enum { EXIT_WAIT_MS = 1000, QUIET_CHECK = 64, SETTLE_MS = 50, DRAIN_ROUNDS = 4 };
 
@@ -87,7 +88,7 @@ static struct fabric *sim_open(const struct cluster *c, struct err *e)
 	f->cluster = *c;
 	f->ran_last = -1;
 	f->manner = c->has_disks ? MANNER_OWN_TIME : c->manner ? *c->manner : MANNER_UNKNOWN;
-	if (c->kind == CLUSTER_SOCKETS && sim_net_open(f, e) != 0) {
+	if ((c->kind == CLUSTER_SOCKETS || is_server_node(c->argv)) && sim_net_open(f, e) != 0) {
 		free(f);
 		return NULL;
 	}
@@ -505,7 +506,7 @@ static int sim_next(struct fabric *f, int64_t until_ns, struct event *event, str
 		struct slice line;
 		if (!link_pop(f->router.link, f->now, &item))
 			continue;
-		if (f->net)
+		if (f->net && !lane_is_client(f->cluster.lanes, item.src))
 			sim_net_arrive(f, &item);
 		else if (router_deliver(&f->router, f->now, &item, &node, &line))
 			step(f, node, line);

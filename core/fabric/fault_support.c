@@ -1,6 +1,7 @@
 /* fault_support.c - which faults a fabric can inject, and why it refuses the others. */
 #include "fabric.h"
 
+#include "server_node.h"
 #include "vtime.h"
 
 int fabric_check_disks(const struct fabric_ops *ops, struct err *e)
@@ -12,12 +13,13 @@ int fabric_check_disks(const struct fabric_ops *ops, struct err *e)
 
 int fabric_check_fault(const struct fabric_ops *ops, const struct cluster *c, int kind, struct err *e)
 {
-	if (fault_is_of_one_message(kind) && c->kind == CLUSTER_SOCKETS)
+	bool sockets = c->kind == CLUSTER_SOCKETS || is_server_node(c->argv);
+	if (fault_is_of_one_message(kind) && sockets)
 		return err_set(e, "\"%s\" acts on a JSON message, and these nodes use sockets", fault_kind_name(kind));
 	if (fault_is_of_one_message(kind) && !(ops->can & FAULT_BIT(kind)))
 		return err_set(e, "\"%s\" needs --fabric sim or proc: on %s, messages do not pass through dlab",
 			fault_kind_name(kind), ops->name);
-	if (fault_is_of_clocks(kind) && c->kind == CLUSTER_SOCKETS && !ops->deterministic)
+	if (fault_is_of_clocks(kind) && sockets && !ops->deterministic)
 		return err_set(e, "clock faults for socket servers need --fabric sim: on %s, they read the machine's clock",
 			ops->name);
 	if (!fault_is_of_disks(kind) || (c->has_disks && (ops->can & FAULT_BIT(kind))))

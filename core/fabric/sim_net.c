@@ -9,8 +9,13 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "server_node.h"
+
+#define SUBNET "10.199.0."
+
 enum {
 	FIRST_PORT = 7001,
+	SUBNET_IP = 10 << 24 | 199 << 16, FIRST_HOST = 10, /* of server nodes, as on docker */
 	BYTES_SHOWN = 200,
 	/* Linux's times and tries (tcp(7)); they double as in RFC 6298, section 5.5. */
 	SYN_AGAIN_MS = 1000, SYN_RETRIES = 6, AGAIN_MS = 200, RETRIES = 15, AGAIN_MOST_MS = 120000
@@ -35,17 +40,32 @@ static int clients(const struct fabric *f)
 	return f->cluster.lanes->nodes;
 }
 
+/* Returns DLAB_PEERS, which the caller owns. */
+static char *separate_hosts(struct fabric *f)
+{
+	const struct lanes *l = f->cluster.lanes;
+	struct buf peers = BUF_EMPTY;
+	net_separate_hosts(f->net, SUBNET_IP + FIRST_HOST, l->nodes);
+	for (int i = 0; i < l->nodes; i++)
+		buf_printf(&peers, "%s%s=" SUBNET "%d:%d", i ? "," : "", lane_name(l, i), FIRST_HOST + i, SERVER_NODE_PORT);
+	buf_cstr(&peers);
+	return peers.s;
+}
+
 int sim_net_open(struct fabric *f, struct err *e)
 {
 	int port[NODES_MAX];
+	bool servers = f->cluster.kind == CLUSTER_LINES;
+	if (servers && server_node_check_installed(f->cluster.argv, e) != 0)
+		return -1;
 	if (vtime_check(e) != 0)
-		return err_wrap(e, "cannot simulate sockets on this machine (use --fabric proc)");
+		return err_wrap(e, "cannot simulate sockets on this machine (use --fabric %s)", servers ? "docker" : "proc");
 	if (!(f->net = net_new(clients(f) + 1)))
 		return err_errno(e, "cannot create the simulated network");
 	for (int i = 0; i < NODES_MAX; i++)
 		port[i] = FIRST_PORT + i;
 	f->carrier = xcalloc(1, sizeof *f->carrier);
-	f->carrier->peers = node_peers(f->cluster.lanes, port);
+	f->carrier->peers = servers ? separate_hosts(f) : node_peers(f->cluster.lanes, port);
 	f->manner = MANNER_OWN_TIME;
 	if (f->cluster.manner)
 		*f->cluster.manner = f->manner;
@@ -197,7 +217,8 @@ void sim_net_move(struct fabric *f)
 {
 	carry(f);
 	for (int i = 0; i < f->cluster.lanes->nodes; i++) {
-		if (f->router.node[i].phase == NODE_INIT && net_listens(f->net, net_loopback((uint16_t)(FIRST_PORT + i))))
+		bool is_awaited = f->cluster.kind == CLUSTER_SOCKETS && f->router.node[i].phase == NODE_INIT;
+		if (is_awaited && net_listens(f->net, net_loopback((uint16_t)(FIRST_PORT + i))))
 			knock(f, i);
 		if (net_take_stirred(f->net, i) && f->own[i].vtime)
 			own_stir(f, i);

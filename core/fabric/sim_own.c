@@ -131,7 +131,7 @@ static void take_lines(struct fabric *f, int node)
 	if (own->second != f->now / NS_PER_S)
 		*own = (struct own){ .vtime = own->vtime, .wake = own->wake, .second = f->now / NS_PER_S, .doubted = own->doubted };
 	while ((kind = line_next(&c->out_buf, cluster_line_max(&f->cluster), false, &line)) != LINE_NONE) {
-		if (f->net) {
+		if (f->cluster.kind == CLUSTER_SOCKETS) {
 			router_log(&f->router, f->now, node, line);
 			continue;
 		}
@@ -178,7 +178,7 @@ static void has_ended(struct fabric *f, int node)
 	if (!c->pid)
 		return;
 	bool unfinished = line_next(&c->out_buf, cluster_line_max(&f->cluster), true, &line) == LINE_LAST;
-	if (unfinished && f->net)
+	if (unfinished && f->cluster.kind == CLUSTER_SOCKETS)
 		router_log(&f->router, f->now, node, line);
 	else if (unfinished)
 		router_bad(&f->router, f->now, node, BAD_NO_NEWLINE, line);
@@ -191,7 +191,8 @@ static void has_ended(struct fabric *f, int node)
 static int64_t init_limit(const struct fabric *f, int node)
 {
 	const struct route_node *n = &f->router.node[node];
-	return n->phase == NODE_INIT && !f->net ? n->init_sent_ns + f->cluster.init_limit_ns : INT64_MAX;
+	bool must_answer = n->phase == NODE_INIT && f->cluster.kind == CLUSTER_LINES;
+	return must_answer ? n->init_sent_ns + f->cluster.init_limit_ns : INT64_MAX;
 }
 
 /* Such a start may take its whole limit in real time. It runs ahead, so that only one node has to prove that. */
@@ -222,7 +223,8 @@ static enum vtime_state run_ahead(struct fabric *f, int node, int64_t horizon)
 static void run(struct fabric *f, int node, int64_t horizon, int64_t until_ns)
 {
 	struct own *own = &f->own[node];
-	if (f->net && horizon > f->now + SOCKETS_TURN_NS)
+	/* Busy servers always get a whole turn, as if they shared a processor: switching costs more than their calls. */
+	if (f->net && (f->cluster.kind == CLUSTER_LINES || horizon > f->now + SOCKETS_TURN_NS))
 		horizon = f->now + SOCKETS_TURN_NS;
 	if (horizon < f->now + LEAST_TURN_NS)
 		horizon = f->now + LEAST_TURN_NS;

@@ -7,6 +7,7 @@
  *   program --write--> our end --net_move, net_next--> packet --net_arrive--> our end --read--> program
  *
  * All hosts share the addresses of one machine's loopback, as processes on one machine do; no other one can be reached.
+ * After net_separate_hosts, each has its own address, ports and loopback instead, as machines on one subnet do.
  * Of TCP (RFC 9293) there is what a program can see: refusal, order, a window, half-close, reset, TIME_WAIT. There are
  * no acknowledgements: the carrier brings each packet of a connection once, in any order, or calls net_give_up. And the
  * backlog that listen() names is not heeded: more than 128 connections may wait.
@@ -88,6 +89,8 @@ struct net;
 /* Hosts are numbered from 0. NULL: errno says why. Owned: net_free, for which NULL is harmless. */
 struct net *net_new(int hosts);
 void net_free(struct net *);
+/* Before the first socket: host i gets the IPv4 address `first` + i, in host byte order. */
+void net_separate_hosts(struct net *, uint32_t first, int hosts);
 
 /* --- what programs call --- */
 

@@ -50,12 +50,10 @@ static void to_peer(struct net *net, struct net_socket *s, enum packet_kind kind
 		.source = s->local, .target = s->remote, .seq = s->sent++ }, data);
 }
 
-/* What nobody ever listened for does not leave its host. */
 static void to_address(struct net *net, struct net_socket *s, struct net_address to, struct slice data)
 {
-	const struct net_socket *owner = port_owner(net, s->is_stream, to);
 	emit(net, &(struct packet){ .kind = s->is_stream ? PACKET_SYN : PACKET_UDP, .src = s->host,
-		.dst = owner ? owner->host : s->host, .from = s, .source = port_source(s, to), .target = to }, data);
+		.dst = port_host(net, s, to), .from = s, .source = port_source(net, s, to), .target = to }, data);
 }
 
 static void refuse(struct net *net, const struct packet *p)
@@ -71,7 +69,7 @@ int net_connect(struct net *net, struct net_socket *s, struct net_address to)
 	int error = port_route(net, s, &to);
 	if (error)
 		return error;
-	s->local = port_source(s, to);
+	s->local = port_source(net, s, to);
 	s->remote = to;
 	s->state = s->is_stream ? NET_CONNECTS : NET_CONNECTED;
 	if (s->is_stream)
@@ -172,7 +170,7 @@ static void push(struct net *net, struct net_socket *s)
 static void take_syn(struct net *net, const struct packet *p)
 {
 	int fd = -1;
-	struct net_socket *listener = port_owner(net, true, p->target);
+	struct net_socket *listener = port_owner(net, p->dst, true, p->target);
 	struct net_socket *s = listener && listener->fd >= 0 ? net_pair(net, listener->host, &fd) : NULL;
 	if (!s) {
 		refuse(net, p);
@@ -196,7 +194,7 @@ static void take_syn(struct net *net, const struct packet *p)
 
 static void take_datagram(struct net *net, const struct packet *p)
 {
-	struct net_socket *s = port_owner(net, false, p->target);
+	struct net_socket *s = port_owner(net, p->dst, false, p->target);
 	if (!s || s->fd < 0)
 		return;
 	bool is_peer = s->remote.port == p->source.port && IN6_ARE_ADDR_EQUAL(&s->remote.ip, &p->source.ip);

@@ -27,6 +27,7 @@ struct net {
 	struct net_socket **bound;              /* those that have an address, or had one that nobody has taken since */
 	size_t bounds;
 	unsigned ports_drawn;
+	uint32_t first_ip, separate_hosts;      /* net_separate_hosts; or 0 */
 	struct packet *outbox, **outbox_end;
 };
 
@@ -38,8 +39,10 @@ bool option_is_on(struct net_socket *, int level, int name);
 /* Gives it an address if it has none. `to`, where it is to send, becomes what the other side will see. */
 int port_route(struct net *, struct net_socket *, struct net_address *to);
 /* Its address as `to` sees it. */
-struct net_address port_source(const struct net_socket *, struct net_address to);
+struct net_address port_source(const struct net *, const struct net_socket *, struct net_address to);
+/* The host that gets what this socket sends to an address. */
+int port_host(const struct net *, const struct net_socket *, struct net_address to);
 /* Who takes connections, or datagrams, at an address; or else who did so last. NULL: nobody ever has. */
-struct net_socket *port_owner(const struct net *, bool is_stream, struct net_address);
+struct net_socket *port_owner(const struct net *, int host, bool is_stream, struct net_address);
 
 #endif

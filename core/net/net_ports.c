@@ -22,6 +22,24 @@ static bool is_here(struct in6_addr ip)
 	return is_any(ip) || IN6_IS_ADDR_LOOPBACK(&ip) || (IN6_IS_ADDR_V4MAPPED(&ip) && ip.s6_addr[12] == IN_LOOPBACKNET);
 }
 
+void net_separate_hosts(struct net *net, uint32_t first, int hosts)
+{
+	net->first_ip = first;
+	net->separate_hosts = (uint32_t)hosts;
+}
+
+/* The separate host with this address, or -1. */
+static int host_at(const struct net *net, struct in6_addr ip)
+{
+	uint32_t host = ntohl(ip.s6_addr32[3]) - net->first_ip;
+	return IN6_IS_ADDR_V4MAPPED(&ip) && host < net->separate_hosts ? (int)host : -1;
+}
+
+static bool share_ports(const struct net *net, int a, int b)
+{
+	return a == b || !net->separate_hosts;
+}
+
 /* Of the same version. */
 static struct in6_addr loopback_like(struct in6_addr ip)
 {
@@ -68,9 +86,9 @@ static bool covers(struct net_socket *s, struct net_address own, struct net_addr
 	return is_any(own.ip) ? IN6_IS_ADDR_V4MAPPED(&a.ip) : IN6_ARE_ADDR_EQUAL(&own.ip, &a.ip);
 }
 
-static bool overlaps(struct net_socket *s, struct net_address at, struct net_socket *other)
+static bool overlaps(const struct net *net, struct net_socket *s, struct net_address at, struct net_socket *other)
 {
-	return other != s && other->is_stream == s->is_stream &&
+	return other != s && other->is_stream == s->is_stream && share_ports(net, s->host, other->host) &&
 		(covers(other, other->local, at) || covers(s, at, other->local));
 }
 
@@ -88,7 +106,7 @@ static bool is_taken(const struct net *net, struct net_socket *s, struct net_add
 {
 	for (size_t i = 0; i < net->bounds; i++) {
 		struct net_socket *other = net->bound[i];
-		if (!overlaps(s, at, other) || !holds_its_port(net, other) || both_say(s, other, SO_REUSEPORT))
+		if (!overlaps(net, s, at, other) || !holds_its_port(net, other) || both_say(s, other, SO_REUSEPORT))
 			continue;
 		if (!both_say(s, other, SO_REUSEADDR) || (other->fd >= 0 && other->state == NET_LISTENS))
 			return true;
@@ -103,7 +121,7 @@ static void enter(struct net *net, struct net_socket *s)
 	size_t kept = 0;
 	for (size_t i = 0; i < net->bounds; i++) {
 		struct net_socket *other = net->bound[i];
-		if (holds_its_port(net, other) || (other->local.port < FIRST_DRAWN && !overlaps(s, s->local, other)))
+		if (holds_its_port(net, other) || (other->local.port < FIRST_DRAWN && !overlaps(net, s, s->local, other)))
 			net->bound[kept++] = other;
 	}
 	net->bound = xrealloc(net->bound, (kept + 1) * sizeof *net->bound);
@@ -116,7 +134,7 @@ int net_bind(struct net *net, struct net_socket *s, struct net_address at)
 	bool draws = at.port == 0;
 	if (s->local.port)
 		return EINVAL;
-	if (!is_here(at.ip))
+	if (!is_here(at.ip) && host_at(net, at.ip) != s->host)
 		return EADDRNOTAVAIL;
 	for (int tries = draws ? PORTS_DRAWN : 1; tries > 0; tries--) {
 		if (draws)
@@ -149,24 +167,35 @@ int net_listen(struct net *net, struct net_socket *s)
 
 int port_route(struct net *net, struct net_socket *s, struct net_address *to)
 {
-	if (!is_here(to->ip))
+	if (!is_here(to->ip) && host_at(net, to->ip) < 0)
 		return ENETUNREACH;
 	if (is_any(to->ip))
 		to->ip = loopback_like(to->ip);
 	return bind_anywhere(net, s);
 }
 
-struct net_address port_source(const struct net_socket *s, struct net_address to)
+struct net_address port_source(const struct net *net, const struct net_socket *s, struct net_address to)
 {
-	return (struct net_address){ is_any(s->local.ip) ? loopback_like(to.ip) : s->local.ip, s->local.port };
+	struct in6_addr own = is_here(to.ip) ? loopback_like(to.ip) : mapped(htonl(net->first_ip + (uint32_t)s->host));
+	return (struct net_address){ is_any(s->local.ip) ? own : s->local.ip, s->local.port };
 }
 
-struct net_socket *port_owner(const struct net *net, bool is_stream, struct net_address at)
+/* On a shared loopback, a packet for a port that never had a listener does not leave its host. */
+int port_host(const struct net *net, const struct net_socket *s, struct net_address to)
+{
+	if (!is_here(to.ip))
+		return host_at(net, to.ip);
+	const struct net_socket *owner = port_owner(net, s->host, s->is_stream, to);
+	return owner ? owner->host : s->host;
+}
+
+struct net_socket *port_owner(const struct net *net, int host, bool is_stream, struct net_address at)
 {
 	struct net_socket *last = NULL;
 	for (size_t i = 0; i < net->bounds && !(last && last->fd >= 0); i++) {
 		struct net_socket *s = net->bound[i];
-		if ((is_stream ? s->state == NET_LISTENS : !s->is_stream) && covers(s, s->local, at))
+		bool receives = is_stream ? s->state == NET_LISTENS : !s->is_stream;
+		if (receives && share_ports(net, host, s->host) && covers(s, s->local, at))
 			last = s;
 	}
 	return last;
@@ -174,6 +203,6 @@ struct net_socket *port_owner(const struct net *net, bool is_stream, struct net_
 
 bool net_listens(const struct net *net, struct net_address at)
 {
-	const struct net_socket *s = port_owner(net, true, at);
+	const struct net_socket *s = port_owner(net, 0, true, at);
 	return s && s->fd >= 0;
 }

@@ -158,7 +158,13 @@ static bool needs_nodes(const struct options *o, const struct cmd_words *words, 
 
 static int play_bundled(const struct scenario *d, const struct options *o, const struct cmd_words *words)
 {
+	struct err why;
+	bool lacks_servers = demo_lacks_servers(d, &why);
+	if (lacks_servers && needs_nodes(o, words, d->seed)) /* docker installs them, and sim says what is missing */
+		return play(d, o, words->after);
 	char *recording = o->notes || words->after ? NULL : demo_recording(d);
+	if (recording && lacks_servers)
+		fprintf(stderr, "dlab demo: %s, so this is a recording\n", why.text);
 	int rc = !recording ? play(d, o, words->after) : !needs_nodes(o, words, d->seed) ? play_recording(recording, o) :
 		cmd_world(&(struct err){ "this installation has no reference solutions, so demos play from recordings; "
 			"omit --seed, --fabric and --check, or give your own node after --" });

@@ -8,6 +8,7 @@
 #include "lab_folder.h"
 #include "reference.h"
 #include "scenario_test.h"
+#include "server_lab.h"
 #include "workspace.h"
 
 /* Takes the word. */
@@ -85,6 +86,29 @@ static int use_reference(struct demo_cluster *c, const struct scenario *s, struc
 	return 0;
 }
 
+/* The lab whose servers the scenario plays on, or NULL. */
+static const struct lab *server_lab_of(const struct scenario *s)
+{
+	const struct lab *lab = s->lab && !s->node && !s->command ? registry_find(s->lab) : NULL;
+	return lab_has_servers(lab) ? lab : NULL;
+}
+
+bool demo_lacks_servers(const struct scenario *s, struct err *why)
+{
+	return server_lab_of(s) && server_lab_check(server_lab_of(s), why) != 0;
+}
+
+static int use_servers(struct demo_cluster *c, const struct scenario *s, struct err *e)
+{
+	char **command = server_lab_command(server_lab_of(s), e);
+	if (!command)
+		return -1;
+	add_command(c, command);
+	command_free(command);
+	c->cwd = xstrdup(registry_folder(s->lab));
+	return 0;
+}
+
 static int add_node(struct demo_cluster *c, const struct scenario *s, char *const *command, struct err *e)
 {
 	if (command) {
@@ -92,6 +116,8 @@ static int add_node(struct demo_cluster *c, const struct scenario *s, char *cons
 		c->cwd = realpath(".", NULL);
 		return c->cwd ? 0 : err_errno(e, "cannot find the current folder");
 	}
+	if (server_lab_of(s))
+		return use_servers(c, s, e);
 	char *own = s->node ? beside_file(s, s->node) : NULL;
 	if (own) {
 		add_word(c, xstrdup("python3"));
@@ -109,7 +135,8 @@ static int add_node(struct demo_cluster *c, const struct scenario *s, char *cons
 static char *recording_of_folder(const struct scenario *s)
 {
 	char *solution = xasprintf("%s/" LAB_SOLUTION, registry_folder(s->lab));
-	bool can_run = s->node || s->command || file_exists(solution);
+	struct err ignored;
+	bool can_run = server_lab_of(s) ? !demo_lacks_servers(s, &ignored) : s->node || s->command || file_exists(solution);
 	free(solution);
 	return can_run || !slice_is(slice_of(strrchr(s->path, '/')), "/demo.scenario") ? NULL : beside_file(s, "demo.db");
 }

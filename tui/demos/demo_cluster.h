@@ -14,6 +14,8 @@ struct demo_cluster {
 int demo_cluster_init(struct demo_cluster *, const struct scenario *, const char *fabric, uint64_t seed,
 	char *const *command, struct err *);
 void demo_cluster_done(struct demo_cluster *);
+/* Whether the demo plays on a lab's servers, and this machine cannot run them on sim. */
+bool demo_lacks_servers(const struct scenario *, struct err *why);
 /* For a bundled demo whose nodes are not installed: the path of its recording; owned. Otherwise NULL. */
 char *demo_recording(const struct scenario *);
 

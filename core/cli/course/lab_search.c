@@ -5,6 +5,8 @@
 
 #include "files.h"
 #include "lab_folder.h"
+#include "lesson_files.h"
+#include "registry.h"
 
 #define RESTRICTED_VARIABLE "DLAB_ONLY_NAMED_LABS"
 
@@ -90,6 +92,19 @@ bool lab_search_is_restricted(void)
 	return getenv(RESTRICTED_VARIABLE) != NULL;
 }
 
+/* They can be named, but are no part of the course. A lab of the user's keeps its name. */
+static void load_case_studies(void)
+{
+	glob_t folders;
+	struct err ignored;
+	if (lesson_files_find(&folders, "case-studies", "*", &ignored) != 0)
+		return;
+	registry_set_listed(registry_listed());
+	for (size_t i = 0; i < folders.gl_pathc; i++)
+		lab_folder_load(folders.gl_pathv[i], &ignored);
+	globfree(&folders);
+}
+
 void lab_search(const char *command, warn_fn *warn)
 {
 	static const char *const exempt[] = { "grade", "course", "site", "new", "check-lab" };
@@ -103,5 +118,6 @@ void lab_search(const char *command, warn_fn *warn)
 	load_below(folder, warn);
 	if (lab_folder_exists("."))
 		load(".", warn);
+	load_case_studies();
 	free(folder);
 }

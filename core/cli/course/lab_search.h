@@ -8,8 +8,9 @@
 
 /* The folder `labs` of the workspace, or else of the current folder. It need not exist. Owned by the caller. */
 char *lab_search_folder(void);
-/* Loads the labs that a command is to know: those in LABS_VARIABLE, and those near the current folder. Commands that
- * handle submissions or courses get none of them. A lab that cannot be loaded is passed to `warn`, and left out. */
+/* Loads the labs that a command is to know: those in LABS_VARIABLE, those near the current folder, and the case
+ * studies. Commands that handle submissions or courses get none of them.
+ * A lab that cannot be loaded is passed to `warn`, and left out. */
 void lab_search(const char *command, void (*warn)(const struct err *));
 /* From now on, child dlab processes load the labs in these folders and no others, wherever they start. The folders are
  * absolute and end with NULL. Fails if LABS_VARIABLE cannot hold one. */

@@ -8,6 +8,7 @@
 #include "commonjs.h"
 #include "files.h"
 #include "sdk_version.h"
+#include "server_lab.h"
 
 /* A line for each member, and for each lab, so that it reads well. */
 static void print_members(struct buf *b, const json_t *object, int depth)
@@ -140,7 +141,7 @@ static int add_entry(struct workspace *w, const struct language *language, const
 int workspace_need_lab(struct workspace *w, const struct lab *lab, struct err *e)
 {
 	const struct language *language = language_in_workspace(json_get_string(w->doc, "language", ""), w->root, w->doc);
-	if (!language)
+	if (!language || lab_has_servers(lab))
 		return 0;
 	const json_t *entry = json_get(json_get(w->doc, "labs"), lab->id);
 	char *folder = language_lab_folder(language, w->root, lab->id);

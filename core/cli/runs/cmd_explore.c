@@ -9,6 +9,7 @@
 #include "fallback.h"
 #include "node_choice.h"
 #include "report.h"
+#include "server_lab.h"
 #include "workspace_labs.h"
 
 extern const struct command cmd_explore;
@@ -94,7 +95,7 @@ static int check_request(const struct options *o, const struct lab *lab)
 {
 	struct fault_schedule schedule;
 	struct err e;
-	if (lab->kind == LAB_SOCKETS)
+	if (lab->kind == LAB_SOCKETS || lab_has_servers(lab))
 		return cmd_usage(&cmd_explore, "the lab %s cannot be explored: its nodes exchange byte streams, which have no "
 			"messages to lose or hold. For more random runs, use `dlab test %s --seeds N`", lab->id, lab->id);
 	if (!schedule_workload_at(lab, 0, &schedule.workload))

@@ -19,6 +19,7 @@
 #include "jobs.h"
 #include "report.h"
 #include "runfile.h"
+#include "server_lab.h"
 #include "store_origin.h"
 #include "workload_labs.h"
 #include "workspace.h"
@@ -192,11 +193,12 @@ static int play_new(const struct options *o, const struct workspace *w, const st
 		cmd_world(&e);
 		return EXIT_FAILED;
 	}
-	char *cwd = words->after ? realpath(".", NULL) : xstrdup(w->root);
-	char **command = cwd ? find_argv(w, words, cwd, &e) : NULL;
+	const struct lab *named = words->n ? course_whole_lab(catalogue_lab(words->word[0])) : NULL;
+	bool servers = named && !words->after && lab_has_servers(named);
+	char *cwd = words->after ? realpath(".", NULL) : xstrdup(servers ? registry_folder(named->id) : w->root);
+	char **command = servers ? server_lab_command(named, &e) : cwd ? find_argv(w, words, cwd, &e) : NULL;
 	int rc;
 	if (command) {
-		const struct lab *named = words->n ? course_whole_lab(catalogue_lab(words->word[0])) : NULL;
 		const struct lab *lab = o->sockets || (named && named->kind == LAB_SOCKETS) ? &lab_raw : &lab_lines;
 		struct test test = lab->tests[0];
 		test.nodes = (int)o->nodes;

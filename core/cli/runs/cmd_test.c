@@ -19,6 +19,7 @@
 #include "report.h"
 #include "road.h"
 #include "scenario_set.h"
+#include "server_lab.h"
 #include "standing.h"
 #include "status_line.h"
 #include "stranger.h"
@@ -700,7 +701,7 @@ static int run(int argc, char **argv)
 		p.report = (struct lab_report){ .lab = p.lab, .fabric = p.fabric->name, .seed = (uint64_t)o.seed, .tests = p.tests,
 			.n = p.tests_n, .command_words = p.words,
 			.brief = o.brief, .verbose = o.verbose, .notice = p.notice };
-		if (!words.after && skip_is_empty(&o.skip) && !o.scenarios.n)
+		if (!words.after && skip_is_empty(&o.skip) && !o.scenarios.n && !lab_has_servers(p.lab))
 			open_progress(&p, &w);
 		rc = run_plan(&p, &e);
 	}

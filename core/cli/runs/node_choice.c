@@ -4,6 +4,7 @@
 
 #include "catalogue.h"
 #include "road.h"
+#include "server_lab.h"
 
 static const struct lab *lab_of_folder(const struct workspace *w)
 {
@@ -65,6 +66,11 @@ int prepare_node(const struct command *c, const struct workspace *w, const struc
 	char **cwd)
 {
 	struct err e = { "" };
+	if (!r->after && lab_has_servers(r->lab)) {
+		*cwd = xstrdup(registry_folder(r->lab->id));
+		*argv = server_lab_command(r->lab, &e);
+		return *argv ? 0 : cmd_world(&e);
+	}
 	if (!r->after && workspace_build(w, r->lab->id, r->build, NULL, &e) != 0) {
 		cmd_world(&e);
 		return EXIT_FAILED;

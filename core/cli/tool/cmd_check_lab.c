@@ -14,6 +14,7 @@
 #include "reference.h"
 #include "report.h"
 #include "scratch.h"
+#include "server_lab.h"
 #include "workspace_labs.h"
 
 extern const struct command cmd_check_lab;
@@ -138,6 +139,8 @@ static void check_lesson(struct check *c)
 static char **reference_words(struct check *c, struct err *e)
 {
 	static const char *const languages[] = { "python", "c", "go" };
+	if (lab_has_servers(c->lab))
+		return server_lab_command(c->lab, e);
 	for (size_t i = 0; i < ARRAY_LEN(languages); i++) {
 		struct reference r;
 		const char *folder = arena_printf(&c->arena, "%s/" LAB_SOLUTION "/%s", c->folder, languages[i]);
@@ -290,9 +293,9 @@ static int check_copy(struct check *c, const struct lab *original)
 	printf("Checking %s, with only the files that students get\n", c->lab->id);
 	check_lesson(c);
 	check_reference(c);
-	if (!c->world_failed)
+	if (!c->world_failed && !lab_has_servers(c->lab))
 		check_starter(c);
-	if (!c->world_failed)
+	if (!c->world_failed && !lab_has_servers(c->lab))
 		check_wrong_nodes(c);
 	if (c->problems)
 		printf("\n%u problem%s.\n", c->problems, c->problems == 1 ? "" : "s");

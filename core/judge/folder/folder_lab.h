@@ -5,7 +5,9 @@
 #include "lab.h"
 
 enum { FOLDER_CALLS_MAX = 32, FOLDER_PARTS_MAX = 16, FOLDER_TESTS_MAX = 64, FOLDER_INCLUDES_MAX = 64 };
+enum { FOLDER_SERVER_LINES_MAX = 16 };
 
+struct lab_section;
 struct named_workload;
 
 struct folder_part {
@@ -24,10 +26,11 @@ struct folder_lab {
 	char **grader;       /* its command, ended by NULL; or NULL */
 	int64_t grader_ms;   /* the real time that the grader may take in one run */
 	const char *includes[FOLDER_INCLUDES_MAX + 1]; /* further paths that students get; ended by NULL */
+	char *server_words[2 * (FOLDER_SERVER_LINES_MAX + 1)]; /* the options of its server node (server_node.h) */
 	struct call calls[FOLDER_CALLS_MAX + 1];
 	struct folder_part parts[FOLDER_PARTS_MAX];
 	struct test tests[FOLDER_TESTS_MAX + 1];
-	size_t includes_n, calls_n, parts_n, tests_n;
+	size_t includes_n, server_words_n, calls_n, parts_n, tests_n;
 };
 
 /* By way of its requests, because a run may have a copy of the lab with other tests. */
@@ -40,6 +43,10 @@ static inline const struct folder_lab *folder_lab_of(const struct lab *lab)
 /* Sets the part's functions, once its workload and checkers are known. */
 void folder_part_wire(struct folder_part *);
 const struct folder_part *folder_part_of(const struct play *);
+
+/* --- server_lab.c --- */
+/* Reads `server:`, `client:` and `needs:`. */
+int server_lab_read(struct folder_lab *, const struct lab_section *, struct err *);
 
 /* --- student_files.c --- */
 /* The path without "./" and a final slash; NULL if students must not get it. */

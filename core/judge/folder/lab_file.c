@@ -96,7 +96,7 @@ static int read_head(struct folder_lab *f, const struct lab_section *s, struct e
 		return lab_locate(s, grader, e);
 	if (grader && (!f->grader[0] || !*f->grader[0]))
 		return lab_error(s, grader, e, "expected a command, as in `grader: python3 grader.py`");
-	return read_includes(f, s, e);
+	return server_lab_read(f, s, e) == 0 ? read_includes(f, s, e) : -1;
 }
 
 /* --- requests --- */
@@ -256,7 +256,7 @@ static int read_test(struct folder_lab *f, const struct lab_section *s, struct e
 	for (size_t i = 0; i < f->tests_n; i++)
 		if (strcmp(f->tests[i].id, t->id) == 0)
 			return lab_error(s, s->head, e, "there is already a test %s", t->id);
-	if (lab_test_settings_read(t, &f->arena, s, e) != 0)
+	if (lab_test_settings_read(t, &f->arena, s, f->server_words_n > 0, e) != 0)
 		return -1;
 	t->part = &f->parts[f->parts_n - 1].part;
 	f->tests_n++;

@@ -12,13 +12,13 @@ static const struct {
 	const char *opener;
 	const char *keys;
 } kinds[] = {
-	[SECTION_LAB] = { "lab", "name title stage grader grader-timeout include" },
+	[SECTION_LAB] = { "lab", "name title stage grader grader-timeout include server client needs" },
 	[SECTION_REQUEST] = { "request", "about error" },
 	[SECTION_PART] = { "part", "title workload checker isolation last settle " WORKLOAD_KEYS },
-	[SECTION_TEST] = { "test", "title points runs without " WORKLOAD_KEYS },
+	[SECTION_TEST] = { "test", "title points storm runs without " WORKLOAD_KEYS },
 };
 
-static const char repeatable[] = "include error faults";
+static const char repeatable[] = "include error faults server needs";
 
 /* --- errors and lookups --- */
 

@@ -5,12 +5,31 @@
 
 enum {
 	USUAL_NODES = 3, USUAL_CLIENTS = 4, USUAL_RATE = 40, STORM_MS = 1500,
+	SERVER_STORMS = 10, SERVER_STORM_MS = 10000, SERVER_STORM_TIMEOUT_MS = 2000,
 	CLUSTER_MAX = 25, CROWD_MAX = 100, REQUESTS_MAX = 100000, RATE_MAX = 10000, RUNS_MAX = 100000, TIME_MAX_MS = 60000,
 };
 
 static bool is_storm(const struct test *t)
 {
-	return strcmp(t->id, "storm") == 0;
+	return t->storms > 0;
+}
+
+/* Decides whether the test is a storm, and sets a storm's defaults. */
+static int read_kind(struct test *t, const struct lab_section *s, bool has_servers, struct err *e)
+{
+	static const char *const flags[] = { "no", "yes", NULL };
+	int storm = strcmp(t->id, "storm") == 0;
+	if (lab_section_choice(s, "storm", flags, &storm, e) != 0)
+		return -1;
+	if (storm && has_servers) {
+		t->storms = SERVER_STORMS;
+		t->day.ms = SERVER_STORM_MS;
+		t->day.answer_ms = SERVER_STORM_TIMEOUT_MS;
+		t->swarm.no_backoff = true; /* `settle:` says how long these servers need */
+	} else if (storm) {
+		t->storms = DEFAULT_STORMS;
+	}
+	return 0;
 }
 
 /* "3", or in a storm "3 to 5". Half of a storm's seeds use the middle of the range. */
@@ -81,12 +100,13 @@ static int read_without(struct test *t, const struct lab_section *s, bool *spare
 
 static int read_storm(struct test *t, struct arena *a, const struct lab_section *s, struct err *e)
 {
-	int64_t runs = DEFAULT_STORMS;
+	int64_t runs = t->storms;
 	bool spares_first = false;
 	if (!is_storm(t)) {
 		const struct lab_entry *entry = lab_section_get(s, "runs");
 		entry = entry ? entry : lab_section_get(s, "without");
-		return entry ? lab_error(s, entry, e, "only `test: storm` takes `%s:`", entry->key) : 0;
+		return entry ? lab_error(s, entry, e, "only `test: storm` takes `%s:`, or a test with `storm: yes`",
+			entry->key) : 0;
 	}
 	if (lab_section_number(s, "runs", 1, RUNS_MAX, &runs, e) != 0 || read_without(t, s, &spares_first, e) != 0)
 		return -1;
@@ -144,11 +164,16 @@ static int read_config(struct test *t, struct arena *a, const struct lab_section
 	return 0;
 }
 
-int lab_test_settings_read(struct test *t, struct arena *a, const struct lab_section *s, struct err *e)
+int lab_test_settings_read(struct test *t, struct arena *a, const struct lab_section *s, bool has_servers,
+	struct err *e)
 {
+	if (read_kind(t, s, has_servers, e) != 0)
+		return -1;
 	if (read_nodes(t, s, e) != 0 || read_clients(t, s, e) != 0 || read_storm(t, a, s, e) != 0 ||
 		read_faults(t, a, s, e) != 0 || read_demands(t, s, e) != 0 || read_config(t, a, s, e) != 0)
 		return -1;
+	if (has_servers && (t->disk || t->day.garbage))
+		return lab_error(s, s->head, e, "a test of servers cannot have disk faults or malformed messages");
 	t->limit_ms = LAB_LIMIT_MS + 3 * TIME_MAX_MS; /* the longest workload, timeout and quiet phase */
 	return 0;
 }

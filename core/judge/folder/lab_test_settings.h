@@ -6,6 +6,6 @@
 #include "lab_sections.h"
 
 /* Sets everything but the test's id, title and part. The id is set already, because `storm` has other defaults. */
-int lab_test_settings_read(struct test *, struct arena *, const struct lab_section *, struct err *);
+int lab_test_settings_read(struct test *, struct arena *, const struct lab_section *, bool has_servers, struct err *);
 
 #endif

@@ -6,7 +6,7 @@
 #include "storm.h"
 #include "storm_clock.h"
 
-enum { START_LIMIT_MS = 11000 }; /* a fabric gives a node 10 s and says more about why it did not answer */
+enum { START_GRACE_MS = 1000 }; /* the fabric gives up first, and says more about why a node did not answer */
 
 /* --- faults by hand --- */
 
@@ -201,7 +201,7 @@ static int first_unready(const struct play *p)
 void play_ready(struct play *p)
 {
 	play_pump(p, play_now(p)); /* the START events */
-	if (play_until(p, all_ready, NULL, START_LIMIT_MS))
+	if (play_until(p, all_ready, NULL, p->cluster.init_limit_ns / NS_PER_MS + START_GRACE_MS))
 		return;
 	int node = first_unready(p);
 	bool sockets = p->lab->kind == LAB_SOCKETS;

@@ -21,6 +21,7 @@
 #include "late_replies.h"
 #include "etcd_service.h"
 #include "pages.h"
+#include "server_node.h"
 #include "proc_tree.h"
 #include "text.h"
 #include "voices.h"
@@ -542,6 +543,10 @@ static void node_ended(struct play *p, const struct event *e)
 	const char *name = lane_name(&p->lanes, node);
 	bool by_itself = e->arg != 1000 + SIGKILL;
 	const char *why = play_text(p, "%.*s", SLICE_ARG(e->text));
+	if (is_server_node(p->spec->argv) && e->arg != SERVER_NODE_CRASHED) {
+		server_node_explain_exit(&p->err, name, by_itself ? "stopped" : why, p->result->stderr_tail);
+		play_stop_world(p);
+	}
 	p->result->timed_out = strstr(why, EXIT_NO_INIT) || strstr(why, EXIT_NO_DONE);
 	p->result->needs_vtime = strstr(why, EXIT_NO_LOCKSTEP) != NULL;
 	if (!was_ready)

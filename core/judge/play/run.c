@@ -29,6 +29,7 @@
 #include "scenario_test.h"
 #include "scene.h"
 #include "scratch.h"
+#include "server_node.h"
 #include "sock.h"
 #include "status_line.h"
 #include "swarm.h"
@@ -332,6 +333,10 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 		.large_lines = p->test->large_messages, .type_of = intern_type, .type_ctx = p->trace,
 		.clock_ns = p->test->rough_clock ? time(NULL) * NS_PER_S : 0,
 	};
+	if (is_server_node(spec->argv)) {
+		p->cluster.init_limit_ns = SERVER_NODE_START_S * NS_PER_S;
+		p->cluster.turns = NULL; /* another thread order elects other leaders, so a pass would be no sign of a race */
+	}
 	if (test_needs_disks(p->test) && fabric_check_disks(p->ops, &p->err) == 0) {
 		p->cluster.has_disks = true;
 		p->cluster.manner = &p->manner; /* other tests of this command still run in lockstep */
@@ -622,7 +627,8 @@ static int run_once(const struct run_spec *spec, struct result *r, struct err *e
 		rc = err_set(e, "the disk that holds the nodes' data is full (%s), so this run has no verdict", root);
 	if (rc != 0)
 		r->verdict = VERDICT_WORLD;
-	bool renumber = r->verdict == VERDICT_FAIL && spec->try_first_zero && may_need_first_zero(p);
+	bool renumber = r->verdict == VERDICT_FAIL && spec->try_first_zero && !is_server_node(spec->argv) &&
+		may_need_first_zero(p);
 	tear_down(p);
 	free(p);
 	remove_data_root(root, spec->guard);

@@ -3,6 +3,7 @@
 #include "canon.h"
 #include "follow_up.h"
 #include "play.h"
+#include "server_node.h"
 #include "storm_clock.h"
 #include "swarm.h"
 
@@ -13,7 +14,8 @@ enum {
 	TYPES_KNOWN = 32,
 	LOOK_MS = 3,                /* so often a walk looks who leads */
 	LED_MS = 700,
-	DARK_MS = 50
+	DARK_MS = 50,
+	SERVER_GAP_MS = 1500, SERVER_FAULT_MS = 3500
 };
 
 struct storm {
@@ -280,6 +282,32 @@ static void start_nemesis(struct play *p, struct storm *s, int64_t ms, lane_set 
 			.kinds = kinds, .spare = spare });
 }
 
+/* The node that last reported the role of leader, or -1. */
+static int reported_leader(struct play *p)
+{
+	for (uint64_t seq = trace_count(p->trace); seq > 0; seq--) {
+		const struct event *e = trace_at(p->trace, seq);
+		if (e->kind == EVENT_STATE && slice_is(json_member(e->text, "role"), "\"leader\""))
+			return e->src;
+	}
+	return -1;
+}
+
+/* Real servers take seconds to notice a fault, and their packets say nothing about the protocol. So they get one long
+ * fault at a time. TCP hides duplication and reordering, and on docker the kernel may be unable to delay packets. */
+static void start_server_faults(struct play *p, struct storm *s, int64_t ms, lane_set spare)
+{
+	s->faults = SWARM_ALL & ~p->test->swarm.without;
+	unsigned kinds = (s->faults & SWARM_PARTITION ? NEMESIS_ISOLATE_ROLE | NEMESIS_HALVES | NEMESIS_BRIDGE : 0u) |
+		(s->faults & SWARM_PAUSE ? NEMESIS_PAUSE : 0u) | (s->faults & SWARM_LOSS ? NEMESIS_LOSS : 0u) |
+		((s->faults & SWARM_DELAY) && play_time_is_exact(p) ? NEMESIS_LATENCY : 0u) |
+		(mortals(p) ? NEMESIS_KILL_ROLE | NEMESIS_KILL : 0u);
+	if (!kinds)
+		play_unknown(p, "the storm excludes every fault that this fabric can inject into servers");
+	play_nemesis(p, &(struct nemesis){ .every_ms = SERVER_GAP_MS, .hold_ms = SERVER_FAULT_MS, .duration_ms = ms,
+		.role = reported_leader, .kinds = kinds, .spare = spare });
+}
+
 void storm_begin(struct play *p, enum storm_kind kind, int64_t ms, int (*role)(struct play *))
 {
 	enum { KILLS, WALKS, LATE_ONLY, CHARACTERS };
@@ -298,6 +326,10 @@ void storm_begin(struct play *p, enum storm_kind kind, int64_t ms, int (*role)(s
 	p->settled = true; /* that a node speaks by itself is found by the other tests; it takes real time */
 	if (p->spec->schedule) { /* `dlab explore` has chosen the faults */
 		search_begin(p, ms, mortals(p), role);
+		return;
+	}
+	if (is_server_node(p->spec->argv)) {
+		start_server_faults(p, s, ms, spare);
 		return;
 	}
 	if (p->swarm) {

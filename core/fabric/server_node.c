@@ -1,0 +1,66 @@
+#include "server_node.h"
+
+#include <stdlib.h>
+#include <unistd.h>
+
+#define SERVER_FOLDERS "/usr/local/sbin:/usr/sbin:/sbin" /* SERVER_NODE adds them to PATH too */
+
+enum { LOG_SHOWN_BYTES = 800 };
+
+bool is_server_node(char *const *argv)
+{
+	size_t n = argv && argv[0] && argv[1] ? strlen(argv[1]) : 0;
+	return n >= strlen(SERVER_NODE) && strcmp(argv[1] + n - strlen(SERVER_NODE), SERVER_NODE) == 0;
+}
+
+/* NULL unless `option` is a --needs. */
+static const char *package_of(char *const *option)
+{
+	const char *equals = option[0] && option[1] && strcmp(option[0], "--needs") == 0 ? strrchr(option[1], '=') : NULL;
+	return equals ? equals + 1 : NULL;
+}
+
+static bool is_installed(const char *program)
+{
+	if (*program == '/')
+		return access(program, F_OK) == 0;
+	const char *path = getenv("PATH");
+	char *folders = xasprintf("%s:" SERVER_FOLDERS, path ? path : ""), *rest = folders;
+	bool found = false;
+	for (const char *folder; !found && (folder = strsep(&rest, ":"));) {
+		char *file = xasprintf("%s/%s", folder, program);
+		found = access(file, X_OK) == 0;
+		free(file);
+	}
+	free(folders);
+	return found;
+}
+
+int server_node_check_installed(char *const *argv, struct err *e)
+{
+	int rc = 0;
+	const char *package;
+	for (char *const *option = argv + 2; rc == 0 && (package = package_of(option)); option += 2) {
+		char *program = xasprintf("%.*s", (int)(package - 1 - option[1]), option[1]);
+		if (!is_installed(program))
+			rc = err_set(e, "%s is not installed (apt-get install %s)", program, package);
+		free(program);
+	}
+	return rc;
+}
+
+void server_node_print_packages(struct buf *b, char *const *argv)
+{
+	const char *package;
+	for (char *const *option = argv + 2; (package = package_of(option)); option += 2)
+		buf_printf(b, " %s", package);
+}
+
+void server_node_explain_exit(struct err *e, const char *node, const char *how, const char *log)
+{
+	const char *tail = log ? log : "(empty)\n";
+	for (const char *end; strlen(tail) > LOG_SHOWN_BYTES && (end = strchr(tail, '\n')) && end[1];)
+		tail = end + 1;
+	err_set(e, "this run has no verdict, because %s %s. The end of its log:\n%.*s", node, how, (int)strlen(tail) - 1,
+		tail);
+}

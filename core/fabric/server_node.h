@@ -1,0 +1,29 @@
+/* server_node.h - a node that hosts unmodified servers and their client (stages/manual/own-lab.md).
+ *
+ * Its process is SERVER_NODE, which speaks JSON lines to dlab like any node. Unlike other nodes, it also has an IP
+ * address on the faulty network. Its command describes it fully, so a run file can repeat it without the lab:
+ *
+ *   python3 SERVER_NODE [--needs PROGRAM=PACKAGE]... [--server COMMAND]... --client FILE */
+#ifndef DLAB_SERVER_NODE_H
+#define DLAB_SERVER_NODE_H
+
+#include "base.h"
+
+#define SERVER_NODE "/core/sdk/server/server_node.py" /* below dlab's home */
+
+enum {
+	SERVER_NODE_START_S = 40,    /* SERVER_NODE gives up earlier, and says why */
+	SERVER_NODE_CRASHED = 70,    /* its exit status if a server ends after it was ready */
+	SERVER_NODE_PORT = 7001,     /* in DLAB_LISTEN */
+};
+
+/* `argv` may be NULL. */
+bool is_server_node(char *const *argv);
+/* Fails, and names the Debian package, if this machine lacks a program that the node needs. */
+int server_node_check_installed(char *const *argv, struct err *);
+/* Appends each package that the node needs, after a space. */
+void server_node_print_packages(struct buf *, char *const *argv);
+/* Sets the error of a run that has no verdict. `log` holds the node's last lines, or is NULL. */
+void server_node_explain_exit(struct err *, const char *node, const char *how, const char *log);
+
+#endif

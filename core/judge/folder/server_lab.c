@@ -1,0 +1,85 @@
+#include "server_lab.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+
+#include "folder_lab.h"
+#include "lab_sections.h"
+#include "registry.h"
+#include "scenario_syntax.h"
+#include "server_node.h"
+#include "vtime.h"
+#include "workspace.h"
+
+/* --- lab.txt --- */
+
+static int add_option(struct folder_lab *f, const char *name, const char *value, struct err *e)
+{
+	if (f->server_words_n == ARRAY_LEN(f->server_words))
+		return err_set(e, "a lab can have at most %d `server:` and `needs:` lines", FOLDER_SERVER_LINES_MAX);
+	f->server_words[f->server_words_n++] = arena_printf(&f->arena, "--%s", name);
+	f->server_words[f->server_words_n++] = arena_printf(&f->arena, "%s", value);
+	return 0;
+}
+
+static bool is_package_name(const char *name)
+{
+	return isalnum((unsigned char)*name) && !name[strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789+-.")];
+}
+
+static int add_need(struct folder_lab *f, struct slice text, struct err *e)
+{
+	char **word = syntax_words(&f->arena, text, e);
+	if (!word || !word[0] || !word[1] || !word[2] || word[3] || strcmp(word[1], "from") != 0 || !is_package_name(word[2]))
+		return err_set(e, "expected a program and its Debian package, as in `needs: etcd from etcd-server`");
+	return add_option(f, "needs", arena_printf(&f->arena, "%s=%s", word[0], word[2]), e);
+}
+
+int server_lab_read(struct folder_lab *f, const struct lab_section *s, struct err *e)
+{
+	const struct lab_entry *server = lab_section_get(s, "server"), *client = lab_section_get(s, "client");
+	const struct lab_entry *need = lab_section_get(s, "needs"), *any = server ? server : client ? client : need;
+	if (!server || !client)
+		return any ? lab_error(s, any, e, "to test a server, the lab needs both `server:` and `client:`") : 0;
+	if (strchr(client->value.s, ' ') || !slice_is(slice_of(strrchr(client->value.s, '.')), ".py"))
+		return lab_error(s, client, e, "expected a Python file, as in `client: client.py`");
+	for (; need; need = lab_entry_again(need))
+		if (add_need(f, need->value, e) != 0)
+			return lab_locate(s, need, e);
+	for (; server; server = lab_entry_again(server))
+		if (add_option(f, "server", server->value.s, e) != 0)
+			return lab_locate(s, server, e);
+	return add_option(f, "client", client->value.s, e) == 0 ? 0 : lab_locate(s, client, e);
+}
+
+/* --- the node --- */
+
+bool lab_has_servers(const struct lab *lab)
+{
+	return lab && registry_folder(lab->id) && folder_lab_of(registry_find(lab->id))->server_words_n > 0;
+}
+
+char **server_lab_command(const struct lab *lab, struct err *e)
+{
+	const struct folder_lab *f = folder_lab_of(lab);
+	char *home = dlab_home(e);
+	if (!home)
+		return NULL;
+	char *absolute = realpath(home, NULL), python[] = "python3";
+	char *words[ARRAY_LEN(f->server_words) + 3] = { python, xasprintf("%s" SERVER_NODE, absolute ? absolute : home) };
+	for (size_t i = 0; i < f->server_words_n; i++)
+		words[i + 2] = f->server_words[i];
+	char **argv = command_resolve(words, f->folder, e);
+	free(words[1]);
+	free(absolute);
+	free(home);
+	return argv;
+}
+
+int server_lab_check(const struct lab *lab, struct err *e)
+{
+	char **argv = server_lab_command(lab, e);
+	int rc = argv ? server_node_check_installed(argv, e) : -1;
+	command_free(argv);
+	return rc == 0 ? vtime_check(e) : rc;
+}

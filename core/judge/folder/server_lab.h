@@ -1,0 +1,14 @@
+/* server_lab.h - a lab folder that names its own servers and their client, instead of testing a learner's node. */
+#ifndef DLAB_SERVER_LAB_H
+#define DLAB_SERVER_LAB_H
+
+#include "lab.h"
+
+/* For any lab, or NULL. Only a lab in the registry can have servers. */
+bool lab_has_servers(const struct lab *);
+/* The command of its nodes (server_node.h), which start in the lab's folder. Owned (command_free); or NULL. */
+char **server_lab_command(const struct lab *, struct err *);
+/* Fails if this machine cannot run the servers on sim. */
+int server_lab_check(const struct lab *, struct err *);
+
+#endif

@@ -1,0 +1,60 @@
+"""What the client of a real server can import. See `dlab guide own-lab`."""
+from __future__ import annotations
+
+import io
+import json
+import os
+import socket
+from typing import Any
+
+__all__ = ["CONFIG", "HOST", "HOSTS", "NODE", "Body", "Connection", "Error", "connect"]
+
+Body = dict[str, Any]
+
+NODE = os.environ["DLAB_NODE"]
+HOSTS = dict(peer.partition(":")[0].split("=") for peer in os.environ["DLAB_PEERS"].split(","))
+HOST = HOSTS[NODE]
+CONFIG: Body = json.loads(os.environ.get("DLAB_CONFIG", "{}"))
+
+
+class Error(Exception):
+    """An error reply. The codes 0 and 13 leave the outcome unknown; the others promise that nothing took effect."""
+
+    def __init__(self, code: int, text: str = "") -> None:
+        super().__init__(text)
+        self.code = code
+
+
+class Connection:
+    """A TCP connection. A reply that is cut short raises EOFError, so it cannot be mistaken for a whole one."""
+
+    def __init__(self, port: int, host: str = HOST) -> None:
+        self.socket = socket.socket()
+        self.input: io.BufferedReader = self.socket.makefile("rb")
+        self.socket.connect((host, port))
+
+    def __enter__(self) -> Connection:
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self.input.close()
+        self.socket.close()
+
+    def send(self, data: str | bytes) -> None:
+        self.socket.sendall(data.encode() if isinstance(data, str) else data)
+
+    def line(self) -> str:
+        """The next line, without its ending."""
+        line = self.input.readline()
+        if not line.endswith(b"\n"):
+            raise EOFError("the server closed the connection")
+        return line.decode().rstrip("\r\n")
+
+    def read(self, size: int) -> bytes:
+        data = self.input.read(size)
+        if len(data) < size:
+            raise EOFError("the server closed the connection")
+        return data
+
+
+connect = Connection

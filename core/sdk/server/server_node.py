@@ -1,0 +1,175 @@
+"""The node of a lab with `server:` and `client:` (core/fabric/server_node.h).
+
+It starts the servers, and calls the client's functions for dlab's requests. If either fails, the node exits, and dlab
+ends its remaining processes."""
+from __future__ import annotations
+
+import json
+import os
+import signal
+import socket
+import sys
+import threading
+import time
+from collections import deque
+from typing import Any, Callable, NoReturn
+
+sys.dont_write_bytecode = True
+if "DLAB_PEERS" not in os.environ:
+    sys.exit("a lab's servers run only in a cluster on sim or docker")
+
+from dlab_client import CONFIG, HOST, HOSTS, NODE, Body, Error  # noqa: E402
+
+NO_VERDICT, SERVER_CRASHED = 1, 70  # exit statuses
+TIMEOUT = 0  # an error code
+START_S, POLL_S, TIMEOUT_S = 30, 0.5, 1.0
+DATA = os.environ["DLAB_DATA_DIR"]
+
+output = threading.RLock()
+replies = os.fdopen(os.dup(1), "wb")
+
+
+def send(dest: str, body: Body) -> None:
+    line = json.dumps({"src": NODE, "dest": dest, "body": body}, separators=(",", ":"), allow_nan=False)
+    with output:
+        replies.write(line.encode() + b"\n")
+        replies.flush()
+
+
+def log(text: str) -> None:
+    """Hides the data folder's random name, so that a seed repeats the log too."""
+    with output:
+        sys.stderr.write(text.replace(DATA, "$DLAB_DATA_DIR").rstrip() + "\n")
+
+
+def stop(status: int, reason: str) -> NoReturn:
+    with output:
+        log(reason)
+        os._exit(status)
+
+
+def guarded(function: Callable[..., None], *args: Any) -> None:
+    try:
+        function(*args)
+    except BaseException as error:
+        import traceback  # slow to import
+        frames = [frame for frame in traceback.extract_tb(error.__traceback__) if frame.filename != __file__]
+        lines = traceback.format_list(frames) + traceback.format_exception_only(type(error), error)
+        stop(NO_VERDICT, "".join(lines) + "dlab: the client crashed")
+
+
+def spawn(function: Callable[..., None], *args: Any) -> None:
+    threading.Thread(target=guarded, args=(function, *args), daemon=True).start()
+
+
+def options(name: str) -> list[str]:
+    return [value for key, value in zip(sys.argv[1::2], sys.argv[2::2]) if key == name]
+
+
+def set_environment() -> None:
+    os.environ["PATH"] = os.environ.get("PATH", os.defpath) + ":/usr/local/sbin:/usr/sbin:/sbin"
+    os.environ.update({f"DLAB_HOST_{name}": host for name, host in HOSTS.items()}, DLAB_HOST=HOST)
+    os.environ["DLAB_LISTEN"] = dict(peer.split("=") for peer in os.environ["DLAB_PEERS"].split(","))[NODE]
+    for key, value in CONFIG.items():
+        os.environ[f"DLAB_CONFIG_{key}"] = value if isinstance(value, str) else json.dumps(value)
+
+
+def load_client(path: str) -> dict[str, Any]:
+    client = sys.modules["client"] = type(sys)("client")
+    client.__file__ = os.path.abspath(path)
+    sys.path.insert(0, os.path.dirname(client.__file__))
+    with open(path, "rb") as file:
+        exec(compile(file.read(), path, "exec"), vars(client))
+    if "ready" not in vars(client):
+        stop(NO_VERDICT, f"dlab: {path} needs a function ready()")
+    return vars(client)
+
+
+class ServerNode:
+    def __init__(self, client: dict[str, Any]) -> None:
+        self.client = client
+        self.expected = (Error, OSError, EOFError, *client.get("UNKNOWN", ()))
+        self.ready = threading.Event()
+        self.obstacle = "ready() did not return"
+        self.state: Body = {}
+        self.cells: dict[str, str] = {}
+
+    def run_server(self, command: str) -> None:
+        reader, writer = os.pipe()
+        files = [(os.POSIX_SPAWN_OPEN, 0, os.devnull, os.O_RDONLY, 0), (os.POSIX_SPAWN_DUP2, writer, 1),
+                 (os.POSIX_SPAWN_DUP2, writer, 2)]
+        pid = os.posix_spawn("/bin/sh", ["sh", "-c", command], os.environ, file_actions=files,
+                             setsigdef=[signal.SIGPIPE])
+        os.close(writer)
+        last: deque[str] = deque(maxlen=5)
+        with open(reader, errors="replace") as lines:
+            for line in lines:
+                last.append(line.rstrip() + "\n")
+                log(line)
+        status = os.waitstatus_to_exitcode(os.waitpid(pid, 0)[1])
+        own_log = "".join(last) if len(options("--server")) > 1 else ""  # the others' lines may have buried it
+        how = f"exited with status {status}" if status else "exited, but must stay in the foreground"
+        stop(SERVER_CRASHED if status and self.ready.is_set() else NO_VERDICT,
+             f"{own_log}dlab: the server `{command[:60]}` {how}")
+
+    def watch(self) -> None:
+        while not self.ready.is_set() or "status" in self.client:
+            time.sleep(POLL_S)
+            try:
+                if not self.ready.is_set() and self.client["ready"]():
+                    self.ready.set()
+                self.obstacle = "ready() did not return True"
+                if "status" in self.client and self.ready.is_set():
+                    self.report(dict(self.client["status"]()))
+            except self.expected as error:
+                self.obstacle = f"ready() raised {error!r}"
+
+    def report(self, state: Body) -> None:
+        cells = {str(key): str(value) for key, value in state.pop("data", {}).items()}
+        if state != self.state:
+            send("dlab", {**state, "type": "state"})
+        for key in {**self.cells, **cells}:
+            if cells.get(key) != self.cells.get(key):
+                text = {"text": cells[key], "tone": cells[key]} if key in cells else {}
+                send("dlab", {"type": "show", "what": "data", "at": key, **text})
+        self.state, self.cells = state, cells
+
+    def start(self) -> Body:
+        """Only the first start waits: after a crash, a partition may keep a server from becoming ready."""
+        marker = os.path.join(DATA, ".dlab-started")
+        for command in options("--server"):
+            spawn(self.run_server, command)
+        spawn(self.watch)
+        if not os.path.exists(marker):
+            if not self.ready.wait(START_S):
+                stop(NO_VERDICT, f"dlab: the server was not ready within {START_S} s: {self.obstacle}")
+            os.mkdir(marker)
+        return {"type": "init_ok"}
+
+    def call(self, request: Body) -> Body:
+        name = "on_" + request["type"]
+        if name not in self.client:
+            stop(NO_VERDICT, f"dlab: the client has no function {name}")
+        try:
+            return {"type": request["type"] + "_ok", **(self.client[name](request) or {})}
+        except self.expected as error:
+            return {"type": "error", "code": error.code if isinstance(error, Error) else TIMEOUT, "text": str(error)}
+
+    def handle(self, message: Body) -> None:
+        request = message["body"]
+        reply = self.start() if request["type"] == "init" else self.call(request)
+        send(message["src"], {**reply, "in_reply_to": request["msg_id"]})
+
+
+def main() -> None:
+    os.dup2(2, 1)  # so that the client can print
+    sys.stdout = sys.stderr
+    set_environment()
+    node = ServerNode(load_client(options("--client")[0]))
+    socket.setdefaulttimeout(node.client.get("TIMEOUT", TIMEOUT_S))
+    for line in sys.stdin.buffer:
+        spawn(node.handle, json.loads(line))
+
+
+if __name__ == "__main__":
+    guarded(main)
