@@ -176,7 +176,10 @@ void sim_net_arrive(struct fabric *f, const struct link_item *item)
 {
 	struct flight *fl = &f->carrier->flight[item->slot];
 	if (fl->copies == 0) {
-		take_off(f, item->slot);
+		if (fl->packet->kind == PACKET_SYN && net_has_failed(fl->packet->from)) /* its program has given up */
+			flight_end(f->carrier, item->slot);
+		else
+			take_off(f, item->slot);
 		return;
 	}
 	if (router_arrive(&f->router, f->now, item) && (!fl->arrived || fl->packet->kind == PACKET_UDP)) {

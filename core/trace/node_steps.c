@@ -55,6 +55,8 @@ int steps_check(struct store_run *run, struct err *e)
 		return err_set(e, "it ran in real time, which does not repeat. Run the test again with --fabric sim");
 	if (store_meta_get(run, STORE_DISK).s)
 		return err_set(e, "it used simulated disks, and a run does not record what they stored");
+	if (store_meta_get(run, STORE_SERVERS).s)
+		return err_set(e, "its servers use sockets, and a run does not record their system calls");
 	struct arena arena;
 	struct event *events = xcalloc(EVENTS_CHECKED, sizeof *events);
 	arena_init(&arena);

@@ -8,6 +8,8 @@
 
 #include "store.h"
 
+#define STORE_SERVERS "servers" /* a key of the run file: "1" if the nodes host a lab's servers */
+
 /* The node that receives this event as an input; LANE_NONE if it is no input. */
 int step_receiver(const struct lanes *, const struct event *);
 /* The node that wrote this message, timer setting or graded report; LANE_NONE for other events. */

@@ -155,6 +155,8 @@ def passes(test, *arguments):
 
 def main():
     names = sys.argv[1:] or re.findall(r"^  (\S+)", dlab(".", "demo"), re.M)
+    if not sys.argv[1:] and not os.environ.get("DLAB_SOAK"):  # real servers are slow; demo.sh plays them
+        names = [name for name in names if name not in ("etcd-server", "redis-sentinel")]
     blind = names if sys.argv[1:] or os.environ.get("DLAB_SOAK") else names[::9]
     tests = [(dashboard_plays_the_plain_run, name, present) for name in names]
     tests += [(dashboard_plays_the_plain_run, name, press_blindly) for name in blind]

@@ -91,7 +91,7 @@ def commands(text):
 
 
 def wrong_commands(text):
-    made = re.findall(r"dlab new-lab ([\w-]+)", text)
+    made = re.findall(r"(?:dlab new-lab|    name:) ([\w-]+)", text)
     for line in dict.fromkeys(commands(text)):
         word = known_words().wrong_word(line)
         if word and word not in made:

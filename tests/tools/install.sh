@@ -79,6 +79,7 @@ case $1 in all | lint)
 esac
 case $1 in all)
 	want etcd-server command -v etcd
+	want redis-server command -v redis-server
 	want clang command -v clang
 	want libclang-rt-dev sh -c 'ls /usr/lib/llvm-*/lib/clang/*/lib/linux/libclang_rt.fuzzer-x86_64.a /usr/lib/clang/*/lib/linux/libclang_rt.fuzzer-x86_64.a 2>/dev/null | grep -q .'
 	want "gcc-aarch64-linux-gnu libc6-dev-arm64-cross" command -v aarch64-linux-gnu-gcc
@@ -109,20 +110,25 @@ if [ "$(id -u)" != 0 ]; then
 fi
 command -v apt-get >/dev/null || { echo "apt-get is not available. Install them with your system's package manager."; exit 1; }
 echo "Installing them with $sudo apt-get."
-# The tests start their own etcd members, so the package's service must not start, now or at boot.
-masked=""
-case "$need" in *etcd-server*) $sudo systemctl mask etcd.service >/dev/null 2>&1 && masked=yes ;; esac
-without_etcd_service() {
-	case "$need" in *etcd-server*) ;; *) return ;; esac
-	if [ -n "$masked" ]; then
-		$sudo systemctl unmask etcd.service >/dev/null 2>&1
-		$sudo systemctl disable etcd.service >/dev/null 2>&1
-	elif [ -x /etc/init.d/etcd ]; then
-		$sudo /etc/init.d/etcd stop >/dev/null 2>&1
-	fi
-	[ ! -x /etc/init.d/etcd ] || $sudo update-rc.d etcd disable >/dev/null 2>&1
+# The tests start their own servers, so the packages' services must not start, now or at boot.
+services="" masked=""
+case "$need " in *" etcd-server "*) services="etcd" ;; esac
+case "$need " in *" redis-server "*) services="$services redis-server" ;; esac
+for service in $services; do
+	$sudo systemctl mask "$service.service" >/dev/null 2>&1 && masked=yes
+done
+without_services() {
+	for service in $services; do
+		if [ -n "$masked" ]; then
+			$sudo systemctl unmask "$service.service" >/dev/null 2>&1
+			$sudo systemctl disable "$service.service" >/dev/null 2>&1
+		fi
+		[ -x "/etc/init.d/$service" ] || continue
+		$sudo "/etc/init.d/$service" stop >/dev/null 2>&1
+		$sudo update-rc.d "$service" disable >/dev/null 2>&1
+	done
 }
-trap without_etcd_service EXIT
+trap without_services EXIT
 $sudo apt-get update -qq >/dev/null &&
 	$sudo env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends $need >/dev/null ||
 	{ echo "apt-get failed; try it by hand: $sudo apt-get install$need"; exit 1; }

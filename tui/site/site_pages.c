@@ -8,6 +8,7 @@
 #include "course_view.h"
 #include "files.h"
 #include "guide.h"
+#include "lesson_files.h"
 #include "manual.h"
 #include "roadmap.h"
 #include "site.h"
@@ -117,6 +118,21 @@ static int add_capstone(struct site *s, struct err *e)
 	return rc;
 }
 
+static int add_case_studies(struct site *s, struct err *e)
+{
+	glob_t found;
+	int rc = 0;
+	if (lesson_files_find(&found, "case-studies", "*", e) != 0)
+		return -1;
+	for (size_t i = 0; rc == 0 && i < found.gl_pathc; i++) {
+		const char *word = arena_printf(&s->arena, "%s", strrchr(found.gl_pathv[i], '/') + 1);
+		struct site_page page = { .kind = SITE_OTHER, .word = word, .file = arena_printf(&s->arena, "case-%s.html", word) };
+		rc = add_page(s, page, arena_printf(&s->arena, "%s/guide.md", found.gl_pathv[i]), e);
+	}
+	globfree(&found);
+	return rc;
+}
+
 int site_open(struct site *s, bool challenge, bool demos, struct err *e)
 {
 	*s = (struct site){ .challenge = challenge };
@@ -131,7 +147,7 @@ int site_open(struct site *s, bool challenge, bool demos, struct err *e)
 	for (int stage = 1; rc == 0 && stage <= STAGE_COUNT; stage++)
 		rc = stage_is_listed(stage) ? add_stage(s, home, stage, e) : 0;
 	free(home);
-	if (rc != 0 || add_manual(s, e) != 0 || add_capstone(s, e) != 0)
+	if (rc != 0 || add_manual(s, e) != 0 || add_capstone(s, e) != 0 || add_case_studies(s, e) != 0)
 		return -1;
 	if (demos)
 		demo_list_open(&s->demos);

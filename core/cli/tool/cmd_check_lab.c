@@ -287,15 +287,17 @@ static int copy_for_students(void *ctx, const char *path, struct err *e)
 static int check_copy(struct check *c, const struct lab *original)
 {
 	struct err e;
-	if (lab_folder_student_files(original, copy_for_students, c, &e) != 0 ||
-		!(c->lab = lab_folder_load(arena_printf(&c->arena, "%s/students", c->scratch), &e)))
+	bool for_students = !folder_lab_has_servers(original);
+	if ((for_students && lab_folder_student_files(original, copy_for_students, c, &e) != 0) ||
+		!(c->lab = lab_folder_load(for_students ? arena_printf(&c->arena, "%s/students", c->scratch) : c->folder, &e)))
 		return cmd_usage(&cmd_check_lab, "%s", e.text);
-	printf("Checking %s, with only the files that students get\n", c->lab->id);
-	check_lesson(c);
+	printf("Checking %s%s\n", c->lab->id, for_students ? ", with only the files that students get" : "");
+	if (for_students)
+		check_lesson(c);
 	check_reference(c);
-	if (!c->world_failed && !lab_has_servers(c->lab))
+	if (!c->world_failed && for_students)
 		check_starter(c);
-	if (!c->world_failed && !lab_has_servers(c->lab))
+	if (!c->world_failed && for_students)
 		check_wrong_nodes(c);
 	if (c->problems)
 		printf("\n%u problem%s.\n", c->problems, c->problems == 1 ? "" : "s");

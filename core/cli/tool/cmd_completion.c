@@ -19,13 +19,13 @@ extern const struct command cmd_completion;
 
 static void add_labs(struct buf *b)
 {
-	for (const struct lab *const *l = registry_listed(); *l; l++)
-		buf_printf(b, "%s%s", l == registry_listed() ? "" : " ", (*l)->id);
+	for (const struct lab *const *l = registry_known(); *l; l++)
+		buf_printf(b, "%s%s", l == registry_known() ? "" : " ", (*l)->id);
 }
 
 static void add_tests(struct buf *b)
 {
-	for (const struct lab *const *l = registry_listed(); *l; l++) {
+	for (const struct lab *const *l = registry_known(); *l; l++) {
 		buf_printf(b, "%s) tests='", (*l)->id);
 		for (const struct test *t = NULL; (t = catalogue_next_test(*l, t));)
 			buf_printf(b, "%s%s", t == (*l)->tests ? "" : " ", t->id);
@@ -36,7 +36,7 @@ static void add_tests(struct buf *b)
 /* But not what is a test's name already, and means the same. */
 static void add_parts(struct buf *b)
 {
-	for (const struct lab *const *l = registry_listed(); *l; l++) {
+	for (const struct lab *const *l = registry_known(); *l; l++) {
 		buf_printf(b, "%s) parts='", (*l)->id);
 		for (const struct part *p = NULL; (p = catalogue_next_part(*l, p));) {
 			size_t tests = 0;
@@ -55,7 +55,7 @@ static void add_parts(struct buf *b)
 static void add_pages(struct buf *b)
 {
 	int last = 0;
-	for (const struct lab *const *l = registry_listed(); *l; l++)
+	for (const struct lab *const *l = registry_known(); *l; l++)
 		if ((*l)->stage > last)
 			buf_printf(b, "%s ", stage_slug(last = (*l)->stage));
 	struct manual manual;
@@ -242,7 +242,7 @@ static int print_words(const char *kind, const struct cmd_words *words)
 	if (!course_followed())
 		return EXIT_FAILED;
 	const struct lab *lab = words->n ? course_lab(words->word[0]) : NULL;
-	for (const struct lab *const *l = registry_listed(); *kind == 'l' && *l; l++)
+	for (const struct lab *const *l = registry_known(); *kind == 'l' && *l; l++)
 		printf("%s ", (*l)->id);
 	for (const struct test *t = NULL; lab && *kind == 't' && (t = catalogue_next_test(lab, t));)
 		printf("%s ", t->id);

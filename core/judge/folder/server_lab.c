@@ -54,9 +54,14 @@ int server_lab_read(struct folder_lab *f, const struct lab_section *s, struct er
 
 /* --- the node --- */
 
+bool folder_lab_has_servers(const struct lab *lab)
+{
+	return folder_lab_of(lab)->server_words_n > 0;
+}
+
 bool lab_has_servers(const struct lab *lab)
 {
-	return lab && registry_folder(lab->id) && folder_lab_of(registry_find(lab->id))->server_words_n > 0;
+	return lab && registry_folder(lab->id) && folder_lab_has_servers(registry_find(lab->id));
 }
 
 char **server_lab_command(const struct lab *lab, struct err *e)

@@ -4,7 +4,9 @@
 
 #include "lab.h"
 
-/* For any lab, or NULL. Only a lab in the registry can have servers. */
+/* For a lab that lab_folder_read has returned. */
+bool folder_lab_has_servers(const struct lab *);
+/* For any lab of the registry, or NULL. */
 bool lab_has_servers(const struct lab *);
 /* The command of its nodes (server_node.h), which start in the lab's folder. Owned (command_free); or NULL. */
 char **server_lab_command(const struct lab *, struct err *);

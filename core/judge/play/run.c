@@ -23,6 +23,7 @@
 #include "machine_faults.h"
 #include "measure_names.h"
 #include "node_pool.h"
+#include "node_steps.h"
 #include "phase.h"
 #include "phase_log.h"
 #include "play.h"
@@ -131,6 +132,8 @@ static void describe_options(struct store *store, const struct run_spec *spec)
 {
 	if (spec->box || spec->strangers)
 		store_describe(store, &(struct store_pair){ STORE_BOX, SLICE("1") }, 1);
+	if (is_server_node(spec->argv))
+		store_describe(store, &(struct store_pair){ STORE_SERVERS, SLICE("1") }, 1);
 	if (spec->image)
 		store_describe(store, &(struct store_pair){ STORE_IMAGE, slice_of(spec->image) }, 1);
 	if (spec->schedule)
