@@ -12,8 +12,8 @@
 #include "guard.h"
 #include "own_container.h"
 #include "proto.h"
-#include "status_line.h"
 #include "server_node.h"
+#include "status_line.h"
 #include "workspace.h"
 
 #define HARNESS_FOLDER "/dlab-harness" /* docker/pod.h */

@@ -7,6 +7,7 @@
 
 #include "demo_frames.h"
 #include "demo_place.h"
+#include "node_steps.h"
 #include "rows.h"
 #include "text.h"
 
@@ -35,10 +36,18 @@ static void transcript_done(struct transcript *t)
 	buf_done(&t->line);
 }
 
+/* Real servers exchange thousands of packets, which would bury the requests and reports. */
+static bool is_server_detail(struct transcript *t, const struct event *e)
+{
+	bool is_packet = (e->kind == EVENT_SEND || e->kind == EVENT_RECV || e->kind == EVENT_DROP) &&
+		lane_is_node(source_lanes(t->source), e->src);
+	return (is_packet || e->kind == EVENT_LOG) && *source_meta(t->source, STORE_SERVERS);
+}
+
 static void print_events(struct transcript *t, uint64_t last)
 {
 	for (const struct event *e; t->printed < last && (e = source_at(t->source, t->printed + 1)); t->printed++) {
-		if (!rows_hides(&t->rows, e) && e->kind != EVENT_TIMER && e->kind != EVENT_NOTE) {
+		if (!rows_hides(&t->rows, e) && e->kind != EVENT_TIMER && e->kind != EVENT_NOTE && !is_server_detail(t, e)) {
 			t->line.n = 0;
 			rows_print(&t->line, &t->rows, e, false);
 			fwrite(t->line.s, 1, t->line.n, stdout);
