@@ -6,6 +6,7 @@
 #include "maelstrom_settings.h"
 #include "runfile.h"
 #include "scenario_test.h"
+#include "server_node.h"
 
 static void print_option(struct buf *b, const char *option, struct store_run *r, const char *key)
 {
@@ -112,6 +113,10 @@ bool repeat_command_print(struct buf *b, struct store_run *r, const struct repea
 	char **stored = runfile_command(r);
 	c.argv = c.argv ? c.argv : stored;
 	c.cwd = c.cwd ? c.cwd : store_meta_get(r, STORE_CWD).s;
+	if (is_server_node(c.argv)) { /* the lab supplies both */
+		c.argv = NULL;
+		c.cwd = NULL;
+	}
 	bool known = print_test(&test, r, &c);
 	if (known && is_other_folder(c.cwd)) { /* no subshell: the test prints paths that are relative to that folder */
 		buf_str(b, "cd ");

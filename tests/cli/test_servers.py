@@ -57,11 +57,11 @@ class OwnServer(LabCase):
 
     def test_a_partitioned_client_times_out_with_an_unknown_outcome(self):
         self.attempt("--check-determinism", status=0,
-                     test="nodes: 2\ntarget: own\nduration: 3s\nrate: 8\nfaults: cut n1 | n2 for 2500ms")
+                     test="nodes: 2\nclients: 12\nduration: 3s\nrate: 20\nfaults: cut n1 | n2 for 2500ms")
         history = self.dlab("export", "mine", "--as", "edn")
         self.assertRegex(history, r":type :info, :process \d+, :f :write")
         self.assertNotRegex(history, r":type :fail, :process \d+, :f :write")
-        self.assertIn("its servers use sockets", self.dlab("debug", "mine", status=1))
+        self.assertIn("its servers use sockets", self.dlab("debug", "mine", status=2))
 
     def test_each_node_has_its_own_loopback(self):
         client = CLIENT.replace('HOSTS["n1"]', '"127.0.0.1"')

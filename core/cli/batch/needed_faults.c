@@ -4,6 +4,7 @@
 
 #include "determinism.h"
 #include "phase.h"
+#include "server_node.h"
 #include "shrink.h"
 
 enum {
@@ -173,6 +174,8 @@ static bool search(struct needed_faults *f, struct rerun_job *r, const struct re
 struct needed_faults *needed_faults_find(const struct job *failed, char **difference)
 {
 	const struct result *first = &failed->result;
+	if (is_server_node(failed->spec.argv)) /* each rerun takes seconds, so this is left to `dlab shrink` */
+		return NULL;
 	if (first->verdict != VERDICT_FAIL || !failed->spec.fabric->deterministic || has_hung(first) || !budget_for(first))
 		return NULL;
 	if (!first->explanation) /* it failed --check-determinism */
