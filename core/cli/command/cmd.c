@@ -7,6 +7,7 @@
 #include "catalogue.h"
 #include "course_view.h"
 #include "long_dash.h"
+#include "server_lab.h"
 #include "workload_labs.h"
 #include "workspace.h"
 
@@ -248,11 +249,24 @@ static bool is_usable(const struct lab *lab)
 	return has_entry;
 }
 
+static bool needs_learners_node(const struct command *c)
+{
+	static const char *const names[] = { "next", "watch", "solution", "compare", "reset" };
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+		if (strcmp(c->name, names[i]) == 0)
+			return true;
+	return false;
+}
+
 const struct lab *cmd_need_lab(const struct command *c, const char *id)
 {
 	const struct lab *lab = catalogue_lab(id);
 	if (lab && !is_usable(lab))
 		return cmd_refuse_omitted_lab(c, lab);
+	if (lab_has_servers(lab) && needs_learners_node(c)) {
+		cmd_usage(c, "%s tests its own servers, and has no node for you to write: run `dlab test %s`", id, id);
+		return NULL;
+	}
 	const char *near = lab ? NULL : nearest_lab(id);
 	struct err e;
 	if (workload_instead_of_lab(id, &e))

@@ -7,6 +7,7 @@
 #include "lab_folder.h"
 #include "lesson_files.h"
 #include "registry.h"
+#include "server_lab.h"
 
 #define RESTRICTED_VARIABLE "DLAB_ONLY_NAMED_LABS"
 
@@ -92,14 +93,27 @@ bool lab_search_is_restricted(void)
 	return getenv(RESTRICTED_VARIABLE) != NULL;
 }
 
-/* They can be named, but are no part of the course. A lab of the user's keeps its name. */
+/* A lab with servers has nothing to solve, so it is not on the roadmap. */
+static void unlist_server_labs(void)
+{
+	size_t n = 0;
+	while (registry_listed()[n])
+		n++;
+	const struct lab **kept = xcalloc(n + 1, sizeof(const struct lab *)), **end = kept;
+	for (const struct lab *const *lab = registry_listed(); *lab; lab++)
+		if (!lab_has_servers(*lab))
+			*end++ = *lab;
+	registry_set_listed(kept);
+	free((void *)kept);
+}
+
+/* Last, so that a lab of the user's keeps its name. */
 static void load_case_studies(void)
 {
 	glob_t folders;
 	struct err ignored;
 	if (lesson_files_find(&folders, "case-studies", "*", &ignored) != 0)
 		return;
-	registry_set_listed(registry_listed());
 	for (size_t i = 0; i < folders.gl_pathc; i++)
 		lab_folder_load(folders.gl_pathv[i], &ignored);
 	globfree(&folders);
@@ -119,5 +133,6 @@ void lab_search(const char *command, warn_fn *warn)
 	if (lab_folder_exists("."))
 		load(".", warn);
 	load_case_studies();
+	unlist_server_labs();
 	free(folder);
 }

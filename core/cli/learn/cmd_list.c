@@ -9,6 +9,7 @@
 #include "course_view.h"
 #include "phase_list.h"
 #include "road.h"
+#include "server_lab.h"
 #include "style.h"
 #include "text.h"
 
@@ -301,7 +302,7 @@ static void print_place(struct view *v, const struct lab *lab)
 {
 	const struct lab *needed;
 	size_t i = 0;
-	printf("%s.", roadmap_is_elective(lab) ? "An elective" : "On the main path");
+	printf("%s.", lab_has_servers(lab) ? "Not graded" : roadmap_is_elective(lab) ? "An elective" : "On the main path");
 	for (; (needed = roadmap_prerequisite(lab, i)); i++)
 		printf("%s%s%s", i ? ", " : " Prerequisites: ", needed->id, road_is_done(needed, v->progress) ? " (done)" : "");
 	printf("%s\n", i ? "." : "");

@@ -242,7 +242,7 @@ static int print_words(const char *kind, const struct cmd_words *words)
 	if (!course_followed())
 		return EXIT_FAILED;
 	const struct lab *lab = words->n ? course_lab(words->word[0]) : NULL;
-	for (const struct lab *const *l = registry_known(); *kind == 'l' && *l; l++)
+	for (const struct lab *const *l = registry_listed(); *kind == 'l' && *l; l++)
 		printf("%s ", (*l)->id);
 	for (const struct test *t = NULL; lab && *kind == 't' && (t = catalogue_next_test(lab, t));)
 		printf("%s ", t->id);
