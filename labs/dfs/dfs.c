@@ -692,6 +692,7 @@ static const struct test tests[] = {
 	{ .id = "pipeline-garbage", .title = "malformed requests are harmless", .points = 4, TWO_RACKS, .part = &pipeline,
 		.needs = MAY_MISS, .day = { .clients = 2, .garbage = true, .answered = 100 },
 		.phases = PHASES(
+			{ "start", "n1 gets time to leave safe mode", .play = dfs_outlast_safe_mode },
 			{ "requests", "malformed requests arrive between valid ones", .play = day_play },
 			{ "each-node", "every node gets each kind of malformed request",
 				.play = need_validation_everywhere, .slot = AFTER_JUDGE }) },

@@ -29,6 +29,11 @@ const struct op *dfs_demand(struct play *p, int node, const char *body)
 	return op;
 }
 
+void dfs_outlast_safe_mode(struct play *p)
+{
+	play_for(p, SAFE_MODE_MS);
+}
+
 /* n1 may have just started, so error 11 is retried until its safe mode must be over. */
 struct dfs_version *dfs_locate(struct play *p, int file, int index, lane_set *nodes)
 {

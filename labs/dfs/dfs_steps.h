@@ -41,5 +41,6 @@ void dfs_need_for_all(struct play *, dfs_block_check *, int64_t limit_ms);
 void dfs_need_soon_for_all(struct play *, dfs_block_check *);
 /* Every block has its copies, and each listed node returns it. */
 void dfs_need_repair(struct play *);
+void dfs_outlast_safe_mode(struct play *);
 
 #endif
