@@ -9,7 +9,7 @@
 
 #include "action.h"
 #include "calls.h"
-#include "inject.h"
+#include "injection.h"
 #include "menu.h"
 #include "registry.h"
 #include "request_examples.h"

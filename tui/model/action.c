@@ -7,7 +7,7 @@
 #include "catalogue.h"
 #include "failure_story.h"
 #include "guide_find.h"
-#include "inject.h"
+#include "injection.h"
 #include "menu.h"
 #include "prompt.h"
 #include "request_examples.h"

@@ -2,7 +2,7 @@
 
 #include "action.h"
 #include "calls.h"
-#include "inject.h"
+#include "injection.h"
 #include "request_examples.h"
 #include "run_command.h"
 #include "typed_command.h"

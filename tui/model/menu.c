@@ -4,7 +4,7 @@
 
 #include "action.h"
 #include "calls.h"
-#include "inject.h"
+#include "injection.h"
 #include "prompt.h"
 #include "request_examples.h"
 #include "shorten.h"

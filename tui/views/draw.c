@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "dash.h"
-#include "inject.h"
+#include "injection.h"
 #include "overflow.h"
 #include "phase_log.h"
 #include "view_controls.h"

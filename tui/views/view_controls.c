@@ -1,7 +1,7 @@
 #include "view_controls.h"
 
 #include "action.h"
-#include "inject.h"
+#include "injection.h"
 #include "overflow.h"
 #include "text.h"
 

@@ -2,7 +2,7 @@
 #include <stdio.h>
 
 #include "action.h"
-#include "inject.h"
+#include "injection.h"
 #include "overflow.h"
 
 enum { KEYS_W = 14, NAME_W = 15, EXAMPLE_W = 22 };

@@ -1,4 +1,4 @@
-#include "inject.h"
+#include "injection.h"
 
 #include <stdio.h>
 

@@ -1,6 +1,6 @@
-/* inject.h - faults and requests from the dashboard: checked against the run, then sent to it or to a fork of it. */
-#ifndef DLAB_INJECT_H
-#define DLAB_INJECT_H
+/* injection.h - faults and requests from the dashboard: checked against the run, then sent to it or to a fork of it. */
+#ifndef DLAB_INJECTION_H
+#define DLAB_INJECTION_H
 
 #include "dash.h"
 #include "run_state.h"
