@@ -244,6 +244,12 @@ printf 'nosuch\nn1\nn1 {"a":1}\nn1 {bad\nn1 a b\ngo x\nstep x\ncut n1 >\nn9 read
 INPUT=script d 2 run -f sim -n 2 -- "$python" "$node" once
 ok "nine complaints" [ "$(grep -c '^dlab run: ' errors)" = 9 ]
 ok "and an answer" has 'read_ok'
+printf 'crash n2\ncrash n2\nrestart all\ndelay 5ms\npartition n1 | n2 | n3\nn1 add value=1\nn1 add 7\n' > script
+INPUT=script d 0 run -f sim -- "$python" "$node" once
+ok "a command without effect says so" has 'no change: n2 is already down'
+ok "a delay without links acts on all" grep -qF 'latency * > * mean 5ms' out
+ok "a partition with three sides" has 'cut n2 > n1,n3'
+ok "a value gets its field's name" has 'add value=7'
 d 1 run -- false
 ok "a node that ends at once" has 'exited with status 1' errors
 d 2 run

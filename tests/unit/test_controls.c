@@ -1,4 +1,5 @@
 /* The dashboard's menus, command line and help, with five Raft nodes: n3 leads, n5 is down, and n1 > n4 is cut. */
+#include <locale.h>
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -170,6 +171,8 @@ static void test_correcting_a_command(void **state)
 	assert_string_equal(sent, "loss n2 | * 5%");
 	press(":n1 propse command=a\n");
 	assert_true(*sent && times_shown("did you mean propose?"));
+	press(":lose n2 > n3 vot\n");
+	assert_true(*sent && times_shown("no node has sent"));
 }
 
 static void test_every_menu_item_works(void **state)
@@ -230,14 +233,28 @@ static void test_examples_of_a_demo_without_a_lab(void **state)
 	scenario_free(demo);
 }
 
+/* In UTF-8, where a pointer differs from the sign of a direction. One of them is in the footer. */
+static int pointers_at(char digit)
+{
+	static const char *const forms[][2] = { { "▶", "" }, { "▶ ", "" }, { "", "◀" } };
+	int n = 0;
+	grid.ascii = dash.ascii = false;
+	for (size_t i = 0; i < ARRAY_LEN(forms); i++) {
+		char *text = xasprintf("%sn%c%s", forms[i][0], digit, forms[i][1]);
+		n += times_shown(text);
+		free(text);
+	}
+	return n;
+}
+
 static void test_selection_is_visible(void **state)
 {
 	(void)state;
 	press("\t");
 	for (const char *view = "12345678"; *view; view++) {
 		action_key(&dash, *view);
-		assert_int_equal(times_shown(" >n2") + times_shown("\n>n2") + times_shown("n2<"), strchr("1238", *view) ? 2 : 1);
-		assert_int_equal(times_shown(">n1") + times_shown("n1<"), 0);
+		assert_int_equal(pointers_at('2'), strchr("1238", *view) ? 2 : 1);
+		assert_int_equal(pointers_at('1'), 0);
 	}
 }
 
@@ -298,6 +315,7 @@ int main(void)
 		perror(folder);
 		return 1;
 	}
+	setlocale(LC_CTYPE, "C.UTF-8");
 	setenv("DLAB_HOME", DLAB_TESTS "/..", 1);
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);
 	rmdir(folder);

@@ -63,6 +63,22 @@ static void warn_of_unknown_request(struct dash *d, const char *line)
 	json_decref(examples);
 }
 
+/* The fault stays armed, because a node may send that type later. */
+static void warn_of_unknown_message(struct dash *d, const char *line)
+{
+	struct fault f[RUN_FAULTS_MAX];
+	struct err ignored;
+	if (run_fault_parse(source_lanes(d->source), slice_of(line), f, &ignored) < 1 || !fault_is_of_links(f->kind) ||
+		!*f->type)
+		return;
+	const struct cluster_traffic *t = &d->survey.traffic.end;
+	for (int i = 0; i < t->types; i++)
+		if (slice_is(source_type(d->source, t->type[i].id), f->type))
+			return;
+	if (t->types < TRAFFIC_TYPES)
+		dash_say(d, false, "%s (no node has sent \"%s\" yet; Tab completes the types so far)", line, f->type);
+}
+
 static void send_line(struct dash *d, const char *line)
 {
 	struct err e = { "" };
@@ -73,6 +89,7 @@ static void send_line(struct dash *d, const char *line)
 	d->injected_ns = clock_ns();
 	dash_say(d, false, "%s", line);
 	warn_of_unknown_request(d, line);
+	warn_of_unknown_message(d, line);
 }
 
 /* A demo opens its branch itself. */

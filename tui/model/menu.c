@@ -7,6 +7,8 @@
 #include "injection.h"
 #include "prompt.h"
 #include "request_examples.h"
+#include "run_command.h"
+#include "scenario.h"
 #include "shorten.h"
 #include "typed_command.h"
 
@@ -105,12 +107,34 @@ static void add_request(struct dash *d, const struct run_state *s, const char *t
 	buf_done(&line);
 }
 
+/* A socket server takes lines of text. Offers the demo's first line for each first word, and returns their number. */
+static size_t add_lines_of_demo(struct dash *d, const struct scenario *demo)
+{
+	json_t *seen = json_object();
+	size_t n = 0;
+	for (const struct scenario_action *a = demo->actions; a < demo->actions + demo->actions_n && n < 9; a++) {
+		struct slice line = slice_of(a->text);
+		if (run_is_send(line_take_word(&line)))
+			line_take_word(&line);
+		struct slice rest = line, word = line_take_word(&rest);
+		if ((a->kind != ACTION_SEND && a->kind != ACTION_REQUEST) || member_get(seen, word))
+			continue;
+		member_set(seen, word, json_true());
+		struct menu_item *item = add(d, &(struct entry){ '0' + (int)++n, "send a line", "@", true });
+		size_t used = strlen(item->command);
+		item->command[used++] = ' ';
+		shorten_copy(item->command + used, sizeof item->command - used, line);
+	}
+	json_decref(seen);
+	return n;
+}
+
 static void add_requests(struct dash *d, const struct run_state *s)
 {
 	const size_t room = MENU_ITEMS - ARRAY_LEN(before_requests) - ARRAY_LEN(after_requests);
 	json_t *examples = request_examples(s), *example;
 	const char *type;
-	size_t n = 0;
+	size_t n = s->sockets && s->demo ? add_lines_of_demo(d, s->demo) : 0;
 	json_object_foreach(examples, type, example)
 		if (n++ < room)
 			add_request(d, s, type, example, n <= 9 ? '0' + (int)n : 0);

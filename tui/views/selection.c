@@ -62,6 +62,15 @@ static bool put_if_free(struct grid *g, int x, int y, int32_t mark)
 	return true;
 }
 
+/* At the edge of a filled label, the pointer would look like a notch in it. */
+static int pointer_column(const struct grid *g, struct rect name)
+{
+	const struct cell *first = &g->cells[name.y * g->w + name.x];
+	bool at_edge = character_at(g, name.x - 2, name.y) == ' ' && first[-1].c == ' ' &&
+		(first[-1].look & ~first[-2].look & LOOK_REVERSE) && name.x - 2 >= g->clip.x;
+	return name.x - 1 - at_edge;
+}
+
 void selection_mark(const struct dash *d, struct grid *g)
 {
 	for (size_t i = 0; i < g->spots_n; i++) {
@@ -69,7 +78,7 @@ void selection_mark(const struct dash *d, struct grid *g)
 		if (s->kind != SPOT_NODE || s->value != d->node)
 			continue;
 		struct rect name = find_word(g, s->r, lane_name(source_lanes(d->source), d->node));
-		if (name.w && !put_if_free(g, name.x - 1, name.y, grid_glyph(g, GLYPH_CURSOR)))
+		if (name.w && !put_if_free(g, pointer_column(g, name), name.y, grid_glyph(g, GLYPH_CURSOR)))
 			put_if_free(g, name.x + name.w, name.y, g->ascii ? '<' : 0x25c0);
 	}
 }

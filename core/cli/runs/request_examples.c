@@ -169,22 +169,27 @@ static json_t *value_for(const struct collector *c, const struct call_key *key)
 		if (call_fits(key->type, json_array_get(used, i)))
 			return json_incref(json_array_get(used, i));
 	if (slice_is(key->type, "text"))
-		return json_string(is_one_of(key->name, "to node") ? lane_name(l, l->nodes - 1) : "a");
+		return json_string(is_one_of(key->name, "to node remove") ? lane_name(l, l->nodes - 1) : "a");
 	if (slice_is(key->type, "bool"))
 		return json_false();
-	return key->type.s[0] == '[' ? json_array() : key->type.s[0] == '{' ? json_object() : json_integer(1);
+	if (key->type.s[0] == '[' || key->type.s[0] == '{')
+		return key->type.s[0] == '[' ? json_array() : json_object();
+	return json_integer(slice_is(key->name, "to") ? 2 : 1);
 }
 
 static void add_declared(struct collector *c, const struct call *call)
 {
 	struct slice type = call_name(call->ask);
-	struct call_key key;
+	struct call_key key = { 0 };
 	if (member_get(c->examples, type))
 		return;
 	json_t *fields = json_object();
-	for (const char *at = call->ask; strchr(call->ask, '{') && call_key_next(&at, &key);)
+	int keys = 0;
+	for (const char *at = call->ask; strchr(call->ask, '{') && call_key_next(&at, &key); keys++)
 		if (!key.may_lack)
 			member_set(fields, key.name, value_for(c, &key));
+	if (keys > 1 && json_object_size(fields) == 0) /* the optional fields are alternatives */
+		member_set(fields, key.name, value_for(c, &key));
 	member_set(c->examples, type, json_pack("{sosb}", "fields", fields, "all", false));
 }
 
