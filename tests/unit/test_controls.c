@@ -282,6 +282,10 @@ static void test_clicks(void **state)
 	press("e");
 	assert_true(action_click(&dash, &grid, 0, 0));
 	assert_false(dash.menu.items || *sent);
+	dash_say(&dash, false, "n5 is named here");
+	dash_draw(&dash, &grid);
+	assert_true(action_click(&dash, &grid, 2, grid.h - 2));
+	assert_string_equal(dash.menu.title, "Node n5: down");
 }
 
 static void test_help_in_a_demo(void **state)

@@ -1069,9 +1069,33 @@ static bool names_missing_node(const struct dash *d, const struct spot *s)
 	return (s->kind == SPOT_NODE || s->kind == SPOT_LINK) && !lane_is_node(source_lanes(d->source), (int)s->value);
 }
 
+static bool is_in_name(const struct cell *cell)
+{
+	return (cell->c >= 'a' && cell->c <= 'z') || (cell->c >= '0' && cell->c <= '9');
+}
+
+/* A node's name can be clicked wherever it is written, as in a picture or a caption. */
+static bool name_at(const struct dash *d, const struct grid *g, int x, int y, struct spot *out)
+{
+	char word[8] = "";
+	size_t n = 0;
+	if (!d->source || !(RUN_VIEWS >> d->view & 1) || x < 0 || x >= g->w || y < 0 || y >= g->h)
+		return false;
+	const struct cell *row = &g->cells[y * g->w];
+	while (x > 0 && is_in_name(&row[x - 1]))
+		x--;
+	for (; x < g->w && n < sizeof word && is_in_name(&row[x]); x++)
+		word[n++] = (char)row[x].c;
+	*out = (struct spot){ .kind = SPOT_NODE, .value = lane_find(source_lanes(d->source), (struct slice){ word, n }) };
+	return !names_missing_node(d, out);
+}
+
 bool action_click(struct dash *d, const struct grid *g, int x, int y)
 {
 	const struct spot *s = grid_spot_at(g, x, y);
+	struct spot name;
+	if (!s && name_at(d, g, x, y, &name))
+		s = &name;
 	bool in_footer = y == g->h - 1;
 	if (d->menu.items && !in_footer && (!s || (s->kind != SPOT_ITEM && s->kind != SPOT_NODE && s->kind != SPOT_LINK))) {
 		d->menu.items = 0;
