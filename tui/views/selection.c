@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <math.h>
 
+#include "inject.h"
 #include "view_controls.h"
 
 static int32_t character_at(const struct grid *g, int x, int y)
@@ -32,8 +33,10 @@ static struct rect find_word(const struct grid *g, struct rect r, const char *wo
 	return (struct rect){ 0 };
 }
 
-void selection_add_names(const struct dash *d, struct grid *g, struct rect r)
+void selection_add_names(struct dash *d, struct grid *g, struct rect r)
 {
+	if (!inject_is_possible(d))
+		return;
 	const struct lanes *l = source_lanes(d->source);
 	for (int node = 0; node < l->nodes; node++) {
 		struct rect name = find_word(g, r, lane_name(l, node));

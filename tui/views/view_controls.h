@@ -5,8 +5,8 @@
 #include "dash.h"
 #include "dots.h"
 
-/* Makes each node's name in `r` a SPOT_NODE. */
-void selection_add_names(const struct dash *, struct grid *, struct rect r);
+/* Makes each node's name in `r` a SPOT_NODE, in a run that can be changed. */
+void selection_add_names(struct dash *, struct grid *, struct rect r);
 /* Makes the cells along a line a SPOT_LINK of two lanes. */
 void selection_add_link(struct grid *, struct xy from, struct xy to, int a, int b);
 /* Puts a pointer beside the selected node's name in each of its spots. */
