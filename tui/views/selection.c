@@ -2,7 +2,7 @@
 #include <ctype.h>
 #include <math.h>
 
-#include "inject.h"
+#include "injection.h"
 #include "view_controls.h"
 
 static int32_t character_at(const struct grid *g, int x, int y)
