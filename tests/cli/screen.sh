@@ -41,6 +41,22 @@ keys -l 'echo status=$?'; keys Enter; ok "with status 0" shows 'status=0'
 keys -l 'stty -a | grep -ow -- "-\?icanon\|-\?echo"'; keys Enter; ok "the terminal echoes again" bash -c '! grep -qx -- "-echo" shown'
 ok "nothing is left" nothing_of_it
 
+# --- themes ---
+painted() { in_tmux capture-pane -ep | grep -q "48;5;$1m"; }
+unpainted() { ! painted "$1"; }
+open_run="TERM=xterm-256color $work/dlab open .dlab/runs/tally.cut.sim.3.db"
+start 80 24 "NO_COLOR= DLAB_THEME= $open_run"
+ok "the dashboard needs no reply about the background" shows '2 Flow'
+keys -l $'\e]11;rgb:ffff/ffff/dddd\e\\3'; ok "a late reply is not taken for keys" shows 'ms per column'
+ok "a light background gives the light theme" painted 231
+keys T 4; ok "T is a key" shows 'No node has logged'
+ok "that switches to the dark theme" unpainted 231
+keys Q; ok "Q leaves" shows 'prompt>'
+start 80 24 "NO_COLOR=1 $open_run --theme light"
+ok "NO_COLOR with a theme" shows '2 Flow'
+ok "has no colours" unpainted '[0-9]*'
+keys Q; ok "and leaves" shows 'prompt>'
+
 # --- dlab alone ---
 start 80 24 "$build/dlab"
 ok "dlab alone shows the roadmap" shows '1 foundations'

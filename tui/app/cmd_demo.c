@@ -12,6 +12,7 @@
 #include "files.h"
 #include "record.h"
 #include "scenario_files.h"
+#include "theme.h"
 
 extern const struct command cmd_demo;
 
@@ -27,6 +28,9 @@ struct options {
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
+	struct err e;
+	if (strcmp(o->name, "theme") == 0)
+		return theme_choose(value, &e) == 0 ? 0 : cmd_usage(&cmd_demo, "%s", e.text);
 	if (strcmp(o->name, "seed") == 0)
 		return cmd_number(&cmd_demo, o->name, value, 0, INT64_MAX, &x->seed);
 	if (strcmp(o->name, "size") == 0)
@@ -239,6 +243,7 @@ static const struct cmd_option options[] = {
 	{ .name = "step", .value = "N", .help = "with --record: only the screen of step N" },
 	{ .name = "size", .value = "WxH", .help = "with --record: columns and rows (default 100x30)" },
 	{ .name = "notes", .help = "show the speaker's notes for NAME, or for the demo running in another terminal" },
+	THEME_OPTION,
 	{ 0 },
 };
 

@@ -8,6 +8,7 @@
 #include "app.h"
 #include "cmd.h"
 #include "runfile.h"
+#include "theme.h"
 
 extern const struct command cmd_open;
 
@@ -28,6 +29,9 @@ static int take_view(const char *value)
 static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 {
 	struct options *x = ctx;
+	struct err e;
+	if (strcmp(o->name, "theme") == 0)
+		return theme_choose(value, &e) == 0 ? 0 : cmd_usage(&cmd_open, "%s", e.text);
 	if (strcmp(o->name, "still") == 0)
 		x->still = value;
 	else if (strcmp(o->name, "keys") == 0)
@@ -109,6 +113,7 @@ static const struct cmd_option options[] = {
 	  .help = "start a live run, passing the arguments after -- to `dlab run` (same as dlab run --watch)" },
 	{ .name = "test", .help = "run tests, passing the arguments after -- to `dlab test` (same as dlab test --watch)" },
 	{ .name = "home", .help = "start at the roadmap" },
+	THEME_OPTION,
 	{ 0 },
 };
 

@@ -12,6 +12,7 @@
 #include "prompt.h"
 #include "request_examples.h"
 #include "run_command.h"
+#include "theme.h"
 #include "typed_command.h"
 
 enum { SPEED_STEPS = 10, PAGE = 15, ZOOM_LEAST_NS = 1000000 };
@@ -426,6 +427,13 @@ static void do_mouse(struct dash *d, const char *arg)
 	dash_say(d, false, d->mouse ? "mouse on; press M again to select text in the terminal" : "mouse off");
 }
 
+static void do_theme(struct dash *d, const char *arg)
+{
+	struct err e;
+	if (theme_choose(arg && *arg ? arg : theme_current() == THEME_DARK ? "light" : "dark", &e) != 0)
+		dash_say(d, true, "%s", e.text);
+}
+
 static void do_blank(struct dash *d, const char *arg)
 {
 	(void)arg;
@@ -807,6 +815,7 @@ const struct action all_actions[] = {
 	{ "table", { 0 }, "", IN(CLUSTER), NULL, "the table, or the nodes' pictures", do_table },
 	{ "split", { 'W' }, "W", RUN_VIEWS, NULL, "in a wide terminal: one view, or several", do_split },
 	{ "mouse", { 'M' }, "M", ANYWHERE, NULL, "turn mouse control on or off", do_mouse },
+	{ "theme", { 'T' }, "T", ANYWHERE, NULL, "switch between light and dark colours", do_theme },
 	/* as clickers send it */
 	{ "blank", { 'b' }, "b", ANYWHERE, NULL, "blank the screen", do_blank },
 	{ "help", { '?' }, "?", ANYWHERE, NULL, "list the keys for this view", do_help },

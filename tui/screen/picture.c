@@ -2,25 +2,13 @@
 
 #include "dots.h"
 #include "export.h"
-#include "tint.h"
+#include "theme.h"
 
 enum { CELL_W = 8, CELL_H = 17, BASE = 13, PAD = 10 };
 
 static const char
 	font[] = "text{font:14px ui-monospace,SFMono-Regular,Menlo,Consolas,'DejaVu Sans Mono',monospace;white-space:pre}"
-		".c,.s{font-weight:bold}",
-	light[] = "--paper:#fff;--ink:#1b1f24;--dim:#6b7681;--red:#b3261e;--green:#1a7f37;--yellow:#8a6100;--blue:#1f5fbf;",
-	dark[] = "--paper:#14181d;--ink:#e3e8ee;--dim:#8894a0;--red:#ff8a80;--green:#57d173;--yellow:#f0c34e;--blue:#82b1ff;",
-	colours[] = "text{fill:var(--ink)}"
-		".b{fill:var(--dim)}.d{fill:var(--red)}.e{fill:var(--green)}.f{fill:var(--yellow)}.g{fill:var(--blue)}"
-		"rect{fill:var(--paper)}rect.r{fill:var(--ink)}rect.r.d{fill:var(--red)}rect.r.e{fill:var(--green)}"
-		"rect.r.f{fill:var(--yellow)}rect.r.g{fill:var(--blue)}rect.r.b{fill:var(--dim)}text.r{fill:var(--paper)}";
-
-/* The tones of the terminal: letters are darker on light paper, filled cells are the same on both. */
-static const struct { const char *light, *dark; } tones[LOOK_COUNT - LOOK_TONE] = {
-	{ "#1769c2", "#5fafff" }, { "#9a5b00", "#ffaf00" }, { "#9b3fa0", "#d787d7" }, { "#007a68", "#00d7af" },
-	{ "#4a7d12", "#87d75f" }, { "#85662f", "#d7af87" },
-};
+		".c,.s{font-weight:bold}";
 
 /* Cells of one row that look the same. */
 struct stretch {
@@ -48,12 +36,15 @@ static void print_class(struct buf *b, int look)
 	buf_printf(b, " class=\"%s%s%c\"", look & LOOK_REVERSE ? "r " : "", look & LOOK_STRONG ? "s " : "", letter_of(look));
 }
 
-static void print_tones(struct buf *b)
+static void print_colours(struct buf *b, enum theme theme)
 {
-	for (int i = 0; i < LOOK_COUNT - LOOK_TONE; i++) {
-		char c = letter_of(LOOK_TONE + i);
-		buf_printf(b, ".%c{fill:%s}@media (prefers-color-scheme:dark){.%c{fill:%s}}rect.r.%c{fill:%s}text.r.%c{fill:#111}",
-			c, tones[i].light, c, tones[i].dark, c, tones[i].dark, c);
+	struct theme_pair plain = theme_colours(theme, LOOK_PLAIN);
+	buf_printf(b, "text{fill:#%06x}rect{fill:#%06x}", theme_rgb(plain.text), theme_rgb(plain.background));
+	for (int look = 0; look < LOOK_COUNT; look++) {
+		struct theme_pair filled = theme_colours(theme, look | LOOK_REVERSE);
+		char c = letter_of(look);
+		buf_printf(b, ".%c{fill:#%06x}.r.%c{fill:#%06x}rect.r.%c{fill:#%06x}", c,
+			theme_rgb(theme_colours(theme, look).text), c, theme_rgb(filled.text), c, theme_rgb(filled.background));
 	}
 }
 
@@ -148,11 +139,15 @@ void picture_pieces(const struct grid *g, bool fine, picture_piece_fn *fn, void 
 	buf_done(&out.svg);
 }
 
-static void print_style(struct buf *b, const char *more)
+static void print_style(struct buf *b, enum theme theme, const char *more)
 {
 	buf_printf(b, "<style>%s", font);
-	tint_print(b, colours, light, dark);
-	print_tones(b);
+	print_colours(b, theme == THEME_AUTO ? THEME_LIGHT : theme);
+	if (theme == THEME_AUTO) {
+		buf_str(b, "@media (prefers-color-scheme:dark){");
+		print_colours(b, THEME_DARK);
+		buf_char(b, '}');
+	}
 	buf_printf(b, "%s</style>\n", more);
 }
 
@@ -163,7 +158,7 @@ void picture_begin(struct buf *b, int columns, int rows, const char *title, cons
 		"role=\"img\">\n<title>", w, h, w, h);
 	export_add_xml(b, slice_of(title));
 	buf_printf(b, "</title>\n<desc>%d columns, %d rows of a terminal</desc>\n", columns, rows);
-	print_style(b, style);
+	print_style(b, theme_chosen(), style);
 	buf_printf(b, "<rect x=\"0\" y=\"0\" width=\"%d\" height=\"%d\"/>\n", w, h);
 }
 
@@ -171,7 +166,7 @@ void picture_begin_inline(struct buf *b, struct rect cells)
 {
 	buf_printf(b, "<svg viewBox=\"%d %d %d %d\" role=\"img\" aria-label=\"The dashboard's view\">\n", cells.x * CELL_W,
 		cells.y * CELL_H, 2 * PAD + cells.w * CELL_W, 2 * PAD + cells.h * CELL_H);
-	print_style(b, "");
+	print_style(b, THEME_AUTO, "");
 }
 
 static void print_piece(void *b, const char *svg, bool background)

@@ -4,7 +4,7 @@
 
 #include "grid.h"
 
-/* Appends. A standalone picture: light or dark as the reader's page is,
+/* Appends. A standalone picture: in the chosen theme, or else light or dark as the reader's page is,
  * every character in its column whatever the font. */
 void picture_print(struct buf *, const struct grid *, const char *title);
 

@@ -10,42 +10,102 @@
 #include <unistd.h>
 #include <wchar.h>
 
+#include "theme.h"
+
+enum { THEME_COLOURS = 256, DIRECT_COLOURS = 1 << 24, KEY_BACKGROUND = KEY_MAX - 1, REPLY_MAX = 32 };
+
 struct terminal {
 	SCREEN *screen;
 	int w, h;
 	bool colours, mouse;
 	int click_x, click_y;
+	enum theme theme; /* of the colour pairs; THEME_AUTO: none yet */
+	bool in_reply;    /* the terminal is reporting its background colour */
+	char reply[REPLY_MAX];
 };
 
-/* With 256 colours the tones are of one brightness, which can be read on dark and on light paper. */
-static const struct { short few, many; } colours[LOOK_COUNT] = {
-	[LOOK_RED] = { COLOR_RED, COLOR_RED }, [LOOK_GREEN] = { COLOR_GREEN, COLOR_GREEN },
-	[LOOK_YELLOW] = { COLOR_YELLOW, COLOR_YELLOW }, [LOOK_BLUE] = { COLOR_BLUE, COLOR_BLUE },
-	[LOOK_TONE] = { COLOR_BLUE, 33 }, [LOOK_TONE + 1] = { COLOR_YELLOW, 172 }, [LOOK_TONE + 2] = { COLOR_MAGENTA, 170 },
-	[LOOK_TONE + 3] = { COLOR_CYAN, 36 }, [LOOK_TONE + 4] = { COLOR_GREEN, 70 }, [LOOK_TONE + 5] = { COLOR_WHITE, 137 },
+/* A terminal with 8 or 16 colours keeps its own background and palette. Text then avoids the colours that are usually
+ * hard to read on that background. */
+static const struct { short light, dark; } basic_colours[LOOK_COUNT] = {
+	[LOOK_RED] = { COLOR_RED, COLOR_RED }, [LOOK_GREEN] = { -1, COLOR_GREEN },
+	[LOOK_YELLOW] = { COLOR_MAGENTA, COLOR_YELLOW }, [LOOK_BLUE] = { COLOR_BLUE, COLOR_CYAN },
+	[LOOK_TONE] = { COLOR_BLUE, COLOR_CYAN }, [LOOK_TONE + 1] = { -1, COLOR_YELLOW },
+	[LOOK_TONE + 2] = { COLOR_MAGENTA, COLOR_MAGENTA }, [LOOK_TONE + 3] = { COLOR_BLUE, COLOR_WHITE },
+	[LOOK_TONE + 4] = { -1, COLOR_GREEN }, [LOOK_TONE + 5] = { COLOR_MAGENTA, COLOR_WHITE },
 };
-enum { MANY = 256, BLACK = 16 };
 
+static short pair_of(int look)
+{
+	return (short)(1 + (look & (LOOK_STRONG - 1)));
+}
+
+/* Whether the look's colour pair is all that it needs, with no dim or reverse attribute. */
+static bool has_own_colours(int look)
+{
+	return COLORS >= THEME_COLOURS || (look & LOOK_REVERSE && (look & (LOOK_REVERSE - 1)) >= LOOK_TONE);
+}
+
+static struct theme_pair basic_pair(enum theme theme, int look)
+{
+	int base = look & (LOOK_REVERSE - 1);
+	if (base < LOOK_RED || base >= LOOK_COUNT)
+		return (struct theme_pair){ -1, -1 };
+	if (has_own_colours(look))
+		return (struct theme_pair){ COLOR_BLACK, basic_colours[base].dark };
+	return (struct theme_pair){ theme == THEME_LIGHT ? basic_colours[base].light : basic_colours[base].dark, -1 };
+}
+
+/* ncurses repaints the cells of a changed pair at the next update. */
+static void follow_theme(struct terminal *t)
+{
+	if (!t->colours || t->theme == theme_current())
+		return;
+	t->theme = theme_current();
+	for (int look = 0; look < LOOK_STRONG; look++) {
+		struct theme_pair pair = COLORS >= THEME_COLOURS ? theme_colours(t->theme, look) : basic_pair(t->theme, look);
+		if (COLORS >= DIRECT_COLOURS)
+			init_extended_pair(pair_of(look), (int)theme_rgb(pair.text), (int)theme_rgb(pair.background));
+		else
+			init_pair(pair_of(look), pair.text, pair.background);
+	}
+}
+
+/* Asks for the background colour (OSC 11). Many terminals never reply, so the reply is read among the keys. */
 static void start_colours(struct terminal *t)
 {
 	const char *no = getenv("NO_COLOR");
 	if ((no && *no) || !has_colors())
 		return;
 	start_color();
-	use_default_colors(); /* light terminals keep their paper */
-	bool many = COLORS >= MANY;
-	for (short look = LOOK_RED; look < LOOK_COUNT; look++) {
-		short colour = many ? colours[look].many : colours[look].few;
-		init_pair(look, colour, -1);
-		if (look >= LOOK_TONE) /* a filled cell has dark letters, whatever the paper */
-			init_pair(look | LOOK_REVERSE, many ? BLACK : COLOR_BLACK, colour);
-	}
+	use_default_colors();
 	t->colours = true;
+	if (COLORS >= THEME_COLOURS && define_key("\033]11;", KEY_BACKGROUND) == OK) {
+		fputs("\033]11;?\a", stdout);
+		fflush(stdout);
+	}
+}
+
+/* Takes the next character of that reply, which ends in BEL or in ESC and a backslash. False if it is no part of it. */
+static bool take_reply(struct terminal *t, wint_t c)
+{
+	size_t n = strlen(t->reply);
+	if (c > 0 && c < 128 && strchr("rg:/0123456789abcdefABCDEF\033", (int)c) && n + 1 < sizeof t->reply) {
+		t->reply[n] = (char)c;
+		return true;
+	}
+	theme_detect(t->reply);
+	memset(t->reply, 0, sizeof t->reply);
+	t->in_reply = false;
+	follow_theme(t);
+	refresh();
+	return c == '\a' || c == '\\';
 }
 
 struct terminal *term_open(struct err *e)
 {
 	const char *name = getenv("TERM");
+	if (theme_check_variable(e) != 0)
+		return NULL;
 	SCREEN *screen = newterm(NULL, stdout, stdin);
 	if (!screen || !tigetstr("cup") || tigetstr("cup") == (char *)-1) {
 		err_set(e, "the terminal \"%s\" does not support the dashboard; use --plain for text output", name ? name : "");
@@ -105,14 +165,11 @@ bool term_size(struct terminal *t, int *w, int *h)
 static attr_t attributes(const struct terminal *t, int look, short *pair)
 {
 	int base = look & (LOOK_REVERSE - 1);
-	bool filled = t->colours && base >= LOOK_TONE && look & LOOK_REVERSE;
-	attr_t a = look & LOOK_REVERSE && !filled ? A_REVERSE : A_NORMAL;
-	*pair = t->colours && base >= LOOK_RED && base < LOOK_COUNT ? (short)(base | (filled ? LOOK_REVERSE : 0)) : 0;
-	if (base == LOOK_BOLD || look & LOOK_STRONG)
-		a |= A_BOLD;
-	if (base == LOOK_DIM)
-		a |= A_DIM;
-	return a;
+	attr_t a = base == LOOK_BOLD || look & LOOK_STRONG ? A_BOLD : A_NORMAL;
+	*pair = t->colours ? pair_of(look) : 0;
+	if (t->colours && has_own_colours(look))
+		return a;
+	return a | (look & LOOK_REVERSE ? A_REVERSE : 0) | (base == LOOK_DIM ? A_DIM : 0);
 }
 
 static void show_cell(const struct terminal *t, int x, int y, const struct cell *cell)
@@ -129,6 +186,7 @@ static void show_cell(const struct terminal *t, int x, int y, const struct cell 
 
 void term_show(struct terminal *t, const struct grid *g)
 {
+	follow_theme(t);
 	for (int y = 0; y < g->h; y++)
 		for (int x = 0; x < g->w; x++)
 			if (g->cells[y * g->w + x].c != 0)
@@ -172,6 +230,9 @@ int term_key(struct terminal *t)
 	};
 	wint_t c;
 	int kind = get_wch(&c);
+	t->in_reply |= kind == KEY_CODE_YES && c == KEY_BACKGROUND;
+	while (t->in_reply && (kind == OK ? take_reply(t, c) : kind == KEY_CODE_YES && c == KEY_BACKGROUND))
+		kind = get_wch(&c);
 	if (kind == OK)
 		return (int)c;
 	if (kind == KEY_CODE_YES && c == KEY_MOUSE)

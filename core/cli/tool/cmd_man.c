@@ -114,6 +114,7 @@ static void print_page(void)
 		{ "DLAB_REUSE", "If 0, no node runs in a process that an earlier run has used." },
 		{ "DLAB_NO_SHRINK", "If 1, dlab test does not repeat a failed run to find the faults that it depends on." },
 		{ "DLAB_HOME", "The folder that contains stages/ and core/sdk/. By default, it is found relative to the program." },
+		{ "DLAB_THEME", "The dashboard's colours: light, dark, or auto to ask the terminal." },
 		{ "NO_COLOR", "Any non-empty value turns colours off." },
 		{ "PAGER", "The pager for long guides (default: less). An empty value turns paging off." },
 		{ "DOCKER_HOST, DOCKER_CONTEXT",
