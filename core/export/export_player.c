@@ -7,7 +7,7 @@
 #include "export.h"
 #include "export_player.h"
 #include "lab_terms.h"
-#include "moment.h"
+#include "reachability.h"
 #include "player.h"
 #include "text.h"
 
@@ -41,7 +41,7 @@ struct player {
 	struct moment moment;
 	struct told_cell *cells;   /* owned; [node][BOARD_COLUMNS] */
 	struct told_row row[NODES_MAX];
-	lane_set cuts[NODES_MAX];
+	struct buf cuts;           /* owned; as the page has them */
 	uint32_t born;             /* columns that the page knows of */
 	uint64_t first, last;      /* the events of the page */
 	uint64_t left;             /* earlier ones of the window, which it has no room for */
@@ -256,27 +256,38 @@ static void add_row(struct player *w, int node, bool *open, bool *any)
 	buf_printf(&w->line, ",%d,%d]", now.term, now.leads);
 }
 
-/* For each node, whose messages are cut on their way to it. */
-static void add_cuts(struct player *w, bool *any)
+static void print_side(struct buf *b, const struct player *w, lane_set members)
 {
 	int nodes = w->x->lanes->nodes;
-	const lane_set *cuts = w->moment.links[FAULT_CUT];
-	if (memcmp(w->cuts, cuts, sizeof *cuts * (size_t)nodes) == 0)
-		return;
-	memcpy(w->cuts, cuts, sizeof *cuts * (size_t)nodes);
-	buf_printf(&w->line, "%s\"cuts\":[", *any ? "," : "");
-	for (int to = 0; to < nodes; to++) {
-		const char *comma = "";
-		buf_printf(&w->line, "%s[", to ? "," : "");
-		for (int from = 0; from < nodes; from++)
-			if (cuts[to] >> from & 1) {
-				buf_printf(&w->line, "%s%d", comma, from);
-				comma = ",";
-			}
-		buf_char(&w->line, ']');
+	buf_str(b, "[\"");
+	reachability_print_votes(b, &w->moment, nodes, members, w->board.votes && !terms_of(w)->group_size);
+	reachability_print_absent(b, &w->moment, members);
+	buf_char(b, '"');
+	for (int i = 0; i < nodes; i++)
+		if (members & lane_bit(i))
+			buf_printf(b, ",%d", i);
+	buf_char(b, ']');
+}
+
+/* The blocked links in words, and the label and nodes of each side of a partition. */
+static void add_cuts(struct player *w, bool *any)
+{
+	const struct lanes *l = w->x->lanes;
+	struct buf now = BUF_EMPTY;
+	int side[NODES_MAX], order[NODES_MAX], sides = reachability_sides(&w->moment, l->nodes, side, order);
+	buf_char(&now, '"');
+	reachability_print_cuts(&now, &w->moment, l, l->nodes);
+	buf_char(&now, '"');
+	for (int i = 0; i < sides && sides > 1; i++) {
+		buf_char(&now, ',');
+		print_side(&now, w, reachability_members(side, l->nodes, i));
 	}
-	buf_char(&w->line, ']');
-	*any = true;
+	if (strcmp(buf_cstr(&now), buf_cstr(&w->cuts)) != 0) {
+		buf_printf(&w->line, "%s\"cuts\":[%s]", *any ? "," : "", buf_cstr(&now));
+		*any = true;
+	}
+	buf_done(&w->cuts);
+	w->cuts = now;
 }
 
 /* Who asks for some nodes gets no word of the others. */
@@ -303,7 +314,8 @@ static void add_change(struct player *w, const struct event *e, int node, bool *
 			add_cells(w, i, &cells, &any);
 	if (cells)
 		buf_char(&w->line, ']');
-	add_cuts(w, &any);
+	if (node < 0 || MOMENT_KINDS >> e->kind & 1)
+		add_cuts(w, &any);
 	buf_str(&w->line, "}]");
 	if (!any) {
 		w->line.n = before;
@@ -338,6 +350,7 @@ static void add_changes(struct player *w, struct err *err)
 		else if (e->seq > w->first && may_change(e))
 			add_change(w, e, lane_is_node(lanes, e->src) ? e->src : 0, &first);
 	}
+	buf_done(&w->cuts);
 	buf_str(&w->line, "]");
 }
 
@@ -358,8 +371,8 @@ static void add_names(struct player *w)
 {
 	const char *comma = "";
 	add_terms(w);
-	buf_printf(&w->line, ",\n\"first\":%llu,\"nodes\":%d,\"votes\":%s,\"lanes\":[", (unsigned long long)w->first,
-		w->x->lanes->nodes, w->board.votes && !terms_of(w)->group_size ? "true" : "false");
+	buf_printf(&w->line, ",\n\"first\":%llu,\"nodes\":%d,\"lanes\":[", (unsigned long long)w->first,
+		w->x->lanes->nodes);
 	for (int i = 0; i < lanes_count(w->x->lanes); i++)
 		if (w->lane[i] >= 0) {
 			buf_printf(&w->line, "%s\"%s\"", comma, lane_name(w->x->lanes, i));

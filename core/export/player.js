@@ -68,19 +68,6 @@
     return board;
   }
 
-  /* Groups of nodes that reach one another; one group when nothing is cut. */
-  function sides(b) {
-    const of = b.rows.map((_, i) => i);
-    const cut = (a, c) => (b.cuts[c] || []).includes(a);
-    for (let a = 0; a < of.length; a++)
-      for (let c = 0; c < a; c++)
-        if (!(cut(a, c) && cut(c, a)) && of[a] !== of[c]) {
-          const [gone, stays] = [Math.max(of[a], of[c]), Math.min(of[a], of[c])];
-          of.forEach((side, i) => { if (side === gone) of[i] = stays; });
-        }
-    return [...new Set(of)].map((side) => of.flatMap((s, i) => (s === side ? [i] : [])));
-  }
-
   const HELD = ["", "open", "settled", "folded"];
 
   /* The newest ones of each group. */
@@ -104,7 +91,7 @@
   }
 
   function showBoard(at) {
-    const b = boardAt(at), columns = newest(b.columns), table = make("tbody"), parts = sides(b), groups = make("tr", undefined, "groups"), head = make("tr");
+    const b = boardAt(at), columns = newest(b.columns), table = make("tbody"), groups = make("tr", undefined, "groups"), head = make("tr");
     groups.append(make("th"), make("td"));
     columns.forEach(([, , group], i) => {
       if (i && columns[i - 1][2] === group) groups.lastChild.colSpan++;
@@ -112,17 +99,18 @@
     });
     head.append(make("th"), make("td"), ...columns.map(([, text]) => make("th", text)));
     table.append(groups, head);
-    parts.forEach((part) => {
-      if (parts.length > 1) {
-        const line = make("tr", undefined, "cut");
-        const words = make("td", part.length === 1 ? "✗ isolated" : `✗ partition: ${part.length} of ${run.nodes}` +
-          (run.votes ? (part.length * 2 > run.nodes ? ", a majority" : ", no majority") : ""));
-        words.colSpan = columns.length + 2;
-        line.append(words);
-        table.append(line);
-      }
-      part.forEach((node) => table.append(rowOf(b, columns, node)));
-    });
+    const [cuts, ...sides] = b.cuts;
+    const addLine = (text) => {
+      const line = make("tr", undefined, "cut"), words = make("td", `✗ ${text}`);
+      words.colSpan = columns.length + 2;
+      line.append(words);
+      table.append(line);
+    };
+    for (const [label, ...nodes] of sides.length ? sides : [["", ...b.rows.keys()]]) {
+      if (label) addLine(`partition, ${label}`);
+      nodes.forEach((node) => table.append(rowOf(b, columns, node)));
+    }
+    if (cuts) addLine(cuts);
     $("board").replaceChildren(table);
     const fresh = table.querySelector(".fresh"), room = $("boards");
     if (fresh && (fresh.offsetLeft < room.scrollLeft || fresh.offsetLeft + fresh.offsetWidth > room.scrollLeft + room.clientWidth))

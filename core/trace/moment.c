@@ -25,9 +25,8 @@ void moment_init_up(struct moment *m)
 		m->node[i].life = LIFE_UP;
 }
 
-static void set_links(struct moment *m, int kind, const struct fault *f, bool on)
+static void set_links(lane_set *from, const struct fault *f, bool on)
 {
-	lane_set *from = m->links[kind];
 	for (int to = 0; to < NODES_MAX + SERVICES; to++)
 		if (f->to >> to & 1)
 			from[to] = on ? from[to] | f->from : from[to] & ~f->from;
@@ -52,17 +51,20 @@ static void apply_fault(struct moment *m, const struct fault *f)
 	for (int i = 0; fault_is_of_clocks(f->kind) && i < NODES_MAX; i++)
 		if (f->from & lane_bit(i))
 			fault_change_clock(f, m->t_ns, &m->clock[i]);
+	if (f->kind == FAULT_LOSS)
+		set_links(m->total_loss, f, f->p_million >= PPM);
 	switch (f->kind) {
-	case FAULT_CUT: set_links(m, FAULT_CUT, f, true); break;
-	case FAULT_UNCUT: set_links(m, FAULT_CUT, f, false); break;
-	case FAULT_LATENCY: set_links(m, f->kind, f, true); break;
+	case FAULT_CUT: set_links(m->links[FAULT_CUT], f, true); break;
+	case FAULT_UNCUT: set_links(m->links[FAULT_CUT], f, false); break;
+	case FAULT_LATENCY: set_links(m->links[f->kind], f, true); break;
 	case FAULT_LOSS:
 	case FAULT_DUPLICATE:
-	case FAULT_REORDER: set_links(m, f->kind, f, f->p_million > 0); break;
-	case FAULT_RATE: set_links(m, f->kind, f, f->rate_bps > 0); break;
+	case FAULT_REORDER: set_links(m->links[f->kind], f, f->p_million > 0); break;
+	case FAULT_RATE: set_links(m->links[f->kind], f, f->rate_bps > 0); break;
 	case FAULT_LATE: set_late(m, f); break;
 	case FAULT_HEAL:
 		memset(m->links, 0, sizeof m->links);
+		memset(m->total_loss, 0, sizeof m->total_loss);
 		memset(m->late, 0, sizeof m->late);
 		break;
 	default: break;

@@ -34,6 +34,7 @@ struct moment {
 	struct node_moment node[NODES_MAX];
 	/* What no heal has undone: by kind of fault (CUT .. RATE) and receiver, the senders whose messages it acts on. */
 	lane_set links[FAULT_HEAL][NODES_MAX + SERVICES];
+	lane_set total_loss[NODES_MAX + SERVICES]; /* by receiver: the senders whose LOSS is 100% */
 	struct late_moment late[NODES_MAX + SERVICES]; /* by receiver */
 	struct local_clock clock[NODES_MAX];
 };

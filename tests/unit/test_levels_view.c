@@ -300,7 +300,7 @@ static void test_a_cut_separates_rows_although_a_third_node_reaches_both(void **
 	show(r, 1, "b", "'row':'b','empty':true");
 	add(r, EVENT_FAULT, LANE_NONE, "cut n1 | n2");
 	open_run(r);
-	expect(r, 60, 20, true, "= x PARTITION =");
+	expect(r, 60, 20, true, ". x n1 has no link to n2 .");
 	run_free(r);
 }
 

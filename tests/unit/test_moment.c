@@ -5,7 +5,7 @@
 #include <stdint.h>
 #include <cmocka.h>
 
-#include "moment.h"
+#include "reachability.h"
 
 struct told {
 	struct lanes lanes;
@@ -123,9 +123,53 @@ static void a_report_in_words(void **state)
 	buf_done(&rest);
 }
 
+/* `lives` has a letter for each of five nodes: u is up, d down, p paused. */
+static const struct { const char *faults[3], *lives, *shown; } networks[] = {
+	{ { "cut n1,n3 | rest" }, "uuuuu", "partition n1 n3 | n2 n4 n5; 2 of 5: no majority; 3 of 5: a majority" },
+	{ { "cut n1,n3 | rest" }, "uduuu",
+	  "partition n1 n3 | n2 n4 n5; 2 of 5: no majority; 2 of 5: no majority (1 down)" },
+	{ { "cut n1 | rest" }, "ddpuu",
+	  "partition n1 | n2 n3 n4 n5; 0 of 5: no majority (1 down); 2 of 5: no majority (1 down, 1 paused)" },
+	{ { "cut n3 > *" }, "uuuuu", "one-way cut n3 > n1 n2 n4 n5; 4 of 5: a majority (1 cut off)" },
+	{ { "cut n1,n2 | n4,n5" }, "uuuuu", "partial partition n1 n2 | n4 n5; 5 of 5: a majority" },
+	{ { "cut n1,n2 | n4,n5" }, "uuduu",
+	  "partial partition n1 n2 | n4 n5; 2 of 5: no majority (1 down); 2 of 5: no majority" },
+	{ { "cut n1,n2 | rest", "cut * > n5" }, "uuuuu",
+	  "partition n1 n2 | n3 n4 n5, one-way cut n3 n4 > n5; 2 of 5: no majority; 2 of 5: no majority (1 cut off)" },
+	{ { "loss n1 | rest 100%" }, "uuuuu", "partition n1 | n2 n3 n4 n5; 1 of 5: no majority; 4 of 5: a majority" },
+	{ { "loss n1 | rest 100%", "loss * > * 99%" }, "uuuuu", "; 5 of 5: a majority" },
+	{ { "loss n1 | rest 100%", "heal" }, "uuuuu", "; 5 of 5: a majority" },
+};
+
+static void a_majority_needs_running_nodes_and_two_way_links(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(networks); i++) {
+		struct told t = { 0 };
+		struct buf b = BUF_EMPTY;
+		lanes_init(&t.lanes, 5, 1);
+		for (int node = 0; node < 5; node++) {
+			char life = networks[i].lives[node];
+			tell(&t, life == 'u' ? EVENT_START : life == 'p' ? EVENT_PAUSE : EVENT_EXIT, node, "");
+		}
+		for (const char *const *text = networks[i].faults; *text; text++)
+			fault(&t, *text);
+		reachability_print_cuts(&b, &t.now, &t.lanes, 5);
+		int side[NODES_MAX], order[NODES_MAX], sides = reachability_sides(&t.now, 5, side, order);
+		for (int which = 0; which < sides; which++) {
+			buf_str(&b, "; ");
+			reachability_print_votes(&b, &t.now, 5, reachability_members(side, 5, which), true);
+			reachability_print_absent(&b, &t.now, reachability_members(side, 5, which));
+		}
+		assert_string_equal(buf_cstr(&b), networks[i].shown);
+		buf_done(&b);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(a_majority_needs_running_nodes_and_two_way_links),
 		cmocka_unit_test(a_node_lives_and_ends), cmocka_unit_test(links_are_whole_when_all_is_undone),
 		cmocka_unit_test(links_have_a_direction), cmocka_unit_test(late_passes_by_itself),
 		cmocka_unit_test(a_report_in_words),

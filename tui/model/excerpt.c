@@ -124,6 +124,18 @@ static void add_message(struct reader *r, const struct event *e)
 	}
 }
 
+/* A further copy gets an arrow of its own, at the time of its arrival. */
+static void add_duplicate(struct reader *r, const struct event *e, struct excerpt_entry original)
+{
+	buf_printf(&r->label, "copy of %s", original.label);
+	struct excerpt_entry *copy = add(r->x, e, EXCERPT_MESSAGE, buf_as_slice(&r->label));
+	copy->id = UINT64_MAX; /* a third copy must find the original */
+	copy->fate = MESSAGE_DELIVERED;
+	copy->end_ns = e->t_ns;
+	copy->tone = tone_of(r->x, slice_of(copy->label));
+	copy->altered = original.altered;
+}
+
 static void end_message(struct reader *r, const struct event *e)
 {
 	bool run_ended = e->kind == EVENT_DROP && e->why == DROP_END;
@@ -133,8 +145,11 @@ static void end_message(struct reader *r, const struct event *e)
 		struct excerpt_entry *m = &r->x->entry[i];
 		if (m->kind != EXCERPT_MESSAGE || m->id != e->msg)
 			continue;
-		if (m->fate == MESSAGE_DELIVERED) /* this is a duplicate */
+		if (m->fate == MESSAGE_DELIVERED) {
+			if (e->kind == EVENT_RECV)
+				add_duplicate(r, e, *m);
 			return;
+		}
 		m->fate = e->kind == EVENT_RECV ? MESSAGE_DELIVERED : MESSAGE_LOST;
 		m->end_ns = e->t_ns;
 		if (e->kind == EVENT_RECV)

@@ -3,6 +3,7 @@
 
 #include "levels_layout.h"
 #include "overflow.h"
+#include "reachability.h"
 #include "text.h"
 
 static int heading_look(const struct picture_view *v, const struct levels_part *part)
@@ -89,27 +90,36 @@ static void draw_shelf(const struct picture_view *v, const struct levels_layout 
 		grid_mark_cut(g, right - 1, middle);
 }
 
-/* Two nodes can be cut from each other although a third reaches both. */
-static bool are_separated(const struct picture_view *v, int a, int b)
+/* Appends what separates two nodes, or nothing. */
+static void print_separation(struct buf *text, const struct picture_view *v, int a, int b)
 {
-	return v->side[a] != v->side[b] ||
-		(moment_link(v->moment, FAULT_CUT, a, b) && moment_link(v->moment, FAULT_CUT, b, a));
+	const char *cross = v->grid->ascii ? "x" : "\u2717";
+	enum link_state state = link_between(v->moment, a, b);
+	bool forward = link_is_blocked(v->moment, a, b);
+	if (v->side[a] != v->side[b])
+		buf_printf(text, " %s PARTITION ", cross);
+	else if (state != LINK_OPEN)
+		buf_printf(text, " %s %s %s %s ", cross, lane_name(v->lanes, forward ? a : b),
+			state == LINK_CLOSED ? "has no link to" : "can't send to", lane_name(v->lanes, forward ? b : a));
 }
 
-/* The line between two rows. It shows a network partition between the nodes that declared them. */
+/* The line between two rows. It is a wall only if the nodes that declared them are on two sides of a partition. */
 static void draw_rule(const struct picture_view *v, const struct drawing_item *above, const struct drawing_item *below,
 	struct rect r)
 {
 	struct grid *g = v->grid;
-	if (!above || !below || !are_separated(v, above->node, below->node)) {
-		grid_fill(g, r, LOOK_DIM, grid_glyph(g, GLYPH_LIGHT));
+	struct buf label = BUF_EMPTY;
+	grid_fill(g, r, LOOK_DIM, grid_glyph(g, GLYPH_LIGHT));
+	if (!above || !below)
 		return;
-	}
-	const char *label = g->ascii ? " x PARTITION " : " \xe2\x9c\x97 PARTITION ";
-	int w = (int)text_columns(slice_of(label));
-	grid_fill(g, r, LOOK_RED, g->ascii ? '=' : 0x2501);
-	if (w <= r.w)
-		grid_str(g, r.x + (r.w - w) / 2, r.y, w, LOOK_RED | LOOK_REVERSE | LOOK_STRONG, label);
+	bool wall = v->side[above->node] != v->side[below->node];
+	if (wall)
+		grid_fill(g, r, LOOK_RED, g->ascii ? '=' : 0x2501);
+	print_separation(&label, v, above->node, below->node);
+	int w = (int)text_columns(buf_as_slice(&label));
+	if (w > 0 && w <= r.w)
+		grid_str(g, r.x + (r.w - w) / 2, r.y, w, LOOK_RED | LOOK_STRONG | (wall ? LOOK_REVERSE : 0), buf_cstr(&label));
+	buf_done(&label);
 }
 
 void picture_levels(const struct picture_view *v, struct rect r)

@@ -12,47 +12,11 @@ enum {
 
 /* --- who reaches whom --- */
 
-bool plan_is_cut(const struct board_plan *p, int a, int b)
-{
-	return moment_link(p->m, FAULT_CUT, a, b) || moment_link(p->m, FAULT_CUT, b, a);
-}
-
-static bool is_down(const struct board_plan *p, int node)
-{
-	return p->m->node[node].life == LIFE_DOWN;
-}
-
-/* Nobody is reached by way of a node that is down; it stands with the first that would hear it. */
 static void find_parts(struct board_plan *p)
 {
-	int of[NODES_MAX], n = p->l->nodes, waiting[NODES_MAX];
-	for (int i = 0; i < n; i++)
-		of[i] = -1;
-	for (int pass = 0; pass < 2; pass++)
-		for (int first = 0; first < n; first++) {
-			if (of[first] >= 0 || (pass == 0 && is_down(p, first)))
-				continue;
-			int left = 0;
-			of[first] = p->parts++;
-			waiting[left++] = first;
-			while (left > 0) {
-				int from = waiting[--left];
-				for (int to = 0; to < n; to++)
-					if (of[to] < 0 && !plan_is_cut(p, from, to)) {
-						of[to] = of[first];
-						if (!is_down(p, to))
-							waiting[left++] = to;
-					}
-			}
-		}
-	int place = 0;
-	for (int part = 0; part < p->parts; part++)
-		for (int i = 0; i < n; i++)
-			if (of[i] == part) {
-				p->order[place] = i;
-				p->part[place++] = part;
-				p->size[part]++;
-			}
+	p->parts = reachability_sides(p->m, p->l->nodes, p->side, p->order);
+	for (int place = 0; place < p->l->nodes; place++)
+		p->part[place] = p->side[p->order[place]];
 }
 
 /* --- lines --- */

@@ -11,7 +11,7 @@
 #include "board.h"
 #include "grid.h"
 #include "lab_terms.h"
-#include "moment.h"
+#include "reachability.h"
 
 enum { PLAN_COLUMNS = 80, PLAN_SUBSCRIPT = 12 };
 #define PLAN_NOT_STARTED "not started"
@@ -33,7 +33,7 @@ struct board_plan {
 	struct board_style style;
 	int order[NODES_MAX];     /* the nodes from top to bottom */
 	int part[NODES_MAX];      /* by place: in which part of the cluster it stands */
-	int size[NODES_MAX];      /* of each part */
+	int side[NODES_MAX];      /* the same, by node */
 	int parts;
 	bool turned;
 	int tall;                 /* lines of a cell: 1, 3, 5 or 7 */
@@ -62,8 +62,6 @@ int plan_width(const struct board_plan *);
 /* The number of a cell's tone, for terms that share a colour and for screens without colours. Returns its length:
  * 0 if there is none, or if the cell is a vote, whose column is named after the term. */
 int plan_subscript(const struct board_plan *, int node, int column, char digits[PLAN_SUBSCRIPT]);
-/* Neither hears the other. */
-bool plan_is_cut(const struct board_plan *, int a, int b);
 /* All columns of the board, those first that are worth most room. */
 void plan_rank(const struct board_plan *, int rank[BOARD_COLUMNS]);
 

@@ -7,6 +7,7 @@
 
 #include "dash.h"
 #include "injection.h"
+#include "link_faults.h"
 #include "overflow.h"
 #include "phase_log.h"
 #include "view_controls.h"
@@ -141,40 +142,13 @@ static void narration(const struct narration *n, struct grid *g, struct rect r)
 	free(head);
 }
 
-/* "n3>n1,n2": to whom a node's messages do not come, or not as they did. */
-static void add_links(struct buf *b, const struct dash *d, const char *what, const lane_set *by_receiver)
-{
-	const struct lanes *l = source_lanes(d->source);
-	bool any = false;
-	int lanes = l->nodes + (d->survey.services ? SERVICES : 0);
-	for (int from = 0; from < lanes; from++) {
-		bool begun = false;
-		for (int to = 0; to < lanes; to++) {
-			if (to == from || !(by_receiver[to] >> from & 1))
-				continue;
-			if (!any)
-				buf_printf(b, "%s%s", b->n ? "   " : "", what);
-			buf_printf(b, begun ? ",%s" : " %s>", lane_name(l, begun ? to : from));
-			if (!begun)
-				buf_str(b, lane_name(l, to));
-			any = begun = true;
-		}
-	}
-}
-
 /* What one sees less of, and why messages do not come. */
 static void network(struct dash *d, struct grid *g, int y)
 {
-	const struct moment *m = dash_moment(d);
-	lane_set slow[NODES_MAX + SERVICES];
-	for (int to = 0; to < NODES_MAX + SERVICES; to++)
-		slow[to] = moment_slow(m, to);
 	struct buf b = BUF_EMPTY;
 	if (*d->filter.text)
 		buf_printf(&b, "filter: %s", d->filter.text); /* else one wonders where the rows are */
-	add_links(&b, d, "cut", m->links[FAULT_CUT]);
-	add_links(&b, d, "loss", m->links[FAULT_LOSS]);
-	add_links(&b, d, "delay", slow);
+	link_faults_print(&b, d);
 	grid_text(g, 1, y, g->w - 2, LOOK_YELLOW, buf_as_slice(&b));
 	buf_done(&b);
 }

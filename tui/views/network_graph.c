@@ -40,7 +40,7 @@ struct path network_path(const struct network_layout *l, int src, int dst)
 
 static bool is_cut(const struct cluster_state *s, int from, int to)
 {
-	return moment_link(s->moment, FAULT_CUT, from, to);
+	return link_is_blocked(s->moment, from, to);
 }
 
 static bool are_partitioned(const struct cluster_state *s, int a, int b)

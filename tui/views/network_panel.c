@@ -39,13 +39,15 @@ static struct section *add_section(struct panel *p, void (*draw)(const struct pa
 
 static void draw_side(const struct panel *p, int side, struct rect r)
 {
-	struct buf names = BUF_EMPTY;
-	int n = 0;
-	for (int i = 0; i < p->s->lanes->nodes; i++)
-		if (p->s->side[i] == side)
-			buf_printf(&names, "%s%s", n++ ? " " : "", lane_name(p->s->lanes, i));
-	grid_printf(p->s->g, r.x, r.y, r.w, LOOK_RED, "%d of %d: %s", n, p->s->lanes->nodes, buf_cstr(&names));
-	buf_done(&names);
+	const struct cluster_state *s = p->s;
+	struct buf text = BUF_EMPTY;
+	lane_set members = reachability_members(s->side, s->lanes->nodes, side);
+	reachability_print_votes(&text, s->moment, s->lanes->nodes, members, false);
+	buf_str(&text, ": ");
+	reachability_print_names(&text, s->lanes, members);
+	reachability_print_absent(&text, s->moment, members);
+	grid_text(s->g, r.x, r.y, r.w, LOOK_RED, buf_as_slice(&text));
+	buf_done(&text);
 }
 
 static void add_partition(struct panel *p)

@@ -2,44 +2,22 @@
 
 #include "view_board.h"
 
-/* Nodes are on one side if messages get through in either direction. A node that is down connects nothing. */
-static void spread_side(struct cluster_state *s, int first)
-{
-	int stack[NODES_MAX], n = 0;
-	s->side[first] = s->sides++;
-	stack[n++] = first;
-	while (n > 0) {
-		int from = stack[--n];
-		for (int to = 0; to < s->lanes->nodes; to++) {
-			if (s->side[to] >= 0 ||
-			    (moment_link(s->moment, FAULT_CUT, from, to) && moment_link(s->moment, FAULT_CUT, to, from)))
-				continue;
-			s->side[to] = s->side[first];
-			if (s->moment->node[to].life != LIFE_DOWN)
-				stack[n++] = to;
-		}
-	}
-}
-
 void cluster_state_init(struct cluster_state *s, struct dash *d, struct grid *g)
 {
 	*s = (struct cluster_state){ .d = d, .g = g, .lanes = source_lanes(d->source), .moment = dash_moment(d) };
 	s->terms = board_terms(d);
 	s->board = boards_at(&d->survey.boards, d->source, d->at);
 	s->traffic = traffic_at(&d->survey.traffic, d->source, d->at);
-	int nodes = s->lanes->nodes, placed = 0;
-	for (int i = 0; i < nodes; i++)
-		s->side[i] = -1;
-	for (int i = 0; i < nodes; i++)
-		if (s->side[i] < 0 && s->moment->node[i].life != LIFE_DOWN)
-			spread_side(s, i);
-	for (int i = 0; i < nodes; i++)
-		if (s->side[i] < 0)
-			spread_side(s, i);
-	for (int side = 0; side < s->sides; side++)
-		for (int i = 0; i < nodes; i++)
-			if (s->side[i] == side)
-				s->order[placed++] = i;
+	s->sides = reachability_sides(s->moment, s->lanes->nodes, s->side, s->order);
+}
+
+bool has_link_within_side(const struct cluster_state *s, enum link_state state)
+{
+	for (int a = 0; a < s->lanes->nodes; a++)
+		for (int b = 0; b < a; b++)
+			if (s->side[a] == s->side[b] && link_between(s->moment, a, b) == state)
+				return true;
+	return false;
 }
 
 struct node_status node_status(const struct cluster_state *s, int node)

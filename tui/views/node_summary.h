@@ -4,6 +4,7 @@
 
 #include "dash.h"
 #include "lab_terms.h"
+#include "reachability.h"
 
 /* The model at the playhead; all borrowed. */
 struct cluster_state {
@@ -20,6 +21,8 @@ struct cluster_state {
 };
 
 void cluster_state_init(struct cluster_state *, struct dash *, struct grid *);
+/* Whether there is a one-way cut, or a partial partition, that no line between two sides shows. */
+bool has_link_within_side(const struct cluster_state *, enum link_state);
 
 static inline const char *utf8_or(const struct grid *g, const char *utf8, const char *ascii)
 {

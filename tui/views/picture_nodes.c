@@ -13,7 +13,7 @@ enum node_form {
 	FORM_SIGNS,
 	FORM_COUNTS   /* the size of each side, and only the nodes that have a sign */
 };
-enum { NODE_TEXT = 64, COUNT_W = 11 };
+enum { NODE_TEXT = 96, TERM_TEXT = 24, COUNT_W = 11 };
 
 /* Writes a line from left to right, or only measures it. */
 struct pen {
@@ -47,8 +47,14 @@ static void put_node(struct pen *p, int node, enum node_form form)
 	char group[GROUP_NAME] = "";
 	if (word && notable)
 		lab_group_name(p->s->terms, node, true, group);
-	snprintf(text, sizeof text, "%s%s%s%s%s%s%s%s%s", pad, lane_name(p->s->lanes, node), pad, status.sign,
-		*group ? " " : "", group, word ? " " : "", word ? status.word : "", pad);
+	const struct board_row *row = &p->s->board->row[node];
+	char term[TERM_TEXT] = "";
+	if (word && row->leads && row->term >= 0 && !*group && p->s->moment->node[node].life == LIFE_UP)
+		snprintf(term, sizeof term, " %s %d", p->s->terms->term, row->term);
+	if (status.look >= LOOK_TONE) /* the pictures give these colours another meaning */
+		status.look = LOOK_PLAIN;
+	snprintf(text, sizeof text, "%s%s%s%s%s%s%s%s%s%s", pad, lane_name(p->s->lanes, node), pad, status.sign,
+		*group ? " " : "", group, word ? " " : "", word ? status.word : "", term, pad);
 	int x = p->x, look = notable ? status.look | LOOK_REVERSE | LOOK_STRONG : status.look;
 	if (!put(p, look, text)) {
 		p->omitted++;
@@ -83,6 +89,12 @@ static struct pen put_nodes(struct pen p, enum node_form form)
 {
 	for (int side = 0; side < p.s->sides; side++)
 		put_side(&p, side, form);
+	if (p.full || form > (p.s->sides > 1 ? FORM_ROLES : FORM_NOTABLE)) /* the status line has these too */
+		return p;
+	if (has_link_within_side(p.s, LINK_CLOSED))
+		put(&p, LOOK_RED | LOOK_STRONG, "partial partition");
+	if (has_link_within_side(p.s, LINK_ONE_WAY))
+		put(&p, LOOK_RED | LOOK_STRONG, "one-way cut");
 	return p;
 }
 

@@ -9,7 +9,7 @@
 #include "text.h"
 #include "view_picture.h"
 
-enum { FRESH_MS = 250, LOOK_AROUND = 1500, CELL_WIDE = 12, SHADE_LEAST = 2 };
+enum { FRESH_MS = 250, LOOK_AROUND = 1500, CELL_WIDE = 12, SHADE_LEAST = 2, SIDE_TEXT = 80, LEGEND_W = 26 };
 enum { ASK_FRAME_W = 22 }; /* the columns of a client's line that hold neither its request nor its reply */
 
 const struct lab_terms *board_terms(const struct dash *d)
@@ -125,16 +125,23 @@ static void draw_lost(const struct painter *a, int node, int y)
 
 /* --- names --- */
 
-/* Whom it does not reach, or not hear, though they stand together. */
-static void say_gaps(const struct painter *a, struct buf *b, int place)
+/* The nodes on its own side to which it cannot send, over links in this state. */
+static void say_gaps(const struct painter *a, struct buf *b, int node, enum link_state state)
 {
-	int node = a->p.order[place];
-	for (int i = 0; i < a->p.l->nodes; i++) {
-		int peer = a->p.order[i];
-		if (peer == node || a->p.part[i] != a->p.part[place] || !plan_is_cut(&a->p, node, peer))
-			continue;
-		buf_printf(b, b->n ? ",%s" : a->g->ascii ? "x no link to %s" : "\xe2\x9c\x97 no link to %s", lane_name(a->p.l, peer));
+	lane_set peers = 0;
+	for (int peer = 0; peer < a->p.l->nodes; peer++)
+		if (a->p.side[peer] == a->p.side[node] && link_is_blocked(a->p.m, node, peer) &&
+		    link_between(a->p.m, node, peer) == state)
+			peers |= lane_bit(peer);
+	if (!peers)
+		return;
+	buf_str(b, b->n ? ", " : a->g->ascii ? "x " : "\u2717 ");
+	if (state == LINK_ONE_WAY && lane_set_count(peers) == a->p.l->nodes - 1) {
+		buf_str(b, "only receives");
+		return;
 	}
+	buf_str(b, state == LINK_ONE_WAY ? "can't send to " : "no link to ");
+	reachability_print_names(b, a->p.l, peers);
 }
 
 static void draw_state(const struct painter *a, int node, int x, int y, int end)
@@ -183,7 +190,8 @@ static void draw_name(const struct painter *a, int place, int top)
 			draw_state(a, node, at, y, end);
 	}
 	struct buf gaps = BUF_EMPTY;
-	say_gaps(a, &gaps, place);
+	say_gaps(a, &gaps, node, LINK_CLOSED);
+	say_gaps(a, &gaps, node, LINK_ONE_WAY);
 	int room = (a->p.columns ? a->p.x[0] - 1 : a->p.r.x + a->p.r.w) - (x + 1);
 	int look = gaps.n ? LOOK_RED : LOOK_YELLOW;
 	moment_print_clock(&gaps, a->p.m, node);
@@ -294,16 +302,21 @@ void board_each_message(const struct painter *a, void (*fn)(const struct painter
 
 /* --- between the parts of a cut cluster --- */
 
+/* "2 of 5: no majority", and if half of the line has room for it, " (1 down)". */
 static void say_size(const struct painter *a, char *to, size_t cap, int part)
 {
-	int n = a->p.size[part], of = a->p.l->nodes;
-	bool one_quorum = a->p.b->votes && !a->p.group_w;
-	snprintf(to, cap, "%d of %d%s", n, of, !one_quorum ? "" : 2 * n > of ? ": a majority" : ": no majority");
+	struct buf text = BUF_EMPTY;
+	lane_set members = reachability_members(a->p.side, a->p.l->nodes, part);
+	reachability_print_votes(&text, a->p.m, a->p.l->nodes, members, a->p.b->votes && !a->p.group_w);
+	size_t brief = text.n;
+	reachability_print_absent(&text, a->p.m, members);
+	snprintf(to, cap, "%.*s", (int)((int)text.n + 8 <= a->p.r.w / 2 ? text.n : brief), text.s);
+	buf_done(&text);
 }
 
 static void draw_cut(const struct painter *a, int y, int part)
 {
-	char above[40], below[40];
+	char above[SIDE_TEXT], below[SIDE_TEXT];
 	const struct rect *r = &a->p.r;
 	bool ascii = a->g->ascii;
 	say_size(a, above, sizeof above, part - 1);
@@ -411,6 +424,25 @@ static void draw_columns(const struct painter *a)
 	}
 }
 
+static bool shows_settled_cell(const struct board_plan *p)
+{
+	for (int i = 0; i < p->columns; i++)
+		for (int node = 0; node < p->b->nodes; node++)
+			if (board_cell(p->b, node, p->column[i])->held >= HELD_SETTLED)
+				return true;
+	return false;
+}
+
+/* What filled and hollow cells mean, at the right end of a line. */
+static void draw_legend(const struct painter *a, int y)
+{
+	int x = a->p.r.x + a->p.r.w - LEGEND_W;
+	if (y >= a->p.r.y + a->p.r.h || a->p.r.w < MIN_W || !shows_settled_cell(&a->p))
+		return;
+	x = grid_str(a->g, x, y, -1, LOOK_DIM | LOOK_REVERSE, a->g->ascii ? "[final]" : " final ");
+	grid_str(a->g, x + 2, y, -1, LOOK_DIM, a->g->ascii ? "( may change )" : "\u2502 may change \u2502");
+}
+
 static void draw_rows(struct painter *a)
 {
 	int y = a->p.r.y + 1;
@@ -440,6 +472,7 @@ static void draw_rows(struct painter *a)
 	if (a->p.odd >= 0)
 		board_draw_odd(a, y++);
 	board_draw_asks(a, y + 1);
+	draw_legend(a, y);
 }
 
 void view_cluster(struct dash *d, struct grid *g, struct rect r)

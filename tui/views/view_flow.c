@@ -7,6 +7,7 @@
 #include "view_controls.h"
 
 enum { ROWS_MAX = GRID_MAX, GAP_NS = 1000000000, PEEK = 32, NARROW_CELL = 4, PANE_TEXT_W = 40 };
+enum { ROOMY_W = 110, ROOMY_TEXT_W = 86, ROOMY_CELL = 3, BODY_LINES = 3 };
 
 /* The events on the screen. */
 struct window {
@@ -68,14 +69,19 @@ static void choose(struct dash *d, struct window *w, int h)
 		d->row = w->chosen;
 }
 
-static void start_rows(struct dash *d, struct rows *rows, const struct style *style, int width, uint64_t first)
+static void init_rows(struct dash *d, struct rows *rows, const struct style *style, int width)
 {
 	struct rows_plan plan = { .width = width, .columns = true,
 		.clients = d->survey.clients, .services = d->survey.services,
 		.last_seq = source_count(d->source), .last_ns = dash_end_ns(d) };
-	struct moment m;
 	rows_init_with(rows, source_lanes(d->source), style, &plan, source_sent_of, d->source);
 	rows->ascii = d->ascii;
+}
+
+static void start_rows(struct dash *d, struct rows *rows, const struct style *style, int width, uint64_t first)
+{
+	struct moment m;
+	init_rows(d, rows, style, width);
 	survey_moment(&d->survey, d->source, first > 1 ? first - 1 : 0, &m);
 	memcpy(rows->node, m.node, sizeof rows->node);
 }
@@ -123,15 +129,59 @@ static void mark_causes(struct dash *d, struct grid *g, struct rect r, const str
 	}
 }
 
+/* The text needs the room more than the arrows: beside another pane, and where that shows most bodies whole. */
+static void narrow_columns(struct rows *rows, const struct grid *g, struct rect r)
+{
+	int text_w = r.w >= ROOMY_W ? ROOMY_TEXT_W : r.w < g->w - MIN_W ? PANE_TEXT_W : 0;
+	while (rows->columns && rows->cell > (r.w >= ROOMY_W ? ROOMY_CELL : NARROW_CELL) &&
+	       r.w - rows->seq_width - rows->time_width - rows->n * rows->cell < text_w)
+		rows->cell--;
+}
+
+/* Whether the event's row in this rectangle has less than the whole body. */
+static bool is_shortened(struct dash *d, const struct grid *g, struct rect r, const char *body)
+{
+	struct style style = grid_style(r.w - 1, d->ascii);
+	struct rows rows;
+	struct buf row = BUF_EMPTY;
+	init_rows(d, &rows, &style, r.w - 1);
+	narrow_columns(&rows, g, r);
+	rows_print(&row, &rows, source_at(d->source, d->at), false);
+	bool shortened = !strstr(buf_cstr(&row), body);
+	buf_done(&row);
+	return shortened;
+}
+
+/* While time is stopped, the last lines repeat the selected message or report if its row cuts it off. Returns their
+ * number. */
+static int draw_whole_body(struct dash *d, struct grid *g, struct rect r)
+{
+	const struct event *e = source_at(d->source, d->at);
+	if (!e || d->playing || d->follow || d->inspector || r.h < 4 * BODY_LINES ||
+	    !filter_matches(&d->filter, d->source, e))
+		return 0;
+	struct buf body = BUF_EMPTY;
+	struct slice json = source_body(d->source, e);
+	int lines = 0;
+	if (json.n && json.s[0] == '{')
+		rows_print_body(&body, json);
+	if (body.n && is_shortened(d, g, r, buf_cstr(&body))) {
+		lines = grid_count_lines(buf_as_slice(&body), r.w - 2);
+		lines = lines < BODY_LINES ? lines : BODY_LINES;
+		grid_put(g, r.x, r.y + r.h - lines, LOOK_BOLD, '=');
+		grid_wrapped(g, (struct rect){ r.x + 2, r.y + r.h - lines, r.w - 2, lines }, LOOK_BOLD, buf_as_slice(&body));
+	}
+	buf_done(&body);
+	return lines;
+}
+
 static void draw_rows(struct dash *d, struct grid *g, struct rect r, struct window *w)
 {
 	struct style style = grid_style(r.w - 1, d->ascii);
 	struct rows rows;
 	struct buf text = BUF_EMPTY;
 	start_rows(d, &rows, &style, r.w - 1, w->n ? w->seq[0] : 1);
-	if (rows.columns && r.w < g->w - MIN_W) /* beside another pane, the text needs the room more than the arrows */
-		while (rows.cell > NARROW_CELL && r.w - rows.seq_width - rows.time_width - rows.n * rows.cell < PANE_TEXT_W)
-			rows.cell--;
+	narrow_columns(&rows, g, r);
 	rows_head(&text, &rows);
 	text.n -= text.n > 0;
 	grid_styled(g, r.x + 1, r.y, r.w - 1, LOOK_PLAIN, buf_as_slice(&text));
@@ -173,6 +223,7 @@ void view_flow(struct dash *d, struct grid *g, struct rect r)
 	if (dash_shows_excerpt(d) && diagram_draw(d, g, r))
 		return;
 	struct window *w = xcalloc(1, sizeof *w);
+	r.h -= draw_whole_body(d, g, (struct rect){ r.x, r.y, r.w - 1, r.h });
 	choose(d, w, r.h - 1);
 	if (w->n == r.h - 1)
 		overflow_scroll(g, (struct rect){ r.x, r.y + 1, r.w, r.h - 1 }, continues(d, w->seq[0], -1),

@@ -71,9 +71,11 @@ static void share_lines(const struct shares *s, int h, int lines[DRAWING_PICTURE
 }
 
 /* Requests get only lines that the pictures can well spare. The end of the run decides whether there are any, so that
- * the pictures stay in place. A demo has none: its caption reports the replies that matter. */
+ * the pictures stay in place. A demo has them only in a branch, where no caption reports the replies. */
 static int request_lines(const struct cluster_state *s, int need, int h)
 {
+	if (s->d->narration.branch && s->board->asks > 0)
+		return h >= TALL_H ? REQUESTS_H : REQUESTS_H - 1;
 	if (s->d->narration.title || (s->board->asks == 0 && s->d->survey.boards.end.asks == 0))
 		return 0;
 	if (h >= TALL_H && need + REQUESTS_H <= h)

@@ -7,6 +7,8 @@
 #include "rows.h"
 #include "view_story.h"
 
+enum { SELECTED_LINES = 3 }; /* at most, for the body of the selected evidence */
+
 /* A field with its name before it, wrapped at spaces. Returns the next line, which may be below the window. */
 static int field(struct grid *g, struct rect r, int y, const char *name, const char *text, int look)
 {
@@ -15,6 +17,21 @@ static int field(struct grid *g, struct rect r, int y, const char *name, const c
 		return y;
 	grid_str(g, r.x, y, NAME_W, LOOK_DIM, name);
 	return y + grid_wrapped(g, (struct rect){ r.x + NAME_W, y, r.w - NAME_W, GRID_MAX }, look, slice_of(text));
+}
+
+/* The event's time, kind and lanes. Returns their width, even where they are clipped. */
+static int draw_head(struct grid *g, struct rect r, const struct lanes *l, const struct event *e, bool chosen)
+{
+	struct buf head = BUF_EMPTY;
+	buf_printf(&head, "%c %9.3f  %s ", chosen ? '>' : ' ', (double)e->t_ns / 1e9, event_kind_name(e->kind));
+	if (e->src >= 0)
+		buf_printf(&head, "%s ", lane_name(l, e->src));
+	if (e->src >= 0 && e->dst >= 0 && e->dst != e->src)
+		buf_printf(&head, "> %s ", lane_name(l, e->dst));
+	grid_text(g, r.x, r.y, r.w, chosen ? LOOK_REVERSE : LOOK_PLAIN, buf_as_slice(&head));
+	int w = (int)head.n;
+	buf_done(&head);
+	return w;
 }
 
 static int evidence_lines(struct dash *d, struct grid *g, struct rect r, int y)
@@ -31,19 +48,18 @@ static int evidence_lines(struct dash *d, struct grid *g, struct rect r, int y)
 			continue;
 		text.n = 0;
 		rows_print_body(&text, source_body(d->source, e));
-		int x = grid_printf(g, r.x, y, r.w, look, "%c %9.3f  %s ",
-			chosen ? '>' : ' ', (double)e->t_ns / 1e9, event_kind_name(e->kind));
-		bool two = e->dst >= 0 && e->dst != e->src;
-		if (e->src >= 0)
-			x = grid_printf(g, x, y, r.x + r.w - x, look, "%s%s%s ",
-				lane_name(l, e->src), two ? " > " : "", two ? lane_name(l, e->dst) : "");
-		grid_text(g, x, y, r.x + r.w - x, look, buf_as_slice(&text));
-		if (y < r.y || y >= r.y + r.h)
+		int x = r.x + draw_head(g, (struct rect){ r.x, y, r.w, 1 }, l, e, chosen);
+		struct rect body = { x, y, r.x + r.w - x, d->evidence == (int)i ? SELECTED_LINES : 1 };
+		if (body.h > 1 && text.n && body.w > 0)
+			y += grid_wrapped(g, body, look, buf_as_slice(&text)) - 1;
+		else
+			grid_text(g, x, y, body.w, look, buf_as_slice(&text));
+		if (body.y < r.y || body.y >= r.y + r.h)
 			continue;
-		grid_spot(g, (struct spot){ .r = { r.x, y, r.w, 1 }, .kind = SPOT_EVENT, .value = (int64_t)e->seq });
+		grid_spot(g, (struct spot){ .r = { r.x, body.y, r.w, 1 }, .kind = SPOT_EVENT, .value = (int64_t)e->seq });
 		if (chosen) {
 			g->cursor_x = r.x;
-			g->cursor_y = y;
+			g->cursor_y = body.y;
 		}
 	}
 	buf_done(&text);

@@ -9,7 +9,7 @@
 #include "view_controls.h"
 
 enum { NAME_W = 9, FAULT_ROWS = 3, REIGN_ROWS = 2, CUT_ROWS = 2, WORDS_MAX = 120, SIDES_LEAST = 7 /* "n1 | n2" */ };
-enum { FAULT_ROWS_MAX = 24 };
+enum { FAULT_ROWS_MAX = 24, SPAN_ROWS_MAX = 6 };
 
 struct axis {
 	struct rect r; /* of the plot */
@@ -94,21 +94,17 @@ static void mark_omission(struct grid *g, const struct axis *a, int y)
 
 /* --- spans: [n3 term 1-----] --- */
 
-/* Who reaches whom while it lasts: "n1 n3 | n2 n4 n5". */
+/* "n1 n3 | n2 n4 n5" for a partition. Other cuts are named, so that they cannot be mistaken for one. */
 static void print_sides(struct dash *d, const struct span *s, char out[WORDS_MAX])
 {
 	const struct lanes *l = source_lanes(d->source);
 	struct moment m;
-	struct board_plan plan;
 	struct buf text = BUF_EMPTY;
 	survey_moment(&d->survey, d->source, s->seq, &m);
-	board_plan(&plan, &d->survey.boards.end, &m, l, (struct rect){ 0, 0, 200, 200 }, false);
-	if (plan.parts == 1)
-		buf_str(&text, "one way");
-	for (int i = 0; plan.parts > 1 && i < l->nodes; i++)
-		buf_printf(&text, "%s%s", i == 0 ? "" : plan.part[i] != plan.part[i - 1] ? " | " : " ",
-			lane_name(l, plan.order[i]));
-	shorten_copy(out, WORDS_MAX, buf_as_slice(&text));
+	reachability_print_cuts(&text, &m, l, l->nodes + (d->survey.services ? SERVICES : 0));
+	size_t name = strlen("partition ");
+	const char *words = buf_cstr(&text);
+	shorten_copy(out, WORDS_MAX, slice_of(strncmp(words, "partition ", name) ? words : words + name));
 	buf_done(&text);
 }
 
@@ -132,41 +128,90 @@ static void draw_span(struct grid *g, struct rect r, int look, const char *words
 		overflow_text(g, r.x + 1, r.y, r.w - 2, look, words);
 }
 
-/* Those of one kind, in as few rows as they need; what has no row of its own left is not drawn over others. */
+static bool is_shown(const struct axis *a, const struct span *s, bool cuts)
+{
+	if (cuts && s->to_ns == s->from_ns) /* healed in the same instant */
+		return false;
+	return (s->node < 0) == cuts && s->from_ns <= a->to && (s->to_ns < 0 || s->to_ns >= a->from);
+}
+
+static int count_spans(const struct dash *d, const struct axis *a, bool cuts)
+{
+	int n = 0;
+	for (size_t i = 0; i < d->survey.spans_n; i++)
+		n += is_shown(a, &d->survey.spans[i], cuts);
+	return n;
+}
+
+/* A span with a row of its own has its words beside it, if they fit only there. */
+static bool draw_beside(struct grid *g, const struct axis *a, struct rect r, int look, const char *words)
+{
+	int w = (int)strlen(words), x = r.x + r.w + 1 + w <= a->r.x + a->r.w ? r.x + r.w + 1 : r.x - 1 - w;
+	if (w <= r.w - 2 || x < a->r.x)
+		return false;
+	draw_span(g, r, look, "");
+	grid_str(g, x, r.y, w, look, words);
+	return true;
+}
+
+/* Those of one kind: a row for each if there are enough, or else as few rows as they need. None covers another. */
 static void draw_spans(struct dash *d, struct grid *g, const struct axis *a, int y, int rows, bool cuts)
 {
-	int free_from[REIGN_ROWS + CUT_ROWS] = { 0 };
-	grid_str(g, a->r.x - NAME_W, y, NAME_W - 1, cuts ? LOOK_YELLOW : LOOK_GREEN, cuts ? "cuts" : "leaders");
+	int free_from[SPAN_ROWS_MAX] = { 0 }, look = cuts ? LOOK_YELLOW : LOOK_GREEN;
+	bool own_rows = count_spans(d, a, cuts) <= rows;
+	grid_str(g, a->r.x - NAME_W, y, NAME_W - 1, look, cuts ? "cuts" : "leaders");
 	for (size_t i = 0; i < d->survey.spans_n; i++) {
 		const struct span *s = &d->survey.spans[i];
-		if ((s->node < 0) != cuts || s->from_ns > a->to || (s->to_ns >= 0 && s->to_ns < a->from))
+		if (!is_shown(a, s, cuts))
 			continue;
 		int x = x_of(a, s->from_ns < a->from ? a->from : s->from_ns), row = 0;
-		char words[WORDS_MAX];
+		char words[WORDS_MAX] = "";
 		while (row < rows && free_from[row] > x)
 			row++;
 		if (row == rows) {
 			mark_omission(g, a, y + rows - 1);
 			continue;
 		}
-		int z = x_of(a, s->to_ns < 0 || s->to_ns > a->to ? a->to : s->to_ns);
-		int room = z - x - 1;
-		if (room < (cuts ? SIDES_LEAST : 1))
-			mark_omission(g, a, y + row);
+		struct rect r = { x, y + row, x_of(a, s->to_ns < 0 || s->to_ns > a->to ? a->to : s->to_ns) - x + 1, 1 };
+		bool has_room = r.w - 2 >= (cuts ? SIDES_LEAST : 1);
 		if (!cuts)
 			print_leader(d, s, words);
-		else if (room >= SIDES_LEAST)
+		else if (has_room || own_rows) /* this reads the run up to there */
 			print_sides(d, s, words);
-		else
-			*words = '\0'; /* finding it out takes reading the run up to there */
-		draw_span(g, (struct rect){ x, y + row, z - x + 1, 1 }, cuts ? LOOK_YELLOW : LOOK_GREEN, words);
-		free_from[row] = z + 1;
+		free_from[row] = own_rows ? a->r.x + a->r.w : r.x + r.w;
+		if (own_rows && draw_beside(g, a, r, look, words))
+			continue;
+		if (!has_room)
+			mark_omission(g, a, r.y);
+		draw_span(g, r, look, words);
 	}
 }
 
 /* --- what happened to nodes and network, but for cuts --- */
 
-/* One mark each, and the words of those that have room up to the next one. */
+/* The words of mark i. "exit n1 n2" includes the equal marks of that instant, whose number it returns. */
+static size_t print_mark(struct dash *d, const struct event *e, size_t i, char words[WORDS_MAX])
+{
+	const struct lanes *l = source_lanes(d->source);
+	const struct mark *m = &d->survey.marks[i];
+	if (m->kind == EVENT_FAULT || !lane_is_node(l, e->src)) {
+		shorten_copy(words, WORDS_MAX, m->kind == EVENT_FAULT ? e->text : slice_of(event_kind_name(m->kind)));
+		return 0;
+	}
+	struct buf text = BUF_EMPTY;
+	lane_set nodes = lane_bit(e->src);
+	size_t n = 1;
+	for (; i + n < d->survey.marks_n && m[n].kind == m->kind && m[n].t_ns == m->t_ns; n++)
+		if ((e = source_at(d->source, m[n].seq)) && lane_is_node(l, e->src))
+			nodes |= lane_bit(e->src);
+	buf_printf(&text, "%s ", event_kind_name(m->kind));
+	reachability_print_names(&text, l, nodes);
+	shorten_copy(words, WORDS_MAX, buf_as_slice(&text));
+	buf_done(&text);
+	return n - 1;
+}
+
+/* One mark each, with its words on the right or, near the right edge, on the left. */
 static void draw_marks(struct dash *d, struct grid *g, const struct axis *a, int y, int rows)
 {
 	int free_from[FAULT_ROWS_MAX] = { 0 };
@@ -182,15 +227,18 @@ static void draw_marks(struct dash *d, struct grid *g, const struct axis *a, int
 		const struct event *e = row < rows ? source_at(d->source, m->seq) : NULL; /* a page of the file, perhaps */
 		if (!e)
 			continue;
-		if (m->kind == EVENT_FAULT)
-			shorten_copy(words, sizeof words, e->text);
-		else
-			snprintf(words, sizeof words, "%s %s", event_kind_name(m->kind),
-				e->src >= 0 ? lane_name(source_lanes(d->source), e->src) : "");
+		i += print_mark(d, e, i, words);
+		int left = x - 1 - (int)strlen(words), spare = row;
+		bool fits = x + 1 + (int)strlen(words) <= a->r.x + a->r.w;
+		while (!fits && spare < rows && (free_from[spare] > left || left < a->r.x))
+			spare++;
+		row = spare < rows ? spare : row;
 		grid_put(g, x, y + row, LOOK_YELLOW, grid_glyph(g, GLYPH_CURSOR));
 		free_from[row] = x + 2;
-		if (x + 1 + (int)strlen(words) <= a->r.x + a->r.w)
+		if (fits)
 			free_from[row] += grid_str(g, x + 1, y + row, -1, LOOK_YELLOW, words) - x - 1;
+		else if (spare < rows)
+			grid_str(g, left, y + row, -1, LOOK_YELLOW, words);
 		else
 			mark_omission(g, a, y + row);
 	}
@@ -239,9 +287,20 @@ struct heights {
 	int nodes, evidence, reigns, cuts, faults;
 };
 
-/* Every part has one row first, then every node. Rows that remain go to overlapping spans and faults. */
-static struct heights share_rows(const struct dash *d, int rows)
+/* Gives each of a few spans its own row, if so many are spare. Returns how many it took. */
+static int add_own_rows(int *rows, int spans, int spare)
 {
+	int more = spans - *rows;
+	if (spans > SPAN_ROWS_MAX || more < 0 || more > spare)
+		return 0;
+	*rows = spans;
+	return more;
+}
+
+/* Every part has one row first, then every node. Rows that remain go to overlapping spans and faults. */
+static struct heights share_rows(const struct dash *d, const struct axis *a)
+{
+	int rows = a->r.h;
 	const uint64_t *evidence;
 	struct heights h = { 0, source_evidence(d->source, &evidence) > 0, 1, 1, 1 };
 	rows -= 2 + h.evidence + h.reigns + h.cuts + h.faults;
@@ -250,7 +309,10 @@ static struct heights share_rows(const struct dash *d, int rows)
 	h.reigns += rows > 0;
 	h.faults += (rows > 1) + (rows > 3);
 	h.cuts += rows > 2;
-	for (rows -= 4; rows > 0 && h.faults < FAULT_ROWS_MAX; rows--)
+	rows -= 4;
+	rows -= add_own_rows(&h.cuts, count_spans(d, a, true), rows / 2);
+	rows -= add_own_rows(&h.reigns, count_spans(d, a, false), rows / 3);
+	for (; rows > 0 && h.faults < FAULT_ROWS_MAX; rows--)
 		h.faults++;
 	return h;
 }
@@ -273,7 +335,7 @@ void view_timeline(struct dash *d, struct grid *g, struct rect r)
 	int nodes = d->survey.nodes, margin = r.h > nodes + 3 + REIGN_ROWS + CUT_ROWS + FAULT_ROWS + 2;
 	struct axis a = { .r = { r.x + NAME_W + 1, r.y + margin, r.w - NAME_W - 3, r.h - 1 - 2 * margin },
 		.from = d->from_ns, .to = d->to_ns > d->from_ns ? d->to_ns : end };
-	struct heights h = share_rows(d, a.r.h);
+	struct heights h = share_rows(d, &a);
 	grid_spot(g, (struct spot){ .r = a.r, .kind = SPOT_TIME, .value = a.from, .more = a.to });
 	uint64_t max = most(&d->survey, &a);
 	int y = a.r.y;

@@ -1,0 +1,11 @@
+/* link_faults.h - the network faults that are in effect at the playhead, as one line of text. */
+#ifndef DLAB_LINK_FAULTS_H
+#define DLAB_LINK_FAULTS_H
+
+#include "dash.h"
+
+/* Appends "partition n1 | n2 n3   loss * > * 30%", with three spaces after any earlier text. Where faults of one kind
+ * overlap, the later one counts. */
+void link_faults_print(struct buf *, struct dash *);
+
+#endif
