@@ -40,7 +40,9 @@ for demo in $("$dlab" demo | awk '/^  [a-z]/ { print $1 }'); do
 done
 "$dlab" demo --plain split-brain > out 2>&1 < /dev/null
 ok "two leaders" has 'Two leaders:'
-ok "only one of the two requests is committed" bash -c '! grep -q "apply.*banana" out && grep -q "apply.*cherry" out'
+sed '/The client retries/q' out > before-retry
+ok "only one of the two requests is committed" bash -c \
+	'! grep -q "apply.*banana" before-retry && grep -q "apply.*cherry" before-retry'
 "$dlab" demo --plain figure-8 > out 2>&1 < /dev/null
 ok "figure 8: the wrong node applies x and then y at the same index" bash -c \
 	'[ "$(grep -E "apply .*command=\"[xy]\"" out | grep -oE "index=[0-9]+" | sort -u | wc -l)" = 1 ] && grep -q "apply.*\"x\"" out && grep -q "apply.*\"y\"" out'

@@ -1,4 +1,4 @@
-"""The node of the cap demo: the reference solution, which also draws its copies, its link and its latest read."""
+"""The node of the cap demo: the reference solution, which also draws its copies, its link and its latest result."""
 from collections.abc import Iterator
 from functools import partial
 
@@ -8,6 +8,7 @@ cap = reference("cap")
 
 TITLES = {"ap": "AP register: always replies", "cp": "CP register: needs a majority"}
 COLOURS = ("tan", "orange", "blue", "purple")
+ERRORS = {cap.UNAVAILABLE: ("refused", "no majority"), cap.OUTCOME_UNKNOWN: ("unknown", "no majority")}
 SILENCE_MS = 2 * cap.GOSSIP_MS
 
 
@@ -15,24 +16,21 @@ class DrawnCap(cap.Cap):
     def __init__(self):
         super().__init__()
         self.heard_ms: dict[str, int] = {}  # when each peer's gossip last arrived
-        self.reads: dict[str, dict] = {}  # the reply to each register's latest read, until its copy changes
+        self.results: dict[str, tuple[dict, dict]] = {}  # by register: a request and its reply, until the copy changes
         self.node.reply = partial(self.note_reply, self.node.reply)
         self.pictures = {register: Picture(self.node, "graph:" + title) for register, title in TITLES.items()}
         after_each_event(self.node, self.draw)
 
     def note_reply(self, reply, msg, body):
+        """A successful write shows in the copy itself."""
         register, _, operation = msg["body"]["type"].partition("_")
-        if operation == "read":
-            self.reads[register] = body
+        if operation == "read" or body["type"] == "error":
+            self.results[register] = msg["body"], body
         return reply(msg, body)
-
-    def refuse(self, msg):
-        super().refuse(msg)
-        self.reads["cp"] = {}
 
     def show(self, register):
         super().show(register)
-        self.reads.pop(register, None)
+        self.results.pop(register, None)
 
     def on_gossip(self, msg):
         self.heard_ms[msg["src"]] = self.node.now()
@@ -47,16 +45,20 @@ class DrawnCap(cap.Cap):
             left = self.node.node_ids[place - 1]
             link = {"at": f"{register}.{left}"}
             if self.node.now() - self.heard_ms.get(left, 0) > SILENCE_MS:
-                link.update(mark="gone", label="partition")
+                link.update(mark="gone", label="unreachable")
         yield item(f"{register}.{me}", f"{me}: x = {value}", layer=place, links=link, colour=COLOURS[value % 4])
-        if register in self.reads:
-            got = self.reads[register].get("value")
-            keys = {"layer": len(self.node.node_ids), "from_": {"at": f"{register}.{me}", "label": "read"}}
-            if got is None:
-                yield item(register + ".read", "refused", detail="no majority", mark="gone", **keys)
-            else:
-                yield item(register + ".read", f"returns {got}", colour=COLOURS[got % 4],
-                           detail="local copy" if register == "ap" else "majority", **keys)
+        if register in self.results:
+            yield self.result_item(register, *self.results[register])
+
+    def result_item(self, register: str, request: dict, reply: dict) -> Item:
+        copy = f"{register}.{self.node.node_id}"
+        name = f"{request['type'].partition('_')[2]} {request.get('value', '')}".strip()
+        keys = {"layer": len(self.node.node_ids), "from_": {"at": copy, "label": name}}
+        if reply["type"] == "error":
+            label, detail = ERRORS.get(reply["code"], ("refused", "bad request"))
+            return item(copy + ".result", label, detail=detail, mark="gone", **keys)
+        return item(copy + ".result", f"returns {reply['value']}", colour=COLOURS[reply["value"] % 4],
+                    detail="local copy" if register == "ap" else "majority", **keys)
 
     def draw(self) -> None:
         for register, picture in self.pictures.items():

@@ -18,6 +18,7 @@ class Drawn(raft.Raft):
         super().__init__(node)
         self.overwritten = []
         self.unsafe_commit = None
+        self.executed: list[str] = []  # what the state machine has applied, whatever became of the log
         picture = Picture(node, "levels:Raft logs")
         after_each_event(node, lambda: picture.draw([*self.log_items(), *self.rule_items()]))
 
@@ -27,8 +28,9 @@ class Drawn(raft.Raft):
 
     def set_commit(self, index):
         if self.role == "leader" and self.term_at(index) < self.term:
-            self.unsafe_commit = self.rule(f"committed-{self.entry(index)['command']}", index, "COMMITTED",
-                                           f"counted {self.replicas(index)}, old term {self.term_at(index)}")
+            self.unsafe_commit = self.rule(f"committed-{self.entry(index)['command']}", index,
+                                           f"COMMITS in term {self.term}",
+                                           f"on {self.replicas(index)}, but from term {self.term_at(index)}")
         super().set_commit(index)
 
     def replicas(self, index: int) -> str:
@@ -49,12 +51,13 @@ class Drawn(raft.Raft):
         for index, entry in enumerate(self.log, 1):
             yield self.cell(f"log index {index}", index, entry["command"], colour=COLOURS.get(entry["command"]),
                             detail=f"term {entry['term']}")
-        if applied := [entry["command"] for entry in self.log[:self.applied]]:
-            yield self.cell("applied", 90, " ".join(applied), colour=COLOURS.get(applied[0]))
+        self.executed += [str(entry["command"]) for entry in self.log[len(self.executed):self.applied]]
+        if self.executed:
+            yield self.cell("applied", 90, " ".join(self.executed), colour=COLOURS.get(self.executed[0]))
 
     def rule(self, at: str, index: int, verdict: str, reason: str) -> Item:
         command = self.entry(index)["command"]
-        return item(at, f"{self.node.node_id}: {command} is {verdict}", row="commit rule", rank=-1, detail=reason,
+        return item(at, f"{self.node.node_id}: {command} {verdict}", row="commit rule", rank=-1, detail=reason,
                     size=self.rule_size, colour=COLOURS.get(command), mark="focus", durable=at != "rule")
 
     def rule_items(self) -> Iterator[Item]:
@@ -65,11 +68,11 @@ class Drawn(raft.Raft):
         elif self.role == "leader" and index:
             term, replicas = self.term_at(index), self.replicas(index)
             if index <= self.commit:
-                yield self.rule("rule", index, "committed", f"on {replicas}, and of the current term {term}")
+                yield self.rule("rule", index, "is committed", f"on {replicas}, and of the current term {term}")
             elif self.majority_match() < index:
-                yield self.rule("rule", index, "not committed", f"on {replicas}: no majority")
+                yield self.rule("rule", index, "is not committed", f"on {replicas}: no majority")
             else:
-                yield self.rule("rule", index, "NOT committed",
+                yield self.rule("rule", index, "is NOT committed",
                                 f"on {replicas}, but from term {term}, not current term {self.term}")
 
 

@@ -13,12 +13,13 @@ class DrawnQuorum(quorum.Quorum):
         super().__init__(node)
         self.written: dict[str, dict] = {}  # dot -> value, replaced versions and write quorum, of the puts made here
         self.read: list[int] = []           # what the latest get here returned, until the next put
+        self.acks: list[str] = []           # of the latest write here
         self.reply, node.reply = node.reply, self.note_reply
         history, stored = Picture(node, "graph:versions of the cart"), Picture(node, "levels:what each replica stores")
         after_each_event(node, lambda: (history.draw(self.history()), stored.draw(self.stored())))
 
     def note_reply(self, msg, body):
-        if body["type"] == "get_ok":
+        if body["type"] == "get_ok" and msg["body"].get("key") == KEY:
             self.read = body["values"]
         self.reply(msg, body)
 
@@ -28,12 +29,15 @@ class DrawnQuorum(quorum.Quorum):
     def write(self, key, context, values):
         before = self.versions()
         super().write(key, context, values)
-        dot, = self.versions().keys() - before.keys()
-        self.written[dot] = {"value": values[0], "replaced": sorted(before.keys() - self.versions().keys()), "acks": []}
-        self.read = []
+        self.acks = []
+        for dot in self.versions().keys() - before.keys():
+            replaced = sorted(before.keys() - self.versions().keys())
+            self.written[dot] = {"value": self.versions()[dot], "replaced": replaced, "acks": self.acks}
+        if key == KEY:
+            self.read = []
 
     def store(self, name, key, state, confirm, turn):
-        acks = list(self.written.values())[-1]["acks"]
+        acks = self.acks
 
         def counted(replica, answer):
             if len(acks) + 1 < self.w:

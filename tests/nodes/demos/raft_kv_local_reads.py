@@ -30,7 +30,7 @@ class Operation:
         if self.reply["type"] == "error":
             return item(at, f"{asked}: error", mark="gone", **keys)
         if body["type"] == "read" and self.isolated:
-            return item(at, f"STALE read: {self.reply['value']}", mark="gone", **keys)
+            return item(at, f"UNSAFE read: {self.reply['value']}", mark="gone", **keys)
         if body["type"] == "read":
             return item(at, f"{asked} returns {self.reply['value']}", tone=self.reply["value"], mark="focus", **keys)
         value = body.get("value", body.get("to"))
@@ -68,8 +68,8 @@ class ReadsLocally(raft_kv.RaftKv):
     def replica_items(self) -> Iterator[Item]:
         me = self.node.node_id
         values = ", ".join(f"{key} = {value}" for key, value in self.store.map.items())
-        yield item(me, f"{me}: {values or 'empty'}", tone=next(iter(self.store.map.values()), None),
-                   detail=f"{self.role}, term {self.term}", order=self.node.node_ids.index(me))
+        yield item(f"{me}/row", f"{me} {self.role}", row=me, empty=True, rank=self.node.node_ids.index(me))
+        yield item(me, values or "empty", tone=next(iter(self.store.map.values()), None), row=me, size=1)
 
     def request_items(self) -> Iterator[Item]:
         me = self.node.node_id

@@ -1,55 +1,63 @@
-"""The node of the suspicion demo: the reference solution, which also draws whom it suspects, and for how long."""
+"""The node of the suspicion demo: the reference solution, which also draws its latest update, and its source."""
 from drawing import item, reference
 
 swim = reference("swim")
-PICTURE = "axis:what each member believes"
+PICTURE = "graph:each member's latest update, and who told it"
+ARROW_MS = 700  # how long an arrow stays, at least
+COLOURS = ("green", "orange", "red")  # by state
 
 
 class DrawnSwim(swim.Swim):
     def init(self, msg):
         super().init(msg)
-        self.suspected_ms: dict[str, int] = {}  # by member, since when
-        self.ticked_ms = 0
-        self.draw("row", empty=True, now=True, unit="ms")
+        self.carrier = None  # the edge for the message whose updates are being learned
+        self.draw("all alive", "incarnation 0", colour="blue")
 
-    def draw(self, name: str, label=None, **keys) -> None:
-        self.node.show(PICTURE, *item(f"{self.me}/{name}", label, row=self.me, rank=self.node.node_ids.index(self.me),
-                                      durable=True, **keys))
+    def draw(self, label: str, detail: str, arrow_ms: int = ARROW_MS, **keys) -> None:
+        self.vertex = item(self.me, f"{self.me}: {label}", detail=detail, layout="ring", **keys)
+        self.arrow_ends_ms = self.node.now() + arrow_ms
+        self.node.show(PICTURE, *self.vertex)
 
     def tick(self):
-        """A node notices a pause afterwards, from its late timer."""
-        now = self.node.now()
-        if now - self.ticked_ms > 2 * self.period:
-            self.draw("paused", "paused", from_=self.ticked_ms + self.period, to=now, mark="faint")
-        self.ticked_ms = now
+        if self.node.now() >= self.arrow_ends_ms and self.vertex.text.pop("from", None):
+            self.node.show(PICTURE, *self.vertex)
         super().tick()
 
-    def ping_one(self, name):
-        """The Network view has a node's latest cell below its name."""
-        self.node.show("ping", "to", name)
-        super().ping_one(name)
+    def ping(self, msg):
+        self.carrier = {"at": msg["src"], "label": "ping"}
+        super().ping(msg)
+
+    def ping_req(self, msg):
+        self.carrier = {"at": msg["src"], "label": "ping_req"}
+        super().ping_req(msg)
+
+    def ask(self, name, body, then, wait_ms):
+        def answered(msg):
+            self.carrier = {"at": name, "label": "ack"}
+            self.learn(msg["body"].get("news", {}))
+            then(msg["body"]["type"] != "error")
+        self.node.rpc(name, dict(body, news=self.news(name)), answered, wait_ms)
+
+    def learn(self, news):
+        super().learn(news)
+        self.carrier = None
 
     def ask_others(self, name):
-        self.node.show("ping", "no reply", name)
+        self.node.show("probe", name, f"no ack from {name}", tone="silent")
         super().ask_others(name)
-
-    def object(self, what):
-        refutation = super().object(what)
-        self.draw("refutes", f"{self.me} refutes", from_=self.node.now(), colour="green",
-                  detail=f"incarnation {refutation[0]}")
-        return refutation
 
     def know(self, name, what):
         super().know(name, what)
-        now, state = self.node.now(), what[1]
-        if state == swim.SUSPECTED:
-            since = self.suspected_ms.setdefault(name, now)
-            self.draw(name, f"suspects {name}", from_=since, open=True, colour="orange")
-        elif name in self.suspected_ms:
-            self.draw(name, f"suspects {name}", from_=self.suspected_ms.pop(name), to=now, colour="orange",
-                      detail="refuted" if state == swim.ALIVE else "no refutation")
-        if state == swim.DEAD:
-            self.draw(f"{name} dead", f"{name} dead", from_=now, open=True, mark="gone")
+        incarnation, state = what
+        label, detail = f"{name} {swim.WORDS[state]}", f"incarnation {incarnation}"
+        if name == self.me:
+            self.draw("refutes" if self.carrier else label, detail, self.period // 4, colour=COLOURS[state],
+                      mark="focus", from_=self.carrier)
+        elif self.carrier or state == swim.ALIVE:
+            self.draw(label, detail, colour=COLOURS[state], from_=self.carrier and dict(self.carrier, mark="focus"))
+        else:
+            self.draw(label, "no refutation" if state == swim.DEAD else "its probes failed", colour=COLOURS[state],
+                      mark="focus")
 
 
 swim.main(DrawnSwim)

@@ -21,14 +21,16 @@ class DrawnStore(txn.AvailableStore):
     def commit(self, t):
         before = self.timestamps.get(ACCOUNT), self.values.get(ACCOUNT)
         super().commit(t)
-        self.history.append((self.timestamps[ACCOUNT], self.values[ACCOUNT], *before))
+        if self.timestamps.get(ACCOUNT) != before[0]:
+            self.history.append((self.timestamps[ACCOUNT], self.values[ACCOUNT], *before))
 
     def version(self, timestamp, value, parent, old) -> Item:
         if not parent:
             return item(name_of(timestamp), f"balance {value}", tone=value, layer=0)
         current = self.timestamps[ACCOUNT]
         lost = current != timestamp and current[0] == timestamp[0]  # with an equal clock, it cannot have read this one
-        return item(name_of(timestamp), f"{old} + {value - old} = {value}", tone=value, layer=1, heading="deposits",
+        change = f"{old} {'-' if value < old else '+'} {abs(value - old)} = {value}"
+        return item(name_of(timestamp), change, tone=value, layer=1, heading="deposits",
                     detail="committed, then LOST" if lost else f"committed, time {name_of(timestamp)}",
                     mark="gone" if lost else None, from_=[{"at": name_of(parent), "label": f"read {old}"}])
 

@@ -33,7 +33,7 @@ class DrawnReplica(vr.Replica):
         return self.node.node_ids.index(self.node.node_id)
 
     def entry(self, row: str, op: int, entry: vr.Json, **keys) -> Item:
-        value = entry.get("value", "read")
+        value = f"cas to {entry['to']}" if "to" in entry else str(entry.get("value", "read"))
         return item(f"{row}/{op}", value, row=row, order=op, size=1, colour=COLOURS.get(value, "orange"), **keys)
 
     def log_items(self) -> Iterator[Item]:

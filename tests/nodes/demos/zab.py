@@ -25,7 +25,8 @@ class DrawnVoter(zab.Voter):
 
     def txn_item(self, row: str, txn: zab.Json, state: str, **keys) -> Item:
         zxid, change = zab.label(txn["zxid"]), txn["value"]
-        return item(f"{row}/{zxid}", f"{change.get('key')} = {change.get('value')}", txn["zxid"] // zab.EPOCH, row=row,
+        label = f"{change['key']} = {change['value']}" if "key" in change else "no change"
+        return item(f"{row}/{zxid}", label, txn["zxid"] // zab.EPOCH, row=row,
                     order=txn["zxid"], size=1, detail=f"zxid {zxid}, {state}", **keys)
 
     def history_items(self) -> Iterator[Item]:

@@ -53,8 +53,11 @@ class TicketOffice:
             tickets += [{"label": "given", "detail": f"to {peer}", "mark": "faint"}] * total
         tickets += [{"label": "ticket", "colour": "green"}] * self.stock()
         row: Message = {"row": me, "rank": self.node.node_ids.index(me), "size": 1, "durable": True}
-        self.node.show_all("levels:each node's tickets", [(f"{me}/{i}", {"detail": origin, **ticket, **row})
-                                                          for i, (origin, ticket) in enumerate(zip(origins, tickets))])
+        items = [(f"{me}/{i}", {"detail": origin, **ticket, **row})
+                 for i, (origin, ticket) in enumerate(zip(origins, tickets))]
+        heading = {**row, "empty": True, "label": f"{me}: stock {self.stock()}", "detail": f"sold {self.sold}",
+                   "size": self.share() * len(self.node.node_ids)}
+        self.node.show_all("levels:each node's tickets", [(me, heading), *items])
         self.node.show("tickets", "stock", str(self.stock()))
 
     def buy(self, msg: Message) -> None:
@@ -84,7 +87,7 @@ class TicketOffice:
         self.received[peer] = max(self.received.get(peer, 0), msg["body"]["total"])
         self.persist()
         gained = self.stock() - before
-        self.node.show("grant", peer, f"+{gained} tickets" if gained else "+0: duplicate", tone=min(gained, 1))
+        self.node.show("grant", peer, f"+{gained}: stock {self.stock()}", tone=min(gained, 1))
 
 
 def main(office: type[TicketOffice] = TicketOffice) -> None:
