@@ -185,7 +185,7 @@ static void note_cut(struct survey *s, const struct event *e)
 {
 	lane_set any = 0;
 	for (int i = 0; i < s->nodes; i++)
-		any |= s->now.links[FAULT_CUT][i];
+		any |= s->now.links[FAULT_CUT][i] | s->now.total_loss[i];
 	if (s->cut && s->spans[s->cut - 1].from_ns == e->t_ns) {
 		s->spans[s->cut - 1].seq = (uint32_t)e->seq;
 		if (any)
