@@ -5,6 +5,7 @@
 #include "board.h"
 #include "byzantine_mark.h"
 #include "export.h"
+#include "export_chart.h"
 #include "export_player.h"
 #include "lab_terms.h"
 #include "reachability.h"
@@ -420,6 +421,8 @@ uint64_t player_add(struct export *x, const char *key, uint64_t *left, struct er
 		buf_str(&x->out, "<script type=\"application/json\" id=\"run\">");
 		add_events(w, err);
 		add_changes(w, err);
+		buf_str(&w->line, ",\n\"picture\":");
+		export_chart(x, &w->line, w->first, w->last, err);
 		add_names(w);
 		buf_printf(&x->out, "</script>\n<script nonce=\"%s\">\n", key);
 		buf_slice(&x->out, (struct slice){ player_js, sizeof player_js - 1 });

@@ -5,7 +5,11 @@
  *
  * run.events: [microseconds since the one before, kind, src, dst, type, places back to its cause, why, text]; only the time, when
  * the page is not to tell of it
- * run.changes: [place, {columns, cells, rows, cuts}]: what that event changed on the board; the first one has all. */
+ * run.changes: [place, {columns, cells, rows, cuts}]: what that event changed on the board; the first one has all.
+ * run.picture: the lab's picture (chart.h) for the places `from` to `to`, or null. Its `tables` are [shows unknowns,
+ * title, corner, ...rows], and its `changes` are [place, kind, id, ...]:
+ *   "c" a column: name, table, position     "v" a cell of it: text, look, evidence, row     "r" it is removed
+ *   "i" a timeline item: text, look, evidence, row, sender, first event, last event (0: open), ms */
 "use strict";
 (() => {
   const run = JSON.parse(document.getElementById("run").textContent);
@@ -117,6 +121,123 @@
       room.scrollLeft = fresh.offsetLeft - room.clientWidth / 2;
   }
 
+  /* --- the lab's picture --- */
+
+  const HUES = [210, 210, 30, 280, 175, 120, 45], DIM = 7, FILLED = 8;
+  const TABLE_CHARACTERS = 110, MAJOR_ITEMS = 4, OTHER_ITEMS = 8, CHARACTER = 7.3, LINE = 26, NAMES = 56;
+
+  function pictureAt(at) {
+    const tables = run.picture.tables.map(() => []), columns = new Map(), items = new Map();
+    for (const [place, kind, id, text, ...rest] of run.picture.changes) {
+      if (place > at) break;
+      const column = columns.get(id), [look, marked, row, sender, first, end, ms] = rest;
+      if (kind === "c") {
+        const [table, position] = rest;
+        columns.set(id, { text, table: tables[table], cells: [], changed: place, marked: 0 });
+        tables[table].splice(position, 0, columns.get(id));
+      } else if (kind === "r") {
+        column.table.splice(column.table.indexOf(column), 1);
+      } else if (kind === "v") {
+        column.cells[row] = { text, look, marked };
+        Object.assign(column, { changed: place, marked: column.marked || marked });
+      } else {
+        items.set(id, { text, look, marked, row, sender, first, end: end || Infinity, ms, changed: end || first });
+      }
+    }
+    return { tables, items: [...items.values()].sort((a, b) => a.changed - b.changed) };
+  }
+
+  const labelOf = (thing) => (thing.marked ? `▶ ${thing.text} ◀` : thing.text) + (thing.end === Infinity ? " »" : "");
+
+  function styled(element, { look, marked }) {
+    element.classList.add(marked ? "evidence" : look === DIM ? "dim" : look & FILLED ? "filled" : "open");
+    element.style.setProperty("--tone", String(HUES[look % FILLED] || 0));
+    return element;
+  }
+
+  /* The evidence, and as many of the columns that changed last as fit. */
+  function pictureTable(all, [unknowns, title, corner, ...rows]) {
+    let room = TABLE_CHARACTERS;
+    const width = (c) => 4 + c.cells.reduce((most, cell) => Math.max(most, labelOf(cell).length), c.text.length);
+    const chosen = [...all].sort((a, b) => b.marked - a.marked || b.changed - a.changed)
+      .filter((c, i) => (room -= width(c)) >= 0 || c.marked || i < 4);
+    const columns = all.filter((c) => chosen.includes(c)), table = make("table");
+    const cellOf = (cell) => (cell?.text ? styled(make("td", labelOf(cell)), cell) : make("td", unknowns ? "?" : "·", "dim"));
+    table.insertRow().append(make("th", corner, "dim"), ...columns.map((c) => make("th", c.text)));
+    if (columns.length < all.length) table.rows[0].append(make("th", "… more", "dim"));
+    rows.forEach((row, i) => table.insertRow().append(make("th", row), ...columns.map((c) => cellOf(c.cells[i]))));
+    return [make("h3", title), table];
+  }
+
+  /* Gives each item `left`, `right` and a `level` within its row, in the order of events. */
+  function placeItems(items, rows) {
+    const ends = items.flatMap((item) => [[item.first, item], ...(item.end > item.first ? [[item.end, item]] : [])]);
+    let x = NAMES;
+    for (const [seq, item] of ends.sort((a, b) => a[0] - b[0] || 0)) {
+      const row = rows.get(item.row);
+      x += 12;
+      if (seq !== item.first) {
+        x = item.right = Math.max(x, item.right);
+        continue;
+      }
+      item.level = [...row.levels, { end: 0 }].findIndex((other) => other.end <= seq);
+      x = item.left = Math.max(x, (row.levels[item.level]?.right || 0) + 6);
+      item.right = x + labelOf(item).length * CHARACTER + 12;
+      row.levels[item.level] = item;
+    }
+  }
+
+  const svgText = (x, y, text) => Object.assign(draw("text", { x, y: y + 4 }), { textContent: text });
+
+  function drawItem(svg, item, rows) {
+    const y = rows.get(item.row).y + item.level * LINE, box = styled(draw("g", {}), item);
+    if (item.sender && item.sender !== item.row) {
+      const from = rows.get(item.sender).y, down = Math.sign(y - from), x = item.left + 5;
+      svg.prepend(styled(draw("path", { d: `M${x} ${from}V${y - 10 * down}m-4 ${-6 * down}l4 ${6 * down}l4 ${-6 * down}` }), item));
+    }
+    box.append(draw("rect", { x: item.left, y: y - 10, width: item.right - item.left, height: 20, rx: 3 }),
+      svgText(item.left + 6, y, labelOf(item)));
+    svg.append(box);
+  }
+
+  function pictureTimeline(all) {
+    const others = all.filter((i) => i.sender).slice(-OTHER_ITEMS);
+    const major = all.filter((i) => !i.sender).slice(others.length ? -MAJOR_ITEMS : -OTHER_ITEMS);
+    const items = [...new Set([...all.filter((i) => i.marked), ...major, ...others])].sort((a, b) => a.first - b.first);
+    const names = items.flatMap((i) => [i.row, i.sender || i.row]).sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
+    const rows = new Map(names.map((row) => [row, { levels: [] }]));
+    placeItems(items, rows);
+    const width = Math.max(...items.map((i) => i.right)) + NAMES, svg = draw("svg", { width });
+    let y = LINE / 2, free = 0;
+    for (const [text, row] of rows) {
+      row.y = y;
+      svg.append(svgText(0, y, text), draw("line", { x1: NAMES, x2: width, y1: y, y2: y, class: "lane" }));
+      y += Math.max(1, row.levels.length) * LINE + 10;
+    }
+    for (const item of items) {
+      drawItem(svg, item, rows);
+      if (item.left < free) continue;
+      svg.append(svgText(item.left, y - 8, `${(item.ms / 1000).toFixed(3)} s`));
+      free = item.left + 12 * CHARACTER;
+    }
+    svg.setAttribute("height", y);
+    svg.setAttribute("viewBox", `0 0 ${width} ${y}`);
+    svg.style.maxWidth = "max(100%, 50rem)";
+    return [make("h3", `${run.picture.timeline} (the latest, not to scale)`), svg];
+  }
+
+  function showPicture(at) {
+    const { from, to } = run.picture;
+    if (at < from || at > to) {
+      $("picture").replaceChildren(make("p", `The lab's picture covers events ${from + run.first} to ${to + run.first}.`));
+      return;
+    }
+    const { tables, items } = pictureAt(at);
+    $("picture").replaceChildren(...tables.flatMap((t, i) => (t.length ? pictureTable(t, run.picture.tables[i]) : [])),
+      ...(items.length ? pictureTimeline(items) : []),
+      ...(items.some((i) => i.marked) ? [make("p", "▶ ◀ marks the evidence of the failure.")] : []));
+  }
+
   /* --- the flow: a row for each event, a line for each lane --- */
 
   function arrow(e) {
@@ -204,6 +325,7 @@
     at = Math.max(0, Math.min(last, to));
     $("at").value = String(at);
     $("time").textContent = `${seconds(events[at])}, event ${at + run.first} of ${last + run.first}`;
+    if (run.picture) showPicture(at);
     showBoard(at);
     showFlow(at);
     showEvent(at);

@@ -261,6 +261,7 @@ static void see_show(struct board *b, const struct lanes *lanes, const struct ev
 	char room[64];
 	struct slice what = plain(json_member(e->text, "what"), room, sizeof room);
 	struct slice cells = json_member(e->text, "cells"), cell;
+	b->shown = true;
 	if (is_nothing(cells)) {
 		show_cell(b, lanes, e, what, e->text);
 		return;

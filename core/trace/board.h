@@ -88,6 +88,7 @@ struct board {
 	uint32_t born;       /* columns so far */
 	uint32_t asks_dropped; /* requests older than those in `ask` */
 	bool votes;          /* nodes vote: a majority means something */
+	bool shown;          /* a node has sent `show` */
 	struct board_group group[BOARD_GROUPS];
 	struct board_column column[BOARD_COLUMNS]; /* by group, and in it by their numbers */
 	struct board_tone tone[BOARD_TONES + 1];   /* from 1 on */

@@ -20,13 +20,19 @@ static const struct { const char *lab; struct lab_terms terms; } by_lab[] = {
 	{ "kafka", { "epoch", "leader", "follower", NULL, 0 } },
 };
 
-const struct lab_terms *lab_terms_of(struct slice lab, struct slice options)
+struct slice lab_of_run(struct slice lab, struct slice options)
 {
 	if (options.n && options.s[0] == '{' && slice_is(lab, "free") && json_valid(options, NULL)) {
 		struct slice named = json_member(options, "lab");
 		if (named.n >= 2 && named.s[0] == '"')
 			lab = (struct slice){ named.s + 1, named.n - 2 };
 	}
+	return lab;
+}
+
+const struct lab_terms *lab_terms_of(struct slice lab, struct slice options)
+{
+	lab = lab_of_run(lab, options);
 	for (size_t i = 0; i < ARRAY_LEN(by_lab); i++)
 		if (slice_is(lab, by_lab[i].lab))
 			return &by_lab[i].terms;

@@ -15,7 +15,9 @@ struct lab_terms {
 	int group_size;       /* consecutive nodes form replica groups, and the first is the controller; 0: no groups */
 };
 
-/* Static; Raft's words for an unknown lab. `lab` and `options` are a run's STORE_LAB and STORE_OPTIONS. */
+/* The ID of a run's lab, also in free play. `lab` and `options` are its STORE_LAB and STORE_OPTIONS. */
+struct slice lab_of_run(struct slice lab, struct slice options);
+/* Static; Raft's words for an unknown lab. */
 const struct lab_terms *lab_terms_of(struct slice lab, struct slice options);
 /* The protocol's word for a reported role, or else `role` itself. */
 const char *lab_role(const struct lab_terms *, const char *role);

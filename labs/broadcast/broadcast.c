@@ -6,6 +6,7 @@
 #include "kit.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "validation.h"
@@ -191,4 +192,5 @@ static const struct test tests[] = {
 const struct lab lab_broadcast = {
 	.id = "broadcast", .title = "gossip and efficient broadcast", .stage = 2, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
+	.picture = &broadcast_picture,
 };

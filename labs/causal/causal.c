@@ -7,6 +7,7 @@
 #include "kit.h"
 #include "causal_rules.h"
 #include "parts/edge_values.h"
+#include "parts/pictures.h"
 #include "parts/torn_save.h"
 #include "phase.h"
 #include "query.h"
@@ -701,4 +702,5 @@ static const struct test tests[] = {
 const struct lab lab_causal = {
 	.id = "causal", .title = "multi-leader replication and causal consistency", .stage = 3, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
+	.picture = &kv_replicas_picture,
 };

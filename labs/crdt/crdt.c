@@ -6,6 +6,7 @@
 #include "counter_workload.h"
 #include "crdt.h"
 #include "parts/edge_values.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "set_workload.h"
 #include "swarm.h"
@@ -310,4 +311,5 @@ static const struct test tests[] = {
 const struct lab lab_crdt = {
 	.id = "crdt", .title = "conflict-free replicated data types", .stage = 7, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
+	.picture = &crdt_picture,
 };

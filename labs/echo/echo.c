@@ -5,6 +5,7 @@
 #include "canon.h"
 #include "kit.h"
 #include "parts/liveness.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "swarm.h"
@@ -345,4 +346,5 @@ static const struct test tests[] = {
 
 const struct lab lab_echo = {
 	.id = "echo", .title = "the request-response protocol", .stage = 1, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.picture = &echo_picture,
 };

@@ -9,6 +9,7 @@
 #include "kit.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "proto.h"
 #include "query.h"
@@ -664,4 +665,5 @@ static const struct test tests[] = {
 const struct lab lab_exactly_once = {
 	.id = "exactly-once", .title = "retries and idempotency", .stage = 1, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
+	.picture = &counter_picture,
 };

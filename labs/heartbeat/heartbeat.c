@@ -5,6 +5,7 @@
 #include "kit.h"
 #include "day.h"
 #include "heartbeat_rules.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
@@ -230,4 +231,5 @@ static const struct test tests[] = {
 const struct lab lab_heartbeat = {
 	.id = "heartbeat", .title = "timeouts and accrual failure detection", .stage = 5, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
+	.picture = &membership_picture,
 };

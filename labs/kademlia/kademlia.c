@@ -2,6 +2,7 @@
  * The grader assigns the IDs, so a node can learn another's only from messages. */
 #include "canon.h"
 #include "kademlia_overlay.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "scene.h"
 #include "situation.h"
@@ -607,4 +608,5 @@ static const struct test tests[] = {
 const struct lab lab_kademlia = {
 	.id = "kademlia", .title = "a distributed hash table", .stage = 9, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.watch = kad_watch,
+	.picture = &kademlia_picture,
 };

@@ -2,6 +2,7 @@
  * Kafka's own: in-sync replicas (kafka_isr.c), idempotent producers, consumer groups (kafka_groups.c). */
 #include "kafka.h"
 #include "parts/late_requests.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "scene.h"
@@ -813,4 +814,5 @@ static const struct test tests[] = {
 const struct lab lab_kafka = {
 	.id = "kafka", .title = "a replicated log with in-sync replicas", .stage = 8, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
+	.picture = &kafka_picture,
 };

@@ -6,6 +6,7 @@
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "parts/logical_clock.h"
+#include "parts/pictures.h"
 #include "query.h"
 #include "swarm.h"
 
@@ -355,4 +356,5 @@ static const struct test tests[] = {
 
 const struct lab lab_lamport = {
 	.id = "lamport", .title = "Lamport clocks", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.picture = &lamport_picture,
 };

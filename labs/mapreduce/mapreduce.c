@@ -7,6 +7,7 @@
 #include "canon.h"
 #include "eventual_reply.h"
 #include "kit.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "situation.h"
@@ -627,4 +628,5 @@ static const struct test tests[] = {
 const struct lab lab_mapreduce = {
 	.id = "mapreduce", .title = "fault-tolerant batch processing", .stage = 6, .kind = LAB_LINES, .tests = tests,
 	.calls = calls, .pages = true,
+	.picture = &mapreduce_picture,
 };

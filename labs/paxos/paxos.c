@@ -10,6 +10,7 @@
 #include "parts/kv_checks.h"
 #include "parts/kv_crowd.h"
 #include "parts/kv_store_words.h"
+#include "parts/pictures.h"
 #include "paxos_old_votes.h"
 #include "paxos_rules.h"
 #include "paxos_takeover.h"
@@ -750,4 +751,5 @@ static const struct test tests[] = {
 const struct lab lab_paxos = {
 	.id = "paxos", .title = "consensus with Paxos and Multi-Paxos", .stage = 4, .kind = LAB_LINES, .tests = tests,
 	.calls = calls, .watch = watch, .watches_startup = true,
+	.picture = &kv_replicas_picture,
 };

@@ -3,6 +3,7 @@
  * ledger.h, those for votes in pbft_votes.h. */
 #include "byzantine.h"
 #include "ledger.h"
+#include "parts/pictures.h"
 #include "pbft_catch_up.h"
 #include "pbft_causes.h"
 #include "pbft_checkpoints.h"
@@ -383,4 +384,5 @@ static const struct test tests[] = {
 const struct lab lab_pbft = {
 	.id = "pbft", .title = "Byzantine fault tolerance", .stage = 7, .kind = LAB_LINES, .tests = tests,
 	.calls = ledger_calls,
+	.picture = &pbft_picture,
 };

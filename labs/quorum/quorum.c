@@ -5,6 +5,7 @@
 #include "copies.h"
 #include "costs.h"
 #include "parts/edge_values.h"
+#include "parts/pictures.h"
 #include "parts/torn_save.h"
 #include "phase.h"
 #include "proto.h"
@@ -753,4 +754,5 @@ static const struct test tests[] = {
 const struct lab lab_quorum = {
 	.id = "quorum", .title = "leaderless replication", .stage = 3, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
+	.picture = &kv_replicas_picture,
 };

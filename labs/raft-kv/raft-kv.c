@@ -18,6 +18,7 @@
 #include "kv_retries.h"
 #include "parts/kv_compaction.h"
 #include "parts/kv_shortcuts.h"
+#include "parts/pictures.h"
 #include "parts/raft.h"
 #include "phase.h"
 #include "query.h"
@@ -936,4 +937,5 @@ static const struct test tests[] = {
 const struct lab lab_raft_kv = {
 	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.watch = watch,
+	.picture = &raft_kv_picture,
 };

@@ -2,6 +2,7 @@
  *
  * The safety rules hold in every test and are judged online: parts/raft.h. A test is a script (scene.h) that says what
  * happens to the cluster, and what must come of it; its words stand in raft_steps.c. */
+#include "parts/pictures.h"
 #include "raft_steps.h"
 #include "swarm.h"
 
@@ -349,4 +350,5 @@ static const struct test tests[] = {
 const struct lab lab_raft = {
 	.id = "raft", .title = "consensus on a replicated log", .stage = 4, .kind = LAB_LINES, .tests = tests,
 	.calls = calls, .watch = watch,
+	.picture = &raft_picture,
 };

@@ -2,6 +2,7 @@
  *
  * The grader is the operator: it decides on each failover and assigns its epoch. The messages between nodes are the
  * learner's own, so the checks use only the replies and which nodes could have heard of a write (copies.h). */
+#include "parts/pictures.h"
 #include "replication.h"
 
 #include "kit.h"
@@ -166,4 +167,5 @@ static const struct test tests[] = {
 const struct lab lab_replication = {
 	.id = "replication", .title = "leader-follower and chain replication", .stage = 3, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
+	.picture = &kv_replicas_picture,
 };

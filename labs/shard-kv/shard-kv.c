@@ -5,6 +5,7 @@
  *
  * Not prescribed: the messages between groups, whether shards are pushed or pulled, where session tables are kept, and
  * how reads are made linearizable. */
+#include "parts/pictures.h"
 #include "shard_kv.h"
 
 #include "kv_retries.h"
@@ -233,4 +234,5 @@ static const struct test tests[] = {
 const struct lab lab_shard_kv = {
 	.id = "shard-kv", .title = "a sharded key-value store on Raft groups", .stage = 4, .kind = LAB_LINES, .tests = tests,
 	.calls = calls, .watch = watch,
+	.picture = &raft_kv_picture,
 };

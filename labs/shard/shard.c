@@ -2,6 +2,7 @@
  *
  * How a node finds out who keeps a key is the `strategy` in its config. What the judge knows of it are answers, and the
  * lists of what each node keeps (shares.h). */
+#include "parts/pictures.h"
 #include "phase.h"
 #include "shard.h"
 
@@ -161,4 +162,5 @@ static const struct test tests[] = {
 
 const struct lab lab_shard = {
 	.id = "shard", .title = "partitioning and rebalancing", .stage = 3, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.picture = &shard_picture,
 };

@@ -9,6 +9,7 @@
  * The node is a black box: what is judged came over a connection, or is its exit status or its number of open files. */
 #include "demand.h"
 #include "kit.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "sock_leaks.h"
@@ -753,4 +754,5 @@ static const struct test tests[] = {
 const struct lab lab_sockets = {
 	.id = "sockets", .title = "a line-echo server on raw TCP", .stage = 1, .kind = LAB_SOCKETS, .tests = tests,
 	.watch = watch,
+	.picture = &sockets_picture,
 };

@@ -2,6 +2,7 @@
  * grows like log n, nobody who lives is given up, and what it costs a node does not grow with n (Das, Gupta, Motivala
  * 2002). How nodes find out is their own affair: the judge compares their lists with what was so (need_views). */
 #include "kit.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "swim_histories.h"
@@ -283,4 +284,5 @@ static const struct test tests[] = {
 const struct lab lab_swim = {
 	.id = "swim", .title = "failure detection and membership",
 		.stage = 5, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.picture = &membership_picture,
 };

@@ -4,6 +4,7 @@
  * Every other message arrives within MAX_DELAY_MS. The generic storm would break that bound, so this lab has its own.
  * bank.h checks the clients' view, and three_phase_rules.h the messages. */
 #include "bank.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "situation.h"
@@ -644,4 +645,5 @@ static const struct test tests[] = {
 const struct lab lab_three_phase_commit = {
 	.id = "three-phase-commit", .title = "atomic commit that survives its coordinator", .stage = 5, .kind = LAB_LINES,
 	.tests = tests, .calls = bank_calls, .watch = watch,
+	.picture = &bank_picture,
 };

@@ -3,6 +3,7 @@
 #include "bank.h"
 #include "late_messages.h"
 #include "overlapping_transfers.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "round_trip.h"
@@ -241,4 +242,5 @@ static const struct test tests[] = {
 const struct lab lab_two_phase_commit = {
 	.id = "two-phase-commit", .title = "atomic commit across nodes", .stage = 5, .kind = LAB_LINES, .tests = tests,
 	.calls = bank_calls,
+	.picture = &bank_picture,
 };

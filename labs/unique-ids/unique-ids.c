@@ -2,6 +2,7 @@
  * nodes, not at one instant, not while the network is cut, not after a crash. An id is any JSON value but null. */
 #include "kit.h"
 #include "parts/liveness.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "stored_data.h"
@@ -187,4 +188,5 @@ static const struct test tests[] = {
 const struct lab lab_unique_ids = {
 	.id = "unique-ids", .title = "unique IDs without coordination", .stage = 2, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
+	.picture = &ids_picture,
 };

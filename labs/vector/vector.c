@@ -6,6 +6,7 @@
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "parts/logical_clock.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "vector_partitions.h"
@@ -265,4 +266,5 @@ static const struct test tests[] = {
 
 const struct lab lab_vector = {
 	.id = "vector", .title = "vector clocks and conflicts", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
+	.picture = &vector_picture,
 };

@@ -10,6 +10,7 @@
 #include "parts/kv_checks.h"
 #include "parts/kv_crowd.h"
 #include "parts/kv_store_words.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "situation.h"
@@ -601,4 +602,5 @@ static const struct test tests[] = {
 const struct lab lab_vr = {
 	.id = "vr", .title = "Viewstamped Replication", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.watch = watch, .watches_startup = true,
+	.picture = &kv_history_picture,
 };

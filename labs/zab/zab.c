@@ -8,6 +8,7 @@
 #include "parts/kv_checks.h"
 #include "parts/kv_crowd.h"
 #include "parts/kv_leaders.h"
+#include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "storm.h"
@@ -491,4 +492,5 @@ static const struct test tests[] = {
 const struct lab lab_zab = {
 	.id = "zab", .title = "atomic broadcast with ZooKeeper's Zab", .stage = 4, .kind = LAB_LINES, .tests = tests,
 	.calls = calls, .watch = zab_watch, .watches_startup = true,
+	.picture = &kv_history_picture,
 };

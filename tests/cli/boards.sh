@@ -16,7 +16,7 @@ for node in "$root"/solutions/*/python/*.py; do
 	run=.dlab/runs/$lab.$test.sim.1.db
 	"$build/dlab" open "$run" --view cluster --keys G --size 100x30 --still "$lab.txt"
 	# A socket server's virtual time depends on the system calls that its interpreter makes.
-	[ "$lab" != sockets ] || sed -i -E '1s/[0-9.]+ s /TIME /' "$lab.txt"
+	[ "$lab" != sockets ] || sed -i -E '1s/[0-9.]+ s /TIME /; /┬/,+1d' "$lab.txt"
 	[ "${GOLDEN:-}" != write ] || cp "$lab.txt" "$golden/"
 	if [ -e "$golden/$lab.txt" ]; then
 		ok "$lab" diff "$golden/$lab.txt" "$lab.txt"

@@ -66,6 +66,17 @@ def opens_at_the_evidence(browser, folder):
     need("apply" in browser.run("document.querySelector('#event h3').textContent"), "the event is not told")
 
 
+def the_picture_marks_the_failure(browser, _):
+    marked = "[...document.querySelectorAll('#picture %s.evidence')].map(e => e.textContent)"
+    need("Log entries" in browser.run("document.querySelector('#picture h3').textContent"), "there is no picture")
+    need(browser.run(marked % "td" + ".length") > 0, "no cell is marked")
+    need("▶ apply" in browser.run(marked % "g" + ".join()"), "the timeline has no evidence")
+    before = place(browser)
+    browser.key("Home")
+    need(browser.run(marked % "" + ".length") == 0, "the start of the run is marked")
+    browser.run(f"document.getElementById('at').value = {before}; document.getElementById('at').dispatchEvent(new Event('input'))")
+
+
 def a_cause_is_a_click_away(browser, _):
     before = place(browser)
     browser.click("#event .chain li")
@@ -142,7 +153,8 @@ def hostile_texts_do_nothing(browser, folder):
     need([url for url in asked if not url.startswith("file:")] == [], "it asked for", asked)
 
 
-CHECKS = [opens_at_the_evidence, a_cause_is_a_click_away, steps_by_keys, plays, is_dragged, finds, is_small, hostile_texts_do_nothing]
+CHECKS = [opens_at_the_evidence, the_picture_marks_the_failure, a_cause_is_a_click_away, steps_by_keys, plays, is_dragged,
+          finds, is_small, hostile_texts_do_nothing]
 
 
 def main():

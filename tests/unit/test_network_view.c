@@ -1,4 +1,4 @@
-/* The Network view and the activity view, on synthetic run files. */
+/* The Network view and the default picture, on synthetic run files. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stdio.h>
@@ -232,7 +232,7 @@ static void check_nodes_accounted_for(struct run *r, int w, int h)
 {
 	struct grid g;
 	char mark[40];
-	int shown = 0;
+	lane_set named = 0;
 	bool selected = false;
 	grid_init(&g, w, h, r->dash.ascii);
 	dash_draw(&r->dash, &g);
@@ -243,8 +243,9 @@ static void check_nodes_accounted_for(struct run *r, int w, int h)
 		if (!has_name(&g, spot, lane_name(&r->lanes, (int)spot->value)))
 			fail_msg("%dx%d: node %d has no name:\n%s", w, h, (int)spot->value, text);
 		selected |= spot->value == r->dash.node;
-		shown++;
+		named |= lane_bit((int)spot->value);
 	}
+	int shown = lane_set_count(named);
 	snprintf(mark, sizeof mark, r->dash.view == VIEW_NETWORK ? " hidden: %d node" : " %d more node",
 		r->lanes.nodes - shown);
 	if (!selected || (shown != r->lanes.nodes && !strstr(text, mark)))
@@ -299,7 +300,7 @@ static void test_any_size(void **state)
 			check_nodes_accounted_for(r, w, h);
 			check_messages_accounted_for(r, w, h);
 			r->dash.view = VIEW_CLUSTER;
-			if (activity_replaces_board(&r->dash))
+			if (!r->dash.survey.boards.end.born && !r->dash.narration.say)
 				check_nodes_accounted_for(r, w, h);
 		}
 		run_free(r);
@@ -578,7 +579,7 @@ static void test_ring(void **state)
 
 /* --- nodes that report no data --- */
 
-static void test_activity(void **state)
+static void test_default_picture(void **state)
 {
 	struct run *r = run_new(2);
 	(void)state;
@@ -589,14 +590,11 @@ static void test_activity(void **state)
 	add(r, EVENT_LOG, 1, "voted yes", 0);
 	open_run(r);
 	action_key(&r->dash, '1');
-	expect(r, true, "n1 up 2 0 1 1");
-	expect(r, true, "n2 up 0 1 0 0");
-	expect(r, true, "<- c1 transfer amount=10704");
-	expect(r, true, "-> n2 commit txn=7");
-	expect(r, true, "<- n1 prepare txn=7");
-	expect(r, true, "log: voted yes");
+	expect(r, true, "The network and its messages");
+	expect(r, true, "Latest reports and replies");
+	expect(r, true, "n1 ?");
+	expect(r, true, "n2 voted yes");
 	expect(r, false, "first line");
-	expect(r, true, "Call show()");
 	run_free(r);
 
 	r = run_new(2);
@@ -604,7 +602,7 @@ static void test_activity(void **state)
 	open_run(r);
 	action_key(&r->dash, '1');
 	dash_goto(&r->dash, 1);
-	expect(r, false, "Call show()");
+	expect(r, false, "The network and its messages");
 	run_free(r);
 }
 
@@ -642,7 +640,7 @@ int main(void)
 		cmocka_unit_test(test_jumps_agree_with_the_trace),
 		cmocka_unit_test(test_hotstuff_has_no_primary),
 		cmocka_unit_test(test_equivocation), cmocka_unit_test(test_lookup), cmocka_unit_test(test_ring),
-		cmocka_unit_test(test_activity), cmocka_unit_test(test_animation),
+		cmocka_unit_test(test_default_picture), cmocka_unit_test(test_animation),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -565,7 +565,7 @@ static void test_mouse(void **state)
 	assert_true(d->inspector);
 	press(d, "\0331");
 	d->node = 0;
-	assert_true(click(d, "n2   "));
+	assert_true(click(d, "n2 "));
 	assert_int_equal(d->node, 1);
 	assert_false(click(d, "seed"));
 	press(d, "H");
@@ -706,7 +706,7 @@ static void test_wide_cursor(void **state)
 		assert_int_equal(selected, 2); /* in Flow and in Logs */
 		grid_done(&g);
 	}
-	assert_true(screen_has(d, "n1   \u2717 down"));
+	assert_true(screen_has(d, "n1 \u2717 down"));
 	struct dash *ascii = open_dash(true);
 	struct grid g;
 	press(ascii, "1G");

@@ -170,9 +170,6 @@ void dash_draw(struct dash *, struct grid *);
 /* --- the views --- */
 void view_home(struct dash *, struct grid *, struct rect);
 void view_cluster(struct dash *, struct grid *, struct rect);
-/* The Cluster view of a run whose nodes report no data. */
-bool activity_replaces_board(struct dash *);
-void view_activity(struct dash *, struct grid *, struct rect);
 void view_network(struct dash *, struct grid *, struct rect);
 void view_flow(struct dash *, struct grid *, struct rect);
 void view_timeline(struct dash *, struct grid *, struct rect);

@@ -24,6 +24,7 @@ void survey_done(struct survey *s)
 	free(s->spans);
 	free(s->count);
 	boards_done(&s->boards);
+	chart_index_done(&s->charts);
 	series_done(&s->series);
 	traffic_index_done(&s->traffic);
 	*s = (struct survey){ 0 };
@@ -230,6 +231,7 @@ static void note(struct survey *s, struct source *source, const struct event *e)
 	series_see(&s->series, source, &s->now, e);
 	note_place(s, source, e);
 	boards_see(&s->boards, lanes, e);
+	chart_index_add(&s->charts, source, e);
 	traffic_index_add(&s->traffic, source, e);
 	if (e->kind == EVENT_FAULT && fault_is_of_links((int)e->arg))
 		note_cut(s, e);
@@ -244,6 +246,10 @@ bool survey_go(struct survey *s, struct source *source, int64_t budget_ns)
 {
 	struct event batch[BATCH];
 	int64_t until = clock_ns() + budget_ns;
+	if (chart_index_lacks_evidence(&s->charts, source)) {
+		survey_done(s);
+		survey_init(s, source_lanes(source));
+	}
 	while (s->seen < source_count(source)) {
 		struct arena texts;
 		arena_init(&texts);

@@ -6,6 +6,7 @@
 #define DLAB_SURVEY_H
 
 #include "boards.h"
+#include "chart_index.h"
 #include "series.h"
 #include "source.h"
 #include "traffic_index.h"
@@ -61,6 +62,7 @@ struct survey {
 	int nodes;
 	bool clients, services; /* act in it */
 	struct boards boards;
+	struct chart_index charts;
 	struct series series;
 	struct traffic_index traffic;
 };

@@ -110,7 +110,7 @@ static void read_label(const struct picture_view *v, struct axis_item *it)
 		memcpy(it->label, it->item->label, DRAWING_NAME);
 	else if (*it->item->label || (it->shape == AXIS_BAR && it->item->mark == ITEM_GONE))
 		item_label(v, it->item, it->label);
-	if (it->open && v->moment->node[it->item->node].life == LIFE_PAUSED)
+	if (it->open && !v->times && v->moment->node[it->item->node].life == LIFE_PAUSED)
 		memcpy(it->label + strlen(it->label), " (paused)", sizeof " (paused)");
 	it->columns = columns_of(it->label);
 }
@@ -327,9 +327,9 @@ static int lines_needed(const struct axis_layout *l, struct spacing s)
 }
 
 /* The thickest bars that leave a line between rows. Without that line, filled bars would merge. */
-static struct spacing choose_spacing(const struct axis_layout *l)
+static struct spacing choose_spacing(const struct axis_layout *l, int thickest)
 {
-	for (int bar = BAR_LINES_MAX; bar > 0; bar--)
+	for (int bar = thickest; bar > 0; bar--)
 		for (int point = least(bar, 2); point > 0; point--) {
 			struct spacing s = { bar, point, 1 };
 			int spare = l->plot.h - lines_needed(l, s);
@@ -391,7 +391,7 @@ void axis_lay_out(struct axis_layout *l, const struct picture_view *v, struct re
 	l->plot.y += heads;
 	l->plot.h -= heads;
 	choose_lanes(l);
-	struct spacing s = choose_spacing(l);
+	struct spacing s = choose_spacing(l, v->times ? 1 : BAR_LINES_MAX);
 	l->lines = heads + lines_needed(l, (struct spacing){ 1, 1, 1 }) + 2;
 	place_rows(l, s);
 	for (int i = 0; i < l->items; i++)

@@ -2,6 +2,7 @@
  *
  * Shapes are drawn first, and then labels. A label goes inside its bar or onto free cells beside it, so it never covers
  * another label or another item. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -76,6 +77,21 @@ static int line_look(const struct axis_painter *p, const struct axis_item *it)
 
 /* --- the axis and the rows --- */
 
+static void draw_times(struct axis_painter *p, int y)
+{
+	int next = 0;
+	for (const struct axis_label *t = p->v->times, *drawn = NULL; t < p->v->times + p->v->times_n; t++) {
+		char label[AXIS_TICK_TEXT];
+		int x = axis_column(&p->l.scale, t->position);
+		int w = snprintf(label, sizeof label, "%u.%03u s", t->ms / 1000, t->ms % 1000);
+		if (x < next || x + w > p->r.x + p->r.w || (drawn && drawn->ms == t->ms))
+			continue;
+		grid_put(p->g, x, y, LOOK_BOLD, sign(p, 0x252c, '+'));
+		next = grid_str(p->g, x, y + 1, w, LOOK_DIM, label) + 3;
+		drawn = t;
+	}
+}
+
 static void draw_axis(struct axis_painter *p)
 {
 	const struct axis_layout *l = &p->l;
@@ -84,7 +100,9 @@ static void draw_axis(struct axis_painter *p)
 	grid_fill(p->g, (struct rect){ l->plot.x, y, l->plot.w, 1 }, LOOK_PLAIN, grid_glyph(p->g, GLYPH_DASH));
 	grid_put(p->g, right - 1, y, LOOK_PLAIN, grid_glyph(p->g, GLYPH_CURSOR));
 	overflow_text(p->g, p->r.x, y + 1, l->plot.x - p->r.x - 3, LOOK_DIM, l->unit);
-	for (int n = 0, x; (x = axis_tick(&l->scale, n, label)) >= 0; n++) {
+	if (p->v->times)
+		draw_times(p, y);
+	for (int n = 0, x; !p->v->times && (x = axis_tick(&l->scale, n, label)) >= 0; n++) {
 		int w = columns_of(label), start = x - w / 2 + w > right ? right - w : x - w / 2;
 		grid_put(p->g, x, y, LOOK_BOLD, sign(p, 0x252c, '+'));
 		start = n == 0 && start < next ? next : start;
@@ -103,6 +121,8 @@ static void draw_rows(struct axis_painter *p)
 		int y = row->y + (row->h - 1) / 2;
 		overflow_text(p->g, p->r.x, y, l->plot.x - p->r.x - 3, LOOK_BOLD, row->name);
 		grid_fill(p->g, (struct rect){ l->plot.x - 2, row->y, 1, row->h }, LOOK_DIM, grid_glyph(p->g, GLYPH_UP));
+		if (p->v->times)
+			grid_fill(p->g, (struct rect){ l->plot.x, y, l->plot.w, 1 }, LOOK_DIM, grid_glyph(p->g, GLYPH_LIGHT));
 	}
 	take(p, (struct rect){ p->r.x, p->r.y, l->plot.x - 1 - p->r.x, p->r.h });
 }
@@ -167,7 +187,7 @@ static void draw_bar(struct axis_painter *p, struct axis_item *it)
 static void draw_point(struct axis_painter *p, const struct axis_item *it)
 {
 	enum glyph glyph = is_hollow(p, it) ? GLYPH_RING : it->item->mark == ITEM_GONE ? GLYPH_GONE : GLYPH_DOT;
-	int look = bar_look(p, it);
+	int look = p->v->times ? item_look(p->v, it->item) : bar_look(p, it);
 	grid_fill(p->g, it->r, look, is_hollow(p, it) || p->g->ascii ? grid_glyph(p->g, GLYPH_UP) : ' ');
 	grid_put(p->g, it->r.x, middle(it->r), look, grid_glyph(p->g, glyph));
 	take(p, it->r);
@@ -194,10 +214,14 @@ static void draw_arrow(struct axis_painter *p, const struct axis_item *it)
 	bool down = sender->y < it->r.y;
 	int32_t c = grid_glyph(p->g, down ? GLYPH_BELOW : GLYPH_ABOVE);
 	int dy = down ? -1 : 1, end = down ? sender->y + sender->h - 2 : sender->y + 1;
+	if (p->v->times) { /* rows may touch, so the point itself is the arrowhead */
+		grid_put(p->g, it->r.x, it->r.y, item_look(p->v, it->item), is_hollow(p, it) ? grid_glyph(p->g, GLYPH_GONE) : c);
+		c = grid_glyph(p->g, GLYPH_UP);
+	}
 	for (int y = down ? it->r.y - 1 : it->r.y + it->r.h; y != end; y += dy) {
 		if (!is_free(p, it->r.x, y))
 			continue;
-		grid_put(p->g, it->r.x, y, item_look(p->v, it->item), c);
+		grid_put(p->g, it->r.x, y, item_look(p->v, it->item), p->v->times && y + dy == end ? sign(p, 0x25cf, '*') : c);
 		take(p, (struct rect){ it->r.x, y, 1, 1 });
 		c = grid_glyph(p->g, GLYPH_UP);
 	}
@@ -343,7 +367,11 @@ static void draw_items(struct axis_painter *p)
 	for (struct axis_item *it = first; it < end; it++)
 		if (it->r.h && it->shape == AXIS_POINT)
 			draw_point(p, it);
-	for (struct axis_item *it = first; it < end; it++)
+}
+
+static void draw_arrows(struct axis_painter *p)
+{
+	for (const struct axis_item *it = p->l.item; it < p->l.item + p->l.items; it++)
 		if (it->r.h && it->sender >= 0)
 			draw_arrow(p, it);
 }
@@ -383,7 +411,11 @@ void picture_axis(const struct picture_view *v, struct rect r)
 	if (p->l.shows_now)
 		draw_now(p);
 	draw_items(p);
+	if (!v->times)
+		draw_arrows(p);
 	draw_labels(p);
+	if (v->times) /* so many arrows would leave no room for labels */
+		draw_arrows(p);
 	free(p);
 }
 

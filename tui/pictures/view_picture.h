@@ -10,6 +10,12 @@
 
 struct cluster_state;
 
+/* The run's time at a position of an axis that is not to scale. */
+struct axis_label {
+	int position;
+	uint32_t ms;
+};
+
 /* All borrowed. */
 struct picture_view {
 	struct dash *dash;
@@ -20,6 +26,8 @@ struct picture_view {
 	const int *side;   /* of the network partition, by node */
 	uint32_t now_ms;
 	uint32_t fresh_ms; /* what has changed since then is recent */
+	const struct axis_label *times; /* ascending; makes an axis a space-time diagram, with thin rows; or NULL */
+	int times_n;
 };
 
 /* Draws the board's pictures, of which there is at least one. */

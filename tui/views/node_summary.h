@@ -1,4 +1,4 @@
-/* node_summary.h - what the Network view and the activity view both say about nodes. */
+/* node_summary.h - what the Network view and the Cluster view both say about nodes. */
 #ifndef DLAB_NODE_SUMMARY_H
 #define DLAB_NODE_SUMMARY_H
 

@@ -7,7 +7,7 @@
 #include "view_board.h"
 #include "overflow.h"
 #include "text.h"
-#include "view_picture.h"
+#include "view_chart.h"
 
 enum { FRESH_MS = 250, LOOK_AROUND = 1500, CELL_WIDE = 12, SHADE_LEAST = 2, SIDE_TEXT = 80, LEGEND_W = 26 };
 enum { ASK_FRAME_W = 22 }; /* the columns of a client's line that hold neither its request nor its reply */
@@ -475,17 +475,9 @@ static void draw_rows(struct painter *a)
 	draw_legend(a, y);
 }
 
-void view_cluster(struct dash *d, struct grid *g, struct rect r)
+void view_board(struct dash *d, struct grid *g, struct rect r)
 {
-	if (activity_replaces_board(d)) {
-		view_activity(d, g, r);
-		return;
-	}
 	const struct board *b = boards_at(&d->survey.boards, d->source, d->at);
-	if (b->drawing.pictures && !d->table) {
-		view_pictures(d, g, r);
-		return;
-	}
 	struct painter a = { .d = d, .g = g, .now_ms = (uint32_t)(d->t_ns / NS_PER_MS) };
 	uint32_t new_ms = (uint32_t)(FRESH_MS * (d->speed < 1 ? d->speed : 1));
 	a.fresh_ms = a.now_ms > new_ms ? a.now_ms - new_ms : 0;

@@ -16,7 +16,7 @@ struct panes {
 static int board_width(const struct dash *d, int most)
 {
 	struct board_plan plan;
-	if (d->survey.boards.end.drawing.used && !d->table)
+	if ((d->survey.boards.end.drawing.used || !d->survey.boards.end.shown) && !d->table)
 		return most;
 	board_plan_styled(&plan, &d->survey.boards.end, &d->survey.now, source_lanes(d->source),
 		(struct rect){ 0, 0, most, PICTURE_H }, (struct board_style){ .terms = board_terms(d), .first = -1 });

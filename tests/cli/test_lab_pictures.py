@@ -1,0 +1,75 @@
+#!/usr/bin/env python3
+"""The lab's picture in the Cluster view, for real nodes. tests/unit/test_lab_pictures.c has each lab's."""
+import os
+import re
+import shutil
+import subprocess
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+from class_fixtures import DLAB, ROOT, main
+
+WITHOUT_SHOW = f"""import runpy, sys
+sys.path.insert(0, {str(ROOT / "core/sdk/python")!r})
+import dlab
+dlab.Node.show = dlab.Node.show_all = lambda *args, **keys: None
+runpy.run_path(sys.argv[1], run_name="__main__")
+"""
+
+
+def beliefs(screen):
+    """The cells of swim's table, by row."""
+    return [row.split() for row in re.findall(r"((?: +(?:alive|suspect|dead|\?)){8}) *$", screen, re.M)]
+
+
+class LabPictures(unittest.TestCase):
+    def setUp(self):
+        self.folder = Path(tempfile.mkdtemp())
+        self.addCleanup(shutil.rmtree, self.folder)
+        (self.folder / "without_show.py").write_text(WITHOUT_SHOW)
+
+    def dlab(self, *words):
+        return subprocess.run([DLAB, *words], cwd=self.folder, capture_output=True, encoding="utf-8", check=False,
+                              env={**os.environ, "DLAB_NO_SHRINK": "1", "LC_ALL": "C.UTF-8"}).stdout
+
+    def run_python(self, lab, test, node):
+        self.dlab("test", lab, "-t", test, "--", sys.executable, "without_show.py", ROOT / node)
+
+    def screen(self, size, *options):
+        return self.dlab("open", "--view", "cluster", "--size", size, "--still", "-", *options)
+
+    def test_a_failure_is_marked_at_any_size(self):
+        self.run_python("swim", "suspect-pause", "tests/wrong/swim/impatient.py")
+        for size in "60x20", "80x24", "120x35", "200x50":
+            screen = self.screen(size)
+            self.assertRegex(screen, "[✗x] Accuracy")
+            self.assertRegex(screen, "[▶>] +dead +[◀<]")
+        self.assertNotIn("Accuracy", self.screen("120x35", "--keys", "g"))
+
+    def test_show_adds_to_the_picture(self):
+        self.dlab("test", "lamport", "-t", "count-two", "--", sys.executable, ROOT / "solutions/lamport/python/lamport.py")
+        both, table = self.screen("120x35", "--keys", "G"), self.screen("120x35", "--keys", "G:table\n")
+        self.assertIn("Each node's latest timestamp", both)
+        self.assertNotIn("Each node's latest timestamp", table)
+        self.assertEqual(both.splitlines()[2].split(), table.splitlines()[2].split())
+
+    @unittest.skipUnless(shutil.which("go"), "Go is not installed")
+    def test_a_go_node_with_other_message_names_gets_the_same_table(self):
+        for source in (ROOT / "solutions/swim/go").glob("*.*"):
+            text = source.read_text().replace('"ping', '"knock').replace("../../..", str(ROOT))
+            (self.folder / source.name).write_text(text)
+        subprocess.run(["go", "build", "-o", "node", "."], cwd=self.folder, check=True)
+        self.dlab("test", "swim", "-t", "ping-crash", "--", "./node")
+        in_go = self.screen("120x70", "--keys", ":goto 7s\n").split("What each node last said")[1]
+        self.run_python("swim", "ping-crash", "solutions/swim/python/swim.py")
+        in_python = self.screen("120x70", "--keys", ":goto 7s\n")
+        self.assertIn("knock", in_go)
+        self.assertEqual(beliefs(in_go), beliefs(in_python))
+        self.assertIn(["?"] * 8, beliefs(in_go))
+        self.assertEqual(sum(row.count("dead") for row in beliefs(in_go)), 7)
+
+
+if __name__ == "__main__":
+    main()

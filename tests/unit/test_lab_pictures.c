@@ -1,0 +1,200 @@
+/* The labs' pictures: what each derives from a few events, and that no malformed body breaks one. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <cmocka.h>
+
+#include "observer.h"
+#include "run_picture.h"
+
+/* A script has a line for each event: "KIND SRC DST BODY", with ' for ". An arrival belongs to the last send. */
+#define OP(node, request, reply) \
+	"call c1 " node " {'msg_id':1,'type':" request "}\nreply " node " c1 {'in_reply_to':1,'type':" reply "}\n"
+#define MESSAGE(from, to, body) "send " from " " to " {'type':" body "}\nrecv " from " " to "\n"
+#define RPC(from, to, request, reply) \
+	MESSAGE(from, to, request ",'msg_id':2") MESSAGE(to, from, reply ",'in_reply_to':2")
+#define APPEND(to, command, success) \
+	RPC("n1", to, "'append_entries','prev_log_index':0,'entries':[{'term':2,'command':" command "}]", \
+		"'append_entries_ok','success':" success)
+
+static const struct { const char *lab, *script, *cells; } cases[] = {
+	{ "echo", OP("n1", "'echo','echo':1", "'echo_ok','echo':'1'"), "c1 to n1 #1: request=1 reply=\"1\";" },
+	{ "sockets", "sock n1 n1 c1 sent 2 bytes\nsock n1 n1 c1 received 1 byte\n",
+	  "c1: last sent=2 bytes last received=1 byte;" },
+	{ "exactly-once", OP("n2", "'add','delta':5", "'add_ok'") OP("n2", "'add','delta':2", "'error','code':0")
+	  OP("n1", "'read'", "'read_ok','value':10"),
+	  "read at n1: at least (acknowledged)=5 counter returned=10 at most (requested)=7;" },
+	{ "cap", OP("n1", "'cp_write','value':4", "'error','code':11") OP("n2", "'ap_read'", "'ap_read_ok','value':3"),
+	  "cp_write: n1=unavailable at 0.00 s;ap_read: n2=3 at 0.00 s;" },
+	{ "unique-ids", OP("n2", "'generate'", "'generate_ok','id':'a'") "kill n2 n2\nstart n2 n2\n"
+	  OP("n2", "'generate'", "'generate_ok','id':[1, 2]"), "1 before: n2=a;latest: n2=[1,2];" },
+	{ "lamport", MESSAGE("n1", "n2", "'note','time':7") OP("n3", "'lock'", "'lock_ok','asked':2"),
+	  "clock: n1=7;lock: n3=holds the lock, asked at t=2;" },
+	{ "vector", MESSAGE("n2", "n1", "'note','time':{'n2':3,'n1':1}"), "n1: n2=1;n2: n2=3;n3: n2=0;n4: n2=0;" },
+	{ "broadcast", OP("n1", "'broadcast','message':7", "'broadcast_ok'") OP("n2", "'read'", "'read_ok','messages':[7]")
+	  OP("n3", "'read'", "'read_ok','messages':[]") OP("n4", "'read'", "'read_ok'"), "7: n1=new n2=has n3=lacks;" },
+	{ "broadcast", OP("n1", "'read'", "'read_ok','messages':[7]") OP("n2", "'read'", "'read_ok','messages':[7]")
+	  "kill n1 n1\nstart n1 n1\n", "7: n2=has;" },
+	{ "shard", MESSAGE("n1", "n3", "'put','key':'a'") OP("n1", "'join','node':'n4'", "'join_ok'")
+	  OP("n4", "'keys'", "'keys_ok','keys':['b','c']"),
+	  "a: n3=routed to n4=-;b: n4=stores;c: n4=stores;after join(n4): n4=2 keys;" },
+	{ "replication", OP("n1", "'write','key':0,'value':5", "'write_ok'") OP("n2", "'read','key':0", "'read_ok','value':4")
+	  OP("n3", "'write','key':0,'value':6", "'error','code':11"), "0: n1=wrote 5 n2=read 4;" },
+	{ "quorum", OP("n2", "'replica','key':'k'", "'replica_ok','values':[1,2]"), "k: n2=stores [1,2];" },
+	{ "raft", "state n1 n1 {'type':'state','role':'leader','term':2,'vote':'n1'}\n" APPEND("n2", "'x'", "true")
+	  APPEND("n3", "'x'", "false") "apply n1 n1 {'type':'apply','index':1,'term':2,'command':'x'}\n",
+	  "1: n1=t2 x n2=(t2 x);2: n1=leader;" },
+	{ "raft-kv", APPEND("n2", "{'type':'read','key':3}", "true") OP("n1", "'cas','key':3,'from':1,'to':2", "'cas_ok'"),
+	  "1: n1=(t2 read(3)) n2=(t2 read(3));3: n1=wrote 2;" },
+	{ "swim", OP("n1", "'members'", "'members_ok','alive':['n1','n2','n3'],'suspected':['n3']"),
+	  "n1: n1=alive;n2: n1=alive;n3: n1=suspect;n4: n1=dead;" },
+	{ "two-phase-commit", OP("n1", "'transfer','from':0,'to':4,'amount':9", "'error','code':22")
+	  OP("n1", "'read'", "'read_ok','balances':[1]"),
+	  "9 from 0 to 4: participants=n2, n3 decision=aborted: no funds;0 on n2: latest read=1;" },
+	{ "mapreduce", "call c1 n1 {'type':'count','pages':2}\n" RPC("n2", "lin-kv", "'read','key':'page-0'", "'read_ok'")
+	  MESSAGE("n3", "lin-kv", "'read','key':'page-1'"), "0: n2=read;1: n3=began;" },
+	{ "crdt", OP("n1", "'remove','element':3", "'remove_ok'") OP("n2", "'read'", "'read_ok','value':[3]"),
+	  "3: n1=removed n2=has;" },
+	{ "pbft", MESSAGE("n2", "n1", "'commit','view':0,'number':6,'digest':'abcdef'")
+	  MESSAGE("n2", "n1", "'prepare','view':1,'number':6,'digest':'null'")
+	  OP("n3", "'add','amount':2", "'add_ok','number':6,'sum':9"),
+	  "6, view 0: n2=commit abcd;6, view 1: n2=prepare null;6: n3=add(2) = 9;" },
+	{ "kafka", OP("n1", "'send','key':'k','msg':7", "'send_ok','offset':0")
+	  OP("n2", "'poll'", "'poll_ok','msgs':{'k':[[0,8],[1,9]]}")
+	  RPC("n1", "lin-kv", "'cas','key':'partition','to':{'epoch':3,'leader':'n1','isr':['n1','n2']}", "'cas_ok'"),
+	  "0: key k=(7) and 8;1: key k=9;3: n1=leader n2=in sync n3=out n4=out;" },
+	{ "kademlia", OP("n1", "'join','id':1", "'join_ok'") OP("n2", "'join','id':6", "'join_ok'")
+	  "call c1 n1 {'type':'lookup','target':7,'msg_id':5}\n"
+	  RPC("n1", "n2", "'find_node','target':7", "'find_node_ok','contacts':{'n3':2}")
+	  "reply n1 c1 {'type':'lookup_ok','nodes':['n2'],'in_reply_to':5}\n",
+	  "n2: ID=6 ID XOR target=1 asked=hop 1 result=no. 1;n1: ID=1 ID XOR target=6 learned from=origin;" },
+	{ "a lab without a description", OP("n2", "'pop','queue':'q'", "'pop_ok','job':4")
+	  "state n1 n1 {'type':'state','role':'idle'}\n", "state: n1=idle;reply: n2=pop(q): 4;" },
+};
+
+static struct lanes lanes;
+
+static void apply_line(struct observer *v, const char *line)
+{
+	char kind[16], src[16], dst[16];
+	int end = 0;
+	assert_int_equal(sscanf(line, "%15s %15s %15s %n", kind, src, dst, &end), 3);
+	struct event e = { .seq = v->seq + 1, .cause = v->seq, .text = slice_of(line + end),
+		.src = (int16_t)lane_find(&lanes, slice_of(src)), .dst = (int16_t)lane_find(&lanes, slice_of(dst)) };
+	while (strcmp(event_kind_name(e.kind), kind) != 0)
+		e.kind++;
+	const char *reply = strstr(line, "in_reply_to\":");
+	e.arg = e.kind == EVENT_SOCK ? 1 : reply ? strtol(strchr(reply, ':') + 1, NULL, 10) : -1;
+	observer_apply(v, &lanes, &e);
+}
+
+/* Continues from a snapshot after every event, so a snapshot must hold everything. */
+static struct observer *play(const char *lab, const char *script, struct observed_failure failure)
+{
+	struct observer *v = observer_new(run_picture(slice_of(lab), SLICE_NONE), lanes.nodes, &failure);
+	char *copy = xstrdup(script), *rest = NULL;
+	for (char *quote = copy; (quote = strchr(quote, '\''));)
+		*quote = '"';
+	for (char *line = strtok_r(copy, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
+		apply_line(v, line);
+		struct observer *snapshot = observer_clone(v);
+		observer_free(v);
+		v = snapshot;
+	}
+	free(copy);
+	return v;
+}
+
+static void print_column(struct buf *b, const struct chart_table *t, const struct chart_column *c, bool only_evidence)
+{
+	int known = 0;
+	for (int row = 0; row < c->cells; row++) {
+		if (!*c->cell[row].text.s || (only_evidence && !c->cell[row].evidence))
+			continue;
+		if (known++ == 0)
+			buf_printf(b, "%s:", c->name.s);
+		buf_printf(b, " %s=%s", chart_row_name(t, &lanes, row), c->cell[row].text.s);
+	}
+	buf_str(b, known ? ";" : "");
+}
+
+static void expect_cells(const struct observer *v, bool only_evidence, const char *expected)
+{
+	struct buf b = BUF_EMPTY;
+	for (const struct chart_table *t = v->chart.table; t < v->chart.table + CHART_TABLES; t++)
+		for (int i = 0; i < t->columns; i++)
+			print_column(&b, t, &t->column[i], only_evidence);
+	assert_string_equal(buf_cstr(&b), expected);
+	buf_done(&b);
+}
+
+static int marked_items(const struct observer *v)
+{
+	int n = 0;
+	for (int i = 0; i < v->chart.items; i++)
+		n += v->chart.item[i].evidence;
+	return n;
+}
+
+static void test_each_lab(void **state)
+{
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
+		struct observer *v = play(cases[i].lab, cases[i].script, (struct observed_failure){ 0 });
+		expect_cells(v, false, cases[i].cells);
+		assert_int_equal(marked_items(v), 0);
+		for (uint64_t seq = 1; seq <= v->seq; seq++) {
+			struct observer *failed = play(cases[i].lab, cases[i].script, (struct observed_failure){ { seq }, "" });
+			assert_int_equal(marked_items(failed), 1);
+			observer_free(failed);
+		}
+		observer_free(v);
+	}
+}
+
+/* Gives each field in turn another value. The evidence must still be marked. */
+static void test_malformed_bodies(void **state)
+{
+	static const char *const values[] = {
+		"null", "''", "-1", "9223372036854775807", "1e999", "[]", "[[],[0],7,'n9',{}]", "{'n1':[[1],2],'':{}}", "{"
+	};
+	(void)state;
+	for (size_t i = 0; i < ARRAY_LEN(cases); i++)
+		for (const char *script = cases[i].script, *colon = script; (colon = strchr(colon + 1, ':'));)
+			for (size_t k = 0; k < ARRAY_LEN(values); k++) {
+				struct buf b = BUF_EMPTY;
+				buf_printf(&b, "%.*s:%s,'was'%s", (int)(colon - script), script, values[k], colon);
+				struct observer *v = play(cases[i].lab, buf_cstr(&b), (struct observed_failure){ { 1 }, "7 n1" });
+				assert_int_equal(marked_items(v), 1);
+				observer_free(v);
+				buf_done(&b);
+			}
+}
+
+static void test_old_evidence_stays(void **state)
+{
+	enum { VALUES = 3 * CHART_COLUMNS };
+	struct buf b = BUF_EMPTY;
+	(void)state;
+	for (int i = 0; i < VALUES; i++)
+		buf_printf(&b, OP("n1", "'broadcast','message':%d", "'broadcast_ok'"), i);
+	buf_str(&b, OP("n2", "'read'", "'read_ok','messages':[]"));
+	struct observer *v = play("broadcast", buf_cstr(&b),
+		(struct observed_failure){ { 2, 2 * VALUES + 2 }, "n2 lacks 0 at 1.140 s, after 5 s" });
+	expect_cells(v, true, "0: n1=new n2=lacks;");
+	assert_int_equal(marked_items(v), 2);
+	observer_free(v);
+	buf_done(&b);
+}
+
+int main(void)
+{
+	const struct CMUnitTest tests[] = {
+		cmocka_unit_test(test_each_lab), cmocka_unit_test(test_malformed_bodies), cmocka_unit_test(test_old_evidence_stays),
+	};
+	lanes_init(&lanes, 4, 1);
+	return cmocka_run_group_tests(tests, NULL, NULL);
+}

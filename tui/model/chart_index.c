@@ -1,0 +1,99 @@
+#include "chart_index.h"
+
+#include "observer.h"
+#include "run_picture.h"
+#include "shorten.h"
+
+enum { FIRST_INTERVAL = 1024, AHEAD_MAX = 8192 };
+
+void chart_index_done(struct chart_index *x)
+{
+	for (int i = 0; i < x->snapshots; i++)
+		observer_free(x->snapshot[i]);
+	observer_free(x->end);
+	observer_free(x->now);
+	*x = (struct chart_index){ 0 };
+}
+
+static void drop_every_other(struct chart_index *x)
+{
+	int kept = 0;
+	for (int i = 0; i < x->snapshots; i++) {
+		if (i % 2 == 0) {
+			x->snapshot[kept++] = x->snapshot[i];
+		} else {
+			x->bytes -= x->snapshot[i]->bytes;
+			observer_free(x->snapshot[i]);
+		}
+	}
+	x->snapshots = kept;
+	x->interval *= 2;
+}
+
+static void take_snapshot(struct chart_index *x)
+{
+	struct observer *copy = observer_clone(x->end);
+	x->snapshot[x->snapshots++] = copy;
+	x->bytes += copy->bytes;
+	if (x->snapshots == CHART_SNAPSHOTS || x->bytes > CHART_SNAPSHOT_BYTES)
+		drop_every_other(x);
+}
+
+static void begin(struct chart_index *x, struct source *s)
+{
+	struct observed_failure failure = { 0 };
+	const uint64_t *evidence;
+	size_t n = source_evidence(s, &evidence);
+	for (size_t i = 0; i < n && i < OBSERVER_EVIDENCE; i++)
+		failure.evidence[i] = evidence[i];
+	shorten_copy(failure.seen, sizeof failure.seen, slice_of(source_meta(s, STORE_SEEN)));
+	x->end = observer_new(run_picture(slice_of(source_meta(s, STORE_LAB)), slice_of(source_meta(s, STORE_OPTIONS))),
+		source_lanes(s)->nodes, &failure);
+	x->interval = FIRST_INTERVAL;
+	take_snapshot(x);
+}
+
+void chart_index_add(struct chart_index *x, struct source *s, const struct event *e)
+{
+	if (!x->end)
+		begin(x, s);
+	observer_apply(x->end, source_lanes(s), e);
+	if (e->seq % x->interval == 0)
+		take_snapshot(x);
+}
+
+bool chart_index_lacks_evidence(const struct chart_index *x, const struct source *s)
+{
+	const uint64_t *evidence;
+	return x->end && source_evidence(s, &evidence) > 0 && x->end->failure.evidence[0] != evidence[0];
+}
+
+const struct lab_picture *chart_index_picture(struct chart_index *x, struct source *s)
+{
+	if (!x->end)
+		begin(x, s);
+	return x->end->picture;
+}
+
+static void apply(void *observer, const struct lanes *lanes, const struct event *e)
+{
+	observer_apply(observer, lanes, e);
+}
+
+const struct observer *chart_index_at(struct chart_index *x, struct source *s, uint64_t seq)
+{
+	if (!x->end)
+		begin(x, s);
+	if (seq > x->end->seq + AHEAD_MAX)
+		return NULL;
+	const struct observer *nearest = x->end;
+	for (int i = x->snapshots - 1; nearest->seq > seq; i--)
+		nearest = x->snapshot[i];
+	if (!x->now || x->now->seq > seq || x->now->seq < nearest->seq) {
+		observer_free(x->now);
+		x->now = observer_clone(nearest);
+	}
+	source_each(s, (struct event_selection){ x->now->seq + 1, seq, observer_kinds(x->now) }, apply, x->now);
+	x->now->seq = seq;
+	return x->now;
+}
