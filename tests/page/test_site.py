@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """`dlab site`: its links and contents, and its search, answers, language switch and demos in a real browser.
 
-Without DLAB_SOAK, the site is made from a copy of stages/ that has only two demos. SHOTS=FOLDER saves screenshots."""
+Without DLAB_SOAK, the site is made from a copy of stages/ that has only three demos. SHOTS=FOLDER saves screenshots."""
 import base64
 import html
 import os
@@ -19,7 +19,7 @@ from browser import Browser, installed
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
 LAPTOP, PHONE = (1366, 760), (360, 720)
-DEMOS = ("paxos-adopt", "three-chain")
+DEMOS = ("paxos-adopt", "three-chain", "split-brain")
 HOSTILE = """# <img src=x onerror=window.ran=1>
 
 </script><script>window.ran = 1</script> hostile-word `<b>` [a](javascript:alert(1))
@@ -103,6 +103,12 @@ class Files(unittest.TestCase):
 
     def test_a_demo_links_back(self):
         self.assertEqual(Page(site / "demo-three-chain.html").links, ["index.html", "demos.html", "lab-hotstuff.html"])
+
+    def test_no_demo_names_a_key_of_the_dashboard(self):
+        for path in site.glob("demo-*.html"):
+            pictures = re.search("<svg.*</svg>", path.read_text(), re.S)[0]
+            words = " ".join(html.unescape(re.sub("<[^>]*>", " ", pictures)).split())
+            self.assertEqual(re.findall(r"more \[ \]|\bTab\b|\(press|in Operations|cut n\d>", words), [], path.name)
 
     def test_demos_leave_no_run_behind(self):
         self.assertFalse((folder / ".dlab").exists())

@@ -76,6 +76,7 @@ static int print_page(struct buf *b, const char *run_path, struct page_options o
 	char key[32];
 	dash_init(&d, false);
 	int rc = demo_open_recording(&d, &script, run_path, e) == 0 ? player_key(key, sizeof key, e) : -1;
+	d.on_page = true;
 	if (rc == 0)
 		add_page(b, &d, &script, options, key);
 	dash_done(&d);

@@ -86,6 +86,7 @@ struct dash {
 	bool ascii, presenter, blank;
 	bool automatic;             /* a demo continues by itself, after the reading time of each caption */
 	bool single;                /* one view at a time, even in a wide terminal */
+	bool on_page;               /* drawn for a web page, which has no selection and none of our keys */
 	bool table;                 /* Cluster: the table, even if the nodes draw pictures */
 	bool mouse;                 /* clicks are ours; else the terminal marks text with them */
 	struct verbs verbs;
@@ -158,6 +159,11 @@ const struct moment *dash_moment(struct dash *);
 static inline bool dash_shows_excerpt(const struct dash *d)
 {
 	return d->narration.labels.messages && *d->narration.labels.messages && !d->all;
+}
+/* The look that marks the selected node's name; 0 for another node. */
+static inline int dash_selection_look(const struct dash *d, int node)
+{
+	return node == d->node && !d->on_page ? LOOK_REVERSE : 0;
 }
 int64_t dash_end_ns(const struct dash *);
 void dash_say(struct dash *, bool bad, const char *fmt, ...) PRINTF_LIKE(3, 4);

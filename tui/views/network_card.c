@@ -110,7 +110,7 @@ static void draw_title(const struct cluster_state *s, const struct network_layou
 	if (strcmp(status.word, "candidate") == 0)
 		look = LOOK_YELLOW | LOOK_REVERSE;
 	if (!l->circle)
-		look = status.look | (node == s->d->node ? LOOK_REVERSE : 0);
+		look = status.look | dash_selection_look(s->d, node);
 	grid_fill(s->g, r, look, ' ');
 	if (l->circle && node == s->d->node && !s->d->narration.say)
 		grid_put(s->g, r.x, r.y, look, s->g->ascii ? '>' : 0x25b8);

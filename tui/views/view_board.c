@@ -175,7 +175,7 @@ static void draw_name(const struct painter *a, int place, int top)
 	int node = a->p.order[place], x = a->p.r.x + 1 + a->p.group_w, y = top + a->p.tall / 2;
 	int end = a->p.r.x + 1 + a->p.head_w;
 	const char *name = lane_name(a->p.l, node);
-	int life = a->p.m->node[node].life, chosen = node == a->d->node ? LOOK_REVERSE : 0;
+	int life = a->p.m->node[node].life, chosen = dash_selection_look(a->d, node);
 	if (life == LIFE_UP && a->p.b->row[node].leads) {
 		draw_leader(a, node, x, y, top);
 	} else {
@@ -390,13 +390,25 @@ void board_draw_asks(const struct painter *a, int y)
 	}
 	int most = room - told_w > room / 2 ? room - told_w : room / 2;
 	if ((from > 0 || b->asks_dropped) && y - 1 < a->p.r.y + a->p.r.h)
-		overflow_count(a->g, a->p.r.x + 2, y - 1, a->p.r.w - 3, from + (int)b->asks_dropped, "in Operations");
+		overflow_count(a->g, a->p.r.x + 2, y - 1, a->p.r.w - 3, from + (int)b->asks_dropped,
+			a->d->on_page ? "before these" : "in Operations");
 	else if (from > 0)
 		grid_put(a->g, a->p.r.x, a->p.r.y + a->p.r.h - 1, LOOK_YELLOW, grid_glyph(a->g, GLYPH_BELOW));
 	for (int i = from; i < b->asks; i++)
 		draw_ask(a, y++, asked_w < most ? asked_w : most, &b->ask[i]);
 }
 
+static int hidden_votes(const struct board *b, const int *shown, int n)
+{
+	int votes = 0;
+	for (int i = 0; i < b->columns; i++)
+		votes += b->group[b->column[i].group].votes;
+	for (int i = 0; i < n; i++)
+		votes -= b->group[b->column[shown[i]].group].votes;
+	return votes;
+}
+
+/* A web page cannot scroll to other votes, so it counts only the nodes' data. */
 void board_draw_hidden(const struct painter *a, const int *shown, int n, int width)
 {
 	struct board_window *w = &a->d->board;
@@ -406,8 +418,13 @@ void board_draw_hidden(const struct painter *a, const int *shown, int n, int wid
 	w->first = n ? shown[0] : w->first;
 	w->last = n ? shown[n - 1] : w->first;
 	bool hint = n < w->columns && a->d->view == VIEW_CLUSTER && snprintf(NULL, 0, "~ %d more [ ]", hidden) <= width;
+	const char *what = hint ? "[ ]" : "";
+	if (a->d->on_page) {
+		hidden -= hidden_votes(a->p.b, shown, n);
+		what = snprintf(NULL, 0, "~ %d more columns", hidden) > width ? "" : hidden == 1 ? "column" : "columns";
+	}
 	if (hidden > 0)
-		overflow_count(a->g, a->p.r.x + 1, a->p.r.y, width, hidden, hint ? "[ ]" : "");
+		overflow_count(a->g, a->p.r.x + 1, a->p.r.y, width, hidden, what);
 }
 
 /* --- rows --- */

@@ -40,7 +40,7 @@ static void draw_nodes(const struct turned *t)
 		overflow_count(a->g, a->p.r.x + NAME_W + 1, a->p.r.y, a->p.r.w - NAME_W - 1, a->p.l->nodes, "nodes");
 	for (int i = 0; i < a->p.l->nodes && t->cell_w > 0; i++) {
 		int number = i + a->p.l->first, x = t->x[i], life = a->p.m->node[i].life;
-		int look = life == LIFE_DOWN ? LOOK_RED : i == a->d->node ? LOOK_REVERSE : LOOK_PLAIN;
+		int look = life == LIFE_DOWN ? LOOK_RED : dash_selection_look(a->d, i);
 		if (number >= 10)
 			grid_put(a->g, x, a->p.r.y, look, '0' + number / 10 % 10);
 		grid_put(a->g, x, a->p.r.y + 1, look, '0' + number % 10);

@@ -21,8 +21,8 @@ static void draw_omitted(const struct cluster_state *s, const struct omitted *o,
 	struct buf b = BUF_EMPTY;
 	add_item(&b, s->traffic->partial, "earlier events (loading)");
 	add_count(&b, o->nodes, "node");
-	add_item(&b, o->nodes > 0, "Tab turns the page");
-	add_item(&b, other != NULL, other);
+	add_item(&b, o->nodes > 0 && !s->d->on_page, "Tab turns the page");
+	add_item(&b, other && !s->d->on_page, other);
 	add_count(&b, o->labels, "label");
 	add_count(&b, o->links, "link");
 	add_item(&b, o->details, "details");
