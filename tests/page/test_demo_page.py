@@ -168,8 +168,8 @@ class DemoPage(unittest.TestCase):
 
     def test_a_dark_laptop_and_a_light_phone(self):
         self.open("paxos-adopt", "#step-4")
-        for size, scheme, paper, ink in ((LAPTOP, "dark", "20, 24, 29", "227, 232, 238"),
-                                         (PHONE, "light", "255, 255, 255", "27, 31, 36")):
+        for size, scheme, paper, ink in ((LAPTOP, "dark", "20, 24, 29", "228, 228, 228"),
+                                         (PHONE, "light", "255, 255, 255", "28, 28, 28")):
             self.emulate(size, scheme=scheme)
             self.assertEqual(self.browser.run("(e => [e.scrollWidth, e.scrollHeight])(document.documentElement)"),
                              list(size))

@@ -194,7 +194,8 @@ static struct chart_text omissions(const struct table_plan *p)
 	int rows = p->t->node_rows + p->t->named_rows - p->rows;
 	bool columns = p->columns < p->t->columns || p->t->dropped;
 	if (rows)
-		return chart_printf("%s %d more row%s%s%s", mark, rows, rows > 1 ? "s" : "", p->t->node_rows ? " (Tab)" : "",
+		return chart_printf("%s %d more row%s%s%s", mark, rows, rows > 1 ? "s" : "",
+			p->t->node_rows && !p->s->d->on_page ? " (Tab)" : "",
 			columns ? ", more columns" : "");
 	return columns ? chart_printf("%s more", mark) : (struct chart_text){ "" };
 }
