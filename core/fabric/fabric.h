@@ -62,8 +62,7 @@ struct cluster {
 	const char *marker;       /* value of DLAB_SESSION in the nodes' environment (guard.h) */
 	struct guard *guard;      /* told of every process; NULL: none */
 	struct boxes *boxes;      /* sim, proc: each node in a box of its own (box.h); NULL: in none */
-	struct fork_servers *fork_servers; /* sim: for this command (fork_server.h); NULL: every start is cold */
-	struct node_pool *pool;   /* sim: processes of this command from earlier runs (node_pool.h); NULL: none */
+	struct launcher *launcher; /* sim, proc: for this command (launcher.h); NULL: every start is cold */
 	bool strangers;           /* sim, proc: each node as another user (stranger.h) */
 	const char *image;        /* docker: what the nodes run in; NULL: the agents' own image */
 	int64_t init_limit_ns;    /* 10 s by default */

@@ -24,7 +24,8 @@
 #include "child.h"
 #include "fabric_sim.h"
 #include "guard.h"
-#include "node_pool.h"
+#include "launcher.h"
+#include "profile.h"
 #include "server_node.h"
 
 enum { EXIT_WAIT_MS = 1000, QUIET_CHECK = 64, SETTLE_MS = 50, DRAIN_ROUNDS = 4 };
@@ -402,8 +403,8 @@ static uint64_t sim_post(struct fabric *f, const struct parcel *parcel, struct e
 
 static void offer_for_reuse(struct fabric *f, int node)
 {
-	if (!f->own[node].vtime && !f->init_pending[node] && !f->cluster.clock_ns)
-		node_pool_offer(f->cluster.pool, &f->child[node]);
+	if (!f->own[node].vtime && !f->init_pending[node])
+		launcher_offer(f->cluster.launcher, &f->child[node]);
 }
 
 static void kill_nodes(struct fabric *f, lane_set nodes)
@@ -421,7 +422,7 @@ static int sim_fault(struct fabric *f, const struct fault *fault, struct err *e)
 	int rc = 0;
 	switch (fault->kind) {
 	case FAULT_KILL:
-		kill_nodes(f, fault->from);
+		PROFILED(PROFILE_STARTS, kill_nodes(f, fault->from));
 		return 0;
 	case FAULT_START:
 		for (int i = 0; i < f->cluster.lanes->nodes && rc == 0; i++)
@@ -457,12 +458,12 @@ static int sim_fault(struct fabric *f, const struct fault *fault, struct err *e)
 static void collect_inits(struct fabric *f)
 {
 	if (f->inits > 0 && f->manner == MANNER_UNKNOWN)
-		own_find_manner(f);
+		PROFILED(PROFILE_STARTS, own_find_manner(f));
 	/* Report a node that hung before waiting for the others: they run the same program. */
 	f->hung = f->hung && f->router.queue.n > 0;
 	for (int i = 0; f->inits > 0 && !f->hung && i < f->cluster.lanes->nodes; i++)
 		if (f->init_pending[i])
-			read_step(f, i);
+			PROFILED(PROFILE_STARTS, read_step(f, i));
 }
 
 static bool has_spoken(const struct child *c)
@@ -598,7 +599,6 @@ static void sim_close(struct fabric *f)
 		writes_free(f->writes[i]);
 		disk_free(f->disk[i]);
 	}
-	node_pool_end_run(f->cluster.pool);
 	sim_net_close(f);
 	file_times_done(&f->files);
 	guard_sweep_descendants(f->cluster.marker, f->cluster.guard);

@@ -11,12 +11,12 @@
 #include "files.h"
 #include "fork_server.h"
 #include "guard.h"
-#include "node_pool.h"
+#include "launcher.h"
+#include "profile.h"
 #include "python_command.h"
 #include "rough_clock.h"
 #include "rust_program.h"
 #include "stranger.h"
-#include "warm_start.h"
 #include "workspace.h"
 
 extern char **environ;
@@ -97,14 +97,6 @@ static unsigned hash_seed(const struct router *r, int node)
 	return python_hash_seed(r->cluster->seed, node, (unsigned)r->node[node].incarnation);
 }
 
-/* In virtual time only with disk faults. Otherwise once a cold start has shown that the program runs in lockstep. */
-static bool may_fork(const struct router *r, bool keeps_time)
-{
-	const struct cluster *c = r->cluster;
-	bool suits = keeps_time ? c->has_disks : c->manner && *c->manner == MANNER_LOCKSTEP;
-	return c->fork_servers && r->lockstep && suits && !c->strangers;
-}
-
 /* With or without a fork server, so that both give the same run. */
 static bool starts_instantly(const struct cluster *c)
 {
@@ -113,13 +105,6 @@ static bool starts_instantly(const struct cluster *c)
 	if (command)
 		command_free(command);
 	return is_python;
-}
-
-static bool may_reuse(const struct router *r)
-{
-	const struct cluster *c = r->cluster;
-	return c->pool && r->lockstep && c->manner && *c->manner == MANNER_LOCKSTEP && !c->boxes && !c->strangers &&
-		!c->clock_ns && !needs_hash_keys(r);
 }
 
 /* The environment of a node that is about to start. `keeps_time`: it has a clock of its own. */
@@ -236,19 +221,26 @@ static int start_vtime(const void *ctx, const struct child_spec *spec, const int
 	return error;
 }
 
+static enum start_timing timing_of(const struct router *r, bool in_vtime)
+{
+	const enum manner *manner = r->cluster->manner;
+	if (!r->lockstep)
+		return TIMING_REAL;
+	if (in_vtime)
+		return TIMING_VIRTUAL;
+	return manner && *manner == MANNER_LOCKSTEP ? TIMING_LOCKSTEP : TIMING_UNKNOWN;
+}
+
 static int spawn(const struct router *r, const struct box_place *place, const struct vtime_place *vtime,
 	const struct child_spec *spec, struct child *child, struct err *e)
 {
 	const struct cluster *c = r->cluster;
-	const struct warm_start warm = { .servers = c->fork_servers, .hash_seed = hash_seed(r, place->node),
+	const struct start_facts facts = { .timing = timing_of(r, vtime), .node = place->node,
+		.isolation = c->strangers ? ISOLATION_USER : c->boxes ? ISOLATION_SANDBOX : ISOLATION_NONE,
+		.has_disk = c->has_disks, .has_sockets = vtime && vtime->spec.net, .has_rough_clock = c->clock_ns };
+	const struct launch node = { .spec = spec, .hash_seed = hash_seed(r, place->node), .folder = c->data_root,
 		.box = c->boxes ? place : NULL, .clock = vtime ? &vtime->spec : NULL, .vtime = vtime ? vtime->vtime : NULL };
-	if (!vtime && may_reuse(r))
-		return node_pool_spawn(c->pool, warm.hash_seed, c->data_root, child, spec, e);
-	if (!may_fork(r, vtime))
-		return child_spawn(child, spec, e);
-	if (!vtime && !c->boxes)
-		return fork_servers_spawn(c->fork_servers, warm.hash_seed, child, spec, e);
-	return warm_start(&warm, spec, child) ? 0 : child_spawn(child, spec, e);
+	return launcher_spawn(c->launcher, facts, &node, child, e);
 }
 
 static int start(const struct router *r, int node, char **env, struct vtime_place *vtime, struct child *child,
@@ -269,7 +261,8 @@ static int start(const struct router *r, int node, char **env, struct vtime_plac
 		spec.start = start_vtime;
 		spec.start_ctx = vtime;
 	}
-	int rc = spawn(r, &place, vtime, &spec, child, e);
+	int rc;
+	PROFILED(PROFILE_STARTS, rc = spawn(r, &place, vtime, &spec, child, e));
 	if (argv)
 		command_free(argv);
 	free(data);

@@ -13,17 +13,33 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "clock_protocol.h"
+
 enum { TICK_NS = 16000000, START_NS = 500000000, NS_PER_S = 1000000000 };
 /* Reading this clock id begins the day again. A node that the fork server starts does so, because it has no exec. */
 enum { RESTART_CLOCK = 0x646c6162 };
 
 static int64_t first_ns, begun_ns;
+static int is_hosted;
+static uint64_t incarnation;
 
 static int64_t monotonic_ns(void)
 {
 	struct timespec t = { 0 };
 	syscall(SYS_clock_gettime, CLOCK_MONOTONIC, &t);
 	return (int64_t)t.tv_sec * NS_PER_S + t.tv_nsec;
+}
+
+static void follow_setting(void)
+{
+	struct clock_setting setting;
+	if (syscall(SYS_pread64, (long)CLOCK_SETTING_FD, &setting, sizeof setting, 0L) != sizeof setting)
+		_exit(EXIT_FAILURE); /* dlab repeats the run with cold starts */
+	if (setting.incarnation == __atomic_load_n(&incarnation, __ATOMIC_ACQUIRE))
+		return;
+	first_ns = setting.begin_ns;
+	begun_ns = monotonic_ns();
+	__atomic_store_n(&incarnation, setting.incarnation, __ATOMIC_RELEASE);
 }
 
 /* It begins when it is first asked, and stands until any process has started: who takes the time of its start for the
@@ -33,8 +49,11 @@ static int64_t day_ns(void)
 	if (!begun_ns) {
 		const char *text = getenv("DLAB_CLOCK");
 		first_ns = text ? strtoll(text, NULL, 10) : 0;
+		is_hosted = getenv(CLOCK_HOSTED_VARIABLE) != NULL;
 		begun_ns = monotonic_ns();
 	}
+	if (is_hosted)
+		follow_setting();
 	if (!first_ns) { /* the library was loaded only for hash_keys.c */
 		struct timespec t = { 0 };
 		syscall(SYS_clock_gettime, CLOCK_REALTIME, &t);

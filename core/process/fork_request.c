@@ -1,6 +1,7 @@
 #include "fork_request.h"
 
 #include <poll.h>
+#include <stdlib.h>
 #include <sys/socket.h>
 
 #include "fork_server_source.h" /* made from fork_server.py */
@@ -32,6 +33,11 @@ bool fork_env_has_clock(char *const *env)
 	return env[0] && env[1] && starts_with(env[0], "LD_PRELOAD=") && starts_with(env[1], "DLAB_CLOCK=");
 }
 
+int64_t fork_env_clock_ns(char *const *env)
+{
+	return fork_env_has_clock(env) ? strtoll(env[1] + strlen("DLAB_CLOCK="), NULL, 10) : 0;
+}
+
 char **fork_server_env(char *const *env)
 {
 	static const char *const needed[] = { (GUARD_VARIABLE "="), "PYTHONHASHSEED=", "PATH=", "HOME=" };
@@ -59,13 +65,18 @@ bool fork_send(int control, struct slice text, const int *fds, size_t count)
 	return text.n <= REQUEST_BYTES && sendmsg(control, &message, MSG_NOSIGNAL | MSG_DONTWAIT) == (ssize_t)text.n;
 }
 
+void fork_add_variables(struct buf *text, char *const *env)
+{
+	for (size_t i = 0; fork_env_has_clock(env) && i < ROUGH_CLOCK_ENTRIES; i++)
+		buf_add(text, env[i], strlen(env[i]) + 1);
+	for (char *const *entry = env + find_own_variables(env); *entry; entry++)
+		buf_add(text, *entry, strlen(*entry) + 1);
+}
+
 bool fork_send_request(int control, char *const *env, const int fds[3])
 {
 	struct buf text = BUF_EMPTY;
-	for (size_t i = 0; fork_env_has_clock(env) && i < ROUGH_CLOCK_ENTRIES; i++) /* they differ from run to run */
-		buf_slice(&text, (struct slice){ env[i], strlen(env[i]) + 1 });
-	for (char *const *entry = env + find_own_variables(env); *entry; entry++)
-		buf_slice(&text, (struct slice){ *entry, strlen(*entry) + 1 });
+	fork_add_variables(&text, env);
 	bool sent = fork_send(control, buf_as_slice(&text), fds, 3);
 	buf_done(&text);
 	return sent;

@@ -12,6 +12,10 @@ struct slice fork_server_program(void);
 
 /* True if the library of rough_clock.h is loaded. */
 bool fork_env_has_clock(char *const *env);
+/* When that clock begins; 0 without the library. */
+int64_t fork_env_clock_ns(char *const *env);
+/* Appends the variables that differ between starts, each with a zero byte: those of the clock, and the node's own. */
+void fork_add_variables(struct buf *, char *const *env);
 /* What all nodes of a server have in common. The array is owned by the caller; its strings are borrowed. */
 char **fork_server_env(char *const *env);
 

@@ -14,10 +14,12 @@
 #include "workspace.h"
 
 enum { RUNS_PER_HASH_SEEDS = 256 }; /* consecutive run seeds that share their hash seeds, and so their servers */
+enum { COMPILER_WARNS = -2, INSPECTS_STACK = -3, SCRIPT_CHANGED = -4 }; /* a server sends these instead of a pid */
 
 struct server {
 	struct child process; /* pid 0: not running */
 	int control;
+	int64_t answer; /* to its start, or to the last request */
 	unsigned hash_seed;
 	bool has_clock; /* the library of rough_clock.h is loaded */
 };
@@ -26,7 +28,7 @@ struct fork_servers {
 	char **argv;         /* owned; the servers' command */
 	const char *cwd;     /* borrowed */
 	struct guard *guard; /* borrowed */
-	bool failed;         /* all further starts are cold */
+	const char *failure; /* static; why all further starts are cold, or NULL */
 	struct server server[HASH_SEEDS];
 	struct snapshot_servers *snapshots; /* owned */
 };
@@ -41,8 +43,7 @@ unsigned python_hash_seed(uint64_t run_seed, int node, unsigned incarnation)
 
 struct fork_servers *fork_servers_new(char *const *argv, const char *cwd, struct guard *guard)
 {
-	const char *setting = getenv("DLAB_FORK_SERVER");
-	char **command = setting && strcmp(setting, "0") == 0 ? NULL : python_command_from_stdin(argv, cwd ? cwd : ".");
+	char **command = python_command_from_stdin(argv, cwd ? cwd : ".");
 	if (!command)
 		return NULL;
 	struct fork_servers *all = xmalloc(sizeof *all);
@@ -59,9 +60,9 @@ char *fork_servers_script(const struct fork_servers *all)
 	return **word == '/' || !all->cwd ? xstrdup(*word) : xasprintf("%s/%s", all->cwd, *word);
 }
 
-bool fork_servers_have_failed(const struct fork_servers *all)
+const char *fork_servers_failure(const struct fork_servers *all)
 {
-	return all->failed;
+	return all ? all->failure : NULL;
 }
 
 struct snapshot_servers *fork_servers_snapshots(const struct fork_servers *all)
@@ -124,7 +125,8 @@ static bool server_start(struct fork_servers *all, struct server *s, char *const
 	struct slice program = fork_server_program();
 	rc = child_write(&s->process, program.s, program.n);
 	close_end(&s->process.in);
-	bool ready = rc == 0 && fork_receive_number(s->control) == s->process.pid && !has_printed(&s->process);
+	s->answer = rc == 0 ? fork_receive_number(s->control) : -1;
+	bool ready = s->answer == s->process.pid && !has_printed(&s->process);
 	close_end(&s->process.out);
 	close_end(&s->process.err);
 	return ready;
@@ -140,9 +142,10 @@ static bool is_our_child(pid_t pid)
 static int fork_node(const void *server, const struct child_spec *spec, const int fds[3], struct child *c,
 	struct err *e)
 {
-	int control = ((const struct server *)server)->control;
-	pid_t one = fork_send_request(control, spec->env, fds) ? (pid_t)fork_receive_number(control) : -1;
-	pid_t other = one < 0 ? -1 : (pid_t)fork_receive_number(control), pid = one > other ? one : other;
+	struct server *s = (struct server *)(uintptr_t)server;
+	s->answer = fork_send_request(s->control, spec->env, fds) ? fork_receive_number(s->control) : -1;
+	pid_t one = (pid_t)s->answer;
+	pid_t other = one < 0 ? -1 : (pid_t)fork_receive_number(s->control), pid = one > other ? one : other;
 	if (pid > 0 && (one == 0 || other == 0) && is_our_child(pid)) {
 		c->pid = pid;
 		return 0;
@@ -163,17 +166,34 @@ static struct server *server_for(struct fork_servers *all, unsigned hash_seed, c
 	return s->process.pid || server_start(all, s, env) ? s : NULL;
 }
 
-int fork_servers_spawn(struct fork_servers *all, unsigned hash_seed, struct child *c, const struct child_spec *spec,
-	struct err *e)
+static const char *explain_failure(int64_t answer, bool was_ready)
 {
+	switch (answer) {
+	case COMPILER_WARNS:
+		return "Python's compiler warns about the program";
+	case INSPECTS_STACK:
+		return "the program inspects its stack, as traceback.print_stack does";
+	case SCRIPT_CHANGED:
+		return "the program has changed";
+	default:
+		return was_ready ? "the fork server did not answer"
+				 : "the fork server needs CPython 3.9 or later, without start-up hooks or start-up output";
+	}
+}
+
+const char *fork_servers_spawn(struct fork_servers *all, unsigned hash_seed, struct child *c,
+	const struct child_spec *spec)
+{
+	if (all->failure)
+		return all->failure;
 	struct err ignored;
 	struct child_spec forked = *spec;
 	forked.start = fork_node;
-	forked.start_ctx = all->failed ? NULL : server_for(all, hash_seed, spec->env);
+	forked.start_ctx = server_for(all, hash_seed, spec->env);
 	if (forked.start_ctx && child_spawn(c, &forked, &ignored) == 0)
-		return 0;
-	all->failed = true;
+		return NULL;
+	all->failure = explain_failure(all->server[hash_seed % HASH_SEEDS].answer, forked.start_ctx);
 	for (size_t i = 0; i < HASH_SEEDS; i++)
 		server_stop(all, &all->server[i]);
-	return child_spawn(c, spec, e);
+	return all->failure;
 }

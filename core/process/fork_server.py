@@ -39,6 +39,7 @@ SNAPSHOT_CONTROL_FD = 1
 SIGSTOP = 19  # on x86-64 and arm64, the only machines with snapshots
 REPORT_FD = 200  # far from the descriptors that the program gets
 RESTART_CLOCK = 0x646c6162  # as in preload/clock.c
+COMPILER_WARNS, INSPECTS_STACK, SCRIPT_CHANGED = -2, -3, -4  # as in fork_server.c
 REQUEST_BYTES = REPORT_BYTES = 60000
 # Importing these has no effect outside the process, and does not depend on which node it is. `random` reseeds
 # itself after a fork.
@@ -75,6 +76,11 @@ def version_of(path: str) -> "tuple[int, int, int]":
     return status.st_ino, status.st_size, status.st_ctime_ns
 
 
+def refuse(reason: int) -> None:
+    os.write(CONTROL_FD, b"%d" % reason)
+    sys.exit(1)
+
+
 def compile_file(path: str) -> None:
     """Exits if the compiler prints a warning, which belongs in each node's log."""
     version = version_of(path)
@@ -83,8 +89,10 @@ def compile_file(path: str) -> None:
     sys.stderr = printed = io.StringIO()
     compiled[path] = version, compile(source, path, "exec", dont_inherit=True)
     sys.stderr = sys.__stderr__
-    if printed.getvalue() or any(word in source for word in STACK_WORDS):
-        sys.exit(1)
+    if printed.getvalue():
+        refuse(COMPILER_WARNS)
+    if any(word in source for word in STACK_WORDS):
+        refuse(INSPECTS_STACK)
 
 
 class CachedCode:
@@ -212,6 +220,8 @@ def set_variables(variables: bytes) -> None:
         known.pop(name, None)
         known[name] = value
         os.putenv(name, value)
+    if b"DLAB_CLOCK" in known:
+        time.clock_gettime(RESTART_CLOCK)
 
 
 def become_node(variables: bytes, pipes: "list[int]") -> None:
@@ -220,8 +230,6 @@ def become_node(variables: bytes, pipes: "list[int]") -> None:
         os.dup2(pipe, number)
         os.close(pipe)
     set_variables(variables)
-    if "DLAB_CLOCK" in os.environ:
-        time.clock_gettime(RESTART_CLOCK)
 
 
 # --- reusing the process in later runs (node_pool.h, preload/checkpoint_protocol.h) ---
@@ -289,7 +297,7 @@ def serve(script: str) -> "tuple[object, dict[str, object]]":
     while True:
         variables, pipes = receive(control)
         if version_of(script) != compiled[script][0]:
-            sys.exit(0)
+            refuse(SCRIPT_CHANGED)
         if first and first.has_ended():
             preload(first.report)
             pose_as(script)

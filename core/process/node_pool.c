@@ -1,6 +1,5 @@
 #include "node_pool.h"
 
-#include <fcntl.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -8,13 +7,11 @@
 #include <unistd.h>
 
 #include "../preload/checkpoint_protocol.h"
+#include "fork_request.h"
 #include "fork_server.h"
-#include "guard.h"
-#include "host_command.h"
 #include "plain_program.h"
 #include "pooled_process.h"
 #include "preload_library.h"
-#include "runtime_pool.h"
 #include "checkpoint_library.h" /* made from core/preload/checkpoint*.c */
 
 enum {
@@ -27,7 +24,6 @@ enum {
 	RESTORE_LIMIT_MS = 1000,
 	FAILURES_TOLERATED = 4,
 	RESTORES_PER_FAILURE = 8,
-	PIPES = 3,
 };
 
 /* What a process must have in common with a node in order to become it. */
@@ -38,24 +34,19 @@ struct shape {
 };
 
 struct pooled {
-	pid_t pid;
+	struct pooled_process os;
 	struct shape shape;
 	uint64_t last_run;
-	bool waiting;
-	int pipe[PIPES], pipe_bytes[PIPES]; /* owned, while it is waiting */
-	uint64_t checkpoint_bytes;            /* 0 until it has been restored once */
-	int64_t cpu_ns;
+	uint64_t checkpoint_bytes; /* 0 until it has been restored once */
 };
-
-enum suitability { NOT_EXAMINED, SUITABLE, UNSUITABLE };
 
 struct node_pool {
 	struct fork_servers *servers; /* borrowed */
 	struct guard *guard;          /* borrowed */
-	struct runtime_pool *runtimes; /* owned; or NULL */
 	char *path;                   /* owned; the program or its script */
 	struct stat version;          /* of that file, when the pool was made */
-	enum suitability program;
+	bool is_examined;
+	const char *unsuitable;       /* static; why the program gets no further checkpoints, or NULL */
 	uint64_t run, restores, failures, bytes_max;
 	size_t n;
 	struct pooled process[PROCESSES_MAX];
@@ -76,25 +67,17 @@ static uint64_t memory_budget(void)
 	return share < CHECKPOINT_BYTES_MAX ? share : CHECKPOINT_BYTES_MAX;
 }
 
-struct node_pool *node_pool_new(char *const *argv, const char *cwd, struct fork_servers *servers, struct guard *guard)
+struct node_pool *node_pool_new(const char *program, struct fork_servers *servers, struct guard *guard)
 {
-	const char *setting = getenv("DLAB_REUSE");
-	if ((setting && strcmp(setting, "0") == 0) || getenv("LD_PRELOAD") || getenv(CHECKPOINT_VARIABLE))
-		return NULL;
 	struct node_pool *pool = xcalloc(1, sizeof *pool);
 	pool->servers = servers;
 	pool->guard = guard;
-	pool->path = servers ? fork_servers_script(servers) : xstrdup(argv[0]);
+	pool->path = servers ? fork_servers_script(servers) : xstrdup(program);
 	pool->version = version_of(pool->path);
-	pool->runtimes = runtime_pool_new(host_command(argv, cwd), guard);
-	pool->program = servers ? SUITABLE : pool->runtimes ? UNSUITABLE : NOT_EXAMINED;
+	pool->is_examined = servers;
+	pool->unsuitable = getenv(CHECKPOINT_VARIABLE) ? CHECKPOINT_VARIABLE " is set" : NULL;
 	pool->bytes_max = memory_budget();
 	return pool;
-}
-
-struct runtime_pool *node_pool_runtimes(const struct node_pool *pool)
-{
-	return pool ? pool->runtimes : NULL;
 }
 
 static void forget(struct node_pool *pool, struct pooled *p)
@@ -102,59 +85,36 @@ static void forget(struct node_pool *pool, struct pooled *p)
 	*p = pool->process[--pool->n];
 }
 
-/* Hands a waiting process over to the caller. */
-static struct child release(struct node_pool *pool, struct pooled *p)
-{
-	guard_spare(pool->guard, p->pid, false);
-	p->waiting = false;
-	p->last_run = pool->run;
-	return (struct child){ .pid = p->pid, .in = p->pipe[0], .out = p->pipe[1], .err = p->pipe[2], .sweep = -1 };
-}
-
-static void end_child(struct child *c)
-{
-	child_kill(c);
-	child_done(c);
-}
-
 /* Keeps only the waiting processes that were a node in run `oldest` or later. */
 static void evict(struct node_pool *pool, uint64_t oldest)
 {
 	for (size_t i = pool->n; i-- > 0;) {
 		struct pooled *p = &pool->process[i];
-		if (p->waiting && p->last_run >= oldest)
+		if (p->os.waiting && p->last_run >= oldest)
 			continue;
-		if (p->waiting) {
-			struct child c = release(pool, p);
-			end_child(&c);
-		}
+		pooled_end(&p->os, pool->guard);
 		forget(pool, p);
 	}
 }
 
 void node_pool_end_run(struct node_pool *pool)
 {
-	if (!pool)
-		return;
 	pool->run++;
 	evict(pool, pool->run > IDLE_RUNS_MAX ? pool->run - IDLE_RUNS_MAX : 0);
 }
 
 void node_pool_free(struct node_pool *pool)
 {
-	if (!pool)
-		return;
 	evict(pool, UINT64_MAX);
-	runtime_pool_free(pool->runtimes);
 	free(pool->path);
 	free(pool);
 }
 
 int64_t node_pool_cpu_ns(const struct node_pool *pool)
 {
-	int64_t sum = runtime_pool_cpu_ns(node_pool_runtimes(pool));
-	for (size_t i = 0; pool && i < pool->n; i++)
-		sum += pool->process[i].cpu_ns;
+	int64_t sum = 0;
+	for (size_t i = 0; i < pool->n; i++)
+		sum += pool->process[i].os.cpu_ns;
 	return sum;
 }
 
@@ -166,13 +126,10 @@ static struct shape make_request(struct buf *request, char *const *env, unsigned
 	struct shape shape = { .hash_seed = hash_seed };
 	uint32_t bytes = 0;
 	buf_add(request, (const char *)&bytes, sizeof bytes);
-	while (*env && strncmp(*env, CHECKPOINT_FIRST_OWN_VARIABLE, strlen(CHECKPOINT_FIRST_OWN_VARIABLE)) != 0)
-		env++;
-	for (; *env; env++) {
-		buf_add(request, *env, strlen(*env) + 1);
-		for (const char *name = *env; *name && *name != '='; name++)
+	fork_add_variables(request, env);
+	for (const char *entry = request->s + sizeof bytes; entry < request->s + request->n; entry += strlen(entry) + 1)
+		for (const char *name = entry; *name && *name != '='; name++)
 			shape.names = rng_derive(shape.names, (unsigned char)*name);
-	}
 	shape.value_bytes = bytes = (uint32_t)(request->n - sizeof bytes);
 	memcpy(request->s, &bytes, sizeof bytes);
 	return shape;
@@ -183,44 +140,30 @@ static struct pooled *find_waiting(struct node_pool *pool, struct shape shape)
 {
 	struct pooled *best = NULL;
 	for (struct pooled *p = pool->process; p < pool->process + pool->n; p++)
-		if (p->waiting && p->last_run < pool->run && p->shape.hash_seed == shape.hash_seed &&
+		if (p->os.waiting && p->last_run < pool->run && p->shape.hash_seed == shape.hash_seed &&
 			p->shape.names == shape.names && p->shape.value_bytes >= shape.value_bytes &&
 			(!best || p->last_run > best->last_run))
 			best = p;
 	return best;
 }
 
-/* What the last node logged after its last step. */
-static void discard_log(int fd)
-{
-	char text[4096];
-	while (read(fd, text, sizeof text) > 0)
-		;
-}
-
 static bool reuse(struct node_pool *pool, struct pooled *p, struct slice request, struct child *c)
 {
-	*c = release(pool, p);
-	discard_log(c->err);
-	bool ready = true;
-	for (int i = 0; i < PIPES; i++)
-		ready = ready && fcntl(p->pipe[i], F_SETPIPE_SZ, p->pipe_bytes[i]) >= 0;
-	if (ready && child_write(c, request.s, request.n) == 0)
+	p->last_run = pool->run;
+	if (pooled_resume(&p->os, pool->guard, request, c))
 		return true;
-	end_child(c);
 	forget(pool, p);
 	return false;
 }
 
-static bool wants_more(const struct node_pool *pool)
+static bool has_room(const struct node_pool *pool)
 {
 	uint64_t bytes = 0, largest = 0;
 	for (const struct pooled *p = pool->process; p < pool->process + pool->n; p++) {
 		bytes += p->checkpoint_bytes;
 		largest = p->checkpoint_bytes > largest ? p->checkpoint_bytes : largest;
 	}
-	return pool->program == SUITABLE && pool->run >= RUNS_BEFORE_REUSE && pool->n < PROCESSES_MAX &&
-		bytes + largest <= pool->bytes_max;
+	return pool->n < PROCESSES_MAX && bytes + largest <= pool->bytes_max;
 }
 
 /* The environment entry that makes a node load the library; NULL if that is impossible. Owned by the caller. */
@@ -234,9 +177,8 @@ static char *library_entry(const struct node_pool *pool, const char *folder)
 	return entry;
 }
 
-/* `extra` may be NULL. */
-static int spawn_with(struct node_pool *pool, unsigned hash_seed, char *extra, struct child *c,
-	const struct child_spec *spec, struct err *e)
+static bool spawn_with(struct node_pool *pool, unsigned hash_seed, char *extra, struct child *c,
+	const struct child_spec *spec)
 {
 	size_t n = 0;
 	while (spec->env[n])
@@ -246,9 +188,29 @@ static int spawn_with(struct node_pool *pool, unsigned hash_seed, char *extra, s
 	env[n] = extra;
 	struct child_spec extended = *spec;
 	extended.env = env;
-	int rc = pool->servers ? fork_servers_spawn(pool->servers, hash_seed, c, &extended, e) : child_spawn(c, &extended, e);
+	bool started = pool->servers ? fork_servers_spawn(pool->servers, hash_seed, c, &extended) == NULL
+				     : child_spawn(c, &extended, &(struct err){ "" }) == 0;
 	free(env);
-	return rc;
+	return started;
+}
+
+static const char *add_process(struct node_pool *pool, struct shape shape, const char *folder, struct child *c,
+	const struct child_spec *spec)
+{
+	if (pool->unsuitable)
+		return pool->unsuitable;
+	if (!pool->is_examined || pool->run < RUNS_BEFORE_REUSE)
+		return "checkpoints pay off only after a few runs";
+	if (!has_room(pool))
+		return "the pool of checkpoints is full";
+	char *entry = library_entry(pool, folder);
+	bool started = entry && spawn_with(pool, shape.hash_seed, entry, c, spec);
+	free(entry);
+	if (!started)
+		return "the checkpoint library cannot be loaded from the run's folder";
+	shape.value_bytes += ENVIRONMENT_PADDING;
+	pool->process[pool->n++] = (struct pooled){ .os.pid = c->pid, .shape = shape, .last_run = pool->run };
+	return NULL;
 }
 
 /* After a rebuild or an edit, the pool's processes would keep running the old code beside new nodes. */
@@ -259,13 +221,12 @@ static bool is_outdated(const struct node_pool *pool)
 		now.st_ctim.tv_nsec != then->st_ctim.tv_nsec;
 }
 
-int node_pool_spawn(struct node_pool *pool, unsigned hash_seed, const char *folder, struct child *c,
-	const struct child_spec *spec, struct err *e)
+const char *node_pool_spawn(struct node_pool *pool, unsigned hash_seed, const char *folder, struct child *c,
+	const struct child_spec *spec)
 {
-	if (runtime_pool_spawn(pool->runtimes, c, spec))
-		return 0;
-	if (is_outdated(pool) || (pool->servers && fork_servers_have_failed(pool->servers))) {
-		pool->program = UNSUITABLE;
+	const char *obstacle = is_outdated(pool) ? "the program has changed" : fork_servers_failure(pool->servers);
+	if (obstacle) {
+		pool->unsuitable = obstacle;
 		evict(pool, UINT64_MAX);
 	}
 	struct buf request = BUF_EMPTY;
@@ -273,15 +234,7 @@ int node_pool_spawn(struct node_pool *pool, unsigned hash_seed, const char *fold
 	struct pooled *waiting = find_waiting(pool, shape);
 	bool reused = waiting && reuse(pool, waiting, buf_as_slice(&request), c);
 	buf_done(&request);
-	if (reused)
-		return 0;
-	char *entry = wants_more(pool) ? library_entry(pool, folder) : NULL;
-	int rc = spawn_with(pool, hash_seed, entry, c, spec, e);
-	shape.value_bytes += ENVIRONMENT_PADDING;
-	if (rc == 0 && entry)
-		pool->process[pool->n++] = (struct pooled){ .pid = c->pid, .shape = shape, .last_run = pool->run };
-	free(entry);
-	return rc;
+	return reused ? NULL : add_process(pool, shape, folder, c, spec);
 }
 
 /* --- ending a node --- */
@@ -311,37 +264,12 @@ static bool restore(struct pooled *p, const struct child *c)
 	return true;
 }
 
-/* Linux limits the total size of one user's pipes, so those of a waiting process are made as small as possible. */
-static void park(struct node_pool *pool, struct pooled *p, struct child *c, int log)
-{
-	const int pipes[PIPES] = { c->in, c->out, log };
-	for (int i = 0; i < PIPES; i++) {
-		p->pipe[i] = pipes[i];
-		p->pipe_bytes[i] = fcntl(pipes[i], F_GETPIPE_SZ);
-		fcntl(pipes[i], F_SETPIPE_SZ, 1);
-	}
-	fcntl(log, F_SETFL, O_NONBLOCK); /* without O_ASYNC: nobody handles SIGIO between runs */
-	p->waiting = true;
-	p->cpu_ns = process_cpu_ns(p->pid);
-	guard_spare(pool->guard, p->pid, true);
-	c->in = c->out = -1;
-	c->reaped = true;
-	c->status = SIGKILL;
-}
-
 static void try_to_keep(struct node_pool *pool, struct pooled *p, struct child *c)
 {
-	int log = fcntl(c->err, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
-	if (log < 0)
-		return;
-	if (restore(p, c)) {
+	if (restore(p, c) && pooled_park(&p->os, pool->guard, c))
 		pool->restores++;
-		park(pool, p, c, log);
-		return;
-	}
-	close(log);
-	if (++pool->failures >= FAILURES_TOLERATED + pool->restores / RESTORES_PER_FAILURE)
-		pool->program = UNSUITABLE;
+	else if (++pool->failures >= FAILURES_TOLERATED + pool->restores / RESTORES_PER_FAILURE)
+		pool->unsuitable = "the node changes what a checkpoint cannot restore, such as threads or signal handlers";
 }
 
 static bool can_load_library(const struct node_pool *pool, pid_t pid)
@@ -351,12 +279,12 @@ static bool can_load_library(const struct node_pool *pool, pid_t pid)
 
 void node_pool_offer(struct node_pool *pool, struct child *c)
 {
-	if (!pool || !c->pid || c->reaped || c->in < 0)
-		return;
-	runtime_pool_offer(pool->runtimes, c);
-	if (pool->program == NOT_EXAMINED && pool->run + 1 >= RUNS_BEFORE_REUSE)
-		pool->program = can_load_library(pool, c->pid) ? SUITABLE : UNSUITABLE;
+	if (!pool->is_examined && pool->run + 1 >= RUNS_BEFORE_REUSE) {
+		pool->is_examined = true;
+		if (!can_load_library(pool, c->pid))
+			pool->unsuitable = "this kind of program or command has no fast start";
+	}
 	for (struct pooled *p = pool->process; p < pool->process + pool->n; p++)
-		if (p->pid == c->pid && !p->waiting && (p->checkpoint_bytes || has_checkpoint(p->pid)))
+		if (p->os.pid == c->pid && !p->os.waiting && (p->checkpoint_bytes || has_checkpoint(p->os.pid)))
 			try_to_keep(pool, p, c);
 }

@@ -4,10 +4,9 @@
  * A process takes a checkpoint before the program's first instruction (preload/checkpoint.c). Instead of being
  * killed, it restores the checkpoint and waits here. It is a node at most once in a run, so that all incarnations have
  * different pids. This works for Python nodes from a fork server and for plain C and C++ programs (plain_program.h).
- * Any other node, and one that changes what a checkpoint cannot restore, is started and killed as usual, unless its
- * language runtime has a host (runtime_pool.h).
+ * A process that changes what a checkpoint cannot restore is killed as usual.
  *
- * The process restores itself, so the pool is only for trusted nodes. DLAB_REUSE=0 turns it off. */
+ * The process restores itself, so the pool is only for trusted nodes. */
 #ifndef DLAB_NODE_POOL_H
 #define DLAB_NODE_POOL_H
 
@@ -16,21 +15,18 @@
 struct fork_servers;
 struct guard;
 struct node_pool;
-struct runtime_pool;
 
-/* For nodes of one command that run in lockstep. The arguments are borrowed until node_pool_free; `servers` is NULL
- * unless the command runs Python. Returns NULL if reuse is turned off. */
-struct node_pool *node_pool_new(char *const *argv, const char *cwd, struct fork_servers *servers, struct guard *);
-/* Ends the waiting processes. This and the functions below, except node_pool_spawn, accept NULL. */
+/* For nodes of one command that run in lockstep. The servers and the guard are borrowed until node_pool_free;
+ * `servers` is NULL unless the command runs Python. */
+struct node_pool *node_pool_new(const char *program, struct fork_servers *servers, struct guard *);
+/* Ends the waiting processes. */
 void node_pool_free(struct node_pool *);
-/* The command's hosts, for runtime_pool_begin_run and runtime_pool_end_run. Borrowed; or NULL. */
-struct runtime_pool *node_pool_runtimes(const struct node_pool *);
 
-/* As fork_servers_spawn, or child_spawn if there are no servers. The library is written to `folder` if it is needed. */
-int node_pool_spawn(struct node_pool *, unsigned hash_seed, const char *folder, struct child *,
-	const struct child_spec *, struct err *);
-/* Call this before child_kill for a node that is between two steps. If the pool takes the process, the child looks as
- * if it had been killed, and its stderr can still be read. */
+/* Reuses a process, or starts one that takes a checkpoint; the library for that is written to `folder`.
+ * Returns NULL if the node has started, and otherwise why not (static). */
+const char *node_pool_spawn(struct node_pool *, unsigned hash_seed, const char *folder, struct child *,
+	const struct child_spec *);
+/* As launcher_offer. Offer the nodes that the pool has refused too: it examines the program in one of them. */
 void node_pool_offer(struct node_pool *, struct child *);
 /* All nodes of a run have ended. */
 void node_pool_end_run(struct node_pool *);

@@ -1,12 +1,12 @@
 #include "runtime_pool.h"
 
-#include <fcntl.h>
-#include <signal.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
+#include "../preload/clock_protocol.h"
 #include "fork_request.h"
-#include "guard.h"
 #include "pooled_process.h"
 #include "workspace.h"
 
@@ -18,20 +18,20 @@ enum {
 	READY_LIMIT_MS = 2000,
 	REPEATS_TOLERATED = 2,
 	RUNS_PER_REPEAT = 8,
+	REASON_BYTES = 120,
 };
 
 struct host {
-	pid_t pid;
-	bool waiting;
-	int in, out, err; /* owned, while it is waiting */
+	struct pooled_process os;
+	int file;       /* owned; in memory, and shared with the host: a struct clock_setting, then why it has exited */
+	bool has_clock; /* the library of rough_clock.h is loaded */
 	uint64_t last_run, incarnations;
-	int64_t cpu_ns;
 };
 
 struct runtime_pool {
 	char **argv;         /* owned */
 	struct guard *guard; /* borrowed */
-	bool open, used;     /* this run may use hosts; it has done so */
+	char last_loss[2 * REASON_BYTES];
 	bool given_up;
 	uint64_t run, repeats;
 	size_t n;
@@ -50,23 +50,8 @@ struct runtime_pool *runtime_pool_new(char **host_argv, struct guard *guard)
 
 static void forget(struct runtime_pool *pool, struct host *h)
 {
+	close(h->file);
 	*h = pool->host[--pool->n];
-}
-
-/* Hands a waiting host over to the caller. */
-static struct child release(struct runtime_pool *pool, struct host *h)
-{
-	guard_spare(pool->guard, h->pid, false);
-	h->waiting = false;
-	h->last_run = pool->run;
-	return (struct child){ .pid = h->pid, .in = h->in, .out = h->out, .err = h->err, .sweep = -1 };
-}
-
-static void end_host(struct runtime_pool *pool, struct host *h, struct child *c)
-{
-	child_kill(c);
-	child_done(c);
-	forget(pool, h);
 }
 
 /* Keeps only the waiting hosts that were a node in run `oldest` or later. */
@@ -74,12 +59,10 @@ static void evict(struct runtime_pool *pool, uint64_t oldest)
 {
 	for (size_t i = pool->n; i-- > 0;) {
 		struct host *h = &pool->host[i];
-		if (!h->waiting) {
-			forget(pool, h);
-		} else if (h->last_run < oldest) {
-			struct child c = release(pool, h);
-			end_host(pool, h, &c);
-		}
+		if (h->os.waiting && h->last_run >= oldest)
+			continue;
+		pooled_end(&h->os, pool->guard);
+		forget(pool, h);
 	}
 }
 
@@ -96,99 +79,136 @@ int64_t runtime_pool_cpu_ns(const struct runtime_pool *pool)
 {
 	int64_t sum = 0;
 	for (size_t i = 0; pool && i < pool->n; i++)
-		sum += pool->host[i].cpu_ns;
+		sum += pool->host[i].os.cpu_ns;
 	return sum;
 }
 
 /* --- runs --- */
 
-void runtime_pool_begin_run(struct runtime_pool *pool)
+/* The reason can quote the program, so it is cut at the first byte that is not printable ASCII. */
+static bool read_loss(struct runtime_pool *pool, const struct host *h)
 {
-	if (pool)
-		pool->open = !pool->given_up;
+	unsigned char text[REASON_BYTES];
+	ssize_t got = pread(h->file, text, sizeof text, sizeof(struct clock_setting));
+	int n = 0;
+	while (n < got && text[n] >= ' ' && text[n] <= '~')
+		n++;
+	snprintf(pool->last_loss, sizeof pool->last_loss, "the node's runtime cannot be reused%s%.*s", n ? ": " : "", n,
+		(const char *)text);
+	return n > 0;
 }
 
-static bool has_lost_a_host(const struct runtime_pool *pool)
+static bool has_lost_a_host(struct runtime_pool *pool)
 {
-	for (size_t i = 0; i < pool->n; i++)
-		if (!pool->host[i].waiting)
-			return true;
-	return false;
+	bool lost = false, has_reason = false;
+	for (size_t i = 0; i < pool->n && !has_reason; i++)
+		if (!pool->host[i].os.waiting) {
+			lost = true;
+			has_reason = read_loss(pool, &pool->host[i]);
+		}
+	return lost;
 }
 
-bool runtime_pool_end_run(struct runtime_pool *pool, bool passed)
+bool runtime_pool_end_run(struct runtime_pool *pool)
 {
-	if (!pool || !pool->open)
-		return false;
-	bool repeat = pool->used && (!passed || has_lost_a_host(pool));
-	pool->open = pool->used = false;
-	pool->repeats += repeat;
+	if (!pool || pool->given_up)
+		return true;
+	bool lost = has_lost_a_host(pool);
+	pool->repeats += lost;
 	pool->run++;
 	pool->given_up = pool->repeats >= REPEATS_TOLERATED + pool->run / RUNS_PER_REPEAT;
 	evict(pool, pool->given_up ? UINT64_MAX : pool->run > IDLE_RUNS_MAX ? pool->run - IDLE_RUNS_MAX : 0);
-	return repeat;
+	return !lost;
+}
+
+const char *runtime_pool_last_loss(const struct runtime_pool *pool)
+{
+	return pool->last_loss;
 }
 
 /* --- starting a node --- */
 
-static bool send_start(struct child *c, char *const *env)
+static bool set_clock(const struct host *h, char *const *env)
 {
-	struct buf variables = BUF_EMPTY, request = BUF_EMPTY;
-	while (*env && strncmp(*env, "DLAB_NODE=", strlen("DLAB_NODE=")) != 0)
-		env++;
-	for (; *env; env++)
-		buf_add(&variables, *env, strlen(*env) + 1);
-	buf_printf(&request, "%zu\n", variables.n);
-	buf_slice(&request, buf_as_slice(&variables));
-	bool sent = child_write(c, request.s, request.n) == 0;
-	buf_done(&request);
-	buf_done(&variables);
-	return sent;
+	const struct clock_setting setting = { h->incarnations, fork_env_clock_ns(env) };
+	return pwrite(h->file, &setting, sizeof setting, 0) == sizeof setting;
 }
 
 /* The one with the most incarnations, whose just-in-time compiler has done the most work. */
-static struct host *take_waiting(struct runtime_pool *pool, struct child *c)
+static struct host *find_waiting(struct runtime_pool *pool, bool has_clock)
 {
 	struct host *best = NULL;
 	for (struct host *h = pool->host; h < pool->host + pool->n; h++)
-		if (h->waiting && (!best || h->incarnations > best->incarnations))
+		if (h->os.waiting && h->has_clock == has_clock && (!best || h->incarnations > best->incarnations))
 			best = h;
-	if (!best)
-		return NULL;
-	*c = release(pool, best);
-	char late_log[4096];
-	while (read(c->err, late_log, sizeof late_log) > 0)
-		;
 	return best;
 }
 
-static struct host *start_host(struct runtime_pool *pool, struct child *c, const struct child_spec *node)
+/* The array is owned by the caller; its strings are borrowed. */
+static char **host_env(char *const *node_env)
 {
-	struct err ignored;
-	char **env = fork_server_env(node->env);
-	const struct child_spec spec = { .argv = pool->argv, .env = env, .cwd = node->cwd };
-	bool started = pool->n < HOSTS_MAX && child_spawn(c, &spec, &ignored) == 0;
+	static char hosted[] = CLOCK_HOSTED_VARIABLE "=1", log[] = "DLAB_HOST_LOG=/proc/self/fd/3";
+	char **env = fork_server_env(node_env);
+	size_t n = 0;
+	while (env[n])
+		n++;
+	env = xrealloc(env, (n + 3) * sizeof *env);
+	if (fork_env_has_clock(node_env))
+		env[n++] = hosted;
+	if (!getenv("DLAB_HOST_LOG"))
+		env[n++] = log;
+	env[n] = NULL;
+	return env;
+}
+
+static bool start_host(const struct runtime_pool *pool, struct host *h, struct child *c, const struct child_spec *node)
+{
+	char **env = host_env(node->env);
+	const struct child_spec spec = { .argv = pool->argv, .env = env, .cwd = node->cwd, .extra_fd = h->file };
+	bool started = child_spawn(c, &spec, &(struct err){ "" }) == 0;
 	free(env);
-	if (!started)
+	h->os.pid = c->pid;
+	return started;
+}
+
+/* It has no process yet. NULL if there is no room. */
+static struct host *add_host(struct runtime_pool *pool, bool has_clock)
+{
+	int file = pool->n < HOSTS_MAX ? memfd_create("host", MFD_CLOEXEC) : -1;
+	if (file < 0)
 		return NULL;
-	pool->host[pool->n] = (struct host){ .pid = c->pid, .last_run = pool->run };
+	pool->host[pool->n] = (struct host){ .file = file, .has_clock = has_clock };
 	return &pool->host[pool->n++];
 }
 
-bool runtime_pool_spawn(struct runtime_pool *pool, struct child *c, const struct child_spec *spec)
+static bool begin_incarnation(struct runtime_pool *pool, struct host *h, struct child *c, const struct child_spec *node)
 {
-	if (!pool || !pool->open)
-		return false;
-	struct host *h = take_waiting(pool, c);
-	if (!h && !(h = start_host(pool, c, spec)))
-		return false;
-	if (!send_start(c, spec->env)) {
-		end_host(pool, h, c);
-		return false;
-	}
+	struct buf variables = BUF_EMPTY, request = BUF_EMPTY;
+	fork_add_variables(&variables, node->env);
+	buf_printf(&request, "%zu\n", variables.n);
+	buf_slice(&request, buf_as_slice(&variables));
+	bool begun = h->os.waiting ? pooled_resume(&h->os, pool->guard, buf_as_slice(&request), c)
+				   : start_host(pool, h, c, node) && pooled_send(c, buf_as_slice(&request));
+	buf_done(&request);
+	buf_done(&variables);
+	return begun;
+}
+
+const char *runtime_pool_spawn(struct runtime_pool *pool, struct child *c, const struct child_spec *spec)
+{
+	if (pool->given_up)
+		return pool->last_loss;
+	bool has_clock = fork_env_has_clock(spec->env);
+	struct host *h = find_waiting(pool, has_clock);
+	if (!h && !(h = add_host(pool, has_clock)))
+		return "the pool of runtimes is full";
+	h->last_run = pool->run;
 	h->incarnations++;
-	pool->used = true;
-	return true;
+	if (set_clock(h, spec->env) && begin_incarnation(pool, h, c, spec))
+		return NULL;
+	pooled_end(&h->os, pool->guard);
+	forget(pool, h);
+	return "the reusable runtime did not start";
 }
 
 /* --- ending a node --- */
@@ -207,32 +227,14 @@ static bool has_grown(const struct host *h, const struct child *c)
 	return h->incarnations % INCARNATIONS_PER_MEMORY_CHECK == 0 && child_holds(c).memory > HOST_BYTES_MAX;
 }
 
-/* The child keeps its stderr, which the fabric still reads. */
-static void park(struct runtime_pool *pool, struct host *h, struct child *c)
-{
-	int log = has_grown(h, c) ? -1 : fcntl(c->err, F_DUPFD_CLOEXEC, STDERR_FILENO + 1);
-	if (log < 0) {
-		forget(pool, h);
-		return;
-	}
-	fcntl(log, F_SETFL, O_NONBLOCK); /* without O_ASYNC: no handler of SIGIO is set between runs */
-	h->in = c->in;
-	h->out = c->out;
-	h->err = log;
-	h->waiting = true;
-	h->cpu_ns = process_cpu_ns(h->pid);
-	guard_spare(pool->guard, h->pid, true);
-	c->in = c->out = -1;
-	c->reaped = true;
-	c->status = SIGKILL;
-}
-
 void runtime_pool_offer(struct runtime_pool *pool, struct child *c)
 {
-	for (size_t i = 0; pool && i < pool->n; i++)
-		if (pool->host[i].pid == c->pid && !pool->host[i].waiting) {
-			if (end_incarnation(c))
-				park(pool, &pool->host[i], c);
-			return;
-		}
+	for (size_t i = 0; pool && i < pool->n; i++) {
+		struct host *h = &pool->host[i];
+		if (h->os.pid != c->pid || h->os.waiting)
+			continue;
+		if (end_incarnation(c) && (has_grown(h, c) || !pooled_park(&h->os, pool->guard, c)))
+			forget(pool, h); /* it is killed, but not lost */
+		return;
+	}
 }

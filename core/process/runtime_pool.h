@@ -12,6 +12,7 @@
  *
  * A host that may behave differently from a cold start exits, at any time and with any status. So does one whose
  * program ends. A run in which a host was lost has no valid result, and must be repeated with cold starts.
+ * Before it exits, a host may append a line with the reason to the file that DLAB_HOST_LOG names.
  *
  * The host resets itself, so the pool is only for trusted nodes. */
 #ifndef DLAB_RUNTIME_POOL_H
@@ -27,18 +28,17 @@ struct runtime_pool;
 
 /* Starts no process yet. Takes over the host's command; the guard is borrowed. NULL if the command is NULL. */
 struct runtime_pool *runtime_pool_new(char **host_argv, struct guard *);
-/* Ends the waiting hosts. All functions accept NULL for the pool. */
+/* Ends the waiting hosts. The pool may be NULL, except in runtime_pool_spawn and runtime_pool_last_loss. */
 void runtime_pool_free(struct runtime_pool *);
 
-/* Lets the next run use hosts. Call it only if that run can be repeated. */
-void runtime_pool_begin_run(struct runtime_pool *);
-/* As child_spawn. False: nothing was started, and the node needs a cold start. */
-bool runtime_pool_spawn(struct runtime_pool *, struct child *, const struct child_spec *);
-/* As node_pool_offer. */
+/* Only for a run that can be repeated. Returns NULL if the node has started, and otherwise why not (borrowed). */
+const char *runtime_pool_spawn(struct runtime_pool *, struct child *, const struct child_spec *);
+/* As launcher_offer. */
 void runtime_pool_offer(struct runtime_pool *, struct child *);
-/* All nodes of the run have ended. True if the run must be repeated: a host was lost, or the run used a host and did
- * not pass. So every failure that dlab reports comes from cold starts. After a few repeats, all starts are cold. */
-bool runtime_pool_end_run(struct runtime_pool *, bool passed);
+/* All nodes of the run have ended. False if a host was lost. After a few such runs, the pool refuses all starts. */
+bool runtime_pool_end_run(struct runtime_pool *);
+/* Why the last lost host exited. Borrowed. */
+const char *runtime_pool_last_loss(const struct runtime_pool *);
 
 /* As node_pool_cpu_ns. */
 int64_t runtime_pool_cpu_ns(const struct runtime_pool *);

@@ -21,7 +21,7 @@ struct snapshot_servers {
 	char *const *argv;   /* borrowed, as the next two */
 	const char *cwd;
 	struct guard *guard;
-	bool failed;
+	const char *failure; /* static; or NULL */
 	int plan[MODES];     /* files in memory; -1: not made yet */
 	struct snapshot_server server[HASH_SEEDS]; /* outside the sandbox */
 };
@@ -63,9 +63,9 @@ void snapshot_servers_free(struct snapshot_servers *all)
 	free(all);
 }
 
-bool snapshot_servers_may_work(const struct snapshot_servers *all)
+const char *snapshot_servers_failure(const struct snapshot_servers *all)
 {
-	return all && !all->failed;
+	return all ? all->failure : "this machine does not support snapshots";
 }
 
 static int mode_of(const struct snapshot_start *start)
@@ -116,8 +116,10 @@ static bool run_planner(const struct snapshot_servers *all, const struct snapsho
 static bool send_plan(struct snapshot_servers *all, const struct snapshot_start *start, int control)
 {
 	int *plan = &all->plan[mode_of(start)];
-	if (*plan < 0 && ((*plan = memfd_create("plan", MFD_CLOEXEC)) < 0 || !run_planner(all, start, *plan)))
+	if (*plan < 0 && ((*plan = memfd_create("plan", MFD_CLOEXEC)) < 0 || !run_planner(all, start, *plan))) {
+		all->failure = "a snapshot needs a system interpreter, and a program whose source dlab can analyze";
 		return false;
+	}
 	return fork_send(control, slice_of(mode_names[mode_of(start)]), plan, 1);
 }
 
@@ -253,6 +255,7 @@ pid_t snapshot_servers_start(struct snapshot_servers *all, const struct snapshot
 	pid_t pid = s ? copy(s, start) : -1;
 	if (s && pid < 0)
 		snapshot_server_stop(s); /* it may still hold the request, and so the node's pipes */
-	all->failed = pid < 0;
+	if (pid < 0 && !all->failure)
+		all->failure = "dlab cannot take a snapshot of this interpreter and program";
 	return pid;
 }

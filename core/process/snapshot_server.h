@@ -24,8 +24,8 @@ void snapshot_server_stop(struct snapshot_server *);
  * snapshots. */
 struct snapshot_servers *snapshot_servers_new(char *const *argv, const char *cwd, struct guard *);
 void snapshot_servers_free(struct snapshot_servers *);
-/* False for NULL, and once a start has failed: all further starts should be cold. */
-bool snapshot_servers_may_work(const struct snapshot_servers *);
+/* Why all further starts should be cold (static), also for NULL. NULL until a start has failed. */
+const char *snapshot_servers_failure(const struct snapshot_servers *);
 
 /* How to use a sandbox. */
 struct snapshot_sandbox {

@@ -63,6 +63,7 @@ def read_starts():
 def play(command, seeds=SEEDS, **env):
     """What each run came to, and the lines of `starts`."""
     write("starts", "")
+    env["DLAB_CONFIRM"] = "0"  # so that failures come from forked nodes too
     done = subprocess.run(command_for(command, seeds), env={**os.environ, "PYTHONPATH": str(SDK), **env},
                           capture_output=True, text=True, timeout=300)
     assert done.returncode in (0, 1) and not done.stderr, done.stderr

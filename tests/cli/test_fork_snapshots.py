@@ -15,7 +15,7 @@ from pathlib import Path
 from class_fixtures import DLAB, ROOT, main
 
 PYTHON = "/usr/bin/python3"
-ENV = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "DLAB_HOME": str(ROOT), "DLAB_NO_SHRINK": "1",
+ENV = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "DLAB_HOME": str(ROOT), "DLAB_NO_SHRINK": "1", "DLAB_CONFIRM": "0",
        "PYTHONDONTWRITEBYTECODE": "1"}
 STORMS = 40 if os.environ.get("DLAB_SOAK") else 1
 LSM = (ROOT / "solutions/lsm/python/lsm.py").read_text().replace("from __future__ import annotations\n", "")

@@ -354,6 +354,8 @@ def read_options():
 def main():
     options, labs = read_options()
     prefer_plain_python()
+    if not os.environ.get("DLAB_SOAK"):
+        os.environ["DLAB_CONFIRM"] = "0"  # a wrong node is expected to fail, so one run is enough
     os.environ["DLAB_NO_SHRINK"] = "1"  # tests/cli/test_verdicts.py covers the search for a failure's faults
     os.environ["GOFLAGS"], os.environ["GOPROXY"] = "-mod=mod", "off"
     tally = Tally(nice=10 if options.depth.whole else 0)

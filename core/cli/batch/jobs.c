@@ -14,13 +14,11 @@
 #include "box.h"
 #include "child.h"
 #include "determinism.h"
-#include "fork_server.h"
 #include "guard.h"
 #include "lab_folder.h"
+#include "launcher.h"
 #include "measure_names.h"
-#include "node_pool.h"
 #include "phase_log.h"
-#include "runtime_pool.h"
 
 enum { WORKERS_MAX = 64, AHEAD_PER_WORKER = 32 /* jobs that may begin while an earlier one has not ended */ };
 
@@ -85,6 +83,10 @@ json_t *result_to_json(const struct result *r)
 		json_object_update(o, r->phase_log);
 	if (r->exploration)
 		json_object_set(o, "exploration", r->exploration);
+	if (r->starts)
+		json_object_set(o, "starts", r->starts);
+	if (r->profile)
+		json_object_set(o, "profile", r->profile);
 	json_object_set_new(o, "start_failed", json_boolean(r->start_failed));
 	json_object_set_new(o, "timed_out", json_boolean(r->timed_out));
 	json_object_set_new(o, "t_ns", json_integer(r->t_ns));
@@ -154,6 +156,8 @@ void result_from_json(struct result *r, const json_t *o)
 	r->explanation = json_incref(json_get(o, "explanation"));
 	r->phase_log = phase_log_from_run(o);
 	r->exploration = json_incref(json_get(o, "exploration"));
+	r->starts = json_incref(json_get(o, "starts"));
+	r->profile = json_incref(json_get(o, "profile"));
 	r->start_failed = json_is_true(json_get(o, "start_failed"));
 	r->timed_out = json_is_true(json_get(o, "timed_out"));
 	r->t_ns = json_get_int(o, "t_ns", 0);
@@ -177,38 +181,21 @@ struct worker {
 	int core;
 	char *const *argv;     /* borrowed; the command of which this is known: */
 	enum manner manner;
-	struct fork_servers *fork_servers; /* owned; or NULL */
-	struct node_pool *pool;            /* owned; or NULL */
+	struct launcher *launcher; /* owned; or NULL */
 };
-
-/* A run with reused language runtimes may have to be repeated with cold starts, so no one may observe it. */
-static void run_job(struct job *j)
-{
-	struct runtime_pool *runtimes = node_pool_runtimes(j->spec.pool);
-	if (!j->keep && !j->spec.watch && !j->spec.take_over && !j->spec.store_live)
-		runtime_pool_begin_run(runtimes);
-	run_test_with(&j->spec, &j->result, &j->err, j->keep, j->keep_ctx);
-	if (!runtime_pool_end_run(runtimes, j->result.verdict == VERDICT_PASS))
-		return;
-	if (j->store_path && j->result.verdict != VERDICT_PASS)
-		unlink(j->store_path);
-	result_done(&j->result);
-	run_test(&j->spec, &j->result, &j->err);
-}
 
 static void do_job(struct job *j, struct worker *w)
 {
 	if (w->argv != j->spec.argv) {
 		w->argv = j->spec.argv;
 		w->manner = 0;
-		node_pool_free(w->pool);
-		fork_servers_free(w->fork_servers);
-		w->fork_servers = fork_servers_new(j->spec.argv, j->spec.cwd, w->guard);
-		w->pool = node_pool_new(j->spec.argv, j->spec.cwd, w->fork_servers, w->guard);
+		launcher_free(w->launcher);
+		w->launcher = launcher_new(j->spec.argv, j->spec.cwd, w->guard);
 	}
 	/* Forked nodes share their addresses, which would hide a dependence on them from the determinism check. */
-	j->spec.fork_servers = j->twice ? NULL : w->fork_servers;
-	j->spec.pool = j->twice ? NULL : w->pool;
+	if (j->twice)
+		j->spec.cold_reason = "--check-determinism compares cold starts";
+	j->spec.launcher = w->launcher;
 	j->spec.manner = &w->manner;
 	j->spec.marker = w->marker;
 	j->spec.guard = w->guard;
@@ -218,10 +205,10 @@ static void do_job(struct job *j, struct worker *w)
 	if (j->twice)
 		determinism_run(&j->spec, &j->result, &j->err);
 	else
-		run_job(j);
+		run_test_with(&j->spec, &j->result, &j->err, j->keep, j->keep_ctx);
 	j->spec.manner = NULL;
-	j->spec.fork_servers = NULL;
-	j->spec.pool = NULL;
+	j->spec.launcher = NULL;
+	j->spec.cold_reason = NULL;
 	j->done = true;
 }
 
@@ -328,8 +315,7 @@ static int run_here(const struct job_list *l, struct err *e)
 			do_job(&j, &w);
 		go_on = end(l, i, &j);
 	}
-	node_pool_free(w.pool);
-	fork_servers_free(w.fork_servers);
+	launcher_free(w.launcher);
 	boxes_free(w.boxes);
 	guard_end(marker, guard);
 	return 0;
@@ -397,8 +383,7 @@ static _Noreturn void worker_main(const struct job_list *l, int k, int from, int
 		told = send_result(to, &j);
 		job_done(&j);
 	}
-	node_pool_free(w.pool);
-	fork_servers_free(w.fork_servers);
+	launcher_free(w.launcher);
 	boxes_free(w.boxes);
 	guard_end(marker, guard); /* also when nobody hears us: who waits for this process must not find its guard alive */
 	_exit(told ? EXIT_SUCCESS : EXIT_FAILURE);

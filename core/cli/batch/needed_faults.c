@@ -79,6 +79,7 @@ static void make_rerun(const void *ctx, size_t i, struct job *j)
 {
 	(void)i;
 	j->spec = ((const struct rerun_job *)ctx)->spec;
+	j->spec.cold_reason = "the run repeats a failure";
 	j->keep = summarize;
 	j->keep_ctx = (void *)(uintptr_t)ctx;
 }

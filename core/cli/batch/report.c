@@ -17,6 +17,7 @@
 #include "catalogue.h"
 #include "debugger_choice.h"
 #include "out_of_memory.h"
+#include "start_report.h"
 #include "text.h"
 
 enum {
@@ -84,7 +85,8 @@ void test_report_add(struct test_report *t, struct job *j)
 	t->cpu_ns += j->result.cpu_ns;
 	if (t->runs)
 		list_run(t->runs, j);
-	if (passed && (!t->last || j->spec.seed > t->last->spec.seed))
+	bool has_warning = t->last && start_report_is_unconfirmed(t->last->result.starts); /* which must be shown */
+	if (passed && !has_warning && (!t->last || j->spec.seed > t->last->spec.seed))
 		keep(&t->last, j);
 	else if (!passed && (!t->worst || j->spec.seed < t->worst->spec.seed))
 		keep(&t->worst, j);

@@ -120,6 +120,7 @@ static void make_job(const void *ctx, size_t i, struct job *j)
 {
 	const struct round *r = ctx;
 	j->spec = r->jobs[i].spec;
+	j->spec.is_trial = true;
 }
 
 /* The first job that fails in the same way; n when none does, -1 when the world failed before that. */

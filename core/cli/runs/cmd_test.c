@@ -21,6 +21,7 @@
 #include "scenario_set.h"
 #include "server_lab.h"
 #include "standing.h"
+#include "start_report.h"
 #include "status_line.h"
 #include "stranger.h"
 #include "text.h"
@@ -482,6 +483,19 @@ static void print_passing_notices(const struct plan *p)
 	}
 }
 
+/* Once, and only where there are enough runs for it to matter. */
+static void print_start_fallback(const struct plan *p)
+{
+	enum { MANY_RUNS = 20 };
+	const char *reason = NULL;
+	for (const struct test_report *t = p->tests; t < p->tests + p->tests_n && !reason; t++)
+		if (t->last && (p->options->verbose || t->done >= MANY_RUNS))
+			reason = start_report_fallback(t->last->result.starts);
+	if (reason)
+		printf("  %snote%s: nodes started slowly, because %s (see `dlab guide performance`)\n", p->style.dim,
+			p->style.off, reason);
+}
+
 static void write_json(FILE *f, const struct lab_report *r)
 {
 	json_t *doc = report_json(r);
@@ -574,6 +588,7 @@ static int run_plan(struct plan *p, struct err *e)
 	print_rest(p);
 	if (!o->brief) {
 		print_passing_notices(p);
+		print_start_fallback(p);
 		if (p->lab->sim_note && p->fabric->deterministic)
 			printf("%s%s%s\n", p->style.dim, p->lab->sim_note, p->style.off);
 		offer_more(p);

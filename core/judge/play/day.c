@@ -10,6 +10,7 @@
 #include "kit.h"
 #include "phase.h"
 #include "play.h"
+#include "profile.h"
 #include "storm.h"
 #include "storm_clock.h"
 #include "swarm.h"
@@ -169,7 +170,7 @@ static int64_t request_ended(struct play *p, struct op *op, void *arg)
 	struct day_run *d = arg;
 	need_keys(p, op);
 	if (part->each)
-		part->each(p, op);
+		PROFILED(PROFILE_CHECKERS, part->each(p, op));
 	int64_t again_ms = part->again ? part->again(p, op, NULL) : -1;
 	d->lost |= again_ms < 0 && p->test->day.answered == 100 && op_is_owed(p, op);
 	return again_ms;
@@ -345,7 +346,7 @@ void day_play_with_faults(struct play *p, void (*start_faults)(struct play *), i
 		phases_play_slot(p, BEFORE_JUDGE);
 	}
 	if (part->judge)
-		part->judge(p);
+		PROFILED(PROFILE_CHECKERS, part->judge(p));
 	if (!d->lost)
 		phases_play_slot(p, AFTER_JUDGE);
 	need_answers(p, day->answered);

@@ -15,6 +15,7 @@
 #include "day.h"
 #include "finding_kind.h"
 #include "phase.h"
+#include "profile.h"
 #include "swarm.h"
 #include "diagnosis.h"
 #include "hint_conditions.h"
@@ -161,7 +162,7 @@ static void notify(struct play *p, const struct event *e)
 	if (!p->lab->watches_startup)
 		p->watched = e->seq - 1;
 	while (p->watched < e->seq)
-		p->lab->watch(p, trace_at(p->trace, ++p->watched));
+		PROFILED(PROFILE_CHECKERS, p->lab->watch(p, trace_at(p->trace, ++p->watched)));
 }
 
 uint64_t play_record(struct play *p, struct event *e)

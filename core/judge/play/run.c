@@ -20,18 +20,20 @@
 #include "guard.h"
 #include "kit.h"
 #include "late_replies.h"
+#include "launcher.h"
 #include "machine_faults.h"
 #include "measure_names.h"
-#include "node_pool.h"
 #include "node_steps.h"
 #include "phase.h"
 #include "phase_log.h"
 #include "play.h"
+#include "profile.h"
 #include "scenario_test.h"
 #include "scene.h"
 #include "scratch.h"
 #include "server_node.h"
 #include "sock.h"
+#include "start_report.h"
 #include "status_line.h"
 #include "swarm.h"
 #include "writes.h"
@@ -56,6 +58,8 @@ void result_done(struct result *r)
 	json_decref(r->explanation);
 	json_decref(r->phase_log);
 	json_decref(r->exploration);
+	json_decref(r->starts);
+	json_decref(r->profile);
 	for (int i = 0; i < r->notices_n; i++)
 		free(r->notices[i]);
 	*r = (struct result){ 0 };
@@ -197,13 +201,14 @@ static void measures_json(struct buf *b, const struct result *r)
 static int finish_store(struct play *p, struct err *e)
 {
 	const struct result *r = p->result;
-	struct buf measures = BUF_EMPTY, phases = BUF_EMPTY, explanation = BUF_EMPTY;
+	struct buf measures = BUF_EMPTY, phases = BUF_EMPTY, explanation = BUF_EMPTY, starts = BUF_EMPTY;
 	struct phase_label variant = phase_label(json_get(r->phase_log, "variant"));
 	struct phase_label phase = phase_label(json_get(r->phase_log, "phase"));
 	if (r->explanation)
 		json_print(&explanation, r->explanation);
 	if (r->phase_log)
 		json_print(&phases, r->phase_log);
+	json_print(&starts, r->starts);
 	measures_json(&measures, r);
 	struct store_pair pairs[] = {
 		{ STORE_VERDICT, slice_of(p->unjudged ? "" : verdict_name(r->verdict)) }, { STORE_RULE, slice_of(r->rule) },
@@ -211,7 +216,7 @@ static int finish_store(struct play *p, struct err *e)
 		{ STORE_SEEN, slice_of(r->seen) }, { STORE_HINT, slice_of(r->hint) },
 		{ STORE_MEASURES, buf_as_slice(&measures) }, { STORE_PHASES, slice_of(buf_cstr(&phases)) },
 		{ STORE_VARIANT, slice_of(variant.s) }, { STORE_PHASE, slice_of(phase.s) },
-		{ STORE_EXPLANATION, slice_of(buf_cstr(&explanation)) },
+		{ STORE_EXPLANATION, slice_of(buf_cstr(&explanation)) }, { STORE_STARTS, buf_as_slice(&starts) },
 	};
 	size_t n = 0;
 	while (n < EVIDENCE_MAX && r->evidence[n])
@@ -222,6 +227,7 @@ static int finish_store(struct play *p, struct err *e)
 	buf_done(&measures);
 	buf_done(&phases);
 	buf_done(&explanation);
+	buf_done(&starts);
 	p->store = NULL;
 	if (rc == 0 && strcmp(p->part_path, p->spec->store_path) != 0 && rename(p->part_path, p->spec->store_path) != 0)
 		return err_errno(e, "cannot rename the run file to %s", p->spec->store_path);
@@ -330,7 +336,7 @@ static void set_up(struct play *p, const struct run_spec *spec, struct result *r
 		.config = slice_of(p->test->config), .core = spec->core, .prompt = !spec->watch,
 		.manner = spec->manner ? spec->manner : &p->manner, .turns = spec->turns ? spec->turns : &p->turns,
 		.boxes = spec->box ? spec->boxes : NULL, .strangers = spec->strangers, .image = spec->image,
-		.marker = spec->marker, .guard = spec->guard, .fork_servers = spec->fork_servers, .pool = spec->pool,
+		.marker = spec->marker, .guard = spec->guard, .launcher = spec->launcher,
 		.network = network_is_set(&p->test->network) ? p->test->network : LAB_NETWORK,
 		.init_limit_ns = INIT_LIMIT_S * NS_PER_S, .step_limit_ns = STEP_LIMIT_S * NS_PER_S,
 		.large_lines = p->test->large_messages, .type_of = intern_type, .type_ctx = p->trace,
@@ -459,7 +465,7 @@ static void play_all(struct play *p)
 	if (p->unjudged)
 		return;
 	if (p->test->check)
-		p->test->check(p);
+		PROFILED(PROFILE_CHECKERS, p->test->check(p));
 	if (!p->spec->may_be_empty)
 		no_empty_pass(p);
 	faults_had_effect(p);
@@ -508,11 +514,43 @@ typedef void (*keep_fn)(void *ctx, const struct trace *, const struct history *)
 
 enum { RUN_AGAIN = 1 };
 
+static const char *cold_reason(const struct run_spec *spec)
+{
+	if (!spec->fabric->deterministic)
+		return "the test runs in real time";
+	if (spec->watch || spec->take_over || spec->store_live)
+		return "a run that is being watched cannot be repeated";
+	return spec->cold_reason;
+}
+
+/* After the nodes have ended. 0 if the verdict counts, RUN_AGAIN if an optimization may have caused it, or -1. */
+static int accept_verdict(struct play *p, struct err *e)
+{
+	struct result *r = p->result;
+	bool suspect = r->verdict == VERDICT_FAIL && writes_placeholders_are_suspect() && !p->spec->watch;
+	enum launch_outcome outcome = r->verdict == VERDICT_PASS ? LAUNCH_PASSED : LAUNCH_FAILED;
+	if (suspect || r->verdict == VERDICT_WORLD)
+		outcome = LAUNCH_NO_VERDICT;
+	if (suspect)
+		writes_allow_placeholders(false);
+	if (launcher_end_run(p->spec->launcher, outcome) || suspect)
+		return RUN_AGAIN;
+	r->starts = start_report(p->spec->launcher);
+	if (start_report_is_unconfirmed(r->starts) && r->notices_n < NOTICES_MAX)
+		r->notices[r->notices_n++] = start_report_warning(p->spec->seed);
+	if (r->verdict != VERDICT_WORLD)
+		return 0;
+	*e = p->err;
+	return -1;
+}
+
 static int run_open(struct play *p, keep_fn keep, void *ctx, struct err *e)
 {
 	/* Before the fabric keeps this thread on one core: the writer's thread is to use the others. */
 	if (p->spec->store_path && !p->spec->store_failed_only && open_store(p, e) != 0)
 		return -1;
+	launcher_begin_run(p->spec->launcher, cold_reason(p->spec), p->spec->is_trial);
+	profile_begin();
 	p->fabric = p->ops->open(&p->cluster, e);
 	if (p->ops == &fabric_docker) /* it may have built an image, which must not count against the run's time limit */
 		p->real_began_ns = clock_ns();
@@ -527,17 +565,13 @@ static int run_open(struct play *p, keep_fn keep, void *ctx, struct err *e)
 	trace_under_way(p);
 	trace_verdict(p);
 	fill_result(p);
-	p->ops->close(p->fabric);
-	if (p->result->verdict == VERDICT_WORLD) {
-		*e = p->err;
+	PROFILED(PROFILE_STARTS, p->ops->close(p->fabric));
+	p->result->profile = profile_end();
+	int rc = accept_verdict(p, e);
+	if (rc != 0) {
 		store_abandon(p->store);
 		p->store = NULL;
-		return -1;
-	}
-	if (p->result->verdict == VERDICT_FAIL && writes_placeholders_are_suspect() && !p->spec->watch) {
-		store_abandon(p->store);
-		p->store = NULL;
-		return RUN_AGAIN;
+		return rc;
 	}
 	if (keep)
 		keep(ctx, p->trace, p->history);
@@ -567,6 +601,7 @@ static void try_plain_order(const struct run_spec *spec, struct result *r)
 	again.turns = &plain;
 	again.try_first_zero = false;
 	again.store_path = NULL;
+	again.is_trial = true;
 	if (run_test(&again, &second, &ignored) == 0 && second.verdict == VERDICT_PASS && r->notices_n < NOTICES_MAX)
 		r->notices[r->notices_n++] = xasprintf("possible race condition: the node passes with a different thread "
 			"schedule. `dlab shrink %s/%s` identifies the two threads",
@@ -585,6 +620,7 @@ static bool rerun_ends_in(const struct run_spec *spec, int first, uint64_t seed,
 	again.turns = &turns; /* so that a failure does not try another thread order */
 	again.try_first_zero = false;
 	again.store_path = NULL;
+	again.is_trial = true;
 	bool same = run_test(&again, &second, &ignored) == 0 && second.verdict == verdict;
 	result_done(&second);
 	return same;
@@ -608,7 +644,7 @@ static void try_first_zero(const struct run_spec *spec, struct result *r)
 
 static int run_once(const struct run_spec *spec, struct result *r, struct err *e, keep_fn keep, void *ctx)
 {
-	int64_t began_ns = processor_ns() + node_pool_cpu_ns(spec->pool);
+	int64_t began_ns = processor_ns() + launcher_cpu_ns(spec->launcher);
 	*r = (struct result){ 0 };
 	int lock;
 	char *root = make_data_root(&lock, e);
@@ -636,7 +672,7 @@ static int run_once(const struct run_spec *spec, struct result *r, struct err *e
 	free(p);
 	remove_data_root(root, spec->guard);
 	close(lock);
-	r->cpu_ns = processor_ns() + node_pool_cpu_ns(spec->pool) - began_ns;
+	r->cpu_ns = processor_ns() + launcher_cpu_ns(spec->launcher) - began_ns;
 	if (renumber)
 		try_first_zero(spec, r);
 	if (r->verdict == VERDICT_FAIL && had_turns)
@@ -647,12 +683,10 @@ static int run_once(const struct run_spec *spec, struct result *r, struct err *e
 int run_test_with(const struct run_spec *spec, struct result *r, struct err *e, keep_fn keep, void *ctx)
 {
 	writes_allow_placeholders(true);
-	int rc = run_once(spec, r, e, keep, ctx);
-	if (rc != RUN_AGAIN)
-		return rc;
-	result_done(r);
-	writes_allow_placeholders(false);
-	return run_once(spec, r, e, keep, ctx);
+	int rc;
+	while ((rc = run_once(spec, r, e, keep, ctx)) == RUN_AGAIN)
+		result_done(r);
+	return rc;
 }
 
 int run_test(const struct run_spec *spec, struct result *r, struct err *e)

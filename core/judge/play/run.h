@@ -23,8 +23,9 @@ struct run_spec {
 	bool try_first_zero;    /* after a failure, check whether the node passes with names from n0 */
 	bool box;               /* sim, proc: each node in a box */
 	struct boxes *boxes;    /* borrowed; those (box.h) */
-	struct fork_servers *fork_servers; /* borrowed; for this command (fork_server.h); or NULL */
-	struct node_pool *pool;            /* borrowed; for this command (node_pool.h); or NULL */
+	struct launcher *launcher; /* borrowed; for this command (launcher.h); NULL: every start is cold */
+	const char *cold_reason;   /* borrowed; why this run must not use fast starts; or NULL */
+	bool is_trial;          /* a step of a search: its failure is not reported, so it is not confirmed */
 	bool strangers;         /* sim, proc: each node as another user (stranger.h) */
 	const char *image;      /* borrowed; docker: what the nodes run in; NULL: dlab's own */
 	int core;               /* processor to stay on, -1 any */
@@ -90,6 +91,8 @@ struct result {
 	json_t *explanation;    /* owned; of a failure (explanation.h); or NULL */
 	json_t *phase_log;      /* owned; phase_log.h; or NULL */
 	json_t *exploration;    /* owned; of a run with a schedule (schedule_run.h); or NULL */
+	json_t *starts;         /* owned; how the nodes started (start_report.h); or NULL */
+	json_t *profile;        /* owned; where the time went (profile.h); or NULL */
 	uint64_t events_n, messages_n;
 	uint32_t ordinals;      /* how many operations and faults can be left out, with those that were */
 	uint32_t *parts;        /* owned; the ordinals of those that were not, in the order of their time */

@@ -1,13 +1,19 @@
 // Ends the host when a program does something that a later incarnation might notice. dlab then starts it cold.
 "use strict";
 
-const { writeSync } = require("node:fs");
+const { openSync, writeSync } = require("node:fs");
 
 const { kill, pid } = process;
+const log = process.env.DLAB_HOST_LOG;
 
 /** @type {(reason: string) => never} */
 function doubt(reason) {
-  writeSync(2, `dlab: this node needs cold starts: ${reason}\n`);
+  try {
+    writeSync(2, `dlab: this node needs cold starts: ${reason}\n`);
+    if (log) writeSync(openSync(log, "a"), `${reason}\n`);
+  } catch {
+    // The host must end even if the reason cannot be written.
+  }
   for (;;) kill(pid, "SIGKILL"); // process.exit would run the program's listeners
 }
 

@@ -1,14 +1,16 @@
-#include "warm_start.h"
+#include "snapshot_start.h"
 
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "fork_request.h"
+#include "box.h"
 #include "snapshot_server.h"
 #include "workspace.h"
 
-/* Each sandbox has its own HASH_SEEDS servers. This bounds their memory: the further nodes of a cluster start cold. */
-enum { SANDBOXES_WITH_SERVERS = 16 };
+struct copy_order {
+	struct snapshot_servers *servers;
+	const struct launch *node;
+};
 
 static bool is_in_box_path(const char *program)
 {
@@ -60,14 +62,15 @@ static pid_t start_server(void *place, const struct vtime_spec *spec)
 static int start_copy(const void *ctx, const struct child_spec *spec, const int fds[3], struct child *child,
 	struct err *e)
 {
-	const struct warm_start *w = ctx;
+	const struct copy_order *order = ctx;
+	const struct launch *w = order->node;
 	struct vtime_spec node = w->clock ? *w->clock : (struct vtime_spec){ 0 };
 	node.env = spec->env;
 	memcpy(node.fd, fds, sizeof node.fd);
 	struct snapshot_sandbox sandbox = { .server = w->box ? box_prepare(w->box, spec, fds, child) : NULL,
 		.run = run_in_new_box, .start_server = start_server, .ctx = (void *)(uintptr_t)w->box };
 	const struct snapshot_start start = { w->hash_seed, &node, w->clock ? w->vtime : NULL, w->box ? &sandbox : NULL };
-	pid_t pid = w->box && !sandbox.server ? -1 : snapshot_servers_start(fork_servers_snapshots(w->servers), &start);
+	pid_t pid = w->box && !sandbox.server ? -1 : snapshot_servers_start(order->servers, &start);
 	if (pid < 0) {
 		child_kill(child); /* sweeps the sandbox */
 		return err_set(e, "the fork server is unavailable");
@@ -76,17 +79,15 @@ static int start_copy(const void *ctx, const struct child_spec *spec, const int 
 	return 0;
 }
 
-bool warm_start(const struct warm_start *w, const struct child_spec *spec, struct child *child)
+const char *snapshot_start_node(struct snapshot_servers *servers, const struct launch *node, struct child *child)
 {
 	struct err ignored;
-	struct child_spec copy = *spec;
+	const struct copy_order order = { servers, node };
+	struct child_spec copy = *node->spec;
 	copy.start = start_copy;
-	copy.start_ctx = w;
-	if (!snapshot_servers_may_work(fork_servers_snapshots(w->servers)))
-		return false;
-	if (w->box && w->box->node >= SANDBOXES_WITH_SERVERS)
-		return false;
-	if (w->clock && (w->clock->net || fork_env_has_clock(spec->env)))
-		return false;
-	return child_spawn(child, &copy, &ignored) == 0;
+	copy.start_ctx = &order;
+	if (!snapshot_servers_failure(servers) && child_spawn(child, &copy, &ignored) == 0)
+		return NULL;
+	const char *failure = snapshot_servers_failure(servers);
+	return failure ? failure : "the node's sandbox or pipes could not be prepared for a snapshot";
 }
