@@ -29,9 +29,9 @@ def cpu_seconds():
     return used.ru_utime + used.ru_stime
 
 
-def time_test(dlab, lab, options, node, folder):
+def time_test(dlab, lab, options, node, folder, **variables):
     """Python may cache compiled modules, as it does for a learner."""
-    env = {name: value for name, value in os.environ.items() if not name.startswith("PYTHON")}
+    env = {name: value for name, value in os.environ.items() if not name.startswith("PYTHON")} | variables
     began, cpu = time.monotonic(), cpu_seconds()
     done = subprocess.run([dlab, "test", lab, *options, "--json", "report.json", "--", *node], cwd=folder, env=env,
                           capture_output=True, text=True, preexec_fn=on_two_cores)

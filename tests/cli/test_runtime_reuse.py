@@ -13,7 +13,7 @@ SEEDS = 8
 
 
 class RuntimeReuse(unittest.TestCase):
-    def play(self, behaviour, *options, flag="-XX:hashCode=2", **env):
+    def play(self, behaviour, test=("echo", "-t", "one", "--seeds", str(SEEDS)), flag="-XX:hashCode=2", **env):
         """The exit status and the hashes of the runs. Sets self.starts to the kind of each process."""
         with tempfile.TemporaryDirectory() as name:
             folder = pathlib.Path(name)
@@ -22,12 +22,13 @@ class RuntimeReuse(unittest.TestCase):
             (folder / "java").write_text(f'#!/bin/sh\nexec python3 -S "{ROOT}/tests/nodes/fake_jvm.py" "$@"\n')
             (folder / "java").chmod(0o755)
             env = {**{key: value for key, value in os.environ.items() if "JAVA" not in key}, **env}
-            done = subprocess.run([DLAB, "test", "echo", "-t", "one", "--seeds", str(SEEDS), "-j", "1", "--json", "-",
-                                   *options, "--", "./java", flag, "-cp", ".", behaviour],
+            done = subprocess.run([DLAB, "test", *test, "-j", "1", "--json", "-",
+                                   "--", "./java", flag, "-cp", ".", behaviour],
                                   cwd=folder, env=env, capture_output=True, text=True, timeout=120)
             self.assertEqual(processes_in(name), [])
             self.starts = (folder / "starts").read_text().split()
-            return done.returncode, [run["hash"] for run in json.loads(done.stdout)["tests"][0]["runs"]]
+            self.runs = json.loads(done.stdout)["tests"][0]["runs"]
+            return done.returncode, [run["hash"] for run in self.runs]
 
     def test_reuse_and_fallbacks(self):
         cold = self.play("works", DLAB_REUSE="0")
@@ -39,6 +40,11 @@ class RuntimeReuse(unittest.TestCase):
                 self.assertEqual(self.play(behaviour), cold)
                 self.assertEqual(self.starts.count("cold"), SEEDS)
                 self.assertIn(self.starts.count("host"), (1, 2))
+
+    def test_the_coarse_clock_restarts_in_a_host(self):
+        test = "unique-ids", "-t", "clock-back", "--seeds", "2"
+        self.assertEqual(self.play("works", test, DLAB_REUSE="0"), self.play("works", test))
+        self.assertEqual([(run["verdict"], run["starts"]["method"]) for run in self.runs], [("passed", "host")] * 2)
 
     def test_an_unknown_flag_means_cold_starts(self):
         self.play("works", flag="-verbose:gc")

@@ -128,6 +128,7 @@ class JavaProject(starters.StarterCase):
     def check_reuse(self):
         words = ["unique-ids", "-t", "storm", "--seeds", "4"]
         self.assertEqual(self.play(*words), self.play(*words, DLAB_REUSE="0"))
+        self.assertIn('"method": "host"', self.dlab(self.work, "test", "-j", "1", "--json", "-", *words))
 
     def check_fallbacks(self):
         for name, reason in dict(Stateless="^$", Counter="^$", Property="uses java.lang.System.setProperty",

@@ -181,6 +181,15 @@ class Host(Case):
         self.check_traces(IMPORT + 'import fs from "fs"; let count = 0;' + NODE % (handler + "node.dataDir))"),
                           "echo", "one", 3)
 
+    def test_the_coarse_clock_too(self):
+        source = (starters.ROOT / "tests/sdk/javascript/unique_ids.js").read_text()
+        self.check_traces(source + 'import fs from "fs";', "unique-ids", "storm", 12 if SOAK else 2)
+
+    def test_a_fallback_says_why(self):
+        (self.work / "echo/echo.js").write_text(IMPORT + 'import "node:net";' + NODE % "")
+        said = self.dlab(self.work, "test", "echo", "-t", "one", "--seeds", "4", "-j", "1", "-v")
+        self.assertIn("runtime cannot be reused: it loads node:net", said)
+
     @unittest.skipUnless(SOAK, "only in make soak")
     def test_storms_too_and_an_old_sdk(self):
         source = (starters.ROOT / "solutions/broadcast/javascript/broadcast.js").read_text()

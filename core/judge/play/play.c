@@ -689,7 +689,8 @@ bool play_pump_one(struct play *p, int64_t until_ns)
 	if (wake < now)
 		wake = now;
 	struct event e;
-	int got = p->ops->next(p->fabric, wake, &e, &p->err);
+	int got;
+	PROFILED(PROFILE_STEPS, got = p->ops->next(p->fabric, wake, &e, &p->err)); /* a checker may ask the nodes */
 	if (got < 0)
 		play_stop_world(p);
 	if (got > 0) {
