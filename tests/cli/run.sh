@@ -435,7 +435,7 @@ expect 2 'labs/parts holds the code that labs share' "$dlab" new-lab parts --sta
 if thorough && [ "$dlab" = "$here/build/dlab" ]; then
 	tar -C tree -xf "$here/tests/compat/releases/one-file-lab.tar.xz" # from `dlab new-lab one-file --stage 2` at e03e90db
 	# with what is built already, make has only the two labs to compile
-	cp -a "$here"/build/{core,labs,tui,step,dlab,libdlab.a,step.o,labs.*} tree/build/
+	cp -a "$here"/build/{core,labs,tui,step,dlab,libdlab.a,step.o,flags.stamp,labs.*} tree/build/
 	cp -a "$here"/tests/{*.py,labs} tree/tests/
 	holds 'it builds without a warning' bash -c 'make -s -C tree WERROR=1 build/dlab && [ tree/build/labs/one-thing/one-thing.o -nt tree/labs/one-thing/one-thing.c ]'
 	expect 0 '^[1-9][0-9] passed, 0 failed$' python3 tree/tests/labs/check-labs.py --quick one-thing
