@@ -26,6 +26,7 @@ struct choice choice_read(const struct workspace *w)
 		.start = catalogue_lab(json_get_string(doc, "start", "")),
 		.elective = catalogue_lab(json_get_string(doc, "elective", "")),
 		.postponed = catalogue_lab(json_get_string(doc, "postponed", "")),
+		.working = catalogue_lab(json_get_string(doc, "working", "")),
 		.former_path = json_get_int(doc, "path", 1) < PATH_EDITION,
 	};
 	json_decref(doc);
@@ -36,6 +37,7 @@ struct choice choice_read(const struct workspace *w)
 void choice_pick(struct choice *c, const struct lab *lab)
 {
 	bool is_detour = roadmap_is_elective(lab) || lab == c->postponed || course_followed();
+	c->working = NULL;
 	c->elective = is_detour ? lab : NULL;
 	c->start = is_detour ? c->start : lab;
 }
@@ -47,8 +49,8 @@ static const char *id_of(const struct lab *lab)
 
 int choice_write(const struct workspace *w, const struct choice *c, struct err *e)
 {
-	json_t *doc = json_pack("{s:i, s:s*, s:s*, s:s*}", "path", PATH_EDITION, "start", id_of(c->start), "elective",
-		id_of(c->elective), "postponed", id_of(c->postponed));
+	json_t *doc = json_pack("{s:i, s:s*, s:s*, s:s*, s:s*}", "path", PATH_EDITION, "start", id_of(c->start), "elective",
+		id_of(c->elective), "postponed", id_of(c->postponed), "working", id_of(c->working));
 	struct buf text = BUF_EMPTY;
 	char *path = choice_path(w);
 	json_print(&text, doc);

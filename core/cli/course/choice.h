@@ -9,6 +9,7 @@ struct choice {
 	const struct lab *start;    /* the main path continues from here; NULL: from its beginning */
 	const struct lab *elective; /* comes before the main path, until it is done; or NULL */
 	const struct lab *postponed; /* a promoted lab that the learner was already past: it ends the main path; or NULL */
+	const struct lab *working;  /* a lab that was tested out of order: it comes first until it is done; or NULL */
 	bool former_path;           /* promoted labs count as electives, as in the release that wrote the file */
 };
 

@@ -153,14 +153,19 @@ static bool add_figure(struct buf *out, struct slice line, const char *folder)
 /* --- the terminal --- */
 
 static void add_for_terminal(struct buf *out, struct slice text, const struct lab *lab, const char *folder,
-	bool answers)
+	const struct lesson_view *view)
 {
+	uint64_t revealed = view->revealed;
 	struct slice part = SLICE_NONE, body;
 	bool fenced = false, in_break_it = false;
 	while (text.n) {
 		if (!fenced && take_answer(&text, &body)) {
-			if (answers || !part.n)
+			bool keyed = view->keyed_part && slice_is(part, view->keyed_part), shown = keyed && (revealed & 1);
+			revealed >>= keyed;
+			if (view->answers || !part.n || shown)
 				add_answer(out, body);
+			else if (keyed)
+				buf_str(out, "`" LESSON_ANSWER_KEY "`\n");
 			else
 				buf_printf(out, "For the answer: `dlab guide %s %.*s --answer %s`\n", lab->id, SLICE_ARG(part),
 					in_break_it ? "break" : "guess");
@@ -183,7 +188,7 @@ int lesson_for_terminal(const struct lab *lab, const struct lesson_view *view, s
 	char *folder = home ? catalogue_folder(home, lab->id) : NULL;
 	int rc = home ? 0 : -1;
 	if (rc == 0)
-		add_for_terminal(out, buf_as_slice(&text), lab, folder, view->answers);
+		add_for_terminal(out, buf_as_slice(&text), lab, folder, view);
 	free(folder);
 	free(home);
 	buf_done(&text);

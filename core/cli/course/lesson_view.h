@@ -11,10 +11,13 @@
 
 #define LESSON_ANSWER_OPEN "<details>\n<summary>Answer</summary>\n"
 #define LESSON_ANSWER_CLOSE "</details>\n"
+#define LESSON_ANSWER_KEY "[Press a for the answer]"
 
 struct lesson_view {
 	bool challenge;
 	bool answers; /* shown in place */
+	const char *keyed_part; /* in this part, LESSON_ANSWER_KEY replaces an answer; or NULL */
+	uint64_t revealed;      /* a bit for each answer of that part that is shown in place */
 	const struct language *language; /* of its code; NULL: Python, as in the source */
 };
 

@@ -144,10 +144,37 @@ static void find_in_course(struct road *r, const struct course *c, struct progre
 	*r = (struct road){ .before = before };
 }
 
-void road_find(struct road *r, const struct workspace *w, struct progress *p)
+static void find_in_order(struct road *r, const struct workspace *w, struct progress *p)
 {
 	if (course_followed())
 		find_in_course(r, course_followed(), p, choice_read(w).elective);
 	else
 		find_with(r, w, p, road_choice(w, p));
+}
+
+void road_find(struct road *r, const struct workspace *w, struct progress *p)
+{
+	const struct lab *working = choice_read(w).working;
+	if (!working || !is_on_road(w, working) || course_omits(working) || !road_find_in(r, working, p))
+		find_in_order(r, w, p);
+}
+
+bool road_follow(const struct workspace *w, struct progress *p, const struct lab *lab, const struct test *t)
+{
+	struct arena arena;
+	struct progress_row row;
+	struct road road;
+	struct err ignored; /* a read-only workspace keeps its place */
+	arena_init(&arena);
+	bool passed = progress_find(p, lab->id, t->id, &arena, &row, &ignored) == 1 && row.passes > 0;
+	arena_done(&arena);
+	if (passed || road_is_done(lab, p))
+		return false;
+	find_in_order(&road, w, p);
+	struct choice c = road_choice(w, p);
+	const struct lab *before = c.working;
+	c.working = road.lab == lab ? NULL : lab;
+	if (c.working != before)
+		choice_write(w, &c, &ignored);
+	return true;
 }

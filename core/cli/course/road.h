@@ -41,6 +41,9 @@ bool road_is_done(const struct lab *, struct progress *);
 bool road_print_unmet(struct buf *, const struct lab *, struct progress *);
 /* The progress may be NULL: nothing was done yet. */
 void road_find(struct road *, const struct workspace *, struct progress *);
+/* Notes that the learner runs this test. If it has not passed yet, its lab becomes the current one, and the result is
+ * true. Once that lab is done, the road continues where it was. */
+bool road_follow(const struct workspace *, struct progress *, const struct lab *, const struct test *);
 /* The same within one lab; false when all its tests have passed. */
 bool road_find_in(struct road *, const struct lab *, struct progress *);
 

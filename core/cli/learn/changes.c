@@ -30,11 +30,11 @@ static bool ends_in(const char *name, const char *end)
 	return n >= m && strcmp(name + n - m, end) == 0;
 }
 
-/* Nobody writes these by hand. */
+/* These are not part of a node's source. */
 static bool is_left_out(const char *name, bool folder)
 {
 	static const char *const folders[] = { "bin", "build", "target", "node_modules", "__pycache__" };
-	static const char *const ends[] = { "~", ".o", ".pyc", ".tmp", ".swp", ".log" };
+	static const char *const ends[] = { "~", ".o", ".pyc", ".tmp", ".swp", ".log", "#", ".md", "dlab-screen.txt" };
 	for (size_t i = 0; i < ARRAY_LEN(folders); i++)
 		if (folder && strcmp(name, folders[i]) == 0)
 			return true;

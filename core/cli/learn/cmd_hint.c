@@ -2,6 +2,8 @@
  *
  * Hints are in stages/NN-x/LAB/hints.md and stages/rule-hints.md (hints_file.h). .dlab/hints.json has the last level
  * shown of each section: {"echo": {"one": 2, "rule: a node answers init": 1}}. */
+#include "cmd_hint.h"
+
 #include <stdlib.h>
 
 #include "catalogue.h"
@@ -287,20 +289,26 @@ static void print_other_phases(const struct topic *t)
 	json_decref(list);
 }
 
-/* Shows the level that was asked for, or the one after the last that was seen. */
+/* Returns the level that was asked for, or the one after the last that was seen, and notes it as seen. */
+static int take_level(json_t *memory, const struct topic *t, const struct hints *h, int64_t asked)
+{
+	int64_t seen = levels_seen(memory, t, h);
+	int level = asked ? (int)asked : seen < h->n ? (int)seen + 1 : h->n;
+	char *key = memory_key(h);
+	memory_set(memory, t->lab->id, key, level > seen ? level : seen);
+	free(key);
+	return level;
+}
+
 static int show_level(const struct workspace *w, json_t *memory, const struct topic *t, const struct hints *h,
 	int64_t asked)
 {
 	struct err e = { "" };
-	int64_t seen = levels_seen(memory, t, h);
-	int level = asked ? (int)asked : seen < h->n ? (int)seen + 1 : h->n;
+	int level = take_level(memory, t, h, asked);
 	print_hint(t, h, level);
 	print_what_is_left(memory, t, h, level);
 	if (level == h->n && h == &t->of_test)
 		print_other_phases(t);
-	char *key = memory_key(h);
-	memory_set(memory, t->lab->id, key, level > seen ? level : seen);
-	free(key);
 	return memory_write(w, memory, &e) == 0 ? EXIT_PASSED : cmd_world(&e);
 }
 
@@ -319,16 +327,20 @@ static int check_request(const struct topic *t, const struct hints *h, const str
 	return 0;
 }
 
+static int check_format(const struct workspace *w, const json_t *memory, struct err *e)
+{
+	bool newer = json_get_int(memory, FORMAT_KEY, 1) > MEMORY_FORMAT;
+	return newer ? err_set(e, "%s/hints.json was written by a newer dlab. Upgrade dlab", w->state) : 0;
+}
+
 static int show(const struct workspace *w, const struct topic *t, const struct options *o)
 {
 	json_t *memory = memory_read(w);
 	const struct hints *h = choose_section(memory, t, o);
 	struct err e = { "" };
 	int rc = check_request(t, h, o);
-	if (rc == 0 && json_get_int(memory, FORMAT_KEY, 1) > MEMORY_FORMAT) {
-		err_set(&e, "%s/hints.json was written by a newer dlab. Upgrade dlab", w->state);
+	if (rc == 0 && check_format(w, memory, &e) != 0)
 		rc = cmd_world(&e);
-	}
 	if (rc == 0)
 		rc = show_level(w, memory, t, h, o->level);
 	json_decref(memory);
@@ -359,25 +371,67 @@ static const struct test *next_test(const struct workspace *w, const struct lab 
 	return failing ? failing : untried;
 }
 
+/* Completes a topic that has its lab and test. `phase` may be NULL. */
+static int topic_load(struct topic *t, const struct workspace *w, const char *phase, struct err *e)
+{
+	t->name = xstrdup(t->test->id);
+	if (read_files(t, e) != 0)
+		return -1;
+	t->rule = broken_rule(w, t);
+	find_hints(t);
+	use_phase(t, phase);
+	if (phase)
+		t->rule_first = false;
+	else if (t->rule)
+		use_failed_phase(w, t);
+	return 0;
+}
+
+static void topic_done(struct topic *t)
+{
+	free(t->name);
+	free(t->rule);
+	buf_done(&t->own);
+	buf_done(&t->shared);
+}
+
 static int hint(const struct workspace *w, const struct lab *lab, const struct test *test, const struct options *o)
 {
-	struct topic t = { .lab = lab, .test = test, .name = xstrdup(test->id) };
+	struct topic t = { .lab = lab, .test = test };
 	struct err e;
-	int rc = read_files(&t, &e) == 0 ? 0 : cmd_world(&e);
-	if (rc == 0) {
-		t.rule = broken_rule(w, &t);
-		find_hints(&t);
-		use_phase(&t, o->phase);
-		if (o->phase)
-			t.rule_first = false;
-		else if (t.rule)
-			use_failed_phase(w, &t);
-		rc = show(w, &t, o);
+	int rc = topic_load(&t, w, o->phase, &e) == 0 ? show(w, &t, o) : cmd_world(&e);
+	topic_done(&t);
+	return rc;
+}
+
+static int reveal_next(json_t *memory, const struct topic *t, struct buf *out, struct err *e)
+{
+	const struct hints *h = choose_section(memory, t, &(struct options){ 0 });
+	if (!h->n)
+		return err_set(e, "there is no hint for %s / %s", t->lab->id, t->test->id);
+	int newest = take_level(memory, t, h, 0);
+	bool more = newest < h->n || has_unseen(memory, t, other_section(t, h));
+	for (int level = newest; level > 0; level--) {
+		buf_printf(out, "**%s, hint %d of %d**%s\n\n", h == &t->of_rule ? "The broken rule" : t->name, level, h->n,
+			more && level == newest ? " (`h` for more)" : "");
+		lesson_translate(h->level[level - 1], t->lab, lesson_language_here(), out);
+		buf_str(out, "\n\n");
 	}
-	free(t.name);
-	free(t.rule);
-	buf_done(&t.own);
-	buf_done(&t.shared);
+	return 0;
+}
+
+int hint_reveal(const struct workspace *w, const struct lab *lab, const struct test *test, struct buf *out,
+	struct err *e)
+{
+	if (!test)
+		return err_set(e, "these tests pass, so there is no hint to give");
+	struct topic t = { .lab = lab, .test = test };
+	json_t *memory = memory_read(w);
+	bool revealed = topic_load(&t, w, NULL, e) == 0 && check_format(w, memory, e) == 0 &&
+		reveal_next(memory, &t, out, e) == 0;
+	int rc = revealed ? memory_write(w, memory, e) : -1;
+	json_decref(memory);
+	topic_done(&t);
 	return rc;
 }
 

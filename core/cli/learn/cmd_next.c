@@ -167,6 +167,8 @@ static int show(struct workspace *w, const struct lab *chosen)
 		const char *language = json_get_string(w->doc, "language", "");
 		char *folder = language_lab_folder(language_in_workspace(language, w->root, w->doc), NULL, road.lab->id);
 		printf("\nYour code is in %s/.\n", folder);
+		if (cmd_find("open"))
+			printf("`dlab` shows this lesson beside its tests, and runs them when you save.\n");
 		free(folder);
 		if (workspace_is_challenge(w->doc) && !(road.assignment && road.assignment->challenge))
 			print_folded(&style, style.dim, xstrdup("Challenge mode: the design is yours. `dlab next --guided` turns the "
@@ -212,8 +214,9 @@ const struct command cmd_next = {
 	.name = "next",
 	.arguments = "[LAB] [--challenge | --guided]",
 	.summary = "Show your next step, or go to another lab",
-	.help = "Shows the first test on the main path that you have not passed, the part of the lesson that covers it, and\n"
-		"the commands to run. The electives follow the main path.\n"
+	.help = "Shows the first test of your current lab that you have not passed, the part of the lesson that covers it,\n"
+		"and the commands to run. The current lab is the unfinished one that you tested last, or else the next on\n"
+		"the main path. The electives follow the main path.\n"
 		"With LAB, makes that lab your current one, names its unmet prerequisites, and adds its starter if the\n"
 		"workspace lacks it. After an elective you return to the main path. After any other lab, the main path\n"
 		"continues from there, and the labs that you skipped come at its end.\n"

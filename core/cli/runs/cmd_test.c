@@ -24,6 +24,7 @@
 #include "start_report.h"
 #include "status_line.h"
 #include "stranger.h"
+#include "test_events.h"
 #include "text.h"
 #include "vtime.h"
 #include "workspace_labs.h"
@@ -320,10 +321,20 @@ static void open_progress(struct plan *p, const struct workspace *w)
 	struct err e = { "" };
 	progress_set_aside(w->state);
 	p->progress = progress_open(w->state, &e);
-	if (!p->progress)
+	if (!p->progress) {
 		warn_not_recorded(&e);
-	else
-		road_choice(w, p->progress); /* after an upgrade, fix the learner's place before this run changes it */
+		return;
+	}
+	road_choice(w, p->progress); /* after an upgrade, fix the learner's place before this run changes it */
+	for (size_t i = 0; i < p->tests_n; i++)
+		if (road_follow(w, p->progress, p->lab, p->tests[i].test))
+			break;
+}
+
+static void send_event(enum test_event_kind kind, const struct test_report *t)
+{
+	test_events_send((struct test_event){ .kind = kind, .test = t->test->id, .done = t->done, .runs = t->n,
+		.file = t->worst ? t->worst->store_path : NULL });
 }
 
 static void record_test(struct plan *p, struct test_report *t)
@@ -352,8 +363,12 @@ static void print_ready_lines(struct plan *p)
 {
 	while (p->line < p->tests_n && is_finished(p, &p->tests[p->line])) {
 		record_test(p, &p->tests[p->line]);
+		if (test_report_passed(&p->tests[p->line]))
+			send_event(TEST_EVENT_PASSED, &p->tests[p->line]);
 		report_test_line(stdout, &p->style, &p->report, &p->tests[p->line++]);
 	}
+	if (p->line < p->tests_n)
+		send_event(TEST_EVENT_RUNNING, &p->tests[p->line]);
 }
 
 static bool is_about_virtual_time(const char *warning)
@@ -454,6 +469,9 @@ static void print_rest(struct plan *p)
 		report_test_line(stdout, &p->style, &p->report, &p->tests[p->line]);
 	}
 	report_failures(stdout, &p->style, &p->report);
+	for (const struct test_report *t = p->tests; t < p->tests + p->tests_n; t++)
+		if (t->worst && t->worst->result.verdict != VERDICT_WORLD)
+			send_event(TEST_EVENT_FAILED, t);
 	if (!p->options->no_shrink)
 		report_find_faults(stdout, &p->style, &p->report);
 	if (!p->options->brief) {
@@ -578,6 +596,7 @@ static int run_plan(struct plan *p, struct err *e)
 	if (p->style.terminal)
 		status_line_begin(p->style.width, !p->fabric->deterministic);
 	report_progress(stdout, &p->style, &p->report, &p->tests[0]);
+	send_event(TEST_EVENT_RUNNING, &p->tests[0]);
 	const struct job_list all = { .n = p->runs_n, .ctx = p, .make = make_job, .needed = is_needed,
 		.conditional = is_further, .ended = job_ended };
 	int rc = jobs_run(&all, workers_of(p), e);
@@ -688,6 +707,7 @@ static int run(int argc, char **argv)
 	struct cmd_words words;
 	struct workspace w;
 	struct err e = { "" };
+	test_events_open();
 	if (explain_maelstrom_command(&cmd_test, argc, argv))
 		return EXIT_USAGE;
 	if (cmd_wants_watch(argc, argv))
@@ -773,7 +793,7 @@ const struct command cmd_test = {
 	.summary = "Run a lab's tests against a node",
 	.help = "Starts a cluster of your node for each test, runs the scenario, and explains any failure.\n"
 		"In a workspace (`dlab new`), the command comes from dlab.json. LAB defaults to the lab of the\n"
-		"current folder, or else the first lab you have not passed. Elsewhere, give the command after --.\n"
+		"current folder, or else the one that `dlab next` shows. Elsewhere, give the command after --.\n"
 		"Exit status: 0 all passed, 1 a test failed, 2 usage error, 3 system error (such as a full disk).\n"
 		"Ctrl-C and SIGTERM stop the run immediately (status 130 and 143 in a shell).\n"
 		"The nodes and their data folders are cleaned up, even after SIGKILL.",

@@ -1,0 +1,39 @@
+#include "test_events.h"
+
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+static int events_fd = -1;
+
+void test_events_open(void)
+{
+	const char *value = getenv(TEST_EVENTS_VARIABLE);
+	int64_t fd;
+	if (value && slice_int(slice_of(value), &fd) && fd > STDERR_FILENO && fd < INT_MAX &&
+		fcntl((int)fd, F_SETFD, FD_CLOEXEC) == 0)
+		events_fd = (int)fd;
+	unsetenv(TEST_EVENTS_VARIABLE);
+}
+
+void test_events_send(struct test_event event)
+{
+	if (events_fd < 0)
+		return;
+	fflush(stdout);
+	dprintf(events_fd, "%c %s %zu %zu %s\n", (char)event.kind, event.test, event.done, event.runs,
+		event.file ? event.file : "");
+}
+
+bool test_event_parse(char *line, struct test_event *event)
+{
+	const char *kind = strsep(&line, " "), *test = strsep(&line, " ");
+	const char *done = strsep(&line, " "), *runs = strsep(&line, " ");
+	if (!line)
+		return false;
+	*event = (struct test_event){ .kind = (enum test_event_kind)kind[0], .test = test,
+		.done = strtoul(done, NULL, 10), .runs = strtoul(runs, NULL, 10), .file = line };
+	return true;
+}

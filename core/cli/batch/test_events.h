@@ -1,0 +1,30 @@
+/* test_events.h - how `dlab test` reports its progress to the dlab process that started it.
+ *
+ * The parent names an open descriptor in the environment. Each event is a line: "KIND TEST DONE RUNS FILE". */
+#ifndef DLAB_TEST_EVENTS_H
+#define DLAB_TEST_EVENTS_H
+
+#include "base.h"
+
+#define TEST_EVENTS_VARIABLE "DLAB_TEST_EVENTS_FD"
+
+enum test_event_kind {
+	TEST_EVENT_RUNNING = 'r',
+	TEST_EVENT_PASSED = 'p',
+	TEST_EVENT_FAILED = 'f', /* sent once its verdict is in the output */
+};
+
+struct test_event {
+	enum test_event_kind kind;
+	const char *test;
+	size_t done, runs;
+	const char *file; /* the failed run's; NULL or "": none */
+};
+
+/* Takes over the descriptor, so that builds and nodes do not inherit it. Without one, no events are sent. */
+void test_events_open(void);
+void test_events_send(struct test_event);
+/* Parses a line without its newline, in place. The event borrows from it. */
+bool test_event_parse(char *line, struct test_event *);
+
+#endif

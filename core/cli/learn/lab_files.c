@@ -1,0 +1,66 @@
+#include "lab_files.h"
+
+#include <stdlib.h>
+
+#include "catalogue.h"
+#include "language.h"
+
+bool is_source_file(const char *path)
+{
+	static const char *const endings[] = { ".py", ".c", ".h", ".go", ".js", ".mjs", ".cjs", ".ts", ".java", ".rs", ".cc",
+		".cpp", ".hpp", ".cs", ".kt", ".scala", ".clj", ".rb", ".pl", ".lua", ".php", ".sh", ".ex", ".exs", ".erl",
+		".hs", ".ml", ".zig", ".swift", ".mk", "Makefile", "Cargo.toml", "dlab.json" };
+	size_t n = strlen(path);
+	for (size_t i = 0; i < ARRAY_LEN(endings); i++)
+		if (n >= strlen(endings[i]) && strcmp(path + n - strlen(endings[i]), endings[i]) == 0)
+			return true;
+	return false;
+}
+
+static const struct language *language_of(const struct workspace *w)
+{
+	return language_in_workspace(json_get_string(w->doc, "language", ""), w->root, w->doc);
+}
+
+/* The script that the lab's command runs. With a build step, that would be a generated file. */
+static const char *script_of(const struct workspace *w, const struct lab *lab)
+{
+	const json_t *entry = json_get(json_get(w->doc, "labs"), lab->id), *run = json_get(entry, "run");
+	for (size_t i = json_get(entry, "build") ? 0 : json_array_size(run); i-- > 0;) {
+		const char *word = json_string_value(json_array_get(run, i));
+		if (word && *word != '/' && !strchr(word, ' ') && is_source_file(word))
+			return strncmp(word, "./", 2) == 0 ? word + 2 : word;
+	}
+	return NULL;
+}
+
+char *lab_main_file(const struct workspace *w, const struct lab *lab)
+{
+	const char *script = script_of(w, lab);
+	if (script)
+		return xstrdup(script);
+	const struct language *language = language_of(w);
+	char *folder = language_lab_folder(language, w->root, lab->id);
+	char *relative = language_lab_folder(language, NULL, lab->id);
+	char *name = language ? starter_file(folder, language, lab->id) : NULL;
+	char *path = xasprintf("%s/%s", relative, name ? name : "");
+	free(name);
+	free(relative);
+	free(folder);
+	return path;
+}
+
+const struct lab *lab_of_file(const struct workspace *w, const char *path)
+{
+	const struct language *language = language_of(w);
+	const char *id;
+	json_t *entry;
+	json_object_foreach(json_object_get(w->doc, "labs"), id, entry) {
+		char *folder = language_lab_folder(language, NULL, id);
+		bool inside = strncmp(path, folder, strlen(folder)) == 0 && path[strlen(folder)] == '/';
+		free(folder);
+		if (inside)
+			return catalogue_lab(id);
+	}
+	return NULL;
+}

@@ -1,0 +1,106 @@
+/* study.h - the edit-and-test loop of the dashboard and of `dlab watch`: the current part, and what a save runs.
+ *
+ * A save starts a round, which stops at its first failure. Its steps, each one `dlab test`, are in enum study_step.
+ * Only `dlab test` records results, so an interrupted test earns nothing. Nothing here draws or reads keys. */
+#ifndef DLAB_STUDY_H
+#define DLAB_STUDY_H
+
+#include "road.h"
+#include "test_process.h"
+
+enum study_state {
+	STUDY_IDLE,    /* this part has had no round yet */
+	STUDY_DUE,     /* a round starts once the editor has finished writing */
+	STUDY_RUNNING,
+	STUDY_PASSED,
+	STUDY_FAILED,
+	STUDY_BROKEN,  /* no test has a verdict, as after a failed build */
+};
+
+enum study_step {
+	STEP_PART,       /* the part's directed tests */
+	STEP_EARLIER,    /* those of earlier parts that have passed before */
+	STEP_VIOLATIONS, /* each run with a recorded safety violation, which the usual seeds may miss */
+	STEP_STORMS,     /* the part's randomized fault tests; at the end of a lab, also the earlier ones */
+	STEP_END,
+};
+
+enum study_result { RESULT_NONE, RESULT_PASSED, RESULT_FAILED };
+
+struct study_test {
+	const struct test *test;
+	int part;                 /* its index in `parts`; -1: of an optional part */
+	enum study_result result; /* the latest */
+	bool fresh;               /* that result is from this round */
+	bool ever_passed;
+};
+
+struct study_place {
+	const struct lab *lab;   /* NULL: none */
+	const struct part *part; /* NULL: the tests that are in no part */
+};
+
+struct study {
+	struct workspace w;
+	bool one_lab;               /* set by the caller: never leave this lab */
+	const char *const *chosen;  /* set by the caller: the words of -t, which replace the part; or NULL */
+
+	const struct lab *lab;
+	const struct part **parts;  /* owned */
+	int parts_n, part;
+	struct study_test *tests;   /* owned; all of the lab */
+	size_t tests_n;
+	char *file;                 /* owned; see lab_main_file */
+	struct study_place next;    /* what follows this part */
+
+	enum study_state state;
+	enum study_step step;
+	unsigned round;             /* changes with every round and every move */
+	int64_t due_ns, active_ns;  /* when the round starts; when the active test did */
+	int active_s;
+	const struct study_test *active; /* the test that runs, or that failed; or NULL */
+	size_t done, runs;          /* of its seeds */
+	struct violation repeated;  /* the latest of STEP_VIOLATIONS */
+	char *failed_run;           /* owned; its run file; or NULL */
+	struct buf output;          /* owned; of the round's processes */
+	size_t step_output;         /* where that of the current step begins */
+	struct test_process process;
+	int status;                 /* the exit status of the last round that ended */
+
+	struct changes *changes;    /* owned; NULL: files cannot be watched, and `notice` says why */
+	json_t *writes;             /* owned; see study_saves.c */
+	bool saved_here;            /* the due round is for a file of this lab */
+	struct err notice;          /* a warning to show, or "" */
+};
+
+/* Opens the workspace here, at the place that `dlab next` shows. `lab` is NULL if every lab is done. Runs nothing.
+ * Call study_close even after an error. */
+int study_open(struct study *, struct err *);
+void study_close(struct study *);
+
+/* These stop the round. The first goes to the lab's current part, or to the last one if the lab is done. */
+void study_go_to_lab(struct study *, const struct lab *);
+void study_go(struct study *, struct study_place);
+/* Reads the recorded results again, and finds `next`. */
+void study_refresh(struct study *);
+/* Adds the lab's starter if the workspace lacks it. */
+int study_need_starter(struct study *, struct err *);
+bool study_is_current(const struct study *, const struct study_test *);
+/* The test that failed, or else the part's first that does not pass; or NULL. */
+const struct test *study_open_test(const struct study *);
+
+/* study_round.c */
+
+void study_run(struct study *);
+void study_stop(struct study *);
+/* Call it when study_fd is readable or study_wait_ms has passed. True if there is something new to show. */
+bool study_tick(struct study *);
+int study_wait_ms(const struct study *); /* -1: no limit */
+
+/* study_saves.c */
+
+int study_fd(const struct study *);
+/* Handles the files that were written. With `busy`, a build or a node may have written them. True if there were any. */
+bool study_take_saves(struct study *, bool busy);
+
+#endif

@@ -1,0 +1,13 @@
+/* study_programs.h - programs that borrow the terminal, such as the editor. Saves still start rounds meanwhile. */
+#ifndef DLAB_STUDY_PROGRAMS_H
+#define DLAB_STUDY_PROGRAMS_H
+
+#include "study.h"
+
+/* Runs a program in the workspace's root until it ends. Returns its exit status, which is 127 if it cannot start. */
+int study_run_program(struct study *, const char *program, const char *const *argv);
+/* Opens the lab's main file in $VISUAL, $EDITOR or a common editor. */
+int study_edit(struct study *, struct err *);
+int study_shell(struct study *, struct err *);
+
+#endif

@@ -1,0 +1,294 @@
+#include "study_text.h"
+
+#include <stdlib.h>
+
+#include "text.h"
+
+enum {
+	BAR_W = 10, LABEL_W = 10, NARROW_W = 56, DETAILS_MAX = 1 << 15, SLOW_S = 2,
+	FIELD_INDENT = 4, BLOCK_INDENT = 6, /* in the report of `dlab test` */
+};
+
+/* --- wrapping --- */
+
+/* Removes one line from the text. It ends at a space, unless a word is longer than the line. */
+static struct slice take_line(struct slice *text, int columns)
+{
+	struct slice rest = *text;
+	size_t fits = 0, at_space = 0;
+	for (int used = 0; rest.n; fits = text->n - rest.n) {
+		int32_t c = text_next(&rest);
+		at_space = c == ' ' ? fits : at_space;
+		used += text_char_columns(c);
+		if (used > columns && fits)
+			break;
+	}
+	bool breaks_at_space = fits < text->n && at_space;
+	struct slice line = { text->s, breaks_at_space ? at_space : fits };
+	*text = (struct slice){ text->s + line.n + breaks_at_space, text->n - line.n - breaks_at_space };
+	return line;
+}
+
+/* The first line continues at column `used`, and the others begin at `indent`. */
+static void add_wrapped(struct buf *b, const struct style *s, const char *colour, const char *text, int used, int indent)
+{
+	struct buf clean = BUF_EMPTY;
+	for (const char *at = text; *at;) {
+		size_t n = strcspn(at, "\t\n");
+		text_add(&clean, (struct slice){ at, n }, SIZE_MAX, false);
+		buf_str(&clean, at[n] ? " " : "");
+		at += n + (at[n] != '\0');
+	}
+	struct slice rest = slice_of(buf_cstr(&clean));
+	do {
+		struct slice line = take_line(&rest, s->width - used);
+		buf_printf(b, "%s%.*s%s\n%*s", colour, SLICE_ARG(line), s->off, rest.n ? indent : 0, "");
+		used = indent;
+	} while (rest.n);
+	buf_done(&clean);
+}
+
+void study_print_line(struct buf *b, const struct style *s, const char *colour, const char *fmt, ...)
+{
+	struct buf text = BUF_EMPTY;
+	va_list ap;
+	va_start(ap, fmt);
+	buf_vprintf(&text, fmt, ap);
+	va_end(ap);
+	add_wrapped(b, s, colour, buf_cstr(&text), 0, 0);
+	buf_done(&text);
+}
+
+void study_print_field(struct buf *b, const struct style *s, const char *label, const char *text)
+{
+	int indent = s->width < NARROW_W ? 2 : LABEL_W;
+	if (!*text)
+		return;
+	buf_str(b, s->blue);
+	int used = (int)text_add(b, slice_of(label), SIZE_MAX, false), gap = used < indent ? indent - used : 2;
+	buf_printf(b, "%s%*s", s->off, gap, "");
+	add_wrapped(b, s, strcmp(label, "rule") == 0 ? s->bold : "", text, used + gap, indent);
+}
+
+/* --- the place --- */
+
+char *study_title(const struct study *x)
+{
+	const struct part *part = x->parts[x->part];
+	if (x->chosen || !part)
+		return xasprintf("%s: %s", x->lab->id, x->lab->title);
+	return xasprintf("%s, part %s (%d of %d): %s", x->lab->id, part->id, x->part + 1, x->parts_n, part->title);
+}
+
+char *study_passed_text(const struct study *x)
+{
+	const struct part *part = x->parts[x->part], *next = x->next.part;
+	if (x->chosen)
+		return xstrdup("The chosen tests passed.");
+	struct buf b = BUF_EMPTY;
+	buf_printf(&b, "%s%s%s passed. ", x->lab->id, part ? " " : "", part ? part->id : "");
+	if (x->next.lab)
+		buf_printf(&b, "Next: %s%s%s.", x->next.lab->id, next ? " " : "", next ? next->id : "");
+	else
+		buf_printf(&b, "No tests remain%s%s.", x->one_lab ? " in " : "", x->one_lab ? x->lab->id : "");
+	char *text = xstrdup(buf_cstr(&b));
+	buf_done(&b);
+	return text;
+}
+
+static void add_bar(struct buf *b, const struct style *s, size_t done, size_t all)
+{
+	for (size_t i = 0; i < BAR_W; i++)
+		buf_str(b, all && i < done * BAR_W / all ? s->bar_full : s->bar_empty);
+	buf_printf(b, " %zu/%zu", done, all);
+}
+
+void study_print_progress(struct buf *b, const struct study *x, const struct style *s)
+{
+	struct buf bar = BUF_EMPTY;
+	size_t passed = 0;
+	for (size_t i = 0; i < x->tests_n; i++)
+		passed += x->tests[i].part >= 0 && x->tests[i].result == RESULT_PASSED;
+	add_bar(&bar, s, passed, catalogue_tests(x->lab));
+	study_print_line(b, s, s->bold, "%s", x->file);
+	study_print_line(b, s, "", "%s tests of the lab", buf_cstr(&bar));
+	buf_done(&bar);
+}
+
+/* --- tests --- */
+
+/* Once a round has begun, a test of the part has no mark until it has run on the saved code. */
+static const char *mark_of(const struct study *x, const struct study_test *t, const struct style *s, const char **colour)
+{
+	bool known = t->result != RESULT_NONE && (t->fresh || x->state == STUDY_IDLE || !study_is_current(x, t));
+	if (x->state == STUDY_RUNNING && t == x->active && !t->fresh) {
+		*colour = s->bold;
+		return s->arrow;
+	}
+	*colour = !known ? "" : t->result == RESULT_PASSED ? s->green : s->red;
+	return !known ? s->skip : t->result == RESULT_PASSED ? s->pass : s->fail;
+}
+
+void study_print_tests(struct buf *b, const struct study *x, const struct style *s, enum study_list list)
+{
+	int used = 0, widest = 0;
+	for (size_t i = 0; i < x->tests_n; i++)
+		if ((int)strlen(x->tests[i].test->id) > widest)
+			widest = (int)strlen(x->tests[i].test->id);
+	for (size_t i = 0; i < x->tests_n; i++) {
+		const struct study_test *t = &x->tests[i];
+		if (list != LIST_LAB && !study_is_current(x, t) && !(t == x->active && x->state == STUDY_FAILED))
+			continue;
+		if (list == LIST_LAB && catalogue_part(t->test) && (i == 0 || t[-1].part != t->part))
+			study_print_line(b, s, s->bold, "%s: %s", t->test->part->id, t->test->part->title);
+		const char *colour, *mark = mark_of(x, t, s, &colour);
+		int mark_w = (int)text_columns(slice_of(mark)) + 1, w = mark_w + (int)strlen(t->test->id);
+		bool beside = used && list == LIST_NAMES && used + 2 + w <= s->width;
+		buf_printf(b, "%s%s%s %s%s", beside ? "  " : used ? "\n" : "", colour, mark, t->test->id, s->off);
+		used = list != LIST_NAMES ? 0 : beside ? used + 2 + w : w;
+		if (list == LIST_NAMES)
+			continue;
+		int column = mark_w + widest + 2;
+		buf_printf(b, "%*s", column - w, "");
+		add_wrapped(b, s, s->dim, s->width < NARROW_W ? "" : t->test->title, column, column);
+	}
+	buf_str(b, used ? "\n" : "");
+}
+
+/* --- the status --- */
+
+static void print_running(struct buf *b, const struct study *x, const struct style *s)
+{
+	struct buf text = BUF_EMPTY;
+	if (!x->active)
+		buf_str(&text, "Starting the tests");
+	else if (x->step == STEP_VIOLATIONS)
+		buf_printf(&text, "Repeating seed %llu of %s", (unsigned long long)x->repeated.seed, x->active->test->id);
+	else
+		buf_printf(&text, "%s %s", study_is_current(x, x->active) ? "Running" : "Rechecking", x->active->test->id);
+	bool storms = x->active && x->step == STEP_STORMS && x->runs > 1;
+	if (storms) {
+		buf_char(&text, ' ');
+		add_bar(&text, s, x->done, x->runs);
+	} else if (x->active_s >= SLOW_S) {
+		buf_printf(&text, ", %d s", x->active_s);
+	}
+	study_print_line(b, s, s->bold, "%s", buf_cstr(&text));
+	if (storms)
+		study_print_line(b, s, s->dim, "It counts once every seed has passed. A save starts over.");
+	buf_done(&text);
+}
+
+static void print_failed(struct buf *b, const struct study *x, const struct style *s)
+{
+	const struct test *t = x->active->test;
+	if (study_is_current(x, x->active))
+		study_print_line(b, s, s->red, "%s did not pass: %s", t->id, t->title);
+	else
+		study_print_line(b, s, s->red, "An earlier part broke. %s no longer passes: %s", t->id, t->title);
+}
+
+static void print_passed(struct buf *b, const struct study *x, const struct style *s)
+{
+	char *text = study_passed_text(x);
+	study_print_line(b, s, s->green, "%s %s", s->pass, text);
+	if (x->next.lab)
+		study_print_line(b, s, s->bold, "Press n to move on.");
+	free(text);
+}
+
+void study_print_status(struct buf *b, const struct study *x, const struct style *s)
+{
+	switch (x->state) {
+	case STUDY_IDLE:
+		study_print_line(b, s, "", "%s", study_open_test(x) ? "Press e to edit. Saving runs the tests, and so does r." :
+			"This part passed when it last ran. Press n to move on, or r to test it again.");
+		break;
+	case STUDY_DUE:
+	case STUDY_RUNNING: print_running(b, x, s); break;
+	case STUDY_PASSED: print_passed(b, x, s); break;
+	case STUDY_FAILED: print_failed(b, x, s); break;
+	case STUDY_BROKEN: study_print_line(b, s, s->red, "The tests could not run."); break;
+	}
+	if (*x->notice.text)
+		study_print_line(b, s, s->yellow, "%s. Press r to run the tests.", x->notice.text);
+}
+
+/* --- the report of `dlab test`, wrapped again --- */
+
+static void print_verdict_line(struct buf *b, const struct style *s, char *line, bool *in_block)
+{
+	size_t indent = strspn(line, " "), text_at = FIELD_INDENT + LABEL_W;
+	size_t label_end = indent + strcspn(line + indent, " ");
+	bool is_field = indent == FIELD_INDENT && label_end + strspn(line + label_end, " ") >= text_at && line[label_end];
+	if (indent == FIELD_INDENT)
+		*in_block = !is_field;
+	if (is_field) {
+		line[label_end] = '\0';
+		study_print_field(b, s, line + indent, line + label_end + 1 + strspn(line + label_end + 1, " "));
+	} else if (indent >= text_at && !*in_block) {
+		study_print_field(b, s, "", line + text_at);
+	} else if (line[indent]) {
+		add_wrapped(b, s, indent == FIELD_INDENT ? s->blue : "", line + (indent < BLOCK_INDENT ? indent : BLOCK_INDENT),
+			0, 2);
+	}
+}
+
+static void print_verdict(struct buf *b, const struct study *x, const struct style *s, const char *report)
+{
+	char *heading = xasprintf(" %s/%s  ", x->lab->id, x->active->test->id);
+	const char *found = strstr(report, heading);
+	char *copy = xasprintf("%.*s", DETAILS_MAX, found ? found + strcspn(found, "\n") : report);
+	bool in_block = false;
+	for (char *rest = copy; rest;)
+		print_verdict_line(b, s, strsep(&rest, "\n"), &in_block);
+	free(copy);
+	free(heading);
+}
+
+/* dlab's own warnings, and the notes below the lines of the part's tests: measures, and what was skipped. */
+static void print_notes(struct buf *b, const struct study *x, const struct style *s, char *report)
+{
+	const char *test = NULL;
+	while (report) {
+		const char *line = strsep(&report, "\n");
+		size_t indent = strspn(line, " ");
+		if (indent == BLOCK_INDENT && test) {
+			study_print_field(b, s, test, line + indent);
+			test = "";
+			continue;
+		}
+		if (strncmp(line, "dlab: ", strlen("dlab: ")) == 0)
+			study_print_line(b, s, s->yellow, "%s", line);
+		const char *id = indent == 2 ? strchr(line + indent, ' ') : NULL;
+		test = NULL;
+		for (size_t i = 0; id && i < x->tests_n; i++)
+			if (study_is_current(x, &x->tests[i]) &&
+				slice_is((struct slice){ id + 1, strcspn(id + 1, " ") }, x->tests[i].test->id))
+				test = x->tests[i].test->id;
+	}
+}
+
+static void print_errors(struct buf *b, const struct style *s, char *output)
+{
+	char *rest = output;
+	while (rest && *rest && rest - output < DETAILS_MAX)
+		add_wrapped(b, s, "", strsep(&rest, "\n"), 0, 2);
+	if (rest && *rest)
+		study_print_line(b, s, s->dim, "... `dlab test` prints the rest.");
+}
+
+void study_print_details(struct buf *b, const struct study *x, const struct style *s)
+{
+	size_t from = x->state == STUDY_PASSED ? 0 : x->step_output;
+	if (x->output.n == from)
+		return;
+	char *output = xasprintf("%.*s", (int)(x->output.n - from), x->output.s + from);
+	if (x->state == STUDY_FAILED)
+		print_verdict(b, x, s, output);
+	else if (x->state == STUDY_PASSED)
+		print_notes(b, x, s, output);
+	else if (x->state == STUDY_BROKEN)
+		print_errors(b, s, output);
+	free(output);
+}

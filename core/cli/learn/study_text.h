@@ -1,0 +1,31 @@
+/* study_text.h - the state of the edit-and-test loop as styled text. Each function appends sanitized lines that fit the
+ * style's width. */
+#ifndef DLAB_STUDY_TEXT_H
+#define DLAB_STUDY_TEXT_H
+
+#include "study.h"
+#include "style.h"
+
+enum study_list {
+	LIST_NAMES, /* the part's tests, side by side */
+	LIST_PART,  /* a line for each */
+	LIST_LAB,   /* and those of the other parts */
+};
+
+/* "echo, part answer (1 of 3): requests and replies", neither wrapped nor sanitized. Owned by the caller. */
+char *study_title(const struct study *);
+/* "echo answer passed. Next: echo line." Owned by the caller. */
+char *study_passed_text(const struct study *);
+
+/* The file, and how many of the lab's tests pass. */
+void study_print_progress(struct buf *, const struct study *, const struct style *);
+void study_print_tests(struct buf *, const struct study *, const struct style *, enum study_list);
+/* What is happening, or what to do now. */
+void study_print_status(struct buf *, const struct study *, const struct style *);
+/* The verdict, the errors of a build, or the measures of a part that passed. */
+void study_print_details(struct buf *, const struct study *, const struct style *);
+/* A field of a verdict, such as "expected". The label may be empty. */
+void study_print_field(struct buf *, const struct style *, const char *label, const char *text);
+void study_print_line(struct buf *, const struct style *, const char *colour, const char *fmt, ...) PRINTF_LIKE(4, 5);
+
+#endif
