@@ -93,11 +93,11 @@ static int run_in_course(const struct command *c, int argc, char **argv)
 	return c->run(argc, argv);
 }
 
-/* On a terminal the roadmap, where there is a screen to draw it; else the list of commands. */
+/* On a terminal, the dashboard; otherwise the list of commands. */
 static int alone(void)
 {
 #ifdef DLAB_TUI
-	static char name[] = "open", option[] = "--home";
+	static char name[] = "open", option[] = "--lesson";
 	static char *home[] = { name, option, NULL };
 	if (isatty(STDIN_FILENO) && style_of(stdout).terminal)
 		return finish(run_in_course(&cmd_open, 2, home));

@@ -68,8 +68,9 @@ keys C-c; ok "ctrl-c leaves" shows 'prompt>'
 # --- from the roadmap, in a learner's folder ---
 "$build/dlab" new course --lang python > /dev/null 2>&1
 start 100 32 "cd course && $build/dlab"
-ok "it says what is next" shows 'Next: echo/one'
-keys t; ok "t runs the tests, and ends at the failure" shows 'a test failed; this is its evidence'
+ok "it opens the lesson" shows 'echo, part answer'
+keys q; ok "it says what is next" shows 'Next: echo/one'
+keys t; ok "t runs the part's tests, and shows the first failure" shows 'one did not pass'
 keys H; ok "and now it says why" shows 'Latest failure: echo/one'
 keys f; ok "f opens that run" shows 'echo_ok echo=0'
 keys H j j j j j; ok "another lab" shows 'lamport: Lamport clocks'
@@ -87,7 +88,8 @@ with sqlite3.connect(".dlab/progress.db") as db:
 END
 )
 start 100 32 "cd course && $build/dlab"
-ok "the roadmap begins where next does" shows 'Next: chat/causal'
+ok "the lesson begins where next does" shows 'chat, part causal'
+keys q; ok "the roadmap begins where next does" shows 'Next: chat/causal'
 keys Enter; ok "and the guide at that part" shows 'Part 2, causal'
 keys Q Enter; ok "it leaves again" shows 'prompt>'
 

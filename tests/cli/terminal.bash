@@ -28,5 +28,22 @@ shows() { # until it has the text
 	sed 's/^/    | /' shown
 	return 1
 }
+tests_in() { # FOLDER: the processes of `dlab test` and of Python nodes that run there
+	local pid
+	for pid in $(pgrep -f '^dlab test |python'); do
+		[ "$(readlink "/proc/$pid/cwd")" != "$1" ] || echo "$pid"
+	done
+}
+have_ended() { # PID...: waits for them
+	local pid end=$((SECONDS + SCREEN_LIMIT_S))
+	for pid; do
+		while [ -e "/proc/$pid/cwd" ]; do
+			[ $SECONDS -lt $end ] || return 1
+			sleep 0.05
+		done
+	done
+}
+# shellcheck disable=SC2046
+no_tests_in() { have_ended $(tests_in "$1"); }
 hasnt_now() { ! grep -qF -- "$1" shown; }
 gone() { looks hasnt_now "$1"; } # until it has not

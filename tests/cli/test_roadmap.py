@@ -64,8 +64,17 @@ class Roadmap(unittest.TestCase):
         self.assertIn("dlab guide capstone", self.dlab("plan --months 12"))
         self.dlab("plan --all --main-path", status=2)
 
+    def test_next_follows_the_lab_that_was_tested_until_it_is_done(self):
+        self.dlab("new . --main-path")
+        self.dlab("next cap")
+        self.dlab("test broadcast -t one-node", status=1)
+        self.assertEqual(self.current(), "broadcast")
+        self.finish("broadcast")
+        self.assertEqual(self.current(), "cap")
+
     def test_skipping_ahead_and_electives(self):
         self.dlab("new .")
+        self.finish()
         path = [name for name, lab in self.labs.items() if not lab["elective"]]
         ahead = path[path.index("raft-kv"):]
         self.assertIn("Prerequisites not done yet: raft, exactly-once.", self.dlab("next raft-kv"))

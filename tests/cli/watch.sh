@@ -36,7 +36,7 @@ ok 'a saved file starts it again' reads ../plain 'echo answer passed. Next: echo
 ok 'it goes on to the next part' reads ../plain 'echo line passed. Next: echo odd.'
 kill $watching
 ok 'SIGTERM ends it' wait $watching
-ok 'with the test that ran' bash -c '! pgrep -f "^dlab test echo --brief" -s 0 > /dev/null'
+ok 'with the test that ran' no_tests_in "$PWD"
 python3 - <<'END'
 import sqlite3
 db = sqlite3.connect(".dlab/progress.db")
@@ -44,6 +44,11 @@ for test in "one three-nodes ids-out-of-order long-line unicode unknown-type gar
     db.execute("INSERT OR REPLACE INTO tests VALUES('echo', ?, 1, 1, 1, 'PASS', '', 1, 1)", [test])
 db.commit()
 END
+ok '-t runs the chosen tests, and ends' timeout 100 "$dlab" watch echo -t line -t one < /dev/null > ../plain 2>&1
+ok 'those of a part' has unicode ../plain
+ok 'and no others' hasnt three-nodes ../plain
+ok '-t is mistyped' bash -c '! "$0" watch echo -t unicod3 2> ../errors' "$dlab"
+ok 'and the nearest test is named' has unicode ../errors
 ok 'all is green: a part runs again, and it ends' timeout 100 "$dlab" watch echo < /dev/null > ../plain 2>&1
 ok 'and says so' has 'No tests remain in echo' ../plain
 ok 'another lab is mistyped' bash -c '! "$0" watch ecko 2> ../errors' "$dlab"
@@ -55,18 +60,24 @@ ok 'there is no workspace' has 'dlab new DIR' ../errors
 rm -rf .dlab
 "$dlab" new ../fresh > /dev/null && cp ../fresh/echo/echo.py echo/
 cd "$work" || exit 2 # what this script writes is to start no test
-start 60 30 "cd ws; $dlab watch; echo left=\$?"
+start 60 30 "cd ws; PAGER= $dlab watch; echo left=\$?"
 ok 'it begins where the learner stands' shows 'echo, part answer'
-ok 'the keys' shows 'n next   r run   h hint   l list   o open   q quit'
+ok 'the keys' shows 'n next  r run  h hint  g lesson  e edit  l list  o open'
+ok 'the verdict' shows 'one did not pass'
+ok 'the file' shows 'echo/echo.py'
+ok 'the progress' shows '0/8 tests'
 keys h; ok 'h is a hint' shows 'hint 1 of 3'
 keys h; ok 'h again is the next one' shows 'hint 2 of 3'
-keys l; ok 'l lists the tests' shows 'dlab test echo -t answer'
+keys l; ok 'l lists the tests' shows 'odd: errors and malformed messages'
+keys g; ok 'g shows the lesson' shows 'Full lesson:'
+ok 'until a key is pressed' shows 'Press Enter to return'
 keys o; ok 'o opens the run' shows 'PAUSED'
 keys q; ok 'and q leads to its lab' shows 'echo: the request-response protocol'
 keys q; ok 'and back' shows 'q quit'
 keys n; ok 'n is the next part' shows 'echo, part line'
 (cd ws && save "$right")
 ok 'a saved file' shows 'echo line passed. Next: echo odd.'
+ok 'earlier results are cleared' hasnt 'did not pass' shown
 keys q; ok 'q leaves' shows 'left=0'
 keys 'echo seen' Enter; ok 'the terminal is as it was' shows '> echo seen'
 

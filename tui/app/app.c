@@ -1,14 +1,12 @@
 #include "app.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <termios.h>
 #include <time.h>
@@ -18,6 +16,7 @@
 #include "cmd.h"
 #include "debugger.h"
 #include "demo_cluster.h"
+#include "lesson.h"
 #include "live_control.h"
 #include "out_of_memory.h"
 #include "presenter.h"
@@ -39,12 +38,9 @@ struct app {
 	struct live_control control;
 	struct presenter presenter;
 	struct demo_list demos; /* read when the first one is asked for */
-	pid_t test;        /* `dlab test`, while it runs */
-	FILE *test_words;  /* owned; what it says */
-	off_t test_read;   /* so much of it is in dash.tested */
+	struct test_process test; /* of `dlab test --watch` */
 	int64_t run_sought_ns; /* when the newest run was looked for last */
 	time_t test_began;
-	int test_status;
 };
 
 /* --- live runs --- */
@@ -84,7 +80,8 @@ static int play_scene(void *ctx, const char *lab, struct err *e)
 	struct demo_cluster cluster;
 	if (!a->demos.demo)
 		demo_list_open(&a->demos);
-	const struct scenario *scene = demo_list_of_lab(&a->demos, lab);
+	const struct scenario *scene = lesson_is_shown(&a->dash) ? demo_list_find(&a->demos, a->dash.lesson->demo) : NULL;
+	scene = scene ? scene : demo_list_of_lab(&a->demos, lab);
 	if (!scene)
 		return err_set(e, "there is no demo for %s yet", lab);
 	char *recording = demo_recording(scene);
@@ -172,58 +169,36 @@ static void copy(void *ctx, struct slice text)
 	term_copy(((struct app *)ctx)->term, text);
 }
 
-/* --- a test that runs beside --- */
+/* --- the lesson --- */
 
-/* `dlab test` writes where we keep its words, for when the screen is gone. */
-static int start_test(struct app *a, char *const *words, struct err *e)
-{
-	static char dlab[] = "dlab", test[] = "test";
-	size_t n = 0;
-	while (words[n])
-		n++;
-	char **argv = xcalloc(n + 3, sizeof *argv);
-	argv[0] = dlab;
-	argv[1] = test;
-	memcpy(argv + 2, words, n * sizeof *argv);
-	a->test_words = tmpfile();
-	a->test_began = time(NULL);
-	pid_t parent = getpid(), pid = a->test_words ? fork() : -1;
-	if (pid == 0) {
-		sigset_t none;
-		int in = open("/dev/null", O_RDONLY);
-		sigemptyset(&none);
-		sigprocmask(SIG_SETMASK, &none, NULL);
-		prctl(PR_SET_PDEATHSIG, SIGTERM);
-		setsid();
-		dup2(in, STDIN_FILENO);
-		dup2(fileno(a->test_words), STDOUT_FILENO);
-		dup2(fileno(a->test_words), STDERR_FILENO);
-		if (getppid() == parent)
-			execv("/proc/self/exe", argv);
-		_exit(127);
-	}
-	free(argv);
-	a->test = pid > 0 ? pid : 0;
-	a->test_read = 0;
-	a->dash.view = VIEW_CLUSTER;
-	return pid > 0 ? 0 : err_errno(e, "cannot start the test");
-}
-
-static int test_lab(void *ctx, const char *lab, struct err *e)
+static void suspend(void *ctx, bool suspended)
 {
 	struct app *a = ctx;
-	if (a->test)
-		return err_set(e, "a test is already running");
-	if (need_room(a, e) != 0)
-		return -1;
-	char *name = xstrdup(lab), *words[] = { name, NULL };
-	if (a->test_words)
-		fclose(a->test_words); /* the report that is kept for the end is that of the last one */
-	int rc = start_test(a, words, e);
-	if (rc == 0)
-		dash_say(&a->dash, false, "running the tests of %s", lab);
-	free(name);
-	return rc;
+	(suspended ? term_suspend : term_resume)(a->term);
+}
+
+/* Returning to the lesson ends a demo or a live run. */
+static void follow_lesson(struct app *a)
+{
+	struct dash *d = &a->dash;
+	if (lesson_is_shown(d) && (d->live || d->narration.say)) {
+		control_stop(&a->control);
+		presenter_end(&a->presenter);
+		dash_close(d);
+		d->lesson->round_ended = false; /* so that its failed run opens again */
+		d->automatic = d->presenter = false;
+		a->dirty = true;
+	}
+	a->dirty |= lesson_tick(d);
+}
+
+/* --- a test that runs beside --- */
+
+static int start_test(struct app *a, char *const *words, struct err *e)
+{
+	a->test_began = time(NULL);
+	a->dash.view = VIEW_CLUSTER;
+	return test_process_start(&a->test, (const char *const *)words, e);
 }
 
 /* The newest run since the test began; of those that are over, one that failed when there is one. Owned; NULL:
@@ -249,7 +224,7 @@ static void show_newest(struct app *a, bool failed)
 		int lab = home_find(&a->dash.home, source_meta(a->dash.source, STORE_LAB));
 		if (lab >= 0)
 			home_choose(&a->dash.home, lab);
-		a->dash.follow = a->test != 0;
+		a->dash.follow = a->test.pid != 0;
 		if (a->dash.follow)
 			dash_goto(&a->dash, source_count(a->dash.source));
 		a->dirty = true;
@@ -270,59 +245,42 @@ static const char *outcome(int status)
 /* The list of the tests, from what the report says by now. */
 static void read_report(struct app *a)
 {
-	struct stat file;
-	struct style style = style_of(a->test_words);
-	if (fstat(fileno(a->test_words), &file) != 0 || file.st_size == a->test_read)
-		return;
-	char *text = xmalloc((size_t)file.st_size + 1);
-	ssize_t n = pread(fileno(a->test_words), text, (size_t)file.st_size, 0); /* the writer's place in the file is ours */
-	a->test_read = n;
+	struct style style = style_of(stdout);
 	a->dash.tested = a->dash.home;
-	if (n < 0 || !home_read_report(&a->dash.tested, (struct slice){ text, (size_t)n }, &style))
+	if (!home_read_report(&a->dash.tested, buf_as_slice(&a->test.output), &style))
 		a->dash.tested.n = 0;
-	free(text);
 	a->dirty = true;
 }
 
 static void look_at_test(struct app *a)
 {
-	int status;
-	if (!a->test)
+	if (!a->test.pid)
 		return;
-	read_report(a);
-	if (waitpid(a->test, &status, WNOHANG) != a->test) {
+	if (test_process_poll(&a->test))
+		read_report(a);
+	if (a->test.pid) {
 		if (clock_ns() - a->run_sought_ns > RUN_EVERY_MS * NS_PER_MS)
 			show_newest(a, false);
 		return;
 	}
-	a->test = 0;
-	read_report(a);
-	a->test_status = WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_WORLD;
-	bool failed = a->test_status == EXIT_FAILED;
+	bool failed = a->test.status == EXIT_FAILED;
 	show_newest(a, failed);
 	home_read(&a->dash.home);
 	a->dash.follow = false;
 	if (failed && a->dash.view == VIEW_CLUSTER)
 		a->dash.view = VIEW_FLOW;
-	dash_say(&a->dash, a->test_status != 0, "%s", outcome(a->test_status));
+	dash_say(&a->dash, a->test.status != 0, "%s", outcome(a->test.status));
 	a->dirty = true;
 }
 
-static void end_test(struct app *a)
+/* Prints its report, and returns its exit status. */
+static int end_test(struct app *a)
 {
-	int status;
-	if (a->test) {
-		kill(a->test, SIGTERM);
-		waitpid(a->test, &status, 0);
-		a->test_status = EXIT_FAILED;
-	}
-	if (!a->test_words)
-		return;
-	char text[4096];
-	rewind(a->test_words);
-	for (size_t n; (n = fread(text, 1, sizeof text, a->test_words)) > 0;)
-		fwrite(text, 1, n, stdout);
-	fclose(a->test_words);
+	test_process_stop(&a->test);
+	int status = a->test.status;
+	fputs(buf_cstr(&a->test.output), stdout);
+	test_process_done(&a->test);
+	return status;
 }
 
 /* --- the loop --- */
@@ -381,7 +339,8 @@ static int wait_ms(const struct app *a)
 		int64_t left = FRAME_MS - (clock_ns() - last) / NS_PER_MS;
 		return left > 0 ? (int)left : 0;
 	}
-	return a->test || (d->source && !source_finished(d->source)) ? WAITING_MS : -1;
+	bool testing = a->test.pid || (d->lesson && study_wait_ms(&d->lesson->study) >= 0);
+	return testing || (d->source && !source_finished(d->source)) ? WAITING_MS : -1;
 }
 
 static void tick(struct app *a)
@@ -389,6 +348,7 @@ static void tick(struct app *a)
 	int64_t now = clock_ns(), dt_ns = a->was_idle ? 0 : now - a->ticked_ns;
 	a->dirty |= control_tick(&a->control, dt_ns);
 	look_at_test(a);
+	follow_lesson(a);
 	a->ticked_ns = now;
 }
 
@@ -397,7 +357,8 @@ static void loop(struct app *a)
 	a->ticked_ns = clock_ns();
 	a->dirty = true;
 	while (!a->dash.quit) {
-		struct pollfd fds[] = { { .fd = STDIN_FILENO, .events = POLLIN }, { .fd = a->signals, .events = POLLIN } };
+		struct pollfd fds[] = { { .fd = STDIN_FILENO, .events = POLLIN }, { .fd = a->signals, .events = POLLIN },
+			{ .fd = a->dash.lesson ? study_fd(&a->dash.lesson->study) : -1, .events = POLLIN } };
 		int wait = wait_ms(a);
 		a->was_idle = wait < 0 || wait >= WAITING_MS;
 		if (poll(fds, ARRAY_LEN(fds), wait) < 0 && errno != EINTR)
@@ -436,7 +397,7 @@ static int show(const struct app_spec *spec, struct err *e)
 	a.dash.mouse = spec->live;
 	a.dash.verbs = (struct verbs){ .ctx = &a, .open = open_run, .write = write_screen, .copy = copy,
 		.save = save_scenario, .debug = debug_event, .undo = undo, .rejoin = rejoin,
-		.send = send_line, .fork = fork_run, .demo = demo_key, .test = test_lab, .scene = play_scene };
+		.send = send_line, .fork = fork_run, .demo = demo_key, .suspend = suspend, .scene = play_scene };
 	int rc = spec->run ? dash_open(&a.dash, spec->run, e) : 0;
 	if (rc == 0 && spec->live)
 		rc = control_start(&a.control, spec->live, spec->cwd, e);
@@ -451,6 +412,8 @@ static int show(const struct app_spec *spec, struct err *e)
 		presenter_begin(&a.presenter, spec->demo, a.control.live);
 	if (rc == 0 && spec->recording)
 		rc = presenter_replay(&a.presenter, spec->recording, e);
+	if (rc == 0 && spec->lesson && !*a.dash.home.next.error)
+		lesson_open(&a.dash, NULL, &(struct err){ "" }); /* if there is none, the roadmap says why */
 	if (rc == 0 && spec->test)
 		rc = start_test(&a, spec->test, e);
 	a.term = rc == 0 ? term_open(e) : NULL;
@@ -461,8 +424,8 @@ static int show(const struct app_spec *spec, struct err *e)
 	control_stop(&a.control);
 	presenter_end(&a.presenter);
 	demo_list_close(&a.demos);
-	end_test(&a);
-	rc = a.term ? a.test_status : -1;
+	int status = end_test(&a);
+	rc = a.term ? status : -1;
 	grid_done(&a.grid);
 	dash_done(&a.dash);
 	control_done(&a.control);

@@ -15,6 +15,7 @@ struct app_spec {
 	const char *cwd;       /* borrowed; where the live run starts; NULL: here */
 	const struct scenario *demo; /* borrowed; what is shown with the live run; NULL: nothing */
 	const char *recording; /* borrowed; the run file of a demo to play; NULL: none */
+	bool lesson;           /* begin at the current lesson, if this is a workspace */
 	bool automatic;        /* the demo continues without keys */
 	char *const *test;     /* borrowed; arguments of `dlab test`, whose runs are followed; NULL: none */
 };
@@ -27,6 +28,7 @@ struct still {
 	const char *run, *file; /* run NULL: the roadmap */
 	int view, w, h;
 	const char *keys; /* or NULL */
+	bool lesson;      /* as in app_spec */
 };
 int still_write(const struct still *, struct err *);
 bool still_is_picture(const char *path);

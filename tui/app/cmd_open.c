@@ -13,7 +13,7 @@
 extern const struct command cmd_open;
 
 struct options {
-	bool plain, home, live, test;
+	bool plain, home, lesson, live, test;
 	int view, w, h;
 	const char *still, *keys;
 };
@@ -42,6 +42,8 @@ static int take_option(void *ctx, const struct cmd_option *o, const char *value)
 		x->plain = true;
 	else if (strcmp(o->name, "home") == 0)
 		x->home = true;
+	else if (strcmp(o->name, "lesson") == 0)
+		x->home = x->lesson = true;
 	else if (strcmp(o->name, "live") == 0)
 		x->live = true;
 	else if (strcmp(o->name, "test") == 0)
@@ -74,9 +76,10 @@ static int run(int argc, char **argv)
 		return rc < 0 ? cmd_world(&e) : rc;
 	}
 	if (o.still && (o.home || o.view == VIEW_HOME) && !words.n)
-		rc = still_write(&(struct still){ .file = o.still, .view = VIEW_HOME, .w = o.w, .h = o.h, .keys = o.keys }, &e);
+		rc = still_write(&(struct still){ .file = o.still, .view = VIEW_HOME, .w = o.w, .h = o.h, .keys = o.keys,
+			.lesson = o.lesson }, &e);
 	else if (o.home && !plain && !o.still)
-		rc = app_run(&(struct app_spec){ .view = VIEW_HOME }, &e);
+		rc = app_run(&(struct app_spec){ .view = VIEW_HOME, .lesson = o.lesson }, &e);
 	else if (workspace_open(&w, &e) != 0)
 		return cmd_usage(&cmd_open, "%s", e.text);
 	else {
@@ -112,6 +115,7 @@ static const struct cmd_option options[] = {
 	{ .name = "live",
 	  .help = "start a live run, passing the arguments after -- to `dlab run` (same as dlab run --watch)" },
 	{ .name = "test", .help = "run tests, passing the arguments after -- to `dlab test` (same as dlab test --watch)" },
+	{ .name = "lesson", .help = "start at your current lesson, beside its tests (same as dlab alone)" },
 	{ .name = "home", .help = "start at the roadmap" },
 	THEME_OPTION,
 	{ 0 },
@@ -124,7 +128,8 @@ const struct command cmd_open = {
 	.help = "RUN is a run file (.db), or LAB or LAB/TEST for its latest run. The default is the latest run of any "
 		"lab.\n"
 		"A failed run opens at its evidence. A run in progress in another terminal is followed live.\n"
-		"`dlab` alone opens the roadmap. Keys 1 to 8 select a view, ? lists the keys, and q goes back.",
+		"`dlab` alone opens your current lesson, or the roadmap outside a workspace.\n"
+		"Keys 1 to 8 select a view, ? lists the keys, and q goes back.",
 	.completes = "@runs",
 	.options = options,
 	.run = run,

@@ -5,6 +5,7 @@
 #include "action.h"
 #include "app.h"
 #include "cmd.h"
+#include "lesson.h"
 #include "picture.h"
 #include "rows.h"
 
@@ -42,13 +43,15 @@ int still_write(const struct still *s, struct err *e)
 	if (s->run && s->keys) /* a script's keys must not depend on the verdict */
 		d.view = VIEW_FLOW;
 	if (rc == 0) {
-		char *title = !s->run ? xstrdup("The roadmap") :
+		char *title = !s->run ? xstrdup(s->lesson ? "The current lesson" : "The roadmap") :
 			xasprintf("%s of a run of %s/%s", view_name(s->view >= 0 ? (enum view)s->view : d.view),
 				source_meta(d.source, STORE_LAB), source_meta(d.source, STORE_TEST));
 		while (dash_tick(&d, 0))
 			;
 		if (s->view >= 0)
 			d.view = (enum view)s->view;
+		if (s->lesson)
+			lesson_open(&d, NULL, &(struct err){ "" });
 		grid_init(&g, s->w, s->h, d.ascii);
 		dash_draw(&d, &g); /* keys go by what was drawn */
 		for (const char *k = s->keys ? s->keys : ""; *k; k++)

@@ -8,6 +8,7 @@
 #include "failure_story.h"
 #include "guide_find.h"
 #include "injection.h"
+#include "lesson.h"
 #include "menu.h"
 #include "prompt.h"
 #include "request_examples.h"
@@ -20,7 +21,9 @@ enum { SPEED_STEPS = 10, PAGE = 15, ZOOM_LEAST_NS = 1000000 };
 #define IN(v) (1u << VIEW_##v)
 #define RUN_VIEWS (IN(CLUSTER) | IN(FLOW) | IN(TIMELINE) | IN(LOGS) | IN(OPS) | IN(SCORE) | IN(COMMANDS) | \
 	IN(NETWORK))
-#define ANYWHERE (RUN_VIEWS | IN(HOME) | IN(GUIDE))
+#define LESSON (1u << VIEW_COUNT) /* the Guide view has other keys while it shows the lesson screen */
+#define NOT_LESSON (RUN_VIEWS | IN(HOME) | IN(GUIDE))
+#define ANYWHERE (NOT_LESSON | LESSON)
 
 /* --- going about --- */
 
@@ -87,6 +90,10 @@ static void do_back(struct dash *d, const char *arg)
 	if (d->help || d->inspector) {
 		d->help = d->inspector = false;
 		d->scroll = 0;
+	} else if (lesson_is_shown(d) && d->lesson->page != PAGE_PART) {
+		lesson_turn_to(d, PAGE_PART);
+	} else if (d->lesson && (RUN_VIEWS >> d->view & 1)) {
+		lesson_show(d);
 	} else if (d->view == VIEW_GUIDE) {
 		go_view(d, d->before == VIEW_GUIDE ? VIEW_HOME : d->before);
 	} else if (demo_is_over(&d->narration)) {
@@ -223,6 +230,11 @@ static void step(struct dash *d, int by)
 	}
 }
 
+static int page_lines(const struct dash *d)
+{
+	return lesson_is_shown(d) && !d->help ? d->lesson->height - 1 : PAGE;
+}
+
 #define STEP(fn, by) \
 	static void fn(struct dash *d, const char *arg) \
 	{ \
@@ -230,8 +242,8 @@ static void step(struct dash *d, int by)
 		step(d, by); \
 	}
 STEP(do_previous, -1)
-STEP(do_page_down, PAGE)
-STEP(do_page_up, -PAGE)
+STEP(do_page_down, page_lines(d))
+STEP(do_page_up, -page_lines(d))
 
 /* In a demo, this key continues, unless the presenter has paused within a step. */
 static void do_next(struct dash *d, const char *arg)
@@ -314,6 +326,8 @@ static void do_enter(struct dash *d, const char *arg)
 	struct err e;
 	(void)arg;
 	if (d->view == VIEW_HOME && d->home.n > 0) {
+		if (lesson_open(d, d->home.lab[d->home.at].lab, &e) == 0)
+			return;
 		snprintf(d->guide_lab, sizeof d->guide_lab, "%s", d->home.lab[d->home.at].lab->id);
 		if (dash_guide(d, d->guide_lab, MIN_W, &e) != 0)
 			dash_say(d, true, "%s", e.text);
@@ -337,26 +351,31 @@ static void do_enter(struct dash *d, const char *arg)
 	}
 }
 
-/* What `verb` does for the lab that is chosen at home. */
-static void for_lab(struct dash *d, int (*verb)(void *, const char *, struct err *))
+static void do_lesson(struct dash *d, const char *arg)
 {
-	struct err e = { "" };
-	if (!verb || d->home.n == 0)
-		dash_say(d, true, "tests and demos cannot be started in this mode");
-	else if (verb(d->verbs.ctx, d->home.lab[d->home.at].lab->id, &e) != 0)
+	struct err e;
+	int lab = *arg ? home_find(&d->home, arg) : d->home.at;
+	if (lab < 0 || d->home.n == 0)
+		dash_say(d, true, "there is no lab \"%s\" on the roadmap", arg);
+	else if (lesson_open(d, d->home.lab[lab].lab, &e) != 0)
 		dash_say(d, true, "%s", e.text);
 }
 
 static void do_test(struct dash *d, const char *arg)
 {
-	(void)arg;
-	for_lab(d, d->verbs.test);
+	if (!lesson_is_shown(d))
+		do_lesson(d, "");
+	if (lesson_is_shown(d))
+		lesson_key_run(d, arg);
 }
 
 static void do_scene(struct dash *d, const char *arg)
 {
+	struct err e = { "demos cannot be started in this mode" };
 	(void)arg;
-	for_lab(d, d->verbs.scene);
+	const struct lab *lab = lesson_is_shown(d) ? d->lesson->lab : d->home.n ? d->home.lab[d->home.at].lab : NULL;
+	if (!lab || !d->verbs.scene || d->verbs.scene(d->verbs.ctx, lab->id, &e) != 0)
+		dash_say(d, true, "%s", e.text);
 }
 
 static void do_failure(struct dash *d, const char *arg)
@@ -364,7 +383,9 @@ static void do_failure(struct dash *d, const char *arg)
 	const struct latest_failure *f = &d->home.failure;
 	struct err e = { "" };
 	(void)arg;
-	if (!f->lab)
+	if (lesson_is_shown(d))
+		lesson_key_failure(d, arg);
+	else if (!f->lab)
 		dash_say(d, true, "there is no failure to open");
 	else if (!*f->run)
 		dash_say(d, true, "its run file is gone; run the test again");
@@ -736,23 +757,43 @@ static void do_link(struct dash *d, const char *arg)
 		menu_open_link(d, peer);
 }
 
+static void do_move_on(struct dash *d, const char *arg)
+{
+	(d->guide_match >= 0 && d->lesson->study.state != STUDY_PASSED ? do_find_next : lesson_key_move_on)(d, arg);
+}
+
 /* --- the table: what breaks something at once has a capital letter, what asks first a small one --- */
 
 const struct action all_actions[] = {
 	{ "play", { ' ' }, "space", RUN_VIEWS, "play", "play or pause", do_play },
-	{ "next", { '.', KEYS_RIGHT, KEYS_DOWN }, ". right down", ANYWHERE, "next", "next event, line or lab", do_next },
-	{ "next", { 'j', 'l' }, "j l", ANYWHERE, NULL, "same as above", do_next },
-	{ "previous", { KEYS_LEFT, KEYS_UP }, "left up", ANYWHERE, NULL, "previous event, line or lab", do_previous },
-	{ "previous", { 'k', 'h' }, "k h", ANYWHERE, NULL, "same as above", do_previous },
+	{ "edit", { 'e' }, "e", LESSON, "edit", "edit your node in $EDITOR", lesson_key_edit },
+	{ "page-down", { ' ' }, "space", LESSON, "scroll", "the lesson's next page", do_narrate_next },
+	{ "hint", { 'h' }, "h", LESSON, "hint", "the next hint for the failed test", lesson_key_hint },
+	{ "answer", { 'a' }, "a", LESSON, "answer", "reveal the answer, or go to the next question", lesson_key_answer },
+	{ "failure", { 'f' }, "f", LESSON, "failure", "open the failed run", do_failure },
+	{ "scene", { 'x' }, "x", LESSON, "demo", "play the demo of the part or the lab", do_scene },
+	{ "test", { 'r', 't' }, "r t", LESSON, "run", "run the part's tests now", do_test },
+	{ "move-on", { 'n' }, "n", LESSON, "next", "move on after a pass; or the next match", do_move_on },
+	{ "results", { KEYS_TAB }, "Tab", LESSON, "results", "the whole verdict, hints and all tests", lesson_key_results },
+	{ "shell", { '!' }, "!", LESSON, "shell", "a shell for the lesson's commands", lesson_key_shell },
+	{ "previous-part", { '[' }, "[", LESSON, NULL, "the lab's previous part", lesson_key_previous_part },
+	{ "next-part", { ']' }, "]", LESSON, NULL, "the lab's next part", lesson_key_next_part },
+	{ "whole", { 'v' }, "v", LESSON, NULL, "the whole lesson, or only this part", lesson_key_whole },
+	{ "next", { KEYS_DOWN, 'j', KEYS_ENTER }, "down j Enter", LESSON, NULL, "the lesson's next line", do_next },
+	{ "previous", { KEYS_UP, 'k' }, "up k", LESSON, NULL, "its previous line", do_previous },
+	{ "next", { '.', KEYS_RIGHT, KEYS_DOWN }, ". right down", NOT_LESSON, "next", "next event, line or lab", do_next },
+	{ "next", { 'j', 'l' }, "j l", NOT_LESSON, NULL, "same as above", do_next },
+	{ "previous", { KEYS_LEFT, KEYS_UP }, "left up", NOT_LESSON, NULL, "previous event, line or lab", do_previous },
+	{ "previous", { 'k', 'h' }, "k h", NOT_LESSON, NULL, "same as above", do_previous },
 	{ "page-down", { KEYS_PAGE_DOWN, 4 }, "PgDn ctrl-d", ANYWHERE, NULL,
 	  "forward 15 rows; in a demo, the next step", do_narrate_next },
 	{ "page-up", { KEYS_PAGE_UP, 21 }, "PgUp ctrl-u", ANYWHERE, NULL,
 	  "back 15 rows; in a demo, the previous step", do_narrate_back },
 	{ "first", { 'g', KEYS_HOME }, "g Home", ANYWHERE, NULL, "go to the start", do_start },
 	{ "last", { 'G', KEYS_END }, "G End", ANYWHERE, NULL, "go to the end", do_end },
-	{ "enter", { KEYS_ENTER, 13 }, "Enter", ANYWHERE, "view",
+	{ "enter", { KEYS_ENTER, 13 }, "Enter", NOT_LESSON, "view",
 	  "inspect or open the selection", do_enter },
-	{ "test", { 't' }, "t", IN(HOME), "test", "run and watch the selected lab's tests", do_test },
+	{ "test", { 't' }, "t", IN(HOME), "test", "test the selected lab's current part", do_test },
 	{ "scene", { 'x' }, "x", IN(HOME), "demo", "play a demo for the selected lab", do_scene },
 	{ "failure", { 'f' }, "f", IN(HOME), NULL, "open the run of the latest failure", do_failure },
 	{ "slower", { '<' }, "<", RUN_VIEWS, NULL, "halve the playback speed", do_slower },
@@ -768,10 +809,11 @@ const struct action all_actions[] = {
 	{ "score", { '6' }, "6", ANYWHERE, NULL, "the verdict and its evidence", do_score },
 	{ "commands", { '7' }, "7", ANYWHERE, NULL, "every tc, nft and docker command", do_commands },
 	{ "network", { '8' }, "8", ANYWHERE, NULL, "graph, messages in flight and timers", do_network },
+	{ "lesson", { 0 }, "", IN(HOME) | LESSON, NULL, "open a lab beside its tests: LAB", do_lesson },
 	{ "home", { 'H' }, "H", ANYWHERE, NULL, "the roadmap", do_home },
-	{ "find", { '/' }, "/", RUN_VIEWS | IN(GUIDE), "find", "search for text", do_find },
+	{ "find", { '/' }, "/", RUN_VIEWS | IN(GUIDE) | LESSON, "find", "search for text", do_find },
 	{ "find-next", { 'n' }, "n", RUN_VIEWS | IN(GUIDE), NULL, "next match", do_find_next },
-	{ "find-previous", { 'N' }, "N", RUN_VIEWS | IN(GUIDE), NULL, "previous match", do_find_previous },
+	{ "find-previous", { 'N' }, "N", RUN_VIEWS | IN(GUIDE) | LESSON, NULL, "previous match", do_find_previous },
 	{ "filter", { 'f' }, "f", RUN_VIEWS, "filter",
 	  "e.g. type=vote node=n2 kind=drop !text", do_filter },
 	{ "all", { 'z' }, "z", IN(FLOW), NULL, "show all events, or hide repeats", do_all },
@@ -827,7 +869,7 @@ const struct action all_actions[] = {
 
 bool action_is_here(const struct dash *d, const struct action *a)
 {
-	return a->views >> d->view & 1;
+	return a->views & (lesson_is_shown(d) ? LESSON : 1u << d->view);
 }
 
 static const struct action *action_of_key(const struct dash *d, int key)
@@ -841,16 +883,19 @@ static const struct action *action_of_key(const struct dash *d, int key)
 
 const struct action *action_named(struct slice name)
 {
+	const struct action *found = NULL;
 	for (const struct action *a = all_actions; a->name; a++)
-		if (slice_is(name, a->name))
-			return a;
-	return NULL;
+		if (slice_is(name, a->name) && (!found || found->views == LESSON)) /* the lesson has other keys for some */
+			found = a;
+	return found;
 }
 
 static void perform(struct dash *d, const struct action *a, const char *arg)
 {
 	if ((a->views & RUN_VIEWS) == a->views && !d->source)
 		dash_say(d, true, "no run is open");
+	else if (a->views == LESSON && !lesson_is_shown(d))
+		dash_say(d, true, ":%s works in a lesson, which :lesson opens", a->name);
 	else
 		a->fn(d, arg);
 }

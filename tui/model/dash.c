@@ -6,6 +6,7 @@
 #include "catalogue.h"
 #include "failure_story.h"
 #include "files.h"
+#include "lesson.h"
 #include "lesson_view.h"
 #include "markdown.h"
 #include "shorten.h"
@@ -40,7 +41,7 @@ void dash_init(struct dash *d, bool ascii)
 	home_read(&d->home);
 }
 
-static void close_run(struct dash *d)
+void dash_close(struct dash *d)
 {
 	source_close(d->source);
 	survey_done(&d->survey);
@@ -51,8 +52,9 @@ static void close_run(struct dash *d)
 
 void dash_done(struct dash *d)
 {
-	close_run(d);
+	dash_close(d);
 	buf_done(&d->guide);
+	lesson_free(d->lesson);
 }
 
 void dash_say(struct dash *d, bool bad, const char *fmt, ...)
@@ -85,7 +87,7 @@ int dash_open(struct dash *d, const char *path, struct err *e)
 	struct source *s = source_open(path, e);
 	if (!s)
 		return -1;
-	close_run(d);
+	dash_close(d);
 	d->source = s;
 	survey_init(&d->survey, source_lanes(s));
 	forget_place(d);

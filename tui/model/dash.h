@@ -59,8 +59,8 @@ struct verbs {
 	void (*copy)(void *ctx, struct slice text);
 	/* The demo's next step, or the one before. */
 	void (*demo)(void *ctx, int step);
-	/* Runs the tests of a lab, with the workspace's node, and shows them. */
-	int (*test)(void *ctx, const char *lab, struct err *);
+	/* Leaves the terminal to another program, or takes it back. */
+	void (*suspend)(void *ctx, bool suspended);
 	/* Begins a scene about a lab. */
 	int (*scene)(void *ctx, const char *lab, struct err *);
 };
@@ -119,6 +119,7 @@ struct dash {
 	int64_t from_ns, to_ns;     /* Timeline's window; to_ns 0: all */
 
 	struct home home;
+	struct lesson *lesson;      /* owned; NULL until a lesson is opened in a workspace */
 	struct home tested;         /* the tests that run beside, as far as they are; n 0: there were none */
 	struct buf guide;           /* owned; with the marks of grid_style */
 	char guide_lab[64];
@@ -142,6 +143,8 @@ void dash_init(struct dash *, bool ascii);
 void dash_done(struct dash *);
 /* 0, or -1 and an error; then the run that was open stays. */
 int dash_open(struct dash *, const char *path, struct err *);
+/* Closes the run, if there is one. */
+void dash_close(struct dash *);
 /* Real time has passed: the survey, the file's end, the playhead. True when the screen may look different now. */
 bool dash_tick(struct dash *, int64_t dt_ns);
 /* Chooses an event; 0 is before the first. */

@@ -7,6 +7,7 @@
 
 #include "dash.h"
 #include "injection.h"
+#include "lesson.h"
 #include "link_faults.h"
 #include "overflow.h"
 #include "phase_log.h"
@@ -200,7 +201,7 @@ static void body(struct dash *d, struct grid *g, struct rect r)
 		view_wide(d, g, r, graph ? view_network : view_cluster);
 		return;
 	}
-	draws[d->view](d, g, r);
+	(lesson_is_shown(d) ? view_lesson : draws[d->view])(d, g, r);
 	if (d->inspector && !whole)
 		view_inspector(d, g, (struct rect){ r.x + r.w / 3, r.y, r.w - r.w / 3, r.h });
 }
@@ -224,8 +225,12 @@ void dash_draw(struct dash *d, struct grid *g)
 		return;
 	}
 	int box = narration_height(&d->narration, g->w);
-	title(d, g);
-	tabs(d, g);
+	if (lesson_is_shown(d)) {
+		view_lesson_header(d, g);
+	} else {
+		title(d, g);
+		tabs(d, g);
+	}
 	struct rect r = tests_beside(d, g, (struct rect){ 0, 2, g->w, g->h - 4 - box }), screen = grid_clip(g, r);
 	body(d, g, r);
 	if (inject_is_possible(d))

@@ -108,7 +108,7 @@ void study_go(struct study *s, struct study_place place)
 {
 	study_stop(s);
 	load_lab(s, place.lab);
-	s->part = part_index(s, place.part) < 0 ? s->parts_n - 1 : part_index(s, place.part);
+	s->part = part_index(s, place.part) < 0 ? 0 : part_index(s, place.part);
 	study_refresh(s);
 }
 
@@ -119,7 +119,7 @@ void study_go_to_lab(struct study *s, const struct lab *lab)
 	struct progress *p = progress_look(s->w.state, &ignored);
 	road_find_in(&road, lab, p);
 	progress_close(p);
-	study_go(s, (struct study_place){ lab, road.part });
+	study_go(s, (struct study_place){ lab, road.test ? road.part : catalogue_next_part(lab, NULL) });
 }
 
 int study_need_starter(struct study *s, struct err *e)

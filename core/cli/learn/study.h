@@ -78,7 +78,7 @@ struct study {
 int study_open(struct study *, struct err *);
 void study_close(struct study *);
 
-/* These stop the round. The first goes to the lab's current part, or to the last one if the lab is done. */
+/* These stop the round. The first goes to the lab's current part, or to its first if the lab is done. */
 void study_go_to_lab(struct study *, const struct lab *);
 void study_go(struct study *, struct study_place);
 /* Reads the recorded results again, and finds `next`. */

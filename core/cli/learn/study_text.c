@@ -30,7 +30,8 @@ static struct slice take_line(struct slice *text, int columns)
 }
 
 /* The first line continues at column `used`, and the others begin at `indent`. */
-static void add_wrapped(struct buf *b, const struct style *s, const char *colour, const char *text, int used, int indent)
+static void add_wrapped(struct buf *b, const struct style *s, const char *colour, const char *text, int used,
+	int indent)
 {
 	struct buf clean = BUF_EMPTY;
 	for (const char *at = text; *at;) {
@@ -118,7 +119,8 @@ void study_print_progress(struct buf *b, const struct study *x, const struct sty
 /* --- tests --- */
 
 /* Once a round has begun, a test of the part has no mark until it has run on the saved code. */
-static const char *mark_of(const struct study *x, const struct study_test *t, const struct style *s, const char **colour)
+static const char *mark_of(const struct study *x, const struct study_test *t, const struct style *s,
+	const char **colour)
 {
 	bool known = t->result != RESULT_NONE && (t->fresh || x->state == STUDY_IDLE || !study_is_current(x, t));
 	if (x->state == STUDY_RUNNING && t == x->active && !t->fresh) {
@@ -234,12 +236,30 @@ static void print_verdict_line(struct buf *b, const struct style *s, char *line,
 	}
 }
 
+/* A small panel has no room for a crashed node's stderr, so the line that names its exception comes first. */
+static void print_exception(struct buf *b, const struct style *s, const char *verdict)
+{
+	const char *block = strstr(verdict, " exited with ") ? strstr(verdict, "lines of its stderr\n") : NULL;
+	if (!block)
+		return;
+	char *copy = xstrdup(block + strcspn(block, "\n") + 1);
+	const char *last = "";
+	for (char *rest = copy; rest && strspn(rest, " ") >= BLOCK_INDENT;) {
+		const char *line = strsep(&rest, "\n") + BLOCK_INDENT;
+		if (*line != ' ' && (strstr(line, "Error") || strstr(line, "Exception") || strstr(line, "panic: ")))
+			last = line;
+	}
+	study_print_field(b, s, "stderr", last);
+	free(copy);
+}
+
 static void print_verdict(struct buf *b, const struct study *x, const struct style *s, const char *report)
 {
 	char *heading = xasprintf(" %s/%s  ", x->lab->id, x->active->test->id);
 	const char *found = strstr(report, heading);
 	char *copy = xasprintf("%.*s", DETAILS_MAX, found ? found + strcspn(found, "\n") : report);
 	bool in_block = false;
+	print_exception(b, s, copy);
 	for (char *rest = copy; rest;)
 		print_verdict_line(b, s, strsep(&rest, "\n"), &in_block);
 	free(copy);

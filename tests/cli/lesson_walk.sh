@@ -1,0 +1,51 @@
+#!/usr/bin/env bash
+# A learner completes echo and broadcast without leaving the dashboard, at 120x35 and at 80x24.
+#   tests/cli/lesson_walk.sh [BUILD]          Ends with "N passed, N failed".
+# The editor saves the C references, whose storms are cheap. With DLAB_SOAK=1 it applies each part's Python patch.
+# shellcheck source=tests/cli/tally.bash
+source "$(dirname "$0")/tally.bash"
+source "$root/tests/cli/terminal.bash"
+source "$root/tests/cli/lesson.bash"
+SCREEN_LIMIT_S=600
+language=c
+[ "${DLAB_SOAK:-}" = 1 ] && language=python
+
+has_result() { grep -qE 'Press n to move on|did not pass|no longer|could not run' shown; }
+
+solve() { # LAB PART NUMBER
+	if [ $language = python ]; then
+		edit "patch -s -p1 < $root/solutions/$1/walk/$3-$2.patch; echo patched; read -r key"
+		step "$1 $2: the editor has the terminal" shows patched
+		keys Enter
+	elif [ "$3" = 1 ]; then
+		edit "cp $root/solutions/$1/c/$1.c \"\$1\""
+	fi
+}
+
+complete_lab() { # LAB PART...
+	local lab=$1 number=0 part
+	shift
+	step "$lab opens" shows "$lab, part $1"
+	keys r; step "$lab: the starter fails" shows 'did not pass'
+	for part; do
+		step "$lab $part is the current part" shows "$lab, part $part ($((++number)) of $#)"
+		looks has_result
+		solve "$lab" "$part" $number
+		step "$lab $part passes" shows "$lab $part passed."
+		[ $number -lt $# ] || step "$lab has all its points" shows '100 of 100 points'
+		keys n
+	done
+	step "the main path continues after $lab" shows 'sockets, part'
+}
+
+for size in 120x35 80x24; do
+	"$dlab" new $size --lang $language --main-path > /dev/null || exit 2
+	open_workspace "${size%x*}" "${size#*x}" $size
+	complete_lab echo answer line odd
+	keys q; step 'q shows the roadmap' shows 'Next: sockets'
+	keys ':lesson broadcast' Enter
+	complete_lab broadcast spread through few soon
+	step 'the last part reran the storm' [ "$(passes_of $size broadcast storm)" -ge 2 ]
+	keys Q; step 'Q quits' shows 'left=0'
+done
+finish

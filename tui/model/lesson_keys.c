@@ -1,0 +1,161 @@
+/* lesson_keys.c - what the keys of the lesson screen do. */
+#include "cmd_hint.h"
+#include "lesson.h"
+#include "lesson_view.h"
+#include "study_programs.h"
+
+enum { ANSWER_ROOM = 6 }; /* lines to show below a question */
+
+static void lend_terminal(struct dash *d, int (*program)(struct study *, struct err *))
+{
+	struct err e;
+	if (!d->verbs.suspend) {
+		dash_say(d, true, "programs cannot be started in this mode");
+		return;
+	}
+	d->verbs.suspend(d->verbs.ctx, true);
+	int rc = program(&d->lesson->study, &e);
+	d->verbs.suspend(d->verbs.ctx, false);
+	home_read(&d->home);
+	lesson_tick(d);
+	if (rc != 0)
+		dash_say(d, true, "%s", e.text);
+}
+
+void lesson_key_edit(struct dash *d, const char *arg)
+{
+	(void)arg;
+	lend_terminal(d, study_edit);
+}
+
+void lesson_key_shell(struct dash *d, const char *arg)
+{
+	(void)arg;
+	lend_terminal(d, study_shell);
+	d->guide_w = 0; /* challenge mode may have changed */
+}
+
+void lesson_key_run(struct dash *d, const char *arg)
+{
+	(void)arg;
+	study_run(&d->lesson->study);
+	lesson_tick(d);
+}
+
+void lesson_key_hint(struct dash *d, const char *arg)
+{
+	struct lesson *l = d->lesson;
+	struct err e;
+	(void)arg;
+	l->hint.n = 0;
+	if (hint_reveal(&l->study.w, l->study.lab, study_open_test(&l->study), &l->hint, &e) != 0)
+		dash_say(d, true, "%s", e.text);
+	if (l->page == PAGE_RESULTS)
+		d->scroll = 0;
+}
+
+/* The line of the first hidden answer from line `from` on, and its bit in `revealed`. -1 if there is none. */
+static int find_answer(struct dash *d, int from, uint64_t *bit)
+{
+	uint64_t hidden = ~d->lesson->revealed;
+	int line = 0;
+	for (const char *at = buf_cstr(&d->guide); *at; line += *at++ == '\n') {
+		if (strncmp(at, LESSON_ANSWER_KEY, strlen(LESSON_ANSWER_KEY)) != 0)
+			continue;
+		*bit = hidden & -hidden;
+		if (line >= from)
+			return line;
+		hidden &= ~*bit;
+	}
+	return -1;
+}
+
+/* An answer is revealed only if its question is on the screen. */
+void lesson_key_answer(struct dash *d, const char *arg)
+{
+	struct lesson *l = d->lesson;
+	uint64_t bit = 0;
+	(void)arg;
+	if (l->page == PAGE_RESULTS) {
+		lesson_turn_to(d, PAGE_PART);
+		return;
+	}
+	int line = find_answer(d, d->scroll, &bit);
+	line = line < 0 ? find_answer(d, 0, &bit) : line;
+	if (line < 0) {
+		dash_say(d, false, "This part has no hidden answer.");
+		return;
+	}
+	bool visible = line >= d->scroll && line < d->scroll + l->height;
+	if (!visible || line + ANSWER_ROOM > d->scroll + l->height)
+		d->scroll = line - (visible ? l->height / 3 : l->height - 2);
+	if (visible) {
+		l->revealed |= bit;
+		lesson_wrap(d, d->guide_w);
+	}
+}
+
+void lesson_key_failure(struct dash *d, const char *arg)
+{
+	const struct study *s = &d->lesson->study;
+	const char *run = s->state == STUDY_IDLE ? d->home.failure.run : s->failed_run;
+	struct err e = { "there is no failed run to open" };
+	(void)arg;
+	if (!run || !*run || !d->verbs.open || d->verbs.open(d->verbs.ctx, d, run, &e) != 0)
+		dash_say(d, true, "%s", e.text);
+}
+
+/* A new lab's starter is not tested, since it can only fail. */
+void lesson_key_move_on(struct dash *d, const char *arg)
+{
+	struct study *s = &d->lesson->study;
+	bool same_lab = s->next.lab == s->lab;
+	(void)arg;
+	if (s->state != STUDY_PASSED && (s->state != STUDY_IDLE || study_open_test(s))) {
+		dash_say(d, true, "this part has not passed yet; ] shows the next part, and H the other labs");
+	} else if (!s->next.lab) {
+		dash_say(d, false, "You have completed every lab in this workspace.");
+	} else {
+		study_go(s, s->next);
+		if (same_lab)
+			study_run(s);
+		lesson_tick(d);
+	}
+}
+
+static void step_part(struct dash *d, int by)
+{
+	struct study *s = &d->lesson->study;
+	if (s->part + by < 0 || s->part + by >= s->parts_n) {
+		dash_say(d, false, "This is the %s part. H shows the other labs.", by < 0 ? "first" : "last");
+		return;
+	}
+	study_go(s, (struct study_place){ s->lab, s->parts[s->part + by] });
+	lesson_tick(d);
+}
+
+void lesson_key_previous_part(struct dash *d, const char *arg)
+{
+	(void)arg;
+	step_part(d, -1);
+}
+
+void lesson_key_next_part(struct dash *d, const char *arg)
+{
+	(void)arg;
+	step_part(d, 1);
+}
+
+void lesson_key_results(struct dash *d, const char *arg)
+{
+	(void)arg;
+	d->lesson->scroll[PAGE_RESULTS] = 0;
+	lesson_turn_to(d, d->lesson->page == PAGE_RESULTS ? PAGE_PART : PAGE_RESULTS);
+}
+
+void lesson_key_whole(struct dash *d, const char *arg)
+{
+	(void)arg;
+	lesson_turn_to(d, d->lesson->page == PAGE_WHOLE ? PAGE_PART : PAGE_WHOLE);
+	dash_say(d, false, "%s", d->lesson->page == PAGE_WHOLE ? "This is the whole lesson. v returns to your part." : "");
+}
