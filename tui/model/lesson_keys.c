@@ -1,5 +1,5 @@
 /* lesson_keys.c - what the keys of the lesson screen do. */
-#include "cmd_hint.h"
+#include "hint_topic.h"
 #include "lesson.h"
 #include "lesson_view.h"
 #include "study_programs.h"

@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "cmd.h"
-#include "cmd_hint.h"
+#include "hint_topic.h"
 #include "markdown.h"
 #include "study_programs.h"
 #include "study_text.h"

@@ -1,0 +1,42 @@
+/* hint_topic.h - finds the hints for a test, and remembers which of them the learner has seen.
+ *
+ * Hints are in stages/NN-x/LAB/hints.md and stages/rule-hints.md (hints_file.h). .dlab/hints.json has the last level
+ * shown of each section: {"echo": {"one": 2, "rule: a node answers init": 1}}. */
+#ifndef DLAB_HINT_TOPIC_H
+#define DLAB_HINT_TOPIC_H
+
+#include "hints_file.h"
+#include "lab.h"
+#include "workspace.h"
+
+/* The hints that apply to a test. */
+struct topic {
+	const struct lab *lab;
+	const struct test *test;
+	char *rule;                /* owned; broken by the last run; or NULL */
+	struct buf own, shared;    /* the two files */
+	struct hints of_test, of_rule;
+	bool rule_first;
+	char *name;                /* owned; "TEST", or "TEST/PHASE" if of_test has the hints of a phase */
+};
+
+/* Completes a topic that has its lab and test. `phase` may be NULL. */
+int hint_topic_load(struct topic *t, const struct workspace *w, const char *phase, struct err *e);
+void hint_topic_done(struct topic *t);
+/* A missing or broken memory is an empty one: it is worth no more. */
+json_t *hint_memory_read(const struct workspace *w);
+int hint_memory_write(const struct workspace *w, const json_t *doc, struct err *e);
+int hint_memory_check(const struct workspace *w, const json_t *memory, struct err *e);
+const struct hints *hint_next_section(const json_t *memory, const struct topic *t);
+/* Returns the level that was asked for, or the one after the last that was seen, and notes it as seen. */
+int hint_take_level(json_t *memory, const struct topic *t, const struct hints *h, int64_t asked);
+bool hint_has_unseen(const json_t *memory, const struct topic *t, const struct hints *h);
+const struct hints *hint_other_section(const struct topic *t, const struct hints *h);
+/* A field of the latest run file of "LAB" or "LAB/TEST", if that run failed. Owned; or NULL. */
+char *failed_run_field(const struct workspace *w, const char *name, const char *key);
+
+/* Appends the test's hints as Markdown: the next one, which then counts as seen, above those seen before.
+ * An error if the test is NULL or has no hints. */
+int hint_reveal(const struct workspace *, const struct lab *, const struct test *, struct buf *, struct err *);
+
+#endif
