@@ -1,6 +1,6 @@
 /* theme.h - the colours of each look, on a light and on a dark background, for terminals and for SVG pictures.
  *
- * Colours are numbers from 16 to 255 of xterm's palette, which a terminal's colour scheme leaves alone. Every pair has a
+ * Colours are numbers from 16 to 255 of xterm's palette, which colour schemes leave alone. Every pair has a
  * contrast ratio of at least 4.5 (WCAG 2, level AA). The user's choice holds for the whole process. */
 #ifndef DLAB_THEME_H
 #define DLAB_THEME_H

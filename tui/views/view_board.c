@@ -441,21 +441,26 @@ static void draw_columns(const struct painter *a)
 	}
 }
 
-static bool shows_settled_cell(const struct board_plan *p)
+/* The name of the last group that shows a filled cell, or NULL. Votes do not count: they are filled for the winner. */
+static const char *settled_group(const struct board_plan *p)
 {
-	for (int i = 0; i < p->columns; i++)
-		for (int node = 0; node < p->b->nodes; node++)
+	for (int i = p->columns - 1; i >= 0; i--) {
+		const struct board_group *group = &p->b->group[p->b->column[p->column[i]].group];
+		for (int node = 0; node < p->b->nodes && !group->votes; node++)
 			if (board_cell(p->b, node, p->column[i])->held >= HELD_SETTLED)
-				return true;
-	return false;
+				return group->what;
+	}
+	return NULL;
 }
 
-/* What filled and hollow cells mean, at the right end of a line. */
+/* What filled and hollow cells mean, in the right half of a line. */
 static void draw_legend(const struct painter *a, int y)
 {
-	int x = a->p.r.x + a->p.r.w - LEGEND_W;
-	if (y >= a->p.r.y + a->p.r.h || a->p.r.w < MIN_W || !shows_settled_cell(&a->p))
+	const char *group = settled_group(&a->p);
+	int w = group ? LEGEND_W + (int)text_columns(slice_of(group)) : 0;
+	if (!group || y >= a->p.r.y + a->p.r.h || w > a->p.r.w / 2)
 		return;
+	int x = grid_printf(a->g, a->p.r.x + a->p.r.w - w, y, -1, LOOK_DIM, "%s%s ", group, *group ? ":" : "");
 	x = grid_str(a->g, x, y, -1, LOOK_DIM | LOOK_REVERSE, a->g->ascii ? "[final]" : " final ");
 	grid_str(a->g, x + 2, y, -1, LOOK_DIM, a->g->ascii ? "( may change )" : "\u2502 may change \u2502");
 }
