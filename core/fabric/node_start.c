@@ -16,6 +16,7 @@
 #include "python_command.h"
 #include "rough_clock.h"
 #include "rust_program.h"
+#include "server_node.h"
 #include "stranger.h"
 #include "workspace.h"
 
@@ -72,6 +73,8 @@ static bool is_said(char *const *said, int n, const char *entry)
 static bool is_passed_on(const struct cluster *c, const char *entry)
 {
 	bool known = box_knows(entry) || (c->strangers && strncmp(entry, "PATH=", 5) == 0);
+	if (is_server_node(c->argv) && !c->boxes) /* so that a seed repeats in another terminal */
+		return strncmp(entry, "PATH=", 5) == 0;
 	return !is_ours(entry) && ((!c->boxes && !c->strangers) || known);
 }
 
