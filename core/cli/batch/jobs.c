@@ -297,7 +297,8 @@ int jobs_cores(void)
 
 static void make_marker(char *out, size_t n, int worker)
 {
-	snprintf(out, n, "%ld-%d-%llx", (long)getpid(), worker, (unsigned long long)clock_ns());
+	/* A fixed length: the environment's size moves a node's stack, whose address seeds mkstemp. */
+	snprintf(out, n, "%07ld-%03d-%016llx", (long)getpid(), worker, (unsigned long long)clock_ns());
 }
 
 static int run_here(const struct job_list *l, struct err *e)
