@@ -2,6 +2,7 @@
 """Demos in the real dashboard: keys at random times change neither the run nor where each caption appears.
 
 demo.sh checks that a caption's conditions hold at its place in the run. Here the screen shows it at that place.
+Each demo also leaves its script (what_if.py): once, or with DLAB_SOAK=1 three times and for longer.
 usage: test_demo_pace.py [DEMO...]     KEY_SEED=N chooses the keys. Ends with "N passed, N failed".
 """
 import concurrent.futures
@@ -21,8 +22,12 @@ import traceback
 from pathlib import Path
 
 from learner_fixtures import DLAB, ENV
+from screen_truth import Cluster
+from what_if import CHECKED, WhatIf, enter, run_files
 
 KEY_SEED = int(os.environ.get("KEY_SEED", 1))
+SOAK = bool(os.environ.get("DLAB_SOAK"))
+BRANCHES, ACTIONS = (3, 6) if SOAK else (1, 2)
 WAIT_S = int(os.environ.get("WAIT_S", 120))
 HINT, END = "Press PgDn or Right.", "The end."
 GO = ("NPage", "Right", "Space")
@@ -50,10 +55,13 @@ class Screen:
         return subprocess.check_output([*self.tmux, "capture-pane", "-p"], encoding="utf-8")
 
     def wait(self, *patterns):
-        """Until one screen matches all patterns."""
+        """Until one screen matches all patterns. Returns it."""
         deadline = time.monotonic() + WAIT_S
-        while not all(re.search(pattern, text) for text in [self.text()] for pattern in patterns):
-            assert time.monotonic() < deadline, f"expected {patterns} on this screen:\n{self.text()}"
+        while True:
+            text = self.text()
+            if all(re.search(pattern, text) for pattern in patterns):
+                return text
+            assert time.monotonic() < deadline, f"expected {patterns} on this screen:\n{text}"
             time.sleep(0.05)
 
     def quit(self):
@@ -79,26 +87,38 @@ def take_run(folder):
     return run
 
 
-def present(screen, script, rng):
+def picture(text):
+    """Without the header, the status line and the footer."""
+    return "\n".join(text.split("\n")[1:-3])
+
+
+def present(screen, script, rng, what_if=None):
     """Stops at every caption, which must be on the screen at its own time."""
     steps = script["steps"]
     screen.wait(re.escape(HINT))
     screen.press(*">" * rng.randint(5, 9))
+    branch_at = rng.choices(range(1, len(steps) + 1), k=BRANCHES) if what_if else []
     for number, step in enumerate(steps, 1):
         first_word = re.escape(step["caption"].split()[0])
-        screen.wait(f" {number} of {len(steps)} ", f"{step['begin']['t_ns'] / 1e9:.3f} s .* PAUSED", f"│ {first_word}",
-                    f"{re.escape(HINT)}|{END}")
+        shown = screen.wait(f" {number} of {len(steps)} ", f"{step['begin']['t_ns'] / 1e9:.3f} s .* PAUSED",
+                            f"│ {first_word}", f"{re.escape(HINT)}|{END}")
+        within_step = number < len(steps) and rng.random() < 0.2
+        if number in branch_at and not within_step:
+            what_if.explore(step["begin"], ACTIONS)
+            screen.wait(re.escape("\n".join(shown.split("\n")[-8:-3])))
         if number == len(steps) and step["begin"] == script["end"]:
             break
         time.sleep(rng.random() / 20)
         screen.press(*rng.choice(DETOURS), *(("PPage", "NPage") if number > 1 and rng.random() < 0.2 else ()),
                      rng.choice(GO))
         time.sleep(rng.random() / 20)
+        if number in branch_at and within_step:
+            what_if.explore(None, ACTIONS)
         screen.press(*rng.choice(DETOURS))
     screen.wait(END)
 
 
-def press_blindly(screen, script, rng):
+def press_blindly(screen, script, rng, _what_if=None):
     """Keys arrive while the nodes start, within steps and during a review."""
     deadline = time.monotonic() + WAIT_S
     while END not in screen.text():
@@ -110,12 +130,15 @@ def press_blindly(screen, script, rng):
 def dashboard_plays_the_plain_run(folder, name, presenter):
     transcript = dlab(folder, "demo", name, "--plain")
     assert END in transcript and not re.search(r"^(\d+ of|>).*\$", transcript, re.M), transcript[-2000:]
+    scripted = Cluster(*Path(folder, ".dlab/runs").glob("*.db"))
     plain = take_run(folder)
+    del scripted.events[plain[1]["end"]["seq"]:]  # those of its shutdown
+    rng = random.Random(f"{name} {KEY_SEED}")
     with contextlib.closing(Screen(folder, name)) as screen:
         screen.wait(" 1 of ")
-        presenter(screen, plain[1], random.Random(f"{name} {KEY_SEED}"))
+        presenter(screen, plain[1], rng, WhatIf(screen, folder, scripted, rng))
         screen.quit()
-    events, script = take_run(folder)
+    events, script = read_run(run_files(folder)[0])
     if presenter is press_blindly:  # a key that arrives after the end lets the cluster run on
         del events[len(plain[0]):]
     for shown, expected in itertools.zip_longest([*events, script], [*plain[0], plain[1]]):
@@ -130,8 +153,71 @@ def recording_plays_like_the_demo(folder, name, presenter):
     assert dlab(folder, "demo", "recording.db", "--plain") == re.sub(r"^> .*\n", "", transcript, flags=re.M)
     with contextlib.closing(Screen(folder, "recording.db")) as screen:
         presenter(screen, plain[1], random.Random(KEY_SEED))
-        screen.press(":", "kill n1", "Enter", "Enter")
+        screen.press(":", "kill n1", "Enter")
         screen.wait("a recorded demo cannot be changed")
+        screen.quit()
+
+
+def advance(screen, last):
+    """Returns the pictures of the steps."""
+    pictures = [picture(screen.wait(re.escape(HINT)))]
+    screen.press(*">" * 6)
+    for number in range(2, last + 1):
+        screen.press("NPage")
+        pictures.append(picture(screen.wait(f" {number} of 7 ", re.escape(HINT))))
+    return pictures
+
+
+def an_earlier_step_branches_and_is_saved(folder):
+    with contextlib.closing(Screen(folder, "split-brain")) as screen:
+        *_, fourth, fifth = advance(screen, 5)
+        screen.press("PPage", *"<" * 4)
+        screen.wait(re.escape(fourth))
+        screen.press(":", "kill n2", "Enter")
+        text = screen.wait("Branch from step 4 of 7", "term 3")
+        assert "banana" not in text and "Two leaders" not in text, text
+        screen.press("Space", "S", "Enter")
+        screen.wait("saved the scenario what-if.scenario")
+        branch = Cluster(run_files(folder)[-1]).events
+        screen.press("r")
+        screen.wait(re.escape(fourth))
+        screen.press("NPage")
+        screen.wait(re.escape(fifth))
+        screen.quit()
+    dlab(folder, "demo", "what-if.scenario", "--record", "again.db")
+    again = Path(folder, "again.db")
+    script = read_run(again)[1]
+    assert [step["caption"][:16] for step in script["steps"][::3]] == ["Five Raft nodes ", "What if: kill n2"], script
+    assert Cluster(again).events[:script["end"]["seq"]] == branch[:script["end"]["seq"]]
+
+
+def a_node_that_departs_from_the_script_is_explained(folder):
+    node = Path(__file__).resolve().parents[2] / "solutions/raft/python/raft.py"  # its isolated leader steps down
+    with contextlib.closing(Screen(folder, "split-brain", "--", "python3", str(node))) as screen:
+        advance(screen, 3)
+        screen.press(*"<" * 3, "NPage")
+        screen.wait("no longer claims to lead")
+        screen.press("NPage")
+        screen.wait("Not this time. Normally: Two leaders")
+
+
+def returning_in_real_time_takes_back_the_faults(folder):
+    Path(folder, "a.scenario").write_text("scenario: 1\nlab: echo\nnodes: 3\ncaption: One.\ncut n1 > n2\nkill n3\n"
+                                          "wait not up n3\ncaption: Two.\nn1 echo echo=hi\n"
+                                          "caption: Three.\nexpect reply hi\n")
+    with contextlib.closing(Screen(folder, "a.scenario", "--fabric", "proc")) as screen:
+        screen.wait(HINT)
+        screen.press("NPage")
+        screen.wait("│ Two", HINT)
+        for command in ("heal", "start n3", "kill n1", "pause n2"):
+            enter(screen, command)
+        screen.wait("n2.*paused", "BRANCH")
+        screen.press("r")
+        screen.wait("Normally: Two", "n3.{1,6}down")
+        screen.press("NPage")
+        screen.wait("Normally: Three", END)
+        now = Cluster(*run_files(folder))
+        assert (now.life, now.blocked) == ({"n1": "up", "n2": "up", "n3": "down"}, {("n1", "n2")})
         screen.quit()
 
 
@@ -155,15 +241,17 @@ def passes(test, *arguments):
 
 def main():
     names = sys.argv[1:] or re.findall(r"^  (\S+)", dlab(".", "demo"), re.M)
-    if not sys.argv[1:] and not os.environ.get("DLAB_SOAK"):  # real servers are slow; demo.sh plays them
+    if not sys.argv[1:] and not SOAK:  # real servers are slow; demo.sh plays them
         names = [name for name in names if name not in ("etcd-server", "redis-sentinel")]
-    blind = names if sys.argv[1:] or os.environ.get("DLAB_SOAK") else names[::9]
+    blind = names if sys.argv[1:] or SOAK else names[::9]
     tests = [(dashboard_plays_the_plain_run, name, present) for name in names]
     tests += [(dashboard_plays_the_plain_run, name, press_blindly) for name in blind]
     tests += [(recording_plays_like_the_demo, "split-brain", presenter) for presenter in (present, press_blindly)]
-    tests += [(automatic_mode_needs_no_key,)]
+    tests += [(automatic_mode_needs_no_key,), (an_earlier_step_branches_and_is_saved,),
+              (a_node_that_departs_from_the_script_is_explained,), (returning_in_real_time_takes_back_the_faults,)]
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
         results = list(pool.map(lambda test: passes(*test), tests))
+    print("checked in branches:", dict(CHECKED))
     print(f"{results.count(True)} passed, {results.count(False)} failed")
     return not all(results)
 

@@ -1,11 +1,15 @@
 #!/usr/bin/env python3
 """The docker fabric's network faults on a kernel that has netem, in a virtual machine (netem_vm.py).
 
-Everything is skipped, with the reason, if the VM cannot be built. DLAB_SOAK=1 adds the other faults, and lab tests.
+Everything is skipped, with the reason, if the VM cannot be built. DLAB_SOAK=1 adds the other faults, lab tests
+and a live demo. usage: netem.py [demo]
 """
+import os
 import pathlib
 import re
+import shutil
 import sys
+import sysconfig
 import tempfile
 
 from engine import AGENT_IMAGE, BUILD, ROOT, Engine, build_agent_image, soak
@@ -14,7 +18,11 @@ from netem_vm import Machine, Unavailable
 LIMIT_S = 1800
 CASES = ["*latency_is_one_way", "*loss_is_as_asked", *soak("*doubled", "*overtaken", "*rate*", "*cut*", "*heal*")]
 LABS = soak(("sockets", "two-in-one"), ("broadcast", "loss"), ("raft", "log-follower"), ("sockets", "half-close"))
-COUNT = len(CASES) + len(LABS) + 1
+DEMOS = soak("live_demo.py --netem")
+if sys.argv[1:] == ["demo"]:
+    CASES, LABS, DEMOS = [], [], ["live_demo.py --netem"]
+COUNT = len(CASES) + len(LABS) + len(DEMOS) + 1
+SCREENS = "1" if os.environ.get("SCREENS") else ""
 
 PRELUDE = r"""
 try() { # NAME COMMAND...
@@ -34,7 +42,28 @@ def script():
         text += f'try "{case}" timeout 120 test_contract docker "docker: test_{case}"\n'
     for lab, test in LABS:
         text += f'try "{lab} {test}" timeout 200 dlab test {lab} -t {test} --fabric docker -- /src/node_{lab}\n'
+    for demo in DEMOS:
+        text += "mkdir -p /dev/pts && mount -t devpts devpts /dev/pts\n"
+        text += f'try "{demo}" env BUILD=/bin WAIT_S=240 SCREENS={SCREENS} {sys.executable} /src/tests/docker/{demo}\n'
+        text += "cat said\n" if SCREENS else ""
     return text
+
+
+def add_demo_tools(machine):
+    """This Python, a terminal, and what live_demo.py reads."""
+    for name in ("tmux", "bash", "docker"):
+        if not shutil.which(name):
+            raise Unavailable(f"not installed: {name}")
+        machine.add_program(shutil.which(name), f"/bin/{name}")
+    library = pathlib.Path(sysconfig.get_path("stdlib"))
+    shutil.copytree(library, machine.root / library.relative_to("/"),
+                    ignore=shutil.ignore_patterns("site-packages", "test", "config-*"))
+    for program in (sys.executable, *library.glob("lib-dynload/*.so")):
+        machine.add_program(program, program)
+    for path in ("/lib/terminfo", "/usr/lib/locale/C.utf8"):
+        machine.add(path)
+    for path in ("tests/cli", "tests/docker", "tests/right/raft", "solutions/raft", "core/sdk/python"):
+        machine.add(ROOT / path, f"/src/{path}")
 
 
 def run_in_vm(folder):
@@ -45,6 +74,8 @@ def run_in_vm(folder):
     machine.add(ROOT / "stages", "/src/stages")
     for lab, _ in LABS:
         machine.add(BUILD / f"tests/bench/node_{lab}", f"/src/node_{lab}")
+    if DEMOS:
+        add_demo_tools(machine)
     engine = Engine()
     try:
         if engine.missing:
@@ -62,7 +93,7 @@ def main():
         print(f"  all skipped: {why}\n0 passed, 0 failed, {COUNT} skipped")
         return 0
     passed = re.findall(r"^  ok .*", output, re.M)
-    print("\n".join(passed) if len(passed) == COUNT else output[-20000:].replace("\x1b", ""))
+    print(output if SCREENS else "\n".join(passed) if len(passed) == COUNT else output[-20000:].replace("\x1b", ""))
     print(f"{len(passed)} passed, {COUNT - len(passed)} failed, 0 skipped")
     return 0 if len(passed) == COUNT else 1
 

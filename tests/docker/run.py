@@ -264,6 +264,12 @@ def a_scene_in_front_of_a_class():
     need(done.returncode == 0 and re.search(r"^[1-9]\d* passed, 0 failed$", done.stdout, re.M), done.stdout[-4000:])
 
 
+@check_timed
+def a_demo_leaves_its_script():
+    done = call(sys.executable, ROOT / "tests/docker/live_demo.py", limit=400)
+    need(done.returncode == 0, done.stdout[-8000:])
+
+
 @check
 def the_benchmark_runs():
     """The other benchmarks run in a suite of their own, which has no engine."""

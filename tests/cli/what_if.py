@@ -1,0 +1,141 @@
+"""A presenter who leaves a demo's script with random faults, requests, mistakes and undos, and then returns."""
+import collections
+import math
+import re
+import time
+from pathlib import Path
+
+from screen_truth import Cluster, check_screen
+
+CHECKED = collections.Counter()
+MISTAKES = ("kill n999", "cut n999 | n1", "latency soon", "loss * > * 300%", "request n999 read", "frobnicate")
+EFFECTS = {"kill": "exit", "start": "start", "pause": "pause", "resume": "resume"}
+SETTLE_S = 20
+
+
+def run_files(folder):
+    """In the order in which the dashboard started them."""
+    return sorted(Path(folder, ".dlab/runs").glob("free.live-*.db"), key=lambda path: int(path.stem.split("-")[-1]))
+
+
+def enter(screen, command):
+    """Returns the dashboard's answer."""
+    screen.press(":", command)
+    screen.wait(rf"\n :.*{re.escape(command[-12:])}.*\n.*\n\Z")
+    screen.press("Enter")
+    return screen.wait(r"\n (?!:|Replaying).+\n.*\n\Z").split("\n")[-3].strip()
+
+
+def agree(screen, path, *keys):
+    """The screen and the file cannot be read at one instant, so they get time to settle."""
+    deadline = time.monotonic() + SETTLE_S
+    while True:
+        screen.press(*keys)
+        time.sleep(0.08)
+        text = screen.text()
+        try:
+            CHECKED.update(["screen", *check_screen(text, Cluster(path))])
+            return
+        except AssertionError as error:
+            assert time.monotonic() < deadline, f"{error}\n{text}"
+        time.sleep(0.3)
+
+
+class WhatIf:
+    def __init__(self, screen, folder, scripted, rng):
+        self.screen, self.folder, self.scripted, self.rng = screen, folder, scripted, rng
+        self.depth = 0
+
+    def path(self):
+        return run_files(self.folder)[-1 if self.depth else 0]
+
+    def random_command(self, now):
+        """One that changes something."""
+        rng = self.rng
+        a, *others = rng.sample(now.nodes, len(now.nodes))
+        choices = [f"{verb} {a}" for verb in {"up": ("kill", "kill", "pause"), "down": ("start",),
+                                              "paused": ("resume", "kill")}[now.life[a]]]
+        requests = [line.split(" ", 2)[2] for _, line in self.scripted.commands
+                    if line.startswith("send ") and len(line) < 90]
+        if requests and now.life[a] != "down":
+            choices += [f"request {a} {rng.choice(requests)}"] * 2
+        if now.blocked:
+            choices.append("heal")
+        if others and (a, others[0]) not in now.blocked:
+            half = ",".join(others[:len(now.nodes) // 2]), ",".join([a, *others[len(now.nodes) // 2:]])
+            choices += [f"isolate {a}", f"cut {a} > {others[0]}", f"cut {a} | {others[0]}",
+                        f"latency {a} > * {rng.randint(21, 299)}ms"]
+            choices += [f"cut {half[0]} | {half[1]}"] * (len(now.nodes) < 10)
+        return rng.choice(choices)
+
+    def act(self, command, after_seq):
+        """`after_seq` is the event after which the command must come, if that is known."""
+        before = Cluster(self.path()) if self.depth else self.scripted
+        answer = enter(self.screen, command)
+        self.depth += 1
+        after = Cluster(self.path())
+        assert after.commands and after.commands[-1][1] == answer, f"{command}: no effect, but {answer!r}"
+        seq = after.commands[-1][0]
+        assert after_seq in (None, seq - 1), f"{command} came after event {seq - 1}, not {after_seq}"
+        assert all(a == b for a, b in zip(after.events[:seq - 1], before.events)), f"{command} changed the past"
+        verb, node = (*command.split(), None)[:2]
+        effects = {(kind, src) for _, _, kind, src, *_ in after.events[seq:]}
+        if verb == "request":
+            assert after.life[node] != "up" or self.arrives(node, seq), f"{command} did not arrive"
+        else:
+            assert ((EFFECTS[verb], node) if verb in EFFECTS else ("fault", None)) in effects, f"{command}: no effect"
+        self.screen.wait("playing +BRANCH", "Branch from step", f"│ What if: .*{re.escape(answer[:20])}", "r return")
+        self.screen.press("Space")
+        self.screen.wait("PAUSED +BRANCH")
+        CHECKED["request" if verb == "request" else "fault"] += 1
+
+    def arrives(self, node, seq):
+        deadline = time.monotonic() + SETTLE_S
+        while time.monotonic() < deadline:
+            if any(event[2] == "call" and event[4] == node for event in Cluster(self.path()).events[seq:]):
+                return True
+            time.sleep(0.1)
+        return False
+
+    def mistype(self):
+        command, before = self.rng.choice(MISTAKES), (run_files(self.folder), Cluster(self.path()).commands)
+        answer = enter(self.screen, command)
+        assert len(answer) > len(command) + 5, f"{command}: no error, but {answer!r}"
+        assert (run_files(self.folder), Cluster(self.path()).commands) == before, f"{command} reached the run"
+        CHECKED["error"] += 1
+
+    def undo(self):
+        before = Cluster(self.path())
+        seq, command = before.commands[-1]
+        self.screen.press("u")
+        self.screen.wait(f"Undone: {re.escape(command[:40])}")
+        self.depth -= 1
+        assert Cluster(self.path()).events == before.events[:seq - 1], f"undoing {command} gave another run"
+        CHECKED["undo"] += 1
+
+    def look(self):
+        for view in "18":
+            agree(self.screen, self.path(), "2", view, "G")
+
+    def explore(self, place, actions):
+        """From the script's `place`, which is on the screen; or with None, from wherever the playhead is."""
+        slower = max(0, round(math.log2(float(re.search(r" x([\d.]+) ", self.screen.text())[1]))))
+        self.screen.press(*"<" * slower)
+        if place:
+            self.act(self.random_command(Cluster(self.path())), place["seq"])
+        else:
+            self.act("latency * > * 37ms", None)
+        for _ in range(actions):
+            self.look()
+            if self.rng.random() < 0.2:
+                self.mistype()
+            if self.depth > 1 and self.rng.random() < 0.4:
+                self.undo()
+            else:
+                self.act(self.random_command(Cluster(self.path())), None)
+        self.look()
+        self.screen.press(self.rng.choice(["r", "r", "NPage", "u" if self.depth == 1 else "PPage"]))
+        self.screen.wait(" LIVE")
+        self.screen.press(*">" * slower)
+        self.depth = 0
+        CHECKED["return"] += 1
