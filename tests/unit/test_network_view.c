@@ -22,6 +22,7 @@ struct run {
 	struct trace *trace;
 	uint64_t msg;
 	int64_t ms;
+	bool on_docker;
 	struct dash dash;
 	struct buf screen;
 };
@@ -77,7 +78,9 @@ static void open_unsurveyed(struct run *r)
 	struct history *history = history_new(&r->arena);
 	struct store *s = store_create(run_file, r->trace, &e);
 	assert_non_null(s);
-	assert_int_equal(store_finish(s, &(struct store_meta){ .history = history }, &e), 0);
+	const struct store_pair fabric = { STORE_FABRIC, SLICE("docker") };
+	const struct store_meta meta = { .history = history, .pairs = &fabric, .pairs_n = r->on_docker };
+	assert_int_equal(store_finish(s, &meta, &e), 0);
 	history_free(history);
 	dash_init(&r->dash, true);
 	assert_int_equal(dash_open(&r->dash, run_file, &e), 0);
@@ -181,6 +184,30 @@ static void test_partitions(void **state)
 	dash_goto(&r->dash, one_way);
 	expect(r, false, "PARTITION");
 	expect(r, true, ".x");
+	run_free(r);
+}
+
+static void test_what_a_firewall_drops(void **state)
+{
+	struct run *r = run_new(2);
+	(void)state;
+	r->on_docker = true;
+	add(r, EVENT_NOTE, 1, "nft -f -  table inet dlab {;chain in { policy accept;;};} ", 0);
+	add(r, EVENT_FAULT, LANE_NONE, "cut n1 > n2", 0);
+	uint64_t rule = add(r, EVENT_NOTE, 1, "nft -f -  chain in { priority 0; policy accept;;ip saddr 10.0.0.1 drop;} ", 0);
+	send_to(r, 0, 1, "ping", "");
+	send_to(r, 1, 0, "ping", "");
+	open_run(r);
+	expect(r, true, "In flight: 2");
+	r->dash.t_ns = 100 * NS_PER_MS;
+	expect(r, true, "In flight: 1");
+	action_key(&r->dash, '7');
+	expect(r, true, "nft: no rules");
+	expect(r, true, "nft: ip saddr 10.0.0.1 drop");
+	expect(r, true, "| chain in { priority 0; policy accept; |");
+	r->dash.playing = true;
+	action_key(&r->dash, KEYS_ENTER);
+	assert_true(r->dash.inspector && !r->dash.playing && r->dash.at == rule);
 	run_free(r);
 }
 
@@ -634,7 +661,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_a_message_moves_to_its_receiver), cmocka_unit_test(test_partitions),
-		cmocka_unit_test(test_timers), cmocka_unit_test(test_any_size),
+		cmocka_unit_test(test_timers), cmocka_unit_test(test_any_size), cmocka_unit_test(test_what_a_firewall_drops),
 		cmocka_unit_test(test_labels), cmocka_unit_test(test_chosen_messages_in_the_graph),
 		cmocka_unit_test(test_sequence_diagram), cmocka_unit_test(test_chosen_messages_at_any_size),
 		cmocka_unit_test(test_jumps_agree_with_the_trace),

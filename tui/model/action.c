@@ -122,7 +122,7 @@ static void stand(struct dash *d)
 static void do_play(struct dash *d, const char *arg)
 {
 	(void)arg;
-	d->playing = !d->playing;
+	d->playing = !d->playing && !(d->follow && d->live && !d->live_sim); /* following real time is playing */
 	d->follow = false;
 	if (d->playing && !d->live && d->at >= source_count(d->source)) /* from the end it begins again */
 		dash_goto(d, 0);
