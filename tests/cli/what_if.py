@@ -8,7 +8,9 @@ from pathlib import Path
 from screen_truth import Cluster, check_screen
 
 CHECKED = collections.Counter()
-MISTAKES = ("kill n999", "cut n999 | n1", "latency soon", "loss * > * 300%", "request n999 read", "frobnicate")
+# Each with a word of its error.
+MISTAKES = (("kill n999", "n999"), ("cut n999 | n1", "n999"), ("latency soon", "latency|soon"),
+            ("loss * > * 300%", "%"), ("request n999 read", "n999"), ("frobnicate", "frobnicate"))
 EFFECTS = {"kill": "exit", "start": "start", "pause": "pause", "resume": "resume"}
 SETTLE_S = 20
 
@@ -98,9 +100,10 @@ class WhatIf:
         return False
 
     def mistype(self):
-        command, before = self.rng.choice(MISTAKES), (run_files(self.folder), Cluster(self.path()).commands)
-        answer = enter(self.screen, command)
-        assert len(answer) > len(command) + 5, f"{command}: no error, but {answer!r}"
+        command, word = self.rng.choice(MISTAKES)
+        before = run_files(self.folder), Cluster(self.path()).commands
+        assert enter(self.screen, command) != command, f"{command} was accepted"
+        self.screen.wait(rf"({word})(.*\n){{2,4}}\Z")
         assert (run_files(self.folder), Cluster(self.path()).commands) == before, f"{command} reached the run"
         CHECKED["error"] += 1
 

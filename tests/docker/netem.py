@@ -69,7 +69,8 @@ def add_demo_tools(machine):
 def run_in_vm(folder):
     machine = Machine(folder)
     machine.add_program(BUILD / "dlab", "/bin/dlab")
-    machine.add_program(BUILD / "tests/test_contract", "/bin/test_contract")
+    if CASES:
+        machine.add_program(BUILD / "tests/test_contract", "/bin/test_contract")
     machine.add(ROOT / "tests/nodes")
     machine.add(ROOT / "stages", "/src/stages")
     for lab, _ in LABS:

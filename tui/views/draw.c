@@ -132,7 +132,7 @@ static void narration(const struct narration *n, struct grid *g, struct rect r)
 	char *head = xasprintf("%s%s %d of %d", n->branch ? "Branch from step" : n->title, n->branch ? "" : " ", n->step,
 		n->steps);
 	grid_fill(g, r, LOOK_PLAIN, ' ');
-	grid_frame(g, r, n->branch ? LOOK_BOLD | LOOK_YELLOW : LOOK_BOLD, head);
+	grid_frame(g, r, n->branch ? LOOK_BLUE : LOOK_BOLD, head);
 	if (n->keys)
 		grid_printf(g, r.x + r.w - 4 - (int)strlen(n->keys), r.y + r.h - 1, -1, LOOK_PLAIN, " %s ", n->keys);
 	int look = n->gate ? LOOK_BOLD : LOOK_DIM; /* while a step plays, the picture moves on from its caption */

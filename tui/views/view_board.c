@@ -288,6 +288,8 @@ void board_each_message(const struct painter *a, void (*fn)(const struct painter
 	const struct event *))
 {
 	struct dash *d = a->d;
+	bool late_drops = strcmp(source_meta(d->source, STORE_FABRIC), "docker") == 0; /* see flight_is_shown */
+	int64_t drop_ns = late_drops ? traffic_at(&d->survey.traffic, d->source, d->at)->latency_ns : INT64_MAX;
 	for (uint64_t q = d->at + 1; q <= d->at + LOOK_AROUND; q++) {
 		const struct event *e = source_at(d->source, q);
 		if (!e)
@@ -295,6 +297,8 @@ void board_each_message(const struct painter *a, void (*fn)(const struct painter
 		if ((e->kind != EVENT_RECV && e->kind != EVENT_DROP) || e->t_ns < d->t_ns)
 			continue;
 		const struct event *sent = source_sent(d->source, e);
+		if (sent && e->kind == EVENT_DROP && d->t_ns - sent->t_ns > drop_ns)
+			continue;
 		if (sent && sent->seq <= d->at && lane_is_node(a->p.l, e->src) && lane_is_node(a->p.l, e->dst))
 			fn(a, e, sent);
 	}
