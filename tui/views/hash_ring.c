@@ -173,7 +173,10 @@ static void draw_marker(struct grid *g, const struct ellipse *e, const struct ri
 static void print_label(struct buf *b, const struct cluster_state *s, const struct ring_item *item)
 {
 	const char *node = lane_name(s->lanes, item->node), *arrow = utf8_or(s->g, "\xe2\x86\x92", ">");
-	if (item->token || item->vacated)
+	struct node_status status = node_status(s, item->node);
+	if (item->token && !item->vacated && s->moment->node[item->node].life != LIFE_UP)
+		buf_printf(b, "%s %s %s", node, status.sign, status.word);
+	else if (item->token || item->vacated)
 		buf_printf(b, "%s%s", node, item->vacated ? " left" : "");
 	else if (item->former_node >= 0)
 		buf_printf(b, "%s: %s%s%s", item->name, lane_name(s->lanes, item->former_node), arrow, node);
