@@ -126,6 +126,7 @@ def soak():
     yield make("docker", "test-docker", minutes=90)
     yield script("docker/course.py", name="the course container", minutes=120, alone=True, needs=("deps-docker",))
     yield make("netem", "test-docker-netem", minutes=60)
+    yield script("docker/netem.py", "demo", minutes=60, alone=True, needs=("deps-docker",))
     yield script("arm64/run.py", name="arm64", minutes=13 * 60, alone=True)
     for lab in lab_ids():
         yield script("labs/check-labs.py", lab, name=f"lab {lab}", minutes=120, alone=True, lab=lab)

@@ -1,8 +1,8 @@
 #!/usr/bin/env python3
 """The docker fabric's network faults on a kernel that has netem, in a virtual machine (netem_vm.py).
 
-Everything is skipped, with the reason, if the VM cannot be built. DLAB_SOAK=1 adds the other faults, lab tests
-and a live demo. usage: netem.py [demo]
+Everything is skipped, with the reason, if the VM cannot be built. DLAB_SOAK=1 adds the other faults, and lab tests.
+`netem.py demo` plays a live demo instead.
 """
 import os
 import pathlib
@@ -18,10 +18,11 @@ from netem_vm import Machine, Unavailable
 LIMIT_S = 1800
 CASES = ["*latency_is_one_way", "*loss_is_as_asked", *soak("*doubled", "*overtaken", "*rate*", "*cut*", "*heal*")]
 LABS = soak(("sockets", "two-in-one"), ("broadcast", "loss"), ("raft", "log-follower"), ("sockets", "half-close"))
-DEMOS = soak("live_demo.py --netem")
+DEMOS = []
 if sys.argv[1:] == ["demo"]:
     CASES, LABS, DEMOS = [], [], ["live_demo.py --netem"]
 COUNT = len(CASES) + len(LABS) + len(DEMOS) + 1
+CPUS = 1 if DEMOS else 2  # the demo needs no speed, and two emulated processors can lock up on a busy host
 SCREENS = "1" if os.environ.get("SCREENS") else ""
 
 PRELUDE = r"""
@@ -62,7 +63,7 @@ def add_demo_tools(machine):
         machine.add_program(program, program)
     for path in ("/lib/terminfo", "/usr/lib/locale/C.utf8"):
         machine.add(path)
-    for path in ("tests/cli", "tests/docker", "tests/right/raft", "solutions/raft", "core/sdk/python"):
+    for path in ("tests/cli", "tests/docker", "tests/right/raft", "solutions", "core/sdk/python"):
         machine.add(ROOT / path, f"/src/{path}")
 
 
@@ -81,7 +82,7 @@ def run_in_vm(folder):
     try:
         if engine.missing:
             raise Unavailable(engine.missing)
-        return machine.run(AGENT_IMAGE, script(), LIMIT_S) if build_agent_image() else ""
+        return machine.run(AGENT_IMAGE, script(), LIMIT_S, CPUS) if build_agent_image() else ""
     finally:
         engine.stop()
 

@@ -107,7 +107,7 @@ class Machine:
         finally:
             loader.stop()
 
-    def run(self, image, script, limit):
+    def run(self, image, script, limit, cpus):
         """Boots with the Docker image loaded, runs the shell script, and returns the console output."""
         with concurrent.futures.ThreadPoolExecutor() as pool:
             kernel = pool.submit(self.add_kernel)
@@ -117,8 +117,9 @@ class Machine:
         (self.root / "init").chmod(0o755)
         disk = self.folder / "disk"
         checked("mke2fs", "-q", "-t", "ext4", "-O", "^has_journal", "-d", self.root, disk, "2G")
-        return call("timeout", "--foreground", limit, "qemu-system-x86_64", "-accel", "tcg,thread=multi", "-smp", 2,
-                    "-m", 2048, "-nographic", "-no-reboot", "-nic", "none", "-kernel", kernel.result(), "-append",
+        return call("timeout", "--foreground", limit, "qemu-system-x86_64", "-accel", "tcg,thread=multi", "-smp",
+                    cpus, "-m", 2048, "-nographic", "-no-reboot", "-nic", "none", "-kernel", kernel.result(),
+                    "-append",
                     "console=ttyS0 loglevel=1 panic=-1 mitigations=off root=/dev/nvme0n1 rootwait rw init=/init",
                     "-drive", f"file={disk},if=none,id=disk,format=raw,cache=unsafe",
                     "-device", "nvme,drive=disk,serial=dlab", limit=limit + 30).stdout

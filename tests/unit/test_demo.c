@@ -124,7 +124,7 @@ static void who_goes_on_without_a_second_leader_speaks_of_the_one_there_is(void 
 	elect(&s, 3, 3);
 	see(&s, 9000);
 	assert_int_equal(s.run.step, 2);
-	assert_non_null(strstr(demo_gate(&s.run), "Waiting for a second leader."));
+	assert_non_null(strstr(demo_gate(&s.run), "n1 no longer claims to lead"));
 	assert_true(demo_go(&s.run));
 	assert_non_null(strstr(s.run.say, "Not this time. Normally: Two leaders: n1 in the old term, n4 in a new one"));
 	demo_go(&s.run);

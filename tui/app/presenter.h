@@ -1,8 +1,8 @@
 /* presenter.h - plays a demo in the dashboard, live or from a recording, at the presenter's pace.
  *
  * The playhead follows the screen's clock. On sim, the run follows the playhead in the fixed steps of demo_clock.h, so
- * keys change only when things are shown, never what happens. In real time, the demo sees the events up to the playhead,
- * which goes to the present whenever a step has commands. */
+ * keys change only when things are shown, never what happens. In real time, the demo sees the events up to the
+ * playhead, which goes to the present whenever a step has commands. */
 #ifndef DLAB_PRESENTER_H
 #define DLAB_PRESENTER_H
 
