@@ -71,8 +71,8 @@ def check_screen(text, cluster):
     lines = text.split("\n")[:-1]
     picture = "\n".join(itertools.takewhile(lambda line: not re.match(r"┌─ .* \d+ of \d+ ─", line), lines[2:-2]))
     found = []
-    for life, mark in (("down", "✗"), ("paused", "[‖⏸∥]")):
-        shown = set(re.findall(rf"\b(n\d+)[ ◂◀\]]*(?:{mark} ?{life}|{life}\b)", picture))
+    for life, mark in (("down", "✗"), ("paused", "‖")):
+        shown = set(re.findall(rf"\b(n\d+) *(?:{mark} (?:\w+ )?)?{life}\b", picture))  # "n2 ✗ g1 down"
         assert shown == cluster.that_are(life), f"{life}: the screen has {shown}, the trace {cluster.that_are(life)}"
         found += [life] * len(shown)
     shown = links_in_status(lines[-2], cluster)
