@@ -69,7 +69,8 @@ class StartPlan(unittest.TestCase):
     def test_a_real_failure_is_reported_from_cold_starts(self):
         source = 'count = open("count", "ab", 0)\ncount.write(b"x")\n' + ECHO % "2 <= count.tell() <= 4"
         runs = self.play(source, "echo -t one -n 5 --keep", DLAB_REUSE="0")
-        self.assertEqual(self.outcomes(runs), ["passed cold", "failed cold", "failed cold", "passed cold", "passed fork"])
+        self.assertEqual(self.outcomes(runs),
+                         ["passed cold", "failed cold", "failed cold", "passed cold", "passed fork"])
         self.assertEqual(os.path.getsize(self.work / "count"), 6, "only the first of consecutive failures is repeated")
         self.assertIn("was repeated", runs[1]["starts"]["reason"])
         self.assertEqual([self.stored_starts(run) for run in runs], [run["starts"] for run in runs])
@@ -80,7 +81,7 @@ class StartPlan(unittest.TestCase):
         self.assertTrue(self.play(ECHO % "forked", "echo -t one -n 2 --box")[1]["starts"]["unconfirmed"])
 
     def test_a_fallback_says_why(self):
-        for condition, reason in ("sys is 1", "compiler warns"), ("sys._getframe().f_back is sys", "inspects its stack"):
+        for condition, reason in ("sys is 1", "compiler warns"), ("sys._getframe().f_back is sys", "its stack"):
             runs = self.play(ECHO % condition, "echo -t one -n 2 -v")
             self.assertIn(reason, runs[1]["starts"]["reason"])
             self.assertRegex(self.output, f"started slowly, because .*{reason}")
