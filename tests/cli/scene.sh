@@ -54,7 +54,7 @@ if [ "$fabric" = sim ]; then
 	keys "$build/dlab demo split-brain" Enter; ok "it begins again" shows 'Raft: split brain'
 	keys '>' '>' '>' NPage; ok "a leader again" shows 'When may n'
 	keys ':' 'open' Enter; ok "another run does not take its place" shows 'a live run is in progress'
-	keys 2 H t; ok "nor does a test" shows 'a live run is in progress'
+	keys 2 H t; ok "nor does a test" shows 'is in progress; quit it first'
 	keys 1; ok "and it is still there" shows 'When may n'
 	keys ':' 'kill n1,n2,n3' Enter
 	ok "they are dead" shows 'n2 ✗ down'

@@ -37,6 +37,7 @@ ANY = (*GO, *GO, "NPage", "NPage", "PPage", "Left", "Down", "G", "F", "2", "1")
 
 class Screen:
     """`dlab demo` in a terminal of its own."""
+    poll_s = 0.05
 
     def __init__(self, folder, *words):
         self.tmux = ["tmux", "-S", f"{folder}/tmux", "-f", "/dev/null"]
@@ -62,7 +63,7 @@ class Screen:
             if all(re.search(pattern, text) for pattern in patterns):
                 return text
             assert time.monotonic() < deadline, f"expected {patterns} on this screen:\n{text}"
-            time.sleep(0.05)
+            time.sleep(self.poll_s)
 
     def quit(self):
         self.press(":", "quit!", "Enter")

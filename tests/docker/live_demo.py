@@ -38,7 +38,7 @@ def slow_node(folder):
         shutil.copy(ROOT / name, Path(folder, name))
     compileall.compile_dir(folder, quiet=1)
     Path(folder, "slow.py").write_text(SLOW_NODE)
-    return ["--", "python3", "slow.py"]
+    return ["--", "python3", "-S", "slow.py"]
 
 
 def see(screen, name, *patterns):
@@ -98,7 +98,8 @@ def add_latency(screen, path):
 
 def present(screen, folder):
     assert HINT not in see(screen, "start", r"Starting the containers: \d+ s")
-    screen.wait(HINT)
+    text = screen.wait(f"{HINT}|dlab run:")
+    assert HINT in text, text
     screen.press("NPage")
     screen.wait(" 2 of 7 ", HINT)
     [path] = run_files(folder)
@@ -121,6 +122,7 @@ def main():
         os.chmod(folder, 0o755)
         node = slow_node(folder) if NETEM else []
         with contextlib.closing(Screen(folder, "split-brain", "--fabric", "docker", *node)) as screen:
+            screen.poll_s = 1 if NETEM else 0.1
             present(screen, folder)
 
 

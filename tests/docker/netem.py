@@ -45,7 +45,7 @@ def script():
         text += f'try "{lab} {test}" timeout 200 dlab test {lab} -t {test} --fabric docker -- /src/node_{lab}\n'
     for demo in DEMOS:
         text += "mkdir -p /dev/pts && mount -t devpts devpts /dev/pts\n"
-        text += f'try "{demo}" env BUILD=/bin WAIT_S=240 SCREENS={SCREENS} {sys.executable} /src/tests/docker/{demo}\n'
+        text += f'try "{demo}" env BUILD=/bin WAIT_S=120 SCREENS={SCREENS} {sys.executable} /src/tests/docker/{demo}\n'
         text += "cat said\n" if SCREENS else ""
     return text
 

@@ -351,18 +351,22 @@ int control_save(struct live_control *c, const char *path, struct err *e)
 
 /* --- time --- */
 
-static void report_start(struct live_control *c)
+/* True if the message has changed. */
+static bool report_start(struct live_control *c)
 {
 	struct dash *d = c->dash;
 	int64_t ms = (clock_ns() - c->starting_since_ns) / NS_PER_MS;
 	bool containers = strcmp(source_meta(d->source, STORE_FABRIC), "docker") == 0 && source_count(d->source) == 0;
 	bool line_is_free = d->prompt == PROMPT_NONE && (!*d->message || strncmp(d->message, "Starting ", 9) == 0);
+	char before[sizeof d->message];
+	memcpy(before, d->message, sizeof before);
 	if (source_reached_ns(d->source) >= 0)
 		c->starting_since_ns = 0;
 	if (line_is_free && !c->starting_since_ns)
 		dash_say(d, false, "%s", d->live_sim && !d->narration.say ? "Virtual time is paused. Space runs it." : "");
 	else if (line_is_free && ms >= QUIET_START_MS)
 		dash_say(d, false, "Starting the %s: %lld s", containers ? "containers" : "nodes", (long long)ms / 1000);
+	return strcmp(before, d->message) != 0;
 }
 
 static void grant_time(struct live_control *c, int64_t dt_ns)
@@ -379,7 +383,7 @@ static void grant_time(struct live_control *c, int64_t dt_ns)
 bool control_tick(struct live_control *c, int64_t dt_ns)
 {
 	struct dash *d = c->dash;
-	bool ended = c->live && live_over(c->live), starting = c->live && !ended && c->starting_since_ns;
+	bool ended = c->live && live_over(c->live);
 	if (d->live && d->live_sim && (d->prompt != PROMPT_NONE || d->menu.items || d->help))
 		dt_ns = 0; /* the next command meets the state on the screen */
 	if (ended) {
@@ -388,9 +392,8 @@ bool control_tick(struct live_control *c, int64_t dt_ns)
 		stop_run(c, &c->live, in_branch(c));
 		d->live = false;
 	}
-	if (starting)
-		report_start(c);
+	bool reported = c->live && c->starting_since_ns && report_start(c);
 	if (c->live && d->live_sim && !presenter_sets_time(c->presenter))
 		grant_time(c, dt_ns);
-	return presenter_tick(c->presenter, dt_ns) || ended || starting;
+	return presenter_tick(c->presenter, dt_ns) || ended || reported;
 }

@@ -186,7 +186,8 @@ static struct script_place last_look(const struct presenter *p)
 static void await_start(struct presenter *p)
 {
 	p->key_waits |= p->dash->playing; /* Space */
-	if (!demo_catch_up(p->live, p->dash->source, clock_ns() + WORK_MS * NS_PER_MS))
+	int64_t wait_ms = p->dash->live_sim ? WORK_MS : 0; /* containers take seconds, and need the processor */
+	if (!demo_catch_up(p->live, p->dash->source, clock_ns() + wait_ms * NS_PER_MS))
 		return;
 	p->starting = false;
 	demo_begin_at(&p->run, p->dash->source);
@@ -255,12 +256,12 @@ static bool tick_playhead(struct presenter *p, int64_t dt_ns)
 static bool tick_live(struct presenter *p, int64_t dt_ns)
 {
 	struct dash *d = p->dash;
-	bool changed = p->starting || d->playing;
+	bool was_starting = p->starting, changed = d->playing;
 	if (p->starting)
 		await_start(p);
 	else if (d->playing && presenter_sets_time(p) && !p->review.active)
 		(demo_plays(&p->run) ? advance_run : play_at_caption)(p, dt_ns);
-	changed |= tick_playhead(p, dt_ns);
+	changed |= tick_playhead(p, dt_ns) || was_starting != p->starting;
 	if (p->review.active) {
 		review_follow(&p->review, &p->run, d);
 		if (!p->review.active)
