@@ -73,6 +73,7 @@ def check_screen(text, cluster):
     found = []
     for life, mark in (("down", "✗"), ("paused", "‖")):
         shown = set(re.findall(rf"\b(n\d+) *(?:{mark} (?:\w+ )?)?{life}\b", picture))  # "n2 ✗ g1 down"
+        shown |= set(re.findall(rf"\b(n\d+) {mark}(?:  |$)", lines[2]))  # a crowded strip has only the marks
         assert shown == cluster.that_are(life), f"{life}: the screen has {shown}, the trace {cluster.that_are(life)}"
         found += [life] * len(shown)
     shown = links_in_status(lines[-2], cluster)

@@ -497,20 +497,29 @@ void session_script_done(struct session_script *s)
 	*s = (struct session_script){ 0 };
 }
 
+/* Pauses where a demo does, because the timers of a real server may fire microseconds earlier at a pause. */
+static void repeat_events(struct play *p, int64_t last_seq, int64_t until_ns)
+{
+	for (int64_t pause_ns = play_now(p); (int64_t)trace_count(p->trace) < last_seq;) {
+		if (play_now(p) >= pause_ns)
+			pause_ns = play_now(p) + SLICE_MS * NS_PER_MS;
+		if (!play_pump_one(p, pause_ns < until_ns ? pause_ns : until_ns) && pause_ns >= until_ns)
+			return;
+	}
+}
+
 /* Up to the very event after which the line was typed: more than one may have the same time. */
 static void repeat(struct session *s)
 {
 	struct play *p = s->play;
 	for (size_t i = 0; i < s->script->n && !interrupted(s); i++) {
 		const struct session_line *l = &s->script->line[i];
-		while (trace_count(p->trace) + 1 < l->seq && play_pump_one(p, l->t_ns))
-			;
+		repeat_events(p, (int64_t)l->seq - 1, l->t_ns);
 		if (trace_count(p->trace) + 1 == l->seq && play_now(p) < l->t_ns)
 			play_pump(p, l->t_ns);
 		execute(s, slice_of(l->text));
 	}
-	while ((int64_t)trace_count(p->trace) < s->script->until_seq && play_pump_one(p, s->script->until_ns))
-		;
+	repeat_events(p, s->script->until_seq, s->script->until_ns);
 	if (play_now(p) < s->script->until_ns)
 		go_on(s, s->script->until_ns, NULL);
 }
