@@ -1,9 +1,11 @@
 #!/usr/bin/env bash
 # The lesson screen's keys, and what it does when things go wrong.
 #   tests/cli/lesson.sh [BUILD]          Ends with "N passed, N failed".
-# shellcheck disable=SC2016 source=tests/cli/tally.bash
+# shellcheck disable=SC2016,SC2317 source=tests/cli/tally.bash
 source "$(dirname "$0")/tally.bash"
+# shellcheck source=tests/cli/terminal.bash
 source "$root/tests/cli/terminal.bash"
+# shellcheck source=tests/cli/lesson.bash
 source "$root/tests/cli/lesson.bash"
 SCREEN_LIMIT_S=60
 "$dlab" new ws > /dev/null || exit 2

@@ -1,15 +1,22 @@
 #!/usr/bin/env bash
 # A learner completes echo and broadcast without leaving the dashboard, at 120x35 and at 80x24.
 #   tests/cli/lesson_walk.sh [BUILD]          Ends with "N passed, N failed".
-# The editor saves the C references, whose storms are cheap. With DLAB_SOAK=1 it applies each part's Python patch.
+# The editor saves the C references, and a course leaves out the costly storm of broadcast. With DLAB_SOAK=1, the labs
+# are whole, and the editor applies each part's Python patch.
 # shellcheck source=tests/cli/tally.bash
 source "$(dirname "$0")/tally.bash"
+# shellcheck source=tests/cli/terminal.bash
 source "$root/tests/cli/terminal.bash"
+# shellcheck source=tests/cli/lesson.bash
 source "$root/tests/cli/lesson.bash"
 SCREEN_LIMIT_S=600
-language=c
-[ "${DLAB_SOAK:-}" = 1 ] && language=python
+mkdir course
+printf '%s\n' 'course: 1' 'assignment: echo' 'assignment: sockets' 'assignment: broadcast' \
+	'parts: spread partition loss few soon' > course/course.txt
+language=c labs=(--course course)
+[ "${DLAB_SOAK:-}" = 1 ] && language=python labs=(--main-path)
 
+# shellcheck disable=SC2317
 has_result() { grep -qE 'Press n to move on|did not pass|no longer|could not run' shown; }
 
 solve() { # LAB PART NUMBER
@@ -39,13 +46,13 @@ complete_lab() { # LAB PART...
 }
 
 for size in 120x35 80x24; do
-	"$dlab" new $size --lang $language --main-path > /dev/null || exit 2
+	"$dlab" new $size --lang $language "${labs[@]}" > /dev/null || exit 2
 	open_workspace "${size%x*}" "${size#*x}" $size
 	complete_lab echo answer line odd
 	keys q; step 'q shows the roadmap' shows 'Next: sockets'
 	keys ':lesson broadcast' Enter
 	complete_lab broadcast spread through few soon
-	step 'the last part reran the storm' [ "$(passes_of $size broadcast storm)" -ge 2 ]
+	[ $language = c ] || step 'the last part reran the storm' [ "$(passes_of $size broadcast storm)" -ge 2 ]
 	keys Q; step 'Q quits' shows 'left=0'
 done
 finish

@@ -67,7 +67,7 @@ class Roadmap(unittest.TestCase):
     def test_next_follows_the_lab_that_was_tested_until_it_is_done(self):
         self.dlab("new . --main-path")
         self.dlab("next cap")
-        self.dlab("test broadcast -t one-node", status=1)
+        self.dlab("test broadcast -t five-nodes", status=1)
         self.assertEqual(self.current(), "broadcast")
         self.finish("broadcast")
         self.assertEqual(self.current(), "cap")

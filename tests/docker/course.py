@@ -61,8 +61,10 @@ def course_commands() -> list:
 
 @check
 def the_readme_commands(folder: pathlib.Path) -> None:
-    """All of them, as they are written. The last one grades the starter, which fails until it is solved."""
-    commands = course_commands()
+    """As they are written, except the dashboard, which needs a terminal. The starter fails until it is solved."""
+    *commands, dashboard = course_commands()
+    need(dashboard.partition("#")[0].strip() == "dlab", dashboard)
+    commands += ["dlab open --lesson --still - | grep 'echo, part answer'", "dlab test echo"]
     seen = run(folder, "lab", said="".join(f'{line}\necho "status $? of user $(id -u)"\n' for line in commands))
     statuses = re.findall(rf"^status (\d+) of user {OWNER}$", seen, re.M)
     need(statuses == ["0"] * (len(commands) - 1) + ["1"], statuses, seen[-3000:])
