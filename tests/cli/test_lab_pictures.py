@@ -49,7 +49,8 @@ class LabPictures(unittest.TestCase):
         self.assertNotIn("Accuracy", self.screen("120x35", "--keys", "g"))
 
     def test_show_adds_to_the_picture(self):
-        self.dlab("test", "lamport", "-t", "count-two", "--", sys.executable, ROOT / "solutions/lamport/python/lamport.py")
+        node = ROOT / "solutions/lamport/python/lamport.py"
+        self.dlab("test", "lamport", "-t", "count-two", "--", sys.executable, node)
         both, table = self.screen("120x35", "--keys", "G"), self.screen("120x35", "--keys", "G:table\n")
         self.assertIn("Each node's latest timestamp", both)
         self.assertNotIn("Each node's latest timestamp", table)
