@@ -137,6 +137,11 @@ static const struct edn_workload workloads[] = {
 	{ .names = { "echo" }, .forms = { { "echo", NULL, { "echo" }, NULL, add_echo } } },
 };
 
+/* Not Maelstrom's. Other labs have a `write` too, so is_register checks the whole history. */
+static const struct edn_workload one_register = { .forms = {
+	{ "write", NULL, { "value" }, NULL, add_argument },
+	{ "read", NULL, { NULL }, "value", add_result } } };
+
 static const struct edn_workload general = { .forms = { { .add_value = add_body } } };
 
 struct slice edn_body(struct slice text)
@@ -174,6 +179,18 @@ static bool has_requests_of(const struct edn_workload *w, const struct history *
 	return found;
 }
 
+static bool is_register(const struct history *h)
+{
+	for (size_t i = 0; i < history_count(h); i++) {
+		const struct op *op = history_at(h, i);
+		const struct edn_form *form = edn_form_of(&one_register, op);
+		struct slice reply = edn_body(op->answer);
+		if (op->status == OP_OK && (!form || (form->result && !(reply.s && json_member(reply, form->result).s))))
+			return false;
+	}
+	return has_requests_of(&one_register, h);
+}
+
 static bool has_name(const struct edn_workload *w, struct slice name)
 {
 	return slice_is(name, w->names[0]) || (w->names[1] && slice_is(name, w->names[1]));
@@ -184,5 +201,5 @@ const struct edn_workload *edn_workload_of(struct slice name, const struct histo
 	for (const struct edn_workload *w = workloads; w < workloads + ARRAY_LEN(workloads); w++)
 		if (name.n ? has_name(w, name) : has_requests_of(w, h))
 			return w;
-	return &general;
+	return is_register(h) ? &one_register : &general;
 }

@@ -43,6 +43,15 @@ for line in sys.stdin:
     print('{"src":"%s","dest":"%s","body":%s, "a b": [null, true, {"7": 1e3, "k": []}], "text": "\\/\\"\\n\u009b"}}'
           % (request["dest"], request["src"], head), flush=True)
 '''
+REGISTER = '''
+import json, sys
+value = None
+for request in map(json.loads, sys.stdin):
+    body = request["body"]
+    value = body.get("value", value)
+    reply = {"type": body["type"] + "_ok", "in_reply_to": body["msg_id"], "value": value}
+    print(json.dumps({"src": request["dest"], "dest": request["src"], "body": reply}), flush=True)
+'''
 
 
 def dlab(status, *words):
@@ -105,6 +114,16 @@ def check_general_form():
     assert r''':value {"a b" [nil true {"7" 1e3, :k []}], :text "/\"\n\u009b"}''' in text, text
 
 
+def check_register():
+    pathlib.Path("labs/cell").mkdir(parents=True)
+    pathlib.Path("labs/cell/lab.txt").write_text(
+        "lab: 1\nname: cell\npart: single\nworkload: register\ntest: one\npoints: 100\nnodes: 1\n")
+    pathlib.Path("cell.py").write_text(REGISTER)
+    run_lab(0, "cell", "one", "cell.py")
+    assert re.search(r":type :ok, .*:f :read, :value \d+,", export())
+    dlab(0, "check", "h.edn", "-c", "linearizable")
+
+
 def check_faults_and_timeouts():
     maelstrom(0, "lin-kv", "--node-count 3 --concurrency 2n --time-limit 4 --rate 30 --nemesis partition")
     text = export()
@@ -118,7 +137,7 @@ def main():
     os.environ["PYTHONPATH"] = str(ROOT / "core/sdk/python")
     checks = [(check_lab, lab) for lab in (LABS if os.environ.get("DLAB_SOAK") else ["raft-kv"])]
     if platform.machine() in ("x86_64", "aarch64"):
-        checks += [(check_general_form,), (check_faults_and_timeouts,)]
+        checks += [(check_general_form,), (check_register,), (check_faults_and_timeouts,)]
         checks += [(check_workload, workload) for workload in WORKLOADS]
     failed = 0
     for check, *arguments in checks:
