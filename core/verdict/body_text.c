@@ -30,10 +30,19 @@ static bool follows_id_key(struct slice before)
 	return ends_with(before, "\"msg_id\"") || ends_with(before, "\"in_reply_to\"");
 }
 
+/* Such as \n or \u000a in a JSON string, whose last letter is no part of a word. */
+static bool ends_in_control_escape(struct slice text)
+{
+	struct slice head = { text.s, text.n ? text.n - 1 : 0 };
+	return ends_with(text, "\\n") || ends_with(text, "\\r") || ends_with(text, "\\t") || ends_with(head, "\\u000") ||
+		ends_with(head, "\\u001");
+}
+
 static bool is_whole_word(struct slice text, size_t at, size_t end)
 {
 	const unsigned char *s = (const unsigned char *)text.s;
-	if (at && (isalnum(s[at - 1]) || s[at - 1] == '_' || s[at - 1] == '.' ||
+	if (at && ((isalnum(s[at - 1]) && !ends_in_control_escape((struct slice){ text.s, at })) ||
+		s[at - 1] == '_' || s[at - 1] == '.' ||
 		(s[at - 1] == '-' && at > 1 && isalnum(s[at - 2]))))
 		return false;
 	return end == text.n || !(isalnum(s[end]) || s[end] == '_' || (s[end] == '.' && end + 1 < text.n &&

@@ -19,7 +19,9 @@ json_t *explanation_make(const struct failed_run *run)
 {
 	struct inquiry q;
 	inquiry_init(&q, run);
-	if (!explain_traffic(&q)) {
+	if (run->is_opaque) {
+		explain_state(&q);
+	} else if (!explain_traffic(&q)) {
 		if (run->is_safety || !explain_request(&q))
 			explain_values(&q);
 		if (!run->is_safety && !json_array_size(q.facts))

@@ -37,6 +37,7 @@ struct failed_run {
 	int64_t cost_since_ns;              /* when the grader began to count messages */
 	bool is_safety;
 	bool has_causes;                    /* each message is known to come from one handler: the nodes ran in lockstep */
+	bool is_opaque;                     /* real servers: the trace has at most the first bytes of their packets */
 	const struct saved_file *files;     /* at the end of the run */
 	size_t files_n;
 };

@@ -116,6 +116,7 @@ class CaseStudies(LabCase):
     def test_redis_loses_writes(self):
         run, = self.report("redis-sentinel", "partition", status=1)
         self.assertIn("no acknowledged write is lost", run["rule"])
+        self.assertNotIn("value", [fact["about"] for fact in run["explanation"]["facts"]])
 
     @soak
     def test_min_replicas_bounds_the_loss(self):

@@ -5,6 +5,7 @@
 #include "calls.h"
 #include "explanation.h"
 #include "kit.h"
+#include "server_node.h"
 #include "stored_data.h"
 
 static bool contains(struct slice text, const char *part)
@@ -209,7 +210,7 @@ void explain_failure(struct play *p)
 		.rule = r->rule, .expected = r->expected ? r->expected : "", .seen = r->seen ? r->seen : "",
 		.evidence = evidence, .evidence_n = ARRAY_LEN(evidence), .nodes = p->accused, .t_ns = r->t_ns,
 		.cost_since_ns = p->cost_since_ns < r->t_ns ? p->cost_since_ns : 0, .is_safety = r->kind == FINDING_SAFETY,
-		.has_causes = play_steps_are_exact(p) };
+		.has_causes = play_steps_are_exact(p), .is_opaque = is_server_node(p->cluster.argv) };
 	run.files_n = play_saved_files(p, &run.files);
 	json_t *made = explanation_make(&run);
 	json_object_update(r->explanation, made);
