@@ -2,7 +2,7 @@
  *
  *	bench_screen stored EVENTS JUMPS    opens a stored run and draws; then jumps to places by chance
  *	                                    and steps through the wide layout
- *	bench_screen pictures EVENTS JUMPS  the same, but the nodes draw three pictures of 60 items each
+ *	bench_screen pictures EVENTS JUMPS  the same, but the nodes draw three pictures of 60 items each, and the lab its own
  *	bench_screen live SECONDS RATE      another process writes a run at that rate while this one follows it,
  *	                                    30 frames a second
  *
@@ -123,7 +123,7 @@ static void finish(struct making *m, struct store *s)
 {
 	struct err e;
 	struct store_pair pairs[] = {
-		{ STORE_LAB, SLICE("bench") }, { STORE_TEST, SLICE("screen") },
+		{ STORE_LAB, slice_of(with_pictures ? "raft" : "bench") }, { STORE_TEST, SLICE("screen") },
 		{ STORE_SEED, SLICE("1") }, { STORE_FABRIC, SLICE("sim") },
 	};
 	const struct store_meta meta = { .pairs = pairs, .pairs_n = ARRAY_LEN(pairs), .history = m->history };
