@@ -279,7 +279,7 @@ for jobs in 1 2; do
 	expect 1 'Raft' "$dlab" test raft-kv -t storm -j $jobs -- python3 "$here/tests/wrong/raft-kv/saves_nothing.py"
 	lacks '[0-9][0-9] seeds'
 done
-expect 0 'storm .* 4 points' "$dlab" test raft-kv -t storm --seed 7 -- $(python raft-kv)
+expect 0 'storm .* 1 of 1 seed' "$dlab" test raft-kv -t storm --seed 7 -- $(python raft-kv)
 
 # --- hint, guide ---
 section
@@ -479,7 +479,7 @@ offers 'consensus .*protocol .*raft' dlab guide ''
 offers '^causal $' dlab guide chat ca
 offers '^ ?$' dlab test -t ''
 offers 'python c go javascript java rust' dlab new x --lang ''
-offers 'list .*test' dlab help ''
+offers 'test .*list' dlab help ''
 offers 'bash zsh' dlab completion ''
 offers 'sub' dlab test echo -- su
 offers 'a file' dlab test echo --json 'sub/a'
