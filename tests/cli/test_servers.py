@@ -8,7 +8,7 @@ import sys
 import unittest
 from pathlib import Path
 
-from class_fixtures import ROOT
+from class_fixtures import ROOT, main
 from own_lab_fixtures import LabCase, example
 
 STUDIES = ROOT / "stages/08-real-world/case-studies"
@@ -144,4 +144,4 @@ class CaseStudies(LabCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()
