@@ -5,6 +5,7 @@
 
 #include "graph.h"
 #include "json.h"
+#include "reachability.h"
 #include "text.h"
 
 enum { POSITION_MAX = 1000000, BLOCK_EDGES = 2 };
@@ -90,7 +91,7 @@ static void add_edge(struct graph *g, const struct graph_edge *new)
 	}
 }
 
-static void read_edge(struct graph *g, int vertex, const char *key, const json_t *entry)
+static void read_edge(struct graph *g, const struct moment *m, int vertex, const char *key, const json_t *entry)
 {
 	int other = find_vertex(g, json_is_object(entry) ? json_get(entry, "at") : entry);
 	if (other < 0)
@@ -103,12 +104,15 @@ static void read_edge(struct graph *g, int vertex, const char *key, const json_t
 		json_print(&object, entry);
 		drawing_text(buf_as_slice(&object), "label", e.label);
 		e.mark = drawing_mark(buf_as_slice(&object));
+		if (drawing_flag(buf_as_slice(&object), "network") &&
+			link_is_blocked(m, g->vertex[e.from].item->node, g->vertex[e.to].item->node))
+			e.mark = ITEM_GONE;
 		buf_done(&object);
 	}
 	add_edge(g, &e);
 }
 
-static void read_edges(struct graph *g, int vertex)
+static void read_edges(struct graph *g, const struct moment *m, int vertex)
 {
 	static const char *const keys[] = { "to", "from", "links" };
 	struct err ignored;
@@ -116,9 +120,9 @@ static void read_edges(struct graph *g, int vertex)
 	for (size_t k = 0; k < ARRAY_LEN(keys); k++) {
 		const json_t *list = json_get(object, keys[k]);
 		if (list && !json_is_array(list))
-			read_edge(g, vertex, keys[k], list);
+			read_edge(g, m, vertex, keys[k], list);
 		for (size_t i = 0; i < json_array_size(list); i++)
-			read_edge(g, vertex, keys[k], json_array_get(list, i));
+			read_edge(g, m, vertex, keys[k], json_array_get(list, i));
 	}
 	json_decref(object);
 }
@@ -160,7 +164,7 @@ struct graph *graph_read(const struct picture_view *view, const char *panel)
 	if (g->layout != GRAPH_CHAIN)
 		qsort(g->vertex, (size_t)g->vertices, sizeof *g->vertex, by_name);
 	for (int i = 0; i < g->vertices; i++)
-		read_edges(g, i);
+		read_edges(g, view->moment, i);
 	return g;
 }
 

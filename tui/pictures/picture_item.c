@@ -10,6 +10,18 @@ bool item_owner_is_down(const struct picture_view *v, const struct drawing_item 
 	return v->moment->node[item->node].life == LIFE_DOWN && !drawing_flag(item_keys(item), "durable");
 }
 
+/* A vertex that is named after its owner stands for that node. */
+static bool is_paused_node(const struct picture_view *v, const struct drawing_item *item)
+{
+	return v->moment->node[item->node].life == LIFE_PAUSED && v->picture->kind == PICTURE_GRAPH &&
+		!strcmp(item->at, lane_name(v->lanes, item->node));
+}
+
+static bool is_hollow(const struct picture_view *v, const struct drawing_item *item)
+{
+	return item->mark == ITEM_FAINT || item_owner_is_down(v, item) || is_paused_node(v, item);
+}
+
 bool item_is_recent(const struct picture_view *v, const struct drawing_item *item)
 {
 	return item->since_ms > 0 && item->since_ms >= v->fresh_ms && item->since_ms <= v->now_ms;
@@ -31,7 +43,7 @@ static int colour_of(const struct drawing_item *item)
 
 int item_look(const struct picture_view *v, const struct drawing_item *item)
 {
-	if (item_owner_is_down(v, item) || item->mark == ITEM_FAINT)
+	if (is_hollow(v, item))
 		return LOOK_DIM;
 	int colour = item->mark == ITEM_GONE ? LOOK_RED : colour_of(item);
 	return colour | (item->mark == ITEM_FOCUS || item_is_recent(v, item) ? LOOK_STRONG : 0);
@@ -44,7 +56,10 @@ int item_label(const struct picture_view *v, const struct drawing_item *item, ch
 		  [ITEM_GONE] = { "\xe2\x9c\x97 ", "" } },
 		{ { "", "" }, [ITEM_FOCUS] = { "> ", " <" }, [ITEM_FAINT] = { "(", ")" }, [ITEM_GONE] = { "x ", "" } },
 	};
+	static const char *const paused[2][2] = { { "\xe2\x80\x96 ", "" }, { "= ", "" } };
 	const char *const *sign = signs[v->grid->ascii][item_owner_is_down(v, item) ? ITEM_GONE : item->mark];
+	if (is_paused_node(v, item))
+		sign = paused[v->grid->ascii];
 	snprintf(out, ITEM_LABEL_MAX, "%s%s%s", sign[0], item->label, sign[1]);
 	return (int)text_columns(slice_of(out));
 }
@@ -114,7 +129,7 @@ void item_block(const struct picture_view *v, const struct drawing_item *item, s
 	char label[ITEM_LABEL_MAX], detail[DRAWING_NAME], both[2 * ITEM_LABEL_MAX];
 	if (r.w < 1 || r.h < 1)
 		return;
-	bool hollow = item->mark == ITEM_FAINT || item_owner_is_down(v, item);
+	bool hollow = is_hollow(v, item);
 	int look = item_look(v, item) | (hollow ? 0 : LOOK_REVERSE), edge = r.w > 2, label_w = item_label(v, item, label);
 	bool detailed = drawing_text(item_keys(item), "detail", detail) && *detail;
 	bool border = (hollow || item->mark == ITEM_FOCUS) && r.h > 2 + detailed && edge;
