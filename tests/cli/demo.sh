@@ -83,6 +83,16 @@ ok "a caption that comes too early fails the check" [ $? = 1 ]
 ok "which names the line" has 'own.scenario:8: `expect not up n1` does not hold when caption 2 appears' errors
 "$dlab" demo own.scenario --plain > out 2> errors < /dev/null
 ok "and the class is not told so as a fact" has 'Normally: n1 is down.'
+# stays_blocked NODE: n2 is in doubt about one transfer, while NODE is asked for another that cannot commit
+stays_blocked() {
+	printf '%s\n' 'scenario: 1' 'lab: two-phase-commit' 'node: tests/nodes/demos/two-phase-commit.py' 'nodes: 3' \
+		'caption: One.' 'cut n2,n3 > n1' 'send n1 transfer from=0 to=1 amount=50' 'wait board n2,n3 prepared' \
+		'kill n1' 'start n1' 'go 100' "send $1 transfer from=2 to=3 amount=99999" 'go 2000' \
+		'caption: Two.' 'expect picture n2 BLOCKED' > own.scenario
+	"$dlab" demo own.scenario --check > out 2> errors
+}
+ok "another transfer's outcome does not hide that a participant is blocked" stays_blocked n1
+ok "nor does a transfer that is sent to the participant" stays_blocked n2
 echo 'not a run' > bad.db
 "$dlab" demo bad.db > out 2> errors
 ok "a damaged recording is refused" has 'bad.db' errors

@@ -251,7 +251,7 @@ func (n *node) askVote(t *transaction, name string) {
 		case n.Now() < t.began+votesMs:
 			n.askVote(t, name)
 		default:
-			n.ReplyError(t.request, 11, name+" does not vote")
+			n.ReplyError(t.request, 11, "no vote arrived from "+name)
 			n.end(t, aborted)
 		}
 	}, retryMs)

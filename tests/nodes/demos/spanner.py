@@ -69,5 +69,10 @@ class DrawnTransaction(spanner.Transaction):
         self.point(key, "roll forward" if commit_ts else "roll back", "told yes" if commit_ts else "told no", "focus")
         super().resolve(key, lock, commit_ts)
 
+    def fail(self, code, text):
+        self.arrows = {}
+        self.draw("aborted" if code == spanner.ABORTED else "outcome unknown")
+        super().fail(code, text)
+
 
 spanner.main(DrawnShard, transaction=DrawnTransaction)

@@ -52,28 +52,42 @@ class DrawnCoordinator(tpc.Coordinator):
 class DrawnParticipant(tpc.Participant):
     def __init__(self, node):
         self.phases = Phases(node, "participant")
+        self.drawn = ""  # the transaction in its row
         super().__init__(node)
 
+    def claim_row(self, txn: str) -> bool:
+        """A transaction keeps the row until it is decided, so that the row never mixes two."""
+        if txn != self.drawn and self.drawn not in self.prepared:
+            self.drawn, self.phases.blocks = txn, {}
+        return txn == self.drawn
+
+    def recover(self, txn):
+        if self.claim_row(txn):
+            self.phases.enter(1, "recovering", "voted yes")
+        super().recover(txn)
+
     def on_precommit(self, msg):
-        if self.is_operational(msg["body"]["txn"]):
+        if self.is_operational(msg["body"]["txn"]) and self.claim_row(msg["body"]["txn"]):
             self.phases.enter(2, "precommitted", f"told by {msg['src']}", colour="orange")
         super().on_precommit(msg)
 
     def watch_coordinator(self, txn):
-        if self.states[txn] == tpc.UNCERTAIN:
+        if self.states[txn] == tpc.UNCERTAIN and self.claim_row(txn):
             self.phases.enter(1, "uncertain", "voted yes")
         super().watch_coordinator(txn)
 
     def terminate(self, txn, states):
-        if self.states[txn] == tpc.UNCERTAIN and not states:
+        if self.states[txn] == tpc.UNCERTAIN and not states and self.claim_row(txn):
             self.phases.enter(2, "no precommit", "timeout", mark="faint")
         super().terminate(txn, states)
 
     def finish(self, txn, commit):
-        if txn in self.prepared:
+        if txn in self.prepared and self.claim_row(txn):
             change = sum(self.prepared[txn]["changes"].values())
             verb = ("pays" if commit else "does not pay") if change < 0 else ("receives" if commit else "never gets")
             self.phases.decide(commit, f"{verb} {abs(change)}")
+        elif txn not in self.outcomes and self.claim_row(txn):
+            self.phases.decide(commit, "did not vote yes")
         super().finish(txn, commit)
 
 

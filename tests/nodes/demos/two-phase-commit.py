@@ -13,17 +13,34 @@ class DrawnBank(tpc.Bank):
         self.state = "idle"  # in the latest transfer
         self.latest = None   # the coordinator's latest Transaction
         self.presumed: list[str] = []  # the participants that asked about a transaction without a record
-        self.prepared_ms = 0
+        self.prepared_ms: dict[int, int] = {}  # by transaction
+        self.newest = 0      # the highest transaction number that this participant has seen
         picture = Picture(node, "graph:two-phase commit")
         after_each_event(node, lambda: picture.draw(self.items()))
 
+    def begin(self, request, changes):
+        """Participants ask only n1 for an outcome, so no other node may coordinate."""
+        if self.node.node_id == tpc.COORDINATOR:
+            super().begin(request, changes)
+        else:
+            self.node.reply_error(request, 10, "only n1 coordinates")
+
+    def wake_coordinator(self):
+        super().wake_coordinator()
+        self.latest = self.active.get(self.node.load("drawn"))
+
     def show(self, number, changes, text):
         super().show(number, changes, text)
-        if any(changes.values()):
-            self.state, self.latest = text, self.active.get(number)
+        if any(changes.values()) and text == "voting":
+            self.latest, self.presumed = self.active[number], []
+            self.node.save("drawn", number)
+        missed_prepare = text == "aborted" and number > self.newest
+        if any(changes.values()) or missed_prepare:
+            self.state = text
+        self.newest = max(self.newest, number)
 
     def promise(self, number, changes):
-        self.prepared_ms = self.node.now()
+        self.prepared_ms[number] = self.node.now()
         super().promise(number, changes)
 
     def ask(self, msg):
@@ -33,23 +50,29 @@ class DrawnBank(tpc.Bank):
 
     def coordinator(self) -> Item:
         t, detail, arrows = self.latest, "no record on disk", []
-        if t and t.commit:
-            detail, arrows = "commit record on disk", [{"at": name, "label": "commit"} for name in t.parts]
+        if t and t.commit is not None:
+            yes = sum(vote["yes"] for vote in t.votes.values())
+            detail = "commit record on disk" if t.commit else f"aborted: got {yes} of {len(t.parts)} yes votes"
+            arrows = [{"at": name, "label": "commit" if t.commit else "abort", "network": name not in t.confirmed}
+                      for name in t.parts]
         elif t:
             detail = f"got {len(t.votes)} of {len(t.parts)} votes"
         arrows += [{"at": name, "label": "abort"} for name in self.presumed]
         return item(tpc.COORDINATOR, "n1 coordinator", detail=detail, to=arrows, layer=0)
 
     def participant(self) -> Item:
+        """While it is in doubt about any transaction, it shows the oldest of those, and no other's outcome."""
         me, account = self.node.node_id, min(self.accounts)
-        if self.state != "prepared":
+        if not self.promised:
             return item(me, f"{me} {self.state}", colour=COLOURS.get(self.state), layer=1, heading="participants",
                         detail=f"account {account}: {self.accounts[account][0]}")
-        has_asked = self.node.now() - self.prepared_ms >= tpc.ASK_MS
+        number = min(self.promised)
+        account = min(self.promised[number])
+        has_asked = self.node.now() - self.prepared_ms.get(number, 0) >= tpc.ASK_MS
         return item(me, f"{me} {'BLOCKED' if has_asked else 'prepared'}", colour="orange", layer=1,
                     heading="participants", mark="focus" if has_asked else None,
                     detail="voted yes, holds lock" if has_asked else f"account {account} locked",
-                    to=[{"at": tpc.COORDINATOR, "label": "outcome?" if has_asked else "voted yes"}])
+                    to=[{"at": tpc.COORDINATOR, "label": "outcome?" if has_asked else "voted yes", "network": True}])
 
     def items(self) -> Iterator[Item]:
         me = self.node.node_id
