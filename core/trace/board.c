@@ -365,10 +365,19 @@ static void see_state(struct board *b, const struct lanes *lanes, const struct e
 		r->role_ms = ms_of(e);
 }
 
+/* A node reports only its current vote after a restart. Those of earlier terms are history, and remain true. */
+static bool is_past_vote(const struct board *b, int node, int column)
+{
+	const struct board_column *c = &b->column[column];
+	return column < b->columns && b->group[c->group].votes && c->numbered && c->number != b->row[node].term;
+}
+
 /* What a node had in memory is gone; what it has on its disk, it tells again. */
 static void forget_node(struct board *b, int node)
 {
-	memset(board_cell(b, node, 0), 0, BOARD_COLUMNS * sizeof *b->cell);
+	for (int i = 0; i < BOARD_COLUMNS; i++)
+		if (!is_past_vote(b, node, i))
+			memset(board_cell(b, node, i), 0, sizeof *b->cell);
 	b->row[node] = (struct board_row){ .term = -1, .started = true };
 	drawing_forget_node(&b->drawing, node);
 }
