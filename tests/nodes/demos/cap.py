@@ -17,6 +17,7 @@ class DrawnCap(cap.Cap):
         super().__init__()
         self.heard_ms: dict[str, int] = {}  # when each peer's gossip last arrived
         self.results: dict[str, tuple[dict, dict]] = {}  # by register: a request and its reply, until the copy changes
+        self.replied_ms: dict[str, int] = {}  # when each of those replies was sent
         self.node.reply = partial(self.note_reply, self.node.reply)
         self.pictures = {register: Picture(self.node, "graph:" + title) for register, title in TITLES.items()}
         after_each_event(self.node, self.draw)
@@ -26,6 +27,7 @@ class DrawnCap(cap.Cap):
         register, _, operation = msg["body"]["type"].partition("_")
         if operation == "read" or body["type"] == "error":
             self.results[register] = msg["body"], body
+            self.replied_ms[register] = self.node.now()
         return reply(msg, body)
 
     def show(self, register):
@@ -46,16 +48,21 @@ class DrawnCap(cap.Cap):
             link = {"at": f"{register}.{left}"}
             if self.node.now() - self.heard_ms.get(left, 0) > SILENCE_MS:
                 link.update(mark="gone", label="unreachable")
-        yield item(f"{register}.{me}", f"{me}: x = {value}", layer=place, links=link, colour=COLOURS[value % 4])
+        yield item(f"{register}.{me}", f"{me}: x = {value}", layer=place, row=0, links=link, colour=COLOURS[value % 4])
         if register in self.results:
             yield self.result_item(register, *self.results[register])
 
     def result_item(self, register: str, request: dict, reply: dict) -> Item:
+        """It is next to the node that replied: to the right of the last node, and below any other."""
         copy = f"{register}.{self.node.node_id}"
         name = f"{request['type'].partition('_')[2]} {request.get('value', '')}".strip()
-        keys = {"layer": len(self.node.node_ids), "from_": {"at": copy, "label": name}}
+        place = self.node.node_ids.index(self.node.node_id)
+        layer, row = (place + 1, 0) if self.node.node_id == self.node.node_ids[-1] else (place, 1)
+        keys = {"layer": layer, "row": row, "from_": {"at": copy, "label": name}}
         if reply["type"] == "error":
             label, detail = ERRORS.get(reply["code"], ("refused", "bad request"))
+            if max(self.heard_ms.values(), default=0) > self.replied_ms[register]:
+                return item(copy + ".result", f"earlier: {label}", mark="faint", **keys)
             return item(copy + ".result", label, detail=detail, mark="gone", **keys)
         return item(copy + ".result", f"returns {reply['value']}", colour=COLOURS[reply["value"] % 4],
                     detail="local copy" if register == "ap" else "majority", **keys)

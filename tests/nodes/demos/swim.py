@@ -46,18 +46,26 @@ class DrawnSwim(swim.Swim):
         self.node.show("probe", name, f"no ack from {name}", tone="silent")
         super().ask_others(name)
 
+    def describe(self, state: int) -> str:
+        """All members in this state, as in "n1 n2 dead", or "" if there are none."""
+        names = [name for name in sorted(self.known) if self.known[name][1] == state]
+        return " ".join([*names, swim.WORDS[state]]) if names else ""
+
     def know(self, name, what):
+        """Every suspected or dead member is named, so that members which agree look alike."""
         super().know(name, what)
         incarnation, state = what
-        label, detail = f"{name} {swim.WORDS[state]}", f"incarnation {incarnation}"
+        label = f"{name} alive" if state == swim.ALIVE else self.describe(state)
+        others = ", ".join(filter(None, (self.describe(s) for s in (swim.SUSPECTED, swim.DEAD) if s != state)))
+        detail = others or f"incarnation {incarnation}"
         if name == self.me:
             self.draw("refutes" if self.carrier else label, detail, self.period // 4, colour=COLOURS[state],
                       mark="focus", from_=self.carrier)
         elif self.carrier or state == swim.ALIVE:
             self.draw(label, detail, colour=COLOURS[state], from_=self.carrier and dict(self.carrier, mark="focus"))
         else:
-            self.draw(label, "no refutation" if state == swim.DEAD else "its probes failed", colour=COLOURS[state],
-                      mark="focus")
+            reason = "no refutation" if state == swim.DEAD else "its probes failed"
+            self.draw(label, others or reason, colour=COLOURS[state], mark="focus")
 
 
 swim.main(DrawnSwim)
