@@ -606,7 +606,7 @@ static void do_save(struct dash *d, const char *arg)
 	else if (!d->verbs.save || d->verbs.save(d->verbs.ctx, d, arg, &e) != 0)
 		dash_say(d, true, "%s", *e.text ? e.text : "files cannot be written in this mode");
 	else
-		dash_say(d, false, "saved the scenario %s", arg);
+		dash_say(d, false, "saved the scenario %s; play it with `dlab demo %s`", arg, arg);
 }
 
 static void do_copy(struct dash *d, const char *arg)

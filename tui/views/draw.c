@@ -59,8 +59,9 @@ static void title_of_run(struct dash *d, struct grid *g)
 	struct buf time = BUF_EMPTY, speed = BUF_EMPTY, status = BUF_EMPTY, test = BUF_EMPTY;
 	const char *lab = source_meta(s, STORE_LAB), *demo = d->narration.title;
 	bool follows = d->follow && !(d->live && d->live_sim); /* virtual time passes only while it plays */
+	bool held = d->live && d->live_sim && (d->prompt != PROMPT_NONE || d->menu.items || d->help); /* control_tick */
 	buf_printf(&time, "  %.3f s", (double)d->t_ns / (double)NS_PER_S);
-	buf_printf(&speed, " x%g  %s  ", d->speed, follows ? "FOLLOWING" : d->playing ? "playing" : "PAUSED");
+	buf_printf(&speed, " x%g  %s  ", d->speed, follows ? "FOLLOWING" : d->playing && !held ? "playing" : "PAUSED");
 	print_status(&status, d);
 	print_test(&test, d);
 	int end = g->w - (int)(time.n + speed.n + status.n);

@@ -83,6 +83,7 @@ struct operands {
 	int names;
 	size_t first_end; /* of the first name in `text` */
 	bool has_sides, has_commas;
+	bool keeps_all;   /* "all" does not become "*", so that an error quotes what was typed */
 };
 
 static struct slice first_token(struct slice line)
@@ -113,7 +114,7 @@ static int read_operands(struct operands *o, const struct run_state *s, struct s
 		} else if (is_name(s, token) || run_state_is_role(s, token)) {
 			buf_str(&o->text, after_name ? "," : "");
 			if (is_name(s, token))
-				buf_slice(&o->text, slice_is(token, "all") ? SLICE("*") : token);
+				buf_slice(&o->text, slice_is(token, "all") && !o->keeps_all ? SLICE("*") : token);
 			else if (add_role(&o->text, s, token, e) != 0)
 				return -1;
 			o->first_end = o->names++ ? o->first_end : o->text.n;
@@ -153,7 +154,7 @@ static void add_operands(struct buf *out, const struct typed_verb *verb, struct 
 static int expand_fault(struct buf *out, const struct run_state *s, struct slice line, struct err *e)
 {
 	const struct typed_verb *verb = typed_verb_find(line_take_word(&line));
-	struct operands o = { 0 };
+	struct operands o = { .keeps_all = kind_of(verb) < 0 };
 	int rc = read_operands(&o, s, &line, e);
 	buf_str(out, verb->means);
 	add_operands(out, verb, &o);
