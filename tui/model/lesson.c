@@ -112,7 +112,10 @@ bool lesson_tick(struct dash *d)
 	struct lesson *l = d->lesson;
 	if (!l)
 		return false;
+	pid_t process = l->study.process.pid;
 	bool changed = study_tick(&l->study);
+	if (process && process != l->study.process.pid) /* a step has ended, and its results are recorded */
+		home_read(&d->home);
 	l->covered |= !lesson_is_shown(d) || d->help;
 	if (l->lab != l->study.lab || l->part != l->study.part)
 		begin_part(d);
