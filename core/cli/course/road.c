@@ -155,8 +155,12 @@ static void find_in_order(struct road *r, const struct workspace *w, struct prog
 void road_find(struct road *r, const struct workspace *w, struct progress *p)
 {
 	const struct lab *working = choice_read(w).working;
-	if (!working || !is_on_road(w, working) || course_omits(working) || !road_find_in(r, working, p))
-		find_in_order(r, w, p);
+	bool skipped_to = working && is_on_road(w, working) && !course_omits(working);
+	if (skipped_to && road_find_in(r, working, p))
+		return;
+	find_in_order(r, w, p);
+	if (skipped_to && r->lab)
+		r->before = working;
 }
 
 bool road_follow(const struct workspace *w, struct progress *p, const struct lab *lab, const struct test *t)
