@@ -32,7 +32,7 @@ static void draw_parts(const struct study *s, struct grid *g, int y)
 		[RESULT_NONE] = { GLYPH_RING, LOOK_PLAIN }, [RESULT_PASSED] = { GLYPH_PASS, LOOK_GREEN },
 		[RESULT_FAILED] = { GLYPH_GONE, LOOK_RED },
 	};
-	static const char keys[] = "[ ] other parts";
+	static const char keys[] = "[ or ] changes part";
 	int x = 2;
 	for (int i = 0; i < s->parts_n && x < g->w; i++) {
 		enum study_result result = result_of_part(s, i);

@@ -244,6 +244,8 @@ static int reveal_next(json_t *memory, const struct topic *t, struct buf *out, s
 	for (int level = newest; level > 0; level--) {
 		buf_printf(out, "**%s, hint %d of %d**%s\n\n", h == &t->of_rule ? "The broken rule" : t->name, level, h->n,
 			more && level == newest ? " (`h` for more)" : "");
+		if (h == &t->of_rule && t->rule && level == newest)
+			buf_printf(out, "Rule: %s.\n\n", t->rule);
 		lesson_translate(h->level[level - 1], t->lab, lesson_language_here(), out);
 		buf_str(out, "\n\n");
 	}

@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "course_view.h"
 #include "text.h"
 
 enum {
@@ -81,6 +82,14 @@ char *study_title(const struct study *x)
 	return xasprintf("%s, part %s (%d of %d): %s", x->lab->id, part->id, x->part + 1, x->parts_n, part->title);
 }
 
+static bool lab_passes(const struct study *x)
+{
+	for (size_t i = 0; i < x->tests_n; i++)
+		if (x->tests[i].part >= 0 && x->tests[i].result != RESULT_PASSED)
+			return false;
+	return x->tests_n > 0;
+}
+
 char *study_passed_text(const struct study *x)
 {
 	const struct part *part = x->parts[x->part], *next = x->next.part;
@@ -88,6 +97,8 @@ char *study_passed_text(const struct study *x)
 		return xstrdup("The chosen tests passed.");
 	struct buf b = BUF_EMPTY;
 	buf_printf(&b, "%s%s%s passed. ", x->lab->id, part ? " " : "", part ? part->id : "");
+	if (x->next.lab && lab_passes(x)) /* a course may have hidden tests */
+		buf_str(&b, course_followed() ? "All of the lab's visible tests pass. " : "The lab is complete. ");
 	if (x->next.lab)
 		buf_printf(&b, "Next: %s%s%s.", x->next.lab->id, next ? " " : "", next ? next->id : "");
 	else
@@ -236,20 +247,47 @@ static void print_verdict_line(struct buf *b, const struct style *s, char *line,
 	}
 }
 
-/* A small panel has no room for a crashed node's stderr, so the line that names its exception comes first. */
+/* A line of a Python traceback that is in neither the SDK nor a library. */
+static bool is_own_frame(const char *line)
+{
+	return strncmp(line, "  File \"", strlen("  File \"")) == 0 && strstr(line, ".py\", line ") &&
+		!strstr(line, "/dlab.py\"") && !strstr(line, "/dlab_validate.py\"") && !strstr(line, "/lib/python");
+}
+
+static void print_frame(struct buf *b, const struct style *s, const char *frame, const char *code)
+{
+	const char *end = strrchr(frame, '"'), *name = end;
+	while (name[-1] != '/' && name[-1] != '"')
+		name--;
+	char *place = xasprintf("%.*s%s", (int)(end - name), name, end + 1);
+	study_print_field(b, s, "at", place);
+	study_print_field(b, s, "", code);
+	free(place);
+}
+
+/* A small panel has no room for a crashed node's stderr, so its exception and its innermost own frame come first. */
 static void print_exception(struct buf *b, const struct style *s, const char *verdict)
 {
 	const char *block = strstr(verdict, " exited with ") ? strstr(verdict, "lines of its stderr\n") : NULL;
 	if (!block)
 		return;
 	char *copy = xstrdup(block + strcspn(block, "\n") + 1);
-	const char *last = "";
+	const char *last = "", *frame = NULL, *code = "", *previous = "";
 	for (char *rest = copy; rest && strspn(rest, " ") >= BLOCK_INDENT;) {
 		const char *line = strsep(&rest, "\n") + BLOCK_INDENT;
 		if (*line != ' ' && (strstr(line, "Error") || strstr(line, "Exception") || strstr(line, "panic: ")))
 			last = line;
+		if (is_own_frame(line)) {
+			frame = line;
+			code = "";
+		} else if (previous == frame && strspn(line, " ") > strspn(frame, " ")) {
+			code = line + strspn(line, " ");
+		}
+		previous = line;
 	}
 	study_print_field(b, s, "stderr", last);
+	if (frame)
+		print_frame(b, s, frame, code);
 	free(copy);
 }
 
