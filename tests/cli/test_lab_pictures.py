@@ -52,8 +52,8 @@ class LabPictures(unittest.TestCase):
         node = ROOT / "solutions/lamport/python/lamport.py"
         self.dlab("test", "lamport", "-t", "count-two", "--", sys.executable, node)
         both, table = self.screen("120x35", "--keys", "G"), self.screen("120x35", "--keys", "G:table\n")
-        self.assertIn("Each node's latest timestamp", both)
-        self.assertNotIn("Each node's latest timestamp", table)
+        self.assertIn("Each node's clock", both)
+        self.assertNotIn("Each node's clock", table)
         self.assertEqual(both.splitlines()[2].split(), table.splitlines()[2].split())
 
     @unittest.skipUnless(shutil.which("go"), "Go is not installed")

@@ -32,8 +32,18 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 	{ "unique-ids", OP("n2", "'generate'", "'generate_ok','id':'a'") "kill n2 n2\nstart n2 n2\n"
 	  OP("n2", "'generate'", "'generate_ok','id':[1, 2]"), "1 before: n2=a;latest: n2=[1,2];" },
 	{ "lamport", MESSAGE("n1", "n2", "'note','time':7") OP("n3", "'lock'", "'lock_ok','asked':2"),
-	  "clock: n1=7;lock: n3=holds the lock, asked at t=2;" },
-	{ "vector", MESSAGE("n2", "n1", "'note','time':{'n2':3,'n1':1}"), "n1: n2=1;n2: n2=3;n3: n2=0;n4: n2=0;" },
+	  "highest received: n2=t=7;reported next: n2=not reported yet;last reported: n1=t=7;"
+	  "lock: n3=holds the lock, asked at t=2;" },
+	{ "lamport", OP("n2", "'event'", "'event_ok','time':1") MESSAGE("n1", "n2", "'note','time':7")
+	  MESSAGE("n3", "n2", "'note','time':4") OP("n2", "'event'", "'event_ok','time':10"),
+	  "reported before: n2=t=1;highest received: n2=t=7;reported next: n2=t=10: jumps past 7;"
+	  "last reported: n1=t=7 n2=t=10 n3=t=4;" },
+	{ "vector", MESSAGE("n2", "n1", "'note','time':{'n2':3,'n3':1}")
+	  OP("n1", "'event'", "'event_ok','time':{'n1':2,'n2':3}"),
+	  "highest received: n1=[0,3,1,0];reported next: n1=[2,3,0,0]: entry n3 is 0 < 1;"
+	  "last reported: n1=[2,3,0,0] n2=[0,3,1,0];" },
+	{ "broadcast", OP("n1", "'broadcast','message':7", "'broadcast_ok'") MESSAGE("n1", "n2", "'tell','all':[5,7]")
+	  MESSAGE("n1", "n3", "'tell','all':[-7,17,70],'msg_id':7"), "7: n1=new n2=arrived;" },
 	{ "broadcast", OP("n1", "'broadcast','message':7", "'broadcast_ok'") OP("n2", "'read'", "'read_ok','messages':[7]")
 	  OP("n3", "'read'", "'read_ok','messages':[]") OP("n4", "'read'", "'read_ok'"), "7: n1=new n2=has n3=lacks;" },
 	{ "broadcast", OP("n1", "'read'", "'read_ok','messages':[7]") OP("n2", "'read'", "'read_ok','messages':[7]")
@@ -57,7 +67,11 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 	{ "mapreduce", "call c1 n1 {'type':'count','pages':2}\n" RPC("n2", "lin-kv", "'read','key':'page-0'", "'read_ok'")
 	  MESSAGE("n3", "lin-kv", "'read','key':'page-1'"), "0: n2=read;1: n3=began;" },
 	{ "crdt", OP("n1", "'remove','element':3", "'remove_ok'") OP("n2", "'read'", "'read_ok','value':[3]"),
-	  "3: n1=removed n2=has;" },
+	  "3: n1=removed n2=has;last returned: n2={3};" },
+	{ "crdt", OP("n1", "'add','element':1", "'add_ok'") OP("n2", "'add','element':2", "'add_ok'")
+	  OP("n2", "'read'", "'read_ok','value':[2]") OP("n2", "'read'", "'read_ok','value':[3,1,2]")
+	  OP("n2", "'read'", "'read_ok','value':[1,2,3]"),
+	  "1: n1=added n2=merged;2: n2=added;3: n2=has;before: n2={2};last returned: n2={1..3};" },
 	{ "pbft", MESSAGE("n2", "n1", "'commit','view':0,'number':6,'digest':'abcdef'")
 	  MESSAGE("n2", "n1", "'prepare','view':1,'number':6,'digest':'null'")
 	  OP("n3", "'add','amount':2", "'add_ok','number':6,'sum':9"),
