@@ -1,6 +1,61 @@
 /* cap_picture.c - the two registers on each side of a partition. */
 #include "parts/pictures.h"
 
+enum { LATEST, CITED, WRITES = 64 };
+
+/* A register's most recent writes. Times are event numbers, and 0 means not yet. */
+struct write_history {
+	struct recent_write { int64_t value; uint64_t began, acknowledged, overwritten; } write[WRITES];
+	unsigned count;
+};
+
+static void request(const struct observation *o)
+{
+	struct write_history *h = (struct write_history *)o->memory + observed(o, "ap_write");
+	int64_t value;
+	if ((observed(o, "cp_write") || observed(o, "ap_write")) && picture_int(o->body, "value", &value))
+		h->write[h->count++ % WRITES] = (struct recent_write){ .value = value, .began = o->event->seq };
+}
+
+static void acknowledge(const struct observation *o, struct write_history *h)
+{
+	for (struct recent_write *w = h->write; w < h->write + WRITES; w++)
+		if (w->began == o->request_seq)
+			w->acknowledged = o->event->seq;
+		else if (w->acknowledged && w->acknowledged < o->request_seq && !w->overwritten)
+			w->overwritten = o->event->seq;
+}
+
+/* True if a strictly later write was acknowledged before the read began. */
+static bool is_stale(const struct observation *o, const struct write_history *h)
+{
+	int64_t value;
+	bool found = false;
+	if (!picture_int(o->body, "value", &value))
+		return false;
+	for (const struct recent_write *w = h->write; w < h->write + WRITES; w++) {
+		if (!w->began || w->value != value)
+			continue;
+		if (!w->overwritten || w->overwritten > o->request_seq)
+			return false;
+		found = true;
+	}
+	return found;
+}
+
+/* Evidence has its own table, where a node's next result cannot replace it. */
+static void put_result(const struct observation *o, const char *type, int order, int look, const char *result)
+{
+	struct observation unmarked = *o;
+	double seconds = observed_ms(o) / 1000.0;
+	unmarked.evidence = false;
+	picture_put(&unmarked, picture_column(o, LATEST, type, order), o->node, look,
+		chart_printf("%s at %.2f s", result, seconds).s);
+	if (o->evidence)
+		picture_put(o, picture_keyed(o, CITED, o->event->seq, chart_printf("%.3f s", seconds).s, (int64_t)o->event->seq),
+			picture_row(o, CITED, lane_name(o->lanes, o->node)), look, chart_printf("%s: %s", type, result).s);
+}
+
 static void reply(const struct observation *o)
 {
 	static const char *const types[] = { "cp_write", "cp_read", "ap_write", "ap_read" };
@@ -8,18 +63,24 @@ static void reply(const struct observation *o)
 	for (int i = 0; i < (int)ARRAY_LEN(types); i++) {
 		if (strcmp(type.s, types[i]) != 0)
 			continue;
-		struct chart_column *c = picture_column(o, 0, types[i], i);
-		struct chart_text value = picture_field(i % 2 ? o->body : o->request, "value");
-		bool failed = observed(o, "error");
+		struct write_history *h = (struct write_history *)o->memory + i / 2;
+		bool reads = i % 2, failed = observed(o, "error");
+		struct chart_text value = picture_field(reads ? o->body : o->request, "value");
 		if (failed)
-			value = slice_is(json_member(o->body, "code"), "11") ? chart_printf("unavailable") : picture_result(o->body);
-		/* Without its time, an old result would look like a stale read. */
-		picture_put(o, c, o->node, failed ? CHART_ORANGE : chart_colour(value.s) | CHART_FILLED,
-			chart_printf("%s at %.2f s", *value.s ? value.s : "?", observed_ms(o) / 1000.0).s);
+			put_result(o, type.s, i, CHART_ORANGE | CHART_FILLED,
+				slice_is(json_member(o->body, "code"), "11") ? "unavailable" : picture_result(o->body).s);
+		else if (reads && is_stale(o, h))
+			put_result(o, type.s, i, CHART_PURPLE | CHART_FILLED, chart_printf("stale %s", value.s).s);
+		else
+			put_result(o, type.s, i, CHART_PLAIN, *value.s ? value.s : "?");
+		if (!failed && !reads)
+			acknowledge(o, h);
 	}
 }
 
 const struct lab_picture cap_picture = {
-	.table = { { "Each node's latest result (cp: consistent, ap: available)", "", ROWS_NODE_STATE } },
-	.timeline = "Reads and writes", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES, .reply = reply,
+	.table = { { "Each node's latest result (cp: consistent, ap: available)", "", ROWS_NODE_STATE },
+		{ "The results that show the failure, in order", "", ROWS_NAMED } },
+	.timeline = "Reads and writes", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES,
+	.memory = 2 * sizeof(struct write_history), .request = request, .reply = reply,
 };

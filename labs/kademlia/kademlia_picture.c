@@ -99,6 +99,18 @@ static void put_buckets(const struct observation *o, int64_t own_id, struct slic
 			chart_printf("%d", size[i]).s);
 }
 
+/* A node at its true rank is not marked as evidence. */
+static void put_result(const struct observation *o, int node, int rank)
+{
+	const struct overlay *v = o->memory;
+	struct observation narrowed = *o;
+	int closer = 0;
+	for (int i = 0; node >= 0 && i < o->lanes->nodes; i++)
+		closer += (v->joined >> i & 1) && (v->id[i] ^ v->target) < (v->id[node] ^ v->target);
+	narrowed.evidence &= rank != closer + 1;
+	put_contact(&narrowed, node, "result", CHART_GREEN | CHART_FILLED, chart_printf("no. %d", rank).s);
+}
+
 static void reply(const struct observation *o)
 {
 	struct overlay *v = o->memory;
@@ -109,7 +121,7 @@ static void reply(const struct observation *o)
 		return;
 	int rank = 0;
 	for (size_t pos = 0; json_item_next(picture_array(json_member(o->body, "nodes")), &pos, &name);)
-		put_contact(o, picture_node(o, name), "result", CHART_GREEN | CHART_FILLED, chart_printf("no. %d", ++rank).s);
+		put_result(o, picture_node(o, name), ++rank);
 	v->request = 0;
 }
 

@@ -1,7 +1,87 @@
-/* kafka_picture.c - each key's log as clients have seen it, and the in-sync replicas in lin-kv. */
+/* kafka_picture.c - each key's log as clients have seen it, the in-sync replicas, and how far messages have spread. */
 #include "parts/pictures.h"
 
+#include <ctype.h>
+
 enum { LOGS, REPLICAS };
+enum { WATERMARK, COMMITTED, MARKS };
+enum { DISTINCTIVE = 6 }; /* characters; a shorter message could be mistaken for an offset or an epoch */
+
+struct partition_view {
+	int64_t above[MARKS][CHART_NAMED_ROWS]; /* the highest offset seen, plus 1 */
+	uint64_t metadata;                      /* the key of its latest column */
+};
+
+/* A narrow screen shows the columns that changed last. */
+static void keep_visible(const struct observation *o, int table, uint64_t key)
+{
+	struct chart_column *c = chart_find_column(&o->chart->table[table], key);
+	if (c)
+		c->changed = (uint32_t)o->event->seq;
+}
+
+/* Replies give only a lower bound for either mark. */
+static void raise_mark(const struct observation *o, int mark, int row, int64_t offset)
+{
+	struct partition_view *v = o->memory;
+	const int64_t first = INT64_MAX - MARKS;
+	for (int i = 0; i < MARKS; i++)
+		keep_visible(o, LOGS, (uint64_t)(first + i));
+	if (row < 0 || offset < v->above[mark][row] || offset >= first)
+		return;
+	v->above[mark][row] = offset + 1;
+	const char *name = mark == WATERMARK ? "high watermark" : "committed";
+	picture_put_among(o, picture_keyed(o, LOGS, (uint64_t)(first + mark), name, first + mark), row, CHART_PURPLE,
+		chart_printf("%s %lld", mark == WATERMARK ? "past" : "at least", (long long)offset).s);
+}
+
+static void put_committed(const struct observation *o, struct slice offsets)
+{
+	char room[4 * CHART_TEXT];
+	struct slice key, value;
+	int64_t offset;
+	for (size_t pos = 0; json_member_next(offsets, &pos, &key, &value);) {
+		struct chart_text name = chart_text_of(json_key(key, room, sizeof room));
+		if (slice_int(value, &offset))
+			raise_mark(o, COMMITTED, picture_row(o, LOGS, chart_printf("key %s", name.s).s), offset);
+	}
+}
+
+/* Only long integers are followed from broker to broker. Their columns' keys are complemented, unlike the epochs'. */
+static void put_send(const struct observation *o, struct slice send, int look, const char *status)
+{
+	struct chart_text name = picture_field(send, "msg");
+	int64_t value;
+	if (!picture_int(send, "msg", &value) || value < 0 || strlen(name.s) < DISTINCTIVE)
+		return;
+	struct chart_column *c = picture_keyed(o, REPLICAS, ~(uint64_t)value, name.s, (int64_t)o->event->seq);
+	if (!*chart_cell(c, o->node)->text.s)
+		picture_put_among(o, c, o->node, CHART_BLUE, "from client");
+	picture_put(o, c, picture_row(o, REPLICAS, "send"), look, status);
+	keep_visible(o, REPLICAS, ((struct partition_view *)o->memory)->metadata);
+}
+
+static void put_arrivals(const struct observation *o)
+{
+	for (size_t at = 0, n; at < o->body.n; at += n + 1) {
+		int64_t value;
+		for (n = 0; at + n < o->body.n && isdigit((unsigned char)o->body.s[at + n]);)
+			n++;
+		if (n < DISTINCTIVE || !strchr("[,: ", o->body.s[at - 1]) || !slice_int((struct slice){ o->body.s + at, n }, &value))
+			continue;
+		struct chart_column *c = chart_find_column(&o->chart->table[REPLICAS], ~(uint64_t)value);
+		if (c && !(chart_cell(c, o->node)->look & CHART_FILLED))
+			picture_put_among(o, c, o->node, CHART_BLUE | CHART_FILLED,
+				chart_printf("from %s", lane_name(o->lanes, o->peer)).s);
+	}
+	keep_visible(o, REPLICAS, ((struct partition_view *)o->memory)->metadata);
+}
+
+static void request(const struct observation *o)
+{
+	if (observed(o, "send"))
+		put_send(o, o->body, CHART_ORANGE, "no reply yet");
+}
 
 /* A different message at the same offset is shown beside the first. */
 static void put_message(const struct observation *o, const char *key, int64_t offset, struct slice message, bool polled)
@@ -9,6 +89,7 @@ static void put_message(const struct observation *o, const char *key, int64_t of
 	int row = picture_row(o, LOGS, chart_printf("key %s", key).s);
 	if (row < 0)
 		return;
+	raise_mark(o, WATERMARK, row, offset);
 	struct chart_column *c = picture_numbered(o, LOGS, offset);
 	const struct chart_cell *old = chart_cell(c, row);
 	bool scalar = !strchr("[{", message.s[0]); /* others have several spellings */
@@ -45,18 +126,27 @@ static void reply(const struct observation *o)
 	int64_t offset;
 	if (observed(o, "send_ok") && message.n && picture_int(o->body, "offset", &offset))
 		put_message(o, picture_field(o->request, "key").s, offset, message, false);
+	if (observed(o, "send_ok"))
+		put_send(o, o->request, CHART_GREEN | CHART_FILLED, "acknowledged");
+	else if (observed(o, "commit_offsets_ok"))
+		put_committed(o, picture_object(json_member(o->request, "offsets")));
+	else if (observed(o, "error"))
+		put_send(o, o->request, CHART_ORANGE, picture_result(o->body).s);
 	for (size_t pos = 0; json_member_next(polled, &pos, &key, &pairs);)
 		put_polled(o, key, picture_array(pairs));
 }
 
 static void received(const struct observation *o)
 {
+	if (lane_is_node(o->lanes, o->peer))
+		put_arrivals(o);
 	if (!lane_is_service(o->lanes, o->peer) || !observed(o, "cas_ok") ||
 		!slice_is(json_member(o->request, "key"), "\"partition\""))
 		return;
 	struct slice metadata = picture_object(json_member(o->request, "to")), name;
-	struct chart_column *c = picture_keyed(o, REPLICAS, o->request_seq, picture_field(metadata, "epoch").s,
-		(int64_t)o->event->cause);
+	struct chart_column *c = picture_keyed(o, REPLICAS, o->request_seq,
+		chart_printf("epoch %s", picture_field(metadata, "epoch").s).s, (int64_t)o->event->cause);
+	((struct partition_view *)o->memory)->metadata = o->request_seq;
 	for (int node = 0; json_member(metadata, "isr").n && node < o->lanes->nodes; node++)
 		picture_put(o, c, node, CHART_ORANGE, "out");
 	for (size_t pos = 0; json_item_next(picture_array(json_member(metadata, "isr")), &pos, &name);)
@@ -66,7 +156,7 @@ static void received(const struct observation *o)
 
 const struct lab_picture kafka_picture = {
 	.table = { { "Each key's log; (in brackets): acknowledged, but no poll seen", "offset", ROWS_NAMED },
-		{ "The leader and the in-sync replicas, at each acknowledged change", "epoch", ROWS_NODE_HISTORY } },
+		{ "The in-sync replicas, and which brokers each message has reached", "", ROWS_NODE_HISTORY } },
 	.timeline = "Requests and replication", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES,
-	.reply = reply, .receive = received,
+	.memory = sizeof(struct partition_view), .request = request, .reply = reply, .receive = received,
 };

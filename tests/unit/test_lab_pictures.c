@@ -29,6 +29,9 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 	  "read at n1: at least (acknowledged)=5 counter returned=10 at most (requested)=7;" },
 	{ "cap", OP("n1", "'cp_write','value':4", "'error','code':11") OP("n2", "'ap_read'", "'ap_read_ok','value':3"),
 	  "cp_write: n1=unavailable at 0.00 s;ap_read: n2=3 at 0.00 s;" },
+	{ "cap", OP("n1", "'ap_write','value':3", "'ap_write_ok'") OP("n1", "'ap_write','value':4", "'ap_write_ok'")
+	  OP("n1", "'ap_read'", "'ap_read_ok','value':4") OP("n2", "'ap_read'", "'ap_read_ok','value':3"),
+	  "ap_write: n1=4 at 0.00 s;ap_read: n1=4 at 0.00 s n2=stale 3 at 0.00 s;" },
 	{ "unique-ids", OP("n2", "'generate'", "'generate_ok','id':'a'") "kill n2 n2\nstart n2 n2\n"
 	  OP("n2", "'generate'", "'generate_ok','id':[1, 2]"), "1 before: n2=a;latest: n2=[1,2];" },
 	{ "lamport", MESSAGE("n1", "n2", "'note','time':7") OP("n3", "'lock'", "'lock_ok','asked':2"),
@@ -75,11 +78,16 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 	{ "pbft", MESSAGE("n2", "n1", "'commit','view':0,'number':6,'digest':'abcdef'")
 	  MESSAGE("n2", "n1", "'prepare','view':1,'number':6,'digest':'null'")
 	  OP("n3", "'add','amount':2", "'add_ok','number':6,'sum':9"),
-	  "6, view 0: n2=commit abcd;6, view 1: n2=prepare null;6: n3=add(2) = 9;" },
+	  "6, view 0: n2=commit abcd commit quorum=1 sent, 3 needed;6, view 1: n2=prepare null;6: n3=add(2) = 9;" },
 	{ "kafka", OP("n1", "'send','key':'k','msg':7", "'send_ok','offset':0")
 	  OP("n2", "'poll'", "'poll_ok','msgs':{'k':[[0,8],[1,9]]}")
 	  RPC("n1", "lin-kv", "'cas','key':'partition','to':{'epoch':3,'leader':'n1','isr':['n1','n2']}", "'cas_ok'"),
-	  "0: key k=(7) and 8;1: key k=9;3: n1=leader n2=in sync n3=out n4=out;" },
+	  "0: key k=(7) and 8;1: key k=9;high watermark: key k=past 1;epoch 3: n1=leader n2=in sync n3=out n4=out;" },
+	{ "kafka", "call c1 n1 {'type':'send','key':'k','msg':700001}\n" MESSAGE("n1", "n2", "'copy','all':[700001]")
+	  MESSAGE("n1", "n3", "'copy','all':[-700001,7000012]")
+	  OP("n1", "'commit_offsets','offsets':{'k':4}", "'commit_offsets_ok'")
+	  OP("n1", "'commit_offsets','offsets':{'k':2}", "'commit_offsets_ok'"),
+	  "committed: key k=at least 4;700001: n1=from client n2=from n1 send=no reply yet;" },
 	{ "kademlia", OP("n1", "'join','id':1", "'join_ok'") OP("n2", "'join','id':6", "'join_ok'")
 	  "call c1 n1 {'type':'lookup','target':7,'msg_id':5}\n"
 	  RPC("n1", "n2", "'find_node','target':7", "'find_node_ok','contacts':{'n3':2}")
