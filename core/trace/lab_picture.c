@@ -228,6 +228,8 @@ static void default_report(const struct observation *o)
 
 static void default_line(const struct observation *o)
 {
+	if (o->event->kind == EVENT_START)
+		return;
 	picture_put(o, picture_column(o, 0, o->event->kind == EVENT_LOG ? "log" : "socket", LOG_COLUMN), o->node, CHART_PLAIN,
 		chart_text_of(o->event->text).s);
 }

@@ -269,6 +269,8 @@ static void see_node(struct observer *v, struct observation *o)
 {
 	int kind = o->event->kind;
 	bool down = v->down >> o->node & 1;
+	if (kind == EVENT_START) /* its text has the config */
+		call_handler(v->picture->line, o);
 	if ((kind == EVENT_KILL || kind == EVENT_EXIT) && !down) {
 		see_crash(v, o);
 	} else if (kind == EVENT_START && down) {

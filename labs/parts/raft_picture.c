@@ -88,9 +88,47 @@ const struct lab_picture raft_picture = {
 	.timeline = "Proposals and messages", .shows = TIMELINE_REQUESTS | TIMELINE_MESSAGES, .send = sent, .report = report,
 };
 
+/* A store need not report what it applies, so its entries are filled up to the commit index. */
+static void commit_through(const struct observation *o, int64_t index)
+{
+	struct chart_table *t = &o->chart->table[LOGS];
+	for (struct chart_column *c = t->column; c < t->column + t->columns && c->order <= index; c++) {
+		const struct chart_cell *cell = chart_cell(c, o->node);
+		size_t n = strlen(cell->text.s);
+		if (cell->text.s[0] == '(')
+			picture_put_among(o, c, o->node, cell->look | CHART_FILLED,
+				chart_text_of((struct slice){ cell->text.s + 1, n - 1 - (cell->text.s[n - 1] == ')') }).s);
+	}
+}
+
+static void store_sent(const struct observation *o)
+{
+	int64_t commit, matched;
+	sent(o);
+	if (observed(o, "append_entries") && picture_int(o->body, "leader_commit", &commit))
+		commit_through(o, commit);
+	if (!slice_is(json_member(o->body, "success"), "true") || !picture_int(o->request, "leader_commit", &commit) ||
+		!picture_int(o->request, "prev_log_index", &matched))
+		return;
+	struct slice entries = picture_array(json_member(o->request, "entries")), entry;
+	for (size_t pos = 0; json_item_next(entries, &pos, &entry);)
+		matched++;
+	commit_through(o, commit < matched ? commit : matched);
+}
+
+static void store_report(const struct observation *o)
+{
+	int64_t commit;
+	report_log(o);
+	/* A follower may report before the acknowledgement that shows which entries it has replaced. */
+	if (slice_is(json_member(o->body, "role"), "\"leader\"") && picture_int(o->body, "commit", &commit))
+		commit_through(o, commit);
+}
+
 /* The log appears if the node has kept the messages of the raft lab. */
 const struct lab_picture raft_kv_picture = {
-	.table = { { "Log entries that each node has sent or acknowledged", "index", ROWS_NODE_STATE }, KV_TABLE_FORM },
+	.table = { { "Logs. Filled: committed; (in brackets): no commit seen at this node yet", "index", ROWS_NODE_STATE },
+		KV_TABLE_FORM },
 	.timeline = "Each client's operations", .shows = TIMELINE_CLIENTS,
-	.reply = kv_picture_reply, .send = sent, .report = report_log,
+	.reply = kv_picture_reply, .send = store_sent, .report = store_report,
 };

@@ -751,8 +751,10 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+extern const struct lab_picture quorum_picture;
+
 const struct lab lab_quorum = {
 	.id = "quorum", .title = "leaderless replication", .stage = 3, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
-	.picture = &kv_replicas_picture,
+	.picture = &quorum_picture,
 };

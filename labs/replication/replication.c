@@ -164,8 +164,10 @@ static const struct test tests[] = {
 	{ 0 },
 };
 
+extern const struct lab_picture replication_picture;
+
 const struct lab lab_replication = {
 	.id = "replication", .title = "leader-follower and chain replication", .stage = 3, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
-	.picture = &kv_replicas_picture,
+	.picture = &replication_picture,
 };

@@ -6,6 +6,7 @@ enum { OWNERS, COUNTS };
 struct latest_change {
 	uint64_t seq;
 	struct chart_text name;
+	uint64_t listed[NODES_MAX]; /* the event at which each node last listed its keys */
 };
 
 /* Until a node lists its keys, only the way of a request is known. */
@@ -19,11 +20,52 @@ static void arrived(const struct observation *o)
 		picture_put(o, c, o->node, routed ? CHART_BLUE | CHART_FILLED : CHART_PLAIN, routed ? "routed to" : "asked");
 }
 
+static bool holds(const struct observation *o, const struct chart_column *c, int node)
+{
+	const struct latest_change *change = o->memory;
+	int look = chart_cell(c, node)->look;
+	return change->listed[node] > change->seq && look & CHART_FILLED && (look & CHART_COLOUR) != CHART_BLUE;
+}
+
+/* Keeps the owners that were listed since the previous change, in a row of their own. */
+static void remember_owners(const struct observation *o)
+{
+	struct chart_table *t = &o->chart->table[OWNERS];
+	for (struct chart_column *c = t->column; c < t->column + t->columns; c++) {
+		const char *owner = "";
+		for (int node = 0; node < o->lanes->nodes; node++)
+			if (holds(o, c, node))
+				owner = *owner ? "several" : lane_name(o->lanes, node);
+		picture_put_among(o, c, picture_row(o, OWNERS, "owner before"), CHART_PLAIN, owner);
+	}
+}
+
+/* Marks a key that has moved, or that several nodes have listed since the latest change. */
+static void compare_owners(const struct observation *o, struct chart_column *c)
+{
+	struct chart_text before = chart_cell(c, o->lanes->nodes)->text;
+	int copies = 0;
+	for (int node = 0; node < o->lanes->nodes; node++)
+		copies += holds(o, c, node);
+	for (int node = 0; node < o->lanes->nodes; node++) {
+		if (!holds(o, c, node))
+			continue;
+		struct chart_cell cell = *chart_cell(c, node);
+		bool moved = before.s[0] == 'n' && strcmp(before.s, lane_name(o->lanes, node)) != 0;
+		cell.text = moved ? chart_printf("moved from %s", before.s) : (struct chart_text){ "stores" };
+		cell.text = copies > 1 ? (struct chart_text){ "duplicate" } : cell.text;
+		cell.look = CHART_FILLED | (copies > 1 ? CHART_ORANGE : moved ? CHART_PURPLE : CHART_GREEN);
+		chart_set(c, node, &cell);
+	}
+}
+
 static void reply(const struct observation *o)
 {
 	struct latest_change *change = o->memory;
-	if (observed(o, "join_ok") || observed(o, "leave_ok") || observed(o, "place_ok"))
-		*change = (struct latest_change){ o->event->seq, chart_printf("after %s", picture_call(o->request).s) };
+	if (observed(o, "join_ok") || observed(o, "leave_ok") || observed(o, "place_ok")) {
+		remember_owners(o);
+		*change = (struct latest_change){ o->event->seq, chart_printf("after %s", picture_call(o->request).s), { 0 } };
+	}
 	struct slice keys = json_member(o->body, "keys"), key;
 	if (!observed(o, "keys_ok") || !keys.n || keys.s[0] != '[')
 		return;
@@ -31,6 +73,9 @@ static void reply(const struct observation *o)
 	for (size_t pos = 0; json_item_next(keys, &pos, &key);)
 		count++;
 	picture_put_set(o, OWNERS, keys, "stores", "-");
+	change->listed[o->node] = o->event->seq;
+	for (int i = 0; i < o->chart->table[OWNERS].columns; i++)
+		compare_owners(o, &o->chart->table[OWNERS].column[i]);
 	picture_put_among(o, picture_keyed(o, COUNTS, change->seq, change->seq ? change->name.s : "initial members",
 		(int64_t)change->seq), o->node, CHART_BLUE | (count ? CHART_FILLED : 0), chart_printf("%d keys", count).s);
 }

@@ -55,7 +55,21 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 	  OP("n4", "'keys'", "'keys_ok','keys':['b','c']"),
 	  "a: n3=routed to n4=-;b: n4=stores;c: n4=stores;after join(n4): n4=2 keys;" },
 	{ "replication", OP("n1", "'write','key':0,'value':5", "'write_ok'") OP("n2", "'read','key':0", "'read_ok','value':4")
-	  OP("n3", "'write','key':0,'value':6", "'error','code':11"), "0: n1=wrote 5 n2=read 4;" },
+	  OP("n3", "'write','key':0,'value':6", "'error','code':11"),
+	  "write(0, 5): n1=first leader: ok;write(0, 6): n3=requested;0: n1=wrote 5 n2=read 4;" },
+	{ "replication", "call c1 n1 {'type':'write','key':0,'value':5}\n" MESSAGE("n1", "n2", "'copy','log':[[0,5]]")
+	  "send n1 n3 {'key':0,'value':5}\n" MESSAGE("n1", "n4", "'copy','length':5,'log':[[1,5]]"),
+	  "write(0, 5): n1=requested n2=copy from n1 n3=sent, no arrival;" },
+	{ "shard", OP("n1", "'keys'", "'keys_ok','keys':['a','b']") OP("n1", "'join','node':'n4'", "'join_ok'")
+	  OP("n4", "'keys'", "'keys_ok','keys':['a','b']") OP("n1", "'keys'", "'keys_ok','keys':['b']"),
+	  "a: n1=- n4=moved from n1 owner before=n1;b: n1=duplicate n4=duplicate owner before=n1;"
+	  "initial members: n1=2 keys;after join(n4): n1=1 keys n4=2 keys;" },
+	{ "quorum", "start n1 n1 started; config: {'r':2,'w':3}\ncall c1 n1 {'type':'get','key':'k'}\n"
+	  RPC("n1", "n2", "'ask'", "'ask_ok'"), "get(k): n1=coordinator n2=answered quorum=R = 2;" },
+	{ "raft-kv", APPEND("n2", "'x'", "true") APPEND("n3", "'x'", "true")
+	  MESSAGE("n1", "n2", "'append_entries','prev_log_index':1,'leader_commit':1,'msg_id':3")
+	  MESSAGE("n2", "n1", "'append_entries_ok','success':true,'in_reply_to':3"),
+	  "1: n1=t2 x n2=t2 x n3=(t2 x);" },
 	{ "quorum", OP("n2", "'replica','key':'k'", "'replica_ok','values':[1,2]"), "k: n2=stores [1,2];" },
 	{ "raft", "state n1 n1 {'type':'state','role':'leader','term':2,'vote':'n1'}\n" APPEND("n2", "'x'", "true")
 	  APPEND("n3", "'x'", "false") "apply n1 n1 {'type':'apply','index':1,'term':2,'command':'x'}\n",
