@@ -245,7 +245,8 @@ static void see_arrival(struct observer *v, struct observation *o)
 		set_request(o, request);
 		call_handler(e->kind == EVENT_RECV ? v->picture->receive : NULL, o);
 	}
-	if ((v->picture->shows & TIMELINE_MESSAGES || o->evidence) && !is_in_timeline(o))
+	bool wanted = v->picture->shows & TIMELINE_MESSAGES && !(v->picture->omits && v->picture->omits(o));
+	if ((wanted || o->evidence) && !is_in_timeline(o))
 		draw_arrival(o);
 }
 
@@ -307,6 +308,8 @@ void observer_apply(struct observer *v, const struct lanes *lanes, const struct 
 		.peer = e->dst, .body = SLICE("{}"), .type = SLICE(""), .request = SLICE("{}"), .verdict = v->failure.seen };
 	for (int i = 0; i < OBSERVER_EVIDENCE && v->failure.evidence[i]; i++)
 		o.evidence |= v->failure.evidence[i] == e->seq;
+	if (o.evidence && v->picture->is_context && v->picture->is_context(&o))
+		o.evidence = false;
 	if (e->kind == EVENT_CALL || (e->kind == EVENT_SEND && lane_is_client(lanes, e->src)))
 		see_request(v, &o);
 	else if (e->kind == EVENT_REPLY)

@@ -1,7 +1,8 @@
-/* mapreduce_picture.c - map tasks over time. A task is visible as a worker's read of its page. */
+/* mapreduce_picture.c - map, shuffle and reduce. A map task is visible as a worker's read of its page. */
 #include "parts/pictures.h"
 
 struct reads {
+	unsigned messages[NODES_MAX][NODES_MAX]; /* between workers, by receiver and sender */
 	int jobs;                                /* that await a reply */
 	uint8_t count[NODES_MAX][CHART_COLUMNS]; /* by node and page, since no job was running */
 };
@@ -25,6 +26,8 @@ static void request(const struct observation *o)
 		return;
 	if (r->jobs++ == 0) {
 		memset(r->count, 0, sizeof r->count);
+		memset(r->messages, 0, sizeof r->messages);
+		chart_clear(&o->chart->table[1]);
 		chart_clear(&o->chart->table[0]);
 	}
 	for (int page = 0; picture_int(o->body, "pages", &pages) && page < pages && page < CHART_COLUMNS; page++)
@@ -35,6 +38,10 @@ static void reply(const struct observation *o)
 {
 	struct reads *r = o->memory;
 	r->jobs -= r->jobs > 0 && is_job(o->request);
+	if (is_job(o->request))
+		picture_put(o, picture_column(o, 1, "output", NODES_MAX), o->node,
+			observed(o, "error") ? CHART_ORANGE : CHART_GREEN | CHART_FILLED,
+			chart_printf("to client: %s", picture_result(o->body).s).s);
 }
 
 static void sent(const struct observation *o)
@@ -47,12 +54,34 @@ static void sent(const struct observation *o)
 	picture_bar(o, o->node, o->event->seq, chart_colour(c->name.s), chart_printf("map %s", c->name.s).s);
 }
 
+/* Messages between workers are the shuffle. A nonempty object that a worker sends to n1 is shown as its output. */
+static void put_transfer(const struct observation *o)
+{
+	struct reads *r = o->memory;
+	struct slice key, value;
+	if (o->node != 0) {
+		struct chart_text from = chart_printf("from %s", lane_name(o->lanes, o->peer));
+		unsigned n = ++r->messages[o->node][o->peer];
+		picture_put(o, picture_column(o, 1, from.s, o->peer), o->node, CHART_TEAL | CHART_FILLED,
+			chart_printf("%u message%s", n, n == 1 ? "" : "s").s);
+		return;
+	}
+	for (size_t pos = 0; json_member_next(o->body, &pos, &key, &value);) {
+		if (value.s[0] != '{' || value.n <= 2)
+			continue;
+		picture_put(o, picture_column(o, 1, "output", NODES_MAX), o->peer, CHART_PURPLE | CHART_FILLED,
+			chart_printf("to n1: %s", chart_value(value).s).s);
+		picture_point(o, o->node, o->peer, CHART_PURPLE, chart_text_of(o->type).s);
+		return;
+	}
+}
+
 static void received(const struct observation *o)
 {
 	struct reads *r = o->memory;
 	int64_t page;
-	if (lane_is_node(o->lanes, o->peer) && o->peer != 0 && o->node != 0 && o->peer != o->node)
-		picture_point(o, o->node, o->peer, CHART_TEAL, chart_text_of(o->type).s);
+	if (lane_is_node(o->lanes, o->peer) && o->peer != 0 && o->peer != o->node)
+		put_transfer(o);
 	if (!lane_is_service(o->lanes, o->peer) || !observed(o, "read_ok") || !page_of(o->request, &page))
 		return;
 	struct chart_column *c = picture_numbered(o, 0, page);
@@ -66,8 +95,16 @@ static void received(const struct observation *o)
 	picture_end_bar(o, o->request_seq, "");
 }
 
+/* Running a task again is legal. If a page is counted twice, the fault is in the result. */
+static bool is_reexecution(const struct observation *o)
+{
+	return o->event->kind != EVENT_REPLY && strstr(o->verdict, " is counted ");
+}
+
 const struct lab_picture mapreduce_picture = {
-	.table = { { "Which worker has read which page of the input", "page", ROWS_NODE_HISTORY } },
-	.timeline = "Jobs, map tasks while they read their page, and messages between workers", .shows = TIMELINE_REQUESTS,
+	.table = { { "Map: which worker has read which page (a task may run again)", "page", ROWS_NODE_HISTORY },
+		{ "Shuffle and reduce: what each worker received, and its latest output", "", ROWS_NODE_HISTORY } },
+	.timeline = "Jobs, map tasks while they read their page, and outputs", .shows = TIMELINE_REQUESTS,
+	.is_context = is_reexecution,
 	.memory = sizeof(struct reads), .request = request, .reply = reply, .send = sent, .receive = received,
 };

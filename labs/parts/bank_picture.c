@@ -69,8 +69,14 @@ static void reply(const struct observation *o)
 		put_balances(o, picture_array(json_member(o->body, "balances")));
 }
 
+static bool is_balance_query(const struct observation *o)
+{
+	return observed(o, "balance") || observed(o, "balance_ok");
+}
+
 const struct lab_picture bank_picture = {
 	.table = { { "Transactions, and the decisions that clients were told", "transfer", ROWS_NAMED },
 		{ "Balances", "account", ROWS_NAMED } },
-	.timeline = "Votes and decisions: n1 coordinates", .shows = TIMELINE_MESSAGES, .request = request, .reply = reply,
+	.timeline = "The phases: n1 collects votes, then sends its decision", .shows = TIMELINE_MESSAGES,
+	.omits = is_balance_query, .request = request, .reply = reply,
 };

@@ -16,6 +16,39 @@ static struct slice up_to(struct slice s, char end)
 	return at ? (struct slice){ s.s, (size_t)(at - s.s) } : s;
 }
 
+static void put(const struct observation *o, struct chart_column *c, const char *row, int look, const char *text)
+{
+	picture_put(o, c, picture_row(o, 0, row), look, text);
+}
+
+/* Adds the count that begins `text` to the one in the cell. */
+static void add_bytes(const struct observation *o, struct chart_column *c, const char *row, int look, struct slice text)
+{
+	int64_t before, more;
+	if (!slice_int(up_to(slice_of(chart_cell(c, picture_row(o, 0, row))->text.s), ' '), &before))
+		before = 0;
+	if (!slice_int(up_to(text, ' '), &more) || more < 0 || more > INT64_MAX - before)
+		return;
+	put(o, c, row, look, chart_printf("%lld byte%s", (long long)(before + more), before + more == 1 ? "" : "s").s);
+}
+
+static bool ends_with(struct slice s, const char *end)
+{
+	size_t n = strlen(end);
+	return s.n >= n && !memcmp(s.s + s.n - n, end, n);
+}
+
+/* If the verdict is about what a client received, the client's own steps are not the fault. */
+static bool is_client_action(const struct observation *o)
+{
+	struct slice text = o->event->text;
+	size_t name = up_to(text, ' ').n;
+	if (o->event->kind != EVENT_SOCK || name == text.n || !picture_cited(o, "received"))
+		return false;
+	text = (struct slice){ text.s + name, text.n - name };
+	return take_prefix(&text, " connected") || take_prefix(&text, " sent ") || take_prefix(&text, " shut down");
+}
+
 static void step(const struct observation *o)
 {
 	struct slice text = o->event->text, name = up_to(text, ' ');
@@ -23,19 +56,37 @@ static void step(const struct observation *o)
 		return;
 	text = (struct slice){ text.s + name.n + 1, text.n - name.n - 1 };
 	bool sent = take_prefix(&text, "sent "), received = !sent && take_prefix(&text, "received ");
-	int rows[3], client = lane_find(o->lanes, name);
-	rows[0] = picture_row(o, 0, "last sent");
-	rows[1] = picture_row(o, 0, "last received");
-	rows[2] = picture_row(o, 0, "last other step");
+	bool half_close = slice_is(text, "shut down its sending side"), eof = ends_with(text, "reached end of file");
+	struct chart_column *c = picture_column(o, 0, chart_text_of(name).s, 0);
+	if (!c)
+		return;
 	int look = sent ? CHART_BLUE | CHART_FILLED : received ? CHART_GREEN | CHART_FILLED : CHART_TAN;
-	picture_put(o, picture_column(o, 0, chart_text_of(name).s, 0), rows[sent ? 0 : received ? 1 : 2], look,
-		chart_text_of(text).s);
-	if (client >= 0)
-		picture_point(o, sent ? o->node : client, sent ? client : received ? o->node : LANE_NONE, look,
-			chart_text_of(up_to(text, ':')).s);
+	picture_row(o, 0, "total sent");
+	picture_row(o, 0, "last sent");
+	bool silent = !*chart_cell(c, picture_row(o, 0, "last received"))->text.s && !received;
+	if (sent) {
+		add_bytes(o, c, "total sent", look, text);
+		put(o, c, "last sent", look, chart_text_of(text).s);
+	}
+	if (received) /* a step repeats the bytes that the grader has not consumed, so these cannot be summed */
+		put(o, c, "last received", look, chart_text_of(text).s);
+	if (eof && silent)
+		put(o, c, "last received", CHART_ORANGE, "no reply");
+	if (eof || (!sent && !received))
+		put(o, c, "last other step", CHART_TAN, eof ? "server closed" : chart_text_of(text).s);
+	int client = lane_find(o->lanes, name);
+	if (client < 0)
+		return;
+	struct chart_text label = chart_text_of(up_to(text, ':'));
+	if (sent || half_close)
+		picture_point(o, o->node, client, look, sent ? label.s : "half-close");
+	else if (received || !eof)
+		picture_point(o, client, received ? o->node : LANE_NONE, look, label.s);
+	else
+		picture_point(o, client, o->node, CHART_TAN, silent ? "end of file, no reply" : "end of file");
 }
 
 const struct lab_picture sockets_picture = {
 	.table = { { "Each connection, as its client sees it", "client", ROWS_NAMED } },
-	.timeline = "Bytes between the clients and the server", .line = step,
+	.timeline = "Bytes between the clients and the server", .line = step, .is_context = is_client_action,
 };

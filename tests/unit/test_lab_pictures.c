@@ -22,8 +22,12 @@
 
 static const struct { const char *lab, *script, *cells; } cases[] = {
 	{ "echo", OP("n1", "'echo','echo':1", "'echo_ok','echo':'1'"), "c1 to n1 #1: request=1 reply=\"1\";" },
-	{ "sockets", "sock n1 n1 c1 sent 2 bytes\nsock n1 n1 c1 received 1 byte\n",
-	  "c1: last sent=2 bytes last received=1 byte;" },
+	{ "sockets", "sock n1 n1 c1 sent 2 bytes\nsock n1 n1 c1 sent 3 bytes\nsock n1 n1 c1 received 1 byte\n",
+	  "c1: total sent=5 bytes last sent=3 bytes last received=1 byte;" },
+	{ "exactly-once", OP("n2", "'add','delta':5", "'add_ok'") MESSAGE("n2", "n1", "'a','id':'x','delta':5")
+	  MESSAGE("n2", "n1", "'a','id':'x','delta':5") OP("n1", "'read'", "'read_ok','value':5"),
+	  "read at n1: at least (acknowledged)=5 counter returned=5 at most (requested)=5;"
+	  "add(5): first copy=id x latest copy=id x copies=2 duplicates=ignored;" },
 	{ "exactly-once", OP("n2", "'add','delta':5", "'add_ok'") OP("n2", "'add','delta':2", "'error','code':0")
 	  OP("n1", "'read'", "'read_ok','value':10"),
 	  "read at n1: at least (acknowledged)=5 counter returned=10 at most (requested)=7;" },
