@@ -13,11 +13,11 @@ edit() { # COMMAND: presses e. The editor runs the command, with the file in $1.
 open_workspace() { # WIDTH HEIGHT FOLDER [VARIABLE=VALUE...]
 	start "$1" "$2" "cd $3; ${*:4} $dlab; echo left=\$?"
 }
-passes_of() { # FOLDER LAB TEST: prints how often it has passed
+passes_of() { # FOLDER LAB TEST: prints how often it has passed; % is every test
 	"$python" - "$@" <<'END'
 import sqlite3, sys
 db = sqlite3.connect(sys.argv[1] + "/.dlab/progress.db", timeout=60)
-print(int(db.execute("SELECT total(passes) FROM tests WHERE lab = ? AND test = ?", sys.argv[2:]).fetchone()[0]))
+print(int(db.execute("SELECT total(passes) FROM tests WHERE lab = ? AND test LIKE ?", sys.argv[2:]).fetchone()[0]))
 END
 }
 step() { # as ok, but a failure ends the script, since each step builds on the last

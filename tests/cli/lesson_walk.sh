@@ -19,11 +19,17 @@ language=c labs=(--course course)
 # shellcheck disable=SC2317
 has_result() { grep -qE 'Press n to move on|did not pass|no longer|could not run' shown; }
 
+# A part may have passed before its patch, and that result stays on the screen until the save is noticed.
+# shellcheck disable=SC2317
+has_rerun() { [ "$(passes_of "$size" "$1" %)" -gt "$2" ]; }
+
 solve() { # LAB PART NUMBER
 	if [ $language = python ]; then
 		edit "patch -s -p1 < $root/solutions/$1/walk/$3-$2.patch; echo patched; read -r key"
 		step "$1 $2: the editor has the terminal" shows patched
+		passes=$(passes_of "$size" "$1" %)
 		keys Enter
+		step "$1 $2: the save reruns the tests" looks has_rerun "$1" "$passes"
 	elif [ "$3" = 1 ]; then
 		edit "cp $root/solutions/$1/c/$1.c \"\$1\""
 	fi
