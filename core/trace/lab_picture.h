@@ -56,7 +56,7 @@ struct lab_picture {
 	picture_handler *request, *reply; /* from and to a client */
 	picture_handler *send, *receive;  /* to and from a node or a service */
 	picture_handler *report;          /* `state` and `apply` */
-	picture_handler *line;            /* a log line or a step on a socket, in event->text */
+	picture_handler *line;            /* a start; a log line or a step on a socket, in event->text */
 	bool (*omits)(const struct observation *);      /* a message that TIMELINE_MESSAGES draws only as evidence */
 	bool (*is_context)(const struct observation *); /* a cited event that is legal, and so unmarked; has no body */
 };

@@ -29,7 +29,7 @@ static void add_bytes(const struct observation *o, struct chart_column *c, const
 		before = 0;
 	if (!slice_int(up_to(text, ' '), &more) || more < 0 || more > INT64_MAX - before)
 		return;
-	put(o, c, row, look, chart_printf("%lld byte%s", (long long)(before + more), before + more == 1 ? "" : "s").s);
+	put(o, c, row, look, chart_printf("%lld byte%s", (long long)before + more, before + more == 1 ? "" : "s").s);
 }
 
 static bool ends_with(struct slice s, const char *end)
@@ -47,6 +47,15 @@ static bool is_client_action(const struct observation *o)
 		return false;
 	text = (struct slice){ text.s + name, text.n - name };
 	return take_prefix(&text, " connected") || take_prefix(&text, " sent ") || take_prefix(&text, " shut down");
+}
+
+/* A bar for as long as a connection's bytes end inside a line. The end of a shortened quote is unknown. */
+static void draw_framing(const struct observation *o, struct slice client, struct slice sent)
+{
+	uint64_t connection = (uint64_t)o->event->arg;
+	picture_end_bar(o, connection, memmem(sent.s, sent.n, "\\n", 2) ? "newline ends it" : "");
+	if (ends_with(sent, "\"") && !ends_with(sent, "\\n\""))
+		picture_bar(o, o->node, connection, CHART_ORANGE, chart_printf("%.*s's partial line", SLICE_ARG(client)).s);
 }
 
 static void step(const struct observation *o)
@@ -78,12 +87,18 @@ static void step(const struct observation *o)
 	if (client < 0)
 		return;
 	struct chart_text label = chart_text_of(up_to(text, ':'));
+	if (received && eof)
+		label = chart_printf("%s, server closes", label.s);
 	if (sent || half_close)
 		picture_point(o, o->node, client, look, sent ? label.s : "half-close");
 	else if (received || !eof)
 		picture_point(o, client, received ? o->node : LANE_NONE, look, label.s);
 	else
 		picture_point(o, client, o->node, CHART_TAN, silent ? "end of file, no reply" : "end of file");
+	if (sent)
+		draw_framing(o, name, text);
+	else if (half_close || eof || ends_with(text, " the connection"))
+		picture_end_bar(o, (uint64_t)o->event->arg, half_close ? "end of file ends it" : "");
 }
 
 const struct lab_picture sockets_picture = {
