@@ -1,7 +1,7 @@
 #include "paxos_old_votes.h"
 
 #include "kit.h"
-#include "parts/kv_checks.h"
+#include "kv_checks.h"
 #include "situation.h"
 
 enum {

@@ -1,7 +1,7 @@
 #include "raft_kv_crowd.h"
 
 #include "kv.h"
-#include "parts/kv_bulk.h"
+#include "kv_bulk.h"
 
 enum { CROWD = 70, FIRST_KEY = 100, CHANGED = 500 };
 

@@ -9,7 +9,7 @@
 #include "shard_kv.h"
 
 #include "kv_retries.h"
-#include "parts/kv_shortcuts.h"
+#include "kv_shortcuts.h"
 #include "phase.h"
 #include "swarm.h"
 

@@ -13,9 +13,9 @@
 
 #include "calls.h"
 #include "kv_retries.h"
-#include "parts/kv_bulk.h"
-#include "parts/kv_compaction.h"
-#include "parts/kv_shortcuts.h"
+#include "kv_bulk.h"
+#include "kv_compaction.h"
+#include "kv_shortcuts.h"
 #include "situation.h"
 #include "storm_clock.h"
 #include "swarm.h"

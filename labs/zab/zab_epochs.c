@@ -2,7 +2,7 @@
 
 #include "kit.h"
 #include "kv.h"
-#include "parts/kv_store_words.h"
+#include "kv_store_words.h"
 #include "phase.h"
 #include "situation.h"
 #include "stored_data.h"

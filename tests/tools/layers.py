@@ -23,6 +23,12 @@ ROOMS = makefile_list("ROOMS")
 AGENT_MAY = set(makefile_list("AGENT_PARTS", "docker/agent.mk")) | {"lanes"}
 
 
+def layer_of(room):
+    """A room inside another room shares its layer."""
+    parent = room.rpartition("/")[0]
+    return ROOMS.index(parent if parent in ROOMS else room)
+
+
 def includes(path):
     for number, line in enumerate(path.read_text().splitlines(), 1):
         match = re.match(r'\s*#\s*include\s*"([^"]+)\.h"', line)
@@ -80,7 +86,8 @@ def crowded_folders():
 
 
 def is_shared_by_labs(name):
-    return name.startswith("parts/") and name.count("/") == 1 and (ROOT / "labs" / f"{name}.h").exists()
+    exists = any((ROOT / home / f"{name}.h").exists() for home in ("core/judge", "labs"))
+    return name.startswith("parts/") and name.count("/") == 1 and exists
 
 
 def broken_in_labs():
@@ -94,7 +101,7 @@ def broken_in_labs():
                 yield path, number, "a lab may not ask which test is running; give the test a phase (phase.h)"
         for number, name in includes(path):
             if "/" in name and not is_shared_by_labs(name):
-                yield path, number, f"a lab may not include {name}.h; code that labs share belongs in labs/parts"
+                yield path, number, f"a lab may not include {name}.h; code that labs share belongs in core/judge"
 
 
 def broken():
@@ -106,9 +113,10 @@ def broken():
         if folder not in (*ROOMS, "preload", "sdk/c") and path != ROOT / "core/cli/main.c":
             yield path, 1, f"the file is in no layer; the layers are {', '.join(ROOMS)}"
     for mine in ROOMS:
-        for path in sources(f"core/{mine}"):
+        for path in sorted(ROOT.glob(f"core/{mine}/*.[ch]")):
             for number, name in includes(path):
-                if name in room and ROOMS.index(room[name]) > ROOMS.index(mine):
+                name = name.rpartition("/")[2]
+                if name in room and layer_of(room[name]) > layer_of(mine):
                     yield path, number, f"{mine} may not include {name}.h of {room[name]}"
     yield from broken_in_tui()
     yield from broken_in_labs()

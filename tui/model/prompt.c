@@ -1,6 +1,6 @@
 #include "prompt.h"
 
-#include "completion.h"
+#include "prompt_completion.h"
 #include "key.h"
 #include "shorten.h"
 

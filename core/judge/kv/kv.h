@@ -72,7 +72,7 @@ struct kv {
 	const char *(*why_twice)(struct play *, const struct kv_op *);
 	int storm_clients;     /* of kv_storm; 0: ten */
 	struct kv_sources sources; /* kv_new sets the Raft paper */
-	/* For parts/kv_store_words.h: the current leader, how to cut it off (NULL: scene_alone), and the hint for a slow
+	/* For kv_store_words.h: the current leader, how to cut it off (NULL: scene_alone), and the hint for a slow
 	 * failover (kv_benchmark.h) */
 	lane_set (*leader)(struct play *);
 	void (*isolate)(struct play *, lane_set);

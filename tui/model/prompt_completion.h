@@ -1,6 +1,6 @@
-/* completion.h - the words that can follow on the command line. */
-#ifndef DLAB_COMPLETION_H
-#define DLAB_COMPLETION_H
+/* prompt_completion.h - the words that can follow on the command line. */
+#ifndef DLAB_PROMPT_COMPLETION_H
+#define DLAB_PROMPT_COMPLETION_H
 
 #include "dash.h"
 #include "json.h"
