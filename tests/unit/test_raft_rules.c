@@ -1,4 +1,4 @@
-/* The safety rules of Raft (core/judge/parts/raft.h): each with a short story that breaks it, beside stories that a right
+/* The safety rules of Raft (parts/raft.h): each with a short story that breaks it, beside stories that a right
  * node may live through and that break none. */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -7,7 +7,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 
-#include "../../core/judge/parts/raft.h"
+#include "parts/raft.h"
 #include "play.h" /* before cmocka.h, which has a macro of the name run_test */
 
 #include <cmocka.h>
