@@ -1,5 +1,5 @@
 # The course container: dlab, with the compilers and debuggers of its six languages, for amd64 and arm64.
-# docker/lab/run builds and starts it. stages/manual/container.md lists the build arguments.
+# docker/lab/run builds and starts it. stages/manual/install.md lists the build arguments.
 #
 # The layers go from what changes rarely to what changes often. Images with and without the solutions share the
 # languages and the compiled program.

@@ -102,8 +102,8 @@ class Isolation(unittest.TestCase):
         self.fails(history, "strict-serializable", "no order")
 
     def test_both_commands_take_the_same_names(self):
-        page = (ROOT / "stages/manual/isolation.md").read_text()
-        tables = page[page.index("## Models"):page.index("## Evidence")]
+        page = (ROOT / "stages/manual/histories.md").read_text()
+        tables = page[page.index("## Isolation models"):page.index("## Evidence")]
         accepted, refused = (re.findall(r"`([^`]+)`", "".join(re.findall(r"^\|.*", part, re.M)))
                              for part in tables.split("| Refused |"))
 

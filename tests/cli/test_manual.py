@@ -42,6 +42,27 @@ SYMPTOMS = [
      {"a.py": "pass", "roster.csv": "Student,ID,SIS Login ID\nStudent B,2,student-b\n"}, {}),
 ]
 
+# A topic that was a page of its own, and a phrase of the section that it opens.
+FORMER_PAGES = {"commands": "Exit status", "container": "--build-arg", "debugger": "--wait", "explore": "--schedule",
+                "graders": "dlab_grader", "isolation": "G-single", "network": "one-way cut", "site": "dlab site",
+                "platforms": "Windows-1252", "syllabus": "14 weeks"}
+
+# A figure in the README, its page, and its first match there.
+HEADLINES = [
+    (r"([\d.]+) GHz", "performance.md", r"([\d.]+) GHz"),
+    (r"([\d,]+) messages per second to C", "performance.md", r"^\| C \| ([\d,]+)"),
+    (r"([\d,]+) to Python", "performance.md", r"^\| Python \| ([\d,]+)"),
+    (r"`raft` take ([\d.]+) s", "performance.md", r"^\| `raft` \| \d+ \| ([\d.]+)"),
+    (r"100,000 operations in ([\d.]+) s", "performance.md", r"^\| 100,000 \| ([\d.]+) s"),
+    (r"at most (\d+) nodes", "limits.md", r"nodes in a cluster \| (\d+)"),
+    (r"at most ([\d,]+) bytes", "limits.md", r"one message line \| ([\d,]+)"),
+]
+
+
+def printed(*arguments):
+    env = {name: value for name, value in os.environ.items() if name != "COLUMNS"}
+    return subprocess.check_output([DLAB, *arguments], env=env, encoding="utf-8", timeout=60)
+
 
 def one_line(text):
     return " ".join(text.split())
@@ -111,6 +132,52 @@ class Troubleshooting(unittest.TestCase):
     def test_doctor_and_help_point_to_the_page(self):
         for command in ("doctor", "help"):
             self.assertIn("`dlab guide troubleshooting`", run_dlab([command], {}, {}))
+
+
+class Index(unittest.TestCase):
+    """`dlab guide`, `dlab help` and the README lead to the same pages."""
+    readme = (ROOT / "README.md").read_text()
+
+    def test_all_have_the_same_groups(self):
+        listed = [(title, re.findall(r"`dlab guide ([\w-]+)`", items))
+                  for title, items in re.findall(r"^## (.*)\n\n((?:- .*\n)+)", printed("guide", "--raw"), re.M)]
+        rows = re.findall(r"^\| ([\w ]+) \|(.*stages/manual.*)", self.readme, re.M)
+        self.assertEqual([(title, re.findall(r"manual/([\w-]+)\.md", row)) for title, row in rows], listed)
+        self.assertEqual(re.findall(r"^(\w.*)\n  \w", printed("help"), re.M), [title for title, _ in listed])
+        topics = [topic for _, group in listed for topic in group]
+        self.assertCountEqual(topics, [page.stem for page in MANUAL.glob("*.md")])
+        self.assertLessEqual(len(topics), 30)
+
+    def test_each_user_has_a_first_page(self):
+        for text in (self.readme, printed("guide"), printed("help")):
+            starts = re.findall(r"start with (?:\[|`dlab guide )(\w+)", text)
+            self.assertEqual(starts, ["workspace", "course", "classroom"])
+
+    def test_a_former_page_opens_its_section(self):
+        for topic, phrase in FORMER_PAGES.items():
+            with self.subTest(topic):
+                text = printed("guide", topic, "--raw")
+                self.assertIn(phrase, text)
+                self.assertNotIn("\n## ", text)
+
+    def test_help_and_guide_know_each_others_names(self):
+        for word in ("docker", "debugger", "raft", "consensus"):
+            self.assertIn(f"run `dlab guide {word}`", run_dlab(["help", word], {}, {}))
+        self.assertIn("run `dlab help test`", run_dlab(["guide", "test"], {}, {}))
+
+    def test_help_fits_80_columns_in_a_pipe(self):
+        commands = re.findall(r"^  ([a-z-]+)", printed("help"), re.M)
+        self.assertIn("test", commands)
+        text = printed("help") + "".join(printed("help", command) for command in commands)
+        self.assertEqual([line for line in text.splitlines() if len(line) > 80], [])
+
+    def test_the_readme_repeats_the_figures_of_the_manual(self):
+        for claim, page, source in HEADLINES:
+            with self.subTest(claim):
+                stated = re.search(claim, one_line(self.readme))
+                measured = re.search(source, (MANUAL / page).read_text(), re.M)
+                self.assertTrue(stated and measured, "reworded: update HEADLINES")
+                self.assertEqual(stated[1], measured[1])
 
 
 class Glossary(unittest.TestCase):

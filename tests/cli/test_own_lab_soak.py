@@ -52,7 +52,7 @@ class Workloads(LabCase):
         self.write("labs/mine/lab.txt", "lab: 1\nname: mine\ngrader: python3 g.py\n"
                    "request: put {value: int} -> put_ok\nrequest: max -> max_ok {value: int}\n"
                    "part: one\nlast: max\ntest: calm\npoints: 100\n")
-        self.write("labs/mine/g.py", example("graders.md", "from dlab_grader"))
+        self.write("labs/mine/g.py", example("own-lab.md", "from dlab_grader"))
         self.assertIn("max sees", self.runs("mine", node=server("max"), status=1)[0]["rule"])
         self.passes_alone("max")
 

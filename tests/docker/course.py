@@ -73,7 +73,7 @@ def the_readme_commands(folder: pathlib.Path) -> None:
 @check
 def the_one_command_of_the_manual(folder: pathlib.Path) -> None:
     """On a terminal. The work is still there in the next container, and belongs to the learner."""
-    words = re.search(r"^    docker/lab/run ([^#\n]*)", (ROOT / "stages/manual/container.md").read_text(), re.M)[1]
+    words = re.search(r"^    docker/lab/run ([^#\n]*)", (ROOT / "stages/manual/install.md").read_text(), re.M)[1]
     command = launcher(folder, *words.replace("~", str(folder)).split())
     for first in (True, False):
         with Terminal(command, folder, os.environ) as terminal:

@@ -9,7 +9,7 @@ import sys
 
 from lesson_kit import ROOT, dlab, lesson_folder
 
-PAGE = ROOT / "stages/manual/syllabus.md"
+PAGE = ROOT / "stages/manual/course.md"
 DOCSTRING = re.compile(r'^[ \t]*""".*?""".*?$', re.M | re.S)
 
 
@@ -46,7 +46,10 @@ def updated(text, labs):
 def problems(text, labs):
     if text != updated(text, labs):
         yield "the hours are outdated: run tests/lessons/syllabus.py --write"
-    for course in re.findall(r"^## A course of.*?(?=^## |\Z)", text, re.M | re.S):
+    courses = re.findall(r"^### A course of.*?(?=^#|\Z)", text, re.M | re.S)
+    if not courses:
+        yield "the page has no sample course"
+    for course in courses:
         done = set()
         for lab in re.findall(r"`([\w-]+)`", "".join(re.findall(r"^\|.*", course, re.M))):
             yield from (f"{lab} comes before {needed}" for needed in set(labs[lab]["prerequisites"]) - done)

@@ -266,7 +266,7 @@ class InBrowser(unittest.TestCase):
     def test_no_page_is_wider_than_the_screen(self):
         everything = sorted(path.name for path in site.glob("*.html")) if os.environ.get("DLAB_SOAK") else []
         for size in PHONE, LAPTOP:
-            for name in ("index.html", "lab-hotstuff.html", "manual-commands.html", *everything):
+            for name in ("index.html", "lab-hotstuff.html", "manual-workspace.html", *everything):
                 self.open(f"{name}?{self.browser.number}#all", size)  # a new URL forces a load
                 self.assertLessEqual(self.browser.run("document.documentElement.scrollWidth"), size[0], name)
                 if name not in everything:

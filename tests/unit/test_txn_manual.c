@@ -1,4 +1,4 @@
-/* The tables in stages/manual/isolation.md say what the table of transactional models says. */
+/* The tables in stages/manual/histories.md say what the table of transactional models says. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -100,8 +100,10 @@ static void the_page_lists_every_anomaly_and_model(void **state)
 	struct buf text = BUF_EMPTY;
 	struct page p = { .heading = NULL };
 	struct err e;
-	assert_int_equal(file_read(DLAB_TESTS "/../stages/manual/isolation.md", 1 << 20, &text, &e), 0);
-	for (char *rest = text.s, *line; (line = strtok_r(NULL, "\n", &rest));)
+	assert_int_equal(file_read(DLAB_TESTS "/../stages/manual/histories.md", 1 << 20, &text, &e), 0);
+	char *rest = strstr(text.s, "\n## Isolation levels\n");
+	assert_non_null(rest);
+	for (char *line; (line = strtok_r(NULL, "\n", &rest));)
 		if (*line != '|')
 			p.heading = NULL;
 		else if (line[1] != '-')

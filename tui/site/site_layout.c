@@ -7,6 +7,7 @@
 #include "export.h"
 #include "files.h"
 #include "lesson_view.h"
+#include "manual.h"
 #include "roadmap.h"
 #include "site.h"
 #include "website.h"
@@ -151,7 +152,7 @@ static void build_roadmap(struct site *s)
 		"of them, injects faults, and tells you which property was violated.</p>\n");
 	add_front_demo(s, &b);
 	buf_printf(&b, "<p><a href=\"manual-install.html\">Install "
-		"dlab</a> or use its <a href=\"manual-container.html\">container</a>, and then begin:</p>\n"
+		"dlab</a> or use its <a href=\"manual-install.html#the-course-container\">container</a>, and then begin:</p>\n"
 		"<pre><code>dlab new my-labs --lang python%s\ncd my-labs\ndlab next</code></pre>\n"
 		"<p>The labs that are not electives form the main path.</p>\n", s->challenge ? " --challenge" : "");
 	const struct site_page *end = s->pages + s->pages_n;
@@ -210,21 +211,32 @@ static void build_course_roadmap(struct site *s, const struct course *c)
 	end_page(s, "index.html", &b);
 }
 
+static void add_manual_group(const struct site *s, struct buf *b, const struct manual_group *group)
+{
+	buf_printf(b, "<h2>%s</h2>\n<ul class=\"cards\">\n", group->title);
+	for (const struct site_page *p = s->pages; p < s->pages + s->pages_n; p++) {
+		if (p->kind != SITE_MANUAL || manual_group_of(p->word) != group)
+			continue;
+		buf_str(b, "<li>");
+		add_link(b, p->file, p->word);
+		buf_str(b, "<br><span class=\"dim\">");
+		export_add_text(b, p->title);
+		buf_str(b, "</span></li>\n");
+	}
+	buf_str(b, "</ul>\n");
+}
+
 static void build_manual_list(struct site *s)
 {
 	struct buf b = BUF_EMPTY;
 	begin_page(&b, "Manual");
-	buf_str(&b, "<main class=\"wide\">\n<h1>Manual</h1>\n<ul class=\"cards\">\n");
-	for (const struct site_page *p = s->pages; p < s->pages + s->pages_n; p++) {
-		if (p->kind != SITE_MANUAL)
-			continue;
-		buf_str(&b, "<li>");
-		add_link(&b, p->file, p->word);
-		buf_str(&b, "<br><span class=\"dim\">");
-		export_add_text(&b, p->title);
-		buf_str(&b, "</span></li>\n");
-	}
+	buf_str(&b, "<main class=\"wide\">\n<h1>Manual</h1>\n<ul>\n");
+	for (const struct manual_start *start = manual_starts; start->topic; start++)
+		buf_printf(&b, "<li>To %s, start with <a href=\"manual-%s.html\">%s</a>.</li>\n", start->purpose, start->topic,
+			start->topic);
 	buf_str(&b, "</ul>\n");
+	for (const struct manual_group *group = manual_groups; group->title; group++)
+		add_manual_group(s, &b, group);
 	end_page(s, "manual.html", &b);
 }
 

@@ -44,50 +44,6 @@ int cmd_number(const struct command *c, const char *option, const char *value, i
 	return -1;
 }
 
-void cmd_print_help(const struct command *c)
-{
-	printf("dlab %s %s\n\n%s.\n", c->name, c->arguments, c->summary);
-	if (c->help)
-		printf("\n%s\n", c->help);
-	if (c->options && c->options->name)
-		printf("\nOptions:\n");
-	for (const struct cmd_option *o = c->options; o && o->name; o++) {
-		char left[64];
-		int n = o->letter ? snprintf(left, sizeof left, "-%c, --%s", o->letter, o->name) :
-			snprintf(left, sizeof left, "    --%s", o->name);
-		if (o->value)
-			snprintf(left + n, sizeof left - (size_t)n, " %s", o->value);
-		printf("  %-26s %s\n", left, o->help);
-	}
-	struct cmd_key keys[CMD_KEYS_MAX];
-	size_t n = c->keys ? c->keys(keys, CMD_KEYS_MAX) : 0;
-	if (n > 0)
-		printf("\nKeys (each also works as a :command):\n");
-	for (size_t i = 0; i < n; i++)
-		printf("  %-14s :%-14s %s\n", keys[i].keys, keys[i].name, keys[i].help);
-}
-
-static void print_group_title(FILE *f, const struct command *c)
-{
-	static const struct { const char *first, *title; } groups[] = {
-		{ "new", "Learn" }, { "replay", "Debug" }, { "course", "Teach" }, { "maelstrom", "Other tools" },
-	};
-	for (size_t i = 0; i < ARRAY_LEN(groups); i++)
-		if (strcmp(c->name, groups[i].first) == 0)
-			fprintf(f, "\n%s\n", groups[i].title);
-}
-
-void cmd_print_all(FILE *f)
-{
-	fprintf(f, "dlab %s, a learning lab for distributed systems\n\nUsage: dlab COMMAND [ARGUMENTS]\n", DLAB_VERSION);
-	for (const struct command *const *c = all_commands; *c; c++) {
-		print_group_title(f, *c);
-		fprintf(f, "  %-10s  %s\n", (*c)->name, (*c)->summary);
-	}
-	fprintf(f, "\n`dlab help COMMAND` shows details. To get started: `dlab new DIR`.\n"
-		"If something does not work: `dlab doctor`, `dlab guide troubleshooting`.\n");
-}
-
 const struct command *cmd_find(const char *name)
 {
 	for (const struct command *const *c = all_commands; *c; c++)

@@ -94,16 +94,27 @@ static void list_stages(struct buf *b)
 		"- `dlab guide raft log`: one part of a lesson (`dlab list raft` lists the parts)\n");
 }
 
+static void list_manual(const struct manual *manual, struct buf *b)
+{
+	buf_str(b, "\n# Manual\n\n");
+	for (const struct manual_start *s = manual_starts; s->topic; s++)
+		buf_printf(b, "- To %s, start with `dlab guide %s`.\n", s->purpose, s->topic);
+	for (size_t i = 0; i < manual->n; i++) {
+		const struct manual_page *p = &manual->pages[i];
+		if (i == 0 || p->group != p[-1].group)
+			buf_printf(b, "\n## %s\n\n", p->group->title);
+		buf_printf(b, "- `dlab guide %s`: %s\n", p->topic, p->title);
+	}
+}
+
 static void list_all(const struct manual *manual, struct buf *b)
 {
 	if (course_followed())
 		list_course(course_followed(), b);
 	else
 		list_stages(b);
-	buf_str(b, "- `dlab guide --search fencing`: every place that mentions a word or phrase\n"
-		"\n# Manual\n\n");
-	for (size_t i = 0; i < manual->n; i++)
-		buf_printf(b, "- `dlab guide %s`: %s\n", manual->pages[i].topic, manual->pages[i].title);
+	buf_str(b, "- `dlab guide --search fencing`: every place that mentions a word or phrase\n");
+	list_manual(manual, b);
 	buf_str(b, "\n`dlab next` shows your next step.\n");
 }
 
@@ -124,6 +135,8 @@ static int unknown(const struct manual *manual, const char *word)
 {
 	struct nearest near = { .word = word };
 	struct err e;
+	if (cmd_find(word))
+		return cmd_usage(&cmd_guide, "%s is a command, not a guide: run `dlab help %s`", word, word);
 	if (workload_instead_of_lab(word, &e))
 		return cmd_usage(&cmd_guide, "%s", e.text);
 	for (const struct lab *const *l = registry_listed(); *l; l++)
@@ -132,6 +145,8 @@ static int unknown(const struct manual *manual, const char *word)
 		nearest_offer(&near, stage_slug(stage));
 	for (size_t i = 0; i < manual->n; i++)
 		nearest_offer(&near, manual->pages[i].topic);
+	for (const struct manual_alias *a = manual_aliases; a->name; a++)
+		nearest_offer(&near, a->name);
 	if (near.best)
 		return cmd_usage(&cmd_guide, "there is no guide \"%s\"; did you mean %s? `dlab guide` lists all guides", word,
 			near.best);
@@ -227,14 +242,14 @@ static int read_words(const struct manual *manual, const struct cmd_words *words
 	if (lab)
 		return cmd_need_lab(&cmd_guide, word) ? read_lab(lab, words, o, out) : EXIT_USAGE;
 	int stage = find_stage(word);
-	if (!stage && manual->n > 0 && !manual_has(manual, word)) /* with no pages, guide_page() reports what is missing */
+	if (!stage && manual->n > 0 && !manual_has(manual, word)) /* with no pages, reading one says what is missing */
 		return unknown(manual, word);
 	if (o->for_lab)
 		return cmd_usage(&cmd_guide, "--%s applies to a lab's lesson, and %s is no lab", o->for_lab, word);
 	if (words->n > 1)
 		return cmd_usage(&cmd_guide, "%s has no parts; unexpected argument \"%s\"", word, words->word[1]);
 	int rc = stage ? guide_of_stage(stage, out, &e) :
-		strcmp(word, "sdk") == 0 ? read_sdk_reference(o->view.language, out, &e) : guide_page(word, out, &e);
+		strcmp(word, "sdk") == 0 ? read_sdk_reference(o->view.language, out, &e) : manual_read(word, out, &e);
 	return rc == 0 ? 0 : cmd_world(&e);
 }
 

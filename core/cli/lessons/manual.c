@@ -3,8 +3,74 @@
 #include <dirent.h>
 #include <stdlib.h>
 
+#include "catalogue.h"
 #include "guide.h"
 #include "workspace.h"
+
+const struct manual_group manual_groups[] = {
+	{ "Learn", "new",
+	  { "workspace", "install", "sdk", "java", "javascript", "rust", "protocol", "capstone", "glossary", "systems" } },
+	{ "Debug", "replay", { "debugging", "troubleshooting", "dashboard", "pictures", "faults", "limits" } },
+	{ "Teach", "course",
+	  { "course", "grading", "gradebook", "autograders", "sandbox", "classroom", "scenarios", "own-lab" } },
+	{ "Other tools", "maelstrom", { "maelstrom", "histories", "virtual-time", "docker", "performance", "upgrading" } },
+	{ 0 },
+};
+
+const struct manual_start manual_starts[] = {
+	{ "workspace", "learn at your own pace" },
+	{ "course", "run and grade a course" },
+	{ "classroom", "show live demos in a lecture" },
+	{ 0 },
+};
+
+const struct manual_alias manual_aliases[] = {
+	{ "commands", "workspace", "Commands" },
+	{ "container", "install", "The course container" },
+	{ "debugger", "debugging", "Using a debugger" },
+	{ "explore", "faults", "Exploring fault schedules" },
+	{ "graders", "own-lab", "Grader programs" },
+	{ "isolation", "histories", "Isolation levels" },
+	{ "network", "dashboard", "The Network view" },
+	{ "platforms", "grading", "Platforms and spreadsheets" },
+	{ "site", "course", "The course as a web site" },
+	{ "syllabus", "course", "A syllabus" },
+	{ 0 },
+};
+
+static const struct manual_alias *find_alias(struct slice name)
+{
+	for (const struct manual_alias *a = manual_aliases; a->name; a++)
+		if (slice_is(name, a->name))
+			return a;
+	return NULL;
+}
+
+/* The length of the group's list if the topic is not in it. */
+static int position_in(const struct manual_group *g, const char *topic)
+{
+	int i = 0;
+	while (g->topics[i] && strcmp(g->topics[i], topic) != 0)
+		i++;
+	return i;
+}
+
+const struct manual_group *manual_group_of(const char *topic)
+{
+	const struct manual_group *g = manual_groups;
+	while (g[1].title && !g->topics[position_in(g, topic)])
+		g++;
+	return g;
+}
+
+static int compare_pages(const void *left, const void *right)
+{
+	const struct manual_page *a = left, *b = right;
+	if (a->group != b->group)
+		return a->group < b->group ? -1 : 1;
+	int order = position_in(a->group, a->topic) - position_in(b->group, b->topic);
+	return order ? order : strcmp(a->topic, b->topic);
+}
 
 /* Topics are pasted into completion scripts, so only plain names count. */
 static size_t topic_length(const char *file)
@@ -12,10 +78,11 @@ static size_t topic_length(const char *file)
 	return strspn(file, "abcdefghijklmnopqrstuvwxyz0123456789-");
 }
 
+/* An installation over an older one can still have a file with the name of an alias. */
 static int is_page(const struct dirent *entry)
 {
 	size_t n = topic_length(entry->d_name);
-	return n > 0 && strcmp(entry->d_name + n, ".md") == 0;
+	return n > 0 && strcmp(entry->d_name + n, ".md") == 0 && !find_alias((struct slice){ entry->d_name, n });
 }
 
 static char *read_title(const char *topic)
@@ -35,13 +102,15 @@ void manual_open(struct manual *m)
 	struct dirent **files = NULL;
 	char *home = dlab_home(&ignored);
 	char *folder = home ? xasprintf("%s/stages/manual", home) : NULL;
-	int count = folder ? scandir(folder, &files, is_page, alphasort) : 0;
+	int count = folder ? scandir(folder, &files, is_page, NULL) : 0;
 	*m = (struct manual){ .pages = count > 0 ? xcalloc((size_t)count, sizeof *m->pages) : NULL };
 	for (int i = 0; i < count; i++) {
 		char *topic = xasprintf("%.*s", (int)topic_length(files[i]->d_name), files[i]->d_name);
-		m->pages[m->n++] = (struct manual_page){ topic, read_title(topic) };
+		m->pages[m->n++] = (struct manual_page){ topic, read_title(topic), manual_group_of(topic) };
 		free(files[i]);
 	}
+	if (m->n > 0)
+		qsort(m->pages, m->n, sizeof *m->pages, compare_pages);
 	free(files);
 	free(folder);
 	free(home);
@@ -62,5 +131,32 @@ bool manual_has(const struct manual *m, const char *topic)
 	for (size_t i = 0; i < m->n; i++)
 		if (strcmp(m->pages[i].topic, topic) == 0)
 			return true;
-	return false;
+	return find_alias(slice_of(topic)) != NULL;
+}
+
+bool names_topic_or_stage(const char *word)
+{
+	struct manual manual;
+	manual_open(&manual);
+	bool found = manual_has(&manual, word);
+	manual_close(&manual);
+	for (int stage = 1; stage <= STAGE_COUNT; stage++)
+		found |= strcmp(stage_slug(stage), word) == 0;
+	return found;
+}
+
+int manual_read(const char *topic, struct buf *out, struct err *e)
+{
+	const struct manual_alias *alias = find_alias(slice_of(topic));
+	if (!alias)
+		return guide_page(topic, out, e);
+	struct buf page = BUF_EMPTY;
+	int rc = guide_page(alias->topic, &page, e);
+	if (rc == 0) {
+		buf_printf(out, "# %s\n", alias->heading);
+		buf_slice(out, guide_section(buf_as_slice(&page), alias->heading));
+		buf_printf(out, "\n---\n\nThis is a section of `dlab guide %s`.\n", alias->topic);
+	}
+	buf_done(&page);
+	return rc;
 }

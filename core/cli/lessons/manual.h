@@ -4,18 +4,47 @@
 
 #include "base.h"
 
+/* `dlab help`, `dlab guide`, the site and the README have the same groups. */
+struct manual_group {
+	const char *title;
+	const char *first_command; /* the group begins with it in all_commands */
+	const char *topics[12];    /* ends with NULL. A page in no list is in the last group */
+};
+
+/* The page that one kind of user reads first. */
+struct manual_start {
+	const char *topic, *purpose;
+};
+
+/* A topic that is the section "## HEADING" of a page. */
+struct manual_alias {
+	const char *name, *topic, *heading;
+};
+
+/* Each ends with an empty row. */
+extern const struct manual_group manual_groups[];
+extern const struct manual_start manual_starts[];
+extern const struct manual_alias manual_aliases[];
+
 struct manual_page {
 	char *topic, *title; /* owned */
+	const struct manual_group *group;
 };
 
 struct manual {
-	struct manual_page *pages; /* owned; sorted by topic */
+	struct manual_page *pages; /* owned; in the order of manual_groups */
 	size_t n;
 };
 
 /* Lists the installed pages. The list is empty if dlab's data files are missing. */
 void manual_open(struct manual *);
 void manual_close(struct manual *);
+/* Whether the topic is a page or an alias. */
 bool manual_has(const struct manual *, const char *topic);
+/* Whether `dlab guide WORD` shows a topic or a stage. A lab of that name would hide it. */
+bool names_topic_or_stage(const char *word);
+/* Appends the Markdown of a page, or of an alias's section; 0, or -1 and an error. */
+int manual_read(const char *topic, struct buf *, struct err *);
+const struct manual_group *manual_group_of(const char *topic);
 
 #endif

@@ -140,18 +140,6 @@ static long next_position(const char *folder)
 	return last + POSITION_STEP;
 }
 
-/* A lab of that name would hide the page from `dlab guide`. */
-static bool names_a_page(const char *id)
-{
-	struct manual manual;
-	manual_open(&manual);
-	bool taken = manual_has(&manual, id);
-	manual_close(&manual);
-	for (int stage = 1; stage <= STAGE_COUNT; stage++)
-		taken |= strcmp(stage_slug(stage), id) == 0;
-	return taken;
-}
-
 static int make_at(const char *home, const char *id, const struct options *o)
 {
 	char *folder = stage_folder(home, (int)o->stage);
@@ -217,7 +205,7 @@ static int run(int argc, char **argv)
 		return cmd_usage(&cmd_new_lab, "the name %s is reserved; choose another id", words.word[0]);
 	if (o.stage && strcmp(words.word[0], "parts") == 0)
 		return cmd_usage(&cmd_new_lab, "labs/parts holds the code that labs share; choose another id");
-	if (names_a_page(words.word[0]))
+	if (names_topic_or_stage(words.word[0]))
 		return cmd_usage(&cmd_new_lab, "%s is the name of a stage or a manual page; choose another id", words.word[0]);
 	char *home = dlab_home(&e);
 	if (!home)

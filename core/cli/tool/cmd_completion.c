@@ -63,6 +63,8 @@ static void add_pages(struct buf *b)
 	for (size_t i = 0; i < manual.n; i++)
 		buf_printf(b, "%s%s", i ? " " : "", manual.pages[i].topic);
 	manual_close(&manual);
+	for (const struct manual_alias *a = manual_aliases; a->name; a++)
+		buf_printf(b, " %s", a->name);
 }
 
 #define DEMOS_AND_FILES "@demos @files"

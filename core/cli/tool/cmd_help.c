@@ -3,6 +3,7 @@
 
 #include "catalogue.h"
 #include "cmd.h"
+#include "manual.h"
 
 extern const struct command cmd_help;
 
@@ -18,7 +19,12 @@ static int run(int argc, char **argv)
 		cmd_print_all(stdout);
 		return EXIT_PASSED;
 	}
-	const struct command *c = cmd_need(words.word[0]);
+	const char *word = words.word[0];
+	if (!cmd_find(word) && (names_topic_or_stage(word) || catalogue_lab(word))) {
+		fprintf(stderr, "dlab help: %s is a guide, not a command: run `dlab guide %s`\n", word, word);
+		return EXIT_USAGE;
+	}
+	const struct command *c = cmd_need(word);
 	if (!c)
 		return EXIT_USAGE;
 	cmd_print_help(c);

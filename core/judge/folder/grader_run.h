@@ -1,5 +1,5 @@
 /* grader_run.h - the functions of a part whose workload or checker is a grader program. They speak the protocol of
- * stages/manual/graders.md. */
+ * stages/manual/own-lab.md. */
 #ifndef DLAB_GRADER_RUN_H
 #define DLAB_GRADER_RUN_H
 
