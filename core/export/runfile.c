@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "demo_nodes.h"
 #include "fault_schedule.h"
 #include "maelstrom.h"
 #include "registry.h"
@@ -161,7 +162,7 @@ char **runfile_command(struct store_run *r)
 			argv = NULL;
 			break;
 		}
-		argv[i] = xstrdup(word);
+		argv[i] = demo_node_path(word);
 	}
 	json_decref(list);
 	return argv;

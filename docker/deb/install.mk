@@ -5,17 +5,17 @@ ZSH_DIR = $(DESTDIR)$(PREFIX)/share/zsh/site-functions
 LIB_DIR = $(DESTDIR)$(PREFIX)/lib/dlab
 SHARE_DIR = $(DESTDIR)$(PREFIX)/share/dlab
 
-# The nodes that the demos start, and the modules that they import, beside the solutions.
-DEMO_NODES = $(sort $(wildcard tests/nodes/demos/*.py) \
-	$(shell sed -n 's|^node: *\(tests/[^[:space:]]*\).*|\1|p' $(wildcard stages/*/*/*.scenario) /dev/null))
+# Demos of earlier releases started these nodes, so users' scenario files may name them.
+EARLIER_DEMO_NODES = $(wildcard $(patsubst %,tests/%.py,right/raft/paper right/pbft/n1_lies wrong/chat/shows_what_arrives \
+	wrong/exactly-once/retry_without_key wrong/raft-kv/reads_locally wrong/raft/commits_old_term))
 # SOLUTIONS=no leaves out the reference solutions, and the demo nodes, which are derived from them.
 SOLUTIONS ?= yes
 $(if $(filter yes no,$(SOLUTIONS)),,$(error SOLUTIONS must be yes or no))
-REFERENCES = $(if $(filter yes,$(SOLUTIONS)),solutions $(DEMO_NODES))
+REFERENCES = $(if $(filter yes,$(SOLUTIONS)),solutions $(EARLIER_DEMO_NODES))
 # Without them, the demos play from recordings. source.tar.gz has no demos to record.
 DEMOS = $(wildcard stages/*/*/*.scenario)
 RECORDINGS = $(if $(and $(filter no,$(SOLUTIONS)),$(wildcard solutions)),$(addprefix $(BUILD)/recordings/,$(notdir $(DEMOS:.scenario=.db))))
-$(BUILD)/recordings/%.db: $(BUILD)/dlab $(DEMOS) $(wildcard $(DEMO_NODES) solutions/*/python/*.py core/sdk/python/*.py)
+$(BUILD)/recordings/%.db: $(BUILD)/dlab $(DEMOS) $(wildcard solutions/demos/*.py solutions/*/python/*.py core/sdk/python/*.py)
 	@mkdir -p $(@D)
 	$(call say,RECORD,$@)work=$$(mktemp -d) && trap 'rm -rf "$$work"' EXIT && cd "$$work" && \
 	  DLAB_HOME="$(CURDIR)" PYTHONDONTWRITEBYTECODE=1 "$(abspath $<)" demo $* --record "$(abspath $@)" </dev/null

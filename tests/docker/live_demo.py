@@ -22,10 +22,10 @@ from test_demo_pace import END, HINT, Screen
 from what_if import agree, enter, run_files
 
 NETEM = "--netem" in sys.argv
-NODE_FILES = ("tests/right/raft/paper.py", "solutions/raft/python/raft.py", "core/sdk/python/dlab.py")
+NODE_FILES = ("solutions/demos/raft_paper.py", "solutions/raft/python/raft.py", "core/sdk/python/dlab.py")
 SLOW_NODE = """import sys
-sys.path[:0] = ["tests/right/raft", "core/sdk/python"]
-from paper import Paper, raft
+sys.path[:0] = ["solutions/demos", "core/sdk/python"]
+from raft_paper import Paper, raft
 raft.ELECTION_MIN_MS, raft.ELECTION_MAX_MS, raft.HEARTBEAT_MS, raft.RPC_MS = 4000, 8000, 1000, 20000
 raft.main(Paper)
 """

@@ -131,8 +131,8 @@ def wrong_links(path, text):
 @functools.lru_cache(maxsize=None)
 def sources(lab):
     """All that a lab's texts may speak of: its judge, its solutions, its starters, the SDKs."""
-    places = [f"labs/{lab}.c", f"labs/{lab}/*", "core/judge/parts/*", f"solutions/{lab}/*/*", f"stages/*/{lab}/start*",
-              f"stages/*/{lab}/start/*/*", "core/sdk/*/*", "core/judge/*/*.[ch]", "stages/manual/protocol.md"]
+    places = [f"labs/{lab}.c", f"labs/{lab}/*", f"solutions/{lab}/*/*", f"stages/*/{lab}/start*",
+              f"stages/*/{lab}/start/*/*", "core/sdk/*/*", "core/judge/**/*.[ch]", "stages/manual/protocol.md"]
     files = [path for place in places for path in ROOT.glob(place) if path.is_file()]
     return set(re.findall(r"\w+", " ".join(path.read_text(errors="replace") for path in files)))
 

@@ -87,7 +87,7 @@ class Packages(unittest.TestCase):
         return done.stdout
 
     def leaks(self, path, secrets):
-        references = [*(ROOT / "solutions").rglob("*"), *(ROOT / "tests/nodes/demos").glob("*.py"),
+        references = [*(ROOT / "solutions").rglob("*"),
                       *(self.top / "home/course/labs/shop").glob("solution/python/*")]
         # A passage from the middle also finds a copy that was renamed, or stored inside another file.
         texts = [p.read_bytes() for p in references if p.suffix in (".py", ".c", ".go", ".js", ".java", ".rs")]

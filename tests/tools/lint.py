@@ -143,7 +143,8 @@ def checks(paths: list[Path], scratch: Path) -> Iterator[Check]:
     for name, check in (("javascript", javascript_check), ("java", java_check), ("rust", rust_check)):
         if files[name]:
             yield check(*stage(files[name], name, scratch))
-    yield from (type_check(path) for path in files["python"] if ROOT / "tests" not in path.resolve().parents)
+    untyped = {ROOT / "tests", ROOT / "solutions/demos"}  # a demo node loads its base class by path, which mypy cannot
+    yield from (type_check(path) for path in files["python"] if untyped.isdisjoint(path.resolve().parents))
     if files["python"]:
         yield Check("flake8", ["flake8", *map(str, files["python"])])
     if files["shell"]:

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "demo_nodes.h"
 #include "files.h"
 #include "lab_folder.h"
 #include "reference.h"
@@ -55,7 +56,8 @@ static int lacks_solutions(const char *path, struct err *e)
 
 static int use_bundled_node(struct demo_cluster *c, const struct scenario *s, struct err *e)
 {
-	char *node = xasprintf("%s/%s", c->cwd, s->node);
+	char *named = xasprintf("%s/%s", c->cwd, s->node), *node = demo_node_path(named);
+	free(named);
 	add_word(c, xstrdup("python3"));
 	add_word(c, node);
 	if (file_exists(node))

@@ -21,7 +21,7 @@ from collections.abc import Callable, Iterable
 from types import ModuleType
 from typing import Any, NamedTuple
 
-SOLUTIONS = pathlib.Path(__file__).resolve().parents[3] / "solutions"
+SOLUTIONS = pathlib.Path(__file__).resolve().parents[2] / "solutions"
 
 
 def reference(lab: str, name: str = "") -> ModuleType:

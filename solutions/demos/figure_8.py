@@ -1,12 +1,9 @@
 """The node of the figure-8-right demo: the paper's Raft, which also draws its log and its commit rule.
 The logs are short, so each node has a column and each index a row."""
-import sys
 from collections.abc import Iterator
 
-from drawing import SOLUTIONS, Item, Picture, after_each_event, item
-
-sys.path.append(str(SOLUTIONS.parent / "tests/right/raft"))
-from paper import Paper, raft  # noqa: E402
+from drawing import Item, Picture, after_each_event, item
+from raft_paper import Paper, raft
 
 COLOURS = {"x": "orange", "y": "blue", "z": "teal"}
 
