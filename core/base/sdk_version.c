@@ -5,22 +5,10 @@
 #include <sys/stat.h>
 
 #include "files.h"
+#include "language_table.h"
 #include "workspace.h"
 
 enum { PROGRAM_MAX = 16 << 20 };
-
-static const struct sdk {
-	const char *file, *marker; /* the version number follows the marker */
-	bool marked;               /* always: a file without the marker is the learner's own */
-} sdks[] = {
-	{ "dlab.py", "\nSDK_VERSION = ", false },
-	{ "dlab.h", "\n#define DLAB_SDK_VERSION ", false },
-	{ "dlab.go", "\nconst SDKVersion = ", false },
-	{ "dlab.js", "\nconst SDK_VERSION = ", true },
-	{ "Dlab.java", " int SDK_VERSION = ", true },
-	{ "src/main/java/dlab/Dlab.java", " int SDK_VERSION = ", true },
-	{ "dlab.rs", "\npub const SDK_VERSION: u32 = ", true },
-};
 
 static char *join(const char *folder, const char *name)
 {
@@ -63,13 +51,15 @@ static int protocol_of(const struct buf *code)
 }
 
 /* SDK versions 1 and 2 have no marker. Each speaks the protocol with the same number. */
-static int version_of(const char *folder, const struct sdk *sdk)
+static int version_of(const char *folder, const struct language *l)
 {
-	struct buf code = read_code(folder, sdk->file);
-	const char *marker = find(&code, sdk->marker);
-	long version = marker ? strtol(marker + strlen(sdk->marker), NULL, 10) : 0;
+	if (!l->sdk_marker)
+		return 0;
+	struct buf code = read_code(folder, l->sdk[0].to);
+	const char *marker = find(&code, l->sdk_marker);
+	long version = marker ? strtol(marker + strlen(l->sdk_marker), NULL, 10) : 0;
 	if (version <= 0 || version > INT_MAX)
-		version = sdk->marked ? 0 : protocol_of(&code);
+		version = l->sdk_predates_marker ? protocol_of(&code) : 0;
 	buf_done(&code);
 	return (int)version;
 }
@@ -77,8 +67,8 @@ static int version_of(const char *folder, const struct sdk *sdk)
 int sdk_version_in(const char *folder)
 {
 	int oldest = 0;
-	for (size_t i = 0; i < ARRAY_LEN(sdks); i++) {
-		int version = version_of(folder, &sdks[i]);
+	for (size_t i = 0; language_at(i); i++) {
+		int version = version_of(folder, language_at(i));
 		if (version && (!oldest || version < oldest))
 			oldest = version;
 	}
@@ -87,11 +77,11 @@ int sdk_version_in(const char *folder)
 
 int sdk_check(const char *folder, struct err *e)
 {
-	for (size_t i = 0; i < ARRAY_LEN(sdks); i++) {
-		int version = version_of(folder, &sdks[i]);
+	for (size_t i = 0; language_at(i); i++) {
+		int version = version_of(folder, language_at(i));
 		if (version > SDK_CURRENT)
 			return err_set(e, "%s comes from a newer dlab (SDK version %d; this dlab supports up to %d). Upgrade dlab",
-				sdks[i].file, version, SDK_CURRENT);
+				language_at(i)->sdk[0].to, version, SDK_CURRENT);
 	}
 	return 0;
 }

@@ -258,10 +258,9 @@ static void measure_reference(struct compare *c, const struct reference *r)
 /* Measures languages from `*next` on, until there are `columns` columns. */
 static void measure_references(struct compare *c, size_t *next, size_t columns)
 {
-	static const char *const languages[] = { "python", "c", "go" };
 	struct reference r;
-	for (; *next < ARRAY_LEN(languages) && c->n < columns; ++*next) {
-		if (!reference_find(&r, c->home, c->lab, language_find(languages[*next])))
+	for (; reference_language_at(*next) && c->n < columns; ++*next) {
+		if (!reference_find(&r, c->home, c->lab, reference_language_at(*next)))
 			continue;
 		say_busy(c, r.language->title);
 		measure_reference(c, &r);

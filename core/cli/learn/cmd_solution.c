@@ -58,11 +58,10 @@ static bool is_earned(const struct workspace *w, const struct lab *lab, const st
 /* In the language of the workspace, if there is one; else in another. */
 static bool find(struct reference *r, const char *home, const struct lab *lab, const struct language *wanted)
 {
-	static const char *const others[] = { "python", "c", "go" };
 	if (wanted && reference_find(r, home, lab, wanted))
 		return true;
-	for (size_t i = 0; i < ARRAY_LEN(others); i++)
-		if (reference_find(r, home, lab, language_find(others[i])))
+	for (size_t i = 0; reference_language_at(i); i++)
+		if (reference_find(r, home, lab, reference_language_at(i)))
 			return true;
 	return false;
 }

@@ -138,13 +138,13 @@ static void check_lesson(struct check *c)
 
 static char **reference_words(struct check *c, struct err *e)
 {
-	static const char *const languages[] = { "python", "c", "go" };
 	if (lab_has_servers(c->lab))
 		return server_lab_command(c->lab, e);
-	for (size_t i = 0; i < ARRAY_LEN(languages); i++) {
+	for (size_t i = 0; reference_language_at(i); i++) {
+		const struct language *language = reference_language_at(i);
 		struct reference r;
-		const char *folder = arena_printf(&c->arena, "%s/" LAB_SOLUTION "/%s", c->folder, languages[i]);
-		if (!reference_of_folder(&r, folder, c->lab, language_find(languages[i])))
+		const char *folder = arena_printf(&c->arena, "%s/" LAB_SOLUTION "/%s", c->folder, language->name);
+		if (!reference_of_folder(&r, folder, c->lab, language))
 			continue;
 		char **words = reference_command(&r, c->home, c->scratch, e);
 		reference_done(&r);

@@ -1,41 +1,11 @@
-/* language.h - what differs between the languages of a workspace, and the starter of a lab in one of them. */
+/* language.h - the language and layout of a workspace, and the starter of a lab in it. */
 #ifndef DLAB_LANGUAGE_H
 #define DLAB_LANGUAGE_H
 
 #include "json.h"
 #include "lab.h"
+#include "language_table.h"
 
-struct sdk_file {
-	const char *from; /* under core/sdk/ */
-	const char *to;   /* in the workspace */
-	bool optional;
-};
-
-struct text_file {
-	const char *to, *text;
-};
-
-struct language {
-	const char *name, *title, *ending;
-	const char *folder;       /* of its solutions, and under core/sdk/ */
-	const char *starter;      /* the file that is made from a lab's calls: "%s.py" */
-	const char *template;     /* what it is made from: "start.py.in" */
-	struct sdk_file sdk[12];  /* ended by one without `from` */
-	struct text_file texts[2];
-	/* Words with %s for the lab, %p for its Java package, %f for the starter's main file; ended by NULL. */
-	const char *run[12], *build[8];
-	const char *first_file;   /* what a learner opens: "%s/%f" */
-	const char *sources;      /* the folder inside a lab that holds its code: "src"; NULL: the lab's own */
-	const char *lab_folder;   /* where a lab's files are: "src/main/java/%p"; NULL: "%s" */
-	int (*convert)(const char *path, struct err *); /* adapts a new source file to an earlier layout; or NULL */
-	const char *ignored;      /* further lines of .gitignore; or NULL */
-	bool commonjs;            /* dlab's ES modules are converted as they are copied */
-	bool cargo;               /* each lab is a member of a Cargo workspace */
-	const char *makefile;     /* of an earlier layout of the language `folder`: the file that identifies it */
-};
-
-/* NULL when there are no starters in it. Static. */
-const struct language *language_find(const char *name);
 /* Like language_find, with the layout that an existing workspace has. `doc` is its dlab.json. */
 const struct language *language_in_workspace(const char *name, const char *root, const json_t *doc);
 /* The one in which there are solutions for such a workspace; NULL: there is none. */

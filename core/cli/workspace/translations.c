@@ -34,9 +34,8 @@ static bool starts_with(const char *text, const char *prefix)
 
 const struct language *translation_row_language(struct slice line)
 {
-	static const char *const names[] = { "python", "go", "c", "javascript", "java", "rust" };
-	for (size_t i = 0; i < ARRAY_LEN(names) && line.n > TRANSLATION_LABEL_WIDTH; i++) {
-		const struct language *language = language_find(names[i]);
+	for (size_t i = 0; language_at(i) && line.n > TRANSLATION_LABEL_WIDTH; i++) {
+		const struct language *language = language_of_solutions(language_at(i)->name);
 		char label[2 * TRANSLATION_LABEL_WIDTH];
 		snprintf(label, sizeof label, "    %-*s", TRANSLATION_LABEL_WIDTH - 4, language->title);
 		if (memcmp(line.s, label, TRANSLATION_LABEL_WIDTH) == 0)
@@ -227,7 +226,7 @@ static bool is_short_form(const char *python)
 	static const char *const names[] = { "rpc", "save", "load", "node_ids", "reply_error", "cancel_timer",
 		"random_unit", "show_all", "data_dir" };
 	struct slice word = { python, word_length(python) };
-	for (size_t i = 0; i < ARRAY_LEN(names); i++)
+	for (size_t i = 0; language_at(i); i++)
 		if (slice_is(word, names[i]))
 			return strchr("([", python[word.n]) != NULL; /* or the end */
 	return starts_with(python, "now()") || starts_with(python, "wall()");

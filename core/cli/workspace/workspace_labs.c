@@ -7,6 +7,7 @@
 #include "cargo_workspace.h"
 #include "commonjs.h"
 #include "files.h"
+#include "java_flat.h"
 #include "sdk_version.h"
 #include "server_lab.h"
 
@@ -48,8 +49,8 @@ int workspace_copy_sdk(const char *home, const struct language *language, const 
 		char *from = xasprintf("%s/core/sdk/%s", home, f->from), *to = xasprintf("%s/%s", folder, f->to);
 		if (!file_exists(to) && !(f->optional && !file_exists(from))) {
 			rc = file_copy_new(from, to, e);
-			if (rc == 0 && language->convert && strstr(f->to, language->ending))
-				rc = language->convert(to, e);
+			if (rc == 0 && language->flat && strstr(f->to, language->ending))
+				rc = java_flat_convert(to, e);
 			if (rc == 0 && language->commonjs)
 				rc = commonjs_convert(to, e);
 		}

@@ -7,6 +7,8 @@
 #include <strings.h>
 #include <sys/stat.h>
 
+#include "language_table.h"
+
 void file_list_add(struct arena *a, struct file_list *list, const char *path)
 {
 	list->path = arena_room(a, list->path, list->n, &list->cap, sizeof *list->path);
@@ -142,11 +144,12 @@ bool path_is_java_sdk(const char *path)
 
 bool path_is_own_source(const char *path)
 {
-	if (path_is_java_sdk(path))
+	static const char libraries[] = "vendor vendored _vendor third_party third-party thirdparty 3rdparty external "
+		"deps node_modules site-packages target cJSON.c cJSON.h jsmn.h uthash.h json.hpp stb_ds.h";
+	if (!path_is_source(path) || path_is_java_sdk(path) || path_through(path, libraries))
 		return false;
-	return path_is_source(path) && !path_through(path, "dlab.py dlab.h dlab.c dlab_hmac.h dlab.go dlab.js Dlab.java "
-		"Json.java dlab.rs dlab_json.rs dlab_validate.py dlab_validate.h dlab_validate.go vendor vendored "
-		"dlab_convert.rs dlab_hmac.rs JsonRecords.java NodeFuture.java "
-		"_vendor third_party third-party thirdparty 3rdparty external deps node_modules site-packages target "
-		"cJSON.c cJSON.h jsmn.h uthash.h json.hpp stb_ds.h");
+	for (size_t i = 0; sdk_source_at(i); i++)
+		if (path_through(path, sdk_source_at(i)))
+			return false;
+	return true;
 }

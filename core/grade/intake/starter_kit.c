@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "files.h"
+#include "language_table.h"
 #include "workspace.h"
 
 enum { SOURCE_BYTES = 1 << 20 };
@@ -29,13 +30,11 @@ static int make_workspace(const char *folder, const char *language, const char *
 
 int starter_kit_make(const char *folder, const char *course, struct err *e)
 {
-	static const char *const languages[] = { "python", "c", "go", "javascript", "java", "java-flat", "rust",
-		"rust-make", "python-threads", "goroutines", "javascript-commonjs" };
 	tree_remove(folder, &(struct err){ "" });
 	int rc = folder_make(folder, e);
-	for (size_t i = 0; i < ARRAY_LEN(languages) && rc == 0; i++) {
-		char *workspace = xasprintf("%s/%s", folder, languages[i]);
-		rc = make_workspace(workspace, languages[i], course, e);
+	for (size_t i = 0; language_at(i) && rc == 0; i++) {
+		char *workspace = xasprintf("%s/%s", folder, language_at(i)->name);
+		rc = make_workspace(workspace, language_at(i)->name, course, e);
 		free(workspace);
 	}
 	return rc;
