@@ -20,7 +20,7 @@ struct language {
 	const char *folder;       /* of its solutions, and under core/sdk/ */
 	const char *starter;      /* the file that is made from a lab's calls: "%s.py" */
 	const char *template;     /* what it is made from: "start.py.in" */
-	struct sdk_file sdk[12];  /* ended by one without `from` */
+	struct sdk_file sdk[16];  /* ended by one without `from` */
 	struct text_file texts[2];
 	/* Words with %s for the lab, %p for its Java package, %f for the starter's main file; ended by NULL. */
 	const char *run[12], *build[8];

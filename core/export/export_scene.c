@@ -2,6 +2,7 @@
 
 #include <stdlib.h>
 
+#include "compare.h"
 #include "moment.h"
 #include "rows.h"
 #include "text.h"
@@ -68,12 +69,6 @@ static uint64_t last_near(uint64_t ordinal, uint64_t reach)
 	return ordinal + reach / 4;
 }
 
-static int compare_ordinals(const void *a, const void *b)
-{
-	const uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-	return x < y ? -1 : x > y;
-}
-
 /* How many events are within reach of the evidence; the ordinals are sorted. */
 static uint64_t count_near(const struct reading *r, uint64_t reach)
 {
@@ -96,7 +91,7 @@ static uint64_t count_near(const struct reading *r, uint64_t reach)
 static void choose_reach(struct reading *r)
 {
 	uint64_t step = UINT64_C(1) << 32;
-	qsort(r->ordinal, r->evidence_n, sizeof *r->ordinal, compare_ordinals);
+	qsort(r->ordinal, r->evidence_n, sizeof *r->ordinal, compare_uint64);
 	for (r->reach = 0; step; step /= 2)
 		if (count_near(r, r->reach + step) <= r->x->most)
 			r->reach += step;

@@ -3,6 +3,7 @@
 #include <ctype.h>
 
 #include "canon.h"
+#include "compare.h"
 #include "proto.h"
 #include "text.h"
 
@@ -18,24 +19,20 @@ bool body_key_is_id(struct slice key)
 	return slice_is(key, "msg_id") || slice_is(key, "in_reply_to");
 }
 
-static bool ends_with(struct slice text, const char *end)
-{
-	return text.n >= strlen(end) && memcmp(text.s + text.n - strlen(end), end, strlen(end)) == 0;
-}
-
 static bool follows_id_key(struct slice before)
 {
-	while (ends_with(before, " ") || ends_with(before, ":"))
+	while (slice_ends_with(before, " ") || slice_ends_with(before, ":"))
 		before.n--;
-	return ends_with(before, "\"msg_id\"") || ends_with(before, "\"in_reply_to\"");
+	return slice_ends_with(before, "\"msg_id\"") || slice_ends_with(before, "\"in_reply_to\"");
 }
 
 /* Such as \n or \u000a in a JSON string, whose last letter is no part of a word. */
 static bool ends_in_control_escape(struct slice text)
 {
 	struct slice head = { text.s, text.n ? text.n - 1 : 0 };
-	return ends_with(text, "\\n") || ends_with(text, "\\r") || ends_with(text, "\\t") || ends_with(head, "\\u000") ||
-		ends_with(head, "\\u001");
+	return slice_ends_with(text, "\\n") || slice_ends_with(text, "\\r") || slice_ends_with(text, "\\t") ||
+		slice_ends_with(head, "\\u000") ||
+		slice_ends_with(head, "\\u001");
 }
 
 static bool is_whole_word(struct slice text, size_t at, size_t end)

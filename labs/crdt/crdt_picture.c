@@ -1,6 +1,7 @@
 /* crdt_picture.c - the value at each replica, as replicas diverge and converge. */
 #include <stdlib.h>
 
+#include "compare.h"
 #include "parts/pictures.h"
 
 enum { ELEMENTS, VALUES };
@@ -12,12 +13,6 @@ struct replica_reads {
 	uint64_t hash[NODES_MAX]; /* of the value that each last returned, which its cell may shorten */
 };
 
-static int ascending(const void *a, const void *b)
-{
-	int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-	return (x > y) - (x < y);
-}
-
 /* Prints "{0..8,11}", or nothing if the list is too long or has more than integers. */
 static void print_set(struct buf *b, struct slice list)
 {
@@ -27,7 +22,7 @@ static void print_set(struct buf *b, struct slice list)
 	for (size_t pos = 0; json_item_next(list, &pos, &item); n++)
 		if (n == SORTED_MAX || !slice_int(item, &element[n]))
 			return;
-	qsort(element, n, sizeof *element, ascending);
+	qsort(element, n, sizeof *element, compare_int64);
 	buf_str(b, "{");
 	for (size_t i = 0; i < n; i++) {
 		size_t first = i;

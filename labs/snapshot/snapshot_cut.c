@@ -88,11 +88,6 @@ static const char refusal_hint[] = "{a} refused a restore while this snapshot wa
 
 /* --- following the messages --- */
 
-static bool has_type(struct play *p, const struct event *e, const char *type)
-{
-	return slice_is(trace_type_name(play_trace(p), e->type), type);
-}
-
 static bool read_int(struct play *p, const struct event *e, const char *key, int64_t *value)
 {
 	return slice_int(json_member(e->text, key), value) || json_whole(json_get(play_json(p, e->text), key), value);
@@ -151,7 +146,7 @@ static void on_marker(struct epoch *x, struct play *p, const struct event *e)
 
 static void on_arrival(struct epoch *x, struct play *p, const struct event *sent, const struct event *e)
 {
-	struct snapshot *s = has_type(p, sent, "marker") ? snapshot_of_marker(x, p, sent) : NULL;
+	struct snapshot *s = event_is(p, sent, "marker") ? snapshot_of_marker(x, p, sent) : NULL;
 	if (s) {
 		marker_of(p, s, e->src, e->dst)->arrived = e->seq;
 		note_trigger(s, e);
@@ -166,13 +161,13 @@ void snapshot_watch(struct epoch *x, struct play *p, const struct event *e)
 	const struct lanes *l = play_lanes(p);
 	if (!e->msg || !lane_is_node(l, e->dst) || e->src == e->dst)
 		return;
-	if (lane_is_client(l, e->src) && (e->kind == EVENT_CALL || e->kind == EVENT_SEND) && has_type(p, e, "snapshot"))
+	if (lane_is_client(l, e->src) && (e->kind == EVENT_CALL || e->kind == EVENT_SEND) && event_is(p, e, "snapshot"))
 		on_request(x, p, e);
 	if (!lane_is_node(l, e->src))
 		return;
-	if (e->kind == EVENT_SEND && has_type(p, e, "deposit"))
+	if (e->kind == EVENT_SEND && event_is(p, e, "deposit"))
 		on_deposit(x, p, e);
-	if (e->kind == EVENT_SEND && has_type(p, e, "marker"))
+	if (e->kind == EVENT_SEND && event_is(p, e, "marker"))
 		on_marker(x, p, e);
 	if (e->kind == EVENT_RECV && trace_message(play_trace(p), e->msg))
 		on_arrival(x, p, trace_message(play_trace(p), e->msg), e);

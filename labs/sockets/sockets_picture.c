@@ -1,4 +1,5 @@
 /* sockets_picture.c - the bytes on each connection, from the steps that sock.c records. */
+#include "compare.h"
 #include "parts/pictures.h"
 
 static bool take_prefix(struct slice *s, const char *prefix)
@@ -32,12 +33,6 @@ static void add_bytes(const struct observation *o, struct chart_column *c, const
 	put(o, c, row, look, chart_printf("%lld byte%s", (long long)before + more, before + more == 1 ? "" : "s").s);
 }
 
-static bool ends_with(struct slice s, const char *end)
-{
-	size_t n = strlen(end);
-	return s.n >= n && !memcmp(s.s + s.n - n, end, n);
-}
-
 /* If the verdict is about what a client received, the client's own steps are not the fault. */
 static bool is_client_action(const struct observation *o)
 {
@@ -54,7 +49,7 @@ static void draw_framing(const struct observation *o, struct slice client, struc
 {
 	uint64_t connection = (uint64_t)o->event->arg;
 	picture_end_bar(o, connection, memmem(sent.s, sent.n, "\\n", 2) ? "newline ends it" : "");
-	if (ends_with(sent, "\"") && !ends_with(sent, "\\n\""))
+	if (slice_ends_with(sent, "\"") && !slice_ends_with(sent, "\\n\""))
 		picture_bar(o, o->node, connection, CHART_ORANGE, chart_printf("%.*s's partial line", SLICE_ARG(client)).s);
 }
 
@@ -65,7 +60,7 @@ static void step(const struct observation *o)
 		return;
 	text = (struct slice){ text.s + name.n + 1, text.n - name.n - 1 };
 	bool sent = take_prefix(&text, "sent "), received = !sent && take_prefix(&text, "received ");
-	bool half_close = slice_is(text, "shut down its sending side"), eof = ends_with(text, "reached end of file");
+	bool half_close = slice_is(text, "shut down its sending side"), eof = slice_ends_with(text, "reached end of file");
 	struct chart_column *c = picture_column(o, 0, chart_text_of(name).s, 0);
 	if (!c)
 		return;
@@ -97,7 +92,7 @@ static void step(const struct observation *o)
 		picture_point(o, client, o->node, CHART_TAN, silent ? "end of file, no reply" : "end of file");
 	if (sent)
 		draw_framing(o, name, text);
-	else if (half_close || eof || ends_with(text, " the connection"))
+	else if (half_close || eof || slice_ends_with(text, " the connection"))
 		picture_end_bar(o, (uint64_t)o->event->arg, half_close ? "end of file ends it" : "");
 }
 

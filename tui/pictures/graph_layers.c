@@ -5,6 +5,7 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "graph.h"
 
 struct search {
@@ -63,23 +64,18 @@ static void find_longest_paths(const struct search *s)
 	}
 }
 
-static int by_value(const void *a, const void *b)
-{
-	return *(const int *)a - *(const int *)b;
-}
-
 static void remove_empty_layers(struct graph *g)
 {
 	int used[DRAWING_ITEMS];
 	for (int i = 0; i < g->vertices; i++)
 		used[i] = g->vertex[i].layer;
-	qsort(used, (size_t)g->vertices, sizeof *used, by_value);
+	qsort(used, (size_t)g->vertices, sizeof *used, compare_int);
 	g->layers = 0;
 	for (int i = 0; i < g->vertices; i++)
 		if (!i || used[i] != used[i - 1])
 			used[g->layers++] = used[i];
 	for (int i = 0; i < g->vertices; i++) {
-		const int *found = bsearch(&g->vertex[i].layer, used, (size_t)g->layers, sizeof *used, by_value);
+		const int *found = bsearch(&g->vertex[i].layer, used, (size_t)g->layers, sizeof *used, compare_int);
 		g->vertex[i].layer = (int)(found - used);
 	}
 }

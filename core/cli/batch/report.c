@@ -16,6 +16,7 @@
 
 #include "catalogue.h"
 #include "debugger_choice.h"
+#include "export.h"
 #include "out_of_memory.h"
 #include "start_report.h"
 #include "text.h"
@@ -600,26 +601,9 @@ json_t *report_json(const struct lab_report *l)
 static void xml_text(FILE *f, const char *s)
 {
 	struct buf b = BUF_EMPTY;
-	buf_json_string(&b, slice_of(s ? s : "")); /* makes it valid UTF-8; escapes are read back */
-	json_t *clean = json_loadb(b.s, b.n, JSON_DECODE_ANY, NULL);
+	export_add_xml(&b, slice_of(s));
+	fputs(buf_cstr(&b), f);
 	buf_done(&b);
-	const char *text = json_string_value(clean);
-	for (const char *at = text ? text : ""; *at; at++) {
-		unsigned char c = (unsigned char)*at;
-		if (strncmp(at, "\xef\xbf\xbe", 3) == 0 || strncmp(at, "\xef\xbf\xbf", 3) == 0)
-			at += 2;
-		else if (c == '<')
-			fputs("&lt;", f);
-		else if (c == '>')
-			fputs("&gt;", f);
-		else if (c == '&')
-			fputs("&amp;", f);
-		else if (c == '"')
-			fputs("&quot;", f);
-		else if (c >= 0x20 || c == '\n' || c == '\t')
-			fputc(c, f);
-	}
-	json_decref(clean);
 }
 
 static void junit_problem(FILE *f, const struct lab_report *l, const struct test_report *t)

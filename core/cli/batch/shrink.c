@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <sys/resource.h>
 
+#include "compare.h"
 #include "ddmin.h"
 #include "jobs.h"
 #include "shrink_search.h"
@@ -149,12 +150,6 @@ static int64_t first_failure(struct round *r, size_t all)
 	return (int64_t)all;
 }
 
-static int by_number(const void *a, const void *b)
-{
-	uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
-	return x < y ? -1 : x > y;
-}
-
 /* Adds to `base` every fault except those in `kept`, which is sorted. */
 static void skip_other_faults(struct skip_set *skip, const struct skip_set *base, const uint32_t *kept, size_t n)
 {
@@ -204,7 +199,7 @@ void shrink_skip(const struct shrink *s, const uint32_t *kept, size_t n, struct 
 {
 	uint32_t *sorted = xmalloc((n + 1) * sizeof *sorted);
 	memcpy(sorted, kept, n * sizeof *sorted);
-	qsort(sorted, n, sizeof *sorted, by_number);
+	qsort(sorted, n, sizeof *sorted, compare_uint32);
 	if (s->faults_only)
 		skip_other_faults(skip, &s->spec.skip, sorted, n);
 	else
@@ -273,7 +268,7 @@ int shrink_run(struct shrink *s, const uint32_t *parts, size_t n, struct err *e)
 	s->fixes_times = s->kept_fixes_times || s->failure;
 	int rc = !s->faults_only ? shrink_search(s, try_candidates) : ddmin(items, &n, try_candidates, s);
 	s->fixes_times = s->kept_fixes_times;
-	qsort(s->kept, s->kept_n, sizeof *s->kept, by_number);
+	qsort(s->kept, s->kept_n, sizeof *s->kept, compare_uint32);
 	s->err = NULL;
 	free(items);
 	return rc == 0 ? 0 : e->text[0] ? -1 : 1;

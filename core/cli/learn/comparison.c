@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "compare.h"
 #include "jobs.h"
 #include "kv_benchmark.h"
 #include "ledger_benchmark.h"
@@ -93,15 +94,9 @@ static bool read_job(void *batch, size_t i, struct job *job)
 	return b->rc == 0;
 }
 
-static int ascending(const void *a, const void *b)
-{
-	double x = *(const double *)a, y = *(const double *)b;
-	return (x > y) - (x < y);
-}
-
 static struct figure_range range_of(double *values, int n)
 {
-	qsort(values, (size_t)n, sizeof *values, ascending);
+	qsort(values, (size_t)n, sizeof *values, compare_double);
 	return (struct figure_range){ (values[(n - 1) / 2] + values[n / 2]) / 2, values[0], values[n - 1] };
 }
 

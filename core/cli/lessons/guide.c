@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "catalogue.h"
+#include "compare.h"
 #include "course_lesson.h"
 #include "files.h"
 #include "markdown_source.h"
@@ -63,22 +64,16 @@ static struct slice first_line(struct slice text)
 	return (struct slice){ text.s, end ? (size_t)(end - text.s) + 1 : text.n };
 }
 
-static bool begins(struct slice s, const char *with)
-{
-	size_t n = strlen(with);
-	return s.n >= n && memcmp(s.s, with, n) == 0;
-}
-
 /* "## Part 2, log: one log" is the heading of `log`. */
 static bool heads_part(struct slice line, const char *part)
 {
-	const char *comma = begins(line, "## Part ") ? memchr(line.s, ',', line.n) : NULL;
+	const char *comma = slice_starts_with(line, "## Part ") ? memchr(line.s, ',', line.n) : NULL;
 	if (!comma)
 		return false;
 	struct slice rest = { comma + 1, (size_t)(line.s + line.n - comma - 1) };
 	while (rest.n && *rest.s == ' ')
 		rest = (struct slice){ rest.s + 1, rest.n - 1 };
-	return begins(rest, part) && rest.n > strlen(part) && rest.s[strlen(part)] == ':';
+	return slice_starts_with(rest, part) && rest.n > strlen(part) && rest.s[strlen(part)] == ':';
 }
 
 /* From the heading that `heads` says is the one, up to the next. */
@@ -88,9 +83,9 @@ static struct slice find_section(struct slice text, bool (*heads)(struct slice, 
 	bool in_code = false;
 	while (text.n) {
 		struct slice line = first_line(text);
-		if (begins(line, "```"))
+		if (slice_starts_with(line, "```"))
 			in_code = !in_code;
-		if (!in_code && begins(line, "## ")) {
+		if (!in_code && slice_starts_with(line, "## ")) {
 			if (found.s)
 				break;
 			if (heads(line, name))
@@ -128,7 +123,7 @@ static size_t item_mark(struct slice line)
 	size_t digits = 0;
 	while (digits < line.n && line.s[digits] >= '0' && line.s[digits] <= '9')
 		digits++;
-	if (begins(line, "- "))
+	if (slice_starts_with(line, "- "))
 		return 2;
 	return digits && digits + 1 < line.n && line.s[digits] == '.' && line.s[digits + 1] == ' ' ? digits + 2 : 0;
 }
@@ -148,7 +143,7 @@ bool guide_next_item(struct slice *section, struct buf *b)
 	while (section->n) {
 		struct slice line = first_line(*section);
 		size_t mark = item_mark(line);
-		if (inside && !begins(line, " "))
+		if (inside && !slice_starts_with(line, " "))
 			break;
 		if (inside)
 			buf_char(b, ' ');

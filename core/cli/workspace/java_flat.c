@@ -1,13 +1,9 @@
 #include "java_flat.h"
 
+#include "compare.h"
 #include "files.h"
 
 enum { SOURCE_MAX = 1 << 20 };
-
-static bool starts_with(const char *line, const char *prefix)
-{
-	return strncmp(line, prefix, strlen(prefix)) == 0;
-}
 
 int java_flat_convert(const char *path, struct err *e)
 {

@@ -3,6 +3,7 @@
 #include <glob.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "files.h"
 #include "lab_folder.h"
 #include "registry.h"
@@ -92,11 +93,6 @@ int reference_read(const struct reference *r, size_t file, struct buf *text, str
 
 /* --- the head --- */
 
-static bool begins(struct slice s, const char *with)
-{
-	return s.n >= strlen(with) && memcmp(s.s, with, strlen(with)) == 0;
-}
-
 static struct slice behind(struct slice s, size_t n)
 {
 	n = n < s.n ? n : s.n;
@@ -124,7 +120,7 @@ static const struct comment {
 static const struct comment *comment_at(struct slice source)
 {
 	for (size_t i = 0; i < ARRAY_LEN(comments); i++)
-		if (begins(source, comments[i].begin))
+		if (slice_starts_with(source, comments[i].begin))
 			return &comments[i];
 	return NULL;
 }
@@ -140,7 +136,7 @@ static struct slice take_comment(struct slice *source, const struct comment *c)
 		*source = behind(*source, all.n + strlen(c->end));
 		return all;
 	}
-	while (begins(*source, c->line))
+	while (slice_starts_with(*source, c->line))
 		take_line(source);
 	return (struct slice){ from, (size_t)(source->s - from) };
 }
@@ -161,7 +157,7 @@ static void add_line(struct buf *b, struct slice line, bool drawn)
 
 void reference_head(struct slice *source, struct buf *b)
 {
-	if (begins(*source, "#!"))
+	if (slice_starts_with(*source, "#!"))
 		take_line(source);
 	const struct comment *c = comment_at(*source);
 	if (!c)
@@ -170,18 +166,18 @@ void reference_head(struct slice *source, struct buf *b)
 	bool blank = true, drawn = false;
 	for (bool first = true; text.n; first = false) {
 		struct slice line = take_line(&text);
-		if (!first && begins(line, c->line))
+		if (!first && slice_starts_with(line, c->line))
 			line = behind(line, strlen(c->line));
 		bool empty = strspn(line.s, " \t") >= line.n;
-		if (*c->line && begins(line, " "))
+		if (*c->line && slice_starts_with(line, " "))
 			line = behind(line, 1);
 		if (blank)
-			drawn = !empty && (begins(line, "  ") || begins(line, "\t"));
+			drawn = !empty && (slice_starts_with(line, "  ") || slice_starts_with(line, "\t"));
 		add_line(b, line, drawn && !empty);
 		blank = empty;
 	}
 	buf_char(b, '\n');
-	while (begins(*source, "\n"))
+	while (slice_starts_with(*source, "\n"))
 		take_line(source);
 }
 
@@ -208,10 +204,10 @@ static size_t count_lines(struct slice text, bool python)
 		struct slice line = without_blanks(take_line(&text));
 		if (inside) {
 			inside = !has(line, close);
-		} else if (begins(line, open)) {
+		} else if (slice_starts_with(line, open)) {
 			inside = !has(behind(line, strlen(open)), close);
 		} else {
-			n += line.n && !begins(line, line_mark);
+			n += line.n && !slice_starts_with(line, line_mark);
 		}
 	}
 	return n;

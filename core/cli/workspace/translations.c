@@ -4,6 +4,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 
+#include "compare.h"
+
 enum { PLACEHOLDERS_MAX = 8 };
 
 struct match {
@@ -26,11 +28,6 @@ void translations_done(struct translations *t)
 }
 
 /* --- reading --- */
-
-static bool starts_with(const char *text, const char *prefix)
-{
-	return strncmp(text, prefix, strlen(prefix)) == 0;
-}
 
 const struct language *translation_row_language(struct slice line)
 {

@@ -7,6 +7,7 @@
 #include <strings.h>
 #include <sys/stat.h>
 
+#include "compare.h"
 #include "language_table.h"
 
 void file_list_add(struct arena *a, struct file_list *list, const char *path)
@@ -15,15 +16,10 @@ void file_list_add(struct arena *a, struct file_list *list, const char *path)
 	list->path[list->n++] = arena_printf(a, "%s", path);
 }
 
-static int by_path(const void *a, const void *b)
-{
-	return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 static struct file_list sorted(struct file_list list)
 {
 	if (list.n)
-		qsort(list.path, list.n, sizeof *list.path, by_path);
+		qsort(list.path, list.n, sizeof *list.path, compare_string);
 	return list;
 }
 

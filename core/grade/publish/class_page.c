@@ -4,6 +4,7 @@
 
 #include "adjustments.h"
 #include "assignments.h"
+#include "compare.h"
 #include "files.h"
 #include "forms.h"
 #include "grade_html.h"
@@ -15,12 +16,6 @@ enum { BINS = 10, TESTS_SHOWN = 10 };
 
 #define LINK "<a href=\"students/%u/index.html\">%s</a>"
 #define BAR "<td><div class=\"bar\" style=\"width:%d%\"></div></td></tr>\n"
-
-static int ascending(const void *a, const void *b)
-{
-	double x = *(const double *)a, y = *(const double *)b;
-	return (x > y) - (x < y);
-}
 
 static double points_possible(const struct class_results *r)
 {
@@ -37,7 +32,7 @@ static void add_summary(struct buf *b, const struct class_results *r)
 	for (size_t i = 0; i < r->n; i++)
 		if (!*r->student[i].problem)
 			sum += scores[n++] = r->student[i].total;
-	qsort(scores, n, sizeof *scores, ascending);
+	qsort(scores, n, sizeof *scores, compare_double);
 	grade_html(b, "<p class=\"about\">%d of %d submissions graded.", (int)n, (int)r->n);
 	if (n)
 		grade_html(b, " Median %p and mean %p, out of %p points.", (scores[(n - 1) / 2] + scores[n / 2]) / 2,

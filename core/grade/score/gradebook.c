@@ -320,6 +320,18 @@ int gradebook_put_identity(struct gradebook *g, const char *who, const json_t *i
 	return rc;
 }
 
+/* Returns `all`, or frees it and returns NULL if the query failed. */
+static json_t *finish_query(struct gradebook *g, sqlite3_stmt *q, int code, json_t *all, struct err *e)
+{
+	if (code != SQLITE_DONE) {
+		failed(g, e);
+		json_decref(all);
+		all = NULL;
+	}
+	sqlite3_finalize(q);
+	return all;
+}
+
 json_t *gradebook_identities(struct gradebook *g, struct err *e)
 {
 	sqlite3_stmt *q = ask(g, "SELECT who, coalesce(identity, '') FROM (SELECT who FROM attempts UNION "
@@ -335,13 +347,7 @@ json_t *gradebook_identities(struct gradebook *g, struct err *e)
 		}
 		json_object_set_new_nocheck(all, who, identity);
 	}
-	if (code != SQLITE_DONE) {
-		failed(g, e);
-		json_decref(all);
-		all = NULL;
-	}
-	sqlite3_finalize(q);
-	return all;
+	return finish_query(g, q, code, all, e);
 }
 
 #define OF_LAB " WHERE who = ?1 AND lab = ?2"
@@ -377,13 +383,7 @@ json_t *gradebook_digests(struct gradebook *g, struct err *e)
 		json_object_set_new_nocheck(json_get(all, who), (const char *)sqlite3_column_text(q, 1),
 			json_string_nocheck((const char *)sqlite3_column_text(q, 2)));
 	}
-	if (code != SQLITE_DONE) {
-		failed(g, e);
-		json_decref(all);
-		all = NULL;
-	}
-	sqlite3_finalize(q);
-	return all;
+	return finish_query(g, q, code, all, e);
 }
 
 int gradebook_restart(struct gradebook *g, const char *who, const char *lab, const char *digest, struct err *e)

@@ -4,6 +4,7 @@
 #include <fnmatch.h>
 #include <stdlib.h>
 
+#include "compare.h"
 #include "file_list.h"
 #include "files.h"
 #include "key_index.h"
@@ -161,18 +162,12 @@ void marks_add(struct buf *to, const char *folder, struct file_list files, enum 
 	arena_done(&a);
 }
 
-static int by_number(const void *a, const void *b)
-{
-	uint32_t x = *(const uint32_t *)a, y = *(const uint32_t *)b;
-	return (x > y) - (x < y);
-}
-
 void marks_sort(struct buf *b)
 {
 	uint32_t *m = (uint32_t *)(void *)b->s;
 	size_t n = b->n / sizeof *m, kept = 0;
 	if (n)
-		qsort(m, n, sizeof *m, by_number);
+		qsort(m, n, sizeof *m, compare_uint32);
 	for (size_t i = 0; i < n; i++)
 		if (kept == 0 || m[kept - 1] != m[i])
 			m[kept++] = m[i];
@@ -183,7 +178,7 @@ void marks_sort(struct buf *b)
 
 static bool has(const struct marks *m, uint32_t mark)
 {
-	return m->n && bsearch(&mark, m->mark, m->n, sizeof mark, by_number);
+	return m->n && bsearch(&mark, m->mark, m->n, sizeof mark, compare_uint32);
 }
 
 /* A radix sort, whose time is proportional to the size of the class. */

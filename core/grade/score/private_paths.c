@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "compare.h"
 #include "file_list.h"
 #include "files.h"
 #include "registry.h"
@@ -16,11 +17,6 @@ static const struct { char character; const char *form; } escapes[] = {
 	{ '&', "&amp;" }, { '&', "\\u0026" }, { '<', "&lt;" }, { '<', "\\u003c" }, { '>', "&gt;" }, { '"', "&quot;" },
 	{ '"', "\\\"" }, { '\\', "\\\\" }, { '\'', "&#39;\\&#39;&#39;" }, { '\'', "'\\''" }, { '\'', "&#39;" },
 };
-
-static bool starts_with(const char *text, const char *start)
-{
-	return strncmp(text, start, strlen(start)) == 0;
-}
 
 static size_t match_character(const char *text, char c)
 {

@@ -7,6 +7,8 @@
 
 #include <stdlib.h>
 
+#include "compare.h"
+
 /* What the reads of one node said about one value. */
 struct set_sight {
 	uint64_t present, absent; /* calls of the last reads; 0: none */
@@ -35,12 +37,6 @@ static int by_return(const void *a, const void *b, void *reads)
 {
 	uint64_t x = ((const struct set_read *)reads)[*(const size_t *)a].ret;
 	uint64_t y = ((const struct set_read *)reads)[*(const size_t *)b].ret;
-	return x < y ? -1 : x > y;
-}
-
-static int ascending(const void *a, const void *b)
-{
-	int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
 	return x < y ? -1 : x > y;
 }
 
@@ -98,7 +94,7 @@ static void take_read(struct work *w, size_t read, int64_t *values)
 	size_t i = 0, k = 0;
 	if (r->n > 0) {
 		memcpy(values, r->values, r->n * sizeof *values);
-		qsort(values, r->n, sizeof *values, ascending);
+		qsort(values, r->n, sizeof *values, compare_int64);
 	}
 	while (i < r->n || k < w->adds_n) {
 		const struct set_add *add = k < w->adds_n ? &w->adds[w->by_value[k]] : NULL;

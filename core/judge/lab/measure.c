@@ -1,6 +1,7 @@
 /* measure.c - figures of a run: messages, bytes, quantiles. */
 #include <stdlib.h>
 
+#include "compare.h"
 #include "lab.h"
 
 struct traffic measure_traffic(const struct play *p, int64_t from_ns, int64_t to_ns)
@@ -36,17 +37,11 @@ uint64_t measure_bytes(const struct play *p, lane_set from, lane_set to)
 	return sum;
 }
 
-static int ascending(const void *a, const void *b)
-{
-	int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-	return x < y ? -1 : x > y;
-}
-
 int64_t measure_quantile(int64_t *numbers, size_t n, double q)
 {
 	if (n == 0)
 		return 0;
-	qsort(numbers, n, sizeof *numbers, ascending);
+	qsort(numbers, n, sizeof *numbers, compare_int64);
 	size_t i = (size_t)(q * (double)n);
 	return numbers[i < n ? i : n - 1];
 }

@@ -1,6 +1,7 @@
 /* order.c - one order explains every answer: a lab's requests and answers, told to the checker, and its report. */
 #include <stdlib.h>
 
+#include "compare.h"
 #include "ddmin.h"
 #include "kit.h"
 #include "suspects.h"
@@ -65,12 +66,6 @@ static int look(struct play *p, const struct object *o, const struct story *stor
 		&(struct lin_options){ .order = (int)o->order, .states = STATES, .verdict_only = true }).verdict;
 }
 
-static int by_place(const void *a, const void *b)
-{
-	uint64_t x = *(const uint64_t *)a, y = *(const uint64_t *)b;
-	return x < y ? -1 : x > y;
-}
-
 /* The places of answers, sorted; returns how many. */
 static size_t places_of_answers(struct play *p, const struct story *story, uint64_t **end)
 {
@@ -79,7 +74,7 @@ static size_t places_of_answers(struct play *p, const struct story *story, uint6
 	for (size_t i = 0; i < story->n; i++)
 		if (!lin_is_maybe(&story->op[i]))
 			(*end)[n++] = story->op[i].ret;
-	qsort(*end, n, sizeof **end, by_place);
+	qsort(*end, n, sizeof **end, compare_uint64);
 	return n;
 }
 

@@ -5,6 +5,7 @@
 #include "canon.h"
 #include "carried.h"
 #include "check.h"
+#include "compare.h"
 #include "ints.h"
 #include "kit.h"
 #include "phase.h"
@@ -46,12 +47,6 @@ static size_t list_of(struct replica_run *run, const struct op *read, const stru
 
 /* --- does a node show all? --- */
 
-static int ascending(const void *a, const void *b)
-{
-	int64_t x = *(const int64_t *)a, y = *(const int64_t *)b;
-	return x < y ? -1 : x > y;
-}
-
 /* An add whose client gave up may still be applied, and a read that shows it makes it due everywhere. A paused node
  * gets it as late as the quiet phase. */
 static bool reached_its_node(const struct play *p, const struct op *add)
@@ -68,7 +63,7 @@ static void want_all(struct play *p, struct replica_run *run, const struct repli
 		if (op->call_seq && strcmp(op->f, r->add) == 0 && (op->status == OP_OK || reached_its_node(p, op)))
 			run->wanted[run->wanted_n++] = value_of(op, r);
 	}
-	qsort(run->wanted, run->wanted_n, sizeof *run->wanted, ascending);
+	qsort(run->wanted, run->wanted_n, sizeof *run->wanted, compare_int64);
 	size_t kept = 0;
 	for (size_t i = 0; i < run->wanted_n; i++)
 		if (i == 0 || run->wanted[i] != run->wanted[kept - 1])
@@ -84,7 +79,7 @@ bool shows_all(struct play *p, const struct replicas *r, const struct op *read)
 	size_t n = list_of(run, read, r), k = 0;
 	if (n < run->wanted_n)
 		return false;
-	qsort(run->list, n, sizeof *run->list, ascending);
+	qsort(run->list, n, sizeof *run->list, compare_int64);
 	for (size_t i = 0; i < n && k < run->wanted_n; i++)
 		k += run->list[i] == run->wanted[k];
 	return k == run->wanted_n;

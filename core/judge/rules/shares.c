@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "compare.h"
 #include "query.h"
 #include "scene.h"
 #include "suspects.h"
@@ -129,11 +130,6 @@ static _Noreturn void fail_outsider(struct play *p, const struct shares *s, cons
 		.hint = "does every node have the current member list? Check how you handle `spare` and `leave`");
 }
 
-static int by_text(const void *a, const void *b)
-{
-	return strcmp(*(const char *const *)a, *(const char *const *)b);
-}
-
 static _Noreturn void fail_stranger(struct play *p, const struct shares *s, const struct share *a)
 {
 	FAIL_OPS(p, OPS(s->list[a->node]), .rule = "integrity: a node stores only keys that clients wrote",
@@ -148,7 +144,7 @@ void need_shares(struct play *p, const struct shares *s, const char *const *keys
 	const char **sorted = arena_alloc(play_arena(p), (n + 1) * sizeof *sorted);
 	for (size_t i = 0; i < n; i++)
 		sorted[i] = keys[i];
-	qsort(sorted, n, sizeof *sorted, by_text);
+	qsort(sorted, n, sizeof *sorted, compare_string);
 	for (size_t i = 0; i < n; i++)
 		if (find(s, sorted[i]) == s->n)
 			fail_missing(p, s, sorted, n, sorted[i]);
@@ -158,7 +154,7 @@ void need_shares(struct play *p, const struct shares *s, const char *const *keys
 	for (size_t i = 0; i < s->n; i++) {
 		if (!(members & lane_bit(s->item[i].node)))
 			fail_outsider(p, s, &s->item[i]);
-		if (!bsearch(&s->item[i].key, sorted, n, sizeof *sorted, by_text))
+		if (!bsearch(&s->item[i].key, sorted, n, sizeof *sorted, compare_string))
 			fail_stranger(p, s, &s->item[i]);
 	}
 }
