@@ -31,8 +31,7 @@ static bool ends_in_control_escape(struct slice text)
 {
 	struct slice head = { text.s, text.n ? text.n - 1 : 0 };
 	return slice_ends_with(text, "\\n") || slice_ends_with(text, "\\r") || slice_ends_with(text, "\\t") ||
-		slice_ends_with(head, "\\u000") ||
-		slice_ends_with(head, "\\u001");
+		slice_ends_with(head, "\\u000") || slice_ends_with(head, "\\u001");
 }
 
 static bool is_whole_word(struct slice text, size_t at, size_t end)

@@ -8,7 +8,7 @@
 #include "dash.h"
 #include "injection.h"
 #include "lesson.h"
-#include "link_faults.h"
+#include "link_faults_text.h"
 #include "overflow.h"
 #include "phase_log.h"
 #include "view_controls.h"

@@ -1,5 +1,5 @@
 /* A moment knows which links have a fault, but not its value. The values come from the latest fault events. */
-#include "link_faults.h"
+#include "link_faults_text.h"
 
 #include "reachability.h"
 

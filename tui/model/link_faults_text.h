@@ -1,6 +1,6 @@
-/* link_faults.h - the network faults that are in effect at the playhead, as one line of text. */
-#ifndef DLAB_LINK_FAULTS_H
-#define DLAB_LINK_FAULTS_H
+/* link_faults_text.h - the network faults that are in effect at the playhead, as one line of text. */
+#ifndef DLAB_LINK_FAULTS_TEXT_H
+#define DLAB_LINK_FAULTS_TEXT_H
 
 #include "dash.h"
 
