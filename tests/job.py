@@ -48,3 +48,12 @@ def prefer_plain_python():
     os.environ.pop("PYTHONUNBUFFERED", None)  # it would hide buffering bugs that users meet
     plain = "/usr/bin" if os.path.exists("/usr/bin/python3") else pathlib.Path(sys.executable).resolve().parent
     os.environ["PATH"] = f"{plain}:{os.environ['PATH']}"
+
+
+def drop_user_settings():
+    """Removes the variables that change what dlab does or prints, except the three that configure the tests."""
+    settings = {name for name in os.environ if name.startswith("DLAB_")}
+    settings -= {"DLAB_SOAK", "DLAB_HISTORIES", "DLAB_BASE_IMAGE"}
+    for name in (*settings, "CLASSROOM", "COLORFGBG", "COLUMNS", "LINES", "NO_COLOR", "PAGER", "EDITOR", "VISUAL"):
+        os.environ.pop(name, None)
+    os.environ["LC_ALL"] = "C.UTF-8"

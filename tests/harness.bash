@@ -1,0 +1,56 @@
+# shellcheck shell=bash disable=SC2034
+# What the shell tests share, as harness.py does for Python. Sourcing it enters the empty folder $work, sets an empty
+# home folder, and removes the user's settings from the environment. A script ends with `finish`.
+set -u
+root=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
+build=$(cd "$root" && realpath -m "${BUILD:-build}")
+work=$(realpath "$(mktemp -d)") && cd "$work" && mkdir tmp .home || exit 2
+remove_work() { chmod -R u+w "$work"; rm -rf "$work"; }
+trap remove_work EXIT
+
+for name in "${!DLAB_@}"; do
+	[[ $name =~ ^DLAB_(SOAK|HISTORIES|BASE_IMAGE)$ ]] || unset "$name"
+done
+user_home=${HOME:-$work/.home}
+export GOCACHE=${GOCACHE:-${XDG_CACHE_HOME:-$user_home/.cache}/go-build}
+unset CLASSROOM COLORFGBG COLUMNS LINES NO_COLOR PAGER EDITOR VISUAL XDG_{CACHE,CONFIG,DATA,STATE}_HOME
+export HOME=$work/.home TMPDIR=$work/tmp LC_ALL=C.UTF-8 TERM=dumb
+
+passed=0 failed=0 skipped=0
+ok() { # NAME COMMAND...: a check, which passes if the command succeeds
+	local name=$1
+	shift
+	if "$@"; then
+		passed=$((passed + 1))
+	else
+		failed=$((failed + 1))
+		echo "FAILED $name"
+		return 1
+	fi
+}
+holds() { # as ok, but the command's output goes to $output, and is shown only after a failure
+	output=$("${@:2}" 2>&1)
+	ok "$1" [ $? = 0 ] || tail -n 20 <<<"$output" | sed 's/^/    /'
+}
+skip() { # NAME REASON
+	skipped=$((skipped + 1))
+	echo "skipped $1: $2"
+}
+installed() { # PROGRAM: if it is not, that counts as a skip
+	command -v "$1" >/dev/null && return
+	skip "the checks with $1" 'it is not installed'
+	return 1
+}
+finish() {
+	((passed + failed + skipped)) || ok 'no check ran' false
+	echo "$passed passed, $failed failed$( ((skipped)) && echo ", $skipped skipped")"
+	exit $((failed > 0))
+}
+
+# Conditions
+exits() { # STATUS COMMAND...: its output goes to the file `out`
+	"${@:2}" >out 2>&1 </dev/null
+	[ $? = "$1" ]
+}
+has() { grep -qF -- "$1" "${2:-out}"; } # TEXT [FILE]
+hasnt() { has "$@"; [ $? = 1 ]; }       # false for a missing file
