@@ -160,6 +160,12 @@ class Index(unittest.TestCase):
                 self.assertIn(phrase, text)
                 self.assertNotIn("\n## ", text)
 
+    def test_a_terminal_names_the_page_behind_a_link(self):
+        text = one_line(printed("guide", "course"))
+        self.assertIn("Teaching with demos (`dlab guide classroom`).", text)
+        self.assertIn("the gradebook for the whole term", text)
+        self.assertEqual(printed("guide", "course", "--raw"), (MANUAL / "course.md").read_text())
+
     def test_help_and_guide_know_each_others_names(self):
         for word in ("docker", "debugger", "raft", "consensus"):
             self.assertIn(f"run `dlab guide {word}`", run_dlab(["help", word], {}, {}))

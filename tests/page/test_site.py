@@ -101,6 +101,13 @@ class Files(unittest.TestCase):
             lines = {line.strip() for line in path.read_text(errors="replace").splitlines() if len(line.strip()) > 30}
             self.assertLessEqual(len(lines & published), max(3, len(lines) // 5), path)
 
+    def test_the_manual_has_the_groups_of_dlab_guide(self):
+        page = (site / "manual.html").read_text().partition("</ul>")[2]
+        index = dlab("guide", "--raw").stdout.partition("# Manual")[2]
+        listed = re.findall(r"^## (.*)|^- `dlab guide ([a-z-]+)`", index, re.M)
+        self.assertEqual(re.findall(r'<h2>(.*?)</h2>|<li><a href="manual-(.*?)\.html', page), listed)
+        self.assertEqual((listed[0], listed[-1]), (("Learn", ""), ("", "hostile")))
+
     def test_a_demo_links_back(self):
         self.assertEqual(Page(site / "demo-three-chain.html").links, ["index.html", "demos.html", "lab-hotstuff.html"])
 

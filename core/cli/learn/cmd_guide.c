@@ -250,6 +250,8 @@ static int read_words(const struct manual *manual, const struct cmd_words *words
 		return cmd_usage(&cmd_guide, "%s has no parts; unexpected argument \"%s\"", word, words->word[1]);
 	int rc = stage ? guide_of_stage(stage, out, &e) :
 		strcmp(word, "sdk") == 0 ? read_sdk_reference(o->view.language, out, &e) : manual_read(word, out, &e);
+	if (!stage && !o->raw)
+		manual_name_links(out);
 	return rc == 0 ? 0 : cmd_world(&e);
 }
 

@@ -372,8 +372,9 @@ static int run(int argc, char **argv)
 static const struct cmd_option options[] = {
 	{ .name = "lang", .letter = 'l', .value = "LANGUAGE",
 	  .choices = "python c go javascript java rust python-threads goroutines rust-make",
-	  .help = "python (default), c, go, javascript, java or rust; python-threads and goroutines use no SDK. With "
-		"--add, the default is the workspace's language" },
+	  .help = "python (default), c, go, javascript, java or rust; python-threads and goroutines use no SDK; "
+		"javascript-commonjs uses require, and rust-make needs no Cargo. "
+		"With --add, the default is the workspace's language" },
 	{ .name = "course", .value = "DIR", .choices = "@folders",
 	  .help = "follow the instructor's course in this folder (default: the course installed with dlab, if any)" },
 	{ .name = "no-course", .help = "ignore the installed course, and include every lab" },

@@ -2,6 +2,7 @@
 
 #include <dirent.h>
 #include <stdlib.h>
+#include <strings.h>
 
 #include "catalogue.h"
 #include "guide.h"
@@ -159,4 +160,29 @@ int manual_read(const char *topic, struct buf *out, struct err *e)
 	}
 	buf_done(&page);
 	return rc;
+}
+
+/* `target` follows the "](" of a link that begins after `from`. */
+static void name_link(const char *from, const char *target, struct buf *out)
+{
+	size_t n = topic_length(target);
+	if (n == 0 || strncmp(target + n, ".md", 3) != 0)
+		return;
+	for (const char *text = target - 1; text > from && *text != '['; text--)
+		if (strncasecmp(text, target, n) == 0)
+			return;
+	buf_printf(out, " (`dlab guide %.*s`)", (int)n, target);
+}
+
+void manual_name_links(struct buf *markdown)
+{
+	struct buf out = BUF_EMPTY;
+	const char *rest = buf_cstr(markdown);
+	for (const char *link, *end; (link = strstr(rest, "](")) && (end = strchr(link, ')')); rest = end + 1) {
+		buf_slice(&out, (struct slice){ rest, (size_t)(end + 1 - rest) });
+		name_link(rest, link + 2, &out);
+	}
+	buf_str(&out, rest);
+	buf_done(markdown);
+	*markdown = out;
 }

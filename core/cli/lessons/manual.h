@@ -45,6 +45,8 @@ bool manual_has(const struct manual *, const char *topic);
 bool names_topic_or_stage(const char *word);
 /* Appends the Markdown of a page, or of an alias's section; 0, or -1 and an error. */
 int manual_read(const char *topic, struct buf *, struct err *);
+/* A terminal cannot follow links. Adds `dlab guide TOPIC` after each link to a page that its text does not name. */
+void manual_name_links(struct buf *markdown);
 const struct manual_group *manual_group_of(const char *topic);
 
 #endif
