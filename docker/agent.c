@@ -46,6 +46,15 @@ static int listen_for_node(void)
 	return listen(fd, BACKLOG_OF_CONNECTIONS) == 0 ? fd : -1;
 }
 
+/* Returns the listening socket, or -1. */
+static int prepare_volume(void)
+{
+	const char *inherited = getenv(AGENT_LISTENER_VARIABLE);
+	if (inherited)
+		return fcntl(atoi(inherited), F_SETFD, FD_CLOEXEC) == 0 ? atoi(inherited) : -1;
+	return copy_self() == 0 && (mkdir(POD_DATA, 0777) == 0 || errno == EEXIST) ? listen_for_node() : -1;
+}
+
 /* On a rootless engine the node has uid 0, like the agent, so the agent's files need another owner. Only there does the
  * agent have CAP_CHOWN. */
 static int protect_files(void)
@@ -84,10 +93,8 @@ static int set_up(struct agent *a, char **word)
 		return -1;
 	a->link = link_new(&a->lanes, &none, rng_derive(a->token, (uint64_t)a->me));
 	a->began_ns = clock_ns();
-	if (copy_self() != 0 || (mkdir(POD_DATA, 0777) != 0 && errno != EEXIST) || net_open(a, port) != 0)
-		return -1;
-	a->listener = listen_for_node();
-	return a->listener >= 0 ? protect_files() : -1;
+	a->listener = prepare_volume();
+	return a->listener >= 0 && net_open(a, port) == 0 ? protect_files() : -1;
 }
 
 static void say_hello(struct agent *a)
@@ -148,6 +155,10 @@ static void obey(struct agent *a, struct slice line)
 		node_give(a, &a->line);
 	} else if (word_is(&line, "seed ")) {
 		a->seed = (uint64_t)number_of(line);
+	} else if (word_is(&line, "config ")) {
+		buf_slice(&a->config, line);
+	} else if (word_is(&line, "reset ")) {
+		agent_reset(a, line);
 	} else if (word_is(&line, "init ")) {
 		with_newline(&a->init, line);
 		node_go(a);

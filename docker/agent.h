@@ -58,6 +58,7 @@ struct agent {
 	struct buf backlog;       /* what it has not read */
 	size_t backlog_at;
 	struct buf init;          /* the line that it is given first */
+	struct buf config;        /* its DLAB_CONFIG */
 	int serve_port;           /* it is a server of raw sockets, which is to accept connections there; 0: it is none */
 	int64_t knock_ns;         /* when to try whether it does; 0: not */
 	uint64_t silent_bytes;    /* since its last whole line */
@@ -99,6 +100,10 @@ void net_due(struct agent *);
 void byzantine_configure(struct agent *, struct slice encoded_rules);
 /* Sends the variants that the rules produce instead of the original message. */
 void byzantine_send(struct agent *, int dst, const struct envelope *original);
+
+/* --- agent_reset.c --- */
+#define AGENT_LISTENER_VARIABLE "DLAB_LISTENER" /* set after a reset: the inherited descriptor of POD_SOCKET */
+_Noreturn void agent_reset(struct agent *, struct slice id);
 
 /* --- agent_clients.c: the clients' pod --- */
 void clients_open(struct agent *);

@@ -74,8 +74,11 @@ static bool say_go(const struct agent *a)
 	struct timespec t;
 	clock_gettime(CLOCK_REALTIME, &t);
 	int64_t past = clock_ns() - a->began_ns;
-	struct pod_go go = { a->seed, ((int64_t)t.tv_sec * NS_PER_S + t.tv_nsec - past) / NS_PER_MS };
-	return send(a->connection, &go, sizeof go, MSG_NOSIGNAL) == sizeof go;
+	struct pod_go go = { a->seed, ((int64_t)t.tv_sec * NS_PER_S + t.tv_nsec - past) / NS_PER_MS, a->config.n };
+	char verb = POD_GO;
+	struct iovec parts[] = { { &verb, 1 }, { &go, sizeof go }, { a->config.s, a->config.n } };
+	struct msghdr message = { .msg_iov = parts, .msg_iovlen = ARRAY_LEN(parts) };
+	return sendmsg(a->connection, &message, MSG_NOSIGNAL) == (ssize_t)(1 + sizeof go + a->config.n);
 }
 
 /* Once its container is there and its first line is known. */
@@ -99,7 +102,7 @@ void node_go(struct agent *a)
 void node_signal(struct agent *a, int signal_number)
 {
 	char byte = (char)signal_number;
-	if (a->connection >= 0 && a->phase != AGENT_DOWN)
+	if (a->connection >= 0 && a->phase != AGENT_DOWN && byte != POD_RESET)
 		send(a->connection, &byte, 1, MSG_NOSIGNAL);
 }
 

@@ -19,11 +19,13 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "container_state.h"
 #include "hoard.h"
 #include "pass.h"
 #include "pod.h"
 
 enum { EXIT_NO_AGENT = 125, EXIT_NO_COMMAND = 127, PIPES = 3, LOOK_EVERY_MS = 100 };
+enum { NO_AGENT = -1, RESET_WANTED = -2 }; /* in place of a process ID or an exit status */
 
 static int connect_agent(void)
 {
@@ -51,14 +53,13 @@ static _Noreturn void become(char **argv, const int theirs[PIPES])
 	_exit(EXIT_NO_COMMAND);
 }
 
-/* The container comes up before its node is wanted; then the agent says so. */
-static bool wait_for_go(int connection, struct pod_go *go)
+static bool receive(int connection, void *to, size_t size)
 {
 	ssize_t n;
 	do
-		n = recv(connection, go, sizeof *go, MSG_WAITALL);
+		n = recv(connection, to, size, MSG_WAITALL);
 	while (n < 0 && errno == EINTR);
-	return n == sizeof *go;
+	return n == (ssize_t)size;
 }
 
 static void tell_environment(const struct pod_go *go)
@@ -68,6 +69,31 @@ static void tell_environment(const struct pod_go *go)
 	setenv("DLAB_SEED", number, 1);
 	snprintf(number, sizeof number, "%lld", (long long)go->began_ms);
 	setenv("DLAB_BEGAN_MS", number, 1);
+}
+
+static bool receive_config(int connection, size_t size)
+{
+	if (size == 0)
+		return unsetenv("DLAB_CONFIG") == 0;
+	char *config = xcalloc(size + 1, 1);
+	bool received = receive(connection, config, size) && setenv("DLAB_CONFIG", config, 1) == 0;
+	free(config);
+	return received;
+}
+
+/* The container comes up before its node is wanted; then the agent says so. */
+static pid_t fork_on_go(int connection)
+{
+	char verb;
+	struct pod_go go;
+	if (!receive(connection, &verb, 1))
+		return NO_AGENT;
+	if (verb == POD_RESET)
+		return RESET_WANTED;
+	if (!receive(connection, &go, sizeof go) || !receive_config(connection, go.config_n))
+		return NO_AGENT;
+	tell_environment(&go);
+	return fork();
 }
 
 static pid_t start(char **argv, int connection)
@@ -83,11 +109,7 @@ static pid_t start(char **argv, int connection)
 		ours[i] = i == 0 ? high : low;
 		theirs[i] = i == 0 ? low : high;
 	}
-	struct pod_go go;
-	if (pass_send(connection, 'p', ours, PIPES) != 0 || !wait_for_go(connection, &go))
-		return -1;
-	tell_environment(&go);
-	pid_t pid = fork();
+	pid_t pid = pass_send(connection, 'p', ours, PIPES) == 0 ? fork_on_go(connection) : NO_AGENT;
 	if (pid == 0)
 		become(argv, theirs);
 	for (int i = 0; i < PIPES; i++) {
@@ -144,14 +166,51 @@ static enum hoard look(void)
 	return out_of_memory() ? HOARD_MEMORY : hoard_find(&sum, POD_DATA);
 }
 
-/* Each byte of the agent's is a signal for the command. False when there is no agent any more. */
-static bool pass_signal(int connection, pid_t command)
+/* Passes a signal on to the command and returns 0, or returns NO_AGENT or RESET_WANTED. */
+static int obey_agent(int connection, pid_t command)
 {
-	char signal_number;
-	ssize_t n = recv(connection, &signal_number, 1, MSG_DONTWAIT);
-	if (n == 1)
-		kill(command, signal_number);
-	return n == 1 || (n < 0 && (errno == EAGAIN || errno == EINTR));
+	char byte;
+	if (!receive(connection, &byte, 1))
+		return NO_AGENT;
+	if (byte == POD_RESET)
+		return RESET_WANTED;
+	kill(command, byte);
+	return 0;
+}
+
+/* Returns the container's exit status, or RESET_WANTED. */
+static int run_command(char **argv, int connection, int children)
+{
+	int status = 0, order = 0;
+	pid_t command = start(argv, connection);
+	if (command < 0)
+		return command == RESET_WANTED ? RESET_WANTED : EXIT_NO_AGENT;
+	enum hoard hoard = HOARD_NOTHING;
+	for (bool ended = false; !ended && !hoard;) {
+		struct pollfd fds[] = { { .fd = children, .events = POLLIN }, { .fd = connection, .events = POLLIN } };
+		struct signalfd_siginfo info;
+		if (poll(fds, 2, LOOK_EVERY_MS) < 0)
+			continue;
+		if (fds[1].revents && (order = obey_agent(connection, command)) != 0)
+			break;
+		if (fds[0].revents && read(children, &info, sizeof info) > 0)
+			ended = reap(command, &status);
+		hoard = look();
+	}
+	end_all();
+	if (order == RESET_WANTED && !out_of_memory())
+		return RESET_WANTED;
+	dprintf(connection, "%d %d\n", hoard ? SIGKILL : status, hoard);
+	return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+}
+
+/* Waits until the agent starts over, or exits. */
+static void acknowledge_reset(int connection)
+{
+	char byte = POD_RESET;
+	if (send(connection, &byte, 1, MSG_NOSIGNAL) == 1)
+		receive(connection, &byte, 1);
+	close(connection);
 }
 
 int node_main(char **argv)
@@ -161,23 +220,17 @@ int node_main(char **argv)
 	sigaddset(&set, SIGCHLD);
 	sigprocmask(SIG_BLOCK, &set, NULL);
 	prctl(PR_SET_DUMPABLE, 0);
-	int children = signalfd(-1, &set, SFD_CLOEXEC), connection = connect_agent(), status = 0;
-	pid_t command = connection >= 0 && children >= 0 ? start(argv, connection) : -1;
-	if (command < 0)
-		return EXIT_NO_AGENT;
-	enum hoard hoard = HOARD_NOTHING;
-	for (bool ended = false; !ended && !hoard;) {
-		struct pollfd fds[] = { { .fd = children, .events = POLLIN }, { .fd = connection, .events = POLLIN } };
-		struct signalfd_siginfo info;
-		if (poll(fds, 2, LOOK_EVERY_MS) < 0)
-			continue;
-		if (fds[1].revents && !pass_signal(connection, command))
-			break; /* the agent is gone, and with it the run */
-		if (fds[0].revents && read(children, &info, sizeof info) > 0)
-			ended = reap(command, &status);
-		hoard = look();
+	struct buf initial = BUF_EMPTY;
+	bool reusable = container_state_describe(&initial);
+	int children = signalfd(-1, &set, SFD_CLOEXEC), status = RESET_WANTED;
+	while (status == RESET_WANTED) {
+		int connection = connect_agent();
+		status = connection >= 0 && children >= 0 ? run_command(argv, connection, children) : EXIT_NO_AGENT;
+		if (status == RESET_WANTED && reusable && container_state_restore(buf_as_slice(&initial)))
+			acknowledge_reset(connection);
+		else if (status == RESET_WANTED)
+			status = EXIT_FAILURE;
 	}
-	end_all();
-	dprintf(connection, "%d %d\n", hoard ? SIGKILL : status, hoard);
-	return WIFEXITED(status) ? WEXITSTATUS(status) : 128 + WTERMSIG(status);
+	buf_done(&initial);
+	return status;
 }

@@ -12,6 +12,7 @@
  *
  * The harness speaks to the agent in lines on its stdin:
  *   clock NS            when the run began, by CLOCK_MONOTONIC of the agent's machine
+ *   config JSON         the value of DLAB_CONFIG
  *   seed N              for the node that is started next
  *   init LINE           start the node, now or as soon as its container is there; LINE is the first that it is given
  *   serve PORT          start the node likewise, as a server of raw sockets: it is given nothing, and what it writes
@@ -25,6 +26,8 @@
  *   order               what it delays does not overtake what it sent before
  *   run ID TOOL SCRIPT  nft, iptables or tc, which reads SCRIPT; its newlines are written as POD_NEWLINE
  *   sync ID             answer with ran ID 0: what was said before is done
+ *   reset ID            end the node, restore its container (container_state.h) and answer with ran ID 0, or exit if
+ *                       that fails. The next line holds the agent's arguments for another test: pod ME FIRST ...
  * and the agent answers on its stdout, each line with the time (ns of the same clock) as its second word:
  *   hello T BOOT        it is up; the machine's boot id
  *   here T              the learner's container has connected; of the clients' agent: it has connected to the harness
@@ -58,10 +61,15 @@
 
 enum { POD_NEWLINE = 0x1e, POD_MAGIC = 0x62616c64, POD_UID = 65532 };
 
-/* With this the agent tells PID 1 to start the command. */
+/* The first byte of a message to PID 1; any other value is a signal for the command. PID 1 echoes POD_RESET if its
+ * container is clean, and connects again once the agent has closed the connection. */
+enum { POD_RESET = 0, POD_GO = 127 };
+
+/* Follows POD_GO, which tells PID 1 to start the command. */
 struct pod_go {
 	uint64_t seed;    /* DLAB_SEED */
 	int64_t began_ms; /* DLAB_BEGAN_MS */
+	uint64_t config_n; /* the length of DLAB_CONFIG, which follows */
 };
 
 struct datagram {

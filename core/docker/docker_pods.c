@@ -3,6 +3,7 @@
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/socket.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -41,7 +42,7 @@ static int make_network(struct pods *p, struct err *e)
 	for (int i = 0; i < SUBNETS; i++) {
 		int subnet = (int)((first + (uint64_t)i) % SUBNETS);
 		if (docker_do(p->docker, "POST", network_body(p, subnet), NULL, e, "/networks/create") == 0) {
-			for (int n = 0; n < p->count; n++)
+			for (int n = 0; n < PODS_MAX; n++)
 				snprintf(p->address[n], sizeof p->address[n], "10.199.%u.%u",
 					(unsigned)subnet & 0xff, (unsigned)(FIRST_HOST + n) & 0xff);
 			return 0;
@@ -325,11 +326,6 @@ static json_t *node_environment(const struct pods *p, int node)
 	add_variable(env, "DLAB_NODE", lane_name(p->cluster->lanes, node));
 	add_variable(env, "DLAB_DATA_DIR", "/dlab/data");
 	add_variable(env, GUARD_VARIABLE, p->cluster->marker);
-	if (p->cluster->config.n) {
-		char *config = xasprintf("%.*s", SLICE_ARG(p->cluster->config));
-		add_variable(env, "DLAB_CONFIG", config);
-		free(config);
-	}
 	add_variable(env, "HOME", "/tmp");
 	add_variable(env, "PYTHONDONTWRITEBYTECODE", "1");
 	if (p->port)
@@ -452,15 +448,15 @@ static int finish(struct pods *p, struct calls *c, struct err *e)
 
 static int make_agents(struct pods *p, struct calls *c, struct err *e)
 {
-	for (int i = 0; i < p->count; i++)
+	for (int i = p->reused; i < p->count; i++)
 		docker_send(p->docker, &c->call[c->n++], "POST", volume_body(p, i), "/volumes/create");
 	if (finish(p, c, e) != 0)
 		return err_wrap(e, "cannot create the nodes' volumes");
-	for (int i = 0; i < p->count; i++)
+	for (int i = p->reused; i < p->count; i++)
 		docker_send(p->docker, &c->call[c->n++], "POST", agent_body(p, i), "/containers/create?name=%s", p->pod[i].agent);
 	if (finish(p, c, e) != 0)
 		return err_wrap(e, "cannot create the agent containers");
-	for (int i = 0; i < p->count; i++)
+	for (int i = p->reused; i < p->count; i++)
 		if ((p->pod[i].control = docker_attach(p->docker, p->pod[i].agent, e)) < 0)
 			return -1;
 	return 0;
@@ -502,11 +498,11 @@ static int rise_step(struct pods *p, struct rise *r, int node, struct err *e)
 static int rise_all(struct pods *p, struct rise *r, struct err *e)
 {
 	int n = p->count;
-	for (int i = 0; i < n; i++)
+	for (int i = p->reused; i < n; i++)
 		rise_begin(p, &r[i], i);
-	for (int up = 0; up < n;) {
-		up = 0;
-		for (int i = 0; i < n; i++) {
+	for (int up = p->reused; up < n;) {
+		up = p->reused;
+		for (int i = p->reused; i < n; i++) {
 			int one = rise_step(p, &r[i], i, e);
 			if (one < 0)
 				return -1;
@@ -532,7 +528,7 @@ static int start_pods(struct pods *p, struct err *e)
 	return rc;
 }
 
-static void name_all(struct pods *p)
+static void name_run(struct pods *p)
 {
 	uint64_t id = rng_derive((uint64_t)clock_ns(), (uint64_t)getpid());
 	snprintf(p->run, sizeof p->run, "dlab-%ld-%06llx", (long)getpid(), (unsigned long long)(id & 0xffffff));
@@ -541,21 +537,107 @@ static void name_all(struct pods *p)
 		p->port = FIRST_PORT + (int)(p->token % PORTS);
 	else if (is_server_node(p->cluster->argv))
 		p->port = SERVER_NODE_PORT;
+	for (int i = 0; i < PODS_MAX; i++)
+		p->pod[i].control = -1;
+}
+
+static void name_pods(struct pods *p)
+{
 	for (int i = 0; i < p->count; i++) {
 		const char *node = is_clients(p, i) ? "clients" : lane_name(p->cluster->lanes, i);
 		snprintf(p->pod[i].name, sizeof p->pod[i].name, "%.40s-%.12s", p->run, node);
 		snprintf(p->pod[i].agent, sizeof p->pod[i].agent, "%.40s-%.12s-agent", p->run, node);
-		p->pod[i].control = -1;
 	}
 }
+
+/* --- reuse --- */
+
+static bool may_reuse;
+static struct pods kept; /* without a cluster; `docker` is NULL if there are none */
+
+static void remove_kept(void)
+{
+	if (kept.docker)
+		pods_close(&kept);
+}
+
+void pods_reuse_begin(void)
+{
+	may_reuse = true;
+}
+
+void pods_reuse_end(void)
+{
+	may_reuse = false;
+	remove_kept();
+}
+
+void pods_keep(struct pods *p)
+{
+	remove_kept();
+	kept = *p;
+	kept.cluster = NULL;
+	kept.count = p->count > p->reused ? p->count : p->reused;
+}
+
+/* The description of the first node's container, without the names that differ from run to run. */
+static json_t *make_recipe(const struct pods *p)
+{
+	struct pods unnamed = *p;
+	unnamed.run[0] = unnamed.pod[0].name[0] = '\0';
+	return may_reuse && !p->port ? node_body(&unnamed, 0) : NULL;
+}
+
+/* An idle agent writes nothing, so a readable stream means that it has exited. */
+static bool kept_agents_are_alive(void)
+{
+	for (int i = 0; i < kept.count; i++)
+		if (poll(&(struct pollfd){ .fd = kept.pod[i].control, .events = POLLIN }, 1, 0) != 0)
+			return false;
+	return true;
+}
+
+/* A failed write shows up as the end of the agent's output. */
+static void restart_agent(const struct pods *p, int node)
+{
+	struct buf line = BUF_EMPTY;
+	json_t *words = agent_command(p, node);
+	for (size_t i = 0, n = json_array_size(words); i < n; i++)
+		buf_printf(&line, "%s%c", json_string_value(json_array_get(words, i)), i + 1 < n ? ' ' : '\n');
+	send(p->pod[node].control, line.s, line.n, MSG_NOSIGNAL);
+	json_decref(words);
+	buf_done(&line);
+}
+
+/* The token stays new, so the agents ignore any datagram of an earlier test. */
+static void take_over_kept(struct pods *p)
+{
+	memcpy(p->run, kept.run, sizeof p->run);
+	memcpy(p->address, kept.address, sizeof p->address);
+	p->reused = kept.count;
+	kept.made = false;
+	for (int i = 0; i < p->reused; i++) {
+		p->pod[i] = kept.pod[i];
+		kept.pod[i].control = -1;
+		if (i < p->count)
+			restart_agent(p, i);
+	}
+}
+
+/* --- open and close --- */
 
 static int make_all(struct pods *p, struct err *e)
 {
 	struct calls *c = xcalloc(1, sizeof *c);
+	p->recipe = make_recipe(p);
+	if (json_equal(p->recipe, kept.recipe) && kept_agents_are_alive())
+		take_over_kept(p);
+	remove_kept();
+	name_pods(p);
 	docker_sweep_or_warn(p->docker);
 	p->made = true;
 	status_line_activity("creating the containers");
-	int rc = make_network(p, e);
+	int rc = p->reused ? 0 : make_network(p, e);
 	if (rc == 0)
 		rc = make_agents(p, c, e);
 	status_line_activity("starting the containers");
@@ -568,7 +650,7 @@ static int make_all(struct pods *p, struct err *e)
 int pods_open(struct pods *p, const struct cluster *cluster, struct err *e)
 {
 	*p = (struct pods){ .cluster = cluster, .count = cluster->lanes->nodes + (cluster->kind == CLUSTER_SOCKETS) };
-	name_all(p);
+	name_run(p);
 	p->docker = docker_open(e);
 	bool can_dial = p->docker && (cluster->kind != CLUSTER_SOCKETS || dial_open(&p->dial, cluster->data_root, e) == 0);
 	if (can_dial && check_folders(p, e) == 0 && docker_features(p->docker, &p->engine, e) == 0 &&
@@ -585,16 +667,18 @@ int pods_open(struct pods *p, const struct cluster *cluster, struct err *e)
 void pods_close(struct pods *p)
 {
 	struct err ignored;
-	for (int i = 0; i < p->count; i++)
+	for (int i = 0; i < PODS_MAX; i++)
 		if (p->pod[i].control >= 0)
 			close(p->pod[i].control);
-	status_line_activity("removing the containers");
-	if (p->made)
+	if (p->made) {
+		status_line_activity("removing the containers");
 		docker_sweep_label(p->docker, DOCKER_LABEL_RUN, p->run, CLOSE_LIMIT_MS, &ignored);
+	}
 	docker_close(p->docker);
 	dial_done(&p->dial);
 	json_decref(p->own_container);
-	p->own_container = NULL;
+	json_decref(p->recipe);
+	p->own_container = p->recipe = NULL;
 	p->docker = NULL;
 	p->made = false;
 }

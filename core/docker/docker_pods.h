@@ -34,6 +34,8 @@ struct pods {
 	const char *image;             /* borrowed or static; the nodes' image */
 	char run[64];                  /* the network's name, and the beginning of all others */
 	int count;                     /* of pods: the nodes', and the clients' where there is one */
+	int reused;                    /* pods taken over from an earlier cluster; those beyond `count` stay idle */
+	json_t *recipe;                /* owned; what another cluster must match to reuse the pods; NULL: none may */
 	char address[PODS_MAX][16];
 	struct pod pod[PODS_MAX];
 	struct dial dial;              /* the clients' pod */
@@ -44,6 +46,12 @@ struct pods {
 
 int pods_open(struct pods *, const struct cluster *, struct err *);
 void pods_close(struct pods *);
+/* Between these calls, one cluster's pods may serve the next cluster of this process, if it has the same command,
+ * image, folders and session. Nodes that use the network themselves always get new pods: TCP state outlives them. */
+void pods_reuse_begin(void);
+void pods_reuse_end(void);
+/* Instead of pods_close, for pods that have a recipe and whose agents have all acknowledged a reset. */
+void pods_keep(struct pods *);
 /* "n1", "the clients" */
 const char *pod_owner(const struct pods *, int pod);
 /* PID 1 of the learner's container, by this machine's numbers; 0: it is not known. */

@@ -656,10 +656,8 @@ static int wait_hello(struct fabric *f, struct err *e)
 	return of_sockets(f) ? dial_accept(&f->pods.dial, f->pods.token, e) : 0;
 }
 
-static void docker_fabric_close(struct fabric *f)
+static void free_fabric(struct fabric *f, bool keep_pods)
 {
-	if (!f)
-		return;
 	for (int i = 0; i < f->pods.count; i++) {
 		struct docker_node *n = &f->node[i];
 		if (n->starting)
@@ -670,7 +668,9 @@ static void docker_fabric_close(struct fabric *f)
 		wires_done(&n->wires);
 	}
 	said_done(&f->said);
-	if (f->pods.docker)
+	if (keep_pods)
+		pods_keep(&f->pods);
+	else if (f->pods.docker)
 		pods_close(&f->pods);
 	router_done(&f->router);
 	free(f);
@@ -695,6 +695,17 @@ static void send_byzantine_rules(struct fabric *f, int node)
 	buf_done(&rules);
 }
 
+/* In JSON, a newline is only white space. */
+static void send_config(struct fabric *f, int node)
+{
+	struct slice config = f->cluster.config;
+	struct buf *out = talk_buf(&f->node[node].talk);
+	buf_str(out, "config ");
+	for (size_t i = 0; i < config.n; i++)
+		buf_char(out, config.s[i] == '\n' ? ' ' : config.s[i]);
+	say_to(&f->node[node], "\n");
+}
+
 static struct fabric *docker_fabric_open(const struct cluster *c, struct err *e)
 {
 	if (c->kind == CLUSTER_SOCKETS && c->lanes->nodes == NODES_MAX) {
@@ -708,19 +719,21 @@ static struct fabric *docker_fabric_open(const struct cluster *c, struct err *e)
 	f->router.remote = true;
 	f->began = clock_ns();
 	if (pods_open(&f->pods, &f->cluster, e) != 0) {
-		docker_fabric_close(f);
+		free_fabric(f, false);
 		return NULL;
 	}
 	for (int i = 0; i < f->pods.count; i++)
 		f->node[i].talk.fd = f->pods.pod[i].control;
 	int rc = wait_hello(f, e) != 0 || probe_all(f, e) != 0 ? -1 : 0;
+	for (int i = 0; i < nodes_of(f) && rc == 0; i++)
+		send_config(f, i);
 	for (int i = 0; i < nodes_of(f) && rc == 0 && !of_sockets(f); i++) {
 		base_to_agent(f, i);
 		if (c->traitors.who & lane_bit(i))
 			send_byzantine_rules(f, i);
 	}
 	if (rc != 0 || shape_all(f, e) != 0) {
-		docker_fabric_close(f);
+		free_fabric(f, false);
 		return NULL;
 	}
 	begin_clock(f);
@@ -861,6 +874,17 @@ static void log_verb(struct fabric *f, int node, const char *verb)
 		f->pods.pod[node].name)));
 }
 
+static void start_container(struct fabric *f, int node)
+{
+	struct docker_node *n = &f->node[node];
+	n->starting = !n->warm;
+	if (n->starting) {
+		log_verb(f, node, "start");
+		docker_send(f->pods.docker, &n->start, "POST", NULL, "/containers/%s/start", f->pods.pod[node].name);
+	}
+	n->warm = false;
+}
+
 static int docker_fabric_start(struct fabric *f, int node, struct err *e)
 {
 	struct docker_node *n = &f->node[node];
@@ -875,12 +899,7 @@ static int docker_fabric_start(struct fabric *f, int node, struct err *e)
 	n->why[0] = '\0';
 	n->shut_ns = 0;
 	n->start_ns = real_now(f);
-	n->starting = !n->warm;
-	if (n->starting) {
-		log_verb(f, node, "start");
-		docker_send(f->pods.docker, &n->start, "POST", NULL, "/containers/%s/start", f->pods.pod[node].name);
-	}
-	n->warm = false;
+	start_container(f, node);
 	return 0;
 }
 
@@ -893,8 +912,12 @@ static uint64_t docker_fabric_post(struct fabric *f, const struct parcel *parcel
 /* A container that is being started cannot be killed or paused yet. */
 static int wait_started(struct fabric *f, lane_set nodes, struct err *e)
 {
+	int64_t limit = clock_ns() + UP_LIMIT_MS * NS_PER_MS;
 	for (int i = 0; i < nodes_of(f); i++)
 		while ((nodes & lane_bit(i)) && f->node[i].starting) {
+			if (clock_ns() > limit)
+				return err_set(e, "the container for %s did not start within %d s",
+					lane_name(f->cluster.lanes, i), UP_LIMIT_MS / 1000);
 			if (wait_agents(f, 100 * NS_PER_MS, e) != 0 || look_at_start(f, i, e) != 0)
 				return -1;
 		}
@@ -1027,6 +1050,50 @@ static int docker_fabric_fault(struct fabric *f, const struct fault *fault, stru
 	default:
 		return link_fault_everywhere(f, fault, e);
 	}
+}
+
+/* --- close --- */
+
+/* PID 1 does the cleaning, so every container must be running. No node starts in them. */
+static int wake_containers(struct fabric *f, struct err *e)
+{
+	lane_set all = lanes_all_nodes(f->cluster.lanes);
+	if (pause_nodes(f, all, false, e) != 0)
+		return -1;
+	for (int i = 0; i < nodes_of(f); i++)
+		if (f->router.node[i].phase == NODE_DOWN && !f->node[i].starting)
+			start_container(f, i);
+	return wait_started(f, all, e);
+}
+
+static int clear_shaping(struct fabric *f, struct err *e)
+{
+	const char *firewall = shaping_cut_tool(&f->shaping);
+	f->tool_status = 0;
+	for (int i = 0; i < f->pods.count; i++) {
+		if (firewall)
+			ask_tool(f, i, firewall, slice_of(shaping_clear_firewall(&f->shaping)));
+		if (f->node[i].shaped.rooted)
+			ask_tool(f, i, "tc", SLICE("qdisc del dev eth0 root\n"));
+	}
+	return wait_answers(f, e) == 0 && f->tool_status == 0 ? 0 : -1;
+}
+
+/* True if nothing of this test remains in any pod. */
+static bool reset_pods(struct fabric *f)
+{
+	struct err ignored;
+	if (f->answered < f->asked || wake_containers(f, &ignored) != 0 || clear_shaping(f, &ignored) != 0)
+		return false;
+	for (int i = 0; i < f->pods.count; i++)
+		say_to(&f->node[i], "reset %llu\n", (unsigned long long)++f->asked);
+	return wait_answers(f, &ignored) == 0;
+}
+
+static void docker_fabric_close(struct fabric *f)
+{
+	if (f)
+		free_fabric(f, f->pods.recipe && reset_pods(f));
 }
 
 /* --- for raw sockets --- */

@@ -108,6 +108,12 @@ void shaping_print_base(struct buf *b, const struct shaped_pod *p, const struct 
 	(how->nft ? print_base_nft : print_base_iptables)(b, p);
 }
 
+const char *shaping_clear_firewall(const struct shaping *how)
+{
+	return how->nft ? "table inet dlab\ndelete table inet dlab\ndelete table inet dlab_base\n" :
+		"*filter\n-F\n-X\nCOMMIT\n";
+}
+
 bool shaping_print_cuts(struct buf *b, const struct shaped_pod *p, const struct shaping *how, const struct link *link)
 {
 	return (how->nft ? print_nft : print_iptables)(b, p, how, link);

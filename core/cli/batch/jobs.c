@@ -14,6 +14,7 @@
 #include "box.h"
 #include "child.h"
 #include "determinism.h"
+#include "docker_pods.h"
 #include "guard.h"
 #include "lab_folder.h"
 #include "launcher.h"
@@ -202,6 +203,7 @@ static void do_job(struct job *j, struct worker *w)
 	j->spec.boxes = w->boxes;
 	j->spec.core = j->spec.fabric->deterministic ? w->core : -1;
 	j->spec.store_path = j->store_path;
+	pods_reuse_begin();
 	if (j->twice)
 		determinism_run(&j->spec, &j->result, &j->err);
 	else
@@ -256,6 +258,7 @@ static bool end(const struct job_list *l, size_t i, struct job *j)
 /* Runs on sim sweep only what descends from them; whoever else has the marker ends here. */
 static void guard_end(const char *marker, struct guard *guard)
 {
+	pods_reuse_end();
 	lab_folder_stop_grader();
 	if (guard)
 		guard_sweep(marker, guard, NULL, 0);
