@@ -71,7 +71,7 @@ class OwnServer(LabCase):
         self.assertRegex(self.attempt(status=3, head="server: sleep 999\n" + HEAD, server="exit('bad option')"),
                          "no verdict.*bad option.*exited with status 1")
         self.assertRegex(self.attempt(status=3, head="server: echo waiting; sleep 999\nclient: client.py"),
-                         "no verdict.*waiting.*not ready.*ConnectionRefused")
+                         "no verdict.*waiting.*not ready.*ConnectionRefused.*connect to [0-9.]+:9000")
 
     def test_a_client_that_crashes_gives_no_verdict(self):
         self.assertRegex(self.attempt(status=3, client=CLIENT.replace('request["value"]', "1 / 0")),
@@ -102,6 +102,10 @@ class Recordings(LabCase):
                 pattern = r"n\d".join(map(re.escape, re.split(r"\$[A-Z]", " ".join(caption.split()))))
                 self.assertTrue(re.search(pattern, output), f"run `dlab demo {name} --record demo.db` in its folder")
             self.assertNotIn(name, self.dlab("list"))
+
+    def test_the_picture_marks_the_write_that_redis_lost(self):
+        screen = self.dlab("demo", STUDIES / "redis-sentinel/demo.db", "--record", "-", "--step", "5")
+        self.assertRegex(screen, r"n1 .* [✗x] 2\n")
 
 
 @unittest.skipUnless(shutil.which("etcd") and shutil.which("redis-server"), "needs etcd-server and redis-server")

@@ -145,6 +145,7 @@ def gradescope_has_an_autograder(folder):
     passes(folder, "grade", "--package", "gradescope", "--labs", "echo", "--storms", "21", "submission/dlab.json", "--out", ".")  # what is installed is this dlab
     with zipfile.ZipFile(folder / "autograder.zip") as files:
         files.extract("run_autograder", folder)
+        files.extract("grade.json", folder / "source")  # holds the number of storms
     done = docker("run", "--rm", "--network", "none", "--user", "0", "--entrypoint", "sh", "--pids-limit", "3000", "-v", f"{folder}:/autograder",
                   IMAGE, "/autograder/run_autograder", limit=300)
     results = json.loads((folder / "results/results.json").read_text())

@@ -273,9 +273,9 @@ def a_demo_leaves_its_script():
 @check
 def the_benchmark_runs():
     """The other benchmarks run in a suite of their own, which has no engine."""
-    done = call(sys.executable, ROOT / "tests/bench/run.py", "containers", limit=200,
+    done = call(sys.executable, ROOT / "tests/bench/run.py", "containers", "docker", limit=200,
                 env={**ENV, "BENCH_TINY": "1", "BUILD": str(BUILD)})
-    need(done.returncode == 0 and "of bare UDP" in done.stdout, done.stdout[-3000:])
+    need(done.returncode == 0 and "of bare UDP" in done.stdout and "against its tests" in done.stdout, done.stdout[-3000:])
 
 
 @check
@@ -650,6 +650,86 @@ def ctrl_c_leaves_nothing():
     gone(run.pid)
 
 
+# --- containers that serve several tests ---
+
+def own_lab(text, **files):
+    folder = pathlib.Path(HERE.folder, "labs/mine")
+    folder.mkdir(parents=True, exist_ok=True)
+    (folder / "lab.txt").write_text(f"lab: 1\nname: mine\n{text}")
+    for name, source in files.items():
+        (folder / f"{name}.py").write_text(source)
+
+
+def echo_lab(*tests):
+    own_lab("part: one\nworkload: echo\nsettle: 100ms\n" + "".join(
+        f"test: t{i}\npoints: {100 // len(tests)}\n{test}\n" for i, test in enumerate(tests)))
+
+
+def starts_after_leaving(kind):
+    """For each test, what its nodes found when they started (leaves_state.py)."""
+    done = dlab("test", "mine", "--fabric", "docker", "--json", "report.json", "--", "python3",
+                ROOT / "tests/docker/leaves_state.py", kind, solution("echo")[-1])
+    need(done.returncode == 0 and left(done.pid) == [0, 0, 0], kind, done.stdout)
+    tests = json.loads(pathlib.Path(HERE.folder, "report.json").read_text())["tests"]
+    starts = [[json.loads(text) for text in re.findall("started with (.*)", events_in(test["runs"][0]["file"]))]
+              for test in tests]
+    need(all(starts) and not any(node["found"] for nodes in starts for node in nodes), kind, starts)
+    return starts
+
+
+@check
+def reused_containers_keep_no_state():
+    """The cluster grows, shrinks and grows again, and only one test has a config."""
+    echo_lab("nodes: 1", 'nodes: 2\nconfig: {"a": 1}', "nodes: 1", "nodes: 2")
+    starts = starts_after_leaving("files")
+    need(len({node["container"] for nodes in starts for node in nodes}) == 2, starts)
+    need([[node["config"] for node in nodes] for nodes in starts] == [[0], [{"a": 1}] * 2, [0], [0, 0]], starts)
+
+
+@check
+def containers_that_keep_state_are_replaced():
+    echo_lab("nodes: 1", "nodes: 1")
+    for kind in ("connection", *soak("locked_data", "locked_tmp", "shared_memory", "limit")):
+        [first], [second] = starts_after_leaving(kind)
+        need(first["container"] != second["container"], kind)
+
+
+@check_alone
+def reused_containers_are_not_left_behind():
+    """Ctrl-C, SIGKILL, and SIGKILL of the guard too, once the first test's pods have been kept."""
+    echo_lab("nodes: 2", "nodes: 1\nduration: 20s\nrate: 5")
+    for how, with_guard in ((signal.SIGINT, False), (signal.SIGKILL, False), (signal.SIGKILL, True)):
+        with subprocess.Popen([DLAB, "test", "mine", "--fabric", "docker", *solution("echo")], cwd=HERE.folder, env=ENV,
+                              stdout=subprocess.PIPE, text=True) as run:
+            need(any(" t0 " in line for line in run.stdout) and left(run.pid) == [4, 1, 2], left(run.pid))
+            if with_guard:
+                os.kill(guard_of(run.pid), signal.SIGKILL)
+            run.send_signal(how)
+        if with_guard:
+            need("container" in dlab("clean").stdout)
+        gone(run.pid)
+
+
+# --- a lab's own servers ---
+
+def gives_no_verdict(server, client, log):
+    own_lab(f"server: {server}\nclient: client.py\npart: one\nworkload: echo\ntest: short\npoints: 100\nnodes: 2\n",
+            client=f"from dlab_client import connect\n{client}")
+    done = dlab("test", "mine", "--fabric", "docker")
+    done.stdout = " ".join(done.stdout.split())
+    refused(done, f"no verdict.*{log}")
+
+
+@check
+def a_broken_server_or_client_gives_no_verdict():
+    connects = "def ready(): return connect(9000)"
+    gives_no_verdict("echo bad option; exit 1", connects, "bad option.*exited with status 1")
+    gives_no_verdict("sleep 999", "def ready(): return True\ndef on_echo(request): 1 / 0",
+                     "in on_echo.*ZeroDivisionError")
+    for server in soak("echo waiting; sleep 999"):
+        gives_no_verdict(server, connects, r"waiting.*not ready.*cannot connect to 10\.199\.[\d.]+:9000")
+
+
 # --- hostile nodes: n1 attacks, n2 must be as before, and the host too ---
 
 def play(script, more=None, until=None, then=""):
@@ -679,9 +759,11 @@ def play(script, more=None, until=None, then=""):
 def logs(folder):
     """The events of the newest run: kind, node, text."""
     runs = sorted(pathlib.Path(folder, ".dlab/runs").glob("*.db"))
-    if not runs:
-        return ""
-    with contextlib.closing(sqlite3.connect(runs[-1])) as db:
+    return events_in(runs[-1]) if runs else ""
+
+
+def events_in(run_file):
+    with contextlib.closing(sqlite3.connect(run_file)) as db:
         return "".join(f"\n{kind} {src} {text}" for kind, src, text in db.execute("select kind, src, text from readable"))
 
 
@@ -766,7 +848,8 @@ def run_one(name, function, _):
 
 
 ONE_OF_EACH_KIND = (the_contract, the_kernel_cuts_where_it_can, raft_passes, a_wrong_broadcast_fails, sockets_in_c_passes,
-                    strangers_are_graded, no_permission, a_killed_harness_leaves_nothing, hostile_network)
+                    strangers_are_graded, no_permission, a_killed_harness_leaves_nothing, hostile_network,
+                    reused_containers_keep_no_state, containers_that_keep_state_are_replaced)
 
 
 def main():

@@ -10,6 +10,7 @@
 #include <cmocka.h>
 
 #include "canon.h"
+#include "docker_pods.h"
 #include "fabric.h"
 #include "guard.h"
 #include "trace.h"
@@ -912,6 +913,36 @@ static void test_one_message_is_held_and_redelivered(void **state)
 	close_world(w);
 }
 
+/* Docker reuses the pods here, which the network's name shows. */
+static void test_the_next_cluster_is_healed(void **state)
+{
+	struct err e;
+	pods_reuse_begin();
+	struct world *w = open_world(fabric(state), 3, NULL, NULL);
+	start_all(w);
+	fault(w, (struct fault){ .kind = FAULT_RATE, .from = 2, .to = 1, .rate_bps = 10 });
+	fault(w, (struct fault){ .kind = FAULT_LATENCY, .from = 1, .to = 4, .mean_ns = 60 * NS_PER_S });
+	tell(w, 1, "[\"burst\",\"n1\",50,0]");
+	fault(w, (struct fault){ .kind = FAULT_CUT, .from = 1, .to = 2 });
+	fault(w, (struct fault){ .kind = FAULT_PAUSE, .from = 2 });
+	fault(w, (struct fault){ .kind = FAULT_KILL, .from = 4 });
+	struct want network = { EVENT_NOTE, -1, -1, "docker: network" };
+	if (w->ops == &fabric_docker)
+		network.text = arena_printf(&w->arena, "%.*s", SLICE_ARG(expect_ever(w, network, LONG)->text));
+	w->ops->close(w->f);
+	trace_free(w->trace);
+	w->cluster.type_ctx = w->trace = trace_new(&w->arena, &w->lanes);
+	w->f = w->ops->open(&w->cluster, &e);
+	assert_non_null(w->f);
+	start_all(w);
+	tell(w, 0, "[\"send\",\"n2\",{\"type\":\"fresh\"}],[\"send\",\"n3\",{\"type\":\"fresh\"}]");
+	tell(w, 1, "[\"send\",\"n1\",{\"type\":\"fresh\"}]");
+	expect_exactly(w, (struct want){ EVENT_RECV, -1, -1, "fresh" }, 3);
+	assert_int_equal(count(w, network), w->ops == &fabric_docker);
+	close_world(w);
+	pods_reuse_end();
+}
+
 #define CASES(X) \
 	X(test_init_comes_first) X(test_call_and_reply) X(test_messages_between_nodes) X(test_garbage_is_an_event) \
 	X(test_the_log_stands_behind_its_step) \
@@ -923,7 +954,7 @@ static void test_one_message_is_held_and_redelivered(void **state)
 	X(test_some_are_overtaken) X(test_a_rate_makes_a_queue) X(test_heal_takes_effect_at_once) \
 	X(test_what_is_under_way_at_the_end_is_told) X(test_late_comes_at_once) X(test_clock_faults) \
 	X(test_disk_faults_need_disks) X(test_a_refused_timer_names_the_limit) X(test_drops_before_a_heal_are_lost) \
-	X(test_one_message_is_held_and_redelivered)
+	X(test_one_message_is_held_and_redelivered) X(test_the_next_cluster_is_healed)
 
 int main(int argc, char **argv)
 {

@@ -6,7 +6,7 @@ static bool changes_node(const struct run_state *s, const struct fault *f, int n
 	const struct local_clock *clock = &s->now->clock[node];
 	const char *name = lane_name(s->lanes, node);
 	if (life == LIFE_DOWN && (f->kind == FAULT_KILL || f->kind == FAULT_PAUSE || f->kind == FAULT_RESUME))
-		err_set(why, "%s is already down; `restart %s` starts it", name, name);
+		err_set(why, "%s is already down; `start %s` starts it", name, name);
 	else if (life == LIFE_PAUSED && (f->kind == FAULT_PAUSE || f->kind == FAULT_START))
 		err_set(why, "%s is paused; `resume %s` continues it", name, name);
 	else if (life == LIFE_UP && (f->kind == FAULT_START || f->kind == FAULT_RESUME))

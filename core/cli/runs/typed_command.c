@@ -305,7 +305,7 @@ static enum typed_result translate_request(const struct run_state *s, struct sli
 		return TYPED_INVALID;
 	if (node < 0 || s->sockets || run_state_life(s, node) != LIFE_DOWN)
 		return TYPED_OK;
-	err_set(why, "%s is down; `restart %s` starts it", lane_name(s->lanes, node), lane_name(s->lanes, node));
+	err_set(why, "%s is down; `start %s` starts it", lane_name(s->lanes, node), lane_name(s->lanes, node));
 	return TYPED_NO_EFFECT;
 }
 

@@ -31,7 +31,12 @@ class Connection:
     def __init__(self, port: int, host: str = HOST) -> None:
         self.socket = socket.socket()
         self.input: io.BufferedReader = self.socket.makefile("rb")
-        self.socket.connect((host, port))
+        try:
+            self.socket.connect((host, port))
+        except OSError as error:
+            self.__exit__()
+            text = f"cannot connect to {host}:{port}: {error.strerror or error}"
+            raise (OSError(error.errno, text) if error.errno else type(error)(text)) from None
 
     def __enter__(self) -> Connection:
         return self

@@ -85,6 +85,18 @@ def load_client(path: str) -> dict[str, Any]:
     return vars(client)
 
 
+def data_cells(data: Body) -> dict[tuple[str, str], Body]:
+    """By group and column. The elements of a set are settled, so the picture marks one that disappears as lost."""
+    cells: dict[tuple[str, str], Body] = {}
+    for key, value in data.items():
+        if isinstance(value, set):
+            for text in sorted(map(str, value), key=lambda text: (len(text), text)):
+                cells[str(key), text] = {"text": text, "tone": text, "settled": True}
+        else:
+            cells["data", str(key)] = {"text": str(value), "tone": str(value)}
+    return cells
+
+
 class ServerNode:
     def __init__(self, client: dict[str, Any]) -> None:
         self.client = client
@@ -92,7 +104,7 @@ class ServerNode:
         self.ready = threading.Event()
         self.obstacle = "ready() did not return"
         self.state: Body = {}
-        self.cells: dict[str, str] = {}
+        self.cells: dict[tuple[str, str], Body] = {}
 
     def run_server(self, command: str) -> None:
         reader, writer = os.pipe()
@@ -125,13 +137,12 @@ class ServerNode:
                 self.obstacle = f"ready() raised {error!r}"
 
     def report(self, state: Body) -> None:
-        cells = {str(key): str(value) for key, value in state.pop("data", {}).items()}
+        cells = data_cells(state.pop("data", {}))
         if state != self.state:
             send("dlab", {**state, "type": "state"})
         for key in {**self.cells, **cells}:
             if cells.get(key) != self.cells.get(key):
-                text = {"text": cells[key], "tone": cells[key]} if key in cells else {}
-                send("dlab", {"type": "show", "what": "data", "at": key, **text})
+                send("dlab", {"type": "show", "what": key[0], "at": key[1], **cells.get(key, {})})
         self.state, self.cells = state, cells
 
     def start(self) -> Body:

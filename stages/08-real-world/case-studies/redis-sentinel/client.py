@@ -4,7 +4,6 @@ from typing import Any
 from dlab_client import HOST, HOSTS, Body, Connection, Error, connect
 
 REDIS, SENTINEL = 6379, 26379
-SHOWN = 12  # elements
 
 
 def parse(server: Connection) -> Any:
@@ -55,4 +54,4 @@ def status() -> Body:
     view = call("SENTINEL master main", SENTINEL)
     return {"role": "leader" if call("ROLE")[0] == "master" else "follower",
             "term": int(view[view.index("config-epoch") + 1]),
-            "data": {"set": "{" + ",".join(map(str, elements(HOST)[-SHOWN:])) + "}"}}
+            "data": {"set": set(elements(HOST))}}
