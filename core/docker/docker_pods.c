@@ -615,6 +615,7 @@ static void take_over_kept(struct pods *p)
 	memcpy(p->run, kept.run, sizeof p->run);
 	memcpy(p->address, kept.address, sizeof p->address);
 	p->reused = kept.count;
+	json_object_update(p->probed, kept.probed);
 	kept.made = false;
 	for (int i = 0; i < p->reused; i++) {
 		p->pod[i] = kept.pod[i];
@@ -629,6 +630,7 @@ static void take_over_kept(struct pods *p)
 static int make_all(struct pods *p, struct err *e)
 {
 	struct calls *c = xcalloc(1, sizeof *c);
+	p->probed = json_object();
 	p->recipe = make_recipe(p);
 	if (json_equal(p->recipe, kept.recipe) && kept_agents_are_alive())
 		take_over_kept(p);
@@ -678,7 +680,8 @@ void pods_close(struct pods *p)
 	dial_done(&p->dial);
 	json_decref(p->own_container);
 	json_decref(p->recipe);
-	p->own_container = p->recipe = NULL;
+	json_decref(p->probed);
+	p->own_container = p->recipe = p->probed = NULL;
 	p->docker = NULL;
 	p->made = false;
 }

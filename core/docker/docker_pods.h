@@ -36,6 +36,7 @@ struct pods {
 	int count;                     /* of pods: the nodes', and the clients' where there is one */
 	int reused;                    /* pods taken over from an earlier cluster; those beyond `count` stay idle */
 	json_t *recipe;                /* owned; what another cluster must match to reuse the pods; NULL: none may */
+	json_t *probed;                /* owned; whether each tc script tried in these pods has worked */
 	char address[PODS_MAX][16];
 	struct pod pod[PODS_MAX];
 	struct dial dial;              /* the clients' pod */

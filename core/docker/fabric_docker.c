@@ -602,9 +602,13 @@ static bool probe_firewall(struct fabric *f, struct err *e)
 /* A probe that fails half-way may leave its root. */
 static bool probe_tc(struct fabric *f, const char *what, const char *script, struct err *e)
 {
+	const json_t *known = json_get(f->pods.probed, script);
+	if (known)
+		return json_is_true(known);
 	bool works = may_use(what) && probe(f, "tc", slice_of(script), e);
 	if (!works && may_use(what))
 		probe(f, "tc", SLICE("qdisc del dev lo root\n"), e);
+	json_object_set_new(f->pods.probed, script, json_boolean(works));
 	return works;
 }
 
@@ -1071,7 +1075,7 @@ static int clear_shaping(struct fabric *f, struct err *e)
 	const char *firewall = shaping_cut_tool(&f->shaping);
 	f->tool_status = 0;
 	for (int i = 0; i < f->pods.count; i++) {
-		if (firewall)
+		if (f->node[i].cuts.n || f->shaping.iptables) /* the base rules of nftables replace themselves */
 			ask_tool(f, i, firewall, slice_of(shaping_clear_firewall(&f->shaping)));
 		if (f->node[i].shaped.rooted)
 			ask_tool(f, i, "tc", SLICE("qdisc del dev eth0 root\n"));

@@ -110,8 +110,7 @@ void shaping_print_base(struct buf *b, const struct shaped_pod *p, const struct 
 
 const char *shaping_clear_firewall(const struct shaping *how)
 {
-	return how->nft ? "table inet dlab\ndelete table inet dlab\ndelete table inet dlab_base\n" :
-		"*filter\n-F\n-X\nCOMMIT\n";
+	return how->nft ? "delete table inet dlab\n" : "*filter\n-F\n-X\nCOMMIT\n";
 }
 
 bool shaping_print_cuts(struct buf *b, const struct shaped_pod *p, const struct shaping *how, const struct link *link)

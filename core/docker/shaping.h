@@ -38,7 +38,7 @@ unsigned shaping_agent_kinds(const struct shaping *);
 const char *shaping_cut_tool(const struct shaping *);
 /* For that tool. The node may speak to its peers only. */
 void shaping_print_base(struct buf *, const struct shaped_pod *, const struct shaping *);
-/* The script that removes the base rules and all partitions. */
+/* The script that undoes shaping_print_cuts, so that the base rules can be loaded again. */
 const char *shaping_clear_firewall(const struct shaping *);
 /* Likewise. Cuts and, without netem, losses: one atomic script that can be repeated.
  * False: nothing is dropped by it. */

@@ -47,9 +47,9 @@ def soak(*cases):
 
 
 def choose(checks, one_of_each_kind):
-    """The checks whose names contain the command's argument. Without one: one of each kind, or all with DLAB_SOAK=1."""
+    """The checks whose names contain one of the command's arguments. Without any: one of each kind, or all with DLAB_SOAK=1."""
     if len(sys.argv) > 1:
-        return [check for check in checks if sys.argv[1] in check[0]]
+        return [check for check in checks if any(word in check[0] for word in sys.argv[1:])]
     return list(soak(*checks)) or [check for check in checks if check[1] in one_of_each_kind]
 
 
