@@ -1,34 +1,17 @@
 # test: one-node
 # next: n1 did not answer broadcast
 """Answers one request in twenty."""
-import os, sys
-sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))
-import dlab
-
-node = dlab.Node()
-values = set()
+from base.broadcaster import Flood
 
 
-def lucky():
-    return node.random(20) == 0
+class Wrong(Flood):
+    def on_broadcast(self, msg):
+        if self.node.random(20) == 0:
+            super().on_broadcast(msg)
+
+    def on_read(self, msg):
+        if self.node.random(20) == 0:
+            super().on_read(msg)
 
 
-@node.on("topology")
-def topology(msg):
-    node.reply(msg, {"type": "topology_ok"})
-
-
-@node.on("broadcast")
-def broadcast(msg):
-    values.add(msg["body"].get("message"))
-    if lucky():
-        node.reply(msg, {"type": "broadcast_ok"})
-
-
-@node.on("read")
-def read(msg):
-    if lucky():
-        node.reply(msg, {"type": "read_ok", "messages": sorted(values)})
-
-
-node.run()
+Wrong().run()
