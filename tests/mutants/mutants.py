@@ -95,10 +95,16 @@ class Audit:
             try:
                 for number, (outcome, detail) in zip(selected, outcomes):
                     self.record(outcome, self.mutants[number], detail)
+                    self.save_killers()
             finally:
                 pool.shutdown(cancel_futures=True)
-                self.killers_file.parent.mkdir(parents=True, exist_ok=True)
-                self.killers_file.write_text(json.dumps(self.killers))
+
+    def save_killers(self) -> None:
+        """Replaces the file atomically, so that --resume works however the pass ends."""
+        self.killers_file.parent.mkdir(parents=True, exist_ok=True)
+        unfinished = self.killers_file.with_suffix(".new")
+        unfinished.write_text(json.dumps(self.killers.copy()))
+        unfinished.replace(self.killers_file)
 
     def explain(self, explanations: list[list[str]]) -> None:
         for tags, reason in explanations:
