@@ -279,6 +279,12 @@ static void need_validation(struct play *p)
 	need_validation_everywhere(p);
 }
 
+static void commit_partly_malformed(struct play *p)
+{
+	if (day_is_whole(p))
+		need_no_partial_commit(p, 2);
+}
+
 /* Every broker is back in the ISR, and acknowledges a send. */
 static void need_recovery(struct play *p)
 {
@@ -800,7 +806,9 @@ static const struct test tests[] = {
 			{ "requests", "malformed requests arrive between valid ones", .play = day_play },
 			EVERY_BROKER,
 			{ "items", "each broker gets wrong types in fields and their items",
-				.play = need_validation, .slot = AFTER_JUDGE }) },
+				.play = need_validation, .slot = AFTER_JUDGE },
+			{ "partial", "a group commits a valid and a malformed offset together",
+				.play = commit_partly_malformed, .slot = AFTER_JUDGE }) },
 	{ STORMS, .points = 5, .part = &group, .nodes = 3, .swarm = { .max_nodes = 4, .longest_ms = 5000 },
 		.day = { .clients = 6, .node = ANY_NODE, .rate = 30, .ms = 2500, .weather = "storm for 2500ms" },
 		.phases = PHASES(

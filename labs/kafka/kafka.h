@@ -44,6 +44,8 @@ void group_commit(struct play *, const struct op *consume);
 void group_commit_ahead(struct play *, const struct op *consume, int64_t generations);
 /* A commit_group for a group that no member has joined does not succeed. */
 void need_unknown_group_fenced(struct play *);
+/* A commit_group with a valid and a malformed offset commits neither. The group must be new. */
+void need_no_partial_commit(struct play *, int group);
 /* Members that call in time keep their generation. The group must be new, and nothing may fail meanwhile. */
 void need_stable_group(struct play *, int group);
 /* Dozens of members, most of them without a key, agree on a generation. The group must be new. */

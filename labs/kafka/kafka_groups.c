@@ -5,6 +5,7 @@
 #include "phase.h"
 #include "query.h"
 #include "swarm.h"
+#include "validation.h"
 
 enum { GROUPS = 2, KEYS_MAX = 64, ROUND_MS = 200, BUSY_ROUND_MS = 5, SLOW_COMMIT_MS = 300, SESSION_MS = 1000 };
 
@@ -253,6 +254,35 @@ void need_group_rules(struct play *p)
 			if (i == 0 || got.at[i].key != got.at[i - 1].key)
 				check_start(p, consume[k], got.at[i], ops, n);
 	}
+}
+
+void need_no_partial_commit(struct play *p, int group)
+{
+	const struct op *before = group_consume(p, group, 1);
+	if (!is_consume(before) || kafka_messages(p, before).n == 0) {
+		play_skip(p, NULL, "a new member's first consume returned no message");
+		return;
+	}
+	struct kafka_entry first = kafka_messages(p, before).at[0];
+	const char *request = play_text(p, "{\"type\":\"commit_group\",\"group\":\"g%d\",\"generation\":%lld,"
+		"\"offsets\":{\"%lld\":%lld,\"other\":\"one\"}}", group, (long long)generation_of(p, before),
+		(long long)first.key, (long long)first.offset);
+	need_rejected(p, before->node, (const char *const[]){ request, NULL });
+	const struct op *after = group_consume(p, group, 1);
+	if (!is_consume(after))
+		return;
+	struct kafka_entries got = kafka_messages(p, after);
+	size_t i = 0;
+	while (i < got.n && got.at[i].key != first.key)
+		i++;
+	if (i < got.n && got.at[i].offset > first.offset)
+		FAIL_OPS(p, OPS(before, after), .rule = "input validation: a rejected request changes nothing",
+			.kind = FINDING_SAFETY,
+			.expected = play_text(p, "key %lld starts at offset %lld again, because the only commit_group "
+				"of g%d got error 12", (long long)first.key, (long long)first.offset, group),
+			.seen = say_answer(p, after),
+			.hint = "does commit_group check all offsets before it stores the first? Does consume itself "
+				"move the group's position?");
 }
 
 /* --- liveness --- */
