@@ -1,5 +1,6 @@
 """Runs the mutants of one lab, each only in the runs that it would change."""
 import json
+import os
 import subprocess
 import tempfile
 from pathlib import Path
@@ -10,6 +11,7 @@ from mutations import MAX_MUTANTS
 STORMS = 100  # well below the default, so that a killed mutant is also caught in other designs
 TIMEOUT_S = 600
 SOCKETS_TIMEOUT_S = 60  # on sim; a server that spins on a closed socket can run there for minutes
+ENVIRONMENT = {"DLAB_CONFIRM": "0", **os.environ}  # a mutant is expected to fail, so one run is enough
 
 
 class Run(NamedTuple):
@@ -52,7 +54,7 @@ class Trials:
         timeout_s = SOCKETS_TIMEOUT_S if self.has_sockets and fabric == "sim" else TIMEOUT_S
         with tempfile.TemporaryDirectory() as scratch:
             try:
-                result = subprocess.run(command, cwd=scratch, capture_output=True, timeout=timeout_s)
+                result = subprocess.run(command, cwd=scratch, capture_output=True, timeout=timeout_s, env=ENVIRONMENT)
             except subprocess.TimeoutExpired:
                 raise NoVerdict(f"no verdict after {timeout_s} s") from None
         if result.returncode == 0:
