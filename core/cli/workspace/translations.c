@@ -223,7 +223,7 @@ static bool is_short_form(const char *python)
 	static const char *const names[] = { "rpc", "save", "load", "node_ids", "reply_error", "cancel_timer",
 		"random_unit", "show_all", "data_dir" };
 	struct slice word = { python, word_length(python) };
-	for (size_t i = 0; language_at(i); i++)
+	for (size_t i = 0; i < ARRAY_LEN(names); i++)
 		if (slice_is(word, names[i]))
 			return strchr("([", python[word.n]) != NULL; /* or the end */
 	return starts_with(python, "now()") || starts_with(python, "wall()");
