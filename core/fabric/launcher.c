@@ -2,12 +2,17 @@
 
 #include <stdlib.h>
 
+#include "box.h"
 #include "fork_server.h"
 #include "host_command.h"
 #include "node_pool.h"
 #include "runtime_pool.h"
 #include "rust_program.h"
 #include "snapshot_start.h"
+#include "stranger.h"
+
+/* A nondeterministic node may pass a repeat by luck, so a failure is dismissed only after this many passes. */
+enum { PASSES_TO_DISMISS = 20 };
 
 enum repeat { REPEAT_NONE, REPEAT_FAILURE, REPEAT_LOST_HOST };
 
@@ -18,12 +23,14 @@ struct launcher {
 	struct node_pool *checkpoints; /* owned */
 	const char *turned_off[START_METHODS]; /* why; or NULL */
 	enum repeat repeat; /* why the last run is being repeated */
+	int passed_repeats;
+	unsigned storms;    /* that have begun */
 	bool last_failed;   /* so the next run is likely to fail too, and to need cold starts anyway */
 	/* A failure was not confirmed. If the node is nondeterministic, each repeat could hide another real failure. */
 	bool is_distrusted;
 	struct current_run {
 		const char *cold_reason;
-		bool confirms, wants_checkpoints;
+		bool is_storm, confirms, wants_checkpoints;
 		struct launch_summary summary;
 	} run;
 };
@@ -45,11 +52,11 @@ static void read_settings(struct launcher *l)
 		off[START_CHECKPOINT] = off[START_FORK] = off[START_SNAPSHOT] = "DLAB_FORK_SERVER is 0";
 }
 
-struct launcher *launcher_new(char *const *argv, const char *cwd, struct guard *guard)
+struct launcher *launcher_new(char *const *argv, const char *cwd, bool in_sandbox, struct guard *guard)
 {
 	struct launcher *l = xcalloc(1, sizeof *l);
 	l->servers = fork_servers_new(argv, cwd, guard);
-	l->hosts = runtime_pool_new(host_command(argv, cwd), guard);
+	l->hosts = runtime_pool_new(host_command(argv, cwd, in_sandbox ? BOX_NODE_HOST : NULL), guard);
 	l->checkpoints = node_pool_new(argv[0], l->servers, guard);
 	if (l->servers)
 		l->program = PROGRAM_PYTHON;
@@ -89,13 +96,23 @@ static const char *reason_from_earlier_runs(const struct launcher *l)
 	return l->last_failed && l->run.confirms ? "the previous run failed" : NULL;
 }
 
-void launcher_begin_run(struct launcher *l, const char *cold_reason, bool is_trial)
+void launcher_begin_run(struct launcher *l, const char *cold_reason, bool is_trial, bool is_storm)
 {
 	if (!l)
 		return;
-	l->run = (struct current_run){ .confirms = !is_trial && !is_off("DLAB_CONFIRM") };
+	l->storms += is_storm && !is_trial;
+	l->run = (struct current_run){ .is_storm = is_storm, .confirms = !is_trial && !is_off("DLAB_CONFIRM") };
 	l->run.cold_reason = cold_reason ? cold_reason : reason_from_earlier_runs(l);
 	l->run.summary.plan.reason = l->run.cold_reason;
+}
+
+static enum repeat next_repeat(const struct launcher *l, bool failed, bool lost_host)
+{
+	bool needs_confirmation = failed && l->run.confirms && l->run.summary.plan.method != START_COLD;
+	if (lost_host && !(needs_confirmation && runtime_pool_program_ended(l->hosts)))
+		return REPEAT_LOST_HOST;
+	bool needs_more_passes = l->run.summary.is_unconfirmed && l->passed_repeats < PASSES_TO_DISMISS;
+	return needs_confirmation || needs_more_passes ? REPEAT_FAILURE : REPEAT_NONE;
 }
 
 bool launcher_end_run(struct launcher *l, enum launch_outcome outcome)
@@ -108,10 +125,9 @@ bool launcher_end_run(struct launcher *l, enum launch_outcome outcome)
 	l->is_distrusted |= summary->is_unconfirmed;
 	if (l->run.confirms && outcome != LAUNCH_NO_VERDICT)
 		l->last_failed = failed;
-	l->repeat = failed && l->run.confirms && summary->plan.method != START_COLD ? REPEAT_FAILURE : REPEAT_NONE;
+	l->passed_repeats = summary->is_unconfirmed ? l->passed_repeats + 1 : 0;
 	node_pool_end_run(l->checkpoints);
-	if (!runtime_pool_end_run(l->hosts))
-		l->repeat = REPEAT_LOST_HOST;
+	l->repeat = next_repeat(l, failed, !runtime_pool_end_run(l->hosts));
 	return l->repeat != REPEAT_NONE;
 }
 
@@ -122,8 +138,18 @@ struct launch_summary launcher_summary(const struct launcher *l)
 
 /* --- nodes --- */
 
+static struct host_owner host_owner_of(const struct start_facts *f)
+{
+	if (f->isolation == ISOLATION_SANDBOX)
+		return (struct host_owner){ .node = f->node, .resume = box_resume };
+	if (f->isolation == ISOLATION_USER)
+		return (struct host_owner){ .node = f->node, .user = stranger_node(f->node) };
+	return (struct host_owner){ .node = HOST_SHARED };
+}
+
 /* Returns NULL if the node has started, and otherwise why not. */
-static const char *start_fast(struct launcher *l, enum start_method method, const struct launch *node, struct child *c)
+static const char *start_fast(struct launcher *l, enum start_method method, const struct start_facts *facts,
+	const struct launch *node, struct child *c)
 {
 	switch (method) {
 	case START_SNAPSHOT:
@@ -134,7 +160,7 @@ static const char *start_fast(struct launcher *l, enum start_method method, cons
 		l->run.wants_checkpoints = true;
 		return node_pool_spawn(l->checkpoints, node->hash_seed, node->folder, c, node->spec);
 	default:
-		return runtime_pool_spawn(l->hosts, c, node->spec);
+		return runtime_pool_spawn(l->hosts, host_owner_of(facts), c, node->spec);
 	}
 }
 
@@ -152,15 +178,19 @@ int launcher_spawn(struct launcher *l, struct start_facts facts, const struct la
 	if (!l)
 		return child_spawn(c, node->spec, e);
 	facts.program = l->program;
+	facts.storm = l->run.is_storm ? l->storms : 0;
 	facts.cold_reason = l->run.cold_reason;
 	memcpy(facts.refusal, l->turned_off, sizeof facts.refusal);
 	struct start_plan plan = start_plan_choose(&facts);
-	while (plan.method != START_COLD && (facts.refusal[plan.method] = start_fast(l, plan.method, node, c))) {
+	while (plan.method != START_COLD && (facts.refusal[plan.method] = start_fast(l, plan.method, &facts, node, c))) {
 		l->run.summary.is_fallback |= plan.method != START_CHECKPOINT;
 		plan = start_plan_choose(&facts);
 	}
 	record_plan(&l->run.summary.plan, plan);
-	return plan.method == START_COLD ? child_spawn(c, node->spec, e) : 0;
+	if (plan.method != START_COLD)
+		return 0;
+	runtime_pool_vacate(l->hosts, facts.node);
+	return child_spawn(c, node->spec, e);
 }
 
 void launcher_offer(struct launcher *l, struct child *c)

@@ -26,12 +26,12 @@ struct launch {
 };
 
 /* Starts no process yet. The arguments are borrowed until launcher_free. */
-struct launcher *launcher_new(char *const *argv, const char *cwd, struct guard *);
+struct launcher *launcher_new(char *const *argv, const char *cwd, bool in_sandbox, struct guard *);
 void launcher_free(struct launcher *);
 
 /* `cold_reason` is borrowed; NULL allows fast starts. The failure of a trial is not reported, and so not confirmed. */
-void launcher_begin_run(struct launcher *, const char *cold_reason, bool is_trial);
-/* As child_spawn. The launcher adds the program, the cold reason and the refusals to the facts. */
+void launcher_begin_run(struct launcher *, const char *cold_reason, bool is_trial, bool is_storm);
+/* As child_spawn. The launcher adds the program, the storm, the cold reason and the refusals to the facts. */
 int launcher_spawn(struct launcher *, struct start_facts, const struct launch *, struct child *, struct err *);
 /* Call this before child_kill for a node that is between two steps. If its process is kept for reuse, the child looks
  * as if it had been killed, and its stderr can still be read. */

@@ -76,7 +76,7 @@ static bool has_javascript_sdk(const char *script, const char *cwd)
 }
 
 /* For `node SCRIPT [ARGUMENTS]`. */
-static char **javascript_host(char *const *argv, const char *cwd)
+static char **javascript_host(char *const *argv, const char *cwd, const char *node_host)
 {
 	if (!(runs(argv, "node") || runs(argv, "nodejs")) || !argv[1] || argv[1][0] == '-' || getenv("NODE_OPTIONS") ||
 		getenv("NODE_V8_COVERAGE") || getenv("NODE_DEBUG") || getenv("NODE_PRESERVE_SYMLINKS"))
@@ -85,19 +85,18 @@ static char **javascript_host(char *const *argv, const char *cwd)
 	if (!ending || (strcmp(ending, ".js") != 0 && strcmp(ending, ".mjs") != 0 && strcmp(ending, ".cjs") != 0) ||
 		!has_javascript_sdk(argv[1], cwd))
 		return NULL;
-	char *home = dlab_home(&(struct err){ "" }), *path = xasprintf("%s/core/sdk/node_host/host.cjs", home ? home : "");
-	const char *const host[] = { "--experimental-vm-modules", path };
+	char *home = dlab_home(&(struct err){ "" }), *path = xasprintf("%s" NODE_HOST_FOLDER "/host.cjs", home ? home : "");
+	char *mounted = node_host ? xasprintf("%s/host.cjs", node_host) : NULL;
+	const char *const host[] = { "--experimental-vm-modules", mounted ? mounted : path };
 	char **words = home && file_exists(path) ? insert_words(argv, 1, host, ARRAY_LEN(host)) : NULL;
 	free(home);
+	free(mounted);
 	free(path);
 	return words;
 }
 
-char **host_command(char *const *argv, const char *cwd)
+char **host_command(char *const *argv, const char *cwd, const char *node_host)
 {
-	static char **(*const runtimes[])(char *const *, const char *) = { java_host, javascript_host };
-	char **host = NULL;
-	for (size_t i = 0; i < ARRAY_LEN(runtimes) && !host; i++)
-		host = runtimes[i](argv, cwd ? cwd : ".");
-	return host;
+	char **host = java_host(argv, cwd ? cwd : ".");
+	return host ? host : javascript_host(argv, cwd ? cwd : ".", node_host);
 }

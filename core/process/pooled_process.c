@@ -43,6 +43,9 @@ bool pooled_park(struct pooled_process *p, struct guard *guard, struct child *c)
 	p->waiting = true;
 	p->cpu_ns = process_cpu_ns(p->pid);
 	guard_spare(guard, p->pid, true);
+	p->first = c->first;
+	p->sweep = c->sweep;
+	c->first = 0; /* so that child_kill does not sweep the sandbox */
 	c->in = c->out = -1;
 	c->reaped = true;
 	c->status = SIGKILL;
@@ -53,7 +56,8 @@ static struct child release(struct pooled_process *p, struct guard *guard)
 {
 	guard_spare(guard, p->pid, false);
 	p->waiting = false;
-	return (struct child){ .pid = p->pid, .in = p->pipe[0], .out = p->pipe[1], .err = p->pipe[2], .sweep = -1 };
+	return (struct child){ .pid = p->pid, .in = p->pipe[0], .out = p->pipe[1], .err = p->pipe[2],
+		.first = p->first, .sweep = p->sweep };
 }
 
 /* What the last node logged after its last step. */

@@ -11,6 +11,8 @@ enum { POOLED_PIPES = 3 };
 struct pooled_process {
 	pid_t pid;
 	bool waiting;
+	pid_t first; /* this and `sweep` are those of its struct child */
+	int sweep;
 	int pipe[POOLED_PIPES], pipe_bytes[POOLED_PIPES]; /* owned, while it is waiting */
 	int64_t cpu_ns;                                   /* used until it last began to wait */
 };

@@ -14,7 +14,8 @@
  * program ends. A run in which a host was lost has no valid result, and must be repeated with cold starts.
  * Before it exits, a host may append a line with the reason to the file that DLAB_HOST_LOG names.
  *
- * The host resets itself, so the pool is only for trusted nodes. */
+ * The host resets itself, so an untrusted node can keep its memory in it. Its host therefore serves no other node, and
+ * has that node's sandbox or user. start_plan.c says which runs may have one. */
 #ifndef DLAB_RUNTIME_POOL_H
 #define DLAB_RUNTIME_POOL_H
 
@@ -26,19 +27,32 @@
 struct guard;
 struct runtime_pool;
 
+/* Where a host runs. Nodes with different numbers never share one. */
+struct host_owner {
+	int node;   /* HOST_SHARED if the nodes are trusted */
+	uid_t user; /* stranger.h; 0: ours */
+	/* Prepares the sandbox of a waiting host, given child_spec.start_ctx. False: the host must end. May be NULL. */
+	bool (*resume)(const void *start_ctx);
+};
+enum { HOST_SHARED = -1 };
+
 /* Starts no process yet. Takes over the host's command; the guard is borrowed. NULL if the command is NULL. */
 struct runtime_pool *runtime_pool_new(char **host_argv, struct guard *);
-/* Ends the waiting hosts. The pool may be NULL, except in runtime_pool_spawn and runtime_pool_last_loss. */
+/* Ends the waiting hosts. The pool may be NULL, except in runtime_pool_spawn and after a loss. */
 void runtime_pool_free(struct runtime_pool *);
 
 /* Only for a run that can be repeated. Returns NULL if the node has started, and otherwise why not (borrowed). */
-const char *runtime_pool_spawn(struct runtime_pool *, struct child *, const struct child_spec *);
+const char *runtime_pool_spawn(struct runtime_pool *, struct host_owner, struct child *, const struct child_spec *);
+/* Ends the waiting host that belongs to this node alone, before another process takes its sandbox or user. */
+void runtime_pool_vacate(struct runtime_pool *, int node);
 /* As launcher_offer. */
 void runtime_pool_offer(struct runtime_pool *, struct child *);
 /* All nodes of the run have ended. False if a host was lost. After a few such runs, the pool refuses all starts. */
 bool runtime_pool_end_run(struct runtime_pool *);
 /* Why the last lost host exited. Borrowed. */
 const char *runtime_pool_last_loss(const struct runtime_pool *);
+/* Whether that host's program crashed or exited, as it might have after a cold start. */
+bool runtime_pool_program_ended(const struct runtime_pool *);
 
 /* As node_pool_cpu_ns. */
 int64_t runtime_pool_cpu_ns(const struct runtime_pool *);

@@ -4,6 +4,7 @@
 
 /* Each sandbox has its own snapshots. This bounds their memory. */
 enum { SANDBOXES_WITH_SNAPSHOTS = 16 };
+enum { COLD_STORMS = 5 };
 
 const char *start_method_name(enum start_method method)
 {
@@ -22,12 +23,19 @@ static struct start_plan unless_refused(const struct start_facts *f, enum start_
 	return f->refusal[method] ? cold(f->refusal[method]) : (struct start_plan){ method, reason };
 }
 
-/* A checkpoint and a host reset themselves, and a fork server learns from its first node. Only a snapshot is out of
- * the reach of an untrusted node. */
+/* A host resets itself, so an untrusted node could keep its memory in one. The cold runs fail a node that needs to. */
+static struct start_plan untrusted_host(const struct start_facts *f)
+{
+	if (f->storm <= COLD_STORMS)
+		return cold("in grading, the directed tests and the first storms use new processes");
+	return unless_refused(f, START_HOST, NULL);
+}
+
+/* A checkpoint resets itself, and a fork server learns from its first node. A snapshot is out of the node's reach. */
 static struct start_plan in_sandbox(const struct start_facts *f)
 {
 	if (f->program != PROGRAM_PYTHON)
-		return cold("the sandbox never reuses a process");
+		return cold("the sandbox has no checkpoints");
 	if (f->node >= SANDBOXES_WITH_SNAPSHOTS)
 		return cold("only the first 16 sandboxes have snapshots");
 	return unless_refused(f, START_SNAPSHOT, NULL);
@@ -59,6 +67,8 @@ struct start_plan start_plan_choose(const struct start_facts *f)
 		return cold("the test runs in real time");
 	if (f->cold_reason)
 		return cold(f->cold_reason);
+	if (f->isolation != ISOLATION_NONE && f->program == PROGRAM_HOSTED && f->timing == TIMING_LOCKSTEP)
+		return untrusted_host(f);
 	if (f->isolation == ISOLATION_USER)
 		return cold("each node runs as a separate user");
 	if (f->timing == TIMING_UNKNOWN)

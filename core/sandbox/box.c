@@ -176,16 +176,17 @@ static uint32_t add_texts(struct buf *b, char *const *list)
 }
 
 /* The first bytes carry the descriptors. */
-static bool send_all(int door, struct slice s, const int fds[3])
+static bool send_all(int door, struct slice s, const int *fds, size_t count)
 {
 	union {
-		char bytes[CMSG_SPACE(3 * sizeof(int))];
+		char bytes[CMSG_SPACE(ORDER_FDS_MAX * sizeof(int))];
 		struct cmsghdr align;
 	} control = { { 0 } };
-	struct msghdr m = { .msg_control = control.bytes, .msg_controllen = sizeof control };
-	struct cmsghdr *c = CMSG_FIRSTHDR(&m);
-	*c = (struct cmsghdr){ .cmsg_len = CMSG_LEN(3 * sizeof(int)), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS };
-	memcpy(CMSG_DATA(c), fds, 3 * sizeof(int));
+	struct msghdr m = { .msg_control = control.bytes, .msg_controllen = CMSG_SPACE(count * sizeof(int)) };
+	struct cmsghdr *c = &control.align;
+	*c = (struct cmsghdr){ .cmsg_len = CMSG_LEN(count * sizeof(int)), .cmsg_level = SOL_SOCKET,
+		.cmsg_type = SCM_RIGHTS };
+	memcpy(CMSG_DATA(c), fds, count * sizeof(int));
 	while (s.n > 0) {
 		struct iovec rest = { (void *)(uintptr_t)s.s, s.n };
 		m.msg_iov = &rest;
@@ -206,8 +207,9 @@ struct request {
 	enum order_kind kind;
 	const char *data; /* below box.data; "": nothing is mounted */
 	char *const *argv, *const *env;
-	const int *fds;
+	const int *fds; /* three; or NULL */
 	bool keeps_time;
+	int extra_fd;   /* as in child_spec */
 };
 
 /* False when there is no such keeper any more. */
@@ -215,6 +217,11 @@ static bool ask(const struct kept *k, const struct request *r, struct answer *a)
 {
 	struct buf b = BUF_EMPTY;
 	struct order o = { .kind = r->kind, .keeps_time = r->keeps_time };
+	int fds[ORDER_FDS_MAX] = { 0 };
+	for (; r->fds && o.fds <= STDERR_FILENO; o.fds++)
+		fds[o.fds] = r->fds[o.fds];
+	if (r->extra_fd)
+		fds[o.fds++] = r->extra_fd;
 	buf_add(&b, &o, sizeof o);
 	add_text(&b, r->data);
 	o.argc = add_texts(&b, r->argv);
@@ -222,7 +229,7 @@ static bool ask(const struct kept *k, const struct request *r, struct answer *a)
 	o.bytes = (uint32_t)(b.n - sizeof o);
 	memcpy(b.s, &o, sizeof o);
 	pid_t pid = 0;
-	bool heard = send_all(k->door, buf_as_slice(&b), r->fds) && (pid = hear(k->door, a)) != 0;
+	bool heard = send_all(k->door, buf_as_slice(&b), fds, o.fds) && (pid = hear(k->door, a)) != 0;
 	buf_done(&b);
 	a->pid = heard && a->pid > 0 ? pid : 0;
 	return heard;
@@ -262,7 +269,8 @@ static char *split_data(const char *data, const char **below)
 static int begin_node(const struct box_place *p, enum order_kind kind, const struct child_spec *spec, const int fds[3],
 	struct child *c, struct err *e)
 {
-	struct request r = { .kind = kind, .argv = spec->argv, .env = spec->env, .fds = fds, .keeps_time = p->box.keeps_time };
+	struct request r = { .kind = kind, .argv = spec->argv, .env = spec->env, .fds = fds,
+		.keeps_time = p->box.keeps_time, .extra_fd = spec->extra_fd };
 	char *all = split_data(p->box.data, &r.data), *real = realpath(all, NULL);
 	struct box b = p->box;
 	b.data = real ? real : all;
@@ -292,9 +300,20 @@ struct snapshot_server *box_prepare(const struct box_place *p, const struct chil
 	return begin_node(p, ORDER_PREPARE, spec, fds, c, &ignored) == 0 ? p->boxes->kept[p->node].server : NULL;
 }
 
+bool box_resume(const void *place)
+{
+	const struct box_place *p = place;
+	const struct kept *k = &p->boxes->kept[p->node];
+	char *const none[] = { NULL };
+	struct request r = { .kind = ORDER_RESUME, .argv = none, .env = none };
+	struct answer a;
+	free(split_data(p->box.data, &r.data));
+	return k->keeper.pid && ask(k, &r, &a) && !a.error;
+}
+
 pid_t box_start_server(const struct box_place *p, char *const *argv, char *const *env, const int fds[3])
 {
-	const struct request r = { ORDER_SERVER, "", argv, env, fds, p->box.keeps_time };
+	const struct request r = { ORDER_SERVER, "", argv, env, fds, p->box.keeps_time, 0 };
 	struct answer a;
 	if (!ask(&p->boxes->kept[p->node], &r, &a))
 		return -1;
@@ -365,7 +384,7 @@ static int run(const struct box *b, char *const *argv, const int fds[3], struct 
 	struct kept k = { 0 };
 	struct child c = { 0 };
 	const char *why = NULL;
-	const struct request r = { ORDER_LIFE, b->data ? "." : "", argv, env, fds, b->keeps_time };
+	const struct request r = { ORDER_LIFE, b->data ? "." : "", argv, env, fds, b->keeps_time, 0 };
 	int rc = begin(&k, b, &r, NULL, &c, e);
 	if (rc > 0)
 		rc = err_set(e, "cannot start %s: %s", argv[0], strerror(rc));

@@ -49,7 +49,7 @@ struct keeper {
 struct life {
 	const char *data;
 	char **argv, **env;
-	int fd[3];
+	int fd[ORDER_FDS_MAX], fds;
 	int children_pids; /* for a fork server, the PID namespace of its children; otherwise -1 */
 	bool keeps_time;
 	int runs; /* 1 until its program has begun, or it has ended: the kernel clears it */
@@ -129,9 +129,9 @@ NO_STACK_NOTES static int life_main(void *arg)
 	if (l->children_pids >= 0 && setns(l->children_pids, CLONE_NEWPID) != 0)
 		_exit(errno);
 	setsid();
-	for (int i = 0; i < 3; i++)
+	for (int i = 0; i < l->fds; i++)
 		dup2(l->fd[i], i);
-	closefrom(STDERR_FILENO + 1);
+	closefrom(l->fds);
 	signal(SIGCHLD, SIG_DFL);
 	drop_rights();
 	environ = l->env;
@@ -170,7 +170,7 @@ static struct answer carry_out(const struct keeper *k, enum order_kind kind, str
 {
 	if (*l->data && room_show_data(k->data, l->data) != 0)
 		return (struct answer){ .error = errno, .failed = "mounting the data folder" };
-	if (kind == ORDER_PREPARE)
+	if (kind == ORDER_PREPARE || kind == ORDER_RESUME)
 		return (struct answer){ 0 };
 	return kind == ORDER_SERVER ? begin_server(k, l) : begin_life(k, l);
 }
@@ -184,18 +184,18 @@ static bool read_all(int fd, void *to, size_t n)
 }
 
 /* False when there are no more. */
-static bool take_order(struct keeper *k, struct order *o, int fd[3])
+static bool take_order(struct keeper *k, struct order *o, int fd[ORDER_FDS_MAX])
 {
 	union {
-		char bytes[CMSG_SPACE(3 * sizeof(int))];
+		char bytes[CMSG_SPACE(ORDER_FDS_MAX * sizeof(int))];
 		struct cmsghdr align;
 	} control;
 	struct iovec head = { o, sizeof *o };
 	struct msghdr m = { .msg_iov = &head, .msg_iovlen = 1,
 		.msg_control = control.bytes, .msg_controllen = sizeof control };
-	if (recvmsg(FD_DOOR, &m, MSG_CMSG_CLOEXEC | MSG_WAITALL) != (ssize_t)sizeof *o || !CMSG_FIRSTHDR(&m))
+	if (recvmsg(FD_DOOR, &m, MSG_CMSG_CLOEXEC | MSG_WAITALL) != (ssize_t)sizeof *o || (m.msg_flags & MSG_CTRUNC))
 		return false;
-	memcpy(fd, CMSG_DATA(CMSG_FIRSTHDR(&m)), 3 * sizeof(int));
+	memcpy(fd, CMSG_DATA(&control.align), o->fds * sizeof(int));
 	k->texts.n = 0;
 	buf_room(&k->texts, o->bytes);
 	return read_all(FD_DOOR, k->texts.s, o->bytes);
@@ -217,16 +217,17 @@ static void obey(struct keeper *k)
 	struct order o;
 	struct life l = { .children_pids = -1 };
 	/* Who asks sees the door close, and makes a new box. */
-	if (k->used || trace_changed("/tmp") != k->tmp_changed || !take_order(k, &o, l.fd))
+	if (!take_order(k, &o, l.fd) || (k->used && o.kind != ORDER_RESUME) || trace_changed("/tmp") != k->tmp_changed)
 		_exit(EXIT_SUCCESS);
 	char *at = k->texts.s;
 	l.data = at;
 	at += strlen(at) + 1;
 	l.argv = take_texts(&at, o.argc);
 	l.env = take_texts(&at, o.envc);
+	l.fds = (int)o.fds;
 	l.keeps_time = o.keeps_time;
 	struct answer a = carry_out(k, o.kind, &l);
-	for (int i = 0; i < 3; i++)
+	for (int i = 0; i < l.fds; i++)
 		close(l.fd[i]);
 	answer(FD_DOOR, &a, a.pid > 0 ? a.pid : getpid());
 	while (a.pid > 0 && __atomic_load_n(&l.runs, __ATOMIC_ACQUIRE))

@@ -1,7 +1,7 @@
 /* box_keeper.h - the process that lives in a box's namespaces and starts its lives, one after the other; and the one
  * that ends what they leave.
  *
- * An order is a struct order, with the three descriptors of the new process, and texts, each ended by NUL: the data
+ * An order is a struct order, with the descriptors of the new process, and texts, each ended by NUL: the data
  * folder's name, argv, env. An answer is a struct answer, with the credentials of the process that it tells of. One
  * comes unasked from each of both, when the box is ready.
  *
@@ -21,11 +21,16 @@ enum order_kind {
 	/* Starts a fork server (snapshot_server.h). It has the rights and the files of a node, but is in the keeper's PID
 	 * namespace, where no node can see or signal it. Its children are in the namespace of the nodes. */
 	ORDER_SERVER,
+	/* As ORDER_PREPARE, for a host that is still running. Only /tmp must be unchanged: other traces could tell the host
+	 * no more than its own memory. */
+	ORDER_RESUME,
 };
+
+enum { ORDER_FDS_MAX = 4 };
 
 struct order {
 	enum order_kind kind;
-	uint32_t bytes, argc, envc;
+	uint32_t bytes, argc, envc, fds;
 	bool keeps_time;
 };
 

@@ -25,6 +25,7 @@
 
 #include "box_toolchains.h"
 #include "files.h"
+#include "host_command.h"
 #include "rough_clock.h"
 #include "workspace.h"
 
@@ -201,6 +202,14 @@ static int hide_solutions(const char *dlab)
 	return rc;
 }
 
+/* If the folder is missing, JavaScript nodes start cold. */
+static int show_node_host(const char *dlab)
+{
+	char path[PATH_MAX];
+	snprintf(path, sizeof path, "%s" NODE_HOST_FOLDER, dlab ? dlab : "");
+	return show(path, BOX_NODE_HOST, false) != 0 && errno != ENOENT && errno != EACCES ? -1 : 0;
+}
+
 /* Where a program may write what it does not keep. A compiler keeps more there than a node. */
 static int make_tmp(const struct box *b)
 {
@@ -249,7 +258,7 @@ int room_make(const struct box *b, const char **failed)
 		return -1;
 	*failed = "mounting system folders";
 	if (show_system() != 0 || show_devices() != 0 || make_tmp(b) != 0 || make_folder(BOX_DATA) != 0 ||
-	    show_toolchains(b, tools) != 0 ||
+	    show_toolchains(b, tools) != 0 || show_node_host(dlab) != 0 ||
 	    make_folder("/proc/none") != 0 || hide_solutions(dlab) != 0 || show("/proc", "/proc/system", true) != 0)
 		return -1;
 	*failed = "mounting the workspace";

@@ -43,7 +43,12 @@ static const struct row {
 	{ { HOSTED }, "host", NULL },
 	{ { HOSTED, .has_rough_clock = true }, "host", NULL },
 	{ { HOSTED, .refusal[START_HOST] = "reflection" }, "cold", "reflection" },
-	{ { HOSTED, SANDBOX }, "cold", "sandbox" },
+	{ { HOSTED, SANDBOX }, "cold", "directed tests" },
+	{ { HOSTED, SANDBOX, .storm = 5 }, "cold", "first storms" },
+	{ { HOSTED, SANDBOX, .storm = 6 }, "host", NULL },
+	{ { HOSTED, SANDBOX, DISK, .storm = 6 }, "cold", "virtual time" },
+	{ { HOSTED, .isolation = ISOLATION_USER }, "cold", "directed tests" },
+	{ { HOSTED, .isolation = ISOLATION_USER, .storm = 6 }, "host", NULL },
 };
 
 static void each_row_gets_its_plan(void **state)
@@ -70,6 +75,7 @@ static bool combination(unsigned number, struct start_facts *f)
 	*f = (struct start_facts){ .program = (enum start_program)take_digit(&number, PROGRAM_RUST + 1) };
 	f->timing = (enum start_timing)take_digit(&number, TIMING_REAL + 1);
 	f->isolation = (enum start_isolation)take_digit(&number, ISOLATION_USER + 1);
+	f->storm = 100 * take_digit(&number, 2);
 	f->has_disk = take_digit(&number, 2);
 	f->has_sockets = take_digit(&number, 2);
 	f->has_rough_clock = take_digit(&number, 2);
@@ -91,7 +97,8 @@ static void no_combination_breaks_isolation_or_lacks_a_reason(void **state)
 			continue;
 		}
 		assert_null(f.cold_reason);
-		assert_true(f.isolation == ISOLATION_NONE || (f.isolation == ISOLATION_SANDBOX && plan.method == START_SNAPSHOT));
+		assert_true(f.isolation == ISOLATION_NONE || (f.isolation == ISOLATION_SANDBOX && plan.method == START_SNAPSHOT) ||
+			(plan.method == START_HOST && f.storm && f.timing == TIMING_LOCKSTEP));
 	}
 }
 

@@ -191,7 +191,7 @@ static void do_job(struct job *j, struct worker *w)
 		w->argv = j->spec.argv;
 		w->manner = 0;
 		launcher_free(w->launcher);
-		w->launcher = launcher_new(j->spec.argv, j->spec.cwd, w->guard);
+		w->launcher = launcher_new(j->spec.argv, j->spec.cwd, j->spec.box, w->guard);
 	}
 	/* Forked nodes share their addresses, which would hide a dependence on them from the determinism check. */
 	if (j->twice)

@@ -549,7 +549,7 @@ static int run_open(struct play *p, keep_fn keep, void *ctx, struct err *e)
 	/* Before the fabric keeps this thread on one core: the writer's thread is to use the others. */
 	if (p->spec->store_path && !p->spec->store_failed_only && open_store(p, e) != 0)
 		return -1;
-	launcher_begin_run(p->spec->launcher, cold_reason(p->spec), p->spec->is_trial);
+	launcher_begin_run(p->spec->launcher, cold_reason(p->spec), p->spec->is_trial, p->spec->test->storms > 0);
 	profile_begin();
 	p->fabric = p->ops->open(&p->cluster, e);
 	if (p->ops == &fabric_docker) /* it may have built an image, which must not count against the run's time limit */

@@ -150,7 +150,7 @@ async function runEsModule(main) {
   };
   await instances.get(main).link(link);
   updateFacades();
-  await instances.get(main).evaluate();
+  await instances.get(main).evaluate().catch(() => doubt("the program ended"));
 }
 
 // --- both ---
