@@ -19,6 +19,7 @@
 #include "scenario_grading.h"
 #include "scenario_test.h"
 #include "situation.h"
+#include "start_report.h"
 #include "storm_count.h"
 
 enum {
@@ -341,6 +342,14 @@ static void keep_failure(struct test_runner *r, const json_t *test, json_t *run,
 	r->fault_searches += faults != NULL;
 }
 
+static int flag_unconfirmed(const struct test_runner *r, const json_t *run, struct err *e)
+{
+	if (!start_report_is_unconfirmed(json_get(run, "starts")))
+		return 0;
+	return flag(r->job, "a run failed, but counts as passed because its repeats in new processes passed; the node may "
+		"be nondeterministic", e);
+}
+
 /* Counts a report's runs, and keeps one failure. Returns 1 if further seeds would only waste time. */
 static int count_runs(struct test_runner *r, const json_t *report, struct grade *x, json_t **failure, struct err *e)
 {
@@ -349,6 +358,8 @@ static int count_runs(struct test_runner *r, const json_t *report, struct grade 
 	for (size_t i = 0; i < json_array_size(runs); i++) {
 		run = json_array_get(runs, i);
 		verdict = json_get_string(run, "verdict", "");
+		if (flag_unconfirmed(r, run, e) != 0)
+			return -1;
 		x->seeds++;
 		x->seconds += (double)json_get_int(run, "real_ns", 0) / 1e9;
 		if (strcmp(verdict, "passed") == 0)
