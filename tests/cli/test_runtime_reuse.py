@@ -10,6 +10,7 @@ import unittest
 from test_fork_server import DLAB, ROOT, processes_in
 
 SEEDS = 8
+PASSES_TO_DISMISS = 20
 
 
 class RuntimeReuse(unittest.TestCase):
@@ -35,10 +36,11 @@ class RuntimeReuse(unittest.TestCase):
         self.assertEqual((cold[0], self.starts), (0, ["cold"] * SEEDS))
         self.assertEqual(self.play("works"), cold)
         self.assertEqual(self.starts, ["cold", "host"])
-        for behaviour in "exits", "answers-wrongly", "cannot-reset":
+        for behaviour, fails in ("exits", True), ("answers-wrongly", True), ("cannot-reset", False):
             with self.subTest(behaviour):
                 self.assertEqual(self.play(behaviour), cold)
-                self.assertEqual(self.starts.count("cold"), SEEDS)
+                self.assertEqual(self.starts.count("cold"), SEEDS + (PASSES_TO_DISMISS - 1 if fails else 0))
+                self.assertEqual("unconfirmed" in self.runs[1]["starts"], fails)
                 self.assertIn(self.starts.count("host"), (1, 2))
 
     def test_the_coarse_clock_restarts_in_a_host(self):

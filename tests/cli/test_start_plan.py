@@ -75,6 +75,10 @@ class StartPlan(unittest.TestCase):
         self.assertIn("was repeated", runs[1]["starts"]["reason"])
         self.assertEqual([self.stored_starts(run) for run in runs], [run["starts"] for run in runs])
 
+    def test_a_lucky_repeat_does_not_hide_a_failure(self):
+        source = 'count = open("count", "ab", 0)\ncount.write(b"x")\n' + ECHO % "count.tell() in (2, 6)"
+        self.assertEqual(self.outcomes(self.play(source, "echo -t one -n 2")), ["passed cold", "failed cold"])
+
     def test_the_sandbox_confirms_failures_too(self):
         runs = self.play(ECHO % "False", "echo -t one -n 2 --box")
         self.assertEqual(self.outcomes(runs), ["passed cold", "passed snapshot"])

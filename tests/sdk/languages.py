@@ -14,6 +14,7 @@ import workspace  # first, because it sets PATH
 import starters
 
 SOAK = bool(os.environ.get("DLAB_SOAK"))
+QUICK_TESTS = {"echo": ["--seed", "1", "-t", "garbage"], "broadcast": ["--seed", "1", "-t", "garbage", "-t", "storm"]}
 
 
 class Language:
@@ -43,10 +44,10 @@ class Language:
                   *command_of("sockets"), status=1)
         run = json.loads((self.work / "sockets.json").read_text())["tests"][0]["runs"][0]
         self.assertFalse(run["start_failed"], run)
-        for lab, some in (("echo", ["garbage"]), ("broadcast", ["garbage", "storm"])):
+        everything = {path.parent.name: [] for path in sorted(starters.ROOT.glob(f"solutions/*/{self.name}"))}
+        for lab, tests in (everything if SOAK else QUICK_TESTS).items():
             self.solve(lab)
-            tests = [word for test in ([] if SOAK else some) for word in ("-t", test)]
-            self.dlab(self.work, "test", lab, "-j", "1", "--seed", "1", *tests)
+            self.dlab(self.work, "test", lab, "-j", "1", *tests)
 
     def test_grading_a_single_file(self):
         """The grader adds dlab.json, the SDK and the makefile."""
@@ -74,7 +75,8 @@ class Java(Language, starters.StarterCase):
     name, sdk = "java", "Dlab.java"
 
     def solve(self, lab):
-        shutil.copy(starters.ROOT / "solutions" / lab / "java/Main.java", self.work / "src/main/java" / lab)
+        package = lab.replace("-", "_")
+        shutil.copy(starters.ROOT / "solutions" / lab / "java/Main.java", self.work / "src/main/java" / package)
 
     def test_grading_ignores_submitted_classes(self):
         (self.work / "bin/java/echo").mkdir(parents=True)

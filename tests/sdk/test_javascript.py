@@ -182,7 +182,7 @@ class Host(Case):
                           "echo", "one", 3)
 
     def test_the_coarse_clock_too(self):
-        source = (starters.ROOT / "tests/sdk/javascript/unique_ids.js").read_text()
+        source = (starters.ROOT / "solutions/unique-ids/javascript/unique-ids.js").read_text()
         self.check_traces(source + 'import fs from "fs";', "unique-ids", "storm", 12 if SOAK else 2)
 
     def test_a_fallback_says_why(self):
