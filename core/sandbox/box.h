@@ -54,7 +54,7 @@ int box_start(const void *place, const struct child_spec *, const int fds[3], st
  * this box and end with it, borrowed until the next start; NULL on failure. */
 struct snapshot_server *box_prepare(const struct box_place *, const struct child_spec *, const int fds[3],
 	struct child *);
-/* Mounts this data folder for a host (runtime_pool.h) that is waiting in the node's sandbox. False if the sandbox cannot
+/* Mounts this data folder for a host (runtime_pool.h) that waits in the node's sandbox. False if the sandbox cannot
  * be used again, for example because /tmp has changed. The host must then be killed before the next start. */
 bool box_resume(const void *place);
 /* After box_prepare: starts one of these servers, as a child of ours. -1 on failure. */
