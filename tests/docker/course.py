@@ -12,8 +12,9 @@ import shutil
 import sys
 from typing import Callable
 
-from engine import BASE, ROOT, VERSION, Engine, call, docker, left
-from lab import IMAGE, OWNER, PROMPT, build_image, need, run_one, why_not
+from engine import BASE, VERSION, call, choose, docker, left, need
+from harness import ROOT
+from lab import IMAGE, OWNER, PROMPT, run_one, run_with_image
 
 sys.path.insert(0, str(ROOT / "tests/debug"))
 from terminal import Terminal
@@ -208,25 +209,10 @@ def a_release_is_what_the_launcher_builds(folder: pathlib.Path) -> None:
     need(done.returncode == 0 and "Building" not in done.stdout, done.stdout[-3000:])
 
 
-def main() -> int:
-    chosen = [c for c in CHECKS if len(sys.argv) == 1 or any(word in c[0] for word in sys.argv[1:])]
-    engine = Engine()
-    try:
-        missing = engine.missing or (None if os.geteuid() == 0 else "only root can become another user")
-        fault = None if missing else build_image(all_languages=True)
-        missing = missing or (fault and why_not())
-        if missing:
-            print(f"  all skipped: {missing}\n0 passed, 0 failed, {len(chosen)} skipped")
-            return 0
-        if fault:
-            print(f"  FAILED  the image cannot be built: {fault.strip()[-3000:]}\n0 passed, 1 failed")
-            return 1
-        results = [run_one(*c) for c in chosen]
-    finally:
-        engine.stop()
-    print(f"{results.count('ok')} passed, {results.count('FAILED')} failed")
-    return 1 if "FAILED" in results else 0
+def run_all(chosen: list) -> None:
+    for name, function in chosen:
+        run_one(name, function)
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    run_with_image(choose(CHECKS, [function for _, function in CHECKS]), run_all, all_languages=True)

@@ -10,8 +10,8 @@ import subprocess
 import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILD = (ROOT / os.environ.get("BUILD", "build")).resolve()
+from harness import ROOT, SOAK, tally
+
 VERSION = re.search(r"^VERSION := (\S+)", (ROOT / "Makefile").read_text(), re.M).group(1)
 AGENT_IMAGE = f"dlab-agent:{VERSION}"
 BASE = "debian:bookworm-slim"
@@ -43,7 +43,7 @@ def docker(*words, **more):
 
 def soak(*cases):
     """Further cases of something that is already checked: they only run with DLAB_SOAK=1."""
-    return cases if os.environ.get("DLAB_SOAK") == "1" else ()
+    return cases if SOAK else ()
 
 
 def choose(checks, one_of_each_kind):
@@ -53,10 +53,20 @@ def choose(checks, one_of_each_kind):
     return list(soak(*checks)) or [check for check in checks if check[1] in one_of_each_kind]
 
 
+def skip_all(checks, reason):
+    for name, *_ in checks:
+        tally.skip(name, reason)
+
+
+def need(condition, *words):
+    if not condition:
+        raise AssertionError(" ".join(str(w) for w in words))
+
+
 def build_agent_image(*options):
     made = call("make", "--no-print-directory", "image", *options, f"BUILD={os.environ.get('BUILD', 'build')}", cwd=ROOT, limit=BUILD_LIMIT_S)
     if made.returncode != 0:
-        print(f"  FAILED  the image cannot be built: {made.stdout.strip()[-300:]}")
+        tally.check("the agent image is built", False, made.stdout[-3000:])
     return made.returncode == 0
 
 

@@ -19,10 +19,10 @@ import sys
 import tempfile
 import termios
 import time
-import traceback
 import zipfile
 
-from engine import AGENT_IMAGE, BASE, BUILD, ROOT, VERSION, Engine, call, choose, docker, soak, without_agent_image
+from engine import AGENT_IMAGE, BASE, VERSION, Engine, call, choose, docker, need, skip_all, soak, without_agent_image
+from harness import BUILD, ROOT, tally
 
 IMAGE = "dlab:test"
 OWNER = 4321  # somebody who has no name in the image
@@ -35,11 +35,6 @@ CHECKS = []
 def check(function):
     CHECKS.append((function.__name__.replace("_", " "), function))
     return function
-
-
-def need(condition, *words):
-    if not condition:
-        raise AssertionError(" ".join(str(w) for w in words))
 
 
 def lab(folder, *words, options=(), said=""):
@@ -234,45 +229,37 @@ def why_not():
 
 
 def run_one(name, function):
-    began = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="dlab-lab-") as folder:
         os.chown(folder, OWNER, OWNER)
-        try:
-            function(pathlib.Path(folder))
-            result, words = "ok", ""
-        except Exception:  # a check that breaks has failed
-            result, words = "FAILED", "\n" + traceback.format_exc(limit=3)
-    print(f"  {result:<7} {name}{words}  {time.monotonic() - began:.1f} s", flush=True)
-    return result
+        tally.attempt(name, function, pathlib.Path(folder))
 
 
-def run_all(chosen, engine):
-    missing = engine.missing
-    fault = None if missing else build_image(all_languages=len(sys.argv) > 1)
-    if fault:
-        missing = why_not()
-    if missing:
-        print(f"  all skipped: {missing}")
-        print(f"0 passed, 0 failed, {len(chosen)} skipped")
-        return 0
-    if fault:
-        print(f"  FAILED  the image cannot be built: {fault.strip()[-3000:]}\n0 passed, 1 failed")
-        return 1
+def run_all(chosen):
     alone = (pbft_runs_on_docker_from_the_package, the_dashboard_opens)  # one runs in real time, the other forks
-    results = [run_one(*c) for c in chosen if c[1] in alone]
+    for one in (c for c in chosen if c[1] in alone):
+        run_one(*one)
     with concurrent.futures.ThreadPoolExecutor(3) as pool:
-        results += pool.map(lambda c: run_one(*c), [c for c in chosen if c[1] not in alone])
-    print(f"{results.count('ok')} passed, {results.count('FAILED')} failed")
-    return 1 if "FAILED" in results else 0
+        list(pool.map(lambda c: run_one(*c), [c for c in chosen if c[1] not in alone]))
 
 
-def main():
+def run_with_image(chosen, run, all_languages):
+    """Builds the image, calls run(chosen), and exits."""
     engine = Engine()
     try:
-        return run_all(choose(CHECKS, (a_workspace_opens_in_the_folder, gradescope_has_an_autograder)), engine)
+        missing = engine.missing or (os.geteuid() != 0 and "only root can become another user")
+        fault = None if missing else build_image(all_languages)
+        missing = missing or (fault and why_not())
+        if missing:
+            skip_all(chosen, missing)
+        elif fault:
+            tally.check("the image is built", False, fault[-3000:])
+        else:
+            run(chosen)
     finally:
         engine.stop()
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    run_with_image(choose(CHECKS, (a_workspace_opens_in_the_folder, gradescope_has_an_autograder)), run_all,
+                   all_languages=len(sys.argv) > 1)

@@ -12,7 +12,8 @@ import sys
 import sysconfig
 import tempfile
 
-from engine import AGENT_IMAGE, BUILD, ROOT, Engine, build_agent_image, soak
+from engine import AGENT_IMAGE, Engine, build_agent_image, soak
+from harness import BUILD, ROOT, tally
 from netem_vm import Machine, Unavailable
 
 LIMIT_S = 1800
@@ -21,7 +22,7 @@ LABS = soak(("sockets", "two-in-one"), ("broadcast", "loss"), ("raft", "log-foll
 DEMOS = []
 if sys.argv[1:] == ["demo"]:
     CASES, LABS, DEMOS = [], [], ["live_demo.py --netem"]
-COUNT = len(CASES) + len(LABS) + len(DEMOS) + 1
+NAMES = ["netem is used", *CASES, *map(" ".join, LABS), *DEMOS]
 CPUS = 1 if DEMOS else 2  # the demo needs no speed, and two emulated processors can lock up on a busy host
 SCREENS = "1" if os.environ.get("SCREENS") else ""
 
@@ -63,8 +64,11 @@ def add_demo_tools(machine):
         machine.add_program(program, program)
     for path in ("/lib/terminfo", "/usr/lib/locale/C.utf8"):
         machine.add(path)
-    for path in ("tests/cli", "tests/docker", "tests/right/raft", "solutions", "core/sdk/python"):
+    for path in ("tests/cli", "tests/docker", "tests/job.py", "solutions", "core/sdk/python"):
         machine.add(ROOT / path, f"/src/{path}")
+    for link in machine.root.glob("src/tests/*/harness.py"):  # it finds the root through its real path
+        link.replace(machine.root / "src/tests/harness.py")
+        link.symlink_to("../harness.py")
 
 
 def run_in_vm(folder):
@@ -92,13 +96,15 @@ def main():
         with tempfile.TemporaryDirectory(prefix="dlab-netem-") as folder:
             output = run_in_vm(pathlib.Path(folder))
     except Unavailable as why:
-        print(f"  all skipped: {why}\n0 passed, 0 failed, {COUNT} skipped")
-        return 0
-    passed = re.findall(r"^  ok .*", output, re.M)
-    print(output if SCREENS else "\n".join(passed) if len(passed) == COUNT else output[-20000:].replace("\x1b", ""))
-    print(f"{len(passed)} passed, {COUNT - len(passed)} failed, 0 skipped")
-    return 0 if len(passed) == COUNT else 1
+        for name in NAMES:
+            tally.skip(name, why)
+    else:
+        passed = re.findall(r"^  ok +(.*)  \d+ s", output, re.M)
+        if SCREENS or passed != NAMES:
+            print(output if SCREENS else output[-20000:].replace("\x1b", ""))
+        tally.check_all({name: name in passed for name in NAMES})
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

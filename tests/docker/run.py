@@ -22,25 +22,21 @@ import sys
 import tempfile
 import threading
 import time
-import traceback
+from unittest import SkipTest
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[1] / "hostile"))
 from grading import builds_by, hand_in
-from engine import (AGENT_IMAGE, BASE, BUILD, ROOT, Engine, SmallEngine, build_agent_image, call, choose, docker, left, soak,
-                    without_agent_image)
+from engine import (AGENT_IMAGE, BASE, Engine, SmallEngine, build_agent_image, call, choose, docker, left, need,
+                    skip_all, soak, without_agent_image)
+from harness import BUILD, DLAB, ROOT, tally
 from lab import build_image as build_lab_image
 
-DLAB = BUILD / "dlab"
 HOSTILE = ROOT / "tests" / "docker" / "hostile.py"
 ENV = {**os.environ, "PYTHONPATH": str(ROOT / "core/sdk/python"), "DLAB_HOME": str(ROOT)}
 CHECKS = []
 SWEPT_LIMIT_S = 10
 SIDE_BY_SIDE = 3
 HERE = threading.local()  # .folder: the check's own
-
-
-class Skip(Exception):
-    pass
 
 
 def check(function, phase="parallel"):
@@ -56,11 +52,6 @@ def check_timed(function):
 def check_alone(function):
     """Changes the engine's state, so no other cluster may run."""
     return check(function, "alone")
-
-
-def need(condition, *words):
-    if not condition:
-        raise AssertionError(" ".join(str(w) for w in words))
 
 
 def dlab(*words, limit=200, env=None, **more):
@@ -122,7 +113,7 @@ def the_second_choices():
     use = {"DLAB_SHAPING": "iptables,htb"}
     said = play("n1 echo echo=x\n", more=use).stdout
     if "partitions: iptables" not in said:
-        raise Skip("the kernel has no ip_tables, or the image no iptables-legacy-restore")
+        raise SkipTest("the kernel has no ip_tables, or the image no iptables-legacy-restore")
     need("loss: iptables" in said and "iptables-legacy-restore --noflush" in said, said)
     need("rate limits: htb" in said, said)
     contracts("*cut*", "*loss*", "*rate*", "*heal*", env=use)
@@ -134,7 +125,7 @@ def the_kernel_cuts_where_it_can():
     """A fallback that nobody asked for would be hidden by the agents' good work."""
     seen = dlab("doctor").stdout
     if "partitions: nftables" not in seen:
-        raise Skip("the kernel has no nftables")
+        raise SkipTest("the kernel has no nftables")
     said = play("n1 echo echo=x\n").stdout
     need("partitions: nftables" in said, said)
 
@@ -284,7 +275,7 @@ def an_image_of_the_learners():
     try:
         done = dlab("test", "echo", "-t", "one", "--fabric", "docker", "--image", "dlab-test-image:1", *solution("echo"))
         if "cannot start python3" in done.stdout:
-            raise Skip("the base image has no Python")
+            raise SkipTest("the base image has no Python")
         need(done.returncode == 0, done.stdout)
     finally:
         docker("rmi", "dlab-test-image:1")
@@ -363,14 +354,14 @@ def an_engine_far_away():
 @check
 def no_permission():
     if os.geteuid() != 0 or not shutil.which("setpriv"):
-        raise Skip("only root can become another user, by setpriv")
+        raise SkipTest("only root can become another user, by setpriv")
     if os.access("/var/run/docker.sock", os.F_OK) and os.stat("/var/run/docker.sock").st_mode & 0o006:
-        raise Skip("everybody may use this engine")
+        raise SkipTest("everybody may use this engine")
     os.chmod(HERE.folder, 0o777)
     done = call("setpriv", "--reuid=65532", "--regid=65532", "--clear-groups", DLAB, "test", "echo", "-t", "one", "--fabric", "docker",
                 *solution("echo"), env={**ENV, "HOME": "/nonexistent"}, cwd=HERE.folder)
     if "dlab: " in done.stdout and "Permission denied" in done.stdout and "Docker" not in done.stdout:
-        raise Skip("another user cannot reach this folder")
+        raise SkipTest("another user cannot reach this folder")
     refused(done, "you do not have permission to use the Docker engine at .*usermod -aG docker")
 
 
@@ -470,7 +461,7 @@ def a_full_disk():
         engine = SmallEngine(folder, 64)
         try:
             if engine.missing:
-                raise Skip(engine.missing)
+                raise SkipTest(engine.missing)
             label = (BUILD / "docker/Dockerfile").read_text().splitlines()[-1]
             made = call("sh", "-c", f"tar -C {BUILD}/docker -c dlab-agent | docker -H {engine.host} import -c '{label}' - {AGENT_IMAGE}")
             need(made.returncode == 0, made.stdout)
@@ -832,19 +823,10 @@ def hostile_deaf():
 # ---
 
 def run_one(name, function, _):
-    began = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="dlab-docker-") as folder:
         os.chmod(folder, 0o755)
         HERE.folder = folder
-        try:
-            function()
-            result, words = "ok", ""
-        except Skip as why:
-            result, words = "skipped", f": {why}"
-        except Exception:  # a check that breaks has failed
-            result, words = "FAILED", "\n" + traceback.format_exc(limit=3)
-    print(f"  {result:<7} {name}{words}  {time.monotonic() - began:.1f} s", flush=True)
-    return result
+        tally.attempt(name, function)
 
 
 ONE_OF_EACH_KIND = (the_contract, the_kernel_cuts_where_it_can, raft_passes, a_wrong_broadcast_fails, sockets_in_c_passes,
@@ -852,32 +834,31 @@ ONE_OF_EACH_KIND = (the_contract, the_kernel_cuts_where_it_can, raft_passes, a_w
                     reused_containers_keep_no_state, containers_that_keep_state_are_replaced)
 
 
+def run_all(chosen):
+    for one in (c for c in chosen if c[2] == "timed"):
+        run_one(*one)
+    with concurrent.futures.ThreadPoolExecutor(SIDE_BY_SIDE) as pool:
+        list(pool.map(lambda c: run_one(*c), [c for c in chosen if c[2] == "parallel"]))
+        if len(sys.argv) == 1:
+            pool.submit(build_lab_image)  # on the idle core; lab.py then finds it cached, and reports any failure
+        for one in (c for c in chosen if c[2] == "alone"):
+            run_one(*one)
+    if left() != [0, 0, 0]:
+        tally.check("nothing is left", False, f"{left()} containers, networks, volumes")
+
+
 def main():
     chosen = choose(CHECKS, ONE_OF_EACH_KIND)
     engine = Engine()
-    if engine.missing:
-        engine.stop()
-        print(f"  all skipped: {engine.missing}")
-        print(f"0 passed, 0 failed, {len(chosen)} skipped")
-        return 0
     try:
-        if not build_agent_image():
-            print("0 passed, 1 failed, 0 skipped")
-            return 1
-        results = [run_one(*c) for c in chosen if c[2] == "timed"]
-        with concurrent.futures.ThreadPoolExecutor(SIDE_BY_SIDE) as pool:
-            results += pool.map(lambda c: run_one(*c), [c for c in chosen if c[2] == "parallel"])
-            if len(sys.argv) == 1:
-                pool.submit(build_lab_image)  # on the idle core; lab.py then finds it cached, and reports any failure
-            results += [run_one(*c) for c in chosen if c[2] == "alone"]
-        if left() != [0, 0, 0]:
-            print(f"  FAILED  nothing is left: {left()} containers, networks, volumes")
-            results.append("FAILED")
+        if engine.missing:
+            skip_all(chosen, engine.missing)
+        elif build_agent_image():
+            run_all(chosen)
     finally:
         engine.stop()
-    print(f"{results.count('ok')} passed, {results.count('FAILED')} failed, {results.count('skipped')} skipped")
-    return 1 if "FAILED" in results else 0
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

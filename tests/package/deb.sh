@@ -1,40 +1,13 @@
 #!/usr/bin/env bash
 # Builds the Debian package, looks into it, runs what it holds, and lets dpkg install and purge it in an empty folder.
-# In a real Debian, with apt and what it depends on, tests/docker/lab.py does the same. Ends with "N passed, N failed".
-set -u
-here=$(cd "$(dirname "$0")/../.." && pwd)
-build=$here/${BUILD:-build}
-box=$(mktemp -d)
-trap 'rm -rf "$box"' EXIT
-cd "$box" || exit 1
-export LC_ALL=C.UTF-8 TERM=dumb
-unset MAKEFLAGS MAKELEVEL MFLAGS DLAB_HOME
-passed=0 failed=0 skipped=0
+# test_installed.py installs it with apt in a bare Debian.
+# shellcheck source=tests/harness.bash
+. "$(dirname "$0")/../harness.bash"
+unset MAKEFLAGS MAKELEVEL MFLAGS
 
-# holds WHAT COMMAND...: says what the command printed when it fails.
-holds() {
-	local what=$1 output
-	shift
-	if output=$("$@" 2>&1); then
-		passed=$((passed + 1))
-	else
-		failed=$((failed + 1))
-		printf 'FAILED %s\n%s\n' "$what" "$(printf '%s\n' "$output" | tail -n 20 | sed 's/^/    /')"
-	fi
-}
-skip() { # skip WHAT WHY
-	skipped=$((skipped + 1))
-	printf '%s: skipped: %s\n' "$1" "$2"
-}
-finish() {
-	printf '%d passed, %d failed%s\n' "$passed" "$failed" "$([ "$skipped" = 0 ] || echo ", $skipped skipped")"
-	[ "$failed" = 0 ]
-	exit
-}
-
-version=$(sed -n 's/^VERSION := //p' "$here/Makefile")
+version=$(sed -n 's/^VERSION := //p' "$root/Makefile")
 deb=$build/dlab_${version}_$(dpkg --print-architecture).deb
-holds 'it is built' make -s -C "$here" deb
+holds 'it is built' make -s -C "$root" deb
 [ "$failed" = 0 ] || finish
 cp "$deb" first.deb
 field() { dpkg-deb --field "$deb" "$1" | grep -Eq -e "$2"; }
@@ -48,31 +21,31 @@ for file in bin/dlab share/man/man1/dlab.1.gz share/bash-completion/completions/
 	share/doc/dlab/copyright share/doc/dlab/changelog.gz share/dlab/core/sdk/c/dlab.h; do
 	holds "it has $file" test -s "tree/usr/$file"
 done
-holds 'nothing names the folder where it was built' bash -c '! grep -rlF "$0" tree' "$here"
+holds 'nothing names the folder where it was built' bash -c '! grep -rlF "$0" tree' "$root"
 holds 'the newest changes are in it' bash -c "zcat tree/usr/share/doc/dlab/changelog.gz | grep '^  \* [A-Z]'"
 
-dlab=$box/tree/usr/bin/dlab
+dlab=$work/tree/usr/bin/dlab
 holds 'it makes a workspace' "$dlab" new w
-holds 'it grades a node' bash -c 'cd w && "$0" test echo -- python3 "$1"' "$dlab" "$here/solutions/echo/python/echo.py"
+holds 'it grades a node' bash -c 'cd w && "$0" test echo -- python3 "$1"' "$dlab" "$root/solutions/echo/python/echo.py"
 holds 'it has the nodes of the demos' "$dlab" demo split-brain --plain
 
 # Twice: a package whose bytes say when it was built cannot be compared.
-holds 'it is built again' make -s -C "$here" deb
+holds 'it is built again' make -s -C "$root" deb
 holds 'the same tree gives the same package' cmp first.deb "$deb"
 
 # The students' package: every demo plays, although no solution is in it.
-holds 'it is built without the solutions' make -s -C "$here" deb SOLUTIONS=no
+holds 'it is built without the solutions' make -s -C "$root" deb SOLUTIONS=no
 cp "$deb" students.deb
 dpkg-deb -x students.deb students
 holds 'which are not in it' test ! -e students/usr/share/dlab/solutions -a ! -e students/usr/share/dlab/tests
-names_no_folder() { ! grep -rlF "$here" students; }
+names_no_folder() { ! grep -rlF "$root" students; }
 holds 'its recordings do not name the folder where it was built' names_no_folder
 plays() { students/usr/bin/dlab demo "$1" --plain < /dev/null | grep 'The end'; }
 for demo in $("$dlab" demo | awk '/^  [a-z]/ { print $1 }'); do
 	holds "it plays $demo" plays "$demo"
 done
 rm -r "$build/recordings"
-holds 'it is recorded again' make -s -C "$here" deb SOLUTIONS=no
+holds 'it is recorded again' make -s -C "$root" deb SOLUTIONS=no
 holds 'the same tree gives the same recordings' cmp students.deb "$deb"
 cp first.deb "$deb"
 
@@ -83,7 +56,7 @@ else
 fi
 
 # dpkg's own work, in a folder that has nothing else; what the package depends on is not there.
-in_empty() { dpkg --root="$box/empty" --force-depends --force-script-chrootless --log=/dev/null "$@"; }
+in_empty() { dpkg --root="$work/empty" --force-depends --force-script-chrootless --log=/dev/null "$@"; }
 if [ "$(id -u)" = 0 ]; then
 	mkdir -p empty/var/lib/dpkg/{info,updates}
 	touch empty/var/lib/dpkg/{status,available}

@@ -17,9 +17,10 @@ import zipfile
 from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
-from class_fixtures import DLAB, ROOT, main, write  # noqa: E402
+from class_fixtures import write  # noqa: E402
 from course_fixtures import (FORGETFUL, OWN_LAB, RESTART, SECRET, WITH_SCENARIOS, course, own_lab,  # noqa: E402
                              shop_work, work)
+from harness import DLAB, ROOT, main  # noqa: E402
 
 NOBODY = {"user": 65534, "group": 65534, "extra_groups": []} if os.geteuid() == 0 else {}
 TOOLS = "sh chmod mkdir rm cp dirname timeout env sed tar gzip true prlimit setpriv".split()

@@ -1,0 +1,71 @@
+#!/usr/bin/env python3
+"""The Debian package, built from a clone of HEAD, runs a lab, a demo and a grading. apt installs it in a bare Debian
+container, which has neither the checkout nor a compiler, and an ordinary user runs it."""
+import os
+import re
+import sys
+import tempfile
+import unittest
+from pathlib import Path
+
+sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "docker"))
+from engine import BASE, Engine  # noqa: E402
+from harness import ROOT, main, run  # noqa: E402
+from lab import BOXES, why_not  # noqa: E402
+
+IMAGE = "dlab-test-installed:1"
+DOCKERFILE = f"""FROM {BASE}
+COPY dlab.deb /tmp/
+RUN apt-get update -qq && DEBIAN_FRONTEND=noninteractive apt-get install -y -qq /tmp/dlab.deb && useradd -m learner
+USER learner
+WORKDIR /home/learner
+"""
+SOLUTION = "/usr/share/dlab/solutions/echo/python/echo.py"
+
+
+def build_image(folder):
+    clone, context = folder / "clone", folder / "context"
+    run("git", "clone", "-q", ROOT, clone)
+    run("make", "-s", f"-j{len(os.sched_getaffinity(0))}", "deb", "BUILD=build", cwd=clone, env={"MAKEFLAGS": ""})
+    [package] = clone.glob("build/dlab_*.deb")
+    context.mkdir()
+    package.rename(context / "dlab.deb")
+    (context / "Dockerfile").write_text(DOCKERFILE)
+    run("docker", "build", "--force-rm", "--network", "host", "-t", IMAGE, context)
+
+
+def shell(script, *options, status=0):
+    return run("docker", "run", "--rm", "--init", "--network", "none", *options, IMAGE, "sh", "-ec", script,
+               status=status)
+
+
+class Installed(unittest.TestCase):
+    @classmethod
+    def setUpClass(cls):
+        engine = Engine()
+        cls.addClassCleanup(engine.stop)
+        missing = engine.missing or why_not() or (not (ROOT / ".git").exists() and "this is not a git checkout")
+        if missing:
+            raise unittest.SkipTest(missing)
+        with tempfile.TemporaryDirectory() as folder:
+            build_image(Path(folder))
+        cls.addClassCleanup(run, "docker", "rmi", IMAGE)
+
+    def test_a_lab_fails_until_it_is_solved(self):
+        self.assertIn("0 of 1 test", shell("dlab new lab; cd lab; dlab test echo -t one", status=1))
+        self.assertIn("100 of 100 points", shell(f"dlab new lab; cd lab; cp {SOLUTION} echo; dlab test echo"))
+
+    def test_a_demo_runs_its_own_nodes(self):
+        output = shell("dlab demo split-brain --plain")
+        self.assertIn("The end.", output)
+        self.assertNotIn("recording", output)
+
+    def test_a_class_is_graded_in_the_sandbox(self):
+        output = shell(f"dlab new class/solved; dlab new class/starter; cp {SOLUTION} class/solved/echo; "
+                       "dlab grade class --labs echo --seeds 1 --storms 20", *BOXES)
+        self.assertEqual(dict(re.findall(r"(\w+) +(\d+) of 100", output)), {"solved": "100", "starter": "0"}, output)
+        self.assertNotIn("sandbox is unavailable", output)
+
+
+if __name__ == "__main__":
+    main()
