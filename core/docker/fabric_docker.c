@@ -53,6 +53,7 @@ struct docker_node {
 	struct buf tc;
 	struct docker_call start; /* of its container */
 	bool hello, here, up, starting, killed;
+	bool launching;           /* its agent has not yet said up, and so would not report its end */
 	bool warm;                /* its container runs, and no node was started in it yet */
 	int64_t start_ns;         /* when it was asked for, real */
 	int64_t shut_ns;          /* it closed stdout; 0: not */
@@ -430,6 +431,7 @@ static void take_line(struct fabric *f, int node, struct slice line)
 	} else if (slice_is(word, "ran")) {
 		hear_ran(f, rest);
 	} else if (word.n) {
+		f->node[node].launching &= !slice_is(word, "up");
 		said_add(&f->said, t - f->began - f->offset, node, line);
 	}
 }
@@ -900,6 +902,7 @@ static int docker_fabric_start(struct fabric *f, int node, struct err *e)
 	else
 		say_line(n, "init ", line);
 	n->killed = n->up = false;
+	n->launching = true;
 	n->why[0] = '\0';
 	n->shut_ns = 0;
 	n->start_ns = real_now(f);
@@ -918,7 +921,7 @@ static int wait_started(struct fabric *f, lane_set nodes, struct err *e)
 {
 	int64_t limit = clock_ns() + UP_LIMIT_MS * NS_PER_MS;
 	for (int i = 0; i < nodes_of(f); i++)
-		while ((nodes & lane_bit(i)) && f->node[i].starting) {
+		while ((nodes & lane_bit(i)) && (f->node[i].starting || f->node[i].launching)) {
 			if (clock_ns() > limit)
 				return err_set(e, "the container for %s did not start within %d s",
 					lane_name(f->cluster.lanes, i), UP_LIMIT_MS / 1000);

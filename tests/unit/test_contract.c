@@ -913,6 +913,19 @@ static void test_one_message_is_held_and_redelivered(void **state)
 	close_world(w);
 }
 
+static void test_a_kill_directly_after_a_start(void **state)
+{
+	struct world *w = open_world(fabric(state), 1, NULL, NULL);
+	start_all(w);
+	for (int i = 0; i < 5; i++) {
+		fault(w, (struct fault){ .kind = FAULT_KILL, .from = 1 });
+		fault(w, (struct fault){ .kind = FAULT_START, .from = 1 });
+	}
+	tell(w, 0, "");
+	assert_int_equal(count(w, (struct want){ EVENT_EXIT, 0, 0, NULL }), 5);
+	close_world(w);
+}
+
 /* Docker reuses the pods here, which the network's name shows. */
 static void test_the_next_cluster_is_healed(void **state)
 {
@@ -954,7 +967,8 @@ static void test_the_next_cluster_is_healed(void **state)
 	X(test_some_are_overtaken) X(test_a_rate_makes_a_queue) X(test_heal_takes_effect_at_once) \
 	X(test_what_is_under_way_at_the_end_is_told) X(test_late_comes_at_once) X(test_clock_faults) \
 	X(test_disk_faults_need_disks) X(test_a_refused_timer_names_the_limit) X(test_drops_before_a_heal_are_lost) \
-	X(test_one_message_is_held_and_redelivered) X(test_the_next_cluster_is_healed)
+	X(test_one_message_is_held_and_redelivered) X(test_the_next_cluster_is_healed) \
+	X(test_a_kill_directly_after_a_start)
 
 int main(int argc, char **argv)
 {
