@@ -13,7 +13,7 @@ from pathlib import Path
 from timing import DLAB, ROOT, TINY, c_node, time_test
 
 GOAL = 1.3
-LABS = "echo" if TINY else "echo exactly-once"
+LABS = "echo" if TINY else "echo cap"
 
 
 def has_engine():
