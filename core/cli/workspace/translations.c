@@ -31,7 +31,11 @@ void translations_done(struct translations *t)
 
 const struct language *translation_row_language(struct slice line)
 {
-	for (size_t i = 0; language_at(i) && line.n > TRANSLATION_LABEL_WIDTH; i++) {
+	if (line.n <= TRANSLATION_LABEL_WIDTH || memcmp(line.s, "    ", 4) != 0)
+		return NULL;
+	for (size_t i = 0; language_at(i); i++) {
+		if (line.s[4] != language_at(i)->title[0]) /* each starter reads every row, so reject most cheaply */
+			continue;
 		const struct language *language = language_of_solutions(language_at(i)->name);
 		char label[2 * TRANSLATION_LABEL_WIDTH];
 		snprintf(label, sizeof label, "    %-*s", TRANSLATION_LABEL_WIDTH - 4, language->title);
