@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2034
+# shellcheck shell=bash disable=SC2034,SC2181
 # What the shell tests share, as harness.py does for Python. Sourcing it enters the empty folder $work, sets an empty
 # home folder, and removes the user's settings from the environment. A script ends with `finish`.
 set -u
@@ -12,8 +12,8 @@ for name in "${!DLAB_@}"; do
 	[[ $name =~ ^DLAB_(SOAK|HISTORIES|BASE_IMAGE)$ ]] || unset "$name"
 done
 user_home=${HOME:-$work/.home}
-export GOCACHE=${GOCACHE:-${XDG_CACHE_HOME:-$user_home/.cache}/go-build}
-unset CLASSROOM COLORFGBG COLUMNS LINES NO_COLOR PAGER EDITOR VISUAL XDG_{CACHE,CONFIG,DATA,STATE}_HOME
+export GOCACHE=${GOCACHE:-${XDG_CACHE_HOME:-$user_home/.cache}/go-build} DOCKER_CONFIG=${DOCKER_CONFIG:-$user_home/.docker}
+unset CLASSROOM COLORFGBG COLUMNS LINES NO_COLOR PAGER EDITOR VISUAL PYTHONPATH XDG_{CACHE,CONFIG,DATA,STATE}_HOME
 export HOME=$work/.home TMPDIR=$work/tmp LC_ALL=C.UTF-8 TERM=dumb
 
 passed=0 failed=0 skipped=0
@@ -30,8 +30,15 @@ ok() { # NAME COMMAND...: a check, which passes if the command succeeds
 }
 holds() { # as ok, but the command's output goes to $output, and is shown only after a failure
 	output=$("${@:2}" 2>&1)
-	ok "$1" [ $? = 0 ] || tail -n 20 <<<"$output" | sed 's/^/    /'
+	ok "$1" [ $? = 0 ] || show_output
 }
+expect() { # STATUS PATTERN COMMAND...: a check of the exit status, and of the output against an extended regex
+	output=$("${@:3}" 2>&1 </dev/null)
+	local status=$?
+	[ "$status" = "$1" ] && grep -Eq -e "$2" <<<"$output"
+	ok "${*:3}: expected status $1 and /$2/, got $status and" [ $? = 0 ] || show_output
+}
+show_output() { tail -n 20 <<<"$output" | sed 's/^/    /'; }
 skip() { # NAME REASON
 	skipped=$((skipped + 1))
 	echo "skipped $1: $2"
@@ -53,4 +60,5 @@ exits() { # STATUS COMMAND...: its output goes to the file `out`
 	[ $? = "$1" ]
 }
 has() { grep -qF -- "$1" "${2:-out}"; } # TEXT [FILE]
-hasnt() { has "$@"; [ $? = 1 ]; }       # false for a missing file
+hasnt() { no_match -F -- "$1" "${2:-out}"; }
+no_match() { grep -q "$@"; [ $? = 1 ]; } # unlike `! grep`, false for a missing file or an invalid pattern

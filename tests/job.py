@@ -54,6 +54,6 @@ def drop_user_settings():
     """Removes the variables that change what dlab does or prints, except the three that configure the tests."""
     settings = {name for name in os.environ if name.startswith("DLAB_")}
     settings -= {"DLAB_SOAK", "DLAB_HISTORIES", "DLAB_BASE_IMAGE"}
-    for name in (*settings, "CLASSROOM", "COLORFGBG", "COLUMNS", "LINES", "NO_COLOR", "PAGER", "EDITOR", "VISUAL"):
+    for name in (*settings, *"CLASSROOM COLORFGBG COLUMNS LINES NO_COLOR PAGER EDITOR VISUAL PYTHONPATH".split()):
         os.environ.pop(name, None)
     os.environ["LC_ALL"] = "C.UTF-8"

@@ -16,7 +16,7 @@ import tempfile
 import textwrap
 import threading
 
-from job import Job, prefer_plain_python
+from job import Job, drop_user_settings, prefer_plain_python
 from soak_progress import Progress
 from tiers import BUILD, ROOT, TIERS, choose
 
@@ -27,7 +27,7 @@ CMOCKA = re.compile(r"^\[  (PASSED|FAILED|SKIPPED) +\] (\d+) test\(s\)", re.M)
 
 
 def counts(text, status):
-    """Passed, failed, skipped; a suite without a count is one test, which its exit status decides."""
+    """Passed, failed, skipped. A suite fails if its exit status says so, or if it counts nothing."""
     plain = PLAIN.findall(text)
     if plain:
         passed, failed, skipped = (int(n or 0) for n in plain[-1])
@@ -37,8 +37,8 @@ def counts(text, status):
             sums[word] += int(n)
         passed, failed, skipped = sums["PASSED"], sums["FAILED"], sums["SKIPPED"]
     else:
-        passed, failed, skipped = (1, 0, 0) if status == 0 else (0, 1, 0)
-    return passed, max(failed, 1 if status != 0 else 0), skipped
+        passed, failed, skipped = 0, 0, 0
+    return passed, max(failed, int(status != 0 or passed + skipped == 0)), skipped
 
 
 def run(suite, progress):
@@ -65,6 +65,8 @@ def tell(suite, result, job):
         text = re.sub(r"^  ok .*\n", "", job.text, flags=re.M)  # or the passes push a failure out of the excerpt
         print(textwrap.indent(text[-20000:], "    "), flush=True)  # who adds up our last lines must not meet its own
         print(f"    its status: {job.status}", flush=True)  # below 0: a signal, which leaves no other trace
+        if job.status == 0:
+            print("    A suite must count at least one check, and end with `N passed, 0 failed`.", flush=True)
     else:
         for line in dict.fromkeys(NOTES.findall(job.text)):
             if not PLAIN.match(line):
@@ -105,6 +107,7 @@ def main():
         print(*(suite.name for suite in chosen), sep="\n")
         return 0
     prefer_plain_python()
+    drop_user_settings()
     progress = None
     if options.tier == "soak":
         os.environ["DLAB_SOAK"] = "1"

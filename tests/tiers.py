@@ -8,11 +8,12 @@ TESTS = ROOT / "tests"
 BUILD = ROOT / os.environ.get("BUILD", "build")
 SANITIZED_BUILD = ROOT / "build-asan"
 SANITIZED = {"ASAN_OPTIONS": "detect_leaks=1:abort_on_error=1", "UBSAN_OPTIONS": "print_stacktrace=1:halt_on_error=1"}
+OWN_FILES = {"DLAB_HOME": str(ROOT)}  # a program in build/tests would otherwise use the files of an installed dlab
 FUZZ_SECONDS, SEARCH_MINUTES = 120, 120
 
 # The scripts of tests/cli that `make test` runs, and those that only `make soak` runs. The others, and so each new one,
 # belong to `make test-all`.
-MAIN_PATHS = ("learn.sh", "replay.sh", "screen.sh", "check.sh", "test_maelstrom.py", "test_scenarios.py",
+MAIN_PATHS = ("run.sh", "learn.sh", "replay.sh", "screen.sh", "check.sh", "test_maelstrom.py", "test_scenarios.py",
               "test_grade_scenarios.py", "test_tiers.py")
 SOAK_ONLY = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_lab.py", "test_own_lab_soak.py")
 
@@ -51,9 +52,9 @@ def fuzz_targets():
 def unit_tests(build):
     """By their sources, because a build folder may hold programs that have since been renamed."""
     for source in sorted((TESTS / "unit").glob("test_*.c")):
-        yield Suite(source.stem, [build / "tests" / source.stem])
+        yield Suite(source.stem, [build / "tests" / source.stem], env=OWN_FILES)
     for target, corpus in fuzz_targets():
-        yield Suite(f"corpus of {target}", [build / "tests" / f"replay_{target}", corpus])
+        yield Suite(f"corpus of {target}", [build / "tests" / f"replay_{target}", corpus], env=OWN_FILES)
 
 
 def lab_ids():
@@ -66,7 +67,6 @@ def lab_ids():
 def quick():
     """`make test`. It needs a C compiler and Python, and no other language."""
     yield script("labs/check-labs.py", "--sample", name="labs, a sample")
-    yield script("cli/run.sh", name="cli/run.sh, main paths", env={"MAIN_PATHS": "1"})
     yield from (script(f"cli/{name}") for name in MAIN_PATHS)
     yield from unit_tests(BUILD)
     yield script("tools/layers.py", name="layers")
@@ -76,11 +76,10 @@ def slower():
     """`make test-all`, which CI runs after `make test`."""
     yield script("labs/check-labs.py", "--ci", name="labs, every wrong node", minutes=40, alone=True)
     yield script("labs/walks.py", minutes=20)
-    yield script("cli/run.sh")
-    elsewhere = [f"cli/{name}" for name in (*MAIN_PATHS, *SOAK_ONLY, "run.sh")]
+    elsewhere = [f"cli/{name}" for name in (*MAIN_PATHS, *SOAK_ONLY)]
     yield from (script(path) for path in scripts_in("cli") if path not in elsewhere)
     for suite in unit_tests(SANITIZED_BUILD):
-        yield suite._replace(name=f"{suite.name}, sanitizers", env=SANITIZED, needs=("sanitized",))
+        yield suite._replace(name=f"{suite.name}, sanitizers", env={**suite.env, **SANITIZED}, needs=("sanitized",))
     for folder in ("sdk", "determinism", "page", "otlp", "lint"):
         yield from map(script, scripts_in(folder))
     yield script("sdk/run.py", "--more")
@@ -93,11 +92,11 @@ def slower():
 def memory_checks():
     valgrind = ["valgrind", "-q", "--error-exitcode=9", "--leak-check=full", "--child-silent-after-fork=yes"]
     for name in ("lanes", "progress", "text", "check_set", "fault", "link", "proto", "services", "store"):
-        yield Suite(f"test_{name}, valgrind", [*valgrind, BUILD / "tests" / f"test_{name}"], minutes=60)
+        yield Suite(f"test_{name}, valgrind", [*valgrind, BUILD / "tests" / f"test_{name}"], minutes=60, env=OWN_FILES)
     yield script("cli/sockets.sh", str(SANITIZED_BUILD), name="cli/sockets.sh, sanitizers", env=SANITIZED,
                  needs=("sanitized",))
     options = f'-max_total_time={FUZZ_SECONDS} -verbosity=0 -artifact_prefix="$0-"'  # keeps a failing input in build/
-    fuzz = f'mkdir new-inputs && exec "$0" {options} new-inputs "$1"'
+    fuzz = f'mkdir new-inputs && "$0" {options} new-inputs "$1" && echo "1 passed, 0 failed"'
     for target, corpus in fuzz_targets():
         yield Suite(f"{target}, fuzzing", ["sh", "-c", fuzz, BUILD / "fuzz" / target, corpus], needs=("fuzzers",))
 

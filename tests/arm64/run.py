@@ -63,7 +63,7 @@ node_repeats() { dlab test "$1" -t "$2" --check-determinism -- "${@:3}" && ! gre
 try() { # NAME COMMAND
     if (eval "$2") >said 2>&1; then
         echo "  ok      $1"
-        grep -E '^skipped|passed' said | sed 's/^/            /'
+        grep -E '^ *skipped|passed' said | sed 's/^/            /'
     else
         echo "  FAILED  $1"
         tail -n 40 said
@@ -99,7 +99,9 @@ def compile_node(source, folder):
 
 def assemble(files, checks):
     for name in FOLDERS:
-        shutil.copytree(ROOT / name, files / name)
+        shutil.copytree(ROOT / name, files / name, symlinks=True)
+    for name in ("harness.py", "harness.bash", "job.py"):
+        shutil.copy(ROOT / "tests" / name, files / "tests")
     for name in PROGRAMS:
         (files / BUILD.name / name).parent.mkdir(parents=True, exist_ok=True)
         shutil.copy(BUILD / name, files / BUILD.name / name)

@@ -389,9 +389,9 @@ def main():
     for name in sys.argv[1:] or parts:
         with tempfile.TemporaryDirectory(prefix="dlab-bench-") as folder:
             parts[name](report, pathlib.Path(folder))
-    if TINY:
-        print("BENCH_TINY is set, so these figures mean nothing.")
     print(f"{report.met} goals met, {report.missed} missed")
+    if TINY:  # as a test: a part that fails has raised an exception
+        print(f"BENCH_TINY is set, so these figures mean nothing.\n{len(sys.argv[1:] or parts)} passed, 0 failed")
 
 
 if __name__ == "__main__":

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The board of every lab, as its first test leaves it: a run on sim is the same each time, and so is its picture.
-#   GOLDEN=write tests/cli/boards.sh [BUILD]     writes tests/golden/boards/. Ends with "N passed, N failed".
+#   GOLDEN=write tests/cli/boards.sh [BUILD]     writes tests/golden/boards/.
 source "$(dirname "$0")/tally.bash"
 golden="$root/tests/golden/boards"
 [ "${GOLDEN:-}" != write ] || mkdir -p "$golden"
@@ -18,12 +18,7 @@ for node in "$root"/solutions/*/python/*.py; do
 	# A socket server's virtual time depends on the system calls that its interpreter makes.
 	[ "$lab" != sockets ] || sed -i -E '1s/[0-9.]+ s /TIME /; /┬/,+1d' "$lab.txt"
 	[ "${GOLDEN:-}" != write ] || cp "$lab.txt" "$golden/"
-	if [ -e "$golden/$lab.txt" ]; then
-		ok "$lab" diff "$golden/$lab.txt" "$lab.txt"
-	else
-		ok "$lab, which has no golden file yet" has passed "$lab.txt"
-	fi
+	ok "$lab" diff "$golden/$lab.txt" "$lab.txt"
 done
 ok "there are many" [ "$passed" -gt 12 ]
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # `dlab check`: the histories of stage 3 keep what they are named after, and nothing stronger; what others have published
 # gets the verdict that was published; what is no history is refused with a sentence.
-#   tests/cli/check.sh [BUILD]          Ends with "N passed, N failed".
+#   tests/cli/check.sh [BUILD]
 source "$(dirname "$0")/tally.bash"
 
 histories="$root/stages/03-partition-replication/histories"
@@ -9,12 +9,6 @@ marks() { # FILE [OPTIONS]: a mark for each level, the strongest first
 	./dlab check "$@" | grep -oE '^  [^ ]+ ' | tr -d ' \n'
 }
 is() { [ "$("${@:2}")" = "$1" ]; }
-code() { # STATUS COMMAND...
-	local want=$1
-	shift
-	"$@" > out 2>&1
-	[ $? = "$want" ]
-}
 
 ok linearizable is ✓✓✓✓✓ marks "$histories/linearizable.jsonl"
 ok sequential is ✗✓✓✓✓ marks "$histories/sequential.jsonl"
@@ -22,11 +16,11 @@ ok 'causal, and no end' is '✗✗✓✓?' marks "$histories/causal.jsonl"
 ok session is ✗✗✗✓✓ marks "$histories/session.jsonl" --model kv
 ok eventual is ✗✗✗✗✓ marks "$histories/eventual.jsonl"
 
-ok 'as the guide names it, from anywhere' code 0 env DLAB_HOME="$root" ./dlab check stages/03-partition-replication/histories/causal.jsonl
-ok 'a promise that is kept' code 0 ./dlab check "$histories/sequential.jsonl" -c sequential
-ok 'a promise that is broken' code 1 ./dlab check "$histories/sequential.jsonl" -c linearizable
+ok 'as the guide names it, from anywhere' exits 0 env DLAB_HOME="$root" ./dlab check stages/03-partition-replication/histories/causal.jsonl
+ok 'a promise that is kept' exits 0 ./dlab check "$histories/sequential.jsonl" -c sequential
+ok 'a promise that is broken' exits 1 ./dlab check "$histories/sequential.jsonl" -c linearizable
 ok 'names who, and where' grep -qE 'lines 5, 6 +[a-z].* reads 1' out
-ok 'through a pipe, as a list' code 0 bash -c '{ echo "["; sed "s/$/,/" "$1"; echo "]"; } | ./dlab check - -c linearizable' - \
+ok 'through a pipe, as a list' exits 0 bash -c '{ echo "["; sed "s/$/,/" "$1"; echo "]"; } | ./dlab check - -c linearizable' - \
 	"$histories/linearizable.jsonl"
 
 ev() { printf '{"process":%s,"type":"%s","f":"%s","value":%s}\n' "$@"; }
@@ -36,28 +30,28 @@ ev() { printf '{"process":%s,"type":"%s","f":"%s","value":%s}\n' "$@"; }
 { ev 1 invoke add 2; ev 1 info add 2; ev 2 invoke read null; ev 2 ok read 2; ev 2 invoke read null; ev 2 ok read 0; } > counter
 { ev 1 invoke cas '[null,2]'; ev 2 invoke read null; ev 2 ok read 2; ev 3 invoke read null; ev 3 ok read 2; } > cut
 ok 'a history that ends before an answer' is ✓✓✓✓✓ marks cut
-ok 'a list' code 0 ./dlab check list -m list -c linearizable
-ok 'a queue that has lost something' code 1 ./dlab check queue -m queue -c linearizable
-ok 'a lock that two have' code 1 ./dlab check lock -m lock -c linearizable
-ok 'a counter that goes back' code 1 ./dlab check counter -m counter -c linearizable
-ok 'what cannot be judged is not passed' code 1 ./dlab check counter -m counter -c causal
+ok 'a list' exits 0 ./dlab check list -m list -c linearizable
+ok 'a queue that has lost something' exits 1 ./dlab check queue -m queue -c linearizable
+ok 'a lock that two have' exits 1 ./dlab check lock -m lock -c linearizable
+ok 'a counter that goes back' exits 1 ./dlab check counter -m counter -c linearizable
+ok 'what cannot be judged is not passed' exits 1 ./dlab check counter -m counter -c causal
 
-ok 'no such file' code 3 ./dlab check nowhere.jsonl
-ok 'no such level' code 2 ./dlab check list -c strong
+ok 'no such file' exits 3 ./dlab check nowhere.jsonl
+ok 'no such level' exits 2 ./dlab check list -c strong
 ok 'tells the levels' has 'linearizable, sequential, causal, session, eventual'
-ok 'another object' code 2 ./dlab check list -m register
+ok 'another object' exits 2 ./dlab check list -m register
 ok 'tells its operations, and the line' has 'line 1: expected an operation of the register model (read, write, cas) in "f", found append'
 echo '{"process":1,"type":"ok","f":"read","value":1}' > early
-ok 'an end without a beginning' code 2 ./dlab check early
+ok 'an end without a beginning' exits 2 ./dlab check early
 echo 'no history' > words
-ok 'words' code 2 ./dlab check words
+ok 'words' exits 2 ./dlab check words
 : > empty
-ok 'an empty file' code 2 ./dlab check empty
+ok 'an empty file' exits 2 ./dlab check empty
 
 # Histories of Maelstrom's lin-kv, with what Knossos said of them.
+[ -f "${DLAB_HISTORIES:-.}/verdicts.tsv" ] || { skip 'published histories' 'DLAB_HISTORIES names none'; finish; }
 while IFS=$'\t' read -r run valid _; do
 	[ "$valid" = true ] && want=0 || want=1
-	ok "$run is $valid" code $want ./dlab check "$DLAB_HISTORIES/$run/history.edn" --model kv --consistency linearizable
-done < <(grep ^lin-kv/ "${DLAB_HISTORIES:-.}/verdicts.tsv" 2>/dev/null)
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+	ok "$run is $valid" exits $want ./dlab check "$DLAB_HISTORIES/$run/history.edn" --model kv --consistency linearizable
+done < <(grep ^lin-kv/ "$DLAB_HISTORIES/verdicts.tsv")
+finish

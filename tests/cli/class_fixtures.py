@@ -10,17 +10,15 @@ import json
 import os
 import sqlite3
 import subprocess
-import sys
 import tempfile
 import threading
-import unittest
 import urllib.parse
 import zipfile
 import zlib
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-DLAB = (ROOT / os.environ.get("BUILD", "build") / "dlab").resolve()
+from harness import DLAB, ROOT, Case
+
 # Runs the jobs of an array one after another.
 SBATCH = """echo "$@" > sbatch-arguments
 for word; do case $word in --array=1-*) n=${word#--array=1-} ;; --*) ;; *) break ;; esac; shift; done
@@ -135,14 +133,12 @@ def mock_canvas(*users, refusing=None, answer=confirm, requests=None):
             server.shutdown()
 
 
-class GradingTest(unittest.TestCase):
+class GradingTest(Case):
     """Grades without the sandbox, which some systems lack, unless GRADE_BOX=auto is set."""
     box = os.environ.get("GRADE_BOX", "none")
 
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.folder = Path(scratch.name)
+        super().setUp()
         self.env = {**os.environ, "CANVAS_TOKEN": "secret", "no_proxy": "127.0.0.1",
                     "PATH": f"{self.folder}/bin:{os.environ['PATH']}"}
 
@@ -154,11 +150,7 @@ class GradingTest(unittest.TestCase):
         (self.folder / "bin" / name).chmod(0o755)
 
     def grade(self, *words, status=0, labs="echo", cwd=".", storms=("--storms", "7")):
-        command = [DLAB, "grade", "--labs", labs, "-n", "1", *storms, "--box", self.box, *words]
-        done = subprocess.run(command, env=self.env,
-                              cwd=self.folder / cwd, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8")
-        self.assertEqual(done.returncode, status, done.stdout)
-        return done.stdout
+        return self.dlab("grade", "--labs", labs, "-n", "1", *storms, "--box", self.box, *words, status=status, cwd=cwd)
 
     def output(self, name):
         return (self.folder / "grades" / name).read_text(encoding="utf-8")
@@ -175,12 +167,3 @@ class GradingTest(unittest.TestCase):
     def scores(self):
         header, *rows = self.table("grades.csv")
         return {row[0]: float(row[header.index("total")]) for row in rows}
-
-
-def main():
-    result = unittest.main(exit=False).result
-    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
-    for _, reason in result.skipped:
-        print(f"skipped: {reason}")
-    print(f"{result.testsRun - failed - skipped} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
-    sys.exit(1 if failed else 0)

@@ -4,7 +4,8 @@ import subprocess
 import tempfile
 from pathlib import Path
 
-from class_fixtures import DLAB, NODE, GradingTest, starter
+from class_fixtures import NODE, GradingTest, starter
+from harness import DLAB
 
 RESTART = "scenario: 1\nlab: echo\nnodes: 1\npoints: 10\nrate: 10\nkill n1\ngo 100\nstart n1\n"
 SECRET = "# SECRET-TEXT\n" + RESTART.replace("go 100", "go 137")

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Every demo on sim: it must come to its end whatever the seed, with true captions; and the speaker's notes.
-#   DEMO_SEEDS=N tests/cli/demo.sh [BUILD]     Ends with "N passed, N failed".
+#   DEMO_SEEDS=N tests/cli/demo.sh [BUILD]
 source "$(dirname "$0")/tally.bash"
 dlab="$build/dlab"
 
@@ -99,5 +99,4 @@ ok "a damaged recording is refused" has 'bad.db' errors
 "$dlab" demo --plain nosuch > out 2> errors; ok "no such demo" has 'there is no demo "nosuch"' errors
 "$dlab" demo --notes > out 2> errors; ok "no demo runs" has 'no demo is running'
 ok "no node is left" bash -c "$(declare -f nodes_here); work='$work'; ! nodes_here"
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Which page a demo's run gets, and pages of damaged or extreme scripts. tests/page/ opens pages in a browser.
-#   tests/cli/demo_page.sh [BUILD]     Ends with "N passed, N failed".
+#   tests/cli/demo_page.sh [BUILD]
 # shellcheck source=tests/cli/tally.bash
 source "$(dirname "$0")/tally.bash"
 
@@ -54,5 +54,4 @@ edit_script 's["steps"] *= 401'
 run 0 export edited.db --as html
 ok "the last of many steps has no frames in between" has 'data-first="800" data-frames="2"' out
 
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

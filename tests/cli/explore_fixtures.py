@@ -31,7 +31,7 @@ class ExploreTest(LearnerTest):
         (self.work / "incarnation.py").write_text(f"def incarnation(starts):\n    return {incarnation}\n")
 
     def report(self, words, status=0):
-        return json.loads(self.dlab(f"explore --json - {words}", status))
+        return json.loads(self.dlab(f"explore --json - {words}", status=status))
 
     def one_more_run(self, more=""):
         """Even the shortest time limit allows one run."""

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # export, from outside, of runs of the test lab "tally" among others.
 #   tests/cli/export.sh [BUILD]
-# Ends with "N passed, N failed".
 source "$(dirname "$0")/tally.bash"
 
 d() { # EXPECTED-STATUS ARGUMENTS...: output in out, errors in errors
@@ -10,7 +9,6 @@ d() { # EXPECTED-STATUS ARGUMENTS...: output in out, errors in errors
 	./dlab "$@" > out 2> errors < /dev/null
 	status=$?
 	ok "status of dlab $* is $expected, not $status" [ $status = "$expected" ]
-	ok "no sanitizer speaks: $*" hasnt 'runtime error' errors
 }
 checked() { python3 "$root/tests/cli/check_export.py" "$@"; } # FORMAT FILE WORDS...
 same() { # NAME FILE LINES: so many lines of FILE hold NAME
@@ -167,7 +165,7 @@ d 0 test tally -t cut --html graded.html -- "$python" "$node" retry
 ok "html: a file" checked grading graded.html "td=passed"
 
 # --- the pictures of the documents ---
-"$root/tests/tools/pictures.sh" "$build/dlab" pictures || failed=$((failed + 1))
+ok "the pictures are drawn" "$root/tests/tools/pictures.sh" "$build/dlab" pictures
 for picture in "$root"/stages/pictures/*.svg; do
 	ok "svg: $picture" checked svg "$picture"
 	ok "$picture is what this dlab draws (make pictures)" cmp "$picture" "pictures/${picture##*/}"
@@ -175,5 +173,4 @@ done
 
 ok "no folder of a node is left" [ -z "$(ls tmp)" ]
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+finish

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Forks: a run on sim is repeated up to a time, event by event, and then goes on otherwise. Ends with "N passed, N failed".
+# Forks: a run on sim is repeated up to a time, event by event, and then goes on otherwise.
 #   tests/cli/fork.sh [BUILD]
 source "$(dirname "$0")/tally.bash"
 
@@ -25,7 +25,7 @@ for at in 0 0.0015 0.02 0.1 1; do
 	ok "fork at $at: status" [ $? = 0 ]
 	ok "fork at $at: the same up to there" same_until "$run" fork.db "$(until_s "$run" $at)"
 	ok "fork at $at: and then the fault" grep -q 'kill n2' fork
-	ok "fork at $at: no verdict" bash -c '! grep -q verdict fork'
+	ok "fork at $at: no verdict" no_match verdict fork
 done
 ./dlab run --from "$run" --store fork.db > out 2>&1 < /dev/null
 ok "without --at: to its end" same_until "$run" fork.db "$(($(raw "$run" | wc -l) - 1))"
@@ -52,7 +52,7 @@ printf 'cut n1 > n2\ngo 40\nkill n3\ngo 40\n' | ./dlab run --from "$run" --at 0.
 ok "a fork of a fork repeats what was typed" same_until .dlab/runs/free.three.db fork.db "$(until_s .dlab/runs/free.three.db 0.05)"
 
 ok "the cut is in it" grep -q 'cut n1 > n2' fork
-ok "the kill, which came later, is not" bash -c '! grep -q "kill n3" fork'
+ok "the kill, which came later, is not" no_match "kill n3" fork
 
 # --- what cannot be forked ---
 cp "$run" stranger.db
@@ -91,5 +91,4 @@ ok "and removes one that is not" [ ! -e .dlab/runs/free.copy.db ]
 exec 3>&-
 wait
 ok "and it is finished when its input ends" bash -c "./dlab export live.db --as json > json 2> errors && ! grep -q running errors"
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

@@ -3,37 +3,20 @@ import contextlib
 import json
 import os
 import re
-import shlex
 import shutil
 import sqlite3
-import subprocess
-import sys
-import tempfile
-import unittest
-from pathlib import Path
 
-from class_fixtures import DLAB, ROOT
+from harness import ROOT, Case
 
-# Nodes get this interpreter itself. A wrapper script in PATH would slow every start.
-ENV = {**os.environ, "PATH": f"{Path(sys.executable).parent}:{os.environ['PATH']}", "DLAB_HOME": str(ROOT),
-       "DLAB_NO_SHRINK": "1", "PAGER": "", "PYTHONDONTWRITEBYTECODE": "1"}
+ENV = {**os.environ, "DLAB_HOME": str(ROOT), "DLAB_NO_SHRINK": "1", "PAGER": ""}
 
 
-class LearnerTest(unittest.TestCase):
+class LearnerTest(Case):
+    env = ENV
+
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.top = self.work = Path(scratch.name)
-
-    def dlab(self, words, status=0, typed="", prefix=()):
-        done = subprocess.run([*prefix, DLAB, *shlex.split(words)], cwd=self.work, env=ENV, input=typed,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8", timeout=600)
-        self.assertEqual(done.returncode, status, done.stdout)
-        return done.stdout
-
-    def says(self, words, status=0, **more):
-        """The output without its line breaks."""
-        return " ".join(self.dlab(words, status, **more).split())
+        super().setUp()
+        self.top = self.folder
 
     def unpack(self, name):
         shutil.unpack_archive(ROOT / f"tests/compat/releases/{name}.tar.xz", self.top)

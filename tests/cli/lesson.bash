@@ -2,7 +2,6 @@
 # For the tests of the lesson screen, which source it after tally.bash and terminal.bash.
 SCREEN_LIMIT_S=120
 dlab=$build/dlab
-unset VISUAL
 PATH="$(dirname "$python"):$PATH"
 export DLAB_NO_SHRINK=1 EDITOR="sh $work/editor" SHELL=/bin/sh
 
@@ -11,7 +10,7 @@ edit() { # COMMAND: presses e. The editor runs the command, with the file in $1.
 	keys e
 }
 open_workspace() { # WIDTH HEIGHT FOLDER [VARIABLE=VALUE...]
-	start "$1" "$2" "cd $3; ${*:4} $dlab; echo left=\$?"
+	start "$1" "$2" "cd $3; ${*:4} ${dlab@Q}; echo left=\$?"
 }
 passes_of() { # FOLDER LAB TEST: prints how often it has passed; % is every test
 	"$python" - "$@" <<'END'
@@ -22,8 +21,4 @@ END
 }
 step() { # as ok, but a failure ends the script, since each step builds on the last
 	ok "$@" || finish
-}
-finish() {
-	echo "$passed passed, $failed failed"
-	exit $((failed > 0))
 }

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The lesson screen's keys, and what it does when things go wrong.
-#   tests/cli/lesson.sh [BUILD]          Ends with "N passed, N failed".
+#   tests/cli/lesson.sh [BUILD]
 # shellcheck disable=SC2016,SC2317 source=tests/cli/tally.bash
 source "$(dirname "$0")/tally.bash"
 # shellcheck source=tests/cli/terminal.bash

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A learner completes echo and broadcast without leaving the dashboard, at 120x35 and at 80x24.
-#   tests/cli/lesson_walk.sh [BUILD]          Ends with "N passed, N failed".
+#   tests/cli/lesson_walk.sh [BUILD]
 # The editor saves the C references, and a course leaves out the costly storm of broadcast. With DLAB_SOAK=1, the labs
 # are whole, and the editor applies each part's Python patch.
 # shellcheck source=tests/cli/tally.bash

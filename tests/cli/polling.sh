@@ -4,8 +4,8 @@
 . "$(dirname "$0")/tally.bash"
 
 if ! ./dlab warp -- true; then
-	echo "0 passed, 0 failed"
-	exit 0
+	skip all 'there is no virtual time here'
+	finish
 fi
 
 passes() { # OPTION... -- COMMAND...; the timeout only guards against a hang
@@ -28,11 +28,10 @@ for style in "${styles[@]}"; do
 	[ "$style" = counting ] && ok "a loop that counts its iterations is reported" has 'polled memory'
 done
 
-if command -v go >/dev/null; then
+if installed go; then
 	go build -o polling "$root/tests/nodes/polling.go"
 	ok "Go polls a channel" reproduces ./polling
 	[ "${DLAB_SOAK:-}" = 1 ] && ok "Go polls a channel and the clock" reproduces ./polling clock
 fi
 
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

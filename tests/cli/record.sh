@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # `dlab demo --record`, and the mechanism that each of five demos puts on an 80x24 screen.
-#   tests/cli/record.sh [BUILD]     Ends with "N passed, N failed".
+#   tests/cli/record.sh [BUILD]
 # shellcheck source=tests/cli/tally.bash
 source "$(dirname "$0")/tally.bash"
 
@@ -41,5 +41,4 @@ demo 2 traitor --record - --fabric proc
 demo 2 traitor --record - --size 10x10
 demo 2 --record -
 
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # replay, shrink and run, from outside.
 #   tests/cli/replay.sh [BUILD]     GOLDEN=write: rewrites tests/golden/
-# Ends with "N passed, N failed".
 source "$(dirname "$0")/tally.bash"
 
 d() { # EXPECTED-STATUS ARGUMENTS...: output in out, errors in errors
@@ -275,5 +274,4 @@ done
 
 ok "no folder of a node is left" [ -z "$(ls tmp)" ]
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+finish

@@ -1,54 +1,13 @@
 #!/usr/bin/env bash
 # Runs the commands of dlab in a folder of its own and checks what they print and how they end.
-# usage: run.sh [DLAB]      (build/dlab by default; ends with "N passed, N failed")
-# MAIN_PATHS=1 leaves out the checks that compile every starter or a new lab.
-set -u
-here=$(cd "$(dirname "$0")/../.." && pwd)
-dlab=$(realpath "${1:-$here/build/dlab}")
-box=$(mktemp -d)
-trap 'chmod -R u+w "$box"; rm -rf "$box"' EXIT
-mkdir "$box/tmp"
-export TMPDIR=$box/tmp LC_ALL=C.UTF-8 TERM=dumb PAGER=cat
-export DOCKER_HOST=unix:///nowhere/docker.sock # with an engine: tests/docker
-unset NO_COLOR DLAB_HOME DLAB_SESSION
-passed=0 failed=0 output=''
+# builds.sh compiles what `new` and `new-lab` write.
+# shellcheck source=tests/harness.bash
+source "$(dirname "$0")/../harness.bash"
+dlab=$build/dlab
+export PAGER=cat DOCKER_HOST=unix:///nowhere/docker.sock # with an engine: tests/docker
 
-verdict() { # verdict WHAT WHY: WHY is empty when all is well
-	if [ -z "$2" ]; then
-		passed=$((passed + 1))
-	else
-		failed=$((failed + 1))
-		printf 'FAILED %s: %s\n%s\n' "$1" "$2" "$(printf '%s\n' "$output" | head -n 20 | sed 's/^/    /')"
-	fi
-}
-
-# expect STATUS PATTERN COMMAND...: stdout and stderr together must match the extended regular expression.
-expect() {
-	local status=$1 pattern=$2 got why=''
-	shift 2
-	output=$("$@" 2>&1 </dev/null)
-	got=$?
-	[ "$got" = "$status" ] || why="exit status $got, not $status"
-	printf '%s\n' "$output" | grep -Eq -e "$pattern" || why="$why; the output does not match: $pattern"
-	printf '%s\n' "$output" | grep -Eq 'Sanitizer|runtime error' && why="$why; a sanitizer spoke"
-	verdict "${*/#$dlab/dlab}" "${why#; }"
-}
-# lacks PATTERN: of the last output.
-lacks() {
-	local why=''
-	printf '%s\n' "$output" | grep -Eq -e "$1" && why="the output matches: $1"
-	verdict "without $1" "$why"
-}
-# holds WHAT COMMAND...: a condition.
-holds() {
-	local what=$1 why=''
-	shift
-	output=$("$@" 2>&1) || why="does not hold: $*"
-	verdict "$what" "$why"
-}
-thorough() { [ -z "${MAIN_PATHS:-}" ]; }
-section() { rm -rf "$box/w"; mkdir "$box/w"; cd "$box/w" || exit 1; }
-python() { echo python3 "$here/solutions/$1/python/$1.py"; }
+lacks() { ok "without $1" no_match -E -e "$1" <<<"$output" || show_output; } # of the last output
+section() { rm -rf "$work/w"; mkdir "$work/w"; cd "$work/w" || exit 1; }
 
 # --- main, help, version ---
 section
@@ -95,31 +54,26 @@ for language in python c go javascript java rust python-threads goroutines; do
 	holds "ignored files of $language" grep -qx '/.dlab/' "in-$language/.gitignore"
 	holds "no module in a lab of $language" bash -c "! ls in-$language/*/go.mod"
 done
-holds 'the SDK of python' cmp py/dlab.py "$here/core/sdk/python/dlab.py"
-holds 'the SDK of c' cmp in-c/dlab.h "$here/core/sdk/c/dlab.h"
-holds 'the SDK of go' cmp in-go/dlab.go "$here/core/sdk/go/dlab.go"
-holds 'a starter says what its lab says' grep -qF "$(sed -n 's/^generate: //p' "$here"/stages/*/unique-ids/start.txt | cut -d' ' -f1-4 | grep . || echo MISSING)" py/unique-ids/unique-ids.py
-for start in "$here"/stages/*/*/start/python; do
+holds 'the SDK of python' cmp py/dlab.py "$root/core/sdk/python/dlab.py"
+holds 'the SDK of c' cmp in-c/dlab.h "$root/core/sdk/c/dlab.h"
+holds 'the SDK of go' cmp in-go/dlab.go "$root/core/sdk/go/dlab.go"
+holds 'a starter says what its lab says' grep -qF "$(sed -n 's/^generate: //p' "$root"/stages/*/unique-ids/start.txt | cut -d' ' -f1-4 | grep . || echo MISSING)" py/unique-ids/unique-ids.py
+for start in "$root"/stages/*/*/start/python; do
 	lab=$(basename "$(dirname "$(dirname "$start")")")
 	"$dlab" list "$lab" >/dev/null 2>&1 || continue
 	holds "the starter of $lab is copied" diff -r -x __pycache__ "$start" "py/$lab"
 	holds "$lab is in dlab.json" grep -q "\"$lab\"" py/dlab.json
 done
-thorough && holds 'C builds' make -s -C in-c CFLAGS='-Wall -Wextra -Werror'
-thorough && holds 'Go builds without a network' env GOFLAGS=-mod=mod GOPROXY=off bash -c 'cd in-go && mkdir -p bin && go build -o bin/ ./...'
 # without starters of their own: the tables of calls give them for every lab
 mkdir made made/core
-cp -R "$here/core/sdk" made/core
-cp -R "$here/stages" made
+cp -R "$root/core/sdk" made/core
+cp -R "$root/stages" made
 rm -rf made/stages/*/*/start
 for language in python c go; do
 	expect 0 'Created a workspace' env DLAB_HOME="$PWD/made" "$dlab" new "made/$language" --lang "$language"
 done
 holds 'they are made for every lab but sockets' bash -c '[ "$(ls -d made/go/*/ | wc -l)" = $(($("$0" list --json | grep -c "\"stage_name\"") - 1)) ]' "$dlab"
-thorough && holds 'what is made for C builds' make -s -C made/c CFLAGS='-Wall -Wextra -Wpedantic -Werror'
-thorough && holds 'what is made for Go builds' env GOFLAGS=-mod=mod GOPROXY=off bash -c 'cd made/go && mkdir -p bin && go build -o bin/ ./...'
-thorough && holds 'what is made for Go is written as gofmt wants' bash -c '[ -z "$(gofmt -l made/go)" ]'
-holds 'what is made for Python is written as PEP 8 wants' bash -c '! grep -nE "^.{80}|[ 	]$" made/python/*/*.py'
+holds 'what is made for Python is written as PEP 8 wants' no_match -E "^.{80}|[ 	]$" made/python/*/*.py
 expect 2 'py is not empty' "$dlab" new py
 expect 0 'Nothing to add' "$dlab" new py --add
 mkdir empty
@@ -212,7 +166,7 @@ P
 echo '{"labs": {"echo": {"run": ["python3", "echo/wrong.py"]}}}' > dlab.json
 expect 1 'failed|FAILED|0 of 1' "$dlab" test echo -t one
 expect 0 'one .*last: failed: ' "$dlab" list echo
-echo "{\"labs\": {\"echo\": {\"run\": [\"python3\", \"$here/solutions/echo/python/echo.py\"]}}}" > dlab.json
+echo "{\"labs\": {\"echo\": {\"run\": [\"python3\", \"$root/solutions/echo/python/echo.py\"]}}}" > dlab.json
 expect 0 '1 of 1' "$dlab" test echo -t one
 expect 0 'one .*last: passed' "$dlab" list echo
 expect 0 '^  echo .* 20/100 ' "$dlab" list
@@ -225,7 +179,7 @@ expect 0 '^  echo .* 0/100 ' "$dlab" list
 section
 while IFS=$'\t' read -r text pattern; do
 	printf '%b' "$text" > dlab.json
-	expect 2 "$box/w/dlab.json: .*$pattern|dlab.json: .*$pattern" "$dlab" list
+	expect 2 "$work/w/dlab.json: .*$pattern|dlab.json: .*$pattern" "$dlab" list
 	expect 2 "dlab.json: " "$dlab" test echo
 done <<'T'
 	line 1, column 0
@@ -276,10 +230,10 @@ expect 2 '--seeds takes a whole number' "$dlab" test echo --seeds 1x
 expect 2 '--seed needs a value' "$dlab" test echo --seed
 # Of storms that nobody has counted the first one that fails is enough; a seed that is named is one storm.
 for jobs in 1 2; do
-	expect 1 'Raft' "$dlab" test raft-kv -t storm -j $jobs -- python3 "$here/tests/wrong/raft-kv/saves_nothing.py"
+	expect 1 'Raft' "$dlab" test raft-kv -t storm -j $jobs -- python3 "$root/tests/wrong/raft-kv/saves_nothing.py"
 	lacks '[0-9][0-9] seeds'
 done
-expect 0 'storm .* 1 of 1 seed' "$dlab" test raft-kv -t storm --seed 7 -- $(python raft-kv)
+expect 0 'storm .* 1 of 1 seed' "$dlab" test raft-kv -t storm --seed 7 -- python3 "$root/solutions/raft-kv/python/raft-kv.py"
 
 # --- hint, guide ---
 section
@@ -304,7 +258,7 @@ echo '{"sockets": {"one-line": 99}, "echo": {"one": 2}}' > .dlab/hints.json
 expect 0 'hint 3 of 3' "$dlab" hint sockets one-line
 holds 'other labs are kept' grep -q '"echo"' .dlab/hints.json
 for lab in $("$dlab" list --json | python3 -c 'import json,sys; [print(l["id"]) for l in json.load(sys.stdin)["labs"]]'); do
-	[ -n "$(find "$here"/stages/*/"$lab" -name guide.md 2>/dev/null)" ] || continue
+	[ -n "$(find "$root"/stages/*/"$lab" -name guide.md 2>/dev/null)" ] || continue
 	expect 0 "$lab" "$dlab" guide "$lab"
 done
 expect 0 '^# sockets' "$dlab" guide sockets
@@ -350,11 +304,10 @@ for case in 'javascript:node +v12.22.9 is too old' 'java:javac +not found' 'rust
 	expect 3 "^!!  ${case#*:}" env -C "../in-${case%:*}" PATH="$PWD/bin" "$dlab" doctor
 done
 expect 3 "^!!  dlab's files" env DLAB_HOME=/nonexistent "$dlab" doctor
-if [ "$(id -u)" != 0 ]; then
-	mkdir ro; chmod 555 ro; cd ro || exit 1
-	expect 3 '^!!  .dlab' "$dlab" doctor
-	cd ..; chmod 755 ro
-fi
+mkdir -m 555 ro
+unprivileged=()
+[ "$(id -u)" != 0 ] || unprivileged=(setpriv --bounding-set=-dac_override --inh-caps=-dac_override)
+expect 3 '^!!  .dlab' "${unprivileged[@]}" env -C ro "$dlab" doctor
 
 # --- without Docker ---
 expect 0 '^--  docker +there is no Docker engine at /nowhere/docker.sock' "$dlab" doctor
@@ -404,8 +357,8 @@ import subprocess, sys
 subprocess.run([sys.argv[1], "clean"], stdout=open(sys.argv[2], "w"), check=True)
 exec(open(sys.argv[3]).read(), {"__file__": sys.argv[3], "__name__": "__main__"})
 P
-expect 0 '1 of 1' "$dlab" test echo -t one -- python3 "$PWD/node.py" "$dlab" "$PWD/said" "$here/solutions/echo/python/echo.py"
-holds 'clean left the folder of a living run alone' bash -c '! grep -q leftover said'
+expect 0 '1 of 1' "$dlab" test echo -t one -- python3 "$PWD/node.py" "$dlab" "$PWD/said" "$root/solutions/echo/python/echo.py"
+holds 'clean left the folder of a living run alone' no_match leftover said
 holds 'and the run took it away itself' bash -c '[ -z "$(ls -d "$TMPDIR"/dlab-?????? 2>/dev/null | grep -v -e afile1 -e alink1)" ]'
 
 # --- new-lab: in a copy of the tree ---
@@ -420,31 +373,18 @@ expect 2 'plain text' "$dlab" new-lab thing --stage 1 --title 'a "b"'
 mkdir -p home/stages
 expect 2 "is not dlab's source tree" env DLAB_HOME="$PWD/home" "$dlab" new-lab thing --stage 1
 mkdir tree tree/build tree/tests
-cp -a "$here"/{core,docker,labs,stages,solutions,tui,Makefile} tree/
+cp -a "$root"/{core,docker,labs,stages,solutions,tui,Makefile} tree/
 expect 0 'solutions/one-thing/python/one-thing.py' env DLAB_HOME="$PWD/tree" "$dlab" new-lab one-thing --stage 3 --title 'a thing'
 holds 'the stage has its folder' test -d tree/stages/03-partition-replication/one-thing
 holds 'with a demo and scenario limits' ls tree/stages/03-*/one-thing/{one-thing.scenario,scenario-limits.json}
 holds 'the lab comes last in its stage' bash -c 'grep -H . tree/stages/03-*/*/position | sort -t: -k2n | tail -n 1 | grep -q one-thing'
 expect 2 'name of a stage or a manual page' env DLAB_HOME="$PWD/tree" "$dlab" new-lab protocol --stage 3
-holds 'no mark of the template is left' bash -c '! grep -rE "@[A-Z_]+@" tree/labs/one-thing/one-thing.c tree/stages/03-*/one-thing tree/solutions tree/tests'
+holds 'no mark of the template is left' no_match -rE "@[A-Z_]+@" tree/labs/one-thing/one-thing.c tree/stages/03-*/one-thing tree/solutions tree/tests
 expect 2 'one-thing.c already exists' env DLAB_HOME="$PWD/tree" "$dlab" new-lab one-thing --stage 3
 holds 'the judge compiles without a warning' cc -std=c11 -D_GNU_SOURCE -Wall -Wextra -Wpedantic -Wshadow -Wconversion -Werror \
 	$(printf -- '-I%s ' tree/core/*/ tree/core/judge/*/ tree/core/judge/play/*/) -c tree/labs/one-thing/one-thing.c -o judge.o
 holds 'the judge has less than 45 lines' bash -c '[ "$(wc -l < tree/labs/one-thing/one-thing.c)" -lt 45 ]'
 expect 2 'labs/parts holds the code that labs share' "$dlab" new-lab parts --stage 3
-if thorough && [ "$dlab" = "$here/build/dlab" ]; then
-	tar -C tree -xf "$here/tests/compat/releases/one-file-lab.tar.xz" # from `dlab new-lab one-file --stage 2` at e03e90db
-	# with what is built already, make has only the two labs to compile
-	cp -a "$here"/build/{core,labs,tui,step,dlab,libdlab.a,step.o,flags.stamp,labs.*} tree/build/
-	cp -a "$here"/tests/{*.py,labs} tree/tests/
-	holds 'it builds without a warning' bash -c 'make -s -C tree WERROR=1 build/dlab && [ tree/build/labs/one-thing/one-thing.o -nt tree/labs/one-thing/one-thing.c ]'
-	expect 0 '^[1-9][0-9] passed, 0 failed$' python3 tree/tests/labs/check-labs.py --quick one-thing
-	holds 'a lab that is one file is built' test -s tree/build/labs/one-file.o
-	expect 0 '^[1-9][0-9] passed, 0 failed$' python3 tree/tests/labs/check-labs.py --quick one-file
-	mkdir tree/labs/one-file && cp tree/labs/one-file.c tree/labs/one-file/
-	expect 2 'the lab one-file exists twice' make -s -C tree build/dlab
-	expect 0 'The end' env DLAB_HOME="$PWD/tree" tree/build/dlab demo one-thing --plain < /dev/null
-fi
 
 # --- completion and man ---
 section
@@ -458,11 +398,10 @@ complete() { # complete WORD...: what bash offers for the last word
 		tr '\n' ' ')
 }
 offers() { # offers PATTERN WORD...
-	local pattern=$1 why=''
+	local pattern=$1
 	shift
 	complete "$@"
-	printf '%s\n' "$output" | grep -Eq -e "$pattern" || why="offers: $output"
-	verdict "completion of: $*" "$why"
+	ok "completion of: $*" grep -Eq -e "$pattern" <<<"$output" || show_output
 }
 mkdir -p .dlab/runs sub
 touch .dlab/runs/echo.one.sim.1.db 'sub/a file'
@@ -483,36 +422,37 @@ offers 'test .*list' dlab help ''
 offers 'bash zsh' dlab completion ''
 offers 'sub' dlab test echo -- su
 offers 'a file' dlab test echo --json 'sub/a'
-if command -v zsh >/dev/null; then
+if installed zsh; then
 	holds 'zsh reads its script' zsh -n complete.zsh
 	holds 'zsh can load it' zsh -f -c 'autoload -Uz compinit && compinit -u -D && source ./complete.zsh && [[ $_comps[dlab] == _dlab ]]'
 fi
 "$dlab" man > dlab.1
 holds 'the man page names every command' bash -c 'for c in $("$0" help | awk "/^  [a-z]/{print \$1}"); do grep -qF "dlab ${c//-/\\-}" dlab.1 || { echo $c; exit 1; }; done' "$dlab"
-if command -v groff >/dev/null; then
+if installed groff; then
 	holds 'groff has no complaint about the man page' bash -c '[ -z "$(groff -ww -man -Tutf8 dlab.1 2>&1 >/dev/null)" ]'
 fi
 
 # --- install ---
-if [ "$dlab" = "$here/build/dlab" ]; then
+if [ "$dlab" = "$root/build/dlab" ]; then
 	section
-	holds 'make install' make -s -C "$here" install DESTDIR="$box/dest" PREFIX=/usr
-	installed=$box/dest/usr/bin/dlab
+	holds 'make install' make -s -C "$root" install DESTDIR="$work/dest" PREFIX=/usr
+	installed=$work/dest/usr/bin/dlab
 	expect 0 '^ok  dlab.s files +.*/dest/usr/share/dlab$' "$installed" doctor
 	expect 0 'Created a workspace' "$installed" new w
 	expect 0 '# sockets' "$installed" guide sockets
 	expect 0 'lines$' "$installed" solution two-phase-commit --anyway --lang go
-	if command -v bwrap > /dev/null; then # among the system's files, which a box shows
-		in_opt() { bwrap --dev-bind / / --tmpfs /opt --bind "$box/dest/usr" /opt/dlab /opt/dlab/bin/dlab "$@"; }
+	if installed bwrap; then # among the system's files, which a box shows
+		in_opt() { bwrap --dev-bind / / --tmpfs /opt --bind "$work/dest/usr" /opt/dlab /opt/dlab/bin/dlab "$@"; }
 		solution=/opt/dlab/share/dlab/solutions/echo/python/echo.py
 		expect 0 '1 of 1 tests passed' in_opt test echo -t one -- python3 $solution
 		expect 1 "can't open file" in_opt test echo -t one --box -- python3 $solution
 	fi
-	holds 'the man page is there' test -s "$box/dest/usr/share/man/man1/dlab.1"
+	holds 'the man page is there' test -s "$work/dest/usr/share/man/man1/dlab.1"
 	expect 2 "is not dlab's source tree" "$installed" new-lab thing --stage 1
-	holds 'make uninstall' make -s -C "$here" uninstall DESTDIR="$box/dest" PREFIX=/usr
-	holds 'nothing is left' bash -c '[ -z "$(find "$0" -type f)" ]' "$box/dest"
+	holds 'make uninstall' make -s -C "$root" uninstall DESTDIR="$work/dest" PREFIX=/usr
+	holds 'nothing is left' bash -c '[ -z "$(find "$0" -type f)" ]' "$work/dest"
+else
+	skip "make install" "it installs build/dlab"
 fi
 
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

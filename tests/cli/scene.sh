@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# A scene in front of a class, from start to end, by keys: split brain. Ends with "N passed, N failed".
+# A scene in front of a class, from start to end, by keys: split brain.
 #   tests/cli/scene.sh [BUILD [FABRIC]]
 source "$(dirname "$0")/tally.bash"
 source "$root/tests/cli/terminal.bash"
@@ -17,7 +17,7 @@ rests() {
 	[ $(($(worked) - before)) -lt 25 ]
 }
 
-start 100 34 "$build/dlab demo split-brain --fabric $fabric"
+start 100 34 "${build@Q}/dlab demo split-brain --fabric $fabric"
 ok "the demo begins" shows 'Raft: split brain'
 [ "$fabric" != sim ] || keys '>' '>' '>' # a class would not have it so fast
 ok "the first caption waits" shows 'Press PgDn or Right.'
@@ -73,5 +73,4 @@ if [ "$fabric" = sim ]; then
 fi
 in_tmux kill-server 2>/dev/null
 ok "no node is left" bash -c "$(declare -f nodes_here); work='$work' root='$root'; ! nodes_here"
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The real dashboard in a real terminal (tmux): keys, sizes, locales, how it leaves. Ends with "N passed, N failed".
+# The real dashboard in a real terminal (tmux): keys, sizes, locales, how it leaves.
 #   tests/cli/screen.sh [BUILD]
 source "$(dirname "$0")/tally.bash"
 
@@ -38,7 +38,7 @@ ok "the file has the screen" grep -q '2 Flow' dlab-screen.txt
 keys q; ok "q goes home" shows 'foundations'
 keys q; ok "q leaves" shows 'prompt>'
 keys -l 'echo status=$?'; keys Enter; ok "with status 0" shows 'status=0'
-keys -l 'stty -a | grep -ow -- "-\?icanon\|-\?echo"'; keys Enter; ok "the terminal echoes again" bash -c '! grep -qx -- "-echo" shown'
+keys -l 'stty -a | grep -ow -- "-\?icanon\|-\?echo"'; keys Enter; ok "the terminal echoes again" looks grep -qx echo shown
 ok "nothing is left" nothing_of_it
 
 # --- themes ---
@@ -58,7 +58,7 @@ ok "has no colours" unpainted '[0-9]*'
 keys Q; ok "and leaves" shows 'prompt>'
 
 # --- dlab alone ---
-start 80 24 "$build/dlab"
+start 80 24 "${build@Q}/dlab"
 ok "dlab alone shows the roadmap" shows '1 foundations'
 keys Enter; ok "Enter opens the guide" shows 'echo: the request-response protocol'
 keys / 'key TERMS' Enter; ok "/ searches it" shows 'match 1 of'
@@ -67,7 +67,7 @@ keys C-c; ok "ctrl-c leaves" shows 'prompt>'
 
 # --- from the roadmap, in a learner's folder ---
 "$build/dlab" new course --lang python > /dev/null 2>&1
-start 100 32 "cd course && $build/dlab"
+start 100 32 "cd course && ${build@Q}/dlab"
 ok "it opens the lesson" shows 'echo, part answer'
 keys q; ok "it says what is next" shows 'Next: echo/one'
 keys t; ok "t runs the part's tests, and shows the first failure" shows 'one did not pass'
@@ -87,7 +87,7 @@ with sqlite3.connect(".dlab/progress.db") as db:
     db.execute("DELETE FROM violations")
 END
 )
-start 100 32 "cd course && $build/dlab"
+start 100 32 "cd course && ${build@Q}/dlab"
 ok "the lesson begins where next does" shows 'chat, part causal'
 keys q; ok "the roadmap begins where next does" shows 'Next: chat/causal'
 keys Enter; ok "and the guide at that part" shows 'Part 2, causal'
@@ -110,7 +110,7 @@ keys Q
 EXTRA='TERM=tmux-256color NO_COLOR=1' start 80 24 "$work/dlab open tally"
 ok "NO_COLOR draws" shows '2 Flow'
 screen -e > coloured
-ok "without a colour" bash -c "! grep -qP '\\x1b\\[[0-9;]*(3[0-7]|9[0-7]|38;)' coloured"
+ok "without a colour" no_match -P '\x1b\[[0-9;]*(3[0-7]|9[0-7]|38;)' coloured
 keys Q
 EXTRA='TERM=tmux-256color' start 80 24 "$work/dlab open tally"
 ok "colours draw" shows '2 Flow'
@@ -125,7 +125,7 @@ keys Q
 in_tmux kill-server 2>/dev/null
 
 # --- a test that is watched ---
-start 100 30 "$build/dlab test raft -t log-rejoin --watch -- $python $root/tests/wrong/raft/appends_without_prev_check.py; echo ended=\$?"
+start 100 30 "${build@Q}/dlab test raft -t log-rejoin --watch -- $python ${root@Q}/tests/wrong/raft/appends_without_prev_check.py; echo ended=\$?"
 ok "the tests are a list" shows '✗   2 log-rejoin'
 ok "with the points of this run" shows 'raft: 0 of 100 points'
 ok "it stays at the evidence" shows 'a test failed; this is its evidence'
@@ -165,7 +165,7 @@ in_tmux kill-server 2>/dev/null
 # --- no terminal ---
 ./dlab open tally/cut > plain 2> errors < /dev/null
 ok "no terminal: lines" has 'verdict: ' plain
-ok "without escapes" bash -c '! grep -qP "\x1b" plain'
+ok "without escapes" no_match -P "\x1b" plain
 ./dlab open --plain .dlab/runs/tally.cut.sim.3.db | head -1 > one
 ok "a reader that leaves early" [ -s one ]
 ./dlab open --home --still - > still; ok "--home --still shows the roadmap" has 'Next: ' still
@@ -173,5 +173,4 @@ mkdir empty; (cd empty && "$build/dlab" open --home --still ../still.svg)
 ok "also where there is no run" has 'foundations' still.svg
 ./dlab open nosuchrun 2> errors; ok "no such run is said" has 'nosuchrun' errors
 ok "no process is left" nothing_of_it
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

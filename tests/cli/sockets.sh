@@ -44,5 +44,4 @@ cp "$root/tests/right/sockets/thread_each.py" server.py
 ./dlab test sockets --box -t many-clients -t restart -t sigterm --check-determinism -- "$python" server.py >out 2>&1
 ok "the lab, in a box without any network" has '3 of 3 tests passed'
 
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

@@ -1,7 +1,6 @@
 #!/usr/bin/env bash
 # "kill ... at every step" leaves out no step, and no turn of one.
 #   tests/cli/steps.sh [BUILD]     GOLDEN=write: rewrites tests/golden/steps-*.txt
-# Ends with "N passed, N failed".
 source "$(dirname "$0")/tally.bash"
 
 for test in participant coordinator-back; do
@@ -10,5 +9,4 @@ for test in participant coordinator-back; do
 	[ "${GOLDEN:-}" = write ] && cp steps-$test.txt "$root/tests/golden/"
 	ok "steps of $test" diff -u "$root/tests/golden/steps-$test.txt" steps-$test.txt
 done
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+finish

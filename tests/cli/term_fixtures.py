@@ -5,7 +5,8 @@ import io
 import json
 import subprocess
 
-from class_fixtures import DLAB, GradingTest
+from class_fixtures import GradingTest
+from harness import DLAB
 
 ECHO = """import json, sys
 for line in sys.stdin:

@@ -2,7 +2,7 @@
 # For the scripts that look at a real terminal (tmux), which source it after tally.bash.
 terminals=0 socket=none # each terminal is a server of its own: one that ends may still hold its socket
 in_tmux() { tmux -L "$socket" -f /dev/null "$@"; }
-trap 'in_tmux kill-server 2>/dev/null; rm -rf "$work"' EXIT
+trap 'in_tmux kill-server 2>/dev/null; remove_work' EXIT
 start() { # WIDTH HEIGHT COMMAND...: in a shell that stays, as a person's does
 	in_tmux kill-server 2>/dev/null
 	socket="dlab-$$-$((++terminals))"
@@ -45,5 +45,5 @@ have_ended() { # PID...: waits for them
 }
 # shellcheck disable=SC2046
 no_tests_in() { have_ended $(tests_in "$1"); }
-hasnt_now() { ! grep -qF -- "$1" shown; }
+hasnt_now() { hasnt "$1" shown; }
 gone() { looks hasnt_now "$1"; } # until it has not

@@ -9,19 +9,15 @@ import sys
 import tempfile
 import unittest
 
-from class_fixtures import DLAB, ROOT, main
+from harness import ROOT, dlab, main
 
 SEEDS = 120
 ALTERATIONS = 4  # different kinds that so many seeds must show
 
 
-def dlab(folder, *words):
-    return subprocess.run([DLAB, *map(str, words)], cwd=folder, stdin=subprocess.DEVNULL, capture_output=True,
-                          text=True)
-
-
 def events(folder, path):
-    return [json.loads(line) for line in dlab(folder, "export", path, "--as", "json").stdout.splitlines()[1:]]
+    return [json.loads(line) for line in dlab("export", path, "--as", "json", cwd=folder,
+                                              status=None).stdout.splitlines()[1:]]
 
 
 def marked(run, word):
@@ -48,7 +44,8 @@ class Tendermint(unittest.TestCase):
         cls.folder = folder = pathlib.Path(cls.scratch.name)
         subprocess.run(["cc", "-O1", "-I", ROOT / "core/sdk/c", "-o", "node",
                         ROOT / "solutions/tendermint/c/tendermint.c", "-lpthread"], cwd=folder, check=True)
-        done = dlab(folder, "test", "tendermint", "-t", "storm", "--seeds", SEEDS, "--keep", "--", "./node")
+        done = dlab("test", "tendermint", "-t", "storm", "--seeds", SEEDS, "--keep", "--", "./node", cwd=folder,
+                    status=None)
         assert done.returncode == 0, done.stdout + done.stderr
         runs = {path: events(folder, path) for path in sorted(folder.glob(".dlab/runs/*.db"))}
         cls.twins = {path: run for path, run in runs.items() if marked(run, "twin")}
@@ -101,20 +98,19 @@ class Tendermint(unittest.TestCase):
     def test_runs_repeat_and_show_their_marks(self):
         for runs, mark in ((self.twins, "(from twin B)"), (self.mutated, "(Byzantine: ")):
             path = min(runs)
-            self.assertIn("the same run again", dlab(self.folder, "replay", path, "--again").stdout)
-            self.assertIn(mark, dlab(self.folder, "replay", path, "--all").stdout)
+            self.assertIn("the same run again", dlab("replay", path, "--again", cwd=self.folder, status=None).stdout)
+            self.assertIn(mark, dlab("replay", path, "--all", cwd=self.folder, status=None).stdout)
 
     def test_a_twin_cannot_be_debugged(self):
         path, run = min(self.twins.items())
         request = next(event for event in marked(run, "to twin") if event["kind"] == "call")
-        done = dlab(self.folder, "debug", path, "--at", request["seq"], "--wait")
+        done = dlab("debug", path, "--at", request["seq"], "--wait", cwd=self.folder, status=None)
         self.assertNotEqual(done.returncode, 0)
         self.assertIn("ran as two processes", done.stderr)
 
     def test_a_hint_names_a_forgery_that_had_a_delayed_effect(self):
-        dlab(self.folder, "test", "tendermint", "-t", "storm", "--seeds", SEEDS, "--no-shrink",
-             "--json", "out.json", "--", sys.executable,
-             ROOT / "tests/wrong/tendermint/trusts_relayed_votes.py")
+        dlab("test", "tendermint", "-t", "storm", "--seeds", SEEDS, "--no-shrink", "--json", "out.json", "--",
+             sys.executable, ROOT / "tests/wrong/tendermint/trusts_relayed_votes.py", cwd=self.folder, status=None)
         runs = json.loads(pathlib.Path(self.folder, "out.json").read_text())["tests"][0]["runs"]
         hints = [run["hint"] for run in runs if run["verdict"] == "failed"]
         self.assertEqual([hint for hint in hints if "verify every signature in a gossip" not in hint], [])
@@ -122,9 +118,10 @@ class Tendermint(unittest.TestCase):
 
     def test_other_fabrics_leave_them_out(self):
         seed = min(self.twins).name.split(".")[-2]
-        dlab(self.folder, "test", "tendermint", "-t", "storm", "-f", "proc", "--seed", seed, "--seeds", 1, "--keep",
-             "--", "./node")
-        lines = dlab(self.folder, "export", f".dlab/runs/tendermint.storm.proc.{seed}.db", "--as", "json").stdout
+        dlab("test", "tendermint", "-t", "storm", "-f", "proc", "--seed", seed, "--seeds", 1, "--keep", "--", "./node",
+             cwd=self.folder, status=None)
+        lines = dlab("export", f".dlab/runs/tendermint.storm.proc.{seed}.db", "--as", "json", cwd=self.folder,
+                     status=None).stdout
         self.assertIn('"prevote"', lines)
         self.assertNotIn("twin", lines.partition("\n")[2])
 

@@ -4,12 +4,10 @@ import os
 import re
 import shutil
 import subprocess
-import tempfile
 import textwrap
-import unittest
 from pathlib import Path
 
-from class_fixtures import DLAB, ROOT, main
+from harness import DLAB, ROOT, Case, main
 
 EXAMPLE = ROOT / "stages/08-real-world/capstone"
 NODE = "tickets/solution/python/tickets.py"
@@ -21,11 +19,10 @@ BUGS = {
 }
 
 
-class Capstone(unittest.TestCase):
+class Capstone(Case):
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.work = Path(shutil.copytree(EXAMPLE, Path(scratch.name, "capstone")))
+        super().setUp()
+        self.work = Path(shutil.copytree(EXAMPLE, Path(self.folder, "capstone")))
 
     def play(self, scenario, status):
         done = subprocess.run([DLAB, "demo", scenario, "--plain"], cwd=self.work, stdin=subprocess.DEVNULL,

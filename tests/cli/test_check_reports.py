@@ -1,14 +1,13 @@
 #!/usr/bin/env python3
 """`dlab check --json` and `--html`, and histories as people and their tools save them."""
 import json
-import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
 
-DLAB = pathlib.Path(__file__).resolve().parents[2] / os.environ.get("BUILD", "build") / "dlab"
+from harness import DLAB, main
+
 LEVEL_KEYS = {"verdict", "level", "guarantee", "anomaly", "explanation", "detail", "witness", "cycle"}
 TOP_KEYS = LEVEL_KEYS | {"format", "file", "model", "operations", "processes", "skipped_lines", "notes", "levels"}
 EVENTS = [dict(zip(("process", "type", "f", "value"), event)) for event in (
@@ -201,7 +200,4 @@ class Reports(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(argv=sys.argv[:1], exit=False).result
-    failed = len(result.failures) + len(result.errors)
-    print(f"{result.testsRun - failed} passed, {failed} failed")
-    sys.exit(bool(failed))
+    main()

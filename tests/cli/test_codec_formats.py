@@ -14,7 +14,8 @@ import textwrap
 import unittest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+from harness import ROOT, main
+
 LESSON = (ROOT / "stages/02-communication/codec/guide.md").read_text(encoding="utf-8")
 DEBIAN_PYTHON = "/usr/bin/python3"
 HAS_AVRO = importlib.util.find_spec("avro") is not None
@@ -113,9 +114,4 @@ if __name__ == "__main__":
     # Debian's package installs the library for Debian's interpreter only.
     if not HAS_AVRO and os.path.exists(DEBIAN_PYTHON) and sys.executable != DEBIAN_PYTHON:
         os.execv(DEBIAN_PYTHON, [DEBIAN_PYTHON, *sys.argv])
-    result = unittest.main(exit=False).result
-    for reason in sorted({reason for _, reason in result.skipped}):
-        print(f"skipped: {reason}")
-    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
-    print(f"{max(0, result.testsRun - failed - skipped)} passed, {failed} failed, {skipped} skipped")
-    sys.exit(1 if failed else 0)
+    main()

@@ -5,7 +5,7 @@ import re
 import shutil
 import subprocess
 
-from class_fixtures import DLAB, main
+from harness import DLAB, main
 from learner_fixtures import ENV, LearnerTest, WorkspaceTest
 
 # Root could write to read-only folders.

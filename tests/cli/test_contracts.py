@@ -3,7 +3,7 @@
 import sys
 import unittest
 
-from class_fixtures import ROOT, main
+from harness import ROOT, main
 
 sys.path.insert(1, str(ROOT / "tests/labs"))
 import contracts  # noqa: E402

@@ -5,12 +5,11 @@ import os
 import re
 import shutil
 import subprocess
-import tempfile
 import textwrap
 import unittest
 from pathlib import Path
 
-from class_fixtures import DLAB, ROOT, main
+from harness import DLAB, ROOT, SOAK, Case, main
 
 COURSE = """course: 1  # SECRET comment
 title: Systems <101>
@@ -38,34 +37,27 @@ points: 50
 challenge: yes
 """
 SCENARIO = "scenario: 1\ntitle: {}\nlab: echo\nnodes: 2\nrate: 10\ngo 200ms\n"
-slow = unittest.skipUnless(os.environ.get("DLAB_SOAK"), "set DLAB_SOAK=1")
+slow = unittest.skipUnless(SOAK, "set DLAB_SOAK=1")
 LESSON = "# Our echo\r\n\r\nQuokka.\r\n\r\n![Ours.](figures/ours.svg)\r\n"
 
 
-class CourseTest(unittest.TestCase):
+class CourseTest(Case):
     def setUp(self):
-        self.top = Path(tempfile.mkdtemp(prefix="dlab-course-")).resolve()
-        self.addCleanup(shutil.rmtree, self.top)
-        self.course, self.work = self.top / "course", self.top / "work"
+        super().setUp()
+        self.course, self.work = self.folder / "course", self.folder / "work"
         self.env = {**os.environ, "DLAB_HOME": str(ROOT), "NO_COLOR": "1", "TZ": "Asia/Tokyo"}
         self.write({"course.txt": COURSE, "tests/busy.scenario": SCENARIO.format("busy"),
                     "hidden/SECRET.scenario": SCENARIO.format("SECRET"), "lessons/echo.md": LESSON,
                     "lessons/figures/ours.svg": "<svg/>", "lessons/figures/ours.txt": "[drawing]\n",
                     "lessons/figures/exam.svg": "SECRET", "notes.md": "SECRET"})
 
+    def dlab(self, words, cwd=None, **options):
+        return super().dlab(words, cwd=cwd or (self.work if self.work.exists() else self.folder), **options)
+
     def write(self, files):
         for name, text in files.items():
             (self.course / name).parent.mkdir(parents=True, exist_ok=True)
             (self.course / name).write_bytes(text.encode())
-
-    def dlab(self, words, status=0, cwd=None, prefix=()):
-        cwd = cwd or (self.work if self.work.exists() else self.top)
-        done = subprocess.run([*prefix, DLAB, *words.split()], cwd=cwd, env=self.env, capture_output=True, text=True)
-        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
-        return done.stdout + done.stderr
-
-    def says(self, words, status=0, **more):
-        return " ".join(self.dlab(words, status, **more).split())
 
     def enrol(self, more=""):
         self.dlab("new work --course course " + more)
@@ -94,7 +86,7 @@ class Instructor(CourseTest):
         self.assertIn("hidden/lossy-split.scenario passes with 3 seeds", text)
         self.assertIn("hidden/lossy-split.scenario: 2.5 of the 30 points of broadcast", text)
         self.assertTrue(text.endswith("The course is valid."), text)
-        self.assertIn("already is a course", self.dlab("course init example", 2))
+        self.assertIn("already is a course", self.dlab("course init example", status=2))
 
     def test_the_manuals_file_is_valid(self):
         page = (ROOT / "stages/manual/course.md").read_text()
@@ -122,25 +114,25 @@ class Instructor(CourseTest):
                              ("assignment: echo\ntest: tests/busy.scenario\ntest: other/busy.scenario", "txt:4:")):
             self.write({"course.txt": "course: 1\n" + lines})
             self.assertIn(error, self.says("course check course", 1))
-        self.dlab("new work --course course", 2)
+        self.dlab("new work --course course", status=2)
         self.assertFalse(self.work.exists())
 
     def test_a_linked_lesson_is_refused(self):
         (self.course / "lessons/raft.md").symlink_to("../notes.md")
-        self.assertIn("symbolic link", self.dlab("course check course", 1))
-        self.assertIn("symbolic link", self.dlab("new work --course course", 3))
+        self.assertIn("symbolic link", self.dlab("course check course", status=1))
+        self.assertIn("symbolic link", self.dlab("new work --course course", status=3))
         self.assert_no_secret(self.work)
 
     def test_check_fails_if_the_reference_does(self):
-        home = self.top / "home"
+        home = self.folder / "home"
         (home / "solutions/echo/python").mkdir(parents=True)
         for name in ("stages", "core"):
             (home / name).symlink_to(ROOT / name)
         self.env["DLAB_HOME"] = str(home)
         self.assertIn("was not tried", self.says("course check course"))
         self.dlab("new starters --course course")
-        shutil.copy(self.top / "starters/echo/echo.py", home / "solutions/echo/python")
-        for sdk in (self.top / "starters").glob("*.py"):
+        shutil.copy(self.folder / "starters/echo/echo.py", home / "solutions/echo/python")
+        for sdk in (self.folder / "starters").glob("*.py"):
             shutil.copy(sdk, home / "solutions/echo")
         self.assertIn("the reference fails 2 tests", self.says("course check course", 1))
 
@@ -157,7 +149,7 @@ class Instructor(CourseTest):
         self.assertNotIn("sell-partition", text)
         self.write({"course.txt": "course: 1\nassignment: shop\nparts: sell-loss\n"})
         self.assertIn("shop/sell-loss gives no verdict", self.says("course package course", 2))
-        self.assertFalse((self.top / "packages").exists())
+        self.assertFalse((self.folder / "packages").exists())
         grader.write_text(original)
         reference.write_text("raise SystemExit(1)\n")
         text = self.says("course check course", 1)
@@ -166,7 +158,7 @@ class Instructor(CourseTest):
 
     @slow
     def test_a_package_removes_only_its_own_obsolete_files(self):
-        home, out = self.top / "home", self.top / "packages"
+        home, out = self.folder / "home", self.folder / "packages"
         (home / "recordings").mkdir(parents=True)  # so that no demo is recorded
         for name in ("stages", "core", "docker"):
             shutil.copytree(ROOT / name, home / name)
@@ -192,11 +184,11 @@ class Instructor(CourseTest):
                                   "assignment: echo\nparts: one\ndue: 2027-01-29\n"})
         self.enrol()
         self.solve_echo()
-        shutil.move(self.work, self.top / "trial/submission_1")
+        shutil.move(self.work, self.folder / "trial/submission_1")
         metadata = page[page.index("    submission_1:"):page.index("Then run `dlab grade trial/")]
-        (self.top / "trial/submission_metadata.yml").write_text(textwrap.dedent(metadata))
+        (self.folder / "trial/submission_metadata.yml").write_text(textwrap.dedent(metadata))
         self.dlab("grade trial/ --course course --labs echo -j 1 --box none")
-        self.assertRegex((self.top / "grades/grades.csv").read_text(), r"Student A.*\b80\b")
+        self.assertRegex((self.folder / "grades/grades.csv").read_text(), r"Student A.*\b80\b")
 
     @slow
     def test_windows_encodings(self):
@@ -208,7 +200,7 @@ class Instructor(CourseTest):
     def test_the_site(self):
         self.add_own_lab()
         self.dlab("site public --course course --no-demos")
-        site = self.top / "public"
+        site = self.folder / "public"
         self.assert_no_secret(site)
         self.assertEqual({p.stem for p in site.glob("lab-*")}, {"lab-raft", "lab-echo", "lab-shop"})
         index, raft = (site / "index.html").read_text(), (site / "lab-raft.html").read_text()
@@ -241,7 +233,7 @@ class Student(CourseTest):
             self.assertIn("not part of your course", self.says(words, 2))
         self.assertIn("the part snap is not assigned", self.says("test raft -t snap", 2))
         self.assertIn("the test storm is not assigned", self.says("hint raft storm", 2))
-        self.assertIn("has no test", self.dlab("test raft -t snip", 2))
+        self.assertIn("has no test", self.dlab("test raft -t snip", status=2))
 
     def test_points_and_the_next_step(self):
         self.assertIn("Assignment raft-a: 0 of 21 points, due", self.says("next"))
@@ -267,7 +259,7 @@ class Student(CourseTest):
         calendar = self.dlab("plan --as ical")
         self.assertEqual([line for line in calendar.splitlines() if line.startswith("DTSTART")],
                          ["DTSTART:20990321T035900Z", "DTSTART:20990131T045900Z"])
-        self.dlab("plan --months 6", 2)
+        self.dlab("plan --months 6", status=2)
 
     def test_lessons(self):
         self.assertIn("Quokka. [drawing] Figure. Ours.", self.says("guide echo"))
@@ -284,11 +276,11 @@ class Student(CourseTest):
         for words in ("guide raft --guided", "guide raft persist --guided", "guide raft persist --answer break",
                       "next --guided"):
             self.assertIn("requires challenge mode", self.says(words, 2))
-        self.dlab("new plain --challenge --main-path", cwd=self.top)
-        self.assertEqual((self.work / "raft/raft.py").read_text(), (self.top / "plain/raft/raft.py").read_text())
+        self.dlab("new plain --challenge --main-path", cwd=self.folder)
+        self.assertEqual((self.work / "raft/raft.py").read_text(), (self.folder / "plain/raft/raft.py").read_text())
 
     def test_completion(self):
-        script = self.dlab("completion bash", cwd=self.top)
+        script = self.dlab("completion bash", cwd=self.folder)
         self.env["PATH"] = f"{Path(DLAB).parent}:{self.env['PATH']}"
         for line, word, offered in (("test ''", 2, ["raft", "echo"]), ("test echo -t bu", 4, ["busy"]),
                                     ("guide raft s", 3, [])):
@@ -299,9 +291,9 @@ class Student(CourseTest):
     def test_grading_ignores_a_submissions_course(self):
         self.solve_echo()
         (self.work / ".course/1/course.txt").write_text("broken")
-        shutil.copytree(self.work, self.top / "class/student-a")
-        self.dlab("grade class --labs echo --storms 1 --seeds 1 --box none --out out", cwd=self.top)
-        self.assertIn('"student-a",100', (self.top / "out/grades.csv").read_text())
+        shutil.copytree(self.work, self.folder / "class/student-a")
+        self.dlab("grade class --labs echo --storms 1 --seeds 1 --box none --out out", cwd=self.folder)
+        self.assertIn('"student-a",100', (self.folder / "out/grades.csv").read_text())
 
 
 class Updates(CourseTest):
@@ -327,7 +319,7 @@ class Updates(CourseTest):
     def test_an_interrupted_update_can_be_repeated(self):
         self.enrol()
         self.write({"lessons/echo.md": "# Long\n" + "text\n" * 4000, "course.txt": COURSE + "assignment: cap\n"})
-        self.dlab("course update", 3, prefix=("sh", "-c", 'ulimit -f 16; exec "$@"', "sh"))
+        self.dlab("course update", status=3, prefix=("sh", "-c", 'ulimit -f 16; exec "$@"', "sh"))
         self.assertIn("0 of 83 points", self.says("list"))
         (self.work / ".course/2/lessons").mkdir(parents=True)  # as SIGKILL would leave it
         self.assertIn("lessons/echo.md has changed", self.says("course update"))
@@ -336,7 +328,7 @@ class Updates(CourseTest):
     def test_a_bad_version_changes_nothing(self):
         self.enrol()
         self.write({"course.txt": COURSE + "due: soon\n"})
-        self.assertIn("course.txt:25:", self.dlab("course update", 2))
+        self.assertIn("course.txt:25:", self.dlab("course update", status=2))
         shutil.rmtree(self.course)
         self.assertIn("which is gone", self.says("course update", 2))
         self.assertIn("0 of 83 points", self.says("list"))
@@ -355,18 +347,18 @@ class Updates(CourseTest):
 
     def test_an_installed_course_is_the_default(self):
         self.dlab("new source --course course")
-        home = self.top / "home"
-        shutil.copytree(self.top / "source/.course/1", home / "course")
+        home = self.folder / "home"
+        shutil.copytree(self.folder / "source/.course/1", home / "course")
         for name in ("stages", "core"):
             (home / name).symlink_to(ROOT / name)
-        self.env.update(DLAB_HOME=str(home), TZDIR=str(self.top))
+        self.env.update(DLAB_HOME=str(home), TZDIR=str(self.folder))
         self.assertIn("due Fri 2099-03-20 23:59 UTC-04:00", self.says("list"))
         self.dlab("new plain --no-course --main-path")
-        self.assertIn("Stage 9", self.dlab("list", cwd=self.top / "plain"))
+        self.assertIn("Stage 9", self.dlab("list", cwd=self.folder / "plain"))
         self.assertIn("with 2 labs", self.dlab("new work"))
         self.assertIn("Nothing to add", self.dlab("new --add ."))
         self.assertIn("is up to date", self.dlab("course update"))
-        self.assertIn("now follows", self.dlab("course update", cwd=self.top / "plain"))
+        self.assertIn("now follows", self.dlab("course update", cwd=self.folder / "plain"))
 
     def test_an_own_lab_arrives_without_its_solutions(self):
         self.enrol()

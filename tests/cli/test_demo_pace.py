@@ -18,15 +18,14 @@ import subprocess
 import sys
 import tempfile
 import time
-import traceback
 from pathlib import Path
 
-from learner_fixtures import DLAB, ENV
+from harness import DLAB, SOAK, dlab, tally
+from learner_fixtures import ENV
 from screen_truth import Cluster
 from what_if import CHECKED, WhatIf, enter, run_files
 
 KEY_SEED = int(os.environ.get("KEY_SEED", 1))
-SOAK = bool(os.environ.get("DLAB_SOAK"))
 BRANCHES, ACTIONS = (3, 6) if SOAK else (1, 2)
 WAIT_S = int(os.environ.get("WAIT_S", 120))
 HINT, END = "Press PgDn or Right.", "The end."
@@ -68,10 +67,6 @@ class Screen:
     def quit(self):
         self.press(":", "quit!", "Enter")
         self.wait("exit status 0")
-
-
-def dlab(folder, *words):
-    return subprocess.check_output([DLAB, *words], cwd=folder, env=ENV, stdin=subprocess.DEVNULL, encoding="utf-8")
 
 
 def read_run(path):
@@ -129,7 +124,7 @@ def press_blindly(screen, script, rng, _what_if=None):
 
 
 def dashboard_plays_the_plain_run(folder, name, presenter):
-    transcript = dlab(folder, "demo", name, "--plain")
+    transcript = dlab("demo", name, "--plain", cwd=folder, env=ENV, stderr=None)
     assert END in transcript and not re.search(r"^(\d+ of|>).*\$", transcript, re.M), transcript[-2000:]
     scripted = Cluster(*Path(folder, ".dlab/runs").glob("*.db"))
     plain = take_run(folder)
@@ -147,11 +142,12 @@ def dashboard_plays_the_plain_run(folder, name, presenter):
 
 
 def recording_plays_like_the_demo(folder, name, presenter):
-    transcript = dlab(folder, "demo", name, "--plain")
+    transcript = dlab("demo", name, "--plain", cwd=folder, env=ENV, stderr=None)
     plain = take_run(folder)
-    dlab(folder, "demo", name, "--record", "recording.db")
+    dlab("demo", name, "--record", "recording.db", cwd=folder, env=ENV, stderr=None)
     assert read_run(Path(folder, "recording.db")) == plain
-    assert dlab(folder, "demo", "recording.db", "--plain") == re.sub(r"^> .*\n", "", transcript, flags=re.M)
+    assert dlab("demo", "recording.db", "--plain", cwd=folder, env=ENV,
+                stderr=None) == re.sub(r"^> .*\n", "", transcript, flags=re.M)
     with contextlib.closing(Screen(folder, "recording.db")) as screen:
         presenter(screen, plain[1], random.Random(KEY_SEED))
         screen.press(":", "kill n1", "Enter")
@@ -185,7 +181,7 @@ def an_earlier_step_branches_and_is_saved(folder):
         screen.press("NPage")
         screen.wait(re.escape(fifth))
         screen.quit()
-    dlab(folder, "demo", "what-if.scenario", "--record", "again.db")
+    dlab("demo", "what-if.scenario", "--record", "again.db", cwd=folder, env=ENV, stderr=None)
     again = Path(folder, "again.db")
     script = read_run(again)[1]
     assert [step["caption"][:16] for step in script["steps"][::3]] == ["Five Raft nodes ", "What if: kill n2"], script
@@ -229,19 +225,14 @@ def automatic_mode_needs_no_key(folder):
         screen.wait(END, "Two")
 
 
-def passes(test, *arguments):
+def attempt(test, *arguments):
+    names = [getattr(argument, "__name__", argument) for argument in arguments]
     with tempfile.TemporaryDirectory() as folder:
-        try:
-            test(folder, *arguments)
-        except (AssertionError, subprocess.CalledProcessError):
-            names = [getattr(argument, "__name__", argument) for argument in arguments]
-            print(f"FAILED {test.__name__} {names}, KEY_SEED={KEY_SEED}\n{traceback.format_exc()}", flush=True)
-            return False
-    return True
+        tally.attempt(f"{test.__name__} {names}, KEY_SEED={KEY_SEED}", test, folder, *arguments)
 
 
 def main():
-    names = sys.argv[1:] or re.findall(r"^  (\S+)", dlab(".", "demo"), re.M)
+    names = sys.argv[1:] or re.findall(r"^  (\S+)", dlab("demo", env=ENV, stderr=None), re.M)
     if not sys.argv[1:] and not SOAK:  # real servers are slow; demo.sh plays them
         names = [name for name in names if name not in ("etcd-server", "redis-sentinel")]
     blind = names if sys.argv[1:] or SOAK else names[::9]
@@ -251,11 +242,10 @@ def main():
     tests += [(automatic_mode_needs_no_key,), (an_earlier_step_branches_and_is_saved,),
               (a_node_that_departs_from_the_script_is_explained,), (returning_in_real_time_takes_back_the_faults,)]
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
-        results = list(pool.map(lambda test: passes(*test), tests))
+        list(pool.map(lambda test: attempt(*test), tests))
     print("checked in branches:", dict(CHECKED))
-    print(f"{results.count(True)} passed, {results.count(False)} failed")
-    return not all(results)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -9,8 +9,8 @@ import subprocess
 import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / "build/dlab"
+from harness import DLAB, ROOT, dlab, tally
+
 NODE = ["--", sys.executable, ROOT / "tests/nodes/protocol_mistakes.py"]
 CAUSES = ["newline is missing", "dlab dropped", "--first 0", "unlike Maelstrom"]
 NEWLINE, DROPPED, FIRST, BEYOND = CAUSES
@@ -56,16 +56,14 @@ SYSCALLS = dict(zip(("ptrace", "seccomp"),
                     {"x86_64": (101, 317), "aarch64": (117, 277)}.get(platform.machine(), (0, 0))))
 
 
-def dlab(folder, status, *args, deny=None, script=""):
-    prefix = [sys.executable, "-c", DENY, str(SYSCALLS[deny])] if deny and SYSCALLS[deny] else []
-    done = subprocess.run([*prefix, DLAB, *args], cwd=folder, input=script, capture_output=True, text=True)
-    assert done.returncode == status, done
-    return done
+def without(call):
+    return [sys.executable, "-c", DENY, SYSCALLS[call]] if SYSCALLS[call] else []
 
 
 def verdict(folder, test, modes, fabric, wanted):
     lab, name = test.split("/")
-    done = dlab(folder, 1, "test", lab, "-t", name, "-f", fabric, "--brief", "--json", "out", *NODE, *modes.split())
+    done = dlab("test", lab, "-t", name, "-f", fabric, "--brief", "--json", "out", *NODE, *modes.split(), cwd=folder,
+                status=1, env={"DLAB_NO_SHRINK": "1"})
     run = json.loads((folder / "out").read_text())["tests"][0]["runs"][0]
     for text in done.stdout, run["seen"] + run["hint"]:
         for phrase in wanted + CAUSES:
@@ -86,48 +84,44 @@ def luck_is_not_blamed_on_names(folder):
 
 
 def usage(folder, args, wanted):
-    text = dlab(folder, 2, "test", *args.split()).stderr
+    text = dlab("test", *args.split(), cwd=folder, status=2).stderr
     assert wanted in text, text
 
 
 def fallback(folder, call, mode, fabric):
-    done = dlab(folder, 0, "test", "echo", "-t", "one", "-t", "three-nodes", "--json", "-", *NODE, mode, deny=call)
+    done = dlab("test", "echo", "-t", "one", "-t", "three-nodes", "--json", "-", *NODE, mode, cwd=folder,
+                prefix=without(call))
     report = json.loads(done.stdout)
     assert report["fabric"] == fabric, report
     assert ("notice" in report) == ("runs on proc" in done.stderr) == (fabric == "proc"), done
 
 
 def fallback_in_free_play(folder):
-    done = dlab(folder, 0, "run", "-f", "sim", *NODE, deny="ptrace", script="n1 echo echo=hi\n")
+    done = dlab("run", "-f", "sim", *NODE, cwd=folder, prefix=without("ptrace"), typed="n1 echo echo=hi\n")
     assert "runs on proc" in done.stderr and "echo_ok" in done.stdout, done
 
 
 def no_fallback_for_determinism(folder):
-    done = dlab(folder, 3, "test", "echo", "--check-determinism", *NODE, deny="ptrace")
+    done = dlab("test", "echo", "--check-determinism", *NODE, cwd=folder, status=3, prefix=without("ptrace"))
     assert "need virtual time" in done.stderr, done
 
 
 def older_wording(folder):
     """A run file from a version with other wording still repeats and shrinks."""
-    dlab(folder, 1, "test", "echo", "-t", "one", *NODE, "crash", "lockstep")
+    dlab("test", "echo", "-t", "one", *NODE, "crash", "lockstep", cwd=folder, status=1)
     db = sqlite3.connect(folder / ".dlab/runs/echo.one.sim.1.db")
     db.executescript("UPDATE meta SET value = 'old' WHERE key IN ('dlab', 'rule');"
                      "UPDATE events SET text = 'began' WHERE seq = 1")
     db.close()
-    dlab(folder, 0, "replay", "--again", "echo/one")
-    dlab(folder, 1, "replay", "--again", "echo/one", *NODE, "lockstep")
-    dlab(folder, 0, "shrink", "echo/one")
+    dlab("replay", "--again", "echo/one", cwd=folder)
+    dlab("replay", "--again", "echo/one", *NODE, "lockstep", cwd=folder, status=1)
+    dlab("shrink", "echo/one", cwd=folder)
 
 
-def passes(case):
+def attempt(case):
     check, *args = case
     with tempfile.TemporaryDirectory() as folder:
-        try:
-            check(pathlib.Path(folder), *args)
-        except AssertionError as error:
-            print(f"  FAILED {check.__name__} {args}: {error}")
-            return False
-    return True
+        tally.attempt(f"{check.__name__} {args}", check, pathlib.Path(folder), *args)
 
 
 def main():
@@ -137,10 +131,9 @@ def main():
     cases += [(fallback, "ptrace", "lockstep", "sim"), (fallback_in_free_play,), (no_fallback_for_determinism,),
               (older_wording,), (luck_is_not_blamed_on_names,)]
     with concurrent.futures.ThreadPoolExecutor(6) as pool:  # the slow cases wait for a timeout
-        results = list(pool.map(passes, cases))
-    print(f"{sum(results)} passed, {results.count(False)} failed")
-    return not all(results)
+        list(pool.map(attempt, cases))
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -3,16 +3,11 @@
 import http.server
 import json
 import os
-import pathlib
 import socketserver
-import subprocess
-import sys
-import tempfile
 import threading
-import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILD = ROOT / os.environ.get("BUILD", "build")
+from harness import BUILD, Case, main
+
 ROOTLESS = {"SecurityOptions": ["name=seccomp,profile=default", "name=rootless"], "CgroupDriver": "none"}
 
 
@@ -49,24 +44,18 @@ class MockEngine(socketserver.UnixStreamServer):
         return [json.loads(body) for path, body in self.requests if path.endswith(suffix)]
 
 
-class Engines(unittest.TestCase):
+class Engines(Case):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = folder.name
+        super().setUp()
         os.chmod(self.folder, 0o755)
         self.engine = MockEngine(f"{self.folder}/engine.sock")
+        self.env = {"DOCKER_HOST": f"unix://{self.engine.server_address}"}
         threading.Thread(target=self.engine.serve_forever, args=(0.01,), daemon=True).start()
         self.addCleanup(self.engine.server_close)
         self.addCleanup(self.engine.shutdown)
 
-    def dlab(self, *words):
-        env = {**os.environ, "DOCKER_HOST": f"unix://{self.engine.server_address}"}
-        return subprocess.run([BUILD / "dlab", *words], cwd=self.folder, env=env, text=True, timeout=120,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT).stdout
-
     def start_cluster(self, expected="the mock starts nothing"):
-        output = self.dlab("test", "echo", "-t", "one", "--fabric", "docker", "--", "cat")
+        output = self.dlab("test", "echo", "-t", "one", "--fabric", "docker", "--", "cat", status=None)
         self.assertIn(expected, " ".join(output.split()))
 
     def test_a_subnet_conflict_moves_on_to_the_next_subnet(self):
@@ -104,11 +93,8 @@ class Engines(unittest.TestCase):
 
     def test_doctor_reports_missing_cgroups(self):
         self.engine.info = ROOTLESS
-        self.assertRegex(self.dlab("doctor"), r"rootless.*\n--  cgroups")
+        self.assertRegex(self.dlab("doctor", status=None), r"rootless.*\n--  cgroups")
 
 
 if __name__ == "__main__":
-    result = unittest.main(argv=sys.argv[:1], exit=False).result
-    failed = len(result.failures) + len(result.errors)
-    print(f"{result.testsRun - failed} passed, {failed} failed")
-    sys.exit(bool(failed))
+    main()

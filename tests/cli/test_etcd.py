@@ -8,17 +8,15 @@ import subprocess
 import sys
 import tempfile
 import time
-import traceback
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+from harness import DLAB, ROOT, dlab, tally
+
 NODE = ["--", sys.executable, "-B", str(ROOT / "solutions/etcd/python/etcd.py")]
 
 
-def dlab(folder, *words, script="", **env):
-    done = subprocess.run([DLAB, *words], cwd=folder, env=dict(os.environ, TMPDIR=str(folder / "tmp"), **env),
-                          input=script, capture_output=True, text=True, timeout=300)
-    return done.returncode, " ".join((done.stdout + done.stderr).split())
+def outcome(folder, *words, script="", **env):
+    done = dlab(*words, status=None, typed=script, cwd=folder, env={"TMPDIR": str(folder / "tmp"), **env})
+    return done.returncode, done.unwrapped
 
 
 def members(folder):
@@ -39,10 +37,10 @@ def wait_until(condition):
 
 
 def real_leader_is_replaced_during_a_partition(folder):
-    status, text = dlab(folder, "test", "etcd", "-f", "proc", "-t", "election-partition", *NODE)
+    status, text = outcome(folder, "test", "etcd", "-f", "proc", "-t", "election-partition", *NODE)
     assert status == 0 and "1 of 1 tests passed" in text and "A model of etcd" not in text, text
     assert not members(folder) and not list((folder / "tmp").iterdir())
-    _, text = dlab(folder, "replay")
+    _, text = outcome(folder, "replay")
     assert "three real etcd members" in text and "partition: etcd member" in text, text[:2000]
 
 
@@ -58,43 +56,35 @@ def real_members_end_when_dlab_is_killed(folder):
 
 def without_a_working_etcd_there_is_no_verdict(folder):
     words = ("test", "etcd", "-f", "proc", "-t", "discover-list", *NODE)
-    status, text = dlab(folder, *words, PATH=str(folder))
+    status, text = outcome(folder, *words, PATH=str(folder))
     assert status == 3 and "apt-get install etcd-server" in text, (status, text)
     (folder / "etcd").write_text("#!/bin/sh\necho unknown flag >&2\nexit 2\n")
     (folder / "etcd").chmod(0o755)
-    status, text = dlab(folder, *words, PATH=str(folder))
+    status, text = outcome(folder, *words, PATH=str(folder))
     assert status == 3 and "exited with status 2" in text and "unknown flag" in text, (status, text)
 
 
 def the_model_needs_no_etcd(folder):
-    status, text = dlab(folder, "test", "etcd", "-t", "discover-list", *NODE, PATH=str(folder))
+    status, text = outcome(folder, "test", "etcd", "-t", "discover-list", *NODE, PATH=str(folder))
     assert status == 0 and "add --fabric proc" in text, text
     script = "cut n1 | etcd\n"
-    status, text = dlab(folder, "run", "--etcd", "-f", "sim", "--store", "run.db", *NODE, script=script)
+    status, text = outcome(folder, "run", "--etcd", "-f", "sim", "--store", "run.db", *NODE, script=script)
     assert status == 0, text
-    status, text = dlab(folder, "run", "--from", "run.db", *NODE, script="go 500\nn2 discover service=worker\n")
+    status, text = outcome(folder, "run", "--from", "run.db", *NODE, script="go 500\nn2 discover service=worker\n")
     assert status == 0 and 'instances=["n2","n3"]' in text, text
 
 
 def main():
-    passed = failed = skipped = 0
     for case in (real_leader_is_replaced_during_a_partition, real_members_end_when_dlab_is_killed,
                  without_a_working_etcd_there_is_no_verdict, the_model_needs_no_etcd):
         if case.__name__.startswith("real_") and not shutil.which("etcd"):
-            print(f"skipped: {case.__name__} (there is no etcd)")
-            skipped += 1
+            tally.skip(case.__name__, "etcd is not installed")
             continue
         with tempfile.TemporaryDirectory(prefix="test-etcd-") as name:
             (pathlib.Path(name) / "tmp").mkdir()
-            try:
-                case(pathlib.Path(name))
-                passed += 1
-            except AssertionError:
-                print(f"FAILED {case.__name__}\n{traceback.format_exc()}")
-                failed += 1
-    print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
-    return 1 if failed else 0
+            tally.attempt(case.__name__, case, pathlib.Path(name))
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

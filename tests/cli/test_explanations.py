@@ -6,7 +6,7 @@ import signal
 import subprocess
 import sys
 
-from class_fixtures import DLAB, ROOT, main
+from harness import DLAB, ROOT, main
 from learner_fixtures import ENV, WorkspaceTest
 
 sys.path.insert(0, str(ROOT / "tests/labs"))

@@ -1,32 +1,30 @@
 #!/usr/bin/env python3
 """`dlab explore` finds bugs of one and two faults, and the commands that it prints work."""
 import json
-import os
 import re
 import subprocess
-import unittest
 
-from class_fixtures import ROOT, main
 from explore_fixtures import COMMAND, CORRECT, IDS, NODE, ONE_CRASH, TWO_CRASHES, ExploreTest
+from harness import ROOT, main, soak_only
 from learner_fixtures import LearnerTest
 
 
 class Finding(ExploreTest):
     def test_one_fault_and_the_printed_commands(self):
         self.write_node(ONE_CRASH)
-        verdict = self.dlab(f"explore {IDS} {COMMAND}", 1)
+        verdict = self.dlab(f"explore {IDS} {COMMAND}", status=1)
         repeat, look = self.printed("repeat", verdict), self.printed("look", verdict)
         rule = re.search("rule .*", verdict)[0]
         self.assertRegex(repeat, r"^explore unique-ids --schedule '?storm,(crash|restart):[^, ]+ --seed 1 ")
         self.assertRegex(verdict, "depth 1  incomplete")
-        self.assertIn(rule, self.dlab(repeat, 1))
+        self.assertIn(rule, self.dlab(repeat, status=1))
         self.assertEqual(self.printed("repeat", self.dlab(look)).split(" -- ")[0], repeat.split(" -- ")[0])
         run = look.split()[-1]
         self.assertRegex(self.says(f"replay --again {run}"), "same|identical")
         self.assertIn("(Pdb)", self.dlab(self.printed("debug", verdict), typed="quit\n"))
         shrunk = self.dlab(f"shrink {run}")
         self.assertRegex(shrunk, r"\b3 of 13 operations and faults")
-        self.assertIn(rule, self.dlab(self.printed("repeat", shrunk), 1))
+        self.assertIn(rule, self.dlab(self.printed("repeat", shrunk), status=1))
         self.write_node(CORRECT)
         self.dlab(repeat)
 
@@ -41,16 +39,16 @@ class Finding(ExploreTest):
 
     def test_a_lost_message(self):
         node = ROOT / "tests/wrong/exactly-once/retry_without_key.py"
-        verdict = self.dlab(f"explore exactly-once -j 1 --no-storms -- python3 {node}", 1)
+        verdict = self.dlab(f"explore exactly-once -j 1 --no-storms -- python3 {node}", status=1)
         self.assertRegex(self.printed("repeat", verdict), r"--schedule '?storm[.\d]*,(lose|hold|repeat):[^, ]+ ")
         self.assertRegex(self.says(f"replay --again {self.printed('look', verdict).split()[-1]}"), "same|identical")
 
     def test_a_storm_after_those_of_dlab_test(self):
         self.write_node(CORRECT)
         (self.work / "node.py").write_text(NODE.replace("{count}", "{count % 14}"))  # a short workload has 12 requests
-        verdict = self.dlab(f"explore unique-ids -j 1 {COMMAND}", 1)
+        verdict = self.dlab(f"explore unique-ids -j 1 {COMMAND}", status=1)
         self.assertRegex(self.printed("repeat", verdict), "^test unique-ids -t storm --fabric sim --seed 50[1-3] ")
-        self.dlab(self.printed("repeat", verdict), 1)
+        self.dlab(self.printed("repeat", verdict), status=1)
 
     def test_a_nondeterministic_node_completes_no_depth(self):
         self.write_node("__import__('os').urandom(8).hex()")
@@ -67,7 +65,7 @@ class Finding(ExploreTest):
                       self.says(f"explore unique-ids --schedule storm,lose:n1:n2:x:0.1 {COMMAND}"))
 
 
-@unittest.skipUnless(os.environ.get("DLAB_SOAK"), "set DLAB_SOAK=1")
+@soak_only
 class References(LearnerTest):
     def test_no_reference_fails(self):
         for lab in sorted(set(self.labs()) - {"sockets"}):

@@ -7,8 +7,8 @@ import subprocess
 import sys
 import time
 
-from class_fixtures import DLAB, ROOT, main
 from explore_fixtures import COMMAND, CORRECT, IDS, ExploreTest
+from harness import DLAB, ROOT, main
 from learner_fixtures import ENV, WorkspaceTest
 
 

@@ -4,13 +4,10 @@ import os
 import pathlib
 import platform
 import re
-import subprocess
 import sys
-import tempfile
-import traceback
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+from harness import ROOT, SOAK, dlab, run_functions, tally
+
 NODE = ROOT / "tests/nodes/maelstrom/workloads.py"
 EVENT = re.compile(r"\{:index (\d+), :time (\d+), :type :(invoke|ok|fail|info), :process (\d+|:nemesis), :f .*\}")
 # A flaw of the node, the level that the workload demands, and one completion in Jepsen's form.
@@ -54,20 +51,14 @@ for request in map(json.loads, sys.stdin):
 '''
 
 
-def dlab(status, *words):
-    done = subprocess.run([DLAB, *words], capture_output=True, text=True)
-    assert done.returncode == status, (words, done.returncode, done.stdout[-2000:], done.stderr)
-    return done.stdout + done.stderr
-
-
 def maelstrom(status, workload, options, *flaw):
-    dlab(status, "maelstrom", "test", "-w", workload, "--bin", sys.executable, "--seed", "1", *options.split(), "--",
-         NODE, workload, *flaw)
+    dlab("maelstrom", "test", "-w", workload, "--bin", sys.executable, "--seed", "1", *options.split(), "--", NODE,
+         workload, *flaw, status=status)
 
 
 def export():
     """Writes h.edn, and checks what Jepsen demands of every history."""
-    dlab(0, "export", "--as", "edn", "-o", "h.edn")
+    dlab("export", "--as", "edn", "-o", "h.edn")
     text = pathlib.Path("h.edn").read_text()
     running, crashed, now = set(), set(), 0
     for index, line in enumerate(text.splitlines()):
@@ -86,15 +77,15 @@ def check_workload(workload):
     options = "--node-count 2 --concurrency 2n --time-limit 2 --rate 60"
     maelstrom(0, workload, options)
     assert re.search(":type :ok, .*" + form, export())
-    assert f"✓ {level}" in dlab(0, "check", "h.edn", "-c", level)
+    assert f"✓ {level}" in dlab("check", "h.edn", "-c", level)
     maelstrom(1, workload, options, flaw)
     export()
-    assert f"✗ {level}" in dlab(1, "check", "h.edn", "-c", level)
+    assert f"✗ {level}" in dlab("check", "h.edn", "-c", level, status=1)
 
 
 def run_lab(status, lab, test, node):
-    dlab(status, "test", lab, "-t", test, "--seed", "1", "--seeds", "1", "--no-shrink", "-j", "1", "--", sys.executable,
-         node)
+    dlab("test", lab, "-t", test, "--seed", "1", "--seeds", "1", "--no-shrink", "-j", "1", "--", sys.executable, node,
+         status=status)
 
 
 def check_lab(lab):
@@ -103,7 +94,7 @@ def check_lab(lab):
                                (1, "✗", ROOT / "tests/wrong" / lab / wrong)):
         run_lab(status, lab, test, node)
         export()
-        assert f"{mark} {level}" in dlab(status, "check", "h.edn", "-c", level)
+        assert f"{mark} {level}" in dlab("check", "h.edn", "-c", level, status=status)
 
 
 def check_general_form():
@@ -121,36 +112,27 @@ def check_register():
     pathlib.Path("cell.py").write_text(REGISTER)
     run_lab(0, "cell", "one", "cell.py")
     assert re.search(r":type :ok, .*:f :read, :value \d+,", export())
-    dlab(0, "check", "h.edn", "-c", "linearizable")
+    dlab("check", "h.edn", "-c", "linearizable")
 
 
 def check_faults_and_timeouts():
     maelstrom(0, "lin-kv", "--node-count 3 --concurrency 2n --time-limit 4 --rate 30 --nemesis partition")
     text = export()
     assert ":process :nemesis, :f :fault, :value \"cut " in text and ":error [:precondition-failed " in text
-    dlab(0, "check", "h.edn", "-c", "linearizable")
-    assert "cannot be checked" in dlab(2, "export", "--as", "edn", "--node", "n1")
+    dlab("check", "h.edn", "-c", "linearizable")
+    assert "cannot be checked" in dlab("export", "--as", "edn", "--node", "n1", status=2)
 
 
 def main():
-    os.environ["LC_ALL"] = "C.UTF-8"
     os.environ["PYTHONPATH"] = str(ROOT / "core/sdk/python")
-    checks = [(check_lab, lab) for lab in (LABS if os.environ.get("DLAB_SOAK") else ["raft-kv"])]
+    checks = [(check_lab, lab) for lab in (LABS if SOAK else ["raft-kv"])]
     if platform.machine() in ("x86_64", "aarch64"):
         checks += [(check_general_form,), (check_register,), (check_faults_and_timeouts,)]
         checks += [(check_workload, workload) for workload in WORKLOADS]
-    failed = 0
-    for check, *arguments in checks:
-        with tempfile.TemporaryDirectory() as folder:
-            os.chdir(folder)
-            try:
-                check(*arguments)
-                print("  ok    ", check.__name__, *arguments)
-            except Exception:
-                failed += 1
-                print("  FAILED", check.__name__, *arguments, "\n" + traceback.format_exc())
-    print(f"{len(checks) - failed} passed, {failed} failed")
-    return 1 if failed else 0
+    else:
+        tally.skip("the workloads", "virtual time needs x86-64 or arm64")
+    run_functions(checks)
 
 
-sys.exit(main())
+if __name__ == "__main__":
+    main()

@@ -1,11 +1,10 @@
 #!/usr/bin/env python3
 """A run of another release or build either repeats, or is named as such. The node is not blamed."""
-import os
 import re
 import shutil
 import subprocess
 
-from class_fixtures import ROOT, main
+from harness import ROOT, SOAK, main
 from learner_fixtures import LearnerTest
 
 RUN = ".dlab/runs/exactly-once.storm.sim.1.db"
@@ -26,7 +25,7 @@ class SecondRelease(LearnerTest):
         self.assertNotRegex(output, BLAME)
 
     def test_a_seed_that_still_fails_is_shrunk(self):
-        if self.commit != SecondRelease.commit and not os.environ.get("DLAB_SOAK"):
+        if self.commit != SecondRelease.commit and not SOAK:
             self.skipTest("the same path as for the second release; runs with DLAB_SOAK=1")
         output = self.says(f"shrink {RUN} {SAME_NODE}")
         self.assert_names_origin(output)

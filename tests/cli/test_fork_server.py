@@ -6,12 +6,10 @@ import pathlib
 import signal
 import subprocess
 import sys
-import tempfile
 import time
-import traceback
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+from harness import DLAB, ROOT, run_functions
+
 SDK = ROOT / "core/sdk/python"
 # Seed 1 starts cold, seeds 2 to 9 are each server's first node, and the rest get preloaded modules.
 SEEDS = 11
@@ -202,21 +200,5 @@ node.run()
         time.sleep(0.01)
 
 
-def main():
-    tests = [test for name, test in globals().items() if name.startswith("test_")]
-    failed = 0
-    for test in tests:
-        with tempfile.TemporaryDirectory() as folder:
-            os.chdir(folder)
-            try:
-                test()
-                print(f"  ok {test.__name__}")
-            except Exception:
-                failed += 1
-                print(f"  FAILED {test.__name__}\n{traceback.format_exc()}")
-    print(f"{len(tests) - failed} passed, {failed} failed")
-    return 1 if failed else 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    run_functions([(test,) for name, test in globals().items() if name.startswith("test_")])

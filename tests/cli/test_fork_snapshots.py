@@ -8,16 +8,14 @@ import platform
 import shutil
 import sqlite3
 import subprocess
-import tempfile
 import unittest
-from pathlib import Path
 
-from class_fixtures import DLAB, ROOT, main
+from harness import DLAB, ROOT, SOAK, Case, main
 
 PYTHON = "/usr/bin/python3"
 ENV = {"PATH": "/usr/bin:/bin", "LANG": "C.UTF-8", "DLAB_HOME": str(ROOT), "DLAB_NO_SHRINK": "1", "DLAB_CONFIRM": "0",
        "PYTHONDONTWRITEBYTECODE": "1"}
-STORMS = 40 if os.environ.get("DLAB_SOAK") else 1
+STORMS = 40 if SOAK else 1
 LSM = (ROOT / "solutions/lsm/python/lsm.py").read_text().replace("from __future__ import annotations\n", "")
 HEAD = """\
 from __future__ import annotations
@@ -84,11 +82,10 @@ if os.fork() == 0:
 
 @unittest.skipUnless(platform.machine() in ("x86_64", "aarch64") and os.path.exists(PYTHON),
                      f"snapshots need x86-64 or arm64, and {PYTHON}")
-class SnapshotTest(unittest.TestCase):
+class SnapshotTest(Case):
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.top = Path(scratch.name).resolve()
+        super().setUp()
+        self.top = self.folder
         self.work = self.top / "work"
         shutil.copytree(ROOT / "core/sdk/python", self.work, ignore=shutil.ignore_patterns("__pycache__"))
         self.put("helper.py", HELPER)

@@ -1,19 +1,12 @@
 #!/usr/bin/env python3
 """A generated history finds a wrong vote, repeats from its seed, and can be replayed and shrunk."""
-import os
-import pathlib
 import re
 import subprocess
-import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+from harness import ROOT, dlab, tally
+
 LOCK_RULE = "Locking: a replica votes only for blocks that respect its lock"
-
-
-def dlab(folder, *words):
-    return subprocess.run([DLAB, *words], cwd=folder, capture_output=True, text=True).stdout
 
 
 def build_wrong_node(folder):
@@ -32,35 +25,32 @@ def field(output, name):
 
 def checks(folder):
     build_wrong_node(folder)
-    failed = dlab(folder, "test", "hotstuff", "-t", "storm", "-j", "1", "--", "./node")
+    failed = dlab("test", "hotstuff", "-t", "storm", "-j", "1", "--", "./node", cwd=folder, status=None)
     yield "the verdict names the rule", field(failed, "rule").startswith(LOCK_RULE)
     yield "the verdict names the vote and what led to it", re.match(
         r"n4 voted for \S+ in view \d+ .* it had received this from n[123]: ", field(failed, "seen"))
-    again = dlab(folder, *field(failed, "repeat").split()[1:])
+    again = dlab(*field(failed, "repeat").split()[1:], cwd=folder, status=None)
     yield "the seed repeats the failure", field(again, "seen") == field(failed, "seen")
 
-    replay = dlab(folder, *field(failed, "look").split()[1:], "--width", "200")
+    replay = dlab(*field(failed, "look").split()[1:], "--width", "200", cwd=folder, status=None)
     yield "the replay says whom the grader plays", "the grader plays n1, n2" in replay
     yield "the replay describes the messages", "proposal for c2-1 in view 1, with a QC for nil in view 0" in replay
 
-    shrunk = dlab(folder, "shrink")
+    shrunk = dlab("shrink", cwd=folder, status=None)
     kept, before = map(int, re.search(r"^(\d+) of (\d+) operations", shrunk, re.M).groups())
     yield "shrink drops messages", 0 < kept < before
     listed = re.findall(r"^ +[\d.]+ s  n[123] -> n4  ", shrunk, re.M)
     yield "shrink lists the first proposal and the messages that remain", len(listed) == 1 + kept
-    small = dlab(folder, *field(shrunk, "repeat").split()[1:])
+    small = dlab(*field(shrunk, "repeat").split()[1:], cwd=folder, status=None)
     yield "the shrunk run repeats", field(small, "seen") == field(shrunk, "seen")
 
 
 def main():
     with tempfile.TemporaryDirectory() as folder:
-        results = list(checks(folder))
-    failures = [name for name, passed in results if not passed]
-    for name in failures:
-        print(f"FAILED: {name}")
-    print(f"{len(results) - len(failures)} passed, {len(failures)} failed")
-    return bool(failures)
+        for name, holds in checks(folder):
+            tally.check(name, holds)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -7,8 +7,9 @@ import subprocess
 import textwrap
 import zipfile
 
-from class_fixtures import DLAB, NODE, ROOT, main, run_by
+from class_fixtures import NODE, run_by
 from course_fixtures import FORGETFUL, ONE_TEST, WITH_SCENARIOS, CourseGradingTest, course, work
+from harness import DLAB, ROOT, main
 
 WRONG = b"import sys\ninput()\n1 / 0\n"
 WITH_STORM = ONE_TEST.replace("parts: one", "parts: one storm") + "hidden: hidden/crash.scenario\n"

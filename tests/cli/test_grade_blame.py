@@ -1,12 +1,10 @@
 """`dlab grade` gives 0 points for a student's mistake, and no grade for something that this machine lacks."""
 import json
-import os
 import re
 import shutil
 
-from class_fixtures import NODE, GradingTest, correct, main, run_by, starter
-
-SOAK = bool(os.environ.get("DLAB_SOAK"))
+from class_fixtures import NODE, GradingTest, correct, run_by, starter
+from harness import SOAK, main
 
 
 def edited(language, file, old, new):
@@ -38,7 +36,6 @@ class Blame(GradingTest):
 
     def test_a_broken_import_costs_only_its_lab(self):
         self.put({"class/sa": {**correct(), "unique-ids/unique-ids.py": "import dlab\n"}})
-        self.env.pop("PYTHONPATH", None)
         self.grade("class", labs="echo,unique-ids")
         self.assertEqual(self.table("grades.csv")[1], ["sa", "100", "0", "100", "200"])
         self.assertIn("No module named &#39;dlab&#39;", self.output("students/sa/index.html"))
@@ -46,7 +43,6 @@ class Blame(GradingTest):
     def test_python(self):
         def importing(line):
             return edited("python", "echo/echo.py", "import dlab ", line + " ")
-        self.env.pop("PYTHONPATH", None)
         self.put({"class/linked/echo": {}})
         (self.folder / "class/linked/echo/dlab.py").symlink_to("../dlab.py")
         self.expect({"typo": (importing("import dalb"), "'dalb'"), "case": (importing("import Dlab"), "'Dlab'"),

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """`dlab grade --course`: points, hidden tests and lateness. test_grade_course_cases.py has the rarer cases."""
-from class_fixtures import main
 from course_fixtures import FORGETFUL, WITH_SCENARIOS, CourseGradingTest, course, gradescope_export
+from harness import main
 
 # Of 80 points, the tests have 32 + 16 + 16 + 16. The due date is Saturday 13 March, 04:59 UTC. From Sunday on, 23:59 in
 # New York is 03:59 UTC.

@@ -2,9 +2,10 @@
 """`dlab grade --course`: where times come from, changes to the course, rubrics, shards and errors."""
 import json
 
-from class_fixtures import NODE, SBATCH, main, zipped
+from class_fixtures import NODE, SBATCH, zipped
 from course_fixtures import (FORGETFUL, HEAD, ONE_TEST, SECRET, WITH_SCENARIOS, CourseGradingTest, course,
                              gradescope_export, work)
+from harness import main
 
 THREE_DAYS_LATE = "2027-03-15 12:00:00"
 

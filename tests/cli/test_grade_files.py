@@ -3,8 +3,9 @@
 import csv
 import io
 
-from class_fixtures import below, main, zipped
+from class_fixtures import below, zipped
 from course_fixtures import ONE_TEST, CourseGradingTest, course, work
+from harness import main
 
 # The headings, the word before a participant's number, and the form of a time in March 2027.
 LANGUAGES = {

@@ -1,8 +1,9 @@
 """`dlab grade` finds and repairs work however it is packed, and never gives 0 to what it cannot read."""
 import json
 
-from class_fixtures import (NODE, GradingTest, below, correct, main, mock_canvas, run_by, solution, starter,
-                            unbuildable, zipped)
+from class_fixtures import (NODE, GradingTest, below, correct, mock_canvas, run_by, solution, starter, unbuildable,
+                            zipped)
+from harness import main
 
 MACH_O = b"\xcf\xfa\xed\xfe" + bytes(4096)
 

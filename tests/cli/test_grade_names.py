@@ -3,7 +3,8 @@ import json
 import re
 from xml.etree import ElementTree
 
-from class_fixtures import NODE, GradingTest, below, correct, main, run_by, unbuildable
+from class_fixtures import NODE, GradingTest, below, correct, run_by, unbuildable
+from harness import main
 
 UUID = "5d2f8c1a-7b3e-4c90-a6d4-19e0b7f3c255"
 ROSTER_COLUMNS = ["identifier", "name", "student_number", "login", "email", "section"]

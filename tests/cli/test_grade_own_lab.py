@@ -2,8 +2,8 @@
 """`dlab grade --course` with a lab without C: a failing grader, and submissions that bring their own."""
 import json
 
-from class_fixtures import main
 from course_fixtures import HEAD, OWN_LAB, CourseGradingTest, own_lab, shop_work
+from harness import main
 
 GRADER = "labs/shop/grader.py"
 

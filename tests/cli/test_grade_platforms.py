@@ -4,8 +4,8 @@ import json
 import subprocess
 import zipfile
 
-from class_fixtures import (DLAB, NODE, ROOT, SBATCH, GradingTest, below, correct, main, mock_canvas, run_by,
-                            unbuildable, zipped)
+from class_fixtures import NODE, SBATCH, GradingTest, below, correct, mock_canvas, run_by, unbuildable, zipped
+from harness import DLAB, ROOT, main
 
 CANVAS_ROSTER = """Student;ID;SIS User ID;SIS Login ID;Section;Lab 1 (77)
 ;;;;;Manual Posting

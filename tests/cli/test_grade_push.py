@@ -1,5 +1,6 @@
 """`dlab grade --push` counts a score as sent only if Canvas's reply confirms it."""
-from class_fixtures import GradingTest, canvas_submission, confirm, main, mock_canvas, unbuildable, zipped
+from class_fixtures import GradingTest, canvas_submission, confirm, mock_canvas, unbuildable, zipped
+from harness import main
 
 LOGIN_PAGE = "<!DOCTYPE html><title>Log in</title><form></form>"
 

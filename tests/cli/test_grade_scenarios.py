@@ -2,7 +2,8 @@
 """`dlab grade --scenario`: an instructor's own test counts towards the grade."""
 import shutil
 
-from class_fixtures import NODE, ROOT, SBATCH, GradingTest, correct, main, unbuildable
+from class_fixtures import NODE, SBATCH, GradingTest, correct, unbuildable
+from harness import ROOT, main
 
 SCENARIO = "scenario: 1\nlab: echo\nnodes: 1\npoints: 25\nrate: 10\nkill n1\ngo 100\nstart n1\n"
 FAILS_AFTER_RESTART = b"""import os, sys

@@ -6,7 +6,8 @@ import tempfile
 import zipfile
 from pathlib import Path
 
-from class_fixtures import ROOT, GradingTest, main, run_by
+from class_fixtures import GradingTest, run_by
+from harness import ROOT, main
 
 # Counts the starts of n1 in a file, and exits from a given one on.
 FAILS_LATE = """#!/bin/sh

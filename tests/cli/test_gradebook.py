@@ -5,7 +5,8 @@ import random
 import shutil
 import tarfile
 
-from class_fixtures import ROOT, SBATCH, main
+from class_fixtures import SBATCH
+from harness import ROOT, main
 from term_fixtures import BROKEN, ECHO, GOOD, POLICY, UNREADABLE, TermTest, course, export
 
 ONE, TWO = ("--course", "course", "--labs", "one"), ("--course", "course", "--labs", "two")

@@ -8,11 +8,11 @@ import os
 import random
 import re
 
-from class_fixtures import main
+from harness import SOAK, main
 from term_fixtures import DUE, UNREADABLE, TermTest, built_by, course, export
 
 STUDENTS = ["a1", "a2", "a3", "b", "c"]
-SEEDS = os.environ.get("TERM_SEEDS", "").split() or range(1, 31 if os.environ.get("DLAB_SOAK") else 2)
+SEEDS = os.environ.get("TERM_SEEDS", "").split() or range(1, 31 if SOAK else 2)
 STEPS, CUTOFF_HOURS, KILLED = 24, 120, -9
 Attempt = collections.namedtuple("Attempt", "folder assignment team hours points")  # points: None if unreadable
 

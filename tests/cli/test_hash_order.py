@@ -4,7 +4,7 @@ import json
 import os
 import re
 
-from class_fixtures import main
+from harness import main
 from learner_fixtures import LearnerTest
 
 SEARCH = ("env", "DLAB_NO_SHRINK=0")

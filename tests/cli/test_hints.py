@@ -2,10 +2,10 @@
 """`dlab hint` follows the rule that a test's last run broke."""
 import json
 import re
-import subprocess
 import sys
 
-from class_fixtures import DLAB, ROOT, GradingTest, main
+from class_fixtures import GradingTest
+from harness import ROOT, main
 
 # Every ID is the same. While the file "exit" exists, the node exits at its first request.
 NODE = b"""import json, os, sys
@@ -25,12 +25,6 @@ class Hints(GradingTest):
         super().setUp()
         labs = {"unique-ids": {"run": [sys.executable, "node.py"]}}
         self.put({"node.py": NODE, "dlab.json": json.dumps({"labs": labs})})
-
-    def dlab(self, words, status=0):
-        done = subprocess.run([DLAB, *words.split()], cwd=self.folder, env=self.env, capture_output=True,
-                              encoding="utf-8")
-        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
-        return done.stdout + done.stderr
 
     def titles(self, test, count):
         return [self.dlab(f"hint unique-ids {test}").splitlines()[0].partition(", hint ")[2] for _ in range(count)]

@@ -2,13 +2,12 @@
 """`dlab check` reads histories as Jepsen, Knossos, Porcupine and Elle write them, and refuses bad input clearly."""
 import json
 import os
-import pathlib
 import subprocess
-import sys
 import tempfile
 import unittest
 
-DLAB = pathlib.Path(__file__).resolve().parents[2] / os.environ.get("BUILD", "build") / "dlab"
+from harness import DLAB, main
+
 PASS = "✓✓✓✓✓"
 
 
@@ -221,7 +220,4 @@ class Histories(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(argv=sys.argv[:1], exit=False).result
-    failed = len(result.failures) + len(result.errors)
-    print(f"{result.testsRun - failed} passed, {failed} failed")
-    sys.exit(bool(failed))
+    main()

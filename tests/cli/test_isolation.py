@@ -1,7 +1,6 @@
 #!/usr/bin/env python3
 """`dlab check` on transactions: model names, short evidence, and memory."""
 import os
-import pathlib
 import re
 import resource
 import subprocess
@@ -9,9 +8,9 @@ import sys
 import tempfile
 import unittest
 
+from harness import ROOT, main
 from test_histories import DLAB, event, op, read, run, txns
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
 sys.path.insert(0, str(ROOT / "tests/bench"))
 import txn_histories  # noqa: E402
 
@@ -154,7 +153,4 @@ class Memory(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(argv=sys.argv[:1], exit=False).result
-    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
-    print(f"{result.testsRun - failed - skipped} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
-    sys.exit(bool(failed))
+    main()

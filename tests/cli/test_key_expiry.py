@@ -1,6 +1,5 @@
 #!/usr/bin/env python3
 """The lesson's pause of n1 in exactly-once, which outlasts its keys. No graded test pauses n1 for so long."""
-import os
 import pathlib
 import re
 import subprocess
@@ -8,8 +7,8 @@ import sys
 import tempfile
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+from harness import DLAB, ROOT, main
+
 LESSON = (ROOT / "stages/01-foundations/exactly-once/guide.md").read_text()
 REFERENCE = (ROOT / "solutions/exactly-once/python/exactly-once.py").read_text()
 
@@ -33,4 +32,4 @@ class KeyExpiry(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    unittest.main()
+    main()

@@ -1,15 +1,12 @@
 #!/usr/bin/env python3
 """The lab's picture in the Cluster view, for real nodes. tests/unit/test_lab_pictures.c has each lab's."""
-import os
 import re
 import shutil
 import subprocess
 import sys
-import tempfile
 import unittest
-from pathlib import Path
 
-from class_fixtures import DLAB, ROOT, main
+from harness import ROOT, Case, main
 
 WITHOUT_SHOW = f"""import runpy, sys
 sys.path.insert(0, {str(ROOT / "core/sdk/python")!r})
@@ -24,18 +21,16 @@ def beliefs(screen):
     return [row.split() for row in re.findall(r"((?: +(?:alive|suspect|dead|\?)){8}) *$", screen, re.M)]
 
 
-class LabPictures(unittest.TestCase):
+class LabPictures(Case):
+    env = {"DLAB_NO_SHRINK": "1"}
+    stderr = None
+
     def setUp(self):
-        self.folder = Path(tempfile.mkdtemp())
-        self.addCleanup(shutil.rmtree, self.folder)
+        super().setUp()
         (self.folder / "without_show.py").write_text(WITHOUT_SHOW)
 
-    def dlab(self, *words):
-        return subprocess.run([DLAB, *words], cwd=self.folder, capture_output=True, encoding="utf-8", check=False,
-                              env={**os.environ, "DLAB_NO_SHRINK": "1", "LC_ALL": "C.UTF-8"}).stdout
-
     def run_python(self, lab, test, node):
-        self.dlab("test", lab, "-t", test, "--", sys.executable, "without_show.py", ROOT / node)
+        self.dlab("test", lab, "-t", test, "--", sys.executable, "without_show.py", ROOT / node, status=None)
 
     def screen(self, size, *options):
         return self.dlab("open", "--view", "cluster", "--size", size, "--still", "-", *options)
@@ -50,7 +45,7 @@ class LabPictures(unittest.TestCase):
 
     def test_show_adds_to_the_picture(self):
         node = ROOT / "solutions/lamport/python/lamport.py"
-        self.dlab("test", "lamport", "-t", "count-two", "--", sys.executable, node)
+        self.dlab("test", "lamport", "-t", "count-two", "--", sys.executable, node, status=None)
         both, table = self.screen("120x35", "--keys", "G"), self.screen("120x35", "--keys", "G:table\n")
         self.assertIn("Each node's clock", both)
         self.assertNotIn("Each node's clock", table)
@@ -62,7 +57,7 @@ class LabPictures(unittest.TestCase):
             text = source.read_text().replace('"ping', '"knock').replace("../../..", str(ROOT))
             (self.folder / source.name).write_text(text)
         subprocess.run(["go", "build", "-o", "node", "."], cwd=self.folder, check=True)
-        self.dlab("test", "swim", "-t", "ping-crash", "--", "./node")
+        self.dlab("test", "swim", "-t", "ping-crash", "--", "./node", status=None)
         in_go = self.screen("120x70", "--keys", ":goto 7s\n").split("What each node last said")[1]
         self.run_python("swim", "ping-crash", "solutions/swim/python/swim.py")
         in_python = self.screen("120x70", "--keys", ":goto 7s\n")

@@ -2,8 +2,8 @@
 """An instructor's lessons reach students without their HTML comments, whatever their encoding and line ends."""
 import subprocess
 
-from class_fixtures import DLAB, main
 from course_fixtures import ONE_TEST, OWN_LAB, CourseGradingTest, course, own_lab
+from harness import DLAB, main
 
 LESSON = """<!-- ZEBRA first -->
 
@@ -30,9 +30,7 @@ goes on, with `<!-- code -->`.
 
 
 class Comments(CourseGradingTest):
-    def dlab(self, *words, cwd="."):
-        return subprocess.run([DLAB, *words], cwd=self.folder / cwd, check=True, stdout=subprocess.PIPE,
-                              encoding="utf-8").stdout
+    stderr = None
 
     def test_comments_stay_with_the_instructor(self):
         lab = {name: text + b"\n<!-- ZEBRA -->\n" * name.endswith(".md") for name, text in own_lab().items()}

@@ -4,14 +4,11 @@ import ast
 import functools
 import json
 import re
-import subprocess
 import sys
-import tempfile
 import textwrap
 import unittest
-from pathlib import Path
 
-from class_fixtures import DLAB, ROOT, main
+from harness import ROOT, Case, main
 
 sys.path.append(str(ROOT / "tests/lessons"))
 from translation_kit import (LESSONS, TITLES, blocks_of, guide, rows_of, spans_of, translate,  # noqa: E402
@@ -163,17 +160,11 @@ class Translation(unittest.TestCase):
         self.check(f"    {python}    more()", f"    {python}    more()")
 
 
-class Workspace(unittest.TestCase):
+class Workspace(Case):
     def create(self, language):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
+        self.work = self.folder / language
+        self.work.mkdir()
         self.dlab(f"new . --main-path --lang {language}")
-
-    def dlab(self, words, status=0):
-        done = subprocess.run([DLAB, *words.split()], cwd=self.folder, capture_output=True, encoding="utf-8")
-        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
-        return done.stdout + done.stderr
 
     def test_its_language_is_the_default(self):
         self.create("go")
@@ -186,12 +177,12 @@ class Workspace(unittest.TestCase):
         self.assertIn("python, c, go", self.dlab("guide chat --lang cobol", status=2))
         self.assertIn("only for", self.dlab("guide chat --lang all", status=2))
         self.dlab("next queue")
-        self.assertNotIn("Python", (self.folder / "queue/main.go").read_text())
+        self.assertNotIn("Python", (self.work / "queue/main.go").read_text())
 
     def test_an_unknown_language_or_a_broken_file_leaves_python(self):
         self.create("c")
         for text in json.dumps({"language": "zig", "labs": {}}), "{":
-            (self.folder / "dlab.json").write_text(text)
+            (self.work / "dlab.json").write_text(text)
             self.assertIn("node.send(name, {", self.dlab("guide chat"))
 
     def test_commonjs_gets_require(self):
@@ -201,7 +192,7 @@ class Workspace(unittest.TestCase):
     def test_an_older_sdk_copy_is_named(self):
         self.create("c")
         self.assertNotIn("SDK lacks", self.dlab("guide sdk"))
-        sdk = self.folder / "dlab.h"
+        sdk = self.work / "dlab.h"
         sdk.write_text(sdk.read_text().replace("dlab_wall", "other"))
         for page in "sdk", "clock-sync":
             self.assertIn("Your copy of the SDK lacks `dlab_wall`.", self.dlab(f"guide {page}"))

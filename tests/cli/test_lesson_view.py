@@ -1,13 +1,8 @@
 #!/usr/bin/env python3
 """Answers on request, figures on a terminal, and challenge mode in `guide`, `next` and the starters."""
 import json
-import os
-import subprocess
-import tempfile
-import unittest
-from pathlib import Path
 
-from class_fixtures import DLAB, ROOT, main
+from harness import Case, main
 
 LESSON = """# paxos: a lesson
 
@@ -72,27 +67,21 @@ Never closed.
 """
 
 
-class Case(unittest.TestCase):
+class LessonCase(Case):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder, self.home = Path(folder.name), ROOT
-
-    def dlab(self, *words, status=0):
-        done = subprocess.run([DLAB, *words], cwd=self.folder, text=True, capture_output=True,
-                              env={**os.environ, "DLAB_HOME": str(self.home), "NO_COLOR": "1"})
-        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
-        return done.stdout + done.stderr
+        super().setUp()
+        self.env = {"NO_COLOR": "1"}
 
     def check(self, text, has, lacks=()):
         self.assertEqual([piece for piece in has if piece not in text], [], text)
         self.assertEqual([piece for piece in lacks if piece in text], [], text)
 
 
-class Lesson(Case):
+class Lesson(LessonCase):
     def setUp(self):
         super().setUp()
         self.home = self.folder / "home"
+        self.env["DLAB_HOME"] = str(self.home)
         lab = self.home / "stages/04-consensus/paxos"
         (lab / "figures").mkdir(parents=True)
         (lab / "guide.md").write_text(LESSON)
@@ -138,7 +127,7 @@ class Lesson(Case):
             self.assertIn(error, self.dlab("guide", *words, status=2))
 
 
-class Workspace(Case):
+class Workspace(LessonCase):
     ADVICE = "Begin with the acceptor"
 
     def starter(self, lab):

@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """The table of limits in the manual agrees with the constants in the source."""
-import pathlib
 import re
-import sys
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from harness import ROOT, tally
+
 UNITS = {"": 1, "MB": 1 << 20, "GB": 1 << 30}
 # Each row's constants, in the order of its numbers. One whose name ends in _MB counts megabytes.
 ROWS = {
@@ -51,15 +50,12 @@ def main():
     definitions = "\n".join(re.findall(r"[A-Z_]+ = \d[\d <]*", "".join(path.read_text() for path in paths)))
     documented = documented_limits()
     resources = sorted(ROWS.keys() | documented.keys())
-    failed = 0
     for resource in resources:
         enforced = [constant(definitions, name) for name in ROWS.get(resource, ())]
-        if documented.get(resource) != enforced:
-            print(f"FAILED {resource}: the manual has {documented.get(resource)}, and the source {enforced}")
-            failed += 1
-    print(f"{len(resources) - failed} passed, {failed} failed")
-    return 1 if failed else 0
+        tally.check(resource, documented.get(resource) == enforced,
+                    f"the manual has {documented.get(resource)}, and the source {enforced}")
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

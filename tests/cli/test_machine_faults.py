@@ -2,7 +2,6 @@
 """Clock faults, power loss and bit flips, in tests and in `dlab run`, with nodes in C, Python and Go."""
 import collections
 import json
-import os
 import pathlib
 import platform
 import re
@@ -12,10 +11,11 @@ import subprocess
 import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "tests/cli/dlab"
+import harness
+from harness import BUILD, ROOT, SOAK, run_functions, tally
+
+DLAB = BUILD / "tests/cli/dlab"
 NODES = ROOT / "tests/nodes"
-SOAK = bool(os.environ.get("DLAB_SOAK"))
 SEEDS = 200 if SOAK else 2
 HAS_VIRTUAL_TIME = platform.machine() in ("x86_64", "aarch64")
 LOST = "every node has every number"
@@ -31,13 +31,12 @@ def build(folder):
         subprocess.run(["go", "build", "-o", folder / "go", "."], cwd=NODES / "durable_go", check=True)
         COMMANDS["go"] = [folder / "go"]
     else:
-        print("skipped: the nodes in Go (there is no go)")
+        tally.skip("the nodes in Go", "go is not installed")
 
 
 def dlab(status, *words, script=""):
-    done = subprocess.run([DLAB, *map(str, words)], input=script, capture_output=True, text=True, timeout=1800)
-    assert done.returncode == status, f"status {done.returncode}\n{done.stdout}{done.stderr}"
-    return " ".join((done.stdout + done.stderr).split())
+    """The build that has the lab "tally"."""
+    return harness.run(DLAB, *words, status=status, typed=script, env={"DLAB_HOME": str(ROOT)}).unwrapped
 
 
 def test(status, name, language, mode, *options):
@@ -226,28 +225,12 @@ def cases():
         yield case,
 
 
-def passes(check, *args):
-    with tempfile.TemporaryDirectory() as folder:
-        os.chdir(folder)
-        try:
-            check(*args)
-        except AssertionError as error:
-            print(f"  FAILED {check.__name__} {args}: {error}", flush=True)
-            return False
-        finally:
-            os.chdir("/")
-    return True
-
-
 def main():
     """Arguments select the cases whose name or arguments contain one of them."""
     with tempfile.TemporaryDirectory() as folder:
         build(pathlib.Path(folder))
-        results = [passes(*case) for case in cases()
-                   if not sys.argv[1:] or any(word in f"{case[0].__name__} {case[1:]}" for word in sys.argv[1:])]
-    print(f"{sum(results)} passed, {results.count(False)} failed")
-    return not all(results)
+        run_functions(cases())
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -1,17 +1,13 @@
 #!/usr/bin/env python3
 """`dlab maelstrom test` takes Maelstrom's command lines, and gives Maelstrom's verdicts."""
 import json
-import os
 import pathlib
 import platform
 import shlex
-import subprocess
 import sys
-import tempfile
-import traceback
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+from harness import ROOT, dlab, run_functions, tally
+
 NODE = ROOT / "tests/nodes/maelstrom/workloads.py"
 HAS_VIRTUAL_TIME = platform.machine() in ("x86_64", "aarch64")
 # A flaw of the node, and words of the verdict that it gets.
@@ -40,15 +36,9 @@ REFUSED = {
 }
 
 
-def dlab(status, *words):
-    done = subprocess.run([DLAB, *words], capture_output=True, text=True)
-    assert done.returncode == status, (words, done.returncode, done.stdout[-2000:], done.stderr)
-    return done.stdout + done.stderr
-
-
 def maelstrom(status, workload, options, *flaw):
-    return dlab(status, "maelstrom", "test", "-w", workload, "--bin", sys.executable, *options.split(), "--", NODE,
-                workload, *flaw)
+    return dlab("maelstrom", "test", "-w", workload, "--bin", sys.executable, *options.split(), "--", NODE, workload,
+                *flaw, status=status)
 
 
 def result():
@@ -65,7 +55,7 @@ def check_workload(workload):
 
 def check_refusals():
     for command, words in REFUSED.items():
-        assert words in dlab(2, "maelstrom", *command.split()), command
+        assert words in dlab("maelstrom", *command.split(), status=2), command
 
 
 def check_names_and_topology():
@@ -86,7 +76,7 @@ def check_partition_and_repeat():
     said = maelstrom(1, "unique-ids", options + " --availability total --test-count 3")
     repeat = shlex.split(next(line for line in said.splitlines() if line.startswith("    repeat")))[2:]
     seen = next(line for line in said.splitlines() if line.startswith("    seen"))
-    assert "availability" in said and seen in dlab(1, *repeat), said
+    assert "availability" in said and seen in dlab(*repeat, status=1), said
 
 
 def check_rate_and_latency():
@@ -101,18 +91,10 @@ def main():
     if HAS_VIRTUAL_TIME:
         checks += [(check_names_and_topology,), (check_large_messages,), (check_partition_and_repeat,),
                    (check_rate_and_latency,), *((check_workload, workload) for workload in FLAWS)]
-    failed = 0
-    for check, *arguments in checks:
-        with tempfile.TemporaryDirectory() as folder:
-            os.chdir(folder)
-            try:
-                check(*arguments)
-                print("  ok    ", check.__name__, *arguments)
-            except Exception:
-                failed += 1
-                print("  FAILED", check.__name__, *arguments, "\n" + traceback.format_exc())
-    print(f"{len(checks) - failed} passed, {failed} failed")
-    return 1 if failed else 0
+    else:
+        tally.skip("the workloads", "virtual time needs x86-64 or arm64")
+    run_functions(checks)
 
 
-sys.exit(main())
+if __name__ == "__main__":
+    main()

@@ -3,11 +3,12 @@
 
 DLAB_SOAK=1 runs them for their full time and --test-count.
 """
-import os
 import sys
 
+from harness import SOAK, main
+
 sys.dont_write_bytecode = True
-from maelstrom_case import Case, main, needs_virtual_time  # noqa: E402
+from maelstrom_case import ShellCase, needs_virtual_time
 
 GRID = "--time-limit 20 --rate 100 --node-count 25"
 RAFT = "--node-count 3 --concurrency"
@@ -67,13 +68,13 @@ while request := receive():
 
 def shortened(options):
     """A later option overrides an earlier one."""
-    if os.environ.get("DLAB_SOAK"):
+    if SOAK:
         return options
     options = options.replace("--node-count 25", "--node-count 6") if "--topology" in options else options
     return f"{options} --test-count 1" + " --time-limit 2" * ("--rate 100" in options)
 
 
-class Documented(Case):
+class Documented(ShellCase):
     def test_every_combination_of_options(self):
         for workload, lines in DOCUMENTED.items():
             for options in lines:
@@ -91,7 +92,7 @@ class Documented(Case):
         self.assertIn("--nemesis-interval", self.shell("dlab maelstrom test --help"))
 
 
-class Options(Case):
+class Options(ShellCase):
     def test_rate_zero_runs_the_nodes_without_requests(self):
         said = self.maelstrom("lin-kv", "--node-count 3 --time-limit 5 --rate 0 --log-stderr")
         self.assertRegex(said, r'n2: got {"type": "init"')

@@ -9,8 +9,10 @@ import shutil
 import sys
 import xml.etree.ElementTree
 
+from harness import BUILD, main
+
 sys.dont_write_bytecode = True
-from maelstrom_case import BUILD, WORKLOADS, Case, main  # noqa: E402
+from maelstrom_case import WORKLOADS, ShellCase
 
 SMALL = "--node-count 2 --concurrency 2n --time-limit 3 --rate 40"
 TOKEN = re.compile(r'"(?:\\.|[^"\\])*"|[][{}()]|[^][{}()\s,]+')
@@ -31,7 +33,7 @@ def read_edn(text):
     return values
 
 
-class Store(Case):
+class Store(ShellCase):
     def read(self, name):
         return (self.work / "store/latest" / name).read_text()
 

@@ -9,7 +9,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from class_fixtures import DLAB, ROOT, main
+from harness import DLAB, ROOT, dlab, main
 
 MANUAL = ROOT / "stages/manual"
 FENCED = re.compile(r"^```\n(.*?)^```$", re.M | re.S)
@@ -75,10 +75,8 @@ def run_dlab(arguments, files, variables):
             Path(folder, name).chmod(0o755)
         for name in ("tests", "solutions"):
             Path(folder, name).symlink_to(ROOT / name)
-        env = {**os.environ, "LC_ALL": "C.UTF-8", "DOCKER_HOST": f"unix://{folder}/no-engine.sock", **variables}
-        done = subprocess.run([DLAB, *arguments], cwd=folder, env=env, stdin=subprocess.DEVNULL, timeout=120,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, encoding="utf-8")
-        return one_line(done.stdout)
+        env = {"DOCKER_HOST": f"unix://{folder}/no-engine.sock", **variables}
+        return one_line(dlab(*arguments, status=None, cwd=folder, env=env))
 
 
 def pattern_of(quote):

@@ -2,7 +2,7 @@
 """A lab whose folder lacks its program gets the starter, and no file is overwritten."""
 import shutil
 
-from class_fixtures import main
+from harness import main
 from learner_fixtures import WorkspaceTest
 
 
@@ -16,7 +16,7 @@ class MissingProgram(WorkspaceTest):
                 for name in files:
                     (self.work / "vr" / name).write_text("# mine\n")
                 self.set_entry("vr", entry)
-                self.assertNotIn("does not start", self.dlab(command, status))
+                self.assertNotIn("does not start", self.dlab(command, status=status))
                 self.assertIn("dlab.Node()", (self.work / "vr/vr.py").read_text())
                 self.assertEqual(self.entries()["vr"], {"run": ["python3", "vr/vr.py"]})
                 kept = self.work / ("vr.old" if entry and command == "reset vr" else "vr")

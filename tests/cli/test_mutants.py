@@ -1,14 +1,12 @@
 #!/usr/bin/env python3
 """`make mutants`: the recorded reasons match the references, and a line that no test needs fails it."""
-import pathlib
 import subprocess
 import sys
-import tempfile
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+from harness import ROOT, Case, main
+
 sys.path.insert(1, str(ROOT / "tests/mutants"))
-from class_fixtures import main
 from mutations import find_mutants
 from reasons import read_reasons
 from trials import seed_ranges
@@ -44,11 +42,9 @@ class Reasons(unittest.TestCase):
         self.assertEqual(list(seed_ranges([1, 2, 4, 8, 20, 21])), [(1, 4), (8, 1), (20, 2)])
 
 
-class Tool(unittest.TestCase):
+class Tool(Case):
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.folder = pathlib.Path(scratch.name)
+        super().setUp()
         self.source = self.folder / "echo/c/echo.c"
         self.source.parent.mkdir(parents=True)
         reference = (ROOT / "solutions/echo/c/echo.c").read_text()

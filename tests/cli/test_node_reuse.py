@@ -6,10 +6,9 @@ import pathlib
 import signal
 import subprocess
 import sys
-import tempfile
 import time
-import traceback
 
+from harness import run_functions
 from test_fork_server import DLAB, ROOT, SDK, processes_in, write
 
 SEEDS = 10
@@ -195,21 +194,5 @@ def test_nothing_outlives_a_killed_dlab():
     assert len(read_starts()) >= SEEDS
 
 
-def main():
-    tests = [test for name, test in globals().items() if name.startswith("test_")]
-    failed = 0
-    for test in tests:
-        with tempfile.TemporaryDirectory() as folder:
-            os.chdir(folder)
-            try:
-                test()
-                print(f"  ok {test.__name__}")
-            except Exception:
-                failed += 1
-                print(f"  FAILED {test.__name__}\n{traceback.format_exc()}")
-    print(f"{len(tests) - failed} passed, {failed} failed")
-    return 1 if failed else 0
-
-
 if __name__ == "__main__":
-    sys.exit(main())
+    run_functions([(test,) for name, test in globals().items() if name.startswith("test_")])

@@ -1,32 +1,24 @@
 #!/usr/bin/env python3
 """An optional part runs only when it is named, and affects neither the score nor whether the lab is passed."""
 import json
-import os
-import pathlib
 import subprocess
-import tempfile
-import unittest
 
-from class_fixtures import main
+from harness import ROOT, Case, main
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+
 # It is correct except for the optional part, where it violates a safety property.
 NODE = ROOT / "tests/wrong/scheduler/expiry_drops_finished_tasks.py"
 
 
-class OptionalParts(unittest.TestCase):
+class OptionalParts(Case):
+    stderr = subprocess.PIPE
+
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.folder = pathlib.Path(scratch.name)
+        super().setUp()
         (self.folder / "dlab.json").write_text(json.dumps({"labs": {"scheduler": {"run": ["python3", str(NODE)]}}}))
 
-    def dlab(self, *words):
-        return subprocess.run([DLAB, *words], cwd=self.folder, capture_output=True, text=True)
-
     def selected(self, *words):
-        result = self.dlab("test", "scheduler", *words, "--seed", "1", "--json", "-")
+        result = self.dlab("test", "scheduler", *words, "--seed", "1", "--json", "-", status=None)
         return [test["id"] for test in json.loads(result.stdout)["tests"]]
 
     def listing(self):
@@ -34,14 +26,14 @@ class OptionalParts(unittest.TestCase):
 
     def test_only_its_name_selects_it(self):
         self.assertEqual(self.selected(), [test["id"] for test in self.listing()["tests"]])
-        self.assertEqual(self.dlab("test", "scheduler", "-t", "m").returncode, 2)
+        self.assertEqual(self.dlab("test", "scheduler", "-t", "m", status=None).returncode, 2)
         self.assertEqual(self.selected("-t", "machines"), [test["id"] for test in self.listing()["optional_tests"]])
         self.assertEqual(self.selected("-t", "machines-re", "-t", "fifo-fit"),
                          ["fifo-fit", "machines-return", "machines-restart"])
 
     def test_a_violation_does_not_count_against_the_lab(self):
-        self.dlab("test", "scheduler", "-t", "fifo")
-        result = self.dlab("test", "scheduler", "-t", "machines-expire")
+        self.dlab("test", "scheduler", "-t", "fifo", status=None)
+        result = self.dlab("test", "scheduler", "-t", "machines-expire", status=None)
         self.assertEqual(result.returncode, 1)
         self.assertIn("no task runs twice", result.stdout)
         self.assertNotIn("not passed", result.stdout)
@@ -56,9 +48,10 @@ class OptionalParts(unittest.TestCase):
     def test_compare_uses_it_only_by_name(self):
         solution = ROOT / "solutions/scheduler/python/scheduler.py"
         (self.folder / "dlab.json").write_text(json.dumps({"labs": {"scheduler": {"run": ["python3", str(solution)]}}}))
-        self.dlab("test", "scheduler", "-t", "machines-expire")
-        self.assertIn("no passing run", self.dlab("compare", "scheduler").stderr)
-        self.assertIn("scheduler/machines-expire:", self.dlab("compare", "scheduler", "-t", "machines").stdout)
+        self.dlab("test", "scheduler", "-t", "machines-expire", status=None)
+        self.assertIn("no passing run", self.dlab("compare", "scheduler", status=None).stderr)
+        self.assertIn("scheduler/machines-expire:", self.dlab("compare", "scheduler", "-t", "machines",
+                                                              status=None).stdout)
 
     def test_the_lesson_has_the_part(self):
         self.assertIn("dlab test topologies -t dynamic", self.dlab("guide", "topologies", "dynamic").stdout)

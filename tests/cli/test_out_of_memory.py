@@ -4,38 +4,33 @@ import json
 import os
 import pathlib
 import resource
-import subprocess
 import sys
-import tempfile
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
-STEP_MIB = 1 if os.environ.get("DLAB_SOAK") else 4
+from harness import ROOT, SOAK, Case, dlab, main
+
+STEP_MIB = 1 if SOAK else 4
 
 
-def dlab(*words, mib=None):
-    def limit():
-        resource.setrlimit(resource.RLIMIT_AS, (mib << 20, mib << 20))
-    return subprocess.run([DLAB, *words], capture_output=True, text=True, timeout=120,
-                          preexec_fn=limit if mib else None)
+def limit(mib):
+    return lambda: resource.setrlimit(resource.RLIMIT_AS, (mib << 20, mib << 20))
 
 
 # Below this, the libraries cannot be loaded. A sanitizer needs terabytes.
-LEAST_MIB = next((mib + 1 for mib in range(8, 200, 2) if dlab("--version", mib=mib).returncode == 0), None)
+LEAST_MIB = next((mib + 1 for mib in range(8, 200, 2)
+                  if dlab("--version", status=None, preexec_fn=limit(mib)).returncode == 0), None)
 
 
 @unittest.skipUnless(LEAST_MIB, "this build does not start under ulimit -v")
-class OutOfMemory(unittest.TestCase):
+class OutOfMemory(Case):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        os.chdir(folder.name)
+        super().setUp()
+        os.chdir(self.folder)
 
     def sweep(self, status, *words):
         """Raises the limit until the command has its usual status."""
         for mib in range(LEAST_MIB, 1000, STEP_MIB):
-            done = dlab(*words, mib=mib)
+            done = dlab(*words, status=None, preexec_fn=limit(mib))
             if done.returncode != 3:
                 break
             self.assertIn(f"out of memory: the address space is limited to {mib} MiB", done.stderr, words)
@@ -55,13 +50,13 @@ class OutOfMemory(unittest.TestCase):
         pathlib.Path("rubric.json").write_text(json.dumps(rubric))
         pathlib.Path("class/student").mkdir(parents=True)
         words = ("grade", "class", "--labs", "echo", "--rubric", "rubric.json", "--dry-run")
-        usual = dlab(*words)
+        usual = dlab(*words, status=None)
         self.assertEqual(self.sweep(usual.returncode, *words), usual.stdout + usual.stderr)
 
     def test_stored_run(self):
         node = ROOT / "tests/nodes/maelstrom/workloads.py"
         made = dlab("maelstrom", "test", "-w", "echo", "--node-count", "1", "--time-limit", "2", "--rate", "1000",
-                    "--bin", sys.executable, "--", node, "echo")
+                    "--bin", sys.executable, "--", node, "echo", status=None)
         if made.returncode == 3:
             self.skipTest(made.stderr)
         self.assertIn(":f :echo", self.sweep(0, "export", "--as", "edn"))
@@ -69,7 +64,4 @@ class OutOfMemory(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(argv=sys.argv[:1], exit=False).result
-    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
-    print(f"{result.testsRun - failed - skipped} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
-    sys.exit(bool(failed))
+    main()

@@ -5,7 +5,7 @@ import os
 import shlex
 from pathlib import Path
 
-from class_fixtures import ROOT, main
+from harness import ROOT, main
 from own_lab_fixtures import REFERENCE, LabCase, example
 
 HEAD = "lab: 1\nname: mine\n"
@@ -45,7 +45,8 @@ class Example(LabCase):
 
     def test_it_has_a_lesson_and_hints_and_is_found_from_elsewhere(self):
         (self.work / "other").mkdir()
-        self.assertIn("dlab test shop -t sell-calm", self.dlab("guide", "shop", cwd="other", DLAB_LABS="../labs/shop"))
+        self.assertIn("dlab test shop -t sell-calm", self.dlab("guide", "shop", cwd="other",
+                                                               env={"DLAB_LABS": "../labs/shop"}))
         self.assertIn("Which message", self.dlab("hint", "shop", "sell-partition"))
         self.dlab("guide", "shop", cwd="other", status=2)
         self.assertIn("already exists", self.dlab("new-lab", "shop", status=2))

@@ -3,7 +3,7 @@
 import re
 import shutil
 
-from class_fixtures import ROOT, main
+from harness import ROOT, main
 from own_lab_fixtures import REFERENCE, LabCase, example, server
 
 WORKLOADS = re.findall(r'\.name = "([\w-]+)"', (ROOT / "core/judge/folder/named_workloads.c").read_text())
@@ -109,9 +109,9 @@ class Example(LabCase):
     def test_the_starter_in_each_language_reaches_the_grader(self):
         for language, tool in (("python", "python3"), ("c", "cc"), ("go", "go"), ("javascript", "node"),
                                ("java", "javac"), ("rust", "cargo")):
-            if not shutil.which(tool):
-                continue
             with self.subTest(language):
+                if not shutil.which(tool):
+                    self.skipTest(f"{tool} is not installed")
                 self.dlab("new", language, "--lang", language)
                 self.dlab("new-lab", "shop", cwd=language)
                 self.assertIn("no more tickets", self.dlab("test", "shop", "-t", "sell-calm", cwd=language, status=1))

@@ -3,7 +3,8 @@
 import json
 import subprocess
 
-from class_fixtures import ROOT, GradingTest, main, starter
+from class_fixtures import GradingTest, starter
+from harness import ROOT, main
 from learner_fixtures import WorkspaceTest
 
 WRONG = f"-- python3 {ROOT}/tests/wrong/vector/eight_bit_versions.py"
@@ -81,7 +82,7 @@ class SolutionOfOnePart(WorkspaceTest):
             patch = self.dlab(f"solution broadcast {part} --anyway --raw")
             subprocess.run(["patch", "-s", "-p1"], input=patch, text=True, cwd=self.work, check=True)
             self.dlab("test broadcast -t five-nodes")
-            self.dlab("test broadcast -t loss -n 10", status)
+            self.dlab("test broadcast -t loss -n 10", status=status)
 
     def test_refusals(self):
         self.assertIn("Its parts: spread", self.says("solution broadcast nothing", 2))

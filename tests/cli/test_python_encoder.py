@@ -5,7 +5,7 @@ import sys
 import tempfile
 import unittest
 
-from class_fixtures import ROOT, main
+from harness import ROOT, main
 
 CYCLE = """
 import sys, dlab

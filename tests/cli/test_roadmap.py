@@ -5,29 +5,17 @@ import json
 import re
 import shutil
 import sqlite3
-import subprocess
-import tempfile
-import unittest
-from pathlib import Path
 
-from class_fixtures import DLAB, ROOT, main
+from harness import ROOT, Case, main
 
 
-class Roadmap(unittest.TestCase):
+class Roadmap(Case):
     def setUp(self):
-        scratch = tempfile.TemporaryDirectory()
-        self.addCleanup(scratch.cleanup)
-        self.work = Path(scratch.name)
+        super().setUp()
         self.labs = {lab["id"]: lab for lab in json.loads(self.dlab("list --json"))["labs"]}
 
-    def dlab(self, words, status=0):
-        done = subprocess.run([DLAB, *words.split()], cwd=self.work, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, encoding="utf-8")
-        self.assertEqual(done.returncode, status, done.stdout)
-        return " ".join(done.stdout.split()) if words.startswith("next") else done.stdout
-
     def current(self):
-        return re.search(r'Now: test "\S+" of (\S+):', self.dlab("next"))[1]
+        return re.search(r'Now: test "\S+" of (\S+):', self.says("next"))[1]
 
     def finish(self, *labs):
         if not (self.work / ".dlab/progress.db").exists():
@@ -66,7 +54,7 @@ class Roadmap(unittest.TestCase):
 
     def test_next_follows_the_lab_that_was_tested_until_it_is_done(self):
         self.dlab("new . --main-path")
-        self.dlab("next cap")
+        self.says("next cap")
         self.dlab("test broadcast -t five-nodes", status=1)
         self.assertEqual(self.current(), "broadcast")
         self.finish("broadcast")
@@ -77,14 +65,14 @@ class Roadmap(unittest.TestCase):
         self.finish()
         path = [name for name, lab in self.labs.items() if not lab["elective"]]
         ahead = path[path.index("raft-kv"):]
-        self.assertIn("Prerequisites not done yet: raft, exactly-once.", self.dlab("next raft-kv"))
+        self.assertIn("Prerequisites not done yet: raft, exactly-once.", self.says("next raft-kv"))
         self.assertEqual(self.current(), "raft-kv")
         plan = self.dlab("plan")
         self.assertEqual(list(dict.fromkeys(re.findall(r"\] \*\*([\w-]+)\*\*, ", plan))), ahead)
-        self.assertIn("chat is an elective", self.dlab("next chat"))
+        self.assertIn("chat is an elective", self.says("next chat"))
         self.assertIn("**chat** (elective)", self.dlab("plan"))
         self.finish("chat", "raft")
-        self.assertIn("Prerequisites not done yet: exactly-once.", self.dlab("next"))
+        self.assertIn("Prerequisites not done yet: exactly-once.", self.says("next"))
         self.finish("raft-kv")
         self.assertEqual(self.current(), ahead[1])
         self.finish(*ahead)
@@ -98,7 +86,7 @@ class Roadmap(unittest.TestCase):
         self.dlab("new . --main-path")
         self.assertFalse((self.work / "chat").exists())
         self.assertIn("Added the lab chat", self.dlab("test chat -x --brief", status=1))
-        self.assertNotIn("Added", self.dlab("next chat"))
+        self.assertNotIn("Added", self.says("next chat"))
 
     def test_workspaces_of_earlier_releases_get_a_starter_and_keep_their_files(self):
         top = self.work
@@ -110,7 +98,7 @@ class Roadmap(unittest.TestCase):
             shutil.rmtree(self.work / "mapreduce", ignore_errors=True)
             (self.work / "dlab.json").write_text(json.dumps(before))
             files = {p: p.read_bytes() for p in self.work.rglob("*.py")}
-            self.assertIn("Its starter is mapreduce/mapreduce.py", self.dlab("next mapreduce"))
+            self.assertIn("Its starter is mapreduce/mapreduce.py", self.says("next mapreduce"))
             run = json.loads(self.dlab("test mapreduce -x --json -", status=1))["tests"][0]["runs"][0]
             self.assertFalse(run["start_failed"], run)
             self.assertEqual({p: p.read_bytes() for p in files}, files)
@@ -120,7 +108,7 @@ class Roadmap(unittest.TestCase):
 
     def test_a_workspace_without_a_language_is_left_alone(self):
         (self.work / "dlab.json").write_text('{"labs": {"echo": {"run": ["./mine"]}}}')
-        self.assertIn("no entry for raft", self.dlab("next raft", status=2))
+        self.assertIn("no entry for raft", self.says("next raft", status=2))
         self.assertEqual([p.name for p in self.work.iterdir()], ["dlab.json"])
 
 

@@ -7,6 +7,7 @@ import subprocess
 import tempfile
 import unittest
 
+from harness import main
 from test_fork_server import DLAB, ROOT, processes_in
 
 SEEDS = 8
@@ -54,7 +55,4 @@ class RuntimeReuse(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    failed = len(result.failures) + len(result.errors)
-    print(f"{max(0, result.testsRun - failed)} passed, {failed} failed")
-    raise SystemExit(failed > 0)
+    main()

@@ -2,20 +2,11 @@
 """Scenario files as an instructor uses them: played, saved from a live run, and run as tests."""
 import json
 import os
-import pathlib
 import re
-import shutil
-import subprocess
-import sys
-import tempfile
 import textwrap
-import unittest
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
-from job import prefer_plain_python
+from harness import DLAB, ROOT, Case, main, run
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
 MANUAL = (ROOT / "stages/manual/scenarios.md").read_text()
 LOST_REPLIES = "scenario: 1\nlab: exactly-once\npoints: 7\nrate: 3\ncut n1 > nodes\ngo 1500\nheal\n"
 
@@ -37,10 +28,9 @@ def messages(text):
     return [row.split(None, 1)[1] for row in text.splitlines() if re.match(r" *\d+ +\d+\.\d+ .*[→▶]", row)]
 
 
-class Scenarios(unittest.TestCase):
+class Scenarios(Case):
     def setUp(self):
-        self.folder = pathlib.Path(tempfile.mkdtemp())
-        self.addCleanup(shutil.rmtree, self.folder)
+        super().setUp()
         self.env = {**os.environ, "LC_ALL": "C.UTF-8", "COLUMNS": "160", "PATH": f"{DLAB.parent}:{os.environ['PATH']}"}
 
     def write(self, name, text, encoding="utf-8"):
@@ -49,21 +39,13 @@ class Scenarios(unittest.TestCase):
         path.write_bytes(text.encode(encoding))
         return name
 
-    def run_words(self, status, words, typed=""):
-        done = subprocess.run(words, cwd=self.folder, env=self.env, input=typed, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, encoding="utf-8", timeout=120)
-        self.assertEqual(done.returncode, status, done.stdout)
-        return done.stdout
-
-    def dlab(self, status, *words, typed=""):
-        return self.run_words(status, [DLAB, *words], typed)
-
     def repeat(self, status, report):
         """Runs the command that a report prints, as a shell reads it."""
-        return self.run_words(status, ["sh", "-c", re.search(r"repeat +(dlab test .*)", report)[1]])
+        return run("sh", "-c", re.search(r"repeat +(dlab test .*)", report)[1], status=status,
+                   cwd=self.folder, env=self.env)
 
     def test_the_manual_s_demo_plays_from_a_windows_file(self):
-        out = self.dlab(0, "demo", self.write("crash.scenario", example("A demo").replace("\n", "\r\n"), "utf-16"))
+        out = self.dlab("demo", self.write("crash.scenario", example("A demo").replace("\n", "\r\n"), "utf-16"))
         self.assertRegex(out, r"(?s)2 of 3: (n\d) is the leader.*> kill \1.*propose_ok.*The end")
 
     def test_a_failed_expectation_or_wait_names_its_line(self):
@@ -71,7 +53,8 @@ class Scenarios(unittest.TestCase):
         for end, status, error in (("expect reply bye", 1, "7: `expect reply bye` failed"),
                                    ("wait up all\nwait error", 1, "8: `wait error` timed out"),
                                    ("kill n9", 2, "7: n9 is not a node")):
-            self.assertIn(f"a.scenario:{error}", self.dlab(status, "demo", self.write("a.scenario", start + end)))
+            self.assertIn(f"a.scenario:{error}", self.dlab("demo", self.write("a.scenario", start + end),
+                                                           status=status))
 
     def test_conditions_see_a_socket_server_s_replies(self):
         self.write("server.py", "import os, socket\nhost, port = os.environ['DLAB_LISTEN'].split(':')\n"
@@ -80,17 +63,18 @@ class Scenarios(unittest.TestCase):
         start = ("scenario: 1\nsockets: yes\nnodes: 1\ncommand: python3 server.py\ncaption: a\nexpect silence\n"
                  f'n1 a"é"b\nexpect reply A"é"B\nn1 {"x" * 60}end\nexpect reply XEND\nexpect not replies 2\n')
         for end, status in (("expect replies 1", 0), ("expect reply end", 1), ("expect silence", 1)):
-            self.dlab(status, "demo", self.write("a.scenario", start + end))
+            self.dlab("demo", self.write("a.scenario", start + end), status=status)
 
     def test_a_request_that_cannot_be_sent_is_reported(self):
         start = "scenario: 1\nlab: echo\n"
         request = "n1 echo echo=" + "x" * 62000
         refusal = "the request is too long: it has 62025 bytes as JSON, and the limit is 30000"
-        self.assertIn(f"a.scenario:3: {refusal}", self.dlab(2, "demo", self.write("a.scenario", start + request)))
-        self.assertIn(refusal, self.dlab(2, "run", "-f", "sim", *solution("echo"), typed=request))
-        self.dlab(0, "demo", self.write("a.scenario", f"{start}n1 echo echo={'x' * 29975}\nexpect reply xxx"))
+        self.assertIn(f"a.scenario:3: {refusal}", self.dlab("demo", self.write("a.scenario", start + request),
+                                                            status=2))
+        self.assertIn(refusal, self.dlab("run", "-f", "sim", *solution("echo"), status=2, typed=request))
+        self.dlab("demo", self.write("a.scenario", f"{start}n1 echo echo={'x' * 29975}\nexpect reply xxx"))
         flood = self.write("a.scenario", start + "pause n1\n" + "send n1 echo echo=hi\n" * 101 + "go 1")
-        self.assertIn("too many pending requests", self.dlab(0, "demo", flood))
+        self.assertIn("too many pending requests", self.dlab("demo", flood))
 
     def test_demos_tests_and_dlab_run_share_times_and_partitions(self):
         commands = "isolate n2\ngo 200us\nheal\nhalves n3\ngo 1.5ms\nbridge\ngo 1\nring\ngo 0.01s\n"
@@ -100,26 +84,27 @@ class Scenarios(unittest.TestCase):
                     (2700, "cut n1 > n2"), (2700, "cut n2 > n3")]
         for words in (["run", "-f", "sim", *solution("echo")], ["demo", scenario],
                       ["test", "--scenario", scenario, *solution("echo")]):
-            self.dlab(0, *words, typed=commands + "request n1 echo echo=hi\n" if words[0] == "run" else "")
-            events = map(json.loads, self.dlab(0, "export", "--as", "json").splitlines())
+            self.dlab(*words, typed=commands + "request n1 echo echo=hi\n" if words[0] == "run" else "")
+            events = map(json.loads, self.dlab("export", "--as", "json").splitlines())
             faults = [(event["t_ns"] // 1000, event["text"]) for event in events if event.get("kind") == "fault"]
             self.assertEqual([(us - faults[0][0], text) for us, text in faults[:len(expected)]], expected, words[0])
 
     def test_a_saved_run_plays_the_same_messages(self):
         typed = ('go 37\nsend n1 say text="$A # 1"\ngo 3\ncut n1 | n2 n3\nkil n1\nkill n9\n'
                  "send n2 say text=b\ngo 111\nheal\ngo 400\nsave my talks/a.scenario\nsave my talks/a.scenario\n")
-        live = self.dlab(2, "run", "-f", "sim", "-n", "4", "--seed", "5", "--store", "live.db", *solution("chat"),
-                         typed=typed)
+        live = self.dlab("run", "-f", "sim", "-n", "4", "--seed", "5", "--store", "live.db", *solution("chat"),
+                         status=2, typed=typed)
         self.assertIn("already exists", live)
-        self.dlab(0, "demo", "my talks/a.scenario")
-        logs = [messages(self.dlab(0, "replay", *run)) for run in (["live.db"], [])]
+        self.dlab("demo", "my talks/a.scenario")
+        logs = [messages(self.dlab("replay", *run)) for run in (["live.db"], [])]
         self.assertGreater(len(logs[0]), 10)
         self.assertEqual(*logs)
 
     def test_clock_and_disk_faults_are_played_but_not_demanded(self):
         self.write("a.scenario", "scenario: 1\nlab: echo\nskew n1 +5s\npowerloss n2\ngo 10\nexpect not up n2\n")
-        self.assertEqual(self.dlab(0, "demo", "a.scenario").count("skew n1"), 2)
-        self.assertIn("a.scenario:3: the lesson of echo does not ask", self.dlab(2, "test", "--scenario", "a.scenario"))
+        self.assertEqual(self.dlab("demo", "a.scenario").count("skew n1"), 2)
+        self.assertIn("a.scenario:3: the lesson of echo does not ask", self.dlab("test", "--scenario", "a.scenario",
+                                                                                 status=2))
 
     def test_a_new_demo_needs_only_its_own_file(self):
         self.env["DLAB_HOME"] = str(self.folder)
@@ -127,43 +112,39 @@ class Scenarios(unittest.TestCase):
                    "scenario: 1\nsummary: says hello\nnode: own.py\nn1 echo echo=hi\nexpect reply hi")
         self.write("stages/09-x/new/own.py",
                    f"import os\nos.execvp('python3', ['python3', {str(solution('echo')[2])!r}])\n")
-        self.assertRegex(self.dlab(0, "demo"), "hello +says hello")
-        self.assertIn("The end", self.dlab(0, "demo", "hello"))
+        self.assertRegex(self.dlab("demo"), "hello +says hello")
+        self.assertIn("The end", self.dlab("demo", "hello"))
 
     def test_the_manual_s_test_crashes_two_leaders(self):
         self.write("exam.scenario", example("A test").replace("rate: 40", "rate: 5").replace("10s", "6s"))
-        self.assertIn("15 of 15 points", self.dlab(0, "test", "--scenario", "exam.scenario", *solution("raft-kv")))
-        self.assertNotIn("leader was reported", self.dlab(0, "replay"))
+        self.assertIn("15 of 15 points", self.dlab("test", "--scenario", "exam.scenario", *solution("raft-kv")))
+        self.assertNotIn("leader was reported", self.dlab("replay"))
 
     def test_a_correct_node_passes_while_all_nodes_are_down(self):
         for lab in ("raft", "echo"):
             self.write("a.scenario", f"scenario: 1\nlab: {lab}\nkill *\n")
-            self.assertIn("10 of 10 points", self.dlab(0, "test", "--scenario", "a.scenario", *solution(lab)))
+            self.assertIn("10 of 10 points", self.dlab("test", "--scenario", "a.scenario", *solution(lab)))
 
     def test_a_wrong_node_fails_and_the_report_repeats_it(self):
         self.write("lost replies.scenario", LOST_REPLIES)
         words = ["test", "--scenario", "lost replies.scenario", "--json", "out.json"]
-        self.dlab(0, *words, *solution("exactly-once"))
+        self.dlab(*words, *solution("exactly-once"))
         test, = json.loads((self.folder / "out.json").read_text())["tests"]
         self.assertEqual((test["id"], test["points"], test["passed"]), ("lost-replies", 7, True))
-        report = self.dlab(1, *words, *wrong("exactly-once/retry_without_key.py"))
+        report = self.dlab(*words, *wrong("exactly-once/retry_without_key.py"), status=1)
         self.assertIn(re.search(r"seen .*", report)[0], self.repeat(1, report))
-        self.assertIn("is for the lab exactly-once, not raft", self.dlab(2, *words, "raft", *solution("raft")))
+        self.assertIn("is for the lab exactly-once, not raft", self.dlab(*words, "raft", *solution("raft"), status=2))
 
     def test_a_stored_run_repeats_and_shrinks(self):
         self.write("lost replies.scenario", LOST_REPLIES)
         node = wrong("exactly-once/retry_without_key.py")
-        report = self.dlab(1, "test", "--scenario", "lost replies.scenario", *node)
-        self.assertIn(re.search(r"seen .*", report)[0], self.repeat(1, self.dlab(0, "replay")))
+        report = self.dlab("test", "--scenario", "lost replies.scenario", *node, status=1)
+        self.assertIn(re.search(r"seen .*", report)[0], self.repeat(1, self.dlab("replay")))
         run = re.search(r"dlab replay (\S+)", report)[1]
-        self.repeat(1, self.dlab(0, "shrink", run))
+        self.repeat(1, self.dlab("shrink", run))
         (self.folder / "lost replies.scenario").unlink()
-        self.assertIn("same", self.dlab(0, "replay", "--again", run))
+        self.assertIn("same", self.dlab("replay", "--again", run))
 
 
 if __name__ == "__main__":
-    prefer_plain_python()
-    result = unittest.main(argv=sys.argv[:1], exit=False).result
-    failed = len(result.failures) + len(result.errors)
-    print(f"{result.testsRun - failed} passed, {failed} failed")
-    sys.exit(failed > 0)
+    main()

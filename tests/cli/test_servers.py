@@ -1,14 +1,13 @@
 #!/usr/bin/env python3
 """Labs that name a server and a client, and the case studies of etcd and Redis."""
 import json
-import os
 import re
 import shutil
 import sys
 import unittest
 from pathlib import Path
 
-from class_fixtures import ROOT, main
+from harness import ROOT, SOAK, main
 from own_lab_fixtures import LabCase, example
 
 STUDIES = ROOT / "stages/08-real-world/case-studies"
@@ -37,7 +36,7 @@ def on_read(request):
 def on_write(request):
     call(request["value"])
 """
-soak = unittest.skipUnless(os.environ.get("DLAB_SOAK"), "needs DLAB_SOAK=1")
+soak = unittest.skipUnless(SOAK, "needs DLAB_SOAK=1")
 
 
 class OwnServer(LabCase):
@@ -95,7 +94,7 @@ class Recordings(LabCase):
     def test_a_missing_server_is_named_and_its_demo_plays_a_recording(self):
         (self.work / "python3").symlink_to(sys.executable)
         for name, package in ("etcd-server", "etcd-server"), ("redis-sentinel", "redis-server"):
-            output = " ".join(self.dlab("demo", name, "--plain", PATH=str(self.work)).split())
+            output = " ".join(self.dlab("demo", name, "--plain", env={"PATH": str(self.work)}).split())
             self.assertIn(f"(apt-get install {package}), so this is a recording", output)
             script = (STUDIES / name / "demo.scenario").read_text().replace("\\\n", "")
             for caption in re.findall("^caption: (.*)", script, re.M):
@@ -115,7 +114,7 @@ class CaseStudies(LabCase):
         return json.loads((self.work / "r.json").read_text())["tests"][0]["runs"]
 
     def test_etcd_is_linearizable(self):
-        self.report("etcd-server", "storm", "--seeds", "50" if os.environ.get("DLAB_SOAK") else "1", status=0)
+        self.report("etcd-server", "storm", "--seeds", "50" if SOAK else "1", status=0)
 
     def test_redis_loses_writes(self):
         run, = self.report("redis-sentinel", "partition", status=1)

@@ -1,23 +1,18 @@
 #!/usr/bin/env python3
 """Faults on one message: in `dlab run`, in scenario tests, and in storms with their run files."""
 import json
-import os
 import pathlib
 import re
 import subprocess
 import sys
-import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+from harness import ROOT, dlab, run_functions
+
 ONE_MESSAGE = ("lose ", "hold ", "release ", "redeliver ")
 
 
-def dlab(status, *words, script=""):
-    done = subprocess.run([DLAB, *map(str, words)], input=script.replace("; ", "\n"), capture_output=True, text=True,
-                          timeout=600)
-    assert done.returncode == status, f"status {done.returncode}\n{done.stdout}{done.stderr}"
-    return done.stdout + done.stderr
+def lines_of(script):
+    return script.replace("; ", "\n")
 
 
 def python_reference(lab):
@@ -25,7 +20,7 @@ def python_reference(lab):
 
 
 def events(path):
-    return [json.loads(line) for line in dlab(0, "export", path, "--as", "json").splitlines()]
+    return [json.loads(line) for line in dlab("export", path, "--as", "json").splitlines()]
 
 
 def faults(run):
@@ -35,7 +30,8 @@ def faults(run):
 def test_run():
     script = ("hold n2 > n1 apply until released; lose n1 > n2 apply_ok; send n2 add delta=1; go 20; state; "
               "release n2 > n1; go 20; state; redeliver n2 > n1 apply; go 20; redeliver n2 > n1 vote; hold n1 > n2")
-    out = dlab(2, "run", "-f", "sim", "-n", 2, "--store", "run.db", *python_reference("exactly-once"), script=script)
+    out = dlab("run", "-f", "sim", "-n", 2, "--store", "run.db", *python_reference("exactly-once"), status=2,
+               typed=lines_of(script))
     pending = [line.strip() for line in out.splitlines() if line.startswith(("  hold", "  lose"))]
     assert pending == ["hold n2 > n1 apply until released", "lose n1 > n2 apply_ok"], out  # only in the first state
     assert re.search(r"0\.020 n2 +> n1 +apply .*apply_ok +lost.*0\.040 n2 +> n1 +apply [^\n]*duplicate", out, re.S), out
@@ -49,7 +45,7 @@ def scenario(lab, nodes, lines, node=None):
 
 
 def test_scenario_ends_with_every_message_released():
-    dlab(0, *scenario("broadcast", 3, "hold n1 > n2 until released; lose n2 > n3; go 500ms; redeliver n2 > n1"))
+    dlab(*scenario("broadcast", 3, "hold n1 > n2 until released; lose n2 > n3; go 500ms; redeliver n2 > n1"))
     run = events(next(pathlib.Path(".dlab/runs").glob("*.db")))
     assert [text for text in faults(run) if text.startswith(ONE_MESSAGE)] == [
         "hold n1 > n2 until released", "lose n2 > n3", "redeliver n2 > n1", "release * > *"], faults(run)
@@ -60,24 +56,24 @@ def test_scenario_stays_in_the_fault_model():
                                      ("snapshot", 3, "lose n1 > n2", "does not ask nodes to survive"),
                                      ("election", 3, "hold n1 > n2 for 1s", "does not ask nodes to survive"),
                                      ("txn", 3, "redeliver n1 > *", "only to nodes")]:
-        assert reason in " ".join(dlab(2, *scenario(lab, nodes, line)).split()), lab
+        assert reason in " ".join(dlab(*scenario(lab, nodes, line), status=2).split()), lab
 
 
 def test_a_failure_names_the_message_and_shrinks():
     node = ["--", sys.executable, ROOT / "tests/wrong/exactly-once/retry_without_key.py"]
     script = "hold n1 > n3 get_ok for 5ms; go 600ms; redeliver nodes > n1 apply number 1"
-    verdict = " ".join(dlab(1, *scenario("exactly-once", 3, script, node)).split())
+    verdict = " ".join(dlab(*scenario("exactly-once", 3, script, node), status=1).split())
     assert re.search(r"depends on this \(a rerun without 1 other fault fails too\): - the apply message "
                      r"that n\d sent to n1 "
                      r"at 0\.\d+ s was redelivered at 0\.600 s", verdict), verdict
-    small = dlab(0, "shrink", "-j", 1, next(pathlib.Path(".dlab/runs").glob("*.db")))
+    small = dlab("shrink", "-j", 1, next(pathlib.Path(".dlab/runs").glob("*.db")))
     assert "redeliver nodes > n1 apply number 1" in small and "hold n1" not in small, small
 
 
 def storm_faults(lab, seeds=12):
     subprocess.run(["cc", "-I", ROOT / "core/sdk/c", "-o", "node", *(ROOT / "solutions" / lab / "c").glob("*.c")],
                    check=True)
-    dlab(0, "test", lab, "-t", "storm", "--seeds", seeds, "--keep", "--", "./node")
+    dlab("test", lab, "-t", "storm", "--seeds", seeds, "--keep", "--", "./node")
     return {path: faults(events(path)) for path in pathlib.Path(".dlab/runs").glob(f"{lab}.*.db")}
 
 
@@ -94,30 +90,10 @@ def test_a_storm_repeats_from_its_run_file():
     runs = storm_faults("cache", seeds=40)  # few runs have all three kinds
     assert any(re.match(r"hold lin-kv > n", text) for texts in runs.values() for text in texts)
     path = next(path for path, texts in sorted(runs.items()) if {"hold", "release", "redeliver"} <= kinds(texts))
-    shown = dlab(0, "replay", path)
+    shown = dlab("replay", path)
     assert all(text in shown for text in runs[path] if text.startswith(ONE_MESSAGE))
-    assert "the same run again" in dlab(0, "replay", path, "--again")
-
-
-def passes(check):
-    with tempfile.TemporaryDirectory() as folder:
-        os.chdir(folder)
-        try:
-            check()
-        except AssertionError as error:
-            print(f"  FAILED {check.__name__}: {error}", flush=True)
-            return False
-        finally:
-            os.chdir("/")
-    return True
-
-
-def main():
-    results = [passes(check) for name, check in globals().items()
-               if name.startswith("test_") and all(word in name for word in sys.argv[1:])]
-    print(f"{sum(results)} passed, {results.count(False)} failed")
-    return not all(results)
+    assert "the same run again" in dlab("replay", path, "--again")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    run_functions([(test,) for name, test in globals().items() if name.startswith("test_")])

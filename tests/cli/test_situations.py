@@ -3,10 +3,10 @@
 import json
 import re
 import shlex
-import subprocess
 import sys
 
-from class_fixtures import DLAB, ROOT, GradingTest, main, starter
+from class_fixtures import GradingTest, starter
+from harness import ROOT, main
 
 # election/bully-crash crashes n4 when it sends `election`. In a run that is to miss that situation, n4 renames
 # the message, which is still correct. PLAN says what n4 does with the first, second, ... seed that it ever sees.
@@ -45,13 +45,10 @@ MOST_RUNS = 6
 
 
 class Situations(GradingTest):
+    stderr = None
+
     def node(self, *plan):
         return NODE.format(reference=str(ROOT / "solutions/election/python"), plan=plan, seen=str(self.folder / "seen"))
-
-    def dlab(self, *words, status=0):
-        done = subprocess.run([DLAB, *words], cwd=self.folder, env=self.env, capture_output=True, encoding="utf-8")
-        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
-        return done.stdout
 
     def play(self, plan, *words, status=0):
         """The terminal's text, and the JSON report of bully-crash."""

@@ -3,13 +3,11 @@
 import contextlib
 import json
 import os
-import pathlib
 import shutil
 import sqlite3
 import subprocess
-import tempfile
-import unittest
 
+from harness import Case, main
 from test_fork_server import DLAB, ROOT, SDK
 
 ENV = {"PATH": "/usr/bin:/bin", "DLAB_HOME": str(ROOT), "DLAB_NO_SHRINK": "1"}
@@ -30,11 +28,9 @@ with open("count", "a") as count:
 """
 
 
-class StartPlan(unittest.TestCase):
+class StartPlan(Case):
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.work = pathlib.Path(folder.name)
+        super().setUp()
         (self.work / "dlab.json").write_text('{"labs": {}}')
         shutil.copy(SDK / "dlab.py", self.work)
 
@@ -105,7 +101,4 @@ class StartPlan(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
-    print(f"{result.testsRun - failed - skipped} passed, {failed} failed, {skipped} skipped")
-    raise SystemExit(failed > 0)
+    main()

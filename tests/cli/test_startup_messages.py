@@ -7,7 +7,7 @@ import tempfile
 import unittest
 from pathlib import Path
 
-from class_fixtures import DLAB, ROOT, main
+from harness import DLAB, ROOT, main
 
 RIGHT = ROOT / "tests/right/paxos/heartbeats.py"
 EAGER = """        if node.node_id == node.node_ids[0]:

@@ -5,10 +5,10 @@ import pty
 import re
 import signal
 import subprocess
-import sys
 import tempfile
 
-from learner_fixtures import DLAB, ENV
+from harness import DLAB, tally
+from learner_fixtures import ENV
 
 
 def read_until(terminal, pattern):
@@ -28,9 +28,9 @@ def main():
             read_until(terminal, rb"test 1 of \d+  [1-9] s  starting the nodes")
             dlab.send_signal(signal.SIGINT)
             read_until(terminal, rb"\r\x1b\[KInterrupted during \S+: 0 passed, 0 failed, \d+ not finished\.\r\n")
-        assert dlab.returncode == -signal.SIGINT
-    print("1 passed, 0 failed")
+    tally.check("an interrupt ends the status line, and dlab", dlab.returncode == -signal.SIGINT)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -4,7 +4,7 @@ import json
 import re
 import shutil
 
-from class_fixtures import main
+from harness import main
 from learner_fixtures import LearnerTest
 
 

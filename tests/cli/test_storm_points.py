@@ -2,7 +2,7 @@
 """A randomized fault test counts only after all its runs."""
 import subprocess
 
-from class_fixtures import ROOT, main
+from harness import ROOT, main
 from learner_fixtures import WorkspaceTest
 
 

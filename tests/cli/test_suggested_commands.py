@@ -9,8 +9,10 @@ import shutil
 import sqlite3
 import sys
 
+from harness import main
+
 sys.dont_write_bytecode = True
-from maelstrom_case import WORKLOADS, Case, main, needs_virtual_time  # noqa: E402
+from maelstrom_case import WORKLOADS, ShellCase, needs_virtual_time
 
 VIEWS = ["", "--evidence", "--all", "--around 5", "--type init", "--from 0.1 --to 0.2", "--width 40", "--node c0",
          "--raw", "--json"]
@@ -41,7 +43,7 @@ def page_text(page):
     return html.unescape("\n".join(blocks))
 
 
-class Suggestions(Case):
+class Suggestions(ShellCase):
     def setUp(self):
         super().setUp()
         self.script("my node.py", FORGETS)

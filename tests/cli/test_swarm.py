@@ -1,14 +1,12 @@
 #!/usr/bin/env python3
 """Each seed of `storm` draws its own configuration, within the bounds of its lab."""
 import json
-import os
 import pathlib
 import subprocess
-import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+from harness import DLAB, ROOT, tally
+
 SEEDS = 40
 
 
@@ -63,11 +61,9 @@ def main():
         "clients send to a node as it recovers": sum(map(is_asked_on_recovery, echo)) > SEEDS / 8,
         "a variant keeps to its own fault model": locks and not any(of_kind(run, "kill", "drop") for run in locks),
     }
-    for name, holds in checks.items():
-        print("  ok    " if holds else "  FAILED", name)
-    passed = sum(map(bool, checks.values()))
-    print(f"{passed} passed, {len(checks) - passed} failed")
-    return 0 if passed == len(checks) else 1
+    tally.check_all(checks)
+    tally.finish()
 
 
-sys.exit(main())
+if __name__ == "__main__":
+    main()

@@ -3,15 +3,32 @@
 import contextlib
 import io
 import pathlib
-import sys
 import tempfile
 import unittest
 
-sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import ROOT, main, run
 import suites
 import tiers
-from class_fixtures import main
 from soak_progress import Progress
+
+PYTHON_SUITE = """
+from harness import *
+class Tests(Case):
+    def test_clean(self): assert "DLAB_THEME" not in os.environ and not os.listdir(Path.home())
+    def test_status(self): run("false")
+    def test_skip(self): self.skipTest("the reason")
+    def test_subtest(self):
+        with self.subTest(): self.fail()
+main()
+"""
+SHELL_SUITE = """
+source ./harness.bash
+holds clean test -z "${DLAB_THEME:-}$(ls -A ~)"
+expect 0 '' false
+ok missing hasnt text no-such-file
+skip one 'the reason'
+finish
+"""
 
 
 class Tiers(unittest.TestCase):
@@ -33,6 +50,18 @@ class Tiers(unittest.TestCase):
         self.assertEqual(chosen("raft"), ["lab raft"])
         self.assertEqual(chosen("raft-kv", "text, valgrind"), ["test_text, valgrind", "lab raft-kv"])
         self.assertRaises(LookupError, chosen, "raft", "no such suite")
+
+    def test_a_silent_suite_fails(self):
+        for text in "", "all is well\n", "0 passed, 0 failed\n", "[  PASSED  ] 0 test(s).\n":
+            self.assertEqual(suites.counts(text, 0), (0, 1, 0), text)
+        self.assertEqual(suites.counts("2 passed, 0 failed\n", -11), (2, 1, 0))
+
+    def test_both_harnesses_count_every_result_and_ignore_the_user(self):
+        env = {"DLAB_THEME": "light", "HOME": str(ROOT)}
+        for command in (["python3", "-c", PYTHON_SUITE], ["bash", "-c", SHELL_SUITE]):
+            output = run(*command, cwd=tiers.TESTS, env=env, status=1).stdout
+            self.assertRegex(output, r"skipped \S+: the reason\n")
+            self.assertEqual(output.splitlines()[-1], "1 passed, 2 failed, 1 skipped")
 
     def test_only_passes_on_the_same_sources_are_not_repeated(self):
         with tempfile.TemporaryDirectory() as folder:

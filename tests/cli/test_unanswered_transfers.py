@@ -3,7 +3,8 @@
 import subprocess
 import sys
 
-from class_fixtures import DLAB, ROOT, GradingTest, main
+from class_fixtures import GradingTest
+from harness import DLAB, ROOT, main
 
 # Of the workload's transfers, a third get error 0 and have no effect. Some others get error 0 and take effect.
 NODE = f"""import sys

@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
 """A verdict names the faults that a failure depends on, and a lab with a safety violation is never shown as passed."""
 import json
-import subprocess
 import sys
 
-from class_fixtures import DLAB, ROOT, GradingTest, main, starter
+from class_fixtures import GradingTest, starter
+from harness import ROOT, main
 
 # Issues IDs from a counter in memory, so a restart repeats them. While the file "always" exists, all IDs are equal.
 # With "wraps", the counter also wraps around. With "twice", each reply is sent twice.
@@ -26,15 +26,11 @@ RESTART = HEAD + ("nodes: 2\npoints: 10\ngo 100\nloss nodes > nodes 20%\ncut n1 
 
 
 class Verdicts(GradingTest):
+    stderr = None
+
     def setUp(self):
         super().setUp()
-        self.env.pop("DLAB_NO_SHRINK", None)
         self.put({"node.py": NODE, "crash.scenario": RESTART, "calm.scenario": CALM})
-
-    def dlab(self, *words, status=0):
-        done = subprocess.run([DLAB, *words], cwd=self.folder, env=self.env, capture_output=True, encoding="utf-8")
-        self.assertEqual(done.returncode, status, done.stdout + done.stderr)
-        return done.stdout
 
     def fail_scenario(self, *words):
         text = self.dlab("test", "--scenario", "crash.scenario", "--json", "out.json", "--html", "out.html", *words,

@@ -10,9 +10,7 @@ import sys
 import tempfile
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
-SOAK = os.environ.get("DLAB_SOAK") == "1"
+from harness import DLAB, ROOT, SOAK, dlab, main
 
 
 class Warp(unittest.TestCase):
@@ -41,8 +39,7 @@ class RuntimeStart(Warp):
     program = "runtime_start"
 
     def run_dlab(self, *words):
-        return subprocess.run([DLAB, *words], cwd=self.folder, env=self.env, text=True, stdin=subprocess.DEVNULL,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=600).stdout
+        return dlab(*words, status=None, cwd=self.folder, env=self.env, stderr=subprocess.STDOUT)
 
     def grade(self, start):
         return self.run_dlab("test", "echo", "-t", "one", "--no-shrink", "--", "./runtime_start", start,
@@ -157,17 +154,10 @@ class TemporaryFiles(Warp):
         self.assertEqual(self.warp("--", "printenv", "TMPDIR").stdout.strip(), self.env["TMPDIR"])
 
 
-def main():
-    if subprocess.run([DLAB, "warp", "--", "true"]).returncode != 0:
-        print("skipped: there is no virtual time here\n0 passed, 0 failed, 1 skipped")
-        return 0
-    result = unittest.main(exit=False).result
-    for test, reason in result.skipped:
-        print(f"skipped: {test.id()} ({reason})")
-    failed = len({getattr(test, "test_case", test).id() for test, _ in result.failures + result.errors})
-    print(f"{result.testsRun - failed - len(result.skipped)} passed, {failed} failed, {len(result.skipped)} skipped")
-    return int(not result.wasSuccessful())
+def setUpModule():
+    if dlab("warp -- true", status=None).returncode:
+        raise unittest.SkipTest("there is no virtual time here")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -9,8 +9,8 @@ import sys
 import tempfile
 import unittest
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+from harness import DLAB, ROOT, main
+
 RUNS = 12
 SCENARIO = f"scenario: 1\nlab: echo\nnodes: 1\nruns: {RUNS}\nduration: 200ms\n"
 # It is wrong in about one run of four, and slow in the first of those, so that later runs end before it.
@@ -70,7 +70,4 @@ class Workers(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    failed = len(result.failures + result.errors)
-    print(f"{result.testsRun - failed} passed, {failed} failed")
-    sys.exit(1 if failed else 0)
+    main()

@@ -52,7 +52,7 @@ finds "a deadlock of two locks" 3 ./rare crossed
 ./dlab test tally -t calm --seeds 10 -- ./rare none >out 2>&1
 ok "with its locks in order, that node passes" has '1 of 1 tests passed'
 
-if command -v go >/dev/null; then
+if installed go; then
 	go build -o raft "$root/tests/nodes/raft.go"
 	./dlab test raft -t elect-one --seeds 40 -- ./raft >out 2>&1
 	ok "Rafts that seed their chance with the clock draw different time-outs" has '1 of 1 tests passed'
@@ -63,5 +63,4 @@ ok "what may not repeat is said" grep -q 'warning' out
 ./dlab replay --raw .dlab/runs/tally.calm.sim.1.db >out
 ok "and why" grep -q 'lint n1 computed or polled memory for over 1 s without a system call, so this run may not be reproducible' out
 
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

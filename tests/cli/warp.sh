@@ -128,7 +128,7 @@ ok "two locks in different orders" says 1 'deadlock with seed' warp --seeds 100 
 ok "what they wait in" has 'thread 3 is blocked in futex'
 ok "whose turn it takes" says 1 '^  first thread 3 called write\("has one(\\n)?"\)$' warp --seeds 100 --why -- "$python" locks.py
 ok "a failure that needs none" says 5 'without random thread switches' warp --why -- sh -c 'exit 5'
-if command -v go >/dev/null; then
+if installed go; then
 	cat >race.go <<'G'
 package main
 
@@ -179,7 +179,7 @@ func main() {
 }
 G
 	if go version | grep -Eq ' go1\.1[0-6]\b'; then
-		echo "skipped: computation takes virtual time only with Go 1.17 or later"
+		skip "computation takes virtual time" "it needs Go 1.17 or later"
 	else
 		go build -o busy busy.go
 		for seed in 1 4; do # with one processor, and with two
@@ -232,14 +232,15 @@ int main(void)
 C
 cc -pthread -o lock lock.c
 ok "who spins until another thread has done its part repeats, too" same --seed 3 -- ./lock
-ok "and there is no doubt of that" eval '! grep "may not be reproducible" first'
+ok "and there is no doubt of that" no_match "may not be reproducible" first
 ok "what does not repeat is said" says 0 'may not be reproducible: the program computed' warp -- ./spin
 
 if [ "$(id -u)" = 0 ] && command -v setpriv >/dev/null; then
 	chmod 755 . && chmod 666 log
 	ok "for an ordinary user, too" says 0 '^65534$' setpriv --reuid=65534 --regid=65534 --clear-groups \
 		./dlab warp -- sh -c 'sleep 60; id -u'
+else
+	skip 'for an ordinary user, too' 'it needs root and setpriv'
 fi
 
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # `dlab watch`: what is red runs again when a file is saved; without a terminal, and with its keys.
-#   tests/cli/watch.sh [BUILD]          Ends with "N passed, N failed".
+#   tests/cli/watch.sh [BUILD]
 source "$(dirname "$0")/tally.bash"
 source "$root/tests/cli/terminal.bash"
 SCREEN_LIMIT_S=40
@@ -60,7 +60,7 @@ ok 'there is no workspace' has 'dlab new DIR' ../errors
 rm -rf .dlab
 "$dlab" new ../fresh > /dev/null && cp ../fresh/echo/echo.py echo/
 cd "$work" || exit 2 # what this script writes is to start no test
-start 60 30 "cd ws; PAGER= $dlab watch; echo left=\$?"
+start 60 30 "cd ws; PAGER= ${dlab@Q} watch; echo left=\$?"
 ok 'it begins where the learner stands' shows 'echo, part answer'
 ok 'the keys' shows 'n next  r run  h hint  g lesson  e edit  l list  o open'
 ok 'the verdict' shows 'one did not pass'
@@ -81,5 +81,4 @@ ok 'earlier results are cleared' hasnt 'did not pass' shown
 keys q; ok 'q leaves' shows 'left=0'
 keys 'echo seen' Enter; ok 'the terminal is as it was' shows '> echo seen'
 
-echo "$passed passed, $failed failed"
-[ $failed = 0 ]
+finish

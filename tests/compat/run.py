@@ -14,9 +14,9 @@ import subprocess
 import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-BUILD = ROOT / os.environ.get("BUILD", "build")
-DLAB = pathlib.Path(os.environ.get("DLAB") or BUILD / "dlab").resolve()
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import BUILD, DLAB, ROOT, tally
+
 NODES = ROOT / "tests" / "nodes" / "maelstrom"
 JUDGE = BUILD / "tests" / "compat" / "kv_judge"
 INTERPRETERS = {".py": sys.executable, ".rb": "ruby", ".js": "node", ".sh": "sh", ".go": "go"}
@@ -87,26 +87,21 @@ def refused(node, folder):
 
 
 def main():
-    passed, failed, skipped = 0, 0, 0
     for node, name, words in checks():
         title = f"{os.path.basename(node)}: {name}"
         if sys.argv[1:] and not any(n in title for n in sys.argv[1:]):
             continue
         if not command(node)[0]:
-            skipped += 1
-            print(f"  skipped {title}: {INTERPRETERS[pathlib.Path(node).suffix]} is not installed", flush=True)
+            tally.skip(title, f"{INTERPRETERS[pathlib.Path(node).suffix]} is not installed")
             continue
         with tempfile.TemporaryDirectory(prefix="compat-") as folder:
             if not words:
                 status, text = refused(node, folder)
             else:
                 status, text = run(words if "--" in words[:-1] else [*words, *command(node)], folder)
-        passed += status == 0
-        failed += status != 0
-        print(f"  {'ok     ' if status == 0 else 'FAILED '} {title}" + (f"\n{text}" if status else ""), flush=True)
-    print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
-    return 1 if failed or not passed else 0
+        tally.check(title, status == 0, text)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -11,16 +11,15 @@ import shlex
 import shutil
 import subprocess
 import sys
-import tempfile
 import unittest
 from pathlib import Path
 
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+from harness import BUILD, ROOT, Case, main
 sys.dont_write_bytecode = True
 import nodes  # noqa: E402
 from terminal import Terminal  # noqa: E402
 
-ROOT = Path(__file__).resolve().parents[2]
-BUILD = ROOT / os.environ.get("BUILD", "build")
 ENV = {**os.environ, "PATH": f"{BUILD}:{os.environ['PATH']}", "DLAB_HOME": str(ROOT), "TERM": "xterm", "NO_COLOR": "1",
        "PYTHONDONTWRITEBYTECODE": "1", "DLAB_NO_SHRINK": "1", "PAGER": ""}
 PDB, GDB, DELVE = r"\(Pdb\) ", r"\(gdb\) ", r"\(dlv\) "
@@ -43,20 +42,14 @@ def snapshot(folder):
     return {path: (path.stat().st_mtime_ns, path.read_bytes()) for path in folder.rglob("*") if path.is_file()}
 
 
-class Case(unittest.TestCase):
+class DebugCase(Case):
+    folder_prefix = "dlab debug "
+
     def setUp(self):
-        folder = tempfile.TemporaryDirectory(prefix="dlab debug ")
-        self.addCleanup(folder.cleanup)
-        self.work = Path(folder.name)
+        super().setUp()
         (self.work / "tmp").mkdir()
         self.env = {**ENV, "TMPDIR": str(self.work / "tmp"), "XDG_CONFIG_HOME": str(self.work / "config")}
         self.temporary = self.work / "tmp"
-
-    def dlab(self, words, status=0, typed=""):
-        done = subprocess.run(["dlab", *shlex.split(words)], cwd=self.work, env=self.env, input=typed, text=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=300)
-        self.assertEqual(done.returncode, status, done.stdout)
-        return done.stdout
 
     def workspace(self, language, release=None):
         if release:
@@ -93,7 +86,7 @@ class Case(unittest.TestCase):
         self.assertEqual(terminal.wait(), 0, terminal.text)
 
 
-class FromTheVerdict(Case):
+class FromTheVerdict(DebugCase):
     def check(self, language, prompt, place):
         self.workspace(language)
         verdict = self.dlab("test unique-ids -t restart --seed 1 -j 1", status=1)
@@ -123,7 +116,7 @@ class FromTheVerdict(Case):
         self.check("go", DELVE, r"=> +\d+:\s+count \+= 1")
 
 
-class OldWorkspaces(Case):
+class OldWorkspaces(DebugCase):
     def check(self, language, release, prompt):
         self.workspace(language, release)
         with self.terminal(f"debug --at {self.record()[6]}") as t:
@@ -150,7 +143,7 @@ class OldWorkspaces(Case):
         self.check("go", "0.1.0", DELVE)
 
 
-class Python(Case):
+class Python(DebugCase):
     def setUp(self):
         super().setUp()
         self.workspace("python")
@@ -255,7 +248,7 @@ class Python(Case):
 
 
 @needs("node")
-class JavaScript(Case):
+class JavaScript(DebugCase):
     def setUp(self):
         super().setUp()
         self.dlab("new js --lang javascript")
@@ -312,7 +305,7 @@ class JavaScript(Case):
             self.assertEqual(t.wait(), 0)
 
 
-class OtherRuns(Case):
+class OtherRuns(DebugCase):
     def test_a_crash_between_two_files(self):
         node = ROOT / "tests/wrong/exactly-once/value_then_keys.py"
         verdict = self.dlab(f"test exactly-once -t crash-steps -j 1 -- python3 '{node}'", status=1)
@@ -324,7 +317,8 @@ class OtherRuns(Case):
     @needs_virtual_time
     def test_a_node_with_threads_and_a_timer(self):
         (self.work / "node.py").write_text(nodes.THREADS_AND_TIMER)
-        self.dlab("maelstrom test -w unique-ids --node-count 2 --time-limit 2 --rate 10 --bin python3 -- node.py", 1)
+        self.dlab("maelstrom test -w unique-ids --node-count 2 --time-limit 2 --rate 10 --bin python3 -- node.py",
+                  status=1)
         events = [json.loads(line) for line in self.dlab("replay --json").splitlines()]
         request = [event for event in events if event["kind"] == "call" and event["dst"] == "n0"][-1]
         reply = [event for event in events if event["kind"] == "reply" and event["src"] == "n0"][-1]
@@ -393,9 +387,4 @@ class OtherRuns(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
-    for test, reason in result.skipped:
-        print(f"skipped {test}: {reason}")
-    print(f"{result.testsRun - failed - skipped} passed, {failed} failed, {skipped} skipped")
-    sys.exit(failed > 0)
+    main()

@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """`dlab debug` under jdb. usage: test_java.py [unittest's arguments]"""
+import pathlib
 import re
 import shutil
 import sys
-import unittest
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import main
 sys.dont_write_bytecode = True
-from run import ROOT, Case, needs, snapshot  # noqa: E402
+from run import ROOT, DebugCase, needs, snapshot  # noqa: E402
 from terminal import Terminal  # noqa: E402
 
 JDB = r"main\[1\] "
@@ -36,7 +38,7 @@ NODE = """public final class Main {
 
 
 @needs("jdb")
-class Java(Case):
+class Java(DebugCase):
     def flat_workspace(self):
         shutil.unpack_archive(ROOT / "tests/compat/releases/e03e90db-java.tar.xz", self.work)
         self.work /= "java"
@@ -99,7 +101,4 @@ class Java(Case):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
-    print(f"{result.testsRun - failed - skipped} passed, {failed} failed, {skipped} skipped")
-    sys.exit(failed > 0)
+    main()

@@ -13,9 +13,9 @@ import subprocess
 import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-BUILD = ROOT / os.environ.get("BUILD", "build")
-DLAB = pathlib.Path(os.environ.get("DLAB") or BUILD / "dlab").resolve()
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import ROOT, SOAK, dlab, tally
+
 LABS = [("echo", "three-nodes"), ("unique-ids", "restart"), ("broadcast", "loss")]
 LIMIT_S = 900
 
@@ -45,20 +45,6 @@ CULPRITS = [
 ]
 
 
-class Tally:
-    def __init__(self):
-        self.passed, self.failed, self.skipped = 0, 0, 0
-
-    def say(self, ok, what, detail=""):
-        self.passed += ok
-        self.failed += not ok
-        print(f"  {'ok     ' if ok else 'FAILED '} {what}" + (f"\n{detail}" if not ok else ""), flush=True)
-
-    def skip(self, what, why):
-        self.skipped += 1
-        print(f"  skipped {what}: {why}", flush=True)
-
-
 def build(lab, language, folder):
     """The node's command, and why there is none."""
     source = ROOT / "solutions" / lab / language
@@ -75,38 +61,40 @@ def build(lab, language, folder):
     return ([str(binary)], "") if done.returncode == 0 else (None, done.stderr)
 
 
-def dlab(folder, lab, test, node, *options):
+def runs_of(folder, lab, test, node, *options):
     out = folder / "result.json"
-    done = subprocess.run([DLAB, "test", lab, "-t", test, "--json", str(out), *options, "--", *node], cwd=folder, text=True,
-                          stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, timeout=LIMIT_S, check=False)
-    return json.loads(out.read_text())["tests"][0]["runs"], done.stdout
+    text = dlab("test", lab, "-t", test, "--json", out, *options, "--", *node, cwd=folder, status=None, timeout=LIMIT_S)
+    return json.loads(out.read_text())["tests"][0]["runs"], text
 
 
 def hashes(*args):
-    runs, text = dlab(*args)
+    runs, text = runs_of(*args)
     return {r["seed"]: (r["hash"], r["events"], r["verdict"]) for r in runs}, text
 
 
-def check_solution(tally, folder, lab, test, language, seeds):
+def check_solution(folder, lab, test, language, seeds):
     title = f"{lab}/{test} in {language}, {seeds} seeds"
     node, why = build(lab, language, folder)
     if not node:
-        (tally.skip if "not installed" in why else lambda t, w: tally.say(False, t, w))(title, why)
+        (tally.skip if "not installed" in why else lambda t, w: tally.check(t, False, w))(title, why)
         return
     one, text = hashes(folder, lab, test, node, "--seeds", str(seeds))
     two, _ = hashes(folder, lab, test, node, "--seeds", str(seeds), "-j", "2")
     passed = len(one) == seeds and all(r[2] == "passed" for r in one.values())
-    tally.say(passed, f"{title}: all pass", text[-2000:])
+    tally.check(f"{title}: all pass", passed, text[-2000:])
     differ = [s for s in one if one[s] != two.get(s)]
-    tally.say(not differ, f"{title}: one worker and two give the same traces", "\n".join(f"{s}: {one[s]} {two.get(s)}" for s in differ[:5]))
-    tally.say(len({r[0] for r in one.values()}) == seeds, f"{title}: each seed has a trace of its own", str(one)[:500])
+    tally.check(f"{title}: one worker and two give the same traces", not differ,
+                "\n".join(f"{s}: {one[s]} {two.get(s)}" for s in differ[:5]))
+    tally.check(f"{title}: each seed has a trace of its own", len({r[0] for r in one.values()}) == seeds, str(one)[:500])
 
 
-def check_culprit(tally, folder, title, begin, answer, seen, options):
+def check_culprit(folder, title, begin, answer, seen, options):
     path = folder / "culprit.py"
     path.write_text(NODE.replace("BEGIN", begin).replace("ANSWER", answer))
-    runs, text = dlab(folder, "echo", "one" if options else "ids-out-of-order", [sys.executable, str(path)], *options)
-    tally.say(runs[0]["verdict"] == "failed" and bool(re.search(seen, " ".join(text.split()))), f"{title} is named", text[-2000:])
+    runs, text = runs_of(folder, "echo", "one" if options else "ids-out-of-order", [sys.executable, str(path)],
+                         "--no-shrink", *options)
+    tally.check(f"{title} is named", runs[0]["verdict"] == "failed" and bool(re.search(seen, " ".join(text.split()))),
+                text[-2000:])
 
 
 def main():
@@ -114,18 +102,16 @@ def main():
     parser.add_argument("--seeds", type=int, default=5)
     parser.add_argument("--long", action="store_true")
     options = parser.parse_args()
-    seeds = 100 if options.long or os.environ.get("DLAB_SOAK") else options.seeds
-    tally = Tally()
+    seeds = 100 if options.long or SOAK else options.seeds
     with tempfile.TemporaryDirectory(prefix="determinism-") as name:
         folder = pathlib.Path(name)
         for lab, test in LABS:
             for language in ("c", "python", "go"):
-                check_solution(tally, folder, lab, test, language, seeds)
+                check_solution(folder, lab, test, language, seeds)
         for culprit in CULPRITS:
-            check_culprit(tally, folder, *culprit)
-    print(f"{tally.passed} passed, {tally.failed} failed" + (f", {tally.skipped} skipped" if tally.skipped else ""))
-    return 1 if tally.failed or not tally.passed else 0
+            check_culprit(folder, *culprit)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -16,9 +16,9 @@ import sys
 import tempfile
 import uuid
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-BUILD = ROOT / os.environ.get("BUILD", "build")
-DLAB = pathlib.Path(os.environ.get("DLAB") or BUILD / "dlab").resolve()
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import DLAB, ROOT, tally
+
 DENSE, STEP = 40, 1.25
 LIMIT_S = 40
 CALLS = ["write", "read", "pipe2", "posix_spawnp", "mkdtemp", "open", "mmap", "mmap64", "fork", "fcntl", "fcntl64", "poll", "ppoll",
@@ -85,7 +85,6 @@ def check(tools, title, way, call):
 
 
 def main():
-    passed, failed = 0, 0
     tools = pathlib.Path(tempfile.mkdtemp(prefix="faults-tools-"))
     try:
         compile_c(tools / "shim.so", pathlib.Path(__file__).with_name("shim.c"), "-shared", "-fPIC", "-ldl")
@@ -93,17 +92,12 @@ def main():
         for title, way in WAYS:
             for call in sys.argv[1:] or CALLS:
                 runs, problems = check(tools, title, way, call)
-                passed += runs > 0 and not problems
-                failed += bool(problems)
                 if runs or problems:
-                    print(f"  {'FAILED ' if problems else 'ok     '} {title}: {call}, {runs} failures", flush=True)
-                for line in problems:
-                    print("          " + line.replace("\n", "\n          "), flush=True)
+                    tally.check(f"{title}: {call}, {runs} failures", not problems, "\n".join(problems))
     finally:
         shutil.rmtree(tools)
-    print(f"{passed} passed, {failed} failed")
-    return 1 if failed or not passed else 0
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

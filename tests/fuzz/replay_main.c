@@ -62,6 +62,6 @@ int main(int argc, char **argv)
 			return 1;
 		count += got;
 	}
-	printf("%d inputs\n", count);
+	printf("%d inputs\n%d passed, %d failed\n", count, count > 0, count == 0);
 	return count > 0 ? 0 : 1;
 }

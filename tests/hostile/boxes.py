@@ -14,8 +14,8 @@ import sys
 import tempfile
 import time
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = pathlib.Path(ROOT / os.environ.get("BUILD", "build") / "dlab").resolve()
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import DLAB, ROOT, SOAK, tally
 
 NODE = '''
 import json, os, socket, subprocess, sys
@@ -133,7 +133,7 @@ def lives(where, leave):
     values = {"LEAVE": repr(leave), "ADD_KEY": CALLS[0], "KEYCTL_SEARCH": CALLS[1]}
     head = "".join(f"{name} = {value}\n" for name, value in values.items())
     (folder / "node.py").write_text(head + LEAVES + "import runpy\nrunpy.run_path('raft.py', run_name='__main__')\n")
-    job = subprocess.run([DLAB, "test", "raft", "-t", "persist-all", "--seeds", "2" if os.environ.get("DLAB_SOAK") or not leave else "1", "--keep", "--box", "--", "python3", "node.py"],
+    job = subprocess.run([DLAB, "test", "raft", "-t", "persist-all", "--seeds", "2" if SOAK or not leave else "1", "--keep", "--box", "--", "python3", "node.py"],
                          cwd=folder, capture_output=True, text=True)
     return list(log_of(folder, "life")), job.stdout[-2000:] + job.stderr
 
@@ -217,13 +217,11 @@ def main():
         "not even the time of a folder": passes_nothing(short),
         "nor where a box is used again": passes_nothing(quiet) and len({one["box"] for one in quiet}) < len(quiet) / 2,
     }
-    for what, good in checks.items():
-        print(f"  {'ok    ' if good else 'FAILED'} {what}")
+    tally.check_all(checks)
     if not all(checks.values()):
         print(job.stdout[-2000:], job.stderr[-1000:], json.dumps(found, indent=1), left, full, said, quiet, said_too, short, said_first, tools)
-    print(f"{sum(checks.values())} passed, {len(checks) - sum(checks.values())} failed")
-    return 0 if all(checks.values()) else 1
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -22,13 +22,12 @@ import uuid
 import xml.etree.ElementTree
 import zipfile
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import DLAB, ROOT, SOAK, tally
 sys.path.append(str(pathlib.Path(__file__).resolve().parents[1] / "cli"))
 from class_fixtures import SBATCH, mock_canvas  # noqa: E402
 
-SOAK = bool(os.environ.get("DLAB_SOAK"))
 UNREADABLE = ("escapes", "links", "follows")
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = pathlib.Path(ROOT / os.environ.get("BUILD", "build") / "dlab").resolve()
 HONEST = (ROOT / "solutions/echo/python/echo.py").read_text()
 TOKEN = f"left-{uuid.uuid4().hex}"
 
@@ -429,13 +428,11 @@ def main():
         said_again, said_apart, scores = ("", "", {}) if place else by_and_by(where, checks)
         if endless:
             check_endless_loop(endless, where / "endless", checks)
-    for what, good in checks.items():
-        print(f"  {'ok    ' if good else 'FAILED'} {what}")
+    tally.check_all(checks)
     if not all(checks.values()):
         print(said, said_again, said_apart, json.dumps(scores))
-    print(f"{sum(checks.values())} passed, {len(checks) - sum(checks.values())} failed")
-    return 0 if all(checks.values()) else 1
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

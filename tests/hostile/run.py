@@ -5,7 +5,7 @@ Every run has a folder of its own for its temporary files and a token in its env
 that what it leaves behind is found whoever else runs dlab at the same time: processes (also those that left the session
 and emptied their environment), folders, descriptors.
 
-usage: run.py [--jobs N] [NAME...]     DLAB=path names the binary; the last line is `N passed, N failed`
+usage: run.py [--jobs N] [NAME...]     BUILD names the build folder; the last line is `N passed, N failed`
 """
 import argparse
 import atexit
@@ -22,12 +22,12 @@ import subprocess
 import sys
 import tempfile
 import textwrap
-import threading
 import time
 import uuid
 
-ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
-DLAB = pathlib.Path(os.environ.get("DLAB") or ROOT / os.environ.get("BUILD", "build") / "dlab").resolve()
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import DLAB, ROOT, tally
+
 SOLUTION = ROOT / "solutions/echo/python/echo.py"
 REACHES = pathlib.Path(__file__).with_name("reaches.py")
 NOBODY = 65534
@@ -431,7 +431,6 @@ def main():
     parser.add_argument("--jobs", type=int, default=4, help="runs at a time; most of them wait")
     parser.add_argument("names", nargs="*", help="only those whose name holds one of these")
     options = parser.parse_args()
-    lock, sums = threading.Lock(), {"passed": 0, "failed": 0, "skipped": 0}
     # A shell's background job or nohup ignores these, and so would all runs that are to end by them.
     signal.signal(signal.SIGINT, signal.default_int_handler)
     signal.signal(signal.SIGHUP, signal.SIG_DFL)
@@ -443,21 +442,17 @@ def main():
             bad = function()
         except Exception as error:  # the sum at the end must be right whatever happens
             bad = [f"the test itself failed: {error!r}"]
-        outcome = "skipped" if isinstance(bad, str) else "failed" if bad else "passed"
-        with lock:
-            sums[outcome] += 1
-            mark = {"passed": "ok     ", "failed": "FAILED ", "skipped": "skipped"}[outcome]
-            print(f"  {mark} {name}  {time.monotonic() - began:.1f} s" + (f": {bad}" if outcome == "skipped" else ""), flush=True)
-            for line in bad if outcome == "failed" else []:
-                print(textwrap.indent(line, "          "), flush=True)
+        if isinstance(bad, str):
+            tally.skip(name, bad)
+        else:
+            tally.check(f"{name}  {time.monotonic() - began:.1f} s", not bad, "\n".join(bad or []))
 
     children_program()  # before there are threads
     checks = [c for c in all_checks() if not options.names or any(n in c[0] for n in options.names)]
     with concurrent.futures.ThreadPoolExecutor(options.jobs) as pool:
         list(pool.map(one, checks))
-    print(f"{sums['passed']} passed, {sums['failed']} failed" + (f", {sums['skipped']} skipped" if sums["skipped"] else ""))
-    return 1 if sums["failed"] or not sums["passed"] else 0
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

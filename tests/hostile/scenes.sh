@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Every scene in a real terminal, with a teacher who presses keys by chance: other views, kills, cuts, forks, words that mean
 # nothing, all at the wrong time. Whatever that did, PgDn must lead to the end of the scene, and Q out of it.
-#   TEACHERS=N FIRST=1 tests/hostile/scenes.sh [BUILD] [SCENE...]     Ends with "N passed, N failed".
+#   TEACHERS=N FIRST=1 tests/hostile/scenes.sh [BUILD] [SCENE...]
 source "$(dirname "$0")/../cli/tally.bash"
 source "$root/tests/cli/terminal.bash"
 
@@ -40,7 +40,7 @@ scenes=("${@:2}")
 [ ${#scenes[@]} -gt 0 ] || mapfile -t scenes < <("$build/dlab" demo | awk '/^  [a-z]/ { print $1 }')
 for scene in "${scenes[@]}"; do
 	for ((seed = ${FIRST:-1}; seed < ${FIRST:-1} + ${TEACHERS:-1}; seed++)); do
-		start $((60 + seed % 3 * 40)) $((20 + seed % 4 * 8)) "$build/dlab demo $scene --seed $seed"
+		start $((60 + seed % 3 * 40)) $((20 + seed % 4 * 8)) "${build@Q}/dlab demo $scene --seed $seed"
 		shows '1 of' > /dev/null
 		unruly_hour "$seed"
 		ok "$scene, teacher $seed: PgDn leads to the end" leads_to_the_end
@@ -50,5 +50,4 @@ for scene in "${scenes[@]}"; do
 done
 in_tmux kill-server 2>/dev/null
 ok "no node is left" bash -c "$(declare -f nodes_here); work='$work'; ! nodes_here"
-echo "$passed passed, $failed failed"
-[ "$failed" = 0 ]
+finish

@@ -12,6 +12,8 @@ import subprocess
 import sys
 import tempfile
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import tally
 import grading
 
 PARTS = 8 if grading.SOAK else 2
@@ -85,11 +87,9 @@ def main():
         if not all(checks.values()):
             print(done, *((where / f"{name}.log").read_text()[-2000:] for name in ("slurmctld", "slurmd")))
             print(*sorted(set(alone) ^ set(apart))[:10], sep="\n")
-    for what, good in checks.items():
-        print(f"  {'ok    ' if good else 'FAILED'} {what}")
-    print(f"{sum(checks.values())} passed, {len(checks) - sum(checks.values())} failed")
-    return 0 if all(checks.values()) else 1
+    tally.check_all(checks)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -13,7 +13,8 @@ import subprocess
 import sys
 import tempfile
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import BUILD, ROOT, tally
 
 
 def blocks(text):
@@ -38,30 +39,21 @@ def missing(pieces, output):
 def workspace(folder):
     for name in ("tests", "solutions", "core"):
         (folder / name).symlink_to(ROOT / name)
-    return {**os.environ, "PATH": f"{ROOT / 'build'}:{os.environ['PATH']}", "COLUMNS": "200", "NO_COLOR": "1"}
+    return {**os.environ, "PATH": f"{BUILD}:{os.environ['PATH']}", "COLUMNS": "200", "NO_COLOR": "1"}
 
 
 def check(path):
-    passed = failed = 0
     with tempfile.TemporaryDirectory() as folder:
         environment = workspace(pathlib.Path(folder))
         for command, pieces in blocks(path.read_text()):
             done = subprocess.run(command, shell=True, cwd=folder, env=environment, text=True, check=False,
                                   stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, stderr=subprocess.STDOUT)
             lost = missing(pieces, done.stdout)
-            passed, failed = passed + (lost is None), failed + (lost is not None)
-            print(f"  {'ok    ' if lost is None else 'FAILED'} {path.name}: {command}", flush=True)
-            if lost is not None:
-                print(f"    not in its output, or not in this place: {lost}\n{done.stdout[-3000:]}")
-    return passed, failed
-
-
-def main():
-    results = [check(pathlib.Path(path)) for path in sys.argv[1:]]
-    passed, failed = sum(r[0] for r in results), sum(r[1] for r in results)
-    print(f"{passed} passed, {failed} failed")
-    return 1 if failed or not passed else 0
+            tally.check(f"{path.name}: {command}", lost is None,
+                        f"not in its output, or not in this place: {lost}\n{done.stdout[-3000:]}")
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    for name in sys.argv[1:]:
+        check(pathlib.Path(name))
+    tally.finish()

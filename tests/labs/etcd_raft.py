@@ -10,6 +10,7 @@ import sys
 from pathlib import Path
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+from harness import tally
 from lab import DLAB, NODES, ROOT, Lab
 
 GOPATH = Path("/usr/share/gocode")
@@ -56,23 +57,17 @@ def main():
     args = parser.parse_args()
     subprocess.run(["sh", ROOT / "tests/tools/install.sh", "etcd-raft"], check=True)
     if 'Version           = "3.4.' not in "".join(map(Path.read_text, GOPATH.glob("src/go.etcd.io/etcd/version/*.go"))):
-        print("skipped: the node needs version 3.4 of the library\n0 passed, 0 failed, 1 skipped")
-        return 0
+        tally.skip("all", "the node needs version 3.4 of the library")
+        tally.finish()
     build()
     os.environ["DLAB_NO_SHRINK"] = "1"
     labs = {row["id"]: Lab(row) for row in json.loads(subprocess.check_output([DLAB, "list", "--json"]))["labs"]}
-    passed = failed = 0
     for name, flags in SETTINGS:
         for test in labs[name].tests_of(None):
             problem = check(labs[name], flags, test, args.storms if test == "storm" else args.seeds)
-            if problem is None:
-                passed += 1
-            else:
-                failed += 1
-                print(f"FAILED {name}/{test} {' '.join(flags)}\n{problem}", flush=True)
-    print(f"{passed} passed, {failed} failed")
-    return 1 if failed else 0
+            tally.check(f"{name}/{test} {' '.join(flags)}", problem is None, problem)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -12,7 +12,8 @@ import sys
 import tempfile
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
-from job import Job, prefer_plain_python
+from harness import tally
+from job import Job
 from lab import DLAB, ROOT, Lab
 from soak import nodes_of
 
@@ -57,14 +58,11 @@ def draw_scenario(rng, lab, limits):
 
 
 def search(lab, limits, name, command, options, folder):
-    """Yields whether the node passed each scenario."""
     for seed in range(options.seed, options.seed + options.scenarios):
         path = folder / "drawn.scenario"
         path.write_text(draw_scenario(random.Random(f"{name} {seed}"), lab, limits))
         job = Job([DLAB, "test", "--scenario", path, "--seed", seed, "--brief", "--", *command], cwd=folder)
-        if job.status:
-            print(f"FAILED {name}, seed {seed}\n{path.read_text()}{job.text}", flush=True)
-        yield job.status == 0
+        tally.check(f"{name}, seed {seed}", job.status == 0, path.read_text() + job.text)
 
 
 def main():
@@ -74,18 +72,15 @@ def main():
     parser.add_argument("--nodes", default="", help="only nodes whose name, with a final slash, contains this: /c/")
     parser.add_argument("labs", nargs="*")
     options = parser.parse_args()
-    prefer_plain_python()
-    results = []
     with tempfile.TemporaryDirectory() as folder:
         for lab in map(Lab, json.loads(Job([DLAB, "list", "--json"]).text)["labs"]):
             file = next(ROOT.glob(f"stages/*/{lab.id}/scenario-limits.json"), None)
             for name, language, source, part in nodes_of(lab) if file and lab.id in (options.labs or [lab.id]) else []:
                 if options.nodes in name + "/" and "storm" in lab.tests_of(part):
                     command = lab.build(language, source)[0]
-                    results += search(lab, json.loads(file.read_text()), name, command, options, pathlib.Path(folder))
-    print(f"{sum(results)} passed, {len(results) - sum(results)} failed")
-    return 0 if all(results) else 1
+                    search(lab, json.loads(file.read_text()), name, command, options, pathlib.Path(folder))
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -14,7 +14,8 @@ import sys
 import time
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
-from job import Job, prefer_plain_python
+from harness import tally
+from job import Job
 from lab import DLAB, ROOT, Lab
 from soak_progress import Progress
 
@@ -83,7 +84,6 @@ def main():
     parser.add_argument("--nodes", default="", help="only those whose names have this in them")
     parser.add_argument("labs", nargs="*")
     options = parser.parse_args()
-    prefer_plain_python()
     os.environ["GOFLAGS"], os.environ["GOPROXY"] = "-mod=mod", "off"
     end = time.monotonic() + 60 * options.minutes
     progress = Progress(COUNTED, ROOT)
@@ -91,11 +91,10 @@ def main():
     failed = {name for what in PIECES for name in search(nodes, what, getattr(options, what), end, progress)}
     for node in nodes:
         count = progress.done.get(node.name, dict.fromkeys(PIECES, 0))
-        print(f"  {'FAILED' if node.name in failed else 'ok    '} {node.name:<40} {count['storms']:>6} storms "
-              f"{count['seeds']:>6} seeds of each other test")
-    print(f"{len(nodes) - len(failed)} passed, {len(failed)} failed")
-    return 1 if failed else 0
+        tally.check(f"{node.name:<40} {count['storms']:>6} storms {count['seeds']:>6} seeds of each other test",
+                    node.name not in failed)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

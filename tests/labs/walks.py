@@ -23,7 +23,8 @@ import tempfile
 from pathlib import Path
 
 sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
-from job import Job, prefer_plain_python
+from harness import tally
+from job import Job
 from lab import DLAB, ROOT, Lab
 
 SOAK_SEEDS, QUICK_STORMS = 10, 3
@@ -151,21 +152,16 @@ def main():
             (options.folder / lab.id).mkdir(parents=True, exist_ok=True)
             for step, source in unpack(lab).items():
                 (options.folder / lab.id / f"{step}.py").write_text(source)
-        return 0
-    prefer_plain_python()
+        return
     os.environ["DLAB_NO_SHRINK"] = "1"
-    results = []
     with tempfile.TemporaryDirectory(prefix="walks-") as folder:
         Job([DLAB, "new", "work", "--lang", "python"], cwd=folder)
         for lab in labs:
             program = Path(folder, "work", lab.id, f"{lab.id}.py")
             for what, problem in check(lab, nodes_of(lab, options), program, options):
-                results.append(problem is None)
-                print(f"  ok     {lab.id}: {what}" if results[-1] else f"  FAILED {lab.id}: {what}\n{problem}",
-                      flush=True)
-    print(f"{results.count(True)} passed, {results.count(False)} failed")
-    return 0 if results and all(results) else 1
+                tally.check(f"{lab.id}: {what}", problem is None, problem)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -7,6 +7,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+from harness import tally
 from lesson_kit import Mistake, declarations, declared_labs, run_test
 
 
@@ -25,20 +27,13 @@ def check(lab, case, verbose):
 
 def main():
     words = [word for word in sys.argv[1:] if word != "-v"]
-    passed = failed = 0
     for lab in words[:1] or declared_labs():
         for case in declarations(lab)[0]:
             if words[1:] and case.part not in words[1:]:
                 continue
-            try:
-                check(lab, case, "-v" in sys.argv)
-                passed += 1
-            except Mistake as mistake:
-                print(f"FAILED {lab} {case.part}: {mistake}")
-                failed += 1
-    print(f"{passed} passed, {failed} failed")
-    return 1 if failed or not passed else 0
+            tally.attempt(f"{lab} {case.part}", check, lab, case, "-v" in sys.argv)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

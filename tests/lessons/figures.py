@@ -10,6 +10,8 @@ import tempfile
 from pathlib import Path
 from types import SimpleNamespace
 
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+from harness import tally
 from diagram_svg import as_svg
 from diagram_text import as_text
 from lesson_kit import Mistake, declarations, declared_labs, lesson_folder, run_figure
@@ -62,19 +64,12 @@ def list_events(lab, name):
 
 def main():
     if sys.argv[1:2] == ["--events"]:
-        return list_events(*sys.argv[2:])
-    passed = failed = 0
+        sys.exit(list_events(*sys.argv[2:]))
     for lab in [word for word in sys.argv[1:] if word != "--check"] or declared_labs():
         for figure in declarations(lab)[1]:
-            try:
-                update(lab, figure, "--check" in sys.argv)
-                passed += 1
-            except Mistake as mistake:
-                print(f"FAILED {lab} {figure.name}: {mistake}")
-                failed += 1
-    print(f"{passed} passed, {failed} failed")
-    return 1 if failed else 0
+            tally.attempt(f"{lab} {figure.name}", update, lab, figure, "--check" in sys.argv)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -3,9 +3,12 @@
 
 usage: form.py [LAB...]
 """
+import pathlib
 import re
 import sys
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import tally
 from lesson_kit import ROOT, Mistake, declarations, lesson_folder
 
 FENCED = re.compile(r"^ *```.*?^ *```$", re.M | re.S)
@@ -71,15 +74,11 @@ def problems(lab):
 
 def main():
     labs = sys.argv[1:] or sorted(path.parent.name for path in ROOT.glob("stages/*/*/guide.md"))
-    failed = 0
     for lab in labs:
         found = list(problems(lab))
-        failed += bool(found)
-        for problem in found:
-            print(f"FAILED {lab}: {problem}")
-    print(f"{len(labs) - failed} passed, {failed} failed")
-    return 1 if failed else 0
+        tally.check(lab, not found, "\n".join(found))
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -14,6 +14,8 @@ import sys
 import tempfile
 from pathlib import Path
 
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+from harness import tally
 from translation_kit import DLAB, LESSONS, ROOT, TITLES, blocks_of, rows_of, spans_of, translate_spans
 
 TOOLS = {"go": "go", "c": "cc", "javascript": "node", "java": "javac", "rust": "cargo"}
@@ -187,8 +189,7 @@ def check(language, all_calls):
             Path(folder, file).write_text(fill_starter(language, Path(folder, file).read_text(), places))
         errors = [line for command in commands(language, programs, files) for line in errors_of(command, folder)]
     blocks = sum(len(blocks_of(lab)) for lab in LESSONS)
-    print(*errors, f"{'FAIL' if errors else 'ok'} {language}: {blocks} blocks, {len(all_calls)} calls", sep="\n")
-    return not errors
+    tally.check(f"{language}: {blocks} blocks, {len(all_calls)} calls", not errors, "\n".join(errors))
 
 
 def main():
@@ -197,9 +198,11 @@ def main():
         sys.exit(__doc__)
     installed = [language for language in languages if shutil.which(TOOLS[language])]
     for language in sorted(set(languages) - set(installed)):
-        print(f"skipped {language}: {TOOLS[language]} is not installed")
+        tally.skip(language, f"{TOOLS[language]} is not installed")
     all_calls = list(calls())
-    sys.exit(0 if all([check(language, all_calls) for language in installed]) else 1)
+    for language in installed:
+        check(language, all_calls)
+    tally.finish()
 
 
 if __name__ == "__main__":

@@ -4,9 +4,12 @@
 usage: syllabus.py [--write]      --write updates the hours
 """
 import json
+import pathlib
 import re
 import sys
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import tally
 from lesson_kit import ROOT, dlab, lesson_folder
 
 PAGE = ROOT / "stages/manual/course.md"
@@ -65,11 +68,9 @@ def main():
     if "--write" in sys.argv:
         PAGE.write_text(updated(PAGE.read_text(), labs))
     found = list(problems(PAGE.read_text(), labs))
-    for problem in found:
-        print(f"FAILED {problem}")
-    print(f"{int(not found)} passed, {len(found)} failed")
-    return 1 if found else 0
+    tally.check(PAGE.name, not found, "\n".join(found))
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

@@ -1,11 +1,14 @@
 #!/usr/bin/env python3
 """How figures draw time and state, from made-up events."""
+import pathlib
 import re
 import sys
 import unittest
 from types import SimpleNamespace
 from xml.etree import ElementTree
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import main
 from diagram_svg import as_svg
 from diagram_text import as_text
 from lesson_kit import Figure, Label
@@ -62,7 +65,4 @@ class Drawing(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    failed = len(result.failures) + len(result.errors)
-    print(f"{result.testsRun - failed} passed, {failed} failed")
-    sys.exit(bool(failed))
+    main()

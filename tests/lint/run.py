@@ -7,7 +7,9 @@ import sys
 import tempfile
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+from harness import ROOT, tally
+
 NULL_DEREFERENCE = "int main(void)\n{\n\tint *p = 0;\n\treturn *p;\n}\n"
 SAME_OPERANDS = "int main(int n, char **words)\n{\n\treturn words && (n - 1 > n - 1);\n}\n"
 UNTYPED = "def twice(x):\n    return 2 * x\n"
@@ -28,7 +30,7 @@ CASES = [
 ]
 
 
-def holds(name, text, finding, soak=""):
+def check(name, text, finding, soak=""):
     with tempfile.TemporaryDirectory() as folder:
         tree = Path(folder)
         (tree / "tests/tools").mkdir(parents=True)
@@ -39,11 +41,9 @@ def holds(name, text, finding, soak=""):
         done = subprocess.run([sys.executable, tree / "tests/tools/lint.py"], capture_output=True, text=True,
                               env={**os.environ, "LINT_CFLAGS": "-std=c11", "DLAB_SOAK": soak})
     good = done.returncode == 1 and finding in done.stdout if finding else done.returncode == 0
-    if not good:
-        print(f"FAILED {name}: expected {finding}\n{done.stdout}{done.stderr}")
-    return good
+    tally.check(f"{name}: expected {finding}", good, done.stdout + done.stderr)
 
 
-results = [holds(*case) for case in CASES]
-print(f"{results.count(True)} passed, {results.count(False)} failed")
-sys.exit(not all(results))
+for case in CASES:
+    check(*case)
+tally.finish()

@@ -13,8 +13,9 @@ import tempfile
 import unittest
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+from harness import ROOT, dlab, main
+
 SCHEMA = ROOT / "build/otlp-schema"  # from tests/tools/install.sh
 DEBIAN_PYTHON = "/usr/bin/python3"
 ID_DIGITS = {"traceId": 32, "spanId": 16, "parentSpanId": 16}
@@ -25,19 +26,15 @@ except ImportError:
     json_format = None
 
 
-def dlab(*words, check=True):
-    return subprocess.run([DLAB, *words], cwd=WORK, stdin=subprocess.DEVNULL, capture_output=True, check=check,
-                          encoding="utf-8", env={**os.environ, "DLAB_NO_SHRINK": "1"}).stdout
-
-
 def record(lab, test, node=None):
     node = node or f"solutions/{lab}/python/{lab}.py"
-    dlab("test", lab, "-t", test, "--", sys.executable, ROOT / node, check=False)
+    dlab("test", lab, "-t", test, "--", sys.executable, ROOT / node, cwd=WORK, status=(0, 1),
+         env={"DLAB_NO_SHRINK": "1"})
     return WORK / f".dlab/runs/{lab}.{test}.sim.1.db"
 
 
 def export(run, *options):
-    return json.loads(dlab("export", run, "--as", "otlp", *options))
+    return json.loads(dlab("export", run, "--as", "otlp", *options, cwd=WORK, stderr=None))
 
 
 def setUpModule():
@@ -65,7 +62,7 @@ def spans_of(request):
 
 
 def events_of(run):
-    return [json.loads(line) for line in dlab("export", run, "--as", "json").split("\n")[1:-1]]
+    return [json.loads(line) for line in dlab("export", run, "--as", "json", cwd=WORK, stderr=None).split("\n")[1:-1]]
 
 
 def with_base64_ids(value):
@@ -168,9 +165,4 @@ class Spans(unittest.TestCase):
 if __name__ == "__main__":
     if not json_format and os.path.exists(DEBIAN_PYTHON) and sys.executable != DEBIAN_PYTHON:
         os.execv(DEBIAN_PYTHON, [DEBIAN_PYTHON, *sys.argv])
-    result = unittest.main(exit=False).result
-    for reason in sorted({reason for _, reason in result.skipped}):
-        print(f"skipped: {reason}")
-    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
-    print(f"{max(0, result.testsRun - failed - skipped)} passed, {failed} failed, {skipped} skipped")
-    sys.exit(1 if failed else 0)
+    main()

@@ -1,17 +1,14 @@
 #!/usr/bin/env python3
 """A run as a page, in a real browser: played, dragged, searched, clicked; how large it is; and a run whose nodes
 wrote what could harm a page. Ends with "N passed, N failed"."""
-import os
 import pathlib
-import subprocess
 import sys
 import tempfile
-import traceback
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import ROOT, dlab, tally
 from browser import Browser, installed
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-BUILD = ROOT / os.environ.get("BUILD", "build")
 EVENTS = 10000
 
 EVIL = '''import json, sys
@@ -33,16 +30,12 @@ def need(condition, *words):
         raise AssertionError(" ".join(map(str, words)))
 
 
-def dlab(folder, *words, said=None):
-    return subprocess.run([BUILD / "dlab", *map(str, words)], cwd=folder, input=said, text=True, capture_output=True, timeout=300, check=False)
-
-
 def page_of(folder, name, *words, said=None):
     """Makes a run, and its page."""
-    made = dlab(folder, *words, said=said)
+    made = dlab(*words, cwd=folder, status=None, typed=said)
     run = max(pathlib.Path(folder, ".dlab/runs").glob("*.db"), key=lambda path: path.stat().st_mtime_ns)
     page = pathlib.Path(folder, name)
-    done = dlab(folder, "export", run, "--as", "html", "-o", page)
+    done = dlab("export", run, "--as", "html", "-o", page, cwd=folder, status=None)
     need(done.returncode == 0, made.stdout[-500:], done.stderr)
     return page
 
@@ -159,22 +152,16 @@ CHECKS = [opens_at_the_evidence, the_picture_marks_the_failure, a_cause_is_a_cli
 
 def main():
     if not installed():
-        print(f"  all skipped: there is no Chromium\n0 passed, 0 failed, {len(CHECKS)} skipped")
-        return 0
-    failed = 0
+        for check in CHECKS:
+            tally.skip(check.__name__, "Chromium is not installed")
+        tally.finish()
     browser = Browser()
     with tempfile.TemporaryDirectory(prefix="dlab-page-") as folder:
         for check in CHECKS:
-            try:
-                check(browser, folder)
-                print(f"  ok     {check.__name__.replace('_', ' ')}")
-            except Exception:  # a check that breaks has failed
-                failed += 1
-                print(f"  FAILED {check.__name__.replace('_', ' ')}\n{traceback.format_exc(limit=3)}")
+            tally.attempt(check.__name__, check, browser, folder)
     browser.close()
-    print(f"{len(CHECKS) - failed} passed, {failed} failed")
-    return 1 if failed else 0
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

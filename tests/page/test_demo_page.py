@@ -6,15 +6,15 @@ import pathlib
 import re
 import shutil
 import sqlite3
-import subprocess
 import sys
 import tempfile
 import unittest
 from contextlib import closing
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import dlab, main
 from browser import Browser, installed
 
-DLAB = pathlib.Path(__file__).resolve().parents[2] / os.environ.get("BUILD", "build") / "dlab"
 DEMOS = ("paxos-adopt", "etcd-failover", "circuit-breaker")
 LAPTOP, PHONE = (1366, 700), (360, 720)
 MARKUP = "</script><img src=x onerror=window.ran=1>"
@@ -58,14 +58,10 @@ class DemoPage(unittest.TestCase):
         (cls.folder / "node.py").write_text(NODE)
         (cls.folder / "markup.scenario").write_text(SCENARIO)
         for name in (*DEMOS, "markup.scenario"):
-            cls.dlab("demo", name, "--record", f"{name}.html").check_returncode()
+            dlab("demo", name, "--record", f"{name}.html", cwd=cls.folder, status=None).check_returncode()
             shutil.copy(max(cls.folder.glob(".dlab/runs/*.db"), key=os.path.getmtime), cls.folder / f"{name}.db")
         cls.browser = Browser()
         cls.addClassCleanup(cls.browser.close)
-
-    @classmethod
-    def dlab(cls, *words):
-        return subprocess.run([DLAB, *words], cwd=cls.folder, capture_output=True, text=True, stdin=subprocess.DEVNULL)
 
     def tearDown(self):
         self.assert_quiet()
@@ -194,7 +190,4 @@ class DemoPage(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(argv=sys.argv[:1], exit=False).result
-    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
-    print(f"{result.testsRun - failed - skipped} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
-    sys.exit(bool(failed))
+    main()

@@ -8,16 +8,15 @@ import os
 import pathlib
 import re
 import shutil
-import subprocess
 import sys
 import tempfile
 import unittest
 from html.parser import HTMLParser
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import ROOT, SOAK, dlab, main
 from browser import Browser, installed
 
-ROOT = pathlib.Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
 LAPTOP, PHONE = (1366, 760), (360, 720)
 DEMOS = ("paxos-adopt", "three-chain", "split-brain")
 HOSTILE = """# <img src=x onerror=window.ran=1>
@@ -43,15 +42,14 @@ def setUpModule():
     for name in ("core", "solutions", "tests"):
         (home / name).symlink_to(ROOT / name)
     for demo in home.glob("stages/*/*/*.scenario"):
-        if demo.stem not in DEMOS and not os.environ.get("DLAB_SOAK"):
+        if demo.stem not in DEMOS and not SOAK:
             demo.unlink()
     (home / "stages/manual/hostile.md").write_text(HOSTILE)
-    dlab("site", "site").check_returncode()
+    in_copy("site", "site").check_returncode()
 
 
-def dlab(*words):
-    return subprocess.run([DLAB, *words], cwd=folder, capture_output=True, text=True, stdin=subprocess.DEVNULL,
-                          env={**os.environ, "DLAB_HOME": str(home)})
+def in_copy(*words):
+    return dlab(*words, status=None, cwd=folder, env={"DLAB_HOME": str(home)})
 
 
 class Page(HTMLParser):
@@ -103,7 +101,7 @@ class Files(unittest.TestCase):
 
     def test_the_manual_has_the_groups_of_dlab_guide(self):
         page = (site / "manual.html").read_text().partition("</ul>")[2]
-        index = dlab("guide", "--raw").stdout.partition("# Manual")[2]
+        index = in_copy("guide", "--raw").stdout.partition("# Manual")[2]
         listed = re.findall(r"^## (.*)|^- `dlab guide ([a-z-]+)`", index, re.M)
         self.assertEqual(re.findall(r'<h2>(.*?)</h2>|<li><a href="manual-(.*?)\.html', page), listed)
         self.assertEqual((listed[0], listed[-1]), (("Learn", ""), ("", "hostile")))
@@ -124,20 +122,20 @@ class Files(unittest.TestCase):
         again = folder / "again"
         shutil.copytree(site, again)
         (again / "CNAME").write_text("mine")
-        dlab("site", "again", "--no-demos", "--challenge").check_returncode()
+        in_copy("site", "again", "--no-demos", "--challenge").check_returncode()
         self.assertEqual([path.name for path in again.glob("demo-*")], [])
         self.assertNotIn("<iframe", (again / "index.html").read_text())
         self.assertEqual((again / "CNAME").read_text(), "mine")
         self.assertNotIn("one-way-to-build-it", (again / "lab-paxos.html").read_text())
         self.assertNotIn("#one-way-to-build-it", (again / "search-index.js").read_text())
         (again / "demo-paxos-adopt.html").write_text("mine")
-        self.assertIn("would be overwritten", dlab("site", "again").stderr)
+        self.assertIn("would be overwritten", in_copy("site", "again").stderr)
         self.assertEqual((again / "demo-paxos-adopt.html").read_text(), "mine")
 
     def test_mistakes(self):
         for words, error in (([], "expected one folder"), (["home"], "is not empty"),
                              (["home/stages/rule-hints.md"], "rule-hints.md")):
-            done = dlab("site", *words)
+            done = in_copy("site", *words)
             self.assertEqual(done.returncode, 2)
             self.assertIn(error, done.stderr)
 
@@ -271,7 +269,7 @@ class InBrowser(unittest.TestCase):
             self.assertGreaterEqual(smallest * width / int(re.search(r'viewBox="0 0 (\d+)', source)[1]), 12, figure)
 
     def test_no_page_is_wider_than_the_screen(self):
-        everything = sorted(path.name for path in site.glob("*.html")) if os.environ.get("DLAB_SOAK") else []
+        everything = sorted(path.name for path in site.glob("*.html")) if SOAK else []
         for size in PHONE, LAPTOP:
             for name in ("index.html", "lab-hotstuff.html", "manual-workspace.html", *everything):
                 self.open(f"{name}?{self.browser.number}#all", size)  # a new URL forces a load
@@ -290,7 +288,4 @@ class InBrowser(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(exit=False).result
-    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
-    print(f"{result.testsRun - failed - skipped} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
-    sys.exit(bool(failed))
+    main()

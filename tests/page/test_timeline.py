@@ -1,17 +1,17 @@
 #!/usr/bin/env python3
 """The page of `dlab check --html`, in a real browser."""
 import json
-import os
 import pathlib
 import subprocess
 import sys
 import tempfile
 import unittest
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import DLAB, main
 import histories
 from browser import Browser, installed
 
-DLAB = pathlib.Path(__file__).resolve().parents[2] / os.environ.get("BUILD", "build") / "dlab"
 # Draws a frame, and returns each text on the canvas with its place in the window.
 DRAWN = """new Promise(done => {
   const texts = [], pen = CanvasRenderingContext2D.prototype, fillText = pen.fillText;
@@ -138,7 +138,4 @@ class Timeline(unittest.TestCase):
 
 
 if __name__ == "__main__":
-    result = unittest.main(argv=sys.argv[:1], exit=False).result
-    failed, skipped = len(result.failures) + len(result.errors), len(result.skipped)
-    print(f"{result.testsRun - failed - skipped} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))
-    sys.exit(bool(failed))
+    main()

@@ -6,14 +6,16 @@ grades a compiled submission to the end.
 usage: languages.py [TEST...]
 """
 import json
-import os
+import pathlib
 import re
 import shutil
+import sys
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import ROOT, SOAK, main
 import workspace  # first, because it sets PATH
 import starters
 
-SOAK = bool(os.environ.get("DLAB_SOAK"))
 QUICK_TESTS = {"echo": ["--seed", "1", "-t", "garbage"], "broadcast": ["--seed", "1", "-t", "garbage", "-t", "storm"]}
 
 
@@ -29,7 +31,7 @@ class Language:
         self.entries = json.loads((self.work / "dlab.json").read_text())["labs"]
 
     def solve(self, lab):
-        shutil.copytree(starters.ROOT / "solutions" / lab / self.name, self.work / lab, dirs_exist_ok=True)
+        shutil.copytree(ROOT / "solutions" / lab / self.name, self.work / lab, dirs_exist_ok=True)
 
     def inferred_entry(self):
         return self.entries["echo"]
@@ -40,25 +42,25 @@ class Language:
         for lab in self.labs if SOAK else ["kafka"]:
             if self.labs[lab]["calls"]:
                 self.check_validation(self.work, lab, command_of(lab))
-        self.dlab(self.work, "test", "sockets", "-t", "one-line", "--fabric", "sim", "--json", "sockets.json", "--",
+        self.dlab("test", "sockets", "-t", "one-line", "--fabric", "sim", "--json", "sockets.json", "--",
                   *command_of("sockets"), status=1)
         run = json.loads((self.work / "sockets.json").read_text())["tests"][0]["runs"][0]
         self.assertFalse(run["start_failed"], run)
-        everything = {path.parent.name: [] for path in sorted(starters.ROOT.glob(f"solutions/*/{self.name}"))}
+        everything = {path.parent.name: [] for path in sorted(ROOT.glob(f"solutions/*/{self.name}"))}
         for lab, tests in (everything if SOAK else QUICK_TESTS).items():
             self.solve(lab)
-            self.dlab(self.work, "test", lab, "-j", "1", *tests)
+            self.dlab("test", lab, "-j", "1", *tests)
 
     def test_grading_a_single_file(self):
         """The grader adds dlab.json, the SDK and the makefile."""
-        shutil.copytree(starters.ROOT / "solutions/echo" / self.name, self.folder / "ada")
+        shutil.copytree(ROOT / "solutions/echo" / self.name, self.folder / "ada")
         grade = ["grade", "--labs", "echo", "--seeds", "1", "--storms", "7", "-o", "grades", "--box", "none",
                  "--single", "ada"]
-        repairs = self.dlab(self.folder, *grade, "--dry-run")
+        repairs = self.dlab(*grade, "--dry-run", cwd=self.folder)
         self.assertIn(json.dumps(self.inferred_entry(), separators=(",", ":")), repairs)
         self.assertIn(f"added the starter's {self.sdk}", repairs)
         if SOAK or "build" not in self.entries["echo"]:
-            self.dlab(self.folder, *grade)
+            self.dlab(*grade, cwd=self.folder)
             self.assertRegex((self.folder / "grades/grades.csv").read_text(), r"ada.*\b100\b")
 
 
@@ -76,13 +78,14 @@ class Java(Language, starters.StarterCase):
 
     def solve(self, lab):
         package = lab.replace("-", "_")
-        shutil.copy(starters.ROOT / "solutions" / lab / "java/Main.java", self.work / "src/main/java" / package)
+        shutil.copy(ROOT / "solutions" / lab / "java/Main.java", self.work / "src/main/java" / package)
 
     def test_grading_ignores_submitted_classes(self):
         (self.work / "bin/java/echo").mkdir(parents=True)
         for name in ("Main", "Dlab"):
             (self.work / f"bin/java/echo/{name}.class").write_text("stale")
-        repairs = self.dlab(self.folder, "grade", "--labs", "echo", "--box", "none", "--dry-run", "--single", "java")
+        repairs = self.dlab("grade", "--labs", "echo", "--box", "none", "--dry-run", "--single", "java",
+                            cwd=self.folder)
         self.assertEqual(re.findall(r"removed the prebuilt (\S+),", repairs), ["bin/java/echo/Main.class"])
 
     def compile_all(self):
@@ -94,7 +97,7 @@ class Rust(Language, starters.StarterCase):
     name, sdk = "rust", "dlab.rs"
 
     def solve(self, lab):
-        shutil.copy(starters.ROOT / "solutions" / lab / "rust/main.rs", self.work / lab / "src")
+        shutil.copy(ROOT / "solutions" / lab / "rust/main.rs", self.work / lab / "src")
 
     def inferred_entry(self):
         return {"run": ["bin/echo"], "build": ["make", "-s", "-f", "rust.mk", "bin/echo"]}
@@ -111,4 +114,4 @@ class Rust(Language, starters.StarterCase):
         return lambda lab: self.command(self.work, lab)
 
 
-starters.main()
+main()

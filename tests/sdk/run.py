@@ -3,7 +3,7 @@
 
 A node's stdout is a sequenced-packet socket here: one write is one packet, so a test sees how many writes there
 were. With --more it tests the SDKs in JavaScript, Java and Rust instead.
-usage: run.py [-v] [--more] [TEST...]; ends with a line `N passed, N failed`."""
+usage: run.py [--more] [TEST...]; ends with a line `N passed, N failed`."""
 import json
 import os
 import pathlib
@@ -16,10 +16,11 @@ import tempfile
 import time
 import unittest
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import ROOT, Runner, tally
 import workspace
 
 HERE = pathlib.Path(__file__).resolve().parent
-ROOT = HERE.parent.parent
 LIMIT_S = 20
 DONE = {"dest": "dlab", "body": {"type": "done"}}
 COMMANDS = {}
@@ -592,8 +593,7 @@ def main():
     folder = tempfile.mkdtemp(prefix="dlab-sdk-")
     try:
         for name, why in (build_more if "--more" in sys.argv[1:] else build)(folder):
-            print(f"skipped: {name}: {why}")
-        verbose = "-v" in sys.argv[1:]
+            tally.skip(name, why)
         wanted = [a for a in sys.argv[1:] if not a.startswith("-")]
         loader, suite = unittest.TestLoader(), unittest.TestSuite()
         for language in COMMANDS:
@@ -602,13 +602,10 @@ def main():
         suite.addTests(loader.loadTestsFromTestCase(SameBytes))
         if wanted:
             suite = unittest.TestSuite(t for t in suite if any(w in t.id() for w in wanted))
-        result = unittest.TextTestRunner(stream=sys.stdout, verbosity=2 if verbose else 1).run(suite)
+        Runner().run(suite)
     finally:
         shutil.rmtree(folder)
-    failed = len({str(test) for test, _ in result.failures + result.errors})
-    print(f"{result.testsRun - failed} passed, {failed} failed")
-    return 1 if failed or not result.testsRun else 0
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

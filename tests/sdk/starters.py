@@ -3,12 +3,12 @@ import json
 import os
 import re
 import subprocess
-import tempfile
-import unittest
+import sys
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+from harness import ROOT, Case, run
+
 ENV = {**os.environ, "DLAB_HOME": str(ROOT), "DLAB_NO_SHRINK": "1", "PAGER": "", "GOPROXY": "off", "CFLAGS": "-O0"}
 SAMPLES = {"int": 1, "text": "n1", "bool": True, "any": 7}
 # The lesson lets people type requests without these fields.
@@ -35,24 +35,18 @@ def requests(lab):
                 yield {**valid, key: 1.5}, True
 
 
-class StarterCase(unittest.TestCase):
+class StarterCase(Case):
+    env = ENV
+
     def setUp(self):
-        folder = tempfile.TemporaryDirectory()
-        self.addCleanup(folder.cleanup)
-        self.folder = Path(folder.name)
-        self.labs = {lab["id"]: lab for lab in json.loads(self.dlab(self.folder, "list", "--json"))["labs"]}
+        super().setUp()
+        self.labs = {lab["id"]: lab for lab in json.loads(self.dlab("list", "--json", cwd=self.folder))["labs"]}
 
     def call(self, cwd, *words, status=0):
-        done = subprocess.run(words, cwd=cwd, env=ENV, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE,
-                              stderr=subprocess.STDOUT, encoding="utf-8")
-        self.assertEqual(done.returncode, status, done.stdout)
-        return done.stdout
-
-    def dlab(self, cwd, *words, status=0):
-        return self.call(cwd, DLAB, *words, status=status)
+        return run(*words, status=status, cwd=cwd, env=ENV, stderr=self.stderr)
 
     def new(self, language):
-        self.dlab(self.folder, "new", language, "--lang", language)
+        self.dlab("new", language, "--lang", language, cwd=self.folder)
         return self.folder / language
 
     def command(self, work, lab):
@@ -72,10 +66,3 @@ class StarterCase(unittest.TestCase):
                 reply = json.loads(node.stdout.readline())["body"]
                 self.assertEqual((reply["in_reply_to"], reply.get("code") == 12), (number, malformed), (lab, body))
                 self.assertNotEqual(reply.get("code"), 10, (lab, body))
-
-
-def main():
-    result = unittest.main(exit=False, verbosity=2).result
-    failed = len({str(test) for test, _ in result.failures + result.errors})
-    print(f"{result.testsRun - failed - len(result.skipped)} passed, {failed} failed, {len(result.skipped)} skipped")
-    raise SystemExit(bool(failed))

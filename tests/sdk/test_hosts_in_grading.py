@@ -2,14 +2,17 @@
 """Hosts under --box: their traces equal those of cold starts, and memory that a node keeps in one earns no points."""
 import json
 import os
+import pathlib
 import shutil
 import subprocess
+import sys
 import unittest
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import DLAB, ROOT, SOAK, main
 import workspace  # first, because it sets PATH
 import starters
 
-SOAK = bool(os.environ.get("DLAB_SOAK"))
 COLD_STORMS = 5
 HOSTED_STORMS = 12 if SOAK else 2
 # Root needs this capability to create a sandbox. Without it, nodes run as separate users.
@@ -46,7 +49,7 @@ class HostsInGrading(starters.StarterCase):
 
     def storms(self, first, count, *wrapper):
         """The runs of the report. Sets self.warnings."""
-        done = subprocess.run([*wrapper, starters.DLAB, "test", "unique-ids", "-t", "storm", "--box", "-j", "1",
+        done = subprocess.run([*wrapper, DLAB, "test", "unique-ids", "-t", "storm", "--box", "-j", "1",
                                "--seed", str(first), "--seeds", str(count), "--first-failure", "--json", "-"],
                               cwd=self.work, env=starters.ENV, capture_output=True, text=True, timeout=600)
         self.warnings = done.stderr
@@ -57,7 +60,7 @@ class HostsInGrading(starters.StarterCase):
 
     def check_traces(self, *wrapper):
         fast = self.storms(1, COLD_STORMS + HOSTED_STORMS, *wrapper)
-        if "another user" in self.warnings and not all(up.stat().st_mode & 1 for up in starters.DLAB.parents):
+        if "another user" in self.warnings and not all(up.stat().st_mode & 1 for up in DLAB.parents):
             self.skipTest("other users cannot read the host's files")
         cold = self.storms(1 + COLD_STORMS, HOSTED_STORMS, *wrapper, "env", "DLAB_REUSE=0")
         self.assertEqual([f"{run['verdict']} {run['starts']['method']}" for run in fast + cold],
@@ -78,7 +81,7 @@ class HostsInGrading(starters.StarterCase):
     @unittest.skipUnless(SOAK, "only in make soak")
     def test_java(self):
         self.prepare("java")
-        shutil.copy(starters.ROOT / "solutions/unique-ids/java/Main.java", self.work / "src/main/java/unique_ids")
+        shutil.copy(ROOT / "solutions/unique-ids/java/Main.java", self.work / "src/main/java/unique_ids")
         self.check_traces()
 
     def test_a_node_that_relies_on_kept_memory_fails(self):
@@ -88,4 +91,4 @@ class HostsInGrading(starters.StarterCase):
         self.assertIn("unique", last["rule"].lower())
 
 
-starters.main()
+main()

@@ -2,37 +2,41 @@
 """Java workspaces: both layouts, records, futures and JVM reuse. Only DLAB_SOAK=1 runs the tests that compile."""
 import json
 import os
+import pathlib
 import shutil
 import subprocess
+import sys
 import unittest
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import DLAB, ROOT, SOAK, main
 import workspace  # first, because it sets PATH
 import starters
 
-compiles = unittest.skipUnless(os.environ.get("DLAB_SOAK") and "java" in workspace.installed(),
+compiles = unittest.skipUnless(SOAK and "java" in workspace.installed(),
                                "needs DLAB_SOAK=1 and a JDK")
 GRADE = ["grade", "--labs", "raft-kv", "--box", "none", "--dry-run", "--single"]
 
 
 class JavaProject(starters.StarterCase):
     def flat_workspace(self):
-        shutil.unpack_archive(starters.ROOT / "tests/compat/releases/e03e90db-java.tar.xz", self.folder)
+        shutil.unpack_archive(ROOT / "tests/compat/releases/e03e90db-java.tar.xz", self.folder)
         return self.folder / "java"
 
     def test_layout(self):
-        self.dlab(self.folder, "new", "java", "--lang", "java", "--main-path")
+        self.dlab("new", "java", "--lang", "java", "--main-path", cwd=self.folder)
         work = self.folder / "java"
         main = work / "src/main/java/raft_kv/Main.java"
         self.assertIn("\npackage raft_kv;\n", main.read_text())
-        self.assertIn("src/main/java/", self.dlab(work, "next"))
+        self.assertIn("src/main/java/", self.dlab("next", cwd=work))
         main.write_text("mine")
-        self.dlab(work, "reset", "raft-kv")
+        self.dlab("reset", "raft-kv", cwd=work)
         self.assertEqual((work / "raft-kv.old/Main.java").read_text(), "mine")
-        self.dlab(work, "new", "--add", ".")
+        self.dlab("new", "--add", ".", cwd=work)
         self.assertEqual(len(list(work.glob("src/main/java/*/Main.java"))), len(self.labs))
         shutil.rmtree(work / "src/main/java/dlab")
         (work / "dlab.json").unlink()
-        repairs = self.dlab(self.folder, *GRADE, "java")
+        repairs = self.dlab(*GRADE, "java", cwd=self.folder)
         self.assertIn("raft_kv.Main", repairs)
         self.assertIn("added the starter's Dlab.java", repairs)
         self.assertNotIn("moved", repairs)
@@ -40,16 +44,16 @@ class JavaProject(starters.StarterCase):
     def test_a_flat_workspace_keeps_its_layout(self):
         work = self.flat_workspace()
         (work / "Dlab.java").unlink()
-        self.dlab(work, "new", "--add", ".")
+        self.dlab("new", "--add", ".", cwd=work)
         self.assertFalse((work / "src").exists())
         for path in work.rglob("*.java"):
             self.assertNotRegex(path.read_text(), r"(?m)^(package|import dlab)|\n\n\n", path)
-        self.assertIn('"bin/java/raft-kv","Main"', self.dlab(self.folder, *GRADE, "java/raft-kv"))
+        self.assertIn('"bin/java/raft-kv","Main"', self.dlab(*GRADE, "java/raft-kv", cwd=self.folder))
 
     @compiles
     def test_a_flat_workspace_builds_with_its_old_sdk(self):
         work = self.flat_workspace()
-        self.dlab(work, "new", "--add", ".")
+        self.dlab("new", "--add", ".", cwd=work)
         self.check_validation(work, "kafka", self.command(work, "kafka"))
 
     @compiles
@@ -120,7 +124,7 @@ class JavaProject(starters.StarterCase):
         """The hashes of the runs, which must pass, and the reasons for which a host gave up."""
         log = self.folder / "host.log"
         log.write_text("")
-        done = subprocess.run([starters.DLAB, "test", "-j", "1", "--json", "-", *words], cwd=self.work, text=True,
+        done = subprocess.run([DLAB, "test", "-j", "1", "--json", "-", *words], cwd=self.work, text=True,
                               env={**starters.ENV, "DLAB_HOST_LOG": str(log), **env}, capture_output=True)
         self.assertEqual(done.returncode, 0, done.stdout + done.stderr)
         return [run["hash"] for test in json.loads(done.stdout)["tests"] for run in test["runs"]], log.read_text()
@@ -128,7 +132,7 @@ class JavaProject(starters.StarterCase):
     def check_reuse(self):
         words = ["unique-ids", "-t", "storm", "--seeds", "4"]
         self.assertEqual(self.play(*words), self.play(*words, DLAB_REUSE="0"))
-        self.assertIn('"method": "host"', self.dlab(self.work, "test", "-j", "1", "--json", "-", *words))
+        self.assertIn('"method": "host"', self.dlab("test", "-j", "1", "--json", "-", *words))
 
     def check_fallbacks(self):
         for name, reason in dict(Stateless="^$", Counter="^$", Property="uses java.lang.System.setProperty",
@@ -139,4 +143,4 @@ class JavaProject(starters.StarterCase):
             self.assertEqual(hashes, self.play(*words, DLAB_REUSE="0")[0], name)
 
 
-starters.main()
+main()

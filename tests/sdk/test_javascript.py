@@ -4,16 +4,18 @@
 usage: test_javascript.py [TEST...]
 """
 import json
-import os
+import pathlib
 import shutil
 import subprocess
+import sys
 import unittest
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import DLAB, ROOT, SOAK, main, soak_only
 import workspace  # first, because it sets PATH
 import starters
 
-SOAK = bool(os.environ.get("DLAB_SOAK"))
-SDK = starters.ROOT / "core/sdk"
+SDK = ROOT / "core/sdk"
 INIT = {"type": "init", "msg_id": 1, "node_id": "n1", "node_ids": ["n1"]}
 NODE = """const node = new dlab.Node();
 node.on("echo", async (msg) => { %s; node.reply(msg, { type: "echo_ok", echo: msg.body.echo }); });
@@ -35,7 +37,7 @@ class Case(starters.StarterCase):
     def use_commonjs(self):
         (self.work / "package.json").write_text('{ "private": true, "type": "commonjs" }\n')
         (self.work / "dlab.js").unlink()
-        self.dlab(self.work, "new", "--add", ".")
+        self.dlab("new", "--add", ".")
 
     def write(self, text, name="echo.js"):
         (self.work / "echo" / name).write_text(text)
@@ -44,10 +46,10 @@ class Case(starters.StarterCase):
 class Idioms(Case):
     def notes(self, *types, wait=200):
         shutil.copy(workspace.HERE / "javascript/idioms.js", self.work / "echo/echo.js")
-        subprocess.run([starters.DLAB, "run", "-n", "1", "--fabric", "sim", "--seed", "1", "echo"], cwd=self.work,
+        subprocess.run([DLAB, "run", "-n", "1", "--fabric", "sim", "--seed", "1", "echo"], cwd=self.work,
                        env=starters.ENV, input="".join(f"n1 {name}\ngo {wait}\n" for name in types), text=True,
                        check=True, stdout=subprocess.DEVNULL)
-        events = map(json.loads, self.dlab(self.work, "replay", "--json").splitlines())
+        events = map(json.loads, self.dlab("replay", "--json").splitlines())
         return {e["type"][:-3]: e["body"].get("notes") for e in events if e["kind"] == "reply"}
 
     def test_in_lockstep(self):
@@ -75,10 +77,10 @@ class Idioms(Case):
     def test_the_verdict_names_what_cannot_work(self):
         self.use_commonjs()
         self.write('const { setTimeout } = require("timers/promises");\n' + REQUIRE + NODE % "await setTimeout(5)")
-        self.assertIn("dlab.js first", " ".join(self.dlab(self.work, "test", "echo", "-t", "one", status=1).split()))
-        shutil.copy(starters.ROOT / "tests/compat/dlab_0.3.0.cjs", self.work / "dlab.js")
+        self.assertIn("dlab.js first", " ".join(self.dlab("test", "echo", "-t", "one", status=1).split()))
+        shutil.copy(ROOT / "tests/compat/dlab_0.3.0.cjs", self.work / "dlab.js")
         self.write(REQUIRE + NODE % "await new Promise((done) => setTimeout(done, 60000))")
-        verdict = " ".join(self.dlab(self.work, "test", "echo", "-t", "one", status=1).split())
+        verdict = " ".join(self.dlab("test", "echo", "-t", "one", status=1).split())
         self.assertIn("your program uses setTimeout", verdict)
         self.assertNotIn("flush stdout", verdict)
 
@@ -88,9 +90,9 @@ class CommonJs(Case):
         self.use_commonjs()
         (self.work / "package.json").unlink()
         shutil.rmtree(self.work / "raft")
-        self.dlab(self.work, "new", "--add", ".")
+        self.dlab("new", "--add", ".")
         self.assertEqual(json.loads((self.work / "package.json").read_text())["type"], "commonjs")
-        self.dlab(self.work, "reset", "kafka")
+        self.dlab("reset", "kafka")
         for lab in ("raft", "kafka"):
             self.assertIn('"use strict";\n\n' + REQUIRE, (self.work / lab / f"{lab}.js").read_text())
         self.check_validation(self.work, "kafka", ["node", "kafka/kafka.js"])
@@ -99,11 +101,11 @@ class CommonJs(Case):
         for student, head in (("ada", IMPORT), ("bob", REQUIRE)):
             (self.folder / "class" / student).mkdir(parents=True)
             (self.folder / "class" / student / "echo.js").write_text(
-                head + (starters.ROOT / "solutions/echo/javascript/echo.js").read_text().replace(IMPORT, ""))
+                head + (ROOT / "solutions/echo/javascript/echo.js").read_text().replace(IMPORT, ""))
         grade = ["grade", "--labs", "echo", "--seeds", "1", "--storms", "7", "-o", "grades", "--box", "none", "class"]
-        self.assertEqual(self.dlab(self.folder, *grade, "--dry-run").count("added the starter's package.json"), 1)
+        self.assertEqual(self.dlab(*grade, "--dry-run", cwd=self.folder).count("added the starter's package.json"), 1)
         if SOAK:
-            self.dlab(self.folder, *grade)
+            self.dlab(*grade, cwd=self.folder)
             self.assertRegex((self.folder / "grades/grades.csv").read_text(), r"ada.*\b100\b.*\nbob.*\b100\b")
 
 
@@ -162,11 +164,11 @@ class Host(Case):
         """Also returns the number of processes that the nodes ran in."""
         shutil.rmtree(self.work / ".dlab", ignore_errors=True)
         (self.work / "pids").write_text("")
-        self.call(self.work, "env", f"DLAB_REUSE={reuse}", starters.DLAB, "test", lab, "-t", test,
+        self.call(self.work, "env", f"DLAB_REUSE={reuse}", DLAB, "test", lab, "-t", test,
                   "--seeds", str(seeds), "-j", "1", "--keep")
         runs = sorted(self.work.glob(".dlab/runs/*.db"))
         self.assertEqual(len(runs), seeds)
-        events = "".join(self.dlab(self.work, "replay", "--json", run) for run in runs).splitlines()
+        events = "".join(self.dlab("replay", "--json", run) for run in runs).splitlines()
         return events, len(set((self.work / "pids").read_text().split()))
 
     def check_traces(self, source, lab, test, seeds):
@@ -182,21 +184,21 @@ class Host(Case):
                           "echo", "one", 3)
 
     def test_the_coarse_clock_too(self):
-        source = (starters.ROOT / "solutions/unique-ids/javascript/unique-ids.js").read_text()
+        source = (ROOT / "solutions/unique-ids/javascript/unique-ids.js").read_text()
         self.check_traces(source + 'import fs from "fs";', "unique-ids", "storm", 12 if SOAK else 2)
 
     def test_a_fallback_says_why(self):
         (self.work / "echo/echo.js").write_text(IMPORT + 'import "node:net";' + NODE % "")
-        said = self.dlab(self.work, "test", "echo", "-t", "one", "--seeds", "4", "-j", "1", "-v")
+        said = self.dlab("test", "echo", "-t", "one", "--seeds", "4", "-j", "1", "-v")
         self.assertIn("runtime cannot be reused: it loads node:net", said)
 
-    @unittest.skipUnless(SOAK, "only in make soak")
+    @soak_only
     def test_storms_too_and_an_old_sdk(self):
-        source = (starters.ROOT / "solutions/broadcast/javascript/broadcast.js").read_text()
+        source = (ROOT / "solutions/broadcast/javascript/broadcast.js").read_text()
         self.check_traces(source + 'import fs from "fs";', "broadcast", "storm", 7)
         (self.work / "package.json").unlink()
-        shutil.copy(starters.ROOT / "tests/compat/dlab_0.3.0.cjs", self.work / "dlab.js")
+        shutil.copy(ROOT / "tests/compat/dlab_0.3.0.cjs", self.work / "dlab.js")
         self.check_traces(source.replace(IMPORT, REQUIRE) + 'const fs = require("fs");', "broadcast", "storm", 7)
 
 
-starters.main()
+main()

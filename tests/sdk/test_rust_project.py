@@ -10,14 +10,17 @@ import json
 import os
 import re
 import shutil
+import sys
 import unittest
 from pathlib import Path
 
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+from harness import ROOT, SOAK, main
 import workspace  # first, because it sets PATH
 import starters
 
-slow = unittest.skipUnless(os.environ.get("DLAB_SOAK"), "it runs only with DLAB_SOAK")
-ECHO = starters.ROOT / "solutions/echo/rust/main.rs"
+slow = unittest.skipUnless(SOAK, "it runs only with DLAB_SOAK")
+ECHO = ROOT / "solutions/echo/rust/main.rs"
 GRADE = ["grade", "--labs", "echo", "--seeds", "1", "--storms", "7", "-j", "1", "--single"]
 CHECK_ALL = ["check", "-q", "--offline", "--workspace", "-j", "1"]
 
@@ -31,7 +34,7 @@ def edit(path, old, new):
 class Project(starters.StarterCase):
     def setUp(self):
         super().setUp()
-        self.dlab(self.folder, "new", "work", "--lang", "rust", "--main-path")
+        self.dlab("new", "work", "--lang", "rust", "--main-path", cwd=self.folder)
         self.work = self.folder / "work"
 
     def members(self):
@@ -43,7 +46,7 @@ class Project(starters.StarterCase):
 
     def use_old_workspace(self):
         """As commit e03e90db made it, with a solved echo and no other lab."""
-        self.call(self.folder, "tar", "xf", starters.ROOT / "tests/compat/releases/e03e90db-rust.tar.xz")
+        self.call(self.folder, "tar", "xf", ROOT / "tests/compat/releases/e03e90db-rust.tar.xz")
         self.work = self.folder / "workspace"
 
     def submit(self, name, files):
@@ -53,10 +56,10 @@ class Project(starters.StarterCase):
         return name
 
     def repairs(self, name, status=0):
-        return self.dlab(self.folder, *GRADE, name, "--box", "none", "--dry-run", status=status)
+        return self.dlab(*GRADE, name, "--box", "none", "--dry-run", cwd=self.folder, status=status)
 
     def expect_full_points(self, name):
-        output = self.dlab(self.folder, *GRADE, name, "-o", f"grades-{name}")
+        output = self.dlab(*GRADE, name, "-o", f"grades-{name}", cwd=self.folder)
         self.assertRegex((self.folder / f"grades-{name}/grades.csv").read_text(), rf'"{name}",100,', output)
 
     def test_conversions_and_hashes(self):
@@ -68,9 +71,9 @@ class Project(starters.StarterCase):
 
     @slow
     def test_a_lab_with_persistence(self):
-        self.dlab(self.work, "next", "paxos")
+        self.dlab("next", "paxos")
         shutil.copy(workspace.HERE / "rust_paxos.rs", self.work / "paxos/src/main.rs")
-        self.dlab(self.work, "test", "paxos", "-j", "1", "-t", "acceptor", "-t", "decree", "-t", "duel")
+        self.dlab("test", "paxos", "-j", "1", "-t", "acceptor", "-t", "decree", "-t", "duel")
         output = self.call(self.work, "sh", "-c", 'echo "$0" | target/debug/paxos',
                            '{"src":"c1","body":{"type":"prepare","msg_id":1,"ballot":1}}')
         self.assertIn('"code":12,"in_reply_to":1,"text":"slot: missing"', output)
@@ -78,11 +81,11 @@ class Project(starters.StarterCase):
     def test_members_follow_the_folders(self):
         self.assertEqual(self.members(), self.entries().keys())
         shutil.rmtree(self.work / "raft")
-        self.dlab(self.work, "next", "paxos")
-        self.dlab(self.work, "reset", "echo")
+        self.dlab("next", "paxos")
+        self.dlab("reset", "echo")
         self.assertEqual(self.members(), self.entries().keys() - {"raft"})
         (self.work / "Cargo.toml").unlink()
-        self.dlab(self.work, "new", "--add", ".", "--main-path")
+        self.dlab("new", "--add", ".", "--main-path")
         self.assertEqual(self.members(), self.entries().keys())
 
     def test_an_edited_list_of_members(self):
@@ -92,24 +95,24 @@ class Project(starters.StarterCase):
                                   ('["gone", "ra*"]', {"raft", "raft-kv"}),
                                   ('[ # "x", ]\r\n"echo", # a\r\n"gone" # b,\r\n]', {"echo"})):
             manifest.write_text(f"{head}members={members}\n")
-            self.dlab(self.work, "next", "paxos")
+            self.dlab("next", "paxos")
             self.assertEqual(self.members(), {"paxos", *expected}, manifest.read_text())
         manifest.write_text(broken := f'{head}members = ["echo')
-        self.dlab(self.work, "next", "paxos")
+        self.dlab("next", "paxos")
         self.assertEqual(manifest.read_text(), broken)
 
     def test_a_program_without_a_package(self):
         (self.work / "paxos").mkdir()
         shutil.copy(ECHO, self.work / "paxos")
-        self.dlab(self.work, "next", "paxos")
+        self.dlab("next", "paxos")
         self.assertIn("paxos", self.members())
 
     def test_old_workspaces_keep_their_layout(self):
         self.use_old_workspace()
-        self.dlab(self.work, "next", "raft")
-        self.dlab(self.work, "reset", "raft")
+        self.dlab("next", "raft")
+        self.dlab("reset", "raft")
         (self.work / "rust.mk").unlink()
-        self.dlab(self.work, "new", "--add", ".")
+        self.dlab("new", "--add", ".")
         self.assertTrue(all("rust.mk" in entry["build"] for entry in self.entries().values()))
         self.assertIn("on_election_timeout", (self.work / "raft/main.rs").read_text())
         self.assertEqual([path.name for path in self.work.rglob("*") if path.suffix in (".mk", ".toml")], ["rust.mk"])
@@ -139,17 +142,17 @@ class Project(starters.StarterCase):
     def test_old_sdk_copy(self):
         self.use_old_workspace()
         self.expect_full_points("workspace")
-        self.dlab(self.work, "test", "echo", "--seed", "1", "-j", "1")
-        self.dlab(self.work, "next", "raft")
+        self.dlab("test", "echo", "--seed", "1", "-j", "1")
+        self.dlab("next", "raft")
         self.command(self.work, "raft")
         (self.work / "dlab.rs").unlink()  # an upgrade that keeps dlab_json.rs and rust.mk
-        self.dlab(self.work, "new", "--add", ".")
+        self.dlab("new", "--add", ".")
         shutil.copy(workspace.HERE / "rust_convert.rs", self.work / "echo/main.rs")
         self.call(self.work, *self.command(self.work, "echo"))
 
     @slow
     def test_no_warnings_in_either_edition(self):
-        self.dlab(self.work, "new", "--add", ".")
+        self.dlab("new", "--add", ".")
         shutil.copy(workspace.HERE / "rust_convert.rs", self.work / "cap/src/main.rs")
         self.assertEqual(self.call(self.work, "cargo", *CHECK_ALL), "")
         compilers = (Path(folder, "rustc") for folder in os.get_exec_path() if Path(folder, "rustc").exists())
@@ -165,4 +168,4 @@ class Project(starters.StarterCase):
         self.call(self.work, "env", f"RUSTDOC={new[0].with_name('rustdoc')}", *cargo, "test", "-q", "--doc")
 
 
-starters.main()
+main()

@@ -1,9 +1,13 @@
 #!/usr/bin/env python3
 """Starters in Python, C and Go validate requests, also in a workspace with the SDK of an earlier release."""
 import json
+import pathlib
 import shutil
 import subprocess
+import sys
 
+sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
+from harness import ROOT, main
 import starters
 
 
@@ -24,7 +28,7 @@ class Validation(starters.StarterCase):
             self.assertNotRegex("\n".join(code), r'"lock"|\block:', "the reply's key is optional")
             self.assertIn('"lock"', text)
             self.assertEqual("startTs =" in text, language in ("java", "javascript"), language)
-            has_page = (starters.ROOT / f"stages/manual/{language}.md").exists()
+            has_page = (ROOT / f"stages/manual/{language}.md").exists()
             self.assertEqual(f"`dlab guide {language}`" in text, has_page, language)
 
     def test_threads(self):
@@ -42,7 +46,7 @@ class Validation(starters.StarterCase):
 
     def check_old_workspaces(self, language, sdk):
         for release, words in (("0.1.0", ["next", "kafka"]), ("0.2.0", ["reset", "kafka"])):
-            shutil.unpack_archive(starters.ROOT / f"tests/compat/releases/{release}.tar.xz", self.folder / release)
+            shutil.unpack_archive(ROOT / f"tests/compat/releases/{release}.tar.xz", self.folder / release)
             work = self.folder / release / language
             before = (work / sdk).read_bytes()
             if words[0] == "reset":  # it restores a lab that dlab.json already lists
@@ -50,7 +54,7 @@ class Validation(starters.StarterCase):
                 config["labs"]["kafka"] = json.loads((self.folder / "0.1.0" / language / "dlab.json").read_text())[
                     "labs"]["kafka"]
                 (work / "dlab.json").write_text(json.dumps(config))
-            self.dlab(work, *words)
+            self.dlab(*words, cwd=work)
             self.check_validation(work, "kafka", self.command(work, "kafka"))
             self.assertEqual((work / sdk).read_bytes(), before)
 
@@ -65,4 +69,4 @@ class Validation(starters.StarterCase):
         self.check_old_workspaces("go", "dlab.go")
 
 
-starters.main()
+main()

@@ -138,7 +138,7 @@ def broken():
 
 def main():
     problems = [f"{path.relative_to(ROOT)}:{number}: {what}" for path, number, what in [*broken(), *long_lines()]]
-    print("\n".join([*problems, "layers: " + (f"{len(problems)} broken" if problems else "as they should be")]))
+    print("\n".join([*problems, f"{int(not problems)} passed, {len(problems)} failed"]))
     return 1 if problems else 0
 
 

@@ -16,6 +16,8 @@
 
 #include <cmocka.h>
 
+#include "skip.h"
+
 #define LIMIT_MS 5000
 #define MAX_LINE 60000
 /* Literals are const; posix_spawn's lists, by history, are not. */
@@ -216,7 +218,7 @@ static void test_what_does_not_start_says_why(void **state)
 {
 	(void)state;
 	if (under_valgrind())
-		skip();
+		SKIP_BECAUSE("it cannot run under valgrind");
 	write_file("plain", "echo hello\n", 0644);
 	write_file("nobang", "echo hello\n", 0755);
 	write_file("lost", "#!/no/such/interpreter\n", 0755);

@@ -12,6 +12,8 @@
 
 #include <cmocka.h>
 
+#include "skip.h"
+
 #include "docker_api.h"
 #include "docker_where.h"
 #include "files.h"
@@ -247,7 +249,7 @@ static void test_no_permission(void **state)
 	waitpid(pid, &status, 0);
 	stop_engine(&n);
 	if (WEXITSTATUS(status) == 77)
-		skip();
+		SKIP_BECAUSE("it cannot switch to another user");
 	assert_int_equal(status, 0);
 }
 

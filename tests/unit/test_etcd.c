@@ -9,6 +9,8 @@
 
 #include <cmocka.h>
 
+#include "skip.h"
+
 #include "base64.h"
 #include "etcd_cluster.h"
 #include "etcd_gateway.h"
@@ -118,7 +120,7 @@ static struct fixture *real_members(void **state)
 {
 	struct fixture *f = *state;
 	if (!f->cluster)
-		skip();
+		SKIP_BECAUSE("etcd is not installed");
 	for (int member = 0; member < ETCD_MEMBERS; member++)
 		await_range(f, member, "{'key':<a>}", "revision", true);
 	return f;

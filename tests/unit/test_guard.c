@@ -20,6 +20,8 @@
 
 #include <cmocka.h>
 
+#include "skip.h"
+
 #define LIMIT_MS 10000
 #define GUARD_LIMIT_MS 2000
 #define PATH_ENTRY "PATH=/usr/local/bin:/usr/bin:/bin"
@@ -532,7 +534,7 @@ static void guard_remembers_the_living(const char *marker)
 	static void test_##body(void **state) \
 	{ \
 		if (under_valgrind() && *state) \
-			skip(); \
+			SKIP_BECAUSE("it cannot run under valgrind"); \
 		in_harness(body); \
 	}
 

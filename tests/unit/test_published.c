@@ -14,6 +14,8 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
+#include "skip.h"
+
 #include "check.h"
 #include "check_kafka.h"
 #include "check_linear.h"
@@ -486,7 +488,7 @@ static void published_histories(void **state)
 	char line[256], run[64], valid[64];
 	FILE *in = open_verdicts(root);
 	if (!in)
-		skip();
+		SKIP_BECAUSE("DLAB_HISTORIES names no histories");
 	while (fgets(line, sizeof line, in))
 		if (sscanf(line, "%63[^\t]\t%63[^\t\n]", run, valid) == 2 && strchr(run, '/')) {
 			compare(root, run, valid);

@@ -32,6 +32,12 @@ struct making {
 	int64_t now;
 };
 
+/* Without DLAB_HOME, the screens would show the lessons of an installed dlab. */
+static void hide_lessons(void)
+{
+	setenv("DLAB_HOME", "/nonexistent", 1);
+}
+
 static void add(struct making *m, int kind, int src, int dst, struct slice text, int64_t arg)
 {
 	m->now += 5 * NS_PER_MS;
@@ -278,7 +284,7 @@ static void test_scenes_fit(void **state)
 	grid_init(&g, 80, 24, false);
 	setenv("DLAB_HOME", DLAB_TESTS "/..", 1);
 	demo_list_open(&demos);
-	unsetenv("DLAB_HOME");
+	hide_lessons();
 	assert_string_equal(demos.problem.text, "");
 	assert_true(demos.n > 0);
 	for (struct scenario **d = demos.demo; d < demos.demo + demos.n; d++)
@@ -574,7 +580,7 @@ static void test_mouse(void **state)
 	setenv("DLAB_HOME", DLAB_TESTS "/..", 1);
 	assert_true(click(d, "exactly-once"));
 	assert_int_equal(d->view, VIEW_GUIDE);
-	unsetenv("DLAB_HOME");
+	hide_lessons();
 	close_dash(d);
 }
 
@@ -784,6 +790,7 @@ int main(void)
 		cmocka_unit_test(test_guide_search), cmocka_unit_test(test_wide_cursor), cmocka_unit_test(test_series),
 		cmocka_unit_test(test_table),
 	};
+	hide_lessons();
 	setlocale(LC_CTYPE, "C.UTF-8");
 	/* The run file's name is on the golden screens, so it is relative to a temporary directory. */
 	char folder[] = "/tmp/dlab-screens-XXXXXX";
