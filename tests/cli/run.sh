@@ -304,7 +304,7 @@ for case in 'javascript:node +v12.22.9 is too old' 'java:javac +not found' 'rust
 	expect 3 "^!!  ${case#*:}" env -C "../in-${case%:*}" PATH="$PWD/bin" "$dlab" doctor
 done
 expect 3 "^!!  dlab's files" env DLAB_HOME=/nonexistent "$dlab" doctor
-mkdir -m 555 ro
+mkdir ro && cp dlab.json ro && chmod 555 ro
 unprivileged=()
 [ "$(id -u)" != 0 ] || unprivileged=(setpriv --bounding-set=-dac_override --inh-caps=-dac_override)
 expect 3 '^!!  .dlab' "${unprivileged[@]}" env -C ro "$dlab" doctor

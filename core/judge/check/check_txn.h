@@ -93,7 +93,10 @@ struct txn_anomaly {
 	/* A cycle: each edge begins where the one before ends. */
 	const struct txn_edge *edges;
 	size_t edges_n;
-	int order;         /* enum txn_order: the order that the cycle needs */
+	union {
+		int order;   /* enum txn_order: the order that the cycle needs */
+		int ordered; /* its former name, which labs may use: nonzero if the cycle needs any */
+	};
 };
 
 #endif

@@ -1,0 +1,96 @@
+#!/usr/bin/env python3
+"""Records tests/compat/releases/COMMIT-interface.tar.xz for test_releases.py: the names that a release offered, and
+one file of each kind that it stored.
+
+usage: release_fixtures.py TREE COMMIT      TREE is a built source tree of that commit"""
+import json
+import os
+import re
+import shutil
+import sys
+import tempfile
+from pathlib import Path
+
+from class_fixtures import write
+from course_fixtures import OWN_LAB, RESTART, WITH_SCENARIOS, course
+from harness import ROOT, run
+
+EXPLORE = "explore echo -j 1 --no-storms --for 0.001s"
+GRADE = "grade python --labs echo --seeds 1 --seed 7 -j 1 --box none"
+JSON_COMMANDS = ("list --json", "test echo -t three-nodes --json - -- false", "test echo -t one --json -",
+                 "export echo/one --as json", "check ../history.jsonl --json -", f"{EXPLORE} --json -")
+FILES = {"grade.json": '{"labs": {"echo": 40}, "late": {"off_a_day": 10, "free_days": 1, "days": {"python": 3}}}',
+         "history.jsonl": '{"process": 1, "type": "invoke", "f": "read", "value": null}\n'
+                          '{"process": 1, "type": "ok", "f": "read", "value": 1}\n'}
+
+
+def key_paths(value, path=""):
+    if isinstance(value, list):
+        return {found for item in value for found in key_paths(item, path)}
+    if isinstance(value, dict):
+        return {path}.union(*(key_paths(item, f"{path}.{key}") for key, item in value.items()))
+    return {path}
+
+
+def json_keys(text):
+    """Of one document, or of one on each line. Message bodies are the test's data, and are left out."""
+    value = json.loads(text) if "}\n{" not in text else [json.loads(line) for line in text.splitlines()]
+    return sorted(path for path in key_paths(value) if not re.search(r"\.(body|value|result)\.", path))
+
+
+def listed(text):
+    return re.findall(r"^  ([a-z][\w-]*)  ", text, re.M)
+
+
+def flags(text):
+    """Each long option of a help text, and each short one with its long form."""
+    rows = re.findall(r"^  (-\w, |    )(--[\w-]+)", text, re.M)
+    return sorted({name for short, long in rows for name in (long, short.lstrip() + long)})
+
+
+def make_workspace(program, solution):
+    """Only `echo` stays, solved, beside the SDK."""
+    folder = Path(solution.name)
+    run(program, "new", folder, "--lang", folder)
+    settings = json.loads((folder / "dlab.json").read_text())
+    for lab in settings["labs"].keys() - {"echo"}:
+        shutil.rmtree(folder / lab)
+        del settings["labs"][lab]
+    (folder / "dlab.json").write_text(json.dumps(settings))
+    shutil.copytree(solution, folder / "echo", ignore=shutil.ignore_patterns("go.mod"), dirs_exist_ok=True)
+
+
+def record(tree):
+    def old(words, cwd=".", status=0):
+        return run(tree / "build/dlab", *words.split(), cwd=cwd, status=status).stdout
+    write(Path(), FILES)
+    for language in "python", "c", "go", "javascript":
+        if (tree / "solutions/echo" / language).is_dir():
+            make_workspace(tree / "build/dlab", tree / "solutions/echo" / language)
+    commands = {name: flags(old(f"help {name}")) for name in listed(old("help"))}
+    reports = {words: old(words, "python", (0, 1, 2)) for words in JSON_COMMANDS}  # 2: it has no such option yet
+    old("hint echo one", "python")
+    if "grade" in commands:
+        old(GRADE + " --storms 7" * ("--storms" in commands["grade"]))
+    if "--scenario" in commands["test"]:
+        write(Path(), {"restart.scenario": RESTART})
+        old("test --scenario ../restart.scenario", "python")
+    if "course" in commands:
+        write(Path("course"), course(WITH_SCENARIOS + OWN_LAB))
+        old("new-lab shop", "course")
+        old("new student --course course")
+    labs = json.loads(old("list --json", "python"))["labs"]
+    Path("interface.json").write_text(json.dumps({
+        "commands": commands, "demos": listed(old("demo")),
+        "keys": {words: json_keys(text) for words, text in reports.items() if text},
+        "tests": {lab["id"]: [test["id"] for test in lab["tests"]] for lab in labs},
+        "points": sum(lab["earned"] for lab in labs), "run": reports["export echo/one --as json"]}))
+
+
+if __name__ == "__main__":
+    source, commit = Path(sys.argv[1]).resolve(), sys.argv[2]
+    with tempfile.TemporaryDirectory() as top:
+        os.chdir(top)
+        record(source)
+        run("tar", "--sort=name", "--owner=0", "--group=0", "--numeric-owner", "--exclude=students", "--exclude=*.html",
+            "--exclude=__pycache__", "-cJf", ROOT / f"tests/compat/releases/{commit}-interface.tar.xz", ".")

@@ -1,0 +1,142 @@
+#!/usr/bin/env python3
+"""For each release: what was written against it keeps working, and what it stored opens whole.
+
+release_fixtures.py records a release. Each class adds the formats that its release introduced."""
+import csv
+import json
+import re
+import shutil
+
+from harness import ROOT, SOAK, main, run
+from learner_fixtures import LearnerTest
+from release_fixtures import EXPLORE, flags, json_keys, listed
+
+
+class First(LearnerTest):
+    commit = "7406937"
+    env = {**LearnerTest.env, "CFLAGS": "-O0", "GOPROXY": "off"}
+    stderr = None
+
+    def setUp(self):
+        super().setUp()
+        self.unpack(f"{self.commit}-interface")
+        self.then = json.loads((self.folder / "interface.json").read_text())
+        self.work = self.folder / "python"
+
+    def assert_kept(self, then, now, what):
+        self.assertEqual(set(then) - set(now), set(), what)
+
+    def test_commands_flags_and_demos(self):
+        self.assertIn("-t, --test", self.then["commands"]["test"])
+        for command, names in self.then["commands"].items():
+            self.assert_kept(names, flags(self.dlab("help", command)), command)
+        self.assertIn("split-brain", self.then["demos"])
+        self.assert_kept(self.then["demos"], listed(self.dlab("demo")), "demos")
+
+    def test_test_ids(self):
+        today = self.labs()
+        for lab, names in self.then["tests"].items():
+            for name in set(names) - {test["id"] for test in today[lab]["tests"]}:
+                self.assertIn("0 of 1 test", self.dlab(f"test {lab} -t {name} -- true", status=1))
+
+    def test_json_keys(self):
+        self.assertIn(".tests.runs.verdict", self.then["keys"]["test echo -t one --json -"])
+        for words, keys in self.then["keys"].items():
+            self.assert_kept(keys, json_keys(self.dlab(words, status=(0, 1))), words)
+
+    def test_sdk_copies(self):
+        for language, tool in {"python": "python3", "c": "cc", "go": "go", "javascript": "node"}.items():
+            with self.subTest(language):
+                if not shutil.which(tool):
+                    self.skipTest(f"{tool} is not installed")
+                if (self.folder / language).is_dir():
+                    self.dlab("test echo -t three-nodes", cwd=self.folder / language)
+
+    def test_progress_hints_and_run_file(self):
+        self.assertEqual(self.labs()["echo"]["earned"], self.then["points"])
+        self.assertIn("hint 2", self.dlab("hint echo one"))
+        then, now = self.then["run"].splitlines(), self.dlab("export echo/one --as json").splitlines()
+        self.assertEqual(len(now), len(then))
+        for old, new in zip(map(json.loads, then), map(json.loads, now)):
+            self.assertEqual({key: new.get(key) for key in old}, old)
+
+
+def kit_headers(source):
+    names = re.findall(r'^#include "(.*)"', source.read_text(), re.M)
+    own = [name for name in names if (source.parent / name).exists()]
+    return set(names).difference(own).union(*(kit_headers(source.parent / name) for name in own))
+
+
+class Second(First):
+    """The lab kit is compatible from this release on."""
+    commit = "9864480"
+
+    def totals(self, folder):
+        with open(self.folder / folder / "grades.csv", encoding="utf-8") as table:
+            return [float(row["total"]) for row in csv.DictReader(table)]
+
+    def test_grades_and_rubric(self):
+        self.work = self.folder
+        before = self.sql("grades/grades.db", "SELECT * FROM grades ORDER BY who, n")
+        self.dlab("grade --merge grades -o merged")
+        after = self.sql("merged/grades.db", "SELECT * FROM grades ORDER BY who, n")
+        self.assertEqual([row[:len(before[0])] for row in after], before)
+        self.assertEqual((self.totals("grades"), self.totals("merged")), ([32], [32]))  # 40, less two late days
+
+    def is_in_kit(self, part):
+        """Until labs had folders, labs/parts also held their private files."""
+        return any((ROOT / home / "parts" / f"{part.stem}.h").exists() for home in ("labs", "core/judge"))
+
+    def test_its_labs_compile_with_the_lab_kit(self):
+        """Without DLAB_SOAK, just enough files to include every header of the kit that the labs used."""
+        archive = self.folder / "labs.tar"
+        if not shutil.which("git") or run("git", "-C", ROOT, "archive", "-o", archive, self.commit, "labs",
+                                          status=None).returncode:
+            self.skipTest("the git history is not available")
+        shutil.unpack_archive(archive, self.folder)
+        for path in self.folder.glob("labs/parts/*"):
+            if self.is_in_kit(path):
+                path.unlink()
+        sources, seen = [], set()
+        for path in sorted(self.folder.glob("labs/**/*.c"), key=lambda path: (-path.stat().st_size, path)):
+            if SOAK or not kit_headers(path) <= seen:
+                sources.append(path)
+                seen |= kit_headers(path)
+        options = run("make", "-s", "--no-print-directory", "--eval", "options: ; @echo $(CFLAGS_ALL)", "options",
+                      cwd=ROOT).stdout
+        run("cc", "-std=c11", "-D_GNU_SOURCE", "-fsyntax-only", "-Werror", "-iquote", self.folder / "labs",
+            *" ".join(re.findall(r"-I\S+|-iquote \S+", options)).split(), *sources, cwd=ROOT)
+
+
+class Third(Second):
+    commit = "e03e90db"
+
+    def test_scenario(self):
+        self.assertIn("1 of 1 test", self.dlab("test --scenario ../restart.scenario"))
+
+
+class Fourth(Third):
+    commit = "c79551a6"
+
+    def is_in_kit(self, part):
+        return True
+
+    def test_course_and_lab_folder(self):
+        self.work = self.folder / "course"
+        self.dlab("test shop -t sell-calm -t sell-partition -- python3 labs/shop/solution/python/tickets.py")
+        self.dlab("new ../today --course .")
+        for workspace in "student", "today":
+            self.work = self.folder / workspace
+            self.assertRegex(self.says("next"), "warm-up.*2027")
+            self.assertIn("0 of 1 test", self.dlab("test shop -t sell-calm", status=1))
+
+    def test_a_search_of_another_build_starts_again_and_says_so(self):
+        [old] = self.work.glob(".dlab/explore/*.json")
+        self.dlab(EXPLORE)
+        [new] = set(old.parent.glob("*.json")) - {old}  # the name depends on the workspace's path
+        old.replace(new)
+        self.assertIn("dlab or the lab has changed since the saved search", self.says(EXPLORE))
+
+
+if __name__ == "__main__":
+    main()
