@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Which page a demo's run gets, and pages of damaged or extreme scripts. tests/page/ opens pages in a browser.
 #   tests/cli/demo_page.sh [BUILD]
-# shellcheck source=tests/cli/tally.bash
+# shellcheck disable=SC2317 source=tests/cli/tally.bash
 source "$(dirname "$0")/tally.bash"
 
 run() { # EXPECTED-STATUS ARGUMENTS...

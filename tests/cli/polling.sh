@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Nodes that poll instead of blocking finish on sim, and their runs are reproducible. usage: polling.sh [BUILD]
-# shellcheck source=tests/cli/tally.bash
+# shellcheck disable=SC2317 source=tests/cli/tally.bash
 . "$(dirname "$0")/tally.bash"
 
 if ! ./dlab warp -- true; then

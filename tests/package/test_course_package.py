@@ -1,8 +1,6 @@
 #!/usr/bin/env python3
 """`dlab course package` from an installed dlab, as an ordinary user without a compiler: what students get, and the
 autograders' scripts on mock layouts. Gradescope's setup.sh and the workflow's apt-get are not run."""
-import gzip
-import io
 import json
 import os
 import re
@@ -18,30 +16,12 @@ from pathlib import Path
 
 sys.path.insert(0, str(Path(__file__).resolve().parents[1] / "cli"))
 from class_fixtures import write  # noqa: E402
-from course_fixtures import (FORGETFUL, OWN_LAB, RESTART, SECRET, WITH_SCENARIOS, course, own_lab,  # noqa: E402
-                             shop_work, work)
+from course_fixtures import FORGETFUL, OWN_LAB, RESTART, course, own_lab, shop_work, work
 from harness import DLAB, ROOT, main  # noqa: E402
+from test_student_package import check_packages, course_with_secrets
 
 NOBODY = {"user": 65534, "group": 65534, "extra_groups": []} if os.geteuid() == 0 else {}
 TOOLS = "sh chmod mkdir rm cp dirname timeout env sed tar gzip true prlimit setpriv".split()
-COURSE = WITH_SCENARIOS + "extension: extended@example.org +1 day\n# SECRET-COMMENT\n" + OWN_LAB
-
-
-def files_in(name, data):
-    """Yields each file's name and contents, also of the files in archives at any depth."""
-    yield name, data
-    if data[:2] == b"\x1f\x8b":
-        yield from files_in(name + "!", gzip.decompress(data))
-    elif data[257:262] == b"ustar":
-        with tarfile.open(fileobj=io.BytesIO(data)) as archive:
-            for member in archive:
-                assert member.isfile() or member.isdir(), member.name
-                if member.isfile():
-                    yield from files_in(f"{name}/{member.name}", archive.extractfile(member).read())
-    elif data[:4] == b"PK\3\4":
-        with zipfile.ZipFile(io.BytesIO(data)) as archive:
-            for member in archive.namelist():
-                yield from files_in(f"{name}/{member}", archive.read(member))
 
 
 def last_step(workflow):
@@ -65,8 +45,7 @@ class Packages(unittest.TestCase):
             tool.chmod(0o755)
         for tool in (*TOOLS, "python3"):
             (top / "tools" / tool).symlink_to(shutil.which(tool, path=os.defpath))
-        cls.put("home", {"course": {**course(COURSE), **own_lab(), "notes.txt": "SECRET-NOTES",
-                                    "grade.json": '{"late": {"days": {"SECRET-LATE": 1}}}'}})
+        cls.put("home", {"course": course_with_secrets()})
         cls.students = top / "home/packages/students"
         cls.said = cls.run_as_user("teacher", "home", "dlab", "course", "package", "course",
                                    "--url", f"file://{cls.students}/dlab-course.tar.gz")
@@ -87,31 +66,8 @@ class Packages(unittest.TestCase):
         assert done.returncode == status, done.stdout
         return done.stdout
 
-    def leaks(self, path, secrets):
-        references = [*(ROOT / "solutions").rglob("*"),
-                      *(self.top / "home/course/labs/shop").glob("solution/python/*")]
-        # A passage from the middle also finds a copy that was renamed, or stored inside another file.
-        texts = [p.read_bytes() for p in references if p.suffix in (".py", ".c", ".go", ".js", ".java", ".rs")]
-        passages = [text[len(text) // 2 - 1000:][:2000] if len(text) > 2000 else text for text in texts]
-        files = dict(files_in(path.name, path.read_bytes()))
-        example = [name for name in files if "/capstone/tickets/" in name]  # the manual's worked example
-        everything = b"\0".join(data for name, data in files.items() if name not in example and name[-1] != "!")
-        found = [text[:60] for text in (*passages, *secrets) if text in everything]
-        found += [name for name in files if re.search("/(solutions?|wrong)/", name) and name not in example]
-        return found, files
-
     def test_students_get_no_solution_hidden_test_or_extension(self):
-        secrets = [b"SECRET-", SECRET.split("\n", 1)[1].encode(), b"extended@example.org",
-                   (self.students.parent / ".autograder-secret").read_bytes()]
-        for path in self.students.iterdir():
-            self.assertEqual(self.leaks(path, secrets)[0], [], path.name)
-        files = self.leaks(self.students / "dlab-course.tar.gz", [])[1]
-        self.assertTrue(any(name.endswith("source.tar.gz!/labs/echo/echo.c") for name in files))
-        copy = b"".join(data for name, data in files.items() if "/share/dlab/course/" in name)
-        self.assertNotIn(b"crash.scenario", copy)
-        # The search does find them where they belong. No autograder has a solution.
-        found = self.leaks(self.students.parent / "gradescope/shop.zip", secrets)[0]
-        self.assertEqual(found, [secret[:60] for secret in secrets])
+        check_packages(self, self.top / "home")
 
     def test_a_student_unpacks_it_and_follows_the_course(self):
         self.put("student", {})
