@@ -58,7 +58,7 @@ class DemoPage(unittest.TestCase):
         (cls.folder / "node.py").write_text(NODE)
         (cls.folder / "markup.scenario").write_text(SCENARIO)
         for name in (*DEMOS, "markup.scenario"):
-            dlab("demo", name, "--record", f"{name}.html", cwd=cls.folder, status=None).check_returncode()
+            dlab("demo", name, "--record", f"{name}.html", cwd=cls.folder)
             shutil.copy(max(cls.folder.glob(".dlab/runs/*.db"), key=os.path.getmtime), cls.folder / f"{name}.db")
         cls.browser = Browser()
         cls.addClassCleanup(cls.browser.close)

@@ -45,11 +45,11 @@ def setUpModule():
         if demo.stem not in DEMOS and not SOAK:
             demo.unlink()
     (home / "stages/manual/hostile.md").write_text(HOSTILE)
-    in_copy("site", "site").check_returncode()
+    in_copy("site", "site")
 
 
-def in_copy(*words):
-    return dlab(*words, status=None, cwd=folder, env={"DLAB_HOME": str(home)})
+def in_copy(*words, status=0):
+    return dlab(*words, status=status, cwd=folder, env={"DLAB_HOME": str(home)})
 
 
 class Page(HTMLParser):
@@ -122,20 +122,20 @@ class Files(unittest.TestCase):
         again = folder / "again"
         shutil.copytree(site, again)
         (again / "CNAME").write_text("mine")
-        in_copy("site", "again", "--no-demos", "--challenge").check_returncode()
+        in_copy("site", "again", "--no-demos", "--challenge")
         self.assertEqual([path.name for path in again.glob("demo-*")], [])
         self.assertNotIn("<iframe", (again / "index.html").read_text())
         self.assertEqual((again / "CNAME").read_text(), "mine")
         self.assertNotIn("one-way-to-build-it", (again / "lab-paxos.html").read_text())
         self.assertNotIn("#one-way-to-build-it", (again / "search-index.js").read_text())
         (again / "demo-paxos-adopt.html").write_text("mine")
-        self.assertIn("would be overwritten", in_copy("site", "again").stderr)
+        self.assertIn("would be overwritten", in_copy("site", "again", status=None).stderr)
         self.assertEqual((again / "demo-paxos-adopt.html").read_text(), "mine")
 
     def test_mistakes(self):
         for words, error in (([], "expected one folder"), (["home"], "is not empty"),
                              (["home/stages/rule-hints.md"], "rule-hints.md")):
-            done = in_copy("site", *words)
+            done = in_copy("site", *words, status=None)
             self.assertEqual(done.returncode, 2)
             self.assertIn(error, done.stderr)
 
