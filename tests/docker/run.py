@@ -701,6 +701,14 @@ def reused_containers_are_not_left_behind():
         gone(run.pid)
 
 
+@check
+def a_node_killed_as_the_workload_ends_is_restarted():
+    """The kills take longer than the rest of the workload."""
+    echo_lab("nodes: 3\nclients: 20\nrate: 40\nduration: 1s\nfaults: 850ms kill n1,n2,n3")
+    done = dlab("test", "mine", "--fabric", "docker", *solution("echo"))
+    need(done.returncode == 0 and "started again" in logs(HERE.folder), done.stdout)
+
+
 # --- a lab's own servers ---
 
 def gives_no_verdict(server, client, log):

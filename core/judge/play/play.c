@@ -678,6 +678,17 @@ static void look_at_limits(struct play *p)
 	}
 }
 
+/* Killing a container moves the clock, perhaps past the caller's deadline. It must not take the node to be up then. */
+static void catch_up(struct play *p)
+{
+	struct event e;
+	int got;
+	for (int64_t now = play_now(p); (got = p->ops->next(p->fabric, now, &e, &p->err)) > 0;)
+		handle(p, &e);
+	if (got < 0)
+		play_stop_world(p);
+}
+
 bool play_pump_one(struct play *p, int64_t until_ns)
 {
 	int64_t now = play_now(p), wake = until_ns;
@@ -704,6 +715,8 @@ bool play_pump_one(struct play *p, int64_t until_ns)
 	if (p->agenda_n && p->agenda[0].t_ns <= now) {
 		struct agenda_item item = agenda_pop(p);
 		item.fn(p, item.arg);
+		if (p->ops == &fabric_docker && play_now(p) > now)
+			catch_up(p);
 		look_at_limits(p);
 		return true;
 	}
