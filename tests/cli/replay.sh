@@ -79,7 +79,7 @@ ok "shrink: a small run" [ "$(events .dlab/runs/tally.faults.sim.1.small.db)" -l
 d 0 replay --again .dlab/runs/tally.faults.sim.1.small.db
 ok "the small run again" has 'the same run again'
 repeat=$(sed -n 's/^    repeat    dlab //p' shrunk)
-./dlab $repeat > out 2> errors
+eval "./dlab $repeat" > out 2> errors
 ok "the printed command fails" [ $? = 1 ]
 ok "by the same rule" has 'every node has every number'
 ok "and says how to repeat it" has ' --skip '
