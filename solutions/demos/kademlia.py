@@ -37,13 +37,13 @@ class Drawn(kademlia.Kademlia):
         self.node.reply(msg, {"type": "distances_ok"})
 
     def distance_bars(self):
-        me, distance = self.node.node_id, self.distance(self.id, self.key)
+        me, distance = self.node.node_id, self.id ^ self.key
         stored = " ".join(map(str, self.values.values()))
         yield item("bar-" + me, f"stores {stored}" if stored else distance, colour=VALUE if stored else FAR, from_=0,
                    row=f"{me}: {binary(self.id)} xor {binary(self.key)}", to=distance,
                    rank=distance, unit="distance")
         if self.search:
-            closest = [self.distance(self.search.candidates[name], self.key) for name in self.search.closest()]
+            closest = [self.search.candidates[name] ^ self.key for name in self.search.closest()]
             yield item("cutoff", f"put: the {len(closest)} closest", from_=max(closest) + 0.5, colour=CLOSE)
 
     def on_put(self, msg):
@@ -72,7 +72,7 @@ class Drawn(kademlia.Kademlia):
         if self.search:
             closest = self.search.closest()
             for name, id in self.search.candidates.items():
-                yield item("below-" + name, self.distance(id, self.key), colour=CLOSE if name in closest else FAR,
+                yield item("below-" + name, id ^ self.key, colour=CLOSE if name in closest else FAR,
                            layer=NUMBERS, row=self.row(name), heading=f"ID XOR {self.key}", links=name)
         else:
             for name, id in self.contacts().items():

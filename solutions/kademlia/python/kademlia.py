@@ -1,6 +1,8 @@
 #!/usr/bin/env python3
 """kademlia: a distributed hash table. Sections refer to Maymounkov and Mazieres, "Kademlia: A Peer-to-peer
 Information System Based on the XOR Metric" (2002)."""
+from __future__ import annotations
+
 import os
 import sys
 from typing import Any, Callable, Optional
@@ -25,7 +27,7 @@ def is_id(value: object) -> bool:
 class Lookup:
     """An iterative lookup (2.3). It ends when the K closest candidates have replied, or one has sent the value."""
 
-    def __init__(self, owner: "Kademlia", kind: str, target: int, on_done: Callable[["Lookup"], None]) -> None:
+    def __init__(self, owner: Kademlia, kind: str, target: int, on_done: Callable[[Lookup], None]) -> None:
         self.owner, self.kind, self.target, self.on_done = owner, kind, target, on_done
         self.candidates = {**owner.contacts(), owner.node.node_id: owner.id}
         self.replied = {owner.node.node_id}
@@ -38,14 +40,15 @@ class Lookup:
         live = {name: id for name, id in self.candidates.items() if name not in self.failed}
         return self.owner.closest(live, self.target)
 
-    def is_complete(self) -> bool:
-        return self.value is not None or self.replied.issuperset(self.closest())
+    def is_complete(self, closest: Contacts) -> bool:
+        return self.value is not None or self.replied.issuperset(closest)
 
     def advance(self) -> None:
-        if self.is_complete():
+        closest = self.closest()
+        if self.is_complete(closest):
             self.finish()
             return
-        for name in self.closest():
+        for name in closest:
             if name not in self.replied and name not in self.waiting and len(self.waiting) < ALPHA:
                 self.query(name)
 
@@ -92,17 +95,18 @@ class Kademlia:
 
     # --- the routing table (2.1, 2.2) ---
 
-    def distance(self, a: int, b: int) -> int:
-        return a ^ b
-
     def bucket_index(self, id: int) -> int:
-        return self.distance(self.id, id).bit_length() - 1
+        """The distance between two IDs is their XOR."""
+        return (self.id ^ id).bit_length() - 1
 
     def contacts(self) -> Contacts:
-        return {name: id for bucket in self.buckets for name, id in bucket.items()}
+        contacts: Contacts = {}
+        for bucket in self.buckets:
+            contacts |= bucket
+        return contacts
 
     def closest(self, contacts: Contacts, target: int) -> Contacts:
-        return dict(sorted(contacts.items(), key=lambda contact: self.distance(contact[1], target))[:K])
+        return dict(sorted(contacts.items(), key=lambda contact: contact[1] ^ target)[:K])
 
     def observe(self, name: str, id: int, may_probe: bool = True) -> None:
         bucket = self.buckets[self.bucket_index(id)]
@@ -168,7 +172,8 @@ class Kademlia:
         elif kind == "find_value" and body["target"] in self.values:
             reply["value"] = self.values[body["target"]]
         elif kind != "ping":
-            others = {name: id for name, id in self.contacts().items() if name != msg["src"]}
+            others = self.contacts()
+            others.pop(msg["src"], None)
             reply["contacts"] = self.closest(others, body["target"])
         self.node.reply(msg, reply)
 

@@ -7,6 +7,8 @@ All keys share one partition. Its leader, leader epoch and ISR are in lin-kv, an
   its own state machine, and replies to the clients that asked it.
 - Only an ISR member may become leader. A follower finds where its log diverges by leader epochs (KIP-101), which it
   sends with each fetch (KIP-595)."""
+from __future__ import annotations
+
 import os
 import sys
 from typing import Any, Callable, Optional
@@ -22,7 +24,8 @@ SILENCE_MS = 800    # then a follower leaves the ISR, or a leader is replaced
 REQUEST_MS = 5000   # then the client has given up
 SESSION_MS = 1000   # then a silent consumer leaves its group
 MIN_ISR = 2
-BATCH = 32          # entries in a fetch, a poll or a segment file
+BATCH = 32          # entries in a fetch or a poll
+SEGMENT = 8         # entries in a file
 
 
 def is_text(value: object) -> bool:
@@ -69,7 +72,7 @@ class Log:
     def __init__(self, node: dlab.Node) -> None:
         self.node = node
         self.entries: list[Json] = []
-        while len(self.entries) % BATCH == 0 and (segment := node.load(f"segment-{len(self.entries)}")):
+        while len(self.entries) % SEGMENT == 0 and (segment := node.load(f"segment-{len(self.entries)}")):
             self.entries += segment
         self.ids = {entry["id"] for entry in self.entries}
 
@@ -83,10 +86,10 @@ class Log:
         return sum(entry["epoch"] <= epoch for entry in self.entries)
 
     def segments(self, start: int) -> range:
-        return range(start - start % BATCH, len(self), BATCH)
+        return range(start - start % SEGMENT, len(self), SEGMENT)
 
     def save(self, first: int) -> None:
-        self.node.save(f"segment-{first}", self.entries[first:first + BATCH])
+        self.node.save(f"segment-{first}", self.entries[first:first + SEGMENT])
 
     def append(self, entries: list[Json]) -> None:
         start = len(self)
@@ -443,7 +446,8 @@ class Broker:
     # --- the dashboard ---
 
     def show_log(self, start: int, end: int) -> None:
-        self.node.show_all("log", [self.show_cell(index) for index in range(start, end)])
+        if start < end:
+            self.node.show_all("log", [self.show_cell(index) for index in range(start, end)])
 
     def show_cell(self, index: int) -> tuple[object, ...]:
         if index >= len(self.log):

@@ -13,7 +13,7 @@ A replica's state for one key has two parts:
 A merge keeps a value if both states hold it, or if the other state has not seen it. States can therefore be
 merged in any order, any number of times. Puts, read repair, hinted handoff and anti-entropy all use this one
 merge."""
-import hashlib, json, os, sys
+import functools, hashlib, json, os, sys
 here = os.path.dirname(os.path.abspath(__file__))
 sys.path[:0] = [os.path.join(here, up) for up in ("..", "../../../core/sdk/python")]
 import dlab
@@ -36,6 +36,7 @@ def covers(seen, name):
     return seen.get(node, 0) >= int(number)
 
 
+@functools.lru_cache(maxsize=None)
 def place(key):
     """Where it stands in the tree: a digit for each level."""
     return hashlib.md5(key.encode()).hexdigest()[:DEPTH]
@@ -50,6 +51,7 @@ class Quorum:
         self.node = node
         self.states = {}    # key -> state
         self.hints = {}     # replica that was away -> {key: state}
+        self.tree = {}      # path -> the hashes of its branches, cached until a state changes
         self.calls = 0
         self.handoff_due = False  # the timer "hints" is set
         for name in ("init", "get", "put", "delete", "replica", "store", "fetch", "hint", "compare", "states"):
@@ -91,6 +93,7 @@ class Quorum:
 
     def keep(self, key, state):
         self.states[key] = state
+        self.tree.clear()
         self.save()
         values = " ".join(map(str, state["values"].values()))
         self.node.show("key", key, values or "-", tone=sum(state["seen"].values()))
@@ -274,6 +277,11 @@ class Quorum:
         return {key: state for key, state in self.states.items() if place(key).startswith(path)}
 
     def hashes(self, path):
+        if path not in self.tree:
+            self.tree[path] = self.hash_branches(path)
+        return self.tree[path]
+
+    def hash_branches(self, path):
         """Of the branches below that path; what is empty has none."""
         parts = {}
         for key, state in sorted(self.below(path).items()):
@@ -284,6 +292,8 @@ class Quorum:
     def on_compare(self, msg):
         path, theirs = msg["body"]["path"], msg["body"]["hashes"]
         mine = self.hashes(path)
+        if mine == theirs:
+            return
         for digit in DIGITS:
             below = path + digit
             if mine.get(digit) == theirs.get(digit):

@@ -12,7 +12,7 @@ has arrived, so two nodes never serve the same key. Until then it replies `later
 Clients see a short delay, but no error.
 
 A node saves the map and the table in one file, so after a crash it has exactly what it has acknowledged."""
-import bisect, hashlib, os, sys
+import bisect, functools, hashlib, os, sys
 here = os.path.dirname(os.path.abspath(__file__))
 sys.path[:0] = [os.path.join(here, up) for up in ("..", "../../../core/sdk/python")]
 import dlab
@@ -72,18 +72,26 @@ class Shard:
             return layout["nodes"][number_of(key) % len(layout["nodes"])]
         if self.strategy == "range":
             return self.range_of(layout, key)[1]
-        return layout["places"].get(key) or self.on_ring(layout["nodes"], number_of(key))
+        return layout["places"].get(key) or self.owner_on_ring(tuple(layout["nodes"]), key)
+
+    @functools.lru_cache(maxsize=None)
+    def owner_on_ring(self, nodes, key):
+        return self.on_ring(nodes, number_of(key))
 
     def ring(self, nodes):
-        names = tuple(nodes)
+        names = frozenset(nodes)
         if names not in self.rings:
-            self.rings[names] = sorted((number_of(point), name) for name in nodes for point in self.points(name))
+            self.rings[names] = sorted(sum(map(self.virtual_nodes, nodes), []))
         return self.rings[names]
 
     def on_ring(self, nodes, number):
         """The node of the next point."""
         ring = self.ring(nodes)
         return ring[bisect.bisect(ring, (number,)) % len(ring)][1]
+
+    @functools.lru_cache(maxsize=None)
+    def virtual_nodes(self, name):
+        return [(at, name) for at in sorted(map(number_of, self.points(name)))]
 
     def points(self, name):
         return ["%s/%d" % (name, i) for i in range(POINTS)]
@@ -94,8 +102,9 @@ class Shard:
 
     def is_mine(self, key):
         """It belongs here, and has arrived."""
-        before, now = self.home(self.map["before"], key), self.home(self.map["now"], key)
-        return now == self.node.node_id and before not in self.awaited
+        if self.home(self.map["now"], key) != self.node.node_id:
+            return False
+        return not self.awaited or self.home(self.map["before"], key) not in self.awaited
 
     def moves(self):
         """Who has something for whom: pairs of the old node and the new one."""
@@ -110,9 +119,18 @@ class Shard:
     def moves_on_ring(self, before, now):
         """What changes hands lies before a point that one of the rings lacks."""
         old, new = before["nodes"], now["nodes"]
-        gone = [at for at, name in self.ring(old) if name not in new]
-        come = [at for at, name in self.ring(new) if name not in old]
-        return {(self.on_ring(old, at), self.on_ring(new, at)) for at in gone + come}
+        gone = {(name, other) for name in old if name not in new for other in self.successors(name, new)}
+        come = {(other, name) for name in new if name not in old for other in self.successors(name, old)}
+        return gone | come
+
+    def successors(self, name, nodes):
+        """The nodes that own this node's points on a ring without it."""
+        found = set()
+        for at, _ in self.virtual_nodes(name):
+            found.add(self.on_ring(nodes, at))
+            if len(found) == len(nodes):
+                break
+        return found
 
     # --- clients ask any node ---
 

@@ -11,7 +11,7 @@ class SequentialLookup(Lookup):
         self.candidates = {**owner.closest(owner.contacts(), target), owner.node.node_id: owner.id}
 
     def advance(self):
-        if self.is_complete():
+        if self.is_complete(self.closest()):
             self.finish()
         else:
             self.query(next(name for name in self.closest() if name not in self.replied))

@@ -8,8 +8,8 @@ from kademlia import Kademlia, Lookup, main
 
 class Wrong(Kademlia):
     class lookup_class(Lookup):
-        def is_complete(self):
-            return next(iter(self.closest())) in self.replied
+        def is_complete(self, closest):
+            return next(iter(closest)) in self.replied
 
 
 main(Wrong)

@@ -10,7 +10,7 @@ class Segments(kafka.Log):
     def truncate(self, end):
         del self.entries[end:]
         self.ids = {entry["id"] for entry in self.entries}
-        self.save(end - end % kafka.BATCH)
+        self.save(end - end % kafka.SEGMENT)
 
 
 class Wrong(kafka.Broker):

@@ -9,7 +9,11 @@ class Wrong(quorum.Quorum):
     def keep(self, key, state):
         super().keep(key, state)
         if not state["values"]:
-            self.node.timer("forget " + key, 500, lambda: self.states.pop(key, None))
+            self.node.timer("forget " + key, 500, lambda: self.forget(key))
+
+    def forget(self, key):
+        self.states.pop(key, None)
+        self.tree.clear()
 
 
 quorum.main(Wrong)

@@ -12,6 +12,7 @@ class Wrong(Quorum):
             super().keep(key, state)
         else:
             self.states[key] = state
+            self.tree.clear()
 
 
 main(Wrong)

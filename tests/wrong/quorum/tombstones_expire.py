@@ -10,7 +10,11 @@ class Wrong(Quorum):
     def keep(self, key, state):
         super().keep(key, state)
         if not state["values"]:
-            self.node.timer("expire " + key, 60000, lambda: self.states.pop(key, None))
+            self.node.timer("expire " + key, 60000, lambda: self.forget(key))
+
+    def forget(self, key):
+        self.states.pop(key, None)
+        self.tree.clear()
 
 
 main(Wrong)
