@@ -138,6 +138,8 @@ class Vector:
         self.keep_telling()
 
     def take(self, value, time):
+        if [value, time] in self.versions:  # most messages are repetitions
+            return
         if not any(self.compare(time, other) in ("before", "equal") for _, other in self.versions):
             self.versions = [v for v in self.versions if self.compare(v[1], time) != "before"] + [[value, time]]
 
