@@ -37,20 +37,17 @@ static void add_word(json_t *words, const char *word, int64_t page, bool index)
 /* The words of some pages. */
 static const json_t *read_pages(struct play *p, int64_t from, int64_t to, bool index)
 {
-	json_t *words = json_object();
-	struct buf text = BUF_EMPTY;
+	json_t *words = (json_t *)(uintptr_t)play_json(p, SLICE("{}")); /* the run frees it */
+	struct buf word = BUF_EMPTY;
 	for (int64_t page = from; page < to; page++) {
-		char word[32];
-		for (const char *at = play_page(p, page).s; *at; at += strcspn(at, " \n"), at += strspn(at, " \n")) {
-			snprintf(word, sizeof word, "%.*s", (int)strcspn(at, " \n"), at);
-			add_word(words, word, page, index);
+		for (const char *at = play_page(p, page).s; *at; at += word.n, at += strspn(at, " \n")) {
+			word.n = 0;
+			buf_add(&word, at, strcspn(at, " \n"));
+			add_word(words, buf_cstr(&word), page, index);
 		}
 	}
-	json_print(&text, words);
-	json_decref(words);
-	const json_t *kept = play_json(p, buf_as_slice(&text)); /* the run frees it */
-	buf_done(&text);
-	return kept;
+	buf_done(&word);
+	return words;
 }
 
 static int64_t pages_of(struct play *p, const struct op *op)
@@ -210,12 +207,10 @@ static void need_results_merged_once(struct play *p, const struct op *op, const 
 			.evidence = { at[0], at[1] });
 }
 
-static void need_pages(struct play *p, const struct op *op)
+static void need_pages(struct play *p, const struct op *op, const json_t *seen)
 {
-	const json_t *seen = json_get(play_answer(p, op), "words"), *right = one_machine(p, op);
+	const json_t *right = one_machine(p, op);
 	int64_t n = pages_of(p, op), wrong[3] = { 0 }, first[3] = { 0 };
-	if (json_equal(seen, right))
-		return;
 	need_no_others(p, op, seen);
 	if (!op_is(op, "count"))
 		return;
@@ -244,8 +239,10 @@ static void judge(struct play *p)
 		if (!op_counts(op) || op->status != OP_OK)
 			continue;
 		need_keys(p, op);
-		need_pages(p, op);
-		need_no_lost_output(p, op, json_get(play_answer(p, op), "words"), one_machine(p, op));
+		const json_t *seen = json_get(play_answer(p, op), "words");
+		if (!json_equal(seen, one_machine(p, op)))
+			need_pages(p, op, seen);
+		need_no_lost_output(p, op, seen, one_machine(p, op));
 		need_output(p, op, &(struct output){ .key = "words", .what = "word", .right = one_machine(p, op),
 			.if_odd = "this word is not in the requested pages. Check which pages are read, and split the text at both "
 				"spaces and newlines",
