@@ -1,5 +1,6 @@
 /* kafka.c - a replicated log. The first part is Maelstrom's `kafka` workload and accepts any design. The others check
  * Kafka's own: in-sync replicas (kafka_isr.c), idempotent producers, consumer groups (kafka_groups.c). */
+#include "day.h"
 #include "kafka.h"
 #include "parts/late_requests.h"
 #include "parts/pictures.h"
@@ -91,7 +92,9 @@ static void begin(struct play *p)
 		"can a forwarded request or a fetch reply be applied twice?";
 	kafka_begin(p, &options);
 	isr_await_leader(p);
-	if (!test_is_swarm(play_test(p)))
+	if (test_is_swarm(play_test(p)))
+		day_set_quiet_phase(p, isr_settle);
+	else
 		isr_await_all(p);
 }
 

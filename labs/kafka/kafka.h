@@ -23,6 +23,8 @@ struct isr_metadata {
 struct isr_metadata isr_await_leader(struct play *);
 /* Waits until the ISR holds every broker. */
 struct isr_metadata isr_await_all(struct play *);
+/* Waits until the ISR has held every broker for a while, without a change of the metadata, or until the limit. */
+void isr_settle(struct play *, int64_t limit_ms);
 /* The current metadata in words. */
 const char *isr_describe(struct play *);
 /* Leaders come from the ISR, and a client sees a message only after it has reached two brokers and the whole ISR. */

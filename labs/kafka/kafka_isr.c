@@ -10,7 +10,7 @@
 #include "suspects.h"
 #include "swarm.h"
 
-enum { VALUE_BYTES_MAX = 256, MIN_ISR = 2, LOOK_MS = 100 };
+enum { VALUE_BYTES_MAX = 256, MIN_ISR = 2, LOOK_MS = 100, STABLE_MS = 1500 };
 
 static const char design[] = "Kafka's design document, section \"Replication\"";
 
@@ -188,6 +188,18 @@ struct isr_metadata isr_await_all(struct play *p)
 	return await(p, lanes_all_nodes(play_lanes(p)), (struct finding){ .rule = "healthy brokers join the ISR",
 		.expected = "every broker in the ISR within 5 s of the last fault",
 		.hint = "does the missing broker fetch from the current leader, and can it catch up? Who then adds it?" });
+}
+
+void isr_settle(struct play *p, int64_t limit_ms)
+{
+	const int64_t until_ns = play_now(p) + limit_ms * NS_PER_MS;
+	for (int64_t wait_ms = STABLE_MS, left_ms; wait_ms > 0 && (left_ms = (until_ns - play_now(p)) / NS_PER_MS) > 0;) {
+		play_for(p, wait_ms < left_ms ? wait_ms : left_ms);
+		struct isr_metadata m = current(p);
+		wait_ms = STABLE_MS;
+		if (m.isr == lanes_all_nodes(play_lanes(p)))
+			wait_ms -= (play_now(p) - trace_at(play_trace(p), m.written)->t_ns) / NS_PER_MS;
+	}
 }
 
 /* --- who has which message --- */

@@ -33,6 +33,7 @@ struct day_run {
 	bool lost;             /* a request has no answer, and had to have one */
 	bool quiet, over;
 	int64_t reply_limit_ms; /* day_set_reply_limit */
+	void (*quiet_phase)(struct play *, int64_t limit_ms);
 	void (*weather)(struct play *, const struct event *);
 };
 
@@ -60,6 +61,12 @@ int64_t day_settle_ms(const struct play *p)
 {
 	const struct part *part = p->test->part;
 	return (part && part->settle_ms ? part->settle_ms : SETTLE_MS) + swarm_recovery_ms(p);
+}
+
+void day_set_quiet_phase(struct play *p, void (*wait)(struct play *, int64_t limit_ms))
+{
+	if (p->day)
+		p->day->quiet_phase = wait;
 }
 
 void day_set_reply_limit(struct play *p, int64_t ms)
@@ -222,7 +229,10 @@ static void settle(struct play *p, struct day_run *d)
 {
 	play_note(p, "quiet phase: no faults and no client requests");
 	d->quiet = true;
-	play_until(p, all_are_whole, d, day_settle_ms(p));
+	if (d->quiet_phase)
+		d->quiet_phase(p, day_settle_ms(p));
+	else
+		play_until(p, all_are_whole, d, day_settle_ms(p));
 }
 
 /* With ALL_NODES one request reaches everybody. */

@@ -8,6 +8,10 @@
  * after that. The clients then send some more requests, which must be answered if the part has no final request. */
 void day_play_with_faults(struct play *, void (*start_faults)(struct play *), int64_t busy_ms);
 
+/* For a part's `begin`. `wait` plays the quiet phase, and may return before the limit once the nodes have recovered.
+ * Each later liveness check must then allow its whole bound, including swarm_recovery_ms. */
+void day_set_quiet_phase(struct play *, void (*wait)(struct play *, int64_t limit_ms));
+
 /* For a part's `begin`. A client whose request must be answered (the final one, or any with `answered` = 100) does not
  * give up before `ms`. Clients that are owed no reply keep their shorter timeout, to stay busy during faults. */
 void day_set_reply_limit(struct play *, int64_t ms);

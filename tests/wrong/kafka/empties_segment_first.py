@@ -15,4 +15,5 @@ class Wrong(kafka.Broker):
         return Log(self.node)
 
 
+kafka.SEGMENT = 32
 kafka.main(Wrong)

@@ -18,4 +18,5 @@ class Wrong(kafka.Broker):
         return Segments(self.node)
 
 
+kafka.SEGMENT = 32
 kafka.main(broker=Wrong)
