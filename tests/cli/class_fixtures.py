@@ -17,7 +17,8 @@ import zipfile
 import zlib
 from pathlib import Path
 
-from harness import DLAB, ROOT, Case
+from harness import DLAB, ROOT, Case, dlab
+
 
 # Runs the jobs of an array one after another.
 SBATCH = """echo "$@" > sbatch-arguments
@@ -150,7 +151,8 @@ class GradingTest(Case):
         (self.folder / "bin" / name).chmod(0o755)
 
     def grade(self, *words, status=0, labs="echo", cwd=".", storms=("--storms", "7")):
-        return self.dlab("grade", "--labs", labs, "-n", "1", *storms, "--box", self.box, *words, status=status, cwd=cwd)
+        return dlab("grade", "--labs", labs, "-n", "1", *storms, "--box", self.box, *words, status=status,
+                    cwd=self.folder / cwd, env=self.env, stderr=subprocess.STDOUT)
 
     def output(self, name):
         return (self.folder / "grades" / name).read_text(encoding="utf-8")
