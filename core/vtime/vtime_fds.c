@@ -230,6 +230,8 @@ static bool read_timer(struct vtime *v, struct thread *t)
 enum fate begin_read(struct vtime *v, struct thread *t)
 {
 	int fd = (int)t->arg[0], waiting = 0;
+	if (is_surely_empty(t))
+		return call_looked(v, t, false, 0, 0);
 	enum fd_kind kind = fd_kind(v, t, fd);
 	if (kind == FD_PROMPT || kind == FD_FILE)
 		return call_goes(v, t);
@@ -250,6 +252,8 @@ enum fate begin_read(struct vtime *v, struct thread *t)
 		return call_polls(v, t);
 	if (!known && fd_ready(v, t, fd, POLLIN))
 		return call_goes(v, t);
+	if (kind == FD_PIPE && t->again && t->borrowed < 0)
+		t->borrowed = borrow(t, fd);
 	return call_watches(v, t, known ? &v->inputs : &v->events, 0);
 }
 

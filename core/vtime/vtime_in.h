@@ -186,7 +186,7 @@ struct thread {
 	uint32_t bits;
 	const uint64_t *watched; /* LOOK: a count that goes on when it may find something */
 	uint64_t looked;      /* that count at its last look */
-	int borrowed;         /* owned: our copy of the epoll that it waits in; -1: none */
+	int borrowed;         /* owned: our copy of the epoll or pipe that it waits for; -1: none */
 	uint64_t clear;       /* a word that is cleared and woken when it ends (CLONE_CHILD_CLEARTID) */
 	struct thread *parent;/* that waits for this one in vfork */
 
