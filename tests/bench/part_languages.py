@@ -1,10 +1,12 @@
 """Where the time of a whole lab goes, for each language that has a reference solution, plain and graded (--box).
 
-Each lab runs in a new workspace with one worker, as in grading. Compiling is not counted. All of it takes hours.
+Each lab runs in a new workspace with one worker, as in grading. Compiling is not counted.
 
 BENCH_LABS       the labs (default: the main path)
 BENCH_LANGUAGES  the languages (default: all six)
-BENCH_STORMS     run only this many storms, and no directed test
+BENCH_MODES      plain or graded (default: both)
+BENCH_STORMS     how many storms to run, with no directed test (default: 100)
+BENCH_FULL       run the whole lab instead; for all labs and languages, that takes hours
 BENCH_AGAINST    another dlab, in its source tree. It runs its own tests, SDKs and solutions.
 """
 import collections
@@ -22,7 +24,7 @@ LANGUAGES = {"python": ("python3", "{lab}"), "c": ("cc", "{lab}"), "go": ("go", 
              "javascript": ("node", "{lab}"), "java": ("javac", "src/main/java/{package}"),
              "rust": ("cargo", "{lab}/src")}
 MODES = {"plain": [], "graded": ["--box"]}
-STORMS = os.environ.get("BENCH_STORMS", "2" if TINY else "")
+STORMS = os.environ.get("BENCH_STORMS", "2" if TINY else "" if os.environ.get("BENCH_FULL") else "100")
 SLOWEST_LABS = 5
 
 
@@ -46,6 +48,8 @@ class Subject:
         shutil.rmtree(sources)
         shutil.copytree(self.root / "solutions" / lab / language, sources, ignore=shutil.ignore_patterns("go.mod"))
         entry = json.loads((work / "dlab.json").read_text())["labs"][lab]
+        if language == "python" and not (work / entry["run"][-1]).exists():  # a module's name has no hyphen
+            shutil.copy(min(sources.glob("*.py")), work / entry["run"][-1])
         if "build" in entry:
             subprocess.run(entry["build"], cwd=work, check=True)
         return entry["run"]
@@ -116,8 +120,11 @@ def run(report, folder):
     this, other = Subject(DLAB, ROOT, folder / "this"), other_subject(folder / "other")
     languages = list(installed_languages(report))
     labs = [lab["id"] for lab in chosen_labs(DLAB) if (os.environ.get("BENCH_LABS") or not lab["elective"])
-            and (not STORMS or any(test["id"] == "storm" for test in lab["tests"]))]
-    for key in ((lab, language, mode) for lab in labs for language in languages for mode in MODES):
+            and not (STORMS and lab["id"] == "sockets")]  # its `storm` is a single long run
+    modes = os.environ.get("BENCH_MODES", "").split() or MODES
+    if set(modes) - MODES.keys():
+        raise SystemExit(f"bench: the modes are {', '.join(MODES)}")
+    for key in ((lab, language, mode) for lab in labs for language in languages for mode in modes):
         if this.has(*key[:2]):
             measure_row(report, this, other, key)
     compare_with_python(report, this.seconds)
