@@ -7,7 +7,7 @@ import shutil
 import sqlite3
 import subprocess
 
-from harness import Case, main
+from harness import Case, main, soak_only
 from test_fork_server import DLAB, ROOT, SDK
 
 ENV = {"PATH": "/usr/bin:/bin", "DLAB_HOME": str(ROOT), "DLAB_NO_SHRINK": "1"}
@@ -79,6 +79,21 @@ class StartPlan(Case):
         runs = self.play(ECHO % "False", "echo -t one -n 2 --box")
         self.assertEqual(self.outcomes(runs), ["passed cold", "passed snapshot"])
         self.assertTrue(self.play(ECHO % "forked", "echo -t one -n 2 --box")[1]["starts"]["unconfirmed"])
+
+    @soak_only
+    def test_grading_flags_a_failure_that_was_dismissed(self):
+        self.play(ECHO % "False", "echo -t one --box")  # skips without the sandbox
+        for student, condition in ("steady", "False"), ("erratic", "forked"):
+            folder = self.work / "class" / student
+            folder.mkdir(parents=True)
+            shutil.copy(SDK / "dlab.py", folder)
+            (folder / "echo.py").write_text(ECHO % condition)
+            (folder / "dlab.json").write_text(json.dumps({"labs": {"echo": {"run": ["python3", "echo.py"]}}}))
+        subprocess.run([DLAB, *"grade class --labs echo --seed 1 --seeds 1 --storms 3 --out out".split()],
+                       cwd=self.work, env=ENV, capture_output=True, check=True, timeout=300)
+        flagged = [path.parent.name for path in self.work.glob("out/students/*/results.json")
+                   if "counts as passed" in path.read_text()]
+        self.assertEqual(flagged, ["erratic"])
 
     def test_a_fallback_says_why(self):
         for condition, reason in ("sys is 1", "compiler warns"), ("sys._getframe().f_back is sys", "its stack"):
