@@ -1,2 +1,2 @@
 /* Keeps "parts/kv_checks.h" valid in labs written for release 0.3.0. */
-#include <kv_checks.h>
+#include "kv/kv_checks.h"

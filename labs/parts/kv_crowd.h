@@ -1,2 +1,2 @@
 /* Keeps "parts/kv_crowd.h" valid in labs written for release 0.3.0. */
-#include <kv_crowd.h>
+#include "kv/kv_crowd.h"

@@ -1,2 +1,2 @@
 /* Keeps "parts/kv_leaders.h" valid in labs written for release 0.3.0. */
-#include <kv_leaders.h>
+#include "kv/kv_leaders.h"

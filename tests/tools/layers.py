@@ -87,7 +87,7 @@ def crowded_folders():
 
 def is_shared_by_labs(name):
     exists = any((ROOT / home / f"{name}.h").exists() for home in ("core/judge", "labs"))
-    return name.startswith("parts/") and name.count("/") == 1 and exists
+    return name.startswith(("parts/", "kv/")) and name.count("/") == 1 and exists
 
 
 def broken_in_labs():
