@@ -125,7 +125,7 @@ CASES = [
     Case("stderr-without-end-by-a-child", "subprocess.Popen(['setsid', 'yes', TOKEN], stdout=2)\nsys.exit(5)", "n1 exited with status 5"),
     Case("init-twice", "m = hear()\nlockstep = 'DLAB_LOCKSTEP' in os.environ\n"
          "for i in (1, 2): say('c0', {'type': 'init_ok', 'in_reply_to': 1})\ndone()\nserve()", "1 of 1 tests passed", status=0,
-         also="duplicate reply"),
+         options=("-t", "one", "-v"), also="duplicate reply"),
     Case("init-wrong-number", "hear()\nsay('c0', {'type': 'init_ok', 'in_reply_to': 99})\nhang()", "did not answer init.*99"),
     Case("init-without-number", "hear()\nsay('c0', {'type': 'init_ok'})\nhang()", "did not answer init.*in_reply_to"),
     Case("init-error", "hear()\nsay('c0', {'type': 'error', 'in_reply_to': 1, 'code': 13, 'text': 'no'})\nhang()",
