@@ -23,8 +23,8 @@ unruly_hour() { # SEED: what the teacher does before giving in
 	keys Escape Escape '>' '>' '>' '>'
 }
 leads_to_the_end() { # or the teacher has left the dashboard with its own keys
-	local i
-	for ((i = 0; i < 100; i++)); do
+	local deadline=$((SECONDS + 120)) # a real server's steps take many frames
+	while ((SECONDS < deadline)); do
 		screen > shown
 		grep -qF 'The end.' shown && return
 		grep -qF 'Enter quits, Esc cancels' shown && keys Escape
