@@ -101,7 +101,7 @@ ok 'no such lab' exits 2 "$dlab" solution ecko
 
 # --- reset ---
 echo '/* mine */' >> echo/echo.c
-ok 'a lab begins anew' exits 0 "$dlab" reset echo
+ok 'a lab can be reset' exits 0 "$dlab" reset echo
 ok 'what was there has a name' all_of 'kept in echo.old/'
 ok 'and is there' grep -q mine echo.old/echo.c
 ok 'the starter is' no_match mine echo/echo.c

@@ -356,7 +356,7 @@ def no_permission():
     if os.geteuid() != 0 or not shutil.which("setpriv"):
         raise SkipTest("only root can become another user, by setpriv")
     if os.access("/var/run/docker.sock", os.F_OK) and os.stat("/var/run/docker.sock").st_mode & 0o006:
-        raise SkipTest("everybody may use this engine")
+        raise SkipTest("all users can access this engine")
     os.chmod(HERE.folder, 0o777)
     done = call("setpriv", "--reuid=65532", "--regid=65532", "--clear-groups", DLAB, "test", "echo", "-t", "one", "--fabric", "docker",
                 *solution("echo"), env={**ENV, "HOME": "/nonexistent"}, cwd=HERE.folder)
