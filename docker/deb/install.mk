@@ -1,9 +1,12 @@
+# A path below PREFIX as one word for the shell. A leading ~/ stays outside the quotes, so that the shell expands it.
+installed = $(subst "~/,~/","$(DESTDIR)$(PREFIX)/$(1)")
+BIN_DIR = $(call installed,bin)
 # The man page and the completions are printed by the program itself, so they are those of this version.
-MAN_DIR = $(DESTDIR)$(PREFIX)/share/man/man1
-BASH_DIR = $(DESTDIR)$(PREFIX)/share/bash-completion/completions
-ZSH_DIR = $(DESTDIR)$(PREFIX)/share/zsh/site-functions
-LIB_DIR = $(DESTDIR)$(PREFIX)/lib/dlab
-SHARE_DIR = $(DESTDIR)$(PREFIX)/share/dlab
+MAN_DIR = $(call installed,share/man/man1)
+BASH_DIR = $(call installed,share/bash-completion/completions)
+ZSH_DIR = $(call installed,share/zsh/site-functions)
+LIB_DIR = $(call installed,lib/dlab)
+SHARE_DIR = $(call installed,share/dlab)
 
 # Demos of earlier releases started these nodes, so users' scenario files may name them.
 EARLIER_DEMO_NODES = $(wildcard $(patsubst %,tests/%.py,right/raft/paper right/pbft/n1_lies wrong/chat/shows_what_arrives \
@@ -21,8 +24,8 @@ $(BUILD)/recordings/%.db: $(BUILD)/dlab $(DEMOS) $(wildcard solutions/demos/*.py
 	  DLAB_HOME="$(CURDIR)" PYTHONDONTWRITEBYTECODE=1 "$(abspath $<)" demo $* --record "$(abspath $@)" </dev/null
 
 install: $(BUILD)/dlab $(RECORDINGS) ## install dlab in DESTDIR/PREFIX (default: /usr/local)
-	install -d $(DESTDIR)$(PREFIX)/bin $(MAN_DIR) $(BASH_DIR) $(ZSH_DIR) $(SHARE_DIR)/core
-	install -m 755 $(BUILD)/dlab $(DESTDIR)$(PREFIX)/bin/dlab
+	install -d $(BIN_DIR) $(MAN_DIR) $(BASH_DIR) $(ZSH_DIR) $(SHARE_DIR)/core
+	install -m 755 $(BUILD)/dlab $(BIN_DIR)/dlab
 	$(if $(AGENT_CONTEXT),install -D -m 644 -t $(LIB_DIR) $(AGENT_CONTEXT))
 	rm -rf $(SHARE_DIR)/stages $(SHARE_DIR)/core/sdk
 	cp -R stages $(SHARE_DIR)/stages
@@ -41,10 +44,10 @@ install: $(BUILD)/dlab $(RECORDINGS) ## install dlab in DESTDIR/PREFIX (default:
 
 uninstall: ## remove the installed files
 	rm -rf $(SHARE_DIR) $(LIB_DIR)
-	rm -f $(DESTDIR)$(PREFIX)/bin/dlab $(MAN_DIR)/dlab.1 $(BASH_DIR)/dlab $(ZSH_DIR)/_dlab
+	rm -f $(BIN_DIR)/dlab $(MAN_DIR)/dlab.1 $(BASH_DIR)/dlab $(ZSH_DIR)/_dlab
 
 # In a tree of its own, as Debian has it: /usr, and another folder for what zsh completes.
-DEB = $(abspath $(BUILD))/deb
+DEB = $(BUILD)/deb
 .PHONY: deb
 deb: deps-deb ## build build/dlab_VERSION_ARCHITECTURE.deb, a package for Debian and Ubuntu (SOLUTIONS=no: without reference solutions)
 	@$(MAKE) --no-print-directory -s $(BUILD)/dlab
