@@ -435,22 +435,25 @@ fi
 # --- install ---
 if [ "$dlab" = "$root/build/dlab" ]; then
 	section
-	holds 'make install' make -s -C "$root" install DESTDIR="$work/dest" PREFIX=/usr
-	installed=$work/dest/usr/bin/dlab
-	expect 0 '^ok  dlab.s files +.*/dest/usr/share/dlab$' "$installed" doctor
+	dest="$work/my dest"
+	mkdir "$work/my"
+	holds 'make install' make -s -C "$root" install DESTDIR="$dest" PREFIX=/usr
+	installed=$dest/usr/bin/dlab
+	expect 0 '^ok  dlab.s files +.*/my dest/usr/share/dlab$' "$installed" doctor
 	expect 0 'Created a workspace' "$installed" new w
 	expect 0 '# sockets' "$installed" guide sockets
 	expect 0 'lines$' "$installed" solution two-phase-commit --anyway --lang go
 	if installed bwrap; then # among the system's files, which a box shows
-		in_opt() { bwrap --dev-bind / / --tmpfs /opt --bind "$work/dest/usr" /opt/dlab /opt/dlab/bin/dlab "$@"; }
+		in_opt() { bwrap --dev-bind / / --tmpfs /opt --bind "$dest/usr" /opt/dlab /opt/dlab/bin/dlab "$@"; }
 		solution=/opt/dlab/share/dlab/solutions/echo/python/echo.py
 		expect 0 '1 of 1 tests passed' in_opt test echo -t one -- python3 $solution
 		expect 1 "can't open file" in_opt test echo -t one --box -- python3 $solution
 	fi
-	holds 'the man page is there' test -s "$work/dest/usr/share/man/man1/dlab.1"
+	holds 'the man page is there' test -s "$dest/usr/share/man/man1/dlab.1"
 	expect 2 "is not dlab's source tree" "$installed" new-lab thing --stage 1
-	holds 'make uninstall' make -s -C "$root" uninstall DESTDIR="$work/dest" PREFIX=/usr
-	holds 'nothing is left' bash -c '[ -z "$(find "$0" -type f)" ]' "$work/dest"
+	holds 'make uninstall' make -s -C "$root" uninstall DESTDIR="$dest" PREFIX=/usr
+	holds 'nothing is left' bash -c '[ -z "$(find "$0" -type f)" ]' "$dest"
+	holds 'the folder named by the part before the space is kept' test -d "$work/my"
 else
 	skip "make install" "it installs build/dlab"
 fi
