@@ -11,9 +11,6 @@
 #include "snapshot_start.h"
 #include "stranger.h"
 
-/* A nondeterministic node may pass a repeat by luck, so a failure is dismissed only after this many passes. */
-enum { PASSES_TO_DISMISS = 20 };
-
 enum repeat { REPEAT_NONE, REPEAT_FAILURE, REPEAT_LOST_HOST };
 
 struct launcher {

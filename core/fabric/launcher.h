@@ -37,6 +37,9 @@ int launcher_spawn(struct launcher *, struct start_facts, const struct launch *,
  * as if it had been killed, and its stderr can still be read. */
 void launcher_offer(struct launcher *, struct child *);
 
+/* A nondeterministic node may pass a repeat by luck, so a failure is dismissed only after this many passes. */
+enum { PASSES_TO_DISMISS = 20 };
+
 enum launch_outcome { LAUNCH_PASSED, LAUNCH_FAILED, LAUNCH_NO_VERDICT };
 /* All nodes have ended. True if the verdict does not count: the caller repeats the run, which then starts cold. */
 bool launcher_end_run(struct launcher *, enum launch_outcome);

@@ -26,6 +26,12 @@ with open("count", "a") as count:
     if count.tell() == 30:
         time.sleep(1)
 """
+# Correct until the given run. Each run has its own folder for the nodes' data.
+NOTICES_PLACEHOLDERS = f"""import os, runpy
+os.makedirs("runs/" + os.environ["DLAB_DATA_DIR"].split("/")[-2], exist_ok=True)
+assert len(os.listdir("runs")) < %d
+runpy.run_path({str(ROOT / "tests/right/exactly-once/exclusive_temporary.py")!r})
+"""
 
 
 class StartPlan(Case):
@@ -74,6 +80,12 @@ class StartPlan(Case):
     def test_a_lucky_repeat_does_not_hide_a_failure(self):
         source = 'count = open("count", "ab", 0)\ncount.write(b"x")\n' + ECHO % "count.tell() in (2, 6)"
         self.assertEqual(self.outcomes(self.play(source, "echo -t one -n 2")), ["passed cold", "failed cold"])
+
+    def test_a_lucky_repeat_without_placeholders_does_not_hide_a_failure(self):
+        words = "exactly-once -t crash-steps -n 1"
+        self.assertEqual(self.play(NOTICES_PLACEHOLDERS % 4, words)[0]["verdict"], "failed")
+        shutil.rmtree(self.work / "runs")
+        self.assertEqual(self.play(NOTICES_PLACEHOLDERS % 1000, words)[0]["verdict"], "passed")
 
     def test_the_sandbox_confirms_failures_too(self):
         runs = self.play(ECHO % "False", "echo -t one -n 2 --box")

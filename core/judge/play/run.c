@@ -523,6 +523,17 @@ static const char *cold_reason(const struct run_spec *spec)
 	return spec->cold_reason;
 }
 
+/* Whether this pass, of a run repeated without placeholders, is not yet enough to blame them for the failure. The count
+ * outlives the run, so a node that does notice them has to show it only once. */
+static bool pass_may_be_luck(const struct play *p)
+{
+	static int passes;
+	if (writes_has_placeholders() || p->spec->is_trial)
+		return false;
+	passes = p->result->verdict == VERDICT_PASS ? passes + 1 : 0;
+	return passes > 0 && passes < PASSES_TO_DISMISS;
+}
+
 /* After the nodes have ended. 0 if the verdict counts, RUN_AGAIN if an optimization may have caused it, or -1. */
 static int accept_verdict(struct play *p, struct err *e)
 {
@@ -533,7 +544,7 @@ static int accept_verdict(struct play *p, struct err *e)
 		outcome = LAUNCH_NO_VERDICT;
 	if (suspect)
 		writes_allow_placeholders(false);
-	if (launcher_end_run(p->spec->launcher, outcome) || suspect)
+	if (launcher_end_run(p->spec->launcher, outcome) || suspect || pass_may_be_luck(p))
 		return RUN_AGAIN;
 	r->starts = start_report(p->spec->launcher);
 	if (start_report_is_unconfirmed(r->starts) && r->notices_n < NOTICES_MAX)
