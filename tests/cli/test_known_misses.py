@@ -21,7 +21,7 @@ def known_misses(*words):
 class KnownMisses(unittest.TestCase):
     def test_patches_apply(self):
         result = known_misses("--apply-only")
-        self.assertEqual(result.stdout, f"{len(list(PATCHES.glob('*.patch')))} passed, 0 failed\n", result.stderr)
+        self.assertIn(f"\n{len(list(PATCHES.glob('*.patch')))} passed, 0 failed\n", result.stdout, result.stderr)
 
     def test_index(self):
         rows = re.findall(r"^\| ([a-z-]+) \|(.*)\| (\d*) ?\|$", (PATCHES / "README.md").read_text(), re.M)

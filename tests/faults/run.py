@@ -30,8 +30,8 @@ WAYS = [("sim", []), ("proc", ["--fabric", "proc"]), ("two workers", ["--seeds",
 def compile_c(out, source, *flags):
     done = subprocess.run(["cc", "-O1", *map(str, flags), "-o", out, source], capture_output=True, text=True, check=False)
     if done.returncode != 0:
-        print(f"{done.stderr}\n0 passed, 1 failed")
-        sys.exit(1)
+        tally.check(f"{source} compiles", False, done.stderr)
+        tally.finish()
 
 
 def left(token):

@@ -30,17 +30,18 @@ import shutil
 import sys
 import tempfile
 import textwrap
-import threading
 import traceback
 from typing import NamedTuple
 
 sys.path.insert(1, str(pathlib.Path(__file__).resolve().parents[1]))
 import citations
+import harness
 import messages
 import recorded_seeds
 import storm_coverage
 import texts
-from job import Job, prefer_plain_python
+from harness import SOAK
+from job import Job
 from lab import DLAB, ROOT, Lab, Share, spread
 
 LANGUAGES = ("c", "python", "go")
@@ -51,7 +52,6 @@ WRONG_STORMS = 100
 SLOW_IN_GO = ("raft-kv", "paxos", "pbft", "kafka", "kademlia")  # at the depth "ci", only their first part is played
 
 # Seconds of the processor. The long runs are for the solutions in C.
-SOAK = bool(os.environ.get("DLAB_SOAK"))
 WHOLE = {"c": 25, "python": 6, "go": 6, "right": 3} if SOAK else {"c": 3, "python": 0, "go": 0, "right": 0}
 
 
@@ -80,14 +80,13 @@ def share_of(what, options):
     return Share(all=WHOLE[what] * options.times, seeds=50 * options.times) if options.depth.whole else Share(all=0, seeds=1)
 
 
-class Tally:
+class Tally(harness.Tally):
     """Counts and prints. What computes has a core of its own; what waits for the wall clock goes on beside it."""
 
     def __init__(self, nice):
-        self.passed, self.failed = 0, 0
+        super().__init__()
         self.leads = {}  # of each wrong solution: whether its verdict leads to what is wrong
         self.failing_seeds = {}  # of each wrong solution, on sim
-        self.lock = threading.Lock()
         self.cores, self.nice = sorted(os.sched_getaffinity(0)), nice
         self.computing = concurrent.futures.ThreadPoolExecutor(len(self.cores), initializer=self.take_core)
         self.waiting = concurrent.futures.ThreadPoolExecutor(6)
@@ -100,18 +99,15 @@ class Tally:
         os.nice(self.nice)
 
     def say(self, ok, what, detail=""):
-        with self.lock:
-            self.passed += ok
-            self.failed += not ok
-            print(f"  {'ok    ' if ok else 'FAILED'} {what}" + (f"\n{detail}" if detail and not ok else ""), flush=True)
+        self.check(what, ok, detail)
 
     def played(self, who, played):
         self.say(not played.failed, f"{who} passes {played.what}", played.failed.text[-6000:] if played.failed else "")
 
     def later(self, waits, check, lab, *arguments):
-        self.futures.append((self.waiting if waits else self.computing).submit(self.attempt, check, lab, *arguments))
+        self.futures.append((self.waiting if waits else self.computing).submit(self.run_check, check, lab, *arguments))
 
-    def attempt(self, check, lab, *arguments):
+    def run_check(self, check, lab, *arguments):
         """A check that breaks off has failed, and the others go on."""
         try:
             check(self, lab, *arguments)
@@ -353,8 +349,7 @@ def read_options():
 
 def main():
     options, labs = read_options()
-    prefer_plain_python()
-    if not os.environ.get("DLAB_SOAK"):
+    if not SOAK:
         os.environ["DLAB_CONFIRM"] = "0"  # a wrong node is expected to fail, so one run is enough
     os.environ["DLAB_NO_SHRINK"] = "1"  # tests/cli/test_verdicts.py covers the search for a failure's faults
     os.environ["GOFLAGS"], os.environ["GOPROXY"] = "-mod=mod", "off"
@@ -378,9 +373,8 @@ def main():
         tally.say(right >= 9 * others, f"nine in ten verdicts lead to what is wrong: {right} of {right + others}")
     for lab in labs:
         tell_time(lab)
-    print(f"{tally.passed} passed, {tally.failed} failed")
-    return 1 if tally.failed else 0
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()

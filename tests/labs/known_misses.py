@@ -12,8 +12,8 @@ import sys
 import tempfile
 from pathlib import Path
 
-ROOT = Path(__file__).resolve().parents[2]
-DLAB = ROOT / os.environ.get("BUILD", "build") / "dlab"
+sys.path.insert(1, str(Path(__file__).resolve().parents[1]))
+from harness import DLAB, ROOT, tally
 
 
 class Outdated(Exception):
@@ -60,11 +60,9 @@ def check(patch, options):
             sources = apply(patch, Path(folder))
             if not options.apply_only:
                 expect_miss(lab_of(patch), sources, options.jobs)
-                print(f"missed  {patch.stem}", flush=True)
+            tally.check(patch.stem, True)
         except Outdated as reason:
-            print(f"FAILED  {patch.stem}: {reason}", flush=True)
-            return False
-    return True
+            tally.check(f"{patch.stem}: {reason}", False)
 
 
 def main():
@@ -79,11 +77,11 @@ def main():
         parser.error(f"no patch for {', '.join(sorted(unknown))}")
     if not patches:
         parser.error(f"no patch in {options.patches}")
-    results = [check(patch, options) for patch in patches
-               if not options.names or {lab_of(patch), patch.stem} & set(options.names)]
-    print(f"{sum(results)} passed, {results.count(False)} failed")
-    return 0 if all(results) else 1
+    for patch in patches:
+        if not options.names or {lab_of(patch), patch.stem} & set(options.names):
+            check(patch, options)
+    tally.finish()
 
 
 if __name__ == "__main__":
-    sys.exit(main())
+    main()
