@@ -14,7 +14,7 @@ from typing import Callable
 
 from engine import BASE, VERSION, call, choose, docker, left, need
 from harness import ROOT
-from lab import IMAGE, OWNER, PROMPT, run_one, run_with_image
+from lab import BOXES, IMAGE, OWNER, PROMPT, run_one, run_with_image
 
 sys.path.insert(0, str(ROOT / "tests/debug"))
 from terminal import Terminal
@@ -111,6 +111,14 @@ CHECKS += [(f"language {name}", lambda folder, name=name: language_works(name, f
 def the_tools_of_each_language(folder: pathlib.Path) -> None:
     script = "set -e; jdb -version; rust-gdb --version; cargo new -q --vcs none --edition 2024 a; cd a; cargo run -q\n"
     need("Hello, world!" in run(folder, ".", said=script))
+
+
+@check
+def the_javascript_sdk_on_debians_node(_: pathlib.Path) -> None:
+    """It is the oldest version that the SDK supports, and the host may have a newer one."""
+    done = docker("run", "--rm", "--init", "--network", "none", *BOXES, "-v", f"{ROOT}:/src:ro", "--entrypoint",
+                  "python3", IMAGE, "/src/tests/sdk/test_javascript.py", limit=RUN_LIMIT_S)
+    need(done.returncode == 0, done.stdout[-3000:])
 
 
 @check

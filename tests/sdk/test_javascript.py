@@ -106,7 +106,7 @@ class CommonJs(Case):
         self.assertEqual(self.dlab(*grade, "--dry-run", cwd=self.folder).count("added the starter's package.json"), 1)
         if SOAK:
             self.dlab(*grade, cwd=self.folder)
-            self.assertRegex((self.folder / "grades/grades.csv").read_text(), r"ada.*\b100\b.*\nbob.*\b100\b")
+            self.assertRegex((self.folder / "grades/grades.csv").read_text(), r'"ada",100,.*\n"bob",100,')
 
 
 class Host(Case):

@@ -642,7 +642,9 @@ function mix(z) {
 
 function replaceClocksAndRandomness() {
   const started = Number(process.env.DLAB_NOW_MS || 0);
-  performance.now = () => (Timeout.node?.now() ?? started) - started;
+  // An assignment would throw on Node.js 18, where the inherited method is read-only.
+  const elapsed = () => (Timeout.node?.now() ?? started) - started;
+  Object.defineProperty(performance, "now", { value: elapsed, writable: true, configurable: true });
   Date.now = () => Timeout.node?.wall() ?? EPOCH_MS + started;
   globalThis.Date = new Proxy(Date, {
     construct: (target, args, type) => Reflect.construct(target, args.length ? args : [Date.now()], type),

@@ -34,9 +34,13 @@ function trap(name) {
  */
 function forbid(object, names) {
   for (const name of names.filter((name) => typeof object[name] === "function")) {
-    object[name] = function () {
+    const value = function () {
       doubt(`it calls ${name}`);
     };
+    // Some inherited methods are read-only on Node.js 18.
+    if (!Reflect.set(object, name, value)) {
+      Object.defineProperty(object, name, { value, writable: true, configurable: true });
+    }
   }
 }
 

@@ -38,7 +38,7 @@ function readInput(fd, buffer, ...rest) {
   const count = readSync(0, buffer);
   if (buffer[0] !== 0 || buffer.toString("latin1", 0, count) !== END) return count;
   isEnding = true;
-  if (process.getActiveResourcesInfo().length || realTimers.some((timer) => !timer._destroyed)) {
+  if (process.getActiveResourcesInfo().length > ownResources || realTimers.some((timer) => !timer._destroyed)) {
     doubt("it has work in progress");
   }
   setImmediate(finishIncarnation);
@@ -137,4 +137,5 @@ const ownVariables = { ...process.env };
 const ownEnvironment = JSON.stringify(process.env);
 const ownFiles = openFiles();
 const ownListeners = processListeners();
+const ownResources = process.getActiveResourcesInfo().length; // Node.js 26 has a handle for a pipe by now
 setImmediate(startIncarnation);

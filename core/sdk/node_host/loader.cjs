@@ -89,7 +89,8 @@ function facadeOf(exports) {
   if (!facades.has(exports)) {
     const names = [...new Set([...Object.keys(exports), "default"])];
     const module = new vm.SyntheticModule(names, () => {});
-    const ready = module.link(() => {}).then(() => module.evaluate()).then(() => module);
+    const linked = Promise.resolve(module.link(() => {})); // recent versions of Node.js return no promise
+    const ready = linked.then(() => module.evaluate()).then(() => module);
     facades.set(exports, { module, ready, values: new Map(names.map((name) => [name, undefined])) });
   }
   return facades.get(exports)?.ready;
