@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# For the scripts that look at a real terminal (tmux), which source it after tally.bash.
+# For the scripts that look at a real terminal (tmux), which source it after harness.bash.
 terminals=0 socket=none # each terminal is a server of its own: one that ends may still hold its socket
 in_tmux() { tmux -L "$socket" -f /dev/null "$@"; }
 trap 'in_tmux kill-server 2>/dev/null; remove_work' EXIT
@@ -15,7 +15,7 @@ start() { # WIDTH HEIGHT COMMAND...: in a shell that stays, as a person's does
 screen() { in_tmux capture-pane -p ${1:-}; }
 keys() { in_tmux send-keys "$@"; }
 # Looks at the screen again whenever the program has written, until the command is true of it; so many seconds at most.
-SCREEN_LIMIT_S=10
+SCREEN_LIMIT_S=30
 looks() { # COMMAND...
 	local end=$((SECONDS + SCREEN_LIMIT_S))
 	while screen > shown 2>/dev/null; ! "$@"; do

@@ -4,6 +4,7 @@ set -u
 here=$(cd "$(dirname "$0")/../.." && pwd)
 dlab=$here/build/dlab
 folder=${DLAB_TRY:-$here/build/try}
+quoted() { python3 -c 'import shlex, sys; print(shlex.quote(sys.argv[1]))' "$1"; }
 rm -rf "$folder"
 "$dlab" new "$folder" --lang python >/dev/null || exit
 cat > "$folder/echo/echo.py" <<'NODE'
@@ -28,4 +29,5 @@ cd "$folder" || exit
 "$dlab" test echo -t one
 printf '\nLook at the run, with one column per node:\n\n$ dlab replay\n\n'
 "$dlab" replay | head -20
-printf '\nTo fix the bug, remove ".upper()" from echo/echo.py, then:\n\n    cd %s\n    %s test echo\n' "$folder" "$dlab"
+printf '\nTo fix the bug, remove ".upper()" from echo/echo.py, then:\n\n    cd %s\n    %s test echo\n' \
+	"$(quoted "$folder")" "$(quoted "$dlab")"

@@ -19,6 +19,7 @@
 #include <sys/eventfd.h>
 #include <sys/file.h>
 #include <sys/mman.h>
+#include <sys/personality.h>
 #include <sys/random.h>
 #include <sys/select.h>
 #include <sys/socket.h>
@@ -647,7 +648,10 @@ static void chance(void)
 	int fd = open("/dev/urandom", O_RDONLY);
 	if (getrandom(&a, sizeof a, 0) != sizeof a || read(fd, &b, sizeof b) != sizeof b)
 		abort();
-	printf("%08x %08x %p\n", a, b, (void *)&a);
+	/* Docker's default profile forbids this personality. Then only new mappings have constant addresses. */
+	bool stack_is_fixed = personality(0xffffffff) & ADDR_NO_RANDOMIZE;
+	void *mapping = mmap(NULL, 1 << 22, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+	printf("%08x %08x %p %p\n", a, b, mapping, stack_is_fixed ? (void *)&a : NULL);
 }
 
 /* --- mistakes --- */
@@ -996,7 +1000,7 @@ int main(int argc, char **argv)
 	}
 	struct err e;
 	if (vtime_check(&e) != 0) {
-		printf("skipped: %s\n", e.text);
+		printf("skipped: %s\n0 passed, 0 failed, 1 skipped\n", e.text);
 		return 0;
 	}
 	const struct CMUnitTest tests[] = {
