@@ -49,6 +49,8 @@ class First(LearnerTest):
             with self.subTest(language):
                 if not shutil.which(tool):
                     self.skipTest(f"{tool} is not installed")
+                if tool == "node" and self.commit == Fourth.commit and run("node", "-v").startswith("v18."):
+                    self.skipTest("this copy never worked on Node.js 18")
                 if (self.folder / language).is_dir():
                     self.dlab("test echo -t three-nodes", cwd=self.folder / language)
 

@@ -109,6 +109,19 @@ class CommonJs(Case):
             self.assertRegex((self.folder / "grades/grades.csv").read_text(), r'"ada",100,.*\n"bob",100,')
 
 
+class EarlierSdk(Case):
+    def test_grading_repairs_it_for_node_18(self):
+        shutil.unpack_archive(ROOT / "tests/compat/releases/c79551a6-interface.tar.xz", self.folder / "old")
+        student = self.folder / "class/ada"
+        shutil.copytree(self.folder / "old/javascript", student)
+        sdk = student / "dlab.js"
+        read_only = 'Object.defineProperty(Object.getPrototypeOf(performance), "now", { writable: false });\n'
+        sdk.write_text(read_only + sdk.read_text())  # so that every version behaves as Node.js 18 does
+        shutil.copy(ROOT / "solutions/echo/javascript/echo.js", student / "echo")
+        self.dlab(*"grade class --labs echo --seeds 1 --storms 1 -o grades --box none".split(), cwd=self.folder)
+        self.assertIn('"ada",100,', (self.folder / "grades/grades.csv").read_text())
+
+
 class Host(Case):
     def incarnations(self, count=2):
         """What each incarnation wrote, up to the host's end."""
