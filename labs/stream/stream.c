@@ -466,8 +466,8 @@ static bool has_no_job_yet(struct play *p)
 
 static unsigned storm_features(struct play *p)
 {
-	return EVERYTHING | WITH_CREDITS | (swarm_option(p, "gaps") ? WITH_GAPS : 0) |
-		(swarm_option(p, "any numbers") && swarm_option(p, "extreme numbers") ? WITH_ANY_NUMBERS : 0);
+	return EVERYTHING | WITH_CREDITS | (swarm_option(p, "gaps") ? WITH_GAPS : 0U) |
+		(swarm_option(p, "any numbers") && swarm_option(p, "extreme numbers") ? WITH_ANY_NUMBERS : 0U);
 }
 
 static void play_storm(struct play *p)

@@ -207,7 +207,7 @@ static void mark_boxes(struct router *r)
 		for (int y = b.y - 1; b.w && y <= b.y + b.h; y++)
 			for (int x = b.x - 1; x <= b.x + b.w; x++)
 				if (rect_has(r->g->area, x, y))
-					r->cell[index_of(r, x, y)] |= rect_has(b, x, y) ? IN_BOX : BESIDE_BOX;
+					r->cell[index_of(r, x, y)] |= (uint8_t)(rect_has(b, x, y) ? IN_BOX : BESIDE_BOX);
 	}
 }
 
