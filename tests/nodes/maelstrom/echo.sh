@@ -3,11 +3,11 @@
 number=0
 while IFS= read -r line; do
 	src=$(printf '%s\n' "$line" | sed -n 's/.*"src":"\([^"]*\)".*/\1/p')
-	id=$(printf '%s\n' "$line" | sed -n 's/.*"msg_id":\([0-9]*\).*/\1/p')
-	case $line in
+	id=$(printf '%s\n' "$line" | sed -n 's/.*"msg_id": *\([0-9]*\).*/\1/p')
+	case $(printf '%s\n' "$line" | sed 's/": /":/g; s/"echo":{[^}]*}//') in # the value may have a type of its own
 	*'"type":"init"'*) body="\"type\":\"init_ok\"" ;;
 	*'"type":"echo"'*)
-		echo=$(printf '%s\n' "$line" | sed -n 's/.*"echo":\(.*\),"msg_id".*/\1/p')
+		echo=$(printf '%s\n' "$line" | sed -n 's/, *"type": *"echo"//; s/,"msg_id":[0-9]*//; s/.*"echo":\(.*\)}}$/\1/p')
 		body="\"echo\":$echo,\"type\":\"echo_ok\""
 		;;
 	*) body='"type":"error","code":10,"text":"not known here"' ;;
