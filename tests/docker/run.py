@@ -54,7 +54,7 @@ def check_alone(function):
     return check(function, "alone")
 
 
-def dlab(*words, limit=200, env=None, **more):
+def dlab(*words, limit=400, env=None, **more):
     return call(DLAB, *words, limit=limit, env={**ENV, **(env or {})}, **{"cwd": HERE.folder, **more})
 
 

@@ -50,7 +50,7 @@ class Lab:
     def run(self, what, words, **more):
         with self.lock:
             self.began = self.began or time.monotonic()
-        job = Job(words, **more)
+        job = Job(words, minutes=60, **more)  # a whole lab in real time takes over ten
         with self.lock:
             self.cost[what] += job.cpu
             self.ended = time.monotonic()

@@ -104,10 +104,30 @@ static void a_client_finishes_its_earlier_request(void **state)
 	with_silent_fabric(start_with_busy_client);
 }
 
+static void outlast_two_minutes(struct play *p)
+{
+	static const struct test long_test = { .id = "long", .limit_ms = 240000 };
+	p->test = &long_test;
+	p->real_began_ns -= 130 * NS_PER_S;
+	play_for(p, 10);
+	p->real_began_ns -= 130 * NS_PER_S;
+	if (setjmp(p->stop) == 0)
+		play_for(p, 10);
+	assert_int_equal(p->result->verdict, VERDICT_UNKNOWN);
+	assert_non_null(strstr(p->result->seen, "240 s of real time"));
+}
+
+static void a_long_test_gets_its_limit_in_real_time(void **state)
+{
+	(void)state;
+	with_silent_fabric(outlast_two_minutes);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_stop_is_for_all), cmocka_unit_test(a_client_finishes_its_earlier_request),
+		cmocka_unit_test(a_long_test_gets_its_limit_in_real_time),
 	};
 	return cmocka_run_group_tests(tests, NULL, NULL);
 }

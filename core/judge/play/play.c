@@ -656,9 +656,23 @@ static const char *how_far(struct play *p)
 		unanswered);
 }
 
+/* A slow machine is not the node's fault, so this gives no verdict. In real time, a long test gets its own limit. */
+static void check_real_time_limit(struct play *p, int64_t test_limit_ms)
+{
+	bool is_real_time = !p->ops->deterministic;
+	int64_t limit = p->spec->real_limit_ns;
+	if (!limit)
+		limit = (is_real_time && test_limit_ms > LAB_LIMIT_MS ? test_limit_ms : LAB_LIMIT_MS) * NS_PER_MS;
+	if ((p->looks++ % LOOKS_PER_CLOCK == 0 || is_real_time) && clock_ns() - p->real_began_ns > limit) {
+		p->result->timed_out = true;
+		play_unknown(p, play_text(p, "the run took more than %lld s of real time", (long long)(limit / NS_PER_S)));
+	}
+}
+
 static void look_at_limits(struct play *p)
 {
 	int64_t limit_ms = (p->test->limit_ms ? p->test->limit_ms : LAB_LIMIT_MS) + swarm_extra_limit_ms(p);
+	check_real_time_limit(p, limit_ms);
 	if (p->phase == PLAY_PLAYING && play_now(p) - p->t0_ns > limit_ms * NS_PER_MS)
 		FAIL(p, .rule = "the test ends in time",
 			.expected = play_text(p, "the test finishes within %.1f s", (double)limit_ms / 1000),
@@ -671,11 +685,6 @@ static void look_at_limits(struct play *p)
 	if (p->arena.total > (size_t)MEMORY_LIMIT_MB << 20)
 		FAIL(p, .rule = "a run stays below 2 GB of messages", .expected = "fewer or shorter messages",
 			.seen = "the nodes never stop writing");
-	int64_t limit = p->spec->real_limit_ns ? p->spec->real_limit_ns : 120 * NS_PER_S;
-	if (p->looks++ % LOOKS_PER_CLOCK == 0 && clock_ns() - p->real_began_ns > limit) {
-		p->result->timed_out = true;
-		play_unknown(p, play_text(p, "the run took more than %lld s of real time", (long long)(limit / NS_PER_S)));
-	}
 }
 
 /* Killing a container moves the clock, perhaps past the caller's deadline. It must not take the node to be up then. */

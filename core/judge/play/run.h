@@ -39,7 +39,7 @@ struct run_spec {
 	struct skip_set skip;   /* borrowed: what this run leaves out */
 	const char *schedule;   /* borrowed; the workload and faults of `dlab explore` (fault_schedule.h); or NULL */
 	bool lists_faults;      /* with a schedule: the result lists the faults that can follow its last one */
-	int64_t real_limit_ns;  /* 0: 120 s */
+	int64_t real_limit_ns;  /* 0: 120 s, or the limit of a longer test in real time */
 	bool settle;            /* at the end of the play, give a thread of a node the real time to show itself */
 	/* Called for every event as it is traced; or NULL. */
 	void (*watch)(void *ctx, const struct trace *, const struct event *);
