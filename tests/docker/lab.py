@@ -157,8 +157,9 @@ def the_dashboard_opens(folder):
     fcntl.ioctl(terminal, termios.TIOCSWINSZ, struct.pack("HHHH", 30, 100, 0, 0))
     wait_screen(terminal, PROMPT)
     os.write(terminal, b"dlab\r")
-    seen = wait_screen(terminal, "exactly-once")
-    need("░" in seen, "no UTF-8:", seen)
+    wait_screen(terminal, "echo, part answer")
+    os.write(terminal, b"q")
+    wait_screen(terminal, "(?s)░.*exactly-once")  # the roadmap, in UTF-8
     os.write(terminal, b"q")
     wait_screen(terminal, PROMPT)
     os.write(terminal, b"exit\r")
