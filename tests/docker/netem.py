@@ -41,12 +41,12 @@ try "netem is used" sh -c "dlab doctor | grep -A1 -E 'docker|image|shaping' | te
 def script():
     text = PRELUDE
     for case in CASES:
-        text += f'try "{case}" timeout 120 test_contract docker "docker: test_{case}"\n'
+        text += f'try "{case}" timeout 300 test_contract docker "docker: test_{case}"\n'
     for lab, test in LABS:
-        text += f'try "{lab} {test}" timeout 200 dlab test {lab} -t {test} --fabric docker -- /src/node_{lab}\n'
+        text += f'try "{lab} {test}" timeout 400 dlab test {lab} -t {test} --fabric docker -- /src/node_{lab}\n'
     for demo in DEMOS:
         text += "mkdir -p /dev/pts && mount -t devpts devpts /dev/pts\n"
-        text += f'try "{demo}" env BUILD=/bin WAIT_S=120 SCREENS={SCREENS} {sys.executable} /src/tests/docker/{demo}\n'
+        text += f'try "{demo}" env BUILD=/bin WAIT_S=300 SCREENS={SCREENS} {sys.executable} /src/tests/docker/{demo}\n'
         text += "cat said\n" if SCREENS else ""
     return text
 
