@@ -2,7 +2,7 @@
 """The docker fabric's network faults on a kernel that has netem, in a virtual machine (netem_vm.py).
 
 Everything is skipped, with the reason, if the VM cannot be built. DLAB_SOAK=1 adds the other faults, and lab tests.
-`netem.py demo` plays a live demo instead.
+`netem.py demo` plays a live demo instead, and `netem.py '*heal*'` runs only the matching contract cases.
 """
 import os
 import pathlib
@@ -22,6 +22,8 @@ LABS = soak(("sockets", "two-in-one"), ("broadcast", "loss"), ("raft", "log-foll
 DEMOS = []
 if sys.argv[1:] == ["demo"]:
     CASES, LABS, DEMOS = [], [], ["live_demo.py --netem"]
+elif sys.argv[1:]:
+    CASES, LABS = sys.argv[1:], []
 NAMES = ["netem is used", *CASES, *map(" ".join, LABS), *DEMOS]
 CPUS = 1 if DEMOS else 2  # the demo needs no speed, and two emulated processors can lock up on a busy host
 SCREENS = "1" if os.environ.get("SCREENS") else ""

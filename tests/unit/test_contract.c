@@ -56,8 +56,10 @@ static struct world *open_world(const struct fabric_ops *ops, int nodes, const c
 	char **argv = arena_zero(&w->arena, (ARRAY_LEN(words) + 1) * sizeof *argv);
 	for (size_t i = 0; i < ARRAY_LEN(words) && words[i]; i++)
 		argv[i] = arena_printf(&w->arena, "%s", words[i]);
+	/* Python takes seconds to start in an emulated machine. Only the mute node is meant to miss the limit. */
+	int64_t init_ns = (mode && strcmp(mode, "mute") == 0 ? 3 * SECOND : LONG) * NS_PER_MS;
 	w->cluster = (struct cluster){ .lanes = &w->lanes, .arena = &w->arena, .argv = argv, .cwd = ".", .data_root = root,
-		.seed = 7, .core = -1, .marker = w->marker, .init_limit_ns = 3 * NS_PER_S, .step_limit_ns = 3 * NS_PER_S,
+		.seed = 7, .core = -1, .marker = w->marker, .init_limit_ns = init_ns, .step_limit_ns = 3 * NS_PER_S,
 		.type_of = intern, .type_ctx = w->trace };
 	if (net)
 		w->cluster.network = *net;
@@ -124,8 +126,9 @@ static const struct event *expect(struct world *w, struct want want, int64_t lim
 		trace_print_event(&b, w->trace, trace_at(w->trace, s));
 		buf_char(&b, '\n');
 	}
-	fail_msg("%s: no %s (%s) within %lld ms; the trace is\n%s", w->ops->name, event_kind_name(want.kind),
-		want.text ? want.text : "any", (long long)limit_ms, buf_cstr(&b));
+	fputs(buf_cstr(&b), stderr); /* fail_msg would truncate it */
+	fail_msg("%s: no %s (%s) within %lld ms in this trace", w->ops->name, event_kind_name(want.kind),
+		want.text ? want.text : "any", (long long)limit_ms);
 	return NULL;
 }
 
