@@ -103,6 +103,8 @@ def present(screen, folder):
     screen.press("NPage")
     screen.wait(" 2 of 7 ", HINT)
     [path] = run_files(folder)
+    exits = [event for event in Cluster(path).events if event[2] == "exit"]
+    assert not exits, f"a node ended before any fault; is the machine too busy to start it in time? {exits}"
     partition_and_heal(screen, path, *crash(screen, path))
     if NETEM:
         add_latency(screen, path)
