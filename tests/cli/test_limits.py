@@ -4,7 +4,7 @@ import re
 
 from harness import ROOT, tally
 
-UNITS = {"": 1, "MB": 1 << 20, "GB": 1 << 30}
+UNITS = {"": 1, "s": 1000, "MB": 1 << 20, "GB": 1 << 30}
 # Each row's constants, in the order of its numbers. One whose name ends in _MB counts megabytes.
 ROWS = {
     "nodes in a cluster": ["NODES_MAX"],
@@ -22,6 +22,7 @@ ROWS = {
     "messages from a node to nodes and services": ["SENDS_A_SECOND", "LINES_PER_STEP"],
     "messages between nodes in a workload": ["STORM"],
     "output in reply to one input, on `sim`": ["LINES_PER_STEP", "BYTES_PER_STEP"],
+    "real time for one run": ["LAB_LIMIT_MS"],
     "events in a run": ["EVENTS_LIMIT"],
     "memory for a run's trace": ["MEMORY_LIMIT_MB"],
     "a request in `dlab run` or a scenario": ["RUN_REQUEST_BYTES"],
@@ -35,7 +36,7 @@ ROWS = {
 def documented_limits():
     table = re.search(r"\| Resource \| Limit \|\n.*\n((?:\|.*\n)+)", (ROOT / "stages/manual/limits.md").read_text())[1]
     return {resource: [int(number.replace(",", "")) * UNITS[unit]
-                       for number, unit in re.findall(r"(\d[\d,]*) ?(MB|GB|)", limit)]
+                       for number, unit in re.findall(r"(\d[\d,]*) ?(MB|GB|s\b|)", limit)]
             for resource, limit in re.findall(r"\| (.*) \| (.*) \|", table)}
 
 
