@@ -30,6 +30,7 @@ import shutil
 import sys
 import tempfile
 import textwrap
+import threading
 import traceback
 from typing import NamedTuple
 
@@ -80,6 +81,13 @@ def share_of(what, options):
     return Share(all=WHOLE[what] * options.times, seeds=50 * options.times) if options.depth.whole else Share(all=0, seeds=1)
 
 
+def started_pool(size):
+    """A pool whose threads all exist. One that started on demand would inherit the core and priority of its submitter."""
+    pool, barrier = concurrent.futures.ThreadPoolExecutor(size), threading.Barrier(size)
+    concurrent.futures.wait([pool.submit(barrier.wait) for _ in range(size)])
+    return pool
+
+
 class Tally(harness.Tally):
     """Counts and prints. What computes has a core of its own; what waits for the wall clock goes on beside it."""
 
@@ -89,7 +97,7 @@ class Tally(harness.Tally):
         self.failing_seeds = {}  # of each wrong solution, on sim
         self.cores, self.nice = sorted(os.sched_getaffinity(0)), nice
         self.computing = concurrent.futures.ThreadPoolExecutor(len(self.cores), initializer=self.take_core)
-        self.waiting = concurrent.futures.ThreadPoolExecutor(6)
+        self.waiting = started_pool(6)
         self.futures = []
 
     def take_core(self):
