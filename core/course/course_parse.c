@@ -390,7 +390,8 @@ static int add_extension(struct parser *p, char *value, struct err *e)
 		return -1;
 	if (x.due.at_s < a->due.at_s)
 		return err_set(e, "the extension ends before the due date, %s", a->due.text);
-	for (struct extension *same = a->extensions; same < a->extensions + a->extensions_n; same++) {
+	for (size_t i = 0; i < a->extensions_n; i++) {
+		struct extension *same = &a->extensions[i];
 		if (strcasecmp(same->who, x.who) != 0)
 			continue;
 		if (!same->standing)
