@@ -1,5 +1,5 @@
 # test: storm  each timeout asks only the next leader
-# next: further one ask all
+# next: repeat its new_view to all
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/hotstuff/python"))
