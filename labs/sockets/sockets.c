@@ -31,6 +31,8 @@ enum {
 	SIMULATED_BULK = 640 << 10,
 	BULK_LINE = 1024,
 	LEAK_CONNECTIONS = 5000,
+	LEAK_RESETS = LEAK_SLACK + 4,
+	LEAK_RESETS_MAX = 5 * LEAK_RESETS,
 	SILENCE_MS = 1000,      /* of a client in the middle of its line, however fast those go by */
 	SIMULATED_SILENCE_MS = 65000,
 	RESET_ROUNDS = 20,
@@ -558,6 +560,13 @@ static void leak_batch(struct play *p, int batch, const struct demand *leaks)
 	play_sock_close_many(p, c.socks, c.n);
 }
 
+/* If the server or the machine is slow, some resets arrive before output is waiting, and a leak stays within the slack. */
+static bool leak_is_undecided(struct play *p, int at_start)
+{
+	int extra = play_open_files(p, 0) - at_start;
+	return extra > 1 && extra < LEAK_RESETS; /* the server may not have seen the last reset yet */
+}
+
 /* More clients than the slack allows disappear while the server has output for them, so that its send fails. */
 static void leak_by_failed_sends(struct play *p)
 {
@@ -568,9 +577,10 @@ static void leak_by_failed_sends(struct play *p)
 		return;
 	}
 	struct slice lines = bulk_lines(p, play_time_is_exact(p) ? SIMULATED_BACKLOG : BULK);
-	for (int i = 0; i < LEAK_SLACK + 4; i++)
+	int clients = 0, at_start = play_open_files(p, 0);
+	for (; clients < LEAK_RESETS || (clients < LEAK_RESETS_MAX && leak_is_undecided(p, at_start)); clients++)
 		vanish(p, VANISH_IN_ANSWER, lines);
-	need_files_closed(p, before, "24 clients that reset their connections without reading",
+	need_files_closed(p, before, play_text(p, "%d clients that reset their connections without reading", clients),
 		"these clients disappeared while output was waiting for them. Does the server close() the socket when a send fails?");
 }
 
