@@ -8,6 +8,7 @@
   every wrong solution (tests/wrong/LAB) fails the test that its first line names: `# test: NAME`, and the first thing that
   its verdict suspects is what is wrong: its second line, `# next: WORDS`, quotes it. `# next: -` says that the verdict suspects
   something else; that may be so for one in ten;
+  if only sim can catch it, `# skipped on proc: WORDS` quotes the check that a real-time run must report as skipped;
   every event, fault and time that such a verdict cites is in its run file (citations.py);
   what is right in another way than the solutions (tests/right/LAB) passes: all, or the part or test of `# part: NAME`;
   the guide names the same messages, tests and points as the judge, and the hints have three levels for each;
@@ -265,6 +266,10 @@ def check_wrong(tally, lab, path, fabric, options):
         if failed:
             untrue = list(citations.problems(first_failure(job), pathlib.Path(folder, first_failure(job)["file"])))
             tally.say(not untrue, f"{lab.id}: {path.name}: what the verdict cites is in the run", "\n".join(untrue))
+    if fabric == "proc" and (skip := re.search(r"^\W+skipped on proc: *(.+)", path.read_text(), re.M)):
+        admitted = any(one["what"] == skip[1] for run in job.runs for one in run.get("skipped", []))
+        tally.say(admitted, f"{lab.id}: {path.name}: on proc, the report says that it skipped {skip[1]}", job.text[-3000:])
+        return
     tally.say(failed, what, error or job.text[-3000:] + advice)
     if failed and fabric == "sim":
         tally.failing_seeds[path] = first_failure(job)["seed"]

@@ -1,5 +1,6 @@
 # test: no-leaks  closes all connections after 30 s without an event
 # next: a timeout or cleanup that closed this connection
+# skipped on proc: an idle time of over a minute
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/sockets/python/sockets.py"
