@@ -560,7 +560,7 @@ static void leak_batch(struct play *p, int batch, const struct demand *leaks)
 	play_sock_close_many(p, c.socks, c.n);
 }
 
-/* If the server or the machine is slow, some resets arrive before output is waiting, and a leak stays within the slack. */
+/* A slow server gets some resets before it has output waiting, so its leak can stay within the slack. */
 static bool leak_is_undecided(struct play *p, int at_start)
 {
 	int extra = play_open_files(p, 0) - at_start;
