@@ -753,7 +753,7 @@ static const struct test tests[] = {
 	TEST(end, "no-leaks", "leaks nothing over 5,000 connections", 10, TEST_SAFETY, 300,
 		.phases = PHASES(
 			{ "connections", "5,000 connections end while one client stays idle", .play = play_no_leaks },
-			{ "failed-sends", "24 clients reset their connections with replies unread",
+			{ "failed-sends", "clients reset their connections with replies unread",
 				.play = leak_by_failed_sends })),
 	TEST(end, "restart", "restarts on the same port immediately", 6, TEST_LIVENESS, 30, .play = play_restart),
 	TEST(end, "sigterm", "exits with status 0 on SIGTERM", 6, TEST_LIVENESS, 30, .play = play_sigterm),
