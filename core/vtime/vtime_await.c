@@ -56,13 +56,22 @@ static int64_t used_ns(pid_t tid)
 	return ns ? ns : clock_ns();
 }
 
+/* The stop after an exec is reported under the first thread's id, but belongs to the thread that called exec. */
+static bool has_own_report(pid_t tid)
+{
+	siginfo_t info = { 0 };
+	return waitid(P_PID, (id_t)tid, &info, WEXITED | WNOHANG | WNOWAIT | __WALL) == 0 && info.si_pid == tid &&
+		info.si_status >> 8 != PTRACE_EVENT_EXEC;
+}
+
 /* Threads that an exec has ended stay until somebody has seen them, and the exec waits for that. */
 static void see_others(struct vtime *v, const struct thread *t)
 {
 	for (size_t i = 0; i < v->threads; i++) {
 		struct thread *o = v->thread[i];
 		int status;
-		if (o == t || o->of != t->of || o->state == GONE || waitpid(o->tid, &status, __WALL | WNOHANG) != o->tid)
+		if (o == t || o->of != t->of || o->state == GONE || !has_own_report(o->tid) ||
+			waitpid(o->tid, &status, __WALL | WNOHANG) != o->tid)
 			continue;
 		if (WIFSTOPPED(status))
 			thread_let_go(o, PTRACE_CONT, 0);

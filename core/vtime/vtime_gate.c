@@ -26,6 +26,19 @@ uint64_t zero_timeout(const struct thread *t)
 	return PAGE_AT + offsetof(struct vtime_page, zero);
 }
 
+/* A handler must not begin at the gate, so signals that arrive there are collected and sent again afterwards. */
+static void signal_defer(uint64_t *later, int status)
+{
+	if (status >> 16 == 0)
+		*later |= UINT64_C(1) << ((WSTOPSIG(status) - 1) % 64);
+}
+
+static void signals_resend(const struct thread *t, uint64_t later)
+{
+	for (; later; later &= later - 1)
+		syscall(SYS_tgkill, t->of->pid, t->tid, __builtin_ctzll(later) + 1);
+}
+
 long gate_call(struct vtime *v, struct thread *t, int nr, const uint64_t arg[6])
 {
 	if (t->state == GONE)
@@ -50,24 +63,36 @@ long gate_call(struct vtime *v, struct thread *t, int nr, const uint64_t arg[6])
 		}
 		if (WSTOPSIG(status) == SIGTRAP && status >> 16 == 0)
 			break;
-		if (status >> 16 == 0 && WSTOPSIG(status) != SIGSTOP)
-			later |= UINT64_C(1) << ((WSTOPSIG(status) - 1) % 64);
+		if (status == W_STOPCODE(SIGSTOP))
+			t->is_stopping = false;
+		else
+			signal_defer(&later, status);
 	}
-	for (; later; later &= later - 1) /* a handler must not begin at the gate */
-		syscall(SYS_tgkill, t->of->pid, t->tid, __builtin_ctzll(later) + 1);
+	signals_resend(t, later);
 	return regs_result(t);
+}
+
+static bool is_fault(int signal)
+{
+	return signal == SIGSEGV || signal == SIGBUS || signal == SIGILL || signal == SIGFPE || signal == SIGSYS;
 }
 
 long early_call(const struct thread *t, const struct user_regs_struct *from, int nr, const uint64_t arg[6])
 {
 	int status;
 	regs_start_call(t, from, REGS_PC(from), nr, arg);
-	do
-		if (thread_let_go(t, PTRACE_CONT, 0) != 0 || await_stop(t->tid, &status) != 0)
+	uint64_t later = 0;
+	for (;;) {
+		if (thread_let_go(t, PTRACE_CONT, 0) != 0 || await_stop(t->tid, &status) != 0 || !WIFSTOPPED(status) ||
+			is_fault(WSTOPSIG(status)))
 			return -ESRCH;
-	while (status >> 16 == PTRACE_EVENT_SECCOMP); /* the filter does not know it for ours */
-	if (!WIFSTOPPED(status) || WSTOPSIG(status) != SIGTRAP)
-		return -ESRCH;
+		if (status >> 16 == PTRACE_EVENT_SECCOMP) /* the filter does not know it for ours */
+			continue;
+		if (WSTOPSIG(status) == SIGTRAP)
+			break;
+		signal_defer(&later, status); /* it arrived during execve: for example, our SIGSTOP after a slow one */
+	}
+	signals_resend(t, later);
 	return regs_result(t);
 }
 

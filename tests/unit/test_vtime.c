@@ -612,6 +612,16 @@ static void execs(void)
 	sleep(1000);
 }
 
+/* Freeing this many pages makes execve last for several ticks, as it does on a busy machine. */
+static void execs_slowly(void)
+{
+	enum { BYTES = 128 << 20 };
+	if (mmap(NULL, BYTES, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS | MAP_POPULATE, -1, 0) == MAP_FAILED)
+		return;
+	usleep(1000);
+	exec_echo(NULL);
+}
+
 static void *say_last(void *arg)
 {
 	sleep(2);
@@ -823,6 +833,7 @@ static const struct program {
 	{ "race", race, NULL, 0 },
 	{ "deadlock", deadlock, NULL, 0 },
 	{ "unknown", unknown, NULL, 0 },
+	{ "execs slowly", execs_slowly, NULL, 0 },
 	{ "hog", hog, NULL, 0 },
 	{ 0 },
 };
@@ -928,6 +939,18 @@ static void test_same_seed(void **state)
 		}
 }
 
+static void test_slow_exec_survives(void **state)
+{
+	(void)state;
+	ticks_hurry();
+	for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+		struct ran r = run_program("execs slowly", seed);
+		assert_string_equal(r.doubt, "");
+		assert_string_equal(said(&r), "another program\n");
+		ran_done(&r);
+	}
+}
+
 static void test_chance_follows_the_seed(void **state)
 {
 	(void)state;
@@ -1006,6 +1029,7 @@ int main(int argc, char **argv)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_meaning),
 		cmocka_unit_test(test_same_seed),
+		cmocka_unit_test(test_slow_exec_survives),
 		cmocka_unit_test(test_chance_follows_the_seed),
 		cmocka_unit_test(test_race_is_found),
 		cmocka_unit_test(test_deadlock_is_told),
