@@ -30,6 +30,7 @@ struct pair {
 	struct rng rng;
 	int64_t busy_ns; /* until when the queue of a limited rate is occupied */
 	int64_t last_ns; /* when the last message arrives, of those so far */
+	bool needs_sorting; /* FIFO only: a message has re-entered the heap, perhaps behind a younger one */
 };
 
 struct timer {
@@ -348,6 +349,38 @@ static void late_restore_order(struct late *l)
 		qsort(l->item, l->n, sizeof *l->item, by_number);
 }
 
+static int by_key(const void *a, const void *b)
+{
+	return key_before(b, a) - key_before(a, b);
+}
+
+/* If this item's link needs sorting, its messages swap their positions in the heap so that the oldest arrives first. */
+static void sort_link_of(struct link *k, const struct link_item *first)
+{
+	int src = first->src, dst = first->dst;
+	if (!has_link(k, src, dst) || !pair_at(k, src, dst)->needs_sorting)
+		return;
+	pair_at(k, src, dst)->needs_sorting = false;
+	struct key *keys = xmalloc(k->count * sizeof *keys);
+	struct link_item *items = xmalloc(k->count * sizeof *items);
+	size_t n = 0;
+	for (uint32_t i = 0; i < k->count; i++) {
+		const struct link_item *item = &k->item[k->heap[i].item];
+		if (item->kind == ITEM_MESSAGE && !item->redelivered && item->src == src && item->dst == dst) {
+			keys[n] = k->heap[i];
+			items[n++] = *item;
+		}
+	}
+	qsort(keys, n, sizeof *keys, by_key);
+	qsort(items, n, sizeof *items, by_number);
+	for (size_t i = 0; i < n; i++) {
+		items[i].due_ns = keys[i].due_ns;
+		k->item[keys[i].item] = items[i];
+	}
+	free(keys);
+	free(items);
+}
+
 /* What waited was due before all that comes now. Another fault LATE may keep it waiting. */
 static void late_end(struct link *k, int place)
 {
@@ -358,7 +391,7 @@ static void late_end(struct link *k, int place)
 	else if (l.fault.shuffled)
 		late_shuffle(k, &l);
 	for (uint32_t i = 0; i < l.n; i++)
-		heap_add(k, &l.item[i]);
+		link_put(k, &l.item[i]);
 	free(l.item);
 }
 
@@ -497,6 +530,8 @@ int link_send(struct link *k, int64_t now_ns, const struct link_item *given)
 void link_put(struct link *k, const struct link_item *item)
 {
 	uint32_t place = heap_add(k, item);
+	if (k->network.in_order && has_link(k, item->src, item->dst))
+		pair_at(k, item->src, item->dst)->needs_sorting = true;
 	if (item->kind == ITEM_TIMER) {
 		struct timer_table *t = &k->timers[item->src];
 		t->timer[item->slot].item = place;
@@ -519,6 +554,7 @@ bool link_pop(struct link *k, int64_t now_ns, struct link_item *out)
 	do {
 		if (k->count == 0 || k->heap[0].due_ns > now_ns)
 			return false;
+		sort_link_of(k, &k->item[k->heap[0].item]);
 		*out = k->item[k->heap[0].item];
 		heap_remove(k, 0);
 	} while (keep_waiting(k, out));

@@ -175,6 +175,38 @@ static void test_a_fifo_link_waits_behind_a_held_message(void **state)
 	assert_string_equal(run(w, 50), "2@21 3@26 5@26");
 }
 
+static void test_a_fifo_link_survives_any_mix_of_delays_and_pauses(void **state)
+{
+	static const char *const faults[] = {
+		"late * > * 9ms", "late n1 > n2 5ms shuffled", "late nodes > n2 20ms", "hold n1 > n2 vote for 7ms", "heal",
+		"latency n1 > n2 4ms exponential",
+	};
+	struct world *w = *state;
+	struct rng rng;
+	int sent = 0;
+	rng_seed(&rng, 1);
+	link_keep_order(w->router.link);
+	for (int step = 0; step < 10000; step++)
+		switch (rng_below(&rng, 4)) {
+		case 0: inject(w, faults[rng_below(&rng, ARRAY_LEN(faults))]); break;
+		case 1: router_pause(&w->router, w->now_ns, 1, rng_below(&rng, 2)); break;
+		case 2: send_one(w, rng_below(&rng, 2) ? "vote" : "ping", ++sent); break;
+		default: run(w, rng_between(&rng, 0, 6));
+		}
+	router_pause(&w->router, w->now_ns, 1, false);
+	run(w, 10000);
+	uint64_t last = 0;
+	for (uint64_t seq = 1; seq <= trace_count(w->trace); seq++) {
+		const struct event *e = trace_at(w->trace, seq);
+		if (e->kind == EVENT_RECV) {
+			assert_true(e->msg > last);
+			last = e->msg;
+			sent--;
+		}
+	}
+	assert_int_equal(sent, 0);
+}
+
 static void test_redeliver(void **state)
 {
 	struct world *w = *state;
@@ -273,6 +305,7 @@ int main(void)
 		CASE(test_heal_ends_all_but_a_hold_until_released),
 		CASE(test_release_frees_only_what_it_names),
 		CASE(test_a_fifo_link_waits_behind_a_held_message),
+		CASE(test_a_fifo_link_survives_any_mix_of_delays_and_pauses),
 		CASE(test_redeliver),
 		CASE(test_a_reply_from_a_service_can_be_held),
 		CASE(test_the_fault_for_a_traced_message_names_that_message),
