@@ -202,7 +202,7 @@ static bool store_was_silent(struct play *p, const struct op *get)
 static const struct store_request *shared_read(struct play *p, const struct store_log *log,
 	const struct store_request *newer, const struct op *get)
 {
-	for (const struct store_request *r = log->at; r < newer; r++) {
+	for (const struct store_request *r = log->at; r && r < newer; r++) {
 		bool candidate = !r->is_write && r->key == get->key && r->arrival->src == get->node;
 		const struct event *reply = candidate ? reply_arrival(p, r, get->return_seq) : NULL;
 		if (reply && reply->seq > get->call_seq && get->return_ns - reply->t_ns < NS_PER_MS)

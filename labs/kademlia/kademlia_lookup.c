@@ -69,7 +69,7 @@ static struct transcript read_transcript(struct play *p, const struct op *op, ui
 			t.asked |= lane_bit(e->dst);
 			t.depth[e->dst] += !t.depth[e->dst];
 			t.hops = t.depth[e->dst] > t.hops ? t.depth[e->dst] : t.hops;
-		} else if (event_is(p, reply, "find_node_ok") && answers_query(p, op, reply, t.target)) {
+		} else if (reply && event_is(p, reply, "find_node_ok") && answers_query(p, op, reply, t.target)) {
 			read_reply(p, &t, reply, seq);
 		}
 	}

@@ -51,7 +51,9 @@ struct configurations {
 static lane_set named_in(struct play *p, const struct op *op, const char *field)
 {
 	struct slice name = op_is(op, "reconfigure") ? report_text(p, op->request, field) : SLICE_NONE;
-	int node = name.s ? lane_find(play_lanes(p), name) : LANE_UNKNOWN;
+	if (!name.s)
+		return 0;
+	int node = lane_find(play_lanes(p), name);
 	return lane_is_node(play_lanes(p), node) ? lane_bit(node) : 0;
 }
 

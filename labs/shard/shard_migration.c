@@ -112,9 +112,9 @@ void shard_next_moving(struct play *p, struct op *op, struct rng *rng, struct bu
 int64_t shard_repeat_change(struct play *p, struct op *op, void *arg)
 {
 	enum { TRIES = 3, PAUSE_MS = 50 };
-	int tries = 0;
+	int tries = 1;
 	(void)arg;
-	for (const struct op *earlier = op; earlier; earlier = earlier->before)
+	for (const struct op *earlier = op->before; earlier; earlier = earlier->before)
 		tries++;
 	return play_test(p)->storms && op->client == 1 && op->status != OP_OK && tries < TRIES ? PAUSE_MS : -1;
 }

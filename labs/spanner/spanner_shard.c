@@ -356,6 +356,7 @@ static struct write *commit_value(struct model *m, int64_t key, const char *valu
 void shard_arrive_under_lock(struct play *p)
 {
 	struct model *m = model_of(p);
+	assert(m->rolled_back); /* an earlier phase sets it */
 	int64_t key = m->rolled_back->key;
 	struct write *holder = lock_value(m, key, NULL), *refused = lock_value(m, key, NULL), *aborted = new_write(m);
 	aborted->key = key;

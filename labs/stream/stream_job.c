@@ -110,7 +110,9 @@ int stream_records_behind_barrier(const struct stream_job *j, int source)
 static uint64_t stale_arrival(const struct stream_job *j, int from, int to)
 {
 	const struct trace *t = play_trace(j->p);
-	for (uint64_t seq = j->restored ? j->restored->call_seq : UINT64_MAX; seq <= trace_count(t); seq++) {
+	if (!j->restored)
+		return 0;
+	for (uint64_t seq = j->restored->call_seq; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
 		const struct event *sent = e->kind == EVENT_RECV && e->src == from && e->dst == to ? trace_message(t, e->msg) : NULL;
 		if (sent && sent->seq < j->restored->call_seq)

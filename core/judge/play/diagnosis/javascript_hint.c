@@ -74,7 +74,10 @@ static bool has_old_sdk(struct play *p, const char *script)
 const char *javascript_hint(struct play *p, const struct finding *f)
 {
 	bool is_silence = f->kind == FINDING_LIVENESS || (f->hint && strstr(f->hint, "flush stdout"));
-	const char *script = is_silence ? script_path(p) : NULL, *code = script ? read_code(p, script) : "";
+	const char *script = is_silence ? script_path(p) : NULL;
+	if (!script)
+		return f->hint;
+	const char *code = read_code(p, script);
 	if (!strstr(code, "/dlab.js") && !strstr(code, "/dlab\"") && !strstr(code, "/dlab'"))
 		return f->hint;
 	for (const struct blocked_call *c = blocked_calls; c < blocked_calls + ARRAY_LEN(blocked_calls); c++) {
