@@ -31,7 +31,7 @@ static void check_line(const struct line *l)
 	assert_true(n < sizeof text);
 	memcpy(text, l->text, n);
 	if (mark) {
-		memmove(text + want, text + want + 1, n - want - 1);
+		memcpy(text + want, mark + 1, n - want - 1);
 		n--;
 	}
 	int bad = read_exact(text, n, &at);
