@@ -112,6 +112,7 @@ def soak():
     for lab in sorted(ROOT.glob("stages/*/case-studies/*/lab.txt")):
         yield script("cli/test_case_studies.py", lab.parent.name, minutes=90, alone=True)
     yield from memory_checks()
+    yield script("determinism/compilers.py", minutes=60)
     yield script("labs/etcd_raft.py", name="etcd's Raft library", minutes=60)
     yield script("sdk/languages.py", minutes=60)
     yield script("sdk/newest_runtimes.py", minutes=60)

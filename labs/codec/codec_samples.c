@@ -20,9 +20,10 @@ int64_t sample_number(struct rng *rng, bool is_signed, bool small)
 	uint64_t shape = small ? 0 : rng_below(rng, 8);
 	if (shape == 1)
 		n = 0;
-	else if (shape == 2 || shape == 3) /* where the varint grows by a byte */
-		n = (INT64_C(1) << (7 * rng_between(rng, 1, NUMBER_BITS / 7) - is_signed)) + rng_between(rng, -1, 1);
-	else if (shape == 4 || shape == 5)
+	else if (shape == 2 || shape == 3) { /* where the varint grows by a byte */
+		n = INT64_C(1) << (7 * rng_between(rng, 1, NUMBER_BITS / 7) - is_signed);
+		n += rng_between(rng, -1, 1);
+	} else if (shape == 4 || shape == 5)
 		n = (int64_t)rng_below(rng, UINT64_C(1) << rng_between(rng, 1, NUMBER_BITS));
 	else if (shape == 6 && rng_below(rng, 2))
 		n = NUMBER_MAX;

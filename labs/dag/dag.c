@@ -196,7 +196,8 @@ static void define_invalid(struct play *p)
 static void play_plan(struct play *p)
 {
 	const struct rdd *sums = reduced_pages(p);
-	const struct rdd *joined = rdd_join(p, rdd_derive(p, RDD_FILTER, sums), rdd_derive(p, RDD_MAP_VALUES, sums));
+	const struct rdd *mapped = rdd_derive(p, RDD_MAP_VALUES, sums);
+	const struct rdd *joined = rdd_join(p, rdd_derive(p, RDD_FILTER, sums), mapped);
 	rdd_derive(p, RDD_REDUCE, rdd_join(p, rdd_derive(p, RDD_MAP, sums), joined));
 	for (int graph = 0; graph < 4; graph++)
 		rdd_random_graph(p, 12);

@@ -591,8 +591,8 @@ static void play_garbage(struct play *p)
 static void read_unsynced(struct play *p)
 {
 	bool is_write = rng_below(play_rng(p), 2);
-	crash_during(p, send_random(p, is_write ? DELETE : SPLIT), is_write ? 1 : (int)rng_between(play_rng(p), 1, 5),
-		KEEP);
+	int point = is_write ? 1 : (int)rng_between(play_rng(p), 1, 5);
+	crash_during(p, send_random(p, is_write ? DELETE : SPLIT), point, KEEP);
 	play_start(p, LSM_SERVER);
 	scan_all(p);
 	crash(p, DROP);

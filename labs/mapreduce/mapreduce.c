@@ -293,8 +293,8 @@ static void judge(struct play *p)
 static void next_job(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
 {
 	(void)op, (void)arg;
-	buf_printf(body, "{\"type\":\"%s\",\"pages\":%lld}", rng_below(rng, 2) ? "count" : "index",
-		(long long)rng_between(rng, swarm_range(p, "fewest pages", 1, 2, 4), 5));
+	long long pages = rng_between(rng, swarm_range(p, "fewest pages", 1, 2, 4), 5);
+	buf_printf(body, "{\"type\":\"%s\",\"pages\":%lld}", rng_below(rng, 2) ? "count" : "index", pages);
 }
 
 /* The worker that has last asked for a page; n2 if there is none. */

@@ -34,8 +34,8 @@ static void draw_subjects(struct session *s)
 	struct play *p = s->model.p;
 	for (size_t i = 0; i < SUBJECTS; i++) {
 		const char *token = draw_token(s);
-		s->subject[i] = i == 0 || one_in(s, 4) ? token :
-			play_text(p, one_in(s, 5) ? "%s%s" : "%s.%s", s->subject[rng_below(play_rng(p), i)], token);
+		const char *prefix = i == 0 || one_in(s, 4) ? NULL : s->subject[rng_below(play_rng(p), i)];
+		s->subject[i] = prefix ? play_text(p, one_in(s, 5) ? "%s%s" : "%s.%s", prefix, token) : token;
 		if (i == 0 && one_in(s, 8))
 			s->subject[i] = play_text(p, "a.b.c.d.e.f.g.h.i.%s", token);
 	}

@@ -600,7 +600,8 @@ static void deliver_late_replies(struct play *p)
 {
 	struct kv_client *writer = kv_client_new(p, kv_of(p), scene_all(p));
 	kv_need(p, writer, kv_write(p, writer, 0));
-	hear_late(p, leader(p), rng_between(play_rng(p), 600, 1000));
+	int64_t delay_ms = rng_between(play_rng(p), 600, 1000);
+	hear_late(p, leader(p), delay_ms);
 }
 
 static bool has_final_crash(struct play *p)

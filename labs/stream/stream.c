@@ -406,6 +406,12 @@ static void crash_somehow(struct stream_job *j)
 		stream_recover(j, play_some(p, scene_all(p), (int)rng_between(play_rng(p), 0, 2)));
 }
 
+static void delay_two_nodes(struct stream_job *j)
+{
+	int64_t ms = (int64_t)log_uniform(play_rng(j->p), 10, HOLD_MS);
+	delay(j, play_some(j->p, scene_all(j->p), 2), scene_all(j->p), ms);
+}
+
 enum step { EVENTS, PROGRESS, CHECKPOINT, SAVE, COMMIT, READ, DELAY, PAUSE, CRASH, STEPS };
 
 static void take_step(struct stream_job *j, enum step step, struct position *previous)
@@ -423,7 +429,7 @@ static void take_step(struct stream_job *j, enum step step, struct position *pre
 	else if (step == COMMIT && j->completed.checkpoint)
 		commit(j, previous->checkpoint && rng_below(rng, 3) == 0 ? *previous : j->completed);
 	else if (step == DELAY)
-		delay(j, play_some(p, scene_all(p), 2), scene_all(p), (int64_t)log_uniform(rng, 10, HOLD_MS));
+		delay_two_nodes(j);
 	else if (step == PAUSE)
 		overload_paused_operator(j, any_source(j), 0);
 	else if (step == CRASH)

@@ -443,10 +443,12 @@ static void crash_round(struct play *p, lane_set mortal)
 	struct rng *rng = play_rng(p);
 	crash_at_random_step(p, play_some(p, mortal, 1), STORM_MS / 10);
 	for (uint64_t more = rng_below(rng, 3); more > 0 && (mortal & scene_here(p)); more--)
-		if (rng_below(rng, 2))
+		if (rng_below(rng, 2)) {
 			crash_at_random_step(p, mortal & scene_here(p), STORM_MS / 3);
-		else
-			crash_node(p, play_one(p, mortal & scene_here(p)), (lane_set)rng_next(rng));
+		} else {
+			lane_set reached = (lane_set)rng_next(rng);
+			crash_node(p, play_one(p, mortal & scene_here(p)), reached);
+		}
 	if (rng_below(rng, 4) == 0)
 		need_unblocked(p, scene_all(p) & ~world_of(p)->restarted, 0);
 	for (lane_set down; (down = scene_all(p) & ~scene_here(p));) {

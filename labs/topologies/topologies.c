@@ -182,8 +182,10 @@ static void send_on_each_overlay(struct play *p)
 {
 	for (int overlay = 0; overlay < OVERLAY_COUNT; overlay++) {
 		topologies_send(p, (enum overlay)overlay, play_one(p, topologies_live(p)), TO_EVERY_NODE);
-		if (overlay != OVERLAY_GOSSIP)
-			topologies_send(p, (enum overlay)overlay, play_one(p, topologies_live(p)), play_one(p, scene_all(p)));
+		if (overlay != OVERLAY_GOSSIP) {
+			int target = play_one(p, scene_all(p));
+			topologies_send(p, (enum overlay)overlay, play_one(p, topologies_live(p)), target);
+		}
 	}
 }
 

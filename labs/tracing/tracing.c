@@ -135,9 +135,8 @@ static void send_similar_traces(struct play *p)
 /* Concurrent requests continue one trace, each with its own tracestate. They outnumber the nodes, so two meet. */
 static void send_one_trace(struct play *p)
 {
-	const char *trace_id = hex(p, 4);
-	const char *states[] = { "shop=first", NULL, "shop=third",
-		play_text(p, "a=%s,b=\"x\\y\",c=%s,d=%s", hex(p, 30), hex(p, 30), hex(p, 30)) };
+	const char *trace_id = hex(p, 4), *d = hex(p, 30), *c = hex(p, 30), *a = hex(p, 30);
+	const char *states[] = { "shop=first", NULL, "shop=third", play_text(p, "a=%s,b=\"x\\y\",c=%s,d=%s", a, c, d) };
 	for (size_t i = 0; i < ARRAY_LEN(states); i++)
 		tracing_send(p, 1, play_text(p, "00-%s-%s-01", trace_id, hex(p, 2)), states[i]);
 }
@@ -176,8 +175,8 @@ static void play_headers(struct play *p)
 
 static void send_unusual_headers(struct play *p)
 {
-	tracing_send(p, 1, traceparent(p, "fe", "01-more-and-More"),
-		play_text(p, "a=%s, b@c=X y;z,d=%s", hex(p, 30), hex(p, 30)));
+	const char *d = hex(p, 30), *a = hex(p, 30);
+	tracing_send(p, 1, traceparent(p, "fe", "01-more-and-More"), play_text(p, "a=%s, b@c=X y;z,d=%s", a, d));
 	send_similar_traces(p);
 	send_one_trace(p);
 	audit(p, CHECK_CONTEXT);
@@ -309,7 +308,8 @@ static void play_storm(struct play *p)
 	if (play_seed(p) % MANY_DRAWS_EVERY == 0) /* a rate that is wrong by one percent shows only in many traces */
 		send_some(p, 20, 1, NULL);
 	for (int round = 0; round < 3; round++) {
-		send_some(p, 2, (int)rng_between(play_rng(p), 1, 2), flags[rng_below(play_rng(p), ARRAY_LEN(flags))]);
+		const char *flag = flags[rng_below(play_rng(p), ARRAY_LEN(flags))];
+		send_some(p, 2, (int)rng_between(play_rng(p), 1, 2), flag);
 		play_for(p, rng_between(play_rng(p), 0, 400));
 		if (rng_below(play_rng(p), 2))
 			play_heal(p);
