@@ -167,7 +167,7 @@ static int await_replay(struct live *l, struct err *e)
 	if (!s)
 		return -1;
 	bool arrived = demo_catch_up(l, s, clock_ns() + FORK_LIMIT_MS * NS_PER_MS);
-	const char *words = *live_words(l) ? live_words(l) : "it did not reach this point";
+	const char *words = *live_error(l) ? live_error(l) : "it did not reach this point";
 	source_close(s);
 	return arrived ? 0 : err_set(e, "cannot repeat the run: %.*s", (int)strcspn(words, "\n"), words);
 }

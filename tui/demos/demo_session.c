@@ -102,7 +102,7 @@ static int outcome(struct demo_session *s, struct err *e)
 		demo_explain_failure(&s->run, e);
 		return EXIT_FAILED;
 	}
-	const char *words = live_words(s->live);
+	const char *words = live_error(s->live);
 	return err_set(e, "%s", *words ? words : "the run ended before the demo finished");
 }
 

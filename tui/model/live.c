@@ -131,8 +131,8 @@ struct live *live_start(const struct live_spec *spec, struct err *e)
 		read_words(l);
 		if (!over && clock_ns() < limit)
 			continue;
-		int first = (int)strcspn(live_words(l), "\n"); /* what follows points at help */
-		err_set(e, "%.*s", first, live_words(l));
+		int first = (int)strcspn(live_error(l), "\n"); /* what follows points at help */
+		err_set(e, "%.*s", first, live_error(l));
 		if (!first)
 			err_set(e, "the run did not start");
 		live_stop(l);
@@ -195,6 +195,16 @@ void live_time(struct live *l, int64_t t_ns)
 const char *live_words(struct live *l)
 {
 	return l->words.n ? buf_cstr(&l->words) : "";
+}
+
+const char *live_error(struct live *l)
+{
+	static const char *const prefixes[] = { "dlab: ", "dlab run: " };
+	const char *words = live_words(l);
+	for (size_t i = 0; i < ARRAY_LEN(prefixes); i++)
+		if (strncmp(words, prefixes[i], strlen(prefixes[i])) == 0)
+			return words + strlen(prefixes[i]);
+	return words;
 }
 
 void live_stop(struct live *l)

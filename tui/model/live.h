@@ -35,6 +35,8 @@ void live_set_granted(struct live *, int64_t t_ns);
 bool live_over(struct live *);
 /* The last words on its stderr; "" when there are none. Borrowed until live_stop. */
 const char *live_words(struct live *);
+/* The same without the program's name in front, for use in another message. */
+const char *live_error(struct live *);
 /* Asks it to end, waits a moment, and ends it. Its file stays. */
 void live_stop(struct live *);
 
