@@ -44,6 +44,18 @@ const char *lab_role(const struct lab_terms *t, const char *role)
 	return strcmp(role, raft.leader) == 0 ? t->leader : strcmp(role, raft.follower) == 0 ? t->follower : role;
 }
 
+bool state_leads(struct slice body)
+{
+	struct slice role = json_member(body, "role");
+	return slice_is(role, "\"leader\"") || slice_is(role, "\"primary\"");
+}
+
+bool state_follows(struct slice body)
+{
+	struct slice role = json_member(body, "role");
+	return slice_is(role, "\"follower\"") || slice_is(role, "\"backup\"");
+}
+
 int lab_group_of(const struct lab_terms *t, int node)
 {
 	return t->group_size ? node / t->group_size : 0;

@@ -21,6 +21,9 @@ struct slice lab_of_run(struct slice lab, struct slice options);
 const struct lab_terms *lab_terms_of(struct slice lab, struct slice options);
 /* The protocol's word for a reported role, or else `role` itself. */
 const char *lab_role(const struct lab_terms *, const char *role);
+/* Whether a `state` body has the role leader or primary, and the role follower or backup. */
+bool state_leads(struct slice body);
+bool state_follows(struct slice body);
 /* The index of a node's replica group; 0 in a lab without groups. */
 int lab_group_of(const struct lab_terms *, int node);
 /* "controller" or "group 2"; if `brief`, "ctl" or "g2"; "" in a lab without groups. Returns `out`. */

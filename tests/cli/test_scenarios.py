@@ -61,6 +61,22 @@ class Scenarios(Case):
         self.write("a.scenario", "scenario: 1\nlab: echo\ncaption: a\nreset n1 n2\ngo 10ms\n")
         self.assertIn('a command was skipped: "reset" acts on TCP', self.dlab("demo", "a.scenario"))
 
+    def test_a_run_that_cannot_start_is_reported_with_one_prefix(self):
+        self.write("a.scenario", "scenario: 1\ncommand: ./missing\ncaption: a\ngo 10ms\n")
+        out = self.dlab("demo", "a.scenario", status=None)
+        self.assertRegex(out, r"(?m)^dlab: .*missing")
+        self.assertNotRegex(out, r"dlab: dlab")
+
+    def test_a_primary_is_a_leader(self):
+        self.write("node.py", "import json, sys\nfor line in sys.stdin:\n    m = json.loads(line)\n"
+                   "    role = 'primary' if m['dest'] == 'n2' else 'backup'\n"
+                   "    ok = {'type': 'init_ok', 'in_reply_to': m['body']['msg_id']}\n"
+                   "    for dest, body in ((m['src'], ok), ('dlab', {'type': 'state', 'role': role})):\n"
+                   "        print(json.dumps({'src': m['dest'], 'dest': dest, 'body': body}), flush=True)\n")
+        self.write("a.scenario", "scenario: 1\nnodes: 2\ncommand: python3 node.py\ncaption: a\nwait leader\n"
+                   "expect leader n2\nexpect follower n1\nexpect not leader n1\n")
+        self.dlab("demo", "a.scenario")
+
     def test_conditions_see_a_socket_server_s_replies(self):
         self.write("server.py", "import os, socket\nhost, port = os.environ['DLAB_LISTEN'].split(':')\n"
                    "server = socket.create_server((host, int(port)))\nwhile True:\n"

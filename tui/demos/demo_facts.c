@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "lab_terms.h"
 #include "proto.h"
 #include "run_command.h"
 #include "socket_reply.h"
@@ -69,10 +70,9 @@ static void see_command(struct demo_facts *f, struct slice command)
 
 static void add_state(struct demo_facts *f, int node, struct slice body)
 {
-	struct slice role = json_member(body, "role");
 	int64_t term;
-	f->leads[node] = slice_is(role, "\"leader\"");
-	f->follows[node] = slice_is(role, "\"follower\"");
+	f->leads[node] = state_leads(body);
+	f->follows[node] = state_follows(body);
 	if (slice_int(json_member(body, "term"), &term))
 		f->term[node] = term;
 }

@@ -2,6 +2,7 @@
 
 #include "canon.h"
 #include "crash_point.h"
+#include "lab_terms.h"
 #include "play.h"
 #include "play_roles.h"
 #include "run_command.h"
@@ -32,7 +33,7 @@ static int current_leader(struct play *p, struct schedule *s)
 			continue;
 		s->leads[e->src] &= e->kind != EVENT_START;
 		if (e->kind == EVENT_STATE && json_valid(e->text, NULL)) {
-			s->leads[e->src] = slice_is(json_member(e->text, "role"), "\"leader\"");
+			s->leads[e->src] = state_leads(e->text);
 			slice_int(json_member(e->text, "term"), &s->term[e->src]);
 		}
 	}

@@ -2,6 +2,7 @@
 
 #include "canon.h"
 #include "follow_up.h"
+#include "lab_terms.h"
 #include "play.h"
 #include "server_node.h"
 #include "storm_clock.h"
@@ -287,8 +288,7 @@ static int reported_leader(struct play *p)
 {
 	for (uint64_t seq = trace_count(p->trace); seq > 0; seq--) {
 		const struct event *e = trace_at(p->trace, seq);
-		struct slice role = e->kind == EVENT_STATE ? json_member(e->text, "role") : SLICE("");
-		if (slice_is(role, "\"leader\"") || slice_is(role, "\"primary\""))
+		if (e->kind == EVENT_STATE && state_leads(e->text))
 			return e->src;
 	}
 	return -1;
