@@ -37,6 +37,8 @@ class Pushes:
         left = set(pages)
 
         def give(page, worker):
+            limit = LIMIT_MS * max(1, worker - page - len(self.workers))  # it grows after every worker has had a try
+
             def answered(answer):
                 if answer["body"]["type"] == "error":
                     give(page, worker + 1)
@@ -46,7 +48,7 @@ class Pushes:
                         then()
             self.node.rpc(self.workers[worker % len(self.workers)], {
                 "type": "map", "job": self.number, "program": self.jobs[0]["body"]["type"], "page": page,
-                "owners": self.owners}, answered, LIMIT_MS)
+                "owners": self.owners, "limit": limit}, answered, limit)
         for page in list(left):
             give(page, page)
 
@@ -96,7 +98,7 @@ class Pushes:
                 else:
                     self.node.send(owner, part)
             self.node.reply(msg, {"type": "map_ok"})
-        self.node.rpc("lin-kv", {"type": "read", "key": "page-%d" % body["page"]}, read, LIMIT_MS)
+        self.node.rpc("lin-kv", {"type": "read", "key": "page-%d" % body["page"]}, read, body["limit"])
 
     def put_together(self, program, pairs):
         values = {}

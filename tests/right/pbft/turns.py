@@ -1,4 +1,5 @@
-"""Everybody has its turn: after each checkpoint all ask for the next primary, although nothing is wrong with this one."""
+"""Everybody has its turn: after every 20 requests all ask for the next primary, although nothing is wrong with this one.
+More frequent turns would exceed the message budget of phases-cost."""
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/pbft/python"))
 from pbft import Replica, main
@@ -6,7 +7,7 @@ from pbft import Replica, main
 
 class Turns(Replica):
     def forget(self, stable):
-        is_new = stable["number"] > self.stable["number"]
+        is_new = stable["number"] // 20 > self.stable["number"] // 20
         super().forget(stable)
         if is_new and self.active:
             self.node.timer("next turn", 0, self.next_turn)
