@@ -228,10 +228,52 @@ static const char *silent_voter_hint(struct play *p, lane_set set)
 	return NULL;
 }
 
-static const char *leaderless_hint(struct play *p, lane_set set)
+static int64_t last_term(struct play *p, const struct raft_node *n)
+{
+	return n->state_seq ? report_number(trace_at(play_trace(p), n->state_seq)->text, "last_term") : -1;
+}
+
+static bool has_newer_log(struct play *p, int node, int other)
+{
+	const struct raft_node *a = raft_node(p, node), *b = raft_node(p, other);
+	return last_term(p, a) != last_term(p, b) ? last_term(p, a) > last_term(p, b) : a->last_index > b->last_index;
+}
+
+static int64_t highest_term(struct play *p, lane_set set)
+{
+	int64_t term = 0;
+	for (; set; set &= set - 1)
+		term = raft_node(p, lane_first(set))->term > term ? raft_node(p, lane_first(set))->term : term;
+	return term;
+}
+
+/* The node with the newest log, if there were many elections after the term `since`, and a node with an older log
+ * began one of them; or -1. */
+static int outrun_node(struct play *p, lane_set set, int64_t since)
+{
+	enum { MANY = 5 };
+	int newest = lane_first(set);
+	for (lane_set rest = set; rest; rest &= rest - 1)
+		newest = has_newer_log(p, lane_first(rest), newest) ? lane_first(rest) : newest;
+	for (lane_set rest = highest_term(p, set) >= since + MANY ? set : 0; rest; rest &= rest - 1)
+		if (raft_node(p, lane_first(rest))->last_candidate > since && has_newer_log(p, newest, lane_first(rest)))
+			return newest;
+	return -1;
+}
+
+/* Nodes with older logs keep standing, and the one with the newest never does. NULL: that is not so. */
+static const char *outrun_hint(struct play *p, lane_set set, int64_t since)
+{
+	int node = outrun_node(p, set, since);
+	return node < 0 || raft_node(p, node)->last_candidate > since ? NULL : play_text(p, "%s has the newest log, but did "
+		"not stand. Does it restart its election timer when it refuses a vote?", play_node_name(p, node));
+}
+
+static const char *leaderless_hint(struct play *p, lane_set set, int64_t since)
 {
 	const char *unclaimed = unclaimed_hint(p, set), *pretender = pretender_hint(p, set), *asleep = asleep_hint(p, set);
 	const char *old_vote = old_vote_hint(p, set), *silent_voter = silent_voter_hint(p, set);
+	const char *outrun = outrun_hint(p, set, since);
 	lane_set folded = raft_world(p)->folded & set, leaving = raft_world(p)->leaving;
 	lane_set witness = raft_world(p)->witness;
 	unsigned reports = 0, candidacies = 0, victories = 0;
@@ -256,6 +298,7 @@ static const char *leaderless_hint(struct play *p, lane_set set)
 		folded ? play_text(p, "%s was asked to add n4 while it was cut off, just before a snapshot was due. "
 			"Does the snapshot hold the configuration as of its last included entry?",
 			say_nodes(p, folded)) :
+		outrun ? outrun :
 		unclaimed ? unclaimed :
 		members_may_differ(p) ? "check which configuration each node uses for its majority. A change takes effect when "
 			"it is appended, and is undone if its entry is overwritten" :
@@ -279,9 +322,15 @@ static int64_t patience(struct play *p, int64_t ms)
 int raft_need_leader(struct play *p)
 {
 	lane_set set = raft_company(p);
-	int64_t limit_ms = patience(p, LEADER_MS);
-	if (!play_until(p, has_leader, &set, limit_ms))
-		FAIL_ALL(p, set, &leaderless, .n = { limit_ms / 1000 }, .hint = leaderless_hint(p, set));
+	int64_t limit_ms = patience(p, LEADER_MS), term = highest_term(p, set);
+	bool elected = play_until(p, has_leader, &set, limit_ms);
+	/* If every new term restarts a node's timer, as in etcd, the one node that can win may lose many races by chance. */
+	if (!elected && outrun_node(p, set, term) >= 0) {
+		elected = play_until(p, has_leader, &set, 2 * limit_ms);
+		limit_ms *= 3;
+	}
+	if (!elected)
+		FAIL_ALL(p, set, &leaderless, .n = { limit_ms / 1000 }, .hint = leaderless_hint(p, set, term));
 	return raft_leader_of(p, set);
 }
 

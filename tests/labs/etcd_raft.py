@@ -53,7 +53,7 @@ def check(lab, flags, test, seeds):
 def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--seeds", type=int, default=1, help="of each directed test")
-    parser.add_argument("--storms", type=int, default=500)
+    parser.add_argument("--storms", type=int, default=1000)
     args = parser.parse_args()
     subprocess.run(["sh", ROOT / "tests/tools/install.sh", "etcd-raft"], check=True)
     if 'Version           = "3.4.' not in "".join(map(Path.read_text, GOPATH.glob("src/go.etcd.io/etcd/version/*.go"))):
