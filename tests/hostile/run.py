@@ -365,7 +365,7 @@ def check_head(workers):
         except subprocess.TimeoutExpired:
             dlab.kill()
             status = "hung"
-        return bench.left() + ([] if status in (0, 1, 3) else [f"status {status}"])
+        return bench.left() + ([] if status in (0, 141) else [f"status {status}"])
 
 
 def full_disk_problems(bench, raw, status):
