@@ -46,6 +46,8 @@ static enum manner manner_of(struct fabric *f, int node)
 		if (how == CHILD_EOF || child_reap(c))
 			return MANNER_UNKNOWN;
 		bool has_line = b->n > b->at && (b->s[b->n - 1] == '}' || memchr(b->s + b->at, '\n', b->n - b->at));
+		if (!has_line && sim_hoards(f, node))
+			return MANNER_UNKNOWN;
 		if (!has_line && sim_slow_start(f, node, now - counts_from, limit_ns) != SLOW_START_WAIT) {
 			f->start_waited_ns = now - counts_from;
 			return MANNER_UNKNOWN;

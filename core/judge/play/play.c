@@ -565,7 +565,8 @@ static void node_ended(struct play *p, const struct event *e)
 	}
 	if (is_server_node(p->spec->argv) && was_corrupted(p, node)) /* refusing damaged data is correct */
 		return;
-	p->result->timed_out = e->why == EXIT_NO_INIT || e->why == EXIT_NO_VIRTUAL_INIT || e->why == EXIT_NO_DONE;
+	p->result->timed_out = e->why == EXIT_NO_INIT || e->why == EXIT_NO_VIRTUAL_INIT || e->why == EXIT_NO_DONE ||
+		e->why == EXIT_SUSPENDED;
 	p->result->needs_vtime = e->why == EXIT_NO_LOCKSTEP;
 	if (!was_ready)
 		fail_start(p, e, by_itself);
