@@ -324,7 +324,7 @@ int raft_need_leader(struct play *p)
 	lane_set set = raft_company(p);
 	int64_t limit_ms = patience(p, LEADER_MS), term = highest_term(p, set);
 	bool elected = play_until(p, has_leader, &set, limit_ms);
-	/* If every new term restarts a node's timer, as in etcd, the one node that can win may lose many races by chance. */
+	/* If every new term restarts the timers, as in etcd, the only electable node may time out last many times. */
 	if (!elected && outrun_node(p, set, term) >= 0) {
 		elected = play_until(p, has_leader, &set, 2 * limit_ms);
 		limit_ms *= 3;
