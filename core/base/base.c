@@ -8,21 +8,53 @@
 
 #include "out_of_memory.h"
 
+static size_t digits_at(struct slice a, size_t at)
+{
+	size_t end = at;
+	while (end < a.n && a.s[end] >= '0' && a.s[end] <= '9')
+		end++;
+	return end - at;
+}
+
+/* Reads "e-3" or nothing, up to the end. A huge exponent is capped. */
+static bool read_exponent(struct slice a, size_t at, int64_t *exponent)
+{
+	*exponent = 0;
+	if (at == a.n)
+		return true;
+	if ((a.s[at++] | 0x20) != 'e')
+		return false;
+	bool minus = at < a.n && a.s[at] == '-';
+	at += minus || (at < a.n && a.s[at] == '+');
+	if (at == a.n || at + digits_at(a, at) != a.n)
+		return false;
+	for (; at < a.n && *exponent < INT32_MAX; at++)
+		*exponent = *exponent * 10 + (a.s[at] - '0');
+	*exponent = minus ? -*exponent : *exponent;
+	return true;
+}
+
+/* Digit by digit, so nothing is rounded. The sum is negative, because INT64_MIN has no positive counterpart. */
 bool slice_int(struct slice a, int64_t *out)
 {
-	size_t i = 0;
 	bool minus = a.n > 0 && a.s[0] == '-';
-	if (minus)
-		i = 1;
-	if (i == a.n || a.n - i > 18)
+	size_t whole = digits_at(a, minus), point = minus + whole;
+	size_t fraction = point < a.n && a.s[point] == '.' ? digits_at(a, point + 1) : 0;
+	size_t end = point + (fraction ? fraction + 1 : 0);
+	int64_t places, v = 0;
+	if (!whole || !read_exponent(a, end, &places))
 		return false;
-	int64_t v = 0;
-	for (; i < a.n; i++) {
-		if (a.s[i] < '0' || a.s[i] > '9')
+	places += (int64_t)whole;
+	for (size_t i = minus; i < end || (places > 0 && v); i++) {
+		if (i == point && fraction)
+			continue;
+		int digit = i < end ? a.s[i] - '0' : 0;
+		if (places-- > 0 ? __builtin_mul_overflow(v, 10, &v) || __builtin_sub_overflow(v, digit, &v) : digit != 0)
 			return false;
-		v = v * 10 + (a.s[i] - '0');
 	}
-	*out = minus ? -v : v;
+	if (!minus && v == INT64_MIN)
+		return false;
+	*out = minus ? v : -v;
 	return true;
 }
 

@@ -47,7 +47,8 @@ static inline bool slice_is(struct slice a, const char *cstr)
 	return slice_eq(a, slice_of(cstr));
 }
 
-/* Reads a whole slice as a decimal int64. Returns false when it is anything else. */
+/* Reads a whole slice as a decimal number that is exactly an int64: 5, 5.0 or 5e0. Returns false for anything else.
+ * The result can be any int64, so bound it before you calculate with it. */
 bool slice_int(struct slice, int64_t *out);
 /* True when all of it is UTF-8 (RFC 3629). */
 bool slice_utf8(struct slice);

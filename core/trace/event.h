@@ -89,7 +89,7 @@ struct event {
 	int64_t t_ns;      /* since the run began */
 	uint64_t msg;      /* the message's number, from 1; 0: no message */
 	uint64_t cause;    /* seq of the event that led to this one; 0 unknown */
-	int64_t arg;       /* by kind; messages: the body's in_reply_to, -1 when it has none */
+	int64_t arg;       /* by kind; messages: the body's in_reply_to, or -1. To tell a reply, ask trace_request */
 	struct slice text; /* borrowed from the run's arena; by kind */
 	const uint32_t *clock; /* borrowed from the trace: the lane's vector clock after its last merge, or NULL */
 	uint32_t tick;     /* the lane's own entry of the clock at this event; 0: no clock */
@@ -98,6 +98,7 @@ struct event {
 	uint8_t why;       /* enum drop, enum bad; RECV: 1 when this is the second copy of a doubled message; SEND, REPLY: 1
 	                    * when a traitor altered or repeated it */
 	int16_t src, dst;  /* lanes. Events of one node have it in both. LANE_NONE: nobody's */
+	uint32_t request;  /* set by the trace, and not stored: the seq of trace_request, or 0 */
 };
 
 const char *event_kind_name(int kind);    /* static */

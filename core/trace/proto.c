@@ -450,18 +450,8 @@ static struct slice token_name(struct token t, char room[NAME_MAX_BYTES + 1])
 /* -1 when the token is no integer, or one beyond int64. */
 static int64_t token_int(struct token t)
 {
-	bool minus = *t.s == '-';
-	const byte *p = t.s + minus;
-	int64_t v = 0;
-	for (; p < t.end; p++) {
-		int digit = *p - '0';
-		if (!byte_is(p, DIGIT) || __builtin_mul_overflow(v, 10, &v) ||
-		    __builtin_sub_overflow(v, digit, &v))
-			return -1;
-	}
-	if (minus)
-		return v;
-	return v == INT64_MIN ? -1 : -v;
+	int64_t v;
+	return slice_int(slice_between(t.s, t.end), &v) ? v : -1;
 }
 
 /* The exponent of a number, cut to a range in which sums with a line's length are safe. */
@@ -540,7 +530,7 @@ enum { TEXT_SRC, TEXT_DEST, TEXT_TYPE, TEXT_NAME };
 
 static void body_reset(struct envelope *e)
 {
-	e->body = e->type = e->name = SLICE_NONE;
+	e->body = e->type = e->name = e->msg_id_text = e->in_reply_to_text = SLICE_NONE;
 	e->msg_id = e->in_reply_to = -1;
 	e->after_ms = AFTER_NONE;
 }
@@ -553,9 +543,11 @@ static void body_take(struct envelope *e, int key, struct token t)
 		break;
 	case KEY_MSG_ID:
 		e->msg_id = token_int(t);
+		e->msg_id_text = slice_between(t.s, t.end);
 		break;
 	case KEY_IN_REPLY_TO:
 		e->in_reply_to = token_int(t);
+		e->in_reply_to_text = slice_between(t.s, t.end);
 		break;
 	case KEY_NAME:
 		e->name = token_name(t, e->text[TEXT_NAME]);

@@ -36,6 +36,7 @@ struct envelope {
 	struct slice type;       /* the body's "type", decoded; s == NULL when there is none or it is no string */
 	int64_t msg_id;          /* the body's; -1 when there is none (or no int64) */
 	int64_t in_reply_to;     /* likewise */
+	struct slice msg_id_text, in_reply_to_text; /* as written; s == NULL when there is none */
 	/* For messages to "dlab" only: */
 	struct slice name;       /* the body's "name", decoded */
 	int64_t after_ms;        /* the body's "after_ms"; AFTER_NULL for null, AFTER_NONE when absent or no number */

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 
 #include "byzantine_mark.h"
+#include "exchanges.h"
 
 /* A directory of chunks that is as large as it will ever be: it never moves, so another thread can read it. */
 enum { CHUNKS_MAX = 1 << 16, TYPE_SLOTS = 2 * TYPES_MAX };
@@ -24,8 +25,7 @@ struct trace {
 	struct arena events;
 	uint64_t count;
 	_Atomic uint64_t published;
-	uint64_t *sends; /* owned; by message number: seq of its first event */
-	uint64_t sends_n, sends_cap;
+	struct exchanges exchanges;
 	struct buf prints; /* the seq of each line that a node printed, as uint64_t */
 	struct slice types[TYPES_MAX];
 	uint16_t types_n;
@@ -54,7 +54,7 @@ void trace_free(struct trace *t)
 		return;
 	arena_done(&t->events);
 	free(t->chunks);
-	free(t->sends);
+	exchanges_done(&t->exchanges);
 	buf_done(&t->prints);
 	free(t);
 }
@@ -163,22 +163,6 @@ static void stamp(struct trace *t, struct event *e)
 
 /* --- appending --- */
 
-static void index_message(struct trace *t, const struct event *e)
-{
-	if (e->kind != EVENT_SEND && e->kind != EVENT_CALL && e->kind != EVENT_REPLY)
-		return;
-	if (e->msg >= t->sends_cap) {
-		uint64_t cap = t->sends_cap ? t->sends_cap : 1024;
-		while (cap <= e->msg)
-			cap *= 2;
-		t->sends = xrealloc(t->sends, cap * sizeof *t->sends);
-		memset(t->sends + t->sends_cap, 0, (cap - t->sends_cap) * sizeof *t->sends);
-		t->sends_cap = cap;
-	}
-	if (!t->sends[e->msg])
-		t->sends[e->msg] = e->seq;
-}
-
 /* The types that old run files lack are left out. They follow from the text, and such a file keeps its hash. */
 static void fingerprint(struct trace *t, const struct event *e)
 {
@@ -202,7 +186,7 @@ uint64_t trace_append(struct trace *t, const struct event *given)
 	*e = *given;
 	e->seq = ++t->count;
 	stamp(t, e);
-	index_message(t, e);
+	exchanges_add(&t->exchanges, t, e);
 	fingerprint(t, e);
 	if (e->kind == EVENT_LOG || e->kind == EVENT_BAD)
 		buf_add(&t->prints, &e->seq, sizeof e->seq);
@@ -241,11 +225,46 @@ uint64_t trace_published(const struct trace *t)
 	return atomic_load_explicit(&t->published, memory_order_acquire);
 }
 
+static const struct event *event_or_none(const struct trace *t, uint64_t seq)
+{
+	return seq ? trace_at(t, seq) : NULL;
+}
+
 const struct event *trace_message(const struct trace *t, uint64_t msg)
 {
-	if (msg == 0 || msg >= t->sends_cap || !t->sends[msg])
-		return NULL;
-	return trace_at(t, t->sends[msg]);
+	return event_or_none(t, exchanges_first_event(&t->exchanges, msg));
+}
+
+const struct event *trace_request(const struct trace *t, const struct event *e)
+{
+	return event_or_none(t, e->request);
+}
+
+const struct event *trace_reply(const struct trace *t, const struct event *e)
+{
+	return event_or_none(t, exchanges_first_reply(&t->exchanges, e->msg));
+}
+
+bool trace_is_request(const struct trace *t, const struct event *e)
+{
+	return !e->request && exchanges_has_id(&t->exchanges, e->msg);
+}
+
+uint32_t trace_exchange(const struct trace *t, const struct event *e)
+{
+	if (e->request)
+		return exchanges_number(&t->exchanges, trace_at(t, e->request)->msg);
+	return trace_is_request(t, e) ? exchanges_number(&t->exchanges, e->msg) : 0;
+}
+
+bool trace_answers(const struct trace *t, const struct event *reply, const struct event *request)
+{
+	return reply->request && trace_exchange(t, reply) == exchanges_number(&t->exchanges, request->msg);
+}
+
+int64_t trace_request_id(const struct trace *t, const struct event *e)
+{
+	return exchanges_id(&t->exchanges, e->request ? trace_at(t, e->request)->msg : e->msg);
 }
 
 struct slice trace_body(const struct trace *t, const struct event *e)
@@ -321,7 +340,7 @@ const struct lanes *trace_lanes(const struct trace *t)
 size_t trace_memory(const struct trace *t)
 {
 	uint64_t chunks = (t->count + TRACE_CHUNK - 1) / TRACE_CHUNK;
-	return (size_t)chunks * TRACE_CHUNK * sizeof(struct event) + t->clock_bytes + t->sends_cap * sizeof *t->sends;
+	return (size_t)chunks * TRACE_CHUNK * sizeof(struct event) + t->clock_bytes + exchanges_memory(&t->exchanges);
 }
 
 /* --- text --- */

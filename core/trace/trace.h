@@ -36,6 +36,23 @@ const struct event *trace_message(const struct trace *, uint64_t msg);
 /* The body that an event is about: its own text, or that of its message. */
 struct slice trace_body(const struct trace *, const struct event *);
 
+/* Requests and replies (exchanges.h). Nothing else reads msg_id or in_reply_to. Each function takes a message at any of
+ * its events. A message is a reply only if it answers a request that its receiver has sent. */
+
+/* The SEND or CALL that the message answers; NULL if it is no reply. Of several with one id, the last that arrived.
+ * Its receiver is not the reply's sender if the request was passed on. */
+const struct event *trace_request(const struct trace *, const struct event *);
+/* The first SEND or REPLY so far whose trace_request is this message; or NULL. */
+const struct event *trace_reply(const struct trace *, const struct event *);
+/* The message has a msg_id, and is no reply. */
+bool trace_is_request(const struct trace *, const struct event *);
+/* It answers this request, or another with the same sender, receiver and msg_id. */
+bool trace_answers(const struct trace *, const struct event *reply, const struct event *request);
+/* A small number that a request shares with its retransmissions and replies; 0 for any other message. */
+uint32_t trace_exchange(const struct trace *, const struct event *);
+/* The msg_id of a request, or of the request that a reply answers; a hash if that is no signed 64-bit integer. */
+int64_t trace_request_id(const struct trace *, const struct event *);
+
 /* Types of bodies are interned: 0 is "none". */
 uint16_t trace_type(struct trace *, struct slice type);
 /* Static for the life of the trace; NUL-terminated behind. */
