@@ -32,6 +32,8 @@ json_t *explanation_make(const struct failed_run *run)
 	json_t *story = story_make(&q), *prints = story_summarize(&q, story);
 	json_t *explanation = json_pack("{s:O, s:o, s:o, s:O}", "facts", q.facts, "story", story, "prints", prints,
 		"conclusions", q.conclusions);
+	if (run->finding)
+		json_object_set_new(explanation, "finding", finding_data_to_json(run->finding, q.lanes));
 	inquiry_done(&q);
 	return explanation;
 }

@@ -3,6 +3,7 @@
  * Everything here is read from the one run, so it is a fact and not a guess. An explanation is a JSON object, the same
  * in a run file (STORE_EXPLANATION) and in `dlab test --json`:
  *
+ *   "finding"     the rule, the subject and the claims (finding_data.h)
  *   "facts"       [{about, text}]; `about` is "value", "request", "traffic" or "state"; a run file may also have the
  *                 results of reruns, "faults" or "rerun"
  *   "story"       [{seq, t_ns, text, evidence}]: the events that matter, in order, at most STORY_LINES. A line also has
@@ -16,6 +17,7 @@
 #define DLAB_EXPLANATION_H
 
 #include "fault.h"
+#include "finding_data.h"
 #include "history.h"
 #include "json.h"
 #include "trace.h"
@@ -43,6 +45,7 @@ struct failed_run {
 	const char *rule, *expected, *seen; /* never NULL */
 	const uint64_t *evidence;           /* entries that are 0 are ignored */
 	size_t evidence_n;
+	const struct finding_data *finding; /* or NULL */
 	const json_t *diagnosed;            /* "hint_events"; or NULL */
 	lane_set nodes;                     /* the accused */
 	int64_t t_ns;                       /* of the violation */

@@ -15,6 +15,7 @@
 #include "arena.h"
 #include "base.h"
 #include "fault.h"
+#include "finding_data.h"
 #include "history.h"
 #include "json.h"
 #include "lie.h"
@@ -162,6 +163,13 @@ enum { LAB_LIMIT_MS = 120000 };
 
 enum lab_kind { LAB_LINES, LAB_SOCKETS };
 
+/* A shared check names a property, and the lab says which rule of its lesson that is (claims.h). */
+struct property_rule {
+	const char *property;
+	int lesson_rule;
+	const char *where; /* a part, a test or "test/phase"; NULL: the whole lab */
+};
+
 struct lab {
 	const char *id, *title;
 	int stage; /* 1..9 */
@@ -177,6 +185,7 @@ struct lab {
 	bool pages;  /* lin-kv holds a long text (services.h), the same for the judge: play_page */
 	bool watches_startup; /* `watch` also gets the events from before all nodes were ready */
 	const struct lab_picture *picture; /* how its runs are drawn (lab_picture.h); NULL: the default */
+	const struct property_rule *rules; /* LESSON_RULES(...) of claims.h; or NULL */
 };
 
 /* 1 ms, exponential: what a test gets when it says nothing. */
@@ -237,7 +246,7 @@ void play_wait(struct play *, const struct op *);
 /* Answer as a document, NULL when there is none or it is of another type than "<request's type>_ok".
  * Freed by the run. */
 const json_t *play_answer(struct play *, const struct op *);
-/* Any body as a document; freed by the run. NULL when it is no JSON. */
+/* Any body as a document (field_document); freed by the run. NULL when it is no JSON. */
 const json_t *play_json(struct play *, struct slice);
 /* The answer, or a failed test with a sentence about why there is none ("n2 did not answer echo within 5 s"). */
 const json_t *play_need_answer(struct play *, const struct op *);
@@ -333,6 +342,11 @@ struct finding {
 	int64_t t_ns;         /* when; 0: now */
 	uint64_t evidence[10];/* places in the trace that prove it, in order; 0: none */
 	enum finding_kind kind; /* not needed if the rule begins with a standard safety property: "agreement: ..." */
+	/* claims.h: */
+	int lesson_rule;      /* the number of the lesson's rule that is broken; or, if that depends on the lab or the test, */
+	const char *property; /* the name under which the lab's `rules` has it */
+	struct finding_subject subject;
+	struct finding_claim claims[FINDING_CLAIMS_MAX];
 };
 _Noreturn void play_fail(struct play *, const struct finding *);
 /* Sugar: FAIL(p, .rule = "...", .expected = "...", .seen = play_text(p, "... %d", x)); */

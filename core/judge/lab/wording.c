@@ -1,6 +1,8 @@
 /* wording.c - fills the gaps in a verdict's words, and puts its evidence into order. */
 #include "wording.h"
 
+#include "claims.h"
+
 static void fill_event(struct buf *b, const struct play *p, uint64_t seq, bool when)
 {
 	const struct event *e = seq ? trace_at(play_trace(p), seq) : NULL;
@@ -63,6 +65,35 @@ static void add_evidence(struct finding *out, const struct play *p, uint64_t seq
 	out->evidence[at] = seq;
 }
 
+static uint64_t event_of_letter(const struct facts *f, uint64_t letter)
+{
+	return letter >= 'a' && letter < 'a' + ARRAY_LEN(f->at) ? f->at[letter - 'a'] : 0;
+}
+
+static void add_data(struct finding *out, struct play *p, const struct wording *w, const struct facts *f)
+{
+	bool has_own_rule = f->lesson_rule || f->property;
+	out->lesson_rule = has_own_rule ? f->lesson_rule : w->lesson_rule;
+	out->property = has_own_rule ? f->property : w->property;
+	out->subject = f->subject.kind ? f->subject : w->subject;
+	if (!f->subject.kind)
+		out->subject.origin = event_of_letter(f, w->subject.origin);
+	if (out->subject.kind) {
+		out->subject.kind = play_fill(p, out->subject.kind, f);
+		out->subject.name = f->subject.kind ? f->subject.name : play_fill(p, w->subject.name, f);
+	}
+	for (size_t i = 0; i < FINDING_CLAIMS_MAX && w->claims[i].says; i++) {
+		struct finding_claim claim = w->claims[i];
+		claim.seq = event_of_letter(f, claim.seq);
+		claim.says = play_fill(p, claim.says, f);
+		if (claim.seq)
+			finding_add_claim(out, claim);
+	}
+	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++)
+		if (f->claims[i].says)
+			finding_add_claim(out, f->claims[i]);
+}
+
 _Noreturn void play_fail_as(struct play *p, const struct wording *w, const struct facts *f)
 {
 	const char *hint = f->hint ? f->hint : w->hint;
@@ -72,5 +103,6 @@ _Noreturn void play_fail_as(struct play *p, const struct wording *w, const struc
 	for (size_t i = 0; i < ARRAY_LEN(f->at); i++)
 		if (f->at[i])
 			add_evidence(&out, p, f->at[i]);
+	add_data(&out, p, w, f);
 	play_fail(p, &out);
 }

@@ -12,8 +12,16 @@
 
 #include "lab.h"
 
+/* Labs of earlier releases list only the five sentences, without their names. */
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"
+
 struct wording {
 	const char *rule, *source, *expected, *seen, *hint; /* rule and source have no gaps */
+	/* As in struct finding (claims.h). An event is its letter, as in CLAIM('a', ...), and the texts can have gaps. */
+	int lesson_rule;
+	const char *property;
+	struct finding_subject subject;
+	struct finding_claim claims[FINDING_CLAIMS_MAX];
 };
 
 struct facts {
@@ -22,6 +30,11 @@ struct facts {
 	const char *text[4]; /* x, y, z, w; borrowed until the call returns */
 	lane_set nodes;      /* whom it is about, besides the nodes of those events */
 	const char *hint;    /* in the place of the wording's; or NULL */
+	/* The first three replace the wording's, and the claims are added to its own. Here an event is its place. */
+	int lesson_rule;
+	const char *property;
+	struct finding_subject subject;
+	struct finding_claim claims[FINDING_CLAIMS_MAX];
 };
 
 /* Fails the test. The evidence is in the order of the trace, and the verdict's time that of the last event. */

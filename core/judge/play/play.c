@@ -1,7 +1,9 @@
 /* play.c - the verbs of a judge that have to do with time, asking and judging. */
 #include "play.h"
 
+#include "claims.h"
 #include "explain.h"
+#include "field.h"
 #include "files.h"
 
 #include <errno.h>
@@ -251,8 +253,9 @@ _Noreturn void play_fail(struct play *p, const struct finding *f)
 	const char *general = all.hint = byzantine_hint(p, &all);
 	all.hint = javascript_hint(p, &all);
 	classify_hint(p, &all, fixed_advice && all.hint == general);
-	p->accused = all.nodes;
 	set_verdict(p, VERDICT_FAIL, &all);
+	struct failure *failure = p->failure = arena_alloc(&p->arena, sizeof *failure);
+	*failure = (struct failure){ .accused = all.nodes, .data = finding_resolve(p, &all) };
 	over(p);
 }
 
@@ -782,8 +785,7 @@ bool play_until(struct play *p, play_cond cond, void *arg, int64_t limit_ms)
 
 const json_t *play_json(struct play *p, struct slice text)
 {
-	struct err e;
-	return play_keep_json(p, json_read(text, &e));
+	return play_keep_json(p, field_document(text));
 }
 
 json_t *play_keep_json(struct play *p, json_t *doc)

@@ -61,6 +61,12 @@ enum { ANSWER_MS = 5000 };
 
 enum play_phase { PLAY_STARTING, PLAY_PLAYING, PLAY_CHECKING, PLAY_OVER };
 
+/* What the explanation needs of the finding that failed the test. */
+struct failure {
+	lane_set accused;
+	struct finding_data data;
+};
+
 struct play {
 	const struct run_spec *spec; /* borrowed */
 	const struct lab *lab;
@@ -120,7 +126,7 @@ struct play {
 	const struct scene_word *phase_words; /* borrowed; for the scripts of the phases */
 	struct citation *citations; /* in the run's arena; the newest first (hint_conditions.c) */
 	int64_t cost_since_ns;   /* play_cost_begins */
-	lane_set accused;        /* the nodes of the finding that failed the test */
+	struct failure *failure; /* in the run's arena; NULL until the test fails */
 	struct kv *kv;           /* likewise (kv_client.c) */
 	struct partition cuts;   /* of the scene, and who is not in reach of the others by them; a heal ends both */
 	lane_set apart;

@@ -1,4 +1,5 @@
 /* words.c - sentences about events and operations, and findings that are made of them. */
+#include "claims.h"
 #include "kit.h"
 
 enum { JUST_MS = 100 };
@@ -62,6 +63,32 @@ static void gather_evidence(struct finding *f, const struct op *const *ops, size
 		add_if_room(f, ops[i]->call_seq);
 }
 
+static struct finding_claim claim_of_op(struct play *p, const struct op *op, bool is_wrong)
+{
+	if (!op->return_seq)
+		return (struct finding_claim){ .seq = op->call_seq, .node = LANE_NONE, .is_wrong = is_wrong,
+			.says = play_text(p, "did not answer %s", op->f) };
+	const char *says = op->status == OP_OK ? play_text(p, "answered %s", op->f) :
+		play_text(p, "answered %s with error %d", op->f, op->code);
+	return (struct finding_claim){ .seq = op->return_seq, .says = says, .node = LANE_NONE, .is_wrong = is_wrong };
+}
+
+/* If a converted check gives no claims, they are the outcomes of its operations. The last to end breaks the rule. */
+static void claim_ops(struct play *p, struct finding *f, const struct op *const *ops, size_t n)
+{
+	if (!n || f->claims[0].says || (!f->lesson_rule && !f->property))
+		return;
+	const struct op *last = ops[0];
+	for (size_t i = 1; i < n; i++)
+		last = last_seq(ops[i]) > last_seq(last) ? ops[i] : last;
+	for (size_t i = 0; i < n; i++)
+		if (ops[i] != last)
+			finding_add_claim(f, claim_of_op(p, ops[i], false));
+	finding_add_claim(f, claim_of_op(p, last, true));
+	if (!f->subject.kind)
+		f->subject = (struct finding_subject)SUBJECT("request", last->f, last->call_seq);
+}
+
 _Noreturn void play_fail_ops(struct play *p, const struct op *const *ops, size_t n, struct finding f)
 {
 	const struct trace *t = play_trace(p);
@@ -75,6 +102,7 @@ _Noreturn void play_fail_ops(struct play *p, const struct op *const *ops, size_t
 		has_reply |= ops[i]->return_seq != 0;
 	}
 	gather_evidence(&f, ops, n);
+	claim_ops(p, &f, ops, n);
 	uint64_t latest = has_reply ? f.evidence[evidence_count(&f) - 1] : 0;
 	if (!f.t_ns && latest && latest <= trace_count(t))
 		f.t_ns = trace_at(t, latest)->t_ns ? trace_at(t, latest)->t_ns : 1; /* 0 would mean now */

@@ -1,0 +1,78 @@
+#include "claims.h"
+
+#include "play.h"
+
+void finding_add_claim(struct finding *f, struct finding_claim claim)
+{
+	size_t at = 0;
+	while (at < FINDING_CLAIMS_MAX && f->claims[at].says)
+		at++;
+	for (size_t i = 0; at == FINDING_CLAIMS_MAX && claim.is_wrong && i < FINDING_CLAIMS_MAX; i++)
+		if (!f->claims[i].is_wrong)
+			at = i;
+	if (at < FINDING_CLAIMS_MAX)
+		f->claims[at] = claim;
+}
+
+enum scope { SCOPE_ELSEWHERE, SCOPE_LAB, SCOPE_PART, SCOPE_TEST, SCOPE_PHASE };
+
+/* `test` is the row that was asked for, and p->test may be a variant of it. */
+static enum scope scope_of(struct play *p, const char *where)
+{
+	const struct test *test = p->spec->test;
+	const char *phase = json_get_string(json_get(p->result->phase_log, "phase"), "id", "");
+	if (!where)
+		return SCOPE_LAB;
+	if (strcmp(where, play_text(p, "%s/%s", test->id, phase)) == 0 ||
+		strcmp(where, play_text(p, "%s/%s", test->id, p->test->id)) == 0)
+		return SCOPE_PHASE;
+	if (strcmp(where, test->id) == 0)
+		return SCOPE_TEST;
+	return p->test->part && p->test->part->id && strcmp(where, p->test->part->id) == 0 ? SCOPE_PART : SCOPE_ELSEWHERE;
+}
+
+static int rule_of_property(struct play *p, const char *property)
+{
+	enum scope narrowest = SCOPE_ELSEWHERE;
+	int number = 0;
+	for (const struct property_rule *row = p->lab->rules; property && row && row->property; row++) {
+		enum scope scope = strcmp(row->property, property) == 0 ? scope_of(p, row->where) : SCOPE_ELSEWHERE;
+		if (scope > narrowest) {
+			narrowest = scope;
+			number = row->lesson_rule;
+		}
+	}
+	return number;
+}
+
+/* A lost message has no lane, so its sender stands for it. */
+static int claimant(const struct event *e)
+{
+	return event_lane(e) >= 0 ? event_lane(e) : e->src;
+}
+
+static void insert_in_order(struct finding_data *data, struct finding_claim claim)
+{
+	size_t at = finding_claim_count(data);
+	for (; at > 0 && claim.seq && (!data->claims[at - 1].seq || data->claims[at - 1].seq > claim.seq); at--)
+		data->claims[at] = data->claims[at - 1];
+	data->claims[at] = claim;
+}
+
+struct finding_data finding_resolve(struct play *p, const struct finding *f)
+{
+	struct finding_data data = { .property = f->property, .subject = f->subject,
+		.lesson_rule = f->lesson_rule ? f->lesson_rule : rule_of_property(p, f->property) };
+	data.subject.name = play_text(p, "%s", f->subject.name ? f->subject.name : "");
+	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++) {
+		struct finding_claim claim = f->claims[i];
+		if (!claim.says || claim.seq > trace_count(p->trace))
+			continue;
+		if (claim.seq)
+			claim.node = claimant(trace_at(p->trace, claim.seq));
+		claim.says = play_text(p, "%s", claim.says);
+		if (claim.node >= 0)
+			insert_in_order(&data, claim);
+	}
+	return data;
+}
