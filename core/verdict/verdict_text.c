@@ -21,6 +21,7 @@ struct block {
 	const char *label;  /* of a field; NULL: an event */
 	const char *text;
 	const char *head, *place;
+	int64_t seq;          /* of an event */
 	const json_t *prints; /* instead of the text: a handler's output, of which the middle can be left out */
 	int priority;
 	int rows_max;         /* what it gets if there is room */
@@ -240,7 +241,7 @@ static void add_events(struct page *p, bool is_full)
 		explanation_print_head(&head, p->explanation, line);
 		bool has_place = explanation_print_place(&place, p->explanation, line);
 		struct block event = { .head = take(p, &head), .text = text, .priority = priority_of(line), .owner = -1,
-			.rows_max = is_full ? ALL : EVENT_ROWS + is_symptom(line) };
+			.seq = json_get_int(line, "seq", 0), .rows_max = is_full ? ALL : EVENT_ROWS + is_symptom(line) };
 		const char *where = take(p, &place);
 		if (!is_full && event.priority < PRIORITY_DIAGNOSED) /* its place gets no row of its own */
 			event.rows_max = print_block(NULL, p, &event, EVENT_ROWS);
@@ -351,20 +352,42 @@ void verdict_print_brief(struct buf *b, const struct verdict_layout *layout, con
 	print_page(b, &p);
 }
 
+static void make_short_page(struct page *p, const struct verdict_layout *layout, const json_t *verdict, int rows)
+{
+	page_init(p, layout, verdict);
+	add_claim(p, false);
+	add_events(p, false);
+	if (!failing_prints(p))
+		add_stderr(p, STDERR_ROWS);
+	add_conclusions(p);
+	add_warnings(p, 3);
+	add_advice(p);
+	add_field(p, "lesson", member(verdict, "lesson"), PRIORITY_ALWAYS, ALL);
+	fit(p, rows);
+}
+
 void verdict_print_short(struct buf *b, const struct verdict_layout *layout, const json_t *verdict, int rows)
 {
 	struct page p;
-	page_init(&p, layout, verdict);
-	add_claim(&p, false);
-	add_events(&p, false);
-	if (!failing_prints(&p))
-		add_stderr(&p, STDERR_ROWS);
-	add_conclusions(&p);
-	add_warnings(&p, 3);
-	add_advice(&p);
-	add_field(&p, "lesson", member(verdict, "lesson"), PRIORITY_ALWAYS, ALL);
-	fit(&p, rows);
+	make_short_page(&p, layout, verdict, rows);
 	print_page(b, &p);
+}
+
+json_t *verdict_short_blocks(const struct verdict_layout *layout, const json_t *verdict, int rows)
+{
+	struct page p;
+	json_t *blocks = json_array();
+	make_short_page(&p, layout, verdict, rows);
+	for (const struct block *k = p.block; k < p.block + p.n; k++) {
+		struct buf text = BUF_EMPTY;
+		if (k->rows && print_block(&text, &p, k, k->rows))
+			json_array_append_new(blocks, json_pack("{s:o, s:I, s:o}", "label",
+				json_string_nocheck(k->label ? k->label : ""), "seq", (json_int_t)k->seq,
+				"text", json_string_nocheck(buf_cstr(&text))));
+		buf_done(&text);
+	}
+	arena_done(&p.arena);
+	return blocks;
 }
 
 static void add_subject(void *page, const char *about, const char *text)

@@ -23,6 +23,9 @@ json_t *verdict_of_run_file(struct store_run *);
 void verdict_print_brief(struct buf *, const struct verdict_layout *, const json_t *verdict);
 /* That, and the most important events and findings that fit in `rows`. */
 void verdict_print_short(struct buf *, const struct verdict_layout *, const json_t *verdict, int rows);
+/* The same for a screen that arranges it: [{label, seq, text}], where `text` is the printed rows of a field (with its
+ * label) or of an event (with its seq). Owned by the caller. */
+json_t *verdict_short_blocks(const struct verdict_layout *, const json_t *verdict, int rows);
 void verdict_print_full(struct buf *, const struct verdict_layout *, const json_t *verdict);
 
 #endif
