@@ -1,5 +1,6 @@
 # test: cache-reuse  every partition stays in memory
 # next: keep every partition
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

@@ -1,5 +1,6 @@
 # test: cache-reuse  cache acknowledges an RDD that does not exist
 # next: check that the RDD exists
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

@@ -1,5 +1,6 @@
 # test: cache-shuffle  a repeated define replaces the RDD, with its mark and its outputs
 # next: survive a repeated define
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

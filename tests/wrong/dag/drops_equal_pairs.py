@@ -1,5 +1,6 @@
 # test: narrow-collect  n1 takes a pair that another partition has too for a duplicate
 # next: take each once
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

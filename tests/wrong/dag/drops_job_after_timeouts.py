@@ -1,5 +1,6 @@
 # test: storm  n1 drops its jobs after a few timeouts in a row
 # next: keep trying
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

@@ -1,5 +1,6 @@
 # test: cache-reuse  an empty partition is not cached
 # next: tell an empty partition
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

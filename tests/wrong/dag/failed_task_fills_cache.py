@@ -1,5 +1,6 @@
 # test: storm  a task whose fetch failed still computes, so a cached RDD keeps a partition made from part of its input
 # next: can a failed task store a partition
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

@@ -1,5 +1,6 @@
 # test: cache-shuffle  each job runs all of its stages
 # next: remember the shuffle outputs
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

@@ -1,5 +1,6 @@
 # test: storm  n1 drops a job that has run for a minute
 # next: keep trying
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

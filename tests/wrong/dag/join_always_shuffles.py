@@ -1,5 +1,6 @@
 # test: stages-plan  a partitioned parent is shuffled again
 # next: already partitioned
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

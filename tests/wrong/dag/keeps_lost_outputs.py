@@ -1,5 +1,6 @@
 # test: lineage-shuffle  only the task that failed is repeated
 # next: forget a shuffle output
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

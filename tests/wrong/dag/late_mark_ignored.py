@@ -1,5 +1,6 @@
 # test: cache-reuse  an executor keeps the first description of an RDD, and misses a later mark
 # next: when it is next computed
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

@@ -1,5 +1,6 @@
 # test: lineage-shuffle  a restarted executor serves empty buckets
 # next: lost shuffle output
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

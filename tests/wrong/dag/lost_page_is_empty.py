@@ -1,5 +1,6 @@
 # test: storm  a read that times out counts as an empty page
 # next: look like an empty page
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

@@ -1,5 +1,6 @@
 # test: shuffle-reduce  a reduce after a map is not shuffled
 # next: meet in one partition
+# rule: 1, 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

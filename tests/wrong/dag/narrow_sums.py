@@ -1,5 +1,6 @@
 # test: shuffle-join  values are truncated to 32 bits
 # next: more than 32 bits
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

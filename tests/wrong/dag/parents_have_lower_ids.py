@@ -1,5 +1,6 @@
 # test: storm  a stage lists only IDs up to that of its last RDD
 # next: IDs are in no order
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dag/python"))

@@ -1,5 +1,6 @@
 # test: pipeline-write  a node replies without waiting for the rest of the pipeline
 # next: wait for the rest of the pipeline
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: storm  a duplicate of a write is acknowledged before the rest of the pipeline has it
 # next: duplicate of the write
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: repair-rack  allocate falls back on dead nodes
 # next: fewer than three remain
+# rule: 19, 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

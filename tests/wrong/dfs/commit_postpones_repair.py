@@ -1,5 +1,6 @@
 # test: repair-node  each commit restarts the repair timer
 # next: restart a timer of n1
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: checksum-copy  the checksum is verified for clients only
 # next: verified before a block is copied
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

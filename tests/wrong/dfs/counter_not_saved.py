@@ -1,5 +1,6 @@
 # test: meta-files  n1 saves only on a commit, and repeats versions after a restart
 # next: is the counter saved
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: parity-repair  three holders count as complete, even if two have the same fragment
 # next: hold the same fragment
+# rule: 30
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

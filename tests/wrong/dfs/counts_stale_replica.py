@@ -1,5 +1,6 @@
 # test: stale-return  n1 takes a returning node's old versions for current ones
 # next: only replicas of the committed version
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

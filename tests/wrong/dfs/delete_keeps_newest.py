@@ -1,5 +1,6 @@
 # test: stale-return  an order to delete a stale version removes all but the newest, which may be uncommitted
 # next: exactly the version that the order names
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

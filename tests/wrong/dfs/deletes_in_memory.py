@@ -1,5 +1,6 @@
 # test: stale-return  a deleted replica stays on disk
 # next: delete its file
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

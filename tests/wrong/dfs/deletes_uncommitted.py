@@ -1,5 +1,6 @@
 # test: stale-return  n1 deletes a block that it has seen in two reports but in no file
 # next: may still be committed
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: pipeline-crash  a node does not reply when the rest of the pipeline fails
 # next: reply after a timeout
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

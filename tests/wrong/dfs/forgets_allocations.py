@@ -1,5 +1,6 @@
 # test: stale-return  after a restart, n1 deletes the versions that still wait for a commit
 # next: even after a restart
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

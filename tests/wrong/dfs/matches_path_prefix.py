@@ -1,5 +1,6 @@
 # test: meta-files  locate takes a file whose path begins with the requested one
 # next: paths compared in full
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: meta-racks  n1 picks three nodes at random, sometimes all in one rack
 # next: consider the racks
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: pipeline-write  a data node remembers only the last write that it has forwarded
 # next: keep the state of each one
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: pipeline-crash  a write destroys the block's old version before the new one is committed
 # next: keep the old version
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

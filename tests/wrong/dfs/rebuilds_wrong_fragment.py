@@ -1,5 +1,6 @@
 # test: parity-repair  a rebuilt fragment always has the contents of the first half
 # next: which fragments did this node combine
+# rule: 30
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: repair-node  a round of repairs ends at the first block without a replica
 # next: does the repair go on
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

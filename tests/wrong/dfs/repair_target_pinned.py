@@ -1,5 +1,6 @@
 # test: repair-rack  n1 repeats a repair order to the same target, even if that has crashed
 # next: still wait for the copy
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: meta-files  n1 saves its counter only when it allocates a new block
 # next: for a replacement too
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: meta-files  a commit saves the file without its old block, and then with the new one
 # next: with a single save
+# rule: 5, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: repair-node  n1 learns of a new block only from the next regular heartbeat
 # next: right after it stores a block
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: pipeline-crash  a data node acknowledges a block, and saves it 50 ms later
 # next: save the block before it acknowledges
+# rule: 9, 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

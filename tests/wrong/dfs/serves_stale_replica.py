@@ -1,5 +1,6 @@
 # test: stale-return  a returning node serves whichever version of the block it has
 # next: compare the requested version
+# rule: 21, 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: meta-files  locate sorts the indexes as strings
 # next: numeric order
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

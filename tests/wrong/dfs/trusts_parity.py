@@ -1,5 +1,6 @@
 # test: parity-repair  the XOR fragment is never verified
 # next: including the XOR
+# rule: 31
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

@@ -1,5 +1,6 @@
 # test: checksum-read  a replica is verified only at its first read after a start
 # next: on every read
+# rule: 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/dfs/python"))

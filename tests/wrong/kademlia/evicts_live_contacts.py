@@ -1,5 +1,6 @@
 # test: table-full  a newcomer replaces the oldest contact without a ping
 # next: keep that one if it replies
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,5 +1,6 @@
 # test: table-full  a bucket counts as being probed forever after a ping has timed out
 # next: first eviction worked
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

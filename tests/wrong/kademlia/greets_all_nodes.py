@@ -1,5 +1,6 @@
 # test: table-join  a joining node pings every name in node_ids
 # next: names from node_ids
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,5 +1,6 @@
 # test: table-full  buckets have no limit
 # next: when its bucket is full
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,5 +1,6 @@
 # test: lookup-16  contacts are sorted by the difference of IDs
 # next: not the difference
+# rule: 9, 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

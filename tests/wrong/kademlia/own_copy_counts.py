@@ -1,5 +1,6 @@
 # test: store-get  the publisher's own copy takes the place of the fourth closest node's
 # next: store at all of them
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

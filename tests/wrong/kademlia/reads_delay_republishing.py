@@ -1,5 +1,6 @@
 # test: churn-crash  each get restarts the timer
 # next: Does a request restart the timer
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,5 +1,6 @@
 # test: store-get  error 20 is cached
 # next: remember that a key was missing
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,5 +1,6 @@
 # test: store-get  a node that has put a key does not put it again
 # next: has put the key before
+# rule: 15, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

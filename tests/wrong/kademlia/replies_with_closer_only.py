@@ -1,6 +1,7 @@
 # test: lookup-16  a reply omits the contacts that are farther from the target than this node
 # next: take k contacts from all buckets
 # source: https://github.com/libp2p/go-libp2p-kad-dht/pull/20  rule 13
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,5 +1,6 @@
 # test: lookup-16  a reply has only the three closest contacts
 # next: does the reply take k contacts
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

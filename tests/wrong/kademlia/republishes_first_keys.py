@@ -1,5 +1,6 @@
 # test: churn-join  a round republishes only the first 32 keys
 # next: limit on one round
+# rule: 22, 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,5 +1,6 @@
 # test: churn-crash  republishing stores at only three nodes
 # next: republish each of its keys
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

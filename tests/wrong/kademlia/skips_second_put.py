@@ -1,5 +1,6 @@
 # test: store-get  a holder acknowledges a put without a lookup
 # next: second put
+# rule: 15, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,5 +1,6 @@
 # test: lookup-crash  a lookup ends at its first timeout
 # next: continue with the next candidate
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

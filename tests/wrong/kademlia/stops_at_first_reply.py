@@ -1,5 +1,6 @@
 # test: lookup-16  a lookup ends when the closest candidate has replied
 # next: until the k closest candidates have all replied
+# rule: 10, 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,5 +1,6 @@
 # test: store-get  put stores the value only at the closest node
 # next: to all k nodes
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

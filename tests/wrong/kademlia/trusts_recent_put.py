@@ -1,5 +1,6 @@
 # test: store-get  a put is acknowledged immediately if this node has put the key in the last 5 s
 # next: second put
+# rule: 15, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,5 +1,6 @@
 # test: store-get  a value expires after a minute
 # next: remove a stored key
+# rule: 18, 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kademlia/python"))

@@ -1,5 +1,6 @@
 # test: group-rebalance  commit_group refuses only lower generations
 # next: or only lower ones
+# rule: 32
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: producer-retry  a delayed copy with an older seq is appended again
 # next: after a later seq
+# rule: 28
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

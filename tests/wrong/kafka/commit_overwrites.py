@@ -1,5 +1,6 @@
 # test: isr-replicate  a late commit moves the offset backwards
 # next: lower commit overwrite
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

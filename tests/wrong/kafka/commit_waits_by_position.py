@@ -1,6 +1,7 @@
 # test: epoch-diverge  a deposed leader acknowledges a commit when the watermark passes its position
 # next: waiting at a leader that had been replaced
 # source: https://github.com/apache/kafka/pull/22444  rule 23
+# rule: 23, 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: storm  the leader acknowledges commit_offsets when it appends it
 # next: only when the high watermark passes it
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

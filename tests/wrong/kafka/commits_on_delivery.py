@@ -1,5 +1,6 @@
 # test: group-rebalance  consume commits what it returns
 # next: committed before the message is processed
+# rule: 33
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: group-garbage  commit_group validates each offset only when it stores it
 # next: check all offsets before it stores the first
+# rule: 35
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: log-two  each node assigns offsets by itself
 # next: Can two nodes assign offsets
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: isr-replicate  a poll leaves out messages that are empty or false
 # next: an empty or false one
+# rule: 3, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: producer-retry  a message that equals the previous one counts as a retry
 # next: or by its contents
+# rule: 29
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

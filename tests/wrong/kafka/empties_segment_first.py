@@ -1,5 +1,6 @@
 # test: epoch-restart  a segment is emptied with one save, and rewritten with the next
 # next: whole after each save
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: producer-retry  the table keeps only the latest 256 producers
 # next: Does the table keep them all
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: isr-shrink  the leader forgets an unanswered ISR change at its next tick
 # next: from the moment it sends the cas
+# rule: 12, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: isr-shrink  the leader stops waiting for a joining follower when a repeated cas fails
 # next: including one that it is adding
+# rule: 12, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: group-rebalance  a group that has had no member for 30 s loses its offsets
 # next: even without members
+# rule: 33, 31
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: group-garbage  consume accepts any list as its keys
 # next: consume handler check each field
+# rule: 35
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: epoch-diverge  a leader remembers its followers' positions from an earlier epoch
 # next: forget its followers' positions
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: epoch-diverge  a leader lists the committed offsets without asking its followers
 # next: has been replaced
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: group-rebalance  a crashed consumer keeps its keys
 # next: are silent members removed
+# rule: 34
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: storm  the metadata has no version, so an earlier value can return
 # next: increments the version
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

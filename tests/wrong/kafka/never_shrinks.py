@@ -1,5 +1,6 @@
 # test: isr-shrink  a dead follower stays in the ISR
 # next: remove a silent follower
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: group-rebalance  any generation may commit
 # next: compare the request's generation
+# rule: 32
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: isr-watermark  a leader that is alone in the ISR acknowledges
 # next: alone in the ISR
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

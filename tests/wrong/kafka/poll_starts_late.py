@@ -1,5 +1,6 @@
 # test: log-single  a poll starts after the requested offset
 # next: include the requested offset
+# rule: 3, 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: isr-watermark  a poll returns entries that are not committed
 # next: stop at the high watermark
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: isr-shrink  the leader stops waiting for a follower whose removal has got no reply for seconds
 # next: not yet removed
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

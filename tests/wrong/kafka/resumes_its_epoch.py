@@ -1,5 +1,6 @@
 # test: epoch-restart  a restarted leader continues in its epoch, although a cas of it may be in flight
 # next: claim a new epoch
+# rule: 12, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: group-rebalance  the 17th member of a group replaces the oldest
 # next: any number of members
+# rule: 34
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: epoch-restart  a restart cuts the log at the saved high watermark
 # next: in a restart or a truncation
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

@@ -1,5 +1,6 @@
 # test: isr-shrink  after 3 s, a read of the old metadata counts as proof that the cas has failed
 # next: from the moment it sends the cas
+# rule: 12, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

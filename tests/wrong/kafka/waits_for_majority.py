@@ -1,5 +1,6 @@
 # test: isr-replicate  the high watermark follows the fastest follower
 # next: wait for every broker
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/kafka/python"))

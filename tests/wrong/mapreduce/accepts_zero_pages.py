@@ -1,5 +1,6 @@
 # test: one-garbage  a job of zero pages gets an empty result
 # next: reply with the error
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))

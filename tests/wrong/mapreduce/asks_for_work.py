@@ -1,5 +1,6 @@
 # test: many-quiet  a worker asks ten times a second whether there is something to do
 # next: 276 times
+# rule: 12
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import MapReduce, main

@@ -1,5 +1,6 @@
 # test: slow-disk  the count of backup tasks is never reset
 # next: left over from it
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))

@@ -1,5 +1,6 @@
 # test: crash-map  a reducer names the last worker that it asked, not the silent one (a lambda in a loop)
 # next: -
+# rule: 14
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import MapReduce, main

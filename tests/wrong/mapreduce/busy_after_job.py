@@ -1,5 +1,6 @@
 # test: storm  a worker stays busy if its task ends after its job
 # next: has got no task of this job
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))

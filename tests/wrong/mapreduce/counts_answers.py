@@ -1,5 +1,6 @@
 # test: slow-late  n1 counts how many answers came, and not which tasks are done: a backup task counts, too
 # next: were they fetched before n1 replied
+# rule: 13, 17
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import MapReduce, main

@@ -1,5 +1,6 @@
 # test: slow-late  a page that two workers have mapped is fetched from both
 # next: the output of only one attempt
+# rule: 13, 17
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import MapReduce, main

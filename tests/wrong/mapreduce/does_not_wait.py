@@ -1,5 +1,6 @@
 # test: many-count  reducers begin when all pages are given out, and not when all are mapped
 # next: were they fetched before n1 replied
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import MapReduce, main

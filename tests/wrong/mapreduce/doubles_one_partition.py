@@ -1,5 +1,6 @@
 # test: one-count  the words of one reduce partition are added twice
 # next: exactly twice their count
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))

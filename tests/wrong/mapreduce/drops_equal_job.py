@@ -1,5 +1,6 @@
 # test: many-jobs  a job that equals a waiting one counts as a retry
 # next: even equal ones
+# rule: 11, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))

@@ -1,5 +1,6 @@
 # test: storm  after four seconds n1 replies with the partitions that it has
 # next: fetched before n1 replied
+# rule: 20, 13, 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))

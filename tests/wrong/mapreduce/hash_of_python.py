@@ -1,5 +1,6 @@
 # test: many-count  hash() gives another number in each process: workers do not agree where a word belongs
 # next: to the same partition
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import MapReduce, main

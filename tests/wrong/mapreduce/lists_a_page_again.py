@@ -1,5 +1,6 @@
 # test: one-index  a word that stands on a page three times is listed three times
 # next: may have been counted twice
+# rule: 3
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 import mapreduce

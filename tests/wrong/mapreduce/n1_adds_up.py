@@ -1,5 +1,6 @@
 # test: many-count  every worker sends n1 all that it has found, and n1 puts it together
 # next: Do the workers run reduce
+# rule: 10
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import PROGRAMS, MapReduce, main

@@ -1,5 +1,6 @@
 # test: crash-map  who has a task keeps it, dead or alive
 # next: if that reply never arrives
+# rule: 14
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 import mapreduce

@@ -1,5 +1,6 @@
 # test: slow-disk  n1 looks for slow tasks only when a message arrives
 # next: should start a backup task
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))

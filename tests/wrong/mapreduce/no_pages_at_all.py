@@ -1,5 +1,6 @@
 # test: one-garbage  where `pages` is missing, it answers as for no pages
 # next: validate the request's fields
+# rule: 5
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import MapReduce, main

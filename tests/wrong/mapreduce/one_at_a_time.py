@@ -1,5 +1,6 @@
 # test: many-count  the next page is given out when the last one is mapped
 # next: wait for one task to finish
+# rule: 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import MapReduce, main

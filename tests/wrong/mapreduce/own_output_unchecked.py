@@ -1,5 +1,6 @@
 # test: slow-late  a reducer reports the lost map output of other workers, but takes its own as empty
 # next: also its own
+# rule: 13, 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))

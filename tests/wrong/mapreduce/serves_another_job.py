@@ -1,5 +1,6 @@
 # test: slow-late  a worker answers a fetch without comparing the job ID
 # next: exited with status 1
+# rule: 17, 11
 import pathlib
 import sys
 

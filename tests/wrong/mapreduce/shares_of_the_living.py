@@ -1,5 +1,6 @@
 # test: crash-back  there are as many shares as workers that n1 believes to live: it changes in the midst of a job
 # next: were they fetched before n1 replied
+# rule: 13, 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import MapReduce, main

@@ -1,5 +1,6 @@
 # test: many-jobs  pages are sorted as texts: 10 comes before 2
 # next: Sort them as numbers
+# rule: 3
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/mapreduce/python"))
 from mapreduce import MapReduce, main

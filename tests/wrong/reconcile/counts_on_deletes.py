@@ -1,5 +1,6 @@
 # test: rollout-bounds  a pass creates pods in the room that its own deletes will make
 # next: can overtake that delete
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

@@ -1,5 +1,6 @@
 # test: stale-cache  the controller does not wait for its own writes
 # next: stale cache
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

@@ -1,5 +1,6 @@
 # test: level-restart  the controller acts only when an event arrives
 # next: edge-triggered
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

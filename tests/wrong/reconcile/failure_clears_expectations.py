@@ -1,5 +1,6 @@
 # test: stale-cache  a failed write ends the wait for all writes
 # next: stale cache
+# rule: 13, 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

@@ -1,5 +1,6 @@
 # test: level-relist  the informer stops after 30 timeouts
 # next: It must keep trying
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

@@ -1,5 +1,6 @@
 # test: storm  a pod whose create timed out is never counted
 # next: count all pods
+# rule: 9, 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

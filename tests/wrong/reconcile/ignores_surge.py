@@ -1,5 +1,6 @@
 # test: rollout-bounds  all new pods are created at once
 # next: do old pods count
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

@@ -1,5 +1,6 @@
 # test: rollout-stuck  pods that are not ready need the availability budget too
 # next: old pods that are not ready
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

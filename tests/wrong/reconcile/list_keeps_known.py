@@ -1,5 +1,6 @@
 # test: level-relist  a list does not update the objects that the cache already has
 # next: replace the deployments
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

@@ -1,5 +1,6 @@
 # test: level-relist  after error 22 the controller only lists
 # next: return to watching
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

@@ -1,5 +1,6 @@
 # test: level-scale  any object with the name of its owner keeps a pod alive
 # next: each object's kind
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

@@ -1,5 +1,6 @@
 # test: level-scale  the controller deletes a pod whenever it has been idle for a second
 # next: still writing
+# rule: 9, 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

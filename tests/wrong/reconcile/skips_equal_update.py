@@ -1,5 +1,6 @@
 # test: api-conflict  an update to an equal spec gets no new version
 # next: an equal spec
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

@@ -1,5 +1,6 @@
 # test: api-watch  a watch silently omits events that are gone
 # next: must list again
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

@@ -1,5 +1,6 @@
 # test: stale-lost  an expectation never expires
 # next: timed out
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/reconcile/python"))

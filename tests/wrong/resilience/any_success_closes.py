@@ -1,5 +1,6 @@
 # test: breaker-recover  the breaker is a counter, and a late success resets it while it is open
 # next: only the probe's success close the breaker
+# rule: 16, 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

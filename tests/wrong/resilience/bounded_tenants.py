@@ -1,5 +1,6 @@
 # test: limit-rate  the table of tenants is cleared when it has 128 entries
 # next: however many tenants
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,5 +1,6 @@
 # test: storm  a tenant has a bucket for each backend
 # next: one bucket for all backends
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

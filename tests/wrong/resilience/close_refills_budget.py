@@ -1,5 +1,6 @@
 # test: breaker-recover  a successful probe refills the retry budget
 # next: only an admitted call add to it
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,5 +1,6 @@
 # test: storm  a running job counts twice towards the backlog
 # next: Does the backlog shrink while a job runs
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

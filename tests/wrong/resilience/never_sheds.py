@@ -1,5 +1,6 @@
 # test: overload-shed  the backend queues every job
 # next: compare its backlog
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

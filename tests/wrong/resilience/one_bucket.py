@@ -1,5 +1,6 @@
 # test: limit-rate  all tenants share a bucket
 # next: its own bucket
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,5 +1,6 @@
 # test: retry-budget  a call that fails adds nothing to the retry budget
 # next: Does every admitted call add to it
+# rule: 12, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

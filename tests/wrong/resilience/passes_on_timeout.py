@@ -1,5 +1,6 @@
 # test: deadline-expire  a call that times out gets error 13
 # next: instead of its own
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

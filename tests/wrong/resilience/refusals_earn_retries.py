@@ -1,5 +1,6 @@
 # test: limit-bulkhead  a call that the bulkhead refuses adds to the retry budget
 # next: only an admitted call add to it
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,5 +1,6 @@
 # test: storm  a call whose retry the breaker refuses keeps its slot, at most once
 # next: Does every call release its slot
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,5 +1,6 @@
 # test: storm  only a call's first attempt asks the breaker
 # next: ask the breaker before every attempt
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,5 +1,6 @@
 # test: retry-transient  the attempts of a call are not counted
 # next: what ends the retries
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,5 +1,6 @@
 # test: overload-recovery  only timeouts and retries, so the overload sustains itself
 # next: retry storm
+# rule: 21, 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,5 +1,6 @@
 # test: retry-budget  all backends share one retry budget
 # next: its own budget
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,5 +1,6 @@
 # test: retry-budget  the budget is checked before the backoff, and the token is taken after it
 # next: take it in one step
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,5 +1,6 @@
 # test: deadline-backend  tune forgets the jobs in the queue
 # next: leave the queue unchanged
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/resilience/python"))

@@ -1,5 +1,6 @@
 # test: recover-restart  a heartbeat is saved only if it launches or kills, or if a job is still in its wait
 # next: save every report
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

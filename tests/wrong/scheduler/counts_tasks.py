@@ -1,5 +1,6 @@
 # test: share-fair  fairness compares numbers of tasks
 # next: not the number of tasks
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

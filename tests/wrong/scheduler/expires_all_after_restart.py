@@ -1,5 +1,6 @@
 # test: machines-restart  the time that the scheduler was down counts as silence
 # next: whole interval
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

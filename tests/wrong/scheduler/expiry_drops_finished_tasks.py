@@ -1,5 +1,6 @@
 # test: machines-expire  an expired machine loses its finished tasks too
 # next: had finished before
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

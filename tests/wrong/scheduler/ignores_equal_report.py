@@ -1,5 +1,6 @@
 # test: recover-lost  a report that equals the machine's previous one does not replace its record
 # next: if its launch was lost
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

@@ -1,5 +1,6 @@
 # test: storm  it kills all that it may, and fills the machine again
 # next: stop killing when the task fits
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

@@ -1,5 +1,6 @@
 # test: storm  a queue is skipped if any of its pending tasks would exceed the limit
 # next: -
+# rule: 8, 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

@@ -1,5 +1,6 @@
 # test: recover-restart  ratios are rounded to whole percent
 # next: without rounding
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

@@ -1,5 +1,6 @@
 # test: share-fair  launches stop when any pending task does not fit
 # next: not the next one
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

@@ -1,5 +1,6 @@
 # test: storm  a repeated submit replaces the job
 # next: repeated the name
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

@@ -1,5 +1,6 @@
 # test: recover-restart  a new job is saved without its tasks, and then again with them
 # next: between two saves
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

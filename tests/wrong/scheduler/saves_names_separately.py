@@ -1,5 +1,6 @@
 # test: recover-restart  the known names are saved before the jobs, in another file
 # next: between two saves
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

@@ -1,5 +1,6 @@
 # test: share-large  small tasks take every gap
 # next: smaller tasks take every gap
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

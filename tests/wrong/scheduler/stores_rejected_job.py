@@ -1,5 +1,6 @@
 # test: recover-garbage  a job is stored before its local list is checked
 # next: before it stores anything
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/scheduler/python"))

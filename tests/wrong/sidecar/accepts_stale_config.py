@@ -1,5 +1,6 @@
 # test: discover-updates  the last message wins, whatever its epoch
 # next: an older epoch ignored
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: canary-split  the canary is treated as one more host
 # next: between the canary and the other hosts
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: balance-least  the count of attempts in flight never falls
 # next: fall again
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

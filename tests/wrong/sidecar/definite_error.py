@@ -1,5 +1,6 @@
 # test: retry-unsafe  a timeout is reported as a definite failure
 # next: the request or the reply was lost
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: retry-unsafe  an idempotent call whose attempts time out gets error 11
 # next: the request or the reply was lost
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

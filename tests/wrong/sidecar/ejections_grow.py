@@ -1,5 +1,6 @@
 # test: eject-errors  each ejection without a success in between lasts a second longer
 # next: also a repeated one
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: canary-split  the canary is ejected like any host
 # next: does the canary keep its share
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: eject-all  there is no limit on ejections
 # next: eject every host
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

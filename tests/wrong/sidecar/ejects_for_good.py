@@ -1,5 +1,6 @@
 # test: eject-errors  an ejection never ends
 # next: does an ejection end
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: eject-errors  the count passes 3, so a host that stays faulty is ejected only once
 # next: ejected a second time
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: eject-all  one of three hosts counts as half
 # next: How does n1 round
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

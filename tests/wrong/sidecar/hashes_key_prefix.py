@@ -1,5 +1,6 @@
 # test: balance-ring  only the first 64 characters of a key are hashed
 # next: hash the whole key
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: balance-weighted  an update does not change the weight of a known host
 # next: changed only the weights
+# rule: 8, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

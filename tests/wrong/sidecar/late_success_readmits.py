@@ -1,5 +1,6 @@
 # test: eject-errors  a late success ends an ejection
 # next: leave the ejection in place
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

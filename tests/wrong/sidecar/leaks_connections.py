@@ -1,5 +1,6 @@
 # test: storm  a failed attempt stays in the count of connections
 # next: fall once when it ends
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: canary-split  one random number decides for the canary and chooses the host
 # next: independent of that decision
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: retry-idempotent  a retry goes to the failed host, unless the policy is ring_hash
 # next: under every policy
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

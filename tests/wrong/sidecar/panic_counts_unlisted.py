@@ -1,5 +1,6 @@
 # test: eject-all  the panic threshold counts ejected nodes that are no longer hosts
 # next: count only those
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: retry-unsafe  a timeout is taken to mean that nothing happened
 # next: check `idempotent`
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: retry-idempotent  a retry may choose the host that has failed
 # next: avoid the host
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

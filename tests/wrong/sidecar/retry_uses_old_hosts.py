@@ -1,5 +1,6 @@
 # test: retry-idempotent  a retry chooses among the hosts with which its call began
 # next: newest configuration
+# rule: 13, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: retry-idempotent  an attempt times out after 200 ms
 # next: its own timer of 500 ms
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/sidecar/python"))

@@ -1,5 +1,6 @@
 # test: credit-align  each barrier costs a credit, which never comes back
 # next: return a credit
+# rule: 20, 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

@@ -1,5 +1,6 @@
 # test: sink-commit  rows are published before the checkpoint is complete
 # next: wait for commit
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

@@ -1,5 +1,6 @@
 # test: credit-align  a held record returns its credit
 # next: when it processes a record
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

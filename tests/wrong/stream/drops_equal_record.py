@@ -1,5 +1,6 @@
 # test: window-sums  a record that equals the previous one of its source counts as a duplicate
 # next: equals an earlier one
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

@@ -1,5 +1,6 @@
 # test: window-sums  a row whose sum is zero is left out
 # next: a sum be zero
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

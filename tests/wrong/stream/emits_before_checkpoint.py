@@ -1,5 +1,6 @@
 # test: sink-commit  a row is published when its window fires
 # next: wait for commit
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

@@ -1,5 +1,6 @@
 # test: watermark-fire  a watermark exactly at the end does not fire the window
 # next: equals its end
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

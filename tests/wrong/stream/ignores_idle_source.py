@@ -1,5 +1,6 @@
 # test: watermark-skew  a source that is silent for 30 s leaves the minimum
 # next: a minute without requests
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

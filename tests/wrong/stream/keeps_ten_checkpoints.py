@@ -1,5 +1,6 @@
 # test: barrier-restore  only the last ten checkpoints are kept
 # next: keep all earlier ones
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

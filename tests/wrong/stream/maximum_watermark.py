@@ -1,5 +1,6 @@
 # test: watermark-skew  the fastest source fires the windows
 # next: minimum of the watermarks
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

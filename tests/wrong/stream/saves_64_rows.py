@@ -1,5 +1,6 @@
 # test: storm  a checkpoint has room for 64 open rows
 # next: exceed a fixed size
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

@@ -1,5 +1,6 @@
 # test: barrier-restore  a source saves its checkpoint a millisecond after its reply
 # next: before the node acknowledges
+# rule: 8, 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

@@ -1,5 +1,6 @@
 # test: credit-pause  a restore brings back the credits that the source had at its checkpoint
 # next: have 8 credits
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

@@ -1,5 +1,6 @@
 # test: sink-crash  the output and the ID of its last transaction are saved separately
 # next: saved in one write
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/stream/python"))

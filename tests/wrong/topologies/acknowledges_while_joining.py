@@ -1,5 +1,6 @@
 # test: dynamic-concurrent  a joining node acknowledges a packet and drops it
 # next: while it was joining
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

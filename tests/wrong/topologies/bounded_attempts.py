@@ -1,5 +1,6 @@
 # test: tree-repair  a node handles the timeouts of at most 64 packets at a time
 # next: packets that await an acknowledgement
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

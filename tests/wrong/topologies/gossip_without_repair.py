@@ -1,5 +1,6 @@
 # test: gossip-repair  gossip relies on redundancy alone
 # next: gap in the ring
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

@@ -1,5 +1,6 @@
 # test: dynamic-join  every node joins through n1
 # next: node_ids
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

@@ -1,5 +1,6 @@
 # test: dynamic-loss  a repeated insert makes the new node its own successor
 # next: same answer as the first
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

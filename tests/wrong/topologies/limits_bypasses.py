@@ -1,5 +1,6 @@
 # test: gossip-repair  a packet skips at most eight crashed nodes
 # next: however many there are
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

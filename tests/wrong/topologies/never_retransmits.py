@@ -1,5 +1,6 @@
 # test: dynamic-loss  a packet is sent once
 # next: retransmit
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

@@ -1,5 +1,6 @@
 # test: gossip-paths  the view has only the successor
 # next: the random peers
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

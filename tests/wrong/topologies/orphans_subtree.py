@@ -1,5 +1,6 @@
 # test: tree-repair  a bypass goes only to the crashed node's parent
 # next: orphaned subtree
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

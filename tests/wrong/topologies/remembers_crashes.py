@@ -1,5 +1,6 @@
 # test: ring-repair  a restarted node is bypassed forever
 # next: still treat it as crashed
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

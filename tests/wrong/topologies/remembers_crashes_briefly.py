@@ -1,5 +1,6 @@
 # test: storm  a node that timed out is bypassed for a second
 # next: remember a crash
+# rule: 3, 11, 13, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

@@ -1,5 +1,6 @@
 # test: gossip-paths  only the last 32 values count as seen
 # next: limit on the values that a node remembers
+# rule: 4, 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

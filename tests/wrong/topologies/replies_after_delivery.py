@@ -1,5 +1,6 @@
 # test: mesh-route  the origin waits for the destination
 # next: before it replies
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

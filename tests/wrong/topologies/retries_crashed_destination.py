@@ -1,5 +1,6 @@
 # test: mesh-route  a packet for a crashed node is repeated every second
 # next: drops a packet that cannot be delivered
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

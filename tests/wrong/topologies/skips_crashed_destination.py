@@ -1,5 +1,6 @@
 # test: ring-repair  a packet for a crashed node loops
 # next: Which node drops the packet
+# rule: 11, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

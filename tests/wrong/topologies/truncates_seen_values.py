@@ -1,5 +1,6 @@
 # test: storm  the set of values seen has only their lowest 32 bits
 # next: same lowest 32 bits
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/topologies/python"))

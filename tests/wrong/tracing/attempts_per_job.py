@@ -1,5 +1,6 @@
 # test: retry-lost  the calls of a step share one count of attempts
 # next: its own count of attempts
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

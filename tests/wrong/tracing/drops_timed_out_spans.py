@@ -1,5 +1,6 @@
 # test: retry-lost  an attempt that times out leaves no span
 # next: also when the attempt times out
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

@@ -1,5 +1,6 @@
 # test: sample-inherit  an unsampled trace carries no context
 # next: also in a trace that is not sampled
+# rule: 6, 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

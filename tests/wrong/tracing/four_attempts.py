@@ -1,5 +1,6 @@
 # test: retry-slow  a call is retried three times after its first attempt
 # next: count the first attempt
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

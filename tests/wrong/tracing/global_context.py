@@ -1,5 +1,6 @@
 # test: context-propagate  the current span is a global variable
 # next: keep the context while a job waits
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

@@ -1,5 +1,6 @@
 # test: context-propagate  a job does not wait for delay_ms
 # next: set a timer
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

@@ -1,5 +1,6 @@
 # test: span-tree  the oldest of 1,000 traces is dropped
 # next: when a table is full
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

@@ -1,5 +1,6 @@
 # test: retry-lost  an attempt times out after 900 ms
 # next: which timeout
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

@@ -1,5 +1,6 @@
 # test: path-skew  the critical path ends two levels below the root
 # next: walk back
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

@@ -1,5 +1,6 @@
 # test: retry-slow  a repeated job is answered immediately, with a span of its own
 # next: each execution needs its own
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

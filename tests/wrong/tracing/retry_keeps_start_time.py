@@ -1,5 +1,6 @@
 # test: retry-lost  a retry's span starts with the first attempt
 # next: its own start time
+# rule: 14, 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

@@ -1,5 +1,6 @@
 # test: retry-lost  a retry starts a new trace
 # next: this message is a retry
+# rule: 17, 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

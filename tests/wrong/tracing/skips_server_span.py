@@ -1,5 +1,6 @@
 # test: span-tree  a call's parent is the caller's span
 # next: use as the parent
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

@@ -1,5 +1,6 @@
 # test: context-headers  tracestate is stored under the trace ID
 # next: own tracestate
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

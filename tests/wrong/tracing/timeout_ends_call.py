@@ -1,5 +1,6 @@
 # test: retry-lost  a timeout counts as the end of the call, although it is retried
 # next: count each call once
+# rule: 3, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

@@ -1,5 +1,6 @@
 # test: path-skew  calls are ordered by the callees' clocks
 # next: walk back from the client span
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))

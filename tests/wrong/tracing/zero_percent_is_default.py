@@ -1,5 +1,6 @@
 # test: storm  a sample_percent of 0 counts as missing
 # next: comparison with 0
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/tracing/python"))
