@@ -34,10 +34,28 @@ static bool read_exponent(struct slice a, size_t at, int64_t *exponent)
 	return true;
 }
 
+/* Nearly every number has this form, and cannot overflow. */
+static bool read_short_digits(struct slice a, int64_t *out)
+{
+	enum { SAFE_DIGITS = 18 };
+	int64_t v = 0;
+	if (!a.n || a.n > SAFE_DIGITS)
+		return false;
+	for (size_t i = 0; i < a.n; i++) {
+		if (a.s[i] < '0' || a.s[i] > '9')
+			return false;
+		v = v * 10 + (a.s[i] - '0');
+	}
+	*out = v;
+	return true;
+}
+
 /* Digit by digit, so nothing is rounded. The sum is negative, because INT64_MIN has no positive counterpart. */
 bool slice_int(struct slice a, int64_t *out)
 {
 	bool minus = a.n > 0 && a.s[0] == '-';
+	if (read_short_digits(a, out))
+		return true;
 	size_t whole = digits_at(a, minus), point = minus + whole;
 	size_t fraction = point < a.n && a.s[point] == '.' ? digits_at(a, point + 1) : 0;
 	size_t end = point + (fraction ? fraction + 1 : 0);

@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
 """Checks that each built-in check names a rule, and that a wrong node's verdict cites the rule that the node breaks.
 
-A wrong node states its rules in a line `# rule: 12, 26`, or `# rule: protocol`. Its verdict may cite one of those, or a
-general property: one that the lesson lists under "Properties", or one with a standard name. If the mistake can only show
-as a violation of another rule, the line says so: `# rule: 12 then 7`. Each claim of the verdict must agree with its event.
+A wrong node states its rules in a line `# rule: 12, 26`, or `# rule: protocol`. Its verdict may cite one of those,
+or a general property: one that the lesson lists under "Properties", or one with a standard name. If the mistake can
+only show as a violation of another rule, the line says so: `# rule: 12 then 7`. Each claim of the verdict must agree
+with its event.
 
 check-labs.py makes these checks too. This script makes only them, with each node's recorded seed.
 
@@ -33,6 +34,7 @@ from lab import DLAB, ROOT, Lab
 STRING = r'"(?:[^"\\\n]|\\.)*"'
 COMMENT_OR_LITERAL = re.compile(rf"/\*.*?\*/|//[^\n]*|{STRING}|'(?:[^'\\\n]|\\.)+'", re.S)
 NAMES_RULE = re.compile(r"[.>](lesson_rule|property) *=")
+PROPERTY_VALUE = re.compile(rf"(?:\bproperty *= *|#define PROPERTY_\w+ +)((?:{STRING}|[^,;}}\"\n])*)")
 GENERAL = re.compile(r"liveness|availab|progress|terminat|convergence|eventual|safety", re.I)
 STATED, CONSEQUENCE, GENERAL_PROPERTY = "the stated rule", "its stated consequence", "a general property"
 
@@ -94,7 +96,7 @@ def properties_in(folder):
     """The files that name each property, in `.property = ...` or as a macro PROPERTY_..."""
     found = collections.defaultdict(set)
     for path in sources(folder):
-        for value in re.findall(rf"(?:\bproperty *= *|#define PROPERTY_\w+ +)((?:{STRING}|[^,;}}\"\n])*)", path.read_text()):
+        for value in PROPERTY_VALUE.findall(path.read_text()):
             for name in re.findall(STRING, value):
                 found[name[1:-1]].add(path.name)
     return found
@@ -191,6 +193,11 @@ def lists_value(text, name):
     return any(name in map(str, field) for field in body.values() if isinstance(field, list))
 
 
+def node_of(event):
+    is_request = event.kind in ("send", "drop") and event.src.startswith("c")
+    return event.dst if event.kind in ("recv", "call") or is_request else event.src
+
+
 def claim_problems(run, file):
     finding = finding_of(run)
     subject, claims = finding.get("subject"), finding.get("claims", [])
@@ -202,7 +209,7 @@ def claim_problems(run, file):
         events = citations.Events(db)
         for claim in (claim for claim in claims if claim["seq"]):
             event, said = events.numbered(claim["seq"]), f"the claim \"{claim['node']} {claim['says']}\""
-            if not event or claim["node"] != (event.dst if event.kind in ("recv", "call") else event.src):
+            if not event or claim["node"] != node_of(event):
                 yield f"{said} is not about the node of its event, {event}"
             elif not claim["says"].strip() or re.search(r"\{@?\w\}", claim["says"]):
                 yield f"{said} is empty, or has a gap"

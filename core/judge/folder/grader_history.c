@@ -3,6 +3,7 @@
 #include "calls.h"
 #include "canon.h"
 #include "kit.h"
+#include "play.h"
 
 /* --- replies --- */
 
@@ -28,10 +29,11 @@ void grader_history_validate(struct play *p, const struct op *op)
 	struct call_key key;
 	for (const char *at = reply_format(p, op); at && call_key_next(&at, &key);) {
 		struct slice value = member(p, op, &key);
-		if (value.s && !is_plain_int(value) && !play_json(p, value))
+		if (value.s && !is_plain_int(value) && !play_keep_json(p, json_read(value, &(struct err){ "" })))
 			FAIL_OPS(p, OPS(op), .rule = "reply format: a reply contains ordinary JSON values",
 				.expected = "valid Unicode, and numbers that fit into 64 bits", .seen = say_answer(p, op),
-				.hint = play_text(p, "check the code that builds the field \"%.*s\"", SLICE_ARG(key.name)));
+				.hint = play_text(p, "check the code that builds the field \"%.*s\"", SLICE_ARG(key.name)),
+				.property = "reply format");
 	}
 }
 

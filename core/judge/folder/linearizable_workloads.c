@@ -85,7 +85,8 @@ static int64_t returned(struct play *p, const struct op *op)
 	if (value && !json_is_null(value) && (!json_whole(value, &number) || number <= LIN_ANY))
 		FAIL_OPS(p, OPS(op), .rule = "integrity: a reply contains a value that a client sent",
 			.expected = "an integer, as in the requests", .seen = say_answer(p, op),
-			.hint = "does the node store and return the value with its JSON type?");
+			.hint = "does the node store and return the value with its JSON type?",
+			.property = "integrity");
 	return number;
 }
 

@@ -34,7 +34,8 @@ static void need_echo(struct play *p, const struct op *op)
 	if (!json_same(sent, json_member(op->answer, "echo")))
 		FAIL_OPS(p, OPS(op), .rule = "integrity: echo_ok returns the value that was sent",
 			.expected = play_text(p, "\"echo\":%s", play_quote(p, sent)), .seen = say_answer(p, op),
-			.hint = "copy the field \"echo\" from the request to the reply");
+			.hint = "copy the field \"echo\" from the request to the reply",
+			.property = "integrity");
 }
 
 static const struct call id_calls[] = {

@@ -116,10 +116,15 @@ bool call_fits(struct slice type, const json_t *value)
 	}
 }
 
-/* Lists of numbers are the longest answers, and come most often: what is JSON, and has no other characters, is one. */
+/* Lists of numbers are the longest answers, and come most often, so they are not made into documents. */
 static bool is_plain_list(struct slice type, struct slice value)
 {
-	return slice_is(type, "[int]") && value.s[0] == '[' && strspn(value.s + 1, "0123456789,- ") == value.n - 2;
+	struct slice item;
+	int64_t number;
+	bool is_plain = slice_is(type, "[int]") && value.s[0] == '[';
+	for (size_t pos = 0; is_plain && json_item_next(value, &pos, &item);)
+		is_plain = slice_int(item, &number);
+	return is_plain;
 }
 
 static bool text_fits(struct play *p, struct slice type, struct slice value)
@@ -170,7 +175,7 @@ const char *call_misfit(struct play *p, const char *text, struct slice body)
 	struct call_key key;
 	while (call_key_next(&text, &key)) {
 		struct slice value = json_member(body, play_text(p, "%.*s", SLICE_ARG(key.name)));
-		if ((value.s || !key.may_lack) && !text_fits(p, key.type, value))
+		if ((!key.may_lack || (value.s && !slice_is(value, "null"))) && !text_fits(p, key.type, value))
 			return say_misfit(p, &key, value);
 	}
 	return NULL;

@@ -25,7 +25,10 @@
 #define LESSON_RULES(...) ((const struct property_rule[]){ __VA_ARGS__, { 0 } })
 #define RULE(number, property_) { .lesson_rule = (number), .property = (property_) }
 /* Only in a part, a test or a phase ("test/phase"). The narrowest row wins. */
-#define RULE_IN(where_, number, property_) { .lesson_rule = (number), .property = (property_), .where = (where_) }
+#define RULE_IN(where_, number, name) { .lesson_rule = (number), .property = (name), .where = (where_) }
+
+/* A JSON value as the name of a subject: a string without its quotes and escapes, anything else as it is written. */
+const char *subject_name(struct play *, struct slice value);
 
 /* Adds a claim, for a check that finds them in a loop. A wrong claim replaces another if there is no room. */
 void finding_add_claim(struct finding *, struct finding_claim);

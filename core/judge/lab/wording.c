@@ -72,9 +72,6 @@ static uint64_t event_of_letter(const struct facts *f, uint64_t letter)
 
 static void add_data(struct finding *out, struct play *p, const struct wording *w, const struct facts *f)
 {
-	bool has_own_rule = f->lesson_rule || f->property;
-	out->lesson_rule = has_own_rule ? f->lesson_rule : w->lesson_rule;
-	out->property = has_own_rule ? f->property : w->property;
 	out->subject = f->subject.kind ? f->subject : w->subject;
 	if (!f->subject.kind)
 		out->subject.origin = event_of_letter(f, w->subject.origin);
@@ -97,7 +94,10 @@ static void add_data(struct finding *out, struct play *p, const struct wording *
 _Noreturn void play_fail_as(struct play *p, const struct wording *w, const struct facts *f)
 {
 	const char *hint = f->hint ? f->hint : w->hint;
+	bool has_own_rule = f->lesson_rule || f->property;
 	struct finding out = { .rule = w->rule, .source = w->source, .nodes = f->nodes,
+		.lesson_rule = has_own_rule ? f->lesson_rule : w->lesson_rule,
+		.property = has_own_rule ? f->property : w->property,
 		.expected = play_fill(p, w->expected, f),
 		.seen = play_fill(p, w->seen, f), .hint = hint ? play_fill(p, hint, f) : NULL };
 	for (size_t i = 0; i < ARRAY_LEN(f->at); i++)

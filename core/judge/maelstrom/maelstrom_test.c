@@ -131,7 +131,8 @@ static void need_one_success(struct play *p, const char *type)
 		FAIL_OPS(p, OPS(first), .rule = MAELSTROM_RULE_STATS, .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "at least one %s_ok", type),
 			.seen = play_text(p, "none of %zu requests succeeded. First, %s", sent, say_answer(p, first)),
-			.hint = play_text(p, "does the node handle `%s`, and does its reply have \"in_reply_to\"?", type));
+			.hint = play_text(p, "does the node handle `%s`, and does its reply have \"in_reply_to\"?", type),
+			.property = "availability");
 }
 
 static void need_availability(struct play *p, double least)
@@ -156,7 +157,8 @@ static void need_availability(struct play *p, double least)
 		FAIL_OPS(p, OPS(failed), .rule = MAELSTROM_RULE_AVAILABILITY, .kind = FINDING_LIVENESS,
 			.expected = play_text(p, "%.4g %% of the requests succeed (--availability)", 100 * least),
 			.seen = play_text(p, "%zu of %zu did. First, %s", succeeded, operations, say_answer(p, failed)),
-			.hint = "what does the node wait for before it replies? Can it reply from its own state?");
+			.hint = "what does the node wait for before it replies? Can it reply from its own state?",
+			.property = "availability");
 }
 
 static void apply_load(struct play *p, const struct maelstrom_options *o)

@@ -25,7 +25,8 @@ static void need_same_echo(struct play *p, const struct op *op)
 	if (op->status == OP_OK && (!got.s || !json_same(sent, got)))
 		FAIL_OPS(p, OPS(op), .rule = "integrity: echo_ok returns the value that was sent",
 			.expected = play_text(p, "\"echo\":%s", play_quote(p, sent)), .seen = say_answer(p, op),
-			.hint = "copy the field \"echo\" from the request to the reply");
+			.hint = "copy the field \"echo\" from the request to the reply",
+			.property = "integrity");
 }
 
 static void next_generate(struct play *p, struct op *op, struct rng *rng, struct buf *body, void *arg)
@@ -111,7 +112,8 @@ static bool take_register(struct play *p, const struct op *op, struct lin_op *ou
 	if (!json_whole(value, &out->result))
 		FAIL_OPS(p, OPS(op), .rule = "integrity: a read returns a value that a client wrote",
 			.expected = "an integer, as in the writes", .seen = say_answer(p, op),
-			.hint = "does the node store and return the value with its JSON type?");
+			.hint = "does the node store and return the value with its JSON type?",
+			.property = "integrity");
 	return true;
 }
 

@@ -1,7 +1,9 @@
 #include "logical_clock.h"
 
 #include "canon.h"
+#include "claims.h"
 #include "edge_values.h"
+#include "field.h"
 #include "liveness.h"
 #include "query.h"
 #include "validation.h"
@@ -40,14 +42,16 @@ void need_timestamped_messages(struct play *p)
 		return; /* the unanswered request says more */
 	FOR_EVENTS(e, p, 0, EVENT_SEND, NULL) {
 		if (!lane_is_node(play_lanes(p), e->src) || !lane_is_node(play_lanes(p), e->dst) ||
-			e->src == e->dst || json_member(e->text, "time").s || slice_is(trace_type_name(t, e->type), "error"))
+			e->src == e->dst || field_value(e->text, "time").s || slice_is(trace_type_name(t, e->type), "error"))
 			continue;
 		FAIL(p, .rule = "protocol: every message between nodes carries its timestamp",
 			.expected = "a field \"time\" with the timestamp of the send event",
 			.seen = play_text(p, "%s: %s", say_event(p, e->seq), play_quote(p, e->text)),
 			.hint = hint_diagnosis(p, e->seq, 0,
 				"this message has no timestamp, so the receiver cannot update its clock. Check where it is sent"),
-			.nodes = lane_bit(e->src), .t_ns = e->t_ns, .evidence = { e->seq });
+			.nodes = lane_bit(e->src), .t_ns = e->t_ns, .evidence = { e->seq },
+			.property = "timestamped messages", .subject = SUBJECT("field", "time", 0),
+			.claims = { CLAIM_WRONG(e->seq, "left it out") });
 	}
 }
 
@@ -76,7 +80,11 @@ static _Noreturn void fail_changed(struct play *p, const struct op *rejected, st
 		.seen = play_text(p, "the event before it has timestamp %s, and the event after it has %s",
 			play_quote(p, json_member(before.op->answer, "time")),
 			play_quote(p, json_member(after.op->answer, "time"))),
-		.hint = "does the handler advance the clock before it validates the whole message?");
+		.hint = "does the handler advance the clock before it validates the whole message?",
+		.property = "input validation", .subject = SUBJECT("clock of", play_node_name(p, rejected->node), 0),
+		.claims = { CLAIM(before.op->return_seq, play_text(p, "returned %lld", (long long)before.own)),
+			CLAIM(rejected->call_seq, "got a malformed request"),
+			CLAIM_WRONG(after.op->return_seq, play_text(p, "returned %lld", (long long)after.own)) });
 }
 
 static bool other_entry_grew(struct play *p, int node, struct reading before, struct reading after)

@@ -2,8 +2,8 @@
 #include <stdlib.h>
 
 #include "calls.h"
+#include "claims.h"
 #include "day.h"
-#include "canon.h"
 #include "kit.h"
 #include "play.h"
 #include "proto.h"
@@ -49,11 +49,10 @@ static const struct event *open_request(struct play *p, int node, uint64_t from,
 	const struct event *other = NULL;
 	for (uint64_t s = until; s >= from && s > 0; s--) {
 		const struct event *e = trace_at(t, s);
-		int64_t id;
-		if (e->kind == EVENT_RECV && e->dst == node && trace_message(t, e->msg))
-			answered.at[answered.n++ % ARRAY_LEN(answered.at)] = trace_message(t, e->msg)->arg;
-		else if (e->kind == EVENT_SEND && e->src == node && e->arg < 0 && slice_int(json_member(e->text, "msg_id"), &id) &&
-			!numbers_has(&answered, id)) {
+		if (e->kind == EVENT_RECV && e->dst == node && trace_request(t, e))
+			answered.at[answered.n++ % ARRAY_LEN(answered.at)] = trace_exchange(t, e);
+		else if (e->kind == EVENT_SEND && e->src == node && trace_is_request(t, e) &&
+			!numbers_has(&answered, trace_exchange(t, e))) {
 			if (stems_from(t, s, from))
 				return e;
 			other = other ? other : e;
@@ -80,13 +79,11 @@ static void say_heard(struct play *p, struct buf *b, int node, uint64_t from, ui
 /* Of a request between nodes, or of its answer; NULL: neither was lost. */
 static const char *say_loss(const struct trace *t, const struct event *sent, uint64_t until)
 {
-	int64_t id = -1;
-	slice_int(json_member(sent->text, "msg_id"), &id);
 	for (uint64_t s = sent->seq; s <= until; s++) {
 		const struct event *e = trace_at(t, s), *began = e->kind == EVENT_DROP ? trace_message(t, e->msg) : NULL;
 		if (began && began->msg == sent->msg)
 			return ", but the request never arrived";
-		if (began && began->src == sent->dst && began->dst == sent->src && began->arg == id)
+		if (began && trace_answers(t, began, sent))
 			return ", but the reply was lost";
 	}
 	return NULL;
@@ -221,6 +218,17 @@ static const char *hint_for_silence(struct play *p, const struct op *op, bool he
 		"request's msg_id? Without an SDK, end the line and flush stdout", play_quote(p, op->request));
 }
 
+/* A node that waits for a reply, or the last message that it got from another. */
+static struct finding_claim claim_of_wait(struct play *p, uint64_t seq)
+{
+	const struct event *e = seq ? trace_at(play_trace(p), seq) : NULL;
+	if (!e)
+		return (struct finding_claim){ 0 };
+	const char *type = trace_type_name(play_trace(p), e->type).s;
+	return (struct finding_claim)CLAIM(seq, e->kind == EVENT_SEND ?
+		play_text(p, "had no reply to %s", type) : play_text(p, "received %s", type));
+}
+
 static _Noreturn void fail_silence(struct play *p, const struct op *op, const char *expected)
 {
 	if (op->alike)
@@ -232,7 +240,10 @@ static _Noreturn void fail_silence(struct play *p, const struct op *op, const ch
 		.seen = play_text(p, "%s did not answer %s within %.1f s%s", play_node_name(p, op->node), op->f,
 			(double)answer_limit_ns(p, op) / (double)NS_PER_S, play_nodes(p) > 1 ? waits : ""),
 		.hint = hint_for_silence(p, op, e[0] != 0),
-		.t_ns = op->call_ns + answer_limit_ns(p, op), .evidence = { e[0], e[1], e[2], e[3] });
+		.t_ns = op->call_ns + answer_limit_ns(p, op), .evidence = { e[0], e[1], e[2], e[3] },
+		.property = "availability", .subject = SUBJECT("request", op->f, op->call_seq),
+		.claims = { CLAIM_WRONG(op->call_seq, "did not answer it"),
+			claim_of_wait(p, e[0]), claim_of_wait(p, e[1]) });
 }
 
 /* The last message to or from the node that was lost while the client waited; one that the request led to, if there is
@@ -259,7 +270,8 @@ static _Noreturn void fail_refusal(struct play *p, const struct op *op, const ch
 	if (own)
 		FAIL_OPS(p, OPS(op), .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
 			.kind = FINDING_LIVENESS,
-			.seen = say_answer(p, op), .hint = own);
+			.seen = say_answer(p, op), .hint = own,
+			.property = "availability");
 	if (lost)
 		FAIL(p, .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
 			.kind = FINDING_LIVENESS,
@@ -267,12 +279,15 @@ static _Noreturn void fail_refusal(struct play *p, const struct op *op, const ch
 			.hint = play_text(p, "what does %s do when that message is lost? Should it retry, or ask another node? "
 				"Can it answer from its local state?",
 				play_node_name(p, op->node)),
-			.nodes = lane_bit(op->node), .t_ns = op->return_ns, .evidence = { op->call_seq, lost, op->return_seq });
+			.nodes = lane_bit(op->node), .t_ns = op->return_ns, .evidence = { op->call_seq, lost, op->return_seq },
+			.property = "availability", .subject = SUBJECT("request", op->f, op->call_seq),
+			.claims = { CLAIM(lost, "had a message lost"), CLAIM_WRONG(op->return_seq, "failed the request") });
 	if (op->code != ERROR_NOT_SUPPORTED && play_nodes(p) > 1)
 		FAIL_OPS(p, OPS(op), .rule = play_text(p, "a node answers %s", op->f), .expected = expected,
 			.kind = FINDING_LIVENESS,
 			.seen = say_answer(p, op),
-			.hint = "follow this request from node to node: where does it get stuck, and what would let it continue?");
+			.hint = "follow this request from node to node: where does it get stuck, and what would let it continue?",
+			.property = "availability");
 	play_need_answer(p, op);
 	abort(); /* it is no answer */
 }
@@ -324,7 +339,9 @@ void need_keys(struct play *p, const struct op *op)
 			.hint = suspect_malformed(p, lane_bit(op->node), 1, op->return_seq) ?
 				"this node received malformed messages earlier. Did a handler store one? Otherwise, check the code "
 				"that builds this reply" :
-				play_text(p, "check the code that builds the reply to %s", op->f));
+				play_text(p, "check the code that builds the reply to %s", op->f),
+			.property = "reply format", .subject = SUBJECT("request", op->f, op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "sent a malformed reply") });
 }
 
 /* The same bodies came before, but nobody waited for an answer. */
@@ -337,7 +354,9 @@ static void need_refusal(struct play *p, struct slice body)
 		FAIL_OPS(p, OPS(op), .rule = "a malformed request is rejected",
 			.expected = play_text(p, "error %d in answer to %s", ERROR_MALFORMED, play_quote(p, body)),
 			.seen = play_text(p, "%s; %s", say_answer(p, op), misfit),
-			.hint = play_text(p, "does your %s handler validate the request's fields before it uses them?", op->f));
+			.hint = play_text(p, "does your %s handler validate the request's fields before it uses them?", op->f),
+			.property = "input validation", .subject = SUBJECT("request", op->f, op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "did not reject it") });
 }
 
 void need_odd_refused(struct play *p)
@@ -354,7 +373,9 @@ void need_all_nodes(struct play *p, const char *expected)
 			FAIL(p, .rule = "every node participates", .expected = expected,
 				.seen = play_text(p, "%s never sent a message to another node", play_node_name(p, i)),
 				.hint = "what is this node's role, and what should trigger its first message: another message, or a timer?",
-				.nodes = lane_bit(i));
+				.nodes = lane_bit(i),
+				.property = "every node participates", .subject = SUBJECT("node", play_node_name(p, i), 0),
+				.claims = { CLAIM_NEVER(i, "sent nothing") });
 }
 
 /* --- costs --- */
@@ -366,5 +387,6 @@ void need_at_most(struct play *p, const char *what, double value, double most, c
 		FAIL(p, .rule = what, .kind = FINDING_COST,
 			.expected = play_text(p, "at most %.*g%s%s", measure_digits(most), most, *unit ? " " : "", unit),
 			.seen = play_text(p, "%.*f%s%s", value < 10000 ? 1 : 0, value, *unit ? " " : "", unit), .hint = hint,
-			.nodes = lanes_all_nodes(play_lanes(p)));
+			.nodes = lanes_all_nodes(play_lanes(p)),
+			.property = what);
 }

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "canon.h"
+#include "field.h"
 #include "kit.h"
 #include "phase.h"
 #include "play.h"
@@ -38,13 +38,18 @@ struct repeats {
 };
 
 /* The msg_id is new each time, and says nothing. */
-static uint64_t hash_said(const struct event *e, enum teller teller)
+static uint64_t hash_said(const struct trace *t, const struct event *e, enum teller teller)
 {
+	uint32_t request = trace_request(t, e) ? trace_exchange(t, e) : 0;
 	uint64_t hash = (uint64_t)e->dst << 16 | (teller == BY_THE_SAME ? (uint64_t)e->src : 0);
 	struct slice key, value;
-	for (size_t pos = 0; json_member_next(e->text, &pos, &key, &value);)
-		if (!slice_is(key, "msg_id"))
+	struct buf body = BUF_EMPTY;
+	json_canon(&body, e->text);
+	hash = hash_bytes(hash, &request, sizeof request);
+	for (size_t pos = 0; json_member_next(buf_as_slice(&body), &pos, &key, &value);)
+		if (!field_is_message_id(key))
 			hash = hash_bytes(hash_bytes(hash, key.s, key.n), value.s, value.n);
+	buf_done(&body);
 	return hash;
 }
 
@@ -68,8 +73,8 @@ static struct repeats find_repeats(struct play *p, int64_t to_ns, enum teller te
 		const struct event *e = trace_at(p->trace, s);
 		if (!is_between_nodes(p, e) || e->t_ns < p->costs->from_ns || e->t_ns > to_ns)
 			continue;
-		all[n++] = (struct said){ hash_said(e, teller), s };
-		r.answers += json_member(e->text, "in_reply_to").s != NULL;
+		all[n++] = (struct said){ hash_said(p->trace, e, teller), s };
+		r.answers += trace_request(p->trace, e) != NULL;
 	}
 	qsort(all, n, sizeof *all, by_hash);
 	for (size_t i = 0, k; i < n; i = k) {
@@ -100,7 +105,8 @@ static _Noreturn void fail_costs(struct play *p, const char *broken, const char 
 		.hint = 4 * r.n > 3 * (p->costs->messages - r.answers) ?
 			"which nodes need this update, and which already have it? How could the sender know?" :
 			"what is the minimum number of messages per request, and which of yours could be batched?",
-		.nodes = lanes_all_nodes(&p->lanes), .evidence = { r.first, r.most > 1 ? r.last : 0 });
+		.nodes = lanes_all_nodes(&p->lanes), .evidence = { r.first, r.most > 1 ? r.last : 0 },
+		.property = broken == rule ? "message budget" : PROPERTY_PROTOCOL);
 }
 
 static size_t requests_of(const struct play *p)

@@ -6,19 +6,17 @@
 
 #include <stdlib.h>
 
-#include "canon.h"
 #include "play.h"
 
 /* A request that a node was given, by which an answer is recognised (PAST_PROVEN). */
 struct given {
-	int from;
-	int64_t msg_id;
+	uint32_t exchange;
 	uint64_t seq;
 };
 
 /* A request of its own. Closed: it has an answer, or was perhaps given up. */
 struct asked {
-	int64_t msg_id;
+	int64_t id;
 	bool open;
 };
 
@@ -69,19 +67,19 @@ void past_free(struct play *p)
  *
  * When it gives up a request nobody sees from outside, but it takes a timer. */
 
-static struct asked *asked_find(struct reader *reader, int64_t msg_id)
+static struct asked *asked_find(struct reader *reader, int64_t id)
 {
 	for (size_t i = 0; i < reader->asked_n && i < ARRAY_LEN(reader->asked); i++)
-		if (reader->asked[i].msg_id == msg_id)
+		if (reader->asked[i].id == id)
 			return &reader->asked[i];
 	return NULL;
 }
 
-static void note_asked(struct reader *reader, const struct event *sent)
+static void note_asked(const struct trace *t, struct reader *reader, const struct event *sent)
 {
-	int64_t msg_id;
-	if (slice_int(json_member(sent->text, "msg_id"), &msg_id) && !asked_find(reader, msg_id))
-		reader->asked[reader->asked_n++ % ARRAY_LEN(reader->asked)] = (struct asked){ msg_id, true };
+	int64_t id = trace_request_id(t, sent);
+	if (trace_is_request(t, sent) && !asked_find(reader, id))
+		reader->asked[reader->asked_n++ % ARRAY_LEN(reader->asked)] = (struct asked){ id, true };
 }
 
 static void give_up(struct reader *reader)
@@ -90,9 +88,10 @@ static void give_up(struct reader *reader)
 		reader->asked[i].open = false;
 }
 
-static bool is_awaited(struct reader *reader, int64_t in_reply_to)
+/* A node that sends one id to several peers may stop waiting at the first reply. */
+static bool is_awaited(const struct trace *t, struct reader *reader, const struct event *reply)
 {
-	struct asked *asked = asked_find(reader, in_reply_to);
+	struct asked *asked = asked_find(reader, trace_request_id(t, reply));
 	bool open = asked && asked->open;
 	if (asked)
 		asked->open = false;
@@ -105,7 +104,7 @@ static void learn(struct play *p, struct past_run *r, int lane, const struct eve
 	if (!sent || sent->src < 0 || sent->src >= r->lanes)
 		return;
 	struct reader *reader = &r->reader[lane];
-	if (r->proven && sent->arg >= 0 && (r->delayed || !is_awaited(reader, sent->arg)))
+	if (r->proven && trace_request(p->trace, sent) && (r->delayed || !is_awaited(p->trace, reader, sent)))
 		return;
 	const uint32_t *theirs = r->at[sent->seq];
 	uint32_t *merged = NULL;
@@ -127,21 +126,20 @@ static void learn(struct play *p, struct past_run *r, int lane, const struct eve
 
 static void note_request(struct play *p, struct reader *reader, const struct event *e)
 {
-	int64_t msg_id;
-	if (!slice_int(json_member(trace_body(p->trace, e), "msg_id"), &msg_id))
+	if (!trace_is_request(p->trace, e))
 		return;
 	if (reader->given_n == reader->given_cap) {
 		reader->given_cap = reader->given_cap ? reader->given_cap * 2 : 64;
 		reader->given = xrealloc(reader->given, reader->given_cap * sizeof *reader->given);
 	}
-	reader->given[reader->given_n++] = (struct given){ .from = e->src, .msg_id = msg_id, .seq = e->seq };
+	reader->given[reader->given_n++] = (struct given){ trace_exchange(p->trace, e), e->seq };
 }
 
 /* The first one of that number: of those that come again, nobody can tell which is answered. */
-static uint64_t request_of(const struct reader *reader, const struct event *answer)
+static uint64_t request_of(const struct reader *reader, uint32_t exchange)
 {
 	for (size_t i = 0; i < reader->given_n; i++)
-		if (reader->given[i].from == answer->dst && reader->given[i].msg_id == answer->arg)
+		if (reader->given[i].exchange == exchange)
 			return reader->given[i].seq;
 	return 0;
 }
@@ -167,7 +165,7 @@ static void take_event(struct play *p, struct past_run *r, const struct event *e
 		return;
 	bool delayed = r->delayed && lane < p->lanes.nodes;
 	if (r->proven && e->kind == EVENT_SEND)
-		note_asked(&r->reader[lane], e);
+		note_asked(p->trace, &r->reader[lane], e);
 	if (r->proven && (e->kind == EVENT_TIMER || e->kind == EVENT_START))
 		give_up(&r->reader[lane]);
 	if (e->kind == EVENT_RECV && !delayed)
@@ -176,8 +174,8 @@ static void take_event(struct play *p, struct past_run *r, const struct event *e
 		r->reader[lane].read_until = e->seq;
 	if (delayed && (e->kind == EVENT_RECV || e->kind == EVENT_CALL))
 		note_request(p, &r->reader[lane], e);
-	if (delayed && (e->kind == EVENT_SEND || e->kind == EVENT_REPLY) && e->arg >= 0)
-		read_until(p, r, lane, request_of(&r->reader[lane], e));
+	if (delayed && (e->kind == EVENT_SEND || e->kind == EVENT_REPLY) && trace_request(p->trace, e))
+		read_until(p, r, lane, request_of(&r->reader[lane], trace_exchange(p->trace, e)));
 	r->at[e->seq] = r->reader[lane].view;
 }
 

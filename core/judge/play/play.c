@@ -261,7 +261,8 @@ _Noreturn void play_fail(struct play *p, const struct finding *f)
 
 _Noreturn void play_unknown(struct play *p, const char *why)
 {
-	set_verdict(p, VERDICT_UNKNOWN, &(struct finding){ .rule = "the checker could not decide", .seen = why });
+	set_verdict(p, VERDICT_UNKNOWN, &(struct finding){ .rule = "the checker could not decide", .seen = why,
+		.property = PROPERTY_PROTOCOL });
 	over(p);
 }
 
@@ -300,7 +301,18 @@ static bool belongs(const char *answer, struct slice name)
 	while (call_key_next(&answer, &key))
 		if (slice_eq(key.name, name))
 			return true;
-	return slice_is(name, "type") || slice_is(name, "msg_id") || slice_is(name, "in_reply_to");
+	return slice_is(name, "type") || field_is_message_id(name);
+}
+
+/* A node with one struct for all messages writes these in the fields that a reply does not use. */
+static bool is_unset(struct slice value)
+{
+	static const char *const unset[] = { "null", "false", "\"\"", "[]", "{}" };
+	int64_t number;
+	for (size_t i = 0; i < ARRAY_LEN(unset); i++)
+		if (slice_is(value, unset[i]))
+			return true;
+	return slice_int(value, &number) && number == 0;
 }
 
 /* A key that the lab's call does not name is worth a remark; need_keys judges those that it does. */
@@ -310,7 +322,7 @@ static void look_at_keys(struct play *p, const struct event *e, struct slice typ
 	struct slice key, value;
 	size_t pos = 0;
 	while (call && p->lint_kinds[LINT_SHAPE] < 3 && json_member_next(e->text, &pos, &key, &value))
-		if (!memchr(key.s, '\\', key.n) && !belongs(call->answer, key))
+		if (!memchr(key.s, '\\', key.n) && !belongs(call->answer, key) && !is_unset(value))
 			lint_once(p, e->src, LINT_SHAPE, play_text(p, "sent %.*s " WARNING_UNEXPECTED_KEY ": \"%.*s\"",
 				SLICE_ARG(type), SLICE_ARG(key)));
 }
@@ -339,9 +351,9 @@ static void answer_op(struct play *p, struct op *op, const struct event *e)
 	op->return_ns = e->t_ns;
 	op->return_seq = e->seq;
 	if (slice_is(type, "error")) {
-		const json_t *doc = play_json(p, e->text);
-		int64_t code = json_get_int(doc, "code", ERROR_CRASH);
-		end_op(p, op, proto_error_definite(code) ? OP_FAILED : OP_MAYBE, code > INT16_MAX ? INT16_MAX : (int)code);
+		int64_t code = field_int_or(e->text, "code", ERROR_CRASH);
+		code = code > INT16_MAX ? INT16_MAX : code < INT16_MIN ? INT16_MIN : code;
+		end_op(p, op, proto_error_definite(code) ? OP_FAILED : OP_MAYBE, (int)code);
 	} else if (type_answers(slice_of(op->f), type)) {
 		look_at_keys(p, e, type);
 		end_op(p, op, OP_OK, 0);
@@ -519,7 +531,9 @@ static _Noreturn void fail_start(struct play *p, const struct event *exit, bool 
 		.expected = sockets ? "the port in DLAB_LISTEN accepts connections within 10 s" :
 			"every node answers init with init_ok within 10 s",
 		.seen = seen, .hint = start_hint(p, exit, bad, by_itself), .nodes = lane_bit(node),
-		.evidence = { bad ? bad->seq : exit->seq, bad ? exit->seq : 0 });
+		.evidence = { bad ? bad->seq : exit->seq, bad ? exit->seq : 0 },
+		.property = PROPERTY_PROTOCOL, .subject = SUBJECT("node", play_node_name(p, node), 0),
+		.claims = { CLAIM_WRONG(exit->seq, "did not start") });
 }
 
 static const char *end_hint(enum exit_reason why, bool by_itself)
@@ -579,7 +593,10 @@ static void node_ended(struct play *p, const struct event *e)
 	const struct event *bad = first_bad(p, node);
 	struct finding f = { .rule = "a node does not exit or crash", .expected = "every node runs until the test is over",
 		.seen = exit_seen(p, e), .hint = end_hint(e->why, by_itself), .nodes = lane_bit(node),
-		.evidence = { bad ? bad->seq : e->seq, bad ? e->seq : 0 } };
+		.evidence = { bad ? bad->seq : e->seq, bad ? e->seq : 0 },
+		.property = PROPERTY_PROTOCOL, .subject = SUBJECT("node", name, 0),
+		.claims = { CLAIM(bad ? bad->seq : 0, "wrote an invalid line"),
+			CLAIM_WRONG(e->seq, by_itself ? "exited" : "had to be stopped") } };
 	if (e->why == EXIT_NO_DONE)
 		f = hang_finding(p, e);
 	if (by_itself)
@@ -617,7 +634,9 @@ static void check_timer_loop(struct play *p, const struct event *e)
 		.seen = play_text(p, "%s keeps setting timers that are due immediately, such as \"%s\"",
 			lane_name(&p->lanes, e->dst), play_quote(p, e->text)),
 		.hint = "does the handler set a timer of 0 ms again, or one for a deadline that has passed? Virtual time advances "
-			"only when nothing is due");
+			"only when nothing is due",
+		.property = PROPERTY_PROTOCOL, .subject = SUBJECT("timer", play_quote(p, e->text), 0),
+		.claims = { CLAIM_WRONG(e->seq, "keeps setting it") });
 }
 
 static void handle(struct play *p, const struct event *given)
@@ -706,13 +725,16 @@ static void look_at_limits(struct play *p)
 			.expected = play_text(p, "the test finishes within %.1f s", (double)limit_ms / 1000),
 			.seen = how_far(p),
 			.hint = "each unanswered request makes a client wait for its timeout, which slows the test: look at the first "
-				"unanswered request", .evidence = { first_unanswered(p) });
+				"unanswered request", .evidence = { first_unanswered(p) },
+			.property = "availability");
 	if (trace_count(p->trace) > EVENTS_LIMIT)
 		FAIL(p, .rule = "a run stays below 5,000,000 events", .expected = "far fewer messages",
-			.seen = "the nodes never stop sending", .hint = "look for two nodes that reply to each other's replies");
+			.seen = "the nodes never stop sending", .hint = "look for two nodes that reply to each other's replies",
+			.property = PROPERTY_PROTOCOL);
 	if (p->arena.total > (size_t)MEMORY_LIMIT_MB << 20)
 		FAIL(p, .rule = "a run stays below 2 GB of messages", .expected = "fewer or shorter messages",
-			.seen = "the nodes never stop writing");
+			.seen = "the nodes never stop writing",
+			.property = PROPERTY_PROTOCOL);
 }
 
 /* Killing a container moves the clock, perhaps past the caller's deadline. It must not take the node to be up then. */
@@ -977,7 +999,10 @@ const json_t *play_need_answer(struct play *p, const struct op *op)
 			op->f) : play_text(p, "the request was %s%s", play_quote(p, op->request), op->answer.n ? "" :
 			". Send the client a one-line reply, and flush stdout"),
 		.nodes = lane_bit(op->node), .t_ns = op->return_seq ? op->return_ns : 0,
-		.evidence = { op->call_seq, op->return_seq });
+		.evidence = { op->call_seq, op->return_seq },
+		.property = "availability", .subject = SUBJECT("request", op->f, op->call_seq),
+		.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq,
+			op->return_seq ? "failed the request" : "did not answer it") });
 }
 
 bool play_skips(struct play *p, int stream, uint32_t *ordinal)

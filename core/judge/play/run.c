@@ -424,7 +424,8 @@ static void no_empty_pass(struct play *p)
 		return;
 	FAIL(p, .rule = "an empty history never passes",
 		.expected = reports ? "at least one state report" : "at least one successful operation",
-		.seen = play_text(p, "none of the %zu operations succeeded", history_count(p->history)));
+		.seen = play_text(p, "none of the %zu operations succeeded", history_count(p->history)),
+		.property = "availability");
 }
 
 static void start_all(struct play *p)

@@ -2,6 +2,7 @@
  *
  * No contract has this limit. It only ends runs that would otherwise not end, so it grows with the load that the test
  * itself causes: every request may still be waiting for retransmission, and a backlog is answered all at once. */
+#include "claims.h"
 #include "kit.h"
 #include "play.h"
 #include "query.h"
@@ -104,5 +105,7 @@ void send_limit_count(struct play *p, const struct event *e)
 			"round trip, and how long does %s wait before it retransmits?", to, name) :
 			play_text(p, "does %s forward a message that it has seen before, or repeat a request as soon as %s "
 				"replies? Retry immediately only after making progress", name, to),
-		.nodes = lane_bit(e->src), .evidence = { again ? again->cause : cause, again ? again->seq : e->seq });
+		.nodes = lane_bit(e->src), .evidence = { again ? again->cause : cause, again ? again->seq : e->seq },
+		.property = PROPERTY_PROTOCOL, .subject = SUBJECT("node", name, 0),
+		.claims = { CLAIM_WRONG(again ? again->seq : e->seq, "floods the network") });
 }

@@ -4,25 +4,12 @@
 #include <ctype.h>
 #include <stdio.h>
 
+#include "field.h"
 #include "kit.h"
 
 static bool is_digit(char c)
 {
 	return c >= '0' && c <= '9';
-}
-
-/* The number before which we stand is a msg_id or an in_reply_to. */
-static bool is_envelope_number(struct slice text, size_t at)
-{
-	static const char *const keys[] = { "\"msg_id\"", "\"in_reply_to\"" };
-	while (at > 0 && strchr(" \t:", text.s[at - 1]))
-		at--;
-	for (size_t i = 0; i < ARRAY_LEN(keys); i++) {
-		size_t n = strlen(keys[i]);
-		if (at >= n && memcmp(text.s + at - n, keys[i], n) == 0)
-			return true;
-	}
-	return false;
 }
 
 /* A hyphen inside a name, as in "n1-5", is no minus sign. */
@@ -33,15 +20,71 @@ static bool begins_number(struct slice text, size_t at)
 	return at == 0 || !is_digit(text.s[at - 1]);
 }
 
-bool text_holds_number(struct slice text, int64_t number)
+static bool string_holds(struct slice text, const char *digits)
 {
-	char digits[24];
-	size_t n = (size_t)snprintf(digits, sizeof digits, "%lld", (long long)number);
+	size_t n = strlen(digits);
 	for (size_t i = 0; i + n <= text.n; i++)
 		if (text.s[i] == digits[0] && memcmp(text.s + i, digits, n) == 0 && begins_number(text, i) &&
-			(i + n == text.n || !is_digit(text.s[i + n])) && !is_envelope_number(text, i))
+			(i + n == text.n || !is_digit(text.s[i + n])))
 			return true;
 	return false;
+}
+
+/* Asks `is_it` about each key and each value that is no object or array. A key comes with its quotes. */
+static bool any_leaf(struct slice value, bool (*is_it)(struct slice, const void *), const void *wanted)
+{
+	struct slice key, item;
+	size_t pos = 0;
+	if (value.n && value.s[0] == '{') {
+		while (json_member_next(value, &pos, &key, &item))
+			if (!field_is_message_id(key) &&
+				(is_it((struct slice){ key.s - 1, key.n + 2 }, wanted) || any_leaf(item, is_it, wanted)))
+				return true;
+		return false;
+	}
+	if (value.n && value.s[0] == '[') {
+		while (json_item_next(value, &pos, &item))
+			if (any_leaf(item, is_it, wanted))
+				return true;
+		return false;
+	}
+	return value.n && is_it(value, wanted);
+}
+
+struct number {
+	int64_t value;
+	char digits[24];
+};
+
+static bool is_number(struct slice leaf, const void *wanted)
+{
+	const struct number *number = wanted;
+	int64_t value;
+	if (leaf.s[0] != '"')
+		return slice_int(leaf, &value) && value == number->value;
+	if (!memchr(leaf.s, '\\', leaf.n))
+		return string_holds(leaf, number->digits);
+	json_t *string = field_document(leaf);
+	bool holds = string_holds(slice_of(json_string_value(string)), number->digits);
+	json_decref(string);
+	return holds;
+}
+
+bool text_holds_number(struct slice text, int64_t value)
+{
+	struct number number = { .value = value };
+	snprintf(number.digits, sizeof number.digits, "%lld", (long long)value);
+	return any_leaf(text, is_number, &number);
+}
+
+static bool is_value(struct slice leaf, const void *wanted)
+{
+	return json_same(leaf, *(const struct slice *)wanted);
+}
+
+bool text_holds_value(struct slice text, struct slice value)
+{
+	return any_leaf(text, is_value, &value);
 }
 
 const struct event *next_carrying(struct play *p, int kind, int64_t number, uint64_t from, uint64_t until, lane_set src,

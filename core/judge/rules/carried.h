@@ -5,8 +5,10 @@
 
 #include "lab.h"
 
-/* The number stands in the text by itself (not as a part of a longer one), and is no msg_id or in_reply_to. */
+/* The JSON text has this number as a value, or as a whole number inside a string or key. Message ids do not count. */
 bool text_holds_number(struct slice text, int64_t number);
+/* It has this JSON string, number or boolean as a value or key. */
+bool text_holds_value(struct slice text, struct slice value);
 
 /* The next SEND, RECV or DROP of a message between nodes that holds the number, at the place `from` or after it, up to
  * `until`; NULL: none. */

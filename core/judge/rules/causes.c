@@ -9,8 +9,14 @@
  * Systems, 1989). A vector also says what has *not* happened before: so none of its entries may be greater than what
  * can have come in messages. */
 #include "canon.h"
+#include "claims.h"
+#include "field.h"
 #include "kit.h"
 #include "phase.h"
+
+#define PROPERTY_CLOCK_RESTART "clock survives a restart"
+#define PROPERTY_CLOCK_TICK "every event advances the clock"
+#define PROPERTY_CLOCK_RECEIVE "receive rule"
 
 struct stamp {
 	uint64_t seq;
@@ -43,13 +49,14 @@ static struct slice written(struct play *p, const struct causes *rule, uint64_t 
 static int64_t *read_stamp(struct play *p, const struct causes *rule, uint64_t seq)
 {
 	struct slice text = written(p, rule, seq), name, value;
+	char room[NAME_MAX_BYTES];
 	int64_t *entry = arena_zero(play_arena(p), (size_t)(rule->vector ? play_nodes(p) : 1) * sizeof *entry);
 	if (!rule->vector)
 		return slice_int(text, entry) ? entry : NULL;
 	if (!text.n || text.s[0] != '{')
 		return NULL;
 	for (size_t pos = 0; json_member_next(text, &pos, &name, &value);) {
-		int node = lane_find(play_lanes(p), name);
+		int node = lane_find(play_lanes(p), json_key(name, room, sizeof room));
 		if (lane_is_node(play_lanes(p), node))
 			slice_int(value, &entry[node]);
 	}
@@ -72,7 +79,7 @@ static int own_entry(const struct stamps *s, int node)
 static int too_small(const struct stamps *s, const struct stamp *a, const struct stamp *b, int node)
 {
 	for (int i = 0; i < s->width; i++)
-		if (b->entry[i] < a->entry[i] + (i == own_entry(s, node)))
+		if (i == own_entry(s, node) ? b->entry[i] <= a->entry[i] : b->entry[i] < a->entry[i])
 			return i;
 	return -1;
 }
@@ -174,9 +181,38 @@ static const char *say_least(struct play *p, const struct stamps *s, const struc
 		entry == node ? "greater than " : "", least, entry == node ? "" : " or more");
 }
 
-/* The events of a way, the first one first; a place 0 is left out. */
-static void tell_way(struct play *p, const struct causes *rule, const uint64_t *way, size_t places, struct finding *f)
+/* "sent time 7", or for a vector "received n2=7". */
+static const char *say_entry(struct play *p, const struct causes *rule, uint64_t seq, int entry)
 {
+	static const char *const verbs[EVENT_KIND_COUNT] = { [EVENT_SEND] = "sent", [EVENT_RECV] = "received",
+		[EVENT_CALL] = "received", [EVENT_REPLY] = "returned" };
+	const char *verb = verbs[trace_at(play_trace(p), seq)->kind];
+	const int64_t *stamp = read_stamp(p, rule, seq);
+	if (trace_at(play_trace(p), seq)->kind == EVENT_START)
+		return "restarted";
+	if (!stamp)
+		return "received no timestamp";
+	return play_text(p, rule->vector ? "%s %s=%lld" : "%s %s %lld", verb ? verb : "reported",
+		rule->vector ? play_node_name(p, entry) : rule->key, (long long)stamp[rule->vector ? entry : 0]);
+}
+
+/* The last event of the way has the wrong timestamp. */
+static void claim_way(struct play *p, const struct causes *rule, const uint64_t *way, size_t places, int entry,
+	struct finding *f)
+{
+	f->subject = (struct finding_subject)SUBJECT(rule->vector ? "vector entry" : "clock of",
+		play_node_name(p, rule->vector ? entry : trace_at(play_trace(p), way[places - 1])->src), 0);
+	for (size_t i = 0; i < places; i++)
+		if (way[i])
+			finding_add_claim(f, (struct finding_claim){ .seq = way[i], .says = say_entry(p, rule, way[i], entry),
+				.is_wrong = i + 1 == places });
+}
+
+/* The events of a way, the first one first; a place 0 is left out. */
+static void tell_way(struct play *p, const struct causes *rule, const uint64_t *way, size_t places, int entry,
+	struct finding *f)
+{
+	claim_way(p, rule, way, places, entry, f);
 	f->seen = "";
 	for (size_t i = 0, n = 0; i < places; i++) {
 		if (!way[i])
@@ -194,6 +230,16 @@ static const char *source_of(const struct causes *rule)
 		"Lamport: Time, Clocks, and the Ordering of Events (1978), the clock condition";
 }
 
+/* Which step of the clock's algorithm the two events contradict. */
+static const char *clock_property(struct play *p, const struct causes *rule, uint64_t heard, uint64_t restart)
+{
+	if (restart)
+		return PROPERTY_CLOCK_RESTART;
+	if (!heard)
+		return PROPERTY_CLOCK_TICK;
+	return is_written(p, rule, heard) ? PROPERTY_CLOCK_RECEIVE : "timestamped messages";
+}
+
 static _Noreturn void fail_stamp(struct play *p, const struct stamps *s, const struct stamp *a, const struct stamp *b,
 	int entry)
 {
@@ -207,10 +253,11 @@ static _Noreturn void fail_stamp(struct play *p, const struct stamps *s, const s
 		.expected = say_least(p, s, a, entry, node),
 		.hint = s->rule->hint ? s->rule->hint : hint_for(p, s->rule, a->seq == b->since ? a->seq : heard, restart),
 		.nodes = lane_bit(event_lane(trace_at(play_trace(p), a->seq))) | lane_bit(node),
-		.t_ns = trace_at(play_trace(p), b->seq)->t_ns + 1 }; /* 0 would be now */
+		.t_ns = trace_at(play_trace(p), b->seq)->t_ns + 1,
+		.property = clock_property(p, s->rule, a->seq == b->since ? a->seq : heard, restart) }; /* 0 would be now */
 	if (a->entry[entry] > INT32_MAX && b->entry[entry] <= INT32_MAX)
 		f.hint = play_text(p, "%s. The timestamp needs more than 32 bits: is it truncated anywhere?", f.hint);
-	tell_way(p, s->rule, way, ARRAY_LEN(way), &f);
+	tell_way(p, s->rule, way, ARRAY_LEN(way), entry, &f);
 	play_fail(p, &f);
 }
 
@@ -224,8 +271,9 @@ static _Noreturn void fail_guess(struct play *p, const struct stamps *s, const s
 			s->rule->key, play_node_name(p, entry), (long long)most, play_node_name(p, node)),
 		.hint = play_text(p, "entry %s counts events on %s only. Where does %s increase it, other than by merging a "
 			"received vector?", play_node_name(p, entry), play_node_name(p, entry), play_node_name(p, node)),
-		.nodes = lane_bit(node) | lane_bit(entry), .t_ns = trace_at(play_trace(p), b->seq)->t_ns + 1 };
-	tell_way(p, s->rule, (uint64_t[]){ last ? last->seq : 0, b->seq }, 2, &f);
+		.nodes = lane_bit(node) | lane_bit(entry), .t_ns = trace_at(play_trace(p), b->seq)->t_ns + 1,
+		.property = "only the causal past" };
+	tell_way(p, s->rule, (uint64_t[]){ last ? last->seq : 0, b->seq }, 2, entry, &f);
 	play_fail(p, &f);
 }
 
@@ -309,7 +357,7 @@ static bool is_first_copy(struct play *p, const struct causes *rule, const struc
 {
 	struct slice stamp = written(p, rule, e->seq);
 	for (uint64_t seq = e->seq; (seq = last_event(p, EVENT_RECV, e->src, e->dst, seq));)
-		if (slice_eq(written(p, rule, seq), stamp))
+		if (written(p, rule, seq).s && json_same(written(p, rule, seq), stamp))
 			return false;
 	return e->src != e->dst;
 }
@@ -334,8 +382,9 @@ static void note_receipt(struct play *p, struct stamps *s, const struct event *e
 		return;
 	bool fresh = rule->vector ? has_news(s, told, e->dst) : *told >= r->clock;
 	bool moves = fresh || ((rule->vector || is_overtaken(p, rule, e, *told)) && is_first_copy(p, rule, e));
-	if (moves && sent->arg < 0) /* nobody may have waited for an answer */
-		*r = (struct receipt){ e->seq, (fresh && !rule->vector ? *told : r->clock) + 1, e->seq, fresh ? r->stale : e->seq };
+	int64_t clock = fresh && !rule->vector ? *told : r->clock;
+	if (moves && !trace_request(play_trace(p), sent)) /* nobody may have waited for an answer */
+		*r = (struct receipt){ e->seq, clock + (clock < INT64_MAX), e->seq, fresh ? r->stale : e->seq };
 	raise_most(s, s->most[e->dst], told);
 }
 
@@ -347,11 +396,12 @@ static _Noreturn void fail_uncounted(struct play *p, const struct causes *rule, 
 		.expected = play_text(p, "a \"%s\"%s greater than %lld, the lowest possible value for the preceding receive event",
 			rule->key, entry, (long long)r->clock),
 		.hint = "receiving a message and sending one are separate events. Does the clock advance for each of them?",
-		.nodes = lane_bit(e->src), .t_ns = e->t_ns + 1 };
+		.nodes = lane_bit(e->src), .t_ns = e->t_ns + 1,
+		.property = "a receipt is an event" };
 	if (r->stale)
 		f.hint = play_text(p, "%s The message at %s %s, but it was no duplicate, so it counts too", f.hint,
 			say_time(p, trace_at(play_trace(p), r->stale)->t_ns), rule->vector ? "had no new entry" : "was reordered");
-	tell_way(p, rule, (uint64_t[]){ r->seq, seq }, 2, &f);
+	tell_way(p, rule, (uint64_t[]){ r->seq, seq }, 2, e->src, &f);
 	play_fail(p, &f);
 }
 
@@ -420,7 +470,10 @@ static void need_sending_on(struct play *p, const char *f, int from, int to)
 			.expected = play_text(p, "a message from %s to %s for each request", play_node_name(p, from), name),
 			.seen = messages ? play_text(p, "%zu requests but only %zu messages since %s", requests, messages,
 				say_event(p, op->call_seq)) : play_text(p, "no such message after %s", say_event(p, op->call_seq)),
-			.hint = play_text(p, "check that your %s handler sends a message to the node named in \"to\", every time", f));
+			.hint = play_text(p, "check that your %s handler sends a message to the node named in \"to\", every time", f),
+			.property = "a send request sends",
+			.subject = SUBJECT("request", f, op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "sent no message for it") });
 	}
 }
 
@@ -452,7 +505,8 @@ static void need_stamps(struct play *p, const struct causes *rule)
 					"an integer \"%s\" in messages, replies and reports", rule->key),
 				.seen = play_text(p, "no event has a timestamp. The first reply was: %s", say_answer(p, history_at(h, i))),
 				.hint = "the message table in the guide shows which messages need a timestamp",
-				.nodes = lanes_all_nodes(play_lanes(p)));
+				.nodes = lanes_all_nodes(play_lanes(p)),
+				.property = "timestamped messages");
 }
 
 void need_causes(struct play *p, const struct causes *rule)
@@ -495,5 +549,8 @@ void need_way(struct play *p, uint64_t given, uint64_t shown, const char *what)
 		.seen = play_text(p, "a client sent it to %s at %s and %s returned it at %s, but no chain of messages connects the "
 			"two events", from, say_time(p, x->t_ns), to, say_time(p, y->t_ns)),
 		.hint = "do your nodes share a file, a socket or memory? They must work as if they ran on separate machines",
-		.nodes = lane_bit(x->dst) | lane_bit(y->src), .t_ns = y->t_ns ? y->t_ns : 1, .evidence = { given, shown });
+		.nodes = lane_bit(x->dst) | lane_bit(y->src), .t_ns = y->t_ns ? y->t_ns : 1, .evidence = { given, shown },
+		.property = "no shared state",
+		.subject = SUBJECT("node", to, 0),
+		.claims = { CLAIM(given, "received the value"), CLAIM_WRONG(shown, "returned it unheard") });
 }

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "claims.h"
 #include "kit.h"
 
 static const char *const rules[] = {
@@ -10,6 +11,15 @@ static const char *const rules[] = {
 	[COUNTER_TWICE] = "exactly-once semantics: no add is applied twice",
 	[COUNTER_REFUSED] = "definite failure: a rejected add has no effect",
 	[COUNTER_BACK] = "monotonic reads: the counter never goes backwards",
+};
+
+#define PROPERTY_NO_LOST_ADD "no lost adds"
+#define PROPERTY_EXACTLY_ONCE "exactly-once semantics"
+#define PROPERTY_DEFINITE_FAILURE "definite failure"
+
+static const char *const properties[] = {
+	[COUNTER_LOST] = PROPERTY_NO_LOST_ADD, [COUNTER_TWICE] = PROPERTY_EXACTLY_ONCE,
+	[COUNTER_REFUSED] = PROPERTY_DEFINITE_FAILURE,
 };
 
 static bool is_add(const struct counter *c, const struct op *op)
@@ -127,15 +137,27 @@ struct guess {
 	struct counter_story story;
 };
 
+static struct finding_claim claim_of_add(const struct op *add)
+{
+	if (add->status == OP_OK || add->status == OP_FAILED)
+		return (struct finding_claim)CLAIM(add->return_seq, add->status == OP_OK ? "acknowledged it" : "rejected it");
+	return (struct finding_claim)CLAIM(add->call_seq, "was given it");
+}
+
 static _Noreturn void fail_guess(struct play *p, const struct counter *c, const struct op *read, const struct sums *s,
 	const struct guess *g)
 {
 	static const char *const as_if[] = { [COUNTER_LOST] = "were missing", [COUNTER_TWICE] = "had been applied twice",
 		[COUNTER_REFUSED] = "had been applied despite its definite error" };
+	static const char *const counted[] = { [COUNTER_LOST] = "left it out", [COUNTER_TWICE] = "counted it twice",
+		[COUNTER_REFUSED] = "counted it" };
 	struct finding f = { .rule = rules[g->wrong], .expected = sum_text(p, s),
 		.seen = play_text(p, "%s, as if %s %s%s%s", read_text(p, read), add_text(p, g->add), as_if[g->wrong],
 			g->story.more ? ". " : "", g->story.more ? g->story.more : ""),
-		.hint = c->hint(p, g->wrong, read, g->add), .t_ns = read->return_ns };
+		.hint = c->hint(p, g->wrong, read, g->add), .t_ns = read->return_ns,
+		.property = properties[g->wrong],
+		.subject = SUBJECT("add of", play_text(p, "%lld", (long long)g->add->value), g->add->call_seq),
+		.claims = { claim_of_add(g->add), CLAIM_WRONG(read->return_seq, counted[g->wrong]) } };
 	memcpy(f.evidence, g->story.evidence, sizeof g->story.evidence);
 	play_fail_ops(p, (const struct op *const[]){ read, g->add }, 2, f);
 }
@@ -160,7 +182,9 @@ static _Noreturn void fail_several(struct play *p, const struct counter *c, cons
 	const char *rule = wrong == COUNTER_TWICE && off <= s->open ?
 		"exactly-once semantics: no add is applied twice, left out or altered" : rules[wrong];
 	FAIL_OPS(p, OPS(read), .rule = rule, .expected = sum_text(p, s),
-		.seen = play_text(p, "%s%s", read_text(p, read), how), .hint = c->hint(p, wrong, read, NULL));
+		.seen = play_text(p, "%s%s", read_text(p, read), how), .hint = c->hint(p, wrong, read, NULL),
+		.property = properties[wrong], .subject = SUBJECT("request", read->f, read->call_seq),
+		.claims = { CLAIM_WRONG(read->return_seq, play_text(p, "returned %lld", (long long)read->result)) });
 }
 
 /* An add fits when the value is right with that add counted once more, or once less. */
@@ -219,7 +243,8 @@ static void take_value(struct play *p, const struct counter *c, struct op *read)
 		FAIL_OPS(p, OPS(read), .rule = play_text(p, "reply format: %s_ok contains the counter value", c->read),
 			.expected = play_text(p, "{\"type\":\"%s_ok\",\"%s\":N}, where N is an integer", c->read, c->key),
 			.seen = say_answer(p, read), .hint = value ? "return a JSON integer, without quotes or a fractional part" :
-				play_text(p, "put the value in the field \"%s\"", c->key));
+				play_text(p, "put the value in the field \"%s\"", c->key),
+			.property = "reply format");
 }
 
 /* What a read shows came there in messages. */
@@ -240,7 +265,10 @@ static void need_no_less(struct play *p, const struct counter *c, struct op *con
 			continue;
 		FAIL_OPS(p, OPS(a, b), .rule = rules[COUNTER_BACK],
 			.expected = play_text(p, "at least %lld, because %s", (long long)a->result, read_text(p, a)),
-			.seen = play_text(p, "in a later read, %s", read_text(p, b)), .hint = c->hint(p, COUNTER_BACK, b, a));
+			.seen = play_text(p, "in a later read, %s", read_text(p, b)), .hint = c->hint(p, COUNTER_BACK, b, a),
+			.property = "monotonic reads", .subject = SUBJECT("request", b->f, b->call_seq),
+			.claims = { CLAIM(a->return_seq, play_text(p, "returned %lld", (long long)a->result)),
+				CLAIM_WRONG(b->return_seq, play_text(p, "returned %lld", (long long)b->result)) });
 	}
 }
 

@@ -1,6 +1,7 @@
 /* counter_workload.c - an eventually consistent counter: which adds a read must count, and which it may. */
 #include "counter_workload.h"
 
+#include "claims.h"
 #include "counter_sums.h"
 #include "kit.h"
 #include "query.h"
@@ -56,7 +57,8 @@ static int64_t value_of(struct play *p, const struct op *read)
 	if (!json_whole(json_get(play_answer(p, read), "value"), &value))
 		FAIL_OPS(p, OPS(read), .rule = "reply format: read_ok contains the counter's value",
 			.expected = "read_ok {value:int}", .seen = say_answer(p, read),
-			.hint = "put an integer in the field \"value\"; a new counter is 0");
+			.hint = "put an integer in the field \"value\"; a new counter is 0",
+			.property = "reply format");
 	return value;
 }
 
@@ -117,7 +119,10 @@ static void need_sum(struct play *p, const struct op *read, struct counter_delta
 		.kind = read->final ? FINDING_LIVENESS : FINDING_SAFETY,
 		.expected = play_text(p, "%s: %s", say_sums(p, &s), why), .hint = hint_for(p, &s, value),
 		.seen = play_text(p, "%s%s%s", say_read(p, read), read->final ? ", after the quiet phase" : "",
-			value > s.least && value < s.most ? ", which no combination of these adds produces" : ""));
+			value > s.least && value < s.most ? ", which no combination of these adds produces" : ""),
+		.property = read->final ? "counter convergence" : "counter semantics",
+		.subject = SUBJECT("request", read->f, read->call_seq),
+		.claims = { CLAIM_WRONG(read->return_seq, play_text(p, "returned %lld", (long long)value)) });
 }
 
 /* --- all reads --- */
@@ -155,7 +160,10 @@ static void need_growth(struct play *p)
 				.seen = say_read(p, read),
 				.hint =
 				IF_DELAY("messages were delayed or reordered. ") "Can a merge replace a count with an older one?"
-				IF_RESTART(" Does the node reload its counts after a restart?"));
+				IF_RESTART(" Does the node reload its counts after a restart?"),
+				.property = "monotonic counter", .subject = SUBJECT("request", read->f, read->call_seq),
+				.claims = { CLAIM(before->return_seq, play_text(p, "returned %lld", (long long)most[read->node])),
+					CLAIM_WRONG(read->return_seq, play_text(p, "returned %lld", (long long)value)) });
 		if (!before || value > most[read->node]) {
 			highest[read->node] = read;
 			most[read->node] = value;

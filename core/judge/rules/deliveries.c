@@ -6,6 +6,9 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "carried.h"
+#include "claims.h"
+#include "field.h"
 #include "kit.h"
 #include "suspects.h"
 
@@ -130,7 +133,9 @@ static _Noreturn void fail_invented(struct play *p, const struct room *r, const 
 		.expected = play_text(p, "only values that a client submitted with %s", r->words->give),
 		.seen = play_text(p, "%s returned %s at %s%s", play_node_name(p, read->node), play_quote(p, value),
 			say_time(p, read->return_ns), say_nearest(p, r, read, value)),
-		.hint = hint_for_invented(p, "that stores, sends or retransmits a message", read));
+		.hint = hint_for_invented(p, "that stores, sends or retransmits a message", read),
+		.property = "integrity", .subject = SUBJECT("message", subject_name(p, value), 0),
+		.claims = { CLAIM_WRONG(read->return_seq, "delivered it unsent") });
 }
 
 /* Its place in `given`; -1: no client had given it by then. Of what was given several times, a list shows the first one
@@ -154,8 +159,7 @@ static int find_given(const struct room *r, const struct told *t, const json_t *
 /* Lists are long, and there are many: none is kept as a document. */
 static void take_list(struct play *p, struct room *r, const struct op *read)
 {
-	struct err e;
-	json_t *answer = json_read(read->answer, &e);
+	json_t *answer = field_document(read->answer);
 	const json_t *list = json_get(answer, r->words->list), *value;
 	struct told *t = &r->told[r->told_n++];
 	struct buf odd = BUF_EMPTY;
@@ -213,6 +217,12 @@ static const char *say_value(struct play *p, const struct room *r, int value)
 	return play_quote(p, r->given[value].value);
 }
 
+static struct finding_subject subject_of(struct play *p, const struct room *r, int value)
+{
+	const struct given *g = &r->given[value];
+	return (struct finding_subject)SUBJECT("message", subject_name(p, g->value), g->op->call_seq);
+}
+
 static const char *node_of(struct play *p, const struct told *t)
 {
 	return play_node_name(p, t->read->node);
@@ -236,18 +246,14 @@ static const struct told *shown_by(const struct room *r, int value)
 	return NULL;
 }
 
-/* Before its reply, another node received a message from this one that contains the value. Escapes can be written in
- * several ways, so a value that has any counts as received. */
+/* Before its reply, another node received a message from this one that contains the value. */
 static bool was_passed_on(struct play *p, const struct given *g)
 {
 	const struct trace *t = play_trace(p);
-	for (size_t i = 0; i < g->value.n; i++)
-		if (g->value.s[i] == '\\' || (unsigned char)g->value.s[i] > '~')
-			return true;
 	for (uint64_t seq = g->op->call_seq; seq < g->op->return_seq; seq++) {
 		const struct event *e = trace_at(t, seq);
 		struct slice body = e->kind == EVENT_RECV && e->src == g->op->node ? trace_body(t, e) : SLICE_NONE;
-		if (body.n && memmem(body.s, body.n, g->value.s, g->value.n))
+		if (text_holds_value(body, g->value))
 			return true;
 	}
 	return false;
@@ -281,8 +287,7 @@ static int first_difference(const struct told *a, const struct told *b)
 
 static bool carries(const struct trace *t, const struct event *e, struct slice value)
 {
-	struct slice body = trace_body(t, e);
-	return body.n && memmem(body.s, body.n, value.s, value.n);
+	return text_holds_value(trace_body(t, e), value);
 }
 
 /* The node crashed with the request unanswered, and sent its value again before any message or client had told it that
@@ -329,7 +334,10 @@ static void need_once(struct play *p, struct room *r, const struct told *t)
 					r->given[t->value[i]].again ? " for each time that it was posted" : ""),
 				.seen = play_text(p, "%s returned it in positions %d and %d at %s", node_of(p, t), r->place[t->value[i]] + 1,
 					i + 1, say_time(p, t->read->return_ns)),
-				.hint = hint_for_duplicate(p, r, &r->given[t->value[i]], t->read));
+				.hint = hint_for_duplicate(p, r, &r->given[t->value[i]], t->read),
+				.property = "no duplication", .subject = subject_of(p, r, t->value[i]),
+				.claims = { CLAIM(given->call_seq, "was given it"),
+					CLAIM_WRONG(t->read->return_seq, "delivered it twice") });
 		r->place[t->value[i]] = i;
 	}
 }
@@ -345,7 +353,10 @@ static void need_growth(struct play *p, const struct room *r, const struct told 
 			.expected = play_text(p, "%s is still in position %d", say_value(p, r, old->value[i]), i + 1),
 			.seen = play_text(p, "%s; then %s", say_there(p, r, old, i), say_there(p, r, t, i)),
 			.hint = "clients have already read the earlier order. Look for code that inserts into, sorts or shortens the "
-				"delivered list");
+				"delivered list",
+			.property = "append-only delivery", .subject = subject_of(p, r, old->value[i]),
+			.claims = { CLAIM(old->read->return_seq, play_text(p, "had it in position %d", i + 1)),
+				CLAIM_WRONG(t->read->return_seq, "no longer has it there") });
 }
 
 /* --- one order for all --- */
@@ -358,7 +369,10 @@ static _Noreturn void fail_order(struct play *p, const struct room *r, const str
 		.expected = play_text(p, "the same message in position %d on every node", i + 1),
 		.seen = play_text(p, "%s, but %s", say_there(p, r, a, i), say_there(p, r, b, i)),
 		.hint = play_text(p, "how is position %d assigned? Did %s deliver this message while an earlier one could still "
-			"arrive?", i + 1, node_of(p, b)));
+			"arrive?", i + 1, node_of(p, b)),
+		.property = "total order", .subject = SUBJECT("position", play_text(p, "%d", i + 1), 0),
+		.claims = { CLAIM(a->read->return_seq, play_text(p, "has %s", say_value(p, r, a->value[i]))),
+			CLAIM_WRONG(b->read->return_seq, play_text(p, "has %s", say_value(p, r, b->value[i]))) });
 }
 
 static void need_one_order(struct play *p, const struct room *r)
@@ -403,7 +417,11 @@ static _Noreturn void fail_cause(struct play *p, const struct room *r, const str
 			say_time(p, t->read->return_ns), node_of(p, t),
 			r->place[cause] < 0 ? "without the first" : "before the first"),
 		.hint = reused ? reused : play_text(p, "when %s arrives at %s, how does that node detect that a dependency is "
-			"still missing?", second, node_of(p, t)));
+			"still missing?", second, node_of(p, t)),
+		.property = "causal order", .subject = subject_of(p, r, cause),
+		.claims = { CLAIM(proof ? proof->read->return_seq : x->op->return_seq, "delivered it"),
+			CLAIM(y->op->call_seq, play_text(p, "then got %s", second)),
+			CLAIM_WRONG(t->read->return_seq, play_text(p, "delivered %s first", second)) });
 }
 
 /* `place` is that of this list. What stood there before was looked at before. A value that was given several times has
@@ -483,7 +501,10 @@ static void need_own(struct play *p, const struct room *r, const struct told *t)
 			.seen = play_text(p, "the node sent %s_ok at %s, but %s is missing from a %s that began at %s", op->f,
 				say_time(p, op->return_ns), again ? "a copy of the message" : "the message",
 				t->read->f, say_time(p, t->read->call_ns)),
-			.hint = hint_for_unread(p, r, (int)i));
+			.hint = hint_for_unread(p, r, (int)i),
+			.property = "read-your-writes", .subject = subject_of(p, r, (int)i),
+			.claims = { CLAIM(op->return_seq, "acknowledged it"),
+				CLAIM_WRONG(t->read->return_seq, again ? "lacks a copy" : "lacks it") });
 	}
 }
 
@@ -508,7 +529,11 @@ static void need_as_often(struct play *p, const struct room *r, const struct tol
 				play_node_name(p, last->node), say_time(p, last->call_ns), say_time(p, t->read->return_ns), node_of(p, t), shown,
 				given),
 			.hint = "these are separate messages with the same text. Do you detect duplicates by text instead of by ID?"
-				IF_LOSS(" Is each of them retransmitted after a loss?"));
+				IF_LOSS(" Is each of them retransmitted after a loss?"),
+			.property = "reliable delivery", .subject = subject_of(p, r, value),
+			.claims = { CLAIM(r->given[value].op->return_seq, "acknowledged it"),
+				CLAIM(last->return_seq, "acknowledged a copy"),
+				CLAIM_WRONG(t->read->return_seq, play_text(p, "has %zu of %zu copies", shown, given)) });
 }
 
 static const char *hint_for_missing(struct play *p, const struct op *given, const struct told *t)
@@ -544,7 +569,11 @@ static void need_all_in_the_end(struct play *p, const struct room *r, const stru
 			.expected = play_text(p, "%s is on every node after all faults have ended", say_value(p, r, (int)i)),
 			.seen = play_text(p, "it was posted on %s at %s, and %s. In the final read at %s, it is missing from %s",
 				play_node_name(p, op->node), say_time(p, op->call_ns), known, say_time(p, t->read->return_ns), node_of(p, t)),
-			.hint = reused ? reused : hint_for_missing(p, op, t), .kind = FINDING_LIVENESS);
+			.hint = reused ? reused : hint_for_missing(p, op, t), .kind = FINDING_LIVENESS,
+			.property = "reliable delivery", .subject = subject_of(p, r, (int)i),
+			.claims = { CLAIM(op->status == OP_OK ? op->return_seq : 0, "acknowledged it"),
+				CLAIM(shown ? shown->read->return_seq : 0, "delivered it"),
+				CLAIM_LACKS(t->read->return_seq, "lacks it") });
 	}
 }
 

@@ -5,6 +5,8 @@
 #include <signal.h>
 #include <string.h>
 
+#include "claims.h"
+
 enum {
 	EXIT_MS = 300,           /* between the end of a connection and the news that its node has ended */
 	BY_KILL = 1000 + SIGKILL /* arg of the EXIT that follows play_kill */
@@ -44,16 +46,26 @@ static void find_evidence(const struct play *p, int node, int64_t id, uint64_t *
 	}
 }
 
+static _Noreturn void fail_demand(struct play *p, int node, int64_t id, struct finding *f)
+{
+	const struct event *end = node_exit(p, node);
+	f->subject = (struct finding_subject)SUBJECT("node", play_node_name(p, node), 0);
+	f->claims[0] = end ? (struct finding_claim)CLAIM_WRONG(end->seq, "exited") :
+		(struct finding_claim)CLAIM_NEVER(node, "did not respond as expected");
+	find_evidence(p, node, id, f->evidence, ARRAY_LEN(f->evidence));
+	play_fail(p, f);
+}
+
 /* Fails the test; `id` is the connection it is about, -1: no single one. */
 static _Noreturn void fail_at(struct play *p, int node, int64_t id, const struct demand *d, const char *seen)
 {
 	const struct event *end = node_exit(p, node);
 	struct finding f = {
 		.rule = d->rule, .expected = d->expected, .hint = d->hint, .nodes = lane_bit(node),
+		.lesson_rule = d->lesson_rule, .property = d->property,
 		.seen = end ? play_text(p, "%s; %s %.*s", seen, play_node_name(p, node), SLICE_ARG(end->text)) : seen,
 	};
-	find_evidence(p, node, id, f.evidence, ARRAY_LEN(f.evidence));
-	play_fail(p, &f);
+	fail_demand(p, node, id, &f);
 }
 
 struct node_ref {
@@ -143,10 +155,10 @@ void demand_watch(struct play *p, const struct event *e)
 		return;
 	struct finding f = {
 		.rule = d->rule, .expected = d->expected, .hint = d->hint, .nodes = lane_bit(e->src),
+		.lesson_rule = d->lesson_rule, .property = d->property,
 		.seen = play_text(p, "%s %.*s", play_node_name(p, e->src), SLICE_ARG(e->text)),
 	};
-	find_evidence(p, e->src, -1, f.evidence, ARRAY_LEN(f.evidence));
-	play_fail(p, &f);
+	fail_demand(p, e->src, -1, &f);
 }
 
 /* --- steps --- */
@@ -159,6 +171,7 @@ void need_open(struct play *p, struct sock *s)
 	struct demand d = {
 		.rule = "Availability: the node accepts connections", .expected = play_text(p, "%s can connect", sock_name(s)),
 		.hint = "listen on the address in DLAB_LISTEN and keep accepting connections, whatever earlier clients did",
+		.property = "availability",
 	};
 	sock_fail(p, s, &d, play_text(p, "%s could not connect: %s", sock_name(s), strerror(sock_error(s))));
 }
@@ -188,12 +201,12 @@ void need_end(struct play *p, struct sock *s, struct slice want, int64_t idle_ms
 	if (sock_state(s) == SOCK_BROKEN && bytes_alike(sock_got(s), want) == sock_got(s).n)
 		sock_fail(p, s, &(struct demand){ d->rule, d->expected,
 			"the connection ended with a reset, which discards unsent output. close() sends a reset if SO_LINGER is set to 0, "
-			"or if input is still unread" },
+			"or if input is still unread", d->lesson_rule, d->property },
 			seen ? seen : play_text(p, "%s received all expected data, then %s", sock_name(s), say_stopped(p, s, idle_ms)));
 	if (!seen && sock_state(s) != SOCK_EOF)
 		sock_fail(p, s, &(struct demand){ d->rule, d->expected,
 			"read() returns 0 at end of file, and again on every later call. Does the node notice that, and close the "
-			"connection once its output is sent?" },
+			"connection once its output is sent?", d->lesson_rule, d->property },
 			play_text(p, "%s received all expected data, but the node did not close the connection within %d ms",
 				sock_name(s), (int)idle_ms));
 	if (seen)

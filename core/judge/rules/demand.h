@@ -5,9 +5,14 @@
 
 #include "sock.h"
 
+/* Labs of earlier releases list only the three sentences, without their names. */
+#pragma GCC diagnostic ignored "-Wmissing-field-initializers"
+
 /* What a step demands; what was seen is found out. */
 struct demand {
 	const char *rule, *expected, *hint;
+	int lesson_rule;      /* as in struct finding */
+	const char *property;
 };
 
 /* Connects, or fails the test. */

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "claims.h"
 #include "kit.h"
 
 struct given {
@@ -27,7 +28,8 @@ static struct given take(struct play *p, const struct distinct *d, const struct 
 		FAIL_OPS(p, OPS(op), .rule = play_text(p, "reply format: the reply contains an %s", d->key),
 			.expected = "any JSON value except null",
 			.seen = say_answer(p, op), .hint = value.s ? "null is not allowed. Is a variable used before it is set?" :
-				play_text(p, "put the value in the field \"%s\"", d->key));
+				play_text(p, "put the value in the field \"%s\"", d->key),
+			.property = "reply format");
 	struct buf b = BUF_EMPTY;
 	json_canon(&b, value);
 	struct given g = { arena_copy(play_arena(p), buf_as_slice(&b)), op };
@@ -87,7 +89,12 @@ static _Noreturn void fail_twice(struct play *p, const char *key, const struct g
 			play_quote(p, json_member(y->answer, key)), say_time(p, x->return_ns),
 			x->node == y->node ? "again" : play_text(p, "%s returned the same value", second), say_time(p, y->return_ns),
 			restart ? ", after a restart" : "", twice),
-		.hint = hint, .nodes = lane_bit(x->node), .evidence = { x->call_seq, x->return_seq, restart });
+		.hint = hint, .nodes = lane_bit(x->node), .evidence = { x->call_seq, x->return_seq, restart },
+		.property = restart ? "uniqueness across restarts" : "uniqueness",
+		.subject = SUBJECT(key, subject_name(p, a->value), 0),
+		.claims = { CLAIM(x->return_seq, "issued it"),
+			CLAIM(restart, "restarted"),
+			CLAIM_WRONG(y->return_seq, "issued it again") });
 }
 
 void need_distinct(struct play *p, const struct distinct *d)

@@ -1,19 +1,15 @@
 /* eventual_reply.c - see eventual_reply.h. */
 #include "eventual_reply.h"
 
-#include "canon.h"
-
 const struct op *op_with_late_reply(struct play *p, const struct op *op)
 {
 	const struct trace *t = play_trace(p);
-	int64_t msg_id;
-	if (op->status != OP_MAYBE || op->answer.n || !op->call_seq ||
-		!slice_int(json_member(op->request, "msg_id"), &msg_id))
+	if (op->status != OP_MAYBE || op->answer.n || !op->call_seq)
 		return op;
 	const char *success = play_text(p, "%s_ok", op->f);
 	for (uint64_t seq = op->call_seq; seq <= trace_count(t); seq++) {
 		const struct event *e = trace_at(t, seq);
-		if (e->kind != EVENT_REPLY || e->dst != lane_client(play_lanes(p), op->client) || e->arg != msg_id ||
+		if (e->kind != EVENT_REPLY || !trace_answers(t, e, trace_at(t, op->call_seq)) ||
 			!slice_is(trace_type_name(t, e->type), success))
 			continue;
 		struct op *completed = arena_alloc(play_arena(p), sizeof *completed);

@@ -1,8 +1,10 @@
 /* order.c - one order explains every answer: a lab's requests and answers, told to the checker, and its report. */
 #include <stdlib.h>
 
+#include "claims.h"
 #include "compare.h"
 #include "ddmin.h"
+#include "field.h"
 #include "kit.h"
 #include "suspects.h"
 
@@ -304,6 +306,31 @@ static const char *say_op(struct play *p, const struct object *o, const struct l
 	return text;
 }
 
+/* "ran read -> 5". An operation without a reply is claimed at its request. */
+static struct finding_claim claim_of(struct play *p, const struct object *o, const struct lin_op *one, bool is_wrong)
+{
+	const struct op *op = history_at(play_history(p), one->index);
+	struct lin_op shown = *one;
+	struct buf b = BUF_EMPTY;
+	if (op->status == OP_OK)
+		shown.ret = op->return_seq;
+	(o->key ? o->model->part : o->model)->show_op(&b, &shown);
+	struct finding_claim claim = { .seq = op->return_seq ? op->return_seq : op->call_seq, .is_wrong = is_wrong,
+		.says = play_text(p, "served %s", buf_cstr(&b)) };
+	buf_done(&b);
+	return claim;
+}
+
+/* The key of the operation whose reply fits no order, or else that operation. */
+static struct finding_subject subject_of(struct play *p, const struct object *o, const struct lin_op *last)
+{
+	const struct op *op = history_at(play_history(p), last->index);
+	struct slice key = field_value(op->request, o->key ? o->key : "key");
+	if (key.s)
+		return (struct finding_subject)SUBJECT(o->key ? o->key : "key", subject_name(p, key), 0);
+	return (struct finding_subject)SUBJECT("request", op->f, op->call_seq);
+}
+
 static const char *hint_for(struct play *p, const struct object *o, const struct op *const *ops, size_t n)
 {
 	const char *hint = o->diagnose ? o->diagnose(p, ops, n) : NULL;
@@ -324,7 +351,9 @@ static _Noreturn void fail_broken(struct play *p, const struct object *o, const 
 			"was the first operation durable when it was acknowledged, or did a node undo it during recovery? "
 			"If a node recovered it as still pending, did the second operation wait for it?" :
 			"the second reply ignores the first operation. Which node sent that reply, and was its state up to date?",
-		.evidence = { kill });
+		.evidence = { kill },
+		.property = "linearizability", .subject = subject_of(p, o, last),
+		.claims = { claim_of(p, o, one, false), CLAIM(kill, "crashed"), claim_of(p, o, last, true) });
 }
 
 static _Noreturn void fail_refused(struct play *p, const struct object *o, const struct lin_op *one,
@@ -339,7 +368,10 @@ static _Noreturn void fail_refused(struct play *p, const struct object *o, const
 			(int)op->code),
 		.seen = play_text(p, "%s, with error %d; then %s. The replies are consistent only if the rejected operation took "
 			"effect", say_op(p, o, &answered), (int)op->code, say_op(p, o, last)),
-		.hint = "which nodes had already received this request when it was rejected, and did one of them apply it later?");
+		.hint = "which nodes had already received this request when it was rejected, and did one of them apply it later?",
+		.property = "definite failure", .subject = subject_of(p, o, last),
+		.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "rejected %s", op->f)),
+			claim_of(p, o, last, false) });
 }
 
 static _Noreturn void fail_half(struct play *p, const struct object *o, const struct lin_op *half,
@@ -354,7 +386,9 @@ static _Noreturn void fail_half(struct play *p, const struct object *o, const st
 		.expected = play_text(p, "once a reply reflects the operation (%s), all later replies do", say_op(p, o, half)),
 		.seen = play_text(p, "one reply reflects it (%s), but a later one does not (%s)%s", say_op(p, o, first),
 			say_op(p, o, last), crash),
-		.hint = hint_for(p, o, ops, ARRAY_LEN(ops)), .evidence = { kill } });
+		.hint = hint_for(p, o, ops, ARRAY_LEN(ops)), .evidence = { kill },
+		.property = "linearizability", .subject = subject_of(p, o, last),
+		.claims = { claim_of(p, o, half, false), claim_of(p, o, first, false), claim_of(p, o, last, true) } });
 }
 
 /* If the core is too long to show, its first operations stay, and the one whose reply came last. */
@@ -390,10 +424,17 @@ static _Noreturn void fail_core(struct play *p, const struct object *o, const st
 	const char *seen = play_text(p, "no sequential order%s explains %s: %s%s", only_reads ? " of the updates" : "", these,
 		buf_cstr(&b), n && shown[n - 1] + 1 < r.core_n ? "; ..." : "");
 	buf_done(&b);
-	play_fail_ops(p, ops, n, (struct finding){ .rule = "linearizability: the system behaves like a single copy",
+	const struct lin_op *last = last_answered(story);
+	struct finding f = { .rule = "linearizability: the system behaves like a single copy",
 		.source = "Herlihy and Wing: Linearizability (1990)",
 		.expected = "each operation appears to take effect at one instant between its request and its reply",
-		.seen = seen, .hint = hint_for(p, o, ops, n) });
+		.seen = seen, .hint = hint_for(p, o, ops, n), .property = "linearizability", .subject = subject_of(p, o, last) };
+	size_t wrong = 0;
+	for (size_t i = 0; i < n; i++)
+		wrong = ops[i]->return_seq > ops[wrong]->return_seq ? i : wrong;
+	for (size_t i = 0; i < n; i++)
+		finding_add_claim(&f, claim_of(p, o, &story->op[r.core[shown[i]]], i == wrong));
+	play_fail_ops(p, ops, n, f);
 }
 
 /* Of what says most. */

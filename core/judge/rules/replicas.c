@@ -5,6 +5,7 @@
 #include "canon.h"
 #include "carried.h"
 #include "check.h"
+#include "claims.h"
 #include "compare.h"
 #include "ints.h"
 #include "kit.h"
@@ -166,7 +167,9 @@ static void need_given(struct play *p, const struct replica_run *run, const stru
 		.expected = "only values that a client had already submitted",
 		.seen = add ? play_text(p, "%s at %s, but no client submitted it until %s", shows, say_time(p, read->return_ns),
 			say_time(p, add->call_ns)) : play_text(p, "%s, which no client submitted", shows),
-		.hint = hint_for_phantom(p, values, r->phantom.value, read));
+		.hint = hint_for_phantom(p, values, r->phantom.value, read),
+		.property = "integrity", .subject = SUBJECT("value", play_text(p, "%lld", (long long)r->phantom.value), 0),
+		.claims = { CLAIM_WRONG(read->return_seq, "returned it unsent") });
 }
 
 static void need_once(struct play *p, const struct replica_run *run)
@@ -181,7 +184,11 @@ static void need_once(struct play *p, const struct replica_run *run)
 			(long long)r->twice.value, r->twice.times),
 		.hint = "a value can arrive over several paths or be retransmitted. Does the node check whether it already has the "
 			"value?",
-		.evidence = { add ? add->call_seq : read->call_seq });
+		.evidence = { add ? add->call_seq : read->call_seq },
+		.property = "no duplication",
+		.subject = SUBJECT("value", play_text(p, "%lld", (long long)r->twice.value), add ? add->call_seq : 0),
+		.claims = { CLAIM(add ? add->call_seq : 0, "was given it"),
+			CLAIM_WRONG(read->return_seq, play_text(p, "returned it %u times", r->twice.times)) });
 }
 
 static void need_growth(struct play *p, const struct replica_run *run)
@@ -198,7 +205,11 @@ static void need_growth(struct play *p, const struct replica_run *run)
 		.seen = play_text(p, "%s returned %lld at %s, but it is missing from a later %s that began at %s", name,
 			(long long)r->gone.value, say_time(p, earlier->return_ns), read->f, say_time(p, read->call_ns)),
 		.hint = crash ? play_text(p, "%s. Had it saved the value, and does it reload it?", say_event(p, crash)) :
-			"the set must only grow. Look for code that replaces the set or removes values from it");
+			"the set must only grow. Look for code that replaces the set or removes values from it",
+		.property = "monotonic reads", .subject = SUBJECT("value", play_text(p, "%lld", (long long)r->gone.value), 0),
+		.claims = { CLAIM(earlier->return_seq, "returned it"),
+			CLAIM(crash, "crashed"),
+			CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
 /* --- what a node shows has come to it in messages --- */
@@ -397,7 +408,13 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 		.expected = play_text(p, "within %.3g s of the last %s and the last fault, a %s on any node returns every "
 			"acknowledged value", (double)day_settle_ms(p) / 1000, add->f, last->f),
 		.hint = hint, .t_ns = last->return_ns,
-		.evidence = { add->call_seq, add->return_seq, last->call_seq, last->return_seq, drop } };
+		.evidence = { add->call_seq, add->return_seq, last->call_seq, last->return_seq, drop },
+		.property = "eventual consistency",
+		.subject = SUBJECT("value", play_text(p, "%lld", (long long)v->value), add->call_seq),
+		.claims = { CLAIM(add->status == OP_OK ? add->return_seq : add->call_seq,
+				add->status == OP_OK ? "acknowledged it" : "was given it"),
+			CLAIM(crash, "crashed"),
+			CLAIM_LACKS(last->return_seq, "lacks it") } };
 	f.seen = play_text(p, "%s. For example, %lld was submitted to %s at %s, and %s still did not have it at %s%s",
 		say_lacking(p, run, &f.nodes), (long long)v->value, play_node_name(p, add->node), say_time(p, add->call_ns), to,
 		say_time(p, last->return_ns), way);
@@ -425,7 +442,10 @@ static void need_there(struct play *p, const struct replica_run *run)
 				read->f, add->f),
 			.seen = play_text(p, "the node sent %s_ok at %s, but the value is missing from a %s that began at %s", add->f,
 				say_time(p, add->return_ns), read->f, say_time(p, read->call_ns)),
-			.hint = "does the node reply before it stores the value? Can it skip, alter or remove a value?");
+			.hint = "does the node reply before it stores the value? Can it skip, alter or remove a value?",
+			.property = "read-your-writes",
+			.subject = SUBJECT("value", play_text(p, "%lld", (long long)v->value), add->call_seq),
+			.claims = { CLAIM(add->return_seq, "acknowledged it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 	}
 }
 
@@ -468,7 +488,11 @@ static _Noreturn void fail_slow(struct play *p, const struct replica_run *run, i
 		.seen = play_text(p, "median %s, maximum %s. The slowest value, %lld, was submitted to %s at %s, and %s still did "
 			"not have it at %s", say_time(p, median), say_time(p, max), (long long)v->value, play_node_name(p, add->node),
 			say_time(p, add->call_ns), play_node_name(p, read->node), say_time(p, read->call_ns)),
-		.hint = "trace this value. How many hops does it take, and how long is it queued before each hop?");
+		.hint = "trace this value. How many hops does it take, and how long is it queued before each hop?",
+		.property = "stable latency",
+		.subject = SUBJECT("value", play_text(p, "%lld", (long long)v->value), add->call_seq),
+		.claims = { CLAIM(add->return_seq, "acknowledged it"),
+			CLAIM_LACKS(read->return_seq, "still lacks it") });
 }
 
 void need_soon(struct play *p, const struct replicas *r)

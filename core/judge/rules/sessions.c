@@ -1,6 +1,7 @@
 #include "sessions.h"
 
 #include "canon.h"
+#include "claims.h"
 #include "kit.h"
 #include "query.h"
 
@@ -44,7 +45,10 @@ static const struct op *find_version(const struct checker *c, const struct acces
 			FAIL_OPS(p, OPS(w->op, read->op), .rule = "definite failure: a rejected operation has no effect",
 				.expected = play_text(p, "no read returns %s, because its write was rejected", play_quote(p, value)),
 				.seen = play_text(p, "%s; then %s", say_answer(p, w->op), say_answer(p, read->op)),
-				.hint = "had a node already stored this write when it was rejected?");
+				.hint = "had a node already stored this write when it was rejected?",
+				.property = "definite failure", .subject = SUBJECT("value", subject_name(p, value), w->op->call_seq),
+				.claims = { CLAIM_WRONG(w->op->return_seq, "rejected the write"),
+					CLAIM(read->op->return_seq, "returned it") });
 		need_way(p, w->op->call_seq, read->op->return_seq, play_text(p, "the value %s", play_quote(p, value)));
 		return w->op;
 	}
@@ -52,7 +56,9 @@ static const struct op *find_version(const struct checker *c, const struct acces
 		.expected = play_text(p, "a value that a client wrote to key %s, or null", play_quote(p, read->key)),
 		.seen = say_answer(p, read->op),
 		.hint = "which key did this value come from? Do keys and values keep their sign and all 64 bits? A key without "
-			"a value reads as null");
+			"a value reads as null",
+		.property = "validity", .subject = SUBJECT("value", subject_name(p, value), 0),
+		.claims = { CLAIM_WRONG(read->op->return_seq, "returned it unwritten") });
 }
 
 static bool is_older(const struct checker *c, const struct op *a, const struct op *b)
@@ -82,7 +88,12 @@ static _Noreturn void fail_session(const struct checker *c, const struct access 
 			earlier->is_write ? "wrote" : "read", say_value(p, earlier->version), play_node_name(p, earlier->op->node),
 			say_time(p, earlier->op->return_ns), say_value(p, read->version), play_node_name(p, read->op->node),
 			say_time(p, read->op->return_ns), crash),
-		.hint = earlier->is_write ? c->s->read_your_writes_hint : c->s->monotonic_reads_hint, .evidence = { kill });
+		.hint = earlier->is_write ? c->s->read_your_writes_hint : c->s->monotonic_reads_hint, .evidence = { kill },
+		.property = earlier->is_write ? "read-your-writes" : "monotonic reads",
+		.subject = SUBJECT("key", subject_name(p, read->key), 0),
+		.claims = { CLAIM(earlier->op->return_seq,
+				play_text(p, "%s %s", earlier->is_write ? "stored" : "returned", say_value(p, earlier->version))),
+			CLAIM_WRONG(read->op->return_seq, play_text(p, "returned the older %s", say_value(p, read->version))) });
 }
 
 /* Walks back through the session. If it saw the read's version, then another, and now the first again, the session has

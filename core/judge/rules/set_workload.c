@@ -2,6 +2,8 @@
 #include "set_workload.h"
 
 #include "canon.h"
+#include "claims.h"
+#include "field.h"
 
 const struct call g_set_calls[] = {
 	{ "add {element:int}", "add_ok {}", "adds an element to the set", NULL },
@@ -46,8 +48,7 @@ static struct set_add take_add(const struct op *op, const struct replicas *field
 /* The document is freed at once, because a run has thousands of long reads. */
 static struct set_read take_read(struct arena *a, const struct op *op, const struct replicas *fields)
 {
-	struct err e;
-	json_t *reply = json_read(op->answer, &e);
+	json_t *reply = field_document(op->answer);
 	const json_t *list = json_get(reply, fields->list);
 	int64_t *values = arena_alloc(a, (json_array_size(list) + 1) * sizeof *values);
 	size_t n = 0;
@@ -66,7 +67,10 @@ static _Noreturn void fail_lost(struct play *p, const struct set_report *r, cons
 		.seen = play_text(p, "%zu of %zu elements are lost. For example, %lld was sent to %s at %s, and %s did not "
 			"have it at %s", r->lost, r->n, (long long)v->value, play_node_name(p, add->node),
 			say_time(p, add->call_ns), play_node_name(p, read->node), say_time(p, read->return_ns)),
-		.hint = "how does an element reach the other nodes" IF_LOSS(", and what happens if that message is lost") "?");
+		.hint = "how does an element reach the other nodes" IF_LOSS(", and what happens if that message is lost") "?",
+		.property = "eventual consistency",
+		.subject = SUBJECT("element", play_text(p, "%lld", (long long)v->value), add->call_seq),
+		.claims = { CLAIM(add->call_seq, "was given it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
 static void measure_latency(struct play *p, const struct set_report *r)

@@ -3,6 +3,7 @@
 
 #include <stdlib.h>
 
+#include "claims.h"
 #include "compare.h"
 #include "query.h"
 #include "scene.h"
@@ -106,7 +107,10 @@ static _Noreturn void fail_missing(struct play *p, const struct shares *s, const
 			write ? play_text(p, ", after %s was acknowledged", play_quote(p, write->request)) : ""),
 		.hint = "trace this key. Which node stored it last, and did its transfer to the new owner complete?"
 			IF_CRASH(" Was it saved no later than the record of that transfer?"),
-		.nodes = lanes_all_nodes(play_lanes(p)));
+		.nodes = lanes_all_nodes(play_lanes(p)),
+		.property = "no lost keys", .subject = SUBJECT("key", first, write ? write->call_seq : 0),
+		.claims = { CLAIM(write ? write->return_seq : 0, "acknowledged it"),
+			CLAIM_LACKS(s->list[write ? write->node : 0]->return_seq, "lacks it, like all nodes") });
 }
 
 static _Noreturn void fail_twice(struct play *p, const struct shares *s, const struct share *a, const struct share *b)
@@ -119,7 +123,10 @@ static _Noreturn void fail_twice(struct play *p, const struct shares *s, const s
 		.expected = "no key is listed twice",
 		.seen = play_text(p, "there are %zu extra copies; for example, %s is on both %s and %s",
 			twice, a->key, play_node_name(p, a->node), play_node_name(p, b->node)),
-		.hint = "which of the two nodes owns this key? Check why the other one stored it or never deleted it");
+		.hint = "which of the two nodes owns this key? Check why the other one stored it or never deleted it",
+		.property = "single ownership", .subject = SUBJECT("key", a->key, 0),
+		.claims = { CLAIM(s->list[a->node]->return_seq, "stores it"),
+			CLAIM_WRONG(s->list[b->node]->return_seq, "stores it too") });
 }
 
 static _Noreturn void fail_outsider(struct play *p, const struct shares *s, const struct share *a)
@@ -127,7 +134,9 @@ static _Noreturn void fail_outsider(struct play *p, const struct shares *s, cons
 	FAIL_OPS(p, OPS(s->list[a->node]), .rule = "membership: only members store keys",
 		.expected = play_text(p, "no keys on %s, which is not a member", play_node_name(p, a->node)),
 		.seen = play_text(p, "%s stores %zu keys, including %s", play_node_name(p, a->node), s->kept[a->node], a->key),
-		.hint = "does every node have the current member list? Check how you handle `spare` and `leave`");
+		.hint = "does every node have the current member list? Check how you handle `spare` and `leave`",
+		.property = "membership", .subject = SUBJECT("key", a->key, 0),
+		.claims = { CLAIM_WRONG(s->list[a->node]->return_seq, "stores it as no member") });
 }
 
 static _Noreturn void fail_stranger(struct play *p, const struct shares *s, const struct share *a)
@@ -136,7 +145,9 @@ static _Noreturn void fail_stranger(struct play *p, const struct shares *s, cons
 		.expected = "only keys from valid put requests",
 		.seen = play_text(p, "%s lists %s, which no client wrote", play_node_name(p, a->node), a->key),
 		.hint = play_text(p, "can internal data%s end up in this node's key list?",
-			suspect_malformed(p, ANY_LANE, 1, s->list[a->node]->return_seq) ? " or a malformed request" : ""));
+			suspect_malformed(p, ANY_LANE, 1, s->list[a->node]->return_seq) ? " or a malformed request" : ""),
+		.property = "integrity", .subject = SUBJECT("key", a->key, 0),
+		.claims = { CLAIM_WRONG(s->list[a->node]->return_seq, "lists it unwritten") });
 }
 
 void need_shares(struct play *p, const struct shares *s, const char *const *keys, size_t n, lane_set members)
@@ -171,6 +182,23 @@ static const char *say_shares(struct play *p, const struct shares *s, lane_set m
 	return shown > 8 ? play_text(p, "%s, ...", text) : text;
 }
 
+static _Noreturn void fail_balance(struct play *p, const struct shares *s, lane_set members, int largest, double ratio,
+	double most)
+{
+	struct finding f = { .rule = "load balance: keys are spread evenly across the nodes", .kind = FINDING_COST,
+		.expected = play_text(p, "no node has more than %.4g times the mean of %.0f keys", most,
+			(double)s->n / (double)lane_set_count(members)),
+		.seen = play_text(p, "the fullest node has %.2f times the mean: %s", ratio, say_shares(p, s, members)),
+		.hint = "what determines each node's share of the keys? Check the hash function, the virtual nodes or the range "
+			"splits",
+		.property = "load balance", .subject = SUBJECT("load of", play_node_name(p, largest), 0) };
+	for (int i = 0; i < play_nodes(p); i++)
+		if (members & lane_bit(i))
+			finding_add_claim(&f, (struct finding_claim){ .seq = s->list[i]->return_seq, .is_wrong = i == largest,
+				.says = play_text(p, "has %zu keys", s->kept[i]) });
+	play_fail_ops(p, OPS(s->list[largest]), f);
+}
+
 void need_balance(struct play *p, const struct shares *s, lane_set members, double most)
 {
 	int largest = lane_first(members);
@@ -180,13 +208,7 @@ void need_balance(struct play *p, const struct shares *s, lane_set members, doub
 	double ratio = s->n ? (double)s->kept[largest] * (double)lane_set_count(members) / (double)s->n : 1;
 	play_measure(p, "largest share as a multiple of the mean", ratio, "", most > 0 ? play_text(p, "<= %.4g", most) : NULL);
 	if (most > 0 && ratio > most)
-		FAIL_OPS(p, OPS(s->list[largest]), .rule = "load balance: keys are spread evenly across the nodes",
-			.kind = FINDING_COST,
-			.expected = play_text(p, "no node has more than %.4g times the mean of %.0f keys", most,
-				(double)s->n / (double)lane_set_count(members)),
-			.seen = play_text(p, "the fullest node has %.2f times the mean: %s", ratio, say_shares(p, s, members)),
-			.hint = "what determines each node's share of the keys? Check the hash function, the virtual nodes or the range "
-				"splits");
+		fail_balance(p, s, members, largest, ratio, most);
 }
 
 /* --- how much has moved --- */
@@ -212,13 +234,17 @@ void need_few_moves(struct play *p, const struct shares *before, const struct sh
 		play_text(p, ", and %zu keys moved needlessly between nodes that neither joined nor left. For example, %s moved "
 		"from %s to %s", idle, odd->key, play_node_name(p, odd->node),
 		play_node_name(p, shares_keeper(after, odd->key))) : "";
-	FAIL_OPS(p, OPS(before->list[0], after->list[0]), .rule = "minimal rebalancing: a membership change moves few keys",
+	int from = odd ? odd->node : 0, to = odd ? shares_keeper(after, odd->key) : 0;
+	FAIL_OPS(p, OPS(before->list[from], after->list[to]), .rule = "minimal rebalancing: a membership change moves few keys",
 		.kind = FINDING_COST,
 		.expected = play_text(p, "at most %.1f %% of the keys move", most),
 		.seen = play_text(p, "%.1f %% moved%s", percent, detail),
 		.hint = "compute the owner of one key before and after the change. Does it depend on the number of nodes, or on "
 			"their positions in a list?",
-		.nodes = lanes_all_nodes(play_lanes(p)));
+		.nodes = lanes_all_nodes(play_lanes(p)),
+		.property = "minimal rebalancing", .subject = SUBJECT(odd ? "key" : NULL, odd ? odd->key : NULL, 0),
+		.claims = { CLAIM(odd ? before->list[from]->return_seq : 0, "stored it"),
+			CLAIM_WRONG(odd ? after->list[to]->return_seq : 0, "took it over needlessly") });
 }
 
 /* --- a list is a claim --- */
@@ -235,7 +261,10 @@ static void need_own(struct play *p, const struct shares *s, const struct share 
 	FAIL_OPS(p, OPS(s->list[a->node], op), .rule = "ownership: a node serves its own keys without contacting other nodes",
 		.expected = play_text(p, "%s lists %s, so it can return the value while isolated",
 			play_node_name(p, a->node), a->key),
-		.seen = say_answer(p, op), .hint = "does this node store the value locally, or fetch it from somewhere else?");
+		.seen = say_answer(p, op), .hint = "does this node store the value locally, or fetch it from somewhere else?",
+		.property = "local ownership", .subject = SUBJECT("key", a->key, 0),
+		.claims = { CLAIM(s->list[a->node]->return_seq, "lists it"),
+			CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "cannot serve it alone") });
 }
 
 static void need_foreign(struct play *p, const struct shares *s, const struct share *a, const struct op *op)
@@ -245,7 +274,10 @@ static void need_foreign(struct play *p, const struct shares *s, const struct sh
 	FAIL_OPS(p, OPS(s->list[a->node], op), .rule = "single ownership: only the owner of a key serves its value",
 		.expected = play_text(p, "%s owns %s, so %s cannot return the value while isolated", play_node_name(p, a->node),
 			a->key, play_node_name(p, op->node)),
-		.seen = say_answer(p, op), .hint = "does this node cache or keep copies of values that it does not own?");
+		.seen = say_answer(p, op), .hint = "does this node cache or keep copies of values that it does not own?",
+		.property = "only the owner serves", .subject = SUBJECT("key", a->key, 0),
+		.claims = { CLAIM(s->list[a->node]->return_seq, "owns it"),
+			CLAIM_WRONG(op->return_seq, "served it while isolated") });
 }
 
 void need_proof(struct play *p, const struct shares *s, const char *(*ask)(struct play *, const char *key))

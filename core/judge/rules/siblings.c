@@ -5,6 +5,7 @@
  * can have brought word of it: only then may the other go. Between the two lies what nobody sees from outside. */
 #include "canon.h"
 #include "carried.h"
+#include "claims.h"
 #include "ints.h"
 #include "kit.h"
 #include "suspects.h"
@@ -41,16 +42,8 @@ static uint64_t acknowledgement(struct play *p, const struct op *write)
 	if (write->status == OP_OK)
 		return write->return_seq;
 	const struct trace *t = play_trace(p);
-	const struct event *call = trace_at(t, write->call_seq);
-	int64_t id;
-	if (!slice_int(json_member(call->text, "msg_id"), &id))
-		return 0;
-	for (uint64_t seq = call->seq + 1; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
-		if (e->kind == EVENT_REPLY && e->src == call->dst && e->dst == call->src && e->arg == id)
-			return slice_is(trace_type_name(t, e->type), "error") ? 0 : seq;
-	}
-	return 0;
+	const struct event *reply = trace_reply(t, trace_at(t, write->call_seq));
+	return reply && !slice_is(trace_type_name(t, reply->type), "error") ? reply->seq : 0;
 }
 
 static struct siblings take_all(struct play *p, const struct replicas *words)
@@ -91,6 +84,12 @@ static const struct op *written(const struct siblings *v, int64_t value)
 	return NULL;
 }
 
+static struct finding_subject subject_of(struct play *p, const struct siblings *v, const struct op *write)
+{
+	return (struct finding_subject)SUBJECT("value", play_text(p, "%lld", (long long)value_of(v, write)),
+		write->call_seq);
+}
+
 /* "n2 was given 105 at 0.120 s" */
 static const char *say_write(struct play *p, const struct siblings *v, const struct op *write)
 {
@@ -118,13 +117,17 @@ static void need_written(struct play *p, const struct siblings *v, size_t read)
 			FAIL_OPS(p, OPS(op), .rule = "integrity: a replica returns only values that clients wrote",
 				.expected = "only values from earlier write requests",
 				.seen = play_text(p, "%s, but no client had written %lld", say_read(p, v, read), (long long)value),
-				.hint = hint_for_invented(p, "where the replica stores a value", op));
+				.hint = hint_for_invented(p, "where the replica stores a value", op),
+				.property = "integrity", .subject = SUBJECT("value", play_text(p, "%lld", (long long)value), 0),
+				.claims = { CLAIM_WRONG(op->return_seq, "returned it unwritten") });
 		need_way(p, write->call_seq, op->return_seq, play_text(p, "the value %lld", (long long)value));
 		for (int k = 0; k < i; k++)
 			if (v->shown[read][k] == value)
 				FAIL_OPS(p, OPS(write, op), .rule = "no duplication: a replica returns each value once",
 					.expected = play_text(p, "%lld appears once", (long long)value), .seen = say_read(p, v, read),
-					.hint = "the same write can arrive many times. What does the replica do when two version vectors are equal?");
+					.hint = "the same write can arrive many times. What does the replica do when two version vectors are equal?",
+					.property = "no duplication", .subject = subject_of(p, v, write),
+					.claims = { CLAIM(write->call_seq, "was given it"), CLAIM_WRONG(op->return_seq, "returned it twice") });
 	}
 }
 
@@ -161,7 +164,11 @@ static void need_replaced(struct play *p, const struct siblings *v, size_t read,
 			.expected = play_text(p, "%lld replaces %lld", (long long)value_of(v, write), (long long)value_of(v, old)),
 			.seen = play_text(p, "%s; then %s; then %s", seen, say_write(p, v, write), say_read(p, v, read)),
 			.hint = "compare the version vectors of the two writes. Does the later one dominate, and does the replica discard "
-				"the earlier one?");
+				"the earlier one?",
+			.property = "a write supersedes", .subject = subject_of(p, v, old),
+			.claims = { CLAIM(proof->return_seq, "had it"),
+				CLAIM(write->call_seq, play_text(p, "replaced it by %lld", (long long)value_of(v, write))),
+				CLAIM_WRONG(op->return_seq, "still returns it") });
 	}
 }
 
@@ -234,7 +241,11 @@ static void need_arrived(struct play *p, const struct siblings *v, size_t read, 
 			say_write(p, v, write), to, play_node_name(p, drop->src), say_time(p, drop->t_ns), say_read(p, v, read)),
 		.hint = hint_diagnosis(p, drop->seq, 0, "this write never arrived. Is it retransmitted after a loss, until the "
 			"receiver has this very version? An acknowledgement of an older version can arrive late"),
-		.evidence = { drop->seq });
+		.evidence = { drop->seq },
+		.property = "convergence", .subject = subject_of(p, v, write),
+		.claims = { CLAIM(write->return_seq, "acknowledged it"),
+			CLAIM(drop->seq, "sent it, but it was lost"),
+			CLAIM_LACKS(op->return_seq, "lacks it") });
 }
 
 static void need_kept(struct play *p, const struct siblings *v, size_t read)
@@ -257,7 +268,11 @@ static void need_kept(struct play *p, const struct siblings *v, size_t read)
 			.hint = other ? "compare the version vectors of these two writes. Does your node detect concurrent writes and keep "
 				"both? Did both reach this replica?" :
 				hint_for_stopped(p, old, op),
-			.kind = came ? FINDING_SAFETY : FINDING_LIVENESS };
+			.kind = came ? FINDING_SAFETY : FINDING_LIVENESS,
+			.property = came ? "no lost updates" : "convergence", .subject = subject_of(p, v, old),
+			.claims = { CLAIM(old->return_seq, "acknowledged it"),
+				CLAIM(other ? other->call_seq : 0, "got a concurrent write"),
+				CLAIM_LACKS(op->return_seq, "lacks it") } };
 		if (other)
 			play_fail_ops(p, OPS(old, other, op), f);
 		play_fail_ops(p, OPS(old, op), f);
@@ -272,7 +287,10 @@ static void need_same(struct play *p, const struct siblings *v, size_t a, size_t
 				.rule = "convergence: all replicas eventually return the same values", .kind = FINDING_LIVENESS,
 				.expected = play_text(p, "%s, as on %s", play_quote(p, json_member(v->read[a]->answer, v->words->list)),
 					play_node_name(p, v->read[a]->node)), .seen = say_read(p, v, b),
-				.hint = "did both replicas receive the same writes? If so, compare the version vectors stored on both");
+				.hint = "did both replicas receive the same writes? If so, compare the version vectors stored on both",
+				.property = "convergence", .subject = subject_of(p, v, written(v, v->shown[a][i])),
+				.claims = { CLAIM(v->read[a]->return_seq, "returns it"),
+					CLAIM_LACKS(v->read[b]->return_seq, "lacks it") });
 }
 
 void need_siblings(struct play *p, const struct replicas *words)

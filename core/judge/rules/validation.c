@@ -2,6 +2,7 @@
 #include "validation.h"
 
 #include "calls.h"
+#include "claims.h"
 #include "proto.h"
 
 void need_rejected(struct play *p, int node, const char *const *requests)
@@ -14,7 +15,9 @@ void need_rejected(struct play *p, int node, const char *const *requests)
 			FAIL_OPS(p, OPS(op), .rule = "input validation: a malformed request is rejected",
 				.expected = play_text(p, "error %d in reply to %s", ERROR_MALFORMED, *requests),
 				.seen = say_answer(p, op),
-				.hint = play_text(p, "does your %s handler check each field first, and reply with the error?", op->f));
+				.hint = play_text(p, "does your %s handler check each field first, and reply with the error?", op->f),
+				.property = "input validation", .subject = SUBJECT("request", op->f, op->call_seq),
+				.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "did not reject it") });
 	}
 }
 
@@ -37,5 +40,6 @@ void need_accepted(struct play *p, const struct op *op)
 				play_quote(p, op->request)),
 			.seen = say_answer(p, op),
 			.hint = play_text(p, "which check in your %s handler rejects this request? Error %d must not report a "
-				"timeout or any other failure", op->f, ERROR_MALFORMED));
+				"timeout or any other failure", op->f, ERROR_MALFORMED),
+			.property = "availability");
 }

@@ -3,6 +3,8 @@
 
 #include <stdlib.h>
 
+#include "canon.h"
+#include "claims.h"
 #include "suspects.h"
 
 struct shown {
@@ -100,6 +102,10 @@ static const struct op *missing(struct story *s, const struct op *read, const st
 
 /* --- words --- */
 
+#define PROPERTY_EVENTUAL "eventual consistency"
+#define PROPERTY_OWN_WRITES "read-your-writes"
+#define PROPERTY_INTERSECTION "quorum intersection"
+
 #define HINT_MISSED "if this replica missed the write, should hinted handoff, read repair or anti-entropy have " \
 	"delivered it? If it received the write, what did its merge keep?"
 
@@ -108,6 +114,20 @@ static const char *promise(const struct story *s, const struct op *read)
 	return read->final ? "eventual consistency: every write reaches every replica" : s->promised == SEES_OWN ?
 		"read-your-writes: a client sees its own writes" :
 		"quorum intersection: a read reflects every write acknowledged before it";
+}
+
+static const char *promised_property(const struct story *s, const struct op *read)
+{
+	if (read->final)
+		return PROPERTY_EVENTUAL;
+	return s->promised == SEES_OWN ? PROPERTY_OWN_WRITES : PROPERTY_INTERSECTION;
+}
+
+static struct finding_subject value_subject(struct story *s, const struct op *read, int64_t value)
+{
+	const struct op *write = writer_of(s, read, value);
+	return (struct finding_subject)SUBJECT("value", play_text(s->p, "%lld", (long long)value),
+		write ? write->call_seq : 0);
 }
 
 static const char *say_write(struct story *s, const struct op *write)
@@ -194,10 +214,18 @@ static _Noreturn void fail_missing(struct story *s, const struct op *read, const
 			.expected = play_text(p, "%s is still present, because the client that wrote %lld had not read it",
 				say_write(s, write), (long long)other->value),
 			.seen = play_text(p, "%s%s", say_answer(p, read), crash),
-			.hint = hint_for_lost_sibling(s, read, kill != 0));
+			.hint = hint_for_lost_sibling(s, read, kill != 0),
+			.property = "no lost updates", .subject = value_subject(s, read, write->value),
+			.claims = { CLAIM(write->return_seq, "acknowledged it"),
+				CLAIM(other->call_seq, "got a concurrent write"),
+				CLAIM_LACKS(read->return_seq, "lacks it") });
 	FAIL_OPS(p, OPS(write, read), .rule = promise(s, read), .evidence = { kill }, .expected = say_write(s, write),
 		.seen = play_text(p, "%s%s", say_answer(p, read), crash),
-		.hint = hint_for_missing(s, read, write), .kind = read->final ? FINDING_LIVENESS : FINDING_SAFETY);
+		.hint = hint_for_missing(s, read, write), .kind = read->final ? FINDING_LIVENESS : FINDING_SAFETY,
+		.property = promised_property(s, read), .subject = value_subject(s, read, write->value),
+		.claims = { CLAIM(write->return_seq, "acknowledged it"),
+			CLAIM(kill, "crashed"),
+			CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
 static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t value, const struct op *by)
@@ -205,7 +233,10 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 	bool removed = strcmp(by->f, s->v->put) != 0;
 	if (read->final && !was_known(s->p, by->call_seq, read->return_seq, PAST_POSSIBLE))
 		FAIL_OPS(s->p, OPS(by, read), .rule = promise(s, read), .expected = say_write(s, by), .seen = say_answer(s->p, read),
-			.hint = HINT_MISSED, .kind = FINDING_LIVENESS);
+			.hint = HINT_MISSED, .kind = FINDING_LIVENESS,
+			.property = promised_property(s, read), .subject = value_subject(s, read, value),
+			.claims = { CLAIM(by->return_seq, removed ? "deleted it" : "overwrote it"),
+				CLAIM_WRONG(read->return_seq, "still returns it") });
 	FAIL_OPS(s->p, OPS(writer_of(s, read, value), by->before, by, read),
 		.rule = removed ? "no resurrection: a deleted value does not reappear" :
 			"Overwriting: a put replaces the values that its context covers", .kind = FINDING_SAFETY,
@@ -218,7 +249,11 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 			"the writer had read the old value. Does its context cover that value? Do both put and merge discard the "
 			"versions that it covers?",
 			suspect_informed_crash(s->p, by->call_seq, read->return_seq) ? " A node has crashed since. Does it save every "
-			"change before it acknowledges it, even one that changes only the version vector?" : ""));
+			"change before it acknowledges it, even one that changes only the version vector?" : ""),
+		.property = removed ? "no resurrection" : "overwriting", .subject = value_subject(s, read, value),
+		.claims = { CLAIM(by->before->return_seq, "returned it"),
+			CLAIM(by->return_seq, removed ? "deleted it" : "overwrote it"),
+			CLAIM_WRONG(read->return_seq, "still returns it") });
 }
 
 /* A definite error is a promise: nobody will ever see that value. */
@@ -231,7 +266,10 @@ static _Noreturn void fail_refused(struct story *s, const struct op *write, cons
 			(long long)write->value, node, write->f, write->code),
 		.seen = say_answer(p, read),
 		.hint = play_text(p, "can %s be sure that no replica stored this value? If not, use error 13, which means that the "
-			"outcome is unknown", node));
+			"outcome is unknown", node),
+		.property = "definite failure", .subject = value_subject(s, read, write->value),
+		.claims = { CLAIM_WRONG(write->return_seq, "rejected the write"),
+			CLAIM(read->return_seq, "returned it") });
 }
 
 static void need_known(struct story *s, const struct op *read, const struct shown *shown)
@@ -243,7 +281,9 @@ static void need_known(struct story *s, const struct op *read, const struct show
 			FAIL_OPS(p, OPS(read), .rule = "integrity: a read returns only values that clients wrote",
 				.expected = "only values that were written to this key",
 				.seen = say_answer(p, read), .hint = play_text(p, "could this value come from another key%s?",
-					suspect_malformed(p, ANY_LANE, 1, read->return_seq) ? ", or from a malformed request" : ""));
+					suspect_malformed(p, ANY_LANE, 1, read->return_seq) ? ", or from a malformed request" : ""),
+				.property = "integrity", .subject = value_subject(s, read, shown->value[i]),
+				.claims = { CLAIM_WRONG(read->return_seq, "returned it unwritten") });
 		if (write->status == OP_FAILED)
 			fail_refused(s, write, read);
 		for (size_t k = 0; k < i; k++)
@@ -251,7 +291,10 @@ static void need_known(struct story *s, const struct op *read, const struct show
 				FAIL_OPS(p, OPS(write, read), .rule = "no duplication: a read returns each value once",
 					.expected = say_write(s, write),
 					.seen = say_answer(p, read),
-					.hint = "a write can arrive over two paths. How does your merge recognize identical versions?");
+					.hint = "a write can arrive over two paths. How does your merge recognize identical versions?",
+					.property = "no duplication", .subject = value_subject(s, read, write->value),
+					.claims = { CLAIM(write->call_seq, "was given it"),
+						CLAIM_WRONG(read->return_seq, "returned it twice") });
 		need_way(p, write->call_seq, read->return_seq, play_text(p, "the value %lld", (long long)shown->value[i]));
 	}
 }
@@ -332,6 +375,11 @@ static const struct op *differs(const struct story *s, const struct op *a)
 	return NULL;
 }
 
+static const char *say_values(struct play *p, const struct versions *v, const struct op *read)
+{
+	return play_text(p, "has %s", play_quote(p, json_member(read->answer, v->list)));
+}
+
 void need_equal(struct play *p, const struct versions *v)
 {
 	struct story *s = story_of(p, v, SEES_IN_THE_END);
@@ -344,7 +392,10 @@ void need_equal(struct play *p, const struct versions *v)
 				.kind = FINDING_LIVENESS, .expected = "the same values on every replica",
 				.seen = play_text(p, "%s; %s", say_answer(p, a), say_answer(p, b)),
 				.hint = "how do two replicas discover a difference in a key that no client reads or writes? That takes "
-					"hinted handoff or anti-entropy, which must continue after a lost message");
+					"hinted handoff or anti-entropy, which must continue after a lost message",
+				.property = "convergence", .subject = SUBJECT("key", subject_name(p, json_member(a->request, "key")), 0),
+				.claims = { CLAIM(a->return_seq, say_values(p, v, a)),
+					CLAIM_WRONG(b->return_seq, say_values(p, v, b)) });
 	}
 	play_measure(p, "replicas of keys compared", (double)n, "", NULL);
 }

@@ -1,6 +1,7 @@
 #include "transitions.h"
 
 #include "canon.h"
+#include "field.h"
 
 enum {
 	TYPE_SLOTS = 64,
@@ -28,7 +29,7 @@ struct transitions *transitions_new(struct play *p)
 
 static bool has_changed(struct slice *known, struct slice reported)
 {
-	bool changed = known->n && reported.n && !slice_eq(*known, reported);
+	bool changed = known->n && reported.n && !json_same(*known, reported);
 	if (reported.n)
 		*known = reported;
 	return changed;
@@ -36,8 +37,8 @@ static bool has_changed(struct slice *known, struct slice reported)
 
 static enum transition see_report(struct node_activity *n, struct slice body)
 {
-	bool new_role = has_changed(&n->role, json_member(body, "role"));
-	bool new_term = has_changed(&n->term, json_member(body, "term"));
+	bool new_role = has_changed(&n->role, field_value(body, "role"));
+	bool new_term = has_changed(&n->term, field_value(body, "term"));
 	return new_role || new_term ? TRANSITION_ROLE : TRANSITION_NONE;
 }
 

@@ -1,6 +1,13 @@
 #include "claims.h"
 
+#include "field.h"
 #include "play.h"
+
+const char *subject_name(struct play *p, struct slice value)
+{
+	struct slice text;
+	return play_quote(p, json_text_string(&p->arena, value, &text) && text.n ? text : value);
+}
 
 void finding_add_claim(struct finding *f, struct finding_claim claim)
 {
@@ -45,10 +52,22 @@ static int rule_of_property(struct play *p, const char *property)
 	return number;
 }
 
-/* A lost message has no lane, so its sender stands for it. */
-static int claimant(const struct event *e)
+/* A client's request belongs to the node that it was sent to, and a lost message to its sender. */
+static int claimant(const struct play *p, const struct event *e)
 {
+	if (e->msg && lane_is_client(&p->lanes, e->src))
+		return e->dst;
 	return event_lane(e) >= 0 ? event_lane(e) : e->src;
+}
+
+/* The protocol demands these of every node, so a lesson need not repeat them. */
+static bool is_in_protocol(const char *property)
+{
+	static const char *const properties[] = { "availability", "reply format", "no shared state" };
+	for (size_t i = 0; property && i < ARRAY_LEN(properties); i++)
+		if (strcmp(property, properties[i]) == 0)
+			return true;
+	return false;
 }
 
 static void insert_in_order(struct finding_data *data, struct finding_claim claim)
@@ -63,13 +82,15 @@ struct finding_data finding_resolve(struct play *p, const struct finding *f)
 {
 	struct finding_data data = { .property = f->property, .subject = f->subject,
 		.lesson_rule = f->lesson_rule ? f->lesson_rule : rule_of_property(p, f->property) };
+	if (!data.lesson_rule && is_in_protocol(data.property))
+		data.property = PROPERTY_PROTOCOL;
 	data.subject.name = play_text(p, "%s", f->subject.name ? f->subject.name : "");
 	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++) {
 		struct finding_claim claim = f->claims[i];
 		if (!claim.says || claim.seq > trace_count(p->trace))
 			continue;
 		if (claim.seq)
-			claim.node = claimant(trace_at(p->trace, claim.seq));
+			claim.node = claimant(p, trace_at(p->trace, claim.seq));
 		claim.says = play_text(p, "%s", claim.says);
 		if (claim.node >= 0)
 			insert_in_order(&data, claim);

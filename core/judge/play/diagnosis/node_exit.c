@@ -2,6 +2,7 @@
 
 #include <signal.h>
 
+#include "claims.h"
 #include "kit.h"
 #include "sdk_version.h"
 #include "shorten.h"
@@ -49,7 +50,9 @@ struct finding hang_finding(struct play *p, const struct event *exit)
 			(int)(p->cluster.step_limit_ns / NS_PER_S)),
 		.seen = play_text(p, "%s" EXIT_STUCK ": its handler for %s did not return", play_node_name(p, exit->src),
 			handler_name(p, input)),
-		.evidence = { exit->seq } };
+		.evidence = { exit->seq },
+		.property = PROPERTY_PROTOCOL, .subject = SUBJECT("node", play_node_name(p, exit->src), 0),
+		.claims = { CLAIM_WRONG(exit->seq, "is stuck in a handler") } };
 }
 
 const char *image_library_hint(const struct play *p)

@@ -1,6 +1,7 @@
 /* nemesis.c - the verbs of a judge that hurt: faults by hand, named partitions, and seeded schedules. */
 #include <stdlib.h>
 
+#include "claims.h"
 #include "crash_point.h"
 #include "fault_support.h"
 #include "machine_faults.h"
@@ -230,7 +231,9 @@ void play_ready(struct play *p)
 		.seen = play_text(p, sockets ? "%s does not accept connections" : "%s did not answer init", play_node_name(p, node)),
 		.hint = sockets ? "listen on the address in the environment variable DLAB_LISTEN (host:port)" :
 			"write the reply as one line on stdout and flush it: most languages buffer output when stdout is not a terminal",
-		.nodes = lane_bit(node));
+		.nodes = lane_bit(node),
+		.property = PROPERTY_PROTOCOL, .subject = SUBJECT("node", play_node_name(p, node), 0),
+		.claims = { CLAIM_NEVER(node, "did not start") });
 }
 
 void play_start(struct play *p, int node)
