@@ -180,7 +180,7 @@ static int column_of(struct board *b, const struct lanes *lanes, struct slice wh
 			return i;
 		first = i;
 	}
-	new.numbered = slice_int(name, &new.number);
+	new.numbered = slice_int(name, &new.number) && !memchr(name.s, 'e', name.n); /* 12e4 may be a hash */
 	if (lane_is_node(lanes, lane)) {
 		new.numbered = true;
 		new.number = lane;

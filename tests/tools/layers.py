@@ -52,7 +52,7 @@ def rooms_of_headers():
 
 
 def labs_may(name, room):
-    return room in ("base", "trace") or ((room or "").startswith("judge/") and name not in INSIDE_THE_JUDGE)
+    return room in ("base", "trace", "trace/store") or ((room or "").startswith("judge/") and name not in INSIDE_THE_JUDGE)
 
 
 def tui_may(name, room):
