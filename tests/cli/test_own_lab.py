@@ -164,6 +164,9 @@ class Graders(LabCase):
         ({"check": fails(rule="")}, '"rule"'),
         ({"check": fails(kind="bad")}, '"kind"'),
         ({"check": fails(operations=[99])}, "not in the history"),
+        ({"check": fails(lesson_rule="one")}, '"lesson_rule"'),
+        ({"check": fails(subject={"kind": "key"})}, '"name"'),
+        ({"check": fails(claims=[{"operation": 0}])}, '"says"'),
         ({"check": fails(seen="PID").replace("PID", "'$$'")}, "replied differently to `check`"),
     ]
 
@@ -214,6 +217,20 @@ class Graders(LabCase):
         self.assertIn("ZeroDivisionError", self.error())
         self.python("def check(self, history): return False")
         self.assertIn("raise Violation", self.error())
+
+    def test_a_violation_has_a_rule_a_subject_and_claims(self):
+        self.python("def check(self, history): raise Violation('r', 'e', 's', lesson_rule=2, subject=('id', 1), "
+                    "claims=[Claim(history[1], 'issued it again', wrong=True), Claim(history[0], 'issued it')])")
+        finding = self.runs("mine", node=IDS, status=1)[0]["explanation"]["finding"]
+        self.assertEqual((finding["lesson_rule"], finding["subject"]["name"]), (2, "1"))
+        self.assertEqual([(one["node"], one["says"], one["wrong"]) for one in finding["claims"]],
+                         [("n1", "issued it", False), ("n1", "issued it again", True)])
+
+    def test_a_part_names_the_rule_of_its_checker(self):
+        self.write("labs/mine/lab.txt", HEAD + "part: one\nworkload: unique-ids\nrule: 3\n" + TEST)
+        self.assertEqual(self.runs("mine", node=IDS, status=1)[0]["explanation"]["finding"]["lesson_rule"], 3)
+        finding = self.runs("mine", node=["true"], status=1)[0]["explanation"]["finding"]
+        self.assertEqual((finding.get("lesson_rule"), finding["property"]), (None, "protocol"))
 
     def test_state_between_runs_is_not_blamed_on_the_node(self):
         self.python("def check(self, history):\n        seen.append(1)\n"

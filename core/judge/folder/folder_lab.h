@@ -5,7 +5,7 @@
 #include "lab.h"
 
 enum { FOLDER_CALLS_MAX = 32, FOLDER_PARTS_MAX = 16, FOLDER_TESTS_MAX = 64, FOLDER_INCLUDES_MAX = 64 };
-enum { FOLDER_SERVER_LINES_MAX = 16 };
+enum { FOLDER_SERVER_LINES_MAX = 16, FOLDER_RULE_MAX = 9999 };
 
 struct lab_section;
 struct named_workload;
@@ -31,7 +31,8 @@ struct folder_lab {
 	struct call calls[FOLDER_CALLS_MAX + 1];
 	struct folder_part parts[FOLDER_PARTS_MAX];
 	struct test tests[FOLDER_TESTS_MAX + 1];
-	size_t includes_n, server_words_n, calls_n, parts_n, tests_n;
+	struct property_rule rules[FOLDER_PARTS_MAX + 1];
+	size_t rules_n, includes_n, server_words_n, calls_n, parts_n, tests_n;
 };
 
 /* By way of its requests, because a run may have a copy of the lab with other tests. */

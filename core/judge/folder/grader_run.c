@@ -1,20 +1,18 @@
 #include "grader_run.h"
 
-#include "finding_kind.h"
 #include "folder_lab.h"
+#include "grader_finding.h"
 #include "grader_history.h"
 #include "grader_session.h"
 #include "kit.h"
 #include "play.h"
 #include "query.h"
 #include "request_table.h"
-#include "text.h"
 
 enum {
 	PROTOCOL = 1,
 	FIRST_BATCH = 8, BATCH_MAX = 64, /* requests are drawn ahead, because a round trip costs more than a request */
 	FOLLOW_UPS_MAX = 100, PAUSE_MAX_MS = 60000,
-	RULE_COLUMNS = 120, SENTENCE_COLUMNS = 1000,
 };
 
 struct drawn {
@@ -37,16 +35,6 @@ static const json_t *ask(struct play *p, const char *type, struct buf *message)
 	struct slice line = arena_copy(play_arena(p), buf_as_slice(message));
 	buf_done(message);
 	return grader_session_ask(p, type, line);
-}
-
-static const char *quote(struct play *p, const json_t *value)
-{
-	struct buf b = BUF_EMPTY;
-	if (value)
-		json_print(&b, value);
-	const char *text = value ? play_quote(p, buf_as_slice(&b)) : "nothing";
-	buf_done(&b);
-	return text;
 }
 
 /* 53 bits, which every language reads exactly. */
@@ -92,7 +80,7 @@ static void draw_batch(struct play *p, int client, struct drawn *d)
 	d->batch = json_get(ask(p, "draw", &b), "requests");
 	if (json_array_size(d->batch) != count)
 		grader_session_fail(p, "was asked for a list of %zu requests, but \"requests\" is %s", count,
-			quote(p, d->batch));
+			grader_quote(p, d->batch));
 	d->used = 0;
 	d->total += count;
 }
@@ -107,7 +95,7 @@ void grader_next(struct play *p, struct op *op, struct rng *rng, struct buf *bod
 	const json_t *request = op->before ? d->follow_up : json_array_get(d->batch, d->used++);
 	d->follow_ups = op->before ? d->follow_ups + 1 : 0;
 	if (request_print(body, play_lab(p), request, &e) != 0)
-		grader_session_fail(p, "drew the request %s, but %s", quote(p, request), e.text);
+		grader_session_fail(p, "drew the request %s, but %s", grader_quote(p, request), e.text);
 }
 
 int64_t grader_again(struct play *p, struct op *op, void *arg)
@@ -126,7 +114,7 @@ int64_t grader_again(struct play *p, struct op *op, void *arg)
 	const json_t *reply = ask(p, "follow_up", &b), *pause = json_get(reply, "after_ms");
 	int64_t pause_ms = 0;
 	if (pause && (!json_whole(pause, &pause_ms) || pause_ms < 0 || pause_ms > PAUSE_MAX_MS))
-		grader_session_fail(p, "gave %s as \"after_ms\", which must be an integer from 0 to %d", quote(p, pause),
+		grader_session_fail(p, "gave %s as \"after_ms\", which must be an integer from 0 to %d", grader_quote(p, pause),
 			PAUSE_MAX_MS);
 	d->follow_up = json_get(reply, "request");
 	return d->follow_up && !json_is_null(d->follow_up) ? pause_ms : -1;
@@ -134,59 +122,10 @@ int64_t grader_again(struct play *p, struct op *op, void *arg)
 
 /* --- the verdict --- */
 
-/* The grader may quote a node, so its text is cleaned like a node's. NULL if an optional field is absent. */
-static const char *sentence(struct play *p, const json_t *reply, const char *field, size_t columns, bool required)
-{
-	const json_t *value = json_get(reply, field);
-	if (!required && (!value || json_is_null(value)))
-		return NULL;
-	if (!json_is_string(value) || (required && !json_string_length(value)))
-		grader_session_fail(p, "gave %s as the verdict's \"%s\", which must be a string%s", quote(p, value), field,
-			required ? " that is not empty" : "");
-	struct buf b = BUF_EMPTY;
-	text_add(&b, (struct slice){ json_string_value(value), json_string_length(value) }, columns, false);
-	const char *text = b.n ? play_text(p, "%s", buf_cstr(&b)) : NULL;
-	buf_done(&b);
-	return text;
-}
-
-static enum finding_kind kind_of(struct play *p, const json_t *reply)
-{
-	const char *kind = sentence(p, reply, "kind", RULE_COLUMNS, false);
-	if (kind && strcmp(kind, "safety") != 0 && strcmp(kind, "liveness") != 0)
-		grader_session_fail(p, "gave \"%s\" as the verdict's \"kind\", which must be \"safety\" or \"liveness\"", kind);
-	return !kind ? FINDING_OTHER : strcmp(kind, "safety") == 0 ? FINDING_SAFETY : FINDING_LIVENESS;
-}
-
-static _Noreturn void fail_run(struct play *p, const json_t *reply)
-{
-	const struct history *h = play_history(p);
-	const json_t *ids = json_get(reply, "operations");
-	size_t n = json_array_size(ids);
-	const struct op **ops = (const struct op **)arena_alloc(play_arena(p), (n + 1) * sizeof(struct op *));
-	if (ids && !json_is_array(ids))
-		grader_session_fail(p, "gave %s as the verdict's \"operations\", which must be a list", quote(p, ids));
-	for (size_t i = 0; i < n; i++) {
-		int64_t id;
-		if (!json_whole(json_array_get(ids, i), &id) || (uint64_t)id >= history_count(h) ||
-			!op_counts(history_at(h, (size_t)id)))
-			grader_session_fail(p, "cited the operation %s, which is not in the history",
-				quote(p, json_array_get(ids, i)));
-		ops[i] = history_at(h, (size_t)id);
-	}
-	struct finding f = { .rule = sentence(p, reply, "rule", RULE_COLUMNS, true) };
-	f.expected = sentence(p, reply, "expected", SENTENCE_COLUMNS, true);
-	f.seen = sentence(p, reply, "seen", SENTENCE_COLUMNS, true);
-	f.hint = sentence(p, reply, "hint", SENTENCE_COLUMNS, false);
-	f.kind = kind_of(p, reply);
-	grader_session_audit(p, true);
-	play_fail_ops(p, ops, n, f);
-}
-
 static void take_measures(struct play *p, const json_t *measures)
 {
 	if (measures && !json_is_object(measures))
-		grader_session_fail(p, "gave %s as \"measures\", which must be an object", quote(p, measures));
+		grader_session_fail(p, "gave %s as \"measures\", which must be an object", grader_quote(p, measures));
 	const char *name;
 	json_t *value;
 	json_object_foreach((json_t *)(uintptr_t)measures, name, value) {
@@ -221,9 +160,9 @@ void grader_check(struct play *p)
 	const char *verdict = json_get_string(reply, "verdict", "");
 	take_measures(p, json_get(reply, "measures"));
 	if (strcmp(verdict, "fail") == 0)
-		fail_run(p, reply);
+		grader_fail_run(p, reply);
 	if (strcmp(verdict, "pass") != 0)
 		grader_session_fail(p, "gave %s as its \"verdict\", which must be \"pass\" or \"fail\"",
-			quote(p, json_get(reply, "verdict")));
+			grader_quote(p, json_get(reply, "verdict")));
 	grader_session_audit(p, false);
 }

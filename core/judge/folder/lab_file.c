@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "calls.h"
+#include "claims.h"
 #include "folder_lab.h"
 #include "lab_folder.h"
 #include "lab_test_settings.h"
@@ -228,6 +229,16 @@ static int read_last(struct folder_lab *f, struct folder_part *part, const struc
 	return lab_locate(s, entry, e);
 }
 
+static int read_rule(struct folder_lab *f, const struct part *part, const struct lab_section *s, struct err *e)
+{
+	int64_t number = 0;
+	if (lab_section_number(s, "rule", 1, FOLDER_RULE_MAX, &number, e) != 0)
+		return -1;
+	if (number)
+		f->rules[f->rules_n++] = (struct property_rule)RULE_IN(part->id, (int)number, PROPERTY_ANY);
+	return 0;
+}
+
 static int read_part(struct folder_lab *f, const struct lab_section *s, struct err *e)
 {
 	if (f->parts_n == FOLDER_PARTS_MAX)
@@ -239,7 +250,8 @@ static int read_part(struct folder_lab *f, const struct lab_section *s, struct e
 		if (strcmp(f->parts[i].part.id, part->part.id) == 0)
 			return lab_error(s, s->head, e, "there is already a part %s", part->part.id);
 	if (read_workload(f, part, s, e) != 0 || read_isolation(part, s, e) != 0 || read_last(f, part, s, e) != 0 ||
-		lab_section_duration(s, "settle", SETTLE_MAX_MS, &part->part.settle_ms, e) != 0)
+		lab_section_duration(s, "settle", SETTLE_MAX_MS, &part->part.settle_ms, e) != 0 ||
+		read_rule(f, &part->part, s, e) != 0)
 		return -1;
 	if (!s->next || s->next->kind != SECTION_TEST)
 		return lab_error(s, s->head, e, "the part %s needs a `test:` directly below it", part->part.id);
@@ -296,6 +308,7 @@ struct lab *lab_file_parse(const char *path, struct slice text, struct err *e)
 	arena_init(&f->arena);
 	f->lab.calls = f->calls;
 	f->lab.tests = f->tests;
+	f->lab.rules = f->rules;
 	const struct lab_section *sections = lab_sections_parse(&f->arena, path, text, e);
 	if (sections && read_sections(f, sections, e) == 0)
 		return &f->lab;

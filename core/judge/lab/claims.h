@@ -27,6 +27,9 @@
 /* Only in a part, a test or a phase ("test/phase"). The narrowest row wins. */
 #define RULE_IN(where_, number, name) { .lesson_rule = (number), .property = (name), .where = (where_) }
 
+/* For lab.txt: whatever a part's checker finds, apart from violations of the protocol. */
+#define PROPERTY_ANY "*"
+
 /* A JSON value as the name of a subject: a string without its quotes and escapes, anything else as it is written. */
 const char *subject_name(struct play *, struct slice value);
 
@@ -35,7 +38,8 @@ void finding_add_claim(struct finding *, struct finding_claim);
 
 /* --- for the engine --- */
 
-/* After phases_locate. Completes the finding: the lesson's rule for its property, and its claims in order, each with its node. */
+/* Completes the finding: the lesson's rule for its property, and its claims in order, each with its node. The phase
+ * must be known (phases_locate). */
 struct finding_data finding_resolve(struct play *, const struct finding *);
 
 #endif

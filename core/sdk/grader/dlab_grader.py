@@ -8,7 +8,7 @@ import random
 import sys
 from typing import Any, Iterable, Literal, NamedTuple, NoReturn, Optional
 
-__all__ = ["Body", "Draw", "Fault", "FollowUp", "Grader", "Operation", "Violation", "run"]
+__all__ = ["Body", "Claim", "Draw", "Fault", "FollowUp", "Grader", "Operation", "Violation", "run"]
 
 Body = dict[str, Any]
 PROTOCOL = 1
@@ -69,14 +69,25 @@ class FollowUp(NamedTuple):
     after_ms: int = 0
 
 
+class Claim(NamedTuple):
+    """What an operation shows about the subject, in a few words that follow its node's name."""
+
+    operation: Operation
+    says: str
+    wrong: bool = False  # this claim breaks the rule
+
+
 class Violation(Exception):
     """Raise it in check() to fail the run. `rule` is fixed text, because `dlab shrink` compares it."""
 
     def __init__(self, rule: str, expected: str, seen: str, operations: Iterable[Operation] = (), hint: str = "",
-                 kind: Optional[Literal["safety", "liveness"]] = None) -> None:
+                 kind: Optional[Literal["safety", "liveness"]] = None, lesson_rule: Optional[int] = None,
+                 subject: Optional[tuple[str, object]] = None, claims: Iterable[Claim] = ()) -> None:
         super().__init__(rule)
         self.verdict: Body = {"verdict": "fail", "rule": rule, "expected": expected, "seen": seen, "hint": hint,
-                              "operations": [op.id for op in operations], "kind": kind}
+                              "operations": [op.id for op in operations], "kind": kind, "lesson_rule": lesson_rule,
+                              "subject": subject and {"kind": subject[0], "name": str(subject[1])},
+                              "claims": [{**claim._asdict(), "operation": claim.operation.id} for claim in claims]}
 
 
 class Grader:

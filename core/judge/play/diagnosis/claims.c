@@ -38,12 +38,29 @@ static enum scope scope_of(struct play *p, const char *where)
 	return p->test->part && p->test->part->id && strcmp(where, p->test->part->id) == 0 ? SCOPE_PART : SCOPE_ELSEWHERE;
 }
 
+/* The protocol demands these of every node, so a lesson need not repeat them. */
+static bool is_in_protocol(const char *property)
+{
+	static const char *const properties[] = { PROPERTY_PROTOCOL, "availability", "reply format", "no shared state" };
+	for (size_t i = 0; property && i < ARRAY_LEN(properties); i++)
+		if (strcmp(property, properties[i]) == 0)
+			return true;
+	return false;
+}
+
+static bool row_matches(const struct property_rule *row, const char *property)
+{
+	if (strcmp(row->property, PROPERTY_ANY) == 0)
+		return !is_in_protocol(property);
+	return property && strcmp(row->property, property) == 0;
+}
+
 static int rule_of_property(struct play *p, const char *property)
 {
 	enum scope narrowest = SCOPE_ELSEWHERE;
 	int number = 0;
-	for (const struct property_rule *row = p->lab->rules; property && row && row->property; row++) {
-		enum scope scope = strcmp(row->property, property) == 0 ? scope_of(p, row->where) : SCOPE_ELSEWHERE;
+	for (const struct property_rule *row = p->lab->rules; row && row->property; row++) {
+		enum scope scope = row_matches(row, property) ? scope_of(p, row->where) : SCOPE_ELSEWHERE;
 		if (scope > narrowest) {
 			narrowest = scope;
 			number = row->lesson_rule;
@@ -58,16 +75,6 @@ static int claimant(const struct play *p, const struct event *e)
 	if (e->msg && lane_is_client(&p->lanes, e->src))
 		return e->dst;
 	return event_lane(e) >= 0 ? event_lane(e) : e->src;
-}
-
-/* The protocol demands these of every node, so a lesson need not repeat them. */
-static bool is_in_protocol(const char *property)
-{
-	static const char *const properties[] = { "availability", "reply format", "no shared state" };
-	for (size_t i = 0; property && i < ARRAY_LEN(properties); i++)
-		if (strcmp(property, properties[i]) == 0)
-			return true;
-	return false;
 }
 
 static void insert_in_order(struct finding_data *data, struct finding_claim claim)
