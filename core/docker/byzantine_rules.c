@@ -40,7 +40,7 @@ static const char *decode_string(struct arena *arena, struct slice object, const
 	return arena_printf(arena, "%.*s", SLICE_ARG(text));
 }
 
-/* slice_int is limited to 18 digits, which is too few for a lane_set. */
+/* Half of a lane_set is unsigned, so slice_int cannot read it. */
 static uint64_t decode_int(struct slice object, const char *key)
 {
 	struct slice digits = message_field(object, key);

@@ -235,7 +235,8 @@ void need_few_moves(struct play *p, const struct shares *before, const struct sh
 		"from %s to %s", idle, odd->key, play_node_name(p, odd->node),
 		play_node_name(p, shares_keeper(after, odd->key))) : "";
 	int from = odd ? odd->node : 0, to = odd ? shares_keeper(after, odd->key) : 0;
-	FAIL_OPS(p, OPS(before->list[from], after->list[to]), .rule = "minimal rebalancing: a membership change moves few keys",
+	FAIL_OPS(p, OPS(before->list[from], after->list[to]),
+		.rule = "minimal rebalancing: a membership change moves few keys",
 		.kind = FINDING_COST,
 		.expected = play_text(p, "at most %.1f %% of the keys move", most),
 		.seen = play_text(p, "%.1f %% moved%s", percent, detail),

@@ -38,7 +38,7 @@ static int take_trigger(struct fault_clause *c, struct slice *text, struct err *
 		c->when = BY_STEP;
 	} else if (take_tail(text, " after ", &tail)) {
 		c->when = BY_COUNT;
-		count = slice_int(line_take_word(&tail), &count) ? count : 0;
+		count = slice_int(line_take_word(&tail), &count) && count > 0 && count <= INT32_MAX ? count : 0;
 	} else {
 		return 0;
 	}
