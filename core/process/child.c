@@ -204,6 +204,38 @@ static int attributes_fill(posix_spawnattr_t *a)
 	return bad;
 }
 
+/* A text file without #!, whose name does not suggest another language than the shell's. */
+static bool is_shell_script(const struct child_spec *spec)
+{
+	const char *path = spec->argv[0], *name = strrchr(path, '/');
+	const char *extension = name ? strrchr(name, '.') : NULL;
+	if (!name || (extension && strcmp(extension, ".sh") != 0))
+		return false;
+	char head[256];
+	int folder = open(spec->cwd ? spec->cwd : ".", O_PATH | O_DIRECTORY | O_CLOEXEC);
+	int fd = openat(folder, path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	ssize_t n = fd < 0 ? -1 : read(fd, head, sizeof head);
+	fd_close(&fd);
+	fd_close(&folder);
+	return n > 0 && !memchr(head, '\0', (size_t)n);
+}
+
+/* As execvp does, and Java, with which Maelstrom starts its nodes. */
+static int spawn_with_shell(pid_t *pid, const struct child_spec *spec, const posix_spawn_file_actions_t *actions,
+	const posix_spawnattr_t *attributes)
+{
+	static char shell[] = "/bin/sh";
+	size_t n = 0;
+	while (spec->argv[n])
+		n++;
+	char **argv = xcalloc(n + 2, sizeof *argv);
+	argv[0] = shell;
+	memcpy(argv + 1, spec->argv, n * sizeof *argv);
+	int bad = posix_spawn(pid, shell, actions, attributes, argv, spec->env);
+	free(argv);
+	return bad;
+}
+
 static int spawn(pid_t *pid, const struct child_spec *spec, const struct ends *e)
 {
 	posix_spawn_file_actions_t actions;
@@ -218,6 +250,8 @@ static int spawn(pid_t *pid, const struct child_spec *spec, const struct ends *e
 			bad = attributes_fill(&attributes);
 		if (!bad)
 			bad = posix_spawnp(pid, spec->argv[0], &actions, &attributes, spec->argv, spec->env);
+		if (bad == ENOEXEC && is_shell_script(spec))
+			bad = spawn_with_shell(pid, spec, &actions, &attributes);
 		posix_spawnattr_destroy(&attributes);
 	}
 	posix_spawn_file_actions_destroy(&actions);

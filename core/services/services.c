@@ -6,8 +6,7 @@
  * What a request does to the one value that it meets is the same for all (op_decide). */
 #include "services.h"
 
-#include "canon.h"
-#include "json.h"
+#include "field.h"
 #include "pages.h"
 #include "proto.h"
 
@@ -20,7 +19,7 @@ enum { SEQ_WINDOW = 32, REPLICAS = 2, QUOTE_MAX = 100 };
 struct value {
 	unsigned refs;
 	struct slice text;  /* as written; in this allocation */
-	struct slice canon; /* equal exactly for equal values; in this allocation */
+	struct slice canon; /* what identifies it as a key; in this allocation */
 };
 
 static struct value *value_ref(struct value *v)
@@ -38,25 +37,19 @@ static void value_unref(struct value *v)
 
 static bool value_eq(const struct value *a, const struct value *b)
 {
-	return slice_eq(a->canon, b->canon);
+	return slice_eq(a->canon, b->canon) || json_same(a->text, b->text);
 }
 
-/* NULL when the text holds a number that is too large to be compared. */
 static struct value *value_new(struct slice text)
 {
-	struct err ignored;
-	json_t *j = json_read(text, &ignored);
-	char *canon = j ? json_dumps(j, JSON_SORT_KEYS | JSON_COMPACT | JSON_ENCODE_ANY) : NULL;
-	json_decref(j);
-	if (!canon)
-		return NULL;
-	size_t canon_n = strlen(canon);
-	struct value *v = xmalloc(sizeof *v + text.n + canon_n);
+	struct buf canon = BUF_EMPTY;
+	json_canon(&canon, text);
+	struct value *v = xmalloc(sizeof *v + text.n + canon.n);
 	char *room = (char *)(v + 1);
-	*v = (struct value){ 1, { room, text.n }, { room + text.n, canon_n } };
+	*v = (struct value){ 1, { room, text.n }, { room + text.n, canon.n } };
 	memcpy(room, text.s, text.n);
-	memcpy(room + text.n, canon, canon_n);
-	free(canon);
+	memcpy(room + text.n, canon.s, canon.n);
+	buf_done(&canon);
 	return v;
 }
 
@@ -455,17 +448,6 @@ static void reply_error(const struct reply *r, int code, struct slice text)
 	buf_char(r->to, '}');
 }
 
-static void PRINTF_LIKE(3, 4) reply_errorf(const struct reply *r, int code, const char *fmt, ...)
-{
-	struct buf text = BUF_EMPTY;
-	va_list ap;
-	va_start(ap, fmt);
-	buf_vprintf(&text, fmt, ap);
-	va_end(ap);
-	reply_error(r, code, buf_as_slice(&text));
-	buf_done(&text);
-}
-
 static void add_quote(struct buf *b, struct slice text)
 {
 	bool cut = text.n > QUOTE_MAX;
@@ -506,36 +488,24 @@ static void reply_outcome(const struct reply *r, const struct op *op, struct out
 
 /* --- reading a request --- */
 
-/* Says what is wrong when there is no such member. */
-static struct value *member_value(struct slice body, const char *name, const struct reply *r)
+/* As in Maelstrom, a missing field is null. */
+static struct value *member_value(struct slice body, const char *name)
 {
-	struct slice text = json_member(body, name);
-	if (!text.s) {
-		reply_errorf(r, ERROR_MALFORMED, "the request has no \"%s\"", name);
-		return NULL;
-	}
-	struct value *v = value_new(text);
-	if (!v)
-		reply_errorf(r, ERROR_MALFORMED, "\"%s\" holds a number that is too large", name);
-	return v;
+	struct slice text = field_value(body, name);
+	return value_new(text.s ? text : SLICE("null"));
 }
 
-/* Returns false after a reply that says why. The caller ends the op (op_done) in any case. */
-static bool op_read(struct op *op, struct slice body, const struct reply *r)
+/* The caller ends the op (op_done). */
+static void op_read(struct op *op, struct slice body)
 {
-	op->key = member_value(body, "key", r);
-	if (!op->key)
-		return false;
-	if (op->kind == OP_READ)
-		return true;
+	op->key = member_value(body, "key");
 	if (op->kind == OP_CAS) {
-		op->from = member_value(body, "from", r);
-		if (!op->from)
-			return false;
-		op->create = slice_is(json_member(body, "create_if_not_exists"), "true");
+		struct slice create = field_value(body, "create_if_not_exists");
+		op->create = create.s && !slice_is(create, "false"); /* any other value is true in Clojure */
+		op->from = member_value(body, "from");
 	}
-	op->value = member_value(body, op->kind == OP_CAS ? "to" : "value", r);
-	return op->value != NULL;
+	if (op->kind != OP_READ)
+		op->value = member_value(body, op->kind == OP_CAS ? "to" : "value");
 }
 
 static void reply_unknown(const struct reply *r, struct slice type, const char *service)
@@ -594,15 +564,15 @@ static void kv_handle(struct services *s, int service, struct slice src, const s
 		reply_unknown(r, e->type, service_names[service]);
 		return;
 	}
-	if (op_read(&op, e->body, r))
-		reply_outcome(r, &op, kv_apply(s, service, src, &op));
+	op_read(&op, e->body);
+	reply_outcome(r, &op, kv_apply(s, service, src, &op));
 	op_done(&op);
 }
 
 struct slice services_msg_id(struct slice body)
 {
-	struct slice id = json_member(body, "msg_id");
-	return id.s && !slice_is(id, "null") ? id : SLICE("");
+	struct slice id = field_value(body, "msg_id");
+	return id.s ? id : SLICE("");
 }
 
 bool services_handle(struct services *s, int service, struct slice src, struct slice body, struct buf *reply)
@@ -625,7 +595,9 @@ bool services_handle(struct services *s, int service, struct slice src, struct s
 static void print_key(struct buf *b, const struct names *keys, uint32_t i)
 {
 	buf_str(b, i > 0 ? ",[" : "[");
-	buf_slice(b, keys->name[i]);
+	json_t *key = field_document(keys->name[i]);
+	json_print(b, key);
+	json_decref(key);
 }
 
 static void print_value(struct buf *b, const struct value *v)

@@ -11,9 +11,9 @@
  *     read {key} -> read_ok {value}       write {key, value} -> write_ok
  *     cas {key, from, to, create_if_not_exists} -> cas_ok          ts -> ts_ok {ts}
  *
- * Keys and values are any JSON and are compared by structure: the order of members does not count, 1 and 1.0 are
- * different. A read gives back the very text that was written. lww-kv does not heed create_if_not_exists. Errors: 20
- * the key does not exist, 22 the value is another than `from`, 10 no such request, 12 a member is missing.
+ * Keys and values are any JSON and are compared by structure (canon.h), so 1.0 is 1. A missing one is null. A read
+ * gives back the very text that was written. lww-kv does not heed create_if_not_exists. Errors: 20 the key does not
+ * exist, 22 the value is another than `from`, 10 no such request, 12 the request has no type.
  *
  * Where a lab wants much data, lin-kv also holds the pages of a text (pages.h): "page-0", "page-1", and so on, each a
  * string. There are as many as anybody reads.

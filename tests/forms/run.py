@@ -178,8 +178,8 @@ def read_options():
     parser.add_argument("--forms", type=chosen_forms, default=COMBINATIONS, help="forms or combinations, with commas")
     parser.add_argument("--directed", type=count, default="all", metavar="all|N", help="directed tests of a reference")
     parser.add_argument("--storms", type=int, default=20 if harness.SOAK else 1, metavar="N")
-    parser.add_argument("--wrong", type=count, default="all" if harness.SOAK else 1, metavar="all|N", help="in each lab")
-    parser.add_argument("--turn", type=int, default=commit_number(), help="selects the samples; each commit has its own")
+    parser.add_argument("--wrong", type=count, default="all" if harness.SOAK else 1, metavar="all|N", help="per lab")
+    parser.add_argument("--turn", type=int, default=commit_number(), help="selects the samples; new with each commit")
     return parser.parse_args()
 
 

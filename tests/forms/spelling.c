@@ -85,7 +85,8 @@ static void write_float(struct buf *out, struct slice value)
 	} else {
 		while (end > digits + 2 && end[-1] == '0')
 			end--;
-		buf_printf(out, "%.*s.%.*sE%zu", (int)(digits + 1 - value.s), value.s, (int)(end - digits - 1), digits + 1, n - 1);
+		buf_add(out, value.s, (size_t)(digits + 1 - value.s));
+		buf_printf(out, ".%.*sE%zu", (int)(end - digits - 1), digits + 1, n - 1);
 	}
 }
 

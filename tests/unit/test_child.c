@@ -220,7 +220,7 @@ static void test_what_does_not_start_says_why(void **state)
 	if (under_valgrind())
 		SKIP_BECAUSE("it cannot run under valgrind");
 	write_file("plain", "echo hello\n", 0644);
-	write_file("nobang", "echo hello\n", 0755);
+	write_file("nobang.py", "echo hello\n", 0755);
 	write_file("lost", "#!/no/such/interpreter\n", 0755);
 	write_file("nested", "#! ./lost -x\n", 0755);
 	write_file("dos", "#!/bin/sh\r\necho hello\r\n", 0755);
@@ -234,8 +234,8 @@ static void test_what_does_not_start_says_why(void **state)
 		{ "../plain", "folder", NULL, "cannot start ../plain: Permission denied (it is not executable: chmod +x, "
 			"or start it through its interpreter)" },
 		{ "./folder", NULL, NULL, "cannot start ./folder: Permission denied (it is a folder)" },
-		{ "./nobang", NULL, NULL, "cannot start ./nobang: Exec format error (it is neither a program for this "
-			"machine nor a script that begins with #!)" },
+		{ "./nobang.py", NULL, NULL, "cannot start ./nobang.py: Exec format error (it is neither a program for "
+			"this machine nor a script that begins with #!)" },
 		{ "./lost", NULL, NULL, "cannot start ./lost: No such file or directory (the interpreter "
 			"on its #! line does not exist)" },
 		{ "./nested", NULL, NULL, "cannot start ./nested: No such file or directory" },

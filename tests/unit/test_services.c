@@ -122,7 +122,14 @@ static void test_equality(void **state)
 		{ READ("{ \"b\": [true, null], \"\\u0061\":1}"), VALUE_REPLY("0.1") },
 		{ READ("{\"a\":1,\"b\":[null,true]}"), ERROR_REPLY(20, "key does not exist") },
 		{ WRITE("1", "[\"int\"]"), OK_REPLY("write") },
-		{ READ("1.0"), ERROR_REPLY(20, "key does not exist") },
+		{ READ("1.0"), VALUE_REPLY("[\"int\"]") },
+		{ WRITE("18446744073709551615", "18446744073709551615"), OK_REPLY("write") },
+		{ READ("18446744073709551614"), ERROR_REPLY(20, "key does not exist") },
+		{ CAS("18446744073709551615", "18446744073709551614", "1"),
+			ERROR_REPLY(22, "current value 18446744073709551615 is not 18446744073709551614") },
+		{ WRITE("2", "0.1"), OK_REPLY("write") },
+		{ CAS("2", "0.10000000000000001", "10000000000"), OK_REPLY("cas") },
+		{ CAS("2", "1.0E10", "1e999"), OK_REPLY("cas") },
 		{ READ("\"1\""), ERROR_REPLY(20, "key does not exist") },
 		{ CAS("1", "[\"\\u0069nt\"]", "1.50"), OK_REPLY("cas") },
 		{ CAS("1", "15e-1", "2"), OK_REPLY("cas") },
@@ -133,15 +140,27 @@ static void test_equality(void **state)
 	check_exchanges(SERVICE_LIN_KV, x, ARRAY_LEN(x));
 }
 
+static void test_a_missing_field_is_null(void **state)
+{
+	(void)state;
+	static const struct exchange x[] = {
+		{ "{\"type\":\"read\",\"msg_id\":1}", ERROR_REPLY(20, "key does not exist") },
+		{ "{\"type\":\"write\",\"msg_id\":1}", OK_REPLY("write") },
+		{ READ("null"), VALUE_REPLY("null") },
+		{ "{\"type\":\"cas\",\"msg_id\":1,\"to\":1}", OK_REPLY("cas") },
+		{ "{\"type\":\"cas\",\"msg_id\":1,\"to\":2}", ERROR_REPLY(22, "current value 1 is not null") },
+		{ "{\"type\":\"cas\",\"msg_id\":1,\"from\":1}", OK_REPLY("cas") },
+		{ READ("null"), VALUE_REPLY("null") },
+		{ "{\"type\":\"cas\",\"msg_id\":1,\"key\":1,\"to\":3,\"create_if_not_exists\":1}", OK_REPLY("cas") },
+		{ READ("1"), VALUE_REPLY("3") },
+	};
+	check_exchanges(SERVICE_LIN_KV, x, ARRAY_LEN(x));
+}
+
 static void test_wrong_requests(void **state)
 {
 	(void)state;
 	static const struct exchange x[] = {
-		{ "{\"type\":\"read\",\"msg_id\":1}", ERROR_REPLY(12, "the request has no \\\"key\\\"") },
-		{ "{\"type\":\"write\",\"msg_id\":1,\"key\":1}", ERROR_REPLY(12, "the request has no \\\"value\\\"") },
-		{ "{\"type\":\"cas\",\"msg_id\":1,\"key\":1,\"to\":1}", ERROR_REPLY(12, "the request has no \\\"from\\\"") },
-		{ "{\"type\":\"cas\",\"msg_id\":1,\"key\":1,\"from\":1}", ERROR_REPLY(12, "the request has no \\\"to\\\"") },
-		{ WRITE("1", "1e999"), ERROR_REPLY(12, "\\\"value\\\" holds a number that is too large") },
 		{ READ("1"), ERROR_REPLY(20, "key does not exist") },
 		{ "{\"msg_id\":1}", ERROR_REPLY(12, "lin-kv was sent a request without a type") },
 		{ "{\"msg_id\":1,\"type\":\"ts\"}", ERROR_REPLY(10, "lin-kv has no request of type \\\"ts\\\"") },
@@ -557,6 +576,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_lin_exchanges),
 		cmocka_unit_test(test_equality),
+		cmocka_unit_test(test_a_missing_field_is_null),
 		cmocka_unit_test(test_wrong_requests),
 		cmocka_unit_test(test_long_values_are_cut_in_texts),
 		cmocka_unit_test(test_timestamps),

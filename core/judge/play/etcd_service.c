@@ -1,9 +1,9 @@
 #include "etcd_service.h"
 
-#include "canon.h"
 #include "etcd_cluster.h"
 #include "etcd_gateway.h"
 #include "etcd_model.h"
+#include "field.h"
 #include "play.h"
 
 enum {
@@ -334,8 +334,6 @@ void etcd_service_begin(struct play *p)
 /* NULL if the request may go to etcd. */
 static json_t *refusal(struct play *p, const struct request *r)
 {
-	if (!r->body)
-		return etcd_error(GRPC_INVALID_ARGUMENT, "the request has a number or a string that is out of range");
 	if (!etcd_model_serves(r->path))
 		return etcd_error(GRPC_UNIMPLEMENTED, "the type must be a path such as kv/put, kv/range, lease/grant or watch");
 	if (strcmp(r->path, "watch") == 0 && !json_is_object(etcd_field(r->body, "create_request")))
@@ -345,17 +343,26 @@ static json_t *refusal(struct play *p, const struct request *r)
 	return NULL;
 }
 
+/* The request is printed again, so that the node's escapes make no difference. */
+static bool mentions(const json_t *request, const char *text)
+{
+	struct buf printed = BUF_EMPTY;
+	json_print(&printed, request);
+	bool found = strstr(buf_cstr(&printed), text) != NULL;
+	buf_done(&printed);
+	return found;
+}
+
 void etcd_service_request(struct play *p, int node, struct slice body)
 {
 	struct request *r = arena_zero(&p->arena, sizeof *r);
-	struct err e;
 	r->node = node;
-	r->body = play_keep_json(p, json_read(body, &e));
+	r->body = play_keep_json(p, field_document(body));
 	r->path = play_text(p, "%s", json_get_string(r->body, "type", ""));
 	r->msg_id = services_msg_id(body);
 	p->etcd->open[node]++;
 	const char **text = &p->etcd->time_out[node];
-	r->times_out = *text && memmem(body.s, body.n, *text, strlen(*text));
+	r->times_out = *text && mentions(r->body, *text);
 	*text = r->times_out ? NULL : *text;
 	json_object_del(r->body, "type");
 	json_object_del(r->body, "msg_id");
