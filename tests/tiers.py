@@ -17,6 +17,8 @@ MAIN_PATHS = ("run.sh", "learn.sh", "replay.sh", "screen.sh", "check.sh", "test_
               "test_grade_scenarios.py", "test_tiers.py")
 SOAK_ONLY = ("threads.sh", "test_grade_course_cases.py", "test_grade_own_lab.py", "test_own_lab_soak.py")
 
+FORMS_SAMPLE = ("--directed", "2", "--storms", "1", "--wrong", "1")  # of each lab
+
 
 class Suite(NamedTuple):
     name: str
@@ -76,6 +78,8 @@ def slower():
     """`make test-all`, which CI runs after `make test`."""
     yield script("labs/check-labs.py", "--ci", name="labs, every wrong node", minutes=40, alone=True)
     yield script("labs/walks.py", minutes=20)
+    yield script("forms/run.py", *FORMS_SAMPLE, name="labs, a sample in other forms", alone=True)
+    yield script("forms/test_forbidden.py")
     elsewhere = [f"cli/{name}" for name in (*MAIN_PATHS, *SOAK_ONLY)]
     yield from (script(path) for path in scripts_in("cli") if path not in elsewhere)
     for suite in unit_tests(SANITIZED_BUILD):
@@ -114,6 +118,8 @@ def soak():
     yield from memory_checks()
     yield script("determinism/compilers.py", minutes=60)
     yield script("labs/etcd_raft.py", name="etcd's Raft library", minutes=60)
+    yield script("forms/run.py", minutes=120, alone=True)
+    yield script("forms/libraries.py", minutes=30)
     yield script("sdk/languages.py", minutes=60)
     yield script("sdk/newest_runtimes.py", minutes=60)
     for folder in sorted((TESTS / "walks").iterdir()):

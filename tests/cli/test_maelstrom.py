@@ -58,6 +58,19 @@ def check_reply_with_other_steps():
         assert "reply format" in maelstrom(1, workload, "--node-count 1 --time-limit 3", "reads").lower()
 
 
+def check_custom_errors():
+    maelstrom(0, "lin-kv", "--node-count 1 --concurrency 2n --time-limit 5 --rate 100 --seed 1", "custom")
+
+
+def check_launcher_without_shebang():
+    launcher = pathlib.Path("launch")
+    launcher.write_text(f'exec {shlex.quote(sys.executable)} "$@"\n')
+    launcher.chmod(0o755)
+    for fabric in ("sim", "proc"):
+        dlab("maelstrom", "test", "-w", "echo", "--bin", "./launch", "--node-count", "1", "--time-limit", "0.5",
+             "--rate", "50", "--fabric", fabric, "--", NODE, "echo")
+
+
 def check_final_polls_count():
     maelstrom(0, "kafka", "--node-count 1 --concurrency 2n --time-limit 20 --rate 100 --seed 1", "quiet")
 
@@ -100,6 +113,7 @@ def main():
     if HAS_VIRTUAL_TIME:
         checks += [(check_names_and_topology,), (check_large_messages,), (check_partition_and_repeat,),
                    (check_rate_and_latency,), (check_reply_with_other_steps,), (check_final_polls_count,),
+                   (check_custom_errors,), (check_launcher_without_shebang,),
                    *((check_workload, workload) for workload in FLAWS)]
     else:
         tally.skip("the workloads", "virtual time needs x86-64 or arm64")

@@ -196,11 +196,19 @@ static void add_unset_id(struct buf *out, struct slice key, form_set forms)
 		add_member(out, key, forms & FORM(ZERO_IDS) ? SLICE("0") : SLICE("null"));
 }
 
-static void add_own_members(struct buf *out, int node, int dst, struct slice body, form_set forms)
+static bool is_graded(int dst, const struct envelope *e)
 {
+	return dst != LANE_DLAB || slice_is(e->type, "state") || slice_is(e->type, "apply");
+}
+
+static void add_own_members(struct buf *out, int node, int dst, const struct envelope *e, form_set forms)
+{
+	/* A client may ask for a null, and a timer's null cancels it. */
+	bool omits_nulls = forms & FORM(OMITTED_NULLS) && is_graded(dst, e) &&
+		(dst == LANE_DLAB || lane_is_node(run.cluster->lanes, dst));
 	bool has_id = false, is_reply = false;
 	struct slice key, value;
-	for (size_t pos = 0; json_member_next(body, &pos, &key, &value);) {
+	for (size_t pos = 0; json_member_next(e->body, &pos, &key, &value);) {
 		bool is_set = dst != LANE_DLAB && value.s[0] != 'n';
 		if (slice_is(key, "msg_id")) {
 			has_id = true;
@@ -208,6 +216,8 @@ static void add_own_members(struct buf *out, int node, int dst, struct slice bod
 		} else if (slice_is(key, "in_reply_to")) {
 			is_reply = true;
 			value = is_set ? translate_id(WRITTEN_ID, dst, node, value) : value;
+		} else if (omits_nulls && value.s[0] == 'n') {
+			continue;
 		}
 		add_member(out, key, value);
 	}
@@ -238,17 +248,12 @@ static void add_other_members(struct buf *out, int node, int dst, const struct e
 		buf_printf(out, ",\"" PRIVATE "ratio\":0.%llu3333333333", hash);
 }
 
-static bool is_graded(int dst, const struct envelope *e)
-{
-	return dst != LANE_DLAB || slice_is(e->type, "state") || slice_is(e->type, "apply");
-}
-
 /* Valid until the next call. */
 static struct slice rewrite(int node, int dst, const struct envelope *e, form_set forms)
 {
 	static struct buf body, plain, line;
 	body.n = plain.n = line.n = 0;
-	add_own_members(&body, node, dst, e->body, forms);
+	add_own_members(&body, node, dst, e, forms);
 	if (is_graded(dst, e))
 		add_other_members(&body, node, dst, e, forms);
 	if (e->src.s) {

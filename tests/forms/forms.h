@@ -17,6 +17,7 @@
 	X(ESCAPES, "escapes", "struct")                 /* of = < > & ' / and non-ASCII: Gson, Go, PHP, Python */ \
 	X(ZERO_IDS, "zero-ids", "struct")               /* 0 for an unset msg_id or in_reply_to */ \
 	X(ZERO_FIELDS, "zero-fields", "struct")         /* the zero value of each field of the other message types */ \
+	X(OMITTED_NULLS, "omitted-nulls", "struct")     /* in reports and between nodes: Gson, Go's omitempty */ \
 	X(HUGE_FIELD, "huge-field", "struct")           /* a private field of 2^63 or more */ \
 	X(LONG_IDS, "long-ids", "struct")               /* a timestamp in nanoseconds */ \
 	X(NEGATIVE_IDS, "negative-ids", "struct") \

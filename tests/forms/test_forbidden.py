@@ -44,7 +44,7 @@ FORMS = {
     "twice-encoded": ("json.dumps(line.decode()).encode()", "serialize"),
     "body-as-string": ("json.dumps({**message, 'body': json.dumps(reply)}).encode()", "JSON object"),
     "capitals": ("json.dumps({key.title(): value for key, value in message.items()}).encode()", "lower case"),
-    "id-as-string": ("""line.replace(b'to": %d' % id, b'to": "%d"' % id)""", "not a string"),
+    "id-as-string": ("""line.replace(b'to": %d' % id, b'to": "%d"' % id)""", "in_reply_to must be a number"),
 }
 
 
@@ -54,7 +54,10 @@ def check_form(name, request):
     output = dlab("test", "echo", "-t", "one", "--seed", "1", "--json", "report.json", "--", "python3", "node.py",
                   request, expression, status=1, env={"DLAB_RERUN": "0"})
     run = json.loads(pathlib.Path("report.json").read_text())["tests"][0]["runs"][0]
-    assert words in run["hint"], f"{words!r} is not in the hint:\n{output}"
+    if (name, request) == ("id-as-string", "init"):
+        assert 'in_reply_to "1": it must be' in run["seen"], output
+    else:
+        assert words in run["hint"], f"{words!r} is not in the hint: {run['hint']}"
 
 
 run_functions((check_form, name, request) for name in FORMS for request in ("init", "echo"))

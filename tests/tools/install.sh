@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs what is missing on Debian or Ubuntu, and says what. usage: install.sh build|try|test|all|deb|docker|netem|arm64|lint|etcd-raft|servers
+# Installs what is missing on Debian or Ubuntu, and says what. usage: install.sh build|try|test|all|deb|docker|netem|arm64|lint|etcd-raft|servers|libraries
 # As root it calls apt-get; elsewhere it calls it through sudo. With nothing missing it installs nothing.
 set -u
 need=""
@@ -68,6 +68,7 @@ case $1 in etcd-raft)
 	want golang-etcd-server-dev test -d /usr/share/gocode/src/go.etcd.io/etcd
 	;;
 esac
+case $1 in libraries) want php-cli command -v php ;; esac
 case $1 in servers) want_needs_of "$studies"/*/lab.txt ;; esac
 case $1 in docker)
 	want tmux command -v tmux
@@ -85,6 +86,7 @@ case $1 in all | lint)
 	want shellcheck command -v shellcheck
 	want node-typescript command -v tsc
 	want default-jdk-headless command -v javac
+	want libgoogle-gson-java test -e /usr/share/java/gson.jar
 	want rustc test -x /usr/bin/rustc # the oldest version that the SDK supports, even if a newer one is on PATH
 	want golang-go command -v go
 	;;

@@ -118,7 +118,7 @@ def java_check(work: Path, programs: list[Path]) -> Check:
         path.with_name(f"{name}.java").write_text(re.sub(r"\bMain\b", name, path.read_text()))
         path.unlink()
     return Check("javac", ["javac", "-J-XX:+UseSerialGC", "-J-XX:TieredStopAtLevel=1", "-Xlint:all", "-Werror",
-                           "-d", "classes", *map(str, work.rglob("*.java"))], work)
+                           "-cp", "/usr/share/java/gson.jar", "-d", "classes", *map(str, work.rglob("*.java"))], work)
 
 
 def rust_check(work: Path, programs: list[Path]) -> Check:

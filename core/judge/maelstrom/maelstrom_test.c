@@ -80,9 +80,14 @@ static void next_request(struct play *p, struct op *op, struct rng *rng, struct 
 	play_test(p)->part->next(p, op, rng, body, arg);
 }
 
+/* To Maelstrom, such an error leaves the outcome unknown. In a lab it means that nothing happened. */
+enum { CUSTOM_ERROR_FIRST = 1000 };
+
 static int64_t request_ended(struct play *p, struct op *op, void *arg)
 {
 	const struct part *part = play_test(p)->part;
+	if (op->status == OP_FAILED && op->code >= CUSTOM_ERROR_FIRST)
+		op->status = OP_MAYBE;
 	if (part->each)
 		part->each(p, op);
 	return part->again ? part->again(p, op, arg) : -1;

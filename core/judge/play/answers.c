@@ -4,6 +4,7 @@
 #include "calls.h"
 #include "claims.h"
 #include "day.h"
+#include "field.h"
 #include "kit.h"
 #include "play.h"
 #include "proto.h"
@@ -199,8 +200,27 @@ static const char *hint_of_part(struct play *p, const struct op *op)
 	return part && part->unanswered ? part->unanswered(p, op) : NULL;
 }
 
+/* A reply to the waiting client whose in_reply_to is a string; or NULL. */
+static const struct event *reply_with_string_id(struct play *p, const struct op *op)
+{
+	const struct trace *t = play_trace(p);
+	const struct event *call = op->call_seq ? trace_at(t, op->call_seq) : NULL;
+	for (uint64_t seq = op->call_seq + 1; call && seq <= trace_count(t); seq++) {
+		const struct event *e = trace_at(t, seq);
+		struct slice id;
+		if (e->kind == EVENT_REPLY && e->dst == call->src &&
+			field_string(&p->arena, e->text, "in_reply_to", &id) == FIELD_READ)
+			return e;
+	}
+	return NULL;
+}
+
 static const char *hint_for_silence(struct play *p, const struct op *op, bool heard)
 {
+	const struct event *reply = reply_with_string_id(p, op);
+	if (reply)
+		return hint_diagnosis(p, reply->seq, op->call_seq,
+			"in_reply_to must be a number, not a string: copy the request's msg_id as it is");
 	const char *own = hint_of_part(p, op);
 	if (own)
 		return own;

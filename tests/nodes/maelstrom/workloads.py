@@ -2,6 +2,7 @@
 """A node without the SDK for every Maelstrom workload. usage: workloads.py WORKLOAD [FLAW]
 
 The first node keeps all state, and the others forward to it. FLAW is one of:
+  custom  some successful cas requests get error 1000, which leaves the outcome open and so is no error
   local   every node keeps its own state
   padded  forwarded requests carry 200 kB, which is no error
   quiet   a poll of no keys, and a question about a key without a commit, get no reply, which is no error
@@ -31,7 +32,7 @@ def register(kind, body):
     if kind == "cas" and store[key] != body["from"]:
         return {"type": "error", "code": 22}
     store[key] = body["to" if kind == "cas" else "value"]
-    return {}
+    return {"type": "error", "code": 1000} if flaw == "custom" and kind == "cas" and body["to"] % 2 else {}
 
 
 def log(kind, body):

@@ -1,10 +1,12 @@
 #include "diagnosis.h"
 
+#include <ctype.h>
 #include <signal.h>
 
 #include "calls.h"
 #include "explanation.h"
 #include "kit.h"
+#include "malformed_line.h"
 #include "server_node.h"
 #include "stored_data.h"
 
@@ -15,10 +17,22 @@ static bool contains(struct slice text, const char *part)
 
 /* --- messages that were never delivered --- */
 
+/* In lower case, and without the bytes that UTF-16 or a second serialization adds. In the run's arena. */
+static struct slice simplified(struct play *p, struct slice line)
+{
+	char *text = arena_alloc(&p->arena, line.n + 1);
+	size_t n = 0;
+	for (size_t i = 0; i < line.n; i++)
+		if (line.s[i] != '\0' && line.s[i] != '\\')
+			text[n++] = (char)tolower((unsigned char)line.s[i]);
+	return (struct slice){ text, n };
+}
+
 /* Debug output on stdout is dropped too, but losing it breaks nothing. It often quotes a received message. */
 static bool looks_like_message(struct play *p, int node, struct slice line)
 {
 	const char *name = play_node_name(p, node);
+	line = simplified(p, line);
 	if (contains(line, play_text(p, "\"dest\":\"%s\"", name)) ||
 		contains(line, play_text(p, "\"dest\": \"%s\"", name)) || contains(line, play_text(p, "'dest': '%s'", name)))
 		return false;
@@ -41,6 +55,8 @@ static const char *remedy(const struct event *e)
 {
 	if (e->why == BAD_NO_NEWLINE || (e->why == BAD_NOT_JSON && contains(e->text, "}{")))
 		return "the newline is missing: end each message with \"\\n\", then flush stdout";
+	if (malformed_line_hint(e))
+		return malformed_line_hint(e);
 	if (e->why == BAD_NOT_JSON && e->text.n > 1 && memcmp(e->text.s, "{\"", 2) == 0)
 		return "this line begins like a message, so look for what has damaged it: a line break, a string that is "
 			"unescaped or cut off, or data that was already freed or overwritten";
