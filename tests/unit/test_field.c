@@ -36,7 +36,8 @@ static void test_whole_numbers_have_many_spellings(void **state)
 static void test_a_field_is_read_absent_or_unreadable(void **state)
 {
 	(void)state;
-	struct slice body = SLICE("{ \"t\\u0065rm\" : 3.0, \"hash\":18446744073709551615, \"vote\":null, \"key\":\"a\\u003d\\/\" }");
+	struct slice body = SLICE("{ \"t\\u0065rm\" : 3.0, \"hash\":18446744073709551615, "
+		"\"vote\":null, \"key\":\"a\\u003d\\/\" }");
 	int64_t value = -1;
 	assert_int_equal(field_int(body, "vote", &value), FIELD_ABSENT);
 	assert_int_equal(field_int(body, "index", &value), FIELD_ABSENT);
@@ -54,7 +55,8 @@ static void test_a_field_is_read_absent_or_unreadable(void **state)
 static void test_a_document_survives_any_number(void **state)
 {
 	(void)state;
-	json_t *doc = field_document(SLICE(" {\"a\":[1.0,2.5,{\"\\u003c\":\"\\u00e9\"}],\"b\":9223372036854775808,\"c\":-1e999,"
+	json_t *doc = field_document(SLICE(" {\"a\":[1.0,2.5,{\"\\u003c\":\"\\u00e9\"}],"
+		"\"b\":9223372036854775808,\"c\":-1e999,"
 		"\"d\":1767225600000000001,\"\":\"\"}\r\n"));
 	const json_t *list = json_get(doc, "a");
 	assert_true(json_is_integer(json_array_get(list, 0)) && json_is_real(json_array_get(list, 1)));

@@ -81,13 +81,14 @@ static void print_reply(struct buf *b, struct play *p, const struct op *op)
 	buf_json_string(b, call_name(format));
 	while (call_key_next(&format, &key)) {
 		struct slice value = member(p, op, &key);
-		if (!value.s)
+		if (!value.s || (slice_is(value, "null") && !call_fits(key.type, json_null())))
 			continue;
 		buf_char(b, ',');
 		buf_json_string(b, key.name);
 		buf_char(b, ':');
-		if (is_plain_int(value))
-			buf_slice(b, value);
+		int64_t number;
+		if (slice_int(value, &number))
+			buf_int(b, number);
 		else
 			print_value(b, key.type, play_json(p, value));
 	}
