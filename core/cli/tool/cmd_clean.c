@@ -13,6 +13,7 @@
 #include <unistd.h>
 
 #include "cmd.h"
+#include "db_file.h"
 #include "docker_sweep.h"
 #include "files.h"
 #include "scratch.h"
@@ -120,10 +121,7 @@ static bool is_locked(const char *path)
 	const char *dash = strrchr(path, '-');
 	bool beside = dash && (strcmp(dash, "-wal") == 0 || strcmp(dash, "-shm") == 0);
 	char *db = xasprintf("%.*s", beside ? (int)(dash - path) : (int)strlen(path), path);
-	int fd = open(db, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
-	bool locked = fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK;
-	if (fd >= 0)
-		close(fd);
+	bool locked = db_is_in_use(AT_FDCWD, db);
 	free(db);
 	return locked;
 }

@@ -2,12 +2,11 @@
 
 #include <dirent.h>
 #include <errno.h>
-#include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>
-#include <sys/file.h>
 #include <unistd.h>
 
+#include "db_file.h"
 #include "workspace.h"
 
 /* The PID of NAME.partPID.db; 0 for any other name. */
@@ -22,16 +21,6 @@ static pid_t writer_of(const char *name)
 	return 0;
 }
 
-/* A writer in a container has a PID that means nothing here, but its lock shows. */
-static bool is_locked(int folder, const char *name)
-{
-	int fd = openat(folder, name, O_RDONLY | O_CLOEXEC | O_NOFOLLOW | O_NONBLOCK);
-	bool locked = fd < 0 || (flock(fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK);
-	if (fd >= 0)
-		close(fd);
-	return locked;
-}
-
 static void remove_run(int folder, const char *name)
 {
 	static const char *const ends[] = { "-wal", "-shm", "-journal", "" };
@@ -42,6 +31,7 @@ static void remove_run(int folder, const char *name)
 	}
 }
 
+/* A writer in a container has a PID that means nothing here, but its mark on the file shows. */
 void partial_runs_remove_abandoned(void)
 {
 	struct workspace w;
@@ -55,7 +45,7 @@ void partial_runs_remove_abandoned(void)
 		return;
 	for (const struct dirent *e; (e = readdir(d));) {
 		pid_t writer = writer_of(e->d_name);
-		if (writer && kill(writer, 0) != 0 && errno == ESRCH && !is_locked(dirfd(d), e->d_name))
+		if (writer && kill(writer, 0) != 0 && errno == ESRCH && !db_is_in_use(dirfd(d), e->d_name))
 			remove_run(dirfd(d), e->d_name);
 	}
 	closedir(d);

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <sys/stat.h>
 
+#include "db_file.h"
 #include "identity.h"
 #include "lab.h"
 #include "rubric.h"
@@ -130,7 +131,8 @@ static struct gradebook *open_file(const char *folder, int flags, struct err *e)
 struct gradebook *gradebook_open(const char *folder, struct err *e)
 {
 	struct gradebook *g = open_file(folder, SQLITE_OPEN_READWRITE | SQLITE_OPEN_CREATE, e);
-	if (g && execute(g, "PRAGMA journal_mode=WAL; PRAGMA synchronous=NORMAL", e) == 0 && gradebook_begin(g, e) == 0 &&
+	if (g && execute(g, db_journal_sql(g->path), e) == 0 && execute(g, "PRAGMA synchronous=NORMAL", e) == 0 &&
+	    gradebook_begin(g, e) == 0 &&
 	    gradebook_end(g, migrate(g, e), e) == 0)
 		return g;
 	gradebook_close(g);

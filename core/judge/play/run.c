@@ -11,6 +11,7 @@
 #include <unistd.h>
 
 #include "byzantine.h"
+#include "db_file.h"
 #include "diagnosis.h"
 #include "explain.h"
 #include "etcd_service.h"
@@ -240,15 +241,6 @@ static int finish_store(struct play *p, struct err *e)
 	return rc;
 }
 
-/* No other command removes a file that is locked (partial_runs.h). Closed after the store: a process that closes any
- * descriptor of a file loses the locks that SQLite has on it. */
-static void lock_store(struct play *p)
-{
-	p->store_lock = open(p->part_path, O_RDONLY | O_CLOEXEC);
-	if (p->store_lock >= 0)
-		flock(p->store_lock, LOCK_SH | LOCK_NB);
-}
-
 /* Another process may be writing the same run at this moment: each writes a file of its own, and the last to end
  * gives it the name. */
 static int open_store(struct play *p, struct err *e)
@@ -261,7 +253,7 @@ static int open_store(struct play *p, struct err *e)
 		return -1;
 	if (p->spec->store_live)
 		store_hurry(p->store, LIVE_LATENCY_MS);
-	lock_store(p);
+	p->store_lock = db_mark_in_use(p->part_path); /* so that no other command removes it (partial_runs.h) */
 	describe(p);
 	return 0;
 }

@@ -3,6 +3,7 @@
  * The writer sleeps until enough events are there or a quarter of a second has passed, and writes what is
  * there in transactions. Its connection is used by one thread at a time: `using_db` says whose turn it is. The first
  * failure is remembered and ends the writing; the run never waits for the disk, except in store_finish. */
+#include "db_file.h"
 #include "store.h"
 
 #include <errno.h>
@@ -209,7 +210,7 @@ static void write_tables(struct store *s)
 	write_number(s, STORE_NODES, (uint64_t)trace_lanes(s->trace)->nodes);
 	write_number(s, STORE_FIRST, (uint64_t)trace_lanes(s->trace)->first);
 	run_sql(s, "COMMIT");
-	run_sql(s, "PRAGMA journal_mode=WAL");
+	run_sql(s, db_journal_sql(s->path));
 }
 
 /* Returns 0, or -1 and errno when one is there and stays. */

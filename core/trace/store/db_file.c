@@ -1,0 +1,81 @@
+#include "db_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <stdlib.h>
+#include <sys/file.h>
+#include <sys/mman.h>
+#include <sys/vfs.h>
+#include <unistd.h>
+
+enum { PAGE_BYTES = 4096 };
+
+/* Processes on two hosts share no memory, even if each can map the file. The numbers are from statfs(2). */
+static bool is_remote(int fd)
+{
+	static const uint32_t remote[] = {
+		0x6969 /* NFS */, 0x517b /* SMB */, 0xfe534d42 /* SMB2 */, 0xff534d42 /* CIFS */, 0x5346414f /* AFS */,
+	};
+	struct statfs fs;
+	if (fstatfs(fd, &fs) != 0)
+		return false;
+	for (size_t i = 0; i < ARRAY_LEN(remote); i++)
+		if ((uint32_t)fs.f_type == remote[i])
+			return true;
+	return false;
+}
+
+/* If the folder cannot be written, SQLite reports that itself. */
+static bool supports_wal(const char *path)
+{
+	char *probe = xasprintf("%s-XXXXXX", path);
+	int fd = mkostemp(probe, O_CLOEXEC);
+	bool supports = fd < 0;
+	if (fd >= 0 && !is_remote(fd)) {
+		void *page = mmap(NULL, PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, fd, 0);
+		supports = page != MAP_FAILED;
+		if (supports)
+			munmap(page, PAGE_BYTES);
+	}
+	if (fd >= 0) {
+		close(fd);
+		unlink(probe);
+	}
+	free(probe);
+	return supports;
+}
+
+/* With an exclusive lock, SQLite reads a WAL without shared memory. The last statement releases that lock. */
+const char *db_journal_sql(const char *path)
+{
+	if (supports_wal(path))
+		return "PRAGMA journal_mode=WAL";
+	return "PRAGMA locking_mode=EXCLUSIVE; PRAGMA journal_mode=DELETE; PRAGMA locking_mode=NORMAL; "
+		"PRAGMA schema_version";
+}
+
+/* Only the first byte, which SQLite never locks. On NFS, flock would lock the whole file and block SQLite. */
+static struct flock first_byte(short type)
+{
+	return (struct flock){ .l_type = type, .l_whence = SEEK_SET, .l_len = 1 };
+}
+
+int db_mark_in_use(const char *path)
+{
+	struct flock lock = first_byte(F_RDLCK);
+	int fd = open(path, O_RDONLY | O_CLOEXEC);
+	if (fd >= 0)
+		fcntl(fd, F_OFD_SETLK, &lock);
+	return fd;
+}
+
+bool db_is_in_use(int folder, const char *path)
+{
+	struct flock lock = first_byte(F_WRLCK);
+	int fd = openat(folder, path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+	bool is_used = fd >= 0 && fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+	is_used |= fd >= 0 && flock(fd, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK; /* an older dlab's mark */
+	if (fd >= 0)
+		close(fd);
+	return is_used;
+}
