@@ -118,6 +118,9 @@ ok "colours draw" shows '2 Flow'
 screen -e > coloured
 ok "with colours" grep -qP '\x1b\[[0-9;]*3[0-7]' coloured
 keys Q
+EXTRA='TERM=xterm-without-entry' start 80 24 "$work/dlab open tally"
+ok "a terminal without a terminfo entry gets the dashboard" shows '2 Flow'
+keys Q
 EXTRA='TERM=dumb' start 80 24 "$work/dlab open tally | grep ^verdict"
 ok "TERM=dumb prints lines" shows 'verdict: '
 EXTRA='TERM=vt100' start 80 24 "$work/dlab open tally"

@@ -123,12 +123,17 @@ static bool take_reply(struct terminal *t, wint_t c)
 	return c == '\a' || c == '\\';
 }
 
+/* For a terminal without a terminfo entry on this machine, such as kitty or Ghostty over SSH. */
+static const char *const fallback_terminals[] = { "xterm-256color", "xterm" };
+
 struct terminal *term_open(struct err *e)
 {
 	const char *name = getenv("TERM");
 	if (theme_check_variable(e) != 0)
 		return NULL;
 	SCREEN *screen = newterm(NULL, stdout, stdin);
+	for (size_t i = 0; !screen && name && *name && i < ARRAY_LEN(fallback_terminals); i++)
+		screen = newterm(fallback_terminals[i], stdout, stdin);
 	if (!screen || !tigetstr("cup") || tigetstr("cup") == (char *)-1) {
 		err_set(e, "the terminal \"%s\" does not support the dashboard; set TERM=xterm-256color, or use --plain for "
 			"text output", name ? name : "");
