@@ -113,3 +113,30 @@ char *docker_where(struct err *e)
 	free(config);
 	return path;
 }
+
+json_t *docker_proxy_arguments(void)
+{
+	static const struct { const char *key, *upper, *lower; } variables[] = {
+		{ "httpProxy", "HTTP_PROXY", "http_proxy" }, { "httpsProxy", "HTTPS_PROXY", "https_proxy" },
+		{ "ftpProxy", "FTP_PROXY", "ftp_proxy" }, { "noProxy", "NO_PROXY", "no_proxy" },
+		{ "allProxy", "ALL_PROXY", "all_proxy" },
+	};
+	struct err ignored;
+	char *config = config_folder(), *path = xasprintf("%s/config.json", config), *engine = docker_where(&ignored);
+	char *host = xasprintf("unix://%s", engine ? engine : usual_socket);
+	json_t *doc = json_read_file(path, CONFIG_LIMIT, &ignored), *arguments = json_object();
+	const json_t *proxies = json_get(doc, "proxies"), *own = json_get(proxies, host);
+	for (size_t i = 0; i < ARRAY_LEN(variables); i++) {
+		const char *value = json_get_string(own ? own : json_get(proxies, "default"), variables[i].key, "");
+		if (!*value)
+			continue;
+		json_object_set_new(arguments, variables[i].upper, json_string(value));
+		json_object_set_new(arguments, variables[i].lower, json_string(value));
+	}
+	json_decref(doc);
+	free(host);
+	free(engine);
+	free(path);
+	free(config);
+	return arguments;
+}

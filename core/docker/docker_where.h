@@ -4,9 +4,12 @@
 #ifndef DLAB_DOCKER_WHERE_H
 #define DLAB_DOCKER_WHERE_H
 
-#include "base.h"
+#include "json.h"
 
 /* The path of the socket; owned by the caller. NULL and a sentence that says what to do. */
 char *docker_where(struct err *);
+/* The `proxies` of config.json for that engine, as the build arguments that the docker command would pass, such as
+ * HTTP_PROXY. The caller owns the object, which may be empty. */
+json_t *docker_proxy_arguments(void);
 
 #endif

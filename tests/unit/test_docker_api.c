@@ -107,7 +107,8 @@ static void test_a_call_and_its_answer(void **state)
 	json_t *reply = NULL;
 	(void)state;
 	open_engine(&n, "1.41");
-	assert_int_equal(docker_do(n.docker, "POST", json_pack("{s:i}", "a", 1), &reply, &e, "/x/%s?force=%d", "echo", 1), 0);
+	assert_int_equal(docker_do(n.docker, "POST", json_pack("{s:i}", "a", 1), &reply, &e, "/x/%s?force=%d", "echo", 1),
+		0);
 	assert_string_equal(json_get_string(reply, "method", ""), "POST");
 	assert_string_equal(json_get_string(reply, "path", ""), "/v1.41/x/echo?force=1");
 	assert_string_equal(json_get_string(reply, "body", ""), "{\"a\":1}");
@@ -308,6 +309,30 @@ static void test_where(void **state)
 	clear_environment();
 }
 
+static void expect_proxies(const char *config, const char *arguments)
+{
+	struct buf got = BUF_EMPTY;
+	write_file("config/config.json", config);
+	json_t *named = docker_proxy_arguments();
+	json_print(&got, named);
+	assert_string_equal(buf_cstr(&got), arguments);
+	json_decref(named);
+	buf_done(&got);
+}
+
+static void test_proxies(void **state)
+{
+	(void)state;
+	clear_environment();
+	assert_int_equal(system("mkdir -p config"), 0);
+	setenv("DOCKER_HOST", "unix:///h.sock", 1);
+	expect_proxies("{\"proxies\":7}", "{}");
+	expect_proxies("{\"proxies\":{\"default\":{\"httpProxy\":\"p\"}}}", "{\"HTTP_PROXY\":\"p\",\"http_proxy\":\"p\"}");
+	expect_proxies("{\"proxies\":{\"default\":{\"httpProxy\":\"p\"},\"unix:///h.sock\":{\"noProxy\":\"*\"}}}",
+		"{\"NO_PROXY\":\"*\",\"no_proxy\":\"*\"}");
+	clear_environment();
+}
+
 int main(void)
 {
 	char folder[] = "/tmp/docker-api-XXXXXX"; /* the sockets' names are short, and no other run's */
@@ -320,7 +345,7 @@ int main(void)
 		cmocka_unit_test(test_an_answer_that_is_there_is_not_waited_for),
 		cmocka_unit_test(test_calls_go_side_by_side), cmocka_unit_test(test_an_engine_that_stops),
 		cmocka_unit_test(test_attach), cmocka_unit_test(test_no_engine), cmocka_unit_test(test_no_permission),
-		cmocka_unit_test(test_where),
+		cmocka_unit_test(test_where), cmocka_unit_test(test_proxies),
 	};
 	int failed = cmocka_run_group_tests(tests, NULL, NULL);
 	struct err e;
