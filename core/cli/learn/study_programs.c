@@ -72,31 +72,58 @@ static const char *installed_editor(void)
 	return NULL;
 }
 
-/* How an editor is told the file $1 and the line $2. */
+/* The file name of the command's first word, which may be quoted or have escaped spaces. */
+static void add_program_name(struct buf *name, const char *command)
+{
+	char quote = 0;
+	for (const char *at = command + strspn(command, " \t"); *at && (quote || !strchr(" \t", *at)); at++) {
+		if (*at == quote || (!quote && strchr("'\"", *at)))
+			quote = quote ? (char)0 : *at;
+		else if (*at == '/')
+			name->n = 0;
+		else if (*at == '\\' && !quote && at[1])
+			buf_char(name, *++at);
+		else
+			buf_char(name, *at);
+	}
+}
+
+/* How an editor is told the file $1 and the line $2. Launchers add endings, as in idea.sh and clion64.exe. */
 static const char *arguments_for_line(const char *editor)
 {
 	static const struct { const char *names, *arguments; } forms[] = {
-		{ " code code-insiders codium cursor ", "-g \"$1:$2\"" },
-		{ " subl hx zed ", "\"$1:$2\"" },
-		{ " idea pycharm goland clion rustrover webstorm kate ", "--line \"$2\" \"$1\"" },
+		{ " code code-insiders code-oss codium vscodium cursor ", "-g \"$1:$2\"" },
+		{ " subl hx helix zed zeditor zedit ", "\"$1:$2\"" },
+		{ " idea intellij-idea-community intellij-idea-ultimate pycharm pycharm-community pycharm-professional charm "
+			"goland clion rustrover webstorm phpstorm rubymine rider kate ", "--line \"$2\" \"$1\"" },
 	};
-	char *program = xasprintf("%.*s", (int)strcspn(editor, " \t"), editor), *slash = strrchr(program, '/');
-	char *name = xasprintf(" %s ", slash ? slash + 1 : program);
+	struct buf program = BUF_EMPTY;
+	add_program_name(&program, editor);
+	char *name = xasprintf(" %.*s ", (int)strcspn(buf_cstr(&program), ".0123456789"), buf_cstr(&program));
 	const char *arguments = "+\"$2\" \"$1\"";
 	for (size_t i = 0; i < ARRAY_LEN(forms); i++)
 		arguments = strstr(forms[i].names, name) ? forms[i].arguments : arguments;
-	free(program);
+	buf_done(&program);
 	free(name);
 	return arguments;
 }
 
-/* As in git, the variable is a shell command, and the file is passed as an argument. A line of 0 is not passed. */
+/* As in git, the variable is a shell command. But an unquoted path with spaces is accepted too. Owned by the caller. */
+static char *editor_command(const char *editor)
+{
+	bool is_path = *editor == '/' && strchr(editor, ' ') && !strchr(editor, '\'') && access(editor, X_OK) == 0;
+	return is_path ? xasprintf("'%s'", editor) : xstrdup(editor);
+}
+
+/* The file is passed as an argument. A line of 0 is not passed. */
 static int edit(struct study *s, const char *folder, const char *file, int line, struct err *e)
 {
 	const char *editor = variable_or("VISUAL", variable_or("EDITOR", installed_editor()));
 	if (!editor)
 		return err_set(e, "no editor found: set $EDITOR, or edit %s in another window", file);
-	char *script = xasprintf("trap : INT QUIT; %s %s", editor, line ? arguments_for_line(editor) : "\"$1\"");
+	char *command = editor_command(editor);
+	char *script = xasprintf("trap : INT QUIT; %s %s", command, line ? arguments_for_line(command) : "\"$1\"");
+	free(command);
 	char *path = xasprintf("%s%s", *file == '/' ? "" : "./", file), *number = xasprintf("%d", line);
 	int status = run_program(s, folder, "/bin/sh", (const char *[]){ "sh", "-c", script, "sh", path, number, NULL });
 	free(number);
