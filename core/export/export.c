@@ -47,6 +47,7 @@ const struct event *export_next(struct export *x, struct err *e)
 {
 	if (x->at >= x->page_n && next_page(x, e) <= 0)
 		return NULL;
+	stored_links_set(&x->links, x->run, &x->page[x->at]);
 	return &x->page[x->at++];
 }
 
@@ -271,6 +272,7 @@ int export_run(const struct export_format *f, const struct export_ask *ask, stru
 	export_flush(x, 0);
 	*shown = x->shown;
 	*left = x->left;
+	stored_links_done(&x->links);
 	arena_done(&x->texts);
 	buf_done(&x->out);
 	free(x);

@@ -11,6 +11,7 @@
 
 #include "event.h"
 #include "store.h"
+#include "stored_links.h"
 
 enum { EXPORT_WORDS_MAX = 32, EXPORT_PAGE = 256, EXPORT_ASKED_WRONGLY = -2 };
 
@@ -40,6 +41,7 @@ struct export {
 	struct event page[EXPORT_PAGE];
 	int page_n, at;
 	uint64_t next;                /* seq after the page */
+	struct stored_links links;    /* owned */
 };
 
 /* A table from a message's number to a number of the format's own. Numbers of messages in a stranger's file may be

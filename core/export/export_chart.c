@@ -2,7 +2,6 @@
 
 #include "observer.h"
 #include "run_picture.h"
-#include "shorten.h"
 
 /* To keep the page small, the picture covers only some events: the last ones, or those around the failure. */
 enum { EVENTS_MOST = 2500, AFTER_FAILURE = 250 };
@@ -104,11 +103,8 @@ void export_chart(struct export *x, struct buf *json, uint64_t first, uint64_t l
 		buf_str(json, "null");
 		return;
 	}
-	struct observed_failure failure = { 0 };
-	size_t n = store_evidence(x->run, failure.evidence, OBSERVER_EVIDENCE);
-	struct slice seen = store_meta_get(x->run, STORE_SEEN);
-	shorten_copy(failure.seen, sizeof failure.seen, seen.n ? seen : SLICE(""));
-	uint64_t failed = n ? failure.evidence[n - 1] : 0;
+	struct observed_failure failure = observed_failure_of(x->run);
+	uint64_t failed = observed_failure_last(&failure);
 	uint64_t to = failed >= first && failed < last && last - failed > AFTER_FAILURE ? failed + AFTER_FAILURE : last;
 	uint64_t from = to - first > EVENTS_MOST ? to - EVENTS_MOST : first;
 	to = last - from > EVENTS_MOST ? from + EVENTS_MOST : last;

@@ -149,6 +149,14 @@ char *runfile_in_progress(const struct workspace *w, pid_t session)
 	return found;
 }
 
+char *runfile_shrunk_path(const char *path)
+{
+	size_t n = strlen(path);
+	if (n > 9 && strcmp(path + n - 9, ".small.db") == 0)
+		return xstrdup(path);
+	return xasprintf("%.*s.small.db", (int)(n > 3 && strcmp(path + n - 3, ".db") == 0 ? n - 3 : n), path);
+}
+
 char *runfile_passed(const struct workspace *w, const char *run)
 {
 	char *folder = xasprintf("%s/runs", w->state), *path = newest(folder, run, has_passed);

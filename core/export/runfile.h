@@ -24,6 +24,9 @@ char *runfile_passed(const struct workspace *, const char *run);
 /* The same for a run that has ended and not passed. */
 char *runfile_failed(const struct workspace *, const char *run);
 
+/* Where `dlab shrink` stores its result for a run file. Owned by the caller. */
+char *runfile_shrunk_path(const char *path);
+
 struct rerun {
 	struct run_spec spec; /* borrows from here; no store_path, marker, guard, core */
 	char **argv;          /* owned */

@@ -16,7 +16,7 @@ struct reader {
 	struct export_index inputs;   /* from the seq of a node's input */
 	struct export_index messages; /* from a message's number, to its sender's span */
 	struct export_index replies;  /* from a reply's number, to the client span */
-	struct export_index requests; /* from sender, receiver and msg_id, to the client span */
+	struct export_index requests; /* from the seq of a request, to its sender's span */
 	struct export_index timers;   /* from node and name, to the span that set it */
 };
 
@@ -28,12 +28,6 @@ static struct run_span *span_at(const struct reader *r, size_t i)
 static size_t find(const struct export_index *index, uint64_t key)
 {
 	return (size_t)export_index_get(index, key, 0);
-}
-
-static uint64_t request_key(int from, int to, int64_t msg_id)
-{
-	const int64_t parts[] = { from, to, msg_id };
-	return hash_bytes(0, parts, sizeof parts) | 1;
 }
 
 static uint64_t timer_key(const struct event *e)
@@ -81,9 +75,7 @@ static void on_message(struct reader *r, const struct event *e, bool selected)
 {
 	bool from_client = lane_is_client(r->x->lanes, e->src);
 	struct slice type = export_type(r->x, e);
-	int64_t msg_id = 0;
-	bool has_id = e->text.n && json_valid(e->text, NULL) && e->text.s[0] == '{' &&
-		slice_int(json_member(e->text, "msg_id"), &msg_id);
+	bool has_id = stored_links_is_request(&r->x->links, e);
 	size_t i = add_span(r, (struct run_span){ .parent = from_client ? 0 : find(&r->inputs, e->cause), .seq = e->seq,
 		.start_ns = e->t_ns, .kind = from_client && has_id ? SPAN_CLIENT : SPAN_PRODUCER, .lane = e->src,
 		.peer = e->dst, .selected = selected, .byzantine = event_is_lie(e),
@@ -91,8 +83,7 @@ static void on_message(struct reader *r, const struct event *e, bool selected)
 		.body = selected ? keep(r, "", e->text) : SLICE_NONE });
 	if (e->msg)
 		export_index_put(&r->messages, e->msg, i);
-	if (has_id)
-		export_index_put(&r->requests, request_key(e->src, e->dst, msg_id), i);
+	export_index_put(&r->requests, e->seq, i);
 }
 
 static void on_reply(struct reader *r, const struct event *e, size_t client)
@@ -113,8 +104,8 @@ static void on_reply(struct reader *r, const struct event *e, size_t client)
 
 static void on_send(struct reader *r, const struct event *e, bool selected)
 {
-	size_t client = e->arg >= 0 ? find(&r->requests, request_key(e->dst, e->src, e->arg)) : 0;
-	if (client)
+	size_t client = e->request ? find(&r->requests, e->request) : 0;
+	if (client && span_at(r, client)->peer == e->src)
 		on_reply(r, e, client);
 	else
 		on_message(r, e, selected);

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "field.h"
 #include "proto.h"
 #include "shorten.h"
 
@@ -40,11 +41,7 @@ static struct slice plain(struct slice value, char *room, size_t cap)
 /* A message has these to be told from others, not for what it says. */
 static bool is_envelope(struct slice key)
 {
-	static const char *const envelope[] = { "msg_id", "in_reply_to", "session", "seq" };
-	for (size_t i = 0; i < ARRAY_LEN(envelope); i++)
-		if (slice_is(key, envelope[i]))
-			return true;
-	return false;
+	return field_is_message_id(key) || slice_is(key, "session") || slice_is(key, "seq");
 }
 
 /* A value in few words: its texts and numbers. Where it is a request, its kind says what they are: "write x 1". */
@@ -410,7 +407,6 @@ static void see_call(struct board *b, const struct lanes *lanes, const struct ev
 {
 	char room[2 * BOARD_TEXT];
 	struct slice type = plain(json_member(e->text, "type"), room, sizeof room);
-	int64_t id = -1;
 	bool polls = e->src >= lane_client(lanes, CLIENTS_MAX - NODES_MAX);
 	if (polls || slice_is(type, "init") || slice_is(type, "topology"))
 		return;
@@ -418,8 +414,7 @@ static void see_call(struct board *b, const struct lanes *lanes, const struct ev
 	if (b->asks == BOARD_ASKS)
 		memmove(&b->ask[0], &b->ask[1], (size_t)--b->asks * sizeof b->ask[0]);
 	struct board_ask *a = &b->ask[b->asks++];
-	slice_int(json_member(e->text, "msg_id"), &id);
-	*a = (struct board_ask){ .client = e->src, .node = e->dst, .call_ms = ms_of(e), .id = id };
+	*a = (struct board_ask){ .client = e->src, .node = e->dst, .call_ms = ms_of(e), .seq = (uint32_t)e->seq };
 	shorten_copy(a->verb, sizeof a->verb, type);
 	write_values(a->asked, sizeof a->asked, e->text);
 }
@@ -434,7 +429,7 @@ static bool reports_failure(struct slice reply)
 	struct slice key, value;
 	for (size_t pos = 0; json_member_next(reply, &pos, &key, &value);)
 		for (size_t i = 0; i < ARRAY_LEN(failures); i++)
-			if (slice_is(key, failures[i].key) && slice_is(value, failures[i].value))
+			if (slice_is(key, failures[i].key) && json_same(value, slice_of(failures[i].value)))
 				return true;
 	return false;
 }
@@ -449,12 +444,12 @@ static void see_reply(struct board *b, const struct event *e)
 	char room[64];
 	for (int i = b->asks - 1; i >= 0; i--) {
 		struct board_ask *a = &b->ask[i];
-		if (a->answered || a->client != e->dst || a->node != e->src || a->id != e->arg)
+		if (a->answered || !e->request || a->seq != e->request)
 			continue;
 		a->answered = true;
 		a->reply_ms = ms_of(e);
-		a->refused = slice_is(json_member(e->text, "type"), "\"error\"");
-		struct slice why = json_member(e->text, "text");
+		a->refused = field_is(e->text, "type", "error");
+		struct slice why = field_value(e->text, "text");
 		if (a->refused && why.n)
 			shorten_copy(a->told, sizeof a->told, plain(why, room, sizeof room));
 		else

@@ -24,7 +24,8 @@ struct chart_cell {
 	struct chart_text text; /* "": unknown */
 	uint32_t changed;       /* the seq of an event, like every `changed` here */
 	uint8_t look;
-	bool evidence;
+	bool evidence;          /* a claim of the failure */
+	bool is_wrong;          /* the claim that breaks the rule */
 };
 
 struct chart_column {
@@ -32,9 +33,9 @@ struct chart_column {
 	uint64_t key;            /* identifies it in its table */
 	int64_t order;           /* columns are sorted by this, and then by name */
 	uint32_t id, changed;
-	bool cited;              /* the verdict mentions its name */
+	bool cited;              /* it is the failure's subject */
 	bool evidence;           /* one of its cells is evidence, or was */
-	int cells;
+	int cells, node_rows;    /* node_rows: that of its table */
 	struct chart_cell *cell; /* owned; by row */
 };
 

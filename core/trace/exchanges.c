@@ -17,14 +17,16 @@ enum id_use {
 struct exchange {
 	uint64_t id;
 	uint32_t next;          /* in its bucket */
-	uint32_t sent, arrived; /* the seq of its last request, and of the last one that arrived */
+	uint32_t sent, arrived; /* the message number of its last request, and of the last one that arrived */
+	uint32_t body;          /* a hash of the last request, if its id may be unset */
 	int16_t src, dst;
 	uint8_t use;            /* enum id_use */
 };
 
 struct message_link {
 	uint32_t first_event, first_reply;
-	uint32_t exchange;
+	uint32_t exchange, request;
+	uint16_t type;
 };
 
 /* Any value that is not an integer is hashed. So is an unsigned one from 2^63 on. */
@@ -104,27 +106,28 @@ static void make_room_for(struct exchanges *x, uint64_t msg)
 
 /* --- linking --- */
 
-static void add_request(struct exchanges *x, const struct trace *t, const struct event *e, uint64_t id,
-	bool may_be_unset)
+static void add_request(struct exchanges *x, const struct event *e, uint64_t id, bool may_be_unset)
 {
 	uint32_t number = exchange_find(x, e->src, e->dst, id);
 	if (!number)
 		number = exchange_new(x, e, id);
 	struct exchange *one = &x->all[number];
-	bool is_another = one->sent && may_be_unset && !slice_eq(trace_at(t, one->sent)->text, e->text);
+	uint32_t body = may_be_unset ? (uint32_t)hash_bytes(1, e->text.s, e->text.n) | 1 : 0;
+	bool is_another = one->sent && may_be_unset && one->body != body;
 	if (is_another || one->use == ID_UNSET)
 		one->use = may_be_unset ? ID_UNSET : ID_REAL;
 	else
 		one->use = may_be_unset ? ID_MAY_BE_UNSET : ID_REAL;
-	one->sent = (uint32_t)e->seq;
+	one->sent = (uint32_t)e->msg;
+	one->body = body;
 	if (e->kind == EVENT_CALL)
 		one->arrived = one->sent;
 	x->messages[e->msg].exchange = number;
 }
 
-static bool has_reply_type(const struct trace *t, const struct event *request, const struct event *reply)
+static bool has_reply_type(struct type_names names, const struct message_link *request, const struct event *reply)
 {
-	struct slice asked = trace_type_name(t, request->type), type = trace_type_name(t, reply->type);
+	struct slice asked = names.of(names.ctx, request->type), type = names.of(names.ctx, reply->type);
 	if (slice_is(type, "error"))
 		return true;
 	return type.n == asked.n + strlen("_ok") && slice_eq((struct slice){ type.s, asked.n }, asked) &&
@@ -132,7 +135,7 @@ static bool has_reply_type(const struct trace *t, const struct event *request, c
 }
 
 /* A third node may answer a request that was passed on to it. */
-static void add_reply(struct exchanges *x, const struct trace *t, struct event *e, uint64_t id)
+static void add_reply(struct exchanges *x, struct type_names names, struct event *e, uint64_t id)
 {
 	uint32_t number = exchange_find(x, e->dst, e->src, id);
 	if (!number && id)
@@ -140,48 +143,48 @@ static void add_reply(struct exchanges *x, const struct trace *t, struct event *
 	if (!number)
 		return;
 	const struct exchange *one = &x->all[number];
-	const struct event *request = trace_at(t, one->arrived ? one->arrived : one->sent);
-	if (one->use == ID_UNSET || (one->use == ID_MAY_BE_UNSET && !has_reply_type(t, request, e)))
+	struct message_link *request = &x->messages[one->arrived ? one->arrived : one->sent];
+	if (one->use == ID_UNSET || (one->use == ID_MAY_BE_UNSET && !has_reply_type(names, request, e)))
 		return;
-	e->request = (uint32_t)request->seq;
-	if (!x->messages[request->msg].first_reply)
-		x->messages[request->msg].first_reply = (uint32_t)e->seq;
+	e->request = x->messages[e->msg].request = request->first_event;
+	if (!request->first_reply)
+		request->first_reply = (uint32_t)e->seq;
 }
 
-static void add_message(struct exchanges *x, const struct trace *t, struct event *e)
+static void add_message(struct exchanges *x, struct type_names names, struct event *e)
 {
 	make_room_for(x, e->msg);
 	if (!x->messages[e->msg].first_event)
 		x->messages[e->msg].first_event = (uint32_t)e->seq;
+	x->messages[e->msg].type = e->type;
 	struct envelope body;
 	if (envelope_read_body(&body, e->text, NULL) >= 0)
 		return;
 	uint64_t id;
 	bool has_reply_id = read_id(body.in_reply_to_text, &id);
 	if (has_reply_id)
-		add_reply(x, t, e, id);
+		add_reply(x, names, e, id);
 	if (read_id(body.msg_id_text, &id) && (id || !e->request))
-		add_request(x, t, e, id, !id && has_reply_id);
+		add_request(x, e, id, !id && has_reply_id);
 }
 
-static void add_message_end(struct exchanges *x, const struct trace *t, struct event *e)
+static void add_message_end(struct exchanges *x, struct event *e)
 {
 	struct message_link link = link_of(x, e->msg);
-	if (link.first_event)
-		e->request = trace_at(t, link.first_event)->request;
+	e->request = link.request;
 	if (link.exchange && e->kind == EVENT_RECV)
-		x->all[link.exchange].arrived = link.first_event;
+		x->all[link.exchange].arrived = (uint32_t)e->msg;
 }
 
-void exchanges_add(struct exchanges *x, const struct trace *t, struct event *e)
+void exchanges_add(struct exchanges *x, struct type_names names, struct event *e)
 {
 	e->request = 0;
 	if (!e->msg)
 		return;
 	if (e->kind == EVENT_SEND || e->kind == EVENT_CALL || e->kind == EVENT_REPLY)
-		add_message(x, t, e);
+		add_message(x, names, e);
 	else if (e->kind == EVENT_RECV || e->kind == EVENT_DROP)
-		add_message_end(x, t, e);
+		add_message_end(x, e);
 }
 
 void exchanges_done(struct exchanges *x)
@@ -199,6 +202,11 @@ size_t exchanges_memory(const struct exchanges *x)
 uint64_t exchanges_first_event(const struct exchanges *x, uint64_t msg)
 {
 	return link_of(x, msg).first_event;
+}
+
+uint32_t exchanges_request(const struct exchanges *x, uint64_t msg)
+{
+	return link_of(x, msg).request;
 }
 
 uint64_t exchanges_first_reply(const struct exchanges *x, uint64_t msg)

@@ -1,4 +1,4 @@
-/* exchanges.h - links each reply to its request while a trace grows. Only for trace.c; others ask trace.h.
+/* exchanges.h - links each reply to its request while a trace grows. Others ask trace.h or stored_links.h.
  *
  * An exchange is a sender, a receiver and a msg_id. Retransmissions with one id belong to one exchange. An id is any
  * 64-bit integer, signed or not, or any other JSON value but null, because the services echo those too.
@@ -20,13 +20,20 @@ struct exchanges {
 	uint64_t messages_cap;
 };
 
-/* Records an event that the trace has just taken, and sets its `request`. */
-void exchanges_add(struct exchanges *, const struct trace *, struct event *);
+/* The names of the events' types. */
+struct type_names {
+	struct slice (*of)(void *ctx, uint16_t type);
+	void *ctx;
+};
+
+/* Records the next event of a run, and sets its `request`. */
+void exchanges_add(struct exchanges *, struct type_names, struct event *);
 void exchanges_done(struct exchanges *);
 size_t exchanges_memory(const struct exchanges *);
 
 /* These take a message's number. Those that return an event give its seq, or 0. */
 uint64_t exchanges_first_event(const struct exchanges *, uint64_t msg);
+uint32_t exchanges_request(const struct exchanges *, uint64_t msg);
 uint64_t exchanges_first_reply(const struct exchanges *, uint64_t msg);
 /* 0 if the message has no msg_id. */
 uint32_t exchanges_number(const struct exchanges *, uint64_t msg);

@@ -1,7 +1,6 @@
 #include "lab_picture.h"
 
-#include <ctype.h>
-
+#include "field.h"
 #include "shorten.h"
 
 enum { ARGUMENTS_TEXT = 26, TYPE_TEXT = 24 };
@@ -10,13 +9,13 @@ enum { ARGUMENTS_TEXT = 26, TYPE_TEXT = 24 };
 
 struct chart_text picture_field(struct slice object, const char *key)
 {
-	return chart_value(json_member(object, key));
+	return chart_value(field_value(object, key));
 }
 
 bool picture_int(struct slice object, const char *key, int64_t *out)
 {
 	const int64_t most = INT64_C(1) << 53;
-	return slice_int(json_member(object, key), out) && *out >= -most && *out <= most;
+	return field_int(object, key, out) == FIELD_READ && *out >= -most && *out <= most;
 }
 
 struct slice picture_array(struct slice value)
@@ -38,12 +37,12 @@ int picture_node(const struct observation *o, struct slice value)
 static bool is_bookkeeping(struct slice key)
 {
 	static const char *const keys[] = {
-		"type", "msg_id", "in_reply_to", "session", "seq", "producer", "token", "context", "digest", "sig"
+		"type", "session", "seq", "producer", "token", "context", "digest", "sig"
 	};
 	for (size_t i = 0; i < ARRAY_LEN(keys); i++)
 		if (slice_is(key, keys[i]))
 			return true;
-	return false;
+	return field_is_message_id(key);
 }
 
 /* With `named`, each of several values follows its key. */
@@ -79,7 +78,7 @@ struct chart_text picture_call(struct slice body)
 
 struct chart_text picture_result(struct slice body)
 {
-	if (slice_is(json_member(body, "type"), "\"error\""))
+	if (field_is(body, "type", "error"))
 		return chart_printf("error %s", picture_field(body, "code").s);
 	struct chart_text values = join_fields(body, true);
 	return *values.s ? values : (struct chart_text){ "ok" };
@@ -87,17 +86,16 @@ struct chart_text picture_result(struct slice body)
 
 /* --- tables --- */
 
+static bool is_subject(const struct observation *o, int table, const char *name)
+{
+	return o->subject[table] && strcmp(o->subject[table], name) == 0;
+}
+
 bool picture_cited(const struct observation *o, const char *word)
 {
-	const char *text = o->verdict;
-	size_t n = strlen(word);
-	for (const char *at = text; n && (at = strstr(at, word)); at++) {
-		const unsigned char *after = (const unsigned char *)at + n;
-		bool begins = at == text || !(isalnum((unsigned char)at[-1]) || at[-1] == '.' || at[-1] == '-');
-		bool ends = !isalnum(after[0]) && !(after[0] == '.' && isdigit(after[1]));
-		if (begins && ends && !(after[0] == ' ' && after[1] == 's' && !isalpha(after[2])))
+	for (int table = 0; table < CHART_TABLES; table++)
+		if (is_subject(o, table, word))
 			return true;
-	}
 	return false;
 }
 
@@ -113,7 +111,8 @@ struct chart_column *picture_keyed(const struct observation *o, int table, uint6
 	struct chart_column *found = chart_find_column(t, key);
 	return found ? found :
 		chart_add_column(t, &(struct chart_column){ .name = chart_text_of(slice_of(name)), .key = key,
-		.order = order, .id = ++o->chart->ids, .changed = (uint32_t)o->event->seq, .cited = picture_cited(o, name) });
+		.order = order, .id = ++o->chart->ids, .changed = (uint32_t)o->event->seq,
+		.cited = is_subject(o, table, name), .node_rows = t->node_rows });
 }
 
 struct chart_column *picture_column(const struct observation *o, int table, const char *name, int64_t order)
@@ -142,18 +141,17 @@ void picture_put(const struct observation *o, struct chart_column *c, int row, i
 	if (!c || row < 0)
 		return;
 	const struct chart_cell *old = chart_cell(c, row);
-	bool evidence = o->evidence && *text;
+	bool evidence = o->evidence && *text && c->cited && (!c->node_rows || row == o->node);
 	if (!evidence && old->look == look && !strcmp(old->text.s, text))
 		return;
 	c->changed = (uint32_t)o->event->seq;
-	chart_set(c, row, &(struct chart_cell){ chart_text_of(slice_of(text)), c->changed, (uint8_t)look, evidence });
+	chart_set(c, row, &(struct chart_cell){ chart_text_of(slice_of(text)), c->changed, (uint8_t)look, evidence,
+		evidence && o->is_wrong });
 }
 
 void picture_put_among(const struct observation *o, struct chart_column *c, int row, int look, const char *text)
 {
-	struct observation narrowed = *o;
-	narrowed.evidence &= c && c->cited;
-	picture_put(&narrowed, c, row, look, text);
+	picture_put(o, c, row, look, text);
 }
 
 void picture_put_set(const struct observation *o, int table, struct slice list, const char *present, const char *absent)
@@ -163,9 +161,10 @@ void picture_put_set(const struct observation *o, int table, struct slice list, 
 	struct slice item;
 	if (!list.n || list.s[0] != '[')
 		return;
-	for (size_t pos = 0; (o->evidence || t->columns < CHART_COLUMNS) && json_item_next(list, &pos, &item);)
-		if (t->columns < CHART_COLUMNS || picture_cited(o, chart_value(item).s))
-			picture_column(o, table, chart_value(item).s, 0);
+	if (o->evidence && o->subject[table])
+		picture_column(o, table, o->subject[table], 0);
+	for (size_t pos = 0; t->columns < CHART_COLUMNS && json_item_next(list, &pos, &item);)
+		picture_column(o, table, chart_value(item).s, 0);
 	for (size_t pos = 0; json_item_next(list, &pos, &item);) {
 		const struct chart_column *c = chart_find_column(t, key_of(chart_value(item).s));
 		if (c)
@@ -173,7 +172,7 @@ void picture_put_set(const struct observation *o, int table, struct slice list, 
 		t->dropped |= !c;
 	}
 	for (int i = 0; i < t->columns; i++)
-		picture_put_among(o, &t->column[i], o->node, listed[i] ? CHART_GREEN | CHART_FILLED : CHART_ORANGE,
+		picture_put(o, &t->column[i], o->node, listed[i] ? CHART_GREEN | CHART_FILLED : CHART_ORANGE,
 			listed[i] ? present : absent);
 }
 

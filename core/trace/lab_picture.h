@@ -2,7 +2,7 @@
  *
  * A description is a few handlers that turn requests, replies, reports and messages into cells and timeline items
  * (chart.h). An observer (observer.h) calls them when a run is viewed, never while it is tested. It also adds crashes
- * and marks a failure's evidence, so a description handles neither. */
+ * and marks a failure's claims (observed_failure.h), so a description handles neither. */
 #ifndef DLAB_LAB_PICTURE_H
 #define DLAB_LAB_PICTURE_H
 
@@ -22,21 +22,23 @@ struct observation {
 	struct slice type;     /* of the body, without quotes */
 	struct slice request;  /* that the body replies to; {} if there is none, or it is no longer known */
 	uint64_t request_seq;  /* its event, or 0 */
-	bool evidence;
-	const char *verdict;   /* what the grader saw, or "" */
+	bool evidence;         /* the event is one of a failure's claims */
+	bool is_wrong;         /* that claim breaks the rule */
+	const char *subject[CHART_TABLES]; /* the name of the failure's column in each table; or NULL */
+	const char *verdict;   /* always ""; for labs of earlier releases */
 };
 
 typedef void picture_handler(const struct observation *);
 
 enum table_rows {
-	ROWS_NODE_STATE,   /* a row for each node; it becomes unknown when the node crashes */
+	ROWS_NODE_STATE,   /* a row for each node; it becomes unknown when the node restarts */
 	ROWS_NODE_HISTORY, /* a row for each node, with what it has done */
 	ROWS_NAMED         /* only those of picture_row */
 };
 
 struct table_form {
 	const char *title;
-	const char *columns; /* what the headings are, such as "index" */
+	const char *columns; /* what the headings are, such as "index": a subject of this kind is shown here */
 	enum table_rows rows;
 };
 
@@ -60,7 +62,7 @@ struct lab_picture {
 	picture_handler *report;          /* `state` and `apply` */
 	picture_handler *line;            /* a start; a log line or a step on a socket, in event->text */
 	bool (*omits)(const struct observation *);      /* a message that TIMELINE_MESSAGES draws only as evidence */
-	bool (*is_context)(const struct observation *); /* a cited event that is legal, and so unmarked; has no body */
+	bool (*is_context)(const struct observation *); /* never called; for labs of earlier releases */
 };
 
 /* For labs without a description: each node's latest reports and replies. */
@@ -79,7 +81,7 @@ static inline uint32_t observed_ms(const struct observation *o)
 	return (uint32_t)(((uint64_t)o->event->t_ns + NS_PER_MS / 2) / NS_PER_MS);
 }
 
-/* True if the verdict has this word, other than in a decimal fraction or a duration. */
+/* True if this is the name of the failure's subject, and a table can show that. */
 bool picture_cited(const struct observation *, const char *word);
 /* As chart_value; "" if it is missing. */
 struct chart_text picture_field(struct slice object, const char *key);
@@ -104,7 +106,7 @@ struct chart_column *picture_keyed(const struct observation *, int table, uint64
 int picture_row(const struct observation *, int table, const char *name);
 /* "" makes the cell unknown. A NULL column or a negative row is ignored. */
 void picture_put(const struct observation *, struct chart_column *, int row, int look, const char *text);
-/* For one of many cells that an event fills: it is evidence only if the verdict names its column. */
+/* The same, for labs of earlier releases. */
 void picture_put_among(const struct observation *, struct chart_column *, int row, int look, const char *text);
 /* The node has listed all that it has. Each element is a column, and its cell says `present` or `absent`. */
 void picture_put_set(const struct observation *, int table, struct slice list, const char *present, const char *absent);

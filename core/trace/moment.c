@@ -1,5 +1,6 @@
 #include "moment.h"
 
+#include "field.h"
 #include "proto.h"
 
 enum { VALUE_MAX = 40 }; /* bytes of a value that is shown */
@@ -185,7 +186,7 @@ bool report_print(struct slice report, struct buf *role, struct buf *rest)
 	if (!report.n || report.s[0] != '{' || !json_valid(report, NULL))
 		return false;
 	while (json_member_next(report, &pos, &key, &value)) {
-		if (slice_is(key, "type") || slice_is(key, "msg_id"))
+		if (slice_is(key, "type") || field_is_message_id(key))
 			continue;
 		if (slice_is(key, "role")) {
 			buf_slice(role, unquoted(value));

@@ -78,8 +78,6 @@ static void keep_message(struct observer *v, const struct observation *o)
 		.ms = observed_ms(o), .request = (uint32_t)o->request_seq,
 		.keep_until = (uint32_t)e->seq + AWAITED_EVENTS, .src = e->src, .dst = e->dst };
 	m->body[body.n] = '\0';
-	if (!slice_int(json_member(o->body, "msg_id"), &m->msg_id))
-		m->msg_id = -1;
 	buf_done(&stub);
 }
 
@@ -91,19 +89,13 @@ static struct kept_message *message_at(struct observer *v, uint64_t seq)
 	return NULL;
 }
 
-/* NULL also if two different requests have the reply's ID, as they may after a restart. */
 static struct kept_message *request_of(struct observer *v, const struct observation *o)
 {
-	const struct event *reply = o->event;
-	struct kept_message *found = NULL, *first = messages_from(v, o->lanes, reply->dst);
-	for (struct kept_message *m = first; reply->arg >= 0 && m < first + OBSERVER_MESSAGES && m->body; m++) {
-		if (m->msg_id != reply->arg || m->src != reply->dst || m->dst != reply->src)
-			continue;
-		if (found && strcmp(found->body, m->body) != 0)
-			return NULL;
-		found = !found || m->seq > found->seq ? m : found;
-	}
-	return found;
+	struct kept_message *first = messages_from(v, o->lanes, o->event->dst);
+	for (struct kept_message *m = first; o->event->request && m < first + OBSERVER_MESSAGES && m->body; m++)
+		if (m->seq == o->event->request)
+			return m;
+	return NULL;
 }
 
 static void set_request(struct observation *o, const struct kept_message *request)
@@ -259,20 +251,29 @@ static void see_crash(struct observer *v, const struct observation *o)
 	unmarked.evidence = false;
 	v->down |= lane_bit(o->node);
 	v->cited_down |= o->evidence ? lane_bit(o->node) : 0;
-	for (int t = 0; t < CHART_TABLES; t++)
-		for (int i = 0; v->picture->table[t].rows == ROWS_NODE_STATE && i < v->chart.table[t].columns; i++)
-			chart_set(&v->chart.table[t].column[i], o->node,
-				&(struct chart_cell){ .changed = (uint32_t)o->event->seq });
 	for (struct chart_item *item = v->chart.item; item < v->chart.item + v->chart.items; item++)
 		if (item->lane == o->node && !item->last)
 			item->lost = picture_end_bar(&unmarked, item->key, "?");
 	picture_point(o, o->node, LANE_NONE, CHART_PLAIN, o->event->kind == EVENT_KILL ? "crashes" : "exits")->lost = true;
 }
 
+/* A crashed node's row keeps its last state until it restarts. A claim stays after that too. */
+static void forget_state(struct observer *v, const struct observation *o)
+{
+	for (int t = 0; t < CHART_TABLES; t++) {
+		struct chart_table *table = &v->chart.table[t];
+		for (int i = 0; v->picture->table[t].rows == ROWS_NODE_STATE && i < table->columns; i++)
+			if (!chart_cell(&table->column[i], o->node)->evidence)
+				chart_set(&table->column[i], o->node, &(struct chart_cell){ .changed = (uint32_t)o->event->seq });
+	}
+}
+
 static void see_node(struct observer *v, struct observation *o)
 {
 	int kind = o->event->kind;
 	bool down = v->down >> o->node & 1;
+	if (kind == EVENT_START && down)
+		forget_state(v, o);
 	if (kind == EVENT_START) /* its text has the config */
 		call_handler(v->picture->line, o);
 	if ((kind == EVENT_KILL || kind == EVENT_EXIT) && !down) {
@@ -309,11 +310,13 @@ void observer_apply(struct observer *v, const struct lanes *lanes, const struct 
 	if (e->src < 0 || e->src >= lanes_count(lanes) || e->dst < 0 || e->dst >= lanes_count(lanes))
 		return;
 	struct observation o = { .chart = &v->chart, .memory = v->memory, .lanes = lanes, .event = e, .node = e->src,
-		.peer = e->dst, .body = SLICE("{}"), .type = SLICE(""), .request = SLICE("{}"), .verdict = v->failure.seen };
-	for (int i = 0; i < OBSERVER_EVIDENCE && v->failure.evidence[i]; i++)
+		.peer = e->dst, .body = SLICE("{}"), .type = SLICE(""), .request = SLICE("{}"), .verdict = "" };
+	for (int t = 0; t < CHART_TABLES; t++)
+		o.subject[t] = observed_failure_column(&v->failure, v->picture->table[t].columns);
+	for (int i = 0; i < OBSERVER_EVIDENCE && v->failure.evidence[i]; i++) {
 		o.evidence |= v->failure.evidence[i] == e->seq;
-	if (o.evidence && v->picture->is_context && v->picture->is_context(&o))
-		o.evidence = false;
+		o.is_wrong |= v->failure.evidence[i] == e->seq && v->failure.is_wrong[i];
+	}
 	if (e->kind == EVENT_CALL || (e->kind == EVENT_SEND && lane_is_client(lanes, e->src)))
 		see_request(v, &o);
 	else if (e->kind == EVENT_REPLY)

@@ -1,23 +1,17 @@
 /* observer.h - builds a chart from a run's events and a lab's description (lab_picture.h).
  *
- * It pairs replies with requests and arrivals with what was sent, and passes on only valid bodies. Every event of a
- * failure's evidence gets a marked item in the timeline, whether or not the description draws it. */
+ * It keeps the bodies of requests and of messages in flight, and passes on only valid bodies. Every event of a
+ * failure (observed_failure.h) gets a marked item in the timeline, whether or not the description draws it. */
 #ifndef DLAB_OBSERVER_H
 #define DLAB_OBSERVER_H
 
 #include "lab_picture.h"
+#include "observed_failure.h"
 
-enum { OBSERVER_EVIDENCE = 16, OBSERVER_MESSAGES = 128, OBSERVER_VERDICT = 512 };
-
-/* All zero: the run has not failed. */
-struct observed_failure {
-	uint64_t evidence[OBSERVER_EVIDENCE]; /* unused ones are 0 */
-	char seen[OBSERVER_VERDICT];
-};
+enum { OBSERVER_MESSAGES = 128 };
 
 struct kept_message {
 	char *body;          /* owned; NULL: the slot is free */
-	int64_t msg_id;      /* -1: none */
 	uint32_t seq, ms;
 	uint32_t request;    /* the event that it replies to, or 0 */
 	uint32_t keep_until; /* the message with the lowest is replaced first */

@@ -4,6 +4,7 @@
 #include <stdio.h>
 
 #include "byzantine_mark.h"
+#include "field.h"
 #include "proto.h"
 #include "shorten.h"
 
@@ -140,7 +141,7 @@ static bool is_object(struct slice s)
 
 static bool is_envelope_key(struct slice key)
 {
-	return slice_is(key, "type") || slice_is(key, "msg_id") || slice_is(key, "in_reply_to");
+	return slice_is(key, "type") || field_is_message_id(key);
 }
 
 static struct slice member(struct slice object, struct slice wanted)

@@ -176,6 +176,11 @@ static void fingerprint(struct trace *t, const struct event *e)
 		t->hash = hash_bytes(t->hash, e->text.s, e->text.n);
 }
 
+static struct slice name_of_type(void *trace, uint16_t type)
+{
+	return trace_type_name(trace, type);
+}
+
 uint64_t trace_append(struct trace *t, const struct event *given)
 {
 	uint64_t chunk = t->count / TRACE_CHUNK;
@@ -186,7 +191,7 @@ uint64_t trace_append(struct trace *t, const struct event *given)
 	*e = *given;
 	e->seq = ++t->count;
 	stamp(t, e);
-	exchanges_add(&t->exchanges, t, e);
+	exchanges_add(&t->exchanges, (struct type_names){ name_of_type, t }, e);
 	fingerprint(t, e);
 	if (e->kind == EVENT_LOG || e->kind == EVENT_BAD)
 		buf_add(&t->prints, &e->seq, sizeof e->seq);

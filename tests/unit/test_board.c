@@ -22,10 +22,12 @@ static void begin(struct told *t, int nodes)
 	board_init(&t->board, &t->lanes);
 }
 
+/* The `arg` of a reply is the seq of its request. */
 static void tell(struct told *t, int kind, int src, int dst, const char *text, int64_t arg)
 {
 	struct event e = { .seq = ++t->seq, .t_ns = (int64_t)t->seq * NS_PER_MS, .kind = (uint8_t)kind, .src = (int16_t)src,
-		.dst = (int16_t)dst, .text = slice_of(text), .arg = arg };
+		.dst = (int16_t)dst, .text = slice_of(text), .arg = arg,
+		.request = kind == EVENT_REPLY ? (uint32_t)arg : 0 };
 	moment_apply(&t->moment, &t->lanes, &e);
 	board_apply(&t->board, &t->lanes, &e);
 }
@@ -116,7 +118,8 @@ static void clients_ask_and_are_answered(void **state)
 	int c1 = lane_client(&t.lanes, 1);
 	tell(&t, EVENT_CALL, c1, 0, "{\"type\":\"add\",\"msg_id\":7,\"value\":3}", -1);
 	tell(&t, EVENT_CALL, c1, 1, "{\"type\":\"read\",\"msg_id\":8}", -1);
-	tell(&t, EVENT_REPLY, 1, c1, "{\"type\":\"error\",\"in_reply_to\":8,\"code\":11,\"text\":\"no leader\"}", 8);
+	tell(&t, EVENT_REPLY, 1, c1, "{\"type\":\"error\",\"in_reply_to\":8,\"code\":11,\"text\":\"no leader\"}",
+		(int64_t)t.seq);
 	const struct board_ask *add = &t.board.ask[0], *read = &t.board.ask[1];
 	assert_int_equal(t.board.asks, 2);
 	assert_string_equal(add->verb, "add");
@@ -141,7 +144,7 @@ static void a_failed_outcome_is_no_success(void **state)
 	begin(&t, 1);
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {
 		tell(&t, EVENT_CALL, lane_client(&t.lanes, 1), 0, "{\"type\":\"ask\",\"msg_id\":7}", -1);
-		tell(&t, EVENT_REPLY, 0, lane_client(&t.lanes, 1), cases[i].reply, 7);
+		tell(&t, EVENT_REPLY, 0, lane_client(&t.lanes, 1), cases[i].reply, (int64_t)t.seq);
 		assert_true(t.board.ask[i].answered);
 		assert_int_equal(t.board.ask[i].refused, cases[i].refused);
 	}

@@ -181,7 +181,7 @@ static void test_failure(void **state)
 	action_key(d, 'g');
 	action_key(d, 'o');
 	need(opened, "/quorum.enough-two.sim.7.db");
-	assert_int_equal(d->view, VIEW_FLOW);
+	assert_int_equal(d->view, VIEW_SCORE);
 	assert_string_equal(d->home.lab[d->home.at].lab->id, "quorum");
 
 	d = open_home(false);

@@ -7,6 +7,7 @@
 #include <stdlib.h>
 #include <cmocka.h>
 
+#include "exchanges.h"
 #include "observer.h"
 #include "run_picture.h"
 
@@ -207,7 +208,14 @@ static const struct { const char *lab, *script, *cells; } cases[] = {
 
 static struct lanes lanes;
 
-static void apply_line(struct observer *v, const char *line)
+static struct slice no_type_name(void *ctx, uint16_t type)
+{
+	(void)ctx;
+	(void)type;
+	return SLICE("");
+}
+
+static void apply_line(struct observer *v, struct exchanges *links, const char *line)
 {
 	char kind[16], src[16], dst[16];
 	int end = 0;
@@ -216,8 +224,9 @@ static void apply_line(struct observer *v, const char *line)
 		.src = (int16_t)lane_find(&lanes, slice_of(src)), .dst = (int16_t)lane_find(&lanes, slice_of(dst)) };
 	while (strcmp(event_kind_name(e.kind), kind) != 0)
 		e.kind++;
-	const char *reply = strstr(line, "in_reply_to\":");
-	e.arg = e.kind == EVENT_SOCK ? 1 : reply ? strtol(strchr(reply, ':') + 1, NULL, 10) : -1;
+	e.arg = e.kind == EVENT_SOCK ? 1 : -1;
+	e.msg = e.kind == EVENT_RECV ? e.cause : e.seq;
+	exchanges_add(links, (struct type_names){ no_type_name, NULL }, &e);
 	observer_apply(v, &lanes, &e);
 }
 
@@ -225,15 +234,17 @@ static void apply_line(struct observer *v, const char *line)
 static struct observer *play(const char *lab, const char *script, struct observed_failure failure)
 {
 	struct observer *v = observer_new(run_picture(slice_of(lab), SLICE_NONE), lanes.nodes, &failure);
+	struct exchanges links = { 0 };
 	char *copy = xstrdup(script), *rest = NULL;
 	for (char *quote = copy; (quote = strchr(quote, '\''));)
 		*quote = '"';
 	for (char *line = strtok_r(copy, "\n", &rest); line; line = strtok_r(NULL, "\n", &rest)) {
-		apply_line(v, line);
+		apply_line(v, &links, line);
 		struct observer *snapshot = observer_clone(v);
 		observer_free(v);
 		v = snapshot;
 	}
+	exchanges_done(&links);
 	free(copy);
 	return v;
 }
@@ -277,7 +288,7 @@ static void test_each_lab(void **state)
 		expect_cells(v, false, cases[i].cells);
 		assert_int_equal(marked_items(v), 0);
 		for (uint64_t seq = 1; seq <= v->seq; seq++) {
-			struct observer *failed = play(cases[i].lab, cases[i].script, (struct observed_failure){ { seq }, "" });
+			struct observer *failed = play(cases[i].lab, cases[i].script, (struct observed_failure){ .evidence = { seq } });
 			assert_int_equal(marked_items(failed), 1);
 			observer_free(failed);
 		}
@@ -297,7 +308,8 @@ static void test_malformed_bodies(void **state)
 			for (size_t k = 0; k < ARRAY_LEN(values); k++) {
 				struct buf b = BUF_EMPTY;
 				buf_printf(&b, "%.*s:%s,'was'%s", (int)(colon - script), script, values[k], colon);
-				struct observer *v = play(cases[i].lab, buf_cstr(&b), (struct observed_failure){ { 1 }, "7 n1" });
+				struct observer *v = play(cases[i].lab, buf_cstr(&b),
+					(struct observed_failure){ .evidence = { 1 }, .kind = { "value" }, .subject = { "7" } });
 				assert_int_equal(marked_items(v), 1);
 				observer_free(v);
 				buf_done(&b);
@@ -313,11 +325,41 @@ static void test_old_evidence_stays(void **state)
 		buf_printf(&b, OP("n1", "'broadcast','message':%d", "'broadcast_ok'"), i);
 	buf_str(&b, OP("n2", "'read'", "'read_ok','messages':[]"));
 	struct observer *v = play("broadcast", buf_cstr(&b),
-		(struct observed_failure){ { 2, 2 * VALUES + 2 }, "n2 lacks 0 at 1.140 s, after 5 s" });
+		(struct observed_failure){ { 2, 2 * VALUES + 2 }, { false, true }, { "value" }, { "0" } });
 	expect_cells(v, true, "0: n1=new n2=lacks;");
 	assert_int_equal(marked_items(v), 2);
 	observer_free(v);
 	buf_done(&b);
+}
+
+/* A read that lacks the subject marks only that, and not the elements that it has. */
+static void test_only_claims_are_marked(void **state)
+{
+	static const char script[] = OP("n2", "'add','element':9", "'add_ok'") OP("n1", "'read'", "'read_ok','value':[1,2]");
+	struct observed_failure failure = { { 2, 4 }, { false, true }, { "element" }, { "9" } };
+	(void)state;
+	struct observer *v = play("crdt", script, failure);
+	expect_cells(v, true, "9: n1=lacks n2=added;");
+	const struct chart_column *subject = &v->chart.table[0].column[2];
+	assert_true(chart_cell(subject, 0)->is_wrong && !chart_cell(subject, 1)->is_wrong);
+	observer_free(v);
+	failure.kind = (struct chart_text){ "term" };
+	v = play("crdt", script, failure);
+	expect_cells(v, true, "");
+	observer_free(v);
+}
+
+static void test_crashed_node_keeps_its_row(void **state)
+{
+#define APPLIED(index) "apply n1 n1 {'type':'apply','index':" #index ",'term':1,'command':'a'}\n"
+	struct observed_failure failure = { { 2 }, { true }, { "log index" }, { "2" } };
+	(void)state;
+	struct observer *v = play("raft", APPLIED(1) APPLIED(2) "kill n1 n1\n", failure);
+	expect_cells(v, false, "1: n1=t1 a;2: n1=t1 a;");
+	observer_free(v);
+	v = play("raft", APPLIED(1) APPLIED(2) "kill n1 n1\nstart n1 n1\n", failure);
+	expect_cells(v, false, "2: n1=t1 a;");
+	observer_free(v);
 }
 
 static void expect_bars(const char *lab, const char *script, const char *first, const char *second)
@@ -344,7 +386,7 @@ static void test_restart_stays_with_a_cited_crash(void **state)
 	buf_str(&b, "kill n2 n2\nstart n2 n2\n");
 	for (int i = 0; i < 2 * CHART_ITEMS; i++)
 		buf_str(&b, OP("n1", "'read'", "'read_ok'"));
-	struct observer *v = play("raft", buf_cstr(&b), (struct observed_failure){ { 1 }, "" });
+	struct observer *v = play("raft", buf_cstr(&b), (struct observed_failure){ .evidence = { 1 } });
 	int restarts = 0;
 	for (int i = 0; i < v->chart.items; i++)
 		restarts += !strcmp(v->chart.item[i].text.s, CHART_RESTARTS);
@@ -357,7 +399,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(test_each_lab), cmocka_unit_test(test_malformed_bodies),
-		cmocka_unit_test(test_old_evidence_stays),
+		cmocka_unit_test(test_old_evidence_stays), cmocka_unit_test(test_only_claims_are_marked),
+		cmocka_unit_test(test_crashed_node_keeps_its_row),
 		cmocka_unit_test(test_restart_stays_with_a_cited_crash), cmocka_unit_test(test_labs_with_only_a_timeline),
 	};
 	lanes_init(&lanes, 4, 1);

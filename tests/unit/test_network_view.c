@@ -52,6 +52,8 @@ static struct event message(struct run *r, int kind, int src, int dst, const cha
 	struct event e = { .t_ns = r->ms * NS_PER_MS, .kind = (uint8_t)kind, .src = (int16_t)src, .dst = (int16_t)dst,
 		.msg = ++r->msg, .arg = reply_to, .type = trace_type(r->trace, slice_of(type)),
 		.text = slice_of(arena_printf(&r->arena, "{\"type\":\"%s\"%s%s}", type, *fields ? "," : "", fields)) };
+	if (reply_to >= 0)
+		e.text = slice_of(arena_printf(&r->arena, "{\"in_reply_to\":%d,%s", (int)reply_to, e.text.s + 1));
 	e.seq = trace_append(r->trace, &e);
 	return e;
 }

@@ -102,10 +102,10 @@ static void play(struct making *m)
 	local(m, EVENT_STATE, 0, "{\"type\":\"state\",\"role\":\"leader\",\"term\":1,\"commit\":0}");
 	local(m, EVENT_STATE, 1, "{\"type\":\"state\",\"role\":\"follower\",\"term\":1,\"commit\":0}");
 	local(m, EVENT_STATE, 2, "{\"type\":\"state\",\"role\":\"follower\",\"term\":1,\"commit\":0}");
-	client(m, EVENT_CALL, c1, 0, "write", "{\"type\":\"write\",\"key\":1,\"value\":7}");
+	client(m, EVENT_CALL, c1, 0, "write", "{\"type\":\"write\",\"key\":1,\"value\":7,\"msg_id\":1}");
 	message(m, 0, 1, "append", SLICE("{\"type\":\"append\",\"term\":1,\"entries\":[7]}"), EVENT_RECV, 0, 12);
 	message(m, 1, 0, "append_ok", SLICE("{\"type\":\"append_ok\",\"term\":1}"), EVENT_RECV, 0, 1);
-	client(m, EVENT_REPLY, 0, c1, "write_ok", "{\"type\":\"write_ok\"}");
+	client(m, EVENT_REPLY, 0, c1, "write_ok", "{\"type\":\"write_ok\",\"in_reply_to\":1}");
 	heartbeats(m, 5);
 	add(m, EVENT_FAULT, LANE_NONE, LANE_NONE, SLICE("cut n1 > n2,n3"), 0);
 	add(m, EVENT_NOTE, LANE_NONE, LANE_NONE, SLICE("the leader speaks and is not heard"), 0);

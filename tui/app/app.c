@@ -22,6 +22,7 @@
 #include "rows.h"
 #include "runfile.h"
 #include "scenario_files.h"
+#include "subcommand.h"
 #include "term.h"
 #include "test_watch.h"
 
@@ -159,6 +160,21 @@ static int debug_event(void *ctx, struct dash *d, struct err *e)
 	struct app *a = ctx;
 	int rc = debugger_run(a->term, d, e);
 	a->ticked_ns = clock_ns(); /* the time in the debugger is not played */
+	return rc;
+}
+
+static int shrink_run_file(void *ctx, struct dash *d, struct err *e)
+{
+	struct app *a = ctx;
+	char *shrunk = runfile_shrunk_path(source_path(d->source));
+	const char *const words[] = { "dlab", "shrink", source_path(d->source), NULL };
+	int rc = need_room(a, e) != 0 ? -1 : subcommand_run(a->term, words, e);
+	if (rc > 0)
+		rc = err_set(e, "the run was not shrunk");
+	else if (rc == 0 && (rc = show_stored(a, shrunk, e)) == 0)
+		dash_say(d, false, "this is the shrunk run");
+	a->was_idle = true;
+	free(shrunk);
 	return rc;
 }
 
@@ -318,7 +334,7 @@ static int show(const struct app_spec *spec, struct err *e)
 	a.dash.automatic = spec->automatic;
 	a.dash.mouse = spec->live;
 	a.dash.verbs = (struct verbs){ .ctx = &a, .open = open_run, .write = write_screen, .copy = copy,
-		.save = save_scenario, .debug = debug_event,
+		.save = save_scenario, .debug = debug_event, .shrink = shrink_run_file,
 		.undo = undo, .rejoin = rejoin,
 		.send = send_line, .fork = fork_run, .demo = demo_key, .suspend = suspend, .scene = play_scene,
 		.stop = stop, .redraw = redraw };

@@ -81,7 +81,8 @@ static bool follow_runs(struct test_watch *w, struct dash *d)
 	bool opened = path && !(w->shown && strcmp(path, w->shown) == 0) && show(w, d, path);
 	if (opened) {
 		d->follow = true;
-		dash_goto(d, source_count(d->source));
+		if (!w->failure)
+			dash_goto(d, source_count(d->source));
 	}
 	w->sought_ns = clock_ns();
 	free(running);
@@ -94,8 +95,6 @@ static void conclude(struct test_watch *w, struct dash *d)
 	bool shown = !is_in_use(d) && show(w, d, w->failure ? w->failure : w->latest);
 	w->failure_waits = w->failure && !shown && is_in_use(d);
 	home_read(&d->home);
-	if (shown && w->failure && d->view == VIEW_CLUSTER)
-		d->view = VIEW_FLOW;
 	if (status == EXIT_PASSED)
 		dash_say(d, false, "all tests passed");
 	else if (status == EXIT_FAILED)

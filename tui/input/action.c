@@ -6,6 +6,8 @@
 
 #include "cluster_pictures.h"
 #include "catalogue.h"
+#include "failure_keys.h"
+#include "failure_screen.h"
 #include "guide_find.h"
 #include "guide_folds.h"
 #include "injection.h"
@@ -19,8 +21,9 @@
 enum { SPEED_STEPS = 10, PAGE = 15, ZOOM_LEAST_NS = 1000000 };
 
 #define IN(v) (1u << VIEW_##v)
-#define RUN_VIEWS (IN(CLUSTER) | IN(FLOW) | IN(TIMELINE) | IN(LOGS) | IN(OPS) | IN(SCORE) | IN(COMMANDS) | \
-	IN(NETWORK))
+#define FAILURE (2u << VIEW_COUNT) /* the Score view has other keys if the run has failed */
+#define SCORE (IN(SCORE) | FAILURE)
+#define RUN_VIEWS (IN(CLUSTER) | IN(FLOW) | IN(TIMELINE) | IN(LOGS) | IN(OPS) | SCORE | IN(COMMANDS) | IN(NETWORK))
 #define LESSON (1u << VIEW_COUNT) /* the Guide view has other keys while it shows the lesson screen */
 #define NOT_LESSON (RUN_VIEWS | IN(HOME) | IN(GUIDE))
 #define ANYWHERE (NOT_LESSON | LESSON)
@@ -98,7 +101,7 @@ static bool demo_is_over(const struct narration *n)
 
 bool action_back_quits(const struct dash *d)
 {
-	if (d->help || d->inspector || d->view == VIEW_GUIDE)
+	if (d->help || d->inspector || d->view == VIEW_GUIDE || failure_shows(d, FAILURE_RULE))
 		return false;
 	return d->view == VIEW_HOME || (!d->lesson && (!d->home.n || d->narration.say));
 }
@@ -108,6 +111,8 @@ static void do_back(struct dash *d, const char *arg)
 	if (d->help || d->inspector) {
 		d->help = d->inspector = false;
 		d->scroll = 0;
+	} else if (failure_shows(d, FAILURE_RULE)) {
+		d->pane = FAILURE_SUMMARY;
 	} else if (lesson_is_shown(d) && d->lesson->page != PAGE_PART) {
 		lesson_turn_to(d, PAGE_PART);
 	} else if (d->lesson && (RUN_VIEWS >> d->view & 1)) {
@@ -240,7 +245,7 @@ static void step_lab(struct dash *d, int lab)
 
 static bool shows_text(const struct dash *d)
 {
-	return d->help || d->inspector || d->view == VIEW_GUIDE;
+	return d->help || d->inspector || d->view == VIEW_GUIDE || failure_shows(d, FAILURE_RULE);
 }
 
 void action_scroll(struct dash *d, int by)
@@ -898,6 +903,13 @@ const struct action all_actions[] = {
 	{ "next-part", { ']' }, "]", LESSON, NULL, "the lab's next part", lesson_key_next_part },
 	{ "whole", { 'v' }, "v", LESSON, NULL, "the whole lesson, or only this part", lesson_key_whole },
 
+	{ "rule", { 'r' }, "r", FAILURE, NULL, "the rule that the failed test broke", failure_key_rule },
+	{ "shrink", { 's' }, "s", FAILURE, NULL, "shrink the failed run, and open the result",
+	  failure_key_shrink },
+	{ "details", { 'v' }, "v", FAILURE, NULL, "the whole verdict, or its summary",
+	  failure_key_details },
+	{ "start", { 0 }, "", (FAULT & ~RUN_VIEWS) | FAILURE, NULL, "restart the selected node", do_start_node },
+
 	{ "play", { ' ' }, "space", RUN_VIEWS, "play", "play or pause", do_play },
 	{ "next", { KEYS_RIGHT }, "right", ANYWHERE | ACTION_ON_HELP, NULL, "the next event, line or lab", do_next },
 	{ "previous", { KEYS_LEFT }, "left", ANYWHERE | ACTION_ON_HELP, NULL, "the previous one", do_previous },
@@ -912,14 +924,14 @@ const struct action all_actions[] = {
 	  do_narrate_back },
 	{ "first", { 'g', KEYS_HOME }, "g Home", ANYWHERE | ACTION_ON_HELP, NULL, "go to the start", do_start },
 	{ "last", { 'G', KEYS_END }, "G End", ANYWHERE | ACTION_ON_HELP, NULL, "go to the end", do_end },
-	{ "enter", { KEYS_ENTER }, "Enter", IN(HOME) | IN(SCORE), "open", "open the selected lab or event", do_enter },
-	{ "enter", { KEYS_ENTER }, "Enter", RUN_VIEWS & ~IN(SCORE), "inspect", "inspect the event, then its cause", do_enter },
+	{ "enter", { KEYS_ENTER }, "Enter", IN(HOME) | SCORE, "open", "open the selected lab or event", do_enter },
+	{ "enter", { KEYS_ENTER }, "Enter", RUN_VIEWS & ~SCORE, "inspect", "inspect the event, then its cause", do_enter },
 	{ "goto", { 0 }, "", RUN_VIEWS | ACTION_TEXT, NULL, "go to an event (123) or a time (1.5s, 500ms)", do_goto },
 	{ "find", { '/' }, "/", RUN_VIEWS | TEXTS | ACTION_TEXT, "find", "search for text", do_find },
 	{ "find-next", { 'n' }, "n", RUN_VIEWS | IN(GUIDE), NULL, "the next match", do_find_next },
 	{ "find-next", { 0 }, "", LESSON, NULL, "the next match", do_find_next },
 	{ "find-previous", { 'N' }, "N", RUN_VIEWS | TEXTS, NULL, "the previous match", do_find_previous },
-	{ "filter", { 'f' }, "f", (RUN_VIEWS & ~IN(SCORE) & ~IN(TIMELINE)) | ACTION_TEXT, "filter",
+	{ "filter", { 'f' }, "f", (RUN_VIEWS & ~SCORE & ~IN(TIMELINE)) | ACTION_TEXT, "filter",
 	  "keep only such rows: word !word node=n2 type=vote kind=drop", do_filter },
 	{ "copy", { 'y' }, "y", RUN_VIEWS, NULL, "copy the selected row", do_copy },
 	{ "debug", { 'D' }, "D", RUN_VIEWS, NULL, "stop a debugger in the event's handler", do_debug },
@@ -957,7 +969,7 @@ const struct action all_actions[] = {
 	{ "previous-node", { KEYS_BACK_TAB }, "Shift-Tab", RUN_VIEWS, NULL, "select the previous node", do_previous_node },
 	{ "menu", { 'm' }, "m", FAULT, NULL, "the selected node's faults and requests", do_menu },
 	{ "kill", { 'K' }, "K", FAULT, NULL, "crash the selected node (SIGKILL)", do_kill },
-	{ "start", { 's' }, "s", FAULT, NULL, "restart the selected node", do_start_node },
+	{ "start", { 's' }, "s", FAULT & ~FAILURE, NULL, "restart the selected node", do_start_node },
 	{ "pause", { 'p' }, "p", FAULT, NULL, "pause or resume the selected node", do_pause },
 	{ "isolate", { 'I' }, "I", FAULT, NULL, "disconnect the selected node", do_isolate },
 	{ "heal", { '0' }, "0", FAULT, NULL, "remove all network faults", do_heal },
@@ -978,7 +990,8 @@ const struct action all_actions[] = {
 	{ "request", { 0 }, "", FAULT, NULL, "send a client request: n1 add value=3", do_request },
 	{ "fork", { 0 }, "", RUN_VIEWS | ACTION_INJECTS, NULL, "continue live from the selected event (sim)", do_fork },
 	{ "undo", { 'u' }, "u", RUN_VIEWS | ACTION_LIVE, NULL, "take back the last fault or request (sim)", do_undo },
-	{ "return", { 'r' }, "r", RUN_VIEWS | ACTION_DEMO, NULL, "leave a branch for the demo's script", do_return },
+	{ "return", { 'r' }, "r", (RUN_VIEWS & ~FAILURE) | ACTION_DEMO, NULL, "leave a branch for the demo's script",
+	  do_return },
 	{ "save", { 'S' }, "S", RUN_VIEWS | ACTION_TEXT | ACTION_LIVE, NULL, "save the run as a scenario: FILE", do_save },
 
 	{ "lesson", { 0 }, "", ANYWHERE | ACTION_TEXT, NULL, "open a lab beside its tests: LAB", do_lesson },
@@ -1006,6 +1019,8 @@ static unsigned screens_of(const struct action *a)
 
 bool action_is_here(const struct dash *d, const struct action *a)
 {
+	if (d->view == VIEW_SCORE && failure_is_open(d))
+		return a->views & FAILURE;
 	return a->views & (lesson_is_shown(d) ? LESSON : 1u << d->view);
 }
 
@@ -1038,6 +1053,8 @@ static void say_where_it_works(struct dash *d, const char *name)
 	for (int v = 0; v < VIEW_GUIDE; v++)
 		if (screens >> v & 1)
 			buf_printf(&places, "%s%s", places.n ? ", " : "", view_name((enum view)v));
+	if (screens & FAILURE && !(screens & IN(SCORE)))
+		buf_printf(&places, "%sthe Score view of a failed run", places.n ? ", " : "");
 	if (screens & LESSON)
 		buf_printf(&places, "%sa lesson, which :lesson opens", places.n ? " and " : "");
 	dash_say(d, true, ":%s works in %s", name, buf_cstr(&places));
@@ -1047,7 +1064,7 @@ static void say_where_it_works(struct dash *d, const char *name)
 /* A command for any view of a run first returns to the run, so that its effect is seen. */
 void action_perform(struct dash *d, const struct action *a, const char *arg)
 {
-	if (d->source && screens_of(a) == RUN_VIEWS)
+	if (d->source && (screens_of(a) | FAILURE) == RUN_VIEWS)
 		show_run(d);
 	if (!d->source && !(screens_of(a) & ~RUN_VIEWS))
 		dash_say(d, true, "no run is open");

@@ -2,7 +2,6 @@
 
 #include "observer.h"
 #include "run_picture.h"
-#include "shorten.h"
 
 enum { AHEAD_MAX = 8192, BYTES_MAX = 12 << 20 };
 
@@ -27,14 +26,8 @@ static void take_snapshot(struct chart_index *x)
 
 static void begin(struct chart_index *x, struct source *s)
 {
-	struct observed_failure failure = { 0 };
-	const uint64_t *evidence;
-	size_t n = source_evidence(s, &evidence);
-	for (size_t i = 0; i < n && i < OBSERVER_EVIDENCE; i++)
-		failure.evidence[i] = evidence[i];
-	shorten_copy(failure.seen, sizeof failure.seen, slice_of(source_meta(s, STORE_SEEN)));
 	x->end = observer_new(run_picture(slice_of(source_meta(s, STORE_LAB)), slice_of(source_meta(s, STORE_OPTIONS))),
-		source_lanes(s)->nodes, &failure);
+		source_lanes(s)->nodes, source_failure(s));
 	snapshot_index_init(&x->snapshots, SNAPSHOTS_MAX, BYTES_MAX, free_snapshot);
 	take_snapshot(x);
 }
@@ -50,8 +43,7 @@ void chart_index_add(struct chart_index *x, struct source *s, const struct event
 
 bool chart_index_lacks_evidence(const struct chart_index *x, const struct source *s)
 {
-	const uint64_t *evidence;
-	return x->end && source_evidence(s, &evidence) > 0 && x->end->failure.evidence[0] != evidence[0];
+	return x->end && x->end->failure.evidence[0] != source_failure(s)->evidence[0];
 }
 
 const struct lab_picture *chart_index_picture(struct chart_index *x, struct source *s)

@@ -16,29 +16,12 @@ static void add(struct cluster_pictures *list, enum cluster_picture picture, boo
 		list->picture[list->n++] = picture;
 }
 
-/* The cells of one event count once, and so does a column whose marks are gone or in named rows. */
-static int table_evidence(const struct chart_table *t)
+static bool has_marked_column(const struct chart_table *t)
 {
-	uint32_t last = 0;
-	int n = 0;
-	for (const struct chart_column *c = t->column; c < t->column + t->columns; c++) {
-		int before = n;
-		for (int row = 0; c->evidence && row < t->node_rows; row++)
-			if (chart_cell(c, row)->evidence && chart_cell(c, row)->changed != last) {
-				last = chart_cell(c, row)->changed;
-				n++;
-			}
-		n += c->evidence && n == before;
-	}
-	return n;
-}
-
-static int events_evidence(const struct chart *c)
-{
-	int n = 0;
-	for (int i = 0; i < c->items; i++)
-		n += c->item[i].evidence;
-	return n;
+	for (int i = 0; i < t->columns; i++)
+		if (t->column[i].evidence)
+			return true;
+	return false;
 }
 
 static bool events_come_first(const struct observer *v)
@@ -46,17 +29,12 @@ static bool events_come_first(const struct observer *v)
 	return v->picture->shows & (TIMELINE_FIRST | TIMELINE_CLIENTS);
 }
 
-/* A table says more than the timeline, unless it has less than half of the evidence. */
+/* The timeline has every marked event. A table has only those about its subject, but says more. */
 static void add_marked_pictures(struct cluster_pictures *list, const struct observer *v)
 {
-	bool described = v->picture != &default_picture;
-	int first = described ? table_evidence(&v->chart.table[0]) : 0, second = table_evidence(&v->chart.table[1]);
-	int events = events_evidence(&v->chart), best = first > second ? first : second;
-	add(list, CLUSTER_EVENTS, events > 0 && (events_come_first(v) || 2 * best < events));
-	add(list, CLUSTER_SECOND_TABLE, second > first);
-	add(list, CLUSTER_TABLE, first > 0);
-	add(list, CLUSTER_SECOND_TABLE, second > 0);
-	add(list, CLUSTER_EVENTS, events > 0);
+	add(list, CLUSTER_TABLE, has_marked_column(&v->chart.table[0]));
+	add(list, CLUSTER_SECOND_TABLE, has_marked_column(&v->chart.table[1]));
+	add(list, CLUSTER_EVENTS, v->failure.evidence[0] && v->chart.items > 0);
 }
 
 static void add_lab_pictures(struct cluster_pictures *list, const struct observer *v)

@@ -16,7 +16,7 @@
 #include "text.h"
 #include "workspace.h"
 
-enum { SURVEY_SLICE_MS = 20, REPEAT_LOOK_BACK = 512 };
+enum { SURVEY_SLICE_MS = 20, REPEAT_LOOK_BACK = 512, ACTIVITY_LOOK_BACK = 4096 };
 
 struct view_text {
 	const char *name, *meaning;
@@ -87,6 +87,32 @@ static void forget_place(struct dash *d)
 	d->filter = (struct filter){ 0 };
 }
 
+uint64_t dash_last_activity(const struct dash *d)
+{
+	struct source *s = d->source;
+	uint64_t count = source_count(s), first = count > ACTIVITY_LOOK_BACK ? count - ACTIVITY_LOOK_BACK : 0, arrival = 0;
+	for (uint64_t seq = count; seq > first; seq--) {
+		const struct event *e = source_at(s, seq);
+		if (e && (e->kind == EVENT_REPLY || event_is_report(e->kind)))
+			return seq;
+		if (e && !arrival && (e->kind == EVENT_RECV || e->kind == EVENT_SOCK))
+			arrival = seq;
+	}
+	return arrival ? arrival : count;
+}
+
+static void go_to_outcome(struct dash *d)
+{
+	const char *verdict = source_meta(d->source, STORE_VERDICT);
+	uint64_t failed_at = observed_failure_last(source_failure(d->source));
+	if (failed_at || *verdict)
+		dash_goto(d, failed_at ? failed_at : dash_last_activity(d));
+	if (strcmp(verdict, "failed") == 0 || json_get(source_verdict(d->source), "explanation")) {
+		d->view = VIEW_SCORE;
+		d->evidence = failure_story_start(d->source);
+	}
+}
+
 int dash_open(struct dash *d, const char *path, struct err *e)
 {
 	struct source *s = source_open(path, e);
@@ -98,17 +124,9 @@ int dash_open(struct dash *d, const char *path, struct err *e)
 	forget_place(d);
 	d->node = d->node < source_lanes(s)->nodes ? d->node : 0;
 	d->menu.items = 0;
-	const uint64_t *evidence;
-	size_t n = source_evidence(s, &evidence);
 	if (d->view == VIEW_HOME || d->view == VIEW_GUIDE)
 		d->view = VIEW_FLOW;
-	if (n > 0) /* a failing run opens where it is proved */
-		dash_goto(d, evidence[n - 1]);
-	int start = failure_story_start(s);
-	if (start >= 0) {
-		d->view = VIEW_SCORE;
-		d->evidence = start;
-	}
+	go_to_outcome(d);
 	return 0;
 }
 

@@ -9,6 +9,7 @@
 #define DLAB_DASH_H
 
 #include "controls.h"
+#include "explanation.h"
 #include "filter.h"
 #include "grid.h"
 #include "home.h"
@@ -55,6 +56,8 @@ struct verbs {
 	int (*save)(void *ctx, const struct dash *, const char *path, struct err *);
 	/* Runs `dlab debug` on the selected event, and returns when the user has left it. */
 	int (*debug)(void *ctx, struct dash *, struct err *);
+	/* Runs `dlab shrink` on the open run, and opens the shrunk one. */
+	int (*shrink)(void *ctx, struct dash *, struct err *);
 	/* Puts a text where the terminal's clipboard takes it. */
 	void (*copy)(void *ctx, struct slice text);
 	/* The demo's next step, or the one before. */
@@ -83,6 +86,12 @@ struct board_window {
 	bool scrolled;   /* false: the plan chooses the columns */
 	int first, last; /* the outermost columns that are shown */
 	int shown, columns;
+};
+
+/* The events that a failure's screen had room for when it was last drawn. */
+struct failure_rows {
+	uint64_t seq[STORY_LINES];
+	int n;
 };
 
 struct dash {
@@ -118,10 +127,12 @@ struct dash {
 	int row;                    /* Flow: the line of the screen on which the chosen event stands */
 	int list_row;               /* another list: the rows above the selected one, or LIST_ROW_UNSET */
 	int node;                   /* whom verbs are for */
-	int pane;                   /* 1: Logs has a column for each node, Network shows its other picture */
+	int pane;                   /* 1: Logs has a column for each node, Network shows its other picture.
+	                             * Score: enum failure_page */
 	int evidence;               /* Score: which of the verdict's events */
 	int scroll;                 /* Guide, help, inspector: first line */
 	struct board_window board;
+	struct failure_rows failure_rows;
 	int64_t from_ns, to_ns;     /* Timeline's window; to_ns 0: all */
 
 	struct home home;
@@ -157,6 +168,8 @@ void dash_close(struct dash *);
 bool dash_tick(struct dash *, int64_t dt_ns);
 /* Chooses an event; 0 is before the first. */
 void dash_goto(struct dash *, uint64_t seq);
+/* The last reply or report, or else the last message. Later events only stop the nodes. */
+uint64_t dash_last_activity(const struct dash *);
 /* How far the run has come, which in a live run may be after its last event. */
 int64_t dash_present_ns(const struct dash *);
 void dash_goto_present(struct dash *);

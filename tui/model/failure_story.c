@@ -24,7 +24,7 @@ static void add_event(json_t *items, struct source *s, const json_t *line)
 
 json_t *failure_story_items(struct source *s)
 {
-	json_t *explanation = json_loads(source_meta(s, STORE_EXPLANATION), 0, NULL);
+	const json_t *explanation = json_get(source_verdict(s), "explanation");
 	if (!explanation)
 		return NULL;
 	json_t *items = json_array();
@@ -40,7 +40,6 @@ json_t *failure_story_items(struct source *s)
 	const char *label = explanation_print_hint(&hint, explanation, source_meta(s, STORE_HINT));
 	add_field(items, label, buf_cstr(&hint));
 	buf_done(&hint);
-	json_decref(explanation);
 	return items;
 }
 
@@ -64,13 +63,27 @@ uint64_t failure_story_event(struct source *s, int item)
 	return (uint64_t)seq;
 }
 
+/* The last one; 0 if none has an event. */
+static uint64_t wrong_claim(struct source *s)
+{
+	const struct observed_failure *failure = source_failure(s);
+	uint64_t seq = 0;
+	for (int i = 0; i < OBSERVER_EVIDENCE; i++)
+		seq = failure->is_wrong[i] ? failure->evidence[i] : seq;
+	return seq;
+}
+
 int failure_story_start(struct source *s)
 {
 	json_t *items = failure_story_items(s);
-	int start = items ? 0 : -1;
-	for (size_t i = 0; i < json_array_size(items); i++)
-		if (json_is_true(json_get(json_array_get(items, i), "evidence")))
-			start = (int)i;
+	int start = 0;
+	for (size_t i = 0; i < json_array_size(items); i++) {
+		const json_t *item = json_array_get(items, i);
+		bool is_wrong = wrong_claim(s) && (uint64_t)json_get_int(item, "seq", 0) == wrong_claim(s);
+		start = is_wrong || json_is_true(json_get(item, "evidence")) ? (int)i : start;
+		if (is_wrong)
+			break;
+	}
 	json_decref(items);
 	return start;
 }

@@ -11,7 +11,7 @@ json_t *failure_story_items(struct source *);
 int failure_story_count(struct source *);
 /* The event of an item; 0 if it is none. */
 uint64_t failure_story_event(struct source *, int item);
-/* The item of the last evidence, or else the first; -1 if the run has no story. */
+/* The item of the wrong claim, or else of the last evidence, or else the first. */
 int failure_story_start(struct source *);
 
 #endif

@@ -44,12 +44,12 @@ static void apply_request(struct kademlia_lookup *l, struct slice type, const st
 static void apply_query(struct kademlia_lookup *l, const struct event *e)
 {
 	struct lookup_contact *c = &l->contact[e->dst];
-	if (e->arg >= 0 || !body_is_object(e->text))
+	if (e->request || !body_is_object(e->text))
 		return;
 	if (body_number(e->text, "target") == l->target && c->state <= CONTACT_ASKED) {
+		c->query = c->state == CONTACT_ASKED ? c->query : (uint32_t)e->seq;
 		c->state = CONTACT_ASKED;
-		c->msg_id = (uint32_t)body_number(e->text, "msg_id");
-	} else if (body_number(e->text, "key") == l->target && json_member(e->text, "value").n) {
+	} else if (body_number(e->text, "key") == l->target && field_value(e->text, "value").n) {
 		c->state = CONTACT_STORE;
 	}
 }
@@ -57,10 +57,10 @@ static void apply_query(struct kademlia_lookup *l, const struct event *e)
 static void apply_reply(struct kademlia_lookup *l, const struct lanes *lanes, const struct event *sent)
 {
 	struct lookup_contact *c = &l->contact[sent->src];
-	if ((uint32_t)sent->arg != c->msg_id || !body_is_object(sent->text))
+	if (sent->request < c->query || !body_is_object(sent->text))
 		return;
-	struct slice contacts = json_member(sent->text, "contacts"), name, id;
-	c->state = json_member(sent->text, "value").n ? CONTACT_FOUND : CONTACT_REPLIED;
+	struct slice contacts = field_value(sent->text, "contacts"), name, id;
+	c->state = field_value(sent->text, "value").n ? CONTACT_FOUND : CONTACT_REPLIED;
 	for (size_t pos = 0; contacts.n && contacts.s[0] == '{' && json_member_next(contacts, &pos, &name, &id);) {
 		int node = lane_find(lanes, name);
 		if (lane_is_node(lanes, node) && node != l->origin && l->contact[node].state == CONTACT_UNUSED) {

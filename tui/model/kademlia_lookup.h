@@ -12,7 +12,7 @@ enum contact_state { CONTACT_UNUSED, CONTACT_LEARNED, CONTACT_ASKED, CONTACT_REP
 
 struct lookup_contact {
 	int32_t id;      /* -1: it has not joined */
-	uint32_t msg_id; /* of the query, truncated */
+	uint32_t query;  /* the seq of the first query that it was sent */
 	uint8_t state;   /* enum contact_state */
 	int8_t via;      /* the node whose reply named it before it was asked; -1: none */
 };

@@ -1,5 +1,6 @@
 /* list_rows.c - which rows each view has, and their text. */
 #include "command_log.h"
+#include "failure_screen.h"
 #include "failure_story.h"
 #include "list.h"
 #include "node_steps.h"
@@ -63,9 +64,13 @@ static uint64_t next_command(struct dash *d, uint64_t from, int by)
 static uint64_t next_item(struct dash *d, uint64_t from, int by)
 {
 	uint64_t n = (uint64_t)failure_story_count(d->source);
-	if (by > 0)
-		return from < n ? from + 1 : 0;
-	return from > n ? n : from - (from > 0);
+	do {
+		if (by > 0)
+			from = from < n ? from + 1 : 0;
+		else
+			from = from > n ? n : from - (from > 0);
+	} while (from && !failure_lists(d, failure_story_event(d->source, (int)from - 1)));
+	return from;
 }
 
 /* --- their text --- */

@@ -2,7 +2,7 @@
 #ifndef DLAB_MESSAGE_FIELDS_H
 #define DLAB_MESSAGE_FIELDS_H
 
-#include "canon.h"
+#include "field.h"
 #include "proto.h"
 
 static inline bool body_is_object(struct slice body)
@@ -13,8 +13,8 @@ static inline bool body_is_object(struct slice body)
 /* A non-negative integer member of a valid object; otherwise -1. */
 static inline int64_t body_number(struct slice body, const char *key)
 {
-	int64_t n;
-	return slice_int(json_member(body, key), &n) && n >= 0 ? n : -1;
+	int64_t n = field_int_or(body, key, -1);
+	return n >= 0 ? n : -1;
 }
 
 #endif

@@ -2,9 +2,6 @@
 
 #include <stdlib.h>
 
-#include "canon.h"
-#include "proto.h"
-
 void series_init(struct series *s)
 {
 	*s = (struct series){ .bucket_ns = NS_PER_MS };
@@ -51,11 +48,9 @@ static struct pending_request *requests_of(struct series *s, const struct lanes 
 static void see_call(struct series *s, struct source *source, const struct event *e)
 {
 	struct pending_request *requests = requests_of(s, source_lanes(source), e->src);
-	struct pending_request call = { .id = -1, .call_ns = e->t_ns, .waiting = true };
+	struct pending_request call = { .seq = e->seq, .call_ns = e->t_ns, .waiting = true };
 	if (!requests || slice_is(source_type(source, e->type), "init"))
 		return;
-	if (e->text.n && e->text.s[0] == '{' && json_valid(e->text, NULL))
-		slice_int(json_member(e->text, "msg_id"), &call.id);
 	memmove(requests + 1, requests, (SERIES_PENDING - 1) * sizeof *requests);
 	requests[0] = call;
 }
@@ -65,7 +60,7 @@ static void see_reply(struct series *s, struct source *source, const struct even
 {
 	struct pending_request *requests = requests_of(s, source_lanes(source), e->dst);
 	for (int i = 0; requests && i < SERIES_PENDING; i++) {
-		if (!requests[i].waiting || requests[i].id != e->arg)
+		if (!requests[i].waiting || requests[i].seq != e->request)
 			continue;
 		requests[i].waiting = false;
 		if (slice_is(source_type(source, e->type), "error"))

@@ -20,7 +20,8 @@ struct sample {
 };
 
 struct pending_request {
-	int64_t id, call_ns;
+	uint64_t seq;
+	int64_t call_ns;
 	bool waiting;
 };
 

@@ -5,8 +5,10 @@
 #include "event_stacks.h"
 #include "node_steps.h"
 #include "owner.h"
+#include "stored_links.h"
+#include "verdict_text.h"
 
-enum { METAS_MAX = 32, IDLE_LOOK = 8, SELECT_SPAN = 1024, HINTS = 4 * SOURCE_PAGES };
+enum { METAS_MAX = 32, IDLE_LOOK = 8, SELECT_SPAN = 1024, HINTS = 4 * SOURCE_PAGES, LINK_AHEAD = 16384 };
 
 struct page {
 	uint64_t first;      /* seq of its first event; 0: free */
@@ -26,6 +28,9 @@ struct source {
 	unsigned idle;          /* refreshes that found nothing new */
 	uint64_t evidence[SOURCE_EVIDENCE];
 	size_t evidence_n;
+	struct observed_failure failure;
+	struct stored_links links;
+	json_t *verdict;        /* owned */
 	struct slice type[TYPES_MAX]; /* borrowed from run; without s: not asked yet */
 	struct { const char *key; const char *value; } meta[METAS_MAX]; /* likewise */
 	size_t metas;
@@ -39,8 +44,11 @@ static void read_state(struct source *s)
 	s->finished = slice_is(store_meta_get(s->run, STORE_STATE), "finished");
 	struct slice writer = store_meta_get(s->run, STORE_WRITER); /* an older file does not say */
 	s->cut_off = !s->finished && writer.n && owner_is_dead(writer.s);
-	if (s->finished)
-		s->evidence_n = store_evidence(s->run, s->evidence, SOURCE_EVIDENCE);
+	if (!s->finished)
+		return;
+	s->evidence_n = store_evidence(s->run, s->evidence, SOURCE_EVIDENCE);
+	s->failure = observed_failure_of(s->run);
+	s->verdict = verdict_of_run_file(s->run);
 }
 
 struct source *source_open(const char *path, struct err *e)
@@ -76,6 +84,8 @@ void source_close(struct source *s)
 		return;
 	forget_pages(s);
 	json_decref(s->call_stacks);
+	json_decref(s->verdict);
+	stored_links_done(&s->links);
 	store_close(s->run);
 	free(s->path);
 	free(s);
@@ -187,7 +197,10 @@ const struct event *source_at(struct source *s, uint64_t seq)
 		read_page(s, p, first);
 	*hint = (uint16_t)(p - s->page);
 	p->used = ++s->clock;
-	return seq - first < (uint64_t)p->n ? &p->event[seq - first] : NULL;
+	if (seq - first >= (uint64_t)p->n)
+		return NULL;
+	stored_links_set(&s->links, s->run, &p->event[seq - first]);
+	return &p->event[seq - first];
 }
 
 const struct event *source_sent(struct source *s, const struct event *e)
@@ -286,6 +299,16 @@ size_t source_evidence(const struct source *s, const uint64_t **out)
 	return s->evidence_n;
 }
 
+const struct observed_failure *source_failure(const struct source *s)
+{
+	return &s->failure;
+}
+
+const json_t *source_verdict(const struct source *s)
+{
+	return s->verdict;
+}
+
 bool source_clock(struct source *s, const struct event *e, uint32_t *out)
 {
 	/* The index that makes it quick is there when the run is over. */
@@ -313,8 +336,10 @@ static bool each_in_file(struct source *s, struct event_selection span, event_vi
 	struct err ignored;
 	arena_init(&texts);
 	int n = store_select(s->run, span, batch, SELECT_SPAN, &texts, &ignored);
-	for (int i = 0; i < n; i++)
+	for (int i = 0; i < n; i++) {
+		stored_links_set(&s->links, s->run, &batch[i]);
 		fn(ctx, source_lanes(s), &batch[i]);
+	}
 	arena_done(&texts);
 	free(batch);
 	return n >= 0;
@@ -332,6 +357,8 @@ static void each_in_pages(struct source *s, struct event_selection span, event_v
 void source_each(struct source *s, struct event_selection all, event_visitor *fn, void *ctx)
 {
 	uint64_t last = all.last < s->count ? all.last : s->count;
+	for (uint64_t q = s->links.seen + 1; q <= last && last - q < LINK_AHEAD; q++) /* a replay ahead of the survey */
+		source_at(s, q);
 	for (struct event_selection span = all; span.first <= last; span.first = span.last + 1) {
 		bool by_page = last - span.first < SOURCE_PAGE || is_cached(s, span.first);
 		span.last = by_page ? (span.first + SOURCE_PAGE - 1) / SOURCE_PAGE * SOURCE_PAGE : span.first + SELECT_SPAN - 1;
@@ -346,5 +373,8 @@ int source_page(struct source *s, uint64_t from, struct event *out, int n, struc
 	struct err ignored;
 	if (s->hidden && from + (uint64_t)n > s->count + 1)
 		n = from <= s->count ? (int)(s->count + 1 - from) : 0;
-	return store_page(s->run, from, out, n, arena, &ignored);
+	n = store_page(s->run, from, out, n, arena, &ignored);
+	for (int i = 0; i < n; i++)
+		stored_links_set(&s->links, s->run, &out[i]);
+	return n;
 }

@@ -1,11 +1,14 @@
 /* source.h - a run as the screen reads it: pages of its file, a bounded number of them in memory.
  *
  * It is the same for a stored run and for one that another process is writing: source_refresh looks how far the
- * file has come. An event and its text stay valid until source_refresh, or until SOURCE_PAGES other pages were read. */
+ * file has come. An event and its text stay valid until source_refresh, or until SOURCE_PAGES other pages were read.
+ * Its `request` is set once all earlier events have been read, as the survey does. */
 #ifndef DLAB_SOURCE_H
 #define DLAB_SOURCE_H
 
+#include "json.h"
 #include "moment.h"
+#include "observed_failure.h"
 #include "store.h"
 
 /* Pages are small because a list, such as the logs, needs one event from each of many. */
@@ -51,6 +54,10 @@ struct slice source_type(struct source *, uint16_t type);
 const char *source_meta(struct source *, const char *key);
 /* The events that the verdict rests on. */
 size_t source_evidence(const struct source *, const uint64_t **);
+/* What the pictures mark. Borrowed until source_refresh. */
+const struct observed_failure *source_failure(const struct source *);
+/* As verdict_text.h describes it; NULL until the run has ended. Borrowed until source_close. */
+const json_t *source_verdict(const struct source *);
 /* Vector clock; false for an event without one. */
 bool source_clock(struct source *, const struct event *, uint32_t *out);
 /* The report at a place (a moment has it), as report_print writes it; false when there is none. */

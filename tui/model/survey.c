@@ -76,7 +76,7 @@ static void note_reply(struct survey *s, struct source *source, const struct eve
 	if (client < 0 || client >= CLIENTS_MAX || !s->pending[client])
 		return;
 	struct operation *op = &s->ops[s->pending[client] - 1];
-	if (op->node != e->src)
+	if (op->node != e->src || (e->request && e->request < op->call))
 		return;
 	op->reply = (uint32_t)e->seq;
 	op->failed = board_reply_failed(e->text);

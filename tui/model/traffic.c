@@ -124,7 +124,7 @@ static uint8_t type_index(struct cluster_traffic *t, struct source *s, const str
 	if (t->types == TRAFFIC_TYPES)
 		return TRAFFIC_TYPES;
 	struct slice name = source_type(s, e->type);
-	bool reply = e->arg >= 0 || (name.n > 3 && memcmp(name.s + name.n - 3, "_ok", 3) == 0);
+	bool reply = e->request || (name.n > 3 && memcmp(name.s + name.n - 3, "_ok", 3) == 0);
 	t->type[t->types] = (struct message_type){ e->type, choose_letter(t, name, reply) };
 	return (uint8_t)t->types++;
 }

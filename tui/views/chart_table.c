@@ -1,12 +1,14 @@
-/* chart_table.c - draws a table of a lab's picture. Of one that is too wide, it shows the evidence and the columns that
- * changed last. */
+/* chart_table.c - draws a table of a lab's picture. Of one that is too wide, it shows a failure's subject and its
+ * neighbours, or else the columns that changed last. */
+#include <stdlib.h>
+
 #include "overflow.h"
 #include "palette.h"
 #include "text.h"
 #include "view_chart.h"
 
 enum { ROWS_MAX = NODES_MAX + CHART_NAMED_ROWS, MARK_W = 2, PADDING_MAX = 6, HEAD_H = 2 };
-enum { FEW_COLUMNS = 4, CONTEXT_COLUMNS = 6, NARROW_W = 12, TALL = 3, LEGEND_H = 1 };
+enum { FEW_COLUMNS = 4, CONTEXT_COLUMNS = 6, SUBJECT_COLUMNS = 4, NARROW_W = 12, TALL = 3, LEGEND_H = 1 };
 
 struct table_plan {
 	const struct cluster_state *s;
@@ -17,6 +19,7 @@ struct table_plan {
 	int columns, head_w;
 	int tall, pitch;         /* the lines of a cell, and from one row to the next */
 	bool walls;              /* between the sides of a partition */
+	bool subject_only;       /* see chart_table_draw_subject */
 	struct palette palette;  /* by look, without CHART_FILLED */
 };
 
@@ -77,7 +80,7 @@ static void choose_rows(struct table_plan *p, int h)
 		priority[row] = row_priority(p, row);
 	for (int i = 0; i < h - HEAD_H && i < n; i++)
 		take_highest(priority, n);
-	p->walls = wall_count(p->s, p->t) && h >= chart_table_lines(p->s, p->t);
+	p->walls = !p->subject_only && wall_count(p->s, p->t) && h >= chart_table_lines(p->s, p->t);
 	for (int row = 0; row < n; row++)
 		if (!priority[row])
 			p->row[p->rows++] = row;
@@ -86,7 +89,7 @@ static void choose_rows(struct table_plan *p, int h)
 /* A wall goes in the gap between two rows if there is one, so that a partition moves nothing. */
 static void choose_heights(struct table_plan *p, int h)
 {
-	int room = h - HEAD_H - LEGEND_H;
+	int room = p->subject_only ? h - HEAD_H + 1 : h - HEAD_H - LEGEND_H;
 	p->tall = p->rows * (TALL + 1) <= room ? TALL : 1;
 	p->pitch = p->tall + (p->rows * 2 <= room);
 }
@@ -114,7 +117,7 @@ static struct chart_text row_heading(const struct table_plan *p, int row)
 		buf_printf(&b, " %s %s", status.sign, status.word);
 	if (state->leads && state->term >= 0 && p->s->moment->node[row].life == LIFE_UP)
 		buf_printf(&b, ", %s %d", p->s->terms->term, state->term);
-	if (p->pitch == 1 && *cut_off(p, row).s)
+	if ((p->pitch == 1 || p->subject_only) && *cut_off(p, row).s)
 		buf_printf(&b, ", %s", cut_off(p, row).s);
 	moment_print_clock(&b, p->s->moment, row);
 	struct chart_text text = chart_text_of(buf_as_slice(&b));
@@ -147,18 +150,19 @@ static void narrow(int *w, int n, int room)
 	}
 }
 
-/* Evidence comes first, and then the columns that changed last. */
+/* The subject comes first, and then its neighbours. Without one, the columns that changed last. */
 static void choose_columns(struct table_plan *p, int room)
 {
 	uint64_t priority[CHART_COLUMNS] = { 0 };
-	int n = p->t->columns, w[CHART_COLUMNS] = { 0 }, marked = 0;
+	int n = p->t->columns, w[CHART_COLUMNS] = { 0 }, subject = -1;
+	for (int i = 0; i < n; i++)
+		subject = p->t->column[i].evidence ? i : subject;
 	for (int i = 0; i < n; i++) {
 		const struct chart_column *c = &p->t->column[i];
-		priority[i] = (uint64_t)c->evidence << 33 | (uint64_t)c->changed << 1 | 1;
+		priority[i] = subject < 0 ? (uint64_t)c->changed + 1 : (uint64_t)(CHART_COLUMNS - abs(i - subject));
 		w[i] = column_width(p, c);
-		marked += c->evidence;
 	}
-	int most = marked ? marked + CONTEXT_COLUMNS : n;
+	int most = subject < 0 ? n : p->subject_only ? SUBJECT_COLUMNS : 1 + CONTEXT_COLUMNS;
 	narrow(w, n, room);
 	for (int i; room > 1 && p->columns < most && (i = take_highest(priority, n)) >= 0 && (w[i] < room || !p->columns);
 	     p->columns++) {
@@ -191,8 +195,10 @@ static void choose_colours(struct table_plan *p)
 
 static int cell_look(const struct table_plan *p, const struct chart_cell *cell)
 {
-	if (cell->evidence)
+	if (cell->is_wrong)
 		return LOOK_RED | LOOK_REVERSE | LOOK_STRONG;
+	if (p->subject_only)
+		return cell->evidence ? LOOK_BLUE | LOOK_REVERSE : LOOK_DIM;
 	int look = (cell->look & CHART_COLOUR) == CHART_DIM ? LOOK_DIM :
 		palette_look(&p->palette, (uint8_t)(cell->look & ~CHART_FILLED), cell_tone(cell));
 	return look | (cell->look & CHART_FILLED ? LOOK_REVERSE : 0);
@@ -201,6 +207,13 @@ static int cell_look(const struct table_plan *p, const struct chart_cell *cell)
 static int32_t blank_mark(const struct table_plan *p)
 {
 	return p->form->rows == ROWS_NODE_STATE ? '?' : grid_glyph(p->s->g, GLYPH_LIGHT);
+}
+
+void chart_mark_claim(struct grid *g, struct rect r, int look, bool is_wrong)
+{
+	const int32_t left_arrow = g->ascii ? '<' : 0x25c0;
+	grid_put(g, r.x, r.y, look, is_wrong ? grid_glyph(g, GLYPH_CURSOR) : '[');
+	grid_put(g, r.x + r.w - 1, r.y, look, is_wrong ? left_arrow : ']');
 }
 
 static void draw_cell(const struct table_plan *p, const struct chart_cell *cell, struct rect r)
@@ -212,15 +225,13 @@ static void draw_cell(const struct table_plan *p, const struct chart_cell *cell,
 		return;
 	}
 	grid_fill(g, r, look, ' ');
-	if (r.h == TALL && !(look & LOOK_REVERSE) && r.w > 2) {
+	if (r.h == TALL && !(look & LOOK_REVERSE) && !cell->evidence && r.w > 2) {
 		grid_frame(g, r, look, NULL);
 		edge = 1;
 	}
 	overflow_centred(g, r.x + edge, y, r.w - 2 * edge, look, cell->text.s);
-	if (edge == MARK_W) {
-		grid_put(g, r.x, y, look, grid_glyph(g, GLYPH_CURSOR));
-		grid_put(g, r.x + r.w - 1, y, look, g->ascii ? '<' : 0x25c0);
-	}
+	if (edge == MARK_W)
+		chart_mark_claim(g, (struct rect){ r.x, y, r.w, 1 }, look, cell->is_wrong);
 }
 
 /* With a mark where columns are left out between two. */
@@ -244,10 +255,10 @@ static void draw_row(const struct table_plan *p, int row, int left, int top)
 	struct grid *g = p->s->g;
 	bool is_node = row < p->t->node_rows;
 	int look = is_node && *node_status(p->s, row).sign ? node_status(p->s, row).look : LOOK_BOLD, y = top + p->tall / 2;
-	if (look >= LOOK_TONE) /* the cells give these colours another meaning */
+	if (look >= LOOK_TONE || p->subject_only) /* the cells give these colours another meaning */
 		look = LOOK_BOLD;
 	overflow_text(g, left, y, p->head_w - 1, look, row_heading(p, row).s);
-	if (p->pitch > 1)
+	if (p->pitch > 1 && !p->subject_only)
 		overflow_text(g, left, y + 1, p->head_w - 1, LOOK_RED, cut_off(p, row).s);
 	if (is_node)
 		grid_spot(g, (struct spot){ .r = { left, y, p->head_w - 1, 1 }, .kind = SPOT_NODE, .value = row });
@@ -272,11 +283,11 @@ static void draw_legend(const struct table_plan *p, struct rect r)
 	for (int i = 0; i < p->t->columns; i++)
 		for (int k = 0; k < p->rows && p->w[i]; k++) {
 			blank |= !*chart_cell(&p->t->column[i], p->row[k])->text.s;
-			evidence |= chart_cell(&p->t->column[i], p->row[k])->evidence;
+			evidence |= chart_cell(&p->t->column[i], p->row[k])->is_wrong;
 		}
 	int x = r.x, end = r.x + r.w;
 	if (evidence)
-		x = grid_str(g, x, r.y, r.w, LOOK_RED, utf8_or(g, "\u25b6 \u25c0 evidence", "> < evidence")) + 3;
+		x = grid_printf(g, x, r.y, r.w, LOOK_RED, "%s breaks the rule", utf8_or(g, "\u25b6 \u25c0", "> <")) + 3;
 	if (blank && x + 2 < end) {
 		grid_put(g, x, r.y, LOOK_DIM, blank_mark(p));
 		grid_str(g, x + 2, r.y, end - x - 2, LOOK_DIM, p->form->rows == ROWS_NODE_STATE ? "not known" : "no record");
@@ -295,10 +306,12 @@ static struct chart_text omissions(const struct table_plan *p)
 	return columns ? chart_printf("%s more", mark) : (struct chart_text){ "" };
 }
 
-void chart_table_draw(const struct cluster_state *s, const struct chart_table *t, const struct table_form *form,
-	struct rect r)
+static void draw_table(struct table_plan p, struct rect r)
 {
-	struct table_plan p = { .s = s, .t = t, .form = form, .head_w = width_of(form->columns) + 2 };
+	const struct cluster_state *s = p.s;
+	const struct chart_table *t = p.t;
+	const struct table_form *form = p.form;
+	p.head_w = width_of(form->columns) + 2;
 	choose_rows(&p, r.h);
 	choose_heights(&p, r.h);
 	for (int i = 0; i < p.rows; i++) {
@@ -320,4 +333,16 @@ void chart_table_draw(const struct cluster_state *s, const struct chart_table *t
 	}
 	if (y < r.y + r.h)
 		draw_legend(&p, (struct rect){ r.x + p.head_w, y, r.w - p.head_w, 1 });
+}
+
+void chart_table_draw(const struct cluster_state *s, const struct chart_table *t, const struct table_form *form,
+	struct rect r)
+{
+	draw_table((struct table_plan){ .s = s, .t = t, .form = form }, r);
+}
+
+void chart_table_draw_subject(const struct cluster_state *s, const struct chart_table *t,
+	const struct table_form *form, struct rect r)
+{
+	draw_table((struct table_plan){ .s = s, .t = t, .form = form, .subject_only = true }, r);
 }

@@ -12,6 +12,11 @@ void view_board(struct dash *, struct grid *, struct rect);
 /* The lines that a table needs for all of its rows. */
 int chart_table_lines(const struct cluster_state *, const struct chart_table *);
 void chart_table_draw(const struct cluster_state *, const struct chart_table *, const struct table_form *, struct rect);
+/* For a failure's screen: only the subject's column and its neighbours, in which only the claims have colour. */
+void chart_table_draw_subject(const struct cluster_state *, const struct chart_table *, const struct table_form *,
+	struct rect);
+/* Puts the marks of a claim into the first and last column of a cell. */
+void chart_mark_claim(struct grid *, struct rect, int look, bool is_wrong);
 void chart_timeline_draw(const struct cluster_state *, const struct observer *, struct rect);
 /* A rule across the first line, with a title on its left and a note on its right. */
 void chart_title(struct grid *, struct rect, const char *title, const char *note);

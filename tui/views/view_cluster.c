@@ -85,12 +85,14 @@ static struct rect below_title(struct dash *d, struct grid *g, struct rect r)
 	return r;
 }
 
-/* From the last event of the evidence on. */
+/* From the first claim that breaks the rule on, or else from the last marked event. */
 static bool has_reached_failure(struct dash *d)
 {
-	const uint64_t *evidence;
-	size_t n = source_evidence(d->source, &evidence);
-	return d->at >= (n ? evidence[n - 1] : source_count(d->source));
+	const struct observed_failure *failure = source_failure(d->source);
+	for (int i = 0; i < OBSERVER_EVIDENCE; i++)
+		if (failure->is_wrong[i] && d->at >= failure->evidence[i])
+			return true;
+	return d->at >= (failure->evidence[0] ? observed_failure_last(failure) : dash_last_activity(d));
 }
 
 static void draw_choice(struct dash *d, struct grid *g, struct rect r, const struct cluster_pictures *list)
@@ -113,7 +115,7 @@ void view_cluster(struct dash *d, struct grid *g, struct rect r)
 		draw_choice(d, g, (struct rect){ r.x, r.y + r.h, r.w, 1 }, &list);
 	}
 	if (has_reached_failure(d))
-		r = view_verdict_and_story(d, g, r);
+		r = view_verdict(d, g, r);
 	if (picture == CLUSTER_DRAWING && !boards_at(&d->survey.boards, d->source, d->at)->drawing.pictures)
 		picture = CLUSTER_BOARD;
 	if (picture != CLUSTER_BOARD)

@@ -1,6 +1,8 @@
 #include "view_controls.h"
 
 #include "action.h"
+#include "event_stacks.h"
+#include "failure_screen.h"
 #include "injection.h"
 #include "list.h"
 #include "overflow.h"
@@ -151,6 +153,22 @@ static const char *label_of(struct dash *d, const struct action *a)
 	return a->key[0] == 'n' && *d->find ? NULL : a->label;
 }
 
+static void add_failure_keys(struct footer *f, struct dash *d)
+{
+	struct buf rule = BUF_EMPTY;
+	buf_printf(&rule, "rule %d", failure_rule(d));
+	if (has_selected_event(d))
+		add_key(f, KEYS_ENTER, "Enter", "Flow");
+	if (failure_rule(d))
+		add_key(f, 'r', "r", buf_cstr(&rule));
+	if (source_call_stacks(d->source))
+		add_key(f, 'e', "e", "edit");
+	add_key(f, 'D', "D", "debug");
+	add_key(f, 's', "s", "shrink");
+	add_key(f, 'v', "v", "more");
+	buf_done(&rule);
+}
+
 /* The most useful keys come first, because a narrow window omits the last. */
 static void add_view_keys(struct footer *f, struct dash *d)
 {
@@ -196,7 +214,9 @@ void view_footer(struct dash *d, struct grid *g, int y)
 		add_key(&f, KEYS_ENTER, "Enter", "choose");
 		add_key(&f, KEYS_TAB, "Tab", d->menu.peer == LANE_NONE ? "next node" : "next link");
 		add_key(&f, KEYS_DOWN, "up/down", "move");
-	} else {
+	} else if (failure_shows(d, FAILURE_SUMMARY)) {
+		add_failure_keys(&f, d);
+	} else if (!failure_shows(d, FAILURE_RULE)) {
 		add_view_keys(&f, d);
 	}
 	if (f.omitted)

@@ -278,14 +278,6 @@ static void list_remaining(void *ctx, const struct trace *t, const struct histor
 	}
 }
 
-static char *small_name(const char *path)
-{
-	size_t n = strlen(path);
-	if (n > 9 && strcmp(path + n - 9, ".small.db") == 0)
-		return xstrdup(path);
-	return xasprintf("%.*s.small.db", (int)(n > 3 && strcmp(path + n - 3, ".db") == 0 ? n - 3 : n), path);
-}
-
 /* The smallest run once more, this time into a file. */
 static int run_small(struct shrinking *s, struct skip_set *skip)
 {
@@ -428,7 +420,7 @@ static int run(int argc, char **argv)
 	char *path = runfile_find(&w, words.n ? words.word[0] : NULL, &e);
 	if (path) {
 		struct shrinking s = { .style = style_of(stdout), .path = path, .began_ns = clock_ns(),
-			.small_path = small_name(path), .budget_s = o.budget_s };
+			.small_path = runfile_shrunk_path(path), .budget_s = o.budget_s };
 		rc = shrink_file(&s, &w, words.after, (int)o.workers);
 		shrink_done(&s.shrink);
 		result_done(&s.first);

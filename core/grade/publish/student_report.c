@@ -3,6 +3,7 @@
 #include <stdlib.h>
 
 #include "assignments.h"
+#include "claim_table.h"
 #include "explanation.h"
 #include "files.h"
 #include "grade_html.h"
@@ -24,6 +25,8 @@ static const char *hint_heading(const char *label)
 	return strcmp(label, "diagnosis") == 0 ? "Diagnosis" : "Hint";
 }
 
+enum { CLAIM_COLUMNS = 80 };
+
 /* Calls `add` for each part of a verdict that is not empty. */
 static void add_verdict(struct buf *b, const struct grade *g,
 	void (*add)(struct buf *, const char *label, const char *text, bool preformatted))
@@ -32,7 +35,8 @@ static void add_verdict(struct buf *b, const struct grade *g,
 	bool build_output = strcmp(g->verdict, "no build") == 0;
 	struct phase_label variant = phase_label(json_get(details, "variant"));
 	struct phase_label phase = phase_label(json_get(details, "phase"));
-	struct buf facts = BUF_EMPTY, hint = BUF_EMPTY;
+	struct buf facts = BUF_EMPTY, hint = BUF_EMPTY, claims = BUF_EMPTY;
+	claim_table_print(&claims, json_get(details, "explanation"), CLAIM_COLUMNS);
 	const char *hint_label = explanation_print_hint(&hint, json_get(details, "explanation"), g->next);
 	explanation_each_subject(json_get(details, "explanation"), add_subject, &facts);
 	const struct { const char *label, *text; bool preformatted; } parts[] = {
@@ -43,6 +47,7 @@ static void add_verdict(struct buf *b, const struct grade *g,
 		{ "Expected", json_get_string(details, "expected", ""), false },
 		{ build_output ? "Build output" : g->manual ? "Reason" : "Observed", g->seen,
 			build_output || strchr(g->seen, '\n') },
+		{ "What each node did", buf_cstr(&claims), true },
 		{ "Faults", json_get_string(details, "faults", ""), true },
 		{ "From the run", buf_cstr(&facts), true },
 		{ "Relevant events", json_get_string(details, "events_that_matter", ""), true },
@@ -56,6 +61,7 @@ static void add_verdict(struct buf *b, const struct grade *g,
 			add(b, parts[i].label, parts[i].text, parts[i].preformatted);
 	buf_done(&facts);
 	buf_done(&hint);
+	buf_done(&claims);
 	json_decref(details);
 }
 

@@ -1,0 +1,41 @@
+#include "observed_failure.h"
+
+#include "claim_table.h"
+
+struct observed_failure observed_failure_of(struct store_run *run)
+{
+	struct observed_failure f = { 0 };
+	struct slice text = store_meta_get(run, STORE_EXPLANATION);
+	json_t *explanation = text.n ? json_loadb(text.s, text.n, 0, NULL) : NULL;
+	struct claim_table claims = claim_table_of(explanation);
+	int n = 0;
+	for (const struct claim_cell *claim = claims.cell; claim < claims.cell + claims.cells; claim++)
+		if (claim->seq) {
+			f.is_wrong[n] = claim->is_wrong;
+			f.evidence[n++] = claim->seq;
+		}
+	if (n) {
+		f.kind = chart_text_of(slice_of(claims.kind));
+		f.subject = chart_text_of(slice_of(claims.name));
+	} else {
+		store_evidence(run, f.evidence, OBSERVER_EVIDENCE);
+	}
+	json_decref(explanation);
+	return f;
+}
+
+uint64_t observed_failure_last(const struct observed_failure *f)
+{
+	uint64_t last = 0;
+	for (int i = 0; i < OBSERVER_EVIDENCE; i++)
+		last = f->evidence[i] > last ? f->evidence[i] : last;
+	return last;
+}
+
+const char *observed_failure_column(const struct observed_failure *f, const char *columns)
+{
+	size_t kind = strlen(f->kind.s), noun = columns ? strlen(columns) : 0;
+	if (!noun || noun > kind || !*f->subject.s || strcmp(f->kind.s + kind - noun, columns) != 0)
+		return NULL;
+	return noun == kind || f->kind.s[kind - noun - 1] == ' ' ? f->subject.s : NULL;
+}

@@ -1,0 +1,31 @@
+/* failure_screen.h - the screen on which a failed run opens: its short verdict, and a picture of its subject.
+ *
+ * It is the first page of the Score view. Its rows are those items of the story (failure_story.h) that it shows. */
+#ifndef DLAB_FAILURE_SCREEN_H
+#define DLAB_FAILURE_SCREEN_H
+
+#include "claim_table.h"
+#include "dash.h"
+
+/* Values of dash.pane. */
+enum failure_page { FAILURE_SUMMARY, FAILURE_DETAILS, FAILURE_RULE };
+
+/* The open run has failed, and no demo's caption explains that. */
+bool failure_is_open(const struct dash *);
+/* The Score view has this page of a failure. A search shows the details. */
+bool failure_shows(const struct dash *, enum failure_page);
+/* Whether an event can be selected in the Score view. */
+bool failure_lists(const struct dash *, uint64_t seq);
+
+/* Borrowed from the source; NULL if the run has none. */
+const json_t *failure_explanation(const struct dash *);
+/* The number of the lesson's rule, or 0. */
+int failure_rule(const struct dash *);
+/* Appends that rule as Markdown. 0, or -1 and an error. */
+int failure_print_rule(const struct dash *, struct buf *, struct err *);
+
+/* The lab's picture at the failure, and the index of its table that has all of the claims in the subject's column.
+ * NULL if there is no such table. Borrowed until the next chart_index_at. */
+const struct observer *failure_picture(struct dash *, const struct claim_table *, int *table);
+
+#endif

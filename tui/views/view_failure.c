@@ -1,0 +1,200 @@
+#include "view_failure.h"
+
+#include "failure_screen.h"
+#include "failure_story.h"
+#include "markdown.h"
+#include "overflow.h"
+#include "verdict_text.h"
+#include "view_chart.h"
+#include "view_verdict.h"
+
+enum {
+	TEXT_W_MAX = 130,
+	TEXT_LINES_MIN = 10, /* a lab's picture must leave these to the verdict's fields and events */
+	ROOMY_LINES = 14     /* if the verdict keeps these, the picture has a blank line between its rows */
+};
+
+/* The lab's table if it has the subject, or else the table of claims. */
+struct subject_picture {
+	struct claim_table claims;
+	const struct observer *lab; /* or NULL */
+	int table;
+	int pitch;                  /* of the table of claims */
+	int lines;                  /* with its title; 0: there is no picture */
+};
+
+/* --- the picture --- */
+
+static struct subject_picture plan_picture(struct dash *d, struct rect r)
+{
+	struct subject_picture p = { .claims = claim_table_of(failure_explanation(d)) };
+	p.lab = failure_picture(d, &p.claims, &p.table);
+	if (p.lab) {
+		const struct chart_table *t = &p.lab->chart.table[p.table];
+		int rows = t->node_rows + t->named_rows, heading = 2;
+		p.lines = r.h - heading - 2 * rows - 1 >= ROOMY_LINES ? heading + 2 * rows - 1 : heading + rows;
+		if (r.h - p.lines - 2 >= TEXT_LINES_MIN)
+			return p;
+		p.lab = NULL;
+	}
+	claim_table_place(&p.claims, r.w);
+	p.pitch = r.h - 2 * p.claims.lines - 2 >= ROOMY_LINES ? 2 : 1;
+	p.lines = p.claims.cells ? 1 + p.claims.lines * p.pitch : 0;
+	return p;
+}
+
+static void draw_claim(struct grid *g, struct rect r, const struct claim_cell *claim)
+{
+	int look = claim->is_wrong ? LOOK_RED | LOOK_REVERSE | LOOK_STRONG : LOOK_BLUE | LOOK_REVERSE;
+	grid_fill(g, r, look, ' ');
+	overflow_text(g, r.x + CLAIM_MARK_COLUMNS, r.y, r.w - 2 * CLAIM_MARK_COLUMNS, look, claim->says);
+	chart_mark_claim(g, r, look, claim->is_wrong);
+}
+
+static void draw_claims(struct grid *g, struct rect r, const struct subject_picture *p)
+{
+	const struct claim_table *t = &p->claims;
+	struct buf title = BUF_EMPTY;
+	buf_printf(&title, "%s%s%s", *t->kind ? t->kind : "What the nodes did", *t->name ? " " : "", t->name);
+	chart_title(g, r, buf_cstr(&title), t->cells > 1 ? utf8_or(g, "time \u2192", "time ->") : "");
+	for (const struct claim_cell *claim = t->cell; claim < t->cell + t->cells; claim++) {
+		int y = r.y + (claim->y + 1) * p->pitch;
+		overflow_text(g, r.x, y, t->name_w - 1, LOOK_BOLD, claim->node);
+		draw_claim(g, (struct rect){ r.x + claim->x, y, claim->w, 1 }, claim);
+	}
+	buf_done(&title);
+}
+
+/* The rows have the nodes' states at the failure, whichever event is selected. */
+static void draw_lab_table(struct dash *d, struct grid *g, struct rect r, const struct subject_picture *p)
+{
+	struct cluster_state s;
+	uint64_t selected = d->at;
+	d->at = p->lab->seq;
+	cluster_state_init(&s, d, g);
+	chart_table_draw_subject(&s, &p->lab->chart.table[p->table], &p->lab->picture->table[p->table], r);
+	d->at = selected;
+}
+
+/* --- the text --- */
+
+/* Returns the number of lines of the text. */
+static int draw_styled(struct grid *g, struct rect r, const char *text)
+{
+	int lines = 0;
+	for (size_t n; *text; text += n + (text[n] != '\0'), lines++) {
+		n = strcspn(text, "\n");
+		if (lines < r.h)
+			grid_styled(g, r.x, r.y + lines, r.w, LOOK_PLAIN, (struct slice){ text, n });
+	}
+	return lines;
+}
+
+/* The banner has the rule, and the title bar the phase. Beside a picture, only a diagnosis is worth its lines. */
+static json_t *verdict_blocks(struct dash *d, struct grid *g, struct rect r, bool has_picture)
+{
+	struct style style = grid_style(r.w, g->ascii);
+	struct verdict_layout layout = verdict_layout_pane(&style);
+	json_t *verdict = json_deep_copy(source_verdict(d->source));
+	json_object_del(verdict, STORE_RULE);
+	json_object_del(verdict, STORE_SOURCE);
+	json_object_del(verdict, STORE_PHASE);
+	if (has_picture && strcmp(json_get_string(failure_explanation(d), "hint_kind", ""), "diagnosis") != 0)
+		json_object_del(verdict, STORE_HINT);
+	json_t *blocks = verdict_short_blocks(&layout, verdict, r.h);
+	json_decref(verdict);
+	return blocks;
+}
+
+/* The blocks up to "seen" are above the picture. */
+static size_t count_leading_blocks(const json_t *blocks)
+{
+	size_t n = 0;
+	for (size_t i = 0; i < json_array_size(blocks); i++) {
+		const char *label = json_get_string(json_array_get(blocks, i), "label", "");
+		n = strcmp(label, STORE_EXPECTED) == 0 || strcmp(label, STORE_SEEN) == 0 ? i + 1 : n;
+	}
+	return n;
+}
+
+static void list_event_block(struct dash *d, struct grid *g, struct rect r, uint64_t seq)
+{
+	struct failure_rows *rows = &d->failure_rows;
+	if (rows->n < (int)ARRAY_LEN(rows->seq))
+		rows->seq[rows->n++] = seq;
+	grid_spot(g, (struct spot){ .r = r, .kind = SPOT_EVENT, .value = (int64_t)seq });
+	if (seq != failure_story_event(d->source, d->evidence))
+		return;
+	grid_put(g, r.x - 1, r.y, LOOK_BOLD, grid_glyph(g, GLYPH_CURSOR));
+	g->cursor_x = r.x - 1;
+	g->cursor_y = r.y;
+}
+
+static void take_lines(struct rect *r, int lines)
+{
+	r->y += lines;
+	r->h -= lines;
+}
+
+static void draw_block(struct dash *d, struct grid *g, struct rect *r, const json_t *block)
+{
+	int lines = draw_styled(g, *r, json_get_string(block, "text", ""));
+	int64_t seq = json_get_int(block, "seq", 0);
+	if (seq > 0 && r->h > 0)
+		list_event_block(d, g, (struct rect){ r->x, r->y, r->w, lines }, (uint64_t)seq);
+	take_lines(r, lines);
+}
+
+/* --- the pages --- */
+
+static void draw_summary(struct dash *d, struct grid *g, struct rect r)
+{
+	struct subject_picture p = plan_picture(d, r);
+	int between = p.lines ? p.lines + 2 : 1;
+	json_t *blocks = verdict_blocks(d, g, (struct rect){ r.x, r.y, r.w, r.h - between }, p.lines > 0);
+	size_t i = 0;
+	d->failure_rows.n = 0;
+	for (size_t leading = count_leading_blocks(blocks); i < leading; i++)
+		draw_block(d, g, &r, json_array_get(blocks, i));
+	struct rect picture = { r.x, r.y + 1, r.w, p.lines };
+	if (p.lab)
+		draw_lab_table(d, g, picture, &p);
+	else if (p.lines)
+		draw_claims(g, picture, &p);
+	for (take_lines(&r, between); i < json_array_size(blocks); i++)
+		draw_block(d, g, &r, json_array_get(blocks, i));
+	overflow_scroll(g, (struct rect){ r.x, r.y + r.h - 1, r.w + 1, 1 }, false, r.h < 0);
+	json_decref(blocks);
+}
+
+static void draw_rule(struct dash *d, struct grid *g, struct rect r)
+{
+	struct buf source = BUF_EMPTY, text = BUF_EMPTY;
+	struct style style = grid_style(r.w, g->ascii);
+	struct err e;
+	if (failure_print_rule(d, &source, &e) != 0)
+		buf_str(&source, e.text);
+	markdown_print(&text, buf_as_slice(&source), &style, r.w);
+	take_lines(&r, 1);
+	const char *rest = buf_cstr(&text);
+	int lines = draw_styled(g, (struct rect){ 0 }, rest), last = lines > r.h ? lines - r.h : 0;
+	d->scroll = d->scroll < last ? d->scroll : last;
+	for (int i = 0; i < d->scroll; i++)
+		rest += strcspn(rest, "\n") + 1;
+	draw_styled(g, r, rest);
+	overflow_scroll(g, (struct rect){ r.x, r.y, r.w + 1, r.h }, d->scroll > 0, d->scroll < last);
+	buf_done(&source);
+	buf_done(&text);
+}
+
+bool view_failure(struct dash *d, struct grid *g, struct rect r)
+{
+	bool is_rule = failure_shows(d, FAILURE_RULE);
+	if (!is_rule && !failure_shows(d, FAILURE_SUMMARY))
+		return false;
+	r = (struct rect){ r.x + 1, r.y, r.w - 2, r.h };
+	take_lines(&r, view_verdict_banner(d, g, r));
+	r.w = r.w < TEXT_W_MAX ? r.w : TEXT_W_MAX;
+	(is_rule ? draw_rule : draw_summary)(d, g, r);
+	return true;
+}
