@@ -1,5 +1,6 @@
 # test: partition  asks its neighbours for what is greater than its greatest value
 # next: acknowledged this particular value
+# rule: 7, 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/broadcast"))
 import neighbours

@@ -1,5 +1,6 @@
 # test: one-node  takes values with the same low 32 bits for duplicates
 # next: does not return it itself
+# rule: 3, 2
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/broadcast/python/broadcast.py"

@@ -1,5 +1,6 @@
 # test: garbage
 # next: n1 exited with status 1
+# rule: 5
 """Trusts that every broadcast carries a message."""
 from base.broadcaster import Star
 

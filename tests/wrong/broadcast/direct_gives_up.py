@@ -1,5 +1,6 @@
 # test: at-once  with a low latency target, it gives up on a peer after 4 s
 # next: retransmit each value until it is acknowledged
+# rule: 7, 13
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/broadcast/python/broadcast.py"

@@ -1,5 +1,6 @@
 # test: one-node
 # next: whether it already has the value
+# rule: 2
 """Reads give every value twice."""
 from base.broadcaster import Star
 

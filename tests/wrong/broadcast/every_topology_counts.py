@@ -1,5 +1,6 @@
 # test: garbage  takes the neighbours from any message topology, also from one without them
 # next: n3 exited with status 1
+# rule: 5
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/broadcast"))
 import neighbours

@@ -1,5 +1,6 @@
 # test: efficient
 # next: repeated an earlier message
+# rule: 10
 """Sends all that it knows to all others four times a second, new or not."""
 from base.broadcaster import Star
 

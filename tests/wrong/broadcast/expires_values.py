@@ -1,5 +1,6 @@
 # test: partition  stops retransmitting a value after 40 s
 # next: give up after many attempts
+# rule: 7
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/broadcast/python/broadcast.py"

@@ -1,5 +1,6 @@
 # test: loss
 # next: How does the sender detect a loss
+# rule: 7
 """Tells each value once to the node it must reach and asks for no answer: what is lost stays lost."""
 from base.broadcaster import Flood
 

@@ -1,5 +1,6 @@
 # test: one-node
 # next: replaces the set or removes values
+# rule: 3
 """Keeps the last ten values only."""
 from base.broadcaster import Star
 

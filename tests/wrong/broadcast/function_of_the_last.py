@@ -1,5 +1,6 @@
 # test: loss  defines the function that tries again inside a loop: in Python, all of them then know the last name only
 # next: which peer still needs which value
+# rule: 7
 from base.broadcaster import Flood
 
 

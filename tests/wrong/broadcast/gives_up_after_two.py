@@ -1,5 +1,6 @@
 # test: partition
 # next: acknowledged this particular value
+# rule: 7
 """Tries each message twice, one second apart; a cut lasts longer."""
 from base.broadcaster import Flood
 

@@ -1,5 +1,6 @@
 # test: five-nodes  truncates the values from a peer to 32 bits
 # next: which no client submitted
+# rule: 2
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/broadcast/python/broadcast.py"

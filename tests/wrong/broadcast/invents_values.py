@@ -1,5 +1,6 @@
 # test: one-node
 # next: Can it alter a value
+# rule: 2
 """Reads give a value that nobody ever broadcast."""
 from base.broadcaster import Star
 

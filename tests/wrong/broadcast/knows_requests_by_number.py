@@ -1,5 +1,6 @@
 # test: five-nodes  passes on the client's request as it is, and knows it again by its msg_id
 # next: mistaken for a duplicate
+# rule: 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/broadcast"))
 import neighbours

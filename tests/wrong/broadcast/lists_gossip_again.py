@@ -1,5 +1,6 @@
 # test: five-nodes
 # next: whether it already has the value
+# rule: 2
 """Adds what it hears to a list, also when it stands there already."""
 from base.broadcaster import Flood
 

@@ -1,5 +1,6 @@
 # test: five-nodes
 # next: forward values that it learns from other nodes
+# rule: 1
 """Tells its own values to the first node, which keeps them to itself."""
 from base.broadcaster import Star
 

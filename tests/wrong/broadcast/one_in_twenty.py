@@ -1,5 +1,6 @@
 # test: one-node
 # next: n1 did not answer broadcast
+# rule: 8
 """Answers one request in twenty."""
 from base.broadcaster import Flood
 

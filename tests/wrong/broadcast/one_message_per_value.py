@@ -1,5 +1,6 @@
 # test: tight
 # next: could be batched
+# rule: 11
 """A tree, retries, and one message for each value on each edge: no batches."""
 from base.broadcaster import Flood
 

@@ -1,5 +1,6 @@
 # test: at-once  everybody tells everybody, also what came from one who has told everybody
 # next: which already have it
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/broadcast"))
 import neighbours

@@ -1,5 +1,6 @@
 # test: partition  keeps at most 1,024 unacknowledged values for a peer
 # next: Does a queue drop some
+# rule: 7
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/broadcast/python/broadcast.py"

@@ -1,5 +1,6 @@
 # test: five-nodes
 # next: do your nodes share a file
+# rule: 4
 """Keeps the values in one file that all nodes open, and sends nothing."""
 import pathlib
 from base.broadcaster import Flood

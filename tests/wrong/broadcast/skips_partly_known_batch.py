@@ -1,5 +1,6 @@
 # test: loss  a batch that begins with a known value is taken for a duplicate
 # next: store every value of a message
+# rule: 7, 1
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/broadcast/python/broadcast.py"

@@ -1,5 +1,6 @@
 # test: at-once  all goes by way of one node, which passes it on at once: two hops
 # next: How many hops does it take
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/broadcast"))
 import neighbours

@@ -1,5 +1,6 @@
 # test: partition  a neighbour that has not answered five times in a row is taken for dead
 # next: acknowledged this particular value
+# rule: 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/broadcast"))
 import neighbours

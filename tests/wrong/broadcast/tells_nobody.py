@@ -1,5 +1,6 @@
 # test: five-nodes
 # next: Does that node send it to the others
+# rule: 1
 """Every node keeps what it was given."""
 from base.broadcaster import Star
 

@@ -1,5 +1,6 @@
 # test: one-node  asks whether there is a message, and 0 counts as none
 # next: with error 12 (malformed-request): message must be a whole number
+# rule: 2, 5
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/broadcast"))
 import neighbours

@@ -1,5 +1,6 @@
 # test: aside-store  a put is acknowledged before the store has it
 # next: wait for write_ok
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

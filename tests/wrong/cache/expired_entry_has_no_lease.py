@@ -1,5 +1,6 @@
 # test: herd-miss  every lookup of an expired value gets the same lease
 # next: or has expired
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

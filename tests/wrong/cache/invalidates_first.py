@@ -1,5 +1,6 @@
 # test: race-order  a put invalidates before it writes to the store
 # next: after the store has acknowledged
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

@@ -1,5 +1,6 @@
 # test: herd-miss  only 32 gets can wait for a lease
 # next: every waiting get ask again
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

@@ -1,5 +1,6 @@
 # test: race-fill  an invalidation skips an expired lease, whose token a fill can still use
 # next: stale fill
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

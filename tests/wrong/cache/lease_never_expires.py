@@ -1,5 +1,6 @@
 # test: herd-holder  a lease lasts until its holder fills the entry
 # next: Does a lease expire
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

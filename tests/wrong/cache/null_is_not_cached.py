@@ -1,5 +1,6 @@
 # test: aside-missing  a key without a value is never cached
 # next: cached null from a miss
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

@@ -1,5 +1,6 @@
 # test: outage-gutter  a put waits until the gutter has acknowledged an invalidation
 # next: put needs only the store
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

@@ -1,5 +1,6 @@
 # test: race-order  a put stores its value in the cache
 # next: should only delete the entry
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

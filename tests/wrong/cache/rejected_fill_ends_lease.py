@@ -1,5 +1,6 @@
 # test: herd-miss  a fill with an old token cancels the current lease
 # next: Does a rejected fill
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

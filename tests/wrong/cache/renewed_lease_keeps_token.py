@@ -1,5 +1,6 @@
 # test: outage-late  a lease that replaces an expired one has the same token
 # next: get a new token
+# rule: 16, 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

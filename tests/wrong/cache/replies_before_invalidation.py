@@ -1,5 +1,6 @@
 # test: race-order  a put does not wait for its invalidation
 # next: wait for the cache server
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

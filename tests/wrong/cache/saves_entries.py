@@ -1,5 +1,6 @@
 # test: outage-gutter  a cache server reloads its entries after a restart
 # next: Does a cache server save its entries
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

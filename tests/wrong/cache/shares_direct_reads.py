@@ -1,5 +1,6 @@
 # test: outage-late  gets that can reach no cache share one read of the store
 # next: share a read
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

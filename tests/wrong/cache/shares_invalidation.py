@@ -1,5 +1,6 @@
 # test: race-order  a put waits for an invalidation of its key that is already in flight
 # next: sent no message to a cache server
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

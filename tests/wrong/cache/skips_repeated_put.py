@@ -1,5 +1,6 @@
 # test: aside-invalidate  a web server skips a put that equals its own last one
 # next: the same value before
+# rule: 1, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

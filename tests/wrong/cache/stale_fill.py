@@ -1,5 +1,6 @@
 # test: race-fill  a fill is accepted even after an invalidation
 # next: stale fill after an invalidation
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

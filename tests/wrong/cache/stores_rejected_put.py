@@ -1,5 +1,6 @@
 # test: outage-garbage  a put without a valid value is rejected, but then stored as 0
 # next: return after it has replied
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

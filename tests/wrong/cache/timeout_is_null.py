@@ -1,5 +1,6 @@
 # test: outage-late  a read that times out counts as a missing key
 # next: take a timeout for a missing key
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

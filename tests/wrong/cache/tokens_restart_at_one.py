@@ -1,5 +1,6 @@
 # test: outage-restart  lease tokens come from a counter in memory
 # next: token be issued twice
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

@@ -1,5 +1,6 @@
 # test: outage-late  an entry's TTL starts when the fill arrives
 # next: not from its fill
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

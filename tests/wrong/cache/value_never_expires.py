@@ -1,5 +1,6 @@
 # test: outage-partition  a cached value stays until it is invalidated
 # next: does every entry expire
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

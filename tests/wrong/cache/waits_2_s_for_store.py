@@ -1,5 +1,6 @@
 # test: outage-late  a web server gives up on the store after 2 s
 # next: wait 4 s
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

@@ -1,5 +1,6 @@
 # test: herd-miss  each waiting get restarts the one retry timer
 # next: A timer replaces an earlier one
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cache/python"))

@@ -1,5 +1,6 @@
 # test: quorum-partition  ignores the writer when it compares its CP copy with another
 # next: same timestamp
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

@@ -1,5 +1,6 @@
 # test: quorum-slow  a late reply to a request's first exchange counts for its second
 # next: which nodes took part in the write
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

@@ -1,5 +1,6 @@
 # test: ap-newest  the side with more writes wins, so the newer write is lost
 # next: come from the clock
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

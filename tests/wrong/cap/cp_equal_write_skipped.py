@@ -1,5 +1,6 @@
 # test: quorum-partition  a write of the value in the local copy is acknowledged without a quorum
 # next: which nodes took part in the write
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

@@ -1,5 +1,6 @@
 # test: quorum-partition  a received copy with the value that the node holds is ignored
 # next: which nodes took part in the write
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

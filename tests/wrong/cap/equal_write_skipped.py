@@ -1,5 +1,6 @@
 # test: ap-newest  a write of the value that the node holds gets no new timestamp
 # next: compare the timestamps
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

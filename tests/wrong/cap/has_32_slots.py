@@ -1,5 +1,6 @@
 # test: quorum-partition  at most 32 reads can be in their first round
 # next: 70 requests arrived together
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

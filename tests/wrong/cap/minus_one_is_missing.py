@@ -1,5 +1,6 @@
 # test: ap-newest  takes a negative value for a missing one
 # next: must not be negative
+# rule: 11, 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

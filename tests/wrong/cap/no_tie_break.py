@@ -1,5 +1,6 @@
 # test: ap-newest  timestamps lack the writer's name
 # next: equal timestamps
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

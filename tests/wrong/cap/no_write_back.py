@@ -1,5 +1,6 @@
 # test: quorum-slow  a read returns a value that only a minority has
 # next: before a majority has it
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

@@ -1,5 +1,6 @@
 # test: storm  allows one write at a time, and never ends one that has failed
 # next: follow this request
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

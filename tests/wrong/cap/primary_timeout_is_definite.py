@@ -1,5 +1,6 @@
 # test: primary-partition  a forwarded write that times out gets error 11
 # next: rejected operation took effect
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

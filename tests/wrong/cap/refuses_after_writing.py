@@ -1,5 +1,6 @@
 # test: storm  a write that timed out is reported as a definite failure
 # next: rejected operation took effect
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

@@ -1,5 +1,6 @@
 # test: storm  a write takes its timestamp from its own first round only, so concurrent writes at one node share one
 # next: concurrent writes at one node get the same timestamp
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

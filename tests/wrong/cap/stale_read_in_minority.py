@@ -1,5 +1,6 @@
 # test: primary-partition  a node that cannot reach a majority reads its local copy
 # next: local copy
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

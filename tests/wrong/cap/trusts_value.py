@@ -1,5 +1,6 @@
 # test: ap-garbage  a write's value may have any type
 # next: check each field first
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

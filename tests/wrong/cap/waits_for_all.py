@@ -1,5 +1,6 @@
 # test: primary-partition  a request needs every node
 # next: which nodes does it wait for
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

@@ -1,5 +1,6 @@
 # test: quorum-slow  a read skips the write-back if all counters are equal
 # next: before a majority has it
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/cap/python"))

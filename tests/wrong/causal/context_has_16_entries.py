@@ -1,5 +1,6 @@
 # test: deps-album  a full context drops its oldest entry
 # next: however many
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

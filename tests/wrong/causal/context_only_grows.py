@@ -1,5 +1,6 @@
 # test: deps-nearest  a write does not clear the context
 # next: still need afterwards
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

@@ -1,5 +1,6 @@
 # test: storm  a restarted node knows only the versions that it still serves or holds
 # next: even one that was overwritten
+# rule: 5, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

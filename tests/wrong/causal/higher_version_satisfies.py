@@ -1,5 +1,6 @@
 # test: deps-overwritten  any higher version of its key satisfies a dependency
 # next: not just for a higher version
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

@@ -1,5 +1,6 @@
 # test: deps-restart  a node acknowledges more held writes than it keeps
 # next: held
+# rule: 14, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

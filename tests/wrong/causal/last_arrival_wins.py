@@ -1,5 +1,6 @@
 # test: leaders-copy  a write that arrives late replaces a newer one
 # next: arrives late replace a newer one
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

@@ -1,5 +1,6 @@
 # test: roam-lag  a client's write is visible before its context has arrived
 # next: moved to another node
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

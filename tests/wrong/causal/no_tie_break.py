@@ -1,5 +1,6 @@
 # test: conflict-concurrent  of two writes with the same Lamport time, a node keeps the first to arrive
 # next: break a tie
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

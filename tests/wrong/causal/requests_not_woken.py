@@ -1,5 +1,6 @@
 # test: roam-partition  held requests are not checked when a write arrives
 # next: What wakes it up
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

@@ -1,5 +1,6 @@
 # test: roam-partition  waiting requests are released only from the head of the queue
 # next: check each of them
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

@@ -1,5 +1,6 @@
 # test: deps-independent  a write that is sent again also depends on the one before it
 # next: keep its own dependencies
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

@@ -1,5 +1,6 @@
 # test: leaders-restart  after a restart, writes are sent once more, without a timer
 # next: even after a restart
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

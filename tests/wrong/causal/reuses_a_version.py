@@ -1,5 +1,6 @@
 # test: deps-independent  after a restart, the clock goes on from the number of own writes
 # next: did arrive
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

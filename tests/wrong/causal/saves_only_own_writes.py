@@ -1,5 +1,6 @@
 # test: leaders-restart  writes from other nodes are acknowledged but not saved
 # next: still have every write
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

@@ -1,5 +1,6 @@
 # test: deps-album  a write of the current value returns only the existing version as its context
 # next: a value that the key already had
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

@@ -1,5 +1,6 @@
 # test: leaders-restart  the received versions are saved before their writes, in another file
 # next: -
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

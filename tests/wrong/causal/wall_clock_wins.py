@@ -1,5 +1,6 @@
 # test: conflict-clocks  the last writer is chosen by the wall clock
 # next: come from wall clocks
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

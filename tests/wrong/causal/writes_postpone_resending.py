@@ -1,5 +1,6 @@
 # test: deps-independent  each write restarts the timer for resending
 # next: restart the timer
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/causal/python"))

@@ -1,5 +1,6 @@
 # test: total-busy  a delivery acknowledges all waiting posts with the same text
 # next: match a waiting client by its text
+# rule: 6, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))

@@ -1,5 +1,6 @@
 # test: crash-back  after a crash it shows what is said from then on
 # next: while an earlier one could still arrive
+# rule: 14
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))
 import chat

@@ -1,5 +1,6 @@
 # test: room-loss  adds what comes to its copy of the list, whatever it has of it already
 # next: recognize a message that it already has
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/chat"))
 from own_logs import OwnLogs, chat

@@ -1,5 +1,6 @@
 # test: room-garbage  ignores a say without a text instead of rejecting it
 # next: validate the request's fields
+# rule: 9
 import pathlib
 import sys
 

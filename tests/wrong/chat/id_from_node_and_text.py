@@ -1,5 +1,6 @@
 # test: total-busy  a message's ID is its node and its text, so two clients of one node cannot say the same
 # next: by text instead of by ID
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))

@@ -1,5 +1,6 @@
 # test: storm  takes its start time in seconds for its incarnation number
 # next: reuse message IDs
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))

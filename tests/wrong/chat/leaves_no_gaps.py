@@ -1,5 +1,6 @@
 # test: total-loss  shows a text when it comes, and does not wait for the place in front of it
 # next: while an earlier one could still arrive
+# rule: 12
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))
 import chat

@@ -1,5 +1,6 @@
 # test: total-busy  takes a text that is still waiting on this node for a retry, although another client sent it
 # next: by text instead of by ID
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))

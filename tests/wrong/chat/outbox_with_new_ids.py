@@ -1,5 +1,6 @@
 # test: crash-back  resubmits pending posts under new IDs after a restart
 # next: keep its ID
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))

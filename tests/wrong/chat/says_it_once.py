@@ -1,5 +1,6 @@
 # test: room-loss  hands a text in once, and waits
 # next: retransmitted after a loss
+# rule: 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))
 import chat

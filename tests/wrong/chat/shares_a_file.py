@@ -1,5 +1,6 @@
 # test: room-three  all nodes write into one file, and read from it
 # next: do your nodes share a file
+# rule: 8
 import json, pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))
 import chat

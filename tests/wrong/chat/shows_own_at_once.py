@@ -1,5 +1,6 @@
 # test: total-busy  shows what was said here at once, and the texts of others when they have a place
 # next: while an earlier one could still arrive
+# rule: 12
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))
 import chat

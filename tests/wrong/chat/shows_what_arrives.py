@@ -1,5 +1,6 @@
 # test: total-busy  says it to all others directly, and everybody shows it when it arrives
 # next: while an earlier one could still arrive
+# rule: 12
 import pathlib
 import sys
 

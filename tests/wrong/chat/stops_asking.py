@@ -1,5 +1,6 @@
 # test: storm  a follower stops asking n1 after 40 s without a delivery
 # next: detect a missing message
+# rule: 3, 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))

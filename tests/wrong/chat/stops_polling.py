@@ -1,5 +1,6 @@
 # test: total-loss  a follower stops asking for more after 10 s without a delivery
 # next: detect a missing message
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))

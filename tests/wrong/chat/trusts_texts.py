@@ -1,5 +1,6 @@
 # test: room-garbage  does not look whether there is a text
 # next: Can it alter a value, or accept a malformed message
+# rule: 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))
 import chat

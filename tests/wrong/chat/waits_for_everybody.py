@@ -1,5 +1,6 @@
 # test: crash-gone  the host shows a text when all others have confirmed it
 # next: a node that may be down
+# rule: 15
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/chat/python"))
 import chat

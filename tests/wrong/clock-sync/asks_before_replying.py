@@ -1,5 +1,6 @@
 # test: offset-skew  bounds waits up to 300 ms for a message from the server
 # next: wait for a new sample
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

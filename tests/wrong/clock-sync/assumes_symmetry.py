@@ -1,5 +1,6 @@
 # test: offset-one-way  the reply is assumed to take about half of the round trip
 # next: whole round trip
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

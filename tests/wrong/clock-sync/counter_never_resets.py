@@ -1,5 +1,6 @@
 # test: hlc-local  the counter grows like a Lamport clock
 # next: restart at 0
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

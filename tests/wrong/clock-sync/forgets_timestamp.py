@@ -1,5 +1,6 @@
 # test: hlc-restart  a restarted node trusts its wall clock
 # next: load it in init
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

@@ -1,5 +1,6 @@
 # test: drift-partition  a node stops polling if its first 60 requests get no reply
 # next: poll n1 every 200 ms
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

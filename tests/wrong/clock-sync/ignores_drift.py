@@ -1,5 +1,6 @@
 # test: drift-partition  the interval does not widen with age
 # next: as its sample ages
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

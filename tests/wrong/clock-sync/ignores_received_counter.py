@@ -1,5 +1,6 @@
 # test: hlc-causal  on a tie, the received counter is ignored
 # next: exceed the received counter
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

@@ -1,5 +1,6 @@
 # test: hlc-local  ties are broken by adding to the physical part
 # next: do you add to physical
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

@@ -1,5 +1,6 @@
 # test: drift-filter  a slow round trip replaces a good sample
 # next: narrowest interval
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

@@ -1,5 +1,6 @@
 # test: offset-jump  the offset is added to the wall clock, which jumps
 # next: this node's wall clock
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

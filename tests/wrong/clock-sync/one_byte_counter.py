@@ -1,5 +1,6 @@
 # test: hlc-causal  the counter wraps around at 256
 # next: does logical exceed
+# rule: 13, 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

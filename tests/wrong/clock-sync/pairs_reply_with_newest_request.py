@@ -1,5 +1,6 @@
 # test: drift-filter  a late reply is paired with the newest request
 # next: paired with the send time of its own request
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

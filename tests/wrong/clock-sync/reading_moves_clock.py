@@ -1,5 +1,6 @@
 # test: monotonic-resync  each reading is at least 1 ms above the last
 # next: Two readings may be equal
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

@@ -1,5 +1,6 @@
 # test: drift-filter  any sample replaces one that is 4 s old
 # next: however old it is
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

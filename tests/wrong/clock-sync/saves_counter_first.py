@@ -1,5 +1,6 @@
 # test: hlc-restart  the counter and the physical part are saved in two files, in that order
 # next: the node restarted in between
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

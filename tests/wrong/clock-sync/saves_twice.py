@@ -1,5 +1,6 @@
 # test: hlc-restart  the timestamp is saved after each of its two parts changes
 # next: the node restarted in between
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

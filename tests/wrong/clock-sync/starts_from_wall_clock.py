@@ -1,5 +1,6 @@
 # test: storm  after a restart, the highest reading starts at the wall clock
 # next: follow the middle of the interval
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

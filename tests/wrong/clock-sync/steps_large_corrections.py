@@ -1,5 +1,6 @@
 # test: monotonic-resync  a correction of more than 500 ms steps the clock back
 # next: however large the correction is
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

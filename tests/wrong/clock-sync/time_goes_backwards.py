@@ -1,5 +1,6 @@
 # test: monotonic-resync  read_time steps back with each correction
 # next: its highest reading
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/clock-sync/python"))

@@ -1,5 +1,6 @@
 # test: garbage  schema resolution drops a field whose type differs
 # next: which check is missing
+# rule: 21, 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

@@ -1,5 +1,6 @@
 # test: evolve-unknown  an update drops the fields that it does not know
 # next: write unknown fields back
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

@@ -1,5 +1,6 @@
 # test: garbage  an empty writer schema is taken for a missing one
 # next: which check is missing
+# rule: 21, 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

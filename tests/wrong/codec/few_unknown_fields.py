@@ -1,5 +1,6 @@
 # test: evolve-unknown  only the first 32 unknown fields are kept
 # next: with every occurrence
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

@@ -1,5 +1,6 @@
 # test: garbage  get_email takes malformed bytes for an account without an address
 # next: does it apply to this request
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

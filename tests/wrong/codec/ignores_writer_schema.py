@@ -1,5 +1,6 @@
 # test: avro-resolve  all bytes are read with the reader's schema
 # next: writer's schema
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

@@ -1,5 +1,6 @@
 # test: evolve-unknown  deposit appends its fields, but leaves out a balance of 0
 # next: is the old balance still in the bytes
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

@@ -1,5 +1,6 @@
 # test: evolve-rolling  set_email appends the field, but leaves out an empty address
 # next: is the old address still in the bytes
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

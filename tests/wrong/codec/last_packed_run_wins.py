@@ -1,5 +1,6 @@
 # test: proto-variants  a packed field replaces the changes before it
 # next: from every occurrence
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

@@ -1,5 +1,6 @@
 # test: proto-encode  a string's length counts characters
 # next: count bytes
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

@@ -1,5 +1,6 @@
 # test: avro-record  the size after a negative count is read as an item
 # next: follows a negative count
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

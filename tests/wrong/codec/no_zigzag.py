@@ -1,5 +1,6 @@
 # test: varint-zigzag  signed values are written in two's complement
 # next: ZigZag
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

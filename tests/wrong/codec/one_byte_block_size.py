@@ -1,5 +1,6 @@
 # test: avro-record  the size of a block is taken for one byte
 # next: the size that follows a negative count
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

@@ -1,5 +1,6 @@
 # test: garbage  the last varint of a packed list may run past the list's end
 # next: which check is missing
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

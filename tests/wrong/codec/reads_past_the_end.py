@@ -1,5 +1,6 @@
 # test: garbage  a truncated value is padded instead of rejected
 # next: enough bytes are left
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

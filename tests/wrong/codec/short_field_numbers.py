@@ -1,5 +1,6 @@
 # test: evolve-unknown  a field number is cut to 16 bits
 # next: -
+# rule: 10, 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

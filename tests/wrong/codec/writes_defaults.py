@@ -1,5 +1,6 @@
 # test: avro-size  empty fields are written too
 # next: leave out fields with default values
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/codec/python"))

@@ -1,5 +1,6 @@
 # test: gset-partition  with peers, an element enters the local set only after a gossip period
 # next: into its own set before it replies
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

@@ -1,5 +1,6 @@
 # test: gset-partition  unacknowledged gossip backs off to 5 s
 # next: back off for too long
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

@@ -1,5 +1,6 @@
 # test: text-local  a delete takes the word out of the tree
 # next: the word before it is deleted
+# rule: 20, 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

@@ -1,5 +1,6 @@
 # test: text-typing  an empty word counts as deleted
 # next: an empty or long one
+# rule: 20, 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

@@ -1,5 +1,6 @@
 # test: counter-grow  a state with the same sum is taken for the same state
 # next: sums are equal
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

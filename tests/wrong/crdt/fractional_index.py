@@ -1,5 +1,6 @@
 # test: text-typing  each word has a position between those of its neighbours
 # next: rather than to a position
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

@@ -1,6 +1,7 @@
 # test: orset-rounds  a merge keeps every tag of an element that both replicas have
 # next: what stops a merge from bringing them back
 # source: https://github.com/basho/riak_dt/pull/82  rule 16
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

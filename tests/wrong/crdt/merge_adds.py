@@ -1,5 +1,6 @@
 # test: counter-grow  the merge is not idempotent: it adds the counts
 # next: Is the merge idempotent
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

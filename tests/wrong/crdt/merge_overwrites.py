@@ -1,5 +1,6 @@
 # test: counter-grow  the merge takes the received count, even if it is older
 # next: overwrite a newer
+# rule: 9, 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

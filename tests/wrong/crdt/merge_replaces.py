@@ -1,5 +1,6 @@
 # test: gset-partition  a merge replaces the local set
 # next: replaces the set
+# rule: 6, 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

@@ -1,5 +1,6 @@
 # test: gset-partition  a merge reads at most 256 elements
 # next: limit on the elements
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

@@ -1,5 +1,6 @@
 # test: orset-network  a remove forgets the tags, so a merge restores them
 # next: bringing them back
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

@@ -1,5 +1,6 @@
 # test: storm  a remove misses other nodes' tags that arrived with the latest merge
 # next: from every node
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

@@ -1,5 +1,6 @@
 # test: orset-rounds  a remove also cancels concurrent adds
 # next: Without knowing of that add
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

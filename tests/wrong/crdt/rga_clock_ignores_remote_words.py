@@ -1,6 +1,7 @@
 # test: text-partition  IDs come from a hybrid logical clock, which a merge never advances
 # next: every ID that its node has received
 # source: https://github.com/calimero-network/core/pull/2950  rule 18
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

@@ -1,5 +1,6 @@
 # test: gset-partition  the state is sent only when it changes
 # next: retransmit
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

@@ -1,5 +1,6 @@
 # test: text-partition  a merge skips the words that it knows, and so their deletion
 # next: survive every merge
+# rule: 20, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/crdt/python"))

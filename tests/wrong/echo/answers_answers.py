@@ -1,5 +1,6 @@
 # test: garbage  by hand, without the SDK: whatever is no echo gets error 10, also an answer
 # next: distinguishes a reply from a request
+# rule: 8
 import json, sys
 
 name = None

@@ -1,5 +1,6 @@
 # test: ids-out-of-order
 # next: Build each reply from the request that it answers
+# rule: 2
 """Remembers answers by msg_id alone, and each client counts from 1."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: unicode
 # next: return the string unchanged
+# rule: 5, 1
 """Writes a question mark for each character beyond ASCII."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: one
 # next: return the string unchanged
+# rule: 1
 """Capitalizes the text."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: ids-out-of-order
 # next: in_reply_to set to the request's msg_id
+# rule: 2
 """Thinks that requests are numbered 2, 3, 4, ... and answers by its own count."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: long-line  each read of 4,096 bytes is decoded separately
 # next: end in the middle of a character
+# rule: 5
 import json
 import os
 

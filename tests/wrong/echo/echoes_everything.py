@@ -1,5 +1,6 @@
 # test: unknown-type
 # next: n1 answered {"type":"echo_ok"
+# rule: 7
 """Answers every type as if it were echo."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

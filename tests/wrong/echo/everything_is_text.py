@@ -1,5 +1,6 @@
 # test: unicode
 # next: whatever its JSON type
+# rule: 1
 """Turns every value into text: numbers and objects come back as strings."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: long-line  copies at most 256 keys of an object
 # next: return the value unchanged
+# rule: 1
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/echo/python/echo.py"

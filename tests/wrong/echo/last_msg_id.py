@@ -1,5 +1,6 @@
 # test: ids-out-of-order
 # next: in_reply_to set to the request's msg_id
+# rule: 2
 """Keeps the last msg_id of all clients and takes a lower one for a copy."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: unknown-type  takes every type that is nearly echo for echo
 # next: compare the whole type
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: unicode  null is taken for a missing field
 # next: "echo":null
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "core/sdk/python"))

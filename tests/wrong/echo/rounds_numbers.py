@@ -1,5 +1,6 @@
 # test: unicode  prints a fraction with six digits
 # next: return the value unchanged
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "core/sdk/python"))

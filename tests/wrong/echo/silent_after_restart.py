@@ -1,5 +1,6 @@
 # test: storm  replies only to init after a restart
 # next: did not answer echo
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "core/sdk/python"))

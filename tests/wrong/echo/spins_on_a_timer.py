@@ -1,5 +1,6 @@
 # test: one  a timer of 0 ms polls for a deadline
 # next: timer of 0 ms
+# rule: protocol
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "core/sdk/python"))

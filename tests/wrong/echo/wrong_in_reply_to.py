@@ -1,5 +1,6 @@
 # test: one
 # next: in_reply_to set to the request's msg_id
+# rule: 2
 """Answers with the number of its own message where the request's belongs."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: ids-out-of-order  takes msg_id 0 for a missing msg_id
 # next: A msg_id can be 0
+# rule: 2
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/echo/python/echo.py"

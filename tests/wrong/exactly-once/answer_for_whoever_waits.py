@@ -1,5 +1,6 @@
 # test: duplicates
 # next: a reply that belongs to another request
+# rule: 1
 """Takes an answer of n1 for the answer to the request that waits longest, also its second copy."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

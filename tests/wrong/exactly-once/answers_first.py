@@ -1,5 +1,6 @@
 # test: loss
 # next: wait for n1's acknowledgement
+# rule: 1
 """Answers the client first, and then hands the add to n1."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

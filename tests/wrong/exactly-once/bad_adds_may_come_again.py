@@ -1,5 +1,6 @@
 # test: garbage
 # next: Error 12 tells the client
+# rule: 5
 """Refuses an add that makes no sense as if it were only a bad moment: the client would ask again for ever."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

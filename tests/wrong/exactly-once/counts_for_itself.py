@@ -1,5 +1,6 @@
 # test: calm  every node has a counter of its own, as in the starter
 # next: without asking n1
+# rule: 1
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

@@ -1,5 +1,6 @@
 # test: fronts
 # next: reuse idempotency keys from before the crash
+# rule: 9
 """A front counts from 1 again in its next life, and uses the old keys."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: loss
 # next: After a timeout, can a front end be sure
+# rule: 3
 """A front gives up after three tries, and says that nothing happened."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: outage
 # next: Does the delay grow with each retry
+# rule: 11
 """Tries again every 100 ms, however long n1 has been silent."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

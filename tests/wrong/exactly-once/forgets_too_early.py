@@ -1,5 +1,6 @@
 # test: lost-answers
 # next: as long as a front end may retry
+# rule: 15
 """n1 forgets a key after two seconds, while its front is still trying."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: ends
 # next: How often does it retry, and for how long
+# rule: 4
 """A front gives up after two tries."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

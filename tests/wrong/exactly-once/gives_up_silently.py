@@ -1,5 +1,6 @@
 # test: pruned  a front end stops retrying at its deadline, but does not tell its client
 # next: what does the front end send to its client
+# rule: 16
 import pathlib
 import runpy
 import sys

@@ -1,5 +1,6 @@
 # test: pruned  keys expire as soon as the front end has given up
 # next: expire the key too early
+# rule: 15
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

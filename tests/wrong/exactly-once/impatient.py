@@ -1,5 +1,6 @@
 # test: cost
 # next: repeated an earlier message
+# rule: 13
 """Begins with a time-out that is shorter than the way to n1 and back."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: fronts  n1 keeps the low-water mark of a front end across its restarts
 # next: what it remembers of the earlier incarnation
+# rule: 9
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

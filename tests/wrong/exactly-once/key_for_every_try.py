@@ -1,5 +1,6 @@
 # test: lost-answers
 # next: carry the same idempotency key
+# rule: 1
 """Makes a new key for every try, so that n1 takes each for a new add."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: calm  the key is made of who asks and how much
 # next: Can two different adds have the same key
+# rule: 1
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

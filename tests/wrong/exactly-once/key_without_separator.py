@@ -1,5 +1,6 @@
 # test: fronts  the key does not separate the incarnation from the sequence number
 # next: reuse idempotency keys
+# rule: 9
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

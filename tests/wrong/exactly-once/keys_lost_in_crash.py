@@ -1,5 +1,6 @@
 # test: crash
 # next: recover both the counter and the idempotency keys
+# rule: 8
 """n1 keeps its value through a crash, and forgets which adds are in it."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

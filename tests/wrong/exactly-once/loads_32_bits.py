@@ -1,5 +1,6 @@
 # test: crash  reads the saved counter as a 32-bit integer
 # next: 64-bit integers
+# rule: 8
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

@@ -1,5 +1,6 @@
 # test: duplicates
 # next: keep only the newest key
+# rule: 1
 """n1 keeps the newest number of each front, and takes all older ones for copies."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

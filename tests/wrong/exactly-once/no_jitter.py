@@ -1,5 +1,6 @@
 # test: outage
 # next: Do your delays have jitter
+# rule: 12
 """Pauses grow, and are the same for all: what failed together comes back together."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: loss
 # next: sent the request to n1 only once
+# rule: 4
 """Sends every request to n1 once."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: calm
 # next: returned -999
+# rule: 1
 """Right in the end and nonsense before: every node asks n1, and a read while adds go on shows -999."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: away  a front that has heard nothing for 18 s answers a read with what it heard last
 # next: before n1's response could have arrived
+# rule: 1
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

@@ -1,5 +1,6 @@
 # test: calm  a front asks n1, does not wait, and shows what n1 said the time before
 # next: before n1's response could have arrived
+# rule: 1
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

@@ -1,5 +1,6 @@
 # test: calm
 # next: without asking n1
+# rule: 1
 """A front answers reads from the sum of what it was asked itself."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

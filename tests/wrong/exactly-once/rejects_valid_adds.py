@@ -1,5 +1,6 @@
 # test: calm  the validation rejects every add
 # next: which check in your add handler
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "core/sdk/python"))

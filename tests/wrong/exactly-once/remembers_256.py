@@ -1,5 +1,6 @@
 # test: lost-answers  n1 keeps only the last 256 keys
 # next: as long as a front end may retry
+# rule: 15, 1
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

@@ -1,5 +1,6 @@
 # test: loss
 # next: carry the same idempotency key
+# rule: 1
 """Sends an add again until n1 answers, and n1 applies whatever comes."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: crash  n1 saves only the last 64 keys
 # next: recover both the counter and the idempotency keys
+# rule: 8
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

@@ -1,5 +1,6 @@
 # test: crash
 # next: save both before replying
+# rule: 8
 """n1 writes its file after every fourth add only."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

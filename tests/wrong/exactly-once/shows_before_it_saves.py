@@ -1,5 +1,6 @@
 # test: crash
 # next: save both before replying
+# rule: 8
 """n1 answers reads with adds that a crash would take back: it writes its file 300 ms later, and acknowledges then."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: garbage
 # next: did not answer the add request
+# rule: 5
 """Does not answer an add that makes no sense."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

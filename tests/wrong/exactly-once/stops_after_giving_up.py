@@ -1,5 +1,6 @@
 # test: pruned  a front end that has given up once refuses all later adds
 # next: what the front end does after a timeout
+# rule: 4
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

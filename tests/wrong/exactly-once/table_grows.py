@@ -1,5 +1,6 @@
 # test: pruned
 # next: delete a key once no duplicate can arrive
+# rule: 14
 """n1 never forgets a key."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

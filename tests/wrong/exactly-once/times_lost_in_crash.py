@@ -1,5 +1,6 @@
 # test: pruned  n1 saves its keys without their times: after a restart all of them seem old
 # next: recover the age of each key
+# rule: 15
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

@@ -1,5 +1,6 @@
 # test: garbage
 # next: exited with status 1
+# rule: 5
 """Takes any delta for a number."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

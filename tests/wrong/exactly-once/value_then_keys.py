@@ -1,5 +1,6 @@
 # test: crash-steps  n1 writes the value, then the keys, in two files
 # next: between two file writes
+# rule: 8
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

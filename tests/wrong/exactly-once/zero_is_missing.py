@@ -1,5 +1,6 @@
 # test: calm  takes a delta of 0 for a missing one
 # next: A delta can be 0
+# rule: 5
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/exactly-once/python/exactly-once.py"

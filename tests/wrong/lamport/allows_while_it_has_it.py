@@ -1,5 +1,6 @@
 # test: use-two  Ricart and Agrawala: lets an answer wait while it wants the resource, and not while it has it
 # next: Which requests were in its queue, and had it received a later timestamp
+# rule: 10
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/lamport"))
 import ricart_agrawala as short

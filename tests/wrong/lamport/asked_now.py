@@ -1,5 +1,6 @@
 # test: use-two  answers with the stamp of now, not with that of the request
 # next: must be the timestamp that your node sent
+# rule: 11
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
 import lamport

@@ -1,5 +1,6 @@
 # test: use-five  the acknowledgements of an earlier request count for the next one
 # next: received a later timestamp from every other node
+# rule: 10, 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

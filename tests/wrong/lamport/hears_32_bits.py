@@ -1,5 +1,6 @@
 # test: storm  keeps the last timestamp of each node in 32 bits
 # next: Is a stored timestamp truncated
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

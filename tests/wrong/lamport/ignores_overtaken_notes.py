@@ -1,5 +1,6 @@
 # test: storm  takes a reordered `note` for a duplicate
 # next: it was no duplicate, so it counts too
+# rule: 1, 3
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python/lamport.py"

@@ -1,5 +1,6 @@
 # test: storm  reads the saved clock as a 32-bit integer
 # next: more than 32 bits
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

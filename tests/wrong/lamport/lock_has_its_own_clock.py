@@ -1,5 +1,6 @@
 # test: storm  the lock's messages use a second clock
 # next: timestamp
+# rule: 11, 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

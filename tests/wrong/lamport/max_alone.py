@@ -1,5 +1,6 @@
 # test: count-one  a receipt takes the greater of the two numbers, and does not add one: at 3 and 3 it stays at 3
 # next: check the receive rule
+# rule: 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
 import lamport

@@ -1,5 +1,6 @@
 # test: storm  a note removes the request of its sender
 # next: Only a release may remove a request
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

@@ -1,5 +1,6 @@
 # test: order  puts the events into a table by their stamps: of two equal ones the later is there
 # next: break ties by node name
+# rule: 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
 import lamport

@@ -1,5 +1,6 @@
 # test: count-two  the message has no stamp, so its receiver cannot know how late it is
 # next: this message has no timestamp
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
 import lamport

@@ -1,5 +1,6 @@
 # test: count-one  takes the timestamp 0 for a missing one
 # next: error 12
+# rule: 5, 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

@@ -1,5 +1,6 @@
 # test: use-five  a release takes out the request that stands first, and not that of its sender
 # next: Which requests were in its queue
+# rule: 10, 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
 import lamport

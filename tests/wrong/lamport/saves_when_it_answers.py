@@ -1,5 +1,6 @@
 # test: storm  saves stamps that clients see, and those it sends
 # next: save every change to its clock
+# rule: 4
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
 import lamport

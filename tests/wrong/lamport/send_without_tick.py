@@ -1,5 +1,6 @@
 # test: count-two  sending is no event: the message has the stamp of the event before
 # next: advance its clock for the second event
+# rule: 1, 3
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
 import lamport

@@ -1,5 +1,6 @@
 # test: count-two  delays its notes with one timer, so that a later note replaces an earlier one
 # next: every time
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

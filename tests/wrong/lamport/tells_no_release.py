@@ -1,5 +1,6 @@
 # test: use-two  takes its request out of its own queue, and tells nobody
 # next: Is an old request still in the queue
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
 import lamport

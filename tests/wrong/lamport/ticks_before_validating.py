@@ -1,5 +1,6 @@
 # test: count-garbage  a rejected send advances the clock
 # next: advance the clock before it validates
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))

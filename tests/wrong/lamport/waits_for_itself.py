@@ -1,5 +1,6 @@
 # test: use-two  waits for a later word of all nodes, and is one of them
 # next: avoid waiting for itself
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
 import lamport

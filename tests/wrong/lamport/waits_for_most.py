@@ -1,5 +1,6 @@
 # test: use-five  takes the resource when most nodes have said something later
 # next: Which requests were in its queue, and had it received a later timestamp
+# rule: 10, 12
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lamport/python"))
 import lamport

@@ -1,5 +1,6 @@
 # test: handoff-alone  one replica's acknowledgement also deletes the hints for the others
 # next: hinted handoff
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

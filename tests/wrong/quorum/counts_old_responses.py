@@ -1,5 +1,6 @@
 # test: enough-two  a late response to an earlier get counts towards the key's next one
 # next: another request
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

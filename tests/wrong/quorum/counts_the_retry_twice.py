@@ -1,5 +1,6 @@
 # test: handoff-alone  when a fallback node is down it retries with the other, which then counts twice
 # next: count twice towards w
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

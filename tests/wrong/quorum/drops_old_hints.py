@@ -1,5 +1,6 @@
 # test: handoff-down  a fallback node gives up after ten attempts
 # next: hinted handoff
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

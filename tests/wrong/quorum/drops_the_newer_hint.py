@@ -1,5 +1,6 @@
 # test: handoff-down  a hint that comes while an older one is being given back is dropped with it
 # next: delete more than it sent
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 from quorum import Quorum, main

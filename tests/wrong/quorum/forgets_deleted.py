@@ -1,5 +1,6 @@
 # test: repair-delete  half a second after a delete the key is forgotten, with all that was seen of it
 # next: keep a tombstone
+# rule: 16
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

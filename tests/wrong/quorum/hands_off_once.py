@@ -1,5 +1,6 @@
 # test: handoff-down  a fallback node tries only once to hand off its hints
 # next: hinted handoff
+# rule: 13
 import pathlib
 import sys
 

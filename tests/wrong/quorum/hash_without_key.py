@@ -1,5 +1,6 @@
 # test: trees-heal  a branch has the XOR of hashes that do not cover the keys
 # next: one value to many keys
+# rule: 17
 import json
 import pathlib
 import sys

@@ -1,5 +1,6 @@
 # test: handoff-down  each new hint restarts the handoff timer
 # next: restart the handoff timer
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

@@ -1,5 +1,6 @@
 # test: handoff-alone  a stand-in confirms, and has what it keeps in memory only
 # next: this replica missed the write
+# rule: 14
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

@@ -1,5 +1,6 @@
 # test: siblings-many  a key has at most 64 siblings
 # next: limit on their number
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

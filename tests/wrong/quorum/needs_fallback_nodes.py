@@ -1,5 +1,6 @@
 # test: handoff-down  if there are fallback nodes, a put counts only their acknowledgements
 # next: the hint message from
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

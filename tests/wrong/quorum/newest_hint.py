@@ -1,5 +1,6 @@
 # test: handoff-down  a stand-in keeps the last state that it was given, and does not merge
 # next: can it detect concurrent writes
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

@@ -1,5 +1,6 @@
 # test: siblings-two  of two values the one with the later time stays
 # next: can it detect concurrent writes
+# rule: 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

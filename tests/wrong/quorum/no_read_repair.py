@@ -1,5 +1,6 @@
 # test: repair-read  who reads tells nobody what he has found
 # next: this replica missed the write
+# rule: 15
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

@@ -1,5 +1,6 @@
 # test: siblings-many  each write of a node counts as newer than its last one, also when another client made it
 # next: can it detect concurrent writes
+# rule: 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

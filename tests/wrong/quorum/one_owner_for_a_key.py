@@ -1,5 +1,6 @@
 # test: handoff-down  a hint joins an older one for the same key, but for another replica
 # next: hinted handoff
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

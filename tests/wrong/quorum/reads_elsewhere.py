@@ -1,5 +1,6 @@
 # test: enough-own  a get is passed on to the next replica
 # next: include its own copy in reads
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

@@ -1,5 +1,6 @@
 # test: repair-delete  read repair skips a replica that only has a deleted value
 # next: read repair
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

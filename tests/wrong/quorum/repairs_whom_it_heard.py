@@ -1,5 +1,6 @@
 # test: repair-read  who has answered a client looks no more at the answers that come later
 # next: this replica missed the write
+# rule: 15
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 from quorum import Quorum, main, empty, PATIENCE_MS

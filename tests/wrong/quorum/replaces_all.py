@@ -1,5 +1,6 @@
 # test: siblings-two  a put takes the place of all that the node has, not of what the client has seen
 # next: can it detect concurrent writes
+# rule: 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

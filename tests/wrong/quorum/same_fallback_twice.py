@@ -1,5 +1,6 @@
 # test: handoff-alone  picks the fallback node by the replica's index, so n1 and n3 share one, which counts twice
 # next: count twice towards w
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

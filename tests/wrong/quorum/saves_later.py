@@ -1,5 +1,6 @@
 # test: siblings-crash  the disk is written once a second
 # next: -
+# rule: 8
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

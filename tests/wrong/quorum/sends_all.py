@@ -1,5 +1,6 @@
 # test: trees-cost  replicas send one another all that they have
 # next: keys on which they already agree
+# rule: 18
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

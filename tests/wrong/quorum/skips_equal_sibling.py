@@ -1,5 +1,6 @@
 # test: siblings-two  a put adds nothing if a sibling has the same value
 # next: its own dot
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

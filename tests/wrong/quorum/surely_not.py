@@ -1,5 +1,6 @@
 # test: cut-313  a put that too few have confirmed is said to be surely not done
 # next: use error 13
+# rule: 20
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))
 import quorum

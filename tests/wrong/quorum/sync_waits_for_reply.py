@@ -1,5 +1,6 @@
 # test: storm  anti-entropy stops for good when one comparison gets no reply
 # next: anti-entropy
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

@@ -1,5 +1,6 @@
 # test: trees-heal  anti-entropy runs only once
 # next: anti-entropy
+# rule: 17
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: storm  a replica that times out counts as one without the key, if the get still needs it
 # next: which responded to this read
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

@@ -1,5 +1,6 @@
 # test: repair-delete  a replica does not save the delete of a value that it never had
 # next: keep a tombstone
+# rule: 16, 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

@@ -1,5 +1,6 @@
 # test: repair-delete  tombstones are discarded after a minute
 # next: tombstone
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

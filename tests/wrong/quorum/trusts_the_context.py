@@ -1,5 +1,6 @@
 # test: enough-garbage  any context is taken for a version vector
 # next: n1 exited with status 1
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

@@ -1,5 +1,6 @@
 # test: siblings-crash  the new version vector is saved with the old values, and then with the new ones
 # next: Did a crash lose the value
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/quorum/python"))

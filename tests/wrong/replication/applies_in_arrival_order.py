@@ -1,5 +1,6 @@
 # test: async-copy  a follower appends whatever arrives, including old duplicates
 # next: in the leader's order
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,5 +1,6 @@
 # test: failover-fence  a reply from a higher epoch counts as consent
 # next: count a rejection
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,5 +1,6 @@
 # test: storm  a replaced leader tells its waiting clients that their writes failed
 # next: already stored this write
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

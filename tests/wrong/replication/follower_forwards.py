@@ -1,5 +1,6 @@
 # test: sync-majority  a follower passes requests on to n1 instead of refusing them
 # next: check that it is the leader
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

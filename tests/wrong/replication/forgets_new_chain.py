@@ -1,5 +1,6 @@
 # test: chain-crash  a restarted node goes back to the first chain
 # next: its current neighbours
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

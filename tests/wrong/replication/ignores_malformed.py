@@ -1,5 +1,6 @@
 # test: chain-garbage  a malformed request gets no reply
 # next: validate the request's fields
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

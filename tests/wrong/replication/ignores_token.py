@@ -1,5 +1,6 @@
 # test: session-lag  a follower answers a read without waiting for the token's position
 # next: token
+# rule: 9, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,5 +1,6 @@
 # test: session-lag  only the newest 32 waiting reads are kept
 # next: keep all of them
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,5 +1,6 @@
 # test: failover-fence  a follower takes only the positions that it lacks from a new leader's log
 # next: -
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,5 +1,6 @@
 # test: storm  a head that becomes the only node still waits for its old successor
 # next: its current neighbours
+# rule: 24, 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,5 +1,6 @@
 # test: failover-fence  the leader answers reads without contacting a majority
 # next: confirm that it still leads
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

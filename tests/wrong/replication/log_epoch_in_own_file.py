@@ -1,5 +1,6 @@
 # test: failover-fence  the log epoch is saved before the log, in another file
 # next: the log's epoch in one step
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

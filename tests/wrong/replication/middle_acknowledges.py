@@ -1,5 +1,6 @@
 # test: chain-path  each node acknowledges what it has stored itself
 # next: where does an acknowledgement start
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

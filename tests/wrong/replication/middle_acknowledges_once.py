@@ -1,5 +1,6 @@
 # test: chain-path  a middle node relays each acknowledgement once, and never repeats it
 # next: acknowledge again
+# rule: 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,5 +1,6 @@
 # test: failover-fence  a follower acknowledges entries from an old epoch
 # next: reject its old epoch
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,5 +1,6 @@
 # test: session-lag  a read returns the client's token, not the position that it read
 # next: everything that the client has read
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

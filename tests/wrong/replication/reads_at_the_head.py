@@ -1,5 +1,6 @@
 # test: chain-reads  the head answers reads from its own log
 # next: Only the tail knows
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

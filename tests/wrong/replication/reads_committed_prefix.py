@@ -1,5 +1,6 @@
 # test: chain-path  without the tail, a node reads what it knows to be committed
 # next: which node's log did the read use
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,5 +1,6 @@
 # test: session-faults  waiting reads are served in their order of arrival
 # next: queue behind them
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

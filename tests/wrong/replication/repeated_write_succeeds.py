@@ -1,5 +1,6 @@
 # test: sync-majority  a write that equals the last entry is acknowledged immediately
 # next: equal entry
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,5 +1,6 @@
 # test: async-partition  the leader stops resending a minute after the last write
 # next: keep resending
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

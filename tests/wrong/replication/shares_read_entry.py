@@ -1,5 +1,6 @@
 # test: failover-fence  a read shares the uncommitted entry of an earlier read
 # next: confirm that it still leads
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

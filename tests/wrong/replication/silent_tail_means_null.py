@@ -1,5 +1,6 @@
 # test: chain-path  a forwarded read that times out returns null
 # next: if the tail does not answer
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

@@ -1,5 +1,6 @@
 # test: chain-path  the tail serves a read only after a round trip to its predecessor
 # next: the tail serve reads from its own log
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

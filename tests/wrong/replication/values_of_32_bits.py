@@ -1,5 +1,6 @@
 # test: storm  values are cut to 32 bits
 # next: all 64 bits
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/replication/python"))

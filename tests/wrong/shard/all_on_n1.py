@@ -1,5 +1,6 @@
 # test: hash-four  n1 keeps everything, and the others say that they have a part
 # next: store the value locally
+# rule: 3, 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
 import shard

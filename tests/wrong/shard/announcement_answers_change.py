@@ -1,5 +1,6 @@
 # test: storm  after a restart, n1 takes the end of its announcement for the end of a waiting change
 # next: `spare` and `leave`
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

@@ -1,5 +1,6 @@
 # test: storm  a transfer from an earlier epoch is applied if its sender is awaited again
 # next: how the key migrates
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

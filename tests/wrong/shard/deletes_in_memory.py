@@ -1,5 +1,6 @@
 # test: storm  the deletion of transferred keys is not saved
 # next: never deleted it
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

@@ -1,5 +1,6 @@
 # test: hash-four  a put with an earlier key and value is taken for a duplicate
 # next: -
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

@@ -1,5 +1,6 @@
 # test: storm  an empty transfer is acknowledged, but not saved
 # next: even if no key moved
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

@@ -1,5 +1,6 @@
 # test: hash-four  an error that another node gives is passed on as a value
 # next: relay that error
+# rule: 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
 import shard

@@ -1,5 +1,6 @@
 # test: storm  a get takes the last stored key that begins with its own
 # next: prefix of another
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

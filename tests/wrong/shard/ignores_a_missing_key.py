@@ -1,5 +1,6 @@
 # test: hash-garbage  a request without a key gets no reply
 # next: handler check each field
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

@@ -1,5 +1,6 @@
 # test: hash-join  join is acknowledged and ignored
 # next: to the member list of every node
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

@@ -1,5 +1,6 @@
 # test: hash-four  who passes a put on keeps the value, too
 # next: stored it or never deleted it
+# rule: 2, 3
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
 import shard

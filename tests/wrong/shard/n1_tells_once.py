@@ -1,5 +1,6 @@
 # test: storm  n1 comes back, and does not ask who has heard of its last map
 # next: how requests are routed and how the key migrates
+# rule: 20
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
 import shard

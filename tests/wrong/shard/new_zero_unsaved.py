@@ -1,5 +1,6 @@
 # test: directory  a put of 0 to a new key counts as no change, and is not saved
 # next: tell 0 from a missing key
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

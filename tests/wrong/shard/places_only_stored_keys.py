@@ -1,5 +1,6 @@
 # test: directory  a placement is forgotten if the key has no value yet
 # next: had no value yet
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

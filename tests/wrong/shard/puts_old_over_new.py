@@ -1,5 +1,6 @@
 # test: moving-keys  a new node takes puts at once, and then the old values that arrive
 # next: was its state up to date
+# rule: 18
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
 from shard import Shard, main

@@ -1,5 +1,6 @@
 # test: moving-keys  while keys move, clients are refused
 # next: keys are moving: come back later
+# rule: 18
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
 import shard

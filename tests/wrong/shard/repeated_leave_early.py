@@ -1,5 +1,6 @@
 # test: storm  a repeated leave is acknowledged while the first one is still migrating
 # next: repeated a leave
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

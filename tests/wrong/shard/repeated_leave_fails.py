@@ -1,5 +1,6 @@
 # test: storm  a leave of a node that has already left gets an error
 # next: has already taken effect
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

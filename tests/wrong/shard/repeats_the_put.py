@@ -1,5 +1,6 @@
 # test: storm  a put that was passed on is sent again when no answer comes
 # next: -
+# rule: 22
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
 import shard

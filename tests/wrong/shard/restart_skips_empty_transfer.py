@@ -1,5 +1,6 @@
 # test: storm  after a restart, a node resends only the transfers that have keys
 # next: even an empty one
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

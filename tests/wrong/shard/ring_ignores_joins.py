@@ -1,5 +1,6 @@
 # test: ring-join  with the ring, a join announces the old member list
 # next: to the member list of every node
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

@@ -1,5 +1,6 @@
 # test: moving-crash  a transfer is saved as received, and then again with its keys
 # next: did its transfer
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

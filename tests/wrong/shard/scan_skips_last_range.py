@@ -1,5 +1,6 @@
 # test: range-scan  a scan leaves out a range if `to` begins with that range's first key
 # next: every node that overlaps
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

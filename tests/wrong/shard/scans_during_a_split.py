@@ -1,5 +1,6 @@
 # test: range-scan  answers its part of a scan from the keys that it has, even while a range is moving
 # next: a range was moving
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

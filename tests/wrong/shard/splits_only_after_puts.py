@@ -1,5 +1,6 @@
 # test: range-grow  n1 takes 50 ms to begin a split, and only a put repeats the requests that it drops
 # next: the range splits
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

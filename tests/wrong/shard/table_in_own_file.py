@@ -1,5 +1,6 @@
 # test: moving-crash  the awaited senders are saved before the table, in another file
 # next: did its transfer
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

@@ -1,5 +1,6 @@
 # test: ring-even  a transfer is cut after 128 keys
 # next: transfer
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

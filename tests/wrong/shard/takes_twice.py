@@ -1,5 +1,6 @@
 # test: moving-crash  a `take` that comes a second time puts old values over new ones
 # next: a transfer that it has already applied
+# rule: 19
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))
 import shard

@@ -1,5 +1,6 @@
 # test: storm  a request that waited for a transfer runs without a new check of ownership
 # next: -
+# rule: 1, 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard/python"))

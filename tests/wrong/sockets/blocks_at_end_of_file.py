@@ -1,5 +1,6 @@
 # test: half-close  sends the remaining output with a blocking call
 # next: when it sees end of file
+# rule: 8
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/sockets/python/sockets.py"

@@ -1,5 +1,6 @@
 # test: slow-reader
 # next: write() blocks when the client is not reading
+# rule: 8
 """Waits for readable clients with a selector, but writes with blocking calls."""
 import os
 import selectors

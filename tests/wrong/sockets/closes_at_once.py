@@ -1,5 +1,6 @@
 # test: half-close
 # next: can still receive
+# rule: 9
 """At the end of file it closes, although answers still wait to be sent."""
 import os
 import selectors

@@ -1,5 +1,6 @@
 # test: long-line
 # next: Do not decode it
+# rule: 4
 """Takes lines for UTF-8 text and gives up on other bytes."""
 import os
 import signal

@@ -1,5 +1,6 @@
 # test: sigterm
 # next: makes the server exit with status 0
+# rule: 14
 """Has no handler for SIGTERM: the signal kills the process."""
 import os
 import socket

@@ -1,5 +1,6 @@
 # test: reset
 # next: writing to a closed connection raises SIGPIPE
+# rule: 10
 """One thread, and no handler for the errors of one connection: they end the node."""
 import os
 import selectors

@@ -1,5 +1,6 @@
 # test: reset
 # next: writing to a closed connection raises SIGPIPE
+# rule: 10
 """Leaves SIGPIPE as C programs find it: a write to a connection that is gone kills the node."""
 import os
 import signal

@@ -1,5 +1,6 @@
 # test: sigterm  on SIGTERM, it first sends all output, even to a client that does not read
 # next: in recv() or send()
+# rule: 14
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/sockets/python/sockets.py"

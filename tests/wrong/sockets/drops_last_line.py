@@ -1,5 +1,6 @@
 # test: last-line
 # next: bytes left in the buffer are the last line
+# rule: 5
 """Forgets a last line that has no newline."""
 import os
 import signal

@@ -1,5 +1,6 @@
 # test: byte-by-byte
 # next: read() can return part of a line
+# rule: 3
 """Sends back whatever comes at once, whole line or not."""
 import os
 import signal

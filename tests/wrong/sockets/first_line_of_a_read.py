@@ -1,5 +1,6 @@
 # test: two-in-one
 # next: one read() can return several lines
+# rule: 2
 """Keeps a buffer, but answers only one line for each read."""
 import os
 import signal

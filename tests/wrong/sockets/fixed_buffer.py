@@ -1,5 +1,6 @@
 # test: long-line
 # next: truncates long lines
+# rule: 4
 """Takes 65,536 bytes without a newline for a line."""
 import os
 import signal

@@ -1,5 +1,6 @@
 # test: no-leaks  gives up a client that says nothing for 300 ms
 # next: a timeout or cleanup that closed this connection
+# rule: 12
 import os
 import signal
 import socket

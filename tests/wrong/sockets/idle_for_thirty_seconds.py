@@ -1,6 +1,7 @@
 # test: no-leaks  closes all connections after 30 s without an event
 # next: a timeout or cleanup that closed this connection
 # skipped on proc: an idle time of over a minute
+# rule: 12
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/sockets/python/sockets.py"

@@ -1,5 +1,6 @@
 # test: slow-reader
 # next: write() may accept only part of the data
+# rule: 8
 """Non-blocking, and never looks at how much of an answer was taken."""
 import os
 import selectors

@@ -1,5 +1,6 @@
 # test: sigterm
 # next: does your SIGTERM handler stop the server
+# rule: 14
 """Ignores SIGTERM."""
 import os
 import signal

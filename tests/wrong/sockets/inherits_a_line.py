@@ -1,5 +1,6 @@
 # test: storm
 # next: kernel reuses descriptor numbers
+# rule: 7
 """Keeps unfinished lines by descriptor, and forgets to clear one when a client is reset: the next one with it inherits it."""
 import pathlib
 import sys

@@ -1,5 +1,6 @@
 # test: last-line  sends the incomplete last line as a C string
 # next: and zero bytes
+# rule: 4, 5
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/sockets/python/sockets.py"

@@ -1,5 +1,6 @@
 # test: half-close  sends the last line directly, ahead of queued output
 # next: append the last line to the queued output
+# rule: 9, 5
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/sockets/python/sockets.py"

@@ -1,5 +1,6 @@
 # test: no-leaks  forgets the descriptor of a client that leaves output behind
 # next: when a send fails
+# rule: 11
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/sockets/python/sockets.py"

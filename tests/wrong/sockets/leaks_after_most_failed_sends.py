@@ -1,5 +1,6 @@
 # test: no-leaks  leaks after two of three failed sends, as it appears when some resets come early
 # next: when a send fails
+# rule: 11
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/sockets/python/sockets.py"

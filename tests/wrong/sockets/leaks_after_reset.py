@@ -1,5 +1,6 @@
 # test: no-leaks
 # next: on every path
+# rule: 11
 """Closes at the end of file, but forgets the descriptor when a read or write fails."""
 import os
 import signal

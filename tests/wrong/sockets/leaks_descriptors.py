@@ -1,5 +1,6 @@
 # test: no-leaks
 # next: on every path
+# rule: 11
 """Ends connections with shutdown() and never closes the descriptor."""
 import os
 import signal

@@ -1,5 +1,6 @@
 # test: no-leaks
 # next: on every path
+# rule: 11
 """Starts the server in a child process, as a script around it would, and there every connection stays open."""
 import os, resource, signal, socket, sys, threading
 

@@ -1,5 +1,6 @@
 # test: last-line  sets SO_LINGER to 0, so close() resets the connection
 # next: SO_LINGER
+# rule: 5
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/sockets/python/sockets.py"

@@ -1,5 +1,6 @@
 # test: half-close
 # next: the node did not close the connection
+# rule: 9, 5
 """Stops reading at the end of file and never closes its side."""
 import os
 import signal

@@ -1,5 +1,6 @@
 # test: restart
 # next: Set SO_REUSEADDR
+# rule: 13
 """Binds without SO_REUSEADDR."""
 import os
 import signal

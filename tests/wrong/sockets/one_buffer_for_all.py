@@ -1,5 +1,6 @@
 # test: many-clients
 # next: Give each connection its own buffer
+# rule: 7
 """Keeps the unfinished line of every client in the same buffer."""
 import os
 import signal

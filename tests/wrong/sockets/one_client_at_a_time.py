@@ -1,5 +1,6 @@
 # test: many-clients
 # next: do not let one client block the others
+# rule: 6
 """Serves one client until it leaves; the others wait in the backlog."""
 import os
 import signal

@@ -1,5 +1,6 @@
 # test: byte-by-byte
 # next: read() can return part of a line
+# rule: 3
 """Takes what one read brings for one line."""
 import os
 import signal

@@ -1,5 +1,6 @@
 # test: sigterm
 # next: makes the server exit with status 0
+# rule: 14
 """Ends on SIGTERM, with status 1."""
 import os
 import signal

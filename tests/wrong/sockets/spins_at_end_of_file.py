@@ -1,5 +1,6 @@
 # test: last-line  keeps reading after end of file, and never blocks again
 # next: returns 0 at end of file
+# rule: 5
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/sockets/python/sockets.py"

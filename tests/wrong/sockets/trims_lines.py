@@ -1,5 +1,6 @@
 # test: one-line
 # next: do not strip whitespace
+# rule: 4
 """Strips white space from the lines that it sends back."""
 import os
 import signal

@@ -1,5 +1,6 @@
 # test: sigterm  sys.exit() ends the main thread, and Python waits for the threads, which wait for their clients
 # next: Is a thread still waiting
+# rule: 14
 import os
 import signal
 import socket

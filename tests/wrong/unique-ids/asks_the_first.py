@@ -1,5 +1,6 @@
 # test: partition
 # next: Can it answer from its local state
+# rule: 2
 """Every id comes from a counter on the first node: who is cut off from it has none."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: partition
 # next: Can it answer from its local state
+# rule: 2
 """Fetches blocks of ten numbers from the first node; ends when a block is used up behind a cut."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: restart
 # next: a crash erases the node's memory
+# rule: 5
 """Node and counter, in memory only: after a crash it counts from 1 again."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

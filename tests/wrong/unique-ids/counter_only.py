@@ -1,5 +1,6 @@
 # test: three-nodes
 # next: something that is unique to each node
+# rule: 1
 """A counter: each node counts from 1."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

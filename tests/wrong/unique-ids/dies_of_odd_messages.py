@@ -1,5 +1,6 @@
 # test: garbage
 # next: n1 exited with status 1
+# rule: 3
 """Takes everything that is no request for a mistake of its own and gives up."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: storm  after a restart, it serves nothing until another node has answered
 # next: had no reply from
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "core/sdk/python"))

@@ -1,5 +1,6 @@
 # test: one-node
 # next: a clock cannot distinguish them
+# rule: 1, 7
 """The time in milliseconds: two requests in one millisecond get the same id."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

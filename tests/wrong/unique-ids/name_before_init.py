@@ -1,5 +1,6 @@
 # test: three-nodes  reads its name when the program begins: then it is still empty
 # next: something that is unique to each node
+# rule: 1
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/unique-ids/python/unique-ids.py"

@@ -1,5 +1,6 @@
 # test: restart  starts a new incarnation after 1,000 IDs, and saves it one ID late
 # next: saved before it is used
+# rule: 5
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/unique-ids/python/unique-ids.py"

@@ -1,5 +1,6 @@
 # test: restart  writes life and count side by side: life 1, count 11 and life 11, count 1 are the same
 # next: can two incarnations still produce the same result
+# rule: 5
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))
 import dlab

@@ -1,5 +1,6 @@
 # test: clock-back  a life is known by the node's time at its start: two lives can begin in one millisecond
 # next: The clock may have stalled or jumped backwards
+# rule: 7, 5
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "core/sdk/python"))
 import dlab

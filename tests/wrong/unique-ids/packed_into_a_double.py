@@ -1,5 +1,6 @@
 # test: restart  packs its ID into 64 bits, and sends it as a double
 # next: exceeds 2^53
+# rule: 1, 5
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/unique-ids/python/unique-ids.py"

@@ -1,5 +1,6 @@
 # test: restart
 # next: a crash erases the node's memory
+# rule: 5
 """Saves its counter at every tenth id: a crash takes it back by up to nine."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

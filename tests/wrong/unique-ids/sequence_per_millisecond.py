@@ -1,5 +1,6 @@
 # test: storm  starts its sequence again whenever the wall clock changes
 # next: can the source of this value repeat
+# rule: 7
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/unique-ids/python/unique-ids.py"

@@ -1,5 +1,6 @@
 # test: restart  the sequence number has sixteen bits
 # next: counters wrap around
+# rule: 1
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/unique-ids/python/unique-ids.py"

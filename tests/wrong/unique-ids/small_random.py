@@ -1,5 +1,6 @@
 # test: one-node
 # next: short random numbers collide
+# rule: 1
 """A number below 10,000 by chance: by the birthday paradox, two are soon the same."""
 import os, sys
 sys.path.insert(0, os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../../core/sdk/python"))

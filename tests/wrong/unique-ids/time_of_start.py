@@ -1,5 +1,6 @@
 # test: clock-back  a life is known by the instant in which it began: a clock goes back
 # next: The clock may have stalled or jumped backwards
+# rule: 7, 5
 import pathlib, sys, time
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "core/sdk/python"))
 import dlab

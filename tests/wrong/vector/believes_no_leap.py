@@ -1,5 +1,6 @@
 # test: count-one  a vector that is far ahead of its own is taken for an error
 # next: take the maximum of every entry
+# rule: 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

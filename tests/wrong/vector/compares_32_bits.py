@@ -1,5 +1,6 @@
 # test: compare-two  compares only the low 32 bits of each entry
 # next: exceed 32 bits
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))

@@ -1,5 +1,6 @@
 # test: compare-two  who has counted more events is later
 # next: check every entry of both
+# rule: 8
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

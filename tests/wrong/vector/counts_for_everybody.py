@@ -1,5 +1,6 @@
 # test: count-two  raises the entry of the node to which it sends, since that one will have an event
 # next: entry n2 counts events on n2 only
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

@@ -1,5 +1,6 @@
 # test: count-garbage  counts a receipt before it looks at the message
 # next: advance the clock before it validates
+# rule: 6
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

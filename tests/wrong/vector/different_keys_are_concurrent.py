@@ -1,5 +1,6 @@
 # test: compare-five  vectors with different names in them cannot be compared
 # next: treat a missing entry as 0
+# rule: 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

@@ -1,5 +1,6 @@
 # test: count-garbage  ignores a malformed request instead of rejecting it
 # next: check each field first
+# rule: 6
 import pathlib
 import sys
 

@@ -1,5 +1,6 @@
 # test: count-garbage  merges the valid entries of a vector that it then rejects
 # next: validates the whole message
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))

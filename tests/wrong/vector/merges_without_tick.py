@@ -1,5 +1,6 @@
 # test: count-one  a receipt takes in what the sender knew, and is not counted itself
 # next: then increment its own
+# rule: 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

@@ -1,5 +1,6 @@
 # test: use-five  stops retransmitting once any one replica has sent the same versions
 # next: retransmitted
+# rule: 13
 import pathlib
 
 solution = pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python/vector.py"

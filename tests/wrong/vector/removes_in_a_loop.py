@@ -1,5 +1,6 @@
 # test: use-five  takes out replaced values while it goes through the list: in Python, the one behind each is left out
 # next: discard the earlier one
+# rule: 11
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

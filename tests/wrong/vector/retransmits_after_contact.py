@@ -1,5 +1,6 @@
 # test: use-two  starts its retransmissions only when it hears from another replica
 # next: retransmitted after a loss
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))

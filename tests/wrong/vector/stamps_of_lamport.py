@@ -1,5 +1,6 @@
 # test: count-one  one number as in the lab lamport, written as the node's own entry
 # next: take the maximum of every entry
+# rule: 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

@@ -1,5 +1,6 @@
 # test: use-five  does not see that it has a write already when that comes again
 # next: when two version vectors are equal
+# rule: 10
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

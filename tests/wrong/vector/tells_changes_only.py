@@ -1,5 +1,6 @@
 # test: use-two  tells its values whenever they have changed, and never again
 # next: retransmitted after a loss
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

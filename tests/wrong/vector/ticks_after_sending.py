@@ -1,5 +1,6 @@
 # test: count-two  a message carries the vector from before its sending
 # next: advance its clock for the second event
+# rule: 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector

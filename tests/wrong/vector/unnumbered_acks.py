@@ -1,5 +1,6 @@
 # test: storm  a late acknowledgement stops the retransmission of a newer write
 # next: acknowledgement of an older version
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))

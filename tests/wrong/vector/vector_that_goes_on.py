@@ -1,5 +1,6 @@
 # test: use-two  a value does not get a copy of the vector: it changes with all that the replica hears of later
 # next: compare the version vectors of these two writes
+# rule: 12
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vector/python"))
 import vector
