@@ -3,6 +3,7 @@
  * What is no rule: in which order a read shows the values, that a node shows a value at once which it has acknowledged
  * (with one node it is: nobody else could have it), and which way values go. `topology` is advice. */
 #include "broadcast_backlog.h"
+#include "claims.h"
 #include "kit.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
@@ -193,4 +194,22 @@ const struct lab lab_broadcast = {
 	.id = "broadcast", .title = "gossip and efficient broadcast", .stage = 2, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
 	.picture = &broadcast_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_EVENTUAL_CONSISTENCY, "eventual consistency"),
+		RULE_IN("through", RULE_NO_GIVING_UP, "eventual consistency"),
+		RULE_IN("at-once", RULE_LOW_LATENCY, "eventual consistency"),
+		RULE(RULE_INTEGRITY, "integrity"),
+		RULE_IN("garbage", RULE_MALFORMED, "integrity"),
+		RULE(RULE_INTEGRITY, "no duplication"),
+		RULE(RULE_MONOTONIC_READS, "monotonic reads"),
+		RULE(RULE_MONOTONIC_READS, "read-your-writes"),
+		RULE(RULE_NO_SHARED_STATE, "no shared state"),
+		RULE(RULE_MALFORMED, "input validation"),
+		RULE(RULE_AVAILABILITY, "availability"),
+		RULE(RULE_EFFICIENCY, "message budget"),
+		RULE_IN("tight", RULE_FEWER_MESSAGES, "message budget"),
+		RULE_IN("at-once", RULE_LOW_LATENCY, "message budget"),
+		RULE(RULE_EFFICIENCY, "stable latency"),
+		RULE_IN("tight", RULE_FEWER_MESSAGES, "stable latency"),
+		RULE_IN("at-once", RULE_LOW_LATENCY, "stable latency")),
 };

@@ -3,6 +3,7 @@
 #include "canon.h"
 #include "carried.h"
 #include "ints.h"
+#include "op_claims.h"
 #include "parts/liveness.h"
 #include "parts/phases.h"
 
@@ -71,7 +72,11 @@ static _Noreturn void fail_missing(struct play *p, const struct op *broadcast, c
 		.seen = play_text(p, "%lld was submitted to %s at %s, and %s still did not have it %d s after the partition",
 			(long long)broadcast->value, play_node_name(p, broadcast->node), say_time(p, broadcast->call_ns),
 			play_node_name(p, read->node), (int)(run->plan.wait_ms / 1000)),
-		.hint = hint, .evidence = { arrival ? arrival->seq : 0 });
+		.hint = hint, .evidence = { arrival ? arrival->seq : 0 },
+		.lesson_rule = RULE_NO_GIVING_UP,
+		.subject = SUBJECT("value", say_number(p, broadcast->value), broadcast->call_seq),
+		.claims = { CLAIM(broadcast->return_seq, "acknowledged it"),
+			CLAIM(arrival ? arrival->seq : 0, "received it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
 /* The partition ends early for a node that replies slowly or retransmits very often, because that node would exceed the

@@ -4,6 +4,13 @@
 
 #include "kit.h"
 
+/* The lesson's rules. */
+enum {
+	RULE_EVENTUAL_CONSISTENCY = 1, RULE_INTEGRITY = 2, RULE_MONOTONIC_READS = 3, RULE_NO_SHARED_STATE = 4,
+	RULE_MALFORMED = 5, RULE_NO_GIVING_UP = 7, RULE_AVAILABILITY = 8, RULE_EFFICIENCY = 10, RULE_FEWER_MESSAGES = 11,
+	RULE_LOW_LATENCY = 13,
+};
+
 struct backlog {
 	int isolated;       /* not n2 */
 	int values;         /* at most; they are broadcast within 5 s, at the isolated node and at n2 in turn */

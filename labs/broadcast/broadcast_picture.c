@@ -1,6 +1,5 @@
 /* broadcast_picture.c - which node has which value, and how one value at a time spreads. */
-#include <ctype.h>
-
+#include "carried.h"
 #include "parts/pictures.h"
 
 enum { FOLLOW_MS = 10000 }; /* after this, a new value replaces one that has not reached every node */
@@ -14,28 +13,13 @@ struct followed {
 	struct { uint32_t item, sends; bool reached; } to[NODES_MAX];
 };
 
-static bool has_word(struct slice text, struct slice word)
-{
-	const char *end = text.s + text.n;
-	for (const char *at = text.s; (at = memmem(at, (size_t)(end - at), word.s, word.n)); at++) {
-		bool begins = at == text.s || !(isalnum((unsigned char)at[-1]) || at[-1] == '-' || at[-1] == '.');
-		if (begins && (at + word.n == end || !(isalnum((unsigned char)at[word.n]) || at[word.n] == '.')))
-			return true;
-	}
-	return false;
-}
-
 /* True if the message contains the value, and is for a node that the value has not reached. */
 static bool spreads(const struct observation *o, int to)
 {
 	const struct followed *f = o->memory;
-	struct slice key, field;
-	if (!f->unreached || !lane_is_node(o->lanes, to) || f->to[to].reached)
-		return false;
-	for (size_t pos = 0; json_member_next(o->body, &pos, &key, &field);)
-		if (!slice_is(key, "msg_id") && !slice_is(key, "in_reply_to") && has_word(field, slice_of(f->value.s)))
-			return true;
-	return false;
+	int64_t value;
+	return f->unreached && lane_is_node(o->lanes, to) && !f->to[to].reached &&
+		slice_int(slice_of(f->value.s), &value) && text_holds_number(o->body, value);
 }
 
 /* Each destination has one item, which moves to the latest send, and finally to the arrival. */

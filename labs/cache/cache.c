@@ -6,6 +6,7 @@
 
 #include "kit.h"
 #include "cache_rules.h"
+#include "op_claims.h"
 #include "parts/edge_values.h"
 #include "parts/elective_pictures.h"
 #include "phase.h"
@@ -127,7 +128,8 @@ static void demand(struct play *p, const struct op *op)
 	if (play_test(p)->part->unanswered)
 		FAIL_OPS(p, OPS(op), .kind = FINDING_LIVENESS, .rule = play_text(p, "a node answers %s", op->f),
 			.expected = play_text(p, "%s_ok within 5 s, because this web server can reach the store", op->f),
-			.seen = say_answer(p, op), .hint = play_test(p)->part->unanswered(p, op));
+			.seen = say_answer(p, op), .hint = play_test(p)->part->unanswered(p, op),
+			.property = "availability");
 	need_answer(p, op);
 }
 
@@ -190,7 +192,8 @@ static void need_store_reads(struct play *p, size_t reads, int most, const char 
 	if (reads > (size_t)most)
 		FAIL(p, .kind = FINDING_COST, .rule = "load: the cache shields the store",
 			.expected = play_text(p, "at most %d reads of lin-kv for %s", most, during),
-			.seen = play_text(p, "%zu reads", reads), .hint = hint, .nodes = lane_bit(N1) | lane_bit(N2));
+			.seen = play_text(p, "%zu reads", reads), .hint = hint, .nodes = lane_bit(N1) | lane_bit(N2),
+			.property = "store reads");
 }
 
 static void play_and_check(struct play *p)
@@ -289,7 +292,9 @@ static void restore_value(struct play *p)
 			.expected = play_text(p, "%lld, the value of the last put", (long long)again->value),
 			.seen = say_answer(p, get),
 			.hint = "this web server had put the same value before, and the other one had replaced it. Does every put "
-				"write to the store and invalidate the key?");
+				"write to the store and invalidate the key?",
+			.lesson_rule = RULE_FRESHNESS, .subject = subject_in_request(p, get, "key"),
+			.claims = { claim_write(p, again, "value"), claim_wrong_result(p, get, "value") });
 }
 
 /* --- races --- */
@@ -448,6 +453,14 @@ static void miss_continuously(struct play *p)
 		demand(p, gets[i]);
 }
 
+static uint64_t last_store_read(struct play *p)
+{
+	uint64_t last = 0;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "read")
+		last = e->dst == store_lane(p) ? e->seq : last;
+	return last;
+}
+
 /* A put invalidates the lease of a get. That get's fill arrives while one of a herd holds the next lease. */
 static void stampede_after_rejected_fill(struct play *p)
 {
@@ -467,7 +480,10 @@ static void stampede_after_rejected_fill(struct play *p)
 				"gets after it", 2 * WEB_SERVERS, WEB_SERVERS, WEB_SERVERS, HERD),
 			.seen = play_text(p, "%zu reads", reads),
 			.hint = "the first get was timed to miss just before the put's invalidation. Does a rejected fill "
-				"leave the current lease in place?");
+				"leave the current lease in place?",
+			.lesson_rule = RULE_NO_STAMPEDE, .subject = subject_in_request(p, put, "key"),
+			.claims = { CLAIM(put->return_seq, "acknowledged a put"),
+				CLAIM_WRONG(last_store_read(p), play_text(p, "made read number %zu", reads)) });
 }
 
 /* The key is new, then invalidated twice, and finally old enough to have expired. */
@@ -529,7 +545,9 @@ static void need_cold_start(struct play *p)
 			.expected = "a read of lin-kv, because every cache server and the gutter had just restarted",
 			.seen = play_text(p, "%s, without one", say_answer(p, get)),
 			.hint = "where did this value survive? Does a cache server save its entries, "
-				"or does the web server keep a copy?");
+				"or does the web server keep a copy?",
+			.lesson_rule = RULE_MEMORY_ONLY, .subject = subject_in_request(p, get, "key"),
+			.claims = { CLAIM_WRONG(get->return_seq, "replied without the store") });
 }
 
 static void crash_in_turn(struct play *p)
@@ -812,4 +830,23 @@ const struct lab lab_cache = {
 	.id = "cache", .title = "cache-aside, leases and stampedes", .stage = 3, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
 	.picture = &cache_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_FRESHNESS, "freshness"),
+		RULE_IN("race", RULE_OVERLAPPING_PUTS, "freshness"),
+		RULE_IN("race-fill", RULE_NO_STALE_FILLS, "freshness"),
+		RULE_IN("outage-restart", RULE_RESTARTS, "freshness"),
+		RULE(RULE_NO_STALE_FILLS, "no stale fills"),
+		RULE_IN("outage-restart", RULE_RESTARTS, "no stale fills"),
+		RULE(RULE_CACHING, "store reads"),
+		RULE_IN("aside-missing", RULE_NEGATIVE_CACHING, "store reads"),
+		RULE_IN("herd-miss", RULE_NO_STAMPEDE, "store reads"),
+		RULE_IN("herd-holder", RULE_LEASE_EXPIRY, "store reads"),
+		RULE_IN("outage-gutter", RULE_GUTTER, "store reads"),
+		RULE(RULE_REPLIES, "availability"),
+		RULE_IN("herd-holder", RULE_LEASE_EXPIRY, "availability"),
+		RULE_IN("outage-gutter", RULE_AVAILABILITY, "availability"),
+		RULE_IN("outage-partition", RULE_AVAILABILITY, "availability"),
+		RULE_IN("storm", RULE_RECOVERY, "availability"),
+		RULE_IN("storm/slow-links", RULE_REPLIES, "availability"),
+		RULE(RULE_MALFORMED, "input validation")),
 };

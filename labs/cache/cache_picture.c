@@ -1,5 +1,6 @@
 /* cache_picture.c - the latest step for each key at the web servers, the cache servers and the store. The messages
  * between nodes are the learner's, so a cache server's row needs a field `key` in them. */
+#include "field.h"
 #include "parts/elective_pictures.h"
 
 enum { WEB_SERVERS = 2 };
@@ -31,12 +32,12 @@ static void reply(const struct observation *o)
 static bool is_acknowledgement(const struct observation *o)
 {
 	return o->type.n >= strlen("_ok") && !memcmp(o->type.s + o->type.n - strlen("_ok"), "_ok", strlen("_ok")) &&
-		!json_member(o->body, "value").n;
+		!field_value(o->body, "value").s;
 }
 
 static void put_at_cache(const struct observation *o, struct slice keyed)
 {
-	bool has_value = json_member(o->body, "value").n > 0;
+	bool has_value = field_value(o->body, "value").s != NULL;
 	if (o->node >= WEB_SERVERS && !is_acknowledgement(o))
 		put(o, keyed, o->node, has_value ? CHART_GREEN | CHART_FILLED : CHART_ORANGE,
 			chart_text_of(o->type).s, o->body);

@@ -1,7 +1,8 @@
 #include "cache_rules.h"
 
-#include "canon.h"
+#include "field.h"
 #include "kit.h"
+#include "op_claims.h"
 #include "phase.h"
 #include "query.h"
 
@@ -11,7 +12,7 @@
 struct store_request {
 	const struct event *arrival;
 	bool is_write;
-	int64_t key, value, msg_id;
+	int64_t key, value;
 };
 
 struct store_log {
@@ -34,8 +35,7 @@ static struct store_log read_store_log(struct play *p)
 			continue;
 		const json_t *body = play_json(p, trace_body(t, e));
 		const char *type = json_get_string(body, "type", "");
-		struct store_request r = { e, .is_write = strcmp(type, "write") == 0,
-			.msg_id = json_get_int(body, "msg_id", -1) };
+		struct store_request r = { e, .is_write = strcmp(type, "write") == 0 };
 		if (!json_whole(json_get(body, "key"), &r.key) ||
 			!(r.is_write ? json_whole(json_get(body, "value"), &r.value) : strcmp(type, "read") == 0))
 			continue;
@@ -72,7 +72,9 @@ static struct store_request *need_stored(struct play *p, const struct store_log 
 		.expected = play_text(p, "lin-kv executes {\"type\":\"write\",\"key\":%lld,\"value\":%lld} before put_ok",
 			(long long)put->key, (long long)put->value),
 		.seen = play_text(p, "%s, when lin-kv had received no such write", say_answer(p, put)),
-		.hint = "does the web server send the key and value to lin-kv unchanged, and wait for write_ok?");
+		.hint = "does the web server send the key and value to lin-kv unchanged, and wait for write_ok?",
+		.lesson_rule = RULE_DURABILITY, .subject = subject_in_request(p, put, "value"),
+		.claims = { CLAIM_WRONG(put->return_seq, "acknowledged it unstored") });
 }
 
 static bool is_put_of(struct play *p, const struct event *e, const struct store_request *write)
@@ -105,7 +107,10 @@ void need_only_valid_writes(struct play *p)
 					play_node_name(p, r->arrival->src), (long long)r->key, (long long)r->value,
 					say_time(p, r->arrival->t_ns)),
 				.hint = "does the put handler return after it has replied with error 12?",
-				.nodes = lane_bit(r->arrival->src), .t_ns = r->arrival->t_ns, .evidence = { seq });
+				.nodes = lane_bit(r->arrival->src), .t_ns = r->arrival->t_ns, .evidence = { seq },
+				.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("key", say_number(p, r->key), 0),
+					.claims = { CLAIM_WRONG(trace_message(play_trace(p), r->arrival->msg)->seq,
+					play_text(p, "wrote %lld", (long long)r->value)) });
 	}
 }
 
@@ -140,7 +145,9 @@ static const struct store_request *need_source(struct play *p, const struct stor
 		.expected = play_text(p, "a value that lin-kv has held for key %lld, or null", (long long)get->key),
 		.seen = say_answer(p, get),
 		.hint = "which key did this value come from, and had the store accepted it? Do keys and values keep their sign "
-			"and all 64 bits? A key without a value reads as null");
+			"and all 64 bits? A key without a value reads as null",
+		.lesson_rule = RULE_VALIDITY, .subject = subject_in_request(p, get, "key"),
+		.claims = { claim_wrong_result(p, get, "value") });
 }
 
 /* The arrival of the store's reply at the node that asked, or NULL. */
@@ -150,7 +157,7 @@ static const struct event *reply_arrival(struct play *p, const struct store_requ
 	for (uint64_t seq = r->arrival->seq; seq < until; seq++) {
 		const struct event *e = trace_at(t, seq);
 		if (e->kind == EVENT_RECV && e->src == store_lane(p) && e->dst == r->arrival->src &&
-			trace_message(t, e->msg)->arg == r->msg_id)
+			trace_answers(t, e, r->arrival))
 			return e;
 	}
 	return NULL;
@@ -169,6 +176,9 @@ static void explain_race(struct play *p, const struct store_log *log, const stru
 				say_time(p, reply->t_ns));
 			f->evidence[1] = r->arrival->seq;
 			f->evidence[2] = reply->seq;
+			f->property = r->is_write ? f->property : "no stale fills";
+			finding_add_claim(f, (struct finding_claim)CLAIM(reply->seq,
+				r->is_write ? "got an older write_ok" : "got the old value late"));
 			f->hint = r->is_write ?
 				"two puts raced. Does a put store its value in the cache? It should only delete the entry" :
 				"this looks like a stale fill after an invalidation. Does the cache accept a fill only with the key's "
@@ -230,7 +240,13 @@ static _Noreturn void fail_stale(struct play *p, const struct store_log *log, co
 			"use? Does that hold for null, and in the gutter? "
 			"Does a lease that replaces an expired one get a new token?" :
 			"does a put invalidate the key after the store has acknowledged the write, and wait for the cache server "
-			"before it replies?" };
+			"before it replies?",
+		.property = "freshness", .subject = subject_in_request(p, get, "key"),
+		.claims = { claim_write(p, put, "value"), claim_wrong_result(p, get, "value") } };
+	if (stale_ms)
+		f.lesson_rule = RULE_BOUNDED_STALENESS;
+	if (store_was_silent(p, get) && !field_value(get->answer, "value").s)
+		f.lesson_rule = RULE_VALIDITY;
 	if (store_was_silent(p, get))
 		f.hint = "the store had not answered this web server. Does it take a timeout for a missing key? Only error 20 "
 			"means that";
@@ -256,7 +272,9 @@ static void need_lookup(struct play *p, const struct op *get)
 	FAIL_OPS(p, OPS(get), .rule = "cache-aside: a web server keeps no values",
 		.expected = "a message from a cache server or the store between get and get_ok",
 		.seen = play_text(p, "%s, without having received one", say_answer(p, get)),
-		.hint = "does the web server answer from its own memory? The other web server cannot invalidate that");
+		.hint = "does the web server answer from its own memory? The other web server cannot invalidate that",
+		.lesson_rule = RULE_STATELESS, .subject = subject_in_request(p, get, "key"),
+		.claims = { CLAIM_WRONG(get->return_seq, "replied without a lookup") });
 }
 
 void need_fresh_gets(struct play *p, int64_t stale_ms)

@@ -7,6 +7,14 @@
 
 #include "lab.h"
 
+/* The lesson's rules. */
+enum {
+	RULE_DURABILITY = 1, RULE_VALIDITY = 2, RULE_FRESHNESS = 3, RULE_STATELESS = 4, RULE_CACHING = 5,
+	RULE_NEGATIVE_CACHING = 6, RULE_REPLIES = 7, RULE_MEMORY_ONLY = 8, RULE_OVERLAPPING_PUTS = 10,
+	RULE_NO_STALE_FILLS = 11, RULE_NO_STAMPEDE = 13, RULE_LEASE_EXPIRY = 14, RULE_BOUNDED_STALENESS = 16,
+	RULE_AVAILABILITY = 17, RULE_GUTTER = 18, RULE_RESTARTS = 19, RULE_MALFORMED = 20, RULE_RECOVERY = 21,
+};
+
 enum { WEB_SERVERS = 2 }; /* the first nodes; the others are cache servers */
 
 int store_lane(const struct play *);

@@ -1,4 +1,5 @@
 /* cap_picture.c - the two registers on each side of a partition. */
+#include "field.h"
 #include "parts/pictures.h"
 
 enum { LATEST, CITED, WRITES = 64 };
@@ -69,7 +70,7 @@ static void reply(const struct observation *o)
 		struct chart_text value = picture_field(reads ? o->body : o->request, "value");
 		if (failed)
 			put_result(o, type.s, i, CHART_ORANGE | CHART_FILLED,
-				slice_is(json_member(o->body, "code"), "11") ? "unavailable" : picture_result(o->body).s);
+				field_int_or(o->body, "code", 0) == 11 ? "unavailable" : picture_result(o->body).s);
 		else if (reads && is_stale(o, h))
 			put_result(o, type.s, i, CHART_PURPLE | CHART_FILLED, chart_printf("stale %s", value.s).s);
 		else

@@ -3,6 +3,7 @@
 #include "cap_registers.h"
 
 #include "moment.h"
+#include "op_claims.h"
 #include "query.h"
 
 enum { STEADY_MS = 1000, CONCURRENT_MS = 100 };
@@ -99,6 +100,16 @@ static const char *say_read(struct play *p, const struct access *r)
 		say_time(p, r->op->return_ns));
 }
 
+static struct finding_claim claim_access(struct play *p, const struct access *write)
+{
+	return claim_write(p, write->op == &initial_write ? NULL : write->op, "value");
+}
+
+static struct finding_subject subject_of(struct play *p, const struct access *write)
+{
+	return (struct finding_subject)SUBJECT("value", say_number(p, write->value), write->op->call_seq);
+}
+
 /* --- measurements --- */
 
 static bool hides_always(const struct accesses *all, const struct op *old, const struct op *write,
@@ -179,7 +190,10 @@ static void need_fresh_reads(struct play *p, const struct accesses *all)
 					say_write(p, old)),
 				.hint = "which nodes took part in the write, and which in the read? A local copy is not enough: both "
 					"need the primary, or more than half of the nodes. If they overlap, "
-					"compare the two writes' timestamps");
+					"compare the two writes' timestamps",
+				.lesson_rule = RULE_LINEARIZABILITY, .subject = subject_of(p, missed),
+				.claims = { claim_access(p, old), claim_access(p, missed),
+					claim_wrong_result(p, read->op, "value") });
 	}
 }
 
@@ -265,7 +279,10 @@ static void need_single_effect(struct play *p, const struct accesses *all)
 					write ? play_text(p, "%s completed", say_write(p, write)) : say_read(p, other), say_read(p, read)),
 				.hint = "that write had not completed at the first read. Can a read return a value before a majority "
 					"has it? Can two writes get the same timestamp, "
-					"or can a retry store one write again with a new one?");
+					"or can a retry store one write again with a new one?",
+				.lesson_rule = write ? RULE_LINEARIZABILITY : RULE_NO_READS_BACK, .subject = subject_of(p, source),
+				.claims = { claim_result(p, first->op, "value"), write ? claim_access(p, write) :
+					claim_result(p, other->op, "value"), claim_wrong_result(p, read->op, "value") });
 	}
 }
 
@@ -303,13 +320,15 @@ static lane_set steady_reach(struct play *p, const struct op *op)
 void cap_need_majority_service(struct play *p)
 {
 	FOR_OPS(op, p, NULL) {
-		int reach = uses(op, CAP_CP) && op->status != OP_OK && op->answer.n ? lane_set_count(steady_reach(p, op)) : 0;
+		lane_set reachable = uses(op, CAP_CP) && op->status != OP_OK && op->answer.n ? steady_reach(p, op) : 0;
+		int reach = lane_set_count(reachable);
 		if (2 * reach > play_nodes(p))
 			FAIL_OPS(p, OPS(op), .rule = "availability: the majority serves CP requests", .kind = FINDING_LIVENESS,
 				.expected = play_text(p, "%s_ok, because %s can reach %d of the %d nodes, including itself", op->f,
 					play_node_name(p, op->node), reach, play_nodes(p)),
 				.seen = say_answer(p, op),
-				.hint = "follow this request: which nodes does it wait for, and does it need all of them?");
+				.hint = "follow this request: which nodes does it wait for, and does it need all of them?",
+				.lesson_rule = reachable & lane_bit(0) ? RULE_SERVICE : RULE_MAJORITY_SERVICE);
 	}
 }
 
@@ -347,7 +366,11 @@ static void need_source(struct play *p, const struct accesses *all, const struct
 		.expected = "0, or the value of an ap_write that messages have carried to this node",
 		.seen = play_text(p, "%s, but %s", say_read(p, read),
 			source ? "no chain of messages leads there from its write" : "no client had written that value"),
-		.hint = "where does this value come from? The two registers are independent, and nodes share only messages");
+		.hint = "where does this value come from? The two registers are independent, and nodes share only messages",
+		.lesson_rule = RULE_VALIDITY,
+		.subject = SUBJECT("value", say_number(p, read->value), source ? source->op->call_seq : 0),
+		.claims = { CLAIM(source ? source->op->call_seq : 0, "got its write"),
+			CLAIM_WRONG(read->op->return_seq, "returned it") });
 }
 
 void cap_need_local_service(struct play *p)
@@ -357,7 +380,8 @@ void cap_need_local_service(struct play *p)
 			FAIL_OPS(p, OPS(op), .rule = "availability: every AP request succeeds", .kind = FINDING_LIVENESS,
 				.expected = play_text(p, "%s_ok, whatever the state of the network", op->f), .seen = say_answer(p, op),
 				.hint = play_text(p,
-					"does your %s handler reply from the local copy, without waiting for another node?", op->f));
+					"does your %s handler reply from the local copy, without waiting for another node?", op->f),
+				.lesson_rule = RULE_AVAILABILITY);
 	struct accesses all = collect(p, CAP_AP);
 	for (const struct access *read = all.reads; read < all.reads + all.reads_n; read++) {
 		const struct access *old, *missed = missed_write(&all, read, hides_locally, &old);
@@ -369,7 +393,10 @@ void cap_need_local_service(struct play *p)
 				.seen = play_text(p, "%s, which is %s", say_read(p, read), say_write(p, old)),
 				.hint = old->op != &initial_write && old->op->node != read->op->node ? COMPARE_TIMESTAMPS :
 					"does a write always get a higher timestamp than the copy it replaces, even in the same "
-					"millisecond? Can an older copy from another node overwrite it?");
+					"millisecond? Can an older copy from another node overwrite it?",
+				.lesson_rule = RULE_READ_YOUR_WRITES, .subject = subject_of(p, missed),
+				.claims = { claim_access(p, old), claim_access(p, missed),
+					claim_wrong_result(p, read->op, "value") });
 	}
 }
 
@@ -399,12 +426,16 @@ void cap_need_convergence(struct play *p, const struct op *const *reads)
 				.hint = written_together(&all, first.value, other.value) ?
 					"these values were written in the same millisecond. Which copy wins between equal timestamps?" :
 					IF_LOSS("does a node send its copy again after a message was lost? ")
-					"Do all nodes pick the same winner?");
+					"Do all nodes pick the same winner?",
+				.lesson_rule = RULE_CONVERGENCE, .subject = SUBJECT("register", "ap", 0),
+				.claims = { claim_result(p, first.op, "value"), claim_wrong_result(p, other.op, "value") });
 	}
 	const struct access *old, *missed = missed_write(&all, &first, hides_finally, &old);
 	if (missed)
 		FAIL_OPS(p, OPS(missed->op, first.op), .rule = "last write wins", .kind = FINDING_SAFETY,
 			.expected = play_text(p, "the nodes converge on %s, or on a newer one", say_write(p, missed)),
 			.seen = play_text(p, "they converged on %s, so the newer write is lost", say_write(p, old)),
-			.hint = COMPARE_TIMESTAMPS);
+			.hint = COMPARE_TIMESTAMPS,
+			.lesson_rule = RULE_LAST_WRITE_WINS, .subject = subject_of(p, missed),
+			.claims = { claim_access(p, old), claim_access(p, missed), claim_wrong_result(p, first.op, "value") });
 }

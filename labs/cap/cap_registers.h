@@ -4,6 +4,13 @@
 
 #include "kit.h"
 
+/* The lesson's rules. */
+enum {
+	RULE_LINEARIZABILITY = 1, RULE_HONEST_ERRORS = 2, RULE_REPLIES = 3, RULE_SERVICE = 4, RULE_AVAILABILITY = 6,
+	RULE_VALIDITY = 7, RULE_READ_YOUR_WRITES = 8, RULE_CONVERGENCE = 9, RULE_LAST_WRITE_WINS = 10, RULE_MALFORMED = 11,
+	RULE_MAJORITY_SERVICE = 12, RULE_NO_READS_BACK = 13,
+};
+
 enum cap_register { CAP_CP, CAP_AP, CAP_REGISTERS };
 
 /* Reports each register's availability and staleness. */

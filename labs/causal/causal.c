@@ -2,12 +2,13 @@
  *
  * Each node stands for one data centre. The messages between nodes and the clients' contexts are the learner's own, so
  * the checks use only what clients see (causal_rules.h). */
-#include "canon.h"
 #include "carried.h"
 #include "day.h"
+#include "field.h"
 #include "hint_conditions.h"
 #include "kit.h"
 #include "causal_rules.h"
+#include "op_claims.h"
 #include "parts/edge_values.h"
 #include "parts/pictures.h"
 #include "parts/torn_save.h"
@@ -120,6 +121,14 @@ static struct op *send_request(struct play *p, int client, int node, enum reques
 	return op;
 }
 
+static bool has_moved(struct play *p, const struct op *request)
+{
+	FOR_OPS(op, p, NULL)
+		if (request->client != 0 && op->client == request->client && op->node != request->node)
+			return true;
+	return false;
+}
+
 /* Waits for a request that must succeed. Safety is checked first, because a violation is often the cause. */
 static struct op *demand(struct play *p, struct op *op, const char *hint)
 {
@@ -132,7 +141,8 @@ static struct op *demand(struct play *p, struct op *op, const char *hint)
 	FAIL_OPS(p, OPS(op), .kind = FINDING_LIVENESS, .rule = play_text(p, "a node answers %s", op->f),
 		.expected = play_text(p, "%s_ok within 5 s, because the node has or can get all that this client has seen",
 			op->f),
-		.seen = say_answer(p, op), .hint = hint);
+		.seen = say_answer(p, op), .hint = hint,
+		.lesson_rule = has_moved(p, op) ? RULE_STICKY_AVAILABILITY : RULE_AVAILABILITY);
 }
 
 /* A request of a client that has used no other node. */
@@ -144,8 +154,7 @@ static struct op *ask(struct play *p, int client, int node, enum request type, i
 
 static bool same_value(struct slice a, struct slice b)
 {
-	struct slice x = json_member(a, "value"), y = json_member(b, "value");
-	return json_same(x.s ? x : SLICE("null"), y.s ? y : SLICE("null"));
+	return fields_same(a, b, "value");
 }
 
 /* The first read of the key that differs from n1's, or NULL. */
@@ -205,12 +214,16 @@ static void need_convergence(struct play *p)
 		if (!read)
 			continue;
 		check_safety(p);
+		bool has_crashed = last_event(p, EVENT_KILL, LANE_NONE, LANE_NONE, read->call_seq) != 0;
 		FAIL_OPS(p, OPS(at_first, read), .kind = FINDING_LIVENESS,
 			.rule = "convergence: all nodes reach the same values",
 			.expected = play_text(p, "the same value for key %lld on every node, 3 s after the last write and fault",
 				(long long)read->key),
 			.seen = play_text(p, "%s, but %s", say_answer(p, at_first), say_answer(p, read)),
-			.hint = why_diverged(p, at_first->node, read->node));
+			.hint = why_diverged(p, at_first->node, read->node),
+			.property = has_crashed ? "convergence after a crash" : "convergence",
+			.subject = subject_in_request(p, read, "key"),
+			.claims = { claim_result(p, at_first, "value"), claim_wrong_result(p, read, "value") });
 	}
 }
 
@@ -375,7 +388,10 @@ static void await_write_until(struct play *p, int client, int node, const struct
 		.expected = play_text(p, "%s shows key %lld = %lld within 3 s: it can reach %s, and lacks none of that write's "
 			"dependencies", play_node_name(p, node), (long long)write->key, (long long)write->value,
 			play_node_name(p, write->node)),
-		.seen = say_answer(p, read), .hint = hint);
+		.seen = say_answer(p, read), .hint = hint,
+		.lesson_rule = RULE_NO_NEEDLESS_WAITING, .subject = subject_in_request(p, write, "value"),
+		.claims = { CLAIM(write->return_seq, "acknowledged it"), CLAIM(arrival_of(p, write, node), "received it"),
+			claim_wrong_result(p, read, "value") });
 }
 
 static void await_write(struct play *p, int client, int node, const struct op *write, const char *hint)
@@ -724,4 +740,19 @@ const struct lab lab_causal = {
 	.id = "causal", .title = "multi-leader replication and causal consistency", .stage = 3, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
 	.picture = &kv_replicas_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_VALIDITY, "validity"),
+		RULE(RULE_VALIDITY, "definite failure"),
+		RULE(RULE_SESSION_ORDER, "read-your-writes"),
+		RULE(RULE_SESSION_ORDER, "monotonic reads"),
+		RULE(RULE_AVAILABILITY, "availability"),
+		RULE_IN("roam", RULE_STICKY_AVAILABILITY, "availability"),
+		RULE(RULE_CONVERGENCE, "convergence"),
+		RULE_IN("conflict", RULE_CONVERGENT_CONFLICTS, "convergence"),
+		RULE(RULE_CONVERGENCE, "convergence after a crash"),
+		RULE_IN("leaders-restart", RULE_DURABILITY, "convergence after a crash"),
+		RULE_IN("deps-restart", RULE_HELD_WRITES, "convergence after a crash"),
+		RULE(RULE_NO_SHARED_STATE, "no shared state"),
+		RULE(RULE_SMALL_CONTEXTS, "largest context"),
+		RULE(RULE_MALFORMED, "input validation")),
 };

@@ -4,6 +4,7 @@
 
 #include "canon.h"
 #include "kit.h"
+#include "op_claims.h"
 #include "query.h"
 #include "sessions.h"
 
@@ -163,21 +164,46 @@ static const struct access *repeated_value(const struct access *write, const str
 	return NULL;
 }
 
-static const char *hint_for(struct play *p, const struct access *write, const struct access *read)
+/* The chain of dependencies from a write to a read. */
+struct chain {
+	const struct access *last; /* before the read */
+	bool one_key, moved;
+};
+
+static struct chain chain_of(const struct access *write, const struct access *read)
 {
-	const struct access *last = step_towards(read, write);
-	bool one_key = true, moved = false;
+	struct chain c = { step_towards(read, write), .one_key = true };
 	for (const struct access *a = read, *cause; a != write; a = cause) {
 		cause = step_towards(a, write);
-		one_key &= cause->op->key == write->op->key;
-		moved |= cause->op->client == a->op->client && cause->op->node != a->op->node;
+		c.one_key &= cause->op->key == write->op->key;
+		c.moved |= cause->op->client == a->op->client && cause->op->node != a->op->node;
 	}
-	if (moved)
+	return c;
+}
+
+static int broken_rule(struct play *p, const struct access *write, const struct access *read)
+{
+	struct chain c = chain_of(write, read);
+	const struct op *last = c.last->op;
+	bool had_it = last->node == read->op->node && (c.last == write || c.last->source == write);
+	if (c.moved)
+		return RULE_ROAMING;
+	if (had_it && restarted_between(p, last->node, last->call_seq, read->op->return_seq))
+		return RULE_DURABILITY;
+	if (!c.one_key || !had_it)
+		return RULE_CAUSAL_CONSISTENCY;
+	return read->source && read->source->op->node != write->op->node ? RULE_NO_LOST_UPDATES : RULE_SESSION_ORDER;
+}
+
+static const char *hint_for(struct play *p, const struct access *write, const struct access *read)
+{
+	struct chain c = chain_of(write, read);
+	if (c.moved)
 		return "a client moved to another node. Does its context cover what it had seen, and does the new node hold "
 			"each read and write until that context is visible?";
-	if (restarted_between(p, read->op->node, last->op->call_seq, read->op->return_seq))
+	if (restarted_between(p, read->op->node, c.last->op->call_seq, read->op->return_seq))
 		return "this node restarted in between. Does it save each write before it acknowledges or serves it?";
-	if (one_key)
+	if (c.one_key)
 		return read->source ? version_hint(p) : "does the node store a write before it replies, and keep it?";
 	const struct access *repeat = repeated_value(write, read);
 	if (repeat)
@@ -188,15 +214,25 @@ static const char *hint_for(struct play *p, const struct access *write, const st
 		"version of their keys?";
 }
 
+static struct finding_claim claim_access(struct play *p, const struct access *a, bool is_wrong)
+{
+	const char *value = a->is_write ? say_number(p, a->op->value) : play_quote(p, value_read(a->op));
+	return (struct finding_claim){ .seq = a->is_write ? a->op->call_seq : a->op->return_seq, .is_wrong = is_wrong,
+		.says = play_text(p, "%s key %lld = %s", a->is_write ? "set" : "read", (long long)a->op->key, value) };
+}
+
 /* Tells the chain of dependencies from the write to the read. The middle of a long one is left out. */
 static _Noreturn void fail_dependency(struct play *p, const struct access *write, const struct access *read)
 {
 	struct finding f = { .rule = "causal order: a read reflects every write that it depends on", .source = PAPER,
-		.expected = say_expected(p, write, read), .hint = hint_for(p, write, read) };
+		.expected = say_expected(p, write, read), .hint = hint_for(p, write, read),
+		.lesson_rule = broken_rule(p, write, read), .subject = subject_in_request(p, write->op, "value"),
+		.claims = { claim_access(p, write, false), claim_access(p, read, true) } };
 	const char *seen = play_text(p, "then %s", say_access(p, read));
 	const struct access *a = step_towards(read, write);
 	for (size_t n = 0; a != write && n < LINKS_SHOWN; a = step_towards(a, write)) {
 		f.evidence[n++] = a->is_write ? a->op->call_seq : a->op->return_seq;
+		finding_add_claim(&f, claim_access(p, a, false));
 		seen = play_text(p, "%s; %s", say_access(p, a), seen);
 	}
 	f.seen = play_text(p, "%s; %s%s", say_access(p, write), a != write ? "...; " : "", seen);
@@ -212,7 +248,10 @@ static _Noreturn void fail_lost_write(struct play *p, const struct access *write
 			play_quote(p, value_read(read->op))),
 		.hint = restarted ? "the node that took this write restarted. Did it save the write before it replied? Are its "
 			"versions still increasing?" : read->source ? version_hint(p) :
-			"does the node store a write before it replies?");
+			"does the node store a write before it replies?",
+		.lesson_rule = restarted && !read->source ? RULE_DURABILITY : RULE_NO_LOST_UPDATES,
+		.subject = subject_in_request(p, write->op, "value"),
+		.claims = { claim_access(p, write, false), claim_access(p, read, true) });
 }
 
 /* --- conflicts --- */
@@ -239,7 +278,10 @@ static void need_one_winner(struct play *p, struct accesses all)
 						b->op->final ? ", after the nodes had converged" : ""),
 					.hint = "does the context cover each value that the client has read or written, and does the node "
 						"wait for exactly those versions? Does every node keep the higher version, "
-						"with the node's name to break a tie?");
+						"with the node's name to break a tie?",
+					.lesson_rule = RULE_CONVERGENT_CONFLICTS, .subject = subject_in_request(p, a->op, "key"),
+					.claims = { claim_access(p, a->source, false), claim_access(p, b->source, false),
+						claim_access(p, a, false), claim_access(p, b, true) });
 }
 
 /* --- the check --- */

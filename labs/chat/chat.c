@@ -3,6 +3,8 @@
 #include <stdlib.h>
 
 #include "canon.h"
+#include "carried.h"
+#include "claims.h"
 #include "kit.h"
 #include "message_fault.h"
 #include "parts/liveness.h"
@@ -11,6 +13,14 @@
 #include "query.h"
 #include "swarm.h"
 #include "validation.h"
+
+/* The lesson's rules. */
+enum {
+	RULE_INTEGRITY = 1, RULE_NO_DUPLICATION = 2, RULE_RELIABLE_DELIVERY = 3, RULE_APPEND_ONLY = 5,
+	RULE_READ_YOUR_WRITES = 6, RULE_REPLIES = 7, RULE_NO_SHARED_STATE = 8, RULE_MALFORMED = 9, RULE_CAUSAL_ORDER = 11,
+	RULE_TOTAL_ORDER = 12, RULE_CONCURRENT_POSTS = 13, RULE_CATCHING_UP = 14, RULE_PROGRESS = 15,
+	RULE_POSTING_AFTER_RESTART = 16, RULE_RECOVERY = 17,
+};
 
 /* The number at the beginning of the last text that the node has shown; 0: it has shown none. */
 static long last_seen(struct play *p, int node)
@@ -287,7 +297,7 @@ static const struct event *last_arrival(struct play *p, const struct op *say)
 	for (uint64_t seq = trace_count(t); seq > say->call_seq; seq--) {
 		const struct event *e = trace_at(t, seq);
 		struct slice body = e->kind == EVENT_RECV && e->src == say->node ? trace_body(t, e) : SLICE_NONE;
-		if (body.n && memmem(body.s, body.n, text.s, text.n))
+		if (body.n && text.n && text_holds_value(body, text))
 			return e;
 	}
 	return NULL;
@@ -529,4 +539,22 @@ static const struct test tests[] = {
 const struct lab lab_chat = {
 	.id = "chat", .title = "causal and total order broadcast", .stage = 2, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
+	.rules = LESSON_RULES(
+		RULE(RULE_INTEGRITY, "integrity"),
+		RULE_IN("room-garbage", RULE_MALFORMED, "integrity"),
+		RULE(RULE_NO_DUPLICATION, "no duplication"),
+		RULE(RULE_RELIABLE_DELIVERY, "reliable delivery"),
+		RULE_AFTER_RESTART(RULE_CATCHING_UP, "reliable delivery"),
+		RULE(RULE_APPEND_ONLY, "append-only delivery"),
+		RULE(RULE_READ_YOUR_WRITES, "read-your-writes"),
+		RULE(RULE_REPLIES, "availability"),
+		RULE_IN("total-busy", RULE_CONCURRENT_POSTS, "availability"),
+		RULE_IN("crash-gone", RULE_PROGRESS, "availability"),
+		RULE_IN("storm", RULE_RECOVERY, "availability"),
+		RULE_AFTER_RESTART(RULE_POSTING_AFTER_RESTART, "availability"),
+		RULE(RULE_NO_SHARED_STATE, "no shared state"),
+		RULE(RULE_MALFORMED, "input validation"),
+		RULE(RULE_CAUSAL_ORDER, "causal order"),
+		RULE(RULE_TOTAL_ORDER, "total order"),
+		RULE_AFTER_RESTART(RULE_CATCHING_UP, "total order")),
 };

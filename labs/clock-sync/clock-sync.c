@@ -3,6 +3,7 @@
  *
  * n1 is the time server. The other wall clocks are wrong by many seconds and can jump, and their rates drift. The tests
  * of hybrid logical clocks instead keep all wall clocks within HLC_SKEW_MS, and the clients carry the timestamps. */
+#include "claims.h"
 #include "clock_sync_rules.h"
 #include "kit.h"
 #include "parts/elective_pictures.h"
@@ -177,7 +178,8 @@ static void need_synchronized(struct play *p, int64_t within_ms)
 			FAIL_OPS(p, OPS(op), .rule = "a node synchronizes with the time server", .kind = FINDING_LIVENESS,
 				.expected = "an interval, once n1 has been reachable for 1.5 s", .seen = say_answer(p, op),
 				.hint = "does the node poll n1 every 200 ms from init on" IF_LOSS(", even after a request was lost")
-					"? Does n1 answer from its own wall clock?");
+					"? Does n1 answer from its own wall clock?",
+				.lesson_rule = RULE_SYNCHRONIZATION);
 	}
 }
 
@@ -452,4 +454,9 @@ const struct lab lab_clock_sync = {
 	.id = "clock-sync", .title = "clock synchronization and hybrid logical clocks", .stage = 2, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
 	.picture = &clock_sync_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_LOCAL_REPLIES, "availability"),
+		RULE(RULE_PRECISION, "precision"),
+		RULE_IN("drift-filter/slow", RULE_FILTERING, "precision"),
+		RULE(RULE_MALFORMED, "input validation")),
 };

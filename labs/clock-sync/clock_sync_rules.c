@@ -1,8 +1,10 @@
 #include "clock_sync_rules.h"
 
+#include <stdlib.h>
 #include <time.h>
 
 #include "kit.h"
+#include "op_claims.h"
 #include "phase.h"
 #include "query.h"
 
@@ -103,6 +105,12 @@ static const char *say_error(struct play *p, int64_t ms)
 		(long long)(ms < 0 ? -ms : ms), ms < 0 ? "behind" : "ahead of");
 }
 
+static struct finding_claim claim_error(struct play *p, const struct op *op, int64_t ms)
+{
+	const char *says = play_text(p, "was %lld ms %s", llabs(ms), ms < 0 ? "behind" : "ahead");
+	return (struct finding_claim)CLAIM_WRONG(op->return_seq, says);
+}
+
 /* --- intervals --- */
 
 static bool has_drifted(struct play *p, const struct op *op)
@@ -126,6 +134,11 @@ static uint64_t late_reply(struct play *p, const struct op *op)
 	return request && last_event(p, EVENT_SEND, op->node, TIME_SERVER, arrival) > request->seq ? arrival : 0;
 }
 
+static bool exceeds_drift(const struct op *op, int64_t error)
+{
+	return llabs(error) > op->return_ns / NS_PER_MS / 10;
+}
+
 static const char *hint_for_miss(struct play *p, const struct op *op, int64_t error)
 {
 	if (op->node == TIME_SERVER)
@@ -133,8 +146,7 @@ static const char *hint_for_miss(struct play *p, const struct op *op, int64_t er
 	if (error < -REAL_ACCURACY_MS || error > REAL_ACCURACY_MS)
 		return "does the interval depend on this node's wall clock? That clock is wrong and can jump. Use the server's "
 			"time and the monotonic clock, and reply with error 11 until you have a sample";
-	bool beyond_drift = -error * NS_PER_MS > op->return_ns / 10;
-	uint64_t late = beyond_drift ? late_reply(p, op) : 0;
+	uint64_t late = error < 0 && exceeds_drift(op, error) ? late_reply(p, op) : 0;
 	if (late)
 		return hint_diagnosis(p, late, 0,
 			play_text(p, "drift cannot explain this much. The server's reply at %s arrived after the node had sent a "
@@ -151,16 +163,23 @@ static void need_containment(struct play *p, const struct op *op)
 {
 	const struct clock_op *c = data(op);
 	int64_t error = error_ms(true_time(p, op), c->earliest, c->latest, 0);
+	bool may_be_drift = error && has_drifted(p, op) && !exceeds_drift(op, error);
 	if (c->earliest > c->latest)
 		FAIL_OPS(p, OPS(op), .rule = "an interval contains true time", .kind = FINDING_SAFETY,
 			.expected = "earliest <= latest", .seen = say_answer(p, op),
-			.hint = "which end counts from the request, and which from the reply?");
+			.hint = "which end counts from the request, and which from the reply?",
+			.lesson_rule = RULE_CONTAINMENT, .subject = SUBJECT("clock of", play_node_name(p, op->node), 0),
+			.claims = { CLAIM_WRONG(op->return_seq, "swapped the bounds") });
 	if (error)
 		FAIL_OPS(p, OPS(op), .rule = "an interval contains true time", .kind = FINDING_SAFETY,
 			.expected = "earliest <= true time <= latest",
 			.seen = play_text(p, "%s. This interval is %lld ms wide, and lies %s", say_answer(p, op),
 				(long long)(c->latest - c->earliest), say_error(p, error)),
-			.hint = hint_for_miss(p, op, error));
+			.hint = hint_for_miss(p, op, error),
+			.lesson_rule = may_be_drift ? RULE_DRIFT : RULE_CONTAINMENT,
+			.subject = SUBJECT("clock of", play_node_name(p, op->node), 0),
+				.claims = { CLAIM(last_event(p, EVENT_RECV, TIME_SERVER, op->node, op->return_seq),
+				"last heard from n1"), claim_error(p, op, error) });
 }
 
 static const char *hint_for_error(struct play *p, const struct op *op, int64_t error)
@@ -187,13 +206,18 @@ static void need_accuracy(struct play *p, const struct op *op)
 			.expected = play_text(p, "a width of at most %lld ms", (long long)limit),
 			.seen = play_text(p, "%s, which is %lld ms wide", say_answer(p, op), (long long)(c->latest - c->earliest)),
 			.hint = "does the node poll every 200 ms, and keep the sample that gives the narrowest interval now, "
-				"however old it is?");
+				"however old it is?",
+			.property = "precision", .subject = SUBJECT("clock of", play_node_name(p, op->node), 0),
+				.claims = { CLAIM_WRONG(op->return_seq,
+				play_text(p, "had a width of %lld ms", (long long)(c->latest - c->earliest))) });
 	int64_t error = is(op, "read_time") ? error_ms(true_time(p, op), c->earliest, c->latest, limit) : 0;
 	if (error)
 		FAIL_OPS(p, OPS(op), .rule = "read_time is close to true time",
 			.expected = play_text(p, "an error of at most %lld ms", (long long)limit),
 			.seen = play_text(p, "%s, which is %s", say_answer(p, op), say_error(p, error)),
-			.hint = hint_for_error(p, op, error));
+			.hint = hint_for_error(p, op, error),
+			.lesson_rule = RULE_ACCURACY, .subject = SUBJECT("clock of", play_node_name(p, op->node), 0),
+			.claims = { claim_error(p, op, error) });
 }
 
 /* In lockstep, the trace shows which input a node was handling when it replied. */
@@ -209,7 +233,9 @@ static void need_local_reply(struct play *p, const struct op *op)
 			.seen = play_text(p, "the request came at %s, and the node replied only when %s", say_time(p, op->call_ns),
 				say_event(p, cause)),
 			.hint = "does the handler wait for a new sample? Poll n1 on a timer, and answer from the stored sample, or "
-				"with error 11", .evidence = { cause });
+				"with error 11", .evidence = { cause },
+			.lesson_rule = RULE_LOCAL_REPLIES, .subject = SUBJECT("request", op->f, op->call_seq),
+			.claims = { CLAIM(cause, "received a message"), CLAIM_WRONG(op->return_seq, "replied only then") });
 }
 
 /* Compares a reply with the later ones of the same incarnation. */
@@ -227,14 +253,19 @@ static void need_progress(struct play *p, const struct op *a)
 			FAIL_OPS(p, OPS(a, b), .rule = "a synchronized node keeps answering", .kind = FINDING_LIVENESS,
 				.expected = "error 11 only before a node's first sample",
 				.seen = play_text(p, "%s, but later %s", say_answer(p, a), say_answer(p, b)),
-				.hint = "does a timeout discard the last sample? An old sample is still valid, with a wider interval");
+				.hint = "does a timeout discard the last sample? An old sample is still valid, with a wider interval",
+				.lesson_rule = RULE_HONEST_ERRORS, .subject = SUBJECT("clock of", play_node_name(p, a->node), 0),
+				.claims = { CLAIM(a->return_seq, "had a sample"),
+					CLAIM_WRONG(b->return_seq, "replied with error 11") });
 		if (went_back)
 			FAIL_OPS(p, OPS(a, b), .rule = "time never goes backwards", .kind = FINDING_SAFETY,
 				.expected = "no reading below an earlier one of the same node",
 				.seen = play_text(p, "%s. Then %s, which is %lld ms less", say_answer(p, a), say_answer(p, b),
 					(long long)(data(a)->latest - data(b)->latest)),
 				.hint = "a new sample can move the estimate back. Does read_time remember its highest reading, however "
-					"large the correction is?");
+					"large the correction is?",
+				.lesson_rule = RULE_MONOTONICITY, .subject = SUBJECT("clock of", play_node_name(p, a->node), 0),
+				.claims = { claim_result(p, a, "time"), claim_wrong_result(p, b, "time") });
 	}
 }
 
@@ -276,6 +307,12 @@ static const char *say_issued(struct play *p, const struct op *op)
 		say_timestamp(p, data(op)->issued), say_time(p, op->return_ns));
 }
 
+static struct finding_claim claim_issued(struct play *p, const struct op *op, bool is_wrong)
+{
+	return (struct finding_claim){ .seq = op->return_seq, .is_wrong = is_wrong,
+		.says = play_text(p, "issued %s", say_timestamp(p, data(op)->issued)) };
+}
+
 static const char *hint_for_order(struct play *p, const struct op *a, const struct op *b)
 {
 	if (restarted_between(p, a, b))
@@ -297,14 +334,20 @@ static void need_causality(struct play *p, const struct op *b)
 			.seen = say_issued(p, b),
 			.hint = t.physical < data(b)->given.physical ?
 				"the sender's clock was ahead. Does physical take the received one into its maximum?" :
-				"when physical equals the received one, does logical exceed the received counter?");
+				"when physical equals the received one, does logical exceed the received counter?",
+			.lesson_rule = RULE_CAUSALITY, .subject = SUBJECT("clock of", play_node_name(p, b->node), 0),
+			.claims = { CLAIM(b->call_seq, play_text(p, "got %s", say_timestamp(p, data(b)->given))),
+				claim_issued(p, b, true) });
 	for (size_t i = 0; (a = next_ok(p, &i)) != b;) {
 		bool is_equal = !hlc_less(data(a)->issued, t) && !hlc_less(t, data(a)->issued);
 		if ((precedes_on_node(a, b) && !hlc_less(data(a)->issued, t)) || (a->node == b->node && is_equal))
 			FAIL_OPS(p, OPS(a, b), .rule = "time never goes backwards", .kind = FINDING_SAFETY,
 				.expected = "each timestamp of a node is greater than all its earlier ones",
 				.seen = play_text(p, "%s. Then %s", say_issued(p, a), say_issued(p, b)),
-				.hint = hint_for_order(p, a, b));
+				.hint = hint_for_order(p, a, b),
+				.lesson_rule = restarted_between(p, a, b) ? RULE_DURABILITY : RULE_LOCAL_ORDER,
+				.subject = SUBJECT("clock of", play_node_name(p, b->node), 0),
+				.claims = { claim_issued(p, a, false), claim_issued(p, b, true) });
 	}
 }
 
@@ -334,7 +377,9 @@ static void need_small_counter(struct play *p, const struct op *op)
 			.expected = play_text(p,
 				"a counter near the number of events with this physical part, which is at most %lld",
 				(long long)events),
-			.seen = say_issued(p, op), .hint = hint_for_counter(p, op));
+			.seen = say_issued(p, op), .hint = hint_for_counter(p, op),
+			.lesson_rule = RULE_SMALL_COUNTER, .subject = SUBJECT("clock of", play_node_name(p, op->node), 0),
+			.claims = { claim_issued(p, op, true) });
 }
 
 void clock_sync_need_hlc(struct play *p)
@@ -351,7 +396,9 @@ void clock_sync_need_hlc(struct play *p)
 					HLC_SKEW_MS),
 				.seen = play_text(p, "%s, which is %s", say_issued(p, op), say_error(p, error)),
 				.hint = error > 0 ? "do you add to physical? It may only take values that some wall clock has shown" :
-					"does every event include the wall clock in the maximum?");
+					"does every event include the wall clock in the maximum?",
+				.lesson_rule = RULE_CLOSENESS, .subject = SUBJECT("clock of", play_node_name(p, op->node), 0),
+				.claims = { claim_error(p, op, error) });
 		need_small_counter(p, op);
 	}
 }

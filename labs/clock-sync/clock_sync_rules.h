@@ -13,6 +13,13 @@ enum {
 	HLC_SKEW_MS = 200, /* between a wall clock and true time, while hybrid logical clocks are checked */
 };
 
+/* The lesson's rules. */
+enum {
+	RULE_CONTAINMENT = 1, RULE_SYNCHRONIZATION = 2, RULE_PRECISION = 3, RULE_HONEST_ERRORS = 4, RULE_LOCAL_REPLIES = 5,
+	RULE_DRIFT = 7, RULE_FILTERING = 8, RULE_MONOTONICITY = 10, RULE_ACCURACY = 11, RULE_LOCAL_ORDER = 12,
+	RULE_CAUSALITY = 13, RULE_CLOSENESS = 14, RULE_SMALL_COUNTER = 15, RULE_DURABILITY = 16, RULE_MALFORMED = 17,
+};
+
 struct hlc_timestamp {
 	int64_t physical, logical;
 };

@@ -2,6 +2,7 @@
  *
  * Nodes send no messages to each other. The clients play the database: they hand a node the bytes that other versions
  * wrote. A node's only state is its schema version, which must survive a crash. */
+#include "claims.h"
 #include "codec_checks.h"
 #include "day.h"
 #include "kit.h"
@@ -136,6 +137,7 @@ static void from_any_proto(struct request *r)
 {
 	proto_encode(&r->bytes, &r->e->account, r->rng);
 	with_bytes(r, "proto_decode");
+	r->e->is_variant = true;
 	r->e->hint = "fields can come in any order. Does the last value of a field win? Do you collect the changes from "
 		"every occurrence, packed or not? A varint may be longer than necessary";
 }
@@ -591,4 +593,8 @@ const struct lab lab_codec = {
 	.id = "codec", .title = "binary formats and schema evolution", .stage = 2, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
 	.picture = &codec_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_VALID_INPUT, "availability"),
+		RULE_IN("storm", RULE_REPLIES, "availability"),
+		RULE(RULE_MALFORMED_REQUESTS, "input validation")),
 };

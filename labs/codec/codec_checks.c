@@ -2,6 +2,7 @@
 
 #include "canon.h"
 #include "kit.h"
+#include "op_claims.h"
 #include "query.h"
 
 enum { ERROR_OLD_VERSION = 22 };
@@ -53,6 +54,21 @@ static const char *with_sizes(struct play *p, const struct op *op, const char *h
 	return play_text(p, "%s%s This request is also large, with %zu bytes of JSON%s, so check for fixed limits", hint,
 		hint[strlen(hint) - 1] == '?' ? "" : ".", op->request.n,
 		a->unknown_n > MANY_UNKNOWN ? play_text(p, " and %zu unknown fields", a->unknown_n) : "");
+}
+
+/* The rule that says what this valid request returns. */
+static int rule_of_result(const struct op *op)
+{
+	const struct expectation *e = op->data;
+	if (is(op, "varint_encode") || is(op, "varint_decode"))
+		return e->zigzag ? RULE_ZIGZAG : RULE_VARINT;
+	if (is(op, "proto_decode"))
+		return e->account.unknown_n || e->account.email.n ? RULE_FORWARD_COMPATIBILITY : RULE_PROTO_DECODING;
+	if (is(op, "avro_decode"))
+		return json_member(op->request, "writer").s ? RULE_SCHEMA_RESOLUTION : RULE_AVRO_DECODING;
+	if (is(op, "proto_encode") || is(op, "avro_encode"))
+		return is(op, "avro_encode") ? RULE_AVRO_ENCODING : RULE_PROTO_ENCODING;
+	return is(op, "get_email") ? RULE_BACKWARD_COMPATIBILITY : RULE_UPDATES;
 }
 
 /* --- comparing records --- */
@@ -117,7 +133,9 @@ static void check_varint_value(struct play *p, const struct op *op, const struct
 		FAIL_OPS(p, OPS(op), .rule = "a varint is decoded to its value",
 			.expected = play_text(p, "%lld for %s%s", (long long)e->number, say_bytes(p, e->bytes),
 				e->zigzag ? " with ZigZag" : ""),
-			.seen = say_answer(p, op), .hint = e->hint);
+			.seen = say_answer(p, op), .hint = e->hint,
+			.lesson_rule = rule_of_result(op), .subject = SUBJECT("value", say_number(p, e->number), op->call_seq),
+			.claims = { claim_wrong_result(p, op, "value") });
 }
 
 static void check_record(struct play *p, const struct op *op, const struct expectation *e)
@@ -125,13 +143,18 @@ static void check_record(struct play *p, const struct op *op, const struct expec
 	struct slice want = as_json(p, &e->account);
 	const char *field = is(op, "get_email") ? differing_field(want, op->answer, EMAIL, EMAIL) :
 		differing_field(want, op->answer, ID, CHANGES);
+	int rule = rule_of_result(op);
+	if (rule == RULE_PROTO_DECODING && field && strcmp(field, "changes") == 0 && e->is_variant)
+		rule = RULE_REPEATED_FIELDS;
 	if (field)
 		FAIL_OPS(p, OPS(op), .rule = "decoding returns the record that was encoded",
 			.expected = play_text(p, "%s from %s", say_member(p, want, field), say_bytes(p, e->bytes)),
 			.seen = play_text(p, "%s returned %s at %s", play_node_name(p, op->node), say_member(p, op->answer, field),
 				say_time(p, op->return_ns)),
 			.hint = with_sizes(p, op, strcmp(field, "email") ? e->hint :
-				"does version 2 read field 16, with \"\" as the default? If it occurs twice, the last value wins"));
+				"does version 2 read field 16, with \"\" as the default? If it occurs twice, the last value wins"),
+			.lesson_rule = rule, .subject = SUBJECT("field", field, op->call_seq),
+			.claims = { claim_wrong_result(p, op, field) });
 }
 
 /* --- replies with bytes --- */
@@ -143,7 +166,9 @@ struct slice codec_reply_bytes(struct play *p, const struct op *op)
 	if (problem)
 		FAIL_OPS(p, OPS(op), .rule = "bytes are written in hex", .expected = "a string such as \"0a96\"",
 			.seen = play_text(p, "%s; %s", say_answer(p, op), problem),
-			.hint = "does a byte below 16 get its leading zero? Write no spaces and no 0x");
+			.hint = "does a byte below 16 get its leading zero? Write no spaces and no 0x",
+			.lesson_rule = rule_of_result(op), .subject = SUBJECT("request", op->f, op->call_seq),
+			.claims = { claim_wrong_result(p, op, "hex") });
 	return bytes;
 }
 
@@ -155,7 +180,9 @@ static void check_varint_bytes(struct play *p, const struct op *op, const struct
 				e->zigzag ? play_text(p, " (%llu after ZigZag)", (unsigned long long)zigzag_encode(e->number)) : ""),
 			.seen = say_answer(p, op),
 			.hint = e->zigzag ? "do you apply ZigZag, to positive numbers too, before you write the varint?" :
-				"do you write all 64 bits, the lowest 7 first, with the top bit set in every byte but the last?");
+				"do you write all 64 bits, the lowest 7 first, with the top bit set in every byte but the last?",
+			.lesson_rule = rule_of_result(op), .subject = SUBJECT("value", say_number(p, e->number), op->call_seq),
+			.claims = { claim_wrong_result(p, op, "hex") });
 }
 
 static const char *hint_for_field(struct play *p, const struct op *op, const char *field)
@@ -196,22 +223,31 @@ static void check_encoding(struct play *p, const struct op *op, const struct exp
 			.expected = play_text(p, "%s bytes; %s", is_avro ? "Avro" : "Protobuf", source),
 			.seen = play_text(p, "%s, but %s", reply, problem),
 			.hint = is_avro ? "are lengths and counts ZigZag longs, and does one count of 0 end the array?" :
-				"does each length count bytes, rather than characters or elements? Are tags and lengths varints?");
+				"does each length count bytes, rather than characters or elements? Are tags and lengths varints?",
+			.lesson_rule = rule_of_result(op), .subject = SUBJECT("request", op->f, op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "returned invalid bytes") });
 	struct slice want = as_json(p, &e->account), seen = as_json(p, &got);
 	const char *field = differing_field(want, seen, ID, EMAIL);
+	bool is_unknown = field && strcmp(field, "email") == 0 && is(op, "deposit") && version_during(p, op) == 1;
 	if (field)
 		FAIL_OPS(p, OPS(op),
 			.rule = is_update ? "an update changes only its own fields" : "the bytes encode the record",
 			.expected = play_text(p, "%s; %s", say_member(p, want, field), source),
 			.seen = play_text(p, "%s, which decodes to %s", reply, say_member(p, seen, field)),
-			.hint = with_sizes(p, op, hint_for_field(p, op, field)));
+			.hint = with_sizes(p, op, hint_for_field(p, op, field)),
+			.lesson_rule = is_unknown ? RULE_UNKNOWN_FIELDS : rule_of_result(op),
+			.subject = SUBJECT("field", field, op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "encoded another value") });
 	if (!same_unknown(&e->account, &got))
 		FAIL_OPS(p, OPS(op), .rule = is_update ? "unknown fields are preserved" : "the bytes encode the record",
 			.expected = play_text(p, "%s; %s", say_unknown(p, &e->account), source),
 			.seen = play_text(p, "%s, which has %s", reply, say_unknown(p, &got)),
 			.hint = with_sizes(p, op,
 				is_update ? "does your node write unknown fields back, with every occurrence and in their order?" :
-				"which tag has a field number or wire type that the schema lacks?"));
+				"which tag has a field number or wire type that the schema lacks?"),
+			.lesson_rule = is_update ? RULE_UNKNOWN_FIELDS : rule_of_result(op),
+			.subject = SUBJECT("request", op->f, op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, is_update ? "changed unknown fields" : "added unknown fields") });
 }
 
 /* --- refusals --- */
@@ -219,13 +255,20 @@ static void check_encoding(struct play *p, const struct op *op, const struct exp
 static void check_version(struct play *p, const struct op *op, bool refused)
 {
 	int version = version_during(p, op);
+	uint64_t upgraded = 0;
+	FOR_OPS(other, p, "upgrade")
+		if (other->node == op->node && other->status == OP_OK)
+			upgraded = other->return_seq;
 	if (version == (refused ? 2 : 1))
 		FAIL_OPS(p, OPS(op), .rule = "a node runs version 2 from its upgrade on",
 			.expected = refused ? "no error 22 from a node that has acknowledged an upgrade, or has served version 2" :
 				"error 22 from a node that was never upgraded",
 			.seen = say_answer(p, op),
 			.hint = refused ? "does the node save its version before it replies, and load it after a restart?" :
-				"does this handler check the node's version, and does a new node start with version 1?");
+				"does this handler check the node's version, and does a new node start with version 1?",
+			.lesson_rule = RULE_VERSIONS, .subject = SUBJECT("request", op->f, op->call_seq),
+			.claims = { CLAIM(upgraded, "acknowledged an upgrade"),
+				CLAIM_WRONG(op->return_seq, refused ? "ran version 1" : "ran version 2") });
 }
 
 void codec_check_reply(struct play *p, const struct op *op)
@@ -240,11 +283,15 @@ void codec_check_reply(struct play *p, const struct op *op)
 			.expected = play_text(p, "error 12 for %s, because %s", play_quote(p, op->request), e->malformed),
 			.seen = say_answer(p, op),
 			.hint = "which check is missing, and does it apply to this request and to fields that are skipped? Does "
-				"every read test that enough bytes are left?");
+				"every read test that enough bytes are left?",
+			.lesson_rule = RULE_MALFORMED_INPUT, .subject = SUBJECT("request", op->f, op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "accepted it") });
 	if (!e->malformed && rejected)
 		FAIL_OPS(p, OPS(op), .rule = "valid input is accepted",
 			.expected = play_text(p, "%s_ok for %s", op->f, play_quote(p, op->request)), .seen = say_answer(p, op),
-			.hint = with_sizes(p, op, e->hint ? e->hint : "which of your checks rejects this request?"));
+			.hint = with_sizes(p, op, e->hint ? e->hint : "which of your checks rejects this request?"),
+			.lesson_rule = rule_of_result(op), .subject = SUBJECT("request", op->f, op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "rejected it") });
 	if ((is(op, "set_email") || is(op, "get_email")) && (refused || op->status == OP_OK))
 		check_version(p, op, refused);
 	if (op->status != OP_OK)
@@ -277,7 +324,9 @@ void codec_need_compact(struct play *p)
 				.seen = play_text(p, "%s returned %zu bytes: %s", play_node_name(p, op->node), bytes.n,
 					say_bytes(p, bytes)),
 				.hint = is_avro ? "is the array one block with a positive count?" :
-					"do you leave out fields with default values, and pack the changes into one field?");
+					"do you leave out fields with default values, and pack the changes into one field?",
+				.lesson_rule = RULE_SIZE, .subject = SUBJECT("request", op->f, op->call_seq),
+				.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "returned %zu bytes", bytes.n)) });
 		account_print(&members, &e->account);
 		json += (double)(keep(p, &members).n + strlen("{}"));
 		sizes[is_avro] += (double)bytes.n;

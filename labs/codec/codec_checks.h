@@ -7,12 +7,22 @@
 #include "codec_wire.h"
 #include "lab.h"
 
+/* The lesson's rules. */
+enum {
+	RULE_VARINT = 1, RULE_ZIGZAG = 2, RULE_VALID_INPUT = 3, RULE_PROTO_ENCODING = 5, RULE_PROTO_DECODING = 6,
+	RULE_REPEATED_FIELDS = 9, RULE_FORWARD_COMPATIBILITY = 10, RULE_UPDATES = 11, RULE_UNKNOWN_FIELDS = 12,
+	RULE_VERSIONS = 13, RULE_BACKWARD_COMPATIBILITY = 14, RULE_AVRO_ENCODING = 16, RULE_AVRO_DECODING = 17,
+	RULE_SCHEMA_RESOLUTION = 18, RULE_SIZE = 19, RULE_MALFORMED_REQUESTS = 20, RULE_MALFORMED_INPUT = 21,
+	RULE_REPLIES = 22,
+};
+
 /* What a request must return. It is the operation's `data`. */
 struct expectation {
 	const char *malformed;  /* why the request must get error 12; or NULL */
 	struct account account; /* the record in the reply */
 	int64_t number;         /* of a varint request */
 	bool zigzag;            /* likewise */
+	bool is_variant;        /* its Protobuf may repeat and reorder fields */
 	struct slice bytes;     /* the request's bytes, or the shortest encoding of its value */
 	const char *hint;       /* for a wrong result of decoding */
 };

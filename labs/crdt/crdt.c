@@ -5,6 +5,7 @@
 #include "calls.h"
 #include "counter_workload.h"
 #include "crdt.h"
+#include "op_claims.h"
 #include "parts/edge_values.h"
 #include "parts/pictures.h"
 #include "phase.h"
@@ -73,7 +74,9 @@ static void need_own_add(struct play *p, struct crdt_history h, size_t index)
 					play_node_name(p, add->node), say_time(p, add->return_ns)),
 				.seen = crdt_say_value(p, read),
 				.hint = "does the node insert the element into its own set before it replies, "
-					"and does a merge keep it?");
+					"and does a merge keep it?",
+				.lesson_rule = RULE_READ_YOUR_WRITES, .subject = subject_in_request(p, add, "element"),
+				.claims = { CLAIM(add->return_seq, "acknowledged it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 		return;
 	}
 }
@@ -115,7 +118,9 @@ static void outlast_retries(struct play *p)
 					play_node_name(p, last)),
 				.seen = crdt_say_value(p, read),
 				.hint = crdt_why_missing(p, add, read, "is an update resent until every node has it, however long that "
-					"takes? Does the merge keep it?"));
+					"takes? Does the merge keep it?"),
+				.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, add, "element"),
+				.claims = { CLAIM(add->return_seq, "acknowledged it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 	}
 }
 
@@ -142,7 +147,10 @@ static void play_gset_backlog(struct play *p)
 					.seen = play_text(p, "a set of %zu elements without it: %s", json_array_size(set),
 						crdt_say_value(p, read)),
 					.hint = crdt_why_missing(p, adds[i], read,
-						"is there a limit on the elements in the set, or on the updates that a node keeps or sends?"));
+						"is there a limit on the elements in the set, or on the updates that a node keeps or sends?"),
+					.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, adds[i], "element"),
+					.claims = { CLAIM(adds[i]->return_seq, "acknowledged it"),
+						CLAIM_LACKS(read->return_seq, "lacks it") });
 	}
 }
 
@@ -179,7 +187,9 @@ static void need_sum(struct play *p, int64_t sum, const char *after, const char 
 		if (!json_whole(crdt_value(p, read), &value) || value != sum)
 			FAIL_OPS(p, OPS(read), .rule = "eventual consistency: every node converges to the sum of the adds",
 				.expected = play_text(p, "%lld, 3 s after %s", (long long)sum, after),
-				.seen = crdt_say_value(p, read), .kind = FINDING_LIVENESS, .hint = hint);
+				.seen = crdt_say_value(p, read), .kind = FINDING_LIVENESS, .hint = hint,
+				.lesson_rule = RULE_CONVERGENCE, .subject = SUBJECT("sum", say_number(p, sum), 0),
+				.claims = { claim_wrong_result(p, read, "value") });
 	}
 }
 
@@ -321,4 +331,22 @@ const struct lab lab_crdt = {
 	.id = "crdt", .title = "conflict-free replicated data types", .stage = 7, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
 	.picture = &crdt_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_AVAILABILITY, "availability"),
+		RULE(RULE_READ_YOUR_WRITES, "read-your-writes"),
+		RULE(RULE_CONVERGENCE, "eventual consistency"),
+		RULE(RULE_CONVERGENCE, "counter convergence"),
+		RULE(RULE_CONVERGENCE, "equal values"),
+		RULE_IN("register-ties", RULE_ONE_WINNER, "equal values"),
+		RULE(RULE_NO_SHARED_STATE, "no shared state"),
+		RULE(RULE_GROW_ONLY, "integrity"),
+		RULE(RULE_GROW_ONLY, "no duplication"),
+		RULE(RULE_GROW_ONLY, "monotonic reads"),
+		RULE(RULE_MALFORMED, "input validation"),
+		RULE(RULE_COUNTER, "counter semantics"),
+		RULE(RULE_MONOTONIC_READS, "monotonic counter"),
+		RULE(RULE_SET_CONTENTS, "value type"),
+		RULE_IN("gset", RULE_GROW_ONLY, "value type"),
+		RULE_IN("register", RULE_VALIDITY, "value type"),
+		RULE_IN("text", RULE_LIST_SEMANTICS, "value type")),
 };

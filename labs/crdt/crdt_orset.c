@@ -2,6 +2,7 @@
  * was not observed by any remove of it. An update has its element in op->key. */
 #include "crdt.h"
 
+#include "op_claims.h"
 #include "parts/edge_values.h"
 #include "phase.h"
 #include "swarm.h"
@@ -90,7 +91,10 @@ static _Noreturn void fail_undelivered(struct play *p, const struct op *add, con
 		.seen = play_text(p, "%s, but no message can have carried that add to %s. So it survived when %s, and %s",
 			say_update(p, add), play_node_name(p, remove->node), say_update(p, remove), crdt_say_value(p, read)),
 		.hint = "is every add sent to the other nodes, even if the element was already present? Its new tag changes "
-			"the state, although the value stays the same");
+			"the state, although the value stays the same",
+		.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, add, "element"),
+		.claims = { CLAIM(add->call_seq, "added it"), CLAIM(remove->call_seq, "removed it"),
+			CLAIM_WRONG(read->return_seq, "still has it") });
 }
 
 static void need_live_add(struct play *p, const struct updates *u, const struct op *read, int64_t element)
@@ -115,7 +119,9 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 			.expected = play_text(p, "no %lld, because no add of it can have reached this node", (long long)element),
 			.seen = crdt_say_value(p, read),
 			.hint = "where does this element come from? Can a remove insert it? "
-				"Do elements keep their sign and all 64 bits?");
+				"Do elements keep their sign and all 64 bits?",
+			.lesson_rule = RULE_SET_CONTENTS, .subject = SUBJECT("element", say_number(p, element), 0),
+			.claims = { CLAIM_WRONG(read->return_seq, "returned it") });
 	if (op_is(remove, "remove") && !crdt_possibly_saw(p, remove, add))
 		fail_undelivered(p, add, remove, read);
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "observed remove: a remove cancels the adds that its node has seen",
@@ -125,7 +131,11 @@ static void need_live_add(struct play *p, const struct updates *u, const struct 
 			op_is(remove, "read") ? crdt_say_value(p, remove) : say_update(p, remove), crdt_say_value(p, read)),
 		.kind = FINDING_SAFETY,
 		.hint = crdt_why_missing(p, remove, read, "does a remove cover all tags of the element, from every node, and "
-			"what stops a merge from bringing them back? Does a node merge every state that it receives?"));
+			"what stops a merge from bringing them back? Does a node merge every state that it receives?"),
+		.lesson_rule = RULE_OBSERVED_REMOVE, .subject = subject_in_request(p, add, "element"),
+		.claims = { CLAIM(add->call_seq, "added it"),
+			CLAIM(remove->return_seq, op_is(remove, "read") ? "no longer had it" : "removed it"),
+			CLAIM_WRONG(read->return_seq, "has it") });
 }
 
 /* The read lacks the added element. It may list another one in its place. */
@@ -142,7 +152,9 @@ static void need_no_32_bit_twin(struct play *p, const struct op *add, const stru
 					crdt_say_value(p, read)),
 				.hint = play_text(p, "%lld and %lld are equal in their low 32 bits. Do comparisons and hashes of "
 					"elements use all 64? If so, does every add get a new tag and reach every node?",
-					(long long)add->key, (long long)twin));
+					(long long)add->key, (long long)twin),
+				.lesson_rule = RULE_ADD_WINS, .subject = subject_in_request(p, add, "element"),
+				.claims = { CLAIM(add->call_seq, "added it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
 static _Noreturn void fail_missing(struct play *p, const struct op *add, const struct op *remove, const struct op *read)
@@ -153,13 +165,19 @@ static _Noreturn void fail_missing(struct play *p, const struct op *add, const s
 			.expected = play_text(p, "%lld is present", (long long)add->key),
 			.seen = play_text(p, "%s, but %s", say_update(p, add), crdt_say_value(p, read)),
 			.hint = crdt_why_missing(p, add, read, "does every add reach every node? Is its tag unique across elements "
-				"and nodes? Can a merge with an older state drop it?"));
+				"and nodes? Can a merge with an older state drop it?"),
+			.lesson_rule = add->node == read->node ? RULE_READ_YOUR_WRITES : RULE_CONVERGENCE,
+			.subject = subject_in_request(p, add, "element"),
+			.claims = { CLAIM(add->call_seq, "added it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 	FAIL_OPS(p, OPS(add, remove, read), .rule = "add wins: a remove cancels only the adds that its node has seen",
 		.expected = play_text(p, "%lld is present", (long long)add->key), .kind = FINDING_SAFETY,
 		.seen = play_text(p, "%s. Without knowing of that add, %s. Then %s", say_update(p, add), say_update(p, remove),
 			crdt_say_value(p, read)),
 		.hint = crdt_why_missing(p, add, read,
-			"does every add get a new tag, even if the element is present? Does a remove affect only known tags?"));
+			"does every add get a new tag, even if the element is present? Does a remove affect only known tags?"),
+		.lesson_rule = RULE_ADD_WINS, .subject = subject_in_request(p, add, "element"),
+		.claims = { CLAIM(add->call_seq, "added it"), CLAIM(remove->call_seq, "removed it, unaware"),
+			CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
 static void need_removed(struct play *p, const struct updates *u, const struct op *add, const struct op *read)
@@ -236,7 +254,10 @@ static _Noreturn void fail_diverged(struct play *p, const struct updates *u, con
 			crdt_say_value(p, without), say_update(p, add), say_update(p, remove)),
 		.hint = play_text(p, "either %s lacks an add, or %s lacks a tombstone. Do both reach every node? Is a "
 			"tombstone kept forever? A delayed message can still carry the add that it cancels",
-			play_node_name(p, without->node), play_node_name(p, with->node)));
+			play_node_name(p, without->node), play_node_name(p, with->node)),
+		.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, add, "element"),
+		.claims = { CLAIM(add->call_seq, "added it"), CLAIM(remove->call_seq, "removed it"),
+			CLAIM_WRONG(with->return_seq, "has it"), CLAIM_LACKS(without->return_seq, "lacks it") });
 }
 
 static void need_same_membership(struct play *p, const struct crdt_history *h, const struct updates *u)

@@ -2,6 +2,7 @@
  * replica has seen, and a replica never returns to a replaced value. */
 #include "crdt.h"
 
+#include "op_claims.h"
 #include "parts/edge_values.h"
 #include "swarm.h"
 
@@ -49,7 +50,9 @@ static int64_t value_of(struct play *p, const struct crdt_history *h, const stru
 	FAIL_OPS(p, OPS(op), .rule = "integrity: a read returns only values that clients wrote",
 		.expected = "a written value, or null before the first write", .seen = crdt_say_value(p, op),
 		.hint = "does a new register read as null? Does the reply contain the value rather than its timestamp, "
-			"with its sign and all 64 bits?");
+			"with its sign and all 64 bits?",
+		.lesson_rule = RULE_VALIDITY, .subject = SUBJECT("value", say_number(p, value), 0),
+		.claims = { CLAIM_WRONG(op->return_seq, "returned it") });
 }
 
 static const char *say_step(struct play *p, const struct op *op)
@@ -60,6 +63,11 @@ static const char *say_step(struct play *p, const struct op *op)
 		say_time(p, op->return_ns));
 }
 
+static struct finding_claim claim_step(struct play *p, const struct op *op)
+{
+	return op && is_write(op) ? claim_write(p, op, "value") : claim_result(p, op, "value");
+}
+
 /* `old` NULL: the read returned null. */
 static _Noreturn void fail_replaced(struct play *p, const struct op *old, const struct op *newer, const struct op *read)
 {
@@ -68,12 +76,16 @@ static _Noreturn void fail_replaced(struct play *p, const struct op *old, const 
 	if (is_write(newer))
 		hint = old ? "is a new write's timestamp higher than every timestamp that its node has seen?" :
 			"is the write stored, even if its value is 0, and does it reach every node?";
+	int rule = old ? RULE_CAUSALITY : RULE_VALIDITY;
 	FAIL_OPS(p, OPS(old ? old : newer, newer, read), .kind = FINDING_SAFETY,
 		.rule = "last writer wins: a replaced value never returns",
 		.expected = "the newer value, or one that is concurrent with it or later",
 		.hint = is_write(newer) ? crdt_why_missing(p, newer, read, hint) : hint,
 		.seen = play_text(p, "%s%s%s, but then %s", old ? say_step(p, old) : "", old ? ". After that, " : "",
-			say_step(p, newer), say_step(p, read)));
+			say_step(p, newer), say_step(p, read)),
+		.lesson_rule = !crdt_possibly_saw(p, read, newer) ? RULE_CONVERGENCE : rule,
+		.subject = SUBJECT("request", "read", read->call_seq),
+		.claims = { claim_step(p, old), claim_step(p, newer), claim_wrong_result(p, read, "value") });
 }
 
 static void need_latest(struct play *p, const struct crdt_history *h, const int64_t *values, size_t read)

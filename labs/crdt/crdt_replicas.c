@@ -3,6 +3,7 @@
  * In a play, op->extra is the place in the trace of the last final read before the operation. Otherwise it is 0. */
 #include "crdt.h"
 
+#include "op_claims.h"
 #include "phase.h"
 #include "scene.h"
 
@@ -77,7 +78,8 @@ const struct op *crdt_wait(struct play *p, const struct op *op)
 	if (op->status != OP_OK)
 		FAIL_OPS(p, OPS(op), .rule = "availability: every replica answers, even when it is isolated",
 			.expected = play_text(p, "%s_ok", op->f), .seen = say_answer(p, op), .kind = FINDING_LIVENESS,
-			.hint = play_text(p, "does the node handle %s for this data type, and reply from its own state?", op->f));
+			.hint = play_text(p, "does the node handle %s for this data type, and reply from its own state?", op->f),
+			.lesson_rule = RULE_AVAILABILITY);
 	need_keys(p, op);
 	return op;
 }
@@ -146,7 +148,9 @@ _Noreturn void crdt_fail_format(struct play *p, const struct op *op, const char 
 {
 	FAIL_OPS(p, OPS(op), .rule = "reply format: the value fits the data type",
 		.expected = play_text(p, "\"value\" is %s", expected_value), .seen = say_answer(p, op),
-		.hint = play_text(p, "this test's configuration is %s. Does the node use that type?", play_test(p)->config));
+		.hint = play_text(p, "this test's configuration is %s. Does the node use that type?", play_test(p)->config),
+		.property = "value type", .subject = SUBJECT("request", op->f, op->call_seq),
+		.claims = { claim_wrong_result(p, op, "value") });
 }
 
 const char *crdt_say_value(struct play *p, const struct op *op)
@@ -194,6 +198,8 @@ void need_same_values(struct play *p, bool as_sets, const char *hint)
 					"the same value on every node, %.3g s after the last update and the last fault",
 					(double)day_settle_ms(p) / 1000),
 				.seen = play_text(p, "%s, but %s", crdt_say_value(p, a), crdt_say_value(p, b)), .hint = hint,
-				.kind = FINDING_LIVENESS);
+				.kind = FINDING_LIVENESS,
+				.property = "equal values", .subject = SUBJECT("request", "read", b->call_seq),
+				.claims = { claim_result(p, a, "value"), claim_wrong_result(p, b, "value") });
 	}
 }

@@ -6,6 +6,7 @@
 #include "crdt.h"
 
 #include "calls.h"
+#include "op_claims.h"
 #include "scene.h"
 #include "swarm.h"
 
@@ -68,19 +69,26 @@ static size_t word_number(const struct text *t, const struct op *op, const json_
 		!t->insert[number] || t->insert[number]->call_seq > op->return_seq)
 		FAIL_OPS(t->play, OPS(op), .rule = "integrity: the text has only words that clients inserted",
 			.expected = "only inserted words", .seen = say_answer(t->play, op),
-			.hint = "does the reply contain the words themselves, without IDs or tombstones?");
+			.hint = "does the reply contain the words themselves, without IDs or tombstones?",
+			.lesson_rule = RULE_TEXT_CONTENTS,
+			.subject = SUBJECT("word", s && *s ? play_quote(t->play, slice_of(s)) : "?", 0),
+			.claims = { CLAIM_WRONG(op->return_seq, "returned it") });
 	return (size_t)number;
 }
 
 static _Noreturn void fail_position(struct play *p, const struct op *op, const char *expected)
 {
+	bool is_beyond = (size_t)op->key > json_array_size(crdt_value(p, op));
 	FAIL_OPS(p, OPS(op), .rule = "list semantics: an edit happens at its index", .expected = expected,
 		.seen = play_text(p, "the request was %s, and %s", play_quote(p, op->request), say_answer(p, op)),
 		.kind = FINDING_SAFETY,
 		.hint = PLAY_STATE(p, struct crdt_run)->has_skew ?
 			"the wall clocks differ. Is a new word's ID higher than every ID that its node has received, even from a "
 			"node whose clock is ahead?" :
-			"does the index skip tombstones? Is a new word's ID higher than those of its siblings from all nodes?");
+			"does the index skip tombstones? Is a new word's ID higher than those of its siblings from all nodes?",
+		.lesson_rule = is_beyond ? RULE_BEYOND_THE_END : RULE_LIST_SEMANTICS,
+		.subject = subject_in_request(p, op, "index"),
+		.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "misplaced the %s", op->f)) });
 }
 
 static void restore_deleted(struct text *t, struct view *v)
@@ -137,7 +145,9 @@ static _Noreturn void fail_unapplied_delete(struct play *p, const struct op *gon
 	FAIL_OPS(p, OPS(gone, read), .rule = "convergence: every node applies every delete", .kind = FINDING_LIVENESS,
 		.expected = play_text(p, "no w%zu, once the replicas have had time to synchronize", word), .hint = hint,
 		.seen = play_text(p, "w%zu was gone from %s at %s, but %s still had it at %s", word, from,
-			say_time(p, gone->return_ns), to, say_time(p, read->return_ns)));
+			say_time(p, gone->return_ns), to, say_time(p, read->return_ns)),
+		.lesson_rule = RULE_CONVERGENCE, .subject = SUBJECT("word", play_text(p, "w%zu", word), 0),
+		.claims = { CLAIM(gone->return_seq, "had deleted it"), CLAIM_WRONG(read->return_seq, "still has it") });
 }
 
 static void need_not_deleted(struct text *t, const struct view *v, size_t word)
@@ -155,7 +165,11 @@ static void need_not_deleted(struct text *t, const struct view *v, size_t word)
 		.seen = play_text(p, "w%zu was gone from %s at %s, but %s had it at %s", word,
 			play_node_name(p, earlier->op->node),
 			say_time(p, earlier->op->return_ns), play_node_name(p, v->op->node), say_time(p, v->op->return_ns)),
-		.hint = "does a delete leave a tombstone that reaches every node and survives every merge?");
+		.hint = "does a delete leave a tombstone that reaches every node and survives every merge?",
+		.lesson_rule = RULE_TEXT_CONTENTS,
+		.subject = SUBJECT("word", play_text(p, "w%zu", word), t->insert[word]->call_seq),
+		.claims = { CLAIM(earlier->op->return_seq, "had deleted it"),
+			CLAIM_WRONG(v->op->return_seq, "has it again") });
 }
 
 static bool may_be_deleted(struct text *t, const struct view *v, size_t word)
@@ -175,7 +189,10 @@ static _Noreturn void fail_lost(struct text *t, const struct view *v, size_t wor
 		.seen = play_text(p, "%s inserted w%zu at %s, and no delete explains its absence: %s",
 			play_node_name(p, insert->node), word, say_time(p, insert->call_ns), crdt_say_value(p, v->op)),
 		.hint = crdt_why_missing(p, insert, v->op,
-			"does it reach every node, with a unique ID? What becomes of it when the word before it is deleted?"));
+			"does it reach every node, with a unique ID? What becomes of it when the word before it is deleted?"),
+		.lesson_rule = crdt_possibly_saw(p, v->op, insert) ? RULE_TEXT_CONTENTS : RULE_CONVERGENCE,
+		.subject = SUBJECT("word", play_text(p, "w%zu", word), insert->call_seq),
+		.claims = { CLAIM(insert->call_seq, "inserted it"), CLAIM_LACKS(v->op->return_seq, "lacks it") });
 }
 
 /* Also completes the view's `fate`. `present` is scratch space. */
@@ -192,7 +209,10 @@ static void check_content(struct text *t, struct view *v, bool *present)
 		if (present[word])
 			FAIL_OPS(t->play, OPS(v->op), .rule = "no duplication: each insert takes effect once",
 				.expected = play_text(t->play, "w%zu appears once, or not at all if this reply deleted it", word),
-				.seen = say_answer(t->play, v->op), .hint = "is the merge idempotent? Does it recognize a known ID?");
+				.seen = say_answer(t->play, v->op), .hint = "is the merge idempotent? Does it recognize a known ID?",
+				.lesson_rule = RULE_TEXT_CONTENTS,
+				.subject = SUBJECT("word", play_text(t->play, "w%zu", word), t->insert[word]->call_seq),
+				.claims = { CLAIM_WRONG(v->op->return_seq, "has it twice") });
 		need_not_deleted(t, v, word);
 		if (!v->fate[word])
 			need_way(t->play, t->insert[word]->call_seq, v->op->return_seq, "an inserted word");
@@ -270,7 +290,11 @@ static void check_order(struct text *t, const struct view *v)
 					.seen = play_text(p, "w%zu was before w%zu on %s at %s, but after it on %s at %s", b, a,
 						play_node_name(p, other->node), say_time(p, other->return_ns), play_node_name(p, v->op->node),
 						say_time(p, v->op->return_ns)),
-					.hint = why_reordered(t, other, v->op, a, b));
+					.hint = why_reordered(t, other, v->op, a, b),
+					.lesson_rule = RULE_TOTAL_ORDER,
+					.subject = SUBJECT("word", play_text(p, "w%zu", b), t->insert[b]->call_seq),
+					.claims = { CLAIM(other->return_seq, play_text(p, "put it before w%zu", a)),
+						CLAIM_WRONG(v->op->return_seq, play_text(p, "put it after w%zu", a)) });
 			t->before[a * t->words + b] = v->op;
 		}
 }

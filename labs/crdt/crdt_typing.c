@@ -4,6 +4,7 @@
 #include "crdt.h"
 
 #include "calls.h"
+#include "op_claims.h"
 
 enum { WORDS_MAX = 12, AT_THE_END = -1 };
 
@@ -91,7 +92,10 @@ static void play_round(struct play *p, const struct round *round)
 			.expected = play_text(p, "the phrases %s and %s from index %zu on, in either order, and no other change",
 				play_quote(p, slice_of(as_list(p, first))), play_quote(p, slice_of(as_list(p, second))), kept),
 			.seen = crdt_say_value(p, read), .hint = round->hint ? round->hint :
-			"is each word attached to the ID of the word before it, rather than to a position or to its spelling?");
+			"is each word attached to the ID of the word before it, rather than to a position or to its spelling?",
+			.lesson_rule = strlen(text) != strlen(one) ? RULE_TEXT_CONTENTS : RULE_NO_INTERLEAVING,
+			.subject = SUBJECT("index", play_text(p, "%zu", kept), 0), .claims = { CLAIM_WRONG(read->return_seq,
+				strlen(text) != strlen(one) ? "has other words there" : "mixed the two phrases") });
 }
 
 /* More words than a small table or batch holds. Only the last ones are typed from left to right, because a design may
@@ -114,7 +118,9 @@ void text_play_long(struct play *p)
 			FAIL_OPS(p, OPS(read), .rule = "no lost updates: a word stays until it is deleted",
 				.expected = "the 140 words \"0\" to \"139\" that n2 inserted at the start, and then the earlier text",
 				.seen = play_text(p, "%zu words: %s", json_array_size(crdt_value(p, read)), crdt_say_value(p, read)),
-				.hint = "is there a limit on the words in the text or in a message, or on the depth of the tree?");
+				.hint = "is there a limit on the words in the text or in a message, or on the depth of the tree?",
+				.lesson_rule = RULE_TEXT_CONTENTS, .subject = SUBJECT("request", "read", read->call_seq),
+				.claims = { claim_wrong_result(p, read, "value") });
 	}
 }
 

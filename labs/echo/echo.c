@@ -2,7 +2,8 @@
  *
  * What comes back is compared as a JSON value (canon.h): escapes, blanks, the order of keys, 1.0 for 1 and the
  * spelling of a double do not matter. */
-#include "canon.h"
+#include "claims.h"
+#include "field.h"
 #include "kit.h"
 #include "parts/liveness.h"
 #include "parts/pictures.h"
@@ -10,7 +11,13 @@
 #include "query.h"
 #include "swarm.h"
 
-enum { REPLY_MS = 5000 };
+/* The lesson's rules. */
+enum {
+	RULE_INTEGRITY = 1, RULE_CORRELATION = 2, RULE_FRAMING = 4, RULE_ENCODING = 5, RULE_UNKNOWN_TYPES = 7,
+	RULE_NO_REPLY_TO_REPLY = 8, RULE_MALFORMED = 9,
+};
+
+enum { REPLY_MS = 5000, ASCII_MAX = 127 };
 
 /* A reply may write each wide character as a six-byte escape, and must still fit into a line. */
 enum { LONG_LINE = 50000, LONGEST_LINE = 59500, ESCAPE_BYTES = 6, LONG_PREFIX = 30000 };
@@ -62,13 +69,28 @@ static const char *same_hint(struct play *p, const struct op *op, struct slice g
 	return want && have ? where_differs(p, want, have) : "return the value unchanged, whatever its JSON type";
 }
 
+static int rule_of_difference(struct play *p, const struct op *op, struct slice got)
+{
+	const char *want = json_get_string(play_json(p, op->request), "echo", "");
+	const char *have = json_get_string(play_answer(p, op), "echo", NULL);
+	if (whose(p, op, got))
+		return RULE_CORRELATION;
+	if (!have)
+		return RULE_INTEGRITY;
+	while (*want && *want == *have)
+		want++, have++;
+	return (unsigned char)*want > ASCII_MAX ? RULE_ENCODING : RULE_INTEGRITY;
+}
+
 static void need_same(struct play *p, const struct op *op)
 {
 	struct slice sent = json_member(op->request, "echo"), got = json_member(op->answer, "echo");
 	if (!json_same(sent, got))
 		FAIL_OPS(p, OPS(op), .rule = "integrity: echo_ok returns the value that was sent",
 			.expected = play_text(p, "\"echo\":%s", play_quote(p, sent)),
-			.seen = play_text(p, "\"echo\":%s", play_quote(p, got)), .hint = same_hint(p, op, got));
+			.seen = play_text(p, "\"echo\":%s", play_quote(p, got)), .hint = same_hint(p, op, got),
+			.lesson_rule = rule_of_difference(p, op, got), .subject = SUBJECT("request", "echo", op->call_seq),
+			.claims = { CLAIM_WRONG(op->return_seq, "returned another value") });
 }
 
 static void need_refusal(struct play *p, const struct op *op)
@@ -78,10 +100,11 @@ static void need_refusal(struct play *p, const struct op *op)
 	FAIL_OPS(p, OPS(op), .rule = "error handling: an unknown request type gets error 10",
 		.expected = play_text(p, "{\"type\":\"error\",\"code\":10,...} in reply to a request of type \"%s\"", op->f),
 		.seen = say_answer(p, op),
-		.hint = json_member(op->answer, "echo").s ? "this type is unknown. Does your node compare the whole type, exactly?" :
+		.hint = op->status == OP_OK ? "this type is unknown. Does your node compare the whole type, exactly?" :
 			op->answer.n ? "use code 10 (not-supported), which tells the client that the request had no effect" :
 			play_text(p, "the reply to this request needs \"in_reply_to\":%lld. Check that your node sends one",
-				(long long)json_get_int(play_json(p, op->request), "msg_id", 0)));
+				(long long)trace_request_id(play_trace(p), trace_at(play_trace(p), op->call_seq))),
+		.lesson_rule = RULE_UNKNOWN_TYPES);
 }
 
 static void look(struct play *p, const struct op *op)
@@ -93,34 +116,26 @@ static void look(struct play *p, const struct op *op)
 		need_same(p, op);
 }
 
-/* The reply that names this message, or NULL. */
-static const struct event *find_reply(const struct trace *t, const struct event *call)
-{
-	int64_t id;
-	for (uint64_t seq = call->seq + 1; slice_int(json_member(call->text, "msg_id"), &id) && seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
-		if (e->kind == EVENT_REPLY && e->src == call->dst && e->arg == id)
-			return e;
-	}
-	return NULL;
-}
-
+/* These stray replies are the grader's own, and answer no request, so the trace takes them for requests. */
 static void need_silence(struct play *p)
 {
 	const struct trace *t = play_trace(p);
 	for (uint64_t seq = 1; seq <= trace_count(t); seq++) {
 		const struct event *call = trace_at(t, seq);
 		int64_t id;
-		if (call->kind != EVENT_CALL || !slice_int(json_member(call->text, "in_reply_to"), &id))
+		if (call->kind != EVENT_CALL || field_int(call->text, "in_reply_to", &id) != FIELD_READ)
 			continue;
-		const struct event *reply = find_reply(t, call);
+		const struct event *reply = trace_reply(t, call);
 		if (!reply)
 			continue;
 		FAIL(p, .rule = "request-response protocol: a node never replies to a reply",
 			.expected = play_text(p, "no response to %s, which is itself a reply", play_quote(p, call->text)),
 			.seen = say_event(p, reply->seq), .nodes = lane_bit(reply->src), .t_ns = reply->t_ns,
 			.evidence = { seq, reply->seq },
-			.hint = "two nodes that reply to replies would loop forever. Which field distinguishes a reply from a request?");
+			.hint = "two nodes that reply to replies would loop forever. Which field distinguishes a reply from a request?",
+			.lesson_rule = RULE_NO_REPLY_TO_REPLY,
+			.subject = SUBJECT("reply", play_quote(p, trace_type_name(t, call->type)), seq),
+			.claims = { CLAIM(seq, "received it"), CLAIM_WRONG(reply->seq, "replied to it") });
 	}
 }
 
@@ -239,7 +254,7 @@ static bool has_called(struct play *p, void *since)
 
 static bool has_reply(struct play *p, void *call)
 {
-	return find_reply(play_trace(p), trace_at(play_trace(p), *(uint64_t *)call)) != NULL;
+	return trace_reply(play_trace(p), trace_at(play_trace(p), *(uint64_t *)call)) != NULL;
 }
 
 static void need_reply_to(struct play *p, long long id, const char *type, const char *reply_type)
@@ -251,7 +266,7 @@ static void need_reply_to(struct play *p, long long id, const char *type, const 
 	play_until(p, has_called, &call, REPLY_MS);
 	call = last_event(p, EVENT_CALL, LANE_NONE, 0, trace_count(t) + 1);
 	play_until(p, has_reply, &call, REPLY_MS);
-	const struct event *reply = find_reply(t, trace_at(t, call));
+	const struct event *reply = trace_reply(t, trace_at(t, call));
 	if (reply && event_is(p, reply, reply_type))
 		return;
 	uint64_t last = last_event(p, EVENT_REPLY, 0, LANE_NONE, trace_count(t) + 1);
@@ -261,7 +276,10 @@ static void need_reply_to(struct play *p, long long id, const char *type, const 
 			"n1 did not reply within 5 s",
 		.hint = "earlier requests got their replies. A msg_id can be 0, need more than 32 bits, or be smaller than the "
 			"previous one, and fields come in any order",
-		.nodes = lane_bit(0), .evidence = { call, last > call ? last : 0 });
+		.nodes = lane_bit(0), .evidence = { call, last > call ? last : 0 },
+		.lesson_rule = reply && strcmp(type, "echo") != 0 ? RULE_UNKNOWN_TYPES : RULE_CORRELATION,
+		.subject = SUBJECT("request", play_text(p, "%lld", id), call),
+		.claims = { CLAIM_WRONG(last > call ? last : call, last > call ? "sent another reply" : "did not reply") });
 }
 
 /* The IDs are distinct, as the lesson promises, and have at most 14 digits, like the numbers in `values`. */
@@ -347,4 +365,10 @@ static const struct test tests[] = {
 const struct lab lab_echo = {
 	.id = "echo", .title = "the request-response protocol", .stage = 1, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.picture = &echo_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_CORRELATION, "availability"),
+		RULE_IN("long-line", RULE_FRAMING, "availability"),
+		RULE_IN("garbage", RULE_MALFORMED, "availability"),
+		RULE(RULE_MALFORMED, "input validation"),
+		RULE(RULE_INTEGRITY, "reply format")),
 };

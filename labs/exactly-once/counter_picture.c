@@ -60,7 +60,7 @@ static struct chart_text attempt_id(struct slice body)
 {
 	struct slice key, value;
 	for (size_t pos = 0; json_member_next(body, &pos, &key, &value);)
-		if (value.s[0] == '"' && !slice_is(key, "type"))
+		if (value.s[0] == '"' && value.n > strlen("\"\"") && value.s != json_member(body, "type").s)
 			return chart_printf("%.*s %s", SLICE_ARG(key), chart_value(value).s);
 	return picture_call(body);
 }

@@ -4,8 +4,10 @@
  * message between nodes. The trace is searched for messages that hold an add's delta, but only to say more about a test
  * that has failed already. */
 #include "carried.h"
+#include "claims.h"
 #include "counter.h"
 #include "exactly_once_phases.h"
+#include "field.h"
 #include "kit.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
@@ -26,6 +28,13 @@ enum {
 	WAVE_FROM_MS = 2000, WAVE_MS = 50, WAVES = (OUTAGE_MS - WAVE_FROM_MS) / WAVE_MS, WAVES_BUSY = 8,
 	KEYS_LEFT = 60,
 	SERVER = 0              /* n1 */
+};
+
+/* The lesson's rules. */
+enum {
+	RULE_EXACTLY_ONCE = 1, RULE_MONOTONIC_READS = 2, RULE_DEFINITE_ERRORS = 3, RULE_PROGRESS = 4, RULE_MALFORMED = 5,
+	RULE_NO_SHARED_STATE = 6, RULE_DURABILITY = 8, RULE_FRONT_END_RECOVERY = 9, RULE_BACKOFF = 11, RULE_JITTER = 12,
+	RULE_COST = 13, RULE_BOUNDED_TABLE = 14, RULE_SAFE_EXPIRY = 15, RULE_NO_SILENT_FAILURE = 16,
 };
 
 /* --- what the trace tells about one add --- */
@@ -126,7 +135,9 @@ static bool predates(struct play *p, const struct op *read, const struct op *add
 static struct counter_story story(struct play *p, enum counter_wrong wrong, const struct op *read, const struct op *add)
 {
 	struct way w = way_of(p, add, read->return_seq);
-	struct counter_story s = { .score = 2 };
+	uint64_t crash = last_event(p, EVENT_KILL, SERVER, LANE_NONE, read->return_seq);
+	struct counter_story s = { .score = 2, .claims = { CLAIM(w.evidence[0], "received it"),
+		CLAIM(crash > add->call_seq ? crash : 0, "crashed"), CLAIM(w.arrived > 1 ? w.last : 0, "received it again") } };
 	memcpy(s.evidence, w.evidence, sizeof s.evidence);
 	if (w.arrived > 1)
 		s.more = play_text(p, "n1 received %d messages from %s containing %lld, between %s and %s", w.arrived,
@@ -285,8 +296,47 @@ static const char *hint(struct play *p, enum counter_wrong wrong, const struct o
 	return wrong == COUNTER_TWICE ? hint_twice(p, read, other) : hint_lost(p, read, other);
 }
 
+/* The first and the last copy of an add that reached n1 came over a second apart, with the same strings, such
+ * as its key. */
+static bool was_retried_late(struct play *p, const struct op *add, uint64_t until)
+{
+	const struct trace *t = play_trace(p);
+	struct way w = way_of(p, add, until);
+	struct slice key, value;
+	if (w.last_ns - w.first_ns <= NS_PER_S)
+		return false;
+	struct slice first = trace_body(t, trace_at(t, w.evidence[0])), last = trace_body(t, trace_at(t, w.last));
+	for (size_t pos = 0; json_member_next(first, &pos, &key, &value);)
+		if (!field_is_message_id(key) && value.s[0] == '"' && !text_holds_value(last, value))
+			return false;
+	return true;
+}
+
+static bool may_have_expired(struct play *p, const struct op *read, const struct op *twice)
+{
+	FOR_OPS(add, p, "add")
+		if ((!twice || add == twice) && add->value && was_retried_late(p, add, read->return_seq))
+			return true;
+	return false;
+}
+
+/* Rules 8, 9 and 15 extend the first three to crashes and to expiry. */
+static int broken_rule(struct play *p, enum counter_wrong wrong, const struct op *read, const struct op *other)
+{
+	if (wrong == COUNTER_REFUSED || !may_have_consulted(p, read, SERVER))
+		return 0;
+	if (wrong == COUNTER_TWICE && may_be_age(p, read))
+		return RULE_SAFE_EXPIRY;
+	if (server_crash_may_explain(p, read))
+		return RULE_DURABILITY;
+	for (int node = SERVER + 1; node < play_nodes(p); node++)
+		if ((!other || other->node == node) && had_a_life(p, node, read->call_seq))
+			return RULE_FRONT_END_RECOVERY;
+	return wrong == COUNTER_TWICE && may_have_expired(p, read, other) ? RULE_SAFE_EXPIRY : 0;
+}
+
 static const struct counter counter = { .add = "add", .read = "read", .key = "value", .story = story, .hint = hint,
-	.predates = predates };
+	.predates = predates, .lesson_rule = broken_rule };
 
 /* An add without a whole number is refused. */
 static void need_refusals(struct play *p)
@@ -299,7 +349,8 @@ static void need_refusals(struct play *p)
 			FAIL_OPS(p, OPS(op), .rule = "input validation: an add without an integer delta is rejected",
 				.expected = play_text(p, "error 12 (malformed-request) in reply to %s", play_quote(p, op->request)),
 				.seen = say_answer(p, op),
-				.hint = "validate delta first. Error 12 tells the client that the request had no effect");
+				.hint = "validate delta first. Error 12 tells the client that the request had no effect",
+				.lesson_rule = RULE_MALFORMED);
 	}
 }
 
@@ -523,7 +574,9 @@ static void judge_table(struct play *p)
 			.expected = "after each change, n1 sends {\"type\":\"state\",\"table\":N} to \"dlab\", where N is the number of "
 				"stored keys",
 			.seen = "n1 did not report its table size", .hint = "send the report with the SDK's state function",
-			.nodes = lane_bit(SERVER));
+			.nodes = lane_bit(SERVER),
+			.lesson_rule = RULE_BOUNDED_TABLE, .subject = SUBJECT("field", "table", 0),
+			.claims = { CLAIM_NEVER(SERVER, "did not report it") });
 	need_at_most(p, "idempotency keys stored at the end", (double)keys, KEYS_LEFT, "keys",
 		"n1 can delete a key once no duplicate can arrive. A front end retries for 18 s, and a message is in flight for at "
 		"most 3 s");
@@ -543,7 +596,8 @@ static void need_giving_up(struct play *p)
 	if (!add->answer.n)
 		FAIL_OPS(p, OPS(add), .rule = "progress: a front end that gives up tells its client", .kind = FINDING_LIVENESS,
 			.expected = "error 0 (timeout) once the deadline of 18 s has passed", .seen = say_answer(p, add),
-			.hint = "what does the front end send to its client when it stops retrying?");
+			.hint = "what does the front end send to its client when it stops retrying?",
+			.lesson_rule = RULE_NO_SILENT_FAILURE);
 	play_for(p, RECOVERY_MS); /* a front end may refuse requests until it notices that n1 is back */
 	add_everywhere(p);
 	need_counter(p, &counter);
@@ -666,4 +720,16 @@ const struct lab lab_exactly_once = {
 	.id = "exactly-once", .title = "retries and idempotency", .stage = 1, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
 	.picture = &counter_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_EXACTLY_ONCE, "exactly-once semantics"),
+		RULE(RULE_EXACTLY_ONCE, "no lost adds"),
+		RULE(RULE_MONOTONIC_READS, "monotonic reads"),
+		RULE(RULE_DEFINITE_ERRORS, "definite failure"),
+		RULE(RULE_PROGRESS, "availability"),
+		RULE(RULE_MALFORMED, "input validation"),
+		RULE(RULE_NO_SHARED_STATE, "no shared state"),
+		RULE(RULE_BACKOFF, "messages per add during the outage"),
+		RULE(RULE_JITTER, "retries in the 8 busiest 50 ms intervals"),
+		RULE(RULE_COST, "message budget"),
+		RULE(RULE_BOUNDED_TABLE, "idempotency keys stored at the end")),
 };

@@ -1,7 +1,8 @@
 /* lamport.c - every event has a number, and what happened before has the smaller one. Then anybody can put all events
  * into one order, and with that order five nodes share one resource without a lock server (Lamport 1978). */
-#include "canon.h"
 #include "carried.h"
+#include "claims.h"
+#include "field.h"
 #include "kit.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
@@ -10,6 +11,13 @@
 #include "query.h"
 #include "swarm.h"
 
+/* The lesson's rules. */
+enum {
+	RULE_CLOCK_CONDITION = 1, RULE_TIMESTAMPED_MESSAGES = 2, RULE_EVERY_EVENT_COUNTS = 3, RULE_RECOVERY = 4,
+	RULE_REPLIES = 5, RULE_MALFORMED = 6, RULE_REJECTED_REQUESTS = 7, RULE_TOTAL_ORDER = 9, RULE_MUTUAL_EXCLUSION = 10,
+	RULE_ANNOUNCED_REQUESTS = 11, RULE_FAIRNESS = 12, RULE_LIVENESS = 13, RULE_COST = 14,
+};
+
 /* --- count: the stamps agree with what happened before --- */
 
 /* The last timestamp that the node has returned. */
@@ -17,10 +25,12 @@ static int64_t last_time(struct play *p, int node)
 {
 	const struct history *h = play_history(p);
 	int64_t time = 0;
-	for (size_t i = history_count(h); i-- > 0;)
-		if (history_at(h, i)->node == node && history_at(h, i)->status == OP_OK &&
-			slice_int(json_member(history_at(h, i)->answer, "time"), &time))
+	for (size_t i = history_count(h); i-- > 0;) {
+		const struct op *op = history_at(h, i);
+		if (op->node == node && op->status == OP_OK && (op_is(op, "event") || op_is(op, "receive")) &&
+			field_int(op->answer, "time", &time) == FIELD_READ)
 			break;
+	}
 	return time < 0 || time > INT64_MAX / 2 ? 0 : time;
 }
 
@@ -130,27 +140,36 @@ static const char *say_entry(struct play *p, const json_t *event)
 		play_quote(p, slice_of(json_get_string(event, "node", "?"))));
 }
 
-/* A long list is quoted only in part, so this names the first difference. */
-static const char *say_misplaced(struct play *p, struct slice list, struct slice sorted)
+static bool same_event(const json_t *a, const json_t *b)
 {
-	const json_t *got = play_json(p, list), *want = play_json(p, sorted);
+	return json_equal(json_get(a, "time"), json_get(b, "time")) && json_equal(json_get(a, "node"), json_get(b, "node"));
+}
+
+/* A long list is quoted only in part, so the verdict names the first difference. */
+static void need_sorted(struct play *p, const struct op *op)
+{
+	const json_t *got = json_get(play_answer(p, op), "events"), *want = play_json(p, slice_of(op->data));
 	size_t i = 0;
-	while (i < json_array_size(want) && json_equal(json_array_get(got, i), json_array_get(want, i)))
+	while (i < json_array_size(want) && same_event(json_array_get(got, i), json_array_get(want, i)))
 		i++;
-	return play_text(p, "%s, which has %s in position %zu instead of %s", play_quote(p, list),
-		say_entry(p, json_array_get(got, i)), i + 1, say_entry(p, json_array_get(want, i)));
+	if (i == json_array_size(want) && i == json_array_size(got))
+		return;
+	const char *found = say_entry(p, json_array_get(got, i));
+	FAIL_OPS(p, OPS(op), .rule = "total order: events are sorted by timestamp, then by node name",
+		.expected = play_quote(p, slice_of(op->data)),
+		.seen = play_text(p, "%s, which has %s in position %zu instead of %s",
+			play_quote(p, json_member(op->answer, "events")), found, i + 1, say_entry(p, json_array_get(want, i))),
+		.hint = "find the first position where the lists differ. Do you compare timestamps as numbers, and break "
+			"ties by node name? Timestamps can exceed 32 bits",
+		.lesson_rule = RULE_TOTAL_ORDER, .subject = SUBJECT("position", play_text(p, "%zu", i + 1), op->call_seq),
+		.claims = { CLAIM_WRONG(op->return_seq, play_text(p, "put %s there", found)) });
 }
 
 static void judge_order(struct play *p)
 {
-	FOR_OPS(op, p, NULL) {
-		struct slice list = json_member(op->answer, "events");
-		if (op->status == OP_OK && !json_same(slice_is(list, "null") ? SLICE("[]") : list, slice_of(op->data)))
-			FAIL_OPS(p, OPS(op), .rule = "total order: events are sorted by timestamp, then by node name",
-				.expected = play_quote(p, slice_of(op->data)), .seen = say_misplaced(p, list, slice_of(op->data)),
-				.hint = "find the first position where the lists differ. Do you compare timestamps as numbers, and break ties by "
-					"node name? Timestamps can exceed 32 bits");
-	}
+	FOR_OPS(op, p, NULL)
+		if (op->status == OP_OK)
+			need_sorted(p, op);
 	for (int i = 0; play_test(p)->storms && i < play_nodes(p); i++)
 		need_served(p, i, "{\"type\":\"order\",\"events\":[{\"time\":1,\"node\":\"n1\"}]}", REPLY_MS);
 }
@@ -187,8 +206,13 @@ static void need_request(struct play *p, const struct op *op)
 		.expected = play_text(p, "a message from %s with timestamp %lld", play_node_name(p, op->node),
 			(long long)asked(p, op)),
 		.seen = play_text(p, "no such message followed the lock request, yet %s", say_answer(p, op)),
-		.hint = "\"asked\" must be the timestamp that your node sent in its request messages. Which value does it return?");
+		.hint = "\"asked\" must be the timestamp that your node sent in its request messages. Which value does it return?",
+		.lesson_rule = RULE_ANNOUNCED_REQUESTS,
+		.subject = SUBJECT("timestamp", play_text(p, "%lld", (long long)asked(p, op)), op->call_seq),
+		.claims = { CLAIM_WRONG(op->return_seq, "returned it, unannounced") });
 }
+
+#define HINT_TIE "both requests have the same timestamp. Does every node break the tie by node name, in the same way?"
 
 /* `b` got it after `a`; its request was there before, and is the earlier one. */
 static void need_queue(struct play *p, const struct op *a, const struct op *b)
@@ -201,7 +225,10 @@ static void need_queue(struct play *p, const struct op *a, const struct op *b)
 		.expected = play_text(p, "%s (request timestamp %lld) acquires the lock before %s (request timestamp %lld)",
 			play_node_name(p, b->node), (long long)y, play_node_name(p, a->node), (long long)x),
 		.seen = play_text(p, "%s; then %s", say_event(p, a->return_seq), say_event(p, b->return_seq)),
-		.hint = "check how a node orders two requests, especially when their timestamps are equal");
+		.hint = x == y ? HINT_TIE : "does a node order requests by timestamp, and wait for every earlier one?",
+		.lesson_rule = RULE_FAIRNESS, .subject = SUBJECT("request", "lock", 0),
+		.claims = { CLAIM_WRONG(a->return_seq, play_text(p, "entered, asked at %lld", (long long)x)),
+			CLAIM(b->return_seq, play_text(p, "entered, asked at %lld", (long long)y)) });
 }
 
 /* The next message by which a node tells another one that it wants the resource; NULL: none. */
@@ -266,14 +293,23 @@ static const char *why_silent(struct play *p, const struct op *op)
 	if (too_wide)
 		return too_wide;
 	const struct event *a = next_telling(p, op, op->call_seq), *b = a ? next_telling(p, op, a->seq + 1) : NULL;
-	struct slice x = a ? json_member(a->text, "time") : SLICE_NONE, y = b ? json_member(b->text, "time") : SLICE_NONE;
-	if (b && a->dst != b->dst && !slice_eq(x, y))
+	int64_t x = a ? field_int_or(a->text, "time", 0) : 0, y = b ? field_int_or(b->text, "time", 0) : 0;
+	if (b && a->dst != b->dst && x != y)
 		return hint_diagnosis(p, a->seq, b->seq,
-			play_text(p, "%s sent %s a request with timestamp %.*s, but sent %s timestamp %.*s. The queues agree "
+			play_text(p, "%s sent %s a request with timestamp %lld, but sent %s timestamp %lld. The queues agree "
 			"only if all copies of a request have the same timestamp", play_node_name(p, op->node),
-			play_node_name(p, a->dst), SLICE_ARG(x), play_node_name(p, b->dst), SLICE_ARG(y)));
+			play_node_name(p, a->dst), (long long)x, play_node_name(p, b->dst), (long long)y));
 	return "check both entry conditions. Is an old request still in the queue, or is a later message from some node "
 		"missing? Does the node recheck after every message, and avoid waiting for itself?";
+}
+
+/* The first two nodes that held the lock together had asked with the same timestamp. */
+static bool first_overlap_is_tie(struct play *p, const struct hold *hold, size_t n)
+{
+	for (size_t i = 1; i < n; i++)
+		if (!hold[i - 1].to || hold[i - 1].to > hold[i].from)
+			return asked(p, hold[i - 1].op) == asked(p, hold[i].op);
+	return false;
 }
 
 static void judge_use(struct play *p)
@@ -282,7 +318,7 @@ static void judge_use(struct play *p)
 	size_t n = clients_holds(p, &hold);
 	for (size_t i = 0; i < n; i++)
 		need_request(p, hold[i].op);
-	need_one_holder(p, hold, n, "the lock",
+	need_one_holder(p, hold, n, "the lock", first_overlap_is_tie(p, hold, n) ? HINT_TIE :
 		"the node with the larger \"asked\" timestamp should have waited. Which requests were in its queue, and had it "
 		"received a later timestamp from every other node? Only a release may remove a request");
 	for (size_t i = 1; i < n; i++)
@@ -357,4 +393,18 @@ static const struct test tests[] = {
 const struct lab lab_lamport = {
 	.id = "lamport", .title = "Lamport clocks", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.picture = &lamport_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_CLOCK_CONDITION, "every event advances the clock"),
+		RULE(RULE_CLOCK_CONDITION, "receive rule"),
+		RULE(RULE_TIMESTAMPED_MESSAGES, "timestamped messages"),
+		RULE(RULE_TIMESTAMPED_MESSAGES, "a send request sends"),
+		RULE(RULE_EVERY_EVENT_COUNTS, "a receipt is an event"),
+		RULE(RULE_RECOVERY, "clock survives a restart"),
+		RULE(RULE_REPLIES, "availability"),
+		RULE_FOR("lock", RULE_LIVENESS, "availability"),
+		RULE_FOR("unlock", RULE_LIVENESS, "availability"),
+		RULE(RULE_MALFORMED, "input validation"),
+		RULE(RULE_REJECTED_REQUESTS, "rejected requests"),
+		RULE(RULE_MUTUAL_EXCLUSION, "mutual exclusion"),
+		RULE(RULE_COST, "message budget")),
 };

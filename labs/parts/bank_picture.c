@@ -1,4 +1,5 @@
 /* bank_picture.c - atomic commit: each transfer's outcome, the balances, and the messages that decide. */
+#include "field.h"
 #include "parts/pictures.h"
 
 enum { TRANSFERS, BALANCES, ACCOUNTS = 6, PARTICIPANTS = 3 };
@@ -24,12 +25,12 @@ static void request(const struct observation *o)
 
 static void put_decision(const struct observation *o, struct chart_column *c)
 {
-	struct slice code = json_member(o->body, "code");
+	int64_t code = field_int_or(o->body, "code", 0);
 	int row = picture_row(o, TRANSFERS, "decision");
 	if (observed(o, "transfer_ok"))
 		picture_put(o, c, row, CHART_GREEN | CHART_FILLED, "committed");
-	else if (slice_is(code, "22") || slice_is(code, "11"))
-		picture_put(o, c, row, CHART_ORANGE | CHART_FILLED, slice_is(code, "22") ? "aborted: no funds" : "aborted");
+	else if (code == 22 || code == 11)
+		picture_put(o, c, row, CHART_ORANGE | CHART_FILLED, code == 22 ? "aborted: no funds" : "aborted");
 	else
 		picture_put(o, c, row, CHART_DIM, picture_result(o->body).s);
 }

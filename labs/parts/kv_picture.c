@@ -1,4 +1,5 @@
 /* kv_picture.c - a replicated key-value store: what each node has returned, and the clients' history. */
+#include "field.h"
 #include "parts/pictures.h"
 
 static void put_value(const struct observation *o, const char *verb, struct slice value)
@@ -12,7 +13,7 @@ static void put_value(const struct observation *o, const char *verb, struct slic
 
 void kv_picture_reply(const struct observation *o)
 {
-	struct slice siblings = json_member(o->body, "values");
+	struct slice siblings = field_value(o->body, "values");
 	if (observed(o, "write_ok") || observed(o, "put_ok") || observed(o, "cas_ok"))
 		put_value(o, "wrote", json_member(o->request, observed(o, "cas_ok") ? "to" : "value"));
 	else if (observed(o, "delete_ok"))
@@ -21,7 +22,7 @@ void kv_picture_reply(const struct observation *o)
 		put_value(o, "stores", siblings);
 	else if (observed(o, "read_ok") || observed(o, "get_ok") || observed(o, "local_read_ok"))
 		put_value(o, "read", siblings.n ? siblings : json_member(o->body, "value"));
-	else if (observed(o, "error") && slice_is(json_member(o->body, "code"), "20"))
+	else if (observed(o, "error") && field_int_or(o->body, "code", 0) == ERROR_NO_KEY)
 		put_value(o, "found", SLICE_NONE);
 }
 

@@ -1,4 +1,5 @@
 /* raft_picture.c - logs and votes, from the reports and from append_entries. */
+#include "field.h"
 #include "parts/pictures.h"
 
 enum { LOGS, VOTES };
@@ -34,7 +35,7 @@ static void put_entry(const struct observation *o, int64_t index, struct slice e
 	struct chart_text term = picture_field(entry, "term"), command = command_of(entry);
 	if (!*term.s || (!applied && is_applied(c, o->node)))
 		return;
-	if (slice_is(json_member(entry, "snapshot"), "true"))
+	if (field_is_true(entry, "snapshot"))
 		command = (struct chart_text){ "snapshot" };
 	struct chart_text text = chart_printf("t%s%s%s", term.s, *command.s ? " " : "", command.s);
 	struct chart_text pending = chart_printf("(%s)", text.s);
@@ -47,7 +48,7 @@ static void put_entry(const struct observation *o, int64_t index, struct slice e
 /* A leader has the entries that it sends, and a follower those that it acknowledges. */
 static void sent(const struct observation *o)
 {
-	bool accepts = observed(o, "append_entries_ok") && slice_is(json_member(o->body, "success"), "true");
+	bool accepts = observed(o, "append_entries_ok") && field_is_true(o->body, "success");
 	struct slice append = accepts ? o->request : o->body, entry;
 	int64_t index;
 	if (!(accepts || observed(o, "append_entries")) || !picture_int(append, "prev_log_index", &index))
@@ -83,7 +84,7 @@ static void report(const struct observation *o)
 		return;
 	struct chart_column *c = picture_numbered(o, VOTES, term);
 	int vote = picture_node(o, json_member(o->body, "vote")), colour = chart_colour(c->name.s);
-	if (slice_is(json_member(o->body, "role"), "\"leader\""))
+	if (field_is(o->body, "role", "leader"))
 		picture_put(o, c, o->node, colour | CHART_FILLED, "leader");
 	else if (vote >= 0 && !(vote == o->node && chart_cell(c, o->node)->look & CHART_FILLED))
 		put_vote(o, c, lane_name(o->lanes, vote));
@@ -117,7 +118,7 @@ static void store_sent(const struct observation *o)
 	sent(o);
 	if (observed(o, "append_entries") && picture_int(o->body, "leader_commit", &commit))
 		commit_through(o, commit);
-	if (!slice_is(json_member(o->body, "success"), "true") || !picture_int(o->request, "leader_commit", &commit) ||
+	if (!field_is_true(o->body, "success") || !picture_int(o->request, "leader_commit", &commit) ||
 		!picture_int(o->request, "prev_log_index", &matched))
 		return;
 	struct slice entries = picture_array(json_member(o->request, "entries")), entry;
@@ -131,7 +132,7 @@ static void store_report(const struct observation *o)
 	int64_t commit;
 	report_log(o);
 	/* A follower may report before the acknowledgement that shows which entries it has replaced. */
-	if (slice_is(json_member(o->body, "role"), "\"leader\"") && picture_int(o->body, "commit", &commit))
+	if (field_is(o->body, "role", "leader") && picture_int(o->body, "commit", &commit))
 		commit_through(o, commit);
 }
 

@@ -4,6 +4,7 @@
  * itself has written; or all in the end. */
 #include "copies.h"
 #include "costs.h"
+#include "op_claims.h"
 #include "parts/edge_values.h"
 #include "parts/pictures.h"
 #include "parts/torn_save.h"
@@ -199,7 +200,8 @@ static void need_foreign_context_rejected(struct play *p)
 	if (!rejected)
 		FAIL_OPS(p, OPS(op), .rule = "input validation: a put with an invalid context is rejected",
 			.expected = play_text(p, "error 12 in reply to %s", play_quote(p, op->request)), .seen = say_answer(p, op),
-			.hint = "does your put handler check that the context has the format that your get returns?");
+			.hint = "does your put handler check that the context has the format that your get returns?",
+			.lesson_rule = RULE_MALFORMED);
 }
 
 static void need_validation(struct play *p)
@@ -231,7 +233,10 @@ static void need_quorums(struct play *p)
 				.hint = is_put && play_nodes(p) > config_of(p, "n") ?
 					"does the coordinator wait for w acknowledgements? If so, " HINT_FALLBACK_TWICE :
 					"which responses does the coordinator count? Each node counts once, and neither a timeout nor a reply to "
-					"another request counts");
+					"another request counts",
+				.lesson_rule = is_put ? RULE_DISTINCT_NODES : RULE_QUORUM_INTERSECTION,
+				.subject = subject_in_request(p, op, "key"), .claims = { CLAIM_WRONG(op->return_seq, play_text(p,
+					"replied with %d of %lld nodes", lane_set_count(quorum), (long long)(is_put ? w : r))) });
 	}
 }
 
@@ -479,7 +484,10 @@ static void need_w_nodes(struct play *p, struct op *put, void *arg)
 			.expected = play_text(p, "%lld nodes store the value before put_ok", (long long)config_of(p, "w")),
 			.seen = play_text(p, "%s, but only %s had received any message since the put began", say_answer(p, put),
 				say_nodes(p, reached)),
-			.hint = HINT_FALLBACK_TWICE);
+			.hint = HINT_FALLBACK_TWICE,
+			.lesson_rule = RULE_DISTINCT_NODES, .subject = subject_in_request(p, put, "value"),
+				.claims = { CLAIM_WRONG(put->return_seq,
+				play_text(p, "acknowledged with %d nodes", lane_set_count(reached))) });
 }
 
 /* One put at a time, so that the messages of one cannot be mistaken for those of another. They must succeed only if
@@ -556,7 +564,10 @@ static void need_both(struct play *p, int node, const struct op *first, const st
 			play_node_name(p, node)),
 		.seen = say_answer(p, own), .nodes = fallbacks_of(p, first) | fallbacks_of(p, second),
 		.hint = "the second put was timed to arrive during the first one's handoff. When the replica acknowledges, "
-			"does the fallback node delete more than it sent?");
+			"does the fallback node delete more than it sent?",
+		.lesson_rule = RULE_HANDOFF, .subject = subject_in_request(p, first, "key"),
+		.claims = { claim_write(p, first, "value"), claim_write(p, second, "value"),
+			claim_wrong_result(p, own, "values") });
 }
 
 /* The first put shows how long a hint takes, and how often it is offered. So the second one reaches the stand-in 20 ms
@@ -769,4 +780,25 @@ const struct lab lab_quorum = {
 	.id = "quorum", .title = "leaderless replication", .stage = 3, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
 	.picture = &quorum_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_QUORUM_INTERSECTION, "quorum intersection"),
+		RULE_IN("handoff", RULE_DISTINCT_NODES, "quorum intersection"),
+		RULE(RULE_READ_YOUR_WRITES, "read-your-writes"),
+		RULE(RULE_OVERWRITING, "overwriting"),
+		RULE(RULE_INTEGRITY, "integrity"),
+		RULE(RULE_INTEGRITY, "no shared state"),
+		RULE(RULE_REPLIES, "availability"),
+		RULE_IN("siblings-crash", RULE_PROGRESS, "availability"),
+		RULE_IN("handoff", RULE_SLOPPY_QUORUM, "availability"),
+		RULE_IN("cut", RULE_AVAILABILITY, "availability"),
+		RULE(RULE_MALFORMED, "input validation"),
+		RULE(RULE_NO_LOST_UPDATES, "no lost updates"),
+		RULE(RULE_DURABILITY, "durability"),
+		RULE(RULE_CONVERGENCE, PROPERTY_REPLICAS_CONVERGE),
+		RULE_IN("handoff", RULE_HANDOFF, PROPERTY_REPLICAS_CONVERGE),
+		RULE_IN("handoff-alone/restart", RULE_DURABLE_HINTS, PROPERTY_REPLICAS_CONVERGE),
+		RULE_IN("repair", RULE_READ_REPAIR, PROPERTY_REPLICAS_CONVERGE),
+		RULE(RULE_NO_RESURRECTION, "no resurrection"),
+		RULE(RULE_REPAIR_COST, "bytes sent to repair five differences"),
+		RULE(RULE_HONEST_ERRORS, "definite failure")),
 };

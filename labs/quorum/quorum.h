@@ -4,6 +4,15 @@
 
 #include "lab.h"
 
+/* The lesson's rules. */
+enum {
+	RULE_QUORUM_INTERSECTION = 1, RULE_READ_YOUR_WRITES = 2, RULE_OVERWRITING = 3, RULE_INTEGRITY = 4,
+	RULE_REPLIES = 5, RULE_MALFORMED = 6, RULE_NO_LOST_UPDATES = 7, RULE_DURABILITY = 8, RULE_PROGRESS = 9,
+	RULE_SLOPPY_QUORUM = 11, RULE_DISTINCT_NODES = 12, RULE_HANDOFF = 13, RULE_DURABLE_HINTS = 14,
+	RULE_READ_REPAIR = 15, RULE_NO_RESURRECTION = 16, RULE_CONVERGENCE = 17, RULE_REPAIR_COST = 18,
+	RULE_AVAILABILITY = 19, RULE_HONEST_ERRORS = 20,
+};
+
 /* --- quorum.c: each sends one request, and waits for it to end --- */
 struct op *quorum_get(struct play *, int node, int64_t key);
 /* Writes a new value, without a context. */

@@ -1,5 +1,6 @@
 /* quorum_delivery.c - writes that handoff or anti-entropy can overlook: those that wait behind a stream of new hints,
  * deletes, and equal values under different keys. The scripts of quorum.c do not use these keys. */
+#include "op_claims.h"
 #include "quorum.h"
 
 #include "canon.h"
@@ -49,7 +50,9 @@ void quorum_handoff_under_load(struct play *p)
 				"messages from a fallback node reached this replica. "
 				"Do newer hints keep an older one from being sent?" :
 				"no message from a fallback node reached this replica, while new hints kept arriving there. Does each "
-				"new hint restart the handoff timer?");
+				"new hint restart the handoff timer?",
+			.lesson_rule = RULE_HANDOFF, .subject = subject_in_request(p, missed, "value"),
+			.claims = { CLAIM(missed->return_seq, "acknowledged it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 	for (int i = 0; i < PUTS; i++) {
 		play_wait(p, stream[i]);
 		need_answer(p, stream[i]);
@@ -90,7 +93,10 @@ void quorum_handoff_delete(struct play *p)
 				play_node_name(p, N3)),
 			.seen = say_answer(p, read),
 			.hint = "puts were handed off, but this delete was not. Does a fallback node keep and send a hint that has "
-				"no values?");
+				"no values?",
+			.lesson_rule = RULE_HANDOFF, .subject = subject_in_request(p, delete, "key"),
+			.claims = { CLAIM(delete->return_seq, "acknowledged its delete"),
+				claim_wrong_result(p, read, "values") });
 }
 
 void quorum_repair_equal_values(struct play *p)
@@ -113,6 +119,8 @@ void quorum_repair_equal_values(struct play *p)
 				.expected = play_text(p, "%d for k%d, 10 s after the partition healed", VALUE, FIRST_EQUAL_KEY + i),
 				.seen = say_answer(p, read),
 				.hint = "this replica missed puts of one value to many keys. Does a hash cover each key as well as its "
-					"state? Equal hashes cancel under XOR");
+					"state? Equal hashes cancel under XOR",
+				.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, read, "key"),
+				.claims = { claim_write(p, puts[i], "value"), claim_wrong_result(p, read, "values") });
 	}
 }

@@ -6,7 +6,7 @@ enum { QUORUMS, CALLS = 128 };
 
 struct quorums {
 	int64_t r, w; /* 0: unknown */
-	struct replica_call { uint64_t operation; int64_t msg_id; int from, to; } call[CALLS];
+	struct replica_call { uint64_t operation, sent; } call[CALLS];
 	unsigned calls;
 };
 
@@ -20,9 +20,6 @@ static void started(const struct observation *o)
 	struct slice config = { brace, text.n - (size_t)(brace - text.s) };
 	if (!json_valid(config, NULL) || !picture_int(config, "r", &q->r) || !picture_int(config, "w", &q->w))
 		q->r = q->w = 0;
-	for (int i = 0; i < CALLS; i++) /* a restarted node may reuse its message IDs */
-		if (q->call[i].from == o->node)
-			q->call[i].operation = 0;
 }
 
 static struct chart_column *operation(const struct observation *o, uint64_t seq)
@@ -47,22 +44,19 @@ static void sent(const struct observation *o)
 {
 	struct quorums *q = o->memory;
 	struct chart_column *c = operation(o, o->event->cause);
-	int64_t id;
-	if (!c || o->peer == o->node || !lane_is_node(o->lanes, o->peer) || !picture_int(o->body, "msg_id", &id))
+	if (!c || o->peer == o->node || !lane_is_node(o->lanes, o->peer))
 		return;
-	q->call[q->calls++ % CALLS] = (struct replica_call){ c->key, id, o->node, o->peer };
+	q->call[q->calls++ % CALLS] = (struct replica_call){ c->key, o->event->seq };
 	picture_put(o, c, o->peer, CHART_ORANGE, "asked");
 }
 
 static void received(const struct observation *o)
 {
 	struct quorums *q = o->memory;
-	int64_t id;
-	if (!picture_int(o->body, "in_reply_to", &id) || observed(o, "error"))
+	if (!o->event->request || observed(o, "error"))
 		return;
 	for (struct replica_call *call = q->call; call < q->call + CALLS; call++) {
-		bool matches = call->msg_id == id && call->from == o->node && call->to == o->peer;
-		struct chart_column *c = matches ? operation(o, call->operation) : NULL;
+		struct chart_column *c = call->sent == o->event->request ? operation(o, call->operation) : NULL;
 		if (!c)
 			continue;
 		bool late = *chart_cell(c, picture_row(o, QUORUMS, "result"))->text.s;

@@ -1,4 +1,5 @@
 /* quorum_siblings.c - two puts of one value are two writes, and a context covers only the one that was read. */
+#include "op_claims.h"
 #include "quorum.h"
 
 #include "canon.h"
@@ -48,6 +49,9 @@ void quorum_need_repeated_value_kept(struct play *p)
 					REPEATED, REPLACEMENT, REPEATED, REPLACEMENT),
 				.seen = say_answer(p, read),
 				.hint = "does a put get its own dot even if the key already has that value? Does a context cover dots, "
-					"not values?");
+					"not values?",
+				.lesson_rule = RULE_NO_LOST_UPDATES, .subject = subject_in_request(p, again, "value"),
+				.claims = { CLAIM(again->return_seq, "acknowledged it again"), claim_write(p, replace, "value"),
+					CLAIM_LACKS(read->return_seq, "lacks it") });
 	}
 }

@@ -2,6 +2,7 @@
  *
  * The grader is the operator: it decides on each failover and assigns its epoch. The messages between nodes are the
  * learner's own, so the checks use only the replies and which nodes could have heard of a write (copies.h). */
+#include "claims.h"
 #include "parts/pictures.h"
 #include "replication.h"
 
@@ -170,4 +171,24 @@ const struct lab lab_replication = {
 	.id = "replication", .title = "leader-follower and chain replication", .stage = 3, .kind = LAB_LINES,
 	.tests = tests, .calls = calls,
 	.picture = &replication_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_VALIDITY, "validity"),
+		RULE(RULE_VALIDITY, "no shared state"),
+		RULE(RULE_HONEST_ERRORS, "definite failure"),
+		RULE_IN("async", RULE_VALIDITY, "definite failure"),
+		RULE_IN("session", RULE_VALIDITY, "definite failure"),
+		RULE_IN("sync", RULE_VALIDITY, "definite failure"),
+		RULE_IN("chain", RULE_VALIDITY, "definite failure"),
+		RULE(RULE_SYNC_LINEARIZABILITY, "linearizability"),
+		RULE_IN("async", RULE_CURRENT_LEADER, "linearizability"),
+		RULE_IN("session", RULE_CURRENT_LEADER, "linearizability"),
+		RULE_IN("chain", RULE_CHAIN_LINEARIZABILITY, "linearizability"),
+		RULE(RULE_READ_YOUR_WRITES, "read-your-writes"),
+		RULE(RULE_MONOTONIC_READS, "monotonic reads"),
+		RULE_IN("async", RULE_NO_GOING_BACK, "monotonic reads"),
+		RULE(RULE_SYNC_PROGRESS, "availability"),
+		RULE_IN("async", RULE_NO_WAITING, "availability"),
+		RULE_IN("session", RULE_BOUNDED_WAITING, "availability"),
+		RULE_IN("chain", RULE_CHAIN_PROGRESS, "availability"),
+		RULE(RULE_MALFORMED, "input validation")),
 };

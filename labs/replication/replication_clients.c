@@ -1,7 +1,7 @@
 /* replication_clients.c - the requests of the clients and of the operator. */
+#include "field.h"
 #include "replication.h"
 
-#include "canon.h"
 #include "parts/edge_values.h"
 #include "scene.h"
 #include "swarm.h"
@@ -18,7 +18,7 @@ struct store *repl_store(struct play *p)
 
 bool repl_has_mode(struct play *p, const char *mode)
 {
-	return strstr(play_test(p)->config, play_text(p, "\"%s\"", mode)) != NULL;
+	return field_is(slice_of(play_test(p)->config), "mode", mode);
 }
 
 int repl_tail_of(lane_set chain)

@@ -1,10 +1,25 @@
 /* replication_liveness.c - requests that must succeed, and the final checks of a workload. */
+#include "op_claims.h"
+#include "query.h"
 #include "replication.h"
 
 #include "canon.h"
 #include "day.h"
 #include "kit.h"
 #include "scene.h"
+
+/* The rule under which this request must succeed. */
+static int progress_rule(struct play *p, const struct op *op)
+{
+	if (repl_has_mode(p, "async"))
+		return op_is(op, "read") && json_member(op->request, "token").s ? RULE_BOUNDED_WAITING : RULE_NO_WAITING;
+	if (repl_has_mode(p, "sync"))
+		return op_is(op, "failover") ? RULE_PROMOTION : RULE_SYNC_PROGRESS;
+	if (op_is(op, "failover"))
+		return RULE_RECONFIGURATION;
+	bool is_at_tail = op_is(op, "read") && op->node == repl_tail_of(repl_store(p)->chain);
+	return is_at_tail ? RULE_LOCAL_READS : RULE_CHAIN_PROGRESS;
+}
 
 /* Waits for a request that must succeed. A safety violation is reported first, because it is often the cause. */
 const struct op *repl_demand(struct play *p, const struct op *op, const char *because, const char *hint)
@@ -16,7 +31,8 @@ const struct op *repl_demand(struct play *p, const struct op *op, const char *be
 	repl_check_safety(p);
 	FAIL_OPS(p, OPS(op), .kind = FINDING_LIVENESS, .rule = play_text(p, "a node answers %s", op->f),
 		.expected = play_text(p, "%s_ok within 5 s, because %s", op->f, because), .seen = say_answer(p, op),
-		.hint = hint);
+		.hint = hint,
+		.lesson_rule = progress_rule(p, op));
 }
 
 const struct op *repl_demand_access(struct play *p, int node, enum request type, int64_t key)
@@ -82,7 +98,9 @@ void repl_need_convergence(struct play *p, lane_set unused, int64_t none)
 			play_quote(p, json_member(read->request, "key"))),
 		.seen = play_text(p, "%s, but %s", say_answer(p, at_leader), say_answer(p, read)),
 		.hint = "does the leader resend each write until it is acknowledged" IF_CRASH(", even after a restart")
-			"? Does the follower apply writes in the leader's order?");
+			"? Does the follower apply writes in the leader's order?",
+		.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, read, "key"),
+		.claims = { claim_result(p, at_leader, "value"), claim_wrong_result(p, read, "value") });
 }
 
 /* The nodes have converged, so each must accept every token, however old it is. */
@@ -124,7 +142,8 @@ static void need_chain_validated(struct play *p)
 	if (op->status != OP_FAILED || op->code != ERROR_MALFORMED)
 		FAIL_OPS(p, OPS(op), .rule = "a malformed request is rejected", .seen = say_answer(p, op),
 			.expected = play_text(p, "error %d in answer to %s", ERROR_MALFORMED, body),
-			.hint = "does your failover handler check that `chain` is a list before it uses it?");
+			.hint = "does your failover handler check that `chain` is a list before it uses it?",
+			.lesson_rule = RULE_MALFORMED);
 }
 
 void repl_judge_chain(struct play *p)

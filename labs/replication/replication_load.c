@@ -1,6 +1,7 @@
 /* replication_load.c - long logs, many concurrent requests and repeated requests, as the last phases of scripts.
  *
  * A run stays below the lesson's 1,000 requests. The long phases run only in the simulator. */
+#include "op_claims.h"
 #include "replication.h"
 
 #include "kit.h"
@@ -35,6 +36,9 @@ static void need_backlog(struct play *p, int node, const struct op **writes, int
 		finding.expected = play_text(p, "%lld for key %d, from write %d of the %d that %s had missed", (long long)value,
 			KEYS + i, i + 1, BACKLOG, play_node_name(p, node));
 		finding.seen = say_answer(p, read);
+		finding.subject = subject_in_request(p, writes[i], "key");
+		finding_add_claim(&finding, claim_write(p, writes[i], "value"));
+		finding_add_claim(&finding, claim_wrong_result(p, read, "value"));
 		play_fail_ops(p, OPS(writes[i], read), finding);
 	}
 }
@@ -55,7 +59,9 @@ void repl_miss_one_write(struct play *p, lane_set at, int64_t unused)
 			.expected = play_text(p, "%lld, 3 s after the partition has healed",
 				(long long)repl_value_in(p, write->request)),
 			.hint = "this follower was isolated for over a minute, and no write has come since. Does the leader keep "
-				"resending?");
+				"resending?",
+			.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, write, "key"),
+			.claims = { claim_write(p, write, "value"), claim_wrong_result(p, read, "value") });
 }
 
 void repl_catch_up(struct play *p, lane_set at, int64_t unused)
@@ -69,12 +75,14 @@ void repl_catch_up(struct play *p, lane_set at, int64_t unused)
 	need_backlog(p, lane_first(at), writes, 1, (struct finding){ .kind = FINDING_LIVENESS,
 		.rule = "convergence: every follower catches up with the leader",
 		.hint = "this follower was isolated, and no write has come since. Is there a limit on the entries that the "
-			"leader keeps or sends?" });
+			"leader keeps or sends?",
+		.lesson_rule = RULE_CONVERGENCE });
 	scene_kill(p, scene_all(p));
 	scene_start(p, at);
 	need_backlog(p, lane_first(at), writes, SAMPLE, (struct finding){
 		.rule = "durability: a follower keeps its log across a restart",
-		.hint = "the follower had this entry before its restart. Does it save and load its whole log, however long?" });
+		.hint = "the follower had this entry before its restart. Does it save and load its whole log, however long?",
+		.lesson_rule = RULE_DURABILITY });
 }
 
 void repl_promote_far_behind(struct play *p, lane_set leader, int64_t unused)
@@ -89,7 +97,8 @@ void repl_promote_far_behind(struct play *p, lane_set leader, int64_t unused)
 	need_backlog(p, lane_first(next), writes, 3, (struct finding){
 		.rule = "durability: an acknowledged write survives a failover",
 		.hint = "compare the log that the new leader received with the one that it adopted. Is there a limit on the "
-			"entries in a message or a log?" });
+			"entries in a message or a log?",
+		.lesson_rule = RULE_NO_LOST_WRITES });
 }
 
 void repl_burst(struct play *p, lane_set at, int64_t unused)
@@ -120,7 +129,10 @@ void repl_repeat_write(struct play *p, lane_set at, int64_t unused)
 			.expected = "an error or no reply, because no other node can have stored this write",
 			.seen = say_answer(p, again),
 			.hint = "the client repeated a write that had timed out, and waited 5 s. Does the leader take an equal "
-				"entry in its log for a committed one? What does it reply when it stops waiting?");
+				"entry in its log for a committed one? What does it reply when it stops waiting?",
+			.lesson_rule = repl_has_mode(p, "sync") ? RULE_MAJORITY_COMMIT : RULE_COMMIT_AT_TAIL,
+			.subject = subject_in_request(p, again, "value"),
+			.claims = { CLAIM_WRONG(again->return_seq, "acknowledged it alone") });
 }
 
 void repl_restore_value(struct play *p)
@@ -140,7 +152,9 @@ void repl_restore_value(struct play *p)
 				.rule = "convergence: every node returns the last write",
 				.expected = play_text(p, "%lld, 3 s after that write", (long long)value),
 				.hint = "the log already had an entry with this key and value. Does a node recognize a duplicate by "
-					"its position, or by its content?");
+					"its position, or by its content?",
+				.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, again, "key"),
+				.claims = { claim_write(p, again, "value"), claim_wrong_result(p, read, "value") });
 	}
 }
 

@@ -1,9 +1,11 @@
 #include "replication_rules.h"
 
-#include "canon.h"
 #include "copies.h"
+#include "field.h"
 #include "kit.h"
+#include "op_claims.h"
 #include "query.h"
+#include "replication.h"
 #include "scene.h"
 
 enum { NOT_THE_LEADER = 11 };
@@ -22,7 +24,7 @@ static bool is_local_read(const struct op *op)
 
 static bool same_key(const struct op *a, const struct op *b)
 {
-	return slice_eq(json_member(a->request, "key"), json_member(b->request, "key"));
+	return fields_same(a->request, b->request, "key");
 }
 
 /* The write whose value a read returned; NULL if there is none. */
@@ -54,7 +56,11 @@ static _Noreturn void fail_going_back(struct play *p, const struct op *earlier, 
 		.hint = restarted ? "does this node save each entry before it serves it, and load its log in init? Can the "
 			"entries that the leader sends again shorten that log?" :
 			"does this node apply writes in the leader's order? Can an old or duplicated message shorten its log?",
-		.evidence = { restarted ? kill : 0 });
+		.evidence = { restarted ? kill : 0 },
+		.lesson_rule = restarted ? RULE_DURABILITY : RULE_NO_GOING_BACK,
+		.subject = subject_in_request(p, read, "key"),
+		.claims = { claim_result(p, earlier, "value"), CLAIM(restarted ? kill : 0, "crashed"),
+			claim_wrong_result(p, read, "value") });
 }
 
 void need_no_going_back(struct play *p)
@@ -85,7 +91,8 @@ void need_refused_by_follower(struct play *p, const struct op *op)
 				play_node_name(p, op->node)),
 			.seen = say_answer(p, op),
 			.hint = "does a node check that it is the leader before it handles a read or a write?"
-				IF_RESTART(" Which role does it take after a restart?"));
+				IF_RESTART(" Which role does it take after a restart?"),
+			.lesson_rule = RULE_FOLLOWERS_REFUSE);
 }
 
 static bool may_have_led(const struct history *h, const struct op *request)
@@ -122,7 +129,10 @@ static void need_newest_epoch(struct play *p, const struct op *failover)
 					(long long)epoch_of(p, failover), play_node_name(p, op->node), (long long)epoch_of(p, op)),
 				.seen = say_answer(p, failover),
 				.hint = "does every node compare a request's epoch with the highest that it has seen"
-					IF_CRASH(", and keep that on disk") "? Does this node count a rejection toward its majority?");
+					IF_CRASH(", and keep that on disk") "? Does this node count a rejection toward its majority?",
+				.lesson_rule = RULE_OLD_EPOCHS, .subject = subject_in_request(p, failover, "epoch"),
+				.claims = { CLAIM(op->return_seq, play_text(p, "began epoch %lld", (long long)epoch_of(p, op))),
+					CLAIM_WRONG(failover->return_seq, "began this older epoch") });
 	}
 }
 
@@ -140,6 +150,9 @@ void need_fenced_failovers(struct play *p)
 					play_nodes(p), (long long)epoch_of(p, op)),
 				.seen = play_text(p, "%s, when it could know that only of %s", say_answer(p, op), say_nodes(p, fenced)),
 				.hint = "which replies does the new leader count? Each node counts once, and only in this failover."
-					IF_DELAY(" Did it count a duplicate, or a delayed reply from an earlier epoch?"));
+					IF_DELAY(" Did it count a duplicate, or a delayed reply from an earlier epoch?"),
+				.lesson_rule = RULE_FENCING, .subject = subject_in_request(p, op, "epoch"),
+					.claims = { CLAIM_WRONG(op->return_seq,
+					play_text(p, "began it with %d of %d", lane_set_count(fenced), play_nodes(p))) });
 	}
 }

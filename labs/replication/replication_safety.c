@@ -1,7 +1,8 @@
 /* replication_safety.c - the safety properties of each mode. */
+#include "field.h"
+#include "op_claims.h"
 #include "replication.h"
 
-#include "canon.h"
 #include "copies.h"
 #include "kit.h"
 #include "query.h"
@@ -28,7 +29,7 @@ static bool is_linearized(struct play *p, const struct op *op)
 static bool was_read(struct play *p, const struct op *write)
 {
 	FOR_OPS(op, p, NULL) {
-		struct slice value = op->status == OP_OK && !repl_is_write(op) ? json_member(op->answer, "value") : SLICE_NONE;
+		struct slice value = op->status == OP_OK && op_is(op, "read") ? json_member(op->answer, "value") : SLICE_NONE;
 		if (value.s && is_linearized(p, op) && json_same(value, json_member(write->request, "value")))
 			return true;
 	}
@@ -63,6 +64,11 @@ static void need_copies(struct play *p, int least, lane_set required, struct fin
 			continue;
 		finding.seen = play_text(p, "%s, when it could know of a copy only on %s", say_answer(p, op),
 			say_nodes(p, copies));
+		finding.subject = subject_in_request(p, op, "value");
+		finding_add_claim(&finding, (struct finding_claim)CLAIM_WRONG(op->return_seq, "acknowledged it"));
+		for (lane_set rest = (required ? required : scene_all(p)) & ~copies; rest; rest &= rest - 1)
+			finding_add_claim(&finding, (struct finding_claim){ .node = lane_first(rest),
+				.says = "had not acknowledged it" });
 		play_fail_ops(p, OPS(op), finding);
 	}
 }
@@ -90,7 +96,8 @@ static void check_sync(struct play *p)
 		.rule = "synchronous replication: an acknowledged write is stored on a majority",
 		.expected = play_text(p, "%d of the %d nodes store the write before write_ok", majority, play_nodes(p)),
 		.hint = "which acknowledgements does the leader count? Each follower counts once, "
-			"for the current epoch only" });
+			"for the current epoch only",
+		.lesson_rule = RULE_MAJORITY_COMMIT });
 	need_sessions(p, &(struct sessions){ .write = "write", .read = "read" });
 	need_order(p, &(struct object){ .take = take, .model = &lin_map,
 		.hint = "did a leader answer a read from entries that were not committed, or after it had been replaced?" });
@@ -101,7 +108,8 @@ static void check_chain(struct play *p)
 	need_copies(p, 1, repl_store(p)->chain, (struct finding){ .kind = FINDING_SAFETY,
 		.rule = "chain replication: an acknowledged write has reached the tail",
 		.expected = play_text(p, "%s store the write before write_ok", say_nodes(p, repl_store(p)->chain)),
-		.hint = "where does an acknowledgement start? A node may pass one on only after its successor has sent it" });
+		.hint = "where does an acknowledgement start? A node may pass one on only after its successor has sent it",
+		.lesson_rule = RULE_COMMIT_AT_TAIL });
 	need_sessions(p, &(struct sessions){ .write = "write", .read = "read" });
 	need_order(p, &(struct object){ .take = take, .model = &lin_map,
 		.hint = "which node's log did the read use? Only the tail knows that an entry is committed."
@@ -138,6 +146,9 @@ static void blame_failover(struct play *p, const struct op *write, const struct 
 	const struct op *failover = failover_before(p, old_writer ? write : read);
 	if (!failover || (!old_writer && !old_reader && failover->return_seq < write->call_seq))
 		return;
+	struct finding_claim acknowledged = claim_write(p, write, "value"), result = claim_result(p, read, "value");
+	acknowledged.is_wrong = old_writer;
+	result.is_wrong = !old_writer;
 	FAIL_OPS(p, OPS(write, failover, read),
 		.rule = old_writer || old_reader ? "fencing: a replaced leader completes no requests" :
 			"linearizability: a read after a failover reflects every acknowledged write",
@@ -155,7 +166,10 @@ static void blame_failover(struct play *p, const struct op *write, const struct 
 			"which logs did the new leader compare, and which one did it adopt? Compare their epochs first, "
 			"then lengths. Is each follower's log a prefix of its leader's, also after overlapping appends?"
 			IF_CRASH(" Does a node save its log and the log's epoch in one step, even if the new log is shorter?")
-			IF_DELAY(" Did it count a delayed reply from an earlier epoch?"));
+			IF_DELAY(" Did it count a delayed reply from an earlier epoch?"),
+		.lesson_rule = old_writer || old_reader ? RULE_FENCING : RULE_NO_LOST_WRITES,
+		.subject = subject_in_request(p, write, "key"),
+		.claims = { acknowledged, CLAIM(failover->return_seq, "became the leader"), result });
 }
 
 /* Finds a read whose value had been overwritten by an acknowledged write before the read was sent. */
@@ -166,8 +180,8 @@ static void check_failovers(struct play *p)
 		const struct op *read = history_at(h, r), *source = NULL;
 		if (read->status != OP_OK || !op_is(read, "read"))
 			continue;
-		struct slice key = json_member(read->request, "key"), value = json_member(read->answer, "value");
-		bool is_empty = !value.s || slice_is(value, "null");
+		struct slice key = json_member(read->request, "key"), value = field_value(read->answer, "value");
+		bool is_empty = !value.s;
 		for (size_t w = 0; w < r; w++) {
 			const struct op *write = history_at(h, w);
 			if (write->status != OP_OK || !repl_is_write(write) || !slice_eq(json_member(write->request, "key"), key))

@@ -1,4 +1,5 @@
 /* replication_scripts.c - the words of the scripted tests, and the failovers after a storm. */
+#include "op_claims.h"
 #include "replication.h"
 
 #include "kit.h"
@@ -48,7 +49,11 @@ static void need_unchanged(struct play *p, lane_set at, int64_t unused)
 			FAIL_OPS(p, OPS(before, read), .rule = "durability: a follower keeps its log across a restart",
 				.expected = play_text(p, "the same value for key %lld as before the restart", (long long)key),
 				.seen = play_text(p, "%s; after the restart, %s", say_answer(p, before), say_answer(p, read)),
-				.hint = "does a follower save each entry before it serves it, and load its log in init?");
+				.hint = "does a follower save each entry before it serves it, and load its log in init?",
+				.lesson_rule = RULE_DURABILITY, .subject = subject_in_request(p, read, "key"),
+				.claims = { claim_result(p, before, "value"),
+					CLAIM(last_event(p, EVENT_KILL, read->node, LANE_NONE, read->call_seq), "crashed"),
+					claim_wrong_result(p, read, "value") });
 	}
 }
 
@@ -150,7 +155,9 @@ void repl_need_old_epoch_rejected(struct play *p, int node, const char *more)
 				(long long)repl_store(p)->epoch),
 			.seen = play_text(p, "%s, to %s", say_answer(p, op), body),
 			.hint = "does every node compare a request's epoch with the highest that it has seen"
-				IF_CRASH(", and keep that on disk") "? Does this node count a rejection toward its majority?");
+				IF_CRASH(", and keep that on disk") "? Does this node count a rejection toward its majority?",
+			.lesson_rule = RULE_OLD_EPOCHS, .subject = subject_in_request(p, op, "epoch"),
+			.claims = { CLAIM_WRONG(op->return_seq, "accepted this old epoch") });
 }
 
 static void promote_late(struct play *p, lane_set at, int64_t unused)

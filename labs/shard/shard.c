@@ -2,6 +2,7 @@
  *
  * How a node finds out who keeps a key is the `strategy` in its config. What the judge knows of it are answers, and the
  * lists of what each node keeps (shares.h). */
+#include "claims.h"
 #include "parts/pictures.h"
 #include "phase.h"
 #include "shard.h"
@@ -11,8 +12,8 @@
 
 static bool sends_key(struct play *p, const struct event *e, const char *key)
 {
-	return lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst) && e->text.n &&
-		memmem(e->text.s, e->text.n, key, strlen(key));
+	return lane_is_node(play_lanes(p), e->src) && lane_is_node(play_lanes(p), e->dst) &&
+		message_names_key(p, e, key);
 }
 
 /* Many messages about one key while its request waits suggest that the nodes disagree about its owner. */
@@ -163,4 +164,21 @@ static const struct test tests[] = {
 const struct lab lab_shard = {
 	.id = "shard", .title = "partitioning and rebalancing", .stage = 3, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.picture = &shard_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_LINEARIZABILITY, "linearizability"),
+		RULE_IN("moving-keys", RULE_LIVE_MIGRATION, "linearizability"),
+		RULE_IN("directory", RULE_DURABILITY, PROPERTY_CRASH_SAFETY),
+		RULE(RULE_CRASH_SAFETY, PROPERTY_CRASH_SAFETY),
+		RULE(RULE_SINGLE_OWNERSHIP, PROPERTY_SINGLE_OWNERSHIP),
+		RULE(RULE_COMPLETED_CHANGES, PROPERTY_COMPLETED_CHANGES),
+		RULE(RULE_HONEST_ERRORS, "definite failure"),
+		RULE(RULE_NO_COPIES, "no copies"),
+		RULE(RULE_BALANCE, "load balance"),
+		RULE_IN("range", RULE_SPLITTING, "load balance"),
+		RULE(RULE_MINIMAL_MOVEMENT, "minimal movement"),
+		RULE(RULE_SCAN_COST, "messages per scan"),
+		RULE(RULE_REPLIES, "availability"),
+		RULE_IN("moving", RULE_PROGRESS, "availability"),
+		RULE_IN("moving-keys", RULE_LIVE_MIGRATION, "availability"),
+		RULE(RULE_MALFORMED, "input validation")),
 };

@@ -6,6 +6,15 @@
 #include "shard_faults.h"
 #include "shares.h"
 
+/* The lesson's rules. */
+enum {
+	RULE_LINEARIZABILITY = 1, RULE_SINGLE_OWNERSHIP = 2, RULE_NO_COPIES = 3, RULE_BALANCE = 4,
+	RULE_COMPLETED_CHANGES = 5, RULE_REBALANCING = 6, RULE_REPLIES = 7, RULE_MALFORMED = 8, RULE_MINIMAL_MOVEMENT = 9,
+	RULE_RANGE_SCANS = 10, RULE_SCANS_DURING_SPLITS = 11, RULE_SCAN_COST = 12, RULE_SPLITTING = 13,
+	RULE_PLACEMENT = 15, RULE_DURABILITY = 16, RULE_LIVE_MIGRATION = 18,
+	RULE_CRASH_SAFETY = 19, RULE_PROGRESS = 20, RULE_REPEATED_CHANGES = 21, RULE_HONEST_ERRORS = 22,
+};
+
 enum { SHARD_SETTLE_MS = 2000 }; /* after the last request of a storm, until no key is moving */
 
 enum { CLIENTS = 8, FEW = 60 /* keys of a day */, HOT = 4 /* of them are asked for as often as all others */ };

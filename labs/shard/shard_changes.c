@@ -1,6 +1,7 @@
 /* shard_changes.c - joins and leaves that follow one another, in schedules that random faults rarely produce.
  *
  * They run at the end of a workload. Each begins and ends with all nodes as members, and without faults. */
+#include "op_claims.h"
 #include "shard.h"
 
 #include "kit.h"
@@ -42,7 +43,14 @@ static void repeat_changes(struct play *p)
 {
 	lane_set node = play_some(p, givers(p) | last_node(p), 1);
 	for (int i = 0; i < 4; i++) {
-		shard_change(p, i < 2 ? LEAVE : JOIN, node);
+		const struct op *op = shard_send_change(p, i < 2 ? LEAVE : JOIN, node);
+		play_wait(p, op);
+		if (i % 2 && op->status != OP_OK && op->answer.n)
+			FAIL_OPS(p, OPS(op), .rule = play_text(p, "a node answers %s", op->f), .kind = FINDING_LIVENESS,
+				.expected = play_text(p, "%s_ok, as for the same request just before", op->f),
+				.seen = say_answer(p, op), .lesson_rule = RULE_REPEATED_CHANGES,
+				.hint = "does a join or leave succeed even if it has already taken effect?");
+		need_answer(p, op);
 		shard_need_owners(p);
 	}
 }
@@ -66,7 +74,10 @@ static void repeat_unfinished_leave(struct play *p)
 				.seen = play_text(p, "%s; then %s", say_answer(p, leave[i]), say_answer(p, list)),
 				.hint = i ? "this request repeated a leave whose migration had not finished. Does n1 wait for that "
 					"migration, even though the node is no longer in its member list?" :
-					"does n1 wait until the leaving node has handed over its keys, however long that takes?");
+					"does n1 wait until the leaving node has handed over its keys, however long that takes?",
+				.lesson_rule = RULE_COMPLETED_CHANGES, .subject = subject_in_request(p, leave[i], "node"),
+				.claims = { CLAIM_WRONG(leave[i]->return_seq, "acknowledged its leave"),
+					claim_result(p, list, "keys") });
 	}
 	play_calm(p);
 	play_wait(p, leave[0]);

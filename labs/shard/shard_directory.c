@@ -1,4 +1,6 @@
 /* shard_directory.c - placements of single keys, in scripts and under load. */
+#include "claims.h"
+#include "field.h"
 #include "shard.h"
 
 #include "kit.h"
@@ -50,6 +52,16 @@ void shard_place_unwritten(struct play *p, lane_set set, int64_t n)
 	}
 }
 
+/* The last place_ok for the key; 0: none. */
+static uint64_t last_placement(struct play *p, const char *key)
+{
+	uint64_t last = 0;
+	FOR_OPS(op, p, "place")
+		if (op->status == OP_OK && field_is(op->request, "key", key))
+			last = op->return_seq;
+	return last;
+}
+
 void shard_need_placed(struct play *p, lane_set set, int64_t n)
 {
 	const struct table *t = shard_table(p);
@@ -57,15 +69,21 @@ void shard_need_placed(struct play *p, lane_set set, int64_t n)
 	for (size_t i = 0; i < t->placed_n; i++) {
 		int keeper = shares_keeper(t->now, t->placed[i]);
 		uint64_t kill = 0;
-		if (keeper != t->place[i])
-			FAIL_OPS(p, OPS(t->now->list[keeper], t->now->list[t->place[i]]),
-				.rule = "placement: a key stays on the node it was assigned to",
-				.expected = play_text(p, "%s is stored on %s, because n1 acknowledged that placement", t->placed[i],
-					play_node_name(p, t->place[i])),
-				.seen = play_text(p, "it is stored on %s%s", play_node_name(p, keeper),
-					say_crash(p, 1, t->now->list[keeper]->call_seq, &kill)),
-				.hint = "check that lookups consult the directory, and that the directory survives a restart. Does a "
-					"placement count if the key had no value yet, or had been placed before?");
+		if (keeper == t->place[i])
+			continue;
+		uint64_t placed = last_placement(p, t->placed[i]);
+		const char *crash = say_crash(p, placed ? placed : 1, t->now->list[keeper]->call_seq, &kill);
+		FAIL_OPS(p, OPS(t->now->list[keeper], t->now->list[t->place[i]]),
+			.rule = "placement: a key stays on the node it was assigned to",
+			.expected = play_text(p, "%s is stored on %s, because n1 acknowledged that placement", t->placed[i],
+				play_node_name(p, t->place[i])),
+			.seen = play_text(p, "it is stored on %s%s", play_node_name(p, keeper), crash),
+			.hint = kill ? "does the directory survive a restart?" : "do lookups consult the directory? Does a "
+				"placement count if the key had no value yet, or had been placed before?",
+			.lesson_rule = kill ? RULE_DURABILITY : RULE_PLACEMENT, .subject = SUBJECT("key", t->placed[i], 0),
+			.claims = { CLAIM(placed, play_text(p, "placed it on %s", play_node_name(p, t->place[i]))),
+				CLAIM(kill, "crashed"), CLAIM_LACKS(t->now->list[t->place[i]]->return_seq, "does not list it"),
+				CLAIM(t->now->list[keeper]->return_seq, "lists it") });
 	}
 }
 

@@ -1,7 +1,8 @@
 /* shard_history.c - checks that gets and puts behave as on one table. */
+#include "field.h"
+#include "op_claims.h"
 #include "shard.h"
 
-#include "canon.h"
 #include "carried.h"
 #include "kit.h"
 #include "query.h"
@@ -51,7 +52,7 @@ static uint64_t death_of_keeper(struct play *p, const struct op *put, uint64_t u
 	int keeper = put->node;
 	const struct event *e = next_carrying(p, EVENT_RECV, value, got, until, all, all);
 	for (; e; e = next_carrying(p, EVENT_RECV, value, e->seq + 1, until, all, all)) {
-		if (e->arg >= 0)
+		if (trace_request(play_trace(p), e))
 			continue;
 		keeper = e->dst;
 		got = e->seq;
@@ -77,7 +78,11 @@ static _Noreturn void fail_lost(struct play *p, const struct op *put, const stru
 			"and tell 0 from a missing key?" :
 			"which node owned this key at the time of the put, and which owns it now? Check how requests are routed "
 			"and how the key migrates",
-		.evidence = { kill ? kill : change && *since ? change->call_seq : 0 });
+		.evidence = { kill ? kill : change && *since ? change->call_seq : 0 },
+		.property = kill ? PROPERTY_CRASH_SAFETY : "linearizability", .subject = subject_in_request(p, put, "key"),
+		.claims = { claim_write(p, put, "value"),
+			CLAIM(change && *since ? change->call_seq : 0, play_text(p, "got a %s", change ? change->f : "")),
+			CLAIM(kill, "crashed"), CLAIM_WRONG(get->return_seq, "said: no such key") });
 }
 
 /* "No such key", although somebody was told that it is there. */
@@ -98,13 +103,12 @@ void shard_need_found(struct play *p)
 
 static bool read_other_key(struct play *p, const struct op *get)
 {
-	struct slice value = json_member(get->answer, "value");
 	bool written = false;
-	for (size_t i = 0; value.s && i < history_count(play_history(p)); i++) {
+	for (size_t i = 0; get->status == OP_OK && op_is(get, "get") && i < history_count(play_history(p)); i++) {
 		const struct op *put = history_at(play_history(p), i);
-		if (!op_is(put, "put") || !slice_eq(json_member(put->request, "value"), value))
+		if (!op_is(put, "put") || !fields_same(put->request, get->answer, "value"))
 			continue;
-		if (slice_eq(json_member(put->request, "key"), json_member(get->request, "key")))
+		if (fields_same(put->request, get->request, "key"))
 			return false;
 		written = true;
 	}
@@ -119,12 +123,12 @@ static const char *why_outdated(struct play *p, const struct op *get)
 	const struct event *e = NULL;
 	while (value > 0 && (e = next_carrying(p, EVENT_RECV, value, e ? e->seq + 1 : 1, get->return_seq, all, all))) {
 		const struct event *sent = trace_message(play_trace(p), e->msg);
-		struct slice key = json_member(get->request, "key");
-		if (!sent || sent->arg >= 0 || !memmem(sent->text.s, sent->text.n, key.s, key.n))
+		const char *key = json_get_string(play_json(p, get->request), "key", "");
+		if (!sent || trace_request(play_trace(p), sent) || !message_names_key(p, sent, key))
 			continue;
 		FOR_OPS(put, p, "put")
 			if (put->status == OP_OK && put->call_seq > sent->seq && put->return_seq < e->seq &&
-				slice_eq(json_member(put->request, "key"), key))
+				field_is(put->request, "key", key))
 				return play_text(p, "%s, with the value %lld that a get returned later. It arrived only at %s, after "
 					"another put of that key (%s). Does its receiver recognize a transfer from an earlier epoch, or a "
 					"repeated put?", hint_cite(p, sent->seq), (long long)value, say_time(p, e->t_ns),

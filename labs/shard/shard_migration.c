@@ -1,4 +1,5 @@
 /* shard_migration.c - workloads that continue while nodes join and leave, and their final checks. */
+#include "op_claims.h"
 #include "shard.h"
 
 #include "carried.h"
@@ -53,7 +54,11 @@ static void need_newer(struct play *p, const struct op *put)
 			.seen = play_text(p, "%s, carrying the old value; then %s", say_event(p, e->seq), say_answer(p, get)),
 			.hint = hint_diagnosis(p, e->seq, put->return_seq, "the old value arrived after this put. How does the "
 				"receiver detect a transfer that it has already applied?"),
-			.evidence = { e->seq });
+			.evidence = { e->seq },
+			.lesson_rule = RULE_CRASH_SAFETY, .subject = subject_in_request(p, put, "key"),
+			.claims = { claim_write(p, put, "value"),
+				CLAIM(e->seq, play_text(p, "received the old %lld", (long long)shown)),
+				claim_wrong_result(p, get, "value") });
 }
 
 /* The last node joins, and its keys get new values. Those who gave them die before they hear that the keys have

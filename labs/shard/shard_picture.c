@@ -13,7 +13,7 @@ struct latest_change {
 static void arrived(const struct observation *o)
 {
 	bool routed = lane_is_node(o->lanes, o->peer);
-	if (json_member(o->body, "in_reply_to").n)
+	if (o->event->request)
 		return;
 	struct chart_column *c = picture_column(o, OWNERS, picture_field(o->body, "key").s, 0);
 	if (c && !*chart_cell(c, o->node)->text.s)

@@ -1,7 +1,8 @@
 /* shard_scans.c - range scans, on a quiet table and while ranges split. */
+#include "claims.h"
+#include "field.h"
 #include "shard.h"
 
-#include "canon.h"
 #include "costs.h"
 #include "kit.h"
 #include "query.h"
@@ -40,10 +41,18 @@ static _Noreturn void fail_scan(struct play *p, const struct op *op, const char 
 	const char *what = *more ? play_text(p, "%s should not be included", more) : *less ? play_text(p, "%s is missing",
 		less) :
 		json_array_size(seen) == json_array_size(right) ? "the keys are out of order" : "some keys are duplicated";
+	struct finding_claim claim = CLAIM_WRONG(op->return_seq, *more ? "included it" : "returned a wrong list");
+	struct finding_subject subject = SUBJECT("request", "scan", op->call_seq);
+	if (*more || *less)
+		subject = (struct finding_subject)SUBJECT("key", *more ? more : less, 0);
+	if (!*more && *less)
+		claim = (struct finding_claim)CLAIM_LACKS(op->return_seq, "left it out");
 	FAIL_OPS(p, OPS(op), .rule = "range scan: the result is exactly the keys in the range, sorted", .expected = wanted,
 		.seen = play_text(p, "%s: %s", what, say_answer(p, op)),
 		.hint = *more ? "check the bounds: `from` is inclusive and `to` is exclusive" :
-			"do you query every node that overlaps the range, and sort the combined results?");
+			"do you query every node that overlaps the range, and sort the combined results?",
+		.lesson_rule = RULE_RANGE_SCANS, .subject = subject,
+		.claims = { claim });
 }
 
 /* A range that is empty by its bounds may also be rejected as malformed. */
@@ -55,8 +64,8 @@ static void need_scan(struct play *p, int node, const char *from, const char *to
 	need_answer(p, op);
 	need_keys(p, op);
 	const char *wanted = wanted_keys(p, shard_table(p), from, to);
-	struct slice keys = json_member(op->answer, "keys");
-	if (!json_same(slice_is(keys, "null") ? SLICE("[]") : keys, slice_of(wanted)))
+	struct slice keys = field_value(op->answer, "keys");
+	if (!json_same(keys.s ? keys : SLICE("[]"), slice_of(wanted)))
 		fail_scan(p, op, wanted);
 }
 
@@ -124,15 +133,22 @@ static const char *why_incomplete(struct play *p, const struct op *scan)
 	return NULL;
 }
 
-static _Noreturn void fail_live_scan(struct play *p, const struct op *scan, const struct op *put, const char *what)
+static _Noreturn void fail_live_scan(struct play *p, const struct op *scan, const struct op *put, const char *key,
+	const char *what)
 {
+	struct finding_claim claim = CLAIM_WRONG(scan->return_seq, "listed it wrongly");
+	if (put)
+		claim = (struct finding_claim)CLAIM_LACKS(scan->return_seq, "left it out of a scan");
 	const char *silent = put ? why_incomplete(p, scan) : NULL;
 	FAIL_OPS(p, OPS(put ? put : scan, scan), .rule = "range scan: a scan during a split returns every stored key once",
 		.expected = "every key that was acknowledged before the scan began, once and in order, and only written keys",
-		.seen = play_text(p, "%s: %s", what, say_answer(p, scan)),
+		.seen = play_text(p, "%s %s: %s", key, what, say_answer(p, scan)),
 		.hint = silent ? silent :
 			"if a range was moving: does a scan retry when a node is in another epoch, or still waits for keys? "
-			"Does it query every overlapping range, and sort the result?");
+			"Does it query every overlapping range, and sort the result?",
+		.lesson_rule = RULE_SCANS_DURING_SPLITS,
+		.subject = SUBJECT("key", *key ? key : "\"\"", put ? put->call_seq : 0),
+		.claims = { CLAIM(put ? put->return_seq : 0, "acknowledged its put"), claim });
 }
 
 static bool is_in_range(const struct op *scan, const char *key)
@@ -152,19 +168,19 @@ static void need_stored_keys(struct play *p, const struct op *scan, const struct
 		const char *key = json_string_value(json_array_get(keys, i));
 		int64_t k = shard_key_number(key);
 		if (k < 0 || (size_t)k >= t->n || strcmp(key, t->key[k]) != 0 || !put[k] || put[k]->call_seq > scan->return_seq)
-			fail_live_scan(p, scan, NULL, play_text(p, "%s had not been written", play_quote(p, slice_of(key))));
+			fail_live_scan(p, scan, NULL, play_quote(p, slice_of(key)), "had not been written");
 		if (!is_in_range(scan, key))
-			fail_live_scan(p, scan, NULL, play_text(p, "%s is outside the range", key));
+			fail_live_scan(p, scan, NULL, key, "is outside the range");
 		if (listed[k] || strcmp(previous, key) > 0)
-			fail_live_scan(p, scan, NULL, play_text(p, "%s is %s", key, listed[k] ? "duplicated" : "out of order"));
+			fail_live_scan(p, scan, NULL, key, listed[k] ? "is duplicated" : "is out of order");
 		listed[k] = true;
 		previous = key;
 	}
 	for (size_t k = 0; k < t->n; k++)
 		if (!listed[k] && put[k] && put[k]->status == OP_OK && put[k]->return_seq < scan->call_seq &&
 			is_in_range(scan, t->key[k]))
-			fail_live_scan(p, scan, put[k], play_text(p, "%s is missing, although its put was acknowledged at %s",
-				t->key[k], say_time(p, put[k]->return_ns)));
+			fail_live_scan(p, scan, put[k], t->key[k],
+				play_text(p, "is missing, although its put was acknowledged at %s", say_time(p, put[k]->return_ns)));
 }
 
 /* As `fill`, while a client of each node scans the whole table again and again. These scans may fail or time out. */

@@ -1,5 +1,6 @@
 /* shard_sequences.c - a variant of storm that combines changes and restarts, on a table with so few keys that most
  * transfers are empty. */
+#include "op_claims.h"
 #include "shard.h"
 
 #include "scene.h"
@@ -28,7 +29,10 @@ static void need_all_ranges_served(struct play *p, const char *change, const cha
 					"nodes are up again", i, change),
 				.hint = play_text(p,
 					"follow this get: which node does not serve the key? The table is nearly empty. %s",
-					question));
+					question),
+				.lesson_rule = gets[i]->status == OP_OK ? RULE_LINEARIZABILITY : RULE_PROGRESS,
+				.subject = subject_in_request(p, gets[i], "key"),
+				.claims = { claim_wrong_result(p, gets[i], "value") });
 	}
 }
 

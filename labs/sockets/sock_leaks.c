@@ -1,6 +1,7 @@
 #include "sock_leaks.h"
 
 #include "phase.h"
+#include "sockets_rules.h"
 
 enum { CLOSE_MS = 5000 };
 
@@ -24,6 +25,6 @@ int need_files_closed(struct play *p, int before, const char *what, const char *
 	if (before < 0 || play_sock_wait(p, files_are_closed, &f, CLOSE_MS))
 		return f.now;
 	struct demand d = { "resource cleanup: no file descriptor leaks",
-		play_text(p, "about as many open files after %s as before them (%d)", what, before), hint };
+		play_text(p, "about as many open files after %s as before them (%d)", what, before), hint, RULE_NO_LEAKS };
 	sock_fail_node(p, 0, &d, play_text(p, "the server has %d open files", f.now));
 }

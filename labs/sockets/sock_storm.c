@@ -7,6 +7,7 @@
 #include "demand.h"
 #include "kit.h"
 #include "sock_leaks.h"
+#include "sockets_rules.h"
 
 enum {
 	GUESTS = 400,
@@ -41,19 +42,20 @@ static const struct demand own_lines = {
 	"isolation: each client receives only its own lines",
 	"none of the 400 clients receives bytes that it did not send",
 	"compare the bytes: are they another client's, or this client's in the wrong place? The kernel reuses descriptor "
-	"numbers, so a new client can inherit an old buffer. Discard the buffers whenever a connection ends"
+	"numbers, so a new client can inherit an old buffer. Discard the buffers whenever a connection ends", RULE_ISOLATION
 };
 static const struct demand all_lines = {
 	"fault isolation: each client receives all of its lines",
 	"every client that stays connected gets back every line it sent",
 	"a client that disconnects or stops reading must not affect the others. Handle errors and buffer unsent output "
-	"separately for each connection"
+	"separately for each connection", RULE_ECHO
 };
 
 static const struct demand last_line = {
 	"framing: end of file completes the last line",
 	"a client that half-closes gets back everything it sent, including an incomplete last line",
-	"at end of file, any bytes left in the buffer are the last line. Send them unchanged, even zero bytes"
+	"at end of file, any bytes left in the buffer are the last line. Send them unchanged, even zero bytes",
+	RULE_END_OF_FILE
 };
 
 static bool chance(struct storm *w, unsigned one_in)

@@ -7,6 +7,7 @@
  *      is; then the node closes.
  *   R4 No client waits for another, and none can end the node.
  * The node is a black box: what is judged came over a connection, or is its exit status or its number of open files. */
+#include "claims.h"
 #include "demand.h"
 #include "kit.h"
 #include "parts/pictures.h"
@@ -14,6 +15,7 @@
 #include "query.h"
 #include "sock_leaks.h"
 #include "sock_storm.h"
+#include "sockets_rules.h"
 
 #include <errno.h>
 #include <signal.h>
@@ -111,19 +113,19 @@ static void play_one_line(struct play *p)
 	echo(p, s, "hello\n", &(struct demand){
 		"progress: the server echoes each line",
 		"\"hello\\n\" is echoed unchanged, and the connection stays open",
-		"send the whole line back, including its newline. If your output is buffered, flush it" });
+		"send the whole line back, including its newline. If your output is buffered, flush it", RULE_ECHO });
 	echo(p, s, "a second line\n", &(struct demand){
 		"persistent connections: one connection carries many lines",
 		"a second line on the same connection is also echoed",
-		"keep reading after each reply, and close the connection only at end of file" });
+		"keep reading after each reply, and close the connection only at end of file", RULE_ECHO });
 	echo(p, s, "\n", &(struct demand){
 		"framing: an empty line is a valid message",
 		"a single newline is echoed",
-		"do not treat an empty line as end of file. End of file is a read() that returns 0 bytes" });
+		"do not treat an empty line as end of file. End of file is a read() that returns 0 bytes", RULE_ECHO });
 	echo(p, s, "tabs\t, spaces  and\ra return\r\n", &(struct demand){
 		"integrity: a line is echoed unchanged",
 		"the line is echoed with its spaces, tabs and \"\\r\" intact",
-		"do not strip whitespace, and split lines only at \"\\n\"" });
+		"do not strip whitespace, and split lines only at \"\\n\"", RULE_BINARY_SAFETY });
 	play_sock_close(p, s);
 }
 
@@ -135,17 +137,17 @@ static void play_two_in_one(struct play *p)
 	echo(p, s, "first\nsecond\n", &(struct demand){
 		"framing: every line in a packet is echoed",
 		"two lines sent in one packet are both echoed, in order",
-		hint });
+		hint, RULE_ECHO });
 	play_sock_send(p, s, SLICE("third\nfourth\nfif"));
 	need_bytes(p, s, SLICE("third\nfourth\n"), ANSWER_MS, &(struct demand){
 		"framing: every line in a packet is echoed",
 		"the two complete lines are echoed, and the incomplete third line is not",
-		hint });
+		hint, RULE_ECHO });
 	play_sock_send(p, s, SLICE("th\n"));
 	need_bytes(p, s, SLICE("fifth\n"), ANSWER_MS, &(struct demand){
 		"framing: an incomplete line is kept for the next read",
 		"\"fif\" followed by \"th\\n\" is echoed as the single line \"fifth\\n\"",
-		hint });
+		hint, RULE_ECHO });
 	play_sock_close(p, s);
 }
 
@@ -153,7 +155,7 @@ static void play_byte_by_byte(struct play *p)
 {
 	static const char line[] = "one byte at a time";
 	struct demand d = { "framing: a line ends only at its newline", "no reply until the client sends the newline",
-		HINT_READ };
+		HINT_READ, RULE_FRAMING };
 	struct sock *s = need_connection(p, 0);
 	play_sock_send_pieces(p, s, slice_of(line), 1, SPELL_MS);
 	if (sock_got(s).n > 0)
@@ -201,7 +203,7 @@ static void crowd_expect(struct play *p, struct crowd *c, const struct demand *d
 	for (size_t i = 0; i < c->n; i++) {
 		const char *seen = say_instead(p, c->socks[i], c->lines[i], ANSWER_MS);
 		struct slice got = sock_got(c->socks[i]);
-		struct demand mixed = { d->rule, d->expected, HINT_OWN };
+		struct demand mixed = { d->rule, d->expected, HINT_OWN, RULE_ISOLATION };
 		if (seen)
 			sock_fail(p, c->socks[i], bytes_alike(got, c->lines[i]) < got.n ? &mixed : d,
 				play_text(p, "%zu of %zu connections received their reply; %s", answered, c->n, seen));
@@ -234,11 +236,11 @@ static void play_many_clients(struct play *p)
 	struct demand d = {
 		"concurrency: no client blocks another",
 		"each of 100 concurrent connections gets its own line back",
-		HINT_BACKLOG };
+		HINT_BACKLOG, RULE_CONCURRENCY };
 	struct demand early = {
 		"framing: a line ends only at its newline",
 		"no replies yet, because each client has sent only half a line",
-		HINT_READ };
+		HINT_READ, RULE_FRAMING };
 	struct crowd c;
 	crowd_connect(p, &c, CROWD, &d);
 	/* First half of every line, then the second halves from the last client to the first. */
@@ -282,7 +284,7 @@ static void stall_two_readers(struct play *p)
 	struct demand d = { "flow control: a slow reader loses no data",
 		"two clients that stop reading at the same time, one of them for the second time, both get all of their lines",
 		"one slow reader was served correctly. Is the state of a partial write kept for each connection, and reset once "
-		"its output is sent? A client may stop reading for any length of time" };
+		"its output is sent? A client may stop reading for any length of time", RULE_SLOW_READERS };
 	struct slice first = { lines.s, overflowing_size(p) }, second = { lines.s + BULK_LINE, first.n - BULK_LINE };
 	struct sock *another = play_sock_connect_slow(p, 0);
 	need_open(p, another);
@@ -307,7 +309,7 @@ static void play_slow_reader(struct play *p)
 		"isolation: a slow reader does not block other clients",
 		"other clients get replies while one client sends 8 MiB without reading",
 		"write() blocks when the client is not reading. Use non-blocking sockets with an output buffer, or one thread per "
-		"connection" };
+		"connection", RULE_SLOW_READERS };
 	struct slice lines = bulk_lines(p, BULK);
 	struct sock *other = need_connection(p, 0);
 	struct sock *slow = play_sock_connect_slow(p, 0);
@@ -321,7 +323,7 @@ static void play_slow_reader(struct play *p)
 	d = (struct demand){
 		"flow control: a slow reader loses no data",
 		"the client receives all 8 MiB, in order, once it starts reading",
-		HINT_WRITE };
+		HINT_WRITE, RULE_SLOW_READERS };
 	need_bytes(p, slow, lines, ANSWER_MS, &d);
 	*PLAY_STATE(p, struct shared) = (struct shared){ .client = slow, .other = other };
 }
@@ -330,7 +332,7 @@ static const struct demand half_close = {
 	"half-close: the server sends all pending output, then closes",
 	"after the client shuts down its sending side, the server echoes both lines and closes",
 	"when read() returns 0, the client has stopped sending but can still receive. Send the remaining output, then "
-	"close" };
+	"close", RULE_HALF_CLOSE };
 
 /* The server is paused while the client half-closes and starts to read. So it finds the end of file and room for output
  * together, while earlier output may still be queued. */
@@ -347,7 +349,8 @@ static void half_close_during_pause(struct play *p, struct slice input, const ch
 	play_fault(p, (struct fault){ .kind = FAULT_RESUME, .from = lane_bit(0) });
 	need_end(p, s, input, ANSWER_MS, &(struct demand){ rule,
 		"a client that half-closes while output is queued gets all of its lines in order, then the incomplete last one",
-		"at end of file, append the last line to the queued output, and close only when all of it is sent" });
+		"at end of file, append the last line to the queued output, and close only when all of it is sent",
+		RULE_HALF_CLOSE });
 	play_sock_close(p, s);
 }
 
@@ -361,9 +364,11 @@ static void half_close_without_reading(struct play *p)
 	struct demand blocked = {
 		"isolation: a slow reader does not block other clients",
 		"other clients get replies while one that has half-closed is not reading yet",
-		"does the server wait until all remaining output is sent when it sees end of file? Send it like any other output" };
+		"does the server wait until all remaining output is sent when it sees end of file? Send it like any other output",
+		RULE_SLOW_READERS };
 	struct demand all = { d->rule,
-		"a client that half-closes before it reads gets all of its lines, and the incomplete last one", d->hint };
+		"a client that half-closes before it reads gets all of its lines, and the incomplete last one", d->hint,
+		RULE_HALF_CLOSE };
 	for (size_t n = FIRST; n <= LAST && n <= overflowing_size(p); n += STEP) {
 		struct slice input = { lines.s, n + TAIL };
 		struct sock *s = play_sock_connect_slow(p, 0);
@@ -422,7 +427,8 @@ static void echo_boundary_lines(struct play *p)
 			play_sock_send(p, s, line);
 			need_bytes(p, s, line, ANSWER_MS, &(struct demand){ "framing: a line can have any length",
 				play_text(p, "a line of %zu bytes, including its newline, is echoed in full", n),
-				"what happens when a read fills the buffer exactly, or the newline is the first or last byte of a read?" });
+				"what happens when a read fills the buffer exactly, or the newline is the first or last byte of a read?",
+				RULE_BINARY_SAFETY });
 		}
 	play_sock_close(p, s);
 }
@@ -434,7 +440,8 @@ static void play_long_line(struct play *p)
 		"framing: a line can have any length",
 		"a line of 1,048,576 bytes is echoed in full",
 		"a fixed-size buffer truncates long lines, so let it grow. If it already grows, check that you do not rescan or "
-		"copy the whole buffer on every read, and that no limit stops the reading before the newline" };
+		"copy the whole buffer on every read, and that no limit stops the reading before the newline",
+		RULE_BINARY_SAFETY };
 	struct sock *s = need_connection(p, 0);
 	char *letters = arena_alloc(play_arena(p), BIG_LINE + 1);
 	for (size_t i = 0; i < BIG_LINE; i++)
@@ -448,13 +455,14 @@ static void play_long_line(struct play *p)
 	need_bytes(p, s, line, ANSWER_MS, &(struct demand){
 		"binary safety: a line can contain any byte",
 		"a line of 4,096 random bytes, including zero bytes, is echoed unchanged",
-		"treat the input as bytes with a length. Do not decode it, and avoid strlen() and strchr()" });
+		"treat the input as bytes with a length. Do not decode it, and avoid strlen() and strchr()",
+		RULE_BINARY_SAFETY });
 	line = random_line(p, BIG_LINE);
 	play_sock_send(p, s, line);
 	need_bytes(p, s, line, ANSWER_MS, &(struct demand){ d.rule,
 		"a second line of 1,048,576 bytes, now random ones, is echoed unchanged",
 		"an equally long line and a shorter binary one were echoed, but reads can split each line differently. Does the "
-		"server keep reading until the newline, however much input it has buffered?" });
+		"server keep reading until the newline, however much input it has buffered?", RULE_BINARY_SAFETY });
 	echo(p, s, "short again\n", &d);
 	PLAY_STATE(p, struct shared)->client = s;
 }
@@ -502,7 +510,7 @@ static void play_reset(struct play *p)
 		"fault isolation: the server survives a connection reset",
 		"the remaining clients get replies after others disconnect abruptly",
 		"writing to a closed connection raises SIGPIPE or fails with EPIPE or ECONNRESET, and reading can fail too. Ignore "
-		"SIGPIPE, and on an error close only that connection" };
+		"SIGPIPE, and on an error close only that connection", RULE_RESETS };
 	play_set_data(p, &d);
 	struct slice lines = bulk_lines(p, BULK);
 	struct sock *witness = need_connection(p, 0);
@@ -542,7 +550,8 @@ static bool crowd_has_ended(void *arg)
 static void leak_batch(struct play *p, int batch, const struct demand *leaks)
 {
 	/* In the first batch there is nothing yet that could have leaked. */
-	const struct demand crowded = { "concurrency: no client blocks another", leaks->expected, HINT_BACKLOG };
+	const struct demand crowded = { "concurrency: no client blocks another", leaks->expected, HINT_BACKLOG,
+		RULE_CONCURRENCY };
 	const struct demand *d = batch == 0 ? &crowded : leaks;
 	struct crowd c;
 	enum leave way = (enum leave)(batch % LEAVE_WAYS);
@@ -589,7 +598,7 @@ static void play_no_leaks(struct play *p)
 	struct demand d = {
 		"resource cleanup: no file descriptor leaks",
 		"the server handles 5,000 connections, 100 at a time",
-		"close() the socket on every path: end of file, error, reset and thread exit" };
+		"close() the socket on every path: end of file, error, reset and thread exit", RULE_NO_LEAKS };
 	expect_alive(p, 0, &d);
 	struct sock *silent = need_connection(p, 0);
 	play_sock_send(p, silent, SLICE("let me "));
@@ -602,7 +611,8 @@ static void play_no_leaks(struct play *p)
 	need_bytes(p, silent, SLICE("let me think\n"), ANSWER_MS, &(struct demand){
 		"persistent connections: an idle client stays connected",
 		"a client that pauses in mid-line while 5,000 others come and go still gets its echo",
-		"look for a timeout or cleanup that closed this connection. A client may stay idle indefinitely" });
+		"look for a timeout or cleanup that closed this connection. A client may stay idle indefinitely",
+		RULE_IDLE_CLIENTS });
 	int after = need_files_closed(p, before, "5,000 connections", d.hint);
 	if (before >= 0)
 		play_measure(p, "open files after 5,000 connections", after, "files",
@@ -622,7 +632,7 @@ static void echo_awkward_last_lines(struct play *p)
 			play_text(p, "after %s (%zu bytes) and a half-close, the server echoes exactly those bytes and closes",
 				say_bytes(p, tails[i]), tails[i].n),
 			"a short last line of letters was echoed. Like any line, the last one can have any length, and contain spaces "
-			"and zero bytes" });
+			"and zero bytes", RULE_END_OF_FILE });
 		play_sock_close(p, s);
 	}
 }
@@ -632,7 +642,7 @@ static void play_last_line(struct play *p)
 	struct demand d = {
 		"framing: end of file completes the last line",
 		"after \"no newline\" and a half-close, the server echoes exactly those bytes and closes",
-		"at end of file, any bytes left in the buffer are the last line. Send them unchanged" };
+		"at end of file, any bytes left in the buffer are the last line. Send them unchanged", RULE_END_OF_FILE };
 	struct sock *s = need_connection(p, 0);
 	play_sock_send(p, s, SLICE("no newline"));
 	play_sock_half_close(p, s);
@@ -666,7 +676,7 @@ static void play_restart(struct play *p)
 	struct demand d = {
 		"crash recovery: the server can restart on the same port immediately",
 		"the server listens on the same port after SIGKILL and a restart",
-		"closed connections reserve the port for a minute (TIME_WAIT). Set SO_REUSEADDR before bind()" };
+		"closed connections reserve the port for a minute (TIME_WAIT). Set SO_REUSEADDR before bind()", RULE_RESTART };
 	struct sock *socks[3];
 	for (size_t i = 0; i < ARRAY_LEN(socks); i++) {
 		socks[i] = need_connection(p, 0);
@@ -700,11 +710,12 @@ static void play_sigterm(struct play *p)
 	struct demand killed = {
 		"graceful shutdown: the server exits cleanly on SIGTERM",
 		"the server exits with status 0 after SIGTERM",
-		"by default SIGTERM kills the process. Install a handler that makes the server exit with status 0" };
+		"by default SIGTERM kills the process. Install a handler that makes the server exit with status 0",
+		RULE_SHUTDOWN };
 	struct demand runs = {
 		killed.rule, killed.expected,
 		"does your SIGTERM handler stop the server? Is a thread still waiting for a client, in recv() or send()? If a shell "
-		"script starts your server, it must use exec so that the signal reaches the server" };
+		"script starts your server, it must use exec so that the signal reaches the server", RULE_SHUTDOWN };
 	struct sock *idle = need_connection(p, 0), *busy = need_connection(p, 0);
 	echo(p, idle, "before the signal\n", &killed);
 	play_sock_send(p, busy, SLICE("half a li"));
@@ -765,4 +776,6 @@ const struct lab lab_sockets = {
 	.id = "sockets", .title = "a line-echo server on raw TCP", .stage = 1, .kind = LAB_SOCKETS, .tests = tests,
 	.watch = watch,
 	.picture = &sockets_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_LISTENING, "availability")),
 };

@@ -1,11 +1,17 @@
 /* unique-ids.c - every node answers `generate {}` with `generate_ok {id}`, and no id is ever given twice: not by two
  * nodes, not at one instant, not while the network is cut, not after a crash. An id is any JSON value but null. */
+#include "claims.h"
 #include "kit.h"
 #include "parts/liveness.h"
 #include "parts/pictures.h"
 #include "phase.h"
 #include "query.h"
 #include "stored_data.h"
+
+/* The lesson's rules. */
+enum {
+	RULE_UNIQUENESS = 1, RULE_AVAILABILITY = 2, RULE_MALFORMED = 3, RULE_RESTARTS = 5, RULE_ANY_CLOCK = 7,
+};
 
 #define GENERATE "{\"type\":\"generate\"}"
 
@@ -189,4 +195,11 @@ const struct lab lab_unique_ids = {
 	.id = "unique-ids", .title = "unique IDs without coordination", .stage = 2, .kind = LAB_LINES, .tests = tests,
 	.calls = calls,
 	.picture = &ids_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_UNIQUENESS, "uniqueness"),
+		RULE(RULE_UNIQUENESS, "reply format"),
+		RULE(RULE_AVAILABILITY, "availability"),
+		RULE(RULE_MALFORMED, "input validation"),
+		RULE(RULE_RESTARTS, "uniqueness across restarts"),
+		RULE_IN("clock-back", RULE_ANY_CLOCK, "uniqueness across restarts")),
 };

@@ -1,8 +1,9 @@
 /* vector.c - a number for each node, instead of one: then two stamps also tell when neither event happened before the
  * other (Fidge 1988, Mattern 1989). With that, replicas find out which of their writes are in conflict. */
-#include "canon.h"
 #include "carried.h"
+#include "field.h"
 #include "kit.h"
+#include "op_claims.h"
 #include "parts/edge_values.h"
 #include "parts/liveness.h"
 #include "parts/logical_clock.h"
@@ -10,6 +11,13 @@
 #include "phase.h"
 #include "query.h"
 #include "vector_partitions.h"
+
+/* The lesson's rules. */
+enum {
+	RULE_CLOCK_CONDITION = 1, RULE_EXACT_HISTORY = 2, RULE_TIMESTAMPED_MESSAGES = 3, RULE_RECOVERY = 4,
+	RULE_REPLIES = 5, RULE_MALFORMED = 6, RULE_COMPARISON = 8, RULE_MISSING_ENTRIES = 9, RULE_INTEGRITY = 10,
+	RULE_OVERWRITING = 11, RULE_NO_LOST_UPDATES = 12, RULE_CONVERGENCE = 13, RULE_AVAILABILITY = 14,
+};
 
 /* --- count: the vectors agree with what happened before --- */
 
@@ -116,13 +124,33 @@ static const char *say_more(struct play *p, struct slice more, struct slice less
 	return NULL;
 }
 
+static bool is_miscompared(const struct op *op)
+{
+	return op->status == OP_OK && !field_is(op->answer, "order", orders[op->value]);
+}
+
+/* Every wrong result is for two vectors that name different nodes. */
+static bool fails_only_on_missing_entries(struct play *p)
+{
+	FOR_OPS(op, p, "compare") {
+		const json_t *request = is_miscompared(op) ? play_json(p, op->request) : NULL;
+		bool same_nodes = request != NULL;
+		for (int i = 0; same_nodes && i < play_nodes(p); i++)
+			same_nodes = !json_get(json_get(request, "a"), play_node_name(p, i)) ==
+				!json_get(json_get(request, "b"), play_node_name(p, i));
+		if (same_nodes)
+			return false;
+	}
+	return true;
+}
+
 static void judge_compare(struct play *p)
 {
 	for (int i = 0; play_test(p)->storms && i < play_nodes(p); i++)
 		need_served(p, i, "{\"type\":\"compare\",\"a\":{},\"b\":{}}", REPLY_MS)->value = 0; /* equal */
 	FOR_OPS(op, p, NULL) {
 		const char *wanted = orders[op->value];
-		if (op->status != OP_OK || slice_is(json_member(op->answer, "order"), play_text(p, "\"%s\"", wanted)))
+		if (!is_miscompared(op))
 			continue;
 		struct slice a = json_member(op->request, "a"), b = json_member(op->request, "b");
 		const char *in_a = say_more(p, a, b), *in_b = say_more(p, b, a);
@@ -135,7 +163,10 @@ static void judge_compare(struct play *p)
 				play_quote(p, a), play_quote(p, b)),
 			.t_ns = op->return_ns + 1, /* 0 would be now */
 			.hint = "compare the two vectors by hand. Does your code check every entry of both, and treat a missing entry as "
-				"0? Entries can exceed 32 bits");
+				"0? Entries can exceed 32 bits",
+			.lesson_rule = fails_only_on_missing_entries(p) ? RULE_MISSING_ENTRIES : RULE_COMPARISON,
+			.subject = SUBJECT("request", "compare", op->call_seq),
+			.claims = { claim_wrong_result(p, op, "order") });
 	}
 }
 
@@ -175,7 +206,9 @@ static void play_lost_first_write(struct play *p)
 		FAIL_OPS(p, OPS(write, read), .rule = "convergence: all replicas eventually return the same values",
 			.kind = FINDING_LIVENESS, .expected = "[99] on both replicas, 1 s after the partition has healed",
 			.seen = say_answer(p, read),
-			.hint = "trace this write from replica to replica. Where does it stop, and is it retransmitted after a loss?");
+			.hint = "trace this write from replica to replica. Where does it stop, and is it retransmitted after a loss?",
+			.lesson_rule = RULE_CONVERGENCE, .subject = subject_in_request(p, write, "value"),
+			.claims = { CLAIM(write->return_seq, "acknowledged it"), CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
 static void play_long_partition(struct play *p)
@@ -267,4 +300,22 @@ static const struct test tests[] = {
 const struct lab lab_vector = {
 	.id = "vector", .title = "vector clocks and conflicts", .stage = 2, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.picture = &vector_picture,
+	.rules = LESSON_RULES(
+		RULE(RULE_CLOCK_CONDITION, "every event advances the clock"),
+		RULE(RULE_CLOCK_CONDITION, "receive rule"),
+		RULE(RULE_EXACT_HISTORY, "only the causal past"),
+		RULE(RULE_TIMESTAMPED_MESSAGES, "timestamped messages"),
+		RULE(RULE_TIMESTAMPED_MESSAGES, "a send request sends"),
+		RULE(RULE_TIMESTAMPED_MESSAGES, "a receipt is an event"),
+		RULE(RULE_RECOVERY, "clock survives a restart"),
+		RULE(RULE_REPLIES, "availability"),
+		RULE_IN("use", RULE_AVAILABILITY, "availability"),
+		RULE(RULE_MALFORMED, "input validation"),
+		RULE(RULE_MALFORMED, "rejected requests"),
+		RULE(RULE_INTEGRITY, "integrity"),
+		RULE(RULE_INTEGRITY, "no duplication"),
+		RULE(RULE_INTEGRITY, "no shared state"),
+		RULE(RULE_OVERWRITING, "a write supersedes"),
+		RULE(RULE_NO_LOST_UPDATES, "no lost updates"),
+		RULE(RULE_CONVERGENCE, "convergence")),
 };

@@ -26,7 +26,13 @@
 #define RULE(number, property_) { .lesson_rule = (number), .property = (property_) }
 /* Only in a part, a test or a phase ("test/phase"). The narrowest row wins. */
 #define RULE_IN(where_, number, name) { .lesson_rule = (number), .property = (name), .where = (where_) }
+/* Narrower still: only if the node with the wrong claim has restarted, or the subject is a request of this type. */
+#define AFTER_RESTART "after a restart"
+#define RULE_AFTER_RESTART(number, property_) RULE_IN(AFTER_RESTART, number, property_)
+#define RULE_FOR(type_, number, property_) RULE_IN("request " type_, number, property_)
 
+/* A node exited on a malformed request. It cites the lab's rule for "input validation", or else the protocol. */
+#define PROPERTY_SURVIVES_MALFORMED "survives malformed input"
 /* For lab.txt: whatever a part's checker finds, apart from violations of the protocol. */
 #define PROPERTY_ANY "*"
 

@@ -81,7 +81,7 @@ static _Noreturn void fail_changed(struct play *p, const struct op *rejected, st
 			play_quote(p, json_member(before.op->answer, "time")),
 			play_quote(p, json_member(after.op->answer, "time"))),
 		.hint = "does the handler advance the clock before it validates the whole message?",
-		.property = "input validation", .subject = SUBJECT("clock of", play_node_name(p, rejected->node), 0),
+		.property = "rejected requests", .subject = SUBJECT("clock of", play_node_name(p, rejected->node), 0),
 		.claims = { CLAIM(before.op->return_seq, play_text(p, "returned %lld", (long long)before.own)),
 			CLAIM(rejected->call_seq, "got a malformed request"),
 			CLAIM_WRONG(after.op->return_seq, play_text(p, "returned %lld", (long long)after.own)) });

@@ -17,9 +17,11 @@
 #include "canon.h"
 #include "day.h"
 #include "finding_kind.h"
+#include "kit.h"
 #include "machine_trouble.h"
 #include "phase.h"
 #include "profile.h"
+#include "suspects.h"
 #include "swarm.h"
 #include "diagnosis.h"
 #include "hint_conditions.h"
@@ -559,6 +561,14 @@ static bool was_corrupted(const struct play *p, int node)
 	return false;
 }
 
+/* The last message that reached the node was a malformed request. */
+static bool last_input_is_malformed(struct play *p, int node, uint64_t until)
+{
+	uint64_t malformed = suspect_malformed(p, lane_bit(node), 1, until);
+	return malformed && last_event(p, EVENT_CALL, LANE_NONE, node, until) <= malformed &&
+		last_event(p, EVENT_RECV, LANE_NONE, node, until) <= malformed;
+}
+
 static void node_ended(struct play *p, const struct event *e)
 {
 	int node = e->src;
@@ -594,7 +604,9 @@ static void node_ended(struct play *p, const struct event *e)
 	struct finding f = { .rule = "a node does not exit or crash", .expected = "every node runs until the test is over",
 		.seen = exit_seen(p, e), .hint = end_hint(e->why, by_itself), .nodes = lane_bit(node),
 		.evidence = { bad ? bad->seq : e->seq, bad ? e->seq : 0 },
-		.property = PROPERTY_PROTOCOL, .subject = SUBJECT("node", name, 0),
+		.property = by_itself && last_input_is_malformed(p, node, e->seq) ? PROPERTY_SURVIVES_MALFORMED :
+			PROPERTY_PROTOCOL,
+		.subject = SUBJECT("node", name, 0),
 		.claims = { CLAIM(bad ? bad->seq : 0, "wrote an invalid line"),
 			CLAIM_WRONG(e->seq, by_itself ? "exited" : "had to be stopped") } };
 	if (e->why == EXIT_NO_DONE)

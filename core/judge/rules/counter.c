@@ -137,6 +137,12 @@ struct guess {
 	struct counter_story story;
 };
 
+static int rule_of(struct play *p, const struct counter *c, enum counter_wrong wrong, const struct op *read,
+	const struct op *other)
+{
+	return c->lesson_rule ? c->lesson_rule(p, wrong, read, other) : 0;
+}
+
 static struct finding_claim claim_of_add(const struct op *add)
 {
 	if (add->status == OP_OK || add->status == OP_FAILED)
@@ -155,10 +161,13 @@ static _Noreturn void fail_guess(struct play *p, const struct counter *c, const 
 		.seen = play_text(p, "%s, as if %s %s%s%s", read_text(p, read), add_text(p, g->add), as_if[g->wrong],
 			g->story.more ? ". " : "", g->story.more ? g->story.more : ""),
 		.hint = c->hint(p, g->wrong, read, g->add), .t_ns = read->return_ns,
-		.property = properties[g->wrong],
+		.property = properties[g->wrong], .lesson_rule = rule_of(p, c, g->wrong, read, g->add),
 		.subject = SUBJECT("add of", play_text(p, "%lld", (long long)g->add->value), g->add->call_seq),
 		.claims = { claim_of_add(g->add), CLAIM_WRONG(read->return_seq, counted[g->wrong]) } };
 	memcpy(f.evidence, g->story.evidence, sizeof g->story.evidence);
+	for (size_t i = 0; i < ARRAY_LEN(g->story.claims); i++)
+		if (g->story.claims[i].seq)
+			finding_add_claim(&f, g->story.claims[i]);
 	play_fail_ops(p, (const struct op *const[]){ read, g->add }, 2, f);
 }
 
@@ -183,6 +192,7 @@ static _Noreturn void fail_several(struct play *p, const struct counter *c, cons
 		"exactly-once semantics: no add is applied twice, left out or altered" : rules[wrong];
 	FAIL_OPS(p, OPS(read), .rule = rule, .expected = sum_text(p, s),
 		.seen = play_text(p, "%s%s", read_text(p, read), how), .hint = c->hint(p, wrong, read, NULL),
+		.lesson_rule = rule_of(p, c, wrong, read, NULL),
 		.property = properties[wrong], .subject = SUBJECT("request", read->f, read->call_seq),
 		.claims = { CLAIM_WRONG(read->return_seq, play_text(p, "returned %lld", (long long)read->result)) });
 }
@@ -266,6 +276,7 @@ static void need_no_less(struct play *p, const struct counter *c, struct op *con
 		FAIL_OPS(p, OPS(a, b), .rule = rules[COUNTER_BACK],
 			.expected = play_text(p, "at least %lld, because %s", (long long)a->result, read_text(p, a)),
 			.seen = play_text(p, "in a later read, %s", read_text(p, b)), .hint = c->hint(p, COUNTER_BACK, b, a),
+			.lesson_rule = rule_of(p, c, COUNTER_BACK, b, a),
 			.property = "monotonic reads", .subject = SUBJECT("request", b->f, b->call_seq),
 			.claims = { CLAIM(a->return_seq, play_text(p, "returned %lld", (long long)a->result)),
 				CLAIM_WRONG(b->return_seq, play_text(p, "returned %lld", (long long)b->result)) });

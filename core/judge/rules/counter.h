@@ -23,6 +23,7 @@ struct counter_story {
 	int score;             /* how well the trace agrees; 0: it does not. The best one is told */
 	const char *more;      /* a sentence that follows what was seen; NULL: none */
 	uint64_t evidence[6];  /* places in the trace, in order */
+	struct finding_claim claims[3]; /* what the nodes did with the add */
 };
 
 struct counter {
@@ -33,6 +34,8 @@ struct counter {
 	const char *(*hint)(struct play *, enum counter_wrong, const struct op *read, const struct op *add);
 	/* Optional: the trace shows that the read's value was computed before this add. That outweighs any sum that fits. */
 	bool (*predates)(struct play *, const struct op *read, const struct op *add);
+	/* Optional: the lesson's rule for a wrong read, with the arguments of `hint`; 0: that of the check's property. */
+	int (*lesson_rule)(struct play *, enum counter_wrong, const struct op *read, const struct op *add);
 };
 
 /* Judges every read so far, in the order of the answers: the first wrong one is nearest to its cause. How many there

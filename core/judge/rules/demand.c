@@ -46,18 +46,36 @@ static void find_evidence(const struct play *p, int node, int64_t id, uint64_t *
 	}
 }
 
-static _Noreturn void fail_demand(struct play *p, int node, int64_t id, struct finding *f)
+/* What the node last did on the connection, as its client saw it. */
+static const char *say_outcome(struct play *p, const struct sock *s)
+{
+	size_t n = sock_got(s).n;
+	const char *sent = n ? play_text(p, "sent %zu byte%s", n, n == 1 ? "" : "s") : "sent nothing";
+	if (sock_state(s) == SOCK_BROKEN)
+		return sock_error(s) == ECONNRESET ? play_text(p, "%s, reset it", sent) : "did not serve it";
+	return play_text(p, "%s, %s", sent, sock_state(s) == SOCK_EOF ? "closed it" : "kept it open");
+}
+
+/* `s` is the connection that it is about; NULL: no single one. */
+static _Noreturn void fail_demand(struct play *p, int node, const struct sock *s, struct finding *f)
 {
 	const struct event *end = node_exit(p, node);
-	f->subject = (struct finding_subject)SUBJECT("node", play_node_name(p, node), 0);
-	f->claims[0] = end ? (struct finding_claim)CLAIM_WRONG(end->seq, "exited") :
-		(struct finding_claim)CLAIM_NEVER(node, "did not respond as expected");
-	find_evidence(p, node, id, f->evidence, ARRAY_LEN(f->evidence));
+	uint64_t step = 0;
+	find_evidence(p, node, s ? sock_id(s) : -1, f->evidence, ARRAY_LEN(f->evidence));
+	for (size_t i = 0; s && i < ARRAY_LEN(f->evidence) && f->evidence[i]; i++)
+		if (trace_at(play_trace(p), f->evidence[i])->kind == EVENT_SOCK)
+			step = f->evidence[i];
+	if (end) {
+		f->subject = (struct finding_subject)SUBJECT("node", play_node_name(p, node), 0);
+		f->claims[0] = (struct finding_claim)CLAIM_WRONG(end->seq, "exited");
+	} else if (s) {
+		f->subject = (struct finding_subject)SUBJECT("connection", sock_name(s), 0);
+		f->claims[0] = (struct finding_claim){ .seq = step, .says = say_outcome(p, s), .node = node, .is_wrong = true };
+	}
 	play_fail(p, f);
 }
 
-/* Fails the test; `id` is the connection it is about, -1: no single one. */
-static _Noreturn void fail_at(struct play *p, int node, int64_t id, const struct demand *d, const char *seen)
+static _Noreturn void fail_at(struct play *p, int node, const struct sock *s, const struct demand *d, const char *seen)
 {
 	const struct event *end = node_exit(p, node);
 	struct finding f = {
@@ -65,7 +83,7 @@ static _Noreturn void fail_at(struct play *p, int node, int64_t id, const struct
 		.lesson_rule = d->lesson_rule, .property = d->property,
 		.seen = end ? play_text(p, "%s; %s %.*s", seen, play_node_name(p, node), SLICE_ARG(end->text)) : seen,
 	};
-	fail_demand(p, node, id, &f);
+	fail_demand(p, node, s, &f);
 }
 
 struct node_ref {
@@ -84,7 +102,7 @@ _Noreturn void sock_fail(struct play *p, const struct sock *s, const struct dema
 	/* The end of a node becomes known a moment after that of its connections. */
 	if (sock_state(s) != SOCK_OPEN)
 		play_sock_wait(p, node_is_gone, &(struct node_ref){ p, sock_node(s) }, EXIT_MS);
-	fail_at(p, sock_node(s), sock_id(s), d, seen);
+	fail_at(p, sock_node(s), s, d, seen);
 }
 
 /* Why nothing more comes: "then the node closed the connection". */
@@ -158,7 +176,7 @@ void demand_watch(struct play *p, const struct event *e)
 		.lesson_rule = d->lesson_rule, .property = d->property,
 		.seen = play_text(p, "%s %.*s", play_node_name(p, e->src), SLICE_ARG(e->text)),
 	};
-	fail_demand(p, e->src, -1, &f);
+	fail_demand(p, e->src, NULL, &f);
 }
 
 /* --- steps --- */
@@ -215,5 +233,5 @@ void need_end(struct play *p, struct sock *s, struct slice want, int64_t idle_ms
 }
 _Noreturn void sock_fail_node(struct play *p, int node, const struct demand *d, const char *seen)
 {
-	fail_at(p, node, -1, d, seen);
+	fail_at(p, node, NULL, d, seen);
 }

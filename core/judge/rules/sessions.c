@@ -1,8 +1,8 @@
 #include "sessions.h"
 
-#include "canon.h"
-#include "claims.h"
+#include "field.h"
 #include "kit.h"
+#include "op_claims.h"
 #include "query.h"
 
 /* A write, or a read that was answered. */
@@ -35,8 +35,8 @@ static void collect(struct checker *c)
 static const struct op *find_version(const struct checker *c, const struct access *read)
 {
 	struct play *p = c->p;
-	struct slice value = json_member(read->op->answer, "value");
-	if (!value.s || slice_is(value, "null"))
+	struct slice value = field_value(read->op->answer, "value");
+	if (!value.s)
 		return NULL;
 	for (const struct access *w = c->access; w < c->access + c->n && w->op->call_seq < read->op->return_seq; w++) {
 		if (!w->is_write || !slice_eq(w->key, read->key) || !json_same(json_member(w->op->request, "value"), value))
@@ -46,9 +46,9 @@ static const struct op *find_version(const struct checker *c, const struct acces
 				.expected = play_text(p, "no read returns %s, because its write was rejected", play_quote(p, value)),
 				.seen = play_text(p, "%s; then %s", say_answer(p, w->op), say_answer(p, read->op)),
 				.hint = "had a node already stored this write when it was rejected?",
-				.property = "definite failure", .subject = SUBJECT("value", subject_name(p, value), w->op->call_seq),
-				.claims = { CLAIM_WRONG(w->op->return_seq, "rejected the write"),
-					CLAIM(read->op->return_seq, "returned it") });
+				.property = "definite failure", .subject = subject_in_request(p, w->op, "value"),
+				.claims = { CLAIM(w->op->return_seq, "rejected its write"),
+					CLAIM_WRONG(read->op->return_seq, "returned it") });
 		need_way(p, w->op->call_seq, read->op->return_seq, play_text(p, "the value %s", play_quote(p, value)));
 		return w->op;
 	}
@@ -57,8 +57,8 @@ static const struct op *find_version(const struct checker *c, const struct acces
 		.seen = say_answer(p, read->op),
 		.hint = "which key did this value come from? Do keys and values keep their sign and all 64 bits? A key without "
 			"a value reads as null",
-		.property = "validity", .subject = SUBJECT("value", subject_name(p, value), 0),
-		.claims = { CLAIM_WRONG(read->op->return_seq, "returned it unwritten") });
+		.property = "validity", .subject = subject_in_request(p, read->op, "key"),
+		.claims = { claim_wrong_result(p, read->op, "value") });
 }
 
 static bool is_older(const struct checker *c, const struct op *a, const struct op *b)
@@ -90,10 +90,9 @@ static _Noreturn void fail_session(const struct checker *c, const struct access 
 			say_time(p, read->op->return_ns), crash),
 		.hint = earlier->is_write ? c->s->read_your_writes_hint : c->s->monotonic_reads_hint, .evidence = { kill },
 		.property = earlier->is_write ? "read-your-writes" : "monotonic reads",
-		.subject = SUBJECT("key", subject_name(p, read->key), 0),
-		.claims = { CLAIM(earlier->op->return_seq,
-				play_text(p, "%s %s", earlier->is_write ? "stored" : "returned", say_value(p, earlier->version))),
-			CLAIM_WRONG(read->op->return_seq, play_text(p, "returned the older %s", say_value(p, read->version))) });
+		.subject = subject_in_request(p, read->op, "key"),
+		.claims = { earlier->is_write ? claim_write(p, earlier->op, "value") :
+			claim_result(p, earlier->op, "value"), claim_wrong_result(p, read->op, "value") });
 }
 
 /* Walks back through the session. If it saw the read's version, then another, and now the first again, the session has

@@ -1,10 +1,12 @@
 /* shares.c - who keeps which key, how evenly, and how much has moved. */
 #include "shares.h"
 
+#include <math.h>
 #include <stdlib.h>
 
-#include "claims.h"
+#include "carried.h"
 #include "compare.h"
+#include "op_claims.h"
 #include "query.h"
 #include "scene.h"
 #include "suspects.h"
@@ -79,6 +81,15 @@ int shares_keeper(const struct shares *s, const char *key)
 	return i < s->n ? s->item[i].node : -1;
 }
 
+bool message_names_key(struct play *p, const struct event *e, const char *key)
+{
+	struct buf quoted = BUF_EMPTY;
+	buf_json_string(&quoted, slice_of(key));
+	bool names_it = text_holds_value(trace_body(play_trace(p), e), buf_as_slice(&quoted));
+	buf_done(&quoted);
+	return names_it;
+}
+
 /* --- each key has one keeper --- */
 
 /* The last acknowledged request that gave this key a value; or NULL. */
@@ -93,14 +104,42 @@ static const struct op *last_write(struct play *p, const char *key)
 	return last;
 }
 
+/* The last arrival of a message from another node that named the key, other than a reply; 0: none. */
+static uint64_t last_arrival(struct play *p, const char *key, lane_set at)
+{
+	const struct trace *t = play_trace(p);
+	for (uint64_t seq = trace_count(t); seq > 0; seq--) {
+		const struct event *e = trace_at(t, seq);
+		if (e->kind == EVENT_RECV && (at & lane_bit(e->dst)) && lane_is_node(play_lanes(p), e->src) &&
+			!trace_request(t, e) && message_names_key(p, e, key))
+			return seq;
+	}
+	return 0;
+}
+
+/* The last join or leave that was sent after the write, and acknowledged; or NULL. */
+static const struct op *change_after(struct play *p, const struct op *write)
+{
+	const struct op *change = NULL;
+	FOR_OPS(op, p, NULL)
+		if (write && op->status == OP_OK && op->call_seq > write->return_seq &&
+			(op_is(op, "join") || op_is(op, "leave")))
+			change = op;
+	return change;
+}
+
 static _Noreturn void fail_missing(struct play *p, const struct shares *s, const char *const *keys, size_t n,
 	const char *first)
 {
 	size_t missing = 0;
 	for (size_t i = 0; i < n; i++)
 		missing += shares_keeper(s, keys[i]) < 0;
-	const struct op *write = last_write(p, first);
-	FAIL_OPS(p, OPS(write ? write : s->list[0], s->list[0]),
+	const struct op *write = last_write(p, first), *change = change_after(p, write);
+	uint64_t arrival = last_arrival(p, first, scene_all(p));
+	int holder = arrival ? trace_at(play_trace(p), arrival)->dst : write ? write->node : 0;
+	uint64_t crash = suspect_crash(p, lane_bit(holder), write ? write->call_seq : 1, s->list[holder]->return_seq);
+	const char *property = change ? PROPERTY_COMPLETED_CHANGES : PROPERTY_SINGLE_OWNERSHIP;
+	FAIL_OPS(p, OPS(write ? write : s->list[holder], s->list[holder]),
 		.rule = "single ownership: each key is stored on exactly one node",
 		.expected = play_text(p, "each of the %zu keys is listed by one node", n),
 		.seen = play_text(p, "no node lists %zu of them, for example %s%s", missing, first,
@@ -108,9 +147,11 @@ static _Noreturn void fail_missing(struct play *p, const struct shares *s, const
 		.hint = "trace this key. Which node stored it last, and did its transfer to the new owner complete?"
 			IF_CRASH(" Was it saved no later than the record of that transfer?"),
 		.nodes = lanes_all_nodes(play_lanes(p)),
-		.property = "no lost keys", .subject = SUBJECT("key", first, write ? write->call_seq : 0),
-		.claims = { CLAIM(write ? write->return_seq : 0, "acknowledged it"),
-			CLAIM_LACKS(s->list[write ? write->node : 0]->return_seq, "lacks it, like all nodes") });
+		.property = crash ? PROPERTY_CRASH_SAFETY : property,
+		.subject = SUBJECT("key", first, write ? write->call_seq : 0),
+		.claims = { claim_write(p, write, "value"), CLAIM(arrival, "last received the key"),
+			CLAIM(crash, "crashed"), CLAIM(change ? change->return_seq : 0, "acknowledged a change"),
+			CLAIM_LACKS(s->list[holder]->return_seq, "does not list it") });
 }
 
 static _Noreturn void fail_twice(struct play *p, const struct shares *s, const struct share *a, const struct share *b)
@@ -118,15 +159,21 @@ static _Noreturn void fail_twice(struct play *p, const struct shares *s, const s
 	size_t twice = 0;
 	for (size_t i = 1; i < s->n; i++)
 		twice += strcmp(s->item[i - 1].key, s->item[i].key) == 0;
+	const struct op *write = last_write(p, a->key);
+	lane_set both = lane_bit(a->node) | lane_bit(b->node);
+	uint64_t arrival = last_arrival(p, a->key, both);
+	uint64_t crash = arrival ? suspect_crash(p, both, write ? write->call_seq : 1, s->list[b->node]->return_seq) : 0;
 	FAIL_OPS(p, OPS(s->list[a->node], s->list[b->node]),
 		.rule = "single ownership: each key is stored on exactly one node",
 		.expected = "no key is listed twice",
 		.seen = play_text(p, "there are %zu extra copies; for example, %s is on both %s and %s",
 			twice, a->key, play_node_name(p, a->node), play_node_name(p, b->node)),
 		.hint = "which of the two nodes owns this key? Check why the other one stored it or never deleted it",
-		.property = "single ownership", .subject = SUBJECT("key", a->key, 0),
-		.claims = { CLAIM(s->list[a->node]->return_seq, "stores it"),
-			CLAIM_WRONG(s->list[b->node]->return_seq, "stores it too") });
+		.property = crash ? PROPERTY_CRASH_SAFETY : PROPERTY_SINGLE_OWNERSHIP,
+		.subject = SUBJECT("key", a->key, write ? write->call_seq : 0),
+		.claims = { CLAIM(arrival, "received the key"), CLAIM(crash, "crashed"),
+			CLAIM_WRONG(s->list[a->node]->return_seq, "lists it"),
+			CLAIM_WRONG(s->list[b->node]->return_seq, "lists it") });
 }
 
 static _Noreturn void fail_outsider(struct play *p, const struct shares *s, const struct share *a)
@@ -135,19 +182,21 @@ static _Noreturn void fail_outsider(struct play *p, const struct shares *s, cons
 		.expected = play_text(p, "no keys on %s, which is not a member", play_node_name(p, a->node)),
 		.seen = play_text(p, "%s stores %zu keys, including %s", play_node_name(p, a->node), s->kept[a->node], a->key),
 		.hint = "does every node have the current member list? Check how you handle `spare` and `leave`",
-		.property = "membership", .subject = SUBJECT("key", a->key, 0),
-		.claims = { CLAIM_WRONG(s->list[a->node]->return_seq, "stores it as no member") });
+		.property = PROPERTY_SINGLE_OWNERSHIP, .subject = SUBJECT("key", a->key, 0),
+		.claims = { CLAIM_WRONG(s->list[a->node]->return_seq, "lists it as a non-member") });
 }
 
 static _Noreturn void fail_stranger(struct play *p, const struct shares *s, const struct share *a)
 {
+	bool malformed = suspect_malformed(p, ANY_LANE, 1, s->list[a->node]->return_seq);
 	FAIL_OPS(p, OPS(s->list[a->node]), .rule = "integrity: a node stores only keys that clients wrote",
 		.expected = "only keys from valid put requests",
 		.seen = play_text(p, "%s lists %s, which no client wrote", play_node_name(p, a->node), a->key),
 		.hint = play_text(p, "can internal data%s end up in this node's key list?",
-			suspect_malformed(p, ANY_LANE, 1, s->list[a->node]->return_seq) ? " or a malformed request" : ""),
-		.property = "integrity", .subject = SUBJECT("key", a->key, 0),
-		.claims = { CLAIM_WRONG(s->list[a->node]->return_seq, "lists it unwritten") });
+			malformed ? " or a malformed request" : ""),
+		.property = malformed ? "input validation" : PROPERTY_SINGLE_OWNERSHIP,
+		.subject = SUBJECT("key", *a->key ? play_quote(p, slice_of(a->key)) : "\"\"", 0),
+		.claims = { CLAIM_WRONG(s->list[a->node]->return_seq, "lists it") });
 }
 
 void need_shares(struct play *p, const struct shares *s, const char *const *keys, size_t n, lane_set members)
@@ -182,23 +231,6 @@ static const char *say_shares(struct play *p, const struct shares *s, lane_set m
 	return shown > 8 ? play_text(p, "%s, ...", text) : text;
 }
 
-static _Noreturn void fail_balance(struct play *p, const struct shares *s, lane_set members, int largest, double ratio,
-	double most)
-{
-	struct finding f = { .rule = "load balance: keys are spread evenly across the nodes", .kind = FINDING_COST,
-		.expected = play_text(p, "no node has more than %.4g times the mean of %.0f keys", most,
-			(double)s->n / (double)lane_set_count(members)),
-		.seen = play_text(p, "the fullest node has %.2f times the mean: %s", ratio, say_shares(p, s, members)),
-		.hint = "what determines each node's share of the keys? Check the hash function, the virtual nodes or the range "
-			"splits",
-		.property = "load balance", .subject = SUBJECT("load of", play_node_name(p, largest), 0) };
-	for (int i = 0; i < play_nodes(p); i++)
-		if (members & lane_bit(i))
-			finding_add_claim(&f, (struct finding_claim){ .seq = s->list[i]->return_seq, .is_wrong = i == largest,
-				.says = play_text(p, "has %zu keys", s->kept[i]) });
-	play_fail_ops(p, OPS(s->list[largest]), f);
-}
-
 void need_balance(struct play *p, const struct shares *s, lane_set members, double most)
 {
 	int largest = lane_first(members);
@@ -207,8 +239,22 @@ void need_balance(struct play *p, const struct shares *s, lane_set members, doub
 			largest = i;
 	double ratio = s->n ? (double)s->kept[largest] * (double)lane_set_count(members) / (double)s->n : 1;
 	play_measure(p, "largest share as a multiple of the mean", ratio, "", most > 0 ? play_text(p, "<= %.4g", most) : NULL);
-	if (most > 0 && ratio > most)
-		fail_balance(p, s, members, largest, ratio, most);
+	if (most <= 0 || ratio <= most)
+		return;
+	double mean = (double)s->n / (double)lane_set_count(members);
+	struct finding f = { .rule = "load balance: keys are spread evenly across the nodes", .kind = FINDING_COST,
+		.expected = play_text(p, "no node has more than %.4g times the mean of %.0f keys", most, mean),
+		.seen = play_text(p, "the fullest node has %.2f times the mean: %s", ratio, say_shares(p, s, members)),
+		.hint = "what determines each node's share of the keys? Check the hash function, the virtual nodes or the "
+			"range splits",
+		.property = "load balance",
+		.subject = SUBJECT("load", play_text(p, "at most %.0f keys", floor(most * mean)), 0) };
+	for (int i = 0; i < play_nodes(p); i++)
+		if (members & lane_bit(i))
+			finding_add_claim(&f, (struct finding_claim){ .seq = s->list[i]->return_seq,
+				.says = play_text(p, "has %zu keys", s->kept[i]),
+				.is_wrong = i == largest || (double)s->kept[i] > most * mean });
+	play_fail_ops(p, OPS(s->list[largest]), f);
 }
 
 /* --- how much has moved --- */
@@ -216,7 +262,7 @@ void need_balance(struct play *p, const struct shares *s, lane_set members, doub
 void need_few_moves(struct play *p, const struct shares *before, const struct shares *after, double most)
 {
 	size_t moved = 0, n = 0, idle = 0;
-	const struct share *odd = NULL;
+	const struct share *odd = NULL, *example = NULL;
 	for (size_t i = 0; i < before->n; i++) {
 		int old = before->item[i].node, now = shares_keeper(after, before->item[i].key);
 		n += now >= 0;
@@ -225,27 +271,29 @@ void need_few_moves(struct play *p, const struct shares *before, const struct sh
 		bool needless = now >= 0 && now != old && before->kept[now] && after->kept[old];
 		idle += needless;
 		odd = needless && !odd ? &before->item[i] : odd;
+		if (now >= 0 && now != old && (!example || odd == &before->item[i]))
+			example = &before->item[i];
 	}
 	double percent = n ? 100 * (double)moved / (double)n : 0;
 	play_measure(p, "keys that moved", percent, "%", most > 0 ? play_text(p, "<= %.4g %%", most) : NULL);
-	if (most <= 0 || percent <= most)
+	if (most <= 0 || percent <= most || !example)
 		return;
+	const struct op *old_list = before->list[example->node];
+	const struct op *new_list = after->list[shares_keeper(after, example->key)];
 	const char *detail = odd ?
 		play_text(p, ", and %zu keys moved needlessly between nodes that neither joined nor left. For example, %s moved "
 		"from %s to %s", idle, odd->key, play_node_name(p, odd->node),
 		play_node_name(p, shares_keeper(after, odd->key))) : "";
-	int from = odd ? odd->node : 0, to = odd ? shares_keeper(after, odd->key) : 0;
-	FAIL_OPS(p, OPS(before->list[from], after->list[to]),
-		.rule = "minimal rebalancing: a membership change moves few keys",
+	FAIL_OPS(p, OPS(old_list, new_list), .rule = "minimal rebalancing: a membership change moves few keys",
 		.kind = FINDING_COST,
 		.expected = play_text(p, "at most %.1f %% of the keys move", most),
 		.seen = play_text(p, "%.1f %% moved%s", percent, detail),
 		.hint = "compute the owner of one key before and after the change. Does it depend on the number of nodes, or on "
 			"their positions in a list?",
 		.nodes = lanes_all_nodes(play_lanes(p)),
-		.property = "minimal rebalancing", .subject = SUBJECT(odd ? "key" : NULL, odd ? odd->key : NULL, 0),
-		.claims = { CLAIM(odd ? before->list[from]->return_seq : 0, "stored it"),
-			CLAIM_WRONG(odd ? after->list[to]->return_seq : 0, "took it over needlessly") });
+		.property = "minimal movement", .subject = SUBJECT("key", example->key, 0),
+		.claims = { CLAIM(old_list->return_seq, "had it before the change"),
+			CLAIM_WRONG(new_list->return_seq, "has it afterwards") });
 }
 
 /* --- a list is a claim --- */
@@ -263,9 +311,8 @@ static void need_own(struct play *p, const struct shares *s, const struct share 
 		.expected = play_text(p, "%s lists %s, so it can return the value while isolated",
 			play_node_name(p, a->node), a->key),
 		.seen = say_answer(p, op), .hint = "does this node store the value locally, or fetch it from somewhere else?",
-		.property = "local ownership", .subject = SUBJECT("key", a->key, 0),
-		.claims = { CLAIM(s->list[a->node]->return_seq, "lists it"),
-			CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "cannot serve it alone") });
+		.property = "no copies", .subject = SUBJECT("key", a->key, 0),
+		.claims = { CLAIM(s->list[a->node]->return_seq, "lists it"), claim_wrong_result(p, op, "value") });
 }
 
 static void need_foreign(struct play *p, const struct shares *s, const struct share *a, const struct op *op)
@@ -276,8 +323,8 @@ static void need_foreign(struct play *p, const struct shares *s, const struct sh
 		.expected = play_text(p, "%s owns %s, so %s cannot return the value while isolated", play_node_name(p, a->node),
 			a->key, play_node_name(p, op->node)),
 		.seen = say_answer(p, op), .hint = "does this node cache or keep copies of values that it does not own?",
-		.property = "only the owner serves", .subject = SUBJECT("key", a->key, 0),
-		.claims = { CLAIM(s->list[a->node]->return_seq, "owns it"),
+		.property = "no copies", .subject = SUBJECT("key", a->key, 0),
+		.claims = { CLAIM(s->list[a->node]->return_seq, "lists it"),
 			CLAIM_WRONG(op->return_seq, "served it while isolated") });
 }
 

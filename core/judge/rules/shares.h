@@ -7,6 +7,11 @@
 
 #include "kit.h"
 
+#define PROPERTY_SINGLE_OWNERSHIP "single ownership"
+/* The same, if a node that had the key has crashed; or if the key vanished in an acknowledged join or leave. */
+#define PROPERTY_CRASH_SAFETY "crash safety"
+#define PROPERTY_COMPLETED_CHANGES "completed changes"
+
 struct share {
 	const char *key;      /* in the run's arena */
 	int node;
@@ -25,6 +30,9 @@ const struct shares *shares_look(struct play *, const char *ask, const char *lis
 const struct shares *shares_read(struct play *, const struct op *const *answered, const char *list);
 /* The node that keeps a key; -1: none does. */
 int shares_keeper(const struct shares *, const char *key);
+
+/* The message has this key anywhere in its body. Only for explanations. */
+bool message_names_key(struct play *, const struct event *, const char *key);
 
 /* Each of these keys is kept by one node, which belongs to `members`; and nobody keeps anything else. */
 void need_shares(struct play *, const struct shares *, const char *const *keys, size_t n, lane_set members);

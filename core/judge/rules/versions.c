@@ -3,8 +3,9 @@
 
 #include <stdlib.h>
 
-#include "canon.h"
-#include "claims.h"
+#include "copies.h"
+#include "op_claims.h"
+#include "scene.h"
 #include "suspects.h"
 
 struct shown {
@@ -102,10 +103,6 @@ static const struct op *missing(struct story *s, const struct op *read, const st
 
 /* --- words --- */
 
-#define PROPERTY_EVENTUAL "eventual consistency"
-#define PROPERTY_OWN_WRITES "read-your-writes"
-#define PROPERTY_INTERSECTION "quorum intersection"
-
 #define HINT_MISSED "if this replica missed the write, should hinted handoff, read repair or anti-entropy have " \
 	"delivered it? If it received the write, what did its merge keep?"
 
@@ -119,15 +116,29 @@ static const char *promise(const struct story *s, const struct op *read)
 static const char *promised_property(const struct story *s, const struct op *read)
 {
 	if (read->final)
-		return PROPERTY_EVENTUAL;
-	return s->promised == SEES_OWN ? PROPERTY_OWN_WRITES : PROPERTY_INTERSECTION;
+		return PROPERTY_REPLICAS_CONVERGE;
+	return s->promised == SEES_OWN ? "read-your-writes" : "quorum intersection";
 }
 
-static struct finding_subject value_subject(struct story *s, const struct op *read, int64_t value)
+/* "acknowledged 5", "acknowledged a delete" */
+static struct finding_claim claim_update(struct story *s, const struct op *write)
 {
-	const struct op *write = writer_of(s, read, value);
-	return (struct finding_subject)SUBJECT("value", play_text(s->p, "%lld", (long long)value),
-		write ? write->call_seq : 0);
+	if (strcmp(write->f, s->v->put) == 0)
+		return claim_write(s->p, write, s->v->value);
+	return (struct finding_claim)CLAIM(write->return_seq, play_text(s->p, "acknowledged a %s", write->f));
+}
+
+/* The crash after which no node that can have stored the write before its acknowledgement had stayed up; or 0. */
+static uint64_t crash_of_all_copies(struct story *s, const struct op *write, const struct op *read)
+{
+	uint64_t last = 0;
+	for (lane_set rest = possible_copies(s->p, write); rest; rest &= rest - 1) {
+		uint64_t crash = suspect_crash(s->p, lane_bit(lane_first(rest)), write->call_seq, read->return_seq);
+		if (!crash)
+			return 0;
+		last = crash > last ? crash : last;
+	}
+	return last;
 }
 
 static const char *say_write(struct story *s, const struct op *write)
@@ -208,6 +219,8 @@ static _Noreturn void fail_missing(struct story *s, const struct op *read, const
 	const struct op *other = comes_later(s, read, write->value) ? NULL : rival(s, read, write);
 	uint64_t kill = 0;
 	const char *crash = say_crash(p, write->call_seq, read->return_seq, &kill);
+	uint64_t all_crashed = read->final ? 0 : crash_of_all_copies(s, write, read);
+	const char *property = read->final ? PROPERTY_REPLICAS_CONVERGE : "no lost updates";
 	if (other)
 		FAIL_OPS(p, OPS(write, other, read),
 			.rule = "no lost updates: a write replaces only the values that its client has read", .evidence = { kill },
@@ -215,29 +228,31 @@ static _Noreturn void fail_missing(struct story *s, const struct op *read, const
 				say_write(s, write), (long long)other->value),
 			.seen = play_text(p, "%s%s", say_answer(p, read), crash),
 			.hint = hint_for_lost_sibling(s, read, kill != 0),
-			.property = "no lost updates", .subject = value_subject(s, read, write->value),
-			.claims = { CLAIM(write->return_seq, "acknowledged it"),
-				CLAIM(other->call_seq, "got a concurrent write"),
-				CLAIM_LACKS(read->return_seq, "lacks it") });
+			.property = all_crashed ? "durability" : property, .subject = subject_in_request(p, write, s->v->value),
+			.claims = { CLAIM(write->return_seq, "acknowledged it"), claim_update(s, other),
+				CLAIM(all_crashed, "crashed"), CLAIM_LACKS(read->return_seq, "lacks it") });
 	FAIL_OPS(p, OPS(write, read), .rule = promise(s, read), .evidence = { kill }, .expected = say_write(s, write),
 		.seen = play_text(p, "%s%s", say_answer(p, read), crash),
 		.hint = hint_for_missing(s, read, write), .kind = read->final ? FINDING_LIVENESS : FINDING_SAFETY,
-		.property = promised_property(s, read), .subject = value_subject(s, read, write->value),
-		.claims = { CLAIM(write->return_seq, "acknowledged it"),
-			CLAIM(kill, "crashed"),
+		.property = all_crashed ? "durability" : promised_property(s, read),
+		.subject = subject_in_request(p, write, s->v->value),
+		.claims = { CLAIM(write->return_seq, "acknowledged it"), CLAIM(all_crashed, "crashed"),
 			CLAIM_LACKS(read->return_seq, "lacks it") });
 }
 
 static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t value, const struct op *by)
 {
+	struct play *p = s->p;
+	const struct op *write = writer_of(s, read, value);
 	bool removed = strcmp(by->f, s->v->put) != 0;
+	bool may_have_missed = read->final && read->node != by->node;
+	const char *property = removed ? "no resurrection" : "overwriting";
 	if (read->final && !was_known(s->p, by->call_seq, read->return_seq, PAST_POSSIBLE))
 		FAIL_OPS(s->p, OPS(by, read), .rule = promise(s, read), .expected = say_write(s, by), .seen = say_answer(s->p, read),
 			.hint = HINT_MISSED, .kind = FINDING_LIVENESS,
-			.property = promised_property(s, read), .subject = value_subject(s, read, value),
-			.claims = { CLAIM(by->return_seq, removed ? "deleted it" : "overwrote it"),
-				CLAIM_WRONG(read->return_seq, "still returns it") });
-	FAIL_OPS(s->p, OPS(writer_of(s, read, value), by->before, by, read),
+			.property = PROPERTY_REPLICAS_CONVERGE, .subject = subject_in_request(p, write, s->v->value),
+			.claims = { claim_update(s, by), CLAIM_WRONG(read->return_seq, "still has it") });
+	FAIL_OPS(s->p, OPS(write, by->before, by, read),
 		.rule = removed ? "no resurrection: a deleted value does not reappear" :
 			"Overwriting: a put replaces the values that its context covers", .kind = FINDING_SAFETY,
 		.expected = play_text(s->p, "%lld is absent, because it was superseded by %s", (long long)value, say_write(s, by)),
@@ -250,9 +265,9 @@ static _Noreturn void fail_back(struct story *s, const struct op *read, int64_t 
 			"versions that it covers?",
 			suspect_informed_crash(s->p, by->call_seq, read->return_seq) ? " A node has crashed since. Does it save every "
 			"change before it acknowledges it, even one that changes only the version vector?" : ""),
-		.property = removed ? "no resurrection" : "overwriting", .subject = value_subject(s, read, value),
-		.claims = { CLAIM(by->before->return_seq, "returned it"),
-			CLAIM(by->return_seq, removed ? "deleted it" : "overwrote it"),
+		.property = may_have_missed ? PROPERTY_REPLICAS_CONVERGE : property,
+		.subject = subject_in_request(p, write, s->v->value),
+		.claims = { CLAIM(by->before->return_seq, "returned it"), claim_update(s, by),
 			CLAIM_WRONG(read->return_seq, "still returns it") });
 }
 
@@ -267,9 +282,8 @@ static _Noreturn void fail_refused(struct story *s, const struct op *write, cons
 		.seen = say_answer(p, read),
 		.hint = play_text(p, "can %s be sure that no replica stored this value? If not, use error 13, which means that the "
 			"outcome is unknown", node),
-		.property = "definite failure", .subject = value_subject(s, read, write->value),
-		.claims = { CLAIM_WRONG(write->return_seq, "rejected the write"),
-			CLAIM(read->return_seq, "returned it") });
+		.property = "definite failure", .subject = subject_in_request(p, write, s->v->value),
+		.claims = { CLAIM(write->return_seq, "rejected its write"), CLAIM_WRONG(read->return_seq, "returned it") });
 }
 
 static void need_known(struct story *s, const struct op *read, const struct shown *shown)
@@ -282,8 +296,8 @@ static void need_known(struct story *s, const struct op *read, const struct show
 				.expected = "only values that were written to this key",
 				.seen = say_answer(p, read), .hint = play_text(p, "could this value come from another key%s?",
 					suspect_malformed(p, ANY_LANE, 1, read->return_seq) ? ", or from a malformed request" : ""),
-				.property = "integrity", .subject = value_subject(s, read, shown->value[i]),
-				.claims = { CLAIM_WRONG(read->return_seq, "returned it unwritten") });
+				.property = "integrity", .subject = SUBJECT("value", say_number(p, shown->value[i]), 0),
+				.claims = { CLAIM_WRONG(read->return_seq, "returned it") });
 		if (write->status == OP_FAILED)
 			fail_refused(s, write, read);
 		for (size_t k = 0; k < i; k++)
@@ -292,9 +306,8 @@ static void need_known(struct story *s, const struct op *read, const struct show
 					.expected = say_write(s, write),
 					.seen = say_answer(p, read),
 					.hint = "a write can arrive over two paths. How does your merge recognize identical versions?",
-					.property = "no duplication", .subject = value_subject(s, read, write->value),
-					.claims = { CLAIM(write->call_seq, "was given it"),
-						CLAIM_WRONG(read->return_seq, "returned it twice") });
+					.property = "integrity", .subject = subject_in_request(p, write, s->v->value),
+					.claims = { CLAIM_WRONG(read->return_seq, "returned it twice") });
 		need_way(p, write->call_seq, read->return_seq, play_text(p, "the value %lld", (long long)shown->value[i]));
 	}
 }
@@ -375,11 +388,6 @@ static const struct op *differs(const struct story *s, const struct op *a)
 	return NULL;
 }
 
-static const char *say_values(struct play *p, const struct versions *v, const struct op *read)
-{
-	return play_text(p, "has %s", play_quote(p, json_member(read->answer, v->list)));
-}
-
 void need_equal(struct play *p, const struct versions *v)
 {
 	struct story *s = story_of(p, v, SEES_IN_THE_END);
@@ -393,9 +401,8 @@ void need_equal(struct play *p, const struct versions *v)
 				.seen = play_text(p, "%s; %s", say_answer(p, a), say_answer(p, b)),
 				.hint = "how do two replicas discover a difference in a key that no client reads or writes? That takes "
 					"hinted handoff or anti-entropy, which must continue after a lost message",
-				.property = "convergence", .subject = SUBJECT("key", subject_name(p, json_member(a->request, "key")), 0),
-				.claims = { CLAIM(a->return_seq, say_values(p, v, a)),
-					CLAIM_WRONG(b->return_seq, say_values(p, v, b)) });
+				.property = PROPERTY_REPLICAS_CONVERGE, .subject = subject_in_request(p, a, "key"),
+				.claims = { claim_result(p, a, v->list), claim_wrong_result(p, b, v->list) });
 	}
 	play_measure(p, "replicas of keys compared", (double)n, "", NULL);
 }

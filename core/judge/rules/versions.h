@@ -9,6 +9,9 @@
 
 #include "kit.h"
 
+/* For a final read that misses a write. Which mechanism should have delivered it depends on the test. */
+#define PROPERTY_REPLICAS_CONVERGE "replica convergence"
+
 struct versions {
 	const char *put, *value;    /* the request that writes a whole number, and its key */
 	const char *remove;         /* the one that only replaces */

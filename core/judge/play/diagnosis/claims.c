@@ -1,6 +1,7 @@
 #include "claims.h"
 
 #include "field.h"
+#include "kit.h"
 #include "play.h"
 
 const char *subject_name(struct play *p, struct slice value)
@@ -21,15 +22,27 @@ void finding_add_claim(struct finding *f, struct finding_claim claim)
 		f->claims[at] = claim;
 }
 
-enum scope { SCOPE_ELSEWHERE, SCOPE_LAB, SCOPE_PART, SCOPE_TEST, SCOPE_PHASE };
+enum scope { SCOPE_ELSEWHERE, SCOPE_LAB, SCOPE_PART, SCOPE_TEST, SCOPE_PHASE, SCOPE_RESTART, SCOPE_REQUEST };
+
+static bool follows_restart(struct play *p, const struct finding_data *data)
+{
+	for (const struct finding_claim *c = data->claims; c < data->claims + finding_claim_count(data); c++)
+		if (c->is_wrong && c->seq && last_event(p, EVENT_KILL, c->node, LANE_NONE, c->seq))
+			return true;
+	return false;
+}
 
 /* `test` is the row that was asked for, and p->test may be a variant of it. */
-static enum scope scope_of(struct play *p, const char *where)
+static enum scope scope_of(struct play *p, const struct finding_data *data, const char *where)
 {
 	const struct test *test = p->spec->test;
 	const char *phase = json_get_string(json_get(p->result->phase_log, "phase"), "id", "");
 	if (!where)
 		return SCOPE_LAB;
+	if (data->subject.kind && strcmp(where, play_text(p, "%s %s", data->subject.kind, data->subject.name)) == 0)
+		return SCOPE_REQUEST;
+	if (strcmp(where, AFTER_RESTART) == 0)
+		return follows_restart(p, data) ? SCOPE_RESTART : SCOPE_ELSEWHERE;
 	if (strcmp(where, play_text(p, "%s/%s", test->id, phase)) == 0 ||
 		strcmp(where, play_text(p, "%s/%s", test->id, p->test->id)) == 0)
 		return SCOPE_PHASE;
@@ -41,7 +54,8 @@ static enum scope scope_of(struct play *p, const char *where)
 /* The protocol demands these of every node, so a lesson need not repeat them. */
 static bool is_in_protocol(const char *property)
 {
-	static const char *const properties[] = { PROPERTY_PROTOCOL, "availability", "reply format", "no shared state" };
+	static const char *const properties[] = { PROPERTY_PROTOCOL, "availability", "reply format", "no shared state",
+		PROPERTY_SURVIVES_MALFORMED };
 	for (size_t i = 0; property && i < ARRAY_LEN(properties); i++)
 		if (strcmp(property, properties[i]) == 0)
 			return true;
@@ -52,15 +66,17 @@ static bool row_matches(const struct property_rule *row, const char *property)
 {
 	if (strcmp(row->property, PROPERTY_ANY) == 0)
 		return !is_in_protocol(property);
+	if (property && strcmp(property, PROPERTY_SURVIVES_MALFORMED) == 0)
+		property = "input validation";
 	return property && strcmp(row->property, property) == 0;
 }
 
-static int rule_of_property(struct play *p, const char *property)
+static int rule_of_property(struct play *p, const struct finding_data *data)
 {
 	enum scope narrowest = SCOPE_ELSEWHERE;
 	int number = 0;
 	for (const struct property_rule *row = p->lab->rules; row && row->property; row++) {
-		enum scope scope = row_matches(row, property) ? scope_of(p, row->where) : SCOPE_ELSEWHERE;
+		enum scope scope = row_matches(row, data->property) ? scope_of(p, data, row->where) : SCOPE_ELSEWHERE;
 		if (scope > narrowest) {
 			narrowest = scope;
 			number = row->lesson_rule;
@@ -87,10 +103,7 @@ static void insert_in_order(struct finding_data *data, struct finding_claim clai
 
 struct finding_data finding_resolve(struct play *p, const struct finding *f)
 {
-	struct finding_data data = { .property = f->property, .subject = f->subject,
-		.lesson_rule = f->lesson_rule ? f->lesson_rule : rule_of_property(p, f->property) };
-	if (!data.lesson_rule && is_in_protocol(data.property))
-		data.property = PROPERTY_PROTOCOL;
+	struct finding_data data = { .property = f->property, .subject = f->subject };
 	data.subject.name = play_text(p, "%s", f->subject.name ? f->subject.name : "");
 	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++) {
 		struct finding_claim claim = f->claims[i];
@@ -102,5 +115,8 @@ struct finding_data finding_resolve(struct play *p, const struct finding *f)
 		if (claim.node >= 0)
 			insert_in_order(&data, claim);
 	}
+	data.lesson_rule = f->lesson_rule ? f->lesson_rule : rule_of_property(p, &data);
+	if (!data.lesson_rule && is_in_protocol(data.property))
+		data.property = PROPERTY_PROTOCOL;
 	return data;
 }

@@ -1,0 +1,11 @@
+/* sockets_rules.h - the numbers of the rules in the lesson `sockets`. */
+#ifndef DLAB_SOCKETS_RULES_H
+#define DLAB_SOCKETS_RULES_H
+
+enum {
+	RULE_LISTENING = 1, RULE_ECHO = 2, RULE_FRAMING = 3, RULE_BINARY_SAFETY = 4, RULE_END_OF_FILE = 5,
+	RULE_CONCURRENCY = 6, RULE_ISOLATION = 7, RULE_SLOW_READERS = 8, RULE_HALF_CLOSE = 9, RULE_RESETS = 10,
+	RULE_NO_LEAKS = 11, RULE_IDLE_CLIENTS = 12, RULE_RESTART = 13, RULE_SHUTDOWN = 14,
+};
+
+#endif
