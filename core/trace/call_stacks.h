@@ -4,7 +4,9 @@
  * A table is a JSON object. A run file has the whole table under the key STORE_CALL_STACKS. An explanation has, under
  * the same key, the part for the events that it cites.
  *
- *   "stacks"  [[{file, line, function}]]: the learner's frames, innermost first; relative paths start at STORE_CWD
+ *   "stacks"  [[{file, line, function}]]: the learner's frames, innermost first; relative paths start at STORE_CWD.
+ *             A frame has `is_helper` if messages of several types pass through it, so that it identifies none
+ *   "exit"    the seq of the crash or hang that failed the run, if any
  *   "events"  [[seq, stack]]: SEND, REPLY and EXIT events in order, each with an index into "stacks"
  *   "writes"  [[handler, stack, name]]: the files that were saved, in order; `handler` is the seq of the arrival,
  *             request or timer that the node was handling
@@ -28,6 +30,7 @@ struct stack_frame {
 struct call_stack {
 	struct stack_frame frame[STACK_FRAMES_MAX]; /* innermost first */
 	int n;                                      /* 0: unknown */
+	int site;                                   /* the first frame that is no shared helper */
 };
 
 struct file_write {

@@ -4,6 +4,7 @@
 
 #include "canon.h"
 #include "compare.h"
+#include "field.h"
 #include "proto.h"
 #include "shorten.h"
 #include "text.h"
@@ -13,18 +14,6 @@ enum { VALUE_COLUMNS_MIN = 12, VALUE_COLUMNS_READABLE = 24, LIST_COLUMNS_MIN = 3
 bool body_is_object(struct slice text)
 {
 	return text.n && text.s[0] == '{' && json_valid(text, NULL);
-}
-
-bool body_key_is_id(struct slice key)
-{
-	return slice_is(key, "msg_id") || slice_is(key, "in_reply_to");
-}
-
-static bool follows_id_key(struct slice before)
-{
-	while (slice_ends_with(before, " ") || slice_ends_with(before, ":"))
-		before.n--;
-	return slice_ends_with(before, "\"msg_id\"") || slice_ends_with(before, "\"in_reply_to\"");
 }
 
 /* Such as \n or \u000a in a JSON string, whose last letter is no part of a word. */
@@ -53,10 +42,64 @@ const char *body_find(struct slice text, struct slice value)
 		if (!found)
 			break;
 		at = (size_t)(found - text.s);
-		if (is_whole_word(text, at, at + value.n) && !follows_id_key((struct slice){ text.s, at }))
+		if (is_whole_word(text, at, at + value.n))
 			return found;
 	}
 	return NULL;
+}
+
+struct search {
+	struct slice value;
+	bool is_integer;
+	int64_t integer;
+};
+
+/* `text` is what stands between the quotes. */
+static bool string_has(struct slice text, struct slice value)
+{
+	if (!memchr(text.s, '\\', text.n))
+		return body_find(text, value);
+	json_t *string = field_document((struct slice){ text.s - 1, text.n + 2 });
+	bool found = body_find((struct slice){ json_string_value(string), json_string_length(string) }, value);
+	json_decref(string);
+	return found;
+}
+
+static bool value_has(struct slice json, const struct search *s, bool is_body)
+{
+	struct slice key, item;
+	size_t pos = 0;
+	int64_t integer;
+	if (json.s[0] == '"')
+		return string_has((struct slice){ json.s + 1, json.n - 2 }, s->value);
+	if (json.s[0] != '{' && json.s[0] != '[')
+		return s->is_integer ? slice_int(json, &integer) && integer == s->integer : slice_eq(json, s->value);
+	while (json.s[0] == '[' && json_item_next(json, &pos, &item))
+		if (value_has(item, s, false))
+			return true;
+	while (json.s[0] == '{' && json_member_next(json, &pos, &key, &item))
+		if (!field_is_message_id(key) && !(is_body && slice_is(key, "type")) &&
+			((!is_body && string_has(key, s->value)) || value_has(item, s, false)))
+			return true;
+	return false;
+}
+
+/* Without an escape or an exponent, there is only one way to write a value, so most bodies need no parsing. */
+static bool may_have(struct slice body, struct slice value)
+{
+	if (memmem(body.s, body.n, value.s, value.n) || memchr(body.s, '\\', body.n))
+		return true;
+	for (size_t i = 1; i < body.n; i++)
+		if ((body.s[i] == 'e' || body.s[i] == 'E') && isdigit((unsigned char)body.s[i - 1]))
+			return true;
+	return false;
+}
+
+bool body_has(struct slice body, struct slice value)
+{
+	struct search s = { .value = value };
+	s.is_integer = slice_int(value, &s.integer);
+	return body.n && value.n && may_have(body, value) && body_is_object(body) && value_has(body, &s, true);
 }
 
 uint64_t body_hash(struct slice body)
@@ -66,7 +109,7 @@ uint64_t body_hash(struct slice body)
 	if (!body_is_object(body))
 		return body.n ? hash_bytes(0, body.s, body.n) : 0;
 	for (size_t pos = 0; json_member_next(body, &pos, &key, &value);)
-		if (!body_key_is_id(key))
+		if (!field_is_message_id(key))
 			hash += hash_bytes(hash_bytes(0, key.s, key.n), value.s, value.n);
 	return hash;
 }
@@ -128,6 +171,14 @@ static bool add_item_count(struct buf *b, struct slice list, struct slice focus,
 	return true;
 }
 
+/* A string, list or object that is cut keeps its closing sign, so that the next field does not seem to be part of it. */
+static void add_value(struct buf *b, struct slice value, struct slice focus, size_t columns)
+{
+	add_cut(b, value, focus, columns);
+	if (value.n > columns && strchr("\"]}", value.s[value.n - 1]) && slice_ends_with(buf_as_slice(b), "..."))
+		buf_char(b, value.s[value.n - 1]);
+}
+
 static void add_fields(struct buf *b, struct slice body, struct slice focus, size_t value_columns, size_t columns)
 {
 	struct slice key, value, type = json_member(body, "type");
@@ -136,7 +187,7 @@ static void add_fields(struct buf *b, struct slice body, struct slice focus, siz
 	if (has_type)
 		text_add(b, (struct slice){ type.s + 1, type.n - 2 }, columns, false);
 	for (size_t pos = 0; b->n <= columns && json_member_next(body, &pos, &key, &value);) {
-		if (body_key_is_id(key) || (has_type && slice_is(key, "type")))
+		if (field_is_message_id(key) || (has_type && slice_is(key, "type")))
 			continue;
 		buf_str(b, b->n ? " " : "");
 		text_add(b, key, columns, false);
@@ -144,7 +195,7 @@ static void add_fields(struct buf *b, struct slice body, struct slice focus, siz
 		compact.n = 0;
 		add_compact(&compact, value);
 		if (compact.n <= value_columns || !add_item_count(b, value, focus, value_columns))
-			add_cut(b, buf_as_slice(&compact), focus, value_columns);
+			add_value(b, buf_as_slice(&compact), focus, value_columns);
 	}
 	buf_str(b, b->n ? "" : "{}");
 	buf_done(&compact);

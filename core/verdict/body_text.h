@@ -1,14 +1,16 @@
 /* body_text.h - searches, compares and abridges message bodies without knowing their format.
  *
- * All of these ignore msg_id and in_reply_to, which differ between retransmissions and can equal any value. */
+ * Those for bodies ignore the message's ids, which differ between retransmissions and can equal any value. */
 #ifndef DLAB_BODY_TEXT_H
 #define DLAB_BODY_TEXT_H
 
 #include "base.h"
 
 bool body_is_object(struct slice);
-bool body_key_is_id(struct slice key);
-/* Where the text has the value as a whole word or number, also inside a string; NULL if it does not. */
+/* A number, key or string of the body is this value, however it is written, or a string has it as a word. The body's
+ * type does not count. */
+bool body_has(struct slice body, struct slice value);
+/* Where plain text, such as a file or a line of output, has the value as a whole word or number; or NULL. */
 const char *body_find(struct slice text, struct slice value);
 uint64_t body_hash(struct slice);
 /* Appends `vote term=3 log=[{...`, safe for a terminal. The longest values are cut first, so that every field stays

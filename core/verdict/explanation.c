@@ -8,27 +8,33 @@ enum { WAIT_MS = 1000, WRITES_SHOWN = 4 };
 /* If the evidence spans a long time, something failed to happen in it. The traffic shows what happened instead. */
 static void explain_wait(struct inquiry *q)
 {
-	uint64_t first = 1;
-	while (first <= q->until && !inquiry_is_evidence(q, first))
-		first++;
-	int64_t since_ns = first <= q->until ? trace_at(q->trace, first)->t_ns : q->run->cost_since_ns;
-	if (q->run->t_ns - since_ns >= WAIT_MS * NS_PER_MS)
-		traffic_table(q, since_ns, false);
+	if (!q->symptom)
+		traffic_table(q, q->run->cost_since_ns);
+	else if (q->run->t_ns - q->first->t_ns >= WAIT_MS * NS_PER_MS)
+		traffic_table(q, q->first->t_ns);
+}
+
+static void explain_messages(struct inquiry *q)
+{
+	const struct failed_run *run = q->run;
+	if (run->is_safety || run->is_cost || !explain_request(q))
+		explain_subject(q);
+	if (run->is_safety || json_array_size(q->facts))
+		return;
+	if (run->is_cost)
+		traffic_table(q, run->cost_since_ns);
+	else
+		explain_wait(q);
 }
 
 json_t *explanation_make(const struct failed_run *run)
 {
 	struct inquiry q;
 	inquiry_init(&q, run);
-	if (run->is_opaque) {
-		explain_state(&q);
-	} else if (!explain_traffic(&q)) {
-		if (run->is_safety || !explain_request(&q))
-			explain_values(&q);
-		if (!run->is_safety && !json_array_size(q.facts))
-			explain_wait(&q);
-		explain_state(&q);
-	}
+	nominate_paths(&q);
+	if (!run->is_opaque)
+		explain_messages(&q);
+	explain_state(&q);
 	json_t *story = story_make(&q), *prints = story_summarize(&q, story);
 	json_t *explanation = json_pack("{s:O, s:o, s:o, s:O}", "facts", q.facts, "story", story, "prints", prints,
 		"conclusions", q.conclusions);
@@ -53,22 +59,34 @@ void explanation_each_subject(const json_t *x, void (*add)(void *ctx, const char
 	}
 }
 
+static bool is_marked(const json_t *story, const json_t *line)
+{
+	for (size_t i = 0; i < json_array_size(story); i++)
+		if (json_is_true(json_get(json_array_get(story, i), "wrong")))
+			return json_is_true(json_get(line, "wrong"));
+	return json_is_true(json_get(line, "evidence"));
+}
+
 void explanation_print_head(struct buf *b, const json_t *x, const json_t *line)
 {
 	const json_t *story = json_get(x, "story"), *last = json_array_get(story, json_array_size(story) - 1);
 	int seq_width = snprintf(NULL, 0, "%lld", (long long)json_get_int(last, "seq", 0));
 	int time_width = snprintf(NULL, 0, "%.3f", (double)json_get_int(last, "t_ns", 0) / (double)NS_PER_S);
-	buf_printf(b, "%c %*lld  %*.3f s  ", json_is_true(json_get(line, "evidence")) ? '>' : ' ', seq_width,
+	buf_printf(b, "%c %*lld  %*.3f s  ", is_marked(story, line) ? '>' : ' ', seq_width,
 		(long long)json_get_int(line, "seq", 0), time_width, (double)json_get_int(line, "t_ns", 0) / (double)NS_PER_S);
+}
+
+static void add_frame(struct buf *b, const struct stack_frame *frame)
+{
+	const char *slash = strrchr(frame->file, '/');
+	buf_printf(b, "%s:%d", slash ? slash + 1 : frame->file, frame->line);
 }
 
 static bool add_place(struct buf *b, struct call_stack stack)
 {
-	if (!stack.n)
-		return false;
-	const char *slash = strrchr(stack.frame[0].file, '/');
-	buf_printf(b, "%s:%d", slash ? slash + 1 : stack.frame[0].file, stack.frame[0].line);
-	return true;
+	if (stack.n)
+		add_frame(b, &stack.frame[stack.site]);
+	return stack.n;
 }
 
 bool explanation_print_place(struct buf *b, const json_t *x, const json_t *line)
@@ -82,8 +100,20 @@ void explanation_print_writes(struct buf *b, const json_t *x, const json_t *line
 	struct file_write write;
 	uint64_t handler = (uint64_t)json_get_int(line, "handler", 0);
 	for (size_t i = 0; handler && i < WRITES_SHOWN && call_stacks_write(call_stacks_of(x), handler, i, &write); i++) {
-		buf_printf(b, "%s%s%s", i ? ", then " : "its handler saved ", write.name, write.stack.n ? " at " : "");
+		if (!i)
+			buf_printf(b, "in that step, %s saved ", json_get_string(line, "node", "the node"));
+		buf_printf(b, "%s%s%s", i ? ", then " : "", write.name, write.stack.n ? " at " : "");
 		add_place(b, write.stack);
+	}
+}
+
+void explanation_print_callers(struct buf *b, const json_t *x)
+{
+	const json_t *table = call_stacks_of(x);
+	struct call_stack stack = call_stack_at(table, (uint64_t)json_get_int(table, "exit", 0));
+	for (int i = 0; stack.n > 1 && i < stack.n; i++) {
+		buf_printf(b, "%s%s%s", i ? ", called by " : "", stack.frame[i].function, *stack.frame[i].function ? " at " : "");
+		add_frame(b, &stack.frame[i]);
 	}
 }
 
@@ -119,7 +149,10 @@ void explanation_print_story(struct buf *b, const json_t *x)
 		explanation_print_head(b, x, line);
 		int indent = (int)(b->n - start) + 2;
 		bool has_place = explanation_print_place(&place, x, line);
-		buf_printf(b, "%s%s%s\n", json_get_string(line, "text", ""), has_place ? "  " : "", buf_cstr(&place));
+		buf_str(b, json_get_string(line, "text", ""));
+		if (*json_get_string(line, "claim", ""))
+			buf_printf(b, "  [%s]", json_get_string(line, "claim", ""));
+		buf_printf(b, "%s%s\n", has_place ? "  " : "", buf_cstr(&place));
 		buf_done(&place);
 		while (prints && explanation_prints(x, json_array_get(story, earlier)) != prints)
 			earlier++;

@@ -7,9 +7,11 @@
  *   "facts"       [{about, text}]; `about` is "value", "request", "traffic" or "state"; a run file may also have the
  *                 results of reruns, "faults" or "rerun"
  *   "story"       [{seq, t_ns, text, evidence}]: the events that matter, in order, at most STORY_LINES. A line also has
- *                 a `priority` and a `short` text for the short verdict, the `handler` (the seq of the node's input),
- *                 and if it is a message's arrival or loss, `sent`: {seq}
- *   "prints"      [{handler, node, count, lines}]: the first and last lines that those handlers printed
+ *                 a `priority` and a `short` text for the short verdict, the `handler` (the seq of a node's input)
+ *                 and that input's `node`. A message's arrival or loss has `sent`: {seq}. The event of a claim has
+ *                 its words in `claim`, and `wrong`
+ *   "prints"      [{handler, node, count, lines}]: the first and last lines that those handlers printed. If a
+ *                 handler crashed, `own_lines` has the last ones that are no part of its stack trace
  *   "conclusions" [{about, text, priority}]: what the short verdict has in place of the facts
  *   "hint_kind"   "diagnosis", "common cause" or "next step"
  *   "hint_events" [seq]: the events that support a diagnosis */
@@ -27,8 +29,8 @@ enum { STORY_LINES = 22 };
 /* What a short verdict shows first. Below PRIORITY_CONTEXT, it shows nothing. */
 enum {
 	PRIORITY_ALWAYS = 101, PRIORITY_SYMPTOM = 100, PRIORITY_FAILING_PRINTS = 98, PRIORITY_SETTING = 96,
-	PRIORITY_DIAGNOSED = 94, PRIORITY_CONCLUSION = 85, PRIORITY_EVIDENCE = 80, PRIORITY_WARNING = 78,
-	PRIORITY_STATE = 52, PRIORITY_CONTEXT = 20, PRIORITY_STEP = 12
+	PRIORITY_DIAGNOSED = 94, PRIORITY_CLAIM = 92, PRIORITY_CONCLUSION = 85, PRIORITY_EVIDENCE = 80,
+	PRIORITY_WARNING = 78, PRIORITY_STATE = 52, PRIORITY_CONTEXT = 20, PRIORITY_STEP = 12
 };
 
 struct saved_file {
@@ -42,7 +44,6 @@ struct failed_run {
 	const struct trace *trace;
 	const struct history *history;
 	const struct network *network;      /* the links without faults */
-	const char *rule, *expected, *seen; /* never NULL */
 	const uint64_t *evidence;           /* entries that are 0 are ignored */
 	size_t evidence_n;
 	const struct finding_data *finding; /* or NULL */
@@ -50,7 +51,7 @@ struct failed_run {
 	lane_set nodes;                     /* the accused */
 	int64_t t_ns;                       /* of the violation */
 	int64_t cost_since_ns;              /* when the grader began to count messages */
-	bool is_safety;
+	bool is_safety, is_cost;
 	bool has_causes;                    /* each message is known to come from one handler: the nodes ran in lockstep */
 	bool is_opaque;                     /* real servers: the trace has at most the first bytes of their packets */
 	const struct saved_file *files;     /* at the end of the run */
@@ -66,11 +67,13 @@ json_t *explanation_make(const struct failed_run *);
 void explanation_each_subject(const json_t *, void (*add)(void *ctx, const char *about, const char *text), void *ctx);
 /* One line for each event, and below it what its handler printed. */
 void explanation_print_story(struct buf *, const json_t *);
-/* The parts of a story's line: "> 70   0.262 s  ", where ">" marks the evidence; "raft.py:21", if it is known; and the
- * files that its handler saved. */
+/* The parts of a story's line: "> 70   0.262 s  ", where ">" marks the wrong claims, or else the evidence;
+ * "raft.py:21", if it is known; and the files that its handler saved. */
 void explanation_print_head(struct buf *, const json_t *, const json_t *line);
 bool explanation_print_place(struct buf *, const json_t *, const json_t *line);
 void explanation_print_writes(struct buf *, const json_t *, const json_t *line);
+/* The callers of the line at which a node crashed or hung; nothing if it has none. */
+void explanation_print_callers(struct buf *, const json_t *);
 /* The entry of "prints" for the line's handler; or NULL. */
 const json_t *explanation_prints(const json_t *, const json_t *line);
 /* Appends the hint, which may be NULL. Returns its label: "diagnosis", "guess" (a common cause) or "next". */

@@ -79,7 +79,9 @@ static void add_crash(struct fault_summary *s, const struct trace *t, const stru
 
 static void add_period(struct buf *b, const struct event *from, const struct event *until)
 {
-	if (until)
+	if (until && until->t_ns - from->t_ns < NS_PER_MS)
+		buf_printf(b, " for an instant at %.3f s", seconds(from));
+	else if (until)
 		buf_printf(b, " from %.3f s to %.3f s", seconds(from), seconds(until));
 	else
 		buf_printf(b, " from %.3f s on", seconds(from));

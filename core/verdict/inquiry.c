@@ -17,21 +17,65 @@ static void index_fates(struct inquiry *q)
 	}
 }
 
-static const struct event *last_evidence(const struct inquiry *q)
+static const struct event *event_or_null(const struct inquiry *q, uint64_t seq)
 {
-	uint64_t seq = q->until;
-	while (seq && !inquiry_is_evidence(q, seq))
-		seq--;
-	return seq ? trace_at(q->trace, seq) : NULL;
+	return seq - 1 < q->until ? trace_at(q->trace, seq) : NULL;
+}
+
+static void cite(struct inquiry *q, uint64_t seq, enum rank rank)
+{
+	const struct event *e = event_or_null(q, seq);
+	inquiry_nominate(q, e, rank);
+	if (e && (!q->first || seq < q->first->seq))
+		q->first = e;
+	if (e && (!q->symptom || seq > q->symptom->seq))
+		q->symptom = e;
+}
+
+static lane_set node_bit(const struct inquiry *q, int lane)
+{
+	return lane_is_node(q->lanes, lane) ? lane_bit(lane) : 0;
+}
+
+static void read_finding(struct inquiry *q)
+{
+	const struct finding_data *finding = q->run->finding;
+	q->claims = finding ? finding->claims : NULL;
+	q->claims_n = finding ? finding_claim_count(finding) : 0;
+	q->origin = finding && finding->subject.kind ? event_or_null(q, finding->subject.origin) : NULL;
+	q->first = q->origin;
+	for (size_t i = 0; i < q->run->evidence_n; i++)
+		cite(q, q->run->evidence[i], RANK_EVIDENCE);
+	for (size_t i = 0; i < q->claims_n; i++) {
+		const struct finding_claim *c = &q->claims[i];
+		cite(q, c->seq, RANK_CLAIM);
+		q->involved |= node_bit(q, c->node);
+		q->suspects |= c->is_wrong ? node_bit(q, c->node) : 0;
+		q->culprit = c->is_wrong && c->seq ? event_or_null(q, c->seq) : q->culprit;
+	}
+	q->culprit = q->culprit ? q->culprit : q->symptom;
+}
+
+static void accuse(struct inquiry *q)
+{
+	q->accused = q->run->nodes & lanes_all_nodes(q->lanes);
+	for (size_t i = 0; i < q->run->evidence_n && !q->run->nodes; i++)
+		if (event_or_null(q, q->run->evidence[i]))
+			q->accused |= node_bit(q, event_lane(event_or_null(q, q->run->evidence[i])));
+	if (!q->suspects && q->symptom && lane_set_count(q->accused) > 2)
+		q->suspects = node_bit(q, event_lane(q->symptom));
+	q->suspects = q->suspects ? q->suspects : q->accused;
+	q->accused |= q->suspects;
 }
 
 /* A node that only passed on a wrong reply got it from another. */
 static void accuse_informant(struct inquiry *q)
 {
-	const struct event *reply = q->symptom;
+	const struct event *reply = q->culprit;
 	const struct event *input = reply && reply->kind == EVENT_REPLY ? inquiry_cause(q, reply) : NULL;
-	if (input && input->kind == EVENT_RECV && lane_is_node(q->lanes, input->src))
-		q->accused |= lane_bit(input->src);
+	lane_set informant = input && input->kind == EVENT_RECV ? node_bit(q, input->src) : 0;
+	q->accused |= informant;
+	q->suspects |= informant;
 }
 
 /* In virtual time, many further requests can share the instant of a wrong reply. */
@@ -52,17 +96,13 @@ void inquiry_init(struct inquiry *q, const struct failed_run *run)
 {
 	uint64_t count = trace_count(run->trace);
 	*q = (struct inquiry){ .run = run, .trace = run->trace, .lanes = trace_lanes(run->trace), .until = count,
-		.accused = run->nodes, .facts = json_array(), .conclusions = json_array() };
+		.facts = json_array(), .conclusions = json_array() };
 	arena_init(&q->arena);
 	q->rank = arena_zero(&q->arena, count + 1);
 	q->fate = arena_zero(&q->arena, (count + 1) * sizeof *q->fate);
 	find_end(q);
-	q->symptom = last_evidence(q);
-	for (size_t i = 0; i < run->evidence_n && !run->nodes; i++) {
-		int lane = run->evidence[i] - 1 < count ? event_lane(trace_at(q->trace, run->evidence[i])) : LANE_NONE;
-		q->accused |= lane_is_node(q->lanes, lane) ? lane_bit(lane) : 0;
-	}
-	q->accused &= lanes_all_nodes(q->lanes);
+	read_finding(q);
+	accuse(q);
 	accuse_informant(q);
 	index_fates(q);
 }
@@ -110,7 +150,23 @@ bool inquiry_is_evidence(const struct inquiry *q, uint64_t seq)
 	for (size_t i = 0; seq && i < q->run->evidence_n; i++)
 		if (q->run->evidence[i] == seq)
 			return true;
+	for (size_t i = 0; seq && q->run->finding && i < FINDING_CLAIMS_MAX; i++)
+		if (q->run->finding->claims[i].seq == seq)
+			return true;
 	return false;
+}
+
+bool inquiry_is_wrong(const struct inquiry *q, const struct event *e)
+{
+	for (size_t i = 0; i < q->claims_n; i++)
+		if (q->claims[i].seq == e->seq && q->claims[i].is_wrong)
+			return true;
+	return false;
+}
+
+bool inquiry_has(const struct inquiry *q, lane_set nodes, int lane)
+{
+	return nodes & node_bit(q, lane);
 }
 
 /* For other kinds, the trace's `cause` is only the previous input of that node or client. */
@@ -138,14 +194,17 @@ bool inquiry_is_late(const struct inquiry *q, const struct event *sent, const st
 	return arrival->t_ns - sent->t_ns > LATE_MS * NS_PER_MS + 2 * q->run->network->mean_ns;
 }
 
-const struct event *inquiry_last_repeat(const struct inquiry *q, const struct event *sent)
+const struct event *inquiry_last_retry(const struct inquiry *q, const struct event *sent)
 {
-	uint64_t hash = body_hash(sent->text);
-	for (uint64_t seq = trace_count(q->trace); seq > sent->seq; seq--) {
+	uint32_t exchange = trace_is_request(q->trace, sent) ? trace_exchange(q->trace, sent) : 0;
+	for (uint64_t seq = trace_count(q->trace); exchange && seq > sent->seq; seq--) {
 		const struct event *e = trace_at(q->trace, seq);
 		if (e->kind == EVENT_SEND && e->src == sent->src && e->dst == sent->dst && e->type == sent->type &&
-			body_hash(e->text) == hash)
-			return e;
+			trace_exchange(q->trace, e) == exchange && body_hash(e->text) == body_hash(sent->text)) {
+			const struct event *start = inquiry_last(q, EVENT_START, sent->src, seq);
+			if (!start || start->seq < sent->seq) /* a restart may reuse the ids */
+				return e;
+		}
 	}
 	return sent;
 }

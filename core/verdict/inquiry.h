@@ -7,7 +7,9 @@
 #include "explanation.h"
 
 /* The story takes the events of the highest rank. */
-enum rank { RANK_NONE, RANK_CONTEXT, RANK_CHANGE, RANK_CAUSE, RANK_TRAIL, RANK_TRIGGER, RANK_EVIDENCE };
+enum rank {
+	RANK_NONE, RANK_CONTEXT, RANK_CHANGE, RANK_CAUSE, RANK_TRAIL, RANK_TRIGGER, RANK_EVIDENCE, RANK_CLAIM
+};
 
 struct inquiry {
 	const struct failed_run *run;
@@ -16,11 +18,19 @@ struct inquiry {
 	struct arena arena;
 	uint64_t until;      /* the last event that belongs to the failure */
 	lane_set accused;    /* nodes only */
+	lane_set suspects;   /* the nodes of the wrong claims, or else of the symptom */
+	lane_set involved;   /* the nodes with a claim, and those that the paths between the claims pass */
 	uint8_t *rank;       /* by seq */
 	uint32_t *fate;      /* by the seq of a SEND: its first arrival up to `until`, or else its loss; 0: in flight */
 	struct slice focus;  /* the value that is followed; an abridged body keeps it visible */
-	bool lacks_focus;    /* the symptom should contain that value, and does not */
-	const struct event *symptom; /* the last evidence up to the failure; or NULL */
+	bool focus_travels;  /* messages between nodes have that value as text */
+	const struct finding_claim *claims;
+	size_t claims_n;
+	/* Any of these may be NULL. The events of claims count as evidence. */
+	const struct event *origin;  /* of the subject */
+	const struct event *first;   /* the origin or the first evidence, whichever is earlier */
+	const struct event *symptom; /* the last evidence up to the failure */
+	const struct event *culprit; /* the event of the last wrong claim, or else the symptom */
 	json_t *facts, *conclusions; /* owned */
 };
 
@@ -32,14 +42,18 @@ void inquiry_conclude(struct inquiry *, const char *about, int priority, const c
 /* The event may be NULL. */
 void inquiry_nominate(struct inquiry *, const struct event *, enum rank);
 bool inquiry_is_evidence(const struct inquiry *, uint64_t seq);
+/* It is the event of a wrong claim. */
+bool inquiry_is_wrong(const struct inquiry *, const struct event *);
+/* The lane is a node, and in the set. */
+bool inquiry_has(const struct inquiry *, lane_set, int lane);
 
 /* The arrival, request, timer or start whose handler produced the event; of an arrival or loss, its SEND. Or NULL. */
 const struct event *inquiry_cause(const struct inquiry *, const struct event *);
 const struct event *inquiry_fate(const struct inquiry *, const struct event *sent);
 /* The message took much longer than this network's usual latency. */
 bool inquiry_is_late(const struct inquiry *, const struct event *sent, const struct event *arrival);
-/* The last equal SEND on the same link in the whole run, also after `until`; it may be the event itself. */
-const struct event *inquiry_last_repeat(const struct inquiry *, const struct event *sent);
+/* The last retransmission of a request in the whole run: the same body with the same id. It may be the event itself. */
+const struct event *inquiry_last_retry(const struct inquiry *, const struct event *sent);
 /* The operation that the event requests or answers; or NULL. */
 const struct op *inquiry_op_of(const struct inquiry *, const struct event *);
 /* The node's last event of a kind up to `until`; or NULL. */
@@ -52,16 +66,13 @@ const char *inquiry_abridge(struct inquiry *, struct slice text, size_t columns)
 /* Frees the buffer. */
 const char *inquiry_take(struct inquiry *, struct buf *);
 
-/* The parts. The first two return false if the failure is not of their kind. */
-bool explain_traffic(struct inquiry *);
+/* The parts. The first returns false if no request has failed. */
 bool explain_request(struct inquiry *);
-void explain_values(struct inquiry *);
+void explain_subject(struct inquiry *);
 void explain_state(struct inquiry *);
 /* The table of the messages from a time on. */
-void traffic_table(struct inquiry *, int64_t since_ns, bool by_bytes);
-void story_nominate_sequels(struct inquiry *);
-/* If this message, which may be NULL, introduces an identifier such as that of a transaction: the others with it. */
-void story_nominate_related(struct inquiry *, const struct event *first);
+void traffic_table(struct inquiry *, int64_t since_ns);
+void nominate_paths(struct inquiry *);
 json_t *story_make(struct inquiry *);
 /* Completes the story's lines, and returns "prints", which the caller owns. */
 json_t *story_summarize(struct inquiry *, json_t *story);

@@ -26,8 +26,7 @@ static void tell_crash(struct inquiry *q, int node, bool in_detail)
 	const struct event *start = inquiry_last(q, EVENT_START, node, q->until);
 	if (crash && (!start || start->seq < crash->seq)) {
 		inquiry_fact(q, "state", "%s crashed at %s, and was still down", inquiry_name(q, node), inquiry_time(q, crash));
-	} else if (crash && in_detail) {
-		inquiry_nominate(q, crash, RANK_CAUSE);
+	} else if (crash && in_detail && inquiry_has(q, q->suspects, node)) {
 		inquiry_nominate(q, inquiry_last(q, EVENT_STATE, node, crash->seq), RANK_CHANGE);
 		inquiry_nominate(q, first_report_after(q, start), RANK_CHANGE);
 	}
@@ -81,7 +80,7 @@ void explain_state(struct inquiry *q)
 		int node = inquiry_is_evidence(q, seq) ? event_lane(trace_at(q->trace, seq)) : LANE_NONE;
 		if (lane_is_node(q->lanes, node) && (q->accused & ~told & lane_bit(node))) {
 			tell_node(q, node, true);
-			if (!told)
+			if (inquiry_has(q, q->suspects, node) && !(told & q->suspects))
 				conclude_state(q, node);
 			told |= lane_bit(node);
 		}

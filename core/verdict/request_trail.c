@@ -1,7 +1,7 @@
 /* request_trail.c - the messages that an unanswered request caused, and where they ended or began to loop.
  *
  * In lockstep, every message is sent by the handler of one input, so the trace has the request's tree of consequences.
- * A timer has no known cause. A message from a timer joins the tree if it repeats one that is already there. */
+ * A timer has no known cause. A message from a timer joins the tree if it retransmits a request that is there. */
 #include "body_text.h"
 #include "inquiry.h"
 
@@ -10,8 +10,7 @@ enum { HOPS_MAX = 32, HOPS_SHOWN = 7, LOOP_MIN = 4, WAITED_MS = 100, COLUMNS = 8
 /* The request's messages of one type on one link. */
 struct hop {
 	const struct event *first, *last, *last_arrival, *last_loss;
-	uint64_t body;  /* the hash of the first */
-	unsigned sent, arrived, lost, repeats;
+	unsigned sent, arrived, lost, retries;
 	bool continues; /* a handler of one of them sent something */
 };
 
@@ -57,7 +56,7 @@ static void count_message(struct trail *t, const struct event *e)
 		return;
 	if (!h) {
 		h = &t->hop[t->n++];
-		*h = (struct hop){ .first = e, .body = body_hash(e->text) };
+		*h = (struct hop){ .first = e };
 	}
 	const struct event *end = inquiry_fate(t->q, e);
 	h->sent++;
@@ -78,8 +77,10 @@ static void extend(struct trail *t, const struct event *e)
 		return;
 	uint32_t depth = t->depth[cause->seq];
 	struct hop *same = e->kind == EVENT_SEND && cause->kind == EVENT_TIMER ? hop_of(t, e) : NULL;
-	if (same && same->body == body_hash(e->text)) {
-		same->repeats++;
+	if (same && trace_is_request(t->q->trace, e) &&
+		trace_exchange(t->q->trace, e) == trace_exchange(t->q->trace, same->last) &&
+		body_hash(e->text) == body_hash(same->last->text)) {
+		same->retries++;
 		depth = 1;
 	}
 	if (!depth)
@@ -138,8 +139,8 @@ static void tell_hop(struct inquiry *q, const struct hop *h)
 		buf_printf(&b, "sent %u times until %s", h->sent, inquiry_time(q, h->last));
 	else
 		buf_printf(&b, "sent at %s", inquiry_time(q, h->first));
-	if (h->repeats)
-		buf_printf(&b, " (%u of them equal messages from timers)", h->repeats);
+	if (h->retries)
+		buf_printf(&b, " (%u of them retransmitted)", h->retries);
 	if (h->lost)
 		buf_printf(&b, "; %u lost", h->lost);
 	if (h->lost && h->last_loss->why != DROP_LOSS)
@@ -165,8 +166,16 @@ static void tell_hops(struct trail *t)
 			inquiry_fact(t->q, "request", "- ...");
 }
 
-/* Where the request's consequences end: at its latest message. A timer may still act on the request later, so
- * a diagnosis is preferred, and a message that is sent again after the failure is no end. */
+static bool is_last_on_link(const struct inquiry *q, const struct event *sent)
+{
+	for (uint64_t seq = sent->seq + 1; seq <= trace_count(q->trace); seq++)
+		if (trace_at(q->trace, seq)->kind == EVENT_SEND && is_same_hop(trace_at(q->trace, seq), sent))
+			return false;
+	return true;
+}
+
+/* Where the request's consequences end: at its latest message. A timer may still act on the request later, so a
+ * diagnosis is preferred, and a message that is followed by another of its type is no certain end. */
 static void conclude(struct trail *t, const struct event *call, bool has_waited)
 {
 	struct inquiry *q = t->q;
@@ -180,7 +189,7 @@ static void conclude(struct trail *t, const struct event *call, bool has_waited)
 			inquiry_name(q, call->dst), inquiry_type(q, call));
 		return;
 	}
-	if (json_array_size(q->run->diagnosed) || inquiry_last_repeat(q, h->last) != h->last)
+	if (json_array_size(q->run->diagnosed) || !is_last_on_link(q, h->last))
 		return;
 	const struct event *end = inquiry_fate(q, h->last);
 	const char *fate = !end ? "was still in flight" : end->kind == EVENT_DROP ? "was lost" : "arrived";
@@ -200,7 +209,8 @@ bool explain_request(struct inquiry *q)
 	struct trail t = { .q = q, .depth = arena_zero(&q->arena, (trace_count(q->trace) + 1) * sizeof *t.depth) };
 	for (uint64_t seq = 1; seq <= q->until; seq++) { /* a client may send one request to every node */
 		const struct event *e = trace_at(q->trace, seq);
-		if (e->kind == EVENT_CALL && e->src == call->src && slice_eq(e->text, call->text))
+		if (e->kind == EVENT_CALL && e->src == call->src && (e == call ||
+			(trace_is_request(q->trace, e) && trace_request_id(q->trace, e) == trace_request_id(q->trace, call))))
 			t.depth[seq] = 1;
 		else
 			extend(&t, e);
@@ -216,6 +226,6 @@ bool explain_request(struct inquiry *q)
 	if (q->run->t_ns - call->t_ns >= WAITED_MS * NS_PER_MS || op->return_seq)
 		conclude(&t, call, op->return_ns > call->t_ns);
 	if (op->return_ns > call->t_ns)
-		traffic_table(q, call->t_ns, false);
+		traffic_table(q, call->t_ns);
 	return t.n || !op->answer.n; /* an immediate refusal may be about a value */
 }

@@ -52,6 +52,8 @@ static const struct form {
 	{ "^ +at (async )?([^:]+|file:[^:]+):([0-9]+):[0-9]+", .file = 2, .line = 3 },
 	{ "^(Exception in thread \"[^\"]*\"|Caused by:) ([a-z0-9]+\\.)*(.*)$", .flags = STARTS, .exception = 3 },
 	{ "^([A-Za-z]*(Error|Exception)( \\[[A-Z_]+\\])?(: .*)?)$", .flags = STARTS, .exception = 1 },
+	/* What else the runtimes write around a trace */
+	{ .pattern = "^(goroutine [0-9]+ .*:$|created by |\\[signal SIG|note: .*RUST_BACKTRACE|Node\\.js v[0-9])" },
 };
 
 struct stack_reader {
@@ -61,6 +63,7 @@ struct stack_reader {
 	regex_t compiled[ARRAY_LEN(forms)];
 	json_t *paths;     /* owned; from a path in a trace to the learner's file, or to null */
 	struct buf exception;
+	json_t *other_lines; /* owned */
 };
 
 /* The trace that is being read. */
@@ -78,6 +81,7 @@ struct stack_reader *stack_reader_new(const char *cwd, char *const *argv, bool i
 	r->argv = argv;
 	r->is_isolated = is_isolated;
 	r->paths = json_object();
+	r->other_lines = json_array();
 	for (size_t i = 0; i < ARRAY_LEN(forms); i++)
 		if (regcomp(&r->compiled[i], forms[i].pattern, REG_EXTENDED) != 0)
 			abort();
@@ -89,6 +93,7 @@ void stack_reader_free(struct stack_reader *r)
 	for (size_t i = 0; i < ARRAY_LEN(forms); i++)
 		regfree(&r->compiled[i]);
 	json_decref(r->paths);
+	json_decref(r->other_lines);
 	buf_done(&r->exception);
 	free(r->root);
 	free(r);
@@ -121,24 +126,25 @@ static bool is_library(const char *path)
 	return false;
 }
 
-/* The standard libraries of Go and Rust can be anywhere, so those languages count only in the workspace. */
-static bool may_be_elsewhere(const char *path)
+/* The standard libraries of Go and Rust can be anywhere, so those languages count only in the workspace, except
+ * for Go's package main. */
+static bool may_be_elsewhere(const char *path, const char *function)
 {
 	static const char *const endings[] = { ".py", ".js", ".mjs", ".cjs", ".ts", ".mts", ".cts", ".c" };
 	for (size_t i = 0; i < ARRAY_LEN(endings); i++)
 		if (slice_ends_with(slice_of(path), endings[i]))
 			return !is_library(path);
-	return false;
+	return starts_with(function, "main.") && slice_ends_with(slice_of(path), ".go");
 }
 
-static json_t *resolve(const struct stack_reader *r, const char *path)
+static json_t *resolve(const struct stack_reader *r, const char *path, const char *function)
 {
 	char *whole = path[0] == '/' ? xstrdup(path) : xasprintf("%s/%s", r->root, path), *real = realpath(whole, NULL);
 	size_t n = strlen(r->root);
 	json_t *file = NULL;
 	if (real && starts_with(real, r->root) && real[n] == '/')
 		file = is_library(real + n) ? NULL : json_string(real + n + 1);
-	else if (real && !r->is_isolated && may_be_elsewhere(real))
+	else if (real && !r->is_isolated && may_be_elsewhere(real, function))
 		file = json_string(real);
 	free(whole);
 	free(real);
@@ -178,7 +184,7 @@ static json_t *learner_file(struct stack_reader *r, const char *file, const char
 	char *path = slice_ends_with(slice_of(file), ".java") ? java_path(r, file, function) :
 		starts_with(file, "file://") ? url_path(file) : xstrdup(file);
 	if (!json_object_get(r->paths, path)) {
-		json_t *resolved = r->root ? resolve(r, path) : NULL;
+		json_t *resolved = r->root ? resolve(r, path, function) : NULL;
 		json_object_set_new(r->paths, path, resolved ? resolved : json_null());
 	}
 	json_t *known = json_object_get(r->paths, path);
@@ -264,12 +270,16 @@ static void read_line(struct stack_reader *r, struct reading *t, char *line)
 			take_match(r, t, &forms[i], line, m);
 			return;
 		}
+	bool is_excerpt = (t->flags & STARTS) && !t->is_whole && isspace((unsigned char)*line);
+	if (*line && !is_excerpt)
+		json_array_append_new(r->other_lines, json_string_nocheck(line));
 }
 
 json_t *stack_trace_read(struct stack_reader *r, struct slice text)
 {
 	struct reading t = { .frames = json_array() };
 	set_exception(r, "", "");
+	json_array_clear(r->other_lines);
 	for (size_t at = 0, n; at < text.n; at += n + 1) {
 		const char *end = memchr(text.s + at, '\n', text.n - at);
 		char line[LINE_BYTES];
@@ -283,6 +293,19 @@ json_t *stack_trace_read(struct stack_reader *r, struct slice text)
 const char *stack_trace_exception(const struct stack_reader *r)
 {
 	return r->exception.n ? r->exception.s : "";
+}
+
+json_t *stack_trace_other_lines(const struct stack_reader *r, size_t most)
+{
+	json_t *lines = json_array();
+	size_t n = json_array_size(r->other_lines);
+	for (size_t i = n > most ? n - most : 0; i < n; i++) {
+		struct buf line = BUF_EMPTY;
+		text_add(&line, slice_of(json_string_value(json_array_get(r->other_lines, i))), LINE_BYTES, false);
+		json_array_append_new(lines, json_string(buf_cstr(&line)));
+		buf_done(&line);
+	}
+	return lines;
 }
 
 void stack_trace_print_place(struct buf *b, const json_t *frames)

@@ -19,6 +19,8 @@ void stack_reader_free(struct stack_reader *);
 json_t *stack_trace_read(struct stack_reader *, struct slice text);
 /* The exception of the text that was read last, such as "KeyError: 'x'"; or "". Borrowed until the next read. */
 const char *stack_trace_exception(const struct stack_reader *);
+/* The last lines of that text that are no part of a stack trace, safe for a terminal. Owned by the caller. */
+json_t *stack_trace_other_lines(const struct stack_reader *, size_t most);
 /* Appends " at echo.py:12" for the innermost frame, if there is one. */
 void stack_trace_print_place(struct buf *, const json_t *frames);
 

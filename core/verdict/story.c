@@ -1,8 +1,7 @@
-/* story.c - one screen of the events that matter: the evidence, its causes, the trails of the explanations, and the
- * faults and unusual messages around them. A message has one line, and its repeats are folded into that line. */
+/* story.c - one screen of the events that matter: the claims and the evidence, the paths between them, and the faults
+ * that hit those. A message has one line. */
 #include <stdlib.h>
 
-#include "body_text.h"
 #include "byzantine_mark.h"
 #include "fault_summary.h"
 #include "inquiry.h"
@@ -10,8 +9,9 @@
 #include "text.h"
 
 enum {
-	COLUMNS = 130, CAUSES_MAX = 6, FAULTS_MAX = 4, LATE_MAX = 2, TYPES_SHOWN = 10, CONNECTIONS_MAX = 3, REPLIES_MAX = 4,
-	BEFORE_MS = 1000 /* how long before the first event of a trail the context begins */
+	COLUMNS = 130, FAULTS_MAX = 4, CONNECTIONS_MAX = 3, REPLIES_MAX = 4,
+	SAME_TYPE_MAX = 3, /* lines of one rank below the evidence */
+	BEFORE_MS = 1000   /* a fault this long before the first cited event may still have caused it */
 };
 
 struct line {
@@ -28,114 +28,79 @@ struct story {
 
 /* --- nominating --- */
 
-static bool is_startup(const struct inquiry *q, const struct event *e)
+/* The nodes that a fault hit. One that changes links shows in the fates of the messages instead. */
+static lane_set nodes_hit(const struct inquiry *q, const struct event *e)
 {
-	struct slice type = e->msg ? trace_type_name(q->trace, e->type) : SLICE("");
-	return e->kind == EVENT_START || slice_is(type, "init") || slice_is(type, "init_ok");
+	struct fault f[2];
+	lane_set nodes = 0;
+	if (event_faults(q->lanes, e, f))
+		return fault_has(f->kind, FAULT_LASTS) ? 0 : f->from | (fault_has(f->kind, FAULT_LINKS) ? f->to : 0);
+	if (e->kind != EVENT_KILL)
+		return lane_is_node(q->lanes, e->src) ? lane_bit(e->src) : 0;
+	for (uint64_t seq = e->seq; seq <= q->until && trace_at(q->trace, seq)->t_ns == e->t_ns; seq++)
+		nodes |= trace_at(q->trace, seq)->kind == EVENT_KILL ? lane_bit(trace_at(q->trace, seq)->src) : 0;
+	return nodes;
 }
 
-static void nominate_causes(struct inquiry *q, const struct event *e, bool is_last)
+/* Simultaneous crashes share a line, which takes the highest of their ranks. */
+static void merge_crashes(struct inquiry *q, const struct event *first)
 {
-	const struct event *sent = e->kind == EVENT_RECV ? inquiry_cause(q, e) : e;
-	if (sent && event_is_lie(sent) && sent->seq > 1 && event_is_byzantine_note(trace_at(q->trace, sent->seq - 1)))
-		inquiry_nominate(q, trace_at(q->trace, sent->seq - 1), RANK_TRIGGER);
-	for (int step = 0; step < CAUSES_MAX && (e = inquiry_cause(q, e)) && !is_startup(q, e);) {
-		if (e->kind == EVENT_SEND)
-			continue;
-		if (is_last)
-			inquiry_nominate(q, e, step < 2 ? RANK_TRIGGER : step < 4 ? RANK_CAUSE : RANK_CONTEXT);
-		else
-			inquiry_nominate(q, e, step < 1 ? RANK_CAUSE : step < 2 ? RANK_CONTEXT : RANK_NONE);
-		step++;
-	}
+	for (uint64_t seq = first->seq; seq <= q->until && trace_at(q->trace, seq)->t_ns == first->t_ns; seq++)
+		if (trace_at(q->trace, seq)->kind == EVENT_KILL && q->rank[seq] < RANK_EVIDENCE)
+			inquiry_nominate(q, first, (enum rank)q->rank[seq]);
 }
 
-/* A timer that should have been reset or cancelled: the node's last message before it fired. */
-static void nominate_before_timer(struct inquiry *q)
+static enum rank rank_of_fault(const struct inquiry *q, const struct fault_line *f, int64_t since_ns)
 {
-	const struct event *cause = q->symptom ? inquiry_cause(q, q->symptom) : NULL;
-	if (cause && cause->kind == EVENT_TIMER)
-		inquiry_nominate(q, inquiry_last(q, EVENT_RECV, cause->src, cause->seq), RANK_TRAIL);
+	lane_set nodes = nodes_hit(q, trace_at(q->trace, f->seq));
+	if (!q->symptom)
+		return RANK_CAUSE;
+	if (f->seq > q->symptom->seq && q->run->is_safety)
+		return RANK_NONE;
+	if (nodes & q->suspects)
+		return f->t_ns < since_ns ? RANK_CHANGE : f->is_crash ? RANK_TRIGGER : RANK_TRAIL;
+	return (nodes & q->involved) && f->t_ns >= since_ns ? RANK_CAUSE : RANK_CONTEXT;
 }
 
-static void nominate_evidence(struct inquiry *q)
-{
-	bool is_last = true;
-	for (uint64_t seq = q->until; seq; seq--)
-		if (inquiry_is_evidence(q, seq)) {
-			inquiry_nominate(q, trace_at(q->trace, seq), RANK_EVIDENCE);
-			nominate_causes(q, trace_at(q->trace, seq), is_last);
-			is_last = false;
-		}
-}
-
-static int64_t context_begins_ns(const struct inquiry *q)
-{
-	for (uint64_t seq = 1; seq <= q->until; seq++)
-		if (q->rank[seq] >= RANK_TRAIL)
-			return trace_at(q->trace, seq)->t_ns - BEFORE_MS * NS_PER_MS;
-	return q->run->t_ns - BEFORE_MS * NS_PER_MS;
-}
-
-/* The latest crashes, and the latest other faults. */
+/* The latest faults of each rank. */
 static void nominate_faults(struct story *s, int64_t since_ns)
 {
-	int counts[2] = { 0 };
+	int counts[RANK_EVIDENCE] = { 0 };
 	for (size_t i = s->faults.n; i-- > 0;) {
 		const struct fault_line *f = &s->faults.line[i];
-		const struct event *e = trace_at(s->q->trace, f->seq);
-		for (uint64_t seq = f->seq; f->is_crash && seq <= s->q->until; seq++) {
-			const struct event *other = trace_at(s->q->trace, seq);
-			if (other->t_ns > e->t_ns)
-				break;
-			if (other->kind == EVENT_KILL && s->q->rank[seq] < RANK_EVIDENCE)
-				inquiry_nominate(s->q, e, (enum rank)s->q->rank[seq]);
-		}
-		int earlier = counts[f->is_crash]++;
-		if (earlier < FAULTS_MAX && (!earlier || e->t_ns >= since_ns))
-			inquiry_nominate(s->q, e, !earlier ? RANK_CAUSE : earlier < FAULTS_MAX / 2 ? RANK_CHANGE : RANK_CONTEXT);
+		enum rank rank = rank_of_fault(s->q, f, since_ns);
+		if (f->is_crash)
+			merge_crashes(s->q, trace_at(s->q->trace, f->seq));
+		if (counts[rank]++ < (rank == RANK_CONTEXT ? FAULTS_MAX : FAULTS_MAX / 2))
+			inquiry_nominate(s->q, trace_at(s->q->trace, f->seq), rank);
 	}
 }
 
-/* The partition that dropped a cited message, which need not be the latest. */
-static void nominate_partitions(struct story *s)
+static const struct event *partition_before(const struct story *s, uint64_t seq)
+{
+	for (size_t i = s->faults.n; i-- > 0;) {
+		const struct event *fault = trace_at(s->q->trace, s->faults.line[i].seq);
+		if (fault->seq < seq && fault->kind == EVENT_FAULT && fault->arg == FAULT_CUT)
+			return fault;
+	}
+	return NULL;
+}
+
+/* The partitions that dropped a nominated message, and the last one that dropped a message of a suspect. */
+static void nominate_partitions(struct story *s, int64_t since_ns)
 {
 	struct inquiry *q = s->q;
-	for (size_t i = 0; i < q->run->evidence_n; i++) {
-		const struct event *e = q->run->evidence[i] - 1 < q->until ? trace_at(q->trace, q->run->evidence[i]) : NULL;
-		const struct event *end = e && e->kind == EVENT_SEND ? inquiry_fate(q, e) : e, *partition = NULL;
-		for (size_t k = 0; end && end->kind == EVENT_DROP && end->why == DROP_CUT && k < s->faults.n; k++) {
-			const struct event *fault = trace_at(q->trace, s->faults.line[k].seq);
-			if (fault->seq < end->seq && fault->kind == EVENT_FAULT && fault->arg == FAULT_CUT)
-				partition = fault;
-		}
-		inquiry_nominate(q, partition, RANK_TRIGGER);
-	}
-}
-
-static bool is_accused(const struct inquiry *q, int lane)
-{
-	return lane_is_node(q->lanes, lane) && (q->accused & lane_bit(lane));
-}
-
-/* What the accused nodes last received late, and their last message of each type. */
-static void nominate_messages(struct inquiry *q, int64_t since_ns)
-{
-	uint16_t types[TYPES_SHOWN];
-	size_t types_n = 0, late = 0;
-	for (uint64_t seq = q->until; seq && trace_at(q->trace, seq)->t_ns >= since_ns; seq--) {
-		const struct event *e = trace_at(q->trace, seq), *sent = e->kind == EVENT_RECV ? inquiry_cause(q, e) : NULL;
-		bool is_alone = q->lanes->nodes == 1 && (e->kind == EVENT_CALL || e->kind == EVENT_REPLY);
-		if (!(sent || is_alone) || is_startup(q, e) || !(is_accused(q, e->src) || is_accused(q, e->dst)))
+	bool has_suspect = false;
+	for (uint64_t seq = q->until; seq; seq--) {
+		const struct event *e = trace_at(q->trace, seq), *end = e->kind == EVENT_SEND ? inquiry_fate(q, e) : e;
+		if (!end || end->kind != EVENT_DROP || end->why != DROP_CUT)
 			continue;
-		if (sent && is_accused(q, e->dst) && inquiry_is_late(q, sent, e) && late++ < LATE_MAX)
-			inquiry_nominate(q, e, RANK_CHANGE);
-		size_t at = 0;
-		while (at < types_n && types[at] != e->type)
-			at++;
-		if (at == types_n && !q->rank[seq] && types_n < TYPES_SHOWN) {
-			types[types_n++] = e->type;
-			inquiry_nominate(q, e, RANK_CONTEXT);
+		if (q->rank[seq] >= RANK_TRAIL)
+			inquiry_nominate(q, partition_before(s, end->seq), q->rank[seq] >= RANK_EVIDENCE ? RANK_TRIGGER : RANK_TRAIL);
+		if (!has_suspect && e->t_ns >= since_ns &&
+			(inquiry_has(q, q->suspects, e->src) || inquiry_has(q, q->suspects, e->dst))) {
+			inquiry_nominate(q, partition_before(s, end->seq), RANK_CAUSE);
+			has_suspect = true;
 		}
 	}
 }
@@ -152,9 +117,9 @@ static void nominate_operations(struct inquiry *q, int64_t since_ns)
 	int replies = 0, connections = 0;
 	for (uint64_t seq = q->until; seq && trace_at(q->trace, seq)->t_ns >= since_ns; seq--) {
 		const struct event *e = trace_at(q->trace, seq);
-		if (q->rank[seq] || is_startup(q, e) || !(is_accused(q, e->src) || is_accused(q, e->dst)))
+		if (q->rank[seq] || !(inquiry_has(q, q->accused, e->src) || inquiry_has(q, q->accused, e->dst)))
 			continue;
-		if (e->kind == EVENT_REPLY && replies++ < REPLIES_MAX) {
+		if (e->kind == EVENT_REPLY && inquiry_op_of(q, e) && replies++ < REPLIES_MAX) {
 			inquiry_nominate(q, e, RANK_CONTEXT);
 			inquiry_nominate(q, inquiry_cause(q, e), RANK_CONTEXT);
 		} else if (is_failed_connection(q, e) && connections++ < CONNECTIONS_MAX) {
@@ -173,22 +138,18 @@ static const char *fault_text(const struct story *s, const struct event *e)
 	return NULL;
 }
 
-static bool is_repeat(const struct inquiry *q, const struct event *a, const struct event *b)
-{
-	return a->msg && a->kind == b->kind && a->src == b->src && a->dst == b->dst && a->type == b->type &&
-		body_hash(trace_body(q->trace, a)) == body_hash(trace_body(q->trace, b));
-}
-
 /* Both ends of a message share a line. A second delivery has its own. */
 static bool is_shown(const struct story *s, const struct event *e)
 {
 	if (e->kind == EVENT_KILL && !fault_text(s, e)) /* it is in the line of a simultaneous crash */
 		return true;
-	for (const struct line *l = s->line; l < s->line + s->n; l++)
-		if (s->q->fate[e->seq] == l->e->seq || s->q->fate[l->e->seq] == e->seq ||
-			(s->q->rank[e->seq] < RANK_CAUSE && is_repeat(s->q, l->e, e)))
+	int same_type = 0;
+	for (const struct line *l = s->line; l < s->line + s->n; l++) {
+		if (s->q->fate[e->seq] == l->e->seq || s->q->fate[l->e->seq] == e->seq)
 			return true;
-	return false;
+		same_type += e->msg && l->e->type == e->type && s->q->rank[l->e->seq] == s->q->rank[e->seq];
+	}
+	return same_type >= SAME_TYPE_MAX;
 }
 
 static int by_seq(const void *a, const void *b)
@@ -199,10 +160,10 @@ static int by_seq(const void *a, const void *b)
 
 static void choose(struct story *s)
 {
-	for (int rank = RANK_EVIDENCE; rank > RANK_NONE; rank--)
+	for (int rank = RANK_CLAIM; rank > RANK_NONE; rank--)
 		for (uint64_t seq = s->q->until; seq && s->n < STORY_LINES; seq--)
-			if (s->q->rank[seq] == rank && (rank == RANK_EVIDENCE || !is_shown(s, trace_at(s->q->trace, seq))))
-				s->line[s->n++] = (struct line){ trace_at(s->q->trace, seq), rank == RANK_EVIDENCE };
+			if (s->q->rank[seq] == rank && (rank >= RANK_EVIDENCE || !is_shown(s, trace_at(s->q->trace, seq))))
+				s->line[s->n++] = (struct line){ trace_at(s->q->trace, seq), rank >= RANK_EVIDENCE };
 	qsort(s->line, s->n, sizeof *s->line, by_seq);
 }
 
@@ -222,22 +183,10 @@ static void add_fate(struct inquiry *q, struct buf *b, const struct event *e)
 		buf_str(b, sent && inquiry_fate(q, sent) != e ? "arrived again" : "arrived");
 	if (sent && e->kind == EVENT_RECV && inquiry_is_late(q, sent, e))
 		buf_printf(b, "; sent at %s", inquiry_time(q, sent));
+	if (sent && inquiry_last_retry(q, sent) != sent)
+		buf_printf(b, "; last sent again at %s", inquiry_time(q, inquiry_last_retry(q, sent)));
 	if (sent && event_mark(sent))
 		buf_printf(b, "; %s", event_mark_text(sent));
-}
-
-/* Replies to different requests are not repeats, even if they read the same. */
-static void add_repeats(struct inquiry *q, struct buf *b, const struct event *e)
-{
-	const struct event *sent = trace_message(q->trace, e->msg), *first = NULL, *last = NULL;
-	unsigned times = 0;
-	for (uint64_t seq = 1; sent && sent->arg < 0 && seq <= q->until; seq++)
-		if (is_repeat(q, sent, trace_at(q->trace, seq))) {
-			last = trace_at(q->trace, seq);
-			first = times++ ? first : last;
-		}
-	if (times > 1)
-		buf_printf(b, "; one of %u sent from %s to %s", times, inquiry_time(q, first), inquiry_time(q, last));
 }
 
 static void add_message(struct inquiry *q, struct buf *b, const struct event *e)
@@ -248,7 +197,6 @@ static void add_message(struct inquiry *q, struct buf *b, const struct event *e)
 	if (e->kind != EVENT_CALL && e->kind != EVENT_REPLY) {
 		buf_str(b, "  (");
 		add_fate(q, b, e);
-		add_repeats(q, b, e);
 		buf_char(b, ')');
 	} else if (event_mark(e)) {
 		buf_printf(b, "  (%s)", event_mark_text(e));
@@ -294,17 +242,11 @@ json_t *story_make(struct inquiry *q)
 	struct story s = { .q = q };
 	json_t *lines = json_array();
 	fault_summary_read(&s.faults, q->trace, q->run->network, q->run->t_ns);
-	nominate_evidence(q);
-	nominate_before_timer(q);
-	int64_t since_ns = context_begins_ns(q);
-	if (!q->run->is_opaque)
-		story_nominate_sequels(q);
+	int64_t since_ns = (q->first ? q->first->t_ns : q->run->t_ns) - BEFORE_MS * NS_PER_MS;
 	nominate_faults(&s, since_ns);
-	nominate_partitions(&s);
+	nominate_partitions(&s, since_ns);
 	if (q->run->is_opaque)
 		nominate_operations(q, since_ns);
-	else
-		nominate_messages(q, since_ns);
 	choose(&s);
 	for (size_t i = 0; i < s.n; i++)
 		json_array_append_new(lines, line_json(&s, &s.line[i]));

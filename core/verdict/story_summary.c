@@ -5,14 +5,14 @@
  * timer that sent it, so neither of those needs a line. */
 #include "body_text.h"
 #include "byzantine_mark.h"
-#include "canon.h"
 #include "event_types.h"
+#include "field.h"
 #include "inquiry.h"
 #include "rows.h"
 #include "text.h"
 
 enum {
-	ONE_ROW = 46, TWO_ROWS = 96, REQUEST_COLUMNS = 44, TIMER_COLUMNS = 24, FAULT_COLUMNS = 58,
+	ONE_ROW = 46, TWO_ROWS = 96, REQUEST_COLUMNS = 44, TIMER_COLUMNS = 24, FAULT_COLUMNS = 58, CLAIM_COLUMNS = 54,
 	SLOW_MS = 50,                       /* a request that waits this long keeps its own line */
 	PRINTS_MAX = 12, PRINT_COLUMNS = 300
 };
@@ -80,27 +80,32 @@ static bool is_diagnosed(const struct inquiry *q, const struct event *e)
 
 static bool involves_suspect(const struct inquiry *q, const struct event *e)
 {
-	lane_set suspects = q->symptom && lane_set_count(q->accused) > 2 && lane_is_node(q->lanes, event_lane(q->symptom)) ?
-		lane_bit(event_lane(q->symptom)) : q->accused;
-	return (lane_is_node(q->lanes, e->src) && (suspects & lane_bit(e->src))) ||
-		(lane_is_node(q->lanes, e->dst) && (suspects & lane_bit(e->dst)));
+	return inquiry_has(q, q->suspects, e->src) || inquiry_has(q, q->suspects, e->dst);
+}
+
+static const struct finding_claim *claim_at(const struct inquiry *q, const struct event *e)
+{
+	for (size_t i = 0; i < q->claims_n; i++)
+		if (q->claims[i].seq == e->seq)
+			return &q->claims[i];
+	return NULL;
 }
 
 static int base_priority(const struct inquiry *q, const struct event *e)
 {
-	static const int of_rank[] = { [RANK_CONTEXT] = PRIORITY_CONTEXT - 2, [RANK_CHANGE] = 40, [RANK_CAUSE] = 50,
+	static const int of_rank[] = { [RANK_CONTEXT] = PRIORITY_CONTEXT / 2, [RANK_CHANGE] = 34, [RANK_CAUSE] = 50,
 		[RANK_TRAIL] = 62, [RANK_TRIGGER] = 72, [RANK_EVIDENCE] = PRIORITY_EVIDENCE };
-	if (e == q->symptom)
+	if (e == q->culprit)
 		return PRIORITY_SYMPTOM;
-	if (is_diagnosed(q, e))
+	if (is_diagnosed(q, e) || inquiry_is_wrong(q, e))
 		return PRIORITY_DIAGNOSED;
-	if (q->symptom && e == inquiry_cause(q, q->symptom))
+	if (claim_at(q, e))
+		return PRIORITY_CLAIM;
+	if (q->culprit && e == inquiry_cause(q, q->culprit))
 		return PRIORITY_EVIDENCE + 6;
 	if (q->symptom && q->run->is_safety && e->seq > q->symptom->seq)
 		return 0;
 	int priority = of_rank[q->rank[e->seq]];
-	if (e->kind == EVENT_KILL && involves_suspect(q, e) && q->rank[e->seq] >= RANK_CAUSE)
-		priority = priority > of_rank[RANK_TRIGGER] ? priority : of_rank[RANK_TRIGGER];
 	const struct event *end = e->kind == EVENT_SEND ? inquiry_fate(q, e) : e;
 	return priority + (involves_suspect(q, e) ? 4 : 0) + (end && end->kind == EVENT_DROP);
 }
@@ -108,6 +113,8 @@ static int base_priority(const struct inquiry *q, const struct event *e)
 /* The second message of a type says less than the first of another. Clients' operations are all different. */
 static bool is_similar(const struct inquiry *q, const struct event *a, const struct event *b)
 {
+	if (claim_at(q, b))
+		return claim_at(q, a) && a->type == b->type && strcmp(claim_at(q, a)->says, claim_at(q, b)->says) == 0;
 	if (a->kind == EVENT_CALL || b->kind == EVENT_CALL)
 		return a->kind == b->kind && body_hash(a->text) == body_hash(b->text);
 	if (a->kind == EVENT_REPLY && inquiry_is_evidence(q, a->seq) && inquiry_is_evidence(q, b->seq))
@@ -120,12 +127,18 @@ static void merge_into_crash(struct summary *s, size_t at)
 {
 	const struct event *e = s->e[at];
 	bool is_part = e->kind == EVENT_START || event_is_exit(e, EXIT_KILLED);
-	for (size_t i = at; is_part && e != s->q->symptom && i-- > 0;)
+	for (size_t i = at; is_part && e != s->q->culprit && !claim_at(s->q, e) && i-- > 0;)
 		if (s->e[i]->kind == EVENT_KILL && s->e[i] == inquiry_last(s->q, EVENT_KILL, e->src, e->seq)) {
 			s->priority[i] = s->priority[i] > s->priority[at] ? s->priority[i] : s->priority[at];
 			s->priority[at] = 0;
 			return;
 		}
+}
+
+static int demoted(int priority, bool is_claim)
+{
+	int step = is_claim ? PRIORITY_STEP : 2 * PRIORITY_STEP;
+	return priority > step ? priority - step : 0;
 }
 
 static void weigh(struct summary *s)
@@ -144,12 +157,13 @@ static void weigh(struct summary *s)
 		for (size_t i = 0; i < s->n && s->priority[best] > 0; i++) {
 			if (is_settled[i])
 				continue;
-			if (covers(s->q, s->e[best], s->e[i]))
+			bool is_claim = claim_at(s->q, s->e[i]);
+			if (!is_claim && covers(s->q, s->e[best], s->e[i]))
 				s->priority[i] = 0;
-			else if (request_of(s->q, s->e[best]) == s->e[i])
+			else if (!is_claim && request_of(s->q, s->e[best]) == s->e[i])
 				s->priority[i] = s->priority[i] < PRIORITY_CONTEXT + 20 ? s->priority[i] : PRIORITY_CONTEXT + 20;
-			else if (s->priority[i] < PRIORITY_DIAGNOSED && is_similar(s->q, s->e[best], s->e[i]))
-				s->priority[i] -= s->priority[i] > PRIORITY_STEP ? PRIORITY_STEP : s->priority[i];
+			else if ((is_claim || s->priority[i] < PRIORITY_DIAGNOSED) && is_similar(s->q, s->e[best], s->e[i]))
+				s->priority[i] = demoted(s->priority[i], is_claim);
 		}
 	}
 }
@@ -163,7 +177,7 @@ static void add_body(struct inquiry *q, struct buf *b, struct slice body, size_t
 		two = TWO_ROWS - (extra < ONE_ROW ? extra : ONE_ROW);
 	const char *roomy = inquiry_abridge(q, body, two);
 	bool is_nested = body.n && memchr(body.s, '{', body.n) != memrchr(body.s, '{', body.n);
-	bool has_error = body_is_object(body) && slice_is(json_member(body, "type"), "\"error\"");
+	bool has_error = body_is_object(body) && field_is(body, "type", "error");
 	bool is_plain = !is_nested && !has_error && (!body_find(body, q->focus) || strlen(roomy) <= one);
 	buf_str(b, one && is_plain && body_fits(body, one) ? inquiry_abridge(q, body, one) : roomy);
 }
@@ -175,9 +189,9 @@ static bool outlived_sender(const struct inquiry *q, const struct event *sent, c
 }
 
 /* Otherwise a reader takes the line for the last such message. */
-static void add_later_repeats(struct inquiry *q, struct buf *b, const struct event *sent)
+static void add_retry(struct inquiry *q, struct buf *b, const struct event *sent)
 {
-	const struct event *last = sent->arg < 0 ? inquiry_last_repeat(q, sent) : sent;
+	const struct event *last = inquiry_last_retry(q, sent);
 	if (last->t_ns > sent->t_ns)
 		buf_printf(b, "  (last sent again at %s)", inquiry_time(q, last));
 }
@@ -188,16 +202,27 @@ static void add_fate(struct inquiry *q, struct buf *b, const struct event *e)
 	if (end && end->kind == EVENT_DROP)
 		buf_printf(b, "  LOST%s", end->why == DROP_CUT ? " (partition)" :
 			end->why == DROP_DEAD ? " (receiver down)" : "");
-	else if (!end && e != q->symptom && e->t_ns + SLOW_MS * NS_PER_MS < q->run->t_ns)
+	else if (!end && e != q->culprit && e->t_ns + SLOW_MS * NS_PER_MS < q->run->t_ns)
 		buf_str(b, "  (still in flight)");
 	else if (end && sent && e != sent && inquiry_fate(q, sent) != e)
 		buf_str(b, "  (a duplicate)");
 	else if (end && sent && (inquiry_is_late(q, sent, end) || outlived_sender(q, sent, end)))
 		buf_printf(b, e == sent ? "  (arrived at %s)" : "  (sent at %s)", inquiry_time(q, e == sent ? end : sent));
 	if (sent && sent->kind == EVENT_SEND)
-		add_later_repeats(q, b, sent);
+		add_retry(q, b, sent);
 	if (sent && event_mark(sent))
 		buf_printf(b, "  (%s)", event_mark_text(sent));
+}
+
+/* Worth saying of a message that is too long to show: a claim that lacks it, or an arrival that could have had it. */
+static bool lacks_subject(const struct inquiry *q, const struct event *e)
+{
+	struct slice body = trace_body(q->trace, e);
+	bool is_missed = false;
+	for (size_t i = 0; i < q->claims_n; i++)
+		is_missed |= q->claims[i].lacks && (q->claims[i].seq == e->seq || (q->focus_travels && e->kind == EVENT_RECV &&
+			e->dst == q->claims[i].node && e->seq > q->origin->seq));
+	return is_missed && q->focus.n && body.n > TWO_ROWS && !body_has(body, q->focus);
 }
 
 static const char *short_message(struct inquiry *q, const struct event *e)
@@ -205,7 +230,7 @@ static const char *short_message(struct inquiry *q, const struct event *e)
 	struct buf b = BUF_EMPTY, notes = BUF_EMPTY;
 	const struct event *request = request_of(q, e), *timer = timer_of(q, e);
 	const char *asked = request ? inquiry_abridge(q, request->text, REQUEST_COLUMNS) : "";
-	if (e == q->symptom && q->lacks_focus && memchr(e->text.s, '[', e->text.n) && e->text.n > TWO_ROWS)
+	if (lacks_subject(q, e))
 		buf_printf(&notes, ", without %.*s", SLICE_ARG(q->focus));
 	if (request && strncmp(inquiry_type(q, e), asked, strlen(asked)) != 0) /* read_ok obviously answers read */
 		buf_printf(&notes, "  (to: %s)", asked);
@@ -257,6 +282,29 @@ static const char *short_text(struct inquiry *q, const struct event *e, const ch
 		timer ? "  (timer " : "", timer ? inquiry_abridge(q, timer->text, TIMER_COLUMNS) : "", timer ? ")" : "");
 }
 
+/* "answered read" only repeats the line of a reply. */
+static bool is_obvious(struct inquiry *q, const struct event *e, const char *says)
+{
+	const struct op *op = e->kind == EVENT_REPLY ? inquiry_op_of(q, e) : NULL;
+	return op && (strcmp(says, arena_printf(&q->arena, "answered %s", op->f)) == 0 ||
+		strcmp(says, arena_printf(&q->arena, "answered %s with error %d", op->f, op->code)) == 0);
+}
+
+static void add_claims(struct inquiry *q, json_t *line, const struct event *e)
+{
+	struct buf words = BUF_EMPTY;
+	for (const struct finding_claim *c = claim_at(q, e); c && c < q->claims + q->claims_n && c->seq == e->seq; c++)
+		if (!is_obvious(q, e, c->says)) {
+			buf_printf(&words, "%s ", words.n ? ";" : inquiry_name(q, c->node));
+			text_add(&words, slice_of(c->says), CLAIM_COLUMNS, false);
+		}
+	const char *text = inquiry_take(q, &words);
+	if (!claim_at(q, e))
+		return;
+	json_object_set_new(line, "claim", json_string(text));
+	json_object_set_new(line, "wrong", json_boolean(inquiry_is_wrong(q, e)));
+}
+
 /* --- prints --- */
 
 /* The first and the last lines. A handler's prints may follow the failure in the trace. */
@@ -306,6 +354,7 @@ json_t *story_summarize(struct inquiry *q, json_t *story)
 		const struct event *handler = handler_of(q, s.e[i]), *sent = sent_of(q, s.e[i]);
 		const char *text = short_text(q, s.e[i], json_get_string(line, "text", ""));
 		json_object_set_new(line, "priority", json_integer(s.priority[i]));
+		add_claims(q, line, s.e[i]);
 		if (text)
 			json_object_set_new(line, "short", json_string(text));
 		if (sent && sent != s.e[i])
@@ -313,6 +362,7 @@ json_t *story_summarize(struct inquiry *q, json_t *story)
 		if (!handler)
 			continue;
 		json_object_set_new(line, "handler", json_integer((json_int_t)handler->seq));
+		json_object_set_new(line, "node", json_string(inquiry_name(q, event_lane(handler))));
 		json_t *printed = has_handler_before(&s, i, handler) ? NULL : prints_of(q, handler);
 		if (printed)
 			json_array_append_new(prints, printed);

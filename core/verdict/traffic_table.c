@@ -8,7 +8,8 @@ enum { ROWS_MAX = 256, ROWS_SHOWN = 6, ROWS_CONCLUDED = 3, SENDERS_SHOWN = 3, TI
 
 struct row {
 	const struct event *largest, *trigger;
-	uint64_t messages, bytes, lost, repeats, weight;
+	uint64_t messages, bytes, lost, repeats;
+	double weight; /* its share of the messages or of the bytes, whichever is larger */
 	unsigned by_sender[NODES_MAX];
 };
 
@@ -46,7 +47,7 @@ static bool is_repeat(struct table *t, const struct event *e)
 	return found;
 }
 
-static void count(const struct inquiry *q, struct table *t, const struct event *e, bool by_bytes)
+static void count(const struct inquiry *q, struct table *t, const struct event *e)
 {
 	const struct event *trigger = q->run->has_causes ? inquiry_cause(q, e) : NULL, *end = inquiry_fate(q, e);
 	struct row *r = t->row;
@@ -66,13 +67,12 @@ static void count(const struct inquiry *q, struct table *t, const struct event *
 	r->lost += end && end->kind == EVENT_DROP;
 	r->repeats += is_repeat(t, e);
 	r->by_sender[e->src]++;
-	r->weight = by_bytes ? r->bytes : r->messages;
 }
 
 static int heaviest_first(const void *a, const void *b)
 {
 	const struct row *x = a, *y = b;
-	if (x->weight != y->weight)
+	if (x->weight < y->weight || x->weight > y->weight)
 		return x->weight < y->weight ? 1 : -1;
 	return (x->largest->seq > y->largest->seq) - (x->largest->seq < y->largest->seq);
 }
@@ -109,34 +109,36 @@ static const char *senders_text(struct inquiry *q, const struct row *r)
 
 static void tell_rows(struct inquiry *q, const struct table *t)
 {
+	enum rank rank = q->run->is_cost || !q->claims_n ? RANK_CAUSE : RANK_CHANGE;
 	inquiry_fact(q, "traffic", "%6s %8s %7s %5s  type <- trigger; senders", "count", "bytes", "repeats", "lost");
 	for (const struct row *r = t->row; r < t->row + t->n && r < t->row + ROWS_SHOWN; r++) {
 		inquiry_fact(q, "traffic", "%6llu %8llu %7llu %5llu  %s <- %s; %s", (unsigned long long)r->messages,
 			(unsigned long long)r->bytes, (unsigned long long)r->repeats, (unsigned long long)r->lost,
 			inquiry_type(q, r->largest), trigger_text(q, r->trigger), senders_text(q, r));
-		inquiry_nominate(q, r->largest, r < t->row + ROWS_SHOWN / 2 ? RANK_CAUSE : RANK_CHANGE);
-		inquiry_nominate(q, r->trigger, r < t->row + ROWS_SHOWN / 2 ? RANK_CHANGE : RANK_NONE);
+		inquiry_nominate(q, r->largest, r < t->row + ROWS_SHOWN / 2 ? rank : RANK_CONTEXT);
+		inquiry_nominate(q, r->trigger, r < t->row + ROWS_SHOWN / 2 ? RANK_CONTEXT : RANK_NONE);
 	}
 }
 
-static void conclude(struct inquiry *q, const struct table *t, int64_t since_ns, bool by_bytes)
+static void conclude(struct inquiry *q, const struct table *t, int64_t since_ns)
 {
 	struct buf b = BUF_EMPTY;
 	for (const struct row *r = t->row; r < t->row + t->n && r < t->row + ROWS_CONCLUDED; r++) {
 		buf_printf(&b, "%s%llu %s", b.n ? "; " : "", (unsigned long long)r->messages, inquiry_type(q, r->largest));
 		if (r->trigger)
 			buf_printf(&b, " on %s", trigger_text(q, r->trigger));
-		if (by_bytes)
+		if (q->run->is_cost)
 			buf_printf(&b, " (%llu bytes)", (unsigned long long)r->bytes);
 		if (2 * r->repeats > r->messages)
-			buf_printf(&b, ", %llu of them repeats", (unsigned long long)r->repeats);
+			buf_printf(&b, ", %llu equal to an earlier one", (unsigned long long)r->repeats);
 	}
-	int priority = json_array_size(q->conclusions) ? PRIORITY_STATE : PRIORITY_CONCLUSION;
+	bool is_secondary = json_array_size(q->conclusions) || (q->claims_n > 1 && !q->run->is_cost);
+	int priority = is_secondary ? PRIORITY_STATE : PRIORITY_CONCLUSION;
 	inquiry_conclude(q, "traffic", priority, "since %.3f s, nodes sent %s%s", (double)since_ns / (double)NS_PER_S,
 		inquiry_take(q, &b), t->n > ROWS_CONCLUDED ? "; and others" : "");
 }
 
-void traffic_table(struct inquiry *q, int64_t since_ns, bool by_bytes)
+void traffic_table(struct inquiry *q, int64_t since_ns)
 {
 	struct table t = { .row = arena_zero(&q->arena, ROWS_MAX * sizeof *t.row), .sent_cap = 2 * q->until + 1 };
 	t.sent = arena_zero(&q->arena, t.sent_cap * sizeof *t.sent);
@@ -144,31 +146,19 @@ void traffic_table(struct inquiry *q, int64_t since_ns, bool by_bytes)
 		const struct event *e = trace_at(q->trace, seq);
 		if (e->kind == EVENT_SEND && e->t_ns >= since_ns && lane_is_node(q->lanes, e->src) &&
 			!lane_is_client(q->lanes, e->dst))
-			count(q, &t, e, by_bytes);
+			count(q, &t, e);
 	}
 	if (!t.messages)
 		return;
+	for (struct row *r = t.row; r < t.row + t.n; r++) {
+		double of_messages = (double)r->messages / (double)t.messages, of_bytes = (double)r->bytes / (double)t.bytes;
+		r->weight = q->run->is_cost && of_bytes > of_messages ? of_bytes : of_messages;
+	}
 	qsort(t.row, t.n, sizeof *t.row, heaviest_first);
 	inquiry_fact(q, "traffic", "from %.3f s to the failure, the nodes sent %llu message%s (%llu bytes)%s:",
 		(double)since_ns / (double)NS_PER_S, (unsigned long long)t.messages, t.messages == 1 ? "" : "s",
 		(unsigned long long)t.bytes, t.n > ROWS_SHOWN ? ", including" : "");
 	tell_rows(q, &t);
 	if (!since_ns || since_ns < q->run->t_ns)
-		conclude(q, &t, since_ns, by_bytes);
-}
-
-static bool mentions(const struct failed_run *run, const char *word)
-{
-	return strcasestr(run->rule, word) || strcasestr(run->expected, word);
-}
-
-bool explain_traffic(struct inquiry *q)
-{
-	const struct failed_run *run = q->run;
-	bool by_bytes = mentions(run, "bytes") || mentions(run, " kB") || mentions(run, " GB");
-	bool is_limit = mentions(run, "at most") || mentions(run, "fewer") || mentions(run, "more than");
-	if (run->is_safety || !is_limit || mentions(run, "disk") || !(by_bytes || mentions(run, "messages")))
-		return false;
-	traffic_table(q, run->cost_since_ns, by_bytes);
-	return true;
+		conclude(q, &t, since_ns);
 }

@@ -1,153 +1,23 @@
-/* value_trail.c - follows a wrong, lost or duplicated value through the run.
+/* value_trail.c - follows the subject of a finding through the messages of the run.
  *
- * Most workloads write distinct values, so a text search finds a value in any JSON message. A value is followed only
- * if few requests have it, no node used it before the first of them, and the nodes do not count through it; otherwise
- * it may be an index or a term. A value that the failing reply lacks comes before one that it has. */
+ * A search by value finds the subject in any format, but also finds an index or a term that happens to equal it. So
+ * the subject is followed only if the trace rules that out: no message had it before its origin, every node that sent
+ * it had received it, and the nodes do not count through it. */
 #include "body_text.h"
-#include "canon.h"
 #include "inquiry.h"
-#include "proto.h"
 
-enum {
-	VALUES_SHOWN = 2, NODES_SHOWN = 5, CANDIDATES_MAX = 24, REQUESTS_MAX = 4, LENGTH_MIN = 3, LENGTH_MAX = 60,
-	SUCCESSES_MAX = 8, COLUMNS = 80,
-	COUNTER_DIGITS_MAX = 5,
-	IS_MISSING = 4, IN_EVIDENCE = 3, IN_VERDICT = 2, IN_ONE_SIDE = 1 /* scores; the last: expected or seen, not both */
-};
+enum { NODES_SHOWN = 5, LENGTH_MIN = 3, COUNTER_DIGITS_MAX = 5, COUNTER_DISTANCE = 2, COLUMNS = 80 };
 
-struct candidate {
-	struct slice value;
-	const struct op *op; /* a request that has it */
-	int score;
-	bool is_named, is_missing; /* by the verdict; from the reply that failed */
-};
+/* --- whether it can be followed --- */
 
-struct candidates {
-	struct candidate at[CANDIDATES_MAX]; /* the best first */
-	size_t n;
-};
-
-/* --- choosing the values --- */
-
-static void offer(struct candidates *all, struct candidate c)
+static bool is_anywhere(const struct inquiry *q, bool from_clients, struct slice value)
 {
-	size_t at = 0;
-	for (; at < all->n && all->at[at].score >= c.score; at++)
-		if (slice_eq(all->at[at].value, c.value))
-			return;
-	if (at == CANDIDATES_MAX)
-		return;
-	all->n += all->n < CANDIDATES_MAX;
-	memmove(all->at + at + 1, all->at + at, (all->n - at - 1) * sizeof c);
-	all->at[at] = c;
-}
-
-static bool is_cited(const struct inquiry *q, const struct op *op)
-{
-	return inquiry_is_evidence(q, op->call_seq) || inquiry_is_evidence(q, op->return_seq);
-}
-
-static bool is_in_replies_to(const struct inquiry *q, const char *type, struct slice value)
-{
-	for (size_t i = history_count(q->run->history); i-- > 0;) {
-		const struct op *op = history_at(q->run->history, i);
-		if (strcmp(op->f, type) == 0 && body_find(op->answer, value) && !body_find(op->request, value))
+	for (uint64_t seq = 1; seq <= q->until; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		if ((e->kind == EVENT_SEND || e->kind == EVENT_CALL) && lane_is_client(q->lanes, e->src) == from_clients &&
+			body_has(e->text, value))
 			return true;
 	}
-	return false;
-}
-
-/* Such replies return this value, or the same field of other such requests. */
-static bool belongs_in_reply(const struct inquiry *q, const struct op *failed, const struct op *origin,
-	struct slice value)
-{
-	struct slice key = SLICE(""), field = SLICE("");
-	char name[LENGTH_MAX];
-	if (is_in_replies_to(q, failed->f, value))
-		return true;
-	for (size_t pos = 0; json_member_next(origin->request, &pos, &key, &field);)
-		if (!body_key_is_id(key) && body_find(field, value))
-			break;
-	snprintf(name, sizeof name, "%.*s", SLICE_ARG(key));
-	for (size_t i = history_count(q->run->history), tried = 0; i-- > 0 && tried < CANDIDATES_MAX;) {
-		const struct op *op = history_at(q->run->history, i);
-		if (strcmp(op->f, origin->f) != 0 || op->status != OP_OK || !body_is_object(op->request))
-			continue;
-		tried++;
-		field = json_member(op->request, name);
-		if (field.n >= LENGTH_MIN && is_in_replies_to(q, failed->f, field))
-			return true;
-	}
-	return false;
-}
-
-static bool is_missing(const struct inquiry *q, const struct op *origin, struct slice value)
-{
-	const struct op *failed = q->symptom && q->symptom->kind == EVENT_REPLY ? inquiry_op_of(q, q->symptom) : NULL;
-	return failed && failed->status == OP_OK && !body_find(q->symptom->text, value) &&
-		!body_find(failed->request, value) && belongs_in_reply(q, failed, origin, value);
-}
-
-static void offer_scalar(const struct inquiry *q, struct candidates *all, const struct op *op, struct slice value)
-{
-	if (value.s[0] == '"')
-		value = (struct slice){ value.s + 1, value.n - 2 };
-	else if (strchr("tfn", value.s[0]))
-		return;
-	if (value.n < LENGTH_MIN || value.n > LENGTH_MAX || lane_find(q->lanes, value) >= 0)
-		return;
-	if (value.n > strlen("0000") && memcmp(value.s + value.n - 4, "0000", 4) == 0) /* it may be an initial value */
-		return;
-	bool is_seen = body_find(slice_of(q->run->seen), value), is_expected = body_find(slice_of(q->run->expected), value);
-	int score = is_cited(q, op) * IN_EVIDENCE + (is_seen || is_expected) * IN_VERDICT +
-		(is_seen != is_expected) * IN_ONE_SIDE;
-	if (!score)
-		return;
-	bool is_named = is_seen || is_expected;
-	bool lacks = (is_named || op->status == OP_OK) && is_missing(q, op, value);
-	offer(all, (struct candidate){ value, op, score + lacks * IS_MISSING, is_named, lacks });
-}
-
-static void offer_scalars(const struct inquiry *q, struct candidates *all, const struct op *op, struct slice json)
-{
-	struct slice key, item;
-	size_t pos = 0;
-	if (json.s[0] == '{') {
-		while (json_member_next(json, &pos, &key, &item))
-			if (!body_key_is_id(key) && !slice_is(key, "type") && !slice_is(key, "session"))
-				offer_scalars(q, all, op, item);
-	} else if (json.s[0] == '[') {
-		while (json_item_next(json, &pos, &item))
-			offer_scalars(q, all, op, item);
-	} else {
-		offer_scalar(q, all, op, json);
-	}
-}
-
-static bool was_sent(const struct inquiry *q, const struct op *op)
-{
-	return op->status != OP_SKIPPED && op->call_seq && op->call_seq <= q->until;
-}
-
-/* Two different requests of one type have it in the same field, so it is a key or a name, and not one write's value. */
-static bool is_shared(const struct op *a, const struct op *b, struct slice value)
-{
-	struct slice key, field, other_key, other;
-	if (strcmp(a->f, b->f) != 0 || !body_is_object(a->request) || !body_is_object(b->request) ||
-		body_hash(a->request) == body_hash(b->request))
-		return false;
-	for (size_t pos = 0; json_member_next(a->request, &pos, &key, &field);)
-		for (size_t at = 0; body_find(field, value) && json_member_next(b->request, &at, &other_key, &other);)
-			if (slice_eq(key, other_key) && !body_key_is_id(key) && body_find(other, value))
-				return true;
-	return false;
-}
-
-static bool is_in_a_request(const struct inquiry *q, struct slice value)
-{
-	for (size_t i = 0; i < history_count(q->run->history); i++)
-		if (body_find(history_at(q->run->history, i)->request, value))
-			return true;
 	return false;
 }
 
@@ -155,46 +25,35 @@ static bool is_in_a_request(const struct inquiry *q, struct slice value)
 static bool is_near_a_counter(struct inquiry *q, struct slice value)
 {
 	int64_t number;
-	if (value.n > COUNTER_DIGITS_MAX || !slice_int(value, &number))
+	if (value.n > COUNTER_DIGITS_MAX || !slice_int(value, &number) || number < 0 || number > INT32_MAX)
 		return false;
-	for (int64_t near = number - 2; near <= number + 2; near++) {
+	for (int64_t near = number - COUNTER_DISTANCE; near <= number + COUNTER_DISTANCE; near++) {
 		struct slice text = slice_of(arena_printf(&q->arena, "%lld", (long long)near));
-		if (near == number || is_in_a_request(q, text))
-			continue;
-		for (uint64_t seq = 1; seq <= q->until; seq++)
-			if (trace_at(q->trace, seq)->kind == EVENT_SEND && body_find(trace_at(q->trace, seq)->text, text))
-				return true;
+		if (near != number && !is_anywhere(q, true, text) && is_anywhere(q, false, text))
+			return true;
 	}
 	return false;
 }
 
-/* The first request with the value, if the value is distinctive; otherwise NULL. */
-static const struct op *origin_of(const struct inquiry *q, struct slice value)
+/* By seq, whether the event has the value. NULL if a message has it that cannot have got it from the origin. */
+static const bool *find_carriers(struct inquiry *q, struct slice value)
 {
-	const struct op *first = NULL;
-	uint64_t bodies[REQUESTS_MAX];
-	size_t n = 0, successes = 0;
-	for (size_t i = 0; i < history_count(q->run->history); i++) {
-		const struct op *op = history_at(q->run->history, i);
-		if (!was_sent(q, op) || !body_find(op->request, value))
+	bool *has = arena_zero(&q->arena, q->until + 1), knows[LANES_MAX] = { false };
+	const struct event *origin = q->origin->msg ? trace_message(q->trace, q->origin->msg) : q->origin;
+	for (uint64_t seq = 1; origin && seq <= q->until; seq++) {
+		const struct event *e = trace_at(q->trace, seq), *sent = e->msg ? trace_message(q->trace, e->msg) : NULL;
+		has[seq] = sent && sent != e ? has[sent->seq] : (sent || event_is_report(e->kind)) && body_has(e->text, value);
+		if (!has[seq] || e->src < 0 || e->dst < 0)
 			continue;
-		size_t at = 0;
-		while (at < n && bodies[at] != body_hash(op->request))
-			at++;
-		successes += op->status == OP_OK;
-		if (at == REQUESTS_MAX || successes > SUCCESSES_MAX || (first && is_shared(first, op, value)))
+		knows[e->src] |= e == origin || lane_is_client(q->lanes, e->src);
+		if (sent && (seq < origin->seq || (!knows[e->src] && !lane_is_client(q->lanes, e->dst))))
 			return NULL;
-		bodies[at] = body_hash(op->request);
-		n += at == n;
-		first = !first || op->call_seq < first->call_seq ? op : first;
+		knows[e->dst] |= e->kind == EVENT_RECV || e->kind == EVENT_CALL;
 	}
-	for (uint64_t seq = 1; first && trace_at(q->trace, seq)->t_ns < first->call_ns && seq < q->until; seq++)
-		if (trace_at(q->trace, seq)->msg && body_find(trace_at(q->trace, seq)->text, value))
-			return NULL;
-	return first;
+	return has[q->origin->seq] ? has : NULL;
 }
 
-/* --- following one --- */
+/* --- following it --- */
 
 /* The events of one node that contain the value. */
 struct holder {
@@ -203,7 +62,7 @@ struct holder {
 	unsigned arrivals, losses, sends;
 };
 
-static void note_event(const struct inquiry *q, struct holder *all, const struct event *e, struct slice value)
+static void note_event(const struct inquiry *q, struct holder *all, const struct event *e, bool has_value)
 {
 	int lane = e->kind == EVENT_DROP ? e->dst : event_lane(e);
 	if (!lane_is_node(q->lanes, lane))
@@ -211,7 +70,7 @@ static void note_event(const struct inquiry *q, struct holder *all, const struct
 	struct holder *h = &all[lane];
 	if (e->kind == EVENT_KILL && h->first_in)
 		h->crash = e;
-	if (!body_find(trace_body(q->trace, e), value))
+	if (!has_value)
 		return;
 	if (e->kind == EVENT_RECV || e->kind == EVENT_CALL) {
 		h->first_in = h->arrivals++ ? h->first_in : e;
@@ -248,7 +107,7 @@ static void add_files(const struct inquiry *q, struct buf *b, int node, struct s
 	bool has_files = false, is_saved = false, is_legible = false;
 	for (size_t i = 0; i < q->run->files_n; i++) {
 		const struct saved_file *f = &q->run->files[i];
-		bool found = body_find(f->text, value);
+		bool found = body_find(f->text, value) != NULL;
 		has_files |= f->node == node;
 		is_saved |= f->node == node && found;
 		is_legible |= found;
@@ -271,38 +130,21 @@ static void tell_holder(struct inquiry *q, int node, const struct holder *h, str
 		buf_printf(&b, "; crashed at %s", inquiry_time(q, h->crash));
 	add_files(q, &b, node, value);
 	inquiry_fact(q, "value", "- %s %s", inquiry_name(q, node), inquiry_take(q, &b));
-	bool is_accused = q->accused & lane_bit(node);
-	inquiry_nominate(q, h->first_in ? h->first_in : h->last_lost, is_accused ? RANK_TRAIL : RANK_CAUSE);
-	inquiry_nominate(q, h->crash, RANK_TRAIL);
-	inquiry_nominate(q, h->last_reply, is_accused ? RANK_CHANGE : RANK_NONE);
-	inquiry_nominate(q, h->last_in, is_accused ? RANK_CAUSE : RANK_NONE);
-	inquiry_nominate(q, h->last_out, is_accused ? RANK_CHANGE : RANK_NONE);
+	bool is_suspect = inquiry_has(q, q->suspects, node);
+	inquiry_nominate(q, h->first_in ? h->first_in : h->last_lost, is_suspect ? RANK_TRIGGER : RANK_CHANGE);
+	inquiry_nominate(q, h->crash, is_suspect ? RANK_TRIGGER : RANK_CAUSE);
+	inquiry_nominate(q, h->last_reply, is_suspect ? RANK_CHANGE : RANK_NONE);
+	inquiry_nominate(q, h->last_in, is_suspect ? RANK_CAUSE : RANK_NONE);
+	inquiry_nominate(q, h->last_out, is_suspect ? RANK_CHANGE : RANK_NONE);
 }
 
-static void tell_origin(struct inquiry *q, const struct op *first, struct slice value)
+static void tell_origin(struct inquiry *q, struct slice value)
 {
-	const struct event *call = trace_at(q->trace, first->call_seq), *reply = NULL;
-	struct buf b = BUF_EMPTY;
-	unsigned copies = 0;
-	for (size_t i = 0; i < history_count(q->run->history); i++) {
-		const struct op *op = history_at(q->run->history, i);
-		if (!was_sent(q, op) || !body_find(op->request, value) || body_hash(op->request) != body_hash(first->request))
-			continue;
-		copies++;
-		if (!reply && op->status == OP_OK && op->return_seq && op->return_seq <= q->until)
-			reply = trace_at(q->trace, op->return_seq);
-	}
-	if (copies > 1)
-		buf_printf(&b, ", which was sent %u times", copies);
-	if (reply)
-		buf_printf(&b, "; %s acknowledged it at %s", inquiry_name(q, reply->src), inquiry_time(q, reply));
-	else
-		buf_str(&b, "; no client had accepted a successful reply");
-	inquiry_fact(q, "value", "%.*s first appears in the request `%s` to %s at %s%s. Until the failure:",
-		SLICE_ARG(value), inquiry_abridge(q, first->request, COLUMNS), inquiry_name(q, first->node),
-		inquiry_time(q, call), inquiry_take(q, &b));
-	inquiry_nominate(q, call, RANK_TRAIL);
-	inquiry_nominate(q, reply, RANK_TRAIL);
+	const struct event *e = q->origin;
+	bool is_request = e->msg && lane_is_client(q->lanes, e->src);
+	inquiry_fact(q, "value", "%.*s first appears in %s`%s` %s %s at %s. Until the failure:", SLICE_ARG(value),
+		is_request ? "the request " : "", inquiry_abridge(q, trace_body(q->trace, e), COLUMNS),
+		is_request ? "to" : "from", inquiry_name(q, is_request ? e->dst : e->src), inquiry_time(q, e));
 }
 
 /* The accused come first, then the nodes that the value reached or was sent to, then the others. */
@@ -311,18 +153,17 @@ static int turn_of(const struct inquiry *q, int node, const struct holder *h)
 	return q->accused & lane_bit(node) ? 0 : h->arrivals || h->losses ? 1 : 2;
 }
 
-/* The first message that brings the value back after a later operation was acknowledged. */
-static void nominate_return(struct inquiry *q, const struct op *origin, struct slice value)
+/* The first arrival of the value after a later claim has superseded it. */
+static void nominate_return(struct inquiry *q, const bool *has)
 {
-	bool is_superseded = false;
-	for (uint64_t seq = origin->return_seq + 1; origin->return_seq && seq <= q->until; seq++) {
-		const struct event *e = trace_at(q->trace, seq);
-		is_superseded |= e->kind == EVENT_REPLY && inquiry_is_evidence(q, seq);
-		if (is_superseded && e->kind == EVENT_RECV && body_find(trace_body(q->trace, e), value)) {
-			inquiry_nominate(q, e, RANK_TRIGGER);
+	uint64_t since = 0;
+	for (size_t i = 1; i < q->claims_n; i++)
+		since = !q->claims[i].is_wrong && q->claims[i].seq ? q->claims[i].seq : since;
+	for (uint64_t seq = since + 1; since && q->culprit && has[q->culprit->seq] && seq < q->culprit->seq; seq++)
+		if (has[seq] && trace_at(q->trace, seq)->kind == EVENT_RECV) {
+			inquiry_nominate(q, trace_at(q->trace, seq), RANK_TRIGGER);
 			return;
 		}
-	}
 }
 
 /* --- the conclusion: how far a missing value got --- */
@@ -333,14 +174,14 @@ static const char *quoted(struct inquiry *q, struct slice value)
 	return arena_printf(&q->arena, slice_int(value, &number) ? "%.*s" : "\"%.*s\"", SLICE_ARG(value));
 }
 
-static void conclude_arrived(struct inquiry *q, int node, const struct holder *h, struct slice value)
+static void conclude_arrived(struct inquiry *q, int node, const struct holder *h, uint64_t until)
 {
 	const char *then = "";
-	if (h->crash)
+	if (h->crash && h->crash->seq < until)
 		then = arena_printf(&q->arena, "; %s crashed at %s", inquiry_name(q, node), inquiry_time(q, h->crash));
-	else if (h->last_reply && h->last_reply->seq < q->symptom->seq)
+	else if (h->last_reply && h->last_reply->seq < until)
 		then = arena_printf(&q->arena, "; a reply still had it at %s", inquiry_time(q, h->last_reply));
-	inquiry_conclude(q, "value", PRIORITY_CONCLUSION, "%s did reach %s, in %s from %s at %s%s", quoted(q, value),
+	inquiry_conclude(q, "value", PRIORITY_CONCLUSION, "%s did reach %s, in %s from %s at %s%s", quoted(q, q->focus),
 		inquiry_name(q, node), inquiry_type(q, h->first_in), inquiry_name(q, h->first_in->src),
 		inquiry_time(q, h->first_in), then);
 	inquiry_nominate(q, h->first_in, RANK_TRIGGER);
@@ -364,101 +205,57 @@ static void conclude_not_arrived(struct inquiry *q, int node, const struct holde
 	inquiry_conclude(q, "value", PRIORITY_CONCLUSION, "%s", inquiry_take(q, &b));
 }
 
-static void conclude(struct inquiry *q, const struct holder *all, struct slice value, bool is_visible)
+/* About the last wrong claim that lacks the value, or that has no event. */
+static void conclude(struct inquiry *q, const struct holder *all)
 {
-	int node = q->symptom->src;
-	if (!lane_is_node(q->lanes, node) || (q->lanes->nodes == 1 && !all[node].crash))
+	const struct finding_claim *c = NULL;
+	for (size_t i = 0; i < q->claims_n; i++)
+		if (q->claims[i].is_wrong && (q->claims[i].lacks || !q->claims[i].seq))
+			c = &q->claims[i];
+	if (!c || !lane_is_node(q->lanes, c->node) || (q->lanes->nodes == 1 && !all[c->node].crash))
 		return;
-	if (all[node].first_in && all[node].first_in->seq < q->symptom->seq)
-		conclude_arrived(q, node, &all[node], value);
-	else if (is_visible && !all[node].first_in)
-		conclude_not_arrived(q, node, all, value);
+	const struct holder *h = &all[c->node];
+	uint64_t until = c->seq ? c->seq : q->until + 1;
+	if (h->first_in && h->first_in->seq < until && (h->first_in != q->origin || h->crash || h->last_reply))
+		conclude_arrived(q, c->node, h, until);
+	else if (q->focus_travels && !h->first_in)
+		conclude_not_arrived(q, c->node, all, q->focus);
 }
 
-static void follow(struct inquiry *q, const struct op *origin, struct slice value, bool concludes)
+static void tell_holders(struct inquiry *q, const struct holder *all)
 {
-	struct holder all[NODES_MAX] = { { 0 } };
 	int shown = 0, others = 0, others_reached = 0;
-	unsigned sends = 0;
-	for (uint64_t seq = 1; seq <= q->until; seq++)
-		note_event(q, all, trace_at(q->trace, seq), value);
-	for (int node = 0; node < q->lanes->nodes; node++)
-		sends += all[node].sends;
-	tell_origin(q, origin, value);
-	if (concludes)
-		conclude(q, all, value, sends > 0);
-	story_nominate_related(q, lane_is_node(q->lanes, origin->node) ? all[origin->node].first_out : NULL);
-	nominate_return(q, origin, value);
-	for (int turn = 0; turn < (sends ? 3 : 2); turn++)
+	for (int turn = 0; turn < (q->focus_travels ? 3 : 2); turn++)
 		for (int node = 0; node < q->lanes->nodes; node++) {
 			if (turn_of(q, node, &all[node]) != turn)
 				continue;
 			if (shown++ < NODES_SHOWN)
-				tell_holder(q, node, &all[node], value);
+				tell_holder(q, node, &all[node], q->focus);
 			others += shown > NODES_SHOWN;
 			others_reached += shown > NODES_SHOWN && all[node].arrivals;
 		}
-	if (others && sends)
+	if (others && q->focus_travels)
 		inquiry_fact(q, "value", "- of the %d other nodes, %d got it", others, others_reached);
-	if (!sends && q->lanes->nodes > 1)
+	if (!q->focus_travels && q->lanes->nodes > 1)
 		inquiry_fact(q, "value", "- no message between nodes has it as text. If yours encode it, the trail ends here");
 }
 
-/* Without a value to follow, the story has the messages about the first cited request. */
-static void nominate_first_request(struct inquiry *q)
+void explain_subject(struct inquiry *q)
 {
-	uint64_t seq = 1;
-	while (seq < q->until && !(inquiry_is_evidence(q, seq) && trace_at(q->trace, seq)->kind == EVENT_CALL))
-		seq++;
-	for (uint64_t call = seq++; seq <= q->until; seq++) {
-		const struct event *e = trace_at(q->trace, seq);
-		if (e->kind == EVENT_SEND && e->src == trace_at(q->trace, call)->dst) {
-			inquiry_nominate(q, e, RANK_CHANGE);
-			story_nominate_related(q, e);
-			return;
-		}
-	}
-}
-
-/* The failing reply has it in place of another value, and not as one item of a collection. */
-static bool is_the_answer(const struct inquiry *q, struct slice value)
-{
-	struct slice key, field;
-	for (size_t pos = 0; q->symptom && body_is_object(q->symptom->text) &&
-		json_member_next(q->symptom->text, &pos, &key, &field);)
-		if (!body_key_is_id(key) && field.s[0] != '[' && field.s[0] != '{' && body_find(field, value))
-			return true;
-	return false;
-}
-
-void explain_values(struct inquiry *q)
-{
-	struct candidates all = { .n = 0 };
-	const struct candidate *first = NULL;
-	const struct op *followed = NULL;
-	int shown = 0;
-	for (size_t i = history_count(q->run->history); i-- > 0;) {
-		const struct op *op = history_at(q->run->history, i);
-		if (was_sent(q, op) && body_is_object(op->request))
-			offer_scalars(q, &all, op, op->request);
-	}
-	for (const struct candidate *c = all.at; c < all.at + all.n && shown < VALUES_SHOWN; c++) {
-		bool is_peer = !first || (c->score >= first->score - IN_ONE_SIDE && c->is_missing == first->is_missing);
-		if (!is_peer && !(first->is_missing && is_the_answer(q, c->value)))
-			continue;
-		const struct op *origin = origin_of(q, c->value);
-		if (!origin || origin == followed || is_near_a_counter(q, c->value))
-			continue;
-		if (!shown++) {
-			first = c;
-			q->focus = c->value;
-		}
-		/* Of several values that the verdict does not name, any could be the one that matters. */
-		bool has_rival = !c->is_named && c + 1 < all.at + all.n && c[1].score == c->score && c[1].op != c->op;
-		followed = origin;
-		q->lacks_focus |= c == first && c->is_missing && !has_rival;
-		follow(q, origin, c->value, c == first && c->is_missing && !has_rival);
-	}
-	if (!shown)
-		nominate_first_request(q);
+	struct slice value = q->origin ? slice_of(q->run->finding->subject.name) : SLICE("");
+	if (value.n < LENGTH_MIN || lane_find(q->lanes, value) >= 0 || !body_has(trace_body(q->trace, q->origin), value))
+		return;
+	const bool *has = find_carriers(q, value);
+	if (!has || is_near_a_counter(q, value))
+		return;
+	struct holder all[NODES_MAX] = { { 0 } };
+	for (uint64_t seq = 1; seq <= q->until; seq++)
+		note_event(q, all, trace_at(q->trace, seq), has[seq]);
+	q->focus = value;
+	for (int node = 0; node < q->lanes->nodes; node++)
+		q->focus_travels |= all[node].sends > 0;
+	tell_origin(q, value);
+	conclude(q, all);
+	nominate_return(q, has);
+	tell_holders(q, all);
 }

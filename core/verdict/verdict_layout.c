@@ -154,6 +154,22 @@ static void add_place(struct paragraph *p, const struct style *s, const char *pl
 	buf_done(&clean);
 }
 
+static void add_claim(struct paragraph *p, const char *colour, const char *off, const char *claim)
+{
+	struct buf clean = BUF_EMPTY;
+	int room = p->columns - p->hanging - (int)strlen("[]");
+	int columns = (int)(shorten_add(&clean, slice_of(claim), room > 0 ? (size_t)room : 1, false) + strlen("[]"));
+	if (p->used + GAP + columns > p->columns) {
+		begin_row(p, true);
+	} else {
+		buf_printf(&p->out, "%*s", GAP, "");
+		p->used += GAP;
+	}
+	buf_printf(&p->out, "%s[%s]%s", colour, buf_cstr(&clean), off);
+	p->used += columns;
+	buf_done(&clean);
+}
+
 int verdict_add_event(struct buf *b, const struct verdict_layout *l, struct verdict_event e, int rows_max)
 {
 	int indent = l->indent > GAP ? l->indent - GAP : 0, used = indent + (int)strlen(e.head);
@@ -163,6 +179,8 @@ int verdict_add_event(struct buf *b, const struct verdict_layout *l, struct verd
 		.hanging = l->columns < NARROW_COLUMNS ? indent + NARROW_INDENT : used + 1 };
 	buf_printf(&p.out, "%*s%s%s%s", indent, "", *e.head == '>' ? l->style->bold : l->style->dim, e.head, l->style->off);
 	add_lines(&p, e.text);
+	if (e.claim && *e.claim)
+		add_claim(&p, *e.head == '>' ? l->style->red : l->style->bold, l->style->off, e.claim);
 	if (e.place)
 		add_place(&p, l->style, e.place);
 	return finish(b, &p);

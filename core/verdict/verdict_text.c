@@ -12,15 +12,15 @@
 enum {
 	BLOCKS_MAX = 4 * STORY_LINES + 32,
 	ALL = INT_MAX,
-	EVENT_ROWS = 2, EVENTS_RESERVE = 5, /* long prose is cut to leave this many rows */
-	PRINTS_FIRST = 3, STDERR_ROWS = 8,
+	EVENT_ROWS = 2, EVENTS_RESERVE = 6, /* long prose is cut to leave this many rows */
+	PRINTS_FIRST = 3, STDERR_ROWS = 8, STACK_ROWS = 3,
 	SHORT_SOURCE = 30 /* such as another checker's name for the anomaly */
 };
 
 struct block {
 	const char *label;  /* of a field; NULL: an event */
 	const char *text;
-	const char *head, *place;
+	const char *head, *place, *claim;
 	int64_t seq;          /* of an event */
 	const json_t *prints; /* instead of the text: a handler's output, of which the middle can be left out */
 	int priority;
@@ -68,8 +68,9 @@ static void add_field(struct page *p, const char *label, const char *text, int p
 /* The first and the last lines, around a row that counts the others. */
 static int print_prints(struct buf *b, const struct page *p, const struct block *k, int rows)
 {
-	const json_t *lines = json_get(k->prints, "lines");
-	int64_t count = json_get_int(k->prints, "count", 0);
+	const json_t *own = k->rows_max == ALL ? NULL : json_get(k->prints, "own_lines"); /* "stack" has the others */
+	const json_t *lines = own ? own : json_get(k->prints, "lines");
+	int64_t count = own ? (int64_t)json_array_size(own) : json_get_int(k->prints, "count", 0);
 	size_t stored = json_array_size(lines), room = (size_t)rows;
 	bool is_cut = (count > (int64_t)stored || stored > room) && room > 2;
 	size_t shown = stored < room - is_cut ? stored : room - is_cut, first = (shown + 1) / 2;
@@ -85,7 +86,7 @@ static int print_prints(struct buf *b, const struct page *p, const struct block 
 		for (char *rest = text.s; rest;) {
 			const char *row = strsep(&rest, "\n");
 			used += k->label ? verdict_add_field(b, p->layout, used ? "" : k->label, row, each) :
-				verdict_add_event(b, p->layout, (struct verdict_event){ k->head, row, NULL }, each);
+				verdict_add_event(b, p->layout, (struct verdict_event){ .head = k->head, .text = row }, each);
 		}
 		buf_done(&text);
 	}
@@ -98,7 +99,7 @@ static int print_block(struct buf *b, const struct page *p, const struct block *
 		return print_prints(b, p, k, rows);
 	if (k->label)
 		return verdict_add_field(b, p->layout, k->label, k->text, rows);
-	return verdict_add_event(b, p->layout, (struct verdict_event){ k->head, k->text, k->place }, rows);
+	return verdict_add_event(b, p->layout, (struct verdict_event){ k->head, k->text, k->place, k->claim }, rows);
 }
 
 static void print_page(struct buf *b, struct page *p)
@@ -134,13 +135,19 @@ static int rows_of(const struct page *p, const char *text)
 	return verdict_add_field(NULL, p->layout, "rule", text, ALL);
 }
 
+static const json_t *claims_of(const struct page *p)
+{
+	return json_get(json_get(p->explanation, "finding"), "claims");
+}
+
 static void add_claim(struct page *p, bool is_full)
 {
 	const char *rule = member(p->verdict, "rule"), *source = member(p->verdict, "source");
 	const char *cited = *source ? arena_printf(&p->arena, "%s  (%s)", rule, source) : rule;
 	const char *expected = member(p->verdict, "expected"), *seen = member(p->verdict, "seen");
 	add_field(p, "variant", label_of(p, "variant"), PRIORITY_SETTING, is_full ? ALL : 1);
-	add_field(p, "phase", label_of(p, "phase"), PRIORITY_SETTING, is_full ? ALL : 2);
+	if (is_full || !json_array_size(claims_of(p))) /* the claims say more about where it happened */
+		add_field(p, "phase", label_of(p, "phase"), PRIORITY_SETTING, is_full ? ALL : 2);
 	bool has_room = strlen(source) <= SHORT_SOURCE || rows_of(p, cited) == rows_of(p, rule);
 	add_field(p, "rule", is_full || has_room ? cited : rule, PRIORITY_ALWAYS, ALL);
 	struct buf first = BUF_EMPTY, second = BUF_EMPTY;
@@ -231,6 +238,31 @@ static void add_handler(struct page *p, const json_t *line, int owner, bool is_f
 			.rows_max = is_full ? ALL : is_symptom(line) ? PRINTS_FIRST : 1 });
 }
 
+/* These stand below the events, with no number or time. */
+static void add_claims_without_event(struct page *p)
+{
+	struct buf head = BUF_EMPTY;
+	int priority = PRIORITY_DIAGNOSED;
+	explanation_print_head(&head, p->explanation, NULL);
+	int columns = (int)strlen(take(p, &head));
+	for (size_t i = 0; i < json_array_size(claims_of(p)) && i < FINDING_CLAIMS_MAX; i++) {
+		const json_t *claim = json_array_get(claims_of(p), i);
+		if (json_get_int(claim, "seq", 0))
+			continue;
+		add_block(p, (struct block){ .priority = priority, .rows_max = 1, .owner = -1,
+			.head = arena_printf(&p->arena, "%-*s", columns, json_is_true(json_get(claim, "wrong")) ? ">" : ""),
+			.text = arena_printf(&p->arena, "[%s %s]", member(claim, "node"), member(claim, "says")) });
+		priority -= priority > 2 * PRIORITY_STEP ? 2 * PRIORITY_STEP : 0;
+	}
+}
+
+static void add_callers(struct page *p)
+{
+	struct buf callers = BUF_EMPTY;
+	explanation_print_callers(&callers, p->explanation);
+	add_field(p, "stack", take(p, &callers), PRIORITY_FAILING_PRINTS + 1, STACK_ROWS);
+}
+
 static void add_events(struct page *p, bool is_full)
 {
 	const json_t *story = json_get(p->explanation, "story");
@@ -241,15 +273,18 @@ static void add_events(struct page *p, bool is_full)
 		explanation_print_head(&head, p->explanation, line);
 		bool has_place = explanation_print_place(&place, p->explanation, line);
 		struct block event = { .head = take(p, &head), .text = text, .priority = priority_of(line), .owner = -1,
-			.seq = json_get_int(line, "seq", 0), .rows_max = is_full ? ALL : EVENT_ROWS + is_symptom(line) };
+			.seq = json_get_int(line, "seq", 0), .claim = member(line, "claim"),
+			.rows_max = is_full ? ALL : EVENT_ROWS + is_symptom(line) };
 		const char *where = take(p, &place);
-		if (!is_full && event.priority < PRIORITY_DIAGNOSED) /* its place gets no row of its own */
+		if (!is_full && event.priority < PRIORITY_CLAIM) /* its place gets no row of its own */
 			event.rows_max = print_block(NULL, p, &event, EVENT_ROWS);
 		event.place = has_place ? where : NULL;
 		int owner = add_block(p, event);
 		if (owner >= 0 && speaks_for_handler(story, i))
 			add_handler(p, line, owner, is_full);
 	}
+	add_claims_without_event(p);
+	add_callers(p);
 }
 
 static const json_t *failing_prints(const struct page *p)
@@ -342,6 +377,7 @@ void verdict_print_brief(struct buf *b, const struct verdict_layout *layout, con
 	struct page p;
 	page_init(&p, layout, verdict);
 	add_claim(&p, false);
+	add_callers(&p);
 	const json_t *prints = failing_prints(&p);
 	if (prints)
 		add_block(&p, (struct block){ .label = "printed", .prints = prints, .rows_max = STDERR_ROWS, .owner = -1 });

@@ -118,7 +118,7 @@ def screen_problems(run, output):
     if (rows := sum(max(1, -(-len(line) // SCREEN_COLUMNS)) for line in lines)) > SCREEN_ROWS:
         yield f"the verdict has {rows} rows"
     yield from (f"too wide: {line}" for line in lines
-                if len(line) > SCREEN_COLUMNS and not re.match(r" +(look|repeat|again) ", line))
+                if len(line) > SCREEN_COLUMNS and not re.match(r" +(look|simplify|repeat|again) ", line))
     yield from (f"no {label}" for label in ("rule", "expected", "seen") if f"\n    {label} " not in found[0])
     story = {line["seq"]: f"{line['t_ns'] / 1e9:.3f}" for line in run["explanation"]["story"]}
     shown = {int(seq): time for seq, time in re.findall(r"^  [> ] +(\d+) +(\d+\.\d{3}) s  ", found[0], re.M)}

@@ -73,8 +73,7 @@ static void a_hint_asks_only_about_causes_with_signs(void **state)
 		{ "p!", "a" IF_DELAY("b") IF_RETRY("c"), "abc" },
 		{ "l!", "a" IF_CRASH("b" IF_LOSS("c") "d") "e", "ae" },
 		{ "k!", "a" IF_CRASH("b" IF_LOSS("c") "d") "e", "abde" },
-		{ "f!", IF_CRASH("saved?"), "the trace shows no sign of a specific cause. Start at event 3 (0.003 s), "
-			"the first that broke the rule. `dlab replay --around 3` shows its context" },
+		{ "f!", IF_CRASH("saved?"), "start at event 3; `dlab replay --around 3` shows its context" },
 	};
 	(void)state;
 	for (size_t i = 0; i < ARRAY_LEN(cases); i++) {

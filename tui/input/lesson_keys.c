@@ -171,36 +171,34 @@ void lesson_key_protocol(struct dash *d, const char *arg)
 }
 
 /* Before the first round, the failure is the one from which the learner left off. */
-static struct cited_rules rules_of_failure(const struct dash *d)
+static int rule_of_failure(const struct dash *d)
 {
 	const struct lesson *l = d->lesson;
 	const struct latest_failure *f = &d->home.failure;
-	return l->study.state == STUDY_IDLE && f->lab == l->lab ? lesson_rules_cited(f->lab, f->test, f->rule) : l->cited;
+	return l->study.state == STUDY_IDLE && f->lab == l->lab ? f->lesson_rule : l->cited_rule;
 }
 
-static void show_rule(struct dash *d, const struct lesson_rule *rule, bool has_others)
+static void show_rule(struct dash *d, const struct lesson_rule *rule)
 {
 	struct lesson *l = d->lesson;
 	const struct part *part = l->study.parts[l->study.part];
 	d->guide_unfolded = true;
 	lesson_turn_to(d, part && slice_is(rule->part, part->id) ? PAGE_PART : PAGE_WHOLE);
 	snprintf(l->go_to, sizeof l->go_to, "%d. %.*s", rule->number, SLICE_ARG(rule->title));
-	dash_say(d, false, "Rule %d is at the top.%s%s", rule->number, has_others ? " r shows another that may apply." : "",
+	dash_say(d, false, "Rule %d is at the top.%s", rule->number,
 		l->page == PAGE_WHOLE ? " v returns to your part." : "");
 }
 
 void lesson_key_rule(struct dash *d, const char *arg)
 {
 	struct lesson *l = d->lesson;
-	struct cited_rules cited = rules_of_failure(d);
 	struct lesson_view view = lesson_view_here();
 	struct buf source = BUF_EMPTY;
 	struct lesson_rule rule;
 	(void)arg;
-	l->cited_next = cited.n ? l->cited_next % cited.n : 0;
-	if (cited.n && lesson_source(l->lab, &view, &source, &(struct err){ "" }) == 0 &&
-		lesson_rule_find(buf_as_slice(&source), cited.number[l->cited_next++], &rule))
-		show_rule(d, &rule, cited.n > 1);
+	if (rule_of_failure(d) && lesson_source(l->lab, &view, &source, &(struct err){ "" }) == 0 &&
+		lesson_rule_find(buf_as_slice(&source), rule_of_failure(d), &rule))
+		show_rule(d, &rule);
 	else
 		dash_say(d, true, "no failed test cites a rule of this lesson; f shows all rules");
 	buf_done(&source);

@@ -53,11 +53,12 @@ static void copy_meta(char *to, size_t cap, struct store_run *run, const char *k
 		shorten_copy(to, cap, value);
 }
 
-static void copy_hint(struct latest_failure *f, struct store_run *run)
+static void copy_explanation(struct latest_failure *f, struct store_run *run)
 {
 	struct buf hint = BUF_EMPTY;
 	json_t *explanation = json_loads(store_meta_get(run, STORE_EXPLANATION).s, 0, NULL);
 	explanation_print_hint(&hint, explanation, store_meta_get(run, STORE_HINT).s);
+	f->lesson_rule = finding_data_of(explanation, NULL).lesson_rule;
 	shorten_copy(f->hint, sizeof f->hint, slice_of(buf_cstr(&hint)));
 	json_decref(explanation);
 	buf_done(&hint);
@@ -74,7 +75,7 @@ static void read_run(struct latest_failure *f, const struct workspace *w)
 		copy_meta(f->seed, sizeof f->seed, run, STORE_SEED);
 		copy_meta(f->expected, sizeof f->expected, run, STORE_EXPECTED);
 		copy_meta(f->seen, sizeof f->seen, run, STORE_SEEN);
-		copy_hint(f, run);
+		copy_explanation(f, run);
 	}
 	store_close(run);
 	free(path);

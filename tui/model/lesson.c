@@ -84,7 +84,7 @@ static void begin_round(struct dash *d)
 	l->round = l->study.round;
 	l->round_ended = false;
 	l->hint.n = 0;
-	l->cited.n = l->cited_next = 0;
+	l->cited_rule = 0;
 	if (shows_demo_or_live_run(d))
 		return;
 	if (d->view != VIEW_GUIDE)
@@ -104,7 +104,7 @@ static void end_round(struct dash *d)
 	struct err ignored; /* the key o reports it */
 	l->round_ended = true;
 	if (l->study.state == STUDY_FAILED && l->study.verdict)
-		l->cited = lesson_rules_cited(l->lab, l->study.active->test, json_get_string(l->study.verdict, "rule", ""));
+		l->cited_rule = finding_data_of(json_get(l->study.verdict, "explanation"), NULL).lesson_rule;
 	home_read(&d->home);
 	if (!l->study.failed_run || !lesson_is_shown(d) || shows_demo_or_live_run(d))
 		return;

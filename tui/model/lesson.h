@@ -23,8 +23,7 @@ struct lesson {
 	bool covered;           /* dash.scroll has been another screen's since then */
 	uint64_t revealed;      /* see lesson_view.h */
 	char demo[64];          /* the first one that the part mentions, or "" */
-	struct cited_rules cited; /* by the verdict of this round */
-	int cited_next;         /* the index of the one that r shows */
+	int cited_rule;         /* by the verdict of this round; 0: none */
 	char go_to[96];         /* the next drawing scrolls to the line that begins so; or "" */
 	struct buf hint;        /* owned; Markdown */
 };

@@ -90,8 +90,8 @@ static void print_outcome(struct buf *b, const struct dash *d, const struct styl
 		buf_char(b, '\n');
 	}
 	study_print_status(b, &l->study, style);
-	if (l->cited.n && *gap) /* the narrow panel has it in its border */
-		study_print_line(b, style, style->dim, RULE_KEY, l->cited.number[0]);
+	if (l->cited_rule && *gap) /* the narrow panel has it in its border */
+		study_print_line(b, style, style->dim, RULE_KEY, l->cited_rule);
 	buf_str(b, gap);
 	study_print_details(b, &l->study, style, l->page == PAGE_RESULTS ? DETAIL_FULL : DETAIL_BRIEF);
 	if (l->study.state == STUDY_IDLE)
@@ -147,9 +147,9 @@ static struct rect draw_below(const struct dash *d, struct grid *g, struct rect 
 	r.h -= lines + 1;
 	grid_fill(g, (struct rect){ r.x, r.y + r.h, r.w, 1 }, LOOK_DIM, grid_glyph(g, GLYPH_DASH));
 	grid_printf(g, r.x + 1, r.y + r.h, r.w - 2, LOOK_BOLD, " %s ", d->lesson->study.file);
-	if (d->lesson->cited.n)
+	if (d->lesson->cited_rule)
 		grid_printf(g, r.x + r.w - (int)sizeof RULE_KEY - 3, r.y + r.h, -1, LOOK_PLAIN, " " RULE_KEY " ",
-			d->lesson->cited.number[0]);
+			d->lesson->cited_rule);
 	draw_panel(g, (struct rect){ r.x + 1, r.y + r.h + 1, r.w - 2, lines }, &text);
 	buf_done(&text);
 	return r;

@@ -17,7 +17,7 @@
 #include "verdict_text.h"
 #include "workspace.h"
 
-enum { FAULT_SEARCHES_MAX = 3 };
+enum { FAULT_SEARCHES_MAX = 3, SHRINK_ITEMS_MIN = 10 };
 
 /* --- single fields --- */
 
@@ -106,18 +106,33 @@ void report_server_log(FILE *f, const struct style *s, const struct result *r, c
 }
 
 /* LAB/TEST names a test's latest run, which make_latest makes this one. A log is read later, so it gets the file. */
-static void add_look(struct buf *b, const struct verdict_layout *layout, const struct lab_report *l,
-	const struct job *j)
+static void add_run_command(struct buf *b, const struct verdict_layout *layout, const struct lab_report *l,
+	const struct job *j, const char *label, const char *name)
 {
 	struct buf command = BUF_EMPTY;
-	bool opens = layout->style->terminal && !l->verbose;
-	buf_str(&command, opens ? "dlab open " : "dlab replay ");
-	if (opens && !l->own_command && skip_is_empty(&j->spec.skip))
+	buf_printf(&command, "dlab %s ", name);
+	if (layout->style->terminal && !l->verbose && !l->own_command && skip_is_empty(&j->spec.skip))
 		buf_printf(&command, "%s/%s", l->lab->id, j->spec.test->id);
 	else
 		command_print_word(&command, path_from_here(j->store_path));
-	verdict_add_command(b, layout, "look", buf_cstr(&command));
+	verdict_add_command(b, layout, label, buf_cstr(&command));
 	buf_done(&command);
+}
+
+/* A budget is spent by the whole run, and a node that hangs takes too long to repeat. */
+static bool is_worth_shrinking(const struct job *j)
+{
+	const struct result *r = &j->result;
+	return r->verdict == VERDICT_FAIL && j->spec.fabric->deterministic && j->spec.test->storms && !j->spec.schedule &&
+		skip_is_empty(&j->spec.skip) && r->ordinals > SHRINK_ITEMS_MIN && r->kind != FINDING_COST && !r->timed_out;
+}
+
+static void add_look(struct buf *b, const struct verdict_layout *layout, const struct lab_report *l,
+	const struct job *j)
+{
+	add_run_command(b, layout, l, j, "look", layout->style->terminal && !l->verbose ? "open" : "replay");
+	if (is_worth_shrinking(j))
+		add_run_command(b, layout, l, j, "simplify", "shrink");
 }
 
 static void add_repeat(struct buf *b, const struct verdict_layout *layout, const struct lab_report *l,
@@ -194,7 +209,7 @@ static json_t *verdict_with_lesson(const struct lab_report *l, const struct job 
 {
 	json_t *verdict = verdict_of(&j->result, l->verbose);
 	if (j->result.verdict == VERDICT_FAIL)
-		lesson_rules_add_to_verdict(verdict, l->lab, j->spec.test);
+		lesson_rules_add_to_verdict(verdict, l->lab->id);
 	return verdict;
 }
 

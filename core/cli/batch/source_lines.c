@@ -13,6 +13,8 @@
 #include "stack_trace.h"
 #include "store_amend.h"
 
+enum { STACKS_COMPARED = 256, OWN_LINES_MAX = 12 };
+
 static uint64_t seq_of(const json_t *row)
 {
 	return (uint64_t)json_integer_value(json_array_get(row, 0));
@@ -122,6 +124,50 @@ static json_t *read_stacks(const struct run_spec *spec, json_t *texts)
 	return stacks;
 }
 
+/* --- shared helpers --- */
+
+/* The number of innermost frames that two stacks have in common. */
+static size_t common_frames(const json_t *a, const json_t *b)
+{
+	size_t n = 0;
+	for (const json_t *x, *y; (x = json_array_get(a, n)) && (y = json_array_get(b, n)); n++)
+		if (!json_equal(json_get(x, "line"), json_get(y, "line")) || !json_equal(json_get(x, "file"), json_get(y, "file")))
+			break;
+	return n;
+}
+
+/* By stack: what it was used for. That is a type of message, or a number of its own; 0: nothing that counts. */
+static size_t *find_uses(const struct trace *t, const struct raw_stacks *raw, size_t stacks)
+{
+	size_t *use = xcalloc(stacks + 1, sizeof *use);
+	for (size_t i = 0; i < json_array_size(raw->events); i++) {
+		const json_t *row = json_array_get(raw->events, i);
+		const struct event *e = trace_at(t, seq_of(row));
+		if (e->msg && !slice_is(trace_type_name(t, e->type), "error")) /* any line that replies may refuse */
+			use[json_integer_value(json_array_get(row, 1))] = e->type;
+	}
+	for (size_t i = 0; i < json_array_size(raw->writes); i++) {
+		size_t stack = (size_t)json_integer_value(json_array_get(json_array_get(raw->writes, i), 1));
+		use[stack] = TYPES_MAX + stack;
+	}
+	return use;
+}
+
+/* A frame is a helper if it is also reached from another caller, for another use. */
+static void mark_helpers(const struct trace *t, const struct raw_stacks *raw, json_t *stacks)
+{
+	size_t n = json_array_size(stacks) < STACKS_COMPARED ? json_array_size(stacks) : STACKS_COMPARED;
+	size_t *use = find_uses(t, raw, json_array_size(stacks));
+	for (size_t i = 0; i < n; i++)
+		for (size_t k = 0; k < n; k++) {
+			json_t *stack = json_array_get(stacks, i);
+			size_t common = use[k] && use[k] != use[i] ? common_frames(stack, json_array_get(stacks, k)) : 0;
+			for (size_t frame = 0; common < json_array_size(stack) && frame < common; frame++)
+				json_object_set_new(json_array_get(stack, frame), "is_helper", json_true());
+		}
+	free(use);
+}
+
 /* --- a crash or hang --- */
 
 static const json_t *last_row(const json_t *rows)
@@ -153,6 +199,23 @@ static void name_the_line(struct result *r, const struct event *exit, const json
 		r->seen = seen;
 	}
 	buf_done(&place);
+}
+
+/* The verdict has the exception and the learner's frames, so the handler's prints can do without the stack trace. */
+static void separate_own_lines(const struct run_spec *spec, const struct trace *t, const struct event *exit,
+	json_t *explanation)
+{
+	struct stack_reader *reader = stack_reader_new(spec->cwd, spec->argv, spec->box || spec->strangers);
+	struct buf log = BUF_EMPTY;
+	crash_log(&log, t, exit, spec->fabric->deterministic);
+	json_t *frames = stack_trace_read(reader, buf_as_slice(&log)), *prints = json_get(explanation, "prints");
+	bool is_understood = json_array_size(frames) && *stack_trace_exception(reader);
+	for (size_t i = 0; is_understood && i < json_array_size(prints); i++)
+		if (json_get_int(json_array_get(prints, i), "handler", 0) == (int64_t)exit->cause)
+			json_object_set_new(json_array_get(prints, i), "own_lines", stack_trace_other_lines(reader, OWN_LINES_MAX));
+	json_decref(frames);
+	buf_done(&log);
+	stack_reader_free(reader);
 }
 
 /* --- all of it --- */
@@ -196,12 +259,18 @@ static void add_from(const struct trace *t, const struct run_spec *spec, struct 
 			(unsigned long long)differs);
 	if (exit && seq_of(last_row(raw.events)) != exit->seq)
 		add_logged_trace(&raw, t, exit, spec->fabric->deterministic);
-	json_t *stacks = read_stacks(spec, raw.texts), *table = make_table(&raw, stacks, NULL);
+	json_t *stacks = read_stacks(spec, raw.texts);
+	mark_helpers(t, &raw, stacks);
+	json_t *table = make_table(&raw, stacks, NULL);
 	if (exit && r->seen)
 		name_the_line(r, exit,
 			json_array_get(stacks, (size_t)json_integer_value(json_array_get(last_row(raw.events), 1))));
 	if (json_array_size(json_get(table, "stacks"))) {
 		json_object_set_new(r->explanation, STORE_CALL_STACKS, make_table(&raw, stacks, cited));
+		if (exit) {
+			json_object_set_new(json_get(r->explanation, STORE_CALL_STACKS), "exit", json_integer((json_int_t)exit->seq));
+			separate_own_lines(spec, t, exit, r->explanation);
+		}
 		store(run_file, r, table);
 		print_story_again(r);
 	}

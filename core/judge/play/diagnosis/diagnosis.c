@@ -223,12 +223,12 @@ void explain_failure(struct play *p)
 	for (size_t i = 0; i < EVIDENCE_MAX; i++)
 		evidence[EVIDENCE_MAX + i] = (uint64_t)json_integer_value(json_array_get(cited, i));
 	struct failed_run run = { .trace = p->trace, .history = p->history, .network = &p->cluster.network,
-		.rule = r->rule, .expected = r->expected ? r->expected : "", .seen = r->seen ? r->seen : "",
 		.evidence = evidence, .evidence_n = ARRAY_LEN(evidence), .t_ns = r->t_ns,
 		.nodes = p->failure ? p->failure->accused : 0, .finding = p->failure ? &p->failure->data : NULL,
 		.diagnosed = json_get(r->explanation, "hint_events"),
 		.cost_since_ns = p->cost_since_ns < r->t_ns ? p->cost_since_ns : 0, .is_safety = r->kind == FINDING_SAFETY,
-		.has_causes = play_steps_are_exact(p), .is_opaque = is_server_node(p->cluster.argv) };
+		.is_cost = r->kind == FINDING_COST, .has_causes = play_steps_are_exact(p),
+		.is_opaque = is_server_node(p->cluster.argv) };
 	run.files_n = play_saved_files(p, &run.files);
 	json_t *made = explanation_make(&run);
 	json_object_update(r->explanation, made);

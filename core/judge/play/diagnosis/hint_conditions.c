@@ -102,20 +102,25 @@ static void lower_first_word(struct buf *b)
 		b->s[0] = (char)tolower((unsigned char)b->s[0]);
 }
 
-/* A checker stops at the first violation, so that is the latest event of its evidence. */
-const char *hint_without_cause(struct play *p, const struct finding *f)
+/* The first wrong claim. Without one: a checker stops at the first violation, so that is its latest evidence. */
+static uint64_t starting_point(struct play *p, const struct finding *f)
 {
 	uint64_t until = failure_seq(p, f), seq = 0;
+	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++)
+		if (f->claims[i].is_wrong && f->claims[i].seq - 1 < trace_count(play_trace(p)))
+			return f->claims[i].seq;
 	for (size_t i = 0; i < ARRAY_LEN(f->evidence); i++)
 		if (f->evidence[i] > seq && f->evidence[i] <= until)
 			seq = f->evidence[i];
+	return seq;
+}
+
+const char *hint_without_cause(struct play *p, const struct finding *f)
+{
+	unsigned long long seq = starting_point(p, f);
 	if (!seq)
-		return "the trace shows no sign of a specific cause. Read the events that lead up to the failure";
-	return play_text(p, "the trace shows no sign of a specific cause. Start at event %llu (%s), %s. "
-		"`dlab replay --around %llu` shows its context", (unsigned long long)seq,
-		say_time(p, trace_at(play_trace(p), seq)->t_ns),
-		f->kind == FINDING_LIVENESS ? "the last relevant one" : "the first that broke the rule",
-		(unsigned long long)seq);
+		return "read the events that lead up to the failure";
+	return play_text(p, "start at event %llu; `dlab replay --around %llu` shows its context", seq, seq);
 }
 
 struct finding hint_resolve(struct play *p, const struct finding *f)

@@ -1,0 +1,145 @@
+/* claim_paths.c - nominates the events on the paths between a finding's claims.
+ *
+ * The trace knows which input each handler ran for. Followed backwards from a claim, that gives its causes. Followed
+ * forwards from the subject's origin and from each claim's request, it gives their trees of consequences. A finding
+ * without claims has its evidence in their place. */
+#include "byzantine_mark.h"
+#include "inquiry.h"
+
+enum { CAUSES_MAX = 6, DEPTH_MAX = 4, UNUSUAL_MAX = 2 };
+
+static bool is_startup(const struct inquiry *q, const struct event *e)
+{
+	struct slice type = e->msg ? trace_type_name(q->trace, e->type) : SLICE("");
+	return e->kind == EVENT_START || slice_is(type, "init") || slice_is(type, "init_ok");
+}
+
+static const struct event *request_of(const struct inquiry *q, const struct event *e)
+{
+	const struct event *request = e->msg ? trace_request(q->trace, e) : NULL;
+	return request && !is_startup(q, request) ? request : NULL;
+}
+
+/* --- backwards --- */
+
+static void nominate_lie(struct inquiry *q, const struct event *e)
+{
+	const struct event *sent = e->kind == EVENT_RECV ? inquiry_cause(q, e) : e;
+	if (sent && event_is_lie(sent) && sent->seq > 1 && event_is_byzantine_note(trace_at(q->trace, sent->seq - 1)))
+		inquiry_nominate(q, trace_at(q->trace, sent->seq - 1), RANK_TRIGGER);
+}
+
+static void nominate_causes(struct inquiry *q, const struct event *e)
+{
+	static const enum rank of_wrong[CAUSES_MAX] = { RANK_TRIGGER, RANK_TRIGGER, RANK_CAUSE, RANK_CHANGE, RANK_CONTEXT };
+	static const enum rank of_other[CAUSES_MAX] = { RANK_CAUSE, RANK_CONTEXT };
+	const enum rank *ranks = e == q->culprit || inquiry_is_wrong(q, e) ? of_wrong : of_other;
+	nominate_lie(q, e);
+	inquiry_nominate(q, request_of(q, e), RANK_CHANGE);
+	for (int step = 0; step < CAUSES_MAX && (e = inquiry_cause(q, e)) && !is_startup(q, e);)
+		if (e->kind != EVENT_SEND)
+			inquiry_nominate(q, e, ranks[step++]);
+}
+
+/* A timer has no cause in the trace. The node's last arrival was its last chance to reset or cancel it. */
+static void nominate_before_timer(struct inquiry *q)
+{
+	const struct event *cause = q->culprit ? inquiry_cause(q, q->culprit) : NULL;
+	if (cause && cause->kind == EVENT_TIMER)
+		inquiry_nominate(q, inquiry_last(q, EVENT_RECV, cause->src, cause->seq), RANK_TRAIL);
+}
+
+/* --- forwards --- */
+
+static bool is_unusual_arrival(const struct inquiry *q, const struct event *e)
+{
+	const struct event *sent = e->kind == EVENT_RECV ? inquiry_cause(q, e) : NULL;
+	return sent && (inquiry_fate(q, sent) != e || inquiry_is_late(q, sent, e));
+}
+
+static enum rank rank_of_consequence(const struct inquiry *q, const struct event *end, int depth)
+{
+	bool reaches_suspect = inquiry_has(q, q->suspects, end->dst);
+	if (end->kind == EVENT_DROP || is_unusual_arrival(q, end))
+		return reaches_suspect ? RANK_TRIGGER : inquiry_has(q, q->suspects, end->src) ? RANK_TRAIL : RANK_CHANGE;
+	if (depth > 2)
+		return reaches_suspect ? RANK_CHANGE : RANK_NONE;
+	return reaches_suspect ? RANK_TRAIL : depth == 1 ? RANK_CHANGE : RANK_CONTEXT;
+}
+
+/* A tree grows from the client's request, or else from the input of the event's handler. */
+static void plant(const struct inquiry *q, uint8_t *depth, const struct event *e)
+{
+	const struct event *request = e->kind == EVENT_REPLY ? request_of(q, e) : NULL;
+	const struct event *input = event_is_report(e->kind) ? inquiry_cause(q, e) : NULL;
+	depth[(request ? request : input && !is_startup(q, input) ? input : e)->seq] = 1;
+}
+
+/* `depth` has, by seq, 1 for a root and one more for each message since; 0: the event is in no tree. */
+static void nominate_consequences(struct inquiry *q, uint8_t *depth)
+{
+	for (uint64_t seq = 1; q->symptom && seq < q->symptom->seq; seq++) {
+		const struct event *e = trace_at(q->trace, seq), *cause = e->msg ? inquiry_cause(q, e) : NULL;
+		bool is_end = e->kind == EVENT_RECV || e->kind == EVENT_DROP;
+		if (depth[seq] || !cause || !depth[cause->seq] || depth[cause->seq] > DEPTH_MAX)
+			continue;
+		depth[seq] = (uint8_t)(depth[cause->seq] + is_end);
+		if (!is_end)
+			continue;
+		inquiry_nominate(q, e, rank_of_consequence(q, e, depth[cause->seq]));
+		q->involved |= e->kind == EVENT_RECV && lane_is_node(q->lanes, e->dst) ? lane_bit(e->dst) : 0;
+	}
+}
+
+/* The first message that the suspect got from another claim's node after that claim. */
+static void nominate_next_contact(struct inquiry *q, const struct event *claimed)
+{
+	int from = event_lane(claimed), to = event_lane(q->culprit);
+	if (from == to || !lane_is_node(q->lanes, from))
+		return;
+	for (uint64_t seq = claimed->seq + 1; seq < q->culprit->seq; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		const struct event *sent = e->kind == EVENT_RECV && e->src == from && e->dst == to ? inquiry_cause(q, e) : NULL;
+		if (sent && sent->t_ns >= claimed->t_ns) {
+			inquiry_nominate(q, e, RANK_CAUSE);
+			return;
+		}
+	}
+}
+
+/* Late and duplicated messages need not belong to a tree to mislead their receiver. */
+static void nominate_unusual_arrivals(struct inquiry *q)
+{
+	int found = 0;
+	for (uint64_t seq = q->culprit->seq; seq > q->first->seq && found < UNUSUAL_MAX; seq--) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (inquiry_has(q, q->suspects, e->dst) && is_unusual_arrival(q, e))
+			inquiry_nominate(q, e, found++ ? RANK_CONTEXT : RANK_CHANGE);
+	}
+}
+
+void nominate_paths(struct inquiry *q)
+{
+	uint8_t *depth = arena_zero(&q->arena, trace_count(q->trace) + 1);
+	if (!q->symptom)
+		return;
+	inquiry_nominate(q, q->origin, RANK_TRAIL);
+	if (q->origin)
+		plant(q, depth, q->origin);
+	for (uint64_t seq = q->first->seq; seq <= q->until; seq++) {
+		const struct event *e = trace_at(q->trace, seq);
+		if (q->rank[seq] < RANK_EVIDENCE)
+			continue;
+		nominate_causes(q, e);
+		if (q->rank[seq] == RANK_CLAIM || !q->claims_n)
+			plant(q, depth, e);
+		if (q->rank[seq] == RANK_CLAIM && !q->run->is_opaque)
+			nominate_next_contact(q, e);
+	}
+	if (q->run->is_opaque)
+		return;
+	nominate_before_timer(q);
+	nominate_unusual_arrivals(q);
+	if (q->run->has_causes)
+		nominate_consequences(q, depth);
+}
