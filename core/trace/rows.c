@@ -267,7 +267,7 @@ static size_t add_fate(struct buf *b, const struct rows *r, const struct event *
 	const struct event *sent = e->kind == EVENT_RECV || e->kind == EVENT_DROP ? r->sent(r->sent_ctx, e) : NULL;
 	const char *mark = event_mark_text(sent ? sent : e);
 	if (e->kind == EVENT_DROP)
-		buf_printf(b, "  lost: %s", drop_text(e->why));
+		buf_printf(b, e->why == DROP_LOSS ? "  %s" : "  lost: %s", drop_text(e->why));
 	else if (e->kind == EVENT_RECV && e->why)
 		buf_str(b, "  duplicate");
 	else if (e->kind == EVENT_SEND && r->ended && (e->msg >= r->ended_n || !(r->ended[e->msg / 64] >> (e->msg % 64) & 1)))

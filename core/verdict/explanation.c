@@ -19,11 +19,9 @@ static void explain_messages(struct inquiry *q)
 	const struct failed_run *run = q->run;
 	if (run->is_safety || run->is_cost || !explain_request(q))
 		explain_subject(q);
-	if (run->is_safety || json_array_size(q->facts))
-		return;
 	if (run->is_cost)
 		traffic_table(q, run->cost_since_ns);
-	else
+	else if (!run->is_safety && !json_array_size(q->facts))
 		explain_wait(q);
 }
 

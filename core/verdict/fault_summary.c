@@ -5,6 +5,8 @@
 #include "byzantine_mark.h"
 #include "message_fault.h"
 
+enum { NAMES_MAX = 6 }; /* of the largest group in a partition */
+
 static double seconds(const struct event *e)
 {
 	return (double)e->t_ns / (double)NS_PER_S;
@@ -124,7 +126,11 @@ static bool add_groups(struct buf *b, const struct lanes *l, const struct partit
 	for (int i = 0; i < l->nodes; i++)
 		if (first_node(all & ~p->drop[i]) == i) {
 			buf_str(b, i ? " | " : "");
-			add_nodes(b, l, all & ~p->drop[i]);
+			int size = lane_set_count(all & ~p->drop[i]);
+			if (size > NAMES_MAX && 2 * size > l->nodes)
+				buf_printf(b, "%d other nodes", size);
+			else
+				add_nodes(b, l, all & ~p->drop[i]);
 		}
 	return true;
 }
@@ -138,11 +144,13 @@ static const struct event *add_partition(struct fault_summary *s, const struct t
 	struct partition p = { { 0 } };
 	struct buf b = BUF_EMPTY, cuts = BUF_EMPTY;
 	struct fault f[2];
+	bool has_services = false;
 	for (const struct event *e = first; e; e = next_simultaneous(t, e)) {
 		if (!event_faults(l, e, f) || f->kind != FAULT_CUT)
 			break;
 		for (int i = 0; i < l->nodes; i++)
-			p.drop[i] |= f->to & lane_bit(i) ? f->from : 0;
+			p.drop[i] |= f->to & lane_bit(i) ? f->from & lanes_all_nodes(l) : 0;
+		has_services |= ((f->from | f->to) & ~lanes_all_nodes(l)) != 0;
 		buf_printf(&cuts, "%s%.*s", cuts.n ? "; " : "", SLICE_ARG(e->text));
 		last = e;
 	}
@@ -151,6 +159,8 @@ static const struct event *add_partition(struct fault_summary *s, const struct t
 	buf_str(&b, " (");
 	if (!add_groups(&b, l, &p))
 		buf_slice(&b, buf_as_slice(&cuts));
+	else if (has_services)
+		buf_str(&b, "; services too");
 	buf_char(&b, ')');
 	buf_done(&cuts);
 	add_line(s, &b, false);

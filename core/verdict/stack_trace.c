@@ -20,6 +20,7 @@ enum {
 	KEEPS_EXCEPTION = 4,
 	MESSAGE_FOLLOWS = 8, /* that of a panic */
 	IS_PANIC = 16,
+	ENDS = 32,
 };
 
 /* The first row that matches decides. The numbers are groups of the pattern; 0: it has none. */
@@ -37,6 +38,7 @@ static const struct form {
 	{ "^((panic|fatal error): .*)$", .flags = STARTS, .exception = 1 },
 	{ "^\t(/.*\\.go):([0-9]+)( .*)?$", .file = 1, .line = 2 },
 	{ "^([^ \t]+)\\([^()]*\\)$", .function = 1 },
+	{ "^created by ", .flags = ENDS },
 	/* Rust from 1.73, before it, and its backtrace */
 	{ "thread '.* panicked at ([^':]+):([0-9]+):[0-9]+:$", .flags = STARTS | MESSAGE_FOLLOWS, .file = 1, .line = 2 },
 	{ "thread '.* panicked at '(.*)', ([^:]+):([0-9]+):[0-9]+$", .flags = STARTS | IS_PANIC, .exception = 1, .file = 2,
@@ -53,7 +55,7 @@ static const struct form {
 	{ "^(Exception in thread \"[^\"]*\"|Caused by:) ([a-z0-9]+\\.)*(.*)$", .flags = STARTS, .exception = 3 },
 	{ "^([A-Za-z]*(Error|Exception)( \\[[A-Z_]+\\])?(: .*)?)$", .flags = STARTS, .exception = 1 },
 	/* What else the runtimes write around a trace */
-	{ .pattern = "^(goroutine [0-9]+ .*:$|created by |\\[signal SIG|note: .*RUST_BACKTRACE|Node\\.js v[0-9])" },
+	{ .pattern = "^(goroutine [0-9]+ .*:$|\\[signal SIG|note: .*RUST_BACKTRACE|Node\\.js v[0-9])" },
 };
 
 struct stack_reader {
@@ -249,6 +251,7 @@ static void take_match(struct stack_reader *r, struct reading *t, const struct f
 		if (!(f->flags & KEEPS_EXCEPTION))
 			set_exception(r, f->flags & IS_PANIC ? "panic: " : "", f->exception ? group[f->exception] : "");
 	}
+	t->is_whole |= (f->flags & ENDS) != 0;
 	if (f->function)
 		snprintf(t->function, sizeof t->function, "%s", group[f->function]);
 	if (f->file)

@@ -5,6 +5,7 @@
  * timer that sent it, so neither of those needs a line. */
 #include "body_text.h"
 #include "byzantine_mark.h"
+#include "compare.h"
 #include "event_types.h"
 #include "field.h"
 #include "inquiry.h"
@@ -175,7 +176,7 @@ static void add_body(struct inquiry *q, struct buf *b, struct slice body, size_t
 {
 	size_t one = ONE_ROW > extra + ONE_ROW / 2 ? ONE_ROW - extra : 0,
 		two = TWO_ROWS - (extra < ONE_ROW ? extra : ONE_ROW);
-	const char *roomy = inquiry_abridge(q, body, two);
+	const char *roomy = inquiry_abridge(q, body, body_fits(body, TWO_ROWS) ? TWO_ROWS : two);
 	bool is_nested = body.n && memchr(body.s, '{', body.n) != memrchr(body.s, '{', body.n);
 	bool has_error = body_is_object(body) && field_is(body, "type", "error");
 	bool is_plain = !is_nested && !has_error && (!body_find(body, q->focus) || strlen(roomy) <= one);
@@ -282,9 +283,11 @@ static const char *short_text(struct inquiry *q, const struct event *e, const ch
 		timer ? "  (timer " : "", timer ? inquiry_abridge(q, timer->text, TIMER_COLUMNS) : "", timer ? ")" : "");
 }
 
-/* "answered read" only repeats the line of a reply. */
-static bool is_obvious(struct inquiry *q, const struct event *e, const char *says)
+/* Such as "exited", or "answered read" for a reply: the event's line says it already. */
+static bool is_obvious(struct inquiry *q, const struct event *e, const char *text, const char *says)
 {
+	if (starts_with(text, arena_printf(&q->arena, "%s %s", inquiry_name(q, e->src), says)))
+		return true;
 	const struct op *op = e->kind == EVENT_REPLY ? inquiry_op_of(q, e) : NULL;
 	return op && (strcmp(says, arena_printf(&q->arena, "answered %s", op->f)) == 0 ||
 		strcmp(says, arena_printf(&q->arena, "answered %s with error %d", op->f, op->code)) == 0);
@@ -294,7 +297,7 @@ static void add_claims(struct inquiry *q, json_t *line, const struct event *e)
 {
 	struct buf words = BUF_EMPTY;
 	for (const struct finding_claim *c = claim_at(q, e); c && c < q->claims + q->claims_n && c->seq == e->seq; c++)
-		if (!is_obvious(q, e, c->says)) {
+		if (!is_obvious(q, e, json_get_string(line, "text", ""), c->says)) {
 			buf_printf(&words, "%s ", words.n ? ";" : inquiry_name(q, c->node));
 			text_add(&words, slice_of(c->says), CLAIM_COLUMNS, false);
 		}

@@ -109,7 +109,7 @@ static const char *senders_text(struct inquiry *q, const struct row *r)
 
 static void tell_rows(struct inquiry *q, const struct table *t)
 {
-	enum rank rank = q->run->is_cost || !q->claims_n ? RANK_CAUSE : RANK_CHANGE;
+	enum rank rank = q->run->is_cost || !q->symptom ? RANK_CAUSE : RANK_CONTEXT;
 	inquiry_fact(q, "traffic", "%6s %8s %7s %5s  type <- trigger; senders", "count", "bytes", "repeats", "lost");
 	for (const struct row *r = t->row; r < t->row + t->n && r < t->row + ROWS_SHOWN; r++) {
 		inquiry_fact(q, "traffic", "%6llu %8llu %7llu %5llu  %s <- %s; %s", (unsigned long long)r->messages,
@@ -159,6 +159,6 @@ void traffic_table(struct inquiry *q, int64_t since_ns)
 		(double)since_ns / (double)NS_PER_S, (unsigned long long)t.messages, t.messages == 1 ? "" : "s",
 		(unsigned long long)t.bytes, t.n > ROWS_SHOWN ? ", including" : "");
 	tell_rows(q, &t);
-	if (!since_ns || since_ns < q->run->t_ns)
+	if ((!since_ns || since_ns < q->run->t_ns) && (q->run->is_cost || !json_array_size(q->run->diagnosed)))
 		conclude(q, &t, since_ns);
 }

@@ -12,7 +12,7 @@
 enum {
 	BLOCKS_MAX = 4 * STORY_LINES + 32,
 	ALL = INT_MAX,
-	EVENT_ROWS = 2, EVENTS_RESERVE = 6, /* long prose is cut to leave this many rows */
+	EVENT_ROWS = 3, EVENTS_RESERVE = 6, /* long prose is cut to leave this many rows */
 	PRINTS_FIRST = 3, STDERR_ROWS = 8, STACK_ROWS = 3,
 	SHORT_SOURCE = 30 /* such as another checker's name for the anomaly */
 };
@@ -274,7 +274,7 @@ static void add_events(struct page *p, bool is_full)
 		bool has_place = explanation_print_place(&place, p->explanation, line);
 		struct block event = { .head = take(p, &head), .text = text, .priority = priority_of(line), .owner = -1,
 			.seq = json_get_int(line, "seq", 0), .claim = member(line, "claim"),
-			.rows_max = is_full ? ALL : EVENT_ROWS + is_symptom(line) };
+			.rows_max = is_full ? ALL : EVENT_ROWS };
 		const char *where = take(p, &place);
 		if (!is_full && event.priority < PRIORITY_CLAIM) /* its place gets no row of its own */
 			event.rows_max = print_block(NULL, p, &event, EVENT_ROWS);

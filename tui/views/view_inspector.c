@@ -139,7 +139,8 @@ static void add_fate(struct dash *d, struct lines *l, const struct event *e)
 	const struct event *sent = source_sent(d->source, e);
 	if (sent)
 		add_printf(l, e->kind == EVENT_DROP ? LOOK_RED : LOOK_GREEN, "%s%s after %.3f ms in flight",
-			e->kind == EVENT_DROP ? "lost: " : "arrived", e->kind == EVENT_DROP ? drop_text(e->why) : "",
+			e->kind != EVENT_DROP ? "arrived" : e->why == DROP_LOSS ? "" : "lost: ",
+			e->kind == EVENT_DROP ? drop_text(e->why) : "",
 			(double)(e->t_ns - sent->t_ns) / 1e6);
 	add_mark(d, l, sent ? sent : e);
 	if (e->kind == EVENT_BAD)

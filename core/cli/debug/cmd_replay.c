@@ -1,4 +1,5 @@
 /* cmd_replay.c - `dlab replay`: a stored run as a readable log; and the same run once more. */
+#include <limits.h>
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,7 +16,9 @@
 #include "runfile.h"
 #include "store_origin.h"
 #include "text.h"
+#include "verdict_layout.h"
 #include "workspace.h"
+#include "wrap.h"
 
 extern const struct command cmd_replay;
 
@@ -132,11 +135,16 @@ static bool asked_for(const struct replay *r, const struct event *e)
 	return !e->msg && e->kind != EVENT_STATE && word_among(&r->o->types, slice_of(event_kind_name(e->kind)));
 }
 
-static bool wanted(const struct replay *r, const struct event *e)
+static bool passes_filters(const struct replay *r, const struct event *e)
 {
 	double t = (double)e->t_ns / (double)NS_PER_S;
+	return t >= r->o->from_s && t <= r->o->to_s && lane_wanted(r, e) && type_wanted(r, e);
+}
+
+static bool wanted(const struct replay *r, const struct event *e)
+{
 	bool hidden = !r->o->raw && !r->o->json && !asked_for(r, e) && rows_hides(&r->rows, e);
-	return !hidden && t >= r->o->from_s && t <= r->o->to_s && lane_wanted(r, e) && type_wanted(r, e);
+	return !hidden && passes_filters(r, e);
 }
 
 static void choose_wanted(struct replay *r)
@@ -207,8 +215,11 @@ static void choose_evidence(struct replay *r)
 	/* A message that is shown where it arrives needs no second row where it leaves. */
 	for (size_t i = 0; i < n; i++) {
 		const struct event *e = trace_at(r->run.trace, found[i]);
-		if ((e->kind == EVENT_RECV || e->kind == EVENT_DROP) && e->cause && !r->o->all && !r->o->raw && !r->o->json)
+		if ((e->kind == EVENT_RECV || e->kind == EVENT_DROP) && e->cause && !r->o->all && !r->o->raw && !r->o->json &&
+			passes_filters(r, e))
 			r->shown[e->cause] &= MARKED;
+		if (!passes_filters(r, e))
+			r->shown[e->seq] &= MARKED;
 	}
 	free(found);
 }
@@ -335,12 +346,27 @@ static const char *verdict_colour(const struct replay *r, const char *verdict)
 	return passed ? r->style.green : failed ? r->style.red : r->style.yellow;
 }
 
+/* A coloured word and a text, which is wrapped as a verdict's fields are. */
+static void print_line_after(struct replay *r, const char *colour, const char *word, const char *gap, const char *text)
+{
+	struct verdict_layout layout = verdict_layout_of(&r->style);
+	struct slice rest = slice_of(text);
+	int room = layout.keeps_lines ? INT_MAX : layout.columns - (int)(text_columns(slice_of(word)) + strlen(gap));
+	struct slice row = wrap_take_row(&rest, room);
+	printf("%s%s%s%s%.*s\n", colour, word, r->style.off, gap, SLICE_ARG(row));
+	while (rest.n) {
+		row = wrap_take_row(&rest, layout.columns - (int)strlen("    "));
+		printf("    %.*s\n", SLICE_ARG(row));
+	}
+}
+
 static void print_head(struct replay *r)
 {
 	const struct style *s = &r->style;
 	const char *verdict = meta(r, STORE_VERDICT), *rule = meta(r, STORE_RULE);
 	bool free_play = strcmp(meta(r, STORE_LAB), "free") == 0, over = strcmp(meta(r, STORE_STATE), "finished") == 0;
-	printf("%s%s/%s%s  %s\n", s->bold, meta(r, STORE_LAB), meta(r, STORE_TEST), s->off, meta(r, STORE_TITLE));
+	print_line_after(r, s->bold, arena_printf(&r->run.arena, "%s/%s", meta(r, STORE_LAB), meta(r, STORE_TEST)), "  ",
+		meta(r, STORE_TITLE));
 	printf("  %s%s, seed %s, %d node%s, %llu events%s%s%s\n", s->dim, meta(r, STORE_FABRIC), meta(r, STORE_SEED),
 		r->run.lanes.nodes, r->run.lanes.nodes == 1 ? "" : "s", (unsigned long long)trace_count(r->run.trace),
 		*meta(r, STORE_SKIP) ? ", skipped: " : "", meta(r, STORE_SKIP), s->off);
@@ -348,7 +374,8 @@ static void print_head(struct replay *r)
 		printf("  %snot finished: the run is still in progress or was killed; showing the events so far%s\n",
 			s->yellow, s->off);
 	else if (!free_play)
-		printf("  %s%s%s%s%s\n", verdict_colour(r, verdict), verdict, s->off, *rule ? ": " : "", rule);
+		print_line_after(r, verdict_colour(r, verdict), arena_printf(&r->run.arena, "  %s", verdict), *rule ? ": " : "",
+			rule);
 	putchar('\n');
 }
 
@@ -493,11 +520,24 @@ static int show(struct replay *r)
 	return EXIT_PASSED;
 }
 
+static void filter_story(struct replay *r)
+{
+	json_t *story = json_get(r->explanation, "story");
+	for (size_t i = json_array_size(story); i-- > 0;) {
+		uint64_t seq = (uint64_t)json_get_int(json_array_get(story, i), "seq", 0);
+		if (seq - 1 < trace_count(r->run.trace) && !passes_filters(r, trace_at(r->run.trace, seq)))
+			json_array_remove(story, i);
+	}
+}
+
 static int show_story(struct replay *r)
 {
 	if (!r->explanation)
 		return cmd_usage(&cmd_replay, "this run has no story: it did not fail a check, or dlab 0.3.0 or earlier recorded "
 			"it. Try --evidence");
+	if (find_lanes(r) != 0)
+		return EXIT_USAGE;
+	filter_story(r);
 	explanation_print_story(&r->out, r->explanation);
 	if (r->o->json) {
 		struct buf line = BUF_EMPTY;
@@ -634,6 +674,10 @@ static int replay(const struct options *o, const struct workspace *w, const char
 		rc = cmd_world(&e);
 	} else {
 		struct slice explanation = store_meta_get(r.file, STORE_EXPLANATION);
+		if (o->width && !o->again) { /* verdict_layout_of wraps a redirected verdict only if this is set */
+			r.style.width = (int)o->width;
+			setenv("COLUMNS", arena_printf(&r.run.arena, "%d", r.style.width), 1);
+		}
 		r.explanation = json_loadb(explanation.s, explanation.n, 0, NULL);
 		rc = o->again ? again(&r, w, after) : o->story ? show_story(&r) : show(&r);
 		replay_done(&r);
@@ -653,6 +697,9 @@ static int run(int argc, char **argv)
 		return rc < 0 ? EXIT_PASSED : rc;
 	if (words.n > 1)
 		return cmd_usage(&cmd_replay, "unexpected argument \"%s\": name only one run", words.word[1]);
+	if (o.story && (o.evidence || o.around || o.rows || o.all || o.raw))
+		return cmd_usage(&cmd_replay, "--story chooses its own events: leave out --evidence, --around, --rows, --all "
+			"and --raw");
 	if (words.after && !o.again)
 		return cmd_usage(&cmd_replay, "a command after -- requires --again");
 	if (workspace_open(&w, &e) != 0)
@@ -672,7 +719,7 @@ static const struct cmd_option options[] = {
 	{ .name = "around", .value = "SEQ", .help = "only the rows around event SEQ" },
 	{ .name = "rows", .value = "N", .help = "number of rows on each side of --around (default 20), or in total for "
 		"--evidence (default 40)" },
-	{ .name = "story", .help = "one screen of the events that matter for a failure, with repeats folded" },
+	{ .name = "story", .help = "one screen of the events that matter for a failure" },
 	{ .name = "evidence", .help = "only the events that the verdict cites, and their causes" },
 	{ .name = "all", .help = "show every event, including sends, timer settings, unchanged states and show reports" },
 	{ .name = "raw", .help = "one plain line per event, for comparing runs with diff" },

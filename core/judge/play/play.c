@@ -248,7 +248,10 @@ _Noreturn void play_fail(struct play *p, const struct finding *f)
 {
 	if (takes_over(p)) /* a fork is there to see what comes after */
 		play_hand_over(p);
-	struct finding supported = hint_resolve(p, f), all = diagnose_output(p, &supported);
+	struct finding given = *f;
+	const char *stale_read = stale_read_hint(p, f);
+	given.hint = stale_read ? stale_read : f->hint;
+	struct finding supported = hint_resolve(p, &given), all = diagnose_output(p, &supported);
 	const char *fixed_advice = supported.hint && all.hint == supported.hint ? all.hint : NULL;
 	if (!all.hint && (f->hint || f->evidence[0]))
 		all.hint = hint_without_cause(p, &all);

@@ -11,6 +11,8 @@ struct finding diagnose_output(struct play *p, const struct finding *f);
 bool dropped_a_message(struct play *p, int node);
 /* Extends the finding about a node that has just exited, if it was handling an unknown or malformed request. */
 void diagnose_exit(struct play *p, int node, struct finding *f);
+/* A diagnosis (hint_conditions.h) if the wrong reply followed a stale read of seq-kv; otherwise NULL. */
+const char *stale_read_hint(struct play *p, const struct finding *f);
 /* The finding's hint, after the name of any call in a JavaScript node that cannot work under its SDK. */
 const char *javascript_hint(struct play *p, const struct finding *f);
 /* Starts the result's explanation with the kind of the finding's hint. `is_advice`: it came with the finding. */

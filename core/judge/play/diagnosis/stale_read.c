@@ -1,0 +1,86 @@
+/* stale_read.c - a wrong reply that was computed from an old value, which seq-kv is allowed to return. */
+#include "diagnosis.h"
+
+#include "field.h"
+#include "hint_conditions.h"
+#include "kit.h"
+
+enum { READS_MAX = 64, KEY_DOES_NOT_EXIST = 20 };
+
+static bool has_type(const struct trace *t, const struct event *e, const char *type)
+{
+	return slice_is(trace_type_name(t, e->type), type);
+}
+
+/* The service's last acknowledgement of a change to the key that a request reads, before its reply; or NULL. */
+static const struct event *last_change(const struct trace *t, const struct event *read, const struct event *reply)
+{
+	for (uint64_t seq = reply->seq - 1; seq > 0; seq--) {
+		const struct event *e = trace_at(t, seq);
+		bool is_change = e->kind == EVENT_SEND && e->src == reply->src &&
+			(has_type(t, e, "write_ok") || has_type(t, e, "cas_ok"));
+		if (is_change && trace_request(t, e) && fields_same(trace_request(t, e)->text, read->text, "key"))
+			return e;
+	}
+	return NULL;
+}
+
+/* NULL unless the service's reply to this read lacks the value that was written last. */
+static const char *describe(struct play *p, const struct event *read, const struct event *arrival)
+{
+	const struct event *reply = trace_message(p->trace, arrival->msg), *change = last_change(p->trace, read, reply);
+	const struct event *write = change ? trace_request(p->trace, change) : NULL;
+	if (!write)
+		return NULL;
+	struct slice newest = field_value(write->text, has_type(p->trace, write, "cas") ? "to" : "value");
+	struct slice got = field_value(reply->text, "value");
+	bool is_missing = field_int_or(reply->text, "code", 0) == KEY_DOES_NOT_EXIST;
+	if (!newest.s || (!is_missing && (!got.s || json_same(got, newest))))
+		return NULL;
+	return hint_diagnosis(p, write->seq, arrival->seq, play_text(p, "seq-kv gave %s a stale value of key %s: %s, after "
+		"%s had written %s. It may do so, because it is only sequentially consistent",
+		play_node_name(p, arrival->dst), play_quote(p, field_value(read->text, "key")),
+		is_missing ? "none" : play_quote(p, got), play_node_name(p, write->src), play_quote(p, newest)));
+}
+
+static bool was_read_again(const struct event *read, const struct event *const *later, size_t n)
+{
+	for (size_t i = 0; i < n; i++)
+		if (fields_same(read->text, later[i]->text, "key"))
+			return true;
+	return false;
+}
+
+/* The event of the last wrong claim, or else the last evidence; or NULL. */
+static const struct event *wrong_event(const struct trace *t, const struct finding *f)
+{
+	uint64_t claimed = 0, last = 0;
+	for (size_t i = 0; i < FINDING_CLAIMS_MAX; i++)
+		claimed = f->claims[i].is_wrong && f->claims[i].seq > claimed ? f->claims[i].seq : claimed;
+	for (size_t i = 0; i < ARRAY_LEN(f->evidence); i++)
+		last = f->evidence[i] > last ? f->evidence[i] : last;
+	last = claimed ? claimed : last;
+	return last - 1 < trace_count(t) ? trace_at(t, last) : NULL;
+}
+
+/* Only the node's last read of each key while it served the request counts. */
+const char *stale_read_hint(struct play *p, const struct finding *f)
+{
+	const struct event *wrong = wrong_event(p->trace, f), *later[READS_MAX];
+	const struct event *call = wrong && wrong->kind == EVENT_REPLY ? trace_request(p->trace, wrong) : NULL;
+	size_t n = 0;
+	if (!call || f->kind == FINDING_COST || f->kind == FINDING_NODE)
+		return NULL;
+	for (uint64_t seq = wrong->seq; seq > call->seq && n < READS_MAX; seq--) {
+		const struct event *e = trace_at(p->trace, seq);
+		bool is_reply = e->kind == EVENT_RECV && e->dst == wrong->src && e->src == lane_service(&p->lanes, SERVICE_SEQ_KV);
+		const struct event *read = is_reply ? trace_request(p->trace, e) : NULL;
+		if (!read || was_read_again(read, later, n))
+			continue;
+		later[n++] = read;
+		const char *hint = has_type(p->trace, read, "read") ? describe(p, read, e) : NULL;
+		if (hint)
+			return hint;
+	}
+	return NULL;
+}
