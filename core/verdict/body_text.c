@@ -171,7 +171,7 @@ static bool add_item_count(struct buf *b, struct slice list, struct slice focus,
 	return true;
 }
 
-/* A string, list or object that is cut keeps its closing sign, so that the next field does not seem to be part of it. */
+/* A string, list or object that is cut keeps its closing sign, so that it does not seem to run on. */
 static void add_value(struct buf *b, struct slice value, struct slice focus, size_t columns)
 {
 	add_cut(b, value, focus, columns);

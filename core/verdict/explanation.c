@@ -110,7 +110,8 @@ void explanation_print_callers(struct buf *b, const json_t *x)
 	const json_t *table = call_stacks_of(x);
 	struct call_stack stack = call_stack_at(table, (uint64_t)json_get_int(table, "exit", 0));
 	for (int i = 0; stack.n > 1 && i < stack.n; i++) {
-		buf_printf(b, "%s%s%s", i ? ", called by " : "", stack.frame[i].function, *stack.frame[i].function ? " at " : "");
+		const char *function = stack.frame[i].function;
+		buf_printf(b, "%s%s%s", i ? ", called by " : "", function, *function ? " at " : "");
 		add_frame(b, &stack.frame[i]);
 	}
 }

@@ -95,8 +95,9 @@ static void nominate_partitions(struct story *s, int64_t since_ns)
 		const struct event *e = trace_at(q->trace, seq), *end = e->kind == EVENT_SEND ? inquiry_fate(q, e) : e;
 		if (!end || end->kind != EVENT_DROP || end->why != DROP_CUT)
 			continue;
+		enum rank rank = q->rank[seq] >= RANK_EVIDENCE ? RANK_TRIGGER : RANK_TRAIL;
 		if (q->rank[seq] >= RANK_TRAIL)
-			inquiry_nominate(q, partition_before(s, end->seq), q->rank[seq] >= RANK_EVIDENCE ? RANK_TRIGGER : RANK_TRAIL);
+			inquiry_nominate(q, partition_before(s, end->seq), rank);
 		if (!has_suspect && e->t_ns >= since_ns &&
 			(inquiry_has(q, q->suspects, e->src) || inquiry_has(q, q->suspects, e->dst))) {
 			inquiry_nominate(q, partition_before(s, end->seq), RANK_CAUSE);

@@ -131,7 +131,8 @@ static size_t common_frames(const json_t *a, const json_t *b)
 {
 	size_t n = 0;
 	for (const json_t *x, *y; (x = json_array_get(a, n)) && (y = json_array_get(b, n)); n++)
-		if (!json_equal(json_get(x, "line"), json_get(y, "line")) || !json_equal(json_get(x, "file"), json_get(y, "file")))
+		if (!json_equal(json_get(x, "line"), json_get(y, "line")) ||
+			!json_equal(json_get(x, "file"), json_get(y, "file")))
 			break;
 	return n;
 }
@@ -268,7 +269,8 @@ static void add_from(const struct trace *t, const struct run_spec *spec, struct 
 	if (json_array_size(json_get(table, "stacks"))) {
 		json_object_set_new(r->explanation, STORE_CALL_STACKS, make_table(&raw, stacks, cited));
 		if (exit) {
-			json_object_set_new(json_get(r->explanation, STORE_CALL_STACKS), "exit", json_integer((json_int_t)exit->seq));
+			json_object_set_new(json_get(r->explanation, STORE_CALL_STACKS), "exit",
+				json_integer((json_int_t)exit->seq));
 			separate_own_lines(spec, t, exit, r->explanation);
 		}
 		store(run_file, r, table);

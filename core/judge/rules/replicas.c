@@ -285,6 +285,13 @@ static const struct op *last_read_of(const struct replica_run *run, int node)
 	return last;
 }
 
+/* A small number, or one that the nodes used before a client submitted it, may be a counter of their own. */
+static bool is_traceable(struct play *p, const struct op *add, int64_t value)
+{
+	return (value >= SMALLEST_TRACEABLE || value <= -SMALLEST_TRACEABLE) &&
+		!next_carrying(p, EVENT_SEND, value, 1, add->call_seq, ANY_LANE, ANY_LANE);
+}
+
 /* A confirmation may name the value, too. */
 static bool is_in_reply(struct play *p, const struct event *e)
 {
@@ -323,18 +330,19 @@ static const char *lost_hint(struct play *p, const struct replica_run *run, cons
 			play_text(p, "%s acknowledged this value, but does not return it itself. Is it never stored, or "
 			"mistaken for a duplicate?%s", play_node_name(p, add->node),
 			v->value != (int32_t)v->value ? " It needs more than 32 bits: is it truncated in a comparison?" : ""));
-	if (next_carrier(p, EVENT_DROP, add->call_seq, v->value, v->lost_on))
+	bool traceable = is_traceable(p, add, v->value);
+	if (traceable && next_carrier(p, EVENT_DROP, add->call_seq, v->value, v->lost_on))
 		return "the network drops messages without telling the sender. How does the sender detect a loss, and does it "
 			"retransmit?";
 	if (v->lost_on == (all & ~lane_bit(add->node)))
 		return "only the node that accepted this value returns it. Does that node send it to the others?"
 			IF_LOSS(" Does it retransmit soon enough after a loss?");
-	const struct event *forward = first_forward(p, add, v->value);
+	const struct event *forward = traceable ? first_forward(p, add, v->value) : NULL;
 	if (forward)
 		return play_text(p, "the value was forwarded (%s), but not to every node. How does %s track which peer still needs "
 			"which value, and what does an acknowledgement clear?", hint_cite(p, forward->seq),
 			play_node_name(p, forward->src));
-	if (nodes_forward(p, run))
+	if (traceable && nodes_forward(p, run))
 		return "nodes forwarded other values, but not this one. Was it mistaken for a duplicate, or cleared from the "
 			"pending values? Is the next round still waiting, for example because of a long backoff?";
 	return "only some nodes return the value. Does a node forward values that it learns from other nodes?";
@@ -371,17 +379,6 @@ static const char *say_again(struct play *p, const struct event *drop, int64_t v
 		say_time(p, other->t_ns));
 }
 
-/* The first messages that carried the value, after what stands there already. */
-static void show_way(struct play *p, const struct op *add, int64_t value, struct finding *f)
-{
-	size_t n = 0;
-	while (f->evidence[n])
-		n++;
-	uint64_t s = add->call_seq;
-	while (n < ARRAY_LEN(f->evidence) && (s = next_carrier(p, EVENT_SEND, s + 1, value, lanes_all_nodes(play_lanes(p)))))
-		f->evidence[n++] = s;
-}
-
 static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, const struct set_value *v)
 {
 	int node = 0;
@@ -389,19 +386,20 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 		node++;
 	const struct op *add = run->add[v->add], *last = last_read_of(run, node);
 	const char *to = play_node_name(p, node), *way = "", *hint = lost_hint(p, run, add, v);
-	uint64_t drop = next_carrier(p, EVENT_DROP, add->call_seq, v->value, lane_bit(node));
+	bool traceable = is_traceable(p, add, v->value);
+	uint64_t drop = traceable ? next_carrier(p, EVENT_DROP, add->call_seq, v->value, lane_bit(node)) : 0;
 	if (drop)
 		way = play_text(p, "; a message carrying it from %s to %s was lost at %s%s",
 			play_node_name(p, trace_at(play_trace(p), drop)->src), to, say_time(p, trace_at(play_trace(p), drop)->t_ns),
 			say_again(p, trace_at(play_trace(p), drop), v->value, &hint));
-	else if (node != add->node && !next_carrier(p, EVENT_SEND, add->call_seq, v->value, lane_bit(node)))
+	else if (traceable && node != add->node && !next_carrier(p, EVENT_SEND, add->call_seq, v->value, lane_bit(node)))
 		way = play_text(p, "; no message sent to %s contains %lld", to, (long long)v->value);
 	uint64_t had = node == add->node ? add->call_seq :
-		next_carrier(p, EVENT_RECV, add->call_seq, v->value, lane_bit(node));
+		traceable ? next_carrier(p, EVENT_RECV, add->call_seq, v->value, lane_bit(node)) : 0;
 	uint64_t crash = had ? suspect_crash(p, lane_bit(node), had, last->return_seq) : 0;
 	if (crash)
 		hint = play_text(p, "%s, after it had received this value. How does it get the value back?", say_event(p, crash));
-	else if (had && had < last->call_seq && node != add->node && v->value >= SMALLEST_TRACEABLE)
+	else if (had && had < last->call_seq && node != add->node)
 		hint = play_text(p, "a message containing %lld did arrive (%s). Does %s store every value of a message, or was "
 			"this one mistaken for a duplicate?", (long long)v->value, hint_cite(p, had), to);
 	struct finding f = { .rule = "eventual consistency: every value reaches every node", .kind = FINDING_LIVENESS,
@@ -418,15 +416,24 @@ static _Noreturn void fail_lost(struct play *p, const struct replica_run *run, c
 	f.seen = play_text(p, "%s. For example, %lld was submitted to %s at %s, and %s still did not have it at %s%s",
 		say_lacking(p, run, &f.nodes), (long long)v->value, play_node_name(p, add->node), say_time(p, add->call_ns), to,
 		say_time(p, last->return_ns), way);
-	show_way(p, add, v->value, &f);
 	play_fail_ops(p, NULL, 0, f); /* which puts the evidence in order */
 }
 
+/* The example is a value whose way can be told, if there is one among the first few. */
 static void need_all(struct play *p, const struct replica_run *run)
 {
-	for (size_t i = 0; i < run->report.n; i++)
-		if (run->report.values[i].fate == SET_LOST)
-			fail_lost(p, run, &run->report.values[i]);
+	enum { TRIES = 200 };
+	const struct set_value *first = NULL;
+	for (size_t i = 0, tries = 0; i < run->report.n && tries < TRIES; i++) {
+		const struct set_value *v = &run->report.values[i];
+		if (v->fate != SET_LOST)
+			continue;
+		first = tries++ ? first : v;
+		if (is_traceable(p, run->add[v->add], v->value))
+			fail_lost(p, run, v);
+	}
+	if (first)
+		fail_lost(p, run, first);
 }
 
 /* With one node there is nobody else to have it. */

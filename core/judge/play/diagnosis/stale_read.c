@@ -73,7 +73,8 @@ const char *stale_read_hint(struct play *p, const struct finding *f)
 		return NULL;
 	for (uint64_t seq = wrong->seq; seq > call->seq && n < READS_MAX; seq--) {
 		const struct event *e = trace_at(p->trace, seq);
-		bool is_reply = e->kind == EVENT_RECV && e->dst == wrong->src && e->src == lane_service(&p->lanes, SERVICE_SEQ_KV);
+		bool is_reply = e->kind == EVENT_RECV && e->dst == wrong->src &&
+			e->src == lane_service(&p->lanes, SERVICE_SEQ_KV);
 		const struct event *read = is_reply ? trace_request(p->trace, e) : NULL;
 		if (!read || was_read_again(read, later, n))
 			continue;
