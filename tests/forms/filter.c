@@ -78,7 +78,8 @@ void filter_init(struct router *r, const struct cluster *cluster, bool lockstep,
 
 static uint64_t memo_key(enum memo_kind kind, int node, int peer, struct slice text)
 {
-	return hash_bytes((uint64_t)kind << 32 | (uint64_t)node << 16 | (uint16_t)peer, text.s, text.n);
+	uint64_t owner = (uint64_t)kind << 32 | (uint64_t)node << 16 | (uint16_t)peer;
+	return rng_derive(hash_bytes(0, text.s, text.n), owner); /* as the hash's seed, it could cancel out a digit */
 }
 
 static struct memo *memo_slot(uint64_t key)

@@ -8,6 +8,7 @@ this names the forms that cause it alone, and prints a command that repeats it.
 Build the filter first: make build/tests/forms/dlab
 """
 import argparse
+import collections
 import concurrent.futures
 import json
 import os
@@ -196,7 +197,9 @@ def main():
     with concurrent.futures.ThreadPoolExecutor(options.j) as pool:
         list(pool.map(lambda lab: check_lab(tally, lab, options),
                       [lab for name, lab in labs.items() if name in (options.labs or labs)]))
-    print(f"--turn {options.turn}; {sum(lab.cost['forms'] for lab in labs.values()):.0f} s of processor time")
+    costs = collections.Counter({name: lab.cost["forms"] for name, lab in labs.items() if lab.cost["forms"]})
+    dearest = ", ".join(f"{name} {seconds:.1f}" for name, seconds in costs.most_common(5))
+    print(f"--turn {options.turn}; {sum(costs.values()):.0f} s of processor time ({dearest})")
     tally.finish()
 
 
