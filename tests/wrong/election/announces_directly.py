@@ -1,5 +1,6 @@
 # test: ring-cost  the winner broadcasts instead of using the ring
 # next: why was the successor skipped
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

@@ -1,5 +1,6 @@
 # test: detect-return  a heartbeat from any node restarts the timer
 # next: notice that it has the wrong leader
+# rule: 11, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

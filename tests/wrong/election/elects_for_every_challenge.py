@@ -1,5 +1,6 @@
 # test: bully-cost  each challenge starts another election
 # next: already in one
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

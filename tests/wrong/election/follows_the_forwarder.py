@@ -1,5 +1,6 @@
 # test: ring-cost  a node follows the sender of coordinator until a heartbeat corrects it
 # next: did this candidate's token pass
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

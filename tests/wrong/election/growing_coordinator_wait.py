@@ -1,5 +1,6 @@
 # test: detect-return  the wait for a coordinator doubles, and is never reset
 # next: wait for a coordinator message
+# rule: 10, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

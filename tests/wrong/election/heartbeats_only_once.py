@@ -1,5 +1,6 @@
 # test: detect-return  a node sends heartbeats only until it is first deposed
 # next: sends no heartbeats in between
+# rule: 4, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

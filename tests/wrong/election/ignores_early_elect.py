@@ -1,5 +1,6 @@
 # test: bully-elect  elect is ignored just after an election
 # next: however recent
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

@@ -1,5 +1,6 @@
 # test: bully-elect  coordinator is ignored if its sender is the leader already
 # next: reset or cancel it
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

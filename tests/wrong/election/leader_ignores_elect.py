@@ -1,5 +1,6 @@
 # test: bully-elect  the leader holds no election when a client asks
 # next: start a full election
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

@@ -1,5 +1,6 @@
 # test: bully-elect  a node waits forever for an answer from crashed nodes
 # next: when no higher node answers
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

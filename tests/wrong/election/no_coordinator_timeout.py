@@ -1,5 +1,6 @@
 # test: bully-crash  a node that got an answer waits forever
 # next: wait for a coordinator message
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

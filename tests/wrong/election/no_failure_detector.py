@@ -1,5 +1,6 @@
 # test: detect-crash  followers never time out
 # next: detect that the leader has crashed
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

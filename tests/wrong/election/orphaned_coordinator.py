@@ -1,5 +1,6 @@
 # test: ring-storm  a crashed winner's coordinator token circles forever
 # next: coordinator token keeps circling
+# rule: 15, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

@@ -1,5 +1,6 @@
 # test: ring-crash  a crashed candidate's token circles forever
 # next: whose candidate has crashed
+# rule: 15, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

@@ -1,5 +1,6 @@
 # test: detect-return  a restarted node waits for heartbeats and follows their sender
 # next: when it starts
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

@@ -1,5 +1,6 @@
 # test: bully-elect  a node in an election does not answer challenges
 # next: even during its own election
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

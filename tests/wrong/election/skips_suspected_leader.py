@@ -1,5 +1,6 @@
 # test: detect-return  after a timeout, the silent leader is not challenged
 # next: even one that this node takes for crashed
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

@@ -1,5 +1,6 @@
 # test: ring-crash  no timeout replaces a lost token
 # next: replaces a lost token
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

@@ -1,5 +1,6 @@
 # test: ring-cost  the winner's election timeout still fires
 # next: leftover timer
+# rule: 14, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/election/python"))

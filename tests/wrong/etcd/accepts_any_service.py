@@ -1,5 +1,6 @@
 # test: discover-garbage  any value is formatted into the prefix
 # next: discover handler check each field
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

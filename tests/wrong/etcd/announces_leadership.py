@@ -1,5 +1,6 @@
 # test: discover-list  a node greets the others directly
 # next: which key in etcd
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: config-watch  a put of an unchanged value does not advance the revision
 # next: advance the revision
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

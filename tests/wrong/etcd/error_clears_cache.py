@@ -1,5 +1,6 @@
 # test: config-compact  a reload takes an error from etcd for an empty range
 # next: error
+# rule: 10, 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: lease-partition  discover takes an error from etcd for an empty range
 # next: empty result
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: election-fence  a publish gets error 22 if etcd replies with an error
 # next: or is an error
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: election-fence  publish compares the election key's value with the node's name
 # next: name is the same in both keys
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

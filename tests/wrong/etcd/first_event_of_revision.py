@@ -1,5 +1,6 @@
 # test: config-watch  an event is skipped if its revision has been seen
 # next: every event of a revision
+# rule: 10, 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

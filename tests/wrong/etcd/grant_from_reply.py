@@ -1,5 +1,6 @@
 # test: election-partition  the first lease is counted from the reply to the grant
 # next: or the grant
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: storm  a node takes its token only from a campaign that succeeded
 # next: never got the reply
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

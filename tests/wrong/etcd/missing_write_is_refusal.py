@@ -1,5 +1,6 @@
 # test: election-fence  if /result lacks the value after a timeout, the client gets error 22
 # next: Only a failed comparison
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

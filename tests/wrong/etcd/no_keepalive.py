@@ -1,5 +1,6 @@
 # test: lease-alive  the lease is never renewed
 # next: lease/keepalive
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

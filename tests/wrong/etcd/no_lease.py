@@ -1,5 +1,6 @@
 # test: lease-crash  the registration has no lease
 # next: attached to a lease
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

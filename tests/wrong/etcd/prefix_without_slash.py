@@ -1,5 +1,6 @@
 # test: discover-list  the range for db also covers db2
 # next: including its last slash
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: election-fence  an empty value counts as a missing one
 # next: even if it is empty
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: storm  the node stops putting its key once etcd has acknowledged it for this lease
 # next: put its key again
+# rule: 8, 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

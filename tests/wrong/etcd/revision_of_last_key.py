@@ -1,5 +1,6 @@
 # test: config-compact  after a reload, the watch starts after the newest key instead of the header
 # next: header
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

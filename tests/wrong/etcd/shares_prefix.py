@@ -1,5 +1,6 @@
 # test: discover-list  concurrent discovers share one prefix
 # next: its own prefix
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: election-partition  leader is not answered while the node has no lease
 # next: wait for etcd
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: config-compact  a canceled watch continues at the compacted revision
 # next: after a compaction
+# rule: 12, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: election-fence  a node does not write the value that it published last
 # next: takes for a repetition
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: election-partition  a late grant replaces the lease, and the token stays
 # next: current lease
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

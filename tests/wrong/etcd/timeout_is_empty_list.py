@@ -1,5 +1,6 @@
 # test: lease-partition  discover returns an empty list when etcd does not answer
 # next: empty result
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: election-fence  a publish that timed out gets error 22
 # next: late or missing
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

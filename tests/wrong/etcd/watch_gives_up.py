@@ -1,5 +1,6 @@
 # test: config-partition  the watch is retried only ten times
 # next: ever stop retrying
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

@@ -1,5 +1,6 @@
 # test: config-watch  each watch starts at the present revision
 # next: start at the revision after
+# rule: 12, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/etcd/python"))

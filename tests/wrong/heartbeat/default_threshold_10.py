@@ -1,5 +1,6 @@
 # test: storm  without a threshold, a peer is suspected only when phi reaches its limit
 # next: or 8 without one
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

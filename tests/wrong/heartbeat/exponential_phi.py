@@ -1,5 +1,6 @@
 # test: phi-level  phi assumes an exponential distribution, which has no separate variance
 # next: normal distribution
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

@@ -1,5 +1,6 @@
 # test: storm  the time from init to the first heartbeat counts as an interval
 # next: is not an interval
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

@@ -1,5 +1,6 @@
 # test: storm  the node's own pause restarts every silence
 # next: itself was paused
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

@@ -1,5 +1,6 @@
 # test: phi-threshold  every request gets the threshold 8
 # next: this request's threshold
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

@@ -1,5 +1,6 @@
 # test: adaptive-jitter  the timeout is twice the mean interval
 # next: allow for the variance
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

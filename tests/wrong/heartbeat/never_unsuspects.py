@@ -1,5 +1,6 @@
 # test: fixed-return  a suspicion is permanent
 # next: end a suspicion
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

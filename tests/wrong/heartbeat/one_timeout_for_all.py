@@ -1,5 +1,6 @@
 # test: tradeoff-links  all peers get the longest timeout
 # next: separate timeout for each peer
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

@@ -1,5 +1,6 @@
 # test: storm  only the fixed detector uses the monotonic clock
 # next: monotonic clock
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

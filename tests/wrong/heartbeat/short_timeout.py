@@ -1,5 +1,6 @@
 # test: tradeoff-links  a fixed timeout that suits only the steady link
 # next: grow with the variance
+# rule: 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

@@ -1,5 +1,6 @@
 # test: fixed-return  no heartbeats go to a suspected peer
 # next: peers that it suspects
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

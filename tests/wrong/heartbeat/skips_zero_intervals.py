@@ -1,5 +1,6 @@
 # test: storm  intervals of 0 ms are left out
 # next: add an interval of 0
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/heartbeat/python"))

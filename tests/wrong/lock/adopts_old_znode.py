@@ -1,6 +1,7 @@
 # test: session-expiry  a znode is found by its owner's name, so a restarted client gets that of its dead session
 # next: by session
 # source: https://github.com/wglass/lighthouse/pull/11
+# rule: 9, 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

@@ -1,5 +1,6 @@
 # test: fence-restart  a late "expired" for an earlier session ends the current one
 # next: earlier session
+# rule: 8, 29
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

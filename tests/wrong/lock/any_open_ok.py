@@ -1,5 +1,6 @@
 # test: fence-restart  a client without a session accepts any open_ok
 # next: previous incarnation
+# rule: 29
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

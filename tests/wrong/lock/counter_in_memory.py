@@ -1,5 +1,6 @@
 # test: fence-restart  after a restart, tokens continue from the last existing znode
 # next: save its counter
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

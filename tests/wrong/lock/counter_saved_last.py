@@ -1,5 +1,6 @@
 # test: fence-restart  the counter is saved after the znodes, in a file of its own
 # next: save its counter
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

@@ -1,5 +1,6 @@
 # test: session-expiry  an expired session loses only its first znode
 # next: delete all of its znodes
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

@@ -1,5 +1,6 @@
 # test: fence-restart  the highest token is not saved
 # next: save the highest token
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

@@ -1,5 +1,6 @@
 # test: watch-loss  a node forgets its znode when a release arrives, not when it sends the delete
 # next: Can the reply to an enqueue
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

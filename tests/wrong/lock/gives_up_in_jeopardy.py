@@ -1,5 +1,6 @@
 # test: fence-pause  a client stops its keep-alives after 45 s in jeopardy
 # next: ever stop trying
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

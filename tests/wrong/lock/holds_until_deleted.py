@@ -1,5 +1,6 @@
 # test: storm  a node holds a released lock until the server has replied
 # next: before it sends the delete
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

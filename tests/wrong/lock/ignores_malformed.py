@@ -1,5 +1,6 @@
 # test: znode-garbage  a malformed request gets no reply
 # next: validate the request's fields
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

@@ -1,5 +1,6 @@
 # test: fence-restart  the resource remembers the tokens of only 64 locks
 # next: lower or remove
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

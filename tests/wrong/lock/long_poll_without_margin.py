@@ -1,6 +1,7 @@
 # test: lease-clocks  the server holds back each keep-alive, as Chubby's does, and the client allows for no drift
 # next: clock drift
 # source: https://github.com/tikv/tikv/issues/964
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

@@ -1,5 +1,6 @@
 # test: fence-pause  the store accepts every token
 # next: what does the store remember
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

@@ -1,5 +1,6 @@
 # test: fence-pause  the store refuses a token that it has seen
 # next: several times with one token
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

@@ -1,5 +1,6 @@
 # test: session-expiry  a keep-alive renews every session that has a znode of the same node
 # next: renew the old one
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

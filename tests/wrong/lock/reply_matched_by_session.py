@@ -1,5 +1,6 @@
 # test: fence-restart  a late reply to an earlier request is taken for the current one
 # next: late reply
+# rule: 1, 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

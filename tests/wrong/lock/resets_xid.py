@@ -1,5 +1,6 @@
 # test: lease-delay  a new session resets the request number, although a request is open
 # next: which session and request number
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

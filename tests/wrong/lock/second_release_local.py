@@ -1,5 +1,6 @@
 # test: watch-loss  a release is acknowledged immediately if the node knows of no znode
 # next: knows of no znode
+# rule: 4
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

@@ -1,5 +1,6 @@
 # test: fence-restart  a new session is saved only with the next change
 # next: a new session
+# rule: 28
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

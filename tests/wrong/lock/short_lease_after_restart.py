@@ -1,5 +1,6 @@
 # test: fence-restart  a restored session gets only half a lease
 # next: full lease
+# rule: 22, 28
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

@@ -1,5 +1,6 @@
 # test: znode-queue  a token is one more than the last in the queue
 # next: must not be reused
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

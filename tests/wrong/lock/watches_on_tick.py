@@ -1,5 +1,6 @@
 # test: watch-herd  after an event, the watch is set again only with the next keep-alive
 # next: again after each event
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/lock/python"))

@@ -1,5 +1,6 @@
 # test: acceptor-accept  a vote does not raise the promise, so an older accept overwrites it
 # next: raise the promised ballot
+# rule: 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

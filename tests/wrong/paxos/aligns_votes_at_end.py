@@ -1,6 +1,7 @@
 # test: failover-gaps  a new leader merges the reported votes from the newest, not by slot
 # next: compare the accepted ballots in all promises
 # source: https://github.com/Cjen1/OCons/pull/21  rule 21
+# rule: 12, 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

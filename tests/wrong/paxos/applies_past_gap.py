@@ -1,5 +1,6 @@
 # test: failover-gaps  commands are applied as they are chosen
 # next: without skipping a gap
+# rule: 28, 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: decree-quorum  a duplicated accept_ok counts twice
 # next: counting each acceptor once
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

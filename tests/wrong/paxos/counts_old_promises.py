@@ -1,5 +1,6 @@
 # test: duel-crash  a late reply to an earlier ballot counts for the current one
 # next: only for the current ballot
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: duel-crash  a late vote in an earlier ballot counts for the current one
 # next: once per ballot
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: failover-gaps  the session table keeps only the latest 128 sessions
 # next: however many sessions there are
+# rule: 31, 32
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

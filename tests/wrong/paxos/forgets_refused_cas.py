@@ -1,5 +1,6 @@
 # test: failover-partition  a refused cas is not recorded in its session, so a retry runs again
 # next: even if that is error 20 or 22
+# rule: 32
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

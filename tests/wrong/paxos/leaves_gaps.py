@@ -1,5 +1,6 @@
 # test: failover-gaps  a new leader proposes nothing for empty slots
 # next: has not filled the gap
+# rule: 28
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: storm  a leader counts a late promise from its earlier ballot
 # next: only for the current ballot
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: failover-partition  a leader counts a late vote from its earlier ballot
 # next: once per ballot
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: duel-five  a rejected proposer retries immediately
 # next: livelock
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: log-garbage  a follower refuses a request before it validates it
 # next: check each field first
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: log-cost  the leader takes a new ballot for each command
 # next: run phase 1 once
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

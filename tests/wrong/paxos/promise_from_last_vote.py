@@ -1,5 +1,6 @@
 # test: acceptor-restart  after a restart, the promise is the ballot of the last vote if there is one
 # next: load them at startup
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

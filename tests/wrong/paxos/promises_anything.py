@@ -1,5 +1,6 @@
 # test: acceptor-promise  every prepare is granted
 # next: compare each prepare
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: log-basic  a correct key-value store, but on Raft
 # next: no accept message contained that value
+# rule: 22
 import pathlib
 import runpy
 import sys

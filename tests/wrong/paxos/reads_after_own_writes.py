@@ -1,5 +1,6 @@
 # test: failover-partition  the leader waits for its pending writes, and then reads its own map
 # next: send reads through the log
+# rule: 29
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: failover-gaps  a promise lists at most 100 votes
 # next: list every slot that the prepare covers
+# rule: 21, 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

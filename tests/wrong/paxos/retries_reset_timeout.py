@@ -1,5 +1,6 @@
 # test: failover-time  each retry of a client restarts the election timeout
 # next: retries restart that timer
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

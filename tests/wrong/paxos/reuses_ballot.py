@@ -1,5 +1,6 @@
 # test: duel-crash  the round starts again after a restart
 # next: save its ballot
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

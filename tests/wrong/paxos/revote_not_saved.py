@@ -1,5 +1,6 @@
 # test: duel-crash  a vote for the same value in the promised ballot is not saved, so a crash restores the older ballot
 # next: accepts the same value again in a higher ballot
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: duel-five  ballots do not contain the node number
 # next: contain the node's number
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

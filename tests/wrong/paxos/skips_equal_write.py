@@ -1,5 +1,6 @@
 # test: failover-partition  the leader acknowledges a write of the current value without a slot
 # next: without replicating it
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: failover-gaps  a node that helps another to catch up sends its votes instead of the chosen values
 # next: apply only chosen values
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: acceptor-restart  a vote's value is saved after its ballot, in another file
 # next: saved in one write
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: failover-time  a new leader waits for the promise of the crashed one
 # next: no node has sent accept since
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

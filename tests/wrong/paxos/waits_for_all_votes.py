@@ -1,5 +1,6 @@
 # test: failover-time  a new leader waits for the vote of the crashed one
 # next: the delay comes after phase 1
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/paxos/python"))

@@ -1,5 +1,6 @@
 # test: map-five  compares when the request comes, and the log holds a plain write
 # next: is `from` compared when the request arrives
+# rule: 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

@@ -1,5 +1,6 @@
 # test: read-progress  a leader counts acknowledgements from its earlier term
 # next: successes from its current term
+# rule: 10, 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,5 +1,6 @@
 # test: storm  ReadIndex, and any word of a follower that comes after the read counts, also the answer to an older question
 # next: confirm its leadership with a majority
+# rule: 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/raft-kv"))
 

@@ -1,5 +1,6 @@
 # test: read-crash  a follower saves entries only when it learns that they are committed
 # next: before a follower acknowledges
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

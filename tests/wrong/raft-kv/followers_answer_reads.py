@@ -1,5 +1,6 @@
 # test: map-basic  every node answers reads from its own map
 # next: reply from a local map
+# rule: 1, 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

@@ -1,5 +1,6 @@
 # test: once  a compare-and-set that was refused is not written down: asked again, it may be carried out
 # next: store error replies in the session table
+# rule: 14, 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

@@ -1,5 +1,6 @@
 # test: read-leader-cut  ReadIndex: a read that comes while a round is under way is answered with it, though the others were asked before
 # next: confirm its leadership with a majority
+# rule: 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/raft-kv"))
 

@@ -1,5 +1,6 @@
 # test: storm  the table holds the last eight sessions, so that it does not grow
 # next: -
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

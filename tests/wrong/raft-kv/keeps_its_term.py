@@ -1,5 +1,6 @@
 # test: read-crash  a follower accepts entries without adopting the leader's term
 # next: including append_entries
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,5 +1,6 @@
 # test: map-basic  a key also matches a longer one that begins with its digits
 # next: same first digits
+# rule: 1, 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,6 +1,7 @@
 # test: read-leader-cut  the lease is checked by a periodic timer, and not at each read
 # next: confirm its leadership with a majority
 # source: https://github.com/sofastack/sofa-jraft/pull/34  rule 9
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/raft-kv"))

@@ -1,5 +1,6 @@
 # test: read-partition  a leader that has ever heard a majority answers reads by itself for two seconds
 # next: confirm its leadership with a majority
+# rule: 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

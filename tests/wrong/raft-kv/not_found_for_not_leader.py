@@ -1,5 +1,6 @@
 # test: map-basic  a follower answers error 20, as if it knew
 # next: use error 11
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

@@ -1,5 +1,6 @@
 # test: map-basic  requests without a session share one
 # next: without a session
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,6 +1,7 @@
 # test: read-leader-cut  ReadIndex: a new leader serves reads before it commits an entry of its own term
 # next: commit an entry from its own term before serving reads
 # source: https://github.com/etcd-io/etcd/issues/7331  rule 9
+# rule: 9
 import importlib
 import pathlib
 import sys

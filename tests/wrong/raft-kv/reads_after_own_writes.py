@@ -1,5 +1,6 @@
 # test: read-leader-cut  a leader that has applied its whole log answers reads from its own map
 # next: confirm its leadership with a majority
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

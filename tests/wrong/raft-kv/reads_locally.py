@@ -1,5 +1,6 @@
 # test: read-leader-cut  a leader answers reads from its own map, without asking whether it still leads
 # next: confirm its leadership with a majority
+# rule: 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

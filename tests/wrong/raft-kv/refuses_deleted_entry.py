@@ -1,5 +1,6 @@
 # test: everything  a client gets error 11 as soon as its entry is replaced on this node
 # next: already appended or forwarded
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

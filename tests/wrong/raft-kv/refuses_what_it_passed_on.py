@@ -1,5 +1,6 @@
 # test: once  hands requests to the leader, and when no answer comes back, it answers error 11
 # next: already appended or forwarded the request
+# rule: 15
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/raft-kv"))
 

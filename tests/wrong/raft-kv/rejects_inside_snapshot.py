@@ -1,5 +1,6 @@
 # test: snap-bounded  a follower rejects an append_entries that begins inside its snapshot
 # next: that follower's snapshot
+# rule: 19, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,5 +1,6 @@
 # test: everything  after installing a snapshot, a node sends the state of its own last one with the new index
 # next: the snapshot that the node sends
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,5 +1,6 @@
 # test: once  keeps the highest seq of a session, and not its answer: who asks again hears that all is well
 # next: store error replies in the session table
+# rule: 14
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

@@ -1,6 +1,7 @@
 # test: read-leader-cut  ReadIndex: a retried read has the context of its first attempt, whose late replies confirm it
 # next: confirm its leadership with a majority
 # source: https://github.com/etcd-io/etcd/issues/20418 (rule 9)
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/raft-kv"))

@@ -1,6 +1,7 @@
 # test: read-crash  deletes the entries that it is sent again, saves, appends them and saves
 # next: restarted in between
 # source: https://github.com/hashicorp/raft/pull/113 (rule 11)
+# rule: 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

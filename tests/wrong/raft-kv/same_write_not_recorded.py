@@ -1,5 +1,6 @@
 # test: once  a write that changes nothing stays out of the session table
 # next: even if it changes nothing
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,5 +1,6 @@
 # test: snap-sessions  the leader sends its present state with the index of its last snapshot
 # next: exactly its last index
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,5 +1,6 @@
 # test: map-lossy  an entry goes to each follower once; what gets lost stays lost
 # next: get committed
+# rule: 3
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

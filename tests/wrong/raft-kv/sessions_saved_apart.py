@@ -1,5 +1,6 @@
 # test: snap-sessions  a snapshot's sessions are saved after its map, in another file
 # next: restore the session table
+# rule: 18
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

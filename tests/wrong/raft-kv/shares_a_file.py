@@ -1,5 +1,6 @@
 # test: map-basic  the store is one file, which all nodes open; they send each other heartbeats, and serve as long as a majority is heard
 # next: do your nodes share a file
+# rule: 6
 import fcntl, json, os, pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

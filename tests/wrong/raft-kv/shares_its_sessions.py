@@ -1,5 +1,6 @@
 # test: snap-sessions  the snapshot shares its table of sessions with the map: sent later, it knows requests whose writes it lacks
 # next: -
+# rule: 18
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

@@ -1,5 +1,6 @@
 # test: read-leader-cut  a leader acknowledges a write if its map already has that value
 # next: fail or change nothing
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,5 +1,6 @@
 # test: snap-sessions  a snapshot turns each stored error into error 20
 # next: the code of an error
+# rule: 18, 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,5 +1,6 @@
 # test: read-leader-cut  ReadIndex: a read waits for the latest heartbeat round, which began before the read arrived
 # next: confirm its leadership with a majority
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/raft-kv"))

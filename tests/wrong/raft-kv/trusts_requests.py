@@ -1,5 +1,6 @@
 # test: map-garbage  a request without a key ends the node
 # next: n3 exited with status 1
+# rule: 4, 5, protocol
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))
 raft_kv = __import__("raft-kv")

@@ -1,5 +1,6 @@
 # test: read-leader-cut  a waiting client is matched with its entry by session and seq, which may both be missing
 # next: the one this client submitted
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft-kv/python"))

@@ -1,5 +1,6 @@
 # test: persist-churn-lossy  a follower says that it has all of its log in common with the leader, and the leader believes it
 # next: how many nodes had acknowledged entry
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: member-remove-leader  acknowledges a change that is in its log, but not committed
 # next: only in the log
+# rule: 36
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

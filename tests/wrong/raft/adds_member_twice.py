@@ -1,5 +1,6 @@
 # test: member-add  who is a member already and is added again counts twice
 # next: how many nodes had acknowledged entry
+# rule: 35, 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: persist-one-by-one  a follower answers an append at once, and saves the entries 5 ms later
 # next: saved before a follower acknowledges them
+# rule: 27, 15
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: log-follower  all that is committed is applied, and then all clients are answered, with one digest
 # next: read the digest immediately after applying
+# rule: 19
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 from raft import Raft, main

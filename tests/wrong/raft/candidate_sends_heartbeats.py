@@ -1,5 +1,6 @@
 # test: elect-again  who has led once goes on with its heartbeats, also when it stands again
 # next: stop its heartbeats when it steps down
+# rule: 5
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/raft"))
 import paper

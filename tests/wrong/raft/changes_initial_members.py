@@ -1,5 +1,6 @@
 # test: storm  computes a removal from the initial members
 # next: from which configuration
+# rule: 36, 35
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,6 @@
 # test: log-late  takes over leader_commit from an old message
 # next: Can a delayed message lower its commit index
+# rule: 16
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: persist-figure-8  commits an entry of an older term by counting
 # next: check an entry's term before committing
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

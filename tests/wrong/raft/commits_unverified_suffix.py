@@ -1,6 +1,7 @@
 # test: log-rejoin  a follower caps leader_commit at its own last entry, not at the last verified one
 # next: commit only as far as that append_entries had verified
 # source: https://github.com/eBay/NuRaft/pull/57  rule 11
+# rule: 11, 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

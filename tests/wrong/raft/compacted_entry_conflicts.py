@@ -1,6 +1,7 @@
 # test: snap-restart-follower  after a restart, a compacted previous entry counts as a conflict
 # next: truncate its log even when no entry conflicts
 # source: https://github.com/databendlabs/openraft/issues/511  rule 32
+# rule: 32, 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

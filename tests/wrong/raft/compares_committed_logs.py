@@ -1,5 +1,6 @@
 # test: persist-figure-8  votes for whoever has the entries that it knows to be committed
 # next: how a voter compares the candidate's log
+# rule: 12
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

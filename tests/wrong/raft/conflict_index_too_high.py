@@ -1,5 +1,6 @@
 # test: log-follower  an index too far in its refusals: where a term of the old log is one entry long, the leader never gets behind it
 # next: only after making progress
+# rule: 21
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: log-no-quorum  counts answers for an entry, and not who has given them
 # next: how many nodes had acknowledged entry
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

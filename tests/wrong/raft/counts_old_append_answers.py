@@ -1,5 +1,6 @@
 # test: log-again  a leader counts an answer to what it had sent in an earlier term
 # next: ignore replies to requests from earlier terms
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: elect-again  a vote that comes late counts in the election of now, whichever it was given for; there is no pre-vote
 # next: only granted votes from the current term
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/raft"))
 import paper

@@ -1,5 +1,6 @@
 # test: elect-many  every answer to request_vote counts as a vote
 # next: only granted votes from the current term
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,6 +1,7 @@
 # test: elect-many  vote requests and replies from lower terms are dropped, also those of a pre-vote
 # next: pre-vote request from an earlier term
 # source: https://github.com/etcd-io/etcd/issues/8243  rule 7
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,6 +1,7 @@
 # test: snap-restart  a candidate whose whole log is compacted sends 0 as its last term
 # next: follow the last vote requests
 # source: https://github.com/RedisLabs/raft/pull/2  rule 7
+# rule: 7, 28
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,6 @@
 # test: elect-many  every election time-out is the same
 # next: election timeout is chosen at random
+# rule: 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: member-one-at-a-time  a snapshot gets the last members of the log, which may not be committed
 # next: configuration as of its last included entry
+# rule: 31
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

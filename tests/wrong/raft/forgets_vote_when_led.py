@@ -1,5 +1,6 @@
 # test: elect-one  the vote is forgotten with each append_entries of a leader, as the election is over
 # next: Only a higher term may clear the vote
+# rule: 3
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

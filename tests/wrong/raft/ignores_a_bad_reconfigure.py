@@ -1,5 +1,6 @@
 # test: member-remove  does not reply to a reconfigure that names no node
 # next: reply with the error
+# rule: 43
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

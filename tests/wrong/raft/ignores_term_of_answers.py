@@ -1,5 +1,6 @@
 # test: elect-again  a leader does not look for a higher term in the answers to its append_entries
 # next: step down when it sees a higher term
+# rule: 8
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/raft"))
 import paper

@@ -1,6 +1,7 @@
 # test: snap-install-lossy-crash  after installing a snapshot, a node sends its state with an older term
 # next: index, term and digest must all describe the same entry
 # source: https://github.com/tikv/tikv/pull/10476  rule 31
+# rule: 31
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

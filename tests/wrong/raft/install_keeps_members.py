@@ -1,5 +1,6 @@
 # test: member-add  a follower keeps its old members when it installs a snapshot
 # next: from a snapshot
+# rule: 35, 31
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,6 +1,7 @@
 # test: persist-partitioned  appends a truncation record to its journal for entries that it is sent again
 # next: restarted in between
 # source: https://github.com/hashicorp/raft/pull/113 (rules 15 and 27)
+# rule: 27, 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "right/raft"))

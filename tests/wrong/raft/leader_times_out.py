@@ -1,5 +1,6 @@
 # test: elect-one  a leader has an election time-out like everybody
 # next: stop its election timer when it wins
+# rule: 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

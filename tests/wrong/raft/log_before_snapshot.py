@@ -1,5 +1,6 @@
 # test: snap-restart-follower  saves the shortened log first, and the snapshot in a second file
 # next: no later than the shorter log
+# rule: 32
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,6 @@
 # test: persist-all  the log is not saved
 # next: saved before a follower acknowledges them
+# rule: 27
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

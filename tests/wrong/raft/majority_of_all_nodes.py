@@ -1,5 +1,6 @@
 # test: member-remove  counts all nodes, and not the members
 # next: which configuration each node uses
+# rule: 35
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,6 +1,7 @@
 # test: log-concurrent  members are sorted by match index only when they pass the commit index
 # next: how many nodes had acknowledged
 # source: https://github.com/databendlabs/openraft/issues/1802  rule 13
+# rule: 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,6 @@
 # test: log-rejoin  answers propose_ok when any entry is applied at that index
 # next: the one it appended for this client
+# rule: 19
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: snap-install-lossy  entries of an old message that begins before the snapshot are put behind it
 # next: check prev_log_index and prev_log_term
+# rule: 11, 18
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

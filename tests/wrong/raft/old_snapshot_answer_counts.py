@@ -1,5 +1,6 @@
 # test: snap-install-crash  the answer to a snapshot counts for the newest one, and next_index stays above match_index
 # next: the snapshot it actually sent
+# rule: 33, 21
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: log-again  a leader counts replies from an earlier term, and messages have other names
 # next: ignore replies to requests from earlier terms
+# rule: 13
 import pathlib
 import runpy
 

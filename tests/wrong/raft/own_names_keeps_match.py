@@ -1,5 +1,6 @@
 # test: log-again  a re-elected leader keeps match_index, and messages have other names
 # next: reset match_index
+# rule: 13
 import pathlib
 import runpy
 

@@ -1,5 +1,6 @@
 # test: persist-one-by-one  a voter does not compare logs, and messages have other names
 # next: how a voter compares
+# rule: 12
 import pathlib
 import runpy
 

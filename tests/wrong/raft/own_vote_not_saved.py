@@ -1,5 +1,6 @@
 # test: persist-vote  the vote for itself is not saved, only that for others
 # next: save its vote before replying
+# rule: 26
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: persist-vote  a node with pre-vote saves only its votes for others
 # next: save its vote before replying
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

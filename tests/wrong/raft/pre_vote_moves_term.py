@@ -1,5 +1,6 @@
 # test: elect-one  takes over the term of a pre-vote
 # next: adopt the term of a pre-vote request
+# rule: 7, 9
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: elect-one  the answers to a pre-vote count as votes
 # next: only granted votes from the current term
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: log-rejoin  where a refusal says to go on, the leader believes that the logs agree
 # next: must not change match_index
+# rule: 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: log-behind  each node has its own fixed timeout, and restarts it even when it refuses a vote
 # next: when it refuses a vote
+# rule: 7
 import pathlib
 import sys
 

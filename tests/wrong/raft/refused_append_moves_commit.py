@@ -1,5 +1,6 @@
 # test: elect-stale-leader  commits as far as a message says whose entries it has refused
 # next: -
+# rule: 11, 13
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

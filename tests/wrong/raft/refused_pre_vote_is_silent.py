@@ -1,5 +1,6 @@
 # test: elect-many  says nothing to a pre-vote of an older term: who has the better log never hears of the newer one
 # next: request from an earlier term
+# rule: 7
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: persist-churn  a leader that steps down answers 11 to all that wait, though their entries may live on
 # next: already appended or forwarded the command
+# rule: 20
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: snap-install  answers 14 to clients whose entries the leader's snapshot covers
 # next: does not say which commands it includes
+# rule: 20
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

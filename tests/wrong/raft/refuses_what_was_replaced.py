@@ -1,5 +1,6 @@
 # test: log-no-quorum  answers 14 as soon as an entry is replaced in its own log, though others still have it
 # next: already appended or forwarded the command
+# rule: 20
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: member-remove-leader  a leader that is being removed counts itself for the majority
 # next: how many nodes had acknowledged entry
+# rule: 41
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: member-remove-leader  a node that knows of its removal still starts elections
 # next: check that it is a member
+# rule: 42
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,6 @@
 # test: persist-replaced  what was replaced in the log is still on the disk behind it, and comes back in a restart
 # next: entries that it had replaced
+# rule: 27
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,6 +1,7 @@
 # test: member-add  a restart replays added members onto a cluster of only this node
 # next: even after a restart
 # source: https://github.com/nats-io/nats-server/pull/7850  rule 35
+# rule: 35
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

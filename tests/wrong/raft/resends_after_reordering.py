@@ -1,5 +1,6 @@
 # test: log-bytes  entries are pipelined, and every rejection resends all later ones
 # next: reordering causes rejections
+# rule: 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

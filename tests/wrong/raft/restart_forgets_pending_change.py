@@ -1,6 +1,7 @@
 # test: member-unknown  a restart restores only the last committed configuration
 # next: latest configuration in its log, also after a restart
 # source: https://github.com/camunda/camunda/pull/58304  rule 35
+# rule: 35
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,6 +1,7 @@
 # test: snap-install-crash  saves the snapshot before the log, and at a restart keeps entries that conflict with it
 # next: discard a log that conflicts with the snapshot
 # source: https://github.com/databendlabs/openraft/pull/559 (rules 17 and 32)
+# rule: 17, 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,6 +1,7 @@
 # test: persist-partitioned  deletes the entries that it is sent again, saves, appends them and saves
 # next: restarted in between
 # source: https://github.com/hashicorp/raft/pull/113 (rules 15 and 27)
+# rule: 27, 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,6 @@
 # test: persist-replaced  a follower that truncates its log saves it only from its old end on
 # next: -
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

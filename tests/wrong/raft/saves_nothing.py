@@ -1,5 +1,6 @@
 # test: snap-bounded  nothing is on disk, so it stays small
 # next: Are entries saved
+# rule: 27, 26
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,5 +1,6 @@
 # test: persist-vote  a vote is answered first, and saved 5 ms later
 # next: save its vote before replying
+# rule: 26
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

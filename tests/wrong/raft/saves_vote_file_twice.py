@@ -1,5 +1,6 @@
 # test: persist-vote  a candidate saves its vote, and then the same file again with the new term
 # next: between two file writes
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,6 @@
 # test: storm  install_snapshot has the latest members, even if they are not committed
 # next: and when it sends one
+# rule: 31
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,6 @@
 # test: log-follower  what is committed stands in one file, from which every node takes it, also one that is cut off
 # next: do your nodes share a file
+# rule: 18
 import json, os, pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,6 +1,7 @@
 # test: member-add  a snapshot records the latest configuration in the log, even an uncommitted one
 # next: both when it takes a snapshot
 # source: https://github.com/canonical/raft/pull/354  rule 31
+# rule: 31
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

@@ -1,5 +1,6 @@
 # test: elect-stand  a candidate counts its own vote, and does not write it down
 # next: no vote for itself
+# rule: 6, 1
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

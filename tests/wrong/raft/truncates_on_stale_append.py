@@ -1,5 +1,6 @@
 # test: log-late  drops all that comes after the entries of a message, also of an old one
 # next: truncate its log even when no entry conflicts
+# rule: 15
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

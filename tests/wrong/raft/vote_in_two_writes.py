@@ -1,6 +1,7 @@
 # test: persist-vote  saves a vote's term before its candidate, and grants a repeated request without comparing logs
 # next: two file writes
 # source: https://github.com/hashicorp/raft/issues/661 (rules 12 and 26)
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

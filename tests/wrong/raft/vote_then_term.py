@@ -1,5 +1,6 @@
 # test: persist-vote  writes its vote, then its term, in two files
 # next: between two file writes
+# rule: 26
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

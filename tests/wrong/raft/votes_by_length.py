@@ -1,5 +1,6 @@
 # test: log-behind  votes for the longer log, whatever its last term is
 # next: how a voter compares the candidate's log
+# rule: 12
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

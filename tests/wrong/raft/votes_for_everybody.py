@@ -1,5 +1,6 @@
 # test: elect-many  votes for everybody who asks, and reports only the first vote
 # next: whether it has already voted
+# rule: 3
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

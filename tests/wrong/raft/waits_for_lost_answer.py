@@ -1,5 +1,6 @@
 # test: log-rejoin-follower  never sends again what was lost
 # next: What does the leader send next
+# rule: 21
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))
 import raft

@@ -1,6 +1,7 @@
 # test: snap-install-lossy  a leader sends a follower nothing until it acknowledges the snapshot
 # next: What does the leader send next
 # source: https://github.com/dgraph-io/dgraph/pull/2707  rule 33
+# rule: 33, 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/raft/python"))

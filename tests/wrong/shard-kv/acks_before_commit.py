@@ -1,5 +1,6 @@
 # test: handoff-crash  the new leader acknowledges a shard when it appends it
 # next: until the new owner has committed
+# rule: 27, 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,5 +1,6 @@
 # test: handoff-late  only the check on arrival asks whether the data is there
 # next: checked when a request is applied
+# rule: 19, 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

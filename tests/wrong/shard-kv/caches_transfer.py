@@ -1,5 +1,6 @@
 # test: handoff-late  a frozen shard is serialized once, and only a leader discards that copy
 # next: kept from an earlier handoff
+# rule: 20
 import copy
 import pathlib
 import sys

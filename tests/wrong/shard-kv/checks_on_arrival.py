@@ -1,5 +1,6 @@
 # test: move-load  ownership is checked when a request arrives, but not when it is applied
 # next: does the group check ownership
+# rule: 20, 19
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,5 +1,6 @@
 # test: config-failover  the controller does not store error 22
 # next: also stores errors
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

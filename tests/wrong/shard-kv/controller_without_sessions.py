@@ -1,5 +1,6 @@
 # test: config-failover  a retried change creates another configuration
 # next: have a session table
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

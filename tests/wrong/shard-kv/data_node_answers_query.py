@@ -1,5 +1,6 @@
 # test: serve-garbage  a data node answers query from its group's configuration
 # next: own kind of group
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,5 +1,6 @@
 # test: handoff-available  a transfer is sent at most 200 times
 # next: no step may time out
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,5 +1,6 @@
 # test: handoff-crash  a snapshot's index is saved before its state, in another file
 # next: restore the session table
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,5 +1,6 @@
 # test: handoff-crash  installing a snapshot adds only the sessions that a shard lacks
 # next: restore the session table
+# rule: 16, 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

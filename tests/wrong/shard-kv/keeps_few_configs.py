@@ -1,5 +1,6 @@
 # test: config-balance  the controller keeps only the last 64 configurations
 # next: keep all configurations
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

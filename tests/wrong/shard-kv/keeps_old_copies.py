@@ -1,5 +1,6 @@
 # test: handoff-available  the old owner never deletes a shard
 # next: does the old owner delete a shard
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,5 +1,6 @@
 # test: handoff-crash  a leader never logs a configuration again, even if its entry was overwritten
 # next: its first entry was overwritten
+# rule: 22, 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

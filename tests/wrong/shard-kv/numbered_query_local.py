@@ -1,5 +1,6 @@
 # test: config-failover  the leader answers a query with a number from its own list
 # next: without contacting another node
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

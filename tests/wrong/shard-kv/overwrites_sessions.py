@@ -1,5 +1,6 @@
 # test: move-sessions  a group has one session table, and an arriving one replaces newer records
 # next: keep the highest seq
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

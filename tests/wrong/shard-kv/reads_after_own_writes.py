@@ -1,5 +1,6 @@
 # test: move-one-owner  a leader that has applied its whole log answers reads from its own map
 # next: deposed leader
+# rule: 19, 13
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

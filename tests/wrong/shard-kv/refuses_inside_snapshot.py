@@ -1,5 +1,6 @@
 # test: handoff-crash  a client whose entry is covered by an installed snapshot gets error 11
 # next: installs a snapshot
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

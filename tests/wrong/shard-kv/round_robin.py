@@ -1,5 +1,6 @@
 # test: config-balance  every join and leave deals out all shards again
 # next: start from the previous assignment
+# rule: 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,5 +1,6 @@
 # test: move-sessions  a transfer has only the newest 128 sessions
 # next: kept, sent and installed
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,5 +1,6 @@
 # test: serve-owner  a group serves whatever it is asked for
 # next: check that it owns shard
+# rule: 14
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

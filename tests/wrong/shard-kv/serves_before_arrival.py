@@ -1,5 +1,6 @@
 # test: move-one-owner  two owners: the new one serves as soon as it has the configuration
 # next: Does group 2 wait for the data
+# rule: 19, 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,5 +1,6 @@
 # test: move-sessions  a shard moves without its session table
 # next: does the session table move with the shard
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

@@ -1,5 +1,6 @@
 # test: storm  installing a snapshot keeps the shards that it lacks
 # next: delete those that it lacks
+# rule: 25
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

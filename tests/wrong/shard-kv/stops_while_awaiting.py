@@ -1,5 +1,6 @@
 # test: handoff-available  a group serves nothing while it awaits a shard
 # next: waits for the controller or for another group
+# rule: 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

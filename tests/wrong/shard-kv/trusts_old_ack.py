@@ -1,5 +1,6 @@
 # test: handoff-late  any acknowledgement deletes a frozen shard
 # next: committed this very transfer
+# rule: 26
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/shard-kv/python"))

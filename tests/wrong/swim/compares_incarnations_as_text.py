@@ -1,5 +1,6 @@
 # test: storm  incarnation 10 ranks below incarnation 9
 # next: higher incarnation number
+# rule: 18, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

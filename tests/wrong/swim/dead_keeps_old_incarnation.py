@@ -1,6 +1,7 @@
 # test: join-again  an update that a dead member is dead at a higher incarnation is dropped
 # next: already lists as dead
 # source: https://github.com/al8n/memberlist/pull/197
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

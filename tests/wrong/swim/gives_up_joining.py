@@ -1,5 +1,6 @@
 # test: storm  a join is tried only three times
 # next: retry after a timeout
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

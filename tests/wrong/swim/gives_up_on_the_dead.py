@@ -1,5 +1,6 @@
 # test: storm  dead members are probed only for 30 s after the last update
 # next: still probe members that it has declared dead
+# rule: 18, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

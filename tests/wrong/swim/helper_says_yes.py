@@ -1,5 +1,6 @@
 # test: ping-crash  who is asked to ping another answers at once
 # next: when the probe timed out
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
 from swim import Swim, main

@@ -1,5 +1,6 @@
 # test: storm  a node without live members probes no dead one either
 # next: still probe members that it has declared dead
+# rule: 18, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

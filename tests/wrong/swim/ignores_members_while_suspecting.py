@@ -1,5 +1,6 @@
 # test: suspect-pause  members gets no reply while any member is suspected
 # next: even while it suspects a member
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

@@ -1,5 +1,6 @@
 # test: join-first  a node believes news of those alone whom it knows
 # next: obtain the full membership list
+# rule: 21
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
 from swim import Swim, main

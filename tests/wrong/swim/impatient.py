@@ -1,5 +1,6 @@
 # test: suspect-pause  a suspicion lasts two periods
 # next: Is a node suspected first
+# rule: 12
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
 from swim import Swim, main

@@ -1,5 +1,6 @@
 # test: join-again  join accepts the node's own name
 # next: not the node itself
+# rule: 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

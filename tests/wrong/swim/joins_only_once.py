@@ -1,5 +1,6 @@
 # test: storm  a join whose first message is lost is never retried
 # next: retry after a timeout
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

@@ -1,5 +1,6 @@
 # test: storm  the timer of a refuted suspicion ends a later suspicion
 # next: -
+# rule: 12
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

@@ -1,5 +1,6 @@
 # test: ping-crash  what a node hears last is right, however old it is
 # next: -
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
 from swim import Swim, main

@@ -1,5 +1,6 @@
 # test: join-again  a member that has announced its leave is never accepted again
 # next: outrank an earlier leave
+# rule: 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

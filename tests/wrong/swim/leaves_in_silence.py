@@ -1,5 +1,6 @@
 # test: join-again  who leaves tells nobody
 # next: announce that it is leaving
+# rule: 22
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
 from swim import Swim, DEAD, main

@@ -1,5 +1,6 @@
 # test: suspect-pause  who is suspected is not among the living
 # next: A suspected node must stay on that list
+# rule: 13, 12
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
 from swim import Swim, ALIVE, SUSPECTED, main

@@ -1,5 +1,6 @@
 # test: storm  a restarted node never learns its incarnation while it is alive
 # next: outrank
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

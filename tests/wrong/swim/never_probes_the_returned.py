@@ -1,5 +1,6 @@
 # test: storm  a member that was once dead is never probed again
 # next: which nodes probed
+# rule: 17, 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

@@ -1,5 +1,6 @@
 # test: join-again  who has left still says that it lives
 # next: does the right one win
+# rule: 22
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
 from swim import ALIVE, Swim, main

@@ -1,5 +1,6 @@
 # test: join-again  "suspected" and "dead" override "alive" even with a lower incarnation
 # next: outrank
+# rule: 3, 21
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

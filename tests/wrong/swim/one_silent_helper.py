@@ -1,5 +1,6 @@
 # test: indirect-cut  it suspects a node as soon as one helper is silent
 # next: is one successful reply enough
+# rule: 10
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
 from swim import Swim, main

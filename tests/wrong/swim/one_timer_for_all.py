@@ -1,5 +1,6 @@
 # test: return-half  the timer of a suspicion has the same name for all nodes, so the next one takes its place
 # next: canceled or repeatedly restarted
+# rule: 2
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
 from swim import Swim, main, SUSPECTED

@@ -1,5 +1,6 @@
 # test: return-node  a node that hears of a suspicion starts no timer, and relies on the accuser
 # next: only on the node that raised the suspicion
+# rule: 17
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

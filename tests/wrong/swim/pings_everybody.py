@@ -1,5 +1,6 @@
 # test: ping-calm  in each period every node pings every other one
 # next: sent to every node
+# rule: 5
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
 from swim import Swim, main

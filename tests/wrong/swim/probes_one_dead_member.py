@@ -1,5 +1,6 @@
 # test: storm  only the last dead member is ever pinged
 # next: each of them
+# rule: 18, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

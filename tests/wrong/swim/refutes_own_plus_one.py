@@ -1,5 +1,6 @@
 # test: storm  a refutation adds 1 to its own incarnation, not to that of the update
 # next: incarnation
+# rule: 18, 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

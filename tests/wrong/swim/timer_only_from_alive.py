@@ -1,5 +1,6 @@
 # test: storm  a suspicion starts no timer if the member was last known as dead
 # next: every suspicion start a timer
+# rule: 17, 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))

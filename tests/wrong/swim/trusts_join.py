@@ -1,5 +1,6 @@
 # test: ping-garbage  `join` is carried out as it comes
 # next: n1 exited with status 1
+# rule: 6
 import pathlib, sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/swim/python"))
 from swim import Swim, ALIVE, main

@@ -1,5 +1,6 @@
 # test: view-partition  a commit from a view whose log has not arrived executes the old log
 # next: only once it has that view's log
+# rule: 10, 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

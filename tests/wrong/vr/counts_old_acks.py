@@ -1,5 +1,6 @@
 # test: view-partition  the primary counts a prepare_ok from an earlier view
 # next: only for the current view
+# rule: 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

@@ -1,5 +1,6 @@
 # test: recovery-silent  the client table keeps only the latest 128 sessions
 # next: however many sessions there are
+# rule: 2, 3
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

@@ -1,5 +1,6 @@
 # test: storm  a replica asks for its state only eight times
 # next: resend recovery
+# rule: 27
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

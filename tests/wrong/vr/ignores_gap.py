@@ -1,5 +1,6 @@
 # test: normal-catch-up  a backup acknowledges a prepare beyond a gap
 # next: beyond a gap
+# rule: 9
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

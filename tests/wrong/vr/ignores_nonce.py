@@ -1,5 +1,6 @@
 # test: recovery-stale  responses to an earlier recovery count
 # next: compare their nonce
+# rule: 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

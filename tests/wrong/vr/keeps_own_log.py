@@ -1,5 +1,6 @@
 # test: view-logs  the new primary does not wait for the logs of the others
 # next: with such messages from only
+# rule: 16
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

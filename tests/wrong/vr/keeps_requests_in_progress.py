@@ -1,5 +1,6 @@
 # test: view-logs  the set of requests in progress survives a view change that discards them
 # next: still count it as in progress
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

@@ -1,5 +1,6 @@
 # test: recovery-rolling  the log is saved, which VR does not need
 # next: keeps its log in memory
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

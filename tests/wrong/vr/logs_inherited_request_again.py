@@ -1,5 +1,6 @@
 # test: view-logs  only requests with a waiting client count as in progress
 # next: inherited in a view change
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

@@ -1,5 +1,6 @@
 # test: view-logs  a backup takes only the part of a new log that is beyond its own
 # next: replace its whole uncommitted log
+# rule: 8, 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

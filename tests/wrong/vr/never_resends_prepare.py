@@ -1,6 +1,7 @@
 # test: normal-catch-up  an idle primary sends only commit, even if a prepare lacks its quorum
 # next: is a lost prepare resent
 # source: https://github.com/vmware-archive/haret/pull/128  rule 5
+# rule: 5
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

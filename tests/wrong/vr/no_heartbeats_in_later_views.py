@@ -1,5 +1,6 @@
 # test: view-stable  only the primary of view 0 sends commit while it is idle
 # next: as a heartbeat
+# rule: 20
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

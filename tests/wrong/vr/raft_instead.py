@@ -1,5 +1,6 @@
 # test: normal-basic  a correct key-value store, but on Raft
 # next: no prepare message contained that value
+# rule: 6, 10
 import pathlib
 import runpy
 import sys

@@ -1,5 +1,6 @@
 # test: view-partition  a primary without uncommitted operations reads its own map
 # next: send reads through the log
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

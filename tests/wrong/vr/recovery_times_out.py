@@ -1,5 +1,6 @@
 # test: recovery-rolling  after 30 s without a response, a replica assumes that it had no state
 # next: until it has recovered
+# rule: 23, 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

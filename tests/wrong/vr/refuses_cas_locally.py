@@ -1,5 +1,6 @@
 # test: view-partition  an idle primary refuses a cas without logging it
 # next: without replicating it
+# rule: 1
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

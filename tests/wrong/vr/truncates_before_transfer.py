@@ -1,5 +1,6 @@
 # test: view-transfer  state transfer drops the log before the new one arrives
 # next: before it has received
+# rule: 15
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

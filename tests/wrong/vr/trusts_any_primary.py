@@ -1,5 +1,6 @@
 # test: recovery-stale  recovery ends at the first response from a primary
 # next: a deposed primary still answers
+# rule: 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/vr/python"))

@@ -1,5 +1,6 @@
 # test: broadcast-order  one follower is enough to commit
 # next: wait for a quorum
+# rule: 22
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

@@ -1,5 +1,6 @@
 # test: storm  a prospective leader counts an ack_epoch for an epoch that it proposed earlier
 # next: only for this epoch
+# rule: 8
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

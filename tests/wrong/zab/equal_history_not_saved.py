@@ -1,5 +1,6 @@
 # test: epoch-restart  the current epoch is not saved if the new history equals the old one
 # next: save both epochs
+# rule: 11, 10
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

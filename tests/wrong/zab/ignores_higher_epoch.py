@@ -1,5 +1,6 @@
 # test: sync-wait  a leader stays in office although a follower has accepted a higher epoch
 # next: proposed a higher epoch
+# rule: 3, 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

@@ -1,5 +1,6 @@
 # test: observer-learn  an observer that is far behind gets only the latest 100 transactions
 # next: leave no gap
+# rule: 38, 23
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

@@ -1,5 +1,6 @@
 # test: epoch-first  a node resends its vote even when it has a leader
 # next: stop resending its vote
+# rule: 2
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

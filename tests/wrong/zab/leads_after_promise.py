@@ -1,5 +1,6 @@
 # test: sync-wait  a leader promises a higher epoch to another candidate, and stays in office
 # next: compare the message's epoch with the accepted epoch
+# rule: 7
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

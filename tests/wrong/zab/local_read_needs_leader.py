@@ -1,5 +1,6 @@
 # test: observer-learn  a voter refuses local reads while it is looking
 # next: answered local_read with error 11
+# rule: 39
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

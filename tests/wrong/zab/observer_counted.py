@@ -1,5 +1,6 @@
 # test: observer-quorum  observers acknowledge proposals, and the leader counts them
 # next: no observers
+# rule: 36
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

@@ -1,5 +1,6 @@
 # test: observer-learn  a restarted observer loads its history, but delivers it only with the next transaction
 # next: rebuild its map after a restart
+# rule: 38, 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

@@ -1,6 +1,7 @@
 # test: storm  a leader does not pass on transactions that it got by synchronization
 # next: -
 # source: https://github.com/apache/zookeeper/pull/2266  rule 21
+# rule: 21, 24
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

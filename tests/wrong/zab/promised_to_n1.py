@@ -1,5 +1,6 @@
 # test: epoch-duel  after a restart, the last promise counts as given to the first node
 # next: to whom it gave its promise
+# rule: 11, 6
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

@@ -1,5 +1,6 @@
 # test: observer-quorum  the size of a quorum includes the observers
 # next: majority of the voters
+# rule: 36
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

@@ -1,5 +1,6 @@
 # test: broadcast-basic  a correct key-value store, but on Raft
 # next: no propose message contained that value
+# rule: 19, 22
 import pathlib
 import runpy
 import sys

@@ -1,5 +1,6 @@
 # test: sync-failover  a leader without outstanding proposals reads its own map
 # next: broadcast reads too
+# rule: 33
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

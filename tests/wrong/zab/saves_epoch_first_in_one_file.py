@@ -1,5 +1,6 @@
 # test: sync-recent  a follower saves its file with the new epoch, and again with the new history
 # next: between two saves
+# rule: 9, 31
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))

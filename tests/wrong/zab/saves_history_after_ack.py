@@ -1,6 +1,7 @@
 # test: sync-recent  a follower saves the new history only when the leader has committed it
 # next: save both epochs and its history before it sends a message
 # source: https://github.com/apache/zookeeper/pull/1445  rule 31
+# rule: 31, 11
 import pathlib
 import sys
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[3] / "solutions/zab/python"))
