@@ -11,10 +11,11 @@
  * with error 11), how a read is made linearizable (the log, ReadIndex, a lease that is short enough), and what the
  * nodes say to one another. */
 #include "calls.h"
-#include "canon.h"
 #include "carried.h"
+#include "field.h"
 #include "kit.h"
 #include "kv.h"
+#include "kv_findings.h"
 #include "kv_retries.h"
 #include "kv_compaction.h"
 #include "kv_leader_faults.h"
@@ -36,6 +37,8 @@ enum {
 	STORAGE_SLACK = 4096,
 	PLAIN_KEY = 200          /* no client of kv.h uses it, or a tenth of it */
 };
+
+enum { RULE_PROGRESS = 3, RULE_VALIDATION = 4, RULE_NO_SESSION = 16, RULE_BOUNDED = 17, RULE_SNAPSHOTS = 18 };
 
 /* The most that a data folder held, and whose it was, when there had been so many operations. */
 struct weight { int64_t bytes; int node; size_t ops; };
@@ -187,7 +190,7 @@ static const char *earlier_round_hint(struct play *p, const struct op *answer)
 static bool had_got(struct play *p, const struct op *answer, const struct op *write)
 {
 	const struct world *w = play_data(p);
-	int64_t value = report_number(write->request, json_member(write->request, "to").s ? "to" : "value");
+	int64_t value = report_number(write->request, field_value(write->request, "to").s ? "to" : "value");
 	return value >= 0 && w->raft.node[answer->node].start_seq < write->call_seq &&
 		next_carrying(p, EVENT_RECV, value, write->call_seq, write->return_seq, scene_all(p), lane_bit(answer->node));
 }
@@ -263,6 +266,18 @@ static const char *why_old(struct play *p, const struct op *answer, const struct
 	return relayed_snapshot_hint(p, answer, write);
 }
 
+/* The node that replied has installed a snapshot, or restarted with a compacted log, since the first request. */
+static int narrower_rule(struct play *p, const char *property, uint64_t since, const struct event *wrong)
+{
+	bool is_about_state = strcmp(property, PROPERTY_LINEARIZABILITY) == 0 ||
+		strcmp(property, PROPERTY_EXACTLY_ONCE) == 0 || strcmp(property, PROPERTY_SAME_REPLY) == 0;
+	if (!is_about_state || !play_test(p)->config)
+		return 0;
+	bool has_restarted = last_event(p, EVENT_START, wrong->src, LANE_NONE, wrong->seq) > since;
+	bool has_compacted = kv_of(p)->n > SNAPSHOT_ENTRIES && play_test(p)->part;
+	return last_snapshot(p, wrong->src, since, wrong->seq) || (has_restarted && has_compacted) ? RULE_SNAPSHOTS : 0;
+}
+
 /* Leaders are killed until that node leads, which has it all from a snapshot. */
 static void replace_leader(struct play *p, lane_set wanted, int64_t times)
 {
@@ -327,11 +342,15 @@ static void need_same(struct play *p, const struct kv_op *o, const struct op *fi
 	static const struct wording two_answers = { "Exactly-once semantics: an operation takes effect once",
 		"Raft (extended version), section 8; Ongaro's thesis, section 6.3",
 		"the same reply to both copies of {x} (session s{0}, seq {1})",
-		"{b} replied {y}, then {d} replied {z}", NULL };
+		"{b} replied {y}, then {d} replied {z}", NULL,
+		.property = PROPERTY_SAME_REPLY };
 	if (is_result(first) && is_result(again) && (first->status != again->status || first->code != again->code))
 		FAIL_AS(p, &two_answers, .at = { first->call_seq, first->return_seq, again->call_seq, again->return_seq },
 			.n = { o->session, o->seq }, .hint = hint,
-			.text = { kv_name(p, o), play_quote(p, first->answer), play_quote(p, again->answer) });
+			.text = { kv_name(p, o), play_quote(p, first->answer), play_quote(p, again->answer) },
+			.property = PROPERTY_SAME_REPLY,
+			.lesson_rule = kv_narrower_rule(p, PROPERTY_SAME_REPLY, first->call_seq, again->return_seq),
+			.subject = kv_subject(p, first), .claims = { kv_claim(p, first), kv_wrong_claim(p, again) });
 }
 
 /* A client without patience: its second request comes while the first one is on its way into the log. */
@@ -439,7 +458,8 @@ static void mistyped_seq(struct play *p, lane_set set, int64_t n)
 	if (is_result(op))
 		FAIL_OPS(p, OPS(op), .rule = "Input validation: a seq is an integer", .seen = say_answer(p, op),
 			.expected = play_text(p, "error 12 for %s", play_quote(p, op->request)),
-			.hint = "does the node check the types of session and seq before it logs a request?");
+			.hint = "does the node check the types of session and seq before it logs a request?",
+			.lesson_rule = RULE_NO_SESSION);
 }
 
 /* --- shortcuts --- */
@@ -676,7 +696,8 @@ static void need_bounded(struct play *p, lane_set set, int64_t n)
 	static const struct wording grows = { "Log compaction: disk usage stays bounded", PAPER "7",
 		"with snapshot_entries {0}, at most {3} bytes per data folder after {1} operations (1.5 times the size after "
 			"{2} operations, plus 4096)", "{x} stores {4} bytes. After {2} operations, the largest folder held {5}",
-		"does {x} delete applied entries from disk when it takes a snapshot?" };
+		"does {x} delete applied entries from disk when it takes a snapshot?",
+		.lesson_rule = RULE_BOUNDED, .subject = SUBJECT("node", "{x}", 0) };
 	const struct world *w = play_data(p);
 	const struct weight *a = &w->early, *b = &w->late;
 	int64_t bound = a->bytes + a->bytes / 2 + STORAGE_SLACK;
@@ -688,7 +709,8 @@ static void need_bounded(struct play *p, lane_set set, int64_t n)
 	play_measure(p, "data folder", (double)b->bytes, "bytes", play_text(p, "<= %lld", (long long)bound));
 	if (b->bytes > bound)
 		FAIL_AS(p, &grows, .n = { SNAPSHOT_ENTRIES, (int64_t)b->ops, (int64_t)a->ops, bound, b->bytes, a->bytes },
-			.text = { play_node_name(p, b->node) }, .nodes = lane_bit(b->node));
+			.text = { play_node_name(p, b->node) }, .nodes = lane_bit(b->node),
+			.claims = { CLAIM_NEVER(b->node, play_text(p, "stores %lld bytes", (long long)b->bytes)) });
 }
 
 /* --- the first test: what may go into a log. It needs no log yet --- */
@@ -716,10 +738,12 @@ static void play_check(struct play *p)
 	static const struct wording
 		taken = { "Input validation: incomplete requests are rejected", "the lab's guide, part 1",
 			"error 12 for {x}, which has no \"{z}\"", "{y}",
-			"does {a} check that \"{z}\" is present before it processes the request?" },
+			"does {a} check that \"{z}\" is present before it processes the request?",
+			.lesson_rule = RULE_VALIDATION },
 		refused = { "Input validation: valid requests are executed", "the lab's guide, part 1", "a result for {x}", "{y}",
 			"why does {a} reject this request? Each request type requires different fields, and 0 is a valid key or "
-			"value" };
+			"value",
+			.lesson_rule = RULE_VALIDATION };
 	static const struct { const char *keys, *lacks; } asks[] = {
 		{ "\"type\":\"cas\",\"key\":1,\"from\":1", "to" }, { "\"type\":\"cas\",\"key\":1,\"to\":2", "from" },
 		{ "\"type\":\"cas\",\"from\":1,\"to\":2", "key" }, { "\"type\":\"read\"", "key" },
@@ -734,7 +758,9 @@ static void play_check(struct play *p)
 			FAIL_AS(p, asks[i].lacks ? &taken : &refused, .at = { o->call_seq, o->return_seq },
 				.text = { play_quote(p, o->request), say_answer(p, o), asks[i].lacks },
 				.hint = asks[i].lacks || is_malformed(o) ? NULL : "the client tried every node for 10 s. If a leader "
-					"is committing entries, does it store the waiting client under the index that it later applies?");
+					"is committing entries, does it store the waiting client under the index that it later applies?",
+				.lesson_rule = asks[i].lacks || is_malformed(o) ? RULE_VALIDATION : RULE_PROGRESS,
+				.subject = kv_subject(p, o), .claims = { kv_wrong_claim(p, o) });
 	}
 }
 
@@ -772,6 +798,7 @@ static void play_script(struct play *p)
 	kv->why_stalled = why_stalled;
 	kv->why_lost = why_lost;
 	kv->led_alone = led_alone;
+	kv->narrower_rule = narrower_rule;
 	kv->restarted = play_test(p)->config ? "If it loaded a snapshot, were the map and sessions captured together, and "
 		"did the keys keep their types? " : NULL;
 	play_set_data(p, w);
@@ -965,4 +992,10 @@ const struct lab lab_raft_kv = {
 	.id = "raft-kv", .title = "a key-value store on Raft", .stage = 4, .kind = LAB_LINES, .tests = tests, .calls = calls,
 	.watch = watch,
 	.picture = &raft_kv_picture,
+	.rules = LESSON_RULES(
+		RULE(1, PROPERTY_LINEARIZABILITY), RULE(2, PROPERTY_ERROR_CODES), RULE(3, PROPERTY_PROGRESS),
+		RAFT_SAFETY_RULES(7), RULE(9, PROPERTY_FRESH_READS), RULE(10, PROPERTY_MAJORITY_WRITES),
+		RULE(10, "commit rule"), RULE(11, PROPERTY_DURABLE_WRITES), RULE(11, "persistent log"),
+		RULE(13, PROPERTY_EXACTLY_ONCE), RULE(14, PROPERTY_SAME_REPLY), RULE(15, PROPERTY_DEFINITE_ERRORS),
+		RULE(16, PROPERTY_NO_SESSION)),
 };

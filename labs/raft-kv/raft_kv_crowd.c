@@ -2,6 +2,7 @@
 
 #include "kv.h"
 #include "kv_bulk.h"
+#include "kv_findings.h"
 
 enum { CROWD = 70, FIRST_KEY = 100, CHANGED = 500 };
 
@@ -46,7 +47,8 @@ void crowd_check(struct play *p)
 	int node = kv_bulk_need(p, &(struct kv_bulk){ .nodes = scene_here(p), .n = CROWD, .body = cas_body,
 		.concurrent = true,
 		.extra_ms = 2 * CROWD_OUTAGE_MS, .rule = "Exactly-once semantics: a retry gets the original result",
-		.expected = "as for its first copy", .hint = "there are over 70 sessions, and this one was idle for a minute. "
+		.property = PROPERTY_SAME_REPLY, .expected = "as for its first copy",
+	 .hint = "there are over 70 sessions, and this one was idle for a minute. "
 			"Does the table keep every session forever?" });
 	for (size_t i = 0; i < CROWD; i += CROWD / 4)
 		play_wait(p, play_send_body(p, -1, node, slice_of(write_body(p, i)), KV_TRY_MS / 4));

@@ -411,4 +411,11 @@ const struct lab lab_raft = {
 	.id = "raft", .title = "consensus on a replicated log", .stage = 4, .kind = LAB_LINES, .tests = tests,
 	.calls = calls, .watch = watch,
 	.picture = &raft_picture,
+	.rules = LESSON_RULES(
+		RULE(1, "reporting"), RULE(2, "election safety"), RULE(3, "one vote per term"), RULE(4, "monotonic terms"),
+		RULE(5, "roles"), RULE(11, "state machine safety"), RULE(12, "leader completeness"),
+		RULE(13, "commit rule"), RULE(14, "apply order"), RULE(15, "log durability"), RULE(16, "monotonic commit"),
+		RULE(17, "log order"), RULE(18, "validity"), RULE(19, "correct replies"), RULE(20, "definite errors"),
+		RULE(26, "persistent term and vote"), RULE(27, "persistent log"), RULE(31, "snapshot consistency"),
+		RULE(32, "snapshot durability"), RULE(35, "majorities")),
 };

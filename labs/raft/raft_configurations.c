@@ -1,7 +1,7 @@
 /* raft_configurations.c - the rules of membership changes, checked on the trace at the end of every test.
  *
  * The configurations are those in the `members` of apply reports. If there are none, only replies are checked. */
-#include "canon.h"
+#include "field.h"
 #include "hint_conditions.h"
 #include "kit.h"
 #include "query.h"
@@ -11,39 +11,55 @@
 static const struct wording
 	two_configurations = { "State Machine Safety: all nodes apply the same configuration at an index", THESIS,
 		"all nodes apply the same members at index {0}", "{a} applied {x} at {@a}, and {b} applied {y} at {@b}",
-		"is an entry's list of members copied, sent and saved with it, and never changed afterwards?" },
+		"is an entry's list of members copied, sent and saved with it, and never changed afterwards?",
+		.lesson_rule = RULE_STATE_MACHINE_SAFETY, .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM('a', "applied {x}"), CLAIM_WRONG('b', "applied {y}") } },
 	large_change = { "Membership: one change at a time", THESIS,
 		"each configuration adds or removes one node, as a request asked that was not rejected",
 		"the members were {x}. At {@a}, {a} applied entry {0} with the members {y}",
 		"from which configuration did the leader compute this one? It must be the latest in its log or snapshot"
-		IF_CRASH(", also after a restart") ". If the request got error 11 or 14, why was it still committed?" },
+		IF_CRASH(", also after a restart") ". If the request got error 11 or 14, why was it still committed?",
+		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "applied {y}") } },
 	wrong_members = { "Correct replies: reconfigure_ok lists the committed members", THESIS,
 		"reconfigure_ok for {x} lists a committed configuration that has this change", "{b} replied {y}",
 		"does {b} reply only when it applies its own entry? A change that is only in the log may still be overwritten, "
-		"so a repeated request must wait for it too" },
+		"so a repeated request must wait for it too",
+		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a'),
+		.claims = { CLAIM_WRONG('b', "listed other members") } },
 	concurrent_changes = { "Membership: one change at a time", THESIS,
 		"a leader appends a change only after the previous one is committed",
 		"{a} sent the change in entry {0} at {@a}. At {@b} it sent another in entry {1}, with leader_commit {2}",
 		"does {a} check that the previous one is committed at the moment when it appends a change, even if it has "
-		"accepted the request earlier?" },
+		"accepted the request earlier?",
+		.lesson_rule = RULE_ONE_CHANGE, .subject = SUBJECT("log index", "{1}", 0),
+		.claims = { CLAIM('a', "sent a change at {0}"), CLAIM_WRONG('b', "sent another at commit {2}") } },
 	uncommitted_snapshot = { "Snapshot consistency: a snapshot has a committed configuration", THESIS,
 		"a snapshot up to entry {0} has the members as of that entry, {x}", "{a} sent one with the members {y} at {@a}",
 		"does {a} use the members as of that entry, not the latest in its log, both when it takes a snapshot and when "
-		"it sends one? A follower cannot undo a change that came in a snapshot" },
+		"it sends one? A follower cannot undo a change that came in a snapshot",
+		.lesson_rule = RULE_SNAPSHOT_CONSISTENCY, .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "sent {y}") } },
 	wrong_majority = { "Quorum: a leader needs votes from a majority", THESIS,
 		"votes from more than half of {x}, the latest members in the log of {a}, which ends at entry {1}",
 		"{a} became leader of term {0} at {@a} with the votes of {y}",
 		"does {a} use the latest configuration in its log, also " IF_RESTART("after a restart, ") "after it has "
-		"truncated its log, and after it has installed a snapshot?" },
+		"truncated its log, and after it has installed a snapshot?",
+		.lesson_rule = RULE_MAJORITIES, .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM('b', "applied {x}"), CLAIM_WRONG('a', "leads without a majority") } },
 	outsider_stands = { "Membership: only members start elections", THESIS,
 		"{a} starts no election, since the members that it has applied are {x}, and no client has asked to add it",
 		"it became a candidate in term {0} at {@a}",
-		"when its election timer fires, does {a} check that it is a member?" },
+		"when its election timer fires, does {a} check that it is a member?",
+		.lesson_rule = RULE_ONLY_MEMBERS, .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "stood as a non-member") } },
 	removed_stands = { "Removed nodes: a node that knows of its removal starts no election", THESIS,
 		"{a} starts no election, since it has applied its removal, and no client has asked to add it. The members "
 		"are {x}",
 		"it became a candidate in term {0} at {@a}",
-		"when its election timer fires, does {a} check that it is a member, or that its removal is uncommitted?" };
+		"when its election timer fires, does {a} check that it is a member, or that its removal is uncommitted?",
+		.lesson_rule = RULE_REMOVED_NODES, .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "stood after its removal") } };
 
 struct configuration {
 	int64_t index;
@@ -98,10 +114,10 @@ static void need_single_change(struct play *p, lane_set old, const struct config
 
 static void take_entry(struct configurations *all, struct play *p, const struct event *e)
 {
-	struct slice list = json_member(e->text, "members");
+	struct slice list = field_value(e->text, "members");
 	int64_t index = report_number(e->text, "index");
 	all->applied = index > all->applied ? index : all->applied;
-	if (!list.n || list.s[0] != '[' || slice_is(json_member(e->text, "snapshot"), "true"))
+	if (!list.n || list.s[0] != '[' || field_is_true(e->text, "snapshot"))
 		return;
 	const struct configuration c = { index, raft_names(p, play_json(p, list)), e->seq };
 	if (!c.members)
@@ -128,17 +144,17 @@ static lane_set members_at(const struct configurations *all, int64_t index)
 /* For messages with the lesson's names and fields. An entry that repeats the members is no change. */
 static void take_append(struct configurations *all, struct play *p, const struct event *e)
 {
-	if (!memmem(e->text.s, e->text.n, "\"members\"", strlen("\"members\"")))
+	struct slice entries = field_value(e->text, "entries"), entry;
+	if (!entries.n || entries.s[0] != '[')
 		return;
-	const json_t *body = play_json(p, e->text), *entries = json_get(body, "entries");
-	int64_t term = json_get_int(body, "term", -1), commit = json_get_int(body, "leader_commit", -1);
-	int64_t prev = json_get_int(body, "prev_log_index", -1);
+	int64_t term = report_number(e->text, "term"), commit = report_number(e->text, "leader_commit");
+	int64_t index = report_number(e->text, "prev_log_index");
 	struct configuration *last = &all->sent[e->src].entry;
-	for (size_t i = 0; commit >= 0 && prev >= 0 && i < json_array_size(entries); i++) {
-		const json_t *entry = json_array_get(entries, i);
-		const struct configuration c = { prev + 1 + (int64_t)i, raft_names(p, json_get(entry, "members")), e->seq };
+	for (size_t pos = 0; commit >= 0 && index >= 0 && json_item_next(entries, &pos, &entry);) {
+		struct slice members = entry.s[0] == '{' ? field_value(entry, "members") : SLICE_NONE;
+		const struct configuration c = { ++index, members.s ? raft_names(p, play_json(p, members)) : 0, e->seq };
 		bool follows = all->sent[e->src].term == term;
-		if (!c.members || json_get_int(entry, "term", -2) != term ||
+		if (!c.members || field_int_or(entry, "term", -2) != term ||
 			(follows && c.index <= last->index) || c.members == (follows ? last->members : members_at(all, commit)))
 			continue;
 		if (follows && commit < last->index)
@@ -154,7 +170,7 @@ static void take_snapshot(const struct configurations *all, struct play *p, cons
 	const json_t *body = play_json(p, e->text);
 	int64_t index = json_get_int(body, "last_included_index", INT64_MAX);
 	lane_set members = raft_names(p, json_get(body, "members"));
-	if (!members || all->n == 1 || index > all->applied || members == members_at(all, index))
+	if (!members || all->n == 1 || index < 1 || index > all->applied || members == members_at(all, index))
 		return;
 	for (size_t i = 0; i < all->n; i++)
 		if (all->at[i].index > index && all->at[i].members == members)

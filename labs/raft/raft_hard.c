@@ -24,22 +24,26 @@ enum {
 static const struct wording
 	noisy = { "Efficiency: an idle cluster sends few messages", PAPER "5.6",
 		"at most {0} messages per second between the leader and each follower while the cluster is idle", "{1}",
-		"check the heartbeat interval. Does the leader send anything else while it has no new entries?" },
+		"check the heartbeat interval. Does the leader send anything else while it has no new entries?",
+		.lesson_rule = RULE_FEW_MESSAGES },
 	many_messages = { "Efficiency: a command takes few messages", PAPER "5.3",
 		"at most {3} messages: {0} for each of {1} commands, plus {2} per second per follower for heartbeats",
 		"{4} messages in {x} s",
-		"does every reply trigger another append_entries, even when there are no new entries?" },
+		"does every reply trigger another append_entries, even when there are no new entries?",
+		.lesson_rule = RULE_FEW_MESSAGES },
 	sent_again = {
 	"Efficiency: each follower receives an entry about once", PAPER "5.3",
 		"at most {0} kB of traffic between nodes for {x}",
 		"{1} kB in {y} s",
 		"when commands arrive while an append_entries is in flight, does the leader resend the entries in that "
-		"message? With several batches in flight, reordering causes rejections: how much is resent after one?" },
+		"message? With several batches in flight, reordering causes rejections: how much is resent after one?",
+		.lesson_rule = RULE_FEW_BYTES },
 	large_folder = { "Log compaction: disk usage stays bounded", PAPER "7",
 		"at most {0} bytes in each data folder, because a node takes a snapshot once its log holds more than 20 "
 			"applied entries (snapshot_entries)",
 		"{x} stores {1} bytes after {2} commands of about 90 bytes each",
-		"does {x} delete applied entries from disk? Every node must compact its own log, including followers" };
+		"does {x} delete applied entries from disk? Every node must compact its own log, including followers",
+		.lesson_rule = RULE_COMPACTION, .subject = SUBJECT("node", "{x}", 0) };
 
 static int followers(const struct play *p)
 {
@@ -117,7 +121,8 @@ void raft_storage(struct play *p, lane_set set, int64_t n)
 		}
 		if (most > STORAGE_MAX)
 			FAIL_AS(p, &large_folder, .n = { STORAGE_MAX, most, i * BATCH }, .text = { play_node_name(p, worst) },
-				.nodes = lane_bit(worst));
+				.nodes = lane_bit(worst),
+				.claims = { CLAIM_NEVER(worst, play_text(p, "stores %lld bytes", (long long)most)) });
 	}
 	play_measure(p, "largest data folder", (double)most / 1000, "kB", play_text(p, "<= %.0f kB", STORAGE_MAX / 1000.0));
 }
@@ -151,7 +156,8 @@ static const struct wording slow_backup = {
 	"{a} replaces its {0} uncommitted entries and applies entry {1} within {x} s, at {2} ms per message",
 	"after {y} s it had applied only up to entry {3}",
 	"count the round trips. How far does the leader lower next_index after each rejection by {a}, and how many entries "
-	"does it send per message?" };
+	"does it send per message?",
+	.lesson_rule = RULE_FAST_REPAIR, .subject = SUBJECT("log index", "{1}", 0) };
 
 struct catching_up { int node; int64_t index; size_t leaders; };
 
@@ -187,7 +193,10 @@ void raft_backup(struct play *p, lane_set set, int64_t unused)
 	if (play_supports(p, EXACT_TIME, "the time limit for the repair") && !has_caught_up(p, &c) &&
 		(scene_here(p) & lane_bit(c.node)))
 		FAIL_AS(p, &slow_backup, .at = { raft_node(p, c.node)->state_seq }, .text = { limit, took },
-			.n = { UNCOMMITTED, c.index, LINK_MS, raft_applied(p, c.node)->index });
+			.n = { UNCOMMITTED, c.index, LINK_MS, raft_applied(p, c.node)->index },
+			.claims = { CLAIM(r->log.entry[c.index <= r->log.entries ? c.index : 0].seq, "applied it"),
+				CLAIM_NEVER(c.node,
+				play_text(p, "applied only up to %lld", (long long)raft_applied(p, c.node)->index)) });
 }
 
 /* --- a vote that is forgotten --- */
@@ -520,12 +529,14 @@ static void need_propose_rejected(struct play *p)
 {
 	static const struct wording accepted = { "Input validation: a propose without a command is rejected",
 		"the lab's guide, Tests", "error 12 in reply to {x}", "{y}",
-		"does your propose handler check that the command is a string, and reply with the error?" };
+		"does your propose handler check that the command is a string, and reply with the error?",
+		.lesson_rule = RULE_MALFORMED, .subject = SUBJECT("request", "propose", 'a') };
 	const struct op *op = play_ask(p, raft_need_leader(p), "{\"type\":\"propose\"}");
 	bool deposed = op->code == ERROR_UNAVAILABLE && !play_time_is_exact(p);
 	if (op->status != OP_FAILED || (op->code != ERROR_MALFORMED && !deposed))
 		FAIL_AS(p, &accepted, .at = { op->call_seq, op->return_seq },
-			.text = { play_quote(p, op->request), say_answer(p, op) });
+			.text = { play_quote(p, op->request), say_answer(p, op) },
+			.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "gave no error 12") });
 }
 
 void raft_garbage(struct play *p, lane_set set, int64_t gap_ms)
@@ -535,7 +546,8 @@ void raft_garbage(struct play *p, lane_set set, int64_t gap_ms)
 		"the term is still {0}, and the next command gets index {1}",
 		"the term is {2}, and the next command got index {3}",
 		"did a malformed message cause the change, or an election timeout? Validate the sender and every field "
-		"before changing any state" };
+		"before changing any state",
+		.lesson_rule = RULE_MALFORMED };
 	const struct raft_world *w = raft_world(p);
 	int64_t term = w->raft.top_term, next = w->index + 1;
 	(void)set;

@@ -11,34 +11,48 @@ enum { CHANGE_MS = 10000, RETRY_MS = 500 };
 static const struct wording
 	odd_members = { "Reply format: reconfigure_ok lists the new members", "the lab's guide, part 5",
 		"\"members\" lists {x}", "{b} replied {y}",
-		"does {b} build its reply from the configuration that it has just committed?" },
+		"does {b} build its reply from the configuration that it has just committed?",
+		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a'),
+		.claims = { CLAIM_WRONG('b', "listed other members") } },
 	unchanged = { "Liveness: a membership change commits", THESIS,
 		"reconfigure_ok within {0} s, since all members are up and connected", "{x}. Final state: {y}",
 		"does the leader use the new configuration as soon as it appends it, and does it initialize next_index for a "
-		"new member?" },
+		"new member?",
+		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a'),
+		.claims = { CLAIM_WRONG('a', "did not complete it"), CLAIM('b', "refused it") } },
 	impatient = { "Membership: only members start elections", THESIS,
 		"{a} stays a follower until it is added, since \"members\" in the config does not list it",
 		"it became a candidate in term {0}",
-		"when its election timer fires, does {a} check that it is a member?" },
+		"when its election timer fires, does {a} check that it is a member?",
+		.lesson_rule = RULE_ONLY_MEMBERS, .subject = SUBJECT("node", "{a}", 0),
+		.claims = { CLAIM_WRONG('a', "stood as a non-member") } },
 	stays = { "Membership: a removed leader steps down", "Ongaro's thesis (2014), section 4.2.2",
 		"{a} steps down once its own removal is committed",
 		"it still reports being leader of term {1}, {0} s after reconfigure_ok",
-		"check what {a} does after it commits the entry that removes it" },
+		"check what {a} does after it commits the entry that removes it",
+		.lesson_rule = RULE_REMOVED_LEADERS, .subject = SUBJECT("term", "{1}", 0),
+		.claims = { CLAIM_WRONG('a', "still leads it") } },
 	second_change = { "Membership: one change at a time", THESIS,
 		"error 11, because the first change is still uncommitted. Two concurrent changes could produce majorities that "
 		"do not overlap",
 		"{b} received {x} and replied {y}",
-		"before accepting a change, does {b} check that the previous one is committed?" },
+		"before accepting a change, does {b} check that the previous one is committed?",
+		.lesson_rule = RULE_ONE_CHANGE, .subject = SUBJECT("request", "reconfigure", 'a'),
+		.claims = { CLAIM_WRONG('b', "accepted a second change") } },
 	early_change = { "Membership: a new leader commits in its own term before any change", THESIS
 		"; the author's note to raft-dev of 10 July 2015",
 		"error 11. The new leader {b} reaches only one of three peers, so it had committed nothing in its term when "
 			"it was asked. An earlier leader's change may still be pending",
 		"{b} received {x} and replied {y}",
-		"before accepting a change, does {b} check that the entry at its commit index is from the current term?" },
+		"before accepting a change, does {b} check that the entry at its commit index is from the current term?",
+		.lesson_rule = RULE_OWN_TERM_FIRST, .subject = SUBJECT("request", "reconfigure", 'a'),
+		.claims = { CLAIM_WRONG('b', "accepted it too early") } },
 	few_members = { "Quorum: a minority commits nothing", THESIS,
 		"no reconfigure_ok, since the leader and the one peer it reaches are only two of four members",
 		"{b} received {x} and replied {y}",
-		"which configuration does {b} use to count a majority while the change is uncommitted?" };
+		"which configuration does {b} use to count a majority while the change is uncommitted?",
+		.lesson_rule = RULE_MAJORITIES, .subject = SUBJECT("request", "reconfigure", 'a'),
+		.claims = { CLAIM_WRONG('b', "acknowledged it") } };
 
 static bool has_ended(struct play *p, void *op)
 {
@@ -52,13 +66,16 @@ static struct op *send_change(struct play *p, int leader, const char *what, int 
 		play_node_name(p, node))), timeout_ms);
 }
 
-static void need_reply(struct play *p, const struct op *op, const char *because)
+static void need_reply(struct play *p, const struct op *op, int rule, const char *because)
 {
 	static const struct wording silent = { "Error codes: a change that is not allowed gets error 11",
 		"the lab's guide, part 5", "error 11, because {x}", "{a} received {y}, and did not reply in time",
-		"does {a} reply when it refuses a change? Has it accepted this one?" };
+		"does {a} reply when it refuses a change? Has it accepted this one?",
+		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a'),
+		.claims = { CLAIM_WRONG('a', "did not refuse it") } };
 	if (!op->answer.n && !play_is_partial(p) && play_supports(p, EXACT_TIME, "the check that a refusal is sent"))
-		FAIL_AS(p, &silent, .at = { op->call_seq }, .text = { because, play_quote(p, op->request) });
+		FAIL_AS(p, &silent, .at = { op->call_seq }, .text = { because, play_quote(p, op->request) },
+			.lesson_rule = rule);
 }
 
 /* For a node that still refuses a change; otherwise NULL. */
@@ -137,7 +154,8 @@ void raft_malformed_change(struct play *p, lane_set set, int64_t n)
 {
 	static const struct wording accepted = { "Input validation: a reconfigure that names no node is rejected",
 		"the lab's guide, part 5", "error 12 in reply to {x}", "{y}",
-		"does your reconfigure handler check that add or remove is the name of a node, and reply with the error?" };
+		"does your reconfigure handler check that add or remove is the name of a node, and reply with the error?",
+		.lesson_rule = RULE_MALFORMED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a') };
 	static const char *const requests[] = { "{\"type\":\"reconfigure\"}", "{\"type\":\"reconfigure\",\"add\":7}" };
 	(void)set, (void)n;
 	for (size_t i = 0; i < ARRAY_LEN(requests); i++) {
@@ -145,12 +163,14 @@ void raft_malformed_change(struct play *p, lane_set set, int64_t n)
 		if (op->code == ERROR_NOT_SUPPORTED)
 			play_need_answer(p, op);
 		if (op->code != ERROR_MALFORMED && (op->code != ERROR_UNAVAILABLE || play_time_is_exact(p)))
-			FAIL_AS(p, &accepted, .at = { op->call_seq, op->return_seq }, .text = { requests[i], say_answer(p, op) });
+			FAIL_AS(p, &accepted, .at = { op->call_seq, op->return_seq }, .text = { requests[i], say_answer(p, op) },
+				.claims = { CLAIM_WRONG(op->return_seq ? op->return_seq : op->call_seq, "gave no error 12") });
 	}
 	int leader = raft_need_leader(p), follower = (leader + 1) % play_nodes(p);
 	const struct op *op = send_change(p, follower, "add", leader, CHANGE_MS);
 	play_wait(p, op);
-	need_reply(p, op, "the node is a follower; or reconfigure_ok, if it forwards the request");
+	need_reply(p, op, RULE_COMPLETED_CHANGES,
+		"the node is a follower; or reconfigure_ok, if it forwards the request");
 }
 
 /* Nodes that are no members yet wait: they do not stand for election. */
@@ -192,7 +212,7 @@ void raft_early_change(struct play *p, lane_set set, int64_t timeout_ms)
 		FAIL_AS(p, &early_change, .at = { op->call_seq, op->return_seq },
 			.text = { play_quote(p, op->request), play_quote(p, op->answer) });
 	if (leads)
-		need_reply(p, op, "the leader has not committed an entry in its own term");
+		need_reply(p, op, RULE_OWN_TERM_FIRST, "the leader has not committed an entry in its own term");
 }
 
 /* A leader that reaches none of the old members but itself wants to add two. */
@@ -212,7 +232,7 @@ void raft_two_changes(struct play *p, lane_set set, int64_t n)
 		FAIL_AS(p, done == second ? &second_change : &few_members, .at = { done->call_seq, done->return_seq },
 			.text = { play_quote(p, done->request), play_quote(p, done->answer) });
 	if (is_busy)
-		need_reply(p, second, "the previous change is not committed");
+		need_reply(p, second, RULE_ONE_CHANGE, "the previous change is not committed");
 }
 
 /* An isolated leader is asked twice to remove a node. The second request would change nothing in its log. */
@@ -221,7 +241,9 @@ void raft_repeated_removal(struct play *p, lane_set node, int64_t n)
 	static const struct wording uncommitted = { "Correct replies: reconfigure_ok follows the commit", THESIS,
 		"no reconfigure_ok, since the leader reaches no other member", "{b} received {x} twice, and replied {y}",
 		"does {b} check that no change is pending before it acknowledges a request that changes nothing? A change that is "
-		"only in the log may still be overwritten" };
+		"only in the log may still be overwritten",
+		.lesson_rule = RULE_COMPLETED_CHANGES, .subject = SUBJECT("request", "reconfigure", 'a'),
+		.claims = { CLAIM_WRONG('b', "acknowledged it alone") } };
 	int leader = raft_need_leader(p);
 	(void)n;
 	scene_alone(p, scene_all(p));

@@ -32,35 +32,48 @@ static void need_majority(struct play *p)
 static const struct wording
 	leaderless = { "Liveness: a connected majority elects a leader", PAPER "5.2",
 		"{x} are up and connected, so within {0} s one of them reports being leader of their highest term",
-		"no leader after {0} s. Final state: {y}", NULL },
+		"no leader after {0} s. Final state: {y}", NULL,
+		.lesson_rule = RULE_ELECTION_LIVENESS },
 	two_lead = { "Liveness: eventually there is exactly one leader", PAPER "5.1",
 		"exactly one of {x} reports being leader {0} s after the last fault", "{y}",
-		"does the old leader step down when it sees a higher term, in replies as well as in requests?" },
+		"does the old leader step down when it sees a higher term, in replies as well as in requests?",
+		.lesson_rule = RULE_ONE_LEADER },
 	uncommitted = { "Liveness: a connected majority commits commands", PAPER "5.3",
 		"{x} are up and connected, so their leader applies a proposed command and replies propose_ok within {0} s of "
 			"its election",
 		"{z}. Final state: {y}",
 		"trace the command through the leader: append, replicate, count acknowledgements, commit, apply, reply. Which "
-			"step is missing?" },
+			"step is missing?",
+		.lesson_rule = RULE_PROGRESS, .subject = SUBJECT("request", "propose", 'a'),
+		.claims = { CLAIM_WRONG('a', "did not commit it"), CLAIM('b', "refused it") } },
 	unapplied = { "Liveness: every connected member applies every committed entry", PAPER "5.3",
 		"{x} apply the committed entry {1} within {0} s", "{z} did not apply it. Final state: {y}",
-		"find the leader's last message to {z} and the reply. What does the leader send next?" },
+		"find the leader's last message to {z} and the reply. What does the leader send next?",
+		.lesson_rule = RULE_PROGRESS },
 	minority_leads = { "Quorum: a minority elects no leader", PAPER "5.2",
 		"no new leader while no majority is connected",
 		"{a} reported being leader of term {0} at {@a}",
-		"which votes did {a} count? It needs more than half of all members, including unreachable ones" },
+		"which votes did {a} count? It needs more than half of all members, including unreachable ones",
+		.lesson_rule = RULE_ELECTION_SAFETY, .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "leads in a minority") } },
 	disturbed = { "Leader stability: a healthy leader is not replaced", PAPER "5.2",
 		"{a} remains leader of term {0} for {1} s, since all nodes are up and connected",
 		"{b} moved to term {2} at {@b}",
 		"check the heartbeats from {a} to {b} before {@b}. Are they frequent enough, and does each one reset the "
-		"election timer?" },
+		"election timer?",
+		.lesson_rule = RULE_STABILITY, .subject = SUBJECT("term", "{2}", 0),
+		.claims = { CLAIM_WRONG('b', "started it") } },
 	minority_commits = { "Quorum: a minority commits nothing", PAPER "5.3",
 		"no entry after index {0} is applied while no majority is connected", "{a} applied entry {1} at {@a}",
 		"which nodes stored entry {1} at {@a}? A majority is more than half of all members, including unreachable "
-		"ones" },
+		"ones",
+		.lesson_rule = RULE_COMMIT, .subject = SUBJECT("log index", "{1}", 0),
+		.claims = { CLAIM_WRONG('a', "applied it in a minority") } },
 	no_refusal = { "Error codes: a follower rejects proposals with error 11", "the lab's guide, Errors",
 		"error 11 (temporarily-unavailable) from a follower, or propose_ok if it forwards the command to the leader",
-		"{b} replied {x}", "the request was valid. Which error code does {b} return when it is not the leader?" };
+		"{b} replied {x}", "the request was valid. Which error code does {b} return when it is not the leader?",
+		.lesson_rule = RULE_DEFINITE_ERRORS, .subject = SUBJECT("request", "propose", 'a'),
+		.claims = { CLAIM_WRONG('b', "gave no error 11") } };
 
 const char *raft_stories(struct play *p, lane_set set)
 {
@@ -78,6 +91,26 @@ const char *raft_stories(struct play *p, lane_set set)
 	return story;
 }
 
+static int64_t highest_term(struct play *, lane_set);
+
+/* Each node's last report. The wrong ones are the leaders of older terms, or else the nodes of the highest term. */
+static void claim_roles(struct play *p, lane_set set, struct facts *f)
+{
+	static const char *const roles[] = { "follows in", "stands in", "leads" };
+	int64_t top = highest_term(p, set);
+	lane_set deposed = 0;
+	for (lane_set rest = set; rest; rest &= rest - 1)
+		if (raft_node(p, lane_first(rest))->role == RAFT_LEADER && raft_node(p, lane_first(rest))->term < top)
+			deposed |= rest & -rest;
+	f->subject = (struct finding_subject)SUBJECT("term", play_text(p, "%lld", (long long)top), 0);
+	for (size_t i = 0; set && i < FINDING_CLAIMS_MAX; set &= set - 1) {
+		const struct raft_node *n = raft_node(p, lane_first(set));
+		f->claims[i++] = (struct finding_claim){ .seq = n->state_seq, .node = lane_first(set),
+			.says = n->state_seq ? play_text(p, "%s term %lld", roles[n->role], (long long)n->term) : "reported nothing",
+			.is_wrong = deposed ? (deposed & set & -set) != 0 : n->term == top };
+	}
+}
+
 /* x: their names, y: their stories; the last report of each is the evidence. */
 static _Noreturn void fail_all(struct play *p, lane_set set, const struct wording *w, struct facts f)
 {
@@ -86,6 +119,8 @@ static _Noreturn void fail_all(struct play *p, lane_set set, const struct wordin
 	for (lane_set rest = set; rest && n < ARRAY_LEN(f.at); rest &= rest - 1)
 		f.at[n++] = raft_node(p, lane_first(rest))->state_seq;
 	f.nodes = set;
+	if (!f.subject.kind)
+		claim_roles(p, set, &f);
 	f.text[0] = say_nodes(p, set);
 	f.text[1] = raft_stories(p, set);
 	play_fail_as(p, w, &f);
@@ -313,6 +348,14 @@ static const char *leaderless_hint(struct play *p, lane_set set, int64_t since)
 		"follow the last vote requests. Are they sent, granted and counted? Does a node always adopt a higher term?";
 }
 
+/* Two scripts leave a single node that can win, if it keeps a rule on membership. */
+static int leaderless_rule(struct play *p)
+{
+	if (raft_world(p)->leaving)
+		return RULE_REMOVED_NODES;
+	return raft_world(p)->witness ? RULE_MAJORITIES : RULE_ELECTION_LIVENESS;
+}
+
 /* A network that loses messages takes longer. */
 static int64_t patience(struct play *p, int64_t ms)
 {
@@ -330,7 +373,8 @@ int raft_need_leader(struct play *p)
 		limit_ms *= 3;
 	}
 	if (!elected)
-		FAIL_ALL(p, set, &leaderless, .n = { limit_ms / 1000 }, .hint = leaderless_hint(p, set, term));
+		FAIL_ALL(p, set, &leaderless, .n = { limit_ms / 1000 }, .hint = leaderless_hint(p, set, term),
+			.lesson_rule = leaderless_rule(p));
 	return raft_leader_of(p, set);
 }
 
@@ -385,7 +429,8 @@ static void need_no_leader(struct play *p, lane_set set, int64_t ms)
 	if (play_is_partial(p) || !play_until(p, has_new_leader, &before, ms))
 		return;
 	const struct raft_leader *l = raft_world(p)->raft.leader;
-	FAIL_AS(p, &minority_leads, .at = { l->seq, raft_node(p, l->node)->term_seq }, .n = { l->term });
+	FAIL_AS(p, &minority_leads, .at = { l->seq, raft_node(p, l->node)->term_seq }, .n = { l->term },
+		.lesson_rule = members_may_differ(p) ? RULE_MAJORITIES : RULE_ELECTION_SAFETY);
 }
 
 /* What they say takes so long. */
@@ -409,7 +454,9 @@ static void need_undisturbed(struct play *p, lane_set set, int64_t ms)
 		if (r->node[i].term > r->node[who].term ||
 			(r->node[i].term == r->node[who].term && r->node[i].term_seq < r->node[who].term_seq))
 			who = i;
-	FAIL_AS(p, &disturbed, .at = { r->node[leader].state_seq, r->node[who].term_seq },
+	FAIL_AS(p, &disturbed, .claims = { CLAIM(who == leader ? 0 : r->node[leader].state_seq,
+		r->node[leader].role == RAFT_LEADER ? "leads" : "stepped down") },
+		.at = { r->node[leader].state_seq, r->node[who].term_seq },
 		.n = { term, ms / 1000, r->top_term },
 		.hint = who == leader ?
 			"{a} started a new term while it was leader. Does it stop its election timer when it wins?" : NULL);
@@ -554,6 +601,21 @@ static const char *unapplied_hint(struct play *p, lane_set late)
 		(long long)n->snapshot));
 }
 
+static _Noreturn void fail_unapplied(struct play *p, const struct goal *g, int64_t limit_ms)
+{
+	const struct applied *log = &raft_world(p)->raft.log;
+	lane_set late = behind(p, g);
+	struct facts f = { .n = { limit_ms / 1000, g->index }, .text = { [2] = say_nodes(p, late) },
+		.hint = unapplied_hint(p, late), .subject = SUBJECT("log index", play_text(p, "%lld", (long long)g->index), 0),
+		.claims = { CLAIM(g->index <= log->entries ? log->entry[g->index].seq : 0, "applied it") } };
+	for (size_t i = 1; late && i < FINDING_CLAIMS_MAX; late &= late - 1) {
+		const struct applied_node *n = raft_applied(p, lane_first(late));
+		f.claims[i++] = (struct finding_claim){ .seq = n->seq, .node = lane_first(late), .is_wrong = true,
+			.says = n->index ? play_text(p, "stopped at entry %lld", (long long)n->index) : "applied nothing" };
+	}
+	fail_all(p, g->set, &unapplied, f);
+}
+
 /* A new leader may know what is committed only by an entry of its own term (5.4.2): so one more is sent. */
 void raft_need_applied(struct play *p, int64_t limit_ms)
 {
@@ -566,8 +628,7 @@ void raft_need_applied(struct play *p, int64_t limit_ms)
 		raft_need_commits(p, 1, 0);
 	}
 	if (!all_have(p, &g))
-		FAIL_ALL(p, g.set, &unapplied, .n = { limit_ms / 1000, g.index }, .text = { [2] = say_nodes(p, behind(p, &g)) },
-			.hint = unapplied_hint(p, behind(p, &g)));
+		fail_unapplied(p, &g, limit_ms);
 }
 
 static void applied(struct play *p, lane_set set, int64_t limit_ms)
@@ -588,7 +649,8 @@ static void need_stuck(struct play *p, lane_set set, int64_t ms)
 	let_settle(p);
 	int64_t entries = log->entries;
 	if (!play_is_partial(p) && play_until(p, has_more_entries, &entries, ms))
-		FAIL_AS(p, &minority_commits, .at = { log->entry[log->entries].seq }, .n = { entries, log->entries });
+		FAIL_AS(p, &minority_commits, .at = { log->entry[log->entries].seq }, .n = { entries, log->entries },
+			.lesson_rule = members_may_differ(p) ? RULE_MAJORITIES : RULE_COMMIT);
 }
 
 static void need_refusal(struct play *p, lane_set set, int64_t timeout_ms)
@@ -625,7 +687,9 @@ static void await_snapshot(struct play *p, lane_set set, int64_t limit_ms)
 static const struct wording from_one = { "Recovery: a node restarts from its snapshot", PAPER "7",
 	"after restarting, {x} report apply with \"snapshot\":true, since more than {0} entries (snapshot_entries) had "
 		"been applied", "{y} reported no snapshot after its restart and applied {1} entries individually",
-	"does {y} save a snapshot, and does its init handler load and report it?" };
+	"does {y} save a snapshot, and does its init handler load and report it?",
+	.lesson_rule = RULE_SNAPSHOT_RESTART, .subject = SUBJECT("node", "{y}", 'a'),
+	.claims = { CLAIM_WRONG('a', "started without a snapshot"), CLAIM('b', "applied entry {1}") } };
 
 /* Those of a set that have taken over no snapshot since they started. */
 static lane_set without_snapshot(struct play *p, lane_set set)
@@ -824,7 +888,8 @@ void raft_play_stand(struct play *p)
 {
 	static const struct wording nobody = { "Liveness: a follower without a leader starts an election", PAPER "5.2",
 		"within {0} s, one of {x} reports being a candidate in a new term, votes for itself and requests votes",
-		"no node completed these steps. {y}", NULL };
+		"no node completed these steps. {y}", NULL,
+		.lesson_rule = RULE_CANDIDACY };
 	struct raft_world *w = world_begin(p);
 	while (best_standing(p) != STANDS) {
 		if (play_elapsed_ms(p) >= LEADER_MS)

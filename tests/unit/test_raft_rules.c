@@ -41,7 +41,8 @@ struct teller {
 
 static void happen(struct teller *w, int kind, int src, int dst, int64_t arg, const char *type, const char *text)
 {
-	struct event e = { .msg = kind == EVENT_SEND || kind == EVENT_RECV ? w->messages : 0,
+	struct event e = { .msg = kind == EVENT_SEND || kind == EVENT_RECV ? w->messages :
+		kind == EVENT_CALL || kind == EVENT_REPLY ? ++w->messages : 0,
 		.kind = (uint8_t)kind, .src = (int16_t)src, .dst = (int16_t)dst, .arg = arg, .t_ns = w->t_ns += NS_PER_MS,
 		.type = trace_type(w->play.trace, slice_of(type)), .text = arena_copy(&w->play.arena, slice_of(text)) };
 	raft_watch(&w->rules, &w->play, trace_at(w->play.trace, trace_append(w->play.trace, &e)));
@@ -94,12 +95,13 @@ static void tell_reply(struct teller *w, const char *step)
 	long long a, digest;
 	char text[200];
 	if (sscanf(step, "ok n%d %lld %lld", &node, &a, &digest) == 3) {
-		snprintf(text, sizeof text, "{\"type\":\"propose_ok\",\"index\":%lld,\"digest\":%lld}", a, digest);
+		snprintf(text, sizeof text, "{\"type\":\"propose_ok\",\"index\":%lld,\"digest\":%lld,\"in_reply_to\":%lld}",
+			a, digest, (long long)w->msg_id);
 		happen(w, EVENT_REPLY, node - 1, client, w->msg_id, "propose_ok", text);
 		return;
 	}
 	assert_int_equal(sscanf(step, "err n%d %lld", &node, &a), 2);
-	snprintf(text, sizeof text, "{\"type\":\"error\",\"code\":%lld}", a);
+	snprintf(text, sizeof text, "{\"type\":\"error\",\"code\":%lld,\"in_reply_to\":%lld}", a, (long long)w->msg_id);
 	happen(w, EVENT_REPLY, node - 1, client, w->msg_id, "error", text);
 }
 
@@ -116,7 +118,8 @@ static void tell_removed(struct teller *w, int node)
 	char text[200];
 	for (int i = 1; i < node; i++)
 		buf_printf(&members, "%s\"n%d\"", i > 1 ? "," : "", i);
-	snprintf(text, sizeof text, "{\"type\":\"reconfigure_ok\",\"members\":[%s]}", buf_cstr(&members));
+	snprintf(text, sizeof text, "{\"type\":\"reconfigure_ok\",\"members\":[%s],\"in_reply_to\":%d}",
+		buf_cstr(&members), node);
 	happen(w, EVENT_REPLY, 0, lane_client(&w->play.lanes, 2), node, "reconfigure_ok", text);
 	buf_done(&members);
 }
@@ -190,6 +193,8 @@ static void judge(const struct story *s, const struct fabric_ops *ops)
 	w->play.result = &w->result;
 	w->play.spec = &w->spec;
 	w->play.ops = ops;
+	w->play.lab = &(const struct lab){ 0 };
+	w->play.test = &(const struct test){ 0 };
 	w->play.cluster.manner = &w->play.manner;
 	lanes_init(&w->play.lanes, 5, 1);
 	arena_init(&w->play.arena);

@@ -77,6 +77,9 @@ struct kv {
 	lane_set (*leader)(struct play *);
 	void (*isolate)(struct play *, lane_set);
 	const char *(*why_slow)(struct play *, uint64_t crash, uint64_t end);
+	/* The lesson's rule for a property (kv_findings.h) in the circumstances between `since` and `wrong`, which is a
+	 * reply or an unanswered request. NULL, or may return 0: the lab's `rules` decide */
+	int (*narrower_rule)(struct play *, const char *property, uint64_t since, const struct event *wrong);
 };
 
 struct kv_client {

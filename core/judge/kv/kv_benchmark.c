@@ -1,6 +1,6 @@
 #include "kv_benchmark.h"
 
-#include "canon.h"
+#include "field.h"
 #include "kit.h"
 #include "phase.h"
 
@@ -82,7 +82,7 @@ static int reported_leader(struct play *p)
 {
 	for (uint64_t seq = trace_count(play_trace(p)); seq > 0; seq--) {
 		const struct event *e = trace_at(play_trace(p), seq);
-		if (e->kind == EVENT_STATE && slice_is(json_member(e->text, "role"), "\"leader\""))
+		if (e->kind == EVENT_STATE && field_is(e->text, "role", "leader"))
 			return e->src;
 	}
 	play_unknown(p, "no node has reported the role \"leader\"");

@@ -2,6 +2,7 @@
 
 #include "kit.h"
 #include "kv.h"
+#include "kv_findings.h"
 #include "raft_suspects.h"
 
 static bool has_result(const struct op *op)
@@ -35,7 +36,8 @@ static const struct op *need_result(struct play *p, const struct kv_bulk *b, siz
 					(long long)limit_ms / 1000),
 				.seen = play_text(p, "on the last attempt, %s. Final state: %s", say_answer(p, op), kv_tell_nodes(p)),
 				.hint = "the store has many sessions by now. Is there a leader, and does it commit? Is a table full, "
-					"or does a follower fail to catch up?");
+					"or does a follower fail to catch up?",
+				.property = PROPERTY_PROGRESS, .subject = kv_subject(p, op), .claims = { kv_wrong_claim(p, op) });
 		play_for(p, KV_PAUSE_MS);
 	}
 }
@@ -44,10 +46,12 @@ static void check(struct play *p, const struct kv_bulk *b, size_t i, const struc
 {
 	if (op->status == OP_OK && (!b->value || json_get_int(play_answer(p, op), "value", INT64_MIN) == b->value(i)))
 		return;
+	const char *property = b->property ? b->property : PROPERTY_LINEARIZABILITY;
 	FAIL_OPS(p, OPS(op), .rule = b->rule, .kind = FINDING_SAFETY, .seen = say_answer(p, op),
 		.expected = play_text(p, "%s for %s, %s", b->value ? play_text(p, "the value %lld", (long long)b->value(i)) :
 			play_text(p, "%s_ok", op->f), b->body(p, i), b->expected),
-		.hint = play_text(p, "%s%s", b->hint, raft_snapshot_hint(p, op->node, op->return_seq, "the whole state")));
+		.hint = play_text(p, "%s%s", b->hint, raft_snapshot_hint(p, op->node, op->return_seq, "the whole state")),
+		.property = property, .subject = kv_subject(p, op), .claims = { kv_wrong_claim(p, op) });
 }
 
 /* The first request of a burst finds a node that serves. Those that get no result in the burst are retried alone. */

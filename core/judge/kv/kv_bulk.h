@@ -16,6 +16,7 @@ struct kv_bulk {
 	bool concurrent;      /* KV_BURST at a time, instead of one after another */
 	int64_t extra_ms;     /* added to the time limit of each request */
 	const char *rule, *expected, *hint; /* for a wrong result; `expected` gives the reason */
+	const char *property; /* of kv_findings.h; NULL: linearizability */
 };
 
 /* Returns the node that gave the last result. */

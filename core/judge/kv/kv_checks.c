@@ -1,6 +1,7 @@
 #include "kv_checks.h"
 
 #include "kit.h"
+#include "kv_findings.h"
 #include "swarm.h"
 #include "wording.h"
 
@@ -19,13 +20,17 @@ static void need_value(struct play *p, const struct kv_op *write, int64_t previo
 	static const struct wording altered = { "Correct replies: a read returns any integer that was written",
 		"the lab's guide", "a client stores {0}, and the next read returns it", "{x}",
 		"values can be 0, negative or beyond 32 bits. Does 0 count as a missing value anywhere? Is the number stored "
-		"and compared whole?" };
+		"and compared whole?",
+		.property = PROPERTY_LINEARIZABILITY };
 	const struct kv_op *read = kv_need_read(p, write->key);
 	if (write->result && read->result == previous)
 		kv_judge(p);
 	if (!write->result || read->result != write->value)
 		FAIL_AS(p, &altered, .at = { write->answered->return_seq, read->answered->return_seq }, .n = { write->value },
-			.text = { play_text(p, "%s, and then %s", say_answer(p, write->answered), say_answer(p, read->answered)) });
+			.text = { play_text(p, "%s, and then %s", say_answer(p, write->answered), say_answer(p, read->answered)) },
+			.subject = kv_subject(p, write->answered),
+			.claims = { write->result ? kv_claim(p, write->answered) : kv_wrong_claim(p, write->answered),
+				write->result ? kv_wrong_claim(p, read->answered) : kv_claim(p, read->answered) });
 }
 
 void kv_edge_cases(struct play *p, lane_set unused, int64_t unused_n)

@@ -1,6 +1,7 @@
 /* kv_client.c - clients of a replicated key-value store: asking, asking again, and telling how it went. */
 #include "kv.h"
 
+#include "kv_findings.h"
 #include "play.h"
 
 static const char *const names[] = { [LIN_READ] = "read", [LIN_WRITE] = "write", [LIN_CAS] = "cas" };
@@ -90,15 +91,16 @@ static int named_leader(struct play *p, const struct kv_op *o, const struct op *
 
 /* --- what came of a request --- */
 
-static _Noreturn void fail_answer(struct play *p, const struct op *request, const char *rule, const char *expected,
-	const char *hint)
+static _Noreturn void fail_answer(struct play *p, const struct op *request, const char *property, const char *rule,
+	const char *expected, const char *hint)
 {
 	FAIL(p, .rule = rule, .expected = expected,
 		.seen = play_text(p,
 			"%s received %.*s and replied %.*s", play_node_name(p, request->node), SLICE_ARG(request->request),
 			SLICE_ARG(request->answer)),
 		.hint = hint, .nodes = lane_bit(request->node), .t_ns = request->return_ns,
-		.evidence = { request->call_seq, request->return_seq });
+		.evidence = { request->call_seq, request->return_seq },
+		.property = property, .subject = kv_subject(p, request), .claims = { kv_wrong_claim(p, request) });
 }
 
 static void finish_with(struct kv_op *o, const struct op *request, int64_t result)
@@ -114,7 +116,7 @@ static void finish_ok(struct play *p, struct kv_op *o, const struct op *request)
 	if (o->f != LIN_READ)
 		return;
 	if (!json_whole(json_get(play_answer(p, request), "value"), &o->result))
-		fail_answer(p, request, "Reply format: read_ok contains the value",
+		fail_answer(p, request, PROPERTY_LINEARIZABILITY, "Reply format: read_ok contains the value",
 			"{\"type\":\"read_ok\",\"value\":N}, where N is the integer that was written",
 			"if the key does not exist, reply with error 20 instead of read_ok");
 }
@@ -124,7 +126,7 @@ static void finish_refused(struct play *p, struct kv_op *o, const struct op *req
 {
 	bool no_key = request->code == ERROR_NO_KEY;
 	if (o->f == LIN_WRITE || (o->f == LIN_READ && !no_key))
-		fail_answer(p, request, "Error codes: errors 20 and 22 match the request",
+		fail_answer(p, request, PROPERTY_ERROR_CODES, "Error codes: errors 20 and 22 match the request",
 			"error 20 (key-does-not-exist) only for a read or cas of a missing key, and error 22 (precondition-failed) "
 			"only for a cas whose \"from\" does not match. A write creates its key",
 			no_key ? "use error 11 (temporarily-unavailable) for a request that the node cannot serve now" :

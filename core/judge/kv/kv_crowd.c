@@ -1,6 +1,7 @@
 #include "kv_crowd.h"
 
 #include "kit.h"
+#include "kv_findings.h"
 #include "wording.h"
 
 enum { WAVE = 33, WAVES = 4, CLIENTS = WAVE * WAVES, SHARED_KEY = KV_KEYS_MAX, FIRST_KEY = 20 };
@@ -73,14 +74,17 @@ static void need_written(struct play *p, const struct kv_op *write, const struct
 	static const struct wording missing = { "Linearizability: a read returns the last acknowledged write",
 		"the lab's guide", "{0} for key {1}, which was last written at {@a}", "{x}",
 		"this phase has {2} keys, some of them prefixes of others, and {3} concurrent requests. Does a table, a batch "
-		"or a transfer of the log have a fixed size? Are keys compared whole? Does each client get its own result?" };
+		"or a transfer of the log have a fixed size? Are keys compared whole? Does each client get its own result?",
+		.property = PROPERTY_LINEARIZABILITY };
 	if (read->result == write->value)
 		return;
 	/* No table was full when the shared key was written, so an older value of it is an ordinary stale read. */
 	bool is_stale = write->key == SHARED_KEY && read->result != LIN_NIL && write->kv->why_old;
 	FAIL_AS(p, &missing, .at = { write->answered->return_seq, read->answered->call_seq, read->answered->return_seq },
 		.n = { write->value, write->key, CLIENTS, WAVE }, .text = { say_answer(p, read->answered) },
-		.hint = is_stale ? write->kv->why_old(p, read->answered, write->answered, false) : NULL);
+		.hint = is_stale ? write->kv->why_old(p, read->answered, write->answered, false) : NULL,
+		.subject = kv_subject(p, write->answered),
+		.claims = { kv_claim(p, write->answered), kv_wrong_claim(p, read->answered) });
 }
 
 static _Noreturn void fail_repeated(struct play *p, const struct kv_op *o, const struct op *first, const char *seen,
@@ -90,9 +94,12 @@ static _Noreturn void fail_repeated(struct play *p, const struct kv_op *o, const
 		"the lab's guide",
 		"a retry of {x} (session s{0}) gets the reply that it got at {@a}, and changes nothing", "{y}",
 		"{1} other sessions were used in between, and the leader was cut off. Does every node keep every session's "
-		"last seq and result, however many sessions there are? Are their names compared whole?" };
+		"last seq and result, however many sessions there are? Are their names compared whole?",
+		.property = PROPERTY_EXACTLY_ONCE };
 	FAIL_AS(p, &repeated, .at = { first->return_seq, last->call_seq, last->return_seq }, .n = { o->session, CLIENTS },
-		.text = { kv_name(p, o), seen });
+		.text = { kv_name(p, o), seen },
+		.property = strcmp(last->f, "read") == 0 ? PROPERTY_EXACTLY_ONCE : PROPERTY_SAME_REPLY,
+		.subject = kv_subject(p, first), .claims = { kv_claim(p, first), kv_wrong_claim(p, last) });
 }
 
 /* Returns the first reply. */

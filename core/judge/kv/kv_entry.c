@@ -1,18 +1,58 @@
 /* kv_entry.c - finds a client's value in a log entry of unknown format. */
-#include <ctype.h>
-
 #include "kv.h"
+
+#include <ctype.h>
+#include <stdlib.h>
 
 static bool has_digit_at(struct slice text, size_t i)
 {
 	return i < text.n && isdigit((unsigned char)text.s[i]);
 }
 
-bool kv_mentions(struct slice entry, struct slice digits)
+static bool has_digits(struct slice text, struct slice digits)
 {
-	for (size_t i = 0; i + digits.n <= entry.n; i++)
-		if (memcmp(entry.s + i, digits.s, digits.n) == 0 && (i == 0 || !has_digit_at(entry, i - 1)) &&
-			!has_digit_at(entry, i + digits.n))
+	for (size_t i = 0; i + digits.n <= text.n; i++)
+		if (memcmp(text.s + i, digits.s, digits.n) == 0 && (i == 0 || !has_digit_at(text, i - 1)) &&
+			!has_digit_at(text, i + digits.n))
 			return true;
 	return false;
+}
+
+/* `written` is a key or a string, without its quotes. */
+static bool string_mentions(struct slice written, struct slice digits)
+{
+	if (!memchr(written.s, '\\', written.n))
+		return has_digits(written, digits);
+	char *room = xmalloc(written.n + 1);
+	bool found = has_digits(json_key(written, room, written.n + 1), digits);
+	free(room);
+	return found;
+}
+
+/* The entry is valid JSON, so JSON_DEPTH_MAX bounds the recursion. */
+bool kv_mentions(struct slice entry, struct slice digits)
+{
+	struct slice key, item;
+	int64_t number, wanted;
+	size_t pos = 0;
+	if (!entry.n)
+		return false;
+	if (!memchr(entry.s, '\\', entry.n) && !memchr(entry.s, '.', entry.n)) /* no escapes, and no 5.0E9 */
+		return has_digits(entry, digits);
+	switch (entry.s[0]) {
+	case '{':
+		while (json_member_next(entry, &pos, &key, &item))
+			if (string_mentions(key, digits) || kv_mentions(item, digits))
+				return true;
+		return false;
+	case '[':
+		while (json_item_next(entry, &pos, &item))
+			if (kv_mentions(item, digits))
+				return true;
+		return false;
+	case '"':
+		return string_mentions((struct slice){ entry.s + 1, entry.n - 2 }, digits);
+	default:
+		return slice_int(entry, &number) && slice_int(digits, &wanted) && number == wanted;
+	}
 }

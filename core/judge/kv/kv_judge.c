@@ -1,8 +1,10 @@
 /* kv_judge.c - from operations to a verdict on linearizability, and from the smallest contradiction to words. */
+#include "field.h"
+#include "hint_conditions.h"
 #include "kv.h"
 
-#include "canon.h"
 #include "kit.h"
+#include "kv_findings.h"
 #include "query.h"
 
 #define LINEARIZABLE "Herlihy and Wing: Linearizability (1990)"
@@ -143,11 +145,49 @@ static void add_op(struct finding *f, const struct kv_op *o)
 struct shape {
 	const char *rule, *source, *expected, *seen, *hint;
 	const struct kv_op *op[4]; /* those that prove it */
+	const char *property;      /* NULL: linearizability */
+	const struct kv_op *repeated; /* its last serious request was executed again; or NULL */
 };
+
+/* The request that decided the operation, or else its last one. */
+static const struct op *outcome_of(const struct kv_op *o)
+{
+	return o->answered ? o->answered : o->tries[o->tries_n - 1];
+}
+
+/* The last reply completes the contradiction, so its claim is the wrong one. */
+static void add_claims(const struct account *a, const struct shape *s, struct finding *f)
+{
+	const struct kv_op *last = NULL;
+	uint64_t since = UINT64_MAX;
+	for (size_t i = 0; i < ARRAY_LEN(s->op); i++)
+		if (s->op[i] && s->op[i]->status == OP_OK && (!last || returned(s->op[i]) > returned(last)))
+			last = s->op[i];
+	for (size_t i = 0; i < ARRAY_LEN(s->op); i++) {
+		const struct kv_op *o = s->op[i];
+		bool is_listed = !o;
+		for (size_t k = 0; k < i; k++)
+			is_listed |= s->op[k] == o;
+		if (is_listed)
+			continue;
+		struct finding_claim claim = kv_claim(a->p, outcome_of(o));
+		claim.is_wrong = o->status == OP_FAILED || o == last;
+		finding_add_claim(f, claim);
+		since = kv_call(o) < since ? kv_call(o) : since;
+	}
+	if (s->repeated && s->repeated->tries[0] != outcome_of(s->repeated))
+		finding_add_claim(f, (struct finding_claim)CLAIM(kv_call(s->repeated), "got the first copy"));
+	if (last && strcmp(f->property, PROPERTY_DURABLE_WRITES) == 0)
+		finding_add_claim(f, (struct finding_claim)CLAIM(last_event(a->p, EVENT_KILL, LANE_NONE, LANE_NONE,
+			returned(last)), "crashed"));
+	f->subject = (struct finding_subject)SUBJECT("key", play_text(a->p, "%lld", (long long)a->key), since);
+	f->lesson_rule = kv_narrower_rule(a->p, f->property, since, last ? returned(last) : 0);
+}
 
 static _Noreturn void fail_shape(const struct account *a, const struct shape *s)
 {
-	struct finding f = { .rule = s->rule, .source = s->source, .expected = s->expected, .seen = s->seen, .hint = s->hint };
+	struct finding f = { .rule = s->rule, .source = s->source, .expected = s->expected, .seen = s->seen, .hint = s->hint,
+		.property = s->property ? s->property : PROPERTY_LINEARIZABILITY };
 	int64_t last_ns = 0;
 	for (size_t i = 0; i < ARRAY_LEN(s->op); i++) {
 		add_op(&f, s->op[i]);
@@ -155,6 +195,7 @@ static _Noreturn void fail_shape(const struct account *a, const struct shape *s)
 			last_ns = s->op[i]->answered->return_ns;
 	}
 	f.t_ns = last_ns;
+	add_claims(a, s, &f);
 	play_fail(a->p, &f);
 }
 
@@ -222,6 +263,7 @@ static void look_for_invented(const struct account *a)
 			s.hint = "did the node look up the wrong key, or was the value altered in the log or a snapshot?";
 		} else if (w->status == OP_FAILED) {
 			s.rule = "Definite errors: a refused request has no effect";
+			s.property = PROPERTY_DEFINITE_ERRORS;
 			s.expected = play_text(a->p,
 				"%s never takes effect, because every attempt was rejected with a definite error", kv_name(a->p, w));
 			s.seen = play_text(a->p, "%s, although %s was rejected (%s)", seen, kv_name(a->p, w), kv_story(a->p, w));
@@ -230,6 +272,8 @@ static void look_for_invented(const struct account *a)
 		} else if (is_refused_cas(w)) {
 			s.rule = may_be_repeated(w, 0) ? "Exactly-once semantics: an operation takes effect once" :
 				"Linearizability: compare-and-set is atomic";
+			s.repeated = may_be_repeated(w, 0) ? w : NULL;
+			s.property = s.repeated ? PROPERTY_EXACTLY_ONCE : NULL;
 			s.source = may_be_repeated(w, 0) ? a->kv->sources.exactly_once : LINEARIZABLE;
 			s.expected = play_text(a->p, "%s failed with error %d, so it has no effect", kv_name(a->p, w),
 				w->no_key ? ERROR_NO_KEY : ERROR_PRECONDITION);
@@ -251,7 +295,7 @@ static bool was_read_after(const struct account *a, int64_t value, uint64_t sinc
 {
 	int64_t read;
 	FOR_EVENTS(e, a->p, since, EVENT_REPLY, "read_ok")
-		if (slice_int(json_member(e->text, "value"), &read) && read == value)
+		if (field_int(e->text, "value", &read) == FIELD_READ && read == value)
 			return true;
 	return false;
 }
@@ -360,6 +404,8 @@ static void blame(const struct account *a, const struct old_again *o, struct sha
 	if (o->w && !kept && may_be_repeated(o->w, kv_call(o->x))) {
 		s->rule = "Exactly-once semantics: an operation takes effect once";
 		s->source = a->kv->sources.exactly_once;
+		s->property = PROPERTY_EXACTLY_ONCE;
+		s->repeated = o->w;
 		s->expected = play_text(a->p,
 			"%lld never reappears after being overwritten, since it was written only once (session s%lld, seq %lld)",
 			(long long)o->value, (long long)o->w->session, (long long)o->w->seq);
@@ -385,10 +431,12 @@ static void blame(const struct account *a, const struct old_again *o, struct sha
 		s->source = a->kv->sources.durability;
 		s->seen = play_text(a->p, "%s. No read in this run returned %lld", s->seen, (long long)o->put);
 		const char *why = a->kv->why_lost && o->x->answered ? a->kv->why_lost(a->p, o->x->answered) : NULL;
+		s->property = why ? PROPERTY_MAJORITY_WRITES : killed ? PROPERTY_DURABLE_WRITES : NULL;
 		s->hint = why ? why : killed ? hint_killed(a, HINT_LOST) : calm ? HINT_KEPT : HINT_LOST;
 	} else {
 		s->rule = "Linearizability: no stale reads";
 		s->source = a->kv->sources.fresh_reads;
+		s->property = why_old ? PROPERTY_FRESH_READS : NULL;
 		s->hint = why_old ? why_old : killed && !kept ? hint_killed(a, HINT_READ) : HINT_READ;
 	}
 }
@@ -456,7 +504,8 @@ static void look_for_refused_by_itself(const struct account *a)
 				kv_name(a->p, o), (long long)o->from),
 			.seen = play_text(a->p, "key %lld: %s, after %s. No order of the operations explains all replies",
 				(long long)a->key, told(a, o), kv_story(a->p, o)),
-			.hint = hint_twice(a, o), .op = { writer_of(a, a->key, o->from), o } };
+			.hint = hint_twice(a, o), .op = { writer_of(a, a->key, o->from), o },
+			.property = PROPERTY_EXACTLY_ONCE, .repeated = o };
 		for (size_t k = 0, n = 2; k < a->core_n && n < ARRAY_LEN(s.op); k++)
 			if (a->core[k] != s.op[0] && a->core[k] != o)
 				s.op[n++] = a->core[k];
@@ -506,7 +555,7 @@ static _Noreturn void fail_plainly(const struct account *a)
 			"request and its reply",
 		.seen = play_text(a->p, "key %lld: no such order exists for these %zu operations: %s", (long long)a->key,
 			a->core_n, list_text(a)),
-		.hint = has_cas(a) ? play_text(a->p, "%s. Also: " HINT_READ, cas_hint(a)) : HINT_READ };
+		.hint = has_cas(a) ? cas_hint(a) : IF_RETRY(HINT_READ) };
 	s.op[0] = a->core_n ? a->core[last_answered(a)] : NULL;
 	for (size_t i = a->core_n, n = 1; i-- > 0 && n < ARRAY_LEN(s.op);)
 		if (a->core[i] != s.op[0])

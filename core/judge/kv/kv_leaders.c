@@ -2,6 +2,7 @@
 
 #include "kit.h"
 #include "kv_checks.h"
+#include "kv_findings.h"
 #include "situation.h"
 #include "wording.h"
 
@@ -29,7 +30,8 @@ static void ask_old_leader(struct play *p, lane_set old, const struct kv_op *bef
 		"the lab's guide", "{x}, since {a} acknowledged the write of {0} to key {1} at {@a}",
 		"{b} received {y} while it could reach no other node, and replied {z}",
 		"this request would change nothing in the outdated state of {b}. Does {b} answer such a request without "
-		"replicating it? A refused cas and a write of the current value need a majority too" };
+		"replicating it? A refused cas and a write of the current value need a majority too",
+		.property = PROPERTY_FRESH_READS };
 	struct kv_client *c = kv_client_new(p, kv_of(p), old);
 	bool rewrites = newer->key == REWRITTEN_KEY;
 	struct kv_op *o = rewrites ? kv_write(p, c, newer->key) : kv_cas(p, c, newer->key, newer->value);
@@ -43,7 +45,10 @@ static void ask_old_leader(struct play *p, lane_set old, const struct kv_op *bef
 			.n = { newer->value, newer->key },
 			.text = { rewrites ? "no write_ok before a majority has this write" :
 				"neither error 20 nor 22 for this cas",
-				play_quote(p, request->request), play_quote(p, request->answer) });
+				play_quote(p, request->request), play_quote(p, request->answer) },
+			.property = rewrites ? PROPERTY_MAJORITY_WRITES : PROPERTY_FRESH_READS,
+			.subject = kv_subject(p, newer->answered),
+			.claims = { kv_claim(p, newer->answered), kv_wrong_claim(p, request) });
 	kv_let_go(c, o);
 }
 
@@ -109,12 +114,16 @@ static void need_still_there(struct play *p, const struct kv_op *write, const st
 		"the lab's guide", "{0} for key {1}, since {b} returned that at {@b}",
 		"{a} received that write at {@a}, as an isolated leader. {x}",
 		"is this write in the log of a majority? If not, {b} has served it from state that it kept from an earlier "
-		"leadership. What does a node clear when it stops leading, or when its log is truncated?" };
+		"leadership. What does a node clear when it stops leading, or when its log is truncated?",
+		.property = PROPERTY_LINEARIZABILITY };
 	const struct kv_op *later = kv_need_read(p, write->key);
 	if (read->result == write->value && later->result != write->value)
 		FAIL_AS(p, &vanished, .at = { kv_call(write), read->answered->return_seq, later->answered->return_seq },
 			.n = { write->value, write->key },
-			.text = { play_text(p, "Under a later one, %s", say_answer(p, later->answered)) });
+			.text = { play_text(p, "Under a later one, %s", say_answer(p, later->answered)) },
+			.subject = kv_subject(p, write->tries[0]),
+			.claims = { CLAIM(kv_call(write), "got it while isolated"), kv_wrong_claim(p, read->answered),
+				kv_claim(p, later->answered) });
 }
 
 void kv_lead_again(struct play *p, lane_set (*leader)(struct play *))

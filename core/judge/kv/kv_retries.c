@@ -1,8 +1,9 @@
 #include "kv_retries.h"
 
-#include "canon.h"
+#include "field.h"
 #include "kit.h"
 #include "kv.h"
+#include "kv_findings.h"
 #include "query.h"
 #include "wording.h"
 
@@ -11,7 +12,7 @@
 struct update {
 	const struct op *op;
 	struct slice session;
-	int64_t seq, msg_id;
+	int64_t seq, id;
 	struct update *original;    /* the first request with this session and seq */
 	const struct event *result; /* of the original: the first reply to any copy that is a result; or NULL */
 	uint64_t superseded;        /* of the original: where the session's next operation was sent; or UINT64_MAX */
@@ -24,10 +25,10 @@ static size_t collect_updates(struct play *p, struct update *all)
 		struct update *u = &all[n];
 		if (!op->call_seq)
 			continue;
-		*u = (struct update){ op, json_member(op->request, "session"), .original = u, .superseded = UINT64_MAX };
-		if (!u->session.n || !slice_int(json_member(op->request, "seq"), &u->seq) ||
-			!slice_int(json_member(op->request, "msg_id"), &u->msg_id))
+		*u = (struct update){ op, field_value(op->request, "session"), .original = u, .superseded = UINT64_MAX };
+		if (!u->session.n || field_int(op->request, "seq", &u->seq) != FIELD_READ)
 			continue;
+		u->id = trace_request_id(play_trace(p), trace_at(play_trace(p), op->call_seq));
 		struct update *last = u;
 		while (last > all && !slice_eq(last[-1].session, u->session))
 			last--;
@@ -42,16 +43,20 @@ static size_t collect_updates(struct play *p, struct update *all)
 	return n;
 }
 
-static bool is_result(const struct event *reply)
+static bool is_result(struct play *p, const struct event *reply)
 {
-	int64_t code;
-	return !slice_int(json_member(reply->text, "code"), &code) || code == ERROR_NO_KEY || code == ERROR_PRECONDITION;
+	int64_t code = field_int_or(reply->text, "code", -1);
+	return !event_is(p, reply, "error") || code == ERROR_NO_KEY || code == ERROR_PRECONDITION;
 }
 
-static bool are_same(const struct event *a, const struct event *b)
+/* Only a change of a sharded store's configuration has a result besides its success. */
+static bool are_same(struct play *p, const struct event *a, const struct event *b)
 {
-	return a->type == b->type && slice_eq(json_member(a->text, "code"), json_member(b->text, "code")) &&
-		slice_eq(json_member(a->text, "number"), json_member(b->text, "number"));
+	if (a->type != b->type)
+		return false;
+	if (event_is(p, a, "write_ok") || event_is(p, a, "cas_ok"))
+		return true;
+	return fields_same(a->text, b->text, event_is(p, a, "error") ? "code" : "number");
 }
 
 static void take_reply(struct play *p, struct update *u, const struct event *reply)
@@ -61,12 +66,18 @@ static void take_reply(struct play *p, struct update *u, const struct event *rep
 		"{a} replied {y} at {@a}, and {b} replied {z} at {@b}",
 		"does every node record each session's last result when it applies a command, even if that is error 20 or 22? "
 		"Does the record go unchanged wherever the data is saved or sent? Does a waiting client get the result of its "
-		"own command?" };
-	if (strcmp(u->op->f, "read") == 0 || reply->seq > u->superseded || !is_result(reply))
+		"own command?",
+		.property = PROPERTY_SAME_REPLY };
+	if (strcmp(u->op->f, "read") == 0 || reply->seq > u->superseded || !is_result(p, reply))
 		return;
-	if (u->result && !are_same(u->result, reply))
+	if (u->result && !are_same(p, u->result, reply))
 		FAIL_AS(p, &differs, .at = { u->result->seq, reply->seq, u->op->call_seq },
-			.text = { play_quote(p, u->op->request), play_quote(p, u->result->text), play_quote(p, reply->text) });
+			.text = { play_quote(p, u->op->request), play_quote(p, u->result->text), play_quote(p, reply->text) },
+			.property = PROPERTY_SAME_REPLY,
+			.lesson_rule = kv_narrower_rule(p, PROPERTY_SAME_REPLY, u->op->call_seq, reply->seq),
+			.subject = kv_subject(p, u->op),
+			.claims = { CLAIM(u->result->seq, kv_say_reply(p, u->result)),
+				CLAIM_WRONG(reply->seq, kv_say_reply(p, reply)) });
 	u->result = u->result ? u->result : reply;
 }
 
@@ -79,8 +90,8 @@ void kv_need_same_results(struct play *p)
 		const struct event *e = trace_at(t, seq);
 		while (sent < n && all[sent].op->call_seq < seq)
 			sent++;
-		for (size_t i = e->kind == EVENT_REPLY ? sent : 0; i-- > 0;)
-			if (all[i].msg_id == e->arg && lane_client(play_lanes(p), all[i].op->client) == e->dst) {
+		for (size_t i = e->kind == EVENT_REPLY && trace_request(t, e) ? sent : 0; i-- > 0;)
+			if (all[i].id == trace_request_id(t, e) && lane_client(play_lanes(p), all[i].op->client) == e->dst) {
 				take_reply(p, all[i].original, e);
 				break;
 			}
@@ -114,7 +125,9 @@ static bool take_step(struct play *p, int node, int64_t key, const struct plain_
 				"key for it, such as one with the same first digits? Does it treat a missing key as 0, or create it?",
 				(long long)key) :
 				"is 0 a value like any other, and are keys and values compared exactly? Is a request without a session "
-				"executed each time, even if it equals an earlier one?");
+				"executed each time, even if it equals an earlier one?",
+			.property = s->code == ERROR_NO_KEY ? PROPERTY_ERROR_CODES : PROPERTY_NO_SESSION,
+			.subject = kv_subject(p, op), .claims = { kv_wrong_claim(p, op) });
 	return true;
 }
 

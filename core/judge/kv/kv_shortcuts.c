@@ -1,7 +1,9 @@
 #include "kv_shortcuts.h"
 
-#include "canon.h"
+#include "field.h"
 #include "kit.h"
+#include "kv_findings.h"
+#include "query.h"
 
 enum { UNREPEATABLE_KEY = 9, UNCHANGED_KEY, FIRST_PROBED_KEY };
 
@@ -70,7 +72,11 @@ static void judge_probe(struct play *p, const struct probe *b, int kind, struct 
 			read ? ". Then " : "", read ? say_answer(p, read->answered) : ""),
 		.hint = play_text(p, "%s was cut off when %s. Does it reply before it has heard from a majority, perhaps only "
 			"if its outdated map says that the request would fail or change nothing?", name,
-			b->before ? play_text(p, "the value was %lld", (long long)b->before->value) : "the key did not exist"));
+			b->before ? play_text(p, "the value was %lld", (long long)b->before->value) : "the key did not exist"),
+		.property = o->f == LIN_READ || !o->result ? PROPERTY_FRESH_READS : PROPERTY_MAJORITY_WRITES,
+		.subject = kv_subject(p, b->after->answered),
+		.claims = { kv_claim(p, b->after->answered), kv_wrong_claim(p, o->answered),
+			read ? kv_claim(p, read->answered) : (struct finding_claim){ 0 } });
 }
 
 void kv_ask_deposed_leader(struct play *p, lane_set group, int leader)
@@ -133,7 +139,9 @@ void kv_replace_plain_writes(struct play *p, lane_set group, int leader)
 				.seen = play_text(p, "%s, but then %s", say_answer(p, writes[i]), say_answer(p, read)),
 				.hint = play_text(p, "%s was cut off when it got this write, and the others committed different ones. "
 					"None of them has a session. Does it reply only once the entry is committed, and compare the "
-					"entry's term to check that it is the one this client submitted?", play_node_name(p, leader)));
+					"entry's term to check that it is the one this client submitted?", play_node_name(p, leader)),
+				.property = PROPERTY_MAJORITY_WRITES, .subject = kv_subject(p, writes[i]),
+				.claims = { kv_wrong_claim(p, writes[i]), kv_claim(p, read) });
 	}
 }
 
@@ -161,7 +169,10 @@ void kv_retry_unchanged(struct play *p, lane_set group)
 			.seen = play_text(p, "after a retry of %s, %s", play_quote(p, again->request),
 				say_answer(p, read->answered)),
 			.hint = "the first copy wrote the value that the key already had. Is every write recorded in the session "
-				"table of every node, even if it changes nothing?");
+				"table of every node, even if it changes nothing?",
+			.property = PROPERTY_EXACTLY_ONCE, .subject = kv_subject(p, first),
+			.claims = { kv_claim(p, first), kv_claim(p, newer->answered),
+				CLAIM(again->call_seq, "got the first write again"), kv_wrong_claim(p, read->answered) });
 }
 
 /* --- entries that are applied twice --- */
@@ -203,7 +214,10 @@ void kv_need_applied_once(struct play *p, lane_set group, const struct op *last)
 			.seen = play_text(p, "%s, as if the first cas had been applied again", say_answer(p, read)),
 			.hint = "these requests have no session, so nothing hides a second application. A node has just caught up. "
 				"Does a snapshot hold the state at exactly its last index, when it is saved and when it is sent? Does "
-				"a node that installs it continue with the next entry?");
+				"a node that installs it continue with the next entry?",
+			.property = PROPERTY_LINEARIZABILITY,
+			.lesson_rule = kv_narrower_rule(p, PROPERTY_LINEARIZABILITY, last->call_seq, read->return_seq),
+			.subject = kv_subject(p, last), .claims = { kv_claim(p, last), kv_wrong_claim(p, read) });
 	need_write(p, c, UNREPEATABLE_KEY);
 }
 
@@ -213,16 +227,9 @@ void kv_need_applied_once(struct play *p, lane_set group, const struct op *last)
 static uint64_t refusal_of(struct play *p, const struct op *request)
 {
 	const struct trace *t = play_trace(p);
-	int64_t msg_id, code;
-	if (!request->call_seq || !slice_int(json_member(request->request, "msg_id"), &msg_id))
-		return 0;
-	for (uint64_t seq = request->call_seq; seq <= trace_count(t); seq++) {
-		const struct event *e = trace_at(t, seq);
-		if (e->kind == EVENT_REPLY && e->arg == msg_id && e->dst == lane_client(play_lanes(p), request->client))
-			return slice_int(json_member(e->text, "code"), &code) &&
-				(code == ERROR_UNAVAILABLE || code == ERROR_ABORT) ? seq : 0;
-	}
-	return 0;
+	const struct event *reply = request->call_seq ? trace_reply(t, trace_at(t, request->call_seq)) : NULL;
+	int64_t code = event_is(p, reply, "error") ? field_int_or(reply->text, "code", -1) : -1;
+	return code == ERROR_UNAVAILABLE || code == ERROR_ABORT ? reply->seq : 0;
 }
 
 /* A read that returned the update's value, if no other operation wrote that; or NULL. */
@@ -261,7 +268,10 @@ static void need_no_effect(struct play *p, const struct kv_op *o)
 			say_time(p, e->t_ns), say_answer(p, witness->answered)),
 		.hint = play_text(p, "had %s already appended or forwarded the request? Its outcome stays unknown if the node "
 			"steps down, deletes the entry, or installs a snapshot that covers it. "
-			"What did it receive just before this reply?", play_node_name(p, e->src)));
+			"What did it receive just before this reply?", play_node_name(p, e->src)),
+		.property = PROPERTY_DEFINITE_ERRORS, .subject = kv_subject(p, o->tries[0]),
+		.claims = { CLAIM_WRONG(last, play_text(p, "refused to store %lld", (long long)o->value)),
+			kv_claim(p, witness->answered) });
 }
 
 void kv_need_definite_errors(struct play *p)

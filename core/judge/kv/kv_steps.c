@@ -21,6 +21,7 @@
  *   minority SET MS  likewise, a write, and must not be told that it is done */
 #include "kit.h"
 #include "kv.h"
+#include "kv_findings.h"
 #include "play.h"
 #include "situation.h"
 #include "storm.h"
@@ -44,15 +45,19 @@ static const struct wording
 	no_progress = { "Liveness: a connected majority serves requests", NULL,
 		"{x} completes within {0} s, since a majority is up and connected", "{y}. Final state: {z}",
 		"trace one request. Does it reach the leader, get committed and get applied? Does the reply go to the right "
-			"client?" },
-	odd_answer = { "Correct replies: results match the stored data", NULL, "{x}", "{b} replied {y}", NULL },
+			"client?",
+		.property = PROPERTY_PROGRESS },
+	odd_answer = { "Correct replies: results match the stored data", NULL, "{x}", "{b} replied {y}", NULL,
+		.property = PROPERTY_LINEARIZABILITY },
 	two_answers = { "Exactly-once semantics: an operation takes effect once", NULL,
 		"a retry of {x} (session s{0}, seq {1}) gets the same reply as at {@b}: {y}", "{d} replied {z}",
-		"does {d} restore the session table, including the stored replies, after a restart and from a snapshot?" },
+		"does {d} restore the session table, including the stored replies, after a restart and from a snapshot?",
+		.property = PROPERTY_SAME_REPLY },
 	minority_done = { "Quorum: a minority acknowledges no writes", "Raft (extended version), sections 5.3 and 8",
 		"no write_ok from a node that reaches only a minority",
 		"{b} received {x} and replied {y}",
-		"how many nodes stored this write when {b} replied? A majority of five is three" };
+		"how many nodes stored this write when {b} replied? A majority of five is three",
+		.property = PROPERTY_MAJORITY_WRITES };
 
 static struct kv_steps *steps_of(struct play *p)
 {
@@ -75,16 +80,38 @@ static const struct wording *citing(struct play *p, const struct wording *w, con
 	return copy;
 }
 
+/* What each node made of its last attempt. Silence is the wrong claim, or else the last refusal. */
+static void claim_last_attempts(struct play *p, const struct kv_op *o, struct facts *f)
+{
+	lane_set asked = 0;
+	bool has_silence = false;
+	size_t n = 0;
+	for (size_t i = o->tries_n; i-- > 0 && n < FINDING_CLAIMS_MAX;) {
+		const struct op *request = o->tries[i];
+		if (asked & lane_bit(request->node))
+			continue;
+		asked |= lane_bit(request->node);
+		f->claims[n] = kv_claim(p, request);
+		f->claims[n].is_wrong = !request->answer.n && play_is_up(p, request->node);
+		has_silence |= f->claims[n++].is_wrong;
+	}
+	f->claims[0].is_wrong |= !has_silence;
+}
+
 static void need_result(struct play *p, const struct kv_op *o, int64_t limit_ms)
 {
 	const struct op *first = o->tries[0], *last = o->tries[o->tries_n - 1];
 	if (o->status != OP_OK && play_is_partial(p)) /* the client may be tied to nodes that no longer lead */
 		play_unknown(p, "a request got no result, but a fault that the script relies on was left out");
-	if (o->status != OP_OK)
-		FAIL_AS(p, citing(p, &no_progress, p->kv->sources.progress),
-			.at = { first->call_seq, last->call_seq, last->return_seq }, .n = { limit_ms / 1000 },
-			.text = { kv_name(p, o), kv_story(p, o), kv_tell_nodes(p) }, .nodes = o->nodes,
-			.hint = p->kv->why_stalled ? p->kv->why_stalled(p, o) : NULL);
+	if (o->status == OP_OK)
+		return;
+	struct facts f = { .at = { first->call_seq, last->call_seq, last->return_seq }, .n = { limit_ms / 1000 },
+		.text = { kv_name(p, o), kv_story(p, o), kv_tell_nodes(p) }, .nodes = o->nodes,
+		.hint = p->kv->why_stalled ? p->kv->why_stalled(p, o) : NULL, .property = PROPERTY_PROGRESS,
+		.lesson_rule = kv_narrower_rule(p, PROPERTY_PROGRESS, first->call_seq, last->call_seq),
+		.subject = kv_subject(p, first) };
+	claim_last_attempts(p, o, &f);
+	play_fail_as(p, citing(p, &no_progress, p->kv->sources.progress), &f);
 }
 
 const struct kv_op *kv_need(struct play *p, struct kv_client *c, struct kv_op *o)
@@ -196,34 +223,42 @@ static void read_one(struct play *p, lane_set set, int64_t n)
 	s->situation = NULL;
 }
 
-static void expect(struct play *p, const struct kv_op *o, bool good, const char *expected, const char *hint)
+/* `write` is the key's last write; or NULL. */
+static void expect(struct play *p, const struct kv_op *write, const struct kv_op *o, bool good, const char *expected)
 {
+	bool has_wrong_code = o->answered->status == OP_FAILED && (!write || o->from == 1);
+	const char *hint = has_wrong_code ?
+		"check the error codes of {b}: 20 for a missing key, 22 for a value that does not match" :
+		write && write->answered->node != o->answered->node ?
+		"does {b} reply from a local map that lacks writes acknowledged by other nodes?" : NULL;
 	if (!good)
 		FAIL_AS(p, &odd_answer, .at = { o->answered->call_seq, o->answered->return_seq }, .hint = hint,
-			.text = { expected, play_text(p, "%.*s", SLICE_ARG(o->answered->answer)) });
+			.text = { expected, play_text(p, "%.*s", SLICE_ARG(o->answered->answer)) },
+			.property = has_wrong_code ? PROPERTY_ERROR_CODES : PROPERTY_LINEARIZABILITY,
+			.subject = kv_subject(p, o->answered),
+			.claims = { kv_wrong_claim(p, o->answered),
+				write ? kv_claim(p, write->answered) : (struct finding_claim){ 0 } });
 }
 
 /* Everything once, at every node; each request goes to the next one first. */
 static void one_by_one(struct play *p, lane_set set, int64_t n)
 {
-	static const char codes[] =
-		"check the error codes of {b}: 20 for a missing key, 22 for a value that does not match";
-	static const char one_log[] = "does {b} reply from a local map that lacks writes acknowledged by other nodes?";
 	(void)set, (void)n;
 	for (int i = 0; i < play_nodes(p); i++) {
 		struct kv_client *c = kv_client_new(p, p->kv, scene_all(p));
 		int64_t key = KV_KEYS + i;
 		const struct kv_op *o = ask_first(p, c, kv_read(p, c, key), i);
-		expect(p, o, o->result == LIN_NIL, "error 20, since this key was never written", codes);
+		expect(p, NULL, o, o->result == LIN_NIL, "error 20, since this key was never written");
 		o = kv_need(p, c, kv_cas(p, c, key, 1));
-		expect(p, o, o->no_key, "error 20, since this key was never written", codes);
-		int64_t value = kv_need(p, c, kv_write(p, c, key))->value;
+		expect(p, NULL, o, o->no_key, "error 20, since this key was never written");
+		const struct kv_op *write = kv_need(p, c, kv_write(p, c, key));
+		int64_t value = write->value;
 		o = ask_first(p, c, kv_read(p, c, key), (i + 1) % play_nodes(p));
-		expect(p, o, o->result == value, play_text(p, "%lld, the last acknowledged value", (long long)value), one_log);
+		expect(p, write, o, o->result == value, play_text(p, "%lld, the last acknowledged value", (long long)value));
 		o = kv_need(p, c, kv_cas(p, c, key, 1));
-		expect(p, o, !o->result && !o->no_key, play_text(p, "error 22: the value is %lld, not 1", (long long)value), codes);
+		expect(p, write, o, !o->result && !o->no_key, play_text(p, "error 22: the value is %lld, not 1", (long long)value));
 		o = kv_need(p, c, kv_cas(p, c, key, value));
-		expect(p, o, o->result != 0, play_text(p, "cas_ok: the value is %lld", (long long)value), one_log);
+		expect(p, write, o, o->result != 0, play_text(p, "cas_ok: the value is %lld", (long long)value));
 	}
 }
 
@@ -338,7 +373,10 @@ static void ask_once_more(struct play *p, struct kv_op *o, lane_set nodes)
 		FAIL_AS(p, citing(p, &two_answers, p->kv->sources.exactly_once),
 			.at = { first->call_seq, first->return_seq, again->call_seq, again->return_seq },
 			.n = { o->session, o->seq }, .text = { kv_name(p, o), play_text(p, "%.*s", SLICE_ARG(first->answer)),
-				play_text(p, "%.*s", SLICE_ARG(again->answer)) });
+				play_text(p, "%.*s", SLICE_ARG(again->answer)) },
+			.property = PROPERTY_SAME_REPLY,
+			.lesson_rule = kv_narrower_rule(p, PROPERTY_SAME_REPLY, first->call_seq, again->return_seq),
+			.subject = kv_subject(p, first), .claims = { kv_claim(p, first), kv_wrong_claim(p, again) });
 }
 
 static void repeat(struct play *p, lane_set set, int64_t n)
@@ -390,7 +428,8 @@ static void ask_minority(struct play *p, lane_set few, int64_t ms)
 	}
 	if (o->status == OP_OK && !play_is_partial(p))
 		FAIL_AS(p, &minority_done, .at = { o->answered->call_seq, o->answered->return_seq }, .nodes = few,
-			.text = { kv_name(p, o), play_text(p, "%.*s", SLICE_ARG(o->answered->answer)) });
+			.text = { kv_name(p, o), play_text(p, "%.*s", SLICE_ARG(o->answered->answer)) },
+			.subject = kv_subject(p, o->answered), .claims = { kv_wrong_claim(p, o->answered) });
 }
 
 const struct scene_word kv_words[] = {

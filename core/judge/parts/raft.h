@@ -13,10 +13,20 @@
 #define DLAB_RAFT_H
 
 #include "applied.h"
+#include "claims.h"
 
 #define PAPER "Raft (extended version), section "
 #define FIGURE_2 "Raft (extended version), Figure 2"
 #define THESIS "Ongaro, Consensus: Bridging Theory and Practice (2014), chapter 4"
+
+/* Rows for the `rules` of a lab whose lesson has one rule for all that Raft's reports can show. It also maps the
+ * properties "commit rule" and "persistent log". */
+#define RAFT_SAFETY_RULES(number) \
+	RULE(number, "reporting"), RULE(number, "election safety"), RULE(number, "one vote per term"), \
+	RULE(number, "monotonic terms"), RULE(number, "state machine safety"), RULE(number, "leader completeness"), \
+	RULE(number, "apply order"), RULE(number, "log durability"), RULE(number, "monotonic commit"), \
+	RULE(number, "log order"), RULE(number, "validity"), RULE(number, "persistent term and vote"), \
+	RULE(number, "snapshot consistency"), RULE(number, "snapshot durability"), RULE(number, "majorities")
 
 enum raft_role { RAFT_FOLLOWER, RAFT_CANDIDATE, RAFT_LEADER };
 
@@ -79,6 +89,7 @@ struct raft_vote {
 /* Of a leader's entries at a follower, in one term: up to where they came, were accepted, and known to be. */
 struct raft_copy {
 	int64_t term, carried, accepted, confirmed;
+	uint64_t accepted_seq;   /* of the reply that raised `accepted` */
 	uint64_t msg;            /* the last append_entries that came */
 	int64_t reach;           /* and up to where it went */
 };
@@ -91,7 +102,7 @@ struct raft_proof {
 	struct raft_configs present; /* in terms after `settled`: then all changes that were asked for were answered */
 	struct raft_configs acknowledged; /* in the replies since the last moment when no change was pending */
 	int64_t settled;             /* 0: they are those of the start */
-	struct { int client; int64_t msg_id; } change[16]; /* asked for, and not answered */
+	uint32_t change[16];         /* the exchanges of those that were asked for, and not answered */
 	size_t changes;
 	struct { int64_t term, index; } own[NODES_MAX]; /* the first entry of its own that a candidate makes if it wins */
 	struct raft_vote *votes;     /* the last one first */
@@ -99,6 +110,8 @@ struct raft_proof {
 	int64_t confirmed;           /* the last index that a majority has confirmed to a leader, with one of its own term */
 	struct { int64_t index, term; int leader; } counted; /* likewise, with older ones only */
 	bool spoken, foreign;        /* the paper's words were used; others, too */
+	/* The first reason why a message could not be read for the checks on elections, or on logs; or NULL. */
+	const char *unread_for_elections, *unread_for_logs;
 	uint8_t word[TYPES_MAX];     /* which one a type is */
 };
 
@@ -148,7 +161,7 @@ void raft_tear(struct raft *, struct play *, int node);
 
 /* --- raft_logs.c --- */
 void raft_logs_message(struct raft *, struct play *, const struct event *);
-void raft_logs_report(const struct raft *, struct play *, const struct event *, int64_t last_index, int64_t last_term);
+void raft_logs_report(struct raft *, struct play *, const struct event *, int64_t last_index, int64_t last_term);
 void raft_logs_votes(const struct raft *, struct play *, const struct raft_vote *given);
 /* A vote that is known only from this report. */
 void raft_logs_reported_vote(const struct raft *, struct play *, const struct event *);

@@ -2,82 +2,124 @@
  *
  * They apply to messages with the paper's names and fields, and only where the trace shows which message a handler ran
  * for. Of other messages, only the votes are checked, from their reports. */
+#include "field.h"
+#include "phase.h"
 #include "raft.h"
 
-#include "canon.h"
 #include "query.h"
 #include "wording.h"
 
 static const struct wording
 	lost_entry = { "Durability: an acknowledged entry stays in the log", PAPER "5.3, and Figure 2",
 		"{a} keeps entry {0} (term {1}) unless a later leader replaces it, because its leader counts this copy",
-		"{a} acknowledged it at {@a}. At {@b} it reported a log that ends at index {2} (term {3})", NULL },
+		"{a} acknowledged it at {@a}. At {@b} it reported a log that ends at index {2} (term {3})", NULL,
+		.property = "log durability", .subject = SUBJECT("log index", "{0}", 'a'),
+		.claims = { CLAIM('a', "acknowledged it"), CLAIM('c', "restarted"),
+			CLAIM_WRONG('b', "ends its log at {2} (term {3})") } },
 	outdated_candidate = { "Leader Completeness: no vote for an outdated log", PAPER "5.4.1",
 		"{b} refuses its vote, because its log ends with a later term than that of {a}, "
 		"or with the same term and is longer",
 		"{a} stood in term {0} with a log ending at index {1} (term {2}). {b} voted for it at {@b}, with a log ending "
 		"at index {3} (term {4})",
 		"check how a voter compares the candidate's log with its own (section 5.4.1): first the last terms, then the "
-		"lengths. Does the candidate send the index and term of its last entry?" },
+		"lengths. Does the candidate send the index and term of its last entry?",
+		.property = "leader completeness", .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM('a', "stood with log {1} (term {2})"), CLAIM_WRONG('b', "voted with log {3} (term {4})") } },
 	old_term = { "Terms: a node adopts its leader's term", PAPER "5.1, and Figure 2",
 		"{a} is in term {0} once it has answered an append_entries of that term",
 		"{a} answered one at {@a}. At {@b} it answered another, and was still in term {1}",
-		"does {a} adopt a higher term from every message, including append_entries?" },
+		"does {a} adopt a higher term from every message, including append_entries?",
+		.property = "monotonic terms", .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM('a', "answered its leader"), CLAIM_WRONG('b', "is still in term {1}") } },
 	early_commit = { "Commit rule: a majority stores an entry before it is committed", PAPER "5.3 and 5.4.2",
 		"leader_commit is at most {1}, "
 		"the last entry that a majority has acknowledged to a leader of the entry's own term",
 		"{a} sent leader_commit {0} at {@a}",
 		"which append_entries_ok replies had {a} received by then? Do they make a majority, and does it count only "
 		"successes from its current term, each up to the last entry of its own request? Does it "
-		"reset match_index when it is elected?" },
+		"reset match_index when it is elected?",
+		.property = "commit rule", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "announced its commit") } },
 	other_entry = { "State Machine Safety: a committed index keeps its entry", PAPER "5.3 and 7",
 		"entry {0} has term {1} in every append_entries, since it was committed with that term",
 		"{a} sent that entry at {@a}. At {@b}, {b} sent one of term {2} for index {0}, with prev_log_index {3}",
 		"is prev_log_index the index just before the first entry in the message? If {b} has compacted the entries "
-		"that a follower needs, does it send its snapshot instead, even to a follower with an empty log?" };
+		"that a follower needs, does it send its snapshot instead, even to a follower with an empty log?",
+		.property = "state machine safety", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM('a', "sent it with term {1}"), CLAIM_WRONG('b', "sent it with term {2}") } };
 
 /* --- acknowledged entries --- */
 
-/* The first object of an array at or after `*pos`, which starts at 1; SLICE_NONE if there is none. */
-static struct slice next_object(struct slice list, size_t *pos)
+static struct slice entries_of(struct slice append)
 {
-	size_t begin = 0;
-	int depth = 0;
-	bool quoted = false;
-	while (*pos < list.n) {
-		char c = list.s[(*pos)++];
-		*pos += quoted && c == '\\';
-		quoted ^= c == '"';
-		if (quoted)
-			continue;
-		if (c == '{' && depth == 0)
-			begin = *pos - 1;
-		depth += (c == '[' || c == '{') - (c == ']' || c == '}');
-		if (c == '}' && depth == 0)
-			return (struct slice){ list.s + begin, *pos - begin };
-	}
-	return SLICE_NONE;
+	struct slice entries = field_value(append, "entries");
+	return entries.n && entries.s[0] == '[' ? entries : SLICE("[]");
 }
 
-/* Counts the objects in an array, and finds the last one. */
-static int64_t last_object(struct slice list, struct slice *last)
+static int64_t term_of(struct slice entry)
 {
-	int64_t n = 0;
-	struct slice object;
-	for (size_t pos = 1; (object = next_object(list, &pos)).s; n++)
-		*last = object;
-	return n;
+	return entry.s[0] == '{' ? report_number(entry, "term") : -1;
 }
 
-/* A follower may store less than it was sent, and say how much. Any smaller number in its reply may mean that. */
-static bool may_be_partial(struct slice reply, int64_t index)
+/* A follower may store less than it was sent, and say how much in a field of its own, such as match_index. But a small
+ * number can also be a copy from the request, a counter, or the zero of an unused field. */
+struct position {
+	char key[32];
+	int64_t index;
+	bool is_named; /* its key says that it is a position in the log */
+};
+
+/* Finds the reply's next number that is below `index`, and no copy from the request. */
+static bool next_lower_position(struct slice reply, struct slice request, int64_t index, size_t *pos,
+	struct position *out)
 {
 	struct slice key, value;
-	int64_t number;
-	for (size_t pos = 0; json_member_next(reply, &pos, &key, &value);) {
-		bool unrelated = slice_is(key, "term") || slice_is(key, "msg_id") || slice_is(key, "in_reply_to");
-		if (!unrelated && slice_int(value, &number) && number - (memmem(key.s, key.n, "next", 4) != NULL) < index)
+	while (json_member_next(reply, pos, &key, &value)) {
+		char room[sizeof out->key];
+		if (field_is_message_id(key) || !slice_int(value, &out->index) || out->index < 0)
+			continue;
+		snprintf(out->key, sizeof out->key, "%.*s", SLICE_ARG(json_key(key, room, sizeof room - 1)));
+		bool is_next = strcasestr(out->key, "next");
+		out->is_named = is_next || strcasestr(out->key, "match");
+		if (out->index - is_next < index && (out->is_named || field_int_or(request, out->key, -1) != out->index))
 			return true;
+	}
+	return false;
+}
+
+static bool says_partial(struct slice reply, struct slice request, int64_t index)
+{
+	struct position lower;
+	for (size_t pos = 0; next_lower_position(reply, request, index, &pos, &lower);)
+		if (lower.is_named && lower.index > 0)
+			return true;
+	return false;
+}
+
+/* A leader commits by the followers' positions, so a field that has never reached the commit index is not one. */
+static bool may_be_position(const struct raft *r, struct play *p, const char *key)
+{
+	int64_t commit = r->log.entries > r->sent.commit ? r->log.entries : r->sent.commit;
+	FOR_EVENTS(e, p, 0, EVENT_SEND, "append_entries_ok")
+		if (field_is_true(e->text, "success") && field_int_or(e->text, key, -1) >= commit)
+			return true;
+	return false;
+}
+
+/* Asked only when an acknowledged entry seems to be lost, because it reads the whole trace. */
+static bool may_be_partial(const struct raft *r, struct play *p, const struct raft_acknowledged *a)
+{
+	const struct trace *t = play_trace(p);
+	struct slice reply = trace_at(t, a->seq)->text, request = trace_body(t, trace_at(t, a->handler));
+	struct position lower;
+	for (size_t pos = 0; next_lower_position(reply, request, a->index, &pos, &lower);) {
+		if (!may_be_position(r, p, lower.key))
+			continue;
+		if (!lower.is_named)
+			play_skip(p, "the check that an acknowledged entry stays in the log", play_text(p,
+				"`%s` in `append_entries_ok` may mean that fewer entries were stored",
+				play_quote(p, slice_of(lower.key))));
+		return true;
 	}
 	return false;
 }
@@ -112,18 +154,20 @@ static void take_acknowledgement(struct raft_node *n, struct play *p, const stru
 		return;
 	int64_t term = report_number(request->text, "term");
 	need_term_adopted(n, p, e, term);
-	if (!slice_is(json_member(e->text, "success"), "true"))
+	if (!field_is_true(e->text, "success"))
 		return;
-	struct slice entries = json_member(request->text, "entries"), last = SLICE_NONE;
-	int64_t count = entries.n && entries.s[0] == '[' ? last_object(entries, &last) : 0;
+	struct slice entries = entries_of(request->text), entry, last = SLICE_NONE;
+	int64_t count = 0;
+	for (size_t pos = 0; json_item_next(entries, &pos, &entry); count++)
+		last = entry;
 	if (!count)
 		return;
 	int64_t prev = report_number(request->text, "prev_log_index");
-	if (prev < 0 || term != report_number(e->text, "term") || may_be_partial(e->text, prev + count) ||
+	if (prev < 0 || term != report_number(e->text, "term") || says_partial(e->text, request->text, prev + count) ||
 		(n->acknowledged.seq && prev + count <= n->acknowledged.index))
 		return;
 	n->acknowledged = (struct raft_acknowledged){ .seq = e->seq, .handler = e->cause, .leader_term = term,
-		.index = prev + count, .term = report_number(last, "term") };
+		.index = prev + count, .term = term_of(last) };
 }
 
 /* Anything but a vote may come from a later leader, and replace entries. */
@@ -132,13 +176,18 @@ static void take_arrival(struct raft_node *n, struct play *p, const struct event
 	if (!n->acknowledged.seq || event_is(p, e, "request_vote") || event_is(p, e, "request_vote_ok"))
 		return;
 	int64_t term = report_number(trace_body(play_trace(p), e), "term");
-	if (term < 0 || term > n->acknowledged.leader_term)
+	if (term <= 0 || term > n->acknowledged.leader_term)
 		n->acknowledged.seq = 0;
+}
+
+static bool compacts_logs(struct play *p)
+{
+	return play_test(p)->config && field_int_or(slice_of(play_test(p)->config), "snapshot_entries", 0) > 0;
 }
 
 static const char *lost_entry_hint(struct play *p, const struct raft_node *n, uint64_t handler, int64_t last_index)
 {
-	bool compacts = play_test(p)->config && strstr(play_test(p)->config, "snapshot_entries");
+	bool compacts = compacts_logs(p);
 	bool restarted = n->start_seq > n->acknowledged.seq && !n->state_seq;
 	if (restarted && last_index > n->acknowledged.index)
 		return "did {a} restart with entries that it had replaced? When it truncates its log, are they deleted from "
@@ -158,15 +207,27 @@ static const char *lost_entry_hint(struct play *p, const struct raft_node *n, ui
 		"the leader's snapshot?");
 }
 
-void raft_logs_report(const struct raft *r, struct play *p, const struct event *e, int64_t last_index,
-	int64_t last_term)
+void raft_logs_report(struct raft *r, struct play *p, const struct event *e, int64_t last_index, int64_t last_term)
 {
-	const struct raft_node *n = &r->node[e->src];
-	const struct raft_acknowledged *a = &n->acknowledged;
-	if (a->seq && e->cause != a->handler && last_index >= 0 && last_term >= 0 &&
-		(last_index < a->index || last_term < a->term))
-		FAIL_AS(p, &lost_entry, .at = { a->seq, e->seq }, .n = { a->index, a->term, last_index, last_term },
-			.hint = lost_entry_hint(p, n, e->cause, last_index));
+	struct raft_node *n = &r->node[e->src];
+	struct raft_acknowledged *a = &n->acknowledged;
+	if (!a->seq || e->cause == a->handler || last_index < 0 || last_term < 0 ||
+		(last_index >= a->index && last_term >= a->term))
+		return;
+	if (may_be_partial(r, p, a)) {
+		a->seq = 0;
+		return;
+	}
+	uint64_t restart = n->start_seq > a->seq && !n->state_seq ? n->start_seq : 0;
+	bool by_snapshot = restart ? n->torn_seq > a->seq : last_index == r->log.node[e->src].index ||
+		(e->cause && event_is(p, trace_at(play_trace(p), e->cause), "install_snapshot"));
+	const char *property = restart ? "persistent log" : "log durability";
+	if (compacts_logs(p) && last_index == a->index && last_term == 0)
+		property = "snapshot consistency";
+	else if (compacts_logs(p) && by_snapshot)
+		property = "snapshot durability";
+	FAIL_AS(p, &lost_entry, .at = { a->seq, e->seq, restart }, .n = { a->index, a->term, last_index, last_term },
+		.hint = lost_entry_hint(p, n, e->cause, last_index), .property = property);
 }
 
 /* --- votes --- */
@@ -240,13 +301,13 @@ static void need_committed(const struct raft_proof *proof, struct play *p, const
 static void need_same_entries(struct raft *r, struct play *p, const struct event *e)
 {
 	struct raft_sent *sent = &r->sent;
-	struct slice entries = json_member(e->text, "entries"), entry;
+	struct slice entries = entries_of(e->text), entry;
 	int64_t leader_term = report_number(e->text, "term"), commit = report_number(e->text, "leader_commit");
 	int64_t prev = report_number(e->text, "prev_log_index");
-	if (r->proof.foreign || prev < 0 || prev > (int64_t)sent->n || !entries.n || entries.s[0] != '[')
+	if (r->proof.foreign || prev < 0 || prev > (int64_t)sent->n)
 		return;
-	for (size_t pos = 1, i = (size_t)prev; (entry = next_object(entries, &pos)).s; i++) {
-		int64_t term = report_number(entry, "term"), index = (int64_t)i + 1;
+	for (size_t pos = 0, i = (size_t)prev; json_item_next(entries, &pos, &entry); i++) {
+		int64_t term = term_of(entry), index = (int64_t)i + 1;
 		if (i == sent->n) {
 			sent->at = arena_room(play_arena(p), sent->at, sent->n, &sent->cap, sizeof *sent->at);
 			sent->at[sent->n++] = (struct raft_sent_entry){ 0 };

@@ -3,6 +3,8 @@
  * Votes are reported (`vote`, `term`), and in the paper's words they can be seen travel too: a `request_vote_ok` with
  * `vote_granted`. Copies are seen in the paper's words only: an `append_entries_ok` with `success` confirms what the
  * `append_entries` carried. Who uses other words is judged by reports alone. */
+#include "field.h"
+#include "query.h"
 #include "raft.h"
 
 #include "canon.h"
@@ -34,6 +36,25 @@ static enum word word_of(struct play *p, struct raft_proof *proof, const struct 
 	if (*word == WORD_NEW)
 		*word = WORD_OTHER;
 	return *word;
+}
+
+static const char *type_name(struct play *p, const struct event *e)
+{
+	return play_quote(p, trace_type_name(play_trace(p), e->type));
+}
+
+static void note_unread(struct play *p, const char **reason, const struct event *e, const char *key, const char *type)
+{
+	if (!*reason)
+		*reason = play_text(p, "`%s` lacks %s in the field `%s`", type_name(p, e), type, key);
+}
+
+/* From now on, the messages do not show which entries a follower has. */
+static void stop_counting(struct raft_proof *proof, struct play *p, const struct event *e, const char *key,
+	const char *type)
+{
+	proof->foreign = true;
+	note_unread(p, &proof->unread_for_logs, e, key, type);
 }
 
 /* --- members --- */
@@ -87,9 +108,9 @@ void raft_proof_reconfigure(struct raft_proof *proof, struct play *p, const stru
 {
 	if (!slice_is(trace_type_name(play_trace(p), e->type), "reconfigure"))
 		return;
-	struct slice add = json_member(e->text, "add"), name = add.s ? add : json_member(e->text, "remove");
-	int node = name.n > 2 ? lane_find(play_lanes(p), (struct slice){ name.s + 1, name.n - 2 }) : LANE_UNKNOWN;
-	int64_t msg_id = report_number(e->text, "msg_id");
+	struct slice add = report_text(p, e->text, "add"), name = add.s ? add : report_text(p, e->text, "remove");
+	int node = name.s ? lane_find(play_lanes(p), name) : LANE_UNKNOWN;
+	uint32_t exchange = trace_exchange(play_trace(p), e);
 	if (!lane_is_node(play_lanes(p), node))
 		return;
 	change_configs(&proof->config, lane_bit(node), add.s != NULL);
@@ -97,12 +118,10 @@ void raft_proof_reconfigure(struct raft_proof *proof, struct play *p, const stru
 	for (int i = 0; i < play_nodes(p) * play_nodes(p); i++) /* the copies so far may be a majority of the new members */
 		count_copies(proof, p, i / play_nodes(p), &proof->copy[i]);
 	for (size_t i = 0; i < proof->changes; i++)
-		if (proof->change[i].client == e->src && proof->change[i].msg_id == msg_id)
+		if (proof->change[i] == exchange)
 			return;
-	if (proof->changes < ARRAY_LEN(proof->change)) {
-		proof->change[proof->changes].client = e->src;
-		proof->change[proof->changes++].msg_id = msg_id;
-	}
+	if (proof->changes < ARRAY_LEN(proof->change))
+		proof->change[proof->changes++] = exchange;
 }
 
 static lane_set members_in(struct play *p, struct slice answer)
@@ -127,7 +146,7 @@ void raft_proof_reconfigured(struct raft_proof *proof, struct play *p, const str
 	size_t i = 0;
 	int64_t code = report_number(e->text, "code");
 	bool done = slice_is(trace_type_name(play_trace(p), e->type), "reconfigure_ok");
-	while (i < proof->changes && (proof->change[i].client != e->dst || proof->change[i].msg_id != e->arg))
+	while (i < proof->changes && proof->change[i] != trace_exchange(play_trace(p), e))
 		i++;
 	if (i == proof->changes || proof->changes == ARRAY_LEN(proof->change) || !(done || proto_error_definite(code)))
 		return;
@@ -177,32 +196,49 @@ void raft_proof_vote(struct raft_proof *proof, struct play *p, const struct even
 	v->seq = v->seq ? v->seq : e->seq;
 }
 
-/* The term for which a request_vote asks; -1: it may ask for something else, as it has a key that the paper's has not,
- * and which is switched on (a pre-vote). */
-static int64_t term_asked_for(struct slice body)
+/* A pre-vote may have the type request_vote too, and differ only in a field of the learner's own. */
+enum own_fields { OWN_FIELDS_NONE, OWN_FIELDS_ZERO, OWN_FIELDS_SET };
+
+static enum own_fields own_fields_of(struct slice body)
 {
-	static const char *const keys[] = { "type", "msg_id", "term", "candidate_id", "last_log_index", "last_log_term" };
+	static const char *const keys[] = { "type", "term", "candidate_id", "last_log_index", "last_log_term" };
+	enum own_fields found = OWN_FIELDS_NONE;
 	struct slice key, value;
-	int64_t term = -1;
-	size_t pos = 0;
-	while (json_member_next(body, &pos, &key, &value)) {
-		bool known = slice_is(value, "false") || slice_is(value, "null");
+	for (size_t pos = 0; json_member_next(body, &pos, &key, &value);) {
+		char room[32];
+		bool is_known = slice_is(value, "false") || slice_is(value, "null") || field_is_message_id(key);
+		key = json_key(key, room, sizeof room);
 		for (size_t i = 0; i < ARRAY_LEN(keys); i++)
-			known |= slice_is(key, keys[i]);
-		if (!known || (slice_is(key, "term") && !slice_int(value, &term)))
-			return -1;
+			is_known |= slice_is(key, keys[i]);
+		if (is_known)
+			continue;
+		if (!json_same(value, SLICE("0")) && !json_same(value, SLICE("\"\"")) && !json_same(value, SLICE("[]")))
+			return OWN_FIELDS_SET;
+		found = OWN_FIELDS_ZERO;
 	}
-	return term;
+	return found;
+}
+
+/* If the request has such fields, its sender's report of its own vote tells that the election is real. */
+static bool asks_for_vote(const struct raft_proof *proof, struct play *p, const struct event *request, int64_t term)
+{
+	if (report_number(request->text, "term") != term)
+		return false;
+	enum own_fields fields = own_fields_of(request->text);
+	uint64_t stood = raft_proof_voted(proof, term, request->src, request->src);
+	if (fields == OWN_FIELDS_NONE || (fields == OWN_FIELDS_ZERO && stood && stood < request->seq))
+		return true;
+	return stood && play_steps_are_exact(p) && trace_at(play_trace(p), stood)->cause == request->cause &&
+		!field_is(trace_at(play_trace(p), stood)->text, "role", "follower");
 }
 
 /* The message that its node was given last. By the machine's clock that one may still wait to be read. */
 bool raft_is_answer_to(const struct play *p, const struct event *answer, const struct event *asked)
 {
-	int64_t msg_id;
+	const struct trace *t = play_trace(p);
 	if (asked->src != answer->dst)
 		return false;
-	return answer->arg < 0 ? play_steps_are_exact(p) :
-		slice_int(json_member(asked->text, "msg_id"), &msg_id) && msg_id == answer->arg;
+	return trace_request(t, answer) ? trace_answers(t, answer, asked) : play_steps_are_exact(p);
 }
 
 /* Counts when the request asks for a vote in the answer's term. */
@@ -210,10 +246,14 @@ static void take_vote_ok(struct raft_proof *proof, struct play *p, const struct 
 {
 	const struct trace *t = play_trace(p);
 	const struct event *told = e->cause ? trace_at(t, e->cause) : NULL, *asked = told ? trace_message(t, told->msg) : NULL;
-	int64_t term;
-	if (!asked || !raft_is_answer_to(p, e, asked) || word_of(p, proof, asked) != WORD_VOTE ||
-		!slice_is(json_member(e->text, "vote_granted"), "true") ||
-		!slice_int(json_member(e->text, "term"), &term) || term != term_asked_for(asked->text))
+	int64_t term = report_number(e->text, "term");
+	bool is_granted = false;
+	if (field_bool(e->text, "vote_granted", &is_granted) != FIELD_READ)
+		note_unread(p, &proof->unread_for_elections, e, "vote_granted", "true or false");
+	else if (is_granted && term < 0)
+		note_unread(p, &proof->unread_for_elections, e, "term", "an integer");
+	if (!is_granted || term < 0 || !asked || !raft_is_answer_to(p, e, asked) || word_of(p, proof, asked) != WORD_VOTE ||
+		!asks_for_vote(proof, p, asked, term))
 		return;
 	struct raft_vote *v = vote_at(proof, p, term, e->src, e->dst);
 	if (v->granted)
@@ -235,27 +275,37 @@ static const struct wording
 		"{a} receives votes from more than half of all members before it becomes leader of term {0}",
 		"{a} became leader at {@a} with {1} of {2} votes: {x}",
 		"check the replies that {a} had received by {@a}. Does it count only granted votes from the current term, once "
-		"per voter?" },
+		"per voter?",
+		.property = "election safety", .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "leads with {1} of {2} votes") } },
 	two_votes = { "Election Safety: one vote per term", PAPER "5.2",
 		"after voting for {x} in term {0}, {a} votes for no other candidate in that term",
 		"{a} reported a vote for {x} at {@a}, then granted its vote to {y} in the same term at {@b}",
-		"before granting a vote, does {a} check whether it has already voted in this term?" },
+		"before granting a vote, does {a} check whether it has already voted in this term?",
+		.property = "one vote per term", .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM('a', "voted for {x}"), CLAIM('c', "restarted"), CLAIM_WRONG('b', "voted for {y}") } },
 	untold_vote = { "Reporting: every granted vote is reported", "the lab's guide, Reports",
 		"{a} reports \"vote\":\"{x}\" for term {0} in the handler that grants the vote",
 		"{a} granted its vote to {x} in term {0} at {@a}, but reported no vote in that term",
-		"does {a} record and report its vote? It needs the record to reject other candidates in the same term" },
+		"does {a} record and report its vote? It needs the record to reject other candidates in the same term",
+		.property = "reporting", .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "voted without a report") } },
 	old_by_count = { "Commit rule: count replicas only for entries of the current term", PAPER "5.4.2, Figure 8",
 		"entry {0} (term {1}) is applied only after a majority stores a later entry from term {2}, the term of leader "
 		"{x}",
 		"{a} applied it at {@a}. A majority had acknowledged entry {0} to {x}, but no entry from term {2}",
 		"does {x} check an entry's term before committing it? Figure 8 shows how another leader could still overwrite "
-		"entry {0}" },
+		"entry {0}",
+		.property = "commit rule", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "applied it") } },
 	no_copies = { "Commit rule: a majority stores an entry before it is applied", PAPER "5.3",
 		"an entry is applied only after more than half of all members store it, counting the leader and the followers "
 			"that acknowledged it",
 		"{a} applied entry {0} at {@a}, when a majority had acknowledged the log only up to index {1}",
 		"check the append_entries_ok replies that the leader had by {@a}: how many nodes had acknowledged entry {0}, "
-			"and what advanced the commit index?" };
+			"and what advanced the commit index?",
+		.property = "commit rule", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "applied it") } };
 
 /* "n1 for itself, n2 for n3, n4 for nobody, n5 for n1, of which n1 had no word" */
 static const char *votes_text(struct play *p, const struct raft_proof *proof, const struct raft_leader *l)
@@ -294,6 +344,25 @@ lane_set raft_proof_voters(const struct raft_proof *proof, struct play *p, const
 	return voters;
 }
 
+/* The reported votes of the term, and the reply that the leader counted last. */
+static void claim_votes(const struct raft_proof *proof, struct play *p, const struct raft_leader *l, struct facts *f)
+{
+	const struct trace *t = play_trace(p);
+	uint64_t handler = trace_at(t, l->seq)->cause;
+	const struct event *last = handler ? trace_at(t, handler) : NULL;
+	const struct event *reply = last && last->kind == EVENT_RECV ? trace_message(t, last->msg) : NULL;
+	size_t n = 0;
+	if (event_is(p, reply, "request_vote_ok") && report_number(reply->text, "term") >= 0)
+		f->claims[n++] = (struct finding_claim)CLAIM(reply->seq, play_text(p, "replied %s in term %lld",
+			field_is_true(reply->text, "vote_granted") ? "yes" : "no", (long long)report_number(reply->text, "term")));
+	for (int i = 0; i < play_nodes(p) && n < FINDING_CLAIMS_MAX; i++) {
+		const struct raft_vote *v = vote_find(proof, l->term, i, LANE_NONE);
+		if (v)
+			f->claims[n++] = (struct finding_claim)CLAIM(v->seq, play_text(p, "voted for %s",
+				v->candidate == i ? "itself" : play_node_name(p, v->candidate)));
+	}
+}
+
 void raft_proof_elected(const struct raft_proof *proof, struct play *p, const struct raft_leader *l,
 	enum raft_reports reports)
 {
@@ -305,12 +374,15 @@ void raft_proof_elected(const struct raft_proof *proof, struct play *p, const st
 			voters |= lane_bit(i);
 	const struct raft_configs *c = l->term > proof->settled ? &proof->present : &proof->config;
 	bool changed = c->set[0] != proof->config.set[0];
-	if (!is_majority(c, voters))
-		FAIL_AS(p, &no_majority, .at = { l->seq },
-			.text = { play_text(p, "%s. The members are %s", votes_text(p, proof, l), say_nodes(p, c->set[0])) },
-			.n = { l->term, lane_set_count(voters & c->set[0]), lane_set_count(c->set[0]) },
-			.hint = changed ? "the membership has changed. Does {a} use the latest configuration, even "
-				IF_RESTART("after a restart and ") "from a snapshot?" : NULL);
+	if (is_majority(c, voters))
+		return;
+	struct facts f = { .at = { l->seq }, .property = changed ? "majorities" : "election safety",
+		.text = { play_text(p, "%s. The members are %s", votes_text(p, proof, l), say_nodes(p, c->set[0])) },
+		.n = { l->term, lane_set_count(voters & c->set[0]), lane_set_count(c->set[0]) },
+		.hint = changed ? "the membership has changed. Does {a} use the latest configuration, even "
+			IF_RESTART("after a restart and ") "from a snapshot?" : NULL };
+	claim_votes(proof, p, l, &f);
+	play_fail_as(p, &no_majority, &f);
 }
 
 void raft_proof_given(const struct raft_proof *proof, struct play *p, const struct raft_vote *given,
@@ -321,34 +393,19 @@ void raft_proof_given(const struct raft_proof *proof, struct play *p, const stru
 	for (; given; given = given->untold) {
 		const struct raft_vote *other = given->seq ? NULL : vote_find(proof, given->term, given->voter, LANE_NONE);
 		const char *name = play_node_name(p, given->candidate);
-		if (other)
-			FAIL_AS(p, &two_votes, .at = { other->seq, given->granted }, .n = { given->term },
-				.text = { play_node_name(p, other->candidate), name });
+		if (other) {
+			uint64_t start = last_event(p, EVENT_START, given->voter, LANE_NONE, given->granted);
+			uint64_t restart = start > other->seq ? start : 0;
+			FAIL_AS(p, &two_votes, .at = { other->seq, given->granted, restart }, .n = { given->term },
+				.text = { play_node_name(p, other->candidate), name },
+				.property = restart ? "persistent term and vote" : "one vote per term");
+		}
 		if (!given->seq && reports != RAFT_ANY)
 			FAIL_AS(p, &untold_vote, .at = { given->granted }, .n = { given->term }, .text = { name });
 	}
 }
 
 /* --- copies --- */
-
-/* How many an array has: the commas of its own, and one. */
-static int64_t elements(struct slice list)
-{
-	int64_t commas = 0;
-	int depth = 0;
-	bool text = false;
-	if (list.n <= 2 || json_same(list, SLICE("[]")))
-		return 0;
-	for (size_t i = 0; i < list.n; i++) {
-		char c = list.s[i];
-		i += text && c == '\\';
-		text ^= c == '"';
-		if (!text)
-			depth += (c == '[' || c == '{') - (c == ']' || c == '}');
-		commas += !text && depth == 1 && c == ',';
-	}
-	return commas + 1;
-}
 
 static struct raft_copy *copy_of(const struct raft_proof *proof, const struct play *p, int leader, int follower)
 {
@@ -366,21 +423,21 @@ int64_t raft_proof_accepted(const struct raft_proof *proof, const struct play *p
 /* What an append_entries brings. Who counts from 0, or gives something else than the paper, does not use its words. */
 static void take_append(struct raft_proof *proof, struct play *p, const struct event *e)
 {
-	struct slice key, value, entries = SLICE_NONE;
-	int64_t term = -1, before = -1;
-	for (size_t pos = 0; json_member_next(trace_body(play_trace(p), e), &pos, &key, &value);) {
-		entries = slice_is(key, "entries") ? value : entries;
-		if (slice_is(key, "term"))
-			slice_int(value, &term);
-		else if (slice_is(key, "prev_log_index"))
-			slice_int(value, &before);
-	}
-	bool none = slice_is(entries, "null"); /* Go's empty list */
-	if (term < 0 || before < 0 || !(none || (entries.n && entries.s[0] == '['))) {
-		proof->foreign = true;
+	struct slice body = trace_body(play_trace(p), e), entries = json_member(body, "entries"), entry;
+	int64_t term = report_number(body, "term"), before = report_number(body, "prev_log_index"), n = 0;
+	bool is_list = entries.n && entries.s[0] == '[';
+	if (term < 0)
+		note_unread(p, &proof->unread_for_elections, e, "term", "an integer");
+	if (term < 0 || before < 0) {
+		stop_counting(proof, p, e, term < 0 ? "term" : "prev_log_index", "an integer");
 		return;
 	}
-	int64_t n = none ? 0 : elements(entries);
+	if (!is_list && !slice_is(entries, "null")) { /* null is Go's empty list */
+		stop_counting(proof, p, e, "entries", "a list");
+		return;
+	}
+	for (size_t pos = 0; is_list && json_item_next(entries, &pos, &entry);)
+		n++;
 	struct raft_copy *c = copy_of(proof, p, e->src, e->dst);
 	if (term > c->term)
 		*c = (struct raft_copy){ .term = term };
@@ -397,11 +454,12 @@ static void send_append_ok(struct raft_proof *proof, struct play *p, const struc
 	const struct trace *t = play_trace(p);
 	const struct event *told = e->cause ? trace_at(t, e->cause) : NULL;
 	struct raft_copy *c = copy_of(proof, p, e->dst, e->src);
-	if (!slice_is(json_member(trace_body(t, e), "success"), "true"))
+	if (!field_is_true(trace_body(t, e), "success"))
 		return;
-	bool sure = told && e->arg >= 0 && told->msg && told->msg == c->msg &&
+	bool sure = told && trace_request(t, e) && told->msg && told->msg == c->msg &&
 		raft_is_answer_to(p, e, trace_message(t, c->msg));
 	int64_t index = sure ? c->reach : c->carried;
+	c->accepted_seq = index > c->accepted ? e->seq : c->accepted_seq;
 	c->accepted = index > c->accepted ? index : c->accepted;
 }
 
@@ -445,9 +503,12 @@ static void count_copies(struct raft_proof *proof, struct play *p, int leader, c
 /* The leader has an answer. What counts is the most that it can mean. */
 static void hear_append_ok(struct raft_proof *proof, struct play *p, const struct event *e)
 {
-	struct slice success = json_member(trace_body(play_trace(p), e), "success");
-	proof->foreign |= !slice_is(success, "true") && !slice_is(success, "false");
-	if (!slice_is(success, "true"))
+	bool success = false;
+	if (field_bool(trace_body(play_trace(p), e), "success", &success) != FIELD_READ) {
+		stop_counting(proof, p, e, "success", "true or false");
+		note_unread(p, &proof->unread_for_elections, e, "success", "true or false");
+	}
+	if (!success)
 		return;
 	struct raft_copy *c = copy_of(proof, p, e->dst, e->src);
 	c->confirmed = c->accepted;
@@ -482,11 +543,27 @@ static const char *void_answer_hint(struct play *p, const struct event *applied,
 			return hint_diagnosis(p, seq, applied->seq, play_text(p,
 				"{a} received a stale append_entries_ok from term %lld at %s. Does it ignore "
 				"replies to requests from earlier terms?", (long long)of, say_time(p, e->t_ns)));
-		if (seq == applied->cause && slice_is(json_member(trace_body(t, e), "success"), "false"))
+		if (seq == applied->cause && !field_is_true(trace_body(t, e), "success"))
 			return hint_diagnosis(p, seq, applied->seq, "{a} applied the entry on receiving a rejection (success: "
 				"false). A rejection may lower next_index, but must not change match_index");
 	}
 	return NULL;
+}
+
+/* What each follower has acknowledged to the latest leader that it has heard. */
+static void claim_copies(const struct raft_proof *proof, struct play *p, struct facts *f)
+{
+	size_t n = 0;
+	for (int follower = 0; follower < play_nodes(p) && n < FINDING_CLAIMS_MAX; follower++) {
+		const struct raft_copy *latest = NULL;
+		for (int leader = 0; leader < play_nodes(p); leader++) {
+			const struct raft_copy *c = copy_of(proof, p, leader, follower);
+			latest = c->accepted_seq && (!latest || c->term > latest->term) ? c : latest;
+		}
+		if (latest)
+			f->claims[n++] = (struct finding_claim)CLAIM(latest->accepted_seq, play_text(p,
+				"acknowledged %lld in term %lld", (long long)latest->accepted, (long long)latest->term));
+	}
 }
 
 void raft_proof_applied(const struct raft_proof *proof, struct play *p, const struct event *e, int64_t index,
@@ -502,12 +579,12 @@ void raft_proof_applied(const struct raft_proof *proof, struct play *p, const st
 	const char *by_itself = has_heard_nobody(p, e->src, e->seq) ?
 		"{a} had received nothing from a node since it started. Why did it treat entry {0} as committed? A saved entry "
 		"may be uncommitted" : NULL;
-	if (index <= proof->counted.index)
-		FAIL_AS(p, &old_by_count, .at = { e->seq }, .n = { index, term, proof->counted.term },
-			.text = { play_node_name(p, proof->counted.leader) }, .hint = by_itself);
-	else
-		FAIL_AS(p, &no_copies, .at = { e->seq }, .n = { index, proof->confirmed },
-			.hint = by_itself ? by_itself : void_answer_hint(p, e, term));
+	bool is_old = index <= proof->counted.index;
+	struct facts f = { .at = { e->seq }, .n = { index, is_old ? term : proof->confirmed, proof->counted.term },
+		.text = { play_node_name(p, proof->counted.leader) },
+		.hint = by_itself || is_old ? by_itself : void_answer_hint(p, e, term) };
+	claim_copies(proof, p, &f);
+	play_fail_as(p, is_old ? &old_by_count : &no_copies, &f);
 }
 
 /* --- messages between nodes --- */
@@ -518,8 +595,9 @@ static bool carries_entries(struct play *p, const struct event *e)
 {
 	struct slice key, value;
 	for (size_t pos = 0; json_member_next(trace_body(play_trace(p), e), &pos, &key, &value);) {
+		char room[16];
 		const json_t *first = value.n && value.s[0] == '[' ? json_array_get(play_json(p, value), 0) : NULL;
-		if (first && (slice_is(key, "entries") || json_object_get(first, "term")))
+		if (first && (slice_is(json_key(key, room, sizeof room), "entries") || json_get_int(first, "term", 0)))
 			return true;
 	}
 	return false;
@@ -529,6 +607,8 @@ void raft_proof_message(struct raft_proof *proof, struct play *p, const struct e
 {
 	enum word word = word_of(p, proof, e);
 	proof->foreign |= word == WORD_OTHER;
+	if (word == WORD_OTHER && !proof->unread_for_elections)
+		proof->unread_for_elections = play_text(p, "`%s` is not a message of `dlab guide raft --full`", type_name(p, e));
 	if (e->kind == EVENT_SEND && word == WORD_VOTE_OK)
 		take_vote_ok(proof, p, e, given);
 	else if (e->kind == EVENT_SEND && word == WORD_APPEND_OK)
@@ -537,6 +617,8 @@ void raft_proof_message(struct raft_proof *proof, struct play *p, const struct e
 		take_append(proof, p, e);
 	else if (e->kind == EVENT_RECV && word == WORD_APPEND_OK)
 		hear_append_ok(proof, p, e);
-	else if (e->kind == EVENT_RECV && word == WORD_SNAPSHOT)
-		proof->foreign |= carries_entries(p, e);
+	else if (e->kind == EVENT_RECV && word == WORD_SNAPSHOT && !proof->foreign && carries_entries(p, e)) {
+		proof->foreign = true;
+		proof->unread_for_logs = "`install_snapshot` also has log entries";
+	}
 }

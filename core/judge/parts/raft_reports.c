@@ -40,7 +40,9 @@ void raft_reports_applied(const struct raft *r, struct play *p, const struct eve
 		"{a} applied entry {0} (term {1}) at {@a}, when at most {x} stored it. Each other node had not reached that "
 		"term, or had received no message that was sent after the entry was created",
 		"which copies did the leader count? Does it reset match_index when it is elected, and ignore replies to "
-		"requests from earlier terms?" };
+		"requests from earlier terms?",
+		.property = "commit rule", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "applied it") } };
 	if (r->reports != RAFT_WHOLE || !play_time_is_exact(p))
 		return;
 	const struct applied_entry *entry = &r->log.entry[index];
@@ -59,10 +61,12 @@ void raft_reports_skipped(const struct raft *r, struct play *p)
 {
 	if (!play_supports(p, EXACT_ORDER, "the checks of the votes and acknowledgements behind Raft's reports"))
 		return;
-	if (r->proof.foreign)
-		play_skip(p, r->reports == RAFT_ELECTION ? "the comparison of those messages with reported roles and votes" :
-			"the checks of which entries a follower has acknowledged, and which of them a leader may count",
-			"some messages between nodes lack the names and fields in `dlab guide raft --full`");
+	const char *unread = r->proof.unread_for_elections;
+	if (r->proof.foreign && r->reports != RAFT_ELECTION)
+		play_skip(p, "the checks of which entries a follower has acknowledged, and which of them a leader may count",
+			r->proof.unread_for_logs ? r->proof.unread_for_logs : unread);
+	else if (unread)
+		play_skip(p, "the comparison of messages with reported roles and votes", unread);
 	else
 		play_supports(p, EXACT_STEPS, "the comparison of each Raft message with its sender's reported role and log");
 }

@@ -1,5 +1,6 @@
 /* raft_rules.c - the safety rules of Raft and their words: what a node reports, and what a client hears, must agree
  * with all that was reported before. */
+#include "field.h"
 #include "raft.h"
 
 #include "canon.h"
@@ -15,73 +16,106 @@ static const struct wording
 	no_state = { "Reporting: reports are complete", "the lab's guide, Reports",
 		"{a} reports its state in the init handler, every time it starts",
 		"{a} applied entry {0} at {@a} without having reported its state since it started",
-		"check that {a} sends a state report in its init handler" },
+		"check that {a} sends a state report in its init handler",
+		.property = "reporting", .subject = SUBJECT("node", "{a}", 0),
+		.claims = { CLAIM_WRONG('b', "applied before any state") } },
 	no_leader = { "Reporting: reports are complete", "the lab's guide, Reports",
 		"a node reports being leader of term {1} before entries from that term are applied",
 		"{a} applied entry {0} (term {1}) at {@a}, but no node has reported being leader of that term",
-		"does a node report its state in the handler where it becomes leader?" },
+		"does a node report its state in the handler where it becomes leader?",
+		.property = "reporting", .subject = SUBJECT("term", "{1}", 0),
+		.claims = { CLAIM_WRONG('b', "applied its entry {0}") } },
 	term_back = { "Monotonic terms: a node's term never decreases", FIGURE_2 " (persistent state)",
 		"the term of {a} is at least {0} from {@a} on",
 		"{a} reported term {0} at {@a}, then term {1} at {@b}{x}",
-		"check the message that {a} handled at {@b}. Does it adopt a term that is lower than its own?" },
+		"check the message that {a} handled at {@b}. Does it adopt a term that is lower than its own?",
+		.property = "monotonic terms", .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM('a', "reported term {0}"), CLAIM('c', "restarted"),
+			CLAIM_WRONG('b', "went back to term {1}") } },
 	other_vote = { "Election Safety: one vote per term", PAPER "5.2",
 		"after voting for {x} in term {0}, {a} votes for no other candidate in that term",
 		"in term {0}, {a} reported a vote for {x} at {@a}, then a vote for {y} at {@b}{z}",
-		"does {a} check its existing vote before granting one, and clear it only when the term increases?" },
+		"does {a} check its existing vote before granting one, and clear it only when the term increases?",
+		.property = "one vote per term", .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM('a', "voted for {x}"), CLAIM('c', "restarted"), CLAIM_WRONG('b', "voted for {y}") } },
 	lost_vote = { "Election Safety: one vote per term", PAPER "5.2",
 		"after voting for {x} in term {0}, {a} keeps that vote until its term increases",
 		"in term {0}, {a} reported a vote for {x} at {@a}, then \"vote\":null at {@b}",
-		"check the message that {a} handled at {@b}. Only a higher term may clear the vote" },
+		"check the message that {a} handled at {@b}. Only a higher term may clear the vote",
+		.property = "one vote per term", .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM('a', "voted for {x}"), CLAIM_WRONG('b', "cleared its vote") } },
 	not_leading = { "Roles: only the leader sends append_entries", PAPER "5.2",
 		"{a} sends append_entries in term {0} only after reporting that it is leader of that term",
-		"{a} sent append_entries in term {0} at {@b} as a {x}. It has never been leader of that term", NULL },
+		"{a} sent append_entries in term {0} at {@b} as a {x}. It has never been leader of that term", NULL,
+		.property = "roles", .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM('a', "is a {x}"), CLAIM_WRONG('b', "sent append_entries") } },
 	still_candidate = { "Roles: a candidate yields to the leader of its term", PAPER "5.2",
 		"{a} becomes a follower, and reports it, when it accepts append_entries in term {0}",
 		"{a} replied with success at {@b}, but its last report ({@a}) says that it is a candidate in term {0}",
-		"does {a} become a follower when it receives append_entries for its current term?" },
+		"does {a} become a follower when it receives append_entries for its current term?",
+		.property = "roles", .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM('a', "is a candidate"), CLAIM_WRONG('b', "accepted a leader") } },
 	commit_back = { "Monotonic commit: the commit index never decreases", FIGURE_2 " (volatile state)",
 		"the commit index of {a} stays at least {0}",
 		"{a} reported commit {0} at {@a}, then commit {1} at {@b}, with no restart in between",
-		"check the message that {a} handled at {@b}. Can a delayed message lower its commit index?" },
+		"check the message that {a} handled at {@b}. Can a delayed message lower its commit index?",
+		.property = "monotonic commit", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM('a', "committed it"), CLAIM_WRONG('b', "went back to commit {1}") } },
 	two_leaders = { "Election Safety: at most one leader per term", PAPER "5.2", "at most one leader in term {0}",
 		"both {a} (at {@a}) and {b} (at {@b}) reported being leader of term {0}",
 		"compare the votes that {a} and {b} counted. Majorities overlap, so either a node voted twice or a count is "
-		"wrong" },
+		"wrong",
+		.property = "election safety", .subject = SUBJECT("term", "{0}", 0),
+		.claims = { CLAIM('a', "leads it"), CLAIM_WRONG('b', "leads it too") } },
 	incomplete = { "Leader Completeness: a leader has every committed entry", PAPER "5.4",
 		"{b}, the leader of term {0}, has entry {1}, which was committed in term {2} or earlier",
 		"{a} applied entry {1} (term {3}) at {@a}. At {@b}, {b} was leader of term {0} with a log ending at index {4} "
 		"(term {5})",
-		NULL },
+		NULL,
+		.property = "leader completeness", .subject = SUBJECT("log index", "{1}", 0),
+		.claims = { CLAIM('a', "applied it"), CLAIM_WRONG('b', "leads term {0} without it") } },
 	log_shorter = { "Durability: applied entries stay in the log or snapshot", PAPER "5.3 and 7",
 		"last_index is at least {0}, since {a} has applied that entry",
 		"{a} applied entry {0} (term {1}) at {@a}, then reported last_index {2}, last_term {3}, commit {4} at {@b}",
 		"the message that {a} handled at {@b} may have been delayed. Does {a} truncate its log even when no entry "
-		"conflicts?" },
+		"conflicts?",
+		.property = "log durability", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM('a', "applied it"), CLAIM_WRONG('b', "ends its log at {2}") } },
 	log_other = { "Durability: applied entries stay in the log or snapshot", PAPER "5.3 and 7",
 		"last_term is {1}, the term of the entry that {a} applied at index {0}",
 		"{a} applied entry {0} (term {1}) at {@a}, then reported last_index {2}, last_term {3}, commit {4} at {@b}",
 		"if the log of {a} is empty at {@b}, last_term must come from the snapshot. Does the snapshot keep the term of "
-		"its last entry?" },
+		"its last entry?",
+		.property = "log durability", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM('a', "applied it with term {1}"), CLAIM_WRONG('b', "has it with term {3}") } },
 	log_stale = { "Log order: terms never decrease along the log", PAPER "7, Figure 13",
 		"every entry after index {0} in the log of {a} has term {1} or higher",
 		"{a} applied entry {0} (term {1}) at {@a}, then reported last_index {2}, last_term {3}, commit {4} at {@b}",
 		"did entry {0}, or a snapshot ending there, conflict with the log of {a}? Did {a} discard all entries after the "
-			"conflict?" },
+			"conflict?",
+		.property = "log order", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM('a', "applied it with term {1}"), CLAIM_WRONG('b', "has term {3} after it") } },
 	log_apart = { "Log order: a recovered log continues its snapshot", PAPER "7, Figure 13",
 		"after its restart, the log of {a} ends at its snapshot (index {0}, term {1}), or goes on with entries of that "
 		"term or higher",
 		"in init, {a} reported last_index {2} and last_term {3} at {@a}, and that snapshot at {@b}",
 		"can a crash leave a new snapshot beside an old log? Does init discard a log that conflicts with the snapshot? "
-		"If the log is empty, does last_term come from the snapshot?" },
+		"If the log is empty, does last_term come from the snapshot?",
+		.property = "log order", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "ends its log at {2} (term {3})"), CLAIM('b', "loaded it with term {1}") } },
 	uncommitted = { "Commit rule: only committed entries are applied", FIGURE_2 " (commitIndex, lastApplied)",
 		"the commit index of {a} is at least {5}, since it has applied that entry",
 		"{a} applied entry {0} (term {1}) at {@a}, then reported last_index {2}, last_term {3}, commit {4} at {@b}",
-		"check the message that {a} handled at {@b}. Can a delayed message lower its commit index?" },
+		"check the message that {a} handled at {@b}. Can a delayed message lower its commit index?",
+		.property = "monotonic commit", .subject = SUBJECT("log index", "{5}", 0),
+		.claims = { CLAIM('a', "applied entry {0}"), CLAIM_WRONG('b', "reported commit {4}") } },
 	later_term = { "Terms: a node applies no entry from a term above its own", PAPER "5.1",
 		"while in term {2}, {a} applies only entries from term {2} or earlier",
 		"it applied entry {0} (term {1}) at {@b}, but the highest term it had reported was {2}",
 		"find the message that delivered entry {0}. Does {a} adopt and report a higher term before doing anything "
-		"else?" };
+		"else?",
+		.property = "log order", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM('a', "is in term {2}"), CLAIM_WRONG('b', "applied it with term {1}") } };
 
 /* --- reading a report --- */
 
@@ -139,7 +173,8 @@ static void take_term(struct play *p, struct raft *r, struct raft_node *n, const
 	if (n->term_seq && term < n->term)
 		FAIL_AS(p, &term_back, .at = { n->term_seq, e->seq, restart }, .n = { n->term, term },
 			.text = { restart ? after_kill : "" },
-			.hint = restart ? "does {a} save its term whenever it changes, and load it in init?" : NULL);
+			.hint = restart ? "does {a} save its term whenever it changes, and load it in init?" : NULL,
+			.property = restart ? "persistent term and vote" : "monotonic terms");
 	if (n->term_seq && term == n->term)
 		return;
 	n->term = term;
@@ -157,7 +192,8 @@ static void take_vote(struct play *p, struct raft *r, struct raft_node *n, const
 			.text = { play_node_name(p, n->vote), play_node_name(p, vote), restart ? after_kill : "" },
 			.hint = restart && n->torn_seq > n->vote_seq ? "{a} crashed between two file writes while starting a new "
 				"term. Save the term and the vote together, in one write" :
-				restart ? "does {a} save its vote before replying, and load it in init?" : NULL);
+				restart ? "does {a} save its vote before replying, and load it in init?" : NULL,
+			.property = restart ? "persistent term and vote" : "one vote per term");
 	if (vote == LANE_NONE && n->vote >= 0 && !restart && r->reports != RAFT_ANY)
 		FAIL_AS(p, &lost_vote, .at = { n->vote_seq, e->seq }, .n = { n->term }, .text = { play_node_name(p, n->vote) });
 	if (vote < 0 || n->vote >= 0)
@@ -254,6 +290,26 @@ static const char *completeness_hint(struct play *p, const struct raft *r, int l
 		"5.4.1)";
 }
 
+/* Adds the event that let the leader win without the entry, if one is known. */
+static void claim_lost_copy(const struct play *p, const struct raft *r, int leader, const struct report *s,
+	int64_t index, struct facts *f)
+{
+	int forgot = forgetful_node(p, r, index), voter = careless_voter(p, r, leader, s, index);
+	int folded = overfolded_node(p, r, index);
+	if (folded >= 0) {
+		f->property = "snapshot durability";
+		f->claims[0] = (struct finding_claim)CLAIM_WRONG(r->node[folded].state_seq, "dropped it from its log");
+	} else if (forgot >= 0) {
+		bool is_torn = r->folds && r->node[forgot].torn_seq > r->log.entry[index].seq;
+		f->property = is_torn ? "snapshot durability" : "persistent log";
+		f->claims[0] = (struct finding_claim)CLAIM(r->node[forgot].longest_seq, "had an entry there");
+		f->claims[1] = (struct finding_claim)CLAIM_WRONG(r->node[forgot].start_seq, "restarted without it");
+	} else if (voter >= 0) {
+		f->claims[0] = (struct finding_claim)CLAIM_WRONG(raft_proof_voted(&r->proof, s->term, voter, leader),
+			"voted for an older log");
+	}
+}
+
 /* Leaders of later terms than that of the node that applied an entry must have it: it was committed in that term or an
  * earlier one. (Not: all that was applied so far. A candidate of an old term may win late.) */
 static void need_complete(struct play *p, const struct raft *r, int node, const struct event *e, const struct report *s)
@@ -265,9 +321,12 @@ static void need_complete(struct play *p, const struct raft *r, int node, const 
 	if (!most || s->last_index < 0)
 		return;
 	int64_t term = r->log.entry[most->index].term, last = s->last_index, last_term = s->last_term;
-	if (last < most->index || (last_term >= 0 && (last_term < term || (last == most->index && last_term != term))))
-		FAIL_AS(p, &incomplete, .at = { most->seq, e->seq }, .n = { s->term, most->index, most->term, term, last, last_term },
-			.hint = completeness_hint(p, r, node, s, most));
+	if (last >= most->index && (last_term < 0 || (last_term >= term && (last > most->index || last_term == term))))
+		return;
+	struct facts f = { .at = { most->seq, e->seq }, .n = { s->term, most->index, most->term, term, last, last_term },
+		.hint = completeness_hint(p, r, node, s, most) };
+	claim_lost_copy(p, r, node, s, most->index, &f);
+	play_fail_as(p, &incomplete, &f);
 }
 
 static void unsettle(struct raft_node *n, const struct event *e)
@@ -319,8 +378,14 @@ static void need_kept(struct play *p, const struct raft *r, const struct raft_no
 		commit >= 0 && commit < n->kept_alone ? &uncommitted :
 		last == n->kept && last_term >= 0 && last_term != term ? &log_other :
 		last > n->kept && last_term >= 0 && last_term < term ? &log_stale : NULL;
-	if (w)
-		FAIL_AS(p, w, .at = { n->kept_seq, e->seq }, .n = { n->kept, term, last, last_term, commit, n->kept_alone });
+	if (!w)
+		return;
+	bool installs = e->cause && event_is(p, trace_at(play_trace(p), e->cause), "install_snapshot");
+	const char *property = installs && w == &log_shorter ? "snapshot durability" : NULL;
+	if (r->folds && w == &log_other && last_term == 0)
+		property = "snapshot consistency";
+	FAIL_AS(p, w, .at = { n->kept_seq, e->seq }, .n = { n->kept, term, last, last_term, commit, n->kept_alone },
+		.property = property);
 }
 
 static void take_state(struct play *p, struct raft *r, const struct event *e)
@@ -487,8 +552,8 @@ static void need_role(struct play *p, const struct raft *r, const struct event *
 	if (r->reports == RAFT_ANY || n->role == RAFT_LEADER || !sent || n->state_seq > sent->seq || !n->state_seq)
 		return;
 	bool appends = slice_is(type, "append_entries"), accepts = n->role == RAFT_CANDIDATE &&
-		slice_is(type, "append_entries_ok") && slice_is(json_member(trace_body(t, sent), "success"), "true");
-	if (!(appends || accepts) || !slice_int(json_member(trace_body(t, sent), "term"), &term) || term != n->term)
+		slice_is(type, "append_entries_ok") && field_is_true(sent->text, "success");
+	if (!(appends || accepts) || field_int(sent->text, "term", &term) != FIELD_READ || term != n->term)
 		return;
 	if (accepts)
 		FAIL_AS(p, &still_candidate, .at = { n->state_seq, sent->seq }, .n = { term });

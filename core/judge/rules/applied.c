@@ -2,6 +2,9 @@
 #include "applied.h"
 
 #include "canon.h"
+#include "claims.h"
+#include "field.h"
+#include "hint_conditions.h"
 #include "kit.h"
 #include "suspects.h"
 #include "wording.h"
@@ -27,48 +30,70 @@ struct applied_promise {
 
 static const struct wording
 	odd_report = { "Reporting: reports are complete", "the lab's guide, Reports", "{x}", "{a} reported {y}: {z}",
-		"find where {a} builds this report. Using one function for all reports keeps them consistent" },
+		"find where {a} builds this report. Using one function for all reports keeps them consistent",
+		.property = "reporting", .subject = SUBJECT("node", "{a}", 0),
+		.claims = { CLAIM_WRONG('a', "sent a malformed report") } },
 	refused = { "Definite errors: a rejected command is never applied", "the lab's guide, Errors; " PAPER "8",
 		"no node ever applies {x}, which was rejected with a definite error at {@a}",
 		"{a} replied {y} at {@a}, but {b} applied the command at index {0} at {@b}",
-		"had {a} already appended or forwarded the command at {@a}? If so, another leader could still commit it" },
+		"had {a} already appended or forwarded the command at {@a}? If so, another leader could still commit it",
+		.property = "definite errors", .subject = SUBJECT("log index", "{0}", 'c'),
+		.claims = { CLAIM_WRONG('a', "refused the command"), CLAIM('b', "applied it") } },
 	odd_promise = { "Reply format: propose_ok has an index and a digest", "the lab's guide, part 2",
 		"{\"type\":\"propose_ok\",\"index\":7,\"digest\":...} with integer values", "{b} replied {x}",
-		"{b} should reply when it applies the entry, because both values are known then" },
+		"{b} should reply when it applies the entry, because both values are known then",
+		.property = "correct replies", .subject = SUBJECT("request", "propose", 'a'),
+		.claims = { CLAIM_WRONG('b', "left out a number") } },
 	bad_promise = { "Correct replies: propose_ok matches the applied entry", PAPER "5.3",
 		"{x} is applied before the reply, and propose_ok gives its index and the resulting digest",
-		"{b} replied with index {0} and digest {1} at {@b}, but {y}", NULL },
+		"{b} replied with index {0} and digest {1} at {@b}, but {y}", NULL,
+		.property = "correct replies", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM_WRONG('b', "replied with digest {1}") } },
 	disorder = { "Apply order: entries are applied in order, once between restarts",
 		"Raft (extended version), Figure 2 (lastApplied)",
-		"{x}", "{y}. Then {b} {z} entry {0} at {@b}", NULL },
+		"{x}", "{y}. Then {b} {z} entry {0} at {@b}", NULL,
+		.property = "apply order", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM('a', "applied entry {1}"), CLAIM_WRONG('b', "{w}") } },
 	two_commands = { "State Machine Safety: all nodes apply the same command at an index", PAPER "5.4.3",
 		"all nodes apply the same entry at index {0}",
 		"at index {0}, {a} applied {x} at {@a}, and {b} applied {y} at {@b}",
 		"trace entry {0} to both nodes. Did each check prev_log_index and prev_log_term, and commit only as far as "
-			"that append_entries had verified its log?" },
+			"that append_entries had verified its log?",
+		.property = "state machine safety", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM('a', "applied {z}"), CLAIM_WRONG('b', "applied {w}") } },
 	two_terms = {
 	"Log Matching: an entry has the same term on all nodes", PAPER "5.3", "all nodes apply the same entry at index {0}",
 		"at index {0}, {a} applied {x} at {@a}, and {b} applied {y} at {@b}",
 		"an entry keeps the term in which it was created. Was the term of entry {0} changed when it was sent, appended "
-		"or saved?" },
+		"or saved?",
+		.property = "state machine safety", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM('a', "applied it with term {1}"), CLAIM_WRONG('b', "applied it with term {2}") } },
 	terms_fall = { "Log order: terms never decrease along the log", PAPER "5.3",
 		"entry {1} has term {2} or higher, since the previous entry has term {2}",
 		"{a} applied entry {0} (term {2}) at {@a}, and {b} applied entry {1} (term {3}) at {@b}",
-		"find the message that delivered entry {1} to {b}. Did {b} check prev_log_index and prev_log_term?" },
+		"find the message that delivered entry {1} to {b}. Did {b} check prev_log_index and prev_log_term?",
+		.property = "log order", .subject = SUBJECT("log index", "{1}", 0),
+		.claims = { CLAIM('a', "applied {0} with term {2}"), CLAIM_WRONG('b', "applied it with term {3}") } },
 	invented = { "Validity: only proposed commands are applied", "the lab's guide, Rules",
 		"every applied command is either null or was proposed by a client",
 		"{a} applied {x} at index {0} at {@a}, but no client proposed it",
 		"which request created entry {0}? Reject a propose without a command, and use null as the command of a no-op "
-		"entry" },
+		"entry",
+		.property = "validity", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM_WRONG('a', "applied an unknown command") } },
 	repeated = {
 	"Integrity: a command is applied at only one index", PAPER "8",
 		"{x} was proposed once, so it appears in the log once",
 		"{a} applied it at index {0} at {@a}, and {c} applied it at index {1} at {@c}",
-		"find where the command was appended twice. Does a node append or forward it again when it retries?" },
+		"find where the command was appended twice" IF_RETRY(". Does a node append or forward it again when it retries?"),
+		.property = "validity", .subject = SUBJECT("log index", "{1}", 'b'),
+		.claims = { CLAIM('a', "applied the command at {0}"), CLAIM_WRONG('c', "applied it again at {1}") } },
 	odd_snapshot = { "Snapshot consistency: a snapshot matches the log it replaces", PAPER "7", "{x}",
 		"{b} installed a snapshot with index {0}, term {1} and digest {2} at {@b}",
 		"a snapshot's index, term and digest must all describe the same entry. Check where they are captured, saved "
-		"and sent" };
+		"and sent",
+		.property = "snapshot consistency", .subject = SUBJECT("log index", "{0}", 0),
+		.claims = { CLAIM('a', "applied it"), CLAIM_WRONG('b', "has another snapshot of it") } };
 
 /* --- reading --- */
 
@@ -76,17 +101,16 @@ static struct slice text_of(struct play *p, struct slice value)
 {
 	if (value.n < 2 || value.s[0] != '"')
 		return SLICE_NONE;
-	if (memchr(value.s, '\\', value.n)) {
-		const char *text = json_string_value(play_json(p, value));
-		return text ? slice_of(text) : SLICE_NONE;
-	}
-	return (struct slice){ value.s + 1, value.n - 2 };
+	struct slice text = { value.s + 1, value.n - 2 };
+	if (memchr(text.s, '\\', text.n))
+		json_text_string(play_arena(p), value, &text);
+	return text;
 }
 
 int64_t report_number(struct slice body, const char *key)
 {
-	int64_t number;
-	return slice_int(json_member(body, key), &number) && number >= 0 ? number : -1;
+	int64_t number = field_int_or(body, key, -1);
+	return number >= 0 && number < INT64_C(1000000000000000000) ? number : -1;
 }
 
 struct slice report_text(struct play *p, struct slice body, const char *key)
@@ -110,7 +134,7 @@ static struct report report_read(struct play *p, const struct event *e)
 {
 	struct slice body = e->text, command = json_member(body, "command");
 	struct report r = { report_number(body, "index"), report_number(body, "term"), report_number(body, "digest"),
-		text_of(p, command), slice_is(json_member(body, "snapshot"), "true") };
+		text_of(p, command), field_is_true(body, "snapshot") };
 	const char *wrong = r.index < 1 ? "\"index\" is missing or not a positive integer" :
 		r.term < 0 ? "\"term\" is missing or not an integer" :
 		r.snapshot && r.digest < 0 ? "\"digest\" is missing or not an integer" :
@@ -147,9 +171,9 @@ static bool is_type(const struct play *p, const struct event *e, const char *typ
 
 static void take_request(struct applied *a, struct play *p, const struct event *e)
 {
-	int64_t msg_id = report_number(e->text, "msg_id");
+	uint32_t exchange = trace_exchange(play_trace(p), e);
 	struct slice text = report_text(p, e->text, "command");
-	if (msg_id < 0 || !text.s)
+	if (!exchange || !text.s)
 		return; /* garbage */
 	struct applied_command **c = command_at(a, text);
 	if (!*c) {
@@ -158,7 +182,7 @@ static void take_request(struct applied *a, struct play *p, const struct event *
 	}
 	int client = e->src - lane_client(play_lanes(p), 0);
 	a->asked[client].command = *c;
-	a->asked[client].msg_id = msg_id;
+	a->asked[client].exchange = exchange;
 }
 
 static void need_refused(struct play *p, const struct applied_command *c)
@@ -187,7 +211,7 @@ static void take_reply(struct applied *a, struct play *p, const struct event *e)
 {
 	int client = e->dst - lane_client(play_lanes(p), 0);
 	struct applied_command *c = a->asked[client].command;
-	if (!c || e->arg != a->asked[client].msg_id || c->ok_seq || c->refused_seq)
+	if (!c || trace_exchange(play_trace(p), e) != a->asked[client].exchange || c->ok_seq || c->refused_seq)
 		return;
 	int64_t code = report_number(e->text, "code");
 	if (is_type(p, e, "propose_ok")) {
@@ -223,22 +247,33 @@ static void need_next(struct play *p, const struct applied_node *n, const struct
 	const char *before = n->index ? play_text(p, "%s applied entry %lld at %s", name, (long long)n->index,
 		say_time(p, trace_at(play_trace(p), n->seq)->t_ns)) : play_text(p,
 		"%s had applied nothing since it started", name);
-	FAIL_AS(p, &disorder, .at = { n->seq, e->seq }, .n = { r->index },
+	FAIL_AS(p, &disorder, .at = { n->seq, e->seq }, .n = { r->index, n->index },
 		.text = { r->snapshot ? play_text(p,
 			"a snapshot is installed only if it covers at least entry %lld", (long long)n->index) :
 			play_text(p, "%s applies entry %lld next", name, (long long)next), before,
-			r->snapshot ? "installed a snapshot ending at" : "applied" },
+			r->snapshot ? "installed a snapshot ending at" : "applied",
+			r->snapshot ? "went back to it" : r->index > next ? "skipped to it" : "applied it again" },
 		.hint = r->snapshot ? "does {b} ignore a snapshot that is older than its applied state?" :
 			r->index > next && !n->index && suspect_crash(p, lane_bit(e->src), 1, e->seq) ?
 				"after a restart, {b} must either apply from entry 1 or report its snapshot first" :
 			r->index > next ?
 				"why did {b} skip entries? Only a snapshot may advance the applied index by more than one" :
-			"check how {b} tracks its last applied index. What moved that index backward?");
+			"check how {b} tracks its last applied index. What moved that index backward?",
+		.property = r->snapshot ? "snapshot durability" : "apply order");
 }
 
 static const char *entry_text(struct play *p, int64_t term, struct slice command)
 {
 	return play_text(p, "%s (term %lld)", command_text(p, command), (long long)term);
+}
+
+static const char *short_command(struct play *p, struct slice command)
+{
+	enum { SHOWN = 10 };
+	if (!command.s)
+		return "a no-op";
+	return play_text(p, "\"%s%s\"", play_quote(p, (struct slice){ command.s, command.n > SHOWN ? SHOWN : command.n }),
+		command.n > SHOWN ? "..." : "");
 }
 
 static void take_command(struct applied *a, struct play *p, const struct event *e, const struct report *r)
@@ -302,8 +337,10 @@ static void take_entry(struct applied *a, struct play *p, const struct event *e,
 	if (r->index <= a->entries) {
 		bool same = !known->command.s == !r->command.s && slice_eq(known->command, r->command);
 		if (!same || known->term != r->term)
-			FAIL_AS(p, same ? &two_terms : &two_commands, .at = { known->seq, e->seq }, .n = { r->index },
-				.text = { entry_text(p, known->term, known->command), entry_text(p, r->term, r->command) });
+			FAIL_AS(p, same ? &two_terms : &two_commands, .at = { known->seq, e->seq },
+				.n = { r->index, known->term, r->term },
+				.text = { entry_text(p, known->term, known->command), entry_text(p, r->term, r->command),
+					short_command(p, known->command), short_command(p, r->command) });
 		return;
 	}
 	if (r->command.s)
@@ -382,7 +419,9 @@ static void need_own_digest(struct play *p, const struct applied *a, const struc
 			.text = { command_text(p, k->command->text), play_text(p,
 				"that is the digest after entry %lld, not after entry %lld",
 				(long long)other, (long long)k->index) },
-			.hint = "does {b} read the digest immediately after applying this entry, before it applies the next?");
+			.hint = "does {b} read the digest immediately after applying this entry, before it applies the next?",
+			.claims = { CLAIM(a->entry[k->index].seq, "applied it"),
+				CLAIM(a->entry[other].seq, play_text(p, "had that digest at %lld", (long long)other)) });
 }
 
 static void need_promise(struct play *p, const struct applied *a, const struct applied_promise *k)
@@ -399,6 +438,7 @@ static void need_promise(struct play *p, const struct applied *a, const struct a
 		play_text(p, "at that index %s applied %s", by, entry_text(p, entry->term, entry->command));
 	FAIL_AS(p, &bad_promise, .at = { entry ? entry->seq : k->command->call_seq, k->seq }, .n = { k->index, k->digest },
 		.text = { command_text(p, k->command->text), stands },
+		.claims = { CLAIM(entry ? entry->seq : 0, there ? "applied it" : "applied another command") },
 		.hint = there && a->node[trace_at(play_trace(p), k->seq)->src].snapshot ?
 			"{b} installed a snapshot earlier. Did it restore the digest from that snapshot?" :
 			there ? "check how {b} computes the digest. Was it still correct before entry {0}? Null commands must not "

@@ -32,7 +32,7 @@ struct applied {
 	int64_t entries;
 	size_t cap;
 	struct applied_command *command[1024]; /* what was proposed, by hash */
-	struct { struct applied_command *command; int64_t msg_id; } asked[CLIENTS_MAX]; /* each client's last propose */
+	struct { struct applied_command *command; uint32_t exchange; } asked[CLIENTS_MAX]; /* each client's last propose */
 	struct applied_node node[NODES_MAX];
 	bool may_lack_reports;       /* a node may have crashed inside a handler, after a save and before its reports */
 	bool has_foretold;           /* some entries were first known from a snapshot */
@@ -46,7 +46,7 @@ int64_t applied_take(struct applied *, struct play *, const struct event *, int6
 /* A node's answers must be true when the handler that gave them is over: its reports may come before or after them. */
 void applied_settle(struct applied *, struct play *, int node);
 
-/* A member of a report as a whole number that is not negative; else -1. */
+/* A term, an index or a count in a report or message; -1 unless it is from 0 to 10^18, so that sums cannot overflow. */
 int64_t report_number(struct slice body, const char *key);
 /* As text, without its quotes; s == NULL: absent, or no text. */
 struct slice report_text(struct play *, struct slice body, const char *key);

@@ -1,6 +1,7 @@
 /* holders.c - one at a time: a lock, a lease, a shard. */
 #include <stdlib.h>
 
+#include "claims.h"
 #include "kit.h"
 
 enum { KEPT_MS = 20 };
@@ -51,7 +52,10 @@ static _Noreturn void fail_two(struct play *p, const struct hold *a, const struc
 		.seen = play_text(p, "%s held it from %s until %s, but %s acquired it at %s", a->who, say_time(p, first->t_ns), until,
 			b->who, say_time(p, second->t_ns)),
 		.hint = hint, .nodes = lane_bit(event_lane(first)) | lane_bit(event_lane(second)), .t_ns = second->t_ns,
-		.evidence = { a->from, b->from, a->to });
+		.evidence = { a->from, b->from, a->to },
+		.property = "mutual exclusion", .subject = SUBJECT("holder", b->who, b->op ? b->op->call_seq : 0),
+		.claims = { CLAIM(a->from, play_text(p, "acquired %s", what)), CLAIM(a->to, "released it"),
+			CLAIM_WRONG(b->from, "acquired it too") });
 }
 
 /* Where a container may tell late that a thing was given back, who got it next must have had word of that. */
